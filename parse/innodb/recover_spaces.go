@@ -18,9 +18,23 @@ type firstPage struct {
 	verdict Verdict
 }
 
+// firstPageBytes reads as much as the header says that a page has, and as much as any
+// page has where it does not tell.
+func firstPageBytes(f File) ([]byte, error) {
+	head := make([]byte, min(f.Size, fspHeaderEnd))
+	if err := readFull(f, head, 0); err != nil {
+		return nil, err
+	}
+	size := MaxPageSize
+	if s, ok := ReadSpace(head); ok {
+		size = s.Logical
+	}
+	page := make([]byte, min(f.Size, int64(size)))
+	return page, readFull(f, page, 0)
+}
+
 func readFirstPage(f File) (p firstPage, err error) {
-	p.bytes = make([]byte, min(f.Size, MaxPageSize))
-	if err := readFull(f, p.bytes, 0); err != nil {
+	if p.bytes, err = firstPageBytes(f); err != nil {
 		return p, fmt.Errorf("read %s: %w", f.Name, err)
 	}
 	if len(p.bytes) < fspHeaderEnd {
