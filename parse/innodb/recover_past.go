@@ -44,6 +44,21 @@ func (p *past) forgetFrom(id pageID) {
 	maps.DeleteFunc(p.changes, func(other pageID, _ uint64) bool { return other.space == id.space && other.number >= id.number })
 }
 
+// forgetUpTo drops what was read of the log up to an LSN.
+func (p *past) forgetUpTo(lsn uint64) {
+	maps.DeleteFunc(p.changes, func(_ pageID, end uint64) bool { return end <= lsn })
+	p.inside = slices.DeleteFunc(p.inside, func(at uint64) bool { return at <= lsn })
+}
+
+// overwritten is the LSN up to which the lap before the end of the log may be gone. A
+// server writes whole blocks, and the rest of the last one is whatever its buffer held:
+// earlier mini-transactions, whose checksums hold at any place (MariaDB
+// storage/innobase/log/log0log.cc log_t::write_buf).
+func (r *recovery) overwritten() uint64 {
+	reach := r.Log.End + writtenBlock
+	return reach - min(reach, r.ring.length)
+}
+
 // readPast reads the log before its checkpoint, and compares it with the LSNs of the
 // pages that are watched.
 func (r *recovery) readPast(ctx context.Context) error {
@@ -75,8 +90,9 @@ func (r *recovery) readPast(ctx context.Context) error {
 			begun = false
 			continue
 		}
-		if !begun { // of what was skipped nothing is known
+		if !begun { // of what was skipped nothing is known: it may have freed any page
 			begun = true
+			*p = past{changes: map[pageID]uint64{}}
 			known, _ := slices.BinarySearch(lsns, m.start)
 			lsns = lsns[known:]
 		}
@@ -184,6 +200,7 @@ func (r *recovery) comparePast() {
 	if p == nil {
 		return
 	}
+	p.forgetUpTo(r.overwritten())
 	ids := slices.SortedFunc(maps.Keys(r.player.watched), pageID.compare)
 	for _, id := range ids {
 		i := r.player.watched[id]

@@ -108,3 +108,35 @@ func TestLaterFile(t *testing.T) {
 		assert.Equal(t, want, causes(r), "%d", lsn)
 	}
 }
+
+// TestRestOfLastBlock: what a server leaves after the end of its log can look like
+// records of the lap before, and even end where those go on.
+func TestRestOfLastBlock(t *testing.T) {
+	const ring, leftAt = 16 << 10, 20000
+	for name, lsnOfPage := range map[string]uint64{"the page lacks them": 15000, "the page is from within them": leftAt + 3} {
+		t.Run(name, func(t *testing.T) {
+			n := newNode()
+			n.sys.PutSegment(rseg0, lsnOfPage, redolog.XID(groupA, 100))
+			n.log.LSN = leftAt
+			n.log.Append(redolog.Write(0, rseg0, seqnoAt, seqno(99)...), redolog.Write(9, 3, 100, 1))
+			for n.log.LSN < leftAt+ring-200 {
+				n.log.Append(redolog.Write(8, 3, 100, 1))
+			}
+			n.checkpoint = n.log.LSN
+			r := n.stopped().recover(t, innodb.Options{})
+			assert.Empty(t, r.Reasons)
+			assert.Equal(t, map[uint32][]innodb.PageLSN{8: {{Number: 3, LSN: n.checkpoint}}}, r.Written)
+		})
+	}
+}
+
+// TestGapBeforeCheckpoint: what cannot be read may have freed a page, so that the
+// changes before it prove nothing.
+func TestGapBeforeCheckpoint(t *testing.T) {
+	n := newNode()
+	n.log.Append(redolog.Write(9, 3, 100, 1))
+	n.log.Raw(make([]byte, 20))
+	n.log.Append(redolog.Write(8, 3, 100, 1))
+	n.checkpoint = n.log.LSN
+	assert.Equal(t, map[uint32][]innodb.PageLSN{8: {{Number: 3, LSN: n.checkpoint}}}, n.stopped().recover(t, innodb.Options{}).Written)
+}
