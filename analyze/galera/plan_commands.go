@@ -370,9 +370,12 @@ func (m *model) trap(why string) recovery.Action {
 	return a
 }
 
-// ahead names the nodes on the side of w that hold more than m.
+// ahead names the nodes on the side of w that hold more than m does for certain.
 func (g *group) ahead(m, w *model) []string {
-	return names(lists.Where(g.usable(), func(o *model) bool { return o.UUID == w.UUID && !g.conflict(o, w) && g.furthest(o, m) > 0 }))
+	return names(lists.Where(g.usable(), func(o *model) bool {
+		more := g.furthest(o, m) > 0 || g.reach[o].Lower > m.Span.Lower
+		return o != m && o.UUID == w.UUID && !g.conflict(o, w) && more
+	}))
 }
 
 func (g *group) arbitratorNodes() []string {
