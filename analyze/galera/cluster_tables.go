@@ -38,6 +38,7 @@ func (g *comparison) lostTables(m *model) []string {
 			switch {
 			case there && here != 0:
 				held++
+			case slices.Contains(m.Engine.Begun, name): // it never had a row
 			case (there || defined) && !elsewhere && !m.behindLink(name):
 				lost = append(lost, name)
 			}

@@ -44,7 +44,8 @@ func readEngine(ctx context.Context, m *model) (*engine, error) {
 		there := slices.ContainsFunc(f.System, func(f innodb.File) bool { return f.Name == name })
 		o.DataFiles = append(o.DataFiles, innodb.DataFile{Bytes: d.Size, AutoExtend: d.Autoextend, Name: name, Absent: !there && len(f.System) > 0})
 	}
-	made, tell := m.watch()
+	ends, unread := m.readEnds()
+	made, tell := m.watch(ends.pages()...)
 	o.Made = tell
 	resolver := &resolver{model: m}
 	o.Resolve = resolver.resolve
@@ -97,10 +98,8 @@ func readEngine(ctx context.Context, m *model) (*engine, error) {
 		}
 	}
 	e.NeedsTables = r.TableMissing && len(e.Gone) > 0
-	if e.Cut, err = m.cut(r.Log.Checkpoint); err != nil {
-		return e, err
-	}
-	e.Absent = r.Absent
+	e.Cut = ends.cut(e)
+	e.Absent, e.Begun = r.Absent, r.Begun
 	e.Missing = len(f.System) == 0
 	m.excuse(e, f)
 	if e.Missing && e.Refusal == "" {
@@ -112,7 +111,7 @@ func readEngine(ctx context.Context, m *model) (*engine, error) {
 		e.Printed = r.Position.WithGTID()
 	}
 	e.Damage = append(e.Damage, resolver.damage...)
-	return e, resolver.err
+	return e, cmp.Or(resolver.err, unread)
 }
 
 // release is that of the server that the directory belongs to, such as

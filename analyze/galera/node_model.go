@@ -118,9 +118,10 @@ type engine struct {
 	// are back.
 	NeedsTables bool     `json:",omitempty"`
 	Cut         []string `json:",omitempty"` // those that end too early
+	Begun       []string `json:",omitempty"` // those that the server was making, see innodb.Recovery
 
 	Checkpoint, End uint64          // LSNs of the redo log, 0 if not known
-	Made            map[pageID]bool `json:"-"` // pages that were found damaged and that the log makes again
+	Made            map[pageID]bool `json:"-"` // pages that were found damaged or blank and that the log makes again
 
 	Version string
 	Pending bool `json:",omitempty"` // later releases refuse the redo log, see innodb.Log

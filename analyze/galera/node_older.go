@@ -22,13 +22,11 @@ func (m *model) replaced(r *innodb.Recovery) (older, swapped []string, err error
 		if t.Remote || !holdsRows(t.Name) || m.Sizes[name] == 0 || m.behindLink(file) {
 			continue
 		}
-		const enough = 256 // of page 0, for its space id
-		head, err := readHead(m.FS, name, enough)
+		s, ok, err := m.spaceIn(name)
 		if err != nil {
 			return older, swapped, err
 		}
-		s, ok := innodb.ReadSpace(head)
-		if ok && s.ID != t.Space && !m.beingRenamed(t) {
+		if ok && !isOfTable(s, t) && !m.beingRenamed(t) {
 			swapped = append(swapped, file)
 			continue
 		}

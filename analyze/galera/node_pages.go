@@ -108,9 +108,12 @@ func (m *model) unknownDamage(t *tablespace) []parse.Damage {
 type pageID struct{ space, number uint32 }
 
 // watch returns what Recover is to tell of pages that the log makes again, and
-// the set of those that are damaged and made again, once it has run.
-func (m *model) watch() (made map[pageID]bool, tell func(space, number uint32)) {
+// the set of those that are damaged or blank and made again, once it has run.
+func (m *model) watch(blank ...pageID) (made map[pageID]bool, tell func(space, number uint32)) {
 	bad := map[pageID]bool{}
+	for _, id := range blank {
+		bad[id] = true
+	}
 	for _, t := range m.Pages {
 		for _, p := range t.BadPages {
 			bad[pageID{t.Space.ID, p.Number}] = true

@@ -32,22 +32,27 @@ func (m *model) gone(tables []innodb.Table) []string {
 	return out
 }
 
-// beingRenamed reports whether a table has its file under the name that a schema
-// change gave it for a while: where the server was killed in it, the next start
+// beingRenamed reports whether a table has its file under its former name, or one that
+// a schema change gave it for a while: where the server was killed in it, the next start
 // renames the file (MariaDB storage/innobase/log/log0recv.cc recv_rename_files, and
 // its ddl_recovery.log).
 func (m *model) beingRenamed(t innodb.Table) bool {
-	const enough = 256 // of page 0, for its space id
+	holdsIt := func(name string) bool {
+		s, ok, err := m.spaceIn(name)
+		return err == nil && ok && isOfTable(s, t)
+	}
+	if t.Former != "" && holdsIt(m.Layout.data(t.Former+".ibd")) {
+		return true
+	}
 	dir := path.Dir(m.Layout.data(t.Name))
 	return slices.ContainsFunc(m.in(dir), func(name string) bool {
-		if !strings.HasPrefix(name, "#") || path.Ext(name) != ".ibd" {
-			return false
-		}
-		head, err := readHead(m.FS, path.Join(dir, name), enough)
-		s, ok := innodb.ReadSpace(head)
-		return err == nil && ok && s.ID == t.Space
+		return strings.HasPrefix(name, "#") && path.Ext(name) == ".ibd" && holdsIt(path.Join(dir, name))
 	})
 }
+
+// isOfTable reports whether a file begins as that of a table does. The first page of a new
+// table may be in the redo log alone.
+func isOfTable(s innodb.Space, t innodb.Table) bool { return s.ID == t.Space || s.ID == 0 && t.New }
 
 // holdsRows reports whether a tablespace has tables that applications made: one, or
 // several in a tablespace of MySQL that has a name and no database. Others are the
@@ -62,47 +67,12 @@ func holdsRows(tablespace string) bool {
 // fullText matches the tables of a full-text index, of MariaDB and of MySQL 8.
 var fullText = regexp.MustCompile(`^(FTS|fts)_[0-9a-f]{16}_`)
 
-// cut returns the tablespaces that end before the size that their first page
-// states. A server makes a file longer and flushes that before it writes the new size
-// there (MariaDB storage/innobase/fsp/fsp0fsp.cc fsp_try_extend_data_file, fil/fil0fil.cc
-// fil_space_extend_must_retry), so that not even a loss of power explains these: they
-// were copied in part. So were those whose last pages hold nothing: some programs make a
-// file in its full length before they fill it. Where compressed pages are smaller than a
-// block, the last ones may not have been written yet.
-func (m *model) cut(checkpoint uint64) (out []string, err error) {
-	const enough = 256 // of page 0, for its size
-	const block = 4096
-	for _, name := range m.Below(m.Data) {
-		if path.Ext(name) != ".ibd" || m.Sizes[name] == 0 {
-			continue
-		}
-		head, err := readHead(m.FS, name, enough)
-		if err != nil {
-			continue
-		}
-		s, ok := innodb.ReadSpace(head)
-		stated := int64(s.Pages) * int64(s.Physical)
-		short := ok && m.Sizes[name] < stated-stated%block
-		if ok && !short {
-			if short, err = m.hollow(name, checkpoint); err != nil {
-				return out, err
-			}
-		}
-		if short {
-			out = append(out, strings.TrimPrefix(name, m.Data+"/"))
-		}
-	}
-	return out, nil
-}
-
-func (m *model) hollow(name string, checkpoint uint64) (bool, error) {
-	f := engineFiles{paths: map[string]string{}}
-	defer f.close()
-	in, err := f.add(m.FS, name, name)
-	if err != nil {
-		return false, err
-	}
-	return innodb.EndsInZeros(in, checkpoint)
+// spaceIn reads which tablespace a file holds. A first page of zeros has the id 0.
+func (m *model) spaceIn(name string) (s innodb.Space, ok bool, err error) {
+	const enough = 256 // of page 0
+	head, err := readHead(m.FS, name, enough)
+	s, ok = innodb.ReadSpace(head)
+	return s, ok, err
 }
 
 func readHead(fsys fs.FS, name string, n int) ([]byte, error) {

@@ -133,6 +133,9 @@ func (r *crashRun) crashes(t *testing.T, more func(round int) bool) {
 	}
 }
 
+// ofBadCopies are findings about files that no crash leaves behind.
+var ofBadCopies = []string{"LWG067", "LWG072", "LWG073", "LWG074"}
+
 // crash loads, kills, looks, compares, and starts again.
 func (r *crashRun) crash(t *testing.T, round int) {
 	ctx := t.Context()
@@ -147,6 +150,9 @@ func (r *crashRun) crash(t *testing.T, round int) {
 	load.Stop()
 
 	ours := readGalera(t, r.directories()...)
+	for _, f := range ours.cluster.Findings {
+		assert.NotContains(t, ofBadCopies, f.ID, "crash %d: %s: %s", round, f.Node, f.Detail)
+	}
 	positions := map[string]realserver.Position{}
 	r.count(func(y *crashTally) { y.crashes++ })
 	for _, n := range r.Nodes {

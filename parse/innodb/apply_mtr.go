@@ -67,6 +67,9 @@ func (physical) pass(p *player, m mtr, again bool) {
 			if r.kind == recInit || r.kind == recFree {
 				p.makes(r.id)
 			}
+			if r.kind == recInit {
+				p.files.inits(r.id)
+			}
 			if p.sealed && r.takesUndo() && !p.taken[r.id] && p.store.spaces[r.id.space] != nil {
 				p.taken[r.id] = true
 				p.late = append(p.late, r.id)

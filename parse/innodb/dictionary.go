@@ -1,6 +1,7 @@
 package innodb
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"maps"
@@ -16,6 +17,12 @@ type Table struct {
 	// Remote tells that the table was created with DATA DIRECTORY: a link file
 	// says where its tablespace lies.
 	Remote bool
+	// Former is the name before the last rename in the log, "" if there is none. The
+	// log is written first, so the file may still have it.
+	Former string
+	// New tells that the log makes the first page, which may be zeros in the file
+	// (MariaDB 10.6 and later, storage/innobase/log/log0recv.cc deferred_spaces).
+	New bool
 }
 
 // Where SYS_TABLES begins, and offsets in a page of an index (MariaDB
@@ -69,8 +76,8 @@ func (r *recovery) tables() (out []Table, err error) {
 		switch {
 		case listed && n.deleted:
 			delete(found, id)
-		case listed && n.renamed != "":
-			t.Name = n.renamed
+		case listed:
+			t.Name, t.Former, t.New = cmp.Or(n.renamed, t.Name), n.former, n.headed
 			found[id] = t
 		}
 	}

@@ -99,7 +99,7 @@ func (r *recovery) missingFile() (message string, table bool) {
 	}
 	names := map[uint32]string{}
 	for id, n := range r.player.files.named {
-		names[id] = cmp.Or(n.renamed, strings.TrimSuffix(strings.TrimPrefix(n.name, "./"), ".ibd"))
+		names[id] = cmp.Or(n.renamed, tableOfFile(n.name))
 	}
 	for _, t := range r.Tables {
 		names[t.Space] = t.Name

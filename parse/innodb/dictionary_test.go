@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/fixtures/redolog"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
@@ -27,4 +28,13 @@ func TestTables(t *testing.T) {
 			}
 		}
 	}
+}
+
+// TestBegun: a new file may be empty until its table has an index.
+func TestBegun(t *testing.T) {
+	n := newNode().crashed()
+	n.log.Append(redolog.FileCreate(9, "./t/a.ibd"), redolog.Init(9, 0), redolog.Init(9, 1))
+	assert.Equal(t, []string{"t/a.ibd"}, n.recover(t, innodb.Options{}).Begun)
+	n.log.Append(redolog.Init(9, 3))
+	assert.Empty(t, n.recover(t, innodb.Options{}).Begun)
 }

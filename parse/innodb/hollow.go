@@ -2,44 +2,72 @@ package innodb
 
 import (
 	"encoding/binary"
-	"slices"
+
+	"github.com/lastwrite/lastwrite/parse"
 )
 
-// offFSPLimit is where the first page says how many pages were ever prepared for use.
-const offFSPLimit = offData + 12
+// Offsets in the first page and in the descriptor of an extent (MariaDB
+// storage/innobase/include/fsp0fsp.h FSP_FREE_LIMIT, XDES_STATE).
+const (
+	offFSPLimit = offData + 12 // how many pages were ever prepared for use
+	xdesState   = 20           // 0 until the extent is prepared
+)
 
-// EndsInZeros reports whether the last page in use of a table's file has nothing in it: the
-// file was made in its full length, and only a part of the rest was copied. checkpoint is
-// that of the redo log. What was taken before it has been written by then; later pages may
-// be in the log alone (MariaDB storage/innobase/fsp/fsp0fsp.cc fsp_page_create).
-func EndsInZeros(f File, checkpoint uint64) (bool, error) {
+// A BlankPage is in use by what its file says, and has nothing in it. Either it was not
+// copied, or the server had no need to write it: it was taken after the checkpoint, or
+// the log frees it (MariaDB storage/innobase/buf/buf0flu.cc buf_page_t::flush).
+type BlankPage struct {
+	Space, Number uint32
+	InUseAt       uint64 // LSN of the page that says so
+}
+
+// BlankEnd returns the last page in use of a table's file if that is blank, else nil.
+func BlankEnd(f File) (*BlankPage, error) {
 	first, err := readFirstPage(f)
 	if err != nil || !first.ok || !first.verdict.Good() {
-		return false, err
+		return nil, err
 	}
-	last := min(binary.BigEndian.Uint32(first.bytes[offFSPLimit:]), uint32(f.Size/int64(first.Physical)))
-	if last == 0 {
-		return false, nil
+	pages := min(binary.BigEndian.Uint32(first.bytes[offFSPLimit:]), uint32(f.Size/int64(first.Physical)))
+	if pages == 0 {
+		return nil, nil
 	}
-	last--
-	group := last / uint32(first.Physical) * uint32(first.Physical)
-	page := make([]byte, first.Physical)
-	read := func(number uint32) error { return readFull(f, page, int64(number)*int64(first.Physical)) }
-	if err := read(group); err != nil {
-		return false, err
+	read := func(number uint32) ([]byte, error) {
+		page := make([]byte, first.Physical)
+		return page, readFull(f, page, int64(number)*int64(first.Physical))
 	}
-	known := group == 0 || first.Check(page, group).Good() && PageType(binary.BigEndian.Uint16(page[offType:])) == TypeXDES
-	if !known || binary.BigEndian.Uint64(page[offLSN:]) > checkpoint {
-		return false, nil
+	// A page describes as many pages as it has bytes, and is the first of them.
+	group, descriptors := (pages-1)/uint32(first.Physical)*uint32(first.Physical), first.bytes
+	if group > 0 {
+		if descriptors, err = read(group); err != nil {
+			return nil, err
+		}
+		if v := first.Check(descriptors, group); !v.Good() || v.Header.Type != TypeXDES {
+			return nil, nil
+		}
 	}
-	for number := last; number > group; number-- {
-		if isFree(page, first.Space, number) {
+	for number := pages - 1; number > group; number-- {
+		if !isPrepared(descriptors, first.Space, number) || isFree(descriptors, first.Space, number) {
 			continue
 		}
-		if err := read(number); err != nil {
-			return false, err
+		if page, err := read(number); err != nil || !parse.IsZero(page) {
+			return nil, err
 		}
-		return !slices.ContainsFunc(page, func(b byte) bool { return b != 0 }), nil
+		return &BlankPage{first.ID, number, binary.BigEndian.Uint64(descriptors[offLSN:])}, nil
 	}
-	return false, nil
+	return nil, nil
+}
+
+// isPrepared reports whether the descriptor of a page's extent says anything yet. The
+// first page can be newer than the one with the descriptors, and count more extents.
+func isPrepared(descriptors []byte, s Space, number uint32) bool {
+	return binary.BigEndian.Uint32(descriptors[descriptorAt(s, number)+xdesState:]) != 0
+}
+
+// EndsInZeros reports whether the last page in use of a table's file is blank, and was
+// taken before the checkpoint of the redo log.
+//
+// Deprecated: after a crash the log may free that page. Use BlankEnd with Options.Made.
+func EndsInZeros(f File, checkpoint uint64) (bool, error) {
+	page, err := BlankEnd(f)
+	return page != nil && page.InUseAt <= checkpoint, err
 }

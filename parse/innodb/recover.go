@@ -171,6 +171,9 @@ type Recovery struct {
 	// Tables are those of the dictionary that need a file of their own, in the
 	// order of their tablespaces; nil if it cannot be read or is not up to date.
 	Tables []Table
+	// Begun names the files, such as "shop/orders.ibd", that the log creates and gives no index:
+	// the server was killed while it made them, and they may be empty.
+	Begun []string
 
 	// StartError is the first [ERROR] line that a server prints which refuses to
 	// open these files, without time and "[ERROR] "; "" if nothing was found

@@ -32,9 +32,12 @@ type named struct {
 	name     string // the first one, which a server prints
 	last     string // the one that was looked for last
 	renamed  string // what the log renamed its table to last, without "./" and ".ibd"
+	former   string // and from what
 	found    bool   // there was a file under one of its names
 	deleted  bool
 	created  bool // by the log, so that the file may be missing
+	headed   bool // the log makes its first page
+	indexed  bool // and one that can hold rows
 	modified bool // there are records for its pages
 	order    int  // of the first of them, among the tablespaces
 }
@@ -69,8 +72,35 @@ func (t *fileRecords) operation(r record) {
 	t.look(n, r.id.space, name)
 	if r.kind == fileRename && two {
 		t.look(n, r.id.space, second)
-		n.renamed = strings.TrimSuffix(strings.TrimPrefix(string(second), "./"), ".ibd")
+		n.former, n.renamed = tableOfFile(string(name)), tableOfFile(string(second))
 	}
+}
+
+// tableOfFile turns the name of a file in the log into that of the dictionary.
+func tableOfFile(name string) string {
+	return strings.TrimSuffix(strings.TrimPrefix(name, "./"), ".ibd")
+}
+
+// inits notes that the log makes a page.
+func (t *fileRecords) inits(id pageID) {
+	const firstRoot = 3 // the pages before it describe the tablespace
+	if n := t.named[id.space]; n != nil {
+		n.headed = n.headed || id.number == 0
+		n.indexed = n.indexed || id.number >= firstRoot
+	}
+}
+
+// begun returns Recovery.Begun. The header of a tablespace can be in the log before its
+// file has a byte (measured with MariaDB 10.11).
+func (t *fileRecords) begun() (out []string) {
+	for _, n := range t.named {
+		withoutRows := !n.modified || n.headed && !n.indexed
+		if n.created && withoutRows {
+			out = append(out, strings.TrimPrefix(n.name, "./"))
+		}
+	}
+	slices.Sort(out)
+	return out
 }
 
 // logicalFiles has the file operations of the logical language, by the names that

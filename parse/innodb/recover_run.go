@@ -67,6 +67,7 @@ func (r *recovery) run(ctx context.Context) error {
 		if r.Tables, err = r.tables(); err != nil {
 			return err
 		}
+		r.Begun = files.begun()
 		r.refuseFor(r.missingFile())
 	}
 	if r.Log.Stop != StopNone && !r.Log.Clean {

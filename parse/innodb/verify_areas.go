@@ -35,10 +35,15 @@ func (v *verifier) free(number uint32) bool { return isFree(v.extents, v.result.
 // isFree looks into the page with the descriptors of the extents (MariaDB
 // storage/innobase/include/fsp0fsp.h XDES_FREE_BIT, extra/innochecksum.cc is_page_free).
 func isFree(descriptors []byte, s Space, number uint32) bool {
-	extent := extentPages(s.Logical)
-	bit := int(number % extent * 2)
-	at := xdesStart + xdesSize(extent)*int(number%uint32(s.Physical)/extent) + xdesBitmap + bit/8
+	bit := int(number % extentPages(s.Logical) * 2)
+	at := descriptorAt(s, number) + xdesBitmap + bit/8
 	return at < len(descriptors) && descriptors[at]>>(bit%8)&1 != 0
+}
+
+// descriptorAt is where the extent of a page is described, in the page with the descriptors.
+func descriptorAt(s Space, number uint32) int {
+	extent := extentPages(s.Logical)
+	return xdesStart + xdesSize(extent)*int(number%uint32(s.Physical)/extent)
 }
 
 // trxSysPage is the page of the transaction system, in the system tablespace.

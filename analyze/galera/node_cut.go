@@ -1,0 +1,88 @@
+package galera
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/parse/innodb"
+)
+
+// tableEnds is what the files of tables say about their own ends, by their names in the
+// data directory.
+type tableEnds struct {
+	short []string
+	blank map[string]*innodb.BlankPage
+}
+
+// readEnds finds the tablespaces that end before the size that their first page states,
+// and those whose last page in use holds nothing. A server makes a file longer and
+// flushes that before it writes the new size there (MariaDB
+// storage/innobase/fsp/fsp0fsp.cc fsp_try_extend_data_file, fil/fil0fil.cc
+// fil_space_extend_must_retry), so that not even a loss of power leaves a short one. Where
+// compressed pages are smaller than a block, the last ones may not have been written yet.
+func (m *model) readEnds() (tableEnds, error) {
+	const block = 4096
+	ends := tableEnds{blank: map[string]*innodb.BlankPage{}}
+	for _, name := range m.Below(m.Data) {
+		if path.Ext(name) != ".ibd" || m.Sizes[name] == 0 {
+			continue
+		}
+		s, ok, err := m.spaceIn(name)
+		if err != nil || !ok {
+			continue
+		}
+		table := strings.TrimPrefix(name, m.Data+"/")
+		if stated := int64(s.Pages) * int64(s.Physical); m.Sizes[name] < stated-stated%block {
+			ends.short = append(ends.short, table)
+			continue
+		}
+		page, err := m.blankEnd(name)
+		if err != nil {
+			return ends, err
+		}
+		if page != nil {
+			ends.blank[table] = page
+		}
+	}
+	return ends, nil
+}
+
+func (m *model) blankEnd(name string) (*innodb.BlankPage, error) {
+	f := engineFiles{paths: map[string]string{}}
+	defer f.close()
+	in, err := f.add(m.FS, name, name)
+	if err != nil {
+		return nil, err
+	}
+	return innodb.BlankEnd(in)
+}
+
+// pages are those that the redo log has to be asked about.
+func (t tableEnds) pages() (out []pageID) {
+	for _, page := range t.blank {
+		out = append(out, pageID{page.Space, page.Number})
+	}
+	return out
+}
+
+// cut returns the tablespaces that were copied in part: the short ones, and those with a
+// blank end that the redo log does not explain. Some programs make a file in its full
+// length before they fill it.
+func (t tableEnds) cut(e *engine) []string {
+	out := slices.Clone(t.short)
+	for table, page := range t.blank {
+		if e.wholeLog() && page.InUseAt <= e.Checkpoint && !e.Made[pageID{page.Space, page.Number}] {
+			out = append(out, table)
+		}
+	}
+	slices.Sort(out)
+	return out
+}
+
+// wholeLog reports whether everything is known that the redo log does to pages.
+func (e *engine) wholeLog() bool {
+	hides := []innodb.Cause{innodb.LogMissing, innodb.LogUnreadable, innodb.LogNotApplied, innodb.LogEncrypted,
+		innodb.LogIncomplete, innodb.LogDamaged, innodb.LogCut}
+	return e.Clean || !slices.ContainsFunc(e.Doubts, func(d doubt) bool { return slices.Contains(hides, d.cause()) })
+}
