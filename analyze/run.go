@@ -232,6 +232,7 @@ func (r *run) judge(ctx context.Context) error {
 	for i := range r.result.Clusters {
 		c := &r.result.Clusters[i]
 		c.withoutNewer()
+		c.gate()
 		c.ID = fmt.Sprintf("%s-%d", c.System, i+1)
 		SortMoments(c.Timeline)
 		c.Units = r.systems[slices.IndexFunc(r.systems, func(s System) bool { return s.Name() == c.System })].Units()

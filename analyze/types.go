@@ -209,6 +209,7 @@ type Finding struct {
 	Detail   string     `json:"detail"`
 	Evidence []Evidence `json:"evidence"`
 	Docs     string     `json:"docs" redact:"keep"` // path of the page in the repository
+	Impact   Impact     `json:"-"`
 }
 
 // A History is one line of writes that nodes share. Two histories in a
@@ -309,6 +310,7 @@ type Plan struct {
 	Provided string    `json:"provided,omitempty" report:"-"` // what has to be true for Loses to be all: "the cluster had no other members"
 	Promise  []Promise `json:"promise,omitempty" report:"-"`  // what the written directories must satisfy
 
+	Proof    Proof  `json:"-"`
 	Does     string `json:"-"` // the part of Title that says what is done, if it then says who is started
 	Start    string `json:"-"` // that other part: ", then start it"
 	Chosen   bool   `json:"-"` // a person asked for it by its ID

@@ -72,6 +72,7 @@ func (n Nodes) Run(t testing.TB, systems []analyze.System, o analyze.Options) []
 	require.NoError(t, err)
 	require.Empty(t, result.Problems)
 	require.Empty(t, result.Empty)
+	AssertProofs(t, result.Clusters)
 	return result.Clusters
 }
 

@@ -20,7 +20,9 @@ var rooms = []string{
 	"raftdir", // the log of raft as it lies on the disk
 	"loader",  // how the library opens it, step by step
 	"node",    // one directory
-	"cluster", // several nodes, compared
+	"cluster", // several nodes, compared and ranked
+	"check",   // one fault each: detection, text and effects
+	"checks",  // the ordered lists of checks
 	"findings",
 	"plan",
 	door,

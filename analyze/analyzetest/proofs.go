@@ -1,0 +1,23 @@
+package analyzetest
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/lastwrite/lastwrite/analyze"
+)
+
+// AssertProofs checks that every plan accounts for each node, and for each error
+// on the data that it keeps: a step repairs the error, the plan discloses it, or
+// its check declares it harmless. Run calls it, so it covers every test case.
+func AssertProofs(t testing.TB, clusters []analyze.Cluster) {
+	t.Helper()
+	for _, c := range clusters {
+		for _, p := range c.Plans {
+			if len(p.Proof.Kept) > 0 {
+				assert.Empty(t, c.ProofGaps(&p), "plan %s", p.ID)
+			}
+		}
+	}
+}

@@ -1,0 +1,98 @@
+package analyze
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze/catalog"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// An Impact is the meaning of a finding for a plan that keeps the data of its
+// node. An error without an impact has to be in the plan's Proof.Handled.
+type Impact struct {
+	LossUnknown string // why the plan cannot state its loss, as a clause
+	Harmless    string // why the finding costs no data
+}
+
+// A Proof is the evidence that a plan offers for its list of losses. The gate
+// accepts nothing by default: a node or an error that the proof omits makes the
+// loss unknown.
+type Proof struct {
+	// Kept are the nodes whose data stays in use, repaired or as it is.
+	Kept []string
+	// Discarded are the other nodes. Each of their writes is in the kept data or in
+	// Plan.Loses.
+	Discarded []string
+	// Handled are the findings that a step repairs, or that Plan.Loses or
+	// Plan.Unproven discloses. The ID in a Step.Because counts as well.
+	Handled []FindingRef
+}
+
+// A FindingRef names the findings of one ID on one node, "" for the cluster.
+type FindingRef struct{ ID, Node string }
+
+// Handle records that the plan repairs or discloses findings.
+func (p *Proof) Handle(node string, ids ...string) {
+	for _, id := range ids {
+		p.Handled = append(p.Handled, FindingRef{id, node})
+	}
+}
+
+// gate decides for every plan whether its list of losses is complete, and records
+// the reasons in Plan.Unproven where it is not. All commands and outputs derive the
+// loss statement from that field.
+func (c *Cluster) gate() {
+	for i := range c.Plans {
+		p := &c.Plans[i]
+		if len(p.Proof.Kept) == 0 {
+			continue
+		}
+		var reasons []string
+		if p.Unproven != "" {
+			reasons = append(reasons, p.Unproven)
+		}
+		for _, f := range c.Findings {
+			if why := f.Impact.LossUnknown; why != "" && p.Affects(f) && !p.handles(f) && !slices.Contains(reasons, why) {
+				reasons = append(reasons, why)
+			}
+		}
+		if len(reasons) == 0 {
+			reasons = c.ProofGaps(p)
+		}
+		p.Unproven = prose.Join(reasons)
+	}
+}
+
+// ProofGaps returns the nodes and the errors that a plan does not account for, as
+// clauses. Each is an omission in this program, so the tests allow none.
+func (c *Cluster) ProofGaps(p *Plan) (gaps []string) {
+	for _, n := range c.Nodes {
+		if !slices.Contains(p.Proof.Kept, n.Name) && !slices.Contains(p.Proof.Discarded, n.Name) {
+			gaps = append(gaps, fmt.Sprintf("the data of %s was not compared", n.Name))
+		}
+	}
+	for _, f := range c.Findings {
+		if f.isError() && f.Impact == (Impact{}) && p.Affects(f) && !p.handles(f) {
+			gaps = append(gaps, fmt.Sprintf("no step repairs error %s of %s", f.ID, cmp.Or(f.Node, "the cluster")))
+		}
+	}
+	return slices.Compact(gaps)
+}
+
+// Affects reports whether a finding is about the cluster, or about data that the
+// plan keeps.
+func (p *Plan) Affects(f Finding) bool {
+	return f.Node == "" || slices.Contains(p.Proof.Kept, f.Node)
+}
+
+func (p *Plan) handles(f Finding) bool {
+	return slices.Contains(p.Proof.Handled, FindingRef{f.ID, f.Node}) ||
+		slices.ContainsFunc(p.Steps, func(s Step) bool { return s.Because == f.ID && (s.Node == f.Node || f.Node == "") })
+}
+
+func (f Finding) isError() bool {
+	page, _ := catalog.Get(f.ID)
+	return cmp.Or(f.Severity, Severity(page.Severity)) == Error
+}

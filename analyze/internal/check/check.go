@@ -1,0 +1,122 @@
+// Package check represents a fault as a value. A check detects one fault,
+// describes it and declares its effects. Ranking and planning read the effects
+// and know nothing of the fault, so they also cover checks that are added later.
+package check
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/catalog"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+)
+
+// An Effect is a set of consequences that a fault has for ranking and planning.
+type Effect uint16
+
+// The effects. The consequences for the loss statement need a text, and are
+// declared with Problem.LossUnknown, Problem.Loses and Problem.Harmless.
+const (
+	// BlocksStart: no edit makes the server start, so no plan continues from the node.
+	BlocksStart Effect = 1 << iota
+	// NeedsFix: the node must not be started as it is. It stays usable after Problem.Fix.
+	NeedsFix
+	// NeedsResync: the node gets a full copy unless the plan continues from it.
+	NeedsResync
+	// Demoted: another node at the same position is preferred.
+	Demoted
+)
+
+// A Problem is a finding with its effects.
+type Problem struct {
+	analyze.Finding
+	Effects Effect
+	Fix     []recovery.Action // repairs the fault in place
+	Loss    *analyze.Loss     // the data that a plan gives up if it continues from the node
+}
+
+// New returns a problem without effects, with the severity of its page. node is
+// "" for the cluster.
+func New(id, node string, evidence []analyze.Evidence, format string, args ...any) Problem {
+	page, _ := catalog.Get(id)
+	return Problem{Finding: analyze.Finding{
+		ID: id, Node: node, Severity: analyze.Severity(page.Severity), Detail: fmt.Sprintf(format, args...), Evidence: evidence,
+	}}
+}
+
+// With adds effects.
+func (p Problem) With(e Effect) Problem {
+	p.Effects |= e
+	return p
+}
+
+// FixedBy declares the actions that repair the fault in place.
+func (p Problem) FixedBy(actions ...recovery.Action) Problem {
+	p.Fix = actions
+	return p.With(NeedsFix)
+}
+
+// Loses declares the data that a plan gives up if it continues from the node.
+func (p Problem) Loses(loss analyze.Loss) Problem {
+	p.Loss = &loss
+	return p
+}
+
+// LossUnknown declares that a plan which keeps the node's data cannot state its
+// loss. reason is the clause that follows "what is lost is not known:".
+func (p Problem) LossUnknown(reason string) Problem {
+	p.Impact.LossUnknown = reason
+	return p
+}
+
+// Harmless declares why an error costs no data in a plan that keeps the node.
+func (p Problem) Harmless(reason string) Problem {
+	p.Impact.Harmless = reason
+	return p
+}
+
+// Has reports whether the problem has any of the effects.
+func (p Problem) Has(e Effect) bool { return p.Effects&e != 0 }
+
+// Problems are in the order of their checks, which is their priority.
+type Problems []Problem
+
+// A Node check examines one node. C is the stage of the cluster's analysis that it
+// may consult.
+type Node[C, N any] func(cluster C, node N) Problems
+
+// A Cluster check examines the cluster as a whole.
+type Cluster[C any] func(cluster C) Problems
+
+// RunNode runs the checks on one node, in order.
+func RunNode[C, N any](checks []Node[C, N], cluster C, node N) (found Problems) {
+	for _, run := range checks {
+		found = append(found, run(cluster, node)...)
+	}
+	return found
+}
+
+// RunCluster runs the checks on a cluster, in order.
+func RunCluster[C any](checks []Cluster[C], cluster C) (found Problems) {
+	for _, run := range checks {
+		found = append(found, run(cluster)...)
+	}
+	return found
+}
+
+// Has reports whether any problem has any of the effects.
+func (ps Problems) Has(e Effect) bool {
+	return slices.ContainsFunc(ps, func(p Problem) bool { return p.Has(e) })
+}
+
+// With returns the problems that have any of the effects.
+func (ps Problems) With(e Effect) Problems {
+	return lists.Where(ps, func(p Problem) bool { return p.Has(e) })
+}
+
+// Findings returns the problems as a report lists them.
+func (ps Problems) Findings() []analyze.Finding {
+	return lists.Map(ps, func(p Problem) analyze.Finding { return p.Finding })
+}
