@@ -14,14 +14,19 @@ package := github.com/lastwrite/lastwrite/cmd/lastwrite/command
 ldflags := -s -w -X $(package).version=$(VERSION:v%=%) -X $(package).commit=$(COMMIT)
 
 export CGO_ENABLED = 0
+bench differential crashloop deaths update: export LASTWRITE_TEST_FULL = 1
 
-.PHONY: build test ci lint fuzz bench differential crashloop deaths update man install packages clean
+.PHONY: build test test-full ci lint fuzz bench differential crashloop deaths update man install packages clean
 
 build:
 	go build -trimpath -ldflags '$(ldflags)' -o lastwrite ./cmd/lastwrite
 
 test:
 	go test ./...
+
+# Both tiers: also real servers and libraries, the browser and the external corpus. Lists every skipped test with its reason.
+test-full:
+	.ci/test-full
 
 ci:
 	bash .ci/run

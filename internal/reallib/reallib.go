@@ -36,6 +36,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 //go:embed driver
@@ -70,9 +72,10 @@ type Library struct {
 }
 
 // Available returns the library, compiling the driver when that was not done
-// before. It skips the test when compiler or headers are missing.
+// before. It skips the test in the fast tier, and when compiler or headers are missing.
 func Available(t testing.TB) *Library {
 	t.Helper()
+	fixtures.FullTier(t)
 	ctx, cancel := context.WithTimeout(t.Context(), compileTimeout)
 	defer cancel()
 	lib, err := open(ctx)

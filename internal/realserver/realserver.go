@@ -31,6 +31,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 // ProviderVariable is the environment variable that names another provider.
@@ -51,10 +53,11 @@ type Server struct {
 	backup                                          string // mariadb-backup, "" where it is not installed
 }
 
-// Available returns the installed server. It skips the test when one of the
-// programs is missing.
+// Available returns the installed server. It skips the test in the fast tier,
+// and when one of the programs is missing.
 func Available(t testing.TB) *Server {
 	t.Helper()
+	fixtures.FullTier(t)
 	s, err := find()
 	if err != nil {
 		t.Skipf("no real MariaDB with Galera here (%v): %s", err, packages)
