@@ -11,6 +11,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 // blanks is a line that does not end.
@@ -45,9 +46,7 @@ func TestFailedTransfer(t *testing.T) {
 // TestJournalWithoutLines: a line of 1 GiB is neither kept nor a reason to
 // forget what is around it.
 func TestJournalWithoutLines(t *testing.T) {
-	if testing.Short() {
-		t.Skip("reads 1 GiB")
-	}
+	fixtures.FullTier(t) // reads 1 GiB
 	const view = "2026-11-21 23:50:00 0 [Note] WSREP: Server status change initialized -> joined\n" +
 		"2026-11-21 23:50:00 0 [Note] WSREP: New COMPONENT: primary = no, bootstrap = no, my_idx = 0, memb_num = 1\n"
 	in := io.MultiReader(strings.NewReader("2026-11-21 23:50:00 0 [Note] WSREP: "), io.LimitReader(blanks{}, 1<<30), strings.NewReader("\n"+view))

@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 var update = flag.Bool("update", false, "rewrite the outputs in the documents")
@@ -98,9 +99,7 @@ func output(t *testing.T, dir, line string) []string {
 	t.Helper()
 	line = strings.ReplaceAll(line, "go run ./cmd/lastwrite", "lastwrite")
 	if strings.HasPrefix(line, "jq ") || strings.Contains(line, "| jq ") {
-		if _, err := exec.LookPath("jq"); err != nil {
-			t.Skip("there is no jq here")
-		}
+		fixtures.Program(t, "jq")
 	}
 	sh, err := exec.LookPath("sh")
 	if err != nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/fixtures/redolog"
 	"github.com/lastwrite/lastwrite/internal/realserver"
 	"github.com/lastwrite/lastwrite/parse/innodb"
@@ -35,6 +36,7 @@ const (
 // find it there, and the server's own recovery brings it to the page. That goes
 // wrong if either reads the log to another end.
 func TestGaleraMySQL(t *testing.T) {
+	fixtures.FullTier(t)
 	version, err := exec.Command("mysqld", "--no-defaults", "--version").Output()
 	if err != nil || bytes.Contains(version, []byte("MariaDB")) {
 		t.Skip("no MySQL here: see .ci/in-root, and install mysql-server in it")

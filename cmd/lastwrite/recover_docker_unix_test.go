@@ -47,7 +47,7 @@ func TestContainersComeBack(t *testing.T) {
 	require.Zero(t, status, "%s%s", out, errs)
 	text, err := os.ReadFile(args[2])
 	require.NoError(t, err)
-	for _, shell := range []string{"dash", "busybox sh"} {
+	for _, shell := range fixtures.Shells() {
 		t.Run(shell, func(t *testing.T) {
 			words := strings.Fields(shell)
 			if _, err := exec.LookPath(words[0]); err != nil {

@@ -234,7 +234,7 @@ func TestEveryRunner(t *testing.T) {
 		}
 		t.Run(name, func(t *testing.T) {
 			shell := []string{"busybox", "sh"}
-			if _, err := exec.LookPath(shell[0]); err != nil {
+			if _, err := exec.LookPath(shell[0]); err != nil || !fixtures.IsFullTier() {
 				shell = shell[1:]
 			}
 			hosts := r.hosts(t, cluster, shell)

@@ -20,7 +20,7 @@ import (
 // it out of the script, and the old one back with undo. What only a person can do
 // is asked for.
 func TestScriptCarriesRepairedFiles(t *testing.T) {
-	for _, shell := range []string{"dash", "busybox sh"} {
+	for _, shell := range fixtures.Shells() {
 		t.Run(shell, func(t *testing.T) {
 			words := strings.Fields(shell)
 			if _, err := exec.LookPath(words[0]); err != nil {

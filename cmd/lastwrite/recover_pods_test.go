@@ -72,7 +72,7 @@ type podCluster struct {
 
 // withPods calls test for every shell.
 func withPods(t *testing.T, script string, volumes []string, test func(c *podCluster)) {
-	for _, shell := range []string{"dash", "busybox sh"} {
+	for _, shell := range fixtures.Shells() {
 		t.Run(shell, func(t *testing.T) {
 			words := strings.Fields(shell)
 			if _, err := exec.LookPath(words[0]); err != nil {
@@ -253,10 +253,7 @@ func TestPodsThatNobodyStops(t *testing.T) {
 
 // TestPodScriptIsClean has shellcheck read the script.
 func TestPodScriptIsClean(t *testing.T) {
-	check, err := exec.LookPath("shellcheck")
-	if err != nil {
-		t.Skip(err)
-	}
+	check := fixtures.Program(t, "shellcheck")
 	script, _ := podScript(t)
 	out, err := exec.Command(check, "--shell", "sh", script).CombinedOutput()
 	assert.NoError(t, err, "%s", out)

@@ -71,7 +71,7 @@ func scriptOf(t *testing.T, name string, options ...string) (text string, nodes 
 
 // withScript calls test for every shell, with the hosts of a dead cluster.
 func withScript(t *testing.T, text string, nodes []fixtures.Node, test func(host func(name string) *scriptHost)) {
-	for _, shell := range []string{"dash", "busybox sh"} {
+	for _, shell := range fixtures.Shells() {
 		t.Run(shell, func(t *testing.T) {
 			words := strings.Fields(shell)
 			if _, err := exec.LookPath(words[0]); err != nil {
@@ -256,10 +256,7 @@ func TestScriptIsInterrupted(t *testing.T) {
 
 // TestScriptIsClean has shellcheck read the script.
 func TestScriptIsClean(t *testing.T) {
-	check, err := exec.LookPath("shellcheck")
-	if err != nil {
-		t.Skip(err)
-	}
+	check := fixtures.Program(t, "shellcheck")
 	text, _ := deadScript(t)
 	cmd := exec.Command(check, "--shell", "sh", "-")
 	cmd.Stdin = strings.NewReader(text)

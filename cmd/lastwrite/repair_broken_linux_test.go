@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/fixtures/large"
 	"github.com/lastwrite/lastwrite/repair"
 )
@@ -109,6 +110,7 @@ func requireMarked(t *testing.T, dir string) {
 func TestRepairWithoutRoom(t *testing.T) {
 	node, plan := largePlan(t, 16<<20)
 	t.Run("full disk", func(t *testing.T) {
+		fixtures.FullTier(t)
 		dir := t.TempDir()
 		err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size=6m")
 		if errors.Is(err, syscall.EPERM) || errors.Is(err, syscall.EACCES) {
@@ -121,10 +123,7 @@ func TestRepairWithoutRoom(t *testing.T) {
 	t.Run("limited files", func(t *testing.T) {
 		dir := t.TempDir()
 		cmd := lastwrite(t, "repair", plan, node, "--out", filepath.Join(dir, "out"))
-		shell, err := exec.LookPath("bash")
-		if err != nil {
-			t.Skip("no bash, which can run a program under another name")
-		}
+		shell := fixtures.Program(t, "bash")
 		limited := exec.Command(shell, append([]string{"-c", `ulimit -f 2048; exec -a lastwrite "$0" "$@"`, cmd.Path}, cmd.Args[1:]...)...)
 		limited.Stderr = new(bytes.Buffer)
 		requireNothing(t, dir, "file too large", limited)

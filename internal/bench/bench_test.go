@@ -21,6 +21,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/fixtures/large"
 	"github.com/lastwrite/lastwrite/internal/reallib"
 )
@@ -126,9 +127,7 @@ func BenchmarkRealLoader(b *testing.B) {
 // TestMemoryStaysFlat analyses directories of growing size in a process of
 // their own and looks at the peak of its memory.
 func TestMemoryStaysFlat(t *testing.T) {
-	if _, err := os.Stat("/usr/bin/time"); err != nil {
-		t.Skip("needs /usr/bin/time")
-	}
+	fixtures.Program(t, "/usr/bin/time")
 	program := filepath.Join(t.TempDir(), "lastwrite")
 	out, err := exec.Command("go", "build", "-o", program, "github.com/lastwrite/lastwrite/cmd/lastwrite").CombinedOutput()
 	require.NoError(t, err, string(out))

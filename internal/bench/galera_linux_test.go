@@ -194,9 +194,7 @@ func checksum(b *testing.B) func(mine []string) {
 // TestRankReadsNoBulk: rank does not open tablespaces of tables, and
 // little else.
 func TestRankReadsNoBulk(t *testing.T) {
-	if _, err := exec.LookPath("strace"); err != nil {
-		t.Skip("needs strace")
-	}
+	fixtures.Program(t, "strace")
 	c := fixtures.Open(t, "galera", "all-killed-under-load")
 	program, err := program()
 	require.NoError(t, err)
@@ -237,12 +235,7 @@ func TestRankReadsNoBulk(t *testing.T) {
 
 // TestDeepMemoryStaysFlat checks sparse tablespaces of 10 GiB.
 func TestDeepMemoryStaysFlat(t *testing.T) {
-	if testing.Short() {
-		t.Skip("reads 10 GiB of holes")
-	}
-	if _, err := os.Stat("/usr/bin/time"); err != nil {
-		t.Skip("needs /usr/bin/time")
-	}
+	fixtures.Program(t, "/usr/bin/time")
 	c := fixtures.Open(t, "galera", "clean-stop-one-by-one")
 	dir := c.Node(t, "node3").Path
 	for _, name := range []string{"t/large1.ibd", "t/large2.ibd"} {

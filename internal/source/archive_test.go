@@ -22,6 +22,8 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 // content returns all regular files of the tree.
@@ -439,9 +441,7 @@ func TestUnpackedHolesAreZero(t *testing.T) {
 // tool runs a program in dir, or skips the test.
 func tool(t *testing.T, dir, name string, args ...string) {
 	t.Helper()
-	if _, err := exec.LookPath(name); err != nil {
-		t.Skip(name + " is not installed")
-	}
+	fixtures.Program(t, name)
 	cmd := exec.Command(name, args...)
 	cmd.Dir = dir
 	out, err := cmd.CombinedOutput()
@@ -472,8 +472,8 @@ func TestArchivesOfTheUsualTools(t *testing.T) {
 	} {
 		t.Run(c[2], func(t *testing.T) {
 			file := c[2]
-			if _, err := exec.LookPath("zstd"); err != nil && strings.HasSuffix(file, ".zst") {
-				t.Skip("zstd is not installed")
+			if strings.HasSuffix(file, ".zst") {
+				fixtures.Program(t, "zstd")
 			}
 			if c[0] == "zip" {
 				tool(t, dir, "zip", "-qr", filepath.Join(out, file), ".")

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 func TestManifestTexts(t *testing.T) {
@@ -42,10 +44,7 @@ unreadable 9 "z"
 func hexOf(sum [sha256.Size]byte) string { return (&ManifestFile{SHA256: sum}).digest() }
 
 func TestHashdeepAcceptsTheManifest(t *testing.T) {
-	tool, err := exec.LookPath("hashdeep")
-	if err != nil {
-		t.Skip("hashdeep is not installed")
-	}
+	tool := fixtures.Program(t, "hashdeep")
 	dir := makeDir(t)
 	m, err := open(t, dir, Options{}).Sweep(t.Context(), nil, nil)
 	require.NoError(t, err)

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/fixtures/raftlog"
 	"github.com/lastwrite/lastwrite/parse"
 )
@@ -106,7 +107,7 @@ func TestEverySegmentBit(t *testing.T) {
 		}
 		into := at - closedEnds[hit]
 		for bit := range uint(8) {
-			if testing.Short() && (at*8+int(bit))%7 != 0 {
+			if !fixtures.IsFullTier() && (at*8+int(bit))%7 != 0 {
 				continue
 			}
 			name := fmt.Sprintf("bit %d of byte %d", bit, at)

@@ -1,16 +1,15 @@
 package innodb_test
 
 import (
-	"errors"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
@@ -52,17 +51,7 @@ func TestCrashesDamageNothing(t *testing.T) {
 
 func unpack(t *testing.T, name string) string {
 	t.Helper()
-	archive, err := filepath.Abs(filepath.Join("..", "..", "..", "shared", "corpus", "galera", name, "nodes.tar.zst"))
-	require.NoError(t, err)
-	if _, err := os.Stat(archive); errors.Is(err, fs.ErrNotExist) {
-		t.Skipf("needs the corpus at %s", archive)
-	}
-	dir := t.TempDir()
-	out, err := exec.Command("sh", "-c", `zstd -dc --long=27 "$1" | tar xf - -C "$2"`, "sh", archive, dir).CombinedOutput()
-	if err != nil {
-		t.Skipf("needs zstd and tar: %s", out)
-	}
-	return dir
+	return fixtures.Open(t, "galera", name).Dir
 }
 
 func verifyAll(t *testing.T, dir string) (out []innodb.Result) {

@@ -12,14 +12,13 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/parse"
 )
 
 // TestInnochecksum damages tablespaces and asks the server's own tool.
 func TestInnochecksum(t *testing.T) {
-	if _, err := exec.LookPath("innochecksum"); err != nil {
-		t.Skip("needs innochecksum of MariaDB")
-	}
+	fixtures.Program(t, "innochecksum")
 	random := rand.New(rand.NewPCG(1, 2))
 	dir := t.TempDir()
 	bad := 0

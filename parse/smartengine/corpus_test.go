@@ -47,7 +47,11 @@ type nodeTruth struct {
 // corpusFile opens a file of a case, from the repository or beside it.
 func corpusFile(t *testing.T, family, name, file string) fs.File {
 	t.Helper()
-	for _, dir := range []string{"../../fixtures", "../../../shared/corpus"} {
+	dirs := []string{"../../fixtures"}
+	if dir, ok := fixtures.External("corpus"); ok {
+		dirs = append(dirs, dir)
+	}
+	for _, dir := range dirs {
 		if f, err := os.Open(filepath.Join(dir, family, name, file)); err == nil {
 			return f
 		}

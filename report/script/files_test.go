@@ -12,6 +12,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 // TestFilesComeBack runs commands on a data directory as the script does, and undoes
@@ -33,7 +35,7 @@ func TestFilesComeBack(t *testing.T) {
 		"where a transfer spares a directory":   {spared, "edits .: mkdir shop && echo 1 > shop/table"},
 		"a mount point is emptied twice":        {spared, "edits .: echo 1 > state", spared},
 	} {
-		for _, shell := range []string{"dash", "busybox sh"} {
+		for _, shell := range fixtures.Shells() {
 			t.Run(name+" "+shell, func(t *testing.T) {
 				words := strings.Fields(shell)
 				if _, err := exec.LookPath(words[0]); err != nil {

@@ -131,10 +131,7 @@ func listing(t *testing.T, dir string) []string {
 // TestCompletionInABareBash asks a bash without the package bash-completion, as
 // macOS, containers and rescue systems have it.
 func TestCompletionInABareBash(t *testing.T) {
-	bash, err := exec.LookPath("bash")
-	if err != nil {
-		t.Skip("there is no bash here")
-	}
+	bash := fixtures.Program(t, "bash")
 	script, _, status := run(0, "completion", "bash")
 	require.Equal(t, command.ExitOK, status)
 	dir := t.TempDir()
