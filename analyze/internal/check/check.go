@@ -29,12 +29,18 @@ const (
 	Demoted
 )
 
+// FamilyEffect is the lowest bit of the effects that a family defines for itself.
+const FamilyEffect Effect = 1 << 8
+
 // A Problem is a finding with its effects.
 type Problem struct {
 	analyze.Finding
-	Effects Effect
-	Fix     []recovery.Action // repairs the fault in place
-	Loss    *analyze.Loss     // the data that a plan gives up if it continues from the node
+	Effects  Effect
+	Fix      []recovery.Action // repairs the fault in place
+	Loss     *analyze.Loss     // the data that a plan gives up if it continues from the node
+	FixTitle string            // what Fix does, for the title of a plan: "Update n2"
+	Nodes    []string          // the nodes that the effects apply to, if that is not Finding.Node
+	Never    *recovery.Action  // what must not be done on these nodes while the fault exists; Host is not set
 }
 
 // New returns a problem without effects, with the severity of its page. node is
@@ -56,6 +62,24 @@ func (p Problem) With(e Effect) Problem {
 func (p Problem) FixedBy(actions ...recovery.Action) Problem {
 	p.Fix = actions
 	return p.With(NeedsFix)
+}
+
+// Titled declares what the fix does, for the title of a plan.
+func (p Problem) Titled(title string) Problem {
+	p.FixTitle = title
+	return p
+}
+
+// On declares the nodes that the effects of a cluster's problem apply to.
+func (p Problem) On(nodes ...string) Problem {
+	p.Nodes = nodes
+	return p
+}
+
+// Forbids declares an action that would lose data while the fault exists.
+func (p Problem) Forbids(action recovery.Action) Problem {
+	p.Never = &action
+	return p
 }
 
 // Loses declares the data that a plan gives up if it continues from the node.
