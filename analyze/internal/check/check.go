@@ -27,6 +27,14 @@ const (
 	NeedsResync
 	// Demoted: another node at the same position is preferred.
 	Demoted
+	// ResyncsPeers: if the plan continues from the node, every other node gets a full copy.
+	ResyncsPeers
+	// Bootstraps: every start of the node forms a cluster of its own.
+	Bootstraps
+	// NeedsStateFile: the saved state is missing or wrong, and a plan rewrites it from the position.
+	NeedsStateFile
+	// OutsideData: the fault is in the host's setup, so a full copy does not remove it.
+	OutsideData
 )
 
 // FamilyEffect is the lowest bit of the effects that a family defines for itself.
@@ -41,6 +49,9 @@ type Problem struct {
 	FixTitle string            // what Fix does, for the title of a plan: "Update n2"
 	Nodes    []string          // the nodes that the effects apply to, if that is not Finding.Node
 	Never    *recovery.Action  // what must not be done on these nodes while the fault exists; Host is not set
+	Refusal  string            // the server's error message if the fault ends every start
+	Warning  string            // for the plan, if it keeps the node and has no Fix to apply
+	Files    []string          // with NeedsResync: the copy helps only if the donor has these
 }
 
 // New returns a problem without effects, with the severity of its page. node is
@@ -79,6 +90,18 @@ func (p Problem) On(nodes ...string) Problem {
 // Forbids declares an action that would lose data while the fault exists.
 func (p Problem) Forbids(action recovery.Action) Problem {
 	p.Never = &action
+	return p
+}
+
+// Refuses declares the error message with which the fault ends every start.
+func (p Problem) Refuses(message string) Problem {
+	p.Refusal = message
+	return p
+}
+
+// Warns declares the warning of a plan that keeps the node without repairing the fault.
+func (p Problem) Warns(format string, args ...any) Problem {
+	p.Warning = fmt.Sprintf(format, args...)
 	return p
 }
 
@@ -138,6 +161,18 @@ func (ps Problems) Has(e Effect) bool {
 // With returns the problems that have any of the effects.
 func (ps Problems) With(e Effect) Problems {
 	return lists.Where(ps, func(p Problem) bool { return p.Has(e) })
+}
+
+// Losses returns the data that a plan gives up if it continues from the node, each
+// loss once.
+func (ps Problems) Losses() []analyze.Loss {
+	lossy := lists.Where(ps, func(p Problem) bool { return p.Loss != nil })
+	return lists.Distinct(lossy, func(p Problem) analyze.Loss { return *p.Loss })
+}
+
+// Refusal returns the first error message that ends a start, "" if there is none.
+func (ps Problems) Refusal() string {
+	return lists.First(ps, func(p Problem) bool { return p.Refusal != "" }).Refusal
 }
 
 // Findings returns the problems as a report lists them.
