@@ -62,15 +62,35 @@ func (m *model) findEngine() (dir, wal string) {
 			dir = path.Dir(at)
 		}
 	}
-	wal = dir
-	if v := m.Conf.WeSQL.EngineWALDir; v.Set && v.V != "" {
-		for name := range m.Sizes {
-			if strings.HasSuffix(name, ".wal") && path.Dir(name) != dir && strings.HasSuffix(v.V, "/"+path.Base(path.Dir(name))) {
-				wal = path.Dir(name)
+	return dir, m.findWALDir(dir)
+}
+
+// findWALDir returns the directory of the engine's write-ahead logs: of those that
+// hold any, the one whose path ends most like the configured one, then the first by
+// name. It returns engineDir if none has the configured name.
+func (m *model) findWALDir(engineDir string) string {
+	configured := m.Conf.WeSQL.EngineWALDir.V
+	best, longest := engineDir, 0
+	if configured == "" {
+		return best
+	}
+	for _, name := range m.Below(".") {
+		if dir := path.Dir(name); path.Ext(name) == ".wal" && dir != engineDir {
+			if n := commonSuffixElements(path.Clean(configured), dir); n > longest {
+				best, longest = dir, n
 			}
 		}
 	}
-	return dir, wal
+	return best
+}
+
+// commonSuffixElements counts the elements with which two paths end alike.
+func commonSuffixElements(a, b string) (n int) {
+	x, y := strings.Split(a, "/"), strings.Split(b, "/")
+	for n < min(len(x), len(y)) && x[len(x)-1-n] == y[len(y)-1-n] {
+		n++
+	}
+	return n
 }
 
 func (m *model) readEngine(ctx context.Context, deep bool) error {
