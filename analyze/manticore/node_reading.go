@@ -188,8 +188,8 @@ func (r *reading) Recall(data []byte) error {
 	if err := analyze.DecodeOldEvidence(data, evidenceSchema, rearrange, &k); err != nil {
 		return err
 	}
-	for name, f := range k.Files {
-		if f == nil || *f == (File{}) {
+	for _, name := range slices.Sorted(maps.Keys(k.Files)) {
+		if f := k.Files[name]; f == nil || *f == (File{}) {
 			return fmt.Errorf("%s: nothing is known of it", name)
 		}
 	}

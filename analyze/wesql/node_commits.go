@@ -89,7 +89,7 @@ func (m *model) findMissing() error {
 	}
 	var newest, last, reached uint64
 	for number, index := range m.xids {
-		if index > last {
+		if index > last || index == last && number > newest {
 			newest, last = number, index
 		}
 		if known[number] {

@@ -178,7 +178,7 @@ func (m *model) link() {
 			rest = append(rest, &link{Path: name, Size: size, Number: number, LogEvidence: m.Logs[name]})
 		}
 	}
-	slices.SortFunc(rest, func(a, b *link) int { return int(a.Number - b.Number) })
+	slices.SortFunc(rest, func(a, b *link) int { return cmp.Or(cmp.Compare(a.Number, b.Number), cmp.Compare(a.Path, b.Path)) })
 	if len(m.Index.Entries) == 0 {
 		for _, l := range rest { // what the list would hold
 			l.Listed = true

@@ -57,7 +57,8 @@ func newPages(s *storage) (*pages, error) {
 // list reads which rollback segments the undo tablespaces of MySQL 8 have.
 func (p *pages) list() error {
 	page := make([]byte, p.store.pageSize)
-	for id, t := range p.store.spaces {
+	for _, id := range slices.Sorted(maps.Keys(p.store.spaces)) {
+		t := p.store.spaces[id]
 		if _, _, err := t.read(rsegArrayPage, page); err != nil {
 			return err
 		}

@@ -119,8 +119,8 @@ func (r *recovery) look(i *image) {
 // tablespaces, from some number on.
 func (r *recovery) lacksUndo(space uint32) {
 	before := uint32(0)
-	for id, s := range r.store.spaces {
-		if n, ok := undoNumber(s.files[0].Name); ok && id > uint32(n) {
+	for _, id := range slices.Sorted(maps.Keys(r.store.spaces)) {
+		if n, ok := undoNumber(r.store.spaces[id].files[0].Name); ok && id > uint32(n) {
 			before = id - uint32(n)
 		}
 	}

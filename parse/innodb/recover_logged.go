@@ -2,6 +2,7 @@ package innodb
 
 import (
 	"bytes"
+	"maps"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/parse"
@@ -49,7 +50,7 @@ func (r *recovery) history(i *image, u galera.UUID) (galera.UUID, bool) {
 		copy(u[:unknown], r.Position.UUID[:])
 		return u, true
 	}
-	for id := range r.player.taken {
+	for _, id := range slices.SortedFunc(maps.Keys(r.player.taken), pageID.compare) {
 		if p, _, ok := preparedXID(r.player.peek(id).bytes); ok && fits(p.UUID) {
 			return p.UUID, true
 		}

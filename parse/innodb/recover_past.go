@@ -235,8 +235,8 @@ func (r *recovery) compareLater() {
 		return
 	}
 	head := make([]byte, offData)
-	for id, lsn := range r.player.past.changes {
-		c := PageLSN{id.number, lsn}
+	for _, id := range slices.SortedFunc(maps.Keys(r.player.past.changes), pageID.compare) {
+		c := PageLSN{id.number, r.player.past.changes[id]}
 		f, at, ok := system.locate(id.number)
 		if id.space != 0 || !ok || f.Name == system.files[0].Name || readFull(f, head, at) != nil {
 			continue

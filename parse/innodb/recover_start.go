@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/binary"
 	"fmt"
+	"maps"
 	"path"
 	"slices"
 	"strconv"
@@ -136,8 +137,8 @@ func undoNumber(file string) (int, bool) {
 // srv_all_undo_tablespaces_open).
 func (r *recovery) openUndo() (open map[uint32]bool, first uint32) {
 	byNumber := map[int]uint32{}
-	for id, s := range r.store.spaces {
-		if n, ok := undoNumber(s.files[0].Name); ok && id != 0 {
+	for _, id := range slices.Sorted(maps.Keys(r.store.spaces)) {
+		if n, ok := undoNumber(r.store.spaces[id].files[0].Name); ok && id != 0 {
 			byNumber[n] = id
 		}
 	}

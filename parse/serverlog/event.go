@@ -183,7 +183,7 @@ func (l *Log) Of(kinds ...Kind) (out []Event) {
 }
 
 // All returns every kept event in the order of the file.
-func (l *Log) All() []Event { return l.Of(slices.Collect(maps.Keys(l.Kinds))...) }
+func (l *Log) All() []Event { return l.Of(slices.Sorted(maps.Keys(l.Kinds))...) }
 
 // LastOf returns the last event of some kinds.
 func (l *Log) LastOf(kinds ...Kind) (Event, bool) {

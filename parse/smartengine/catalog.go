@@ -145,10 +145,10 @@ func (c *catalog) live() []Extent {
 	return out
 }
 
-// point returns the highest sequence of all recovery points.
+// point returns the latest recovery point: by sequence, then by WAL.
 func (c *catalog) point() (p RecoveryPoint) {
 	for _, t := range c.tables {
-		if t.Point.Sequence > p.Sequence {
+		if t.Point.Sequence > 0 && cmp.Or(cmp.Compare(t.Point.Sequence, p.Sequence), cmp.Compare(t.Point.WAL, p.WAL)) > 0 {
 			p = t.Point
 		}
 	}

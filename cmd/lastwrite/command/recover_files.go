@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -52,8 +53,9 @@ func (a *analysis) repaired(ctx context.Context, env Env, c *analyze.Cluster, p 
 		return nil, &exit{ExitUsage, fmt.Errorf("%w\nnothing was kept", err)}
 	}
 	packed, size := map[string][]byte{}, 0
-	for node, paths := range taken(p) {
-		if packed[node], err = pack(os.DirFS(out), paths); err != nil {
+	paths := taken(p)
+	for _, node := range slices.Sorted(maps.Keys(paths)) {
+		if packed[node], err = pack(os.DirFS(out), paths[node]); err != nil {
 			return nil, err
 		}
 		size += len(packed[node])
