@@ -55,6 +55,9 @@ var rules = []rule{
 		"golang.org/x/text", "modernc.org/sqlite",
 	}},
 
+	{dir: "internal/repaired", ours: []string{"repair", "analyze"}},
+	{dir: "internal/verify", ours: []string{"internal", "report", "analyze", "parse"}, forbidden: outside},
+
 	{dir: "internal/schema", ours: []string{"report", "analyze"}, theirs: []string{"github.com/santhosh-tekuri/jsonschema/v6"}},
 
 	{dir: "docs", ours: []string{"docs", "internal/sieve"}, forbidden: outside},

@@ -16,12 +16,11 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/repaired"
 	"github.com/lastwrite/lastwrite/internal/source"
 	"github.com/lastwrite/lastwrite/repair"
 	"github.com/lastwrite/lastwrite/report/phrase"
 )
-
-const notesName = "restore-notes.txt"
 
 // writeNotes adds the notes, the plan and a manifest to a repaired directory.
 // It is written in dir, and will be called out.
@@ -35,8 +34,8 @@ func writeNotes(ctx context.Context, dir, out string, f *repair.File, a *analysi
 		whole[path.Join(s.Node, s.File)] = s.Op == analyze.Copy
 	}
 	return errors.Join(
-		writeNew(filepath.Join(dir, planName), plan.Bytes()),
-		writeNew(filepath.Join(dir, notesName), notesText(f, a, out)),
+		writeNew(filepath.Join(dir, repaired.PlanName), plan.Bytes()),
+		writeNew(filepath.Join(dir, repaired.NotesName), notesText(f, a, out)),
 		writeManifest(ctx, dir, whole))
 }
 
@@ -199,5 +198,5 @@ func writeManifest(ctx context.Context, dir string, whole map[string]bool) error
 	m.Files = slices.DeleteFunc(m.Files, func(f source.ManifestFile) bool { return f.Path == repair.Marker })
 	var b bytes.Buffer
 	_ = m.WriteHashdeep(&b) // memory takes it
-	return os.WriteFile(filepath.Join(dir, manifestName), b.Bytes(), 0o600)
+	return os.WriteFile(filepath.Join(dir, repaired.ManifestName), b.Bytes(), 0o600)
 }

@@ -8,6 +8,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/internal/repaired"
 )
 
 // What repair wrote can be a terabyte, which is read once more: an interrupt
@@ -18,9 +20,9 @@ func TestManifestIsInterrupted(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	assert.ErrorIs(t, writeManifest(ctx, dir, nil), context.Canceled)
-	assert.NoFileExists(t, filepath.Join(dir, manifestName))
+	assert.NoFileExists(t, filepath.Join(dir, repaired.ManifestName))
 	require.NoError(t, writeManifest(t.Context(), dir, nil))
-	assert.FileExists(t, filepath.Join(dir, manifestName))
+	assert.FileExists(t, filepath.Join(dir, repaired.ManifestName))
 }
 
 func TestCommandsNameTheRealPath(t *testing.T) {

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/repaired"
 	"github.com/lastwrite/lastwrite/internal/source"
 	"github.com/lastwrite/lastwrite/parse/paste"
 )
@@ -29,7 +30,7 @@ func unrecognised(in *input) string {
 	switch {
 	case in.tree.Kind() == source.File:
 		return "this text holds no listing of a data directory and no state file" + promisingLine(in)
-	case rebuildPlan(in) != nil:
+	case repaired.RebuildPlan(in.FS()) != nil:
 		return none + "lastwrite repair wrote it for servers that make their data directories themselves: follow restore-notes.txt, and check it with lastwrite verify"
 	case linkIn(in.FS()) != "":
 		return none + linkIn(in.FS()) + ", which is not in it: give that directory, or an archive of it (tar -h follows links)"

@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/repaired"
 	"github.com/lastwrite/lastwrite/repair"
 	"github.com/lastwrite/lastwrite/report/escape"
 )
@@ -126,7 +126,7 @@ func runRepair(ctx context.Context, env Env, planFile string, args []string, o *
 	if len(f.Plan.Steps) == 0 {
 		written = fmt.Sprintf("written to %s: only notes, as this plan makes no directories", escape.Text(o.Out))
 	}
-	fmt.Fprintf(env.Stdout, "%s\n%s\nnext: read %s\n", escape.Text(f.Plan.Title), written, escape.Text(filepath.Join(o.Out, notesName)))
+	fmt.Fprintf(env.Stdout, "%s\n%s\nnext: read %s\n", escape.Text(f.Plan.Title), written, escape.Text(filepath.Join(o.Out, repaired.NotesName)))
 	for _, in := range a.document.Inputs {
 		if !in.Unchanged {
 			return &exit{ExitIncomplete, fmt.Errorf("%s changed while it was read: %s\nmake a copy that nothing writes to, and begin again with lastwrite plan", in.Path, strings.Join(in.Changed, ", "))}
@@ -218,51 +218,17 @@ func keepsPromise(ctx context.Context, env Env, dir string, f *repair.File, o *r
 		return nil, fmt.Errorf("the result could not be analysed: %w", err)
 	}
 	defer a.close()
-	var errs []error
-	for _, p := range f.Plan.Promise {
-		n := a.member(p.Cluster, p.Node)
-		switch {
-		case n == nil:
-			errs = append(errs, fmt.Errorf("%s: the result is no node directory%s", p.Node, of(p.Cluster)))
-		case p.Error != "" && !refusesToLead(&n.Start, p.Error):
-			errs = append(errs, fmt.Errorf("%s: the result%s is to join others, and its start is %s: %s", p.Node, of(p.Cluster), n.Start.Outcome, n.Start.Error))
-		case p.Error == "" && n.Start.Outcome != analyze.Clean && f.Early && p.Kept(n.Position):
-			unforeseen = append(unforeseen, fmt.Sprintf("%s holds what the plan promised, but its server %s: %s", p.Node, n.Start.Outcome, n.Start.Error))
-		case p.Error == "" && n.Start.Outcome != analyze.Clean:
-			errs = append(errs, fmt.Errorf("%s: the result%s %s instead of starting: %s", p.Node, of(p.Cluster), n.Start.Outcome, n.Start.Error))
-		case !p.Kept(n.Position):
-			errs = append(errs, fmt.Errorf("%s: the result%s reaches %s, the plan promised %s", p.Node, of(p.Cluster), prose.Place(n.Position.Term, n.Position.Index), prose.Place(p.Term, p.Index)))
-		}
-	}
-	return unforeseen, errors.Join(errs...)
+	return repaired.CheckPostconditions(f, a.result.Clusters)
 }
 
-// refusesToLead reports whether a start ends because the node is to join others,
-// as a plan promised. The words of the refusal may have changed since.
-func refusesToLead(s *analyze.Start, promised string) bool {
-	return s.Outcome == analyze.Refuses && len(s.Others) == 0 && (s.Joins || s.Error == promised)
-}
-
-// of names the cluster of a promise, if it is about one of several.
-func of(cluster string) string {
-	if cluster == "" {
-		return ""
-	}
-	return " in cluster " + cluster
-}
-
-// member finds a node by its name in the cluster of that name, or in any if
-// cluster is "".
-func (a *analysis) member(cluster, name string) *analyze.Node {
+// node finds a node of the result by its name.
+func (a *analysis) node(name string) *analyze.Node {
 	for _, c := range slices.Concat(a.result.Clusters, a.others) {
 		for _, n := range c.Nodes {
-			if n.Name == name && (cluster == "" || c.Name == cluster) {
+			if n.Name == name {
 				return n
 			}
 		}
 	}
 	return nil
 }
-
-// node finds a node of the result by its name.
-func (a *analysis) node(name string) *analyze.Node { return a.member("", name) }

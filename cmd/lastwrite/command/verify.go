@@ -15,11 +15,9 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/source"
-	"github.com/lastwrite/lastwrite/parse"
+	"github.com/lastwrite/lastwrite/internal/verify"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/escape"
-	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
 type verifyOptions struct {
@@ -66,37 +64,6 @@ could be read, or there is no node directory; 130: interrupted.`,
 	return cmd
 }
 
-// A verification is what verify prints.
-type verification struct {
-	Schema     string         `json:"schema"`
-	Tool       report.Tool    `json:"tool"`
-	Restorable bool           `json:"restorable"` // all of it, and the files are those of the manifest
-	Nodes      []verifiedNode `json:"nodes"`
-	Files      []wrongFile    `json:"files"`    // that are not as a manifest says
-	Compared   int            `json:"compared"` // files of manifests
-	Notes      []report.Note  `json:"notes"`
-}
-
-type verifiedNode struct {
-	Name       string              `json:"name"`
-	Path       string              `json:"path"`
-	System     string              `json:"system"`
-	Product    string              `json:"product"`
-	Restorable bool                `json:"restorable"`
-	Position   string              `json:"position"`
-	How        string              `json:"how"` // what it takes to restore it, or why that is not possible
-	Problems   []problem           `json:"problems"`
-	Checked    []analyze.FileCheck `json:"checked"` // with --deep
-
-	live bool // the files are those of a server that was not shut down
-}
-
-// A problem is a finding that keeps a directory from being restored whole.
-type problem struct {
-	ID     string `json:"id"`
-	Detail string `json:"detail"`
-}
-
 func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) error {
 	if (o.Manifest != "" || o.Write != "") && len(args) != 1 {
 		return usage("a manifest belongs to one directory, and %d are given", len(args))
@@ -117,14 +84,7 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 			return err
 		}
 	}
-	v := &verification{Schema: "lastwrite.verify/1", Tool: reportTool(), Restorable: true}
-	for i := range a.result.Clusters {
-		c := &a.result.Clusters[i]
-		for _, n := range c.Nodes {
-			v.Nodes = append(v.Nodes, verifyNode(c, n))
-			v.Restorable = v.Restorable && v.Nodes[len(v.Nodes)-1].Restorable
-		}
-	}
+	v := verify.Clusters(reportTool(), a.result.Clusters)
 	if err := a.verifyRebuilds(ctx, v); err != nil {
 		return err
 	}
@@ -138,8 +98,8 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 			return &exit{ExitUsage, err}
 		}
 		defer f.Close()
-		if err := v.compare(o.Manifest, f, a.inputs[0].manifest); err != nil {
-			return err
+		if err := v.CompareManifest(f, a.inputs[0].manifest); err != nil {
+			return usage("%s: %w", o.Manifest, err)
 		}
 	}
 	if o.Write != "" {
@@ -151,9 +111,8 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 			return err
 		}
 	}
-	v.Restorable = v.Restorable && len(v.Files) == 0
 	v = report.Complete(v)
-	if err := o.writeEither(env, v, func(w io.Writer) { v.text(env, w) }); err != nil {
+	if err := o.writeEither(env, v, func(w io.Writer) { printVerification(env, w, v) }); err != nil {
 		return err
 	}
 	if err := a.status("never"); err != nil {
@@ -165,70 +124,8 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 	return nil
 }
 
-// verifyNode tells whether a directory can be restored with all that it holds:
-// it starts as it is, a plan needs no more than an edit, or it joins another of
-// the given ones that can.
-func verifyNode(c *analyze.Cluster, n *analyze.Node) verifiedNode {
-	v := verifiedNode{Name: n.Name, Path: n.Path, System: n.System, Product: n.Product, Position: phrase.Position(c, n), Checked: n.Checked, live: n.Live}
-	how, ok := restores(c, n)
-	if n.Start.Joins && n.Start.Outcome == analyze.Unknown {
-		how, ok = "an arbitrator: it holds no data", true
-	} else if !ok && n.Start.Joins && slices.ContainsFunc(c.Nodes, func(o *analyze.Node) bool { _, ok := restores(c, o); return o != n && ok }) {
-		how, ok = "joins the others once one of them runs", len(problemsOf(c, n)) == 0
-	}
-	for _, f := range n.Checked { // a start mends some damage, and a plan does not know of the rest
-		if f.Mended < max(f.Damaged, 1) && slices.ContainsFunc(n.Damage, func(d parse.Damage) bool { return d.File == f.File }) {
-			how, ok = "tables are damaged", false
-		}
-	}
-	if ok && n.Gaps { // what a plan does without them is no proof that the copy is good
-		how, ok = "files are missing; "+how, false
-	}
-	if !ok {
-		v.Problems = problemsOf(c, n)
-	}
-	v.How, v.Restorable = how, ok
-	return v
-}
-
-func problemsOf(c *analyze.Cluster, n *analyze.Node) (out []problem) {
-	for _, f := range c.Findings {
-		if f.Node == n.Name && f.Severity == analyze.Error {
-			out = append(out, problem{f.ID, f.Detail})
-		}
-	}
-	return out
-}
-
-// restores tells whether a directory can be restored alone.
-func restores(c *analyze.Cluster, n *analyze.Node) (how string, ok bool) {
-	whole := n.Start.Outcome == analyze.Clean && len(problemsOf(c, n)) == 0
-	if whole && len(c.Nodes) > 1 {
-		return "starts with everything it holds", true
-	}
-	for _, p := range c.Plans {
-		loses := slices.ContainsFunc(p.Loses, func(l analyze.Loss) bool {
-			here := l.Node == n.Name || l.Node == ""
-			return here && (l.Entries > 0 || p.Unproven == "" || n.Start.Outcome == analyze.Refuses)
-		})
-		little := n.Start.Outcome == analyze.Clean || p.Kind == analyze.Begin || p.Kind == analyze.Edit
-		if p.Base == n.Name && !loses && little {
-			return "can be restored: " + p.Title, true
-		}
-	}
-	if whole {
-		return "starts with everything it holds", true
-	}
-	how = map[analyze.Outcome]string{
-		analyze.Clean: "starts, but not with everything or not alone", analyze.Discards: "starts, and silently drops data",
-		analyze.Refuses: "does not start", analyze.Crashes: "crashes", analyze.Hangs: "hangs", analyze.Unknown: "it is not known whether it starts",
-	}[n.Start.Outcome]
-	how += prose.If(n.Start.Error != "", ": %s", n.Start.Error)
-	return how, false
-}
-
-// text prints the verification, one line a node and what is wrong with it.
-func (v *verification) text(env Env, w io.Writer) {
+// printVerification prints the verification, one line a node and what is wrong with it.
+func printVerification(env Env, w io.Writer, v *verify.Result) {
 	word := map[bool]string{true: "good", false: "BAD "}
 	for _, n := range v.Nodes {
 		fmt.Fprint(w, foldedFor(env, fmt.Sprintf("%s  %s  %s  ", word[n.Restorable], escape.Text(n.Name), escape.Text(n.Position)), escape.Text(n.How)))
@@ -237,9 +134,9 @@ func (v *verification) text(env Env, w io.Writer) {
 		}
 		pages(printer{w}, n.Checked)
 	}
-	live := lists.Where(v.Nodes, func(n verifiedNode) bool { return n.Restorable && n.live })
+	live := lists.Where(v.Nodes, func(n verify.Node) bool { return n.Restorable && n.Live })
 	if len(live) > 0 {
-		names := lists.Map(live, func(n verifiedNode) string { return escape.Text(n.Name) })
+		names := lists.Map(live, func(n verify.Node) string { return escape.Text(n.Name) })
 		fmt.Fprint(w, foldedFor(env, "note  ", prose.Join(names)+": not shut down. Good if all files are of one moment: of a host that is down, or of a snapshot. Files that were copied one by one while the server ran are no backup, even if nothing shows."))
 	}
 	for _, n := range v.Notes {
@@ -274,39 +171,4 @@ func pages(p printer, checked []analyze.FileCheck) {
 	if len(checked) > 0 {
 		p.line("      %s, %s checked: %s", prose.Count(len(checked), "file"), prose.Count(total, "page"), strings.Join(parts, ", "))
 	}
-}
-
-// A wrongFile is not as a manifest says.
-type wrongFile struct {
-	Path    string `json:"path"`
-	Problem string `json:"problem"`
-}
-
-// compare adds what differs between a manifest file and a tree.
-func (v *verification) compare(name string, f io.Reader, have *source.Manifest) error {
-	want, err := source.ReadHashdeep(f)
-	if err != nil {
-		return usage("%s: %w", name, err)
-	}
-	v.Compared += len(want)
-	files := map[string]source.ManifestFile{}
-	for _, x := range have.Files {
-		files[x.Path] = x
-	}
-	for _, w := range want {
-		x, ok := files[w.Path]
-		switch {
-		case !ok:
-			v.Files = append(v.Files, wrongFile{w.Path, "is in the manifest and not here"})
-		case x.Size != w.Size || w.Digest() != "" && x.SHA256 != w.SHA256:
-			v.Files = append(v.Files, wrongFile{w.Path, "is not what the manifest says"})
-		}
-		delete(files, w.Path)
-	}
-	for _, x := range have.Files {
-		if _, left := files[x.Path]; left && x.Path != manifestName {
-			v.Files = append(v.Files, wrongFile{x.Path, "is here and not in the manifest"})
-		}
-	}
-	return nil
 }

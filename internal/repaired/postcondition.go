@@ -1,0 +1,52 @@
+package repaired
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/repair"
+)
+
+// CheckPostconditions compares the analysis of the directories that a repair wrote with
+// its plan. Startup failures that a plan of version 1 could not predict are warnings.
+func CheckPostconditions(f *repair.File, clusters []analyze.Cluster) (warnings []string, err error) {
+	var errs []error
+	for _, p := range f.Plan.Promise {
+		n := findNode(clusters, p)
+		inCluster := prose.If(p.Cluster != "", " in cluster %s", p.Cluster)
+		subject := p.Node + ": the result" + inCluster
+		switch {
+		case n == nil:
+			errs = append(errs, fmt.Errorf("%s: the result is no node directory%s", p.Node, inCluster))
+		case p.Error != "" && !refusesToBootstrap(&n.Start, p.Error):
+			errs = append(errs, fmt.Errorf("%s is to join others, and its start is %s: %s", subject, n.Start.Outcome, n.Start.Error))
+		case p.Error == "" && n.Start.Outcome != analyze.Clean && f.Early && p.Kept(n.Position):
+			warnings = append(warnings, fmt.Sprintf("%s holds what the plan promised, but its server %s: %s", p.Node, n.Start.Outcome, n.Start.Error))
+		case p.Error == "" && n.Start.Outcome != analyze.Clean:
+			errs = append(errs, fmt.Errorf("%s %s instead of starting: %s", subject, n.Start.Outcome, n.Start.Error))
+		case !p.Kept(n.Position):
+			errs = append(errs, fmt.Errorf("%s reaches %s, the plan promised %s", subject, prose.Place(n.Position.Term, n.Position.Index), prose.Place(p.Term, p.Index)))
+		}
+	}
+	return warnings, errors.Join(errs...)
+}
+
+// refusesToBootstrap reports whether a start fails only because the node has to join
+// others, as planned. The error message may have changed since the plan was made.
+func refusesToBootstrap(s *analyze.Start, plannedError string) bool {
+	return s.Outcome == analyze.Refuses && len(s.Others) == 0 && (s.Joins || s.Error == plannedError)
+}
+
+// findNode returns the node that a postcondition is about, nil if there is none.
+func findNode(clusters []analyze.Cluster, p analyze.Promise) *analyze.Node {
+	for _, c := range clusters {
+		for _, n := range c.Nodes {
+			if n.Name == p.Node && (p.Cluster == "" || c.Name == p.Cluster) {
+				return n
+			}
+		}
+	}
+	return nil
+}

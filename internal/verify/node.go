@@ -1,0 +1,111 @@
+package verify
+
+import (
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/parse"
+	"github.com/lastwrite/lastwrite/report/phrase"
+)
+
+// A Node is the verdict on one directory.
+type Node struct {
+	Name       string              `json:"name"`
+	Path       string              `json:"path"`
+	System     string              `json:"system"`
+	Product    string              `json:"product"`
+	Restorable bool                `json:"restorable"`
+	Position   string              `json:"position"`
+	How        string              `json:"how"` // how to restore it, or why that is not possible
+	Problems   []Problem           `json:"problems"`
+	Checked    []analyze.FileCheck `json:"checked"` // with --deep
+	Live       bool                `json:"-"`       // the server was not shut down
+}
+
+// A Problem is a finding that prevents a complete restore.
+type Problem struct {
+	ID     string `json:"id"`
+	Detail string `json:"detail"`
+}
+
+// verifyNode decides whether a directory can be restored with all its data: it
+// starts as it is, a plan needs at most an edit, or it joins another provided
+// node that can be restored.
+func verifyNode(c *analyze.Cluster, n *analyze.Node) Node {
+	how, ok := restoresAlone(c, n)
+	if n.Start.Joins && n.Start.Outcome == analyze.Unknown {
+		how, ok = "an arbitrator: it holds no data", true
+	} else if !ok && n.Start.Joins && hasRestorablePeer(c, n) {
+		how, ok = "joins the others once one of them runs", len(errorFindings(c, n)) == 0
+	}
+	if hasUnrepairedPages(n) {
+		how, ok = "tables are damaged", false
+	}
+	if ok && n.Gaps { // a plan that works without the files does not prove that the copy is good
+		how, ok = "files are missing; "+how, false
+	}
+	v := Node{
+		Name: n.Name, Path: n.Path, System: n.System, Product: n.Product, Position: phrase.Position(c, n),
+		Restorable: ok, How: how, Checked: n.Checked, Live: n.Live,
+	}
+	if !ok {
+		v.Problems = errorFindings(c, n)
+	}
+	return v
+}
+
+func hasRestorablePeer(c *analyze.Cluster, n *analyze.Node) bool {
+	return slices.ContainsFunc(c.Nodes, func(peer *analyze.Node) bool {
+		_, ok := restoresAlone(c, peer)
+		return peer != n && ok
+	})
+}
+
+// hasUnrepairedPages reports whether the deep check found damage that crash recovery does not repair.
+func hasUnrepairedPages(n *analyze.Node) bool {
+	return slices.ContainsFunc(n.Checked, func(f analyze.FileCheck) bool {
+		return f.Mended < max(f.Damaged, 1) && slices.ContainsFunc(n.Damage, func(d parse.Damage) bool { return d.File == f.File })
+	})
+}
+
+func errorFindings(c *analyze.Cluster, n *analyze.Node) (out []Problem) {
+	for _, f := range c.Findings {
+		if f.Node == n.Name && f.Severity == analyze.Error {
+			out = append(out, Problem{f.ID, f.Detail})
+		}
+	}
+	return out
+}
+
+// restoresAlone reports whether a directory can be restored without another node.
+func restoresAlone(c *analyze.Cluster, n *analyze.Node) (how string, ok bool) {
+	const startsIntact = "starts with everything it holds"
+	intact := n.Start.Outcome == analyze.Clean && len(errorFindings(c, n)) == 0
+	if intact && len(c.Nodes) > 1 {
+		return startsIntact, true
+	}
+	for i := range c.Plans {
+		p := &c.Plans[i]
+		needsAtMostEdit := n.Start.Outcome == analyze.Clean || p.Kind == analyze.Begin || p.Kind == analyze.Edit
+		if p.Base == n.Name && !losesDataOf(p, n) && needsAtMostEdit {
+			return "can be restored: " + p.Title, true
+		}
+	}
+	if intact {
+		return startsIntact, true
+	}
+	how = map[analyze.Outcome]string{
+		analyze.Clean: "starts, but not with everything or not alone", analyze.Discards: "starts, and silently drops data",
+		analyze.Refuses: "does not start", analyze.Crashes: "crashes", analyze.Hangs: "hangs", analyze.Unknown: "it is not known whether it starts",
+	}[n.Start.Outcome]
+	return how + prose.If(n.Start.Error != "", ": %s", n.Start.Error), false
+}
+
+// losesDataOf reports whether a plan discards data that the directory holds.
+func losesDataOf(p *analyze.Plan, n *analyze.Node) bool {
+	return slices.ContainsFunc(p.Loses, func(l analyze.Loss) bool {
+		here := l.Node == n.Name || l.Node == ""
+		return here && (l.Entries > 0 || p.Unproven == "" || n.Start.Outcome == analyze.Refuses)
+	})
+}
