@@ -20,7 +20,7 @@ import (
 // inputPath returns the path of the input that contains a node, "" if its files are not on this machine.
 func Recognize(c *analyze.Cluster, inputPath func(*analyze.Node) string) {
 	output, f := producingPlan(c, inputPath)
-	if f == nil {
+	if f == nil || hasUndisclosedLoss(c, &f.Plan) {
 		return
 	}
 	names := lists.Map(c.Nodes, func(n *analyze.Node) string { return n.Name })
@@ -28,10 +28,16 @@ func Recognize(c *analyze.Cluster, inputPath func(*analyze.Node) string) {
 	c.Plans = []analyze.Plan{{
 		ID: "put-in-place", Kind: analyze.Fine, Base: c.Verdict.Recommended,
 		Title: fmt.Sprintf("These copies are good. Put %s in place as %s says", prose.Join(names), NotesName),
-		Loses: f.Plan.Loses, Unproven: f.Plan.Unproven, Warnings: []string{},
+		Loses: f.Plan.Loses, Unproven: f.Plan.Unproven, Provided: f.Plan.Provided, Warnings: []string{},
 		Commands: []analyze.Command{recovery.ReadNotes(filepath.Join(output, NotesName))},
 	}}
 	c.Verdict.Provisional, c.Verdict.Missing = false, []string{}
+}
+
+// hasUndisclosedLoss reports whether a copy has damage of unknown cost although the stored
+// plan proved its losses. The copy was damaged later, so the gate's current plans apply.
+func hasUndisclosedLoss(c *analyze.Cluster, stored *analyze.Plan) bool {
+	return stored.Unproven == "" && slices.ContainsFunc(c.Findings, func(f analyze.Finding) bool { return f.Node != "" && f.Impact.LossUnknown != "" })
 }
 
 // producingPlan returns the plan that produced all directories of a cluster, and the output

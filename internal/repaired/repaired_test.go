@@ -93,6 +93,19 @@ func TestRecognize(t *testing.T) {
 	}
 }
 
+func TestRecognizeKeepsTheLossStatementTrue(t *testing.T) {
+	output := writeOutput(t, analyze.Plan{Promise: []analyze.Promise{{Node: "n1"}}, Provided: "there were no other members"})
+	recognize := func(findings ...analyze.Finding) []analyze.Plan {
+		c := &analyze.Cluster{Nodes: []*analyze.Node{{Name: "n1", Dir: "n1"}}, Findings: findings}
+		repaired.Recognize(c, func(*analyze.Node) string { return output })
+		return c.Plans
+	}
+	plans := recognize()
+	require.Len(t, plans, 1)
+	assert.Equal(t, "there were no other members", plans[0].Provided)
+	assert.Empty(t, recognize(analyze.Finding{Node: "n1", Impact: analyze.Impact{LossUnknown: "a table is corrupt"}}))
+}
+
 func TestRebuildPlan(t *testing.T) {
 	rebuild := writeOutput(t, analyze.Plan{})
 	copies := writeOutput(t, analyze.Plan{Promise: []analyze.Promise{{Node: "n1"}}})
