@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
@@ -55,9 +56,6 @@ func (g *comparison) newest(list []*model) (best []*model, why string) {
 		if m.Condition == backwards && m.Span.Known && m.Span.Lower > g.reach[best[0]].Lower {
 			return nil, fmt.Sprintf("%s reaches further than every sound node, but its redo log is damaged, so that its data cannot be trusted.", m.name())
 		}
-	}
-	if slices.ContainsFunc(best, func(m *model) bool { return !m.holed() }) {
-		best = slices.DeleteFunc(best, (*model).holed)
 	}
 	best = g.withOwnWrites(g.whole(best))
 	slices.SortStableFunc(best, g.prefer)
@@ -117,16 +115,15 @@ func (g *comparison) certain(m *model, list []*model) bool {
 }
 
 // prefer orders equals: a server that can open the directory, one that lost
-// nothing below its position, a state file that tells the truth, a
+// nothing below its position, one that no check demotes, a state file that tells the truth, a
 // safe_to_bootstrap that can be believed, a clean stop, the cache that reaches
 // back furthest.
 func (g *comparison) prefer(a, b *model) int {
 	return cmp.Or(
 		cmp.Compare(rank.Int(a.stuck()), rank.Int(b.stuck())),
-		cmp.Compare(rank.Int(a.holed()), rank.Int(b.holed())),
-		cmp.Compare(rank.Int(a.undoLost()), rank.Int(b.undoLost())),
+		cmp.Compare(rank.Int(a.hasLostData()), rank.Int(b.hasLostData())),
+		cmp.Compare(rank.Int(a.Problems.Has(check.Demoted)), rank.Int(b.Problems.Has(check.Demoted))),
 		cmp.Compare(rank.Int(a.Condition != sound), rank.Int(b.Condition != sound)),
-		cmp.Compare(rank.Int(a.Engine.Broken), rank.Int(b.Engine.Broken)),
 		cmp.Compare(rank.Int(!a.saysLast()), rank.Int(!b.saysLast())),
 		cmp.Compare(rank.Int(!a.clean()), rank.Int(!b.clean())),
 		cmp.Compare(a.serves(a.Span.Lower), b.serves(b.Span.Lower)),
@@ -214,7 +211,7 @@ func (g *comparison) reason(best, all []*model, v analyze.Verdict) string {
 	case len(all) > len(best):
 		next := uint64(0)
 		for _, m := range all {
-			if !slices.Contains(best, m) && (!m.holed() || g.reach[m].Upper < top.Lower) {
+			if !slices.Contains(best, m) && (len(m.holes()) == 0 || g.reach[m].Upper < top.Lower) {
 				next = max(next, g.reach[m].Upper)
 			}
 		}
@@ -226,7 +223,7 @@ func (g *comparison) reason(best, all []*model, v analyze.Verdict) string {
 		}
 	}
 	for _, m := range all {
-		if m.holed() && g.reach[m].Upper >= top.Lower {
+		if len(m.holes()) > 0 && g.reach[m].Upper >= top.Lower {
 			text += fmt.Sprintf("; %s lacks %s below its position", m.name(), prose.Places("seqno", m.holes()))
 		}
 	}

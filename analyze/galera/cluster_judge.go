@@ -26,8 +26,8 @@ type roster struct {
 	nodes   []*model // those that are no arbitrators
 }
 
-// A comparison knows how the data of any two nodes compares. Nothing changes a
-// directory after it.
+// A comparison knows how the data of any two nodes compares. The node checks run
+// on it.
 type comparison struct {
 	roster
 	relations map[[2]*model]relation
@@ -38,7 +38,7 @@ type comparison struct {
 // A group is a cluster that was judged.
 type group struct {
 	comparison
-	analyze.Findings
+	clusters  int // in the whole run
 	histories []history
 	missing   []peer
 	verdict   analyze.Verdict
@@ -151,14 +151,6 @@ func (m *model) sharesPeer(o *model) bool {
 	})
 }
 
-// judge takes a cluster through its stages.
-func (g roster) judge() *group {
-	g.shareProduct()
-	c := g.compared()
-	missing := c.notGiven()
-	return &group{comparison: c, histories: c.formHistories(), missing: missing, verdict: c.decide(missing)}
-}
-
 // compared compares every node with every other, and finishes each of them with what
 // that tells.
 func (g roster) compared() comparison {
@@ -172,7 +164,6 @@ func (g roster) compared() comparison {
 	}
 	for _, m := range g.all {
 		m.Node.Position = m.position()
-		m.Node.Start = m.start()
 		m.Node.Identity = m.identity()
 		m.Node.Names = m.names()
 		m.Node.Gaps = m.gaps()

@@ -283,8 +283,7 @@ func TestStart(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			test.node.judge()
-			s := test.node.start()
+			s := judged(t, analyze.Options{}, test.node)[0].Nodes[0].Start
 			assert.Equal(t, test.outcome, s.Outcome)
 			assert.Equal(t, test.error, s.Error)
 			assert.Equal(t, test.new, test.node.newHistory())

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
@@ -56,21 +57,16 @@ func unnumbered(m *model) bool {
 // the others waited for ever.
 func (g *group) restores(r restore) bool {
 	data := lists.Where(r.Nodes, func(m *model) bool { return !m.Arbitrator })
-	if len(data) == 0 || !g.verdict.Decided || len(lists.Where(data, g.comesBack)) < len(data) {
+	if len(data) == 0 || !g.verdict.Decided || len(lists.Where(data, comesBack)) < len(data) {
 		return false
 	}
 	return len(r.Missing) == 0 && slices.ContainsFunc(r.Nodes, func(m *model) bool { return slices.Contains(g.verdict.MostRecent, m.name()) })
 }
 
-// comesBack reports whether a node starts as a member of its saved view, with all
-// that it had.
-func (g *group) comesBack(m *model) bool {
-	recovers := m.Layout.Server.Provider.PCRecovery
-	starts := m.Condition == sound && m.refusal() == "" && !m.forgets()
-	intact := !m.torn() && len(m.Lost) == 0 && !m.holed()
-	whole := intact && !m.contradicted() && !g.wroteAlone(m)
-	joins := !m.alone() && !m.unfit() && (recovers.V || !recovers.Set)
-	return starts && whole && joins && m.aside() == ""
+// comesBack reports whether a node starts as it is, as a member of its saved view and
+// with all that it had.
+func comesBack(m *model) bool {
+	return m.Condition == sound && !m.Problems.Has(check.BlocksStart|check.NeedsFix|check.NeedsResync|check.NeedsStateFile)
 }
 
 // waitsFor are the arbitrators of the newest saved view, where nobody else is

@@ -110,18 +110,18 @@ func (m *model) cutTables() []string {
 	})
 }
 
-// whole returns the nodes to prefer to best where all of these have lost tables:
-// those that lack no transaction of them and no table.
+// whole returns the nodes to prefer to best where all of these have lost data:
+// the intact ones that lack none of their transactions.
 func (g *comparison) whole(best []*model) []*model {
-	if slices.ContainsFunc(best, func(m *model) bool { return len(m.Lost) == 0 }) {
-		return slices.DeleteFunc(best, func(m *model) bool { return len(m.Lost) > 0 })
+	if slices.ContainsFunc(best, func(m *model) bool { return !m.hasLostData() }) {
+		return slices.DeleteFunc(best, (*model).hasLostData)
 	}
 	top := best[0]
 	out := slices.DeleteFunc(g.usable(), func(m *model) bool {
 		if m.UUID != top.UUID || g.conflict(m, top) {
 			return true
 		}
-		if len(m.Lost) > 0 || !m.Span.Exact() || m.stuck() {
+		if m.hasLostData() || !m.Span.Exact() || m.stuck() {
 			return true
 		}
 		return m.Span.Upper < g.reach[top].Lower && g.itemise(top, m.Span.Upper+1, g.reach[top].Lower).mayHold()

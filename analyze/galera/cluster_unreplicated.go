@@ -66,16 +66,3 @@ func (g *comparison) withOwnWrites(best []*model) []*model {
 func (m *model) strayLoss() analyze.Loss {
 	return analyze.Loss{Node: m.name(), Text: "what it wrote without replication (" + m.Log.Unreplicated.amount() + "), which no other node has"}
 }
-
-func (g *group) strayFindings(m *model) {
-	if !g.wroteAlone(m) {
-		return
-	}
-	u := m.Log.Unreplicated
-	text := "The other nodes lack these writes."
-	if lacking := names(lists.Where(g.usable(), func(o *model) bool { return g.missesWritesOf(o, m) })); len(lacking) > 0 {
-		text = fmt.Sprintf("%s %s these writes.", prose.Join(lacking), prose.Verb(len(lacking), "lacks", "lack"))
-	}
-	g.Add("LWG069", m.name(), m.at(u.Span, u.Quote), "%s %s without replication: it served on %s without Galera (wsrep_on=OFF, or no provider), and took %s. %s No position shows them, so an incremental transfer would leave the nodes different for good. Continue from %s, and give every other node a full state transfer.",
-		m.name(), u.wrote(), u.Time.Format("2006-01-02 15:04"), u.amount(), text, m.name())
-}

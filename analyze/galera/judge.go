@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 )
 
@@ -23,7 +24,7 @@ func (System) Judge(ctx context.Context, nodes []*analyze.Node, o analyze.Option
 		if err := cmp.Or(ctx.Err(), analyze.Comparable(lists.Map(g.all, func(m *model) *analyze.Node { return m.Node }))); err != nil {
 			return nil, err
 		}
-		clusters = append(clusters, g.judge().cluster(len(found)))
+		clusters = append(clusters, g.judge(len(found)).cluster())
 	}
 	slices.SortStableFunc(clusters, func(a, b analyze.Cluster) int {
 		return cmp.Or(-cmp.Compare(len(a.Nodes), len(b.Nodes)), cmp.Compare(a.Nodes[0].Name, b.Nodes[0].Name))
@@ -31,17 +32,32 @@ func (System) Judge(ctx context.Context, nodes []*analyze.Node, o analyze.Option
 	return clusters, nil
 }
 
-// cluster makes the cluster of the report. clusters is how many were found.
-func (g *group) cluster(clusters int) analyze.Cluster {
+// judge takes a cluster through its stages: compare the nodes, check each, decide.
+// clusters is how many were found.
+func (g roster) judge(clusters int) *group {
+	g.shareProduct()
+	c := g.compared()
+	for _, m := range c.nodes {
+		m.Problems = check.RunNode(nodeChecks, &c, m)
+	}
+	for _, m := range c.all {
+		m.Node.Start = m.start()
+	}
+	missing := c.notGiven()
+	return &group{comparison: c, clusters: clusters, histories: c.formHistories(), missing: missing, verdict: c.decide(missing)}
+}
+
+// cluster runs the cluster checks and the plans, and makes the cluster of the report.
+func (g *group) cluster() analyze.Cluster {
 	for _, m := range g.all {
 		m.Node.Facts = g.facts(m)
 		m.Node.Member = g.member(m)
 		m.Node.Lacks = g.lacks(m)
 		m.draw(g)
 	}
-	g.report(clusters)
+	problems := append(analyze.Gather(g.nodes, func(m *model) []check.Problem { return m.Problems }), check.RunCluster(clusterChecks, g)...)
 	products := slices.Sorted(slices.Values(lists.Distinct(g.nodes, func(m *model) string { return m.Node.Product })))
-	c := analyze.Cluster{System: "galera", Name: g.name(), Product: cmp.Or(strings.Join(products, ", "), "garbd"), Verdict: g.verdict, Findings: g.Found, Timeline: g.timeline(), Parted: g.parted()}
+	c := analyze.Cluster{System: "galera", Name: g.name(), Product: cmp.Or(strings.Join(products, ", "), "garbd"), Verdict: g.verdict, Findings: check.Problems(problems).Findings(), Timeline: g.timeline(), Parted: g.parted()}
 	c.Nodes = lists.Map(g.all, func(m *model) *analyze.Node { return m.Node })
 	c.Histories = lists.Map(g.histories, func(h history) analyze.History {
 		return analyze.History{ID: h.ID, Nodes: names(h.Nodes), Ranking: g.ranking(h)}

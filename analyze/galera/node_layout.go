@@ -289,12 +289,3 @@ func (l *layout) findRemote(fsys fs.FS) {
 		return nil
 	})
 }
-
-// alone reports whether every start of the node makes a cluster of its own,
-// whatever the others do.
-func (m *model) alone() bool {
-	s := m.Layout.Server
-	nobodyToAsk := s.ClusterAddress.V.Scheme == "gcomm" && len(s.ClusterAddress.V.Members) == 0
-	toldTo := s.WsrepNewCluster.V || s.Provider.PCBootstrap.V || len(m.Layout.Boots) > 0
-	return nobodyToAsk || toldTo
-}

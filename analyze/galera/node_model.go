@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/innodb"
@@ -61,6 +62,7 @@ type model struct {
 	UUID      galera.UUID // of the history that the data belongs to, zero if none
 	Lost      []string    // tablespaces that are gone or empty here, and that another node has
 	Span      bounds
+	Problems  check.Problems // of the node checks
 }
 
 // A change is a change of the configuration: who is a member from here on.
@@ -235,3 +237,18 @@ type failedTransfer struct {
 	// 0 if that was not the reason.
 	Missing int64
 }
+
+// refusal is the error that ends a start which the provider allows, "" if there is none.
+func (m *model) refusal() string {
+	if why := m.Problems.Refusal(); why != "" || m.hasPrivileges() {
+		return why
+	}
+	return noPrivileges // of an empty or incomplete directory, which has its own finding
+}
+
+// stuck reports whether no repair in place makes the server start.
+func (m *model) stuck() bool { return m.Problems.Has(check.BlocksStart) }
+
+// hasLostData reports whether the node lacks data that its position counts. An older
+// node that is intact is then worth a second plan.
+func (m *model) hasLostData() bool { return len(m.Problems.Losses()) > 0 }

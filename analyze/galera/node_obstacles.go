@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
-	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -34,9 +33,30 @@ type obstacle struct {
 // about transactions that were prepared when the server died.
 func (o obstacle) ofBinlog() bool { return o.Index != "" || o.Absent && len(o.Without) > 0 }
 
-// mendable reports whether a small change makes the server start.
-func (o obstacle) mendable() bool {
-	return o.Without != nil || o.Like != "" || o.From != "" || o.Option != ""
+// An obstacleKind selects the check that describes an obstacle.
+type obstacleKind int
+
+const (
+	startupFile obstacleKind = iota // damaged or missing
+	wrongOwner
+	movedFile
+	wrongOption
+)
+
+func (o obstacle) kind() obstacleKind {
+	switch {
+	case o.Like != "" || o.Tree:
+		return wrongOwner
+	case o.From != "":
+		return movedFile
+	case o.Option != "":
+		return wrongOption
+	}
+	return startupFile
+}
+
+func (m *model) obstacles(kind obstacleKind) []obstacle {
+	return lists.Where(m.Obstacles, func(o obstacle) bool { return o.kind() == kind })
 }
 
 // findObstacles looks at the beginnings of the files that a start needs beside
@@ -148,23 +168,6 @@ const (
 	// coordinatorPage divides the size of tc.log (sql/log.cc TC_LOG_MMAP::open).
 	coordinatorPage = 4096
 )
-
-// refusal is what ends a start that the provider allows, "" if nothing does.
-func (m *model) refusal() string {
-	why := cmp.Or(m.Engine.Refusal, m.outdated())
-	why = cmp.Or(why, lists.First(m.Obstacles, func(o obstacle) bool { return o.Error != "" }).Error)
-	if why == "" && !m.hasPrivileges() {
-		why = noPrivileges
-	}
-	return why
-}
-
-// stuck reports whether no change of small files makes the server start, and no
-// files of tables that somebody puts back.
-func (m *model) stuck() bool {
-	refuses := m.Engine.Refusal != "" && !m.Engine.NeedsTables
-	return refuses || m.torn() || !m.hasPrivileges() || slices.ContainsFunc(m.Obstacles, func(o obstacle) bool { return !o.mendable() })
-}
 
 func (m *model) inTheWay() []string {
 	names := analyze.Gather(m.Obstacles, func(o obstacle) []string { return o.Without })

@@ -68,12 +68,5 @@ func (m *model) fits(ctx context.Context, f *engineFiles, o innodb.Options, r *i
 	return with, nil
 }
 
-// unfit reports whether an option has to be changed before the node can start as a
-// member with its own position.
-func (m *model) unfit() bool {
-	s := m.Layout.Server
-	return s.WsrepStartPosition.Set || s.WsrepRecover.V || s.ForceRecovery.V > 0 || m.switchedOff()
-}
-
 // switchedOff reports whether the option file keeps the server out of the cluster.
 func (m *model) switchedOff() bool { return m.Layout.Server.WsrepOn.Set && !m.Layout.Server.WsrepOn.V }

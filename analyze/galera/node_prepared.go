@@ -196,6 +196,3 @@ func (m *model) holes() []uint64 {
 		return ok && (e.Type() != galera.WriteSetAction || e.Skipped() || e.TOI())
 	})
 }
-
-// holed reports whether transactions are missing below the position.
-func (m *model) holed() bool { return len(m.holes()) > 0 }

@@ -127,16 +127,6 @@ func (m *model) gaps() bool {
 	return len(m.Lost) > 0 || len(m.wanting()) > 0 || slices.ContainsFunc(m.Obstacles, func(o obstacle) bool { return o.Absent })
 }
 
-// undoLost reports whether one of the two undo tablespaces of MySQL 8 is gone after a
-// crash. The server makes a new one and starts, and can't roll back what the old one
-// had (mysql/mysql-server storage/innobase/srv/srv0start.cc srv_undo_tablespaces_construct).
-func (m *model) undoLost() bool {
-	if m.Engine == nil || m.Engine.Clean || !m.Has(m.Layout.data("mysql.ibd")) {
-		return false
-	}
-	return m.Has(path.Join(m.Layout.Undo, "undo_001")) != m.Has(path.Join(m.Layout.Undo, "undo_002"))
-}
-
 // torn reports whether files and redo log are not of one moment, or not of one server.
 // No start repairs that.
 func (m *model) torn() bool {

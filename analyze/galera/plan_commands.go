@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
@@ -19,43 +20,14 @@ import (
 // cluster or join it.
 func (a nodeAction) edits(base bool) []recovery.Action {
 	h := a.host()
-	var out []recovery.Action
-	for _, o := range a.Obstacles {
-		if o.Tree {
-			text := recovery.Line("chown -R --reference=%s %s", a.on(h, o.Like), path.Dir(a.on(h, a.Layout.data("ibdata1"))))
-			out = append(out, recovery.Action{Op: recovery.Run, Host: h, Text: text, Why: "give all files to the server: somebody copied them as root"})
-			continue
-		}
-		if o.Like != "" {
-			out = append(out, recovery.Action{Op: recovery.Own, Host: h, Path: a.on(h, o.At.File), From: a.on(h, o.Like), Why: "the server may not write to it"})
-		}
-		if o.From != "" {
-			out = append(out, recovery.Action{Op: recovery.Rename, Host: h, Path: a.on(h, o.From), To: a.on(h, o.At.File), Why: "the server looks for it there"})
-		}
-		if o.Index != "" {
-			out = append(out, recovery.Action{Op: recovery.CutLine, Host: h, Path: a.on(h, o.Index), Text: path.Base(o.At.File), Why: "the server does not start with the empty binary log that it names last"})
-		}
-	}
-	away := a.inTheWay()
-	slices.SortStableFunc(away, func(x, y string) int { // a list is read until it is gone
-		return cmp.Compare(rank.Int(path.Ext(x) == ".index"), rank.Int(path.Ext(y) == ".index"))
-	})
-	for _, name := range away {
-		aside := recovery.Action{Op: recovery.SetAside, Host: h, Path: a.on(h, name), Why: "the server does not start with it, and makes it again"}
-		if o := lists.First(a.Obstacles, func(o obstacle) bool { return o.Absent && slices.Contains(o.Without, name) }); o.Absent {
-			aside.List = a.on(h, o.Without[0])
-			aside.Why = fmt.Sprintf("the newest binary log that %s names is missing, and the server does not start with such a list. Where the log is still there, this changes nothing", path.Base(o.Without[0]))
-		}
-		out = append(out, aside)
-	}
-	out = append(out, a.carriedOut(h)...)
+	setup, data := a.fixes(base)
 	switch {
 	case a.Backup == nil:
-		return append(out, a.numbered(h, base)...)
+		return slices.Concat(setup, data, a.numbered(h, base))
 	case h.Managed():
-		return out
+		return slices.Concat(setup, data)
 	}
-	return append(a.restored(a.State), out...)
+	return slices.Concat(setup, a.restored(a.State), data)
 }
 
 // numbered writes the state file of a node with the history that it has and its
@@ -147,7 +119,7 @@ func (g *group) word(p *analyze.Plan, w *model, actions []nodeAction) {
 			empty = append(empty, a.emptied()...)
 			continue
 		}
-		e, own := append(g.configured(a.model, a.model == w), a.edits(a.model == w)...), newIdentity(a.model, w, actions)
+		e, own := a.edits(a.model == w), newIdentity(a.model, w, actions)
 		if len(e)+len(own) > 0 {
 			touched++
 		}
@@ -321,7 +293,7 @@ func (m *model) dumper() string {
 func (g *group) traps(w *model) []analyze.Command {
 	var starts, bootstraps []recovery.Action
 	for _, m := range g.nodes {
-		if m.alone() && len(g.nodes) > 1 && !m.host().Managed() {
+		if m.Problems.Has(check.Bootstraps) && len(g.nodes) > 1 && !m.host().Managed() {
 			starts = append(starts, recovery.Action{Op: recovery.Start, Host: m.host(), Within: "before its options are changed", Why: "every start of it makes a cluster of its own"})
 		}
 		if m.aside() != "" && g.givesWay(m, w) {
@@ -408,7 +380,7 @@ func (g *group) planJoin() (analyze.Plan, bool) {
 	}
 	p := analyze.Plan{
 		ID: "join-others", Kind: analyze.Edit, Title: fmt.Sprintf("Let %s join with an empty directory: the other members hold the data", prose.Join(names(g.nodes))),
-		Warnings: []string{}, Loses: []analyze.Loss{}, Provided: "another member has its data",
+		Warnings: []string{}, Loses: []analyze.Loss{}, Provided: "another member has its data", Proof: analyze.Proof{Discarded: names(g.all)},
 	}
 	p.Commands = recovery.Commands(append(empty, start...))
 	for _, m := range g.nodes {
@@ -428,6 +400,7 @@ func (g *group) planRestore() (analyze.Plan, bool) {
 	p.Warnings = append(p.Warnings, "It works on the original directories only while gvwstate.dat is in place on all of them, and only if every one of these members comes up; otherwise they wait for ever, and the other plan is left.")
 	kept := lists.Map(lists.Where(r.Nodes, func(m *model) bool { return !m.Arbitrator }), func(m *model) nodeAction { return nodeAction{model: m, Kept: true} })
 	provided(&p, kept)
+	all := slices.Clone(kept)
 	actions, touched := append(g.stopping(), mounted(kept)...), 0
 	for _, m := range r.Nodes {
 		if m.Arbitrator {
@@ -454,6 +427,7 @@ func (g *group) planRestore() (analyze.Plan, bool) {
 		if g.givesWay(m, w) {
 			continue
 		}
+		all = append(all, a)
 		if a.Loss.Text != "" {
 			p.Loses = append(p.Loses, a.Loss)
 		}
@@ -464,7 +438,7 @@ func (g *group) planRestore() (analyze.Plan, bool) {
 			}
 			why = "after the others are Primary; a full state transfer" + g.volume(w)
 		} else {
-			for _, edit := range append(g.configured(a.model, false), a.edits(false)...) {
+			for _, edit := range a.edits(false) {
 				edit.Later = true
 				actions = append(actions, edit)
 			}
@@ -473,6 +447,7 @@ func (g *group) planRestore() (analyze.Plan, bool) {
 	}
 	p.Loses = append(p.Loses, g.confirmed(g.node(g.verdict.Recommended))...)
 	recovery.CountOnce(p.Loses, g.oneSide)
+	p.Proof = g.proof(g.node(g.verdict.Recommended), all)
 	p.Commands, p.Never = recovery.Commands(actions), g.traps(g.node(g.verdict.Recommended))
 	return p, true
 }

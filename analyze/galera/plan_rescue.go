@@ -68,6 +68,7 @@ func (g *group) planSalvage(m *model) (analyze.Plan, bool) {
 		why+" The newest consistent state is a backup, if there is one: look for it first.",
 		"With innodb_force_recovery the server leaves parts of the recovery out: transactions may be missing, rolled back or incomplete. Compare the dumps of all nodes.")
 	p.Unproven = "only the dump shows what can still be read"
+	p.Proof.Discarded = names(g.all) // a new cluster is loaded from the dump
 	p.Loses = append(p.Loses, analyze.Loss{Node: m.name(), Text: "not known until the dump is compared: " + lost})
 	p.Commands = recovery.Commands(m.salvage())
 	return p, true

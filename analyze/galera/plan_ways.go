@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
@@ -69,14 +70,14 @@ func samePlan(p, q analyze.Plan) bool {
 func (g *group) decidedPlans(out []analyze.Plan) []analyze.Plan {
 	w := g.node(g.verdict.Recommended)
 	for _, m := range g.bases() {
-		if m.lacking() && len(out) > 0 {
+		if m.hasLostData() && len(out) > 0 {
 			continue
 		}
 		p, ok := g.planContinue(m)
 		if ok && !slices.ContainsFunc(out, func(q analyze.Plan) bool { return samePlan(p, q) }) {
 			out = append(out, p)
 		}
-		if len(out) > 0 && (!w.lacking() || ok && !m.lacking()) {
+		if len(out) > 0 && (!w.hasLostData() || ok && !m.hasLostData()) {
 			break
 		}
 	}
@@ -200,16 +201,12 @@ func (g *group) planOf(w *model, actions []nodeAction) (analyze.Plan, bool) {
 	if !g.knowsMembers(w) {
 		p.Provided = recovery.NoOthers
 	}
-	if w.holed() {
-		p.Loses = append(p.Loses, g.holeLoss(w))
-	}
-	if len(w.Lost) > 0 {
-		p.Loses = append(p.Loses, tableLoss(w))
-	}
+	p.Loses = append(p.Loses, w.Problems.Losses()...)
 	if w.Engine.NeedsTables { // and so would any copy
 		p.Steps, p.Promise = nil, nil
 	}
-	p.Warnings = append(append(p.Warnings, g.holeWarnings(w)...), g.warnings(w, actions)...)
+	p.Warnings = append(p.Warnings, g.warnings(w, actions)...)
+	p.Proof = g.proof(w, actions)
 	provided(&p, actions)
 	g.word(&p, w, actions)
 	return p, true
@@ -243,15 +240,10 @@ func (g *group) actionOn(m, w *model) nodeAction {
 			a.Loss = g.loss(m, w.Span.Lower+1, m.Span.Lower)
 		}
 	}
+	resync := m.resyncReason(w)
 	switch {
-	case m.Condition == fresh:
-		a.Reason = "LWG006"
-	case m.Condition == incomplete:
-		a.Reason = "LWG005"
-	case m.Condition == inconsistent:
-		a.Reason = "LWG007"
-	case m.Condition == backwards:
-		a.Reason = "LWG026"
+	case !m.Condition.usable():
+		a.Reason = resync
 	case m.UUID != w.UUID:
 		a.Reason = "LWG014"
 		a.Loss = analyze.Loss{Node: m.name(), Text: fmt.Sprintf("what was written in its own history %s and %s does not hold", m.UUID, w.name())}
@@ -266,20 +258,8 @@ func (g *group) actionOn(m, w *model) nodeAction {
 		if g.missesWritesOf(w, m) {
 			a.Loss = m.strayLoss()
 		}
-	case mixed(m.Engine):
-		a.Reason = "LWG067"
-		ahead()
-	case m.stuck() || m.Engine.NeedsTables:
-		a.Reason = "LWG025"
-		ahead()
-	case len(m.Lost) > 0 && w.holds(m.Lost):
-		a.Reason = "LWG063"
-		ahead()
-	case m.undoLost():
-		a.Reason = "LWG071"
-		ahead()
-	case m.holed() || w.holed():
-		a.Reason = "LWG053"
+	case resync != "":
+		a.Reason = resync
 		ahead()
 	case !m.Span.Exact() && !m.findsItself(w):
 		a.Reason = "LWG027"
@@ -312,19 +292,7 @@ func (m *model) findsItself(w *model) bool {
 
 // unproven says who may hold transactions that w lacks, "" if nobody does.
 func (g *group) unproven(w *model) string {
-	var out []string
-	if w.Backup != nil {
-		out = append(out, "all that was written after the backup")
-	}
-	if w.Condition == stateLost && w.State != nil && !w.unnamed() && len(g.usable()) == 1 {
-		out = append(out, "grastate.dat names no history, as in a state transfer that broke off, so this may be an incomplete copy")
-	}
-	if w.unnamed() {
-		out = append(out, "what only other nodes had when the containers last found each other, because nobody compared their data")
-	}
-	if !w.Span.Exact() && slices.ContainsFunc(w.Obstacles, obstacle.ofBinlog) {
-		out = append(out, "the lost binary log decided about the last transactions")
-	}
+	out := unknownLosses(w)
 	for _, m := range g.usable() {
 		if m.switchedOff() && m.Log.File == "" {
 			out = append(out, m.name()+" may have written without replication, because wsrep_on is off in its option file, and no error log was given that would show it")
@@ -342,9 +310,6 @@ func (g *group) unproven(w *model) string {
 	}
 	if why := g.unseen(); why != "" {
 		out = append(out, why)
-	}
-	if w.undoLost() {
-		out = append(out, "an undo tablespace of "+w.name()+" is gone: what was never committed can be in its tables")
 	}
 	return prose.Join(out)
 }
@@ -386,14 +351,10 @@ func (m *model) stateToWrite(safe bool) galera.SavedState {
 
 func (g *group) because(m, w *model) string {
 	switch {
-	case m.Condition == schemaChange:
-		return "LWG008"
 	case m.State == nil:
 		return "LWG010"
-	case m.Condition == stateLost:
-		return "LWG009"
-	case m.contradicted():
-		return "LWG011"
+	case m.Problems.Has(check.NeedsStateFile):
+		return m.Problems.With(check.NeedsStateFile)[0].ID
 	case m == w && !m.safe():
 		return "LWG003"
 	case m != w && m.safe():
@@ -406,7 +367,7 @@ func (g *group) because(m, w *model) string {
 
 // warnings are what an operator has to know before the first command.
 func (g *group) warnings(w *model, actions []nodeAction) []string {
-	var out []string
+	out := lossWarnings(w)
 	add := func(format string, args ...any) { out = append(out, fmt.Sprintf(format, args...)) }
 	if !g.verdict.Decided && len(g.usable()) > 1 {
 		add("The evidence does not decide who wrote last: a person has to. Look at the tables of both sides, and save what only one of them has (mariadb-dump, mariadb-binlog) before its directory is given up.")
@@ -436,35 +397,6 @@ func (g *group) warnings(w *model, actions []nodeAction) []string {
 	if !w.Span.Exact() {
 		add("The position of %s is not known exactly, so grastate.dat keeps seqno -1 and the server's own recovery (galera_recovery in the systemd unit) has to find it. Do not start it with a bare `mariadbd --wsrep-new-cluster`.", w.name())
 	}
-	out = append(out, releaseWarnings(actions)...)
-	for _, x := range actions {
-		edits := len(g.configured(x.model, x.model == w))
-		if x.alone() && edits == 0 {
-			add("%s makes a cluster of its own at every start (LWG044): before the first command, name all nodes in wsrep_cluster_address of its option file, and take out what bootstraps.", x.name())
-		}
-		if x.unfit() && edits == 0 {
-			add("The option file of %s has settings that get in the way (LWG045): take them out before the first command.", x.name())
-		}
-	}
+	out = append(out, manualFixes(w, actions)...)
 	return out
-}
-
-// holeLoss is what a cluster that goes on from w gives up below its position.
-func (g *group) holeLoss(w *model) analyze.Loss {
-	holes := w.holes()
-	first, last := holes[0], holes[len(holes)-1]
-	return analyze.Loss{Node: w.name(), Entries: uint64(len(holes)), From: first, To: last,
-		Text: fmt.Sprintf("%s below its position that it has lost: %s", prose.Count(len(holes), "transaction"), prose.Places("seqno", holes))}
-}
-
-// holeWarnings are for a base that is not whole.
-func (g *group) holeWarnings(w *model) []string {
-	if !w.holed() {
-		return nil
-	}
-	text := fmt.Sprintf("%s lacks %s below its position (LWG053), and no start and no incremental transfer brings that back. So that all nodes are the same, the others start empty.", w.name(), prose.Places("seqno", w.holes()))
-	if from := names(g.holders(w)); len(from) > 0 {
-		text += fmt.Sprintf(" %s: read the rows there before that directory is given up, or continue from there.", haveThem(from, len(w.holes())))
-	}
-	return []string{text + " The write sets may still be in the binary logs: write what is missing by hand once the cluster runs."}
 }

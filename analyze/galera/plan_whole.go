@@ -11,20 +11,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
-// lacking reports whether a node has lost something that its position counts:
-// an older one that is whole is then worth a second plan.
-func (m *model) lacking() bool { return m.holed() || len(m.Lost) > 0 }
-
-// tableLoss is what a cluster that goes on from w gives up unless somebody puts
-// the files of its tables back.
-func tableLoss(w *model) analyze.Loss {
-	n := len(w.Lost)
-	if !slices.ContainsFunc(w.Lost, func(name string) bool { return !slices.Contains(w.Engine.Older, name) }) {
-		return analyze.Loss{Node: w.name(), Text: fmt.Sprintf("what was written last to %s (%s): %s of an earlier time", prose.Count(n, "table"), fileList(lists.Map(w.Lost, tableOf)), prose.Verb(n, "its file is", "their files are"))}
-	}
-	return analyze.Loss{Node: w.name(), Text: fmt.Sprintf("the data of %s (%s) unless %s back first", prose.Count(n, "table"), fileList(lists.Map(w.Lost, tableOf)), prose.Verb(n, "its file is put", "their files are put"))}
-}
-
 // replaced is what a full state transfer from w replaces in tables that only the node
 // itself has written.
 func (a nodeAction) replaced(w *model) []analyze.Loss {

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/fixtures/gcachering"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/innodb"
@@ -155,5 +156,6 @@ func judged(t *testing.T, o analyze.Options, list ...maker) []analyze.Cluster {
 	}
 	clusters, err := System{}.Judge(t.Context(), nodes, o)
 	require.NoError(t, err)
+	analyzetest.AssertProofs(t, clusters)
 	return clusters
 }

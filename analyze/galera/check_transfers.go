@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
-// transferFindings say why state transfers failed: the next one fails in the
-// same way.
-func (g *group) transferFindings() {
+// checkFailedTransfers reports why state transfers failed: the next one fails in the same way.
+func checkFailedTransfers(g *group) (found check.Problems) {
 	told := map[string]bool{}
 	for _, m := range g.all {
 		for _, f := range slices.Backward(m.Log.Failures) {
@@ -29,7 +29,8 @@ func (g *group) transferFindings() {
 			if f.Missing > 0 {
 				why = fmt.Sprintf("The write-set cache of %s is too small: it did not hold %s any more, which the joining node needs to certify what comes next. The next transfer fails in the same way under load: set a larger gcache.size on %s before %s joins, or let it join while little is written.", f.Donor, prose.Seqno(f.Missing), f.Donor, f.Joiner)
 			}
-			g.Add("LWG056", "", m.at(f.Span, f.Quote), "%s could not send its state to %s. %s", f.Donor, f.Joiner, why)
+			found = append(found, check.New("LWG056", "", m.at(f.Span, f.Quote), "%s could not send its state to %s. %s", f.Donor, f.Joiner, why))
 		}
 	}
+	return found
 }

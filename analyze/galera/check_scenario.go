@@ -5,9 +5,25 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
+
+// checkScenario names the published recovery case that the outage matches.
+func checkScenario(g *group) (found check.Problems) {
+	s, ok := g.scenario()
+	if !ok {
+		return found
+	}
+	evidence := analyze.Gather(g.all, (*model).anything)
+	name := fmt.Sprintf("case %s of the recovery cases in the Manticore manual, which hold for every Galera cluster", s.Manticore)
+	if s.Tassta != "" && g.tassta() {
+		name = fmt.Sprintf("the scenario %q of the TASSTA documentation (two nodes and an arbitrator), %s", s.Tassta, name)
+	}
+	found = append(found, check.New("LWG036", "", evidence, "%s This is %s.", s.Happened, name))
+	return found
+}
 
 // A scenario is one of the published cases of what happens to a Galera
 // cluster: those of the TASSTA documentation (two nodes, T.Lion and T.Brother,
@@ -17,19 +33,6 @@ type scenario struct {
 	Tassta    string // its heading there, "" if it has none
 	Manticore string
 	Happened  string // with the names of these nodes
-}
-
-func (g *group) scenarioFindings() {
-	s, ok := g.scenario()
-	if !ok {
-		return
-	}
-	evidence := analyze.Gather(g.all, (*model).anything)
-	name := fmt.Sprintf("case %s of the recovery cases in the Manticore manual, which hold for every Galera cluster", s.Manticore)
-	if s.Tassta != "" && g.tassta() {
-		name = fmt.Sprintf("the scenario %q of the TASSTA documentation (two nodes and an arbitrator), %s", s.Tassta, name)
-	}
-	g.Add("LWG036", "", evidence, "%s This is %s.", s.Happened, name)
 }
 
 // tassta reports whether the cluster has two data nodes and an arbitrator.

@@ -6,15 +6,16 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
-// placeFindings name what belongs to a node and is not in what was given of it.
-func (g *group) placeFindings(m *model) {
+// checkExternalPaths reports parts of a node that are outside its data directory and were not copied.
+func checkExternalPaths(_ *comparison, m *model) (found check.Problems) {
 	list := m.wanting()
 	if len(list) == 0 {
-		return
+		return found
 	}
 	shown := list[:min(len(list), maxNamed)]
 	text := strings.Join(lists.Map(shown, place.String), "; ")
@@ -28,7 +29,9 @@ func (g *group) placeFindings(m *model) {
 	} else {
 		text += fmt.Sprintf(": as a backup it is not whole. On the host nothing is wrong as long as %s %s there: a disk that is not mounted looks the same.", it, is)
 	}
-	g.Add("LWG068", m.name(), analyze.Gather(shown, func(p place) []analyze.Evidence { return m.at(p.At, p.Quote) }), "%s", text)
+	found = append(found, check.New("LWG068", m.name(), analyze.Gather(shown, func(p place) []analyze.Evidence { return m.at(p.At, p.Quote) }),
+		"%s", text))
+	return found
 }
 
 // String says where a part lies, and why: "shop is a link to /disk2/mysql/shop".
@@ -41,18 +44,4 @@ func (p place) String() string {
 		return fmt.Sprintf("the tablespace of %s lies at %s", strings.TrimSuffix(p.Link, ".isl"), p.Path)
 	}
 	return fmt.Sprintf("%s is a link to %s", p.Link, p.Path)
-}
-
-// asideFindings name the directories that no server starts with as they are.
-func (g *group) asideFindings(m *model) {
-	from := m.aside()
-	if from == "" {
-		return
-	}
-	home := m.Layout.hostData()
-	text := "A start looks in " + home + ", and would not see it."
-	if others := names(lists.Where(g.besides(m), func(o *model) bool { return o.aside() == "" })); len(others) > 0 {
-		text = "A start takes " + home + ", which is " + prose.Join(others) + ". The host can have only one of them."
-	}
-	g.Add("LWG070", m.name(), m.anything(), "The data directory lies in %s. %s", from, text)
 }

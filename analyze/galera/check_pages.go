@@ -5,14 +5,15 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
-// pageFindings are about the tablespaces of a deep run.
-func (g *group) pageFindings(m *model) {
+// checkPages reports the damaged pages that a deep run found.
+func checkPages(_ *comparison, m *model) (found check.Problems) {
 	var damaged, mended, displaced, ahead pageList
 	for i := range m.Pages {
 		t := &m.Pages[i]
@@ -39,22 +40,34 @@ func (g *group) pageFindings(m *model) {
 			}})
 		}
 	}
+	damagedPages := "tables of " + m.name() + " have damaged pages"
 	if len(damaged.files) > 0 {
-		g.Add("LWG049", m.name(), damageEvidence(m, damaged.evidence), "Damaged: %s. Neither the doublewrite area nor the redo log can restore these pages, so the server stops, or refuses the table, as soon as it reads one.", damaged)
+		found = append(found, check.New("LWG049", m.name(), damageEvidence(m, damaged.evidence),
+			"Damaged: %s. Neither the doublewrite area nor the redo log can restore these pages, so the server stops, or refuses the "+
+				"table, as soon as it reads one.", damaged).
+			With(check.NeedsResync|check.Demoted).LossUnknown(damagedPages))
 	}
 	if len(mended.files) > 0 {
-		g.Add("LWG050", m.name(), damageEvidence(m, mended.evidence), "Half-written pages: %s. The doublewrite area holds whole copies, or the redo log writes the pages again; the next start of the server puts them right.", mended)
+		found = append(found, check.New("LWG050", m.name(), damageEvidence(m, mended.evidence),
+			"Half-written pages: %s. The doublewrite area holds whole copies, or the redo log writes the pages again; the next start of "+
+				"the server puts them right.", mended))
 	}
 	if len(displaced.files) > 0 {
-		g.Add("LWG051", m.name(), damageEvidence(m, displaced.evidence), "Valid pages in the wrong places: %s. What belongs there is lost in this copy.", displaced)
+		found = append(found, check.New("LWG051", m.name(), damageEvidence(m, displaced.evidence),
+			"Valid pages in the wrong places: %s. What belongs there is lost in this copy.", displaced).
+			With(check.NeedsResync|check.Demoted).LossUnknown(damagedPages))
 	}
 	if len(ahead.files) > 0 {
 		why := "The files are not from one moment: they were copied while the server ran, or the log is that of another copy."
 		if m.Engine.Beyond != nil {
 			why = "They were written after the place at which the redo log is damaged."
 		}
-		g.Add("LWG052", m.name(), damageEvidence(m, ahead.evidence), "The redo log ends at LSN %d, and pages have later changes: %s. %s A start does not make them fit together; MariaDB refuses a table when it reads such a page.", m.Engine.End, ahead, why)
+		found = append(found, check.New("LWG052", m.name(), damageEvidence(m, ahead.evidence),
+			"The redo log ends at LSN %d, and pages have later changes: %s. "+
+				"%s A start does not make them fit together; MariaDB refuses a table when it reads such a page.", m.Engine.End, ahead, why).
+			With(check.NeedsResync|check.Demoted).LossUnknown(damagedPages))
 	}
+	return found
 }
 
 // A pageList collects what a finding says about tablespaces.

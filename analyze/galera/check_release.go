@@ -5,8 +5,33 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/parse"
 )
+
+// checkRelease reports a server that does not apply the redo log of the release that crashed.
+func checkRelease(_ *comparison, m *model) (found check.Problems) {
+	why := m.outdated()
+	if why == "" {
+		return found
+	}
+	maker, was := m.Engine.writer()
+	from, _, _ := m.eras()
+	alike := "Only " + was.short() + " is certain to do it."
+	if e := eras[from]; e.Last != "" && e.First.short() != e.Last {
+		alike = "Every release from " + e.First.short() + " to " + e.Last + " can do it, and no other."
+	}
+	found = append(found, check.New("LWG055", m.name(), m.at(parse.Span{File: m.redo(), Field: "creator"}, m.Engine.Version),
+		"The server was killed under %s, and %s was started on it afterwards: it ends with %q. "+
+			"Start %s %s once more on this directory and stop it cleanly; then the other release starts. "+
+			"%s Never delete the redo log: the newest transactions are only there. The data is whole and reaches %s.",
+		m.Engine.Version, m.server(), why, maker, was.short(), alike, m.reach()).
+		Refuses(why).FixedBy(m.carriedOut(m.host())...).
+		Warns("Only %s %s applies the redo log of %s: set its image back to that release, let it start and stop once, "+
+			"and only then go on with the newer image.", maker, was.short(), m.name()))
+	return found
+}
 
 // carriedOut has the release that wrote the redo log carry it out, where the
 // server that was started last refuses to. The container gets every part of
@@ -68,18 +93,6 @@ func (m *model) formats() string {
 	}
 	if s.LogBinIndex.V != "" {
 		out += recovery.Line(" --log-bin-index=%s", s.LogBinIndex.V)
-	}
-	return out
-}
-
-// releaseWarnings are for nodes on which no command can start the old release.
-func releaseWarnings(actions []nodeAction) []string {
-	var out []string
-	for _, a := range actions {
-		if a.Kept && a.outdated() != "" && a.host().Remote() {
-			maker, was := a.Engine.writer()
-			out = append(out, "Only "+maker+" "+was.short()+" applies the redo log of "+a.name()+": set its image back to that release, let it start and stop once, and only then go on with the newer image.")
-		}
 	}
 	return out
 }

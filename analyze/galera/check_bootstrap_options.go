@@ -1,0 +1,96 @@
+package galera
+
+import (
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/parse"
+)
+
+// checkBootstrapOptions reports options and units that bootstrap at every start.
+func checkBootstrapOptions(g *comparison, m *model) (found check.Problems) {
+	add := func(at parse.Span, quote, text string, fix ...recovery.Action) {
+		found = append(found, check.New("LWG044", m.name(), m.at(at, quote), "%s", text).
+			With(check.Bootstraps|check.OutsideData).FixedBy(fix...).
+			Warns("%s makes a cluster of its own at every start (LWG044): before the first command, name all nodes in "+
+				"wsrep_cluster_address of its option file, and take out what bootstraps.", m.name()))
+	}
+	s := m.Layout.Server
+	if a := s.ClusterAddress; a.V.Scheme == "gcomm" && len(a.V.Members) == 0 {
+		add(a.At, "wsrep_cluster_address = gcomm://", "wsrep_cluster_address names no other node: every start of this node, also an automatic one after a power failure, "+
+			"tries to make a cluster of its own. Name all nodes there, and bootstrap by command only.", g.listAllMembers(m)...)
+	}
+	if o := s.WsrepNewCluster; o.V {
+		add(o.At, "wsrep_new_cluster", "wsrep_new_cluster is in the option file: every start bootstraps. Take it out.",
+			m.setOption(o.At, "wsrep_new_cluster", removeOption)...)
+	}
+	if o := s.Provider.PCBootstrap; o.V {
+		add(o.At, "pc.bootstrap", "pc.bootstrap is on in the option file: every start makes a primary component, whether the other nodes are there or "+
+			"not. Take it out.")
+	}
+	for _, b := range m.Layout.Boots {
+		text := b.File + " gives the server --wsrep-new-cluster at every start, also at an automatic one after a power failure: " +
+			"it makes a cluster of its own beside the others. Take the option out, and bootstrap by command only."
+		line := recovery.Line("sed -i"+recovery.Aside+" -E 's/--wsrep[-_]new[-_]cluster(=[[:alnum:]]+)?//' %s", "/"+b.File)
+		switch {
+		case b.File == enabledBootstrap:
+			text = b.File + ": a boot starts the unit that bootstraps, so the node makes a cluster of its own beside the others. " +
+				"Disable this unit, and enable mysql.service."
+			line = "systemctl disable " + path.Base(enabledBootstrap)
+		case strings.Contains(b.File, "/systemd/"):
+			line += " && systemctl daemon-reload"
+		}
+		add(b.Span, b.Quote, text, recovery.Action{Op: recovery.Run, Host: m.host(), Text: line, Why: "the service bootstraps at every start"})
+	}
+	return found
+}
+
+// listAllMembers writes the addresses of all members into an empty wsrep_cluster_address.
+func (g *comparison) listAllMembers(m *model) []recovery.Action {
+	const why = "every start of this node makes a cluster of its own: name all nodes there first"
+	if all := g.addresses(); len(all) > 1 {
+		return m.setOption(m.Layout.Server.ClusterAddress.At, "wsrep_cluster_address = gcomm://"+strings.Join(all, ","), why)
+	}
+	if h := m.host(); len(g.nodes) > 1 && !h.Remote() {
+		return []recovery.Action{lookFor(h, "wsrep_cluster_address", why)}
+	}
+	return nil
+}
+
+// clientPort is what follows the host in the address of a member.
+var clientPort = regexp.MustCompile(`:\d+$`)
+
+// addresses are those of all members, as wsrep_cluster_address lists them, as
+// far as the option files or the last view of the others tell; nil if one of
+// them is not known.
+func (g *comparison) addresses() []string {
+	var out []string
+	for _, m := range g.nodes {
+		if list := m.Layout.Server.ClusterAddress.V.Members; len(list) > len(out) {
+			out = list
+		}
+	}
+	if view := g.newestView(); len(out) < 2 && view != nil {
+		out = nil
+		for _, p := range view.Members {
+			host := clientPort.ReplaceAllString(p.Address, "")
+			for _, m := range g.nodes {
+				if own := m.Layout.Server.NodeAddress.V; own != "" && m.is(p) {
+					host = own
+				}
+			}
+			switch {
+			case p.isArbitrator():
+			case host == unknownAddress || host == "AUTO":
+				return nil
+			default:
+				out = append(out, host)
+			}
+		}
+	}
+	return slices.Compact(slices.Clone(out))
+}

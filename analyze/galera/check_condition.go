@@ -1,0 +1,65 @@
+package galera
+
+import (
+	"fmt"
+
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// checkCondition reports a directory whose data cannot be continued from.
+func checkCondition(_ *comparison, m *model) (found check.Problems) {
+	switch m.Condition {
+	case incomplete:
+		if m.Engine.Missing && m.SST == "" {
+			found = append(found, check.New("LWG046", m.name(), m.whole(m.Layout.system("ibdata1"), "no such file"),
+				"ibdata1 is missing, and what is left cannot be opened as it was. "+
+					"The server refuses to start while ib_logfile0 or an undo tablespace is there; without them it makes a new and empty "+
+					"database, and says nothing.").
+				With(check.NeedsResync))
+			return found
+		}
+		evidence := m.stateEvidence()
+		if m.SST != "" {
+			evidence = m.whole(m.SST, "marker of an unfinished state transfer")
+		}
+		starts := "the server does not look at the marker, starts, and offers what it has as the cluster's data"
+		if m.SST == "" {
+			starts = "the server starts, and offers what it has as the cluster's data"
+		}
+		found = append(found, check.New("LWG005", m.name(), evidence,
+			"%s. Never bootstrap it: %s. Empty the directory and let it receive a full state transfer.", prose.Sentence(m.Why), starts).
+			With(check.NeedsResync))
+	case fresh:
+		found = append(found, check.New("LWG006", m.name(), append(m.stateEvidence(), m.positionEvidence()...),
+			"%s: freshly installed, or initialised again. A bootstrap from here succeeds and makes a new, empty cluster.",
+			prose.Sentence(m.Why)).
+			With(check.NeedsResync))
+	case inconsistent:
+		found = append(found, m.evictionProblem())
+	}
+	return found
+}
+
+func (m *model) evictionProblem() check.Problem {
+	evidence := m.stateEvidence()
+	if s := m.Log.Inconsistent; s != nil {
+		evidence = append(m.at(s.Span, s.Quote), evidence...)
+	}
+	for _, f := range m.Failed {
+		evidence = append(evidence, m.whole(f.File, fmt.Sprintf("write set %s", prose.Number(f.Seqno)))...)
+	}
+	for _, v := range m.Log.Votes {
+		if m.Log.Inconsistent == nil || v.Seqno == m.Log.Inconsistent.Seqno {
+			evidence = append(evidence, m.at(v.Span, v.Quote)...)
+		}
+	}
+	if len(evidence) > 12 {
+		evidence = evidence[:12]
+	}
+	return check.New("LWG007", m.name(), evidence,
+		"%s. InnoDB still states %s, and that includes a write set whose effect here differs from the other nodes. "+
+			"Do not bootstrap it and do not write its position back: with the zero UUID the provider asks for a full state transfer, "+
+			"which is what it needs.", prose.Sentence(m.Why), m.reach()).
+		With(check.NeedsResync)
+}

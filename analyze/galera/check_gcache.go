@@ -1,0 +1,32 @@
+package galera
+
+import (
+	"fmt"
+
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// checkCache reports a write-set cache that cannot serve an IST.
+func checkCache(_ *comparison, m *model) (found check.Problems) {
+	c := m.Cache
+	switch {
+	case !m.Condition.usable():
+	case c == nil:
+		found = append(found, check.New("LWG037", m.name(), m.whole(m.Layout.Cache, "no such file"),
+			"galera.cache is missing: %s cannot serve other nodes incrementally, and its write sets cannot be compared with theirs.",
+			m.name()))
+	case c.First == 0:
+		found = append(found, check.New("LWG037", m.name(), append(damageEvidence(m, c.Damage), m.whole(c.File, "no usable write set")...),
+			"galera.cache holds no usable run of write sets: nodes that join need a full state transfer, and its write sets cannot be "+
+				"compared with theirs."))
+	case c.UUID != m.UUID:
+		found = append(found, check.New("LWG037", m.name(), m.whole(c.File, c.UUID.String()),
+			"galera.cache belongs to the history %s, the data to %s: it cannot be used.", c.UUID, m.UUID))
+	case m.Span.Exact() && c.Last < m.Span.Lower:
+		found = append(found, check.New("LWG037", m.name(), m.whole(c.File, fmt.Sprintf("write sets %s to %s", prose.Number(c.First), prose.Number(c.Last))),
+			"galera.cache ends at %s, before the position %s: a start discards it, and nodes that join need a full state transfer.",
+			prose.Number(c.Last), prose.Number(m.Span.Lower)))
+	}
+	return found
+}

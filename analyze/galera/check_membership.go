@@ -1,0 +1,60 @@
+package galera
+
+import (
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// checkArbitrators reports the directories of arbitrators.
+func checkArbitrators(g *group) (found check.Problems) {
+	for _, m := range g.all {
+		if m.Arbitrator {
+			found = append(found, check.New("LWG034", m.name(), m.anything(),
+				"%s is an arbitrator: it had a vote and holds no data. It can neither be bootstrapped nor serve a state transfer.",
+				m.name()))
+		}
+	}
+	return found
+}
+
+// checkOtherClusters reports that the inputs hold more than one cluster.
+func checkOtherClusters(g *group) (found check.Problems) {
+	if g.clusters > 1 && len(g.nodes) > 0 {
+		found = append(found, check.New("LWG047", "", g.nodes[0].anything(), unlinked, prose.Join(names(g.all))))
+	}
+	return found
+}
+
+// unlinked is said of a cluster where others were given.
+const unlinked = "No history, process, member or cluster name links %s with the other given directories. They are judged as a cluster of their own."
+
+// checkMissingMembers reports members of the last view without a directory.
+func checkMissingMembers(g *group) (found check.Problems) {
+	if len(g.missing) > 0 {
+		v := g.newestView()
+		missing := peerNames(g.missing)
+		found = append(found, check.New("LWG035", "", []analyze.Evidence{{Span: v.Source, Node: g.holder(v), Quote: "members: " + prose.Join(peerNames(v.Members))}},
+			"%s %s in the last view that the given nodes know (at %s) and %s not given. They may hold more. "+
+				"If they are gone for good, say so with --lost.",
+			prose.Join(missing), prose.Verb(len(missing), "was", "were"), prose.Seqno(v.Seqno), prose.Verb(len(missing), "was", "were")))
+	}
+	return found
+}
+
+// checkLeftBehind reports nodes without which the cluster continued.
+func checkLeftBehind(g *group) (found check.Problems) {
+	for _, m := range g.nodes {
+		if m.Condition == fresh || m.Condition == incomplete || g.copyOf(m) != nil {
+			continue
+		}
+		first, witness := g.goneOn(m)
+		if first == nil {
+			continue
+		}
+		found = append(found, check.New("LWG032", m.name(), []analyze.Evidence{{Span: first.Source, Node: witness.name(), Quote: "members: " + prose.Join(peerNames(first.Members))}},
+			"From %s on the cluster consisted of %s, without %s, which ends at %s. It missed everything after that.",
+			prose.Seqno(first.Seqno), prose.Join(peerNames(first.Members)), m.name(), m.reach()))
+	}
+	return found
+}

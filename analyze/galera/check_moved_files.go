@@ -1,0 +1,19 @@
+package galera
+
+import (
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/parse"
+)
+
+// checkMovedFiles reports a system tablespace or a redo log under another name.
+func checkMovedFiles(_ *comparison, m *model) (found check.Problems) {
+	for _, o := range m.obstacles(movedFile) {
+		h := m.host()
+		found = append(found, check.New("LWG064", m.name(), m.at(parse.Span{File: o.From}, ""),
+			"Somebody moved or renamed %s: it is %s now. A start without it %s. Put it back.", o.At.File, o.From, ends(o.Error)).
+			Refuses(o.Error).
+			FixedBy(recovery.Action{Op: recovery.Rename, Host: h, Path: m.on(h, o.From), To: m.on(h, o.At.File), Why: "the server looks for it there"}))
+	}
+	return found
+}

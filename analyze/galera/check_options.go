@@ -1,0 +1,136 @@
+package galera
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/parse"
+)
+
+// readOnlyRecovery is the innodb_force_recovery from which InnoDB takes no
+// writes (mariadb 10.11 storage/innobase/srv/srv0start.cc srv_start).
+const readOnlyRecovery = 5
+
+// removeOption is the reason in the step that removes an option.
+const removeOption = "take it out of the option file before any start"
+
+// checkOptionFiles reports option files that the server refuses or ignores.
+func checkOptionFiles(_ *comparison, m *model) (found check.Problems) {
+	if d := m.Layout.Refused; d != nil {
+		found = append(found, m.optionProblem(d.Span, d.Got, recovery.ExplainDefaults(d.File, d.Got, recovery.BadDefaults)).FixedBy(m.corrected()...))
+	}
+	for _, file := range m.Layout.Ignored {
+		found = append(found, m.optionProblem(parse.Span{File: file}, "writable for everybody", fmt.Sprintf(
+			"Everybody may write to %s, so the server ignores it, and with it what it says about paths and about the cluster. Set its mode to 0644.", file)))
+	}
+	return found
+}
+
+// checkRecoveryOptions reports options that keep a node from starting as a member at
+// its own position.
+func checkRecoveryOptions(_ *comparison, m *model) (found check.Problems) {
+	add := func(at parse.Span, quote, text string, fix []recovery.Action) {
+		found = append(found, m.optionProblem(at, quote, text).FixedBy(fix...).
+			Warns("The option file of %s has settings that get in the way (LWG045): take them out before the first command.", m.name()))
+	}
+	s := m.Layout.Server
+	if o := s.WsrepStartPosition; o.Set {
+		add(o.At, "wsrep_start_position", "wsrep_start_position is in the option file: it overrides the recovered position with an old one at every start.",
+			m.setOption(o.At, "wsrep_start_position", removeOption))
+	}
+	if o := s.WsrepRecover; o.V {
+		add(o.At, "wsrep_recover", "wsrep_recover is in the option file: the server prints its position and ends.",
+			m.setOption(o.At, "wsrep_recover", removeOption))
+	}
+	if o := s.ForceRecovery; o.V > 0 {
+		text := "innodb_force_recovery is set: InnoDB skips parts of its recovery, and still takes writes, on data that it did not " +
+			"make consistent."
+		if o.V >= readOnlyRecovery {
+			text = "innodb_force_recovery is set: InnoDB skips most of its recovery, and takes no writes."
+		}
+		add(o.At, fmt.Sprintf("innodb_force_recovery = %d", o.V), text, m.setOption(o.At, "innodb_force_recovery", removeOption))
+	}
+	if m.switchedOff() {
+		add(s.WsrepOn.At, "wsrep_on = OFF", "wsrep_on is off: the server would start alone, and its writes would not be replicated.",
+			m.setOption(s.WsrepOn.At, "wsrep_on = ON", "without it the node writes alone"))
+	}
+	return found
+}
+
+// checkProviderOptions reports provider options that change how a cluster recovers.
+func checkProviderOptions(_ *comparison, m *model) (found check.Problems) {
+	p := m.Layout.Server.Provider
+	if o := p.PCIgnoreSB; o.V {
+		found = append(found, m.optionProblem(o.At, "pc.ignore_sb",
+			"pc.ignore_sb is on: after a loss of connection both sides go on taking writes, and their data differs from then on."))
+	}
+	if o := p.PCRecovery; o.Set && !o.V {
+		found = append(found, m.optionProblem(o.At, "pc.recovery",
+			"pc.recovery is off: the cluster does not restore itself after a power failure, even if all members come back.").With(check.NeedsFix))
+	}
+	if o := p.GCacheRecover; o.Set && !o.V {
+		found = append(found, m.optionProblem(o.At, "gcache.recover",
+			"gcache.recover is off: a start discards the write-set cache, so nodes that join the first one need a full state transfer."))
+	}
+	return found
+}
+
+// checkRefusedOptions reports options that end every start.
+func checkRefusedOptions(_ *comparison, m *model) (found check.Problems) {
+	for _, o := range m.obstacles(wrongOption) {
+		name, value, sets := strings.Cut(o.Option, " = ")
+		text := "The server does not know it: it was removed from this release, or is misspelt. Take it out."
+		if sets {
+			text = "The files are whole, so the option is wrong. It has to be " + value + "."
+		}
+		found = append(found, m.optionProblem(o.At, o.Quote, fmt.Sprintf("Every start ends because of the option %s, with %q. %s", name, o.Error, text)).
+			Refuses(o.Error).
+			FixedBy(m.setOption(o.At, o.Option, "the last start ended because of this option: correct the file that has it")...))
+	}
+	return found
+}
+
+func (m *model) optionProblem(at parse.Span, quote, text string) check.Problem {
+	return check.New("LWG045", m.name(), m.at(at, quote), "%s", text).With(check.OutsideData)
+}
+
+// setOption returns the action that writes "name = value" into the option file at a
+// span, or comments out a name. If the file's path on the host is not known, the
+// operator is asked to find it.
+func (m *model) setOption(at parse.Span, option, why string) []recovery.Action {
+	h := m.host()
+	root, inside := strings.CutSuffix(h.Data, "/"+m.Data)
+	file := "/" + at.File
+	located := slices.Contains(m.Layout.Options, at.File) && (strings.HasPrefix(file, "/etc/") || h.Bare() && inside)
+	switch {
+	case !located && h.Remote():
+		return nil
+	case !located:
+		return []recovery.Action{lookFor(h, option, why)}
+	case h.Bare():
+		file = path.Join(root, at.File)
+	}
+	return []recovery.Action{{Op: recovery.Configure, Host: h, Path: file, Lines: []string{option},
+		Why: "the option file bootstraps at every start, or gets in the way of the recovery"}}
+}
+
+// corrected has a person correct an option file because of which every server program
+// ends.
+func (m *model) corrected() []recovery.Action {
+	d, h := m.Layout.Refused, m.host()
+	if d == nil || h.Remote() {
+		return nil
+	}
+	return []recovery.Action{recovery.CorrectDefaults(h, d.File, d.Got)}
+}
+
+// lookFor has a person change an option in a file that was not given.
+func lookFor(h *recovery.Host, option, why string) recovery.Action {
+	name, _, _ := strings.Cut(option, " ")
+	pattern := strings.NewReplacer("-", "[-_]", "_", "[-_]").Replace(name)
+	return recovery.Action{Op: recovery.Run, Decides: true, Host: h, Text: recovery.Line("grep -rnE %s /etc/my.cnf /etc/my.cnf.d /etc/mysql", pattern), Why: why + ", then go on"}
+}

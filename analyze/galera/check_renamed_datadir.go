@@ -1,0 +1,23 @@
+package galera
+
+import (
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// checkRenamedDatadir reports a data directory under a name that the server does not use.
+func checkRenamedDatadir(g *comparison, m *model) (found check.Problems) {
+	from := m.aside()
+	if from == "" {
+		return found
+	}
+	home := m.Layout.hostData()
+	text := "A start looks in " + home + ", and would not see it."
+	if others := names(lists.Where(g.besides(m), func(o *model) bool { return o.aside() == "" })); len(others) > 0 {
+		text = "A start takes " + home + ", which is " + prose.Join(others) + ". The host can have only one of them."
+	}
+	found = append(found, check.New("LWG070", m.name(), m.anything(), "The data directory lies in %s. %s", from, text).
+		With(check.NeedsFix))
+	return found
+}

@@ -1,0 +1,24 @@
+package galera
+
+import (
+	"path"
+
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+)
+
+// checkUndoTablespaces reports that one of the two undo tablespaces of MySQL 8 is missing
+// after a crash. The server creates a new one and starts, and cannot roll back the
+// transactions of the old one (mysql/mysql-server storage/innobase/srv/srv0start.cc
+// srv_undo_tablespaces_construct).
+func checkUndoTablespaces(_ *comparison, m *model) (found check.Problems) {
+	first, second := path.Join(m.Layout.Undo, "undo_001"), path.Join(m.Layout.Undo, "undo_002")
+	if m.Engine.Clean || !m.Has(m.Layout.data("mysql.ibd")) || m.Has(first) == m.Has(second) {
+		return nil
+	}
+	found = append(found, check.New("LWG071", m.name(), m.whole(first, "one of two is missing"),
+		"One of undo_001 and undo_002 is missing after a crash. The server makes a new one and starts, and cannot roll back what was "+
+			"under way: rows that were never committed stay in the tables.").
+		With(check.NeedsResync|check.Demoted).
+		LossUnknown("an undo tablespace of "+m.name()+" is gone: what was never committed can be in its tables"))
+	return found
+}

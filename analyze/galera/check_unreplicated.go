@@ -1,0 +1,28 @@
+package galera
+
+import (
+	"fmt"
+
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// checkUnreplicatedWrites reports writes that a node took without replication and that others lack.
+func checkUnreplicatedWrites(g *comparison, m *model) (found check.Problems) {
+	if !g.wroteAlone(m) {
+		return found
+	}
+	u := m.Log.Unreplicated
+	text := "The other nodes lack these writes."
+	if lacking := names(lists.Where(g.usable(), func(o *model) bool { return g.missesWritesOf(o, m) })); len(lacking) > 0 {
+		text = fmt.Sprintf("%s %s these writes.", prose.Join(lacking), prose.Verb(len(lacking), "lacks", "lack"))
+	}
+	found = append(found, check.New("LWG069", m.name(), m.at(u.Span, u.Quote),
+		"%s %s without replication: it served on %s without Galera (wsrep_on=OFF, or no provider), and took %s. "+
+			"%s No position shows them, so an incremental transfer would leave the nodes different for good. "+
+			"Continue from %s, and give every other node a full state transfer.",
+		m.name(), u.wrote(), u.Time.Format("2006-01-02 15:04"), u.amount(), text, m.name()).
+		With(check.NeedsFix))
+	return found
+}

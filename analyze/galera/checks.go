@@ -1,0 +1,58 @@
+package galera
+
+import "github.com/lastwrite/lastwrite/analyze/internal/check"
+
+// nodeChecks run on every data node before the ranking. The order matters three times:
+// the first problem that needs a resync is the reason that a plan states, the first
+// refusal is the start forecast, and fixes are applied in this order.
+var nodeChecks = []check.Node[*comparison, *model]{
+	checkCondition,
+	checkRedoDamage,
+	checkInnoDBRefusal,
+	checkRedoMismatch,
+
+	checkOptionFiles,
+	checkBootstrapOptions,
+	checkRecoveryOptions,
+	checkProviderOptions,
+	checkRefusedOptions,
+
+	checkMovedFiles,
+	checkFileOwners,
+	checkStartupFiles,
+	checkRelease,
+	checkSystemDatabase,
+
+	checkTableFiles,
+	checkUndoTablespaces,
+	checkHoles,
+	checkPages,
+
+	checkBackup,
+	checkLostHistory,
+	checkStateFiles,
+	checkPosition,
+	checkCache,
+	checkUnreplicatedWrites,
+	checkExternalPaths,
+	checkRenamedDatadir,
+	checkFullDisk,
+	checkLeftovers,
+}
+
+// clusterChecks run after the ranking, and may read the verdict.
+var clusterChecks = []check.Cluster[*group]{
+	checkArbitrators,
+	checkHistories,
+	checkSafeToBootstrap,
+	checkQuorum,
+	checkLeftBehind,
+	checkSavedView,
+	checkCopies,
+	checkMissingMembers,
+	checkLag,
+	checkUncommitted,
+	checkFailedTransfers,
+	checkScenario,
+	checkOtherClusters,
+}
