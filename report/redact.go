@@ -24,37 +24,6 @@ const (
 // Redactions returns all of them, mildest first.
 func Redactions() []Redaction { return []Redaction{RedactNone, RedactValues, RedactStrict} }
 
-const redacted = "[redacted]"
-
-// A secret is a pattern whose last group, or all of it, is replaced.
-type secret struct {
-	pattern *regexp.Regexp
-	with    string
-}
-
-var secrets = []secret{
-	{regexp.MustCompile(`(?s)-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----.*?(?:-----END [A-Z0-9 ]*PRIVATE KEY-----|\z)`), redacted},
-	{regexp.MustCompile(`(?i)(identified\s+(?:by|with\s+\S+\s+(?:as|by))\s+(?:password\s+)?)(?:'(?:[^'\\]|\\.|'')*'?|"(?:[^"\\]|\\.|"")*"?)`), "${1}" + redacted},
-	{regexp.MustCompile(`(?i)(password\s*\(\s*)(?:'(?:[^'\\]|\\.)*'?|"(?:[^"\\]|\\.)*"?)`), "${1}" + redacted},
-	{regexp.MustCompile(`(?i)([a-z][a-z0-9+.-]*://[^\s/@:]*:)[^\s/@]+@`), "${1}" + redacted + "@"},
-	{regexp.MustCompile(`(?i)(\b(?:bearer|basic)\s+)[a-z0-9+/=._~-]{8,}`), "${1}" + redacted},
-	{regexp.MustCompile(`\b(?:AKIA|ASIA)[0-9A-Z]{16}\b`), redacted},
-	{
-		regexp.MustCompile(`(?i)((?:[\w.-]*(?:passw(?:or)?d|passphrase|secret|sst_auth|sst-auth|api_?key|access_?key|private_?key|filekey|join_?token|session_?token|auth_?token)[\w.-]*|\bpass|\btkey)["']?\s*[=:]\s*)(?:'[^']*'?|"[^"]*"?|[^\s,;]+)`),
-		"${1}" + redacted,
-	},
-}
-
-// withoutSecrets returns s without what looks like a password, a key or a
-// token. Parsers leave such values out already; this is for what they could
-// not know, as a log line that quotes a command.
-func withoutSecrets(s string) string {
-	for _, secret := range secrets {
-		s = secret.pattern.ReplaceAllString(s, secret.with)
-	}
-	return s
-}
-
 // pseudonyms maps names to what stands for them.
 type pseudonyms struct {
 	words     map[string]string

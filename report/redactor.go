@@ -5,6 +5,8 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+
+	"github.com/lastwrite/lastwrite/internal/secret"
 )
 
 // A Redactor takes secrets, and with the strict redaction names, out of a
@@ -28,7 +30,7 @@ func (d *Document) Redactor(r Redaction) *Redactor {
 func (r *Redactor) Text(s string) string {
 	s = validText(s)
 	if r.secrets {
-		s = withoutSecrets(s)
+		s = secret.Redact(s)
 	}
 	if r.names != nil {
 		s = r.names.replace(s)

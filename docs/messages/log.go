@@ -1,9 +1,10 @@
 package messages
 
 import (
+	"bytes"
 	"io"
 	"regexp"
-	"strings"
+	"slices"
 	"time"
 
 	"github.com/lastwrite/lastwrite/internal/sieve"
@@ -52,7 +53,9 @@ type Log struct {
 	Events []Event // the last ones
 	Cause  *Event  // what most likely ended the server, nil if no line explains it
 	Served bool    // it ends while the server was up
+	Run    *Run    // since the last start
 
+	tail []byte    // the end of the log
 	last time.Time // that a line had
 }
 
@@ -84,9 +87,22 @@ var (
 // content.
 func ReadLog(r io.Reader) (*Log, error) {
 	l := &Log{}
-	err := inParts(r, l.follow)
+	end := &tailWriter{}
+	err := inParts(io.TeeReader(r, end), l.follow)
 	l.findCause()
+	l.tail = end.kept
+	l.Run, _ = LastRun(bytes.NewReader(l.tail), int64(len(l.tail))) // memory can be read
 	return l, err
+}
+
+// LineOf returns the number of the line that a quote of the log's Run is in.
+func (l *Log) LineOf(q *Quote) int64 {
+	return l.Lines - int64(bytes.Count(bytes.TrimSuffix(l.tail[q.Offset:], []byte("\n")), []byte("\n")))
+}
+
+// IsOver reports whether the server started successfully after an event.
+func (l *Log) IsOver(e *Event) bool {
+	return l.Run.WasUp && slices.ContainsFunc(l.Events, func(later Event) bool { return later.Line > e.Line && began.MatchString(later.Text) })
 }
 
 // follow adds what the next lines say.
@@ -161,7 +177,7 @@ func (l *Log) findCause() {
 		if l.Cause != nil && began.MatchString(e.Text) {
 			break
 		}
-		if e.Answer == nil || e.Level == Note || strings.HasSuffix(e.Answer.Title, "this is normal") {
+		if e.Answer == nil || e.Level == Note || e.Answer.isNormal() {
 			continue
 		}
 		if !latest.IsZero() && !e.Time.IsZero() && latest.Sub(e.Time) > apart {

@@ -18,6 +18,21 @@
 //
 //	See LWG003, LWG018
 //
+// A section about a cause that the operator can remove has more paragraphs, which
+// [LastRun] uses:
+//
+//	Cause: a clause that follows "failed to start because"
+//
+//	Fix: One imperative sentence.
+//
+//	Stage: connect, transfer
+//
+//	Unless: `a text`, `another text`
+//
+// "Probable cause:" marks lines that ordinary outages print too. With a stage,
+// even a note explains a later error of the same stage; sections without a cause
+// name the stage of their errors. A line with a text of "Unless:" refutes the cause.
+//
 // An asterisk stands for anything. Case, quotes and blanks don't count. The
 // page's name begins with the family; the texts of a page whose name ends with
 // "-consequences" only pass an error on, and count where nothing else fits.
@@ -46,7 +61,27 @@ type Answer struct {
 	Consequence bool // the line only passes an error on
 	Unknown     bool // the answer only knows whose line it is
 
-	texts []text
+	texts    []text
+	cause    string
+	fix      string
+	probable bool
+	stages   stage
+	unless   []text
+}
+
+// A stage is a set of the steps in which a Galera node joins.
+type stage uint8
+
+const (
+	connecting stage = 1 << iota
+	transferring
+)
+
+var stageNames = map[string]stage{"connect": connecting, "transfer": transferring}
+
+// isNormal reports whether healthy servers print the answer's lines.
+func (a *Answer) isNormal() bool {
+	return strings.HasSuffix(a.Title, "this is normal") || strings.HasSuffix(a.Title, "this is harmless")
 }
 
 // All returns the answers in the order of the pages.
@@ -93,12 +128,25 @@ func parseSection(section string) *Answer {
 		}
 	}
 	for _, p := range strings.Split(strings.Trim(body, "\n"), "\n\n") {
+		label, value, _ := strings.Cut(p, ": ")
 		switch {
 		case strings.HasPrefix(p, "    "): // the texts
-		case strings.HasPrefix(p, "Data: "):
-			a.Data = strings.TrimPrefix(p, "Data: ")
-		case strings.HasPrefix(p, "Next: "):
-			a.Next = strings.TrimPrefix(p, "Next: ")
+		case label == "Data":
+			a.Data = value
+		case label == "Next":
+			a.Next = value
+		case label == "Cause", label == "Probable cause":
+			a.cause, a.probable = value, label != "Cause"
+		case label == "Fix":
+			a.fix = value
+		case label == "Stage":
+			for name := range strings.SplitSeq(value, ", ") {
+				a.stages |= stageNames[name]
+			}
+		case label == "Unless":
+			for text := range strings.SplitSeq(value, "`, `") {
+				a.unless = append(a.unless, newText(text))
+			}
 		case strings.HasPrefix(p, "See LW"):
 			a.Findings = strings.Split(strings.TrimPrefix(p, "See "), ", ")
 		case a.Meaning == "":

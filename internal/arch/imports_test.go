@@ -31,9 +31,9 @@ var rules = []rule{
 	{dir: "parse/sqlite", ours: []string{"parse"}, theirs: []string{"modernc.org/sqlite"}, forbidden: outside},
 	{dir: "parse/hostlayout", ours: []string{"parse"}, theirs: []string{"github.com/goccy/go-yaml"}, forbidden: outside},
 
-	{dir: "analyze", ours: []string{"analyze", "parse"}, forbidden: outside},
+	{dir: "analyze", ours: []string{"analyze", "parse", "docs/messages"}, forbidden: outside},
 	// A view hands out the content of compressed snapshots.
-	{dir: "analyze/cowsql", ours: []string{"analyze", "parse"}, theirs: []string{"github.com/pierrec/lz4/v4"}, forbidden: outside},
+	{dir: "analyze/cowsql", ours: []string{"analyze", "parse", "docs/messages"}, theirs: []string{"github.com/pierrec/lz4/v4"}, forbidden: outside},
 
 	// Titles and severities are at the head of the pages.
 	{dir: "analyze/catalog", ours: []string{"docs/findings"}, forbidden: outside},
@@ -42,7 +42,7 @@ var rules = []rule{
 
 	{dir: "analyze/analyzetest", ours: []string{"analyze", "fixtures"}, theirs: []string{"github.com/stretchr/testify"}},
 
-	{dir: "report", ours: []string{"report", "analyze", "parse"}, forbidden: outside, theirs: []string{
+	{dir: "report", ours: []string{"report", "analyze", "parse", "internal/secret"}, forbidden: outside, theirs: []string{
 		"github.com/dustin/go-humanize", "github.com/olekukonko/tablewriter", "github.com/clipperhouse/displaywidth",
 	}},
 
@@ -60,10 +60,11 @@ var rules = []rule{
 
 	{dir: "internal/schema", ours: []string{"report", "analyze"}, theirs: []string{"github.com/santhosh-tekuri/jsonschema/v6"}},
 
-	{dir: "docs", ours: []string{"docs", "internal/sieve"}, forbidden: outside},
+	{dir: "docs", ours: []string{"docs", "internal/secret", "internal/sieve"}, forbidden: outside},
 
 	// It only computes, for all that read texts.
 	{dir: "internal/sieve", forbidden: outside},
+	{dir: "internal/secret", forbidden: outside},
 
 	// A mistake in a parser must not hide in a fixture.
 	{dir: "fixtures", ours: []string{"fixtures"}, theirs: []string{"github.com/klauspost/compress/zstd", "github.com/pierrec/lz4/v4", "modernc.org/sqlite"}},

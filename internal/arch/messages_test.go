@@ -76,7 +76,7 @@ The program answers a message too, pasted as it is in the log:
 lastwrite explain "raft_start(): io: closed segment 0000000000049266-0000000000049266 is past last snapshot snapshot-10-49152-97531"
 ` + "```" + `
 
-What it answers to a line is in the pages beside this one: Galera ([cluster](galera-cluster.md), [state transfers](galera-transfer.md),
+What it answers to a line is in the pages beside this one: Galera ([cluster](galera-cluster.md), [causes outside the data](galera-causes.md), [state transfers](galera-transfer.md),
 [InnoDB](galera-innodb.md), [server](galera-server.md), [host and scripts](galera-host.md), [containers](galera-images.md), [Pacemaker](galera-pacemaker.md),
 [ordinary lines](galera-normal.md)), cowsql and dqlite ([library](cowsql-raft.md), [programs](cowsql-applications.md), [K3s](cowsql-kubernetes.md)), [Manticore Search](manticore.md) and [WeSQL](wesql.md). The messages below are those that findings quote.
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/docs/messages"
+	"github.com/lastwrite/lastwrite/internal/secret"
 	"github.com/lastwrite/lastwrite/parse/plain"
 	"github.com/lastwrite/lastwrite/report/escape"
 )
@@ -47,18 +48,16 @@ func explainLog(r io.Reader) (string, error) {
 	if err != nil {
 		return "", &exit{ExitUsage, err}
 	}
-	if log.Cause == nil && len(log.Events) == 0 {
+	if log.Cause == nil && len(log.Events) == 0 && log.Run.Family == "" && log.Run.Error == nil {
 		return "", usage("no page explains any of the %d lines; is it the log of a database server?", log.Lines)
 	}
 	var b strings.Builder
-	if c := log.Cause; c != nil {
-		line := strings.ReplaceAll(escape.Text(c.Text), "```", "'''") // which ends a block of Markdown
-		fmt.Fprintf(&b, "The first error of the last failure is line %d:\n\n```\n%s\n```\n\n%s", c.Line, line, answerPage(c.Answer))
-	} else {
-		b.WriteString("# No known error is in this log\n")
-	}
+	b.WriteString(logDiagnosis(log))
 	if log.Served {
-		b.WriteString("\nThe log ends while the server was up: it was killed (power, memory, `kill -9`), or the log was copied while it ran.\n")
+		b.WriteString("\nThe log ends while the server was up: it is still running, or it was killed (power, memory, `kill -9`).\n")
+	}
+	if len(log.Events) == 0 {
+		return b.String(), nil
 	}
 	b.WriteString("\n## What the log says, the latest last\n\n")
 	from := max(0, len(log.Events)-shownEvents)
@@ -75,4 +74,30 @@ func explainLog(r io.Reader) (string, error) {
 		fmt.Fprintf(&b, "- %sline %d: %s%s\n", when, e.Line, what, times)
 	}
 	return b.String(), nil
+}
+
+// logDiagnosis returns the line that matters most, with its page.
+func logDiagnosis(log *messages.Log) string {
+	run := log.Run
+	quote := func(lead string, q *messages.Quote) string { return quotedLine(lead, log.LineOf(q), q.Text, q.Answer) }
+	switch {
+	case run.Cause != nil:
+		return quote(run.Summary()+" The cause is in", &run.Cause.Quote)
+	case run.State == messages.NonPrimary && run.Error != nil:
+		return quote(run.Summary()+" It lost quorum in", run.Error)
+	case run.Error != nil:
+		return quote("The first error of the last failure is", run.Error)
+	case run.PeerCause != nil:
+		return quote("Another node could not join this one because "+run.PeerCause.Clause+". The cause is in", &run.PeerCause.Quote)
+	case log.Cause == nil:
+		return "# No known error is in this log\n"
+	case log.IsOver(log.Cause):
+		return fmt.Sprintf("# The last start succeeded\n\nAn earlier failure is over (line %d: %s).\n", log.Cause.Line, log.Cause.Answer.Title)
+	}
+	return quotedLine("The first error of the last failure is", log.Cause.Line, secret.Redact(log.Cause.Text), log.Cause.Answer)
+}
+
+func quotedLine(lead string, number int64, line string, answer *messages.Answer) string {
+	line = strings.ReplaceAll(escape.Text(line), "```", "'''") // which ends a block of Markdown
+	return fmt.Sprintf("%s line %d:\n\n```\n%s\n```\n\n%s", lead, number, line, answerPage(answer))
 }

@@ -1,0 +1,50 @@
+// Package secret removes passwords, keys and tokens from text that is quoted from evidence.
+package secret
+
+import (
+	"regexp"
+	"strings"
+)
+
+// Placeholder stands for a removed value.
+const Placeholder = "[redacted]"
+
+const quoted = `'(?:[^'\\]|\\.|'')*'?|"(?:[^"\\]|\\.|"")*"?`
+
+// A rule replaces the matches of a pattern.
+type rule struct {
+	pattern *regexp.Regexp
+	with    string
+}
+
+var rules = []rule{
+	{regexp.MustCompile(`(?s)-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----.*?(?:-----END [A-Z0-9 ]*PRIVATE KEY-----|\z)`), Placeholder},
+	{regexp.MustCompile(`(?i)(identified\s+(?:by|(?:with|via)\s+\S+\s+(?:as|by|using))\s+(?:password\s+)?)(?:` + quoted + `)`), "${1}" + Placeholder},
+	{regexp.MustCompile(`(?i)(password\s*\(\s*|set\s+password\s+for\s+[^=]{1,200}=\s*)(?:` + quoted + `)`), "${1}" + Placeholder},
+	// Old servers log the command line of the SST script with its credentials.
+	{regexp.MustCompile(`(--(?:password|auth|encrypt-key)[ =]\s*)(?:` + quoted + `)`), "${1}" + Placeholder},
+	{regexp.MustCompile(`(?i)([a-z][a-z0-9+.-]*://[^\s/@:]*:)[^\s/@]+@`), "${1}" + Placeholder + "@"},
+	{regexp.MustCompile(`(?i)(\b(?:bearer|basic)\s+)[a-z0-9+/=._~-]{8,}`), "${1}" + Placeholder},
+	{regexp.MustCompile(`\b(?:AKIA|ASIA)[0-9A-Z]{16}\b`), Placeholder},
+	{
+		regexp.MustCompile(`(?i)((?:[\w.-]*(?:passw(?:or)?d|passphrase|secret|sst_auth|sst-auth|api_?key|access_?key|private_?key|filekey|` +
+			`join_?token|session_?token|auth_?token)[\w.-]*|\bpass|\btkey)["']?\s*[=:]\s*)(?:'[^']*'?|"[^"]*"?|[^\s,;]+)`),
+		"${1}" + Placeholder,
+	},
+}
+
+// MySQL's "Access denied" says whether a password was sent, which is a clue and no secret.
+// The rules do not match it while its colon is replaced.
+var (
+	protect = strings.NewReplacer("(using password: YES)", "(using password\x00 YES)", "(using password: NO)", "(using password\x00 NO)")
+	restore = strings.NewReplacer("(using password\x00 ", "(using password: ")
+)
+
+// Redact returns s without anything that looks like a password, a key or a token.
+func Redact(s string) string {
+	s = protect.Replace(s)
+	for _, r := range rules {
+		s = r.pattern.ReplaceAllString(s, r.with)
+	}
+	return restore.Replace(s)
+}
