@@ -112,41 +112,6 @@ func (h *history) inTurn() uint64 {
 	return 0
 }
 
-// An outvote is a majority that would go on without committed entries: its members
-// are older than the crash left them.
-type outvote struct {
-	Old   []*member // voters that lack them
-	First uint64    // the first entry that all of them lack
-	Why   string    // what proves that it was committed, or may have been
-}
-
-// outvoted returns the voters that would elect a leader without what w has, nil if
-// a start as they are loses nothing that anybody was promised.
-func (g *register) outvoted(w *member) *outvote {
-	if g.reference == nil || w == nil || w.leftOthers(g.members) { // they lack what came after a recovery
-		return nil
-	}
-	sure := min(w.committed(), w.Node.Position.Index)
-	out := outvote{Why: fmt.Sprintf("%s can only have written its last entries after those before them were committed", w.name())}
-	if why := g.rolledBack(w); why != "" {
-		sure, out.Why = w.Node.Position.Index, why
-	}
-	for _, s := range g.reference.Servers {
-		m := g.owner(s)
-		if m == nil || m == w || !isVoter(s) || m.Node.Position.Index == 0 { // an empty one knows no members, and neither votes nor stands
-			continue
-		}
-		if common := g.agreesUpTo(w, m); common < sure {
-			out.Old = append(out.Old, m)
-			out.First = max(out.First, common+1)
-		}
-	}
-	if len(out.Old) <= g.reference.Voters()/2 {
-		return nil
-	}
-	return &out
-}
-
 // rolledBack says what proves, by terms and votes, that voters are older than they
 // were when w got its last entries; "" if nothing does.
 func (g *register) rolledBack(w *member) string {
@@ -218,4 +183,13 @@ func (h *history) begins(term uint64) uint64 {
 		}
 	}
 	return first
+}
+
+// votesIn is the configuration at the end of the member's log if it is a voter
+// there, nil if it is not.
+func (m *member) votesIn() *cowsql.Configuration {
+	if _, c := m.configuration(); c != nil && slices.ContainsFunc(c.Servers, func(s cowsql.Server) bool { return s.ID == m.ID && isVoter(s) }) {
+		return c
+	}
+	return nil
 }

@@ -253,26 +253,34 @@ func (g *comparison) locate(m *member, s stretch, after uint64) uint64 {
 }
 
 // unsettled says why a member that is no candidate may still hold newer
-// entries than the best one: entries that nobody can place, with a term that
-// is not older, and that the best one does not have.
+// entries than the best one.
 func (g *comparison) unsettled(best *member) string {
 	for _, m := range g.members {
-		allPlaced := m.Log.Floating == "" && len(m.Log.Unplaced) == 0
-		if m == best || !m.takesPart() || allPlaced {
+		if m == best || !m.takesPart() {
 			continue
 		}
-		for _, s := range m.unproven() {
-			last := s.To - 1
-			for last >= s.From && s.Run.TypeAt(last) != cowsql.Command {
-				last--
-			}
-			if last < s.From || s.Run.TermAt(last) < best.Node.Position.Term {
-				continue
-			}
-			tail := stretch{File: s.File, Run: s.Run, From: last, To: last + 1}
-			if _, ok := best.Log.locate(tail); !ok {
-				return fmt.Sprintf("%s holds entries of term %d in %s whose index is not known and which %s does not have: they may be newer than %s", m.name(), s.Run.TermAt(last), s.File, best.name(), position(best.Node.Position))
-			}
+		if why := m.unplacedLead(best); why != "" {
+			return why
+		}
+	}
+	return ""
+}
+
+// unplacedLead describes the entries of m whose index is unknown, whose term is not
+// older than that of best, and which best does not have; "" if there are none.
+func (m *member) unplacedLead(best *member) string {
+	for _, s := range m.unproven() {
+		last := s.To - 1
+		for last >= s.From && s.Run.TypeAt(last) != cowsql.Command {
+			last--
+		}
+		if last < s.From || s.Run.TermAt(last) < best.Node.Position.Term {
+			continue
+		}
+		tail := stretch{File: s.File, Run: s.Run, From: last, To: last + 1}
+		if _, ok := best.Log.locate(tail); !ok {
+			return fmt.Sprintf("%s holds entries of term %d in %s whose index is not known and which %s does not have: they may be newer than %s",
+				m.name(), s.Run.TermAt(last), s.File, best.name(), position(best.Node.Position))
 		}
 	}
 	return ""

@@ -2,14 +2,11 @@ package cowsql
 
 import (
 	"errors"
-	"fmt"
 	"io/fs"
 	"maps"
 	"math"
 	"slices"
 
-	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/sqlite"
 )
@@ -156,10 +153,10 @@ func (m *member) dumpedAt(log *history, hole hole, end uint64, dumped []uint32) 
 }
 
 // dumpBase makes a snapshot of the dump, from which the log leads on.
-func (g *parting) dumpBase(m *member, log *history) (*snapshot, []analyze.Step) {
+func (g *parting) dumpBase(m *member, log *history) *snapshot {
 	d := g.dumpOf(m, log)
 	if d.Index == 0 {
-		return nil, nil
+		return nil
 	}
 	term := uint64(1) // of the last entry that is known before it
 	for _, s := range log.Stretches {
@@ -167,16 +164,7 @@ func (g *parting) dumpBase(m *member, log *history) (*snapshot, []analyze.Step) 
 			term = s.at(min(s.last(), d.Index)).Term
 		}
 	}
-	because := fmt.Sprintf("db.bin is the database at index %s, when the program was last shut down cleanly", prose.Number(d.Index))
-	s, meta := g.describe(m, &file{Name: cowsql.ParseName(cowsql.SnapshotName(term, d.Index, 1))}, because)
-	if s == nil {
-		return nil, nil
-	}
-	parts := []analyze.Part{{Data: d.Header}, {Node: m.name(), File: m.path(globalDatabase), Length: -1}}
-	if d.HasWAL {
-		parts = append(parts, analyze.Part{Node: m.name(), File: m.path(globalDatabase + "-wal"), Length: -1})
-	}
-	return s, []analyze.Step{{Op: analyze.Assemble, File: s.Data.Name.File, Because: because, Parts: parts}, meta}
+	return g.describe(m, &file{Name: cowsql.ParseName(cowsql.SnapshotName(term, d.Index, 1))})
 }
 
 // missSegment asks the pages of a lone member whether a closed segment is missing

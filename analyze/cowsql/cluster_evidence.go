@@ -8,13 +8,6 @@ import (
 	"github.com/lastwrite/lastwrite/parse"
 )
 
-// add does what Add does, and returns the finding, for callers that change its
-// severity. The pointer is good until the next finding is added.
-func (g *group) add(id, node string, evidence []analyze.Evidence, format string, args ...any) *analyze.Finding {
-	g.Add(id, node, evidence, format, args...)
-	return &g.Found[len(g.Found)-1]
-}
-
 // at quotes a place in a file of the raft directory.
 func (m *member) at(file string, offset, length int64, field, quote string) []analyze.Evidence {
 	return m.place(parse.Span{File: m.path(file), Offset: offset, Length: length, Field: field}, quote)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
@@ -18,6 +19,7 @@ type member struct {
 	Copy     string         // name of the node that this is an older or equal copy of
 	Dump     *dump          // once it was looked for
 	Best     *mending       // the most that can be made of it, nil if nothing can
+	Problems check.Problems // found by the node checks, before the verdict
 }
 
 func (m *member) name() string { return m.Node.Name }
@@ -43,7 +45,7 @@ func (m *member) takesPart() bool { return m.Copy == "" && m.Node.Member != "no"
 
 // candidate reports whether the node's data may be continued from at all.
 func (m *member) candidate() bool {
-	return m.Wrong == "" && m.takesPart() && !m.isSpare() && m.Node.Position.Index > 0
+	return !m.Problems.Has(check.BlocksStart) && m.Node.Position.Index > 0
 }
 
 // A cluster is judged in four stages. Each is a type that has the one before in it,
@@ -85,9 +87,10 @@ type parting struct {
 // A group is a cluster that was judged.
 type group struct {
 	parting
-	analyze.Findings
-	verdict analyze.Verdict
-	torn    *member // the best one, if nobody can say which of two of its segments counts
+	problems check.Problems    // found by the cluster checks
+	findings []analyze.Finding // of all checks
+	verdict  analyze.Verdict
+	torn     *member // the best one, if nobody can say which of two of its segments counts
 }
 
 // relation returns how two members compare; the diffs are symmetric.
@@ -96,3 +99,6 @@ func (g *comparison) relation(a, b *member) relation { return g.relations[[2]*me
 func (g *comparison) member(name string) *member {
 	return lists.First(g.members, func(m *member) bool { return m.name() == name })
 }
+
+// isStarted reports whether the directory is started as the member that it is.
+func (m *member) isStarted() bool { return m.takesPart() && !m.Layout.Stale }

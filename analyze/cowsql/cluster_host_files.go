@@ -56,3 +56,18 @@ func (m *member) has(file string) bool {
 	_, err := fs.Stat(m.FS, file)
 	return err == nil
 }
+
+// identityFiles are the files that say which member the directory is of.
+func (m *member) identityFiles() []string {
+	var out []string
+	if m.Layout.Info != nil {
+		out = append(out, m.Layout.Info.At.File)
+	}
+	if m.Layout.NodeID.At.File != "" {
+		out = append(out, m.Layout.NodeID.At.File)
+	}
+	if m.Layout.ServerInfo != nil {
+		out = append(out, m.Layout.ServerInfo.At.File)
+	}
+	return out
+}

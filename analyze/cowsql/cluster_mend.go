@@ -3,20 +3,16 @@ package cowsql
 import (
 	"cmp"
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
 
 // A mending is a raft directory made of the good parts of a node's own files
-// and, where those have holes, of other nodes' entries. Paths in the steps are
-// relative to the raft directory, and Node is not set yet.
+// and, where those have holes, of other nodes' entries.
 type mending struct {
-	Steps   []analyze.Step
 	End     uint64 // last index, of the snapshot if the log is empty
 	EndTerm uint64
 	Lost    uint64 // readable entries of the node that are not in it
@@ -24,10 +20,15 @@ type mending struct {
 	Gone    uint64 // entries after its end that no file holds
 	GoneAt  span   // the last of them
 	Donors  []string
-	Meta    bool // metadata had to be written again
 	Base    *snapshot
 	Config  *cowsql.Configuration
 	Fence   fence
+
+	Snapshots []*snapshot // that are copied as they are
+	Described *snapshot   // gets a new .meta file, nil if none does
+	Dump      *dump       // becomes Base, nil if it does not
+	NewFirst  bool        // entry 1 is written from Config
+	Chunks    []chunk     // the log
 }
 
 // mend makes a whole raft directory out of m; other members fill the holes. ok
@@ -72,16 +73,16 @@ func (g *parting) mendInTerm(m *member, term uint64) (*mending, bool) {
 		if !slices.ContainsFunc(pieces, func(c chunk) bool { return c.from.Log.commandsIn(c.First, c.Last) > 0 }) {
 			return nil, false // other lists of members, and no data
 		}
-		w.writeFirst(g.firstEntry())
+		w.NewFirst, w.Config = true, g.firstEntry()
 	}
-	w.writeSegments(m, pieces)
+	w.Chunks = pieces
+	w.Donors = lists.Distinct(lists.Where(pieces, func(c chunk) bool { return c.from != m }), func(c chunk) string { return c.from.name() })
 	w.countLosses(m)
 	w.Lost += g.setAside(m)
-	w.leaveOut(m)
 	return w, true
 }
 
-// mendSnapshots copies the sound snapshots and rebuilds a lost .meta if no
+// mendSnapshots selects the sound snapshots and rebuilds a lost .meta if no
 // sound snapshot leads up to the log. It returns false if there is no base.
 func (g *parting) mendSnapshots(m *member, log *history, w *mending) bool {
 	kept := lists.Where(m.pairs, func(s *snapshot) bool {
@@ -99,14 +100,12 @@ func (g *parting) mendSnapshots(m *member, log *history, w *mending) bool {
 		w.Base = kept[n-1] // the log does not lead on from any of them
 	}
 	if (w.Base == nil || !reaches(w.Base.Index)) && log.First != 1 {
-		s, step := g.rebuildMeta(m, reaches)
+		s := g.rebuildMeta(m, reaches)
 		if s == nil && w.Base == nil {
-			s, step = g.rebuildMeta(m, func(uint64) bool { return true })
+			s = g.rebuildMeta(m, func(uint64) bool { return true })
 		}
 		if s != nil {
-			w.Base = s
-			w.Steps = append(w.Steps, step)
-			w.copyWhole(m, s.Data.Name.File, "LWC030")
+			w.Base, w.Described = s, s
 		}
 	}
 	base := uint64(0)
@@ -115,9 +114,8 @@ func (g *parting) mendSnapshots(m *member, log *history, w *mending) bool {
 	}
 	endIsGone := slices.ContainsFunc(log.Holes, func(x hole) bool { return x.Last > log.End && !m.onlyPromised(x) })
 	if endIsGone || len(log.Holes) == 0 || !reaches(base) {
-		if s, steps := g.dumpBase(m, log); s != nil {
-			w.Base = s
-			w.Steps = append(w.Steps, steps...)
+		if s := g.dumpBase(m, log); s != nil {
+			w.Base, w.Dump = s, m.Dump
 		}
 	}
 	if w.Base != nil {
@@ -126,8 +124,7 @@ func (g *parting) mendSnapshots(m *member, log *history, w *mending) bool {
 	for _, s := range kept {
 		older := w.Base != nil && (s.Term < w.Base.Term || s.Index < w.Base.Index)
 		if older || s == w.Base {
-			w.copyWhole(m, s.Data.Name.File, "")
-			w.copyWhole(m, s.Meta.Name.File, "")
+			w.Snapshots = append(w.Snapshots, s)
 		}
 	}
 	if w.Base != nil || log.First == 1 {
@@ -144,7 +141,7 @@ func (g *parting) fillsFrom(m *member, log *history, index uint64) bool {
 }
 
 // rebuildMeta makes the .meta file of a sound snapshot that has none.
-func (g *parting) rebuildMeta(m *member, reaches func(uint64) bool) (*snapshot, analyze.Step) {
+func (g *parting) rebuildMeta(m *member, reaches func(uint64) bool) *snapshot {
 	newestFirst := func(a, b *file) int {
 		return cmp.Or(cmp.Compare(b.Name.Term, a.Name.Term), cmp.Compare(b.Name.Index, a.Name.Index), cmp.Compare(b.Name.Timestamp, a.Name.Timestamp))
 	}
@@ -156,28 +153,27 @@ func (g *parting) rebuildMeta(m *member, reaches func(uint64) bool) (*snapshot, 
 		if meta := m.file(f.Name.File + ".meta"); meta != nil && meta.Meta.Stop == cowsql.MetaGood {
 			continue
 		}
-		if s, step := g.describe(m, f, "LWC030"); s != nil {
-			return s, step
+		if s := g.describe(m, f); s != nil {
+			return s
 		}
 	}
-	return nil, analyze.Step{}
+	return nil
 }
 
-// describe writes the .meta file of a snapshot; nil if no file tells what the
+// describe makes the .meta file of a snapshot; nil if no file tells what the
 // configuration was.
-func (g *parting) describe(m *member, data *file, because string) (*snapshot, analyze.Step) {
+func (g *parting) describe(m *member, data *file) *snapshot {
 	n := data.Name
 	at, c := g.configurationAt(m, n.Index)
 	if at == 0 { // the next one, or the application's list of members
 		first := g.firstEntry()
 		if first == nil {
-			return nil, analyze.Step{}
+			return nil
 		}
 		at, c = 1, *first
 	}
 	meta := &file{Name: cowsql.ParseName(n.File + ".meta"), Meta: &cowsql.SnapshotMeta{ConfigurationIndex: at, Configuration: c}}
-	return &snapshot{Term: n.Term, Index: n.Index, Timestamp: n.Timestamp, Meta: meta, Data: data},
-		analyze.Step{Op: analyze.Write, File: meta.Name.File, Because: because, Parts: []analyze.Part{{Data: meta.Meta.Encode()}}}
+	return &snapshot{Term: n.Term, Index: n.Index, Timestamp: n.Timestamp, Meta: meta, Data: data}
 }
 
 // configurationAt returns the configuration in force at an index, from any
@@ -296,11 +292,6 @@ func (g *parting) continuation(m *member, next uint64) (c chunk, ok bool) {
 	return chunk{}, false
 }
 
-// copyWhole adds the copy of a file of the raft directory.
-func (w *mending) copyWhole(m *member, name, because string) {
-	w.Steps = append(w.Steps, analyze.Step{Op: analyze.Copy, File: name, Because: because, Parts: []analyze.Part{{Node: m.name(), File: m.path(name), Length: -1}}})
-}
-
 // countLosses counts the node's readable entries that are not in the result.
 func (w *mending) countLosses(m *member) {
 	for _, s := range m.Log.Stretches {
@@ -357,77 +348,6 @@ func (m *member) onlyPromised(x hole) bool {
 	return x.File != "" && x.Last > m.Log.Last && f.content() != nil && f.content().Stop == cowsql.EndOfFile
 }
 
-// leaveOut names the files that are not taken over, and why.
-func (w *mending) leaveOut(m *member) {
-	made := map[string]bool{}
-	used := map[string]bool{}
-	for _, s := range w.Steps {
-		made[s.File] = true
-		for _, p := range s.Parts {
-			used[path.Base(p.File)] = true
-		}
-	}
-	for _, f := range m.Files {
-		name := f.Name.File
-		if made[name] || used[name] {
-			continue
-		}
-		because := ""
-		switch f.Name.Kind {
-		case cowsql.KindClosed:
-			because = "its entries are in other files, or nothing leads up to them"
-			switch {
-			case f.Name.Last < f.Name.First:
-				because = "LWC017"
-			case slices.ContainsFunc(m.Log.Overlaps, func(o overlap) bool { return o.Left == name }):
-				because = "LWC016"
-			case slices.ContainsFunc(m.Log.Artificial, func(a artificial) bool { return a.File == name && a.Sure }):
-				because = "LWC040"
-			}
-		case cowsql.KindOpen:
-			because = "no entry in it is needed"
-		case cowsql.KindSnapshotData, cowsql.KindSnapshotMeta:
-			because = "damaged, or half of a pair"
-		case cowsql.KindTemporary:
-			because = "LWC028"
-		case cowsql.KindCorrupt:
-			because = "LWC027"
-		default:
-			continue
-		}
-		w.Steps = append(w.Steps, analyze.Step{Op: analyze.LeaveOut, File: name, Because: because})
-	}
-}
-
-// metadata adds a metadata file: the node's own where they may be kept, else a
-// fresh one.
-func (w *mending) metadata(m *member, term uint64, fresh bool) {
-	l := m.Load
-	read := l.Metadata != "" && l.Stage != "raft_init" && l.Stage != "raft_bootstrap"
-	fits := l.Term >= w.EndTerm && l.Term < mostTerms
-	own := !fresh && read && fits && !m.metadataDoubtful()
-	for _, name := range []string{"metadata1", "metadata2"} {
-		f := m.file(name)
-		switch {
-		case f == nil:
-		case own && f.Size == cowsql.MetadataSize && f.Metadata.Version > 0:
-			w.copyWhole(m, name, "")
-		default:
-			w.Steps = append(w.Steps, analyze.Step{Op: analyze.LeaveOut, File: name, Because: "replaced by a fresh metadata1"})
-		}
-	}
-	if !own {
-		w.Meta = true
-		w.Steps = slices.DeleteFunc(w.Steps, func(s analyze.Step) bool { return s.Op == analyze.LeaveOut && s.File == "metadata1" })
-		w.Steps = append(w.Steps, freshMetadata(term))
-	}
-}
-
-func freshMetadata(term uint64) analyze.Step {
-	m := cowsql.MetadataFile{Format: 1, Version: 1, Term: term}
-	return analyze.Step{Op: analyze.Write, File: "metadata1", Because: fmt.Sprintf("version 1, term %d, no vote", term), Parts: []analyze.Part{{Data: m.Encode()}}}
-}
-
 // mostTerms is more elections than any cluster has held. A higher term is
 // damage, and none could be put above the highest of all.
 const mostTerms = 1 << 62
@@ -480,11 +400,31 @@ func (g *register) firstEntry() *cowsql.Configuration {
 	return nil
 }
 
-// writeFirst writes the configuration that the log has to begin with.
-func (w *mending) writeFirst(c *cowsql.Configuration) {
-	w.Config = c
-	w.Steps = append(w.Steps, analyze.Step{
-		Op: analyze.Write, File: cowsql.ClosedName(1, 1), Because: "the configuration that every log begins with, as other files have it",
-		Parts: []analyze.Part{{Data: cowsql.EncodeSegment(1, cowsql.Change, c.Encode())}},
-	})
+// A chunk is a run of entries of one stretch that goes into the new log.
+type chunk struct {
+	First uint64
+	From  stretch // First is the stretch's own
+	Last  uint64
+	from  *member
+	group string // chunks of one group go into one file
+}
+
+// malformed reports whether a chunk has a configuration that does not decode,
+// after the one of the snapshot: no server starts with it (checkEntries).
+func (c chunk) malformed(base *snapshot) bool {
+	known := uint64(0)
+	if base != nil {
+		known = base.Meta.Meta.ConfigurationIndex
+	}
+	for _, special := range c.From.Run.Specials {
+		index := c.From.First + uint64(special.Pos-c.From.From)
+		inside := special.Pos >= c.From.From && c.First <= index && index <= c.Last
+		if special.Type != cowsql.Change || !inside || index <= known || special.Payload == nil {
+			continue
+		}
+		if _, damage := cowsql.ParseConfiguration(c.From.File, "", 0, special.Payload); damage != nil {
+			return true
+		}
+	}
+	return false
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
@@ -30,17 +31,6 @@ func (g *comparison) proveIndexes() {
 			}
 		}
 	}
-}
-
-// judge takes the members of a cluster through its stages.
-func judge(members []*member, o analyze.Options) *group {
-	g := &group{parting: compared(members, o).registered().parted()}
-	candidates := g.candidates()
-	g.verdict, g.torn = g.decide(candidates)
-	for _, m := range members {
-		m.Node.Judged = g
-	}
-	return g
 }
 
 // candidates are the members that can be continued from, each with the best directory
@@ -117,7 +107,7 @@ func (g *comparison) startable() []string {
 func recommend(winners []*member) *member {
 	return slices.MinFunc(winners, func(a, b *member) int {
 		voter := func(m *member) bool { return m.Server == nil || m.Server.Role == cowsql.Voter }
-		ready := func(m *member) bool { return m.Node.Start.Outcome == analyze.Clean && len(m.Layout.AppErrors("")) == 0 }
+		ready := func(m *member) bool { return m.Node.Start.Outcome == analyze.Clean && !m.Problems.Has(check.Demoted) }
 		return cmp.Or(rank.Int(voter(b))-rank.Int(voter(a)), rank.Int(ready(b))-rank.Int(ready(a)), cmp.Compare(a.Log.First, b.Log.First), cmp.Compare(a.name(), b.name()))
 	})
 }

@@ -64,7 +64,7 @@ func ancientCluster(e *analyze.Excerpt) analyze.Cluster {
 	why := "This directory is of LXD 3.14 or older, which kept its database in logs.db and snapshots. lastwrite doesn't read this format."
 	found.Add("LWC068", n.Name, e.Quote(path.Join(e.Listing.Path, "logs.db"), ""), "%s Newer versions convert it with a dump that the old one writes when it is stopped cleanly. \"No database dump found\" means that it had crashed before the upgrade.", why)
 	return analyze.Cluster{
-		System: "cowsql", Product: "lxd", Nodes: []*analyze.Node{n}, Verdict: analyze.Verdict{Reason: why}, Findings: found.Found, Plans: []analyze.Plan{upgradePlan(n.Name)},
+		System: "cowsql", Product: "lxd", Nodes: []*analyze.Node{n}, Verdict: analyze.Verdict{Reason: why}, Findings: found.Found, Plans: []analyze.Plan{upgradePlan(n.Name, []string{n.Name})},
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 )
 
@@ -27,15 +28,26 @@ func (System) Judge(ctx context.Context, nodes []*analyze.Node, o analyze.Option
 	slices.SortStableFunc(out, func(a, b analyze.Cluster) int {
 		return cmp.Or(-cmp.Compare(len(a.Nodes), len(b.Nodes)), cmp.Compare(a.Nodes[0].Name, b.Nodes[0].Name))
 	})
-	noteForeign(out)
+	checkForeignClusters(out)
 	joinStarts(out)
 	return out, nil
 }
 
+// judge takes the members of a cluster through its stages.
+func judge(members []*member, o analyze.Options) *group {
+	g := &group{parting: compared(members, o).registered().parted()}
+	for _, m := range members {
+		m.Problems = check.RunNode(nodeChecks, &g.parting, m)
+		m.Node.Judged = g
+	}
+	g.verdict, g.torn = g.decide(g.candidates())
+	g.runClusterChecks()
+	return g
+}
+
 // cluster makes the cluster of the report.
 func (g *group) cluster() analyze.Cluster {
-	g.report()
-	c := analyze.Cluster{System: "cowsql", Verdict: g.verdict, Findings: g.Found}
+	c := analyze.Cluster{System: "cowsql", Verdict: g.verdict, Findings: g.findings}
 	for _, m := range g.members {
 		c.Nodes = append(c.Nodes, m.Node)
 		m.draw()

@@ -1,14 +1,12 @@
 package cowsql
 
 import (
-	"cmp"
 	"net/netip"
 	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
-	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
 
 // A tier says what a directory needs before a server holds all its entries.
@@ -154,11 +152,4 @@ func (m *model) latest(s *snapshot, counts func(c configurationAt, before *cowsq
 		}
 	}
 	return index, out
-}
-
-// outgrew reports whether the member's directory goes on after the end of an
-// archive, or nobody can tell how far that goes.
-func (m *model) outgrew(t hostlayout.Tarball) bool {
-	end := m.Node.Position
-	return cmp.Or(cmp.Compare(end.Term, t.Term), cmp.Compare(end.Index, t.Index)) > 0
 }

@@ -63,25 +63,6 @@ func (m *model) readVersions() ([]Version, error) {
 	return out, nil
 }
 
-// schemaCounts is the number of API extensions from which on Incus compares the
-// schema alone: 6.0.2 has 418 and 6.4 has 412, the releases before them have 406 and
-// fewer (lxc/incus internal/server/db/cluster/open.go checkClusterIsUpgradable,
-// internal/version/api.go).
-const schemaCounts = 412
-
-// outdated are the members with an older version than the newest one, for which the
-// daemons of the others wait.
-func (m *model) outdated() (old []Version, newest Version) {
-	for _, v := range m.Versions {
-		newest.Schema, newest.Extensions = max(newest.Schema, v.Schema), max(newest.Extensions, v.Extensions)
-	}
-	schemaAlone := m.Layout.Product == hostlayout.Incus && newest.Extensions >= schemaCounts
-	old = lists.Where(m.Versions, func(v Version) bool {
-		return v.Schema < newest.Schema || !schemaAlone && v.Extensions < newest.Extensions
-	})
-	return old, newest
-}
-
 // listedAs is the name that the global database has for a member's address.
 func (m *model) listedAs(address string) string {
 	return cmp.Or(lists.First(m.Versions, func(v Version) bool { return v.Address == address }).Name, address)

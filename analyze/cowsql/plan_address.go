@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
@@ -127,24 +126,4 @@ func (g *group) moveHost(m *member, nodes []hostlayout.Node, write func(file str
 			analyze.Part{Data: hostlayout.EncodeAddress(nodes[i].Address.V)},
 			analyze.Part{Node: m.name(), File: from.File, Offset: from.Offset + from.Length, Length: -1})
 	}
-}
-
-// moveDaemon are the statements on local.db after which Incus or LXD listens at
-// a new address (lxc/incus internal/server/cluster/recover.go Reconfigure).
-func moveDaemon(db *hostlayout.LocalDB, address string) []string {
-	old, core := db.ClusterAddress.V, db.CoreAddress.V
-	if old == "" || address == "" || old == address {
-		return nil
-	}
-	host := func(a string) string { return a[:max(0, strings.LastIndexByte(a, ':'))] }
-	out := []string{recovery.SQL("UPDATE config SET value = %s WHERE key = 'cluster.https_address'", address)}
-	switch {
-	case core == old:
-		core = address
-	case host(core) == host(old):
-		core = host(address) + core[len(host(core)):]
-	default: // it is for clients, or any address
-		return out
-	}
-	return append(out, recovery.SQL("UPDATE config SET value = %s WHERE key = 'core.https_address'", core))
 }

@@ -20,7 +20,7 @@ func (g *group) planContinue(w *member) (analyze.Plan, bool) {
 	// A term that no file has seen yet: whatever old directory turns up
 	// later loses every election against these.
 	term := g.highestTerm() + 1
-	dir, ok := g.mendInTerm(w, term)
+	dir, ok := g.repairDirectory(w, term)
 	if !ok {
 		return analyze.Plan{}, false
 	}
@@ -29,7 +29,7 @@ func (g *group) planContinue(w *member) (analyze.Plan, bool) {
 	if len(targets) == 0 {
 		return analyze.Plan{}, false
 	}
-	p := analyze.Plan{ID: "continue-from-" + w.name(), Base: w.name(), Server: g.server(w), Unproven: g.unseen(), Warnings: []string{}, Loses: []analyze.Loss{}}
+	p := g.newDraft("continue-from-"+w.name(), w)
 	names := lists.Map(targets, target.name)
 	others := lists.Where(names, func(n string) bool { return n != w.name() })
 	with := "with a new list of members"
@@ -39,9 +39,9 @@ func (g *group) planContinue(w *member) (analyze.Plan, bool) {
 	p.Kind = analyze.Repair
 	switch {
 	case len(others) > 0:
-		thenStart(&p, fmt.Sprintf("Give %s the data of %s", prose.Join(others), w.name()), startAll(len(names))+" "+with)
+		thenStart(&p.Plan, fmt.Sprintf("Give %s the data of %s", prose.Join(others), w.name()), startAll(len(names))+" "+with)
 	case len(g.options.Addresses) > 0 && len(next.Dropped) == 0:
-		thenStart(&p, "Give "+w.name()+" its new address in the log too", startAll(1))
+		thenStart(&p.Plan, "Give "+w.name()+" its new address in the log too", startAll(1))
 	default:
 		p.Title = fmt.Sprintf("Continue with %s alone", w.name())
 	}
@@ -61,7 +61,8 @@ func (g *group) planContinue(w *member) (analyze.Plan, bool) {
 			p.Promise = append(p.Promise, analyze.Promise{Node: t.name(), Term: dir.EndTerm, Index: dir.End, Upper: &analyze.Bar{Term: term, Index: index}})
 		}
 		d.Steps = append(d.Steps, freshMetadata(term))
-		g.addDirectory(&p, t.member, &d, next)
+		written := g.addDirectory(&p.Plan, t.member, &d, next)
+		p.started[t.name()] = treatment{member: t.member, Rebuilt: true, Replaced: true, NewMembership: true, Rewritten: written}
 	}
 	slices.SortFunc(p.Promise, func(a, b analyze.Promise) int { return strings.Compare(a.Node, b.Node) })
 	for _, m := range g.members {
@@ -77,10 +78,10 @@ func (g *group) planContinue(w *member) (analyze.Plan, bool) {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("Entries that %s lacks are taken from %s, where the entries around them agree.", w.name(), prose.Join(dir.Donors)))
 	}
 	p.Warnings = append(p.Warnings, dir.Fence.warning())
-	g.planLosses(&p, w, dir)
+	g.keep(p, w, &dir.mending)
 	for _, m := range g.members {
-		if m != w && m.Copy == "" {
-			g.lossAgainst(&p, m, w, dir)
+		if m != w {
+			g.discard(p, m, &dir.mending)
 		}
 	}
 	recovery.CountOnce(p.Loses, g.oneSide)
@@ -88,9 +89,9 @@ func (g *group) planContinue(w *member) (analyze.Plan, bool) {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("%s %s not in the cluster that %s went on with, and its database does not know %s: %s can only join again with an empty directory.",
 			prose.Join(g.called(next.Removed)), prose.Verb(n, "is", "are"), w.name(), prose.Verb(n, "it", "them"), prose.Verb(n, "it", "they")))
 	}
-	p.Commands = slices.Concat(g.placement(&p, names), g.shutOut(slices.Concat(next.Dropped, next.Removed)))
-	g.officialArchives(&p, w, next)
-	return p, true
+	p.Commands = slices.Concat(g.placement(p, names), g.shutOut(slices.Concat(next.Dropped, next.Removed)))
+	g.officialArchives(&p.Plan, w, next)
+	return g.finish(p), true
 }
 
 // oneSide reports whether two members have the same entries under the same
@@ -187,7 +188,7 @@ func staysListed(product string) bool {
 // nextMembership keeps the configuration in force as far as it can elect a
 // leader: servers that were not given stay members, but voters only if those
 // that were given are a majority. If no voter is left, the base becomes one.
-func (g *group) nextMembership(w *member, dir *mending) *membership {
+func (g *group) nextMembership(w *member, dir *repairedDirectory) *membership {
 	out := &membership{}
 	c := g.reference
 	if c == nil || len(c.Servers) == 0 {

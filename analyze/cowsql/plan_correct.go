@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse"
@@ -29,10 +30,7 @@ type correction struct {
 
 // corrections are the lists of members that m needs before its application starts.
 func (g *group) corrections(m *member) []correction {
-	refused := m.Layout.AppErrors("")
-	for _, file := range append(m.Layout.Blank(), m.wrongIdentity()...) {
-		refused = append(refused, hostlayout.AppError{File: file})
-	}
+	refused := append(lists.Map(m.Problems.With(needsRewrite), func(p check.Problem) string { return p.Evidence[0].File }), m.wrongIdentity()...)
 	if g.reference == nil || len(refused) == 0 {
 		return nil
 	}
@@ -44,20 +42,20 @@ func (g *group) corrections(m *member) []correction {
 	}
 	address := nodes[own].Address.V
 	var out []correction
-	for _, e := range refused {
-		c := correction{File: e.File, Why: "as the log has it", Text: memberList(e.File, nodes, m.ID)}
-		if l := m.Layout; path.Base(e.File) == "info.yaml" && l.Info != nil && l.Info.Address.V == address && l.Daemon != nil {
+	for _, file := range refused {
+		c := correction{File: file, Why: "as the log has it", Text: memberList(file, nodes, m.ID)}
+		if l := m.Layout; path.Base(file) == "info.yaml" && l.Info != nil && l.Info.Address.V == address && l.Daemon != nil {
 			c.File, c.At, c.Value = l.Daemon.At.File, l.Daemon.Address.At, string(hostlayout.EncodeAddress(address))
 			if c.Text = "address: " + c.Value; c.At.Length == 0 { // no place to edit
 				c.Text = string(hostlayout.EncodeDaemon(l.Daemon.Name.V, address))
 			}
 			c.Why = recovery.Line("if the host has really moved, make a plan with --address %s instead", m.name()+"="+l.Daemon.Address.V)
 		}
-		if name := m.nameOf(m.ID); path.Base(e.File) == "daemon.yaml" && name != "" {
+		if name := m.nameOf(m.ID); path.Base(file) == "daemon.yaml" && name != "" {
 			c.Text = string(hostlayout.EncodeDaemon(name, address))
 		}
-		if m.trusts(e.File) {
-			c.Lost, c.From, c.Text = true, g.trusting(m, e.File), ""
+		if m.trusts(file) {
+			c.Lost, c.From, c.Text = true, g.trusting(m, file), ""
 		}
 		if (c.Text != "" || c.Lost) && !slices.ContainsFunc(out, func(x correction) bool { return x.File == c.File }) {
 			out = append(out, c)
@@ -79,7 +77,7 @@ func (g *group) trusting(m *member, file string) *member {
 		if o == m || o.Copy != "" || o.Layout.Stale || !o.trusts(file) {
 			return false
 		}
-		return !slices.ContainsFunc(o.Layout.AppErrors(""), func(e hostlayout.AppError) bool { return e.File == file })
+		return !slices.ContainsFunc(o.Problems.With(needsRewrite), func(p check.Problem) bool { return p.Evidence[0].File == file })
 	})
 }
 

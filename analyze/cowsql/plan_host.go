@@ -134,17 +134,6 @@ func (next *membership) knownToDaemons() []hostlayout.Node {
 	return nodes
 }
 
-// host is where the member runs.
-func (m *member) host() *recovery.Host {
-	dir := m.Node.Path
-	if m.Layout.Home == m.Data && m.Data != "." { // it was renamed
-		dir = path.Join(dir, m.home())
-	}
-	h := recovery.NewHost(m.name(), m.Layout.Product, dir, m.Node.Host, "")
-	h.Below, h.Live = m.Data, m.live(h, m.Data)
-	return h
-}
-
 // together is why all members start at once; a lone one needs no reason.
 func together(members int) string {
 	if members < 2 {
@@ -155,7 +144,7 @@ func together(members int) string {
 
 // inPlace are the commands that change no more on the hosts than is needed. out
 // says that some of it has to come from what repair writes.
-func (g *group) inPlace(w *member, fixes []fix) (commands []analyze.Command, out bool) {
+func (g *group) inPlace(p *draft, fixes []fix) (commands []analyze.Command, out bool) {
 	var stop, change, start []recovery.Action
 	for _, f := range fixes {
 		h := f.host()
@@ -167,9 +156,7 @@ func (g *group) inPlace(w *member, fixes []fix) (commands []analyze.Command, out
 		if !f.Whole {
 			change = append(change, f.putBack(h)...)
 		}
-		for _, flag := range f.Flags {
-			change = append(change, recovery.Action{Op: recovery.SetAside, Host: h, Path: f.live(h, flag.File), Why: flag.Why})
-		}
+		change = append(change, f.Fixes...)
 		for _, c := range f.Lists {
 			change = append(change, c.actions(f.member, h)...)
 		}
@@ -180,7 +167,7 @@ func (g *group) inPlace(w *member, fixes []fix) (commands []analyze.Command, out
 		change = append(change, actions...)
 		out = out || slices.ContainsFunc(actions, func(a recovery.Action) bool { return a.Op == recovery.Place || a.Op == recovery.PlaceTree })
 	}
-	return recovery.Commands(slices.Concat(stop, change, g.updateActions(w, lists.Map(fixes, func(f fix) string { return f.name() })), start, g.startRest())), out
+	return recovery.Commands(slices.Concat(stop, change, fixActions(p.preparations()), start, g.startRest())), out
 }
 
 // startRest starts the members that need no change and were not given: they hold
@@ -239,7 +226,7 @@ func (m *member) replacement(h *recovery.Host, file, why string) []recovery.Acti
 
 // placement are the commands that put what repair wrote in the place of the
 // hosts' own directories.
-func (g *group) placement(p *analyze.Plan, names []string) []analyze.Command {
+func (g *group) placement(p *draft, names []string) []analyze.Command {
 	var stop, replace, start []recovery.Action
 	for _, name := range names {
 		m := g.member(name)
@@ -248,6 +235,12 @@ func (g *group) placement(p *analyze.Plan, names []string) []analyze.Command {
 		replace = append(replace, m.replacement(h, m.Data, "OUT is what repair wrote")...)
 		for _, t := range m.Layout.Tarballs {
 			replace = append(replace, recovery.Action{Op: recovery.SetAside, Host: h, Path: m.live(h, t.File), From: path.Join(name, m.Data), Why: replacesDatabase})
+		}
+		for _, a := range fixActions(m.Problems) {
+			inRaftDirectory := a.Path != "" && path.Dir(a.Path) == m.live(h, m.Data) // which was replaced
+			if !inRaftDirectory && !slices.ContainsFunc(replace, func(b recovery.Action) bool { return setsAside(b, h, a.Path) }) {
+				replace = append(replace, a)
+			}
 		}
 		for _, s := range p.Steps {
 			switch {
@@ -263,7 +256,7 @@ func (g *group) placement(p *analyze.Plan, names []string) []analyze.Command {
 		}
 		start = append(start, recovery.Action{Op: recovery.Start, Host: h, Why: together(len(names))})
 	}
-	return recovery.Commands(slices.Concat(stop, replace, g.updateActions(g.member(p.Base), names), start, g.startRest()))
+	return recovery.Commands(slices.Concat(stop, replace, fixActions(p.preparations()), start, g.startRest()))
 }
 
 // keys are the private keys in the raft directory: those that were seen, and

@@ -34,7 +34,7 @@ func (g *group) planCopyAgain(p analyze.Plan, w *member) analyze.Plan {
 	p.Unproven = "the copy lacks the files that hold the data"
 	h := w.host()
 	p.Commands = recovery.Commands([]recovery.Action{{Op: recovery.Stop, Host: h, Why: whyStop}})
-	p.Placement, p.Steps, p.Promise = nil, nil, nil
+	p.Placement, p.Steps, p.Promise, p.Proof = nil, nil, nil, analyze.Proof{}
 	p.Never = recovery.Commands([]recovery.Action{{Op: recovery.Start, Host: h, Why: "with this copy it would serve an empty database"}})
 	return p
 }
@@ -103,19 +103,4 @@ func (g *group) planIdentities(p analyze.Plan, fixes []fix) analyze.Plan {
 	}
 	p.Placement, p.Steps, p.Promise = nil, nil, nil
 	return p
-}
-
-// identityFiles are the files that say which member the directory is of.
-func (m *member) identityFiles() []string {
-	var out []string
-	if m.Layout.Info != nil {
-		out = append(out, m.Layout.Info.At.File)
-	}
-	if m.Layout.NodeID.At.File != "" {
-		out = append(out, m.Layout.NodeID.At.File)
-	}
-	if m.Layout.ServerInfo != nil {
-		out = append(out, m.Layout.ServerInfo.At.File)
-	}
-	return out
 }

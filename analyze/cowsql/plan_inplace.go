@@ -9,7 +9,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
-	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
 
 // An edit is one change to the raft directory on the host. Names are relative
@@ -28,7 +27,7 @@ const mostEdits = 4
 // edits are the fewest changes after which the server loads from the member's
 // own directory what the mending holds; ok is false if only the whole directory
 // will do. What the loader makes of the changed directory proves it.
-func (m *member) edits(dir *mending) (out []edit, ok bool) {
+func (m *member) edits(dir *repairedDirectory) (out []edit, ok bool) {
 	var leave []edit // perhaps not all of them stop the loader
 	for _, s := range dir.Steps {
 		f := m.file(s.File)
@@ -145,19 +144,6 @@ func (m *member) after(edits []edit) *directory {
 	return out
 }
 
-// home is where the program looks for the raft directory, relative to the node's
-// root: people rename it.
-func (m *member) home() string {
-	switch p := m.Layout.Product; {
-	case m.Layout.Stale:
-	case p == hostlayout.Incus, p == hostlayout.LXD:
-		return path.Join(path.Dir(m.Data), "global")
-	case p == hostlayout.MicroK8s && m.Data != ".":
-		return path.Join(path.Dir(m.Data), "backend")
-	}
-	return m.Data
-}
-
 // putBack gives a renamed raft directory its name again.
 func (m *member) putBack(h *recovery.Host) (out []recovery.Action) {
 	home := m.home()
@@ -169,33 +155,6 @@ func (m *member) putBack(h *recovery.Host) (out []recovery.Action) {
 		out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: to, Why: "it is empty"})
 	}
 	return append(out, recovery.Action{Op: recovery.Rename, Host: h, Path: path.Join(path.Dir(to), path.Base(m.Data)), To: to, Why: "the daemon looks for it under this name"})
-}
-
-// live returns where a file of the evidence, relative to the node's root, lies
-// on the host; "" if nothing tells.
-func (m *member) live(h *recovery.Host, file string) string {
-	if rest, ok := strings.CutPrefix(file+"/", m.Data+"/"); ok && m.Data != "." {
-		file = path.Join(m.home(), rest)
-	}
-	home := m.Layout.Home
-	if home == m.Data {
-		home = m.home()
-	}
-	rel, ok := strings.CutPrefix(file+"/", home+"/")
-	rel = strings.TrimSuffix(rel, "/")
-	switch {
-	case home == ".":
-		rel = file
-	case !ok && path.Join("/", home) == h.Data:
-		return path.Join("/", file)
-	case !ok:
-		return ""
-	}
-	daemon := m.Layout.Product == hostlayout.Incus || m.Layout.Product == hostlayout.LXD
-	if daemon && path.Base(path.Dir(m.Data)) != "database" && !strings.HasPrefix(rel, "database") {
-		rel = path.Join("database", rel) // the copy begins there
-	}
-	return path.Join(h.Data, rel)
 }
 
 // actions turns edits into what is done on the host.

@@ -1,6 +1,7 @@
 package cowsql
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -8,12 +9,21 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
 
-// planLosses notes what of a node's own entries is not in its new directory.
-func (g *group) planLosses(p *analyze.Plan, m *member, dir *mending) {
+// keep records that the data of m stays in use, and which of its own entries are not in
+// its new directory.
+func (g *group) keep(p *draft, m *member, dir *mending) {
+	p.Proof.Kept = append(p.Proof.Kept, m.name())
+	for _, x := range m.Problems {
+		if x.Loss != nil {
+			p.Loses = append(p.Loses, *x.Loss)
+		}
+	}
 	if dir.Lost > 0 {
 		text := "in files that an earlier start set aside, where nothing leads up to them any more"
 		if dir.LostAt.First > 0 {
@@ -28,11 +38,25 @@ func (g *group) planLosses(p *analyze.Plan, m *member, dir *mending) {
 	}
 }
 
+// discard compares m with dir, the directory made from the base, and records the
+// entries that only m has as lost.
+func (g *group) discard(p *draft, m *member, dir *mending) {
+	p.Proof.Discarded = append(p.Proof.Discarded, m.name())
+	unread := lists.First(m.Problems, func(x check.Problem) bool { return x.Impact.LossUnknown != "" })
+	p.Unproven = cmp.Or(p.Unproven, unread.Impact.LossUnknown)
+	if original := g.member(m.Copy); original != nil && m.compare(original) <= 0 && len(g.relation(m, original).Diffs) == 0 {
+		return // a prefix of a log that the plan accounts for
+	}
+	if m.unplacedLead(p.base) != "" {
+		p.Loses = append(p.Loses, analyze.Loss{Node: m.name(), Text: "entries whose indexes are not known, and which " + p.Base + " does not have"})
+	}
+	if m.Log.Floating == "" {
+		g.lossAgainst(&p.Plan, m, p.base, dir)
+	}
+}
+
 // lossAgainst notes what m holds that the data of w does not.
 func (g *group) lossAgainst(p *analyze.Plan, m, w *member, dir *mending) {
-	if m.Wrong != "" && m.Log.Floating != "" {
-		return
-	}
 	r := g.relation(m, w)
 	from := dir.End + 1
 	if len(r.Diffs) > 0 {

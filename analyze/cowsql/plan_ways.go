@@ -8,8 +8,10 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
@@ -49,7 +51,7 @@ func (g *group) plans() []analyze.Plan {
 			add(g.planContinue(m))
 		}
 		if m.Layout.OldLog && m.Node.Position.Index == 0 {
-			add(upgradePlan(m.name()), true)
+			add(upgradePlan(m.name(), names(g.members)), true)
 		}
 	}
 	if len(out) == 0 {
@@ -61,7 +63,7 @@ func (g *group) plans() []analyze.Plan {
 		}
 	}
 	if len(out) > 0 {
-		g.heed(&out[0])
+		g.warnOfUnhandled(&out[0])
 	}
 	if slices.ContainsFunc(g.members, func(m *member) bool { return m.Layout.Etcd }) {
 		for i := range out {
@@ -81,15 +83,15 @@ func (g *group) server(w *member) string {
 // A fix is what one member needs before it starts.
 type fix struct {
 	*member
-	From  *member // whose data it gets, nil if it keeps its own
-	Whole bool    // the whole directory is replaced
-	Edits []edit  // else these changes are enough
-	Flags []flag  // files that go out of the way
+	From  *member           // whose data it gets, nil if it keeps its own
+	Whole bool              // the whole directory is replaced
+	Edits []edit            // else these changes are enough
+	Fixes []recovery.Action // of its problems
 	Lists []correction
 }
 
 func (f fix) needed() bool {
-	return f.Whole || len(f.Edits)+len(f.Flags)+len(f.Lists) > 0 || f.home() != f.Data
+	return f.Whole || len(f.Edits)+len(f.Fixes)+len(f.Lists) > 0 || f.home() != f.Data
 }
 
 // planMend keeps every node's own directory and mends what stops or harms it:
@@ -98,65 +100,35 @@ func (g *group) planMend(w *member) (analyze.Plan, bool) {
 	if w.leftOthers(g.members) {
 		return analyze.Plan{}, false
 	}
-	p := analyze.Plan{ID: "mend", Base: w.name(), Server: g.server(w), Unproven: g.unseen(), Warnings: []string{}, Loses: []analyze.Loss{}}
+	p := g.newDraft("mend", w)
 	if len(g.members) == 1 && path.Base(w.Data) == "global.bak" {
 		p.Unproven = "global.bak may be a copy that the daemon made before an update"
-	}
-	var old []*member
-	if o := g.outvoted(w); o != nil {
-		old = o.Old
 	}
 	voters := 0
 	whole := 0 // voters that hold all that w has
 	var fixes []fix
 	for _, m := range g.members {
-		if m.waitsToJoin() && m.Server == nil {
-			continue // it needs nothing but the others
-		}
-		if m.Layout.Link != "" { // its data is not here, which is no reason to replace it
+		switch {
+		case m.waitsToJoin() && m.Server == nil: // it needs nothing but the others
+			p.Proof.Kept = append(p.Proof.Kept, m.name())
+			p.started[m.name()] = treatment{member: m}
+		case m.Layout.Link != "": // its data is not here, which is no reason to replace it
+			p.Proof.Kept = append(p.Proof.Kept, m.name())
+			p.started[m.name()] = treatment{member: m}
 			fixes = append(fixes, fix{member: m})
 			voters++
-			continue
-		}
-		if m.Copy != "" || m.Node.Member == "no" {
+		case !m.takesPart():
 			p.Steps = append(p.Steps, analyze.Step{Op: analyze.LeaveOut, Node: m.name(), File: ".", Because: g.whyNoTarget(m)})
-			continue
-		}
-		f := fix{member: m, Flags: m.flags(), Lists: g.corrections(m)}
-		dir, ok := g.mend(m)
-		falls := ok && (dir.End < m.Node.Position.Index || g.setAside(m) > 0 && dir.End < w.Best.End) // short of what it had
-		outdated := g.electsItself(m) || slices.Contains(old, m)
-		unfit := !ok || falls || m.Wrong != "" || outdated
-		if m != w && !m.isSpare() && unfit {
-			if dir, ok = g.mend(w); !ok {
-				return p, false
+			g.discard(p, m, w.Best)
+		default:
+			f, dir, ok := g.mendMember(p, m)
+			if !ok {
+				return p.Plan, false
 			}
-			f.From, f.Whole = w, true
-			dir.Steps = slices.DeleteFunc(dir.Steps, func(s analyze.Step) bool { return s.Op == analyze.LeaveOut })
-		}
-		dir = cmp.Or(dir, &mending{}) // of a spare
-		dir.metadata(m, g.highestTerm(), f.Whole)
-		switch {
-		case m.isSpare():
-			f.Whole = g.votesOfThePast(m)
-		case !f.Whole:
-			f.Edits, ok = m.edits(dir)
-			f.Whole = !ok
-		}
-		g.addDirectory(&p, m, dir, nil)
-		fixes = append(fixes, f)
-		if m.Server == nil || m.Server.Role == cowsql.Voter {
-			voters++
-			if dir.EndTerm == w.Best.EndTerm && dir.End == w.Best.End {
-				whole++
-			}
-		}
-		if f.From != nil {
-			g.lossAgainst(&p, m, w, dir)
-		} else {
-			g.planLosses(&p, m, dir)
-			if m.Conflict > 0 { // raft cuts it off by itself
-				g.addLoss(&p, m, span{m.Conflict, m.Log.End})
+			fixes = append(fixes, f)
+			if m.Server == nil || m.Server.Role == cowsql.Voter {
+				voters++
+				whole += rank.Int(dir.EndTerm == w.Best.EndTerm && dir.End == w.Best.End)
 			}
 		}
 	}
@@ -165,17 +137,17 @@ func (g *group) planMend(w *member) (analyze.Plan, bool) {
 		need = g.reference.Voters()/2 + 1
 	}
 	if voters < need {
-		return p, false
+		return p.Plan, false
 	}
 	if unnamed := g.sameIdentity(); len(unnamed) > 0 && !slices.ContainsFunc(unnamed, func(m *member) bool { return m.ID != 0 }) {
-		return g.planIdentities(p, fixes), true
+		return g.planIdentities(p.Plan, fixes), true
 	}
 	if !w.hasData(w.Best) {
-		return g.planCopyAgain(p, w), true
+		return g.planCopyAgain(p.Plan, w), true
 	}
 	recovery.CountOnce(p.Loses, g.oneSide)
-	g.word(&p, fixes)
-	p.Never = g.traps(w, old, fixes)
+	g.word(p, fixes)
+	p.Never = g.traps(p, fixes)
 	if g.verdict.Provisional {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("%s %s not given; if one of them is ahead, it wins the election once it is back.", prose.Join(g.verdict.Missing), prose.Verb(len(g.verdict.Missing), "was", "were")))
 	}
@@ -184,12 +156,50 @@ func (g *group) planMend(w *member) (analyze.Plan, bool) {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("Whether %s of %s survive%s depends on who wins the election; no client was told of success for %s. The plan continue-from-%s keeps %s.",
 			prose.Range("index", c.Possible+1, w.Best.End), w.name(), prose.Verb(n, "s", ""), prose.Verb(n, "it", "them"), w.name(), prose.Verb(n, "it", "them")))
 	}
-	return p, true
+	return g.finish(p), true
+}
+
+// mendMember adds the repair of one member to the plan: of its own directory where
+// that keeps all that it had, else a copy of the base's.
+func (g *group) mendMember(p *draft, m *member) (f fix, dir *repairedDirectory, ok bool) {
+	w := p.base
+	f = fix{member: m, Fixes: fixActions(m.Problems), Lists: g.corrections(m)}
+	dir, ok = g.repairDirectory(m, 0)
+	falls := ok && (dir.End < m.Node.Position.Index || g.setAside(m) > 0 && dir.End < w.Best.End) // short of what it had
+	unfit := !ok || falls || p.byNode[m.name()].Has(check.NeedsResync)
+	if m != w && !m.isSpare() && unfit {
+		if dir, ok = g.repairDirectory(w, 0); !ok {
+			return f, nil, false
+		}
+		f.From, f.Whole = w, true
+		dir.Steps = slices.DeleteFunc(dir.Steps, func(s analyze.Step) bool { return s.Op == analyze.LeaveOut })
+	}
+	dir = cmp.Or(dir, &repairedDirectory{}) // of a spare
+	dir.metadata(m, g.highestTerm(), f.Whole)
+	switch {
+	case m.isSpare():
+		f.Whole = g.votesOfThePast(m)
+	case !f.Whole:
+		f.Edits, ok = m.edits(dir)
+		f.Whole = !ok
+	}
+	written := g.addDirectory(&p.Plan, m, dir, nil)
+	p.started[m.name()] = treatment{member: m, Rebuilt: f.Whole || !m.isSpare(), Replaced: f.Whole, Rewritten: written}
+	if f.From != nil {
+		g.discard(p, m, &dir.mending)
+	} else {
+		g.keep(p, m, &dir.mending)
+		if m.Conflict > 0 { // raft cuts it off by itself
+			g.addLoss(&p.Plan, m, span{m.Conflict, m.Log.End})
+		}
+	}
+	return f, dir, true
 }
 
 // traps are starts that would come up without complaint and lose what the plan
-// keeps. old are the voters that would outvote w.
-func (g *group) traps(w *member, old []*member, fixes []fix) []analyze.Command {
+// keeps.
+func (g *group) traps(p *draft, fixes []fix) []analyze.Command {
+	w := p.base
 	var out []recovery.Action
 	trap := func(m *member, within, why string) {
 		out = append(out, recovery.Action{Op: recovery.Start, Host: m.host(), Within: within, Why: why})
@@ -200,12 +210,10 @@ func (g *group) traps(w *member, old []*member, fixes []fix) []analyze.Command {
 		switch {
 		case f.member == w:
 			mended = f.needed()
-		case f.From != nil && f.Load.Bootstraps:
-			trap(f.member, "", "as it is, it would make a new, empty database")
-		case f.From != nil && g.electsItself(f.member):
-			trap(f.member, "", "it would serve an old database, alone")
-		case slices.Contains(old, f.member):
-			trap(f.member, "before the data of "+w.name()+" is there", "the old data could win an election")
+		case f.From != nil:
+			if never := lists.First(p.byNode[f.name()], func(x check.Problem) bool { return x.Never != nil }).Never; never != nil {
+				out = append(out, recovery.Each([]*recovery.Host{f.host()}, *never)...)
+			}
 		case f.needed() || f.Best == nil:
 		case f.Server != nil && isVoter(*f.Server) && f.keepsMore(w) < 0:
 			others = append(others, f.member)
@@ -225,13 +233,6 @@ func (g *group) traps(w *member, old []*member, fixes []fix) []analyze.Command {
 	return recovery.Commands(out)
 }
 
-// electsItself reports whether the member's log ends at a time when it was the
-// only voter of a cluster that has more now: it would not wait for the others.
-func (g *group) electsItself(m *member) bool {
-	c := m.votesIn()
-	return c != nil && g.reference != nil && c.Voters() == 1 && g.reference.Voters() > 1
-}
-
 // votesOfThePast reports whether a spare still has the log of a time when it was a
 // voter, and could be elected with the votes of others who have such a log. Whoever
 // knows a newer entry does not vote for it.
@@ -247,50 +248,16 @@ func (g *group) votesOfThePast(m *member) bool {
 	return len(same) > c.Voters()/2
 }
 
-// votesIn is the configuration at the end of the member's log if it is a voter
-// there, nil if it is not.
-func (m *member) votesIn() *cowsql.Configuration {
-	if _, c := m.configuration(); c != nil && slices.ContainsFunc(c.Servers, func(s cowsql.Server) bool { return s.ID == m.ID && isVoter(s) }) {
-		return c
-	}
-	return nil
-}
-
-// A flag is a file of the application with which a start goes wrong, and without
-// which it has all that it needs. Its name is relative to the node's root.
-type flag struct{ File, Why string }
-
-// replacesDatabase is why an archive of an earlier recovery goes out of the way.
-const replacesDatabase = "the daemon would unpack it in the place of the database"
-
-func (m *member) flags() []flag {
-	const refused = "the program refuses to start because of it"
-	var out []flag
-	for _, e := range m.Layout.AppErrors("") {
-		if name := path.Base(e.File); name == "join" || name == "update.yaml" {
-			out = append(out, flag{e.File, refused})
-		}
-	}
-	if m.Layout.Init != nil && m.Layout.Unexpected != "" {
-		out = append(out, flag{m.path("init.yaml"), refused}) // it is for a first start
-	}
-	for _, t := range m.Layout.Tarballs {
-		if m.outgrew(t) {
-			out = append(out, flag{t.File, replacesDatabase})
-		}
-	}
-	return out
-}
-
 // addDirectory adds the steps for one output directory: the raft files of the
 // mending, and the application's own files of the node itself. With a next
-// membership the lists of members are written again.
-func (g *group) addDirectory(p *analyze.Plan, m *member, dir *mending, next *membership) {
+// membership the lists of members are written again. It returns the files of the
+// application that it rewrites.
+func (g *group) addDirectory(p *analyze.Plan, m *member, dir *repairedDirectory, next *membership) (written []string) {
 	for _, s := range dir.Steps {
 		s.Node, s.File = m.name(), path.Join(m.Data, s.File)
 		p.Steps = append(p.Steps, s)
 	}
-	written := g.applicationFiles(p, m, next)
+	written = g.applicationFiles(p, m, next)
 	for _, f := range m.hostFiles() {
 		if !slices.Contains(written, f) {
 			p.Steps = append(p.Steps, m.copyOf(f))
@@ -299,14 +266,17 @@ func (g *group) addDirectory(p *analyze.Plan, m *member, dir *mending, next *mem
 	if next == nil {
 		p.Promise = append(p.Promise, analyze.Promise{Node: m.name(), Term: dir.EndTerm, Index: dir.End})
 	}
+	return written
 }
 
-// upgradePlan is the way out for the database of LXD 3.14 and older.
-func upgradePlan(node string) analyze.Plan {
+// upgradePlan is the way out for the database of LXD 3.14 and older. It changes
+// none of all the nodes of the cluster.
+func upgradePlan(node string, all []string) analyze.Plan {
 	return analyze.Plan{
 		ID: "upgrade-lxd", Kind: analyze.Wait, Base: node,
 		Title:    "Install the old LXD again (3.14 or what ran before), put the .bak files back, start it, stop it cleanly, and upgrade then.",
 		Loses:    []analyze.Loss{{Node: node, Text: "not known: lastwrite doesn't read this database"}},
 		Unproven: "lastwrite doesn't read the database of LXD 3.14 and older",
+		Proof:    analyze.Proof{Kept: all, Handled: []analyze.FindingRef{{ID: "LWC068", Node: node}}},
 	}
 }

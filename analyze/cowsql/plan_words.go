@@ -10,13 +10,13 @@ import (
 )
 
 // word gives the plan its commands and the title that says what they do.
-func (g *group) word(p *analyze.Plan, fixes []fix) {
+func (g *group) word(p *draft, fixes []fix) {
 	g.wordFixes(p, fixes)
 	joining := g.joining()
 	if len(joining) == 0 {
 		return
 	}
-	endTitle(p, fmt.Sprintf(", then %s: %s by %s", prose.Join(names(joining)), prose.Verb(len(joining), "it joins", "they join"), prose.Verb(len(joining), "itself", "themselves")))
+	endTitle(&p.Plan, fmt.Sprintf(", then %s: %s by %s", prose.Join(names(joining)), prose.Verb(len(joining), "it joins", "they join"), prose.Verb(len(joining), "itself", "themselves")))
 	var start []recovery.Action
 	for _, m := range joining {
 		start = append(start, recovery.Action{Op: recovery.Start, Host: m.host(), Later: true, Why: "once " + p.Base + " serves: the directory is empty and gets all data"})
@@ -49,7 +49,7 @@ func endTitle(p *analyze.Plan, more string) {
 	}
 }
 
-func (g *group) wordFixes(p *analyze.Plan, fixes []fix) {
+func (g *group) wordFixes(p *draft, fixes []fix) {
 	var names, whole, mended []string
 	for _, f := range fixes {
 		names = append(names, f.name())
@@ -61,13 +61,13 @@ func (g *group) wordFixes(p *analyze.Plan, fixes []fix) {
 		}
 	}
 	start := startAll(len(names))
-	commands, out := g.inPlace(g.member(p.Base), fixes)
+	commands, out := g.inPlace(p, fixes)
 	p.Commands = commands
-	update := g.updateTitle(g.member(p.Base))
+	update := fixTitle(p.preparations())
 	switch {
 	case len(whole)+len(mended) == 0 && update != "":
 		p.ID, p.Kind = "start", analyze.Begin
-		thenStart(p, update, start)
+		thenStart(&p.Plan, update, start)
 		return
 	case len(whole)+len(mended) == 0:
 		p.ID, p.Kind, p.Title = "start", analyze.Begin, "Start "+names[0]
@@ -79,12 +79,12 @@ func (g *group) wordFixes(p *analyze.Plan, fixes []fix) {
 		}
 		return
 	case len(whole) > 0:
-		thenStart(p, fmt.Sprintf("Give %s the data of %s", prose.Join(whole), p.Base), start)
+		thenStart(&p.Plan, fmt.Sprintf("Give %s the data of %s", prose.Join(whole), p.Base), start)
 	default:
-		thenStart(p, mendTitle(fixes, mended), start)
+		thenStart(&p.Plan, mendTitle(fixes, mended), start)
 	}
 	if update != "" {
-		beginTitle(p, update+". ")
+		beginTitle(&p.Plan, update+". ")
 	}
 	p.Kind = analyze.Edit
 	if out {
@@ -107,7 +107,7 @@ func startAll(nodes int) string {
 func mendTitle(fixes []fix, names []string) string {
 	ops := map[recovery.Op]int{}
 	for _, f := range fixes {
-		one := len(f.Edits)+len(f.Flags) == 0 && len(names) == 1
+		one := len(f.Edits)+len(f.Fixes) == 0 && len(names) == 1
 		switch {
 		case f.Whole:
 			return "Repair " + prose.Join(names)
@@ -118,17 +118,19 @@ func mendTitle(fixes []fix, names []string) string {
 		case f.home() != f.Data:
 			ops[recovery.Rename]++
 		}
-		for range f.Flags {
-			ops[recovery.SetAside]++
+		for _, a := range f.Fixes {
+			ops[a.Op]++
 		}
 		for _, e := range f.Edits {
 			ops[e.op]++
 		}
 	}
-	for op, verb := range map[recovery.Op]string{recovery.Rename: "Rename", recovery.SetAside: "Set aside"} {
-		if n := ops[op]; n > 0 && len(ops) == 1 {
-			return fmt.Sprintf("%s %s on %s", verb, prose.Count(n, "file"), prose.Join(names))
-		}
+	switch renamed, aside := ops[recovery.Rename], ops[recovery.SetAside]; {
+	case len(ops) > 1:
+	case renamed > 0:
+		return fmt.Sprintf("Rename %s on %s", prose.Count(renamed, "file"), prose.Join(names))
+	case aside > 0:
+		return fmt.Sprintf("Set aside %s on %s", prose.Count(aside, "file"), prose.Join(names))
 	}
 	return "Repair " + prose.Join(names)
 }

@@ -3,15 +3,37 @@ package cowsql
 import (
 	"fmt"
 	"path"
-	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
+
+// checkUnknownIdentity has the operator write which member a directory is. The log has the
+// ids and addresses, and only the hosts know which address they have.
+func checkUnknownIdentity(g *group, _ *member) (found check.Problems) {
+	list := g.nameless()
+	if len(list) == 0 {
+		return nil
+	}
+	title := fmt.Sprintf("Put back %s of %s", path.Base(list[0].identityFiles()[0]), prose.Join(names(list)))
+	for _, m := range list {
+		h := m.host()
+		for _, file := range m.identityFiles() {
+			task := fmt.Sprintf(
+				"stop the service, and write into %s which member this host is, by its address: %s. "+
+					"Or run lastwrite again with --id %s=ADDRESS, which writes the file",
+				m.live(h, file), g.whoElse(), m.name())
+			write := recovery.Action{Op: recovery.Run, Host: h, Text: analyze.Task(task), Why: "the others know no member with the id that it has now"}
+			found = append(found, m.unreported(file).FixedBy(write).Titled(title))
+		}
+	}
+	return found
+}
 
 // nameless are the members whose application keeps a file that says who they are, where
 // neither that file nor anything else tells it any more. Their data is whole, and yet no
@@ -31,30 +53,4 @@ func (g *group) unclaimed() []cowsql.Server { return lists.Where(g.reference.Ser
 // whoElse names the servers that a directory without an identity can be.
 func (g *group) whoElse() string {
 	return strings.Join(lists.Map(g.unclaimed(), func(s cowsql.Server) string { return fmt.Sprintf("id %d at %s", s.ID, s.Address) }), " or ")
-}
-
-// identityTitle says who has to be told who it is, "" if everybody knows.
-func (g *group) identityTitle() string {
-	list := g.nameless()
-	if len(list) == 0 {
-		return ""
-	}
-	return fmt.Sprintf("Put back %s of %s", path.Base(list[0].identityFiles()[0]), prose.Join(names(list)))
-}
-
-// identityActions have a person write who the members are that are started. The log has
-// their ids and addresses, and only the hosts know which address they have.
-func (g *group) identityActions(started []string) []recovery.Action {
-	var out []recovery.Action
-	for _, m := range g.nameless() {
-		if !slices.Contains(started, m.name()) {
-			continue
-		}
-		h := m.host()
-		for _, file := range m.identityFiles() {
-			out = append(out, recovery.Action{Op: recovery.Run, Host: h, Why: "the others know no member with the id that it has now",
-				Text: analyze.Task(fmt.Sprintf("stop the service, and write into %s which member this host is, by its address: %s. Or run lastwrite again with --id %s=ADDRESS, which writes the file", m.live(h, file), g.whoElse(), m.name()))})
-		}
-	}
-	return out
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -35,35 +36,36 @@ func (g *group) lostPairs(w *member) (out []lostPair) {
 	return out
 }
 
-// pairsTitle says what is put back before a start, "" if nothing is.
-func (g *group) pairsTitle(w *member) string {
+// checkKeyPairs replaces the pairs that a daemon cannot load; checkApplicationStart reports
+// them. The other members know a host by its certificate, so that only one without others
+// may get a new one. That of the cluster is the same on all.
+func checkKeyPairs(g *group, w *member) (found check.Problems) {
 	lost := g.lostPairs(w)
 	if len(lost) == 0 {
-		return ""
+		return nil
 	}
-	of := lists.Distinct(lists.Map(lost, func(p lostPair) string { return p.name() }), func(name string) string { return name })
-	return fmt.Sprintf("Replace %s of %s", path.Base(lost[0].Files[0]), prose.Join(of))
-}
-
-// pairsActions replace them. The other members know a host by its certificate, so that only
-// one without others may get a new one. That of the cluster is the same on all.
-func (g *group) pairsActions(w *member) (out []recovery.Action) {
+	title := fmt.Sprintf("Replace %s of %s", path.Base(lost[0].Files[0]), prose.Join(lists.Distinct(lost, lostPair.name)))
 	alone := g.reference != nil && len(g.reference.Servers) == 1
-	var first *lostPair // of the cluster, that all get
-	for _, p := range g.lostPairs(w) {
+	var renewed *member // has the new pair of the cluster, which all get
+	for _, p := range lost {
+		var fix []recovery.Action
+		copyPair := func(pair, from string) []recovery.Action {
+			return []recovery.Action{p.run(analyze.Task(fmt.Sprintf("copy %s of %s into %s", pair, from, p.dir())), "it is the same on all members")}
+		}
 		switch {
 		case alone || p.Pair != "cluster":
-			out = append(out, p.replace(alone)...)
+			fix = p.replace(alone)
 		case len(g.absent) > 0:
-			out = append(out, p.run(analyze.Task(fmt.Sprintf("copy cluster.crt and cluster.key of %s into %s", prose.Join(g.called(g.absent[:1])), p.dir())), "it is the same on all members"))
-		case first == nil:
-			first = &p
-			out = append(out, p.renew("no member has the whole pair any more, and a new one does if all have it. Remote clients then have to accept the new certificate")...)
+			fix = copyPair("cluster.crt and cluster.key", g.called(g.absent[:1])[0])
+		case renewed == nil:
+			renewed = p.member
+			fix = p.renew("no member has the whole pair any more, and a new one does if all have it. Remote clients then have to accept the new certificate")
 		default:
-			out = append(out, p.run(analyze.Task(fmt.Sprintf("copy the new cluster.crt and cluster.key of %s into %s", first.name(), p.dir())), "it is the same on all members"))
+			fix = copyPair("the new cluster.crt and cluster.key", renewed.name())
 		}
+		found = append(found, p.unreported(p.Files...).FixedBy(fix...).Titled(title))
 	}
-	return out
+	return found
 }
 
 // dir is where the pair lies on the host.
@@ -80,7 +82,9 @@ func (p lostPair) run(text, why string) recovery.Action {
 // internal/server/cluster/tls.go).
 func (p lostPair) renew(why string) []recovery.Action {
 	file := path.Join(p.dir(), p.Pair)
-	line := p.run(recovery.Line("openssl req -x509 -newkey rsa:4096 -sha256 -days 3650 -nodes -subj /CN=k8s -addext subjectAltName=DNS:localhost,IP:127.0.0.1 -keyout %s -out %s", file+".key", file+".crt"), why)
+	line := p.run(recovery.Line(
+		"openssl req -x509 -newkey rsa:4096 -sha256 -days 3650 -nodes -subj /CN=k8s -addext subjectAltName=DNS:localhost,IP:127.0.0.1 -keyout %s -out "+
+			"%s", file+".key", file+".crt"), why)
 	line.To = file + ".crt"
 	return []recovery.Action{{Op: recovery.SetAside, Host: p.host(), Path: line.To, Why: "a new one takes its place"}, line}
 }
@@ -89,10 +93,13 @@ func (p lostPair) replace(alone bool) []recovery.Action {
 	switch product := p.Layout.Product; {
 	case alone && p.Pair == "server" && slices.Contains([]string{hostlayout.Incus, hostlayout.LXD}, product):
 		// lxc/incus shared/tls/cert.go FindOrGenCert
-		why := fmt.Sprintf("the daemon ends at an empty %s, and makes a new pair if one of the two files is missing. Remote clients then have to accept the new certificate", path.Base(p.Files[0]))
+		why := fmt.Sprintf(
+			"the daemon ends at an empty %s, and makes a new pair if one of the two files is missing. "+
+				"Remote clients then have to accept the new certificate", path.Base(p.Files[0]))
 		return []recovery.Action{{Op: recovery.SetAside, Host: p.host(), Path: p.live(p.host(), p.Files[0]), Why: why}}
 	case alone && product == hostlayout.MicroK8s:
 		return p.renew("nobody else uses this pair, so a new one does")
 	}
-	return []recovery.Action{p.run(analyze.Task(fmt.Sprintf("put back %s.crt and %s.key in %s, from a backup of this host", p.Pair, p.Pair, p.dir())), "the others know this host by the old pair")}
+	return []recovery.Action{p.run(analyze.Task(fmt.Sprintf(
+		"put back %s.crt and %s.key in %s, from a backup of this host", p.Pair, p.Pair, p.dir())), "the others know this host by the old pair")}
 }

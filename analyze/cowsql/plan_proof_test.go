@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/stretchr/testify/assert"
 
@@ -27,6 +28,9 @@ func TestNoFindingForetellsTroubleInVain(t *testing.T) {
 		for _, c := range clusters {
 			if len(c.Plans) == 0 {
 				continue
+			}
+			for _, p := range c.Plans {
+				assert.Equal(t, p.Base != "", slices.Contains(p.Proof.Kept, p.Base), "the proof of %s keeps its base", p.ID)
 			}
 			for _, n := range c.Nodes {
 				assert.True(t, n.Start.Outcome == analyze.Clean || answers(c.Plans[0], "", n.Name), "%s %s (%s), and the plan is: %s", n.Name, n.Start.Outcome, n.Start.Error, c.Plans[0].Title)
@@ -82,4 +86,20 @@ func answers(p analyze.Plan, id, node string) bool {
 	return p.Kind != analyze.Begin && p.Kind != analyze.Edit ||
 		slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return (c.Changes || c.Task() != "") && of(c) }) ||
 		slices.ContainsFunc(p.Steps, func(s analyze.Step) bool { return s.Op == analyze.LeaveOut && s.Node == node })
+}
+
+// An edit that repairs one error of a node does not hide another error of the same node.
+func TestUnrepairedErrorIsNamedOnAnEditedNode(t *testing.T) {
+	server := loaded(t, "incus-layout", "server1", "")
+	server["database/global/logs.db"] = file(nil)
+	server["database/lxd_recovery_db.tar.gz"] = file([]byte{0x1f, 0x8b})
+	dirs := map[string]fstest.MapFS{"server1": server}
+	for _, name := range []string{"server2", "server3"} {
+		dirs[name] = loaded(t, "incus-layout", name, "")
+	}
+	p := judge(t, dirs).Plans[0]
+	assert.Equal(t, analyze.Edit, p.Kind)
+	assert.Contains(t, p.Proof.Handled, analyze.FindingRef{ID: "LWC058", Node: "server1"})
+	assert.NotContains(t, p.Proof.Handled, analyze.FindingRef{ID: "LWC068", Node: "server1"})
+	assert.Contains(t, strings.Join(p.Warnings, "\n"), "server1: A logs.db stops the daemon (LWC068): no step of this plan deals with it")
 }

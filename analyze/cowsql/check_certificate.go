@@ -2,13 +2,19 @@ package cowsql
 
 import (
 	"cmp"
+	"fmt"
 	"path"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
 
@@ -16,6 +22,49 @@ import (
 // have: each takes what another presents for right if it is the same as its own
 // (lxc/incus internal/server/cluster/tls.go, canonical/lxd lxd/cluster/tls.go,
 // canonical/go-dqlite app/tls.go).
+
+// checkClusterCertificate reports the members that the others refuse.
+func checkClusterCertificate(g *group, w *member) (found check.Problems) {
+	from, refused := g.trusted(w), g.strangers(w)
+	if len(refused) == 0 {
+		return nil
+	}
+	title := fmt.Sprintf("Give %s the cluster certificate of %s", prose.Join(names(refused)), from.name())
+	for _, m := range refused {
+		c, h := m.Layout.shared(), m.host()
+		p := m.unreported(m.unloadable("cluster")...) // checkApplicationStart reports these files
+		if c.Fingerprint != "" {
+			unloadable := p.Evidence
+			p = check.New("LWC085", m.name(), m.place(parse.Span{File: c.File}, "fingerprint "+c.Fingerprint[:12]),
+				"cluster.crt is another certificate than on %s (%s). "+
+					"Members accept no other certificate than their own, so %s can neither reach them nor be reached.",
+				from.name(), from.Layout.clusterCertificate()[:12], m.name())
+			p.Evidence = append(p.Evidence, unloadable...)
+		}
+		task := fmt.Sprintf("stop the service, and copy cluster.crt and cluster.key of %s into %s", from.name(), path.Dir(m.live(h, c.File)))
+		fix := recovery.Action{Op: recovery.Run, Host: h, Text: analyze.Task(task), Why: "the others refuse a member with another certificate"}
+		found = append(found, p.FixedBy(fix).Titled(title))
+	}
+	return found
+}
+
+// checkCertificateExpiry reports a cluster certificate that the operator has to renew.
+func checkCertificateExpiry(g *group, w *member) check.Problems {
+	c, ok := g.mayRunOut(w)
+	if !ok {
+		return nil
+	}
+	from, end := g.trusted(w), c.Until.Format(time.DateOnly)
+	h := from.host()
+	p := check.New("LWC086", from.name(), from.place(parse.Span{File: c.File}, "valid until "+end),
+		"The certificate by which the members know each other ends on %s. Somebody has to renew it; after that day the cluster does not start.", end)
+	return check.Problems{p.FixedBy(recovery.Action{
+		Op: recovery.Run, Decides: true, Host: h, Text: recovery.Line("openssl x509 -noout -checkend 0 -in %s", from.live(h, c.File)),
+		Why: fmt.Sprintf(
+			"the cluster's certificate ends on %s. If it will expire, or has, "+
+				"put a new pair of cluster.crt and cluster.key on all members before you go on", end),
+	})}
+}
 
 // trusted returns the member from which others can take the certificate and its key: w,
 // or one that has it in common with more members. nil if no directory has both.
@@ -57,9 +106,6 @@ func (m *member) unloadable(pair string) []string {
 		return strings.TrimSuffix(path.Base(file), path.Ext(file)) == pair
 	})
 }
-
-// isStarted reports whether the directory is started as the member that it is.
-func (m *member) isStarted() bool { return m.takesPart() && !m.Layout.Stale }
 
 // selfMade is how long at least the certificates are valid that the daemons make for
 // themselves: ten years. Others are renewed, or forgotten.

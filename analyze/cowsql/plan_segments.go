@@ -7,37 +7,8 @@ import (
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
 
-// A chunk is a run of entries of one stretch that goes into the new log.
-type chunk struct {
-	First uint64
-	From  stretch // First is the stretch's own
-	Last  uint64
-	from  *member
-	group string // chunks of one group go into one file
-}
-
-// malformed reports whether a chunk has a configuration that does not decode,
-// after the one of the snapshot: no server starts with it (checkEntries).
-func (c chunk) malformed(base *snapshot) bool {
-	known := uint64(0)
-	if base != nil {
-		known = base.Meta.Meta.ConfigurationIndex
-	}
-	for _, special := range c.From.Run.Specials {
-		index := c.From.First + uint64(special.Pos-c.From.From)
-		inside := special.Pos >= c.From.From && c.First <= index && index <= c.Last
-		if special.Type != cowsql.Change || !inside || index <= known || special.Payload == nil {
-			continue
-		}
-		if _, damage := cowsql.ParseConfiguration(c.From.File, "", 0, special.Payload); damage != nil {
-			return true
-		}
-	}
-	return false
-}
-
 // writeSegments turns the chunks into files.
-func (w *mending) writeSegments(m *member, chunks []chunk) {
+func (w *repairedDirectory) writeSegments(m *member, chunks []chunk) {
 	for i := 0; i < len(chunks); {
 		j := i + 1
 		for j < len(chunks) && chunks[j].group == chunks[i].group && chunks[j].group != "" {
@@ -48,14 +19,9 @@ func (w *mending) writeSegments(m *member, chunks []chunk) {
 	}
 }
 
-func (w *mending) writeSegment(m *member, chunks []chunk) {
+func (w *repairedDirectory) writeSegment(m *member, chunks []chunk) {
 	first, last := chunks[0].First, chunks[len(chunks)-1].Last
 	name := cowsql.ClosedName(first, last)
-	for _, c := range chunks {
-		if c.from != m && !slices.Contains(w.Donors, c.from.name()) {
-			w.Donors = append(w.Donors, c.from.name())
-		}
-	}
 	c := chunks[0]
 	f := c.from.file(c.From.File)
 	seg := f.content()

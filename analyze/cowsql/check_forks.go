@@ -1,0 +1,94 @@
+package cowsql
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// checkLosingSide reports the entries of a member that other logs prove wrong.
+func checkLosingSide(g *parting, m *member) (found check.Problems) {
+	lost := lists.Where(g.forks, func(f fork) bool { return f.Loser == m })
+	for i, f := range lost {
+		if slices.ContainsFunc(lost[:i], f.same) {
+			continue
+		}
+		p := g.forkProblem(f).On(m.name())
+		if f.Kind != conflict { // raft truncates a conflicting tail by itself
+			p = p.With(check.BlocksStart | check.NeedsResync | divergent)
+		}
+		found = append(found, p)
+	}
+	return found
+}
+
+// checkUndecidedForks reports differences between two logs of which neither is proven wrong.
+func checkUndecidedForks(g *group) (found check.Problems) {
+	for _, f := range g.forks {
+		if f.Loser == nil {
+			found = append(found, g.forkProblem(f).With(divergent).On(f.A.name(), f.B.name()))
+		}
+	}
+	return found
+}
+
+// same reports whether two forks tell the same of the same loser, so that one
+// finding is enough.
+func (f fork) same(o fork) bool {
+	return f.Loser != nil && f.Kind == o.Kind && f.Loser == o.Loser && f.Diff.First == o.Diff.First
+}
+
+// others names all members that differ from the loser of a fork.
+func (g *parting) others(f fork) string {
+	return prose.Join(lists.Map(lists.Where(g.forks, f.same), func(o fork) string {
+		if o.Loser == o.A {
+			return o.B.name()
+		}
+		return o.A.name()
+	}))
+}
+
+func (g *parting) forkProblem(f fork) check.Problem {
+	a, b, d, others := f.A, f.B, f.Diff, g.others(f)
+	evidence := append(a.entryAt(d.First), b.entryAt(d.First)...)
+	switch f.Kind {
+	case conflict:
+		n := f.Loser.Log.End - d.First + 1
+		return check.New("LWC043", f.Loser.name(), evidence,
+			"From index %s on it holds %s (up to %s) that %s replaced with entries of a newer term. "+
+				"They were never committed; a client may have seen them fail, or may not know. When the nodes run together, raft cuts them off. "+
+				"A recovery from this node would bring them back and lose what %s wrote instead.",
+			prose.Number(d.First), prose.Count(n, "entry"), prose.Number(f.Loser.Log.End), others, others)
+	case divergence:
+		if f.Loser != nil {
+			return check.New("LWC041", f.Loser.name(), evidence,
+				"It differs from %s at %s, with the same terms, and agrees again after that. "+
+					"Raft sees no difference and integrity_check says ok, but this node never got what the others have there. It is the wrong one: %s. "+
+					"Do not continue from it; give it the others' data.", others, prose.Range("index", d.First, d.Last), f.Reason)
+		}
+		return check.New("LWC041", "", evidence,
+			"%s and %s differ at %s, with the same terms, and agree again after that. "+
+				"Raft sees no difference and integrity_check says ok, but one side never got what the other has there. "+
+				"Nothing here tells which side is right.", a.name(), b.name(), prose.Range("index", d.First, d.Last))
+	case splitBrain:
+		what := fmt.Sprintf("%s: %s, %s: %s", a.name(), prose.Count(a.Log.commandsIn(d.First, a.Log.End), "transaction"),
+			b.name(), prose.Count(b.Log.commandsIn(d.First, b.Log.End), "transaction"))
+		if f.Loser != nil {
+			return check.New("LWC042", "", evidence,
+				"%s and %s diverge at index %s. %s, so the other side counts. On each side from there on: %s.",
+				a.name(), b.name(), prose.Number(d.First), f.Reason, what)
+		}
+		return check.New("LWC042", "", evidence,
+			"%s and %s have the same history up to index %s and different entries of the same terms from %s on. "+
+				"Both were continued separately, and both may have acknowledged writes: no rule of raft can choose. On each side: %s. "+
+				"Decide which side counts, export the other one with extract, and merge by hand.",
+			a.name(), b.name(), prose.Number(d.First-1), prose.Number(d.First), what)
+	default:
+		return check.New("LWC044", "", evidence,
+			"%s and %s name each other as members and share no entry in %s. One of them was set up again, or restored from elsewhere.",
+			a.name(), b.name(), prose.Range("index", d.First, d.Last))
+	}
+}

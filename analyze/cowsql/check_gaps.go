@@ -1,0 +1,75 @@
+package cowsql
+
+import (
+	"fmt"
+
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/parse/cowsql"
+	"github.com/lastwrite/lastwrite/parse/hostlayout"
+)
+
+// checkGaps reports the entries that no segment holds.
+func checkGaps(g *parting, m *member) (found check.Problems) {
+	past := m.Load.PastSnapshot
+	for _, h := range m.Log.Holes {
+		if h.File != "" {
+			continue // told with the damaged file
+		}
+		id, note := "LWC010", "The loader needs a log without gaps, so it refuses to start."
+		switch {
+		case m.Load.starts():
+			continue // before the newest snapshot, so nobody needs it
+		case past:
+			id, note = "LWC011", "The loader says \"past last snapshot\" and refuses."
+		}
+		found = append(found, m.raftDamage(id, m.whole(cowsql.ClosedName(h.First, h.Last), "not there"),
+			"%s %s missing: no segment holds %s. %s The entries after the gap are intact and cannot be applied without it. "+
+				"Who has what is missing: %s.%s",
+			prose.Sentence(prose.Range("index", h.First, h.Last)), prose.Verb(h.Last-h.First+1, "is", "are"), prose.Verb(h.Last-h.First+1, "it", "them"),
+			note, g.elsewhere(m, h.First, h.Last), g.formerName(m, h)))
+	}
+	if newest := m.newestSnapshot(); past && newest != nil && len(m.Log.Holes) == 0 && m.Log.First > newest.Index+1 {
+		found = append(found, m.raftDamage("LWC011", m.whole(m.Log.Stretches[0].File, m.Load.Message),
+			"The newest snapshot that can be read ends at index %s and the log begins at %s: %s %s missing. "+
+				"The copy was taken from a running node, or a snapshot or segment was lost. Who has what is missing: %s.",
+			prose.Number(newest.Index), prose.Number(m.Log.First), prose.Range("index", newest.Index+1, m.Log.First-1),
+			prose.Verb(m.Log.First-1-newest.Index, "is", "are"), g.elsewhere(m, newest.Index+1, m.Log.First-1)))
+	}
+	if newest := m.newestSnapshot(); newest == nil && m.Log.First > 1 && !m.Load.starts() {
+		found = append(found, m.raftDamage("LWC010", m.whole(cowsql.ClosedName(m.Log.First, m.Log.First), "first segment"),
+			"The log begins at index %s and no usable snapshot leads up to it, so the loader asks for index 1 and refuses. Who has entries 1 to %s: %s.",
+			prose.Number(m.Log.First), prose.Number(m.Log.First-1), g.elsewhere(m, 1, m.Log.First-1)))
+	}
+	return found
+}
+
+// formerName tells people who changed the name of the segment after a gap how to
+// take that back.
+func (g *parting) formerName(m *member, h hole) string {
+	if n := len(m.closed); len(g.members) > 1 || n == 0 || m.closed[n-1].Name.First != h.Last+1 {
+		return ""
+	}
+	after := m.closed[len(m.closed)-1]
+	return fmt.Sprintf(" If somebody changed the name of %s by hand, it was %s: rename it in the copy and analyse that again.",
+		after.Name.File, cowsql.ClosedName(h.First, h.First+after.promised()-1))
+}
+
+// elsewhere says where the entries of a range are that m lacks.
+func (g *parting) elsewhere(m *member, first, last uint64) string {
+	whole := names(lists.Where(g.members, func(o *member) bool {
+		return o != m && o.Wrong == "" && o.Log.contiguousFrom(first) >= last && o.Branch == m.Branch
+	}))
+	switch p := m.Layout.Product; {
+	case last == 1 && g.firstEntry() != nil: // every log begins with it
+		return "it is a list of members, no data, and a plan writes it again"
+	case len(whole) > 0:
+		return prose.Join(whole) + " hold" + prose.Verb(len(whole), "s", "") + " " + prose.Verb(last-first+1, "it", "them")
+	case len(g.members) > 1:
+		return "no other given node holds all of it"
+	case m.Kept && (p == hostlayout.Incus || p == hostlayout.LXD): // it comes from a bundle
+		return "db.bin may have it, which no bundle holds: analyse the directory itself"
+	}
+	return "no other directory was given that could hold it"
+}

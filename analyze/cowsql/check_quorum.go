@@ -1,0 +1,66 @@
+package cowsql
+
+import (
+	"fmt"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/parse/cowsql"
+)
+
+// checkMissingMembers reports the members that were not provided and may be ahead.
+func checkMissingMembers(g *group) check.Problems {
+	if g.reference == nil || len(g.missing) == 0 {
+		return nil
+	}
+	names := lists.Map(g.missing, func(s cowsql.Server) string { return fmt.Sprintf("%s (id %d, %s)", s.Address, s.ID, s.Role) })
+	list := fmt.Sprintf("The configuration at index %s", prose.Number(g.refIndex))
+	if g.refIndex == 0 {
+		list = "The program's own file"
+	}
+	given := "no directory was given for " + prose.Verb(len(names), "it", "them")
+	if g.unnamed > 0 {
+		unknown := lists.Map(g.unidentified(), (*member).name)
+		given = fmt.Sprintf(
+			"nothing tells which of them %s %s. If you know it, say it with --id NODE=MEMBER", prose.Join(unknown), prose.Verb(len(unknown), "is", "are"))
+	}
+	return check.Problems{check.New("LWC048", "", g.referenceEvidence(),
+		"%s lists %s, and %s. One of them may be ahead of all that were given. Bring the directory, or say with --lost that it is gone for good.",
+		list, prose.Join(names), given)}
+}
+
+// checkQuorum reports that the provided members cannot elect a leader.
+func checkQuorum(g *group) (found check.Problems) {
+	if g.reference == nil {
+		return nil
+	}
+	given := lists.Where(g.members, func(m *member) bool { return m.Server != nil && isVoter(*m.Server) && m.Copy == "" })
+	voters := g.reference.Voters()
+	present := min(voters, len(given)+len(g.unidentified()))
+	if need := voters/2 + 1; present < need {
+		found = append(found, check.New("LWC049", "", g.referenceEvidence(),
+			"%d of %d voters were given, %d are a majority. The given nodes cannot elect a leader among themselves: "+
+				"they need the missing ones, or a new configuration (see the plan).", present, voters, need))
+	}
+	m := g.members[0]
+	withoutPeers := len(g.members) == 1 && len(g.missing) > 0
+	withoutVote := m.Server != nil && !isVoter(*m.Server)
+	if withoutPeers && withoutVote && m.Best != nil {
+		found = append(found, check.New("LWC060", m.name(), g.referenceEvidence(),
+			"%s is a %s in its own configuration: it can never elect itself. A new configuration must make it a voter (see the plan).",
+			m.name(), m.Server.Role).With(needsMembership))
+	}
+	return found
+}
+
+func (g *group) referenceEvidence() []analyze.Evidence {
+	if e := g.refNode.entryAt(g.refIndex); len(e) > 0 {
+		return e
+	}
+	if s := g.refNode.newestSnapshot(); s != nil {
+		return g.refNode.at(s.Meta.Name.File, cowsql.MetaHeaderSize, int64(s.Meta.Meta.Length), "configuration", "")
+	}
+	return nil
+}

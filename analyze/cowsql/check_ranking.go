@@ -1,0 +1,88 @@
+package cowsql
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// checkRanking compares the members with the newest one.
+func checkRanking(g *group) (found check.Problems) {
+	w := g.newest()
+	if w == nil {
+		return nil
+	}
+	able := lists.Where(g.members, func(m *member) bool { return m.Best != nil })
+	found = append(found, g.highestIndex(able, w)...)
+	for _, m := range able {
+		if m != w && m.compare(w) < 0 && m.Conflict == 0 && m.Wrong == "" {
+			found = append(found, g.behind(m, w)...)
+		}
+	}
+	found = append(found, g.uncommittedTail(w)...)
+	for _, m := range g.members {
+		found = append(found, g.segmentID(m)...)
+	}
+	return found
+}
+
+// highestIndex warns of the rule that the highest index wins, where it does not.
+func (g *group) highestIndex(able []*member, w *member) (found check.Problems) {
+	highest := slices.MaxFunc(able, func(a, b *member) int { return cmp.Compare(a.Node.Position.Index, b.Node.Position.Index) })
+	if highest.compare(w) < 0 {
+		found = append(found, check.New("LWC062", highest.name(), append(highest.entryAt(highest.Log.End), w.entryAt(w.Log.End)...),
+			"%s has the highest index (%s), but %s has the newer last term (%s). Raft compares the term first. "+
+				"The written procedures that say \"highest index wins\" pick the wrong node here and lose acknowledged writes.",
+			highest.name(), position(highest.Node.Position), w.name(), position(w.Node.Position)))
+	}
+	return found
+}
+
+func (g *group) behind(m, w *member) check.Problems {
+	first, last := m.Node.Position.Index+1, w.Node.Position.Index
+	return check.Problems{check.New("LWC045", m.name(), m.entryAt(m.Log.End),
+		"It lacks %s: %s of data (%s), up to index %s of %s. Its log is a prefix of that one.",
+		prose.Range("index", first, last), prose.Count(w.Log.commandsIn(first, w.Log.End), "transaction"),
+		position(m.Node.Position), prose.Number(last), w.name())}
+}
+
+// uncommittedTail is about the last entries of the newest member, if too few members
+// have them for a client to have been told of success.
+func (g *group) uncommittedTail(w *member) check.Problems {
+	c, ok := g.commit(w)
+	if !ok || c.Possible >= w.Node.Position.Index {
+		return nil
+	}
+	n := w.Node.Position.Index - c.Possible
+	return check.Problems{check.New("LWC051", w.name(), w.entryAt(c.Possible+1),
+		"%s (%s) of %s on fewer than %d of %d voters: no majority stored %s, so no client was told of success, "+
+			"provided that the directories are as the crash left them. If the cluster continues from %s, %s will become committed.",
+		prose.Count(n, "entry"), prose.Range("index", c.Possible+1, w.Node.Position.Index), w.name()+" "+prose.Verb(n, "is", "are"),
+		c.Majority, c.Voters, prose.Verb(n, "it", "them"), w.name(), prose.Verb(n, "it", "they"))}
+}
+
+// segmentID warns where the number that Incus and LXD administrators compare
+// is not what the node holds.
+func (g *group) segmentID(m *member) (found check.Problems) {
+	if id := m.Node.Facts.(*Facts).LatestSegmentID; m.Layout.LocalDB != nil && m.Log.Last > 0 && id != fmt.Sprint(m.Log.Last) {
+		found = append(found, check.New("LWC059", m.name(), m.itself("latest segment ID "+id),
+			"\"cluster edit\" and \"cluster show\" print \"Latest segment ID: %s\": "+
+				"the end of the last closed segment, without open segments and without terms. This node really holds %s.", id, position(m.Node.Position)))
+	}
+	return found
+}
+
+// checkCleanStop reports a cluster that was shut down cleanly, if the other checks found no fault.
+func checkCleanStop(g *group, others check.Problems) check.Problems {
+	unclean := func(m *member) bool { return len(m.open) > 0 || m.Node.Start.Outcome != analyze.Clean }
+	isFault := func(p check.Problem) bool { return p.Severity != analyze.Info }
+	if g.newest() == nil || slices.ContainsFunc(g.members, unclean) || slices.ContainsFunc(others, isFault) {
+		return nil
+	}
+	return check.Problems{check.New("LWC071", "", nil, "No open segment is left on any node: all of them were shut down cleanly. Nothing prevents a start.")}
+}

@@ -1,0 +1,58 @@
+package cowsql
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/rank"
+)
+
+// checkRecoveryEntries reports the configuration entries that a recovery tool wrote.
+func checkRecoveryEntries(g *parting, m *member) (found check.Problems) {
+	for _, a := range g.recoveryEntries(m) {
+		follow := "Entries follow it, so the node ran with this configuration."
+		if a.Last {
+			follow = fmt.Sprintf("It is the last entry and holds no data; the real end of this log is %s.", position(m.Node.Position))
+		}
+		found = append(found, check.New("LWC040", m.name(), m.entryAt(a.Index),
+			"%s holds one configuration entry at index %s and nothing else: %s. %s", a.File, prose.Number(a.Index), a.Why, follow))
+	}
+	return found
+}
+
+// checkSeparateRecoveries reports members whose logs end with recovery entries at different indexes.
+func checkSeparateRecoveries(g *group) check.Problems {
+	reconfigured := lists.Where(g.members, func(m *member) bool {
+		return slices.ContainsFunc(g.recoveryEntries(m), func(a artificial) bool { return a.Last })
+	})
+	if len(rank.Ranks(reconfigured, (*member).compare)) <= 1 {
+		return nil
+	}
+	return check.Problems{check.New("LWC072", "", nil,
+		"%s each got a configuration entry of their own, at their own index. "+
+			"Where one node has that entry, another may have a transaction, with the same term: "+
+			"raft believes that both are the same entry, and the node misses the transaction for ever. "+
+			"Use copies without these entries, or one node's data for all.",
+		prose.Join(names(reconfigured))).With(needsRebuild).On(names(reconfigured)...)}
+}
+
+func (g *parting) recoveryEntries(m *member) []artificial {
+	return lists.Where(m.Log.Artificial, func(a artificial) bool { return a.Sure && !g.genuine(m, a) })
+}
+
+// genuine reports whether another member holds the same entry inside a longer
+// segment: then a leader wrote it.
+func (g *parting) genuine(m *member, a artificial) bool {
+	mine, _, _ := m.Log.at(a.Index)
+	return slices.ContainsFunc(g.members, func(o *member) bool {
+		d, s, ok := o.Log.at(a.Index)
+		if !ok || o == m || d != mine {
+			return false
+		}
+		return s.Run.Len() > 1 && !strings.HasPrefix(s.File, "open-")
+	})
+}

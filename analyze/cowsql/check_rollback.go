@@ -1,0 +1,62 @@
+package cowsql
+
+import (
+	"fmt"
+
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+)
+
+// checkRolledBackVoters reports voters that are older than the crash left them, and
+// enough to elect a leader without the base.
+func checkRolledBackVoters(g *group, w *member) check.Problems {
+	o := g.outvoted(w)
+	if o == nil || w.Best == nil {
+		return nil
+	}
+	n, old := w.Node.Position.Index-o.First+1, prose.Join(names(o.Old))
+	p := check.New("LWC084", "", w.entryAt(o.First),
+		"%s %s %s of %s (%s). %s. So these directories are older than the crash left them: "+
+			"a backup or a snapshot of the disk was put back, or a disk lost what it had confirmed. Raft doesn't know that. "+
+			"Started as they are, %s can elect one of themselves, and the entries are gone on %s too.",
+		old, prose.Verb(len(o.Old), "lacks", "lack"), prose.Count(n, "entry"), w.name(), prose.Range("index", o.First, w.Node.Position.Index),
+		prose.Sentence(o.Why), old, w.name())
+	start := recovery.Action{Op: recovery.Start, Within: "before the data of " + w.name() + " is there", Why: "the old data could win an election"}
+	return check.Problems{p.With(check.NeedsResync).On(names(o.Old)...).Forbids(start)}
+}
+
+// An outvote is a majority that would go on without committed entries: its members
+// are older than the crash left them.
+type outvote struct {
+	Old   []*member // voters that lack them
+	First uint64    // the first entry that all of them lack
+	Why   string    // what proves that it was committed, or may have been
+}
+
+// outvoted returns the voters that would elect a leader without what w has, nil if
+// a start as they are loses nothing that anybody was promised.
+func (g *group) outvoted(w *member) *outvote {
+	if g.reference == nil || w == nil || w.leftOthers(g.members) { // they lack what came after a recovery
+		return nil
+	}
+	sure := min(w.committed(), w.Node.Position.Index)
+	out := outvote{Why: fmt.Sprintf("%s can only have written its last entries after those before them were committed", w.name())}
+	if why := g.rolledBack(w); why != "" {
+		sure, out.Why = w.Node.Position.Index, why
+	}
+	for _, s := range g.reference.Servers {
+		m := g.owner(s)
+		if m == nil || m == w || !isVoter(s) || m.Node.Position.Index == 0 { // an empty one knows no members, and neither votes nor stands
+			continue
+		}
+		if common := g.agreesUpTo(w, m); common < sure {
+			out.Old = append(out.Old, m)
+			out.First = max(out.First, common+1)
+		}
+	}
+	if len(out.Old) <= g.reference.Voters()/2 {
+		return nil
+	}
+	return &out
+}

@@ -1,0 +1,145 @@
+package cowsql
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/parse"
+	"github.com/lastwrite/lastwrite/parse/cowsql"
+	"github.com/lastwrite/lastwrite/parse/hostlayout"
+)
+
+// Incus and LXD keep in local.db, beside the database, who a member is and where the
+// others are. Without it a daemon takes itself for a server alone, and does not come up
+// with the data of a cluster.
+
+// checkSettings reports the members that lost their settings.
+func checkSettings(g *group, _ *member) (found check.Problems) {
+	list := g.withoutSettings()
+	title := "Put back local.db of " + prose.Join(names(list))
+	for _, m := range list {
+		found = append(found, g.lostSettings(m).FixedBy(g.settingsActions(m)...).Titled(title))
+	}
+	return found
+}
+
+func (g *group) lostSettings(m *member) check.Problem {
+	file := parse.Span{File: m.settingsFile()}
+	if other := m.settingsOf(g.reference.Servers); other != nil {
+		return check.New("LWC087", m.name(), m.place(file, other.Address),
+			"local.db of %s is that of another member: the daemon would take itself for %s. Its part of the database is not affected.",
+			m.name(), other.Address)
+	}
+	state := "does not name the cluster"
+	switch {
+	case m.Layout.LocalDB == nil:
+		state = "is not there"
+	case m.Layout.LostSettings():
+		state = "is empty or damaged"
+	}
+	return check.New("LWC087", m.name(), m.place(file, state),
+		"local.db of %s %s: the daemon would take itself for a server alone, and not come up with the others. Its part of the database is not affected.",
+		m.name(), state)
+}
+
+// settingsActions give a member the settings of another one, with its own address. The
+// daemon runs the statements in patch.local.sql before it reads them (lxc/incus
+// internal/server/db/node/open.go EnsureSchema).
+func (g *group) settingsActions(m *member) (out []recovery.Action) {
+	const knows = "local.db tells the server who it is"
+	h := m.host()
+	file := m.live(h, m.settingsFile())
+	task := func(text, why string) recovery.Action {
+		return recovery.Action{Op: recovery.Run, Host: h, Text: analyze.Task(text), Why: why}
+	}
+	donor := g.withSettings()
+	if m.settingsOf(g.reference.Servers) != nil {
+		donor = m // all but the address is right
+	}
+	if donor == nil {
+		return []recovery.Action{task("put back "+file+", from a backup or from local.db.bak beside it", knows)}
+	}
+	if donor != m {
+		out = append(out, task(fmt.Sprintf("stop the service, and copy local.db of %s to %s", donor.name(), file), knows))
+	}
+	if m.Server == nil {
+		rerun := fmt.Sprintf("run lastwrite again with --id %s=ADDRESS, which gives the file the address of this host: %s", m.name(), g.whoElse())
+		return append(out, task(rerun, "with the address of another member it would take itself for that one"))
+	}
+	patch := path.Join(path.Dir(file), "patch.local.sql")
+	for _, statement := range moveDaemon(donor.Layout.LocalDB, m.Server.Address) {
+		out = append(out, recovery.Action{Op: recovery.Run, Host: h, Why: knows, To: patch, Text: recovery.Line("echo %s >> %s", statement+";", patch)})
+	}
+	return out
+}
+
+// withSettings returns a member with settings that others can take over, nil if there is none.
+func (g *group) withSettings() *member {
+	return lists.First(g.members, func(m *member) bool { return m.Layout.LocalDB != nil && len(m.Layout.LocalDB.Nodes) > 0 })
+}
+
+// withoutSettings are the members whose local.db says nothing, or is gone while others
+// have theirs at the same place. A server alone starts without it.
+func (g *group) withoutSettings() []*member {
+	if g.reference == nil || len(g.reference.Servers) < 2 {
+		return nil
+	}
+	from := g.withSettings()
+	return lists.Where(g.members, func(m *member) bool {
+		daemon := m.Layout.Product == hostlayout.Incus || m.Layout.Product == hostlayout.LXD
+		unknown := m.ID == 0 && m.Copy == "" // the file would have told who it is
+		if !daemon || m.Layout.Stale || m.Server == nil && !unknown {
+			return false
+		}
+		if m.settingsOf(g.reference.Servers) != nil {
+			return true
+		}
+		dir := path.Dir(m.Data)
+		gone := m.Layout.LocalDB == nil && from != nil && path.Base(dir) == path.Base(path.Dir(from.Data)) && !slices.Contains([]string{".", "/"}, dir)
+		return gone || m.forgotSettings()
+	})
+}
+
+// settingsOf is the other member whose local.db somebody copied to the host of m, nil if it
+// is its own.
+func (m *member) settingsOf(servers []cowsql.Server) *cowsql.Server {
+	db := m.Layout.LocalDB
+	if db == nil || m.Server == nil || db.ClusterAddress.V == m.Server.Address {
+		return nil
+	}
+	i := slices.IndexFunc(servers, func(s cowsql.Server) bool { return s.Address == db.ClusterAddress.V })
+	if i < 0 {
+		return nil
+	}
+	return &servers[i]
+}
+
+// settingsFile is where the settings of a member are.
+func (m *member) settingsFile() string { return path.Join(path.Dir(m.Data), "local.db") }
+
+// moveDaemon are the statements on local.db after which Incus or LXD listens at
+// a new address (lxc/incus internal/server/cluster/recover.go Reconfigure).
+func moveDaemon(db *hostlayout.LocalDB, address string) []string {
+	old, core := db.ClusterAddress.V, db.CoreAddress.V
+	if old == "" || address == "" || old == address {
+		return nil
+	}
+	host := func(a string) string { return a[:max(0, strings.LastIndexByte(a, ':'))] }
+	out := []string{recovery.SQL("UPDATE config SET value = %s WHERE key = 'cluster.https_address'", address)}
+	switch {
+	case core == old:
+		core = address
+	case host(core) == host(old):
+		core = host(address) + core[len(host(core)):]
+	default: // it is for clients, or any address
+		return out
+	}
+	return append(out, recovery.SQL("UPDATE config SET value = %s WHERE key = 'core.https_address'", core))
+}

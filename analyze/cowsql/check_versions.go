@@ -1,0 +1,126 @@
+package cowsql
+
+import (
+	"fmt"
+	"path"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/parse/cowsql"
+	"github.com/lastwrite/lastwrite/parse/hostlayout"
+)
+
+// checkVersions reports the members for which the daemons of all others wait.
+func checkVersions(g *group, w *member) check.Problems {
+	old, newest := w.outdated()
+	if len(old) == 0 {
+		return nil
+	}
+	n, names := len(old), prose.Join(lists.Map(old, func(v Version) string { return v.Name }))
+	said := prose.Join(lists.Map(old, func(v Version) string {
+		return fmt.Sprintf("%s has schema %d and %d API extensions", v.Name, v.Schema, v.Extensions)
+	}))
+	p := check.New("LWC078", "", []analyze.Evidence{{Node: w.name(), Quote: said}},
+		"%s %s an older version than the others: %s, the newest schema is %d with %d API extensions. "+
+			"The daemons of the others come up and wait for %s. Update %s before the start. "+
+			"Nobody can be removed while the daemons wait; for a member that is gone for good the plan changes its version in the database.",
+		names, prose.Verb(n, "has", "have"), said, newest.Schema, newest.Extensions, prose.Verb(n, "it", "them"), prose.Verb(n, "it", "them"))
+	all := g.updates(w)
+	return check.Problems{p.FixedBy(w.updateActions(all)...).Titled(updateTitle(all))}
+}
+
+// An update is what a member with an older version needs, so that the daemons of the
+// others do not wait for it for ever.
+type update struct {
+	Version
+	gone bool // nobody can start it again
+}
+
+// updates are the members whose version is older, w being the one whose data counts.
+func (g *group) updates(w *member) []update {
+	var out []update
+	lost := func(s cowsql.Server) bool { return g.declaredLost(s) || isVoter(s) && !g.hasMajority() }
+	old, _ := w.outdated()
+	for _, v := range old {
+		gone := g.reference != nil && slices.ContainsFunc(g.reference.Servers, func(s cowsql.Server) bool {
+			return s.Address == v.Address && g.owner(s) == nil && lost(s)
+		})
+		out = append(out, update{v, gone || slices.Contains(g.options.Lost, v.Name)})
+	}
+	return out
+}
+
+// hasMajority reports whether the given voters can elect a leader.
+func (g *group) hasMajority() bool {
+	given := lists.Where(g.reference.Servers, func(s cowsql.Server) bool { return isVoter(s) && g.owner(s) != nil })
+	return len(given) > g.reference.Voters()/2
+}
+
+// updateTitle names the members that are updated.
+func updateTitle(all []update) string {
+	named := func(gone bool) string {
+		return prose.Join(lists.Map(lists.Where(all, func(u update) bool { return u.gone == gone }), func(u update) string { return u.Name }))
+	}
+	if present := named(false); present != "" {
+		return fmt.Sprintf("Update %s to the version of the others", present)
+	}
+	return fmt.Sprintf("Mark %s as updated in the database", named(true))
+}
+
+// updateActions gives all members one version. For one that is permanently lost, the
+// database of the base gets statements that the daemon runs before it compares versions
+// (lxc/incus and canonical/lxd db/cluster/open.go EnsureSchema).
+func (m *member) updateActions(all []update) (out []recovery.Action) {
+	for _, u := range all {
+		if !u.gone {
+			h := recovery.NewHost(u.Name, m.Layout.Product, m.Node.Path, m.Node.Host, "")
+			out = append(out, recovery.Action{Op: recovery.Run, Host: h, Text: updateCommand(m.Layout.Product, h.Kind), Why: "the daemons of the " +
+				"others wait until it has " +
+				"their version"})
+			continue
+		}
+		h := m.host()
+		file := m.live(h, path.Join(path.Dir(m.Data), "patch.global.sql"))
+		statement := recovery.SQL(
+			"UPDATE nodes SET schema = (SELECT max(schema) FROM nodes), api_extensions = (SELECT max(api_extensions) FROM nodes) WHERE name = %s;", u.Name)
+		out = append(out, recovery.Action{Op: recovery.Run, Host: h, Text: recovery.Line("echo %s >> %s", statement, file), Why: u.Name + " is gone " +
+			"for good: " +
+			"without " +
+			"this the " +
+			"daemons " +
+			"wait for " +
+			"its update"})
+	}
+	return out
+}
+
+// updateCommand updates the program on a host, as far as a package tells how.
+func updateCommand(product string, kind recovery.Kind) string {
+	if product == hostlayout.LXD && kind == recovery.Snap {
+		return "snap refresh lxd"
+	}
+	return analyze.Task(recovery.Line("update %s here to the version that the others have", product))
+}
+
+// schemaCounts is the number of API extensions from which on Incus compares the
+// schema alone: 6.0.2 has 418 and 6.4 has 412, the releases before them have 406 and
+// fewer (lxc/incus internal/server/db/cluster/open.go checkClusterIsUpgradable,
+// internal/version/api.go).
+const schemaCounts = 412
+
+// outdated are the members with an older version than the newest one, for which the
+// daemons of the others wait.
+func (m *model) outdated() (old []Version, newest Version) {
+	for _, v := range m.Versions {
+		newest.Schema, newest.Extensions = max(newest.Schema, v.Schema), max(newest.Extensions, v.Extensions)
+	}
+	schemaAlone := m.Layout.Product == hostlayout.Incus && newest.Extensions >= schemaCounts
+	old = lists.Where(m.Versions, func(v Version) bool {
+		return v.Schema < newest.Schema || !schemaAlone && v.Extensions < newest.Extensions
+	})
+	return old, newest
+}

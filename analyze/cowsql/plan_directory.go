@@ -1,0 +1,147 @@
+package cowsql
+
+import (
+	"fmt"
+	"path"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/parse/cowsql"
+)
+
+// A repairedDirectory is a mending with the steps that write its files. Paths in the
+// steps are relative to the raft directory, and Node is not set yet.
+type repairedDirectory struct {
+	mending
+	Steps []analyze.Step
+	Meta  bool // metadata had to be written again
+}
+
+// repairDirectory returns the steps that write the directory of mendInTerm.
+func (g *parting) repairDirectory(m *member, term uint64) (*repairedDirectory, bool) {
+	content, ok := g.mendInTerm(m, term)
+	if !ok {
+		return nil, false
+	}
+	w := &repairedDirectory{mending: *content}
+	if s := w.Described; s != nil {
+		w.writeMeta(s, "LWC030")
+		w.copyWhole(m, s.Data.Name.File, "LWC030")
+	}
+	if w.Dump != nil {
+		w.writeDump(m)
+	}
+	for _, s := range w.Snapshots {
+		w.copyWhole(m, s.Data.Name.File, "")
+		w.copyWhole(m, s.Meta.Name.File, "")
+	}
+	if w.NewFirst {
+		w.writeFirst(w.Config)
+	}
+	w.writeSegments(m, w.Chunks)
+	w.leaveOut(m)
+	return w, true
+}
+
+// writeMeta writes the .meta file of a snapshot.
+func (w *repairedDirectory) writeMeta(s *snapshot, because string) {
+	w.Steps = append(w.Steps, analyze.Step{Op: analyze.Write, File: s.Meta.Name.File, Because: because, Parts: []analyze.Part{{Data: s.Meta.Meta.Encode()}}})
+}
+
+// writeDump writes db.bin as the snapshot that the log continues from.
+func (w *repairedDirectory) writeDump(m *member) {
+	because := fmt.Sprintf("db.bin is the database at index %s, when the program was last shut down cleanly", prose.Number(w.Dump.Index))
+	parts := []analyze.Part{{Data: w.Dump.Header}, {Node: m.name(), File: m.path(globalDatabase), Length: -1}}
+	if w.Dump.HasWAL {
+		parts = append(parts, analyze.Part{Node: m.name(), File: m.path(globalDatabase + "-wal"), Length: -1})
+	}
+	w.Steps = append(w.Steps, analyze.Step{Op: analyze.Assemble, File: w.Base.Data.Name.File, Because: because, Parts: parts})
+	w.writeMeta(w.Base, because)
+}
+
+// copyWhole adds the copy of a file of the raft directory.
+func (w *repairedDirectory) copyWhole(m *member, name, because string) {
+	parts := []analyze.Part{{Node: m.name(), File: m.path(name), Length: -1}}
+	w.Steps = append(w.Steps, analyze.Step{Op: analyze.Copy, File: name, Because: because, Parts: parts})
+}
+
+// leaveOut names the files that are not taken over, and why.
+func (w *repairedDirectory) leaveOut(m *member) {
+	made := map[string]bool{}
+	used := map[string]bool{}
+	for _, s := range w.Steps {
+		made[s.File] = true
+		for _, p := range s.Parts {
+			used[path.Base(p.File)] = true
+		}
+	}
+	for _, f := range m.Files {
+		name := f.Name.File
+		if made[name] || used[name] {
+			continue
+		}
+		because := ""
+		switch f.Name.Kind {
+		case cowsql.KindClosed:
+			because = "its entries are in other files, or nothing leads up to them"
+			switch {
+			case f.Name.Last < f.Name.First:
+				because = "LWC017"
+			case slices.ContainsFunc(m.Log.Overlaps, func(o overlap) bool { return o.Left == name }):
+				because = "LWC016"
+			case slices.ContainsFunc(m.Log.Artificial, func(a artificial) bool { return a.File == name && a.Sure }):
+				because = "LWC040"
+			}
+		case cowsql.KindOpen:
+			because = "no entry in it is needed"
+		case cowsql.KindSnapshotData, cowsql.KindSnapshotMeta:
+			because = "damaged, or half of a pair"
+		case cowsql.KindTemporary:
+			because = "LWC028"
+		case cowsql.KindCorrupt:
+			because = "LWC027"
+		default:
+			continue
+		}
+		w.Steps = append(w.Steps, analyze.Step{Op: analyze.LeaveOut, File: name, Because: because})
+	}
+}
+
+// metadata adds a metadata file: the node's own where they may be kept, else a
+// fresh one.
+func (w *repairedDirectory) metadata(m *member, term uint64, fresh bool) {
+	l := m.Load
+	read := l.Metadata != "" && l.Stage != "raft_init" && l.Stage != "raft_bootstrap"
+	fits := l.Term >= w.EndTerm && l.Term < mostTerms
+	own := !fresh && read && fits && !m.metadataDoubtful()
+	for _, name := range []string{"metadata1", "metadata2"} {
+		f := m.file(name)
+		switch {
+		case f == nil:
+		case own && f.Size == cowsql.MetadataSize && f.Metadata.Version > 0:
+			w.copyWhole(m, name, "")
+		default:
+			w.Steps = append(w.Steps, analyze.Step{Op: analyze.LeaveOut, File: name, Because: "replaced by a fresh metadata1"})
+		}
+	}
+	if !own {
+		w.Meta = true
+		w.Steps = slices.DeleteFunc(w.Steps, func(s analyze.Step) bool { return s.Op == analyze.LeaveOut && s.File == "metadata1" })
+		w.Steps = append(w.Steps, freshMetadata(term))
+	}
+}
+
+func freshMetadata(term uint64) analyze.Step {
+	m := cowsql.MetadataFile{Format: 1, Version: 1, Term: term}
+	because := fmt.Sprintf("version 1, term %d, no vote", term)
+	return analyze.Step{Op: analyze.Write, File: "metadata1", Because: because, Parts: []analyze.Part{{Data: m.Encode()}}}
+}
+
+// writeFirst writes the configuration that the log has to begin with.
+func (w *repairedDirectory) writeFirst(c *cowsql.Configuration) {
+	w.Steps = append(w.Steps, analyze.Step{
+		Op: analyze.Write, File: cowsql.ClosedName(1, 1), Because: "the configuration that every log begins with, as other files have it",
+		Parts: []analyze.Part{{Data: cowsql.EncodeSegment(1, cowsql.Change, c.Encode())}},
+	})
+}
