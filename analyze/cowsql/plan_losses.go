@@ -19,11 +19,7 @@ import (
 // its new directory.
 func (g *group) keep(p *draft, m *member, dir *mending) {
 	p.Proof.Kept = append(p.Proof.Kept, m.name())
-	for _, x := range m.Problems {
-		if x.Loss != nil {
-			p.Loses = append(p.Loses, *x.Loss)
-		}
-	}
+	p.Loses = append(p.Loses, m.Problems.Losses()...)
 	if dir.Lost > 0 {
 		text := "in files that an earlier start set aside, where nothing leads up to them any more"
 		if dir.LostAt.First > 0 {

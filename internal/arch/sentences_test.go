@@ -89,11 +89,22 @@ func checkNoun(t *testing.T, f *file, noun ast.Expr) {
 // formatOf returns the argument of a call that is a format, -1 if none is.
 func formatOf(call *ast.CallExpr) int {
 	for i, a := range call.Args {
-		if l, ok := a.(*ast.BasicLit); ok && l.Kind == token.STRING && strings.Contains(l.Value, "%") && i+1 < len(call.Args) {
+		if strings.Contains(literalText(a), "%") && i+1 < len(call.Args) {
 			return i
 		}
 	}
 	return -1
+}
+
+// literalText returns the source of a string literal, also of one that is split over lines.
+func literalText(e ast.Expr) string {
+	if sum, ok := e.(*ast.BinaryExpr); ok && literalText(sum.X) != "" && literalText(sum.Y) != "" {
+		return literalText(sum.X) + literalText(sum.Y)
+	}
+	if l, ok := e.(*ast.BasicLit); ok && l.Kind == token.STRING {
+		return l.Value
+	}
+	return ""
 }
 
 func calledName(call *ast.CallExpr) string {

@@ -14,7 +14,7 @@ import (
 )
 
 // An Effect is a set of consequences that a fault has for ranking and planning.
-type Effect uint16
+type Effect uint32
 
 // The effects. The consequences for the loss statement need a text, and are
 // declared with Problem.LossUnknown, Problem.Loses and Problem.Harmless.
@@ -38,7 +38,7 @@ const (
 )
 
 // FamilyEffect is the lowest bit of the effects that a family defines for itself.
-const FamilyEffect Effect = 1 << 8
+const FamilyEffect Effect = 1 << 16
 
 // A Problem is a finding with its effects.
 type Problem struct {
