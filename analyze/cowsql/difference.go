@@ -65,10 +65,10 @@ func (System) Compare(ctx context.Context, x, y *analyze.Node, limit int) (*anal
 		}
 		for index := r.First; index <= r.Last && (limit == 0 || len(s.Differences) < limit); index++ {
 			p := analyze.Pair{At: index}
-			for m, text := range map[*model]*string{a: &p.A, b: &p.B} {
-				if _, err := m.entries(ctx, index, index, func(s string) { *text = s }); err != nil {
-					return nil, err
-				}
+			_, errA := a.entries(ctx, index, index, func(s string) { p.A = s })
+			_, errB := b.entries(ctx, index, index, func(s string) { p.B = s })
+			if err := cmp.Or(errA, errB); err != nil {
+				return nil, err
 			}
 			s.Differences = append(s.Differences, p)
 		}

@@ -244,7 +244,8 @@ const maxKeptPages = 1 << 19
 func (r *reading) Evidence(text func(string) string) any {
 	k := Evidence{Schema: evidenceSchema, Files: map[string]*FileEvidence{}, Layout: r.layout.Application, Product: r.layout.Name, Stale: r.layout.Stale, Note: r.layout.Note, Versions: r.versions, Etcd: r.layout.Etcd}
 	thinned := r.thinned()
-	for name, f := range r.files {
+	for _, name := range slices.Sorted(maps.Keys(r.files)) {
+		f := r.files[name]
 		x := &FileEvidence{file: *f}
 		x.Segment, x.Healed = copySegment(f.Segment), copySegment(f.Healed)
 		if x.Thinned = x.Thinned || slices.Contains(thinned, name); x.Thinned {
@@ -351,7 +352,8 @@ func (r *reading) Recall(data []byte) error {
 	}
 	r.layout = &layout{Application: k.Layout, Name: k.Product, Stale: k.Stale, Note: k.Note, Etcd: k.Etcd}
 	r.kept, r.versions = true, k.Versions
-	for name, x := range k.Files {
+	for _, name := range slices.Sorted(maps.Keys(k.Files)) {
+		x := k.Files[name]
 		if x == nil {
 			return fmt.Errorf("%s: nothing is known of it", name)
 		}
@@ -386,7 +388,8 @@ func (x *FileEvidence) unpack() error {
 
 // consistent reports whether every file has what its kind asks for.
 func (r *reading) consistent() error {
-	for name, f := range r.files {
+	for _, name := range slices.Sorted(maps.Keys(r.files)) {
+		f := r.files[name]
 		kind := f.Name.Kind
 		if f.Name.Of != "" {
 			kind = cowsql.ParseName(f.Name.Of).Kind

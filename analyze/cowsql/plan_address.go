@@ -37,14 +37,12 @@ func (g *group) movedHosts() map[string]string {
 			out[m.Server.Address] = now
 		}
 	}
-	for name, address := range g.options.Addresses {
-		for _, s := range g.reference.Servers {
-			if g.isCalled(s, name) {
-				delete(out, s.Address)
-			}
+	for _, s := range g.reference.Servers {
+		if slices.ContainsFunc(slices.Collect(maps.Keys(g.options.Addresses)), func(name string) bool { return g.isCalled(s, name) }) {
+			delete(out, s.Address)
 		}
-		out[name] = address
 	}
+	maps.Copy(out, g.options.Addresses)
 	return out
 }
 
