@@ -45,7 +45,8 @@ func (m *member) edits(dir *repairedDirectory) (out []edit, ok bool) {
 	loads := func(leave []edit) bool {
 		l := simulate(m.after(slices.Concat(leave, out)), m.Default, m.ID)
 		sameEnd := l.LastIndex == dir.End && (l.LastTerm == dir.EndTerm || l.LastTerm == 0)
-		return l.Outcome == analyze.Clean && !l.Bootstraps && sameEnd
+		soundBase := l.Snapshot == nil || l.Snapshot.sound() // the server checks no page of it
+		return l.Outcome == analyze.Clean && !l.Bootstraps && sameEnd && soundBase
 	}
 	const tried = 64 // each costs a look at the whole directory
 	switch {

@@ -145,7 +145,7 @@ func (g *group) warnOfUnhandled(p *analyze.Plan) {
 	}
 	all, _ := g.problemsWith(g.member(p.Base))
 	for _, x := range all {
-		if x.Severity != analyze.Error || slices.Contains(p.Proof.Handled, analyze.FindingRef{ID: x.ID, Node: x.Node}) {
+		if !isError(x) || slices.Contains(p.Proof.Handled, analyze.FindingRef{ID: x.ID, Node: x.Node}) {
 			continue
 		}
 		why := "no step of this plan deals with it, so read that page before you start"
@@ -159,3 +159,5 @@ func (g *group) warnOfUnhandled(p *analyze.Plan) {
 		}
 	}
 }
+
+func isError(p check.Problem) bool { return p.Severity == analyze.Error }

@@ -1,6 +1,7 @@
 package cowsql_test
 
 import (
+	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/catalog"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/fixtures/raftlog"
 )
 
 // foretelling are the findings that are no errors and foretell a start that fails, waits
@@ -102,4 +104,30 @@ func TestUnrepairedErrorIsNamedOnAnEditedNode(t *testing.T) {
 	assert.Contains(t, p.Proof.Handled, analyze.FindingRef{ID: "LWC058", Node: "server1"})
 	assert.NotContains(t, p.Proof.Handled, analyze.FindingRef{ID: "LWC068", Node: "server1"})
 	assert.Contains(t, strings.Join(p.Warnings, "\n"), "server1: A logs.db stops the daemon (LWC068): no step of this plan deals with it")
+}
+
+// No server notices a changed row in a snapshot, so a clean start proves nothing about it.
+func TestContradictedSnapshotIsSetAside(t *testing.T) {
+	const newest = "snapshot-1-200-2472801"
+	dirs := map[string]fstest.MapFS{}
+	for _, name := range []string{"n1", "n2", "n3"} {
+		dirs[name] = loaded(t, "dqlite-cluster-lz4-snapshot", name, "")
+	}
+	dirs["n1"][newest] = file(withRowByteFlipped(t, dirs["n1"][newest].Data))
+	p := judge(t, dirs).Plans[0]
+	assert.True(t, slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return c.On("n1") && c.Changes && strings.Contains(c.Run, newest) }), p.Title)
+}
+
+// A spare has no data, and still has to start.
+func TestDamagedSpareIsRebuilt(t *testing.T) {
+	members := voters(3)
+	members.Servers[2].Role = raftlog.Spare
+	dirs := map[string]fstest.MapFS{}
+	for n := 1; n <= 3; n++ {
+		dirs[fmt.Sprint("n", n)] = node(n, 1, []raftlog.Entry{change(1, members)}, transactions(1, 2, 4))
+	}
+	dirs["n3"]["metadata1"] = file(make([]byte, 32))
+	p := judge(t, dirs).Plans[0]
+	assert.Equal(t, "Repair n3, then start all 3 nodes", p.Title)
+	assert.Empty(t, p.Unproven)
 }

@@ -178,7 +178,7 @@ func (g *group) mendMember(p *draft, m *member) (f fix, dir *repairedDirectory, 
 	dir.metadata(m, g.highestTerm(), f.Whole)
 	switch {
 	case m.isSpare():
-		f.Whole = g.votesOfThePast(m)
+		f.Whole = g.votesOfThePast(m) || slices.ContainsFunc(m.Problems.With(needsRebuild), isError)
 	case !f.Whole:
 		f.Edits, ok = m.edits(dir)
 		f.Whole = !ok
