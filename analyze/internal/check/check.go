@@ -50,6 +50,7 @@ type Problem struct {
 	Nodes    []string          // the nodes that the effects apply to, if that is not Finding.Node
 	Never    *recovery.Action  // what must not be done on these nodes while the fault exists; Host is not set
 	Refusal  string            // the server's error message if the fault ends every start
+	Reason   string            // why a plan does not use the node's data: the finding ID and a clause
 	Warning  string            // for the plan, if it keeps the node and has no Fix to apply
 	Files    []string          // with NeedsResync: the copy helps only if the donor has these
 }
@@ -96,6 +97,12 @@ func (p Problem) Forbids(action recovery.Action) Problem {
 // Refuses declares the error message with which the fault ends every start.
 func (p Problem) Refuses(message string) Problem {
 	p.Refusal = message
+	return p
+}
+
+// Because declares the clause with which a plan explains that it replaces the node's data.
+func (p Problem) Because(format string, args ...any) Problem {
+	p.Reason = p.ID + ": " + fmt.Sprintf(format, args...)
 	return p
 }
 
