@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 )
@@ -36,8 +37,8 @@ type membership struct {
 // A group is a cluster that was judged.
 type group struct {
 	*membership
-	analyze.Findings
-	verdict analyze.Verdict
+	verdict  analyze.Verdict
+	problems check.Problems // found by the cluster checks
 }
 
 // rosters parts nodes into clusters: nodes belong together if their logs share
@@ -107,6 +108,21 @@ func sameCluster(a, b *model, r *relation) bool {
 // servers are the directories of nodes, without object stores.
 func (r *roster) servers() []*model {
 	return slices.DeleteFunc(slices.Clone(r.nodes), func(m *model) bool { return m.Layout != layoutServer })
+}
+
+// stores are the directories that hold an object store.
+func (r *roster) stores() []*model {
+	return lists.Where(r.nodes, func(m *model) bool { return m.Store != nil })
+}
+
+// source returns the store that a rebuild takes the tables from: the one that
+// reaches furthest.
+func (r *roster) source() *model {
+	usable := lists.Where(r.stores(), func(m *model) bool {
+		_, ok, _ := m.Store.usable()
+		return ok
+	})
+	return rank.Top(usable, func(a, b *model) int { return cmp.Compare(a.Store.Listed, b.Store.Listed) })
 }
 
 func (r *roster) logs() []*model {

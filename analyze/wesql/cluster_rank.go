@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
@@ -20,8 +21,7 @@ func (c *membership) counts(m *model) bool {
 		_, _, why := m.Store.usable()
 		return len(m.Store.Missing) == 0 && len(m.Store.Wrong) == 0 && len(m.bad) == 0 || why == ""
 	}
-	_, skipped := m.skips()
-	return m.sound() && m.log.HasEntries && !m.bodyless() && skipped == 0
+	return m.sound() && m.log.HasEntries && !m.Problems.Has(noTables|unranked)
 }
 
 // decide says who is most recent.
@@ -68,7 +68,7 @@ func (c *membership) counted() (out []*model, nobody string) {
 	if out = lists.Where(logs, c.counts); len(out) > 0 {
 		return out, ""
 	}
-	out = lists.Where(logs, func(m *model) bool { return m.bodyless() && m.sound() })
+	out = lists.Where(logs, func(m *model) bool { return m.Problems.Has(noTables) && m.sound() })
 	if len(out) > 0 {
 		nobody = "; no directory has tables that a server could use"
 	}
@@ -115,7 +115,8 @@ func (c *membership) open(top *model, counted []*model) string {
 // mendable reports whether every damaged entry of a node is whole in
 // another log, and nothing else is wrong with it.
 func (r *roster) mendable(m *model) bool {
-	return len(m.bad) > 0 && !m.holed() && !slices.ContainsFunc(m.bad, func(b badEntry) bool { return r.donor(m, b) == nil })
+	return m.Problems.Has(corruptEntries) && !m.Problems.Has(logGap) &&
+		!slices.ContainsFunc(m.bad, func(b badEntry) bool { return r.donor(m, b) == nil })
 }
 
 // donor returns a node whose log has the entry whole, on the same branch.
@@ -144,10 +145,11 @@ func (c *membership) startable() []string {
 // starts, that is a member with tables, the longest log, the first by name.
 func recommended(best []*model) *model {
 	return slices.MinFunc(best, func(a, b *model) int {
+		without := func(e check.Effect) int { return rank.Int(a.Problems.Has(e)) - rank.Int(b.Problems.Has(e)) }
 		return cmp.Or(
-			rank.Int(a.losesCommits())-rank.Int(b.losesCommits()),
-			rank.Int(a.engineLost())-rank.Int(b.engineLost()),
-			rank.Int(a.undoLost() || len(a.unlogged()) > 0)-rank.Int(b.undoLost() || len(b.unlogged()) > 0),
+			without(missingCommits),
+			without(check.BlocksStart),
+			without(check.Demoted),
 			rank.Int(a.Node.Start.Outcome != analyze.Clean)-rank.Int(b.Node.Start.Outcome != analyze.Clean),
 			rank.Int(a.Node.Role != roleData)-rank.Int(b.Node.Role != roleData),
 			cmp.Compare(a.log.First, b.log.First),

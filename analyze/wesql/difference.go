@@ -193,7 +193,7 @@ func (m *model) tables(facts *analyze.Facts) {
 	case e.Opens != nil && !*e.Opens && e.Error == m.Node.Start.Error:
 	case e.Opens != nil && !*e.Opens:
 		tell("its tables cannot be opened: %s", e.Error)
-	case m.losesCommits():
+	case m.Problems.Has(missingCommits):
 		tell("its tables lack commits that they held; it must not be a source")
 	case e.AppliedIndex == nil || *e.AppliedIndex == 0:
 	case *e.AppliedIndex > last:

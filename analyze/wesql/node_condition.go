@@ -1,17 +1,8 @@
 package wesql
 
 import (
-	"slices"
-
 	"github.com/lastwrite/lastwrite/parse/wesql"
 )
-
-// sound reports whether the log holds what it says: no damage and no hole.
-func (m *model) sound() bool { return len(m.bad) == 0 && !m.holed() }
-
-func (m *model) holed() bool {
-	return slices.ContainsFunc(m.log.Holes, func(h hole) bool { return !h.Bridged && (h.inside(&m.log) || !h.Seen) })
-}
 
 // forced reports whether the node was forced to be the only member.
 func (m *model) forced() bool {
@@ -31,23 +22,6 @@ func (m *model) forgot() bool {
 		return false
 	}
 	return r.Term <= 1 && r.VotedFor == 0 && r.Members == ""
-}
-
-// losesCommits reports whether the tables lack commits silently: the engine lost
-// them, as it is or when it is mended, or the tables are older than the log.
-func (m *model) losesCommits() bool {
-	_, unapplied := m.unapplied()
-	return unapplied > 0 || m.Engine != nil && (m.Engine.Lost || m.Engine.mended().Lost)
-}
-
-// engineLost reports whether no copy of the engine would be whole.
-func (m *model) engineLost() bool { return m.Engine != nil && m.Engine.Hopeless != "" }
-
-// bodyless reports whether the log of a node has no tables beside it that a
-// start could use.
-func (m *model) bodyless() bool {
-	noEngine := m.Engine == nil && m.withoutTables()
-	return m.lacks() != nil || m.Redo.Gone || noEngine || m.stripped
 }
 
 // partial reports whether somebody copied the small files and the log alone:
@@ -70,11 +44,6 @@ func (m *model) skips() (from, to uint64) {
 		return 0, 0
 	}
 	return applied + 1, m.log.First - 1
-}
-
-// serves reports whether a node has tables that can be queried.
-func (m *model) serves() bool {
-	return m.Node.Role != roleLogger && !m.bodyless() && !m.losesCommits() && !m.engineLost()
 }
 
 func (m *model) logSome() bool { return m.log.LastFile != nil && m.log.HasEntries }

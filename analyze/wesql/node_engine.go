@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/optionfile"
 	"github.com/lastwrite/lastwrite/parse/smartengine"
@@ -125,7 +124,7 @@ func (m *model) readEngine(ctx context.Context, deep bool) error {
 		m.Damage = append(m.Damage, d)
 	}
 	e.Crashed = rows != 0 // a shutdown leaves empty batches only
-	return errors.Join(err, e.mend(ctx, sub, o))
+	return errors.Join(err, e.readMended(ctx, sub, o))
 }
 
 // newEngine is what was read of an engine, without a judgement.
@@ -169,84 +168,6 @@ func (e *engine) rows() {
 	}
 }
 
-// judge says what is wrong, each thing once.
-func (e *engine) judge() {
-	x, lost := e.files, false
-	problem := func(id string, at parse.Span, quote, format string, args ...any) {
-		e.Problems = append(e.Problems, engineProblem{id, e.span(at), quote, fmt.Sprintf(format, args...)})
-	}
-	o := x.Opening
-	if !o.Opens {
-		words := cmp.Or(o.Words, string(o.Cause))
-		problem("LWW042", parse.Span{File: o.File}, words, "smartengine does not open (%s, code %d), and the server with it: %s.", o.Cause, o.Code, words)
-	}
-	if x.Current == nil && o.Overwrites && o.Cause != smartengine.NewEngine {
-		problem("LWW058", parse.Span{File: "CURRENT"}, "not there", "CURRENT is missing. A start writes a new one, and a new checkpoint and manifest over the old ones, even if it fails then.")
-	} else if x.Current != nil && x.Current.NoNewline {
-		problem("LWW058", parse.Span{File: "CURRENT"}, "no line feed", "CURRENT ends without a line feed, and the engine refuses it. Everything else in it can be read.")
-	}
-	if x.HasMissing {
-		empty := "what was in it is not known"
-		if x.MissingEmpty {
-			empty = "it was empty: the transactions after it go on where those before it end, and an empty file repairs the chain"
-		}
-		lost = len(x.Vanished) > 0
-		problem("LWW041", parse.Span{File: fmt.Sprintf("%d.manifest", x.MissingManifest)}, "not there", "%d.manifest is missing, although manifests with higher numbers are there. The engine opens silently and without the %d tables that only those tell of; %s.", x.MissingManifest, len(x.Vanished), empty)
-	}
-	for _, m := range x.Manifests {
-		if m.Stop != nil && m.Ignored > 0 {
-			lost = lost || x.Recovered.Info == nil && x.Newest.Info != nil
-			problem("LWW041", m.Stop.Span, string(m.Stop.Kind), "A record of %s is damaged. It and %d records after it are ignored silently; %d tables vanish.", m.File, m.Ignored, len(x.Vanished))
-		} else if m.Stop != nil && m.Stop.Kind != parse.Truncated {
-			problem("LWW041", m.Stop.Span, string(m.Stop.Kind), "A record of %s is damaged and ignored silently; %d tables vanish.", m.File, len(x.Vanished))
-		}
-	}
-	e.LostTables = lost && x.Recovered.Info == nil
-	e.judgeLogs(problem)
-	for _, m := range x.Missing[:min(len(x.Missing), 8)] {
-		if m.ID.Object() {
-			problem("LWW043", parse.Span{File: "CURRENT", Field: "extents"}, m.Key(), "The object %s of a live extent of subtable %d is not in the store, %d rows. The engine opens; reading the table fails.", m.Key(), m.Subtable, m.Rows)
-		}
-	}
-	for _, f := range x.DataFiles {
-		if f.Refused && f.Good != 0 {
-			then := prose.Either(e.mended().Opens, "makes the engine open", "repairs that, and the engine still does not open")
-			problem("LWW043", parse.Span{File: f.File}, "one of two headers is whole", "One of the two copies of the header of %s is damaged, the other is whole: copying it over the damaged one %s.", f.File, then)
-		}
-	}
-	for i, d := range x.Damage {
-		if strings.HasSuffix(d.File, ".sst") && d.Kind == parse.BadChecksum && i < 32 && d.Offset >= smartengine.ExtentSize {
-			problem("LWW043", d.Span, string(d.Kind), "A block of %s has a wrong checksum. The engine opens; reading the block fails.", d.File)
-		}
-	}
-}
-
-// judgeLogs looks at the write-ahead logs.
-func (e *engine) judgeLogs(problem func(id string, at parse.Span, quote, format string, args ...any)) {
-	if !e.Opens {
-		return
-	}
-	for _, w := range e.files.WALs {
-		if w.Stop == nil || w.Lost.Records == 0 {
-			continue
-		}
-		e.Lost = true
-		problem("LWW040", w.Stop.Span, string(w.Stop.Kind), "The engine opens, cuts %s at byte %d, and drops what follows: %d records that can be read, with %d rows and %d commits, sequences %d to %d. It says so in a warning only. A crashed leader would assume that the lost transactions are committed, and never apply them again; this node must not be a source.", w.File, w.End, w.Lost.Records, w.Lost.Rows, w.Lost.Commits, w.Lost.First, w.Lost.Last)
-	}
-	for _, w := range e.files.WALs {
-		for _, g := range w.Gaps {
-			if !g.Flipped {
-				e.Lost = true
-				problem("LWW040", parse.Span{File: g.File, Offset: g.Offset, Field: "sequence"}, fmt.Sprintf("sequence %d, %d expected", g.Got, g.Want), "Sequences %d to %d are missing before what is in %s: a write-ahead log is gone. The engine opens silently, and their rows are lost.", g.Want, g.Got-1, g.File)
-			}
-		}
-	}
-	if e.files.WALMissing && !e.Lost {
-		e.Lost = true
-		problem("LWW040", parse.Span{File: "CURRENT", Field: "recovery-point"}, "no write-ahead log", "The write-ahead logs that the tables need are not there. The engine opens silently; all rows since the last flush are lost, votes and members among them.")
-	}
-}
-
 // A repairedFile is one file of the engine as a plan writes it.
 type repairedFile struct {
 	Name    string         `json:"name"` // in the directory of the engine
@@ -259,32 +180,6 @@ type repairedFile struct {
 
 // self stands for the node itself in the parts of a repairedFile.
 const self = "self"
-
-// repairs are the files that have to be written for an engine to be as after is,
-// which was read as if they were.
-func (e *engine) repairs(after *smartengine.Engine) []repairedFile {
-	var out []repairedFile
-	x := e.files
-	piece := func(file string, from, length int64) analyze.Part {
-		return analyze.Part{Node: self, File: path.Join(e.Dir, file), Offset: from, Length: length}
-	}
-	if x.Current != nil && x.Current.NoNewline {
-		const name = string(smartengine.CurrentFile)
-		out = append(out, repairedFile{name, analyze.Assemble, "LWW058: the line feed that is missing", 0, []analyze.Part{piece(name, 0, -1), {Data: []byte("\n")}}, []string{x.Current.Text()}})
-	}
-	for _, n := range after.Filled {
-		out = append(out, repairedFile{fmt.Sprintf("%d.manifest", n), analyze.Write, "LWW041: the empty manifest that is missing", 0o640, []analyze.Part{}, []string{}})
-	}
-	for _, f := range x.DataFiles {
-		if f.Mendable() {
-			good, header := f.Copies[f.Good-1].Offset, f.Copies[1].Offset
-			out = append(out, repairedFile{f.File, analyze.Assemble, "LWW043: the whole copy of the header over the damaged one", 0, []analyze.Part{
-				piece(f.File, good, header), piece(f.File, good, header), piece(f.File, 2*header, -1),
-			}, nil})
-		}
-	}
-	return out
-}
 
 // allRepairs are those of an engine for a node. In old bundles a mended engine
 // can have more.
@@ -312,58 +207,26 @@ func (e *engine) mended() *engine {
 	return e
 }
 
-// mend judges the engine, and reads it again as it is with its repairs: it names
-// only the first thing that keeps it from opening, and without its tables it does
-// not tell what they need.
-func (e *engine) mend(ctx context.Context, dir fs.FS, o smartengine.Options) error {
-	var err error
-	if e.files.Mendable() {
-		var x *smartengine.Engine
-		o.Each, o.Mended = nil, true
-		if x, err = smartengine.Read(ctx, dir, o); err == nil {
-			m := newEngine(x, e.Dir)
-			m.Crashed = e.Crashed
-			m.judge()
-			m.Hopeless = m.beyondRepair()
-			e.Mended, e.Repairs = m, e.repairs(x)
-		}
+// readMended reads the engine again as it is with its repairs: it names only the first
+// thing that keeps it from opening, and without its tables it does not tell what they need.
+func (e *engine) readMended(ctx context.Context, dir fs.FS, o smartengine.Options) error {
+	if !e.files.Mendable() {
+		return nil
 	}
-	e.judge()
-	e.addHidden()
-	e.Hopeless = e.beyondRepair()
+	o.Each, o.Mended = nil, true
+	x, err := smartengine.Read(ctx, dir, o)
+	if err == nil {
+		e.Mended = newEngine(x, e.Dir)
+		e.Mended.Crashed = e.Crashed
+	}
 	return err
 }
 
-// beyondRepair says why no copy of the engine can be written that opens with
-// all its tables and commits, "" if one can.
-func (e *engine) beyondRepair() string {
-	after := e.mended()
-	x := after.files
-	still := prose.If(after != e, ", even after all that can be repaired is repaired")
-	switch {
-	case e.Lost, after.Lost:
-		return "LWW040: its engine has lost commits"
-	case x.HasMissing && x.Opening.Cause != smartengine.NewEngine:
-		return fmt.Sprintf("LWW041: %d.manifest is missing, and nothing proves that it was empty", x.MissingManifest)
-	case x.Current == nil && x.Opening.Cause != smartengine.NewEngine:
-		return "LWW058: CURRENT of its engine is missing"
-	case !after.Opens:
-		return fmt.Sprintf("LWW042: its engine does not open%s (%s)", still, x.Opening.Cause)
-	case slices.ContainsFunc(after.Problems, func(p engineProblem) bool { return p.Finding == "LWW041" }):
-		return "LWW041: tables of its engine are lost"
+// mendedEngine is the node with its engine as a plan writes it.
+func (m *model) mendedEngine() *model {
+	x := *m
+	if x.Engine != nil {
+		x.Engine = x.Engine.mended()
 	}
-	return ""
-}
-
-// addHidden adds what only the mended engine shows.
-func (e *engine) addHidden() {
-	if e.Mended == nil {
-		return
-	}
-	for _, p := range e.Mended.Problems {
-		if !slices.ContainsFunc(e.Problems, func(o engineProblem) bool { return o.Finding == p.Finding && o.At == p.At }) {
-			p.Detail = "This shows once the rest is repaired. " + p.Detail
-			e.Problems = append(e.Problems, p)
-		}
-	}
+	return &x
 }

@@ -140,14 +140,3 @@ func (m *model) saysOf(name string, s innodb.Space) string {
 	}
 	return fmt.Sprintf(saysOutside, strings.TrimSuffix(within, ".ibd"))
 }
-
-// undoLost reports whether an undo tablespace is gone after a crash. The server makes
-// a new one, and what was only prepared, and never committed, stays in the tables:
-// measured.
-func (m *model) undoLost() bool {
-	if !m.Redo.Known || m.Redo.Clean {
-		return false
-	}
-	bothThere := m.hasFile("undo_001") && m.hasFile("undo_002")
-	return m.hasFile("mysql.ibd") && m.hasGlob("undo_") && !bothThere
-}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/binlog"
 	"github.com/lastwrite/lastwrite/parse/optionfile"
@@ -49,6 +50,8 @@ type model struct {
 	bad   []badEntry
 	large map[uint64]bool
 	xids  map[uint64]uint64
+
+	Problems check.Problems // found by the node checks
 
 	stripped bool // its smartengine directory is gone, and others have tables in theirs
 

@@ -27,7 +27,8 @@ type reading struct {
 	m       *model
 	options analyze.Options
 
-	mu sync.Mutex
+	mu       sync.Mutex
+	diagnose func(*engine) // records the faults of an engine whose files were read
 }
 
 // used are the options that a judgement rests on.
@@ -162,6 +163,9 @@ func (r *reading) Finish(ctx context.Context) (*analyze.Node, error) {
 	m.Tree = tree
 	if m.stored == nil {
 		errs = m.small(ctx, r.options.Deep)
+		if m.Engine != nil {
+			r.diagnose(m.Engine)
+		}
 	}
 	switch m.Layout {
 	case layoutStore:

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -17,16 +18,17 @@ import (
 
 // A directory is the repaired copy of one node.
 type directory struct {
-	group    *group
-	model    *model
-	base     *model
-	steps    []analyze.Step
-	promise  []analyze.Promise
-	warnings []string
-	done     map[string]bool
-	mended   map[string]bool // log files whose damaged entries are replaced
-	list     []byte          // the index of the log
-	left     []string        // names of files in the data directory that no copy holds and the server needs
+	group     *group
+	model     *model
+	base      *model
+	steps     []analyze.Step
+	promise   []analyze.Promise
+	warnings  []string
+	done      map[string]bool
+	mended    map[string]bool // log files whose damaged entries are replaced
+	list      []byte          // the index of the log
+	remaining check.Problems  // what the node checks find in the written directory
+	left      []string        // names of files in the data directory that no copy holds and the server needs
 
 	// What the operator does about the original: small edits and single files;
 	// copied: a directory of the base's; lost: nothing is left to start.
@@ -42,26 +44,17 @@ func (d *directory) make() string {
 	m := d.model
 	d.done, d.mended = map[string]bool{}, map[string]bool{}
 	switch {
-	case m.rebuildsItself():
-		return "LWW045: its mysql directory is missing"
 	case m != d.base && d.forked():
 		return "LWW020: it holds another history"
 	case len(m.Chain) == 0:
 		return "it has no log"
-	case m.lacks() != nil:
-		return "LWW060: " + m.within(m.lacks().File) + " is " + m.lacks().State
-	case m.Redo.Gone:
-		return "LWW062: its redo log is gone after a crash"
-	case m.undoLost() && m != d.base:
-		return "LWW064: an undo tablespace is missing after a crash"
-	case m.stripped:
-		return "LWW043: its smartengine directory is missing"
 	}
-	if from, to := m.unapplied(); to > 0 {
-		return fmt.Sprintf("LWW063: its tables lack entries from %s on", prose.Number(from))
+	blocking := check.BlocksStart
+	if m != d.base {
+		blocking |= check.NeedsResync
 	}
-	if m.Engine != nil && m.Engine.Hopeless != "" {
-		return m.Engine.Hopeless
+	if why := m.refusal(blocking); why != "" {
+		return why
 	}
 	if d.lender = d.newerLog(); d.lender != nil {
 		d.borrow()
@@ -77,15 +70,13 @@ func (d *directory) make() string {
 		return "a mended copy would not start with all it holds"
 	}
 	d.engine()
-	if x := m.Refused; x != nil && !m.host().Remote() {
-		d.edit(recovery.CorrectDefaults(nil, x.File, x.Got))
+	for _, p := range m.Problems {
+		for _, fix := range p.Fix {
+			d.edit(fix)
+		}
 	}
-	if x := m.misfolded(); x != nil {
-		d.edit(recovery.Action{Op: recovery.Configure, Path: m.place(m.host(), m.ConfFile), Lines: []string{x.Option}, Why: "LWW066: the value that the dictionary was made with"})
-	}
-	if options := m.forces(); len(options) > 0 {
-		d.edit(recovery.Action{Op: recovery.Configure, Path: m.place(m.host(), m.ConfFile), Lines: lists.Map(options, func(o force) string { return o.Name }), Why: "LWW047: options that were meant for one start"})
-	}
+	result.Chain = result.listed() // the other files are left out
+	d.remaining = d.group.examine(result)
 	d.copyRest()
 	d.promise = append(d.promise, analyze.Promise{Node: m.Name, Term: result.log.Term, Index: result.log.Index})
 	return ""
@@ -103,15 +94,6 @@ func (d *directory) copyRest() {
 	}
 }
 
-// mendedEngine is the node with its engine as a plan writes it.
-func (m *model) mendedEngine() *model {
-	x := *m
-	if x.Engine != nil {
-		x.Engine = x.Engine.mended()
-	}
-	return &x
-}
-
 // result is the node as the directory has it: what is written is forecast, and
 // not what it is made from.
 func (d *directory) result() *model {
@@ -121,7 +103,9 @@ func (d *directory) result() *model {
 	for name := range d.mended {
 		l := *r.Logs[name].Log
 		l.BadEvents, l.Strict = 0, l.Server
-		r.Logs[name] = LogEvidence{&l, r.Logs[name].Ledger}
+		entries := *r.Logs[name].Ledger
+		entries.Bad = nil
+		r.Logs[name] = LogEvidence{&l, &entries}
 	}
 	if d.lender != nil {
 		r.Sizes = maps.Clone(r.Sizes)
@@ -222,20 +206,11 @@ func (d *directory) log() string {
 		}
 		d.warnings = append(d.warnings, fmt.Sprintf("The log of %s begins with entry %s: what comes before the hole is applied already (entry %s), and left out.", m.Name, prose.Number(first.Log.First), prose.Number(applied)))
 	}
-	if m.log.LastFile != nil && m.log.LastFile.Log != nil && m.log.LastFile.Log.Server.Malformed != "" {
-		return "LWW004: the index of its log goes back"
-	}
 	if m.cutShort() && m.log.Index < d.base.log.Index {
 		return "LWW007: the end of its log is missing, and its tables may be ahead of what is left"
 	}
-	if d.group.overtaken(m) != nil {
-		return "LWW035: its log was cut, and its tables may be ahead of what is left"
-	}
-	if from, to := m.skips(); to > 0 {
-		return fmt.Sprintf("LWW036: its tables lack %s, and its log too", prose.Range("entry", from, to))
-	}
-	if to, ok := m.mendedEngine().beyond(); ok {
-		return fmt.Sprintf("LWW035: its tables are ahead of its log, which lacks entries up to %s", prose.Number(to))
+	if why := m.refusal(unusableLog); why != "" {
+		return why
 	}
 	for _, l := range m.Chain {
 		switch {

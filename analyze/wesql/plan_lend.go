@@ -24,8 +24,7 @@ func (d *directory) newerLog() *model {
 		return nil
 	}
 	return rank.Top(lists.Where(d.group.servers(), func(m *model) bool {
-		withoutTables := m.bodyless() || m.losesCommits() || m.engineLost()
-		if !withoutTables || !m.sound() || !m.log.HasEntries {
+		if !m.Problems.Has(unusableTables) || !m.sound() || !m.log.HasEntries {
 			return false
 		}
 		return order(m, d.base) > 0 && m.log.First <= d.base.log.Index+1 && d.group.fork(m, d.base) == nil

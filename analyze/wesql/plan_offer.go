@@ -159,27 +159,17 @@ func (g *group) plan(base *model) (analyze.Plan, bool) {
 	if len(g.addr) == 0 {
 		p.Provided = recovery.NoOthers
 	}
-	if base.undoLost() {
-		p.Unproven = fmt.Sprintf("an undo tablespace of %s is gone: what was never committed can be in its tables", base.Name)
-	}
-	if len(base.unlogged()) > 0 {
-		p.Unproven = fmt.Sprintf("the log of %s lacks transactions that its tables have", base.Name)
-	}
-	if base.forced() && len(g.servers()) == 1 {
-		p.Unproven = fmt.Sprintf("%s was forced to lead alone, and what the other members held was not given", base.Name)
-	}
 	w := &way{group: g, base: lead, dirs: dirs}
 	g.configure(&p, w.fill(&p), "IP:PORT")
+	w.prove(&p)
 	return p, true
 }
 
 // loss notes what a node holds that the plan gives up.
 func (g *group) loss(p *analyze.Plan, m, base *model, last uint64) {
 	if m.Name == base.Name {
-		if l := m.log.LastFile; m.cutShort() {
-			p.Loses = append(p.Loses, analyze.Loss{Node: m.Name, Text: fmt.Sprintf("what was in %s, which is not there", path.Base(l.Path))})
-			p.Unproven = fmt.Sprintf("the end of the log of %s is gone", m.Name)
-		}
+		p.Loses = append(p.Loses, base.Problems.Losses()...)
+		discloseMissingEnd(p, base)
 		return
 	}
 	if f := g.fork(m, base); f != nil {
@@ -195,13 +185,8 @@ func (g *group) loss(p *analyze.Plan, m, base *model, last uint64) {
 	if m.log.Index > last {
 		p.Loses = append(p.Loses, analyze.Loss{Node: m.Name, Entries: m.log.Index - last, From: last + 1, To: m.log.Index, Text: prose.Range("entry", last+1, m.log.Index) + ", which only it holds"})
 	}
-	if base.recovers(m) {
-		return
-	}
-	if m.cutShort() || g.overtaken(m) != nil {
-		p.Unproven = fmt.Sprintf("the end of the log of %s is gone", m.Name)
-	} else if len(m.Chain) == 0 {
-		p.Unproven = fmt.Sprintf("the log of %s is gone", m.Name)
+	if !base.recovers(m) {
+		discloseMissingEnd(p, m)
 	}
 }
 

@@ -1,7 +1,6 @@
 package wesql
 
 import (
-	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -13,19 +12,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
-
-// source returns the store that a rebuild takes the tables from: the one that
-// reaches furthest.
-func (g *group) source() *model {
-	usable := lists.Where(g.nodes, func(m *model) bool {
-		if m.Store == nil {
-			return false
-		}
-		_, ok, _ := m.Store.usable()
-		return ok
-	})
-	return rank.Top(usable, func(a, b *model) int { return cmp.Compare(a.Store.Listed, b.Store.Listed) })
-}
 
 // rebuild is the plan for data nodes that are lost: new machines take their
 // tables from the object store and the rest from the logs that are left.
@@ -69,6 +55,7 @@ func (g *group) rebuild() (analyze.Plan, bool) {
 		out := append(append(starts, find), g.rebuildNode(top.host(), h, g.addressNow(address), true)...)
 		p.Commands = recovery.Commands(out)
 		g.configure(&p, out, address)
+		g.proveRebuild(&p, holder, true, 0)
 		return p, true
 	}
 	if ahead {
@@ -76,7 +63,9 @@ func (g *group) rebuild() (analyze.Plan, bool) {
 	} else {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("%d of %d members are left, which is no majority: the rebuilt node becomes the only member, and the others are added again. Entries that are only in their logs are lost then.", len(alive), len(g.addr)))
 	}
+	counted := s.Listed
 	if top != nil && top.log.Index > s.Listed {
+		counted = top.log.Index
 		p.Loses = append(p.Loses, analyze.Loss{Node: top.Name, Entries: top.log.Index - s.Listed, From: s.Listed + 1, To: top.log.Index, Text: prose.Range("entry", s.Listed+1, top.log.Index) + ", which only its log holds"})
 	}
 	out := append(append(g.shutOut(g.others(address)), g.emptied(h)...),
@@ -86,6 +75,7 @@ func (g *group) rebuild() (analyze.Plan, bool) {
 		serving(h))
 	p.Commands = recovery.Commands(out)
 	g.configure(&p, out, address)
+	g.proveRebuild(&p, holder, false, counted)
 	return p, true
 }
 

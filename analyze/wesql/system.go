@@ -3,8 +3,9 @@
 //
 // The name of a file begins with its room. node_* is one directory: what was read
 // of it, how far its log goes, how a start goes. cluster_* compares directories
-// and says who is newest, findings_* say what is wrong, and plan_* offer ways
-// out. system.go, difference.go and excerpt.go are what other packages call.
+// and says who is newest, each check_* detects faults and declares their effects,
+// checks.go lists the checks, and plan_* offer ways out. Ranking and plans read the
+// effects. system.go, difference.go and excerpt.go are what other packages call.
 package wesql
 
 import (
@@ -17,6 +18,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
@@ -108,7 +110,7 @@ func (System) Open(name string, dir fs.FS, c analyze.Candidate, o analyze.Option
 		m.configure()
 		m.locate()
 	}
-	return &reading{m: m, options: o}, nil
+	return &reading{m: m, options: o, diagnose: diagnoseEngine}, nil
 }
 
 // Judge finds the clusters and judges each alone. Plain MySQL directories are
@@ -146,6 +148,9 @@ func (System) Judge(ctx context.Context, nodes []*analyze.Node, o analyze.Option
 // judge takes a cluster through its stages.
 func (r *roster) judge() *group {
 	c := r.seated()
+	for _, m := range c.nodes {
+		m.Problems = c.examine(m)
+	}
 	g := &group{membership: c, verdict: c.decide()}
 	for _, m := range g.nodes {
 		m.Node.Judged = g
@@ -155,8 +160,11 @@ func (r *roster) judge() *group {
 
 // cluster makes the cluster of the report.
 func (g *group) cluster() analyze.Cluster {
-	g.report()
-	c := analyze.Cluster{System: "wesql", Product: "wesql", Verdict: g.verdict, Histories: g.histories(), Findings: g.Found, Plans: g.plans(), Timeline: g.timeline()}
+	g.problems = check.RunCluster(clusterChecks, g)
+	c := analyze.Cluster{
+		System: "wesql", Product: "wesql", Verdict: g.verdict,
+		Histories: g.histories(), Findings: g.findings(), Plans: g.plans(), Timeline: g.timeline(),
+	}
 	if id := g.clusterID(); id != noCluster {
 		c.Name = id
 	}
@@ -174,7 +182,7 @@ func (g *group) cluster() analyze.Cluster {
 // plainCluster reports a MySQL directory that never was in a raft cluster.
 func (m *model) plainCluster() analyze.Cluster {
 	g := &group{membership: &membership{roster: &roster{nodes: []*model{m}}}}
-	g.plainFindings(m)
+	m.Problems = g.examine(m)
 	options := ""
 	if path.Base(m.Redo.System) == "ibdata" { // and not ibdata1, the default
 		options = "--innodb-data-file-path=ibdata:10M:autoextend"
@@ -184,10 +192,11 @@ func (m *model) plainCluster() analyze.Cluster {
 	alone := analyze.Plan{
 		ID: "start", Kind: analyze.Begin, Title: "Start " + m.Name + " by itself: it is an ordinary MySQL server, and no member of a cluster", Base: m.Name,
 		Warnings: []string{}, Loses: []analyze.Loss{}, Provided: "its tables are whole: they were not checked", Steps: d.steps,
+		Proof:    analyze.Proof{Kept: []string{m.Name}},
 		Commands: recovery.Commands([]recovery.Action{startWith(m.host(), options, "")}),
 	}
 	return analyze.Cluster{
-		System: "wesql", Product: "mysql", Nodes: []*analyze.Node{m.Node}, Findings: g.Found, Plans: []analyze.Plan{alone},
+		System: "wesql", Product: "mysql", Nodes: []*analyze.Node{m.Node}, Findings: g.findings(), Plans: []analyze.Plan{alone},
 		Verdict: analyze.Verdict{
 			Decided: true, MostRecent: []string{m.Name}, MostRecentStartable: []string{m.Name}, Recommended: m.Name,
 			Reason: fmt.Sprintf("%s is a MySQL directory without a consensus log, smartengine and raft tables: it never was in a raft cluster, and is compared with nothing", m.Name),

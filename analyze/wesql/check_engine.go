@@ -1,0 +1,251 @@
+package wesql
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/parse"
+	"github.com/lastwrite/lastwrite/parse/smartengine"
+)
+
+// checkEngineDirectory reports a smartengine directory that is missing although the
+// node needs one.
+func checkEngineDirectory(g *membership, m *model) check.Problems {
+	dir := m.in("smartengine")
+	var p check.Problem
+	switch {
+	case m.stripped:
+		p = check.New("LWW043", m.Name, m.file(dir, "missing"),
+			"%s is missing. The server makes an empty one and starts; the tables that %s has in its own cannot be read.",
+			dir, g.holder().Name)
+	case m.Engine == nil && m.withoutTables():
+		p = check.New("LWW043", m.Name, m.file(dir, "missing"), "%s is missing. A serverless node keeps its raft tables there, so the server aborts.", dir)
+	default:
+		return nil
+	}
+	return check.Problems{p.With(check.BlocksStart | noTables).Because("its smartengine directory is missing")}
+}
+
+// checkEngine declares the effects of the faults that diagnoseEngine found.
+func checkEngine(_ *membership, m *model) (found check.Problems) {
+	e := m.Engine
+	if e == nil {
+		return nil
+	}
+	for _, x := range e.Problems {
+		p := check.New(x.Finding, m.Name, m.at(x.At, x.Quote), "%s", x.Detail)
+		switch remains := e.mended().has(x); {
+		case x.Finding == "LWW040":
+			p = p.With(missingCommits)
+		case x.Finding == "LWW043" && remains:
+			p = p.LossUnknown(fmt.Sprintf("smartengine of %s has table data that cannot be read", m.Name))
+		}
+		found = append(found, p)
+	}
+	if e.Hopeless == "" {
+		return found
+	}
+	if len(found) == 0 {
+		found = append(found, check.New("LWW042", m.Name, m.file(e.Dir, "cannot be repaired"), "No usable copy of smartengine can be written (%s).", e.Hopeless))
+	}
+	found[0] = found[0].With(check.BlocksStart | brokenEngine)
+	found[0].Reason = e.Hopeless // it names the fault that decides
+	return found
+}
+
+// checkPreparedTransactions reports transactions that are in doubt in smartengine.
+func checkPreparedTransactions(_ *membership, m *model) check.Problems {
+	e := m.Engine
+	if e == nil || len(e.Prepared) == 0 {
+		return nil
+	}
+	in := m.engineFacts().Prepared
+	unknown := len(e.Prepared) - len(in)
+	text := prose.If(len(in) > 0, " %d of them %s to %s of the log.", len(in), prose.Verb(len(in), "belongs", "belong"), prose.Places("entry", in))
+	text += prose.If(unknown > 0, " %d %s in no entry of the last term.", unknown, prose.Verb(unknown, "is", "are"))
+	return check.Problems{check.New("LWW039", m.Name, m.at(e.PreparedAt, fmt.Sprintf("%d prepared", len(e.Prepared))),
+		"smartengine holds %s, neither committed nor rolled back.%s A start of a crashed leader rolls them back, and they come back "+
+			"when raft commits their entries.", prose.Count(len(e.Prepared), "prepared transaction"), text)}
+}
+
+// diagnoseEngine records the faults of an engine and their repairs. It runs while the
+// files are read, because a bundle holds its result and not the files.
+func diagnoseEngine(e *engine) {
+	if after := e.Mended; after != nil {
+		after.judge()
+		after.Hopeless = after.beyondRepair()
+		e.Repairs = e.repairs(after.files)
+	}
+	e.judge()
+	e.addHidden()
+	e.Hopeless = e.beyondRepair()
+}
+
+// has reports whether the engine has a fault.
+func (e *engine) has(p engineProblem) bool {
+	return slices.ContainsFunc(e.Problems, func(o engineProblem) bool { return o.Finding == p.Finding && o.At == p.At })
+}
+
+// judge says what is wrong, each thing once.
+func (e *engine) judge() {
+	x, lost := e.files, false
+	problem := func(id string, at parse.Span, quote, format string, args ...any) {
+		e.Problems = append(e.Problems, engineProblem{id, e.span(at), quote, fmt.Sprintf(format, args...)})
+	}
+	o := x.Opening
+	if !o.Opens {
+		words := cmp.Or(o.Words, string(o.Cause))
+		problem("LWW042", parse.Span{File: o.File}, words,
+			"smartengine does not open (%s, code %d), and the server with it: %s.", o.Cause, o.Code, words)
+	}
+	if x.Current == nil && o.Overwrites && o.Cause != smartengine.NewEngine {
+		problem("LWW058", parse.Span{File: "CURRENT"}, "not there",
+			"CURRENT is missing. A start writes a new one, and a new checkpoint and manifest over the old ones, even if it fails then.")
+	} else if x.Current != nil && x.Current.NoNewline {
+		problem("LWW058", parse.Span{File: "CURRENT"}, "no line feed",
+			"CURRENT ends without a line feed, and the engine refuses it. Everything else in it can be read.")
+	}
+	if x.HasMissing {
+		empty := "what was in it is not known"
+		if x.MissingEmpty {
+			empty = "it was empty: the transactions after it go on where those before it end, and an empty file repairs the chain"
+		}
+		lost = len(x.Vanished) > 0
+		problem("LWW041", parse.Span{File: fmt.Sprintf("%d.manifest", x.MissingManifest)}, "not there",
+			"%d.manifest is missing, although manifests with higher numbers are there. "+
+				"The engine opens silently and without the %d tables that only those tell of; %s.", x.MissingManifest, len(x.Vanished), empty)
+	}
+	for _, m := range x.Manifests {
+		if m.Stop != nil && m.Ignored > 0 {
+			lost = lost || x.Recovered.Info == nil && x.Newest.Info != nil
+			problem("LWW041", m.Stop.Span, string(m.Stop.Kind),
+				"A record of %s is damaged. It and %d records after it are ignored silently; %d tables vanish.",
+				m.File, m.Ignored, len(x.Vanished))
+		} else if m.Stop != nil && m.Stop.Kind != parse.Truncated {
+			problem("LWW041", m.Stop.Span, string(m.Stop.Kind),
+				"A record of %s is damaged and ignored silently; %d tables vanish.", m.File, len(x.Vanished))
+		}
+	}
+	e.LostTables = lost && x.Recovered.Info == nil
+	e.judgeLogs(problem)
+	for _, m := range x.Missing[:min(len(x.Missing), 8)] {
+		if m.ID.Object() {
+			problem("LWW043", parse.Span{File: "CURRENT", Field: "extents"}, m.Key(),
+				"The object %s of a live extent of subtable %d is not in the store, %d rows. The engine opens; reading the table fails.",
+				m.Key(), m.Subtable, m.Rows)
+		}
+	}
+	for _, f := range x.DataFiles {
+		if f.Refused && f.Good != 0 {
+			then := prose.Either(e.mended().Opens, "makes the engine open", "repairs that, and the engine still does not open")
+			problem("LWW043", parse.Span{File: f.File}, "one of two headers is whole",
+				"One of the two copies of the header of %s is damaged, the other is whole: copying it over the damaged one %s.", f.File, then)
+		}
+	}
+	for i, d := range x.Damage {
+		if strings.HasSuffix(d.File, ".sst") && d.Kind == parse.BadChecksum && i < 32 && d.Offset >= smartengine.ExtentSize {
+			problem("LWW043", d.Span, string(d.Kind),
+				"A block of %s has a wrong checksum. The engine opens; reading the block fails.", d.File)
+		}
+	}
+}
+
+// judgeLogs looks at the write-ahead logs.
+func (e *engine) judgeLogs(problem func(id string, at parse.Span, quote, format string, args ...any)) {
+	if !e.Opens {
+		return
+	}
+	for _, w := range e.files.WALs {
+		if w.Stop == nil || w.Lost.Records == 0 {
+			continue
+		}
+		e.Lost = true
+		problem("LWW040", w.Stop.Span, string(w.Stop.Kind),
+			"The engine opens, cuts %s at byte %d, and drops what follows: %d records that can be read, with %d rows and %d commits, "+
+				"sequences %d to %d. It says so in a warning only. A crashed leader would assume that the lost transactions are committed, and "+
+				"never apply them again; this node must not be a source.",
+			w.File, w.End, w.Lost.Records, w.Lost.Rows, w.Lost.Commits, w.Lost.First, w.Lost.Last)
+	}
+	for _, w := range e.files.WALs {
+		for _, g := range w.Gaps {
+			if !g.Flipped {
+				e.Lost = true
+				problem("LWW040", parse.Span{File: g.File, Offset: g.Offset, Field: "sequence"}, fmt.Sprintf("sequence %d, %d expected", g.Got, g.Want),
+					"Sequences %d to %d are missing before what is in %s: a write-ahead log is gone. "+
+						"The engine opens silently, and their rows are lost.", g.Want, g.Got-1, g.File)
+			}
+		}
+	}
+	if e.files.WALMissing && !e.Lost {
+		e.Lost = true
+		problem("LWW040", parse.Span{File: "CURRENT", Field: "recovery-point"}, "no write-ahead log",
+			"The write-ahead logs that the tables need are not there. The engine opens silently; all rows since the last flush are lost, "+
+				"votes and members among them.")
+	}
+}
+
+// repairs are the files that have to be written for an engine to be as after is,
+// which was read as if they were.
+func (e *engine) repairs(after *smartengine.Engine) []repairedFile {
+	var out []repairedFile
+	x := e.files
+	piece := func(file string, from, length int64) analyze.Part {
+		return analyze.Part{Node: self, File: path.Join(e.Dir, file), Offset: from, Length: length}
+	}
+	if x.Current != nil && x.Current.NoNewline {
+		const name = string(smartengine.CurrentFile)
+		out = append(out, repairedFile{name, analyze.Assemble, "LWW058: the line feed that is missing", 0, []analyze.Part{piece(name, 0, -1), {Data: []byte("\n")}}, []string{x.Current.Text()}})
+	}
+	for _, n := range after.Filled {
+		out = append(out, repairedFile{fmt.Sprintf("%d.manifest", n), analyze.Write, "LWW041: the empty manifest that is missing", 0o640, []analyze.Part{}, []string{}})
+	}
+	for _, f := range x.DataFiles {
+		if f.Mendable() {
+			good, header := f.Copies[f.Good-1].Offset, f.Copies[1].Offset
+			out = append(out, repairedFile{f.File, analyze.Assemble, "LWW043: the whole copy of the header over the damaged one", 0, []analyze.Part{
+				piece(f.File, good, header), piece(f.File, good, header), piece(f.File, 2*header, -1),
+			}, nil})
+		}
+	}
+	return out
+}
+
+// beyondRepair says why no copy of the engine can be written that opens with
+// all its tables and commits, "" if one can.
+func (e *engine) beyondRepair() string {
+	after := e.mended()
+	x := after.files
+	still := prose.If(after != e, ", even after all that can be repaired is repaired")
+	switch {
+	case e.Lost, after.Lost:
+		return "LWW040: its engine has lost commits"
+	case x.HasMissing && x.Opening.Cause != smartengine.NewEngine:
+		return fmt.Sprintf("LWW041: %d.manifest is missing, and nothing proves that it was empty", x.MissingManifest)
+	case x.Current == nil && x.Opening.Cause != smartengine.NewEngine:
+		return "LWW058: CURRENT of its engine is missing"
+	case !after.Opens:
+		return fmt.Sprintf("LWW042: its engine does not open%s (%s)", still, x.Opening.Cause)
+	case slices.ContainsFunc(after.Problems, func(p engineProblem) bool { return p.Finding == "LWW041" }):
+		return "LWW041: tables of its engine are lost"
+	}
+	return ""
+}
+
+// addHidden adds what only the mended engine shows.
+func (e *engine) addHidden() {
+	if e.Mended == nil {
+		return
+	}
+	for _, p := range e.Mended.Problems {
+		if !e.has(p) {
+			p.Detail = "This shows once the rest is repaired. " + p.Detail
+			e.Problems = append(e.Problems, p)
+		}
+	}
+}

@@ -1,0 +1,37 @@
+package wesql
+
+import (
+	"fmt"
+	"path"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/parse"
+)
+
+// checkPlainMySQL explains why a directory without raft parts is not ranked.
+func checkPlainMySQL(_ *membership, m *model) check.Problems {
+	return check.Problems{check.New("LWW049", m.Name, m.file(m.in("mysql.ibd"), "no consensus log, no smartengine directory, no consensus tables"),
+		"%s is the data directory of a MySQL 8.0 server. Nothing in it has a term or an index, so it is not compared with anything. "+
+			"To become a node of a cluster it has to be upgraded: mysqld --upgrade-wesql --raft-replication-force-change-meta=ON "+
+			"--raft-replication-cluster-info=ip:port@1.", m.Name)}
+}
+
+// checkSystemTablespaces reports a directory that has both ibdata and ibdata1.
+func checkSystemTablespaces(_ *membership, m *model) check.Problems {
+	var found []analyze.Evidence
+	lsn := map[string]uint64{}
+	for _, name := range []string{"ibdata", "ibdata1"} {
+		n, ok := m.flushLSN(name)
+		if !ok {
+			return nil
+		}
+		lsn[name] = n
+		found = append(found, m.at(parse.Span{File: m.in(name), Offset: 26, Length: 8, Field: "flush-lsn"}, fmt.Sprint(n))...)
+	}
+	live := path.Base(m.Redo.System)
+	return check.Problems{check.New("LWW050", m.Name, found,
+		"There are two system tablespaces, ibdata with flush LSN %d and ibdata1 with %d; the redo log's checkpoint is %d, so %s is "+
+			"the one in use and the other is a leftover. The server has to be started with --innodb_data_file_path=%s:10M:autoextend.",
+		lsn["ibdata"], lsn["ibdata1"], m.Redo.Checkpoint, live, live)}
+}

@@ -1,0 +1,97 @@
+package wesql
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// checkForcedLeaders warns of the old members of a node that was forced to lead alone.
+func checkForcedLeaders(g *group) (found check.Problems) {
+	for _, m := range lists.Where(g.servers(), (*model).forced) {
+		found = append(found, g.rivals(m, len(g.addr)-1)...)
+	}
+	return found
+}
+
+// rivals warns of members that are a majority without the node that leads alone, or has to.
+func (g *group) rivals(alone *model, others int) check.Problems {
+	if others < g.need() {
+		return nil
+	}
+	return check.Problems{check.New("LWW059", alone.Name, alone.membersEvidence(),
+		"Once %s leads alone, the other members must never start from their old directories: %d of them are a majority of the old "+
+			"list, elect a leader of their own, and both sides take writes. Shut them out first.", alone.Name, others)}
+}
+
+// checkQuorum counts the usable copies against the number of members.
+func checkQuorum(g *group) (found check.Problems) {
+	top := g.top()
+	if top == nil || len(g.addr) < 2 || top.Problems.Has(noTables) {
+		return found
+	}
+	need := g.need()
+	agrees := map[*model]uint64{} // how far the log of a voter is that of the newest one
+	voters := lists.Where(g.servers(), func(m *model) bool {
+		agrees[m] = m.position().Index
+		if f := g.fork(m, top); f != nil { // it votes, and deletes what was never committed
+			agrees[m] = f.Index - 1
+			if loser(m, top, f) != m {
+				return false
+			}
+		}
+		return m.wholeLog() && g.votes(m) && (m.fit() || g.replaceable(m))
+	})
+	if len(voters) < need {
+		found = g.rivals(top, len(g.addr)-len(voters))
+		found = append(found, check.New("LWW026", "", top.membersEvidence(),
+			"The cluster has %d members, so %d make a majority; %d of the given directories can vote. "+
+				"Nobody can be elected with these, and nothing proves that the newest log holds every committed entry.",
+			len(g.addr), need, len(voters)))
+		return found
+	}
+	voters = lists.Where(voters, (*model).fit)
+	if len(voters) < need {
+		return found // the plan makes a majority of copies
+	}
+	if !slices.Contains(voters, top) || g.further(top) {
+		return found // it does not lead with the log that it has
+	}
+	slices.SortStableFunc(voters, func(a, b *model) int { return cmp.Compare(agrees[b], agrees[a]) })
+	certain := agrees[voters[need-1]]
+	if p := top.position(); p.Index > certain && top.Layout == layoutServer {
+		holders := lists.Where(voters, func(m *model) bool { return agrees[m] > certain })
+		found = append(found, check.New("LWW023", top.Name, top.end(),
+			"Only %s holds %s, fewer nodes than the %d that make a majority. This may have been committed with a member that is not here, or "+
+				"not at all; it survives if %s leads first.", prose.Join(names(holders)), prose.Range("entry", certain+1, p.Index), need, top.Name))
+	}
+	rest := names(lists.Where(voters, func(m *model) bool { return m != top }))
+	found = append(found, check.New("LWW027", "", top.end(),
+		"Start %s and any %d of %s: they are a majority of the %d members, and nothing is lost if %s becomes the leader.",
+		top.Name, need-1, prose.Join(rest), len(g.addr), top.Name))
+	return found
+}
+
+// wholeLog reports whether a node has entries, and all of them can be read.
+func (m *model) wholeLog() bool { return m.log.HasEntries && m.sound() }
+
+// fit reports whether a node can serve with the tables that it has.
+func (m *model) fit() bool { return !m.Problems.Has(missingCommits | noTables) }
+
+// replaceable reports whether a node can become a copy of another one, and vote.
+func (g *group) replaceable(m *model) bool {
+	return slices.ContainsFunc(g.servers(), func(o *model) bool {
+		return o != m && o.wholeLog() && o.fit() && g.copies(m, o)
+	})
+}
+
+// further reports whether another log of the same history goes on after that of a
+// node.
+func (g *group) further(top *model) bool {
+	return slices.ContainsFunc(g.servers(), func(m *model) bool {
+		return m.wholeLog() && order(m, top) > 0 && g.fork(m, top) == nil
+	})
+}

@@ -1,0 +1,39 @@
+package wesql
+
+import (
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// checkShutdown reports from the flags of the logs whether the nodes were stopped
+// cleanly. Only a leader has its log open.
+func checkShutdown(g *group) (found check.Problems) {
+	var open, clean []*model
+	for _, m := range g.servers() {
+		switch {
+		case m.log.LastFile == nil || m.log.LastFile.Log == nil:
+		case m.log.InUse:
+			open = append(open, m)
+		default:
+			clean = append(clean, m)
+		}
+	}
+	if len(open) > 1 {
+		evidence := analyze.Gather(open, (*model).flag)
+		found = append(found, check.New("LWW015", "", evidence,
+			"The logs of %s were all open: one of them led before the other, and never learned that it was deposed, or a copy was made while "+
+				"the node ran.", prose.Join(names(open))))
+	}
+	allClosed := len(open) == 0 && len(clean) > 0 && len(clean) == len(g.servers())
+	known := slices.ContainsFunc(clean, func(m *model) bool { return m.Redo.Known })
+	crashed := slices.ContainsFunc(clean, func(m *model) bool { return m.Redo.Known && !m.Redo.Clean || m.Engine != nil && m.Engine.Crashed })
+	if allClosed && known && !crashed {
+		evidence := analyze.Gather(clean, (*model).end)
+		found = append(found, check.New("LWW017", "", evidence,
+			"Every node closed its log and its engines: the cluster was shut down cleanly. Sizes and numbers of log files may still differ."))
+	}
+	return found
+}

@@ -1,0 +1,120 @@
+package wesql
+
+import (
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/rank"
+)
+
+// checkArchivedLog reports slices that are missing, damaged or not listed.
+func checkArchivedLog(g *membership, m *model) (found check.Problems) {
+	s := m.Store
+	for _, x := range s.Missing {
+		found = append(found, check.New("LWW051", m.Name, m.at(x.Span, x.Name),
+			"The archive's index names slice %s, which is not there. A rebuild fails at it and leaves a part of the log behind.", x.Name))
+	}
+	for _, x := range s.Wrong {
+		found = append(found, check.New("LWW051", m.Name, m.at(x.Line, fmt.Sprintf("%d bytes, %d expected", x.Size, x.Want)),
+			"Slice %s has %d bytes instead of %d.", path.Base(x.Path), x.Size, x.Want))
+	}
+	for _, b := range s.Bad {
+		p := check.New("LWW051", m.Name, m.damage(b.File),
+			"Entry %s of the archived log has a wrong checksum.", prose.Number(b.Index))
+		if m.Layout == layoutStore {
+			p = p.With(corruptEntries)
+		}
+		found = append(found, p)
+	}
+	covered := slices.ContainsFunc(g.servers(), func(o *model) bool { return o.log.Index >= max(s.Listed, s.Last) })
+	for i, p := range found {
+		if covered {
+			found[i] = p.Harmless("the log of a node reaches at least as far as the archive")
+		} else {
+			found[i] = p.LossUnknown(fmt.Sprintf("the archived log in %s is damaged, and no node's log reaches as far", m.Name))
+		}
+	}
+	if s.UnlistedLast > s.Listed {
+		evidence := m.file(s.Unlisted[len(s.Unlisted)-1].Path, "not listed")
+		found = append(found, check.New("LWW053", m.Name, evidence,
+			"The archive holds slices that its index does not name, with entries up to %s; the index ends with %s. "+
+				"The entries in them are committed; a rebuild does not fetch them.", prose.Number(s.UnlistedLast), prose.Number(s.Listed)))
+	}
+	return found
+}
+
+// checkStoredMembership reports member lists in the store that do not parse.
+func checkStoredMembership(_ *membership, m *model) (found check.Problems) {
+	for _, name := range slices.Sorted(maps.Keys(m.Store.Clusters)) {
+		if c := m.Store.Clusters[name]; len(c.Damage) > 0 {
+			p := check.New("LWW052", m.Name, m.damage(c.File),
+				"The membership that the store keeps of %s does not parse. A node that reads it refuses to start.", name)
+			found = append(found, p.Harmless("the object holds a member list and no data"))
+		}
+	}
+	return found
+}
+
+// checkSnapshots reports whether each store can rebuild a data node.
+func checkSnapshots(g *group) (found check.Problems) {
+	for _, m := range g.stores() {
+		s := m.Store
+		snap := s.snapshot()
+		var p check.Problem
+		switch index, ok, why := s.usable(); {
+		case ok:
+			found = append(found, check.New("LWW054", m.Name, m.at(snap.Span, fmt.Sprintf("snapshot at entry %s", prose.Number(snap.Index))),
+				"A data node can be rebuilt from the object store: the newest snapshot holds everything up to entry %s, the archived log goes "+
+					"on to %s.", prose.Number(snap.Index), prose.Number(index)))
+			continue
+		case snap != nil:
+			p = check.New("LWW055", m.Name, m.at(snap.Span, fmt.Sprintf("snapshot at entry %s", prose.Number(snap.Index))),
+				"No data node can be rebuilt from the object store as it is: %s.", why)
+		default:
+			p = check.New("LWW055", m.Name, m.file(s.Dir, "no snapshot"),
+				"No data node can be rebuilt from the object store: %s.", why)
+		}
+		found = append(found, g.unlessTablesExist(p))
+	}
+	return found
+}
+
+// unlessTablesExist declares that a fault costs data only if no node and no store has
+// usable tables.
+func (g *group) unlessTablesExist(p check.Problem) check.Problem {
+	if g.source() != nil || slices.ContainsFunc(g.servers(), (*model).serves) {
+		return p.Harmless("a node or an object store has usable tables")
+	}
+	return p.LossUnknown("no node and no object store has usable tables")
+}
+
+// checkArchiveEnd compares the end of each archived log with the nodes' logs.
+func checkArchiveEnd(g *group) (found check.Problems) {
+	best := rank.Top(lists.Where(g.servers(), func(o *model) bool { return o.log.HasEntries }), order)
+	for _, m := range g.stores() {
+		s := m.Store
+		if s.Last == 0 || best == nil {
+			continue
+		}
+		evidence := append(m.storeEnd(), best.end()...)
+		switch p := best.position(); {
+		case s.Term > p.Term || s.Term == p.Term && s.Last > p.Index:
+			ahead := check.New("LWW056", m.Name, evidence,
+				"The archived log ends at %s, further than every log that was given (%s). "+
+					"What is archived is committed: a cluster of these logs would lose %s.",
+				prose.Entry(s.Term, s.Last), prose.Entry(p.Term, p.Index), prose.Range("entry", p.Index+1, s.Last))
+			found = append(found, ahead.LossUnknown(fmt.Sprintf("the archived log in %s has committed entries that no node has", m.Name)))
+		case s.Last < p.Index:
+			have := names(lists.Where(g.servers(), func(o *model) bool { return o.position().Index > s.Last && g.fork(o, best) == nil }))
+			found = append(found, check.New("LWW057", m.Name, evidence,
+				"The archived log ends with entry %s. What comes then, %s, exists only in the logs of %s: do not empty or initialise these "+
+					"before a data node has caught up from them.", prose.Number(s.Last), prose.Range("entry", s.Last+1, p.Index), prose.Join(have)))
+		}
+	}
+	return found
+}
