@@ -23,6 +23,7 @@ func checkOwnMembership(g *membership, m *model) (found check.Problems) {
 		p := check.New("LWW029", m.Name, m.membersEvidence(),
 			"The member list of %s names only itself, after empty slots: it was started with raft_replication_force_single_mode. "+
 				"It does not know the other members any more.", m.Name)
+		p = p.With(check.NeedsResync|check.ResyncsPeers|check.Demoted).Because("%s was forced to be the only member", m.Name)
 		if len(g.servers()) == 1 {
 			p = p.LossUnknown(fmt.Sprintf("%s was forced to lead alone, and what the other members held was not given", m.Name))
 		} else {

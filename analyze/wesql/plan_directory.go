@@ -56,6 +56,9 @@ func (d *directory) make() string {
 	if why := m.refusal(blocking); why != "" {
 		return why
 	}
+	if why := d.base.refusal(check.ResyncsPeers); why != "" && m != d.base {
+		return why
+	}
 	if d.lender = d.newerLog(); d.lender != nil {
 		d.borrow()
 	} else if why := d.log(); why != "" {

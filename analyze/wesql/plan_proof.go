@@ -34,9 +34,7 @@ func (w *way) prove(p *analyze.Plan) {
 	// The plan makes a majority or a single member, and fill discloses if fewer than a majority were read.
 	p.Proof.Handle("", "LWW026")
 	for _, d := range w.dirs {
-		if w.alone() || !d.model.forced() { // the others are shut out, or it does not lead alone
-			p.Proof.Handle(d.model.Name, "LWW059")
-		}
+		p.Proof.Handle(d.model.Name, "LWW059") // no node leads alone, or the others are shut out
 	}
 }
 
