@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 )
@@ -44,18 +45,20 @@ type ranking struct {
 // A group is a cluster that was judged.
 type group struct {
 	*ranking
-	analyze.Findings
-	verdict analyze.Verdict
+	verdict  analyze.Verdict
+	all      []*group       // every cluster of the analysis, this one among them
+	problems check.Problems // found by the cluster checks
 }
 
 // A member is a host in one cluster: what the report calls a node.
 type member struct {
 	*part
 	standing
-	Tables []string
-	UUID   string
-	Start  analyze.Start // forecast of a plain start
-	past   int           // members of one number have a past in common
+	Tables   []string
+	UUID     string
+	Start    analyze.Start  // forecast of a plain start
+	Problems check.Problems // found by the node checks
+	past     int            // members of one number have a past in common
 }
 
 // A standing says whether a host is a member, and whether its tables count.

@@ -7,17 +7,12 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
-
-// judge takes a cluster through its stages.
-func (r *roster) judge() *group {
-	k := r.compared().ranked()
-	return &group{ranking: k, verdict: k.decide()}
-}
 
 // compared parts the members whose contents differ.
 func (r *roster) compared() *comparison {
@@ -103,19 +98,12 @@ func (k *ranking) openQuestion() string {
 	if k.undecided != nil {
 		return k.whyUndecided(k.undecided[0], k.undecided[1])
 	}
-	top, topOK := k.maxima[0].sum()
 	for _, m := range k.members {
 		switch {
 		case m.Member == "no":
 			continue
-		case m.Counts && m.Host.BinlogAway:
-			cacheFits := m.Cache != nil && m.Cache.UUID == m.UUID
-			if cacheFits && k.seqnos.OK && topOK && m.Cache.Last-k.seqnos.K <= top {
-				continue // it never received more than the newest holds
-			}
-			if len(k.counted()) > 1 {
-				return fmt.Sprintf("the transaction log of %s lies outside of the copy, so it may hold more than its tables show", m.name())
-			}
+		case m.Counts && m.Problems.Has(blocksVerdict) && len(k.counted()) > 1:
+			return m.Problems.With(blocksVerdict)[0].Impact.LossUnknown
 		case !m.Counts && len(m.Tables) > 0 && (m.UUID == k.maxima[0].UUID || m.zeroed()):
 			o := *m
 			o.UUID = k.maxima[0].UUID
@@ -176,13 +164,15 @@ func (c *comparison) startable() []string {
 	return names(best)
 }
 
-// recommended chooses among equals: one that serves all its tables, then one that
-// starts, then one whose position the provider wrote down, then one that it
+// recommended chooses among equals: one that serves all its tables, and is not demoted, then one
+// that starts, then one whose position the provider wrote down, then one that it
 // lets begin, then the first by name.
 func (k *ranking) recommended() *member {
 	return slices.MinFunc(k.maxima, func(a, b *member) int {
+		without := func(e check.Effect) int { return rank.Int(a.Problems.Has(e)) - rank.Int(b.Problems.Has(e)) }
 		return cmp.Or(
-			rank.Int(len(a.Host.unserved(a.Tables)) > 0)-rank.Int(len(b.Host.unserved(b.Tables)) > 0),
+			without(unservedTable),
+			without(check.Demoted),
 			rank.Int(a.Start.Outcome != analyze.Clean)-rank.Int(b.Start.Outcome != analyze.Clean),
 			rank.Int(!a.clean())-rank.Int(!b.clean()),
 			rank.Int(!a.safe())-rank.Int(!b.safe()),

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 )
 
@@ -29,16 +30,19 @@ func (System) Judge(ctx context.Context, nodes []*analyze.Node, o analyze.Option
 		}
 		gs = append(gs, r.judge())
 	}
+	for _, g := range gs {
+		g.all = gs
+		g.problems = check.RunCluster(clusterChecks, g)
+	}
 	var out []analyze.Cluster
 	model := map[*host]*judged{}
 	for _, h := range hosts {
 		model[h] = &judged{host: h}
 	}
 	for _, g := range gs {
-		g.report(gs)
 		c := analyze.Cluster{
 			System: "manticore", Product: "manticore", Name: g.name, Verdict: g.verdict,
-			Histories: g.histories(), Findings: g.Found, Plans: g.plans(gs), Timeline: g.timeline(),
+			Histories: g.histories(), Findings: g.allProblems().Findings(), Plans: g.plans(gs), Timeline: g.timeline(),
 		}
 		if !g.verdict.Decided {
 			c.Never = g.never(nil)
@@ -68,9 +72,8 @@ func (h *host) aloneCluster() analyze.Cluster {
 	g := (&roster{members: []*member{m}}).judge()
 	n := g.node(m)
 	n.Model = &judged{host: h}
-	g.hostFindings(m)
 	return analyze.Cluster{
-		System: "manticore", Product: "manticore", Nodes: []*analyze.Node{n}, Findings: g.Found,
+		System: "manticore", Product: "manticore", Nodes: []*analyze.Node{n}, Findings: m.Problems.Findings(),
 		Verdict: analyze.Verdict{Reason: fmt.Sprintf("%s belongs to no replication cluster", h.Name)},
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"math"
-	"path"
 	"slices"
 	"strings"
 
@@ -46,7 +45,7 @@ func (g *group) plans(all []*group) []analyze.Plan {
 		if !offer(w) {
 			_ = slices.ContainsFunc(g.maxima, offer)
 		}
-		if len(w.Host.unserved(w.Tables)) > 0 {
+		if w.Problems.Has(unservedTable) {
 			_ = slices.ContainsFunc(g.serving(), offer)
 		}
 	} else {
@@ -84,7 +83,7 @@ func weight(p analyze.Plan) (n uint64) {
 // the ranking.
 func (g *group) serving() []*member {
 	ranked := lists.Map(slices.Concat(g.ranks(g.counted())...), g.member)
-	return lists.Where(ranked, func(m *member) bool { return len(m.Host.unserved(m.Tables)) == 0 })
+	return lists.Where(ranked, func(m *member) bool { return !m.Problems.Has(unservedTable) })
 }
 
 // neighbours returns the clusters that are tied to this one by hosts, itself
@@ -144,6 +143,11 @@ func (g *group) plan(w *member, b begin, neighbours []*group) (analyze.Plan, boo
 		if why := o.unseen(); why != "" && o.verdict.Decided {
 			p.Unproven = why
 		}
+		if proof := o.prove(&p, x, dirs); o == g {
+			p.Proof = proof
+		} else {
+			p.Unproven = cmp.Or(p.Unproven, o.unknownLoss(proof))
+		}
 		if !slices.ContainsFunc(p.Promise, func(q analyze.Promise) bool { return q.Node == x.name() && q.Cluster == o.name }) {
 			p.Warnings = append(p.Warnings, fmt.Sprintf("The seqno of %s is not proven, so %s begins with a new state UUID and every other node takes a full state transfer.", x.name(), o.name))
 		}
@@ -185,15 +189,7 @@ func (g *group) plan(w *member, b begin, neighbours []*group) (analyze.Plan, boo
 
 // losses notes what other members hold that the chosen one does not.
 func (g *group) losses(p *analyze.Plan, w *member) {
-	for _, l := range w.Host.Logs {
-		if l.Listed && !l.Missing && l.Damage != nil && l.Size > 0 {
-			text := fmt.Sprintf("%s is cut at byte %d", path.Base(l.Path), l.End)
-			if l.Broken.Table != "" && l.Broken.TID > 0 {
-				text += fmt.Sprintf(", before transaction %s of table %s", prose.Number(l.Broken.TID), l.Broken.Table)
-			}
-			p.Loses = append(p.Loses, analyze.Loss{Node: w.name(), Entries: l.BehindCount + 1, Text: text})
-		}
-	}
+	p.Loses = append(p.Loses, w.Problems.Losses()...)
 	for i, m := range g.members {
 		if m == w {
 			continue

@@ -59,8 +59,8 @@ func (r *procedure) commands() {
 				r.plan.Kind = analyze.Edit
 			}
 		}
-		if a, ok := r.correctConf(d.host, on); ok {
-			c.lines = append(c.lines, a)
+		if fixes := d.fixes(on); len(fixes) > 0 {
+			c.lines = append(c.lines, fixes...)
 			if r.plan.Kind == analyze.Begin {
 				r.plan.Kind = analyze.Edit
 			}
@@ -80,22 +80,6 @@ func (r *procedure) commands() {
 	start := r.starts(true)
 	r.plan.Commands = recovery.Commands(slices.Concat(stop, join.all(), begin.all(), start))
 	r.plan.Placement = recovery.Commands(slices.Concat(stop, aside, placed, join.stale, begin.stale, start))
-}
-
-// correctConf has a person correct the configuration with which a host would not serve.
-func (r *procedure) correctConf(h *host, on *recovery.Host) (recovery.Action, bool) {
-	x := h.confProblem()
-	if x == nil || on.Remote() {
-		return recovery.Action{}, false
-	}
-	text := fmt.Sprintf("correct %s, which has %s", path.Base(x.File), x.Is)
-	for _, d := range r.dirs {
-		if d.host != h && d.host.Conf != nil && d.host.confProblem() == nil {
-			text += "; that of " + d.host.Name + " is whole"
-			break
-		}
-	}
-	return recovery.Action{Op: recovery.Run, Host: on, Text: analyze.Task(text), Why: "the server reads " + path.Base(x.File) + " before anything else, and would serve no table"}, true
 }
 
 // changes are what is done to files where they lie, by kind: the same for

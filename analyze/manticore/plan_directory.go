@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/galera"
@@ -41,14 +42,8 @@ func (d *directory) make() string {
 	if h.inNone() {
 		return "LWM007: it belongs to no cluster"
 	}
-	for _, l := range h.Logs {
-		hasHeader := l.Size > 8 && l.Stop != manticore.NoHeader
-		if l.Listed && !l.Missing && hasHeader && h.wrongVersion(l) {
-			return "LWM013: its log is of another version"
-		}
-	}
-	if h.BinlogAway {
-		return "LWM016: its transaction log is not in the copy"
+	if blocking := d.problems().With(check.BlocksStart); len(blocking) > 0 {
+		return cmp.Or(blocking[0].Reason, blocking[0].ID)
 	}
 	if why := d.config(); why != "" {
 		return why
@@ -74,6 +69,32 @@ func (d *directory) make() string {
 		d.add(analyze.Step{Op: analyze.Copy, File: name, Parts: []analyze.Part{d.whole(name)}})
 	}
 	return ""
+}
+
+// problems returns the problems of the host in all its clusters.
+func (d *directory) problems() (found check.Problems) {
+	for _, g := range d.groups {
+		if m := g.memberOn(d.host); m != nil {
+			found = append(found, m.Problems...)
+		}
+	}
+	return found
+}
+
+// fixes returns the repairs that the problems of the host declare. A fault that shows in
+// several of its clusters is repaired once.
+func (d *directory) fixes(on *recovery.Host) (out []recovery.Action) {
+	seen := map[[2]string]bool{}
+	for _, p := range d.problems().With(check.NeedsFix) {
+		if key := [2]string{p.ID, p.Detail}; !seen[key] {
+			seen[key] = true
+			for _, a := range p.Fix {
+				a.Host = on
+				out = append(out, a)
+			}
+		}
+	}
+	return out
 }
 
 func (d *directory) add(s analyze.Step) {

@@ -18,11 +18,15 @@ func (g *group) planWithoutLists() (analyze.Plan, bool) {
 	if known || len(best) == 0 {
 		return analyze.Plan{}, false
 	}
+	proof := analyze.Proof{Kept: names(g.members)} // no step changes a node, and Unproven names the fault
+	for _, p := range g.allProblems().With(rewritten) {
+		proof.Handle(p.Node, p.ID)
+	}
 	return analyze.Plan{
 		ID: "put-back-lists", Kind: analyze.Restore, Base: best[0], Warnings: []string{}, Loses: []analyze.Loss{},
 		Title: fmt.Sprintf("The tables are there, and no node has the manticore.json that names them. Put back that of %s from a backup, then run lastwrite again",
 			prose.Join(best)),
 		Unproven: "no node has a manticore.json",
-		Commands: []analyze.Command{},
+		Commands: []analyze.Command{}, Proof: proof,
 	}, true
 }

@@ -5,8 +5,45 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
+
+// checkStartOrder reports what the nodes do to each other when all are simply started.
+func checkStartOrder(g *group) check.Problems {
+	if !g.orderMatters() {
+		return g.staysClosed()
+	}
+	list := g.asking()
+	evidence := analyze.Gather(list[:min(len(list), 16)], (*member).nodes)
+	cost := "Each of them then takes writes of its own."
+	if last, lacks := g.behind(); last != nil {
+		cost = fmt.Sprintf("If that is %s, all nodes lose %s.", last.name(), prose.Count(lacks, "transaction"))
+	}
+	p := check.New("LWM046", "", evidence,
+		"Do not just start %s. The first one finds no peer and stays closed. "+
+			"The second one mistakes the answer of the closed one for a list of nodes, and begins a new history with its own tables; the "+
+			"others are overwritten when they join. %s Hosts that boot together can end as two clusters that both take writes.",
+		prose.Join(names(list)), cost)
+	return check.Problems{p.With(rewritten)}
+}
+
+// staysClosed reports that no flag helps while the peers are down.
+func (g *group) staysClosed() check.Problems {
+	stuck := g.asking()
+	if len(stuck) == 0 || slices.ContainsFunc(g.members, func(m *member) bool { return m.Dir != "" && m.bootstraps(m.Host.Server.Version) }) {
+		return nil // or one of the nodes comes up and lets the others in
+	}
+	evidence := analyze.Gather(stuck[:min(len(stuck), 16)], (*member).nodes)
+	text := "A start of %s finds no peer: searchd runs, the tables can be read, and the cluster stays closed."
+	if g.newestServer().atLeast(checksPeers) {
+		text += " The flags --new-cluster and --new-cluster-force do not help. " +
+			"With an empty list of nodes in its manticore.json, a plain start begins the cluster."
+	} else {
+		text += " Before 28.3.1 the failed start also drops the cluster from manticore.json at the next save: start nothing before one node is bootstrapped."
+	}
+	return check.Problems{check.New("LWM032", "", evidence, text, prose.Join(names(stuck))).With(rewritten)}
+}
 
 // asking returns the members that a plain start leaves to their peers: searchd
 // runs, and the cluster depends on who answers.
@@ -51,36 +88,4 @@ func (g *group) behind() (last *member, lacks int64) {
 		}
 	}
 	return last, lacks
-}
-
-// orderFinding: what the nodes do to each other when all are just started.
-func (g *group) orderFinding() {
-	if !g.orderMatters() {
-		g.closedFinding()
-		return
-	}
-	list := g.asking()
-	evidence := analyze.Gather(list[:min(len(list), 16)], (*member).nodes)
-	cost := "Each of them then takes writes of its own."
-	if last, lacks := g.behind(); last != nil {
-		cost = fmt.Sprintf("If that is %s, all nodes lose %s.", last.name(), prose.Count(lacks, "transaction"))
-	}
-	g.Add("LWM046", "", evidence, "Do not just start %s. The first one finds no peer and stays closed. The second one mistakes the answer of the closed one for a list of nodes, and begins a new history with its own tables; the others are overwritten when they join. %s Hosts that boot together can end as two clusters that both take writes.",
-		prose.Join(names(list)), cost)
-}
-
-// closedFinding: no flag helps while the peers are down.
-func (g *group) closedFinding() {
-	stuck := g.asking()
-	if len(stuck) == 0 || slices.ContainsFunc(g.members, func(m *member) bool { return m.Entry != nil && m.Dir != "" && m.bootstraps(m.Host.Server.Version) }) {
-		return // or one of the nodes comes up and lets the others in
-	}
-	evidence := analyze.Gather(stuck[:min(len(stuck), 16)], (*member).nodes)
-	text := "A start of %s finds no peer: searchd runs, the tables can be read, and the cluster stays closed."
-	if g.newestServer().atLeast(checksPeers) {
-		text += " The flags --new-cluster and --new-cluster-force do not help. With an empty list of nodes in its manticore.json, a plain start begins the cluster."
-	} else {
-		text += " Before 28.3.1 the failed start also drops the cluster from manticore.json at the next save: start nothing before one node is bootstrapped."
-	}
-	g.Add("LWM032", "", evidence, text, prose.Join(names(stuck)))
 }

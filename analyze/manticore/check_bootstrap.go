@@ -1,0 +1,110 @@
+package manticore
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/rank"
+)
+
+// checkPlainStarts reports the members whose plain start bootstraps the cluster, or tries to.
+func checkPlainStarts(g *group) (found check.Problems) {
+	for _, m := range g.members {
+		if m.Dir != "" && m.bootstraps(m.Host.Server.Version) {
+			found = append(found, g.describeBootstrap(m).With(rewritten))
+		}
+	}
+	return found
+}
+
+func (g *group) describeBootstrap(m *member) check.Problem {
+	h := m.Host
+	evidence := h.at(m.Entry.Span, fmt.Sprintf("%s in nodes", prose.Count(len(m.Entry.Nodes), "address")))
+	if m.Entry.NodesAt.Length > 0 {
+		evidence = h.at(m.Entry.NodesAt, prose.Join(m.Entry.Nodes))
+	}
+	evidence = append(evidence, m.state("safe_to_bootstrap")...)
+	switch {
+	case m.safe() && g.verdict.Decided && !slices.Contains(g.maxima, m):
+		return check.New("LWM034", h.Name, evidence,
+			"manticore.json names no other node and safe_to_bootstrap is 1, so that a plain start of this node begins the cluster with "+
+				"its old data; %s would then lose what only they hold. Do not start it before they are up.", prose.Join(names(g.maxima)))
+	case m.safe():
+		uuid := "The state UUID is kept."
+		if !m.clean() && m.Memory == nil {
+			uuid = "It begins with a new state UUID, so that every other node takes a full state transfer."
+		}
+		return check.New("LWM035", h.Name, evidence,
+			"The cluster has no other member that could be asked: systemctl start manticore brings it up, no flag is needed. %s", uuid)
+	case m.clean() && len(m.Entry.Nodes) == 0:
+		return check.New("LWM033", h.Name, append(evidence, m.state("seqno")...),
+			"A plain start or --new-cluster is refused by the provider, and the refusal overwrites the valid %s with -1 for good. "+
+				"Set safe_to_bootstrap to 1 in a copy first, or leave the node for last.", prose.Seqno(m.State.Seqno))
+	}
+	return check.New("LWM033", h.Name, evidence,
+		"A plain start or --new-cluster is refused because safe_to_bootstrap is 0; the cluster stays closed.")
+}
+
+// checkLargestSeqno reports that the manual's rule, to take the largest seqno, would lose data.
+func checkLargestSeqno(g *group) check.Problems {
+	if !g.verdict.Decided || !slices.ContainsFunc(g.counted(), (*member).crashed) {
+		return nil
+	}
+	largest := rank.Top(lists.Where(g.counted(), (*member).clean), func(a, b *member) int { return cmp.Compare(a.State.Seqno, b.State.Seqno) })
+	if largest == nil || slices.Contains(g.maxima, largest) {
+		return nil
+	}
+	w := g.maxima[0]
+	return check.Problems{check.New("LWM024", largest.name(), append(append(largest.state("seqno"), largest.tables()...), w.tables()...),
+		"The manual says to take the node with the largest seqno in grastate.dat. "+
+			"That is %s with %s, which stopped before the others crashed: %s. Bootstrapping it loses what %s hold%s. Do not bootstrap it.",
+		largest.name(), prose.Number(largest.State.Seqno), strings.Join(g.relate(w, largest).Why, "; "), prose.Join(names(g.maxima)),
+		prose.Verb(len(g.maxima), "s", ""))}
+}
+
+// checkSafeToBootstrap reports a safe_to_bootstrap: 1 that the tables or other nodes contradict.
+func checkSafeToBootstrap(g *group) (found check.Problems) {
+	safe := names(lists.Where(g.counted(), func(m *member) bool { return m.State != nil && m.State.SafeField.Present && m.State.SafeToBootstrap }))
+	for _, name := range safe {
+		m := g.member(name)
+		others := slices.DeleteFunc(slices.Clone(safe), func(s string) bool { return s == name })
+		switch {
+		case g.verdict.Decided && !slices.Contains(g.maxima, m):
+			found = append(found, check.New("LWM026", name, append(m.state("safe_to_bootstrap"), m.tables()...),
+				"The file says that the cluster may be begun from this node, and %s hold%s more. "+
+					"The 1 comes from an earlier life of the cluster, from a person, or from --new-cluster-force that failed and left it behind. "+
+					"Set it to 0.", prose.Join(names(g.maxima)), prose.Verb(len(g.maxima), "s", "")))
+		case len(others) > 0:
+			found = append(found, check.New("LWM026", name, m.state("safe_to_bootstrap"),
+				"%s say%s the same. Only one node can have been the last: --new-cluster would be accepted on each of them, and two of them "+
+					"would begin two clusters.", prose.Join(others), prose.Verb(len(others), "s", "")))
+		}
+	}
+	return found
+}
+
+// checkForcedBootstrap reports what --new-cluster-force does without shared memory.
+func checkForcedBootstrap(g *group) (found check.Problems) {
+	for _, m := range g.maxima {
+		if m.name() != g.verdict.Recommended || !m.crashed() {
+			continue
+		}
+		seqno, proven, writable := g.seqno(m)
+		keep := "Its seqno is not proven, so this cannot be avoided."
+		if proven && writable {
+			keep = fmt.Sprintf("With %s written into its grastate.dat the state UUID is kept, and nodes at the same seqno need no transfer.", prose.Seqno(seqno))
+		}
+		memory := "There is no copy of its shared memory, so --new-cluster-force"
+		if m.Memory != nil {
+			memory = "Its position is in shared memory alone: once that is gone (a reboot, or a start on a copy), --new-cluster-force"
+		}
+		found = append(found, check.New("LWM038", m.name(), m.state("seqno"),
+			"%s begins with a new state UUID and seqno 0, and every other node takes a full state transfer. %s", memory, keep))
+	}
+	return found
+}

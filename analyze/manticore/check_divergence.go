@@ -1,0 +1,97 @@
+package manticore
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/rank"
+)
+
+// checkDivergence reports histories that differ.
+func checkDivergence(g *group) (found check.Problems) {
+	counted := g.counted()
+	if uuids := rank.By(counted, func(m *member) string { return m.UUID }); len(uuids) > 1 {
+		evidence := analyze.Gather(counted, func(m *member) []analyze.Evidence { return m.state("uuid") })
+		parts := lists.Map(uuids, func(same []*member) string {
+			return fmt.Sprintf("%s on %s", cmp.Or(same[0].UUID, "no state UUID"), prose.Join(names(same)))
+		})
+		what := "Positions of different histories say nothing about each other. One of the nodes was bootstrapped by force or without its grastate.dat, or a directory is of another cluster."
+		if !slices.ContainsFunc(counted, func(m *member) bool { return m.past != counted[0].past }) {
+			what = "Equal write sets or transactions show that it is still one history: a node that was started while the others were closed began a new UUID on top of the old rows. The tables are compared, not the seqnos."
+		}
+		found = append(found, check.New("LWM028", "", evidence, "%s. %s", strings.Join(parts, "; "), what))
+	}
+	for i, a := range counted {
+		for _, b := range counted[i+1:] {
+			r := g.relate(a, b)
+			switch {
+			case r.Foreign:
+			case r.Fork != nil && r.Fork.Table != "":
+				found = append(found, check.New("LWM030", "", append(evidenceOf(a, r.Fork.Table), evidenceOf(b, r.Fork.Table)...),
+					"Table %s has other content on %s and %s from transaction %s on: they took writes while they did not replicate to each "+
+						"other. %s; %s. Continue from one of them, and write the rows of the other again by hand.",
+					r.Fork.Table, a.name(), b.name(), prose.Number(r.Fork.At), g.only(a, b, r.Fork.Table), g.only(b, a, r.Fork.Table)))
+			case r.Fork != nil:
+				found = append(found, check.New("LWM030", "", append(a.Host.at(a.Cache.place(int64(r.Fork.At)), prose.Seqno(r.Fork.At)), b.Host.at(b.Cache.place(int64(r.Fork.At)), prose.Seqno(r.Fork.At))...),
+					"The write sets of %s and %s differ from %s on: two primary components wrote under one state UUID.",
+					a.name(), b.name(), prose.Seqno(r.Fork.At)))
+			case r.Diverged:
+				found = append(found, check.New("LWM029", "", append(a.tables(), b.tables()...),
+					"Neither %s nor %s holds all that the other holds: %s. A table was written outside of the cluster, a node lost a part of "+
+						"one log, or a directory is mixed from two times. Continue from the one that is ahead in most tables and bring the rest "+
+						"over by hand.", a.name(), b.name(), strings.Join(r.Why, "; ")))
+			case !r.OK && r.Truncate != "":
+				found = append(found, check.New("LWM018", "", append(evidenceOf(a, r.Truncate), evidenceOf(b, r.Truncate)...),
+					"Table %s has the same TID on %s and %s and was emptied on one of them. "+
+						"TRUNCATE is a write set that no TID counts: equal TIDs do not mean equal rows here.", r.Truncate, a.name(), b.name()))
+			}
+		}
+	}
+	for i := range found { // a plan lists what the other side holds, and that side takes a state transfer
+		found[i] = found[i].With(replacedByTransfer)
+	}
+	return found
+}
+
+func (g *group) only(m, o *member, name string) string {
+	from, to := g.alone(m, o, name), m.Host.held(name)
+	if to < from {
+		return fmt.Sprintf("%s alone has none", m.name())
+	}
+	return fmt.Sprintf("%s alone has %s (%s to %s%s)", m.name(), prose.Count(to-from+1, "transaction"), prose.Number(from), prose.Number(to), m.Host.documents(name, from, to))
+}
+
+// checkTableLists reports members that replicate different tables.
+func checkTableLists(g *group) (found check.Problems) {
+	counted := g.counted()
+	listed := lists.Where(counted, func(m *member) bool { return m.Entry != nil })
+	shape := func(m *member) string {
+		text := "tables " + prose.Join(slices.Sorted(slices.Values(m.Tables)))
+		if m.Entry.Epoch > 0 {
+			text += fmt.Sprintf(" at cluster_epoch %d", m.Entry.Epoch)
+		}
+		return text
+	}
+	shapes := rank.By(listed, shape)
+	if len(shapes) < 2 {
+		return found
+	}
+	evidence := analyze.Gather(listed, func(m *member) []analyze.Evidence {
+		if m.Entry.TablesAt.File == "" {
+			return m.Host.at(m.Entry.Span, shape(m))
+		}
+		return m.Host.at(m.Entry.TablesAt, shape(m))
+	})
+	parts := lists.Map(shapes, func(same []*member) string { return prose.Join(names(same)) + ": " + shape(same[0]) })
+	found = append(found, check.New("LWM031", "", evidence,
+		"%s. An ALTER CLUSTER came between, or a node lost a table because it could not be loaded. "+
+			"A node whose cluster_epoch differs from the donor's deletes its grastate.dat and galera.cache and takes a full state transfer.",
+		strings.Join(parts, "; ")))
+	return found
+}

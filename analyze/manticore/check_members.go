@@ -1,0 +1,91 @@
+package manticore
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/rank"
+)
+
+// checkMissingMembers reports members of which there is no copy.
+func checkMissingMembers(g *group) check.Problems {
+	if len(g.verdict.Missing) == 0 {
+		return nil
+	}
+	evidence := analyze.Gather(lists.Where(g.maxima, func(m *member) bool { return m.Entry != nil }), (*member).nodes)
+	seen := ""
+	for _, m := range g.maxima {
+		if n := g.strangers(m); n > 0 {
+			seen = fmt.Sprintf(" The last view of %s had %s that is not among the given nodes, so that it may be as new or newer.",
+				m.name(), prose.Count(n, "process"))
+		}
+	}
+	return check.Problems{check.New("LWM037", "", evidence,
+		"%s %s not given.%s If %s still runs, this is no outage (cases 1, 2 and 4 of the manual's chapter on cluster recovery): start "+
+			"the stopped nodes plainly, and use no --new-cluster flag, which would begin a second cluster. "+
+			"If it runs and is not primary (case 5): SET CLUSTER %s GLOBAL 'pc.bootstrap' = 1 there, once it is certain that the others "+
+			"are dead. A member that is gone for good is named with --lost.",
+		prose.Join(g.verdict.Missing), prose.Verb(len(g.verdict.Missing), "was", "were"), seen,
+		prose.Verb(len(g.verdict.Missing), "it", "one of them"), g.name)}
+}
+
+// checkServerIDs reports members with the same server_id.
+func checkServerIDs(g *group) (found check.Problems) {
+	id := func(m *member) string { return m.Host.Conf.ServerID.Value }
+	numbered := lists.Where(g.members, func(m *member) bool { return m.Host.Conf != nil && id(m) != "" && m.Member != "no" })
+	for _, same := range rank.By(numbered, id) {
+		if len(same) > 1 {
+			evidence := analyze.Gather(same, func(m *member) []analyze.Evidence { return m.Host.at(m.Host.Conf.ServerID.Span, "server_id = "+id(m)) })
+			found = append(found, check.New("LWM041", "", evidence,
+				"%s have the same server_id. The second of them is not let into the cluster.", prose.Join(names(same))))
+		}
+	}
+	return found
+}
+
+// checkSharedHosts reports clusters on the same hosts whose most advanced nodes differ.
+func checkSharedHosts(g *group) (found check.Problems) {
+	var names []string
+	var lines []string
+	for _, o := range g.all {
+		if o == g || !slices.ContainsFunc(o.members, func(m *member) bool {
+			return slices.ContainsFunc(g.members, func(n *member) bool { return n.Host == m.Host && n.Entry != nil && m.Entry != nil })
+		}) {
+			continue
+		}
+		if !o.verdict.Decided || !g.verdict.Decided {
+			continue
+		}
+		if slices.ContainsFunc(o.maxima, func(m *member) bool {
+			return slices.ContainsFunc(g.maxima, func(n *member) bool { return n.Host == m.Host })
+		}) {
+			continue
+		}
+		names = append(names, o.name)
+		lines = append(lines, fmt.Sprintf("%s from %s", o.name, o.verdict.Recommended))
+	}
+	if len(names) == 0 {
+		return found
+	}
+	var stale []string
+	var evidence []analyze.Evidence
+	for _, m := range g.members {
+		if len(m.Host.Parts) > 1 && m.Entry != nil {
+			evidence = append(evidence, m.Host.at(m.Entry.Span, m.Name)...)
+			if !slices.Contains(g.maxima, m) {
+				stale = append(stale, m.name())
+			}
+		}
+	}
+	text := fmt.Sprintf("Begin %s from %s, %s. One plan does it for all of them. The flags --new-cluster and --new-cluster-force act on all clusters of a node at once.", g.name, g.verdict.Recommended, strings.Join(lines, ", "))
+	if len(stale) > 0 {
+		text += fmt.Sprintf(" Never use them on %s: the force flag begins %s with old data, the other one overwrites a valid seqno with -1.", prose.Join(stale), g.name)
+	}
+	found = append(found, check.New("LWM036", "", evidence, "%s", text))
+	return found
+}

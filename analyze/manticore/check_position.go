@@ -1,0 +1,89 @@
+package manticore
+
+import (
+	"fmt"
+	"path"
+
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/parse/manticore"
+)
+
+// checkSharedMemory reports shared memory files from which the server takes no position.
+func checkSharedMemory(_ *ranking, m *member) (found check.Problems) {
+	h := m.Host
+	for _, x := range h.Strangers {
+		found = append(found, check.New("LWM021", h.Name, h.file(x.File, "not of data_dir "+h.DataDir),
+			"The name is %s for this data_dir. The file belongs to another server or to a data_dir that is written in another way, and this "+
+				"one never reads it.", manticore.SharedMemoryName(h.DataDir)))
+	}
+	if h.Memory != nil && h.Memory.Damage != nil {
+		found = append(found, check.New("LWM021", h.Name, h.damage(h.Memory.Damage),
+			"searchd logs an error, ignores the file and removes it."))
+	}
+	if p := m.Memory; p != nil && m.State != nil && !m.State.UUID.IsZero() && p.UUID != m.State.UUID.String() {
+		found = append(found, check.New("LWM021", h.Name, h.at(p.Span, fmt.Sprintf("%s:%d", p.UUID, p.Seqno)),
+			"The entry of cluster %s names another state UUID than grastate.dat. The provider does not take a position from it.", m.Name))
+	}
+	return found
+}
+
+// checkPosition compares the positions that a member recorded with what its tables hold.
+func checkPosition(g *ranking, m *member) (found check.Problems) {
+	if !m.Counts {
+		return found
+	}
+	h := m.Host
+	seqno, proven, writable := g.seqno(m)
+	if n := g.ahead(m); n > 0 {
+		source, recorded, evidence := "grastate.dat", int64(0), m.state("seqno")
+		if m.Memory != nil && !m.clean() {
+			source, recorded, evidence = "the shared memory copy", m.Memory.Seqno, h.at(m.Memory.Span, prose.Seqno(m.Memory.Seqno))
+		} else if m.clean() {
+			recorded = m.State.Seqno
+		}
+		do := "Let it rejoin by a full state transfer, and never bootstrap it."
+		if m.Memory != nil {
+			do = "Remove " + path.Join("/dev/shm", path.Base(m.Memory.Span.File)) + " before its next start so that it rejoins by a full state transfer, and never bootstrap it."
+		}
+		p := check.New("LWM019", h.Name, append(evidence, m.tables()...),
+			"%s says %s, and the tables on disk only reach %s: %s that the node had committed %s not there. "+
+				"The server believes the position, so an incremental transfer would skip them. %s",
+			prose.Sentence(source), prose.Seqno(recorded), prose.Number(recorded-n), prose.Count(n, "write set"), prose.Verb(n, "is", "are"),
+			do)
+		found = append(found, g.unlessHeldElsewhere(m, p, fmt.Sprintf("%s committed write sets that no table holds", h.Name)))
+	}
+	if n := g.lost(m) - g.ahead(m); n > 0 && g.ahead(m) == 0 && m.Cache != nil {
+		how := "It was killed before it applied them, or it lost them with its log."
+		if !m.crashed() {
+			how = "They were lost with the log, or the tables are of another time."
+		}
+		found = append(found, check.New("LWM020", h.Name, append(h.at(m.Cache.place(m.Cache.Last), prose.Seqno(m.Cache.Last)), m.tables()...),
+			"galera.cache reaches %s, the tables only %s: %s. %s",
+			prose.Seqno(m.Cache.Last), prose.Number(m.Cache.Last-n), prose.Count(n, "write set")+prose.Verb(n, " is", " are")+" missing", how))
+	}
+	if m.crashed() && proven && g.seqnos.OK {
+		note := ""
+		if !writable {
+			note = " It is not written into a repaired grastate.dat: the tables need not hold every write set before it."
+		}
+		found = append(found, check.New("LWM039", h.Name, append(m.state("seqno"), m.tables()...),
+			"grastate.dat says -1. The tables hold %s transactions, and seqno minus transactions is %s on %s: the position is %s.%s",
+			prose.Number(seqno-g.seqnos.K), prose.Number(g.seqnos.K), prose.Join(g.seqnos.Voters), prose.Number(seqno), note))
+	}
+	return found
+}
+
+// checkCachedWriteSets reports write sets that only a cache has.
+func checkCachedWriteSets(g *group) (found check.Problems) {
+	s, ok := g.surviving()
+	if !ok {
+		return found
+	}
+	c := s.member.Cache
+	found = append(found, check.New("LWM047", s.member.name(), append(s.member.Host.at(c.place(s.first), prose.Seqno(s.first)), s.member.Host.at(c.place(s.last), prose.Seqno(s.last))...),
+		"No table holds %s (%s), and the galera.cache of %s does. The node was overwritten by a state transfer, or killed before it applied "+
+			"them. searchd empties the file when the node joins: keep a copy.",
+		prose.Range("write set", s.first, s.last), prose.Count(s.count(), "transaction"), s.member.name()))
+	return found
+}

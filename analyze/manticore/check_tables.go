@@ -1,0 +1,36 @@
+package manticore
+
+import (
+	"fmt"
+
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+)
+
+// checkTables reports replicated tables that a start does not serve, or whose TID
+// does not count commits.
+func checkTables(_ *ranking, m *member) (found check.Problems) {
+	h := m.Host
+	for _, name := range m.Tables {
+		switch t := h.Tables[name]; {
+		case t == nil:
+			if m.Entry != nil && len(h.Salvage.Damage) == 0 {
+				p := check.New("LWM017", h.Name, h.at(m.Entry.TablesAt, name),
+					"The cluster lists table %s and manticore.json does not know it. "+
+						"searchd starts, and the table silently leaves the cluster on this node.", name)
+				found = append(found, p.With(replacedByTransfer).LossUnknown(fmt.Sprintf("the manticore.json of %s does not name table %s", h.Name, name)))
+			}
+		case t.Refused != "":
+			evidence := h.file(t.Base+".meta", t.Refused)
+			if t.Meta != nil && t.Meta.Damage != nil {
+				evidence = h.damage(t.Meta.Damage)
+			}
+			p := check.New("LWM017", h.Name, evidence,
+				"Table %s: %s. searchd starts without it, and the table silently leaves the cluster on this node.", name, t.Refused)
+			found = append(found, p.With(unservedTable|replacedByTransfer))
+		case !t.Known || h.BinlogOff:
+			found = append(found, check.New("LWM018", h.Name, h.at(t.Meta.TIDAt, fmt.Sprintf("tid: %d", t.Meta.TID)),
+				"Table %s has no transaction log on this node, so its TID does not count commits and says nothing about how far it is.", name))
+		}
+	}
+	return found
+}

@@ -1,0 +1,70 @@
+package manticore
+
+import (
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+)
+
+// hostChecks examine the files that all clusters of a host share, before the verdict.
+// Their order selects the reason that a plan gives for leaving a host out.
+var hostChecks = []check.Node[*ranking, *member]{
+	checkServerConf,
+	checkRegistry,
+	ifKnownFormat(checkLogVersion),
+	ifKnownFormat(checkLogOutsideCopy),
+	ifKnownFormat(checkMissingLogs),
+	ifKnownFormat(checkDamagedLogs),
+	ifKnownFormat(checkUnlistedLogs),
+	ifKnownFormat(checkTables),
+	ifKnownFormat(checkSharedMemory),
+	ifKnownFormat(checkAuthFile),
+}
+
+// memberChecks examine a host in one cluster, before the verdict.
+var memberChecks = []check.Node[*ranking, *member]{
+	checkClusterEntry,
+	checkStateFile,
+	checkPosition,
+}
+
+// clusterChecks run after the verdict.
+var clusterChecks = []check.Cluster[*group]{
+	checkPlainStarts,
+	checkOutage,
+	checkLargestSeqno,
+	checkSafeToBootstrap,
+	checkStartOrder,
+	checkCachedWriteSets,
+	checkForcedBootstrap,
+	checkViews,
+	checkLag,
+	checkDivergence,
+	checkTableLists,
+	checkMissingMembers,
+	checkServerIDs,
+	checkSharedHosts,
+}
+
+// ifKnownFormat skips a check on a host with files of a release that is newer than this program.
+func ifKnownFormat(run check.Node[*ranking, *member]) check.Node[*ranking, *member] {
+	return func(k *ranking, m *member) check.Problems {
+		if len(m.Host.Newer) > 0 {
+			return nil
+		}
+		return run(k, m)
+	}
+}
+
+// judge compares the members, runs the node checks, and decides.
+func (r *roster) judge() *group {
+	k := r.compared().ranked()
+	for _, m := range k.members {
+		m.Problems = append(check.RunNode(hostChecks, k, m), check.RunNode(memberChecks, k, m)...)
+	}
+	return &group{ranking: k, verdict: k.decide()}
+}
+
+// allProblems returns the problems of all members and of the cluster.
+func (g *group) allProblems() check.Problems {
+	return append(analyze.Gather(g.members, func(m *member) []check.Problem { return m.Problems }), g.problems...)
+}

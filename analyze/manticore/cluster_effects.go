@@ -1,0 +1,22 @@
+package manticore
+
+import (
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+)
+
+// The effects that only this family's ranking and plans distinguish.
+const (
+	// mayBeAhead: the node may have committed more than its files show, so
+	// Impact.LossUnknown also applies to a plan that discards it.
+	mayBeAhead = check.FamilyEffect << iota
+	// blocksVerdict: no node is named the most advanced, for the reason in Impact.LossUnknown.
+	blocksVerdict
+	// unservedTable: a start leaves out a replicated table. Plans from complete nodes are offered too.
+	unservedTable
+	// replacedByTransfer: the fault ends when the node has joined a peer. It costs no data
+	// if the plan compared the node's tables with those that it keeps.
+	replacedByTransfer
+	// rewritten: the fault is in a file that every plan writes anew: manticore.json,
+	// grastate.dat or binlog.meta.
+	rewritten
+)
