@@ -70,7 +70,7 @@ func checkQuorum(g *group) (found check.Problems) {
 	}
 	rest := names(lists.Where(voters, func(m *model) bool { return m != top }))
 	found = append(found, check.New("LWW027", "", top.end(),
-		"Start %s and any %d of %s: they are a majority of the %d members, and nothing is lost if %s becomes the leader.",
+		"Start %s and any %d of %s: they are a majority of the %d members. No log is ahead of that of %s, so let it become the leader.",
 		top.Name, need-1, prose.Join(rest), len(g.addr), top.Name))
 	return found
 }
