@@ -9,8 +9,8 @@ import (
 )
 
 // maxDepth is how many levels below the root of an input a node directory is
-// looked for. In a folder of hosts, Docker's volumes and snaps are seven below.
-const maxDepth = 8
+// looked for. It equals the limit for paths in archives and bundles.
+const maxDepth = 128
 
 // A Listing is the content of one directory, sorted by name as fs.ReadDir
 // returns it. A look at it costs a binary search: raft directories can hold

@@ -33,7 +33,7 @@ func TestDirectories(t *testing.T) {
 		seen = append(seen, dir)
 		return dir != "a/skip"
 	}))
-	assert.Equal(t, []string{".", "1", "1/2", "1/2/3", "1/2/3/4", "1/2/3/4/5", "1/2/3/4/5/6", "1/2/3/4/5/6/7", "1/2/3/4/5/6/7/8", "a", "a/b", "a/skip"}, seen)
+	assert.Equal(t, []string{".", "1", "1/2", "1/2/3", "1/2/3/4", "1/2/3/4/5", "1/2/3/4/5/6", "1/2/3/4/5/6/7", "1/2/3/4/5/6/7/8", "1/2/3/4/5/6/7/8/9", "a", "a/b", "a/skip"}, seen)
 	assert.NoError(t, analyze.Directories(failing{fs.ErrNotExist}, nil), "an input that is empty is reported as one without nodes")
 	assert.ErrorIs(t, analyze.Directories(failing{errBroken}, nil), errBroken)
 }

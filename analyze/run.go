@@ -425,14 +425,10 @@ func nameAll(all []*found, sources []Source) {
 var hostDirs = []string{"var", "srv", "opt", "home", "snap", "lib", "mnt", "data", "database", "storage", "mysql", "global", "etc", "dev"}
 
 // trimArchive drops the ending of an archive's or a text's name.
-func trimArchive(p string) string {
-	for _, end := range []string{".tar.gz", ".tar.zst", ".tgz", ".tzst", ".tar", ".zip", ".txt", ".log"} {
-		if rest, ok := strings.CutSuffix(p, end); ok {
-			return rest
-		}
-	}
-	return p
-}
+func trimArchive(p string) string { return archiveSuffix.ReplaceAllString(p, "$1") }
+
+// archiveSuffix matches the suffix of an archive or of its first part in any element of a path, and that of a text at its end.
+var archiveSuffix = regexp.MustCompile(`(?i:\.(?:tar(?:\.(?:gz|zst|xz|bz2))?|tgz|tzst|txz|tbz2?|zip)[._-]?(?:part)?[._-]?(?:a{2,}|0*[01])?)(/|$)|\.(?:txt|log)$`)
 
 // SortFindings orders findings by severity, ID, node and detail.
 func SortFindings(list []Finding) {

@@ -79,7 +79,7 @@ type System interface {
 	Servers() []string
 	// Units says how the family counts, for what all reports say alike.
 	Units() Units
-	// Find returns the node directories below the root of fsys, at most eight
+	// Find returns the node directories below the root of fsys, at most 128
 	// levels deep, in the order of their paths.
 	Find(fsys fs.FS) ([]Candidate, error)
 	// Open begins to read one candidate. dir is rooted at Candidate.Dir.

@@ -55,7 +55,7 @@ func services(product string) (s Service, kind Kind, data string) {
 const unknownDir = "DATA_DIR"
 
 // packed matches paths within archives.
-var packed = regexp.MustCompile(`\.(tar(\.\w+)?|tgz|zip)(/|$)`)
+var packed = regexp.MustCompile(`(?i)\.(tar|tgz|tzst|txz|tbz2?|zip)([._-][^/]*)?(/|$)`)
 
 // NewHost returns the host of a node. dir is the path under which the
 // directory was found, kind what --host says, "" for what the evidence says,

@@ -51,7 +51,7 @@ var rules = []rule{
 	}},
 
 	{dir: "internal", ours: []string{"internal", "analyze", "parse"}, theirs: []string{
-		"github.com/dustin/go-humanize", "github.com/klauspost/compress", "golang.org/x/sync", "golang.org/x/sys", "golang.org/x/term",
+		"github.com/dustin/go-humanize", "github.com/klauspost/compress", "github.com/mikelolasagasti/xz", "golang.org/x/sync", "golang.org/x/sys", "golang.org/x/term",
 		"golang.org/x/text", "modernc.org/sqlite",
 	}},
 

@@ -8,13 +8,15 @@ import (
 	"errors"
 	"io"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zstd"
+	"github.com/mikelolasagasti/xz"
 )
 
-// maxWindow is the largest zstd window that is decoded: "zstd --long=27".
+// maxWindow is the largest zstd window or xz dictionary that is decoded: "zstd --long=27", and twice that of "xz -9".
 const maxWindow = 128 << 20
 
 // openExtent opens path, which must be a regular file, as a whole.
@@ -39,38 +41,55 @@ type archive struct {
 	*index
 	box   *extent // the whole file
 	spool *spool
+	// isCopy reports that box is not the file at path: a member of another archive, a stream or joined parts.
+	isCopy  bool
+	parts   []string     // names of the files that were joined, nil for a single file
+	release func() error // frees the storage of box, nil if there is none
 }
 
-func (a *archive) container() *extent { return a.box }
+func (a *archive) container() *extent {
+	if a.isCopy {
+		return nil
+	}
+	return a.box
+}
 
-func (a *archive) close() error { return errors.Join(a.spool.close(), a.box.close()) }
+func (a *archive) close() error {
+	err := errors.Join(a.spool.close(), a.box.close())
+	if a.release != nil {
+		err = errors.Join(err, a.release())
+	}
+	return err
+}
 
-// openArchive reads the archive at path. The store is nil if there is nothing
-// to serve; otherwise the error is nil or an *IncompleteError.
-func openArchive(ctx context.Context, path string, o Options, report func(Stranger)) (store, error) {
-	x, err := openExtent(path, o.read)
+// An opener opens the regular files next to an archive, and the archive itself.
+type opener func(name string) (*extent, error)
+
+// openArchive reads the archive that open calls name; the tree's path names it in messages.
+// It sets the store unless there is nothing to serve; then the error is nil or an *IncompleteError.
+func (t *Tree) openArchive(ctx context.Context, name string, open opener, isCopy bool) error {
+	x, err := open(name)
 	switch {
 	case errors.Is(err, errNotRegular):
-		return nil, &InputError{Path: path, Problem: Irregular}
+		return &InputError{Path: t.path, Problem: Irregular}
 	case err != nil:
-		return nil, inputError(path, err)
+		return inputError(t.path, err)
 	}
-	a := &archive{
-		index: newIndex(path, report),
-		box:   x,
-		spool: newSpool(ctx, path, o),
+	a := &archive{index: newIndex(t.path, t.report), box: x, spool: newSpool(ctx, t.path, t.options), isCopy: isCopy}
+	if err = a.joinParts(name, open); err == nil {
+		err = a.read(ctx)
 	}
-	err = a.read(ctx)
 	if ctx.Err() != nil {
 		err = context.Cause(ctx)
 	}
 	if incomplete, ok := errors.AsType[*IncompleteError](err); err != nil && (!ok || incomplete.Members == 0) {
 		a.close()
-		return nil, err
+		return err
 	}
 	a.resolve()
 	a.sort()
-	return a, err
+	t.kind, t.store = Archive, a
+	return err
 }
 
 // read tells the format by content and fills the index.
@@ -92,6 +111,12 @@ func (a *archive) read(ctx context.Context) error {
 		return a.readCompressed(ctx, format, r)
 	case format == "bzip2":
 		return a.readCompressed(ctx, format, bzip2.NewReader(bufio.NewReaderSize(whole, passBuffer)))
+	case format == "xz":
+		r, err := xz.NewReader(whole, maxWindow)
+		if err != nil {
+			return &IncompleteError{Path: a.path, Err: err}
+		}
+		return a.readCompressed(ctx, format, r)
 	case format == "zstd":
 		r, err := zstd.NewReader(whole, zstd.WithDecoderMaxWindow(maxWindow), zstd.WithDecoderLowmem(true))
 		if err != nil {
@@ -129,7 +154,7 @@ func (a *archive) readCompressed(ctx context.Context, format string, r io.Reader
 	return a.readTar(ctx, &source{ctx: ctx, r: inner}, nil)
 }
 
-// sniff tells what a file is from its first block: "tar", "gzip", "bzip2", "zstd",
+// sniff tells what a file is from its first block: "tar", "gzip", "bzip2", "xz", "zstd",
 // "zip", a description of a format that is not read, or "".
 func sniff(head []byte) string {
 	const firstName = 30 // of the first member of a zip archive
@@ -142,7 +167,7 @@ func sniff(head []byte) string {
 		{"PK\x03\x04", "zip"},
 		{"PK\x05\x06", "zip"}, // without members
 		{"PK\x07\x08", "the first part of a split zip archive, which is not read"},
-		{"\xfd7zXZ\x00", "xz-compressed, which is not read"},
+		{"\xfd7zXZ\x00", "xz"},
 		{"BZh", "bzip2"},
 		{"\x04\x22\x4d\x18", "LZ4-compressed, which is not read"},
 		{"7z\xbc\xaf\x27\x1c", "a 7-Zip archive, which is not read"},
@@ -161,6 +186,13 @@ func sniff(head []byte) string {
 		return "tar"
 	}
 	return ""
+}
+
+// isReadableArchive reports whether a file starts like an archive of a supported format.
+func isReadableArchive(x *extent) bool {
+	head := make([]byte, tarBlock)
+	n, _ := x.ReadAt(head, 0) // a read error recurs when the file is read
+	return slices.Contains([]string{"tar", "gzip", "bzip2", "xz", "zstd", "zip"}, sniff(head[:n]))
 }
 
 // isTarHeader reports whether block has the magic of ustar, or the checksum of

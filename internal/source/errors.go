@@ -10,6 +10,8 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/mikelolasagasti/xz"
+
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
@@ -101,7 +103,7 @@ func (e *NotArchiveError) Error() string {
 	if what == "" {
 		what = "not an archive"
 	}
-	return fmt.Sprintf("%s: the file is %s; give a directory, or a .tar, .tar.gz, .tar.zst or .zip of one", Printable(e.Path), what)
+	return fmt.Sprintf("%s: the file is %s; give a directory, or a .tar, .tar.gz, .tar.xz, .tar.zst or .zip of one", Printable(e.Path), what)
 }
 
 // An IncompleteError says that an archive is damaged or cut off. The members
@@ -121,7 +123,7 @@ func (e *IncompleteError) Error() string {
 		place = " at member " + strconv.Quote(e.Member)
 	}
 	what, remedy := "is damaged", "copy the archive again from where it was made"
-	if errors.Is(e.Err, errEncrypted) || errors.Is(e.Err, zip.ErrAlgorithm) {
+	if errors.Is(e.Err, errEncrypted) || errors.Is(e.Err, zip.ErrAlgorithm) || errors.Is(e.Err, xz.ErrMemlimit) || errors.Is(e.Err, xz.ErrOptions) {
 		what, remedy = "can't be unpacked here", "unpack it yourself, and give the directory"
 	}
 	return fmt.Sprintf("%s: the archive %s%s (%s); %s %s read completely; %s",
@@ -162,7 +164,7 @@ func reason(err error) string {
 	switch err = innermost(err); {
 	case err == nil:
 		return "unknown reason"
-	case errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, io.EOF):
+	case errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, io.EOF), errors.Is(err, xz.ErrBuf):
 		return "it ends too early"
 	}
 	return err.Error()

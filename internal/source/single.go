@@ -26,6 +26,9 @@ func OpenFile(path, name string, o Options) (*Tree, error) {
 	return t, nil
 }
 
+// StreamName is the name of the single file in a tree from OpenReader.
+const StreamName = "text"
+
 // OpenReader opens what a stream holds as OpenFile opens a file. It is kept in
 // Options.TempDir until the tree is closed.
 func OpenReader(r io.Reader, name string, o Options) (*Tree, error) {
@@ -33,13 +36,13 @@ func OpenReader(r io.Reader, name string, o Options) (*Tree, error) {
 	if err != nil {
 		return nil, err
 	}
-	err = keep(r, filepath.Join(dir, "text"))
+	err = keep(r, filepath.Join(dir, StreamName))
 	if diskFull(err) {
 		err = &InputError{name, DiskFull, fmt.Errorf("nothing is left in %s", Printable(dir))}
 	}
 	var t *Tree
 	if err == nil {
-		t, err = OpenFile(filepath.Join(dir, "text"), name, o)
+		t, err = OpenFile(filepath.Join(dir, StreamName), name, o)
 	}
 	if err != nil {
 		os.RemoveAll(dir)
@@ -47,6 +50,16 @@ func OpenReader(r io.Reader, name string, o Options) (*Tree, error) {
 	}
 	t.store.(*single).temporary = dir
 	return t, nil
+}
+
+// Unpack opens the single file of a tree from OpenReader as an archive, with the errors of
+// Open. If it returns a tree, closing that one closes t.
+func (t *Tree) Unpack(ctx context.Context) (*Tree, error) {
+	unpacked, err := t.OpenMember(ctx, StreamName, t.path)
+	if unpacked != nil {
+		unpacked.store.(*archive).release = t.Close
+	}
+	return unpacked, err
 }
 
 // keep writes a stream into a new file.

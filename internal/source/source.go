@@ -112,8 +112,8 @@ type item struct {
 	err  error       // the file or directory cannot be described or listed
 }
 
-// Open opens path: a directory, or an archive (tar, tar.gz, tar.zst, zip, told
-// by content). Path itself may be a link, which is followed; nothing below it
+// Open opens path: a directory, or an archive (zip, or tar with gzip, bzip2, xz or zstd, told
+// by content). The first part of a split archive stands for all parts. Path itself may be a link, which is followed; nothing below it
 // is.
 //
 // The error is an *InputError if there is nothing to read at path, or for an
@@ -134,8 +134,7 @@ func Open(ctx context.Context, path string, o Options) (*Tree, error) {
 	case mode.IsRegular() && info.Size() == 0:
 		err = &InputError{Path: path, Problem: Empty}
 	case mode.IsRegular():
-		t.kind = Archive
-		t.store, err = openArchive(ctx, path, o, t.report)
+		err = t.openArchive(ctx, path, func(name string) (*extent, error) { return openExtent(name, o.read) }, false)
 	default:
 		problem, _ := describeMode(mode)
 		err = &InputError{Path: path, Problem: problem}
@@ -144,6 +143,17 @@ func Open(ctx context.Context, path string, o Options) (*Tree, error) {
 		return nil, err
 	}
 	return t, err
+}
+
+// OpenMember opens an archive that is a file of t, with the errors of Open. Messages and
+// reports call it path. The result must not be used after t is closed.
+func (t *Tree) OpenMember(ctx context.Context, name, path string) (*Tree, error) {
+	member := newTree(path, t.options)
+	err := member.openArchive(ctx, name, t.store.open, t.kind != Directory)
+	if member.store == nil {
+		return nil, err
+	}
+	return member, err
 }
 
 func newTree(path string, o Options) *Tree {

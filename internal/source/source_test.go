@@ -81,7 +81,7 @@ func TestOpenRefusesFilesThatAreNoArchives(t *testing.T) {
 		"short":        {"x", "is not an archive"},
 		"zeros":        {strings.Repeat("\x00", 8<<20), "is not an archive"},
 		"x.tar":        {strings.Repeat("no tar ", 1000), "is not an archive"},
-		"x.tar.xz":     {"\xfd7zXZ\x00\x00\x04", "is xz-compressed"},
+		"x.7z":         {"7z\xbc\xaf\x27\x1c", "is a 7-Zip archive"},
 		"ticket.docx":  {"PK\x03\x04" + strings.Repeat("\x00", 26) + "[Content_Types].xml<?xml", "is a document of an office program"},
 		"local.db":     {"SQLite format 3\x00...", "is a SQLite database"},
 		"log.gz":       {string(gzipOf(t, []byte("a log\n"))), "no tar archive inside"},

@@ -13,6 +13,7 @@ import (
 
 	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zstd"
+	"github.com/mikelolasagasti/xz"
 )
 
 const tarBlock = 512
@@ -94,7 +95,7 @@ func (a *archive) addTar(s *source, r *tar.Reader, h *tar.Header, whole *extent)
 		n := &node{member: member{mode: mode, modified: h.ModTime, uid: h.Uid, gid: h.Gid}}
 		if whole != nil && !sparseTar(h) {
 			n.content = *whole
-			n.content.base, n.content.size, n.content.closes = s.offset, h.Size, false
+			n.content.base, n.content.size, n.content.closes = whole.base+s.offset, h.Size, false
 			if h.Size > whole.size-s.offset {
 				return a.incomplete(name, io.ErrUnexpectedEOF)
 			}
@@ -155,6 +156,7 @@ var damages = map[error]string{
 	tar.ErrHeader:       "there is no valid tar header where one must be",
 	gzip.ErrChecksum:    "the checksum of the whole is wrong, so that any of its files may be",
 	zstd.ErrCRCMismatch: "the checksum of the whole is wrong, so that any of its files may be",
+	xz.ErrData:          "the compressed data is corrupt",
 	zip.ErrChecksum:     "its checksum is wrong",
 	zip.ErrFormat:       "its header is damaged",
 }

@@ -7,15 +7,13 @@ import (
 	"io/fs"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
 
-// maxLevels is how deep Detect walks below the root. Full copies of a host
-// reach deeper on the paths that packages use; those are followed to their
-// end (see installed).
-const maxLevels = 6
+// maxLevels is how deep Detect walks below the root. It equals the limit for paths in
+// archives and bundles.
+const maxLevels = 128
 
 // A Found is one raft directory and the application it belongs to.
 type Found struct {
@@ -113,7 +111,7 @@ func (w *walk) visit(dir string, level int) {
 	slices.Sort(names)
 	for _, name := range names {
 		sub := path.Join(dir, name)
-		if level < maxLevels || installed(sub) {
+		if level < maxLevels {
 			w.visit(sub, level+1)
 		}
 	}
@@ -211,38 +209,4 @@ func readFile(fsys fs.FS, name string, limit int64) ([]byte, error) {
 		return nil, &fs.PathError{Op: "read", Path: name, Err: errors.New("not a regular file")}
 	}
 	return io.ReadAll(io.LimitReader(f, limit+1))
-}
-
-// installed reports whether p lies on the way to a place where a package
-// keeps its raft directory, counted from a directory named var.
-func installed(p string) bool {
-	places := []string{
-		"var/lib/incus/database/global",
-		"var/lib/lxd/database/global",
-		"var/lib/juju/dqlite",
-		"var/lib/rancher/k3s/server/db/state.dqlite",
-		"var/snap/lxd/common/lxd/database/global",
-		"var/snap/k8s/common/var/lib/k8s-dqlite",
-		"var/snap/k8s/common/var/lib/k8sd/state/database",
-		"var/snap/microk8s/*/var/kubernetes/backend",
-		"var/snap/*/common/state/database",
-	}
-	parts := strings.Split(p, "/")
-	i := slices.Index(parts, "var")
-	if i < 0 {
-		return false
-	}
-	parts = parts[i:]
-	return slices.ContainsFunc(places, func(place string) bool {
-		want := strings.Split(place, "/")
-		if len(parts) > len(want) {
-			return false
-		}
-		for i, part := range parts {
-			if want[i] != "*" && want[i] != part && !(i == len(want)-1 && strings.HasPrefix(part, want[i])) { // or renamed
-				return false
-			}
-		}
-		return true
-	})
 }

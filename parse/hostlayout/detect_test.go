@@ -122,16 +122,16 @@ func TestDetectNothing(t *testing.T) {
 		"other cluster.yaml":    tree("etc/cluster.yaml=apiVersion: v1\nkind: Cluster\n", "etc/info.yaml=name: x\n"),
 		"dates":                 tree("logs/2026-01=x", "logs/10-20=x"),
 		"directory named so":    tree("metadata1/x=", closed+"/x="),
-		"too deep":              tree("1/2/3/4/5/6/7/metadata1="),
+		"too deep":              tree(strings.Repeat("d/", maxLevels+1) + "metadata1="),
 		"snapshot without data": tree("snapshot-1-2=", "snapshot-a-b-c=", "open-=", "open-x="),
 	} {
 		got, err := Detect(fsys)
 		assert.NoError(t, err, name)
 		assert.Empty(t, got, name)
 	}
-	got, err := Detect(tree("1/2/3/4/5/6/metadata1="))
+	got, err := Detect(tree(strings.Repeat("d/", maxLevels) + "metadata1="))
 	assert.NoError(t, err)
-	assert.Len(t, got, 1, "six levels")
+	assert.Len(t, got, 1, "at the limit")
 }
 
 func TestDetectCopies(t *testing.T) {

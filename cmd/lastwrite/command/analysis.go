@@ -50,6 +50,7 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 		return nil, &exit{ExitUsage, err}
 	}
 	a.result = result
+	a.settleNested()
 	var listed []report.Input
 	for _, in := range a.inputs {
 		d, err := in.check(ctx)

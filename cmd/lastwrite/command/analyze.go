@@ -22,10 +22,11 @@ func newAnalyze(env Env) *cobra.Command {
 changing anything, ranks the nodes of each cluster, forecasts each start, and
 says what is wrong and what can be done.
 
-PATH is a node directory, a directory that holds several of them at any depth up
-to 8, an archive (.tar, .tar.gz, .tar.zst, .zip) of either, or an evidence
-bundle. Copies are best; originals are only read. A text is an input too: what
-ls printed of the directories, state files, logs; - stands for what is piped in.
+PATH is a node directory, an evidence bundle, an archive (.zip, .tar, .tar.gz,
+.tar.xz, .tar.zst, .tar.bz2, or its parts made by split), or a directory or
+archive that contains several of these. Copies are best; originals are only
+read. A text is an input too: the output of ls, state files, logs. - reads any
+of these files from standard input.
 
 Then: explain tells more about a finding, plan writes down a way out.
 

@@ -62,6 +62,11 @@ func openBundle(ctx context.Context, arg argument) ([]*input, error) {
 	case err != nil || !ok:
 		return nil, err
 	}
+	return bundleInputs(arg, b)
+}
+
+// bundleInputs returns one input for each path that a bundle was made from.
+func bundleInputs(arg argument, b *bundle.Bundle) ([]*input, error) {
 	from := &bundled{name: arg.name, path: arg.path, digest: fileDigest(arg.path), bundle: b}
 	var out []*input
 	for i := range b.Manifest.Inputs {
@@ -171,6 +176,7 @@ func (a *analysis) directories() []string {
 	var out []string
 	for _, in := range a.inputs {
 		switch {
+		case in.stored == nil && in.outer != nil: // its container names it
 		case in.stored == nil:
 			out = append(out, argument{in.name, in.Path()}.String())
 		case in.stored.number == 0:

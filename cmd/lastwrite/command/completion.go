@@ -94,7 +94,7 @@ func completePath(_ *cobra.Command, _ []string, word string) ([]cobra.Completion
 	if strings.Contains(word, "=") {
 		return nil, cobra.ShellCompDirectiveDefault
 	}
-	return []cobra.Completion{"tar", "tar.gz", "tgz", "tar.zst", "tzst", "zip"}, cobra.ShellCompDirectiveFilterFileExt
+	return []cobra.Completion{"tar", "tar.gz", "tgz", "tar.zst", "tzst", "tar.xz", "txz", "tar.bz2", "zip"}, cobra.ShellCompDirectiveFilterFileExt
 }
 
 // completeRepair offers the plan first, then paths.

@@ -27,7 +27,7 @@ const (
 // TestCompletion asks for completions as the scripts of the shells do.
 func TestCompletion(t *testing.T) {
 	nodes := fixtures.Open(t, "cowsql", "five-nodes-voter-standby-spare").Dir
-	const archives = "tar tar.gz tgz tar.zst tzst zip"
+	const archives = "tar tar.gz tgz tar.zst tzst tar.xz txz tar.bz2 zip"
 	tests := []struct {
 		line      string // without "lastwrite"; ends where the cursor is
 		want      string // words that must be offered

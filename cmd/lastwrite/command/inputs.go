@@ -2,7 +2,6 @@ package command
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -97,6 +96,9 @@ type input struct {
 	hashed   bool  // every file is read and hashed
 	partial  error // the archive is not whole
 
+	outer  *input          // the directory or archive that contains it, nil for a path of the command line
+	unread []unreadArchive // inside it
+
 	stored *storedInput // of a bundle; the tree lists its files then
 }
 
@@ -183,23 +185,16 @@ func openAll(ctx context.Context, env Env, args []argument, o *inputOptions) (in
 		case arg.name != "" && slices.ContainsFunc(args[:number], func(a argument) bool { return a.name == arg.name }):
 			return inputs, usage("the name %q is given twice; give each node a name of its own", arg.name)
 		}
-		opened, err := openBundle(ctx, arg)
-		if err != nil {
-			return inputs, err
+		if slices.ContainsFunc(inputs, func(in *input) bool { return in.outer == nil && slices.Index(in.tree.Parts(), arg.path) > 0 }) {
+			continue // a later part of a split archive
 		}
-		if len(opened) == 0 {
-			tree, err := openInput(ctx, env, arg.path, o)
-			var incomplete *source.IncompleteError
-			if err != nil && !(tree != nil && errors.As(err, &incomplete)) {
-				return inputs, &exit{ExitUsage, err}
-			}
-			progress := newProgress(env, nth("reading", len(inputs)+1, len(args)), o)
-			opened = []*input{{name: arg.name, tree: tree, partial: err, progress: progress, hashed: o.Digests || o.Custody}}
-		}
+		opened, err := openArgument(ctx, env, arg, nth("reading", number+1, len(args)), o)
 		for _, in := range opened {
 			in.argument = number
 		}
-		inputs = append(inputs, opened...)
+		if inputs = append(inputs, opened...); err != nil {
+			return inputs, err
+		}
 	}
 	return inputs, nil
 }
@@ -255,6 +250,9 @@ func notes(inputs []*input, result *analyze.Result) (out []report.Note, incomple
 				out, incomplete = append(out, kept...), incomplete || unread
 			}
 			continue
+		}
+		for _, n := range in.unreadNotes(result) {
+			add(n.Severity, n.Path, "%s", n.Text)
 		}
 		if in.partial != nil {
 			add(analyze.Error, in.tree.Path(), "%s", in.partial)

@@ -19,19 +19,65 @@ const standardInput = "-"
 // pipedName is how reports call it.
 const pipedName = "stdin"
 
-// openInput opens a path of the command line. Commands that only report also
+// openArgument opens one path of the command line, and the archives and bundles inside it.
+// The inputs that were opened before an error come back with it.
+func openArgument(ctx context.Context, env Env, arg argument, label string, o *inputOptions) ([]*input, error) {
+	var tree *source.Tree
+	var stored []*input
+	var err error
+	if arg.path == standardInput {
+		tree, stored, err = openStdin(ctx, env, arg.name, o)
+	} else if stored, err = openBundle(ctx, arg); err != nil {
+		return nil, err
+	} else if len(stored) == 0 {
+		tree, err = openInput(ctx, env, arg.path, o)
+	}
+	if len(stored) > 0 {
+		return stored, nil
+	}
+	if _, isPartial := errors.AsType[*source.IncompleteError](err); err != nil && (tree == nil || !isPartial) {
+		return nil, &exit{ExitUsage, err}
+	}
+	in := &input{name: arg.name, tree: tree, partial: err, progress: newProgress(env, label, o), hashed: o.Digests || o.Custody}
+	inside, err := openNested(ctx, env, in, o)
+	return append([]*input{in}, inside...), err
+}
+
+// openStdin reads standard input: a bundle, an archive, or a text for commands that take texts.
+func openStdin(ctx context.Context, env Env, name string, o *inputOptions) (*source.Tree, []*input, error) {
+	if env.Stdin == nil {
+		return nil, nil, errors.New("there is no standard input")
+	}
+	stream, err := source.OpenReader(env.Stdin, pipedName, source.Options{TempDir: env.TempDir})
+	if err != nil {
+		return nil, nil, err
+	}
+	if stored, err := openMemberBundle(ctx, stream, source.StreamName, argument{name, pipedName}); err != nil || len(stored) > 0 {
+		stream.Close()
+		return nil, stored, err
+	}
+	tree, err := stream.Unpack(ctx)
+	if o.Texts && mayBeText(err) {
+		return stream, nil, nil
+	}
+	if tree == nil {
+		stream.Close()
+	}
+	return tree, nil, err
+}
+
+// mayBeText reports whether a file that could not be opened as an archive may be a text, plain or gzipped.
+func mayBeText(err error) bool {
+	other, ok := errors.AsType[*source.NotArchiveError](err)
+	return ok && (other.What == "" || other.Gzip)
+}
+
+// openInput opens a directory or an archive. Commands that only report also
 // take texts: listings, state files and logs that somebody pasted.
 func openInput(ctx context.Context, env Env, path string, o *inputOptions) (*source.Tree, error) {
 	options := source.Options{TempDir: env.TempDir, LiveOK: o.LiveOK}
-	if o.Texts && path == standardInput {
-		if env.Stdin == nil {
-			return nil, usage("there is no standard input")
-		}
-		return source.OpenReader(env.Stdin, pipedName, options)
-	}
 	tree, err := source.Open(ctx, path, options)
-	var notArchive *source.NotArchiveError
-	if o.Texts && errors.As(err, &notArchive) && (notArchive.What == "" || notArchive.Gzip) {
+	if o.Texts && mayBeText(err) {
 		return source.OpenFile(path, path, options)
 	}
 	if err == nil && tree.Kind() == source.Directory {

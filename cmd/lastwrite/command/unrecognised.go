@@ -1,32 +1,19 @@
 package command
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"io/fs"
-	"path"
-	"regexp"
-	"slices"
-	"strings"
 
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/repaired"
 	"github.com/lastwrite/lastwrite/internal/source"
 	"github.com/lastwrite/lastwrite/parse/paste"
-)
-
-const (
-	packedDepth  = 2   // levels below an input at which archives are looked for
-	packedNames  = 3   // archives that a hint names
-	packedLooked = 100 // directories that are looked into
 )
 
 // unrecognised is what to do with an input in which no node directory was
 // recognised.
 func unrecognised(in *input) string {
 	const none = "no node directory was recognised here; "
-	packed := packedIn(in.FS())
 	switch {
 	case in.tree.Kind() == source.File:
 		return "this text holds no listing of a data directory and no state file" + promisingLine(in)
@@ -34,19 +21,8 @@ func unrecognised(in *input) string {
 		return none + "lastwrite repair wrote it for servers that make their data directories themselves: follow restore-notes.txt, and check it with lastwrite verify"
 	case linkIn(in.FS()) != "":
 		return none + linkIn(in.FS()) + ", which is not in it: give that directory, or an archive of it (tar -h follows links)"
-	case len(packed) == 0:
-		return none + "give the directory that holds the data files, whole (lastwrite help recovery says which), and see with lastwrite inspect what is in it"
-	case in.tree.Kind() == source.Archive:
-		return none + "it holds archives itself: unpack it, and give them as paths: " + strings.Join(packed[:min(len(packed), packedNames)], " ")
 	}
-	text := none + "it holds archives: give them as paths themselves: lastwrite analyze"
-	for _, name := range packed[:min(len(packed), packedNames)] {
-		text += " " + recovery.Quote(path.Join(in.Path(), name))
-	}
-	if rest := len(packed) - packedNames; rest > 0 {
-		text += fmt.Sprintf(" and %d more", rest)
-	}
-	return text
+	return none + "give the directory that holds the data files, whole (lastwrite help recovery says which), and see with lastwrite inspect what is in it"
 }
 
 // promisingLine quotes the first line of a text that looks like a part of what was looked
@@ -94,31 +70,3 @@ func linkIn(fsys fs.FS) string {
 	})
 	return found
 }
-
-// packedIn lists the files that are archives by their names, those at the top
-// first.
-func packedIn(fsys fs.FS) []string {
-	var out []string
-	looked := 0
-	_ = fs.WalkDir(fsys, ".", func(name string, e fs.DirEntry, err error) error { // what cannot be read was reported
-		switch {
-		case err != nil:
-			return nil
-		case e.IsDir():
-			if looked++; looked > packedLooked {
-				return fs.SkipAll
-			}
-			if name != "." && strings.Count(name, "/") >= packedDepth {
-				return fs.SkipDir
-			}
-		case e.Type().IsRegular() && packed.MatchString(name):
-			out = append(out, name)
-		}
-		return nil
-	})
-	slices.SortStableFunc(out, func(a, b string) int { return cmp.Compare(strings.Count(a, "/"), strings.Count(b, "/")) })
-	return out
-}
-
-// packed matches the names of archives that can be given as a path.
-var packed = regexp.MustCompile(`(?i)[^/]\.(tar|tar\.gz|tgz|tar\.zst|tzst|zip)$`)

@@ -1,0 +1,121 @@
+// Package nested finds the archives and bundles inside an input, and decides which of them
+// are read as inputs of their own.
+package nested
+
+import (
+	"io/fs"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+)
+
+// Limits of the search and of unpacking.
+const (
+	MaxNesting  = 3  // archives inside each other
+	MaxArchives = 64 // unpacked for one path of the command line
+
+	maxDepth       = 4 // directories between the root of an input and an archive
+	maxDirectories = 1000
+)
+
+// archiveName matches the names of archives, also of unsupported formats and of the first
+// part of a split archive. The first group is the name without these suffixes.
+var archiveName = regexp.MustCompile(`(?i)^(.+?)\.(tar(\.(gz|zst|xz|bz2|lz4|lzma|lz|z))?|tgz|tzst|txz|tbz2?|zip|7z|rar)` +
+	`(\.(gpg|pgp|age|enc)|[._-]?(part)?[._-]?(a{2,}|0*[01]))?$`)
+
+// An Archive is a file that is named like an archive and is outside all node directories.
+type Archive struct {
+	Name string // path in the input
+	// ShouldRead is false next to node directories, unless it is named like one more of
+	// them. An old backup there must not count as a member.
+	ShouldRead bool
+}
+
+// Find returns the archives in a tree, in the order of their paths. It omits those that were
+// already unpacked into a directory of the same name.
+func Find(tree fs.FS, systems []analyze.System) []Archive {
+	names := archiveFiles(tree)
+	if len(names) == 0 {
+		return nil
+	}
+	var nodeDirs []string
+	for _, s := range systems {
+		candidates, _ := s.Find(tree) // the analysis reports the error
+		for _, c := range candidates {
+			nodeDirs = append(nodeDirs, c.Dir)
+		}
+	}
+	var out []Archive
+	for _, name := range names {
+		if !slices.ContainsFunc(nodeDirs, func(dir string) bool { return dir == "." || strings.HasPrefix(name, dir+"/") }) {
+			isPeer := slices.ContainsFunc(nodeDirs, func(dir string) bool { return IsPeer(name, dir) })
+			out = append(out, Archive{name, len(nodeDirs) == 0 || isPeer})
+		}
+	}
+	return out
+}
+
+func archiveFiles(tree fs.FS) (names []string) {
+	visited := 0
+	_ = analyze.Directories(tree, func(dir string, l analyze.Listing) bool { // the analysis reports the error
+		for _, e := range l {
+			if !e.Type().IsRegular() || !strings.Contains(e.Name(), ".") {
+				continue
+			}
+			if m := archiveName.FindStringSubmatch(e.Name()); m != nil && !l.Dir(m[1]) {
+				names = append(names, path.Join(dir, e.Name()))
+			}
+		}
+		visited++
+		return visited < maxDirectories && strings.Count(dir, "/")+1 < maxDepth
+	})
+	slices.Sort(names)
+	return names
+}
+
+// IsPeer reports whether the path of an archive differs from that of a node in numbers
+// only, as n3.7z does from n1/data and db3/mysql.zip from db1/mysql.tar.gz.
+func IsPeer(archive, node string) bool {
+	archive, node = stem(archive), stem(node)
+	isSameNode := strings.HasPrefix(node+"/", archive+"/")
+	return !isSameNode && strings.HasPrefix(maskNumbers(node)+"/", maskNumbers(archive)+"/")
+}
+
+// stem removes the archive suffixes from all elements of a path.
+func stem(name string) string {
+	elements := strings.Split(name, "/")
+	for i, e := range elements {
+		elements[i] = archiveName.ReplaceAllString(e, "$1")
+	}
+	return strings.Join(elements, "/")
+}
+
+var number = regexp.MustCompile(`[0-9]+`)
+
+// maskNumbers replaces the numbers that may count nodes. Longer ones, such as dates, stay.
+func maskNumbers(s string) string {
+	const maxDigits = 3
+	return number.ReplaceAllStringFunc(s, func(n string) string {
+		if len(n) > maxDigits {
+			return n
+		}
+		return "#"
+	})
+}
+
+// Severity rates an archive that contributed no node. It is an error if its name suggests
+// a member, and a warning while the analysis misses members or found nothing.
+func Severity(archive string, result *analyze.Result) analyze.Severity {
+	switch {
+	case slices.ContainsFunc(result.Clusters, func(c analyze.Cluster) bool {
+		return slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return IsPeer(archive, n.Path) })
+	}):
+		return analyze.Error
+	case len(result.Clusters) == 0, slices.ContainsFunc(result.Clusters, func(c analyze.Cluster) bool { return len(c.Verdict.Missing) > 0 }):
+		return analyze.Warning
+	}
+	return analyze.Info
+}

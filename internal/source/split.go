@@ -1,0 +1,74 @@
+package source
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"regexp"
+	"strconv"
+)
+
+// firstPart matches the suffix that split(1) and 7-Zip give the first part: aa, 00, 001.
+var firstPart = regexp.MustCompile(`(a{2,}|0+1?|[._-]1)$`)
+
+// Parts returns the files that were joined to read a split archive, named like the first
+// one in the call of Open or OpenMember. It returns nil for any other tree.
+func (t *Tree) Parts() []string {
+	if a, ok := t.store.(*archive); ok {
+		return a.parts
+	}
+	return nil
+}
+
+// joinParts replaces the first part of a split archive with the concatenation of all parts.
+// Names alone do not prove a split: backup.01 and backup.02 may both be complete archives.
+func (a *archive) joinParts(first string, open opener) error {
+	if !firstPart.MatchString(first) || !isReadableArchive(a.box) {
+		return nil
+	}
+	names, readers, size := []string{first}, []io.Reader{io.NewSectionReader(a.box, 0, a.box.size)}, a.box.size
+	for name := nextPart(first); name != ""; name = nextPart(name) {
+		x, err := open(name)
+		if errors.Is(err, fs.ErrNotExist) || errors.Is(err, errNotRegular) {
+			break
+		}
+		if err != nil {
+			return inputError(name, err)
+		}
+		defer x.close()
+		if len(names) == 1 && isReadableArchive(x) {
+			break
+		}
+		names, readers, size = append(names, name), append(readers, io.NewSectionReader(x, 0, x.size)), size+x.size
+	}
+	if len(names) == 1 {
+		return nil
+	}
+	joined, err := a.spool.put(io.MultiReader(readers...), size)
+	if err != nil {
+		return a.spoolError("", err)
+	}
+	a.release, joined.name = a.box.close, a.path
+	a.box, a.isCopy, a.parts = &joined, true, names
+	return nil
+}
+
+var numericSuffix = regexp.MustCompile(`[0-9]{1,9}$`)
+
+// nextPart increments the suffix of a part's name. It returns "" after the last possible one.
+func nextPart(name string) string {
+	if digits := numericSuffix.FindString(name); digits != "" {
+		n, _ := strconv.Atoi(digits) // at most nine digits
+		return fmt.Sprintf("%s%0*d", name[:len(name)-len(digits)], len(digits), n+1)
+	}
+	next := []byte(name)
+	for i := len(next) - 1; i >= 0 && next[i] >= 'a' && next[i] <= 'z'; i-- {
+		if next[i] != 'z' {
+			next[i]++
+			return string(next)
+		}
+		next[i] = 'a'
+	}
+	return ""
+}
