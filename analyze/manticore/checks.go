@@ -25,6 +25,7 @@ var memberChecks = []check.Node[*ranking, *member]{
 	checkClusterEntry,
 	checkStateFile,
 	checkPosition,
+	checkStaleLog,
 }
 
 // clusterChecks run after the verdict.

@@ -133,6 +133,7 @@ func scenarios() []scenario {
 		}), posts(3, 12, nil))},
 		{want{ID: "LWM037", Node: "", File: config}, "n3", map[string]fstest.MapFS{"n1": posts(1, 30, nil), "n2": posts(2, 30, nil)}},
 		{want{ID: "LWM041", Node: "", File: "etc/manticoresearch/manticore.conf"}, "twice", built(func(n *node) { n.conf = "server_id = 1" })},
+		{want{ID: "LWM061", Node: "n1", File: data + "/binlog/binlog.0000"}, "after a transfer", afterTransfer(fullTransfer)},
 		{want{ID: "LWM048", Node: "n2", File: conf}, "zeros", files(func(m fstest.MapFS) { m[conf].Data = make([]byte, 100) })},
 		{want{ID: "LWM048", Node: "n2", File: conf}, "of Windows", files(func(m fstest.MapFS) { m[conf].Data = append([]byte("\xef\xbb\xbf"), m[conf].Data...) })},
 		{want{ID: "LWM048", Node: "n2", File: conf}, "no data_dir", files(func(m fstest.MapFS) { m[conf].Data = bytes.ReplaceAll(m[conf].Data, []byte("data_dir"), []byte("#")) })},

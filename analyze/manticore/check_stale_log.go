@@ -1,0 +1,46 @@
+package manticore
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/parse/manticore"
+)
+
+// checkStaleLog reports a most advanced node that has its last rows only in a transaction
+// log which outlived a state transfer, while an equal node has them in its table files.
+// The transfer replaced the tables that the log was written for.
+func checkStaleLog(k *ranking, m *member) check.Problems {
+	tables := m.tablesEndingInLog()
+	if len(tables) == 0 || !slices.Contains(k.maxima, m) || !m.mayHaveTransferredState() {
+		return nil
+	}
+	flushed := lists.First(k.maxima, func(o *member) bool {
+		r := k.relate(o, m)
+		return r.OK && r.Order == 0 && len(o.tablesEndingInLog()) == 0
+	})
+	if flushed == nil {
+		return nil
+	}
+	p := check.New("LWM061", m.name(), append(evidenceOf(m, tables[0]), evidenceOf(flushed, tables[0])...),
+		"%s has the last transactions of table %s only in a transaction log that may be from before a state transfer. "+
+			"%s has the same transactions in its table files, and is preferred.", m.name(), prose.Join(tables), flushed.name())
+	return check.Problems{p.With(check.Demoted)}
+}
+
+// tablesEndingInLog lists the tables whose last transactions are in a log and not in their own files.
+func (m *member) tablesEndingInLog() []string {
+	return lists.Where(m.Tables, func(name string) bool { t := m.Host.Tables[name]; return t != nil && t.Fresh })
+}
+
+// mayHaveTransferredState reports whether searchd.log has a full state transfer, or the
+// history began on existing tables, after which every joiner takes one.
+func (m *member) mayHaveTransferredState() bool {
+	logged := m.Host.Journal != nil && slices.ContainsFunc(m.Host.Journal.Lines, func(l manticore.LogLine) bool {
+		return strings.HasPrefix(l.Text, "WARNING: Failed to prepare for incremental state transfer")
+	})
+	return logged || m.joinedAt() > 0 || m.young()
+}
