@@ -65,6 +65,11 @@ func newPseudonyms(d *Document) *pseudonyms {
 	for _, in := range d.Inputs {
 		p.word("node", in.Node)
 	}
+	for i := range d.Clusters {
+		for _, missing := range d.Clusters[i].Verdict.Missing {
+			p.word("host", d.Clusters[i].MemberName(missing))
+		}
+	}
 	slices.SortStableFunc(p.odd, func(a, b string) int { return cmp.Compare(len(b), len(a)) }) // one may be in another
 	return p
 }

@@ -107,7 +107,7 @@ func toChooseFrom(c *analyze.Cluster, first *analyze.Plan) []analyze.Plan {
 func (r *rerun) askForMissing(a *analyze.Answer, c *analyze.Cluster, given []string) {
 	missing, best := c.Verdict.Missing, c.Verdict.Recommended
 	are := prose.Verb(len(missing), "is", "are")
-	a.Headline = fmt.Sprintf("Do not start anything yet: %s %s missing.", prose.Join(missing), are)
+	a.Headline = fmt.Sprintf("Do not start anything yet: %s %s missing.", prose.Join(lists.Map(missing, c.MemberLabel)), are)
 	if best != "" && len(c.Nodes) > 1 {
 		a.Headline += fmt.Sprintf(" Of the nodes given, %s is newest.", best)
 	}

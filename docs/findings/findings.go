@@ -57,6 +57,12 @@ func Section(page, title string) string {
 	return strings.TrimSpace(text)
 }
 
+// ForOperators returns a page without its last section, which names test cases for contributors.
+func ForOperators(page string) string {
+	page, _, _ = strings.Cut(page, "\n## Seen in\n")
+	return page
+}
+
 // isID reports whether s looks like LWC007: "LW", the letter of a family, and
 // a number of three digits.
 func isID(s string) bool {

@@ -30,6 +30,14 @@ func TestPage(t *testing.T) {
 	assert.NotContains(t, findings.IDs(), "README")
 }
 
+func TestOperatorsSeeNoTestNames(t *testing.T) {
+	for _, id := range findings.IDs() {
+		page, _ := findings.Page(id)
+		assert.NotRegexp(t, `\bTest[A-Z]`, findings.ForOperators(page), id)
+		assert.NotEmpty(t, findings.Section(findings.ForOperators(page), "What it costs"), id)
+	}
+}
+
 func TestSearch(t *testing.T) {
 	tests := []struct {
 		name, message string

@@ -35,7 +35,7 @@ line or input; 4: incomplete, the report says why; 130: interrupted.`,
 		Example: `  lastwrite analyze n1 n2 n3
   lastwrite analyze db1=/backup/a db2=/backup/b --lost 10.0.0.3:9000
   ls -lR /var/lib/incus/database | lastwrite analyze -
-  lastwrite analyze ticket.tar.zst -o text -o json=report.json -o html=page.html`,
+  lastwrite analyze ticket.tar.zst -o text -o report.json -o report.html`,
 		Args: atLeast(1, "a path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := o.reportOptions.validate(args); err != nil {

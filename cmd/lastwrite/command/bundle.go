@@ -74,7 +74,7 @@ func checkBundleName(name string) error {
 	lower := strings.ToLower(name)
 	for _, end := range []string{".zip", ".7z", ".rar", ".tar", ".tar.gz", ".tgz", ".gz", ".tar.bz2", ".bz2", ".tar.xz", ".xz"} {
 		if strings.HasSuffix(lower, end) {
-			return usage("%s: a bundle is a .tar.zst and nothing else; is this meant: -o %s.tar.zst", name, name[:len(name)-len(end)])
+			return usage("%s: a bundle is always a .tar.zst. Did you mean -o %s.tar.zst?", name, name[:len(name)-len(end)])
 		}
 	}
 	return checkNew(name)

@@ -137,7 +137,8 @@ func Main(args []string, env Env) int {
 // implied puts analyze in front of a command line that names paths and no
 // command.
 func implied(root *cobra.Command, args []string) []string {
-	if cmd, _, err := root.Find(args); err == nil && cmd != root {
+	addedLater := []string{"help", "completion", cobra.ShellCompRequestCmd, cobra.ShellCompNoDescRequestCmd} // by cobra
+	if cmd, _, err := root.Find(args); err == nil && cmd != root || slices.Contains(addedLater, firstWord(args)) {
 		return args
 	}
 	first := slices.IndexFunc(args, func(arg string) bool {

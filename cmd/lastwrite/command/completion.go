@@ -11,6 +11,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 )
 
@@ -23,6 +24,7 @@ func complete(env Env, root *cobra.Command) {
 	values := map[string][]cobra.Completion{
 		"color":   colors(),
 		"fail-on": {"error\tfindings that stop a start or lose data", "warning\tthose that a person should look at too", "never\twhatever is found"},
+		"host":    recovery.Kinds(),
 		"redact":  {"none\tnothing is hidden", "values\tpasswords, keys and tokens", "strict\tthe names of hosts and data too"},
 		"server":  servers(),
 		"system":  families(),

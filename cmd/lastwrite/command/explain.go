@@ -85,7 +85,7 @@ func explain(ctx context.Context, env Env, args []string, page func(string) stri
 		if !ok {
 			return "", usage("there is no finding %s; the nearest are %s\nsee all: lastwrite explain", arg, strings.Join(nearestIDs(id), ", "))
 		}
-		pages = append(pages, page(markdown))
+		pages = append(pages, page(findings.ForOperators(markdown)))
 	}
 	return strings.Join(pages, "\n"), nil
 }

@@ -33,7 +33,7 @@ page for each family, with an example: ` + strings.Join(recovery.Families(), ", 
 			}
 			about, rest, err := cmd.Root().Find(args)
 			if err != nil || about == nil || len(rest) > 0 {
-				return usage("there is no command or topic %q; see: lastwrite help", strings.Join(args, " "))
+				return usage("unknown command or topic %q; see: lastwrite help", strings.Join(args, " "))
 			}
 			about.InitDefaultHelpFlag() // so that it is listed
 			return about.Help()

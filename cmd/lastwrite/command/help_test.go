@@ -76,8 +76,8 @@ func TestHelp(t *testing.T) {
 	assert.Contains(t, upper, "Recover a Galera cluster")
 
 	tests := []struct{ args, want string }{
-		{"help nonsense", `there is no command or topic "nonsense"; see: lastwrite help`},
-		{"help analyze nonsense", `there is no command or topic "analyze nonsense"`},
+		{"help nonsense", `unknown command or topic "nonsense"; see: lastwrite help`},
+		{"help analyze nonsense", `unknown command or topic "analyze nonsense"`},
 		{"help recovery postgres", `there is no walk-through for "postgres"; there is one for cowsql, galera, manticore, wesql`},
 		{"help recovery galera wesql", "one family at a time: lastwrite help recovery galera"},
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net"
 	"slices"
 	"strings"
 
@@ -40,20 +41,45 @@ func (o *inputOptions) checkMembers(env Env, clusters []analyze.Cluster, incompl
 			continue
 		}
 		line := fmt.Sprintf("%s %s: the files name no such member", x.flag, x.name)
-		if near := nearest(all, x.name); near != "" {
-			line += fmt.Sprintf("; is %s meant?", near)
+		if addresses := addressesOn(x.name, all); len(addresses) > 0 {
+			line = fmt.Sprintf("%s %s: add the port: %s", x.flag, x.name, listed(addresses))
+		} else if near := nearest(all, x.name); near != "" {
+			line += fmt.Sprintf(". Did you mean %s?", near)
 		}
 		text = append(text, line)
 	}
 	if len(text) == 0 {
 		return nil
 	}
-	text = append(text, "not given: "+listed(missing), "known too: "+listed(known))
+	text = append(text, "members without a copy: "+listed(missing), "other known members: "+listed(known))
 	if incomplete {
 		complain(env, errors.New(strings.Join(append(text, "not all was read, so it may be one; here it changed nothing"), "\n")))
 		return nil
 	}
 	return usage("%s\ncorrect it, or leave it out: it would change nothing", strings.Join(text, "\n"))
+}
+
+// addPorts replaces each host in --lost that is no member's name with the address of the
+// only member on that host. It reports whether it replaced any.
+func (o *inputOptions) addPorts(clusters []analyze.Cluster) (replaced bool) {
+	if len(o.Lost) == 0 {
+		return false
+	}
+	_, _, all := o.members(clusters)
+	for i, name := range o.Lost {
+		if addresses := addressesOn(name, all); len(addresses) == 1 && !slices.Contains(all, name) {
+			o.Lost[i], replaced = addresses[0], true
+		}
+	}
+	return replaced
+}
+
+// addressesOn returns the names that are a host with a port.
+func addressesOn(host string, names []string) []string {
+	return lists.Where(names, func(name string) bool {
+		h, _, err := net.SplitHostPort(name)
+		return err == nil && h == strings.Trim(host, "[]")
+	})
 }
 
 // members are the names of the members that were not given, of the others, and

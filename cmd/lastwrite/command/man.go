@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"time"
 
@@ -60,5 +61,36 @@ func manPage(cmd *cobra.Command) []byte {
 	date := b.time.In(time.UTC)
 	var buf bytes.Buffer
 	_ = doc.GenMan(cmd, &doc.GenManHeader{Date: &date, Source: "lastwrite " + b.version, Manual: "lastwrite"}, &buf) // memory takes it
-	return bytes.Replace(buf.Bytes(), []byte(noDate), []byte(`""`), 1)
+	page := strings.Replace(buf.String(), noDate, `""`, 1)
+	if !cmd.HasParent() {
+		page = strings.Replace(page, seeAlso, commandsSection(cmd)+exitStatusSection()+seeAlso, 1)
+	}
+	return []byte(page)
+}
+
+// seeAlso starts the last section of a page.
+const seeAlso = ".SH SEE ALSO"
+
+func commandsSection(root *cobra.Command) string {
+	section := ".SH COMMANDS\n"
+	for _, c := range root.Commands() {
+		if c.IsAvailableCommand() || c.Name() == "help" {
+			section += manItem(c.Use, c.Short)
+		}
+	}
+	return section
+}
+
+func exitStatusSection() string {
+	return ".SH EXIT STATUS\n" +
+		manItem(strconv.Itoa(ExitOK), "Success.") +
+		manItem(strconv.Itoa(ExitFindings), "There are findings at or above --fail-on, a backup cannot be restored (verify), or the nodes differ (diff).") +
+		manItem(strconv.Itoa(ExitUsage), "The command line is wrong, or an input is missing or cannot be opened.") +
+		manItem(strconv.Itoa(ExitIncomplete), "Incomplete: a file could not be read, or there is no copy of a member that may be ahead.") +
+		manItem(strconv.Itoa(ExitInterrupted), "Interrupted. Nothing is left behind.")
+}
+
+// manItem returns a tagged paragraph of man(7).
+func manItem(tag, text string) string {
+	return strings.ReplaceAll(".TP\n\\fB"+tag+"\\fP\n"+text+"\n", "-", `\-`)
 }

@@ -24,7 +24,7 @@ func flagMistake(cmd *cobra.Command, err error) error {
 		var names []string
 		cmd.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
 		if near := nearest(names, unknown.GetSpecifiedName()); near != "" {
-			return usage("%w; is --%s meant?\nsee: %s --help", err, near, cmd.CommandPath())
+			return usage("%w. Did you mean --%s?\nsee: %s --help", err, near, cmd.CommandPath())
 		}
 	case errors.As(err, &value):
 		wanted := "invalid value"
@@ -44,9 +44,9 @@ func flagMistake(cmd *cobra.Command, err error) error {
 // commandMistake is the answer to a word that is no command.
 func commandMistake(root *cobra.Command, word string) error {
 	if near := nearest(lists.Map(root.Commands(), (*cobra.Command).Name), word); near != "" {
-		return usage("there is no command %q; is this meant: lastwrite %s\nsee: lastwrite help", word, near)
+		return usage("unknown command %q. Did you mean %q?\nsee: lastwrite help", word, near)
 	}
-	return usage("there is no command %q; see: lastwrite help", word)
+	return usage("unknown command %q, and no such file or directory; see: lastwrite help", word)
 }
 
 // nearest returns the name that a word was meant to be, "" if it is like none.

@@ -31,10 +31,13 @@ type outputs struct {
 
 type output struct{ format, file string }
 
+// extensionFormats are the formats of files that are named without one.
+var extensionFormats = map[string]string{".txt": "text", ".json": "json", ".md": "markdown", ".markdown": "markdown", ".html": "html", ".htm": "html"}
+
 // offer adds the flag. The first format is the default.
 func (o *outputs) offer(f *pflag.FlagSet, formats ...string) {
 	o.formats = formats
-	f.StringArrayVarP(&o.Outputs, "output", "o", nil, "print `FORMAT[=FILE]`: "+strings.Join(formats, ", ")+" (repeatable; default "+formats[0]+")")
+	f.StringArrayVarP(&o.Outputs, "output", "o", nil, "print `FORMAT[=FILE]`: "+strings.Join(formats, ", ")+"; or a FILE whose extension tells the format (repeatable; default "+formats[0]+")")
 }
 
 // validate checks the flag. args are the inputs, in which nothing is written.
@@ -45,6 +48,9 @@ func (o *outputs) validate(args []string) error {
 	stdout := 0
 	for _, s := range o.Outputs {
 		format, file, named := strings.Cut(s, "=")
+		if byExtension := extensionFormats[strings.ToLower(filepath.Ext(s))]; byExtension != "" && !named {
+			format, file, named = byExtension, s, true
+		}
 		if !slices.Contains(o.formats, format) {
 			return usage("--output %s: the format is one of %s", s, strings.Join(o.formats, ", "))
 		}

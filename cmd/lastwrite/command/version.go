@@ -3,6 +3,7 @@ package command
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"runtime"
 	"runtime/debug"
 	"strings"
@@ -30,11 +31,21 @@ func thisBuild() build {
 	if !ok {
 		info = &debug.BuildInfo{}
 	}
+	return buildOf(info)
+}
+
+// pseudoVersion matches the version of a commit without a tag. A build from the module cache has no other record of its commit.
+var pseudoVersion = regexp.MustCompile(`[.-][0-9]{14}-([0-9a-f]{12})$`)
+
+func buildOf(info *debug.BuildInfo) build {
 	noted := map[string]string{}
 	for _, s := range info.Settings {
 		noted[s.Key] = s.Value
 	}
 	b := build{version: cmp.Or(version, strings.TrimPrefix(info.Main.Version, "v")), commit: cmp.Or(commit, noted["vcs.revision"])}
+	if m := pseudoVersion.FindStringSubmatch(info.Main.Version); m != nil {
+		b.commit = cmp.Or(b.commit, m[1])
+	}
 	b.time, _ = time.Parse(time.RFC3339, noted["vcs.time"])
 	if noted["vcs.modified"] == "true" && commit == "" {
 		b.commit += " with changes"
