@@ -3,6 +3,7 @@ package galera
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/parse/galera"
@@ -10,7 +11,8 @@ import (
 
 func (m *model) identity() analyze.Identity {
 	u, name := m.self()
-	id := analyze.Identity{Name: name, Address: cmp.Or(m.Layout.Server.NodeAddress.V, m.seen(func(p peer) bool { return name != "" && p.Name == name }).Address)}
+	seen := m.seen(func(p peer) bool { return name != "" && p.Name == name })
+	id := analyze.Identity{Name: name, Address: cmp.Or(m.Layout.Server.NodeAddress.V, strings.TrimPrefix(seen.Address, unknownAddress))}
 	if !u.IsZero() {
 		id.UUID = u.String()
 	}

@@ -286,6 +286,9 @@ func TestComfort(t *testing.T) {
 		page.call(page.session, "Emulation.setEmulatedMedia", map[string]any{"media": "print"})
 		assert.Equal(t, 0.0, page.eval(`Array.from(document.querySelectorAll("nav, .tools")).filter(e => e.checkVisibility()).length`))
 		assert.Less(t, page.eval(`document.querySelector(".steps").getBoundingClientRect().bottom + scrollY`), float64(height), "the first page has the steps")
+		const content = `Array.from(document.querySelectorAll(".finding .point, .finding .evidence, .plan > p, .card > p"))`
+		assert.NotZero(t, page.eval(content+`.length`))
+		assert.Equal(t, 0.0, page.eval(content+`.filter(e => !e.checkVisibility()).length`), "findings and plans are unfolded")
 	})
 	page.t = t
 	assert.Empty(t, page.complaints(file))

@@ -18,7 +18,6 @@ import (
 	"github.com/dustin/go-humanize"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/escape"
@@ -68,11 +67,12 @@ func words() template.FuncMap {
 		"head":  head,
 
 		"cluster": phrase.Cluster, "headline": phrase.Headline, "losses": phrase.Losses, "news": phrase.News,
-		"walk": phrase.Sequence, "way": way, "forbidden": phrase.Forbidden,
+		"walk": phrase.Sequence, "way": phrase.AnswerSteps, "forbidden": phrase.Forbidden,
 		"ranked": report.Ranked, "state": phrase.StateOf, "role": phrase.Role, "clock": phrase.Clock,
 		"chart": chart, "axis": axis, "meaning": meaning, "characters": characters,
 		"tally": phrase.Tally, "topics": phrase.Topics, "severity": phrase.Severity, "place": phrase.Place,
-		"loss": phrase.Loss, "works": phrase.Steps, "steps": steps,
+		"loss": phrase.Loss, "works": phrase.Steps, "steps": steps, "answered": phrase.IsAnswered,
+		"columns": filledColumns, "hasDigests": hasDigests,
 		"server": phrase.Server, "start": phrase.Start, "because": phrase.Because, "outcome": phrase.Outcome,
 		"changes": phrase.Changes, "others": phrase.Others, "facts": newFacts,
 
@@ -82,14 +82,23 @@ func words() template.FuncMap {
 	}
 }
 
-// way are all steps of an answer. While something is to be decided or to be found,
-// each command is an offer of its own, and no part of a step.
-func way(a *analyze.Answer) []phrase.Step {
-	list := slices.Concat(a.Now, a.Then)
-	if a.Kind != analyze.Choose && a.Kind != analyze.Wait {
-		return phrase.Sequence(list)
+// nodeColumns are the optional columns of the table of nodes.
+type nodeColumns struct{ Address, Role, Data, State bool }
+
+// filledColumns returns the columns in which at least one node has a value.
+func filledColumns(c *analyze.Cluster) (filled nodeColumns) {
+	for _, n := range c.Nodes {
+		state := phrase.StateOf(c, n)
+		filled.Address = filled.Address || n.Identity.Address != ""
+		filled.Role = filled.Role || phrase.Role(n) != ""
+		filled.Data = filled.Data || state.Data != ""
+		filled.State = filled.State || state.Next != ""
 	}
-	return lists.Map(list, func(c analyze.Command) phrase.Step { return phrase.Sequence([]analyze.Command{c})[0] })
+	return filled
+}
+
+func hasDigests(inputs []report.Input) bool {
+	return slices.ContainsFunc(inputs, func(in report.Input) bool { return in.ManifestSHA256 != "" })
 }
 
 // A part is the beginning of a list, and how many elements it lacks.

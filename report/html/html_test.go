@@ -122,3 +122,15 @@ func assertUniqueIDs(t *testing.T, out string) {
 		assert.True(t, m[1] == "main" || seen[m[1]], "a link to %s leads nowhere", m[1])
 	}
 }
+
+func TestNoEmptyColumns(t *testing.T) {
+	d := example.Damaged()
+	assert.Contains(t, render(t, d), ">Address</th>")
+	for _, n := range d.Clusters[0].Nodes {
+		n.Identity.Address, n.Role = "", "data"
+	}
+	for i := range d.Inputs {
+		d.Inputs[i].ManifestSHA256 = ""
+	}
+	assert.NotRegexp(t, `(>|data-label=")(Address|Role|SHA-256 of the manifest)(</th>|")`, render(t, d))
+}

@@ -48,7 +48,17 @@
     });
   }
 
-  // A link to something folded unfolds it. Paper shows what is open.
+  // Paper shows everything but the raw facts, also where the style sheet cannot unfold it.
+  let folded = [];
+  addEventListener("beforeprint", () => {
+    folded = all(document, "details:not([open], .raw)");
+    for (const details of folded) details.open = true;
+  });
+  addEventListener("afterprint", () => {
+    for (const details of folded) details.open = false;
+  });
+
+  // A link to something folded unfolds it.
   const reveal = () => {
     const target = document.getElementById(decodeURIComponent(location.hash.slice(1)));
     for (let at = target; at; at = at.parentElement) if (at.tagName === "DETAILS") at.open = true;

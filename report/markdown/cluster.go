@@ -2,7 +2,6 @@ package markdown
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -23,7 +22,10 @@ func (p *page) cluster(c *analyze.Cluster, several bool) {
 		p.line(text(p.labels.In(c.Verdict.Reason)))
 	}
 	p.ranking(c)
-	p.steps(slices.Concat(c.Answer.Now, c.Answer.Then))
+	if steps := phrase.AnswerSteps(&c.Answer); len(steps) > 0 {
+		p.line("### Steps")
+		p.steps(steps)
+	}
 	p.timeline(c)
 	p.fold("What "+text(phrase.Start(c, phrase.Server(c)))+" does", func() { p.forecast(c) })
 	p.fold("History", func() { p.picture(c) })
@@ -45,14 +47,14 @@ func (p *page) answer(a *analyze.Answer) {
 
 // steps writes steps as tasks that a team ticks off, each command in a block of
 // its own.
-func (p *page) steps(list []analyze.Command) {
-	for _, s := range phrase.Sequence(list) {
+func (p *page) steps(list []phrase.Step) {
+	for i, s := range list {
 		wait := ""
 		if s.Check {
 			wait = " **wait**"
 		}
 		p.gap()
-		p.buf.WriteString(fmt.Sprintf("- [ ] %d. **%s**%s: %s\n", s.Number, text(p.labels.In(s.Where)), wait, text(p.labels.In(s.What))))
+		p.buf.WriteString(fmt.Sprintf("- [ ] %d. **%s**%s: %s\n", i+1, text(p.labels.In(s.Where)), wait, text(p.labels.In(s.What))))
 		for _, c := range s.Commands {
 			p.block("  ", "sh", strings.Split(strings.TrimRight(c.Run, "\n"), "\n"))
 		}
@@ -60,6 +62,9 @@ func (p *page) steps(list []analyze.Command) {
 }
 
 func (p *page) timeline(c *analyze.Cluster) {
+	if len(c.Timeline) > 0 {
+		p.line("### Timeline")
+	}
 	for _, m := range c.Timeline {
 		p.item(0, text(phrase.Clock(m.Time))+" "+code(m.Node)+" "+text(m.Text))
 	}
@@ -149,7 +154,16 @@ func (p *page) evidence(point *phrase.Point) {
 
 func (p *page) plans(c *analyze.Cluster) {
 	for i := range c.Plans {
-		p.plan(&c.Plans[i])
+		plan := &c.Plans[i]
+		p.plan(plan)
+		switch { // the team ticks off one list of steps
+		case phrase.IsAnswered(c, plan):
+			p.item(0, "steps: see above")
+		case phrase.IsAnswered(c, &c.Plans[0]) && plan.See != "":
+			p.item(0, "steps: "+code(plan.See))
+		default:
+			p.steps(phrase.Sequence(plan.Commands))
+		}
 	}
 }
 
@@ -167,7 +181,6 @@ func (p *page) plan(plan *analyze.Plan) {
 	for _, work := range phrase.Steps(plan.Steps) {
 		p.item(0, "writes "+on(work.Node)+text(work.Text))
 	}
-	p.steps(plan.Commands)
 }
 
 func on(node string) string {

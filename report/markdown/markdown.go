@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/dustin/go-humanize"
@@ -95,8 +96,14 @@ func (p *page) block(indent, language string, lines []string) {
 	fmt.Fprintf(&p.buf, "%s%s\n", indent, fence)
 }
 
-// table writes a table. The cells are Markdown already.
+// table writes a table without its empty columns. The cells are Markdown already.
 func (p *page) table(header []string, rows [][]string) {
+	for i := len(header) - 1; i >= 0; i-- {
+		if !slices.ContainsFunc(rows, func(row []string) bool { return row[i] != "" && row[i] != code("") }) {
+			header = slices.Delete(header, i, i+1)
+			rows = lists.Map(rows, func(row []string) []string { return slices.Delete(row, i, i+1) })
+		}
+	}
 	p.gap()
 	t := tablewriter.NewTable(&p.buf,
 		tablewriter.WithRenderer(renderer.NewMarkdown()),
@@ -150,7 +157,7 @@ func (p *page) custody(c *report.Custody) {
 	for _, paragraph := range phrase.Custody(c) {
 		p.line(text(paragraph))
 	}
-	p.table([]string{"input", "SHA-256 before", "SHA-256 after", ""}, lists.Map(c.Inputs, func(in report.CustodyInput) []string {
+	p.table([]string{"input", "SHA-256 before", "SHA-256 after", "result"}, lists.Map(c.Inputs, func(in report.CustodyInput) []string {
 		return []string{code(in.Path), code(in.Before), code(in.After), text(phrase.Kept(in))}
 	}))
 }

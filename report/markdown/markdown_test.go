@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/escape"
 	"github.com/lastwrite/lastwrite/report/internal/example"
@@ -42,6 +43,25 @@ func TestAnswerComesFirst(t *testing.T) {
 			assert.Contains(t, details, f.ID, name)
 		}
 	}
+}
+
+func TestEachStepOnce(t *testing.T) {
+	d := example.Damaged()
+	c := &d.Clusters[0]
+	c.Plans, c.Answer.Now, c.Answer.Then = c.Plans[:1], c.Plans[0].Commands, nil
+	c.Timeline = []analyze.Moment{{Node: "n1", Text: "starts"}}
+	out := render(t, d)
+	assert.Equal(t, len(phrase.AnswerSteps(&c.Answer)), strings.Count(out, "- [ ] "))
+	assert.Contains(t, out, "\n### Timeline\n")
+}
+
+func TestNoEmptyColumns(t *testing.T) {
+	d := example.Damaged()
+	assert.Contains(t, render(t, d), "sha256")
+	for i := range d.Inputs {
+		d.Inputs[i].ManifestSHA256 = ""
+	}
+	assert.NotContains(t, render(t, d), "sha256")
 }
 
 // TestTablesHold checks that no cell breaks its table.

@@ -44,7 +44,7 @@ func TestExplainPage(t *testing.T) {
 	require.True(t, ok)
 	stdout, _, status := explain(0, "lwc013")
 	assert.Equal(t, command.ExitOK, status)
-	assert.Equal(t, page, stdout, "plain Markdown where there is no terminal")
+	assert.Equal(t, findings.ForOperators(page), stdout, "plain Markdown where there is no terminal")
 
 	stdout, _, _ = explain(0, "LWC013", "LWC014")
 	assert.Equal(t, 1, strings.Count(stdout, "# LWC013 "))
