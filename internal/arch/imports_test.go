@@ -113,6 +113,7 @@ func (r rule) problem(dir, imported string) string {
 		switch {
 		case allowed(testSupport, name) && !allowed(testSupport, dir):
 			return "that is for tests"
+		case allowed(testSupport, dir) && name == "fixtures": // for the tier
 		case !allowed(r.ours, name):
 			return "imports point down only"
 		case family(dir) != "" && family(name) != "" && family(dir) != family(name):
