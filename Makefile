@@ -14,7 +14,7 @@ package := github.com/lastwrite/lastwrite/cmd/lastwrite/command
 ldflags := -s -w -X $(package).version=$(VERSION:v%=%) -X $(package).commit=$(COMMIT)
 
 export CGO_ENABLED = 0
-bench differential crashloop deaths update: export LASTWRITE_TEST_FULL = 1
+bench differential crashloop deaths: export LASTWRITE_TEST_FULL = 1
 
 .PHONY: build test test-full ci lint fuzz bench differential crashloop deaths update man install packages clean
 
@@ -70,6 +70,7 @@ deaths:
 # Rewrites the recorded outputs. Read the difference before it is committed.
 update:
 	go test ./report/text ./cmd/lastwrite ./internal/arch ./internal/schema -update
+	LASTWRITE_TEST_FULL=1 go test ./cmd/lastwrite -run '^TestDocuments$$' -update
 
 man: build
 	rm -rf dist/man

@@ -178,7 +178,7 @@ func TestDeaths(t *testing.T) {
 				}
 			}
 			if !filepath.IsAbs(program[0]) {
-				t.Skip("needs ../shared/tools/realhosts")
+				t.Skip("missing prerequisite: ../shared/tools/realhosts")
 			}
 			for _, d := range all[kind] {
 				t.Run(d.name, func(t *testing.T) {
@@ -190,7 +190,7 @@ func TestDeaths(t *testing.T) {
 						h.addSSH()
 					}
 					h.install(d.with)
-					h.run(append([]string{"up", "3"}, d.up...)...)
+					h.boot(d.up)
 					d.die(h)
 					if d.wrongly {
 						h.wrongly()
@@ -235,6 +235,17 @@ func (h hosts) run(args ...string) string {
 		h.Skipf("%s %s: %v\n%s", filepath.Base(h.program[0]), strings.Join(args, " "), err, out)
 	}
 	return out
+}
+
+// boot starts three hosts. Booting is the only thing that is ever retried: on a busy machine a host can be late.
+func (h hosts) boot(options []string) {
+	h.Helper()
+	up := append([]string{"up", "3"}, options...)
+	if out, err := h.try(h.program[0], slices.Concat(h.program[1:], up)...); err != nil {
+		h.Logf("the hosts did not boot, trying once more: %v\n%s", err, out)
+		_, _ = h.try(h.program[0], append(slices.Clone(h.program[1:]), "down")...) // the next boot reports what is left
+		h.run(up...)
+	}
 }
 
 func (h hosts) try(program string, args ...string) (string, error) {
