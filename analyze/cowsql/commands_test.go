@@ -14,7 +14,7 @@ import (
 // TestCommandsOfHostileNames gives the nodes of all cases names that a shell
 // would take for commands.
 func TestCommandsOfHostileNames(t *testing.T) {
-	for _, name := range fixtures.Cases("cowsql") {
+	for _, name := range fixtures.Sample(fixtures.Cases("cowsql"), 9) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			nodes, _ := analyzetest.Case(t, "cowsql", name)

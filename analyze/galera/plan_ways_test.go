@@ -19,7 +19,7 @@ import (
 // TestCommandsOfHostileNames runs every case with names that a shell would
 // take for commands.
 func TestCommandsOfHostileNames(t *testing.T) {
-	for _, name := range fixtures.Cases("galera") {
+	for _, name := range fixtures.Sample(fixtures.Cases("galera"), 6) {
 		nodes, _ := analyzetest.Case(t, "galera", name)
 		analyzetest.AssertCommands(t, nodes.Rename().Run(t, []analyze.System{System{}}, analyze.Options{}))
 	}

@@ -41,7 +41,7 @@ func TestStoredConstants(t *testing.T) {
 	for path := range numbered {
 		paths = append(paths, path)
 	}
-	loaded, err := packages.Load(&packages.Config{Mode: packages.NeedName | packages.NeedTypes | packages.NeedImports | packages.NeedDeps | packages.NeedSyntax | packages.NeedTypesInfo}, paths...)
+	loaded, err := packages.Load(&packages.Config{Mode: packages.NeedName | packages.NeedTypes | packages.NeedSyntax | packages.NeedTypesInfo}, paths...)
 	require.NoError(t, err)
 	var now []string
 	for _, p := range loaded {

@@ -42,7 +42,7 @@ func TestArchivesAreDirectories(t *testing.T) {
 		})
 	}
 	for _, family := range []string{"cowsql", "galera", "manticore", "wesql", "wesql-synthetic"} {
-		for _, name := range fixtures.Cases(family) {
+		for _, name := range fixtures.Sample(fixtures.Cases(family), 1) {
 			one(family, name, fixtures.Open)
 		}
 		for _, name := range fixtures.FieldCases(family) {

@@ -47,6 +47,7 @@ func largePlan(t *testing.T, size int64) (node, plan string) {
 // TestRepairKilled kills the program at any moment of a repair: there is the
 // whole result, or none, and what is left is marked as unfinished.
 func TestRepairKilled(t *testing.T) {
+	fixtures.FullTier(t)
 	node, plan := largePlan(t, 48<<20)
 	before, err := readTree(node)
 	require.NoError(t, err)

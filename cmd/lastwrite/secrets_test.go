@@ -209,6 +209,9 @@ func TestSecrets(t *testing.T) {
 		{"wesql-synthetic", "three-node-leader-crash", plantWeSQL, nil},
 	} {
 		t.Run(tt.family+"/"+tt.name, func(t *testing.T) {
+			if tt.choose != nil { // a second case of its family
+				fixtures.FullTier(t)
+			}
 			c := fixtures.Open(t, tt.family, tt.name)
 			tt.plant(plant{t, c.Dir})
 			s := speaker{t, t.TempDir()}

@@ -280,14 +280,15 @@ func TestArchivePrefixesAndFlippedBits(t *testing.T) {
 				tryAll(t, path, temp)
 				require.NoError(t, os.Remove(path)) // a file that is written again is flushed
 			}
-			for n := 1; n < len(data); n++ {
+			stride := fixtures.ByTier(23, 1)
+			for n := 1; n < len(data); n += stride {
 				try(data[:n])
 			}
 			step := 1
 			if len(data) > 1000 {
 				step = 7
 			}
-			for bit := 0; bit < len(data)*8; bit += step {
+			for bit := 0; bit < len(data)*8; bit += step * stride {
 				flipped := bytes.Clone(data)
 				flipped[bit/8] ^= 1 << (bit % 8)
 				try(flipped)

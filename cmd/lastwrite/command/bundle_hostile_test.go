@@ -22,10 +22,10 @@ import (
 // TestBundleHostileEvidence: whatever is in the evidence, in a bundle whose
 // digests hold, ends in a report or an error, and soon.
 func TestBundleHostileEvidence(t *testing.T) {
-	for _, c := range []struct{ family, name string }{
+	for _, c := range fixtures.Sample([]struct{ family, name string }{
 		{"cowsql", "closed-segment-checksum-middle"}, {"cowsql", "snapshot-data-truncated"}, {"galera", "all-killed-under-load"}, {"manticore", "torn-log-tail"},
 		{"wesql-synthetic", "bit-rot-and-missing-file"}, {"wesql", "split-brain-forced-single"},
-	} {
+	}, 3) {
 		t.Run(c.family+"/"+c.name, func(t *testing.T) {
 			_, file := writeBundle(t, fixtures.Open(t, c.family, c.name), report.RedactNone)
 			b, _, err := bundle.Open(t.Context(), file)

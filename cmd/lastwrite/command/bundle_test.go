@@ -34,7 +34,7 @@ func TestBundleRoundTrip(t *testing.T) {
 	published, err := schema.Compile(text)
 	require.NoError(t, err)
 	for _, family := range bundledFamilies {
-		for _, name := range fixtures.Cases(family) {
+		for _, name := range fixtures.Sample(fixtures.Cases(family), 3) {
 			t.Run(family+"/"+name, func(t *testing.T) {
 				t.Parallel()
 				c := fixtures.Open(t, family, name)

@@ -14,7 +14,7 @@ import (
 func TestSameBytesTwice(t *testing.T) {
 	formats := []string{"text", "json", "markdown", "html"}
 	for _, family := range bundledFamilies {
-		for i, name := range fixtures.Cases(family) {
+		for i, name := range fixtures.Sample(fixtures.Cases(family), 3) {
 			if i%3 != 0 && family != "manticore" { // enough of the large ones
 				continue
 			}

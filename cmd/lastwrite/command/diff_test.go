@@ -77,7 +77,7 @@ func (d *diffAnswer) lines() (out []string) {
 }
 
 func TestDiff(t *testing.T) {
-	for _, tt := range []struct {
+	for _, tt := range fixtures.Sample([]struct {
 		name, a, b string
 		status     int
 		want       string // one line for each section and fact
@@ -184,7 +184,7 @@ func TestDiff(t *testing.T) {
 			election=a`},
 		{"wesql-synthetic/data-node-lost", "logger1", "objectstore", 1, `
 			Consensus logs: same 13=0 a:behind 14-18 5 transaction`},
-	} {
+	}, 10) {
 		t.Run(tt.name+" "+tt.a+" "+tt.b, func(t *testing.T) {
 			family, name, _ := strings.Cut(tt.name, "/")
 			c := fixtures.Open(t, family, name)

@@ -103,7 +103,7 @@ var serverLosesRows = map[string]string{
 // those that SQL over the wire returned.
 func TestExtractGivesTheRowsOfTheServer(t *testing.T) {
 	compared := 0
-	for _, name := range fixtures.Cases("cowsql") {
+	for _, name := range fixtures.Sample(fixtures.Cases("cowsql"), 4) {
 		t.Run(name, func(t *testing.T) {
 			c := fixtures.Open(t, "cowsql", name)
 			for _, n := range c.Nodes {
@@ -139,7 +139,7 @@ func TestExtractGivesTheRowsOfTheServer(t *testing.T) {
 			}
 		})
 	}
-	assert.Greater(t, compared, 80)
+	assert.Greater(t, compared, fixtures.ByTier(4, 80))
 }
 
 func TestExtractManifestTellsTheTruth(t *testing.T) {

@@ -47,7 +47,7 @@ func TestOneScreen(t *testing.T) {
 	}
 	t.Run("cases", func(t *testing.T) {
 		for _, family := range bundledFamilies {
-			for _, name := range fixtures.Cases(family) {
+			for _, name := range fixtures.Sample(fixtures.Cases(family), 6) {
 				t.Run(family+"/"+name, look(family, name, fixtures.Open))
 			}
 			for _, name := range fixtures.FieldCases(family) {
@@ -56,7 +56,7 @@ func TestOneScreen(t *testing.T) {
 		}
 	})
 	slices.Sort(counts)
-	if len(counts) > 0 {
+	if len(counts) > 0 && fixtures.IsFullTier() { // the median of all cases
 		assert.LessOrEqual(t, counts[len(counts)/2], 28, "%d", counts)
 	}
 }
