@@ -58,6 +58,10 @@ var rules = []rule{
 	{dir: "internal/repaired", ours: []string{"repair", "analyze"}},
 	{dir: "internal/verify", ours: []string{"internal", "report", "analyze", "parse"}, forbidden: outside},
 
+	// Text from rows is escaped as in reports.
+	{dir: "internal/replay", ours: []string{"internal", "parse", "report/escape"}, forbidden: outside},
+	{dir: "internal/handback", ours: []string{"internal", "analyze", "parse", "report/escape"}},
+
 	{dir: "internal/schema", ours: []string{"report", "analyze"}, theirs: []string{"github.com/santhosh-tekuri/jsonschema/v6"}},
 
 	{dir: "docs", ours: []string{"docs", "internal/secret", "internal/sieve"}, forbidden: outside},

@@ -173,8 +173,8 @@
 // A record set has a header of 8 bytes: version and checksum type, number of
 // records and size in 24 bits, a checksum of these 4 bytes; or a longer one with
 // both as ULEB128; then a checksum of records and header, of 4, 8 or 16 bytes;
-// then the records, padded to a multiple of 8 (version 2). What is in the
-// records, the events of the binary log, is not read.
+// then the records, padded to a multiple of 8 (version 2). ReadWriteSet
+// locates the records: certification keys, and events of the binary log.
 //
 // # Configuration changes
 //
@@ -202,8 +202,8 @@
 //
 // # Not understood
 //
-//   - Caches that are encrypted, as later versions of Percona XtraDB Cluster can
-//     do: keys in the preamble that are not known become damage.
+//   - The buffers of a cache that Percona XtraDB Cluster has encrypted; see
+//     Preamble.Encrypted.
 //   - Write sets of Galera 2 (versions 0 to 2): they count, but have no header
 //     that is read, and damage says so.
 //   - Caches written by a process with other sizes of pointers or another byte

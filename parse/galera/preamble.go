@@ -27,6 +27,10 @@ type Preamble struct {
 	Unreadable         bool  // the GID does not parse: the provider throws, and the server does not start
 
 	GIDField Field
+
+	// Encrypted is "enc_encrypted: 1" of Percona XtraDB Cluster (percona/pxc-docs
+	// docs/gcache-write-set-cache-encryption.md).
+	Encrypted bool `json:",omitempty"`
 }
 
 // parsePreamble reads a preamble; b has the first preambleSize bytes of a file
@@ -97,6 +101,9 @@ func parsePreamble(file string, b []byte, size int64) (Preamble, []parse.Damage)
 			if !r.exact {
 				add(parse.BadText, f.Offset, f.Length, f.Field, "0 or 1", quote(f.Raw))
 			}
+		case "enc_encrypted:":
+			p.Encrypted, _ = in.flag()
+		case "enc_version:", "enc_mk_id:", "enc_mk_const_id:", "enc_mk_uuid:", "enc_fk_id:", "enc_crc:":
 		default:
 			add(parse.BadText, f.Offset, f.Length, "key", "a key of the ring buffer", quote(key.word))
 		}

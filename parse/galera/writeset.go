@@ -76,6 +76,8 @@ type recordSet struct {
 	stored []byte // that checksum: 0, 4, 8 or 16 bytes of an mmh
 	begin  int64  // offset of the records
 	size   int64  // of the whole set, padding included
+
+	unpadded, count int64 // the size without padding, and the number of records
 }
 
 // maxSetHeader is the most that a header of a record set takes, its checksums
@@ -115,7 +117,7 @@ func parseRecordSet(b []byte, left int64) (s recordSet, kind parse.Kind, problem
 	if check > 0 {
 		hashed = 2 << check
 	}
-	s.begin = int64(at + 4 + hashed)
+	s.begin, s.unpadded, s.count = int64(at+4+hashed), s.size, count
 	if version == 2 {
 		s.size = (s.size + align - 1) / align * align
 	}

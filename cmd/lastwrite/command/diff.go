@@ -12,6 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql"
+	"github.com/lastwrite/lastwrite/analyze/galera"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -58,8 +59,8 @@ directories or archives that hold one node each. One path with several nodes
 will do, if --node names two of them. Of an evidence bundle the histories are
 compared, and not the databases.
 
-Rows may hold secrets; they are shown with --rows only, and of cowsql and dqlite
-only. The exit status is 1 if anything differs.`,
+Rows may hold secrets; they are shown with --rows only, and of cowsql, dqlite
+and Galera only. The exit status is 1 if anything differs.`,
 		Example: `  lastwrite diff n1 n2
   lastwrite diff backup.tar.zst --node n1 --node n3 -o json
   lastwrite diff old=/backup/n1 new=/srv/n1 --rows --limit 5
@@ -141,8 +142,8 @@ func (a *analysis) compare(ctx context.Context, env Env, nodes [2]*analyze.Node,
 		return nil, usage("%s is of the family %s and %s of %s: they have nothing to compare", x.Name, x.System, y.Name, y.System)
 	}
 	_, rebuilds := cowsql.ViewOf(x)
-	if o.Rows && !rebuilds {
-		return nil, usage("--rows: rows are compared of cowsql and dqlite only; these are nodes of %s", x.System)
+	if o.Rows && !rebuilds && x.System != (galera.System{}).Name() {
+		return nil, usage("--rows: rows are compared of cowsql, dqlite and Galera only; these are nodes of %s", x.System)
 	}
 	family := lists.First(systems.All(), func(s analyze.System) bool { return s.Name() == x.System })
 	found, err := family.Compare(ctx, x, y, o.Limit)
@@ -154,7 +155,13 @@ func (a *analysis) compare(ctx context.Context, env Env, nodes [2]*analyze.Node,
 		return nil, &exit{ExitUsage, err}
 	}
 	switch {
-	case !rebuilds || found.Sections[0].History == analyze.Foreign:
+	case found.Sections[0].History == analyze.Foreign, !rebuilds && !o.Rows:
+	case !rebuilds:
+		rows, err := a.changedRows(ctx, nodes, o.Limit)
+		if err != nil {
+			return nil, &exit{ExitIncomplete, err}
+		}
+		found.Sections = append(found.Sections, rows...)
 	case a.bundled() != nil:
 		found.Facts.Add("databases", "", "The databases are not in the bundle. To compare them, give the directories: %s", recovery.Words(a.directories()))
 	default:

@@ -313,7 +313,6 @@ func TestDiffRefuses(t *testing.T) {
 		{"three paths", []string{n1, n1, n1}, 3, "diff compares two nodes"},
 		{"arbitrator", []string{node1, garbd}, 3, "is an arbitrator: it holds no data to compare"},
 		{"families", []string{node1, n1}, 3, "they have nothing to compare"},
-		{"rows", []string{node1, node1, "--rows"}, 3, "rows are compared of cowsql and dqlite only"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			status, stdout, stderr := raftRun(t, []string{c.Dir}, append([]string{"diff"}, tt.args...)...)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/dustin/go-humanize"
@@ -26,29 +27,38 @@ type extractOptions struct {
 	Node    string
 	At      uint64
 	Salvage bool
+
+	NotIn, From, To string // select transactions instead of databases
 }
 
 func newExtract(env Env) *cobra.Command {
 	o := &extractOptions{}
 	cmd := &cobra.Command{
-		Use:   "extract [NAME=]PATH --out DIR",
-		Short: "Write the databases of a cowsql or dqlite node as of a log index",
-		Long: `extract writes the SQLite databases that a cowsql or dqlite node held when the
-entry at an index of its log had been applied: the newest sound snapshot up to
-that index, and every later transaction laid over it. Without --at that is the
-last entry of the log, whether a quorum had committed it or not.
+		Use:   "extract [NAME=]PATH... --out DIR",
+		Short: "Save the transactions that a recovery would lose, or a dqlite database",
+		Long: `With --node A --not-in B, extract writes the transactions that A has and B lacks.
 
-DIR gets one file a database and MANIFEST.json, which names the input files
-with their digests. SQLite checks every file; the exit status is 1 if it finds
-one unsound. Rows are written to those files only, never to the terminal.
+Of Galera it reads write-set caches, binary logs and GRA files. DIR gets
+replay.sql and replay.binlog, either of which applies the transactions on B, and
+summary.txt, which accounts for every seqno. After a split brain the replay
+files hold only what conflicts with nothing on B; the rest is in withheld.sql
+and in conflicts.txt and .html, with both versions of each row. --from and --to
+take a seqno or a time in UTC, and also work without --not-in. The exit status
+is 1 if a committed transaction is missing or withheld.
 
-Where entries are missing extract refuses, and says which indexes can be had.
-With --salvage it writes what is left: files with the ending .unsafe, which mix
-states of different times, and a README.txt that says why (exit status 1).`,
-		Example: `  lastwrite extract n1 --out n1.databases
-  lastwrite extract n1 --at 4711 --out before-the-accident
-  lastwrite extract backup.tar.zst --node n2 --out n2.databases`,
-		Args: exactly(1, "one path"),
+Without these flags, extract writes the SQLite databases of a cowsql or dqlite
+node as of a log index: by default its last entry, committed or not. DIR gets
+one file a database and MANIFEST.json, which names the input files with their
+digests. The exit status is 1 if SQLite finds a file corrupt. Where entries are
+missing extract refuses, and lists the indexes that are available. With
+--salvage it writes what is left, in files that end with .unsafe (status 1).
+
+Rows are written to DIR only, never to the terminal.`,
+		Example: `  lastwrite extract db1 db2 db3 --node db3 --not-in db1 --out lost
+  lastwrite extract db3 --from '2026-03-01 21:14:00' --to 4711 --out since
+  lastwrite extract n1 --out n1.databases
+  lastwrite extract n1 --at 4711 --out before-the-accident`,
+		Args: atLeast(1, "a path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if o.Out == "" {
 				return usage("--out is missing\nusage: %s", cmd.UseLine())
@@ -56,13 +66,19 @@ states of different times, and a README.txt that says why (exit status 1).`,
 			if cmd.Flags().Changed("at") && o.At == 0 {
 				return usage("--at 0: a log begins at index 1")
 			}
+			if o.selectsTransactions() && (o.At > 0 || o.Salvage) {
+				return usage("--at and --salvage rebuild databases; they do not go with --not-in, --from and --to")
+			}
 			return extract(cmd.Context(), env, args, o)
 		},
 	}
 	o.inputOptions.addFlags(cmd.Flags())
 	unlisted(cmd, "lost", "server", "host")
-	cmd.Flags().StringVar(&o.Out, "out", "", "write the databases into this new `DIR`")
-	cmd.Flags().StringVar(&o.Node, "node", "", "the node of this `NAME`, if the path holds several")
+	cmd.Flags().StringVar(&o.Out, "out", "", "write the files into this new `DIR`")
+	cmd.Flags().StringVar(&o.Node, "node", "", "the node of this `NAME`, if the paths hold several")
+	cmd.Flags().StringVar(&o.NotIn, "not-in", "", "only the transactions that the node of this `NAME` lacks")
+	cmd.Flags().StringVar(&o.From, "from", "", "Galera: start at this `SEQNO` or time")
+	cmd.Flags().StringVar(&o.To, "to", "", "Galera: end with this `SEQNO` or time")
 	cmd.Flags().Uint64Var(&o.At, "at", 0, "as of this log `INDEX` (default: the last one)")
 	cmd.Flags().BoolVar(&o.Salvage, "salvage", false, "go on where something is missing, and mark the result unsafe")
 	return cmd
@@ -79,6 +95,12 @@ func extract(ctx context.Context, env Env, args []string, o *extractOptions) err
 	defer a.close()
 	if err := a.wantFiles("extract"); err != nil {
 		return err
+	}
+	if o.selectsTransactions() {
+		return a.extractTransactions(ctx, env, o)
+	}
+	if nodes := a.nodes(); len(nodes) > 0 && !slices.ContainsFunc(nodes, isRaftNode) {
+		return &exit{ExitIncomplete, errors.New("no cowsql or dqlite node was recognised here\nto extract transactions, select them: --node A --not-in B")}
 	}
 	n, err := a.raftNode(o.Node)
 	if err != nil {

@@ -19,6 +19,11 @@ type raftNode struct {
 	input *input
 }
 
+func isRaftNode(n *analyze.Node) bool {
+	_, ok := cowsql.ViewOf(n)
+	return ok
+}
+
 // raftNode returns the cowsql or dqlite node of that name, or the only one if
 // name is "".
 func (a *analysis) raftNode(name string) (*raftNode, error) {

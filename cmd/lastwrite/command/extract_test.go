@@ -203,7 +203,7 @@ func TestExtractRefuses(t *testing.T) {
 		{"empty node", []string{spare.Node(t, "n5").Path}, 4, "n5 holds neither a log entry nor a snapshot"},
 		{"no node", []string{t.TempDir()}, 4, "no cowsql or dqlite node was recognised here"},
 		{"missing path", []string{filepath.Join(gap.Dir, "n7")}, 3, "there is no such file or directory"},
-		{"two paths", []string{gap.Dir, spare.Dir}, 3, "one path wanted, 2 given"},
+		{"two paths", []string{gap.Dir, spare.Dir}, 3, "choose one with --node"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

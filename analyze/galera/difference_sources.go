@@ -1,0 +1,96 @@
+package galera
+
+import (
+	"io/fs"
+	"path"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/parse/binlog"
+	"github.com/lastwrite/lastwrite/parse/galera"
+)
+
+// Sources are the files of a node that hold transactions, and its position.
+// Paths are relative to FS.
+type Sources struct {
+	Name    string
+	FS      fs.FS
+	Data    string      // the data directory
+	History galera.UUID // zero if it has none
+
+	// The node has committed up to Lower at least, and up to Upper at most.
+	Lower, Upper int64
+	HasPosition  bool     // without one Lower is 0; an unknown Upper is the end of the cache
+	Holes        []uint64 // seqnos below its position that a start of the node loses
+	Defect       string   // why its data cannot be continued from, "" if it can
+
+	Cache     string        // galera.cache, "" if it is missing
+	Index     *galera.Index // empty if the cache is of another history
+	Pages     []string      // gcache.page.*
+	Binlogs   []string      // the oldest first
+	Failed    map[int64]string
+	Processes map[galera.UUID]string // wsrep_node_name of the members that it saw in this history
+}
+
+// SourcesOf returns the sources of a database node of this family.
+func SourcesOf(n *analyze.Node) (*Sources, bool) {
+	m, ok := n.Model.(*model)
+	if !ok || m.Arbitrator {
+		return nil, false
+	}
+	s := &Sources{
+		Name: n.Name, FS: m.FS, Data: m.Data, History: m.UUID, HasPosition: m.Span.Known, Index: &galera.Index{},
+		Binlogs: m.binlogFiles(), Failed: map[int64]string{}, Processes: map[galera.UUID]string{},
+	}
+	if m.Cache != nil {
+		if s.Cache = m.Cache.File; s.History.IsZero() {
+			s.History = m.Cache.UUID
+		}
+		if m.Cache.UUID == s.History {
+			s.Index, s.Upper = m.Cache.Index, int64(m.Cache.received())
+		}
+	}
+	if m.Span.Known {
+		s.Lower = int64(min(m.Span.Lower, maxSeqno))
+	}
+	if s.Upper = max(s.Upper, s.Lower); m.Span.Known && m.Span.Bounded {
+		s.Upper = int64(min(m.Span.Upper, maxSeqno))
+	}
+	if m.Engine != nil {
+		s.Holes = m.Engine.Holes
+	}
+	if !m.Condition.usable() {
+		s.Defect = m.Why
+	}
+	for _, name := range m.in(path.Dir(m.Layout.Cache)) {
+		if galera.ParseName(name).Kind == galera.KindPage {
+			s.Pages = append(s.Pages, path.Join(path.Dir(m.Layout.Cache), name))
+		}
+	}
+	for _, f := range m.Failed {
+		s.Failed[int64(f.Seqno)] = f.File
+	}
+	for _, view := range m.Sightings {
+		for _, p := range view.Members {
+			if view.UUID == s.History && p.Name != "" {
+				s.Processes[p.UUID] = p.Name
+			}
+		}
+	}
+	return s, true
+}
+
+// binlogFiles returns the binary logs that the index lists and that are there.
+func (m *model) binlogFiles() (out []string) {
+	index := m.binlogIndex()
+	text, err := fs.ReadFile(m.FS, index)
+	if index == "" || err != nil { // the analysis reports an index that cannot be read
+		return nil
+	}
+	for _, e := range binlog.ParseIndex(index, text).Entries {
+		if name := path.Join(m.Layout.Binlog, e.Base()); m.Has(name) && !slices.Contains(out, name) {
+			out = append(out, name)
+		}
+	}
+	return out
+}

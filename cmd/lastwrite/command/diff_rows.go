@@ -1,0 +1,37 @@
+package command
+
+import (
+	"context"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/handback"
+)
+
+// changedRows returns a section for each of two Galera nodes that changed rows which the other did not.
+func (a *analysis) changedRows(ctx context.Context, nodes [2]*analyze.Node, limit int) (out []analyze.Section, err error) {
+	for i, n := range nodes {
+		request, ok := a.galeraRequest(n, nodes[1-i])
+		if !ok {
+			continue
+		}
+		x, err := handback.Open(ctx, request)
+		if err != nil {
+			return nil, err
+		}
+		p, err := x.Preview(ctx, limit)
+		x.Close()
+		if err != nil {
+			return nil, err
+		}
+		if len(p.Lines) == 0 {
+			continue
+		}
+		s := analyze.Section{Title: "Changes only on " + n.Name, Noun: "row", Different: p.Changes, Reason: prose.If(p.HasGaps, "at least ") + prose.Count(p.Changes, "change")}
+		for _, line := range p.Lines {
+			s.Facts.Add("row", line, "%s", line)
+		}
+		out = append(out, s)
+	}
+	return out, nil
+}

@@ -1,0 +1,209 @@
+package command
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/handback"
+	"github.com/lastwrite/lastwrite/internal/rebuild"
+	"github.com/lastwrite/lastwrite/repair"
+	"github.com/lastwrite/lastwrite/report"
+	"github.com/lastwrite/lastwrite/report/json"
+)
+
+const summaryFile = "summary.txt"
+
+// shownLines is how many tables, and how many gaps, the terminal gets. summaryFile has all.
+const shownLines = 8
+
+func (o *extractOptions) selectsTransactions() bool { return o.NotIn+o.From+o.To != "" }
+
+// A transactionsManifest is the content of MANIFEST.json for extracted transactions.
+type transactionsManifest struct {
+	Schema string      `json:"schema"`
+	Tool   report.Tool `json:"tool"`
+	*handback.Summary
+}
+
+// extractTransactions writes what one node has and another lacks.
+func (a *analysis) extractTransactions(ctx context.Context, env Env, o *extractOptions) error {
+	node, notIn, err := a.extractSides(o)
+	if err != nil {
+		return err
+	}
+	request, ok := a.galeraRequest(node, notIn)
+	if !ok {
+		return usage("%s is no Galera database node", node.Name)
+	}
+	if request.From, err = parseBound("--from", o.From); err != nil {
+		return err
+	}
+	if request.To, err = parseBound("--to", o.To); err != nil {
+		return err
+	}
+	meter := newProgress(env, "extracting", &o.inputOptions)
+	defer meter.Done()
+	request.Progress = meter
+	x, err := handback.Open(ctx, request)
+	if err != nil {
+		return &exit{ExitIncomplete, err}
+	}
+	defer x.Close()
+	var s *handback.Summary
+	err = a.writeExtracted(ctx, o.Out, func(dir string) (err error) {
+		if s, err = x.Write(ctx, dir); err != nil {
+			return err
+		}
+		var manifest, summary bytes.Buffer
+		_ = json.Render(&manifest, &transactionsManifest{"lastwrite.transactions/1", reportTool(), report.Complete(s)}) // strings and numbers always encode
+		printTransactions(printer{&summary}, s, ".", 0)
+		return errors.Join(writeNew(filepath.Join(dir, rebuild.ManifestFile), manifest.Bytes()), writeNew(filepath.Join(dir, summaryFile), summary.Bytes()))
+	})
+	if err != nil {
+		return err
+	}
+	meter.Done()
+	printTransactions(printer{env.Stdout}, s, filepath.Clean(o.Out), shownLines)
+	return a.extracted(env, o, s.Complete())
+}
+
+// writeExtracted creates the directory out, unless an input has changed in the meantime.
+func (a *analysis) writeExtracted(ctx context.Context, out string, fill func(dir string) error) error {
+	err := repair.NewDir(out, func(dir string) error {
+		err := fill(dir)
+		for _, in := range a.inputs {
+			if err == nil {
+				err = in.unchanged(ctx)
+			}
+		}
+		return err
+	})
+	if known := (*exit)(nil); err == nil || errors.As(err, &known) {
+		return err
+	}
+	return fmt.Errorf("%s was not written: %w", out, err)
+}
+
+// extracted returns the exit status of extract.
+func (a *analysis) extracted(env Env, o *extractOptions, complete bool) error {
+	switch {
+	case a.incomplete:
+		a.complain(env.Stderr, o.Quiet)
+		return &exit{ExitIncomplete, nil}
+	case !complete:
+		return &exit{ExitFindings, nil}
+	}
+	return nil
+}
+
+// extractSides returns the nodes of --node and --not-in. The first may be left out if only one node can be meant.
+func (a *analysis) extractSides(o *extractOptions) (node, notIn *analyze.Node, err error) {
+	all := a.nodes()
+	if len(all) == 0 {
+		return nil, nil, a.nothing()
+	}
+	names := strings.Join(lists.Map(all, nodeName), ", ")
+	if notIn = a.node(o.NotIn); o.NotIn != "" && notIn == nil {
+		return nil, nil, usage("--not-in %s: the nodes here are %s", o.NotIn, names)
+	}
+	candidates := lists.Where(all, func(n *analyze.Node) bool { return n.Name == o.Node || o.Node == "" && n.Name != o.NotIn })
+	switch {
+	case o.Node == "" && len(candidates) != 1:
+		return nil, nil, usage("--node is missing: the nodes here are %s", names)
+	case len(candidates) == 0:
+		return nil, nil, usage("--node %s: the nodes here are %s", o.Node, names)
+	case o.Node != "" && o.Node == o.NotIn:
+		return nil, nil, usage("--node and --not-in name the same node")
+	case notIn != nil && notIn.System != candidates[0].System:
+		return nil, nil, usage("%s and %s are of different database families", candidates[0].Name, notIn.Name)
+	}
+	return candidates[0], notIn, nil
+}
+
+// galeraRequest selects what node has and notIn, which may be nil, lacks. ok is false unless they are Galera databases.
+func (a *analysis) galeraRequest(node, notIn *analyze.Node) (r handback.Request, ok bool) {
+	for _, n := range a.nodes() {
+		sources, ok := galera.SourcesOf(n)
+		if !ok {
+			continue
+		}
+		if r.All = append(r.All, sources); n.Name == node.Name {
+			r.Node = sources
+		} else if notIn != nil && n.Name == notIn.Name {
+			r.NotIn = sources
+		}
+	}
+	return r, r.Node != nil && (notIn == nil || r.NotIn != nil)
+}
+
+// parseBound reads a seqno, or a time that is in UTC unless it has an offset.
+func parseBound(flag, text string) (handback.Bound, error) {
+	if text == "" {
+		return handback.Bound{}, nil
+	}
+	if seqno, err := strconv.ParseInt(text, 10, 63); err == nil && seqno > 0 {
+		return handback.Bound{Seqno: seqno}, nil
+	}
+	for _, layout := range []string{time.RFC3339, "2006-01-02T15:04:05", time.DateTime, time.DateTime + " UTC", time.DateTime + "Z07:00"} {
+		if t, err := time.Parse(layout, text); err == nil {
+			return handback.Bound{Time: t}, nil
+		}
+	}
+	return handback.Bound{}, usage("%s %s: neither a seqno nor a time such as '2026-03-01 21:14:00' (UTC)", flag, text)
+}
+
+// printTransactions prints the summary of the files in dir, with at most limit tables and gaps, all if it is 0.
+func printTransactions(p printer, s *handback.Summary, dir string, limit int) {
+	shown := *s
+	if limit > 0 {
+		shown.Tables, shown.Gaps = s.Tables[:min(limit, len(s.Tables))], s.Gaps[:min(limit, len(s.Gaps))]
+	}
+	head, details := shown.Paragraphs()
+	p.para(0, "%s", head[0])
+	for _, text := range head[1:] {
+		p.para(2, "%s", text)
+	}
+	if len(s.Tables) > 0 {
+		p.line("")
+		p.line("  %12s %9s %9s %9s  %s", "transactions", "inserted", "updated", "deleted", "table")
+	}
+	for _, t := range shown.Tables {
+		p.line("  %12d %9d %9d %9d  %s", t.Transactions, t.Inserted, t.Updated, t.Deleted, t.Name)
+		if limit == 0 && len(t.AsRowEvents) > 0 {
+			p.para(6, "In BINLOG statements: %s.", strings.Join(t.AsRowEvents, "; "))
+		}
+	}
+	if len(shown.Tables)+len(shown.Gaps) < len(s.Tables)+len(s.Gaps) {
+		p.para(2, "%s lists all %s%s.", summaryFile, prose.Count(len(s.Tables), "table"), prose.If(len(s.Gaps) > 0, " and %s", prose.Count(len(s.Gaps), "gap")))
+	}
+	p.line("")
+	for _, text := range details {
+		p.para(0, "%s", text)
+	}
+	file := func(name string) string { return recovery.Words([]string{filepath.Join(dir, name)}) }
+	switch {
+	case s.HasConflicts():
+		p.para(0, "Review them in %s or .html; their SQL is in %s.sql.", file(handback.ConflictFiles+".txt"), handback.WithheldFiles)
+	case len(s.Withheld) > 0:
+		p.para(0, "Review them in %s.", file(handback.WithheldFiles+".sql"))
+	}
+	if s.Replayable == 0 {
+		p.line("There is nothing to replay.")
+		return
+	}
+	p.para(0, "To replay %s%s, run one of these commands once, before applications write:", prose.Count(s.Replayable, "transaction"), prose.If(s.NotIn != "", " on %s", s.NotIn))
+	client, decoder := prose.Either(s.MySQL, "mysql", "mariadb"), prose.Either(s.MySQL, "mysqlbinlog --skip-gtids", "mariadb-binlog")
+	p.line("%s < %s", client, file(handback.ReplayFiles+".sql"))
+	p.line("%s %s | %s --binary-mode", decoder, file(handback.ReplayFiles+".binlog"), client)
+}

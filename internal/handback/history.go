@@ -1,0 +1,270 @@
+package handback
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+
+	node "github.com/lastwrite/lastwrite/analyze/galera"
+	"github.com/lastwrite/lastwrite/parse/galera"
+)
+
+// A recordKind says what became of a seqno.
+type recordKind uint8
+
+const (
+	applied    recordKind = iota // a transaction or a schema change
+	viewChange                   // no data
+	discarded                    // failed certification, or rolled back
+	fragment                     // of a streamed transaction, which counts at its commit
+	notLogged                    // absent from a complete binary log: one of the three above
+	gap                          // no file holds it
+)
+
+// A record is one seqno, or a range of them without a transaction.
+type record struct {
+	kind        recordKind
+	first, last int64
+	transaction *transaction // of applied
+	reason      string       // of a gap
+}
+
+// A cache is a galera.cache or a page file.
+type cache struct {
+	file   *file
+	layout galera.Layout
+	index  *galera.Index
+	last   int64                // the highest seqno for which it is known to be of the history
+	known  map[galera.UUID]bool // of a page file: the processes whose write sets are of the history
+}
+
+// A history is the sequence of transactions of one node, from all files that hold a part of it.
+type history struct {
+	node     *node.Sources
+	peers    []*node.Sources // of the same cluster UUID, node included
+	files    *files
+	decoder  *decoder
+	caches   []*cache // those of the node first
+	logged   []logged // from its binary logs, once they were needed
+	logsRead bool
+	failed   map[int64]*node.Sources
+	notes    []string // about files that could not be used
+	progress func(bytes int64)
+}
+
+func newHistory(n *node.Sources, all []*node.Sources, open *files, d *decoder) (*history, error) {
+	h := &history{node: n, peers: []*node.Sources{n}, files: open, decoder: d, failed: map[int64]*node.Sources{}, progress: func(int64) {}}
+	for _, p := range all {
+		if p != n && p.History == n.History {
+			h.peers = append(h.peers, p)
+		}
+	}
+	forked := false
+	for i, p := range h.peers {
+		for _, q := range h.peers[:i] {
+			_, differs := p.Index.FirstDifference(q.Index)
+			forked = forked || differs
+		}
+	}
+	for _, p := range slices.Backward(h.peers) {
+		for seqno := range p.Failed {
+			h.failed[seqno] = p
+		}
+	}
+	for _, p := range h.peers {
+		last := int64(math.MaxInt64)
+		if forked && p != n {
+			last, _ = lastShared(n.Index, p.Index)
+		}
+		if err := h.addCaches(p, last); err != nil {
+			return nil, err
+		}
+	}
+	return h, nil
+}
+
+// lastShared returns the highest seqno before their first difference that two caches
+// hold with equal content, 0 if there is none, and that difference, 0 if there is none.
+func lastShared(x, y *galera.Index) (shared, difference int64) {
+	end := x.Len()
+	if seqno, ok := x.FirstDifference(y); ok {
+		difference, end = seqno, x.Search(seqno)
+	}
+	usable := func(e galera.Entry) bool { return !e.Damaged() && !e.Skipped() }
+	for i := end - 1; i >= 0; i-- {
+		if other, ok := y.Find(x.At(i).Seqno); ok && usable(other) && usable(x.At(i)) {
+			return other.Seqno, difference
+		}
+	}
+	return 0, difference
+}
+
+func (h *history) addCaches(n *node.Sources, last int64) error {
+	if n.Cache == "" {
+		if n == h.node {
+			h.notes = append(h.notes, n.Name+" has no galera.cache.")
+		}
+		return nil
+	}
+	f, err := h.files.open(n, n.Cache)
+	if err != nil {
+		return err
+	}
+	layout, encrypted, err := galera.ReadLayout(f.r, f.size, n.Index)
+	switch {
+	case err != nil:
+		return err
+	case encrypted:
+		h.notes = append(h.notes, f.label+" is encrypted (gcache.encryption) and cannot be read. Binary logs can take its place.")
+		return nil
+	case n.Index.Len() == 0:
+		return nil
+	}
+	h.caches = append(h.caches, &cache{file: f, layout: layout, index: n.Index, last: last})
+	if len(n.Pages) == 0 {
+		return nil
+	}
+	// A page file can be left over from an earlier history, whose processes had other UUIDs.
+	known := map[galera.UUID]bool{}
+	for e := range n.Index.Range(0, math.MaxInt64) {
+		if source, ok := n.Index.Source(e); ok {
+			known[source] = true
+		}
+	}
+	for process := range n.Processes {
+		known[process] = true
+	}
+	for _, name := range n.Pages {
+		page := &cache{layout: layout, last: last, known: known}
+		if page.file, err = h.files.open(n, name); err != nil {
+			return err
+		}
+		if page.index, err = galera.ReadPage(page.file.r, name, page.file.size, layout); err != nil {
+			return err
+		}
+		h.caches = append(h.caches, page)
+	}
+	return nil
+}
+
+// holds reports whether e is a part of the history.
+func (c *cache) holds(e galera.Entry) bool {
+	source, _ := c.index.Source(e)
+	return e.Seqno <= c.last && !e.Damaged() && (c.known == nil || c.known[source])
+}
+
+// find returns the first intact copy of a seqno, nil if there is none.
+func (h *history) find(seqno int64) (*cache, galera.Entry) {
+	for _, c := range h.caches {
+		if e, ok := c.index.Find(seqno); ok && c.holds(e) {
+			return c, e
+		}
+	}
+	return nil, galera.Entry{}
+}
+
+// nextCached returns the first seqno from seqno on that a cache has an entry for.
+func (h *history) nextCached(seqno int64) int64 {
+	next := int64(math.MaxInt64)
+	for _, c := range h.caches {
+		if i := c.index.Search(seqno); i < c.index.Len() && c.index.At(i).Seqno <= c.last {
+			next = min(next, c.index.At(i).Seqno)
+		}
+	}
+	return next
+}
+
+// received returns the highest seqno that the node has committed or received.
+func (h *history) received() int64 {
+	if n := h.node.Index.Len(); n > 0 {
+		return max(h.node.Upper, h.node.Index.At(n-1).Seqno)
+	}
+	return h.node.Upper
+}
+
+// bytes returns about how much a walk reads.
+func (h *history) bytes(first, last int64) int64 { return h.node.Index.Bytes(first, last) }
+
+// walk visits all seqnos from first to last, in order. Transactions are inspected.
+func (h *history) walk(ctx context.Context, first, last int64, visit func(*record) error) error {
+	streams := &streams{history: h, open: map[streamID]*stream{}, next: first}
+	for seqno := first; seqno <= last; {
+		if ctx.Err() != nil {
+			return context.Cause(ctx)
+		}
+		r, err := h.read(ctx, streams, seqno, first, last)
+		if err == nil && r.transaction != nil {
+			err = h.decoder.inspect(r.transaction)
+		}
+		if isDamage(err) {
+			r, err = record{kind: gap, first: seqno, last: seqno, reason: "damaged: " + err.Error()}, nil
+		}
+		if err == nil {
+			err = visit(&r)
+		}
+		if err != nil || r.last == math.MaxInt64 {
+			return err
+		}
+		seqno = r.last + 1
+	}
+	return nil
+}
+
+// read returns the record that starts at seqno, in a walk from first to last.
+func (h *history) read(ctx context.Context, streams *streams, seqno, first, last int64) (record, error) {
+	r := record{kind: gap, first: seqno, last: seqno, reason: "in no file"}
+	c, e := h.find(seqno)
+	if c != nil {
+		h.progress(int64(e.Size))
+		if err := streams.take(&r, c, e); err != nil || r.kind != gap {
+			return r, err
+		}
+	} else if h.nextCached(seqno) == seqno {
+		r.reason = "damaged in the cache"
+	} else {
+		r.last = min(last, h.nextCached(seqno)-1)
+	}
+	if err := h.fromBinlogs(ctx, &r, first); err != nil || r.kind != gap {
+		return r, err
+	}
+	for _, failed := range slices.Sorted(maps.Keys(h.failed)) {
+		if failed == seqno {
+			return h.fromFailed(seqno)
+		}
+		if failed > seqno {
+			r.last = min(r.last, failed-1)
+		}
+	}
+	return r, nil
+}
+
+// fromFailed reads a GRA file. That of version 2 starts like a binary log.
+func (h *history) fromFailed(seqno int64) (record, error) {
+	n := h.failed[seqno]
+	f, err := h.files.open(n, n.Failed[seqno])
+	if err != nil {
+		return record{}, err
+	}
+	p := part{file: f, Extent: galera.Extent{Length: f.size}}
+	magic, err := f.bytes(0, 4)
+	if string(magic) == "\xfebin" {
+		p.Offset, p.Length = 4, f.size-4
+	}
+	return record{kind: applied, first: seqno, last: seqno, transaction: &transaction{seqno: seqno, parts: []part{p}, failedOn: n.Name}}, err
+}
+
+// origin returns the node that the client of a transaction was connected to.
+func (h *history) origin(t *transaction) string {
+	ws := t.parts[0].writeSet
+	if ws == nil {
+		return fmt.Sprintf("server_id %d", t.serverID)
+	}
+	for _, p := range h.peers {
+		if name, ok := p.Processes[ws.Source]; ok {
+			return name
+		}
+	}
+	return ws.Source.String()
+}

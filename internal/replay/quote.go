@@ -1,0 +1,76 @@
+package replay
+
+import (
+	"encoding/hex"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/lastwrite/lastwrite/report/escape"
+)
+
+// A charset is what a collation allows between quotes in a UTF-8 script.
+type charset uint8
+
+const (
+	opaque    charset = iota // nothing: UCS-2, UTF-16, UTF-32, swe7, and all that are not listed
+	asciiOnly                // printable ASCII, which has the same bytes
+	unicode                  // any UTF-8
+)
+
+const binaryCollation = 63
+
+// charsetOf classifies a collation by its ID in information_schema.COLLATIONS of
+// MariaDB. An ID that is missing here costs readability only.
+func charsetOf(collation uint16) charset {
+	within := func(first, last uint16) bool { return collation >= first && collation <= last }
+	switch collation {
+	case 33, 83, 45, 46, 1057, 1107, 1069, 1070: // utf8mb3, utf8mb4
+		return unicode
+	case 5, 8, 15, 31, 47, 48, 49, 94, 11, 65, binaryCollation: // latin1, ascii
+		return asciiOnly
+	}
+	if within(192, 215) || within(224, 247) || within(2048, 2559) {
+		return unicode
+	}
+	return opaque
+}
+
+// isPlain reports whether b means the same between quotes for every client and in
+// every sql_mode, and is visible in an editor: no backslash, no control character.
+func isPlain(b []byte, c charset) bool {
+	for i := 0; i < len(b); {
+		if b[i] < utf8.RuneSelf {
+			if b[i] < ' ' || b[i] == '\\' || b[i] == 0x7f {
+				return false
+			}
+			i++
+			continue
+		}
+		r, n := utf8.DecodeRune(b[i:])
+		if c != unicode || n == 1 || !escape.Visible(r) {
+			return false
+		}
+		i += n
+	}
+	return c != opaque
+}
+
+// appendString appends the literal of a string: quoted if it is plain, else in
+// hexadecimal, which the server stores without any conversion.
+func appendString(out, b []byte, c charset) []byte {
+	if !isPlain(b, c) {
+		return append(hex.AppendEncode(append(out, "X'"...), b), '\'')
+	}
+	out = append(out, '\'')
+	for _, x := range b {
+		if out = append(out, x); x == '\'' {
+			out = append(out, x)
+		}
+	}
+	return append(out, '\'')
+}
+
+// identifier quotes a name. ok is false if a client could misread it.
+func identifier(name string) (quoted string, ok bool) {
+	return "`" + strings.ReplaceAll(name, "`", "``") + "`", name != "" && isPlain([]byte(name), unicode)
+}

@@ -1,0 +1,151 @@
+package rowlog
+
+import (
+	"bytes"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/parse/binlog"
+)
+
+// A Statement is a query event: a schema change, or a statement that controls a transaction.
+type Statement struct {
+	Database  string // the default database, "" if the statement must not select one
+	Text      []byte // in the character set of the client
+	ErrorCode uint16 // with which it ended at its origin
+
+	time   uint32
+	status []byte
+}
+
+// ParseStatement reads a query event.
+func ParseStatement(e *Event) (Statement, error) {
+	const suppressUse = 0x8 // LOG_EVENT_SUPPRESS_USE_F
+	c := cursor{b: e.Body}
+	c.take(8)
+	database := int(c.u8())
+	s := Statement{ErrorCode: c.u16(), time: e.Time}
+	s.status = c.take(int(c.u16()))
+	if name := c.take(database); e.Flags&suppressUse == 0 {
+		s.Database = string(name)
+	}
+	c.take(1)
+	if s.Text = c.b; c.short {
+		return s, malformed("query event")
+	}
+	return s, nil
+}
+
+// NewStatement returns a query event without a database and session settings.
+func NewStatement(text string, time, serverID uint32) Event {
+	return Event{Time: time, Type: binlog.QueryType, ServerID: serverID, Body: append(make([]byte, 14, 14+len(text)), text...)}
+}
+
+// IsBoundary reports whether s only starts or commits a transaction.
+func (s *Statement) IsBoundary() bool {
+	return string(s.Text) == string(binlog.Begin) || string(s.Text) == string(binlog.Commit)
+}
+
+// IsSavepoint reports whether s sets a savepoint or rolls back to one.
+func (s *Statement) IsSavepoint() bool {
+	return bytes.HasPrefix(s.Text, []byte("SAVEPOINT ")) || bytes.HasPrefix(s.Text, []byte("ROLLBACK TO "))
+}
+
+// A Setting is a session variable with its value as a number.
+type Setting struct{ Name, Value string }
+
+// A Session is the state in which a statement ran.
+type Session struct {
+	Settings        []Setting
+	TimeZone        string // "" if the statement did not use it
+	ClientCollation uint16 // 0 if it is not recorded
+	// Collations are the IDs of the collations in character_set_collations (MariaDB 11.2).
+	Collations []uint16
+	// ImplicitTimestamps means that MariaDB did not record explicit_defaults_for_timestamp=1.
+	// It has recorded the variable only since it became a session variable.
+	ImplicitTimestamps bool
+}
+
+// Session decodes the status variables of s (sql/log_event.cc Query_log_event). One
+// that is not known is an error, because it may change what the statement does.
+func (s *Statement) Session(mariaDB bool) (Session, error) {
+	var out Session
+	set := func(name string, value uint64) {
+		out.Settings = append(out.Settings, Setting{name, strconv.FormatUint(value, 10)})
+	}
+	var microseconds uint64
+	c := cursor{b: s.status}
+	for len(c.b) > 0 {
+		switch code := c.u8(); code {
+		case 0:
+			out.options(c.uint(4), mariaDB, set)
+		case 1:
+			set("sql_mode", c.uint(8))
+		case 3:
+			set("auto_increment_increment", c.uint(2))
+			set("auto_increment_offset", c.uint(2))
+		case 4:
+			out.ClientCollation = c.u16()
+			set("collation_connection", c.uint(2))
+			set("collation_server", c.uint(2))
+		case 5:
+			out.TimeZone = string(c.text())
+		case 6: // catalog
+			c.text()
+		case 7:
+			set("lc_time_names", c.uint(2))
+		case 8:
+			set("collation_database", c.uint(2))
+		case 9, 17, 129: // tables of a multi-table update; XID of a schema change
+			c.take(8)
+		case 11: // invoker
+			c.text()
+			c.text()
+		case 12: // MySQL: the databases that it changed, 254 for too many
+			for n := c.u8(); n > 0 && n != 254; n-- {
+				c.take(bytes.IndexByte(c.b, 0) + 1)
+			}
+		case 13, 128:
+			microseconds = c.uint(3)
+		case 16:
+			set("explicit_defaults_for_timestamp", c.uint(1))
+		case 18:
+			set("default_collation_for_utf8mb4", c.uint(2))
+		case 19:
+			set("sql_require_primary_key", c.uint(1))
+		case 20:
+			set("default_table_encryption", c.uint(1))
+		case 131:
+			for n := c.u8(); n > 0; n-- {
+				c.take(2)
+				out.Collations = append(out.Collations, c.u16())
+			}
+		default:
+			return out, fmt.Errorf("its status variable %d is unknown", code)
+		}
+	}
+	if c.short || microseconds > 999999 {
+		return out, malformed("status variables")
+	}
+	out.Settings = append(out.Settings, Setting{"timestamp", strings.TrimSuffix(fmt.Sprintf("%d.%06d", s.time, microseconds), ".000000")})
+	return out, nil
+}
+
+// options decodes the option bits (sql/log_event_client.cc print_query_header).
+func (s *Session) options(bits uint64, mariaDB bool, set func(string, uint64)) {
+	set("foreign_key_checks", ^bits>>26&1)
+	if !mariaDB {
+		return
+	}
+	s.ImplicitTimestamps = bits>>24&1 == 0
+	for _, o := range []struct {
+		bit   int
+		name  string
+		value uint64
+	}{{15, "check_constraint_checks", 0}, {24, "explicit_defaults_for_timestamp", 1}, {28, "sql_if_exists", 1}, {30, "system_versioning_insert_history", 1}} {
+		if bits>>o.bit&1 != 0 {
+			set(o.name, o.value)
+		}
+	}
+}

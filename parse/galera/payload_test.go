@@ -1,0 +1,45 @@
+package galera_test
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/parse/galera"
+)
+
+// FuzzPage: the parts of a write set are inside of its buffer. The seed is a real
+// buffer of a ring, which differs from that of a page in one byte.
+func FuzzPage(f *testing.F) {
+	ring, err := os.ReadFile(filepath.Join(fixtures.Open(f, "galera", "tassta-a-lion-disappears").Dir, "node2", "galera.cache"))
+	require.NoError(f, err)
+	c, err := galera.ReadCache(bytes.NewReader(ring), "galera.cache", int64(len(ring)))
+	require.NoError(f, err)
+	e := c.Index.At(c.Index.Len() - 9)
+	seed := ring[e.Offset():][:e.Size]
+	seed[22] = 2
+	f.Add(seed)
+	f.Fuzz(func(t *testing.T, page []byte) {
+		index, err := galera.ReadPage(bytes.NewReader(page), "gcache.page.000000", int64(len(page)), galera.Galera4)
+		require.NoError(t, err)
+		writes := 0
+		for e := range index.Range(0, 1<<62) {
+			ws, err := galera.ReadWriteSet(bytes.NewReader(page), galera.Galera4, e)
+			if err != nil {
+				continue
+			}
+			require.LessOrEqual(t, ws.Data.Offset+ws.Data.Length, e.Offset()+int64(e.Size))
+			keys, _ := ws.AppendKeys(nil, page[ws.Keys.Offset:][:ws.Keys.Length])
+			for _, k := range keys {
+				if k.Write {
+					writes++
+				}
+			}
+		}
+		require.True(t, writes > 0 || !bytes.Equal(page, seed))
+	})
+}
