@@ -330,6 +330,7 @@ type Loss struct {
 
 	Uncounted   uint64 `json:"uncounted,omitempty" report:"-"`   // of Entries: those without data, and those that another loss of the plan has too
 	Uncommitted bool   `json:"uncommitted,omitempty" report:"-"` // nobody was told that they were stored
+	Unapplied   bool   `json:"-"`                                // the node only received them, so they were never part of its data
 }
 
 // A Promise is checked by analysing a repaired directory: it reaches Term and

@@ -67,6 +67,12 @@ func checkLostHistory(g *comparison, m *model) check.Problems {
 				"The server treats a directory without this file as a new one: a bootstrap succeeds at once and makes a new group UUID, even "+
 				"with the right --wsrep-start-position. Write the file again in a copy.", m.reach(), m.UUID).
 			With(check.NeedsStateFile)}
+	case m.stoppedUnnamed():
+		return check.Problems{check.New("LWG009", m.name(), append(m.stateEvidence(), m.positionEvidence()...),
+			"%s. Its data may differ from that of the other nodes, and no seqno shows which is newer. "+
+				"A plan that continues from it gives the cluster the new UUID %s.", prose.Sentence(m.Why), m.UUID).
+			With(check.NeedsStateFile).
+			LossUnknown("the nodes ran under the zero UUID, so their data may differ")}
 	case m.unnamed():
 		return check.Problems{check.New("LWG009", m.name(), append(m.stateEvidence(), m.positionEvidence()...),
 			"%s. Since then the history has no name, and the nodes may differ in what they wrote before. "+
@@ -136,6 +142,7 @@ func (m *model) contradictionProblem() check.Problem {
 var sources = map[string]string{
 	string(innodb.FromPages): "its pages", string(innodb.FromDoublewrite): "the doublewrite area", string(innodb.FromRedo): "the redo log",
 	string(innodb.FromUndo): "a prepared transaction", "grastate": "grastate.dat", "transfer": "a state transfer", "log": "the server's log",
+	"cache": "a commit that the write-set cache proves",
 }
 
 // origin says where a position comes from: a backup's is in a file that has a name.

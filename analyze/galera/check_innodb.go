@@ -50,7 +50,7 @@ func checkInnoDBRefusal(_ *comparison, m *model) (found check.Problems) {
 // checkPosition reports what makes the position a bound, and what crash recovery does to it.
 func checkPosition(_ *comparison, m *model) (found check.Problems) {
 	e := m.Engine
-	if m.Condition.usable() && !m.Span.Exact() {
+	if m.Condition.usable() && !m.Span.Exact() && !m.positionMayLag() {
 		why := lists.Map(e.Doubts, func(d doubt) string { return d.Text })
 		evidence := m.positionEvidence()
 		if len(e.Doubts) > 0 && e.Doubts[0].At.File != "" {

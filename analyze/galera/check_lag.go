@@ -21,11 +21,17 @@ func checkLag(g *group) (found check.Problems) {
 		b := g.reach[m]
 		if b.Exact() && b.Upper < best {
 			t := g.itemise(w, b.Upper+1, best)
-			if t.Transactions+t.Schema+t.Unknown+t.Skipped == 0 {
+			switch {
+			case g.mayHoldMore(w):
+				found = append(found, check.New("LWG022", m.name(), m.positionEvidence(),
+					"%s ends at %s, %s at %s. It lacks at least %s (%s).",
+					m.name(), prose.Number(b.Upper), w.name(), w.reach(), t, prose.Range("seqno", b.Upper+1, best)))
+			case g.apart(m, w): // LWG069 describes the difference
+			case t.Transactions+t.Schema+t.Unknown+t.Skipped == 0:
 				found = append(found, check.New("LWG023", m.name(), m.positionEvidence(),
 					"%s ends at %s, %s at %s: between them are only %s and no transaction, so the rows are the same.",
 					m.name(), prose.Number(b.Upper), w.name(), prose.Number(best), t))
-			} else {
+			default:
 				found = append(found, check.New("LWG022", m.name(), m.positionEvidence(),
 					"%s ends at %s, %s at %s. It lacks %s (%s).",
 					m.name(), prose.Number(b.Upper), w.name(), prose.Number(best), t, prose.Range("seqno", b.Upper+1, best)))
@@ -67,7 +73,10 @@ func checkUncommitted(g *group) (found check.Problems) {
 	if b.Told > 0 {
 		told = fmt.Sprintf("Clients of %s may have been told of success; nobody else was.", prose.Join(b.By))
 	}
-	if b.Answered > 0 {
+	if by, _ := b.Holder.Cache.answered(); b.Answered > 0 && g.isAbsent(by) {
+		told = fmt.Sprintf("Clients of %s were told of success up to %s at least. That node had committed them, and these had not applied them yet.",
+			g.nameOf(by), prose.Seqno(b.Answered))
+	} else if b.Answered > 0 {
 		told = fmt.Sprintf("Clients were told of success up to %s at least: their connections went on with another transaction. So the data was newer than it is in these directories: somebody put back an older backup or snapshot, or InnoDB writes its log late (innodb_flush_log_at_trx_commit). Look for what was replaced before any server starts.", prose.Seqno(b.Answered))
 	}
 	found = append(found, check.New("LWG024", b.Holder.name(), b.Holder.eventEvidence(b.First),

@@ -18,8 +18,11 @@ import (
 // checkHistories reports histories that diverged or cannot be compared.
 func checkHistories(g *group) (found check.Problems) {
 	uuids := lists.Distinct(g.histories, func(h history) galera.UUID { return h.UUID })
-	if len(uuids) > 1 {
-		found = append(found, g.differentHistories(uuids))
+	named := lists.Where(uuids, func(u galera.UUID) bool { // LWG009 describes the others
+		return !slices.ContainsFunc(g.nodes, func(m *model) bool { return m.UUID == u && m.stoppedUnnamed() })
+	})
+	if len(named) > 1 {
+		found = append(found, g.differentHistories(named))
 	}
 	list := g.usable()
 	told := map[string]bool{}

@@ -57,26 +57,28 @@ func (g *comparison) missingTablesProblem(m *model, lost []string) check.Problem
 		then = fmt.Sprintf("The redo log changes %s, so that the server does not start before %s back.", prose.Verb(len(lost), "it", "them"), prose.Verb(len(lost), "the file is", "the files are"))
 	}
 	what := "data file"
-	if lost[0] == lists.First(lost, func(name string) bool { return path.Ext(name) == ".frm" }) {
-		what = "definition" // the list begins with data files, if there are any
+	if !slices.ContainsFunc(lost, func(name string) bool { return path.Ext(name) != ".frm" && path.Ext(name) != ".par" }) {
+		what = "definition"
 	}
+	tables := len(tablesOf(lost))
 	why := "A folder may have been deleted or moved, or its disk is not mounted."
 	if folded := m.inOtherLetters(lost[0]); folded != "" {
 		why = fmt.Sprintf("%s is there: the files went through a system that does not tell small letters from capital ones, as Windows and macOS. Rename files and folders back.", folded)
 	}
 	return check.New("LWG063", m.name(), g.fileEvidence(m, lost, "no data"),
 		"%s on %s %s no %s any more, or an empty one: %s. %s %s %s",
-		prose.Count(len(lost), "table"), m.name(), prose.Verb(len(lost), "has", "have"), what, fileList(lost), g.elsewhere(m, lost), why, then)
+		prose.Count(tables, "table"), m.name(), prose.Verb(tables, "has", "have"), what, fileList(lost), g.elsewhere(m, lost), why, then)
 }
 
 // tableLoss is what a cluster that goes on from w gives up unless somebody puts
 // the files of its tables back.
 func tableLoss(w *model) analyze.Loss {
-	n := len(w.Lost)
+	tables := tablesOf(w.Lost)
+	n := len(tables)
 	if !slices.ContainsFunc(w.Lost, func(name string) bool { return !slices.Contains(w.Engine.Older, name) }) {
-		return analyze.Loss{Node: w.name(), Text: fmt.Sprintf("what was written last to %s (%s): %s of an earlier time", prose.Count(n, "table"), fileList(lists.Map(w.Lost, tableOf)), prose.Verb(n, "its file is", "their files are"))}
+		return analyze.Loss{Node: w.name(), Text: fmt.Sprintf("what was written last to %s (%s): %s of an earlier time", prose.Count(n, "table"), fileList(tables), prose.Verb(n, "its file is", "their files are"))}
 	}
-	return analyze.Loss{Node: w.name(), Text: fmt.Sprintf("the data of %s (%s) unless %s back first", prose.Count(n, "table"), fileList(lists.Map(w.Lost, tableOf)), prose.Verb(n, "its file is put", "their files are put"))}
+	return analyze.Loss{Node: w.name(), Text: fmt.Sprintf("the data of %s (%s) unless %s back first", prose.Count(n, "table"), fileList(tables), prose.Verb(n, "its file is put", "their files are put"))}
 }
 
 func (g *comparison) fileEvidence(m *model, files []string, quote string) []analyze.Evidence {

@@ -24,6 +24,9 @@ var nodeChecks = []check.Node[*comparison, *model]{
 	checkSystemDatabase,
 
 	checkTableFiles,
+	checkFullTextFiles,
+	checkWsrepSchema,
+	checkUndoTruncation,
 	checkUndoTablespaces,
 	checkHoles,
 	checkPages,
@@ -34,6 +37,7 @@ var nodeChecks = []check.Node[*comparison, *model]{
 	checkPosition,
 	checkCache,
 	checkUnreplicatedWrites,
+	checkOfflineUpgrade,
 	checkExternalPaths,
 	checkRenamedDatadir,
 	checkFullDisk,

@@ -24,7 +24,7 @@ type remainder struct {
 func (g *comparison) beyond(best []*model) remainder {
 	top := uint64(0)
 	for _, m := range best {
-		if m.Span.Exact() {
+		if m.Span.Exact() || m.Span.Bounded && m.Engine.recoverable() {
 			top = max(top, m.Span.Upper)
 		}
 	}
@@ -95,10 +95,42 @@ func (m *model) wentOn() uint64 {
 func (g *comparison) toldNobody(process galera.UUID) bool {
 	return slices.ContainsFunc(g.usable(), func(m *model) bool {
 		own, _ := m.self()
-		flush := m.Layout.Server.FlushLog
-		late := flush.Set && flush.V != 1
-		return !late && m.Span.Exact() && !own.IsZero() && own.SameProcess(process)
+		return !m.flushesLate() && m.Span.Exact() && !own.IsZero() && own.SameProcess(process)
 	})
+}
+
+// isAbsent reports whether a process belongs to a known member that was not provided.
+func (g *comparison) isAbsent(process galera.UUID) bool {
+	name := g.nameOf(process)
+	return name != "" && !slices.ContainsFunc(g.nodes, func(m *model) bool {
+		own, ownName := m.self()
+		return ownName == name || ownName == "" && (own.IsZero() || own.SameProcess(process))
+	})
+}
+
+// unverified returns the loss of write sets that absent members sent, and that a node with
+// an inexact position received but may not have committed.
+func (g *comparison) unverified(w *model) []analyze.Loss {
+	if w.Span.Exact() || !w.Span.Bounded || !w.cacheFits() {
+		return nil
+	}
+	sent := map[galera.UUID]uint64{}
+	for e := range w.Cache.Index.Range(int64(w.Span.Lower+1), int64(w.Span.Upper)) {
+		if u, known := w.Cache.Index.Source(e); known && e.Type() == galera.WriteSetAction && !e.Skipped() {
+			sent[u]++
+		}
+	}
+	var n uint64
+	for u, count := range sent {
+		if g.isAbsent(u) {
+			n += count
+		}
+	}
+	if n == 0 {
+		return nil
+	}
+	text := fmt.Sprintf("up to %s of absent nodes that %s received and may not have committed", prose.Count(n, "transaction"), w.name())
+	return []analyze.Loss{{Node: w.name(), Entries: n, From: w.Span.Lower + 1, To: w.Span.Upper, Brief: text, Text: text, Unapplied: true}}
 }
 
 // confirmed is what every plan loses that begins with w: nobody has it but a cache.
@@ -109,7 +141,7 @@ func (g *comparison) confirmed(w *model) []analyze.Loss {
 	if len(best) == 0 {
 		return nil
 	}
-	return g.beyond(best).loss()
+	return append(g.unverified(w), g.beyond(best).loss()...)
 }
 
 func (r remainder) loss() []analyze.Loss {
@@ -117,7 +149,7 @@ func (r remainder) loss() []analyze.Loss {
 		return nil
 	}
 	whose, many := prose.Join(r.By), prose.Count(r.Told, "transaction")
-	return []analyze.Loss{{Node: r.Holder.name(), Entries: r.Told, From: r.First, To: r.Last,
+	return []analyze.Loss{{Node: r.Holder.name(), Entries: r.Told, From: r.First, To: r.Last, Unapplied: r.Holder.wentOn() == 0,
 		Brief: fmt.Sprintf("up to %s that clients of %s may have been told of: no given node committed %s", many, whose, prose.Verb(r.Told, "it", "them")),
 		Text:  fmt.Sprintf("%s that the group had ordered and that no given node committed; clients of %s may have been told of success", many, whose)}}
 }

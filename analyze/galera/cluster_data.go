@@ -12,7 +12,7 @@ func (g *group) lacks(m *model) string {
 	if w != nil && g.missesWritesOf(m, w) {
 		return "lacks writes"
 	}
-	if w == nil || m.UUID != w.UUID || g.conflict(m, w) {
+	if w == nil || m.UUID != w.UUID || g.conflict(m, w) || g.missesWritesOf(w, m) {
 		return ""
 	}
 	if !m.Span.Exact() || m.Span.Lower >= w.Span.Lower {
@@ -22,10 +22,19 @@ func (g *group) lacks(m *model) string {
 	switch {
 	case t.Unknown > 0:
 		return ""
+	case g.mayHoldMore(w) && t.data() == 0:
+		return "behind"
+	case g.mayHoldMore(w):
+		return "at least " + prose.Count(t.data(), "transaction") + " behind"
 	case t.data() == 0:
 		return "same data"
 	}
 	return prose.Count(t.data(), "transaction") + " behind"
+}
+
+// mayHoldMore reports whether a node may have committed transactions after its lower bound.
+func (g *comparison) mayHoldMore(m *model) bool {
+	return !m.Span.Exact() && (!m.Span.Bounded || g.itemise(m, m.Span.Lower+1, m.Span.Upper).mayHold())
 }
 
 // itemise counts what lies between two seqnos, from the cache of whoever

@@ -62,9 +62,14 @@ func (g *comparison) newest(list []*model) (best []*model, why string) {
 	return best, ""
 }
 
+const unnamedMayDiffer = "Nodes ran under the zero UUID, so their data may differ and seqnos cannot rank them. Compare their tables before you choose."
+
 // undecidable says why numbers do not decide, "" if they do.
 func (g *comparison) undecidable(list []*model) string {
 	uuids := lists.Distinct(list, func(m *model) galera.UUID { return m.UUID })
+	if len(uuids) > 1 && slices.ContainsFunc(list, (*model).stoppedUnnamed) {
+		return unnamedMayDiffer
+	}
 	if len(uuids) > 1 {
 		return fmt.Sprintf("There are %d histories with different group UUIDs, and their seqnos cannot be compared: a person has to choose.", len(uuids))
 	}
@@ -94,15 +99,15 @@ func (g *comparison) together(list []*model) []*model {
 	})
 	for _, m := range newest {
 		sameView := m.View != nil && m.View.Same(&newest[0].View.View)
-		measured := g.reach[m].Known && g.reach[m].Bounded
-		if !sameView || !measured || !m.Engine.recoverable() {
+		measured := (g.reach[m].Known || m.Engine.encrypted()) && g.reach[m].Bounded
+		if !sameView || !measured || !m.Engine.recoverable() || m.positionMayLag() {
 			return nil
 		}
 	}
 	if len(newest) < 2 {
 		return nil
 	}
-	return rank.Best(newest, g.furthest)
+	return rank.Best(newest, func(a, b *model) int { return cmp.Compare(g.reach[a].Upper, g.reach[b].Upper) })
 }
 
 // certain reports whether no other node can be ahead of m.
@@ -201,6 +206,10 @@ func (g *comparison) boundsOf(list []*model) string {
 
 func (g *comparison) reason(best, all []*model, v analyze.Verdict) string {
 	top := g.reach[best[0]]
+	if g.wroteAlone(best[0]) && top.Exact() && !g.certain(best[0], all) {
+		return fmt.Sprintf("%s %s without replication at %s, and the others are ahead by view changes only.",
+			best[0].name(), best[0].Log.Unreplicated.wrote(), at(top))
+	}
 	if !top.Exact() && !g.certain(best[0], all) {
 		return fmt.Sprintf("%s received the newest data of the history %s before all of its last members died together. How much each committed is known within bounds only (%s); whoever is ahead shows when all of them start.", prose.Join(v.MostRecent), best[0].UUID, g.boundsOf(best))
 	}

@@ -3,7 +3,6 @@ package galera
 import (
 	"cmp"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -38,7 +37,7 @@ func (g *comparison) lostTables(m *model) []string {
 			switch {
 			case there && here != 0:
 				held++
-			case slices.Contains(m.Engine.Begun, name): // it never had a row
+			case slices.Contains(m.Engine.Begun, name), m.isChanging(name): // it never had a row, or the next start restores it
 			case (there || defined) && !elsewhere && !m.behindLink(name):
 				lost = append(lost, name)
 			}
@@ -48,36 +47,48 @@ func (g *comparison) lostTables(m *model) []string {
 		}
 	}
 	replaced := lists.Where(slices.Concat(m.Engine.Older, m.Engine.Swapped, m.cutTables()), func(name string) bool { return !slices.Contains(gone, name) })
-	return slices.Concat(gone, g.undefined(m), replaced)
+	withoutData := map[string]bool{}
+	for _, name := range gone {
+		withoutData[definitionOf(strings.TrimSuffix(name, ".ibd"))] = true
+	}
+	undefined := lists.Where(g.undefined(m), func(definition string) bool { return !withoutData[definition] })
+	return slices.Concat(gone, m.Tables.Parts, undefined, replaced)
 }
 
 // undefined lists the .frm files that are gone or empty while the data of their tables
 // is there: MariaDB then starts, and says "Incorrect information in file" or that
-// there is no such table when somebody reads it (measured with 10.11). A tablespace
-// that no node has a definition for is a leftover.
+// there is no such table when somebody reads it (measured with 10.11). A table that
+// another node has without a definition too is an orphan, and no loss.
 func (g *comparison) undefined(m *model) []string {
-	sizes := g.sizes[m]
 	others := lists.Where(g.usable(), func(o *model) bool { return o != m && o.UUID == m.UUID })
-	var out []string
-	for name, size := range sizes {
-		table, tablespace := strings.CutSuffix(name, ".ibd")
-		if !tablespace || size == 0 || !strings.Contains(name, "/") || !holdsRows(table) {
+	definedElsewhere := func(definition string) bool {
+		return slices.ContainsFunc(others, func(o *model) bool { return g.sizes[o][definition] > 0 })
+	}
+	out := lists.Where(m.Tables.Definitions, func(definition string) bool {
+		orphan := slices.ContainsFunc(others, func(o *model) bool {
+			_, found := slices.BinarySearch(o.Tables.Definitions, definition)
+			return found
+		})
+		return definedElsewhere(definition) || !orphan
+	})
+	for name, size := range g.sizes[m] {
+		extension := path.Ext(name)
+		table, holdsData := strings.TrimSuffix(name, extension), slices.Contains([]string{".ibd", ".MYI", ".MAI"}, extension)
+		if !holdsData || size == 0 || !strings.Contains(name, "/") || !holdsRows(table) {
 			continue
 		}
-		definition := partition.ReplaceAllString(table, "") + ".frm"
-		here, there := sizes[definition]
-		known := there || slices.ContainsFunc(others, func(o *model) bool { return g.sizes[o][definition] > 0 })
-		if here == 0 && known && !slices.Contains(out, definition) {
+		definition := definitionOf(table)
+		if here, there := g.sizes[m][definition]; here == 0 && (there || definedElsewhere(definition)) && !m.isChanging(definition) {
 			out = append(out, definition)
 		}
 	}
-	slices.Sort(out)
-	return out
+	for _, o := range others { // after a crash the dictionary of m may not list the tables in its system tablespace yet
+		if m.Condition == sound && !m.Engine.Clean && g.sameSchema(m, o) {
+			out = append(out, lists.Where(o.Tables.Shared, func(definition string) bool { return g.sizes[o][definition] > 0 && m.isMissing(definition) })...)
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(out)))
 }
-
-// partition matches what the tablespace of a partition has after the name of its
-// table.
-var partition = regexp.MustCompile(`#[Pp]#.*$`)
 
 // sameSchema reports whether two nodes have the same tables: their positions are
 // exact, and a cache proves that no schema was changed between them.

@@ -45,7 +45,7 @@ func (g *comparison) strayWrites(list []*model) string {
 			if !g.missesWritesOf(o, m) || g.reach[o].Bounded && g.reach[o].Upper <= g.reach[m].Lower {
 				continue
 			}
-			if t := g.itemise(o, g.reach[m].Lower+1, max(g.reach[o].Lower, g.reach[m].Lower+1)); t.mayHold() {
+			if t := g.itemise(o, g.reach[m].Lower+1, max(g.reach[o].Lower, g.reach[o].Upper, g.reach[m].Lower+1)); t.mayHold() {
 				return fmt.Sprintf("%s %s without replication, and %s committed transactions that %s lacks. A person has to choose.", m.name(), m.Log.Unreplicated.wrote(), o.name(), m.name())
 			}
 		}
@@ -53,11 +53,17 @@ func (g *comparison) strayWrites(list []*model) string {
 	return ""
 }
 
-// withOwnWrites returns those of the best nodes that wrote without replication, if
-// there are any: the others have all but that.
+// withOwnWrites prefers the node that wrote without replication to the best ones. It may
+// have a lower seqno: strayWrites has established that it lacks no transaction of theirs.
 func (g *comparison) withOwnWrites(best []*model) []*model {
 	if own := lists.Where(best, g.wroteAlone); len(own) > 0 {
 		return own
+	}
+	for _, m := range g.usable() {
+		missedByAll := !slices.ContainsFunc(best, func(o *model) bool { return !g.missesWritesOf(o, m) })
+		if missedByAll && !m.hasLostData() && !m.stuck() {
+			return []*model{m}
+		}
 	}
 	return best
 }

@@ -2,6 +2,7 @@ package galera
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"fmt"
 	"path"
 	"slices"
@@ -67,13 +68,59 @@ func (m *model) votedOutBy(others []*model) *model {
 func (m *model) unnamed() bool {
 	e := m.Engine
 	countsFromZero := e.Exact && e.UUID.IsZero() && e.Seqno >= 0
-	return countsFromZero && m.View != nil && m.View.Complete
+	return countsFromZero && m.View != nil && m.View.Complete || m.stoppedUnnamed()
+}
+
+// stoppedUnnamed reports whether a node has tables of applications, and was stopped under
+// the zero UUID. No saved view links it to other nodes then.
+func (m *model) stoppedUnnamed() bool {
+	e := m.Engine
+	withoutHistory := e.Exact && e.UUID.IsZero() && m.State != nil && m.State.UUID.IsZero()
+	served := e.Seqno >= 0 || e.Clean && m.Log.Unfinished == nil
+	return withoutHistory && served && m.View == nil && m.hasUserTables()
+}
+
+// substituteUUID returns the history under which a plan bootstraps a node that has none.
+// It differs between nodes, because nothing proves that they have the same data.
+func (m *model) substituteUUID() (u galera.UUID) {
+	sum := sha256.Sum256(fmt.Appendf(nil, "%s %d", m.name(), m.Engine.End))
+	copy(u[:], sum[:])
+	u[6], u[8] = u[6]&0x0f|0x80, u[8]&0x3f|0x80 // version 8 of RFC 9562, which has no timestamp
+	return u
+}
+
+// positionMayLag reports whether the node may have committed write sets after the
+// position in InnoDB, because an undo truncation erased the newest one.
+func (m *model) positionMayLag() bool {
+	e := m.Engine
+	if !e.UndoErased || !e.Exact || e.UUID != m.UUID || e.Seqno < 0 {
+		return false
+	}
+	received := m.cacheFits() && m.Cache.Last > 0
+	if u, seqno, ok := m.claims(); ok && m.clean() {
+		return u == m.UUID && seqno > e.Seqno && (!received || uint64(seqno) == m.Cache.Last)
+	}
+	if !received {
+		return false
+	}
+	for next := range m.Cache.Index.Range(e.Seqno+1, int64(m.Cache.Last)) {
+		if next.Type() != galera.WriteSetAction || next.TOI() {
+			break // their positions are stored in the system tablespace
+		}
+		if !next.Skipped() {
+			return true
+		}
+	}
+	return false
 }
 
 // history returns the UUID of the history that the data belongs to. InnoDB
 // decides; where its log could not be read, the pages may still show the
 // history before the last one, so grastate.dat counts more.
 func (m *model) history() galera.UUID {
+	if m.stoppedUnnamed() {
+		return m.substituteUUID()
+	}
 	if m.unnamed() {
 		return m.View.Representative // the same on all members, and on nobody else
 	}
@@ -117,6 +164,8 @@ func (m *model) condition() (condition, string) {
 	switch {
 	case m.State == nil:
 		return stateLost, "grastate.dat is missing"
+	case m.stoppedUnnamed():
+		return stateLost, "the node has tables of applications, but it last ran under the zero UUID"
 	case m.unnamed():
 		return stateLost, "the cluster had restored itself from saved views while no node knew its position"
 	case m.State.UUID.IsZero() && m.schemaChange():
@@ -142,27 +191,31 @@ func (m *model) expelled() (bool, string) {
 			return true, fmt.Sprintf("%s holds the write set %s that failed to apply where the data ends", f.File, prose.Number(f.Seqno))
 		}
 	}
-	if m.View == nil && m.State.UUIDField.Present {
+	if m.View == nil && m.State.UUIDField.Present && !m.stoppedUnnamed() {
 		return true, "grastate.dat holds the zero UUID and gvwstate.dat is gone: the provider marked the state as corrupt and left the group"
 	}
 	return false, ""
 }
 
-// schemaChange reports whether the write sets after the position begin with a
-// schema change, or an unfinished one left its tables behind.
+// schemaChange reports whether a schema change is at the position or after it, or an
+// unfinished one left its log entry or its tables behind.
 func (m *model) schemaChange() bool {
 	_, ok := m.nextSchemaChange()
-	return ok || len(m.alterLeftovers()) > 0
+	return ok || len(m.Tables.Changing) > 0 || len(m.alterLeftovers()) > 0
 }
 
 // nextSchemaChange returns the first one after the position, as far as the cache
-// tells.
+// tells, or else the one at the position: grastate.dat gets its UUID back only after
+// the commit.
 func (m *model) nextSchemaChange() (galera.Entry, bool) {
 	if m.Cache != nil && m.Engine.Seqno >= 0 {
 		for e := range m.Cache.Index.Range(m.Engine.Seqno+1, maxSeqno) {
 			if e.TOI() {
 				return e, true
 			}
+		}
+		if e, ok := m.Cache.at(uint64(m.Engine.Seqno)); ok && e.TOI() && m.View != nil {
+			return e, true
 		}
 	}
 	return galera.Entry{}, false
@@ -191,8 +244,15 @@ func (m *model) bounds() bounds {
 	if !m.Condition.usable() && m.Condition != inconsistent && m.Condition != backwards {
 		return bounds{}
 	}
-	if e.Exact && (e.UUID == m.UUID || m.unnamed()) && e.Seqno >= 0 {
-		return bounds{Lower: uint64(e.Seqno), Upper: uint64(e.Seqno), Known: true, Bounded: true, Because: e.From}
+	exactly := func(seqno int64, from string) bounds {
+		return bounds{Lower: uint64(seqno), Upper: uint64(seqno), Known: true, Bounded: true, Because: from}
+	}
+	switch lags := m.positionMayLag(); {
+	case lags && m.clean() && m.State != nil && m.State.Seqno >= 0:
+		return exactly(m.State.Seqno, "grastate")
+	case lags:
+	case e.Exact && (e.UUID == m.UUID && e.Seqno >= 0 || m.unnamed()):
+		return exactly(max(e.Seqno, 0), e.From)
 	}
 	b := bounds{Because: "nothing"}
 	if c := m.Cache; c != nil && c.UUID == m.UUID && c.Last > 0 {
@@ -230,12 +290,33 @@ func (m *model) bounds() bounds {
 			raise(int64(s.Seqno), "log")
 		}
 	}
+	if !b.Known && e.encrypted() && m.cacheFits() && !m.flushesLate() {
+		raise(m.lastAcknowledged(), "cache")
+	}
 	u, seqno, ok := m.claims()
 	claimed := ok && u == m.UUID && uint64(seqno) == b.Upper
 	if claimed && e.Clean && b.Bounded {
 		b.Lower, b.Known, b.Because = b.Upper, true, "grastate" // a clean end states its position
 	}
 	return b
+}
+
+// lastAcknowledged returns the last seqno that the node itself confirmed to a client, -1
+// if its cache proves none.
+func (m *model) lastAcknowledged() int64 {
+	own, _ := m.self()
+	for _, a := range slices.Backward(m.Cache.Answers) {
+		if !own.IsZero() && own.SameProcess(a.Source) && a.Seqno > 0 {
+			return a.Seqno
+		}
+	}
+	return -1
+}
+
+// flushesLate reports whether an option lets InnoDB confirm a commit before it is on the disk.
+func (m *model) flushesLate() bool {
+	flush := m.Layout.Server.FlushLog
+	return flush.Set && flush.V != 1
 }
 
 func (m *model) position() analyze.Position {
@@ -278,7 +359,7 @@ func (m *model) contradicted() bool {
 	if m.Engine == nil {
 		return false
 	}
-	inEngine := m.Engine.Exact && !m.Engine.UUID.IsZero()
+	inEngine := m.Engine.Exact && !m.Engine.UUID.IsZero() && !m.positionMayLag()
 	if !ok {
 		return inEngine && m.State != nil && !m.State.UUID.IsZero() && m.State.UUID != m.Engine.UUID
 	}
@@ -286,4 +367,12 @@ func (m *model) contradicted() bool {
 		return u != m.Engine.UUID || seqno != m.Engine.Seqno
 	}
 	return m.Span.Bounded && uint64(seqno) > m.Span.Upper || m.Span.Known && uint64(seqno) < m.Span.Lower
+}
+
+// historyName returns the UUID of the node's history as its files have it.
+func (m *model) historyName() galera.UUID {
+	if m.stoppedUnnamed() {
+		return galera.UUID{}
+	}
+	return m.UUID
 }

@@ -19,10 +19,8 @@ type tableEnds struct {
 // and those whose last page in use holds nothing. A server makes a file longer and
 // flushes that before it writes the new size there (MariaDB
 // storage/innobase/fsp/fsp0fsp.cc fsp_try_extend_data_file, fil/fil0fil.cc
-// fil_space_extend_must_retry), so that not even a loss of power leaves a short one. Where
-// compressed pages are smaller than a block, the last ones may not have been written yet.
+// fil_space_extend_must_retry), so that not even a loss of power leaves a short one.
 func (m *model) readEnds() (tableEnds, error) {
-	const block = 4096
 	ends := tableEnds{blank: map[string]*innodb.BlankPage{}}
 	for _, name := range m.Below(m.Data) {
 		if path.Ext(name) != ".ibd" || m.Sizes[name] == 0 {
@@ -33,7 +31,7 @@ func (m *model) readEnds() (tableEnds, error) {
 			continue
 		}
 		table := strings.TrimPrefix(name, m.Data+"/")
-		if stated := int64(s.Pages) * int64(s.Physical); m.Sizes[name] < stated-stated%block {
+		if m.Sizes[name] < s.MinFileSize() {
 			ends.short = append(ends.short, table)
 			continue
 		}

@@ -111,7 +111,7 @@ func readEngine(ctx context.Context, m *model) (*engine, error) {
 		e.Printed = r.Position.WithGTID()
 	}
 	e.Damage = append(e.Damage, resolver.damage...)
-	return e, cmp.Or(resolver.err, unread)
+	return e, cmp.Or(resolver.err, unread, m.findTableFiles(r))
 }
 
 // release is that of the server that the directory belongs to, such as
@@ -121,13 +121,20 @@ func (m *model) release() [2]int { return releaseOf(m.lastVersion()) }
 // lastVersion is that of the server that was started last, "" if nothing tells.
 func (m *model) lastVersion() string {
 	version := m.Log.Version
-	for _, name := range []string{"mariadb_upgrade_info", "mysql_upgrade_info"} {
-		if version == "" {
-			text, _, _ := readSmall(m.FS, m.Layout.data(name))
-			version = string(text)
-		}
+	if version == "" {
+		return m.upgradedTo()
 	}
 	return version
+}
+
+// upgradedTo returns the version that mariadb-upgrade recorded, "" if there is none.
+func (m *model) upgradedTo() string {
+	for _, name := range []string{"mariadb_upgrade_info", "mysql_upgrade_info"} {
+		if text, _, _ := readSmall(m.FS, m.Layout.data(name)); len(text) > 0 {
+			return string(text)
+		}
+	}
+	return ""
 }
 
 // releaseOf reads the release at the beginning of a version, zero if there is
@@ -159,6 +166,11 @@ func (e *engine) recoverable() bool {
 	return e.Refusal == "" && !slices.ContainsFunc(e.Doubts, func(d doubt) bool { return !slices.Contains(known, d.cause()) })
 }
 
+// encrypted reports whether only the missing keys keep the position from being exact.
+func (e *engine) encrypted() bool {
+	return e.recoverable() && slices.ContainsFunc(e.Doubts, func(d doubt) bool { return d.cause() == innodb.LogEncrypted || d.cause() == innodb.PageEncrypted })
+}
+
 // keys returns the encryption keys in files among the copies whose name speaks
 // of keys. They unlock the redo log, and go nowhere else.
 func (m *model) keys() (out [][]byte) {
@@ -178,7 +190,7 @@ func newEngine(r *innodb.Recovery, f *engineFiles) *engine {
 	e := &engine{
 		UUID: r.Position.UUID, Seqno: r.Position.Seqno, From: string(r.From), At: f.span(r.At), Exact: r.Bound == innodb.Exact,
 		Clean: r.Log.Clean, Refusal: r.StartError, Beyond: r.Beyond, Prepared: r.Prepared, Settled: r.Settled.Seqno, Mended: r.Mended, Version: r.Log.Creator, Pending: r.Log.Pending,
-		Checkpoint: r.Log.Checkpoint, End: r.Log.End, Resized: r.SizeDiffers,
+		Checkpoint: r.Log.Checkpoint, End: r.Log.End, Resized: r.SizeDiffers, UndoErased: r.UndoErased,
 	}
 	if r.StartError != "" {
 		e.Refused = f.span(parse.Span{File: r.StartErrorFile}).File

@@ -105,6 +105,7 @@ func (m *model) names() []analyze.Name {
 	if m.Engine != nil {
 		said += " " + m.Engine.Refusal
 		files = append(files, m.Engine.Gone...) // of a folder that is gone too
+		files = slices.Concat(files, m.Lost, m.Tables.Definitions, m.Tables.Indexed)
 	}
 	for _, p := range m.Layout.Places {
 		if p.Link != "" { // the database may be known by its link alone

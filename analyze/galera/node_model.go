@@ -33,6 +33,7 @@ type Evidence struct {
 	Obstacles  []obstacle        `json:"obstacles"`
 	Backup     *backup           `json:"backup"` // nil unless the directory is one
 	Damage     []parse.Damage    `json:"damage"`
+	Tables     tableFiles        `json:"tables,omitzero"`
 
 	// Contents are digests of tables that Galera does not replicate, by their files in the
 	// data directory.
@@ -103,6 +104,8 @@ type engine struct {
 	Beyond  *innodb.Beyond
 	Broken  bool // pages that nothing makes good
 
+	UndoErased bool `json:",omitempty"` // see innodb.Recovery
+
 	Prepared []innodb.Prepared
 	Settled  int64    // the position without them, -1 if none
 	Holes    []uint64 // seqnos between the two that a start loses silently
@@ -170,6 +173,7 @@ type journal struct {
 	FullDisk     *statement     // the last line about a full disk in its last run
 	Unfinished   *statement     `json:",omitempty"`          // a state transfer to this node began here, and nothing says that it ended well
 	Unreplicated *unreplicated  `json:",omitempty"`          // it served without Galera, and nothing has repaired that since
+	Upgraded     *unreplicated  `json:",omitempty"`          // a run without Galera that mariadb-upgrade explains
 	Since        time.Time      `json:",omitempty,omitzero"` // the first line with a time
 	Copied       time.Time      `json:",omitempty,omitzero"` // its last full state transfer
 	Option       *refusedOption `json:",omitempty"`          // of which the last start died

@@ -76,6 +76,9 @@ func (m *model) mend() {
 	for i := range m.Pages {
 		t := &m.Pages[i]
 		torn[i].Space, torn[i].Copies = t.Space, t.Copies
+		if undoFile.MatchString(path.Base(t.File)) && m.Engine.Made[pageID{t.Space.ID, 0}] { // truncated after its header was last flushed
+			t.Damage = slices.DeleteFunc(t.Damage, isShortFile)
+		}
 		for _, p := range t.BadPages {
 			switch made := m.Engine.Made[pageID{t.Space.ID, p.Number}]; {
 			case made && p.Displaced():
@@ -105,6 +108,10 @@ func (m *model) unknownDamage(t *tablespace) []parse.Damage {
 	})
 }
 
+func isShortFile(d parse.Damage) bool {
+	return d.Kind == parse.Truncated && d.Field == innodb.SizeField
+}
+
 type pageID struct{ space, number uint32 }
 
 // watch returns what Recover is to tell of pages that the log makes again, and
@@ -115,6 +122,9 @@ func (m *model) watch(blank ...pageID) (made map[pageID]bool, tell func(space, n
 		bad[id] = true
 	}
 	for _, t := range m.Pages {
+		if slices.ContainsFunc(t.Damage, isShortFile) {
+			bad[pageID{t.Space.ID, 0}] = true
+		}
 		for _, p := range t.BadPages {
 			bad[pageID{t.Space.ID, p.Number}] = true
 		}

@@ -86,6 +86,7 @@ func (r *reading) Finish(ctx context.Context) (*analyze.Node, error) {
 	m.linkPlaces()
 	errs = append(errs, m.follow(ctx))
 	if !m.Arbitrator {
+		m.recognizeUpgrade()
 		m.transfers()
 		m.findObstacles()
 		errs = append(errs, m.findFolding())

@@ -17,11 +17,18 @@ type unreplicated struct {
 	Time     time.Time // as the log has it
 	Used     int64     // transaction ids that InnoDB gave out meanwhile, 0 if not known
 	Rejoined bool      // it was a member again after that
+	// UpgradeTo is the version of the server, if this was the first use of a new release
+	// and wrote no more than mariadb-upgrade does.
+	UpgradeTo string `json:",omitempty"`
 }
 
 // idle is by how much the counter of transaction ids goes up in a run that writes
 // nothing (measured with MariaDB 10.11).
 const idle = 1
+
+// maxUpgradeIDs bounds the transaction ids of a run of mariadb-upgrade. From 10.11 to
+// 11.8 it used 5 to 8 (measured).
+const maxUpgradeIDs = 12
 
 // servedAlone looks for writes without replication that no full state transfer and
 // no new history has levelled since. An ordinary crash, a start that failed and
@@ -34,25 +41,66 @@ func (j *journal) servedAlone(log *serverlog.Log) {
 			}
 		}
 	}
-	for _, e := range log.Of(serverlog.ServedAlone, serverlog.SSTInstalled, serverlog.SSTReceived, serverlog.NewGroup, serverlog.Connected) {
-		used := int64(0)
-		if e.First > 0 && e.Last > e.First {
-			used = e.Last - e.First
-		}
-		switch {
-		case e.Kind == serverlog.Connected:
+	var version, memberVersion string // of the current run, and of the last one in a cluster
+	var local serverlog.Position      // before the current state transfer
+	kinds := []serverlog.Kind{
+		serverlog.Start, serverlog.Connected, serverlog.ServedAlone, serverlog.NewGroup,
+		serverlog.TransferRequired, serverlog.SSTInstalled, serverlog.SSTReceived,
+	}
+	for _, e := range log.Of(kinds...) {
+		switch e.Kind {
+		case serverlog.Start:
+			version, local = e.Text, serverlog.Position{}
+		case serverlog.Connected:
+			memberVersion = version
 			if j.Unreplicated != nil {
 				j.Unreplicated.Rejoined = true
 			}
-		case e.Kind != serverlog.ServedAlone:
-			j.Unreplicated, j.Copied = nil, e.Time
-		case e.First > 0 && e.Last > 0 && used <= idle:
-		case j.Unreplicated == nil || j.Unreplicated.Rejoined:
-			j.Unreplicated = &unreplicated{statement: *newStatement(e, serverlog.Position{}), Time: e.Time, Used: used}
-			j.Unreplicated.Quote = "ready for connections, and no line of WSREP since the start"
+		case serverlog.ServedAlone:
+			j.addUnreplicated(e, prose.If(memberVersion != "" && releaseOf(version) != releaseOf(memberVersion), "%s", version))
+		case serverlog.TransferRequired:
+			local = e.Position
 		default:
-			j.Unreplicated.Used += used
+			// The SST script also runs for an IST, and then reports the node's own position as received.
+			if incremental := e.Kind != serverlog.NewGroup && local.Set && local == e.Position; !incremental {
+				j.Unreplicated, j.Copied = nil, e.Time
+			}
 		}
+	}
+}
+
+// addUnreplicated records a run without Galera. newVersion is its version if the node has
+// not been a member with that release.
+func (j *journal) addUnreplicated(e serverlog.Event, newVersion string) {
+	counted := e.First > 0 && e.Last > 0
+	used := int64(0)
+	if counted {
+		used = max(e.Last-e.First, 0)
+	}
+	if counted && used <= idle {
+		return
+	}
+	u := j.Unreplicated
+	if u != nil && u.Rejoined && u.UpgradeTo == "" { // the earlier writes are still there
+		used, newVersion = used+u.Used, ""
+	}
+	if u == nil || u.Rejoined {
+		u = &unreplicated{statement: *newStatement(e, serverlog.Position{}), Time: e.Time, UpgradeTo: newVersion}
+		u.Quote = "ready for connections, and no line of WSREP since the start"
+	}
+	u.Used += used
+	if !counted || u.Used > maxUpgradeIDs || newVersion == "" {
+		u.UpgradeTo = ""
+	}
+	j.Unreplicated = u
+}
+
+// recognizeUpgrade withdraws the writes without replication if they are those of
+// mariadb-upgrade: it has recorded the release of that run.
+func (m *model) recognizeUpgrade() {
+	u := m.Log.Unreplicated
+	if u != nil && u.UpgradeTo != "" && releaseOf(u.UpgradeTo) == releaseOf(m.upgradedTo()) {
+		m.Log.Upgraded, m.Log.Unreplicated = u, nil
 	}
 }
 

@@ -1,7 +1,9 @@
 package galera
 
 import (
+	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"path"
 	"regexp"
@@ -65,7 +67,7 @@ func holdsRows(tablespace string) bool {
 }
 
 // fullText matches the tables of a full-text index, of MariaDB and of MySQL 8.
-var fullText = regexp.MustCompile(`^(FTS|fts)_[0-9a-f]{16}_`)
+var fullText = regexp.MustCompile(`^(FTS|fts)_([0-9a-f]{16})_`)
 
 // spaceIn reads which tablespace a file holds. A first page of zeros has the id 0.
 func (m *model) spaceIn(name string) (s innodb.Space, ok bool, err error) {
@@ -82,7 +84,10 @@ func readHead(fsys fs.FS, name string, n int) ([]byte, error) {
 	}
 	defer in.Close()
 	head := make([]byte, n)
-	got, err := in.Read(head)
+	got, err := io.ReadFull(in, head)
+	if errors.Is(err, io.ErrUnexpectedEOF) {
+		err = nil
+	}
 	return head[:got], err
 }
 
@@ -124,7 +129,8 @@ func (m *model) leftByRsync() []string {
 
 // gaps reports whether files are missing that belong to the database.
 func (m *model) gaps() bool {
-	return len(m.Lost) > 0 || len(m.wanting()) > 0 || slices.ContainsFunc(m.Obstacles, func(o obstacle) bool { return o.Absent })
+	files := len(m.Lost) + len(m.Tables.FullText) + len(m.Tables.WsrepSchema)
+	return files > 0 || len(m.wanting()) > 0 || slices.ContainsFunc(m.Obstacles, func(o obstacle) bool { return o.Absent })
 }
 
 // torn reports whether files and redo log are not of one moment, or not of one server.

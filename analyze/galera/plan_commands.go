@@ -314,6 +314,8 @@ func (g *group) traps(w *model) []analyze.Command {
 			why = "it holds another history than " + w.name()
 		case g.missesWritesOf(m, w):
 			why = "loses what " + w.name() + " " + w.Log.Unreplicated.wrote() + " without replication"
+		case m.Span.Exact() && g.mayHoldMore(w) && lost.data() > 0:
+			why = "loses at least " + prose.Count(lost.data(), "transaction") + recovery.Only(g.ahead(m, w))
 		case m.Span.Exact() && lost.Unknown == 0 && lost.data() > 0:
 			why = "loses " + prose.Count(lost.data(), "transaction") + recovery.Only(g.ahead(m, w))
 		case m.Span.Known && lost.data()+lost.Unknown > 0:

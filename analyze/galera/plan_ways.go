@@ -33,10 +33,15 @@ func (g *group) plans() []analyze.Plan {
 		out = g.decidedPlans(out)
 		if p, ok := g.planRestore(); ok { // it touches nothing, so it comes first unless somebody chose
 			out = slices.Insert(out, min(len(out), rank.Int(g.options.Choose != "")), p)
+		} else if p, ok := g.planReadPositions(); ok {
+			out = append([]analyze.Plan{p}, g.headPlans()...)
 		}
 	} else {
-		for _, m := range g.heads() {
-			add(g.planContinue(m))
+		for _, p := range g.headPlans() {
+			add(p, true)
+		}
+		if p, ok := g.planReadPositions(); ok {
+			out = slices.Insert(out, 0, p)
 		}
 	}
 	for _, p := range slices.Clone(out) {
@@ -95,6 +100,16 @@ func (g *group) bases() []*model {
 	return slices.DeleteFunc(list, func(m *model) bool { return m.UUID != w.UUID })
 }
 
+// headPlans returns a plan for each node that may be the newest of its branch.
+func (g *group) headPlans() (plans []analyze.Plan) {
+	for _, m := range g.heads() {
+		if p, ok := g.planContinue(m); ok {
+			plans = append(plans, p)
+		}
+	}
+	return plans
+}
+
 // heads returns the best node of every branch of every history.
 func (g *group) heads() []*model {
 	var out []*model
@@ -104,7 +119,7 @@ func (g *group) heads() []*model {
 			continue
 		}
 		slices.SortStableFunc(list, func(a, b *model) int { return cmp.Or(-g.furthest(a, b), g.prefer(a, b)) })
-		for _, m := range append(list[:1:1], lists.Where(list, g.wroteAlone)...) {
+		for _, m := range append(list[:1:1], lists.Where(list, func(m *model) bool { return g.wroteAlone(m) || g.mayBeNewest(m, list) })...) {
 			if !slices.Contains(out, m) {
 				out = append(out, m)
 			}
@@ -170,7 +185,8 @@ func inSchemaChange(actions []nodeAction) []string {
 
 // planOf writes down a plan that does this with the nodes.
 func (g *group) planOf(w *model, actions []nodeAction) (analyze.Plan, bool) {
-	if !w.Condition.usable() || !w.Span.Known && !g.only(w) || w.stuck() {
+	findsPosition := w.Span.Known || w.Engine.encrypted() || g.only(w)
+	if !w.Condition.usable() || !findsPosition || w.stuck() {
 		return analyze.Plan{}, false
 	}
 	p := analyze.Plan{ID: "continue-from-" + w.name(), Base: w.name(), Warnings: []string{}, Loses: []analyze.Loss{}}
@@ -184,6 +200,9 @@ func (g *group) planOf(w *model, actions []nodeAction) (analyze.Plan, bool) {
 		}
 		if a.Loss.Text != "" {
 			p.Loses = append(p.Loses, a.Loss)
+		}
+		if g.missesWritesOf(w, m) {
+			p.Loses = append(p.Loses, m.strayLoss())
 		}
 		p.Loses = append(p.Loses, a.replaced(w)...)
 	}
@@ -201,11 +220,14 @@ func (g *group) planOf(w *model, actions []nodeAction) (analyze.Plan, bool) {
 	if !g.knowsMembers(w) {
 		p.Provided = recovery.NoOthers
 	}
-	p.Loses = append(p.Loses, w.Problems.Losses()...)
-	if w.Engine.NeedsTables { // and so would any copy
+	p.Loses = slices.Insert(p.Loses, 0, w.Problems.Losses()...) // the headline names the first
+	if w.Engine.NeedsTables {                                   // and so would any copy
 		p.Steps, p.Promise = nil, nil
 	}
 	p.Warnings = append(p.Warnings, g.warnings(w, actions)...)
+	if slices.ContainsFunc(g.usable(), (*model).stoppedUnnamed) {
+		p.AskFirst = unnamedMayDiffer
+	}
 	p.Proof = g.proof(w, actions)
 	provided(&p, actions)
 	g.word(&p, w, actions)
@@ -245,8 +267,8 @@ func (g *group) actionOn(m, w *model) nodeAction {
 	case !m.Condition.usable():
 		a.Reason = resync
 	case m.UUID != w.UUID:
-		a.Reason = "LWG014"
-		a.Loss = analyze.Loss{Node: m.name(), Text: fmt.Sprintf("what was written in its own history %s and %s does not hold", m.UUID, w.name())}
+		a.Reason = prose.Either(m.stoppedUnnamed() || w.stoppedUnnamed(), "LWG009", "LWG014")
+		a.Loss = analyze.Loss{Node: m.name(), Text: fmt.Sprintf("what was written in its own history %s and %s does not hold", m.historyName(), w.name())}
 	case g.conflict(m, w):
 		a.Reason = "LWG015"
 		if !r.fork() {
@@ -255,9 +277,7 @@ func (g *group) actionOn(m, w *model) nodeAction {
 		a.Loss = g.loss(m, r.Diverge, m.Span.Lower)
 	case g.apart(m, w):
 		a.Reason = "LWG069"
-		if g.missesWritesOf(w, m) {
-			a.Loss = m.strayLoss()
-		}
+		ahead()
 	case resync != "":
 		a.Reason = resync
 		ahead()

@@ -2,7 +2,6 @@ package galera
 
 import (
 	"fmt"
-	"path"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -27,11 +26,6 @@ func (a nodeAction) replaced(w *model) []analyze.Loss {
 		Brief: fmt.Sprintf("what only %s has in %s, which Galera does not replicate", a.name(), tables),
 		Text: fmt.Sprintf("what it has in %s, and %s not: Galera does not replicate tables of MyISAM, Aria, CSV and Archive, and a full state transfer replaces them. Dump them first where they matter",
 			fileList(lists.Map(own, tableOf)), w.name())}}
-}
-
-// tableOf is the table of a tablespace, as people write it.
-func tableOf(file string) string {
-	return decoded(path.Dir(file)) + "." + decoded(path.Base(file[:len(file)-len(path.Ext(file))]))
 }
 
 // putBackFirst lets a person look whether the lost tables of the base are there

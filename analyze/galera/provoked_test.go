@@ -111,6 +111,12 @@ func provocations(t *testing.T) []provocation {
 		{"LWG072", "n1", []maker{n("n1").with(func(m *model) { m.Engine.Older = []string{"t/a.ibd"} })}},
 		{"LWG073", "n1", []maker{n("n1").with(func(m *model) { m.Engine.Swapped = []string{"t/a.ibd"} })}},
 		{"LWG074", "n1", []maker{n("n1").with(func(m *model) { m.Engine.Cut = []string{"t/a.ibd"} })}},
+		{"LWG075", "n1", []maker{n("n1").with(func(m *model) { m.Engine.UndoErased, m.Engine.Seqno = true, 20 })}},
+		{"LWG076", "n1", []maker{n("n1").with(func(m *model) { m.Tables.FullText, m.Tables.Indexed = []string{"t/FTS_1.ibd"}, []string{"t/a.frm"} })}},
+		{"LWG077", "n1", []maker{n("n1").with(func(m *model) {
+			m.Log.Upgraded = &unreplicated{statement: statement{Span: parse.Span{File: "error.log"}}, Used: 5, UpgradeTo: "11.8.9"}
+		})}},
+		{"LWG078", "n1", []maker{n("n1").with(func(m *model) { m.Tables.WsrepSchema = []string{"mysql/wsrep_cluster.ibd"} })}},
 		{"LWG065", "n1", []maker{n("n1").with(func(m *model) {
 			m.Obstacles = []obstacle{absentBinlog(m, "binlog.000002", "./binlog.000002", "binlog.index")}
 		})}},

@@ -45,6 +45,9 @@ func verifyNode(c *analyze.Cluster, n *analyze.Node) Node {
 	if ok && n.Gaps { // a plan that works without the files does not prove that the copy is good
 		how, ok = "files are missing; "+how, false
 	}
+	if ok && n.Position.Bound == analyze.AtLeast {
+		how += " (the position is a lower bound)"
+	}
 	v := Node{
 		Name: n.Name, Path: n.Path, System: n.System, Product: n.Product, Position: phrase.Position(c, n),
 		Restorable: ok, How: how, Checked: n.Checked, Live: n.Live,
@@ -105,7 +108,7 @@ func restoresAlone(c *analyze.Cluster, n *analyze.Node) (how string, ok bool) {
 // losesDataOf reports whether a plan discards data that the directory holds.
 func losesDataOf(p *analyze.Plan, n *analyze.Node) bool {
 	return slices.ContainsFunc(p.Loses, func(l analyze.Loss) bool {
-		here := l.Node == n.Name || l.Node == ""
+		here := (l.Node == n.Name || l.Node == "") && !l.Unapplied
 		return here && (l.Entries > 0 || p.Unproven == "" || n.Start.Outcome == analyze.Refuses)
 	})
 }

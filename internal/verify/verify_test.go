@@ -23,6 +23,8 @@ func TestRestorable(t *testing.T) {
 	edit := analyze.Plan{Base: "n1", Kind: analyze.Edit, Title: "Edit"}
 	lossyEdit := edit
 	lossyEdit.Loses = []analyze.Loss{{Node: "n1", Entries: 3}}
+	lateEdit := edit
+	lateEdit.Loses = []analyze.Loss{{Node: "n1", Entries: 3, Unapplied: true}}
 	damage := []parse.Damage{{Span: parse.Span{File: "t.ibd"}}}
 	for _, tt := range []struct {
 		name                  string
@@ -37,6 +39,7 @@ func TestRestorable(t *testing.T) {
 		{name: "refuses", node: analyze.Node{Start: refuses}, hasError: true, how: "does not start: bad page"},
 		{name: "needs an edit", node: analyze.Node{Start: refuses}, plan: edit, restorable: true, how: "can be restored: Edit"},
 		{name: "the edit loses entries", node: analyze.Node{Start: refuses}, plan: lossyEdit, how: "does not start: bad page"},
+		{name: "applied late", node: analyze.Node{Start: refuses}, plan: lateEdit, restorable: true, how: "can be restored: Edit"},
 		{name: "needs a repair", node: analyze.Node{Start: refuses}, plan: analyze.Plan{Base: "n1", Kind: analyze.Repair}, how: "does not start: bad page"},
 		{name: "joins a peer", node: analyze.Node{Start: joins}, healthyPeer: true, restorable: true, how: "joins the others once one of them runs"},
 		{name: "joins with an error", node: analyze.Node{Start: joins}, healthyPeer: true, hasError: true, how: "joins the others once one of them runs"},

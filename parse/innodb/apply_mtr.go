@@ -12,6 +12,9 @@ type player struct {
 	opaque    bool                       // the records are encrypted
 	made      func(space, number uint32) // Options.Made
 	past      *past                      // before the checkpoint
+	// systemChanges has the LSN of the last change of each page of the system
+	// tablespace. Only the physical language fills it.
+	systemChanges map[uint32]uint64
 }
 
 // makes notes that the log makes a page again or frees it.
@@ -59,6 +62,9 @@ func (physical) pass(p *player, m mtr, again bool) {
 			if r.id.space != last && !again {
 				last = r.id.space
 				p.files.modified(r.id, m.end)
+			}
+			if r.id.space == 0 {
+				p.systemChanges[r.id.number] = m.end
 			}
 			if r.trims() && !again {
 				p.trim(r.id.space, r.id.number)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/parse"
 )
@@ -23,6 +24,11 @@ type Table struct {
 	// New tells that the log makes the first page, which may be zeros in the file
 	// (MariaDB 10.6 and later, storage/innobase/log/log0recv.cc deferred_spaces).
 	New bool
+	// ID is the number of the table in SYS_TABLES, 0 if it is not known. The files
+	// of a full-text index are named after it.
+	ID uint64
+	// Stale tells that the log may have dropped or renamed a table of Recovery.Shared.
+	Stale bool
 }
 
 // Where SYS_TABLES begins, and offsets in a page of an index (MariaDB
@@ -50,6 +56,7 @@ const (
 // DICT_FLD__SYS_TABLES__NAME and so on), and bits of them (dict0mem.h).
 const (
 	tableName      = 0
+	tableID        = 3
 	tableType      = 5
 	tableFlags     = 7
 	tableSpace     = 9
@@ -69,7 +76,11 @@ func (r *recovery) tables() (out []Table, err error) {
 	}
 	found := map[uint32]Table{}
 	for _, t := range listed {
-		found[t.Space] = t
+		if t.Space == 0 {
+			r.Shared = append(r.Shared, t)
+		} else {
+			found[t.Space] = t
+		}
 	}
 	for id, n := range r.player.files.named {
 		t, listed := found[id]
@@ -79,8 +90,11 @@ func (r *recovery) tables() (out []Table, err error) {
 		case listed:
 			t.Name, t.Former, t.New = cmp.Or(n.renamed, t.Name), n.former, n.headed
 			found[id] = t
+		case n.created && n.indexed && strings.HasPrefix(n.name, "./"):
+			r.Created = append(r.Created, Table{Name: cmp.Or(n.renamed, tableOfFile(n.name)), Space: id, Former: n.former, New: true})
 		}
 	}
+	slices.SortFunc(r.Created, func(a, b Table) int { return cmp.Compare(a.Space, b.Space) })
 	for _, id := range slices.Sorted(maps.Keys(found)) {
 		out = append(out, found[id])
 	}
@@ -113,7 +127,6 @@ func (r *recovery) sysTables() (out []Table, err error) {
 	if err != nil || header.blind {
 		return nil, err
 	}
-	found := map[uint32]Table{}
 	queue := []uint32{binary.BigEndian.Uint32(header.bytes[dictTablesRoot:])}
 	seen := map[uint32]bool{}
 	for len(queue) > 0 {
@@ -122,7 +135,7 @@ func (r *recovery) sysTables() (out []Table, err error) {
 		if seen[number] {
 			continue
 		}
-		if seen[number] = true; len(seen) > maxDictPages || len(found) > maxDictTables {
+		if seen[number] = true; len(seen) > maxDictPages || len(out) > maxDictTables {
 			return nil, nil
 		}
 		page, damage, err := r.store.load(pageID{0, number})
@@ -130,13 +143,23 @@ func (r *recovery) sysTables() (out []Table, err error) {
 		if err != nil {
 			return nil, err
 		}
-		below, ok := dictionaryPage(page, found)
+		tables, below, ok := dictionaryPage(page)
 		if !ok {
 			return nil, nil
 		}
+		for _, t := range tables {
+			t.Stale = t.Space == 0 && !r.isCurrent(page)
+			out = append(out, t)
+		}
 		queue = append(queue, below...)
 	}
-	return slices.Collect(maps.Values(found)), nil
+	return out, nil
+}
+
+// isCurrent reports whether a page of the system tablespace has all changes of the log.
+func (r *recovery) isCurrent(page *image) bool {
+	_, tracked := r.player.records.(physical)
+	return r.Log.Clean || tracked && page.lsn >= r.player.systemChanges[page.id.number]
 }
 
 // damagedDictionary notes a damaged page of SYS_TABLES, which every start reads (MariaDB
@@ -152,35 +175,35 @@ func (r *recovery) damagedDictionary(d *parse.Damage) {
 
 // dictionaryPage reads one page of SYS_TABLES: the tables of a leaf, or the
 // pages below any other.
-func dictionaryPage(p *image, found map[uint32]Table) (below []uint32, ok bool) {
+func dictionaryPage(p *image) (tables []Table, below []uint32, ok bool) {
 	b := p.bytes
 	if p.blind || binary.BigEndian.Uint64(b[indexID:]) != dictTablesID || binary.BigEndian.Uint16(b[indexHeap:])&indexCompact != 0 {
-		return nil, false
+		return nil, nil, false
 	}
 	leaf := binary.BigEndian.Uint16(b[indexLevel:]) == 0
 	at := int(binary.BigEndian.Uint16(b[oldInfimum-2:]))
 	for n := 0; at != oldSupremum; n++ {
 		if n > maxRecordsPage || at <= oldSupremum || at >= len(b)-trailerSize {
-			return nil, false
+			return nil, nil, false
 		}
 		fields := oldRecord(b, at)
 		switch {
 		case len(fields) == 0:
-			return nil, false
+			return nil, nil, false
 		case !leaf:
 			child := fields[len(fields)-1]
 			if len(child) != 4 {
-				return nil, false
+				return nil, nil, false
 			}
 			below = append(below, binary.BigEndian.Uint32(child))
 		case b[at-recExtra]&recDeleted == 0:
 			if t, ok := listedTable(fields); ok {
-				found[t.Space] = t
+				tables = append(tables, t)
 			}
 		}
 		at = int(binary.BigEndian.Uint16(b[at-2:]))
 	}
-	return below, true
+	return tables, below, true
 }
 
 // oldRecord returns the fields of a record of ROW_FORMAT=REDUNDANT (rem0rec.h
@@ -219,8 +242,8 @@ func oldRecord(page []byte, at int) [][]byte {
 	return out
 }
 
-// listedTable reads a record of SYS_TABLES. ok is false for a table that needs
-// no file: it lies in the system tablespace, is temporary, or was discarded.
+// listedTable reads a record of SYS_TABLES. ok is false for a table that has
+// no data: it is temporary, or was discarded.
 func listedTable(fields [][]byte) (t Table, ok bool) {
 	if len(fields) <= tableSpace || len(fields[tableType]) != 4 || len(fields[tableFlags]) != 4 || len(fields[tableSpace]) != 4 {
 		return t, false
@@ -229,5 +252,8 @@ func listedTable(fields [][]byte) (t Table, ok bool) {
 	t.Space = binary.BigEndian.Uint32(fields[tableSpace])
 	t.Remote = binary.BigEndian.Uint32(fields[tableType])&typeDirectory != 0
 	flags := binary.BigEndian.Uint32(fields[tableFlags])
-	return t, t.Space != 0 && flags&(tempTable|discardedTable) == 0
+	if id := fields[tableID]; len(id) == 8 {
+		t.ID = binary.BigEndian.Uint64(id)
+	}
+	return t, flags&(tempTable|discardedTable) == 0
 }

@@ -31,7 +31,10 @@ const (
 	logDummy      = 32
 	logCheckpoint = 56
 	logInit       = 59
+	logTruncate   = 60
+	logIndexLoad  = 61
 	logMemset     = 63 // of MariaDB
+	logFileExtend = 65 // of MySQL
 )
 
 // The shapes of records, by type. Each letter is a field:
@@ -306,10 +309,17 @@ func (l logical) note(m mtr, p *past) {
 		switch op, ok := r.fileOperation(); {
 		case ok && op.kind == fileDelete:
 			p.forgetFrom(pageID{r.id.space, 0})
-		case !ok && l.shape(r.kind)[0] != '!':
+		case !ok && l.changesPage(r.kind):
 			p.changed(r.id, m.end)
 		}
 	}
+}
+
+// changesPage reports whether a type of record modifies the page that it names. The
+// others describe a file, or name the root of an index that was built without redo
+// (mysql-server storage/innobase/log/log0recv.cc recv_parse_or_apply_log_rec_body).
+func (l logical) changesPage(kind byte) bool {
+	return l.shape(kind)[0] != '!' && kind != logTruncate && kind != logIndexLoad && kind != logFileExtend
 }
 
 // carry applies a record that writes to a page as it is. It returns

@@ -159,6 +159,10 @@ type Recovery struct {
 	// transaction up to it has ended, and none after it.
 	Settled Position
 
+	// UndoErased tells that no rollback segment of one undo tablespace holds a
+	// position, as after its truncation. Position may then be behind the data.
+	UndoErased bool
+
 	From Origin     // what Position rests on
 	At   parse.Span // the XID: in the file that has the page, or would have after a start
 
@@ -171,6 +175,9 @@ type Recovery struct {
 	// Tables are those of the dictionary that need a file of their own, in the
 	// order of their tablespaces; nil if it cannot be read or is not up to date.
 	Tables []Table
+	// Shared are the tables in the system tablespace, Created those that the log
+	// creates and the pages of the dictionary do not list yet.
+	Shared, Created []Table
 	// Begun names the files, such as "shop/orders.ibd", that the log creates and gives no index:
 	// the server was killed while it made them, and they may be empty.
 	Begun []string

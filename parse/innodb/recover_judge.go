@@ -30,12 +30,15 @@ func (r *recovery) judge() {
 		r.offer(p, sys, at)
 	}
 	var blind []*image
+	hasPosition := map[uint32]bool{} // by tablespace; an unreadable page may have one
 	for _, id := range pages.rsegs {
 		if id.number == noPage {
 			continue
 		}
 		i := pages.image(id)
 		r.look(i)
+		_, stored := rsegPosition(i.bytes)
+		hasPosition[id.space] = hasPosition[id.space] || stored || i.blind
 		if i.blind {
 			blind = append(blind, i)
 			continue
@@ -44,6 +47,10 @@ func (r *recovery) judge() {
 			r.offer(p, i, rsegXID(len(i.bytes)))
 			r.newest = max(r.newest, i.marked)
 		}
+	}
+	inSegments := slices.Contains(slices.Collect(maps.Values(hasPosition)), true) // MySQL keeps it in TRX_SYS
+	for space, has := range hasPosition {
+		r.UndoErased = r.UndoErased || space != 0 && !has && inSegments
 	}
 	r.logged(blind)
 	r.comparePast()

@@ -47,7 +47,7 @@ func (r *recovery) run(ctx context.Context) error {
 	if len(r.files.Dictionary) > 0 { // see missingFile
 		files.exists = nil
 	}
-	r.player = &player{pages: pages, files: files, made: r.options.Made, past: new(past)}
+	r.player = &player{pages: pages, files: files, made: r.options.Made, past: new(past), systemChanges: map[uint32]uint64{}}
 	r.Stored = r.stored()
 	if readable && !r.Log.opaque() {
 		if err := r.readPast(ctx); err != nil {

@@ -7,6 +7,18 @@ import (
 	"github.com/lastwrite/lastwrite/parse"
 )
 
+// SizeField is the field of the damage of a file that is shorter than its first page states.
+const SizeField = "page[0].fsp-header.size"
+
+// MinFileSize returns the size that the file of the tablespace has at least. The server
+// extends files in blocks of 4 KiB, so the last compressed pages of a smaller size may
+// not exist yet (measured with MariaDB 10.11).
+func (s Space) MinFileSize() int64 {
+	const block = 4096
+	stated := int64(s.Pages) * int64(s.Physical)
+	return stated - stated%block
+}
+
 // end looks at the file as a whole; part bytes follow its last whole page.
 func (v *verifier) end(part int) {
 	r := &v.result
@@ -26,9 +38,9 @@ func (v *verifier) end(part int) {
 			Kind: parse.Truncated, Want: fmt.Sprintf("%d bytes", r.Space.Physical), Got: fmt.Sprint(part),
 		})
 	}
-	if r.Space.ID != 0 && !r.Guessed && uint64(r.Space.Pages) > r.Pages {
+	if r.Space.ID != 0 && !r.Guessed && int64(r.Pages)*int64(r.Space.Physical) < r.Space.MinFileSize() {
 		v.damage(parse.Damage{
-			Span: parse.Span{File: r.File, Offset: v.offset, Field: pageField(0) + ".fsp-header.size"},
+			Span: parse.Span{File: r.File, Offset: v.offset, Field: SizeField},
 			Kind: parse.Truncated, Want: fmt.Sprintf("%d pages", r.Space.Pages), Got: fmt.Sprint(r.Pages),
 		})
 	}

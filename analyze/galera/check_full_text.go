@@ -1,0 +1,24 @@
+package galera
+
+import (
+	"fmt"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+)
+
+// checkFullTextFiles reports missing tablespaces of full-text indexes.
+func checkFullTextFiles(g *comparison, m *model) check.Problems {
+	files := m.Tables.FullText
+	if len(files) == 0 || !m.Condition.usable() {
+		return nil
+	}
+	tables := fileList(tablesOf(m.Tables.Indexed))
+	loss := fmt.Sprintf("the full-text index of %s until it is rebuilt", tables)
+	return check.Problems{check.New("LWG076", m.name(), g.fileEvidence(m, files, "no data"),
+		"Files of the full-text index of %s are missing or empty: %s. The rows are intact, but the server can crash at the first search. %s",
+		tables, fileList(files), g.elsewhere(m, files)).
+		With(check.NeedsResync).
+		Loses(analyze.Loss{Node: m.name(), Text: loss, Brief: loss}).
+		Warns("Restore the FTS_ files of %s on %s, or copy the rows into a new table before applications connect.", tables, m.name())}
+}

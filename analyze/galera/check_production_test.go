@@ -1,0 +1,206 @@
+package galera
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/parse/ddllog"
+	"github.com/lastwrite/lastwrite/parse/galera"
+	"github.com/lastwrite/lastwrite/parse/innodb"
+)
+
+func findingIDs(c analyze.Cluster, node string) []string {
+	return lists.Map(lists.Where(c.Findings, func(f analyze.Finding) bool { return f.Node == node }), func(f analyze.Finding) string { return f.ID })
+}
+
+func keptNodes(p analyze.Plan) []string { return p.Proof.Kept }
+
+func TestUndoTruncation(t *testing.T) {
+	history := slices.Concat(members("n1", "n2"), writes("w", 20))
+	erased := func(m *model) { m.Engine.UndoErased, m.Engine.Seqno = true, 20 }
+	peer := func() maker { return node(t, "n2", 1, history) }
+
+	t.Run("clean stop", func(t *testing.T) {
+		c := judged(t, analyze.Options{}, node(t, "n1", 1, history).with(erased), peer())[0]
+		assert.EqualValues(t, 21, nodeOf(t, c, "n1").Position.Index)
+		assert.NotContains(t, findingIDs(c, "n1"), "LWG011")
+		assert.Equal(t, []string{"n2"}, keptNodes(c.Plans[0]))
+		assert.Empty(t, c.Plans[0].Loses)
+	})
+	t.Run("crash, with a peer at the erased position", func(t *testing.T) {
+		c := judged(t, analyze.Options{}, node(t, "n1", 1, history).crashed(20).with(erased), node(t, "n2", 1, history[:20]))[0]
+		assert.Equal(t, analyze.AtLeast, nodeOf(t, c, "n1").Position.Bound)
+		assert.Equal(t, []string{"n1"}, keptNodes(c.Plans[0]), "equal seqnos do not prove equal data")
+	})
+	t.Run("a typed seqno", func(t *testing.T) {
+		c := judged(t, analyze.Options{}, node(t, "n1", 1, history).with(erased).state(historyA, 999, true), peer())[0]
+		assert.Contains(t, findingIDs(c, "n1"), "LWG011")
+	})
+	t.Run("nothing was received after the position", func(t *testing.T) {
+		c := judged(t, analyze.Options{}, node(t, "n1", 1, history[:20]).crashed(20).with(erased), peer())[0]
+		assert.Equal(t, []string{"n1", "n2"}, keptNodes(c.Plans[0]))
+	})
+}
+
+func TestRunsWithoutGalera(t *testing.T) {
+	line := func(format string, args ...any) string {
+		return "2026-01-05 10:00:00 0 [Note] " + fmt.Sprintf(format, args...) + "\n"
+	}
+	start := func(version string) string {
+		return line("Starting MariaDB %s-MariaDB source revision 0 as process 7", version)
+	}
+	member := func(version string) string {
+		return start(version) + line("WSREP: Server n1 connected to cluster at position %s:70 with ID %s", historyA, historyB)
+	}
+	alone := func(version string, ids int) string {
+		return start(version) + line("InnoDB: log sequence number 800; transaction id 100") + line("mariadbd: ready for connections.") +
+			line("Shutdown completed; log sequence number 900; transaction id %d", 100+ids)
+	}
+	transfer := func(received int) string {
+		return line("WSREP: State transfer required: \n\tGroup state: %s:70\n\tLocal state: %s:64", historyA, historyA) +
+			line("WSREP: SST received: %s:%d", historyA, received)
+	}
+	for name, tt := range map[string]struct {
+		log, upgradeInfo      string
+		unreplicated, upgrade bool
+	}{
+		"then an IST":              {log: member("10.11.9") + alone("10.11.9", 30) + member("10.11.9") + transfer(64), unreplicated: true},
+		"then an SST":              {log: member("10.11.9") + alone("10.11.9", 30) + member("10.11.9") + transfer(70)},
+		"upgrade":                  {log: member("10.11.9") + alone("11.8.2", 6), upgradeInfo: "11.8.2-MariaDB", upgrade: true},
+		"upgrade, then an IST":     {log: member("10.11.9") + alone("11.8.2", 6) + member("11.8.2") + transfer(64), upgradeInfo: "11.8.2-MariaDB", upgrade: true},
+		"upgrade with more writes": {log: member("10.11.9") + alone("11.8.2", 40), upgradeInfo: "11.8.2-MariaDB", unreplicated: true},
+		"new release, no upgrade":  {log: member("10.11.9") + alone("11.8.2", 6), upgradeInfo: "10.11.9-MariaDB", unreplicated: true},
+		"few writes, same release": {log: member("11.8.2") + alone("11.8.2", 6), upgradeInfo: "11.8.2-MariaDB", unreplicated: true},
+		"writes, then an upgrade": {
+			log: member("10.11.9") + alone("10.11.9", 4) + member("10.11.9") + alone("11.8.2", 6), upgradeInfo: "11.8.2-MariaDB", unreplicated: true,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := node(t, "n1", 1, writes("w", 3))
+			m.FS = fstest.MapFS{"mariadb_upgrade_info": {Data: []byte(tt.upgradeInfo)}}
+			var err error
+			m.Log, err = readJournal(strings.NewReader(tt.log), "error.log")
+			require.NoError(t, err)
+			m.recognizeUpgrade()
+			assert.Equal(t, tt.unreplicated, m.Log.Unreplicated != nil)
+			assert.Equal(t, tt.upgrade, m.Log.Upgraded != nil)
+		})
+	}
+}
+
+func TestMissingTableFiles(t *testing.T) {
+	nodes, _ := analyzetest.Case(t, "galera", "clean-stop-one-by-one")
+	original := nodes.Load(t)["node3"]
+	definition := func(engine byte) *fstest.MapFile { return &fstest.MapFile{Data: []byte{0xfe, 1, 10, engine, 0}} }
+	some := &fstest.MapFile{Data: []byte("data")}
+	for name, tt := range map[string]struct {
+		add, remove fstest.MapFS
+		missing     string
+	}{
+		"definition":      {remove: fstest.MapFS{"t/a1.frm": nil}, missing: "t/a1.frm"},
+		"partition list":  {add: fstest.MapFS{"t/p.frm": definition(frmPartitioned)}, missing: "t/p.par"},
+		"Aria data":       {add: fstest.MapFS{"t/x.frm": definition(frmAria), "t/x.MAI": some}, missing: "t/x.MAD"},
+		"MyISAM, both":    {add: fstest.MapFS{"t/x.frm": definition(frmMyISAM)}, missing: "t/x.MYD and t/x.MYI"},
+		"one partition":   {add: fstest.MapFS{"t/p.frm": definition(frmPartitioned), "t/p.par": some, "t/p#P#a.MYI": some}, missing: "t/p#P#a.MYD"},
+		"an empty MyISAM": {add: fstest.MapFS{"t/x.frm": definition(frmMyISAM), "t/x.MYI": some, "t/x.MYD": {}}},
+		"a view":          {add: fstest.MapFS{"t/v.frm": {Data: []byte("TYPE=VIEW\n")}}},
+		"a stray copy":    {add: fstest.MapFS{"t/old.MYD": some}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			files := fstest.MapFS{"mysql/x.MAD": some, "mysql/x.MAI": some, "aria_log_control": original["aria_log_control"]}
+			for _, from := range []fstest.MapFS{original, tt.add} {
+				for file, content := range from {
+					if _, removed := tt.remove[file]; !removed {
+						files[file] = content
+					}
+				}
+			}
+			c := analysed(t, map[string]fstest.MapFS{"node3": files}, analyze.Options{})
+			if tt.missing == "" {
+				assert.NotContains(t, findingIDs(c, "node3"), "LWG063")
+				return
+			}
+			analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG063", Node: "node3", Says: tt.missing})
+			assert.NotEmpty(t, c.Plans[0].Loses)
+		})
+	}
+}
+
+func TestAuxiliaryTablespaces(t *testing.T) {
+	const index = "t/FTS_000000000000001b_CONFIG"
+	m := node(t, "n1", 1, writes("w", 3))
+	m.Sizes["mysql/wsrep_cluster.ibd"], m.Sizes["t/a.frm"] = 1<<16, 0
+	require.NoError(t, m.findTableFiles(&innodb.Recovery{
+		Tables: []innodb.Table{{Name: "t/a", ID: 0x1b}, {Name: index}, {Name: "mysql/wsrep_cluster"}, {Name: "mysql/wsrep_streaming_log"}},
+		Shared: []innodb.Table{{Name: "b/current#P#p0"}, {Name: "b/dropped", Stale: true}, {Name: "SYS_FOREIGN"}},
+	}))
+	assert.Equal(t, tableFiles{
+		Definitions: []string{"b/current.frm", "t/a.frm"}, FullText: []string{index + ".ibd"}, Indexed: []string{"t/a.frm"},
+		WsrepSchema: []string{"mysql/wsrep_streaming_log.ibd"}, Shared: []string{"b/current.frm", "b/dropped.frm"},
+	}, m.Tables)
+
+	c := judged(t, analyze.Options{}, m, node(t, "n2", 1, writes("w", 3)))[0]
+	assert.Subset(t, findingIDs(c, "n1"), []string{"LWG063", "LWG076", "LWG078"})
+	assert.Equal(t, []string{"n2"}, keptNodes(c.Plans[0]))
+}
+
+func TestInterruptedSchemaChangeExplainsFiles(t *testing.T) {
+	m := node(t, "n1", 1, writes("w", 3))
+	m.Tables.Changing = []ddllog.Target{
+		{Database: "my-shop", Table: "Übung"}, {Database: "scratch", Encoded: true}, {Database: "t", Table: "p#P#p0", Encoded: true},
+	}
+	for file, want := range map[string]bool{
+		"my@002dshop/@0zbung.frm": true, "scratch/any.frm": true, "t/p.par": true, "t/p#P#p1.ibd": true,
+		"my@002dshop/other.frm": false, "t/q.frm": false,
+	} {
+		assert.Equal(t, want, m.isChanging(file), file)
+	}
+}
+
+func TestStoppedUnderTheZeroUUID(t *testing.T) {
+	unnamed := func(name string, seqno int64) maker {
+		return node(t, name, 1, writes("w", 1)).state(zero, -1, false).with(func(m *model) { m.Cache, m.Engine.UUID, m.Engine.Seqno = nil, galera.UUID{}, seqno })
+	}
+	c := judged(t, analyze.Options{}, unnamed("n1", 0), unnamed("n2", 7))[0]
+	assert.False(t, c.Verdict.Decided)
+	require.Len(t, c.Plans, 2)
+	for _, p := range c.Plans {
+		assert.Equal(t, []string{p.Base}, keptNodes(p))
+		assert.Contains(t, p.Unproven, "may differ")
+	}
+
+	c = judged(t, analyze.Options{}, unnamed("n1", 0).with(func(m *model) { delete(m.Sizes, "t/a.ibd") }))[0]
+	assert.Contains(t, findingIDs(c, "n1"), "LWG006", "without tables it is empty")
+}
+
+func TestEncryptedPositions(t *testing.T) {
+	history := slices.Concat(members("n1", "n2"), writes("w", 20))
+	encrypted := func(m *model) { m.Engine.Doubts = []doubt{{Text: string(innodb.LogEncrypted)}} }
+
+	t.Run("no lower bound", func(t *testing.T) {
+		c := judged(t, analyze.Options{}, node(t, "n1", 1, history).within(-1).with(encrypted), node(t, "n2", 1, history[:10]))[0]
+		assert.Equal(t, []string{"read-positions", "continue-from-n1", "continue-from-n2"}, lists.Map(c.Plans, func(p analyze.Plan) string { return p.ID }))
+		assert.NotContains(t, findingIDs(c, "n1"), "LWG024")
+	})
+	t.Run("a lower bound is not the position", func(t *testing.T) {
+		c := judged(t, analyze.Options{}, node(t, "n1", 1, history[:10], members("n1"), writes("x", 5)).within(11).with(encrypted), node(t, "n2", 1, history[:10]))[0]
+		assert.Equal(t, "behind", nodeOf(t, c, "n2").Lacks)
+		assert.Empty(t, c.Plans[0].Loses)
+	})
+}
+
+func TestKilledAtTheEndOfASchemaChange(t *testing.T) {
+	m := node(t, "n1", 1, members("n1"), writes("w", 3), schema("ALTER")).crashed(5).in(3, 0, 1).state(zero, -1, true)
+	c := judged(t, analyze.Options{}, m)[0]
+	assert.Contains(t, findingIDs(c, "n1"), "LWG008")
+	assert.Empty(t, c.Plans[0].Unproven)
+}

@@ -1,0 +1,220 @@
+package galera
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/parse/ddllog"
+	"github.com/lastwrite/lastwrite/parse/innodb"
+)
+
+// tableFiles lists the missing files of tables, other than the tablespaces in
+// engine.Gone. Paths are relative to the data directory.
+type tableFiles struct {
+	Definitions []string `json:",omitempty"` // .frm files of tables that InnoDB has
+	Parts       []string `json:",omitempty"` // partition lists, and data or index files of MyISAM and Aria
+	FullText    []string `json:",omitempty"` // tablespaces of full-text indexes
+	Indexed     []string `json:",omitempty"` // the .frm files of the tables that these indexes belong to
+	WsrepSchema []string `json:",omitempty"` // tablespaces of mysql.wsrep_*
+
+	// Shared are the .frm files, missing or not, of the tables in the system tablespace.
+	Shared []string `json:",omitempty"`
+	// Changing are the targets of the schema changes that the next start completes or
+	// reverts. Their files may be missing or have temporary names.
+	Changing []ddllog.Target `json:",omitempty"`
+}
+
+// maxDDLLog is how much of ddl_recovery.log is read: 16,384 entries.
+const maxDDLLog = 64 << 20
+
+// findTableFiles compares the files with InnoDB's dictionary and with the table definitions.
+func (m *model) findTableFiles(r *innodb.Recovery) error {
+	t, name := &m.Tables, m.Layout.data(ddllog.File)
+	if size := m.Sizes[name]; size > 0 {
+		log, err := readHead(m.FS, name, int(min(size, maxDDLLog)))
+		if err != nil {
+			return err
+		}
+		t.Changing = ddllog.Pending(log)
+	}
+	m.findAuxiliaryTablespaces(r)
+	if !m.hasSystemFile(".frm") { // MySQL 8, or a copy that was made without definitions
+		return nil
+	}
+	defined := slices.Concat(r.Tables, r.Created, lists.Where(r.Shared, func(t innodb.Table) bool { return !t.Stale }))
+	t.Definitions = lists.Where(definitionsOf(defined), m.isMissing)
+	t.Shared = definitionsOf(r.Shared)
+	return m.findMissingParts()
+}
+
+// findAuxiliaryTablespaces looks for the tablespaces that hold no rows of an application.
+func (m *model) findAuxiliaryTablespaces(r *innodb.Recovery) {
+	t, owners := &m.Tables, map[string]innodb.Table{}
+	for _, table := range slices.Concat(r.Tables, r.Shared) {
+		owners[fmt.Sprintf("%016x", table.ID)] = table
+	}
+	var indexed []innodb.Table
+	for _, table := range r.Tables {
+		file := table.Name + ".ibd"
+		if table.Remote || table.New || !m.isMissing(file) || m.beingRenamed(table) {
+			continue
+		}
+		if id := fullText.FindStringSubmatch(path.Base(file)); id != nil {
+			if owner := owners[id[2]]; holdsRows(owner.Name) && owner.Name != "" && !m.isChanging(owner.Name+".frm") {
+				t.FullText, indexed = append(t.FullText, file), append(indexed, owner)
+			}
+		}
+		if strings.HasPrefix(file, "mysql/wsrep_") && m.hasSystemFile(".ibd") {
+			t.WsrepSchema = append(t.WsrepSchema, file)
+		}
+	}
+	t.Indexed = definitionsOf(indexed)
+}
+
+// The storage engines in byte 3 of a .frm file (measured with MariaDB 10.11).
+const (
+	frmEngine      = 3
+	frmMyISAM      = 9
+	frmPartitioned = 20
+	frmAria        = 42
+)
+
+// engineExtensions are the files that a table needs besides its definition.
+var engineExtensions = map[byte][]string{frmMyISAM: {".MYD", ".MYI"}, frmAria: {".MAD", ".MAI"}, frmPartitioned: {".par"}}
+
+// findMissingParts looks for the files that the storage engine of each table needs.
+func (m *model) findMissingParts() error {
+	withData, isMariaDB := m.copiedTables(), m.Has(m.Layout.data("aria_log_control"))
+	var errs []error
+	for file := range m.sizes() {
+		table := strings.TrimSuffix(file, path.Ext(file))
+		if strings.Count(file, "/") != 1 || !holdsRows(table) || m.Sizes[m.Layout.data(definitionOf(table))] == 0 {
+			continue
+		}
+		needed, err := m.neededExtensions(table, path.Ext(file))
+		errs = append(errs, err)
+		for _, extension := range needed {
+			expected := withData
+			if extension == ".par" {
+				expected = isMariaDB // InnoDB of MySQL 5.7 partitions without this file
+			}
+			if expected && m.isMissing(table+extension) {
+				m.Tables.Parts = append(m.Tables.Parts, table+extension)
+			}
+		}
+	}
+	m.Tables.Parts = slices.Compact(slices.Sorted(slices.Values(m.Tables.Parts)))
+	return errors.Join(errs...)
+}
+
+// neededExtensions returns the files that have to accompany one file of a table.
+func (m *model) neededExtensions(table, extension string) ([]string, error) {
+	if partition.MatchString(table) { // it has no definition of its own
+		for _, extensions := range engineExtensions {
+			if slices.Contains(extensions, extension) {
+				return extensions, nil
+			}
+		}
+	}
+	if extension != ".frm" || m.Has(m.Layout.data(table+".ibd")) {
+		return nil, nil
+	}
+	head, err := readHead(m.FS, m.Layout.data(table+extension), frmEngine+1)
+	if err != nil || len(head) <= frmEngine || !strings.HasPrefix(string(head), "\xfe\x01") { // a view is a text file
+		return nil, err
+	}
+	return engineExtensions[head[frmEngine]], nil
+}
+
+// isMissing reports whether a file of a table is absent or empty, and no crash explains that.
+func (m *model) isMissing(file string) bool {
+	name := m.Layout.data(file)
+	if m.Sizes[name] > 0 || m.behindLink(file) || m.isChanging(file) {
+		return false
+	}
+	if m.Has(name) {
+		return path.Ext(file) != ".MYD" // of an empty table
+	}
+	_, err := fs.Lstat(m.FS, name) // DATA DIRECTORY makes a symbolic link
+	return err != nil
+}
+
+// isChanging reports whether an interrupted schema change may have moved a file of a table.
+func (m *model) isChanging(file string) bool {
+	if len(m.Tables.Changing) == 0 {
+		return false
+	}
+	database, table := path.Split(strings.TrimSuffix(definitionOf(strings.TrimSuffix(file, path.Ext(file))), ".frm"))
+	return slices.ContainsFunc(m.Tables.Changing, func(t ddllog.Target) bool {
+		matches := isFileNameOf
+		if t.Encoded {
+			matches = strings.EqualFold
+		}
+		return matches(path.Clean(database), t.Database) && (t.Table == "" || matches(table, subtable.ReplaceAllString(t.Table, "")))
+	})
+}
+
+// escapedOrSpecial matches one character that file names encode, in either spelling.
+var escapedOrSpecial = regexp.MustCompile(`@[0-9a-f]{4}|@..|[^0-9A-Za-z_]`)
+
+// isFileNameOf reports whether a file name can be the encoding of an identifier. Encoded
+// characters match each other, which saves the server's tables of letters.
+func isFileNameOf(file, identifier string) bool {
+	special := func(r rune) rune {
+		if r == '@' {
+			return '?'
+		}
+		return r
+	}
+	file, identifier = strings.TrimSuffix(file, "@@@"), strings.Map(special, identifier) // the suffix marks a reserved name
+	return strings.EqualFold(escapedOrSpecial.ReplaceAllString(file, "?"), escapedOrSpecial.ReplaceAllString(identifier, "?"))
+}
+
+// partition matches the suffix of a partition's files, subtable also that of a vector index.
+var (
+	partition = regexp.MustCompile(`#[Pp]#.*$`)
+	subtable  = regexp.MustCompile(`#[Ppi]#.*$`)
+)
+
+// definitionOf returns the .frm file of a table or of one of its partitions.
+func definitionOf(table string) string { return subtable.ReplaceAllString(table, "") + ".frm" }
+
+// definitionsOf returns the sorted .frm files of the application's tables among these.
+func definitionsOf(tables []innodb.Table) (files []string) {
+	for _, t := range tables {
+		if strings.Count(t.Name, "/") == 1 && fs.ValidPath(t.Name) && holdsRows(t.Name) {
+			files = append(files, definitionOf(t.Name))
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(files)))
+}
+
+// hasSystemFile reports whether the database mysql has a file with this extension.
+func (m *model) hasSystemFile(extension string) bool {
+	return slices.ContainsFunc(m.in(m.Layout.data("mysql")), func(name string) bool { return path.Ext(name) == extension })
+}
+
+// hasUserTables reports whether the directory holds a table of an application.
+func (m *model) hasUserTables() bool {
+	for file := range m.sizes() {
+		extension := path.Ext(file)
+		if (extension == ".frm" || extension == ".ibd") && strings.Count(file, "/") == 1 && holdsRows(file) {
+			return true
+		}
+	}
+	return false
+}
+
+// tableOf returns the table of a file, as SQL names it.
+func tableOf(file string) string {
+	return decoded(path.Dir(file)) + "." + decoded(subtable.ReplaceAllString(strings.TrimSuffix(path.Base(file), path.Ext(file)), ""))
+}
+
+// tablesOf returns the tables of files, each once.
+func tablesOf(files []string) []string { return lists.Distinct(files, tableOf) }

@@ -1,0 +1,39 @@
+package galera
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+)
+
+// planReadPositions asks the servers for the positions that only they can read, because
+// they have the encryption keys. It applies if nothing else prevents a ranking.
+func (g *group) planReadPositions() (analyze.Plan, bool) {
+	list := g.usable()
+	unread := lists.Where(list, func(m *model) bool { return !m.Span.Exact() })
+	ranked := slices.ContainsFunc(list, func(m *model) bool { return g.certain(m, list) })
+	if len(list) < 2 || ranked || g.options.Choose != "" || g.undecidable(list)+g.strayWrites(list) != "" {
+		return analyze.Plan{}, false
+	}
+	if slices.ContainsFunc(unread, func(m *model) bool { return !m.Engine.encrypted() || m.host().Remote() }) {
+		return analyze.Plan{}, false
+	}
+	p := analyze.Plan{ID: "read-positions", Kind: analyze.Wait, Warnings: []string{}, Loses: []analyze.Loss{}, Unproven: "the positions are encrypted"}
+	p.Title = fmt.Sprintf("Do not bootstrap yet: InnoDB is encrypted on %s. Let the server read the position, then continue from the highest seqno",
+		prose.Join(names(unread)))
+	p.Commands = recovery.Commands(recovery.Each(lists.Map(unread, (*model).host), recovery.Action{
+		Op: recovery.Run, Text: "mysqld --user=mysql --wsrep-recover --skip-log-error 2>&1 | grep 'Recovered position'",
+		Why: "with the service stopped. Then run this analysis again with --plan continue-from-NODE, for the node with the highest seqno",
+	}))
+	return p, true
+}
+
+// mayBeNewest reports whether encrypted positions leave open that m is ahead of the others.
+func (g *group) mayBeNewest(m *model, list []*model) bool {
+	return slices.ContainsFunc(list, func(o *model) bool { return o.Engine.encrypted() && !o.Span.Exact() }) &&
+		!slices.ContainsFunc(list, func(o *model) bool { return g.reach[m].Bounded && g.reach[o].Lower > g.reach[m].Upper })
+}
