@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/catalog"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
@@ -40,28 +41,61 @@ func (p *Proof) Handle(node string, ids ...string) {
 	}
 }
 
-// gate decides for every plan whether its list of losses is complete, and records
-// the reasons in Plan.Unproven where it is not. All commands and outputs derive the
-// loss statement from that field.
+// gate decides for every plan whether its list of losses is complete, and records the
+// reason in Plan.Unproven where it is not. All commands and outputs derive the loss
+// statement from that field. A cluster with unread files has no plan by now.
 func (c *Cluster) gate() {
 	for i := range c.Plans {
 		p := &c.Plans[i]
-		if len(p.Proof.Kept) == 0 {
-			continue
+		for k := range p.Loses {
+			p.Loses[k].Unknown = p.Unproven != "" && p.Loses[k].Entries == 0
 		}
-		var reasons []string
-		if p.Unproven != "" {
-			reasons = append(reasons, p.Unproven)
+		p.Unproven = cmp.Or(c.unknownLosses(p), c.missingMembers())
+		if p.Unproven == "" {
+			p.Unproven = prose.Join(c.ProofGaps(p))
 		}
-		for _, f := range c.Findings {
-			if why := f.Impact.LossUnknown; why != "" && p.Affects(f) && !p.handles(f) && !slices.Contains(reasons, why) {
-				reasons = append(reasons, why)
-			}
+	}
+}
+
+// unknownLosses joins the plan's own reason with those of the findings on kept data.
+func (c *Cluster) unknownLosses(p *Plan) string {
+	var reasons []string
+	if p.Unproven != "" {
+		reasons = append(reasons, p.Unproven)
+	}
+	for _, f := range c.Findings {
+		if why := f.Impact.LossUnknown; why != "" && p.Affects(f) && !p.handles(f) && !slices.Contains(reasons, why) {
+			reasons = append(reasons, why)
 		}
-		if len(reasons) == 0 {
-			reasons = c.ProofGaps(p)
-		}
-		p.Unproven = prose.Join(reasons)
+	}
+	return prose.Join(reasons)
+}
+
+// missingMembers names the members that may be ahead and were neither read nor declared lost.
+func (c *Cluster) missingMembers() string {
+	if !c.Verdict.Provisional {
+		return ""
+	}
+	return fmt.Sprintf("%s %s not given", prose.Join(c.Verdict.Missing), prose.Verb(len(c.Verdict.Missing), "was", "were"))
+}
+
+// StatedLosses returns the losses as outputs list them. The list is empty, which reads
+// "loses nothing", only if the gate has proven that.
+func (p *Plan) StatedLosses() []Loss {
+	switch {
+	case len(p.Loses) > 0:
+	case p.Unproven != "":
+		return []Loss{{Text: "not known: " + p.Unproven, Unknown: true}}
+	case p.Provided != "":
+		return []Loss{{Text: "nothing if " + p.Provided, Unknown: true}}
+	}
+	return p.Loses
+}
+
+// keepAllNodes is the proof of plans that were made from excerpts: they replace no directory.
+func (c *Cluster) keepAllNodes() {
+	for i := range c.Plans {
+		c.Plans[i].Proof.Kept = lists.Map(c.Nodes, func(n *Node) string { return n.Name })
 	}
 }
 

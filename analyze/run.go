@@ -64,6 +64,7 @@ type run struct {
 	all      []*found
 	excerpts map[string][]*Excerpt // by family
 	nodes    map[string][]*Node    // by family
+	failures map[int][]UnreadFile  // by source: directories whose reading failed
 	result   Result
 }
 
@@ -81,6 +82,7 @@ func Run(ctx context.Context, sources []Source, systems []System, o Options) (re
 		}()
 	}
 	r := &run{sources: sources, systems: systems, options: o, excerpts: map[string][]*Excerpt{}, nodes: map[string][]*Node{}}
+	r.failures = map[int][]UnreadFile{}
 	if err := r.find(ctx); err != nil {
 		return nil, err
 	}
@@ -103,6 +105,12 @@ func Run(ctx context.Context, sources []Source, systems []System, o Options) (re
 
 func (r *run) problem(where string, err error) {
 	r.result.Problems = append(r.result.Problems, Problem{where, err})
+}
+
+// failed records that a directory of a source could not be read to the end.
+func (r *run) failed(source int, dir string, err error) {
+	r.problem(path.Join(r.sources[source].Path(), dir), err)
+	r.failures[source] = append(r.failures[source], UnreadFile{Path: dir, Cause: err.Error(), Denied: errors.Is(err, fs.ErrPermission)})
 }
 
 // find asks all families for their directories in each source. A source in which
@@ -166,6 +174,7 @@ func (r *run) open() error {
 		}
 		if err := f.recall(); err != nil {
 			r.problem(r.sources[f.source].Path(), err)
+			r.failures[f.source] = append(r.failures[f.source], UnreadFile{Path: f.candidate.Dir, Cause: "its evidence in the bundle is damaged"})
 			continue
 		}
 		readable = append(readable, f)
@@ -186,7 +195,7 @@ func (r *run) read(ctx context.Context) error {
 			return ctx.Err()
 		}
 		if err != nil {
-			r.problem(src.Path(), err)
+			r.failed(i, ".", err)
 		}
 	}
 	for _, f := range r.all {
@@ -196,7 +205,7 @@ func (r *run) read(ctx context.Context) error {
 		}
 		where := path.Join(r.sources[f.source].Path(), f.candidate.Dir)
 		if err != nil {
-			r.problem(where, err)
+			r.failed(f.source, f.candidate.Dir, err)
 		}
 		if n != nil {
 			n.Input, n.Path, n.Dir, n.Host = f.source, where, f.candidate.Dir, r.options.Host
@@ -214,6 +223,9 @@ func (r *run) judge(ctx context.Context) error {
 		var partial, clusters []Cluster
 		if list := r.excerpts[sys.Name()]; len(list) > 0 {
 			partial = sys.JudgeExcerpts(list, r.options.of(sys))
+			for i := range partial {
+				partial[i].keepAllNodes()
+			}
 		}
 		if list := r.nodes[sys.Name()]; len(list) > 0 {
 			var err error
@@ -226,12 +238,11 @@ func (r *run) judge(ctx context.Context) error {
 		}
 		r.result.Clusters = slices.Concat(r.result.Clusters, partial, clusters)
 	}
-	for _, n := range r.result.Read {
-		doubt(n.Node, r.sources[n.Node.Input].Unread())
-	}
+	unread := r.unreadPlaces()
 	for i := range r.result.Clusters {
 		c := &r.result.Clusters[i]
 		c.withoutNewer()
+		c.withoutUnread(unread)
 		c.gate()
 		c.ID = fmt.Sprintf("%s-%d", c.System, i+1)
 		SortMoments(c.Timeline)
@@ -267,15 +278,6 @@ func withoutAside(all []*found, sources []Source) (kept []*found, dropped []stri
 		}
 	}
 	return kept, dropped
-}
-
-// doubt takes a forecast back that says that a server does not start: files
-// that could not be read may be all that it lacks.
-func doubt(n *Node, unread []string) {
-	mine := func(name string) bool { return n.Dir == "." && name != "." || strings.HasPrefix(name, n.Dir+"/") }
-	if (n.Start.Outcome == Refuses || n.Start.Outcome == Crashes) && slices.ContainsFunc(unread, mine) {
-		n.Start.Outcome, n.Start.Error = Unknown, ""
-	}
 }
 
 // ErrEvidence says that the evidence in a bundle contradicts itself.

@@ -157,24 +157,21 @@ func TestRunStops(t *testing.T) {
 	require.ErrorIs(t, err, context.Canceled)
 }
 
-// TestUnreadFilesAreNoProof: what could not be read may be all that a server
-// lacks, so nothing says that it would not start.
-func TestUnreadFilesAreNoProof(t *testing.T) {
+func TestUnreadFileBelongsToItsNode(t *testing.T) {
 	for _, x := range []struct {
-		dir    string
-		unread []string
-		want   Outcome
+		dir  string
+		file UnreadFile
+		want bool
 	}{
-		{".", nil, Refuses},
-		{".", []string{"."}, Refuses}, // bytes after the end of an archive
-		{".", []string{"ibdata1"}, Unknown},
-		{"n1", []string{"n1/ibdata1"}, Unknown},
-		{"n1", []string{"n10/ibdata1", "n1"}, Refuses},
+		{".", UnreadFile{Path: "ibdata1"}, true},
+		{"n1", UnreadFile{Path: "n1/ibdata1"}, true},
+		{"n1", UnreadFile{Path: "n1"}, true},
+		{"n1", UnreadFile{Path: "n10/ibdata1"}, false},
+		{"n1", UnreadFile{Path: "."}, true},              // the archive ends early
+		{".", UnreadFile{Path: ".", Stray: true}, false}, // bytes after its end
 	} {
-		n := &Node{Dir: x.dir, Start: Start{Outcome: Refuses, Error: "no ibdata1"}}
-		doubt(n, x.unread)
-		if n.Start.Outcome != x.want {
-			t.Errorf("%s, %q unread: %s, want %s", x.dir, x.unread, n.Start.Outcome, x.want)
+		if got := (&Node{Dir: x.dir}).contains(x.file); got != x.want {
+			t.Errorf("%s contains %+v: %t, want %t", x.dir, x.file, got, x.want)
 		}
 	}
 }

@@ -209,6 +209,7 @@ type Finding struct {
 	Detail   string     `json:"detail"`
 	Evidence []Evidence `json:"evidence"`
 	Docs     string     `json:"docs" redact:"keep"` // path of the page in the repository
+	Decisive bool       `json:"-"`                  // in a report: it is about the data that the first plan keeps or loses
 	Impact   Impact     `json:"-"`
 }
 
@@ -250,6 +251,7 @@ type Cluster struct {
 	// "" if there is none, or nothing tells.
 	Parted string    `json:"-"`
 	Never  []Command `json:"-"` // what must not be done, whatever the plan
+	Unread *Unread   `json:"-"` // nil if every file was read
 	Peers  []Peer    `json:"-"` // everyone that the files name, for Options.Lost
 }
 
@@ -327,6 +329,7 @@ type Loss struct {
 	To      uint64 `json:"to_index"`
 	Text    string `json:"text"` // transactions, pages, databases, and how sure that is
 	Brief   string `json:"-"`    // the same for the first screen, "" where it is enough to name the node
+	Unknown bool   `json:"-"`    // the plan cannot measure it: see Plan.Unproven
 
 	Uncounted   uint64 `json:"uncounted,omitempty" report:"-"`   // of Entries: those without data, and those that another loss of the plan has too
 	Uncommitted bool   `json:"uncommitted,omitempty" report:"-"` // nobody was told that they were stored

@@ -55,9 +55,24 @@ func (d *Document) SetCustody(c *Custody) {
 	slices.SortStableFunc(d.Custody.Inputs, func(a, b CustodyInput) int { return natural(a.Path, b.Path) })
 }
 
+// applyGate copies what the gate decided into the parts of a cluster that outputs show.
+func applyGate(c *analyze.Cluster, plans []analyze.Plan) {
+	for i := range plans {
+		if len(plans[i].Loses) == 0 {
+			stated := plans[i].StatedLosses()
+			c.Plans[i].Loses = *Complete(&stated)
+		}
+	}
+	for i, f := range c.Findings {
+		c.Findings[i].Decisive = len(plans) == 0 || plans[0].Affects(f) ||
+			slices.ContainsFunc(plans[0].Loses, func(l analyze.Loss) bool { return l.Node == f.Node })
+	}
+}
+
 // finish sorts a cluster, fills in what the analysis left open, and adds the
 // words of the catalog. plans are those of the analysis, with all their parts.
 func finish(c *analyze.Cluster, plans []analyze.Plan, cat Catalog) {
+	applyGate(c, plans)
 	for _, names := range [][]string{c.Verdict.MostRecent, c.Verdict.MostRecentStartable, c.Verdict.Missing} {
 		slices.SortFunc(names, natural)
 	}

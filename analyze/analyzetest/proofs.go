@@ -11,13 +11,15 @@ import (
 // AssertProofs checks that every plan accounts for each node, and for each error
 // on the data that it keeps: a step repairs the error, the plan discloses it, or
 // its check declares it harmless. Run calls it, so it covers every test case.
-func AssertProofs(t testing.TB, clusters []analyze.Cluster) {
+func AssertProofs(t testing.TB, clusters []analyze.Cluster) bool {
 	t.Helper()
+	ok := true
 	for _, c := range clusters {
 		for _, p := range c.Plans {
-			if len(p.Proof.Kept) > 0 {
-				assert.Empty(t, c.ProofGaps(&p), "plan %s", p.ID)
+			if p.Base != "" && len(p.Proof.Kept) > 0 || p.Kind != analyze.Wait && p.Kind != analyze.Restore { // the others only ask for files
+				ok = assert.Empty(t, c.ProofGaps(&p), "plan %s", p.ID) && ok
 			}
 		}
 	}
+	return ok
 }

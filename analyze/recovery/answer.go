@@ -22,6 +22,10 @@ import (
 func Answer(c *analyze.Cluster, given []string, options string, several bool) analyze.Answer {
 	a := analyze.Answer{Now: []analyze.Command{}, Then: []analyze.Command{}, Never: append([]analyze.Command{}, c.Never...), WaitsFor: []string{}}
 	v := &c.Verdict
+	if c.Unread != nil {
+		askToReadAll(&a, c.Unread, "lastwrite analyze "+Words(given)+options)
+		return a
+	}
 	if len(c.Plans) == 0 && !v.Provisional {
 		a.Kind, a.Headline = analyze.Restore, "No node can be repaired. Look for a backup."
 		if !slices.ContainsFunc(c.Nodes, hasData) {
@@ -57,6 +61,22 @@ func Answer(c *analyze.Cluster, given []string, options string, several bool) an
 		r.follow(&a, c, p, given)
 	}
 	return a
+}
+
+// askToReadAll answers for a cluster with unread files. analysis is the command line of this run.
+func askToReadAll(a *analyze.Answer, u *analyze.Unread, analysis string) {
+	a.Kind, a.Headline = analyze.Wait, u.Summary
+	a.Loses = analyze.Losses{Text: "what is lost is not known: not every file was read"}
+	a.Never = append(a.Never, analyze.Command{Why: "start or bootstrap any node before every file has been read"})
+	switch {
+	case u.Denied && u.Bundled:
+		a.Headline += " Create the bundle again, and run with sudo."
+	case u.Denied:
+		a.Headline += " Run with sudo."
+		a.Now = append(a.Now, analyze.Command{Run: "sudo " + analysis})
+	default:
+		a.Headline += " Make a complete copy, and analyze that."
+	}
 }
 
 func hasData(n *analyze.Node) bool { return n.Position.Index > 0 }

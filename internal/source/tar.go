@@ -68,7 +68,7 @@ func (a *archive) finishTar(s *source) error {
 		break
 	}
 	if trailing {
-		a.report(Stranger{Path: ".", Reason: "bytes after the end of the archive, not read", Unread: true})
+		a.report(Stranger{Path: ".", Reason: trailingBytes, Unread: true})
 	}
 	return nil
 }

@@ -109,6 +109,6 @@ func restoresAlone(c *analyze.Cluster, n *analyze.Node) (how string, ok bool) {
 func losesDataOf(p *analyze.Plan, n *analyze.Node) bool {
 	return slices.ContainsFunc(p.Loses, func(l analyze.Loss) bool {
 		here := (l.Node == n.Name || l.Node == "") && !l.Unapplied
-		return here && (l.Entries > 0 || p.Unproven == "" || n.Start.Outcome == analyze.Refuses)
+		return here && (!l.Unknown || n.Start.Outcome == analyze.Refuses)
 	})
 }

@@ -62,6 +62,9 @@ func (p *page) title(t *phrase.Topic, where string) {
 		text += ": " + where
 	}
 	p.entry(body, piece{severityStyles[t.Severity], phrase.Severity(t.Severity)}, severityCells, bold, text+" ("+t.ID+")")
+	if p.titleRows != nil {
+		p.titleRows[t.ID] = p.rows
+	}
 }
 
 // topic writes a finding with what detail takes of its text, and on demand what

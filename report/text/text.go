@@ -35,6 +35,7 @@ const (
 
 	screen   = 23 // rows that an ordinary cluster may take: the prompt follows them
 	most     = 38 // rows that no cluster exceeds unless the reader wants all
+	more     = 2  // rows at the end that say where the rest is
 	maxNodes = 8  // from here on nodes in the same state share a line
 )
 
@@ -61,7 +62,6 @@ func Render(w io.Writer, d *report.Document, o Options) error {
 // brief writes the answer, the nodes, the steps, and as many findings as there is
 // room for: for a cluster alone that of a screen, else what later ones need not.
 func (p *page) brief(c *analyze.Cluster, later []analyze.Cluster, alone bool) {
-	const more = 2 // lines at the end that say where the rest is
 	last := most - more
 	for i := range later {
 		if last <= p.rows {
@@ -71,6 +71,35 @@ func (p *page) brief(c *analyze.Cluster, later []analyze.Cluster, alone bool) {
 		last -= 4 + more + min(titles, 1) + titles + p.try(func(q *page) { q.answer(&later[i].Answer); q.nodes(&later[i]) })
 	}
 	p.answer(&c.Answer)
+	if decisive := decisiveErrors(c); !p.showsOnScreen(c, decisive, last, alone) {
+		for _, t := range decisive {
+			p.title(&t, phrase.Names(c, t.Nodes()))
+		}
+		rest := *c
+		rest.Findings = lists.Where(c.Findings, func(f analyze.Finding) bool { return !isDecisiveError(f) })
+		c = &rest
+	}
+	p.details(c, last, alone)
+}
+
+func isDecisiveError(f analyze.Finding) bool { return f.Decisive && f.Severity == analyze.Error }
+
+// decisiveErrors are the errors that affect the recommended plan.
+func decisiveErrors(c *analyze.Cluster) []phrase.Topic {
+	return phrase.Topics(lists.Where(c.Findings, isDecisiveError))
+}
+
+// showsOnScreen reports whether the errors would be on the first screen in their usual
+// place, below the steps.
+func (p *page) showsOnScreen(c *analyze.Cluster, errors []phrase.Topic, last int, alone bool) bool {
+	trial := &page{width: p.width, labels: p.labels, never: p.never, rows: p.rows, titleRows: map[string]int{}}
+	trial.buf.WriteByte('\n') // the end of the answer
+	trial.details(c, last, alone)
+	return !slices.ContainsFunc(errors, func(t phrase.Topic) bool { row, shown := trial.titleRows[t.ID]; return !shown || row > screen })
+}
+
+// details writes what follows the answer in a brief report, up to the row last.
+func (p *page) details(c *analyze.Cluster, last int, alone bool) {
 	p.blank()
 	p.nodes(c)
 	end := max(last, p.rows)

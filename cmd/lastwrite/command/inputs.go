@@ -2,6 +2,7 @@ package command
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -15,6 +16,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/previous"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/source"
 	"github.com/lastwrite/lastwrite/report"
@@ -262,11 +264,15 @@ func notes(inputs []*input, result *analyze.Result) (out []report.Note, incomple
 			if s.Unread {
 				severity = analyze.Error
 			}
-			add(severity, path.Join(in.tree.Path(), s.Path), "%s", s.Reason)
+			needsHint := source.IsDenied(s.Reason) && len(result.Clusters) == 0 // else the answer has it
+			add(severity, path.Join(in.tree.Path(), s.Path), "%s%s", s.Reason, prose.If(needsHint, "; run with sudo"))
 		}
 	}
+	denied := slices.ContainsFunc(out, func(n report.Note) bool { return source.IsDenied(n.Text) })
 	for _, p := range result.Problems {
-		add(analyze.Error, p.Path, "%s", p.Err)
+		if !denied || !errors.Is(p.Err, fs.ErrPermission) { // else the file has its note
+			add(analyze.Error, p.Path, "%s", p.Err)
+		}
 	}
 	for _, p := range result.Aside {
 		add(analyze.Warning, p, "an earlier recovery set this directory aside, so it was not read. If the one in its place has no data, analyse this one alone")

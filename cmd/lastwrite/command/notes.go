@@ -47,9 +47,9 @@ func notesText(f *repair.File, a *analysis, out string) []byte {
 	line("%s", f.Plan.Title)
 	line("made by %s; plan.json holds every step", f.Tool)
 	line("")
-	if len(f.Plan.Loses) > 0 {
+	if losses := f.Plan.StatedLosses(); len(losses) > 0 {
 		line("WHAT IS LOST")
-		for _, l := range f.Plan.Loses {
+		for _, l := range losses {
 			line("  %s", lossText(l))
 		}
 		line("")

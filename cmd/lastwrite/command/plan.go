@@ -14,7 +14,6 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/repair"
 	"github.com/lastwrite/lastwrite/report"
@@ -82,9 +81,6 @@ func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error 
 	if wantsScript(o.Output) {
 		return a.writeScript(ctx, env, c, p, o)
 	}
-	if missing := c.Verdict.Missing; c.Verdict.Provisional && p.Unproven == "" {
-		p.Unproven = prose.Join(missing) + prose.Verb(len(missing), " was", " were") + " not given"
-	}
 	f, err := repair.New("lastwrite "+Version(), *c, *p, a.identify)
 	if err != nil {
 		return &exit{ExitIncomplete, err}
@@ -106,7 +102,10 @@ func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error 
 // pick finds the plan that the options name.
 func (o *planOptions) pick(a *analysis) (*analyze.Cluster, *analyze.Plan, error) {
 	found := lists.Where(a.result.Clusters, func(c analyze.Cluster) bool { return len(c.Plans) > 0 })
+	unread := lists.First(a.result.Clusters, func(c analyze.Cluster) bool { return c.Unread != nil })
 	switch {
+	case unread.Unread != nil:
+		return nil, nil, &exit{ExitIncomplete, fmt.Errorf("no plan was written. %s", unread.Answer.Headline)}
 	case len(found) == 0 && len(a.result.Clusters) == 0:
 		return nil, nil, a.nothing()
 	case len(found) == 0:
@@ -160,7 +159,7 @@ func (a *analysis) identify(node, file string) (repair.Digest, error) {
 func printPlan(env Env, p *analyze.Plan, file string, repairs []analyze.Command) {
 	w := env.Stdout
 	printFolded(env, "", escape.Text(p.Title))
-	for _, l := range p.Loses {
+	for _, l := range p.StatedLosses() {
 		printFolded(env, "  loses  ", escape.Text(lossText(l)))
 	}
 	for _, t := range p.Warnings {

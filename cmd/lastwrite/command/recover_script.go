@@ -62,7 +62,7 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 	}
 	nodes := lists.Map(script.Sites(p), func(s analyze.Site) string { return s.Node })
 	printFolded(env, "", escape.Text(r.Labels.In(p.Title)))
-	for _, l := range p.Loses {
+	for _, l := range p.StatedLosses() {
 		printFolded(env, "  loses  ", escape.Text(r.Labels.In(lossText(l))))
 	}
 	for _, t := range p.Warnings {

@@ -40,6 +40,9 @@ func TestOneScreen(t *testing.T) {
 			for _, c := range a.document.Clusters {
 				assertAnswer(t, &c, page, report.LabelsOf(a.document))
 			}
+			if len(a.document.Clusters) == 1 {
+				assertErrorsOnScreen(t, &a.document.Clusters[0], strings.ReplaceAll(page, given.Dir+"/", ""))
+			}
 			counted.Lock()
 			counts = append(counts, count)
 			counted.Unlock()
@@ -58,6 +61,17 @@ func TestOneScreen(t *testing.T) {
 	slices.Sort(counts)
 	if len(counts) > 0 && fixtures.IsFullTier() { // the median of all cases
 		assert.LessOrEqual(t, counts[len(counts)/2], 28, "%d", counts)
+	}
+}
+
+// assertErrorsOnScreen: every error that affects the first plan is within the first 24 rows.
+func assertErrorsOnScreen(t *testing.T, c *analyze.Cluster, page string) {
+	t.Helper()
+	for _, f := range c.Findings {
+		if f.Decisive && f.Severity == analyze.Error {
+			above, _, shown := strings.Cut(page, "("+f.ID+")")
+			assert.True(t, shown && rows(above) <= 24, "%s:\n%s", f.ID, page)
+		}
 	}
 }
 
