@@ -48,6 +48,8 @@ var nodeChecks = []check.Node[*comparison, *model]{
 var clusterChecks = []check.Cluster[*group]{
 	checkArbitrators,
 	checkHistories,
+	checkSeparateViews,
+	checkUnusableAhead,
 	checkSafeToBootstrap,
 	checkQuorum,
 	checkLeftBehind,

@@ -1,0 +1,65 @@
+package galera
+
+import (
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+)
+
+// checkUnusableAhead reports a node that cannot be continued from, and whose state file or
+// write-set cache shows transactions that no usable node has. The ranking ignores such a
+// node, so an older one wins.
+func checkUnusableAhead(g *group) (found check.Problems) {
+	usable := g.usable()
+	for _, m := range g.nodes {
+		if len(usable) == 0 || !m.hadOwnData() || slices.ContainsFunc(usable, func(o *model) bool { return g.hasAllWritesOf(o, m) }) {
+			continue
+		}
+		found = append(found, check.New("LWG090", "", m.anything(),
+			"%s cannot be used (%s), and it may have committed transactions that no other node has. "+
+				"Keep its directory, and look for its missing files before you continue.", m.name(), m.Why).
+			LossUnknown(m.name()+" is unusable and may have been ahead"))
+	}
+	return found
+}
+
+// hadOwnData reports whether an unusable node was a member with a database. A joiner whose
+// SST failed has only received write sets, and its grastate.dat names no history.
+func (m *model) hadOwnData() bool {
+	if m.Condition == incomplete {
+		return m.SST == "" && m.State != nil && !m.State.UUID.IsZero()
+	}
+	return m.Condition == inconsistent || m.Condition == backwards
+}
+
+// hasAllWritesOf reports whether o provably holds every transaction of the unusable node m.
+func (g *group) hasAllWritesOf(o, m *model) bool {
+	rejected := uint64(0)
+	if m.Condition == inconsistent {
+		rejected = 1 // the write set on which it lost the vote
+	}
+	if r := g.relation(m, o); m.UUID != o.UUID || r.A.data()+r.AMay > rejected {
+		return false
+	}
+	end, known := m.lastPossibleSeqno()
+	if !known { // only a later view without it shows that it was behind
+		_, name := m.self()
+		view := o.lastView()
+		return name != "" && view != nil && !slices.ContainsFunc(view.Members, m.is)
+	}
+	beyond := m.Cache.tally(o.Span.Lower+1, end)
+	return beyond.data()+beyond.Unknown <= rejected
+}
+
+// lastPossibleSeqno returns an upper bound of what an unusable node has committed.
+func (m *model) lastPossibleSeqno() (seqno uint64, known bool) {
+	switch _, stated, ok := m.claims(); {
+	case m.Condition == inconsistent && m.Span.Exact():
+		return m.Span.Lower, true
+	case ok && m.View == nil:
+		return uint64(stated), true
+	case m.cacheFits() && m.Cache.received() > 0:
+		return m.Cache.received(), true
+	}
+	return 0, false
+}
