@@ -43,7 +43,7 @@ func outcomes() map[string]outcome {
 		"lone-host-gap-behind-snapshot":     {analyze.Edit, "Look for 0000000000049153-0000000000049265 of host first, or copy the stopped server again. Without it: Set aside 1 file on host, then start it", 114, "LWC011"},
 		"member-version-behind":             {analyze.Begin, "Update m10 to the version of the others, then start all 3 nodes", 0, "LWC078"},
 		"old-segment-left-over":             {analyze.Fine, "The database is fine. Start host as it is", 0, "LWC071"},
-		"one-voter-missing":                 {analyze.Wait, "Do not start anything yet: 10.71.0.3:8443 is missing. Of the nodes given, a1 is newest.", 0, "LWC048"},
+		"one-voter-missing":                 {analyze.Wait, "Do not start anything yet: a3 (10.71.0.3:8443) is missing. Of the nodes given, a1 is newest.", 0, "LWC048"},
 		"open-segment-closed-as-first":      {analyze.Wait, "Do not start anything yet: 1 of 127.0.0.1:9001, 127.0.0.1:9002 and 127.0.0.1:9003 is missing. Of the nodes given, 1 is newest.", 0, "LWC019"},
 		"payload-of-157-bytes":              {analyze.Repair, "Repair 1, then start it", 0, "LWC079"},
 		"rightly-renamed-segment":           {analyze.Begin, "Start host as it is", 0, "LWC019"},

@@ -33,7 +33,7 @@ type Evidence struct {
 	Obstacles  []obstacle        `json:"obstacles"`
 	Backup     *backup           `json:"backup"` // nil unless the directory is one
 	Damage     []parse.Damage    `json:"damage"`
-	Tables     tableFiles        `json:"tables,omitzero"`
+	Tables     tableFiles        `json:"tables,omitempty,omitzero"`
 
 	// Contents are digests of tables that Galera does not replicate, by their files in the
 	// data directory.

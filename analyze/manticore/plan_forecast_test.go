@@ -168,7 +168,7 @@ func TestAnEqualBeginsInstead(t *testing.T) {
 	require.Len(t, c.Plans, 1)
 	p := c.Plans[0]
 	assert.Equal(t, "n2", p.Base)
-	assert.Equal(t, analyze.Loss{Node: "n2", Text: "table t1: it has no .meta, so that no start serves it, and how much it held is not known"}, p.Loses[0])
+	assert.Equal(t, analyze.Loss{Node: "n2", Text: "table t1: it has no .meta, so that no start serves it, and how much it held is not known", Unknown: true}, p.Loses[0])
 	kept(t, p, in)
 }
 
