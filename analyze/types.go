@@ -441,6 +441,24 @@ type Work struct {
 	Until  string     // Waits in one line
 	Slow   bool       // Waits can take as long as a state transfer
 	Helps  bool       // it does nothing but to define a function for those after it: see Volume
+	Notes  []string   // what to know about the environment before the first command
+}
+
+// Notes returns what an operator has to know about the environments in which commands stop
+// or start servers, such as that these commands were never run there. Each note comes once.
+func Notes(commands []Command) []string {
+	var out []string
+	for _, c := range commands {
+		if c.Work == nil || c.Work.Server == Untouched {
+			continue
+		}
+		for _, note := range c.Work.Notes {
+			if !slices.Contains(out, note) {
+				out = append(out, note)
+			}
+		}
+	}
+	return out
 }
 
 // A Site is the place of a node's data on its host.

@@ -93,7 +93,7 @@ func TestSmallestChange(t *testing.T) {
 	require.Equal(t, analyze.Edit, p.Kind)
 	assert.Equal(t, "Bootstrap node1 after edits on 3 nodes, then start the others", p.Title)
 	assert.Equal(t, []string{
-		"node1, node2, node3: systemctl stop mariadb 'mariadb*.socket'",
+		"node1, node2, node3: systemctl stop mariadb 'mariadb.socket*' 'mariadb-extra.socket*'",
 		"node1: sed -i.before-recovery-$(date +%s) 's/^seqno:.*/seqno:   949/; s/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' /var/lib/mysql/grastate.dat",
 		"node2, node3: sed -i.before-recovery-$(date +%s) 's/^seqno:.*/seqno:   949/' /var/lib/mysql/grastate.dat",
 		"node1: galera_new_cluster",

@@ -33,6 +33,7 @@ const (
 	Run                 // the command line Text, on the host
 	Renew               // SetAside and Empty in one: what depends on the first must not happen without it
 	Join                // wait until the server, which was started, has joined its cluster: it says what is in Expect
+	CarryOver           // the files named in Lines, from what Renew set aside into the new directory Path
 )
 
 // An Action is one thing that is done on one host.

@@ -42,6 +42,7 @@ func Answer(c *analyze.Cluster, given []string, options string, several bool) an
 		r.cluster = Line(" --cluster %s", c.ID)
 	}
 	r.offerSteps(c)
+	addNotes(c)
 	p := &analyze.Plan{} // with what was given nothing can be started
 	if len(c.Plans) > 0 {
 		p = &c.Plans[0]

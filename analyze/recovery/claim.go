@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"regexp"
 	"strconv"
 	"strings"
@@ -13,7 +14,7 @@ import (
 type claim struct{ namespace, template, set, pod string }
 
 var (
-	claimName = regexp.MustCompile(`^(?:(.+?)-)??(data|storage|datadir)-([a-z0-9][a-z0-9.-]*)-([0-9]+)$`)
+	claimName = regexp.MustCompile(`^(?:(.+?)-)??(data|storage|datadir|` + openStackTemplate + `)-([a-z0-9][a-z0-9.-]*)-([0-9]+)$`)
 	volumeID  = regexp.MustCompile(`-?pvc-[0-9a-f-]{36}_?`)
 )
 
@@ -34,34 +35,76 @@ func podVolume(product, address string) string {
 		template = "datadir"
 	case product == "mariadb" && strings.HasSuffix(m[2], "-internal"): // mariadb-operator
 		template = "storage"
+	case strings.HasPrefix(m[1], openStackHelmSet+"-") && m[2] == "mariadb-discovery":
+		template = openStackHelmTemplate
 	}
 	return m[3] + "_" + template + "-" + m[1]
 }
 
-// claim reads the name of the host's volume.
+// parseClaim reads the name of a claim, or of the directory that a provisioner made for it:
+// PV_NAMESPACE_CLAIM or NAMESPACE-CLAIM-PV. Only the second has a namespace before a hyphen.
+// In all other names what precedes the usual word belongs to the template: mysql-data-db-0.
+func parseClaim(name string) (claim, bool) {
+	bare := volumeID.ReplaceAllString(name, "")
+	namespace, rest, separated := strings.Cut(bare, "_") // Kubernetes has no such character in names
+	if !separated {
+		namespace, rest = "", bare
+	}
+	m := claimName.FindStringSubmatch(rest)
+	if m == nil {
+		return claim{namespace: namespace}, false
+	}
+	c, prefix := claim{namespace, m[2], m[3], m[3] + "-" + m[4]}, m[1]
+	switch {
+	case prefix == "":
+	case separated || bare == name:
+		c.template = prefix + "-" + c.template
+	case c.set == openStackHelmSet && strings.HasSuffix(prefix+"-"+c.template, "-"+openStackHelmTemplate):
+		c.namespace, c.template = strings.TrimSuffix(prefix+"-"+c.template, "-"+openStackHelmTemplate), openStackHelmTemplate
+	default:
+		c.namespace = prefix
+	}
+	return c, true
+}
+
+// claim returns the claim of the host's volume. Where no name tells it, the node has the
+// name of its pod.
 func (h *Host) claim() claim {
-	name := volumeID.ReplaceAllString(h.Object, "")
-	namespace, rest, ok := strings.Cut(name, "_") // Kubernetes has no such character in names
-	if ok {
-		name = rest
-	} else {
-		namespace = ""
-	}
-	if m := claimName.FindStringSubmatch(name); m != nil {
-		if namespace == "" {
-			namespace = m[1]
+	c, ok := parseClaim(cmp.Or(h.Object, h.Node))
+	if !ok {
+		c.template, c.set, c.pod = "data", h.Node, h.Node
+		if i := strings.LastIndexByte(h.Node, '-'); i > 0 {
+			c.set = h.Node[:i]
 		}
-		return claim{namespace, m[2], m[3], m[3] + "-" + m[4]}
+		if h.Object == "" {
+			c.namespace = ""
+		}
 	}
-	c := claim{namespace: namespace, template: "data", set: h.Node, pod: h.Node}
-	if i := strings.LastIndexByte(h.Node, '-'); i > 0 {
-		c.set = h.Node[:i]
-	}
+	c.namespace = cmp.Or(h.namespace, c.namespace)
 	return c
 }
 
 // volume is the name of the claim itself.
 func (c claim) volume() string { return c.template + "-" + c.pod }
+
+// qualified is the name of the claim with its namespace, as parseClaim reads it.
+func (c claim) qualified() string {
+	if c.namespace == "" {
+		return c.volume()
+	}
+	return c.namespace + "_" + c.volume()
+}
+
+// numbered returns the claim of the member with that number: another pod of the same
+// stateful set, or the pod of another set where each member has its own.
+func (c claim) numbered(n int) claim {
+	if c.ownSet() {
+		c.set = c.set[:strings.LastIndexByte(c.set, '-')+1] + strconv.Itoa(n)
+		n = 0
+	}
+	c.pod = c.set + "-" + strconv.Itoa(n)
+	return c
+}
 
 // ordinal is the number of a pod in its stateful set.
 func ordinal(pod string) int {
@@ -82,18 +125,12 @@ var numberedSet = regexp.MustCompile(`^.+-[0-9]+$`)
 // is no such number, or if the host is no pod.
 func (h *Host) Sibling(by int) string {
 	c := h.claim()
-	numbered, end := c.pod, ""
+	n := ordinal(c.pod) + by
 	if c.ownSet() {
-		numbered, end = c.set, "-0"
+		n = ordinal(c.set) + by
 	}
-	n := ordinal(numbered) + by
 	if !h.Together() || c.set == c.pod || n < 0 {
 		return ""
 	}
-	base := numbered[:strings.LastIndexByte(numbered, '-')]
-	name := c.template + "-" + base + "-" + strconv.Itoa(n) + end
-	if c.namespace != "" {
-		name = c.namespace + "_" + name
-	}
-	return name
+	return c.numbered(n).qualified()
 }

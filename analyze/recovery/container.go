@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
 )
 
 // A container is what environments have in common that run a container for each
@@ -27,6 +29,9 @@ func (e *container) recognise(fs.FS, string) (string, bool) { return "", false }
 func (e *container) locate(h *Host, below string) {
 	if h.Object == "" {
 		h.Mount = h.Data
+		if h.product == "wesql" { // wesql/deploy interactive-wesql-in-docker/step3/text.md
+			h.Mount, h.Data = "/data/mysql", "/data/mysql/data"
+		}
 		return
 	}
 	h.Data = path.Join(e.root, h.Object, "_data", below)
@@ -51,12 +56,22 @@ func (e *container) users(volume string) string {
 // found by the volume, because their names are not in the evidence. Where the
 // volume is not known, the node has the name of its container.
 func (e *container) lines(h *Host, a Action, s *session) []string {
-	run, containers := e.program+" ", e.containers(h)
+	lines := e.commands(h, a, s)
+	if name := containerName(h); len(lines) > 0 && h.Object == "" && name != h.Node && !slices.Contains(s.unnamed, h.Node) {
+		s.unnamed = append(s.unnamed, h.Node)
+		task := analyze.Task(Line("replace %s below with the name of the container of %s", name, printable(h.Node)))
+		return append([]string{task}, lines...)
+	}
+	return lines
+}
+
+func (e *container) commands(h *Host, a Action, s *session) []string {
+	run := e.program + " "
 	once := onceName(h.Node)
 	asks := a.Op == Query || a.Op == Check
 	if slices.Contains(s.once, h.Node) && (asks || a.Op == Stop || a.Op == Restart) {
 		if asks {
-			return []string{h.answered(a, run+"exec "+once+" ", run+"logs")}
+			return []string{answered(a, run+"exec "+once+" "+h.statement("-e", a.Text), run+"logs")}
 		}
 		s.once = slices.DeleteFunc(s.once, func(node string) bool { return node == h.Node })
 		stop := run + "stop " + once
@@ -66,32 +81,77 @@ func (e *container) lines(h *Host, a Action, s *session) []string {
 		if h.Object != "" { // the other one is found by the volume that both have
 			stop += " && while " + run + "inspect " + once + " >/dev/null 2>&1; do sleep 1; done"
 		}
-		return []string{stop + " && " + run + "start " + containers}
+		return []string{stop + " && " + e.start(h, false)}
 	}
 	switch a.Op {
 	case Stop:
-		return []string{run + "stop " + containers}
+		return []string{e.forEach(h, "stop")}
 	case Disable:
-		return []string{run + "update --restart=no " + containers + " && " + run + "stop " + containers}
+		return []string{e.forEach(h, "update --restart=no") + " && " + e.forEach(h, "stop")}
 	case Enable:
-		return []string{run + "update --restart=unless-stopped " + containers}
+		return []string{e.forEach(h, "update --restart=unless-stopped")}
 	case Bootstrap, Start:
 		if a.Text != "" && h.Service.Options != "" {
 			s.once = append(s.once, h.Node)
-			return []string{e.startOnce(containers, once, a.Text)}
+			return []string{e.startOnce(e.containers(h, "-aq"), once, a.Text)}
 		}
-		return []string{run + "start " + containers}
+		return []string{e.start(h, a.Op == Start)}
 	case Restart:
-		return []string{run + "stop " + containers + "; " + run + "start " + containers}
+		return []string{e.forEach(h, "stop") + "; " + e.start(h, false)}
 	case Settle:
 		return nil
 	case Query, Check:
-		return []string{h.answered(a, run+"exec "+containers+" ", run+"logs")}
+		return []string{answered(a, run+"exec "+e.containers(h, "-q")+" "+h.statement("-e", a.Text), run+"logs")}
 	}
-	if h.Mount == "" || a.Op == Run || a.Op == Clone {
+	in := func(h *Host) func(shellLine) string {
+		return func(l shellLine) string { return s.inVolume(e.beside(), containerName(h), l) }
+	}
+	switch {
+	case h.Mount == "" || a.Op == Run || a.Op == Clone && a.Source.Mount == "":
 		return h.onServer(a)
+	case a.Op == Clone: // the host does not have these paths
+		return []string{h.piped(a, in(a.Source), in(h))}
 	}
-	return h.inVolume(a, func(l shellLine) string { return s.inVolume(e.beside(), h.Node, l) })
+	return h.inVolume(a, in(h))
+}
+
+// forEach runs a command of the engine on all containers of the node. After "docker compose
+// down" a volume has none.
+func (e *container) forEach(h *Host, command string) string {
+	if h.Object == "" {
+		return e.program + " " + command + " " + e.containers(h, "")
+	}
+	return e.program + Line(" ps -aq --filter volume=%s | xargs -r ", h.Object) + e.program + " " + command
+}
+
+// start starts the server's container. It refuses if the volume has none, or several: no
+// rule tells the server's from that of a backup job.
+func (e *container) start(h *Host, joins bool) string {
+	name := e.containers(h, "-aq")
+	var refusals []refusal
+	if h.Object != "" {
+		refusals = append(refusals, refusal{
+			when: "c=" + name + `; [ $(echo "$c" | wc -w) != 1 ]`, show: e.program + Line(" ps -a --filter volume=%s", h.Object),
+			message: "Exactly one container must use this volume. If there is none, create it without starting it (" + e.program + " compose create). If there are several, remove the others.",
+		})
+		name = "$c"
+	}
+	if joins {
+		refusals = append(refusals, e.joinGuards(h, name)...)
+	}
+	return guarded(e.program+" start "+name, refusals...)
+}
+
+// joinGuards refuse to start a Galera container that bootstraps instead of joining. Only
+// entire arguments and values count: a script in the command may use the option on a condition.
+func (e *container) joinGuards(h *Host, name string) []refusal {
+	if h.Service.Joined != synced {
+		return nil
+	}
+	return []refusal{{
+		when:    e.program + " inspect -f '{{json .Config}}' " + name + ` | grep -qE '[="]--wsrep.new.cluster"|=gcomm://"'`,
+		message: "This container bootstraps at every start. Create it again without --wsrep-new-cluster, and with all members in its cluster address.",
+	}}
 }
 
 // ask: where a server takes options for one start, a container of its own may run it.
@@ -99,7 +159,7 @@ func (e *container) ask(h *Host, sql string) string {
 	if h.Service.Options != "" {
 		return ""
 	}
-	return e.program + " exec " + e.containers(h) + " " + h.statement("-NBe", sql)
+	return e.program + " exec " + e.containers(h, "-q") + " " + h.statement("-NBe", sql)
 }
 
 // startOnce starts a server with options in a container of its own, which is gone
@@ -112,14 +172,18 @@ func (e *container) startOnce(containers, name, options string) string {
 }
 
 // onceName is the name of that container.
-func onceName(node string) string {
-	const allowed = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.-"
-	return "once-" + strings.Map(func(r rune) rune {
-		if strings.ContainsRune(allowed, r) {
-			return r
-		}
-		return '-'
-	}, node)
+func onceName(node string) string { return "once-" + notInNames.ReplaceAllString(node, "-") }
+
+// notInNames matches a character that no name of a container has.
+var notInNames = regexp.MustCompile(`[^a-zA-Z0-9_.-]`)
+
+// containerName is the name of the container of a node whose volume is not known: the node's
+// own, or a placeholder if that is an address.
+func containerName(h *Host) string {
+	if !strings.Contains(h.Node, ":") {
+		return h.Node
+	}
+	return "CONTAINER-" + notInNames.ReplaceAllString(h.Node, "-")
 }
 
 // inspected is what the container $c has in a field.
@@ -145,23 +209,22 @@ func (h *Host) ReadOnly(script string) string {
 }
 
 func (e *container) readOnly(h *Host, script string) string {
-	return "c=" + e.containers(h) + " && " + e.program + ` run --rm -u 0 --volumes-from "$c:ro" --entrypoint sh "` + e.inspected("{{.Config.Image}}") + `" -c ` + Quote(script)
+	return "c=" + e.containers(h, "-aq") + " && " + e.program + ` run --rm -u 0 --volumes-from "$c:ro" --entrypoint sh "` + e.inspected("{{.Config.Image}}") + `" -c ` + Quote(script)
 }
 
-// containers are those of the node: found by its volume, or the one of its name.
-func (e *container) containers(h *Host) string {
+// containers are those of the node: found by its volume, or the one of its name. options
+// are those of ps: "-aq" for all, "-q" for those that run.
+func (e *container) containers(h *Host, options string) string {
 	if h.Object == "" {
-		return Quote(h.Node)
+		return Quote(containerName(h))
 	}
-	return "$(" + e.program + Line(" ps -aq --filter volume=%s)", h.Object)
+	return "$(" + e.program + " ps " + options + Line(" --filter volume=%s)", h.Object)
 }
 
-// answered asks the server that exec reaches. The server began to start a moment
-// ago: a check waits for it, because a node that joins the first one of a Galera
-// cluster too early takes its primary component away for good. log shows what the
-// server writes.
-func (h *Host) answered(a Action, exec, log string) string {
-	line := exec + h.statement("-e", a.Text)
+// answered words a line that asks a server which began to start a moment ago: a check
+// waits for it, because a node that joins the first one of a Galera cluster too early
+// takes its primary component away for good. log shows what the server writes.
+func answered(a Action, line, log string) string {
 	if a.Op == Check {
 		return patiently(line, log)
 	}

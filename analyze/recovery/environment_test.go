@@ -27,20 +27,24 @@ var meanings = map[recovery.Kind]meaning{
 		copied: "n1", data: "/var/lib/mysql", stop: "systemctl stop mysqld", once: "systemctl set-environment MYSQLD_OPTS=--once && systemctl start", ask: "mysql -e ",
 	},
 	recovery.Pacemaker: {
-		copied: "n1", data: "/var/lib/mysql", stop: "pcs resource disable galera --wait=300", ask: " mysql -e ", // its agent takes options from its own configuration
+		copied: "n1", data: "/var/lib/mysql", stop: "pcs resource disable galera || ", ask: " mysql -e ", // its agent takes options from its own configuration
 	},
 	recovery.Kolla: {
 		copied: "host/var/lib/docker/volumes/mariadb/_data", data: "/var/lib/docker/volumes/mariadb/_data",
-		stop: "systemctl stop 'kolla-mariadb*' && docker stop mariadb", once: "docker start mariadb", ask: " docker exec -e MYSQL_PWD mariadb ",
+		stop: "systemctl stop 'kolla-mariadb-container.*' && docker stop mariadb", once: "docker start mariadb", ask: " docker exec -e MYSQL_PWD mariadb ",
+	},
+	recovery.KollaPodman: {
+		copied: "host/var/lib/containers/storage/volumes/mariadb/_data", data: "/var/lib/containers/storage/volumes/mariadb/_data",
+		stop: "systemctl stop 'kolla-mariadb-container.*' && podman stop mariadb", once: "podman start mariadb", ask: " podman exec -e MYSQL_PWD mariadb ",
 	},
 	recovery.Snap: {copied: "n1", data: "/var/lib/mysql", stop: "snap stop db", once: "snap start db", ask: "mysql -e "}, // of a snap nobody knows how it takes options
 	recovery.Docker: {
 		copied: "host/var/lib/docker/volumes/db1/_data", data: "/var/lib/docker/volumes/db1/_data",
-		stop: "docker stop $(docker ps -aq --filter volume=db1)", once: "| docker run -d --rm --name once-n1 --env-file ", ask: " docker exec $(docker ps -aq --filter volume=db1) ",
+		stop: "docker ps -aq --filter volume=db1 | xargs -r docker stop", once: "| docker run -d --rm --name once-n1 --env-file ", ask: " docker exec $(docker ps -q --filter volume=db1) ",
 	},
 	recovery.Podman: {
 		copied: "host/var/lib/containers/storage/volumes/db1/_data", data: "/var/lib/containers/storage/volumes/db1/_data",
-		stop: "podman stop $(podman ps -aq --filter volume=db1)", once: "| podman run -d --rm --name once-n1 --env-file ", ask: " podman exec $(podman ps -aq --filter volume=db1) ",
+		stop: "podman ps -aq --filter volume=db1 | xargs -r podman stop", once: "| podman run -d --rm --name once-n1 --env-file ", ask: " podman exec $(podman ps -q --filter volume=db1) ",
 	},
 	recovery.Kubernetes: {
 		copied: "data-db-1/data", data: "/volume/data", within: "in_volume data-db-1 ",
@@ -118,7 +122,7 @@ func TestStatefulSetOfEachPod(t *testing.T) {
 	got := recovery.Commands(append(recovery.Each(hosts, recovery.Action{Op: recovery.Stop}), recovery.Each(hosts, recovery.Action{Op: recovery.Start})...))
 	require.Len(t, got, 4)
 	for i, c := range got[:2] {
-		assert.Equal(t, fmt.Sprintf("kubectl scale sts shop-wesql-%d --replicas=0 && kubectl ", i)+gone(fmt.Sprintf("shop-wesql-%d-0", i)), c.Run)
+		assert.Equal(t, fmt.Sprintf("kubectl scale sts shop-wesql-%d --replicas=0 && ", i)+thenGone("kubectl", fmt.Sprintf("shop-wesql-%d-0", i)), c.Run)
 		assert.Equal(t, fmt.Sprintf("kubectl scale sts shop-wesql-%d --replicas=1", i), got[2+i].Run)
 	}
 }

@@ -63,6 +63,8 @@ func (h *Host) onFiles(a Action) []shellLine {
 			all = onlyShell(all.text + Line(" || mv -T --backup=numbered %s %s", also, also+Aside))
 		}
 		return []shellLine{all}
+	case CarryOver:
+		return []shellLine{carriedOver(p, a.Lines)}
 	case Own:
 		return []shellLine{one(Line("chown --reference=%s %s", a.From, p))}
 	case CutLine:

@@ -15,7 +15,7 @@ type Kind string
 
 // environments are all kinds. A path that several know is of the last one.
 func environments() []environment {
-	return []environment{onSystemd{}, onPacemaker{}, onSnap{}, onDocker, kollaHosts, onPodman, onKubernetes{}}
+	return []environment{onSystemd{}, onPacemaker{}, onSnap{}, onDocker, kollaHosts, onPodman, kollaPodmanHosts, onKubernetes{}}
 }
 
 // An environment answers every question about the hosts of one Kind. Nobody else
@@ -98,6 +98,10 @@ type Host struct {
 	Below   string // the directory in what was given by which the host is known, "" for the root of the node
 	Live    string // the same on the host, "" if it is Data
 	Labels  bool   // SELinux labels its files: new ones get those of their place
+	Alone   bool   // only this host is stopped and started: the others keep serving
+
+	product   string
+	namespace string // of its pod, if the operator named it
 }
 
 // A Service says how a product is run.
@@ -114,6 +118,9 @@ type Service struct {
 	Client    string // the program that takes SQL, with its options
 	Options   string // variable of the units' environment that holds options of the server
 	Joined    Said   // of a server that is in its cluster, and has caught up
+
+	// StopBootstrap stops a server that Bootstrap started outside of any unit, "" if it starts none so.
+	StopBootstrap string
 }
 
 // Bare reports whether the server is started without the script that asks the
@@ -140,6 +147,13 @@ func (h *Host) ServerPaths() bool { return h.environment().serverPaths(h) }
 // server and starts it: one command tells it which node has to be first.
 func (h *Host) Managed() bool { return h.environment().managed(h) }
 
+// ElectsByFlag reports whether a manager starts all servers, and bootstraps the first that
+// has safe_to_bootstrap: 1 with a seqno.
+func (h *Host) ElectsByFlag() bool {
+	_, byFlag := h.operator().(openStackOperator)
+	return byFlag || h.Kind == Pacemaker
+}
+
 // NewVolume lets the server of a host start with an empty volume while others
 // serve. It is for no host where the directory is emptied instead.
 func (h *Host) NewVolume() Action { return h.environment().newVolume(h) }
@@ -159,7 +173,7 @@ func (h *Host) SetData(dir string) {
 		return
 	}
 	dir = path.Clean(dir)
-	if h.Mounted() {
+	if h.Mounted() || h.Mount != "" && !strings.HasPrefix(dir, h.Mount+"/") {
 		h.Mount = dir
 	}
 	h.Data = dir

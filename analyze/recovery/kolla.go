@@ -4,19 +4,35 @@ import (
 	"cmp"
 	"io/fs"
 	"path"
+	"strings"
 )
 
-// Kolla hosts are OpenStack controllers that kolla-ansible deployed: one
+// Hosts of these kinds are OpenStack controllers that kolla-ansible deployed: one
 // container named mariadb, on a volume of that name
 // (openstack/kolla-ansible ansible/roles/mariadb/defaults/main.yml).
-const Kolla Kind = "kolla"
+const (
+	Kolla       Kind = "kolla"
+	KollaPodman Kind = "kolla-podman" // with kolla_container_engine: podman
+)
+
+// KollaOptions is the server's option file on the host. Each start copies it into the container.
+const KollaOptions = "etc/kolla/mariadb/galera.cnf"
+
+// kollaUnit starts the container again when it ends: ansible/module_utils/kolla_systemd_worker.py.
+const kollaUnit = "kolla-mariadb-container"
 
 type onKolla struct{ *container }
 
-var kollaHosts = onKolla{&container{name: Kolla, program: "docker", root: onDocker.root}}
+var (
+	kollaHosts       = onKolla{&container{name: Kolla, program: onDocker.program, root: onDocker.root}}
+	kollaPodmanHosts = onKolla{&container{name: KollaPodman, program: onPodman.program, root: onPodman.root}}
+)
 
-func (onKolla) recognise(host fs.FS, data string) (object string, ok bool) {
-	return "", exists(host, "etc/kolla") && path.Base(data) == "_data"
+// recognise knows the engine by the path of the volume. Where the volume itself is the root
+// of the copy, NewHost does that.
+func (e onKolla) recognise(host fs.FS, data string) (object string, ok bool) {
+	inVolume := path.Base(data) == "_data" && exists(host, "etc/kolla") || data == "." && exists(host, KollaOptions)
+	return "", inVolume && strings.HasPrefix("/"+data, onPodman.root+"/") == (e.name == KollaPodman)
 }
 
 func (e onKolla) locate(h *Host, below string) {
@@ -24,43 +40,47 @@ func (e onKolla) locate(h *Host, below string) {
 	e.container.locate(h, below)
 }
 
-// own begins the cluster with a node of one's choice:
-// ansible/roles/mariadb/tasks/recover_cluster.yml.
+// own bootstraps a node of one's choice: ansible/roles/mariadb/tasks/recover_cluster.yml.
+// Without -i the all-in-one inventory is taken (kolla_ansible/ansible.py). The command was
+// renamed with releasenotes/notes/python-cli-3e568065b8706e73.yaml.
 func (onKolla) own(h *Host) string {
-	return Line("kolla-ansible mariadb_recovery -e mariadb_recover_inventory_name=%s", h.Node)
+	return Line("kolla-ansible mariadb-recovery -i INVENTORY -e mariadb_recover_inventory_name=%s", h.Node)
 }
 
 // login gives the client the password of root, which the container does not have. It
 // is that of state transfers too (ansible/roles/mariadb/templates/galera.cnf.j2).
-const login = `MYSQL_PWD=$(sed -n 's/^wsrep_sst_auth *=[^:]*://p' /etc/kolla/mariadb/galera.cnf) `
+const login = `MYSQL_PWD=$(sed -n 's/^wsrep_sst_auth *=[^:]*://p' /` + KollaOptions + `) `
 
 // statement runs SQL in the container, once login gave a password. option is the one
 // of the client that takes it.
-func (onKolla) statement(h *Host, option, text string) string {
-	return "docker exec -e MYSQL_PWD mariadb " + h.Service.Client + Line(" -uroot "+option+" %s", text)
+func (e onKolla) statement(h *Host, option, text string) string {
+	return e.program + " exec -e MYSQL_PWD mariadb " + h.Service.Client + Line(" -uroot "+option+" %s", text)
 }
 
 func (e onKolla) ask(h *Host, sql string) string { return login + e.statement(h, "-NBe", sql) }
 
-// lines words an action. Since 2023 a unit starts the container again when it
-// ends: ansible/module_utils/kolla_systemd_worker.py. Hosts that were deployed before
-// have no unit, and the same lines have to work there: a stop of a pattern that
-// matches no unit succeeds, and after a start or disable that fails comes what Docker
-// can do.
+// lines words an action. Hosts that were deployed before 2023 have no unit, and the same
+// lines have to work there: a stop of a pattern that matches no unit succeeds, and after a
+// start or disable that fails comes what the engine can do. The pattern must not match
+// kolla-mariadb_clustercheck-container, the health check of HAProxy.
 func (e onKolla) lines(h *Host, a Action, s *session) []string {
+	run := e.program + " "
+	start := "systemctl start " + kollaUnit + " || " + run + "start mariadb"
 	switch a.Op {
 	case Stop:
-		return []string{"systemctl stop 'kolla-mariadb*' && docker stop mariadb"}
+		return []string{"systemctl stop '" + kollaUnit + ".*' && " + run + "stop mariadb"}
 	case Disable:
-		return []string{"systemctl disable --now kolla-mariadb-container; docker update --restart=no mariadb && docker stop mariadb"}
-	case Bootstrap, Start:
-		return []string{"systemctl start kolla-mariadb-container || docker start mariadb"}
+		return []string{"systemctl disable --now " + kollaUnit + "; " + run + "update --restart=no mariadb && " + run + "stop mariadb"}
+	case Bootstrap:
+		return []string{start}
+	case Start: // a recovery that failed leaves a container with BOOTSTRAP_ARGS=--wsrep-new-cluster
+		return []string{guarded(start, e.joinGuards(h, "mariadb")...)}
 	case Restart:
-		return []string{"docker restart mariadb"}
+		return []string{run + "restart mariadb"}
 	case Query:
 		return []string{login + e.statement(h, "-e", a.Text)}
 	case Check:
-		return []string{login + patiently(e.statement(h, "-e", a.Text), "docker logs mariadb")}
+		return []string{login + patiently(e.statement(h, "-e", a.Text), run+"logs mariadb")}
 	}
 	return e.container.lines(h, a, s)
 }

@@ -18,7 +18,7 @@ const keepers = "kubectl -n kb-system scale deploy kubeblocks --replicas="
 // set of somebody's own.
 func (h *Host) inBlocks() bool {
 	c := h.claim()
-	return h.Service.Unit == "mysqld" && !c.ownSet() && strings.Contains(c.set, "-")
+	return h.Kind == Kubernetes && h.product == "wesql" && !c.ownSet() && strings.Contains(c.set, "-")
 }
 
 // blockLines words what starts and stops pods of KubeBlocks.

@@ -22,7 +22,7 @@ func (onKubernetes) kind() Kind { return Kubernetes }
 var podVolumes = []*regexp.Regexp{
 	regexp.MustCompile(`(?:^|/)([^/]*pvc-[0-9a-f]{8}[^/]*)(?:/mount)?(?:/|$)`),
 	regexp.MustCompile(`(?:^|/)pods/[0-9a-f-]{36}/volumes/[^/]+/([^/]+)(?:/mount)?(?:/|$)`),
-	regexp.MustCompile(`(?:^|/)((?:[a-z0-9-]+-)?(?:data|storage|datadir)-[a-z0-9-]+-[0-9]+)(?:/|$)`),
+	regexp.MustCompile(`(?:^|/)((?:[a-z0-9-]+_)?(?:[a-z0-9-]+-)?(?:data|storage|datadir|` + openStackTemplate + `)-[a-z0-9-]+-[0-9]+)(?:/|$)`),
 }
 
 func (onKubernetes) volumes() []*regexp.Regexp { return podVolumes }
@@ -30,18 +30,23 @@ func (onKubernetes) volumes() []*regexp.Regexp { return podVolumes }
 func (onKubernetes) recognise(fs.FS, string) (string, bool) { return "", false }
 
 func (onKubernetes) locate(h *Host, below string) {
+	if _, ok := h.operator().(openStackOperator); ok { // also if the copy is of the data directory alone
+		below = openStackData
+	}
 	h.Data, h.Mount = path.Join(volumeRoot, below), volumeRoot
 }
 
 func (onKubernetes) lines(h *Host, a Action, s *session) []string { return h.podLines(a, s) }
 
-func (onKubernetes) bare(h *Host) bool      { return h.operator() != "pxc" } // build/pxc-entrypoint.sh asks
+func (onKubernetes) bare(h *Host) bool {
+	return h.operator() == nil || !h.operator().recoversPosition()
+}
 func (onKubernetes) own(*Host) string       { return "" }
 func (onKubernetes) remote() bool           { return true }
 func (onKubernetes) together() bool         { return true }
 func (onKubernetes) sealed() bool           { return false } // its definition can be changed
 func (onKubernetes) serverPaths(*Host) bool { return false } // a helper pod sees the volume, not what the server's pod has
-func (onKubernetes) managed(h *Host) bool   { return h.operator() != "" }
+func (onKubernetes) managed(h *Host) bool   { return h.operator() != nil }
 func (onKubernetes) numbered() bool         { return true }
 
 // volumeRoot is where helper pods mount the volume of a node.
@@ -54,23 +59,22 @@ type pods struct{ from, count int }
 // pods of operators have others beside it.
 func (h *Host) inServer(verb string) string {
 	line := h.kubectl() + Line(" "+verb+" %s", h.claim().pod)
-	if c := h.operator(); c != "" { // both name it like their resource
-		line += " -c " + c
+	if o := h.operator(); o != nil {
+		line += " -c " + o.container()
 	}
 	return line
 }
 
-// operator tells by the names of its claims which operator runs a Galera
-// cluster: the kind of its resource.
-func (h *Host) operator() string {
-	switch c := h.claim(); {
-	case c.template == "storage" && h.Service.Unit == "mariadb":
-		return "mariadb" // mariadb-operator/mariadb-operator
-	case c.template == "datadir" && strings.HasSuffix(c.set, "-pxc"):
-		return "pxc" // percona/percona-xtradb-cluster-operator
+// podStatement runs SQL in the server's container. option is the client's option that takes it.
+func (h *Host) podStatement(option, text string) string {
+	if o := h.operator(); o != nil {
+		return h.inServer("exec") + " -- " + o.statement(h, option, text)
 	}
-	return ""
+	return h.inServer("exec") + " -- " + h.statement(option, text)
 }
+
+// InNamespace returns the value of analyze.Options.Host for pods in a namespace.
+func InNamespace(namespace string) string { return string(Kubernetes) + "/" + namespace }
 
 // Ordinal is the number of the pod in its stateful set: a pod starts after those
 // with lower numbers, or together with them.
@@ -89,18 +93,18 @@ func (h *Host) patch(kind, name string, spec object) string {
 	return h.kubectl() + Line(" patch %s %s --type=merge -p %s", kind, name, object{"spec": spec}.String())
 }
 
+// scale is a command that sets the number of pods of the host's stateful set.
+func (h *Host) scale(replicas int) string {
+	return h.kubectl() + Line(" scale sts %s --replicas=%d", h.claim().set, replicas)
+}
+
 // podLines words an action for a pod whose volume a node directory is.
 func (h *Host) podLines(a Action, s *session) []string {
 	c, running := h.claim(), s.running
 	if (a.Op == Start || a.Op == Bootstrap) && a.Text != "" {
 		note := analyze.Task("put ") + a.Text + Line(" into the configuration of %s, for this start only", c.pod)
 		a.Text = ""
-		return append([]string{strings.Map(func(r rune) rune { // a comment ends with its line
-			if unicode.IsPrint(r) {
-				return r
-			}
-			return -1
-		}, note)}, h.podLines(a, s)...)
+		return append([]string{printable(note)}, h.podLines(a, s)...)
 	}
 	if h.inBlocks() && slices.Contains([]Op{Stop, Disable, Bootstrap, Start, Restart}, a.Op) {
 		if s.started == nil {
@@ -108,7 +112,7 @@ func (h *Host) podLines(a Action, s *session) []string {
 		}
 		return s.started
 	}
-	stopped, known := running[c.set]
+	stopped, operator := running[c.set], h.operator()
 	switch a.Op {
 	case Stop, Disable:
 		running[c.set] = pods{}
@@ -116,48 +120,31 @@ func (h *Host) podLines(a Action, s *session) []string {
 		// ready, as after a crash of all: measured with 1.34. So they are deleted once
 		// the set wants none. That waits until they are gone: a server that is still
 		// stopping writes its state files once more.
-		scale := h.kubectl() + Line(" scale sts %s --replicas=0", c.set)
-		switch h.operator() {
-		case "mariadb":
-			scale = h.patch("mariadb", c.set, object{"suspend": true}) + " && " + scale
-		case "pxc":
-			// It would signal the pod with the highest number as soon as all wait, whatever
-			// their histories are: pkg/controller/pxc/full_crash_recovery.go.
-			scale = h.patch("pxc", strings.TrimSuffix(c.set, "-pxc"), object{"pause": true, "pxc": object{"autoRecovery": false}}) +
-				" && " + h.kubectl() + Line(" wait sts %s --for=jsonpath='{.spec.replicas}'=0 --timeout=10m", c.set)
+		pause := h.scale(0)
+		if operator != nil {
+			pause = operator.pause(h)
 		}
-		return []string{scale + " && " + h.gone(h.siblings(s.alike))}
+		return []string{pause + " && { " + h.gone(h.stoppedPods(s.alike)) + "; }"}
 	case Bootstrap:
-		switch h.operator() {
-		case "mariadb": // docs/galera.md, "Galera cluster recovery"
-			return []string{h.patch("mariadb", c.set, object{"suspend": false, "galera": object{"recovery": object{"enabled": true, "forceClusterBootstrapInPod": c.pod}}})}
-		case "pxc": // percona/k8spxc-docs docs/recovery.md
-			// The pod takes the signal once it waits for it: build/pxc-entrypoint.sh.
-			out := []string{patiently(h.inServer("exec")+" -- sh -c 'test -e /tmp/recovery-case && kill -s USR1 1'", h.inServer("logs"))}
-			if known {
-				out = append([]string{h.patch("pxc", strings.TrimSuffix(c.set, "-pxc"), object{"pause": false})}, out...)
-			}
-			return out
+		if operator != nil {
+			return operator.bootstrap(h, s)
 		}
 		running[c.set] = pods{ordinal(c.pod), 1}
 		if ordinal(c.pod) > 0 { // alone, without those before it
 			return []string{h.patch("sts", c.set, object{"ordinals": object{"start": ordinal(c.pod)}, "replicas": 1})}
 		}
-		return []string{h.kubectl() + Line(" scale sts %s --replicas=1", c.set)}
+		return []string{h.scale(1)}
 	case Start:
-		if h.operator() != "" {
+		if operator != nil {
 			return nil // it starts all pods
 		}
 		if s.started != nil && s.set == c.set {
 			return s.started
 		}
 		s.set = c.set
-		now := pods{0, stopped.from + stopped.count}
-		for _, pod := range h.siblings(s.alike) {
-			now.count = max(now.count, ordinal(pod)+1)
-		}
+		now := pods{0, max(stopped.from+stopped.count, h.replicas(s.alike))}
 		running[c.set] = now
-		s.started = []string{h.kubectl() + Line(" scale sts %s --replicas=%d", c.set, now.count)}
+		s.started = []string{h.scale(now.count)}
 		if stopped.from > 0 {
 			s.started = []string{h.patch("sts", c.set, object{"ordinals": object{"start": 0}, "replicas": now.count})}
 		}
@@ -165,26 +152,30 @@ func (h *Host) podLines(a Action, s *session) []string {
 	case Restart:
 		return []string{h.kubectl() + Line(" delete pod %s", c.pod)}
 	case Settle:
-		switch h.operator() {
-		case "mariadb":
-			return []string{h.patch("mariadb", c.set, object{"galera": object{"recovery": object{"forceClusterBootstrapInPod": nil}}})}
-		case "pxc":
-			return []string{h.patch("pxc", strings.TrimSuffix(c.set, "-pxc"), object{"pxc": object{"autoRecovery": true}})}
+		if operator != nil {
+			return operator.settle(h)
 		}
 		return nil
 	case Enable:
 		return nil
 	case Query, Check:
-		return []string{h.answered(a, h.inServer("exec")+" -- ", h.inServer("logs"))}
+		return []string{answered(a, h.podStatement("-e", a.Text), h.inServer("logs"))}
 	case Run:
 		return []string{a.Text}
 	case Clone:
-		// What a pod prints before kubectl is attached is lost, so it waits for a line.
-		pack := Line("read go && tar -C %s"+excluded(a.Lines)+" --transform='s,^\\./,/,;s,^/,./,' -cf - .", path.Clean(a.Path))
-		unpack := Line("mkdir -p %[1]s && tar -C %[1]s -xpf -", path.Clean(h.Data))
-		return []string{"echo | " + a.Source.inClaim(s)(onlyShell(pack)) + " | " + h.inClaim(s)(onlyShell(unpack))}
+		return []string{h.piped(a, a.Source.inClaim(s), h.inClaim(s))}
 	}
 	return h.inVolume(a, h.inClaim(s))
+}
+
+// printable removes control characters from a text for a comment, which ends with its line.
+func printable(text string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsPrint(r) {
+			return r
+		}
+		return -1
+	}, text)
 }
 
 // newVolume deletes the claim of a pod and keeps its volume. The other pods of
@@ -237,17 +228,30 @@ func (onKubernetes) volume(h *Host) *analyze.Volume {
 	}
 }
 
-func (onKubernetes) ask(h *Host, sql string) string {
-	return h.inServer("exec") + " -- " + h.statement("-NBe", sql)
-}
+func (onKubernetes) ask(h *Host, sql string) string { return h.podStatement("-NBe", sql) }
 
 // helper defines the function that runs a command in a pod of its own, which
 // mounts the volume of a claim while the pod of the server is gone. Two of them
 // may run at once, and none has the name of the last: kubectl could still attach
 // to that one.
+//
+// Where the namespace refuses a pod of root (PodSecurity "restricted"), the pod runs as
+// the server's user and group. It may not change owners then, and need not: chown does
+// nothing there.
 func (h *Host) helper() string {
-	return "in_volume() { c=$1 p=$1-$(date +%s); shift; " + h.kubectl() + ` run $p --image=debian:stable-slim --restart=Never -iq --rm --pod-running-timeout=10m --override-type=strategic ` +
-		`--overrides='{"spec":{"containers":[{"name":"'$p'","volumeMounts":[{"name":"v","mountPath":"` + volumeRoot + `"}]}],` +
+	const (
+		ids        = `{range .spec.template.spec}{.containers[0].securityContext.runAsUser} {.securityContext.runAsUser} {.securityContext.fsGroup}{end}`
+		restricted = `"securityContext":{"runAsUser":'${u%% *}',"runAsGroup":'${u##* }',"runAsNonRoot":true,"allowPrivilegeEscalation":false,` +
+			`"capabilities":{"drop":["ALL"]},"seccompProfile":{"type":"RuntimeDefault"}},`
+	)
+	run := h.kubectl() + " run $p --image=debian:stable-slim"
+	set := h.claim().numbered(0).set // the same for all members: a script has one such function
+	return "in_volume() { c=$1 p=$1-$(date +%s) x=; shift; " +
+		"if " + run + " --dry-run=server 2>&1 | grep -q 'forbidden: violates PodSecurity'; then " +
+		"u=$(echo $(" + h.kubectl() + Line(" get sts %s -o jsonpath=%s", set, ids) + ")); u=${u:-999}; x='" + restricted + "'; " +
+		`set -- sh -c 'ln -s /bin/true /tmp/chown; PATH=/tmp:$PATH "$@"' - "$@"; fi; ` +
+		run + ` --restart=Never -iq --rm --pod-running-timeout=10m --override-type=strategic ` +
+		`--overrides='{"spec":{"containers":[{"name":"'$p'",'"$x"'"volumeMounts":[{"name":"v","mountPath":"` + volumeRoot + `"}]}],` +
 		`"volumes":[{"name":"v","persistentVolumeClaim":{"claimName":"'$c'"}}]}}' -- "$@"; }`
 }
 

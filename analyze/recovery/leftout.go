@@ -4,6 +4,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
 )
 
 // A Reason says why a file of a node is not copied into a repaired directory.
@@ -50,6 +52,15 @@ func LeftOut(name string) (why Reason, ok bool) {
 		}
 	}
 	return "", false
+}
+
+// carriedOver copies the files with one of these names (patterns of find) from the original
+// of a directory into the new one. There is no original if the directory turned out to be a
+// mount point: it still has the files then.
+func carriedOver(dir string, names []string) shellLine {
+	tests := lists.Map(names, func(name string) string { return Line("-name %s", name) })
+	return onlyShell(Line("test ! -d %[1]s || (cd %[1]s && find . -maxdepth 2 ! -type d ", dir+Aside) + `\( ` + strings.Join(tests, " -o ") + ` \)` +
+		Line(" -exec cp -a --parents -t %s {} +)", dir))
 }
 
 // IsSecret reports whether a file holds keys or passwords, by its name. Such a

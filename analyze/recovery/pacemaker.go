@@ -23,6 +23,12 @@ func (onPacemaker) numbered() bool { return true } // the host doesn't know the 
 // bundle is the resource of controllers that TripleO deployed, in containers.
 const bundle = "galera-bundle"
 
+// The configuration of the manager, and that of the server in TripleO's containers.
+const (
+	clusterSettings = "var/lib/pacemaker/cib/cib.xml"
+	tripleOSettings = "var/lib/config-data/puppet-generated/mysql"
+)
+
 // agentsResource finds the resource of the galera agent in the configuration of
 // the manager, whose elements nest.
 var agentsResource = regexp.MustCompile(`<(?:primitive|master|clone|bundle)\b[^>]*\bid="([^"]+)"[^>]*>(?:\s*<(?:meta_attributes|docker|podman|network|storage)\b(?s:.*?)</(?:meta_attributes|docker|podman|network|storage)>)*\s*(?:<primitive\b[^>]*)?\btype="galera"`)
@@ -30,10 +36,10 @@ var agentsResource = regexp.MustCompile(`<(?:primitive|master|clone|bundle)\b[^>
 // recognise: the agent leaves a copy of the state file under another name,
 // because of the way in which it calls sed.
 func (onPacemaker) recognise(host fs.FS, data string) (object string, ok bool) {
-	if exists(host, "var/lib/config-data/puppet-generated/mysql") {
+	if exists(host, tripleOSettings) {
 		return bundle, true
 	}
-	if cib := start(host, "var/lib/pacemaker/cib/cib.xml"); cib != "" {
+	if cib := start(host, clusterSettings); cib != "" {
 		if m := agentsResource.FindStringSubmatch(cib); m != nil {
 			return m[1], true
 		}
@@ -42,23 +48,41 @@ func (onPacemaker) recognise(host fs.FS, data string) (object string, ok bool) {
 }
 
 // inBundle begins a command line that runs where the server does: in a container that
-// has the password in /root/.my.cnf, or on the host.
+// has the password in /root/.my.cnf, or on the host. A shell of its own looks for the
+// container, so that a loop around the line finds one that starts later.
 func (onPacemaker) inBundle(h *Host) string {
 	if h.Object == bundle {
-		return "podman exec $(podman ps -qf name=" + bundle + ") "
+		return "sh -c 'podman exec $(podman ps -qf name=" + bundle + `) "$@"' - `
 	}
 	return ""
 }
 
 func (e onPacemaker) ask(h *Host, sql string) string { return e.inBundle(h) + e.machine.ask(h, sql) }
 
-// lines words an action. One host is enough for the manager's commands. Those of SUSE
-// have another program than those of Red Hat: crmsh, and not pcs.
+// stop stops the resource. It refuses if the agent has bootstrapped by itself since the
+// analysis, and does nothing where the manager is off (status 102: not connected). So the
+// state files can be corrected before the agent reads them.
+func (onPacemaker) stop(h *Host) string {
+	resource, disable := h.Object, Line("{ pcs resource disable %[1]s || crm resource stop %[1]s; }", h.Object)
+	if h.Object == bundle { // its resource has the roles
+		resource, disable = "galera", "pcs resource disable "+bundle
+	}
+	return Line("s=$(crm_resource --locate -r %s 2>&1); ", resource) + "case $?$s in 102*) ;; " +
+		`*Promoted*|*Master*) echo "$s"; echo 'Pacemaker has started the cluster again. Do not run these steps.'; false;; ` +
+		"*) " + disable + " && " + managerSettled + ";; esac"
+}
+
+// managerSettled waits until the manager has nothing left to do.
+const managerSettled = "crm_resource --wait -T 300s"
+
+// lines words an action. One host is enough for the manager's commands, but for the stop: the
+// manager may be off on some. Hosts of SUSE have another program than those of Red Hat: crmsh,
+// and not pcs.
 func (e onPacemaker) lines(h *Host, a Action, s *session) []string {
 	if h.Object == "" {
 		h.Object = "galera"
 	}
-	manager := func(pcs, crm string) []string {
+	manager := func(pcs, crm, otherwise string) []string {
 		if len(s.alike) > 0 && s.alike[0].Host.Node != h.Node {
 			return nil
 		}
@@ -66,17 +90,27 @@ func (e onPacemaker) lines(h *Host, a Action, s *session) []string {
 		if h.Object != bundle {
 			line += " || " + Line(crm, h.Object)
 		}
-		return []string{line}
+		return []string{line + otherwise}
 	}
+	here := Line(` -r %s -N "$(crm_node -n)"`, h.Object)
 	switch a.Op {
 	case Stop, Disable:
-		return manager("pcs resource disable %s --wait=300", "crm -w resource stop %s")
+		if h.Alone {
+			return []string{"crm_resource --ban" + here + " && " + managerSettled}
+		}
+		return []string{e.stop(h)}
 	case Bootstrap:
-		return manager("pcs resource enable %[1]s && pcs resource cleanup %[1]s", "{ crm resource start %[1]s && crm resource cleanup %[1]s; }")
-	case Start, Enable, Settle: // the manager does it
+		return manager("pcs resource enable %[1]s && pcs resource cleanup %[1]s", "{ crm resource start %[1]s && crm resource cleanup %[1]s; }",
+			" || { echo 'If Pacemaker is off, run systemctl start pacemaker on all nodes, then repeat this step.'; false; }")
+	case Start:
+		if h.Alone {
+			return []string{"crm_resource --clear" + here + " && crm_resource --cleanup" + here}
+		}
+		return nil // the manager does it
+	case Enable, Settle:
 		return nil
 	case Restart:
-		return manager("pcs resource restart %s", "crm resource restart %s")
+		return manager("pcs resource restart %s", "crm resource restart %s", "")
 	}
 	if slices.Contains([]Op{Query, Check}, a.Op) {
 		line := e.inBundle(h) + h.Service.Client + Line(" -e %s", a.Text)

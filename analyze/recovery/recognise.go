@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"path"
 	"slices"
+	"strings"
 )
 
 // Recognise tells from the files of a copied host how its servers are run, where
@@ -18,6 +19,24 @@ func Recognise(host fs.FS, data string) (kind Kind, object string) {
 		}
 	}
 	return "", ""
+}
+
+// Markers returns the files of a machine by which Recognise knows how the server of a data
+// directory is run there, for an analysis or a bundle of that directory alone.
+func Markers(host fs.FS, data string) []string {
+	var candidates []string
+	switch kind, _ := Recognise(host, data); kind {
+	case Pacemaker:
+		candidates = []string{clusterSettings, tripleOSettings + "/etc/my.cnf.d/galera.cnf"}
+	case Kolla, KollaPodman:
+		candidates = []string{KollaOptions}
+	}
+	return slices.DeleteFunc(candidates, func(name string) bool { return !exists(host, name) })
+}
+
+// IsMarker reports whether a file is one that Markers can return. It is no part of a database.
+func IsMarker(name string) bool {
+	return name == clusterSettings || name == KollaOptions || strings.HasPrefix(name, tripleOSettings+"/")
 }
 
 func exists(host fs.FS, name string) bool {

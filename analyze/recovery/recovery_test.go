@@ -40,7 +40,7 @@ func TestStatementsQuoteTheirValues(t *testing.T) {
 func TestCommandsOfHostileNames(t *testing.T) {
 	var script strings.Builder
 	for _, kind := range recovery.Kinds() {
-		for _, product := range []string{"mariadb", "percona-xtradb-cluster", "manticore", "wesql", "incus", "lxd", "microk8s"} {
+		for _, product := range []string{"mariadb", "percona-xtradb-cluster", "manticore", "wesql", "juju", "incus", "lxd", "microk8s"} {
 			for _, name := range hostile {
 				h := recovery.NewHost(name, product, "/backup/"+name, kind, "")
 				h.Data, h.Object = "/srv/"+name, name
@@ -73,7 +73,7 @@ func TestNeighboursShareACommand(t *testing.T) {
 		recovery.Action{Op: recovery.Bootstrap, Host: b},
 	))
 	assert.Equal(t, []analyze.Command{
-		{Node: "n1, n2", Run: "systemctl stop mariadb 'mariadb*.socket'", Why: "everywhere"},
+		{Node: "n1, n2", Run: "systemctl stop mariadb 'mariadb.socket*' 'mariadb-extra.socket*'", Why: "everywhere"},
 		{Node: "n2", Run: "sed -i.before-recovery-$(date +%s) 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' /var/lib/mysql/grastate.dat", Changes: true},
 		{Node: "n2", Run: "galera_new_cluster"},
 	}, typed(got))

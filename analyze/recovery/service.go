@@ -14,7 +14,7 @@ import (
 func services(product string) (s Service, kind Kind, data string) {
 	switch product {
 	case "mariadb":
-		return Service{Unit: "mariadb", Sockets: "'mariadb*.socket'", Bootstrap: "galera_new_cluster", Owner: "mysql:mysql", Client: "mariadb", Joined: synced}, Systemd, "/var/lib/mysql"
+		return Service{Unit: "mariadb", Sockets: mariadbSockets, Bootstrap: "galera_new_cluster", Owner: "mysql:mysql", Client: "mariadb", Joined: synced}, Systemd, "/var/lib/mysql"
 	case "percona-xtradb-cluster":
 		return Service{
 			Unit: "mysql", Bootstrap: "systemctl start mysql@bootstrap.service", Settle: "systemctl stop mysql@bootstrap.service && systemctl start mysql",
@@ -43,12 +43,23 @@ func services(product string) (s Service, kind Kind, data string) {
 		// site, which go on without this database (snap/snapcraft.yaml of each).
 		return Service{Snap: product + ".daemon"}, Snap, "/var/snap/" + product + "/common/state"
 	case "juju":
-		return Service{Unit: "'jujud-machine-*'"}, Systemd, "/var/lib/juju"
+		return Service{Unit: jujuUnit}, Systemd, "/var/lib/juju"
 	case "k3s":
 		return Service{Unit: "k3s"}, Systemd, "/var/lib/rancher/k3s/server/db/state.dqlite"
 	}
 	return Service{}, Systemd, unknownDir
 }
+
+// mariadbSockets are the socket units of MariaDB. They are patterns because older packages
+// have none, and a stop fails for a name that is not there. A wider pattern would stop health
+// checks, which no start of the server starts again: mariadbcheck.socket in
+// openstack/openstack-ansible-galera_server tasks/galera_server_post_install.yml.
+const mariadbSockets = "'mariadb.socket*' 'mariadb-extra.socket*'"
+
+// jujuUnit finds the unit of the agent, whose name has the number of its machine. A pattern
+// would not do: it matches only loaded units, so it starts none that is stopped
+// (systemd/systemd src/systemctl/systemctl-start-unit.c).
+const jujuUnit = "$(systemctl list-unit-files --no-legend 'jujud-machine-*.service' | cut -d' ' -f1)"
 
 // unknownDir is in commands for the data directory of a program that nobody
 // knows. The command that stops the program explains it.
@@ -62,13 +73,14 @@ var packed = regexp.MustCompile(`(?i)\.(tar|tgz|tzst|txz|tbz2?|zip)([._-][^/]*)?
 // address is by which the other nodes know it.
 // Whoever knows the live data directory better sets Data.
 func NewHost(node, product, dir, kind, address string) *Host {
-	h := &Host{Node: node, Kind: Kind(kind)}
+	kind, namespace, _ := strings.Cut(kind, "/") // see InNamespace
+	h := &Host{Node: node, Kind: Kind(kind), product: product, namespace: namespace}
 	var usual Kind
 	h.Service, usual, h.Data = services(product)
 	found, object, below := volumeOf(dir)
 	mounted, inPod := strings.CutPrefix(dir+"/", volumeRoot+"/")
 	pod := podVolume(product, address)
-	if pod == "" && inPod && claimName.MatchString(node) { // read in a helper pod: docs/hosts.md
+	if _, isClaim := parseClaim(node); pod == "" && inPod && isClaim { // read in a helper pod: docs/hosts.md
 		pod = node
 	}
 	if object == "" && pod != "" {
@@ -84,6 +96,8 @@ func NewHost(node, product, dir, kind, address string) *Host {
 		h.Data = dir
 	}
 	switch {
+	case h.Kind == Kolla && found == Podman:
+		h.Kind = KollaPodman
 	case kind != "":
 	case found != Systemd:
 		h.Kind = found

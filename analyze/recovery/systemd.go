@@ -44,7 +44,7 @@ func (h *Host) unitLines(a Action) []string {
 	units := func(verb, list string) string { return "systemctl " + verb + " " + list }
 	switch a.Op {
 	case Stop:
-		return []string{units("stop", strings.TrimSpace(s.Unit+" "+s.Sockets))}
+		return []string{one(units("stop", strings.TrimSpace(s.Unit+" "+s.Sockets))).and(s.StopBootstrap).text}
 	case Disable:
 		return []string{units("mask --now", strings.TrimSpace(s.Unit+" "+s.Sockets))}
 	case Enable:

@@ -15,6 +15,7 @@ type session struct {
 	set     string   // whose pods these lines start; "" for all
 	halted  []string // pods that KubeBlocks must not start
 	once    []string // nodes whose server runs in a container for this start only
+	unnamed []string // nodes whose container has a placeholder that was explained
 	define  string   // a function that the next command needs
 }
 
@@ -38,6 +39,15 @@ func (h *Host) inVolume(a Action, in func(shellLine) string) []string {
 		return []string{printed(a.Lines) + " | " + in(onlyShell(Line("cat > %s", p)).and(h.owned(p)))}
 	}
 	return lists.Map(h.onFiles(a), in)
+}
+
+// piped copies a directory from one volume into another. from and to word lines that run
+// where these are mounted. What a pod prints before kubectl is attached is lost, so the
+// sender waits for a line.
+func (h *Host) piped(a Action, from, to func(shellLine) string) string {
+	pack := Line("read go && tar -C %s"+excluded(a.Lines)+" --transform='s,^\\./,/,;s,^/,./,' -cf - .", path.Clean(a.Path))
+	unpack := Line("mkdir -p %[1]s && tar -C %[1]s -xpf -", path.Clean(h.Data))
+	return "echo | " + from(onlyShell(pack)) + " | " + to(onlyShell(unpack))
 }
 
 // sent sends a file or directory into the volume. The root of the volume is

@@ -24,7 +24,9 @@ type Said struct {
 var synced = Said{Query: SQL("SHOW STATUS LIKE %s", "wsrep_local_state_comment"), Value: "Synced"}
 
 // changes reports whether an action changes files of its host.
-func (a Action) changes() bool { return SetAside <= a.Op && a.Op <= Clone || a.Op == Renew }
+func (a Action) changes() bool {
+	return SetAside <= a.Op && a.Op <= Clone || a.Op == Renew || a.Op == CarryOver
+}
 
 // does says what an action does in a few words, as a heading of its command.
 func (a Action) does() string {
@@ -52,6 +54,8 @@ func (a Action) does() string {
 		return "make an empty " + file
 	case Renew:
 		return "set " + file + " aside, and make an empty one"
+	case CarryOver:
+		return "copy keys and certificates into the new " + file
 	case Own:
 		return "give " + file + " to the server"
 	case Keep:
@@ -76,7 +80,7 @@ func (a Action) does() string {
 // line that only a person understands, is none.
 func (a Action) work() *analyze.Work {
 	h := a.Host
-	w := &analyze.Work{Sites: []analyze.Site{h.site()}, Moves: a.Op == SetAside || a.Op == Renew || a.Op == Rename}
+	w := &analyze.Work{Sites: []analyze.Site{h.site()}, Moves: a.Op == SetAside || a.Op == Renew || a.Op == Rename, Notes: h.notes()}
 	if a.Op != Own { // whose From is a file of the host
 		w.Takes = a.From
 	}

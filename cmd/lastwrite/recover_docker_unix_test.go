@@ -20,6 +20,8 @@ import (
 const docker = `#!/bin/sh
 case "$*" in
 "ps -aq"*) echo "${4#*=}" ;;
+"ps -q"*) echo "${4#*=}" ;;
+inspect*) ;;
 ps*) [ ! -e "$HOST/${3#*=}.runs" ] || echo "${3#*=}" ;;
 stop*) [ -n "$STAYS" ] || rm -f "$HOST/$2.runs"; echo "$*" >>"$HOST/calls" ;;
 start*)

@@ -38,7 +38,7 @@ asked() { case "$*" in *committed*) printf 'wsrep_last_committed\t681\n' ;; *) p
 [ -z "$TWICE" ] || TWICE='' sh "$HOST/recover.sh" --yes >"$HOST/second" 2>&1 # while the first one waits for this
 `
 	containerProgram = `case "$*" in
-"ps -aq"*) echo db ;;
+"ps -aq"* | "ps -q "*) echo db ;;
 "ps -qf"*) echo galera-bundle-podman-0 ;;
 ps*) [ ! -e "$HOST/runs" ] || echo db ;;
 start*) up ;;
@@ -54,11 +54,11 @@ func runners() map[string]runner {
 	shop := func(data string, programs map[string]string) runner {
 		return runner{system: "galera", name: "grastate-deleted", data: data, given: data, writes: "ib_logfile0", edits: "grastate.dat", first: "node2", programs: programs}
 	}
-	pacemaker := shop("var/lib/mysql", map[string]string{"pcs": `case $2 in enable) up ;; disable) down ;; esac`, "mariadb": `asked "$@"`})
+	pacemaker := shop("var/lib/mysql", map[string]string{"pcs": `case $2 in enable) up ;; disable) down ;; esac`, "crm_resource": "", "mariadb": `asked "$@"`})
 	pacemaker.given = ""
 	pacemaker.files = map[string]string{"var/lib/pacemaker/cib/cib.xml": `<master id="shop-db"><primitive id="db" class="ocf" provider="heartbeat" type="galera"/></master>`}
 	crm := pacemaker
-	crm.programs = map[string]string{"pcs": "exit 127", "crm": `case "$*" in *start*) up ;; *stop*) down ;; esac`, "mariadb": `asked "$@"`}
+	crm.programs = map[string]string{"pcs": "exit 127", "crm": `case "$*" in *start*) up ;; *stop*) down ;; esac`, "crm_resource": "", "mariadb": `asked "$@"`}
 	kolla := shop("var/lib/docker/volumes/mariadb/_data", map[string]string{"systemctl": unitProgram, "docker": `[ "$1" != exec ] || [ "$MYSQL_PWD" = se:cret ] || exit 1
 ` + containerProgram})
 	kolla.given = ""

@@ -46,6 +46,7 @@ exec\ *)
 	esac
 	;;
 run\ *)
+	[ "$4" != --dry-run=server ] || exit 0
 	[ -z "$HELPERS" ] || exit 1
 	volume=$CLUSTER/volumes/${2%-*}
 	[ -d "$volume" ] || exit 1

@@ -142,7 +142,7 @@ func (h *scriptHost) files() map[string]string {
 	return out
 }
 
-const stopped = "stop mariadb mariadb*.socket\n"
+const stopped = "stop mariadb mariadb.socket* mariadb-extra.socket*\n"
 
 // TestScriptBringsClusterBack runs the script on all hosts, in the order that it
 // asks for.

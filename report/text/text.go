@@ -147,7 +147,11 @@ func Steps(w io.Writer, d *report.Document, o Options) error {
 			p.blank()
 			p.para(0, dim, phrase.Cluster(c, true))
 		}
-		p.steps(phrase.Sequence(slices.Concat(c.Answer.Now, c.Answer.Then)))
+		steps := slices.Concat(c.Answer.Now, c.Answer.Then)
+		for _, note := range analyze.Notes(steps) {
+			p.para(0, yellow, note)
+		}
+		p.steps(phrase.Sequence(steps))
 	}
 	_, err := w.Write(append(bytes.Trim(p.buf.Bytes(), "\n"), '\n'))
 	return errors.Join(p.err, err)

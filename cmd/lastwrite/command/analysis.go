@@ -45,8 +45,15 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 	if o.Host != "" && !slices.Contains(recovery.Kinds(), o.Host) {
 		return nil, usage("--host %s: not one of %s", o.Host, strings.Join(recovery.Kinds(), ", "))
 	}
+	host := o.Host
+	if o.Namespace != "" {
+		if host != "" && host != string(recovery.Kubernetes) {
+			return nil, usage("--namespace is for pods, not for --host %s", host)
+		}
+		host = recovery.InNamespace(o.Namespace)
+	}
 	run := func() (*analyze.Result, error) {
-		return analyze.Run(ctx, lists.Map(a.inputs, (*input).source), systems.All(), analyze.Options{System: o.System, Server: o.Server, Lost: o.Lost, Deep: o.Deep, Choose: o.Choose, Host: o.Host, Members: o.Members, Addresses: o.Addresses})
+		return analyze.Run(ctx, lists.Map(a.inputs, (*input).source), systems.All(), analyze.Options{System: o.System, Server: o.Server, Lost: o.Lost, Deep: o.Deep, Choose: o.Choose, Host: host, Members: o.Members, Addresses: o.Addresses})
 	}
 	result, err := run()
 	if err == nil && o.addPorts(result.Clusters) { // only the files have the ports

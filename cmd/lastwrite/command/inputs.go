@@ -32,6 +32,7 @@ type inputOptions struct {
 	Cluster    string // the only one that counts, "" for all
 	Plan       string // the only one that counts, "" for all
 	Host       string
+	Namespace  string            // of the pods
 	Members    map[string]string // which member the directory of a node is of
 	Addresses  map[string]string // new ones of members whose hosts moved
 	LiveOK     bool
@@ -67,6 +68,7 @@ func (o *inputOptions) said() string {
 	add("system", o.System)
 	add("server", o.Server)
 	add("host", o.Host)
+	add("namespace", o.Namespace)
 	for _, name := range o.Lost {
 		add("lost", name)
 	}
@@ -83,6 +85,7 @@ func (o *inputOptions) said() string {
 func (o *inputOptions) addMemberFlags(f *pflag.FlagSet) {
 	f.StringVar(&o.Plan, "plan", "", "the way out with this `ID`, as analyze lists it (default: the first)")
 	f.StringVar(&o.Cluster, "cluster", "", "only the cluster with this `ID`, if there are several")
+	f.StringVar(&o.Namespace, "namespace", "", "the nodes are pods in the Kubernetes namespace `NAME` (default: as the paths tell)")
 	f.StringToStringVar(&o.Members, "id", nil, "a node's directory is that of a member, named by id, name or address: `NODE=MEMBER` (repeatable)")
 	f.StringToStringVar(&o.Addresses, "address", nil, "a member is at a new address, or at a new host with the same port: `MEMBER=HOST:PORT` (repeatable)")
 	f.Lookup("id").DefValue, f.Lookup("address").DefValue = "", "" // none, instead of []
@@ -122,7 +125,12 @@ func (in *input) Base() string {
 func (in *input) FS() fs.FS { return in.tree.FS() }
 
 // Found implements analyze.Source.
-func (in *input) Found(dirs []string) error { return in.tree.RefuseLive(append(dirs, ".")...) }
+func (in *input) Found(dirs []string) error {
+	if len(dirs) == 0 { // else other programs may have files open next to the nodes, as dockerd has in its volumes
+		dirs = []string{"."}
+	}
+	return in.tree.RefuseLive(dirs...)
+}
 
 // Sweep implements analyze.Source.
 func (in *input) Sweep(ctx context.Context, take func(string) analyze.Take) error {

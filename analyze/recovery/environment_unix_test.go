@@ -1,0 +1,176 @@
+//go:build unix
+
+package recovery_test
+
+import (
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+)
+
+// A mockHost runs printed lines in a shell whose programs are mocks. Each mock logs its
+// arguments, and may keep state in the current directory.
+type mockHost struct {
+	*testing.T
+	dir string
+}
+
+func newMockHost(t *testing.T, programs map[string]string) mockHost {
+	h := mockHost{t, t.TempDir()}
+	require.NoError(t, os.Mkdir(filepath.Join(h.dir, "bin"), 0o700))
+	programs["sleep"] = ""
+	for name, body := range programs {
+		text := "#!/bin/sh\nprintf '%s\\n' \"" + name + " $*\" >>calls\n" + body + "\n"
+		require.NoError(t, os.WriteFile(filepath.Join(h.dir, "bin", name), []byte(text), 0o700))
+	}
+	return h
+}
+
+// run returns what the line printed, and whether it succeeded.
+func (h mockHost) run(line string) (string, bool) {
+	cmd := exec.CommandContext(h.Context(), "sh", "-c", line)
+	cmd.Dir, cmd.Env = h.dir, append(os.Environ(), "PATH="+filepath.Join(h.dir, "bin")+":"+os.Getenv("PATH"))
+	out, err := cmd.CombinedOutput()
+	return string(out), err == nil
+}
+
+func (h mockHost) must(line string) {
+	h.Helper()
+	out, ok := h.run(line)
+	require.True(h, ok, "%s\n%s", line, out)
+}
+
+func (h mockHost) read(name string) string {
+	text, _ := os.ReadFile(filepath.Join(h.dir, name)) // a mock that was not called wrote nothing
+	return string(text)
+}
+
+// TestContainerStart: only the one container of a volume is started, and a joiner only if it
+// does not bootstrap. A stop works with any number of containers.
+func TestContainerStart(t *testing.T) {
+	const volume, ordinary = "/var/lib/docker/volumes/db1/_data", `{"Cmd":["--wsrep-cluster-address=gcomm://a,b"]}`
+	for name, test := range map[string]struct {
+		op                          recovery.Op
+		containers, config, refusal string
+	}{
+		"a joiner":             {recovery.Start, "c1", ordinary, ""},
+		"after compose down":   {recovery.Bootstrap, "", ordinary, "docker compose create"},
+		"a second container":   {recovery.Start, "c1 c2", ordinary, "remove the others"},
+		"the option":           {recovery.Start, "c1", `{"Cmd":["mariadbd","--wsrep-new-cluster"]}`, "bootstraps at every start"},
+		"kolla's variable":     {recovery.Start, "c1", `{"Env":["BOOTSTRAP_ARGS=--wsrep-new-cluster"]}`, "bootstraps at every start"},
+		"an empty address":     {recovery.Start, "c1", `{"Cmd":["--wsrep_cluster_address=gcomm://"]}`, "bootstraps at every start"},
+		"the base may have it": {recovery.Bootstrap, "c1", `{"Cmd":["--wsrep-new-cluster"]}`, ""},
+		"on a condition":       {recovery.Start, "c1", `{"Cmd":["sh","-c","test -d x || o=--wsrep-new-cluster; mariadbd $o"]}`, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := newMockHost(t, map[string]string{"docker": `case $1 in
+				ps) for c in ` + test.containers + `; do echo $c; done ;;
+				inspect) echo '` + test.config + `' ;;
+				*) test $# -gt 1 ;;
+				esac`})
+			got := lines("mariadb", volume, recovery.Action{Op: recovery.Stop}, recovery.Action{Op: test.op})
+			h.must(got[0])
+			out, started := h.run(got[1])
+			assert.Equal(t, test.refusal == "", started, out)
+			assert.Contains(t, out, test.refusal)
+			assert.Equal(t, started, strings.Contains(h.read("calls"), "docker start"))
+		})
+	}
+}
+
+// TestPacemakerStop: a cluster that the agent has recovered is not stopped, and a manager
+// that is off is no error.
+func TestPacemakerStop(t *testing.T) {
+	host := recovery.NewHost("n1", "mariadb", "n1", "pacemaker", "")
+	stop := recovery.Commands([]recovery.Action{{Op: recovery.Stop, Host: host}})[0].Run
+	for locate, want := range map[string]struct{ succeeds, disables bool }{
+		"echo resource galera is running on: n1":          {true, true},
+		"echo resource galera is running on: n1 Promoted": {false, false},
+		"echo resource galera is running on: n1 Master":   {false, false},
+		"echo not connected >&2; exit 102":                {true, false},
+	} {
+		h := newMockHost(t, map[string]string{"pcs": "", "crm_resource": `[ $1 != --locate ] || { ` + locate + "; }"})
+		out, ok := h.run(stop)
+		assert.Equal(t, want.succeeds, ok, "%s: %s", locate, out)
+		assert.Equal(t, want.disables, strings.Contains(h.read("calls"), "pcs resource disable galera"), locate)
+	}
+}
+
+// TestWaitFindsALateContainer: TripleO's container starts some time after the command that enables it.
+func TestWaitFindsALateContainer(t *testing.T) {
+	host := recovery.NewHost("n1", "mariadb", "n1", "pacemaker", "")
+	host.Object = "galera-bundle"
+	h := newMockHost(t, map[string]string{
+		"timeout": `shift; exec "$@"`,
+		"podman":  `[ $(wc -l <calls) -lt 20 ] || kill $PPID; case $1 in ps) [ $(wc -l <calls) -lt 5 ] || echo c1 ;; exec) [ $2 = c1 ] ;; esac`,
+	})
+	h.must(recovery.Commands([]recovery.Action{{Op: recovery.Check, Host: host, Text: "SELECT 1"}})[0].Run)
+	assert.Contains(t, h.read("calls"), "podman exec c1 mariadb -e SELECT 1\n")
+}
+
+// TestAutoRecoveryIsRestored: it is as it was afterwards, also if steps are typed twice.
+func TestAutoRecoveryIsRestored(t *testing.T) {
+	got := lines("percona-xtradb-cluster", "datadir-shop-pxc-2", recovery.Action{Op: recovery.Stop}, recovery.Action{Op: recovery.Settle})
+	for before, after := range map[string]string{"false": "false", "true": "true", "": "true"} {
+		h := newMockHost(t, map[string]string{"kubectl": `case "$*" in
+			get*spec.pxc.autoRecovery*) cat setting ;;
+			get*annotations*) cat annotation ;;
+			annotate*) printf yes >annotation ;;
+			patch*'"autoRecovery":false'*) printf false >setting ;;
+			patch*':null}'*'"autoRecovery":true'*) printf true >setting; : >annotation ;;
+			esac`})
+		h.must(": >annotation; printf '" + before + "' >setting")
+		h.must(got[0] + " && " + got[0])
+		assert.Equal(t, "false", h.read("setting"))
+		h.must(got[1] + " && " + got[1])
+		assert.Equal(t, after, h.read("setting"), before)
+		assert.Empty(t, h.read("annotation"))
+	}
+}
+
+// TestHelperPod: it runs as root, or as the server's user where the namespace refuses root.
+func TestHelperPod(t *testing.T) {
+	got := lines("mariadb", "data-db-1", recovery.Action{Op: recovery.Remove, Path: "/volume/tc.log"})
+	for admission, want := range map[string][2]int{"": {}, `pods "x" is forbidden: violates PodSecurity "restricted:latest"`: {1001, 2000}} {
+		h := newMockHost(t, map[string]string{"kubectl": `case "$*" in
+			*--dry-run*) echo '` + admission + `' >&2 ;;
+			get*) printf ' 1001 2000' ;;
+			*) for a; do case $a in --overrides=*) printf %s "${a#*=}" >pod ;; esac; done ;;
+			esac`})
+		h.must(got[0] + "\n" + got[1])
+		var pod struct {
+			Spec struct {
+				Containers []struct {
+					SecurityContext struct{ RunAsUser, RunAsGroup int }
+				}
+			}
+		}
+		require.NoError(t, json.Unmarshal([]byte(h.read("pod")), &pod), h.read("pod"))
+		user := pod.Spec.Containers[0].SecurityContext
+		assert.Equal(t, want, [2]int{user.RunAsUser, user.RunAsGroup})
+		assert.Contains(t, h.read("pod"), `"claimName":"data-db-1"`)
+		assert.True(t, strings.HasSuffix(h.read("calls"), " rm -f /volume/tc.log\n"), h.read("calls"))
+	}
+}
+
+// TestFailedScaleGivesNoAdviceToForce: a wrong namespace is no stuck pod.
+func TestFailedScaleGivesNoAdviceToForce(t *testing.T) {
+	out, ok := newMockHost(t, map[string]string{"kubectl": "exit 1"}).run(lines("mariadb", "data-db-1", recovery.Action{Op: recovery.Stop})[0])
+	assert.False(t, ok)
+	assert.Empty(t, out)
+}
+
+// TestJujuUnitIsNamed: a pattern would start no unit that is stopped.
+func TestJujuUnitIsNamed(t *testing.T) {
+	h := newMockHost(t, map[string]string{"systemctl": `[ $1 != list-unit-files ] || echo jujud-machine-11.service enabled enabled`})
+	h.must(lines("juju", "n1", recovery.Action{Op: recovery.Start})[0])
+	assert.Contains(t, h.read("calls"), "systemctl start jujud-machine-11.service\n")
+}

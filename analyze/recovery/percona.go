@@ -1,0 +1,114 @@
+package recovery
+
+import (
+	"path"
+	"slices"
+	"strings"
+)
+
+// perconaOperator is percona/percona-xtradb-cluster-operator. Its pods start one after
+// the other, and each that finds no Primary Component waits for a signal, but only if it
+// has a gvwstate.dat or a grastate.dat (build/pxc-entrypoint.sh). Pod 0 starts alone, so
+// its cluster address is empty (build/pxc-configure-pxc.sh): without these files, or with
+// safe_to_bootstrap: 1, it bootstraps at once, whatever autoRecovery says.
+type perconaOperator struct{}
+
+func (perconaOperator) title() string          { return "Percona's operator" }
+func (perconaOperator) container() string      { return "pxc" }
+func (perconaOperator) recoversPosition() bool { return true }
+
+func (perconaOperator) resource(h *Host) string { return strings.TrimSuffix(h.claim().set, "-pxc") }
+
+// autoRecoveryNote is the annotation that records that pause switched autoRecovery off.
+const autoRecoveryNote = "lastwrite-restores-auto-recovery"
+
+// field is a word of a shell with the value of a field of the cluster's resource.
+func (o perconaOperator) field(h *Host, name string) string {
+	return `"$(` + h.kubectl() + Line(" get pxc %s -o jsonpath=%s", o.resource(h), "{."+name+"}") + `)"`
+}
+
+// pause also switches autoRecovery off. It would signal the pod with the highest seqno as
+// soon as all wait, whatever their histories are: pkg/controller/pxc/full_crash_recovery.go.
+func (o perconaOperator) pause(h *Host) string {
+	remember := "{ [ " + o.field(h, "spec.pxc.autoRecovery") + " = false ] || " + h.kubectl() + Line(" annotate --overwrite pxc %s %s; }", o.resource(h), autoRecoveryNote+"=yes")
+	return remember + " && " + h.patch("pxc", o.resource(h), object{"pause": true, "pxc": object{"autoRecovery": false}}) + " && " + h.scaledToZero()
+}
+
+// bootstrap signals the pod once it waits. Pod 0 may have bootstrapped without a signal:
+// its entrypoint has become the server then.
+func (o perconaOperator) bootstrap(h *Host, s *session) []string {
+	signal := "test -e /tmp/recovery-case && kill -s USR1 1"
+	if h.Ordinal() == 0 {
+		signal = "grep -qx mysqld /proc/1/comm || { " + signal + "; }"
+	}
+	out := []string{patiently(h.inServer("exec")+Line(" -- sh -c %s", signal), h.inServer("logs"))}
+	if _, paused := s.running[h.claim().set]; paused {
+		return slices.Insert(out, 0, h.patch("pxc", o.resource(h), object{"pause": false}))
+	}
+	return out
+}
+
+// settle switches autoRecovery on again, if it was on.
+func (o perconaOperator) settle(h *Host) []string {
+	patch := object{"metadata": object{"annotations": object{autoRecoveryNote: nil}}, "spec": object{"pxc": object{"autoRecovery": true}}}
+	return []string{"[ -z " + o.field(h, "metadata.annotations."+autoRecoveryNote) + " ] || " + h.kubectl() + Line(" patch pxc %s --type=merge -p %s", o.resource(h), patch.String())}
+}
+
+func (perconaOperator) statement(h *Host, option, text string) string {
+	return h.statement(option, text)
+}
+
+// holdFile keeps the entrypoint of a pod from starting the server. The pod counts as ready,
+// so the next one starts (build/readiness-check.sh). Without the file the container restarts.
+const holdFile = "sleep-forever"
+
+// maxHeldPods bounds the pods that are held: an ordinal comes from the name of an input.
+const maxHeldPods = 16
+
+// Hold returns the actions that keep other pods from starting before h has bootstrapped,
+// and those that release them afterwards. There are none unless pods start in a fixed order
+// that lets an earlier one bootstrap, or block the later ones.
+//
+// prepared are the hosts whose grastate.dat will forbid a bootstrap, others the remaining
+// hosts of the plan. Pods in neither list are held too: their volume may be empty.
+func (h *Host) Hold(prepared, others []*Host) (hold, release []Action) {
+	if _, ordered := h.operator().(perconaOperator); !ordered {
+		return nil, nil
+	}
+	for n := range min(h.Ordinal(), maxHeldPods) {
+		c := h.claim().numbered(n)
+		isPod := func(o *Host) bool { return o.Kind == h.Kind && o.claim().pod == c.pod }
+		if slices.ContainsFunc(prepared, isPod) {
+			continue
+		}
+		held := *h
+		held.Node, held.Object = c.volume(), c.qualified()
+		why := "this pod starts first, and its volume was not analyzed: without this file it could bootstrap an empty or older cluster. If its claim was deleted, create it first"
+		if i := slices.IndexFunc(others, isPod); i >= 0 {
+			held, why = *others[i], "this pod starts first: without this file it could bootstrap with its own data, and the others would copy that"
+		}
+		hold = append(hold, Action{Op: Write, Host: &held, Path: path.Join(held.Data, holdFile), Why: why})
+		release = append(release, Action{
+			Op: Run, Host: &held, Later: true, Why: "release the pod. It restarts and joins the cluster",
+			Text: held.inServer("exec") + " -- rm -f /var/lib/mysql/" + holdFile,
+		})
+	}
+	return hold, release
+}
+
+// UseInitScript adapts the commands to Percona XtraDB Cluster 5.x, whose packages for Debian
+// and Ubuntu have an init script and no unit mysql@.service (percona/percona-xtradb-cluster
+// build-ps/ubuntu/percona-xtradb-cluster-server-5.7.install and .mysql.init). A server that
+// the script has bootstrapped runs outside of any unit. If the distribution is not certain,
+// the commands work with the unit of the RPMs too.
+func (s *Service) UseInitScript(certain bool) {
+	const script = "/etc/init.d/mysql"
+	s.Sockets, s.Bootstrap, s.StopBootstrap = "", script+" bootstrap-pxc", script+" bootstrap-stop"
+	if !certain {
+		either := func(with, without string) string {
+			return "if [ -x " + script + " ]; then " + with + "; else " + without + "; fi"
+		}
+		s.Bootstrap, s.StopBootstrap = either(s.Bootstrap, "systemctl start mysql@bootstrap.service"), either(s.StopBootstrap, "systemctl stop mysql@bootstrap.service")
+	}
+	s.Settle = s.StopBootstrap + " && systemctl start mysql"
+}
