@@ -30,7 +30,7 @@ func checkBootstrapOptions(g *comparison, m *model) (found check.Problems) {
 	}
 	if o := s.Provider.PCBootstrap; o.V {
 		add(o.At, "pc.bootstrap", "pc.bootstrap is on in the option file: every start makes a primary component, whether the other nodes are there or "+
-			"not. Take it out.")
+			"not. Take it out.", m.removePCBootstrap(o.At)...)
 	}
 	for _, b := range m.Layout.Boots {
 		text := b.File + " gives the server --wsrep-new-cluster at every start, also at an automatic one after a power failure: " +
@@ -47,6 +47,18 @@ func checkBootstrapOptions(g *comparison, m *model) (found check.Problems) {
 		add(b.Span, b.Quote, text, recovery.Action{Op: recovery.Run, Host: m.host(), Text: line, Why: "the service bootstraps at every start"})
 	}
 	return found
+}
+
+// removePCBootstrap removes pc.bootstrap from the provider's options, and keeps the others. A
+// recovery by kolla-ansible that fails leaves it there (ansible/roles/mariadb/tasks/recover_cluster.yml).
+func (m *model) removePCBootstrap(at parse.Span) []recovery.Action {
+	h := m.host()
+	file := m.optionFileOn(h, at)
+	if file == "" || h.Remote() || h.Sealed() && at.File != recovery.KollaOptions { // the shell does not see it
+		return nil
+	}
+	line := recovery.Line("sed -i"+recovery.Aside+"-$(date +%%s) -E %s %s", `s/pc\.bootstrap *= *[[:alnum:]]+ *;?//`, file)
+	return []recovery.Action{{Op: recovery.Run, Host: h, To: file, Text: line, Why: "remove pc.bootstrap from " + path.Base(file) + ". With it every start bootstraps"}}
 }
 
 // listAllMembers writes the addresses of all members into an empty wsrep_cluster_address.

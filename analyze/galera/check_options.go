@@ -103,19 +103,28 @@ func (m *model) optionProblem(at parse.Span, quote, text string) check.Problem {
 // operator is asked to find it.
 func (m *model) setOption(at parse.Span, option, why string) []recovery.Action {
 	h := m.host()
-	root, inside := strings.CutSuffix(h.Data, "/"+m.Data)
-	file := "/" + at.File
-	located := slices.Contains(m.Layout.Options, at.File) && (strings.HasPrefix(file, "/etc/") || h.Bare() && inside)
-	switch {
-	case !located && h.Remote():
+	switch file := m.optionFileOn(h, at); {
+	case file != "":
+		return []recovery.Action{{Op: recovery.Configure, Host: h, Path: file, Lines: []string{option},
+			Why: "the option file bootstraps at every start, or gets in the way of the recovery"}}
+	case h.Remote():
 		return nil
-	case !located:
-		return []recovery.Action{lookFor(h, option, why)}
-	case h.Bare():
-		file = path.Join(root, at.File)
 	}
-	return []recovery.Action{{Op: recovery.Configure, Host: h, Path: file, Lines: []string{option},
-		Why: "the option file bootstraps at every start, or gets in the way of the recovery"}}
+	return []recovery.Action{lookFor(h, option, why)}
+}
+
+// optionFileOn returns the path of an option file as the commands see it, "" if that is not known.
+func (m *model) optionFileOn(h *recovery.Host, at parse.Span) string {
+	root, inside := strings.CutSuffix(h.Data, "/"+m.Data)
+	switch {
+	case !slices.Contains(m.Layout.Options, at.File):
+		return ""
+	case at.File == recovery.KollaOptions, !h.Bare() && strings.HasPrefix(at.File, "etc/"):
+		return "/" + at.File
+	case h.Bare() && (inside || strings.HasPrefix(at.File, "etc/")):
+		return path.Join(root, at.File)
+	}
+	return ""
 }
 
 // corrected has a person correct an option file because of which every server program

@@ -30,7 +30,7 @@ func outcomes() map[string]outcome {
 		"m105-hand-edited-grastate":               {"Start node1 and node3 at the same time after edits on 2 nodes", "LWG011", "node2"},
 		"m105-joiner-killed-in-rsync-sst":         {"Start node1 and node2 at the same time after edits on 2 nodes", "LWG005", "node3"},
 		"m105-killed-after-schema-changes":        {"Bootstrap node1 after one edit", "LWG008", "node1"},
-		"m105-redo-log-deleted":                   {"Start node1, node2 and node3 at the same time after edits on 2 nodes", "LWG018", "node2"},
+		"m105-redo-log-deleted":                   {"Start node1, node2 and node3 at the same time after edits on 3 nodes", "LWG018", "node2"},
 		"m105-upgraded-before-recovery":           {"Bootstrap node1 after edits on 3 nodes, then start the others", "LWG055", "node1"},
 		"m118-clean-stop-4k-pages":                {"Bootstrap node3, then start the others", "LWG002", "node1"},
 		"m118-encrypted-binary-log":               {"Bootstrap node1 after one edit", "LWG028", "node1"},

@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/innodb"
+	"github.com/lastwrite/lastwrite/parse/optionfile"
 )
 
 // findFolding compares lower_case_table_names with the value that the dictionary of
@@ -32,7 +33,13 @@ func (m *model) findFolding() error {
 		return err
 	}
 	at, quote, server := parse.Span{File: m.Layout.Options[0]}, name+" is not set", 0
-	if s, set := readOptions(m.FS, m.Data).Settings.Last(name); set {
+	options, complete := readOptions(m.FS, m.Data, m.Layout.Product)
+	switch s, set := options.Settings.In(optionfile.ServerGroups(optionfile.MySQL, "")).Last(name); {
+	case !set && !complete:
+		return nil // a file that was not copied may set it
+	case set && !s.HasValue: // measured with MySQL 8.4
+		at, quote, server = s.Span, name, 1
+	case set:
 		at, quote = s.Span, name
 		if server, err = strconv.Atoi(cmp.Or(s.Value, "0")); err != nil {
 			return nil // every server program ends because of it

@@ -20,6 +20,7 @@ func TestFolding(t *testing.T) {
 		"":                             "",
 		"lower_case_table_names = 1\n": "It has to be 0.",
 		"lower_case_table_names = 2\n": "",
+		"lower_case_table_names\n":     "It has to be 0.",
 	} {
 		files["my.cnf"] = &fstest.MapFile{Data: []byte("[mysqld]\nwsrep_cluster_address = gcomm://a,b\n" + options)}
 		cluster := analysed(t, map[string]fstest.MapFS{"n1": files}, analyze.Options{})
@@ -28,6 +29,19 @@ func TestFolding(t *testing.T) {
 			continue
 		}
 		analyzetest.AssertFound(t, []analyze.Cluster{cluster}, analyzetest.Want{ID: "LWG045", Node: "n1", File: "my.cnf", Says: says})
+	}
+}
+
+// TestFoldingNeedsAllOptionFiles: an option that the copied files lack may be in another.
+func TestFoldingNeedsAllOptionFiles(t *testing.T) {
+	for want, host := range map[bool][]fstest.MapFS{
+		true:  {{"my.cnf": {Data: []byte("[mysqld]\n")}}},
+		false: {{"my.cnf": {Data: []byte("!includedir /etc/mysql/mysql.conf.d/\n")}}, {"etc/mysql/conf.d/mysqldump.cnf": {Data: []byte("[mysqldump]\n")}}},
+	} {
+		for _, files := range host {
+			_, complete := readOptions(files, ".", percona)
+			assert.Equal(t, want, complete, "%v", files)
+		}
 	}
 }
 

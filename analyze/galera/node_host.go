@@ -10,7 +10,11 @@ import (
 )
 
 func (m *model) host() *recovery.Host {
-	h := recovery.NewHost(m.name(), m.Node.Product, m.Node.Path, cmp.Or(m.Node.Host, m.RunBy), m.Node.Identity.Address)
+	kind := m.Node.Host
+	if strings.HasPrefix(m.RunBy, kind) { // none was named, or the files are more exact: kolla-podman
+		kind = m.RunBy
+	}
+	h := recovery.NewHost(m.name(), m.Node.Product, m.Node.Path, kind, m.Node.Identity.Address)
 	h.Object = cmp.Or(h.Object, m.Resource)
 	if dir := m.Layout.Server.DataDir.V; dir != "" {
 		h.SetData(dir)
@@ -28,10 +32,30 @@ func (m *model) host() *recovery.Host {
 	if m.debianUnit() {
 		h.Service.Unit = "mysql"
 	}
+	if debian, known := m.onDebian(); m.isPercona5() && (debian || !known) {
+		h.Service.UseInitScript(known)
+	}
 	if m.oldNames() {
 		h.Service.Client = "mysql"
 	}
 	return h
+}
+
+// isPercona5 reports whether the server is Percona XtraDB Cluster 5.x, whose tables have .frm files.
+func (m *model) isPercona5() bool {
+	if m.Node.Product != percona || m.Engine == nil || m.Has(m.Layout.data("mysql.ibd")) {
+		return false
+	}
+	return releaseOf(m.version())[0] == 5 || m.Has(m.Layout.data("mysql/user.frm")) || m.Has(m.Layout.data("mysql/user.MYD"))
+}
+
+// onDebian reports whether the server is from a package for Debian or Ubuntu, and whether the files tell.
+func (m *model) onDebian() (debian, known bool) {
+	below := func(prefix string) bool {
+		return slices.ContainsFunc(m.Layout.Options, func(file string) bool { return strings.Contains("/"+file, prefix) })
+	}
+	debian = below("/etc/mysql/")
+	return debian, debian || below("/etc/my.cnf")
 }
 
 // oldNames reports whether the server is a MariaDB whose programs may only have the

@@ -8,14 +8,19 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 	"github.com/lastwrite/lastwrite/parse/optionfile"
 	"github.com/lastwrite/lastwrite/parse/serverlog"
 )
 
+// kollaVolume is where kolla-ansible has the database, below the volumes of Docker or Podman.
+const kollaVolume = "/mariadb/_data"
+
 // A layout says where the parts of a node lie, as paths below its root.
 type layout struct {
+	Product string `json:"-"` // whose option files these are; only while the files are read
 	Server  optionfile.Server
 	Options []string      // option files that were read
 	Ignored []string      // of them, those that the server does not read because everybody may write to them
@@ -23,29 +28,68 @@ type layout struct {
 	Damage  []parse.Damage
 	Boots   []statement // beside the option files, what makes every start of the service a bootstrap
 
-	Data   string // datadir
-	States string // wsrep_data_home_dir: grastate.dat, gvwstate.dat
-	Cache  string // galera.cache
-	System string // innodb_data_home_dir: ibdata1
-	Redo   string // innodb_log_group_home_dir
-	Undo   string // innodb_undo_directory
-	Binlog string // where the binary logs are
-	Index  string // the index of the binary log, "" if it is not known by name
-	Logs   []string
-	Remote []string          // tablespaces elsewhere that link files name
-	Places []place           `json:",omitempty"` // what lies outside of the data directory
-	Live   map[string]string // path on the host of each directory that an option names
+	Data    string // datadir
+	States  string // wsrep_data_home_dir: grastate.dat, gvwstate.dat
+	Cache   string // galera.cache
+	System  string // innodb_data_home_dir: ibdata1
+	Redo    string // innodb_log_group_home_dir
+	Undo    string // innodb_undo_directory
+	Binlog  string // where the binary logs are
+	Index   string // the index of the binary log, "" if it is not known by name
+	Logs    []string
+	Remote  []string          // tablespaces elsewhere that link files name
+	Places  []place           `json:",omitempty"` // what lies outside of the data directory
+	Subdirs []string          `json:",omitempty"` // directories that options name below the data directory, relative to it
+	Live    map[string]string // path on the host of each directory that an option names
 }
 
 // optionFiles are where a host keeps the first option file, below its root
 // (MariaDB/server and mysql/mysql-server mysys/my_default.c).
-var optionFiles = []string{"etc/mysql/my.cnf", "etc/my.cnf", "etc/mysql/mariadb.cnf", "etc/my.cnf.d/server.cnf", "my.cnf", "server.cnf", "mysqld.cnf", "mysql/my.cnf"}
+//
+// On Debian and Ubuntu etc/mysql/my.cnf is a link through /etc/alternatives to the file of
+// the installed server (percona/percona-xtradb-cluster
+// build-ps/debian/percona-xtradb-cluster-server.postinst). A copy of etc/mysql lacks the second
+// link, so the product tells which file it is.
+func optionFiles(fsys fs.FS, data, product string) []string {
+	packaged := []string{"etc/mysql/mariadb.cnf"}
+	if fromMySQL(product) {
+		packaged = []string{"etc/mysql/mysql.cnf", "etc/mysql/percona-xtradb-cluster.cnf", "etc/mysql/mariadb.cnf"}
+	}
+	var first []string
+	if kind, _ := recovery.Recognise(fsys, data); kind == recovery.Kolla || kind == recovery.KollaPodman {
+		first = []string{recovery.KollaOptions}
+	}
+	return slices.Concat(first, []string{"etc/mysql/my.cnf", linkTarget(fsys, "etc/mysql/my.cnf"), "etc/my.cnf"}, packaged,
+		[]string{"etc/my.cnf.d/server.cnf", "my.cnf", "server.cnf", "mysqld.cnf", "mysql/my.cnf", path.Join(data, "my.cnf")})
+}
+
+// linkTarget follows symbolic links within the copy of a host, whose root absolute targets begin at.
+func linkTarget(fsys fs.FS, name string) string {
+	const maxLinks = 8
+	for range maxLinks {
+		to, err := fs.ReadLink(fsys, name)
+		if err != nil {
+			break
+		}
+		if !path.IsAbs(to) {
+			to = path.Join("/", path.Dir(name), to)
+		}
+		name = path.Clean(to)[1:]
+	}
+	return name
+}
 
 // optionDirs are where option files lie that no first file includes, as far as
 // was copied: of mariadb-operator the volume of a pod has "galera".
-var optionDirs = []string{"galera", "conf.d", "mariadb.conf.d", "etc/mysql/conf.d", "etc/mysql/mariadb.conf.d", "etc/my.cnf.d"}
+var optionDirs = []string{
+	"galera", "conf.d", "mariadb.conf.d", "mysql.conf.d", "percona-xtradb-cluster.conf.d",
+	"etc/mysql/conf.d", "etc/mysql/mariadb.conf.d", "etc/mysql/mysql.conf.d", "etc/mysql/percona-xtradb-cluster.conf.d",
+	"etc/my.cnf.d", "etc/percona-xtradb-cluster.conf.d",
+}
 
-func readOptions(fsys fs.FS, data string) (out optionfile.Configuration) {
+// readOptions reads the option files of a node. complete reports whether they are all that
+// the server reads: only then is an option that they lack not set.
+func readOptions(fsys fs.FS, data, product string) (out optionfile.Configuration, complete bool) {
 	read := func(name string) bool {
 		if info, err := fs.Stat(fsys, name); err != nil || !info.Mode().IsRegular() {
 			return false
@@ -55,11 +99,11 @@ func readOptions(fsys fs.FS, data string) (out optionfile.Configuration) {
 			return false
 		}
 		out.Files, out.Settings = append(out.Files, c.Files...), append(out.Settings, c.Settings...)
-		out.Damage, out.Refused = append(out.Damage, c.Damage...), c.Refused
+		out.Damage, out.Refused, out.Skipped = append(out.Damage, c.Damage...), c.Refused, c.Skipped
 		return true
 	}
-	if slices.ContainsFunc(append(slices.Clone(optionFiles), path.Join(data, "my.cnf")), read) {
-		return out // the others are included by it, or are those of another package
+	if slices.ContainsFunc(optionFiles(fsys, data, product), read) {
+		return out, len(out.Skipped) == 0 // the others are included by it, or are those of another package
 	}
 	for _, dir := range optionDirs {
 		entries, _ := fs.ReadDir(fsys, dir)
@@ -70,14 +114,14 @@ func readOptions(fsys fs.FS, data string) (out optionfile.Configuration) {
 		}
 	}
 	out.Refused = nil // an included file does not end a start
-	return out
+	return out, false
 }
 
 // readLayout follows the option files of the node. Without one everything is
 // in the data directory.
 func readLayout(fsys fs.FS, data, product string) layout {
-	l := layout{Data: data, States: data, Cache: path.Join(data, "galera.cache"), System: data, Redo: data, Undo: data, Binlog: data}
-	c := readOptions(fsys, data)
+	l := layout{Product: product, Data: data, States: data, Cache: path.Join(data, "galera.cache"), System: data, Redo: data, Undo: data, Binlog: data}
+	c, _ := readOptions(fsys, data, product)
 	for _, f := range c.Files {
 		if !slices.Contains(l.Options, f.Name) {
 			l.Options = append(l.Options, f.Name)
@@ -88,10 +132,12 @@ func readLayout(fsys fs.FS, data, product string) layout {
 	}
 	l.Refused, l.Damage = c.Refused, c.Damage
 	var damage []parse.Damage
-	l.Server, damage = optionfile.NewServer(c.Settings.In(optionfile.ServerGroups(flavor(product), "")))
+	settings := c.Settings.In(optionfile.ServerGroups(flavor(product), ""))
+	l.Server, damage = optionfile.NewServer(settings)
 	l.Damage = append(l.Damage, damage...)
 	l.place(fsys)
 	l.findBoots(fsys)
+	l.findSubdirs(settings)
 	return l
 }
 
@@ -181,7 +227,11 @@ func (l *layout) findLogs(fsys fs.FS, resolve func(p, base string, dir bool) (st
 			add(p)
 		}
 	}
-	for _, dir := range []string{l.Data, ".", "log", "logs", "var/log", "var/log/mysql", "var/log/mariadb", "var/log/mysqld", "var/log/garbd"} {
+	dirs := []string{l.Data, ".", "log", "logs", "var/log", "var/log/mysql", "var/log/mariadb", "var/log/mysqld", "var/log/garbd"}
+	if volumes, ok := strings.CutSuffix(l.Data, kollaVolume); ok { // openstack/kolla-ansible ansible/roles/mariadb/tasks/recover_cluster.yml
+		dirs = append(dirs, volumes+"/kolla_logs/_data/mariadb")
+	}
+	for _, dir := range dirs {
 		entries, _ := fs.ReadDir(fsys, dir)
 		for _, e := range entries {
 			if e.Type().IsRegular() && serverlog.Named(e.Name()) {

@@ -34,7 +34,8 @@ func (m *model) findRefusedOption() {
 		return
 	}
 	o := obstacle{Error: fmt.Sprintf("unknown variable '%s'", r.Name), At: r.Span, Quote: r.Name, Option: r.Name}
-	if s, ok := readOptions(m.FS, m.Data).Settings.Last(r.Name); ok {
+	options, _ := readOptions(m.FS, m.Data, m.Layout.Product)
+	if s, ok := options.Settings.Last(r.Name); ok {
 		o.At = s.Span
 	}
 	m.Obstacles = append(m.Obstacles, o)

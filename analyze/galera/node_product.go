@@ -1,10 +1,7 @@
 package galera
 
 import (
-	"path"
 	"regexp"
-	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/parse/optionfile"
 )
@@ -47,7 +44,6 @@ func flavor(product string) optionfile.Flavor {
 // as in Codership's packages for Debian and Ubuntu: codership/mysql-wsrep
 // packaging/deb-in/CMakeLists.txt, FILES_STARTUP_SYSTEMD.
 func (m *model) debianUnit() bool {
-	return m.Node.Product == codership && slices.ContainsFunc(m.Layout.Options, func(file string) bool {
-		return strings.Contains("/"+path.Dir(file)+"/", "/etc/mysql/")
-	})
+	debian, _ := m.onDebian()
+	return m.Node.Product == codership && debian
 }

@@ -54,11 +54,17 @@ func (a nodeAction) numbered(h *recovery.Host, base bool) []recovery.Action {
 	}
 	change("uuid", have.UUID != want.UUID)
 	change("seqno", have.Seqno != want.Seqno)
-	change("safe_to_bootstrap", base && !have.SafeToBootstrap && !h.Managed()) // an operator sets it
+	why := "its exact position"
+	if base {
+		change("safe_to_bootstrap", !have.SafeToBootstrap && (!h.Managed() || h.ElectsByFlag())) // other operators set it
+	} else if have.SafeToBootstrap {
+		why = prose.If(len(lines) > 0, "%s; ", why) + "only one node may have safe_to_bootstrap: 1"
+		change("safe_to_bootstrap", true)
+	}
 	if len(lines) == 0 {
 		return nil
 	}
-	return []recovery.Action{{Op: recovery.Edit, Host: h, Path: file, Lines: lines, Why: "its exact position"}}
+	return []recovery.Action{{Op: recovery.Edit, Host: h, Path: file, Lines: lines, Why: why}}
 }
 
 func stateLines(s galera.SavedState) []string {
@@ -72,7 +78,7 @@ func (m *model) emptied() []recovery.Action {
 	const why = "it starts empty and receives a full state transfer; keep the original until everything is checked"
 	h := m.host()
 	if m.Condition == fresh && m.Cache == nil {
-		return nil // it asks for a full state transfer as it is
+		return m.disarmed() // it asks for a full state transfer as it is
 	}
 	if h.Mounted() { // a state transfer deletes what lies in there, also what was set aside
 		return []recovery.Action{{Op: recovery.SetAside, Host: h, Path: m.on(h, m.Layout.state("grastate.dat")),
@@ -89,7 +95,7 @@ func (m *model) emptied() []recovery.Action {
 		}
 		out = append(out, renew)
 	}
-	return out
+	return append(out, m.furnished(h)...)
 }
 
 // placed puts the copy that repair wrote in the place of a node's directories.
@@ -113,10 +119,10 @@ func (g *group) word(p *analyze.Plan, w *model, actions []nodeAction) {
 		switch {
 		case a.Idle:
 			continue
-		case a.Reason == "LWG030":
-			continue // it is only too far behind: its donor notices, and sends everything
 		case !a.Kept:
-			empty = append(empty, a.emptied()...)
+			e, emptying := a.beforeSST()
+			edits, copies, empty = append(edits, e...), append(copies, e...), append(empty, emptying...)
+			touched += min(len(e), 1)
 			continue
 		}
 		e, own := a.edits(a.model == w), newIdentity(a.model, w, actions)
@@ -124,10 +130,12 @@ func (g *group) word(p *analyze.Plan, w *model, actions []nodeAction) {
 			touched++
 		}
 		edits, identities = append(edits, e...), append(identities, own...)
-		copies = append(copies, a.placed()...)
+		setup, _ := a.fixes(a.model == w) // no copy replaces the option files
+		copies = append(append(copies, setup...), a.placed()...)
 	}
 	edits = append(edits, identities...) // the same for several nodes is one command
-	begin, rest := slices.Concat(g.stopping(), g.broughtBack(actions), mounted(actions), putBackFirst(w, actions)), g.starting(w, actions)
+	hold, release := holds(w, actions)
+	begin, rest := slices.Concat(g.stopping(), hold, g.broughtBack(actions), mounted(actions), putBackFirst(w, actions)), g.starting(w, actions, release)
 	if h := w.host(); h.Bare() && !h.Managed() {
 		slices.SortStableFunc(edits, func(a, b recovery.Action) int { // the first node last
 			return cmp.Compare(rank.Int(a.Host.Node == h.Node), rank.Int(b.Host.Node == h.Node))
@@ -238,13 +246,13 @@ func committed(seqno uint64) recovery.Said {
 	return recovery.Said{Query: recovery.SQL("SHOW STATUS LIKE %s", "wsrep_last_committed"), AtLeast: seqno}
 }
 
-// starting forms the cluster with w and lets the others join.
-func (g *group) starting(w *model, actions []nodeAction) []recovery.Action {
+// starting forms the cluster with w and lets the others join. release is done once w serves.
+func (g *group) starting(w *model, actions []nodeAction, release []recovery.Action) []recovery.Action {
 	expected := committed(w.Span.Lower)
 	if !w.Span.Known || w.Span.Lower == 0 {
 		expected = recovery.Said{Query: recovery.SQL("SHOW STATUS LIKE %s", "wsrep_cluster_state_uuid"), Value: w.UUID.String()}
 	}
-	out := bootstrapping(w.host(), expected)
+	out := append(bootstrapping(w.host(), expected), release...)
 	others := slices.DeleteFunc(slices.Clone(actions), func(a nodeAction) bool { return a.model == w || a.Idle })
 	slices.SortStableFunc(others, func(a, b nodeAction) int { return cmp.Compare(rank.Int(!a.Kept), rank.Int(!b.Kept)) })
 	if w.host().Together() && len(others) > 0 {
@@ -262,8 +270,8 @@ func (g *group) starting(w *model, actions []nodeAction) []recovery.Action {
 		} else {
 			why += "; a full state transfer" + g.volume(w)
 		}
-		if a.host().Sealed() {
-			why += "; a container that has --wsrep-new-cluster in its command does not join: create it again without that"
+		if a.host().Sealed() && a.Node.Product == percona {
+			why += "; in Percona's image a container without CLUSTER_JOIN does not join: create it again with that"
 		}
 		out = append(out, recovery.Action{Op: recovery.Start, Host: a.host(), Later: true, Why: why})
 	}
@@ -370,11 +378,13 @@ func (g *group) planJoin() (analyze.Plan, bool) {
 			return analyze.Plan{}, false
 		}
 		h := m.host()
+		h.Alone = true
 		if renew := h.NewVolume(); renew.Host != nil { // without the others, which serve
 			empty = append(empty, renew)
 			continue
 		}
-		empty = append(append(empty, recovery.Action{Op: recovery.Stop, Host: h, Why: "on this node only"}), m.emptied()...)
+		edits, emptying := nodeAction{model: m}.beforeSST()
+		empty = slices.Concat(empty, []recovery.Action{{Op: recovery.Stop, Host: h, Why: "on this node only"}}, edits, emptying)
 		start = append(start, recovery.Action{Op: recovery.Start, Host: h, Why: "while another member serves: it sends all its data"})
 	}
 	if len(empty) == 0 {
@@ -435,9 +445,8 @@ func (g *group) planRestore() (analyze.Plan, bool) {
 		}
 		p.Loses = append(p.Loses, a.replaced(w)...)
 		if !a.Kept {
-			if a.Reason != "LWG030" {
-				actions = append(actions, m.emptied()...)
-			}
+			edits, emptying := a.beforeSST()
+			actions = slices.Concat(actions, edits, emptying)
 			why = "after the others are Primary; a full state transfer" + g.volume(w)
 		} else {
 			for _, edit := range a.edits(false) {

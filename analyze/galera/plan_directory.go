@@ -34,6 +34,17 @@ func (m *model) directory(state galera.SavedState, because string) []analyze.Ste
 		}
 		steps = append(steps, analyze.Step{Op: analyze.Copy, Node: m.name(), File: m.putBack(name), Mode: 0o660, Parts: []analyze.Part{{Node: m.name(), File: m.given(name), Length: -1}}})
 	}
+	for _, dir := range m.neededSubdirs() { // steps make files, and the directories around them
+		inside := func(s analyze.Step) bool {
+			return s.Op != analyze.LeaveOut && strings.HasPrefix(s.File, m.Layout.data(dir)+"/")
+		}
+		if !slices.ContainsFunc(steps, inside) {
+			steps = append(steps, analyze.Step{
+				Op: analyze.Write, Node: m.name(), File: m.Layout.data(dir + "/.keep"), Mode: 0o660, Because: "the server does not start without this directory",
+				Parts: []analyze.Part{{Data: []byte("The server needs this directory. This file may be deleted.\n")}},
+			})
+		}
+	}
 	if text := m.Layout.paths(); text != "" {
 		steps = append(steps, analyze.Step{Op: analyze.Write, Node: m.name(), File: "etc/mysql/my.cnf", Because: "where the parts of this copy lie; not the node's own option file", Parts: []analyze.Part{{Data: []byte(text)}}})
 	}
@@ -48,7 +59,7 @@ func (m *model) belongs(name string) bool {
 		return false // it is a part under the name of the link
 	}
 	if m.inData(name) {
-		return m.Data != "." || !strings.HasPrefix(name, "etc/")
+		return m.Data != "." || !strings.HasPrefix(name, "etc/") && !recovery.IsMarker(name)
 	}
 	list := []string{m.Layout.States, path.Dir(m.Layout.Cache), m.Layout.System, m.Layout.Redo, m.Layout.Undo, m.Layout.Binlog}
 	return slices.ContainsFunc(list, func(dir string) bool { return dir != "." && strings.HasPrefix(name, dir+"/") })

@@ -397,9 +397,7 @@ func (g *group) warnings(w *model, actions []nodeAction) []string {
 	if g.verdict.Provisional {
 		add("%s %s not given. If one of them is ahead, its writes are lost with this plan, and it aborts when it joins.", prose.Join(g.verdict.Missing), prose.Verb(len(g.verdict.Missing), "was", "were"))
 	}
-	if own := w.host().Own(); own != "" {
-		add("`%s` on the deployment host brings the cluster back too, beginning with %s. Without the option it takes the highest number and compares no histories.", own, w.name())
-	}
+	out = append(out, g.environmentWarnings(w, actions)...)
 	behind := lists.Map(lists.Where(actions, func(x nodeAction) bool { return x.model != w && x.Kept && x.Span.Lower < w.Span.Lower }), nodeAction.name)
 	if len(behind) > 0 {
 		add("Start %s first. If %s %s bootstrapped instead, %s ends with \"Reversing history\" when it joins, and a full state transfer would then destroy its newer data.", w.name(), prose.Join(behind), prose.Verb(len(behind), "was", "were"), w.name())

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
@@ -94,9 +95,6 @@ func garbd(l analyze.Listing) bool {
 	return false
 }
 
-// kollaVolume is where OpenStack controllers of kolla-ansible have the database.
-const kollaVolume = "/var/lib/docker/volumes/mariadb/_data"
-
 // hostRoot splits the path of a data directory into the root of its host and
 // the rest: the tree of a host has var/lib/mysql and etc/mysql beside each
 // other, other copies have an option file beside the data directory.
@@ -112,9 +110,11 @@ func hostRoot(fsys fs.FS, name string) (root, data string) {
 	if dir, base := path.Split(name); strings.HasSuffix("/"+dir, "/var/lib/") && asideName.MatchString(base) {
 		return path.Clean("./" + strings.TrimSuffix(dir, "var/lib/")), "var/lib/" + base
 	}
-	if i := strings.LastIndex("/"+name, kollaVolume); i >= 0 {
-		if root := path.Clean("./" + name[:i]); analyze.List(fsys, path.Join(root, "etc")).Dir("kolla") {
-			return root, strings.TrimPrefix(kollaVolume, "/")
+	for _, volumes := range []string{"var/lib/docker/volumes", "var/lib/containers/storage/volumes"} {
+		if i := strings.LastIndex("/"+name, "/"+volumes+kollaVolume); i >= 0 {
+			if root := path.Clean("./" + name[:i]); analyze.List(fsys, path.Join(root, "etc")).Dir("kolla") {
+				return root, volumes + kollaVolume
+			}
 		}
 	}
 	if name == "." {
@@ -154,6 +154,10 @@ func (System) Parts(host fs.FS, data string) []string {
 			home = path.Clean(to)
 		}
 	}
+	markers := recovery.Markers(host, data)
+	if slices.Contains(markers, recovery.KollaOptions) && strings.HasSuffix(data, kollaVolume) {
+		return markers // its options name paths in the container
+	}
 	if home != "/"+data {
 		return nil // a copy, or the directory of another server
 	}
@@ -164,7 +168,7 @@ func (System) Parts(host fs.FS, data string) []string {
 		return nil
 	})
 	m.linkPlaces()
-	out := slices.Clone(m.Layout.Options)
+	out := slices.Concat(m.Layout.Options, markers)
 	for _, p := range m.Layout.Places {
 		if "/"+p.Given == p.Path { // and not something of a similar name
 			out = append(out, p.Given)

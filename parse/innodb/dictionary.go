@@ -163,8 +163,8 @@ func (r *recovery) isCurrent(page *image) bool {
 }
 
 // damagedDictionary notes a damaged page of SYS_TABLES, which every start reads (MariaDB
-// storage/innobase/dict/dict0load.cc dict_check_tablespaces_and_store_max_id). After a
-// crash the log may make the page again.
+// storage/innobase/dict/dict0load.cc dict_check_tablespaces_and_store_max_id in 10.11,
+// dict_load_tablespaces in 11.8). After a crash the log may make the page again.
 func (r *recovery) damagedDictionary(d *parse.Damage) {
 	if d == nil || !r.Log.Clean {
 		return

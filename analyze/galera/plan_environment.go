@@ -1,0 +1,134 @@
+package galera
+
+import (
+	"fmt"
+	"path"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+)
+
+// This file is what a plan does because of the unit, agent or operator that starts the servers.
+
+// disarmed corrects the grastate.dat of a node that gets an SST with its directory in place.
+// Agents and operators elect the node that has the flag or the highest seqno in that file,
+// and entrypoints pass the seqno on to the server.
+func (m *model) disarmed() []recovery.Action {
+	if m.State == nil || !m.State.SafeToBootstrap && !m.contradicted() {
+		return nil
+	}
+	a := nodeAction{model: m, State: m.stateToWrite(false)}
+	if !m.contradicted() {
+		a.State.UUID, a.State.Seqno = m.State.UUID, m.State.Seqno
+	}
+	return a.numbered(m.host(), false)
+}
+
+// beforeSST prepares a node whose data the plan replaces. Its option files are corrected like
+// those of any other: an emptied node with an empty cluster address would bootstrap.
+func (a nodeAction) beforeSST() (edits, emptying []recovery.Action) {
+	setup, _ := a.fixes(false)
+	if a.Reason == "LWG030" { // it is only too far behind: its donor notices, and sends everything
+		return append(setup, a.disarmed()...), nil
+	}
+	return setup, a.emptied()
+}
+
+// holds keeps the pods that start before w from bootstrapping, and releases them once w serves.
+func holds(w *model, actions []nodeAction) (hold, release []recovery.Action) {
+	var prepared, others []*recovery.Host
+	for _, a := range actions {
+		if a.Kept || a.Reason == "LWG030" && a.model.State != nil {
+			prepared = append(prepared, a.host())
+		} else {
+			others = append(others, a.host())
+		}
+	}
+	return w.host().Hold(prepared, others)
+}
+
+// furnished gives an emptied data directory what the server needs before its SST: the
+// subdirectories that options name, and the keys and certificates. The server's own SST
+// keeps *.pem too (cpat in MariaDB/server scripts/wsrep_sst_mariabackup.sh).
+func (m *model) furnished(h *recovery.Host) []recovery.Action {
+	var out []recovery.Action
+	for _, dir := range m.neededSubdirs() {
+		out = append(out, recovery.Action{Op: recovery.Empty, Host: h, Path: path.Join(h.Data, dir), Why: "the server does not create this directory, and does not start without it"})
+	}
+	names := m.keyFiles()
+	if len(names) > 0 {
+		out = append(out, recovery.Action{Op: recovery.CarryOver, Host: h, Path: h.Data, Lines: names, Why: "with new certificates the other nodes would refuse it"})
+	}
+	if len(out) == 0 || !fromMySQL(m.Node.Product) || h.Bare() || h.Remote() {
+		return out
+	}
+	// The unit runs this command if there is no directory mysql, and it fails once the data
+	// directory has any file: percona/percona-xtradb-cluster build-ps/debian/extra/mysql-systemd.
+	return slices.Insert(out, 0, recovery.Action{
+		Op: recovery.Run, Host: h, To: h.Data, Why: "initialize it while it is empty. The unit cannot do that later",
+		Text: recovery.Line("test -d %s || mysqld --initialize --user=mysql --tmpdir=/tmp --datadir=%s", path.Join(h.Data, "mysql"), h.Data),
+	})
+}
+
+// keyFiles are the names, as patterns, of the keys, certificates and option files in the data
+// directory. Percona XtraDB Cluster 8 encrypts its traffic with the *.pem files there unless
+// told otherwise, so they count also if the copy left them out.
+func (m *model) keyFiles() []string {
+	var names []string
+	if m.Node.Product == percona && m.Has(m.Layout.data("mysql.ibd")) {
+		names = append(names, "*.pem")
+	}
+	for _, file := range lists.Where(m.Below(m.Data), m.belongs) {
+		switch base := path.Base(file); {
+		case path.Dir(file) != m.Data && path.Dir(path.Dir(file)) != m.Data:
+		case slices.Contains([]string{".pem", ".crt", ".key"}, path.Ext(base)):
+			names = append(names, "*"+path.Ext(base))
+		case base == "backup-my.cnf": // of the last SST
+		case recovery.IsSecret(base), base == "mysqld.my": // the manifest that loads a keyring
+			names = append(names, base)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// environmentWarnings are about other ways in which the environment starts the cluster.
+func (g *group) environmentWarnings(w *model, actions []nodeAction) (out []string) {
+	h := w.host()
+	if own := h.Own(); own != "" {
+		out = append(out, fmt.Sprintf("`%s` on the deployment host brings the cluster back too, beginning with %s (before 2024.2 the command is mariadb_recovery). "+
+			"Without the option it takes the highest number and compares no histories.", own, w.name()))
+	}
+	switch {
+	case h.Kind == recovery.Pacemaker && g.agentAgrees(w, actions):
+		out = append(out, "If Pacemaker is off and all nodes are available, starting it is enough: its agent bootstraps a node with the same data. "+
+			"Do not run these steps after that. They are for a Pacemaker that waits for a node.")
+	case h.Kind == recovery.Pacemaker:
+		out = append(out, "If Pacemaker is off, leave it off until the files are edited: its agent could bootstrap the wrong node, or fail to start one.")
+	case h.Sealed() && w.Node.Product == percona && len(actions) > 1:
+		// percona/percona-docker percona-xtradb-cluster-8.0/dockerdir/entrypoint.sh and etc/mysql/node.cnf;
+		// codership/galera gcomm/src/gmcast.cpp GMCast::connect_precheck.
+		out = append(out, "In Percona's image a container without CLUSTER_JOIN bootstraps at every start, and one whose CLUSTER_JOIN names only stopped containers "+
+			"fails with \"No address to connect\". Create all containers with all members in CLUSTER_JOIN before you start any.")
+	}
+	return out
+}
+
+// agentAgrees reports whether Pacemaker's agent, left alone, bootstraps a node that has all
+// data of w. It takes a node with the flag and a seqno, else the highest seqno of any
+// history (ClusterLabs/resource-agents heartbeat/galera.in detect_first_master).
+func (g *group) agentAgrees(w *model, actions []nodeAction) bool {
+	if !g.verdict.Decided || g.verdict.Provisional || len(g.options.Lost) > 0 || !slices.Contains(g.verdict.MostRecent, w.name()) {
+		return false
+	}
+	return !slices.ContainsFunc(actions, func(a nodeAction) bool {
+		setup, data := a.fixes(a.model == w)
+		state := a.model.State
+		if state == nil || state.UUID != w.UUID || a.contradicted() || !a.Span.Exact() || len(setup)+len(data) > 0 {
+			return true
+		}
+		elected := state.SafeToBootstrap && state.Seqno >= 0
+		return !a.Kept && a.Reason != "LWG030" || elected && a.Span.Lower < w.Span.Lower
+	})
+}
