@@ -136,25 +136,23 @@ func (d *directory) lastInRow() (log, outside []*file) {
 	whole := func(f *file) bool {
 		return f.Begins == 0 && f.readToEnd() && uint64(f.content().Len()) == f.promised()
 	}
+	endingAt, highest := map[uint64]*file{}, uint64(0) // the first segment that ends at an index
 	for _, f := range d.closed {
 		if !whole(f) {
 			return nil, nil // other rules know more about these
 		}
-		if len(log) == 0 || f.Name.Last > log[len(log)-1].Name.Last {
-			log = []*file{f}
+		if endingAt[f.Name.Last] == nil {
+			endingAt[f.Name.Last] = f
 		}
+		highest = max(highest, f.Name.Last)
 	}
-	for found := true; found; {
-		found = false
-		for _, f := range d.closed {
-			if f.Name.Last+1 == log[0].Name.First {
-				log, found = slices.Insert(log, 0, f), true
-				break
-			}
-		}
+	inLog := map[*file]bool{}
+	for f := endingAt[highest]; f != nil && !inLog[f]; f = endingAt[f.Name.First-1] {
+		log, inLog[f] = append(log, f), true
 	}
+	slices.Reverse(log)
 	for _, f := range d.closed {
-		if !slices.Contains(log, f) {
+		if !inLog[f] {
 			outside = append(outside, f)
 		}
 	}
