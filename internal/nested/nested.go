@@ -26,6 +26,10 @@ const (
 var archiveName = regexp.MustCompile(`(?i)^(.+?)\.(tar(\.(gz|zst|xz|bz2|lz4|lzma|lz|z))?|tgz|tzst|txz|tbz2?|zip|7z|rar)` +
 	`(\.(gpg|pgp|age|enc)|[._-]?(part)?[._-]?(a{2,}|0*[01]))?$`)
 
+// serverArchive matches the archives that LXD and microcluster write during a recovery (see parse/hostlayout).
+// On a host whose database was deleted, such an old copy must not be taken for the node.
+var serverArchive = regexp.MustCompile(`^((lxd_)?recovery_db|db_backup\..*)\.tar\.gz$`)
+
 // An Archive is a file that is named like an archive and is outside all node directories.
 type Archive struct {
 	Name string // path in the input
@@ -65,7 +69,7 @@ func archiveFiles(tree fs.FS) (names []string) {
 			if !e.Type().IsRegular() || !strings.Contains(e.Name(), ".") {
 				continue
 			}
-			if m := archiveName.FindStringSubmatch(e.Name()); m != nil && !l.Dir(m[1]) {
+			if m := archiveName.FindStringSubmatch(e.Name()); m != nil && !l.Dir(m[1]) && !serverArchive.MatchString(e.Name()) {
 				names = append(names, path.Join(dir, e.Name()))
 			}
 		}

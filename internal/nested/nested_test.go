@@ -19,6 +19,7 @@ func TestFind(t *testing.T) {
 		}
 	}
 	add("a/x.TAR.XZ", "backup.zip", "dir.zip/file", "n3.7z", "notes.txt", ".tar", "s.tar.gz.part-aa", "s.tar.gz.part-ab", "1/2/3/4/5/deep.tar")
+	add("emptied/database/db_backup.2026-01-01.tar.gz", "emptied/database/lxd_recovery_db.tar.gz")
 	assert.Equal(t, []nested.Archive{
 		{Name: "a/x.TAR.XZ", ShouldRead: true}, {Name: "backup.zip", ShouldRead: true}, {Name: "n3.7z", ShouldRead: true}, {Name: "s.tar.gz.part-aa", ShouldRead: true},
 	}, nested.Find(tree, systems.All()))

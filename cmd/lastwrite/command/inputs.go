@@ -261,7 +261,7 @@ func notes(inputs []*input, result *analyze.Result) (out []report.Note, incomple
 			}
 			continue
 		}
-		for _, n := range in.unreadNotes(result) {
+		for _, n := range in.archiveNotes(result) {
 			add(n.Severity, n.Path, "%s", n.Text)
 		}
 		if in.partial != nil {

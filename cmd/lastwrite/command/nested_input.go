@@ -121,7 +121,7 @@ func unreadReason(err error, where string) string {
 }
 
 // settleNested removes from the inputs without nodes those that only contain archives with
-// nodes, and the nested archives. These are reported by unreadNotes.
+// nodes, and the nested archives. These are reported by archiveNotes.
 func (a *analysis) settleNested() {
 	isEmpty := func(in *input) bool { return in.stored == nil && slices.Contains(a.result.Empty, in.Path()) }
 	var settled []string
@@ -141,9 +141,13 @@ func (a *analysis) settleNested() {
 	a.result.Empty = lists.Where(a.result.Empty, func(p string) bool { return !slices.Contains(settled, p) })
 }
 
-// unreadNotes names the archives inside an input that contributed no node.
-func (in *input) unreadNotes(result *analyze.Result) []report.Note {
-	return lists.Map(in.unread, func(u unreadArchive) report.Note {
+// archiveNotes names the archives inside an input that contributed no node, and warns that a piped archive is not kept.
+func (in *input) archiveNotes(result *analyze.Result) []report.Note {
+	notes := lists.Map(in.unread, func(u unreadArchive) report.Note {
 		return report.Note{Severity: nested.Severity(u.path, result), Path: u.path, Text: u.reason}
 	})
+	if in.Path() == pipedName && in.tree.Kind() == source.Archive {
+		notes = append(notes, report.Note{Severity: analyze.Warning, Path: pipedName, Text: "pipe the archive in again for each command that names '-'"})
+	}
+	return notes
 }
