@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/fixtures/gcachering"
 	"github.com/lastwrite/lastwrite/parse"
 )
@@ -337,6 +338,9 @@ func TestEveryCacheBit(t *testing.T) {
 				at = i
 			}
 			for bit := range uint(8) {
+				if !fixtures.IsFullTier() && bit != uint(i%8) {
+					continue
+				}
 				bad := flipped(b, int(i), bit)
 				c := readCache(t, bad)
 				requireCache(t, c, bad)
