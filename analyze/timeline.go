@@ -13,7 +13,7 @@ import (
 type Moment struct {
 	Time     string     `json:"time"` // RFC 3339, UTC
 	Node     string     `json:"node"`
-	Event    string     `json:"event"` // one word: started, stopped, killed, left, joined, failed
+	Event    string     `json:"event"` // one word; docs/json.md lists them
 	Text     string     `json:"text"`
 	Evidence []Evidence `json:"evidence"`
 }

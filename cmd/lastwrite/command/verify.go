@@ -41,6 +41,9 @@ With --deep every page of every InnoDB tablespace is checked: its checksum, its
 place, and the tablespace that it belongs to. With --manifest the files are
 compared with a hashdeep manifest as well.
 
+A compressed archive is unpacked into $TMPDIR, which needs room for all its
+files. A directory or a plain .tar is read in place.
+
 Exit status 0: everything can be restored with all that it holds; 1: something
 cannot, or differs from the manifest; 3: wrong command line or input; 4: not all
 could be read, or there is no node directory; 130: interrupted.`,
