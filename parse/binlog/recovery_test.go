@@ -124,7 +124,7 @@ func TestRecover(t *testing.T) {
 // TestCorpus: the newest XID of nodes that were killed with their binary log
 // on is the position that the real server recovered.
 func TestCorpus(t *testing.T) {
-	names := fixtures.Cases("galera")
+	names := fixtures.ByTier([]string{"node-voted-out-inconsistent"}, fixtures.Cases("galera")) // no other case in the repository has such files
 	if len(names) == 0 {
 		t.Skip("no galera cases: neither in fixtures nor in ../shared/corpus")
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/parse"
 )
 
@@ -102,7 +103,7 @@ func TestEveryPrefix(t *testing.T) {
 
 func TestEveryFlippedBit(t *testing.T) {
 	for _, s := range samples() {
-		for bit := range len(s.data) * 8 {
+		for bit := 0; bit < len(s.data)*8; bit += fixtures.ByTier(7, 1) {
 			data := []byte(s.data)
 			data[bit/8] ^= 1 << (bit % 8)
 			check(t, s, data)

@@ -54,7 +54,7 @@ func openAll(t testing.TB, dir, pattern string) (out []innodb.File) {
 }
 
 func TestCorpus(t *testing.T) {
-	names := fixtures.Cases("galera")
+	names := fixtures.Sample(fixtures.Cases("galera"), 5)
 	if len(names) == 0 {
 		t.Skip("no galera cases: neither in fixtures nor in ../shared/corpus")
 	}

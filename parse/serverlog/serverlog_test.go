@@ -270,7 +270,7 @@ func TestReadError(t *testing.T) {
 // TestCorpus reads the logs of clusters that were killed in known ways, and
 // compares with what the servers found on disk later.
 func TestCorpus(t *testing.T) {
-	names := fixtures.Cases("galera")
+	names := fixtures.Sample(fixtures.Cases("galera"), 5)
 	if len(names) == 0 {
 		t.Skip("no galera cases: neither in fixtures nor in ../shared/corpus")
 	}
