@@ -8,6 +8,12 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
+// The files of the packages outside of the data directory, below the root of a host.
+const (
+	packagedConf = "etc/manticoresearch/manticore.conf"
+	packagedLog  = "var/log/manticore/searchd.log"
+)
+
 // onHost is where the commands for a host run. In volumes the data directory
 // has another path than the server sees.
 func (h *host) onHost() *recovery.Host {

@@ -58,7 +58,8 @@ func (d *directory) make() string {
 	}
 	for _, name := range h.Below(".") {
 		movedConf := h.moved() && name == h.Conf.File
-		belongs := below(name, h.Data) || below(name, h.BinlogDir) || movedConf
+		inData := below(name, h.Data) && name != packagedConf && name != packagedLog // on a host they are listed with the data
+		belongs := inData || below(name, h.BinlogDir) || movedConf
 		if d.done[name] || !belongs {
 			continue
 		}

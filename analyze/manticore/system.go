@@ -101,6 +101,22 @@ func hostRoot(fsys fs.FS, name string) (root, data string) {
 	return name, "."
 }
 
+// Parts implements analyze.Scattered: the configuration and the log of the packages, and
+// the shared memory file with the position of a server that crashed.
+func (System) Parts(machine fs.FS, data string) []string {
+	f, err := machine.Open(packagedConf)
+	if err != nil {
+		return nil
+	}
+	defer f.Close()
+	conf, err := manticore.ReadServerConf(f, packagedConf)
+	if err != nil || path.Clean(conf.DataDir.Value) != "/"+data {
+		return nil // a copy, or the directory of another server
+	}
+	parts := []string{packagedConf, packagedLog, "dev/shm/" + manticore.SharedMemoryName(conf.DataDir.Value)}
+	return slices.DeleteFunc(parts, func(name string) bool { return !hasFile(machine, name) })
+}
+
 // Servers returns the releases of searchd since which a start is another.
 func (System) Servers() []string {
 	return []string{"5.0.0", "6.2.0", "7.0.0", "27.0.0", "27.1.1", "28.3.1"}

@@ -65,6 +65,23 @@ func TestPartsOfAServer(t *testing.T) {
 	assert.True(t, slices.ContainsFunc(a.document.Clusters[0].Findings, func(f analyze.Finding) bool { return f.ID == "LWG068" && strings.Contains(f.Detail, "/srv/redo") }))
 }
 
+// TestPartsOfAManticoreServer: on its host the data directory gives the answer of a copy of the whole host.
+func TestPartsOfAManticoreServer(t *testing.T) {
+	for _, n := range fixtures.Open(t, "manticore", "shared-memory-ahead-of-tables").Nodes {
+		env := testEnv(t)
+		env.Root = t.TempDir()
+		require.NoError(t, os.CopyFS(env.Root, os.DirFS(n.Path)))
+		a, err := analyse(t.Context(), env, []argument{{n.Name, filepath.Join(env.Root, "var/lib/manticore")}}, &inputOptions{Quiet: true, LiveOK: true})
+		require.NoError(t, err)
+		t.Cleanup(a.close)
+		got, want := a.result.Clusters[0], analyseTest(t, []argument{{n.Name, n.Path}}).result.Clusters[0]
+		assert.Equal(t, want.Nodes[0].Position, got.Nodes[0].Position)
+		assert.NotEqual(t, analyze.None, got.Nodes[0].Position.Bound)
+		assert.Equal(t, want.Verdict, got.Verdict)
+		assert.Len(t, got.Plans[0].Steps, len(want.Plans[0].Steps)+1, "the shared memory file is listed as left out")
+	}
+}
+
 // TestLinkAlone: an archive of a linked data directory has nothing but the link.
 func TestLinkAlone(t *testing.T) {
 	dir := t.TempDir()
