@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -52,6 +53,7 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 		}
 		host = recovery.InNamespace(o.Namespace)
 	}
+	host = cmp.Or(host, a.collectedHostKind())
 	run := func() (*analyze.Result, error) {
 		return analyze.Run(ctx, lists.Map(a.inputs, (*input).source), systems.All(), analyze.Options{System: o.System, Server: o.Server, Lost: o.Lost, Deep: o.Deep, Choose: o.Choose, Host: host, Members: o.Members, Addresses: o.Addresses})
 	}
@@ -90,6 +92,7 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 		a.repairOnHosts(c)
 	}
 	n, incomplete := notes(a.inputs, result)
+	n = append(n, a.collectionNotes()...)
 	for _, in := range a.inputs {
 		if text := inLog(ctx, in); text != "" {
 			n = append(n, report.Note{Severity: analyze.Warning, Path: in.Path(), Text: text})
@@ -115,6 +118,9 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 func (a *analysis) close() {
 	for _, in := range a.inputs {
 		in.tree.Close()
+		if in.data != nil {
+			in.data.Close()
+		}
 	}
 }
 

@@ -24,6 +24,7 @@ type bundled struct {
 	path   string
 	digest string // SHA-256 of the file when it was opened
 	bundle *bundle.Bundle
+	origin *collected // nil unless it is part of a collection
 }
 
 // A storedInput is one path that a bundle was made from, an
@@ -188,5 +189,8 @@ func (a *analysis) directories() []string {
 
 // madeFrom are the paths that the bundle was made from, as arguments.
 func (b *bundled) madeFrom() []string {
+	if file := b.dataFile(); file != "" {
+		return []string{argument{b.origin.node.Name, file}.String()}
+	}
 	return lists.Map(b.bundle.Manifest.Inputs, func(in bundle.Input) string { return argument{in.Name, in.Path}.String() })
 }

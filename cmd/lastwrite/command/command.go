@@ -79,7 +79,7 @@ func usage(format string, args ...any) error {
 // directories take the time to remove what isn't finished.
 const patience = 2 * time.Second
 
-var writing = []string{"repair", "extract", "bundle"}
+var writing = []string{"repair", "extract", "bundle", "collect"}
 
 func firstWord(args []string) string {
 	if len(args) == 0 {
@@ -200,7 +200,7 @@ never changes what it reads.`,
 	root.Flags().Bool("version", false, "print the version") // and not -v, which is --verbose elsewhere
 	root.SetHelpCommand(newHelp(env))
 	root.AddCommand(
-		newAnalyze(env), newRank(env), newPlan(env), newRepair(env), newVerify(env), newBundle(env),
+		newCollect(env), newAnalyze(env), newRank(env), newPlan(env), newRepair(env), newVerify(env), newBundle(env),
 		newInspect(env), newDiff(env), newExtract(env), newExplain(env), newVersion(env), newMan(env),
 	)
 	root.SetUsageFunc(usageText(env))

@@ -57,7 +57,7 @@ func complete(env Env, root *cobra.Command) {
 			cmd.ValidArgsFunction = completePath
 		case "repair":
 			cmd.ValidArgsFunction = completeRepair
-		case "version", "man":
+		case "version", "man", "collect":
 			cmd.ValidArgsFunction = cobra.NoFileCompletions
 		}
 	}

@@ -43,6 +43,7 @@ type inputOptions struct {
 	Digests    bool // read and hash every file, also what the answer does not depend on
 	Custody    bool // say when and with what was read, and hash it again
 
+	onHost   bool             // the input is a data directory that collect found
 	previous *previous.Report // to compare with, nil for none
 }
 
@@ -104,6 +105,7 @@ type input struct {
 	outer  *input          // the directory or archive that contains it, nil for a path of the command line
 	unread []unreadArchive // inside it
 
+	data   *source.Tree // the files of a collected bundle, once they were opened
 	stored *storedInput // of a bundle; the tree lists its files then
 }
 

@@ -93,7 +93,7 @@ func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error 
 		return err
 	}
 	printPlan(env, p, o.Output, a.repairs(p, args, o.Output, "NEW"))
-	if from != nil {
+	if from = a.bundledWithoutData(); from != nil {
 		printFolded(env, "", escape.Text(from.path)+" is an evidence bundle: the plan was made from what it says, and repair needs the directories themselves")
 	}
 	return a.status("never")

@@ -28,8 +28,14 @@ const maxPacked = 16 << 20
 // repaired carries a plan out, as repair does, and packs what the commands of each
 // node put in place.
 func (a *analysis) repaired(ctx context.Context, env Env, c *analyze.Cluster, p *analyze.Plan, o *planOptions) (map[string][]byte, error) {
-	if from := a.bundled(); from != nil {
+	if from := a.bundledWithoutData(); from != nil && from.origin != nil {
+		return nil, &exit{ExitFindings, fmt.Errorf("no script was written: it needs repaired files, and %s has no data files\n"+
+			"collect again with --data, or see the steps to type: %s", from.origin.dir, p.See)}
+	} else if from != nil {
 		return nil, &exit{ExitFindings, fmt.Errorf("no script was written: it needs repaired files, and %s is an evidence bundle without data\nsee the steps to type: %s", from.path, p.See)}
+	}
+	if err := a.openCollectedData(ctx, env); err != nil {
+		return nil, err
 	}
 	f, err := repair.New("lastwrite "+Version(), *c, *p, a.identify)
 	if err != nil {

@@ -190,7 +190,7 @@ func (a *analysis) nodeFiles() (repair.Inputs, error) {
 	in := repair.Inputs{}
 	for _, c := range slices.Concat(a.others, a.result.Clusters) {
 		for _, n := range c.Nodes {
-			dir, err := fs.Sub(a.inputs[n.Input].FS(), n.Dir)
+			dir, err := fs.Sub(a.inputs[n.Input].contents(), n.Dir)
 			if err != nil {
 				return nil, err
 			}

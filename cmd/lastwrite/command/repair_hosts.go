@@ -48,7 +48,7 @@ func takesFrom(c *analyze.Command, node string) bool {
 // onHosts reports whether the directories lie on several hosts: each sent a
 // bundle of its own.
 func (a *analysis) onHosts() bool {
-	first := a.bundled()
+	first := a.bundledWithoutData()
 	return first != nil && slices.ContainsFunc(a.inputs, func(in *input) bool { return in.stored != nil && in.stored.from != first })
 }
 
@@ -56,7 +56,7 @@ func (a *analysis) onHosts() bool {
 // from bundles, where repair has nothing to work on here.
 func (a *analysis) repairOnHosts(c *analyze.Cluster) {
 	for i := range c.Plans { // its script would need the files
-		if a.bundled() != nil && recovery.TakesCopies(&c.Plans[i]) {
+		if a.bundledWithoutData() != nil && recovery.TakesCopies(&c.Plans[i]) {
 			c.Plans[i].Script = ""
 		}
 	}

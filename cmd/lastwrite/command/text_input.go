@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/docs/messages"
+	"github.com/lastwrite/lastwrite/internal/collect"
 	"github.com/lastwrite/lastwrite/internal/source"
 	"github.com/lastwrite/lastwrite/parse/plain"
 )
@@ -27,6 +28,8 @@ func openArgument(ctx context.Context, env Env, arg argument, label string, o *i
 	var err error
 	if arg.path == standardInput {
 		tree, stored, err = openStdin(ctx, env, arg.name, o)
+	} else if stored, err = openCollection(ctx, arg.path); err != nil || len(stored) > 0 {
+		return stored, err
 	} else if stored, err = openBundle(ctx, arg); err != nil {
 		return nil, err
 	} else if len(stored) == 0 {
@@ -39,6 +42,10 @@ func openArgument(ctx context.Context, env Env, arg argument, label string, o *i
 		return nil, &exit{ExitUsage, err}
 	}
 	in := &input{name: arg.name, tree: tree, partial: err, progress: newProgress(env, label, o), hashed: o.Digests || o.Custody}
+	if o.onHost { // archives in a data directory are backups, not members
+		in.tree.Skip(collect.InstanceDirs(in.FS()))
+		return []*input{in}, nil
+	}
 	inside, err := openNested(ctx, env, in, o)
 	return append([]*input{in}, inside...), err
 }

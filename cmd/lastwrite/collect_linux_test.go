@@ -1,0 +1,188 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/fixtures"
+)
+
+// mockClients stand for every program with which collect reaches a target. A target is a
+// directory below $SITE, in which the mock runs the real bootstrap script and agent.
+var mockClients = map[string]string{
+	"sudo": `shift; exec "$@"`,
+	"ssh": `while [ "$1" != -- ]; do shift; done
+cd "$SITE/${2#*@}" 2>/dev/null || { echo "ssh: connect to host $2 port 22: No route to host" >&2; exit 255; }
+echo "Welcome to $2"
+exec sh -c "$3"`,
+	"kubectl": `shift
+case $1 in
+get) exec cat "$SITE/$2.json" ;;
+create) exec cat >>"$SITE/created" ;;
+delete) echo "$3" >>"$SITE/deleted" ;;
+exec) while [ "$1" != -- ]; do shift; done; shift; cd "$SITE" && exec "$@" ;;
+esac`,
+	"docker": `case $1 in
+ps) echo a b c d ;;
+container) exec cat "$SITE/containers.json" ;;
+run) echo "$@" >>"$SITE/runs"; while [ "$1" != -- ]; do shift; done; shift 2; cd "$SITE" && exec sh "$@" ;;
+esac`,
+	"podman": `exit 125`,
+}
+
+// A mockSite holds the mock clients, the targets and their temporary directory.
+type mockSite struct {
+	*testing.T
+	dir, out string
+	nodes    []string
+}
+
+// newMockSite puts each node of a case at the path that place returns for its number and name.
+func newMockSite(t *testing.T, family, name string, place func(i int, node string) string) *mockSite {
+	t.Helper()
+	s := &mockSite{T: t, dir: t.TempDir(), out: filepath.Join(t.TempDir(), "incident")}
+	for client, text := range mockClients {
+		s.write("bin/"+client, "#!/bin/sh\n"+text+"\n")
+	}
+	require.NoError(t, os.Mkdir(filepath.Join(s.dir, "tmp"), 0o700))
+	for i, n := range fixtures.Open(t, family, name).Nodes {
+		require.NoError(t, os.CopyFS(filepath.Join(s.dir, place(i, n.Name)), os.DirFS(n.Path)))
+		s.nodes = append(s.nodes, n.Name)
+	}
+	t.Setenv("SITE", s.dir)
+	t.Setenv("TMPDIR", filepath.Join(s.dir, "tmp"))
+	t.Setenv("PATH", filepath.Join(s.dir, "bin")+":"+os.Getenv("PATH"))
+	return s
+}
+
+func (s *mockSite) write(name, text string) {
+	require.NoError(s, os.MkdirAll(filepath.Dir(filepath.Join(s.dir, name)), 0o700))
+	require.NoError(s, os.WriteFile(filepath.Join(s.dir, name), []byte(text), 0o700))
+}
+
+func (s *mockSite) read(name string) string {
+	text, err := os.ReadFile(filepath.Join(s.dir, name))
+	require.NoError(s, err)
+	return string(text)
+}
+
+// collect runs the command, and checks that it left nothing on the targets.
+func (s *mockSite) collect(args ...string) (status int, output string) {
+	status, stdout, stderr := runCommand(s.T, append([]string{"collect", "--out", s.out}, args...)...)
+	left, err := filepath.Glob(filepath.Join(s.dir, "tmp/lastwrite.*"))
+	require.NoError(s, err)
+	assert.Empty(s, left)
+	return status, stderr + string(stdout)
+}
+
+func onOwnHost(_ int, node string) string { return node + "/data" }
+
+func TestCollectAddsAHostThatWasUnreachable(t *testing.T) {
+	s := newMockSite(t, "cowsql", "lagging-node-stale", onOwnHost)
+	last := s.nodes[2]
+	require.NoError(t, os.Rename(filepath.Join(s.dir, last), filepath.Join(s.dir, "off")))
+	status, out := s.collect("--path", "data", "--ssh", s.nodes[0]+","+s.nodes[1]+",ops@"+last)
+	assert.Equal(t, 4, status, out)
+	assert.Contains(t, out, last+": FAILED: ssh: connect to host ops@"+last)
+	assert.Contains(t, out, "Do not start anything yet")
+	retry := strings.Fields(out[strings.LastIndex(out, "lastwrite collect --out "):])
+	assert.Equal(t, []string{"--ssh=ops@" + last, "--path", "data"}, retry[4:])
+
+	require.NoError(t, os.Rename(filepath.Join(s.dir, "off"), filepath.Join(s.dir, last)))
+	_, out = s.collect(retry[4:]...)
+	assert.Contains(t, out, "Nothing is lost.")
+	_, report, _ := runCommand(t, "analyze", s.out)
+	assert.Contains(t, out, string(report), "collect prints what analyze does")
+	assert.NotContains(t, string(report), "not collected")
+
+	status, out = s.collect(retry[4:]...)
+	assert.Equal(t, 3, status)
+	assert.Contains(t, out, "already", "evidence is never replaced")
+}
+
+func TestCollectedDataGivesAScriptWithRepairedFiles(t *testing.T) {
+	s := newMockSite(t, "cowsql", "closed-segment-checksum-middle", onOwnHost)
+	s.write(s.nodes[0]+"/data/server.key", "secret")
+	_, out := s.collect("--path", "data", "--data", "--ssh", strings.Join(s.nodes, ","))
+	require.NotContains(t, out, "FAILED")
+	script := filepath.Join(s.dir, "recover.sh")
+	status, _, stderr := runCommand(t, "plan", s.out, "-o", script)
+	require.Equal(t, 0, status, stderr)
+	assert.Contains(t, s.read("recover.sh"), "H4sI", "a compressed archive")
+
+	plan, repaired := filepath.Join(s.dir, "PLAN.json"), filepath.Join(s.dir, "NEW")
+	status, stdout, stderr := runCommand(t, "plan", s.out, "-o", plan)
+	require.Equal(t, 0, status, stderr)
+	line := strings.Fields(string(stdout[strings.Index(string(stdout), "lastwrite repair "):]))
+	line[len(line)-1] = repaired
+	status, _, stderr = runCommand(t, line[1:]...)
+	require.Equal(t, 0, status, "the printed line works as it is: %s", stderr)
+	_, listing, _ := runCommand(t, "inspect", filepath.Join(s.out, "data", s.nodes[0]+".tar.zst"))
+	assert.Contains(t, string(listing), "metadata1")
+	assert.NotContains(t, string(listing), "server.key")
+}
+
+func TestCollectRefusesBadTargets(t *testing.T) {
+	s := newMockSite(t, "cowsql", "disk-full-single-node", onOwnHost)
+	for _, flag := range []string{"--ssh=-oProxyCommand=x", "--ssh=db1;id", "--ssh=$(id)@db1", "--ssh=../x=db1", "--ssh=db1.a,db1.b", "--kubernetes=-A/db", "--docker=-x"} {
+		status, out := s.collect(flag)
+		assert.Equal(t, 3, status, "%s: %s", flag, out)
+	}
+	status, out := s.collect("--path", "elsewhere", "--ssh", s.nodes[0])
+	assert.Equal(t, 4, status)
+	assert.Contains(t, out, "no data directory was found")
+	s.write("bin/uname", "#!/bin/sh\n[ $1 = -s ] && echo Linux || echo s390x\n")
+	_, out = s.collect("--path", "data", "--ssh", s.nodes[0])
+	assert.Contains(t, out, "add --program FILE with a lastwrite for linux/s390x")
+	left, err := os.ReadDir(filepath.Dir(s.out))
+	require.NoError(t, err)
+	assert.Empty(t, left)
+}
+
+func TestCollectFromKubernetes(t *testing.T) {
+	s := newMockSite(t, "manticore", "clean-stop-staggered", func(i int, _ string) string { return fmt.Sprintf("volumes/shop_data-db-%d", i) })
+	s.write("statefulset.json", `{"spec": {"volumeClaimTemplates": [{"metadata": {"name": "data"}}], "template": {"spec": {
+		"securityContext": {"runAsUser": 999, "fsGroup": 999},
+		"containers": [{"image": "exporter"}, {"image": "server", "volumeMounts": [{"name": "data"}]}]}}}}`)
+	items := `{"kind": "Pod", "metadata": {"name": "db-0"}, "spec": {"nodeName": "worker7"}}`
+	for _, claim := range []string{"data-db-0", "data-db-1", "data-db-2", "data-db-other-0"} {
+		items += `, {"kind": "PersistentVolumeClaim", "metadata": {"name": "` + claim + `"}}`
+	}
+	s.write("persistentvolumeclaims,pods.json", `{"items": [`+items+`]}`)
+	_, out := s.collect("--kubernetes", "shop/db")
+	assert.Contains(t, out, "has 3 nodes")
+	assert.Contains(t, out, "kubectl -n shop scale")
+	created := s.read("created")
+	for text, count := range map[string]int{`"image":"server"`: 3, `"nodeName":"worker7"`: 1, `"readOnly":true`: 6, "fsGroup": 0} {
+		assert.Equal(t, count, strings.Count(created, text), text)
+	}
+	deleted := strings.Fields(s.read("deleted"))
+	assert.Len(t, deleted, 3)
+	for _, pod := range deleted {
+		assert.Contains(t, created, pod)
+	}
+}
+
+func TestCollectFromDocker(t *testing.T) {
+	s := newMockSite(t, "manticore", "clean-stop-staggered", func(_ int, node string) string { return "var/lib/docker/volumes/shop_" + node + "/_data" })
+	type object = map[string]any
+	containers := []object{{"Id": "web", "Name": "/web", "Mounts": []object{{"Type": "volume", "Name": "pages", "Destination": "/srv"}}}}
+	for _, node := range s.nodes {
+		mounts := []object{{"Type": "volume", "Name": "shop_" + node, "Destination": "/var/lib/manticore"}}
+		containers = append(containers, object{"Id": node, "Name": "/shop-" + node, "Image": "sha256:1", "Mounts": mounts})
+	}
+	text, err := json.Marshal(containers)
+	require.NoError(t, err)
+	s.write("containers.json", string(text))
+	_, out := s.collect("--docker")
+	assert.Contains(t, out, "has 3 nodes")
+	assert.Contains(t, out, "docker ps -aq --filter volume=shop_"+s.nodes[0])
+	assert.Equal(t, 3, strings.Count(s.read("runs"), "/_data:ro "))
+}

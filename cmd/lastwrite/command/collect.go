@@ -1,0 +1,224 @@
+package command
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/collect"
+	"github.com/lastwrite/lastwrite/internal/source"
+	"github.com/lastwrite/lastwrite/report"
+	"github.com/lastwrite/lastwrite/report/escape"
+)
+
+type collectOptions struct {
+	Out                             string
+	SSH, Kubernetes, Docker, Podman []string
+	Paths, Programs                 []string
+	Data, Agent                     bool
+}
+
+// allContainers is the value of --docker and --podman without names.
+const allContainers = "all"
+
+func newCollect(env Env) *cobra.Command {
+	o := &collectOptions{}
+	cmd := &cobra.Command{
+		Use:   "collect --ssh HOST,... --out DIR",
+		Short: "Fetch the evidence from hosts, pods or containers, and analyze it",
+		Long: `collect runs your own ssh, kubectl, docker or podman to reach each target. There
+it finds the data directories, makes a bundle of each, and removes what it
+brought. It stops no server and changes no data. On a host it uses sudo if that
+needs no password. No other command uses the network.
+
+A target that fails does not stop the others; collect it later into the same
+DIR. analyze and plan take DIR as their input.
+
+Exit status: that of analyze, and 4 if a target was not collected.`,
+		Example: `  lastwrite collect --ssh db1,db2,ops@db3 --out incident
+  lastwrite collect --kubernetes shop/galera --out incident
+  lastwrite collect --docker --out incident
+  lastwrite plan incident -o recover.sh`,
+		Args: func(_ *cobra.Command, args []string) error {
+			if len(args) > 0 {
+				return usage("unexpected argument %q; write lists as --ssh db1,db2 or --docker=db1,db2", args[0])
+			}
+			return nil
+		},
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			switch {
+			case o.Agent && env.Stdin != nil:
+				return collect.Serve(cmd.Context(), env.Stdin, env.Stdout, env.Root, env.readOnHost)
+			case len(o.SSH)+len(o.Kubernetes)+len(o.Docker)+len(o.Podman) == 0:
+				return usage("name the targets with --ssh, --kubernetes, --docker or --podman\nusage: %s", cmd.UseLine())
+			case o.Out == "":
+				return usage("--out DIR is missing\nusage: %s", cmd.UseLine())
+			}
+			return runCollect(cmd.Context(), env, o)
+		},
+	}
+	f := cmd.Flags()
+	f.StringVar(&o.Out, "out", "", "write the collection to this new `DIR`, or add to the one that is there")
+	f.StringSliceVar(&o.SSH, "ssh", nil, "collect from these `HOSTS`: [NAME=][USER@]HOST, separated by commas")
+	f.StringSliceVar(&o.Kubernetes, "kubernetes", nil, "collect from the volumes of this `NAMESPACE/STATEFULSET` (repeatable)")
+	f.StringSliceVar(&o.Docker, "docker", nil, "collect from Docker's database containers, or only from these `NAMES`")
+	f.StringSliceVar(&o.Podman, "podman", nil, "the same with Podman, or only from these `NAMES`")
+	f.Lookup("docker").NoOptDefVal, f.Lookup("podman").NoOptDefVal = allContainers, allContainers
+	f.StringArrayVar(&o.Paths, "path", nil, "the data directory is this `DIR` on the hosts or in the containers (repeatable; default: search the usual places)")
+	f.BoolVar(&o.Data, "data", false, "copy the data files too, for plans that repair files and for extract")
+	f.StringArrayVar(&o.Programs, "program", nil, "send this `FILE`, a lastwrite for Linux, to targets of its architecture (repeatable; default: this program)")
+	f.BoolVar(&o.Agent, "agent", false, "the part that runs on a target")
+	f.Lookup("agent").Hidden = true
+	return cmd
+}
+
+// targets resolves the flags. It asks kubectl and the engines, and connects to no host.
+func (o *collectOptions) targets(ctx context.Context) (targets []collect.Target, err error) {
+	for _, spec := range o.SSH {
+		t, err := collect.SSHTarget(spec, o.Paths)
+		if err != nil {
+			return nil, err
+		}
+		targets = append(targets, t)
+	}
+	for _, spec := range o.Kubernetes {
+		pods, err := collect.KubernetesTargets(ctx, spec)
+		if err != nil {
+			return nil, err
+		}
+		targets = append(targets, pods...)
+	}
+	for _, engine := range []struct {
+		transport collect.Transport
+		names     []string
+	}{{collect.Docker, o.Docker}, {collect.Podman, o.Podman}} {
+		if len(engine.names) == 0 {
+			continue
+		}
+		names := lists.Where(engine.names, func(name string) bool { return name != allContainers })
+		containers, err := collect.ContainerTargets(ctx, engine.transport, names, o.Paths)
+		if err != nil {
+			return nil, err
+		}
+		targets = append(targets, containers...)
+	}
+	return targets, nil
+}
+
+func runCollect(ctx context.Context, env Env, o *collectOptions) error {
+	self, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	targets, err := o.targets(ctx)
+	if err != nil {
+		return err
+	}
+	_, onTerminal := env.Terminal(env.Stderr)
+	manifest, err := collect.Run(ctx, o.Out, targets, collect.Options{
+		Data: o.Data, Programs: append(slices.Clone(o.Programs), self), Prompts: onTerminal,
+		Done:    func(r collect.Record) { printCollected(env.Stderr, r) },
+		Waiting: func(names []string) { fmt.Fprintf(env.Stderr, "waiting for %s\n", escape.Text(listed(names))) },
+	})
+	if err != nil {
+		return err
+	}
+	if len(manifest.Nodes()) == 0 {
+		return &exit{ExitIncomplete, errors.New("no node was collected, and nothing was written")}
+	}
+	fmt.Fprintf(env.Stderr, "%s has %s\n\n", escape.Text(o.Out), prose.Count(len(manifest.Nodes()), "node"))
+	if running := lists.Where(manifest.Nodes(), func(n collect.Node) bool { return n.Running }); len(running) > 0 {
+		names := lists.Map(running, func(n collect.Node) string { return n.Name })
+		printFolded(env, "", "A server is running on "+listed(names)+". Check whether the cluster serves clients before you stop any node.")
+		fmt.Fprintln(env.Stdout)
+	}
+	a, err := analyse(ctx, env, []argument{{path: o.Out}}, &inputOptions{Repaired: true})
+	if err != nil {
+		return err
+	}
+	defer a.close()
+	screen := &reportOptions{Color: "auto", NoPager: true}
+	if err := screen.render(env, env.Stdout, "text", a.document); err != nil {
+		return err
+	}
+	var missing []string
+	for _, c := range a.result.Clusters {
+		missing = append(missing, c.Verdict.Missing...)
+	}
+	if names, flags := manifest.Uncollected(missing); len(names) > 0 {
+		fmt.Fprintln(env.Stdout)
+		printFolded(env, "", escape.Text("Not collected: "+prose.Join(names)+". Add "+prose.Verb(len(names), "it", "them")+" with:"))
+		fmt.Fprintln(env.Stdout, escape.Text(recovery.Line("lastwrite collect --out %s ", o.Out)+strings.Join(append(flags, o.sharedFlags()...), " ")))
+	}
+	if len(manifest.Failed()) > 0 {
+		return &exit{ExitIncomplete, nil}
+	}
+	return a.answered("error")
+}
+
+// sharedFlags returns the flags that apply to every target, for a shell.
+func (o *collectOptions) sharedFlags() (flags []string) {
+	for _, dir := range o.Paths {
+		flags = append(flags, recovery.Line("--path %s", dir))
+	}
+	for _, file := range o.Programs {
+		flags = append(flags, recovery.Line("--program %s", file))
+	}
+	if o.Data {
+		flags = append(flags, "--data")
+	}
+	return flags
+}
+
+func printCollected(w io.Writer, r collect.Record) {
+	if r.Error != "" {
+		fmt.Fprintf(w, "%s: FAILED: %s\n", escape.Text(r.Name), escape.Text(r.Error))
+	}
+	for _, n := range r.Nodes {
+		fmt.Fprintf(w, "%s: collected %s%s\n", escape.Text(n.Name), escape.Text(n.Path), prose.If(n.Running, " (its server is running)"))
+	}
+}
+
+// readOnHost is a collect.Reader. It does what "bundle --live-ok NAME=DIR" does.
+func (env Env) readOnHost(ctx context.Context, name, dir string) (*collect.Evidence, error) {
+	a, err := analyse(ctx, env, []argument{{name, dir}}, &inputOptions{LiveOK: true, Quiet: true, onHost: true})
+	if err != nil {
+		return nil, err
+	}
+	var data bytes.Buffer
+	b, err := a.bundle(string(report.RedactValues), a.document.Redactor(report.RedactValues))
+	if err == nil {
+		err = b.Write(&data)
+	}
+	if err != nil {
+		a.close()
+		return nil, err
+	}
+	return &collect.Evidence{Bundle: data.Bytes(), Running: a.isServerRunning(ctx, dir), Files: a.inputs[0].FS(), Close: a.close}, nil
+}
+
+// isServerRunning reports whether a process holds one of the node directories in dir.
+func (a *analysis) isServerRunning(ctx context.Context, dir string) bool {
+	tree, err := source.Open(ctx, dir, source.Options{})
+	if err == nil {
+		defer tree.Close()
+		dirs := []string{"."}
+		for _, n := range a.result.Read {
+			dirs = append(dirs, n.Candidate.Dir+"/"+n.Candidate.Data)
+		}
+		err = tree.RefuseLive(lists.Map(dirs, path.Clean)...)
+	}
+	_, running := errors.AsType[*source.LiveError](err)
+	return running
+}

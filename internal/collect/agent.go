@@ -1,0 +1,207 @@
+package collect
+
+import (
+	"archive/tar"
+	"bufio"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/klauspost/compress/zstd"
+
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+)
+
+// A request tells the agent what to collect.
+type request struct {
+	Name  string   `json:"name"`
+	Paths []string `json:"paths"` // none: search the machine
+	Data  bool     `json:"data"`
+	Host  string   `json:"-"` // becomes Node.Host
+}
+
+// Evidence is the result of reading one data directory on its host.
+type Evidence struct {
+	Bundle  []byte
+	Running bool
+	Files   fs.FS // the directory as the bundle lists it
+	Close   func()
+}
+
+// A Reader reads a data directory as the node of that name.
+type Reader func(ctx context.Context, name, dir string) (*Evidence, error)
+
+// Serve is the agent: it reads a request from in, and writes the evidence of this machine
+// to out. root is the root directory of the machine. It stops when in ends.
+func Serve(ctx context.Context, in io.Reader, out io.Writer, root string, read Reader) error {
+	if _, err := fmt.Fprintln(out, agentGreeting); err != nil {
+		return err
+	}
+	input := bufio.NewReader(in)
+	var req request
+	if err := json.NewDecoder(input).Decode(&req); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	go func() {
+		_, _ = io.Copy(io.Discard, input)
+		cancel()
+	}()
+	z, err := zstd.NewWriter(out, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1))
+	if err != nil {
+		return err
+	}
+	a := &agent{request: req, root: root, read: read, out: tar.NewWriter(z)}
+	var failure []byte
+	if err = a.sendNodes(ctx); err != nil {
+		failure = []byte(err.Error())
+	}
+	if endErr := a.send(endEntry, failure); endErr != nil { // in the middle of a file: standard error has the reason
+		return errors.Join(endErr, err)
+	}
+	return errors.Join(a.out.Close(), z.Close())
+}
+
+type agent struct {
+	request
+	root string
+	read Reader
+	out  *tar.Writer
+}
+
+func (a *agent) sendNodes(ctx context.Context) error {
+	dirs, err := a.findDataDirs()
+	if err != nil {
+		return err
+	}
+	for _, dir := range dirs {
+		n := Node{Name: a.Name, Path: dir}
+		if len(dirs) > 1 {
+			n.Name += "-" + label(dir, dirs)
+		}
+		if err := a.sendNode(ctx, n); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// findDataDirs returns the directories that hold a node. It fails if one cannot be listed:
+// a target is collected completely or not at all.
+func (a *agent) findDataDirs() (dirs []string, err error) {
+	places := a.Paths
+	if len(places) == 0 {
+		for _, dir := range searchPlaces(os.DirFS(a.root)) {
+			places = append(places, filepath.Join(a.root, dir))
+		}
+	}
+	var seen []fs.FileInfo
+	for _, place := range places {
+		dir, err := filepath.Abs(place)
+		if err != nil {
+			return nil, err
+		}
+		info, err := os.Stat(dir)
+		if err == nil && info.IsDir() {
+			_, err = os.ReadDir(dir)
+		}
+		switch {
+		case errors.Is(err, fs.ErrPermission):
+			return nil, fmt.Errorf("cannot read %s (permission denied). Log in as root, or allow sudo without a password", dir)
+		case err != nil && !errors.Is(err, fs.ErrNotExist):
+			return nil, err
+		case err != nil || slices.ContainsFunc(seen, func(other fs.FileInfo) bool { return os.SameFile(info, other) }):
+		case hasClusterNode(os.DirFS(dir)):
+			seen, dirs = append(seen, info), append(dirs, dir)
+		}
+	}
+	return dirs, nil
+}
+
+var unsafeInName = regexp.MustCompile(`[^A-Za-z0-9._-]+`)
+
+// label returns the last element of dir's path that no other directory has.
+func label(dir string, all []string) string {
+	split := func(dir string) []string { return strings.Split(filepath.ToSlash(dir), "/") }
+	for _, element := range slices.Backward(split(dir)) {
+		if !slices.ContainsFunc(all, func(other string) bool { return other != dir && slices.Contains(split(other), element) }) {
+			return unsafeInName.ReplaceAllString(element, "-")
+		}
+	}
+	return fmt.Sprint(slices.Index(all, dir) + 1)
+}
+
+func (a *agent) sendNode(ctx context.Context, n Node) error {
+	e, err := a.read(ctx, n.Name, n.Path)
+	if err != nil {
+		return err
+	}
+	defer e.Close()
+	n.Running = e.Running
+	header, err := json.Marshal(n)
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(a.send(nodeEntry, header), a.send(bundleEntry, e.Bundle)); err != nil || !a.Data {
+		return err
+	}
+	return fs.WalkDir(e.Files, ".", func(name string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil || name == ".":
+			return err
+		case ctx.Err() != nil:
+			return context.Cause(ctx)
+		}
+		if _, excluded := recovery.LeftOut(name); excluded && !entry.IsDir() { // keys and option files stay on the host
+			return nil
+		}
+		return a.sendFile(e.Files, name, entry)
+	})
+}
+
+func (a *agent) send(name string, content []byte) error {
+	if err := a.out.WriteHeader(&tar.Header{Name: name, Size: int64(len(content))}); err != nil {
+		return err
+	}
+	_, err := a.out.Write(content)
+	return err
+}
+
+// sendFile sends a directory or a regular file. The bundle names links and sockets.
+func (a *agent) sendFile(dir fs.FS, name string, entry fs.DirEntry) error {
+	info, err := entry.Info()
+	if err != nil {
+		return err
+	}
+	h := &tar.Header{Typeflag: tar.TypeDir, Name: path.Join(filePrefix, name), Mode: int64(info.Mode().Perm()), ModTime: info.ModTime().Truncate(time.Second)}
+	if info.IsDir() {
+		return a.out.WriteHeader(h)
+	}
+	if !info.Mode().IsRegular() {
+		return nil
+	}
+	f, err := dir.Open(name)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	h.Typeflag, h.Size = tar.TypeReg, info.Size()
+	if err := a.out.WriteHeader(h); err != nil {
+		return err
+	}
+	if _, err := io.CopyN(a.out, f, h.Size); err != nil {
+		return fmt.Errorf("copying %s: %w", name, err)
+	}
+	return nil
+}

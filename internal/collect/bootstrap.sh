@@ -1,0 +1,22 @@
+# Runs on a target: receives the program on standard input, runs it as the agent, and removes it.
+# It is sent as one line in single quotes through any login shell, csh and fish included. So
+# every line ends a command, and there is no single quote, backslash or exclamation mark.
+umask 077;
+d=;
+cleanup() { [ -z "$d" ] || rm -rf "$d"; d=; };
+trap cleanup EXIT;
+trap "exit 130" HUP INT TERM PIPE;
+for place in "${TMPDIR:-/tmp}" /var/tmp /dev/shm "${HOME:-/}"; do
+  d=$(mktemp -d "$place/lastwrite.XXXXXX" 2>/dev/null) || continue;
+  echo "exit 0" >"$d/lastwrite" && chmod 700 "$d/lastwrite" && "$d/lastwrite" 2>/dev/null && break;
+  cleanup;
+done;
+[ -n "$d" ] || { echo "no temporary directory allows programs to run (noexec or read-only): tried ${TMPDIR:-/tmp}, /var/tmp, /dev/shm and the home directory" >&2; exit 1; };
+echo;
+echo "lastwrite-target $(uname -s) $(uname -m)";
+read -r size || exit 1;
+head -c "$size" >"$d/lastwrite" || exit 1;
+[ "$(wc -c <"$d/lastwrite")" -eq "$size" ] || exit 1;
+sudo=;
+[ "$(id -u)" = 0 ] || { sudo -n true 2>/dev/null </dev/null && sudo="sudo -n"; };
+$sudo "$d/lastwrite" collect --agent

@@ -1,0 +1,126 @@
+package collect
+
+import (
+	"archive/tar"
+	"bytes"
+	"context"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/fstest"
+	"time"
+
+	"github.com/klauspost/compress/zstd"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func TestBootstrapSurvivesEveryLoginShell(t *testing.T) {
+	assert.False(t, strings.ContainsAny(bootstrapScript(), "'\\!\n#"))
+}
+
+func TestSearchPlaces(t *testing.T) {
+	places := searchPlaces(fstest.MapFS{
+		"etc/mysql/mariadb.conf.d/50-server.cnf": {Data: []byte("[mysqld]\r\n#datadir = /old\r\ndatadir = \"/srv/db/\" # moved\r\n")},
+		"etc/manticoresearch/manticore.conf":     {Data: []byte("searchd {\n\tdata_dir = /srv/search\n}\n")},
+		"var/lib/docker/volumes/db1/_data/x":     {},
+	})
+	assert.Subset(t, places, []string{"srv/db", "srv/search", "var/lib/incus", "var/lib/docker/volumes/db1/_data"})
+	assert.NotContains(t, places, "old")
+}
+
+func TestNamesOfSeveralDirectoriesOnOneHost(t *testing.T) {
+	dirs := []string{"/var/lib/docker/volumes/a b/_data", "/var/lib/docker/volumes/c/_data", "/var/lib/incus"}
+	for i, want := range []string{"a-b", "c", "incus"} {
+		assert.Equal(t, want, label(dirs[i], dirs))
+	}
+}
+
+func TestUncollectedMembers(t *testing.T) {
+	m := &Manifest{Targets: []Record{{Name: "db1", Transport: SSH, Address: "ops@db1"}}}
+	names, flags := m.Uncollected([]string{"10.0.0.3:8443", "db2", "one of a and b"})
+	assert.Len(t, names, 3)
+	assert.Equal(t, []string{"--ssh=ops@10.0.0.3", "--ssh=ops@db2", "--ssh=ops@HOST"}, flags)
+}
+
+// answer returns what an agent sends: entries as pairs of name and content.
+func answer(t testing.TB, entries ...string) []byte {
+	var b bytes.Buffer
+	z, err := zstd.NewWriter(&b)
+	require.NoError(t, err)
+	a := &agent{out: tar.NewWriter(z)}
+	for i := 0; i < len(entries); i += 2 {
+		require.NoError(t, a.send(entries[i], []byte(entries[i+1])))
+	}
+	require.NoError(t, a.out.Close())
+	require.NoError(t, z.Close())
+	return b.Bytes()
+}
+
+func TestBadAnswersAreRefused(t *testing.T) {
+	for want, entries := range map[string][]string{
+		"not a valid node name": {nodeEntry, `{"name": "../x"}`, bundleEntry, "", endEntry, ""},
+		"invalid file":          {nodeEntry, `{"name": "n"}`, bundleEntry, "", filePrefix + "../x", "", endEntry, ""},
+		"ended early":           {nodeEntry, `{"name": "n"}`, bundleEntry, ""},
+		"the agent's error":     {nodeEntry, `{"name": "n"}`, bundleEntry, "", endEntry, "the agent's error"},
+	} {
+		_, err := new(Target).receive(bytes.NewReader(answer(t, entries...)), t.TempDir(), true)
+		assert.ErrorContains(t, err, want)
+	}
+}
+
+func FuzzReadManifest(f *testing.F) {
+	f.Add(`{"schema": "` + schema + `", "targets": [{"transport": "ssh", "address": "db1", "nodes": [{"name": "db1"}]}]}`)
+	f.Add(`{"schema": "` + schema + `", "targets": [{"nodes": [{"name": "../db1"}]}]}`)
+	f.Fuzz(func(t *testing.T, text string) {
+		m, err := readManifest(fstest.MapFS{ManifestName: {Data: []byte(text)}})
+		if err != nil {
+			return
+		}
+		for _, n := range m.Nodes() {
+			assert.Equal(t, n.BundleFile(), filepath.Base(n.BundleFile()))
+		}
+	})
+}
+
+// TestAgentStopsWhenTheConnectionEnds: that is how it learns of Ctrl-C.
+func TestAgentStopsWhenTheConnectionEnds(t *testing.T) {
+	root := t.TempDir()
+	require.NoError(t, os.CopyFS(root, fstest.MapFS{"var/lib/manticore/manticore.json": {Data: []byte("{}")}}))
+	in, connection := io.Pipe()
+	go func() { _, _ = io.WriteString(connection, `{"name": "db1"}`+"\n") }()
+	stopped := false
+	err := Serve(t.Context(), in, io.Discard, root, func(ctx context.Context, _, _ string) (*Evidence, error) {
+		connection.Close()
+		select {
+		case <-ctx.Done():
+			stopped = true
+		case <-time.After(time.Minute):
+		}
+		return nil, context.Canceled
+	})
+	require.NoError(t, err)
+	assert.True(t, stopped)
+}
+
+// TestInterruptWritesNothing also checks that targets run in parallel: each waits for the interrupt.
+func TestInterruptWritesNothing(t *testing.T) {
+	ctx, interrupt := context.WithCancel(t.Context())
+	connected, released := make(chan bool, 2), make(chan bool, 2)
+	connect := func(ctx context.Context, _ bool) ([]string, func() error, error) {
+		connected <- true
+		<-ctx.Done()
+		return nil, func() error { released <- true; return nil }, ctx.Err()
+	}
+	go func() { <-connected; <-connected; interrupt() }()
+	parent := t.TempDir()
+	targets := []Target{{record: Record{Name: "a"}, connect: connect}, {record: Record{Name: "b"}, connect: connect}}
+	_, err := Run(ctx, filepath.Join(parent, "out"), targets, Options{Waiting: func([]string) {}})
+	require.ErrorIs(t, err, context.Canceled)
+	assert.Len(t, released, 2)
+	left, err := os.ReadDir(parent)
+	require.NoError(t, err)
+	assert.Empty(t, left)
+}

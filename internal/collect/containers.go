@@ -1,0 +1,102 @@
+package collect
+
+import (
+	"context"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+)
+
+// A container is the part of "container inspect" that Docker and Podman have in common.
+type container struct {
+	ID     string `json:"Id"`
+	Name   string
+	Image  string
+	State  struct{ Running bool }
+	Mounts []containerMount
+}
+
+type containerMount struct{ Type, Name, Destination string }
+
+// volumeRoots are where the engines keep named volumes. The helper mounts a volume under
+// that path, by which the analysis knows the engine and the volume.
+var volumeRoots = map[Transport]string{Docker: "var/lib/docker/volumes", Podman: "var/lib/containers/storage/volumes"}
+
+// ContainerTargets returns a target for each named container. Without names it takes the
+// containers, running or not, that mount a usual data directory or one of paths.
+func ContainerTargets(ctx context.Context, engine Transport, names, paths []string) ([]Target, error) {
+	if i := slices.IndexFunc(names, func(name string) bool { return !validName.MatchString(name) }); i >= 0 {
+		return nil, fmt.Errorf("--%s %q is not the name of a container", engine, names[i])
+	}
+	ids := names
+	if len(names) == 0 {
+		out, err := runClient(ctx, nil, string(engine), "ps", "--all", "--quiet")
+		if err != nil {
+			return nil, err
+		}
+		ids = strings.Fields(string(out))
+	}
+	var containers []container
+	if len(ids) > 0 {
+		if err := queryClient(ctx, &containers, append([]string{string(engine), "container", "inspect", "--"}, ids...)...); err != nil {
+			return nil, err
+		}
+	}
+	var targets []Target
+	for _, c := range containers {
+		c.Name = strings.TrimPrefix(c.Name, "/")
+		mounts := lists.Where(c.Mounts, func(m containerMount) bool { return holdsDataDir(m.Destination, paths) })
+		switch {
+		case len(mounts) > 0 && validName.MatchString(c.Name):
+			targets = append(targets, containerTarget(engine, c, mounts))
+		case len(names) > 0:
+			return nil, fmt.Errorf("container %s mounts no known data directory; name the mount point with --path DIR", c.Name)
+		}
+	}
+	if len(targets) == 0 {
+		return nil, fmt.Errorf("no container of %s mounts a known data directory; name the mount point with --path DIR", engine)
+	}
+	slices.SortFunc(targets, func(a, b Target) int { return strings.Compare(a.record.Name, b.record.Name) })
+	return targets, nil
+}
+
+// holdsDataDir reports whether a mount point is a data directory, or above one. They are
+// paths, or the usual ones if there are none.
+func holdsDataDir(mountPoint string, paths []string) bool {
+	if len(paths) == 0 {
+		paths = imageDataDirs
+	}
+	return slices.ContainsFunc(paths, func(dir string) bool {
+		below, ok := strings.CutPrefix(path.Clean(dir)+"/", path.Clean(mountPoint)+"/")
+		return ok && (below == "" || mountPoint != "/var" && mountPoint != "/var/lib") // not an agent that mounts the host
+	})
+}
+
+// imageDataDirs are the data directories of the usual images.
+var imageDataDirs = []string{"/var/lib/mysql", "/bitnami/mariadb", "/var/lib/manticore", "/data/mysql"}
+
+// containerTarget reads the mounts of a container from a second one with the same image,
+// which has no network and mounts them read-only.
+func containerTarget(engine Transport, c container, mounts []containerMount) Target {
+	argv := []string{
+		string(engine), "run", "--rm", "--interactive", "--pull=never", "--network=none", "--user=0", "--workdir=/", "--no-healthcheck",
+		"--log-driver=none", "--security-opt=label=disable", "--entrypoint=sh", "--volumes-from=" + c.ID + ":ro",
+	}
+	req := request{Host: string(engine)}
+	for _, m := range mounts {
+		dir := strings.TrimPrefix(m.Destination, "/")
+		if m.Type == "volume" && validName.MatchString(m.Name) {
+			dir = path.Join(volumeRoots[engine], m.Name, "_data")
+			argv = append(argv, "--volume="+m.Name+":/"+dir+":ro")
+		}
+		req.Paths = append(req.Paths, dir)
+	}
+	argv = append(argv, "--", c.Image, "-c", bootstrapScript())
+	return Target{
+		record: Record{Name: c.Name, Transport: engine, Address: c.Name}, request: req, running: c.State.Running,
+		connect: func(context.Context, bool) ([]string, func() error, error) { return argv, nil, nil },
+	}
+}

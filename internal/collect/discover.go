@@ -1,0 +1,79 @@
+package collect
+
+import (
+	"io/fs"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/systems"
+)
+
+// usualDataDirs are the places of the packages, snaps and container engines, as patterns.
+var usualDataDirs = []string{
+	"var/lib/mysql", "var/lib/manticore", "var/lib/wesql", "var/lib/incus", "var/lib/lxd", "var/lib/juju",
+	"var/lib/rancher/k3s/server/db/state.dqlite",
+	"var/snap/lxd/common/lxd", "var/snap/microk8s/current/var/kubernetes/backend",
+	"var/snap/k8s/common/var/lib/k8s-dqlite", "var/snap/k8s/common/var/lib/k8sd/state",
+	"var/snap/microcloud/common/state", "var/snap/microceph/common/state", "var/snap/microovn/common/state",
+}
+
+// optionFiles may name another data directory.
+var optionFiles = []string{"etc/my.cnf", "etc/my.cnf.d/*.cnf", "etc/mysql/*.cnf", "etc/mysql/*/*.cnf", "etc/manticoresearch/manticore.conf"}
+
+var dataDirOption = regexp.MustCompile(`(?m)^[ \t]*data_?dir[ \t]*=[ \t]*["']?/([^"'#\r\n]+)`)
+
+// InstanceDirs are the directories of Incus and LXD that hold instances and images. They
+// can have millions of files, and databases of other clusters.
+func InstanceDirs(dir fs.FS) []string {
+	if !analyze.List(dir, ".").Dir("storage-pools") {
+		return nil
+	}
+	return []string{"storage-pools", "containers", "virtual-machines", "images", "backups", "devices", "disks", "shmounts"}
+}
+
+// searchPlaces returns the directories of a machine in which a server may keep its data.
+func searchPlaces(machine fs.FS) (dirs []string) {
+	for _, pattern := range optionFiles {
+		files, _ := fs.Glob(machine, pattern) // the patterns are valid
+		for _, name := range files {
+			text, _ := fs.ReadFile(machine, name) // the usual places are searched anyway
+			for _, m := range dataDirOption.FindAllSubmatch(text, -1) {
+				dirs = append(dirs, path.Clean(strings.TrimSpace(string(m[1]))))
+			}
+		}
+	}
+	dirs = append(dirs, usualDataDirs...)
+	for _, engine := range []Transport{Docker, Podman} {
+		volumes, _ := fs.Glob(machine, volumeRoots[engine]+"/*/_data")
+		dirs = append(dirs, volumes...)
+	}
+	return slices.DeleteFunc(dirs, func(dir string) bool { return !fs.ValidPath(dir) || dir == "." })
+}
+
+// hasClusterNode reports whether a family recognizes a member of a cluster near the top of dir.
+func hasClusterNode(dir fs.FS) bool {
+	near := shallowFS{dir, InstanceDirs(dir)}
+	return slices.ContainsFunc(systems.All(), func(s analyze.System) bool {
+		found, _ := s.Find(near) // the caller has listed the directory
+		return slices.ContainsFunc(found, func(c analyze.Candidate) bool { return c.Product != "mysql" })
+	})
+}
+
+// A shallowFS lists nothing below searchDepth or in the skipped directories: most volumes
+// of a container engine belong to other programs.
+type shallowFS struct {
+	fs.FS
+	skipped []string
+}
+
+const searchDepth = 3
+
+func (s shallowFS) ReadDir(name string) ([]fs.DirEntry, error) {
+	if strings.Count(name, "/") >= searchDepth || slices.Contains(s.skipped, name) {
+		return nil, nil
+	}
+	return fs.ReadDir(s.FS, name)
+}
