@@ -23,14 +23,15 @@ func (h hosts) byPodScript(copies []string) comeback {
 		before, _, _ = strings.Cut(string(text), "\nrun starts ")
 	}
 	answers := strings.Repeat(`\n`, strings.Count(before, "\nrun "))
-	const script = "sh script/recover.sh --keep log"
-	const same = `rsync -anciO --delete "${KUBECONFIG%/*}/saved/" "${KUBECONFIG%/*}/volumes/"`
+	const script = "sh OUT/recover.sh --keep log"
+	const volumes = "find /opt/local-path-provisioner -type f -exec sha256sum {} + | sort"
 	var commands []analyze.Command
 	for _, run := range []string{
+		volumes + " >before",
 		fmt.Sprintf(`printf '%sq\n' | %s || test $? = 5`, answers, script),
-		fmt.Sprintf(`test -n "$(%s)"`, same),
+		"! " + volumes + " | cmp -s before",
 		script + " undo",
-		fmt.Sprintf(`%s; test -z "$(%[1]s)"`, same),
+		volumes + " | diff before -",
 		script + " --yes",
 		"cat log/*/*/log",
 	} {

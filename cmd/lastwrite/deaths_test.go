@@ -140,14 +140,17 @@ func hostDeaths() map[string][]death {
 	pods := []death{
 		killed,
 		{name: "stopped under load", die: func(h hosts) {
-			h.under(8*time.Second, func() { h.run("stop") })
+			h.under(8*time.Second, func() {
+				h.run("on", "host1", "kubectl -n shop scale sts db --replicas=0 && kubectl -n shop wait --for=delete pod --all --timeout=5m")
+			})
+			h.run("kill")
 		}},
 		twice,
 	}
 	return map[string][]death{
 		"dead-galera bullseye": galera, "dead-galera bookworm": galera, "dead-galera trixie": galera,
 		"dead-incus": raft, "dead-incus --lxd": append(slices.Clone(raft), archiveDeath()), "dead-manticore": search, "dead-manticore --chart": search,
-		"dead-pods chart": pods, "dead-pods list": pods,
+		"dead-kubernetes trixie": pods,
 	}
 }
 
@@ -224,7 +227,7 @@ func (h hosts) names() []string {
 }
 
 // pods tells whether they are pods, which have no shell of their own.
-func (h hosts) pods() bool { return filepath.Base(h.program[0]) == "dead-pods" }
+func (h hosts) pods() bool { return filepath.Base(h.program[0]) == "dead-kubernetes" }
 
 // run has the program do something, and skips the test if it can't: what does not
 // boot or write says nothing about the answers.
@@ -241,6 +244,13 @@ func (h hosts) run(args ...string) string {
 func (h hosts) boot(options []string) {
 	h.Helper()
 	up := append([]string{"up", "3"}, options...)
+	if h.pods() {
+		programs := os.Getenv("KUBERNETES_BIN")
+		if programs == "" {
+			h.Skip("missing prerequisite: $KUBERNETES_BIN, a directory with etcd, coredns, kubectl, kubelet and the three servers of Kubernetes")
+		}
+		up = append(up, programs)
+	}
 	if out, err := h.try(h.program[0], slices.Concat(h.program[1:], up)...); err != nil {
 		h.Logf("the hosts did not boot, trying once more: %v\n%s", err, out)
 		_, _ = h.try(h.program[0], append(slices.Clone(h.program[1:]), "down")...) // the next boot reports what is left
