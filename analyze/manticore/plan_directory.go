@@ -351,8 +351,8 @@ func (g *group) stateLines(m, w *member, s galera.SavedState) (out []string) {
 	if m.State.Seqno != s.Seqno && m.UUID == w.UUID && needed {
 		out = append(out, fmt.Sprintf("seqno:   %d", s.Seqno))
 	}
-	if m == w && !m.State.SafeToBootstrap {
-		out = append(out, "safe_to_bootstrap: 1")
+	if m.State.SafeToBootstrap != s.SafeToBootstrap { // only one node may have it
+		out = append(out, "safe_to_bootstrap: "+prose.Either(s.SafeToBootstrap, "1", "0"))
 	}
 	return out
 }
