@@ -121,6 +121,7 @@ type StoredNode struct {
 	Name      string
 	Candidate Candidate
 	Evidence  []byte
+	Observed  Observation
 }
 
 // A ReadNode is a node as it was found and read.

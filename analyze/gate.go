@@ -54,6 +54,9 @@ func (c *Cluster) gate() {
 		if p.Unproven == "" {
 			p.Unproven = prose.Join(c.ProofGaps(p))
 		}
+		if up := c.stoppedWhileUp(p); len(up) > 0 { // their files are older than their data
+			p.Provided += prose.If(p.Provided != "", " and ") + prose.Join(up) + prose.Verb(len(up), " has", " have") + " committed nothing since"
+		}
 	}
 }
 
@@ -69,6 +72,17 @@ func (c *Cluster) unknownLosses(p *Plan) string {
 		}
 	}
 	return prose.Join(reasons)
+}
+
+// stoppedWhileUp returns the nodes that a plan stops although they may have been serving while they were read.
+func (c *Cluster) stoppedWhileUp(p *Plan) (nodes []string) {
+	for _, n := range c.Nodes {
+		stops := func(x Command) bool { return x.Work != nil && x.Work.Server == Stops && x.On(n.Name) }
+		if n.Observed.IsUp() && n.Observed.State() != StateNoQuorum && slices.ContainsFunc(p.Commands, stops) {
+			nodes = append(nodes, n.Name)
+		}
+	}
+	return nodes
 }
 
 // missingMembers names the members that may be ahead and were neither read nor declared lost.

@@ -209,6 +209,8 @@ func (r *run) read(ctx context.Context) error {
 		}
 		if n != nil {
 			n.Input, n.Path, n.Dir, n.Host = f.source, where, f.candidate.Dir, r.options.Host
+			n.Observed = r.observe(f)
+			n.Running = n.Observed.IsUp()
 			r.nodes[f.system.Name()] = append(r.nodes[f.system.Name()], n)
 			r.result.Read = append(r.result.Read, ReadNode{f.system.Name(), f.candidate, f.reading, n})
 		}
@@ -243,6 +245,7 @@ func (r *run) judge(ctx context.Context) error {
 		c := &r.result.Clusters[i]
 		c.withoutNewer()
 		c.withoutUnread(unread)
+		c.diagnoseStarts()
 		c.gate()
 		c.ID = fmt.Sprintf("%s-%d", c.System, i+1)
 		SortMoments(c.Timeline)

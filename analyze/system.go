@@ -25,12 +25,13 @@ type Candidate struct {
 
 // Options steer a run.
 type Options struct {
-	System string   // only this family
-	Server string   // which of System.Servers a start is forecast for, "" = from evidence
-	Lost   []string // members that are gone for good: names or addresses
-	Deep   bool     // check what the position does not depend on: every page of every tablespace
-	Choose string   // node that the operator wants to continue from
-	Host   string   // how the servers are run that commands are for, one of recovery.Kinds or recovery.InNamespace; "" = from evidence
+	System  string   // only this family
+	Server  string   // which of System.Servers a start is forecast for, "" = from evidence
+	Lost    []string // members that are gone for good: names or addresses
+	Running []string // nodes whose servers are up, although their copies do not show it
+	Deep    bool     // check what the position does not depend on: every page of every tablespace
+	Choose  string   // node that the operator wants to continue from
+	Host    string   // how the servers are run that commands are for, one of recovery.Kinds or recovery.InNamespace; "" = from evidence
 
 	// Members says which member a node's directory is of, where no file tells;
 	// Addresses says where members are now whose hosts moved, as HOST:PORT or

@@ -142,6 +142,9 @@ type Node struct {
 	Damage   []parse.Damage `json:"damage"`
 	Picture  []Stretch      `json:"picture"`
 
+	Observed Observation `json:"-"`
+	Rejoins  bool        `json:"-"` // a normal start joins members that still run, and risks nothing
+
 	Lacks   string      `json:"-"` // how much less data it has than the recommended node, "" where the positions tell
 	Empty   bool        `json:"-"` // it holds nothing of a cluster: a new disk, or one that is not mounted
 	Running bool        `json:"-"` // its server said where it is while it ran
@@ -209,6 +212,7 @@ type Finding struct {
 	Detail   string     `json:"detail"`
 	Evidence []Evidence `json:"evidence"`
 	Docs     string     `json:"docs" redact:"keep"` // path of the page in the repository
+	Lead     string     `json:"-"`                  // the cause of a failed start, as a sentence that precedes the headline
 	Decisive bool       `json:"-"`                  // in a report: it is about the data that the first plan keeps or loses
 	Impact   Impact     `json:"-"`
 }
@@ -249,10 +253,11 @@ type Cluster struct {
 	Units Units `json:"-"` // those of the family
 	// Parted is when the sides of a split brain began to differ, as in Moment.Time;
 	// "" if there is none, or nothing tells.
-	Parted string    `json:"-"`
-	Never  []Command `json:"-"` // what must not be done, whatever the plan
-	Unread *Unread   `json:"-"` // nil if every file was read
-	Peers  []Peer    `json:"-"` // everyone that the files name, for Options.Lost
+	Parted        string         `json:"-"`
+	Never         []Command      `json:"-"` // what must not be done, whatever the plan
+	StartFailures []StartFailure `json:"-"`
+	Unread        *Unread        `json:"-"` // nil if every file was read
+	Peers         []Peer         `json:"-"` // everyone that the files name, for Options.Lost
 }
 
 // Units are how a family counts.
@@ -383,6 +388,9 @@ type Command struct {
 	Within bool `json:"within,omitempty"`
 	// Changes says that it changes the files of the node.
 	Changes bool `json:"changes,omitempty"`
+	// Preliminary says that it precedes the recovery: it removes the cause of a failed start,
+	// or asks whether a server is up.
+	Preliminary bool `json:"-"`
 	// Repairs says that it is lastwrite repair.
 	Repairs bool `json:"-"`
 	// Work is the same for a program that carries it out, nil where only a
@@ -470,6 +478,8 @@ type Site struct {
 	// Users is a line that names what uses the data, "" where the processes of the
 	// host tell: those of containers have other paths.
 	Users string
+	// Serves is a read-only line that succeeds if the server is up, "" if none is known.
+	Serves string
 	// Volume is how the data is reached where no shell of a host sees it, else nil.
 	Volume *Volume
 }

@@ -16,6 +16,8 @@ var nodeChecks = []check.Node[*comparison, *model]{
 	checkRecoveryOptions,
 	checkProviderOptions,
 	checkRefusedOptions,
+	checkClusterName,
+	checkWsrepOn,
 
 	checkMovedFiles,
 	checkFileOwners,
@@ -42,6 +44,16 @@ var nodeChecks = []check.Node[*comparison, *model]{
 	checkRenamedDatadir,
 	checkFullDisk,
 	checkLeftovers,
+}
+
+// survivorChecks replace clusterChecks where the cluster continues from running servers.
+var survivorChecks = []check.Cluster[*group]{
+	checkArbitrators,
+	checkHistories,
+	checkSeparateViews,
+	checkUnusableAhead,
+	checkFailedTransfers,
+	checkOtherClusters,
 }
 
 // clusterChecks run after the ranking, and may read the verdict.

@@ -38,7 +38,8 @@ type comparison struct {
 // A group is a cluster that was judged.
 type group struct {
 	comparison
-	clusters  int // in the whole run
+	clusters  int      // in the whole run
+	up        []*model // the running nodes, if the cluster continues from them
 	histories []history
 	missing   []peer
 	verdict   analyze.Verdict

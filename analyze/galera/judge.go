@@ -39,12 +39,22 @@ func (g roster) judge(clusters int) *group {
 	c := g.compared()
 	for _, m := range c.nodes {
 		m.Problems = check.RunNode(nodeChecks, &c, m)
+		if m.isUp() { // the files of a running server are not of one point in time
+			m.Problems = m.Problems.With(check.OutsideData)
+		}
 	}
 	for _, m := range c.all {
 		m.Node.Start = m.start()
+		m.Node.Rejoins = comesBack(m)
 	}
 	missing := c.notGiven()
-	return &group{comparison: c, clusters: clusters, histories: c.formHistories(), missing: missing, verdict: c.decide(missing)}
+	out := &group{comparison: c, clusters: clusters, histories: c.formHistories(), missing: missing, up: c.continuingSurvivors()}
+	if len(out.up) > 0 {
+		out.verdict = decideForSurvivors(out.up, missing)
+	} else {
+		out.verdict = c.decide(missing)
+	}
+	return out
 }
 
 // cluster runs the cluster checks and the plans, and makes the cluster of the report.
@@ -53,9 +63,16 @@ func (g *group) cluster() analyze.Cluster {
 		m.Node.Facts = g.facts(m)
 		m.Node.Member = g.member(m)
 		m.Node.Lacks = g.lacks(m)
+		if len(g.up) > 0 && !m.isUp() {
+			m.Node.Lacks = cmp.Or(m.Node.Lacks, "stopped")
+		}
 		m.draw(g)
 	}
-	problems := append(analyze.Gather(g.nodes, func(m *model) []check.Problem { return m.Problems }), check.RunCluster(clusterChecks, g)...)
+	checks := clusterChecks
+	if len(g.up) > 0 {
+		checks = survivorChecks
+	}
+	problems := append(analyze.Gather(g.nodes, func(m *model) []check.Problem { return m.Problems }), check.RunCluster(checks, g)...)
 	products := slices.Sorted(slices.Values(lists.Distinct(g.nodes, func(m *model) string { return m.Node.Product })))
 	c := analyze.Cluster{System: "galera", Name: g.name(), Product: cmp.Or(strings.Join(products, ", "), "garbd"), Verdict: g.verdict, Findings: check.Problems(problems).Findings(), Timeline: g.timeline(), Parted: g.parted()}
 	c.Nodes = lists.Map(g.all, func(m *model) *analyze.Node { return m.Node })

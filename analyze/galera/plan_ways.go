@@ -17,6 +17,9 @@ import (
 
 // plans offers ways out, the one to take first.
 func (g *group) plans() []analyze.Plan {
+	if len(g.up) > 0 {
+		return g.survivorPlans()
+	}
 	var out []analyze.Plan
 	add := func(p analyze.Plan, ok bool) {
 		if ok && !slices.ContainsFunc(out, func(q analyze.Plan) bool { return samePlan(p, q) }) {

@@ -52,6 +52,11 @@ func provocations(t *testing.T) []provocation {
 			node(t, "n2", 1, common).with(func(m *model) { m.Log.Name, m.Log.UUID = "n2", uuid(t, "11111111-e604-11f1-8792-000000000001") }),
 		}},
 		{"LWG090", "", []maker{n("n1"), node(t, "n2", 1, common, writes("x", 9)).state(zero, -1, false)}},
+		{"LWG091", "n3", []maker{n("n1").with(clusterNamed("a")), n("n2").with(clusterNamed("a")), n("n3").with(clusterNamed("b"))}},
+		{"LWG092", "n2", []maker{
+			n("n1").with(options(func(s *optionfile.Server) { s.WsrepOn.Set, s.WsrepOn.V = true, true })),
+			n("n2").with(options(func(s *optionfile.Server) { s.ClusterAddress.Set, s.ClusterAddress.At = true, at })),
+		}},
 		{"LWG021", "", []maker{n("n1").crashed(21).in(3, 0, 3), n("n1-copy").crashed(20).in(3, 0, 3)}},
 		{"LWG026", "n1", []maker{n("n1").crashed(10).in(3, 0, 3).with(beyond), n("n2").crashed(21).in(3, 1, 3)}},
 		{"LWG037", "n1", []maker{n("n1").with(func(m *model) { m.Cache = nil })}},

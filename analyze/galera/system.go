@@ -15,6 +15,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
@@ -45,6 +46,9 @@ func (System) Find(fsys fs.FS) ([]analyze.Candidate, error) {
 		if !ok && l.File("ibdata1") && l.File("mysql.ibd") && innodb.InGroup(fsys, path.Join(name, "ibdata1")) {
 			c, ok = analyze.Candidate{Product: percona, Layout: layoutServer}, true // its state files are gone
 		}
+		if !ok && isEmptiedJoiner(fsys, name, l) {
+			c, ok = analyze.Candidate{Product: mariaDB, Layout: layoutServer}, true
+		}
 		if ok {
 			c.Dir, c.Data = hostRoot(fsys, name)
 			out = append(out, c)
@@ -53,6 +57,17 @@ func (System) Find(fsys fs.FS) ([]analyze.Candidate, error) {
 	})
 	analyze.Separate(out)
 	return out, err
+}
+
+// isEmptiedJoiner reports whether a server started on an empty directory and received no SST.
+// It leaves its cache, and a grastate.dat that is empty or names no history.
+func isEmptiedJoiner(fsys fs.FS, dir string, l analyze.Listing) bool {
+	if !l.File("galera.cache") {
+		return false
+	}
+	name := path.Join(dir, "grastate.dat")
+	text, size, err := readSmall(fsys, name)
+	return err == nil && (size == 0 || l.Dir(".sst") && galera.ParseState(name, text, size).UUID.IsZero())
 }
 
 // foreign reports whether the directory belongs to a server of another family

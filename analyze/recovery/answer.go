@@ -32,6 +32,7 @@ func Answer(c *analyze.Cluster, given []string, options string, several bool) an
 			a.Headline = "There is no data in what was given. Look for the data directories, or for a backup."
 		}
 		a.Loses = analyze.Losses{Text: "what is lost is not known: nothing can be started"}
+		a.Headline, a.Now = lead(c)+a.Headline, lists.Map(c.StartFailures, causeFix)
 		return a
 	}
 	r := rerun{paths: Words(given), options: options}
@@ -41,6 +42,7 @@ func Answer(c *analyze.Cluster, given []string, options string, several bool) an
 	if several {
 		r.cluster = Line(" --cluster %s", c.ID)
 	}
+	addCauseFixes(c)
 	r.offerSteps(c)
 	addNotes(c)
 	p := &analyze.Plan{} // with what was given nothing can be started
@@ -56,11 +58,14 @@ func Answer(c *analyze.Cluster, given []string, options string, several bool) an
 	switch {
 	case v.Provisional && !sought:
 		r.askForMissing(&a, c, given)
+		offerRejoin(&a, c)
 	case len(ways) > 1:
 		r.askToChoose(&a, c, ways)
 	default:
 		r.follow(&a, c, p, given)
+		askWhetherUp(&a, c)
 	}
+	a.Headline = lead(c) + a.Headline
 	return a
 }
 
@@ -79,6 +84,8 @@ func askToReadAll(a *analyze.Answer, u *analyze.Unread, analysis string) {
 		a.Headline += " Make a complete copy, and analyze that."
 	}
 }
+
+func isRunning(n *analyze.Node) bool { return n.Running }
 
 func hasData(n *analyze.Node) bool { return n.Position.Index > 0 }
 
@@ -177,7 +184,7 @@ func (r *rerun) follow(a *analyze.Answer, c *analyze.Cluster, p *analyze.Plan, g
 		a.Kind = touched(p)
 	}
 	a.Never = append(slices.Clone(p.Never), a.Never...)
-	if a.Kind == analyze.Begin && a.Loses == (analyze.Losses{Known: true, Text: a.Loses.Text}) && healthy(c) {
+	if a.Kind == analyze.Begin && a.Loses == (analyze.Losses{Known: true, Text: a.Loses.Text}) && healthy(c) && !slices.ContainsFunc(c.Nodes, isRunning) {
 		a.Kind, a.Headline = analyze.Fine, "The database is fine. "+p.Title
 	}
 	last := len(lists.Where(c.Nodes, hasData)) == 1 && p.Base != "" // nobody else here has the data

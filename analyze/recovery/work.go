@@ -154,7 +154,7 @@ func (h *Host) joins(a Said, s *session) string {
 }
 
 func (h *Host) site() analyze.Site {
-	return analyze.Site{Node: h.Node, Kind: string(h.Kind), Data: path.Clean(cmp.Or(h.Live, h.Data)), Below: cmp.Or(h.Below, "."), Volume: h.volume(), Users: h.users()}
+	return analyze.Site{Node: h.Node, Kind: string(h.Kind), Data: path.Clean(cmp.Or(h.Live, h.Data)), Below: cmp.Or(h.Below, "."), Volume: h.volume(), Users: h.users(), Serves: h.serves()}
 }
 
 // users is a line that names the containers which use the data, "" for a host

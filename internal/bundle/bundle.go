@@ -84,9 +84,10 @@ type Node struct {
 	Name   string `json:"name"`
 	Input  int    `json:"input"`
 	analyze.Candidate
-	File   string `json:"file" redact:"keep"` // name of the member
-	Size   int64  `json:"size"`
-	SHA256 string `json:"sha256" redact:"keep"`
+	Observed analyze.Observation `json:"observed,omitzero"`
+	File     string              `json:"file" redact:"keep"` // name of the member
+	Size     int64               `json:"size"`
+	SHA256   string              `json:"sha256" redact:"keep"`
 }
 
 // A Note is a note of the report.

@@ -45,6 +45,12 @@ func (t *Tree) Beside(root string, parts []string) error {
 	return nil
 }
 
+// HasHostParts reports whether the tree is the data directory of a server of this machine, with its other parts.
+func (t *Tree) HasHostParts() bool {
+	_, ok := t.store.(*host)
+	return ok
+}
+
 // has reports whether a name is that of a part, or lies below one.
 func (h *host) has(name string) bool {
 	return slices.ContainsFunc(h.parts, func(p string) bool { return name == p || strings.HasPrefix(name, p+"/") })

@@ -36,6 +36,20 @@ func (t *Tree) RefuseLive(dirs ...string) error {
 	return nil
 }
 
+// HeldByServer reports whether a running server holds dir, and whether it has opened its storage
+// engine. Without Options.LiveOK, RefuseLive has ruled that out.
+func (t *Tree) HeldByServer(dir string) (running, opened bool) {
+	if !t.options.LiveOK || t.kind != Directory {
+		return false, false
+	}
+	t.scanning.Do(func() { t.running = t.processes() })
+	signs := t.live(dir, t.running)
+	// A Galera server opens InnoDB only after it has joined its cluster.
+	_, err := t.store.lstat(join(dir, "ibdata1"))
+	locked := slices.ContainsFunc(signs, func(s LiveSign) bool { return isLockFile(filepath.Base(s.Path)) })
+	return len(signs) > 0, len(signs) > 0 && (err != nil || locked)
+}
+
 func (t *Tree) processes() processes {
 	root, err := t.directory()
 	if err != nil {

@@ -73,6 +73,9 @@ type Tree struct {
 	store   store
 	closing sync.Once
 
+	scanning sync.Once
+	running  processes // for HeldByServer
+
 	mu        sync.Mutex
 	strangers map[string]Stranger
 	listings  map[string][]fs.DirEntry

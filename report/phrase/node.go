@@ -71,6 +71,8 @@ func StateOf(c *analyze.Cluster, n *analyze.Node) State {
 		default:
 			s.Next = ShortOutcome(&n.Start)
 		}
+	case n.Observed.IsUp():
+		s.Next = "runs"
 	case outcome != analyze.Clean && outcome != analyze.Unknown && !n.Start.Joins && !c.Units.Seqnos:
 		s.Next = ShortOutcome(&n.Start)
 	}

@@ -45,7 +45,7 @@ func joins(c, last analyze.Command) bool {
 	same := slices.Equal(nodesOf(c), nodesOf(last)) && c.Later == last.Later && c.Remote == last.Remote
 	alone := len(nodesOf(c)) < 2
 	quiet := server(c) == server(last) && (server(c) == analyze.Untouched || c.Why == last.Why)
-	checked := c.Check || last.Check
+	checked := c.Check || last.Check || last.Preliminary
 	return same && !checked && (alone || quiet)
 }
 

@@ -113,7 +113,7 @@ func (p *page) way(c *analyze.Cluster, last int) {
 		q.shell(see)
 	}
 	rest := p.try(func(q *page) { others(q, 1) })
-	most := 1 + slices.IndexFunc(steps, func(s phrase.Step) bool { return s.Check })
+	most := 1 + slices.IndexFunc(steps, func(s phrase.Step) bool { return s.Check && !s.Commands[0].Preliminary })
 	if most == 0 || most == len(steps) {
 		most = len(steps) - 1
 	}

@@ -55,7 +55,7 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 	}
 	host = cmp.Or(host, a.collectedHostKind())
 	run := func() (*analyze.Result, error) {
-		return analyze.Run(ctx, lists.Map(a.inputs, (*input).source), systems.All(), analyze.Options{System: o.System, Server: o.Server, Lost: o.Lost, Deep: o.Deep, Choose: o.Choose, Host: host, Members: o.Members, Addresses: o.Addresses})
+		return analyze.Run(ctx, lists.Map(a.inputs, (*input).source), systems.All(), analyze.Options{System: o.System, Server: o.Server, Lost: o.Lost, Running: o.Running, Deep: o.Deep, Choose: o.Choose, Host: host, Members: o.Members, Addresses: o.Addresses})
 	}
 	result, err := run()
 	if err == nil && o.addPorts(result.Clusters) { // only the files have the ports
@@ -65,6 +65,11 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 		return nil, &exit{ExitUsage, err}
 	}
 	a.result = result
+	for _, name := range o.Running {
+		if a.node(name) == nil {
+			return nil, usage("--running %s: no directory or bundle of that node was provided", name)
+		}
+	}
 	a.settleNested()
 	var listed []report.Input
 	for _, in := range a.inputs {

@@ -98,7 +98,7 @@ func (s *storedInput) Stored() []analyze.StoredNode {
 		if n.Input != s.number {
 			continue
 		}
-		node := analyze.StoredNode{System: n.System, Name: n.Name, Candidate: n.Candidate, Evidence: s.from.bundle.Evidence[i]}
+		node := analyze.StoredNode{System: n.System, Name: n.Name, Candidate: n.Candidate, Observed: n.Observed, Evidence: s.from.bundle.Evidence[i]}
 		if s.from.name != "" && len(s.from.bundle.Manifest.Nodes) > 1 {
 			node.Name = s.from.name + "/" + n.Name
 		}

@@ -27,6 +27,7 @@ type inputOptions struct {
 	System     string
 	Server     string
 	Lost       []string
+	Running    []string
 	Deep       bool
 	Choose     string
 	Cluster    string // the only one that counts, "" for all
@@ -52,6 +53,7 @@ func (o *inputOptions) addFlags(f *pflag.FlagSet) {
 	f.StringVar(&o.Server, "server", "", "forecast starts for this `SERVER`: "+strings.Join(servers(), ", ")+", or any release of Manticore (default: as the files tell)")
 	f.StringVar(&o.Host, "host", "", "print commands for hosts of this `KIND`: "+strings.Join(recovery.Kinds(), ", ")+" (default: as the paths tell)")
 	f.StringArrayVar(&o.Lost, "lost", nil, "the member of this `NAME` or address is gone for good (repeatable)")
+	f.StringArrayVar(&o.Running, "running", nil, "the server of this `NODE` is up, although its copy looks crashed (repeatable)")
 	f.BoolVar(&o.LiveOK, "live-ok", false, "read directories that a running server holds, too")
 	f.BoolVar(&o.NoProgress, "no-progress", false, "no progress bar")
 	f.BoolVarP(&o.Quiet, "quiet", "q", false, "no progress bar and no complaints about single files")
@@ -72,6 +74,9 @@ func (o *inputOptions) said() string {
 	add("namespace", o.Namespace)
 	for _, name := range o.Lost {
 		add("lost", name)
+	}
+	for _, name := range o.Running {
+		add("running", name)
 	}
 	for _, name := range slices.Sorted(maps.Keys(o.Members)) {
 		add("id", name+"="+o.Members[name])
@@ -94,6 +99,7 @@ func (o *inputOptions) addMemberFlags(f *pflag.FlagSet) {
 
 // An input is one opened path with what was learned about it.
 type input struct {
+	env      Env
 	name     string
 	argument int // number of the path on the command line, from 0
 	tree     *source.Tree

@@ -1,0 +1,65 @@
+package galera
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+)
+
+// checkClusterName reports a node whose wsrep_cluster_name is not that of the other nodes
+// of its history. They refuse its handshake.
+func checkClusterName(g *comparison, m *model) check.Problems {
+	own := m.Layout.Server.ClusterName
+	withName := func(name string) []*model {
+		return lists.Where(g.nodes, func(o *model) bool { return o.Layout.Server.ClusterName.V == name })
+	}
+	prevails := func(o *model) bool {
+		name := o.Layout.Server.ClusterName.V
+		theirs, ours := len(withName(name)), len(withName(own.V))
+		failed := m.Node.Observed.Last != nil && !m.Node.Observed.Last.WasUp && o.Node.Observed.Last != nil && o.Node.Observed.Last.WasUp
+		return name != "" && name != own.V && (theirs > ours || theirs == ours && failed)
+	}
+	other := lists.First(g.nodes, func(o *model) bool { return (o.UUID == m.UUID || m.UUID.IsZero()) && prevails(o) })
+	if own.V == "" || other == nil {
+		return nil
+	}
+	name := other.Layout.Server.ClusterName.V
+	peers := names(withName(name))
+	cause := fmt.Sprintf("Node %s cannot join: its wsrep_cluster_name is %s, and that of %s is %s.", m.name(), own.V, prose.Join(peers), name)
+	fix := m.setOption(own.At, "wsrep_cluster_name = "+name, "set it to "+name)
+	for i := range fix {
+		fix[i].Why = "set wsrep_cluster_name to " + name
+	}
+	p := check.New("LWG091", m.name(), m.at(own.At, own.V), "%s Nodes with different names refuse each other's connections.", cause).
+		With(check.OutsideData).
+		FixedBy(fix...).
+		Warns("Set wsrep_cluster_name of %s to %s before it starts.", m.name(), name)
+	p.Lead = cause
+	return check.Problems{p}
+}
+
+// checkWsrepOn reports a MariaDB option file that configures a cluster without wsrep_on, which
+// is off by default. Containers may pass it on the command line, so another node has to set it.
+func checkWsrepOn(g *comparison, m *model) check.Problems {
+	s := m.Layout.Server
+	othersSetIt := slices.ContainsFunc(g.nodes, func(o *model) bool { return o.Layout.Server.WsrepOn.V })
+	if m.Node.Product != mariaDB || s.WsrepOn.Set || !s.ClusterAddress.Set || !othersSetIt {
+		return nil
+	}
+	fix := m.setOption(s.ClusterAddress.At, "wsrep_cluster_address", "add the line wsrep_on=ON next to it")
+	for i, a := range fix {
+		if a.Op == recovery.Configure {
+			line := recovery.Line("sed -i"+recovery.Aside+" -E '/^[[:space:]]*wsrep[-_]cluster[-_]address/a wsrep_on=ON' %s", a.Path)
+			fix[i] = recovery.Action{Op: recovery.Run, Host: a.Host, Text: line, To: a.Path, Why: "add wsrep_on=ON to the option file"}
+		}
+	}
+	cause := fmt.Sprintf("Node %s starts without replication: its option file has no wsrep_on=ON.", m.name())
+	p := check.New("LWG092", m.name(), m.at(s.ClusterAddress.At, "wsrep_cluster_address"), "%s It would serve old data alone, and accept writes.", cause).
+		With(check.OutsideData).FixedBy(fix...).Warns("Add wsrep_on=ON to the option file of %s before it starts.", m.name())
+	p.Lead = cause
+	return check.Problems{p}
+}

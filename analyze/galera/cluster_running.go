@@ -1,0 +1,59 @@
+package galera
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/rank"
+)
+
+func (m *model) isUp() bool { return m.Node.Observed.IsUp() && !m.UUID.IsZero() }
+
+func (m *model) isPrimary() bool { return m.isUp() && m.Node.Observed.State() == analyze.StateServing }
+
+// survivors returns the nodes whose servers are up, the Primary and most advanced first.
+// It returns nil if they are not of one history: then the operator has to choose.
+func (g *comparison) survivors() []*model {
+	up := lists.Where(g.nodes, (*model).isUp)
+	if slices.ContainsFunc(up, (*model).isPrimary) {
+		slices.SortStableFunc(up, func(a, b *model) int { return cmp.Compare(rank.Int(!a.isPrimary()), rank.Int(!b.isPrimary())) })
+	} else {
+		slices.SortStableFunc(up, func(a, b *model) int { return -g.furthest(a, b) })
+	}
+	if slices.ContainsFunc(up, func(m *model) bool { return m.UUID != up[0].UUID || g.conflict(m, up[0]) }) {
+		return nil
+	}
+	return up
+}
+
+// continuingSurvivors returns the survivors if the cluster continues from them without a
+// restart: they are Primary, or no stopped node has data that they lack.
+func (g *comparison) continuingSurvivors() []*model {
+	up := g.survivors()
+	if len(up) == 0 || g.options.Choose != "" {
+		return nil
+	}
+	w := up[0]
+	hasMore := func(m *model) bool {
+		ahead := !m.Span.Bounded || m.Span.Upper > w.Span.Lower && g.itemise(m, w.Span.Lower+1, m.Span.Upper).mayHold()
+		return !m.isUp() && (m.UUID != w.UUID || g.conflict(m, w) || ahead)
+	}
+	if !w.isPrimary() && slices.ContainsFunc(g.usable(), hasMore) {
+		return nil
+	}
+	return up
+}
+
+// decideForSurvivors is the verdict for a cluster that continues from running servers. The
+// positions in their files are behind the servers themselves.
+func decideForSurvivors(up []*model, missing []peer) analyze.Verdict {
+	v := analyze.Verdict{Decided: true, Recommended: up[0].name(), MostRecent: names(up)}
+	v.Reason = prose.Join(v.MostRecent) + prose.Verb(len(up), " is", " are") + " running."
+	if len(missing) > 0 && up[0].Node.Observed.State() == analyze.StateNoQuorum {
+		v.Missing, v.Provisional = peerNames(missing), true
+	}
+	return v
+}

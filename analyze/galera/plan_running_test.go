@@ -1,0 +1,67 @@
+package galera
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/parse"
+	"github.com/lastwrite/lastwrite/parse/optionfile"
+)
+
+func running(state analyze.RunState) func(*model) {
+	return func(m *model) {
+		m.Node.Observed = analyze.Observation{Running: true, Opened: state != analyze.StateStarting, Last: &analyze.LastRun{State: state}}
+	}
+}
+
+func stopsNode(p analyze.Plan, name string) bool {
+	return slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return c.Work != nil && c.Work.Server == analyze.Stops && c.On(name) })
+}
+
+func TestPlansWithRunningServers(t *testing.T) {
+	for name, tt := range map[string]struct {
+		change func(n []maker) []maker
+		lost   []string
+		plans  []string
+	}{
+		"Primary":          {change: func(n []maker) []maker { n[0].with(running(analyze.StateServing)); return n }, plans: []string{"join-n1"}},
+		"Primary, alone":   {change: func(n []maker) []maker { n[0].with(running(analyze.StateServing)); return n[:1] }, plans: []string{"join-n1"}},
+		"state not known":  {change: func(n []maker) []maker { n[0].with(running("")); return n }, plans: []string{"join-n1", "force-primary-n1"}},
+		"quorum returns":   {change: func(n []maker) []maker { n[0].with(running(analyze.StateNoQuorum)); return n }, plans: []string{"join-n1", "force-primary-n1"}},
+		"a member missing": {change: func(n []maker) []maker { n[0].with(running(analyze.StateNoQuorum)); return n[:2] }, plans: []string{"join-n1"}},
+		"a member lost": {change: func(n []maker) []maker { n[0].with(running(analyze.StateNoQuorum)); return n[:2] },
+			lost: []string{"n3"}, plans: []string{"force-primary-n1"}},
+		"a member cannot return": {change: func(n []maker) []maker { n[0].with(running(analyze.StateNoQuorum)); n[1].with(withoutUndo); return n },
+			plans: []string{"force-primary-n1"}},
+		"a stopped node is ahead": {change: func(n []maker) []maker { n[1].with(running(analyze.StateNoQuorum)); return n }, plans: []string{"continue-from-n1"}},
+		"it hangs in its start":   {change: func(n []maker) []maker { n[0].with(running(analyze.StateStarting)); return n }, plans: []string{"continue-from-n1"}},
+	} {
+		c := judged(t, analyze.Options{Lost: tt.lost}, tt.change(crashedTogether(t))...)[0]
+		assert.Equal(t, tt.plans, planIDs(c), name)
+		for _, p := range c.Plans {
+			assert.Equal(t, p.ID == "continue-from-n1", stopsNode(p, "n1"), "%s: %s", name, p.ID)
+		}
+	}
+}
+
+func clusterNamed(name string) func(*model) {
+	return func(m *model) {
+		m.Layout.Options = []string{"etc/my.cnf"}
+		m.Layout.Server.ClusterName = optionfile.Value[string]{V: name, Set: true, At: parse.Span{File: "etc/my.cnf"}}
+	}
+}
+
+func TestOptionsAreFixedOnAnEmptiedNode(t *testing.T) {
+	nodes := crashedTogether(t)
+	for i, name := range []string{"shop", "shop", "other"} {
+		nodes[i].with(clusterNamed(name))
+	}
+	nodes[2].with(withoutUndo)
+	p := judged(t, analyze.Options{}, nodes...)[0].Plans[0]
+	assert.True(t, slices.ContainsFunc(p.Commands, func(c analyze.Command) bool {
+		return c.On("n3") && c.Work != nil && slices.Contains(c.Work.Files, "/etc/my.cnf")
+	}))
+}

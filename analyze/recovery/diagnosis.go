@@ -1,0 +1,184 @@
+package recovery
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// lead returns the sentences that precede the headline: the causes of failed starts.
+func lead(c *analyze.Cluster) string {
+	leading := lists.Where(c.Findings, func(f analyze.Finding) bool { return f.Lead != "" })
+	return strings.Join(lists.Distinct(leading, func(f analyze.Finding) string { return f.Lead + " " }), "")
+}
+
+// addCauseFixes makes the removal of each cause the first step of every plan that starts a server.
+func addCauseFixes(c *analyze.Cluster) {
+	for i := range c.Plans {
+		p := &c.Plans[i]
+		p.Commands, p.Placement = withCauseFixes(p.Commands, c.StartFailures), withCauseFixes(p.Placement, c.StartFailures)
+	}
+}
+
+func withCauseFixes(commands []analyze.Command, failures []analyze.StartFailure) []analyze.Command {
+	start := lists.First(commands, func(c analyze.Command) bool { return c.Work != nil && c.Work.Server >= analyze.Starts })
+	if start.Work == nil || len(failures) == 0 {
+		return commands
+	}
+	var fixes []analyze.Command
+	for _, f := range failures {
+		fix := causeFix(f)
+		fix.Work = &analyze.Work{Sites: lists.Where(sitesOf(commands), func(s analyze.Site) bool { return slices.Contains(f.Nodes, s.Node) })}
+		if len(fix.Work.Sites) == 0 { // a running donor has no other step: the script asks on the joiner
+			fix.Work.Sites = start.Work.Sites[:1]
+		}
+		if !slices.ContainsFunc(commands, func(c analyze.Command) bool { return c.Run == fix.Run }) {
+			fixes = append(fixes, fix)
+		}
+	}
+	return append(fixes, commands...)
+}
+
+func causeFix(f analyze.StartFailure) analyze.Command {
+	return analyze.Command{Node: strings.Join(f.Nodes, ", "), Run: analyze.Task(f.Fix), Does: "remove the cause of the failed start", Preliminary: true}
+}
+
+// sitesOf returns the site of each node that has one of the commands.
+func sitesOf(commands []analyze.Command) (sites []analyze.Site) {
+	seen := map[string]bool{}
+	for _, c := range commands {
+		if c.Work == nil {
+			continue
+		}
+		for _, s := range c.Work.Sites {
+			if !seen[s.Node] {
+				seen[s.Node], sites = true, append(sites, s)
+			}
+		}
+	}
+	return sites
+}
+
+// askWhetherUp puts a read-only check before the first step that stops a server which may be
+// serving. A script does not need it, because it observes the servers itself.
+func askWhetherUp(a *analyze.Answer, c *analyze.Cluster) {
+	isStop := func(c analyze.Command) bool { return c.Work != nil && c.Work.Server == analyze.Stops }
+	up := map[string]bool{}
+	for _, n := range c.Nodes {
+		cannotStart := !c.Units.Bootstrap && (n.Start.Outcome == analyze.Refuses || n.Start.Outcome == analyze.Crashes)
+		explainsOutage := cannotStart && len(c.Nodes) == 1
+		up[n.Name] = n.Observed.IsUp() || n.Observed.MayBeUp() && !explainsOutage
+	}
+	stopped := lists.Where(sitesOf(lists.Where(a.Now, isStop)), func(s analyze.Site) bool { return up[s.Node] })
+	if len(stopped) > 0 || c.System != "galera" { // Galera has plans of its own for running servers
+		a.Headline = runningLead(c) + a.Headline
+	}
+	sites := lists.Where(stopped, func(s analyze.Site) bool { return s.Serves != "" })
+	if len(sites) == 0 {
+		return
+	}
+	at := slices.IndexFunc(a.Now, isStop)
+	names := lists.Map(sites, func(s analyze.Site) string { return s.Node })
+	ask := analyze.Command{Node: strings.Join(names, ", "), Run: sites[0].Serves, Check: true, Preliminary: true, Remote: a.Now[at].Remote}
+	outcomes := "If this shows a result, the cluster serves: stop nothing, and start only the nodes that are down"
+	if c.System == "galera" {
+		outcomes = "Continue only if no server answers; otherwise analyze again with --running NODE"
+	}
+	ask.Why = prose.Verb(len(sites), "The server", "The servers") + " may still be running. " + outcomes
+	if sites[len(sites)-1].Serves != ask.Run {
+		ask.Why += fmt.Sprintf(". The command is for %s; adapt it for the others", names[0])
+	}
+	a.Now = slices.Insert(a.Now, at, ask)
+}
+
+// runningLead warns in the headline where the evidence points to a running server: it was
+// seen, its log ends without quorum, or another node has failed to join it since.
+func runningLead(c *analyze.Cluster) string {
+	nodes := lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Observed.MayBeUp() })
+	named := func(is func(*analyze.Observation) bool) []string {
+		return lists.Map(lists.Where(nodes, func(n *analyze.Node) bool { return is(&n.Observed) }), func(n *analyze.Node) string { return n.Name })
+	}
+	running := named((*analyze.Observation).IsUp)
+	withoutQuorum := named(func(o *analyze.Observation) bool { return o.State() == analyze.StateNoQuorum })
+	serving := named(func(o *analyze.Observation) bool { return o.State() == analyze.StateServing })
+	failedToJoin := slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Observed.Last != nil && n.Observed.Last.Cause != nil })
+	switch {
+	case len(running) > 0:
+		return servers(running) + prose.Verb(len(running), " is", " are") + " running. Only if the cluster does not serve: "
+	case len(withoutQuorum) > 0:
+		return servers(withoutQuorum) + " lost quorum and may still be running. Check that first. If all nodes are down: "
+	case len(serving) > 0 && failedToJoin:
+		return servers(serving) + " may still be running. Check that first. If all nodes are down: "
+	}
+	return ""
+}
+
+func servers(nodes []string) string {
+	return prose.Verb(len(nodes), "The server on ", "The servers on ") + prose.Join(nodes)
+}
+
+// offerRejoin adds the simple outcome to an answer that asks for missing members: they may
+// be missing because they still serve.
+func offerRejoin(a *analyze.Answer, c *analyze.Cluster) {
+	if slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return !n.Rejoins || n.Observed.Running }) {
+		return
+	}
+	missing := c.Verdict.Missing
+	nodes := prose.Join(lists.Map(c.Nodes, func(n *analyze.Node) string { return n.Name }))
+	condition := fmt.Sprintf("%s %s still running", prose.Join(missing), prose.Verb(len(missing), "is", "are"))
+	rejoin := analyze.Command{Why: "if " + condition + ", nothing has to be recovered", Run: analyze.Task("Start " + nodes + " normally, without a bootstrap.")}
+	if len(c.StartFailures) == 0 {
+		a.Then = append(a.Then, rejoin)
+		return
+	}
+	a.Headline = fmt.Sprintf("The data of %s is intact. Do not bootstrap: %s may still be running.", nodes, prose.Join(missing))
+	fixes := lists.Map(c.StartFailures, func(f analyze.StartFailure) string { return f.Fix + " " })
+	rejoin.Run = analyze.Task(strings.Join(fixes, "") + "Then start " + nodes + " normally.")
+	a.Now[0].Why = "if the whole cluster is down, add the other data directories or bundles"
+	a.Now = slices.Insert(a.Now, 0, rejoin)
+}
+
+// serves returns a read-only command line that succeeds if the host's server is up, "" if none is known.
+func (h *Host) serves() string {
+	ask := func(query string) string { return h.environment().ask(h, query) }
+	switch s := h.Service; {
+	case s.Joined == synced:
+		return ask(SQL("SHOW STATUS LIKE %s", "wsrep_cluster_status"))
+	case s.Unit == "manticore":
+		return grepped(ask(SQL("SHOW STATUS LIKE %s", "cluster_%_status")), "'[^-]primary'")
+	case s.Options != "": // WeSQL
+		return grepped(ask("SELECT CURRENT_LEADER FROM information_schema.wesql_cluster_local"), ":")
+	case h.Remote() || h.Bare():
+	// The clients of Incus and LXD start the daemon through its socket, so they run only if it does.
+	case s.Unit == "incus.service":
+		return "pgrep -x incusd && timeout 20 incus admin sql global 'SELECT 1'"
+	case s.Unit == "lxd.service":
+		return "pgrep -x lxd && timeout 20 lxd sql global 'SELECT 1'"
+	case s.Tool == "microk8s":
+		return "timeout 20 microk8s kubectl get nodes"
+	case s.Snap == "k8s":
+		return "timeout 20 k8s kubectl get nodes"
+	case s.Unit == "k3s":
+		return "timeout 20 k3s kubectl get nodes"
+	case strings.HasSuffix(s.Snap, ".daemon"):
+		return Line("timeout 20 %s cluster list", strings.TrimSuffix(s.Snap, ".daemon"))
+	}
+	return ""
+}
+
+func grepped(line, pattern string) string { return prose.If(line != "", "%s | grep %s", line, pattern) }
+
+// JournalUnits returns the systemd units under which the host's server logs, if its family has no other log to read.
+func (h *Host) JournalUnits() []string {
+	switch s := h.Service; {
+	case s.Joined == synced:
+		return []string{"mariadb.service", "mysql.service", "mysqld.service", "mysql@bootstrap.service"}
+	case s.Unit == "manticore" || s.Options != "":
+		return []string{s.Unit + ".service"}
+	}
+	return nil
+}
