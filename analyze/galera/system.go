@@ -3,7 +3,7 @@
 //
 // The names of its files begin with their room. node is one directory: what
 // was read, where it ends, how a start goes. cluster compares several of them.
-// findings say what is wrong, plan offers ways out. system.go, judge.go,
+// check detects one fault each, plan offers recoveries. system.go, judge.go,
 // difference.go and excerpt.go are what other packages see.
 package galera
 

@@ -6,6 +6,7 @@ import (
 	"go/token"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -15,7 +16,7 @@ import (
 
 // rooms are the parts of a family's package, the lowest first. The name of a
 // file begins with its room, and a room names nothing of those after it: what
-// one directory is does not depend on the cluster, and a finding not on a plan.
+// one directory is does not depend on the cluster, and a check not on a plan.
 var rooms = []string{
 	"raftdir", // the log of raft as it lies on the disk
 	"loader",  // how the library opens it, step by step
@@ -23,7 +24,6 @@ var rooms = []string{
 	"cluster", // several nodes, compared and ranked
 	"check",   // one fault each: detection, text and effects
 	"checks",  // the ordered lists of checks
-	"findings",
 	"plan",
 	door,
 }
@@ -114,6 +114,20 @@ func trespasses(family *packages.Package) []string {
 	return out
 }
 
+// TestFindingsComeFromChecks: reading, comparing and ranking know no finding by its ID.
+func TestFindingsComeFromChecks(t *testing.T) {
+	id := regexp.MustCompile(`"LW[A-Z][0-9]{3}"`)
+	for _, f := range files(t, parser.PackageClauseOnly) {
+		allowed := slices.Contains([]string{"check", "plan"}, roomOf(f.name)) || strings.HasPrefix(path.Base(f.name), "excerpt")
+		if f.isTest() || allowed || family(f.dir()) == "" {
+			continue
+		}
+		if found := id.FindString(read(t, f.name)); found != "" {
+			t.Errorf("%s names %s: report it from a check_*.go file, and read its effects here", f.name, found)
+		}
+	}
+}
+
 func TestTrespass(t *testing.T) {
 	for _, tt := range []struct {
 		file, declaredIn, why string
@@ -122,9 +136,9 @@ func TestTrespass(t *testing.T) {
 		{"node_start.go", "cluster_judge.go", "node knows nothing of cluster"},
 		{"node_start.go", "plan.go", "node knows nothing of plan"},
 		{"cluster_judge.go", "node_start.go", ""},
-		{"cluster_judge.go", "findings_node.go", "cluster knows nothing of findings"},
-		{"findings_node.go", "plan_ways.go", "findings knows nothing of plan"},
-		{"plan_ways.go", "findings_node.go", ""},
+		{"cluster_judge.go", "check_undo.go", "cluster knows nothing of check"},
+		{"check_undo.go", "plan_ways.go", "check knows nothing of plan"},
+		{"plan_ways.go", "check_undo.go", ""},
 		{"plan_ways.go", "system.go", "plan knows nothing of the door"},
 		{"system.go", "plan_ways.go", ""},
 	} {
