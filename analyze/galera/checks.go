@@ -18,6 +18,7 @@ var nodeChecks = []check.Node[*comparison, *model]{
 	checkRefusedOptions,
 	checkClusterName,
 	checkWsrepOn,
+	checkCertificate,
 
 	checkMovedFiles,
 	checkFileOwners,

@@ -39,6 +39,8 @@ type Evidence struct {
 	// data directory.
 	Contents map[string]uint64 `json:"contents,omitempty"`
 
+	Certificate *certificate `json:"certificate,omitempty"`
+
 	// What else the copy of a host tells.
 	RunBy    string `json:"run_by,omitempty"`   // a value of --host
 	Resource string `json:"resource,omitempty"` // the name that the server has there

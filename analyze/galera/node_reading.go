@@ -91,6 +91,7 @@ func (r *reading) Finish(ctx context.Context) (*analyze.Node, error) {
 		m.findObstacles()
 		errs = append(errs, m.findFolding())
 		m.findBackup()
+		m.Certificate = m.readCertificate()
 		engine, err := readEngine(ctx, m)
 		m.Engine = engine
 		m.noted()

@@ -184,6 +184,9 @@ func (System) Parts(host fs.FS, data string) []string {
 	})
 	m.linkPlaces()
 	out := slices.Concat(m.Layout.Options, markers)
+	if file := m.Layout.certificateFile(host); strings.HasPrefix(file, "etc/") {
+		out = append(out, file)
+	}
 	for _, p := range m.Layout.Places {
 		if "/"+p.Given == p.Path { // and not something of a similar name
 			out = append(out, p.Given)

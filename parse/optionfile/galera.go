@@ -117,6 +117,7 @@ type Provider struct {
 	PCBootstrap   Value[bool]   `option:"pc.bootstrap"`
 	PCIgnoreSB    Value[bool]   `option:"pc.ignore_sb"`
 	BaseDir       Value[string] `option:"base_dir"`
+	SSLCert       Value[string] `option:"socket.ssl_cert" json:",omitempty,omitzero"`
 }
 
 // newProvider reads the options of a setting. Options of the address count

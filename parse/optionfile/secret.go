@@ -110,7 +110,7 @@ func isHost(text string) bool {
 }
 
 // openSockets are the options of the provider's sockets that are no secret.
-var openSockets = []string{"socket.ssl", "socket.checksum", "socket.dynamic", "socket.ssl_compression", "socket.recv_buf_size", "socket.send_buf_size"}
+var openSockets = []string{"socket.ssl", "socket.ssl_cert", "socket.checksum", "socket.dynamic", "socket.ssl_compression", "socket.recv_buf_size", "socket.send_buf_size"}
 
 // isKeptByProvider reports whether the value of a provider option may be kept.
 func isKeptByProvider(key, value string) bool {

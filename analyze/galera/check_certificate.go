@@ -1,0 +1,50 @@
+package galera
+
+import (
+	"io/fs"
+	"slices"
+	"time"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+)
+
+// checkCertificate reports a replication certificate that had expired by the time of the
+// cluster's last activity. Open connections outlive it, so it shows only at the next start.
+func checkCertificate(g *comparison, m *model) check.Problems {
+	c := m.Certificate
+	if c == nil || !c.Until.Before(g.lastActivity()) {
+		return nil
+	}
+	day := c.Until.Format(time.DateOnly)
+	p := check.New("LWG093", m.name(), m.whole(c.File, "valid until "+c.Until.Format(time.RFC3339)),
+		"The certificate %s expired on %s. A bootstrap succeeds, but no node can join.", c.File, day).With(check.OutsideData)
+	if len(g.nodes) == 1 || g.logsShowCause() { // then the quoted line leads the answer
+		return check.Problems{p}
+	}
+	p = p.FixedBy(recovery.Action{Op: recovery.Run, Host: m.host(), Why: "the nodes reject an expired certificate",
+		Text: analyze.Task("Renew the TLS certificate for replication, and its CA if that has expired too.")})
+	p.Lead = "The TLS certificate for replication expired on " + day + "."
+	return check.Problems{p}
+}
+
+func (g *comparison) logsShowCause() bool {
+	return slices.ContainsFunc(g.nodes, func(m *model) bool {
+		last := m.Node.Observed.Last
+		return last != nil && last.Cause != nil && !last.Cause.Probable
+	})
+}
+
+// lastActivity returns the latest time that a log or a state file shows. The analysis does not use the clock.
+func (g *comparison) lastActivity() (latest time.Time) {
+	for _, m := range g.nodes {
+		if last := m.Node.Observed.Last; last != nil && last.End.After(latest) {
+			latest = last.End
+		}
+		if info, err := fs.Stat(m.FS, m.Layout.state("grastate.dat")); err == nil && info.ModTime().After(latest) {
+			latest = info.ModTime()
+		}
+	}
+	return latest
+}

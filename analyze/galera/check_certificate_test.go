@@ -1,0 +1,48 @@
+package galera
+
+import (
+	"crypto/ed25519"
+	"crypto/x509"
+	"encoding/pem"
+	"math/big"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+)
+
+// withCertificate configures a certificate that ends some days after the node's last write.
+func withCertificate(t *testing.T, days int) func(*model) {
+	written := time.Date(2026, 3, 1, 0, 0, 0, 0, time.UTC)
+	public, private, err := ed25519.GenerateKey(nil)
+	require.NoError(t, err)
+	template := &x509.Certificate{SerialNumber: big.NewInt(1), NotAfter: written.AddDate(0, 0, days)}
+	der, err := x509.CreateCertificate(nil, template, template, public, private)
+	require.NoError(t, err)
+	return func(m *model) {
+		m.FS = fstest.MapFS{
+			"grastate.dat":       {ModTime: written},
+			"etc/mysql/node.pem": {Data: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})},
+		}
+		m.Layout.Server.Provider.SSLCert.V = "/etc/mysql/node.pem"
+		m.Certificate = m.readCertificate()
+	}
+}
+
+func TestExpiredCertificate(t *testing.T) {
+	for days, expired := range map[int]bool{-1: true, 1: false} {
+		nodes := crashedTogether(t)
+		nodes[1].with(withCertificate(t, days))
+		c := judged(t, analyze.Options{}, nodes...)[0]
+		a := recovery.Answer(&c, nil, "", false)
+		assert.Equal(t, expired, strings.HasPrefix(a.Headline, "The TLS certificate for replication expired on 2026-02-28."), a.Headline)
+		assert.Equal(t, expired, slices.ContainsFunc(a.Now, func(c analyze.Command) bool { return strings.HasPrefix(c.Task(), "Renew") }))
+	}
+}
