@@ -2,6 +2,7 @@ package messages
 
 import (
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -49,6 +50,29 @@ type Quote struct {
 	Offset int64
 	Time   time.Time // as printed, here or in a line before
 	Answer *Answer
+}
+
+// linePrefix is the time, host, program and level before a message.
+var linePrefix = regexp.MustCompile(`^.{0,140}?(?:\[(?:Note|Warning|ERROR|System)\](?: \[MY-\d+\] \[\w+\])? (?:WSREP: )?|\bmsg=|\d\]:? )|^\[\d\d\] [\d-]+ [\d:]+ `)
+
+// Message returns the quote without its time and level, shortened in the middle to two lines of a screen.
+func (q *Quote) Message() string {
+	const longest = 130
+	text := strings.Join(strings.Fields(q.Text), " ")
+	for range 2 { // of the journal, and of the server
+		text = linePrefix.ReplaceAllString(text, "")
+	}
+	text = strings.TrimSuffix(strings.ReplaceAll(strings.Trim(text, `"`), `\"`, `"`), `\n`)
+	words := strings.Fields(strings.ReplaceAll(text, `"`, "'"))
+	for length := len(text); length > longest && len(words) > 4; {
+		middle := len(words) / 2
+		length -= len(words[middle]) + 1
+		if words = slices.Delete(words, middle, middle+1); length <= longest || len(words) == 4 {
+			words = slices.Insert(words, (len(words)+1)/2, "...")
+			break
+		}
+	}
+	return strings.Join(words, " ")
 }
 
 // A Cause is a root cause of a failure.
