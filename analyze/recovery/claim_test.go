@@ -12,9 +12,10 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
+const pv = "pvc-876725bc-84e3-45f0-81ac-b8cd74c2175f"
+
 // TestClaimNames reads namespace, claim and pod from the names that copies of volumes have.
 func TestClaimNames(t *testing.T) {
-	const pv = "pvc-876725bc-84e3-45f0-81ac-b8cd74c2175f"
 	for _, test := range []struct{ node, dir, host, exec, file string }{
 		{"n", "data-db-1", "", "kubectl exec db-1 --", "data-db-1 rm -f /volume/x"},
 		{"n", "mysql-data-db-1", "", "kubectl exec db-1 --", "mysql-data-db-1 rm -f /volume/x"},
@@ -82,15 +83,15 @@ func TestDerivedStepsSaySo(t *testing.T) {
 		{"mariadb", "n1", "", ""},
 		{"mariadb", "n1", "pacemaker", ""},
 		{"mariadb", "n1", "podman", ""},
-		{"mariadb", "shop_data-db-1", "", ""},
+		{"mariadb", pv + "_shop_data-db-1", "", ""},
 		{"incus", "n1", "", ""},
 		{"lxd", "var/lib/lxd", "", ""},
 		{"lxd", "n1", "", "the snap"},
 		{"mariadb", "n1", "kolla", "kolla-ansible"},
-		{"mariadb", "shop_storage-db-1", "", "mariadb-operator"},
+		{"mariadb", pv + "_shop_storage-db-1", "", "mariadb-operator"},
 		{"percona-xtradb-cluster", "n1", "", "Percona XtraDB Cluster"},
-		{"percona-xtradb-cluster", "shop_datadir-db-pxc-1", "", "Percona's operator"},
-		{"wesql", "shop_data-db-mysql-1", "", "KubeBlocks"},
+		{"percona-xtradb-cluster", pv + "_shop_datadir-db-pxc-1", "", "Percona's operator"},
+		{"wesql", pv + "_shop_data-db-mysql-1", "", "KubeBlocks"},
 	} {
 		h := recovery.NewHost("n", test.product, test.dir, test.kind, "")
 		c := cluster(analyze.Plan{Title: "Start n", Commands: recovery.Commands([]recovery.Action{{Op: recovery.Stop, Host: h}, {Op: recovery.Start, Host: h}})})

@@ -174,3 +174,21 @@ func TestJujuUnitIsNamed(t *testing.T) {
 	h.must(lines("juju", "n1", recovery.Action{Op: recovery.Start})[0])
 	assert.Contains(t, h.read("calls"), "systemctl start jujud-machine-11.service\n")
 }
+
+// TestKeysAreCarriedOver: the new directory gets them, also if both steps are typed twice, and nothing else.
+func TestKeysAreCarriedOver(t *testing.T) {
+	h := newMockHost(t, map[string]string{"chown": ""})
+	if _, gnu := h.run("cp --version | grep GNU"); !gnu {
+		t.Skip("missing prerequisite: GNU coreutils")
+	}
+	data := filepath.Join(h.dir, "mysql")
+	h.must("mkdir -p mysql/tls mysql/shop && touch mysql/ca.pem mysql/tls/node.key mysql/ibdata1 mysql/shop/t.ibd")
+	got := lines("mariadb", "n1", recovery.Action{Op: recovery.Renew, Path: data}, recovery.Action{Op: recovery.CarryOver, Path: data, Lines: []string{"*.key", "*.pem"}})
+	h.must(got[1]) // without an original, as after a mount point could not be renamed
+	for range 2 {
+		h.must(got[0])
+		h.must(got[1])
+		files, _ := h.run("find mysql -type f | sort")
+		assert.Equal(t, "mysql/ca.pem\nmysql/tls/node.key\n", files)
+	}
+}

@@ -22,7 +22,8 @@ func (onKubernetes) kind() Kind { return Kubernetes }
 var podVolumes = []*regexp.Regexp{
 	regexp.MustCompile(`(?:^|/)([^/]*pvc-[0-9a-f]{8}[^/]*)(?:/mount)?(?:/|$)`),
 	regexp.MustCompile(`(?:^|/)pods/[0-9a-f-]{36}/volumes/[^/]+/([^/]+)(?:/mount)?(?:/|$)`),
-	regexp.MustCompile(`(?:^|/)((?:[a-z0-9-]+_)?(?:[a-z0-9-]+-)?(?:data|storage|datadir|` + openStackTemplate + `)-[a-z0-9-]+-[0-9]+)(?:/|$)`),
+	regexp.MustCompile(`(?:^|/)((?:[a-z0-9-]+-)?(?:data|storage|datadir)-[a-z0-9-]+-[0-9]+)(?:/|$)`),
+	regexp.MustCompile(`(?:^|/)(` + openStackTemplate + `-[a-z0-9-]+-galera-[0-9]+)(?:/|$)`),
 }
 
 func (onKubernetes) volumes() []*regexp.Regexp { return podVolumes }

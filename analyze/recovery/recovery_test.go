@@ -94,7 +94,9 @@ func TestKindOfHost(t *testing.T) {
 		"data-mysql-0-pvc-876725bc-84e3-45f0-81ac-b8cd74c2175f":                                  recovery.Kubernetes,
 		"storage-mariadb-galera-1/storage":                                                       recovery.Kubernetes,
 		"/var/lib/kubelet/pods/0f7cc6e4-9f43-4c6c-b4b0-1d2a36fbd4f6/volumes/kubernetes.io~csi/x": recovery.Kubernetes,
-		"host/var/snap/lxd/common/lxd/database":                                                  recovery.Snap,
+		"mysql-db-prod-1":                       recovery.Systemd,
+		"docker/volumes/shop_data-db-1/_data":   recovery.Docker,
+		"host/var/snap/lxd/common/lxd/database": recovery.Snap,
 	} {
 		assert.Equal(t, want, recovery.NewHost("n", "", dir, "", "").Kind, dir)
 	}
