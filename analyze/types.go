@@ -450,6 +450,10 @@ type Work struct {
 	Slow   bool       // Waits can take as long as a state transfer
 	Helps  bool       // it does nothing but to define a function for those after it: see Volume
 	Notes  []string   // what to know about the environment before the first command
+
+	Reaches    uint64   // the position that a check demands, 0 if it demands none
+	AlsoStarts []string // nodes that a cluster manager starts after this start, without a command of their own
+	Confirms   *Target  // set on the final check of a plan
 }
 
 // Notes returns what an operator has to know about the environments in which commands stop
@@ -482,6 +486,8 @@ type Site struct {
 	Serves string
 	// Volume is how the data is reached where no shell of a host sees it, else nil.
 	Volume *Volume
+	// Probe is how a script observes the server, nil if it cannot.
+	Probe *Probe
 }
 
 // A Volume has the data of a server that does not run on a host of its own, but in a

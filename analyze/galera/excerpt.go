@@ -377,6 +377,9 @@ func rankRemnants(c *analyze.Cluster, known []*remnant) {
 		p.Kind, p.Title = analyze.Edit, "Bootstrap "+best.Name+" after one edit."
 		p.Provided = recovery.NoOthers
 		actions = append(actions, recovery.Action{Op: recovery.Edit, Host: best.host(), Path: path.Join(best.host().Data, "grastate.dat"), Lines: []string{"safe_to_bootstrap: 1"}, Why: "keeps the old file beside it"})
+		if best.state != nil && best.state.SeqnoField.Present && best.torn == "" {
+			actions[len(actions)-1].Guards = seqnoGuard(best.state, "")
+		}
 	}
 	actions = append(actions, bootstrapping(best.host(), committed(uint64(max(best.seqno, 0))))...)
 	for _, r := range lists.Where(known, func(r *remnant) bool { return r != best }) {

@@ -44,9 +44,9 @@ func (a nodeAction) numbered(h *recovery.Host, base bool) []recovery.Action {
 	allLines := have != nil && have.UUIDField.Present && have.SeqnoField.Present && have.SafeField.Present
 	if !allLines || len(have.Damage) > 0 {
 		if have != nil {
-			out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: file, Why: "keep the old state file"})
+			out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: file, Why: "keep the old state file", Guards: a.stateGuards(h)})
 		}
-		return append(out, recovery.Action{Op: recovery.Write, Host: h, Path: file, Lines: text, Why: "the state file as the server writes it"})
+		return append(out, recovery.Action{Op: recovery.Write, Host: h, Path: file, Lines: text, Why: "the state file as the server writes it", Guards: seqnoGuard(nil, file)})
 	}
 	var lines []string
 	change := func(key string, differs bool) {
@@ -64,7 +64,7 @@ func (a nodeAction) numbered(h *recovery.Host, base bool) []recovery.Action {
 	if len(lines) == 0 {
 		return nil
 	}
-	return []recovery.Action{{Op: recovery.Edit, Host: h, Path: file, Lines: lines, Why: why}}
+	return []recovery.Action{{Op: recovery.Edit, Host: h, Path: file, Lines: lines, Guards: a.stateGuards(h), Why: why}}
 }
 
 func stateLines(s galera.SavedState) []string {
@@ -143,11 +143,14 @@ func (g *group) word(p *analyze.Plan, w *model, actions []nodeAction) {
 		alone := recovery.Action{Op: recovery.Write, Host: h, Path: w.on(h, w.Layout.state("gvwstate.dat")), Lines: g.aloneView(w),
 			Why: "a view of this node alone: with it an ordinary start of the container forms the cluster"}
 		copies = append(copies, alone)
+		if base := lists.First(actions, func(a nodeAction) bool { return a.model == w }); base.Kept { // as its own edit has left it
+			alone.Guards = []recovery.Guard{recovery.HasValue(w.on(h, w.Layout.state("grastate.dat")), "seqno", fmt.Sprint(base.State.Seqno))}
+		}
 		if g.sawLast(w) { // its own view will do, without the others
 			u := w.View.MyUUID.String() // every start counts its fourth part up
 			alone.Op, alone.Lines, alone.Only = recovery.Edit, nil, "member: "+u[:19]+"...."+u[23:]
 			if last := len(edits) - 1; last >= 0 && edits[last].Op == recovery.Edit && edits[last].Host.Node == h.Node { // one command for both files
-				alone.Also, alone.Path, alone.Lines = alone.Path, edits[last].Path, edits[last].Lines
+				alone.Also, alone.Path, alone.Lines, alone.Guards = alone.Path, edits[last].Path, edits[last].Lines, edits[last].Guards
 				edits = edits[:last]
 			}
 		}
@@ -337,7 +340,7 @@ func (g *group) traps(w *model) []analyze.Command {
 		}
 		bootstraps = append(bootstraps, trap)
 	}
-	if r, ok := g.restorable(); ok && slices.ContainsFunc(r.Nodes, unnumbered) && slices.ContainsFunc(r.Nodes, func(m *model) bool { return !m.Arbitrator && m.Span.Lower != w.Span.Lower }) {
+	if g.canElectOlderNode(w) {
 		starts = append(starts, recovery.Action{Op: recovery.Run, Host: &recovery.Host{}, Text: analyze.Task("start all of them as they are"), Why: "they go on with different data"})
 	}
 	return recovery.Commands(append(starts, bootstraps...))

@@ -34,8 +34,9 @@ func (g *group) plans() []analyze.Plan {
 	}
 	if g.verdict.Decided {
 		out = g.decidedPlans(out)
-		if p, ok := g.planRestore(); ok { // it touches nothing, so it comes first unless somebody chose
-			out = slices.Insert(out, min(len(out), rank.Int(g.options.Choose != "")), p)
+		if p, ok := g.planRestore(); ok { // it needs no bootstrap, so it comes first where it is as safe
+			second := g.options.Choose != "" || g.canElectOlderNode(g.node(g.verdict.Recommended))
+			out = slices.Insert(out, min(len(out), rank.Int(second)), p)
 		} else if p, ok := g.planReadPositions(); ok {
 			out = append([]analyze.Plan{p}, g.headPlans()...)
 		}

@@ -92,10 +92,12 @@ func TestSmallestChange(t *testing.T) {
 	}
 	require.Equal(t, analyze.Edit, p.Kind)
 	assert.Equal(t, "Bootstrap node1 after edits on 3 nodes, then start the others", p.Title)
+	const unchanged = `grep -qw 'seqno:\s*-1' /var/lib/mysql/grastate.dat && grep -qw 'b253-eafecd97094f 3' /var/lib/mysql/gvwstate.dat && `
+	const file = " /var/lib/mysql/grastate.dat || ! echo STOP: analyze again"
 	assert.Equal(t, []string{
 		"node1, node2, node3: systemctl stop mariadb 'mariadb.socket*' 'mariadb-extra.socket*'",
-		"node1: sed -i.before-recovery-$(date +%s) 's/^seqno:.*/seqno:   949/; s/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' /var/lib/mysql/grastate.dat",
-		"node2, node3: sed -i.before-recovery-$(date +%s) 's/^seqno:.*/seqno:   949/' /var/lib/mysql/grastate.dat",
+		"node1: " + unchanged + "sed -i.before-recovery-$(date +%s) 's/^seqno:.*/seqno:   949/; s/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/'" + file,
+		"node2, node3: " + unchanged + "sed -i.before-recovery-$(date +%s) 's/^seqno:.*/seqno:   949/'" + file,
 		"node1: galera_new_cluster",
 	}, changes)
 }
@@ -112,8 +114,9 @@ func TestContainersBeginWithOneEdit(t *testing.T) {
 		}
 	}
 	require.Len(t, edits, 3)
-	assert.Equal(t, "in_volume node1 sed -i.before-recovery-$(date +%s) 's/^seqno:.*/seqno:   949/; s/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/; "+
-		"/^member:/{/84738047-e604-11f1-....-eafecd97094f/!d}' /var/lib/mysql/grastate.dat /var/lib/mysql/gvwstate.dat", edits[2])
+	assert.True(t, strings.HasPrefix(edits[2], "in_volume node1 sh -c 'grep -qw "), edits[2])
+	assert.Contains(t, edits[2], "s/^seqno:.*/seqno:   949/; s/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/; /^member:/{/84738047-e604-11f1-....-eafecd97094f/!d}")
+	assert.Contains(t, edits[2], " /var/lib/mysql/grastate.dat /var/lib/mysql/gvwstate.dat || ")
 }
 
 // TestRestoredWithoutPositions: containers that found each other again after a

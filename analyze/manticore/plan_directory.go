@@ -335,7 +335,8 @@ func (d *directory) state(g *group, m *member) {
 		because = "joins by a full state transfer: the tables of this directory prove no seqno"
 	}
 	if old := m.State; old != nil && old.UUID == s.UUID && old.SeqnoField.Present && old.SafeField.Present {
-		d.edits[name] = []recovery.Action{{Op: recovery.Edit, Lines: g.stateLines(m, w, s), Why: "the positions that the tables prove"}}
+		unchanged := []recovery.Guard{recovery.HasValue("", "seqno", old.SeqnoField.Raw)}
+		d.edits[name] = []recovery.Action{{Op: recovery.Edit, Lines: g.stateLines(m, w, s), Guards: unchanged, Why: "the positions that the tables prove"}}
 	}
 	d.add(analyze.Step{Op: analyze.Write, File: name, Because: because, Parts: []analyze.Part{{Data: s.Encode()}}})
 }
@@ -393,7 +394,7 @@ func (d *directory) logs() {
 		switch {
 		case l.Damage == nil:
 		case l.End >= 8:
-			d.edits[l.Path] = []recovery.Action{{Op: recovery.Cut, Size: l.End, Why: "after its last valid record"}}
+			d.edits[l.Path] = []recovery.Action{{Op: recovery.Cut, Size: l.End, Guards: []recovery.Guard{recovery.HasSize("", l.Size)}, Why: "after its last valid record"}}
 			d.add(analyze.Step{Op: analyze.Cut, File: l.Path, Because: "cut at the last valid record", Parts: []analyze.Part{{Node: h.Name, File: l.Path, Length: l.End}}})
 		default:
 			d.add(analyze.Step{Op: analyze.Write, File: l.Path, Because: "an empty log: its header does not parse", Parts: []analyze.Part{{Data: binary.LittleEndian.AppendUint32([]byte("SPBL"), version)}}})

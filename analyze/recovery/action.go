@@ -64,6 +64,9 @@ type Action struct {
 	// "before n2 is up". At other times it is right.
 	Within string
 	Later  bool // to be done once the first node serves again
+	// Guards must all hold, or a command that changes files does nothing: a server may
+	// have run since the analysis.
+	Guards []Guard
 }
 
 // A List is a list of strings in a JSON file.

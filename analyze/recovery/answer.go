@@ -43,6 +43,7 @@ func Answer(c *analyze.Cluster, given []string, options string, several bool) an
 		r.cluster = Line(" --cluster %s", c.ID)
 	}
 	addCauseFixes(c)
+	addConfirmations(c)
 	r.offerSteps(c)
 	addNotes(c)
 	p := &analyze.Plan{} // with what was given nothing can be started

@@ -47,6 +47,9 @@ func Commands(actions []Action) []analyze.Command {
 			w := out.commands[len(out.commands)-1].Work
 			w.Sites = append(w.Sites, a.Host.site())
 		}
+		if len(lines) == 0 && a.Op == Start {
+			out.startedByManager(a.Host.Node)
+		}
 		for _, line := range lines {
 			if out.also(first, line, a) {
 				continue
@@ -76,6 +79,16 @@ func (g *gathering) add(c analyze.Command) {
 	at := len(g.commands)
 	g.commands, g.nodes = append(g.commands, c), append(g.nodes, []string{c.Node})
 	g.last[c.Run], g.has[place{at, c.Node}] = at, true
+}
+
+// startedByManager records a node that starts as a consequence of the last start command.
+func (g *gathering) startedByManager(node string) {
+	for _, c := range slices.Backward(g.commands) {
+		if c.Work != nil && c.Work.Server >= analyze.Starts {
+			c.Work.AlsoStarts = append(c.Work.AlsoStarts, node)
+			return
+		}
+	}
 }
 
 // also makes a command one for the host of an action too, if its line is among those

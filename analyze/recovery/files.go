@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 )
 
 // Aside is analyze.Aside, for the formats of commands.
@@ -15,9 +16,13 @@ const Aside = analyze.Aside
 // time in its name: typed again, it must not replace the first one.
 const edit = "sed -i" + Aside + "-$(date +%%s)"
 
-// onFiles words an operation on files for a root shell that sees them. Of a
-// mount point the content is moved instead.
+// onFiles words an operation on files for a root shell that sees them, behind its guards.
 func (h *Host) onFiles(a Action) []shellLine {
+	return lists.Map(h.fileOperation(a), a.guarded)
+}
+
+// fileOperation words the operation itself. Of a mount point the content is moved instead.
+func (h *Host) fileOperation(a Action) []shellLine {
 	p := path.Clean(a.Path)
 	mount := h.Mounted() && p == h.Mount
 	switch a.Op {
@@ -38,7 +43,9 @@ func (h *Host) onFiles(a Action) []shellLine {
 		if mount {
 			return []shellLine{one(Line("cp -a %s/. %s", from, p)).and(h.owned(p))}
 		}
-		return []shellLine{onlyShell(Line("mkdir %s && cp -aT %s %s", p, from, p)).and(h.owned(p))} // typed again, it changes nothing
+		// The directory appears complete or not at all. The rename replaces an empty one,
+		// which a server may have made, and fails on any other.
+		return []shellLine{onlyShell(Line(`d=$(mktemp -d %s) && cp -aT %s "$d" && sync && mv -T "$d" %s`, p+".incoming-XXXXXX", from, p)).and(h.owned(p))}
 	case PutBack:
 		dir, name := path.Split(p)
 		dir = path.Clean(dir)
@@ -54,8 +61,8 @@ func (h *Host) onFiles(a Action) []shellLine {
 	case Renew:
 		aside, empty := a, a
 		aside.Op, empty.Op = SetAside, Empty
-		all := h.onFiles(aside)[0]
-		for _, l := range h.onFiles(empty) {
+		all := h.fileOperation(aside)[0]
+		for _, l := range h.fileOperation(empty) {
 			all = all.and(l.text)
 		}
 		if a.Also != "" && !mount { // nobody knows where a file system is mounted
@@ -178,9 +185,9 @@ var literally = strings.NewReplacer(`\`, `\\`, `/`, `\/`, `.`, `\.`, `*`, `\*`, 
 // editLists is a script for sed that replaces lists of strings in a JSON file.
 // No element that is there may have a closing bracket or a quotation mark, and
 // the list of an object is on a later line than the object's name.
-func editLists(lists []List) string {
+func editLists(all []List) string {
 	var script []string
-	for _, l := range lists {
+	for _, l := range all {
 		there, elements := `\[[^]]*\]`, any(append([]string{}, l.Elements...))
 		if l.Joined {
 			there, elements = `"[^"]*"`, strings.Join(l.Elements, ",")

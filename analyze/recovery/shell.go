@@ -28,7 +28,7 @@ const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.
 
 // statement are the characters that no shell gives a meaning to within double
 // quotes, bash's history included.
-const statement = plain + " '()<>;*"
+const statement = plain + " '()<>;*|"
 
 // Quote writes text as one word of a POSIX shell, as it is where that is safe.
 // Statements with values are in double quotes, as people write them.

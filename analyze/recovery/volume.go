@@ -36,7 +36,7 @@ func (h *Host) inVolume(a Action, in func(shellLine) string) []string {
 	case a.Op == Place || a.Op == PlaceTree:
 		return []string{h.sent(path.Clean(a.From), p, in)}
 	case a.Op == Write && len(a.Lines) > 0:
-		return []string{printed(a.Lines) + " | " + in(onlyShell(Line("cat > %s", p)).and(h.owned(p)))}
+		return []string{printed(a.Lines) + " | " + in(a.guarded(onlyShell(Line("cat > %s", p)).and(h.owned(p))))}
 	}
 	return lists.Map(h.onFiles(a), in)
 }

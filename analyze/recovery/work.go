@@ -96,6 +96,7 @@ func (a Action) work() *analyze.Work {
 		w.Server, w.Waits = analyze.Starts, h.says(h.Service.Joined)
 	case Check, Join:
 		w.Waits, w.Slow = h.says(a.Expect), a.Expect.Slow
+		w.Reaches = a.Expect.AtLeast
 	case Clone:
 		w.Files, w.Reads = []string{path.Clean(h.Data)}, true
 	case Rename:
@@ -154,7 +155,10 @@ func (h *Host) joins(a Said, s *session) string {
 }
 
 func (h *Host) site() analyze.Site {
-	return analyze.Site{Node: h.Node, Kind: string(h.Kind), Data: path.Clean(cmp.Or(h.Live, h.Data)), Below: cmp.Or(h.Below, "."), Volume: h.volume(), Users: h.users(), Serves: h.serves()}
+	return analyze.Site{
+		Node: h.Node, Kind: string(h.Kind), Data: path.Clean(cmp.Or(h.Live, h.Data)), Below: cmp.Or(h.Below, "."),
+		Volume: h.volume(), Users: h.users(), Serves: h.serves(), Probe: h.probe(),
+	}
 }
 
 // users is a line that names the containers which use the data, "" for a host

@@ -54,7 +54,7 @@ func (h hosts) misuses() []misuse {
 			name: "no room for copies", before: "mkdir -p /mnt/small && mount -t tmpfs -o size=8k tmpfs /mnt/small && head -c 8000 /dev/zero > /mnt/small/full",
 			args: "--yes --keep /mnt/small", status: 1, says: "no room", after: "umount /mnt/small",
 		},
-		{name: "the server does not start", args: "--yes --after 9", status: 1, says: failed},
+		{name: "the server does not start", args: "--yes --after 9 --no-peer-check", status: 1, says: failed},
 	}
 }
 

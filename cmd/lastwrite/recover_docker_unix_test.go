@@ -17,8 +17,7 @@ import (
 
 // docker stands for the program. Each container is named after its volume, a server
 // that starts writes there, and a file says that it runs.
-const docker = `#!/bin/sh
-case "$*" in
+const docker = "#!/bin/sh\n" + answersAsPrimary + `case "$*" in
 "ps -aq"*) echo "${4#*=}" ;;
 "ps -q"*) echo "${4#*=}" ;;
 inspect*) ;;
@@ -29,8 +28,7 @@ start*)
 	echo "$*" >>"$HOST/calls"
 	dd if=/dev/urandom of="$HOST/docker/volumes/$2/_data/ib_logfile0" bs=512 seek=8 count=1 conv=notrunc 2>/dev/null
 	;;
-exec*committed*) printf 'wsrep_last_committed\t681\n' ;;
-exec*) printf 'wsrep_local_state_comment\tSynced\n' ;;
+exec*) ! grep -qs hangs "$HOST/$2.runs" && answer_as_primary "$@" ;;
 *) echo "docker: what is $*?" >&2; exit 1 ;;
 esac
 `
@@ -72,7 +70,7 @@ func TestContainersComeBack(t *testing.T) {
 			before, err := readTree(volumes)
 			require.NoError(t, err)
 			assert.Contains(t, run(4, "", "--yes"), "node1, node2, node3")
-			require.NoError(t, os.WriteFile(filepath.Join(host, "node1.runs"), nil, 0o600))
+			require.NoError(t, os.WriteFile(filepath.Join(host, "node1.runs"), []byte("hangs"), 0o600))
 			assert.Contains(t, run(1, "STAYS=yes", "--yes", "--node", "node1"), "still use")
 			run(5, "", "--yes", "--node", "node1")
 			assert.FileExists(t, filepath.Join(volumes, "node1/_data/grastate.dat"))

@@ -31,10 +31,9 @@ type runner struct {
 }
 
 const (
-	serverFunctions = `#!/bin/sh
-up() { : >"$HOST/runs"; printf %s "$(date +%N) started" | dd of="$HOST/$WRITES" bs=512 seek=1 conv=notrunc 2>/dev/null; }
+	serverFunctions = "#!/bin/sh\n" + answersAsPrimary + `up() { : >"$HOST/runs"; printf %s "$(date +%N) started" | dd of="$HOST/$WRITES" bs=512 seek=1 conv=notrunc 2>/dev/null; }
 down() { [ -n "$STAYS" ] || rm -f "$HOST/runs"; }
-asked() { case "$*" in *committed*) printf 'wsrep_last_committed\t681\n' ;; *) printf 'wsrep_local_state_comment\tSynced\n' ;; esac; }
+asked() { [ -z "$STAYS" ] && [ -e "$HOST/runs" ] && answer_as_primary "$@"; }
 [ -z "$TWICE" ] || TWICE='' sh "$HOST/recover.sh" --yes >"$HOST/second" 2>&1 # while the first one waits for this
 `
 	containerProgram = `case "$*" in

@@ -36,6 +36,9 @@ func TestScriptCarriesRepairedFiles(t *testing.T) {
 				status, stdout, stderr := runCommand(t, args...)
 				require.Zero(t, status, "%s%s", stdout, stderr)
 			}
+			text, err := os.ReadFile(script)
+			require.NoError(t, err)
+			assert.Contains(t, string(text), "# This script contains database content")
 			run := func(status int, answers string, args ...string) string {
 				cmd := exec.Command(words[0], append(append(words[1:len(words):len(words)], script, "--keep", filepath.Join(dir, "keep"), "--node", "n1"), args...)...)
 				cmd.Stdin = strings.NewReader(answers)
@@ -48,7 +51,7 @@ func TestScriptCarriesRepairedFiles(t *testing.T) {
 			assert.Contains(t, run(5, "", "--yes"), "A person has to do this: stop the program that uses this database")
 
 			const damaged = "n1/0000000000000002-0000000000000041"
-			run(0, "yes\n\n\nyes\n")
+			assert.Contains(t, run(0, "yes\n\n\nyes\n"), "NOT confirmed")
 			repaired, err := os.ReadFile(filepath.Join(out, damaged))
 			require.NoError(t, err)
 			now, err := os.ReadFile(filepath.Join(nodes, damaged))

@@ -20,8 +20,7 @@ import (
 
 // kubectl stands for the program. Its volumes are directories, in which it runs what
 // helper pods do. A pod that is there is a file, and its server writes when it starts.
-const kubectl = `#!/bin/sh
-echo "$*" >>"$CLUSTER/calls"
+const kubectl = "#!/bin/sh\n" + answersAsPrimary + `echo "$*" >>"$CLUSTER/calls"
 [ "$1" != -n ] || shift 2
 start() {
 	[ -z "$STARTS" ] || exit 1
@@ -40,10 +39,7 @@ case "$1 $2" in
 	;;
 exec\ *)
 	test -e "$CLUSTER/pods/$2" || exit 1
-	case "$*" in
-	*committed*) printf 'wsrep_last_committed\t%s\n' "${REACHES:-681}" ;;
-	*) printf 'wsrep_local_state_comment\tSynced\n' ;;
-	esac
+	answer_as_primary "$@"
 	;;
 run\ *)
 	[ "$4" != --dry-run=server ] || exit 0

@@ -10,26 +10,45 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 // ssh stands for the program: each target is named after the node whose directory
-// is there.
+// is there. It passes on no password, and only root may write.
 const ssh = `#!/bin/sh
-node=${1#root@}
+node=${1#*@}
 test -e "$DIR/$node" || exit 255
+[ "${1%@*}" = root ] || export USER_ID=1000
 shift
-DATA=$DIR/$node sh -c "$*"
+unset MYSQL_PWD
+DATA=$DIR/$node HOST=$DIR/hosts/$node sh -c "$*"
 `
 
-// TestScriptReachesAllHosts has one person bring all hosts back from one place, look
-// at them, and go back.
+const sudo = `#!/bin/sh
+echo "sudo $1" >>"$HOST/sudo"
+shift
+USER_ID=0 exec "$@"
+`
+
+// withSSH returns the machine from which a person reaches the hosts.
+func withSSH(h *scriptHost) *scriptHost {
+	for name, text := range map[string]string{"ssh": ssh, "sudo": sudo} {
+		require.NoError(h, os.WriteFile(filepath.Join(h.dir, "bin", name), []byte(text), 0o700))
+	}
+	h.env = []string{"DIR=" + h.dir}
+	return h
+}
+
+func sshTargets() []string {
+	return strings.Fields("--ssh node1=root@node1 --ssh node2=ops@node2 --ssh node3=root@node3")
+}
+
+// TestScriptReachesAllHosts has one person look at all hosts from one place, begin, and go back.
 func TestScriptReachesAllHosts(t *testing.T) {
 	text, nodes := deadScript(t)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
-		one := host("node1")
-		require.NoError(t, os.WriteFile(filepath.Join(one.dir, "bin/ssh"), []byte(ssh), 0o700))
-		one.env = []string{"DIR=" + one.dir}
-		targets := strings.Fields("--ssh node1=root@node1 --ssh node2=root@node2 --ssh node3=root@node3")
+		one, targets := withSSH(host("node1")), sshTargets()
 		run := func(status int, args ...string) string { return one.runBeside(status, append(args, targets...)...) }
 		files := func() (all []map[string]string) {
 			for _, n := range nodes {
@@ -53,8 +72,49 @@ func TestScriptReachesAllHosts(t *testing.T) {
 		assert.Equal(t, strings.Repeat(stopped, 3)+"bootstrap\n", one.calls(), "every step is done on its own hosts")
 		assert.Contains(t, run(1, "undo"), "not done on: node2")
 		assert.Equal(t, before[0], files()[0])
+	})
+}
 
-		one.env = one.env[:1]
-		assert.Contains(t, run(0, "--yes"), "All steps are done on all hosts")
+// TestPresetTargets: a script that has the targets brings the cluster back with one line,
+// through sudo and with a password. After the next outage it refuses.
+func TestPresetTargets(t *testing.T) {
+	text, nodes := scriptOf(t, "grastate-deleted", sshTargets()...)
+	withScript(t, text, nodes, func(host func(string) *scriptHost) {
+		one := withSSH(host("node1"))
+		one.env = append(one.env, "PASSWORD=it's secret", "MYSQL_PWD=it's secret")
+		out := one.runBeside(0, "--yes", "--checksums")
+		assert.Contains(t, out, "The table checksums are equal.\n\nAll steps are done on all hosts")
+		assert.Equal(t, 3, strings.Count(out, "Confirmed on"))
+		assert.NotContains(t, out, "secret")
+		assert.FileExists(t, filepath.Join(host("node2").root(), "sudo"))
+		assert.NoFileExists(t, filepath.Join(one.root(), "sudo"))
+
+		host("node3").do(`echo 7 >"$HOST/checksum"`)
+		assert.Contains(t, one.runBeside(1, "--yes", "--checksums"), "DIFFER at the same seqno")
+
+		for _, n := range nodes {
+			host(n.Name).do("power_off")
+		}
+		assert.Contains(t, one.runBeside(4, "--yes"), "This is a new outage")
+		assert.Equal(t, strings.Repeat(stopped, 3)+"bootstrap\nstart\nstart\n", one.calls())
+	})
+}
+
+// TestClusterIsUpInPart: the nodes that are not members yet join, unless the cluster has
+// formed without the node whose data is kept.
+func TestClusterIsUpInPart(t *testing.T) {
+	fixtures.FullTier(t)
+	text, nodes := scriptOf(t, "grastate-deleted", sshTargets()...)
+	withScript(t, text, nodes, func(host func(string) *scriptHost) {
+		one := withSSH(host("node1"))
+		host("node2").serveAt(700)
+		assert.Contains(t, one.runBeside(0, "--yes"), "The cluster is up on node2")
+		assert.Equal(t, "stop\nstop\nstart\nstart\n", one.calls())
+	})
+	withScript(t, text, nodes, func(host func(string) *scriptHost) {
+		one := withSSH(host("node1"))
+		host("node3").serveAt(700)
+		assert.Contains(t, one.runBeside(4, "--yes"), "NEVER start node2 now")
+		assert.Empty(t, one.calls())
 	})
 }

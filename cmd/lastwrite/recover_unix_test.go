@@ -3,34 +3,23 @@
 package main
 
 import (
+	"fmt"
 	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
+	"sync"
 	"testing"
+	"testing/fstest"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/report/script"
 )
-
-// Programs of a host, for the script. What they are asked for is in the file
-// calls; a server that starts writes to its redo log.
-func hostPrograms() map[string]string {
-	return map[string]string{
-		"systemctl": `echo "$*" >>"$CALLS"
-case $1 in start) dd if=/dev/urandom of="$DATA/ib_logfile0" bs=512 seek=8 count=1 conv=notrunc 2>/dev/null ;; esac`,
-		"galera_new_cluster": `echo bootstrap >>"$CALLS"
-dd if=/dev/urandom of="$DATA/ib_logfile0" bs=512 seek=8 count=1 conv=notrunc 2>/dev/null`,
-		"mariadb": `case "$*" in *committed*) printf 'wsrep_last_committed\t%s\n' "${REACHES:-681}" ;; *) printf 'wsrep_local_state_comment\tSynced\n' ;; esac`,
-		"chown": `[ -z "$KILL" ] || kill -9 $(cat "$KILL"/*/*/busy/process)
-exit "${CHOWN:-0}"`,
-		"sleep": "",
-		"df":    `printf 'Filesystem 1024-blocks Used Available Capacity Mounted on\n/dev/x 1000000 1 %s 1%% /\n' "${FREE:-999999}"`,
-	}
-}
 
 // A scriptHost is one host of a dead cluster, with the script.
 type scriptHost struct {
@@ -39,6 +28,7 @@ type scriptHost struct {
 	name, data  string
 	dir, script string // of all hosts
 	env         []string
+	answers     string // what the person types
 }
 
 // anyHost is in the script of deadScript for the folder of all hosts.
@@ -46,31 +36,64 @@ const anyHost = "/srv/of-the-test"
 
 // deadScript writes the script for a cluster whose node2 is to be bootstrapped
 // after edits on node1 and node2, and returns it with the nodes' directories.
-func deadScript(t *testing.T) (text string, nodes []fixtures.Node) {
+func deadScript(t *testing.T) (text string, nodes []scriptNode) {
 	return scriptOf(t, "grastate-deleted")
 }
 
+// A scriptNode has what a script looks at of a data directory: the beginnings of the files
+// at its root.
+type scriptNode struct {
+	Name  string
+	heads fstest.MapFS
+}
+
+type writtenScript struct {
+	text  string
+	nodes []scriptNode
+}
+
+// writtenScripts has the results of scriptOf by its arguments.
+var writtenScripts sync.Map
+
 // scriptOf writes the script for the nodes of a case.
-func scriptOf(t *testing.T, name string, options ...string) (text string, nodes []fixtures.Node) {
+func scriptOf(t *testing.T, name string, options ...string) (text string, nodes []scriptNode) {
+	key := fmt.Sprint(name, options)
+	if known, ok := writtenScripts.Load(key); ok {
+		return known.(writtenScript).text, known.(writtenScript).nodes
+	}
 	dir, args := t.TempDir(), append([]string{"plan"}, options...)
-	nodes = fixtures.Open(t, "galera", name).Nodes
-	for _, n := range nodes {
+	for _, n := range fixtures.Open(t, "galera", name).Nodes {
 		host := filepath.Join(dir, n.Name)
 		require.NoError(t, os.MkdirAll(filepath.Join(host, "etc/mysql"), 0o700))
 		require.NoError(t, os.CopyFS(filepath.Join(host, "var/lib/mysql"), os.DirFS(n.Path)))
 		require.NoError(t, os.WriteFile(filepath.Join(host, "etc/mysql/my.cnf"), []byte("[mysqld]\ndatadir="+anyHost+"/"+n.Name+"\n"), 0o600))
-		args = append(args, host)
+		args, nodes = append(args, host), append(nodes, scriptNode{n.Name, fileHeads(t, n.Path)})
 	}
-	script := filepath.Join(dir, "recover.sh")
-	status, out, errs := runCommand(t, append(args, "-o", script)...)
+	file := filepath.Join(dir, "recover.sh")
+	status, out, errs := runCommand(t, append(args, "-o", file)...)
 	require.Equal(t, 0, status, "%s%s", out, errs)
-	written, err := os.ReadFile(script)
+	written, err := os.ReadFile(file)
 	require.NoError(t, err)
+	writtenScripts.Store(key, writtenScript{string(written), nodes})
 	return string(written), nodes
 }
 
+func fileHeads(t *testing.T, dir string) fstest.MapFS {
+	entries, err := os.ReadDir(dir)
+	require.NoError(t, err)
+	heads := fstest.MapFS{}
+	for _, e := range entries {
+		if e.Type().IsRegular() {
+			data, err := os.ReadFile(filepath.Join(dir, e.Name()))
+			require.NoError(t, err)
+			heads[e.Name()] = &fstest.MapFile{Data: slices.Clone(data[:min(len(data), script.HeadBytes)])}
+		}
+	}
+	return heads
+}
+
 // withScript calls test for every shell, with the hosts of a dead cluster.
-func withScript(t *testing.T, text string, nodes []fixtures.Node, test func(host func(name string) *scriptHost)) {
+func withScript(t *testing.T, text string, nodes []scriptNode, test func(host func(name string) *scriptHost)) {
 	for _, shell := range fixtures.Shells() {
 		t.Run(shell, func(t *testing.T) {
 			words := strings.Fields(shell)
@@ -79,13 +102,15 @@ func withScript(t *testing.T, text string, nodes []fixtures.Node, test func(host
 			}
 			dir := t.TempDir()
 			for _, n := range nodes {
-				require.NoError(t, os.CopyFS(filepath.Join(dir, n.Name), os.DirFS(n.Path)))
+				require.NoError(t, os.CopyFS(filepath.Join(dir, n.Name), n.heads))
+				require.NoError(t, os.MkdirAll(filepath.Join(dir, "hosts", n.Name), 0o700))
 			}
 			script := filepath.Join(dir, "recover.sh")
-			require.NoError(t, os.WriteFile(script, []byte(strings.ReplaceAll(text, anyHost, dir)), 0o600))
+			mocked := strings.NewReplacer(anyHost, dir, "=/etc/systemd/system", "=$HOST/systemd", "=/run/lastwrite", "=$HOST/run")
+			require.NoError(t, os.WriteFile(script, []byte(mocked.Replace(text)), 0o600))
 			require.NoError(t, os.Mkdir(filepath.Join(dir, "bin"), 0o700))
 			for name, text := range hostPrograms() {
-				require.NoError(t, os.WriteFile(filepath.Join(dir, "bin", name), []byte("#!/bin/sh\n"+text+"\n"), 0o700))
+				require.NoError(t, os.WriteFile(filepath.Join(dir, "bin", name), []byte(galeraHost+text+"\n"), 0o700))
 			}
 			test(func(name string) *scriptHost {
 				return &scriptHost{T: t, shell: words, name: name, data: filepath.Join(dir, name), dir: dir, script: script}
@@ -110,13 +135,27 @@ func (h *scriptHost) run(status int, args ...string) string {
 // runBeside runs the script where the directories of all hosts are.
 func (h *scriptHost) runBeside(status int, args ...string) string {
 	h.Helper()
-	args = append(append(h.shell[1:len(h.shell):len(h.shell)], h.script, "--keep", filepath.Join(h.dir, "keep", h.name)), args...)
-	cmd := exec.Command(h.shell[0], args...)
-	cmd.Env = append(os.Environ(), "PATH="+filepath.Join(h.dir, "bin")+":"+os.Getenv("PATH"), "CALLS="+filepath.Join(h.dir, "calls"), "DATA="+h.data)
-	cmd.Env = append(cmd.Env, h.env...)
+	got, out := h.try(args...)
+	require.Equal(h, status, got, "%s", out)
+	return out
+}
+
+// try runs the script, and returns its status and what it printed.
+func (h *scriptHost) try(args ...string) (int, string) {
+	cmd := exec.Command(h.shell[0], slices.Concat(h.shell[1:], []string{h.script, "--keep", filepath.Join(h.dir, "keep", h.name)}, args)...)
+	cmd.Env, cmd.Stdin = h.environment(), strings.NewReader(h.answers)
 	out, _ := cmd.CombinedOutput()
-	require.Equal(h, status, cmd.ProcessState.ExitCode(), "%s", out)
-	return string(out)
+	return cmd.ProcessState.ExitCode(), string(out)
+}
+
+// root is the directory with the state of the mocked host.
+func (h *scriptHost) root() string { return filepath.Join(h.dir, "hosts", h.name) }
+
+func (h *scriptHost) environment() []string {
+	return slices.Concat(os.Environ(), []string{
+		"PATH=" + filepath.Join(h.dir, "bin") + ":" + os.Getenv("PATH"), "CALLS=" + filepath.Join(h.dir, "calls"),
+		"DATA=" + h.data, "HOST=" + h.root(), "KEEP=" + filepath.Join(h.dir, "keep", h.name),
+	}, h.env)
 }
 
 // calls are what the programs of all hosts were asked for.
@@ -142,7 +181,7 @@ func (h *scriptHost) files() map[string]string {
 	return out
 }
 
-const stopped = "stop mariadb mariadb.socket* mariadb-extra.socket*\n"
+const stopped = "stop\n"
 
 // TestScriptBringsClusterBack runs the script on all hosts, in the order that it
 // asks for.
@@ -157,14 +196,15 @@ func TestScriptBringsClusterBack(t *testing.T) {
 		two.run(0, "--yes", "--after", "2")
 		assert.Contains(t, two.files()[two.data+"/grastate.dat"], "safe_to_bootstrap: 1")
 		one.run(0, "--yes", "--after", "4")
-		three.run(0, "--yes", "--after", "5")
-		all := strings.Repeat(stopped, 3) + "bootstrap\nstart mariadb\nstart mariadb\n"
+		assert.Contains(t, three.run(0, "--yes", "--after", "5"), "Confirmed on node3: Primary, Synced, cluster size 3")
+		all := strings.Repeat(stopped, 3) + "bootstrap\nstart\nstart\n"
 		assert.Equal(t, all, one.calls())
 
 		two.run(0, "--yes")
 		assert.Equal(t, all, one.calls(), "a second time it does nothing")
+		two.do("power_off")
 		before := two.files()
-		assert.Contains(t, two.run(4, "undo"), "a server wrote")
+		assert.Contains(t, two.run(4, "undo"), "Nothing was put back")
 		assert.Equal(t, before, two.files())
 	})
 }
@@ -178,6 +218,7 @@ func TestScriptIsUndone(t *testing.T) {
 		assert.NotEqual(t, before, one.files())
 		one.run(0, "undo")
 		assert.Equal(t, before, one.files())
+		assert.False(t, one.held())
 		one.run(0, "undo")
 		one.run(5, "--yes", "--after", "1")
 		assert.Contains(t, one.files()[one.data+"/grastate.dat"], "seqno:   681")
@@ -212,6 +253,7 @@ func TestScriptRefuses(t *testing.T) {
 			require.NoError(h, f.Close())
 		}, []string{"--yes"}, 4, "ib_logfile0", ""},
 		"a joiner first": {"node3", nil, []string{"--yes"}, 5, "Before step", stopped},
+		"a joiner alone": {"node3", nil, []string{"--yes", "--after", "5"}, 1, "so it would hang", stopped},
 		"the server still runs": {"node2", func(h *scriptHost) {
 			f, err := os.Open(h.data + "/ibdata1")
 			require.NoError(h, err)
@@ -244,7 +286,7 @@ func TestScriptIsInterrupted(t *testing.T) {
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
 		one := host("node1")
 		before := one.files()
-		one.env = []string{"KILL=" + filepath.Join(one.dir, "keep/node1")}
+		one.env = []string{"KILL=yes"}
 		one.run(-1, "--yes", "--after", "1")
 		one.env = nil
 		one.run(5, "--yes", "--after", "1")
@@ -280,13 +322,16 @@ func TestJoinersTakeTurns(t *testing.T) {
 	text, nodes := scriptOf(t, "all-killed-under-load", "--plan", "continue-from-node1")
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
 		two, three := host("node2"), host("node3")
+		host("node1").serveAt(949)
 		assert.Contains(t, three.run(5, "--yes", "--after", "6"), "step 7 on node2: start the service")
 		assert.Contains(t, two.run(0, "--yes", "--after", "6"), "step 7 on node3: start the service")
 		three.run(0, "--yes", "--after", "7")
-		assert.Equal(t, strings.Repeat(stopped, 2)+strings.Repeat("start mariadb\n", 2), two.calls())
+		assert.Equal(t, strings.Repeat(stopped, 2)+strings.Repeat("start\n", 2), two.calls())
 	})
-	text, nodes = scriptOf(t, "all-killed-under-load")
+	text, nodes = scriptOf(t, "all-killed-under-load", "--plan", "restore-primary-component")
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
-		assert.Contains(t, host("node3").run(0, "--yes", "--after", "4"), "Run this script there too, without waiting for this host")
+		three := host("node3")
+		three.env = []string{"SIZE=3"}
+		assert.Contains(t, three.run(0, "--yes", "--after", "4"), "Run this script there too, without waiting for this host")
 	})
 }

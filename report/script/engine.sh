@@ -1,5 +1,6 @@
 # From here on every such script is the same. It reads the nodes and the steps
-# above, and knows nothing about databases.
+# above. Its notes in $state record what it attempted; before it stops, starts or
+# reports success it observes the host.
 
 # The person.
 
@@ -15,27 +16,31 @@ stop() {
 	exit "$1"
 }
 
+# finish ends with a message and status 0.
+finish() {
+	say "$@"
+	exit 0
+}
+
 usage() {
-	if [ $pods = yes ]; then
-		say "sh $0              does all steps, in order; asks before each command" \
-			"sh $0 undo         puts every file back, as long as no server wrote since" \
-			"" \
-			"  --dry-run         show the steps, and do nothing" \
-			"  --status          show what was done" \
-			"  --yes             do not ask before each command" \
-			"  --keep DIR        where the log is kept: $keep"
-		return
-	fi
-	say "sh $0              does the steps of this host, in order; asks before each command" \
-		"sh $0 undo         puts every file of this host back, as long as no server wrote since" \
-		"" \
-		"  --dry-run         show the steps of this host, and do nothing" \
-		"  --status          show what was done on this host" \
+	scope=' of this host'
+	if [ $pods = yes ] || [ -n "$preset_targets" ]; then scope=''; fi
+	say "sh $0              does the steps$scope, in order; asks before each command" \
+		"sh $0 undo         puts every file$scope back, as long as no server wrote since" \
+		"sh $0 cleanup      deletes the originals that it kept, once the cluster is confirmed"
+	[ $pods = yes ] || say "sh $0 release      lets the service start again without finishing the steps"
+	say "" \
+		"  --dry-run         show the steps$scope, and do nothing" \
+		"  --status          show what was done, and the state of the server" \
 		"  --yes             do not ask before each command" \
+		"  --checksums       at the end, also compute the checksums of all tables (Galera)" \
+		"  --keep DIR        where copies and the log are kept: $keep"
+	[ $pods = yes ] || say \
 		"  --after N         the other hosts have done their parts of the steps up to N" \
 		"  --node NAME       this host is that node (needed where it has no data directory)" \
 		"  --ssh NODE=TARGET do all steps on all hosts from here, in the right order (once for each node)" \
-		"  --keep DIR        where copies and the log are kept: $keep"
+		"  --local           do only the steps of this host, although the script has ssh targets" \
+		"  --no-peer-check   do not look which other nodes answer on Galera's port before a start"
 }
 
 # word writes a text as one word of a shell.
@@ -92,6 +97,7 @@ named() {
 locate() {
 	each=located which=$1
 	nodes
+	select_probe "$1"
 	started=no
 	if grep -qxF -e "$1" "$state/started" 2>/dev/null; then started=yes; fi
 }
@@ -151,6 +157,7 @@ recognise() {
 	places="$places
   $3 ($2)"
 	[ -d "$3" ] || return 0
+	present="$present $1"
 	differs=$(say "$list" | changed "$3")
 	if [ -z "$differs" ]; then
 		found="$found $1"
@@ -163,7 +170,7 @@ $(say "$differs" | sed 's/^/    /')"
 
 # identify finds out which node this host is.
 identify() {
-	found='' near='' places='' each=recognise
+	found='' near='' places='' present='' each=recognise
 	nodes
 	state=
 	# shellcheck disable=SC2086 # they are numbers
@@ -171,6 +178,8 @@ identify() {
 	case $# in
 	1) me=$1 state=$keep/$id/$1 ;;
 	0)
+		require_access
+		explain_running_server
 		[ -z "$near" ] || stop 4 "Nothing was done.$near
 A server or a person wrote there since. The plan may be wrong now: analyse again, and use the new script."
 		stop 4 "Nothing was done: this host has none of the data directories that were analysed:$places
@@ -179,6 +188,28 @@ If it should be one of them, a server wrote there since: analyse again, and use 
 	*) stop 4 "Nothing was done: this host fits several nodes ($(called "$found")). Run this for each of them that it is:  $again --node NAME" ;;
 	esac
 	locate "$me"
+	if [ "$(uname -n)" != "$self" ] && [ -z "$stage" ] && (each=has_name && nodes) | grep -q .; then
+		say "WARNING: this host is named $(uname -n), like another node, but it runs the steps of $self."
+	fi
+}
+
+has_name() {
+	cat >/dev/null
+	if [ "$2" = "$(uname -n)" ]; then say "$1"; fi
+}
+
+# require_access stops if only missing privileges may be hiding the data directory.
+require_access() {
+	[ "$(id -u)" != 0 ] || return 0
+	[ -z "$(each=unreadable && nodes)" ] || stop 1 "Nothing was done: $(id -un) cannot read the data directory. Run this script as root:  sudo $again"
+}
+
+# unreadable prints a node's data directory if it, or a directory above it, is closed.
+unreadable() {
+	cat >/dev/null
+	nearest=$3
+	while [ -n "$nearest" ] && [ ! -e "$nearest" ] && [ "$nearest" != "${nearest%/*}" ]; do nearest=${nearest%/*}; done
+	if [ -d "$nearest" ] && { [ ! -r "$nearest" ] || [ ! -x "$nearest" ]; }; then say "$3"; fi
 }
 
 # reach finds out whether the pods can be reached from here, and that they are those
@@ -222,17 +253,26 @@ $server"
 		else
 			busy=${data:+$(users "$data")} hint=" What runs them: systemctl status NUMBER"
 		fi
-		[ -z "$busy" ] || stop 1 "These processes still use $data of $self: $busy
+		[ -n "$busy" ] || continue
+		observe
+		[ "$seen" != serving ] || stop 1 "The server of $self is up and still uses $data ($reason). Nothing was changed. Do not stop it."
+		stop 1 "These processes still use $data of $self: $busy
 Two servers on one directory destroy it. End them, and run this script again.$hint"
 	done
 }
 
 undo() {
 	[ -d "$state" ] || stop 0 "Nothing was done on this host, so there is nothing to put back."
+	[ ! -f "$state/cleaned" ] || stop 4 "Nothing was put back: cleanup has deleted the originals."
 	if [ $pods = yes ]; then # the others are as they were
 		me=$(sort -u "$state/edited" 2>/dev/null | paste -s -d ' ' -)
 	fi
 	unused
+	for one in $me; do
+		locate "$one"
+		observe
+		[ "$seen" != serving ] || stop 1 "Nothing was put back: the server of $self is up ($reason). Do not stop it."
+	done
 	files undoable
 	files put_back
 	for number in $(backwards); do
@@ -242,6 +282,7 @@ undo() {
 			sh "$run/back" || say "That failed. Type it yourself."
 		fi
 	done
+	release_units
 	note "undone"
 	mv "$state" "$state.undone-$(date +%s)"
 	if [ $pods = yes ]; then
@@ -251,20 +292,49 @@ undo() {
 	fi
 }
 
+# cleanup deletes the originals and copies that the steps kept. The log stays.
+cleanup() {
+	[ -f "$state/finished" ] || stop 1 "Nothing was deleted: the steps of $self are not finished."
+	who=$self launched=$(cat "$state/launched")
+	for member in $launched; do
+		locate "$member"
+		observe
+		is_complete || [ "$seen" = unknown ] || stop 1 "Nothing was deleted: the cluster is not complete on $self ($reason)."
+		verify_history
+	done
+	if [ $pods = yes ]; then me=$(sort -u "$state/edited" 2>/dev/null | paste -s -d ' ' -); fi
+	say "" "The originals of $who, which may hold the only copy of discarded transactions:"
+	files list_originals
+	if [ "$yes" = no ]; then
+		ask "Delete them? Type yes, or press Enter to keep them:"
+		[ "$answer" = yes ] || stop 5 "Nothing was deleted."
+	fi
+	: >"$state/cleaned"
+	files delete_originals
+	rm -rf "$state/OUT" "$keep/recover-$id.sh"
+	note "deleted the originals"
+	say "They are deleted. The log stays: $state/log"
+}
+
 # The steps.
 
-# alone stops if this script already runs here.
+# alone stops if this script already runs here. A process number from before a reboot
+# belongs to another program now.
 alone() {
-	if ! mkdir "$state/busy" 2>/dev/null && kill -0 "$(cat "$state/busy/process" 2>/dev/null)" 2>/dev/null; then
+	boot=$(cat /proc/sys/kernel/random/boot_id 2>/dev/null)
+	if ! mkdir "$state/busy" 2>/dev/null && [ "$(cat "$state/busy/boot" 2>/dev/null)" = "$boot" ] &&
+		kill -0 "$(cat "$state/busy/process" 2>/dev/null)" 2>/dev/null; then
 		say "" "This script already runs on this host, as process $(cat "$state/busy/process")."
 		exit 1
 	fi
+	say "$boot" >"$state/busy/boot"
 	say $$ >"$state/busy/process"
 }
 
-# step NUMBER NODES WHAT [together|turns|after] begins a step. Its nodes do it at the
-# same time, one after another, or when they like. Until the first server starts
-# no host waits for the others, but for a step that needs what they have.
+# step NUMBER NODES WHAT [together|turns|after|whenever] begins a step. Its nodes do it
+# at the same time, one after another, or when they like. Until the first server starts
+# no host waits for the others, but for a step that needs what they have. Nobody waits
+# for a step "whenever": its hosts are lost.
 step() {
 	earlier=$earlier$queued queued='' at=$1 hosts=$2 what=$3 order=${4:-each} shown=no
 	if [ $pods = yes ]; then # all steps are done here
@@ -278,7 +348,10 @@ step() {
 	if [ "$order" = turns ] && [ $mine = yes ]; then
 		turns
 	fi
-	if [ -n "$with" ] && [ "$at" -gt "$after" ]; then
+	if [ -n "$with" ] && [ "$order" = whenever ]; then
+		reminders="$reminders
+  step $at on $with: $what"
+	elif [ -n "$with" ] && [ "$at" -gt "$after" ]; then
 		queued="
   step $at on $with: $what"
 	fi
@@ -310,11 +383,16 @@ run() {
 	shift
 	case $how in starts | forms | asks | waits) serves=yes ;; esac
 	[ "$mine" = yes ] && [ "$mode" != order ] || return 0
+	prepares=no # whether it is one of the commands from a node's stop to its first start
+	if [ $pods = no ] && [ -z "$launched" ] && [ "$order" != whenever ]; then
+		case $how in stops) stopping=yes prepares=yes ;; starts | forms) prepares=yes ;; *) prepares=$stopping ;; esac
+	fi
+	case $how in starts | forms) launched=$(say "$launched $me" | tr ' ' '\n' | sort -un | paste -s -d ' ' -) ;; esac
 	[ -z "$stage" ] || [ "$stage" = "$at" ] || return 0
 	run=$state/$count
 	if [ "$mode" = go ]; then
-		if [ -f "$run/done" ]; then return 0; fi
-		if [ $serves = yes ] || [ "$order" = after ]; then others; fi
+		reconcile "$@" || return 0
+		if [ "$order" != whenever ] && { [ $serves = yes ] || [ "$order" = after ]; }; then others; fi
 	fi
 	if [ $shown = no ] && { [ -z "$stage" ] || [ "$mode" = show ]; }; then say "" "$at  $self: $what"; fi
 	shown=yes
@@ -325,9 +403,72 @@ run() {
 	esac
 }
 
+# reconcile compares the notes on a command with the host. It fails if the command must
+# not run, because it has had its effect or would disturb a server that is up.
+reconcile() {
+	retry=no
+	if [ $pods = no ] && is_latest_start; then
+		reconcile_start "$@"
+		return
+	fi
+	[ ! -f "$run/done" ] || return 1
+	[ $prepares = yes ] || return 0
+	locate "$me"
+	observe
+	case $seen in
+	serving)
+		verify_history
+		say "" "Step $at is skipped: the server of $self is up ($reason)."
+		note "skipped, because the server is up: $command"
+		return 1
+		;;
+	silent) stop 1 "The server of $self runs but does not answer, so it may be serving clients: $reason
+Nothing was stopped. If it has to go down, stop it yourself, and run this script again." ;;
+	esac
+}
+
+# is_latest_start tells whether the current command starts the server, was begun before,
+# and no later stop or start was.
+is_latest_start() {
+	case $how in starts | forms) [ "$(cat "$state/latest" 2>/dev/null)" = "$count" ] ;; *) false ;; esac
+}
+
+# reconcile_start succeeds only if the server that the command started is down again.
+reconcile_start() {
+	locate "$me"
+	observe
+	case $seen in
+	unknown) [ ! -f "$run/done" ] ;;
+	down)
+		[ ! -f "$run/done" ] || [ -n "$protocol" ] || return 1 # nothing tells what the other nodes have done since
+		retry=yes
+		rm -f "$run/done"
+		;;
+	*)
+		if [ ! -f "$run/done" ]; then
+			say "" "Step $at is not repeated: the server of $self has been started ($reason)."
+			retry=yes
+			await_start "${1:-}"
+			mark_done
+		fi
+		return 1
+		;;
+	esac
+}
+
+mark_done() {
+	date -u '+done at %Y-%m-%d %H:%M:%S' >"$run/done"
+	flush "$run/done"
+}
+
 # others stops, or asks, if other hosts have to do something first.
 others() {
 	[ -n "$earlier" ] || return 0
+	observe
+	if [ -n "$protocol" ] && is_complete && [ "$expected_members" -gt 1 ]; then # they have done their part
+		earlier=''
+		return
+	fi
 	say "" "Before step $at, on the other hosts:$earlier"
 	answer=no
 	[ $yes = yes ] || ask "Run this script there. Is all of that done? Type yes, or press Enter to stop here:"
@@ -404,16 +545,27 @@ perform() {
 			files prepare "$how" "$@"
 		fi
 		;;
-	stops) say "${1:-}" >"$run/back" ;;
+	stops)
+		say "${1:-}" >"$run/back"
+		say "$count" >"$state/latest"
+		hold_units
+		stop_hung_units
+		;;
 	starts | forms)
 		ready_to_start
-		say "$me" | tr ' ' '\n' >>"$state/started" || stop 1 "There is no room in $state."
+		if [ $pods = no ] && [ "$protocol" = galera ]; then prepare_galera_start; fi
+		{ say "$me" | tr ' ' '\n' >>"$state/started" && say "$count" >"$state/latest"; } || stop 1 "There is no room in $state."
+		permit_start
 		;;
 	esac
 	: >"$run/begun" || stop 1 "There is no room in $state."
 	note "\$ $command"
+	flush_notes
+	report_progress &
+	reporter=$!
 	(cd "$state" && umask "$mask" && eval "$command") </dev/null >"$run/output" 2>&1
 	status=$?
+	end_progress
 	sed 's/^/   /' "$run/output"
 	sed 's/^/    /' "$run/output" >>"$state/log"
 	if [ $status -ne 0 ]; then
@@ -422,7 +574,8 @@ perform() {
 			rm -f "$run/begun"
 			stop 1 "The command failed with status $status, and its files are as they were. Run this script again when the reason is gone."
 		fi
-		stop 1 "The command failed with status $status. Run this script again when the reason is gone."
+		require_login "$(cat "$run/output")"
+		stop 1 "The command failed with status $status. Run this script again when the reason is gone.$(log_excerpt)"
 	fi
 	case $how in
 	edits | moves) [ $# -eq 0 ] || files result ;;
@@ -431,14 +584,22 @@ perform() {
 		say "$me" | tr ' ' '\n' >>"$state/stopped"
 		files unchanged # before any of them is edited
 		;;
-	starts | forms)
-		await "${1:-}" 3600
-		if [ "$order" = together ] && [ -n "${1:-}" ]; then queued=''; fi # the others did it too
-		;;
+	starts | forms) await_start "${1:-}" ;;
 	asks) await "${1:-}" 60 ;;
 	waits) await "$1" 3600 ;;
 	esac
-	date -u '+done at %Y-%m-%d %H:%M:%S' >"$run/done"
+	mark_done
+}
+
+# await_start waits for a server that was started. Where no step checks its position
+# next, that is done here.
+await_start() {
+	await "$1" 3600
+	if [ "$order" = together ] && [ -n "$1" ]; then earlier='' queued=''; fi # the others did it too
+	if [ $pods = no ] && { [ "$order" = together ] || [ "$retry" = yes ]; }; then
+		observe
+		verify_history
+	fi
 }
 
 # unused_unless_started stops if a server uses the files that no step started.
@@ -476,124 +637,95 @@ await() {
 		fi
 		return 0
 	fi
-	waited=0
+	start_waiting
+	locate "${me%% *}"
 	until (eval "$1") </dev/null >/dev/null 2>"$run/why"; do
+		require_login "$(cat "$run/why")"
+		observe
 		if [ "$how" != asks ] && [ $waited -ge "$2" ]; then
-			stop 1 "The server is not ready after $((waited / 60)) min. Perhaps it still receives all data: look into its log.
-Run this script again to wait on."
+			stop 1 "The server is not ready after $((waited / 60)) min: $reason
+Perhaps it still receives all data: look into its log. Run this script again to wait on."
 		fi
 		if [ $waited -ge "$2" ]; then
 			stop 1 "That is not what step $at says: $what.
-$(cat "$run/why")
+$reason $(cat "$run/why")
 Do not go on with the other hosts. Analyse again, or ask for help with $state/log"
 		fi
-		if [ $((waited % 60)) -eq 0 ] && [ $waited -gt 0 ]; then say "   still waiting, for $((waited / 60)) min (to stop waiting: Ctrl-C; run this script again later)"; fi
-		sleep 2
-		waited=$((waited + 2))
+		require_running
+		pause
 	done
 	note "true: $1"
 }
 
-# All hosts from one place.
+# conclude confirms the result on the nodes that this host started, and restores their units.
+conclude() {
+	partial=no
+	for member in $launched; do
+		locate "$member"
+		confirm
+	done
+	release_units
+	check_units
+	say "$launched" >"$state/launched"
+	[ -f "$state/finished" ] || date -u '+%Y-%m-%d %H:%M:%S UTC' >"$state/finished"
+	note "done"
+	flush_notes
+	if [ $checksums = yes ]; then show_checksums; fi
+	[ -z "$stage" ] || return 0
+	say "" "All steps of $who are done, since $(cat "$state/finished"). The log for the ticket: $state/log"
+	if [ $partial = yes ]; then say "The cluster is not complete yet. Run this script here again to confirm it."; fi
+	if [ $partial = no ] && [ -n "$launched" ] && [ "$expected_members" -gt 1 ]; then earlier='' queued=''; fi
+	[ -z "$earlier$queued$reminders" ] || say "Next, on the other hosts:$earlier$queued$reminders"
+	if [ $partial = no ] && [ -f "$state/edited" ] && [ ! -f "$state/cleaned" ]; then say "When the data has been checked, delete the kept originals:  $again cleanup"; fi
+}
 
-# target tells where to reach a node of --ssh.
-target() {
-	say "$targets" | while read -r line; do
-		if [ "${line%%=*}" = "$1" ]; then say "${line#*=}"; fi
+# reject_new_outage stops if the script had finished here, and the server is not up now.
+reject_new_outage() {
+	[ -f "$state/finished" ] || return 0
+	members=$(cat "$state/launched")
+	for member in $members; do
+		locate "$member"
+		observe
+		case $seen in serving | running | unknown) continue ;; esac
+		stop 4 "Nothing was done. This script finished here at $(cat "$state/finished"), and the server of $self is not up now: $reason
+This is a new outage. Analyse again, and use the new script."
 	done
 }
 
-# there runs this script on the host of a node.
-there() {
-	number=$1
-	shift
-	# shellcheck disable=SC2029 # all of it is known here
-	ssh "$(target "$(named "$number")")" "sh $copy --keep $(word "$keep") --node $number $*" </dev/null
-}
-
-# everywhere does the steps of all hosts in their order, or what else was asked for
-# on each of them.
-everywhere() {
-	mode=order all=$(steps) copy=$(word "$keep/recover-$id.sh")
-	everyone=$(say "$all" | cut -d ' ' -f 3- | tr ' ' '\n' | sort -un)
-	for number in $everyone; do
-		self=$(named "$number") where=$(target "$self")
-		[ -n "$where" ] || stop 3 "Nothing was done. Where is $self? Add --ssh $self=root@HOST"
-		# shellcheck disable=SC2029
-		ssh "$where" "umask 077; mkdir -p $(word "$keep") && cat >$copy" <"$0" ||
-			stop 4 "Nothing was done: $self cannot be reached as $where, or nobody may write to $keep there."
-	done
-	if [ -n "$task" ]; then
-		for number in $everyone; do
-			say ""
-			there "$number" "$task" || failed="$failed $(named "$number")"
-		done
-		[ -z "$failed" ] || stop 1 "That was not done on:$failed. The reason is above."
-		return
+# on_exit unlocks the script. It leaves no unit held unless a file or server has changed.
+on_exit() {
+	exit_status=$?
+	end_progress
+	rm -rf "$state/busy"
+	if [ $exit_status -eq 4 ] && [ ! -f "$state/edited" ] && [ ! -f "$state/started" ]; then release_units; fi
+	if [ $exit_status -ne 0 ] && [ -z "$stage" ] && [ -s "$state/held" ]; then
+		say "" "Until this script finishes, only it can start $(paste -s -d ' ' "$state/held"), even after a reboot." "To lift that:  $again release"
 	fi
-	for number in $everyone; do
-		said=$(there "$number" --dry-run 2>&1) || stop 4 "Nothing was done on any host, because of $(named "$number"):
-$said"
-	done
-	say "$title"
-	failures=$(mktemp) mode=show
-	for stage in $(say "$all" | cut -d ' ' -f 1); do
-		line=$(say "$all" | grep "^$stage ")
-		when=$(say "$line" | cut -d ' ' -f 2) those=$(say "$line" | cut -d ' ' -f 3-)
-		(show_for "$those")
-		if [ $yes = no ]; then
-			ask "   [Enter] run it there   [q] quit:"
-			[ -z "$answer" ] || stop 5 "You can go on at any time with the same command line: what is done is not done again."
-		fi
-		for number in $those; do
-			on_stage "$number" &
-			if [ "$when" != together ]; then wait; fi
-		done
-		wait
-		[ ! -s "$failures" ] || stop 1 "Step $stage is not done on$(cat "$failures"). The reason is above. Once it is gone, use the same command line again."
-	done
-	rm -f "$failures"
-	say "" "All steps are done on all hosts."
 }
 
-# show_for shows the current stage. It changes all that belongs to a step.
-show_for() {
-	self=$(names "$1") me=${1%% *}
-	steps
-}
-
-# on_stage does one step on the host of a node, and puts its name before each line.
-on_stage() {
-	host=$(named "$1")
-	if there "$1" --stage "$stage" --after "$stage" --yes; then
-		say "done"
-	else
-		printf ' %s' "$host" >>"$failures"
-	fi 2>&1 | while IFS= read -r line; do say "   $host: $line"; done
-}
-
-main() {
-	if [ "${1:-}" = --in-pod ]; then
-		shift
-		pod_main "$@"
-		return
-	fi
-	mode=go task='' failed='' yes=no only='' stage='' targets='' given=0 again="sh $(word "$0")"
+# read_options reads the command line.
+read_options() {
+	mode=go task='' yes=no only='' stage='' targets=$preset_targets given=0 checksums=no peer_check=yes again="sh $(word "$0")"
 	while [ $# -gt 0 ]; do
 		case $1 in
-		undo) mode=undo task=undo ;;
+		undo | cleanup | release) mode=$1 task=$1 ;;
 		--dry-run) mode=show task=--dry-run ;;
 		--status) mode=status task=--status ;;
 		--yes) yes=yes ;;
+		--checksums) checksums=yes ;;
+		--no-peer-check) peer_check=no again="$again $1" ;;
+		--local) targets='' again="$again --local" ;;
+		--survey) mode=survey ;; # this, --stage and --password-stdin are how --ssh calls the script on a host
+		--password-stdin) IFS= read -r MYSQL_PWD && export MYSQL_PWD ;;
 		--after | --node | --stage | --ssh | --keep)
 			[ $# -gt 1 ] || stop 3 "$1 needs a value."
 			case $1 in
 			--after) given=$2 ;;
-			--node) only=$2 again="$again --node $(word "$2")" ;;
+			--node) only=$2 targets='' again="$again --node $(word "$2")" ;;
 			--stage) stage=$2 ;;
 			--keep) keep=$2 again="$again --keep $(word "$2")" ;;
 			--ssh) targets="$targets
-$2" ;;
+$2" again="$again --ssh $(word "$2")" ;;
 			esac
 			shift
 			;;
@@ -602,7 +734,18 @@ $2" ;;
 		esac
 		shift
 	done
-	earlier='' queued='' after=$given count=0 me='' shown=no serves=no
+	case $given in '' | *[!0-9]*) stop 3 "--after needs the number of a step." ;; esac
+}
+
+main() {
+	state='' reporter=''
+	if [ "${1:-}" = --in-pod ]; then
+		shift
+		pod_main "$@"
+		return
+	fi
+	read_options "$@"
+	earlier='' queued='' reminders='' after=$given count=0 me='' shown=no serves=no stopping=no launched=''
 	if [ -n "$targets" ]; then
 		[ $pods = no ] || stop 3 "All steps are done from here, so there is nothing for --ssh."
 		everywhere
@@ -611,13 +754,17 @@ $2" ;;
 	if [ $pods = yes ]; then
 		reach
 		say "$title" "This does the steps of all pods: $self."
+	elif [ "$mode" = release ]; then # on any host: another script may have left the hold
+		release_all
+		return
 	else
 		identify
 		[ -n "$stage" ] || say "$title" "This host is $self${data:+: its data is in $data}."
 	fi
+	who=$self
 	case $mode in
-	undo)
-		undo
+	undo | cleanup | survey)
+		"$mode"
 		return
 		;;
 	go)
@@ -627,15 +774,16 @@ $2" ;;
 			stop 1 "Nothing was done: there is no room in $keep, or you may not write there. Run it as root, or give another place: --keep DIR"
 		fi
 		alone
-		trap 'rm -rf "$state/busy"' EXIT
-		trap 'say "" "Interrupted. Nothing is lost: run this script again to go on, or with undo to go back."; exit 130' INT TERM HUP
+		trap on_exit EXIT
+		trap 'say "" "Interrupted. Run this script again: it looks at the host, and continues from there."; exit 130' INT TERM HUP
+		reject_new_outage
+		if [ "$given" -gt 0 ] && [ -z "$stage" ]; then say "$given" >"$state/after"; fi
 		;;
 	esac
 	if [ "$given" -eq 0 ] && [ -f "$state/after" ]; then after=$(cat "$state/after"); fi
-	who=$self
 	steps
-	[ "$mode" = go ] && [ -z "$stage" ] || return 0
-	note "done"
-	say "" "All steps of $who are done. The log for the ticket: $state/log"
-	[ -z "$earlier$queued" ] || say "Next, on the other hosts:$earlier$queued"
+	case $mode.$stage in
+	go. | go.end) conclude ;;
+	status.) show_state ;;
+	esac
 }

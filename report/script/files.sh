@@ -47,15 +47,40 @@ roomy() {
 # startable stops if a server should not start on the data.
 startable() {
 	unchanged
+	if [ "$started" = no ] && [ -n "$(overwritten)" ]; then
+		stop 4 "A server or a person changed these files after this script had edited them:
+$(overwritten | sed 's/^/    /')
+The plan may be wrong now: analyse again, and use the new script."
+	fi
 	roomy "$data"
 }
 
+# overwritten lists the files that are no longer as this script left them.
+overwritten() {
+	for now in "$state"/*/*.now; do
+		if grep -qs '^file ' "$now" && [ "$(shape "$(cat "${now%.now}.path")")" != "$(cat "$now")" ]; then cat "${now%.now}.path"; fi
+	done | sort -u
+}
+
+# flush writes files, and directories with all that is in them, to the disk: after a
+# power cut the notes must not be ahead of the data, nor the data ahead of its copies.
+flush() {
+	for flushed; do
+		if [ -e "$flushed" ]; then find "$flushed" \( -type f -o -type d \) -exec sync "${flushed%/*}/" {} +; else sync "${flushed%/*}/"; fi
+	done 2>/dev/null
+	return 0
+}
+
+is_empty_directory() { [ -d "$1" ] && [ ! -L "$1" ] && [ -z "$(ls -A "$1")" ]; }
+
 # shape tells in one line what is at a path, to see whether it changes. What was
-# set aside in a directory does not count.
+# set aside in a directory does not count, nor does an empty directory.
 # shellcheck disable=SC2012 # no name is taken from what ls prints
 shape() {
 	if [ -L "$1" ]; then
 		say "link $(readlink "$1")"
+	elif is_empty_directory "$1"; then
+		say "nothing"
 	elif [ -d "$1" ]; then
 		say "directory $(find "$1" -name '.before-recovery*' -prune -o ! -path "$1" -exec ls -ldn {} + | sort | cksum)"
 	elif [ -e "$1" ]; then
@@ -101,6 +126,7 @@ prepare() {
 	if ! preserve "$@" || ! : >"$run/begun"; then
 		stop 1 "The files could not be kept in $run, so the command did not run. Is the disk full?"
 	fi
+	flush "$run" "$state/touched"
 }
 
 preserve() {
@@ -110,8 +136,11 @@ preserve() {
 	for path; do
 		i=$((i + 1))
 		say "$path" >"$run/$i.path" && asides "$path" >"$run/$i.asides" || return 1
+		with_inodes <"$run/$i.asides" >"$run/$i.inodes" || return 1
 		if [ ! -e "$path" ] && [ ! -L "$path" ]; then
 			say nothing >"$run/$i.was"
+		elif [ "$how" = edits ] && is_empty_directory "$path"; then # a rename may replace it
+			: >"$run/$i.entries" && say "empty $(inode "$path")" >"$run/$i.was"
 		elif [ "$how" = moves ] || [ -d "$path" ]; then
 			entries "$path" >"$run/$i.entries" && say "moved $(inode "$path")" >"$run/$i.was"
 		else
@@ -127,12 +156,45 @@ result() {
 	for was in "$run"/*.was; do
 		[ -f "$was" ] || continue
 		path=$(cat "${was%.was}.path")
+		flush "$path"
+		originals "${was%.was}" >"${was%.was}.originals"
 		for other in "$state"/*/*.was; do
 			near=$(cat "${other%.was}.path")
 			case $path/ in "$near"/*) shape "$near" >"${other%.was}.now" ;; esac
 			case $near in "$path"/*) shape "$near" >"${other%.was}.now" ;; esac
 		done
 	done
+}
+
+with_inodes() { while read -r named_path; do say "$(inode "$named_path") $named_path"; done; }
+
+# originals lists what the command that has just run set aside of a path, with inode
+# numbers: a numbered backup takes the name of an older one, which is not this script's.
+originals() {
+	{
+		asides "$path"
+		if [ -f "$1.entries" ]; then recent "$path" "$1.entries" | grep -e '/\.before-recovery-[^/]*$'; fi
+	} | with_inodes | while read -r number original; do
+		if ! grep -q "^$number " "$1.inodes"; then say "$number $original"; fi
+	done
+}
+
+# kept_originals lists those that are still there.
+kept_originals() {
+	cat "$state"/*/*.originals 2>/dev/null | while read -r number original; do
+		if [ -e "$original" ] && [ "$(inode "$original")" = "$number" ]; then say "$original"; fi
+	done | sort -u
+}
+
+list_originals() {
+	kept_originals | while read -r original; do du -sh "$original"; done | sed 's/^/  /'
+	say "  the copies in $state"
+}
+
+delete_originals() {
+	kept_originals | while read -r original; do rm -rf "$original"; done
+	rm -f "$state"/*/*.copy "$state"/*/*.originals
+	if [ "$state" = "$volume" ]; then rm -rf "$state"; fi
 }
 
 # restore puts back what one command changed.
@@ -146,7 +208,9 @@ restore() {
 		nothing) rm -rf "$path" ;;
 		copied) cp -a "$saved.copy" "$path.undo" && mv -f "$path.undo" "$path" ;;
 		moved) return_to "$path" ;;
+		empty) if [ -d "$path" ] && [ "$(inode "$path")" = "$number" ]; then refill "$path"; else rm -rf "$path"; fi ;;
 		esac || stop 1 "$path could not be put back. What it was lies in $run or beside it, as $path.before-recovery"
+		rm -rf "$path".incoming-?????? # a copy that was never renamed
 		asides "$path" | while read -r aside; do # copies that the command made
 			if ! grep -qxF -e "$aside" "$saved.asides" && [ -f "$aside" ]; then rm -f "$aside"; fi
 		done

@@ -43,13 +43,25 @@ type Recovery struct {
 	// Repaired is a compressed archive of what repair wrote for a node, nil if its
 	// commands take nothing of that.
 	Repaired map[string][]byte
+	// SSH has the ssh targets of nodes. A script that has any runs the steps of all
+	// hosts from the machine where it is started.
+	SSH map[string]string
 }
+
+// ContentNotice warns of a script that has repaired files in it.
+const ContentNotice = "This script contains database content (repaired files, with any secrets in them). Do not attach it to tickets."
 
 var (
 	//go:embed files.sh
 	files string
 	//go:embed engine.sh
 	engine string
+	//go:embed server.sh
+	server string
+	//go:embed galera.sh
+	galera string
+	//go:embed remote.sh
+	remote string
 )
 
 // Write writes the script. There must be no reason against it: see recovery.NoScript.
@@ -57,21 +69,53 @@ func Write(w io.Writer, r *Recovery) error {
 	var plan bytes.Buffer
 	sites := Sites(r.Plan)
 	r.nodes(&plan, sites)
+	probes(&plan, sites)
+	target(&plan, r.Plan, sites)
 	r.steps(&plan, sites)
 	var b bytes.Buffer
 	b.WriteString("#!/bin/sh\n")
 	r.introduction(&b, sites)
+	b.WriteString(selfCheck)
 	fmt.Fprintf(&b, "\nid=%.12x\n", sha256.Sum256(plan.Bytes()))
 	keep, pods := "/var/lib/lastwrite", "no"
 	if inPods(sites) { // whoever may use kubectl need not be root
 		keep, pods = `${XDG_STATE_HOME:-$HOME/.local/state}/lastwrite`, "yes"
 	}
 	fmt.Fprintf(&b, "keep=%s\ntitle=%s\npods=%s\n", keep, recovery.Quote(r.title()), pods)
+	fmt.Fprintf(&b, "preset_targets=%s\n", recovery.Quote(r.targets(sites)))
 	b.Write(plan.Bytes())
-	b.WriteString("\n" + engine + files + "\nmain \"$@\"\n")
+	b.WriteString("\n" + engine + server + galera + remote + files + "\nmain \"$@\"\n")
 	r.repaired(&b, sites)
 	_, err := w.Write(b.Bytes())
 	return err
+}
+
+// selfCheck stops a script that was damaged on its way to the host. Its first two lines
+// have to work with CRLF line endings: the first then assigns the CR, and the comment of
+// the second hides it.
+const selfCheck = `line_end=
+[ -z "$line_end" ] || { printf '%s\n' "Nothing was done: this file has Windows line endings (CRLF). Convert it:" "sed -i 's/\\r\$//' $0"; exit 3; } # CRLF
+grep -qs '^main "' "$0" || { echo "Nothing was done: this script is truncated, or was piped into the shell. Copy the entire file, and run: sh FILE"; exit 3; }
+`
+
+// targets returns the preset ssh targets, one NODE=TARGET a line.
+func (r *Recovery) targets(sites []analyze.Site) string {
+	var lines []string
+	for _, s := range sites {
+		if target := r.SSH[s.Node]; target != "" {
+			lines = append(lines, r.text(s.Node)+"="+target)
+		}
+	}
+	return strings.Join(lines, "\n")
+}
+
+// answer returns the answer that belongs to the script's plan. The cluster's own answer
+// is about its first plan, or asks for a decision that has been made since.
+func (r *Recovery) answer() *analyze.Answer {
+	c := *r.Cluster
+	c.Plans, c.Verdict.Decided = []analyze.Plan{*r.Plan}, true
+	a := recovery.Answer(&c, nil, "", false)
+	return &a
 }
 
 // repaired writes the archives after the last command, where no shell reads them.
@@ -119,7 +163,7 @@ func (r *Recovery) introduction(b *bytes.Buffer, sites []analyze.Site) {
 	}
 	line("%s", r.title())
 	line("")
-	answer := &r.Cluster.Answer
+	answer := r.answer()
 	line("  %s", phrase.Headline(answer))
 	if losses := phrase.Losses(answer); losses != "" {
 		line("  %s", losses)
@@ -128,16 +172,24 @@ func (r *Recovery) introduction(b *bytes.Buffer, sites []analyze.Site) {
 		line("  NEVER %s", phrase.Forbidden(&answer.Never[i]))
 	}
 	line("")
+	if len(r.Repaired) > 0 {
+		line("%s", ContentNotice)
+		line("")
+	}
 	nodes := prose.Join(lists.Map(sites, func(s analyze.Site) string { return s.Node }))
-	if inPods(sites) {
+	switch {
+	case inPods(sites):
 		line("Run this file once, where kubectl is. It does the steps of %s:", nodes)
-	} else {
+	case len(r.SSH) > 0:
+		line("Run this file once, where ssh reaches %s. With --local it runs only the steps of its own host:", nodes)
+	default:
 		line("Copy this file to %s, and run it there as root:", nodes)
 	}
 	line("")
-	line("  sh recover.sh             does the steps%s, and asks before each command", prose.If(!inPods(sites), " of that host"))
+	line("  sh recover.sh             does the steps%s, and asks before each command", prose.If(!inPods(sites) && len(r.SSH) == 0, " of that host"))
 	line("  sh recover.sh --dry-run   only shows them")
 	line("  sh recover.sh undo        puts %s back as it was, unless a server wrote since", prose.Either(inPods(sites), "every file", "the host"))
+	line("  sh recover.sh cleanup     deletes the originals that it kept, once the cluster is confirmed")
 	line("")
 	if inPods(sites) {
 		line("It looks whether the volumes have what was analysed, once the pods are gone. The steps")
@@ -189,10 +241,11 @@ func (r *Recovery) steps(b *bytes.Buffer, sites []analyze.Site) {
 			fmt.Fprintf(b, "# Step %d is the function above.\n", s.Number)
 			continue
 		}
-		numbers := lists.Map(s.Nodes, func(name string) string {
-			return strconv.Itoa(1 + slices.IndexFunc(sites, func(s analyze.Site) bool { return s.Node == name }))
-		})
-		fmt.Fprintf(b, "step %d %s %s%s\n", s.Number, recovery.Quote(strings.Join(numbers, " ")), recovery.Quote(r.text(s.What)), order(&s))
+		if s.Commands[0].Work.Confirms != nil {
+			fmt.Fprintf(b, "# Step %d is the confirmation. Every host ends with it: see the expected result above.\n", s.Number)
+			continue
+		}
+		fmt.Fprintf(b, "step %d %s %s%s\n", s.Number, nodeNumbers(s.Nodes, sites), recovery.Quote(r.text(s.What)), order(&s, r.Plan))
 		for _, c := range s.Commands {
 			if c.Work.Helps {
 				continue
@@ -207,12 +260,30 @@ func (r *Recovery) steps(b *bytes.Buffer, sites []analyze.Site) {
 	b.WriteString("}\n")
 }
 
+// nodeNumbers returns the script's numbers of nodes, as one word of a shell.
+func nodeNumbers(names []string, sites []analyze.Site) string {
+	return recovery.Quote(strings.Join(lists.Map(names, func(name string) string {
+		return strconv.Itoa(1 + slices.IndexFunc(sites, func(s analyze.Site) bool { return s.Node == name }))
+	}), " "))
+}
+
+// isForLostMembers reports whether a step only keeps hosts from starting that the plan
+// does not use otherwise. They may never be reachable again.
+func isForLostMembers(s *phrase.Step, p *analyze.Plan) bool {
+	isLaterStop := func(c analyze.Command) bool { return c.Later && c.Work.Server == analyze.Stops }
+	return isLaterStop(s.Commands[0]) && !slices.ContainsFunc(p.Commands, func(c analyze.Command) bool {
+		return !isLaterStop(c) && slices.ContainsFunc(s.Nodes, c.On)
+	})
+}
+
 // order tells when the hosts of a step do it: the word is one of the script's own.
-func order(s *phrase.Step) string {
+func order(s *phrase.Step, p *analyze.Plan) string {
 	c := s.Commands[len(s.Commands)-1]
 	switch {
 	case c.Work.Sites[0].Volume != nil: // one shell does all
 		return ""
+	case isForLostMembers(s, p):
+		return " whenever"
 	case s.Together:
 		return " together"
 	case len(s.Nodes) > 1 && c.Later && c.Work.Server >= analyze.Starts: // each joins those that serve

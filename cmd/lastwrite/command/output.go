@@ -190,12 +190,15 @@ func (o *reportOptions) redaction(format string) report.Redaction {
 
 // writeNew creates a file with content, whole or not at all: it is written
 // beside its place first.
-func writeNew(name string, content []byte) error {
+func writeNew(name string, content []byte) error { return writeNewMode(name, content, 0o666) }
+
+// writeNewMode is writeNew for a file with other permissions.
+func writeNewMode(name string, content []byte, mode fs.FileMode) error {
 	if err := checkNew(name); err != nil {
 		return err
 	}
 	aside := fmt.Sprintf("%s.%d.partial", name, os.Getpid())
-	f, err := os.OpenFile(aside, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
+	f, err := os.OpenFile(aside, os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
 	if err != nil {
 		return &exit{ExitUsage, err}
 	}

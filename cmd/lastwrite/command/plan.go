@@ -24,6 +24,7 @@ import (
 type planOptions struct {
 	inputOptions
 	Output string
+	SSH    []string // NODE=TARGET, for a script
 }
 
 func newPlan(env Env) *cobra.Command {
@@ -51,6 +52,9 @@ Then: read it, and carry it out with repair, or run the script.`,
 			if o.Output == "" {
 				return usage("-o PLAN.json is missing\nusage: %s", cmd.UseLine())
 			}
+			if len(o.SSH) > 0 && !wantsScript(o.Output) {
+				return usage("--ssh applies only to a script: use -o recover.sh")
+			}
 			return runPlan(cmd.Context(), env, args, o)
 		},
 	}
@@ -58,6 +62,7 @@ Then: read it, and carry it out with repair, or run the script.`,
 	o.inputOptions.addMemberFlags(cmd.Flags())
 	cmd.Flags().StringVarP(&o.Output, "output", "o", "", "write the plan to this new `FILE`")
 	cmd.Flags().StringVar(&o.Choose, "choose", "", "continue from this `NODE`, where the evidence does not decide or you know better")
+	cmd.Flags().StringArrayVar(&o.SSH, "ssh", nil, "in a script, reach `NODE=TARGET` with ssh")
 	return cmd
 }
 

@@ -47,8 +47,10 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 	if inPods {
 		r.Labels = report.LabelsOf(a.document)
 	}
+	if r.SSH, err = a.sshTargets(o.SSH, p, inPods); err != nil {
+		return err
+	}
 	if recovery.TakesCopies(p) {
-		var err error
 		if r.Repaired, err = a.repaired(ctx, env, c, p, o); err != nil {
 			return err
 		}
@@ -57,7 +59,7 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 	if err := script.Write(&b, r); err != nil {
 		return err
 	}
-	if err := writeNew(o.Output, b.Bytes()); err != nil {
+	if err := writeNewMode(o.Output, b.Bytes(), 0o600); err != nil {
 		return err
 	}
 	nodes := lists.Map(script.Sites(p), func(s analyze.Site) string { return s.Node })
@@ -68,12 +70,37 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 	for _, t := range p.Warnings {
 		printFolded(env, "  note   ", escape.Text(r.Labels.In(t)))
 	}
+	if len(r.Repaired) > 0 {
+		printFolded(env, "  note   ", script.ContentNotice)
+	}
 	where, file := "copy it to "+strings.Join(nodes, ", ")+", and run it on each as root", path.Base(o.Output)
-	if inPods {
+	switch {
+	case inPods:
 		where, file = "and run it once, where kubectl is", o.Output
+	case len(r.SSH) > 0:
+		where, file = "and run it here; it reaches the hosts with ssh", o.Output
 	}
 	fmt.Fprintf(env.Stdout, "\nwritten to %s; nothing has changed yet. Read it, %s:\n  sh %s\n", escape.Text(o.Output), escape.Text(where), escape.Text(recovery.Quote(file)))
 	return a.status("never")
+}
+
+// sshTargets parses the values of --ssh into targets by node.
+func (a *analysis) sshTargets(values []string, p *analyze.Plan, inPods bool) (map[string]string, error) {
+	if inPods && len(values) > 0 {
+		return nil, usage("--ssh does not apply to pods: the script reaches them with kubectl")
+	}
+	targets := map[string]string{}
+	for _, value := range values {
+		node, target, _ := strings.Cut(value, "=")
+		if target == "" || target[0] == '-' || strings.ContainsFunc(target, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) }) {
+			return nil, usage("--ssh %q is not NODE=[USER@]HOST", value)
+		}
+		if a.node(node) == nil && !slices.ContainsFunc(script.Sites(p), func(s analyze.Site) bool { return s.Node == node }) {
+			return nil, usage("--ssh: there is no node %q", node)
+		}
+		targets[node] = target
+	}
+	return targets, nil
 }
 
 // tellHosts returns the files by which each host knows that it is a node: those of

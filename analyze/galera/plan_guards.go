@@ -1,0 +1,46 @@
+package galera
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/parse/galera"
+)
+
+// stateGuards hold until a server runs on the node again. A clean shutdown then leaves
+// another seqno in grastate.dat. A second crash leaves -1 again, but in another view.
+func (m *model) stateGuards(h *recovery.Host) []recovery.Guard {
+	guards := seqnoGuard(m.State, m.on(h, m.Layout.state("grastate.dat")))
+	v := m.View
+	if m.State == nil || m.State.Seqno >= 0 || v == nil || !v.Complete || slices.Contains(m.inTheWay(), v.File) {
+		return guards
+	}
+	// The fourth part of the UUID counts the starts of the view's first member.
+	return append(guards, recovery.HasText(m.on(h, v.File), fmt.Sprintf("%s %d", v.Representative.String()[19:], v.Seq)))
+}
+
+// seqnoGuard holds while a grastate.dat has the seqno that was read, or is still missing
+// or incomplete. s is nil for a missing file.
+func seqnoGuard(s *galera.StateFile, file string) []recovery.Guard {
+	if s == nil {
+		return []recovery.Guard{recovery.IsMissing(file)}
+	}
+	if _, err := strconv.ParseInt(s.SeqnoField.Raw, 10, 64); err == nil {
+		return []recovery.Guard{recovery.HasValue(file, "seqno", s.SeqnoField.Raw)}
+	}
+	if !s.SafeField.Present { // the seqno may be there, in a last line without an end
+		return []recovery.Guard{recovery.LacksNumber(file, "safe_to_bootstrap")}
+	}
+	return []recovery.Guard{recovery.LacksNumber(file, "seqno")}
+}
+
+// canElectOlderNode reports whether a joint start of the last view depends on edited
+// seqnos to continue from w. A start resets them to -1, so after an interrupted one an
+// older node would win.
+func (g *group) canElectOlderNode(w *model) bool {
+	r, ok := g.restorable()
+	differs := func(m *model) bool { return !m.Arbitrator && m.Span.Lower != w.Span.Lower }
+	return ok && slices.ContainsFunc(r.Nodes, unnumbered) && slices.ContainsFunc(r.Nodes, differs)
+}

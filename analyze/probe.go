@@ -1,0 +1,31 @@
+package analyze
+
+// A Probe holds the command lines with which a recovery script observes a server.
+// A line is "" where the environment offers no way to find that out.
+type Probe struct {
+	Protocol Protocol
+	Units    string // the systemd units of the server, as words of a shell
+	Running  string // lists the server with its state, "active" while it runs; for servers without Units
+	Query    string // runs the SQL statement "$1" on the server
+	Status   string // shows a person whether the server is back in its cluster
+	Members  string // Incus: lists the cluster members with their states
+	Peers    string // Galera: prints the server's options, wsrep_cluster_address among them
+	Recover  string // Galera: prints UUID:SEQNO as InnoDB of the stopped server has them
+	Join     string // Galera: starts the server without bootstrapping it
+}
+
+// A Protocol says how a server is asked for its state in the cluster.
+type Protocol string
+
+// The protocols. With "", a script only sees whether the server runs.
+const (
+	GaleraProtocol Protocol = "galera" // the wsrep status variables
+	IncusProtocol  Protocol = "incus"  // the global database and the member list of Incus and LXD
+)
+
+// A Target is the state that a cluster must be in when a plan has been executed.
+type Target struct {
+	Members  int    // at least this many
+	History  string // the Galera state UUID, "" if any will do
+	Position uint64 // at least this seqno
+}

@@ -1,0 +1,104 @@
+package recovery
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// addConfirmations ends every plan that starts servers with a check of the result.
+func addConfirmations(c *analyze.Cluster) {
+	for i := range c.Plans {
+		p := &c.Plans[i]
+		var base analyze.Position
+		if at := slices.IndexFunc(c.Nodes, func(n *analyze.Node) bool { return n.Name == p.Base }); at >= 0 {
+			base = c.Nodes[at].Position
+		}
+		p.Commands, p.Placement = withConfirmation(p.Commands, base), withConfirmation(p.Placement, base)
+	}
+}
+
+// withConfirmation appends the final check to commands whose servers can be queried. base
+// is the position of the node whose data is kept.
+func withConfirmation(commands []analyze.Command, base analyze.Position) []analyze.Command {
+	if slices.ContainsFunc(commands, func(c analyze.Command) bool { return c.Work != nil && c.Work.Confirms != nil }) {
+		return commands
+	}
+	started, members, remote := startedSites(commands)
+	sites := lists.Where(started, func(s analyze.Site) bool { return s.Probe != nil && s.Probe.Status != "" })
+	if len(sites) == 0 {
+		return commands
+	}
+	probe := sites[0].Probe
+	// Containers and pods each have their own command line: one of them is enough for a person.
+	sites = lists.Where(sites, func(s analyze.Site) bool { return s.Probe.Status == probe.Status })
+	target := &analyze.Target{Members: members}
+	check := analyze.Command{
+		Node: strings.Join(lists.Map(sites, func(s analyze.Site) string { return s.Node }), ", "), Run: probe.Status,
+		Later: true, Check: true, Remote: remote, Work: &analyze.Work{Sites: sites, Confirms: target},
+	}
+	switch {
+	case probe.Protocol == analyze.GaleraProtocol:
+		expected := []string{"Primary", fmt.Sprintf("size at least %d", members)}
+		if position := expectedPosition(commands, base); position > 0 {
+			target.History, target.Position = base.History, position
+			expected = append(expected, "state UUID "+base.History, fmt.Sprintf("last_committed at least %d", position))
+		}
+		check.Why = "confirm the result: " + prose.Join(expected)
+	case members > 1:
+		check.Run += " && " + probe.Members
+		check.Why = fmt.Sprintf("confirm that the %d started members are ONLINE", members)
+	default:
+		check.Why = "confirm that the daemon is ready: this ends without an error"
+	}
+	return append(slices.Clip(commands), check)
+}
+
+// startedSites returns the sites that have a start command, how many servers start in
+// all, and whether the commands are typed on another machine.
+func startedSites(commands []analyze.Command) (sites []analyze.Site, members int, remote bool) {
+	started := map[string]bool{}
+	for _, c := range commands {
+		if c.Work == nil || c.Work.Server < analyze.Starts {
+			continue
+		}
+		remote = c.Remote
+		for _, s := range c.Work.Sites {
+			if !started[s.Node] {
+				sites = append(sites, s)
+			}
+			started[s.Node] = true
+		}
+		for _, node := range c.Work.AlsoStarts {
+			started[node] = true
+		}
+	}
+	return sites, len(started), remote
+}
+
+// expectedPosition returns the seqno that a Galera cluster must reach in the history of
+// base, 0 if the plan guarantees none. A plan that bootstraps a node says so in its check
+// of that node; nodes that restore their Primary Component continue from base.
+func expectedPosition(commands []analyze.Command, base analyze.Position) uint64 {
+	if strings.Trim(base.History, "0-") == "" { // a bootstrap creates a new history
+		return 0
+	}
+	bootstrapped := false
+	for _, c := range commands {
+		if c.Work == nil {
+			continue
+		}
+		if bootstrapped && c.Work.Reaches > 0 {
+			return c.Work.Reaches
+		}
+		bootstrapped = bootstrapped || c.Work.Server == analyze.Forms
+	}
+	if bootstrapped || base.Bound != analyze.Exact && base.Bound != analyze.AtLeast {
+		return 0
+	}
+	return base.Index
+}

@@ -1,0 +1,62 @@
+package recovery
+
+import (
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+)
+
+// clusterStatus selects wsrep_cluster_size, wsrep_cluster_state_uuid, wsrep_cluster_status
+// and wsrep_last_committed.
+var clusterStatus = SQL("SHOW STATUS WHERE Variable_name RLIKE %s", "cluster_s|last_committed")
+
+// probe returns how a script observes the host's server, nil if it cannot.
+func (h *Host) probe() *analyze.Probe {
+	var p analyze.Probe
+	s := h.Service
+	_, systemd := h.environment().(onSystemd)
+	_, snap := h.environment().(onSnap)
+	switch {
+	case systemd && s.Unit != "":
+		p.Units = strings.TrimSpace(s.Unit + " " + s.Sockets)
+	case (systemd || snap) && s.Snap != "":
+		p.Running = "snap services " + s.Snap
+	}
+	switch {
+	case s.Joined == synced:
+		h.probeGalera(&p)
+	case (systemd || snap) && s.Unit == "incus.service":
+		p.Protocol, p.Query, p.Members = analyze.IncusProtocol, `incus admin sql global "$1"`, "incus cluster list"
+		p.Status = "incus admin waitready --timeout=300"
+	case (systemd || snap) && s.Unit == "lxd.service":
+		p.Protocol, p.Query, p.Members = analyze.IncusProtocol, `lxd sql global "$1"`, "lxc cluster list"
+		p.Status = "lxd waitready --timeout=300"
+	}
+	if p == (analyze.Probe{}) {
+		return nil
+	}
+	return &p
+}
+
+// probeGalera adds the lines that observe a Galera node.
+func (h *Host) probeGalera(p *analyze.Probe) {
+	const placeholder = "STATEMENT"
+	ask := h.environment().ask(h, placeholder)
+	at := strings.LastIndex(ask, placeholder) // the name of the node comes before it
+	if at < 0 {
+		return
+	}
+	line := func(a Action) string {
+		a.Host = h
+		return strings.Join(h.lines(a, &session{running: map[string]pods{}}), " && ")
+	}
+	p.Protocol, p.Query = analyze.GaleraProtocol, ask[:at]+`"$1"`+ask[at+len(placeholder):]
+	p.Status = line(Action{Op: Check, Text: clusterStatus})
+	if p.Units == "" {
+		return
+	}
+	p.Peers, p.Join = "my_print_defaults mysqld server mariadb mariadbd galera", line(Action{Op: Start})
+	if h.Service.Unit == "mariadb" { // what Debian's unit runs before every start: MariaDB/server scripts/galera_recovery.sh
+		p.Recover = "galera_recovery"
+	}
+}

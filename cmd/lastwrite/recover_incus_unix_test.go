@@ -1,0 +1,56 @@
+//go:build unix
+
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/fixtures"
+)
+
+// incusPrograms stand for those of the one host of an Incus cluster that is left.
+func incusPrograms() map[string]string {
+	return map[string]string{
+		"systemctl": `case "$1 $3" in
+"show Id") echo Id=incus.service ;;
+"show ActiveState") echo "$3=$(unit)" ;;
+start*) [ -n "$FAILS" ] || echo active >"$HOST/unit" ;;
+esac`,
+		"incus": `[ "$(unit)" = active ] || { echo woken >>"$CALLS"; exit 1; }`,
+		"ssh":   `shift; sh -c "$*"`, "id": "echo 0", "sleep": "", "sync": "", "journalctl": "",
+	}
+}
+
+// TestIncusSurvivor brings back one member whose two peers are lost. They need no ssh
+// target, and the script reports success only once the database answers.
+func TestIncusSurvivor(t *testing.T) {
+	dir := t.TempDir()
+	h := &scriptHost{T: t, shell: []string{"sh"}, name: "server1", dir: dir, data: filepath.Join(dir, "incus"), script: filepath.Join(dir, "recover.sh")}
+	require.NoError(t, os.CopyFS(h.data, os.DirFS(fixtures.Open(t, "cowsql", "incus-layout").Nodes[0].Path)))
+	status, out, errs := runCommand(t, "plan", "server1="+h.data, "--lost", "server2", "--lost", "server3", "--ssh", "server1=here", "-o", h.script)
+	require.Zero(t, status, "%s%s", out, errs)
+	assert.Contains(t, string(out), "contains database content")
+	text, err := os.ReadFile(h.script)
+	require.NoError(t, err)
+	mocked := strings.NewReplacer("/var/lib/incus", h.data, "=/etc/systemd/system", "=$HOST/systemd", "=/run/lastwrite", "=$HOST/run")
+	require.NoError(t, os.WriteFile(h.script, []byte(mocked.Replace(string(text))), 0o600))
+	require.NoError(t, os.MkdirAll(h.root(), 0o700))
+	require.NoError(t, os.Mkdir(filepath.Join(dir, "bin"), 0o700))
+	for name, program := range incusPrograms() {
+		require.NoError(t, os.WriteFile(filepath.Join(dir, "bin", name), []byte(galeraHost+program+"\n"), 0o700))
+	}
+
+	h.env = []string{"FAILS=yes"}
+	assert.Contains(t, h.runBeside(1, "--yes"), "The result is not confirmed on server1")
+	h.env = nil
+	said := h.runBeside(0, "--yes")
+	assert.Contains(t, said, "Confirmed on server1: its database has a leader")
+	assert.Contains(t, said, "NOT done on server2, server3")
+	assert.Empty(t, h.calls(), "no query wakes the stopped daemon through its socket")
+}

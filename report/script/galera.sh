@@ -1,0 +1,174 @@
+
+# Galera.
+
+# require_login stops if a client's message says that it was refused: waiting does not help.
+require_login() {
+	case $1 in
+	*'ERROR 1045'* | *'ERROR 1698'*)
+		stop 1 "The server of $self refuses the login: $(say "$1" | grep ERROR | head -n 1)
+Put the password of root into the [client] section of ~/.my.cnf, or pass it like this (it also works with --ssh):
+read -r MYSQL_PWD; export MYSQL_PWD; $again"
+		;;
+	esac
+}
+
+observe_galera() {
+	reply=$(limited 20 "$ask_sql" "SHOW STATUS LIKE 'wsrep%'" 2>&1)
+	query_status=$?
+	require_login "$reply"
+	if [ $query_status -ne 0 ]; then
+		case $unit_seen.$query_status.$reply in
+		starting.*) ;;
+		running.* | *.124.* | *'ERROR 1'[0-9][0-9][0-9]*) seen=silent reason="$reason; ${reply:-the query timed out}" ;;
+		*) seen=starting reason="$reason; it does not answer yet" ;;
+		esac
+		if [ -z "$units$server" ] && [ "$seen" = starting ] && [ -z "$(users "$data")" ]; then
+			seen=down reason='the cluster manager has not started the server'
+		fi
+		return
+	fi
+	component='' member_state=''
+	while read -r variable value; do
+		case $variable in
+		wsrep_cluster_status) component=$value ;;
+		wsrep_local_state_comment) member_state=$value ;;
+		wsrep_cluster_size) size=$value ;;
+		wsrep_cluster_state_uuid) history=$value ;;
+		wsrep_last_committed) position=$value ;;
+		esac
+	done <<END
+$reply
+END
+	seen=isolated reason="$component, $member_state"
+	if [ -z "$component" ] || [ "$component$member_state" = Disconnected ]; then # wsrep is off: clients may use it all the same
+		seen=silent reason='it runs without replication'
+	fi
+	[ "$component" = Primary ] || return 0
+	seen=serving
+	reason="$reason, cluster size $size, at $history:$position"
+	case $member_state in Synced | Donor*) ;; *) synced=no ;; esac
+}
+
+# verify_history stops if the observed server serves other data than the plan keeps. A node
+# that is still catching up is not judged yet.
+verify_history() {
+	[ "$seen" = serving ] && [ $synced = yes ] && [ -n "$expected_history" ] || return 0
+	[ "$history" = "$expected_history" ] && [ "$position" -ge "$expected_position" ] && return 0
+	stop 1 "The server of $self is up at $history:$position, but the plan keeps $expected_history:$expected_position.
+It lacks transactions, or has another history. Do not go on with the other hosts: a node that joins it is overwritten.
+Keep the applications away, and analyse again."
+}
+
+# peers prints HOST PORT for each address in the server's wsrep_cluster_address.
+peers() {
+	server_options=$(eval "$ask_peers" 2>/dev/null)
+	port=$(say "$server_options" | sed -n 's/^--wsrep[-_]provider[-_]options=.*base_port *= *\([0-9][0-9]*\).*/\1/p' | tail -n 1)
+	say "$server_options" | sed -n 's,^--wsrep[-_]cluster[-_]address=.*gcomm://,,p' | tail -n 1 | sed 's/[?"].*//' | tr -d " '" | tr , '\n' |
+		sed -e '/^$/d' -e "/:[0-9][0-9]*\$/!s/\$/:${port:-4567}/" -e 's/:\([0-9]*\)$/ \1/' | tr -d '[]'
+}
+
+# find_live_peers sets $live_peers to the addresses on which a server or arbitrator listens.
+# It fails if it cannot look.
+# shellcheck disable=SC2016 # bash expands these
+find_live_peers() {
+	live_peers='' addresses=$(peers)
+	[ $peer_check = yes ] && [ -n "$addresses" ] && command -v bash >/dev/null && command -v timeout >/dev/null || return 1
+	live_peers=$(say "$addresses" | while read -r address port; do
+		if timeout 3 bash -c ': <>"/dev/tcp/$0/$1"' "$address" "$port" </dev/null 2>/dev/null; then say "$address:$port"; fi
+	done | paste -s -d ' ' -)
+}
+
+saved_value() { sed -n "s/^$1: *//p" "$data/grastate.dat" 2>/dev/null; }
+
+# prepare_galera_start runs before the command that starts a Galera node. It may replace
+# a bootstrap by an ordinary start.
+prepare_galera_start() {
+	can_see_peers=yes
+	find_live_peers || can_see_peers=no
+	joins=no # whether the node needs a cluster that is up
+	if [ "$how" = starts ] && [ "$order" != together ] && [ "$me" != "$base" ]; then joins=yes; fi
+	saved_position="$(saved_value uuid) $(saved_value seqno)"
+	if [ $joins = yes ] && [ $can_see_peers = yes ] && [ -z "$live_peers" ]; then
+		stop 1 "$self was not started: no other node of its wsrep_cluster_address answers, so it would hang.
+Run this script again when the cluster is up. If it was up and has failed again, analyse again."
+	fi
+	if [ "$retry" = no ]; then
+		say "$saved_position" >"$run/position"
+		flush "$run/position"
+	elif [ "$saved_position" != "$(cat "$run/position")" ] || [ -n "$(each=differing && nodes)$(overwritten)" ]; then
+		prepare_restart # the earlier start got as far as the files
+	fi
+	if [ "$how" = forms ] && [ -n "$live_peers" ]; then
+		stop 1 "$self was not bootstrapped: a Galera node answers on $live_peers. A bootstrap beside it would cause a split brain.
+If that node is Primary, the cluster is up: analyse again. Otherwise stop it, and run this script again."
+	fi
+	if [ "$how" = forms ] && [ $can_see_peers = no ] && [ $peer_check = yes ] && [ -n "$units" ]; then
+		say "   NOTE: not checked whether another node runs: that needs bash, timeout and a wsrep_cluster_address."
+	fi
+}
+
+# prepare_restart makes a node safe to start again. Every start resets the seqno in
+# grastate.dat to -1. Not every unit recovers it, and without it the node counts as the
+# oldest one: it would be overwritten by a node that has less.
+prepare_restart() {
+	unused
+	read -r first_history first_seqno <"$run/position"
+	if ! recover_position; then
+		[ $joins = no ] || return 0 # an SST replaces its data, as the plan allows
+		refuse_restart "its position cannot be verified${recovered:+ (InnoDB has $recovered)}"
+	fi
+	if [ "$how" = forms ] && [ "$(saved_value safe_to_bootstrap)" != 1 ]; then # Galera clears it when a second node joins
+		[ -n "$live_peers" ] || refuse_restart "other nodes have joined it since, and none of them answers"
+		say "   The cluster has been bootstrapped, and goes on at $live_peers. $self joins it:" "$plain_start"
+		how=starts command=$plain_start
+	elif [ "$how" = forms ] && [ "$seqno" -gt "$first_seqno" ] && [ "$(grep -cs '^member:' "$data/gvwstate.dat")" -gt 1 ] 2>/dev/null; then
+		refuse_restart "other nodes have joined it since"
+	elif [ "$how" = starts ] && [ $joins = no ] && [ "$seqno" -gt "$first_seqno" ] && [ -z "$live_peers" ]; then
+		refuse_restart "the cluster has run since, up to seqno $seqno, and no other node answers"
+	fi
+	say "   The earlier start reset grastate.dat. InnoDB is at seqno $seqno: writing that again."
+	note "wrote seqno $seqno into grastate.dat again"
+	sed -i "s/^seqno:.*/seqno:   $seqno/" "$data/grastate.dat" || stop 1 "$data/grastate.dat cannot be written."
+	flush "$data/grastate.dat"
+}
+
+# recover_position sets $seqno from InnoDB. It fails unless the data continues the history
+# in which the node was first started, and is complete: Galera clears the UUID in
+# grastate.dat during an SST or a schema change.
+recover_position() {
+	recovered=''
+	[ -n "$ask_position" ] && [ "$(saved_value uuid)" = "$first_history" ] && [ "$first_seqno" -ge 0 ] 2>/dev/null || return 1
+	say "   Asking InnoDB for its position: $ask_position"
+	recovered=$(eval "$ask_position" </dev/null 2>>"$state/log" | sed -n 's/.*start.position=//p' | cut -d , -f 1)
+	seqno=${recovered##*:}
+	[ "${recovered%:*}" = "$first_history" ] && [ "$seqno" -ge "$first_seqno" ] 2>/dev/null
+}
+
+refuse_restart() {
+	stop 4 "$self was not started again: it was started before and is down, and $1.
+Stop the servers that wait on the other hosts, analyse again, and use the new script."
+}
+
+# show_checksums prints one digest of the checksums of all replicated tables for each node.
+# shellcheck disable=SC2016 # the backticks are SQL
+show_checksums() {
+	for member in $launched; do
+		locate "$member"
+		if [ "$protocol" != galera ]; then
+			say "No checksums of $self: they are only for Galera nodes."
+			continue
+		fi
+		observe
+		position_before=$position
+		statements=$(limited 600 "$ask_sql" "SELECT CONCAT('CHECKSUM TABLE \`', REPLACE(table_schema, '\`', '\`\`'), '\`.\`', REPLACE(table_name, '\`', '\`\`'), '\`')
+FROM information_schema.tables WHERE engine = 'InnoDB' AND table_schema NOT IN ('mysql', 'sys') ORDER BY table_schema, table_name") ||
+			stop 1 "The tables of $self could not be listed."
+		sums=$(say "$statements" | while IFS= read -r statement; do
+			[ -z "$statement" ] || limited 0 "$ask_sql" "$statement" || exit 1
+		done) || stop 1 "The checksums of $self could not be computed."
+		if [ -n "$state" ]; then say "$sums" >"$state/checksums-$member"; fi
+		observe
+		if [ "$position" != "$position_before" ]; then position="$position_before-$position"; fi
+		say "Checksum of $(say "$sums" | grep -c .) tables on $self at seqno $position: $(say "$sums" | sha256sum | cut -c 1-16)"
+	done
+}

@@ -1,0 +1,53 @@
+package script
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+)
+
+// probes writes the function that selects the commands which observe a node's server.
+func probes(b *bytes.Buffer, sites []analyze.Site) {
+	var distinct []analyze.Probe
+	numbers := map[analyze.Probe][]string{}
+	for i, s := range sites {
+		if s.Probe == nil {
+			continue
+		}
+		if numbers[*s.Probe] == nil {
+			distinct = append(distinct, *s.Probe)
+		}
+		numbers[*s.Probe] = append(numbers[*s.Probe], strconv.Itoa(i+1))
+	}
+	b.WriteString("\n# How the server of a node is observed.\n# shellcheck disable=SC2016,SC2209 # these are commands for later\nselect_probe() {\n" +
+		"protocol='' units='' ask_running='' ask_sql='' ask_members='' ask_peers='' ask_position='' plain_start=''\ncase $1 in\n")
+	for _, p := range distinct {
+		b.WriteString(strings.Join(numbers[p], " | ") + ")\n")
+		for _, v := range [][2]string{
+			{"protocol", string(p.Protocol)}, {"units", p.Units}, {"ask_running", p.Running}, {"ask_sql", p.Query},
+			{"ask_members", p.Members}, {"ask_peers", p.Peers}, {"ask_position", p.Recover}, {"plain_start", p.Join},
+		} {
+			if v[1] != "" {
+				fmt.Fprintf(b, "\t%s=%s\n", v[0], recovery.Quote(v[1]))
+			}
+		}
+		b.WriteString("\t;;\n")
+	}
+	b.WriteString("*) ;;\nesac\n}\n")
+}
+
+// target writes the result that the script confirms.
+func target(b *bytes.Buffer, p *analyze.Plan, sites []analyze.Site) {
+	var expected analyze.Target
+	if i := slices.IndexFunc(p.Commands, func(c analyze.Command) bool { return c.Work.Confirms != nil }); i >= 0 {
+		expected = *p.Commands[i].Work.Confirms
+	}
+	b.WriteString("\n# The expected result, and the node whose data is kept (0 if it has no steps).\n")
+	fmt.Fprintf(b, "expected_members=%d expected_history=%s expected_position=%d base=%s\n",
+		expected.Members, recovery.Quote(expected.History), expected.Position, nodeNumbers([]string{p.Base}, sites))
+}
