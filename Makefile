@@ -9,6 +9,7 @@ CRASHES  ?= 20
 CRASHLOOP ?=
 ROOT     ?=
 DEATHS   ?=
+FAULTS   ?=
 
 package := github.com/lastwrite/lastwrite/cmd/lastwrite/command
 ldflags := -s -w -X $(package).version=$(VERSION:v%=%) -X $(package).commit=$(COMMIT)
@@ -16,7 +17,7 @@ ldflags := -s -w -X $(package).version=$(VERSION:v%=%) -X $(package).commit=$(CO
 export CGO_ENABLED = 0
 bench differential crashloop deaths: export LASTWRITE_TEST_FULL = 1
 
-.PHONY: build test test-full ci lint fuzz bench differential crashloop deaths update man install packages clean
+.PHONY: build test test-full ci lint fuzz bench differential crashloop deaths faults update man install packages clean
 
 build:
 	go build -trimpath -ldflags '$(ldflags)' -o lastwrite ./cmd/lastwrite
@@ -67,6 +68,11 @@ crashloop:
 # For a few: make deaths DEATHS=/dead-incus
 deaths:
 	go test -count=1 -timeout 12h -v -run '^TestDeaths$$$(DEATHS)' ./cmd/lastwrite -deaths
+
+# recover.sh is killed, or its host loses power, before and after each of its commands on
+# real hosts. Needs the same. For a few: make faults FAULTS=/Red_Hat_bootstrap/node1_
+faults:
+	go test -count=1 -timeout 12h -v -run '^TestScriptFaults$$$(FAULTS)' ./cmd/lastwrite -deaths
 
 # Rewrites the recorded outputs. Read the difference before it is committed.
 update:

@@ -149,7 +149,9 @@ func TestConfiguredDirectoriesStayKnown(t *testing.T) {
 			p := c.Plans[0]
 			assert.Equal(t, []string{"n1", "n2", "n3"}, promised(p))
 			assert.Empty(t, p.Loses)
-			elsewhere := slices.ContainsFunc(p.Placement, func(c analyze.Command) bool { return strings.Contains(c.Run, ` OUT/n1/srv/logs "$d" && sync && mv -T "$d" /srv/logs`) })
+			elsewhere := slices.ContainsFunc(p.Placement, func(c analyze.Command) bool {
+				return strings.Contains(c.Run, ` OUT/n1/srv/logs "$d" && sync && mv -T "$d" /srv/logs`)
+			})
 			assert.Equal(t, name == "beside it", elsewhere)
 			after, _ := kept(t, p, in)
 			assert.EqualValues(t, 30, after["n1"].Facts.(*manticore.Facts).Tables[0].TID)

@@ -11,6 +11,11 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
+// hostsFolder is where the programs keep their clusters.
+func hostsFolder() string {
+	return cmp.Or(os.Getenv("REALHOSTS"), filepath.Join(os.TempDir(), "realhosts"))
+}
+
 // addSSH puts a server of ssh into the files that all hosts share. No host may run.
 func (h hosts) addSSH() {
 	h.Helper()
@@ -20,8 +25,7 @@ func (h hosts) addSSH() {
 	} else if len(h.program) > 1 {
 		suite = h.program[1]
 	}
-	work := cmp.Or(os.Getenv("REALHOSTS"), filepath.Join(os.TempDir(), "realhosts"))
-	out, err := h.try(filepath.Join(filepath.Dir(h.program[0]), "server-root"), suite, filepath.Join(work, "roots", suite+"-"+kind), "openssh-server")
+	out, err := h.try(filepath.Join(filepath.Dir(h.program[0]), "server-root"), suite, filepath.Join(hostsFolder(), "roots", suite+"-"+kind), "openssh-server")
 	if err != nil {
 		h.Skipf("no server of ssh: %v\n%s", err, out)
 	}

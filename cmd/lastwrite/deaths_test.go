@@ -172,23 +172,11 @@ func TestDeaths(t *testing.T) {
 	all := hostDeaths()
 	for _, kind := range slices.Sorted(maps.Keys(all)) {
 		t.Run(kind, func(t *testing.T) {
-			program := strings.Fields(kind)
-			for _, dir := range []string{"../../../shared/tools/realhosts", "testdata"} {
-				file, err := filepath.Abs(filepath.Join(dir, strings.Fields(kind)[0]))
-				require.NoError(t, err)
-				if _, err := os.Stat(file); err == nil {
-					program[0] = file
-				}
-			}
-			if !filepath.IsAbs(program[0]) {
-				t.Skip("missing prerequisite: ../shared/tools/realhosts")
-			}
+			program := hostsProgram(t, kind)
 			for _, d := range all[kind] {
 				t.Run(d.name, func(t *testing.T) {
 					h := hosts{T: t, program: program, dir: t.TempDir(), aftermath: d.aftermath}
-					t.Cleanup(func() {
-						_, _ = exec.Command(h.program[0], append(slices.Clone(h.program[1:]), "down")...).CombinedOutput()
-					})
+					t.Cleanup(h.down)
 					if d.ssh {
 						h.addSSH()
 					}
@@ -208,6 +196,27 @@ func TestDeaths(t *testing.T) {
 	}
 	require.NoError(t, w.Flush())
 	t.Logf("\n%s", table.String())
+}
+
+// hostsProgram returns the command that makes a kind of cluster, or skips the test.
+func hostsProgram(t *testing.T, kind string) []string {
+	program := strings.Fields(kind)
+	for _, dir := range []string{"../../../shared/tools/realhosts", "testdata"} {
+		file, err := filepath.Abs(filepath.Join(dir, strings.Fields(kind)[0]))
+		require.NoError(t, err)
+		if _, err := os.Stat(file); err == nil {
+			program[0] = file
+		}
+	}
+	if !filepath.IsAbs(program[0]) {
+		t.Skip("missing prerequisite: ../shared/tools/realhosts")
+	}
+	return program
+}
+
+// down ends and removes the hosts.
+func (h hosts) down() {
+	_, _ = exec.Command(h.program[0], append(slices.Clone(h.program[1:]), "down")...).CombinedOutput()
 }
 
 // hosts is a cluster of real hosts.

@@ -1,0 +1,187 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// faultHook counts the points before and after the script's commands on a host. At the
+// one that the file fault-at names it kills the script.
+const faultHook = `echo >>/root/points; if [ "$(wc -l </root/points)" = "$(cat /root/fault-at 2>/dev/null)" ]; then kill -9 $$; fi`
+
+// A faultSubject is a dead cluster whose script is interrupted.
+type faultSubject struct {
+	name, kind string
+	up         []string // files that the hosts are made with, in the folder of the tools
+	die        func(h hosts)
+	options    []string // of plan
+}
+
+func faultSubjects() []faultSubject {
+	killed := func(h hosts) { h.under(8*time.Second, func() { h.run("kill") }) }
+	oneBehind := func(h hosts) {
+		h.run("stop", h.names()[2])
+		killed(h)
+	}
+	noDatabase := func(h hosts) {
+		killed(h)
+		h.run("on", h.names()[2], "rm -r /var/lib/incus/database/global/*")
+	}
+	redHat, joint, first := []string{"redhat-unit.conf"}, []string{"--plan", "restore-primary-component"}, []string{"--choose", "node1"}
+	return []faultSubject{
+		{"Debian bootstrap", "dead-galera trixie", nil, oneBehind, first},
+		{"Debian joint start", "dead-galera trixie", nil, killed, joint},
+		{"Red Hat bootstrap", "dead-galera trixie", redHat, oneBehind, first},
+		{"Red Hat joint start", "dead-galera trixie", redHat, killed, joint},
+		{"Incus", "dead-incus", nil, noDatabase, nil},
+	}
+}
+
+// TestScriptFaults kills recover.sh, or cuts the power of its host, before and after each
+// of its commands on real hosts, and runs it again. Each run must end with every
+// acknowledged write on every host, or with a refusal that changed nothing.
+//
+// A run takes a minute or more. Like TestDeaths it needs -deaths:
+//
+//	go test ./cmd/lastwrite -deaths -run 'TestScriptFaults/Red_Hat_bootstrap/node1_6_power'
+func TestScriptFaults(t *testing.T) {
+	if !*deaths {
+		t.Skip("clusters of real hosts die only with -deaths")
+	}
+	for _, subject := range faultSubjects() {
+		t.Run(subject.name, func(t *testing.T) {
+			h := hosts{T: t, program: hostsProgram(t, subject.kind), dir: t.TempDir()}
+			h.told = subject.options
+			t.Cleanup(h.down)
+			up := []string{"up", "3"}
+			for _, file := range subject.up {
+				up = append(up, filepath.Join(filepath.Dir(h.program[0]), file))
+			}
+			h.run(up...)
+			subject.die(h)
+			h.writeScript(strings.Fields(h.run("copy", "copies")))
+			file := filepath.Join(h.dir, "script/recover.sh")
+			text, err := os.ReadFile(file)
+			require.NoError(t, err)
+			require.NoError(t, os.WriteFile(file, []byte(withFaults(t, string(text), faultHook)), 0o600))
+			for i, host := range h.names() {
+				for point := 1; point <= 2*commandsOf(string(text), i+1); point++ {
+					for _, kind := range []string{"kill", "power"} {
+						t.Run(fmt.Sprintf("%s %d %s", host, point, kind), func(t *testing.T) {
+							h := h
+							h.T = t
+							h.interrupted(host, point, kind == "power")
+						})
+					}
+				}
+			}
+		})
+	}
+}
+
+// commandsOf counts the commands of a node in a script.
+func commandsOf(script string, node int) (count int) {
+	_, steps, _ := strings.Cut(script, "\nsteps() {\n")
+	steps, _, _ = strings.Cut(steps, "\n}\n")
+	mine := false
+	for line := range strings.Lines(steps) {
+		if rest, ok := strings.CutPrefix(line, "step "); ok {
+			_, rest, _ = strings.Cut(rest, " ")
+			numbers, _, _ := strings.Cut(rest, " ")
+			if quoted, ok := strings.CutPrefix(rest, "'"); ok {
+				numbers, _, _ = strings.Cut(quoted, "'")
+			}
+			mine = slices.Contains(strings.Fields(numbers), fmt.Sprint(node))
+		} else if mine && strings.HasPrefix(line, "run ") {
+			count++
+		}
+	}
+	return count
+}
+
+// interrupted brings the hosts back with a script that is killed once on one of them.
+// After a power cut that host tries to start its server, as a boot does.
+func (h hosts) interrupted(victim string, point int, power bool) {
+	h.putBack("script").leave()
+	h.run("on", victim, fmt.Sprintf("echo %d >/root/fault-at", point))
+	const stateFiles = "cat /var/lib/mysql/g*state.dat"
+	cut := func(names ...string) {
+		out, err := h.try(h.program[0], slices.Concat(h.program[1:], []string{"kill"}, names)...)
+		assert.NoError(h, err, out)
+	}
+	var interruptions atomic.Int32
+	var refused atomic.Bool
+	p := &person{T: h.T, next: map[string]string{}, needs: map[string][]part{}, did: map[string]int{}}
+	p.on = func(host, command string) (int, string) {
+		if refused.Load() {
+			return 0, ""
+		}
+		status, out := h.on(host, command+"; exit $?")
+		if host == victim && status == 128+9 && interruptions.Add(1) == 1 {
+			if power {
+				cut(host)
+				h.on(host, "systemctl start --no-block "+h.unit())
+			}
+			_, before := h.on(host, stateFiles)
+			var again string
+			status, again = h.on(host, command)
+			out += "\n-- interrupted, and run again --\n" + again
+			if status == 4 {
+				_, after := h.on(host, stateFiles)
+				assert.Equal(h, before, after, "a refusal changes nothing")
+				refused.Store(true)
+				cut() // the others may wait for this host
+			}
+		}
+		if refused.Load() {
+			status = 0
+		}
+		return status, out
+	}
+	for _, host := range h.names() {
+		p.next[host] = onHost + " --yes"
+	}
+	for p.round() {
+	}
+	assert.EqualValues(h, 1, interruptions.Load())
+	if refused.Load() {
+		h.Log("outcome: refused")
+		return
+	}
+	h.assertRecovered()
+	h.Log("outcome: recovered")
+}
+
+// assertRecovered checks that the hosts are one cluster with every acknowledged write, and
+// that no unit is held.
+func (h hosts) assertRecovered() {
+	cluster, rows := "trixie-galera", "mariadb -NBe 'SELECT id FROM real_load.writes'"
+	whole := `mariadb -NBe "SHOW STATUS LIKE 'wsrep_cluster_size'" | grep -qw 3`
+	if filepath.Base(h.program[0]) == "dead-incus" {
+		cluster, rows = "trixie-incus", "incus admin sql global 'SELECT name FROM profiles'"
+		whole = `timeout 90 sh -c 'until [ "$(incus cluster list | grep -c ONLINE)" = 3 ]; do sleep 2; done'`
+	}
+	noted, err := os.ReadFile(filepath.Join(hostsFolder(), cluster, "acknowledged"))
+	require.NoError(h, err)
+	acknowledged := strings.Fields(string(noted))
+	require.NotEmpty(h, acknowledged)
+	for _, host := range h.names() {
+		status, out := h.on(host, whole+" && ! ls /etc/systemd/system/*.d/zz-lastwrite-hold.conf 2>/dev/null && "+rows)
+		assert.Zero(h, status, "%s: %.500s", host, out)
+		there := map[string]bool{}
+		for _, word := range strings.Fields(out) {
+			there[word] = true
+		}
+		missing := slices.DeleteFunc(slices.Clone(acknowledged), func(write string) bool { return there[write] })
+		assert.Zero(h, len(missing), "%s lacks some of %d acknowledged writes", host, len(acknowledged))
+	}
+}
