@@ -1,4 +1,4 @@
-package bench_test
+package bench
 
 import (
 	"os"
@@ -20,11 +20,11 @@ import (
 func TestRankWorkIsLinear(t *testing.T) {
 	fixtures.FullTier(t)
 	const module = "github.com/lastwrite/lastwrite/"
-	program := filepath.Join(t.TempDir(), "lastwrite")
-	out, err := exec.Command("go", "build", "-cover", "-covermode=atomic", "-coverpkg="+module+"...", "-o", program, module+"cmd/lastwrite").CombinedOutput()
+	instrumented := filepath.Join(t.TempDir(), "lastwrite")
+	out, err := exec.Command("go", "build", "-cover", "-covermode=atomic", "-coverpkg="+module+"...", "-o", instrumented, module+"cmd/lastwrite").CombinedOutput()
 	require.NoError(t, err, string(out))
 
-	few, many := rankWork(t, program, 300), rankWork(t, program, 3000)
+	few, many := rankWork(t, instrumented, 300), rankWork(t, instrumented, 3000)
 	var fewTotal, manyTotal int64
 	for block, count := range many {
 		fewTotal, manyTotal = fewTotal+few[block], manyTotal+count
@@ -38,11 +38,11 @@ func TestRankWorkIsLinear(t *testing.T) {
 }
 
 // rankWork returns the number of statements executed in each block of source code.
-func rankWork(t *testing.T, program string, segments int) map[string]int64 {
+func rankWork(t *testing.T, instrumented string, segments int) map[string]int64 {
 	t.Helper()
 	node, counters := t.TempDir(), t.TempDir()
 	require.NoError(t, large.Names(node, segments))
-	rank := exec.Command(program, "rank", node)
+	rank := exec.Command(instrumented, "rank", node)
 	rank.Env = append(os.Environ(), "GOCOVERDIR="+counters)
 	out, err := rank.CombinedOutput()
 	require.NoError(t, err, string(out))
