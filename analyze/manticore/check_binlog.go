@@ -102,9 +102,12 @@ func checkDamagedLogs(k *ranking, m *member) (found check.Problems) {
 			continue
 		}
 		p := describeDamagedLog(h, l)
-		incomplete := l.Stop == manticore.TornRecord || l.Size <= 8
-		if incomplete && l.BehindCount == 0 {
-			p = p.Harmless("the node never finished writing the record, so it did not commit it")
+		hasTornRecord := func(o *member) bool {
+			tid, ok := o.tid(l.Broken.Table)
+			return ok && o.UUID == m.UUID && uint64(tid) >= l.Broken.TID
+		}
+		if l.Stop == manticore.TornRecord && l.BehindCount == 0 && slices.ContainsFunc(k.counted(), hasTornRecord) {
+			p = p.Harmless("the log ends inside a transaction that a node holds intact")
 		} else {
 			p = k.unlessHeldElsewhere(m, p, fmt.Sprintf("%s of %s is damaged", path.Base(l.Path), h.Name))
 		}

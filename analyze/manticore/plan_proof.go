@@ -57,8 +57,9 @@ func (g *group) handles(x check.Problem, m, base *member) bool {
 	case m == base:
 		return x.Loss != nil || x.Has(unservedTable) // directory.short lists the table
 	case x.Has(mayBeAhead):
-		s, ok := g.surviving() // its cache tells which write sets are lost
-		return ok && s.member == m && !x.Has(blocksVerdict)
+		s, ok := g.surviving() // Plan.Loses has all that its cache received
+		listed := ok && s.member != base && m.Cache != nil && m.Cache.Last <= s.last
+		return listed && !x.Has(blocksVerdict)
 	}
 	return x.Has(replacedByTransfer)
 }
