@@ -7,17 +7,16 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/collect"
-	"github.com/lastwrite/lastwrite/internal/source"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/escape"
 )
@@ -138,16 +137,17 @@ func runCollect(ctx context.Context, env Env, o *collectOptions) error {
 		return &exit{ExitIncomplete, errors.New("no node was collected, and nothing was written")}
 	}
 	fmt.Fprintf(env.Stderr, "%s has %s\n\n", escape.Text(o.Out), prose.Count(len(manifest.Nodes()), "node"))
-	if running := lists.Where(manifest.Nodes(), func(n collect.Node) bool { return n.Running }); len(running) > 0 {
-		names := lists.Map(running, func(n collect.Node) string { return n.Name })
-		printFolded(env, "", "A server is running on "+listed(names)+". Check whether the cluster serves clients before you stop any node.")
-		fmt.Fprintln(env.Stdout)
-	}
 	a, err := analyse(ctx, env, []argument{{path: o.Out}}, &inputOptions{Repaired: true})
 	if err != nil {
 		return err
 	}
 	defer a.close()
+	hidden := lists.Where(manifest.Nodes(), func(n collect.Node) bool { return n.Running && a.node(n.Name) != nil && !a.node(n.Name).Observed.Running })
+	if len(hidden) > 0 { // a helper container does not see the processes of another one
+		names := lists.Map(hidden, func(n collect.Node) string { return n.Name })
+		printFolded(env, "", "These containers are running: "+listed(names)+". Check whether the cluster serves clients before you stop any.")
+		fmt.Fprintln(env.Stdout)
+	}
 	screen := &reportOptions{Color: "auto", NoPager: true}
 	if err := screen.render(env, env.Stdout, "text", a.document); err != nil {
 		return err
@@ -205,20 +205,6 @@ func (env Env) readOnHost(ctx context.Context, name, dir string) (*collect.Evide
 		a.close()
 		return nil, err
 	}
-	return &collect.Evidence{Bundle: data.Bytes(), Running: a.isServerRunning(ctx, dir), Files: a.inputs[0].FS(), Close: a.close}, nil
-}
-
-// isServerRunning reports whether a process holds one of the node directories in dir.
-func (a *analysis) isServerRunning(ctx context.Context, dir string) bool {
-	tree, err := source.Open(ctx, dir, source.Options{})
-	if err == nil {
-		defer tree.Close()
-		dirs := []string{"."}
-		for _, n := range a.result.Read {
-			dirs = append(dirs, n.Candidate.Dir+"/"+n.Candidate.Data)
-		}
-		err = tree.RefuseLive(lists.Map(dirs, path.Clean)...)
-	}
-	_, running := errors.AsType[*source.LiveError](err)
-	return running
+	running := slices.ContainsFunc(a.result.Read, func(n analyze.ReadNode) bool { return n.Node.Observed.Running })
+	return &collect.Evidence{Bundle: data.Bytes(), Running: running, Files: a.inputs[0].FS(), Close: a.close}, nil
 }

@@ -46,7 +46,12 @@ func openCollection(ctx context.Context, dir string) (inputs []*input, err error
 			if len(opened) == 0 {
 				return nil, usage("%s is missing or is not a bundle, and %s lists it", file, collect.ManifestName)
 			}
-			opened[0].stored.from.origin = &collected{dir, manifest, n}
+			from := opened[0].stored.from
+			from.origin = &collected{dir, manifest, n}
+			for i := range from.bundle.Manifest.Nodes { // the engine knows more than the helper container saw
+				observed := &from.bundle.Manifest.Nodes[i].Observed
+				observed.Stopped = observed.Stopped && !n.Running
+			}
 			inputs = append(inputs, opened...)
 		}
 	}
