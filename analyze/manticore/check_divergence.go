@@ -21,9 +21,11 @@ func checkDivergence(g *group) (found check.Problems) {
 		parts := lists.Map(uuids, func(same []*member) string {
 			return fmt.Sprintf("%s on %s", cmp.Or(same[0].UUID, "no state UUID"), prose.Join(names(same)))
 		})
-		what := "Positions of different histories say nothing about each other. One of the nodes was bootstrapped by force or without its grastate.dat, or a directory is of another cluster."
+		what := "Positions of different histories say nothing about each other. One of the nodes was bootstrapped by force or without its " +
+			"grastate.dat, or a directory is of another cluster."
 		if !slices.ContainsFunc(counted, func(m *member) bool { return m.past != counted[0].past }) {
-			what = "Equal write sets or transactions show that it is still one history: a node that was started while the others were closed began a new UUID on top of the old rows. The tables are compared, not the seqnos."
+			what = "Equal write sets or transactions show that it is still one history: a node that was started while the others were closed " +
+				"began a new UUID on top of the old rows. The tables are compared, not the seqnos."
 		}
 		found = append(found, check.New("LWM028", "", evidence, "%s. %s", strings.Join(parts, "; "), what))
 	}
@@ -38,7 +40,8 @@ func checkDivergence(g *group) (found check.Problems) {
 						"other. %s; %s. Continue from one of them, and write the rows of the other again by hand.",
 					r.Fork.Table, a.name(), b.name(), prose.Number(r.Fork.At), g.only(a, b, r.Fork.Table), g.only(b, a, r.Fork.Table)))
 			case r.Fork != nil:
-				found = append(found, check.New("LWM030", "", append(a.Host.at(a.Cache.place(int64(r.Fork.At)), prose.Seqno(r.Fork.At)), b.Host.at(b.Cache.place(int64(r.Fork.At)), prose.Seqno(r.Fork.At))...),
+				found = append(found, check.New("LWM030", "", append(a.Host.at(a.Cache.place(int64(r.Fork.At)), prose.Seqno(r.Fork.At)),
+					b.Host.at(b.Cache.place(int64(r.Fork.At)), prose.Seqno(r.Fork.At))...),
 					"The write sets of %s and %s differ from %s on: two primary components wrote under one state UUID.",
 					a.name(), b.name(), prose.Seqno(r.Fork.At)))
 			case r.Diverged:
@@ -64,7 +67,8 @@ func (g *group) only(m, o *member, name string) string {
 	if to < from {
 		return fmt.Sprintf("%s alone has none", m.name())
 	}
-	return fmt.Sprintf("%s alone has %s (%s to %s%s)", m.name(), prose.Count(to-from+1, "transaction"), prose.Number(from), prose.Number(to), m.Host.documents(name, from, to))
+	return fmt.Sprintf("%s alone has %s (%s to %s%s)", m.name(), prose.Count(to-from+1, "transaction"), prose.Number(from), prose.Number(to),
+		m.Host.documents(name, from, to))
 }
 
 // checkTableLists reports members that replicate different tables.

@@ -82,9 +82,11 @@ func checkSharedHosts(g *group) (found check.Problems) {
 			}
 		}
 	}
-	text := fmt.Sprintf("Begin %s from %s, %s. One plan does it for all of them. The flags --new-cluster and --new-cluster-force act on all clusters of a node at once.", g.name, g.verdict.Recommended, strings.Join(lines, ", "))
+	text := fmt.Sprintf("Begin %s from %s, %s. One plan does it for all of them. The flags --new-cluster and --new-cluster-force act on "+
+		"all clusters of a node at once.", g.name, g.verdict.Recommended, strings.Join(lines, ", "))
 	if len(stale) > 0 {
-		text += fmt.Sprintf(" Never use them on %s: the force flag begins %s with old data, the other one overwrites a valid seqno with -1.", prose.Join(stale), g.name)
+		text += fmt.Sprintf(" Never use them on %s: the force flag begins %s with old data, the other one overwrites a valid seqno with -1.",
+			prose.Join(stale), g.name)
 	}
 	found = append(found, check.New("LWM036", "", evidence, "%s", text))
 	return found

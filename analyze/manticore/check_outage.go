@@ -40,7 +40,8 @@ func (g *group) overwritten() string {
 	if len(stopped) == 0 {
 		return ""
 	}
-	return fmt.Sprintf(" %s %s still stopped cleanly, as the empty log shows: a refused bootstrap overwrites a valid seqno with -1.", prose.Join(stopped), prose.Verb(len(stopped), "was", "were"))
+	return fmt.Sprintf(" %s %s still stopped cleanly, as the empty log shows: a refused bootstrap overwrites a valid seqno with -1.",
+		prose.Join(stopped), prose.Verb(len(stopped), "was", "were"))
 }
 
 func (g *group) beginWith() string {

@@ -44,7 +44,8 @@ func checkPosition(g *ranking, m *member) (found check.Problems) {
 		}
 		do := "Let it rejoin by a full state transfer, and never bootstrap it."
 		if m.Memory != nil {
-			do = "Remove " + path.Join("/dev/shm", path.Base(m.Memory.Span.File)) + " before its next start so that it rejoins by a full state transfer, and never bootstrap it."
+			do = "Remove " + path.Join("/dev/shm", path.Base(m.Memory.Span.File)) + " before its next start so that it rejoins by a full state " +
+				"transfer, and never bootstrap it."
 		}
 		p := check.New("LWM019", h.Name, append(evidence, m.tables()...),
 			"%s says %s, and the tables on disk only reach %s: %s that the node had committed %s not there. "+
@@ -81,7 +82,8 @@ func checkCachedWriteSets(g *group) (found check.Problems) {
 		return found
 	}
 	c := s.member.Cache
-	found = append(found, check.New("LWM047", s.member.name(), append(s.member.Host.at(c.place(s.first), prose.Seqno(s.first)), s.member.Host.at(c.place(s.last), prose.Seqno(s.last))...),
+	found = append(found, check.New("LWM047", s.member.name(), append(s.member.Host.at(c.place(s.first), prose.Seqno(s.first)),
+		s.member.Host.at(c.place(s.last), prose.Seqno(s.last))...),
 		"No table holds %s (%s), and the galera.cache of %s does. The node was overwritten by a state transfer, or killed before it applied "+
 			"them. searchd empties the file when the node joins: keep a copy.",
 		prose.Range("write set", s.first, s.last), prose.Count(s.count(), "transaction"), s.member.name()))

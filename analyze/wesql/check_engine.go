@@ -200,10 +200,12 @@ func (e *engine) repairs(after *smartengine.Engine) []repairedFile {
 	}
 	if x.Current != nil && x.Current.NoNewline {
 		const name = string(smartengine.CurrentFile)
-		out = append(out, repairedFile{name, analyze.Assemble, "LWW058: the line feed that is missing", 0, []analyze.Part{piece(name, 0, -1), {Data: []byte("\n")}}, []string{x.Current.Text()}})
+		out = append(out, repairedFile{name, analyze.Assemble, "LWW058: the line feed that is missing", 0, []analyze.Part{piece(name, 0, -1),
+			{Data: []byte("\n")}}, []string{x.Current.Text()}})
 	}
 	for _, n := range after.Filled {
-		out = append(out, repairedFile{fmt.Sprintf("%d.manifest", n), analyze.Write, "LWW041: the empty manifest that is missing", 0o640, []analyze.Part{}, []string{}})
+		out = append(out, repairedFile{fmt.Sprintf("%d.manifest", n), analyze.Write, "LWW041: the empty manifest that is missing", 0o640, []analyze.Part{},
+			[]string{}})
 	}
 	for _, f := range x.DataFiles {
 		if f.Mendable() {

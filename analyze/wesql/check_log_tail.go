@@ -14,7 +14,8 @@ func checkLogTail(_ *membership, m *model) (found check.Problems) {
 	v := &m.log
 	if c := v.Cut; c != nil {
 		what := prose.Either(c.Open, "the last entry there is not whole", "there is no whole event")
-		found = append(found, check.New("LWW001", m.Name, append(m.at(parse.Span{File: c.File, Offset: c.From, Length: c.To - c.From}, fmt.Sprintf("%d bytes", c.To-c.From)), m.damage(c.File)...),
+		found = append(found, check.New("LWW001", m.Name, append(m.at(parse.Span{File: c.File, Offset: c.From, Length: c.To - c.From},
+			fmt.Sprintf("%d bytes", c.To-c.From)), m.damage(c.File)...),
 			"A start cuts %s from %s to %s bytes: %s. The log then ends at %s.",
 			path.Base(c.File), prose.Number(c.To), prose.Number(c.From), what, prose.Entry(v.Term, v.Index)))
 	}

@@ -142,7 +142,9 @@ func runCollect(ctx context.Context, env Env, o *collectOptions) error {
 		return err
 	}
 	defer a.close()
-	hidden := lists.Where(manifest.Nodes(), func(n collect.Node) bool { return n.Running && a.node(n.Name) != nil && !a.node(n.Name).Observed.Running })
+	hidden := lists.Where(manifest.Nodes(), func(n collect.Node) bool {
+		return n.Running && a.node(n.Name) != nil && !a.node(n.Name).Observed.Running
+	})
 	if len(hidden) > 0 { // a helper container does not see the processes of another one
 		names := lists.Map(hidden, func(n collect.Node) string { return n.Name })
 		printFolded(env, "", "These containers are running: "+listed(names)+". Check whether the cluster serves clients before you stop any.")
