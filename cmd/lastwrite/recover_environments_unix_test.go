@@ -217,7 +217,7 @@ func TestEveryRunner(t *testing.T) {
 		}, 1, "still use", "--yes --after 99"},
 		"without room for copies": {nil, 1, "no room", "--yes --after 99 --keep /dev/null/keep"},
 	}
-	for _, name := range slices.Sorted(maps.Keys(runners())) {
+	for _, name := range fixtures.Sample(slices.Sorted(maps.Keys(runners())), 1) {
 		r := runners()[name]
 		cluster := r.cluster(t)
 		for misuse, m := range misuses {

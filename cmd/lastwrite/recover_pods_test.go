@@ -183,6 +183,7 @@ func (c *podCluster) untilStart() {
 
 // TestPodsAreUndone puts all volumes back before a server has started.
 func TestPodsAreUndone(t *testing.T) {
+	fixtures.FullTier(t)
 	script, volumes := podScript(t)
 	withPods(t, script, volumes, func(c *podCluster) {
 		before := c.files()
@@ -197,6 +198,7 @@ func TestPodsAreUndone(t *testing.T) {
 // TestPodsAreRefused uses the script where the pods are not as they have to be: no
 // volume changes.
 func TestPodsAreRefused(t *testing.T) {
+	fixtures.FullTier(t)
 	script, volumes := podScript(t)
 	const scaled = "scale sts db --replicas=0\ndelete pod --ignore-not-found --timeout=15m db-0 db-1 db-2"
 	write := func(c *podCluster) {

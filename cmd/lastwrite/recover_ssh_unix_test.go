@@ -46,6 +46,7 @@ func sshTargets() []string {
 
 // TestScriptReachesAllHosts has one person look at all hosts from one place, begin, and go back.
 func TestScriptReachesAllHosts(t *testing.T) {
+	fixtures.FullTier(t)
 	text, nodes := deadScript(t)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
 		one, targets := withSSH(host("node1")), sshTargets()

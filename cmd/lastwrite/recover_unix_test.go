@@ -319,6 +319,7 @@ func TestPositionDecides(t *testing.T) {
 // TestJoinersTakeTurns: a host that joins waits for those before it in the same step.
 // Hosts that start together wait for nobody, and say so.
 func TestJoinersTakeTurns(t *testing.T) {
+	fixtures.FullTier(t)
 	text, nodes := scriptOf(t, "all-killed-under-load", "--plan", "continue-from-node1")
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
 		two, three := host("node2"), host("node3")
