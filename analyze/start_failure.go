@@ -44,6 +44,11 @@ func (c *Cluster) diagnoseStarts() {
 			peers = append(peers, loggedCause{n, o.Last.File, o.Last.PeerCause})
 		}
 	}
+	manual := lists.Where(c.Findings, func(f Finding) bool { return f.Remedy != "" })
+	for _, fix := range lists.Distinct(manual, func(f Finding) string { return f.Remedy }) {
+		same := lists.Where(manual, func(f Finding) bool { return f.Remedy == fix })
+		c.StartFailures = append(c.StartFailures, StartFailure{Nodes: lists.Map(same, func(f Finding) string { return f.Node }), Fix: fix})
+	}
 	explained := slices.ContainsFunc(c.Findings, func(f Finding) bool { return f.Lead != "" })
 	switch {
 	case len(certain) > 0:

@@ -213,6 +213,7 @@ type Finding struct {
 	Evidence []Evidence `json:"evidence"`
 	Docs     string     `json:"docs" redact:"keep"` // path of the page in the repository
 	Lead     string     `json:"-"`                  // the cause of a failed start, as a sentence that precedes the headline
+	Remedy   string     `json:"-"`                  // with Lead: what the operator has to do first, as an imperative sentence
 	Decisive bool       `json:"-"`                  // in a report: it is about the data that the first plan keeps or loses
 	Impact   Impact     `json:"-"`
 }

@@ -5,9 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 // checkCertificate reports a replication certificate that had expired by the time of the
@@ -23,8 +21,7 @@ func checkCertificate(g *comparison, m *model) check.Problems {
 	if len(g.nodes) == 1 || g.logsShowCause() { // then the quoted line leads the answer
 		return check.Problems{p}
 	}
-	p = p.FixedBy(recovery.Action{Op: recovery.Run, Host: m.host(), Why: "the nodes reject an expired certificate",
-		Text: analyze.Task("Renew the TLS certificate for replication, and its CA if that has expired too.")})
+	p.Remedy = "Renew the TLS certificate for replication, and its CA if that has expired too."
 	p.Lead = "The TLS certificate for replication expired on " + day + "."
 	return check.Problems{p}
 }

@@ -43,6 +43,6 @@ func TestExpiredCertificate(t *testing.T) {
 		c := judged(t, analyze.Options{}, nodes...)[0]
 		a := recovery.Answer(&c, nil, "", false)
 		assert.Equal(t, expired, strings.HasPrefix(a.Headline, "The TLS certificate for replication expired on 2026-02-28."), a.Headline)
-		assert.Equal(t, expired, slices.ContainsFunc(a.Now, func(c analyze.Command) bool { return strings.HasPrefix(c.Task(), "Renew") }))
+		assert.Equal(t, expired, slices.ContainsFunc(c.Findings, func(f analyze.Finding) bool { return strings.HasPrefix(f.Remedy, "Renew") }))
 	}
 }

@@ -11,6 +11,11 @@ import (
 func checkCondition(_ *comparison, m *model) (found check.Problems) {
 	switch m.Condition {
 	case incomplete:
+		if m.isEmptiedJoiner() {
+			return check.Problems{check.New("LWG005", m.name(), m.stateEvidence(),
+				"The server was started on an empty directory and received no SST. It holds no data, so never bootstrap it.").
+				With(check.NeedsResync)}
+		}
 		if m.Engine.Missing && m.SST == "" {
 			found = append(found, check.New("LWG046", m.name(), m.whole(m.Layout.system("ibdata1"), "no such file"),
 				"ibdata1 is missing, and what is left cannot be opened as it was. "+
@@ -39,6 +44,12 @@ func checkCondition(_ *comparison, m *model) (found check.Problems) {
 		found = append(found, m.evictionProblem())
 	}
 	return found
+}
+
+// isEmptiedJoiner reports whether a directory has a write-set cache, but neither tables nor a history.
+func (m *model) isEmptiedJoiner() bool {
+	withoutHistory := m.State != nil && m.State.UUID.IsZero()
+	return withoutHistory && m.Engine.Missing && m.SST == "" && !m.hasPrivileges()
 }
 
 func (m *model) evictionProblem() check.Problem {

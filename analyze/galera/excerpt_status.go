@@ -62,7 +62,7 @@ func decideRunning(c *analyze.Cluster, nodes []*remnant) bool {
 	c.Verdict.MostRecent = lists.Map(lists.Where(nodes, func(r *remnant) bool { return r.seqno == best.seqno }), name)
 	c.Verdict.Reason = fmt.Sprintf("All of them run without a primary component, and %s is at %s, the highest.", best.Name, prose.Seqno(best.seqno))
 	actions := []recovery.Action{
-		{Op: recovery.Query, Host: best.host(), Text: recovery.SQL("SET GLOBAL wsrep_provider_options = %s", "pc.bootstrap=YES"), Why: "make it primary, on this node only, and only if all members that are not here are certainly down. From MariaDB 11.8 on: SET GLOBAL wsrep_provider_pc_bootstrap=ON"},
+		pcBootstrap(best.host(), "make it primary, on this node only, and only if all members that are not here are certainly down. From MariaDB 11.8 on: SET GLOBAL wsrep_provider_pc_bootstrap=ON"),
 		{Op: recovery.Check, Host: best.host(), Later: true, Text: recovery.SQL("SHOW STATUS LIKE %s", "wsrep_cluster_status"), Expect: recovery.Said{Query: recovery.SQL("SHOW STATUS LIKE %s", "wsrep_cluster_status"), Value: "Primary"}, Why: "go on if it says Primary. The others join by themselves; restart those that are not Synced after some minutes, one at a time"},
 	}
 	c.Plans = []analyze.Plan{{

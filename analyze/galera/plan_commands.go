@@ -376,7 +376,8 @@ func (g *group) arbitratorNodes() []string {
 func (g *group) planJoin() (analyze.Plan, bool) {
 	var empty, start []recovery.Action
 	for _, m := range g.nodes {
-		inCluster := m.SST != "" || m.halfCopy() != "" || m.View != nil && len(m.View.Members) > 1
+		wasJoining := m.SST != "" || m.halfCopy() != "" || m.isEmptiedJoiner()
+		inCluster := wasJoining || m.View != nil && len(m.View.Members) > 1
 		if m.Condition != incomplete || !inCluster {
 			return analyze.Plan{}, false
 		}

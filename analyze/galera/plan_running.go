@@ -67,6 +67,9 @@ func (g *group) planJoinSurvivors(force bool) analyze.Plan {
 			steps = append(append(steps, recovery.Action{Op: recovery.Stop, Host: m.host(), Why: "on this node only"}), changes...)
 		}
 		transfer := prose.Either(a.Kept, "it needs an IST", "it needs an SST"+g.volume(w))
+		if !force && !w.isPrimary() && len(down) > 1 { // a restored Primary Component needs all its members
+			transfer = "start these nodes at the same time. Each command blocks until the others are up"
+		}
 		starts = append(starts, recovery.Action{Op: recovery.Start, Host: m.host(), Why: transfer})
 	}
 	p.Commands = recovery.Commands(append(steps, starts...))
@@ -89,11 +92,20 @@ func (a nodeAction) preparation() []recovery.Action {
 	return append(edits, emptying...)
 }
 
+// pcBootstrap makes a running node Primary. With its wsrep-provider plugin loaded, MariaDB refuses
+// wsrep_provider_options with error 1210 and has a variable for each option (measured with 11.8).
+func pcBootstrap(h *recovery.Host, why string) recovery.Action {
+	a := recovery.Action{Op: recovery.Query, Host: h, Text: recovery.SQL("SET GLOBAL wsrep_provider_options = %s", "pc.bootstrap=YES"), Why: why}
+	if h.Service.Client == "mariadb" {
+		a.Else = recovery.SQL("SET GLOBAL wsrep_provider_pc_bootstrap = ON")
+	}
+	return a
+}
+
 func forcePrimary(h *recovery.Host) []recovery.Action {
 	primary := recovery.Said{Query: recovery.SQL("SHOW STATUS LIKE %s", "wsrep_cluster_status"), Value: "Primary"}
 	return []recovery.Action{
-		{Op: recovery.Query, Host: h, Text: recovery.SQL("SET GLOBAL wsrep_provider_options = %s", "pc.bootstrap=YES"),
-			Why: "make this node Primary. Run this on one node only, and only while no other node is Primary"},
+		pcBootstrap(h, "make this node Primary. Run this on one node only, and only while no other node is Primary"),
 		{Op: recovery.Check, Host: h, Text: primary.Query, Expect: primary, Why: "Continue only if it prints Primary"},
 	}
 }

@@ -42,9 +42,21 @@ func TestPlansWithRunningServers(t *testing.T) {
 		c := judged(t, analyze.Options{Lost: tt.lost}, tt.change(crashedTogether(t))...)[0]
 		assert.Equal(t, tt.plans, planIDs(c), name)
 		for _, p := range c.Plans {
+			if p.ID == "force-primary-n1" {
+				assert.Regexp(t, `pc.bootstrap=YES'" \|\| mariadb .*wsrep_provider_pc_bootstrap`, p.Commands[0].Run)
+			}
 			assert.Equal(t, p.ID == "continue-from-n1", stopsNode(p, "n1"), "%s: %s", name, p.ID)
 		}
 	}
+}
+
+func TestEmptiedJoinerAlone(t *testing.T) {
+	joiner := crashedTogether(t)[2].state(zero, -1, true).with(func(m *model) {
+		m.Engine, m.View, m.Dirs = &engine{Seqno: -1, Missing: true}, nil, map[string]bool{}
+	})
+	c := judged(t, analyze.Options{}, joiner)[0]
+	assert.Equal(t, []string{"join-others"}, planIDs(c))
+	assert.Equal(t, "LWG005", c.Findings[0].ID)
 }
 
 func clusterNamed(name string) func(*model) {

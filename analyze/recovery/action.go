@@ -56,6 +56,7 @@ type Action struct {
 	// Text is statements made with SQL for Query and Check, a line made with Line for Run,
 	// and for Bootstrap and Start options of this start alone, made with Line.
 	Text    string
+	Else    string // Query: the statement to run if the server refuses Text
 	Decides bool   // Run: what it prints decides how to go on, as with Check
 	Expect  Said   // Check, Join: what the server has to say, where a program can tell
 	Unlock  bool   // Bootstrap, Start: undo Disable first

@@ -140,7 +140,12 @@ func (h *Host) lines(a Action, s *session) []string {
 		}
 		a.Op = Check // a person starts it again
 	}
-	return h.environment().lines(h, a, s)
+	lines := h.environment().lines(h, a, s)
+	if a.Else != "" && len(lines) == 1 {
+		a.Text, a.Else = a.Else, ""
+		lines[0] += " || " + strings.Join(h.lines(a, s), " && ")
+	}
+	return lines
 }
 
 // joins is a line that waits until a server has joined its cluster, for five minutes
