@@ -110,12 +110,13 @@ func TestCollectAddsAHostThatWasUnreachable(t *testing.T) {
 func TestCollectedDataGivesAScriptWithRepairedFiles(t *testing.T) {
 	s := newMockSite(t, "cowsql", "closed-segment-checksum-middle", onOwnHost)
 	s.write(s.nodes[0]+"/data/server.key", "secret")
-	_, out := s.collect("--path", "data", "--data", "--ssh", strings.Join(s.nodes, ","))
+	_, out := s.collect("--path", "data", "--data", "--ssh", "ops@"+strings.Join(s.nodes, ",ops@"))
 	require.NotContains(t, out, "FAILED")
 	script := filepath.Join(s.dir, "recover.sh")
 	status, _, stderr := runCommand(t, "plan", s.out, "-o", script)
 	require.Equal(t, 0, status, stderr)
 	assert.Contains(t, s.read("recover.sh"), "H4sI", "a compressed archive")
+	assert.Contains(t, s.read("recover.sh"), s.nodes[0]+"=ops@"+s.nodes[0], "the script reaches the host as collect did")
 
 	plan, repaired := filepath.Join(s.dir, "PLAN.json"), filepath.Join(s.dir, "NEW")
 	status, stdout, stderr := runCommand(t, "plan", s.out, "-o", plan)

@@ -18,6 +18,7 @@ import (
 type collected struct {
 	dir      string
 	manifest *collect.Manifest
+	target   collect.Record
 	node     collect.Node
 }
 
@@ -47,7 +48,7 @@ func openCollection(ctx context.Context, dir string) (inputs []*input, err error
 				return nil, usage("%s is missing or is not a bundle, and %s lists it", file, collect.ManifestName)
 			}
 			from := opened[0].stored.from
-			from.origin = &collected{dir, manifest, n}
+			from.origin = &collected{dir, manifest, target, n}
 			for i := range from.bundle.Manifest.Nodes { // the engine knows more than the helper container saw
 				observed := &from.bundle.Manifest.Nodes[i].Observed
 				observed.Stopped = observed.Stopped && !n.Running
@@ -76,6 +77,17 @@ func (a *analysis) collectedHostKind() string {
 		return kinds[0]
 	}
 	return ""
+}
+
+// collectedSSHTargets returns by node the ssh destination through which collect reached it.
+func (a *analysis) collectedSSHTargets() map[string]string {
+	targets := map[string]string{}
+	for _, n := range a.result.Read {
+		if stored := a.inputs[n.Node.Input].stored; stored != nil && stored.from.origin != nil && stored.from.origin.target.Transport == collect.SSH {
+			targets[n.Node.Name] = stored.from.origin.target.Address
+		}
+	}
+	return targets
 }
 
 // collectionNotes names the targets that collect could not read.

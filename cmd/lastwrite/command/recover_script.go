@@ -84,12 +84,15 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 	return a.status("never")
 }
 
-// sshTargets parses the values of --ssh into targets by node.
+// sshTargets parses the values of --ssh into targets by node. They override those of a collection.
 func (a *analysis) sshTargets(values []string, p *analyze.Plan, inPods bool) (map[string]string, error) {
 	if inPods && len(values) > 0 {
 		return nil, usage("--ssh does not apply to pods: the script reaches them with kubectl")
 	}
 	targets := map[string]string{}
+	if !inPods {
+		targets = a.collectedSSHTargets()
+	}
 	for _, value := range values {
 		node, target, _ := strings.Cut(value, "=")
 		if target == "" || target[0] == '-' || strings.ContainsFunc(target, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) }) {
