@@ -21,10 +21,11 @@ type Answer struct {
 	Kind     AnswerKind `json:"kind"`
 	Headline string     `json:"headline"`
 	Loses    Losses     `json:"loses"`
-	Now      []Command  `json:"now"`       // in order
-	Then     []Command  `json:"then"`      // once the first node serves again
-	Never    []Command  `json:"never"`     // what must not be done; Why has its cost
-	WaitsFor []string   `json:"waits_for"` // members that may be ahead and were not given
+	Now      []Command  `json:"now"`            // in order
+	Then     []Command  `json:"then"`           // once the first node serves again
+	Never    []Command  `json:"never"`          // what must not be done; Why has its cost
+	Save     []string   `json:"save,omitempty"` // before Now: command lines that save what is discarded
+	WaitsFor []string   `json:"waits_for"`      // members that may be ahead and were not given
 }
 
 // Losses sum up what an answer gives up.

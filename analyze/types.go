@@ -251,6 +251,8 @@ type Cluster struct {
 	Findings  []Finding `json:"findings"`
 	Plans     []Plan    `json:"plans"` // the one to take first comes first; see also Plan.Kind
 
+	Sides []ForkSide `json:"sides,omitempty"` // of a split brain, where the family can count them
+
 	Units Units `json:"-"` // those of the family
 	// Parted is when the sides of a split brain began to differ, as in Moment.Time;
 	// "" if there is none, or nothing tells.
@@ -318,6 +320,9 @@ type Plan struct {
 	Provided string    `json:"provided,omitempty" report:"-"` // what has to be true for Loses to be all: "the cluster had no other members"
 	Promise  []Promise `json:"promise,omitempty" report:"-"`  // what the written directories must satisfy
 
+	// Save are the command lines of extract that save what Loses lists. They run before Commands.
+	Save []string `json:"save,omitempty"`
+
 	Proof    Proof  `json:"-"`
 	Does     string `json:"-"` // the part of Title that says what is done, if it then says who is started
 	Start    string `json:"-"` // that other part: ", then start it"
@@ -336,6 +341,10 @@ type Loss struct {
 	Text    string `json:"text"` // transactions, pages, databases, and how sure that is
 	Brief   string `json:"-"`    // the same for the first screen, "" where it is enough to name the node
 	Unknown bool   `json:"-"`    // the plan cannot measure it: see Plan.Unproven
+
+	// Select are the flags of extract that select these entries, as a shell reads them; "" for
+	// those that Node has and the base of the plan lacks.
+	Select string `json:"-"`
 
 	Uncounted   uint64 `json:"uncounted,omitempty" report:"-"`   // of Entries: those without data, and those that another loss of the plan has too
 	Uncommitted bool   `json:"uncommitted,omitempty" report:"-"` // nobody was told that they were stored

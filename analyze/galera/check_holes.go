@@ -34,7 +34,7 @@ func checkHoles(g *comparison, m *model) (found check.Problems) {
 func (m *model) holeLoss() analyze.Loss {
 	holes := m.holes()
 	first, last := holes[0], holes[len(holes)-1]
-	return analyze.Loss{Node: m.name(), Entries: uint64(len(holes)), From: first, To: last,
+	return analyze.Loss{Node: m.name(), Entries: uint64(len(holes)), From: first, To: last, Select: seqnoFlags(first, last),
 		Text: fmt.Sprintf("%s below its position that it has lost: %s", prose.Count(len(holes), "transaction"), prose.Places("seqno", holes))}
 }
 

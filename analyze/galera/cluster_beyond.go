@@ -149,7 +149,7 @@ func (r remainder) loss() []analyze.Loss {
 		return nil
 	}
 	whose, many := prose.Join(r.By), prose.Count(r.Told, "transaction")
-	return []analyze.Loss{{Node: r.Holder.name(), Entries: r.Told, From: r.First, To: r.Last, Unapplied: r.Holder.wentOn() == 0,
+	return []analyze.Loss{{Node: r.Holder.name(), Entries: r.Told, From: r.First, To: r.Last, Unapplied: r.Holder.wentOn() == 0, Select: seqnoFlags(r.First, r.Last),
 		Brief: fmt.Sprintf("up to %s that clients of %s may have been told of: no given node committed %s", many, whose, prose.Verb(r.Told, "it", "them")),
 		Text:  fmt.Sprintf("%s that the group had ordered and that no given node committed; clients of %s may have been told of success", many, whose)}}
 }

@@ -79,7 +79,7 @@ func (g *group) cluster() analyze.Cluster {
 	c.Histories = lists.Map(g.histories, func(h history) analyze.History {
 		return analyze.History{ID: h.ID, Nodes: names(h.Nodes), Ranking: g.ranking(h)}
 	})
-	c.Plans = g.plans()
+	c.Sides, c.Plans = g.sides(), g.plans()
 	g.addPeers(&c)
 	return c
 }

@@ -19,7 +19,8 @@ type cache struct {
 	First, Last uint64 // usable gapless range; 0, 0 if there is none
 	Index       *galera.Index
 	Changes     []galera.Change
-	Answers     []galera.Answer `json:",omitempty"`
+	Answers     []galera.Answer  `json:",omitempty"`
+	Activity    *galera.Activity `json:",omitempty"`
 	Damage      []parse.Damage
 }
 
@@ -31,6 +32,9 @@ func readCache(at io.ReaderAt, name string, size int64) (*cache, error) {
 		return nil, err
 	}
 	out := &cache{File: name, UUID: c.Preamble.GID, Index: &c.Index, Changes: c.Changes, Answers: c.Answers, Damage: c.Damage}
+	if len(c.Activity.Base64) > 0 {
+		out.Activity = &c.Activity
+	}
 	if c.Outcome == galera.Recovered && c.First > 0 {
 		out.First, out.Last = uint64(c.First), uint64(c.Last)
 	}
@@ -128,3 +132,6 @@ func (t tally) String() string {
 	}
 	return cmp.Or(prose.Join(parts), "nothing")
 }
+
+// seqnoFlags returns the flags with which extract selects a range of seqnos.
+func seqnoFlags(first, last uint64) string { return fmt.Sprintf("--from %d --to %d", first, last) }

@@ -100,6 +100,12 @@ func (m *model) names() []analyze.Name {
 	server := m.Layout.Server
 	out.Add(analyze.HostName, append([]string{server.NodeName.V, server.NodeAddress.V, server.NodeIncoming.V}, server.ClusterAddress.V.Members...)...)
 	out.Add(analyze.ClusterName, server.ClusterName.V)
+	if m.Cache != nil && m.Cache.Activity != nil { // dropped tables too
+		for _, t := range m.Cache.Activity.Tables {
+			out.Add(analyze.DatabaseName, t.Database)
+			out.Add(analyze.TableName, t.Table)
+		}
+	}
 	files := m.Below(".")
 	said := m.Node.Start.Error
 	if m.Engine != nil {

@@ -263,7 +263,9 @@ func (r *reading) Evidence(func(string) string) any {
 	out.Schema = evidenceSchema
 	if out.Cache != nil {
 		c := *out.Cache
-		c.Index = c.Index.Newest(maxKept)
+		if c.Index = c.Index.Newest(maxKept); c.Activity != nil && c.Index != out.Cache.Index {
+			c.Activity = c.Activity.Since(c.Index.At(0).Seqno)
+		}
 		out.Cache = &c
 	}
 	return out

@@ -46,6 +46,7 @@ func Answer(c *analyze.Cluster, given []string, options string, several bool) an
 	addConfirmations(c)
 	r.offerSteps(c)
 	addNotes(c)
+	offerSaves(c, given)
 	p := &analyze.Plan{} // with what was given nothing can be started
 	if len(c.Plans) > 0 {
 		p = &c.Plans[0]
@@ -184,7 +185,7 @@ func (r *rerun) follow(a *analyze.Answer, c *analyze.Cluster, p *analyze.Plan, g
 	if a.Kind == analyze.Choose { // and a person chose this one
 		a.Kind = touched(p)
 	}
-	a.Never = append(slices.Clone(p.Never), a.Never...)
+	a.Never, a.Save = append(slices.Clone(p.Never), a.Never...), p.Save
 	if a.Kind == analyze.Begin && a.Loses == (analyze.Losses{Known: true, Text: a.Loses.Text}) && healthy(c) && !slices.ContainsFunc(c.Nodes, isRunning) {
 		a.Kind, a.Headline = analyze.Fine, "The database is fine. "+p.Title
 	}

@@ -6,6 +6,8 @@
 // the withheld files if it follows a gap, was not committed, or conflicts with the
 // other side of a split brain. Every seqno of the range is accounted for in the
 // Summary.
+//
+// The other families have one function each: WriteRows, WriteTail and WriteDocuments.
 package handback
 
 import (

@@ -172,3 +172,50 @@ func TestRefusals(t *testing.T) {
 	assert.Contains(t, extract(t, 3, dir, "--node", "node1", "--from", "noon", "--out", out), "neither a seqno nor a time")
 	assert.NoDirExists(t, out)
 }
+
+// TestPlansNameTheCommand runs what the plans of a split brain say, for every family.
+func TestPlansNameTheCommand(t *testing.T) {
+	for name, c := range map[string]struct{ family, file, want string }{
+		"split-brain-two-bootstraps-same-uuid": {"galera", "replay.sql", "INSERT INTO `t`."},
+		"split-brain-two-recoveries":           {"cowsql", "demo.sql", `INSERT OR ABORT INTO "kv" ("k", "v") VALUES ('after-n2-00000', `},
+		"split-brain-forced-single":            {"wesql", "withheld.sql", "--     (41, 'single', "},
+		"split-brain-after-boot":               {"manticore", "transactions.jsonl", `"operation":"commit","documents":[{`},
+	} {
+		t.Run(c.family, func(t *testing.T) {
+			t.Parallel()
+			var out bytes.Buffer
+			env := command.System()
+			env.Stdout, env.Root = &out, ""
+			command.Main([]string{"analyze", fixtures.Open(t, c.family, name).Dir, "-o", "json"}, env)
+			var report struct {
+				Clusters []struct{ Plans []struct{ Save []string } }
+			}
+			require.NoError(t, json.Unmarshal(out.Bytes(), &report))
+			require.Len(t, report.Clusters[0].Plans[0].Save, 1)
+			args := strings.Fields(report.Clusters[0].Plans[0].Save[0])[1:]
+			args[len(args)-1] = filepath.Join(t.TempDir(), "out")
+			assert.LessOrEqual(t, command.Main(args, env), command.ExitFindings)
+			assert.Contains(t, read(t, args[len(args)-1], c.file), c.want)
+		})
+	}
+}
+
+// TestSides: the first screen has the numbers that extract finds, also from a bundle, and hides the names on request.
+func TestSides(t *testing.T) {
+	t.Parallel()
+	screen := func(args ...string) string {
+		var out bytes.Buffer
+		env := command.System()
+		env.Stdout, env.Stderr, env.Root = &out, &out, ""
+		command.Main(args, env)
+		return out.String()
+	}
+	dir, bundle := fixtures.Open(t, "galera", "split-brain-isolated-pc-bootstrap").Dir, filepath.Join(t.TempDir(), "b.tar.zst")
+	busiest := run(t, 1, dir, "--node", "node3", "--not-in", "node1").Tables[0]
+	want := fmt.Sprintf("  side B  node3: 884 transactions, to seqno 1504, 23:40:41 to 23:40:43\n          %s %d, ", busiest.Name, busiest.Transactions)
+	screen("bundle", dir, "-o", bundle)
+	assert.Contains(t, screen("analyze", bundle), want)
+	strict := screen("analyze", bundle, "--redact", "strict")
+	assert.Contains(t, strict, ": 884 transactions, to seqno 1504")
+	assert.NotContains(t, strict, "a0")
+}

@@ -22,6 +22,9 @@ const (
 	ConflictFiles = "conflicts"
 )
 
+// reviewGuard is the error with which a script of withheld transactions fails.
+const reviewGuard = "lastwrite: review this file and delete this line"
+
 // outputs creates files that only their owner can read, and closes them together.
 type outputs struct {
 	dir     string
@@ -125,7 +128,7 @@ func (w *writer) record(r *record) error {
 	if why != nil {
 		if w.withheld == nil {
 			head := []string{"Transactions that are not safe to replay. Each block says why. Copy those that you have reviewed."}
-			if w.withheld, err = w.newScript(WithheldFiles, head, "lastwrite: review this file and delete this line"); err != nil {
+			if w.withheld, err = w.newScript(WithheldFiles, head, reviewGuard); err != nil {
 				return err
 			}
 		}

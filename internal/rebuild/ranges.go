@@ -278,3 +278,17 @@ func (p plan) salvage(l ground, index uint64) plan {
 	}
 	return p
 }
+
+// HighestCommon returns the highest index up to limit that lies in a range of
+// both lists, 0 if there is none.
+func HighestCommon(a, b []Range, limit uint64) uint64 {
+	best := uint64(0)
+	for _, x := range a {
+		for _, y := range b {
+			if last := min(x.Last, y.Last, limit); last >= max(x.First, y.First) {
+				best = max(best, last)
+			}
+		}
+	}
+	return best
+}

@@ -52,6 +52,7 @@ type Cache struct {
 	Index    Index    // the ordered buffers, whether they can be used or not
 	Changes  []Change // configuration changes as they were met, of very many at least the last 1024
 	Answers  []Answer `json:",omitempty"` // what clients were told for certain, of each node the last
+	Activity Activity `json:"-"`          // empty unless the write sets hold binary log events
 	Segments []Segment
 	Buffers  int            // all buffers that were walked
 	Damage   []parse.Damage // at most maxDamage

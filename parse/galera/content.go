@@ -90,6 +90,7 @@ func (s *scanner) writeSet(b *orderedBuffer, at, n int64, d *digest) {
 	}
 	at, n = at+writeSetHeader, n-writeSetHeader
 	data := ws.sets>>2&3 != 0
+	s.events.reset()
 	for _, set := range [...]struct {
 		name          string
 		there, common bool
@@ -114,6 +115,9 @@ func (s *scanner) writeSet(b *orderedBuffer, at, n int64, d *digest) {
 		}
 		s.stream(at, n, d.add)
 	}
+	if usable := !b.Damaged() && !b.Skipped(); usable && !s.events.broken && s.events.time > 0 {
+		s.cache.Activity.add(b.Seqno, int64(s.events.time), s.events.tables)
+	}
 }
 
 // recordSet checks one set of a write set and returns its size; ok is false if
@@ -128,9 +132,11 @@ func (s *scanner) recordSet(b *orderedBuffer, name string, at, n int64, common b
 	if common {
 		d.add(head[:set.begin])
 	}
-	m := newMMH()
+	m, isData := newMMH(), name == "data"
 	s.stream(at+set.begin, set.size-set.begin, func(part []byte) {
-		m.append(part)
+		if m.append(part); isData {
+			s.events.feed(&s.cache.Activity, part)
+		}
 		if common {
 			d.add(part)
 		}

@@ -18,6 +18,7 @@ type scanner struct {
 	end    int64 // size of the file, or the one that the provider extends it to
 	table  *crc32.Table
 	index  indexer
+	events eventScanner
 	head   [maxSetHeader]byte // of the record set being read
 	sum    [16]byte           // computed of its records
 }

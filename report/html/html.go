@@ -67,7 +67,9 @@ func words() template.FuncMap {
 		"head":  head,
 
 		"cluster": phrase.Cluster, "headline": phrase.Headline, "losses": phrase.Losses, "news": phrase.News,
-		"walk": phrase.Sequence, "way": phrase.AnswerSteps, "forbidden": phrase.Forbidden,
+		"sideName": phrase.SideName, "side": phrase.Side, "saveFirst": func() string { return phrase.SaveFirst },
+		"sideTables": func(s *analyze.ForkSide) string { return phrase.SideTables(s, phrase.ManyTables) },
+		"walk":       phrase.Sequence, "way": phrase.AnswerSteps, "forbidden": phrase.Forbidden,
 		"ranked": report.Ranked, "state": phrase.StateOf, "role": phrase.Role, "clock": phrase.Clock,
 		"chart": chart, "axis": axis, "meaning": meaning, "characters": characters,
 		"tally": phrase.Tally, "topics": phrase.Topics, "severity": phrase.Severity, "place": phrase.Place,

@@ -22,8 +22,16 @@ func (p *page) cluster(c *analyze.Cluster, several bool) {
 		p.line(text(p.labels.In(c.Verdict.Reason)))
 	}
 	p.ranking(c)
+	for i := range c.Sides {
+		tables := phrase.SideTables(&c.Sides[i], phrase.ManyTables)
+		p.item(0, "**"+phrase.SideName(i)+"** "+text(p.labels.In(strings.TrimSuffix(phrase.Side(&c.Sides[i])+"; "+tables, "; "))))
+	}
 	if steps := phrase.AnswerSteps(&c.Answer); len(steps) > 0 {
 		p.line("### Steps")
+		if len(c.Answer.Save) > 0 {
+			p.line(phrase.SaveFirst)
+			p.block("", "sh", c.Answer.Save)
+		}
 		p.steps(steps)
 	}
 	p.timeline(c)

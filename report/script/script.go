@@ -171,6 +171,9 @@ func (r *Recovery) introduction(b *bytes.Buffer, sites []analyze.Site) {
 	for i := range answer.Never {
 		line("  NEVER %s", phrase.Forbidden(&answer.Never[i]))
 	}
+	for _, run := range r.Plan.Save {
+		line("  Before this script, save what would be lost: %s", run)
+	}
 	line("")
 	if len(r.Repaired) > 0 {
 		line("%s", ContentNotice)

@@ -91,6 +91,7 @@ func (p *page) way(c *analyze.Cluster, last int) {
 		p.offers(list, len(c.Nodes) > 1)
 		return
 	}
+	p.save(a)
 	steps := phrase.Sequence(list)
 	see := ""
 	if len(c.Plans) > 0 {
@@ -152,7 +153,13 @@ func (p *page) nodes(c *analyze.Cluster) {
 		phrase.State
 	}
 	var rows []row
+	if showsSides(c) {
+		p.sides(c, sideTables)
+	}
 	for _, n := range report.Ranked(c) {
+		if isShownAsSide(c, n) {
+			continue
+		}
 		s := phrase.StateOf(c, n)
 		if i := slices.IndexFunc(rows, func(r row) bool { return r.State == s }); i >= 0 && len(c.Nodes) > maxNodes {
 			rows[i].names = append(rows[i].names, n.Name)

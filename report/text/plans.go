@@ -36,6 +36,9 @@ func (p *page) plan(plan *analyze.Plan) {
 		p.entry(at, label, severityCells, plain, on(l.Node)+phrase.Loss(l))
 		label.text = ""
 	}
+	for _, run := range plan.Save {
+		p.entry(at, piece{plain, "save"}, severityCells, plain, run)
+	}
 	label.text = "writes"
 	for _, work := range phrase.Steps(plan.Steps) {
 		p.entry(at, label, severityCells, plain, on(work.Node)+work.Text)

@@ -131,6 +131,10 @@ func (p *page) full(c *analyze.Cluster) {
 	}
 	p.blank()
 	p.ranking(c)
+	if len(c.Sides) > 0 {
+		p.blank()
+		p.sides(c, phrase.ManyTables)
+	}
 	p.timeline(c, len(c.Timeline))
 	p.forecast(c)
 	p.picture(c)
@@ -151,6 +155,7 @@ func Steps(w io.Writer, d *report.Document, o Options) error {
 		for _, note := range analyze.Notes(steps) {
 			p.para(0, yellow, note)
 		}
+		p.save(&c.Answer)
 		p.steps(phrase.Sequence(steps))
 	}
 	_, err := w.Write(append(bytes.Trim(p.buf.Bytes(), "\n"), '\n'))

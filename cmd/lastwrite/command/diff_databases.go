@@ -42,7 +42,7 @@ func (a *analysis) compareDatabases(ctx context.Context, env Env, nodes [2]*anal
 	if logs.History == analyze.Forked {
 		limit = logs.First - 1
 	}
-	common := highestCommon(ranges[0], ranges[1], limit)
+	common := rebuild.HighestCommon(ranges[0], ranges[1], limit)
 	ends := [2]uint64{ranges[0][len(ranges[0])-1].Last, ranges[1][len(ranges[1])-1].Last}
 	var places [][2]uint64
 	if common > 0 {
@@ -64,20 +64,6 @@ func (a *analysis) compareDatabases(ctx context.Context, env Env, nodes [2]*anal
 
 func notRebuilt(node, why string) analyze.Section {
 	return analyze.Section{Title: "Databases", Noun: "row", History: analyze.Apart, Reason: fmt.Sprintf("those of %s cannot be rebuilt: %s", node, why)}
-}
-
-// highestCommon returns the highest index up to limit that lies in a range of
-// both lists, 0 if there is none.
-func highestCommon(a, b []rebuild.Range, limit uint64) uint64 {
-	best := uint64(0)
-	for _, x := range a {
-		for _, y := range b {
-			if last := min(x.Last, y.Last, limit); last >= max(x.First, y.First) {
-				best = max(best, last)
-			}
-		}
-	}
-	return best
 }
 
 // compareAt compares the databases of both nodes at one index each.

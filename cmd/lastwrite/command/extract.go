@@ -35,8 +35,8 @@ func newExtract(env Env) *cobra.Command {
 	o := &extractOptions{}
 	cmd := &cobra.Command{
 		Use:   "extract [NAME=]PATH... --out DIR",
-		Short: "Save the transactions that a recovery would lose, or a dqlite database",
-		Long: `With --node A --not-in B, extract writes the transactions that A has and B lacks.
+		Short: "Save the transactions that a recovery would lose",
+		Long: `With --node A --not-in B, extract writes what A has committed and B lacks.
 
 Of Galera it reads write-set caches, binary logs and GRA files. DIR gets
 replay.sql and replay.binlog, either of which applies the transactions on B, and
@@ -45,6 +45,9 @@ files hold only what conflicts with nothing on B; the rest is in withheld.sql
 and in conflicts.txt and .html, with both versions of each row. --from and --to
 take a seqno or a time in UTC, and also work without --not-in. The exit status
 is 1 if a committed transaction is missing or withheld.
+
+Of cowsql and dqlite it writes SQL for the rows that only A changed, of WeSQL
+the entries of the log as SQL, and of Manticore the documents in its log.
 
 Without these flags, extract writes the SQLite databases of a cowsql or dqlite
 node as of a log index: by default its last entry, committed or not. DIR gets
@@ -76,7 +79,7 @@ Rows are written to DIR only, never to the terminal.`,
 	unlisted(cmd, "lost", "server", "host")
 	cmd.Flags().StringVar(&o.Out, "out", "", "write the files into this new `DIR`")
 	cmd.Flags().StringVar(&o.Node, "node", "", "the node of this `NAME`, if the paths hold several")
-	cmd.Flags().StringVar(&o.NotIn, "not-in", "", "only the transactions that the node of this `NAME` lacks")
+	cmd.Flags().StringVar(&o.NotIn, "not-in", "", "only what the node of this `NAME` lacks")
 	cmd.Flags().StringVar(&o.From, "from", "", "Galera: start at this `SEQNO` or time")
 	cmd.Flags().StringVar(&o.To, "to", "", "Galera: end with this `SEQNO` or time")
 	cmd.Flags().Uint64Var(&o.At, "at", 0, "as of this log `INDEX` (default: the last one)")

@@ -42,6 +42,9 @@ func (a *analysis) extractTransactions(ctx context.Context, env Env, o *extractO
 	if err != nil {
 		return err
 	}
+	if listingWriters[node.System] != nil {
+		return a.extractListing(ctx, env, o, node, notIn)
+	}
 	request, ok := a.galeraRequest(node, notIn)
 	if !ok {
 		return usage("%s is no Galera database node", node.Name)
@@ -65,10 +68,9 @@ func (a *analysis) extractTransactions(ctx context.Context, env Env, o *extractO
 		if s, err = x.Write(ctx, dir); err != nil {
 			return err
 		}
-		var manifest, summary bytes.Buffer
-		_ = json.Render(&manifest, &transactionsManifest{"lastwrite.transactions/1", reportTool(), report.Complete(s)}) // strings and numbers always encode
+		var summary bytes.Buffer
 		printTransactions(printer{&summary}, s, ".", 0)
-		return errors.Join(writeNew(filepath.Join(dir, rebuild.ManifestFile), manifest.Bytes()), writeNew(filepath.Join(dir, summaryFile), summary.Bytes()))
+		return writeSummary(dir, &transactionsManifest{"lastwrite.transactions/1", reportTool(), report.Complete(s)}, summary.Bytes())
 	})
 	if err != nil {
 		return err
@@ -76,6 +78,12 @@ func (a *analysis) extractTransactions(ctx context.Context, env Env, o *extractO
 	meter.Done()
 	printTransactions(printer{env.Stdout}, s, filepath.Clean(o.Out), shownLines)
 	return a.extracted(env, o, s.Complete())
+}
+
+func writeSummary(dir string, manifest any, summary []byte) error {
+	var text bytes.Buffer
+	_ = json.Render(&text, manifest) // strings and numbers always encode
+	return errors.Join(writeNew(filepath.Join(dir, rebuild.ManifestFile), text.Bytes()), writeNew(filepath.Join(dir, summaryFile), summary))
 }
 
 // writeExtracted creates the directory out, unless an input has changed in the meantime.

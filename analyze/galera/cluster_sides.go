@@ -1,0 +1,68 @@
+package galera
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+)
+
+// sides returns the branches of a split brain, nil unless all nodes have one group UUID.
+func (g *group) sides() (out []analyze.ForkSide) {
+	var tops []*model // the most advanced node of each branch
+	for _, h := range g.histories {
+		if h.UUID != g.histories[0].UUID || len(g.histories) < 2 {
+			return nil
+		}
+		tops = append(tops, slices.MaxFunc(h.Nodes, g.furthest))
+	}
+	for i, top := range tops {
+		var first uint64
+		for _, other := range tops {
+			if r := g.relation(top, other); r.Diverge > 0 {
+				first = min(cmp.Or(first, r.Diverge), r.Diverge)
+			}
+		}
+		if first == 0 || !top.Span.Exact() || top.Span.Lower < first {
+			return nil
+		}
+		own := lists.Where(g.histories[i].Nodes, func(m *model) bool { // an ancestor is in several branches, and on no side
+			return m == top || len(lists.Where(g.histories, func(h history) bool { return slices.Contains(h.Nodes, m) })) == 1
+		})
+		side := analyze.ForkSide{Nodes: names(own), First: first, Last: top.Span.Lower, Transactions: g.itemise(top, first, top.Span.Lower).data()}
+		top.Cache.describe(&side)
+		out = append(out, side)
+	}
+	return out
+}
+
+// describe adds the tables and the times of a side's write sets. Bundles of earlier releases do not have them.
+func (c *cache) describe(side *analyze.ForkSide) {
+	if c.Activity == nil {
+		return
+	}
+	var since, until int64
+	counts := make([]uint64, len(c.Activity.Tables))
+	c.Activity.Each(func(seqno, at int64, tables []uint64) {
+		if uint64(seqno) < side.First || uint64(seqno) > side.Last {
+			return
+		}
+		since, until = min(cmp.Or(since, at), at), max(until, at)
+		for _, t := range tables {
+			counts[t]++
+		}
+	})
+	if since > 0 {
+		side.Since, side.Until = time.Unix(since, 0).UTC().Format(time.RFC3339), time.Unix(until, 0).UTC().Format(time.RFC3339)
+	}
+	for i, t := range c.Activity.Tables {
+		if counts[i] > 0 {
+			side.Tables = append(side.Tables, analyze.TableCount{Database: t.Database, Table: t.Table, Transactions: counts[i]})
+		}
+	}
+	slices.SortFunc(side.Tables, func(a, b analyze.TableCount) int {
+		return cmp.Or(cmp.Compare(b.Transactions, a.Transactions), cmp.Compare(a.Database, b.Database), cmp.Compare(a.Table, b.Table))
+	})
+}

@@ -1,0 +1,57 @@
+package recovery
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// offerSaves gives each plan the extract commands that save the writes which it discards.
+// They run where the copies are, so they are no steps of a script for the hosts.
+func offerSaves(c *analyze.Cluster, given []string) {
+	prefix := "lost-"
+	if slices.ContainsFunc(given, func(p string) bool { return path.Clean(p) == "." }) { // nothing is written into an input
+		prefix = "../lost-"
+	}
+	for i := range c.Plans {
+		p := &c.Plans[i]
+		p.Save = nil
+		for _, l := range p.Loses {
+			selection, out := " "+l.Select, prefix+strings.NewReplacer("/", "-", `\`, "-").Replace(l.Node)
+			switch {
+			case !hasFiles(c, l.Node) || !hasFiles(c, p.Base):
+				continue
+			case l.Select != "":
+				out += "-" + prose.Number(l.From)
+			case l.Node != p.Base && l.Entries > l.Uncounted && !isCovered(c, p, l):
+				selection = Line(" --not-in %s", p.Base)
+			default:
+				continue
+			}
+			run := "lastwrite extract " + Words(given) + Line(" --node %s", l.Node) + selection + Line(" --out %s", out)
+			if !slices.Contains(p.Save, run) {
+				p.Save = append(p.Save, run)
+			}
+		}
+	}
+}
+
+// hasFiles reports whether a node was read from its files: pasted text has no transactions.
+func hasFiles(c *analyze.Cluster, name string) bool {
+	return slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Name == name && n.Model != nil })
+}
+
+// isCovered reports whether a more advanced node of the same history holds all of a loss.
+// With a command for each, the operator would replay those transactions twice.
+func isCovered(c *analyze.Cluster, p *analyze.Plan, l analyze.Loss) bool {
+	return slices.ContainsFunc(p.Loses, func(o analyze.Loss) bool {
+		together := func(h analyze.History) bool {
+			return slices.Contains(h.Nodes, l.Node) && slices.Contains(h.Nodes, o.Node)
+		}
+		saved := o.Select == "" && o.Node != p.Base && o.Entries > o.Uncounted
+		return saved && o.From <= l.From && o.To > l.To && slices.ContainsFunc(c.Histories, together)
+	})
+}

@@ -1,0 +1,15 @@
+package handback
+
+import "fmt"
+
+// A Listing summarizes what was saved of a family other than Galera. It has no rows.
+type Listing struct {
+	Node     string   `json:"node"`
+	NotIn    string   `json:"not_in"`
+	Complete bool     `json:"complete"` // no transaction is missing, and none is known to conflict
+	Summary  []string `json:"summary"`
+}
+
+func (l *Listing) add(format string, args ...any) {
+	l.Summary = append(l.Summary, fmt.Sprintf(format, args...))
+}

@@ -1,0 +1,119 @@
+package handback
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	node "github.com/lastwrite/lastwrite/analyze/galera"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	family "github.com/lastwrite/lastwrite/analyze/wesql"
+	"github.com/lastwrite/lastwrite/parse/galera"
+	"github.com/lastwrite/lastwrite/parse/wesql"
+)
+
+// A tailWriter turns entries of a consensus log, which hold binary log events, into transactions.
+type tailWriter struct {
+	writer
+	listing *Listing
+	out     *script
+	opened  map[string]*file
+	pending []part             // of a large transaction that has not ended
+	saved   []analyze.Interval // entries that were written, or that hold no data
+	first   uint64             // of pending
+	count   int
+}
+
+// WriteTail writes the entries that the WeSQL node x has and y lacks. All go to the withheld
+// files: without certification keys and table definitions nothing excludes a conflict.
+func WriteTail(ctx context.Context, dir string, x, y *analyze.Node) (_ *Listing, err error) {
+	tail, err := family.TailOf(x, y)
+	if err != nil {
+		return nil, err
+	}
+	sources := &node.Sources{Name: x.Name, FS: tail.FS, Index: &galera.Index{}}
+	e := &Extraction{decoder: newDecoder(), lost: &side{history: &history{node: sources}}}
+	defer e.Close()
+	e.decoder.mysql = true
+	w := &tailWriter{writer: writer{Extraction: e, outputs: outputs{dir: dir}, summary: e.newSummary()}, opened: map[string]*file{}}
+	defer func() { err = errors.Join(err, w.outputs.close()) }()
+	w.listing = &Listing{Node: x.Name, NotIn: y.Name, Complete: true}
+	head := []string{"Transactions that " + x.Name + " has and " + y.Name + " lacks. They were not checked for conflicts."}
+	if w.out, err = w.newScript(WithheldFiles, head, reviewGuard); err != nil {
+		return nil, err
+	}
+	var failed error
+	err = tail.Each(ctx, func(entry *wesql.Entry, name string, offset int64, checksums bool) {
+		if failed == nil {
+			failed = w.entry(tail, entry, name, part{Extent: galera.Extent{Offset: offset, Length: entry.End - entry.Start}, checksums: checksums})
+		}
+	})
+	if err = errors.Join(err, failed); err != nil {
+		return nil, err
+	}
+	w.summarize(tail)
+	return w.listing, nil
+}
+
+func (w *tailWriter) entry(tail *family.Tail, e *wesql.Entry, name string, p part) (err error) {
+	if w.opened[name] == nil {
+		if w.opened[name], err = w.Extraction.files.open(w.lost.node, name); err != nil {
+			return err
+		}
+	}
+	if w.first == 0 {
+		w.first = e.Index
+	}
+	if e.Bad != 0 {
+		p.Length = 1 // the transaction is damaged, and fails to decode
+	}
+	if p.file = w.opened[name]; !e.Empty && e.Flag&wesql.FlagConfig == 0 {
+		w.pending = append(w.pending, p)
+	}
+	if !e.EndsTransaction() {
+		return nil
+	}
+	t, entries := &transaction{seqno: int64(e.Index), parts: w.pending}, analyze.Interval{First: w.first, Last: e.Index}
+	w.pending, w.first = nil, 0
+	if !slices.ContainsFunc(tail.Ranges, func(r analyze.Interval) bool { return r.First <= e.Index && e.Index <= r.Last }) {
+		return nil
+	}
+	if err := w.decoder.inspect(t); isDamage(err) {
+		return nil // it stays a gap
+	} else if err != nil {
+		return err
+	}
+	w.saved = appendInterval(w.saved, entries)
+	if len(t.parts) == 0 {
+		return nil
+	}
+	w.count++
+	w.out.sql.Heading(prose.Range("entry", entries.First, entries.Last) + ", term " + prose.Number(e.Term) + ", " + formatTime(t.time))
+	return w.transaction(w.out, t)
+}
+
+// appendInterval adds numbers above those of list.
+func appendInterval(list []analyze.Interval, next analyze.Interval) []analyze.Interval {
+	if n := len(list) - 1; n >= 0 && list[n].Last+1 == next.First {
+		list[n].Last = next.Last
+		return list
+	}
+	return append(list, next)
+}
+
+func (w *tailWriter) summarize(tail *family.Tail) {
+	l := w.listing
+	for _, r := range tail.Ranges {
+		l.add("Only %s has %s.", l.Node, prose.Range("entry", r.First, r.Last))
+	}
+	w.summary.finish(w.Extraction)
+	for _, t := range w.summary.Tables {
+		l.add("%s: %d inserted, %d updated, %d deleted.", t.Name, t.Inserted, t.Updated, t.Deleted)
+	}
+	for _, r := range analyze.Without(tail.Ranges, w.saved) {
+		l.add("GAP: %s: damaged, or part of a transaction that does not end.", prose.Range("entry", r.First, r.Last))
+		l.Complete = false
+	}
+	l.add("%[1]s.sql and %[1]s.binlog hold %s. They were not checked for conflicts: review them before you replay any.", WithheldFiles, prose.Count(w.count, "transaction"))
+}

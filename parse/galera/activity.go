@@ -1,0 +1,130 @@
+package galera
+
+import (
+	"encoding/binary"
+	"math"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/parse"
+	"github.com/lastwrite/lastwrite/parse/binlog"
+)
+
+// Activity records when the write sets of a MariaDB or MySQL cache were written, and
+// which tables they change. It has no rows and no statements.
+type Activity struct {
+	Tables []binlog.TableMap
+	// Base64 has varints for each write set, in the order of the file: the signed distances of
+	// seqno and time from those before, the number of its tables, and their indexes in Tables.
+	Base64 []byte
+
+	seqno, time int64 // of the last write set
+}
+
+// maxActiveTables is how many tables an Activity tells apart.
+const maxActiveTables = 1 << 16
+
+func (a *Activity) add(seqno, time int64, tables []uint64) {
+	a.Base64 = binary.AppendVarint(binary.AppendVarint(a.Base64, seqno-a.seqno), time-a.time)
+	a.Base64 = binary.AppendUvarint(a.Base64, uint64(len(tables)))
+	for _, t := range tables {
+		a.Base64 = binary.AppendUvarint(a.Base64, t)
+	}
+	a.seqno, a.time = seqno, time
+}
+
+// Each visits the write sets: time is in seconds since 1970, and tables are indexes of a.Tables.
+func (a *Activity) Each(visit func(seqno, time int64, tables []uint64)) {
+	var seqno, time int64
+	var tables []uint64
+	for u := (parse.Unpacker{Rest: a.Base64}); len(u.Rest) > 0; {
+		seqno, time, tables = seqno+u.Signed(), time+u.Signed(), tables[:0]
+		for range u.Count(1) {
+			if t := u.Number(math.MaxUint64); t < uint64(len(a.Tables)) {
+				tables = append(tables, t)
+			}
+		}
+		if !u.Bad {
+			visit(seqno, time, tables)
+		}
+	}
+}
+
+// Since returns the activity from a seqno on.
+func (a *Activity) Since(first int64) *Activity {
+	out := &Activity{Tables: a.Tables}
+	a.Each(func(seqno, time int64, tables []uint64) {
+		if seqno >= first {
+			out.add(seqno, time, tables)
+		}
+	})
+	return out
+}
+
+// An eventScanner finds the table maps in the data of a write set, which it gets in pieces.
+type eventScanner struct {
+	known  map[string]uint64 // indexes in Activity.Tables by the bytes of the names
+	head   []byte            // of the current event, as far as it is needed
+	skip   int64             // what is left of an event that is not
+	broken bool              // the data is no sequence of events
+	time   uint32
+	tables []uint64
+}
+
+// tableMapHead is as much of a table map as can hold its names.
+const tableMapHead = binlog.HeaderSize + 8 + 2*257
+
+func (s *eventScanner) reset() {
+	s.head, s.skip, s.broken, s.time, s.tables = s.head[:0], 0, false, 0, s.tables[:0]
+}
+
+func (s *eventScanner) feed(a *Activity, b []byte) {
+	fill := func(n int) bool {
+		take := max(0, min(n-len(s.head), len(b)))
+		s.head, b = append(s.head, b[:take]...), b[take:]
+		return len(s.head) >= n
+	}
+	for !s.broken {
+		n := min(s.skip, int64(len(b)))
+		if b, s.skip = b[n:], s.skip-n; !fill(binlog.HeaderSize) {
+			return
+		}
+		length := int64(binary.LittleEndian.Uint32(s.head[9:]))
+		if s.broken = length < binlog.HeaderSize || !binlog.Type(s.head[4]).Known(); s.broken {
+			return
+		}
+		if binlog.Type(s.head[4]) == binlog.TableMapType {
+			if !fill(int(min(length, tableMapHead))) {
+				return
+			}
+			s.tableMap(a, s.head[binlog.HeaderSize:])
+		}
+		s.time = max(s.time, binary.LittleEndian.Uint32(s.head))
+		s.skip, s.head = length-int64(len(s.head)), s.head[:0]
+	}
+}
+
+func (s *eventScanner) tableMap(a *Activity, body []byte) {
+	end := 8
+	for range 2 { // a length, a name and NUL
+		if end >= len(body) {
+			return
+		}
+		end += int(body[end]) + 2
+	}
+	index, ok := s.known[string(body[8:min(end, len(body))])]
+	if !ok {
+		m, ok := binlog.ParseTableMap(&binlog.Event{Header: binlog.Header{Type: binlog.TableMapType}, Body: body})
+		if !ok || len(a.Tables) == maxActiveTables {
+			return
+		}
+		if s.known == nil {
+			s.known = map[string]uint64{}
+		}
+		index, a.Tables = uint64(len(a.Tables)), append(a.Tables, m)
+		s.known[string(body[8:end])] = index
+	}
+	const mostOfOne = 256
+	if len(s.tables) < mostOfOne && !slices.Contains(s.tables, index) {
+		s.tables = append(s.tables, index)
+	}
+}
