@@ -38,6 +38,7 @@ var baseChecks = []check.Node[*group, *member]{
 	checkClusterCertificate,
 	checkCertificateExpiry,
 	checkKeyPairs,
+	checkTrustStore,
 	checkSettings,
 	checkRolledBackVoters,
 }

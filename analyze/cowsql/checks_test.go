@@ -411,6 +411,7 @@ func hostScenarios(t *testing.T) []scenario {
 		{sighting{"LWC085", "server2", "cluster.crt"}, "from an old backup", certified(t, [3][]byte{own, certificate(t, 2, 10), own})},
 		{sighting{"LWC086", "server1", "cluster.crt"}, "of an authority", certified(t, [3][]byte{bought, bought, bought})},
 		{sighting{"LWC087", "server2", "database/local.db"}, "after a power cut", unsettled(t)},
+		{sighting{"LWC088", "n1", ""}, "no records", trusting(t, nil, []int{1, 2, 3}, []int{1, 2, 3})},
 		{sighting{"LWC067", "server1#2", ""}, "beside global", host(func(d fstest.MapFS) {
 			for name, f := range server {
 				if rest, ok := strings.CutPrefix(name, "database/global/"); ok {

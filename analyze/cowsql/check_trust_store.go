@@ -1,0 +1,59 @@
+package cowsql
+
+import (
+	"fmt"
+	"path"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/rank"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/parse"
+	"github.com/lastwrite/lastwrite/parse/hostlayout"
+)
+
+// checkTrustStore reports the members of a microcluster that have no record of any other
+// member. An empty trust store loads without an error, and the daemon then treats every
+// request of its peers as untrusted (canonical/microcluster internal/trust/remotes.go
+// Load, internal/rest/rest.go HandleEndpoint).
+func checkTrustStore(g *group, _ *member) (found check.Problems) {
+	if g.reference == nil || len(g.reference.Servers) < 2 {
+		return nil
+	}
+	donor := rank.Top(lists.Where(g.members, (*member).canDonateTrustStore), func(a, b *member) int {
+		return len(a.Layout.TrustStore) - len(b.Layout.TrustStore)
+	})
+	isolated := lists.Where(g.members, func(m *member) bool {
+		// A copy without the directory proves nothing unless other copies have theirs.
+		isCopied := m.Layout.Daemon != nil && (donor != nil || m.has(m.trustStore()))
+		return hostlayout.OnMicrocluster(m.Layout.Product) && m.isStarted() && isCopied && !m.trustsPeer()
+	})
+	title := "Restore the trust store of " + prose.Join(names(isolated))
+	for _, m := range isolated {
+		h, source := m.host(), "another member, or of a backup,"
+		if donor != nil {
+			source = donor.name()
+		}
+		p := check.New("LWC088", m.name(), m.place(parse.Span{File: m.trustStore()}, prose.Count(len(m.Layout.TrustStore), "record")),
+			"Its trust store has no record of another member, so it refuses their connections, those for the database too. Its data is not affected.")
+		task := fmt.Sprintf("copy all files in the truststore directory of %s into %s", source, m.live(h, m.trustStore()))
+		restore := recovery.Action{Op: recovery.Run, Host: h, Text: analyze.Task(task), Why: "all members have the same records, which hold no private key"}
+		found = append(found, p.FixedBy(restore).Titled(title))
+	}
+	return found
+}
+
+func (m *member) trustStore() string { return path.Join(m.Layout.Home, "truststore") }
+
+// trustsPeer reports whether the trust store has a file for another member, readable or not.
+func (m *member) trustsPeer() bool {
+	return slices.ContainsFunc(m.Layout.TrustStore, func(n hostlayout.Node) bool { return n.Name.V == "" || n.Name.V != m.Node.Identity.Name })
+}
+
+func (m *member) canDonateTrustStore() bool {
+	isDamaged := slices.ContainsFunc(m.Layout.Damage, func(d parse.Damage) bool { return path.Dir(d.File) == m.trustStore() })
+	return m.isStarted() && m.trustsPeer() && !isDamaged
+}
