@@ -31,6 +31,19 @@ func checkMissingMembers(g *group) check.Problems {
 		list, prose.Join(names), given)}
 }
 
+// checkMissingStandbys reports the standbys that may have the only copy of committed entries.
+func checkMissingStandbys(g *group) check.Problems {
+	n := len(g.standbys)
+	if n == 0 {
+		return nil
+	}
+	return check.Problems{check.New("LWC089", "", g.referenceEvidence(),
+		"A majority of the voters is missing or damaged, and %s %s every entry. %s may hold acknowledged writes that no provided node has. "+
+			"Copy %s first: a start after a recovery from an older node destroys those writes.",
+		prose.Verb(n, "the standby ", "the standbys ")+prose.Join(lists.Map(g.standbys, func(s cowsql.Server) string { return s.Address })),
+		prose.Verb(n, "receives", "receive"), prose.Verb(n, "It", "They"), prose.Verb(n, "its directory", "their directories"))}
+}
+
 // checkQuorum reports that the provided members cannot elect a leader.
 func checkQuorum(g *group) (found check.Problems) {
 	if g.reference == nil {

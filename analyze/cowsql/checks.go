@@ -48,6 +48,7 @@ var clusterChecks = []check.Cluster[*group]{
 	checkSeparateRecoveries,
 	checkUndecidedForks,
 	checkMissingMembers,
+	checkMissingStandbys,
 	checkQuorum,
 	checkRanking,
 }

@@ -382,6 +382,7 @@ func nodeScenarios() []scenario {
 		{sighting{"LWC060", "n3", confSegment}, "standby", map[string]fstest.MapFS{
 			"n3": node(3, 1, []raftlog.Entry{change(1, standby)}, transactions(1, 2, 4)),
 		}},
+		{sighting{"LWC089", "", confSegment}, "one voter of three", withStandbys(map[int]int{1: 4})},
 		{sighting{"LWC076", "n1", "database"}, "pages in files", damaged(func(d fstest.MapFS) { d["database/demo"] = file(make([]byte, 512)) })},
 	}
 }

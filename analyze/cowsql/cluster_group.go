@@ -73,6 +73,7 @@ type register struct {
 	refNode   *member
 	absent    []cowsql.Server // of the reference, without a directory and not declared lost
 	missing   []cowsql.Server // those of them that may be ahead: voters
+	standbys  []cowsql.Server // absent standbys, if they may hold committed entries that no provided voter has
 	unnamed   int             // how many of the missing were given without an identity
 
 	listed map[uint64]string // what nameInLists found, by the id of the server

@@ -52,7 +52,21 @@ func (g comparison) registered() register {
 	if out.unnamed == len(out.missing) { // each of them can be one of these
 		out.missing = nil
 	}
+	if !out.votersHoldAllCommitted() {
+		out.standbys = lists.Where(out.absent, func(s cowsql.Server) bool { return s.Role == cowsql.Standby })
+	}
 	return out
+}
+
+// votersHoldAllCommitted reports whether every majority of the voters includes one whose
+// log was provided intact. Otherwise only a standby, which receives every entry and is
+// not part of the quorum, may still have a committed entry.
+func (g *register) votersHoldAllCommitted() bool {
+	unavailable := lists.Where(g.reference.Servers, func(s cowsql.Server) bool {
+		m := g.owner(s)
+		return isVoter(s) && (m == nil || m.Node.Position.Index == 0 || m.tier() >= needy)
+	})
+	return len(unavailable)-len(g.unidentified()) <= g.reference.Voters()/2
 }
 
 // newestConfiguration returns the newest configuration of the node that reaches

@@ -77,7 +77,7 @@ func (g *parting) decide(candidates []*member) (v analyze.Verdict, torn *member)
 	return v, nil
 }
 
-// notGiven names what may be ahead of all that was given: voters, and files to which a
+// notGiven names what may be ahead of all that was given: voters, standbys, and files to which a
 // link leads.
 func (g *register) notGiven() []string {
 	out := lists.Map(g.missing, func(s cowsql.Server) string { return s.Address })
@@ -86,6 +86,7 @@ func (g *register) notGiven() []string {
 		n := len(out) - g.unnamed
 		out = []string{fmt.Sprintf("%s%d of %s", prose.Verb(n, "", "the data of "), n, prose.Join(out))}
 	}
+	out = append(out, slices.Sorted(slices.Values(lists.Map(g.standbys, func(s cowsql.Server) string { return s.Address })))...)
 	for _, m := range g.members {
 		if m.Layout.Link != "" {
 			out = append(out, fmt.Sprintf("%s of %s, where a link leads,", m.Layout.Link, m.name()))

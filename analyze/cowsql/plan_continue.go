@@ -91,6 +91,7 @@ func (g *group) planContinue(w *member) (analyze.Plan, bool) {
 	}
 	p.Commands = slices.Concat(g.placement(p, names), g.shutOut(slices.Concat(next.Dropped, next.Removed)))
 	g.officialArchives(&p.Plan, w, next)
+	g.protectAbsent(p)
 	return g.finish(p), true
 }
 

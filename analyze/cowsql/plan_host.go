@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
@@ -175,11 +176,26 @@ func (g *group) inPlace(p *draft, fixes []fix) (commands []analyze.Command, out 
 func (g *group) startRest() []recovery.Action {
 	var out []recovery.Action
 	for _, s := range g.absent {
-		if s.Role != cowsql.Voter {
+		if s.Role != cowsql.Voter && !slices.Contains(g.standbys, s) {
 			out = append(out, recovery.Action{Op: recovery.Start, Host: g.hostOf(s), Later: true, Why: "the other members, which catch up by themselves"})
 		}
 	}
 	return out
+}
+
+// protectAbsent keeps a plan from destroying the newer entries of members that were not
+// provided. A leader that loses a voter promotes a standby, and a spare in its place
+// (canonical/go-dqlite app/roles.go Adjust), so the roles in an old log can be outdated.
+func (g *group) protectAbsent(p *draft) {
+	for _, s := range g.standbys {
+		start := recovery.Action{Op: recovery.Start, Host: g.hostOf(s), Within: "before its directory was analyzed", Why: "it may have the only copy of newer writes"}
+		p.Never = append(p.Never, recovery.Commands([]recovery.Action{start})...)
+	}
+	spares := g.called(lists.Where(g.absent, func(s cowsql.Server) bool { return s.Role == cowsql.Spare }))
+	if n := len(spares); n > 0 && !g.votersHoldAllCommitted() {
+		p.Warnings = append(p.Warnings, fmt.Sprintf("%s %s in the log of %s, and may have been promoted after its last entry. Analyze %s before you start %s.",
+			prose.Join(spares), prose.Verb(n, "is a spare", "are spares"), p.Base, prose.Verb(n, "its directory", "their directories"), prose.Verb(n, "it", "them")))
+	}
 }
 
 // hostOf is where a server runs that was not given: on a host like the others.

@@ -156,6 +156,7 @@ func (g *group) planMend(w *member) (analyze.Plan, bool) {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("Whether %s of %s survive%s depends on who wins the election; no client was told of success for %s. The plan continue-from-%s keeps %s.",
 			prose.Range("index", c.Possible+1, w.Best.End), w.name(), prose.Verb(n, "s", ""), prose.Verb(n, "it", "them"), w.name(), prose.Verb(n, "it", "them")))
 	}
+	g.protectAbsent(p)
 	return g.finish(p), true
 }
 
