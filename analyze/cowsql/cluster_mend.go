@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
@@ -18,7 +19,7 @@ type mending struct {
 	Lost    uint64 // readable entries of the node that are not in it
 	LostAt  span
 	Gone    uint64 // entries after its end that no file holds
-	GoneAt  span   // the last of them
+	GoneAt  span   // the first run of them
 	Donors  []string
 	Base    *snapshot
 	Config  *cowsql.Configuration
@@ -292,8 +293,10 @@ func (g *parting) continuation(m *member, next uint64) (c chunk, ok bool) {
 	return chunk{}, false
 }
 
-// countLosses counts the node's readable entries that are not in the result.
+// countLosses counts every index between the end of the result and the former end of the
+// node: as Lost if its entry is readable, else as Gone.
 func (w *mending) countLosses(m *member) {
+	var readable []analyze.Interval
 	for _, s := range m.Log.Stretches {
 		if last := min(s.last(), m.Log.End); last > w.End {
 			from := max(s.First, w.End+1)
@@ -301,6 +304,7 @@ func (w *mending) countLosses(m *member) {
 			w.LostAt.First = cmp.Or(w.LostAt.First, from)
 			w.LostAt.Last = last
 		}
+		readable = append(readable, analyze.Interval{First: s.First, Last: s.last()})
 	}
 	for _, s := range m.Log.Unplaced {
 		w.Lost += uint64(s.To - s.From)
@@ -308,10 +312,19 @@ func (w *mending) countLosses(m *member) {
 	for _, o := range m.Log.Overlaps {
 		w.Lost += o.Differ
 	}
+	end := m.Node.Position.Index
 	for _, x := range m.Log.Holes {
-		if x.Last > w.End && !m.onlyPromised(x) {
-			w.Gone += x.Last - max(x.First, w.End+1) + 1
-			w.GoneAt = span{max(x.First, w.End+1), x.Last}
+		if !m.onlyPromised(x) {
+			end = max(end, x.Last)
+		}
+	}
+	if end <= w.End {
+		return
+	}
+	for i, gap := range analyze.Without([]analyze.Interval{{First: w.End + 1, Last: end}}, readable) {
+		w.Gone += gap.Last - gap.First + 1
+		if i == 0 {
+			w.GoneAt = span{gap.First, gap.Last}
 		}
 	}
 }

@@ -55,32 +55,45 @@ func (g *group) discard(p *draft, m *member, dir *mending) {
 func (g *group) lossAgainst(p *analyze.Plan, m, w *member, dir *mending) {
 	r := g.relation(m, w)
 	from := dir.End + 1
-	if len(r.Diffs) > 0 {
-		from = r.Diffs[len(r.Diffs)-1].First
-		if last := r.Diffs[len(r.Diffs)-1].Last; last < r.To {
-			g.addLoss(p, m, span{from, last})
-			from = dir.End + 1
+	for _, d := range r.Diffs {
+		switch {
+		case d.First >= from:
+		case d.Last < r.To: // equal entries follow
+			g.addLoss(p, m, span{d.First, min(d.Last, from-1)})
+		default:
+			from = d.First
 		}
 	}
-	g.addLoss(p, m, span{from, m.Log.End})
+	g.addLoss(p, m, span{from, m.Node.Position.Index})
 }
 
+// addLoss records the entries of m in a range as lost, also those that only its snapshot
+// has. A gap in its log is no loss of this member.
 func (g *group) addLoss(p *analyze.Plan, m *member, s span) {
-	var n uint64
-	var held span // a gap at its begin or end is nobody's loss here
+	var n, inSnapshot uint64
+	var held span
+	if snap := m.newestState(); snap != nil && snap.Index >= s.First && s.First <= s.Last {
+		held = span{s.First, min(snap.Index, s.Last)}
+		n = held.Last - held.First + 1
+		inSnapshot = n
+	}
 	for _, x := range m.Log.Stretches {
 		if a, b := max(x.First, s.First), min(x.last(), s.Last); a <= b {
-			if n == 0 {
-				held.First = a
+			if covered := min(b, held.Last); covered >= a {
+				inSnapshot -= covered - a + 1
 			}
-			held.Last, n = b, n+b-a+1
+			n += b - min(b, max(a-1, held.Last))
+			held = span{cmp.Or(held.First, a), max(held.Last, b)}
 		}
 	}
 	s = held
-	if n == 0 || m.Log.commandsIn(s.First, s.Last) == 0 { // no data
+	if n == 0 || inSnapshot == 0 && m.Log.commandsIn(s.First, s.Last) == 0 { // no data
 		return
 	}
 	text := m.content(s)
+	if inSnapshot > 0 {
+		text = fmt.Sprintf("%s in a snapshot only; in the log: %s", prose.Count(inSnapshot, "entry"), text)
+	}
 	stale := m.Conflict > 0 && s.First >= m.Conflict
 	if stale {
 		text += "; certainly never committed"

@@ -1,0 +1,50 @@
+package cowsql_test
+
+import (
+	"fmt"
+	"testing"
+	"testing/fstest"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/systems"
+	"github.com/lastwrite/lastwrite/fixtures/raftlog"
+)
+
+// withSnapshot gives a node an empty snapshot at an index, and segments with the entries from first to last.
+func withSnapshot(d fstest.MapFS, index int, segments ...[2]int) fstest.MapFS {
+	name := fmt.Sprintf("snapshot-1-%d-1000", index)
+	d[name] = file(raftlog.SnapshotData{}.Encode())
+	d[name+".meta"] = file(raftlog.SnapshotMeta{ConfigurationIndex: 1, Configuration: voters(3)}.Encode())
+	for _, s := range segments {
+		d[raftlog.ClosedName(uint64(s[0]), uint64(s[1]))] = file(segment(transactions(1, s[0], s[1]-s[0]+1)...).Encode())
+	}
+	return d
+}
+
+// A loss is everything between the end that the plan keeps and the former end.
+func TestLossCountsEveryIndex(t *testing.T) {
+	for _, tt := range []struct {
+		name  string
+		nodes map[string]fstest.MapFS
+		lost  uint64
+	}{
+		{"the log begins after the snapshot", map[string]fstest.MapFS{"n1": withSnapshot(node(1, 1), 20, [2]int{41, 50})}, 30},
+		{"two gaps", map[string]fstest.MapFS{"n1": withSnapshot(node(1, 1), 20, [2]int{11, 25}, [2]int{31, 35}, [2]int{41, 50})}, 25},
+		{"another node has a newer snapshot", map[string]fstest.MapFS{"n1": healthy(1), "n2": withSnapshot(node(2, 1), 100, [2]int{91, 110})}, 101},
+		{"another node has only a snapshot", map[string]fstest.MapFS{"n1": healthy(1), "n2": withSnapshot(node(2, 1), 100)}, 91},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			c := analyzetest.Memory(tt.nodes).Run(t, systems.All(), analyze.Options{Choose: "n1"})[0]
+			p := lists.First(c.Plans, func(p analyze.Plan) bool { return p.ID == "continue-from-n1" })
+			var lost uint64
+			for _, l := range p.Loses {
+				lost += l.Entries - l.Uncounted
+			}
+			assert.Equal(t, tt.lost, lost, "%+v", p.Loses)
+		})
+	}
+}
