@@ -1,29 +1,54 @@
 package cowsql
 
 import (
+	"fmt"
+
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
-// checkForeignClusters tells a person who gave directories of several clusters that
-// they do not belong together.
+// checkForeignClusters reports directories that do not belong to the largest cluster,
+// which comes first. If that cluster misses members, its own report names them too: the
+// operator may have taken them for those members.
 func checkForeignClusters(clusters []analyze.Cluster) {
-	if len(clusters) < 2 || len(clusters[0].Nodes) == len(clusters[1].Nodes) {
+	if len(clusters) < 2 {
 		return
 	}
-	theirs := prose.Join(lists.Map(clusters[0].Nodes, func(n *analyze.Node) string { return n.Name }))
+	first := &clusters[0]
+	var mistaken []string
 	for i := range clusters[1:] {
 		c := &clusters[i+1]
-		for _, n := range c.Nodes {
-			m := &member{model: n.Model.(*model)}
-			p := check.New("LWC044", n.Name, m.entryAt(m.Log.First),
-				"It shares neither entries nor members with %s: another cluster, so its position (%s) means nothing beside theirs. "+
-					"If it was meant to be a node of that cluster, the wrong directory was collected.",
-				theirs, position(n.Position))
-			c.Findings = append(c.Findings, p.Harmless("the plans of this directory are for its own cluster, and use no data of the other one").Finding)
+		if c.Product == first.Product && first.Verdict.Provisional {
+			mistaken = append(mistaken, nodeNames(c)...)
 		}
-		analyze.SortFindings(c.Findings)
+		if len(first.Nodes) > len(clusters[1].Nodes) {
+			c.Findings = append(c.Findings, lists.Map(c.Nodes, func(n *analyze.Node) analyze.Finding { return foreignNode(n, first) })...)
+			analyze.SortFindings(c.Findings)
+		}
 	}
+	if n := len(mistaken); n > 0 {
+		p := check.New("LWC044", "", nil, "%s %s to another cluster: %s neither entries nor members with %s, and cannot replace a missing member.",
+			prose.Join(mistaken), prose.Verb(n, "belongs", "belong"), prose.Verb(n, "it shares", "they share"), prose.Join(nodeNames(first)))
+		p.Severity = analyze.Warning
+		first.Findings = append(first.Findings, p.Finding)
+		analyze.SortFindings(first.Findings)
+	}
+}
+
+func foreignNode(n *analyze.Node, largest *analyze.Cluster) analyze.Finding {
+	m, theirs := &member{model: n.Model.(*model)}, prose.Join(nodeNames(largest))
+	p := check.New("LWC044", n.Name, m.entryAt(m.Log.First),
+		"It shares neither entries nor members with %s: another cluster, so its position (%s) means nothing beside theirs. "+
+			"If it was meant to be a node of that cluster, the wrong directory was collected.", theirs, position(n.Position))
+	if m.standsAlone() {
+		p.Detail = fmt.Sprintf("It is a standalone server with a database of its own, and no member of the cluster of %s. "+
+			"If it was about to join them, repeat the join once they are up.", theirs)
+	}
+	return p.Harmless("the plans of this directory are for its own cluster, and use no data of the other one").Finding
+}
+
+func nodeNames(c *analyze.Cluster) []string {
+	return lists.Map(c.Nodes, func(n *analyze.Node) string { return n.Name })
 }

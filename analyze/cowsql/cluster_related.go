@@ -72,21 +72,23 @@ func (m *model) sameServer(o *model) bool {
 // related reports whether two nodes belong to one cluster: they share a
 // certificate or entries, or name each other as members.
 func related(a, b *card) bool {
-	if a.certificate != "" && a.certificate == b.certificate {
-		return true
-	}
 	if a.joins(b) || b.joins(a) {
 		return true
 	}
+	sameCertificate := a.certificate != "" && a.certificate == b.certificate
+	if sameCertificate && !a.alone && !b.alone {
+		return true
+	}
 	r := compare(a.Log, b.Log)
-	if a.alone && b.alone {
-		return r.Commands >= provenCommands || r.Commands > 0 && len(r.Diffs) == 0 || r.Shift != 0
+	if a.alone || b.alone {
+		bothOfFounder := a.alone != b.alone && r.Equal > 0 // an early copy of the first member
+		return (sameCertificate || bothOfFounder) && len(r.Diffs) == 0 || a.sharesHistory(b, r)
 	}
 	if r.From == 1 && r.overlap() && r.Shift == 0 {
 		// Every log begins with the configuration of its bootstrap.
 		x, _, _ := a.Log.at(1)
 		y, _, _ := b.Log.at(1)
-		if x.Type == cowsql.Change && x.sameContent(y) {
+		if x.Type == cowsql.Change && x.sameContent(y) && (len(r.Diffs) == 0 || !a.beganWithDefaults()) {
 			return true
 		}
 	}
@@ -104,4 +106,37 @@ func related(a, b *card) bool {
 		}
 	}
 	return shared >= 2
+}
+
+// sharesHistory reports whether two logs, of which at least one is of a standalone
+// server, have a common origin. All new servers of a product write the same first entry
+// and some equal commands, so a few equal entries between differences prove nothing.
+func (c *card) sharesHistory(o *card, r relation) bool {
+	otherHost := c.Layout.isOtherHost(o.Layout)
+	if len(r.Diffs) == 0 {
+		return r.Commands >= provenCommands || r.Commands > 0 && !otherHost
+	}
+	if otherHost && c.alone && o.alone {
+		return false
+	}
+	commonPrefix := c.Log.commandsIn(r.From, r.Diffs[0].First-1) >= provenCommands
+	mostlyEqual := r.Commands >= provenCommands && r.Commands > (r.To-r.From)/2
+	return r.Shift != 0 || commonPrefix || mostlyEqual
+}
+
+// isOtherHost reports whether two hosts have different certificates for the same purpose.
+func (l *layout) isOtherHost(o *layout) bool {
+	differ := func(a, b string) bool { return a != "" && b != "" && a != b }
+	return differ(l.clusterCertificate(), o.clusterCertificate()) || differ(l.ownCertificate(), o.ownCertificate())
+}
+
+// beganWithDefaults reports whether the log starts with the configuration that every new
+// server of a product has.
+func (c *card) beganWithDefaults() bool {
+	list := c.Log.configurations()
+	if len(list) == 0 {
+		return false
+	}
+	first := list[0].Configuration.Servers
+	return len(first) == 1 && isDefaultIdentity(first[0].ID, first[0].Address)
 }

@@ -67,13 +67,18 @@ func (m *model) metadataDoubtful() bool {
 func (m *model) standsAlone() bool {
 	servers := m.everyServer()
 	for id, address := range servers {
-		place, err := netip.ParseAddrPort(address)
-		here := address == "1" || address == "" || err == nil && place.Addr().IsLoopback()
-		if !bootstraps(id) || !here {
+		if !isDefaultIdentity(id, address) {
 			return false
 		}
 	}
 	return len(servers) == 1
+}
+
+// isDefaultIdentity reports whether every new standalone server has this id and address.
+func isDefaultIdentity(id uint64, address string) bool {
+	place, err := netip.ParseAddrPort(address)
+	isLocal := address == "1" || address == "" || err == nil && place.Addr().IsLoopback()
+	return bootstraps(id) && isLocal
 }
 
 func bootstraps(id uint64) bool { return id == 1 || id == bootstrapID }

@@ -1,0 +1,52 @@
+package cowsql_test
+
+import (
+	"slices"
+	"testing"
+	"testing/fstest"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/systems"
+	"github.com/lastwrite/lastwrite/fixtures/raftlog"
+)
+
+// newServer returns a server that began with the default identity. Its transactions
+// differ from those of servers with another seed, except for the first two.
+func newServer(seed int, later ...raftlog.Entry) fstest.MapFS {
+	defaults := raftlog.Configuration{Servers: []raftlog.Server{{ID: 1, Address: "1", Role: raftlog.Voter}}}
+	d := node(1, 1, []raftlog.Entry{change(1, defaults)}, slices.Concat(transactions(1, 2, 2), transactions(1, seed, 12), later))
+	delete(d, "info.yaml")
+	delete(d, "cluster.yaml")
+	return d
+}
+
+func TestDefaultIdentitiesProveNoCommonHistory(t *testing.T) {
+	joinedBy := func(n int) raftlog.Entry {
+		return change(1, raftlog.Configuration{Servers: []raftlog.Server{{ID: 1, Address: "1", Role: raftlog.Voter}, {ID: 2, Address: address(n)}}})
+	}
+	for _, tt := range []struct {
+		name     string
+		a, b     fstest.MapFS
+		clusters int
+	}{
+		{"two standalone servers", newServer(20), newServer(60), 2},
+		{"equal commands after a difference", newServer(20, transactions(1, 100, 8)...), newServer(60, transactions(1, 100, 8)...), 2},
+		{"a host that is about to join", newServer(20, joinedBy(2)), newServer(60), 2},
+		{"two young clusters", newServer(20, joinedBy(2)), newServer(60, joinedBy(3)), 2},
+		{"an early copy of the first member", newServer(20, joinedBy(2)), newServer(20), 1},
+		{"a restored server that went on", newServer(20, transactions(1, 100, 30)...), newServer(20, transactions(1, 150, 30)...), 1},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			assert.Len(t, analyzetest.Nodes{"a": tt.a, "b": tt.b}.Run(t, systems.All(), analyze.Options{}), tt.clusters)
+		})
+	}
+}
+
+func TestForeignDirectoryIsNamedWhereAMemberIsMissing(t *testing.T) {
+	nodes, _ := analyzetest.Case(t, "cowsql", "foreign-cluster-directory")
+	analyzetest.AssertFound(t, nodes.Run(t, systems.All(), analyze.Options{})[:1],
+		analyzetest.Want{ID: "LWC044", Says: "n3 belongs to another cluster", Severity: analyze.Warning})
+}
