@@ -25,10 +25,12 @@ func checkLosingSide(g *parting, m *member) (found check.Problems) {
 	return found
 }
 
-// checkUndecidedForks reports differences between two logs of which neither is proven wrong.
+// checkUndecidedForks reports differences between two logs of which neither is proven
+// wrong, once for each pair of sides.
 func checkUndecidedForks(g *group) (found check.Problems) {
+	leads := g.leadsSide()
 	for _, f := range g.forks {
-		if f.Loser == nil {
+		if f.Loser == nil && leads(f.A) && leads(f.B) {
 			found = append(found, g.forkProblem(f).With(divergent).On(f.A.name(), f.B.name()))
 		}
 	}
@@ -80,6 +82,13 @@ func (g *parting) forkProblem(f fork) check.Problem {
 			return check.New("LWC042", "", evidence,
 				"%s and %s diverge at index %s. %s, so the other side counts. On each side from there on: %s.",
 				a.name(), b.name(), prose.Number(d.First), f.Reason, what)
+		}
+		if !f.isOneTerm() {
+			return check.New("LWC042", "", evidence,
+				"%s and %s have the same history up to index %s and entries of different terms from %s on. Raft would discard those of the older term, "+
+					"but their log proves that they were committed: a recovery or a restored backup let the other side continue without them. On each side: %s. "+
+					"Decide which side counts, export the other one with extract, and merge by hand.",
+				a.name(), b.name(), prose.Number(d.First-1), prose.Number(d.First), what)
 		}
 		return check.New("LWC042", "", evidence,
 			"%s and %s have the same history up to index %s and different entries of the same terms from %s on. "+

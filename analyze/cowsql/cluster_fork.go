@@ -200,6 +200,9 @@ func (g *parting) forkReason() string {
 		case f.Kind == conflict || f.Loser != nil || !f.A.candidate() || !f.B.candidate():
 		case f.Kind == unrelated:
 			return fmt.Sprintf("%s and %s share no entry; a person must say which one counts", f.A.name(), f.B.name())
+		case !f.isOneTerm():
+			return fmt.Sprintf("%s and %s hold entries of different terms from index %s on, and those of the older term were committed; a person must choose",
+				f.A.name(), f.B.name(), prose.Number(f.Diff.First))
 		default:
 			return fmt.Sprintf("%s and %s hold different entries of the same term from index %s on; both sides may hold acknowledged writes, so a person must choose", f.A.name(), f.B.name(), prose.Number(f.Diff.First))
 		}
@@ -222,4 +225,36 @@ func (g *group) histories() []analyze.History {
 		})
 		out = append(out, analyze.History{ID: historyID(branch), Nodes: names(nodes), Ranking: lists.Map(rank.Ranks(nodes, better), names)})
 	}
+}
+
+// sides returns the members that can be continued from, by the side of the undecided
+// forks that they are on. The first of each side reaches furthest. A member that ends
+// before a fork is only behind, and counts for the first side that continues its log.
+func (g *parting) sides() (out [][]*member) {
+	able := lists.Where(g.members, func(m *member) bool { return m.Best != nil })
+	slices.SortStableFunc(able, func(a, b *member) int {
+		return cmp.Or(b.keepsMore(a), cmp.Compare(a.tier(), b.tier()), preference(a, b))
+	})
+	for _, m := range able {
+		if i := slices.IndexFunc(out, func(side []*member) bool { return !g.divided(side[0], m) }); i >= 0 {
+			out[i] = append(out[i], m)
+		} else {
+			out = append(out, []*member{m})
+		}
+	}
+	return out
+}
+
+// leadsSide returns a predicate for the members that reach furthest on their side, or
+// are on none because they cannot be continued from as they are.
+func (g *parting) leadsSide() func(*member) bool {
+	followers := analyze.Gather(g.sides(), func(side []*member) []*member { return side[1:] })
+	return func(m *member) bool { return !slices.Contains(followers, m) }
+}
+
+// isOneTerm reports whether both sides of a fork begin with entries of the same term.
+func (f fork) isOneTerm() bool {
+	x, _, _ := f.A.Log.at(f.Diff.First)
+	y, _, _ := f.B.Log.at(f.Diff.First)
+	return x.Term == y.Term
 }

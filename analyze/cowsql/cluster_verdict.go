@@ -103,14 +103,17 @@ func (g *comparison) startable() []string {
 	}))
 }
 
-// recommend breaks ties: a voter before a standby, a directory that starts as
-// it is before one that must be mended, the longer log, the first name.
-func recommend(winners []*member) *member {
-	return slices.MinFunc(winners, func(a, b *member) int {
-		voter := func(m *member) bool { return m.Server == nil || m.Server.Role == cowsql.Voter }
-		ready := func(m *member) bool { return m.Node.Start.Outcome == analyze.Clean && !m.Problems.Has(check.Demoted) }
-		return cmp.Or(rank.Int(voter(b))-rank.Int(voter(a)), rank.Int(ready(b))-rank.Int(ready(a)), cmp.Compare(a.Log.First, b.Log.First), cmp.Compare(a.name(), b.name()))
-	})
+// recommend breaks ties between members at the same position.
+func recommend(winners []*member) *member { return slices.MinFunc(winners, preference) }
+
+// preference orders a voter before a standby, a directory that starts as it is before
+// one that must be repaired, then by the longer log and the name.
+func preference(a, b *member) int {
+	voter := func(m *member) int { return rank.Int(m.Server == nil || m.Server.Role == cowsql.Voter) }
+	ready := func(m *member) int {
+		return rank.Int(m.Node.Start.Outcome == analyze.Clean && !m.Problems.Has(check.Demoted))
+	}
+	return cmp.Or(voter(b)-voter(a), ready(b)-ready(a), cmp.Compare(a.Log.First, b.Log.First), cmp.Compare(a.name(), b.name()))
 }
 
 // donor returns a member that holds the entry at index in the history of m.

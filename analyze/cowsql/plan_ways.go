@@ -41,10 +41,12 @@ func (g *group) plans() []analyze.Plan {
 		}
 		add(g.planContinue(g.member(g.verdict.Recommended)))
 	}
+	isForked, leads := g.forkReason() != "", g.leadsSide()
 	for _, m := range g.members {
 		undecided := !g.verdict.Decided && g.torn == nil
 		given := m.takesPart() || len(g.members) == 1 && m.Node.Member != "no"
-		if undecided && given && m.Node.Position.Index > 0 {
+		isChoice := !isForked || m.Best != nil && leads(m)
+		if undecided && given && isChoice && m.Node.Position.Index > 0 {
 			add(g.planContinue(m))
 		}
 		if m.name() == g.options.Choose {
@@ -63,6 +65,7 @@ func (g *group) plans() []analyze.Plan {
 		}
 	}
 	if len(out) > 0 {
+		out[0].AskFirst = g.askForSide()
 		g.warnOfUnhandled(&out[0])
 	}
 	if slices.ContainsFunc(g.members, func(m *member) bool { return m.Layout.Etcd }) {

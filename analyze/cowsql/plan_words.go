@@ -3,8 +3,10 @@ package cowsql
 import (
 	"fmt"
 	"path"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
@@ -133,4 +135,16 @@ func mendTitle(fixes []fix, names []string) string {
 		return fmt.Sprintf("Set aside %s on %s", prose.Count(aside, "file"), prose.Join(names))
 	}
 	return "Repair " + prose.Join(names)
+}
+
+// askForSide names the members of each side of a fork; "" if no side has several.
+func (g *group) askForSide() string {
+	sides := lists.Where(g.sides(), func(side []*member) bool { return len(side) > 1 })
+	if g.forkReason() == "" || len(sides) == 0 {
+		return ""
+	}
+	text := lists.Map(sides, func(side []*member) string {
+		return fmt.Sprintf("%s %s on the side of %s. ", prose.Join(names(side[1:])), prose.Verb(len(side)-1, "is", "are"), side[0].name())
+	})
+	return strings.Join(text, "") + "Ask first which side the application used."
 }
