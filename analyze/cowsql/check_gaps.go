@@ -2,6 +2,7 @@ package cowsql
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -19,8 +20,8 @@ func checkGaps(g *parting, m *member) (found check.Problems) {
 		}
 		id, note := "LWC010", "The loader needs a log without gaps, so it refuses to start."
 		switch {
-		case m.Load.starts():
-			continue // before the newest snapshot, so nobody needs it
+		case m.Load.starts(), m.coveringSnapshot(h.Last) > 0:
+			continue // before the newest snapshot, so the loader skips it
 		case past:
 			id, note = "LWC011", "The loader says \"past last snapshot\" and refuses."
 		}
@@ -64,6 +65,8 @@ func (g *parting) elsewhere(m *member, first, last uint64) string {
 	switch p := m.Layout.Product; {
 	case last == 1 && g.firstEntry() != nil: // every log begins with it
 		return "it is a list of members, no data, and a plan writes it again"
+	case m.coveringSnapshot(last) > 0:
+		return fmt.Sprintf("the snapshot at index %s covers %s", prose.Number(m.coveringSnapshot(last)), prose.Verb(last-first+1, "it", "them"))
 	case len(whole) > 0:
 		return prose.Join(whole) + " hold" + prose.Verb(len(whole), "s", "") + " " + prose.Verb(last-first+1, "it", "them")
 	case len(g.members) > 1:
@@ -72,4 +75,15 @@ func (g *parting) elsewhere(m *member, first, last uint64) string {
 		return "db.bin may have it, which no bundle holds: analyse the directory itself"
 	}
 	return "no other directory was given that could hold it"
+}
+
+// coveringSnapshot returns the index of the newest intact snapshot if the entries up to
+// last are in it, else 0.
+func (m *member) coveringSnapshot(last uint64) uint64 {
+	for _, s := range slices.Backward(m.pairs) {
+		if s.Meta.Meta.Stop == cowsql.MetaGood && s.sound() && s.Index >= last {
+			return s.Index
+		}
+	}
+	return 0
 }

@@ -15,57 +15,83 @@ import (
 
 // checkMemberLists compares the lists of members that the application keeps with
 // the configuration in the log.
-func checkMemberLists(_ *parting, m *member) (found check.Problems) {
+func checkMemberLists(g *parting, m *member) (found check.Problems) {
 	_, c := m.configuration()
 	if c == nil {
 		return nil
 	}
-	servers := map[uint64]cowsql.Server{}
-	for _, s := range c.Servers {
-		servers[s.ID] = s
-	}
-	compare := func(id, file string, nodes []hostlayout.Node, counts string) {
-		var evidence []analyze.Evidence
-		for _, n := range nodes {
-			s, ok := servers[n.ID.V]
-			switch {
-			case !ok:
-				evidence = append(evidence, m.place(n.At, fmt.Sprintf("id %d (%s) is not in the log's configuration", n.ID.V, n.Address.V))...)
-			case s.Address != n.Address.V:
-				evidence = append(evidence, m.place(n.Address.At, fmt.Sprintf("id %d: %s, in the log %s", n.ID.V, n.Address.V, s.Address))...)
-			case n.Role.Set && n.Role.V.String() != s.Role.String():
-				evidence = append(evidence, m.place(n.Role.At, fmt.Sprintf("id %d: %s, in the log %s", n.ID.V, n.Role.V, s.Role))...)
-			}
-		}
-		missing := lists.Where(c.Servers, func(s cowsql.Server) bool {
-			return !slices.ContainsFunc(nodes, func(n hostlayout.Node) bool { return n.ID.V == s.ID })
-		})
-		if len(missing) > 0 {
-			evidence = append(evidence, m.place(parse.Span{File: file}, prose.Count(len(missing), "server")+" of the log's configuration not listed")...)
-		}
-		if len(evidence) > 0 {
-			found = append(found, check.New(id, m.name(), evidence, "%s The log alone decides who is a member and who votes.", counts))
-		}
-	}
+	const logDecides = "The log alone decides who is a member and who votes."
 	if l := m.Layout.Cluster; l != nil {
-		compare("LWC052", l.File, l.Nodes,
-			"cluster.yaml is a cache that the application keeps for finding its peers, and it differs from the log: it was not refreshed, or edited.")
+		if evidence, _ := m.listDifferences(c, l.File, l.Nodes); len(evidence) > 0 {
+			found = append(found, check.New("LWC052", m.name(), evidence,
+				"cluster.yaml is a cache that the application keeps for finding its peers, and it differs from the log: it was not refreshed, or edited. %s",
+				logDecides))
+		}
 	}
 	if l := m.Layout.LocalDB; l != nil && len(l.Nodes) > 0 {
-		compare("LWC056", l.File, l.Nodes, "The daemon's own list differs from the log. A recovery command may have changed one of them only.")
-	}
-	if i := m.Layout.Info; i != nil && i.ID.Set {
-		s, ok := servers[i.ID.V]
-		switch {
-		case !ok:
-			found = append(found, check.New("LWC053", m.name(), m.place(i.ID.At, fmt.Sprintf("id %d", i.ID.V)),
-				"The id in info.yaml is not in the log's configuration: the file comes from another node, or this node was removed."))
-		case s.Address != i.Address.V:
-			found = append(found, check.New("LWC053", m.name(), m.place(i.Address.At, i.Address.V),
-				"info.yaml says %s, the log says %s for this id. "+
-					"If the node is started with an address that is not the one in info.yaml, it stops with an error. "+
-					"The other members look for it at the address in the log.", i.Address.V, s.Address))
+		evidence, otherAddress := m.listDifferences(c, l.File, l.Nodes)
+		p := check.New("LWC056", m.name(), evidence, "The daemon's own list differs from the log. A recovery command may have changed one of them only. %s", logDecides)
+		if !otherAddress && len(g.recoveryEntries(m)) == 0 {
+			p.Severity, p.Detail = analyze.Info, "The daemon updates its own list with heartbeats, so it can lag behind the log or be ahead of it. "+logDecides
+		}
+		if len(evidence) > 0 {
+			found = append(found, p)
 		}
 	}
-	return found
+	return append(found, g.infoDifference(m, c)...)
+}
+
+// listDifferences quotes the differences between a list of the application and a
+// configuration. otherAddress is set if they place one id at different addresses.
+func (m *member) listDifferences(c *cowsql.Configuration, file string, nodes []hostlayout.Node) (evidence []analyze.Evidence, otherAddress bool) {
+	for _, n := range nodes {
+		s, ok := serverOf(c, n.ID.V)
+		switch {
+		case !ok:
+			evidence = append(evidence, m.place(n.At, fmt.Sprintf("id %d (%s) is not in the log's configuration", n.ID.V, n.Address.V))...)
+		case s.Address != n.Address.V:
+			evidence = append(evidence, m.place(n.Address.At, fmt.Sprintf("id %d: %s, in the log %s", n.ID.V, n.Address.V, s.Address))...)
+			otherAddress = otherAddress || s.Address != "1" // which the first member has in the log until another one joins
+		case n.Role.Set && n.Role.V.String() != s.Role.String():
+			evidence = append(evidence, m.place(n.Role.At, fmt.Sprintf("id %d: %s, in the log %s", n.ID.V, n.Role.V, s.Role))...)
+		}
+	}
+	missing := lists.Where(c.Servers, func(s cowsql.Server) bool {
+		return !slices.ContainsFunc(nodes, func(n hostlayout.Node) bool { return n.ID.V == s.ID })
+	})
+	if len(missing) > 0 {
+		evidence = append(evidence, m.place(parse.Span{File: file}, prose.Count(len(missing), "server")+" of the log's configuration not listed")...)
+	}
+	return evidence, otherAddress
+}
+
+// infoDifference compares info.yaml with the configuration c of the member's log.
+func (g *parting) infoDifference(m *member, c *cowsql.Configuration) check.Problems {
+	i := m.Layout.Info
+	if i == nil || !i.ID.Set {
+		return nil
+	}
+	s, ok := serverOf(c, i.ID.V)
+	if !ok && g.reference != nil { // a new member has not yet received the entry that adds it
+		s, ok = serverOf(g.reference, i.ID.V)
+	}
+	switch {
+	case !ok:
+		return check.Problems{check.New("LWC053", m.name(), m.place(i.ID.At, fmt.Sprintf("id %d", i.ID.V)),
+			"The id in info.yaml is not in the log's configuration: the file comes from another node, or this node was removed.")}
+	case s.Address != i.Address.V:
+		return check.Problems{check.New("LWC053", m.name(), m.place(i.Address.At, i.Address.V),
+			"info.yaml says %s, the log says %s for this id. "+
+				"If the node is started with an address that is not the one in info.yaml, it stops with an error. "+
+				"The other members look for it at the address in the log.", i.Address.V, s.Address)}
+	}
+	return nil
+}
+
+func serverOf(c *cowsql.Configuration, id uint64) (cowsql.Server, bool) {
+	i := slices.IndexFunc(c.Servers, func(s cowsql.Server) bool { return s.ID == id })
+	if i < 0 {
+		return cowsql.Server{}, false
+	}
+	return c.Servers[i], true
 }

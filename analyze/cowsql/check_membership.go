@@ -3,6 +3,7 @@ package cowsql
 import (
 	"fmt"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -41,6 +42,9 @@ func checkMembership(g *parting, m *member) check.Problems {
 	case m.isSpare():
 		p = check.New("LWC047", m.name(), m.itself("role spare"),
 			"A spare neither votes nor gets the log; what it holds is from the time when it joined. It is never a source of data.")
+	case m.isEmptyStandby():
+		p = check.New("LWC061", m.name(), m.itself("no entry, no snapshot"), "It is a standby, so it does not vote. The leader sends it all data.")
+		p.Severity = analyze.Info
 	case m.Node.Position.Index == 0 && m.Node.Position.Term == 0 && !m.Layout.OldLog:
 		p = check.New("LWC061", m.name(), m.itself("no entry, no snapshot"),
 			"Either the node never got data, or the files were lost. It would start empty, and could vote.")

@@ -130,8 +130,31 @@ func (g *parting) zeroedSegment(m *member, f *file, later []*file) check.Problem
 	if len(ahead) == 0 {
 		return nil
 	}
-	return check.Problems{check.New("LWC022", m.name(), m.at(f.Name.File, 0, f.Size, "", "zero bytes only"),
+	p := check.New("LWC022", m.name(), m.at(f.Name.File, 0, f.Size, "", "zero bytes only"),
 		"The file for what this node wrote since its last start holds only zeros, and other nodes are ahead (%s entries). "+
 			"Either nothing was written, or a power failure or a bad copy emptied the file. "+
-			"A start deletes it, and the node goes on from index %s and can vote.", strings.Join(ahead, ", "), prose.Number(m.Load.LastIndex))}
+			"A start deletes it, and the node goes on from index %s and can vote.", strings.Join(ahead, ", "), prose.Number(m.Load.LastIndex))
+	if m.isEmptyStandby() || m.Node.Position.Index > 0 && !g.mayDecideElection(m) { // as after any crash during a start
+		p.Severity = analyze.Info
+	}
+	return check.Problems{p}
+}
+
+// mayDecideElection reports whether a member that lost its last entries could help to
+// elect a leader that lacks a transaction: one that is not on a majority without it.
+func (g *parting) mayDecideElection(m *member) bool {
+	if g.reference == nil {
+		return true
+	}
+	if m.Server != nil && !isVoter(*m.Server) {
+		return false
+	}
+	return slices.ContainsFunc(g.members, func(o *member) bool {
+		for index := o.Log.End; index > m.Node.Position.Index; index-- {
+			if d, _, ok := o.Log.at(index); !ok || d.Type == cowsql.Command {
+				return !ok || len(g.holders(index, d)) <= g.reference.Voters()/2
+			}
+		}
+		return false
+	})
 }

@@ -39,6 +39,12 @@ func (m *member) keepsMore(o *member) int {
 // isSpare reports whether the member gets no data in its cluster.
 func (m *member) isSpare() bool { return m.Server != nil && m.Server.Role == cowsql.Spare }
 
+// isEmptyStandby reports whether the member has no entry and no vote, as right after it
+// joined. The leader sends it all data.
+func (m *member) isEmptyStandby() bool {
+	return m.Server != nil && m.Server.Role == cowsql.Standby && m.Node.Position.Index == 0
+}
+
 // takesPart reports whether the directory is that of a member, and not an older
 // copy of another one that was given.
 func (m *member) takesPart() bool { return m.Copy == "" && m.Node.Member != "no" }
@@ -63,6 +69,8 @@ type comparison struct {
 	options   analyze.Options
 	members   []*member // by name
 	relations map[[2]*member]relation
+
+	addressesByHost map[string][]string
 }
 
 // A register knows the servers of the cluster by the newest configuration.

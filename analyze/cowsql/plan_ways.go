@@ -171,24 +171,25 @@ func (g *group) mendMember(p *draft, m *member) (f fix, dir *repairedDirectory, 
 	dir, ok = g.repairDirectory(m, 0)
 	falls := ok && (dir.End < m.Node.Position.Index || g.setAside(m) > 0 && dir.End < w.Best.End) // short of what it had
 	unfit := !ok || falls || p.byNode[m.name()].Has(check.NeedsResync)
-	if m != w && !m.isSpare() && unfit {
+	needsNoData := m.isSpare() || m.isEmptyStandby()
+	if m != w && !needsNoData && unfit {
 		if dir, ok = g.repairDirectory(w, 0); !ok {
 			return f, nil, false
 		}
 		f.From, f.Whole = w, true
 		dir.Steps = slices.DeleteFunc(dir.Steps, func(s analyze.Step) bool { return s.Op == analyze.LeaveOut })
 	}
-	dir = cmp.Or(dir, &repairedDirectory{}) // of a spare
+	dir = cmp.Or(dir, &repairedDirectory{}) // of a member without data
 	dir.metadata(m, g.highestTerm(), f.Whole)
 	switch {
-	case m.isSpare():
+	case needsNoData:
 		f.Whole = g.votesOfThePast(m) || slices.ContainsFunc(m.Problems.With(needsRebuild), isError)
 	case !f.Whole:
 		f.Edits, ok = m.edits(dir)
 		f.Whole = !ok
 	}
 	written := g.addDirectory(&p.Plan, m, dir, nil)
-	p.started[m.name()] = treatment{member: m, Rebuilt: f.Whole || !m.isSpare(), Replaced: f.Whole, Rewritten: written}
+	p.started[m.name()] = treatment{member: m, Rebuilt: f.Whole || !needsNoData, Replaced: f.Whole, Rewritten: written}
 	if f.From != nil {
 		g.discard(p, m, &dir.mending)
 	} else {
