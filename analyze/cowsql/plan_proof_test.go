@@ -1,6 +1,7 @@
 package cowsql_test
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"slices"
@@ -39,7 +40,8 @@ func TestNoFindingForetellsTroubleInVain(t *testing.T) {
 			}
 			for _, f := range c.Findings {
 				title, severity, _, _ := catalog.Catalog{}.Lookup(f.ID)
-				if severity != string(analyze.Error) && !slices.Contains(foretelling, f.ID) {
+				isForetelling := slices.Contains(foretelling, f.ID) && f.Severity != analyze.Info
+				if cmp.Or(f.Severity, analyze.Severity(severity)) != analyze.Error && !isForetelling {
 					continue
 				}
 				for _, node := range strings.Split(f.Node, ", ") {
