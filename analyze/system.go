@@ -38,6 +38,15 @@ type Options struct {
 	// HOST. Members are called as in Lost. Families whose members have no fixed
 	// list of each other do not look at them.
 	Members, Addresses map[string]string
+
+	// Database is to replace the database of a cowsql or dqlite cluster; nil for none.
+	Database *DatabaseFile
+}
+
+// A DatabaseFile is an SQLite file that the operator provides.
+type DatabaseFile struct {
+	Name      string // as the report calls it
+	Main, WAL []byte // WAL is nil if there is none
 }
 
 // A Take consumes one file during the single sequential pass over an input.

@@ -16,6 +16,8 @@ const (
 	needsRewrite
 	// needsMembership: the cluster elects no leader without a new configuration.
 	needsMembership
+	// needsDump: only a plan that takes db.bin as the database keeps all writes.
+	needsDump
 	// divergent: the nodes have conflicting entries, so a plan can keep at most one of them.
 	divergent
 )

@@ -24,12 +24,6 @@ func checkOpenSegments(g *parting, m *member) (found check.Problems) {
 			"A start puts the entries of the open segments %s too low: a closed segment is missing before them, as another node's log shows. "+
 				"Pages are then applied to the wrong state: rows vanish and the database can be corrupt.", prose.Count(n, "index")))
 	}
-	if len(m.Log.Holes) == 0 && g.dumpOf(m, m.Log).Index > 0 {
-		found = append(found, m.raftDamage("LWC024", m.whole(globalDatabase, "has changes that no entry makes"),
-			"A closed segment is missing before the open ones. "+
-				"A start gives its indexes to other entries and applies their pages to the wrong state, with no message: "+
-				"rows vanish and the database can be corrupt. db.bin is the database as of the last clean shutdown, and a plan goes on from there."))
-	}
 	if m.Log.Floating != "" {
 		id := "LWC024"
 		if m.Log.EndsEarly {

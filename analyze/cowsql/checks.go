@@ -16,6 +16,7 @@ var nodeChecks = []check.Node[*parting, *member]{
 	checkClosedSegments,
 	checkGaps,
 	checkOpenSegments,
+	checkDumpAtLogEnd,
 	checkIgnoredFiles,
 	checkSnapshots,
 	checkEntries,
@@ -41,6 +42,7 @@ var baseChecks = []check.Node[*group, *member]{
 	checkTrustStore,
 	checkSettings,
 	checkRolledBackVoters,
+	checkNewerDump,
 }
 
 // clusterChecks run after the verdict.

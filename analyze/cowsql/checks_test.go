@@ -112,6 +112,7 @@ func TestEveryFindingIsProvoked(t *testing.T) {
 		seen[o.finding] = true
 	}
 	seen["LWC077"] = true // of listings
+	seen["LWC090"] = true // TestNewerDump
 	for _, e := range catalog.All() {
 		if strings.HasPrefix(e.ID, "LWC") {
 			assert.True(t, seen[e.ID], "%s (%s) is not provoked by any test: add a scenario", e.ID, e.Title)

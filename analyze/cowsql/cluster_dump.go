@@ -1,14 +1,11 @@
 package cowsql
 
 import (
-	"errors"
-	"io/fs"
 	"maps"
 	"math"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/parse/cowsql"
-	"github.com/lastwrite/lastwrite/parse/sqlite"
 )
 
 // dumpOf returns what is known of the dump of a lone member: other members' logs
@@ -23,12 +20,17 @@ func (g *comparison) dumpOf(m *member, log *history) *dump {
 		return m.Dump
 	case log.Floating != "", len(log.Stretches) == 0: // no entry has an index to compare with
 		return m.Dump
+	case len(log.Holes) == 0 && m.Node.Position.Index > log.End: // the snapshot is newer than the log, and may be newer than the dump
+		return m.Dump
 	}
 	if err := m.Dump.read(m.FS, m.path(globalDatabase)); err == nil && !m.Dump.Missing {
 		end := log.End
 		for _, x := range log.gaps() {
 			if m.Dump.Index = m.dumpedAt(log, x, end, m.Dump.Pages); m.Dump.Index > 0 {
-				if m.wentOnWithout(x) {
+				switch isStale, wentOn := m.compareDumpIDs(x); {
+				case isStale:
+					m.Dump.Index = 0
+				case wentOn:
 					m.Dump.Index, m.Dump.Since = 0, x.Last+1
 				}
 				break
@@ -48,28 +50,19 @@ func (m *member) dumpCompletes(hole hole, dumpedPages int) bool {
 	return err == nil && err2 == nil && alone != "" && withDump == ""
 }
 
-// wentOnWithout reports whether what follows a hole was written by a program that
-// had lost it: numbers that SQLite gives once in a database are lower there than in
-// the dump.
-func (m *member) wentOnWithout(x hole) bool {
+// compareDumpIDs compares the ids that SQLite gives once in a database. isStale reports
+// that the dump is older than the log before a hole, wentOn that what follows the hole
+// was written by a program that had lost what the dump has.
+func (m *member) compareDumpIDs(x hole) (isStale, wentOn bool) {
 	before, _, err := m.tables(x.First-1, sequence)
-	after, _, err2 := m.tables(atEnd, sequence)
-	main, err3 := fs.ReadFile(m.FS, m.path(globalDatabase))
-	if errors.Join(err, err2, err3) != nil {
-		return false
+	if err != nil || m.Database == nil || m.Database.Dump == nil {
+		return false, false
 	}
-	wal, _ := fs.ReadFile(m.FS, m.path(globalDatabase+"-wal")) // often there is none
-	dumped, _ := sqlite.ReadTables(globalDatabase, main, wal, sequence)
-	now := given(after)
-	if maps.Equal(now, given(before)) {
-		return false // they were not written since
+	dumped, now := m.Database.Dump, m.Database.Log
+	if len(m.Log.Holes) == 0 && len(tablesAhead(lastIDs(before), dumped)) > 0 {
+		return true, false
 	}
-	for table, n := range given(dumped) {
-		if now[table] < n {
-			return true
-		}
-	}
-	return false
+	return false, now != nil && !maps.Equal(now, lastIDs(before)) && len(tablesAhead(dumped, now)) > 0
 }
 
 // dumpedAt returns the index at which the database was as in the dump, 0 if
@@ -82,7 +75,9 @@ func (m *member) dumpedAt(log *history, hole hole, end uint64, dumped []uint32) 
 	stopped := max(hole.Last, cowsql.ParseName(hole.File).Last)
 	now := &state{Databases: map[string][]uint32{}}
 	for _, s := range m.pairs {
-		if s.sound() && s.Data.Snapshot != nil && s.Index < hole.First {
+		// Without a hole the oldest one is taken: the entries after the newest may be too few to date the dump.
+		hasOlder := len(log.Holes) == 0 && now.Index > 0 && log.First <= now.Index+1
+		if s.sound() && s.Data.Snapshot != nil && s.Index < hole.First && !hasOlder {
 			now = stateOf(s)
 		}
 	}

@@ -9,7 +9,6 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/parse/cowsql"
-	"github.com/lastwrite/lastwrite/parse/sqlite"
 )
 
 // A dump is db.bin, the global database as Incus and LXD write it beside the log
@@ -26,10 +25,7 @@ type dump struct {
 }
 
 func (d *dump) read(dir fs.FS, file string) error {
-	name := make([]byte, (len(globalDatabase)/8+1)*8)
-	copy(name, globalDatabase)
-	word := binary.LittleEndian.AppendUint64
-	d.Header = append(word(word(nil, 1), 1), name...) // format 1, one database
+	d.Header = snapshotPrefix(globalDatabase)
 	var content []io.Reader
 	size := int64(0)
 	for _, part := range []string{file, file + "-wal"} {
@@ -47,7 +43,7 @@ func (d *dump) read(dir fs.FS, file string) error {
 		case part == file:
 			return err
 		}
-		d.Header = word(d.Header, uint64(n))
+		d.Header = binary.LittleEndian.AppendUint64(d.Header, uint64(n))
 		size += n
 	}
 	all := io.MultiReader(append([]io.Reader{bytes.NewReader(d.Header)}, content...)...)
@@ -74,14 +70,11 @@ func (h *history) gaps() []hole {
 	return out
 }
 
-// sequence is the table in which SQLite keeps the last numbers that it gave to rows.
-const sequence = "sqlite_sequence"
-
-func given(tables map[string][]sqlite.Row) map[string]int64 {
-	out := map[string]int64{}
-	for _, row := range tables[sequence] {
-		name, _ := row["name"].(string)
-		out[name], _ = row["seq"].(int64)
-	}
-	return out
+// snapshotPrefix returns the start of a snapshot in format 1 with one database. The
+// sizes of the database and of its WAL follow it.
+func snapshotPrefix(database string) []byte {
+	name := make([]byte, (len(database)/8+1)*8)
+	copy(name, database)
+	word := binary.LittleEndian.AppendUint64
+	return append(word(word(nil, 1), 1), name...)
 }

@@ -25,7 +25,8 @@ type model struct {
 	Log      *history       // the real content
 	Kept     bool           // comes from a bundle: no file has content
 	Node     *analyze.Node
-	Versions []Version // of the members, as the newest state of the global database has them
+	Versions []Version      // of the members, as the newest state of the global database has them
+	Database *DatabaseState // nil for other products, and in older bundles
 }
 
 func newModel(d *directory, l *layout, dir string, o analyze.Options) *model {

@@ -197,10 +197,9 @@ const atEnd = math.MaxUint64
 
 // image returns the global database of Incus and LXD as of an index: a snapshot,
 // and the entries after it, as far as they reach. It is nil if there is none, or
-// if it is too large.
-func (m *model) image(to uint64) (image, error) {
+// if it is too large. reached is the index that it is of.
+func (m *model) image(to uint64) (out image, reached uint64, err error) {
 	const name = globalDatabase
-	var out image
 	from := uint64(1)
 	view, states := View{m}, m.states()
 	for i, s := range slices.Backward(view.Snapshots()) {
@@ -208,15 +207,16 @@ func (m *model) image(to uint64) (image, error) {
 			continue
 		}
 		if !s.Sound || s.Data == nil {
-			return nil, nil
+			return nil, 0, nil
 		}
 		from = s.Index + 1
 		if err := out.load(view, s, name); err != nil {
-			return nil, err
+			return nil, 0, err
 		}
 		break
 	}
-	err := view.pages(from, min(to, m.Log.contiguousFrom(from)), func(_ EntryView, c cowsql.CommandBody) error {
+	reached = min(to, m.Log.contiguousFrom(from))
+	err = view.pages(from, reached, func(_ EntryView, c cowsql.CommandBody) error {
 		if c.Database != name || c.PageSize != serverPage {
 			return nil
 		}
@@ -225,7 +225,7 @@ func (m *model) image(to uint64) (image, error) {
 		}
 		return nil
 	})
-	return out, err
+	return out, reached, err
 }
 
 // load reads a database from a snapshot: its pages, and over them the frames of
@@ -276,7 +276,7 @@ func (i *image) read(r io.Reader, main, wal uint64) error {
 // tables reads tables of the global database as of an index, all without names; nil
 // if there is no database.
 func (m *model) tables(to uint64, names ...string) (map[string][]sqlite.Row, []parse.Damage, error) {
-	image, err := m.image(to)
+	image, _, err := m.image(to)
 	if err != nil || image == nil {
 		return nil, nil, err
 	}

@@ -35,6 +35,7 @@ type reading struct {
 	kept     bool    // files and layout come from a bundle
 	layout   *layout // once it is known
 	versions []Version
+	database *DatabaseState
 }
 
 // Take returns the consumer of a file of the raft directory, and of segments
@@ -206,10 +207,10 @@ func (r *reading) Finish(context.Context) (*analyze.Node, error) {
 	m := newModel(d, r.layout, r.candidate.Dir, r.options)
 	m.Kept = r.kept
 	if !r.kept {
-		r.versions, err = m.readVersions()
+		r.versions, r.database, err = m.readGlobalDatabase()
 		errs = append(errs, err)
 	}
-	m.Versions = r.versions
+	m.Versions, m.Database = r.versions, r.database
 	node := m.node(r.name, r.candidate)
 	return node, errors.Join(errs...)
 }
@@ -228,6 +229,7 @@ type Evidence struct {
 	Note     string                   `json:"note"`
 	Versions []Version                `json:"versions,omitempty"`
 	Etcd     bool                     `json:"etcd,omitempty"`
+	Database *DatabaseState           `json:"database,omitempty"`
 }
 
 // FileEvidence is what was parsed of a file.
@@ -243,6 +245,7 @@ const maxKeptPages = 1 << 19
 // Evidence implements analyze.Reading.
 func (r *reading) Evidence(text func(string) string) any {
 	k := Evidence{Schema: evidenceSchema, Files: map[string]*FileEvidence{}, Layout: r.layout.Application, Product: r.layout.Name, Stale: r.layout.Stale, Note: r.layout.Note, Versions: r.versions, Etcd: r.layout.Etcd}
+	k.Database = r.database
 	thinned := r.thinned()
 	for _, name := range slices.Sorted(maps.Keys(r.files)) {
 		f := r.files[name]
@@ -351,7 +354,7 @@ func (r *reading) Recall(data []byte) error {
 		return errors.New("the host layout is missing")
 	}
 	r.layout = &layout{Application: k.Layout, Name: k.Product, Stale: k.Stale, Note: k.Note, Etcd: k.Etcd}
-	r.kept, r.versions = true, k.Versions
+	r.kept, r.versions, r.database = true, k.Versions, k.Database
 	for _, name := range slices.Sorted(maps.Keys(k.Files)) {
 		x := k.Files[name]
 		if x == nil {

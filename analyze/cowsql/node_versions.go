@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/parse/hostlayout"
+	"github.com/lastwrite/lastwrite/parse/sqlite"
 )
 
 // A Version is a row of the table nodes in the global database of Incus and
@@ -31,15 +31,8 @@ const (
 	serverIdentity    = 3
 )
 
-// readVersions reads the table nodes as of the end of the log, and whose certificate is whose.
-func (m *model) readVersions() ([]Version, error) {
-	if p := m.Layout.Product; p != hostlayout.Incus && p != hostlayout.LXD {
-		return nil, nil
-	}
-	tables, _, err := m.tables(atEnd, "nodes", "certificates", "identities") // a damaged database has findings of its own
-	if err != nil {
-		return nil, err
-	}
+// versionsIn returns the rows of the table nodes, each with the certificate of its member.
+func versionsIn(tables map[string][]sqlite.Row) []Version {
 	certificates := map[string]string{} // by the name of the member
 	take := func(table, fingerprint string, server int64) {
 		for _, row := range tables[table] {
@@ -60,7 +53,7 @@ func (m *model) readVersions() ([]Version, error) {
 		v.Certificate = certificates[v.Name]
 		out = append(out, v)
 	}
-	return out, nil
+	return out
 }
 
 // listedAs is the name that the global database has for a member's address.

@@ -24,12 +24,18 @@ func (g *group) planContinue(w *member) (analyze.Plan, bool) {
 	if !ok {
 		return analyze.Plan{}, false
 	}
+	return g.distribute(g.newDraft("continue-from-"+w.name(), w), dir, term)
+}
+
+// distribute completes a plan that gives every member one directory, followed by a new
+// configuration entry in a term.
+func (g *group) distribute(p *draft, dir *repairedDirectory, term uint64) (analyze.Plan, bool) {
+	w := p.base
 	next := g.nextMembership(w, dir)
 	targets := next.Targets
 	if len(targets) == 0 {
 		return analyze.Plan{}, false
 	}
-	p := g.newDraft("continue-from-"+w.name(), w)
 	names := lists.Map(targets, target.name)
 	others := lists.Where(names, func(n string) bool { return n != w.name() })
 	with := "with a new list of members"

@@ -24,6 +24,8 @@ type draft struct {
 	ofBase   check.Problems            // those of problems that the base checks found
 	byNode   map[string]check.Problems // problems by the nodes that their effects apply to
 	started  map[string]treatment      // the members that the plan starts
+
+	replacesDatabase bool // with an SQLite file
 }
 
 // A treatment is what a plan does to a member before it starts it.
@@ -113,6 +115,8 @@ func (d *draft) repairs(p check.Problem, node string) bool {
 		return t.Rebuilt
 	case p.Has(check.NeedsResync):
 		return !isKept(node)
+	case p.Has(needsDump):
+		return d.replacesDatabase
 	case p.Has(needsMembership):
 		return t.NewMembership
 	case p.Has(needsRewrite):

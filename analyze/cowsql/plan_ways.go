@@ -28,6 +28,10 @@ func (g *group) plans() []analyze.Plan {
 	if g.reference != nil {
 		g.options.Addresses = g.movedHosts()
 	}
+	base := cmp.Or(g.member(g.verdict.Recommended), g.newest(), g.refNode)
+	if f := g.options.Database; f != nil && base != nil {
+		return append(out, g.planFromOperator(base, f))
+	}
 	if g.torn != nil {
 		out = g.plansForTwice(g.torn)
 	}
@@ -55,6 +59,9 @@ func (g *group) plans() []analyze.Plan {
 		if m.Layout.OldLog && m.Node.Position.Index == 0 {
 			add(upgradePlan(m.name(), names(g.members)), true)
 		}
+	}
+	if base != nil && (g.verdict.Decided || base.Best == nil) {
+		out = g.withDump(out, base)
 	}
 	if len(out) == 0 {
 		add(g.planFindBeginning())

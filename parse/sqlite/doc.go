@@ -1,7 +1,8 @@
 // Package sqlite reads what lastwrite needs of the SQLite 3 file format:
 // database headers, write-ahead logs, single pages, and the rows of small
-// databases. It never executes anything that a file contains, tolerates
-// damage anywhere, and never puts row content into a message.
+// databases. Reading executes nothing that a file contains, tolerates
+// damage anywhere, and never puts row content into a message. Checkpointed and
+// Try evaluate constraints and triggers, on a copy in memory and for a limited time.
 //
 // All numbers in the format are big-endian; only the words that WAL checksums
 // add up may be little-endian, as the WAL header says.

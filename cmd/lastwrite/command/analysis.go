@@ -54,8 +54,12 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 		host = recovery.InNamespace(o.Namespace)
 	}
 	host = cmp.Or(host, a.collectedHostKind())
+	database, err := readDatabaseFile(o.Database)
+	if err != nil {
+		return nil, err
+	}
 	run := func() (*analyze.Result, error) {
-		return analyze.Run(ctx, lists.Map(a.inputs, (*input).source), systems.All(), analyze.Options{System: o.System, Server: o.Server, Lost: o.Lost, Running: o.Running, Deep: o.Deep, Choose: o.Choose, Host: host, Members: o.Members, Addresses: o.Addresses})
+		return analyze.Run(ctx, lists.Map(a.inputs, (*input).source), systems.All(), analyze.Options{System: o.System, Server: o.Server, Lost: o.Lost, Running: o.Running, Deep: o.Deep, Choose: o.Choose, Host: host, Members: o.Members, Addresses: o.Addresses, Database: database})
 	}
 	result, err := run()
 	if err == nil && o.addPorts(result.Clusters) { // only the files have the ports
@@ -63,6 +67,9 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 	}
 	if err != nil {
 		return nil, &exit{ExitUsage, err}
+	}
+	if database != nil && (len(result.Clusters) != 1 || result.Clusters[0].System != "cowsql") {
+		return nil, usage("--database needs the directories of exactly one cowsql or dqlite cluster")
 	}
 	a.result = result
 	for _, name := range o.Running {

@@ -36,6 +36,7 @@ type inputOptions struct {
 	Namespace  string            // of the pods
 	Members    map[string]string // which member the directory of a node is of
 	Addresses  map[string]string // new ones of members whose hosts moved
+	Database   string            // path of an SQLite file that is to become the database
 	LiveOK     bool
 	Texts      bool // pasted listings, state files and logs are inputs too
 	Repaired   bool // of copies that repair wrote, say that they are that
@@ -72,6 +73,7 @@ func (o *inputOptions) said() string {
 	add("server", o.Server)
 	add("host", o.Host)
 	add("namespace", o.Namespace)
+	add("database", o.Database)
 	for _, name := range o.Lost {
 		add("lost", name)
 	}
@@ -94,6 +96,7 @@ func (o *inputOptions) addMemberFlags(f *pflag.FlagSet) {
 	f.StringVar(&o.Namespace, "namespace", "", "the nodes are pods in the Kubernetes namespace `NAME` (default: as the paths tell)")
 	f.StringToStringVar(&o.Members, "id", nil, "a node's directory is that of a member, named by id, name or address: `NODE=MEMBER` (repeatable)")
 	f.StringToStringVar(&o.Addresses, "address", nil, "a member is at a new address, or at a new host with the same port: `MEMBER=HOST:PORT` (repeatable)")
+	f.StringVar(&o.Database, "database", "", "cowsql and dqlite: make this SQLite `FILE` the database of the repaired copies")
 	f.Lookup("id").DefValue, f.Lookup("address").DefValue = "", "" // none, instead of []
 }
 

@@ -1,0 +1,89 @@
+package cowsql
+
+import (
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/rank"
+)
+
+// checkDumpAtLogEnd reports a lone member whose log has no gap, and whose db.bin has pages
+// that no entry wrote. The repaired directory takes db.bin as its snapshot.
+func checkDumpAtLogEnd(g *parting, m *member) check.Problems {
+	if len(m.Log.Holes) > 0 || g.dumpOf(m, m.Log).Index == 0 {
+		return nil
+	}
+	text := "A closed segment is missing before the open ones. " +
+		"A start gives its indexes to other entries and applies their pages to the wrong state, with no message: rows vanish and the database can be corrupt."
+	if !m.Log.openEntries() {
+		text = "The last closed segments are missing. A start serves the older state with no message, and the next stop overwrites db.bin, the last copy."
+	}
+	return check.Problems{m.raftDamage("LWC024", m.whole(globalDatabase, "has changes that no entry makes"),
+		"%s db.bin is the database as of the last clean shutdown, and a plan goes on from there.", text)}
+}
+
+// checkNewerDump reports a db.bin with rows that neither the log of its own member nor
+// that of the base has.
+func checkNewerDump(g *group, w *member) check.Problems {
+	d := g.newerDump(w)
+	if d == nil {
+		return nil
+	}
+	tables := prose.Join(d.Tables[:min(len(d.Tables), 4)]) + prose.If(len(d.Tables) > 4, " (and %d more)", len(d.Tables)-4)
+	p := check.New("LWC090", "", d.whole(globalDatabase, "higher ids in "+prose.Count(len(d.Tables), "table")),
+		"db.bin of %s has rows that the log lacks, in %s: segments were deleted or lost. "+
+			"A start serves the older state with no message, and the next stop overwrites db.bin, the last copy.", d.name(), tables)
+	return check.Problems{p.With(needsDump).On(d.name()).LossUnknown("db.bin of " + d.name() + " has writes that the log lacks")}
+}
+
+// A newerDump is a member whose db.bin is ahead of the logs.
+type newerDump struct {
+	*member
+	Tables     []string // in which it is ahead
+	IsComplete bool     // it provably has all that the logs have
+}
+
+// newerDump returns the newest db.bin that is ahead of the directory made from w, nil if none is.
+func (g *group) newerDump(w *member) *newerDump {
+	kept, known := g.lastIDsOf(w)
+	if !known || w.Best != nil && (w.Best.Dump != nil || w.Dump != nil && w.Dump.Since > 0) { // the repair of a lone member uses it already
+		return nil
+	}
+	ahead := lists.Where(g.members, func(m *member) bool {
+		return m.isStarted() && m.hasDumpAheadOf(kept) && m.hasDumpAheadOf(m.Database.Log)
+	})
+	best := rank.Top(ahead, func(a, b *member) int {
+		return len(tablesAhead(a.Database.Dump, b.Database.Dump)) - len(tablesAhead(b.Database.Dump, a.Database.Dump))
+	})
+	if best == nil {
+		return nil
+	}
+	// A clean stop writes db.bin and closes the open segments. So if w has none, and its
+	// own db.bin is ahead too, it has not run since its log was cut.
+	hasNotRunSince := w.Best != nil && w.Best.Lost == 0 && len(w.open) == 0 && slices.Contains(ahead, w)
+	dumped := best.Database.Dump
+	othersHaveMore := slices.ContainsFunc(ahead, func(m *member) bool { return len(tablesAhead(m.Database.Dump, dumped)) > 0 })
+	return &newerDump{best, tablesAhead(dumped, kept), hasNotRunSince && !othersHaveMore && len(tablesAhead(kept, dumped)) == 0}
+}
+
+// lastIDsOf returns the last ids in the database of the directory made from w. known is
+// false if no member's log could be applied that far.
+func (g *group) lastIDsOf(w *member) (ids map[string]int64, known bool) {
+	if w.Best == nil {
+		return nil, g.newest() == nil
+	}
+	m := lists.First(g.members, func(m *member) bool {
+		reaches := m.Database != nil && m.Database.Log != nil && min(m.Database.Index, m.Node.Position.Index) == w.Best.End
+		return reaches && m.Log.Floating == "" && len(g.relation(m, w).Diffs) == 0
+	})
+	if m == nil {
+		return nil, false
+	}
+	return m.Database.Log, true
+}
+
+func (m *member) hasDumpAheadOf(ids map[string]int64) bool {
+	return m.Database != nil && len(tablesAhead(m.Database.Dump, ids)) > 0
+}

@@ -1,0 +1,114 @@
+package cowsql_test
+
+import (
+	"bytes"
+	"io"
+	"maps"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/pierrec/lz4/v4"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/systems"
+	"github.com/lastwrite/lastwrite/parse/sqlite"
+)
+
+const (
+	globalDir   = "database/global/"
+	dumpSegment = globalDir + "0000000000001027-0000000000001342"
+)
+
+// withoutEnd returns an Incus server that was stopped cleanly and lost its last segment.
+func withoutEnd(t *testing.T) fstest.MapFS {
+	files := standalone(t)
+	delete(files, dumpSegment)
+	return files
+}
+
+// lastProfile is the last id of a profile in the database of a repaired directory, which has it in a snapshot.
+func lastProfile(t *testing.T, files fstest.MapFS) any {
+	t.Helper()
+	var data []byte
+	for name, f := range files {
+		if strings.Contains(name, "/snapshot-") && !strings.HasSuffix(name, ".meta") {
+			data = f.Data
+		}
+	}
+	if plain, err := io.ReadAll(lz4.NewReader(bytes.NewReader(data))); err == nil {
+		data = plain
+	}
+	at := bytes.Index(data, []byte("SQLite format 3"))
+	require.Positive(t, at)
+	return lastProfileIn(data[at:], nil)
+}
+
+func lastProfileIn(main, wal []byte) any {
+	tables, _ := sqlite.ReadTables("", main, wal, "sqlite_sequence")
+	return lists.First(tables["sqlite_sequence"], func(row sqlite.Row) bool { return row["name"] == "profiles" })["seq"]
+}
+
+func TestNewerDump(t *testing.T) {
+	whole := standalone(t)
+	dumped := lastProfileIn(whole[globalDir+"db.bin"].Data, whole[globalDir+"db.bin-wal"].Data)
+	require.NotNil(t, dumped)
+	onlyDump := maps.Clone(whole)
+	maps.DeleteFunc(onlyDump, func(name string, _ *fstest.MapFile) bool { return strings.HasPrefix(name, globalDir+"0") })
+	restarted := withoutEnd(t)
+	restarted[globalDir+"open-1"] = file(make([]byte, 4096))
+	for _, tt := range []struct {
+		name     string
+		files    fstest.MapFS
+		kind     analyze.AnswerKind
+		complete bool
+	}{
+		{"the last segment is deleted", withoutEnd(t), analyze.Repair, true},
+		{"all segments are deleted", onlyDump, analyze.Repair, false},
+		{"it has run since", restarted, analyze.Choose, false},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			t.Parallel()
+			in, o := analyzetest.Nodes{"server1": tt.files}, analyze.Options{Server: "dqlite"}
+			found := in.Run(t, systems.All(), o)
+			analyzetest.AssertFound(t, found, analyzetest.Want{ID: "LWC090", File: globalDir + "db.bin", Says: "profiles"})
+			p := found[0].Plans[0]
+			assert.Equal(t, "restore-dump", p.ID)
+			assert.Equal(t, tt.kind, p.Kind)
+			assert.Equal(t, tt.complete, p.Unproven == "", p.Unproven)
+			for _, other := range found[0].Plans[1:] {
+				assert.NotEmpty(t, other.Unproven, other.ID)
+			}
+			p.Steps = lists.Where(p.Steps, func(s analyze.Step) bool { return s.Op != analyze.SQL })
+			made := analyzetest.CarryOut(t, p, in)["server1"]
+			assert.Equal(t, dumped, lastProfile(t, made))
+			again := analyzetest.Nodes{"server1": made}.Run(t, systems.All(), o)[0].Nodes[0]
+			assert.Equal(t, analyze.Clean, again.Start.Outcome, again.Start.Error)
+		})
+	}
+}
+
+func TestOperatorProvidesTheDatabase(t *testing.T) {
+	files := standalone(t)
+	image, err := sqlite.Checkpointed(files[globalDir+"db.bin"].Data, files[globalDir+"db.bin-wal"].Data)
+	require.NoError(t, err)
+	in := analyzetest.Nodes{"server1": files}
+	plan := func(main []byte) analyze.Plan {
+		return in.Run(t, systems.All(), analyze.Options{Database: &analyze.DatabaseFile{Name: "edited.db", Main: main}})[0].Plans[0]
+	}
+	p := plan(executed(t, image, "INSERT INTO profiles (id, name, description, project_id) VALUES (9000, 'added', '', 1)"))
+	assert.Equal(t, "Restore the database from edited.db, then start it", p.Title)
+	assert.NotEmpty(t, p.Unproven)
+	p.Steps = lists.Where(p.Steps, func(s analyze.Step) bool { return s.Op != analyze.SQL })
+	assert.Equal(t, int64(9000), lastProfile(t, analyzetest.CarryOut(t, p, in)["server1"]))
+
+	for why, main := range map[string][]byte{"truncated": image[:8192], "no global database": files["database/local.db"].Data} {
+		p := plan(main)
+		assert.Contains(t, p.Title, why)
+		assert.Empty(t, p.Steps)
+	}
+}

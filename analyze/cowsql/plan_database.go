@@ -1,0 +1,135 @@
+package cowsql
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/binary"
+	"errors"
+	"fmt"
+
+	"github.com/pierrec/lz4/v4"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/parse/cowsql"
+	"github.com/lastwrite/lastwrite/parse/sqlite"
+)
+
+// planFromDatabase makes an SQLite file the database of all members: the only snapshot of
+// their directories, after the end of every log and in a new term. source names the file.
+func (g *group) planFromDatabase(id string, w *member, source string, main, wal []byte) (analyze.Plan, error) {
+	data, err := g.encodeSnapshot(w, main, wal)
+	if err != nil {
+		return analyze.Plan{}, err
+	}
+	term, index := g.highestTerm()+1, uint64(1)
+	for _, m := range g.members {
+		index = max(index, m.Log.Last+1, m.Node.Position.Index+1)
+	}
+	base := g.describe(w, &file{Name: cowsql.ParseName(cowsql.SnapshotName(term, index, 1))})
+	if base == nil {
+		return analyze.Plan{}, errors.New("no file names the members of the cluster")
+	}
+	dir := &repairedDirectory{mending: mending{End: index, EndTerm: term, Base: base, Config: &base.Meta.Meta.Configuration, Fence: fence{Term: term}}}
+	because := source + " as the database"
+	dir.Steps = []analyze.Step{{Op: analyze.Write, File: base.Data.Name.File, Because: because, Parts: []analyze.Part{{Data: data}}}}
+	dir.writeMeta(base, because)
+	d := g.newDraft(id, w)
+	d.replacesDatabase = true
+	p, ok := g.distribute(d, dir, term)
+	if !ok {
+		return p, errors.New("no provided directory is that of a member")
+	}
+	thenStart(&p, "Restore the database from "+source, startAll(len(d.started)))
+	return p, nil
+}
+
+// encodeSnapshot returns the data file of a snapshot with an SQLite file as the only database of w.
+func (g *group) encodeSnapshot(w *member, main, wal []byte) ([]byte, error) {
+	name := globalDatabase
+	switch databases := w.Node.Facts.(*Facts).Databases; {
+	case len(databases) == 1:
+		name = databases[0].Name
+	case !w.isIncusOrLXD():
+		return nil, fmt.Errorf("%s has %s, and exactly one can be replaced", w.name(), prose.Count(len(databases), "database"))
+	}
+	image, err := sqlite.Checkpointed(main, wal)
+	if err != nil {
+		return nil, err
+	}
+	if h, _ := sqlite.ReadHeader(image, "", 0); h.PageSize != serverPage {
+		return nil, fmt.Errorf("its pages have %d bytes, and the servers need %d", h.PageSize, serverPage)
+	}
+	if w.isIncusOrLXD() {
+		if tables, _ := sqlite.ReadTables(name, image, nil, "schema", "nodes"); len(tables["schema"]) == 0 || len(tables["nodes"]) == 0 {
+			return nil, errors.New("it is no global database: the tables schema and nodes must have rows")
+		}
+	}
+	word := binary.LittleEndian.AppendUint64
+	data := append(word(word(snapshotPrefix(name), uint64(len(image))), 0), image...) // no WAL
+	if im, _ := implementation(g.server(w)); !im.LZ4Only {
+		return data, nil
+	}
+	var frame bytes.Buffer
+	z := lz4.NewWriter(&frame)
+	if err := z.Apply(lz4.SizeOption(uint64(len(data))), lz4.BlockSizeOption(lz4.Block64Kb)); err != nil {
+		return nil, err
+	}
+	_, err = z.Write(data)
+	err = errors.Join(err, z.Close())
+	return frame.Bytes(), err
+}
+
+// withDump puts the plan that restores a newer db.bin before the others. The operator
+// chooses if the log may have writes that db.bin lacks.
+func (g *group) withDump(others []analyze.Plan, w *member) []analyze.Plan {
+	d := g.newerDump(w)
+	if d == nil {
+		return others
+	}
+	for i := range others {
+		endTitle(&others[i], ", without the writes that only db.bin has")
+	}
+	p, err := g.planFromDump(w, d.member)
+	switch {
+	case err != nil:
+		p = cannotRestore("Do not start "+d.name()+": its db.bin is newer than the log, and cannot be restored from here", err)
+		p.Never = recovery.Commands([]recovery.Action{{Op: recovery.Start, Host: d.host(), Why: "its next stop would overwrite db.bin, the last copy"}})
+	case !d.IsComplete:
+		p.Unproven = cmp.Or(p.Unproven, "writes after the last clean stop of "+d.name()+" are not in its db.bin")
+		if w.Best != nil && len(others) > 0 {
+			p.Kind, others[0].Kind = analyze.Choose, analyze.Choose
+		}
+	}
+	return append([]analyze.Plan{p}, others...)
+}
+
+func (g *group) planFromDump(w, m *member) (analyze.Plan, error) {
+	if m.Kept {
+		return analyze.Plan{}, errors.New("a bundle has no rows; analyze the directory itself")
+	}
+	main, wal, err := m.readDump()
+	if err != nil {
+		return analyze.Plan{}, err
+	}
+	return g.planFromDatabase("restore-dump", w, "db.bin of "+m.name(), main, wal)
+}
+
+// planFromOperator is the only plan if the operator names a file as the database.
+func (g *group) planFromOperator(w *member, f *analyze.DatabaseFile) analyze.Plan {
+	p, err := g.planFromDatabase("restore-database", w, f.Name, f.Main, f.WAL)
+	if err != nil {
+		return cannotRestore(f.Name+" cannot become the database", err)
+	}
+	p.Sought = true // the file is the backup
+	p.Unproven = "the database is replaced by " + f.Name + ", which was not compared with it"
+	return p
+}
+
+func cannotRestore(title string, why error) analyze.Plan {
+	return analyze.Plan{
+		ID: "cannot-restore", Kind: analyze.Wait, Sought: true, Title: title + ": " + why.Error(),
+		Unproven: "nothing can be started yet", Warnings: []string{}, Loses: []analyze.Loss{},
+	}
+}
