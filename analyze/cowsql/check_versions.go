@@ -2,7 +2,6 @@ package cowsql
 
 import (
 	"fmt"
-	"path"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -84,7 +83,7 @@ func (m *member) updateActions(all []update) (out []recovery.Action) {
 			continue
 		}
 		h := m.host()
-		file := m.live(h, path.Join(path.Dir(m.Data), "patch.global.sql"))
+		file := m.globalPatch()
 		statement := recovery.SQL(
 			"UPDATE nodes SET schema = (SELECT max(schema) FROM nodes), api_extensions = (SELECT max(api_extensions) FROM nodes) WHERE name = %s;", u.Name)
 		out = append(out, recovery.Action{Op: recovery.Run, Host: h, Text: recovery.Line("echo %s >> %s", statement, file), Why: u.Name + " is gone " +

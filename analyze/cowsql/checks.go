@@ -41,6 +41,8 @@ var baseChecks = []check.Node[*group, *member]{
 	checkKeyPairs,
 	checkTrustStore,
 	checkSettings,
+	checkMemberRows,
+	checkSchemaVersions,
 	checkRolledBackVoters,
 	checkNewerDump,
 }

@@ -111,8 +111,9 @@ func TestEveryFindingIsProvoked(t *testing.T) {
 	for _, o := range outcomes() {
 		seen[o.finding] = true
 	}
-	seen["LWC077"] = true // of listings
-	seen["LWC090"] = true // TestNewerDump
+	seen["LWC077"] = true                       // of listings
+	seen["LWC090"] = true                       // TestNewerDump
+	seen["LWC091"], seen["LWC092"] = true, true // TestStartupRows
 	for _, e := range catalog.All() {
 		if strings.HasPrefix(e.ID, "LWC") {
 			assert.True(t, seen[e.ID], "%s (%s) is not provoked by any test: add a scenario", e.ID, e.Title)
