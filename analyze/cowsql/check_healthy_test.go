@@ -14,7 +14,6 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
-	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures/raftlog"
 )
 
@@ -69,9 +68,4 @@ func TestOldGapIsNotBlamed(t *testing.T) {
 	c := judge(t, map[string]fstest.MapFS{"n1": d})
 	assert.False(t, slices.ContainsFunc(c.Findings, func(f analyze.Finding) bool { return f.ID == "LWC010" }))
 	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWC014", Node: "n1", Says: "the snapshot at index 30 covers it"})
-}
-
-func TestLostMemberIsNamedWithoutItsPort(t *testing.T) {
-	c := analyzetest.Nodes{"n1": healthy(1), "n2": healthy(2)}.Run(t, systems.All(), analyze.Options{Lost: []string{"10.0.0.3"}})[0]
-	assert.Empty(t, c.Verdict.Missing)
 }

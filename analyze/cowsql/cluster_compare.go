@@ -123,7 +123,7 @@ func shiftHolds(a *history, s stretch, i uint64, shift int64) bool {
 // compared gives every entry its index and compares the logs. What the files of one
 // member do not tell about its indexes, those of the others may.
 func compared(members []*member, o analyze.Options) comparison {
-	g := comparison{options: o, members: members, relations: relate(members), addressesByHost: addressesByHost(members)}
+	g := comparison{options: o, members: members, relations: relate(members)}
 	for _, place := range []func() bool{g.correctPlaces, g.liftOpen, g.placeByContent, g.placeLeftovers} {
 		if place() {
 			g.relations = relate(members)

@@ -69,8 +69,6 @@ type comparison struct {
 	options   analyze.Options
 	members   []*member // by name
 	relations map[[2]*member]relation
-
-	addressesByHost map[string][]string
 }
 
 // A register knows the servers of the cluster by the newest configuration.

@@ -2,10 +2,8 @@ package cowsql
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -14,9 +12,9 @@ import (
 )
 
 // isCalled reports whether a name that a person types is that of a server: its
-// address, also without the port, its id, its name in the application's lists, or that of the node.
+// address, its id, its name in the application's lists, or that of the node.
 func (g *comparison) isCalled(s cowsql.Server, name string) bool {
-	return name == s.Address || name != "" && name == g.uniqueHost(s) || name == strconv.FormatUint(s.ID, 10) ||
+	return name == s.Address || name == strconv.FormatUint(s.ID, 10) ||
 		slices.ContainsFunc(g.members, func(m *member) bool { return m.memberName(s.ID) == name || m.ID == s.ID && m.name() == name })
 }
 
@@ -49,31 +47,4 @@ func (m *member) nameOf(id uint64) string {
 	}
 	address := m.everyServer()[id] // the trust store of microcluster knows no ids
 	return lists.First(m.Layout.TrustStore, func(n hostlayout.Node) bool { return address != "" && n.Address.V == address }).Name.V
-}
-
-// uniqueHost returns the address of a server without its port, "" if another server that
-// the files name has the same host.
-func (g *comparison) uniqueHost(s cowsql.Server) string {
-	if hosts := g.addressesByHost[hostPart(s.Address)]; len(hosts) == 1 {
-		return hostPart(s.Address)
-	}
-	return ""
-}
-
-// addressesByHost groups the addresses that the files of the members name by their hosts.
-func addressesByHost(members []*member) map[string][]string {
-	out := map[string][]string{}
-	for _, m := range members {
-		for _, address := range slices.Sorted(maps.Values(m.everyServer())) {
-			if host := hostPart(address); !slices.Contains(out[host], address) {
-				out[host] = append(out[host], address)
-			}
-		}
-	}
-	return out
-}
-
-// hostPart returns an address without its port, "" if it has none.
-func hostPart(address string) string {
-	return strings.Trim(address[:max(0, strings.LastIndexByte(address, ':'))], "[]")
 }

@@ -193,7 +193,7 @@ func (g *comparison) addPeers(c *analyze.Cluster) {
 			}
 			added[s] = true
 			names := append([]string{s.Address}, lists.Map(g.members, func(o *member) string { return o.memberName(id) })...)
-			c.AddPeer(append(names, strconv.FormatUint(id, 10), g.uniqueHost(s))...)
+			c.AddPeer(append(names, strconv.FormatUint(id, 10))...)
 		}
 	}
 }

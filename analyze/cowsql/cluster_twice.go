@@ -40,7 +40,7 @@ func (g *comparison) with(m *member, d *directory) (comparison, *member) {
 
 	members := slices.Clone(g.members)
 	members[slices.Index(g.members, m)] = &changed
-	return comparison{options: g.options, members: members, relations: relate(members), addressesByHost: g.addressesByHost}, &changed
+	return comparison{options: g.options, members: members, relations: relate(members)}, &changed
 }
 
 // agreed counts the entries of m that other members have too.
