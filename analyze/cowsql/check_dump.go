@@ -48,7 +48,9 @@ type newerDump struct {
 // newerDump returns the newest db.bin that is ahead of the directory made from w, nil if none is.
 func (g *group) newerDump(w *member) *newerDump {
 	kept, known := g.lastIDsOf(w)
-	if !known || w.Best != nil && (w.Best.Dump != nil || w.Dump != nil && w.Dump.Since > 0) { // the repair of a lone member uses it already
+	_, since := w.beforeStart()
+	isOffered := w.Best != nil && (w.Best.Dump != nil || since > 0 && g.isSoleVoter()) // by the repair of a lone member
+	if !known || isOffered {
 		return nil
 	}
 	ahead := lists.Where(g.members, func(m *member) bool {

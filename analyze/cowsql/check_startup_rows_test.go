@@ -1,7 +1,6 @@
 package cowsql_test
 
 import (
-	"bytes"
 	"slices"
 	"testing"
 	"testing/fstest"
@@ -15,22 +14,24 @@ import (
 	"github.com/lastwrite/lastwrite/parse/sqlite"
 )
 
-// withRows returns a standalone Incus server whose last transaction executed some statements.
-func withRows(t *testing.T, statements string) fstest.MapFS {
-	files := standalone(t)
-	before, err := sqlite.Checkpointed(files[globalDir+"db.bin"].Data, files[globalDir+"db.bin-wal"].Data)
+// withRows returns a standalone Incus server whose only transaction wrote its database as
+// it is after some statements.
+func withRows(t *testing.T, server fstest.MapFS, statements string) fstest.MapFS {
+	image, err := sqlite.Checkpointed(server[globalDir+"db.bin"].Data, server[globalDir+"db.bin-wal"].Data)
 	require.NoError(t, err)
 	frames := raftlog.Frames{Database: "db.bin", PageSize: 4096}
-	for i, page := range slices.Collect(slices.Chunk(executed(t, before, statements), 4096)) {
-		if !bytes.HasPrefix(before[min(len(before), i*4096):], page) {
-			frames.Pages = append(frames.Pages, raftlog.Page{Number: uint64(i + 1), Data: page})
-		}
+	for page := range slices.Chunk(executed(t, image, statements), 4096) {
+		frames.Pages = append(frames.Pages, raftlog.Page{Number: uint64(len(frames.Pages) + 1), Data: page})
 	}
-	files[globalDir+"open-1"] = file(opened(raftlog.Entry{Term: 1, Type: raftlog.Command, Payload: frames.Encode()}))
+	files := fstest.MapFS{globalDir + "open-1": file(opened(raftlog.Entry{Term: 1, Type: raftlog.Command, Payload: frames.Encode()}))}
+	for _, name := range []string{"database/local.db", globalDir + "metadata1", globalDir + confSegment} {
+		files[name] = server[name]
+	}
 	return files
 }
 
 func TestStartupRows(t *testing.T) {
+	server := standalone(t)
 	const second = "INSERT INTO nodes (name, description, address, schema, api_extensions, arch) SELECT 'b', '', '10.0.0.2:8443', schema, api_extensions, arch FROM nodes"
 	for _, tt := range []struct{ name, statements, id, says, step string }{
 		{"healthy", "UPDATE nodes SET description = 'changed'", "", "", "systemctl start"},
@@ -40,7 +41,7 @@ func TestStartupRows(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			c := judge(t, map[string]fstest.MapFS{"server1": withRows(t, tt.statements)})
+			c := judge(t, map[string]fstest.MapFS{"server1": withRows(t, server, tt.statements)})
 			var want []analyzetest.Want
 			if tt.id != "" {
 				want = append(want, analyzetest.Want{ID: tt.id, Node: "server1", Says: tt.says})

@@ -1,10 +1,12 @@
 package cowsql
 
 import (
+	"errors"
 	"maps"
 	"math"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
 
@@ -54,15 +56,16 @@ func (m *member) dumpCompletes(hole hole, dumpedPages int) bool {
 // that the dump is older than the log before a hole, wentOn that what follows the hole
 // was written by a program that had lost what the dump has.
 func (m *member) compareDumpIDs(x hole) (isStale, wentOn bool) {
-	before, _, err := m.tables(x.First-1, sequence)
-	if err != nil || m.Database == nil || m.Database.Dump == nil {
+	tablesBefore, _, err := m.tables(x.First-1, sequence)
+	tablesAfter, _, err2 := m.tables(atEnd, sequence)
+	if errors.Join(err, err2) != nil || m.Database == nil || m.Database.Dump == nil {
 		return false, false
 	}
-	dumped, now := m.Database.Dump, m.Database.Log
-	if len(m.Log.Holes) == 0 && len(tablesAhead(lastIDs(before), dumped)) > 0 {
+	dumped, before, now := m.Database.Dump, lastIDs(tablesBefore), lastIDs(tablesAfter)
+	if len(m.Log.Holes) == 0 && len(tablesAhead(before, dumped)) > 0 {
 		return true, false
 	}
-	return false, now != nil && !maps.Equal(now, lastIDs(before)) && len(tablesAhead(dumped, now)) > 0
+	return false, !maps.Equal(now, before) && len(tablesAhead(dumped, now)) > 0
 }
 
 // dumpedAt returns the index at which the database was as in the dump, 0 if
@@ -179,4 +182,36 @@ func (g *comparison) missSegment() {
 		m.Log.Floating = why + ": a closed segment is missing before the open ones"
 		m.Node.Position = m.position()
 	}
+}
+
+// beforeStart is the directory of m as it was before the start that set files
+// aside and went on without them, or that went on without what db.bin has. since
+// is the first index that was written after it, 0 if there was no such start.
+func (m *member) beforeStart() (d *directory, since uint64) {
+	var aside []*file
+	i := slices.IndexFunc(m.Log.Leftovers, func(l leftover) bool {
+		return l.Conflict > 0 && l.File.Name.Kind == cowsql.KindCorrupt && l.File.Name.First > 0
+	})
+	switch {
+	case i >= 0:
+		first := m.Log.Leftovers[i]
+		since = first.Conflict
+		aside = lists.First(starts(m.leftovers()), func(start []*file) bool { return slices.Contains(start, first.File) })
+	case m.Dump != nil && m.Dump.Since > 0:
+		since = m.Dump.Since
+	default:
+		return nil, 0
+	}
+	out := *m.directory
+	out.open = slices.DeleteFunc(slices.Clone(aside), func(f *file) bool { return f.Name.First > 0 })
+	out.closed = slices.DeleteFunc(slices.Concat(m.closed, aside), func(f *file) bool {
+		return f.Name.First == 0 || f.Name.Kind == cowsql.KindClosed && f.Name.Last >= since
+	})
+	out.pairs = slices.DeleteFunc(slices.Clone(m.pairs), func(s *snapshot) bool { return s.Index >= since })
+	return &out, since
+}
+
+// isSoleVoter reports whether the only provided member is the only voter.
+func (g *register) isSoleVoter() bool {
+	return len(g.members) == 1 && (g.reference == nil || g.reference.Voters() <= 1)
 }

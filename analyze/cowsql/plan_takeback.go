@@ -7,8 +7,6 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
 	"github.com/lastwrite/lastwrite/parse/sqlite"
 )
@@ -19,7 +17,7 @@ import (
 // that what the start set aside can't follow any more. idle says that nothing but
 // that was written.
 func (g *group) planTakeBack(w *member) (p analyze.Plan, idle, ok bool) {
-	if len(g.members) > 1 || g.reference != nil && g.reference.Voters() > 1 {
+	if !g.isSoleVoter() {
 		return p, false, false
 	}
 	before, since := w.beforeStart()
@@ -40,33 +38,6 @@ func (g *group) planTakeBack(w *member) (p analyze.Plan, idle, ok bool) {
 		g.addLoss(&p, w, span{since, w.Log.End})
 	}
 	return p, idle, ok
-}
-
-// beforeStart is the directory of m as it was before the start that set files
-// aside and went on without them, or that went on without what db.bin has. since
-// is the first index that was written after it, 0 if there was no such start.
-func (m *member) beforeStart() (d *directory, since uint64) {
-	var aside []*file
-	i := slices.IndexFunc(m.Log.Leftovers, func(l leftover) bool {
-		return l.Conflict > 0 && l.File.Name.Kind == cowsql.KindCorrupt && l.File.Name.First > 0
-	})
-	switch {
-	case i >= 0:
-		first := m.Log.Leftovers[i]
-		since = first.Conflict
-		aside = lists.First(starts(m.leftovers()), func(start []*file) bool { return slices.Contains(start, first.File) })
-	case m.Dump != nil && m.Dump.Since > 0:
-		since = m.Dump.Since
-	default:
-		return nil, 0
-	}
-	out := *m.directory
-	out.open = slices.DeleteFunc(slices.Clone(aside), func(f *file) bool { return f.Name.First > 0 })
-	out.closed = slices.DeleteFunc(slices.Concat(m.closed, aside), func(f *file) bool {
-		return f.Name.First == 0 || f.Name.Kind == cowsql.KindClosed && f.Name.Last >= since
-	})
-	out.pairs = slices.DeleteFunc(slices.Clone(m.pairs), func(s *snapshot) bool { return s.Index >= since })
-	return &out, since
 }
 
 // idleSince reports whether the daemon of Incus or LXD wrote nothing from an index
