@@ -16,6 +16,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/systems"
+	"github.com/lastwrite/lastwrite/fixtures/raftlog"
 	"github.com/lastwrite/lastwrite/parse/sqlite"
 )
 
@@ -110,5 +111,28 @@ func TestOperatorProvidesTheDatabase(t *testing.T) {
 		p := plan(main)
 		assert.Contains(t, p.Title, why)
 		assert.Empty(t, p.Steps)
+	}
+}
+
+// Updates and deletions give out no ids, so only the pages show that their entries are missing.
+func TestDumpWithUpdatesOnly(t *testing.T) {
+	server := standalone(t)
+	dump := func(statements string) *fstest.MapFile {
+		image, err := sqlite.Checkpointed(server[globalDir+"db.bin"].Data, server[globalDir+"db.bin-wal"].Data)
+		require.NoError(t, err)
+		return file(executed(t, image, statements))
+	}
+	const inLog = "UPDATE nodes SET description = 'a'"
+	for statements, isNewer := range map[string]bool{
+		inLog: false,
+		inLog + "; UPDATE profiles SET description = 'b' WHERE id = 1":     true,
+		"UPDATE sqlite_sequence SET seq = seq - 1 WHERE name = 'profiles'": false, // an older dump
+	} {
+		files := withRows(t, server, inLog)
+		open := files[globalDir+"open-1"].Data
+		delete(files, globalDir+"open-1")
+		files[globalDir+raftlog.ClosedName(2, 2)], files[globalDir+"db.bin"] = file(open[:len(open)-64<<10]), dump(statements)
+		c := judge(t, map[string]fstest.MapFS{"server1": files})
+		assert.Equal(t, isNewer, c.Plans[0].Kind != analyze.Begin, "%s: %s", statements, c.Plans[0].Title)
 	}
 }

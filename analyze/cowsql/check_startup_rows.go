@@ -132,18 +132,18 @@ func schemaGap(versions []int64) (before, after int64, ok bool) {
 // the daemon executes before it reads any row. They are tried on the database of w first:
 // isRepaired gets a table as it is afterwards. Statements that fail are not offered.
 func (m *member) withPatch(p check.Problem, w *member, title string, statements []string, table string, isRepaired func(map[string][]sqlite.Row) bool) check.Problem {
-	why := "the daemon executes this file at its next start. The statement was not tried, because a bundle has no rows"
+	why := "the daemon executes it at its next start. It was not tried, because a bundle has no rows"
 	if !w.Kept {
 		image, _, err := w.image(atEnd)
 		tables, tryErr := sqlite.Try(image, statements, table)
 		if err != nil || tryErr != nil || !isRepaired(tables) {
 			return p.With(check.NeedsFix).Harmless(beforeDatabase)
 		}
-		why = "the daemon executes this file at its next start. The statement was tried on a copy of the database"
+		why = "the daemon executes it at its next start. It was tried on a copy of the database"
 	}
 	return p.Titled(title).FixedBy(lists.Map(statements, func(statement string) recovery.Action {
 		line := recovery.Line("printf '%%s\\n' %s >> %s", statement, m.globalPatch())
-		return recovery.Action{Op: recovery.Run, Host: m.host(), Text: line, To: m.globalPatch(), Why: why}
+		return recovery.Action{Op: recovery.Run, Host: m.host(), Text: line, To: m.globalPatch(), Edits: "add a statement to patch.global.sql", Why: why}
 	})...)
 }
 

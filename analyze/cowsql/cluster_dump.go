@@ -134,7 +134,7 @@ func (m *member) dumpedAt(log *history, hole hole, end uint64, dumped []uint32) 
 		}
 		return nil
 	})
-	newer := slices.Contains(slices.Collect(maps.Values(changed)), true)
+	newer := slices.Contains(slices.Collect(maps.Values(changed)), true) || len(unseen) > 0 && len(log.Holes) == 0 && m.dumpHasLastIDs(now.Index)
 	switch {
 	case err != nil:
 		return 0
@@ -148,6 +148,18 @@ func (m *member) dumpedAt(log *history, hole hole, end uint64, dumped []uint32) 
 		return stopped
 	}
 	return 0
+}
+
+// dumpHasLastIDs reports whether the dump has exactly the ids of the end of the log, of
+// which some were given after an index. It is then newer than that index, also if only
+// updates and deletions were lost. A dump with higher ids is for checkNewerDump.
+func (m *member) dumpHasLastIDs(after uint64) bool {
+	d := m.Database
+	if d == nil || d.Dump == nil || !maps.Equal(d.Dump, d.Log) {
+		return false
+	}
+	tables, damage, err := m.tables(after, sequence)
+	return err == nil && len(damage) == 0 && !maps.Equal(lastIDs(tables), d.Log)
 }
 
 // dumpBase makes a snapshot of the dump, from which the log leads on.

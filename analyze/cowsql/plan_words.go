@@ -3,6 +3,7 @@ package cowsql
 import (
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -69,6 +70,9 @@ func (g *group) wordFixes(p *draft, fixes []fix) {
 	switch {
 	case len(whole)+len(mended) == 0 && update != "":
 		p.ID, p.Kind = "start", analyze.Begin
+		if slices.ContainsFunc(fixActions(p.preparations()), func(a recovery.Action) bool { return a.Edits != "" }) {
+			p.Kind = analyze.Edit
+		}
 		thenStart(&p.Plan, update, start)
 		return
 	case len(whole)+len(mended) == 0:
