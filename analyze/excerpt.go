@@ -16,6 +16,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/docs/messages"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/listing"
 	"github.com/lastwrite/lastwrite/parse/paste"
@@ -40,12 +41,13 @@ type Excerpt struct {
 	logs []logFile // of the directory
 	sent string    // the name of the file that State is from
 	stem string    // what the name of the only file tells, "" if it holds several nodes
-}
 
-// A logFile is a log without a name of its own in it.
-type logFile struct {
-	stem string // the name of the file without what logrotate adds
-	text []byte
+	dir           string // within the input
+	textFiles     int    // files of the directory that were read as texts
+	shortText     []byte // the last of them, unless it is longer than maxTicket
+	isHost        bool   // it was merged from the directories of one host
+	isNamedByFile bool   // Host comes from the name or the content of a log file
+	diagnosis     *messages.Diagnosis
 }
 
 // Size returns the length of a listed file, -1 if the list doesn't tell it, and
@@ -128,7 +130,7 @@ func excerptsOf(ctx context.Context, src Source, input int) (out []*Excerpt, err
 		dir := path.Dir(name)
 		e := byDir[dir]
 		if e == nil {
-			e = &Excerpt{Path: path.Join(src.Path(), dir), Input: input, Listing: &listing.Directory{Path: dir}}
+			e = &Excerpt{Path: path.Join(src.Path(), dir), Input: input, Listing: &listing.Directory{Path: dir}, dir: dir}
 			byDir[dir] = e
 			out = append(out, e)
 		}
@@ -159,7 +161,7 @@ func (e *Excerpt) read(ctx context.Context, fsys fs.FS, name string, progress fu
 		return nil, err
 	}
 	defer f.Close()
-	text := bufio.NewReader(plain.NewReader(reader{ctx, f, progress}))
+	text := bufio.NewReaderSize(plain.NewReader(reader{ctx, f, progress}), maxTicket)
 	for _, own := range []struct {
 		name string
 		into *[]byte
@@ -184,6 +186,11 @@ func (e *Excerpt) read(ctx context.Context, fsys fs.FS, name string, progress fu
 	if !plain.IsText(text) {
 		return nil, context.Cause(ctx)
 	}
+	e.textFiles++
+	head, _ := text.Peek(text.Size()) // an error comes again with the first read
+	if len(head) < text.Size() {
+		e.shortText = bytes.Clone(head)
+	}
 	nodes, err := paste.Read(text)
 	if errors.Is(err, io.ErrUnexpectedEOF) {
 		err = nil // a compressed log that was cut
@@ -198,7 +205,7 @@ func (e *Excerpt) beside(file string, state []byte) []*Excerpt {
 		return nil
 	}
 	e.Host = cmp.Or(e.Host, e.sent)
-	return []*Excerpt{{Path: e.Path, Input: e.Input, Host: file, Pasted: true, State: state}}
+	return []*Excerpt{{Path: e.Path, Input: e.Input, Host: file, Pasted: true, State: state, dir: e.dir}}
 }
 
 // kept is what editors, people and the commands of a recovery call the state file from
@@ -237,41 +244,6 @@ func (r reader) Read(b []byte) (int, error) {
 }
 
 var (
-	rotated = regexp.MustCompile(`(?i)(?:[-_.](?:log|txt|err|json|gz|old|previous|current|\d+))+$`)
-	// logTime is a time that sorts as text, nodeName the name that a server prints
-	// of itself.
-	logTime  = regexp.MustCompile(`\d{4}-\d\d-\d\d[ T]+\d?\d:\d\d:\d\d`)
-	nodeName = regexp.MustCompile(`WSREP: Server (\S+) connected to cluster`)
-)
-
-// takeLogs puts the logs of a directory together, the oldest first. Where they
-// are all that there is, each may be of another node: those are returned.
-func (e *Excerpt) takeLogs() (others []*Excerpt) {
-	slices.SortStableFunc(e.logs, func(a, b logFile) int { return bytes.Compare(logTime.Find(a.text), logTime.Find(b.text)) })
-	byName := map[string]*Excerpt{}
-	for _, l := range e.logs {
-		name := l.stem
-		if m := nodeName.FindSubmatch(l.text); m != nil {
-			name = string(m[1])
-		}
-		o := byName[name]
-		if o == nil {
-			o = &Excerpt{Path: e.Path, Input: e.Input, Host: name, Pasted: true}
-			byName[name] = o
-			others = append(others, o)
-		}
-		o.Log = append(o.Log, l.text...)
-		e.Log = append(e.Log, l.text...)
-	}
-	if len(others) < 2 || e.State != nil || e.View != nil || e.Has("ibdata1") {
-		return nil
-	}
-	e.Log = nil
-	slices.SortFunc(others, func(a, b *Excerpt) int { return cmp.Compare(a.Host, b.Host) })
-	return others
-}
-
-var (
 	// stateName and extensions are what a name has beside that of a node.
 	stateName  = regexp.MustCompile(`(?i)[-_. ]*(?:grastate|gvwstate)(?:\.dat)?[-_. ]*`)
 	extensions = regexp.MustCompile(`(?i)(?:\.(?:txt|dat|log|md|out|gz|zst|download))+$`)
@@ -297,7 +269,7 @@ func (e *Excerpt) pasted(nodes []*paste.Node, file string) (out []*Excerpt) {
 			}
 			n.Log = nil
 		}
-		first := Excerpt{Path: e.Path, Input: e.Input, Host: n.Name, Origin: n.Path, Pasted: true, State: n.State, View: n.View, Log: n.Log, Status: n.Status, stem: stem}
+		first := Excerpt{Path: e.Path, Input: e.Input, Host: n.Name, Origin: n.Path, Pasted: true, State: n.State, View: n.View, Log: n.Log, Status: n.Status, stem: stem, dir: e.dir}
 		for _, d := range n.Directories {
 			next := first
 			next.Listing = d
@@ -342,6 +314,21 @@ func (c *Cluster) join(partial *Cluster, lost []string) bool {
 	return true
 }
 
+// withoutUnplacedLogs returns the cluster without the nodes that are only a log of some member. Their
+// findings become those of the cluster.
+func (c Cluster) withoutUnplacedLogs(list []*Excerpt) *Cluster {
+	for _, e := range lists.Where(list, (*Excerpt).isUnplacedLog) {
+		c.Nodes = lists.Where(c.Nodes, func(n *Node) bool { return n.Name != e.Name })
+		c.Findings = lists.Map(c.Findings, func(f Finding) Finding {
+			if f.Node == e.Name {
+				f.Node, f.Detail = "", e.Name+": "+f.Detail
+			}
+			return f
+		})
+	}
+	return &c
+}
+
 // unnamed names a node by its place in a text.
 func unnamed(i int) string {
 	if i < 3 {
@@ -353,13 +340,17 @@ func unnamed(i int) string {
 // recognised returns the excerpts in an input that some family knows.
 func recognised(ctx context.Context, src Source, number int, systems []System, o Options) (out []*found, err error) {
 	list, err := excerptsOf(ctx, src, number)
-	for _, e := range list {
+	for n, e := range append(list, wholeText(list)...) {
+		if n >= len(list) && len(out) > 0 {
+			break
+		}
 		i := slices.IndexFunc(systems, func(s System) bool { return (o.System == "" || o.System == s.Name()) && s.Recognises(e) })
 		if i < 0 {
 			continue
 		}
 		out = append(out, &found{system: systems[i], source: number, candidate: Candidate{Dir: "."}, excerpt: e})
 	}
+	out = attachLogs(mergeHosts(src, out))
 	times := map[string]int{} // that a directory was listed without the name of a host
 	for _, f := range out {
 		if e := f.excerpt; e.Listing != nil && e.Host == "" {
@@ -369,7 +360,7 @@ func recognised(ctx context.Context, src Source, number int, systems []System, o
 	for i, f := range out {
 		e := f.excerpt
 		switch {
-		case len(out) == 1 && e.Pasted: // as the input
+		case len(out) == 1 && e.Pasted, e.isHost: // as the input, or as its directory
 		case e.Listing != nil && e.Pasted && e.Host == "" && times[e.Listing.Path] > 1:
 			e.Host = unnamed(i)
 		case e.Listing != nil && e.Listing.Path != "": // several are told apart by their paths

@@ -236,7 +236,9 @@ func (r *run) judge(ctx context.Context) error {
 			}
 		}
 		if len(clusters) == 1 {
-			partial = slices.DeleteFunc(partial, func(c Cluster) bool { return clusters[0].join(&c, r.options.Lost) })
+			partial = slices.DeleteFunc(partial, func(c Cluster) bool {
+				return clusters[0].join(c.withoutUnplacedLogs(r.excerpts[sys.Name()]), r.options.Lost)
+			})
 		}
 		r.result.Clusters = slices.Concat(r.result.Clusters, partial, clusters)
 	}

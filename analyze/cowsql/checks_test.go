@@ -112,6 +112,7 @@ func TestEveryFindingIsProvoked(t *testing.T) {
 		seen[o.finding] = true
 	}
 	seen["LWC077"] = true                       // of listings
+	seen["LWC110"] = true                       // of logs
 	seen["LWC090"] = true                       // TestNewerDump
 	seen["LWC091"], seen["LWC092"] = true, true // TestStartupRows
 	for _, e := range catalog.All() {

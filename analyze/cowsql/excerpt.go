@@ -17,9 +17,11 @@ import (
 	pasted "github.com/lastwrite/lastwrite/parse/listing"
 )
 
-// Recognises takes the listing of a raft directory, and the directory in which
-// LXD kept its database up to 3.14.
-func (System) Recognises(e *analyze.Excerpt) bool {
+// Recognises takes the listing of a raft directory, the directory in which
+// LXD kept its database up to 3.14, and the log of a daemon.
+func (System) Recognises(e *analyze.Excerpt) bool { return isListing(e) || e.HasLogOf("cowsql") }
+
+func isListing(e *analyze.Excerpt) bool {
 	if e.Listing == nil || strings.HasSuffix(e.Listing.Path, ".bak") {
 		return false
 	}
@@ -42,17 +44,21 @@ func ancient(d *pasted.Directory) bool {
 func (System) JudgeExcerpts(list []*analyze.Excerpt, o analyze.Options) []analyze.Cluster {
 	var out []analyze.Cluster
 	var nodes []*listed
+	var logs []*analyze.Excerpt
 	for _, e := range list {
-		if ancient(e.Listing) {
+		switch {
+		case !isListing(e):
+			logs = append(logs, e)
+		case ancient(e.Listing):
 			out = append(out, ancientCluster(e))
-		} else {
+		default:
 			l := newListed(e, o)
 			l.node.Host = o.Host
 			nodes = append(nodes, l)
 		}
 	}
-	if len(nodes) > 0 {
-		out = append(out, judgeListed(nodes))
+	if len(nodes)+len(logs) > 0 {
+		out = append(out, judgeWithLogs(nodes, logs, o))
 	}
 	return out
 }
@@ -78,15 +84,16 @@ func listedNode(e *analyze.Excerpt, product string) *analyze.Node {
 type listed struct {
 	*analyze.Excerpt
 	*directory
-	node   *analyze.Node
-	load   *load
-	sorted bool // the names are in order: what is between two of them is not there
-	whole  bool // nothing suggests that names were left out
-	cut    bool // the text ends before the snapshots do
-	holes  []hole
-	first  uint64 // index of the closed segments, 0 without any
-	last   uint64
-	hollow []string // closed segments that end before they begin
+	node    *analyze.Node
+	load    *load
+	sorted  bool // the names are in order: what is between two of them is not there
+	whole   bool // nothing suggests that names were left out
+	cut     bool // the text ends before the snapshots do
+	holes   []hole
+	first   uint64 // index of the closed segments, 0 without any
+	last    uint64
+	advised string   // what the log and the names advise together
+	hollow  []string // closed segments that end before they begin
 	analyze.Findings
 }
 
@@ -292,6 +299,7 @@ func (l *listed) judge() {
 	}
 	l.snapshots()
 	l.leftovers()
+	l.judgeLoggedDamage()
 	l.add("LWC077", "", "", "%s", l.summary())
 }
 
@@ -413,6 +421,8 @@ func judgeListed(nodes []*listed) analyze.Cluster {
 // advice says what to do about a node that doesn't start.
 func (l *listed) advice() string {
 	switch {
+	case l.advised != "":
+		return l.advised
 	case len(l.holes) > 0:
 		h := l.holes[0]
 		return fmt.Sprintf("Look for %s on the other nodes: without %s, %s doesn't start.", prose.Range("index", h.First, h.Last), prose.Verb(h.Last-h.First+1, "it", "them"), l.Name)

@@ -52,7 +52,7 @@ func assertExpected(t *testing.T, c analyze.Cluster, s expected) {
 
 // TestEveryFindingIsProvoked keeps corpusSightings and provocations complete.
 func TestEveryFindingIsProvoked(t *testing.T) {
-	seen := map[string]bool{"LWG060": true} // of excerpts, which have tests of their own
+	seen := map[string]bool{"LWG060": true, "LWG110": true} // of excerpts, which have tests of their own
 	for _, list := range corpusSightings() {
 		for _, s := range list {
 			seen[s.id] = true

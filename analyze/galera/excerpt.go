@@ -1,11 +1,9 @@
 package galera
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -14,14 +12,15 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/docs/messages"
 	"github.com/lastwrite/lastwrite/parse/galera"
-	"github.com/lastwrite/lastwrite/parse/serverlog"
 )
 
 // Recognises takes the state files of Galera, lines of a server's log, and the
 // listing of a data directory.
 func (System) Recognises(e *analyze.Excerpt) bool {
-	if e.OfManticore() || e.Has("smartengine") || strings.HasSuffix(e.Path, ".bak") {
+	isForeign := e.OfManticore() || e.Has("smartengine") || e.HasLogOf("manticore") || e.HasLogOf("wesql")
+	if isForeign || strings.HasSuffix(e.Path, ".bak") {
 		return false
 	}
 	if e.Has("sst_in_progress") || e.Has("backup-my.cnf") {
@@ -30,12 +29,9 @@ func (System) Recognises(e *analyze.Excerpt) bool {
 	if e.Has("ibdata1") || e.Has("ib_logfile0") || e.Has("mysql") {
 		return e.Has("grastate.dat") || e.Has("galera.cache") || e.Has("gvwstate.dat") || e.Has("aria_log_control")
 	}
-	return e.State != nil || e.View != nil || e.Status != nil || ofWsrep.Match(e.Log)
+	hasLog := e.HasGaleraLog() || e.HasLogOf("galera")
+	return e.State != nil || e.View != nil || e.Status != nil || hasLog
 }
-
-// ofWsrep is in lines of the replication's code. Percona XtraDB Cluster 8.0 names it as
-// MySQL names its subsystems.
-var ofWsrep = regexp.MustCompile(`WSREP: |\[WSREP\] |\[Galera\] `)
 
 // A remnant is a node of which no data file was given.
 type remnant struct {
@@ -45,6 +41,7 @@ type remnant struct {
 	state *galera.StateFile // nil if it was not given
 	view  *galera.ViewFile  // nil if it was not given
 	log   journal
+	end   logEnd
 
 	uuid  galera.UUID // of the position
 	seqno int64       // -1 if nothing tells
@@ -57,7 +54,11 @@ type remnant struct {
 // JudgeExcerpts compares what state files and logs say of the nodes' positions.
 func (System) JudgeExcerpts(list []*analyze.Excerpt, o analyze.Options) (out []analyze.Cluster) {
 	var nodes []*remnant
-	for _, e := range list {
+	backups := lists.Where(list, (*analyze.Excerpt).IsBackupLog)
+	if len(backups) == len(list) {
+		backups = nil
+	}
+	for _, e := range lists.Where(list, func(e *analyze.Excerpt) bool { return !slices.Contains(backups, e) }) {
 		r := newRemnant(e)
 		r.node.Host = o.Host
 		nodes = append(nodes, r)
@@ -67,23 +68,23 @@ func (System) JudgeExcerpts(list []*analyze.Excerpt, o analyze.Options) (out []a
 		if first := of[0]; len(clusters) > 1 {
 			first.Add("LWG047", "", first.Quote(cmp.Or(first.from, "grastate.dat"), first.uuid.String()), unlinked, prose.Join(lists.Map(of, func(r *remnant) string { return r.Name })))
 		}
-		out = append(out, judgeRemnants(of))
+		out = append(out, judgeRemnants(of, backups))
 	}
 	return out
 }
 
 // judgeRemnants judges the nodes of one cluster.
-func judgeRemnants(nodes []*remnant) analyze.Cluster {
+func judgeRemnants(nodes []*remnant, backups []*analyze.Excerpt) analyze.Cluster {
 	c := analyze.Cluster{System: "galera", Product: "mariadb"}
 	var moments []analyze.Moment
 	for _, r := range nodes {
 		c.Nodes = append(c.Nodes, r.node)
 		c.Name = cmp.Or(c.Name, r.log.ClusterName)
 		c.Findings = append(c.Findings, r.Found...)
-		moments = append(moments, r.log.momentsOf(r.Name)...)
+		moments = append(moments, r.moments(nodes)...)
 	}
 	c.Timeline = merged(moments)
-	decideRemnants(&c, nodes)
+	decideRemnants(&c, nodes, diagnoseLogs(&c, nodes, backups))
 	return c
 }
 
@@ -118,25 +119,15 @@ func newRemnant(e *analyze.Excerpt) *remnant {
 	return r
 }
 
-// readLog takes the last position that the server printed. It is the end of the
-// data if the server only looked for it and didn't join a cluster afterwards.
-func (r *remnant) readLog() {
-	log, _ := serverlog.Read(bytes.NewReader(r.Log), "log") // reading from memory does not fail
-	r.log = newJournal(log)
-	for _, b := range r.log.Bounds {
-		r.uuid, r.seqno, r.from = b.UUID, b.Seqno, "the log"
-	}
-	recovered, ok := log.LastOf(serverlog.RecoveredPosition)
-	joined, later := log.LastOf(serverlog.Connected, serverlog.Component, serverlog.Synced, serverlog.SSTReceived, serverlog.ISTReceived)
-	r.ended = ok && (!later || joined.Offset < recovered.Offset)
-}
-
 func (r *remnant) host() *recovery.Host {
 	return recovery.ExcerptHost(r.Excerpt, "mariadb", r.node.Host)
 }
 
 func (r *remnant) safe() bool {
-	return r.state != nil && r.state.SafeField.Present && r.state.SafeToBootstrap && r.state.Unclear("safe_to_bootstrap") == ""
+	if r.state == nil {
+		return r.ended && r.end.isStopped && r.end.wasLast
+	}
+	return r.state.SafeField.Present && r.state.SafeToBootstrap && r.state.Unclear("safe_to_bootstrap") == ""
 }
 
 // crashed reports whether the node didn't stop cleanly, or still runs.
@@ -192,6 +183,7 @@ func (r *remnant) add(id, file, quote, format string, args ...any) {
 func (r *remnant) judgeNames() {
 	switch {
 	case r.Has("sst_in_progress"), r.Has(".sst"):
+		r.node.Position = analyze.Position{Bound: analyze.None}
 		r.add("LWG005", "sst_in_progress", "", "A full state transfer to this node never finished. Its files are a mix of old and new: it doesn't count as a copy of the data.")
 	case r.Lacks("ibdata1"), r.Empty("ibdata1"):
 		r.add("LWG046", "ibdata1", "missing or empty", "The system tablespace ibdata1 is missing or empty. InnoDB doesn't start without it, or makes a new, empty one. Look where innodb_data_home_dir points.")
@@ -211,7 +203,7 @@ func (r *remnant) judgeNames() {
 }
 
 // decideRemnants says who is most recent, if the positions tell.
-func decideRemnants(c *analyze.Cluster, nodes []*remnant) {
+func decideRemnants(c *analyze.Cluster, nodes []*remnant, logs *logDiagnosis) {
 	var known, unknown []*remnant
 	histories := map[galera.UUID][]string{}
 	for _, r := range nodes {
@@ -225,22 +217,29 @@ func decideRemnants(c *analyze.Cluster, nodes []*remnant) {
 	}
 	slices.SortStableFunc(known, func(a, b *remnant) int { return cmp.Compare(b.seqno, a.seqno) })
 	decided := len(histories) == 1 && len(unknown) == 0 && (len(known) > 1 || known[0].safe())
+	title := ""
+	if len(histories) == 1 && len(unknown) == 0 {
+		title = logObjection(c, nodes, known[0])
+		decided = decided && title == ""
+	}
 	for _, r := range nodes {
 		f := analyze.Finding{ID: "LWG060", Node: r.Name, Detail: r.summary()}
-		if !decided { // then it is all that there is
+		if !decided && len(logs.troubles) == 0 { // then it is all that there is
 			f.Severity = analyze.Warning
 		}
 		c.Findings = append(c.Findings, f)
 	}
 	if slices.ContainsFunc(nodes, (*remnant).runs) && decideRunning(c, nodes) {
+		logs.prependCause(&c.Plans[0])
 		return
 	}
 	if decided {
 		rankRemnants(c, known)
+		logs.prependCause(&c.Plans[0])
 		return
 	}
-	title := ""
 	switch {
+	case title != "":
 	case len(histories) > 1:
 		title = splitRemnants(c, histories)
 	case len(unknown) > 0:
@@ -256,6 +255,7 @@ func decideRemnants(c *analyze.Cluster, nodes []*remnant) {
 		title = "Do not bootstrap yet: what was given never joined a cluster. Look for the nodes that hold the data."
 	}
 	c.Plans = []analyze.Plan{recovery.AskForFiles(title, lists.Map(nodes, (*remnant).host))}
+	logs.advise(&c.Plans[0])
 }
 
 func (r *remnant) summary() string {
@@ -266,7 +266,7 @@ func (r *remnant) summary() string {
 		say("The running server says that it is at %s.", prose.Seqno(r.seqno))
 	case r.runs():
 		say("The server runs. A position is wsrep_last_committed together with wsrep_cluster_state_uuid.")
-	case r.from == "grastate.dat":
+	case r.from == "grastate.dat", r.ended && r.seqno >= 0 && r.end.isStopped:
 		say("It was stopped cleanly at %s.", prose.Seqno(r.seqno))
 	case r.ended && r.seqno >= 0:
 		say("InnoDB's position, as the log has it, is %s.", prose.Seqno(r.seqno))
@@ -284,6 +284,12 @@ func (r *remnant) summary() string {
 		say("seqno is -1: the node was running or crashed. Its position is in InnoDB, not in this file.")
 	default:
 		say("Nothing that was given holds its position.")
+	}
+	if r.log.Name != "" && r.log.Name != r.Name {
+		say("Its wsrep_node_name is %s.", r.log.Name)
+	}
+	if state := r.logState(); state != messages.UnknownState && state != messages.Stopped {
+		say("%s", r.Diagnosis().Run.Summary())
 	}
 	switch {
 	case r.State != nil || r.View != nil:
@@ -365,10 +371,10 @@ func rankRemnants(c *analyze.Cluster, known []*remnant) {
 		}
 	}
 	c.Verdict.Decided, c.Verdict.Recommended = true, best.Name
-	c.Verdict.Reason = fmt.Sprintf("%s ended at %s, the highest of one history.", best.Name, prose.Seqno(best.seqno))
+	c.Verdict.Reason = fmt.Sprintf("%s ended at %s, the highest of one history.", best.Name, prose.Seqno(best.seqno)) + departures(known)
 
 	safe := best.safe()
-	if safe {
+	if safe && best.state != nil {
 		best.node.Start = analyze.Start{Outcome: analyze.Clean, Why: "safe_to_bootstrap is 1 in grastate.dat"}
 	}
 	p := analyze.Plan{ID: "continue-from-" + best.Name, Base: best.Name, Kind: analyze.Begin, Title: "Bootstrap " + best.Name + "."}
@@ -387,5 +393,8 @@ func rankRemnants(c *analyze.Cluster, known []*remnant) {
 	}
 	actions = append(actions, recovery.Action{Op: recovery.Settle, Host: best.host(), Later: true, Why: settled})
 	p.Commands = recovery.Commands(actions)
+	for i := range p.Commands {
+		p.Commands[i].Work = nil // a script recognizes its node by the data files
+	}
 	c.Plans = []analyze.Plan{p}
 }

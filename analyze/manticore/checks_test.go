@@ -159,7 +159,7 @@ func TestDamageShowsFindings(t *testing.T) {
 
 // TestEveryFindingIsProvoked keeps the two tests above complete.
 func TestEveryFindingIsProvoked(t *testing.T) {
-	seen := map[string]bool{"LWM060": true} // of excerpts, which have tests of their own
+	seen := map[string]bool{"LWM060": true, "LWM110": true} // of excerpts, which have tests of their own
 	for _, list := range corpusSightings() {
 		for _, s := range list {
 			seen[s.ID] = true

@@ -12,7 +12,8 @@ import (
 // Recognises takes the listing of a data directory, and a state file or a log
 // that names searchd.
 func (System) Recognises(e *analyze.Excerpt) bool {
-	return e.Has("manticore.json") || (e.State != nil || e.Log != nil) && e.OfManticore()
+	isNamed := (e.State != nil || e.Log != nil) && e.OfManticore()
+	return e.Has("manticore.json") || isNamed || e.HasLogOf("manticore")
 }
 
 // JudgeExcerpts says what names, sizes and grastate.dat prove.
@@ -29,6 +30,9 @@ func (System) JudgeExcerpts(list []*analyze.Excerpt, o analyze.Options) []analyz
 		c.Nodes = append(c.Nodes, n)
 		hosts = append(hosts, recovery.ExcerptHost(e, "manticore", o.Host))
 		summary := "Only names of files were given, so its position isn't known."
+		if e.Log != nil {
+			summary = "Its position is not in its log. " + e.Diagnosis().Run.Summary()
+		}
 		unknown++
 		if e.State != nil {
 			s := galera.ParseState("grastate.dat", e.State, int64(len(e.State)))
@@ -67,5 +71,6 @@ func (System) JudgeExcerpts(list []*analyze.Excerpt, o analyze.Options) []analyz
 	}
 	c.Findings = found.Found
 	c.Plans = []analyze.Plan{recovery.AskForFiles(title, hosts)}
+	recovery.DiagnoseLogs(&c, "LWM110", list)
 	return []analyze.Cluster{c}
 }

@@ -241,6 +241,7 @@ func TestDamageShowsFindings(t *testing.T) {
 func TestEveryFindingIsProvoked(t *testing.T) {
 	seen := map[string]bool{
 		"LWW066": true, // TestFolding has a real dictionary
+		"LWW110": true,
 		"LWW070": true, // of excerpts, which have tests of their own
 	}
 	for _, list := range corpusSightings() {

@@ -14,7 +14,8 @@ import (
 // Recognises takes the listing of a data directory.
 func (System) Recognises(e *analyze.Excerpt) bool {
 	ofGalera := e.Has("grastate.dat") || e.Has("galera.cache")
-	return e.Has("smartengine") || len(logNumbers(e)) > 0 && e.Has("ibdata1") && !ofGalera
+	hasRaftLog := len(logNumbers(e)) > 0 && e.Has("ibdata1") && !ofGalera
+	return e.Has("smartengine") || hasRaftLog || e.HasLogOf("wesql")
 }
 
 // logNumbers returns the numbers of the listed log files, sorted.
@@ -38,10 +39,13 @@ func (System) JudgeExcerpts(list []*analyze.Excerpt, o analyze.Options) []analyz
 	for _, e := range list {
 		c.Nodes = append(c.Nodes, e.Node("wesql", "wesql"))
 		hosts = append(hosts, recovery.ExcerptHost(e, "wesql", o.Host))
-		c.Findings = append(c.Findings, judgeNames(e)...)
+		if e.Listing != nil && (e.Has("smartengine") || e.Has("ibdata1")) {
+			c.Findings = append(c.Findings, judgeNames(e)...)
+		}
 	}
 	c.Verdict.Reason = "Only names of files were given: they don't tell who is most recent."
 	c.Plans = []analyze.Plan{recovery.AskForFiles("Copy the data directories of all nodes before you start one: every start can cut the log.", hosts)}
+	recovery.DiagnoseLogs(&c, "LWW110", list)
 	return []analyze.Cluster{c}
 }
 

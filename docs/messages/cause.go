@@ -19,13 +19,14 @@ func (t *runTracker) rootCause() (found *clue, probable bool) {
 		clues = lastBurst(clues)
 	}
 	hasEnded := t.State == Failed || t.State == Crashed || t.IsBackup
+	isDown := hasEnded || t.State == Disconnected
 	isError := func(c clue) bool { return c.level == Error }
 	isSpecific := func(c clue) bool { return isError(c) && !c.Answer.Consequence && !c.Answer.Unknown }
 	// A server survives some errors, such as a missing plugin: those of "Probable cause" yield to later ones.
 	failure := t.firstClue(clues,
 		func(c clue) bool { return isError(c) && c.isCertainCause() && (hasEnded || c.Answer.stages != 0) },
 		func(c clue) bool {
-			return isSpecific(c) && (c.Answer.stages != 0 || !c.Answer.probable && (hasEnded || t.State == Disconnected))
+			return isSpecific(c) && (c.Answer.stages != 0 || !c.Answer.probable && isDown)
 		},
 		func(c clue) bool { return isSpecific(c) && hasEnded })
 	stages := connecting | transferring

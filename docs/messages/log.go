@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"io"
 	"regexp"
-	"slices"
 	"time"
 
 	"github.com/lastwrite/lastwrite/internal/sieve"
@@ -70,7 +69,7 @@ var lines sieve.Set
 
 var (
 	// wrong is in lines that report an error, in the spellings of all servers.
-	wrong = lines.Rule(`(?i)error|eror|fatal|fail|panic|crit|abort|refus|corrupt|unrecoverable|not safe|may not be safe|killed|got signal|assertion|no space|denied|past last snapshot|non-primary|\bOFFLINE\b|wsrep_(ready|connected)\W+OFF`)
+	wrong = lines.Rule(`(?i)error|eror|fatal|fail|panic|crit|abort|refus|corrupt|unrecoverable|not safe|may not be safe|killed|got signal|assertion|no space|denied|\] WARNING: |Handling signal|past last snapshot|non-primary|\bOFFLINE\b|wsrep_(ready|connected)\W+OFF`)
 	// grave is in lines that may tell of a loss without calling it an error.
 	grave  = regexp.MustCompile(`(?i)diverg|discard|dropp|los[st]|missing|mismatch|damag|invalid|inconsisten|unexpected|reject|unable|can ?no?t|can't|could not|not found|no such|time[d ]*out|stale|truncat`)
 	warned = lines.Aside(`(?i)\[warning\]|warning: |l(e?ve)?l=warn|\bwarn\b`)
@@ -93,16 +92,6 @@ func ReadLog(r io.Reader) (*Log, error) {
 	l.tail = end.kept
 	l.Run, _ = LastRun(bytes.NewReader(l.tail), int64(len(l.tail))) // memory can be read
 	return l, err
-}
-
-// LineOf returns the number of the line that a quote of the log's Run is in.
-func (l *Log) LineOf(q *Quote) int64 {
-	return l.Lines - int64(bytes.Count(bytes.TrimSuffix(l.tail[q.Offset:], []byte("\n")), []byte("\n")))
-}
-
-// IsOver reports whether the server started successfully after an event.
-func (l *Log) IsOver(e *Event) bool {
-	return l.Run.WasUp && slices.ContainsFunc(l.Events, func(later Event) bool { return later.Line > e.Line && began.MatchString(later.Text) })
 }
 
 // follow adds what the next lines say.

@@ -79,6 +79,9 @@ const (
 
 var stageNames = map[string]stage{"connect": connecting, "transfer": transferring}
 
+// HasStage reports whether the answer is about a stage of a Galera node's join: "connect" or "transfer".
+func (a *Answer) HasStage(name string) bool { return a.stages&stageNames[name] != 0 }
+
 // isNormal reports whether healthy servers print the answer's lines.
 func (a *Answer) isNormal() bool {
 	return strings.HasSuffix(a.Title, "this is normal") || strings.HasSuffix(a.Title, "this is harmless")

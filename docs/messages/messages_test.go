@@ -1,6 +1,7 @@
 package messages_test
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 
@@ -49,7 +50,7 @@ func TestFind(t *testing.T) {
 		{"stern", "galera-0 mariadb 2023-01-31  3:08:36 0 [ERROR] WSREP: It may not be safe to bootstrap the cluster from this node.", refused},
 		{"the journal", "Mar 03 04:05:06 db1 mariadbd[812]: 2023-01-31  3:08:36 0 [ERROR] WSREP: It may not be safe to bootstrap the cluster from this node.", refused},
 		{"a JSON log", `{"log":"2023-01-31  3:08:36 0 [ERROR] WSREP: It may not be safe to bootstrap the cluster from this node.\n","stream":"stderr"}`, refused},
-		{"colours", "\x1b[38;5;6mmariadb \x1b[38;5;5m20:57:07.19 \x1b[0m\x1b[31mERROR\x1b[0m ==> It is not safe to bootstrap form this node", refused},
+		{"colours", "\x1b[38;5;6mmariadb \x1b[38;5;5m20:57:07.19 \x1b[0m\x1b[31mERROR\x1b[0m ==> It is not safe to bootstrap form this node", "Bitnami's image refuses to bootstrap"},
 		{"curly quotes", "“It may not be safe to bootstrap the cluster from this node”", refused},
 		{"broken by an editor", "It may not be safe to bootstrap\n   the cluster from this node", refused},
 		{"remembered in part", "may not be safe to bootstrap", refused},
@@ -64,7 +65,7 @@ func TestFind(t *testing.T) {
 		{"an error that nobody knows", "2026-03-01 4:05:06 1 [ERROR] WSREP: the moon is full", "Replication reports an error"},
 		{"a note of LXD", "INFO[08-10|17:31:14] Raft: Installed remote snapshot", "A note; the program doesn't call it an error"},
 		{"a month in another language", "8月 14 09:22:05 zfzf searchd[1060531]: FATAL: binlog: log open error: failed to open /var/lib/manticore/binlog/binlog.0231: No such file or directory", "The transaction log is damaged"},
-		{"a lock that only another server holds", "[Sun Aug 24 13:32:00.231 2025] [2571265] FATAL: failed to lock '/var/lib/manticore/binlog/binlog.lock': 11 'Resource temporarily unavailable'", "The server can't start on this host"},
+		{"a lock that only another server holds", "[Sun Aug 24 13:32:00.231 2025] [2571265] FATAL: failed to lock '/var/lib/manticore/binlog/binlog.lock': 11 'Resource temporarily unavailable'", "Another searchd holds the files"},
 		{"two halves may both write", "2025-03-11 02:10:44 0 [Warning] WSREP: Ignoring lack of quorum (allowed by configuration) from view: view_id(PRIM,1f79,22)", "The node goes on without a majority, as it was told to"},
 		{"a form that MariaDB shares with nobody", "2025-03-11  2:10:44 0 [Note] Plugin 'FEEDBACK' is disabled.", "A note; the server doesn't call it an error"},
 		{"an option with a typing error", "2026-12-24  3:12:11 0 [ERROR] /usr/sbin/mariadbd: unknown variable 'wsrep_sst_metod=rsync'", "The server doesn't know an option"},
@@ -139,4 +140,20 @@ func FuzzFind(f *testing.F) {
 		messages.Find(line)
 		messages.Family(line)
 	})
+}
+
+// TestBootstrapAdvice: a second Primary Component is a split brain, so no page advises a bootstrap
+// or a forced recovery before it has asked whether another node runs.
+func TestBootstrapAdvice(t *testing.T) {
+	forces := regexp.MustCompile(`forceBootstrap|forceClusterBootstrap|pc\.bootstrap|safe_to_bootstrap: 1|galera_new_cluster|USR1|force a bootstrap|force-change-meta|` +
+		`--cluster-reset|cluster recover-from-quorum-loss|\b[Bb]ootstrap (?:that one|the (?:most|node|component)|from it|an(?:other)? (?:one|intact))|Start the cluster from`)
+	asks := regexp.MustCompile(`another node still runs|no other node runs|[Ii]f all (?:nodes )?are down`)
+	advising := 0
+	for _, a := range messages.All() {
+		if at := forces.FindStringIndex(a.Next); at != nil {
+			advising++
+			assert.Regexp(t, asks, a.Next[:at[0]], a.Title)
+		}
+	}
+	assert.Greater(t, advising, 15)
 }

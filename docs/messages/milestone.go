@@ -54,7 +54,7 @@ var milestoneRules = []struct {
 	{startAborted, milestoneLines.Rule(`\[ERROR\] Aborting|\[Server\] Aborting`)},
 	{processFailed, milestoneLines.Rule(`State transfer cannot be completed|(?:mysqld|mariadbd|garbd): Terminated\.|got signal \d+ ;|mysqld got signal|` +
 		`failed to open gcomm backend connection|may not be safe to bootstrap|is not safe to bootstrap|Will never receive state|Failed to start mysqld for wsrep|` +
-		`Failed to start the daemon|Failed to start daemon|Unable to start daemon|=> LXD failed to start|Error: unknown flag|Crash!!! Handling signal|` +
+		`Failed to start the daemon|Failed to start daemon|Unable to start daemon|=> LXD failed to start|Error: unknown flag|Handling signal \d|killed dirtily with signal|FATAL: CRASH DUMP|` +
 		`(?:mariadb|mysqld?|incus|lxd\.daemon|lxd|k8s-dqlite|k3s|manticore)\.service: (?:Main process exited, code=(?:killed|dumped|exited, status=[1-9])|Failed with result)`)},
 	{fatalError, milestoneLines.Rule(`\d\] FATAL: |level=fatal msg|Error: Failed to |Error: create node|Error: start node`)},
 	{backupStarted, milestoneLines.Rule(`Connecting to MariaDB server host|Connecting to MySQL server host`)},

@@ -118,6 +118,27 @@ func (r *Run) Summary() string {
 // LastRun tells how the last start in a log of any family, or in the log of a donor's backup,
 // went. It reads from the end. The error is about reading, never about content.
 func LastRun(r io.ReaderAt, size int64) (*Run, error) {
+	t, err := trackRun(r, size)
+	if err != nil {
+		return nil, err
+	}
+	// A supervisor restarts a failing server at once, so its log often ends in the first lines of a start.
+	hasJustBegun := t.State == Starting && !t.isMember && t.End.Sub(t.Start) < restartGap
+	if hasJustBegun && t.Error == nil && !t.IsBackup {
+		before, err := trackRun(r, t.lines[0].offset)
+		if err != nil {
+			return nil, err
+		}
+		if before.State == Failed && t.Start.Sub(before.End) < restartGap {
+			return &before.Run, nil
+		}
+	}
+	return &t.Run, nil
+}
+
+const restartGap = time.Minute
+
+func trackRun(r io.ReaderAt, size int64) (*runTracker, error) {
 	lines, err := lastRunLines(r, size)
 	if err != nil {
 		return nil, err
@@ -128,7 +149,7 @@ func LastRun(r io.ReaderAt, size int64) (*Run, error) {
 		t.add(line)
 	}
 	t.diagnose()
-	return &t.Run, nil
+	return t, nil
 }
 
 // familyOfLines returns the family that the last lines name. Manticore and WeSQL print
@@ -188,7 +209,8 @@ func (t *runTracker) add(line logLine) {
 	if line.milestone == processFailed {
 		c.level = Error
 	}
-	if c.level == Error || answer.cause != "" || line.milestone == nonPrimaryView || c.level == Warning && !answer.Unknown {
+	isTrouble := c.level == Error || c.level == Warning && !answer.Unknown
+	if isTrouble || answer.cause != "" || line.milestone == nonPrimaryView {
 		t.clues = append(t.clues, c)
 	}
 	if answer.stages != 0 && (t.WasUp || t.State == UnknownState) {
@@ -231,7 +253,7 @@ func (t *runTracker) advance(m milestone) {
 	case m == backupStarted && t.State == UnknownState:
 		t.State, t.IsBackup = Starting, true
 	case m == backupCompleted && (t.IsBackup || t.State == UnknownState):
-		t.State, t.WasUp, t.clues, t.peer = Stopped, true, nil, nil
+		t.State, t.IsBackup, t.WasUp, t.clues, t.peer = Stopped, true, true, nil, nil
 	}
 }
 

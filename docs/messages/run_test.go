@@ -87,6 +87,7 @@ func TestLastRun(t *testing.T) {
 		cause     string
 	}{
 		{"a later good start supersedes", connecting + unresolved + timeout + connecting + unresolved + synced, messages.Running, "none"},
+		{"a restart that has only begun does not", connecting + unresolved + timeout + started, messages.Failed, "^probably names"},
 		{"a position query does not", connecting + unresolved + timeout + recovery, messages.Failed, "^probably names"},
 		{"a stale name does not explain damage", connecting + unresolved + redo + aborting, messages.Failed, "none"},
 		{"nor a timeout among peers", connecting + unresolved + established("10.0.0.2") + timeout, messages.Failed, "none"},

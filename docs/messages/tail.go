@@ -45,7 +45,8 @@ func lastRunLines(r io.ReaderAt, size int64) ([]logLine, error) {
 // isPositionQuery reports whether a run with these milestones was one of --wsrep-recover,
 // which operators run after the start that failed.
 func isPositionQuery(seen [milestoneCount]bool) bool {
-	return seen[positionRecovered] && !seen[groupConnecting] && !seen[clientsAccepted] && !seen[startAborted] && !seen[processFailed]
+	hasFailed := seen[startAborted] || seen[processFailed]
+	return seen[positionRecovered] && !seen[groupConnecting] && !seen[clientsAccepted] && !hasFailed
 }
 
 // linesBackwards passes the first maxEvent bytes of each line to visit, the last line

@@ -9,6 +9,7 @@
 package sieve
 
 import (
+	"bytes"
 	"regexp"
 	"sync"
 )
@@ -79,6 +80,20 @@ func (s *Set) Look(text []byte) Found {
 		rules = 0
 	}
 	return Found{text, rules, sure}
+}
+
+// Skip returns the length of the leading lines of a text that no rule matches, or less.
+// It is faster than a Look at each of them.
+func (s *Set) Skip(text []byte) int {
+	s.compiled.Do(s.compile)
+	if s.words == nil {
+		return 0
+	}
+	at := s.words.index(text)
+	if at < 0 {
+		return len(text)
+	}
+	return bytes.LastIndexByte(text[:at], '\n') + 1
 }
 
 func (s *Set) compile() {

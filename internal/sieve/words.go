@@ -92,7 +92,10 @@ func pairs(two string, folded bool) (out []uint16) {
 func pair(a, b byte) uint16 { return uint16(a&127)<<7 | uint16(b&127) }
 
 // in reports whether a text has one of the words.
-func (w *words) in(text []byte) bool {
+func (w *words) in(text []byte) bool { return w.index(text) >= 0 }
+
+// index returns the offset of the first word in a text, or -1.
+func (w *words) index(text []byte) int {
 	for end := w.least - 1; end < len(text); {
 		p := pair(text[end-1], text[end])
 		if skip := w.skip[p]; skip > 0 {
@@ -102,12 +105,12 @@ func (w *words) in(text []byte) bool {
 		rest := text[end+1-w.least:]
 		for _, one := range w.buckets[w.bucket[p]] {
 			if one.begins(rest) {
-				return true
+				return end + 1 - w.least
 			}
 		}
 		end++
 	}
-	return false
+	return -1
 }
 
 func (w word) begins(text []byte) bool {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/internal/sieve"
 	"github.com/lastwrite/lastwrite/parse/serverlog"
 )
 
@@ -13,6 +14,33 @@ const maxLog = 8 << 20
 // recoveredPosition is how servers call what InnoDB holds. People collect these
 // lines, with sentences or names between them.
 var recoveredPosition = []byte("Recovered position")
+
+// isServerLog reports whether the first block of a large text is a log as it was written: it
+// starts with a line of one, and has no state file or heading of another node.
+func isServerLog(block []byte) bool {
+	first, _, _ := bytes.Cut(block[:min(len(block), maxLine)], []byte("\n"))
+	has := lines.Look(first)
+	_, _, isPrefixed := prefixOf(first)
+	isLog := logLine.In(has) || daemonLine.In(has)
+	isCollected := bytes.Contains(block, []byte("# GALERA saved")) || bytes.Contains(block, []byte("\n==> "))
+	return isLog && !isPrefixed && first[0] != '{' && !isCollected
+}
+
+// continuesLog reports whether a line belongs to a message of several lines. The gcache
+// preamble looks like a grastate.dat, and pages drop the indentation of a view.
+func (p *parser) continuesLog(s string, has sieve.Found) bool {
+	switch {
+	case p.now == nil || p.now.Log == nil:
+		return false
+	case preambleLine.In(has):
+		last := bytes.TrimSuffix(p.now.Log, []byte("\n"))
+		last = last[bytes.LastIndexByte(last, '\n')+1:]
+		return bytes.HasSuffix(last, []byte("preamble:")) || preambleLine.In(lines.Look(last)) || p.inLog && strings.HasPrefix(s, "Version: ")
+	case viewDetail.In(has):
+		return true
+	}
+	return p.inLog && logBlock.In(has) && !stateLine.In(has) && !viewLine.In(has)
+}
 
 // toLog adds a line to the log of a node.
 func (p *parser) toLog(line []byte) {

@@ -154,7 +154,7 @@ type parser struct {
 // line looks at one line: at its text, and at the rules that match it. It returns
 // false for what may belong to a listing.
 func (p *parser) line(whole []byte, s string, has sieve.Found) bool {
-	if p.inLog && logBlock.In(has) && !stateLine.In(has) && !viewLine.In(has) {
+	if p.continuesLog(s, has) {
 		p.node().Log = append(append(p.now.Log, s...), '\n')
 		return true
 	}
@@ -216,6 +216,9 @@ func (p *parser) line(whole []byte, s string, has sieve.Found) bool {
 		p.toLog(whole)
 		p.inLog = true
 		return true
+	}
+	if daemonLine.In(has) {
+		p.toLog(whole)
 	}
 	if m := stateLine.Groups(has); m != nil {
 		p.state(m[1])

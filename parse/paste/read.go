@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/parse/plain"
+	"github.com/lastwrite/lastwrite/parse/serverlog"
 )
 
 // blockSize is how much of a text is taken apart at a time. A text of this length
@@ -28,6 +29,11 @@ func Read(r io.Reader) ([]*Node, error) {
 			if err == io.EOF {
 				err = nil
 			}
+			return t.nodes(), err
+		}
+		if !t.began && isServerLog(block) {
+			condensed, err := serverlog.Condense(io.MultiReader(bytes.NewReader(block), r))
+			t.add(condensed)
 			return t.nodes(), err
 		}
 		end := bytes.LastIndexByte(block, '\n') + 1
@@ -75,7 +81,10 @@ func (t *text) add(block []byte) {
 		t.began, t.parsers = true, map[string]*parser{}
 		t.journal, t.records = bytes.HasPrefix(block, []byte("__CURSOR=")), bytes.HasPrefix(block, []byte(`{"`))
 	}
-	if block = unfolded(t.unpacked(block)); changedOnTheWay(block) {
+	if block = unfolded(t.unpacked(block)); dated(block) && stamp.Match(block[:min(len(block), maxLine)]) {
+		block = unstamped(block) // before the indentation of its lines is taken for a wrapping
+	}
+	if changedOnTheWay(block) {
 		block = restored(unwrapped(trimmed(block)))
 	}
 	t.named = t.named || first && prefixed(block)

@@ -24,6 +24,9 @@ func blockFor(message []byte, e *Event) block {
 	case bytes.HasPrefix(message, []byte("View:")), bytes.HasPrefix(message, []byte("=====")):
 		e.Kind = ClusterView
 		return clusterViewLine
+	case bytes.HasPrefix(message, []byte("Recovered view from SST:")):
+		e.Kind = RecoveredView
+		return clusterViewLine
 	case bytes.HasPrefix(message, []byte("Votes over ")):
 		e.Kind = VoteTally
 		e.Position, _, _ = position(message[len("Votes over "):])

@@ -4,6 +4,9 @@
 //
 // A log may have any size: it is streamed, lines have a limit, and of each
 // kind of event only the first and the last ones are kept, with their number.
+// Between the first 4 MiB and the last 512 KiB only the surroundings of lines with a
+// lasting effect are parsed (starts, stops, positions, quorum, SSTs, inconsistency),
+// and after 50,000 lines of Galera and InnoDB only these lines.
 // Lines that match no pattern leave nothing behind but their count: logs hold
 // statements and passwords. From lines that match only named fields are taken;
 // of errors the number, as their texts may quote keys and rows.
@@ -17,7 +20,7 @@
 //	2026-11-21 23:51:00.123  INFO: …               garbd
 //
 // each with "Nov 21 23:51:00 host mariadbd[123]: " or the same with an ISO time
-// in front, as syslog and the journal write them.
+// in front, as syslog and the journal write them, or the time of a container runtime.
 //
 // Messages were read in codership/galera (gcs/src, gcomm/src, galera/src),
 // codership/wsrep-lib src/server_state.cpp, MariaDB/server sql/wsrep_*.cc and

@@ -44,7 +44,7 @@ const (
 
 // Kinds of positions and saved state.
 const (
-	RecoveredPosition   Kind = "recovered-position" // Position of InnoDB
+	RecoveredPosition   Kind = "recovered-position" // Position of InnoDB; Flag: read while the server starts
 	SavedState          Kind = "saved-state"        // Position in grastate.dat
 	StateFileUnreadable Kind = "state-file-unreadable"
 	StartPosition       Kind = "start-position"       // Position given to the provider
@@ -77,12 +77,13 @@ const (
 	View               Kind = "view"                // of the group communication
 	Quorum             Kind = "quorum"              // Position: group UUID and act_id
 	ClusterView        Kind = "cluster-view"        // Position, To: status, Members
+	RecoveredView      Kind = "recovered-view"      // like ClusterView: the one that a joiner finds in its tables
 	Connected          Kind = "connected"           // Name: node, Position, Other.UUID: its id
 	MemberSynced       Kind = "member-synced"       //
 	Synced             Kind = "synced"              // this node is synced and takes connections
 	NonPrimary         Kind = "non-primary"         //
 	Desync             Kind = "desync"              //
-	Shift              Kind = "shift"               // From -> To
+	Shift              Kind = "shift"               // From -> To, First: the last seqno received
 	SelfLeave          Kind = "self-leave"          // the node leaves the group
 	Suspected          Kind = "suspected"           // Name: short UUID of a member
 	TransferRequested  Kind = "transfer-requested"  // From: asked for, To: state of the donor

@@ -18,7 +18,10 @@ type header struct {
 func splitLine(line []byte) (h header, message []byte) {
 	message = line
 	if t, zoned, rest, ok := parseTime(message); ok {
-		h.time, h.zoned, h.dated, message = t, zoned, true, rest
+		h.time, h.zoned, h.dated, message = t, zoned, true, afterStream(rest)
+		if t, zoned, rest, ok := parseTime(message); ok { // the first time was that of a container runtime
+			h.time, h.zoned, message = t, zoned, rest
+		}
 	}
 	if inner, ok := afterSyslog(message, h.dated); ok {
 		message = inner
@@ -30,6 +33,14 @@ func splitLine(line []byte) (h header, message []byte) {
 		}
 	}
 	return h.splitLevel(message)
+}
+
+// afterStream takes off the name of the stream that Kubernetes logs after its time.
+func afterStream(b []byte) []byte {
+	if bytes.HasPrefix(b, []byte("stdout F ")) || bytes.HasPrefix(b, []byte("stderr F ")) {
+		return b[len("stdout F "):]
+	}
+	return b
 }
 
 // splitLevel takes the thread, the level and MySQL 8's codes off a message.

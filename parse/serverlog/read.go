@@ -19,12 +19,8 @@ const maxRuns = 20
 // result. The error is about reading, never about content; what was read until
 // then is returned with it.
 func Read(r io.Reader, file string) (*Log, error) {
-	g := reader{log: &Log{File: file, Kinds: map[Kind][]Event{}}}
-	in := parse.NewLines(io.TeeReader(r, &g), maxLine)
-	for text, off, _, ok := in.Next(); ok; text, off, _, ok = in.Next() {
-		g.log.Lines++
-		g.line(text, off)
-	}
+	g := newReader(file)
+	err := eachChunk(r, func(c chunk, isTail bool) { g.chunk(c, isTail, nil) })
 	g.endBlock()
 	g.endServed()
 	for kind, list := range g.log.Kinds {
@@ -33,7 +29,11 @@ func Read(r io.Reader, file string) (*Log, error) {
 	for i := range g.log.Damage {
 		g.log.Damage[i].Got = fmt.Sprintf("%d NUL bytes", g.log.Damage[i].Length)
 	}
-	return g.log, in.Err
+	return g.log, err
+}
+
+func newReader(file string) *reader {
+	return &reader{log: &Log{File: file, Kinds: map[Kind][]Event{}}}
 }
 
 type reader struct {
@@ -43,7 +43,8 @@ type reader struct {
 	block      block // nil outside of blocks
 	event      Event // of the block
 	blockLines int
-	read       int64 // bytes
+	parsed     int   // lines
+	inLongLine bool  // the last chunk ended within a line
 	holes      int64 // offset after the last NUL byte
 	run        run
 	capture    capture // of the rule that matched last
@@ -55,6 +56,7 @@ func (g *reader) line(line []byte, off int64) {
 	if g.block == nil && !Tells(line) {
 		return
 	}
+	g.parsed++
 	lead := len(line)
 	line = bytes.TrimLeft(line, "\x00") // a log goes on behind a hole
 	off += int64(lead - len(line))
@@ -108,7 +110,7 @@ func (g *reader) endBlock() {
 		return
 	}
 	g.block = nil
-	g.event.Incomplete = g.event.Kind != ArbitratorConfig
+	g.event.Incomplete = g.event.Kind != ArbitratorConfig && g.event.Kind != RecoveredView // these have no last line
 	if g.event.Kind == ClusterView && !g.event.Position.Set {
 		return // a line of "=" that was nothing else
 	}
@@ -235,20 +237,18 @@ func ends(list []Event) []Event {
 	return slices.Delete(list, first, max(first, len(list)-most))
 }
 
-// Write notes NUL bytes in what was read.
-func (g *reader) Write(b []byte) (int, error) {
-	for i := 0; i < len(b); {
-		at := bytes.IndexByte(b[i:], 0)
+// noteZeros notes the NUL bytes of a chunk.
+func (g *reader) noteZeros(c chunk) {
+	for i := 0; i < len(c.text); {
+		at := bytes.IndexByte(c.text[i:], 0)
 		if at < 0 {
 			break
 		}
 		i += at
-		n := len(b[i:]) - len(bytes.TrimLeft(b[i:], "\x00"))
-		g.nulRun(g.read+int64(i), int64(n))
+		n := len(c.text[i:]) - len(bytes.TrimLeft(c.text[i:], "\x00"))
+		g.nulRun(c.offset+int64(i), int64(n))
 		i += n
 	}
-	g.read += int64(len(b))
-	return len(b), nil
 }
 
 func (g *reader) nulRun(off, n int64) {

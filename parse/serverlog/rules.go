@@ -54,6 +54,8 @@ func (b *rulebook) apply(message []byte, e *Event, c *capture) bool {
 
 func fromTo(e *Event, c *capture) { e.From, e.To = c.s[0], c.s[1] }
 
+func shifted(e *Event, c *capture) { e.From, e.To, e.First = c.s[0], c.s[1], c.d[0] }
+
 func named(e *Event, c *capture) { e.Name = c.s[0] }
 
 func script(e *Event, c *capture) { e.Text, e.From = c.s[0], c.s[1] }
@@ -96,7 +98,7 @@ func transferDone(success bool) func(*Event, *capture) {
 // pattern begins with.
 var wsrepRules = []rule{
 	{RecoveredPosition, "Recovered position: %p", nil},
-	{RecoveredPosition, "Recovered position from storage: %p", nil},
+	{RecoveredPosition, "Recovered position from storage: %p", func(e *Event, c *capture) { e.Position, e.Flag = c.p[0], true }},
 	{RecoveredPosition, "Recovered position %p", nil},
 	{SavedState, "Found saved state: %p, safe_to_bootstrap: %d", nil},
 	{SavedState, "Found saved state: %p, safe_to_bootsrap: %d", nil}, // so misspelt in Galera 3
@@ -152,8 +154,8 @@ var wsrepRules = []rule{
 	{NonPrimary, "Non-primary view", nothing},
 	{Desync, "Member %d.%d (%s) desyncs itself from group", nothing},
 	{Desync, "Member %d.%d (%s) resyncs itself to group", nothing},
-	{Shift, "Shifting %s -> %s (TO: %d)", fromTo},
-	{Shift, "Restored state %s -> %s (%d)", fromTo},
+	{Shift, "Shifting %s -> %s (TO: %d)", shifted},
+	{Shift, "Restored state %s -> %s (%d)", shifted},
 	{SelfLeave, "Received SELF-LEAVE", nothing},
 	{ShutdownBegin, "Received signal %d", nil},       // garbd
 	{ShutdownComplete, "Exiting main loop", nothing}, // garbd

@@ -47,7 +47,7 @@ func TestMessages(t *testing.T) {
 	}{
 		{"WSREP: Recovered position: " + group + ":2683", Event{Kind: RecoveredPosition, Position: at(2683)}},
 		{"WSREP: Recovered position: " + group + ":2683,0-1-5", Event{Kind: RecoveredPosition, Position: at(2683)}},
-		{"WSREP: Recovered position from storage: " + group + ":8", Event{Kind: RecoveredPosition, Position: at(8)}},
+		{"WSREP: Recovered position from storage: " + group + ":8", Event{Kind: RecoveredPosition, Flag: true, Position: at(8)}},
 		{"WSREP: Found saved state: " + strings.ToUpper(group) + ":-1, safe_to_bootstrap: 1", Event{Kind: SavedState, Position: at(-1), First: 1}},
 		{"WSREP: Found saved state: " + group + ":5", Event{Kind: SavedState, Position: at(5)}}, // Galera before 3.19
 		{"WSREP: Start replication", Event{Kind: StartPosition}},
@@ -87,7 +87,7 @@ func TestMessages(t *testing.T) {
 		{"WSREP: restore pc from disk successfully", Event{Kind: PCRestored}},
 		{"WSREP: promote to primary component", Event{Kind: PCPromoted}},
 		{"WSREP: save pc into disk", Event{Kind: PCSaved}},
-		{"WSREP: Shifting SYNCED -> DONOR/DESYNCED (TO: 12)", Event{Kind: Shift, From: "SYNCED", To: "DONOR/DESYNCED"}},
+		{"WSREP: Shifting SYNCED -> DONOR/DESYNCED (TO: 12)", Event{Kind: Shift, From: "SYNCED", To: "DONOR/DESYNCED", First: 12}},
 		{"WSREP: Member 2(node3) initiates vote on " + group + ":443,9274081264c4cd14:  Duplicate entry 'S3cr3t' for key 'it''s', Error_code: 1062;", Event{
 			Kind: VoteInitiated, Member: Member{Name: "node3"}, Position: at(443), Code: "9274081264c4cd14", Text: "Error_code: 1062",
 		}},

@@ -106,7 +106,7 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 	n, incomplete := notes(a.inputs, result)
 	n = append(n, a.collectionNotes()...)
 	for _, in := range a.inputs {
-		if text := inLog(ctx, in); text != "" {
+		if text := inLog(ctx, in, result.Clusters); text != "" {
 			n = append(n, report.Note{Severity: analyze.Warning, Path: in.Path(), Text: text})
 		}
 	}

@@ -24,8 +24,8 @@ func newExplain(env Env) *cobra.Command {
 		Short: "Tell what a finding or a message of a server means, and what to do",
 		Long: `explain answers a line of a server's log, pasted as it stands there: what it
 means, whether data is in danger, and what to do next. For a whole log, a file
-or - for what is piped in, it finds the first error of the last failure. With an
-ID it prints the page of that finding; without anything it lists all findings.
+or - for what is piped in, it finds the cause of the last failure. With an ID
+it prints the page of that finding; without anything it lists all findings.
 
 The pages are formatted for a terminal; elsewhere they are Markdown.`,
 		Example: `  lastwrite explain

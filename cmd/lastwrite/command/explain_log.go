@@ -9,7 +9,6 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/docs/messages"
-	"github.com/lastwrite/lastwrite/internal/secret"
 	"github.com/lastwrite/lastwrite/parse/plain"
 	"github.com/lastwrite/lastwrite/report/escape"
 )
@@ -52,7 +51,7 @@ func explainLog(r io.Reader) (string, error) {
 		return "", usage("no page explains any of the %d lines; is it the log of a database server?", log.Lines)
 	}
 	var b strings.Builder
-	b.WriteString(logDiagnosis(log))
+	b.WriteString(logDiagnosis(log.Diagnose()))
 	if log.Served {
 		b.WriteString("\nThe log ends while the server was up: it is still running, or it was killed (power, memory, `kill -9`).\n")
 	}
@@ -77,27 +76,20 @@ func explainLog(r io.Reader) (string, error) {
 }
 
 // logDiagnosis returns the line that matters most, with its page.
-func logDiagnosis(log *messages.Log) string {
-	run := log.Run
-	quote := func(lead string, q *messages.Quote) string { return quotedLine(lead, log.LineOf(q), q.Text, q.Answer) }
+func logDiagnosis(d *messages.Diagnosis) string {
+	lead := "The first error of the last failure is"
 	switch {
-	case run.Cause != nil:
-		return quote(run.Summary()+" The cause is in", &run.Cause.Quote)
-	case run.State == messages.NonPrimary && run.Error != nil:
-		return quote(run.Summary()+" It lost quorum in", run.Error)
-	case run.Error != nil:
-		return quote("The first error of the last failure is", run.Error)
-	case run.PeerCause != nil:
-		return quote("Another node could not join this one because "+run.PeerCause.Clause+". The cause is in", &run.PeerCause.Quote)
-	case log.Cause == nil:
+	case d.Past != nil:
+		return fmt.Sprintf("# No known error is in the last run\n\n%s An earlier error is history (line %d: %s).\n", d.Run.Summary(), d.Past.Line, d.Past.Answer.Title)
+	case d.Quote == nil:
 		return "# No known error is in this log\n"
-	case log.IsOver(log.Cause):
-		return fmt.Sprintf("# The last start succeeded\n\nAn earlier failure is over (line %d: %s).\n", log.Cause.Line, log.Cause.Answer.Title)
+	case d.Cause != nil && d.Cause == d.Run.PeerCause:
+		lead = "A node could not join because " + d.Cause.Clause + ". The cause is in"
+	case d.Cause != nil:
+		lead = d.Run.Summary() + " The cause is in"
+	case d.Run.State == messages.NonPrimary:
+		lead = d.Run.Summary() + " It lost quorum in"
 	}
-	return quotedLine("The first error of the last failure is", log.Cause.Line, secret.Redact(log.Cause.Text), log.Cause.Answer)
-}
-
-func quotedLine(lead string, number int64, line string, answer *messages.Answer) string {
-	line = strings.ReplaceAll(escape.Text(line), "```", "'''") // which ends a block of Markdown
-	return fmt.Sprintf("%s line %d:\n\n```\n%s\n```\n\n%s", lead, number, line, answerPage(answer))
+	line := strings.ReplaceAll(escape.Text(d.Quote.Text), "```", "'''") // which ends a block of Markdown
+	return fmt.Sprintf("%s line %d:\n\n```\n%s\n```\n\n%s", lead, d.Line, line, answerPage(d.Quote.Answer))
 }

@@ -1,12 +1,16 @@
 package command
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
+	"slices"
+	"strings"
 
-	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/docs/messages"
 	"github.com/lastwrite/lastwrite/internal/collect"
@@ -93,10 +97,14 @@ func openInput(ctx context.Context, env Env, path string, o *inputOptions) (*sou
 	return tree, err
 }
 
-// inLog says what most likely ended the server whose log was given, and how to
-// learn more; "" if the text has no known error.
-func inLog(ctx context.Context, in *input) string {
-	if in.stored != nil || in.tree.Kind() != source.File {
+// maxTicket is the size up to which a text is searched for an error that no node accounts for.
+const maxTicket = 4 << 20
+
+// inLog returns the diagnosis of a text whose error the report does not show, as in a ticket about
+// several nodes; "" if it has no known error.
+func inLog(ctx context.Context, in *input, clusters []analyze.Cluster) string {
+	isShown := slices.ContainsFunc(clusters, func(c analyze.Cluster) bool { return slices.ContainsFunc(c.Findings, recovery.IsLogFinding) })
+	if isShown || in.stored != nil || in.tree.Kind() != source.File {
 		return ""
 	}
 	entries, err := fs.ReadDir(in.FS(), ".")
@@ -108,11 +116,14 @@ func inLog(ctx context.Context, in *input) string {
 		return ""
 	}
 	defer f.Close()
-	log, err := messages.ReadLog(plain.NewReader(cancellable{ctx, f}))
-	if err != nil || log.Cause == nil {
+	text, err := io.ReadAll(io.LimitReader(plain.NewReader(cancellable{ctx, f}), maxTicket))
+	if err != nil || len(text) == maxTicket {
 		return ""
 	}
-	path := prose.Either(in.Path() == pipedName, standardInput, in.Path())
-	return fmt.Sprintf("the first error of the last failure is line %d: %s; lastwrite explain %s says what to do",
-		log.Cause.Line, log.Cause.Answer.Title, recovery.Quote(path))
+	log, _ := messages.ReadLog(bytes.NewReader(text)) // memory can be read
+	d := log.Diagnose()
+	if d.Quote == nil || d.Run.WasUp && d.Run.Error == nil {
+		return ""
+	}
+	return fmt.Sprintf("line %d: %s. %s", d.Line, d.Quote.Answer.Title, strings.ReplaceAll(d.Quote.Answer.Next, "`", ""))
 }

@@ -1,0 +1,209 @@
+package galera
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/docs/messages"
+)
+
+// A logDiagnosis is what the logs of a cluster show about its servers.
+type logDiagnosis struct {
+	nodes    []*remnant
+	troubles []recovery.Trouble
+	serving  []*remnant // their logs end in a Primary Component
+	waiting  []*remnant // their logs end without quorum
+	failed   []*remnant // their last start failed, or they aborted
+}
+
+func remnantNames(nodes []*remnant) string {
+	return prose.Join(lists.Map(nodes, func(r *remnant) string { return r.Name }))
+}
+
+// diagnoseLogs reads the logs of the nodes and of their donors' backups, and adds their failures as findings.
+func diagnoseLogs(c *analyze.Cluster, nodes []*remnant, backups []*analyze.Excerpt) *logDiagnosis {
+	d := &logDiagnosis{nodes: nodes}
+	excerpts := append(lists.Map(nodes, func(r *remnant) *analyze.Excerpt { return r.Excerpt }), backups...)
+	all := recovery.Troubles(excerpts)
+	hasFailed := slices.ContainsFunc(all, func(t recovery.Trouble) bool { return t.IsOwn() && !t.Run.IsBackup })
+	for _, t := range all {
+		// A server that came up has survived its earlier errors.
+		if !t.IsOwn() && t.Cause == nil && t.Run.State != messages.UnknownState && t.Run.State != messages.NonPrimary {
+			continue
+		}
+		// The joiner's own cause is more exact than what its peers saw of it.
+		if !t.IsOwn() && t.Cause != nil && slices.ContainsFunc(d.troubles, recovery.Trouble.IsCertain) {
+			continue
+		}
+		for _, f := range t.Findings("LWG110", excerpts) {
+			if t.Run.IsBackup && len(backups) > 0 {
+				f.Node = ""
+			}
+			c.Findings = append(c.Findings, f)
+		}
+		if t.Run.State != messages.NonPrimary || t.Cause != nil || hasFailed {
+			d.troubles = append(d.troubles, t)
+		}
+	}
+	for _, r := range nodes {
+		switch state := r.logState(); {
+		case r.runs():
+		case r.mayServe(nodes):
+			d.serving = append(d.serving, r)
+		case state == messages.NonPrimary && !r.ended:
+			d.waiting = append(d.waiting, r)
+		case state == messages.NonPrimary, r.Log == nil, r.IsBackupLog():
+		case r.Diagnosis().Run.Error != nil:
+			d.failed = append(d.failed, r)
+		}
+	}
+	return d
+}
+
+// cause returns the failure as a sentence, "" if there is none. The cause of a joiner's failure
+// may be in another log.
+func (d *logDiagnosis) cause() string {
+	if len(d.troubles) == 0 {
+		return ""
+	}
+	t := d.troubles[0]
+	isElsewhere := !t.IsOwn() || t.Run.IsBackup
+	if isElsewhere && t.Cause != nil && len(d.failed) > 0 {
+		return fmt.Sprintf("The join of %s failed because %s.", remnantNames(d.failed), t.Cause.Clause)
+	}
+	return t.Sentence()
+}
+
+// certainCause returns the root cause that has to be removed before any start, or nil.
+func (d *logDiagnosis) certainCause() *messages.Cause {
+	if len(d.troubles) == 0 || !d.troubles[0].IsCertain() {
+		return nil
+	}
+	return d.troubles[0].Cause
+}
+
+// prependCause makes the fix the first step of a plan that starts servers.
+func (d *logDiagnosis) prependCause(p *analyze.Plan) {
+	if d.certainCause() == nil {
+		return
+	}
+	p.Title = d.cause() + " Fix that first. " + p.Title
+	p.Commands = slices.Insert(p.Commands, 0, d.troubles[0].Remedy())
+}
+
+// advise rewrites the plan that asks for files. Logs cannot tell a running server from a killed one,
+// so its first command is a read-only check, and the others are for its outcomes.
+func (d *logDiagnosis) advise(p *analyze.Plan) {
+	if len(d.troubles)+len(d.serving)+len(d.waiting) == 0 {
+		return
+	}
+	p.Title = strings.Join(strings.Fields(d.headline(p.Title)), " ")
+	var steps []analyze.Command
+	if len(d.troubles) > 0 {
+		t := d.troubles[0]
+		steps = append(steps, t.Remedy())
+		if t.Cause == nil && t.Quote.Answer.HasStage("connect") { // the rest of the page's advice is what follows
+			steps[0].Run = analyze.Task("Check wsrep_cluster_address, and that this host reaches the others on port 4567. Their logs may name the reason.")
+		}
+	}
+	host := d.nodes[0].host()
+	if others := slices.Concat(d.serving, d.waiting); len(others) > 0 {
+		host = others[0].host()
+	}
+	check := recovery.Commands([]recovery.Action{{Op: recovery.Query, Host: host, Text: recovery.SQL("SHOW STATUS LIKE %s", "wsrep_cluster_status")}})
+	check[0].Node, check[0].Why = "", "on every node of the cluster, check whether the server runs and is Primary"
+	steps = append(steps, check[0])
+	for _, r := range d.failed {
+		op := recovery.Start
+		if r.logState() == messages.Disconnected || r.logState() == messages.Starting {
+			op = recovery.Restart
+		}
+		if r.mayRejoin() {
+			steps = append(steps, recovery.Commands([]recovery.Action{{Op: op, Host: r.host(), Why: "if another node is Primary, start this one so that it joins"}})...)
+		}
+	}
+	if len(d.waiting) > 0 {
+		steps = append(steps, d.restoreQuorum()...)
+	}
+	steps = slices.CompactFunc(steps, func(a, b analyze.Command) bool { return len(d.failed) > 1 && a.Run == b.Run })
+	if last := &steps[len(steps)-1]; len(d.failed) > 1 && len(d.waiting) == 0 && last.Node != "" {
+		last.Node, last.Why = "", "if a node is Primary, start the others one at a time"
+	}
+	p.Commands = append(steps, recovery.BundleEveryNode(host))
+	p.Never = append(p.Never, recovery.NeverDisturbPrimary())
+}
+
+// mayRejoin reports whether a plain start is the next step once the cause is gone. Other errors have the
+// advice of their page: a node that is ahead of the cluster must not simply join it.
+func (r *remnant) mayRejoin() bool {
+	run := r.Diagnosis().Run
+	return run.Cause != nil || run.Error.Answer.HasStage("connect") || run.Error.Answer.HasStage("transfer")
+}
+
+func (d *logDiagnosis) headline(withoutLogs string) string {
+	n := len(d.serving)
+	ends := prose.Verb(n, "The log of %s ends", "The logs of %s end")
+	switch {
+	case n > 0 && len(d.troubles)+len(d.waiting) > 0:
+		return fmt.Sprintf("%s %s "+ends+" in a Primary Component: the cluster may still be up.", d.cause(), d.quorumLoss(), remnantNames(d.serving))
+	case n > 0:
+		return fmt.Sprintf("Do not bootstrap yet. "+ends+" in a Primary Component: %s crashed, or still %s. A crashed node's position has to be read on its host.",
+			remnantNames(d.serving), prose.Verb(n, "it", "they"), prose.Verb(n, "runs", "run"))
+	case len(d.waiting) > 0:
+		return d.cause() + " " + d.quorumLoss() + " Do not restart a node that still runs."
+	case d.troubles[0].Cause == nil && len(d.nodes) > 1:
+		return d.cause() + " " + withoutLogs
+	}
+	return d.cause()
+}
+
+func (d *logDiagnosis) quorumLoss() string {
+	if len(d.waiting) == 0 {
+		return ""
+	}
+	return "Quorum is lost: " + remnantNames(d.waiting) + prose.Verb(len(d.waiting), " is", " are") + " non-Primary."
+}
+
+// restoreQuorum returns the two ways back to a Primary Component for nodes that run without one.
+func (d *logDiagnosis) restoreQuorum() []analyze.Command {
+	best := slices.MaxFunc(d.waiting, func(a, b *remnant) int { return cmp.Compare(a.seqno, b.seqno) })
+	steps := []analyze.Command{{
+		Run: analyze.Task("Start the other nodes, or repair the network to them. Quorum returns by itself."), Why: "if it is non-Primary",
+	}}
+	if best.seqno < 0 || len(d.serving) > 0 || slices.ContainsFunc(d.nodes, func(r *remnant) bool { return r.seqno > best.seqno || r.uuid != best.uuid }) {
+		return steps // another node is ahead, or may be
+	}
+	return append(steps, recovery.Commands([]recovery.Action{{
+		Op: recovery.Query, Host: best.host(), Text: recovery.SQL("SET GLOBAL wsrep_provider_options = %s", "pc.bootstrap=YES"),
+		Why: "only if the others are down for good and none of them kept running, make " + best.Name + " Primary",
+	}})...)
+}
+
+// logObjection returns why the positions of logs alone do not justify a bootstrap, as a headline; "" if they do.
+func logObjection(c *analyze.Cluster, nodes []*remnant, best *remnant) string {
+	if a, b, seqno := divergedLogs(nodes); a != nil {
+		c.Verdict.Reason = fmt.Sprintf("%s and %s were in different Primary Components at %s, so their seqnos do not compare.", a.Name, b.Name, prose.Seqno(seqno))
+		return fmt.Sprintf("Do not bootstrap yet: the logs show a split brain between %s and %s from %s on.", a.Name, b.Name, prose.Seqno(seqno))
+	}
+	if absent := best.absentMembers(nodes); len(absent) > 0 && !best.safe() {
+		c.Verdict.Reason = fmt.Sprintf("%s stayed in the cluster when %s left it.", prose.Join(absent), best.Name)
+		return fmt.Sprintf("Do not bootstrap yet: %s may be ahead of %s, or still running.", prose.Join(absent), best.Name)
+	}
+	return ""
+}
+
+// departures returns the order in which the nodes stopped, "" unless logs show it for several.
+func departures(known []*remnant) string {
+	stopped := lists.Where(known, func(r *remnant) bool { return r.end.isStopped })
+	if len(stopped) < 2 {
+		return ""
+	}
+	slices.Reverse(stopped)
+	return " Order of departure: " + strings.Join(lists.Map(stopped, func(r *remnant) string { return fmt.Sprintf("%s (%d)", r.Name, r.seqno) }), ", ") + "."
+}

@@ -1,0 +1,149 @@
+package recovery
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/docs/messages"
+)
+
+// A Trouble is a failure that the logs of some nodes show.
+type Trouble struct {
+	Nodes []string
+	*messages.Diagnosis
+}
+
+// Troubles returns the failures in the logs of excerpts, those that explain most first. Nodes
+// that fail in the same way share one.
+func Troubles(list []*analyze.Excerpt) (out []Trouble) {
+	for _, e := range list {
+		if e.Log == nil || e.Diagnosis().Quote == nil {
+			continue
+		}
+		d := e.Diagnosis()
+		i := slices.IndexFunc(out, func(t Trouble) bool {
+			return t.Quote.Answer.Title == d.Quote.Answer.Title && t.outcome() == Trouble{nil, d}.outcome()
+		})
+		if i < 0 {
+			i, out = len(out), append(out, Trouble{Diagnosis: d})
+		}
+		out[i].Nodes = append(out[i].Nodes, e.Name)
+	}
+	slices.SortStableFunc(out, func(a, b Trouble) int { return b.rank() - a.rank() })
+	return out
+}
+
+// IsOwn reports whether the nodes themselves are down, as opposed to logging an error while they run.
+func (t Trouble) IsOwn() bool { return t.Quote == t.Run.Error && t.Run.State != messages.NonPrimary }
+
+// IsCertain reports whether the log leaves no doubt about the root cause.
+func (t Trouble) IsCertain() bool { return t.Cause != nil && !t.Cause.Probable }
+
+func (t Trouble) rank() int {
+	if t.IsCertain() {
+		return 10 + t.Weight()
+	}
+	return t.Weight()
+}
+
+// outcome returns what happened to the nodes, as a format for their names.
+func (t Trouble) outcome() string {
+	switch {
+	case t.Run.IsBackup && t.IsOwn():
+		return "The donor's backup failed%.0s"
+	case !t.IsOwn() && t.Cause != nil:
+		return "The log of %s shows that a node could not join"
+	case !t.IsOwn():
+		return "The log of %s shows an error"
+	case t.Run.State == messages.Crashed:
+		return "The server on %s aborted"
+	case t.Run.State == messages.Disconnected:
+		return "The server on %s left the cluster"
+	case t.Run.State == messages.Starting:
+		return "The last start of %s hangs or failed"
+	}
+	return "The last start of %s failed"
+}
+
+// Sentence names the nodes, their failure and its cause.
+func (t Trouble) Sentence() string {
+	subject := fmt.Sprintf(t.outcome(), prose.Join(t.Nodes))
+	switch {
+	case t.Cause == nil:
+		return subject + ". " + t.Quote.Answer.Title + "."
+	case t.Cause.Probable:
+		return subject + ", probably because " + t.Cause.Clause + "."
+	}
+	return subject + " because " + t.Cause.Clause + "."
+}
+
+// Remedy returns the step that removes the cause, or the advice of the error's page, below the line of the log.
+func (t Trouble) Remedy() analyze.Command {
+	task := strings.ReplaceAll(t.Quote.Answer.Next, "`", "")
+	if t.Cause != nil {
+		task = t.Cause.Fix
+	}
+	why := fmt.Sprintf("the log of %s has \"%s\"", t.Nodes[0], t.Quote.Message())
+	return analyze.Command{Run: analyze.Task(task), Why: why, Does: "remove the cause"}
+}
+
+// Findings returns the trouble as one finding for each node, with the line of its log.
+func (t Trouble) Findings(id string, list []*analyze.Excerpt) []analyze.Finding {
+	var found analyze.Findings
+	for _, e := range lists.Where(list, func(e *analyze.Excerpt) bool { return slices.Contains(t.Nodes, e.Name) }) {
+		q := e.Diagnosis().Quote
+		meaning := strings.ReplaceAll(q.Answer.Meaning+" Data: "+q.Answer.Data, "`", "")
+		found.Add(id, e.Name, e.Quote("log", q.Text), "%s", strings.Join(strings.Fields(meaning), " "))
+		f := &found.Found[len(found.Found)-1]
+		f.Impact.Harmless = "it is about a start, not about data that a plan keeps"
+		if !t.IsOwn() && t.Cause == nil {
+			f.Severity = analyze.Warning
+		}
+	}
+	return found.Found
+}
+
+// IsLogFinding reports whether a finding is one of a Trouble: each family has the same number for it.
+func IsLogFinding(f analyze.Finding) bool { return strings.HasSuffix(f.ID, "110") }
+
+// DiagnoseLogs puts the failures in the logs of a cluster before its first plan, which asks for files.
+// id is the family's finding for them.
+func DiagnoseLogs(c *analyze.Cluster, id string, list []*analyze.Excerpt) {
+	troubles := Troubles(list)
+	for _, t := range troubles {
+		c.Findings = append(c.Findings, t.Findings(id, list)...)
+	}
+	analyze.SortFindings(c.Findings)
+	p := &c.Plans[0]
+	onlyLogs := !slices.ContainsFunc(list, func(e *analyze.Excerpt) bool { return e.Log == nil || e.State != nil || e.Pasted && e.Listing != nil })
+	switch {
+	case len(troubles) == 0 && onlyLogs:
+		p.Title = "No known error is in the last run. " + list[0].Diagnosis().Run.Summary()
+	case len(troubles) == 0:
+	case troubles[0].Cause != nil || onlyLogs:
+		p.Title = troubles[0].Sentence()
+		if len(p.Commands) > 0 {
+			p.Commands[0].Why = "to check the data, write a diagnostic bundle (metadata only, not a backup)"
+		}
+		p.Commands = slices.Insert(p.Commands, 0, troubles[0].Remedy())
+	default:
+		p.Title = troubles[0].Sentence() + " " + p.Title
+	}
+}
+
+// BundleEveryNode returns the last resort of an answer from logs.
+func BundleEveryNode(h *Host) analyze.Command {
+	return analyze.Command{
+		Run: Line("lastwrite bundle %s -o NODE.tar.zst", h.Data),
+		Why: "if no server runs, write a diagnostic bundle on every node and analyze them together",
+	}
+}
+
+// NeverDisturbPrimary forbids what would take down or split a cluster that still serves.
+func NeverDisturbPrimary() analyze.Command {
+	return analyze.Command{Why: "stop a node that is Primary, or bootstrap another one while it runs"}
+}

@@ -1,0 +1,68 @@
+package messages
+
+import (
+	"bytes"
+	"regexp"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/internal/secret"
+)
+
+// A Diagnosis is the line of a log that matters most.
+type Diagnosis struct {
+	Run    *Run
+	Family string // of the server, "" if nothing tells
+	Quote  *Quote // nil if no known error is current
+	Line   int64  // the number of the quote's line
+	Cause  *Cause // of the quote, nil if its page names none
+	// Past is a failure that a later start or success superseded; nil if there is a Quote.
+	Past *Event
+}
+
+// Diagnose returns why the last run failed. For a run that did not fail it returns why another
+// node could not join, or else the first error of the last burst.
+func (l *Log) Diagnose() *Diagnosis {
+	run := l.Run
+	d := &Diagnosis{Run: run, Family: run.Family, Quote: run.Error, Cause: run.Cause}
+	if run.PeerCause != nil && run.Cause == nil && (run.Error == nil || run.State == NonPrimary) {
+		d.Quote, d.Cause = &run.PeerCause.Quote, run.PeerCause
+	}
+	switch e := l.Cause; {
+	case d.Quote != nil:
+		d.Line = l.Lines - int64(bytes.Count(bytes.TrimSuffix(l.tail[d.Quote.Offset:], []byte("\n")), []byte("\n")))
+	case e == nil:
+		return d
+	case l.isSuperseded(e):
+		d.Past = e
+		return d
+	default:
+		d.Quote, d.Line = &Quote{Text: secret.Redact(e.Text), Time: e.Time, Answer: e.Answer}, e.Line
+	}
+	if d.Family == "" && len(Find(d.Quote.Text)) == 1 {
+		d.Family = d.Quote.Answer.Family
+	}
+	return d
+}
+
+// recovered is a line after which earlier errors no longer matter.
+var recovered = regexp.MustCompile(`SST complete, seqno|SST succeeded|Synchronized with group|: ready for connections|msg="Daemon started"`)
+
+// isSuperseded reports whether a later start or a success follows an event.
+func (l *Log) isSuperseded(e *Event) bool {
+	at := bytes.LastIndex(l.tail, []byte(e.Text))
+	return recovered.Match(l.tail[max(at, 0):]) ||
+		slices.ContainsFunc(l.Events, func(later Event) bool { return later.Line > e.Line && began.MatchString(later.Text) })
+}
+
+// Weight orders the diagnoses of several logs of one host: the higher, the more it explains.
+func (d *Diagnosis) Weight() int {
+	switch {
+	case d.Quote == nil:
+		return 0
+	case d.Quote.Answer.Consequence, d.Quote.Answer.Unknown:
+		return 1
+	case d.Run.Error == nil:
+		return 2
+	}
+	return 3
+}
