@@ -122,7 +122,7 @@ func (a *agent) findDataDirs() (dirs []string, err error) {
 		case err != nil && !errors.Is(err, fs.ErrNotExist):
 			return nil, err
 		case err != nil || slices.ContainsFunc(seen, func(other fs.FileInfo) bool { return os.SameFile(info, other) }):
-		case hasClusterNode(os.DirFS(dir)):
+		case hasClusterNode(os.DirFS(dir), len(a.Paths) > 0):
 			seen, dirs = append(seen, info), append(dirs, dir)
 		}
 	}

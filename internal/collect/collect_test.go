@@ -31,6 +31,12 @@ func TestSearchPlaces(t *testing.T) {
 	assert.NotContains(t, places, "old")
 }
 
+func TestOnlyNamedDirectoriesAreSearchedDeeply(t *testing.T) {
+	dir := fstest.MapFS{"a/b/c/d/e/manticore.json": {Data: []byte("{}")}}
+	assert.True(t, hasClusterNode(dir, true))
+	assert.False(t, hasClusterNode(dir, false))
+}
+
 func TestNamesOfSeveralDirectoriesOnOneHost(t *testing.T) {
 	dirs := []string{"/var/lib/docker/volumes/a b/_data", "/var/lib/docker/volumes/c/_data", "/var/lib/incus"}
 	for i, want := range []string{"a-b", "c", "incus"} {

@@ -2,6 +2,7 @@ package collect
 
 import (
 	"io/fs"
+	"math"
 	"path"
 	"regexp"
 	"slices"
@@ -53,26 +54,31 @@ func searchPlaces(machine fs.FS) (dirs []string) {
 	return slices.DeleteFunc(dirs, func(dir string) bool { return !fs.ValidPath(dir) || dir == "." })
 }
 
-// hasClusterNode reports whether a family recognizes a member of a cluster near the top of dir.
-func hasClusterNode(dir fs.FS) bool {
-	near := shallowFS{dir, InstanceDirs(dir)}
+// hasClusterNode reports whether a family recognizes a member of a cluster in dir. A directory
+// that nobody named is searched only near its top.
+func hasClusterNode(dir fs.FS, named bool) bool {
+	near := shallowFS{dir, InstanceDirs(dir), searchDepth}
+	if named {
+		near.depth = math.MaxInt
+	}
 	return slices.ContainsFunc(systems.All(), func(s analyze.System) bool {
 		found, _ := s.Find(near) // the caller has listed the directory
 		return slices.ContainsFunc(found, func(c analyze.Candidate) bool { return c.Product != "mysql" })
 	})
 }
 
-// A shallowFS lists nothing below searchDepth or in the skipped directories: most volumes
+// A shallowFS lists nothing below its depth or in the skipped directories: most volumes
 // of a container engine belong to other programs.
 type shallowFS struct {
 	fs.FS
 	skipped []string
+	depth   int
 }
 
 const searchDepth = 3
 
 func (s shallowFS) ReadDir(name string) ([]fs.DirEntry, error) {
-	if strings.Count(name, "/") >= searchDepth || slices.Contains(s.skipped, name) {
+	if strings.Count(name, "/") >= s.depth || slices.Contains(s.skipped, name) {
 		return nil, nil
 	}
 	return fs.ReadDir(s.FS, name)
