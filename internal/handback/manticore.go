@@ -141,7 +141,8 @@ func WriteDocuments(ctx context.Context, dir string, x, y *analyze.Node) (_ *Lis
 			return nil // the server skips a repeated TID too
 		}
 		c := t.schema.change(tx)
-		t.saved, t.written, t.deleted = appendInterval(t.saved, analyze.Interval{First: tx.TID, Last: tx.TID}), t.written+len(c.Documents), t.deleted+len(c.Deleted)
+		t.saved = appendInterval(t.saved, analyze.Interval{First: tx.TID, Last: tx.TID})
+		t.written, t.deleted = t.written+len(c.Documents), t.deleted+len(c.Deleted)
 		if len(c.Documents)+len(c.Deleted) == 0 {
 			t.unknown++
 		}

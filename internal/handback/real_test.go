@@ -64,7 +64,8 @@ func (s *stage) state() string {
 
 // forms returns the two ways to replay the files in a directory, as input of the client.
 func (s *stage) forms(out string) map[string]string {
-	events, err := exec.CommandContext(s.Context(), fixtures.Program(s, "mariadb-binlog"), "--no-defaults", "--verify-binlog-checksum", s.path(out, "replay.binlog")).Output()
+	decoder := fixtures.Program(s, "mariadb-binlog")
+	events, err := exec.CommandContext(s.Context(), decoder, "--no-defaults", "--verify-binlog-checksum", s.path(out, "replay.binlog")).Output()
 	require.NoError(s, err)
 	return map[string]string{"replay.sql": read(s, s.path(out, "replay.sql")), "replay.binlog": string(events)}
 }

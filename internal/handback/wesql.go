@@ -115,5 +115,6 @@ func (w *tailWriter) summarize(tail *family.Tail) {
 		l.add("GAP: %s: damaged, or part of a transaction that does not end.", prose.Range("entry", r.First, r.Last))
 		l.Complete = false
 	}
-	l.add("%[1]s.sql and %[1]s.binlog hold %s. They were not checked for conflicts: review them before you replay any.", WithheldFiles, prose.Count(w.count, "transaction"))
+	l.add("%[1]s.sql and %[1]s.binlog hold %s. They were not checked for conflicts: review them before you replay any.",
+		WithheldFiles, prose.Count(w.count, "transaction"))
 }

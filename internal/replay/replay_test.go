@@ -81,7 +81,8 @@ func FuzzRows(f *testing.F) {
 		f.Add("\x01"+c.typeAndMeta, uint8(1), "\x01\x01\x01\x00"+c.value+"\x01", true)
 	}
 	types := []binlog.Type{23, 24, 25, 30, 31, 32, 39}
-	starts := []string{"-- ", "START TRANSACTION;", "INSERT INTO `d`.`t` ", "UPDATE `d`.`t` ", "DELETE FROM `d`.`t`", "  (", "  WHERE ", "EXECUTE ", "BINLOG '", "SET SESSION "}
+	starts := []string{"-- ", "START TRANSACTION;", "INSERT INTO `d`.`t` ", "UPDATE `d`.`t` ", "DELETE FROM `d`.`t`",
+		"  (", "  WHERE ", "EXECUTE ", "BINLOG '", "SET SESSION "}
 	f.Fuzz(func(t *testing.T, table string, typ uint8, rows string, known bool) {
 		text, _, _ := render(table, types[int(typ)%len(types)], rows, known)
 		for line := range strings.Lines(text) {

@@ -60,7 +60,8 @@ func (s *SQL) Statement(st *rowlog.Statement) {
 		s.w.WriteString("USE " + name + ";\n")
 	}
 	if session.ClientCollation != 0 { // character_set_client takes only the IDs of default collations
-		fmt.Fprintf(s.w, "SET SESSION collation_connection = %d;\nSET SESSION character_set_client = @@SESSION.character_set_connection;\n", session.ClientCollation)
+		fmt.Fprintf(s.w, "SET SESSION collation_connection = %d;\n", session.ClientCollation)
+		s.w.WriteString("SET SESSION character_set_client = @@SESSION.character_set_connection;\n")
 	}
 	var set, reset []string
 	for _, v := range s.settings(&session) {

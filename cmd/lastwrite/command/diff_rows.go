@@ -27,7 +27,8 @@ func (a *analysis) changedRows(ctx context.Context, nodes [2]*analyze.Node, limi
 		if len(p.Lines) == 0 {
 			continue
 		}
-		s := analyze.Section{Title: "Changes only on " + n.Name, Noun: "row", Different: p.Changes, Reason: prose.If(p.HasGaps, "at least ") + prose.Count(p.Changes, "change")}
+		s := analyze.Section{Title: "Changes only on " + n.Name, Noun: "row", Different: p.Changes}
+		s.Reason = prose.If(p.HasGaps, "at least ") + prose.Count(p.Changes, "change")
 		for _, line := range p.Lines {
 			s.Facts.Add("row", line, "%s", line)
 		}

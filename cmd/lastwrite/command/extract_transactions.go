@@ -210,7 +210,8 @@ func printTransactions(p printer, s *handback.Summary, dir string, limit int) {
 		p.line("There is nothing to replay.")
 		return
 	}
-	p.para(0, "To replay %s%s, run one of these commands once, before applications write:", prose.Count(s.Replayable, "transaction"), prose.If(s.NotIn != "", " on %s", s.NotIn))
+	p.para(0, "To replay %s%s, run one of these commands once, before applications write:",
+		prose.Count(s.Replayable, "transaction"), prose.If(s.NotIn != "", " on %s", s.NotIn))
 	client, decoder := prose.Either(s.MySQL, "mysql", "mariadb"), prose.Either(s.MySQL, "mysqlbinlog --skip-gtids", "mariadb-binlog")
 	p.line("%s < %s", client, file(handback.ReplayFiles+".sql"))
 	p.line("%s %s | %s --binary-mode", decoder, file(handback.ReplayFiles+".binlog"), client)
