@@ -64,7 +64,8 @@ func (m *model) furnished(h *recovery.Host) []recovery.Action {
 		return out
 	}
 	// The unit runs this command if there is no directory mysql, and it fails once the data
-	// directory has any file: percona/percona-xtradb-cluster build-ps/debian/extra/mysql-systemd.
+	// directory has any file: percona/percona-xtradb-cluster build-ps/debian/extra/mysql-systemd,
+	// mysql/mysql-server sql/sql_initialize.cc initialize_create_data_directory.
 	return slices.Insert(out, 0, recovery.Action{
 		Op: recovery.Run, Host: h, To: h.Data, Why: "initialize it while it is empty. The unit cannot do that later",
 		Text: recovery.Line("test -d %s || mysqld --initialize --user=mysql --tmpdir=/tmp --datadir=%s", path.Join(h.Data, "mysql"), h.Data),
