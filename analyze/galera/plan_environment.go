@@ -126,7 +126,8 @@ func (g *group) agentAgrees(w *model, actions []nodeAction) bool {
 	return !slices.ContainsFunc(actions, func(a nodeAction) bool {
 		setup, data := a.fixes(a.model == w)
 		state := a.model.State
-		if state == nil || state.UUID != w.UUID || a.contradicted() || !a.Span.Exact() || len(setup)+len(data) > 0 {
+		truthful := state != nil && state.UUID == w.UUID && !a.contradicted()
+		if !truthful || !a.Span.Exact() || len(setup)+len(data) > 0 {
 			return true
 		}
 		elected := state.SafeToBootstrap && state.Seqno >= 0
