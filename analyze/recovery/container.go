@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 )
 
 // A container is what environments have in common that run a container for each
@@ -46,6 +47,13 @@ func (e *container) serverPaths(h *Host) bool { return h.Mount != "" }
 func (e *container) managed(*Host) bool       { return false }
 func (e *container) newVolume(*Host) Action   { return Action{} }
 func (e *container) numbered() bool           { return true }
+
+// MayShareHost reports whether the sites are containers whose volumes differ in name, so that
+// one host can have them all.
+func MayShareHost(sites []analyze.Site) bool {
+	volumes := lists.Distinct(sites, func(s analyze.Site) string { return s.Users })
+	return len(sites) > 1 && len(volumes) == len(sites) && !slices.Contains(volumes, "")
+}
 
 // users is a line that names the running containers that have a volume.
 func (e *container) users(volume string) string {

@@ -33,8 +33,8 @@ exec*) ! grep -qs hangs "$HOST/$2.runs" && answer_as_primary "$@" ;;
 esac
 `
 
-// TestContainersComeBack runs the script on a machine that has all containers: once
-// for each of them, and undoes what was done before a start.
+// TestContainersComeBack runs the script on a machine that has all containers: for one
+// of them, which is undone before a start, then for all in one run.
 func TestContainersComeBack(t *testing.T) {
 	from := t.TempDir()
 	args := []string{"plan", "-o", filepath.Join(from, "recover.sh")}
@@ -69,7 +69,6 @@ func TestContainersComeBack(t *testing.T) {
 			}
 			before, err := readTree(volumes)
 			require.NoError(t, err)
-			assert.Contains(t, run(4, "", "--yes"), "node1, node2, node3")
 			require.NoError(t, os.WriteFile(filepath.Join(host, "node1.runs"), []byte("hangs"), 0o600))
 			assert.Contains(t, run(1, "STAYS=yes", "--yes", "--node", "node1"), "still use")
 			run(5, "", "--yes", "--node", "node1")
@@ -82,14 +81,10 @@ func TestContainersComeBack(t *testing.T) {
 				assert.Equal(t, before[name].Digest, now[name].Digest, name)
 			}
 
-			run(5, "", "--yes", "--node", "node1")
-			run(5, "", "--yes", "--node", "node3")
-			run(0, "", "--yes", "--node", "node2", "--after", "99")
-			run(0, "", "--yes", "--node", "node1", "--after", "99")
-			run(0, "", "--yes", "--node", "node3", "--after", "99")
+			assert.Contains(t, run(0, "", "--yes"), "All steps are done")
 			calls, err := os.ReadFile(filepath.Join(host, "calls"))
 			require.NoError(t, err)
-			assert.True(t, strings.HasSuffix(string(calls), "stop node2\nstart node2\nstart node1\nstart node3\n"), "%s", calls)
+			assert.True(t, strings.HasSuffix(string(calls), "stop node1\nstop node2\nstop node3\nstart node2\nstart node1\nstart node3\n"), "%s", calls)
 			assert.Contains(t, run(1, "", "undo", "--node", "node1"), "still use")
 		})
 	}

@@ -746,7 +746,9 @@ main() {
 	fi
 	read_options "$@"
 	earlier='' queued='' reminders='' after=$given count=0 me='' shown=no serves=no stopping=no launched=''
-	if [ -n "$targets" ]; then
+	one_host=no
+	if [ -z "$targets$only" ] && [ $pods = no ] && [ "$mode" != release ] && hosts_all; then one_host=yes; fi
+	if [ -n "$targets" ] || [ $one_host = yes ]; then
 		[ $pods = no ] || stop 3 "All steps are done from here, so there is nothing for --ssh."
 		everywhere
 		return

@@ -1,8 +1,22 @@
 
 # All hosts from one place.
 
+# hosts_all tells whether this host has every node, each a container on a volume of its own,
+# as in one Compose project. One run then does all steps, as --ssh would.
+hosts_all() (
+	found='' near='' places='' present='' each=recognise
+	nodes
+	each=number total=$(nodes | wc -l)
+	volumes=$(for one in $found; do locate "$one" && say "$server"; done | sort -u | grep -c .)
+	[ "$total" -gt 1 ] && [ "$volumes" -eq "$total" ]
+)
+
 # target tells where to reach a node. --ssh replaces a preset target.
 target() {
+	if [ "$one_host" = yes ]; then
+		say localhost
+		return
+	fi
 	say "$targets" | while read -r line; do
 		if [ "${line%%=*}" = "$1" ]; then say "${line#*=}"; fi
 	done | tail -n 1
@@ -11,6 +25,10 @@ target() {
 # as_root runs a command line as root on the host of a node.
 # shellcheck disable=SC2029 # all of it is known here
 as_root() {
+	if [ "$one_host" = yes ]; then
+		sh -c "$2"
+		return
+	fi
 	ssh "$(target "$(named "$1")")" "if [ \$(id -u) = 0 ]; then set --; else set -- sudo -n; fi; \"\$@\" sh -c $(word "$2")"
 }
 
