@@ -106,7 +106,7 @@ func (m *model) schemaChangeProblem() check.Problem {
 // pending names the statement that was running, as far as the cache tells.
 func (m *model) pending() string {
 	e, ok := m.nextSchemaChange()
-	if !ok {
+	if !ok || !m.Engine.Exact {
 		return ""
 	}
 	return fmt.Sprintf(" (%s, a write set of %d bytes)", prose.Seqno(e.Seqno), e.Size)

@@ -106,14 +106,15 @@ func TestMissingTableFiles(t *testing.T) {
 		add, remove fstest.MapFS
 		missing     string
 	}{
-		"definition":      {remove: fstest.MapFS{"t/a1.frm": nil}, missing: "t/a1.frm"},
-		"partition list":  {add: fstest.MapFS{"t/p.frm": definition(frmPartitioned)}, missing: "t/p.par"},
-		"Aria data":       {add: fstest.MapFS{"t/x.frm": definition(frmAria), "t/x.MAI": some}, missing: "t/x.MAD"},
-		"MyISAM, both":    {add: fstest.MapFS{"t/x.frm": definition(frmMyISAM)}, missing: "t/x.MYD and t/x.MYI"},
-		"one partition":   {add: fstest.MapFS{"t/p.frm": definition(frmPartitioned), "t/p.par": some, "t/p#P#a.MYI": some}, missing: "t/p#P#a.MYD"},
-		"an empty MyISAM": {add: fstest.MapFS{"t/x.frm": definition(frmMyISAM), "t/x.MYI": some, "t/x.MYD": {}}},
-		"a view":          {add: fstest.MapFS{"t/v.frm": {Data: []byte("TYPE=VIEW\n")}}},
-		"a stray copy":    {add: fstest.MapFS{"t/old.MYD": some}},
+		"definition":        {remove: fstest.MapFS{"t/a1.frm": nil}, missing: "t/a1.frm"},
+		"half a definition": {add: fstest.MapFS{"t/a1.frm": {Data: original["t/a1.frm"].Data[:200]}}, missing: "t/a1.frm"},
+		"partition list":    {add: fstest.MapFS{"t/p.frm": definition(frmPartitioned)}, missing: "t/p.par"},
+		"Aria data":         {add: fstest.MapFS{"t/x.frm": definition(frmAria), "t/x.MAI": some}, missing: "t/x.MAD"},
+		"MyISAM, both":      {add: fstest.MapFS{"t/x.frm": definition(frmMyISAM)}, missing: "t/x.MYD and t/x.MYI"},
+		"one partition":     {add: fstest.MapFS{"t/p.frm": definition(frmPartitioned), "t/p.par": some, "t/p#P#a.MYI": some}, missing: "t/p#P#a.MYD"},
+		"an empty MyISAM":   {add: fstest.MapFS{"t/x.frm": definition(frmMyISAM), "t/x.MYI": some, "t/x.MYD": {}}},
+		"a view":            {add: fstest.MapFS{"t/v.frm": {Data: []byte("TYPE=VIEW\n")}}},
+		"a stray copy":      {add: fstest.MapFS{"t/old.MYD": some}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			files := fstest.MapFS{"mysql/x.MAD": some, "mysql/x.MAI": some, "aria_log_control": original["aria_log_control"]}

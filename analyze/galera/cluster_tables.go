@@ -38,6 +38,7 @@ func (g *comparison) lostTables(m *model) []string {
 			case there && here != 0:
 				held++
 			case slices.Contains(m.Engine.Begun, name), m.isChanging(name): // it never had a row, or the next start restores it
+			case !m.Engine.Listed && m.mayBeRenamed(name):
 			case (there || defined) && !elsewhere && !m.behindLink(name):
 				lost = append(lost, name)
 			}

@@ -208,13 +208,18 @@ func (m *model) schemaChange() bool {
 // tells, or else the one at the position: grastate.dat gets its UUID back only after
 // the commit.
 func (m *model) nextSchemaChange() (galera.Entry, bool) {
-	if m.Cache != nil && m.Engine.Seqno >= 0 {
-		for e := range m.Cache.Index.Range(m.Engine.Seqno+1, maxSeqno) {
+	const maxBacklog = 256 // write sets that flow control lets a node receive and not apply, generously
+	position := m.Engine.Seqno
+	if m.Cache != nil && m.View != nil && m.Engine.encrypted() {
+		position = max(position, int64(m.Cache.received())-maxBacklog, 0)
+	}
+	if m.Cache != nil && position >= 0 {
+		for e := range m.Cache.Index.Range(position+1, maxSeqno) {
 			if e.TOI() {
 				return e, true
 			}
 		}
-		if e, ok := m.Cache.at(uint64(m.Engine.Seqno)); ok && e.TOI() && m.View != nil {
+		if e, ok := m.Cache.at(uint64(position)); ok && e.TOI() && m.View != nil {
 			return e, true
 		}
 	}

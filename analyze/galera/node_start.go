@@ -49,6 +49,9 @@ func (m *model) start() analyze.Start {
 	case refusal != "":
 		s.Outcome, s.Error = outcome, words
 		return s
+	case m.mayFailAriaRecovery():
+		s.Outcome, s.Joins = analyze.Unknown, false
+		return s
 	case m.awaits(), mixed(m.Engine):
 		s.Outcome = analyze.Unknown
 		return s

@@ -1,6 +1,7 @@
 package galera
 
 import (
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -17,8 +18,8 @@ import (
 // tableFiles lists the missing files of tables, other than the tablespaces in
 // engine.Gone. Paths are relative to the data directory.
 type tableFiles struct {
-	Definitions []string `json:",omitempty"` // .frm files of tables that InnoDB has
-	Parts       []string `json:",omitempty"` // partition lists, and data or index files of MyISAM and Aria
+	Definitions []string `json:",omitempty"` // .frm files of tables whose data is there
+	Parts       []string `json:",omitempty"` // partition lists, files of MyISAM and Aria, truncated definitions
 	FullText    []string `json:",omitempty"` // tablespaces of full-text indexes
 	Indexed     []string `json:",omitempty"` // the .frm files of the tables that these indexes belong to
 	WsrepSchema []string `json:",omitempty"` // tablespaces of mysql.wsrep_*
@@ -77,9 +78,13 @@ func (m *model) findAuxiliaryTablespaces(r *innodb.Recovery) {
 	t.Indexed = definitionsOf(indexed)
 }
 
-// The storage engines in byte 3 of a .frm file (measured with MariaDB 10.11).
+// Offsets in a .frm file, and its numbers of storage engines (measured with MariaDB 10.11).
 const (
-	frmEngine      = 3
+	frmEngine         = 3
+	frmLength         = 10 // u32
+	frmVersionTag     = 64
+	mariaDBVersionTag = "\x00\x10"
+
 	frmMyISAM      = 9
 	frmPartitioned = 20
 	frmAria        = 42
@@ -88,48 +93,68 @@ const (
 // engineExtensions are the files that a table needs besides its definition.
 var engineExtensions = map[byte][]string{frmMyISAM: {".MYD", ".MYI"}, frmAria: {".MAD", ".MAI"}, frmPartitioned: {".par"}}
 
-// findMissingParts looks for the files that the storage engine of each table needs.
+// indexExtensions are the index files of MyISAM and Aria, by their data files.
+var indexExtensions = map[string]string{".MYD": ".MYI", ".MAD": ".MAI"}
+
+// findMissingParts looks for the files that the storage engine of each table needs, and
+// for MyISAM and Aria tables that are complete except for their definition.
 func (m *model) findMissingParts() error {
 	withData, isMariaDB := m.copiedTables(), m.Has(m.Layout.data("aria_log_control"))
+	killedInDDL := m.View != nil && m.State != nil && m.State.UUID.IsZero()
 	var errs []error
 	for file := range m.sizes() {
 		table := strings.TrimSuffix(file, path.Ext(file))
-		if strings.Count(file, "/") != 1 || !holdsRows(table) || m.Sizes[m.Layout.data(definitionOf(table))] == 0 {
+		if strings.Count(file, "/") != 1 || !holdsRows(table) {
 			continue
 		}
-		needed, err := m.neededExtensions(table, path.Ext(file))
+		if definition := definitionOf(table); m.Sizes[m.Layout.data(definition)] == 0 {
+			if index, isData := indexExtensions[path.Ext(file)]; isData && m.Has(m.Layout.data(table+index)) && m.isMissing(definition) {
+				m.Tables.Definitions = append(m.Tables.Definitions, definition)
+			}
+			continue
+		}
+		needed, truncated, err := m.neededExtensions(table, path.Ext(file))
 		errs = append(errs, err)
+		if truncated && !m.isChanging(file) {
+			m.Tables.Parts = append(m.Tables.Parts, file)
+		}
 		for _, extension := range needed {
 			expected := withData
 			if extension == ".par" {
 				expected = isMariaDB // InnoDB of MySQL 5.7 partitions without this file
 			}
-			if expected && m.isMissing(table+extension) {
+			rewritten := killedInDDL && m.Has(m.Layout.data(table+extension)) // TRUNCATE empties the files in place
+			if expected && !rewritten && m.isMissing(table+extension) {
 				m.Tables.Parts = append(m.Tables.Parts, table+extension)
 			}
 		}
 	}
+	m.Tables.Definitions = slices.Compact(slices.Sorted(slices.Values(m.Tables.Definitions)))
 	m.Tables.Parts = slices.Compact(slices.Sorted(slices.Values(m.Tables.Parts)))
 	return errors.Join(errs...)
 }
 
-// neededExtensions returns the files that have to accompany one file of a table.
-func (m *model) neededExtensions(table, extension string) ([]string, error) {
+// neededExtensions returns the files that have to accompany one file of a table, and
+// whether that file is a definition that is shorter than its header states.
+func (m *model) neededExtensions(table, extension string) (needed []string, truncated bool, err error) {
 	if partition.MatchString(table) { // it has no definition of its own
 		for _, extensions := range engineExtensions {
 			if slices.Contains(extensions, extension) {
-				return extensions, nil
+				return extensions, false, nil
 			}
 		}
 	}
-	if extension != ".frm" || m.Has(m.Layout.data(table+".ibd")) {
-		return nil, nil
+	if extension != ".frm" {
+		return nil, false, nil
 	}
-	head, err := readHead(m.FS, m.Layout.data(table+extension), frmEngine+1)
+	name := m.Layout.data(table + extension)
+	head, err := readHead(m.FS, name, frmVersionTag+len(mariaDBVersionTag))
 	if err != nil || len(head) <= frmEngine || !strings.HasPrefix(string(head), "\xfe\x01") { // a view is a text file
-		return nil, err
+		return nil, false, err
 	}
-	return engineExtensions[head[frmEngine]], nil
+	statesLength := len(head) > frmVersionTag && string(head[frmVersionTag:]) == mariaDBVersionTag // MySQL rounds it up
+	truncated = statesLength && m.Sizes[name] < int64(binary.LittleEndian.Uint32(head[frmLength:]))
+	return engineExtensions[head[frmEngine]], truncated, nil
 }
 
 // isMissing reports whether a file of a table is absent or empty, and no crash explains that.
@@ -218,3 +243,17 @@ func tableOf(file string) string {
 
 // tablesOf returns the tables of files, each once.
 func tablesOf(files []string) []string { return lists.Distinct(files, tableOf) }
+
+// mayFailAriaRecovery reports whether the next start may replay the Aria log on a table
+// that lacks a file. The server aborted at an empty one (measured with MariaDB 10.11).
+func (m *model) mayFailAriaRecovery() bool {
+	return !m.Engine.Clean && slices.ContainsFunc(m.Tables.Parts, func(file string) bool { return strings.HasPrefix(path.Ext(file), ".MA") })
+}
+
+// mayBeRenamed reports whether an interrupted schema change has left a tablespace under a
+// temporary name next to a file. TRUNCATE does so without an entry in ddl_recovery.log.
+func (m *model) mayBeRenamed(file string) bool {
+	return m.Condition == schemaChange && slices.ContainsFunc(m.in(path.Dir(m.Layout.data(file))), func(name string) bool {
+		return strings.HasPrefix(name, "#sql") && path.Ext(name) == ".ibd"
+	})
+}

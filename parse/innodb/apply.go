@@ -35,6 +35,8 @@ type image struct {
 	listed  bool   // in pages.changed
 	current uint64 // end of the mini-transaction that is being applied
 	within  uint64 // and of the last that changed the page
+
+	overwritten []bool // by offset; nil unless the page is one of SYS_TABLES
 }
 
 // knownAll has a bit for each of the 40 bytes of UUID, seqno and server GTID,
@@ -48,6 +50,9 @@ const (
 // wrote notes that the log wrote n bytes at offset at.
 func (p *image) wrote(at, n int) {
 	p.touched = true
+	for i := at; i < min(at+n, len(p.overwritten)); i++ {
+		p.overwritten[i] = true
+	}
 	if !p.slots {
 		return
 	}

@@ -7,14 +7,12 @@ type player struct {
 	files *fileRecords
 	// malformed is the LSN at which a server would stop because of a record, 0
 	// if there is none.
-	malformed uint64
-	records   language
-	opaque    bool                       // the records are encrypted
-	made      func(space, number uint32) // Options.Made
-	past      *past                      // before the checkpoint
-	// systemChanges has the LSN of the last change of each page of the system
-	// tablespace. Only the physical language fills it.
-	systemChanges map[uint32]uint64
+	malformed  uint64
+	records    language
+	opaque     bool                       // the records are encrypted
+	made       func(space, number uint32) // Options.Made
+	past       *past                      // before the checkpoint
+	dictionary map[uint32]*image          // pages of SYS_TABLES, see watchDictionary
 }
 
 // makes notes that the log makes a page again or frees it.
@@ -63,9 +61,6 @@ func (physical) pass(p *player, m mtr, again bool) {
 				last = r.id.space
 				p.files.modified(r.id, m.end)
 			}
-			if r.id.space == 0 {
-				p.systemChanges[r.id.number] = m.end
-			}
 			if r.trims() && !again {
 				p.trim(r.id.space, r.id.number)
 				p.past.forgetFrom(r.id)
@@ -108,6 +103,9 @@ func (p *player) carried(t *target, m mtr, ok bool) {
 // target returns the page that a record is about, without a page if it does
 // not matter.
 func (p *player) target(id pageID, m mtr, again bool) target {
+	if !p.isWatched(id) && !again {
+		return p.dictionaryTarget(id, m)
+	}
 	if !p.isWatched(id) || again && !p.added[id] {
 		return target{}
 	}

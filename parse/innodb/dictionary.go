@@ -122,44 +122,55 @@ func (r *recovery) listed() ([]Table, error) {
 // sysTables reads SYS_TABLES, which MariaDB and MySQL before 8.0 keep in the
 // system tablespace.
 func (r *recovery) sysTables() (out []Table, err error) {
+	ok, err := r.walkSysTables(func(page *image, rows []tableRow) {
+		for _, row := range rows {
+			row.Stale = row.Space == 0 && r.isStale(page, row)
+			out = append(out, row.Table)
+		}
+	})
+	if !ok {
+		return nil, err
+	}
+	return out, nil
+}
+
+// A tableRow is a record of SYS_TABLES, at an offset in its page.
+type tableRow struct {
+	Table
+	at int
+}
+
+// walkSysTables visits the pages of SYS_TABLES. ok is false if one cannot be read.
+func (r *recovery) walkSysTables(visit func(page *image, rows []tableRow)) (ok bool, err error) {
 	header, damage, err := r.store.load(pageID{0, dictHeaderPage})
 	r.damagedDictionary(damage)
 	if err != nil || header.blind {
-		return nil, err
+		return false, err
 	}
 	queue := []uint32{binary.BigEndian.Uint32(header.bytes[dictTablesRoot:])}
-	seen := map[uint32]bool{}
+	seen, tables := map[uint32]bool{}, 0
 	for len(queue) > 0 {
 		number := queue[0]
 		queue = queue[1:]
 		if seen[number] {
 			continue
 		}
-		if seen[number] = true; len(seen) > maxDictPages || len(out) > maxDictTables {
-			return nil, nil
+		if seen[number] = true; len(seen) > maxDictPages || tables > maxDictTables {
+			return false, nil
 		}
 		page, damage, err := r.store.load(pageID{0, number})
 		r.damagedDictionary(damage)
 		if err != nil {
-			return nil, err
+			return false, err
 		}
-		tables, below, ok := dictionaryPage(page)
+		rows, below, ok := dictionaryPage(page)
 		if !ok {
-			return nil, nil
+			return false, nil
 		}
-		for _, t := range tables {
-			t.Stale = t.Space == 0 && !r.isCurrent(page)
-			out = append(out, t)
-		}
-		queue = append(queue, below...)
+		visit(page, rows)
+		tables, queue = tables+len(rows), append(queue, below...)
 	}
-	return out, nil
-}
-
-// isCurrent reports whether a page of the system tablespace has all changes of the log.
-func (r *recovery) isCurrent(page *image) bool {
-	_, tracked := r.player.records.(physical)
-	return r.Log.Clean || tracked && page.lsn >= r.player.systemChanges[page.id.number]
+	return true, nil
 }
 
 // damagedDictionary notes a damaged page of SYS_TABLES, which every start reads (MariaDB
@@ -175,7 +186,7 @@ func (r *recovery) damagedDictionary(d *parse.Damage) {
 
 // dictionaryPage reads one page of SYS_TABLES: the tables of a leaf, or the
 // pages below any other.
-func dictionaryPage(p *image) (tables []Table, below []uint32, ok bool) {
+func dictionaryPage(p *image) (rows []tableRow, below []uint32, ok bool) {
 	b := p.bytes
 	if p.blind || binary.BigEndian.Uint64(b[indexID:]) != dictTablesID || binary.BigEndian.Uint16(b[indexHeap:])&indexCompact != 0 {
 		return nil, nil, false
@@ -198,12 +209,12 @@ func dictionaryPage(p *image) (tables []Table, below []uint32, ok bool) {
 			below = append(below, binary.BigEndian.Uint32(child))
 		case b[at-recExtra]&recDeleted == 0:
 			if t, ok := listedTable(fields); ok {
-				tables = append(tables, t)
+				rows = append(rows, tableRow{t, at})
 			}
 		}
 		at = int(binary.BigEndian.Uint16(b[at-2:]))
 	}
-	return tables, below, true
+	return rows, below, true
 }
 
 // oldRecord returns the fields of a record of ROW_FORMAT=REDUNDANT (rem0rec.h

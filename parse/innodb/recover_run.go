@@ -2,6 +2,7 @@ package innodb
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -47,10 +48,10 @@ func (r *recovery) run(ctx context.Context) error {
 	if len(r.files.Dictionary) > 0 { // see missingFile
 		files.exists = nil
 	}
-	r.player = &player{pages: pages, files: files, made: r.options.Made, past: new(past), systemChanges: map[uint32]uint64{}}
+	r.player = &player{pages: pages, files: files, made: r.options.Made, past: new(past)}
 	r.Stored = r.stored()
 	if readable && !r.Log.opaque() {
-		if err := r.readPast(ctx); err != nil {
+		if err := errors.Join(r.readPast(ctx), r.watchDictionary()); err != nil {
 			return err
 		}
 	}
