@@ -205,3 +205,15 @@ func TestKilledAtTheEndOfASchemaChange(t *testing.T) {
 	assert.Contains(t, findingIDs(c, "n1"), "LWG008")
 	assert.Empty(t, c.Plans[0].Unproven)
 }
+
+// TestPartitionAddedOnAPeer: without a readable dictionary, a partition that only a peer
+// has is missing only if no schema change is between the two.
+func TestPartitionAddedOnAPeer(t *testing.T) {
+	common := slices.Concat(members("n1", "n2"), writes("w", 5))
+	for added, more := range map[bool][]action{true: schema("ALTER TABLE t.p ADD PARTITION"), false: nil} {
+		m, peer := node(t, "n1", 1, common), node(t, "n2", 1, common, more)
+		m.Sizes["t/p.frm"], peer.Sizes["t/p.frm"], peer.Sizes["t/p#P#p2.ibd"] = 900, 900, 1<<16
+		c := judged(t, analyze.Options{}, m, peer)[0]
+		assert.Equal(t, !added, slices.Contains(findingIDs(c, "n1"), "LWG063"))
+	}
+}

@@ -23,6 +23,7 @@ func (g *comparison) lostTables(m *model) []string {
 			continue
 		}
 		alike := fromMySQL(m.Node.Product) && g.sameSchema(m, o)
+		samePartitions := m.Condition == sound && o.Condition == sound && g.sameSchema(m, o)
 		held, lost := 0, []string{}
 		for name, size := range g.sizes[o] {
 			table, tablespace := strings.CutSuffix(name, ".ibd")
@@ -31,8 +32,9 @@ func (g *comparison) lostTables(m *model) []string {
 			}
 			here, there := sizes[name]
 			_, elsewhere := sizes[table+".isl"]
-			definition, _, _ := strings.Cut(table, "#P#") // of a partition
+			definition, _, isPartition := strings.Cut(table, "#P#")
 			_, defined := sizes[definition+".frm"]
+			defined = defined && (!isPartition || samePartitions)
 			defined = !m.Engine.Listed && (defined || alike && holdsRows(table)) // else Gone has it
 			switch {
 			case there && here != 0:
