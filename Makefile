@@ -10,14 +10,15 @@ CRASHLOOP ?=
 ROOT     ?=
 DEATHS   ?=
 FAULTS   ?=
+TRIALS   ?=
 
 package := github.com/lastwrite/lastwrite/cmd/lastwrite/command
 ldflags := -s -w -X $(package).version=$(VERSION:v%=%) -X $(package).commit=$(COMMIT)
 
 export CGO_ENABLED = 0
-bench differential crashloop deaths: export LASTWRITE_TEST_FULL = 1
+bench differential crashloop trials deaths: export LASTWRITE_TEST_FULL = 1
 
-.PHONY: build test test-full ci lint fuzz bench differential crashloop deaths faults update man install packages clean
+.PHONY: build test test-full ci lint fuzz bench differential crashloop trials deaths faults update man install packages clean
 
 build:
 	go build -trimpath -ldflags '$(ldflags)' -o lastwrite ./cmd/lastwrite
@@ -60,6 +61,11 @@ differential:
 crashloop:
 	go test -count=1 -timeout 12h -v $(if $(ROOT),-exec '$(CURDIR)/.ci/in-root $(ROOT)') -run '^TestGalera(Crashes|Backups|MySQL)$$' \
 		./cmd/lastwrite -crashes $(CRASHES) $(CRASHLOOP)
+
+# Randomized outages of real MariaDB Galera clusters: docs/trials.md. For other seeds:
+#   make trials TRIALS='-seed 500 -trials 10'
+trials:
+	go test -count=1 -timeout 24h -v $(if $(ROOT),-exec '$(CURDIR)/.ci/in-root $(ROOT)') ./internal/trials -trials 30 $(TRIALS)
 
 # Clusters of real hosts (MariaDB 10.5, 10.11 and 11.8, Incus, LXD, Manticore) and of
 # pods die in several ways and are brought back by what the program prints, typed word

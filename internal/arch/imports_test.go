@@ -55,6 +55,7 @@ var rules = []rule{
 		"golang.org/x/text", "modernc.org/sqlite",
 	}},
 
+	{dir: "internal/realserver", ours: []string{"fixtures"}, theirs: []string{"github.com/go-sql-driver/mysql"}},
 	{dir: "internal/repaired", ours: []string{"repair", "analyze"}},
 	{dir: "internal/verify", ours: []string{"internal", "report", "analyze", "parse"}, forbidden: outside},
 
@@ -79,7 +80,7 @@ var rules = []rule{
 }
 
 // testSupport are the packages that only tests import.
-var testSupport = []string{"fixtures", "analyze/analyzetest", "internal/reallib", "internal/realserver", "internal/differential", "internal/schema", "report/internal/example"}
+var testSupport = []string{"fixtures", "analyze/analyzetest", "internal/reallib", "internal/realserver", "internal/differential", "internal/trials", "internal/schema", "report/internal/example"}
 
 func ruleFor(dir string) (best rule, ok bool) {
 	for _, r := range rules {

@@ -26,6 +26,7 @@ type Options struct {
 	Binlog          bool              // log_bin with log_slave_updates
 	GTIDMode        bool              // wsrep_gtid_mode, which prints a server GTID with every position
 	Encrypted       bool              // tables, redo log and binary logs, with the key in the node's file "keys"
+	LogInDataDir    bool              // one error log for all starts, in the data directory
 	Init            map[string]string // what has to be set when the directories are made, and stays: "innodb_page_size": "4K"
 	Settings        map[string]string // any others, or other values than the usual ones: "sync_binlog": "1"
 	Provider        map[string]string // wsrep_provider_options: "gcache.size": "4M"
@@ -74,18 +75,8 @@ func (s *Server) NewCluster(t testing.TB, n int, o Options) *Cluster {
 		t.Fatal(err)
 	}
 	for i := range n {
-		n := &Node{Name: fmt.Sprintf("node%d", i+1), cluster: c, number: i + 1, endpoint: claim(t)}
-		n.Home = filepath.Join(dir, n.Name)
-		n.Dir = filepath.Join(n.Home, "data")
-		if err := os.Mkdir(n.Home, 0o755); err != nil {
-			t.Fatal(err)
-		}
-		if o.Encrypted {
-			if err := os.WriteFile(n.keys(), []byte(keyFile), 0o644); err != nil {
-				t.Fatal(err)
-			}
-		}
-		if err := errors.Join(CopyDir(t.Context(), fresh, n.Dir), s.owns(n.Home)); err != nil {
+		n := c.newNode(t, fmt.Sprintf("node%d", i+1))
+		if err := n.Adopt(t.Context(), fresh); err != nil {
 			t.Fatal(err)
 		}
 		c.Nodes = append(c.Nodes, n)
@@ -95,6 +86,33 @@ func (s *Server) NewCluster(t testing.TB, n int, o Options) *Cluster {
 		t.Fatal(err)
 	}
 	return c
+}
+
+// newNode makes the home of a node, without a data directory.
+func (c *Cluster) newNode(t testing.TB, name string) *Node {
+	t.Helper()
+	n := &Node{Name: name, Home: filepath.Join(c.dir, name), cluster: c, number: len(c.Nodes) + 1, endpoint: claim(t)}
+	n.Dir = filepath.Join(n.Home, "data")
+	err := os.Mkdir(n.Home, 0o755)
+	if c.options.Encrypted {
+		err = errors.Join(err, os.WriteFile(n.keys(), []byte(keyFile), 0o644))
+	}
+	if err := errors.Join(err, c.server.owns(n.Home)); err != nil {
+		t.Fatal(err)
+	}
+	return n
+}
+
+// NewSpare returns a node with the cluster's settings that is no member, to start copies
+// on: see Adopt. Bootstrap it only while the members are down. A cluster has one spare.
+func (c *Cluster) NewSpare(t testing.TB) *Node {
+	t.Helper()
+	n := c.newNode(t, "spare")
+	t.Cleanup(n.Kill)
+	if err := n.writeConfig(); err != nil {
+		t.Fatal(err)
+	}
+	return n
 }
 
 // Start bootstraps the first node, then starts the others all at once, and waits
@@ -109,7 +127,12 @@ func (c *Cluster) StartFrom(ctx context.Context, first *Node) error {
 	if err := first.Bootstrap(ctx); err != nil {
 		return err
 	}
-	others := slices.DeleteFunc(slices.Clone(c.Nodes), func(n *Node) bool { return n == first })
+	return c.JoinOthers(ctx)
+}
+
+// JoinOthers starts all nodes that do not run, and waits until they are synced.
+func (c *Cluster) JoinOthers(ctx context.Context) error {
+	others := slices.DeleteFunc(slices.Clone(c.Nodes), (*Node).Running)
 	for _, n := range others {
 		if err := n.Launch(); err != nil {
 			return err

@@ -15,11 +15,16 @@ const (
 	pollInterval = 100 * time.Millisecond
 	// syncTimeout bounds a start until the node is synced, a state transfer
 	// included; a healthy one takes a few seconds.
-	syncTimeout = 90 * time.Second
-	stopTimeout = time.Minute
+	syncTimeout = 4 * time.Minute
+	stopTimeout = 3 * time.Minute
 	sqlTimeout  = time.Minute
 	tailBytes   = 4000
 )
+
+// ErrAccessDenied is the result of waiting for a server that runs and does not let root in.
+var ErrAccessDenied = errors.New("access denied")
+
+const accessDenied = "ERROR 1045 "
 
 // A Node is one server of a cluster.
 type Node struct {
@@ -58,7 +63,8 @@ func (n *Node) Launch(args ...string) error {
 		return fmt.Errorf("%s is running", n.Name)
 	}
 	n.starts++
-	if err := os.WriteFile(n.config(), []byte(n.cluster.settings(n, n.Dir, n.Home)), 0o644); err != nil {
+	_ = os.Remove(n.socket()) // that of a killed server, if there is one
+	if err := n.writeConfig(); err != nil {
 		return err
 	}
 	d, err := n.cluster.server.start(n.cluster.options.Life, filepath.Join(n.Home, "output"), n.cluster.server.mariadbd,
@@ -70,10 +76,46 @@ func (n *Node) Launch(args ...string) error {
 	return nil
 }
 
-func (n *Node) config() string  { return filepath.Join(n.Home, "my.cnf") }
-func (n *Node) socket() string  { return filepath.Join(n.Home, "s") }
-func (n *Node) keys() string    { return filepath.Join(n.Home, "keys") }
-func (n *Node) logFile() string { return filepath.Join(n.Home, fmt.Sprintf("error-%d.log", n.starts)) }
+func (n *Node) config() string { return filepath.Join(n.Home, "my.cnf") }
+func (n *Node) socket() string { return filepath.Join(n.Home, "s") }
+func (n *Node) keys() string   { return filepath.Join(n.Home, "keys") }
+
+func (n *Node) logFile() string {
+	if n.cluster.options.LogInDataDir {
+		return filepath.Join(n.Dir, n.Name+".err")
+	}
+	return filepath.Join(n.Home, fmt.Sprintf("error-%d.log", n.starts))
+}
+
+func (n *Node) writeConfig() error {
+	settings := n.cluster.settings(n, n.Dir, n.Home)
+	if n.cluster.options.LogInDataDir {
+		settings += "log_error = " + n.logFile() + "\n"
+	}
+	return os.WriteFile(n.config(), []byte(settings), 0o644)
+}
+
+// StartAlone starts the node without Galera, and waits until it takes connections. It
+// listens on its loopback address, as a server in production has a port.
+func (n *Node) StartAlone(ctx context.Context) error {
+	err := n.Launch("--wsrep-on=OFF", "--skip-networking=OFF", "--bind-address="+n.endpoint.ip, fmt.Sprintf("--port=%d", n.endpoint.group))
+	if err != nil {
+		return err
+	}
+	return n.wait(ctx, "ready", func(Status) bool { return true })
+}
+
+// Shell runs a command line in the node's home, with the rights of its server.
+func (n *Node) Shell(ctx context.Context, line string) error {
+	ctx, cancel := context.WithTimeout(ctx, toolTimeout)
+	defer cancel()
+	cmd := n.cluster.server.command(ctx, "sh", "-c", line)
+	cmd.Dir = n.Home
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return fmt.Errorf("%s: %s: %w: %s", n.Name, line, err, out)
+	}
+	return nil
+}
 
 // Running reports whether the process of the last start lives.
 func (n *Node) Running() bool { return n.daemon != nil && n.daemon.running() }
@@ -91,6 +133,13 @@ func (n *Node) WaitCommitted(ctx context.Context, seqno int64) error {
 	return n.wait(ctx, fmt.Sprintf("at seqno %d", seqno), func(s Status) bool { return s.LastCommitted() >= seqno })
 }
 
+// WaitMembers waits until the node is in a primary component of this size.
+func (n *Node) WaitMembers(ctx context.Context, size int) error {
+	return n.wait(ctx, fmt.Sprintf("one of %d members", size), func(s Status) bool {
+		return s["wsrep_cluster_status"] == "Primary" && s["wsrep_cluster_size"] == fmt.Sprint(size)
+	})
+}
+
 func (n *Node) wait(ctx context.Context, what string, done func(Status) bool) error {
 	ctx, cancel := context.WithTimeout(ctx, syncTimeout)
 	defer cancel()
@@ -101,9 +150,15 @@ func (n *Node) wait(ctx context.Context, what string, done func(Status) bool) er
 		ended = n.daemon.ended
 	}
 	for {
-		status, err := n.Status(ctx)
-		if err == nil && done(status) {
-			return nil
+		_, err := os.Stat(n.socket()) // cheaper than a client that finds no server
+		if err == nil {
+			var status Status
+			if status, err = n.Status(ctx); err == nil && done(status) {
+				return nil
+			}
+			if err != nil && strings.Contains(err.Error(), accessDenied) {
+				return errors.Join(ErrAccessDenied, err)
+			}
 		}
 		select {
 		case <-tick.C:
@@ -197,7 +252,7 @@ func (n *Node) Status(ctx context.Context) (Status, error) {
 	return s, nil
 }
 
-// Log is the error log of the latest start.
+// Log is the error log of the latest start, or of all starts with Options.LogInDataDir.
 func (n *Node) Log() (string, error) {
 	data, err := os.ReadFile(n.logFile())
 	return string(data), err

@@ -27,3 +27,7 @@ func sameOwner(name string, other os.FileInfo) error {
 	}
 	return os.Lchown(name, int(owner.Uid), int(owner.Gid))
 }
+
+func suspend(p *os.Process) error { return p.Signal(syscall.SIGSTOP) }
+
+func resume(p *os.Process) error { return p.Signal(syscall.SIGCONT) }

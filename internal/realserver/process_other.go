@@ -3,6 +3,7 @@
 package realserver
 
 import (
+	"errors"
 	"os"
 	"syscall"
 )
@@ -16,3 +17,7 @@ func killGroup(p *os.Process) error { return p.Kill() }
 func terminate(p *os.Process) error { return p.Kill() }
 
 func sameOwner(string, os.FileInfo) error { return nil }
+
+func suspend(*os.Process) error { return errors.ErrUnsupported }
+
+func resume(*os.Process) error { return errors.ErrUnsupported }

@@ -1,0 +1,98 @@
+package trials
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/internal/realserver"
+)
+
+// causeOutage ends all servers under load: some leave one by one, the rest are killed together.
+func (tr *trial) causeOutage(load *workload) {
+	running := slices.Clone(tr.cluster.Nodes)
+	tr.random.Shuffle(len(running), func(i, j int) { running[i], running[j] = running[j], running[i] })
+	for len(running) > 0 && tr.random.IntN(5) < 3 {
+		n, how := running[0], "clean stop"
+		if running = running[1:]; len(running) > 1 { // the others keep the quorum
+			how = pick(tr.random, "clean stop", "kill", "partition")
+		}
+		tr.notef("%s of %s", how, n.Name)
+		tr.totals["outages, "+how+" of one node"]++
+		if how != "clean stop" {
+			for _, other := range running {
+				tr.sql(other, "SET GLOBAL wsrep_provider_options = 'evs.suspect_timeout=PT5S'")
+			}
+		}
+		load.advance(1)
+		switch how {
+		case "kill":
+			n.Kill()
+		case "partition":
+			tr.sql(n, "SET GLOBAL wsrep_provider_options = 'gmcast.isolate=1'")
+		default:
+			require.NoError(tr, n.Stop(tr.Context()))
+		}
+		load.retire[n]()
+		if len(running) > 0 {
+			require.NoError(tr, running[0].WaitMembers(tr.Context(), len(running)))
+			load.advance(tr.random.IntN(20))
+		}
+	}
+	if len(running) > 0 {
+		load.advance(1 + tr.random.IntN(10))
+		tr.notef("kill of the remaining %d", len(running))
+		tr.totals["outages, kill of all remaining nodes"]++
+	}
+	tr.cluster.Kill()
+}
+
+// An operatorAction is what an operator did between the outage and the analysis.
+type operatorAction struct {
+	omitted *realserver.Node // is declared lost, and rejoins empty
+	damaged *realserver.Node // must not be chosen
+}
+
+func (tr *trial) drawOperatorAction() (action operatorAction) {
+	n := pick(tr.random, tr.cluster.Nodes...)
+	choices := []string{"nothing", "nothing", "nothing", "delete grastate.dat"}
+	if tr.nodes > 1 {
+		choices = append(choices, "omit a node", "delete a table file", "truncate the redo log")
+	}
+	if tr.options.LogInDataDir { // without the error log nothing shows it
+		choices = append(choices, "start alone")
+	}
+	choice := pick(tr.random, choices...)
+	tr.notef("operator on %s: %s", n.Name, choice)
+	tr.totals["operator actions, "+choice]++
+	switch choice {
+	case "delete grastate.dat":
+		require.NoError(tr, os.Remove(filepath.Join(n.Dir, "grastate.dat")))
+	case "omit a node":
+		action.omitted = n
+	case "delete a table file":
+		files, err := filepath.Glob(filepath.Join(n.Dir, "app", "ledger.*"))
+		require.NoError(tr, err)
+		require.NoError(tr, os.Remove(pick(tr.random, files...)))
+		action.damaged = n
+	case "truncate the redo log":
+		require.NoError(tr, os.Truncate(filepath.Join(n.Dir, "ib_logfile0"), 0))
+		action.damaged = n
+	case "start alone":
+		tr.writeWithoutGalera(n)
+	}
+	return action
+}
+
+func (tr *trial) writeWithoutGalera(n *realserver.Node) {
+	require.NoError(tr, n.StartAlone(tr.Context()))
+	session, err := n.Connect(tr.Context())
+	require.NoError(tr, err)
+	defer session.Close()
+	for range 1 + tr.random.IntN(10) {
+		require.NoError(tr, tr.ledger.write(session))
+	}
+	require.NoError(tr, n.Stop(tr.Context()))
+}
