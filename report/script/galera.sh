@@ -164,7 +164,7 @@ show_checksums() {
 FROM information_schema.tables WHERE engine = 'InnoDB' AND table_schema NOT IN ('mysql', 'sys') ORDER BY table_schema, table_name") ||
 			stop 1 "The tables of $self could not be listed."
 		sums=$(say "$statements" | while IFS= read -r statement; do
-			[ -z "$statement" ] || limited 0 "$ask_sql" "$statement" || exit 1
+			[ -z "$statement" ] || limited 86400 "$ask_sql" "$statement" || exit 1
 		done) || stop 1 "The checksums of $self could not be computed."
 		if [ -n "$state" ]; then say "$sums" >"$state/checksums-$member"; fi
 		observe

@@ -32,7 +32,8 @@ func (a *analysis) repaired(ctx context.Context, env Env, c *analyze.Cluster, p 
 		return nil, &exit{ExitFindings, fmt.Errorf("no script was written: it needs repaired files, and %s has no data files\n"+
 			"collect again with --data, or see the steps to type: %s", from.origin.dir, p.See)}
 	} else if from != nil {
-		return nil, &exit{ExitFindings, fmt.Errorf("no script was written: it needs repaired files, and %s is an evidence bundle without data\nsee the steps to type: %s", from.path, p.See)}
+		return nil, &exit{ExitFindings, fmt.Errorf("no script was written: it needs repaired files, and %s is an evidence bundle without data\n"+
+			"run plan on the data directories instead (for a lone survivor, on its host), or see the steps to type: %s", from.path, p.See)}
 	}
 	if err := a.openCollectedData(ctx, env); err != nil {
 		return nil, err
