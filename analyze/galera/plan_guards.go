@@ -14,7 +14,9 @@ import (
 func (m *model) stateGuards(h *recovery.Host) []recovery.Guard {
 	guards := seqnoGuard(m.State, m.on(h, m.Layout.state("grastate.dat")))
 	v := m.View
-	if m.State == nil || m.State.Seqno >= 0 || v == nil || !v.Complete || slices.Contains(m.inTheWay(), v.File) {
+	crashed := m.State != nil && m.State.Seqno < 0
+	keepsView := v != nil && v.Complete && !slices.Contains(m.inTheWay(), v.File)
+	if !crashed || !keepsView {
 		return guards
 	}
 	// The fourth part of the UUID counts the starts of the view's first member.

@@ -25,7 +25,8 @@ var synced = Said{Query: SQL("SHOW STATUS LIKE %s", "wsrep_local_state_comment")
 
 // changes reports whether an action changes files of its host.
 func (a Action) changes() bool {
-	return SetAside <= a.Op && a.Op <= Clone || a.Op == Renew || a.Op == CarryOver || a.Edits != ""
+	onFiles := SetAside <= a.Op && a.Op <= Clone || a.Op == Renew || a.Op == CarryOver
+	return onFiles || a.Edits != ""
 }
 
 // does says what an action does in a few words, as a heading of its command.
