@@ -53,6 +53,7 @@ var clusterChecks = []check.Cluster[*group]{
 	checkUndecidedForks,
 	checkMissingMembers,
 	checkMissingStandbys,
+	checkMissingOpenSegment,
 	checkQuorum,
 	checkRanking,
 }

@@ -282,6 +282,10 @@ func segmentScenarios() []scenario {
 			copy(data[end:], segment(transactions(1, 12, 1)...).Encode()[8:300]) // the rest did not get to the disk
 			d["open-1"] = file(data)
 		})},
+		{sighting{"LWC100", "", "open-2"}, "used open segment deleted", damaged(func(d fstest.MapFS) {
+			delete(d, "open-1")
+			d["open-2"] = file(make([]byte, 8192))
+		})},
 		{sighting{"LWC025", "n1", "open-1"}, "first block zeroed", damaged(func(d fstest.MapFS) {
 			data := opened(transactions(1, 10, 8)...)
 			clear(data[:512])

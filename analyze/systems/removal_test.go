@@ -112,7 +112,7 @@ func losesNothing(c *analyze.Cluster) bool {
 	return c.Answer.Loses.Known && c.Answer.Loses.Entries == 0
 }
 
-// assertNoOlderWinner allows a new winner only if it was known to have the same data as the old one.
+// assertNoOlderWinner allows a new winner only if it has, or receives, the same data as the old one.
 func assertNoOlderWinner(t *testing.T, before, after []analyze.Cluster, r *removal) {
 	for _, c := range after {
 		if !losesNothing(&c) {
@@ -124,10 +124,15 @@ func assertNoOlderWinner(t *testing.T, before, after []analyze.Cluster, r *remov
 			if n == nil || old.Name != c.Name || len(old.Plans) > 0 && old.Plans[0].Base == winner && old.Verdict.Decided {
 				continue
 			}
-			equal := slices.Contains(old.Verdict.MostRecent, winner) || n.Lacks == "same data"
+			equal := slices.Contains(old.Verdict.MostRecent, winner) || n.Lacks == "same data" || receivesNewestData(&c.Plans[0], &old)
 			assert.True(t, equal, "without %s of %s nothing is lost with %s; before: %v, %s", r.file, r.node, winner, old.Verdict.MostRecent, old.Answer.Headline)
 		}
 	}
+}
+
+func receivesNewestData(p *analyze.Plan, old *analyze.Cluster) bool {
+	best := lists.First(old.Nodes, func(n *analyze.Node) bool { return n.Name == old.Verdict.Recommended })
+	return best != nil && slices.ContainsFunc(p.Promise, func(x analyze.Promise) bool { return x.Node == p.Base && x.Index >= best.Position.Index })
 }
 
 func assertSameOrWithdrawn(t *testing.T, before, after []analyze.Cluster, r *removal) {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -185,7 +186,9 @@ func (g *group) loss(p *analyze.Plan, m, base *model, last uint64) {
 	if m.log.Index > last {
 		p.Loses = append(p.Loses, analyze.Loss{Node: m.Name, Entries: m.log.Index - last, From: last + 1, To: m.log.Index, Text: prose.Range("entry", last+1, m.log.Index) + ", which only it holds"})
 	}
-	if !base.recovers(m) {
+	// The last commits of InnoDB do not account for a whole missing file.
+	fileMissing := slices.ContainsFunc(m.Problems.With(mayBeAhead), func(x check.Problem) bool { return x.ID == "LWW007" })
+	if !base.recovers(m) || fileMissing {
 		discloseMissingEnd(p, m)
 	}
 }

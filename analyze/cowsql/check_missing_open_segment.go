@@ -1,0 +1,36 @@
+package cowsql
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+)
+
+// checkMissingOpenSegment reports a member whose last run used an open segment that is neither
+// there nor closed. The counter of open segments starts at 1 with every run, and a run keeps
+// blank ones ready, so the blank ones remain when the used one is deleted.
+func checkMissingOpenSegment(g *group) (found check.Problems) {
+	for _, m := range g.members {
+		isUsed := func(f *file) bool { return f.Segment == nil || !f.Segment.AllZero }
+		if len(m.open) == 0 || m.isSpare() || slices.ContainsFunc(m.open, isUsed) {
+			continue
+		}
+		first := m.open[0].Name
+		if first.Counter <= 1 || m.closedForSnapshot() {
+			continue
+		}
+		missing := fmt.Sprintf("open-%d", first.Counter-1)
+		found = append(found, check.New("LWC100", "", m.whole(first.File, "zero bytes only"),
+			"All open segments of %s are blank, and %s is not there. It may have held the newest entries: look for it on the host.", m.name(), missing).
+			LossUnknown(fmt.Sprintf("%s of %s is missing", missing, m.name())))
+	}
+	return found
+}
+
+// closedForSnapshot reports whether a snapshot explains why the last segment was closed
+// although no entry followed.
+func (m *member) closedForSnapshot() bool {
+	s := m.newestSnapshot()
+	return s != nil && (len(m.sorted) == 0 || s.Index+1 >= m.sorted[len(m.sorted)-1].Name.First)
+}
