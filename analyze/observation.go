@@ -71,13 +71,15 @@ func (o *Observation) State() RunState {
 // IsUp reports whether the server was seen running and had completed its start.
 func (o *Observation) IsUp() bool {
 	state := o.State()
-	return o.Running && (state == StateServing || state == StateNoQuorum || state == "" && o.Opened)
+	started := state == StateServing || state == StateNoQuorum || state == "" && o.Opened
+	return o.Running && started
 }
 
 // MayBeUp reports whether the evidence leaves open that the server is up.
 func (o *Observation) MayBeUp() bool {
 	state := o.State()
-	return o.IsUp() || o.LooksRunning && !o.Running && !o.Stopped && state != StateStarting && state != StateNotServing
+	knownDown := o.Stopped || state == StateStarting || state == StateNotServing
+	return o.IsUp() || o.LooksRunning && !o.Running && !knownDown
 }
 
 // Traces are the signs of its server that a family finds for a node.

@@ -20,8 +20,10 @@ func checkClusterName(g *comparison, m *model) check.Problems {
 	prevails := func(o *model) bool {
 		name := o.Layout.Server.ClusterName.V
 		theirs, ours := len(withName(name)), len(withName(own.V))
-		failed := m.Node.Observed.Last != nil && !m.Node.Observed.Last.WasUp && o.Node.Observed.Last != nil && o.Node.Observed.Last.WasUp
-		return name != "" && name != own.V && (theirs > ours || theirs == ours && failed)
+		mine, their := m.Node.Observed.Last, o.Node.Observed.Last
+		onlyMineFailed := mine != nil && !mine.WasUp && their != nil && their.WasUp
+		wins := theirs > ours || theirs == ours && onlyMineFailed
+		return name != "" && name != own.V && wins
 	}
 	other := lists.First(g.nodes, func(o *model) bool { return (o.UUID == m.UUID || m.UUID.IsZero()) && prevails(o) })
 	if own.V == "" || other == nil {

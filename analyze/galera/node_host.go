@@ -97,3 +97,33 @@ func (m *model) on(h *recovery.Host, file string) string {
 	}
 	return "/" + file
 }
+
+// A home is a directory of the host that a server of the node writes to.
+type home struct {
+	Live    string
+	Options []string // by which a server is told of it
+	Linked  bool     // links in the data directory lead there; other tables name it by its whole path
+}
+
+// homes returns the data directory and all others, each once.
+func (m *model) homes(h *recovery.Host) []home {
+	out := []home{{Live: h.Data, Options: []string{"datadir"}}}
+	options := map[holding]string{systemFile: "innodb-data-home-dir", redoLog: "innodb-log-group-home-dir", undoLogs: "innodb-undo-directory", doubleWrite: "innodb-doublewrite-dir", ariaLog: "aria-log-dir-path"}
+	for _, p := range m.Layout.Places {
+		dir := p.Path
+		if p.Link != "" && p.Holds != aDatabase && path.Base(p.Link) != "#innodb_redo" { // of a file
+			dir = path.Dir(dir)
+		}
+		i := slices.IndexFunc(out, func(h home) bool { return h.Live == dir })
+		if i < 0 {
+			i, out = len(out), append(out, home{Live: dir})
+		}
+		if option := options[p.Holds]; p.Link == "" && option != "" {
+			out[i].Options = append(out[i].Options, option)
+		}
+		if p.Link != "" && path.Ext(p.Link) != ".isl" {
+			out[i].Linked = true
+		}
+	}
+	return out
+}

@@ -5,7 +5,10 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse/innodb"
+	"github.com/lastwrite/lastwrite/parse/optionfile"
 	"github.com/lastwrite/lastwrite/parse/serverlog"
 )
 
@@ -71,3 +74,10 @@ func (m *model) fits(ctx context.Context, f *engineFiles, o innodb.Options, r *i
 
 // switchedOff reports whether the option file keeps the server out of the cluster.
 func (m *model) switchedOff() bool { return m.Layout.Server.WsrepOn.Set && !m.Layout.Server.WsrepOn.V }
+
+// dataFiles is innodb_data_file_path, "" if it is not set.
+func (l *layout) dataFiles() string {
+	return strings.Join(lists.Map(l.Server.DataFilePath.V, func(d optionfile.DataFile) string {
+		return fmt.Sprintf("%s:%d", d.Name, d.Size) + prose.If(d.Autoextend, ":autoextend")
+	}), ";")
+}

@@ -17,10 +17,11 @@ func (r *reading) Traces() analyze.Traces {
 	if m.Arbitrator {
 		return analyze.Traces{}
 	}
+	notShutDown := !m.Engine.Clean && m.State != nil && !m.State.UUID.IsZero()
 	t := analyze.Traces{
 		Logs:         m.Layout.Logs,
 		BackupLogs:   lists.Where(lists.Map(backupLogs, m.Layout.data), m.Has),
-		LooksRunning: m.Backup == nil && (m.View != nil || !m.Engine.Clean && m.State != nil && !m.State.UUID.IsZero()),
+		LooksRunning: m.Backup == nil && (m.View != nil || notShutDown),
 	}
 	if file := m.Layout.Server.LogError.V; path.IsAbs(file) {
 		t.HostLogs = []string{file}

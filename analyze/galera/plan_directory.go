@@ -7,11 +7,8 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/galera"
-	"github.com/lastwrite/lastwrite/parse/optionfile"
 )
 
 // directory makes the steps for one node: every file of its database as it
@@ -103,11 +100,4 @@ func (l *layout) paths() string {
 		return ""
 	}
 	return "[mysqld]\ndatadir = /" + l.Data + "\n" + b.String()
-}
-
-// dataFiles is innodb_data_file_path, "" if it is not set.
-func (l *layout) dataFiles() string {
-	return strings.Join(lists.Map(l.Server.DataFilePath.V, func(d optionfile.DataFile) string {
-		return fmt.Sprintf("%s:%d", d.Name, d.Size) + prose.If(d.Autoextend, ":autoextend")
-	}), ";")
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"path"
-	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -16,36 +15,6 @@ import (
 // and reads the rest of its paths from the option file writes to the original redo
 // log (measured with MariaDB 10.11), and one that does not find the redo log makes
 // an empty one.
-
-// A home is a directory of the host that a server of the node writes to.
-type home struct {
-	Live    string
-	Options []string // by which a server is told of it
-	Linked  bool     // links in the data directory lead there; other tables name it by its whole path
-}
-
-// homes returns the data directory and all others, each once.
-func (m *model) homes(h *recovery.Host) []home {
-	out := []home{{Live: h.Data, Options: []string{"datadir"}}}
-	options := map[holding]string{systemFile: "innodb-data-home-dir", redoLog: "innodb-log-group-home-dir", undoLogs: "innodb-undo-directory", doubleWrite: "innodb-doublewrite-dir", ariaLog: "aria-log-dir-path"}
-	for _, p := range m.Layout.Places {
-		dir := p.Path
-		if p.Link != "" && p.Holds != aDatabase && path.Base(p.Link) != "#innodb_redo" { // of a file
-			dir = path.Dir(dir)
-		}
-		i := slices.IndexFunc(out, func(h home) bool { return h.Live == dir })
-		if i < 0 {
-			i, out = len(out), append(out, home{Live: dir})
-		}
-		if option := options[p.Holds]; p.Link == "" && option != "" {
-			out[i].Options = append(out[i].Options, option)
-		}
-		if p.Link != "" && path.Ext(p.Link) != ".isl" {
-			out[i].Linked = true
-		}
-	}
-	return out
-}
 
 // planSalvage reads out what a server can still open of a directory that it
 // refuses in the ordinary way.

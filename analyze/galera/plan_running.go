@@ -38,7 +38,8 @@ func (g *group) quorumReturns() bool {
 	view := g.up[0].View
 	return view != nil && !slices.ContainsFunc(view.Members, func(p galera.ViewMember) bool {
 		return !slices.ContainsFunc(g.all, func(m *model) bool {
-			return m.View != nil && m.View.MyUUID.SameProcess(p.UUID) && (m.isUp() || m.Arbitrator || comesBack(m))
+			returns := m.isUp() || m.Arbitrator || comesBack(m)
+			return returns && m.View != nil && m.View.MyUUID.SameProcess(p.UUID)
 		})
 	})
 }

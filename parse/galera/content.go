@@ -115,7 +115,8 @@ func (s *scanner) writeSet(b *orderedBuffer, at, n int64, d *digest) {
 		}
 		s.stream(at, n, d.add)
 	}
-	if usable := !b.Damaged() && !b.Skipped(); usable && !s.events.broken && s.events.time > 0 {
+	usable := !b.Damaged() && !b.Skipped()
+	if usable && !s.events.broken && s.events.time > 0 {
 		s.cache.Activity.add(b.Seqno, int64(s.events.time), s.events.tables)
 	}
 }
