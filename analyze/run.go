@@ -209,7 +209,7 @@ func (r *run) read(ctx context.Context) error {
 		}
 		if n != nil {
 			n.Input, n.Path, n.Dir, n.Host = f.source, where, f.candidate.Dir, r.options.Host
-			n.Observed = r.observe(f)
+			n.Observed, n.Bundled = r.observe(f), f.stored != nil
 			n.Running = n.Observed.IsUp()
 			r.nodes[f.system.Name()] = append(r.nodes[f.system.Name()], n)
 			r.result.Read = append(r.result.Read, ReadNode{f.system.Name(), f.candidate, f.reading, n})

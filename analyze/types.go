@@ -143,6 +143,7 @@ type Node struct {
 	Picture  []Stretch      `json:"picture"`
 
 	Observed Observation `json:"-"`
+	Bundled  bool        `json:"-"` // it was read from a bundle, not from its files
 	Rejoins  bool        `json:"-"` // a normal start joins members that still run, and risks nothing
 
 	Lacks   string      `json:"-"` // how much less data it has than the recommended node, "" where the positions tell

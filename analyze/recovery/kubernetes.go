@@ -24,6 +24,7 @@ var podVolumes = []*regexp.Regexp{
 	regexp.MustCompile(`(?:^|/)pods/[0-9a-f-]{36}/volumes/[^/]+/([^/]+)(?:/mount)?(?:/|$)`),
 	regexp.MustCompile(`(?:^|/)((?:[a-z0-9-]+-)?(?:data|storage|datadir)-[a-z0-9-]+-[0-9]+)(?:/|$)`),
 	regexp.MustCompile(`(?:^|/)(` + openStackTemplate + `-[a-z0-9-]+-galera-[0-9]+)(?:/|$)`),
+	regexp.MustCompile(`(?:^|/)claims/([a-z0-9-]+_[a-z0-9.-]+-[0-9]+)(?:/|$)`), // where collect mounts NAMESPACE_CLAIM
 }
 
 func (onKubernetes) volumes() []*regexp.Regexp { return podVolumes }

@@ -31,12 +31,25 @@ func offerSaves(c *analyze.Cluster, given []string) {
 			default:
 				continue
 			}
-			run := "lastwrite extract " + Words(given) + Line(" --node %s", l.Node) + selection + Line(" --out %s", out)
+			run := "lastwrite extract " + extractInputs(c, given, l.Node, p.Base) + Line(" --node %s", l.Node) + selection + Line(" --out %s", out)
 			if !slices.Contains(p.Save, run) {
 				p.Save = append(p.Save, run)
 			}
 		}
 	}
+}
+
+// extractInputs returns the paths for extract. A bundle holds no transactions, so the
+// operator has to name the directories of the two nodes instead.
+func extractInputs(c *analyze.Cluster, given []string, node, base string) string {
+	isBundled := func(n *analyze.Node) bool { return n.Bundled && (n.Name == node || n.Name == base) }
+	switch {
+	case !slices.ContainsFunc(c.Nodes, isBundled):
+		return Words(given)
+	case node == base:
+		return Line("%s=DIRECTORY", node)
+	}
+	return Line("%s=DIRECTORY %s=DIRECTORY", node, base)
 }
 
 // hasFiles reports whether a node was read from its files: pasted text has no transactions.

@@ -148,7 +148,7 @@ func TestCollectRefusesBadTargets(t *testing.T) {
 }
 
 func TestCollectFromKubernetes(t *testing.T) {
-	s := newMockSite(t, "manticore", "clean-stop-staggered", func(i int, _ string) string { return fmt.Sprintf("volumes/shop_data-db-%d", i) })
+	s := newMockSite(t, "manticore", "clean-stop-staggered", func(i int, _ string) string { return fmt.Sprintf("claims/shop_data-db-%d", i) })
 	s.write("statefulset.json", `{"spec": {"volumeClaimTemplates": [{"metadata": {"name": "data"}}], "template": {"spec": {
 		"securityContext": {"runAsUser": 999, "fsGroup": 999},
 		"containers": [{"image": "exporter"}, {"image": "server", "volumeMounts": [{"name": "data"}]}]}}}}`)

@@ -115,7 +115,7 @@ type helperPod struct {
 }
 
 // mountPoint returns a path below / from which the analysis reads the namespace and the claim.
-func (h *helperPod) mountPoint(claim string) string { return "volumes/" + h.namespace + "_" + claim }
+func (h *helperPod) mountPoint(claim string) string { return "claims/" + h.namespace + "_" + claim }
 
 func (h *helperPod) connect(ctx context.Context, _ bool) (argv []string, release func() error, err error) {
 	name := "lastwrite-" + strings.ToLower(rand.Text()[:12])

@@ -138,6 +138,7 @@ func comparable(t *testing.T, d *report.Document) map[string]any {
 	})
 	for _, c := range out["clusters"].([]any) {
 		answer := c.(map[string]any)["answer"].(map[string]any)
+		delete(answer, "save")
 		for _, when := range []string{"now", "then"} { // commands of lastwrite name the paths that were given
 			answer[when] = slices.DeleteFunc(answer[when].([]any), func(c any) bool {
 				return strings.HasPrefix(c.(map[string]any)["run"].(string), "lastwrite ")
@@ -146,6 +147,7 @@ func comparable(t *testing.T, d *report.Document) map[string]any {
 		for _, p := range c.(map[string]any)["plans"].([]any) {
 			delete(p.(map[string]any), "see") // likewise
 			delete(p.(map[string]any), "script")
+			delete(p.(map[string]any), "save")
 			for _, l := range p.(map[string]any)["loses"].([]any) {
 				loss := l.(map[string]any)
 				if text, _ := loss["text"].(string); uncounted.MatchString(text) || strings.Contains(text, " in database ") || strings.HasPrefix(text, "no data") {
