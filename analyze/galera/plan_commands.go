@@ -54,7 +54,7 @@ func (a nodeAction) numbered(h *recovery.Host, base bool) []recovery.Action {
 	}
 	change("uuid", have.UUID != want.UUID)
 	change("seqno", have.Seqno != want.Seqno)
-	why := "its exact position"
+	why := "write the recovered position"
 	if base {
 		change("safe_to_bootstrap", !have.SafeToBootstrap && (!h.Managed() || h.ElectsByFlag())) // other operators set it
 	} else if have.SafeToBootstrap {
@@ -75,7 +75,7 @@ func stateLines(s galera.SavedState) []string {
 // All of them: with a galera.cache of the past beside a grastate.dat that names
 // no history, a joiner may abort.
 func (m *model) emptied() []recovery.Action {
-	const why = "it starts empty and receives a full state transfer; keep the original until everything is checked"
+	const why = "it will need a full state transfer (SST). Keep the original until the recovery is confirmed"
 	h := m.host()
 	if m.Condition == fresh && m.Cache == nil {
 		return m.disarmed() // it asks for a full state transfer as it is
@@ -229,7 +229,7 @@ func (g *group) stopping() []recovery.Action {
 const settled = "when the others are Synced: back to the ordinary way of starting"
 
 func stopEverywhere(hosts []*recovery.Host) []recovery.Action {
-	return recovery.Each(hosts, recovery.Action{Op: recovery.Stop, Why: "also where it looks dead: a server that still runs would make a split brain"})
+	return recovery.Each(hosts, recovery.Action{Op: recovery.Stop, Why: "do this even if it seems to be down: a running server would cause a split brain"})
 }
 
 // bootstrapping starts h alone and looks whether it has what it should have.
@@ -239,8 +239,8 @@ func bootstrapping(h *recovery.Host, expected recovery.Said) []recovery.Action {
 		text = fmt.Sprintf("%d or more", expected.AtLeast)
 	}
 	return []recovery.Action{
-		{Op: recovery.Bootstrap, Host: h, Why: "on this node only, and once"},
-		{Op: recovery.Check, Host: h, Later: true, Why: "go on only if it says " + text, Text: expected.Query, Expect: expected},
+		{Op: recovery.Bootstrap, Host: h, Why: "do this once, and on this node only"},
+		{Op: recovery.Check, Host: h, Later: true, Why: "continue only if it prints " + text, Text: expected.Query, Expect: expected},
 	}
 }
 
@@ -267,11 +267,11 @@ func (g *group) starting(w *model, actions []nodeAction, release []recovery.Acti
 		others = nil
 	}
 	for _, a := range others {
-		why := "one at a time; wait until wsrep_local_state_comment is Synced"
+		why := "start one node at a time, and wait until wsrep_local_state_comment is Synced"
 		if a.Kept {
-			why += fmt.Sprintf(" (incremental, %s)", prose.Count(a.Join.Events, "write set"))
+			why += fmt.Sprintf(" (IST, %s)", prose.Count(a.Join.Events, "write set"))
 		} else {
-			why += "; a full state transfer" + g.volume(w)
+			why += ". It needs a full state transfer" + g.volume(w)
 		}
 		if a.host().Sealed() && a.Node.Product == percona {
 			why += "; in Percona's image a container without CLUSTER_JOIN does not join: create it again with that"
@@ -432,7 +432,7 @@ func (g *group) planRestore() (analyze.Plan, bool) {
 		p.Title += prose.Verb(touched, " after one edit", fmt.Sprintf(" after edits on %d nodes", touched))
 	}
 	for _, m := range r.Nodes {
-		actions = append(actions, recovery.Action{Op: recovery.Start, Host: m.host(), Why: "at the same time; each command waits until the others are up"})
+		actions = append(actions, recovery.Action{Op: recovery.Start, Host: m.host(), Why: "start them together; each command blocks until the others are up"})
 	}
 	for _, m := range g.nodes {
 		if slices.Contains(r.Nodes, m) {

@@ -97,7 +97,7 @@ func (p *page) way(c *analyze.Cluster, last int) {
 	if len(c.Plans) > 0 {
 		if see = c.Plans[0].See; c.Plans[0].Script != "" && len(steps) > 1 {
 			p.blank()
-			p.para(0, bold, "Or make one script to run on every host; it can undo its steps:")
+			p.para(0, bold, "Run the steps below, or generate a script (with undo) for all hosts:")
 			p.shell(c.Plans[0].Script)
 		}
 	}
