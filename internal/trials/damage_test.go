@@ -35,7 +35,8 @@ func (tr *trial) knownGap(class string, crashed bool) string {
 	if (lostDefinition || class == "delete .ibd") && tr.options.Encrypted {
 		return "deleted file of a table in an encrypted dictionary"
 	}
-	if slices.Contains([]string{"halve .MAD", "halve .MAI", "halve .MYD", "halve .MYI", "empty .MYD", "halve .par"}, class) {
+	unread := []string{"halve .MAD", "halve .MAI", "halve .MYD", "halve .MYI", "empty .MYD", "halve .par", "empty mysql/global_priv.*", "halve mysql/global_priv.*"}
+	if slices.Contains(unread, class) {
 		return "truncated file of MyISAM, Aria or a partition list"
 	}
 	return ""
@@ -129,7 +130,7 @@ func (tr *trial) damage(dir string) string {
 			require.NoError(tr, os.Truncate(name, info.Size()/2))
 		}
 		class := filepath.Ext(file)
-		if class == "" {
+		if class == "" || strings.HasPrefix(pattern, "mysql/global_priv") {
 			class = pattern
 		}
 		return fmt.Sprintf("%s %s: %s", operation, class, file)
