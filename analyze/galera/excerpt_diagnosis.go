@@ -191,12 +191,18 @@ func logObjection(c *analyze.Cluster, nodes []*remnant, best *remnant) string {
 		c.Verdict.Reason = fmt.Sprintf("%s and %s were in different Primary Components at %s, so their seqnos do not compare.", a.Name, b.Name, prose.Seqno(seqno))
 		return fmt.Sprintf("Do not bootstrap yet: the logs show a split brain between %s and %s from %s on.", a.Name, b.Name, prose.Seqno(seqno))
 	}
+	if run := best.Diagnosis().Run; run.State == messages.Failed && run.Error != nil && !best.mayRejoin() && !isRefusedBootstrap(run.Error) {
+		c.Verdict.Reason = best.Name + " is the most advanced, but its last start failed on an error that may be in its data."
+		return fmt.Sprintf("Do not bootstrap yet: %s is the most advanced, but does not start.", best.Name)
+	}
 	if absent := best.absentMembers(nodes); len(absent) > 0 && !best.safe() {
 		c.Verdict.Reason = fmt.Sprintf("%s stayed in the cluster when %s left it.", prose.Join(absent), best.Name)
 		return fmt.Sprintf("Do not bootstrap yet: %s may be ahead of %s, or still running.", prose.Join(absent), best.Name)
 	}
 	return ""
 }
+
+func isRefusedBootstrap(q *messages.Quote) bool { return strings.Contains(q.Text, "safe to bootstrap") }
 
 // departures returns the order in which the nodes stopped, "" unless logs show it for several.
 func departures(known []*remnant) string {

@@ -63,6 +63,10 @@ func TestLogsAlone(t *testing.T) {
 			"node1 node2 node3", `Bootstrap node3\..* node3 seqno 674 .* node2 seqno 673 .* node1 seqno 672 `, "database is fine"},
 		{"the last to leave is missing", map[string]string{"a.log": stoppedLog("node1"), "b.log": stoppedLog("node2")},
 			"node1 node2", "node3 may be ahead of node2", "galera_new_cluster"},
+		{"the most advanced does not start", map[string]string{"a.log": stoppedLog("node2"), "b.log": stoppedLog("node3") +
+			"2026-11-22  4:00:00 0 [Note] Starting MariaDB 10.11.19-MariaDB source revision 1 as process 1\n" +
+			"2026-11-22  4:00:02 0 [ERROR] InnoDB: Invalid log header checksum\n2026-11-22  4:00:02 0 [ERROR] Aborting\n"},
+			"node2 node3", "node3 is the most advanced, but does not start", "galera_new_cluster"},
 		{"one cannot join", map[string]string{"a.log": log("port-4567-member"), "b.log": log("port-4567-joiner")},
 			"db1 db3", "db3 failed, probably because .* 4567.* may still be up.* NEVER stop", "galera_new_cluster|systemctl stop"},
 		{"the cause is in the donor's log", map[string]string{"a.log": log("sst-password-donor"), "b.log": log("sst-password-joiner")},
