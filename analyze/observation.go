@@ -46,6 +46,7 @@ type LastRun struct {
 	End       time.Time `json:"end,omitzero"`
 	Cause     *Cause    `json:"cause,omitempty"`      // of its own failure
 	PeerCause *Cause    `json:"peer_cause,omitempty"` // why another node could not join it
+	Error     string    `json:"error,omitempty"`      // the line that ended a failed start, without secrets; also if no cause is known
 }
 
 // A Cause is a line of a log that names the root cause of a failure.
@@ -184,7 +185,11 @@ func lastRun(name string, log io.ReaderAt, size int64) *LastRun {
 	if err != nil || r.State == messages.UnknownState && r.Cause == nil && r.PeerCause == nil {
 		return nil
 	}
-	return &LastRun{File: name, State: runStates[r.State], WasUp: r.WasUp, Start: r.Start, End: r.End, Cause: causeOf(r.Cause), PeerCause: causeOf(r.PeerCause)}
+	last := &LastRun{File: name, State: runStates[r.State], WasUp: r.WasUp, Start: r.Start, End: r.End, Cause: causeOf(r.Cause), PeerCause: causeOf(r.PeerCause)}
+	if r.State == messages.Failed && r.Error != nil {
+		last.Error = r.Error.Text
+	}
+	return last
 }
 
 func causeOf(c *messages.Cause) *Cause {

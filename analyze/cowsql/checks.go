@@ -43,6 +43,7 @@ var baseChecks = []check.Node[*group, *member]{
 	checkSettings,
 	checkMemberRows,
 	checkSchemaVersions,
+	checkFailedStart,
 	checkRolledBackVoters,
 	checkNewerDump,
 }
