@@ -79,7 +79,7 @@ func TestLostBelowThePosition(t *testing.T) {
 	assert.Equal(t, "n1", first.Base)
 	assert.Equal(t, []string{"n2", "n3"}, leftOut(first))
 	assert.Contains(t, first.Warnings[0], "n1 lacks seqno 20 below its position (LWG053)")
-	assert.Contains(t, first.Loses, analyze.Loss{Node: "n1", Entries: 1, From: 20, To: 20, Text: "1 transaction below its position that it has lost: seqno 20"})
+	assert.Contains(t, first.Loses, analyze.Loss{Node: "n1", Entries: 1, From: 20, To: 20, Text: "1 transaction below its position that it has lost: seqno 20", Select: "--from 20 --to 20"})
 	assert.Equal(t, "n2", second.Base)
 	assert.Equal(t, []string{"n1"}, leftOut(second))
 	assert.Equal(t, uint64(21), second.Loses[0].From)

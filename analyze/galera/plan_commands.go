@@ -54,8 +54,9 @@ func (a nodeAction) numbered(h *recovery.Host, base bool) []recovery.Action {
 	}
 	change("uuid", have.UUID != want.UUID)
 	change("seqno", have.Seqno != want.Seqno)
-	why := "write the recovered position"
+	why := prose.If(len(lines) > 0, "write the recovered position")
 	if base {
+		why = cmp.Or(why, "allow the bootstrap from this node")
 		change("safe_to_bootstrap", !have.SafeToBootstrap && (!h.Managed() || h.ElectsByFlag())) // other operators set it
 	} else if have.SafeToBootstrap {
 		why = prose.If(len(lines) > 0, "%s; ", why) + "only one node may have safe_to_bootstrap: 1"
