@@ -331,6 +331,8 @@ type Plan struct {
 	Sought   bool   `json:"-"` // Title names what to look for before anything is done
 	Restored bool   `json:"-"` // Base is a backup that has to be restored
 	AskFirst string `json:"-"` // what to find out before choosing between plans, a sentence; "" for the usual question
+
+	EmbedsDatabase bool `json:"-"` // Steps hold a whole database as literal data, so a plan file is private
 }
 
 // A Loss is what a plan gives up on one node.

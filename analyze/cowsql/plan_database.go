@@ -41,6 +41,7 @@ func (g *group) planFromDatabase(id string, w *member, source string, main, wal 
 	if !ok {
 		return p, errors.New("no provided directory is that of a member")
 	}
+	p.EmbedsDatabase = true
 	thenStart(&p, "Restore the database from "+source, startAll(len(d.started)))
 	return p, nil
 }

@@ -34,7 +34,7 @@ func writeNotes(ctx context.Context, dir, out string, f *repair.File, a *analysi
 		whole[path.Join(s.Node, s.File)] = s.Op == analyze.Copy
 	}
 	return errors.Join(
-		writeNew(filepath.Join(dir, repaired.PlanName), plan.Bytes()),
+		writeNewMode(filepath.Join(dir, repaired.PlanName), plan.Bytes(), 0o600), // it may hold a database
 		writeNew(filepath.Join(dir, repaired.NotesName), notesText(f, a, out)),
 		writeManifest(ctx, dir, whole))
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"path"
 	"slices"
 	"strings"
@@ -94,10 +95,17 @@ func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error 
 	if err := f.Write(&b); err != nil {
 		return err
 	}
-	if err := writeNew(o.Output, b.Bytes()); err != nil {
+	mode := fs.FileMode(0o666)
+	if p.EmbedsDatabase {
+		mode = 0o600
+	}
+	if err := writeNewMode(o.Output, b.Bytes(), mode); err != nil {
 		return err
 	}
 	printPlan(env, p, o.Output, a.repairs(p, args, o.Output, "NEW"))
+	if p.EmbedsDatabase {
+		printFolded(env, "", escape.Text(o.Output)+" contains the whole database, with any secrets in it. Do not attach it to tickets.")
+	}
 	if from = a.bundledWithoutData(); from != nil {
 		printFolded(env, "", escape.Text(from.path)+" is an evidence bundle: the plan was made from what it says, and repair needs the directories themselves")
 	}
