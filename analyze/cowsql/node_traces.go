@@ -17,10 +17,11 @@ func (r *reading) Traces() analyze.Traces {
 	rest := analyze.List(r.dir, r.candidate.Data).From("open-")
 	t := analyze.Traces{LooksRunning: len(rest) > 0 && strings.HasPrefix(rest[0].Name(), "open-")}
 	// Packages log below /var/log, and the snap next to its database (lxc/incus
-	// cmd/incusd/daemon_storage.go, canonical/lxd doc/faq.md).
+	// cmd/incusd/daemon_storage.go, canonical/lxd doc/faq.md). Debian's incus.service
+	// passes --logfile=/var/log/incus/incus.log.
 	switch r.candidate.Layout {
 	case hostlayout.Incus:
-		t.Logs, t.HostLogs = []string{"incusd.log", "logs/incusd.log"}, []string{"/var/log/incus/incusd.log"}
+		t.Logs, t.HostLogs = []string{"incusd.log", "incus.log", "logs/incusd.log"}, []string{"/var/log/incus/incusd.log", "/var/log/incus/incus.log"}
 	case hostlayout.LXD:
 		t.Logs, t.HostLogs = []string{"lxd.log", "logs/lxd.log"}, []string{"/var/log/lxd/lxd.log"}
 	}

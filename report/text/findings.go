@@ -12,12 +12,14 @@ import (
 const severityCells = len("warning") + 2
 
 // reasons writes errors and warnings, worst first, up to the line end, and the
-// titles of errors up to the line last. It returns the ID of the first that it
+// titles of errors up to the line last. The only error keeps its first sentence
+// up to that line too: steps must not displace the reason for them. It returns the ID of the first that it
 // wrote, and how many findings it left out: nothing has to be done about a note.
 func (p *page) reasons(c *analyze.Cluster, end, last int) (first string, left int) {
 	if len(c.Findings) > 0 {
 		p.blank()
 	}
+	errors := errorTitles(c)
 	for _, t := range phrase.Topics(c.Findings) {
 		whole := func(q *page) { q.topic(&t, phrase.Whole, false) }
 		lead := func(q *page) { q.topic(&t, phrase.Lead, false) }
@@ -28,7 +30,7 @@ func (p *page) reasons(c *analyze.Cluster, end, last int) (first string, left in
 			continue
 		case at+p.try(whole) <= end:
 			whole(p)
-		case at+p.try(lead) <= end:
+		case at+p.try(lead) <= end || t.Severity == analyze.Error && errors == 1 && at+p.try(lead) <= last:
 			lead(p)
 		case at+p.try(title) <= end || t.Severity == analyze.Error && at+p.try(title) <= last:
 			title(p)

@@ -97,5 +97,7 @@ func assertAnswer(t *testing.T, c *analyze.Cluster, page string, labels report.L
 	assert.Contains(t, c.Answer.Headline, c.Plans[0].Title)
 	commands := slices.DeleteFunc(slices.Concat(c.Answer.Now, c.Answer.Then), func(c analyze.Command) bool { return c.Preliminary && c.Check })
 	// Those that make copies may be in front
-	assert.Equal(t, c.Plans[0].Commands, commands[len(commands)-len(c.Plans[0].Commands):])
+	if planned := c.Plans[0].Commands; len(planned) > 0 {
+		assert.Equal(t, planned, commands[len(commands)-len(planned):])
+	}
 }
