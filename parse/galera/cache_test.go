@@ -170,7 +170,7 @@ func TestRings(t *testing.T) {
 		{"changes", gcachering.Ring{New: join(one(change(9, "a")), buffers(10, 14), one(change(15, "a", "b")), buffers(16, 19))}, Recovered, 9, 19, 11, nil},
 		{"a change of another seqno", gcachering.Ring{New: join(buffers(10, 14), one(gcachering.Buffer{Seqno: 15, Flags: 1, Type: 3, Payload: change(14).Payload}))}, Recovered, 10, 15, 6, []string{"buffer[15].seqno mismatch"}},
 		{"an unknown type", gcachering.Ring{New: join(buffers(10, 14), one(gcachering.Buffer{Seqno: 15, Flags: 1, Type: 5, Payload: make([]byte, 100)}))}, Recovered, 10, 15, 6, []string{"buffer[15].type bad-value"}},
-		{"no key of ours", gcachering.Ring{Preamble: "Version: 2\nGID: " + group + "\nenc_version: 1\nsynced: 0\n\n", New: buffers(10, 19)}, Recovered, 10, 19, 10, []string{"preamble.key bad-text"}},
+		{"no key of ours", gcachering.Ring{Preamble: "Version: 2\nGID: " + group + "\ncompression: 1\nsynced: 0\n\n", New: buffers(10, 19)}, Recovered, 10, 19, 10, []string{"preamble.key bad-text"}},
 		{"an unknown version", gcachering.Ring{Preamble: "Version: 17\nGID: " + group + "\nsynced: 0\n\n", New: buffers(10, 19)}, Recovered, 10, 19, 10, []string{"preamble.Version bad-version"}},
 	} {
 		for _, galera3 := range []bool{false, true} {
