@@ -332,6 +332,7 @@ type Plan struct {
 	Restored bool   `json:"-"` // Base is a backup that has to be restored
 	AskFirst string `json:"-"` // what to find out before choosing between plans, a sentence; "" for the usual question
 
+	Secondary      bool `json:"-"` // another plan keeps at least as much of the same history, and stands for it in a choice
 	EmbedsDatabase bool `json:"-"` // Steps hold a whole database as literal data, so a plan file is private
 }
 

@@ -20,7 +20,9 @@ func TestForkHasSides(t *testing.T) {
 		return of(5, n, 1, 0, slices.Concat(common, transactions(1, seed, length))...)
 	}
 	c := judge(t, map[string]fstest.MapFS{"n1": side(1, 50, 4), "n2": side(2, 50, 6), "n3": side(3, 50, 0), "n4": side(4, 90, 5), "n5": side(5, 90, 5)})
-	assert.Equal(t, []string{"n2", "n4"}, lists.Map(c.Plans, func(p analyze.Plan) string { return p.Base }))
+	base := func(p analyze.Plan) string { return p.Base }
+	assert.Equal(t, []string{"n2", "n4"}, lists.Map(lists.Where(c.Plans, func(p analyze.Plan) bool { return !p.Secondary }), base))
+	assert.Equal(t, []string{"n2", "n4", "n1", "n3", "n5"}, lists.Map(c.Plans, base), "every plan can still be named")
 	assert.Equal(t, "n1 and n3 are on the side of n2. n5 is on the side of n4. Ask first which side the application used.", c.Plans[0].AskFirst)
 	assert.Len(t, lists.Where(c.Findings, func(f analyze.Finding) bool { return f.ID == "LWC042" }), 1)
 }

@@ -46,12 +46,16 @@ func (g *group) plans() []analyze.Plan {
 		add(g.planContinue(g.member(g.verdict.Recommended)))
 	}
 	isForked, leads := g.forkReason() != "", g.leadsSide()
+	var followers []*member // of the first member of their side
 	for _, m := range g.members {
 		undecided := !g.verdict.Decided && g.torn == nil
 		given := m.takesPart() || len(g.members) == 1 && m.Node.Member != "no"
-		isChoice := !isForked || m.Best != nil && leads(m)
-		if undecided && given && isChoice && m.Node.Position.Index > 0 {
+		switch {
+		case !undecided || !given || m.Node.Position.Index == 0:
+		case !isForked || m.Best != nil && leads(m):
 			add(g.planContinue(m))
+		default:
+			followers = append(followers, m)
 		}
 		if m.name() == g.options.Choose {
 			add(g.planContinue(m))
@@ -59,6 +63,11 @@ func (g *group) plans() []analyze.Plan {
 		if m.Layout.OldLog && m.Node.Position.Index == 0 {
 			add(upgradePlan(m.name(), names(g.members)), true)
 		}
+	}
+	for _, m := range followers {
+		p, ok := g.planContinue(m)
+		p.Secondary = len(out) > 0
+		add(p, ok)
 	}
 	if base != nil && (g.verdict.Decided || base.Best == nil) {
 		out = g.withDump(out, base)

@@ -129,7 +129,7 @@ func toChooseFrom(c *analyze.Cluster, first *analyze.Plan) []analyze.Plan {
 	case c.Verdict.Decided:
 		return lists.Where(c.Plans, func(p analyze.Plan) bool { return p.Kind == analyze.Choose })
 	}
-	return c.Plans
+	return lists.Where(c.Plans, func(p analyze.Plan) bool { return !p.Secondary })
 }
 
 // askForMissing answers with what else has to be given. The commands of a plan that
