@@ -244,10 +244,11 @@ func TestInterruptedAtEveryCommand(t *testing.T) {
 	for point := 1; point <= 18; point++ {
 		faults = append(faults, fmt.Sprintf("%d kill", point), fmt.Sprintf("%d power", point))
 	}
-	for _, fault := range fixtures.ByTier([]string{"12 power"}, faults) {
+	shells := fixtures.Shells() // they take turns
+	for i, fault := range fixtures.ByTier([]string{"12 power"}, faults) {
 		t.Run(fault, func(t *testing.T) {
 			t.Parallel()
-			withScript(t, withFaults(t, text, "fault"), nodes, func(host func(string) *scriptHost) {
+			withShells(t, []string{shells[i%len(shells)]}, withFaults(t, text, "fault"), nodes, func(host func(string) *scriptHost) {
 				interrupted := 0
 				for _, turn := range []struct {
 					node, after string

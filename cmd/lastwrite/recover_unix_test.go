@@ -94,7 +94,12 @@ func fileHeads(t *testing.T, dir string) fstest.MapFS {
 
 // withScript calls test for every shell, with the hosts of a dead cluster.
 func withScript(t *testing.T, text string, nodes []scriptNode, test func(host func(name string) *scriptHost)) {
-	for _, shell := range fixtures.Shells() {
+	withShells(t, fixtures.Shells(), text, nodes, test)
+}
+
+// withShells is withScript for some of the shells.
+func withShells(t *testing.T, shells []string, text string, nodes []scriptNode, test func(host func(name string) *scriptHost)) {
+	for _, shell := range shells {
 		t.Run(shell, func(t *testing.T) {
 			words := strings.Fields(shell)
 			if _, err := exec.LookPath(words[0]); err != nil {
