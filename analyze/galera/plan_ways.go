@@ -245,6 +245,9 @@ func (g *group) only(w *model) bool { return g.options.Choose == w.name() || len
 // promise is what the analysis of the copy has to say.
 func promise(m *model, base bool) analyze.Promise {
 	p := analyze.Promise{Node: m.name(), Index: m.Span.Lower}
+	if m.Engine.encrypted() && m.Span.Because == "cache" {
+		p.Index = 0 // the bound needs the node's own identity, and the copy has no gvwstate.dat
+	}
 	if !base {
 		p.Error = notSafe
 	}

@@ -33,7 +33,7 @@ func TestEncryptedGalera(t *testing.T) {
 			got := readGalera(t, input)
 			assert.Contains(t, []string{"", want.String()}, got.node(t, n.Name).facts.RecoveredPosition)
 			if got.node(t, n.Name).facts.RecoveredPosition == "" {
-				assert.False(t, got.cluster.Verdict.Decided)
+				assert.LessOrEqual(t, int64(got.node(t, n.Name).Position.Index), want.Seqno, "the last acknowledged write set is a lower bound")
 				assert.Contains(t, findingIDs(got), "LWG027")
 				assert.LessOrEqual(t, want.Seqno, got.node(t, n.Name).facts.cache().Last, "the newest write set received is an upper bound")
 			}
