@@ -205,7 +205,7 @@ func (r *Recovery) introduction(b *bytes.Buffer, sites []analyze.Site) {
 // nodes writes the hosts, with the files by which they are recognised.
 func (r *Recovery) nodes(b *bytes.Buffer, sites []analyze.Site) {
 	if inPods(sites) {
-		b.WriteString("\n# This runs a command in a pod of its own, where a volume is mounted.\n# shellcheck disable=SC2086 # names of pods have no spaces\n" + sites[0].Volume.Helper + "\n")
+		b.WriteString("\n# This runs a command in a pod of its own, where a volume is mounted.\n# shellcheck disable=SC2086,SC2046,SC2005,SC2016 # names have no spaces; echo trims the IDs; the pod's shell expands the rest\n" + sites[0].Volume.Helper + "\n")
 		b.WriteString("\n# The pods: number, name, data directory, what begins a command that runs where it is\n" +
 			"# mounted, where files are kept there, and what tells which pod uses it. Then what was in\n" +
 			"# it: the SHA-256 of the first 16 KiB of its files.\nnodes() {\n")
