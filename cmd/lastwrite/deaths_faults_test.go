@@ -15,7 +15,7 @@ import (
 )
 
 // faultHook counts the points before and after the script's commands on a host. At the
-// one that the file fault-at names it kills the script.
+// one that the file fault-at names it kills the script. /root is that of the test host.
 const faultHook = `echo >>/root/points; if [ "$(wc -l </root/points)" = "$(cat /root/fault-at 2>/dev/null)" ]; then kill -9 $$; fi`
 
 // A faultSubject is a dead cluster whose script is interrupted.

@@ -24,7 +24,7 @@ func (h hosts) byPodScript(copies []string) comeback {
 	}
 	answers := strings.Repeat(`\n`, strings.Count(before, "\nrun "))
 	const script = "sh OUT/recover.sh --keep log"
-	const volumes = "find /opt/local-path-provisioner -type f -exec sha256sum {} + | sort"
+	const volumes = "find /opt/local-path-provisioner -type f -exec sha256sum {} + | sort" // on the test host, where its provisioner keeps them
 	var commands []analyze.Command
 	for _, run := range []string{
 		volumes + " >before",

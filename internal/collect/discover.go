@@ -55,7 +55,7 @@ func searchPlaces(machine fs.FS) (dirs []string) {
 }
 
 // hasClusterNode reports whether a family recognizes a member of a cluster in dir. A directory
-// that nobody named is searched only near its top.
+// that the operator did not name is searched only near its top.
 func hasClusterNode(dir fs.FS, named bool) bool {
 	near := shallowFS{dir, InstanceDirs(dir), searchDepth}
 	if named {

@@ -56,7 +56,7 @@ type listedObject struct {
 
 var validStatefulSet = regexp.MustCompile(`^([a-z0-9][a-z0-9-]*)/([a-z0-9][a-z0-9.-]*)$`)
 
-// helperLifetime ends a helper pod that nobody deletes, in seconds.
+// helperLifetime ends a helper pod that is never deleted, in seconds.
 const helperLifetime = 6 * 60 * 60
 
 // KubernetesTargets returns a target for each pod of NAMESPACE/STATEFULSET that has a volume
