@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -110,6 +111,7 @@ func TestCollectAddsAHostThatWasUnreachable(t *testing.T) {
 func TestCollectedDataGivesAScriptWithRepairedFiles(t *testing.T) {
 	s := newMockSite(t, "cowsql", "closed-segment-checksum-middle", onOwnHost)
 	s.write(s.nodes[0]+"/data/server.key", "secret")
+	s.write("bin/rm", "#!/bin/sh\n") // as if the script was killed before its cleanup
 	_, out := s.collect("--path", "data", "--data", "--ssh", "ops@"+strings.Join(s.nodes, ",ops@"))
 	require.NotContains(t, out, "FAILED")
 	script := filepath.Join(s.dir, "recover.sh")
@@ -122,12 +124,50 @@ func TestCollectedDataGivesAScriptWithRepairedFiles(t *testing.T) {
 	status, stdout, stderr := runCommand(t, "plan", s.out, "-o", plan)
 	require.Equal(t, 0, status, stderr)
 	line := strings.Fields(string(stdout[strings.Index(string(stdout), "lastwrite repair "):]))
+	assert.Equal(t, s.out, line[3])
 	line[len(line)-1] = repaired
 	status, _, stderr = runCommand(t, line[1:]...)
 	require.Equal(t, 0, status, "the printed line works as it is: %s", stderr)
 	_, listing, _ := runCommand(t, "inspect", filepath.Join(s.out, "data", s.nodes[0]+".tar.zst"))
 	assert.Contains(t, string(listing), "metadata1")
 	assert.NotContains(t, string(listing), "server.key")
+}
+
+func TestExtractFromACollection(t *testing.T) {
+	fixtures.FullTier(t)
+	s := newMockSite(t, "galera", "split-brain-isolated-pc-bootstrap", onOwnHost)
+	targets := []string{"--path", "data", "--ssh", strings.Join(s.nodes, ",")}
+	extract := func(out string, inputs ...string) (int, string) {
+		status, _, stderr := runCommand(t, append([]string{"extract", "--node", s.nodes[2], "--not-in", s.nodes[0], "--out", filepath.Join(s.dir, out)}, inputs...)...)
+		return status, stderr
+	}
+	s.collect(targets...)
+	status, stderr := extract("none", s.out)
+	require.Equal(t, 3, status)
+	again := strings.Fields(stderr[strings.Index(stderr, "lastwrite collect "):])
+	assert.Equal(t, []string{"--path", "data", "--data"}, again[len(again)-3:])
+
+	s.out = again[3]
+	s.collect(again[4:]...)
+	_, listing, _ := runCommand(t, "inspect", filepath.Join(s.out, "data", s.nodes[0]+".tar.zst"))
+	assert.Contains(t, string(listing), "galera.cache")
+	assert.NotContains(t, string(listing), "ibdata1")
+	_, steps, _ := runCommand(t, "analyze", s.out, "--plan", "continue-from-"+s.nodes[0], "--steps")
+	assert.Contains(t, string(steps), "lastwrite extract "+s.out+" --node")
+	extract("collected", s.out)
+	extract("copied", lists.Map(s.nodes, func(n string) string { return n + "=" + filepath.Join(s.dir, n, "data") })...)
+	for _, file := range []string{"replay.sql", "withheld.sql", "summary.txt"} {
+		assert.Equal(t, s.read("copied/"+file), s.read("collected/"+file), file)
+	}
+
+	plan, repaired := filepath.Join(s.dir, "PLAN.json"), filepath.Join(s.dir, "NEW")
+	runCommand(t, "plan", s.out, "--choose", s.nodes[0], "-o", plan)
+	_, _, stderr = runCommand(t, "repair", plan, s.out, "--out", repaired)
+	require.Contains(t, stderr, "--all-data", "repair writes entire directories")
+	s.out += "-all"
+	s.collect(append(targets, "--all-data")...)
+	status, _, stderr = runCommand(t, "repair", plan, s.out, "--out", repaired)
+	assert.Equal(t, 0, status, stderr)
 }
 
 func TestCollectRefusesBadTargets(t *testing.T) {

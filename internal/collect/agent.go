@@ -19,27 +19,34 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
-	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze"
 )
 
 // A request tells the agent what to collect.
 type request struct {
 	Name  string   `json:"name"`
 	Paths []string `json:"paths"` // none: search the machine
-	Data  bool     `json:"data"`
-	Host  string   `json:"-"` // becomes Node.Host
+	Host  string   `json:"-"`     // becomes Node.Host
+
+	Data      bool       `json:"data"`
+	AllData   bool       `json:"all_data"`
+	Container *Container `json:"container"`
+	// RemoveProgram makes the agent delete its file before it reads anything. Then nothing
+	// is left, however the session ends.
+	RemoveProgram bool `json:"remove_program"`
 }
 
 // Evidence is the result of reading one data directory on its host.
 type Evidence struct {
-	Bundle  []byte
-	Running bool
-	Files   fs.FS // the directory as the bundle lists it
-	Close   func()
+	Bundle   []byte
+	Running  bool
+	Clusters []analyze.Cluster // as this directory alone shows them
+	Files    fs.FS             // the directory as the bundle lists it
+	Close    func()
 }
 
-// A Reader reads a data directory as the node of that name.
-type Reader func(ctx context.Context, name, dir string) (*Evidence, error)
+// A Reader reads a data directory as the node of that name. container is nil on a host.
+type Reader func(ctx context.Context, name, dir string, container *Container) (*Evidence, error)
 
 // Serve is the agent: it reads a request from in, and writes the evidence of this machine
 // to out. root is the root directory of the machine. It stops when in ends.
@@ -51,6 +58,9 @@ func Serve(ctx context.Context, in io.Reader, out io.Writer, root string, read R
 	var req request
 	if err := json.NewDecoder(input).Decode(&req); err != nil {
 		return err
+	}
+	if req.RemoveProgram {
+		removeProgram()
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -71,6 +81,14 @@ func Serve(ctx context.Context, in io.Reader, out io.Writer, root string, read R
 		return errors.Join(endErr, err)
 	}
 	return errors.Join(a.out.Close(), z.Close())
+}
+
+// removeProgram deletes this program and the temporary directory that holds only it. After a
+// failure the bootstrap script does that.
+func removeProgram() {
+	if self, err := os.Executable(); err == nil && os.Remove(self) == nil {
+		_ = os.Remove(filepath.Dir(self))
+	}
 }
 
 type agent struct {
@@ -143,17 +161,18 @@ func label(dir string, all []string) string {
 }
 
 func (a *agent) sendNode(ctx context.Context, n Node) error {
-	e, err := a.read(ctx, n.Name, n.Path)
+	e, err := a.read(ctx, n.Name, n.Path, a.Container)
 	if err != nil {
 		return err
 	}
 	defer e.Close()
-	n.Running = e.Running
+	n.Running, n.Data = e.Running || a.Container != nil && a.Container.Running, a.Data || a.AllData
+	n.WithoutTables = n.Data && !a.AllData && !needsTableFiles(e.Clusters)
 	header, err := json.Marshal(n)
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(a.send(nodeEntry, header), a.send(bundleEntry, e.Bundle)); err != nil || !a.Data {
+	if err := errors.Join(a.send(nodeEntry, header), a.send(bundleEntry, e.Bundle)); err != nil || !n.Data {
 		return err
 	}
 	return fs.WalkDir(e.Files, ".", func(name string, entry fs.DirEntry, err error) error {
@@ -163,7 +182,7 @@ func (a *agent) sendNode(ctx context.Context, n Node) error {
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
 		}
-		if _, excluded := recovery.LeftOut(name); excluded && !entry.IsDir() { // keys and option files stay on the host
+		if !entry.IsDir() && !n.HasFile(name) {
 			return nil
 		}
 		return a.sendFile(e.Files, name, entry)

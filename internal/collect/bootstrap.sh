@@ -4,8 +4,9 @@
 umask 077;
 d=;
 cleanup() { [ -z "$d" ] || rm -rf "$d"; d=; };
-trap cleanup EXIT;
-trap "exit 130" HUP INT TERM PIPE;
+finish() { trap "" HUP INT TERM PIPE; cleanup; };
+trap finish EXIT;
+trap "finish; exit 130" HUP INT TERM PIPE;
 for place in "${TMPDIR:-/tmp}" /var/tmp /dev/shm "${HOME:-/}"; do
   d=$(mktemp -d "$place/lastwrite.XXXXXX" 2>/dev/null) || continue;
   echo "exit 0" >"$d/lastwrite" && chmod 700 "$d/lastwrite" && "$d/lastwrite" 2>/dev/null && break;

@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"context"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -15,6 +16,8 @@ import (
 	"github.com/klauspost/compress/zstd"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
 )
 
 func TestBootstrapSurvivesEveryLoginShell(t *testing.T) {
@@ -49,6 +52,39 @@ func TestUncollectedMembers(t *testing.T) {
 	names, flags := m.Uncollected([]string{"10.0.0.3:8443", "db2", "one of a and b"})
 	assert.Len(t, names, 3)
 	assert.Equal(t, []string{"--ssh=ops@10.0.0.3", "--ssh=ops@db2", "--ssh=ops@HOST"}, flags)
+}
+
+func TestTableFilesAreLeftOut(t *testing.T) {
+	n := Node{Data: true, WithoutTables: true}
+	for _, name := range []string{"shop/orders.ibd", "ibdata1", "undo001", "ib_logfile0", "mysql/db.MAD", "items/items.0.spd", "items/items.ram", "server.key"} {
+		assert.False(t, n.HasFile(name), name)
+	}
+	for _, name := range []string{"galera.cache", "gcache.page.000001", "db1-bin.000007", "GRA_1_20.log", "shop/orders.frm", "items/items.meta", "binlog/items.0000"} {
+		assert.True(t, n.HasFile(name), name)
+	}
+}
+
+func TestNodeFiles(t *testing.T) {
+	var archive fs.FS
+	listing := fstest.MapFS{"d/same": {Data: []byte("??")}, "d/grown": {Data: []byte("?")}, "d/table": {}}
+	dir, err := fs.Sub(NewNodeFiles(listing, func() fs.FS { return archive }), "d")
+	require.NoError(t, err)
+	archive = fstest.MapFS{"d/same": {Data: []byte("ab")}, "d/grown": {Data: []byte("ab")}}
+	text, err := fs.ReadFile(dir, "same")
+	require.NoError(t, err)
+	assert.Equal(t, "ab", string(text))
+	for name, want := range map[string]error{"grown": errChanged, "table": errNotCopied, "other": fs.ErrNotExist} {
+		_, err := dir.Open(name)
+		assert.ErrorIs(t, err, want, name)
+	}
+}
+
+func TestAContainerCanRunWithoutItsServer(t *testing.T) {
+	synced := []byte("2026-03-01 21:14:07 0 [Note] WSREP: Synchronized with group, ready for connections\n")
+	assert.True(t, (&Container{Running: true, Log: synced}).Observe(analyze.Host{}).Running)
+	assert.True(t, (&Container{Log: synced}).Observe(analyze.Host{}).Stopped)
+	idle := (&Container{Running: true}).Observe(analyze.Host{})
+	assert.False(t, idle.Running || idle.Stopped)
 }
 
 // answer returns what an agent sends: entries as pairs of name and content.
@@ -98,7 +134,7 @@ func TestAgentStopsWhenTheConnectionEnds(t *testing.T) {
 	in, connection := io.Pipe()
 	go func() { _, _ = io.WriteString(connection, `{"name": "db1"}`+"\n") }()
 	stopped := false
-	err := Serve(t.Context(), in, io.Discard, root, func(ctx context.Context, _, _ string) (*Evidence, error) {
+	err := Serve(t.Context(), in, io.Discard, root, func(ctx context.Context, _, _ string, _ *Container) (*Evidence, error) {
 		connection.Close()
 		select {
 		case <-ctx.Done():

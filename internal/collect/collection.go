@@ -19,7 +19,9 @@ import (
 
 // Options apply to all targets of a run.
 type Options struct {
-	Data     bool     // copy the data files too
+	Data     bool     // copy the files that a repair or an extract needs
+	AllData  bool     // copy all data files
+	Paths    []string // that the targets were made with, for the manifest
 	Programs []string // builds of this program; each target gets the first one for its architecture
 	Prompts  bool     // there is a terminal on which a client can ask for a password
 
@@ -31,7 +33,9 @@ type Options struct {
 type Target struct {
 	record  Record
 	request request
-	running bool // its container runs, which the agent in another container cannot see
+
+	// inspect returns the state of the target's container, nil on a host.
+	inspect func(ctx context.Context) *Container
 
 	// connect returns the command line that runs the bootstrap script on the target, and a
 	// function that removes what it created for that.
@@ -68,6 +72,7 @@ func Run(ctx context.Context, dir string, targets []Target, o Options) (*Manifes
 		return !slices.ContainsFunc(records, func(r Record) bool { return r.Name == old.Name })
 	})
 	manifest.Targets = append(manifest.Targets, records...)
+	manifest.Paths = lists.Distinct(slices.Concat(manifest.Paths, o.Paths), func(p string) string { return p })
 	if len(manifest.Nodes()) == 0 {
 		return manifest, nil
 	}

@@ -96,7 +96,10 @@ func containerTarget(engine Transport, c container, mounts []containerMount) Tar
 	}
 	argv = append(argv, "--", c.Image, "-c", bootstrapScript())
 	return Target{
-		record: Record{Name: c.Name, Transport: engine, Address: c.Name}, request: req, running: c.State.Running,
+		record: Record{Name: c.Name, Transport: engine, Address: c.Name}, request: req,
+		inspect: func(ctx context.Context) *Container {
+			return &Container{Running: c.State.Running, Log: readLog(ctx, string(engine), "logs", "--tail="+logLines, "--", c.ID)}
+		},
 		connect: func(context.Context, bool) ([]string, func() error, error) { return argv, nil, nil },
 	}
 }

@@ -23,17 +23,19 @@ type metadata struct {
 }
 
 type podSpec struct {
-	NodeName         string `json:"nodeName"`
-	NodeSelector     object `json:"nodeSelector"`
-	Tolerations      []any  `json:"tolerations"`
-	ImagePullSecrets []any  `json:"imagePullSecrets"`
-	SecurityContext  object `json:"securityContext"`
-	Containers       []struct {
-		Name            string     `json:"name"`
-		Image           string     `json:"image"`
-		SecurityContext object     `json:"securityContext"`
-		VolumeMounts    []metadata `json:"volumeMounts"`
-	} `json:"containers"`
+	NodeName         string         `json:"nodeName"`
+	NodeSelector     object         `json:"nodeSelector"`
+	Tolerations      []any          `json:"tolerations"`
+	ImagePullSecrets []any          `json:"imagePullSecrets"`
+	SecurityContext  object         `json:"securityContext"`
+	Containers       []podContainer `json:"containers"`
+}
+
+type podContainer struct {
+	Name            string     `json:"name"`
+	Image           string     `json:"image"`
+	SecurityContext object     `json:"securityContext"`
+	VolumeMounts    []metadata `json:"volumeMounts"`
 }
 
 type statefulSet struct {
@@ -52,12 +54,23 @@ type listedObject struct {
 	Kind     string   `json:"kind"`
 	Metadata metadata `json:"metadata"`
 	Spec     podSpec  `json:"spec"`
+	Status   struct {
+		ContainerStatuses []struct {
+			Name  string `json:"name"`
+			State struct {
+				Running object `json:"running"`
+			} `json:"state"`
+		} `json:"containerStatuses"`
+	} `json:"status"`
 }
 
 var validStatefulSet = regexp.MustCompile(`^([a-z0-9][a-z0-9-]*)/([a-z0-9][a-z0-9.-]*)$`)
 
 // helperLifetime ends a helper pod that is never deleted, in seconds.
 const helperLifetime = 6 * 60 * 60
+
+// deleteAttempts is how often kubectl is run to delete a helper pod. Each further Ctrl-C kills one.
+const deleteAttempts = 10
 
 // KubernetesTargets returns a target for each pod of NAMESPACE/STATEFULSET that has a volume
 // claim, whether the pod exists or the set is scaled down.
@@ -77,10 +90,10 @@ func KubernetesTargets(ctx context.Context, spec string) ([]Target, error) {
 	if err := queryClient(ctx, &list, kubectl(namespace, "get", "persistentvolumeclaims,pods", "--output=json")...); err != nil {
 		return nil, err
 	}
-	claims, machines := map[int][]string{}, map[string]string{} // by ordinal; by pod
+	claims, pods := map[int][]string{}, map[string]listedObject{} // by ordinal; by name
 	for _, item := range list.Items {
 		if item.Kind == "Pod" {
-			machines[item.Metadata.Name] = item.Spec.NodeName
+			pods[item.Metadata.Name] = item
 			continue
 		}
 		for _, template := range set.Spec.VolumeClaimTemplates {
@@ -95,9 +108,9 @@ func KubernetesTargets(ctx context.Context, spec string) ([]Target, error) {
 	}
 	return lists.Map(slices.Sorted(maps.Keys(claims)), func(ordinal int) Target {
 		pod := fmt.Sprintf("%s-%d", name, ordinal)
-		h := &helperPod{namespace: namespace, set: &set, claims: claims[ordinal], machine: machines[pod]}
+		h := &helperPod{namespace: namespace, set: &set, claims: claims[ordinal], member: pods[pod]}
 		req := request{Paths: lists.Map(h.claims, h.mountPoint), Host: string(Kubernetes)}
-		return Target{record: Record{Name: pod, Transport: Kubernetes, Address: spec}, request: req, connect: h.connect}
+		return Target{record: Record{Name: pod, Transport: Kubernetes, Address: spec}, request: req, connect: h.connect, inspect: h.inspect}
 	}), nil
 }
 
@@ -111,7 +124,32 @@ type helperPod struct {
 	namespace string
 	set       *statefulSet
 	claims    []string
-	machine   string // of the member's pod, "" without one; most volumes attach to one machine only
+	member    listedObject // zero if the member has no pod
+}
+
+// server returns the container of the database: the first that mounts a claim.
+func (s *statefulSet) server() podContainer {
+	containers := s.Spec.Template.Spec.Containers
+	for _, c := range containers {
+		for _, template := range s.Spec.VolumeClaimTemplates {
+			if slices.Contains(c.VolumeMounts, template.Metadata) {
+				return c
+			}
+		}
+	}
+	return containers[0]
+}
+
+// inspect returns the state of the database container in the member's own pod.
+func (h *helperPod) inspect(ctx context.Context) *Container {
+	c, name := &Container{}, h.set.server().Name
+	for _, status := range h.member.Status.ContainerStatuses {
+		if status.Name == name {
+			c.Running = status.State.Running != nil
+			c.Log = readLog(ctx, kubectl(h.namespace, "logs", "--tail="+logLines, "--container="+name, "pod/"+h.member.Metadata.Name)...)
+		}
+	}
+	return c
 }
 
 // mountPoint returns a path below / from which the analysis reads the namespace and the claim.
@@ -126,10 +164,13 @@ func (h *helperPod) connect(ctx context.Context, _ bool) (argv []string, release
 	release = func() error {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Minute)
 		defer cancel()
-		if _, err := runClient(ctx, nil, kubectl(h.namespace, "delete", "pod", name, "--ignore-not-found")...); err != nil {
-			return fmt.Errorf("pod %s/%s %w; delete it before the database starts: %w", h.namespace, name, errLeftBehind, err)
+		var err error
+		for range deleteAttempts {
+			if _, err = runClient(ctx, nil, kubectl(h.namespace, "delete", "pod", name, "--ignore-not-found")...); err == nil {
+				return nil
+			}
 		}
-		return nil
+		return fmt.Errorf("pod %s/%s %w; delete it before the database starts: %w", h.namespace, name, errLeftBehind, err)
 	}
 	if _, err := runClient(ctx, definition, kubectl(h.namespace, "create", "--filename=-")...); err != nil {
 		if ctx.Err() == nil { // it was refused; after an interrupt it may exist
@@ -146,15 +187,7 @@ func (h *helperPod) connect(ctx context.Context, _ bool) (argv []string, release
 // definition returns the pod. It has the image and the user of the database, so it passes
 // the same admission rules and can read the same files.
 func (h *helperPod) definition(name string) object {
-	spec := &h.set.Spec.Template.Spec
-	server := spec.Containers[0]
-	for _, c := range slices.Backward(spec.Containers) { // the first that mounts a claim
-		for _, template := range h.set.Spec.VolumeClaimTemplates {
-			if slices.Contains(c.VolumeMounts, template.Metadata) {
-				server = c
-			}
-		}
-	}
+	spec, server := &h.set.Spec.Template.Spec, h.set.server()
 	volumes, mounts := []object{{"name": "tmp", "emptyDir": object{}}}, []object{{"name": "tmp", "mountPath": "/tmp"}}
 	for i, claim := range h.claims {
 		volume := fmt.Sprintf("claim%d", i)
@@ -173,7 +206,8 @@ func (h *helperPod) definition(name string) object {
 		"spec": object{
 			"restartPolicy": "Never", "activeDeadlineSeconds": helperLifetime, "terminationGracePeriodSeconds": 1,
 			"automountServiceAccountToken": false, "enableServiceLinks": false,
-			"nodeName": h.machine, "nodeSelector": spec.NodeSelector, "tolerations": spec.Tolerations,
+			"nodeName":     h.member.Spec.NodeName, // most volumes attach to one machine only
+			"nodeSelector": spec.NodeSelector, "tolerations": spec.Tolerations,
 			"imagePullSecrets": spec.ImagePullSecrets, "securityContext": security, "volumes": volumes,
 			"containers": []object{{
 				"name": "collect", "image": server.Image, "imagePullPolicy": "IfNotPresent", "securityContext": server.SecurityContext,

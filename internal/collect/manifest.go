@@ -14,11 +14,13 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/plain"
 )
@@ -46,6 +48,8 @@ const (
 type Manifest struct {
 	Schema  string   `json:"schema"`
 	Targets []Record `json:"targets"`
+
+	Paths []string `json:"paths,omitempty"` // the values of --path
 }
 
 // A Record is the outcome for one target.
@@ -64,6 +68,8 @@ type Node struct {
 	Host    string `json:"host,omitempty"` // the value for --host; "" on a machine, where the bundle tells it
 	Running bool   `json:"running"`        // a server used the directory
 	Data    bool   `json:"data"`           // the collection has its files
+
+	WithoutTables bool `json:"without_tables,omitempty"` // with Data: the files of the storage engine were left out
 }
 
 // BundleFile returns the path of the node's bundle in the collection.
@@ -115,6 +121,17 @@ func (m *Manifest) Uncollected(missing []string) (names, flags []string) {
 		return nil, nil
 	}
 	return names, lists.Distinct(retry, Record.flag)
+}
+
+// RecollectLine returns the command line that collects the same targets next to dir, with
+// the data that includes these files.
+func (m *Manifest) RecollectLine(dir string, files []string) string {
+	flags := lists.Distinct(lists.Where(m.Targets, func(r Record) bool { return r.Error == "" }), Record.flag)
+	for _, p := range m.Paths {
+		flags = append(flags, recovery.Line("--path %s", p))
+	}
+	data := prose.Either(slices.ContainsFunc(files, isTableFile), "--all-data", "--data")
+	return recovery.Line("lastwrite collect --out %s ", filepath.Clean(dir)+"-data") + strings.Join(append(flags, data), " ")
 }
 
 // flag returns the flag of collect that reaches the target, for a shell.

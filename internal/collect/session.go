@@ -31,7 +31,8 @@ import (
 //	here:   the request in a line; names and paths never pass through a shell
 //	agent:  a compressed tar stream: for each node its header, its bundle and its files; then the end entry
 //
-// Standard input stays open. When it closes the agent stops, and the script removes it.
+// The agent deletes its own file once it has the request; until then the script would.
+// Standard input stays open. When it closes the agent stops.
 const (
 	targetGreeting = "lastwrite-target"
 	agentGreeting  = "lastwrite-agent"
@@ -89,10 +90,13 @@ func (t *Target) collect(ctx context.Context, dir string, o Options, prompts boo
 		return nil, err
 	}
 	req := t.request
-	req.Name, req.Data = t.record.Name, o.Data
+	req.Name, req.Data, req.AllData, req.RemoveProgram = t.record.Name, o.Data, o.AllData, true
+	if t.inspect != nil {
+		req.Container = t.inspect(ctx)
+	}
 	output := bufio.NewReader(stdout)
 	if err = startAgent(stdin, output, o.Programs, req); err == nil {
-		nodes, err = t.receive(output, dir, o.Data)
+		nodes, err = t.receive(output, dir, o.Data || o.AllData)
 	}
 	end()
 	go func() { _, _ = io.Copy(io.Discard, stdout) }() // an agent that is blocked in a write cannot end
@@ -170,7 +174,7 @@ func (t *Target) receive(r io.Reader, dir string, withData bool) (nodes []Node, 
 		if json.NewDecoder(io.LimitReader(in, maxText)).Decode(&n) != nil {
 			return nil, errConnection
 		}
-		n.Data, n.Running, n.Host = withData, n.Running || t.running, t.request.Host
+		n.Data, n.Host = withData, t.request.Host
 		nodes = append(nodes, n)
 		if err := checkNames(nodes); err != nil {
 			return nil, err

@@ -78,6 +78,7 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 		}
 	}
 	a.settleNested()
+	a.markCollectedData()
 	var listed []report.Input
 	for _, in := range a.inputs {
 		d, err := in.check(ctx)

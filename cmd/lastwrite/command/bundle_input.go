@@ -189,8 +189,8 @@ func (a *analysis) directories() []string {
 
 // madeFrom are the paths that the bundle was made from, as arguments.
 func (b *bundled) madeFrom() []string {
-	if file := b.dataFile(); file != "" {
-		return []string{argument{b.origin.node.Name, file}.String()}
+	if b.origin != nil && b.origin.node.Data && !b.origin.node.WithoutTables {
+		return []string{argument{b.origin.node.Name, b.origin.dataFile()}.String()}
 	}
 	return lists.Map(b.bundle.Manifest.Inputs, func(in bundle.Input) string { return argument{in.Name, in.Path}.String() })
 }

@@ -25,7 +25,7 @@ type collectOptions struct {
 	Out                             string
 	SSH, Kubernetes, Docker, Podman []string
 	Paths, Programs                 []string
-	Data, Agent                     bool
+	Data, AllData, Agent            bool
 }
 
 // allContainers is the value of --docker and --podman without names.
@@ -75,7 +75,8 @@ Exit status: that of analyze, and 4 if a target was not collected.`,
 	f.StringSliceVar(&o.Podman, "podman", nil, "the same with Podman, or only from these `NAMES`")
 	f.Lookup("docker").NoOptDefVal, f.Lookup("podman").NoOptDefVal = allContainers, allContainers
 	f.StringArrayVar(&o.Paths, "path", nil, "the data directory is this `DIR` on the hosts or in the containers (repeatable; default: search the usual places)")
-	f.BoolVar(&o.Data, "data", false, "copy the data files too, for plans that repair files and for extract")
+	f.BoolVar(&o.Data, "data", false, "also copy the files that a script with repaired files and extract need")
+	f.BoolVar(&o.AllData, "all-data", false, "also copy the entire data directories")
 	f.StringArrayVar(&o.Programs, "program", nil, "send this `FILE`, a lastwrite for Linux, to targets of its architecture (repeatable; default: this program)")
 	f.BoolVar(&o.Agent, "agent", false, "the part that runs on a target")
 	f.Lookup("agent").Hidden = true
@@ -125,11 +126,15 @@ func runCollect(ctx context.Context, env Env, o *collectOptions) error {
 		return err
 	}
 	_, onTerminal := env.Terminal(env.Stderr)
+	release := collect.HoldSignals(func() {
+		fmt.Fprintln(env.Stderr, "lastwrite: still cleaning up on the targets; this takes at most a minute")
+	})
 	manifest, err := collect.Run(ctx, o.Out, targets, collect.Options{
-		Data: o.Data, Programs: append(slices.Clone(o.Programs), self), Prompts: onTerminal,
+		Data: o.Data, AllData: o.AllData, Paths: o.Paths, Programs: append(slices.Clone(o.Programs), self), Prompts: onTerminal,
 		Done:    func(r collect.Record) { printCollected(env.Stderr, r) },
 		Waiting: func(names []string) { fmt.Fprintf(env.Stderr, "waiting for %s\n", escape.Text(listed(names))) },
 	})
+	release()
 	if err != nil {
 		return err
 	}
@@ -177,7 +182,9 @@ func (o *collectOptions) sharedFlags() (flags []string) {
 	for _, file := range o.Programs {
 		flags = append(flags, recovery.Line("--program %s", file))
 	}
-	if o.Data {
+	if o.AllData {
+		flags = append(flags, "--all-data")
+	} else if o.Data {
 		flags = append(flags, "--data")
 	}
 	return flags
@@ -193,8 +200,8 @@ func printCollected(w io.Writer, r collect.Record) {
 }
 
 // readOnHost is a collect.Reader. It does what "bundle --live-ok NAME=DIR" does.
-func (env Env) readOnHost(ctx context.Context, name, dir string) (*collect.Evidence, error) {
-	a, err := analyse(ctx, env, []argument{{name, dir}}, &inputOptions{LiveOK: true, Quiet: true, onHost: true})
+func (env Env) readOnHost(ctx context.Context, name, dir string, container *collect.Container) (*collect.Evidence, error) {
+	a, err := analyse(ctx, env, []argument{{name, dir}}, &inputOptions{LiveOK: true, Quiet: true, onHost: true, container: container})
 	if err != nil {
 		return nil, err
 	}
@@ -208,5 +215,5 @@ func (env Env) readOnHost(ctx context.Context, name, dir string) (*collect.Evide
 		return nil, err
 	}
 	running := slices.ContainsFunc(a.result.Read, func(n analyze.ReadNode) bool { return n.Node.Observed.Running })
-	return &collect.Evidence{Bundle: data.Bytes(), Running: running, Files: a.inputs[0].FS(), Close: a.close}, nil
+	return &collect.Evidence{Bundle: data.Bytes(), Running: running, Clusters: a.result.Clusters, Files: a.inputs[0].FS(), Close: a.close}, nil
 }

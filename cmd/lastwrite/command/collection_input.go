@@ -22,12 +22,15 @@ type collected struct {
 	node     collect.Node
 }
 
-// dataFile returns the archive with the files of the bundle's nodes, "" if there is none.
-func (b *bundled) dataFile() string {
-	if b.origin == nil || !b.origin.node.Data {
-		return ""
+// dataFile returns the archive with the node's files.
+func (c *collected) dataFile() string { return filepath.Join(c.dir, c.node.DataFile()) }
+
+// origin returns nil unless the input is part of a collection.
+func (in *input) origin() *collected {
+	if in.stored == nil {
+		return nil
 	}
-	return filepath.Join(b.origin.dir, b.origin.node.DataFile())
+	return in.stored.from.origin
 }
 
 // openCollection opens the bundles of a directory that collect wrote. The inputs are nil for
@@ -62,8 +65,8 @@ func openCollection(ctx context.Context, dir string) (inputs []*input, err error
 // origins returns where the collected inputs come from.
 func (a *analysis) origins() (all []*collected) {
 	for _, in := range a.inputs {
-		if in.stored != nil && in.stored.from.origin != nil {
-			all = append(all, in.stored.from.origin)
+		if origin := in.origin(); origin != nil {
+			all = append(all, origin)
 		}
 	}
 	return all
@@ -83,8 +86,8 @@ func (a *analysis) collectedHostKind() string {
 func (a *analysis) collectedSSHTargets() map[string]string {
 	targets := map[string]string{}
 	for _, n := range a.result.Read {
-		if stored := a.inputs[n.Node.Input].stored; stored != nil && stored.from.origin != nil && stored.from.origin.target.Transport == collect.SSH {
-			targets[n.Node.Name] = stored.from.origin.target.Address
+		if origin := a.inputs[n.Node.Input].origin(); origin != nil && origin.target.Transport == collect.SSH {
+			targets[n.Node.Name] = origin.target.Address
 		}
 	}
 	return targets
@@ -105,19 +108,48 @@ func (a *analysis) collectionNotes() (notes []report.Note) {
 	return notes
 }
 
-// bundledWithoutData returns the first bundle whose files are not at hand, nil if there is none.
-func (a *analysis) bundledWithoutData() *bundled {
-	if in := lists.First(a.inputs, func(in *input) bool { return in.stored != nil && in.stored.from.dataFile() == "" }); in != nil {
+// isBundleOnly reports whether the input is a bundle of whose files none is at hand.
+func (in *input) isBundleOnly() bool {
+	return in.stored != nil && (in.origin() == nil || !in.origin().node.Data)
+}
+
+// markCollectedData records that extract can read the nodes whose files were collected.
+func (a *analysis) markCollectedData() {
+	for _, n := range a.nodes() {
+		n.Bundled = a.inputs[n.Input].isBundleOnly()
+	}
+}
+
+// bundledWithoutData returns a bundle whose files are not at hand, or not those that the
+// steps read. It returns nil if there is none.
+func (a *analysis) bundledWithoutData(steps []analyze.Step) *bundled {
+	if in := lists.First(a.inputs, (*input).isBundleOnly); in != nil {
 		return in.stored.from
+	}
+	if a.bundled() == nil {
+		return nil
+	}
+	for _, part := range partsOf(steps) {
+		if n := a.node(part.Node); n != nil {
+			if in := a.inputs[n.Input]; in.origin() != nil && !in.origin().node.HasFile(part.File) {
+				return in.stored.from
+			}
+		}
 	}
 	return nil
 }
 
-// openCollectedData opens the archives of "collect --data", so that contents serves their files.
-func (a *analysis) openCollectedData(ctx context.Context, env Env) (err error) {
+// openFiles makes the content of all inputs readable for a command that runs steps. It opens
+// the archives of "collect --data", and refuses other bundles.
+func (a *analysis) openFiles(ctx context.Context, env Env, command string, steps []analyze.Step) (err error) {
+	if b := a.bundledWithoutData(steps); b != nil && b.origin != nil {
+		return usage("%s lacks the data files that %s needs; to fetch them, run:\n%s", b.origin.dir, command, b.origin.recollectLine(steps))
+	} else if b != nil {
+		return b.refuse(command)
+	}
 	for _, in := range a.inputs {
-		if in.stored != nil && in.stored.from.dataFile() != "" {
-			if in.data, err = source.Open(ctx, in.stored.from.dataFile(), source.Options{TempDir: env.TempDir}); err != nil {
+		if origin := in.origin(); origin != nil {
+			if in.data, err = source.Open(ctx, origin.dataFile(), source.Options{TempDir: env.TempDir}); err != nil {
 				return &exit{ExitUsage, err}
 			}
 		}
@@ -125,10 +157,19 @@ func (a *analysis) openCollectedData(ctx context.Context, env Env) (err error) {
 	return nil
 }
 
-// contents returns the files of an input. A bundle alone only lists them.
-func (in *input) contents() fs.FS {
-	if in.data != nil {
-		return in.data.FS()
+// recollectLine returns the command line that collects the same targets with the files that steps read.
+func (c *collected) recollectLine(steps []analyze.Step) string {
+	return c.manifest.RecollectLine(c.dir, lists.Map(partsOf(steps), func(p analyze.Part) string { return p.File }))
+}
+
+func partsOf(steps []analyze.Step) []analyze.Part {
+	return analyze.Gather(steps, func(s analyze.Step) []analyze.Part { return s.Parts })
+}
+
+// collectedData returns the archive of "collect --data", nil unless openFiles has opened it.
+func (in *input) collectedData() fs.FS {
+	if in.data == nil {
+		return nil
 	}
-	return in.FS()
+	return in.data.FS()
 }

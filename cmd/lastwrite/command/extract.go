@@ -96,7 +96,7 @@ func extract(ctx context.Context, env Env, args []string, o *extractOptions) err
 		return err
 	}
 	defer a.close()
-	if err := a.wantFiles("extract"); err != nil {
+	if err := a.openFiles(ctx, env, "extract", nil); err != nil {
 		return err
 	}
 	if o.selectsTransactions() {

@@ -18,6 +18,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/previous"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/collect"
 	"github.com/lastwrite/lastwrite/internal/source"
 	"github.com/lastwrite/lastwrite/report"
 )
@@ -45,8 +46,9 @@ type inputOptions struct {
 	Digests    bool // read and hash every file, also what the answer does not depend on
 	Custody    bool // say when and with what was read, and hash it again
 
-	onHost   bool             // the input is a data directory that collect found
-	previous *previous.Report // to compare with, nil for none
+	onHost    bool               // the input is a data directory that collect found
+	container *collect.Container // with onHost: of the server, nil on a host
+	previous  *previous.Report   // to compare with, nil for none
 }
 
 func (o *inputOptions) addFlags(f *pflag.FlagSet) {
@@ -114,6 +116,8 @@ type input struct {
 	outer  *input          // the directory or archive that contains it, nil for a path of the command line
 	unread []unreadArchive // inside it
 
+	container *collect.Container // as in inputOptions
+
 	data   *source.Tree // the files of a collected bundle, once they were opened
 	stored *storedInput // of a bundle; the tree lists its files then
 }
@@ -133,7 +137,12 @@ func (in *input) Base() string {
 }
 
 // FS implements analyze.Source.
-func (in *input) FS() fs.FS { return in.tree.FS() }
+func (in *input) FS() fs.FS {
+	if in.origin() != nil {
+		return collect.NewNodeFiles(in.tree.FS(), in.collectedData)
+	}
+	return in.tree.FS()
+}
 
 // Found implements analyze.Source.
 func (in *input) Found(dirs []string) error {

@@ -18,6 +18,9 @@ func (in *input) Observe(dir, product string, logs []string) (h analyze.Host) {
 		return h
 	}
 	h.Running, h.Opened = in.tree.HeldByServer(dir)
+	if in.container != nil {
+		return in.container.Observe(h)
+	}
 	root, data, ok := in.env.onMachine(filepath.Join(in.Path(), filepath.FromSlash(dir)))
 	usual := recovery.NewHost("", product, "", "", "")
 	isUsualPath := strings.HasPrefix("/"+data+"/", path.Clean(usual.Data)+"/")

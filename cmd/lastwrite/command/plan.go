@@ -106,7 +106,7 @@ func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error 
 	if p.EmbedsDatabase {
 		printFolded(env, "", escape.Text(o.Output)+" contains the whole database, with any secrets in it. Do not attach it to tickets.")
 	}
-	if from = a.bundledWithoutData(); from != nil {
+	if from = a.bundledWithoutData(p.Steps); from != nil {
 		printFolded(env, "", escape.Text(from.path)+" is an evidence bundle: the plan was made from what it says, and repair needs the directories themselves")
 	}
 	return a.status("never")

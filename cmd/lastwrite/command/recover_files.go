@@ -18,6 +18,7 @@ import (
 	"github.com/dustin/go-humanize"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/repair"
 )
 
@@ -28,17 +29,20 @@ const maxPacked = 16 << 20
 // repaired carries a plan out, as repair does, and packs what the commands of each
 // node put in place.
 func (a *analysis) repaired(ctx context.Context, env Env, c *analyze.Cluster, p *analyze.Plan, o *planOptions) (map[string][]byte, error) {
-	if from := a.bundledWithoutData(); from != nil && from.origin != nil {
-		return nil, &exit{ExitFindings, fmt.Errorf("no script was written: it needs repaired files, and %s has no data files\n"+
-			"collect again with --data, or see the steps to type: %s", from.origin.dir, p.See)}
+	plan := *p
+	plan.Steps = a.scriptSteps(p)
+	plan.Promise = lists.Where(p.Promise, func(x analyze.Promise) bool { return a.isBuiltForScript(p, x.Node) })
+	if from := a.bundledWithoutData(plan.Steps); from != nil && from.origin != nil {
+		return nil, &exit{ExitFindings, fmt.Errorf("no script was written: it needs repaired files, and %s lacks their data; to fetch it, run:\n%s\n"+
+			"or see the steps to type: %s", from.origin.dir, from.origin.recollectLine(plan.Steps), p.See)}
 	} else if from != nil {
 		return nil, &exit{ExitFindings, fmt.Errorf("no script was written: it needs repaired files, and %s is an evidence bundle without data\n"+
 			"run plan on the data directories instead (for a lone survivor, on its host), or see the steps to type: %s", from.path, p.See)}
 	}
-	if err := a.openCollectedData(ctx, env); err != nil {
+	if err := a.openFiles(ctx, env, "plan", plan.Steps); err != nil {
 		return nil, err
 	}
-	f, err := repair.New("lastwrite "+Version(), *c, *p, a.identify)
+	f, err := repair.New("lastwrite "+Version(), *c, plan, a.identify)
 	if err != nil {
 		return nil, &exit{ExitIncomplete, err}
 	}
@@ -72,6 +76,19 @@ func (a *analysis) repaired(ctx context.Context, env Env, c *analyze.Cluster, p 
 			humanize.IBytes(uint64(size)), humanize.IBytes(maxPacked), p.See)}
 	}
 	return packed, nil
+}
+
+// isBuiltForScript reports whether the repaired directory of a node is built and checked for a
+// script. That is skipped for a node that installs none of it, if its tables were not collected.
+func (a *analysis) isBuiltForScript(p *analyze.Plan, node string) bool {
+	n := a.node(node)
+	return n == nil || a.inputs[n.Input].origin() == nil || !a.inputs[n.Input].origin().node.WithoutTables || taken(p)[node] != nil
+}
+
+// scriptSteps returns the steps of a plan that are executed for its script.
+func (a *analysis) scriptSteps(p *analyze.Plan) []analyze.Step {
+	skipped := lists.Where(lists.Map(a.nodes(), nodeName), func(node string) bool { return !a.isBuiltForScript(p, node) })
+	return lists.Where(p.Steps, func(s analyze.Step) bool { return !slices.Contains(skipped, s.Node) })
 }
 
 // taken lists by node what its commands take from the repaired directories.

@@ -85,7 +85,7 @@ func runRepair(ctx context.Context, env Env, planFile string, args []string, o *
 		return err
 	}
 	defer a.close()
-	if err := a.wantFiles("repair"); err != nil {
+	if err := a.openFiles(ctx, env, "repair", f.Plan.Steps); err != nil {
 		return err
 	}
 	if err := a.sameInputs(f); err != nil {
@@ -190,7 +190,7 @@ func (a *analysis) nodeFiles() (repair.Inputs, error) {
 	in := repair.Inputs{}
 	for _, c := range slices.Concat(a.others, a.result.Clusters) {
 		for _, n := range c.Nodes {
-			dir, err := fs.Sub(a.inputs[n.Input].contents(), n.Dir)
+			dir, err := fs.Sub(a.inputs[n.Input].FS(), n.Dir)
 			if err != nil {
 				return nil, err
 			}

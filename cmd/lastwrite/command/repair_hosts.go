@@ -13,10 +13,10 @@ import (
 // where the directories stayed on them and only bundles came here. args are the
 // inputs as they were given.
 func (a *analysis) repairs(p *analyze.Plan, args []string, file, out string) []analyze.Command {
-	if a.bundled() != nil {
+	if a.bundledWithoutData(p.Steps) != nil {
 		args = a.directories()
 	}
-	if !a.onHosts() {
+	if !a.onHosts(p) {
 		return []analyze.Command{recovery.Repair("", file, args, out, "it makes a new directory for each node")}
 	}
 	var commands []analyze.Command
@@ -47,8 +47,8 @@ func takesFrom(c *analyze.Command, node string) bool {
 
 // onHosts reports whether the directories lie on several hosts: each sent a
 // bundle of its own.
-func (a *analysis) onHosts() bool {
-	first := a.bundledWithoutData()
+func (a *analysis) onHosts(p *analyze.Plan) bool {
+	first := a.bundledWithoutData(p.Steps)
 	return first != nil && slices.ContainsFunc(a.inputs, func(in *input) bool { return in.stored != nil && in.stored.from != first })
 }
 
@@ -56,18 +56,18 @@ func (a *analysis) onHosts() bool {
 // from bundles, where repair has nothing to work on here.
 func (a *analysis) repairOnHosts(c *analyze.Cluster) {
 	for i := range c.Plans { // its script would need the files
-		if a.bundledWithoutData() != nil && recovery.TakesCopies(&c.Plans[i]) {
-			c.Plans[i].Script = ""
+		if p := &c.Plans[i]; recovery.TakesCopies(p) && a.bundledWithoutData(a.scriptSteps(p)) != nil {
+			p.Script = ""
 		}
 	}
 	now := c.Answer.Now
 	i := slices.IndexFunc(now, func(c analyze.Command) bool { return c.Repairs })
-	if a.bundled() == nil || i < 0 {
+	if i < 0 || a.bundledWithoutData(c.Plans[0].Steps) == nil {
 		return
 	}
 	commands := a.repairs(&c.Plans[0], nil, "PLAN.json", "OUT")
 	rest := i + 1
-	if a.onHosts() {
+	if a.onHosts(&c.Plans[0]) {
 		commands = slices.DeleteFunc(commands, func(r analyze.Command) bool { // all that changes there are lines
 			return !slices.ContainsFunc(now, func(c analyze.Command) bool { return takesFrom(&c, r.Node) })
 		})

@@ -47,6 +47,7 @@ func openArgument(ctx context.Context, env Env, arg argument, label string, o *i
 	}
 	in := &input{env: env, name: arg.name, tree: tree, partial: err, progress: newProgress(env, label, o), hashed: o.Digests || o.Custody}
 	if o.onHost { // archives in a data directory are backups, not members
+		in.container = o.container
 		in.tree.Skip(collect.InstanceDirs(in.FS()))
 		return []*input{in}, nil
 	}

@@ -1,0 +1,49 @@
+package collect
+
+import (
+	"bytes"
+	"context"
+	"os/exec"
+	"time"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/docs/messages"
+)
+
+// A Container is what the engine or Kubernetes reports of a server's container. The agent runs
+// in another one, which sees neither its processes nor its log.
+type Container struct {
+	Running bool   `json:"running"`
+	Log     []byte `json:"log"` // its end; the bundle keeps only the state and the cause of a failure
+}
+
+// Only the server's last run is used, and it is at the end of the log.
+const (
+	logLines = "20000"
+	maxLog   = 4 << 20
+	logWait  = 20 * time.Second
+)
+
+// Observe adds the container to what the agent sees of the server. A container can run without
+// its server, so the log has to show one.
+func (c *Container) Observe(h analyze.Host) analyze.Host {
+	if run, err := messages.LastRun(bytes.NewReader(c.Log), int64(len(c.Log))); err == nil && run.State != messages.UnknownState {
+		h.Running = h.Running || c.Running
+	}
+	h.Stopped, h.Logs = !h.Running && !c.Running, map[string][]byte{"container log": c.Log}
+	return h
+}
+
+// readLog returns the end of what a client prints, nil if it fails. The engines pass the
+// container's standard error on as their own.
+func readLog(ctx context.Context, argv ...string) []byte {
+	ctx, cancel := context.WithTimeout(ctx, logWait)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, argv[0], argv[1:]...)
+	cmd.WaitDelay = time.Second
+	log, err := cmd.CombinedOutput()
+	if err != nil {
+		return nil
+	}
+	return log[max(0, len(log)-maxLog):]
+}
