@@ -69,8 +69,8 @@ trials:
 
 # Clusters of real hosts (MariaDB 10.5, 10.11 and 11.8, Incus, LXD, Manticore) and of
 # pods die in several ways and are brought back by what the program prints, typed word
-# for word. Needs root, ../shared/tools/realhosts, and what the programs in
-# cmd/lastwrite/testdata say in their heads; pods need $KUBERNETES_BIN (see deaths_test.go).
+# for word. Needs root: docs/test-hosts.md. Pods and Manticore still need ../shared/tools/realhosts,
+# and what the programs in cmd/lastwrite/testdata say in their heads; pods need $KUBERNETES_BIN (see deaths_test.go).
 # For a few: make deaths DEATHS=/dead-incus
 deaths:
 	go test -count=1 -timeout 12h -v -run '^TestDeaths$$$(DEATHS)' ./cmd/lastwrite -deaths

@@ -21,7 +21,7 @@ func serverDeaths() []death {
 			}
 		})
 	}
-	unit, _ := filepath.Abs("../../../shared/tools/realhosts/redhat-unit.conf") // the folder of a test is known
+	unit, _ := filepath.Abs("testdata/redhat-unit.conf") // the folder of a test is known
 	return []death{
 		{name: "servers that start without their position", up: []string{unit}, die: oneByOne},
 		{name: "the redo log is on another disk", die: func(h hosts) {

@@ -201,6 +201,9 @@ func TestDeaths(t *testing.T) {
 // hostsProgram returns the command that makes a kind of cluster, or skips the test.
 func hostsProgram(t *testing.T, kind string) []string {
 	program := strings.Fields(kind)
+	if slices.Contains([]string{"dead-incus", "dead-galera"}, program[0]) {
+		return testhostProgram(t, kind)
+	}
 	for _, dir := range []string{"../../../shared/tools/realhosts", "testdata"} {
 		file, err := filepath.Abs(filepath.Join(dir, strings.Fields(kind)[0]))
 		require.NoError(t, err)

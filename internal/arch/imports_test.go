@@ -81,7 +81,10 @@ var rules = []rule{
 }
 
 // testSupport are the packages that only tests import.
-var testSupport = []string{"fixtures", "analyze/analyzetest", "internal/reallib", "internal/realserver", "internal/differential", "internal/trials", "internal/schema", "report/internal/example"}
+var testSupport = []string{
+	"fixtures", "analyze/analyzetest", "internal/reallib", "internal/realserver", "internal/differential", "internal/trials", "internal/schema",
+	"internal/testhost", "report/internal/example",
+}
 
 func ruleFor(dir string) (best rule, ok bool) {
 	for _, r := range rules {

@@ -1,0 +1,29 @@
+package main
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// testhostProgram builds internal/testhost's program, and returns the command that operates a kind of cluster.
+// The command's directory also has server-root and redhat-unit.conf.
+func testhostProgram(t *testing.T, kind string) []string {
+	if runtime.GOOS != "linux" || os.Geteuid() != 0 {
+		t.Skip("missing prerequisite: root on Linux")
+	}
+	dir, program := t.TempDir(), strings.Fields(kind)
+	program[0] = filepath.Join(dir, program[0])
+	out, err := exec.CommandContext(t.Context(), "go", "build", "-o", program[0], "../../internal/testhost/cmd/testhost").CombinedOutput()
+	require.NoError(t, err, "%s", out)
+	require.NoError(t, os.Symlink(program[0], filepath.Join(dir, "server-root")))
+	unit, err := filepath.Abs("testdata/redhat-unit.conf")
+	require.NoError(t, err)
+	require.NoError(t, os.Symlink(unit, filepath.Join(dir, filepath.Base(unit))))
+	return program
+}
