@@ -47,6 +47,8 @@ type LastRun struct {
 	Cause     *Cause    `json:"cause,omitempty"`      // of its own failure
 	PeerCause *Cause    `json:"peer_cause,omitempty"` // why another node could not join it
 	Error     string    `json:"error,omitempty"`      // the line that ended a failed start, without secrets; also if no cause is known
+
+	Served *ServedRun `json:"served,omitempty"` // this run or an earlier one
 }
 
 // A Cause is a line of a log that names the root cause of a failure.
@@ -186,6 +188,7 @@ func lastRun(name string, log io.ReaderAt, size int64) *LastRun {
 		return nil
 	}
 	last := &LastRun{File: name, State: runStates[r.State], WasUp: r.WasUp, Start: r.Start, End: r.End, Cause: causeOf(r.Cause), PeerCause: causeOf(r.PeerCause)}
+	last.Served = lastServedRun(log, size)
 	if r.State == messages.Failed && r.Error != nil {
 		last.Error = r.Error.Text
 	}

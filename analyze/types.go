@@ -254,6 +254,8 @@ type Cluster struct {
 
 	Sides []ForkSide `json:"sides,omitempty"` // of a split brain, where the family can count them
 
+	Incident *Incident `json:"incident,omitempty"` // Run leaves it nil
+
 	Units Units `json:"-"` // those of the family
 	// Parted is when the sides of a split brain began to differ, as in Moment.Time;
 	// "" if there is none, or nothing tells.

@@ -40,16 +40,7 @@ func (c *Cluster) match(clusters []analyze.Cluster) *analyze.Cluster {
 		if now.System != c.System {
 			continue
 		}
-		shared := 0
-		for _, n := range c.Nodes {
-			if n.in(now) != nil {
-				shared += 2
-			}
-		}
-		if shared > 0 && c.Name == now.Name {
-			shared++ // a host can be in several clusters
-		}
-		if shared > most {
+		if shared := c.likeness(now); shared > most {
 			best, most = now, shared
 		}
 	}
@@ -57,6 +48,20 @@ func (c *Cluster) match(clusters []analyze.Cluster) *analyze.Cluster {
 		return &clusters[0]
 	}
 	return best
+}
+
+// likeness counts the nodes that a cluster of now shares with c. The name breaks ties.
+func (c *Cluster) likeness(now *analyze.Cluster) int {
+	shared := 0
+	for _, n := range c.Nodes {
+		if n.in(now) != nil {
+			shared += 2
+		}
+	}
+	if shared > 0 && c.Name == now.Name {
+		shared++ // a host can be in several clusters
+	}
+	return shared
 }
 
 // in returns the node of that name in a cluster of now, nil if there is none

@@ -48,11 +48,58 @@ type Cluster struct {
 	Name    string          `json:"name"`
 	Verdict analyze.Verdict `json:"verdict"`
 	Nodes   []Node          `json:"nodes"`
+
+	Answer   Answer            `json:"answer"`
+	Plans    []Plan            `json:"plans"`
+	Incident *analyze.Incident `json:"incident"` // nil in reports of earlier releases
+}
+
+// An Answer is the advice of the report.
+type Answer struct {
+	Kind     analyze.AnswerKind `json:"kind"`
+	Headline string             `json:"headline"`
+	Loses    Losses             `json:"loses"`
+}
+
+// Losses are the loss statement of an answer.
+type Losses struct {
+	Known   bool   `json:"known"`
+	Entries number `json:"entries"`
+	Text    string `json:"text"`
+}
+
+// A Plan is one recovery plan of the report.
+type Plan struct {
+	Title string `json:"title"`
+	Base  string `json:"base"`
+	Loses []Loss `json:"loses"`
+}
+
+// A Loss is what a plan discards on one node.
+type Loss struct {
+	Node    string `json:"node"`
+	Entries number `json:"entries"`
+	From    number `json:"from_index"`
+	To      number `json:"to_index"`
+	Text    string `json:"text"`
+}
+
+// ClusterOf returns the cluster of the report that shares most nodes with c, nil if none shares any.
+func (r *Report) ClusterOf(c *analyze.Cluster) (best *Cluster) {
+	most := 0
+	for i := range r.Clusters {
+		old := &r.Clusters[i]
+		if shared := old.likeness(c); old.System == c.System && shared > most {
+			best, most = old, shared
+		}
+	}
+	return best
 }
 
 // A Node is one directory.
 type Node struct {
 	Name     string           `json:"name"`
+	Role     string           `json:"role"`
 	Identity analyze.Identity `json:"identity"`
 	Position Position         `json:"position"`
 }

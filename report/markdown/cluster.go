@@ -34,6 +34,10 @@ func (p *page) cluster(c *analyze.Cluster, several bool) {
 		}
 		p.steps(steps)
 	}
+	if c.Incident != nil {
+		p.line("### Incident summary")
+		p.line(text(p.labels.In(c.Incident.Summary)))
+	}
 	p.timeline(c)
 	p.fold("What "+text(phrase.Start(c, phrase.Server(c)))+" does", func() { p.forecast(c) })
 	p.fold("History", func() { p.picture(c) })

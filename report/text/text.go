@@ -112,8 +112,19 @@ func (p *page) details(c *analyze.Cluster, last int, alone bool) {
 	if free := end - p.rows - 2; free > 1 {
 		p.timeline(c, min(free, 5))
 	}
+	if c.Incident != nil && c.Incident.Recovery != nil { // the reader asked for it with --previous
+		p.incident(c)
+	}
 	p.blank()
 	p.more(id, left)
+}
+
+// incident writes the paragraph for the ticket.
+func (p *page) incident(c *analyze.Cluster) {
+	if c.Incident != nil {
+		p.section("Incident summary", "")
+		p.para(inner, plain, c.Incident.Summary)
+	}
 }
 
 // errorTitles is how many titles of errors a cluster has.
@@ -135,6 +146,7 @@ func (p *page) full(c *analyze.Cluster) {
 		p.blank()
 		p.sides(c, phrase.ManyTables)
 	}
+	p.incident(c)
 	p.timeline(c, len(c.Timeline))
 	p.forecast(c)
 	p.picture(c)

@@ -104,6 +104,7 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 		c.Answer = recovery.Answer(c, lists.Map(args, argument.String), o.said(), len(result.Clusters) > 1)
 		a.repairOnHosts(c)
 	}
+	a.describeIncidents(ctx, o)
 	n, incomplete := notes(a.inputs, result)
 	n = append(n, a.collectionNotes()...)
 	for _, in := range a.inputs {
@@ -183,6 +184,9 @@ func (a *analysis) status(failOn string) error {
 		return &exit{ExitIncomplete, nil}
 	}
 	for _, c := range a.document.Clusters {
+		if r := c.Incident.Recovery; r != nil && !r.Confirmed && failOn != "never" {
+			return &exit{ExitFindings, nil}
+		}
 		for _, f := range c.Findings {
 			if failOn == "error" && f.Severity == "error" || failOn == "warning" && f.Severity != "info" {
 				return &exit{ExitFindings, nil}

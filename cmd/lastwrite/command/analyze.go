@@ -35,6 +35,7 @@ line or input; 4: incomplete, the report says why; 130: interrupted.`,
 		Example: `  lastwrite analyze n1 n2 n3
   lastwrite analyze db1=/backup/a db2=/backup/b --lost 10.0.0.3:9000
   ls -lR /var/lib/incus/database | lastwrite analyze -
+  lastwrite analyze after --previous incident -o ticket.md
   lastwrite analyze ticket.tar.zst -o text -o report.json -o report.html`,
 		Args: atLeast(1, "a path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -44,9 +45,11 @@ line or input; 4: incomplete, the report says why; 130: interrupted.`,
 			if o.FailOn != "error" && o.FailOn != "warning" && o.FailOn != "never" {
 				return usage("--fail-on %s: not one of error, warning, never", o.FailOn)
 			}
-			var err error
-			if o.previous, err = readPrevious(o.Previous); err != nil {
+			if err := o.openPrevious(cmd.Context(), env); err != nil {
 				return err
+			}
+			if o.outage != nil {
+				defer o.outage.close()
 			}
 			o.Digests = o.previous.HasDigests()
 			a, err := analyse(cmd.Context(), env, arguments(args), &o.inputOptions)
@@ -67,7 +70,7 @@ line or input; 4: incomplete, the report says why; 130: interrupted.`,
 	o.inputOptions.addMemberFlags(cmd.Flags())
 	o.reportOptions.addFlags(cmd.Flags())
 	acceptQuick(cmd)
-	cmd.Flags().StringVar(&o.Previous, "previous", "", "warn of what is not as in this earlier `REPORT` (json)")
+	cmd.Flags().StringVar(&o.Previous, "previous", "", "compare with an earlier JSON `REPORT` or collection; of a new collection, confirm the recovery")
 	cmd.Flags().BoolVar(&o.Custody, "custody", false, "add a chain of custody: when and with which program the input was read, and its digests before and after; reads it twice")
 	cmd.Flags().StringVar(&o.FailOn, "fail-on", "error", "exit with status 1 for findings of this `SEVERITY` or worse: error, warning, never")
 	return cmd

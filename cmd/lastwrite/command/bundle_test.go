@@ -164,6 +164,7 @@ func withoutPlans(d map[string]any) {
 	for _, c := range d["clusters"].([]any) {
 		delete(c.(map[string]any), "plans")
 		delete(c.(map[string]any), "answer")
+		delete(c.(map[string]any), "incident")
 	}
 }
 

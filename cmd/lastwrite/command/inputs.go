@@ -49,6 +49,7 @@ type inputOptions struct {
 	onHost    bool               // the input is a data directory that collect found
 	container *collect.Container // with onHost: of the server, nil on a host
 	previous  *previous.Report   // to compare with, nil for none
+	outage    *analysis          // of the collection that previous was made from, nil for a JSON report
 }
 
 func (o *inputOptions) addFlags(f *pflag.FlagSet) {

@@ -1,11 +1,41 @@
 package command
 
 import (
+	"bytes"
+	"context"
 	"fmt"
 	"os"
+	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/previous"
+	"github.com/lastwrite/lastwrite/internal/collect"
+	"github.com/lastwrite/lastwrite/report/json"
 )
+
+// openPrevious reads the report of --previous. A collection is analyzed for it, with the same options.
+func (o *analyzeOptions) openPrevious(ctx context.Context, env Env) error {
+	manifest, err := collect.Open(o.Previous)
+	if err != nil {
+		return usage("--previous: %w", err)
+	}
+	if manifest == nil {
+		o.previous, err = readPrevious(o.Previous)
+		return err
+	}
+	options := inputOptions{System: o.System, Server: o.Server, Host: o.Host, Namespace: o.Namespace, Lost: slices.Clone(o.Lost), Quiet: true}
+	outage, err := analyse(ctx, env, []argument{{path: o.Previous}}, &options)
+	if err != nil {
+		return fmt.Errorf("--previous %s: %w", o.Previous, err)
+	}
+	var text bytes.Buffer
+	_ = json.Render(&text, outage.document) // strings and numbers always encode
+	if o.previous, err = previous.Read(&text); err != nil {
+		outage.close()
+		return usage("--previous: the report on %s %w", o.Previous, err)
+	}
+	o.outage = outage
+	return nil
+}
 
 // readPrevious reads the report of --previous, nil without one.
 func readPrevious(name string) (*previous.Report, error) {

@@ -1,0 +1,64 @@
+package analyze
+
+import (
+	"io"
+	"time"
+
+	"github.com/lastwrite/lastwrite/docs/messages"
+)
+
+// An Incident is the account of an outage for a ticket. Summary is the other fields as one paragraph.
+type Incident struct {
+	Summary  string         `json:"summary"`
+	Outages  []Outage       `json:"outages"`
+	Cause    string         `json:"cause"`    // of failed starts, and the errors in the data; "" if none was found
+	Decision string         `json:"decision"` // the plan, or why there is none yet
+	Loss     string         `json:"loss"`     // "" without a plan
+	Recovery *RecoveryCheck `json:"recovery,omitempty"`
+}
+
+// An Outage is how one node went down.
+type Outage struct {
+	Node string     `json:"node"`
+	Kind OutageKind `json:"kind"`
+	Time string     `json:"time"` // as in Moment, "" if unknown; of a killed server, its last sign of life
+	Text string     `json:"text"` // follows the name of the node
+}
+
+// An OutageKind is how a server stopped serving.
+type OutageKind string
+
+// The kinds.
+const (
+	OutageNone     OutageKind = "running"
+	OutageShutdown OutageKind = "stopped"
+	OutageCrash    OutageKind = "crashed"
+	OutageLeft     OutageKind = "left" // its cluster
+	OutageUnknown  OutageKind = "unknown"
+)
+
+// A RecoveryCheck is the comparison of a cluster with the analysis of its outage.
+type RecoveryCheck struct {
+	Confirmed bool   `json:"confirmed"`
+	Text      string `json:"text"`
+}
+
+// A ServedRun is the end of the last run in which a server was up.
+type ServedRun struct {
+	Ending OutageKind `json:"ending"` // OutageUnknown if the log of that run ends without one
+	Time   time.Time  `json:"time"`   // of its last change of state
+}
+
+var runEndings = map[messages.State]OutageKind{
+	messages.Running: OutageUnknown, messages.NonPrimary: OutageUnknown,
+	messages.Stopping: OutageShutdown, messages.Stopped: OutageShutdown, messages.Crashed: OutageCrash, messages.Disconnected: OutageLeft,
+}
+
+// lastServedRun returns nil if the log has no such run, or no time for it.
+func lastServedRun(log io.ReaderAt, size int64) *ServedRun {
+	r, changed, err := messages.LastServedRun(log, size)
+	if err != nil || r == nil || r.IsBackup || changed.IsZero() || runEndings[r.State] == "" {
+		return nil
+	}
+	return &ServedRun{runEndings[r.State], changed}
+}

@@ -1,0 +1,204 @@
+package incident
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/previous"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// A Comparison compares the history of a node during the outage with that of a node now. It
+// returns nil if it cannot, as when only a report of the outage is at hand.
+type Comparison func(before, now string) *analyze.Section
+
+// A confirmation checks one cluster against the analysis of its outage.
+type confirmation struct {
+	before  *previous.Cluster
+	now     *analyze.Cluster
+	servers []*analyze.Node // the nodes of now that hold data
+	lost    []string
+	compare Comparison
+}
+
+// Confirm checks that a cluster has recovered as the analysis of its outage planned: all nodes
+// serve, in one history, which contains the data that the plan keeps. It replaces the cluster's
+// incident by that of the outage, and, on success, its answer.
+func Confirm(c *analyze.Cluster, before *previous.Cluster, lost []string, compare Comparison) {
+	k := &confirmation{before: before, now: c, lost: lost, compare: compare}
+	k.servers = lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Role != "arbitrator" })
+	x := analyze.Incident{Decision: "Plan: " + sentence(before.Answer.Headline)}
+	if before.Incident != nil {
+		x = *before.Incident
+	}
+	loses := before.Answer.Loses
+	problems := k.serviceProblems()
+	plan, problem := k.followedPlan()
+	if plan != nil && before.Answer.Kind == analyze.Choose {
+		x.Decision, loses = "Chosen plan: "+sentence(plan.Title), lossesOf(plan)
+	}
+	var kept keptHistory
+	if plan != nil {
+		kept = k.checkHistory(plan)
+		problem = kept.problem
+	}
+	if problem != "" {
+		problems = append(problems, problem)
+		c.Answer.Loses = analyze.Losses{Text: "data loss unknown: nothing proves that the earlier data is in the cluster"}
+	}
+	if len(problems) > 0 {
+		x.Loss, x.Recovery = "", &analyze.RecoveryCheck{Text: "The recovery is NOT confirmed: " + sentence(strings.Join(problems, "; "))}
+		c.Answer.Headline = x.Recovery.Text + " " + c.Answer.Headline
+	} else {
+		if !kept.compared {
+			loses.Known, loses.Text = false, "if the plan was followed: "+loses.Text
+		}
+		x.Loss, x.Recovery = sentence(prose.Sentence(loses.Text)), &analyze.RecoveryCheck{Confirmed: true, Text: k.success(kept)}
+		c.Answer = analyze.Answer{Kind: analyze.Fine, Headline: x.Recovery.Text, Loses: analyze.Losses{Known: loses.Known, Entries: uint64(loses.Entries), Text: loses.Text}}
+		c.Plans, c.Findings = nil, lists.Where(c.Findings, func(f analyze.Finding) bool { return f.ID != "LWX004" }) // the verdict has to change
+	}
+	x.Summary, c.Incident = summary(&x), &x
+}
+
+// serviceProblems returns the reasons why the cluster is not complete and serving.
+func (k *confirmation) serviceProblems() (problems []string) {
+	add := func(names []string, one, many string) {
+		if len(names) > 0 {
+			problems = append(problems, prose.Join(shortened(names))+" "+prose.Verb(len(names), one, many))
+		}
+	}
+	missing := slices.Clone(k.now.Verdict.Missing)
+	for _, n := range k.before.Nodes {
+		present := slices.ContainsFunc(k.now.Nodes, func(x *analyze.Node) bool { return x.Name == n.Name })
+		if !present && len(k.now.Verdict.Missing) == 0 && !slices.Contains(k.lost, n.Name) && !slices.Contains(k.lost, n.Identity.Address) {
+			missing = append(missing, n.Name)
+		}
+	}
+	add(missing, "was neither collected nor declared lost", "were neither collected nor declared lost")
+	add(lists.Map(lists.Where(k.servers, func(n *analyze.Node) bool { return !k.isServing(n) }), nameOf), "is not known to serve", "are not known to serve")
+	switch {
+	case k.now.Unread != nil:
+		problems = append(problems, "not every file was read")
+	case len(k.now.Histories) > 1 || k.now.Answer.Kind == analyze.Choose:
+		problems = append(problems, "the nodes are not in one history")
+	}
+	return problems
+}
+
+func nameOf(n *analyze.Node) string { return n.Name }
+
+// isServing reports whether a server runs in a quorum. Incus and LXD do not log that: their
+// log has to have grown since the outage, which takes an elected leader.
+func (k *confirmation) isServing(n *analyze.Node) bool {
+	if state := n.Observed.State(); !n.Observed.IsUp() || state != "" {
+		return n.Observed.IsUp() && state == analyze.StateServing
+	}
+	return !slices.ContainsFunc(k.before.Nodes, func(old previous.Node) bool {
+		term, index := uint64(old.Position.Term), uint64(old.Position.Index)
+		return n.Position.Term < term || n.Position.Term == term && n.Position.Index <= index
+	})
+}
+
+// followedPlan returns the plan of the earlier answer. After a split brain it is the one whose
+// side the cluster continues. Without one it returns the reason.
+func (k *confirmation) followedPlan() (plan *previous.Plan, problem string) {
+	plans, kind := k.before.Plans, k.before.Answer.Kind
+	switch {
+	case kind == analyze.Choose:
+		for i := range plans {
+			if kept := k.checkHistory(&plans[i]); kept.compared && kept.problem == "" {
+				return &plans[i], ""
+			}
+		}
+		return nil, "the earlier analysis asked for a decision, and nothing shows which side was kept (use a report made with --plan ID as --previous)"
+	case !hasPlanToFollow(kind) || len(plans) == 0:
+		return nil, "the earlier analysis has no plan to compare with"
+	}
+	return &plans[0], ""
+}
+
+func lossesOf(p *previous.Plan) (l previous.Losses) {
+	texts := lists.Map(p.Loses, func(x previous.Loss) string { return prose.If(x.Node != "", "%s: ", x.Node) + x.Text })
+	for _, x := range p.Loses {
+		l.Entries = max(l.Entries, x.Entries) // nodes of one side hold the same entries
+	}
+	l.Text = prose.Either(len(texts) == 0, "the plan lists no loss", "discarded on "+strings.Join(texts, "; "))
+	return l
+}
+
+// keptHistory is the result of looking for the data that a plan keeps.
+type keptHistory struct {
+	base     string
+	index    uint64 // up to which the history of base has to be in the cluster
+	compared bool   // the entries themselves were found, not only the position
+	problem  string
+}
+
+func (k *confirmation) checkHistory(p *previous.Plan) keptHistory {
+	base := lists.First(k.before.Nodes, func(n previous.Node) bool { return n.Name == p.Base })
+	kept := keptHistory{base: p.Base, index: k.requiredIndex(p, base)}
+	if base.Name == "" || base.Position.Bound == analyze.None {
+		kept.problem = "the earlier analysis has no position to compare with"
+	}
+	hasUUID := k.now.Units.Seqnos && strings.Trim(base.Position.History, "0-") != ""
+	for _, n := range k.servers {
+		if kept.problem != "" {
+			break
+		}
+		switch s := k.compare(p.Base, n.Name); {
+		case n.Position.Bound == analyze.None:
+			kept.problem = n.Name + " has no known position"
+		case hasUUID && n.Position.History != base.Position.History, !k.now.Units.Seqnos && s != nil && s.History == analyze.Foreign:
+			kept.problem = fmt.Sprintf("%s is in another history than %s was", n.Name, p.Base)
+		case s != nil && s.First > 0 && s.First <= kept.index && k.hasLostData(s):
+			kept.problem = fmt.Sprintf("%s differs from the earlier data of %s from %s on", n.Name, p.Base, k.place(s.First))
+		case n.Position.Index < kept.index:
+			kept.problem = fmt.Sprintf("%s is at %s, and %s was at %s", n.Name, k.place(n.Position.Index), p.Base, k.place(kept.index))
+		case s != nil && s.Common != nil && s.Common.First <= kept.index && kept.index <= s.Common.Last && s.Equal > 0 && s.Unknown == 0:
+			kept.compared = true
+		}
+	}
+	return kept
+}
+
+// hasLostData reports whether a difference concerns data. Galera's nodes also number view changes.
+func (k *confirmation) hasLostData(s *analyze.Section) bool {
+	return s.History != analyze.OneHistory || slices.ContainsFunc(s.OnlyA, func(o analyze.Only) bool {
+		return slices.ContainsFunc(o.Holds, func(c analyze.Count) bool { return c.Noun != "view change" && c.Noun != "byte" })
+	})
+}
+
+// requiredIndex returns the position of the base without the entries that the plan discards. If
+// intact Raft logs start as they are, the new leader may replace entries that no majority had.
+func (k *confirmation) requiredIndex(p *previous.Plan, base previous.Node) uint64 {
+	index := uint64(base.Position.Index)
+	for _, l := range p.Loses {
+		if l.Node == p.Base && l.From > 0 && uint64(l.To) >= index {
+			index = min(index, uint64(l.From)-1)
+		}
+	}
+	voters := lists.Where(k.before.Nodes, func(n previous.Node) bool { return !slices.Contains([]string{"standby", "spare", "learner"}, n.Role) })
+	startsAsItIs := k.before.Answer.Kind == analyze.Fine || k.before.Answer.Kind == analyze.Begin
+	if k.now.Units.Seqnos || !startsAsItIs || len(k.lost) > 0 || len(voters) == 0 {
+		return index
+	}
+	ends := slices.Sorted(slices.Values(lists.Map(voters, func(n previous.Node) uint64 { return uint64(n.Position.Index) })))
+	return min(index, ends[len(ends)/2])
+}
+
+func (k *confirmation) place(index uint64) string {
+	return prose.Either(k.now.Units.Seqnos, "seqno ", "entry ") + prose.Number(index)
+}
+
+func (k *confirmation) success(kept keptHistory) string {
+	lowest := slices.Min(lists.Map(k.servers, func(n *analyze.Node) uint64 { return n.Position.Index }))
+	text := fmt.Sprintf("The recovery is confirmed: %s %s in one history, at %s or later.",
+		prose.Join(shortened(lists.Map(k.servers, nameOf))), prose.Verb(len(k.servers), "serves", "serve"), k.place(lowest))
+	if kept.compared {
+		return fmt.Sprintf("%s It contains the history of %s up to %s.", text, kept.base, k.place(kept.index))
+	}
+	return fmt.Sprintf("%s %s was at %s; only the positions could be compared.", text, kept.base, k.place(kept.index))
+}

@@ -1,0 +1,128 @@
+// Package incident writes the account of an outage for a ticket: when each node went down, why,
+// what was decided and what it loses. confirm.go checks a later collection against it.
+package incident
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/catalog"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/rank"
+)
+
+// A paragraph names at most this many outages, errors or nodes. The report has all.
+const maxNamed = 6
+
+// Describe sets the incident of a cluster that has its answer, and adds the outages to its
+// timeline. lastWrite returns when a node's data last changed, zero if its files may be
+// copies with later times. lost are the members that were declared lost.
+func Describe(c *analyze.Cluster, lost []string, lastWrite func(*analyze.Node) time.Time) {
+	x := &analyze.Incident{Cause: cause(c)}
+	moments := map[string][]analyze.Moment{}
+	for _, m := range c.Timeline {
+		moments[m.Node] = append(moments[m.Node], m)
+	}
+	for _, n := range c.Nodes {
+		o := outageOf(n, lastWrite(n), moments[n.Name])
+		x.Outages = append(x.Outages, o.Outage)
+		if o.event != "" && !slices.ContainsFunc(moments[n.Name], o.isToldBy) {
+			c.Timeline = append(c.Timeline, analyze.Moment{Time: o.Time, Node: n.Name, Event: o.event, Text: o.moment})
+		}
+	}
+	analyze.SortMoments(c.Timeline)
+	slices.SortStableFunc(x.Outages, func(a, b analyze.Outage) int {
+		return cmp.Or(cmp.Compare(rank.Int(a.Time == ""), rank.Int(b.Time == "")), cmp.Compare(a.Time, b.Time), cmp.Compare(a.Node, b.Node))
+	})
+	x.Decision, x.Loss = decision(c)
+	if len(lost) > 0 {
+		x.Decision = fmt.Sprintf("Declared permanently lost: %s. %s", prose.Join(lists.Map(lost, c.MemberLabel)), x.Decision)
+	}
+	x.Summary, c.Incident = summary(x), x
+}
+
+// cause returns the causes of failed starts, and the titles of the other errors.
+func cause(c *analyze.Cluster) string {
+	var errors []string
+	others := lists.Where(c.Findings, func(f analyze.Finding) bool { return f.Lead == "" && severityOf(f) == analyze.Error })
+	for _, same := range groupBy(others, func(f analyze.Finding) string { return f.ID }) {
+		title, _, _, _ := catalog.Catalog{}.Lookup(same[0].ID)
+		nodes := lists.Distinct(same, func(f analyze.Finding) string { return f.Node })
+		nodes = slices.Sorted(slices.Values(lists.Where(nodes, func(name string) bool { return name != "" })))
+		errors = append(errors, fmt.Sprintf("%s (%s%s)", title, same[0].ID, prose.If(len(nodes) > 0, " on %s", prose.Join(shortened(nodes)))))
+	}
+	return joinSentences(leads(c), prose.If(len(errors) > 0, "Errors found: %s.", strings.Join(shortened(errors), "; ")))
+}
+
+func severityOf(f analyze.Finding) analyze.Severity {
+	_, severity, _, _ := catalog.Catalog{}.Lookup(f.ID)
+	return cmp.Or(f.Severity, analyze.Severity(severity))
+}
+
+// leads returns the sentences on failed starts with which the headline starts.
+func leads(c *analyze.Cluster) string {
+	return joinSentences(lists.Distinct(c.Findings, func(f analyze.Finding) string { return f.Lead })...)
+}
+
+// decision returns the answer without its causes, and its loss statement.
+func decision(c *analyze.Cluster) (text, loss string) {
+	headline := sentence(strings.TrimSpace(strings.TrimPrefix(c.Answer.Headline, leads(c))))
+	if !hasPlanToFollow(c.Answer.Kind) {
+		return "No plan is chosen yet. " + headline, ""
+	}
+	return "Plan: " + headline, sentence(prose.Sentence(c.Answer.Loses.Text))
+}
+
+func hasPlanToFollow(kind analyze.AnswerKind) bool {
+	return kind != analyze.Wait && kind != analyze.Choose && kind != analyze.Restore
+}
+
+// summary joins the parts of an incident. Nodes that went down alike share a clause.
+func summary(x *analyze.Incident) string {
+	clauses := lists.Map(groupBy(x.Outages, func(o analyze.Outage) string { return o.Text }), func(same []analyze.Outage) string {
+		return prose.Join(shortened(lists.Map(same, func(o analyze.Outage) string { return o.Node }))) + " " + same[0].Text
+	})
+	text := joinSentences(sentence(strings.Join(shortened(clauses), "; ")), x.Cause, x.Decision)
+	if x.Recovery == nil {
+		return joinSentences(text, x.Loss)
+	}
+	return joinSentences(text, x.Recovery.Text, x.Loss)
+}
+
+// groupBy returns the elements with equal keys, in the order in which the keys first occur.
+func groupBy[T any](list []T, key func(T) string) (groups [][]T) {
+	index := map[string]int{}
+	for _, x := range list {
+		i, known := index[key(x)]
+		if !known {
+			i, groups = len(groups), append(groups, nil)
+			index[key(x)] = i
+		}
+		groups[i] = append(groups[i], x)
+	}
+	return groups
+}
+
+func shortened(list []string) []string {
+	if len(list) <= maxNamed {
+		return list
+	}
+	return append(slices.Clone(list[:maxNamed-1]), fmt.Sprintf("%d more", len(list)-maxNamed+1))
+}
+
+// sentence ends a text with a full stop. It may start with the name of a node, so its case stays.
+func sentence(text string) string {
+	if text == "" || strings.HasSuffix(text, "?") {
+		return text
+	}
+	return strings.TrimSuffix(text, ".") + "."
+}
+
+func joinSentences(all ...string) string {
+	return strings.Join(lists.Where(all, func(s string) bool { return s != "" }), " ")
+}
