@@ -17,7 +17,7 @@ func hostsFolder() string {
 }
 
 // addSSH puts a server of ssh into the files that all hosts share. No host may run.
-func (h hosts) addSSH() {
+func (h hosts) addSSH(packages ...string) {
 	h.Helper()
 	kind, suite := strings.TrimPrefix(filepath.Base(h.program[0]), "dead-"), "trixie"
 	if len(h.program) > 1 && h.program[1] == "--lxd" {
@@ -25,7 +25,8 @@ func (h hosts) addSSH() {
 	} else if len(h.program) > 1 {
 		suite = h.program[1]
 	}
-	out, err := h.try(filepath.Join(filepath.Dir(h.program[0]), "server-root"), suite, filepath.Join(hostsFolder(), "roots", suite+"-"+kind), "openssh-server")
+	root := filepath.Join(hostsFolder(), "roots", suite+"-"+kind)
+	out, err := h.try(filepath.Join(filepath.Dir(h.program[0]), "server-root"), append([]string{suite, root, "openssh-server"}, packages...)...)
 	if err != nil {
 		h.Skipf("no server of ssh: %v\n%s", err, out)
 	}
