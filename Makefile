@@ -73,7 +73,7 @@ trials:
 # and what the programs in cmd/lastwrite/testdata say in their heads; pods need $KUBERNETES_BIN (see deaths_test.go).
 # For a few: make deaths DEATHS=/dead-incus
 deaths:
-	go test -count=1 -timeout 12h -v -run '^TestDeaths$$$(DEATHS)' ./cmd/lastwrite -deaths
+	go test -count=1 -timeout 12h -v -run '^Test(Deaths|ThreeCommands|CollectTenHosts)$$$(DEATHS)' ./cmd/lastwrite -deaths
 
 # recover.sh is killed, or its host loses power, before and after each of its commands on
 # real hosts. Needs the same. For a few: make faults FAULTS=/Red_Hat_bootstrap/node1_
