@@ -53,7 +53,7 @@ func collectedOutages() map[string][]collectedOutage {
 				then(0, "truncate -s 0 /var/lib/mysql/grastate.dat")(d)
 				d.run("on", d.machines[2], "truncate -s 1M /var/lib/mysql/ibdata1")
 			}},
-			hanging("systemctl start --no-block mariadb", "journalctl -b -u mariadb | grep -q 'gcomm: connecting'"),
+			hanging("systemctl start --no-block mariadb", "journalctl -u mariadb --since -5s | grep -q 'gcomm: connecting'"),
 			lost,
 		},
 		"dead-incus": {

@@ -38,11 +38,12 @@ type request struct {
 
 // Evidence is the result of reading one data directory on its host.
 type Evidence struct {
-	Bundle   []byte
-	Running  bool
-	Clusters []analyze.Cluster // as this directory alone shows them
-	Files    fs.FS             // the directory as the bundle lists it
-	Close    func()
+	Bundle    []byte
+	Running   bool
+	Unsettled bool              // files changed while they were read, and not because the server is serving
+	Clusters  []analyze.Cluster // as this directory alone shows them
+	Files     fs.FS             // the directory as the bundle lists it
+	Close     func()
 }
 
 // A Reader reads a data directory as the node of that name. container is nil on a host.
@@ -160,8 +161,31 @@ func label(dir string, all []string) string {
 	return fmt.Sprint(slices.Index(all, dir) + 1)
 }
 
+// A server that is being restarted writes for some seconds, and then waits for its cluster.
+const (
+	readAttempts = 6
+	readPause    = 2 * time.Second
+)
+
+// readSettled reads a directory again while a starting server changes it. The last attempt
+// counts in any case: its bundle names the files that changed.
+func (a *agent) readSettled(ctx context.Context, n Node) (*Evidence, error) {
+	for attempt := 1; ; attempt++ {
+		e, err := a.read(ctx, n.Name, n.Path, a.Container)
+		if err != nil || !e.Unsettled || attempt == readAttempts {
+			return e, err
+		}
+		e.Close()
+		select {
+		case <-ctx.Done():
+			return nil, context.Cause(ctx)
+		case <-time.After(readPause):
+		}
+	}
+}
+
 func (a *agent) sendNode(ctx context.Context, n Node) error {
-	e, err := a.read(ctx, n.Name, n.Path, a.Container)
+	e, err := a.readSettled(ctx, n)
 	if err != nil {
 		return err
 	}

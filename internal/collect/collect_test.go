@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+	"testing/synctest"
 	"time"
 
 	"github.com/klauspost/compress/zstd"
@@ -145,6 +146,21 @@ func TestAgentStopsWhenTheConnectionEnds(t *testing.T) {
 	})
 	require.NoError(t, err)
 	assert.True(t, stopped)
+}
+
+func TestADirectoryIsReadAgainUntilItSettles(t *testing.T) {
+	for changing, want := range map[int]int{0: 1, 2: 3, 100: readAttempts} {
+		synctest.Test(t, func(t *testing.T) {
+			reads, closed := 0, 0
+			a := &agent{read: func(context.Context, string, string, *Container) (*Evidence, error) {
+				reads++
+				return &Evidence{Unsettled: reads <= changing, Close: func() { closed++ }}, nil
+			}}
+			_, err := a.readSettled(t.Context(), Node{})
+			require.NoError(t, err)
+			assert.Equal(t, []int{want, want - 1}, []int{reads, closed})
+		})
+	}
 }
 
 // TestInterruptWritesNothing also checks that targets run in parallel: each waits for the interrupt.

@@ -49,6 +49,8 @@ const (
 // cleanupTime is how long a target gets to remove the program after the session.
 const cleanupTime = 10 * time.Second
 
+const signalDelay = 100 * time.Millisecond
+
 //go:embed bootstrap.sh
 var bootstrapSource string
 
@@ -102,6 +104,10 @@ func (t *Target) collect(ctx context.Context, dir string, o Options, prompts boo
 	go func() { _, _ = io.Copy(io.Discard, stdout) }() // an agent that is blocked in a write cannot end
 	_ = cmd.Wait()                                     // the end entry tells the outcome
 	if errors.Is(err, errConnection) {
+		select { // Ctrl-C may reach the client before this process, and is no failure of the target
+		case <-ctx.Done():
+		case <-time.After(signalDelay):
+		}
 		return nil, t.explain(stderr.lastLines(), err)
 	}
 	return nodes, err

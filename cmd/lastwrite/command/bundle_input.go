@@ -140,6 +140,11 @@ func (b *bundled) notes() (out []report.Note, incomplete bool) {
 			out = append(out, report.Note{Severity: analyze.Warning, Path: in.Path, Text: "changed while the bundle was made: " + strings.Join(in.Changed, ", ")})
 		}
 	}
+	if b.origin != nil { // all hosts have the same paths
+		for i := range out {
+			out[i].Path = b.origin.node.Name + ":" + out[i].Path
+		}
+	}
 	if slices.ContainsFunc(m.Nodes, func(n bundle.Node) bool { return n.System == "wesql" }) {
 		out = append(out, report.Note{Severity: analyze.Info, Path: b.path, Text: "not in bundle: log files and options of WeSQL nodes, whose bytes plans move; make them from the directories"})
 	}

@@ -215,5 +215,7 @@ func (env Env) readOnHost(ctx context.Context, name, dir string, container *coll
 		return nil, err
 	}
 	running := slices.ContainsFunc(a.result.Read, func(n analyze.ReadNode) bool { return n.Node.Observed.Running })
-	return &collect.Evidence{Bundle: data.Bytes(), Running: running, Clusters: a.result.Clusters, Files: a.inputs[0].FS(), Close: a.close}, nil
+	isUp := slices.ContainsFunc(a.nodes(), func(n *analyze.Node) bool { return n.Observed.IsUp() })
+	unsettled := !a.described[0].Unchanged && (a.incomplete || !isUp)
+	return &collect.Evidence{Bundle: data.Bytes(), Running: running, Unsettled: unsettled, Clusters: a.result.Clusters, Files: a.inputs[0].FS(), Close: a.close}, nil
 }
