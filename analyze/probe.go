@@ -12,6 +12,11 @@ type Probe struct {
 	Peers    string // Galera: prints the server's options, wsrep_cluster_address among them
 	Recover  string // Galera: prints UUID:SEQNO as InnoDB of the stopped server has them
 	Join     string // Galera: starts the server without bootstrapping it
+
+	Engine    string // the program that runs the server's container: docker or podman
+	Volume    string // the volume or bind mount by which Engine finds that container
+	Startable string // fails with the reason if a start of the server would be refused
+	Joinable  string // the same for a start that has to join a cluster
 }
 
 // A Protocol says how a server is asked for its state in the cluster.

@@ -119,6 +119,28 @@ func (c claim) ownSet() bool { return ordinal(c.pod) == 0 && numberedSet.MatchSt
 
 var numberedSet = regexp.MustCompile(`^.+-[0-9]+$`)
 
+// SkippedPods returns the pods that none of the hosts is, and whose ordinal is below that of one.
+// It is empty unless all hosts are pods of one stateful set.
+func SkippedPods(hosts []*Host) (pods []string) {
+	if len(hosts) == 0 {
+		return nil
+	}
+	first, present, highest := hosts[0].claim(), map[int]bool{}, 0
+	for _, h := range hosts {
+		c := h.claim()
+		if h.Kind != Kubernetes || c.set != first.set {
+			return nil
+		}
+		present[ordinal(c.pod)], highest = true, max(highest, ordinal(c.pod))
+	}
+	for n := range min(highest, maxHeldPods) {
+		if !present[n] {
+			pods = append(pods, first.set+"-"+strconv.Itoa(n))
+		}
+	}
+	return pods
+}
+
 // Sibling returns the volume of the pod whose number is higher by that much:
 // "data-galera-2" for 1 on the pod galera-1. Where each member has a stateful set of
 // its own, the sets are counted: "data-wesql-2-0" for 1 on wesql-1-0. It is "" if there

@@ -1,7 +1,6 @@
 package recovery
 
 import (
-	"io/fs"
 	"path"
 	"regexp"
 	"slices"
@@ -18,12 +17,12 @@ type container struct {
 	program string
 	root    string           // where it keeps the volumes of its own driver
 	copies  []*regexp.Regexp // paths of copies of these
+
+	descriptions string // the files that describe its containers: see bindMount
 }
 
 func (e *container) kind() Kind                { return e.name }
 func (e *container) volumes() []*regexp.Regexp { return e.copies }
-
-func (e *container) recognise(fs.FS, string) (string, bool) { return "", false }
 
 // locate: the files of a volume are changed on the machine that runs the
 // containers. Where the volume is not known they are changed in a container.
@@ -132,22 +131,26 @@ func (e *container) forEach(h *Host, command string) string {
 	return e.program + Line(" ps -aq --filter volume=%s | xargs -r ", h.Object) + e.program + " " + command
 }
 
-// start starts the server's container. It refuses if the volume has none, or several: no
-// rule tells the server's from that of a backup job.
+// start starts the server's container, unless a guard refuses.
 func (e *container) start(h *Host, joins bool) string {
 	name := e.containers(h, "-aq")
 	var refusals []refusal
 	if h.Object != "" {
-		refusals = append(refusals, refusal{
-			when: "c=" + name + `; [ $(echo "$c" | wc -w) != 1 ]`, show: e.program + Line(" ps -a --filter volume=%s", h.Object),
-			message: "Exactly one container must use this volume. If there is none, create it without starting it (" + e.program + " compose create). If there are several, remove the others.",
-		})
-		name = "$c"
+		name, refusals = "$c", []refusal{e.onlyContainer(h)}
 	}
 	if joins {
 		refusals = append(refusals, e.joinGuards(h, name)...)
 	}
 	return guarded(e.program+" start "+name, refusals...)
+}
+
+// onlyContainer sets $c to the container on the node's volume. It refuses if there is none, or
+// several: no rule tells the server's from that of a backup job.
+func (e *container) onlyContainer(h *Host) refusal {
+	return refusal{
+		when: "c=" + e.containers(h, "-aq") + `; [ $(echo "$c" | wc -w) != 1 ]`, show: e.program + Line(" ps -a --filter volume=%s", h.Object),
+		message: "Exactly one container must use this volume. If there is none, create it without starting it (" + e.program + " compose create). If there are several, remove the others.",
+	}
 }
 
 // joinGuards refuse to start a Galera container that bootstraps instead of joining. Only
@@ -156,10 +159,26 @@ func (e *container) joinGuards(h *Host, name string) []refusal {
 	if h.Service.Joined != synced {
 		return nil
 	}
-	return []refusal{{
-		when:    e.program + " inspect -f '{{json .Config}}' " + name + ` | grep -qE '[="]--wsrep.new.cluster"|=gcomm://"'`,
+	config := e.program + " inspect -f '{{json .Config}}' " + name
+	refusals := []refusal{{
+		when:    config + ` | grep -qE '[="]--wsrep.new.cluster"|=gcomm://"'`,
 		message: "This container bootstraps at every start. Create it again without --wsrep-new-cluster, and with all members in its cluster address.",
 	}}
+	if h.product == "percona-xtradb-cluster" { // percona/percona-docker percona-xtradb-cluster-8.0/dockerdir/entrypoint.sh
+		refusals = append(refusals, refusal{
+			when:    config + ` | grep '"CLUSTER_NAME=' | grep -qvE '"(CLUSTER_JOIN|DISCOVERY_SERVICE|PXC_SERVICE)=[^"]|gcomm://'`,
+			message: "Without CLUSTER_JOIN this container bootstraps at every start. Create it again with all members in CLUSTER_JOIN.",
+		})
+	}
+	return refusals
+}
+
+// probe lets a script hold the node's containers, and check the guards of the start before its first step.
+func (e *container) probe(h *Host, p *analyze.Probe) {
+	p.Engine, p.Volume, p.Startable = e.program, h.Object, guarded("true", e.onlyContainer(h))
+	if refusals := e.joinGuards(h, e.containers(h, "-aq")); len(refusals) > 0 {
+		p.Joinable = guarded("true", refusals...)
+	}
 }
 
 // ask: where a server takes options for one start, a container of its own may run it.

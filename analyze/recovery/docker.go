@@ -6,7 +6,7 @@ import "regexp"
 const Docker Kind = "docker"
 
 var onDocker = &container{
-	name: Docker, program: "docker", root: "/var/lib/docker/volumes",
+	name: Docker, program: "docker", root: "/var/lib/docker/volumes", descriptions: dockerContainers,
 	copies: []*regexp.Regexp{
 		regexp.MustCompile(`(?:^|/)docker/volumes/([^/]+)/_data(?:/|$)`),
 		regexp.MustCompile(`(?:^|/)([^/]+)/_data(?:/|$)`),

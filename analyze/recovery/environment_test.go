@@ -27,7 +27,7 @@ var meanings = map[recovery.Kind]meaning{
 		copied: "n1", data: "/var/lib/mysql", stop: "systemctl stop mysqld", once: "systemctl set-environment MYSQLD_OPTS=--once && systemctl start", ask: "mysql -e ",
 	},
 	recovery.Pacemaker: {
-		copied: "n1", data: "/var/lib/mysql", stop: "pcs resource disable galera || ", ask: " mysql -e ", // its agent takes options from its own configuration
+		copied: "n1", data: "/var/lib/mysql", stop: "pcs resource disable galera 2>/dev/null || ", ask: " mysql -e ", // its agent takes options from its own configuration
 	},
 	recovery.Kolla: {
 		copied: "host/var/lib/docker/volumes/mariadb/_data", data: "/var/lib/docker/volumes/mariadb/_data",

@@ -5,6 +5,8 @@ import (
 	"io/fs"
 	"path"
 	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
 )
 
 // Hosts of these kinds are OpenStack controllers that kolla-ansible deployed: one
@@ -58,6 +60,11 @@ func (e onKolla) statement(h *Host, option, text string) string {
 }
 
 func (e onKolla) ask(h *Host, sql string) string { return login + e.statement(h, "-NBe", sql) }
+
+// probe: the container is started by its name, so others may share its volume.
+func (e onKolla) probe(h *Host, p *analyze.Probe) {
+	p.Engine, p.Volume, p.Joinable = e.program, h.Object, guarded("true", e.joinGuards(h, "mariadb")...)
+}
 
 // lines words an action. Hosts that were deployed before 2023 have no unit, and the same
 // lines have to work there: a stop of a pattern that matches no unit succeeds, and after a

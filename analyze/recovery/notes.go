@@ -47,7 +47,7 @@ func (h *Host) notes() []string {
 	}
 	if h.Kind == Docker {
 		out = append(out, "If the Docker daemon is off, the first docker command starts it, and with it all containers that have a restart policy. "+
-			"In that case stop them, and analyze again.")
+			"recover.sh prevents that. With typed steps, stop the containers and analyze again.")
 	}
 	return out
 }

@@ -63,7 +63,8 @@ func (e onPacemaker) ask(h *Host, sql string) string { return e.inBundle(h) + e.
 // analysis, and does nothing where the manager is off (status 102: not connected). So the
 // state files can be corrected before the agent reads them.
 func (onPacemaker) stop(h *Host) string {
-	resource, disable := h.Object, Line("{ pcs resource disable %[1]s || crm resource stop %[1]s; }", h.Object)
+	// Where several hosts run pcs at once, all but one fail and print the entire CIB (measured with 0.12).
+	resource, disable := h.Object, Line("{ pcs resource disable %[1]s 2>/dev/null || crm resource stop %[1]s || pcs resource disable %[1]s; }", h.Object)
 	if h.Object == bundle { // its resource has the roles
 		resource, disable = "galera", "pcs resource disable "+bundle
 	}

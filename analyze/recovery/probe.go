@@ -32,6 +32,9 @@ func (h *Host) probe() *analyze.Probe {
 		p.Protocol, p.Query, p.Members = analyze.IncusProtocol, `lxd sql global "$1"`, "lxc cluster list"
 		p.Status = "lxd waitready --timeout=300"
 	}
+	if e, ok := h.environment().(interface{ probe(*Host, *analyze.Probe) }); ok && h.Object != "" {
+		e.probe(h, &p)
+	}
 	if p == (analyze.Probe{}) {
 		return nil
 	}
@@ -52,10 +55,13 @@ func (h *Host) probeGalera(p *analyze.Probe) {
 	}
 	p.Protocol, p.Query = analyze.GaleraProtocol, ask[:at]+`"$1"`+ask[at+len(placeholder):]
 	p.Status = line(Action{Op: Check, Text: clusterStatus})
+	if p.Units != "" || h.Kind == Pacemaker && h.Object != bundle {
+		p.Peers = "my_print_defaults mysqld server mariadb mariadbd galera"
+	}
 	if p.Units == "" {
 		return
 	}
-	p.Peers, p.Join = "my_print_defaults mysqld server mariadb mariadbd galera", line(Action{Op: Start})
+	p.Join = line(Action{Op: Start})
 	if h.Service.Unit == "mariadb" { // what Debian's unit runs before every start: MariaDB/server scripts/galera_recovery.sh
 		p.Recover = "galera_recovery"
 	}

@@ -30,13 +30,19 @@ func Markers(host fs.FS, data string) []string {
 		candidates = []string{clusterSettings, tripleOSettings + "/etc/my.cnf.d/galera.cnf"}
 	case Kolla, KollaPodman:
 		candidates = []string{KollaOptions}
+	case Docker:
+		file, _ := onDocker.bindMount(host, data)
+		candidates = []string{file}
+	case Podman:
+		file, _ := onPodman.bindMount(host, data)
+		candidates = []string{file}
 	}
 	return slices.DeleteFunc(candidates, func(name string) bool { return !exists(host, name) })
 }
 
 // IsMarker reports whether a file is one that Markers can return. It is no part of a database.
 func IsMarker(name string) bool {
-	return name == clusterSettings || name == KollaOptions || strings.HasPrefix(name, tripleOSettings+"/")
+	return name == clusterSettings || name == KollaOptions || strings.HasPrefix(name, tripleOSettings+"/") || isContainerDescription(name)
 }
 
 func exists(host fs.FS, name string) bool {

@@ -14,9 +14,13 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// faultHook counts the points before and after the script's commands on a host. At the
-// one that the file fault-at names it kills the script. /root is that of the test host.
-const faultHook = `echo >>/root/points; if [ "$(wc -l </root/points)" = "$(cat /root/fault-at 2>/dev/null)" ]; then kill -9 $$; fi`
+// faultHook numbers the points before and after the script's commands on a host, and kills the
+// script when it first reaches the one that the file fault-at names. /root is that of the test host.
+const faultHook = `point="$count $(ls "$run/output" 2>/dev/null)"; if ! grep -qsxF "$point" /root/points; then echo "$point" >>/root/points; ` +
+	`case $(cat /root/fault-at 2>/dev/null) in "$(wc -l </root/points)" | 0) kill -9 $$ ;; esac; fi`
+
+// everyPoint in fault-at interrupts one recovery at all of its points.
+const everyPoint = 0
 
 // A faultSubject is a dead cluster whose script is interrupted.
 type faultSubject struct {
@@ -50,6 +54,8 @@ func faultSubjects() []faultSubject {
 // of its commands on real hosts, and runs it again. Each run must end with every
 // acknowledged write on every host, or with a refusal that changed nothing.
 //
+// The runs named "everywhere" have all of these interruptions in one recovery.
+//
 // A run takes a minute or more. Like TestDeaths it needs -deaths:
 //
 //	go test ./cmd/lastwrite -deaths -run 'TestScriptFaults/Red_Hat_bootstrap/node1_6_power'
@@ -73,15 +79,19 @@ func TestScriptFaults(t *testing.T) {
 			text, err := os.ReadFile(file)
 			require.NoError(t, err)
 			require.NoError(t, os.WriteFile(file, []byte(withFaults(t, string(text), faultHook)), 0o600))
+			try := func(name string, victims []string, point int) {
+				for _, kind := range []string{"kill", "power"} {
+					t.Run(name+" "+kind, func(t *testing.T) {
+						h := h
+						h.T = t
+						h.interrupted(victims, point, kind == "power")
+					})
+				}
+			}
+			try("everywhere", h.names(), everyPoint)
 			for i, host := range h.names() {
 				for point := 1; point <= 2*commandsOf(string(text), i+1); point++ {
-					for _, kind := range []string{"kill", "power"} {
-						t.Run(fmt.Sprintf("%s %d %s", host, point, kind), func(t *testing.T) {
-							h := h
-							h.T = t
-							h.interrupted(host, point, kind == "power")
-						})
-					}
+					try(fmt.Sprintf("%s %d", host, point), []string{host}, point)
 				}
 			}
 		})
@@ -108,11 +118,13 @@ func commandsOf(script string, node int) (count int) {
 	return count
 }
 
-// interrupted brings the hosts back with a script that is killed once on one of them.
-// After a power cut that host tries to start its server, as a boot does.
-func (h hosts) interrupted(victim string, point int, power bool) {
+// interrupted brings the hosts back with a script that is killed at a point on the victims.
+// After a power cut the host tries to start its server, as a boot does.
+func (h hosts) interrupted(victims []string, point int, power bool) {
 	h.putBack("script").leave()
-	h.run("on", victim, fmt.Sprintf("echo %d >/root/fault-at", point))
+	for _, victim := range victims {
+		h.run("on", victim, fmt.Sprintf("echo %d >/root/fault-at", point))
+	}
 	const stateFiles = "cat /var/lib/mysql/g*state.dat"
 	cut := func(names ...string) {
 		out, err := h.try(h.program[0], slices.Concat(h.program[1:], []string{"kill"}, names)...)
@@ -126,14 +138,15 @@ func (h hosts) interrupted(victim string, point int, power bool) {
 			return 0, ""
 		}
 		status, out := h.on(host, command+"; exit $?")
-		if host == victim && status == 128+9 && interruptions.Add(1) == 1 {
+		for status == 128+9 && !refused.Load() {
+			interruptions.Add(1)
 			if power {
 				cut(host)
 				h.on(host, "systemctl start --no-block "+h.unit())
 			}
 			_, before := h.on(host, stateFiles)
 			var again string
-			status, again = h.on(host, command)
+			status, again = h.on(host, command+"; exit $?")
 			out += "\n-- interrupted, and run again --\n" + again
 			if status == 4 {
 				_, after := h.on(host, stateFiles)
@@ -152,13 +165,15 @@ func (h hosts) interrupted(victim string, point int, power bool) {
 	}
 	for p.round() {
 	}
-	assert.EqualValues(h, 1, interruptions.Load())
+	assert.NotZero(h, interruptions.Load())
 	if refused.Load() {
-		h.Log("outcome: refused")
+		h.Logf("outcome: refused after %d interruptions", interruptions.Load())
 		return
 	}
 	h.assertRecovered()
-	h.Log("outcome: recovered")
+	if !h.Failed() {
+		h.Logf("outcome: recovered after %d interruptions", interruptions.Load())
+	}
 }
 
 // assertRecovered checks that the hosts are one cluster with every acknowledged write, and

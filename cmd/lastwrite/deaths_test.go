@@ -147,11 +147,13 @@ func hostDeaths() map[string][]death {
 		}},
 		twice,
 	}
-	return map[string][]death{
+	all := map[string][]death{
 		"dead-galera bullseye": galera, "dead-galera bookworm": galera, "dead-galera trixie": galera,
 		"dead-incus": raft, "dead-incus --lxd": append(slices.Clone(raft), archiveDeath()), "dead-manticore": search, "dead-manticore --chart": search,
 		"dead-kubernetes trixie": pods,
 	}
+	maps.Copy(all, environmentDeaths())
+	return all
 }
 
 // TestDeaths lets clusters of real hosts die, each host with a systemd of its own,
@@ -346,8 +348,8 @@ func (h hosts) bringBack() (all []comeback) {
 	if h.archive {
 		all = append(all, h.unpackArchive(f.Plan.Title))
 	}
-	if h.pods() {
-		all = append(all, h.byPodScript(copies))
+	if h.volumes() != "" {
+		all = append(all, h.byOneRun(copies))
 	} else {
 		all = append(all, h.byScript(copies))
 	}

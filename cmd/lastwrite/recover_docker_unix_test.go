@@ -18,9 +18,10 @@ import (
 // docker stands for the program. Each container is named after its volume, a server
 // that starts writes there, and a file says that it runs.
 const docker = "#!/bin/sh\n" + answersAsPrimary + `case "$*" in
-"ps -aq"*) echo "${4#*=}" ;;
-"ps -q"*) echo "${4#*=}" ;;
-inspect*) ;;
+"ps -aq"* | "ps -q"*) echo "$*" | sed 's/.*=//' ;;
+inspect*Restart*) cat "$HOST/$4.policy" 2>/dev/null || echo always:0 ;;
+inspect*) [ "$4" != "$BOOTSTRAPS" ] || echo '{"Cmd":["--wsrep-new-cluster"]}' ;;
+update*) echo "${2#*=}:0" >"$HOST/$3.policy" ;;
 ps*) [ ! -e "$HOST/${3#*=}.runs" ] || echo "${3#*=}" ;;
 stop*) [ -n "$STAYS" ] || rm -f "$HOST/$2.runs"; echo "$*" >>"$HOST/calls" ;;
 start*)
@@ -59,6 +60,7 @@ func TestContainersComeBack(t *testing.T) {
 			require.NoError(t, os.WriteFile(script, []byte(strings.ReplaceAll(string(text), "/var/lib/docker/volumes", volumes)), 0o600))
 			require.NoError(t, os.Mkdir(filepath.Join(host, "bin"), 0o700))
 			require.NoError(t, os.WriteFile(filepath.Join(host, "bin/docker"), []byte(docker), 0o700))
+			require.NoError(t, os.WriteFile(filepath.Join(host, "bin/systemctl"), []byte("#!/bin/sh\n"), 0o700))
 			run := func(status int, env string, args ...string) string {
 				t.Helper()
 				cmd := exec.Command(words[0], append(append(words[1:len(words):len(words)], script, "--keep", filepath.Join(host, "keep")), args...)...)
@@ -69,11 +71,19 @@ func TestContainersComeBack(t *testing.T) {
 			}
 			before, err := readTree(volumes)
 			require.NoError(t, err)
+			policy := func() string {
+				text, _ := os.ReadFile(filepath.Join(host, "node1.policy"))
+				return string(text)
+			}
+			assert.Contains(t, run(1, "BOOTSTRAPS=node3", "--yes"), "bootstraps at every start")
+			assert.NoFileExists(t, filepath.Join(host, "calls"), "the refusal comes before the first step")
 			require.NoError(t, os.WriteFile(filepath.Join(host, "node1.runs"), []byte("hangs"), 0o600))
 			assert.Contains(t, run(1, "STAYS=yes", "--yes", "--node", "node1"), "still use")
 			run(5, "", "--yes", "--node", "node1")
 			assert.FileExists(t, filepath.Join(volumes, "node1/_data/grastate.dat"))
+			assert.Equal(t, "no:0\n", policy(), "a reboot must not start the container")
 			run(0, "", "undo", "--node", "node1")
+			assert.Equal(t, "always:0\n", policy())
 			now, err := readTree(volumes)
 			require.NoError(t, err)
 			assert.Len(t, now, len(before))
@@ -82,10 +92,12 @@ func TestContainersComeBack(t *testing.T) {
 			}
 
 			assert.Contains(t, run(0, "", "--yes"), "All steps are done")
+			assert.Equal(t, "always:0\n", policy())
 			calls, err := os.ReadFile(filepath.Join(host, "calls"))
 			require.NoError(t, err)
 			assert.True(t, strings.HasSuffix(string(calls), "stop node1\nstop node2\nstop node3\nstart node2\nstart node1\nstart node3\n"), "%s", calls)
 			assert.Contains(t, run(1, "", "undo", "--node", "node1"), "still use")
+			run(0, "", "cleanup", "--yes")
 		})
 	}
 }

@@ -102,6 +102,24 @@ func TestBootstrapIsNotRepeated(t *testing.T) {
 	})
 }
 
+// TestInterruptedBootstrap: the host loses power in its bootstrap. That is resumed only with
+// proof that no other node has joined or runs.
+func TestInterruptedBootstrap(t *testing.T) {
+	text, nodes := deadScript(t)
+	withScript(t, text, nodes, func(host func(string) *scriptHost) {
+		two := host("node2")
+		two.env = []string{"CUT=yes"}
+		two.run(-1, "--yes", "--after", "2")
+		two.env = nil
+		assert.Contains(t, two.run(4, "--yes", "--no-peer-check"), "nothing shows whether other nodes run")
+		two.do(`printf 'member: a 0\nmember: b 0\n' >"$DATA/gvwstate.dat"`)
+		assert.Contains(t, two.run(4, "--yes"), "other nodes have joined it since")
+		assert.Equal(t, "stop\nbootstrap\n", two.calls())
+		two.do(`echo 'member: a 0' >"$DATA/gvwstate.dat"`)
+		two.run(0, "--yes")
+	})
+}
+
 func TestNoBootstrapBesideLivePeer(t *testing.T) {
 	text, nodes := deadScript(t)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {

@@ -248,7 +248,7 @@ unused() {
 	for one in $me; do
 		locate "$one"
 		if [ -n "$server" ]; then
-			hint='' busy=$(eval "$server") || stop 1 "Nothing tells what uses the data of $self. Run this script again when the reason is gone. This failed:
+			hint='' busy=$(list_users) || stop 1 "Nothing tells what uses the data of $self. Run this script again when the reason is gone. This failed:
 $server"
 		else
 			busy=${data:+$(users "$data")} hint=" What runs them: systemctl status NUMBER"
@@ -296,6 +296,7 @@ undo() {
 cleanup() {
 	[ -f "$state/finished" ] || stop 1 "Nothing was deleted: the steps of $self are not finished."
 	who=$self launched=$(cat "$state/launched")
+	if is_started_by_manager; then launched=$me; fi
 	for member in $launched; do
 		locate "$member"
 		observe
@@ -311,7 +312,8 @@ cleanup() {
 	fi
 	: >"$state/cleaned"
 	files delete_originals
-	rm -rf "$state/OUT" "$keep/recover-$id.sh"
+	rm -rf "$state/OUT"
+	[ -n "$only" ] || rm -f "$keep/recover-$id.sh" # other nodes of this host may still need it
 	note "deleted the originals"
 	say "They are deleted. The log stays: $state/log"
 }
@@ -545,6 +547,7 @@ perform() {
 			files prepare "$how" "$@"
 		fi
 		;;
+	asks | waits) if [ -n "${1:-}" ]; then await_answer; fi ;;
 	stops)
 		say "${1:-}" >"$run/back"
 		say "$count" >"$state/latest"
@@ -616,6 +619,10 @@ unused_unless_started() {
 # and that no step has stopped, is not started a second time.
 ready_to_start() {
 	all=$me
+	if [ $pods = yes ] && [ "$how" = forms ] && [ ! -f "$state/started" ]; then # no other pod has come back since its stop
+		me=$(sort -un "$state/stopped" 2>/dev/null)
+		unused
+	fi
 	for me in $all; do
 		locate "$me"
 		if [ $pods = yes ] && ! grep -qxF -e "$me" "$state/stopped" 2>/dev/null && [ -n "$(eval "$server")" ]; then continue; fi
@@ -657,9 +664,13 @@ Do not go on with the other hosts. Analyse again, or ask for help with $state/lo
 	note "true: $1"
 }
 
+# is_started_by_manager tells whether a cluster manager starts this host's server, after a step on another host.
+is_started_by_manager() { [ -z "$launched$units$server" ] && [ "$protocol" = galera ]; }
+
 # conclude confirms the result on the nodes that this host started, and restores their units.
 conclude() {
 	partial=no
+	if is_started_by_manager && [ -z "$earlier$queued" ]; then launched=$me; fi
 	for member in $launched; do
 		locate "$member"
 		confirm
@@ -676,7 +687,9 @@ conclude() {
 	if [ $partial = yes ]; then say "The cluster is not complete yet. Run this script here again to confirm it."; fi
 	if [ $partial = no ] && [ -n "$launched" ] && [ "$expected_members" -gt 1 ]; then earlier='' queued=''; fi
 	[ -z "$earlier$queued$reminders" ] || say "Next, on the other hosts:$earlier$queued$reminders"
-	if [ $partial = no ] && [ -f "$state/edited" ] && [ ! -f "$state/cleaned" ]; then say "When the data has been checked, delete the kept originals:  $again cleanup"; fi
+	if [ $partial = no ] && [ -z "$earlier$queued" ] && [ -f "$state/edited" ] && [ ! -f "$state/cleaned" ]; then
+		say "When the data has been checked, delete the kept originals:  $again cleanup"
+	fi
 }
 
 # reject_new_outage stops if the script had finished here, and the server is not up now.
@@ -700,6 +713,8 @@ on_exit() {
 	if [ $exit_status -eq 4 ] && [ ! -f "$state/edited" ] && [ ! -f "$state/started" ]; then release_units; fi
 	if [ $exit_status -ne 0 ] && [ -z "$stage" ] && [ -s "$state/held" ]; then
 		say "" "Until this script finishes, only it can start $(paste -s -d ' ' "$state/held"), even after a reboot." "To lift that:  $again release"
+	elif [ $exit_status -ne 0 ] && [ -z "$stage" ] && [ -n "$engine" ] && holds_containers; then
+		say "" "Until this script finishes, the containers have the restart policy \"no\"." "To restore theirs:  $again release"
 	fi
 }
 
@@ -777,8 +792,9 @@ main() {
 		fi
 		alone
 		trap on_exit EXIT
-		trap 'say "" "Interrupted. Run this script again: it looks at the host, and continues from there."; exit 130' INT TERM HUP
+		trap 'stty echo <&3 2>/dev/null; say "" "Interrupted. Run this script again: it looks at the host, and continues from there."; exit 130' INT TERM HUP
 		reject_new_outage
+		if [ $pods = no ] && [ -z "$stage" ]; then require_startable; fi
 		if [ "$given" -gt 0 ] && [ -z "$stage" ]; then say "$given" >"$state/after"; fi
 		;;
 	esac

@@ -1,20 +1,35 @@
 
 # Galera.
 
+refuses_login() { case $1 in *'ERROR 1045'* | *'ERROR 1698'*) true ;; *) false ;; esac }
+
+# ask_password reads the password of root from the terminal. It fails without an answer.
+ask_password() {
+	[ "$yes" = no ] && [ -z "$server" ] && [ -t 3 ] && [ -t 1 ] || return 1
+	stty -echo <&3
+	printf '%s ' "   The server of $self refuses the login. Password of the database user root (Enter to stop):"
+	IFS= read -r MYSQL_PWD <&3
+	stty echo <&3
+	say ""
+	export MYSQL_PWD
+	[ -n "$MYSQL_PWD" ]
+}
+
 # require_login stops if a client's message says that it was refused: waiting does not help.
 require_login() {
-	case $1 in
-	*'ERROR 1045'* | *'ERROR 1698'*)
+	if refuses_login "$1"; then
 		stop 1 "The server of $self refuses the login: $(say "$1" | grep ERROR | head -n 1)
 Put the password of root into the [client] section of ~/.my.cnf, or pass it like this (it also works with --ssh):
 read -r MYSQL_PWD; export MYSQL_PWD; $again"
-		;;
-	esac
+	fi
 }
 
 observe_galera() {
-	reply=$(limited 20 "$ask_sql" "SHOW STATUS LIKE 'wsrep%'" 2>&1)
-	query_status=$?
+	while
+		reply=$(limited 20 "$ask_sql" "SHOW STATUS LIKE 'wsrep%'" 2>&1)
+		query_status=$?
+		refuses_login "$reply" && ask_password
+	do :; done
 	require_login "$reply"
 	if [ $query_status -ne 0 ]; then
 		case $unit_seen.$query_status.$reply in
@@ -49,6 +64,18 @@ END
 	case $member_state in Synced | Donor*) ;; *) synced=no ;; esac
 }
 
+# await_answer waits until a server that this script has started accepts connections.
+await_answer() {
+	locate "${me%% *}"
+	[ "$protocol" = galera ] && [ $started = yes ] || return 0
+	start_waiting
+	while observe && { [ "$seen" = down ] || [ "$seen" = starting ]; }; do
+		require_running
+		[ $waited -lt 3600 ] || stop 1 "The server of $self does not answer after $((waited / 60)) min: $reason. Run this script again to wait on."
+		pause
+	done
+}
+
 # verify_history stops if the observed server serves other data than the plan keeps. A node
 # that is still catching up is not judged yet.
 verify_history() {
@@ -71,8 +98,14 @@ peers() {
 # It fails if it cannot look.
 # shellcheck disable=SC2016 # bash expands these
 find_live_peers() {
-	live_peers='' addresses=$(peers)
-	[ $peer_check = yes ] && [ -n "$addresses" ] && command -v bash >/dev/null && command -v timeout >/dev/null || return 1
+	live_peers=''
+	[ $peer_check = yes ] || return 1
+	if [ -n "$engine" ]; then
+		find_live_containers
+		return
+	fi
+	addresses=$(peers)
+	[ -n "$addresses" ] && command -v bash >/dev/null && command -v timeout >/dev/null || return 1
 	live_peers=$(say "$addresses" | while read -r address port; do
 		if timeout 3 bash -c ': <>"/dev/tcp/$0/$1"' "$address" "$port" </dev/null 2>/dev/null; then say "$address:$port"; fi
 	done | paste -s -d ' ' -)
@@ -94,7 +127,8 @@ Run this script again when the cluster is up. If it was up and has failed again,
 	fi
 	if [ "$retry" = no ]; then
 		say "$saved_position" >"$run/position"
-		flush "$run/position"
+		if [ -f "$data/gvwstate.dat" ]; then cksum <"$data/gvwstate.dat"; fi >"$run/view"
+		flush "$run/position" "$run/view"
 	elif [ "$saved_position" != "$(cat "$run/position")" ] || [ -n "$(each=differing && nodes)$(overwritten)" ]; then
 		prepare_restart # the earlier start got as far as the files
 	fi
@@ -121,8 +155,8 @@ prepare_restart() {
 		[ -n "$live_peers" ] || refuse_restart "other nodes have joined it since, and none of them answers"
 		say "   The cluster has been bootstrapped, and goes on at $live_peers. $self joins it:" "$plain_start"
 		how=starts command=$plain_start
-	elif [ "$how" = forms ] && [ "$seqno" -gt "$first_seqno" ] && [ "$(grep -cs '^member:' "$data/gvwstate.dat")" -gt 1 ] 2>/dev/null; then
-		refuse_restart "other nodes have joined it since"
+	elif [ "$how" = forms ]; then
+		require_lone_bootstrap
 	elif [ "$how" = starts ] && [ $joins = no ] && [ "$seqno" -gt "$first_seqno" ] && [ -z "$live_peers" ]; then
 		refuse_restart "the cluster has run since, up to seqno $seqno, and no other node answers"
 	fi
@@ -130,6 +164,19 @@ prepare_restart() {
 	note "wrote seqno $seqno into grastate.dat again"
 	sed -i "s/^seqno:.*/seqno:   $seqno/" "$data/grastate.dat" || stop 1 "$data/grastate.dat cannot be written."
 	flush "$data/grastate.dat"
+}
+
+# require_lone_bootstrap refuses to resume a bootstrap unless no other node can have data that
+# this one lacks. Galera rewrites safe_to_bootstrap with every Primary view, and leaves it at 1
+# only while the node is the only member (codership/galera galera/src/replicator_smm.cpp,
+# process_conf_change). A view that was installed but not yet processed shows in
+# gvwstate.dat. The caller then refuses if any peer listens, so peers must be visible.
+require_lone_bootstrap() {
+	if [ -f "$data/gvwstate.dat" ] && [ "$(grep -c '^member:' "$data/gvwstate.dat")" -gt 1 ] &&
+		[ "$(cksum <"$data/gvwstate.dat")" != "$(cat "$run/view" 2>/dev/null)" ]; then
+		refuse_restart "other nodes have joined it since"
+	fi
+	[ $can_see_peers = yes ] || refuse_restart "nothing shows whether other nodes run"
 }
 
 # recover_position sets $seqno from InnoDB. It fails unless the data continues the history

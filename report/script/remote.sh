@@ -47,6 +47,7 @@ survey() {
 	locate "$me"
 	observe
 	verify_history
+	if [ "$seen" != serving ]; then require_startable; fi
 	case $seen.$started in
 	serving.no) say "survey: foreign" ;;
 	*.no) say "survey: untouched" ;;
@@ -80,7 +81,7 @@ distribute() {
 survey_hosts() {
 	foreign='' base_is_out=no
 	for number in $everyone; do
-		said=$(there "$number" --survey 2>&1) || stop 4 "Nothing was done on any host, because of $(named "$number"):
+		said=$(there "$number" --survey 2>&1) || stop $(($? == 1 ? 1 : 4)) "Nothing was done on any host, because of $(named "$number"):
 $said"
 		case $said in
 		*'survey: foreign'*) foreign="$foreign $number" ;;
@@ -140,6 +141,9 @@ task_everywhere() {
 		there "$number" "$task" --yes || failed="$failed $(named "$number")"
 	done
 	[ -z "$failed" ] || stop 1 "That was not done on:$failed. The reason is above."
+	if [ "$task" = cleanup ]; then
+		for number in $everyone; do as_root "$number" "rm -f $copy" </dev/null; done
+	fi
 }
 
 # show_for shows the current stage. It changes all that belongs to a step.

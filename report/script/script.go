@@ -60,6 +60,8 @@ var (
 	server string
 	//go:embed galera.sh
 	galera string
+	//go:embed containers.sh
+	containers string
 	//go:embed remote.sh
 	remote string
 )
@@ -84,7 +86,7 @@ func Write(w io.Writer, r *Recovery) error {
 	fmt.Fprintf(&b, "keep=%s\ntitle=%s\npods=%s\n", keep, recovery.Quote(r.title()), pods)
 	fmt.Fprintf(&b, "preset_targets=%s\n", recovery.Quote(r.targets(sites)))
 	b.Write(plan.Bytes())
-	b.WriteString("\n" + engine + server + galera + remote + files + "\nmain \"$@\"\n")
+	b.WriteString("\n" + engine + server + galera + containers + remote + files + "\nmain \"$@\"\n")
 	r.repaired(&b, sites)
 	_, err := w.Write(b.Bytes())
 	return err

@@ -68,9 +68,9 @@ observe_units() {
 }
 
 observe_container() {
-	listed=$(eval "$server" 2>/dev/null) || return 0
+	listed=$(list_users 2>/dev/null) || return 0
 	seen=down reason='no container or pod runs'
-	if [ -n "$listed" ]; then seen=running reason="$listed runs"; fi
+	if [ -n "$listed" ]; then seen=running reason="${listed%% *} runs"; fi # a pod's readiness follows its name
 }
 
 # limited SECONDS LINE [ARGUMENT] runs a command line that may hang.
@@ -161,7 +161,9 @@ flush_notes() { sync "$keep" "$keep/$id" "$state" "$state/started" "$state/lates
 # hold_units keeps the units from starting or restarting by themselves. Whether they are
 # enabled stays as it is.
 hold_units() {
-	[ "$order" != whenever ] && [ -n "$units" ] || return 0
+	[ "$order" != whenever ] || return 0
+	hold_containers
+	[ -n "$units" ] || return 0
 	rm -f "$permit"
 	for unit in $(services); do
 		grep -qsxF -e "$unit" "$state/held" || say "$unit" >>"$state/held"
@@ -183,6 +185,7 @@ permit_start() {
 
 # release_units removes the hold, also one that an earlier script has left.
 release_units() {
+	release_containers
 	reload=no
 	if [ -s "$state/held" ]; then reload=yes; fi
 	for unit in $(services); do
