@@ -95,7 +95,7 @@ func TestEmptyPairOfTheCluster(t *testing.T) {
 		commands []string
 	}{
 		"two":  {[]string{"server1", "server2"}, "Give server1 and server2 the cluster certificate of server3, then start all 3 nodes", nil},
-		"all":  {[]string{"server1", "server2", "server3"}, "Replace cluster.key of server1, server2 and server3, then start all 3 nodes", []string{"server1 openssl req -x509 ", "server2, server3 # copy the new cluster.crt and cluster.key of server1"}},
+		"all":  {[]string{"server1", "server2", "server3"}, "Replace cluster.key of server1, server2 and server3, then start all 3 nodes", []string{"&& openssl req -x509 ", "server2, server3 # copy the new cluster.crt and cluster.key of server1"}},
 		"most": {[]string{"server1", "server3"}, "Give server1 and server3 the cluster certificate of server2, then start all 3 nodes", nil},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -37,7 +37,8 @@ func TestCommandsNameLiveDirectories(t *testing.T) {
 			var lines []string
 			for _, x := range append(c.Plans[0].Commands, c.Plans[0].Placement...) {
 				if strings.Contains(x.Run, "mv ") {
-					lines = append(lines, x.Run)
+					_, move, _ := strings.Cut(x.Run, "mv ")
+					lines = append(lines, " "+move)
 				}
 			}
 			require.NotEmpty(t, lines)

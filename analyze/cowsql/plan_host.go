@@ -168,7 +168,7 @@ func (g *group) inPlace(p *draft, fixes []fix) (commands []analyze.Command, out 
 		change = append(change, actions...)
 		out = out || slices.ContainsFunc(actions, func(a recovery.Action) bool { return a.Op == recovery.Place || a.Op == recovery.PlaceTree })
 	}
-	return recovery.Commands(slices.Concat(stop, change, fixActions(p.preparations()), start, g.startRest())), out
+	return g.guardedCommands(slices.Concat(stop, change, fixActions(p.preparations()), start, g.startRest())), out
 }
 
 // startRest starts the members that need no change and were not given: they hold
@@ -272,7 +272,7 @@ func (g *group) placement(p *draft, names []string) []analyze.Command {
 		}
 		start = append(start, recovery.Action{Op: recovery.Start, Host: h, Why: together(len(names))})
 	}
-	return recovery.Commands(slices.Concat(stop, replace, fixActions(p.preparations()), start, g.startRest()))
+	return g.guardedCommands(slices.Concat(stop, replace, fixActions(p.preparations()), start, g.startRest()))
 }
 
 // keys are the private keys in the raft directory: those that were seen, and

@@ -97,7 +97,7 @@ func (g *group) planIdentities(p analyze.Plan, fixes []fix) analyze.Plan {
 	}
 	p.ID, p.Kind = "own-identities", analyze.Edit
 	thenStart(&p, "All have the same "+name+". Give each host its own", startAll(len(fixes)))
-	p.Commands = recovery.Commands(slices.Concat(stop, write, start))
+	p.Commands = recovery.Commands(recovery.Guarded(slices.Concat(stop, write, start), m.unchanged))
 	for i := range p.Commands {
 		p.Commands[i].Work = nil // the directories are equal: no script knows on which host it runs
 	}

@@ -31,9 +31,14 @@ const unlinked = "No history, process, member or cluster name links %s with the 
 
 // checkMissingMembers reports members of the last view without a directory.
 func checkMissingMembers(g *group) (found check.Problems) {
-	if len(g.missing) > 0 {
-		v := g.newestView()
-		missing := peerNames(g.missing)
+	missing := peerNames(g.missing)
+	switch v := g.newestView(); {
+	case len(missing) == 0:
+	case v == nil:
+		found = append(found, check.New("LWG035", "", g.nodes[0].anything(),
+			"There is no data directory of %s, although the stateful set has a pod with a higher ordinal. A missing pod may be ahead. "+
+				"If its volume is empty or gone for good, say so with --lost.", prose.Join(missing)))
+	default:
 		found = append(found, check.New("LWG035", "", []analyze.Evidence{{Span: v.Source, Node: g.holder(v), Quote: "members: " + prose.Join(peerNames(v.Members))}},
 			"%s %s in the last view that the given nodes know (at %s) and %s not given. They may hold more. "+
 				"If they are gone for good, say so with --lost.",

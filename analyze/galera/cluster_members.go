@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 // notGiven lists the data nodes of the newest configuration that nobody
@@ -36,7 +37,7 @@ func (g *comparison) unseen() string {
 func (g *comparison) absent() []peer {
 	v := g.newestView()
 	if v == nil {
-		return nil
+		return g.absentPods()
 	}
 	unnamed := lists.Where(g.nodes, func(m *model) bool { // directories that may be any member
 		u, name := m.self()
@@ -49,6 +50,15 @@ func (g *comparison) absent() []peer {
 		return nil
 	}
 	return out
+}
+
+// absentPods lists the pods without a directory whose ordinal is below that of a provided one. A
+// stateful set had them, also where no view names its members. They are behind a node that left last.
+func (g *comparison) absentPods() []peer {
+	if slices.ContainsFunc(g.usable(), func(m *model) bool { return m.clean() && m.saysLast() }) {
+		return nil
+	}
+	return lists.Map(recovery.SkippedPods(lists.Map(g.nodes, (*model).host)), func(pod string) peer { return peer{Name: pod, Address: unknownAddress} })
 }
 
 // addPeers adds all members of all configurations that any node saw.

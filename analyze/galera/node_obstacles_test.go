@@ -110,8 +110,8 @@ func TestEmptyBinaryLog(t *testing.T) {
 	dirs["node1"]["binlog.000002"] = &fstest.MapFile{}
 	c := analyzetest.Memory(dirs).Run(t, []analyze.System{System{}}, analyze.Options{Choose: "node1"})[0]
 	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG054", Node: "node1", File: "binlog.000002", Says: "without its line at the end of binlog.index"})
-	assert.Equal(t, "sed -i.before-recovery-$(date +%s) '/binlog\\.000002$/d' /var/lib/mysql/binlog.index", c.Plans[0].Commands[1].Run)
-	assert.Equal(t, "mv -T --backup=numbered /var/lib/mysql/binlog.000002 /var/lib/mysql/binlog.000002.before-recovery", c.Plans[0].Commands[2].Run)
+	assert.Contains(t, c.Plans[0].Commands[1].Run, " && sed -i.before-recovery-$(date +%s) '/binlog\\.000002$/d' /var/lib/mysql/binlog.index || ")
+	assert.Contains(t, c.Plans[0].Commands[2].Run, " && mv -T --backup=numbered /var/lib/mysql/binlog.000002 /var/lib/mysql/binlog.000002.before-recovery || ")
 }
 
 // TestFullDisk: the plan looks at the disk before a server starts.
@@ -138,7 +138,7 @@ func TestLostTables(t *testing.T) {
 	assert.Equal(t, "Bootstrap node2 after one edit, then start the others", c.Plans[0].Title)
 	assert.Empty(t, c.Plans[0].Loses)
 	assert.True(t, slices.ContainsFunc(c.Plans[0].Commands, func(x analyze.Command) bool {
-		return x.Node == "node3" && strings.HasPrefix(x.Run, "mv -T --backup=numbered /var/lib/mysql /var/lib/mysql.before-recovery && install ")
+		return x.Node == "node3" && strings.Contains(x.Run, " && { mv -T --backup=numbered /var/lib/mysql /var/lib/mysql.before-recovery && install ")
 	}))
 
 	delete(dirs["node3"], "t/a1.frm") // the dictionary would not list it if it had been dropped
@@ -162,7 +162,7 @@ func TestMovedFiles(t *testing.T) {
 		assert.Equal(t, want, analyzetest.NodeOf(t, c, "node1").Position)
 		assert.Empty(t, c.Plans[0].Loses)
 		assert.True(t, slices.ContainsFunc(c.Plans[0].Commands, func(x analyze.Command) bool {
-			return x.Node == "node1" && x.Run == "mv -nT /var/lib/mysql/"+to+" /var/lib/mysql/"+name
+			return x.Node == "node1" && strings.Contains(x.Run, "mv -nT /var/lib/mysql/"+to+" /var/lib/mysql/"+name+" ")
 		}), name)
 	}
 }

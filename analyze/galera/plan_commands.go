@@ -157,8 +157,8 @@ func (g *group) word(p *analyze.Plan, w *model, actions []nodeAction) {
 		}
 		edits = append(edits, alone)
 	}
-	p.Commands = recovery.Commands(slices.Concat(begin, edits, empty, rest))
-	p.Placement = recovery.Commands(slices.Concat(begin, copies, empty, rest))
+	p.Commands = g.guardedCommands(slices.Concat(begin, edits, empty, rest))
+	p.Placement = g.guardedCommands(slices.Concat(begin, copies, empty, rest))
 	p.Kind, p.Title = analyze.Begin, "Bootstrap "+w.name()
 	if touched > 0 {
 		p.Kind = analyze.Edit
@@ -399,7 +399,7 @@ func (g *group) planJoin() (analyze.Plan, bool) {
 		ID: "join-others", Kind: analyze.Edit, Title: fmt.Sprintf("Let %s join with an empty directory: the other members hold the data", prose.Join(names(g.nodes))),
 		Warnings: []string{}, Loses: []analyze.Loss{}, Provided: "another member has its data", Proof: analyze.Proof{Discarded: names(g.all)},
 	}
-	p.Commands = recovery.Commands(append(empty, start...))
+	p.Commands = g.guardedCommands(append(empty, start...))
 	for _, m := range g.nodes {
 		p.Never = append(p.Never, recovery.Commands([]recovery.Action{m.trap("the others would copy its incomplete files")})...)
 	}
@@ -464,7 +464,7 @@ func (g *group) planRestore() (analyze.Plan, bool) {
 	p.Loses = append(p.Loses, g.confirmed(g.node(g.verdict.Recommended))...)
 	recovery.CountOnce(p.Loses, g.oneSide)
 	p.Proof = g.proof(g.node(g.verdict.Recommended), all)
-	p.Commands, p.Never = recovery.Commands(actions), g.traps(g.node(g.verdict.Recommended))
+	p.Commands, p.Never = g.guardedCommands(actions), g.traps(g.node(g.verdict.Recommended))
 	return p, true
 }
 

@@ -5,9 +5,25 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
+
+// guardedCommands words actions whose edits first check that the node is as it was analyzed.
+// A backup, or a directory that was moved aside, is not where the guards would look.
+func (g *group) guardedCommands(actions []recovery.Action) []analyze.Command {
+	nodes := map[string]*model{}
+	for _, m := range g.nodes {
+		nodes[m.name()] = m
+	}
+	return recovery.Commands(recovery.Guarded(actions, func(h *recovery.Host) []recovery.Guard {
+		if m := nodes[h.Node]; m != nil && !m.Node.Running && m.Backup == nil && m.aside() == "" {
+			return m.stateGuards(h)
+		}
+		return nil
+	}))
+}
 
 // stateGuards hold until a server runs on the node again. A clean shutdown then leaves
 // another seqno in grastate.dat. A second crash leaves -1 again, but in another view.

@@ -72,8 +72,9 @@ func TestTransfersBeginWithNothing(t *testing.T) {
 	require.Len(t, c.Plans, 2)
 	assert.Equal(t, "restore-primary-component", c.Plans[0].ID)
 	want := []string{
-		"mv -T --backup=numbered /var/lib/mysql /var/lib/mysql.before-recovery && install -d -m 0700 /var/lib/mysql && chown -R mysql:mysql /var/lib/mysql" +
-			" || mv -T --backup=numbered /var/lib/mysql/grastate.dat /var/lib/mysql/grastate.dat.before-recovery",
+		`grep -qw 'seqno:\s*-1' /var/lib/mysql/grastate.dat && { ` +
+			"mv -T --backup=numbered /var/lib/mysql /var/lib/mysql.before-recovery && install -d -m 0700 /var/lib/mysql && chown -R mysql:mysql /var/lib/mysql" +
+			" || mv -T --backup=numbered /var/lib/mysql/grastate.dat /var/lib/mysql/grastate.dat.before-recovery; } || ! echo STOP: analyze again",
 		"mv -T --backup=numbered /srv/gcache /srv/gcache.before-recovery && install -d -m 0700 /srv/gcache && chown -R mysql:mysql /srv/gcache" +
 			" || mv -T --backup=numbered /srv/gcache/galera.cache /srv/gcache/galera.cache.before-recovery",
 	}

@@ -132,8 +132,8 @@ func hostRoot(fsys fs.FS, name string) (root, data string) {
 			}
 		}
 	}
-	if name == "." {
-		return name, "."
+	if name == "." || recovery.IsBindMounted(fsys, name) {
+		return ".", name
 	}
 	beside := analyze.List(fsys, path.Dir(name))
 	options := beside.File("my.cnf", "mysqld.cnf", "server.cnf", "my.ini") || beside.Dir("etc", "conf.d")
@@ -170,7 +170,7 @@ func (System) Parts(host fs.FS, data string) []string {
 		}
 	}
 	markers := recovery.Markers(host, data)
-	if slices.Contains(markers, recovery.KollaOptions) && strings.HasSuffix(data, kollaVolume) {
+	if slices.Contains(markers, recovery.KollaOptions) && strings.HasSuffix(data, kollaVolume) || recovery.IsBindMounted(host, data) {
 		return markers // its options name paths in the container
 	}
 	if home != "/"+data {

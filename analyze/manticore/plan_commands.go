@@ -78,8 +78,8 @@ func (r *procedure) commands() {
 	}
 	stop := recovery.Each(r.hosts, recovery.Action{Op: recovery.Disable, Why: "everywhere first: nodes that start by themselves, at a boot for example, begin clusters of their own"})
 	start := r.starts(true)
-	r.plan.Commands = recovery.Commands(slices.Concat(stop, join.all(), begin.all(), start))
-	r.plan.Placement = recovery.Commands(slices.Concat(stop, aside, placed, join.stale, begin.stale, start))
+	r.plan.Commands = recovery.Commands(recovery.Guarded(slices.Concat(stop, join.all(), begin.all(), start), r.unchanged))
+	r.plan.Placement = recovery.Commands(recovery.Guarded(slices.Concat(stop, aside, placed, join.stale, begin.stale, start), r.unchanged))
 }
 
 // changes are what is done to files where they lie, by kind: the same for

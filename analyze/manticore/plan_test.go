@@ -107,7 +107,8 @@ func TestListAsOneText(t *testing.T) {
 		run = append(run, x.Node+": "+x.Run)
 	}
 	all := strings.Join(run, "\n")
-	assert.Contains(t, all, `n1: sed -i.before-recovery-$(date +%s) 's/"nodes" *: *"[^"]*"/"nodes":""/' /var/lib/manticore/manticore.json`)
+	assert.Regexp(t, `n1: grep -qw 'seqno:.* && sed -i.*"nodes":""`, all)
+	assert.Contains(t, all, `sed -i.before-recovery-$(date +%s) 's/"nodes" *: *"[^"]*"/"nodes":""/' /var/lib/manticore/manticore.json`)
 	assert.NotContains(t, all, "OUT/")
 }
 

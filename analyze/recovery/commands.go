@@ -23,6 +23,9 @@ func Commands(actions []Action) []analyze.Command {
 		}
 		lines, remote := a.Host.lines(a, &shell), a.Host.Remote()
 		if a.Op == SetAside && a.From != "" && len(lines) > 0 { // OUT is where the shell is, whatever the rest runs on
+			if len(a.Guards) > 0 && a.Host.seesFiles() {
+				lines[0] = "{ " + lines[0] + "; }"
+			}
 			lines[0] = Line("test -e %s && ", path.Join("OUT", a.From)) + lines[0]
 		}
 		if a.Unlock {

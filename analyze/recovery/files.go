@@ -125,9 +125,7 @@ func printed(lines []string) string { return "printf '%s\\n' " + Words(lines) }
 func configured(options []string) string {
 	var off, set []string
 	for _, o := range options {
-		name, _, value := strings.Cut(o, " = ")
-		name = strings.ReplaceAll(strings.ReplaceAll(name, "-", "_"), "_", "[-_]")
-		if value {
+		if name := optionPattern(o); strings.Contains(o, " = ") {
 			set = append(set, optionLine(name)+replacement.Replace(o)+"/")
 		} else {
 			off = append(off, name)
@@ -137,6 +135,12 @@ func configured(options []string) string {
 		set = append(set, optionLine(strings.Join(off, "|"))+"#&/")
 	}
 	return strings.Join(set, "; ")
+}
+
+// optionPattern matches the name of "name = value" with hyphens or underscores.
+func optionPattern(option string) string {
+	name, _, _ := strings.Cut(option, " = ")
+	return strings.ReplaceAll(strings.ReplaceAll(name, "-", "_"), "_", "[-_]")
 }
 
 func optionLine(names string) string {

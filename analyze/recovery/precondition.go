@@ -3,8 +3,10 @@ package recovery
 import (
 	"cmp"
 	"path"
+	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 )
 
@@ -35,6 +37,17 @@ func HasSize(file string, size int64) Guard {
 // IsMissing holds while a file does not exist.
 func IsMissing(file string) Guard { return Guard{"[ ! -e ", file, " ]"} }
 
+// HasNoTermAfter holds while no metadata file of a Raft directory has a later term. The term is
+// the third of the four 64-bit numbers in each.
+func HasNoTermAfter(dir string, term uint64) Guard {
+	return Guard{"od -An -w32 -tu8 ", path.Join(dir, "metadata"), Line("? | awk '$3>%d{exit 1}'", term)}
+}
+
+// hasOption holds while an option file sets one of the options, given as for Configure.
+func hasOption(options []string) Guard {
+	return Guard{before: Line("grep -qE %s ", `^\s*(loose.)?(`+strings.Join(lists.Map(options, optionPattern), "|")+")")}
+}
+
 // literalPattern makes a basic regular expression that matches a text alone.
 var literalPattern = strings.NewReplacer(`\`, `\\`, `.`, `\.`, `*`, `\*`, `[`, `\[`, `^`, `\^`, `$`, `\$`, "\n", ".")
 
@@ -45,5 +58,58 @@ func (a Action) guarded(l shellLine) shellLine {
 		return l
 	}
 	tests := lists.Map(a.Guards, func(g Guard) string { return g.before + Quote(path.Clean(cmp.Or(g.file, a.Path))) + g.after })
+	if strings.Contains(l.text, " || ") || a.Op == Run && strings.Contains(l.text, ";") { // a failed guard must skip all of it
+		l.text = "{ " + l.text + "; }"
+	}
 	return onlyShell(strings.Join(tests, " && ") + " && " + l.text + " || ! echo STOP: analyze again")
 }
+
+// stateDependent are the operations that lose data, or pick the wrong node, once a server has
+// run since the analysis. The others only add files.
+var stateDependent = []Op{SetAside, Place, Renew, CutLine, Rename, Edit, EditList, Cut, Write}
+
+// Guarded gives a guard to every edit that has none. unchanged returns the guards that hold on
+// a host until its server runs again. A guard ends where the actions themselves change its
+// file, or start that server.
+func Guarded(actions []Action, unchanged func(*Host) []Guard) []Action {
+	out := slices.Clone(actions)
+	guards, edited := map[string][]Guard{}, map[[2]string]bool{}
+	for i, a := range out {
+		node := a.Host.Node
+		if a.Op == Start || a.Op == Bootstrap || a.Op == Restart {
+			guards[node] = nil
+		}
+		if !a.changes() && a.To == "" {
+			continue
+		}
+		if _, known := guards[node]; !known {
+			guards[node] = unchanged(a.Host)
+		}
+		switch {
+		case len(a.Guards) > 0, path.Base(a.Path) == holdFile: // a pod is held whatever its volume has
+		case a.Op == Configure && !edited[[2]string{node, a.Path}]:
+			out[i].Guards = []Guard{hasOption(a.Lines)}
+		case slices.Contains(stateDependent, a.Op), a.Op == Run && a.Host.seesFiles() && !strings.HasPrefix(a.Text, analyze.Task("")):
+			out[i].Guards = guards[node]
+		}
+		for _, file := range a.changedFiles() {
+			edited[[2]string{node, file}] = true
+			guards[node] = lists.Where(guards[node], func(g Guard) bool { return !g.isAffectedBy(file) })
+		}
+	}
+	return out
+}
+
+// isAffectedBy reports whether a change of a file or directory can falsify the guard.
+func (g Guard) isAffectedBy(changed string) bool {
+	file := path.Clean(g.file)
+	return strings.HasPrefix(changed, file) || strings.HasPrefix(file, changed+"/")
+}
+
+// changedFiles are the files and directories that an action changes, makes or moves.
+func (a Action) changedFiles() []string {
+	return lists.Map(lists.Where([]string{a.Path, a.To, a.Also}, func(p string) bool { return p != "" }), path.Clean)
+}
+
+// seesFiles reports whether the shell that runs the commands has the paths of the data directory.
+func (h *Host) seesFiles() bool { return !h.Remote() && (!h.Bare() || h.Mount == "") }

@@ -3,6 +3,7 @@
 package recovery_test
 
 import (
+	"encoding/binary"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -11,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
@@ -68,4 +70,49 @@ func TestDirectoryIsPlacedByRename(t *testing.T) {
 	now, err := os.ReadFile(filepath.Join(live, "metadata1"))
 	require.NoError(t, err)
 	assert.Equal(t, "first", string(now))
+}
+
+// TestGuardedPlan: after a new election no command of a plan changes a Raft directory, also
+// not the alternative behind an "||".
+func TestGuardedPlan(t *testing.T) {
+	for term, runs := range map[uint64]bool{7: true, 8: false} {
+		dir := t.TempDir()
+		in := func(name string) string { return filepath.Join(dir, name) }
+		metadata, _ := binary.Append(nil, binary.LittleEndian, []uint64{1, 90, term, 1 << 63})
+		files := map[string]string{"metadata1": "", "metadata2": string(metadata), "open-1": "entries", "open-2": "entries"}
+		for name, content := range files {
+			require.NoError(t, os.WriteFile(in(name), []byte(content), 0o600))
+		}
+		h := &recovery.Host{Node: "n1"}
+		actions := []recovery.Action{
+			{Op: recovery.SetAside, Host: h, Path: in("open-1")},
+			{Op: recovery.Renew, Host: h, Path: in("missing"), Also: in("open-2")},
+			{Op: recovery.Run, Host: h, To: in("part"), Text: recovery.Line("true; : > %s", in("part"))},
+			{Op: recovery.SetAside, Host: h, Path: in("metadata2")},
+		}
+		unchanged := func(*recovery.Host) []recovery.Guard { return []recovery.Guard{recovery.HasNoTermAfter(dir, 7)} }
+		for _, c := range recovery.Commands(recovery.Guarded(actions, unchanged)) {
+			out, err := exec.Command("sh", "-c", c.Run).CombinedOutput()
+			assert.Equal(t, runs, err == nil, "%s: %s", c.Run, out)
+		}
+		for name := range files {
+			_, err := os.Stat(in(name))
+			assert.Equal(t, runs && name != "metadata1", err != nil, name)
+		}
+	}
+}
+
+// TestGuardsEnd: a guard does not outlive the plan's own change of its file, nor the start of the server.
+func TestGuardsEnd(t *testing.T) {
+	one, two := &recovery.Host{Node: "n1"}, &recovery.Host{Node: "n2"}
+	actions := recovery.Guarded([]recovery.Action{
+		{Op: recovery.Configure, Host: one, Path: "/etc/my.cnf", Lines: []string{"wsrep_on"}},
+		{Op: recovery.Configure, Host: one, Path: "/etc/my.cnf", Lines: []string{"wsrep_on"}},
+		{Op: recovery.SetAside, Host: one, Path: "/data"},
+		{Op: recovery.Write, Host: one, Path: "/data/state"},
+		{Op: recovery.Write, Host: two, Path: "/data/view"},
+		{Op: recovery.Start, Host: two},
+		{Op: recovery.Write, Host: two, Path: "/data/view"},
+	}, func(*recovery.Host) []recovery.Guard { return []recovery.Guard{recovery.HasSize("/data/log", 1)} })
+	assert.Equal(t, []int{1, 0, 1, 0, 1, 0, 0}, lists.Map(actions, func(a recovery.Action) int { return len(a.Guards) }))
 }

@@ -87,7 +87,7 @@ func (h *Host) onServer(a Action) []string {
 	case Query, Check:
 		return []string{Line(h.Service.Client+" -e %s", a.Text)}
 	case Run:
-		return []string{a.Text}
+		return []string{a.guarded(onlyShell(a.Text)).text}
 	case Clone:
 		source := cmp.Or(a.Source.Address, a.Source.Node)
 		return []string{"rsync -as" + excluded(a.Lines) + Line(" -- %s %s", source+":"+path.Clean(a.Path)+"/", path.Clean(h.Data)+"/")}

@@ -34,7 +34,7 @@ func (s *session) inVolume(helper, volume string, l shellLine) string {
 func (h *Host) inVolume(a Action, in func(shellLine) string) []string {
 	switch p := path.Clean(a.Path); {
 	case a.Op == Place || a.Op == PlaceTree:
-		return []string{h.sent(path.Clean(a.From), p, in)}
+		return []string{h.sent(path.Clean(a.From), p, func(l shellLine) string { return in(a.guarded(l)) })}
 	case a.Op == Write && len(a.Lines) > 0:
 		return []string{printed(a.Lines) + " | " + in(a.guarded(onlyShell(Line("cat > %s", p)).and(h.owned(p))))}
 	}

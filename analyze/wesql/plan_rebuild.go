@@ -53,7 +53,7 @@ func (g *group) rebuild() (analyze.Plan, bool) {
 		starts := recovery.Each(hosts(alive), recovery.Action{Op: recovery.Start, Why: "if it does not run: a majority has to"})
 		find := recovery.Action{Op: recovery.Check, Host: top.host(), Text: leaderQuery, Why: "the CALLs below go to the node that this names"}
 		out := append(append(starts, find), g.rebuildNode(top.host(), h, g.addressNow(address), true)...)
-		p.Commands = recovery.Commands(out)
+		p.Commands = g.guardedCommands(out)
 		g.configure(&p, out, address)
 		g.proveRebuild(&p, holder, true, 0)
 		return p, true
@@ -73,7 +73,7 @@ func (g *group) rebuild() (analyze.Plan, bool) {
 		serving(h),
 		recovery.Action{Op: recovery.Restart, Host: h, Why: "from now on without the options"},
 		serving(h))
-	p.Commands = recovery.Commands(out)
+	p.Commands = g.guardedCommands(out)
 	g.configure(&p, out, address)
 	g.proveRebuild(&p, holder, false, counted)
 	return p, true

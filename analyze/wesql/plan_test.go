@@ -66,10 +66,10 @@ func TestPlansMendLogs(t *testing.T) {
 	}{
 		{"a damaged entry", build(2, rotten), 20, analyze.Repair, "n2: cp -a OUT/n2/master-bin.000001 /var/lib/wesql/master-bin.000001"},
 		{"a torn tail", build(2, torn), 19, analyze.Begin, "n1, n2, n3: systemctl start mysqld"},
-		{"an empty index", edit(build(2, filled(2, 20)), func(m fstest.MapFS) { put(m, index, "") }), 20, analyze.Edit, "n2: printf '%s\\n' ./master-bin.000001 > /var/lib/wesql/master-bin.index"},
-		{"a missing last file", edit(build(2, filled(2, 20)), func(m fstest.MapFS) { put(m, index, "./master-bin.000001\n./master-bin.000002\n") }), 20, analyze.Edit, "n2: printf '%s\\n' ./master-bin.000001 > /var/lib/wesql/master-bin.index"},
-		{"absolute paths", edit(build(2, filled(2, 20)), func(m fstest.MapFS) { put(m, index, "/srv/mysql/master-bin.000001\n") }), 20, analyze.Edit, "n2: printf '%s\\n' ./master-bin.000001 > /var/lib/wesql/master-bin.index"},
-		{"force options", build(2, filled(2, 20), "raft_replication_force_single_mode=ON"), 20, analyze.Edit, "n2: sed -i.before-recovery-$(date +%s) -E 's/^[[:space:]]*(loose[-_])?(raft[-_]replication[-_]force[-_]single[-_]mode)"},
+		{"an empty index", edit(build(2, filled(2, 20)), func(m fstest.MapFS) { put(m, index, "") }), 20, analyze.Edit, "&& printf '%s\\n' ./master-bin.000001 > /var/lib/wesql/master-bin.index"},
+		{"a missing last file", edit(build(2, filled(2, 20)), func(m fstest.MapFS) { put(m, index, "./master-bin.000001\n./master-bin.000002\n") }), 20, analyze.Edit, "&& printf '%s\\n' ./master-bin.000001 > /var/lib/wesql/master-bin.index"},
+		{"absolute paths", edit(build(2, filled(2, 20)), func(m fstest.MapFS) { put(m, index, "/srv/mysql/master-bin.000001\n") }), 20, analyze.Edit, "&& printf '%s\\n' ./master-bin.000001 > /var/lib/wesql/master-bin.index"},
+		{"force options", build(2, filled(2, 20), "raft_replication_force_single_mode=ON"), 20, analyze.Edit, "my.cnf && sed -i.before-recovery-$(date +%s) -E 's/^[[:space:]]*(loose[-_])?(raft[-_]replication[-_]force[-_]single[-_]mode)"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			in := analyzetest.Nodes{"n1": build(1, shifted), "n2": c.n2, "n3": build(3, shifted)}

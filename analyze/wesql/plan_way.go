@@ -64,9 +64,9 @@ func (w *way) usable() int {
 // do.
 func (w *way) fill(p *analyze.Plan) []recovery.Action {
 	actions := w.actions(false)
-	p.Commands = recovery.Commands(actions)
+	p.Commands = w.group.guardedCommands(actions)
 	if slices.ContainsFunc(w.dirs, func(d *directory) bool { return !d.lost && len(d.edits) > 0 }) {
-		p.Placement = recovery.Commands(w.actions(true))
+		p.Placement = w.group.guardedCommands(w.actions(true))
 	}
 	p.Kind, p.Title = w.title()
 	p.Never = recovery.Commands(w.never())

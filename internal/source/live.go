@@ -109,6 +109,9 @@ type openFile struct {
 	link string // leads to the file, whatever its path; "" if there is none
 }
 
+// incusUserSocket belongs to incus-user.socket, a proxy for unprivileged users. It listens while the daemon is stopped.
+const incusUserSocket = "unix.socket.user"
+
 // heldSigns returns a sign for each process that has files in or below dir
 // open or mapped, and for each listening socket there.
 func (t *Tree) heldSigns(dir string, list []fs.DirEntry, running processes) (signs []LiveSign) {
@@ -136,7 +139,7 @@ func (t *Tree) heldSigns(dir string, list []fs.DirEntry, running processes) (sig
 	}
 	signs = slices.Collect(maps.Values(held))
 	for _, name := range running.sockets {
-		if isBelow(name, full) {
+		if isBelow(name, full) && filepath.Base(name) != incusUserSocket {
 			signs = append(signs, LiveSign{name, "a process listens on this socket"})
 		}
 	}
