@@ -29,6 +29,7 @@ var nodeChecks = []check.Node[*comparison, *model]{
 	checkTableFiles,
 	checkFullTextFiles,
 	checkWsrepSchema,
+	checkAriaLog,
 	checkUndoTruncation,
 	checkUndoTablespaces,
 	checkHoles,

@@ -98,6 +98,9 @@ func readEngine(ctx context.Context, m *model) (*engine, error) {
 		}
 	}
 	e.NeedsTables = r.TableMissing && len(e.Gone) > 0
+	if refusal := m.cannotRecreate(r); refusal != "" && e.Refusal == "" {
+		e.Refusal, e.Refused, e.NeedsTables = refusal, r.Log.File, true
+	}
 	e.Cut = ends.cut(e)
 	e.Absent, e.Begun = r.Absent, r.Begun
 	e.Missing = len(f.System) == 0

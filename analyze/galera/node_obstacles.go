@@ -85,7 +85,7 @@ func (m *model) findObstacles() {
 			add(name, quote, "Got error 'Missing valid id at start of file. File is not a valid aria control file' when trying to use aria control file", aria...)
 		case !control && size == 0:
 			add(name, quote, hangs, aria...)
-		case !control && !bytes.HasPrefix(b, []byte{0xfe, 0xfe, 0x0b}):
+		case !control && (!bytes.HasPrefix(b, []byte{0xfe, 0xfe, 0x0b}) || m.endsBeforeCheckpoint(name)):
 			add(name, quote, "Aria engine: log initialization failed", aria...)
 		}
 	}

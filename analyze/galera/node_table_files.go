@@ -1,7 +1,6 @@
 package galera
 
 import (
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -19,10 +18,12 @@ import (
 // engine.Gone. Paths are relative to the data directory.
 type tableFiles struct {
 	Definitions []string `json:",omitempty"` // .frm files of tables whose data is there
-	Parts       []string `json:",omitempty"` // partition lists, files of MyISAM and Aria, truncated definitions
+	Parts       []string `json:",omitempty"` // partition lists, files of MyISAM and Aria; these and definitions also if truncated
 	FullText    []string `json:",omitempty"` // tablespaces of full-text indexes
 	Indexed     []string `json:",omitempty"` // the .frm files of the tables that these indexes belong to
 	WsrepSchema []string `json:",omitempty"` // tablespaces of mysql.wsrep_*
+
+	AriaLog string `json:",omitempty"` // the log file that crash recovery needs for the Aria tables of applications
 
 	// Shared are the .frm files, missing or not, of the tables in the system tablespace.
 	Shared []string `json:",omitempty"`
@@ -45,13 +46,16 @@ func (m *model) findTableFiles(r *innodb.Recovery) error {
 		t.Changing = ddllog.Pending(log)
 	}
 	m.findAuxiliaryTablespaces(r)
+	t.AriaLog = m.missingAriaLog()
 	if !m.hasSystemFile(".frm") { // MySQL 8, or a copy that was made without definitions
 		return nil
 	}
 	defined := slices.Concat(r.Tables, r.Created, lists.Where(r.Shared, func(t innodb.Table) bool { return !t.Stale }))
 	t.Definitions = lists.Where(definitionsOf(defined), m.isMissing)
 	t.Shared = definitionsOf(r.Shared)
-	return m.findMissingParts()
+	err := errors.Join(m.findMissingParts(), m.findTruncatedParts())
+	t.Parts = slices.Compact(slices.Sorted(slices.Values(t.Parts)))
+	return err
 }
 
 // findAuxiliaryTablespaces looks for the tablespaces that hold no rows of an application.
@@ -80,6 +84,7 @@ func (m *model) findAuxiliaryTablespaces(r *innodb.Recovery) {
 
 // Offsets in a .frm file, and its numbers of storage engines (measured with MariaDB 10.11).
 const (
+	frmMagic          = "\xfe\x01"
 	frmEngine         = 3
 	frmLength         = 10 // u32
 	frmVersionTag     = 64
@@ -100,7 +105,6 @@ var indexExtensions = map[string]string{".MYD": ".MYI", ".MAD": ".MAI"}
 // for MyISAM and Aria tables that are complete except for their definition.
 func (m *model) findMissingParts() error {
 	withData, isMariaDB := m.copiedTables(), m.Has(m.Layout.data("aria_log_control"))
-	killedInDDL := m.View != nil && m.State != nil && m.State.UUID.IsZero()
 	var errs []error
 	for file := range m.sizes() {
 		table := strings.TrimSuffix(file, path.Ext(file))
@@ -113,48 +117,40 @@ func (m *model) findMissingParts() error {
 			}
 			continue
 		}
-		needed, truncated, err := m.neededExtensions(table, path.Ext(file))
+		needed, err := m.neededExtensions(table, path.Ext(file))
 		errs = append(errs, err)
-		if truncated && !m.isChanging(file) {
-			m.Tables.Parts = append(m.Tables.Parts, file)
-		}
 		for _, extension := range needed {
 			expected := withData
 			if extension == ".par" {
 				expected = isMariaDB // InnoDB of MySQL 5.7 partitions without this file
 			}
-			rewritten := killedInDDL && m.Has(m.Layout.data(table+extension)) // TRUNCATE empties the files in place
+			rewritten := m.killedInDDL() && m.Has(m.Layout.data(table+extension))
 			if expected && !rewritten && m.isMissing(table+extension) {
 				m.Tables.Parts = append(m.Tables.Parts, table+extension)
 			}
 		}
 	}
 	m.Tables.Definitions = slices.Compact(slices.Sorted(slices.Values(m.Tables.Definitions)))
-	m.Tables.Parts = slices.Compact(slices.Sorted(slices.Values(m.Tables.Parts)))
 	return errors.Join(errs...)
 }
 
-// neededExtensions returns the files that have to accompany one file of a table, and
-// whether that file is a definition that is shorter than its header states.
-func (m *model) neededExtensions(table, extension string) (needed []string, truncated bool, err error) {
+// neededExtensions returns the files that have to accompany one file of a table.
+func (m *model) neededExtensions(table, extension string) ([]string, error) {
 	if partition.MatchString(table) { // it has no definition of its own
 		for _, extensions := range engineExtensions {
 			if slices.Contains(extensions, extension) {
-				return extensions, false, nil
+				return extensions, nil
 			}
 		}
 	}
 	if extension != ".frm" {
-		return nil, false, nil
+		return nil, nil
 	}
-	name := m.Layout.data(table + extension)
-	head, err := readHead(m.FS, name, frmVersionTag+len(mariaDBVersionTag))
-	if err != nil || len(head) <= frmEngine || !strings.HasPrefix(string(head), "\xfe\x01") { // a view is a text file
-		return nil, false, err
+	head, err := readHead(m.FS, m.Layout.data(table+extension), frmEngine+1)
+	if err != nil || len(head) <= frmEngine || !strings.HasPrefix(string(head), frmMagic) { // a view is a text file
+		return nil, err
 	}
-	statesLength := len(head) > frmVersionTag && string(head[frmVersionTag:]) == mariaDBVersionTag // MySQL rounds it up
-	truncated = statesLength && m.Sizes[name] < int64(binary.LittleEndian.Uint32(head[frmLength:]))
-	return engineExtensions[head[frmEngine]], truncated, nil
+	return engineExtensions[head[frmEngine]], nil
 }
 
 // isMissing reports whether a file of a table is absent or empty, and no crash explains that.
@@ -164,7 +160,7 @@ func (m *model) isMissing(file string) bool {
 		return false
 	}
 	if m.Has(name) {
-		return path.Ext(file) != ".MYD" // of an empty table
+		return indexExtensions[path.Ext(file)] == "" // a table without rows may have an empty data file
 	}
 	_, err := fs.Lstat(m.FS, name) // DATA DIRECTORY makes a symbolic link
 	return err != nil

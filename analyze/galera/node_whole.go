@@ -34,6 +34,21 @@ func (m *model) gone(tables []innodb.Table) []string {
 	return out
 }
 
+// cannotRecreate returns the server's error for a tablespace that the redo log creates in a
+// database directory that is missing, "" if there is none (measured with MariaDB 10.11).
+func (m *model) cannotRecreate(r *innodb.Recovery) string {
+	for _, t := range slices.Concat(r.Tables, r.Created) {
+		database := path.Dir(t.Name)
+		if !t.New || t.Remote || !holdsRows(t.Name) || !fs.ValidPath(t.Name) || len(m.in(m.Layout.data(database))) > 0 {
+			continue
+		}
+		if _, err := fs.Lstat(m.FS, m.Layout.data(database)); errors.Is(err, fs.ErrNotExist) && !m.beingRenamed(t) {
+			return fmt.Sprintf("InnoDB: Cannot apply log to [page id: space=%d, page number=0] of corrupted file './%s.ibd'", t.Space, t.Name)
+		}
+	}
+	return ""
+}
+
 // beingRenamed reports whether a table has its file under its former name, or one that
 // a schema change gave it for a while: where the server was killed in it, the next start
 // renames the file (MariaDB storage/innobase/log/log0recv.cc recv_rename_files, and

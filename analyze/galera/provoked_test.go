@@ -123,6 +123,7 @@ func provocations(t *testing.T) []provocation {
 		{"LWG077", "n1", []maker{n("n1").with(func(m *model) {
 			m.Log.Upgraded = &unreplicated{statement: statement{Span: parse.Span{File: "error.log"}}, Used: 5, UpgradeTo: "11.8.9"}
 		})}},
+		{"LWG094", "n1", []maker{n("n1").with(func(m *model) { m.Tables.AriaLog = "aria_log.00000001" })}},
 		{"LWG078", "n1", []maker{n("n1").with(func(m *model) { m.Tables.WsrepSchema = []string{"mysql/wsrep_cluster.ibd"} })}},
 		{"LWG065", "n1", []maker{n("n1").with(func(m *model) {
 			m.Obstacles = []obstacle{absentBinlog(m, "binlog.000002", "./binlog.000002", "binlog.index")}

@@ -1,0 +1,64 @@
+package galera
+
+import (
+	"encoding/binary"
+	"testing"
+	"testing/fstest"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func TestTruncatedParts(t *testing.T) {
+	const open, transactional = 25, 28 // bytes of the head that are set
+	index := func(magic string, lengthsAt int, dataLength uint64, set ...int) []byte {
+		head := append([]byte(magic), make([]byte, 1020)...)
+		binary.BigEndian.PutUint64(head[lengthsAt:], uint64(len(head)))
+		binary.BigEndian.PutUint64(head[lengthsAt+8:], dataLength)
+		for _, at := range set {
+			head[at] = 1
+		}
+		return head
+	}
+	myISAM := func(dataLength uint64, set ...int) []byte { return index("\xfe\xfe\x07\x01", 60, dataLength, set...) }
+	aria := func(dataLength uint64, set ...int) []byte { return index("\xfe\xfe\x09\x03", 89, dataLength, set...) }
+	type files = map[string][]byte
+	half := make([]byte, 50)
+	for name, tt := range map[string]struct {
+		files   files
+		crashed bool
+		want    string
+	}{
+		"MyISAM, complete":          {files: files{"t/x.MYI": myISAM(50), "t/x.MYD": half}},
+		"MyISAM, half the data":     {files: files{"t/x.MYI": myISAM(100), "t/x.MYD": half}, crashed: true, want: "t/x.MYD"},
+		"MyISAM, half the index":    {files: files{"t/x.MYI": myISAM(50)[:512], "t/x.MYD": half}, want: "t/x.MYI"},
+		"MyISAM, being changed":     {files: files{"t/x.MYI": myISAM(100, open), "t/x.MYD": nil}, crashed: true},
+		"Aria without rows":         {files: files{"t/x.MAI": aria(0), "t/x.MAD": nil}},
+		"Aria, being emptied":       {files: files{"t/x.MAI": aria(0, transactional), "t/x.MAD": nil}, crashed: true},
+		"Aria, pages in its log":    {files: files{"t/x.MAI": aria(100, transactional), "t/x.MAD": half}, crashed: true},
+		"Aria, half the data":       {files: files{"t/x.MAI": aria(100, transactional), "t/x.MAD": half}, want: "t/x.MAD"},
+		"Aria, empty after a crash": {files: files{"t/x.MAI": aria(100, transactional, open), "t/x.MAD": nil}, crashed: true, want: "t/x.MAD"},
+		"privileges":                {files: files{"mysql/db.MAI": aria(100), "mysql/db.MAD": half}, want: "mysql/db.MAD"},
+		"help texts":                {files: files{"mysql/help_topic.MAI": aria(100), "mysql/help_topic.MAD": half}},
+		"partition list":            {files: files{"t/p.par": {7, 0, 0, 0, 1, 2}}, want: "t/p.par"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := node(t, "n1", 1, writes("w", 3))
+			if tt.crashed {
+				m = m.crashed(3)
+			}
+			dir := fstest.MapFS{}
+			clear(m.Sizes)
+			for file, data := range tt.files {
+				dir[file], m.Sizes[file] = &fstest.MapFile{Data: data}, int64(len(data))
+			}
+			m.FS = dir
+			require.NoError(t, m.findTruncatedParts())
+			if tt.want == "" {
+				assert.Empty(t, m.Tables.Parts)
+			} else {
+				assert.Equal(t, []string{tt.want}, m.Tables.Parts)
+			}
+		})
+	}
+}

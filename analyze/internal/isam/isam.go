@@ -1,0 +1,53 @@
+// Package isam reads the index headers of MyISAM and Aria tables, and aria_log_control.
+//
+// The layouts of the headers are those of MariaDB/server storage/myisam/mi_open.c (mi_state_info_write)
+// and storage/maria/ma_open.c (_ma_state_info_write_sub). Numbers are big-endian.
+package isam
+
+import (
+	"bytes"
+	"encoding/binary"
+)
+
+// HeadSize is the number of bytes that ReadState needs.
+const HeadSize = 105
+
+const (
+	myISAMMagic = "\xfe\xfe\x07\x01"
+	ariaMagic   = "\xfe\xfe\x09\x03"
+
+	offOpenCount     = 24
+	offMyISAMLengths = 60 // the index file's, then the data file's
+	offAriaLengths   = 89
+	offAriaCreateLSN = 28 // zero unless the table is transactional
+	lsnSize          = 7
+)
+
+// A State is what a server last recorded about the files of a table.
+type State struct {
+	IndexLength, DataLength uint64
+	// Closed is false from the first change of the table until the server has flushed it.
+	Closed bool
+	// Transactional is set for a table whose changes the Aria log recovers.
+	Transactional bool
+}
+
+// ReadState decodes the head of an index file. It returns false for another format.
+func ReadState(head []byte) (State, bool) {
+	if len(head) < HeadSize {
+		return State{}, false
+	}
+	s := State{Closed: binary.BigEndian.Uint16(head[offOpenCount:]) == 0}
+	var lengths []byte
+	switch string(head[:len(ariaMagic)]) {
+	case myISAMMagic:
+		lengths = head[offMyISAMLengths:]
+	case ariaMagic:
+		lengths = head[offAriaLengths:]
+		s.Transactional = !bytes.Equal(head[offAriaCreateLSN:][:lsnSize], make([]byte, lsnSize))
+	default:
+		return State{}, false
+	}
+	s.IndexLength, s.DataLength = binary.BigEndian.Uint64(lengths), binary.BigEndian.Uint64(lengths[8:])
+	return s, true
+}
