@@ -140,6 +140,7 @@ func TestAuxiliaryTablespaces(t *testing.T) {
 	const index = "t/FTS_000000000000001b_CONFIG"
 	m := node(t, "n1", 1, writes("w", 3))
 	m.Sizes["mysql/wsrep_cluster.ibd"], m.Sizes["t/a.frm"] = 1<<16, 0
+	m.FS = fstest.MapFS{"mysql/db.frm": {Data: []byte(frmMagic)}}
 	require.NoError(t, m.findTableFiles(&innodb.Recovery{
 		Tables: []innodb.Table{{Name: "t/a", ID: 0x1b}, {Name: index}, {Name: "mysql/wsrep_cluster"}, {Name: "mysql/wsrep_streaming_log"}},
 		Shared: []innodb.Table{{Name: "b/current#P#p0"}, {Name: "b/dropped", Stale: true}, {Name: "SYS_FOREIGN"}},
@@ -204,6 +205,11 @@ func TestKilledAtTheEndOfASchemaChange(t *testing.T) {
 	c := judged(t, analyze.Options{}, m)[0]
 	assert.Contains(t, findingIDs(c, "n1"), "LWG008")
 	assert.Empty(t, c.Plans[0].Unproven)
+
+	for later, want := range map[int]string{2: "LWG008", 100: "LWG009"} {
+		m = node(t, "n1", 1, members("n1"), schema("ALTER"), writes("w", later)).crashed(int64(2+later)).in(3, 0, 1).state(zero, -1, true)
+		assert.Contains(t, findingIDs(judged(t, analyze.Options{}, m)[0], "n1"), want, "%d later commits", later)
+	}
 }
 
 // TestPartitionAddedOnAPeer: without a readable dictionary, a partition that only a peer

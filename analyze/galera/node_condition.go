@@ -205,10 +205,11 @@ func (m *model) schemaChange() bool {
 }
 
 // nextSchemaChange returns the first one after the position, as far as the cache
-// tells, or else the one at the position: grastate.dat gets its UUID back only after
-// the commit.
+// tells, or else the last one shortly before it: grastate.dat gets its UUID back only after
+// later write sets may commit (galera/src/replicator_smm.cpp, to_isolation_end).
 func (m *model) nextSchemaChange() (galera.Entry, bool) {
-	const maxBacklog = 256 // write sets that flow control lets a node receive and not apply, generously
+	const maxBacklog = 256   // write sets that flow control lets a node receive and not apply, generously
+	const maxOvertaking = 32 // write sets that commit while the thread of the schema change waits for a processor
 	position := m.Engine.Seqno
 	if m.Cache != nil && m.View != nil && m.Engine.encrypted() {
 		position = max(position, int64(m.Cache.received())-maxBacklog, 0)
@@ -219,8 +220,10 @@ func (m *model) nextSchemaChange() (galera.Entry, bool) {
 				return e, true
 			}
 		}
-		if e, ok := m.Cache.at(uint64(position)); ok && e.TOI() && m.View != nil {
-			return e, true
+		for seqno := position; seqno >= max(position-maxOvertaking, 0) && m.View != nil; seqno-- {
+			if e, ok := m.Cache.at(uint64(seqno)); ok && e.TOI() {
+				return e, true
+			}
 		}
 	}
 	return galera.Entry{}, false
