@@ -51,7 +51,7 @@ func (g *comparison) beyond(best []*model) remainder {
 	}
 	for e := range r.Holder.Cache.Index.Range(int64(r.First), maxSeqno) {
 		u, known := r.Holder.Cache.Index.Source(e)
-		unanswered := uint64(e.Seqno) > r.Answered && known && g.toldNobody(u)
+		unanswered := uint64(e.Seqno) > r.Answered && known && g.toldNobody(u, uint64(e.Seqno), r.Holder.Cache)
 		if e.Type() != galera.WriteSetAction || e.Skipped() || unanswered {
 			continue
 		}
@@ -90,13 +90,24 @@ func (m *model) wentOn() uint64 {
 }
 
 // toldNobody reports whether the clients of a process can't have been told of success
-// for what its directory lacks. Only the node that sends a write set tells anybody,
+// for a write set that its directory lacks. Only the node that sends a write set tells anybody,
 // and after its own commit; that is on the disk by then, unless an option says later.
-func (g *comparison) toldNobody(process galera.UUID) bool {
+func (g *comparison) toldNobody(process galera.UUID, seqno uint64, witness *cache) bool {
 	return slices.ContainsFunc(g.usable(), func(m *model) bool {
 		own, _ := m.self()
-		return !m.flushesLate() && m.Span.Exact() && !own.IsZero() && own.SameProcess(process)
+		return !m.flushesLate() && m.Span.Exact() && !own.IsZero() && own.SameProcess(process) && !m.predates(seqno, witness)
 	})
+}
+
+// predates reports whether the directory is a backup or snapshot from before its server sent a
+// write set: another cache shows later commits of this server, or it is far from receiving the seqno.
+func (m *model) predates(seqno uint64, witness *cache) bool {
+	const inFlight = 16 // write sets that a node may be sending while it has not stored the earlier ones
+	own, _ := m.self()
+	committedLater := slices.ContainsFunc(witness.Answers, func(a galera.Answer) bool {
+		return own.SameProcess(a.Source) && a.Seqno > 0 && uint64(a.Seqno) > m.Span.Upper
+	})
+	return committedLater || m.cacheFits() && max(m.Span.Upper, m.Cache.Last)+inFlight < seqno
 }
 
 // isAbsent reports whether a process belongs to a known member that was not provided.

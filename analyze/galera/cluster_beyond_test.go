@@ -52,8 +52,12 @@ func TestToldNobody(t *testing.T) {
 		return &comparison{roster: roster{nodes: []*model{m.model}}}
 	}
 	sender := process(t, 0)
-	assert.True(t, g(optionfile.Value[int64]{}).toldNobody(sender))
-	assert.True(t, g(optionfile.Value[int64]{Set: true, V: 1}).toldNobody(sender))
-	assert.False(t, g(optionfile.Value[int64]{Set: true, V: 2}).toldNobody(sender))
-	assert.False(t, g(optionfile.Value[int64]{}).toldNobody(process(t, 1)))
+	assert.True(t, g(optionfile.Value[int64]{}).toldNobody(sender, 4, &cache{}))
+	assert.True(t, g(optionfile.Value[int64]{Set: true, V: 1}).toldNobody(sender, 4, &cache{}))
+	assert.False(t, g(optionfile.Value[int64]{Set: true, V: 2}).toldNobody(sender, 4, &cache{}))
+	assert.False(t, g(optionfile.Value[int64]{}).toldNobody(process(t, 1), 4, &cache{}))
+
+	restored := g(optionfile.Value[int64]{})
+	assert.False(t, restored.toldNobody(sender, 50, &cache{}), "the copy is from long before the write set")
+	assert.False(t, restored.toldNobody(sender, 6, &cache{Answers: []galera.Answer{{Source: sender, Seqno: 4}}}), "its server committed more")
 }
