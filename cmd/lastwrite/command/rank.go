@@ -1,8 +1,13 @@
 package command
 
 import (
+	"fmt"
+	"io"
+
 	"github.com/spf13/cobra"
 
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/report/escape"
 	"github.com/lastwrite/lastwrite/report/text"
 )
 
@@ -32,6 +37,7 @@ member that may be ahead was not given.`,
 			if err := text.Rank(env.Stdout, a.document); err != nil {
 				return err
 			}
+			noteLowerBounds(env.Stderr, a.document.Clusters)
 			a.complain(env.Stderr, o.Quiet)
 			return a.answered("never")
 		},
@@ -39,4 +45,15 @@ member that may be ahead was not given.`,
 	o.inputOptions.addFlags(cmd.Flags())
 	acceptQuick(cmd)
 	return cmd
+}
+
+// noteLowerBounds names the inexact positions apart from the columns, which scripts parse.
+func noteLowerBounds(w io.Writer, clusters []analyze.Cluster) {
+	for _, c := range clusters {
+		for _, n := range c.Nodes {
+			if n.Position.Bound == analyze.AtLeast {
+				fmt.Fprintf(w, "lastwrite: %s: the position is a lower bound; the node may have more\n", escape.Text(n.Name))
+			}
+		}
+	}
 }
