@@ -15,12 +15,15 @@ type configuration struct {
 	schema  schema
 	// withHost provides the option file and the encryption keys with each data directory.
 	withHost bool
+	// redHatUnit starts servers without their recovered position, as Red Hat's packages do.
+	redHatUnit bool
 }
 
 func (c configuration) String() string {
 	o := c.options
-	return fmt.Sprintf("%d nodes, undo tablespaces %d, binlog %t, GTID %t, encrypted %t, log in datadir %t, option file provided %t, %v, %v, features %v",
-		c.nodes, o.UndoTablespaces, o.Binlog, o.GTIDMode, o.Encrypted, o.LogInDataDir, c.withHost, o.Init, o.Settings, c.schema.names())
+	return fmt.Sprintf("%d nodes, undo tablespaces %d, binlog %t, GTID %t, encrypted %t, log in datadir %t, "+
+		"option file provided %t, Red Hat's unit %t, %v, %v, features %v",
+		c.nodes, o.UndoTablespaces, o.Binlog, o.GTIDMode, o.Encrypted, o.LogInDataDir, c.withHost, c.redHatUnit, o.Init, o.Settings, c.schema.names())
 }
 
 func drawConfiguration(random *rand.Rand, maxNodes int, canBackUp bool) configuration {
@@ -52,6 +55,6 @@ func drawConfiguration(random *rand.Rand, maxNodes int, canBackUp bool) configur
 		o.Settings["wsrep_sst_method"], o.Settings["wsrep_sst_auth"] = "mariabackup", "root:"
 	}
 	c := configuration{nodes: min(pick(random, 1, 2, 2, 3, 3), maxNodes), options: o, withHost: oneIn(2)}
-	c.schema = drawSchema(random, o)
+	c.schema, c.redHatUnit = drawSchema(random, o), oneIn(3)
 	return c
 }

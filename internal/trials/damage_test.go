@@ -35,9 +35,8 @@ func (tr *trial) knownGap(class string, crashed bool) string {
 	if (lostDefinition || class == "delete .ibd") && tr.options.Encrypted {
 		return "deleted file of a table in an encrypted dictionary"
 	}
-	unread := []string{"halve .MAD", "halve .MAI", "halve .MYD", "halve .MYI", "empty .MYD", "halve .par", "empty mysql/global_priv.*", "halve mysql/global_priv.*"}
-	if slices.Contains(unread, class) {
-		return "truncated file of MyISAM, Aria or a partition list"
+	if crashed && slices.Contains([]string{"halve .MAD", "halve .MAI", "halve mysql/global_priv.*", "halve aria_log*"}, class) {
+		return "truncated Aria file after a crash"
 	}
 	return ""
 }
@@ -130,7 +129,7 @@ func (tr *trial) damage(dir string) string {
 			require.NoError(tr, os.Truncate(name, info.Size()/2))
 		}
 		class := filepath.Ext(file)
-		if class == "" || strings.HasPrefix(pattern, "mysql/global_priv") {
+		if class == "" || pattern == "mysql/global_priv.*" || pattern == "aria_log*" || pattern == "binlog.0*" {
 			class = pattern
 		}
 		return fmt.Sprintf("%s %s: %s", operation, class, file)

@@ -10,6 +10,34 @@ import (
 	"github.com/lastwrite/lastwrite/internal/realserver"
 )
 
+// replaceMember removes a node from the running cluster. It joins again later, with its
+// directory or with an empty one.
+func (tr *trial) replaceMember(load *workload) {
+	n, how := pick(tr.random, tr.cluster.Nodes...), pick(tr.random, "with its data", "empty")
+	tr.notef("%s leaves, and joins again %s", n.Name, how)
+	tr.totals["members that left and joined again, "+how]++
+	load.retire[n]()
+	require.NoError(tr, n.Stop(tr.Context()))
+	load.advance(1 + tr.random.IntN(30))
+	if how == "empty" {
+		require.NoError(tr, n.Adopt(tr.Context(), tr.TempDir()))
+	}
+	require.NoError(tr, n.Join(tr.Context()))
+	load.addClient(n)
+}
+
+// A backup is a snapshot of one node's data directory.
+type backup struct {
+	node *realserver.Node
+	dir  string
+}
+
+func (tr *trial) takeBackup() {
+	require.NoError(tr, os.RemoveAll(tr.backup.dir))
+	tr.backup = backup{pick(tr.random, tr.cluster.Nodes...), filepath.Join(tr.TempDir(), "data")}
+	require.NoError(tr, realserver.CopyDir(tr.Context(), tr.backup.node.Dir, tr.backup.dir))
+}
+
 // causeOutage ends all servers under load: some leave one by one, the rest are killed together.
 func (tr *trial) causeOutage(load *workload) {
 	running := slices.Clone(tr.cluster.Nodes)
@@ -61,15 +89,23 @@ func (tr *trial) drawOperatorAction() (action operatorAction) {
 	if tr.nodes > 1 {
 		choices = append(choices, "omit a node", "delete a table file", "truncate the redo log")
 	}
+	if tr.nodes > 1 && tr.backup.dir != "" {
+		choices = append(choices, "restore a backup")
+	}
 	if tr.options.LogInDataDir { // without the error log nothing shows it
 		choices = append(choices, "start alone")
 	}
 	choice := pick(tr.random, choices...)
+	if choice == "restore a backup" {
+		n = tr.backup.node
+	}
 	tr.notef("operator on %s: %s", n.Name, choice)
 	tr.totals["operator actions, "+choice]++
 	switch choice {
 	case "delete grastate.dat":
 		require.NoError(tr, os.Remove(filepath.Join(n.Dir, "grastate.dat")))
+	case "restore a backup":
+		require.NoError(tr, n.Adopt(tr.Context(), tr.backup.dir))
 	case "omit a node":
 		action.omitted = n
 	case "delete a table file":

@@ -96,12 +96,12 @@ func (tr *trial) carryOut(plan analyze.Plan) error {
 	return nil
 }
 
-// startAsUnit starts nodes together as Debian's unit does, and waits until they are
+// startAsUnit starts nodes together as their unit does, and waits until they are
 // synced. The recovered position matters only if grastate.dat has no seqno.
 func (tr *trial) startAsUnit(nodes []*realserver.Node, args ...string) error {
 	for _, n := range nodes {
 		args := slices.Clone(args)
-		if state, err := realserver.ReadState(n.Dir); err == nil && state.Seqno < 0 {
+		if state, err := realserver.ReadState(n.Dir); err == nil && state.Seqno < 0 && !tr.redHatUnit {
 			position, _, err := n.Recover(tr.Context(), n.Dir)
 			if err != nil {
 				return err

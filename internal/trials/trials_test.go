@@ -85,6 +85,7 @@ type trial struct {
 	totals  tally
 	ledger  ledger
 	spare   *realserver.Node // starts the damaged copies
+	backup  backup           // the last one that was taken
 	story   []string         // what was done, for the case of a failure
 }
 
@@ -106,9 +107,17 @@ func newTrial(t *testing.T, server *realserver.Server, seed uint64, work size, t
 func (tr *trial) round(withDamage bool) bool {
 	load := tr.startWorkload()
 	defer load.stop()
+	if tr.nodes > 1 && tr.work.outages > 1 && tr.random.IntN(4) == 0 {
+		tr.replaceMember(load)
+	}
 	for i := 0; i < tr.work.snapshots && tr.work.hasTime(); i++ {
 		load.advance(1 + tr.random.IntN(25))
-		require.NoError(tr, tr.cluster.Suspended(tr.Context(), func() { tr.checkHealthy("snapshot") }))
+		require.NoError(tr, tr.cluster.Suspended(tr.Context(), func() {
+			tr.checkHealthy("snapshot")
+			if i == 0 && (tr.backup.dir == "" || tr.random.IntN(2) == 0) {
+				tr.takeBackup()
+			}
+		}))
 	}
 	tr.causeOutage(load)
 	load.stop()

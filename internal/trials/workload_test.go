@@ -65,16 +65,20 @@ type workload struct {
 func (tr *trial) startWorkload() *workload {
 	w := &workload{requests: make(chan struct{}), retire: map[*realserver.Node]context.CancelFunc{}, trial: tr}
 	for _, n := range tr.cluster.Nodes {
-		ctx, cancel := context.WithCancel(tr.Context())
-		w.retire[n] = cancel
-		random := rand.New(rand.NewPCG(tr.random.Uint64(), 0))
-		w.clients.Go(func() {
-			for ctx.Err() == nil {
-				w.serve(ctx, n, random)
-			}
-		})
+		w.addClient(n)
 	}
 	return w
+}
+
+func (w *workload) addClient(n *realserver.Node) {
+	ctx, cancel := context.WithCancel(w.trial.Context())
+	w.retire[n] = cancel
+	random := rand.New(rand.NewPCG(w.trial.random.Uint64(), 0))
+	w.clients.Go(func() {
+		for ctx.Err() == nil {
+			w.serve(ctx, n, random)
+		}
+	})
 }
 
 // serve answers requests with one connection, until that is lost.
