@@ -103,11 +103,7 @@ func (g *comparison) toldNobody(process galera.UUID, seqno uint64, witness *cach
 // write set: another cache shows later commits of this server, or it is far from receiving the seqno.
 func (m *model) predates(seqno uint64, witness *cache) bool {
 	const inFlight = 16 // write sets that a node may be sending while it has not stored the earlier ones
-	own, _ := m.self()
-	committedLater := slices.ContainsFunc(witness.Answers, func(a galera.Answer) bool {
-		return own.SameProcess(a.Source) && a.Seqno > 0 && uint64(a.Seqno) > m.Span.Upper
-	})
-	return committedLater || m.cacheFits() && max(m.Span.Upper, m.Cache.Last)+inFlight < seqno
+	return m.answeredAfter(m.Span.Upper, witness) || m.cacheFits() && max(m.Span.Upper, m.Cache.Last)+inFlight < seqno
 }
 
 // isAbsent reports whether a process belongs to a known member that was not provided.

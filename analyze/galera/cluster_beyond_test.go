@@ -61,3 +61,16 @@ func TestToldNobody(t *testing.T) {
 	assert.False(t, restored.toldNobody(sender, 50, &cache{}), "the copy is from long before the write set")
 	assert.False(t, restored.toldNobody(sender, 6, &cache{Answers: []galera.Answer{{Source: sender, Seqno: 4}}}), "its server committed more")
 }
+
+// TestRestoredMember: a member may have committed a write set that no peer has stored yet.
+func TestRestoredMember(t *testing.T) {
+	history := append(members("n1", "n2"), writes("w", 20)...)
+	unproven := func(answered int64) string {
+		newest := node(t, "n1", 1, history).crashed(21).in(2, 0, 2).with(func(m *model) {
+			m.Cache.Answers = []galera.Answer{{Source: process(t, 1), Seqno: answered}}
+		})
+		return judged(t, analyze.Options{}, newest, node(t, "n2", 1, history[:10]).crashed(10).in(2, 1, 2))[0].Plans[0].Unproven
+	}
+	assert.Empty(t, unproven(9))
+	assert.Contains(t, unproven(15), "n2 may have had more")
+}

@@ -28,9 +28,9 @@ func (m *model) endsBeforeCheckpoint(name string) bool {
 }
 
 // missingAriaLog returns the missing log file of a crashed server that has Aria tables of applications.
-func (m *model) missingAriaLog() string {
+func (m *model) missingAriaLog(clean bool) string {
 	checkpoint, ok := m.ariaCheckpoint()
-	if !ok || m.View == nil || m.Has(m.Layout.data(checkpoint.File)) {
+	if !ok || clean || m.Backup != nil || m.Has(m.Layout.data(checkpoint.File)) {
 		return ""
 	}
 	for file := range m.sizes() {

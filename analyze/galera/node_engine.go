@@ -91,7 +91,7 @@ func readEngine(ctx context.Context, m *model) (*engine, error) {
 		e.Refusal, e.Refused = resolver.refusal, m.Layout.Index
 	}
 	m.remoteTables(r.Tables)
-	e.Listed, e.Gone = len(r.Tables) > 0, m.gone(r.Tables)
+	e.Listed, e.Gone = len(r.Tables) > 0, m.gone(r)
 	if !mixed(e) {
 		if e.Older, e.Swapped, err = m.replaced(r); err != nil {
 			return e, err

@@ -46,14 +46,15 @@ func (m *model) findTableFiles(r *innodb.Recovery) error {
 		t.Changing = ddllog.Pending(log)
 	}
 	m.findAuxiliaryTablespaces(r)
-	t.AriaLog = m.missingAriaLog()
+	clean := r.Log.Clean && m.View == nil && m.State != nil && m.State.Seqno >= 0
+	t.AriaLog = m.missingAriaLog(clean)
 	if !m.hasSystemFile(".frm") { // MySQL 8, or a copy that was made without definitions
 		return nil
 	}
 	defined := slices.Concat(r.Tables, r.Created, lists.Where(r.Shared, func(t innodb.Table) bool { return !t.Stale }))
 	t.Definitions = lists.Where(definitionsOf(defined), m.isMissing)
 	t.Shared = definitionsOf(r.Shared)
-	err := errors.Join(m.findMissingParts(), m.findTruncatedParts())
+	err := errors.Join(m.findMissingParts(), m.findTruncatedParts(clean))
 	t.Parts = slices.Compact(slices.Sorted(slices.Values(t.Parts)))
 	return err
 }

@@ -14,8 +14,8 @@ import (
 var privilegeTables = []string{"mysql/global_priv", "mysql/db"}
 
 // findTruncatedParts looks for definitions, partition lists and files of MyISAM and Aria
-// that are shorter than a header states.
-func (m *model) findTruncatedParts() error {
+// that are shorter than a header states. clean is set after a complete shutdown.
+func (m *model) findTruncatedParts(clean bool) error {
 	var errs []error
 	for file, size := range m.sizes() {
 		table := strings.TrimSuffix(file, path.Ext(file))
@@ -23,7 +23,7 @@ func (m *model) findTruncatedParts() error {
 		if strings.Count(file, "/") != 1 || size == 0 || !isNeeded || m.isChanging(file) {
 			continue
 		}
-		lengths, err := m.statedLengths(table, path.Ext(file))
+		lengths, err := m.statedLengths(table, path.Ext(file), clean)
 		errs = append(errs, err)
 		for extension, length := range lengths {
 			if name := m.Layout.data(table + extension); m.Has(name) && uint64(m.Sizes[name]) < length {
@@ -35,7 +35,7 @@ func (m *model) findTruncatedParts() error {
 }
 
 // statedLengths returns the minimum lengths, by extension, that one file of a table states.
-func (m *model) statedLengths(table, extension string) (map[string]uint64, error) {
+func (m *model) statedLengths(table, extension string, clean bool) (map[string]uint64, error) {
 	if !slices.Contains([]string{".frm", ".par", ".MYI", ".MAI"}, extension) {
 		return nil, nil
 	}
@@ -55,18 +55,17 @@ func (m *model) statedLengths(table, extension string) (map[string]uint64, error
 		}
 	default:
 		if state, ok := isam.ReadState(head); ok && !m.killedInDDL() {
-			return m.flushedLengths(state, extension), nil
+			return flushedLengths(state, extension, clean), nil
 		}
 	}
 	return nil, nil
 }
 
 // flushedLengths returns the lengths of a table's files that no crash can have undone.
-func (m *model) flushedLengths(state isam.State, indexExtension string) map[string]uint64 {
+func flushedLengths(state isam.State, indexExtension string, clean bool) map[string]uint64 {
 	dataExtension := strings.TrimSuffix(indexExtension, "I") + "D"
-	stoppedCleanly := m.View == nil && m.State != nil && m.State.Seqno >= 0
 	switch {
-	case state.Closed && (stoppedCleanly || !state.Transactional):
+	case state.Closed && (clean || !state.Transactional):
 		return map[string]uint64{indexExtension: state.IndexLength, dataExtension: state.DataLength}
 	case state.Transactional:
 		// Recovery restores the pages of the Aria log, but not the first one. The server records

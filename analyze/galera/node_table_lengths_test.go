@@ -44,16 +44,13 @@ func TestTruncatedParts(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := node(t, "n1", 1, writes("w", 3))
-			if tt.crashed {
-				m = m.crashed(3)
-			}
 			dir := fstest.MapFS{}
 			clear(m.Sizes)
 			for file, data := range tt.files {
 				dir[file], m.Sizes[file] = &fstest.MapFile{Data: data}, int64(len(data))
 			}
 			m.FS = dir
-			require.NoError(t, m.findTruncatedParts())
+			require.NoError(t, m.findTruncatedParts(!tt.crashed))
 			if tt.want == "" {
 				assert.Empty(t, m.Tables.Parts)
 			} else {

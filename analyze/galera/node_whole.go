@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
@@ -17,21 +18,29 @@ import (
 // A position says how far the data reaches, not that the data is there. This
 // file compares a directory with what it says about itself.
 
-// gone returns the tablespaces that InnoDB's dictionary lists and that are not
-// among the files. A server that was shut down cleanly starts without them and
+// gone returns the tablespaces that InnoDB's dictionary lists or its redo log creates,
+// and whose files are missing or empty. A server that was shut down cleanly starts without them and
 // says so only when somebody reads the table (measured with MariaDB 10.11).
-func (m *model) gone(tables []innodb.Table) []string {
+func (m *model) gone(r *innodb.Recovery) []string {
 	var out []string
-	for _, t := range tables {
+	defined := lists.Where(r.Created, func(t innodb.Table) bool { return m.Has(m.Layout.data(definitionOf(t.Name))) })
+	for _, t := range slices.Concat(r.Tables, defined) {
 		file := t.Name + ".ibd"
 		elsewhere := t.Remote || m.Has(m.Layout.data(t.Name+".isl")) || m.behindLink(file)
-		if elsewhere || !holdsRows(t.Name) || m.Has(m.Layout.data(file)) || m.beingRenamed(t) {
+		size, there := m.Sizes[m.Layout.data(file)]
+		there = there && (size > 0 || slices.Contains(r.Begun, file))
+		if elsewhere || !holdsRows(t.Name) || there || m.beingRenamed(t) {
 			continue
 		}
 		out = append(out, file)
 	}
-	slices.Sort(out)
-	return out
+	return slices.Compact(slices.Sorted(slices.Values(out)))
+}
+
+// mayFailOnEmptyTablespace reports whether crash recovery meets an empty tablespace. MariaDB 10.11
+// rebuilds some from the redo log, and aborts on others.
+func (m *model) mayFailOnEmptyTablespace() bool {
+	return !m.Engine.Clean && slices.ContainsFunc(m.Engine.Gone, func(file string) bool { return m.Has(m.Layout.data(file)) })
 }
 
 // cannotRecreate returns the server's error for a tablespace that the redo log creates in a

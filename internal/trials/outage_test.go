@@ -1,9 +1,11 @@
 package trials
 
 import (
+	"context"
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -17,13 +19,23 @@ func (tr *trial) replaceMember(load *workload) {
 	tr.notef("%s leaves, and joins again %s", n.Name, how)
 	tr.totals["members that left and joined again, "+how]++
 	load.retire[n]()
-	require.NoError(tr, n.Stop(tr.Context()))
+	tr.stop(n)
 	load.advance(1 + tr.random.IntN(30))
 	if how == "empty" {
 		require.NoError(tr, n.Adopt(tr.Context(), tr.TempDir()))
 	}
 	require.NoError(tr, n.Join(tr.Context()))
 	load.addClient(n)
+}
+
+// stop shuts a server down. MariaDB 10.11 sometimes hangs there under load, which ends the trial.
+func (tr *trial) stop(n *realserver.Node) {
+	ctx, cancel := context.WithTimeout(tr.Context(), time.Minute)
+	defer cancel()
+	if err := n.Stop(ctx); err != nil {
+		tr.totals["trials that the server ended by hanging in its shutdown"]++
+		tr.Skipf("the server failed, which says nothing about the analysis: %v", err)
+	}
 }
 
 // A backup is a snapshot of one node's data directory.
@@ -61,7 +73,7 @@ func (tr *trial) causeOutage(load *workload) {
 		case "partition":
 			tr.sql(n, "SET GLOBAL wsrep_provider_options = 'gmcast.isolate=1'")
 		default:
-			require.NoError(tr, n.Stop(tr.Context()))
+			tr.stop(n)
 		}
 		load.retire[n]()
 		if len(running) > 0 {
