@@ -57,7 +57,7 @@ func unnumbered(m *model) bool {
 // the others waited for ever.
 func (g *group) restores(r restore) bool {
 	data := lists.Where(r.Nodes, func(m *model) bool { return !m.Arbitrator })
-	if len(data) == 0 || !g.verdict.Decided || len(lists.Where(data, comesBack)) < len(data) {
+	if len(data) == 0 || !g.verdict.Decided || len(lists.Where(data, comesBack)) < len(data) || slices.ContainsFunc(data, g.isOlderCopy) {
 		return false
 	}
 	return len(r.Missing) == 0 && slices.ContainsFunc(r.Nodes, func(m *model) bool { return slices.Contains(g.verdict.MostRecent, m.name()) })

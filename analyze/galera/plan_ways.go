@@ -335,6 +335,9 @@ func (g *group) unproven(w *model) string {
 			out = append(out, m.name()+" may hold more")
 		}
 	}
+	if restored := g.restoredMembers(); len(restored) > 0 {
+		out = append(out, prose.Join(peerNames(restored))+" may have had more, and only an older backup or snapshot was provided")
+	}
 	if why := g.unseen(); why != "" {
 		out = append(out, why)
 	}
