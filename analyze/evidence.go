@@ -22,7 +22,8 @@ func DecodeEvidence(data []byte, schema string, v any) error {
 		return err
 	}
 	if version.Schema != schema {
-		return fmt.Errorf("its schema is %q, and this version reads %q: make the bundle again, or use the version that made it", version.Schema, schema)
+		return fmt.Errorf("its schema is %q, but this version reads %q: "+
+			"create the bundle again, or use the version that created it", version.Schema, schema)
 	}
 	c := checker{json.NewDecoder(bytes.NewReader(data))}
 	if err := c.value(reflect.TypeOf(v), ""); err != nil {

@@ -88,20 +88,20 @@ func (e *Excerpt) OfManticore() bool {
 // against it.
 func (e *Excerpt) Incomplete() string {
 	if e.Listing != nil && e.Listing.Unread > 0 {
-		return fmt.Sprintf("%s %s and can't be read, first %q. Send the list again, as a file.",
+		return fmt.Sprintf("%s %s but cannot be parsed; the first is %q. Send the listing again, as a file.",
 			prose.Count(e.Listing.Unread, "line"), prose.Verb(e.Listing.Unread, "looks like a file", "look like files"), e.Listing.UnreadLine)
 	}
 	if e.Listing == nil || !e.Listing.Omits {
 		return ""
 	}
-	return "Lines were left out of this list, or it holds the files of several nodes. Put the name of the node before each list."
+	return "This listing is incomplete, or it mixes the files of several nodes. Put the node's name before each listing."
 }
 
 // Node is the node of a report of which there are no data files.
 func (e *Excerpt) Node(system, product string) *Node {
 	return &Node{
 		Name: e.Name, Path: e.Path, Input: e.Input, System: system, Product: product, Member: "unknown",
-		Position: Position{Bound: None}, Start: Start{Outcome: Unknown, Why: "no data files were given"},
+		Position: Position{Bound: None}, Start: Start{Outcome: Unknown, Why: "no data files were provided"},
 	}
 }
 
@@ -330,12 +330,7 @@ func (c Cluster) withoutUnplacedLogs(list []*Excerpt) *Cluster {
 }
 
 // unnamed names a node by its place in a text.
-func unnamed(i int) string {
-	if i < 3 {
-		return []string{"1st", "2nd", "3rd"}[i] + "-in-text"
-	}
-	return fmt.Sprintf("%dth-in-text", i+1)
-}
+func unnamed(i int) string { return fmt.Sprintf("unnamed-%d", i+1) }
 
 // recognised returns the excerpts in an input that some family knows.
 func recognised(ctx context.Context, src Source, number int, systems []System, o Options) (out []*found, err error) {

@@ -54,7 +54,7 @@ func (s Folder) Sweep(ctx context.Context, take func(string) Take) error {
 		}
 		at, ok := f.(io.ReaderAt)
 		if !ok {
-			return fmt.Errorf("%s: files of %T can't be read at random", name, s.Dir)
+			return fmt.Errorf("%s: files of %T do not support random access", name, s.Dir)
 		}
 		return consume(f, at, info.Size())
 	})

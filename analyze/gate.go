@@ -90,7 +90,7 @@ func (c *Cluster) missingMembers() string {
 	if !c.Verdict.Provisional {
 		return ""
 	}
-	return fmt.Sprintf("%s %s not given", prose.Join(c.Verdict.Missing), prose.Verb(len(c.Verdict.Missing), "was", "were"))
+	return fmt.Sprintf("%s %s not provided", prose.Join(c.Verdict.Missing), prose.Verb(len(c.Verdict.Missing), "was", "were"))
 }
 
 // StatedLosses returns the losses as outputs list them. The list is empty, which reads
@@ -99,7 +99,7 @@ func (p *Plan) StatedLosses() []Loss {
 	switch {
 	case len(p.Loses) > 0:
 	case p.Unproven != "":
-		return []Loss{{Text: "not known: " + p.Unproven, Unknown: true}}
+		return []Loss{{Text: "unknown: " + p.Unproven, Unknown: true}}
 	case p.Provided != "":
 		return []Loss{{Text: "nothing if " + p.Provided, Unknown: true}}
 	}

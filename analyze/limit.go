@@ -16,6 +16,7 @@ func Comparable(nodes []*Node) error {
 	if len(nodes) <= mostCompared {
 		return nil
 	}
-	return fmt.Errorf("%s directories have to be compared with each other, from %s to %s, and lastwrite does that with %d at most: give those of one day, or the newest of each node",
+	return fmt.Errorf("%s directories would have to be compared with each other, from %s to %s, but the limit is %d: "+
+		"pass the directories of one day, or the latest of each node",
 		prose.Number(len(nodes)), nodes[0].Name, nodes[len(nodes)-1].Name, mostCompared)
 }

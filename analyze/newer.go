@@ -13,7 +13,8 @@ import (
 func NeedsNewer(nodes []string) Plan {
 	return Plan{
 		ID: "newer-lastwrite", Kind: Wait,
-		Title:    fmt.Sprintf("This lastwrite is too old for the files of %s. Use a newer one, and change nothing until then", prose.Join(nodes)),
+		Title: fmt.Sprintf("This version of lastwrite is too old for the files of %s. "+
+			"Use a newer version, and change nothing until then", prose.Join(nodes)),
 		Unproven: "a newer release wrote these files",
 	}
 }
@@ -33,7 +34,7 @@ func (c *Cluster) withoutNewer() {
 		nodes = append(nodes, n.Name)
 		found = append(found, Finding{
 			ID: "LWX005", Node: n.Name, Evidence: QuoteDamage(n.Name, newer),
-			Detail: "The release that wrote them reads them. What they hold is not known here, so nothing is concluded from them.",
+			Detail: "The release that wrote these files can read them. This version of lastwrite cannot, so it draws no conclusion from them.",
 		})
 		n.Start = Start{Outcome: Unknown, Server: n.Start.Server, Why: n.Start.Why}
 		n.Position, n.Picture, n.Lacks = Position{History: n.Position.History, Bound: None}, nil, ""
@@ -48,7 +49,8 @@ func (c *Cluster) withoutNewer() {
 	}
 	c.Findings = append(found, c.Findings...)
 	c.Plans = []Plan{NeedsNewer(nodes)}
-	c.Verdict = Verdict{Reason: fmt.Sprintf("%s %s files of a release that is newer than this lastwrite", prose.Join(nodes), prose.Verb(len(nodes), "has", "have"))}
+	c.Verdict = Verdict{Reason: fmt.Sprintf("%s %s files from a release that is newer than this version "+
+		"of lastwrite", prose.Join(nodes), prose.Verb(len(nodes), "has", "have"))}
 	for i := range c.Histories {
 		c.Histories[i].Ranking = nil
 	}

@@ -300,7 +300,8 @@ func recallable(src StoredSource, number int, systems []System, o Options) (out 
 		switch {
 		case o.System != "" && o.System != n.System:
 		case i < 0:
-			problems = append(problems, Problem{src.Path(), fmt.Errorf("%s is a node of the family %q, which this version does not know", n.Name, n.System)})
+			problems = append(problems, Problem{src.Path(), fmt.Errorf("%s is a node of the family %q, which this version "+
+				"does not support", n.Name, n.System)})
 		default:
 			out = append(out, &found{system: systems[i], source: number, candidate: n.Candidate, stored: &n})
 		}

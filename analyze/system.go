@@ -144,9 +144,9 @@ func (o Options) checkServer(all []*found) error {
 		if takes(f.system, o.Server) {
 			return nil
 		}
-		line := fmt.Sprintf("%s takes %s", f.system.Name(), strings.Join(f.system.Servers(), ", "))
+		line := fmt.Sprintf("%s accepts %s", f.system.Name(), strings.Join(f.system.Servers(), ", "))
 		if len(f.system.Servers()) == 0 {
-			line = fmt.Sprintf("no forecast for %s depends on it; leave it out", f.system.Name())
+			line = fmt.Sprintf("no forecast for %s depends on the server version; omit the flag", f.system.Name())
 		}
 		if !slices.Contains(known, line) {
 			known = append(known, line)

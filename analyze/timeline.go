@@ -35,7 +35,7 @@ func Lived(e *serverlog.Event) (event, text string) {
 	case serverlog.ShutdownComplete:
 		return "stopped", "was shut down"
 	case serverlog.Aborting:
-		return "failed", "does not start"
+		return "failed", "fails to start"
 	case serverlog.Signal:
 		return "crashed", fmt.Sprintf("crashes with signal %d", e.First)
 	case serverlog.Assertion:

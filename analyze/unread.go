@@ -126,7 +126,7 @@ func (p unreadPlace) finding() Finding {
 	evidence := Gather(p.files[:min(len(p.files), maxQuoted)], func(f UnreadFile) []Evidence {
 		return Quote(p.name, parse.Span{File: cmp.Or(strings.TrimPrefix(strings.TrimPrefix(f.Path, p.node.Dir+"/"), "./"), ".")}, f.Cause)
 	})
-	found.Add("LWX006", p.name, evidence, "The position of %s is not known, and it may be the most advanced node.", p.name)
+	found.Add("LWX006", p.name, evidence, "The position of %s is unknown, and it may be the most advanced node.", p.name)
 	return found.Found[0]
 }
 

@@ -34,7 +34,7 @@ const Marker = "INCOMPLETE-DO-NOT-USE"
 // behind.
 func NewDir(out string, fill func(dir string) error) (err error) {
 	if _, err := os.Lstat(out); err == nil {
-		return fmt.Errorf("%s exists already; nothing is overwritten", out)
+		return fmt.Errorf("%s already exists; lastwrite does not overwrite it", out)
 	} else if !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
@@ -110,7 +110,7 @@ func (w *writer) step(ctx context.Context, s analyze.Step) error {
 		return w.archive(name, s.Members)
 	case analyze.Copy, analyze.Cut, analyze.Assemble, analyze.Write:
 	default:
-		return fmt.Errorf("operation %q is not known", s.Op)
+		return fmt.Errorf("unknown operation %q", s.Op)
 	}
 	mode := fs.FileMode(s.Mode).Perm()
 	if mode == 0 {

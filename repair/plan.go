@@ -68,7 +68,7 @@ func Read(r io.Reader) (*File, error) {
 		return nil, fmt.Errorf("not a plan file: %w", err)
 	}
 	if !slices.Contains(schemas, f.Schema) {
-		return nil, fmt.Errorf("not a plan file of this version: its schema is %q, and this program reads %s", f.Schema, prose.Join(schemas))
+		return nil, fmt.Errorf("unsupported plan file: its schema is %q, but this version reads %s", f.Schema, prose.Join(schemas))
 	}
 	f.Early, f.Schema = f.Schema == schemas[0], Schema
 	return &f, f.validate()
@@ -97,7 +97,7 @@ func (f *File) validate() error {
 			ok = ok && inside && local(m.Name)
 		}
 		if !ok {
-			errs = append(errs, fmt.Errorf("step %d (%s %s/%s) leaves its directory", i+1, s.Op, s.Node, s.File))
+			errs = append(errs, fmt.Errorf("step %d (%s %s/%s) points outside its directory", i+1, s.Op, s.Node, s.File))
 		}
 	}
 	return errors.Join(errs...)

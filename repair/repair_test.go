@@ -126,7 +126,7 @@ func TestExecuteLeavesNothing(t *testing.T) {
 		"an input not there":    {t.Context(), []analyze.Step{{Op: analyze.Copy, Node: "n1", File: "a", Parts: []analyze.Part{{Node: "n1", File: "none", Length: -1}}}}, fine, "none"},
 		"a node not there":      {t.Context(), []analyze.Step{{Op: analyze.Copy, Node: "n1", File: "a", Parts: []analyze.Part{{Node: "n9", File: "dir/a", Length: -1}}}}, fine, "n9 is not among the inputs"},
 		"an input too short":    {t.Context(), []analyze.Step{{Op: analyze.Cut, Node: "n1", File: "a", Parts: []analyze.Part{{Node: "n1", File: "dir/a", Offset: 8, Length: 5}}}}, fine, "2 of 5 bytes"},
-		"an unknown operation":  {t.Context(), []analyze.Step{{Op: "burn", Node: "n1", File: "a"}}, fine, `"burn" is not known`},
+		"an unknown operation":  {t.Context(), []analyze.Step{{Op: "burn", Node: "n1", File: "a"}}, fine, `unknown operation "burn"`},
 		"a way out of the root": {t.Context(), []analyze.Step{{Op: analyze.Write, Node: "..", File: "a"}}, fine, "escapes"},
 		"an interrupt":          {cancelled, []analyze.Step{good}, fine, "canceled"},
 		"a broken promise":      {t.Context(), []analyze.Step{good}, func(string) error { return broken }, "promise"},
@@ -146,7 +146,7 @@ func TestExecuteOverwritesNothing(t *testing.T) {
 	dir := t.TempDir()
 	out := filepath.Join(dir, "out")
 	require.NoError(t, os.WriteFile(out, []byte("mine"), 0o600))
-	require.ErrorContains(t, Execute(t.Context(), file(), inputs(), out, uncounted, fine), "exists already")
+	require.ErrorContains(t, Execute(t.Context(), file(), inputs(), out, uncounted, fine), "already exists")
 	got, err := os.ReadFile(out)
 	require.NoError(t, err)
 	require.Equal(t, "mine", string(got))

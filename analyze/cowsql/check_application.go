@@ -9,7 +9,7 @@ import (
 )
 
 // beforeDatabase is why a failure of the application costs no data.
-const beforeDatabase = "the application does not get as far as changing the database"
+const beforeDatabase = "the application stops before it changes the database"
 
 // checkApplicationStart reports the files with which the application does not start or
 // never serves, whatever the state of the log.
@@ -17,7 +17,7 @@ func checkApplicationStart(_ *parting, m *member) (found check.Problems) {
 	l := m.Layout
 	if l.Join {
 		found = append(found, check.New("LWC055", m.name(), m.whole("join", ""),
-			"The flag file \"join\" says that this node never finished joining the cluster. Its log may be incomplete."))
+			"The flag file \"join\" shows that this node never finished joining the cluster. Its log may be incomplete."))
 	}
 	for _, e := range l.AppErrors("") {
 		id := "LWC054"
@@ -25,10 +25,10 @@ func checkApplicationStart(_ *parting, m *member) (found check.Problems) {
 			id = "LWC068"
 		}
 		p := check.New(id, m.name(), m.place(parse.Span{File: e.File}, ""),
-			"Before the raft library is even asked, the application stops with: %s%s", e.Message, prose.Either(e.Exact, "", " …"))
+			"The application stops before it loads the raft log, with: %s%s", e.Message, prose.Either(e.Exact, "", " …"))
 		p = p.With(check.Demoted | needsRewrite).Harmless(beforeDatabase)
 		if file := m.leftoverInstruction(e.File); file != "" {
-			p = p.FixedBy(m.setAsideFile(file, "the program refuses to start because of it"))
+			p = p.FixedBy(m.setAsideFile(file, "the application refuses to start with this file"))
 		}
 		found = append(found, p)
 	}
@@ -37,7 +37,7 @@ func checkApplicationStart(_ *parting, m *member) (found check.Problems) {
 	}
 	for _, file := range l.Blank() {
 		found = append(found, check.New("LWC080", m.name(), m.place(parse.Span{File: file}, "no record"),
-			"The program starts with it, finds no member that it could ask, and never serves. The plan writes the file again, as the log has it.").
+			"The application starts, finds no member to contact, and never becomes available. The plan rewrites the file from the log.").
 			With(needsRewrite).Harmless(beforeDatabase))
 	}
 	return found

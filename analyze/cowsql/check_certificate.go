@@ -29,20 +29,19 @@ func checkClusterCertificate(g *group, w *member) (found check.Problems) {
 	if len(refused) == 0 {
 		return nil
 	}
-	title := fmt.Sprintf("Give %s the cluster certificate of %s", prose.Join(names(refused)), from.name())
+	title := fmt.Sprintf("Replace the cluster certificate of %s with that of %s", prose.Join(names(refused)), from.name())
 	for _, m := range refused {
 		c, h := m.Layout.shared(), m.host()
 		p := m.unreported(m.unloadable("cluster")...) // checkApplicationStart reports these files
 		if c.Fingerprint != "" {
 			unloadable := p.Evidence
 			p = check.New("LWC085", m.name(), m.place(parse.Span{File: c.File}, "fingerprint "+c.Fingerprint[:12]),
-				"cluster.crt is another certificate than on %s (%s). "+
-					"Members accept no other certificate than their own, so %s can neither reach them nor be reached.",
+				"cluster.crt differs from the certificate on %s (%s). Members accept only their own certificate, so %s cannot communicate with them.",
 				from.name(), from.Layout.clusterCertificate()[:12], m.name())
 			p.Evidence = append(p.Evidence, unloadable...)
 		}
-		task := fmt.Sprintf("stop the service, and copy cluster.crt and cluster.key of %s into %s", from.name(), path.Dir(m.live(h, c.File)))
-		fix := recovery.Action{Op: recovery.Run, Host: h, Text: analyze.Task(task), Why: "the others refuse a member with another certificate"}
+		task := fmt.Sprintf("Stop the service, and copy cluster.crt and cluster.key of %s into %s.", from.name(), path.Dir(m.live(h, c.File)))
+		fix := recovery.Action{Op: recovery.Run, Host: h, Text: analyze.Task(task), Why: "the other members reject a different certificate"}
 		found = append(found, p.FixedBy(fix).Titled(title))
 	}
 	return found
@@ -57,12 +56,12 @@ func checkCertificateExpiry(g *group, w *member) check.Problems {
 	from, end := g.trusted(w), c.Until.Format(time.DateOnly)
 	h := from.host()
 	p := check.New("LWC086", from.name(), from.place(parse.Span{File: c.File}, "valid until "+end),
-		"The certificate by which the members know each other ends on %s. Somebody has to renew it; after that day the cluster does not start.", end)
+		"The cluster certificate expires on %s. Renew it: after that date the cluster does not start.", end)
 	return check.Problems{p.FixedBy(recovery.Action{
 		Op: recovery.Run, Decides: true, Host: h, Text: recovery.Line("openssl x509 -noout -checkend 0 -in %s", from.live(h, c.File)),
 		Why: fmt.Sprintf(
-			"the cluster's certificate ends on %s. If it will expire, or has, "+
-				"put a new pair of cluster.crt and cluster.key on all members before you go on", end),
+			"the cluster certificate expires on %s. If it has expired or is about to, install a new cluster.crt and cluster.key on all members before "+
+				"you continue", end),
 	})}
 }
 

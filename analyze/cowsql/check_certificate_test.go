@@ -51,10 +51,10 @@ func TestTrust(t *testing.T) {
 		title        string
 		check        bool
 	}{
-		"the same":    {[3][]byte{own, own, own}, "Start all 3 nodes as they are", false},
-		"one differs": {[3][]byte{own, other, own}, "Give server2 the cluster certificate of server1, then start all 3 nodes", false},
-		"one emptied": {[3][]byte{own, nil, own}, "Give server2 the cluster certificate of server3, then start all 3 nodes", false},
-		"a year":      {[3][]byte{bought, bought, bought}, "Start all 3 nodes as they are", true},
+		"the same":    {[3][]byte{own, own, own}, "Start all 3 nodes normally", false},
+		"one differs": {[3][]byte{own, other, own}, "Replace the cluster certificate of server2 with that of server1, then start all 3 nodes", false},
+		"one emptied": {[3][]byte{own, nil, own}, "Replace the cluster certificate of server2 with that of server3, then start all 3 nodes", false},
+		"a year":      {[3][]byte{bought, bought, bought}, "Start all 3 nodes normally", true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := analyzetest.Memory(certified(t, c.certificates)).Run(t, systems.All(), analyze.Options{})
@@ -69,9 +69,10 @@ func TestTrust(t *testing.T) {
 func TestEmptyPairs(t *testing.T) {
 	own := certificate(t, 1, 10)
 	for name, c := range map[string]struct{ file, title, command string }{
-		"the key of the cluster": {"cluster.key", "Give server2 the cluster certificate of server3, then start all 3 nodes", "copy cluster.crt and cluster.key of server3"},
-		"its own certificate":    {"server.crt", "Replace server.crt of server2, then start all 3 nodes", "put back server.crt and server.key"},
-		"its own key":            {"server.key", "Replace server.key of server2, then start all 3 nodes", "put back server.crt and server.key"},
+		"the key of the cluster": {"cluster.key", "Replace the cluster certificate of server2 with that of server3, then " +
+			"start all 3 nodes", "copy cluster.crt and cluster.key of server3"},
+		"its own certificate": {"server.crt", "Replace server.crt of server2, then start all 3 nodes", "Restore server.crt and server.key"},
+		"its own key":         {"server.key", "Replace server.key of server2, then start all 3 nodes", "Restore server.crt and server.key"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dirs := certified(t, [3][]byte{own, own, own})
@@ -94,9 +95,11 @@ func TestEmptyPairOfTheCluster(t *testing.T) {
 		title    string
 		commands []string
 	}{
-		"two":  {[]string{"server1", "server2"}, "Give server1 and server2 the cluster certificate of server3, then start all 3 nodes", nil},
-		"all":  {[]string{"server1", "server2", "server3"}, "Replace cluster.key of server1, server2 and server3, then start all 3 nodes", []string{"&& openssl req -x509 ", "server2, server3 # copy the new cluster.crt and cluster.key of server1"}},
-		"most": {[]string{"server1", "server3"}, "Give server1 and server3 the cluster certificate of server2, then start all 3 nodes", nil},
+		"two": {[]string{"server1", "server2"}, "Replace the cluster certificate of server1 and server2 with that of server3, then " +
+			"start all 3 nodes", nil},
+		"all": {[]string{"server1", "server2", "server3"}, "Replace cluster.key of server1, server2 and server3, then start all 3 nodes", []string{"&& openssl req -x509 ", "server2, server3 # Copy the new cluster.crt and cluster.key of server1"}},
+		"most": {[]string{"server1", "server3"}, "Replace the cluster certificate of server1 and server3 with that of server2, then " +
+			"start all 3 nodes", nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dirs := certified(t, [3][]byte{own, own, own})

@@ -15,13 +15,14 @@ func checkDumpAtLogEnd(g *parting, m *member) check.Problems {
 	if len(m.Log.Holes) > 0 || g.dumpOf(m, m.Log).Index == 0 {
 		return nil
 	}
-	text := "A closed segment is missing before the open ones. " +
-		"A start gives its indexes to other entries and applies their pages to the wrong state, with no message: rows vanish and the database can be corrupt."
+	text := "A closed segment is missing before the open segments. At startup the server silently assigns its indexes to other entries and applies " +
+		"their pages to the wrong state: rows disappear, and the database may be corrupted."
 	if !m.Log.openEntries() {
-		text = "The last closed segments are missing. A start serves the older state with no message, and the next stop overwrites db.bin, the last copy."
+		text = "The last closed segments are missing. The server would silently serve the older state, and its next shutdown would overwrite db.bin, " +
+			"the last copy."
 	}
-	return check.Problems{m.raftDamage("LWC024", m.whole(globalDatabase, "has changes that no entry makes"),
-		"%s db.bin is the database as of the last clean shutdown, and a plan goes on from there.", text)}
+	return check.Problems{m.raftDamage("LWC024", m.whole(globalDatabase, "has changes that are not in the log"),
+		"%s db.bin is the database as of the last clean shutdown, and the plan continues from it.", text)}
 }
 
 // checkNewerDump reports a db.bin with rows that neither the log of its own member nor
@@ -33,9 +34,9 @@ func checkNewerDump(g *group, w *member) check.Problems {
 	}
 	tables := prose.Join(d.Tables[:min(len(d.Tables), 4)]) + prose.If(len(d.Tables) > 4, " (and %d more)", len(d.Tables)-4)
 	p := check.New("LWC090", "", d.whole(globalDatabase, "higher ids in "+prose.Count(len(d.Tables), "table")),
-		"db.bin of %s has rows that the log lacks, in %s: segments were deleted or lost. "+
-			"A start serves the older state with no message, and the next stop overwrites db.bin, the last copy.", d.name(), tables)
-	return check.Problems{p.With(needsDump).On(d.name()).LossUnknown("db.bin of " + d.name() + " has writes that the log lacks")}
+		"db.bin of %s has rows that are not in the log, in %s: segments were deleted or lost. "+
+			"The server would silently serve the older state, and its next shutdown would overwrite db.bin, the last copy.", d.name(), tables)
+	return check.Problems{p.With(needsDump).On(d.name()).LossUnknown("db.bin of " + d.name() + " has writes that are not in the log")}
 }
 
 // A newerDump is a member whose db.bin is ahead of the logs.

@@ -107,7 +107,7 @@ func TestOperatorProvidesTheDatabase(t *testing.T) {
 	p.Steps = lists.Where(p.Steps, func(s analyze.Step) bool { return s.Op != analyze.SQL })
 	assert.Equal(t, int64(9000), lastProfile(t, analyzetest.CarryOut(t, p, in)["server1"]))
 
-	for why, main := range map[string][]byte{"truncated": image[:8192], "no global database": files["database/local.db"].Data} {
+	for why, main := range map[string][]byte{"truncated": image[:8192], "not a global database": files["database/local.db"].Data} {
 		p := plan(main)
 		assert.Contains(t, p.Title, why)
 		assert.Empty(t, p.Steps)

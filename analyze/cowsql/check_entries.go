@@ -25,23 +25,23 @@ func checkEntries(_ *parting, m *member) (found check.Problems) {
 			known := slices.ContainsFunc(m.Log.Artificial, func(a artificial) bool { return a.Index == index || a.Index+1 == index })
 			if t.Term < term && !known {
 				found = append(found, check.New("LWC063", m.name(), m.whole(s.File, fmt.Sprintf("term %d at index %s", t.Term, prose.Number(index))),
-					"Entry %s has term %d and the one before it term %d. "+
-						"A leader never writes this; a recovery or a mixture of files from two nodes does.", prose.Number(index), t.Term, term))
+					"Entry %s has term %d, but the previous entry has term %d. A leader never writes this; "+
+						"it results from a recovery, or from mixing the files of two nodes.", prose.Number(index), t.Term, term))
 			}
 			term = t.Term
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(partial)) {
 		found = append(found, check.New("LWC066", m.name(), m.whole(name, prose.Count(partial[name], "entry")),
-			"The file has parts of transactions in %s, as leaders of dqlite 1.0 wrote them. "+
-				"cowsql still applies them; dqlite since 1.18 starts and fails when it gets to them.", prose.Count(partial[name], "entry")))
+			"The file has partial transactions in %s, as written by dqlite 1.0. cowsql still applies them; "+
+				"dqlite 1.18 and later starts and then fails when it reaches them.", prose.Count(partial[name], "entry")))
 	}
 	for _, c := range m.Log.configurations() {
 		if c.Damage == nil {
 			continue
 		}
 		found = append(found, m.raftDamage("LWC065", m.at(c.File, 0, 0, c.Damage.Field, c.Damage.String()),
-			"The configuration at index %s is malformed under a good checksum. The node stops when it gets to it.", prose.Number(c.Index)))
+			"The configuration at index %s is malformed, although its checksum is valid. The node stops when it reaches it.", prose.Number(c.Index)))
 	}
 	return found
 }

@@ -36,14 +36,14 @@ func checkFailedStart(g *group, w *member) (found check.Problems) {
 		}
 		message := (&messages.Quote{Text: last.Error}).Message()
 		p := check.New("LWC093", m.name(), m.place(parse.Span{File: last.File}, last.Error),
-			"Its files load, and its last start failed with: %s. Unless that was repaired since, the next start fails too.", message)
+			"Its files load, but its last start failed with: %s. Unless that has been fixed, the next start will fail too.", message)
 		p.Lead = fmt.Sprintf("The last start of %s failed (%s: \"%s\").", m.name(), path.Base(last.File), message)
 		if column := nullColumn.FindStringSubmatch(last.Error); column != nil && g.hasFinalRows(w) {
 			p = m.withoutNulls(p, w, column[1])
 		}
 		if len(p.Fix) == 0 {
 			p = p.FixedBy(recovery.Action{Op: recovery.Run, Host: m.host(), Why: "remove the cause of the failed start",
-				Text: analyze.Task("run lastwrite explain on " + path.Base(last.File) + " and follow its advice")}).Titled("Remove the cause")
+				Text: analyze.Task("Run lastwrite explain on " + path.Base(last.File) + " and follow its advice.")}).Titled("Fix the cause")
 		}
 		found = append(found, p)
 	}

@@ -20,7 +20,7 @@ func TestFailedStart(t *testing.T) {
 		{"a warning", `time="2026-01-05T10:00:00Z" level=warning msg="AppArmor support has been disabled"` + "\n", "", "systemctl start"},
 		{"a NULL", fmt.Sprintf(failed, update+`sql: Scan error on column index 5, name \"description\": converting NULL to string is unsupported`),
 			"LWC093", "UPDATE volumes SET description = '' WHERE description IS NULL;"},
-		{"another update", fmt.Sprintf(failed, update+"no such table: x"), "LWC093", "# run lastwrite explain"},
+		{"another update", fmt.Sprintf(failed, update+"no such table: x"), "LWC093", "# Run lastwrite explain"},
 		{"a known cause", fmt.Sprintf(failed, `Failed initializing storage pool \"tank\": no such pool`), "LWX007", "systemctl start"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

@@ -29,7 +29,7 @@ func checkForeignClusters(clusters []analyze.Cluster) {
 		}
 	}
 	if n := len(mistaken); n > 0 {
-		p := check.New("LWC044", "", nil, "%s %s to another cluster: %s neither entries nor members with %s, and cannot replace a missing member.",
+		p := check.New("LWC044", "", nil, "%s %s to another cluster: %s no entries or members with %s, and cannot replace a missing member.",
 			prose.Join(mistaken), prose.Verb(n, "belongs", "belong"), prose.Verb(n, "it shares", "they share"), prose.Join(nodeNames(first)))
 		p.Severity = analyze.Warning
 		first.Findings = append(first.Findings, p.Finding)
@@ -40,13 +40,13 @@ func checkForeignClusters(clusters []analyze.Cluster) {
 func foreignNode(n *analyze.Node, largest *analyze.Cluster) analyze.Finding {
 	m, theirs := &member{model: n.Model.(*model)}, prose.Join(nodeNames(largest))
 	p := check.New("LWC044", n.Name, m.entryAt(m.Log.First),
-		"It shares neither entries nor members with %s: another cluster, so its position (%s) means nothing beside theirs. "+
-			"If it was meant to be a node of that cluster, the wrong directory was collected.", theirs, position(n.Position))
+		"It shares no entries or members with %s. It belongs to another cluster, so its position (%s) is not comparable. "+
+			"If you expected a node of that cluster, the wrong directory was collected.", theirs, position(n.Position))
 	if m.standsAlone() {
-		p.Detail = fmt.Sprintf("It is a standalone server with a database of its own, and no member of the cluster of %s. "+
-			"If it was about to join them, repeat the join once they are up.", theirs)
+		p.Detail = fmt.Sprintf("It is a standalone server with its own database, not a member of the cluster of %s. "+
+			"If it was about to join, repeat the join once the cluster is up.", theirs)
 	}
-	return p.Harmless("the plans of this directory are for its own cluster, and use no data of the other one").Finding
+	return p.Harmless("the plans for this directory use no data of the other cluster").Finding
 }
 
 func nodeNames(c *analyze.Cluster) []string {

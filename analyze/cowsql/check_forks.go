@@ -60,44 +60,45 @@ func (g *parting) forkProblem(f fork) check.Problem {
 	case conflict:
 		n := f.Loser.Log.End - d.First + 1
 		return check.New("LWC043", f.Loser.name(), evidence,
-			"From index %s on it holds %s (up to %s) that %s replaced with entries of a newer term. "+
-				"They were never committed; a client may have seen them fail, or may not know. When the nodes run together, raft cuts them off. "+
-				"A recovery from this node would bring them back and lose what %s wrote instead.",
+			"From index %s on it has %s (up to %s) that %s replaced with entries of a newer term. "+
+				"They were never committed, so clients saw a failure or no response. Raft discards them when the nodes run together. "+
+				"A recovery from this node would revive them and lose the writes of %s.",
 			prose.Number(d.First), prose.Count(n, "entry"), prose.Number(f.Loser.Log.End), others, others)
 	case divergence:
 		if f.Loser != nil {
 			return check.New("LWC041", f.Loser.name(), evidence,
-				"It differs from %s at %s, with the same terms, and agrees again after that. "+
-					"Raft sees no difference and integrity_check says ok, but this node never got what the others have there. It is the wrong one: %s. "+
-					"Do not continue from it; give it the others' data.", others, prose.Range("index", d.First, d.Last), f.Reason)
+				"It differs from %s at %s, with the same terms, and matches again after that. "+
+					"Neither Raft nor integrity_check detects this, but this node never received the other nodes' entries. This node is the wrong one: "+
+					"%s. Do not continue from it; rebuild it from the others.", others, prose.Range("index", d.First, d.Last), f.Reason)
 		}
 		return check.New("LWC041", "", evidence,
-			"%s and %s differ at %s, with the same terms, and agree again after that. "+
-				"Raft sees no difference and integrity_check says ok, but one side never got what the other has there. "+
-				"Nothing here tells which side is right.", a.name(), b.name(), prose.Range("index", d.First, d.Last))
+			"%s and %s differ at %s, with the same terms, and match again after that. "+
+				"Neither Raft nor integrity_check detects this, but one side never received the other's entries. "+
+				"The files do not show which side is right.", a.name(), b.name(), prose.Range("index", d.First, d.Last))
 	case splitBrain:
 		what := fmt.Sprintf("%s: %s, %s: %s", a.name(), prose.Count(a.Log.commandsIn(d.First, a.Log.End), "transaction"),
 			b.name(), prose.Count(b.Log.commandsIn(d.First, b.Log.End), "transaction"))
 		if f.Loser != nil {
 			return check.New("LWC042", "", evidence,
-				"%s and %s diverge at index %s. %s, so the other side counts. On each side from there on: %s.",
+				"%s and %s diverge at index %s. %s, so the other side wins. Writes since then: %s.",
 				a.name(), b.name(), prose.Number(d.First), f.Reason, what)
 		}
 		if !f.isOneTerm() {
 			return check.New("LWC042", "", evidence,
-				"%s and %s have the same history up to index %s and entries of different terms from %s on. Raft would discard those of the older term, "+
-					"but their log proves that they were committed: a recovery or a restored backup let the other side continue without them. On each side: %s. "+
-					"Decide which side counts, export the other one with extract, and merge by hand.",
+				"%s and %s have the same history up to index %s, and entries of different terms from %s on. "+
+					"Raft would discard those of the older term, but their log proves that they were committed: "+
+					"the other side continued without them after a recovery or a restore. Writes since then: %s. "+
+					"Choose a side, export the other with lastwrite extract, and merge by hand.",
 				a.name(), b.name(), prose.Number(d.First-1), prose.Number(d.First), what)
 		}
 		return check.New("LWC042", "", evidence,
-			"%s and %s have the same history up to index %s and different entries of the same terms from %s on. "+
-				"Both were continued separately, and both may have acknowledged writes: no rule of raft can choose. On each side: %s. "+
-				"Decide which side counts, export the other one with extract, and merge by hand.",
+			"%s and %s have the same history up to index %s, and different entries of the same terms from %s on. "+
+				"They ran separately and both may have acknowledged writes, so Raft cannot choose. Writes since then: %s. "+
+				"Choose a side, export the other with lastwrite extract, and merge by hand.",
 			a.name(), b.name(), prose.Number(d.First-1), prose.Number(d.First), what)
 	default:
 		return check.New("LWC044", "", evidence,
-			"%s and %s name each other as members and share no entry in %s. One of them was set up again, or restored from elsewhere.",
+			"%s and %s list each other as members but share no entry in %s. One of them was reinstalled, or restored from another cluster.",
 			a.name(), b.name(), prose.Range("index", d.First, d.Last))
 	}
 }

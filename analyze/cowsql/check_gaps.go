@@ -23,24 +23,24 @@ func checkGaps(g *parting, m *member) (found check.Problems) {
 		case m.Load.starts(), m.coveringSnapshot(h.Last) > 0:
 			continue // before the newest snapshot, so the loader skips it
 		case past:
-			id, note = "LWC011", "The loader says \"past last snapshot\" and refuses."
+			id, note = "LWC011", "The loader fails with \"past last snapshot\"."
 		}
-		found = append(found, m.raftDamage(id, m.whole(cowsql.ClosedName(h.First, h.Last), "not there"),
-			"%s %s missing: no segment holds %s. %s The entries after the gap are intact and cannot be applied without it. "+
-				"Who has what is missing: %s.%s",
+		found = append(found, m.raftDamage(id, m.whole(cowsql.ClosedName(h.First, h.Last), "missing"),
+			"%s %s missing: no segment contains %s. %s The entries after the gap are intact but cannot be applied. Other sources: %s.%s",
 			prose.Sentence(prose.Range("index", h.First, h.Last)), prose.Verb(h.Last-h.First+1, "is", "are"), prose.Verb(h.Last-h.First+1, "it", "them"),
 			note, g.elsewhere(m, h.First, h.Last), g.formerName(m, h)))
 	}
 	if newest := m.newestSnapshot(); past && newest != nil && len(m.Log.Holes) == 0 && m.Log.First > newest.Index+1 {
 		found = append(found, m.raftDamage("LWC011", m.whole(m.Log.Stretches[0].File, m.Load.Message),
-			"The newest snapshot that can be read ends at index %s and the log begins at %s: %s %s missing. "+
-				"The copy was taken from a running node, or a snapshot or segment was lost. Who has what is missing: %s.",
+			"The latest readable snapshot ends at index %s, but the log starts at %s: %s %s missing. "+
+				"The copy was taken from a running node, or a snapshot or segment was lost. Other sources: %s.",
 			prose.Number(newest.Index), prose.Number(m.Log.First), prose.Range("index", newest.Index+1, m.Log.First-1),
 			prose.Verb(m.Log.First-1-newest.Index, "is", "are"), g.elsewhere(m, newest.Index+1, m.Log.First-1)))
 	}
 	if newest := m.newestSnapshot(); newest == nil && m.Log.First > 1 && !m.Load.starts() {
 		found = append(found, m.raftDamage("LWC010", m.whole(cowsql.ClosedName(m.Log.First, m.Log.First), "first segment"),
-			"The log begins at index %s and no usable snapshot leads up to it, so the loader asks for index 1 and refuses. Who has entries 1 to %s: %s.",
+			"The log starts at index %s and no usable snapshot precedes it, so the loader expects index 1 and refuses to start. "+
+				"Other sources of entries 1 to %s: %s.",
 			prose.Number(m.Log.First), prose.Number(m.Log.First-1), g.elsewhere(m, 1, m.Log.First-1)))
 	}
 	return found
@@ -53,7 +53,7 @@ func (g *parting) formerName(m *member, h hole) string {
 		return ""
 	}
 	after := m.closed[len(m.closed)-1]
-	return fmt.Sprintf(" If somebody changed the name of %s by hand, it was %s: rename it in the copy and analyse that again.",
+	return fmt.Sprintf(" If %s was renamed by hand, its original name was %s: rename it in the copy and analyze again.",
 		after.Name.File, cowsql.ClosedName(h.First, h.First+after.promised()-1))
 }
 
@@ -64,17 +64,17 @@ func (g *parting) elsewhere(m *member, first, last uint64) string {
 	}))
 	switch p := m.Layout.Product; {
 	case last == 1 && g.firstEntry() != nil: // every log begins with it
-		return "it is a list of members, no data, and a plan writes it again"
+		return "none is needed, because it is a membership entry that the plan recreates"
 	case m.coveringSnapshot(last) > 0:
 		return fmt.Sprintf("the snapshot at index %s covers %s", prose.Number(m.coveringSnapshot(last)), prose.Verb(last-first+1, "it", "them"))
 	case len(whole) > 0:
-		return prose.Join(whole) + " hold" + prose.Verb(len(whole), "s", "") + " " + prose.Verb(last-first+1, "it", "them")
+		return prose.Join(whole) + " " + prose.Verb(len(whole), "has", "have") + " " + prose.Verb(last-first+1, "it", "them")
 	case len(g.members) > 1:
-		return "no other given node holds all of it"
+		return "no other analyzed node has all of the entries"
 	case m.Kept && (p == hostlayout.Incus || p == hostlayout.LXD): // it comes from a bundle
-		return "db.bin may have it, which no bundle holds: analyse the directory itself"
+		return "db.bin may have the data, but bundles do not include it, so analyze the directory itself"
 	}
-	return "no other directory was given that could hold it"
+	return "no other directory was provided"
 }
 
 // coveringSnapshot returns the index of the newest intact snapshot if the entries up to

@@ -20,15 +20,15 @@ func checkUnknownIdentity(g *group, _ *member) (found check.Problems) {
 	if len(list) == 0 {
 		return nil
 	}
-	title := fmt.Sprintf("Put back %s of %s", path.Base(list[0].identityFiles()[0]), prose.Join(names(list)))
+	title := fmt.Sprintf("Restore %s of %s", path.Base(list[0].identityFiles()[0]), prose.Join(names(list)))
 	for _, m := range list {
 		h := m.host()
 		for _, file := range m.identityFiles() {
 			task := fmt.Sprintf(
-				"stop the service, and write into %s which member this host is, by its address: %s. "+
-					"Or run lastwrite again with --id %s=ADDRESS, which writes the file",
+				"Stop the service, and write this host's identity into %s. Choose by its address: %s. "+
+					"Or run lastwrite again with --id %s=ADDRESS to generate the file.",
 				m.live(h, file), g.whoElse(), m.name())
-			write := recovery.Action{Op: recovery.Run, Host: h, Text: analyze.Task(task), Why: "the others know no member with the id that it has now"}
+			write := recovery.Action{Op: recovery.Run, Host: h, Text: analyze.Task(task), Why: "its current ID is not a member of the cluster"}
 			found = append(found, m.unreported(file).FixedBy(write).Titled(title))
 		}
 	}

@@ -50,7 +50,7 @@ func checkKeyPairs(g *group, w *member) (found check.Problems) {
 	for _, p := range lost {
 		var fix []recovery.Action
 		copyPair := func(pair, from string) []recovery.Action {
-			return []recovery.Action{p.run(analyze.Task(fmt.Sprintf("copy %s of %s into %s", pair, from, p.dir())), "it is the same on all members")}
+			return []recovery.Action{p.run(analyze.Task(fmt.Sprintf("Copy %s of %s into %s.", pair, from, p.dir())), "it is the same on all members")}
 		}
 		switch {
 		case alone || p.Pair != "cluster":
@@ -59,7 +59,8 @@ func checkKeyPairs(g *group, w *member) (found check.Problems) {
 			fix = copyPair("cluster.crt and cluster.key", g.called(g.absent[:1])[0])
 		case renewed == nil:
 			renewed = p.member
-			fix = p.renew("no member has the whole pair any more, and a new one does if all have it. Remote clients then have to accept the new certificate")
+			fix = p.renew("no member has the complete pair any more. A new pair works if all members share it; " +
+				"remote clients must then accept the new certificate")
 		default:
 			fix = copyPair("the new cluster.crt and cluster.key", renewed.name())
 		}
@@ -73,7 +74,7 @@ func (p lostPair) dir() string { return path.Dir(p.live(p.host(), p.Files[0])) }
 
 // run is a command on the host, because the daemon ends without the pair.
 func (p lostPair) run(text, why string) recovery.Action {
-	return recovery.Action{Op: recovery.Run, Host: p.host(), Text: text, Why: fmt.Sprintf("the daemon ends at an empty %s; %s", path.Base(p.Files[0]), why)}
+	return recovery.Action{Op: recovery.Run, Host: p.host(), Text: text, Why: fmt.Sprintf("an empty %s stops the daemon; %s", path.Base(p.Files[0]), why)}
 }
 
 // renew makes a new pair, as canonical/microk8s does in
@@ -86,7 +87,7 @@ func (p lostPair) renew(why string) []recovery.Action {
 		"openssl req -x509 -newkey rsa:4096 -sha256 -days 3650 -nodes -subj /CN=k8s -addext subjectAltName=DNS:localhost,IP:127.0.0.1 -keyout %s -out "+
 			"%s", file+".key", file+".crt"), why)
 	line.To = file + ".crt"
-	return []recovery.Action{{Op: recovery.SetAside, Host: p.host(), Path: line.To, Why: "a new one takes its place"}, line}
+	return []recovery.Action{{Op: recovery.SetAside, Host: p.host(), Path: line.To, Why: "a new one replaces it"}, line}
 }
 
 func (p lostPair) replace(alone bool) []recovery.Action {
@@ -94,12 +95,12 @@ func (p lostPair) replace(alone bool) []recovery.Action {
 	case alone && p.Pair == "server" && slices.Contains([]string{hostlayout.Incus, hostlayout.LXD}, product):
 		// lxc/incus shared/tls/cert.go FindOrGenCert
 		why := fmt.Sprintf(
-			"the daemon ends at an empty %s, and makes a new pair if one of the two files is missing. "+
-				"Remote clients then have to accept the new certificate", path.Base(p.Files[0]))
+			"an empty %s stops the daemon, which generates a new pair if either file is missing. "+
+				"Remote clients must then accept the new certificate", path.Base(p.Files[0]))
 		return []recovery.Action{{Op: recovery.SetAside, Host: p.host(), Path: p.live(p.host(), p.Files[0]), Why: why}}
 	case alone && product == hostlayout.MicroK8s:
-		return p.renew("nobody else uses this pair, so a new one does")
+		return p.renew("only this host uses the pair, so a new one works")
 	}
 	return []recovery.Action{p.run(analyze.Task(fmt.Sprintf(
-		"put back %s.crt and %s.key in %s, from a backup of this host", p.Pair, p.Pair, p.dir())), "the others know this host by the old pair")}
+		"Restore %s.crt and %s.key in %s from a backup of this host.", p.Pair, p.Pair, p.dir())), "the other members identify this host by the old pair")}
 }

@@ -20,19 +20,21 @@ func checkMemberLists(g *parting, m *member) (found check.Problems) {
 	if c == nil {
 		return nil
 	}
-	const logDecides = "The log alone decides who is a member and who votes."
+	const logDecides = "Only the log determines membership and voting rights."
 	if l := m.Layout.Cluster; l != nil {
 		if evidence, _ := m.listDifferences(c, l.File, l.Nodes); len(evidence) > 0 {
 			found = append(found, check.New("LWC052", m.name(), evidence,
-				"cluster.yaml is a cache that the application keeps for finding its peers, and it differs from the log: it was not refreshed, or edited. %s",
+				"cluster.yaml differs from the log. The application uses it as a cache to find its peers, and it is stale or was edited. %s",
 				logDecides))
 		}
 	}
 	if l := m.Layout.LocalDB; l != nil && len(l.Nodes) > 0 {
 		evidence, otherAddress := m.listDifferences(c, l.File, l.Nodes)
-		p := check.New("LWC056", m.name(), evidence, "The daemon's own list differs from the log. A recovery command may have changed one of them only. %s", logDecides)
+		p := check.New("LWC056", m.name(), evidence, "The daemon's member list differs from the log. "+
+			"A recovery command may have changed only one of them. %s", logDecides)
 		if !otherAddress && len(g.recoveryEntries(m)) == 0 {
-			p.Severity, p.Detail = analyze.Info, "The daemon updates its own list with heartbeats, so it can lag behind the log or be ahead of it. "+logDecides
+			p.Severity, p.Detail = analyze.Info, "The daemon updates its member list from heartbeats, so the list can be behind or ahead of the log. "+
+				logDecides
 		}
 		if len(evidence) > 0 {
 			found = append(found, p)
@@ -78,12 +80,11 @@ func (g *parting) infoDifference(m *member, c *cowsql.Configuration) check.Probl
 	switch {
 	case !ok:
 		return check.Problems{check.New("LWC053", m.name(), m.place(i.ID.At, fmt.Sprintf("id %d", i.ID.V)),
-			"The id in info.yaml is not in the log's configuration: the file comes from another node, or this node was removed.")}
+			"The ID in info.yaml is not in the log's configuration: the file comes from another node, or this node was removed.")}
 	case s.Address != i.Address.V:
 		return check.Problems{check.New("LWC053", m.name(), m.place(i.Address.At, i.Address.V),
-			"info.yaml says %s, the log says %s for this id. "+
-				"If the node is started with an address that is not the one in info.yaml, it stops with an error. "+
-				"The other members look for it at the address in the log.", i.Address.V, s.Address)}
+			"info.yaml has the address %s, but the log has %s for this ID. The node fails to start with any address other than the one in info.yaml, "+
+				"while the other members contact it at the address in the log.", i.Address.V, s.Address)}
 	}
 	return nil
 }

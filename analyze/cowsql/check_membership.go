@@ -18,36 +18,36 @@ func checkMembership(g *parting, m *member) check.Problems {
 		return nil
 	case len(clones) > 0 && m.ID == 0:
 		return check.Problems{check.New("LWC050", m.name(), identity,
-			"All %d directories have the same data, and the same file that says which member they are: "+
-				"the directory of one host was copied to the others. Nobody is missing. Give each host its own id and address back.", len(clones))}
+			"All %d directories have the same data and the same identity file: one host's directory was copied to the others. No member is missing. "+
+				"Restore each host's own ID and address.", len(clones))}
 	case m.waitsToJoin() && m.Server == nil:
 		return nil
 	case m.Layout.Stale:
-		p = check.New("LWC067", m.name(), identity, "The host keeps this copy itself: %s. It is never a node of its own.", m.Layout.Note)
+		p = check.New("LWC067", m.name(), identity, "This is a copy that the host keeps itself: %s. It does not count as a node.", m.Layout.Note)
 	case m.Copy != "" && m.ID == 0:
 		p = check.New("LWC050", m.name(), identity,
-			"Every member of the cluster has a directory without this one, nothing tells whose it is, and it has nothing that %s lacks. "+
-				"Leave it out: two running nodes with one id never form a cluster.", m.Copy)
+			"Every member already has a directory. The owner of this one is unknown, and it has nothing that is not on %s. Do not use it: "+
+				"two running nodes with the same ID never form a cluster.", m.Copy)
 	case m.Copy != "":
-		hint := prose.If(len(g.absent) > 0, " If this is the host of another member, say so with --id %s=MEMBER.", m.name())
+		hint := prose.If(len(g.absent) > 0, " If this host is another member, specify it with --id %s=MEMBER.", m.name())
 		p = check.New("LWC050", m.name(), identity,
-			"Id and address are those of %s, which reaches %s: another copy of the same node, or the info.yaml of one node was copied to the other. "+
-				"Only that one counts here; two running nodes with one id never form a cluster.%s",
+			"It has the same ID and address as %s, which is at %s. It is another copy of that node, or info.yaml was copied between nodes. "+
+				"Only that node counts here; two running nodes with the same ID never form a cluster.%s",
 			m.Copy, position(g.member(m.Copy).Node.Position), hint)
 	case m.Node.Member == "no":
 		p = check.New("LWC046", m.name(), m.itself(fmt.Sprintf("id %d", m.ID)),
-			"The configuration at index %s of %s does not list id %d. Its own log ends at %s and does not know about the removal. "+
+			"The configuration at index %s of %s does not list ID %d. This node's log ends at %s, before its removal. "+
 				"It must not come back into the cluster.",
 			prose.Number(g.refIndex), g.refNode.name(), m.ID, position(m.Node.Position))
 	case m.isSpare():
 		p = check.New("LWC047", m.name(), m.itself("role spare"),
-			"A spare neither votes nor gets the log; what it holds is from the time when it joined. It is never a source of data.")
+			"A spare neither votes nor receives the log; its data dates from when it joined. It is never used as a source.")
 	case m.isEmptyStandby():
-		p = check.New("LWC061", m.name(), m.itself("no entry, no snapshot"), "It is a standby, so it does not vote. The leader sends it all data.")
+		p = check.New("LWC061", m.name(), m.itself("no entry, no snapshot"), "It is a standby, so it does not vote. The leader will send it all data.")
 		p.Severity = analyze.Info
 	case m.Node.Position.Index == 0 && m.Node.Position.Term == 0 && !m.Layout.OldLog:
 		p = check.New("LWC061", m.name(), m.itself("no entry, no snapshot"),
-			"Either the node never got data, or the files were lost. It would start empty, and could vote.")
+			"The node never received data, or its files were lost. It would start empty and could vote.")
 	default:
 		return nil
 	}
@@ -60,6 +60,6 @@ func checkStaleSoleVoter(g *parting, m *member) check.Problems {
 	if c := m.votesIn(); c == nil || g.reference == nil || c.Voters() > 1 || g.reference.Voters() <= 1 {
 		return nil
 	}
-	start := recovery.Action{Op: recovery.Start, Why: "it would serve an old database, alone"}
+	start := recovery.Action{Op: recovery.Start, Why: "it would serve a stale database on its own"}
 	return check.Problems{m.unreported().With(check.NeedsResync).Forbids(start)}
 }

@@ -27,16 +27,16 @@ func checkMetadata(g *parting, m *member) (found check.Problems) {
 		switch {
 		case f.Size > cowsql.MetadataSize:
 			found = append(found, m.raftDamage("LWC001", m.at(name, cowsql.MetadataSize, f.Size-cowsql.MetadataSize, "size", fmt.Sprintf("%d bytes", f.Size)),
-				"%s has %d bytes instead of 32. The loader refuses this even if the other file is fine. "+
-					"The log is not affected: a new metadata file is enough.", name, f.Size))
+				"%s has %d bytes instead of 32. The loader rejects it even if the other file is valid. "+
+					"The log is not affected, so a new metadata file is enough.", name, f.Size))
 		case f.Size < cowsql.MetadataSize:
 			found = append(found, m.raftDamage("LWC006", m.at(name, 0, f.Size, "size", fmt.Sprintf("%d bytes", f.Size)),
-				"%s has %d of 32 bytes. The loader treats it as never written and deletes it; "+
-					"the node then goes on with the other file, or with no term and no vote at all.", name, f.Size))
+				"%s has %d of 32 bytes. The loader treats it as never written and deletes it. "+
+					"The node then continues with the other file, or with no term and no vote.", name, f.Size))
 		case f.Metadata.Format != 1 || f.Metadata.Version == 0:
 			found = append(found, m.raftDamage("LWC002",
 				m.at(name, 0, 16, "format, version", fmt.Sprintf("format %d, version %d", f.Metadata.Format, f.Metadata.Version)),
-				"%s is zeroed or foreign. One bad file stops the start even if the other one is fine. The log is not affected.", name))
+				"%s is zeroed or is not a metadata file. One bad file stops the node even if the other is valid. The log is not affected.", name))
 		default:
 			usable++
 		}
@@ -44,21 +44,20 @@ func checkMetadata(g *parting, m *member) (found check.Problems) {
 	found = append(found, g.metadataVersions(m, files, usable)...)
 	if m.Load.Metadata != "" && m.Log.EndTerm > m.Load.Term {
 		found = append(found, m.raftDamage("LWC008", m.at(m.Load.Metadata, 16, 8, "term", fmt.Sprint(m.Load.Term)),
-			"The current term %d is lower than the term %d of entry %s. "+
-				"A healthy node never looks like this: the file is old or damaged, and there is no checksum over it. "+
-				"Release builds still start, and the node may vote in a term in which it voted before.",
+			"The current term %d is lower than the term %d of entry %s. The file, which has no checksum, is stale or damaged. "+
+				"Release builds still start, and the node may vote twice in one term.",
 			m.Load.Term, m.Log.EndTerm, prose.Number(m.Log.End)))
 	}
 	if m.Load.Bootstraps && !m.Layout.OldLog {
-		outcome := "and then starts with itself as the only voter, beside the real log"
+		outcome := "and then starts as the only voter, ignoring the real log"
 		if m.Load.Stage == "raft_bootstrap" {
-			outcome = "and the first start ends with raft_bootstrap() and no text after it. " +
-				"By then it has written metadata1, so the second start passes, with term 1 and no vote"
+			outcome = "and the first start fails with a bare raft_bootstrap() error. " +
+				"It has written metadata1 by then, so the second start succeeds, with term 1 and no vote"
 		}
 		found = append(found, m.raftDamage("LWC005", m.itself(fmt.Sprintf("no metadata; id %d", m.ID)),
-			"Id %d bootstraps whenever its metadata is missing: it writes term 1 and its own first configuration, %s. "+
-				"Write a metadata file before any start.", m.ID, outcome).
-			Forbids(recovery.Action{Op: recovery.Start, Why: "as it is, it would make a new, empty database"}))
+			"ID %d bootstraps whenever its metadata is missing: it writes term 1 and its own initial configuration, %s. "+
+				"Write a metadata file before you start it.", m.ID, outcome).
+			Forbids(recovery.Action{Op: recovery.Start, Why: "without the repair it would create a new, empty database"}))
 	}
 	return found
 }
@@ -72,9 +71,9 @@ func (g *parting) metadataVersions(m *member, files [2]*file, usable int) (found
 	switch {
 	case files[0] == nil && files[1] == nil:
 		if m.Node.Position.Index > 0 {
-			found = append(found, m.raftDamage("LWC004", m.itself("metadata1 and metadata2 are not there"),
-				"The node has forgotten its term and its vote, but not its log: it could vote twice in one term. "+
-					"The lowest safe term is %d, that of the last entry.", m.Node.Position.Term))
+			found = append(found, m.raftDamage("LWC004", m.itself("metadata1 and metadata2 are missing"),
+				"The node has lost its term and vote, but not its log, so it could vote twice in one term. "+
+					"The lowest safe term is %d, the term of its last entry.", m.Node.Position.Term))
 		}
 	case usable == 2:
 		a, b := files[0].Metadata, files[1].Metadata
@@ -83,14 +82,13 @@ func (g *parting) metadataVersions(m *member, files [2]*file, usable int) (found
 				"Both files are at version %d: one was copied over the other. The loader refuses to choose. The log is not affected.", a.Version))
 		} else if a.Version%2 == 0 && b.Version%2 == 1 {
 			found = append(found, check.New("LWC009", m.name(), versions(),
-				"Odd versions belong in metadata1, even ones into metadata2. The loader does not look at that and takes the higher version."))
+				"Odd versions belong in metadata1 and even versions in metadata2. The loader does not check this and uses the higher version."))
 		}
 	case files[0] == nil || files[1] == nil:
 		f := cmp.Or(files[0], files[1])
 		if f.Size == cowsql.MetadataSize && f.Metadata.Version >= 2 { // the versions alternate between the files, so the other one existed
 			found = append(found, m.raftDamage("LWC007", m.at(f.Name.File, 8, 8, "version", fmt.Sprint(f.Metadata.Version)),
-				"%s is at version %d, so metadata%d was written once and is not here. "+
-					"It may have been the newer one: term %d and the vote in it may be out of date.",
+				"%s is at version %d, so metadata%d existed but is missing. It may have been the newer file, so term %d and the vote may be out of date.",
 				f.Name.File, f.Metadata.Version, rank.Int(files[0] != nil)+1, f.Metadata.Term))
 		}
 	}

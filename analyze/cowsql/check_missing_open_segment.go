@@ -22,7 +22,7 @@ func checkMissingOpenSegment(g *group) (found check.Problems) {
 		}
 		missing := fmt.Sprintf("open-%d", first.Counter-1)
 		found = append(found, check.New("LWC100", "", m.whole(first.File, "zero bytes only"),
-			"All open segments of %s are blank, and %s is not there. It may have held the newest entries: look for it on the host.", m.name(), missing).
+			"All open segments of %s are blank, and %s is missing. It may have contained the latest entries: look for it on the host.", m.name(), missing).
 			LossUnknown(fmt.Sprintf("%s of %s is missing", missing, m.name())))
 	}
 	return found

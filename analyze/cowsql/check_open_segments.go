@@ -21,8 +21,8 @@ func checkOpenSegments(g *parting, m *member) (found check.Problems) {
 	}
 	if n := m.Log.Lifted; n > 0 {
 		found = append(found, m.raftDamage("LWC024", nil,
-			"A start puts the entries of the open segments %s too low: a closed segment is missing before them, as another node's log shows. "+
-				"Pages are then applied to the wrong state: rows vanish and the database can be corrupt.", prose.Count(n, "index")))
+			"The loader would place the entries of the open segments %s too low: another node's log shows that a closed segment is missing before them. "+
+				"Pages would be applied to the wrong state: rows disappear, and the database may be corrupted.", prose.Count(n, "index")))
 	}
 	if m.Log.Floating != "" {
 		id := "LWC024"
@@ -38,10 +38,11 @@ func checkOpenSegments(g *parting, m *member) (found check.Problems) {
 				evidence = append(evidence, m.at(f.Name.File, 8, f.Segment.End-8, "", prose.Count(f.Segment.Len(), "entry"))...)
 			}
 		}
-		text := "Open segments do not hold the index of their first entry, so the loader goes on counting and puts every entry at a wrong index, " +
-			"with no message. Pages are then applied to the wrong state: rows vanish and the database can be corrupt. " +
-			"Do not start it as it is: look for the missing file first."
-		found = append(found, m.raftDamage(id, evidence, "The indexes are not proven: %s. %s", m.Log.Floating, text).With(check.BlocksStart|check.NeedsResync))
+		text := "Open segments do not record their first index, so the loader silently loads every entry at the wrong index. " +
+			"Pages would be applied to the wrong state: rows disappear, and the database may be corrupted. Do not start this node: " +
+			"look for the missing file first."
+		found = append(found, m.raftDamage(id, evidence, "The entry indexes are "+
+			"uncertain: %s. %s", m.Log.Floating, text).With(check.BlocksStart|check.NeedsResync))
 	}
 	return found
 }
@@ -57,26 +58,26 @@ func (g *parting) openDamage(m *member, f *file, later []*file) (found check.Pro
 	case seg.Stop == cowsql.ShortFile || seg.Stop.Cut():
 		crash := "and refuses to start with an I/O error."
 		if seg.Len() > 0 {
-			crash = "and, because complete batches come before the cut, cowsql and dqlite crash with SIGSEGV instead of printing a message."
+			crash = "and, because complete batches precede that point, cowsql and dqlite crash with SIGSEGV instead of printing an error."
 		}
 		return append(found, m.raftDamage("LWC023", m.damage(seg.Damage),
-			"The file ends inside batch %d, at byte %d: the copy stopped early. "+
-				"The loader does not cut it back %s What comes before the cut is good, %s up to index %s: cutting the file to %d bytes is enough.",
+			"The file ends in the middle of batch %d, at byte %d: the copy is incomplete. "+
+				"The loader does not truncate it %s The earlier data is intact (%s, up to index %s), so truncating the file to %d bytes is enough.",
 			seg.Batches+1, seg.Size, crash, prose.Count(seg.Len(), "entry"), prose.Number(m.endOf(name)), seg.End))
 	case seg.Stop == cowsql.BadFormat:
 		also := ""
 		if len(later) > 0 {
-			also = " and every open segment after it"
+			also = " and all later open segments"
 		}
 		return append(found, m.raftDamage("LWC025", m.damage(seg.Damage),
-			"The format word is overwritten and there is data after it. "+
-				"A start renames this file%s to corrupt-* and goes on without the entries in it, with no message. %s with %s can still be read.",
+			"The format field is overwritten, but data follows it. At startup the server silently renames this file%s to corrupt-* and continues "+
+				"without those entries. Still readable: %s with %s.",
 			also, prose.Count(batches, "valid batch"), prose.Count(entries, "entry")))
 	}
 	if seg.Stop == cowsql.BadType {
 		return append(found, m.raftDamage("LWC064", m.damage(seg.Damage),
-			"Batch %d at byte %d has an entry of a type that does not exist, under good checksums. "+
-				"The loader does not cut the file there: it refuses, or crashes if batches come before it. %s before it %s good.",
+			"Batch %d at byte %d has an entry of an invalid type, although its checksums are valid. The loader does not truncate the file there: "+
+				"it refuses to start, or crashes if batches precede it. %s before it %s intact.",
 			seg.Batches+1, seg.StopAt, prose.Count(seg.Len(), "entry"), prose.Verb(seg.Len(), "is", "are")))
 	}
 	found = append(found, g.foreignText(m, seg)...)
@@ -85,18 +86,18 @@ func (g *parting) openDamage(m *member, f *file, later []*file) (found check.Pro
 	}
 	if entries == 0 {
 		return append(found, check.New("LWC021", m.name(), m.damage(seg.Damage),
-			"After the last good batch, at byte %d, there is an unfinished one: a write that the crash interrupted. A start cuts it off. "+
-				"It was never acknowledged by this node.", seg.StopAt))
+			"The last valid batch is followed by a torn write at byte %d. The loader truncates it at startup. "+
+				"This node never acknowledged it.", seg.StopAt))
 	}
 	missing := ""
 	for _, h := range m.Log.Holes {
 		if h.File == name {
-			missing = fmt.Sprintf(" Lost here: %s; %s.", prose.Range("index", h.First, h.Last), g.elsewhere(m, h.First, h.Last))
+			missing = fmt.Sprintf(" Missing here: %s; %s.", prose.Range("index", h.First, h.Last), g.elsewhere(m, h.First, h.Last))
 		}
 	}
 	return append(found, m.raftDamage("LWC020", m.damage(seg.Damage),
-		"Batch %d at byte %d is damaged. After it %s with %s can be read. "+
-			"A start silently cuts the file at the damage and discards what follows: the log ends at index %s.%s",
+		"Batch %d at byte %d is damaged. It is followed by %s with %s. At startup the server silently truncates the file at the damage, so the log ends "+
+			"at index %s.%s",
 		seg.Batches+1, seg.StopAt, prose.Count(batches, "batch"), prose.Count(entries, "entry"), prose.Number(m.endOf(name)), missing))
 }
 
@@ -125,9 +126,9 @@ func (g *parting) zeroedSegment(m *member, f *file, later []*file) check.Problem
 		return nil
 	}
 	p := check.New("LWC022", m.name(), m.at(f.Name.File, 0, f.Size, "", "zero bytes only"),
-		"The file for what this node wrote since its last start holds only zeros, and other nodes are ahead (%s entries). "+
-			"Either nothing was written, or a power failure or a bad copy emptied the file. "+
-			"A start deletes it, and the node goes on from index %s and can vote.", strings.Join(ahead, ", "), prose.Number(m.Load.LastIndex))
+		"The segment for this node's writes since its last start contains only zeros, and other nodes are ahead (%s entries). "+
+			"Either nothing was written, or a power failure or a bad copy zeroed the file. The loader deletes it; "+
+			"the node then continues from index %s and can vote.", strings.Join(ahead, ", "), prose.Number(m.Load.LastIndex))
 	if m.isEmptyStandby() || m.Node.Position.Index > 0 && !g.mayDecideElection(m) { // as after any crash during a start
 		p.Severity = analyze.Info
 	}

@@ -13,15 +13,15 @@ import (
 )
 
 // replacesDatabase is why an archive of an earlier recovery is set aside.
-const replacesDatabase = "the daemon would unpack it in the place of the database"
+const replacesDatabase = "the daemon would replace the database with it"
 
 // checkPendingRecovery reports the files of an earlier recovery that the next start applies.
 func checkPendingRecovery(_ *parting, m *member) (found check.Problems) {
 	for _, p := range m.Layout.Patches {
-		text := fmt.Sprintf("%s %s to be run at the next start: a repair was prepared and the daemon has not started since.",
-			prose.Count(p.Statements, "statement"), prose.Verb(p.Statements, "waits", "wait"))
+		text := fmt.Sprintf("%s %s to be run at the next start: a repair was prepared, and the daemon has not started since.",
+			prose.Count(p.Statements, "statement"), prose.Verb(p.Statements, "is waiting", "are waiting"))
 		if len(p.Addresses) > 0 {
-			text += " It gives members the addresses " + prose.Join(p.Addresses) + "."
+			text += " It sets the member addresses " + prose.Join(p.Addresses) + "."
 		}
 		found = append(found, check.New("LWC057", m.name(), m.place(parse.Span{File: p.File}, ""), "%s", text))
 	}
@@ -29,20 +29,21 @@ func checkPendingRecovery(_ *parting, m *member) (found check.Problems) {
 }
 
 func (m *member) recoveryArchive(t hostlayout.Tarball) check.Problem {
-	text := "How far it goes is not known. The plan moves it away."
+	text := "Its position is unknown. The plan renames it."
 	switch archived := position(analyze.Position{Term: t.Term, Index: t.Index}); {
 	case t.Index > 0 && m.outgrew(t):
 		text = fmt.Sprintf(
-			"It ends at %s, the directory at %s: everything in between would be lost. The plan moves it away.", archived, position(m.Node.Position))
+			"The archive ends at %s and the directory at %s, so everything in between would be lost. "+
+				"The plan renames the archive.", archived, position(m.Node.Position))
 	case t.Index > 0:
-		text = fmt.Sprintf("It goes up to %s and holds no less than the directory (%s), so the plan leaves it there.", archived, position(m.Node.Position))
+		text = fmt.Sprintf("The archive ends at %s and is not behind the directory (%s), so the plan keeps it.", archived, position(m.Node.Position))
 	}
 	p := check.New("LWC058", m.name(), m.place(parse.Span{File: t.File}, ""),
-		"At its next start the daemon deletes this node's database and unpacks the archive in its place. %s", text)
+		"At its next start the daemon replaces this node's database with the archive. %s", text)
 	if m.outgrew(t) {
 		return p.FixedBy(m.setAsideFile(t.File, replacesDatabase))
 	}
-	return p.Harmless("the archive holds no less than the directory, so the daemon may unpack it")
+	return p.Harmless("the archive is not behind the directory, so the daemon may unpack it")
 }
 
 // outgrew reports whether the member's directory goes on after the end of an

@@ -18,16 +18,16 @@ func checkMissingMembers(g *group) check.Problems {
 	names := lists.Map(g.missing, func(s cowsql.Server) string { return fmt.Sprintf("%s (id %d, %s)", s.Address, s.ID, s.Role) })
 	list := fmt.Sprintf("The configuration at index %s", prose.Number(g.refIndex))
 	if g.refIndex == 0 {
-		list = "The program's own file"
+		list = "The application's member list"
 	}
-	given := "no directory was given for " + prose.Verb(len(names), "it", "them")
+	given := "there is no copy of " + prose.Verb(len(names), "it", "them")
 	if g.unnamed > 0 {
 		unknown := lists.Map(g.unidentified(), (*member).name)
 		given = fmt.Sprintf(
-			"nothing tells which of them %s %s. If you know it, say it with --id NODE=MEMBER", prose.Join(unknown), prose.Verb(len(unknown), "is", "are"))
+			"it is unknown which of them %s %s. If you know, specify it with --id NODE=MEMBER", prose.Join(unknown), prose.Verb(len(unknown), "is", "are"))
 	}
 	return check.Problems{check.New("LWC048", "", g.referenceEvidence(),
-		"%s lists %s, and %s. One of them may be ahead of all that were given. Bring the directory, or say with --lost that it is gone for good.",
+		"%s lists %s, and %s. A missing member may be ahead of all analyzed nodes. Add its data directory, or use --lost if it is permanently lost.",
 		list, prose.Join(names), given)}
 }
 
@@ -38,8 +38,8 @@ func checkMissingStandbys(g *group) check.Problems {
 		return nil
 	}
 	return check.Problems{check.New("LWC089", "", g.referenceEvidence(),
-		"A majority of the voters is missing or damaged, and %s %s every entry. %s may hold acknowledged writes that no provided node has. "+
-			"Copy %s first: a start after a recovery from an older node destroys those writes.",
+		"A majority of the voters is missing or damaged, and %s %s every entry. %s may have acknowledged writes that no analyzed node has. "+
+			"Copy %s first: starting after a recovery from an older node destroys those writes.",
 		prose.Verb(n, "the standby ", "the standbys ")+prose.Join(lists.Map(g.standbys, func(s cowsql.Server) string { return s.Address })),
 		prose.Verb(n, "receives", "receive"), prose.Verb(n, "It", "They"), prose.Verb(n, "its directory", "their directories"))}
 }
@@ -54,15 +54,15 @@ func checkQuorum(g *group) (found check.Problems) {
 	present := min(voters, len(given)+len(g.unidentified()))
 	if need := voters/2 + 1; present < need {
 		found = append(found, check.New("LWC049", "", g.referenceEvidence(),
-			"%d of %d voters were given, %d are a majority. The given nodes cannot elect a leader among themselves: "+
-				"they need the missing ones, or a new configuration (see the plan).", present, voters, need))
+			"%d of %d voters were provided, and a quorum needs %d. These nodes cannot elect a leader without the missing voters or a new configuration "+
+				"(see the plan).", present, voters, need))
 	}
 	m := g.members[0]
 	withoutPeers := len(g.members) == 1 && len(g.missing) > 0
 	withoutVote := m.Server != nil && !isVoter(*m.Server)
 	if withoutPeers && withoutVote && m.Best != nil {
 		found = append(found, check.New("LWC060", m.name(), g.referenceEvidence(),
-			"%s is a %s in its own configuration: it can never elect itself. A new configuration must make it a voter (see the plan).",
+			"%s is a %s in its own configuration, so it can never become leader. A new configuration must make it a voter (see the plan).",
 			m.name(), m.Server.Role).With(needsMembership))
 	}
 	return found

@@ -36,8 +36,8 @@ func (g *group) highestIndex(able []*member, w *member) (found check.Problems) {
 	highest := slices.MaxFunc(able, func(a, b *member) int { return cmp.Compare(a.Node.Position.Index, b.Node.Position.Index) })
 	if highest.compare(w) < 0 {
 		found = append(found, check.New("LWC062", highest.name(), append(highest.entryAt(highest.Log.End), w.entryAt(w.Log.End)...),
-			"%s has the highest index (%s), but %s has the newer last term (%s). Raft compares the term first. "+
-				"The written procedures that say \"highest index wins\" pick the wrong node here and lose acknowledged writes.",
+			"%s has the highest index (%s), but %s has the newer last term (%s). Raft compares terms first. "+
+				"Procedures that pick the highest index choose the wrong node here and lose acknowledged writes.",
 			highest.name(), position(highest.Node.Position), w.name(), position(w.Node.Position)))
 	}
 	return found
@@ -46,7 +46,7 @@ func (g *group) highestIndex(able []*member, w *member) (found check.Problems) {
 func (g *group) behind(m, w *member) check.Problems {
 	first, last := m.Node.Position.Index+1, w.Node.Position.Index
 	return check.Problems{check.New("LWC045", m.name(), m.entryAt(m.Log.End),
-		"It lacks %s: %s of data (%s), up to index %s of %s. Its log is a prefix of that one.",
+		"It is missing %s, with %s. It ends at %s, and its log is a prefix of the log up to index %s on %s.",
 		prose.Range("index", first, last), prose.Count(w.Log.commandsIn(first, w.Log.End), "transaction"),
 		position(m.Node.Position), prose.Number(last), w.name())}
 }
@@ -60,8 +60,8 @@ func (g *group) uncommittedTail(w *member) check.Problems {
 	}
 	n := w.Node.Position.Index - c.Possible
 	return check.Problems{check.New("LWC051", w.name(), w.entryAt(c.Possible+1),
-		"%s (%s) of %s on fewer than %d of %d voters: no majority stored %s, so no client was told of success, "+
-			"provided that the directories are as the crash left them. If the cluster continues from %s, %s will become committed.",
+		"%s (%s) of %s on fewer than %d of %d voters. No majority stored %s, so no client received an acknowledgement, provided that the directories "+
+			"are unchanged since the crash. If the cluster continues from %s, %s will be committed.",
 		prose.Count(n, "entry"), prose.Range("index", c.Possible+1, w.Node.Position.Index), w.name()+" "+prose.Verb(n, "is", "are"),
 		c.Majority, c.Voters, prose.Verb(n, "it", "them"), w.name(), prose.Verb(n, "it", "they"))}
 }
@@ -71,8 +71,9 @@ func (g *group) uncommittedTail(w *member) check.Problems {
 func (g *group) segmentID(m *member) (found check.Problems) {
 	if id := m.Node.Facts.(*Facts).LatestSegmentID; m.Layout.LocalDB != nil && m.Log.Last > 0 && id != fmt.Sprint(m.Log.Last) {
 		found = append(found, check.New("LWC059", m.name(), m.itself("latest segment ID "+id),
-			"\"cluster edit\" and \"cluster show\" print \"Latest segment ID: %s\": "+
-				"the end of the last closed segment, without open segments and without terms. This node really holds %s.", id, position(m.Node.Position)))
+			"\"cluster edit\" and \"cluster show\" print \"Latest segment ID: %s\". "+
+				"That is the end of the last closed segment and ignores open segments and terms. "+
+				"The node's real position is %s.", id, position(m.Node.Position)))
 	}
 	return found
 }
@@ -84,5 +85,5 @@ func checkCleanStop(g *group, others check.Problems) check.Problems {
 	if g.newest() == nil || slices.ContainsFunc(g.members, unclean) || slices.ContainsFunc(others, isFault) {
 		return nil
 	}
-	return check.Problems{check.New("LWC071", "", nil, "No open segment is left on any node: all of them were shut down cleanly. Nothing prevents a start.")}
+	return check.Problems{check.New("LWC071", "", nil, "No node has an open segment, so all of them were shut down cleanly. They can be started normally.")}
 }

@@ -16,10 +16,10 @@ func checkRecoveryEntries(g *parting, m *member) (found check.Problems) {
 	for _, a := range g.recoveryEntries(m) {
 		follow := "Entries follow it, so the node ran with this configuration."
 		if a.Last {
-			follow = fmt.Sprintf("It is the last entry and holds no data; the real end of this log is %s.", position(m.Node.Position))
+			follow = fmt.Sprintf("It is the last entry and contains no data; the real end of this log is %s.", position(m.Node.Position))
 		}
 		found = append(found, check.New("LWC040", m.name(), m.entryAt(a.Index),
-			"%s holds one configuration entry at index %s and nothing else: %s. %s", a.File, prose.Number(a.Index), a.Why, follow))
+			"%s contains only one configuration entry, at index %s: %s. %s", a.File, prose.Number(a.Index), a.Why, follow))
 	}
 	return found
 }
@@ -33,10 +33,10 @@ func checkSeparateRecoveries(g *group) check.Problems {
 		return nil
 	}
 	return check.Problems{check.New("LWC072", "", nil,
-		"%s each got a configuration entry of their own, at their own index. "+
-			"Where one node has that entry, another may have a transaction, with the same term: "+
-			"raft believes that both are the same entry, and the node misses the transaction for ever. "+
-			"Use copies without these entries, or one node's data for all.",
+		"%s were each given a separate recovery entry, at different indexes. "+
+			"Where one node has that entry, another may have a transaction with the same term. "+
+			"Raft treats the two as identical, so the node never receives the transaction. "+
+			"Use copies without these entries, or rebuild all nodes from one.",
 		prose.Join(names(reconfigured))).With(needsRebuild).On(names(reconfigured)...)}
 }
 

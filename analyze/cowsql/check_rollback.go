@@ -17,12 +17,13 @@ func checkRolledBackVoters(g *group, w *member) check.Problems {
 	}
 	n, old := w.Node.Position.Index-o.First+1, prose.Join(names(o.Old))
 	p := check.New("LWC084", "", w.entryAt(o.First),
-		"%s %s %s of %s (%s). %s. So these directories are older than the crash left them: "+
-			"a backup or a snapshot of the disk was put back, or a disk lost what it had confirmed. Raft doesn't know that. "+
-			"Started as they are, %s can elect one of themselves, and the entries are gone on %s too.",
-		old, prose.Verb(len(o.Old), "lacks", "lack"), prose.Count(n, "entry"), w.name(), prose.Range("index", o.First, w.Node.Position.Index),
+		"%s %s %s of %s (%s). %s. These directories are therefore older than the crash: "+
+			"a backup or disk snapshot was restored, or a disk lost acknowledged writes. Raft cannot detect that. "+
+			"If started unchanged, %s can elect a leader, which erases the entries on %s too.",
+		old, prose.Verb(len(o.Old), "is missing", "are missing"), prose.Count(n, "entry"), w.name(), prose.Range("index", o.First, w.Node.Position.Index),
 		prose.Sentence(o.Why), old, w.name())
-	start := recovery.Action{Op: recovery.Start, Within: "before the data of " + w.name() + " is there", Why: "the old data could win an election"}
+	start := recovery.Action{Op: recovery.Start, Within: "before it has the data of " + w.name(), Why: "a node with stale data could win " +
+		"the election"}
 	return check.Problems{p.With(check.NeedsResync).On(names(o.Old)...).Forbids(start)}
 }
 
@@ -41,7 +42,7 @@ func (g *group) outvoted(w *member) *outvote {
 		return nil
 	}
 	sure := min(w.committed(), w.Node.Position.Index)
-	out := outvote{Why: fmt.Sprintf("%s can only have written its last entries after those before them were committed", w.name())}
+	out := outvote{Why: fmt.Sprintf("%s can have written its last entries only after the earlier ones were committed", w.name())}
 	if why := g.rolledBack(w); why != "" {
 		sure, out.Why = w.Node.Position.Index, why
 	}

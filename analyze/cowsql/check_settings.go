@@ -23,7 +23,7 @@ import (
 // checkSettings reports the members that lost their settings.
 func checkSettings(g *group, _ *member) (found check.Problems) {
 	list := g.withoutSettings()
-	title := "Put back local.db of " + prose.Join(names(list))
+	title := "Restore local.db of " + prose.Join(names(list))
 	for _, m := range list {
 		found = append(found, g.lostSettings(m).FixedBy(g.settingsActions(m)...).Titled(title))
 	}
@@ -34,18 +34,18 @@ func (g *group) lostSettings(m *member) check.Problem {
 	file := parse.Span{File: m.settingsFile()}
 	if other := m.settingsOf(g.reference.Servers); other != nil {
 		return check.New("LWC087", m.name(), m.place(file, other.Address),
-			"local.db of %s is that of another member: the daemon would take itself for %s. Its part of the database is not affected.",
+			"local.db of %s belongs to another member, so the daemon would identify as %s. Its copy of the cluster database is not affected.",
 			m.name(), other.Address)
 	}
-	state := "does not name the cluster"
+	state := "has no cluster settings"
 	switch {
 	case m.Layout.LocalDB == nil:
-		state = "is not there"
+		state = "is missing"
 	case m.Layout.LostSettings():
 		state = "is empty or damaged"
 	}
 	return check.New("LWC087", m.name(), m.place(file, state),
-		"local.db of %s %s: the daemon would take itself for a server alone, and not come up with the others. Its part of the database is not affected.",
+		"local.db of %s %s, so the daemon would start as a standalone server and not join the others. Its copy of the cluster database is not affected.",
 		m.name(), state)
 }
 
@@ -53,7 +53,7 @@ func (g *group) lostSettings(m *member) check.Problem {
 // daemon runs the statements in patch.local.sql before it reads them (lxc/incus
 // internal/server/db/node/open.go EnsureSchema).
 func (g *group) settingsActions(m *member) (out []recovery.Action) {
-	const knows = "local.db tells the server who it is"
+	const knows = "local.db stores the server's identity"
 	h := m.host()
 	file := m.live(h, m.settingsFile())
 	task := func(text, why string) recovery.Action {
@@ -64,14 +64,14 @@ func (g *group) settingsActions(m *member) (out []recovery.Action) {
 		donor = m // all but the address is right
 	}
 	if donor == nil {
-		return []recovery.Action{task("put back "+file+", from a backup or from local.db.bak beside it", knows)}
+		return []recovery.Action{task("Restore "+file+" from a backup, or from local.db.bak in the same directory.", knows)}
 	}
 	if donor != m {
-		out = append(out, task(fmt.Sprintf("stop the service, and copy local.db of %s to %s", donor.name(), file), knows))
+		out = append(out, task(fmt.Sprintf("Stop the service, and copy local.db of %s to %s.", donor.name(), file), knows))
 	}
 	if m.Server == nil {
-		rerun := fmt.Sprintf("run lastwrite again with --id %s=ADDRESS, which gives the file the address of this host: %s", m.name(), g.whoElse())
-		return append(out, task(rerun, "with the address of another member it would take itself for that one"))
+		rerun := fmt.Sprintf("Run lastwrite again with --id %s=ADDRESS to write this host's address into the file: %s.", m.name(), g.whoElse())
+		return append(out, task(rerun, "otherwise it would identify as the other member"))
 	}
 	patch := path.Join(path.Dir(file), "patch.local.sql")
 	for _, statement := range moveDaemon(donor.Layout.LocalDB, m.Server.Address) {

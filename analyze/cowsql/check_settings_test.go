@@ -98,7 +98,7 @@ func TestSettingsOfSeveral(t *testing.T) {
 			clusters := analyzetest.Memory(dirs).Run(t, systems.All(), analyze.Options{})
 			require.Len(t, clusters, 1)
 			plan := clusters[0].Plans[0]
-			assert.Contains(t, plan.Title, "Put back local.db of "+test.names["server1"]+" and "+test.names["server2"])
+			assert.Contains(t, plan.Title, "Restore local.db of "+test.names["server1"]+" and "+test.names["server2"])
 			var text strings.Builder
 			for _, command := range plan.Commands {
 				text.WriteString(command.Run + "\n")

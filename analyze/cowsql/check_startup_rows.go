@@ -68,27 +68,28 @@ func (g *group) ownRow(m *member, rows []Version) (Version, bool) {
 }
 
 func (m *member) standaloneRowProblem(w *member) check.Problem {
-	const expected = "local.db says that it is a standalone server, which needs one row with " + standaloneAddress
+	const expected = "local.db describes a standalone server, which needs one row with " + standaloneAddress
 	if len(w.Versions) == 1 {
 		return m.addressProblem(w, w.Versions[0], standaloneAddress, expected)
 	}
 	rows := prose.Join(lists.Map(w.Versions, func(v Version) string { return v.Name + " at " + v.Address }))
-	p := check.New("LWC091", m.name(), w.itself("nodes: "+rows), "The table nodes has %s, but %s. The daemon stops at every start.", rows, expected)
+	p := check.New("LWC091", m.name(), w.itself("nodes: "+rows), "The nodes table has %s, but %s. The daemon fails at every start.", rows, expected)
 	// Deleting a member also deletes its instances and volumes from the database.
 	task := fmt.Sprintf(
-		"write statements into %s that leave only the row of this server in the table nodes, with the address %s", m.globalPatch(), standaloneAddress)
-	fix := recovery.Action{Op: recovery.Run, Host: m.host(), Text: analyze.Task(task), Why: "only you know which row that is, " +
-		"and whether the instances of the others are needed"}
-	return p.FixedBy(fix).Titled("Correct the table nodes of " + m.name())
+		"Write statements into %s that leave only this server's row in the nodes table, with the address %s.", m.globalPatch(), standaloneAddress)
+	fix := recovery.Action{Op: recovery.Run, Host: m.host(), Text: analyze.Task(task), Why: "only you know which row that is, and whether the other " +
+		"servers' instances are needed"}
+	return p.FixedBy(fix).Titled("Correct the nodes table of " + m.name())
 }
 
 // addressProblem reports that the row of m has another address than the daemon looks for.
 func (m *member) addressProblem(w *member, row Version, address, expected string) check.Problem {
 	p := check.New("LWC091", m.name(), w.itself(fmt.Sprintf("nodes: name %s, address %s", row.Name, row.Address)),
-		"Its row in the table nodes has the address %s, but %s. The daemon stops at every start with \"updated 0 rows instead of 1\". The data is intact.",
+		"Its row in the nodes table has the address %s, but %s. The daemon fails at every start with \"updated 0 rows instead of 1\". The data is intact.",
 		row.Address, expected)
 	update := recovery.SQL("UPDATE nodes SET address = %s WHERE address = %s;", address, row.Address)
-	return m.withPatch(p, w, "Correct the address of "+m.name()+" in the table nodes", []string{update}, "nodes", func(tables map[string][]sqlite.Row) bool {
+	return m.withPatch(p, w, "Correct the address of "+m.name()+
+		" in the nodes table", []string{update}, "nodes", func(tables map[string][]sqlite.Row) bool {
 		return hasAddress(versionsIn(tables), address)
 	})
 }
@@ -104,13 +105,13 @@ func checkSchemaVersions(g *group, w *member) check.Problems {
 		return nil
 	}
 	p := check.New("LWC092", w.name(), w.itself(fmt.Sprintf("schema: version %d, then %d", before, after)),
-		"The table schema has no row between the versions %d and %d. The daemon stops at every start with \"Missing updates: %d to %d\".",
+		"The schema table has no rows between versions %d and %d. The daemon fails at every start with \"Missing updates: %d to %d\".",
 		before, after, before, after)
 	insert := "WITH RECURSIVE v(n) AS (SELECT min(version) FROM schema UNION ALL SELECT n + 1 FROM v WHERE n < (SELECT max(version) FROM schema) LIMIT " +
 		"1000) " +
 		"INSERT INTO schema (version, updated_at) SELECT n, strftime('%s') FROM v WHERE n NOT IN (SELECT version FROM schema);"
 	return check.Problems{w.withPatch(p, w,
-		"Add the missing versions to the table schema", []string{insert}, "schema", func(tables map[string][]sqlite.Row) bool {
+		"Add the missing versions to the schema table", []string{insert}, "schema", func(tables map[string][]sqlite.Row) bool {
 			_, _, remains := schemaGap(schemaVersions(tables))
 			return !remains
 		})}
@@ -132,14 +133,14 @@ func schemaGap(versions []int64) (before, after int64, ok bool) {
 // the daemon executes before it reads any row. They are tried on the database of w first:
 // isRepaired gets a table as it is afterwards. Statements that fail are not offered.
 func (m *member) withPatch(p check.Problem, w *member, title string, statements []string, table string, isRepaired func(map[string][]sqlite.Row) bool) check.Problem {
-	why := "the daemon executes it at its next start. It was not tried, because a bundle has no rows"
+	why := "the daemon executes it at its next start. It was not tested, because a bundle has no rows"
 	if !w.Kept {
 		image, _, err := w.image(atEnd)
 		tables, tryErr := sqlite.Try(image, statements, table)
 		if err != nil || tryErr != nil || !isRepaired(tables) {
 			return p.With(check.NeedsFix).Harmless(beforeDatabase)
 		}
-		why = "the daemon executes it at its next start. It was tried on a copy of the database"
+		why = "the daemon executes it at its next start. It was tested on a copy of the database"
 	}
 	return p.Titled(title).FixedBy(lists.Map(statements, func(statement string) recovery.Action {
 		line := recovery.Line("printf '%%s\\n' %s >> %s", statement, m.globalPatch())

@@ -36,7 +36,7 @@ func TestStartupRows(t *testing.T) {
 	for _, tt := range []struct{ name, statements, id, says, step string }{
 		{"healthy", "UPDATE nodes SET description = 'changed'", "", "", "systemctl start"},
 		{"the address of a member", "UPDATE nodes SET address = '10.0.0.1:8443'", "LWC091", "10.0.0.1:8443", "UPDATE nodes SET address"},
-		{"a row of another member", second, "LWC091", "b at 10.0.0.2:8443", "# write statements into /var/lib/incus/database/patch.global.sql"},
+		{"a row of another member", second, "LWC091", "b at 10.0.0.2:8443", "# Write statements into /var/lib/incus/database/patch.global.sql"},
 		{"a gap in the schema", "INSERT INTO schema (version, updated_at) SELECT max(version) - 3, 0 FROM schema", "LWC092", "Missing updates", "INSERT INTO schema"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

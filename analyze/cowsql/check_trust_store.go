@@ -38,14 +38,15 @@ func checkTrustStore(g *group, _ *member) (found check.Problems) {
 			source = donor.name()
 		}
 		p := check.New("LWC088", m.name(), m.place(parse.Span{File: m.trustStore()}, prose.Count(len(m.Layout.TrustStore), "record")),
-			"Its trust store has no record of another member, so it refuses their connections, those for the database too. Its data is not affected.")
+			"Its trust store has no record of any other member, so it rejects their connections, including database traffic. Its data is not affected.")
 		if donor == nil && len(m.Layout.Certificates) == 0 { // the copies may have been made without any certificate
-			p.Severity, p.Detail = analyze.Warning, "The copy of its trust store has no record of another member. If that is so on the host too, it refuses their connections."
+			p.Severity, p.Detail = analyze.Warning, "The copy of its trust store has no record of any other member. "+
+				"If the same is true on the host, it rejects their connections."
 			found = append(found, p)
 			continue
 		}
-		task := fmt.Sprintf("copy all files in the truststore directory of %s into %s", source, m.live(h, m.trustStore()))
-		restore := recovery.Action{Op: recovery.Run, Host: h, Text: analyze.Task(task), Why: "the daemon refuses members of which it has no record"}
+		task := fmt.Sprintf("Copy all files in the truststore directory of %s into %s.", source, m.live(h, m.trustStore()))
+		restore := recovery.Action{Op: recovery.Run, Host: h, Text: analyze.Task(task), Why: "the daemon rejects members that are not in its trust store"}
 		found = append(found, p.FixedBy(restore).Titled(title))
 	}
 	return found

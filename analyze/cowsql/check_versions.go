@@ -24,9 +24,9 @@ func checkVersions(g *group, w *member) check.Problems {
 		return fmt.Sprintf("%s has schema %d and %d API extensions", v.Name, v.Schema, v.Extensions)
 	}))
 	p := check.New("LWC078", "", []analyze.Evidence{{Node: w.name(), Quote: said}},
-		"%s %s an older version than the others: %s, the newest schema is %d with %d API extensions. "+
-			"The daemons of the others come up and wait for %s. Update %s before the start. "+
-			"Nobody can be removed while the daemons wait; for a member that is gone for good the plan changes its version in the database.",
+		"%s %s an older version than the others: %s, but the latest is schema %d with %d API extensions. The other daemons start and wait for %s. "+
+			"Update %s before you start the cluster. No member can be removed while the daemons wait, so for a permanently lost member the plan updates "+
+			"its version in the database.",
 		names, prose.Verb(n, "has", "have"), said, newest.Schema, newest.Extensions, prose.Verb(n, "it", "them"), prose.Verb(n, "it", "them"))
 	all := g.updates(w)
 	return check.Problems{p.FixedBy(w.updateActions(all)...).Titled(updateTitle(all))}
@@ -77,22 +77,16 @@ func (m *member) updateActions(all []update) (out []recovery.Action) {
 	for _, u := range all {
 		if !u.gone {
 			h := recovery.NewHost(u.Name, m.Layout.Product, m.Node.Path, m.Node.Host, "")
-			out = append(out, recovery.Action{Op: recovery.Run, Host: h, Text: updateCommand(m.Layout.Product, h.Kind), Why: "the daemons of the " +
-				"others wait until it has " +
-				"their version"})
+			out = append(out, recovery.Action{Op: recovery.Run, Host: h, Text: updateCommand(m.Layout.Product, h.Kind), Why: "the other daemons wait " +
+				"until it has their version"})
 			continue
 		}
 		h := m.host()
 		file := m.globalPatch()
 		statement := recovery.SQL(
 			"UPDATE nodes SET schema = (SELECT max(schema) FROM nodes), api_extensions = (SELECT max(api_extensions) FROM nodes) WHERE name = %s;", u.Name)
-		out = append(out, recovery.Action{Op: recovery.Run, Host: h, Text: recovery.Line("echo %s >> %s", statement, file), Why: u.Name + " is gone " +
-			"for good: " +
-			"without " +
-			"this the " +
-			"daemons " +
-			"wait for " +
-			"its update"})
+		out = append(out, recovery.Action{Op: recovery.Run, Host: h, Text: recovery.Line("echo %s >> %s", statement, file), Why: u.Name +
+			" is permanently lost. Without this statement the daemons wait for its update"})
 	}
 	return out
 }
@@ -102,7 +96,7 @@ func updateCommand(product string, kind recovery.Kind) string {
 	if product == hostlayout.LXD && kind == recovery.Snap {
 		return "snap refresh lxd"
 	}
-	return analyze.Task(recovery.Line("update %s here to the version that the others have", product))
+	return analyze.Task(recovery.Line("Update %s on this host to the version of the others.", product))
 }
 
 // schemaCounts is the number of API extensions from which on Incus compares the

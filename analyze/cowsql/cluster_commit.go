@@ -94,16 +94,16 @@ func (g *register) unseen() string {
 		return ""
 	}
 	var gone []string
-	why := "and you gave no copy of them"
+	why := "and there is no copy of them"
 	for _, s := range lists.Where(g.reference.Servers, isVoter) {
 		if m := g.owner(s); m == nil {
 			gone = append(gone, s.Address)
 		} else if m.Node.Position.Index == 0 {
-			gone, why = append(gone, m.name()), "and their logs are not there"
+			gone, why = append(gone, m.name()), "and their logs are missing"
 		}
 	}
 	if len(gone)-len(g.unidentified()) <= g.reference.Voters()/2 {
 		return ""
 	}
-	return prose.Join(gone) + " may have had more, " + why
+	return prose.Join(gone) + " may have been ahead, " + why
 }

@@ -127,7 +127,8 @@ func (g *register) rolledBack(w *member) string {
 		}
 	}
 	if len(old) > 0 && c.Voters()-len(old) <= c.Voters()/2 {
-		return fmt.Sprintf("%s has entries of term %d, so a majority voted in that term, and %s %s of an older one", w.name(), term, prose.Join(names(old)), prose.Verb(len(old), "knows only", "know only"))
+		return fmt.Sprintf("%s has entries of term %d, so a majority voted in that term, but %s %s "+
+			"an older term", w.name(), term, prose.Join(names(old)), prose.Verb(len(old), "has only", "have only"))
 	}
 	for _, m := range g.members {
 		l := m.Load
@@ -135,7 +136,7 @@ func (g *register) rolledBack(w *member) string {
 			continue
 		}
 		if o := g.owner(cowsql.Server{ID: l.Vote}); o != nil && o != m && o.knownTerm() < l.Term {
-			return fmt.Sprintf("%s voted for %s in term %d, and %s knows only an older one", m.name(), o.name(), l.Term, o.name())
+			return fmt.Sprintf("%s voted for %s in term %d, but %s has only an older term", m.name(), o.name(), l.Term, o.name())
 		}
 	}
 	return ""

@@ -42,31 +42,31 @@ func TestMajorityIsPutBack(t *testing.T) {
 		name, title string
 		nodes       []fstest.MapFS
 	}{
-		{"two of three in one term", "Give n1 and n2 the data of n3, then start all 3 nodes", []fstest.MapFS{
+		{"two of three in one term", "Rebuild n1 and n2 from n3, then start all 3 nodes", []fstest.MapFS{
 			of(3, 1, 1, 0, old...), of(3, 2, 1, 0, old...), of(3, 3, 1, 0, newer...),
 		}},
-		{"another one went on", "Give n2 and n3 the data of n1, then start all 3 nodes", []fstest.MapFS{
+		{"another one went on", "Rebuild n2 and n3 from n1, then start all 3 nodes", []fstest.MapFS{
 			of(3, 1, 1, 0, newer...), of(3, 2, 1, 0, old...), of(3, 3, 1, 0, transactions(1, 2, 3)...),
 		}},
-		{"the term of one transaction is not known to a majority", "Give n1 and n2 the data of n3, then start all 3 nodes", []fstest.MapFS{
+		{"the term of one transaction is not known to a majority", "Rebuild n1 and n2 from n3, then start all 3 nodes", []fstest.MapFS{
 			of(3, 1, 1, 0, old...), of(3, 2, 1, 0, old...), of(3, 3, 2, 0, elected...),
 		}},
-		{"a vote for one that does not know its term", "Give n1, n2, n3 and n4 the data of n5, then start all 5 nodes", []fstest.MapFS{
+		{"a vote for one that does not know its term", "Rebuild n1, n2, n3 and n4 from n5, then start all 5 nodes", []fstest.MapFS{
 			of(5, 1, 1, 0, old...), of(5, 2, 1, 0, old...), of(5, 3, 2, id(1), old...), of(5, 4, 2, id(1), old...), of(5, 5, 2, id(1), elected...),
 		}},
-		{"three of five", "Give n1, n2 and n3 the data of n4, then start all 5 nodes", []fstest.MapFS{
+		{"three of five", "Rebuild n1, n2 and n3 from n4, then start all 5 nodes", []fstest.MapFS{
 			of(5, 1, 1, 0, old...), of(5, 2, 1, 0, old...), of(5, 3, 1, 0, old...), of(5, 4, 1, 0, newer...), of(5, 5, 1, 0, newer...),
 		}},
-		{"two of five", "Start all 5 nodes as they are", []fstest.MapFS{
+		{"two of five", "Start all 5 nodes normally", []fstest.MapFS{
 			of(5, 1, 1, 0, old...), of(5, 2, 1, 0, old...), of(5, 3, 1, 0, newer...), of(5, 4, 1, 0, newer...), of(5, 5, 1, 0, newer...),
 		}},
-		{"one of three", "Start all 3 nodes as they are", []fstest.MapFS{
+		{"one of three", "Start all 3 nodes normally", []fstest.MapFS{
 			of(3, 1, 1, 0, old...), of(3, 2, 2, 0, elected...), of(3, 3, 2, 0, elected...),
 		}},
-		{"the last transaction of a leader", "Start all 3 nodes as they are", []fstest.MapFS{
+		{"the last transaction of a leader", "Start all 3 nodes normally", []fstest.MapFS{
 			of(3, 1, 1, 0, old...), of(3, 2, 1, 0, old...), of(3, 3, 1, 0, transactions(1, 2, 7)...),
 		}},
-		{"the last transactions of a leader in two databases", "Start all 3 nodes as they are", []fstest.MapFS{
+		{"the last transactions of a leader in two databases", "Start all 3 nodes normally", []fstest.MapFS{
 			of(3, 1, 1, 0, old...), of(3, 2, 1, 0, old...), of(3, 3, 1, 0, append(transactions(1, 2, 7), other...)...),
 		}},
 	} {
@@ -108,8 +108,8 @@ func TestRecoveryIsBelieved(t *testing.T) {
 		missing     int
 		nodes       map[string]fstest.MapFS
 	}{
-		{"alone", "Start n1 as it is", 0, map[string]fstest.MapFS{"n1": recovered(1)}},
-		{"with the old directories", "Start n1 as it is", 0, map[string]fstest.MapFS{"n1": recovered(1), "n2": left(2, before...), "n3": left(3, before[:4]...)}},
+		{"alone", "Start n1 normally", 0, map[string]fstest.MapFS{"n1": recovered(1)}},
+		{"with the old directories", "Start n1 normally", 0, map[string]fstest.MapFS{"n1": recovered(1), "n2": left(2, before...), "n3": left(3, before[:4]...)}},
 		{"its program lists the others", "Continue with n1 alone", 2, map[string]fstest.MapFS{"n1": recovered(3)}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

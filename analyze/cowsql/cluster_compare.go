@@ -279,7 +279,7 @@ func (m *member) unplacedLead(best *member) string {
 		}
 		tail := stretch{File: s.File, Run: s.Run, From: last, To: last + 1}
 		if _, ok := best.Log.locate(tail); !ok {
-			return fmt.Sprintf("%s holds entries of term %d in %s whose index is not known and which %s does not have: they may be newer than %s",
+			return fmt.Sprintf("%s has entries of term %d in %s whose indexes are unknown and which %s does not have: they may be newer than %s",
 				m.name(), s.Run.TermAt(last), s.File, best.name(), position(best.Node.Position))
 		}
 	}

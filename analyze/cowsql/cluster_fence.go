@@ -47,19 +47,23 @@ func (g *comparison) fenceFor(w *member, base, end, term uint64) fence {
 
 // warning says what the fence keeps out and what it cannot.
 func (f fence) warning() string {
-	out := fmt.Sprintf("Never start an original directory beside these. The new configuration has term %d, which no old directory has, so a directory that was forgotten cannot win an election.", f.Term)
+	out := fmt.Sprintf("Never start an original directory together with the repaired ones. "+
+		"The new configuration has term %d, higher than any old directory, so a forgotten directory cannot win an election.", f.Term)
 	if f.From > 0 {
-		out += fmt.Sprintf(" The entries from index %s on have that term too, as another directory has other data there at the same index and term: it would have to drop it.", prose.Number(f.From))
+		out += fmt.Sprintf(" The entries from index %s on also get that term, so that Raft discards the conflicting data that another directory has at "+
+			"the same index and term.", prose.Number(f.From))
 	}
 	if len(f.Open) > 0 {
-		return out + fmt.Sprintf(" What is wrong in %s is in or before the snapshot, or in no entry: raft would not notice it, and it would stay wrong.", prose.Join(f.Open))
+		return out + fmt.Sprintf(" The error in %s is in or before the snapshot, or outside the log, so Raft would neither detect "+
+			"nor repair it.", prose.Join(f.Open))
 	}
-	return out + " If a directory that you did not give differs at the same index and term, it stays different: raft does not notice."
+	return out + " If a directory that was not analyzed differs at the same index and term, Raft does not detect or repair that."
 }
 
 // because is what the steps say that write entries again.
 func (f fence) because() string {
-	return fmt.Sprintf("entries from %s on in term %d, as another directory has other data at the same index and term", prose.Number(f.From), f.Term)
+	return fmt.Sprintf("entries from %s on in term %d, because another directory has different data at the same "+
+		"index and term", prose.Number(f.From), f.Term)
 }
 
 // covers reports whether an entry gets the new term.

@@ -43,9 +43,9 @@ func TestFence(t *testing.T) {
 		"procedure-a3-run-on-originals":       {"n1", "0000000000000002-", "from index 68 on"},
 		"replicas-diverged-silently":          {"n1", "0000000000000002-", "from index 68 on"},
 		"split-brain-two-recoveries":          {"n2", "", "from index 67 on"},
-		"snapshot-data-damaged-silent":        {"n1", "", "What is wrong in n2"},
-		"lagging-node-stale":                  {"n1", "", "did not give differs"},
-		"snapshot-meta-missing":               {"n1", "", "did not give differs"},
+		"snapshot-data-damaged-silent":        {"n1", "", "The error in n2"},
+		"lagging-node-stale":                  {"n1", "", "was not analyzed differs"},
+		"snapshot-meta-missing":               {"n1", "", "was not analyzed differs"},
 		"first-closed-segment-lost-open-left": {"n2", "", "entries from index"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -116,11 +116,11 @@ func (g *register) classify(a, b *member, d span, tail bool) fork {
 	f.Kind = splitBrain
 	// A branch without a single command holds nothing that could be lost.
 	ca, cb := a.Log.commandsIn(d.First, a.Log.End) > 0, b.Log.commandsIn(d.First, b.Log.End) > 0
-	why := "%s holds no data after index %s"
+	why := "%s has no data after index %s"
 	index := d.First - 1
 	if ca == cb {
 		ca, cb = g.acknowledged(a, d.First), g.acknowledged(b, d.First)
-		why, index = "no majority can have stored what %s holds from index %s on, so no client was told of success", d.First
+		why, index = "no majority can have stored the entries of %s from index %s on, so no client received an acknowledgement", d.First
 	}
 	switch {
 	case ca == cb:
@@ -160,7 +160,7 @@ func (g *register) diverged(a, b *member, d span) fork {
 	x, _, _ := a.Log.at(d.First)
 	y, _, _ := b.Log.at(d.First)
 	na, nb := g.holders(d.First, x), g.holders(d.First, y)
-	const recovered = "it has the entry of a recovery where the others have data"
+	const recovered = "it has a recovery entry where the others have data"
 	switch {
 	case x.Type == cowsql.Change && y.Type == cowsql.Command:
 		f.Loser, f.Reason = a, recovered
@@ -199,12 +199,14 @@ func (g *parting) forkReason() string {
 		switch {
 		case f.Kind == conflict || f.Loser != nil || !f.A.candidate() || !f.B.candidate():
 		case f.Kind == unrelated:
-			return fmt.Sprintf("%s and %s share no entry; a person must say which one counts", f.A.name(), f.B.name())
+			return fmt.Sprintf("%s and %s share no entry; you must choose one", f.A.name(), f.B.name())
 		case !f.isOneTerm():
-			return fmt.Sprintf("%s and %s hold entries of different terms from index %s on, and those of the older term were committed; a person must choose",
+			return fmt.Sprintf("%s and %s have entries of different terms from index %s on, and those of the older term were committed; "+
+				"you must choose a side",
 				f.A.name(), f.B.name(), prose.Number(f.Diff.First))
 		default:
-			return fmt.Sprintf("%s and %s hold different entries of the same term from index %s on; both sides may hold acknowledged writes, so a person must choose", f.A.name(), f.B.name(), prose.Number(f.Diff.First))
+			return fmt.Sprintf("%s and %s have different entries of the same term from index %s on; "+
+				"both sides may have acknowledged writes, so you must choose one", f.A.name(), f.B.name(), prose.Number(f.Diff.First))
 		}
 	}
 	return ""

@@ -23,7 +23,8 @@ func TestForkHasSides(t *testing.T) {
 	base := func(p analyze.Plan) string { return p.Base }
 	assert.Equal(t, []string{"n2", "n4"}, lists.Map(lists.Where(c.Plans, func(p analyze.Plan) bool { return !p.Secondary }), base))
 	assert.Equal(t, []string{"n2", "n4", "n1", "n3", "n5"}, lists.Map(c.Plans, base), "every plan can still be named")
-	assert.Equal(t, "n1 and n3 are on the side of n2. n5 is on the side of n4. Ask first which side the application used.", c.Plans[0].AskFirst)
+	assert.Equal(t, "n1 and n3 are on the side of n2. n5 is on the side of n4. "+
+		"Find out first which side the application was writing to.", c.Plans[0].AskFirst)
 	assert.Len(t, lists.Where(c.Findings, func(f analyze.Finding) bool { return f.ID == "LWC042" }), 1)
 }
 
@@ -35,7 +36,7 @@ func TestTailOfADeposedLeader(t *testing.T) {
 	}
 	// Without a quorum a leader appends one transaction, and then a barrier for each request.
 	uncommitted := with(append(transactions(1, 100, 1), slices.Repeat([]raftlog.Entry{barrier(1)}, 40)...)...)
-	assert.Equal(t, "Start all 3 nodes as they are", uncommitted.Plans[0].Title)
+	assert.Equal(t, "Start all 3 nodes normally", uncommitted.Plans[0].Title)
 
 	committed := with(transactions(1, 100, 20)...)
 	assert.False(t, committed.Verdict.Decided)

@@ -19,12 +19,12 @@ func TestFurtherCopy(t *testing.T) {
 		change func(dirs map[string]fstest.MapFS)
 		title  string
 	}{
-		"of a member": {func(map[string]fstest.MapFS) {}, "Start all 3 nodes as they are"},
+		"of a member": {func(map[string]fstest.MapFS) {}, "Start all 3 nodes normally"},
 		"without snapshots": {func(dirs map[string]fstest.MapFS) {
 			maps.DeleteFunc(dirs["copy"], func(name string, _ *fstest.MapFile) bool { return name[0] == 's' })
-		}, "Start all 3 nodes as they are"},
+		}, "Start all 3 nodes normally"},
 		"and the member lost its own": {func(dirs map[string]fstest.MapFS) { dirs["n2"]["info.yaml"] = file(nil) }, "Correct info.yaml on n2, then start all 3 nodes"},
-		"and another is missing":      {func(dirs map[string]fstest.MapFS) { delete(dirs, "n1") }, "Start both nodes as they are"},
+		"and another is missing":      {func(dirs map[string]fstest.MapFS) { delete(dirs, "n1") }, "Start both nodes normally"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dirs := map[string]fstest.MapFS{"copy": loaded(t, "dqlite-cluster-lz4-snapshot", "n2", "")}
@@ -52,7 +52,7 @@ func TestDatabaseOfAnotherHost(t *testing.T) {
 			dirs[server] = loaded(t, "incus-layout", server, "")
 		}
 		got := analyzetest.Memory(dirs).Run(t, systems.All(), options)
-		assert.Equal(t, "Put back local.db of "+dir+", then start all 3 nodes", got[0].Plans[0].Title)
-		analyzetest.AssertFound(t, got, analyzetest.Want{ID: "LWC087", Node: dir, Says: "that of another member"})
+		assert.Equal(t, "Restore local.db of "+dir+", then start all 3 nodes", got[0].Plans[0].Title)
+		analyzetest.AssertFound(t, got, analyzetest.Want{ID: "LWC087", Node: dir, Says: "belongs to another member"})
 	}
 }

@@ -49,5 +49,5 @@ func TestTooManyCopies(t *testing.T) {
 	require.NoError(t, err)
 	copies := slices.Repeat(result.Clusters[0].Nodes, 501)
 	_, err = System{}.Judge(t.Context(), copies, analyze.Options{})
-	assert.ErrorContains(t, err, "501 directories have to be compared with each other")
+	assert.ErrorContains(t, err, "501 directories would have to be compared with each other")
 }

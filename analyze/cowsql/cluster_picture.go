@@ -45,7 +45,7 @@ func (m *member) draw() {
 		add(analyze.MarkUncommitted, m.Conflict, m.Log.End, "replaced by a newer term")
 	}
 	if d := m.Node.Start.Discards; d != nil {
-		add(analyze.MarkDiscarded, d.From, d.To, "dropped by a start")
+		add(analyze.MarkDiscarded, d.From, d.To, "dropped at startup")
 	}
 	for _, a := range m.Log.Artificial {
 		if a.Sure {

@@ -36,11 +36,11 @@ func TestRemovedMembersStayOut(t *testing.T) {
 		{"a recovery and the daemon removed them", "Continue with n1 alone", 2, map[string]fstest.MapFS{
 			"n1": microcluster(1, recovered(1), 1), "n2": microcluster(2, of(3, 2, 2, 0, other...), 1, 2, 3), "n3": microcluster(3, of(3, 3, 2, 0, other...), 1, 2, 3),
 		}},
-		{"a leader removed one", "Give n2 the data of n1, then start both nodes with a new list of members", 3, map[string]fstest.MapFS{
+		{"a leader removed one", "Rebuild n2 from n1, then start both nodes with the new membership", 3, map[string]fstest.MapFS{
 			"n1": node(1, 1, []raftlog.Entry{change(1, voters(3))}, transactions(1, 2, 6), []raftlog.Entry{change(1, voters(2))}, transactions(1, 20, 5)),
 			"n2": of(3, 2, 2, 0, other...), "n3": of(3, 3, 2, 0, other...),
 		}},
-		{"a recovery did, and no daemon minds", "Give n2 and n3 the data of n1, then start all 3 nodes with a new list of members", 4, map[string]fstest.MapFS{
+		{"a recovery did, and no daemon minds", "Rebuild n2 and n3 from n1, then start all 3 nodes with the new membership", 4, map[string]fstest.MapFS{
 			"n1": recovered(1), "n2": of(3, 2, 2, 0, other...), "n3": of(3, 3, 2, 0, other...),
 		}},
 	} {

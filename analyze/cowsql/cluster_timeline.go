@@ -22,7 +22,7 @@ func (g *group) timeline() []analyze.Moment {
 				continue // the same start
 			}
 			out = append(out, analyze.Moment{
-				Time: at, Node: m.name(), Event: "started", Text: "set " + f.Name.Of + " aside because of damage, and what followed it",
+				Time: at, Node: m.name(), Event: "started", Text: "quarantines the damaged " + f.Name.Of + " and all later segments",
 				Evidence: m.whole(f.Name.File, ""),
 			})
 		}

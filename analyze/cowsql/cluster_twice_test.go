@@ -80,5 +80,5 @@ func TestAddressesOfTheLastRecoveryCount(t *testing.T) {
 	c := analyzetest.Memory(map[string]fstest.MapFS{"n1": d}).Run(t, systems.All(), analyze.Options{Lost: []string{"10.7.0.2:9000", "10.7.0.3:9000"}})[0]
 	require.NotEmpty(t, c.Plans)
 	assert.Contains(t, c.Plans[0].Warnings[0], "10.7.0.2:9000 and 10.7.0.3:9000 are no longer")
-	assert.Contains(t, c.Plans[0].Unproven, "10.7.0.2:9000 and 10.7.0.3:9000 may have had more", "a majority is gone")
+	assert.Contains(t, c.Plans[0].Unproven, "10.7.0.2:9000 and 10.7.0.3:9000 may have been ahead", "a majority is gone")
 }

@@ -25,7 +25,8 @@ func (g *comparison) proveIndexes() {
 			switch {
 			case r.Shift < 0:
 				m.Log.EndsEarly = false
-				m.Log.Floating = fmt.Sprintf("every entry is %s lower than on %s, which has the same entries: what came before them is missing", prose.Count(uint64(-r.Shift), "index"), o.name())
+				m.Log.Floating = fmt.Sprintf("every entry is %s lower than on %s, which has the same entries: "+
+					"earlier entries are missing", prose.Count(uint64(-r.Shift), "index"), o.name())
 			case m.Log.Floating != "" && o.Log.Floating == "" && agree:
 				m.Log.Floating, m.Log.EndsEarly = "", false
 			}
@@ -67,7 +68,8 @@ func (g *parting) decide(candidates []*member) (v analyze.Verdict, torn *member)
 		return v, nil
 	}
 	if o, ok := g.undecidedTwice(best); ok {
-		v.Reason = fmt.Sprintf("%s and %s on %s hold different entries for the same indexes, and no other copy tells which ones count", o.Kept, o.Left, best.name())
+		v.Reason = fmt.Sprintf("%s and %s on %s have different entries for the same indexes, and no other copy shows "+
+			"which are valid", o.Kept, o.Left, best.name())
 		return v, best
 	}
 	winners := rank.Best(candidates, func(a, b *member) int { return cmp.Or(a.keepsMore(b), cmp.Compare(b.tier(), a.tier())) })
@@ -89,7 +91,7 @@ func (g *register) notGiven() []string {
 	out = append(out, slices.Sorted(slices.Values(lists.Map(g.standbys, func(s cowsql.Server) string { return s.Address })))...)
 	for _, m := range g.members {
 		if m.Layout.Link != "" {
-			out = append(out, fmt.Sprintf("%s of %s, where a link leads,", m.Layout.Link, m.name()))
+			out = append(out, fmt.Sprintf("%s of %s (a symlink target)", m.Layout.Link, m.name()))
 		}
 	}
 	return out
@@ -135,12 +137,13 @@ func (g *parting) winReason(winners, candidates []*member) string {
 	where := position(w.Node.Position)
 	names := lists.Map(winners, (*member).name)
 	if rest := w.Node.Position.Index - min(w.Node.Position.Index, w.Best.End); rest > 0 {
-		return fmt.Sprintf("%s can go on from index %s; what its files hold after that, up to index %s, does not continue it", w.name(), prose.Number(w.Best.End), prose.Number(w.Node.Position.Index))
+		return fmt.Sprintf("%s can continue from index %s; its later entries, up to index %s, are not "+
+			"contiguous with that", w.name(), prose.Number(w.Best.End), prose.Number(w.Node.Position.Index))
 	}
-	text := fmt.Sprintf("%s hold%s the last entry (%s)", prose.Join(names), prose.Verb(len(names), "s", ""), position(w.Node.Position))
+	text := fmt.Sprintf("%s %s the last entry (%s)", prose.Join(names), prose.Verb(len(names), "has", "have"), position(w.Node.Position))
 	behind := len(lists.Where(candidates, func(m *member) bool { return m.compare(w) < 0 }))
 	if w.tier() == needy && len(w.Best.Donors) > 0 {
-		text += ", and the other nodes hold what is missing in between"
+		text += ", and the other nodes have the entries that are missing in between"
 	}
 	for _, m := range candidates {
 		if m.Node.Position.Index > w.Node.Position.Index {
@@ -162,12 +165,12 @@ func (g *parting) noCandidateReason() string {
 	if len(g.members) == 1 {
 		m := g.members[0]
 		if m.Layout.OldLog {
-			return m.name() + " holds logs.db of LXD 3.0, an older generation of raft that no newer release reads, and no dump of it"
+			return m.name() + " has the logs.db of LXD 3.0, an old raft format that newer releases cannot read, and no dump of it"
 		}
 		if m.Node.Position.Index == 0 {
-			return m.name() + " holds no data"
+			return m.name() + " has no data"
 		}
-		return fmt.Sprintf("%s cannot be made whole from its own files: entries are missing between its snapshot and its log", m.name())
+		return fmt.Sprintf("%s cannot be repaired from its own files: entries are missing between its snapshot and its log", m.name())
 	}
-	return "no copy holds an unbroken history, and together they do not make one"
+	return "no copy has a history without gaps, and the copies cannot be combined into one"
 }

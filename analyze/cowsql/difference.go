@@ -46,8 +46,9 @@ func (System) Compare(ctx context.Context, x, y *analyze.Node, limit int) (*anal
 	}
 	switch {
 	case s.Equal == 0 && s.Different > 0:
-		s.History, s.Reason = analyze.Foreign, fmt.Sprintf("none of the %s that both hold is equal, although their configurations belong to one cluster; "+
-			"if a file is missing before the open segments, all their entries have wrong indexes: see lastwrite analyze", prose.Count(s.Different, "entry"))
+		s.History, s.Reason = analyze.Foreign, fmt.Sprintf("none of the %s that both have is identical, although their configurations belong to the "+
+			"same cluster; if a file is missing before the open segments, all their entries have wrong indexes: "+
+			"see lastwrite analyze", prose.Count(s.Different, "entry"))
 		d.Sections = append(d.Sections, s)
 		return d, nil
 	case s.Equal == 0:
@@ -55,9 +56,9 @@ func (System) Compare(ctx context.Context, x, y *analyze.Node, limit int) (*anal
 	case fork > 0:
 		s.History, s.Reason = analyze.Forked, fmt.Sprintf("entry %s is the last one in common", prose.Number(fork-1))
 	case s.Different > 0:
-		s.History, s.Reason = analyze.Diverged, "equal entries follow, so term and index do not show the difference"
+		s.History, s.Reason = analyze.Diverged, "identical entries follow, so term and index do not reveal the difference"
 	default:
-		s.History, s.Reason = analyze.OneHistory, "all entries that both logs hold are equal"
+		s.History, s.Reason = analyze.OneHistory, "all entries that are in both logs are identical"
 	}
 	for _, r := range diffs {
 		if r.First == fork {
@@ -121,12 +122,12 @@ func (m *model) only(ctx context.Context, other *model, fork uint64) (out []anal
 			s.Last = min(s.Last, fork-1)
 		}
 		parts = append(parts,
-			part{"compacted", "the log of %s begins after that", s.First, min(s.Last, first-1)},
+			part{"compacted", "the log of %s starts after that", s.First, min(s.Last, first-1)},
 			part{"missing", "missing or unreadable in the log of %s", max(s.First, first), min(s.Last, last)},
 			part{"behind", "the log of %s ends before that", max(s.First, last+1), s.Last})
 	}
 	if fork > 0 {
-		parts = append(parts, part{"forked", "%s has others from there on", fork, m.Log.Last})
+		parts = append(parts, part{"forked", "%s has different entries from there on", fork, m.Log.Last})
 	}
 	for _, p := range parts {
 		if p.first > p.last {

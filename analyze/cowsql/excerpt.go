@@ -67,8 +67,9 @@ func (System) JudgeExcerpts(list []*analyze.Excerpt, o analyze.Options) []analyz
 // issue 6980.
 func ancientCluster(e *analyze.Excerpt) analyze.Cluster {
 	n, found := listedNode(e, "lxd"), analyze.Findings{}
-	why := "This directory is of LXD 3.14 or older, which kept its database in logs.db and snapshots. lastwrite doesn't read this format."
-	found.Add("LWC068", n.Name, e.Quote(path.Join(e.Listing.Path, "logs.db"), ""), "%s Newer versions convert it with a dump that the old one writes when it is stopped cleanly. \"No database dump found\" means that it had crashed before the upgrade.", why)
+	why := "This directory belongs to LXD 3.14 or older, which stored its database in logs.db and snapshots. lastwrite does not read this format."
+	found.Add("LWC068", n.Name, e.Quote(path.Join(e.Listing.Path, "logs.db"), ""), "%s Newer versions convert it from a dump that the old version "+
+		"writes at a clean shutdown. \"No database dump found\" means that it crashed before the upgrade.", why)
 	return analyze.Cluster{
 		System: "cowsql", Product: "lxd", Nodes: []*analyze.Node{n}, Verdict: analyze.Verdict{Reason: why}, Findings: found.Found, Plans: []analyze.Plan{upgradePlan(n.Name, []string{n.Name})},
 	}
@@ -76,7 +77,7 @@ func ancientCluster(e *analyze.Excerpt) analyze.Cluster {
 
 func listedNode(e *analyze.Excerpt, product string) *analyze.Node {
 	n := e.Node("cowsql", product)
-	n.Start.Why, n.Facts = "only names of files were given", newFacts()
+	n.Start.Why, n.Facts = "only file names were provided", newFacts()
 	return n
 }
 
@@ -259,7 +260,7 @@ func (l *listed) describe() {
 		return analyze.Stretch{Mark: analyze.MarkStored, First: x.Name.First, Last: max(x.Name.First, x.Name.Last), Label: x.Name.File}
 	})
 	if l.whole && !l.cut && !l.load.starts() {
-		l.node.Start = analyze.Start{Outcome: l.load.Outcome, Server: l.load.Implementation.describe(), Why: "the names of the files decide", Error: l.load.err()}
+		l.node.Start = analyze.Start{Outcome: l.load.Outcome, Server: l.load.Implementation.describe(), Why: "based on the file names", Error: l.load.err()}
 	}
 }
 
@@ -284,18 +285,21 @@ func (l *listed) judge() {
 			id = "LWC011"
 		}
 		if refuses {
-			words = fmt.Sprintf(" The server doesn't start: %q.", l.load.err())
+			words = fmt.Sprintf(" The server does not start: %q.", l.load.err())
 		}
-		l.add(id, cowsql.ClosedName(h.First, h.Last), "not listed", "%s %s missing (%s): no listed segment holds %s, and the log goes on after that.%s Another node, or another copy of this one, may have %s: compare its listing. Don't delete the segment after the gap.",
+		l.add(id, cowsql.ClosedName(h.First, h.Last), "not listed", "%s %s missing (%s): no listed segment contains %s, and the log continues after the "+
+			"gap.%s Another node or another copy may have %s: compare its listing. Do not delete the segment after the gap.",
 			prose.Sentence(prose.Range("index", h.First, h.Last)), prose.Verb(n, "is", "are"), prose.Count(n, "entry"), prose.Verb(n, "it", "them"), words, prose.Verb(n, "it", "them"))
 	}
 	for i, f := range l.closed {
 		if i > 0 && f.Name.First <= l.closed[i-1].Name.Last && f.Name.Last >= f.Name.First {
-			l.add("LWC016", f.Name.File, "", "%s and %s hold the same indexes. Don't delete one by its size or date: the files have to be compared.", l.closed[i-1].Name.File, f.Name.File)
+			l.add("LWC016", f.Name.File, "", "%s and %s cover the same indexes. Do not choose one by size or date: "+
+				"their contents must be compared.", l.closed[i-1].Name.File, f.Name.File)
 		}
 	}
 	for _, name := range l.hollow {
-		l.add("LWC017", name, "", "%s ends before it begins: it holds no entries. dqlite since 1.17 crashes on it, and it can be taken away while the node is stopped.", name)
+		l.add("LWC017", name, "", "%s has an inverted range, so it contains no entries. dqlite 1.17 and later crashes on it. "+
+			"It can be removed while the node is stopped.", name)
 	}
 	l.snapshots()
 	l.leftovers()
@@ -318,7 +322,8 @@ func (l *listed) snapshots() {
 		case len(l.pairs) > 0 && n.Index < l.pairs[len(l.pairs)-1].Index:
 			left, size = append(left, n.File), size+max(f.Size, 0)
 		default:
-			l.add("LWC030", n.File, n.File+".meta is not listed", "The newest snapshot has no .meta file, so every start deletes it. Copy the directory before anybody starts this node.")
+			l.add("LWC030", n.File, n.File+".meta is not listed", "The latest snapshot has no .meta file, so the next start deletes it. "+
+				"Copy the directory before this node is started.")
 		}
 	}
 	if len(left) > 0 {
@@ -326,7 +331,8 @@ func (l *listed) snapshots() {
 		if size > 0 {
 			room = ", which frees " + prose.Size(size)
 		}
-		l.add("LWC030", left[0], "no .meta", "%s (%s) %s no .meta file and %s older than the newest whole snapshot. These are leftovers: the next start deletes them%s, and they may be deleted by hand while the node is stopped.",
+		l.add("LWC030", left[0], "no .meta", "%s (%s) %s no .meta file and %s older than the latest complete snapshot. These are leftovers: "+
+			"the next start deletes them%s, and they may be deleted by hand while the node is stopped.",
 			prose.Count(len(left), "snapshot"), prose.Join(left), prose.Verb(len(left), "has", "have"), prose.Verb(len(left), "is", "are"), room)
 	}
 }
@@ -343,10 +349,14 @@ func (l *listed) leftovers() {
 		}
 	}
 	if len(aside) > 0 {
-		l.add("LWC027", aside[0], "", "An earlier start set %s aside because of damage and went on without what %s. Keep %s: the transactions in there may exist nowhere else.", prose.Count(len(aside), "segment"), prose.Verb(len(aside), "it holds", "they hold"), prose.Verb(len(aside), "it", "them"))
+		l.add("LWC027", aside[0], "", "An earlier start quarantined %s because of damage and continued without the entries that %s. Keep %s: "+
+			"those transactions may exist "+
+			"nowhere else.", prose.Count(len(aside), "segment"), prose.Verb(len(aside), "it contains", "they contain"), prose.Verb(len(aside), "it", "them"))
 	}
 	if len(unfinished) > 0 {
-		l.add("LWC028", unfinished[0], "", "%s %s never finished. Every start deletes %s.", prose.Count(len(unfinished), "file"), prose.Verb(len(unfinished), "was", "were"), prose.Verb(len(unfinished), "it", "them"))
+		l.add("LWC028", unfinished[0], "", "%s %s never finished. "+
+			"The server deletes "+
+			"%s at startup.", prose.Count(len(unfinished), "file"), prose.Verb(len(unfinished), "was", "were"), prose.Verb(len(unfinished), "it", "them"))
 	}
 }
 
@@ -355,36 +365,39 @@ func (l *listed) summary() string {
 	var s []string
 	say := func(format string, args ...any) { s = append(s, fmt.Sprintf(format, args...)) }
 	if l.first > 0 {
-		say("The closed segments reach from index %s to %s.", prose.Number(l.first), prose.Number(l.last))
+		say("The closed segments cover indexes %s to %s.", prose.Number(l.first), prose.Number(l.last))
 	}
 	if n := len(l.pairs); n > 0 {
-		say("The newest whole snapshot ends at index %s.", prose.Number(l.pairs[n-1].Index))
+		say("The latest complete snapshot ends at index %s.", prose.Number(l.pairs[n-1].Index))
 	}
 	switch {
 	case len(l.open) > 0:
 		names := lists.Map(l.open, func(f *file) string { return f.Name.File })
-		say("%s (%s): the server was running, or was killed, when this was listed. What %s beyond that isn't in the name.", prose.Count(len(l.open), "open segment"), prose.Join(names), prose.Verb(len(names), "it holds", "they hold"))
+		say("%s (%s): the server was running, or had been killed, when the listing was made. "+
+			"The names do not show "+
+			"which entries %s.", prose.Count(len(l.open), "open segment"), prose.Join(names), prose.Verb(len(names), "it contains", "they contain"))
 	case l.whole && len(l.closed) > 0 && len(l.holes) == 0:
 		say("There is no open segment, so the node was stopped cleanly.")
 	}
 	if l.cut {
-		say("The list ends before the last snapshot, so it doesn't tell whether the node starts.")
+		say("The listing ends before the last snapshot, so it does not show whether the node starts.")
 	}
 	if !l.whole {
-		text := "The list is incomplete: neither metadata1 nor metadata2 is in it."
+		text := "The listing is incomplete: it has neither metadata1 nor metadata2."
 		switch {
 		case l.Incomplete() != "":
 			text = l.Incomplete()
 		case l.endsInColumn():
-			text = "The list is incomplete: its last line has fewer columns than the others."
+			text = "The listing is incomplete: its last line has fewer columns than the others."
 		}
 		if len(l.holes) > 0 && !l.proven() {
 			h := l.holes[0]
-			text += fmt.Sprintf(" %s not in this listing, which doesn't mean that %s gone.", prose.Sentence(prose.Range("index", h.First, h.Last))+prose.Verb(h.Last-h.First+1, " is", " are"), prose.Verb(h.Last-h.First+1, "it is", "they are"))
+			text += fmt.Sprintf(" %s not in this listing, which does not mean that %s lost.",
+				prose.Sentence(prose.Range("index", h.First, h.Last))+prose.Verb(h.Last-h.First+1, " is", " are"), prose.Verb(h.Last-h.First+1, "it is", "they are"))
 		}
 		say("%s", text)
 	}
-	say("Names don't tell whether the content is intact, nor the term of the last entry.")
+	say("File names show neither whether the content is intact nor the term of the last entry.")
 	return strings.Join(s, " ")
 }
 
@@ -402,13 +415,13 @@ func judgeListed(nodes []*listed) analyze.Cluster {
 	}
 	analyze.SortFindings(c.Findings)
 	c.Verdict.Reason = reach(nodes)
-	title := "Copy the directories before you start anything. Names of files alone do not show whether a start is safe."
+	title := "Copy the directories before you start anything. File names alone do not show whether a start is safe."
 	unread := slices.IndexFunc(nodes, func(l *listed) bool { return l.Listing.Unread > 0 })
 	switch {
 	case len(stopped) > 0:
 		title = stopped[0].advice()
 	case unread >= 0:
-		title = fmt.Sprintf("Copy the files before you start anything: a part of the list of %s can't be read.", nodes[unread].Name)
+		title = fmt.Sprintf("Copy the files before you start anything: part of the listing of %s cannot be parsed.", nodes[unread].Name)
 	}
 	var hosts []*recovery.Host
 	for _, l := range nodes {
@@ -425,11 +438,12 @@ func (l *listed) advice() string {
 		return l.advised
 	case len(l.holes) > 0:
 		h := l.holes[0]
-		return fmt.Sprintf("Look for %s on the other nodes: without %s, %s doesn't start.", prose.Range("index", h.First, h.Last), prose.Verb(h.Last-h.First+1, "it", "them"), l.Name)
+		return fmt.Sprintf("Look for %s on the other nodes: "+
+			"without %s, %s does not start.", prose.Range("index", h.First, h.Last), prose.Verb(h.Last-h.First+1, "it", "them"), l.Name)
 	case len(l.hollow) > 0:
-		return fmt.Sprintf("Stop %s and take %s out of its directory: it holds no entries, and the node crashes on it.", l.Name, l.hollow[0])
+		return fmt.Sprintf("Stop %s and move %s out of its directory: the file has no entries, and the node crashes on it.", l.Name, l.hollow[0])
 	}
-	return fmt.Sprintf("Copy the directory of %s before anybody touches it: the node doesn't start.", l.Name)
+	return fmt.Sprintf("Copy the directory of %s before you change anything: the node does not start.", l.Name)
 }
 
 // reach says which node goes furthest, as far as names tell.
@@ -438,17 +452,18 @@ func reach(nodes []*listed) string {
 	order := slices.Clone(nodes)
 	slices.SortStableFunc(order, func(a, b *listed) int { return cmp.Compare(last(b), last(a)) })
 	if len(order) == 1 || last(order[0]) == 0 {
-		return "Only names of files were given: they don't tell who is most recent."
+		return "Only file names were provided, and they do not show which node is the most advanced."
 	}
 	var first, behind []string
 	for _, l := range order {
 		if last(l) == last(order[0]) {
 			first = append(first, l.Name)
 		} else {
-			behind = append(behind, fmt.Sprintf("%s reaches %s (%s less)", l.Name, prose.Number(last(l)), prose.Count(last(order[0])-last(l), "entry")))
+			behind = append(behind, fmt.Sprintf("%s is at %s (%s behind)", l.Name, prose.Number(last(l)), prose.Count(last(order[0])-last(l), "entry")))
 		}
 	}
-	text := fmt.Sprintf("As far as names tell, %s %s furthest, to index %s at least", prose.Join(first), prose.Verb(len(first), "reaches", "reach"), prose.Number(last(order[0])))
+	text := fmt.Sprintf("Judging by file names, %s %s the most advanced, at "+
+		"index %s or later", prose.Join(first), prose.Verb(len(first), "is", "are"), prose.Number(last(order[0])))
 	if len(behind) > 0 {
 		text += "; " + prose.Join(behind)
 	}

@@ -65,16 +65,19 @@ func TestListings(t *testing.T) {
 		outcome    analyze.Outcome
 		has, lacks []string
 	}{
-		{"stopped cleanly", first + next + meta + pair, analyze.Unknown, []string{"from index 401 to 1433", "no open segment, so the node was stopped cleanly"}, []string{"LWC010", "LWC011", "LWC030"}},
+		{"stopped cleanly", first + next + meta + pair, analyze.Unknown, []string{"cover indexes 401 to 1433", "no open segment, so the node was stopped cleanly"}, []string{"LWC010", "LWC011", "LWC030"}},
 		{"still written", first + next + meta + open + pair, analyze.Unknown, []string{"1 open segment (open-3): the server was running"}, []string{"stopped cleanly", "LWC01"}},
 		{"a gap behind the snapshot", first + gap + meta + pair, analyze.Refuses, []string{"LWC011 Indexes 1425 to 1430 are missing (6 entries)", "is past last snapshot snapshot-7-1424-5004"}, []string{"stopped cleanly"}},
-		{"cut before the snapshots", first + gap + meta, analyze.Unknown, []string{"LWC010 Indexes 1425 to 1430 are missing", "The list ends before the last snapshot"}, []string{"doesn't start"}},
-		{"names in no order, and no metadata", gap + first, analyze.Unknown, []string{"The list is incomplete", "Indexes 1425 to 1430 are not in this listing, which doesn't mean that they are gone"}, []string{"LWC010", "missing"}},
+		{"cut before the snapshots", first + gap + meta, analyze.Unknown, []string{"LWC010 Indexes 1425 to 1430 are missing", "The listing ends before " +
+			"the last snapshot"}, []string{"does not start"}},
+		{"names in no order, and no metadata", gap + first, analyze.Unknown, []string{"The listing is incomplete", "Indexes 1425 to 1430 are not in this " +
+			"listing, which does not mean that they are lost"}, []string{"LWC010", "missing"}},
 		{"an empty segment in the middle", strings.Replace(first, "8363696", "      0", 1) + next + meta + strings.ReplaceAll(pair, "1424", "1000"), analyze.Refuses, nil, nil},
 		{"an old snapshot without its .meta", first + next + meta + strings.ReplaceAll(snap, "1424", "1024") + pair, analyze.Unknown, []string{"LWC030 1 snapshot (snapshot-7-1024-5004) has no .meta file and is older", "frees 23 KiB"}, nil},
-		{"the newest snapshot without its .meta", first + next + meta + snap + "-rw------- 1 root root 1 Aug  7 02:05 tmp-1\n", analyze.Refuses, []string{"LWC030 The newest snapshot has no .meta file", "LWC028 1 file was never finished"}, nil},
+		{"the newest snapshot without its .meta", first + next + meta + snap + "-rw------- 1 root root 1 Aug  7 02:05 tmp-1\n", analyze.Refuses, []string{"LWC030 The latest snapshot has no .meta file", "LWC028 1 file was never finished"}, nil},
 		{"cut before the last .meta", first + next + meta + snap, analyze.Unknown, nil, []string{"LWC030"}},
-		{"set aside", first + next + meta + pair + "-rw------- 1 root root 1 Aug  7 02:05 corrupt-17-open-1\n", analyze.Unknown, []string{"LWC027 An earlier start set 1 segment aside"}, nil},
+		{"set aside", first + next + meta + pair + "-rw------- 1 root root 1 Aug  7 02:05 corrupt-17-open-1\n", analyze.Unknown, []string{"LWC027 An " +
+			"earlier start quarantined 1 segment"}, nil},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -94,14 +97,14 @@ func TestListings(t *testing.T) {
 
 func TestListingsCompared(t *testing.T) {
 	c := pasted(t, text{"n1", first + meta + pair}, text{"n2", first + next + meta + pair})
-	assert.Equal(t, "As far as names tell, n2 reaches furthest, to index 1433 at least; n1 reaches 1424 (9 entries less).", c.Verdict.Reason)
+	assert.Equal(t, "Judging by file names, n2 is the most advanced, at index 1433 or later; n1 is at 1424 (9 entries behind).", c.Verdict.Reason)
 	require.Len(t, c.Plans, 1)
 	assert.Equal(t, analyze.Wait, c.Plans[0].Kind, "nothing is to be started by names alone")
 }
 
 func TestDirectoryOfOldLXD(t *testing.T) {
 	c := pasted(t, text{"", "# ls -l /var/lib/lxd/database/global\n-rw------- 1 root root 65536 Aug  7 02:05 logs.db\ndrwx------ 2 root root 4096 Aug  7 02:05 snapshots\n"})
-	assert.Contains(t, details(c), "LWC068 This directory is of LXD 3.14 or older")
+	assert.Contains(t, details(c), "LWC068 This directory belongs to LXD 3.14 or older")
 	assert.Equal(t, analyze.Unknown, c.Nodes[0].Start.Outcome)
 }
 

@@ -64,28 +64,28 @@ func (m *model) choose(server, dir string) (Implementation, string) {
 	why := ""
 	for _, f := range m.Files {
 		if f.Snapshot != nil && f.Snapshot.LZ4.Used {
-			return dqlite, f.Name.File + " is an LZ4 frame, as dqlite writes it"
+			return dqlite, f.Name.File + " is an LZ4 frame, which dqlite writes"
 		}
 	}
 	switch {
 	case m.Layout.Name == hostlayout.LXD && strings.HasSuffix("/"+dir, "/var/lib/lxd"):
 		return older, "the Debian package of LXD comes with dqlite 1.18.1 or older"
 	case m.file("dqlite-lock") != nil:
-		why = "dqlite-lock is there"
+		why = "dqlite-lock exists"
 	case slices.Contains([]string{"lxd", "microk8s", "k8s-dqlite", "k8sd", "microcluster", "microcloud", "microceph", "microovn", "juju", "dqlite"}, m.Layout.Name):
 		why = m.Layout.Name + " is built on dqlite"
 	case m.Layout.Name == "incus":
 		return cow, "incus is built on cowsql"
 	default:
 		m.Assumed = true
-		return cow, "nothing points to dqlite; use --server for another"
+		return cow, "nothing indicates dqlite; override with --server"
 	}
 	plain := lists.First(m.Files, func(f *file) bool { return f.Snapshot != nil && len(f.Damage) == 0 })
 	if s := m.newestSnapshot(); s != nil {
 		plain = s.Data
 	}
 	if plain != nil && plain.Snapshot != nil {
-		return older, why + ", and " + plain.Name.File + " is stored plain, which newer versions neither write nor read"
+		return older, why + ", and " + plain.Name.File + " is uncompressed, which newer versions neither write nor read"
 	}
 	return dqlite, why
 }
@@ -140,7 +140,7 @@ func (m *model) start() analyze.Start {
 		}
 	}
 	if old := m.Layout.AppErrors(""); m.Layout.OldLog && len(m.pairs)+len(m.closed)+len(m.open) == 0 && len(old) > 0 {
-		return analyze.Start{Outcome: analyze.Refuses, Server: m.Layout.Name, Why: "the directory holds logs.db of LXD 3.0", Error: old[0].Message}
+		return analyze.Start{Outcome: analyze.Refuses, Server: m.Layout.Name, Why: "the directory has the logs.db of LXD 3.0", Error: old[0].Message}
 	}
 	for _, o := range m.Others {
 		if o.Implementation.NoWAL && m.successorDoes(o) {

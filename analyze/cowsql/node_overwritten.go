@@ -89,7 +89,7 @@ func (d *directory) takeIn(log []*file) error {
 		if !whole {
 			*f = was
 		} else if f.Segment.Damage.Note == "" {
-			f.Segment.Damage.Note = "later transactions write all of its pages again"
+			f.Segment.Damage.Note = "later transactions overwrite all of its pages"
 		}
 	}
 	return err

@@ -158,7 +158,8 @@ func (m *model) crossCheck(ctx context.Context) error {
 			return err
 		}
 		if first, n := differ(st, stateOf(newer)); n > 0 {
-			newer.Data.Suspect = fmt.Sprintf("%s of %s, differ from what %s and the entries up to %s give", prose.Count(n, "page"), first, older.Data.Name.File, prose.Number(newer.Index))
+			newer.Data.Suspect = fmt.Sprintf("%s of %s, differ from the result of applying %s and the "+
+				"entries up to %s", prose.Count(n, "page"), first, older.Data.Name.File, prose.Number(newer.Index))
 		}
 	}
 	return nil

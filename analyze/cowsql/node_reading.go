@@ -358,7 +358,7 @@ func (r *reading) Recall(data []byte) error {
 	for _, name := range slices.Sorted(maps.Keys(k.Files)) {
 		x := k.Files[name]
 		if x == nil {
-			return fmt.Errorf("%s: nothing is known of it", name)
+			return fmt.Errorf("%s: its evidence is missing", name)
 		}
 		if err := x.unpack(); err != nil {
 			return fmt.Errorf("%s: %w", name, err)

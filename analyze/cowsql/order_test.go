@@ -72,5 +72,5 @@ func TestEmptiedFirstMemberIsNotStartedFirst(t *testing.T) {
 	p := nodes.Run(t, systems.All(), analyze.Options{})[0].Plans[0]
 	require.Len(t, p.Never, 1)
 	assert.Equal(t, "server1", p.Never[0].Node)
-	assert.Contains(t, p.Never[0].Why, "it would make a new, empty database")
+	assert.Contains(t, p.Never[0].Why, "it would create a new, empty database")
 }

@@ -61,5 +61,5 @@ func TestEntriesThatNobodyCanPlaceLeaveItOpen(t *testing.T) {
 	require.False(t, c.Verdict.Decided)
 	require.Empty(t, c.Verdict.MostRecent)
 	require.Empty(t, c.Verdict.Recommended)
-	require.Contains(t, c.Verdict.Reason, "n2 holds entries of term 1 in open-1 whose index is not known")
+	require.Contains(t, c.Verdict.Reason, "n2 has entries of term 1 in open-1 whose indexes are unknown")
 }

@@ -38,16 +38,16 @@ func (g *group) distribute(p *draft, dir *repairedDirectory, term uint64) (analy
 	}
 	names := lists.Map(targets, target.name)
 	others := lists.Where(names, func(n string) bool { return n != w.name() })
-	with := "with a new list of members"
+	with := "with the new membership"
 	if len(g.options.Addresses) > 0 {
 		with = "with the new addresses"
 	}
 	p.Kind = analyze.Repair
 	switch {
 	case len(others) > 0:
-		thenStart(&p.Plan, fmt.Sprintf("Give %s the data of %s", prose.Join(others), w.name()), startAll(len(names))+" "+with)
+		thenStart(&p.Plan, fmt.Sprintf("Rebuild %s from %s", prose.Join(others), w.name()), startAll(len(names))+" "+with)
 	case len(g.options.Addresses) > 0 && len(next.Dropped) == 0:
-		thenStart(&p.Plan, "Give "+w.name()+" its new address in the log too", startAll(1))
+		thenStart(&p.Plan, "Write the new address of "+w.name()+" into its log", startAll(1))
 	default:
 		p.Title = fmt.Sprintf("Continue with %s alone", w.name())
 	}
@@ -78,10 +78,12 @@ func (g *group) distribute(p *draft, dir *repairedDirectory, term uint64) (analy
 	}
 	p.Warnings = append(p.Warnings, w.partings(next.Dropped)...)
 	if g.verdict.Provisional {
-		p.Warnings = append(p.Warnings, fmt.Sprintf("%s %s not given. If one of them is ahead, its writes are lost with this plan.", prose.Join(g.verdict.Missing), prose.Verb(len(g.verdict.Missing), "was", "were")))
+		p.Warnings = append(p.Warnings, fmt.Sprintf("%s %s not provided. A member that is ahead loses its extra writes "+
+			"with this plan.", prose.Join(g.verdict.Missing), prose.Verb(len(g.verdict.Missing), "was", "were")))
 	}
 	if len(dir.Donors) > 0 {
-		p.Warnings = append(p.Warnings, fmt.Sprintf("Entries that %s lacks are taken from %s, where the entries around them agree.", w.name(), prose.Join(dir.Donors)))
+		p.Warnings = append(p.Warnings, fmt.Sprintf("Entries that are missing on %s are taken from %s, where the surrounding "+
+			"entries match.", w.name(), prose.Join(dir.Donors)))
 	}
 	p.Warnings = append(p.Warnings, dir.Fence.warning())
 	g.keep(p, w, &dir.mending)
@@ -92,7 +94,8 @@ func (g *group) distribute(p *draft, dir *repairedDirectory, term uint64) (analy
 	}
 	recovery.CountOnce(p.Loses, g.oneSide)
 	if n := len(next.Removed); n > 0 {
-		p.Warnings = append(p.Warnings, fmt.Sprintf("%s %s not in the cluster that %s went on with, and its database does not know %s: %s can only join again with an empty directory.",
+		p.Warnings = append(p.Warnings, fmt.Sprintf("%s %s not in the cluster that %s continued with, and its database does not list %s: "+
+			"%s can rejoin only with an empty directory.",
 			prose.Join(g.called(next.Removed)), prose.Verb(n, "is", "are"), w.name(), prose.Verb(n, "it", "them"), prose.Verb(n, "it", "they")))
 	}
 	p.Commands = slices.Concat(g.placement(p, names), g.shutOut(slices.Concat(next.Dropped, next.Removed)))
@@ -114,7 +117,7 @@ func (g *group) whyNoTarget(m *member) string {
 	case m.Node.Member == "no":
 		return "LWC046"
 	case m.ID == 0:
-		return "nothing tells which server it is"
+		return "its identity is unknown"
 	}
 	return "not in the new configuration"
 }
@@ -170,13 +173,16 @@ func (m *member) partings(dropped []cowsql.Server) []string {
 	command := removal(product, names[0])
 	switch {
 	case staysListed(product) && command == "":
-		return []string{fmt.Sprintf("%s %s from now on, without a vote: so the given nodes can elect a leader. The daemons keep %s in their lists until somebody removes %s.", listed, spare, it, it)}
+		return []string{fmt.Sprintf("%s %s from now on, without a vote, so that the remaining nodes have a quorum. "+
+			"The daemons keep %s in their member lists until you remove %s.", listed, spare, it, it)}
 	case staysListed(product):
-		return []string{fmt.Sprintf("%s %s from now on, without a vote: so the given nodes can elect a leader. Before such a host can join again it has to be removed: %s. That deletes what the database knows of it, so copy that first.", listed, spare, command)}
+		return []string{fmt.Sprintf("%s %s from now on, without a vote, so that the remaining nodes have a quorum. "+
+			"Before such a host can rejoin, remove it: %s. That deletes its records from the database, so back them up first.", listed, spare, command)}
 	}
-	out := []string{fmt.Sprintf("%s %s no longer in the cluster: without %s the given nodes can elect a leader. Add %s back later.", listed, is, it, it)}
+	out := []string{fmt.Sprintf("%s %s no longer in the cluster: without %s the remaining nodes have a quorum. Add %s back later.", listed, is, it, it)}
 	if product == hostlayout.Incus {
-		out = append(out, fmt.Sprintf("%s still %s in the daemon's own list. Before such a host can join again it has to be removed: %s. That deletes what the database knows of its instances and volumes, so copy that first.",
+		out = append(out, fmt.Sprintf("%s still %s in the daemon's member list. Before such a host can rejoin, remove it: %s. "+
+			"That deletes the records of its instances and volumes, so back them up first.",
 			prose.Join(names), prose.Verb(n, "is", "are"), command))
 	}
 	return out

@@ -43,13 +43,13 @@ func (g *group) corrections(m *member) []correction {
 	address := nodes[own].Address.V
 	var out []correction
 	for _, file := range refused {
-		c := correction{File: file, Why: "as the log has it", Text: memberList(file, nodes, m.ID)}
+		c := correction{File: file, Why: "the new content matches the log", Text: memberList(file, nodes, m.ID)}
 		if l := m.Layout; path.Base(file) == "info.yaml" && l.Info != nil && l.Info.Address.V == address && l.Daemon != nil {
 			c.File, c.At, c.Value = l.Daemon.At.File, l.Daemon.Address.At, string(hostlayout.EncodeAddress(address))
 			if c.Text = "address: " + c.Value; c.At.Length == 0 { // no place to edit
 				c.Text = string(hostlayout.EncodeDaemon(l.Daemon.Name.V, address))
 			}
-			c.Why = recovery.Line("if the host has really moved, make a plan with --address %s instead", m.name()+"="+l.Daemon.Address.V)
+			c.Why = recovery.Line("if the host has really moved, create a plan with --address %s instead", m.name()+"="+l.Daemon.Address.V)
 		}
 		if name := m.nameOf(m.ID); path.Base(file) == "daemon.yaml" && name != "" {
 			c.Text = string(hostlayout.EncodeDaemon(name, address))
@@ -121,9 +121,10 @@ func memberList(file string, nodes []hostlayout.Node, id uint64) string {
 // step writes the file into the copy of m that a plan makes.
 func (c correction) step(m *member) analyze.Step {
 	if c.Lost {
-		s := analyze.Step{Op: analyze.LeaveOut, Node: m.name(), File: c.File, Because: "the application refuses to start with it, and no other member was given that has it"}
+		s := analyze.Step{Op: analyze.LeaveOut, Node: m.name(), File: c.File, Because: "the application refuses to start with it, and no other analyzed " +
+			"member has a copy"}
 		if c.From != nil {
-			s.Op, s.Because = analyze.Assemble, "the application refuses to start with that of "+m.name()
+			s.Op, s.Because = analyze.Assemble, "the application refuses to start with the file of "+m.name()
 			s.Parts = []analyze.Part{{Node: c.From.name(), File: c.File, Length: -1}}
 		}
 		return s
@@ -146,8 +147,8 @@ func (c correction) actions(m *member, h *recovery.Host) []recovery.Action {
 		if c.From != nil {
 			from = c.From.name()
 		}
-		return []recovery.Action{{Op: recovery.Run, Host: h, Why: "the program ends at a record of its trust store that it cannot read",
-			Text: analyze.Task(fmt.Sprintf("copy %s of %s to %s", c.File, from, m.live(h, c.File)))}}
+		return []recovery.Action{{Op: recovery.Run, Host: h, Why: "an unreadable record in the trust store stops the application",
+			Text: analyze.Task(fmt.Sprintf("Copy %s of %s to %s.", c.File, from, m.live(h, c.File)))}}
 	}
 	a := recovery.Action{Op: recovery.Write, Host: h, Path: m.live(h, c.File), Lines: strings.Split(strings.TrimSuffix(c.Text, "\n"), "\n"), Why: c.Why}
 	if c.At.Length > 0 {

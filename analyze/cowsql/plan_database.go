@@ -29,7 +29,7 @@ func (g *group) planFromDatabase(id string, w *member, source string, main, wal 
 	}
 	base := g.describe(w, &file{Name: cowsql.ParseName(cowsql.SnapshotName(term, index, 1))})
 	if base == nil {
-		return analyze.Plan{}, errors.New("no file names the members of the cluster")
+		return analyze.Plan{}, errors.New("no file lists the members of the cluster")
 	}
 	dir := &repairedDirectory{mending: mending{End: index, EndTerm: term, Base: base, Config: &base.Meta.Meta.Configuration, Fence: fence{Term: term}}}
 	because := source + " as the database"
@@ -39,7 +39,7 @@ func (g *group) planFromDatabase(id string, w *member, source string, main, wal 
 	d.replacesDatabase = true
 	p, ok := g.distribute(d, dir, term)
 	if !ok {
-		return p, errors.New("no provided directory is that of a member")
+		return p, errors.New("none of the directories belongs to a member")
 	}
 	p.EmbedsDatabase = true
 	thenStart(&p, "Restore the database from "+source, startAll(len(d.started)))
@@ -64,7 +64,7 @@ func (g *group) encodeSnapshot(w *member, main, wal []byte) ([]byte, error) {
 	}
 	if w.isIncusOrLXD() {
 		if tables, _ := sqlite.ReadTables(name, image, nil, "schema", "nodes"); len(tables["schema"]) == 0 || len(tables["nodes"]) == 0 {
-			return nil, errors.New("it is no global database: the tables schema and nodes must have rows")
+			return nil, errors.New("it is not a global database: the schema and nodes tables must have rows")
 		}
 	}
 	word := binary.LittleEndian.AppendUint64
@@ -95,10 +95,10 @@ func (g *group) withDump(others []analyze.Plan, w *member) []analyze.Plan {
 	p, err := g.planFromDump(w, d.member)
 	switch {
 	case err != nil:
-		p = cannotRestore("Do not start "+d.name()+": its db.bin is newer than the log, and cannot be restored from here", err)
-		p.Never = recovery.Commands([]recovery.Action{{Op: recovery.Start, Host: d.host(), Why: "its next stop would overwrite db.bin, the last copy"}})
+		p = cannotRestore("Do not start "+d.name()+": its db.bin is newer than the log and cannot be restored from this input", err)
+		p.Never = recovery.Commands([]recovery.Action{{Op: recovery.Start, Host: d.host(), Why: "its next shutdown would overwrite db.bin, the last copy"}})
 	case !d.IsComplete:
-		p.Unproven = cmp.Or(p.Unproven, "writes after the last clean stop of "+d.name()+" are not in its db.bin")
+		p.Unproven = cmp.Or(p.Unproven, "writes after the last clean shutdown of "+d.name()+" are not in its db.bin")
 		if w.Best != nil && len(others) > 0 {
 			p.Kind, others[0].Kind = analyze.Choose, analyze.Choose
 		}
@@ -121,7 +121,7 @@ func (g *group) planFromDump(w, m *member) (analyze.Plan, error) {
 func (g *group) planFromOperator(w *member, f *analyze.DatabaseFile) analyze.Plan {
 	p, err := g.planFromDatabase("restore-database", w, f.Name, f.Main, f.WAL)
 	if err != nil {
-		return cannotRestore(f.Name+" cannot become the database", err)
+		return cannotRestore(f.Name+" cannot be used as the database", err)
 	}
 	p.Sought = true // the file is the backup
 	p.Unproven = "the database is replaced by " + f.Name + ", which was not compared with it"
@@ -131,6 +131,6 @@ func (g *group) planFromOperator(w *member, f *analyze.DatabaseFile) analyze.Pla
 func cannotRestore(title string, why error) analyze.Plan {
 	return analyze.Plan{
 		ID: "cannot-restore", Kind: analyze.Wait, Sought: true, Title: title + ": " + why.Error(),
-		Unproven: "nothing can be started yet", Warnings: []string{}, Loses: []analyze.Loss{},
+		Unproven: "no node can be started yet", Warnings: []string{}, Loses: []analyze.Loss{},
 	}
 }

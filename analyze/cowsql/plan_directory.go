@@ -51,7 +51,7 @@ func (w *repairedDirectory) writeMeta(s *snapshot, because string) {
 
 // writeDump writes db.bin as the snapshot that the log continues from.
 func (w *repairedDirectory) writeDump(m *member) {
-	because := fmt.Sprintf("db.bin is the database at index %s, when the program was last shut down cleanly", prose.Number(w.Dump.Index))
+	because := fmt.Sprintf("db.bin is the database at index %s, as of the last clean shutdown", prose.Number(w.Dump.Index))
 	parts := []analyze.Part{{Data: w.Dump.Header}, {Node: m.name(), File: m.path(globalDatabase), Length: -1}}
 	if w.Dump.HasWAL {
 		parts = append(parts, analyze.Part{Node: m.name(), File: m.path(globalDatabase + "-wal"), Length: -1})
@@ -84,7 +84,7 @@ func (w *repairedDirectory) leaveOut(m *member) {
 		because := ""
 		switch f.Name.Kind {
 		case cowsql.KindClosed:
-			because = "its entries are in other files, or nothing leads up to them"
+			because = "its entries are in other files, or the preceding entries are missing"
 			switch {
 			case f.Name.Last < f.Name.First:
 				because = "LWC017"
@@ -94,9 +94,9 @@ func (w *repairedDirectory) leaveOut(m *member) {
 				because = "LWC040"
 			}
 		case cowsql.KindOpen:
-			because = "no entry in it is needed"
+			because = "none of its entries is needed"
 		case cowsql.KindSnapshotData, cowsql.KindSnapshotMeta:
-			because = "damaged, or half of a pair"
+			because = "damaged, or its other file is missing"
 		case cowsql.KindTemporary:
 			because = "LWC028"
 		case cowsql.KindCorrupt:
@@ -141,7 +141,7 @@ func freshMetadata(term uint64) analyze.Step {
 // writeFirst writes the configuration that the log has to begin with.
 func (w *repairedDirectory) writeFirst(c *cowsql.Configuration) {
 	w.Steps = append(w.Steps, analyze.Step{
-		Op: analyze.Write, File: cowsql.ClosedName(1, 1), Because: "the configuration that every log begins with, as other files have it",
+		Op: analyze.Write, File: cowsql.ClosedName(1, 1), Because: "the initial configuration entry, taken from other files",
 		Parts: []analyze.Part{{Data: cowsql.EncodeSegment(1, cowsql.Change, c.Encode())}},
 	})
 }

@@ -99,7 +99,8 @@ func (g *group) officialArchives(p *analyze.Plan, w *member, next *membership) {
 	default:
 		return
 	}
-	step := analyze.Step{Op: analyze.Archive, File: file, Because: "for members whose daemon is to replace its database by itself; use either this or the directories"}
+	step := analyze.Step{Op: analyze.Archive, File: file, Because: "lets the daemon replace its database itself; " +
+		"use either this archive or the directories"}
 	for _, s := range p.Steps {
 		dir, name := path.Split(s.File)
 		if s.Node != w.name() || s.Op == analyze.LeaveOut || path.Clean(dir) != path.Clean(w.Data) || name == "info.yaml" {
@@ -140,7 +141,7 @@ func together(members int) string {
 	if members < 2 {
 		return ""
 	}
-	return "all within a few seconds of each other"
+	return "start them within a few seconds of each other"
 }
 
 // inPlace are the commands that change no more on the hosts than is needed. out
@@ -153,7 +154,7 @@ func (g *group) inPlace(p *draft, fixes []fix) (commands []analyze.Command, out 
 		if !f.needed() {
 			continue
 		}
-		stop = append(stop, recovery.Action{Op: recovery.Stop, Host: h, Why: "before its files change"})
+		stop = append(stop, recovery.Action{Op: recovery.Stop, Host: h, Why: "its files must not change while it is running"})
 		if !f.Whole {
 			change = append(change, f.putBack(h)...)
 		}
@@ -163,7 +164,7 @@ func (g *group) inPlace(p *draft, fixes []fix) (commands []analyze.Command, out 
 		}
 		actions, ok := f.actions(h, f.Edits)
 		if f.Whole || !ok {
-			actions = f.replacement(h, f.Data, "OUT is what repair wrote")
+			actions = f.replacement(h, f.Data, "OUT is the output of lastwrite repair")
 		}
 		change = append(change, actions...)
 		out = out || slices.ContainsFunc(actions, func(a recovery.Action) bool { return a.Op == recovery.Place || a.Op == recovery.PlaceTree })
@@ -177,7 +178,7 @@ func (g *group) startRest() []recovery.Action {
 	var out []recovery.Action
 	for _, s := range g.absent {
 		if s.Role != cowsql.Voter && !slices.Contains(g.standbys, s) {
-			out = append(out, recovery.Action{Op: recovery.Start, Host: g.hostOf(s), Later: true, Why: "the other members, which catch up by themselves"})
+			out = append(out, recovery.Action{Op: recovery.Start, Host: g.hostOf(s), Later: true, Why: "these members catch up automatically"})
 		}
 	}
 	return out
@@ -210,7 +211,8 @@ func (g *group) shutOut(dropped []cowsql.Server) []analyze.Command {
 	var out []recovery.Action
 	for _, s := range dropped {
 		if s.Role == cowsql.Voter {
-			out = append(out, recovery.Action{Op: recovery.Disable, Host: g.hostOf(s), Later: true, Why: "as soon as the host is back: with their old directories these would go on without the others"})
+			out = append(out, recovery.Action{Op: recovery.Disable, Host: g.hostOf(s), Later: true, Why: "do this as soon as the host is back. " +
+				"With its old directory it would continue without the others"})
 		}
 	}
 	if g.reference == nil || len(out) <= g.reference.Voters()/2 {
@@ -225,7 +227,8 @@ func (m *member) replacement(h *recovery.Host, file, why string) []recovery.Acti
 	live := m.live(h, file)
 	var out []recovery.Action
 	if m.has(file) && (file != m.Data || m.has(m.home())) {
-		out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: live, From: path.Join(m.name(), file), Why: "keep the original; never start it again"})
+		out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: live, From: path.Join(m.name(), file), Why: "keep it as a backup, and " +
+			"never start it again"})
 	}
 	place := recovery.Action{Op: recovery.Place, Host: h, Path: live, From: path.Join(m.name(), file), Why: why}
 	if file == m.Data {
@@ -234,7 +237,8 @@ func (m *member) replacement(h *recovery.Host, file, why string) []recovery.Acti
 	out = append(out, place)
 	if file == m.Data {
 		for _, key := range m.keys() {
-			out = append(out, recovery.Action{Op: recovery.PutBack, Host: h, Path: m.live(h, key), Why: "no copy holds private keys, and the server does not start without this one"})
+			out = append(out, recovery.Action{Op: recovery.PutBack, Host: h, Path: m.live(h, key), Why: "the repaired copy has no private keys, and the " +
+				"server needs this one"})
 		}
 	}
 	return out
@@ -247,8 +251,8 @@ func (g *group) placement(p *draft, names []string) []analyze.Command {
 	for _, name := range names {
 		m := g.member(name)
 		h := m.host()
-		stop = append(stop, recovery.Action{Op: recovery.Stop, Host: h, Why: "everywhere, before anything is copied"})
-		replace = append(replace, m.replacement(h, m.Data, "OUT is what repair wrote")...)
+		stop = append(stop, recovery.Action{Op: recovery.Stop, Host: h, Why: "do this on every node before you copy anything"})
+		replace = append(replace, m.replacement(h, m.Data, "OUT is the output of lastwrite repair")...)
 		for _, t := range m.Layout.Tarballs {
 			replace = append(replace, recovery.Action{Op: recovery.SetAside, Host: h, Path: m.live(h, t.File), From: path.Join(name, m.Data), Why: replacesDatabase})
 		}
@@ -263,11 +267,11 @@ func (g *group) placement(p *draft, names []string) []analyze.Command {
 			case s.Node != name || path.Dir(s.File) == path.Clean(m.Data):
 			case s.Op == analyze.SQL:
 				for _, file := range localDB(m.Layout.LocalDB)[1:] {
-					replace = append(replace, recovery.Action{Op: recovery.SetAside, Host: h, Path: m.live(h, file), From: path.Join(name, s.File), Why: "it belongs to the original, and SQLite would play it into the new one"})
+					replace = append(replace, recovery.Action{Op: recovery.SetAside, Host: h, Path: m.live(h, file), From: path.Join(name, s.File), Why: "it belongs to the original, and SQLite would apply it to the new file"})
 				}
-				replace = append(replace, m.replacement(h, s.File, "the daemon's own list of members")...)
+				replace = append(replace, m.replacement(h, s.File, "it contains the daemon's member list")...)
 			case s.Op == analyze.Write || s.Op == analyze.Assemble:
-				replace = append(replace, m.replacement(h, s.File, "the members' new addresses")...)
+				replace = append(replace, m.replacement(h, s.File, "it contains the members' new addresses")...)
 			}
 		}
 		start = append(start, recovery.Action{Op: recovery.Start, Host: h, Why: together(len(names))})

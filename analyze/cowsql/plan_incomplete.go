@@ -20,18 +20,18 @@ func (m *member) hasData(dir *mending) bool {
 }
 
 // whyStop is why a server is stopped before it is copied again.
-const whyStop = "before you copy: a running server renames and deletes files"
+const whyStop = "a running server renames and deletes files while you copy"
 
 // planCopyAgain asks for the files that a copy lacks: what is there would start as an
 // empty database. Programs write all the time, so that a log without any transaction
 // is one whose files were renamed or deleted while somebody copied them.
 func (g *group) planCopyAgain(p analyze.Plan, w *member) analyze.Plan {
 	p.ID, p.Kind, p.Base = "copy-again", analyze.Restore, ""
-	p.Title = "There is no data in this copy, only the list of members. Stop " + w.name() + " and copy it again, or look for a backup"
+	p.Title = "This copy has no data, only the member list. Stop " + w.name() + " and copy it again, or look for a backup"
 	if lost := w.Log.Lost; lost != "" {
-		p.Title = "There is no data in this copy without " + lost + ". Look for that file, or stop " + w.name() + " and copy it again"
+		p.Title = "Segment " + lost + " is missing, and this copy has no data without it. Look for that file, or stop " + w.name() + " and copy it again"
 	}
-	p.Unproven = "the copy lacks the files that hold the data"
+	p.Unproven = "the copy is missing its data files"
 	h := w.host()
 	p.Commands = recovery.Commands([]recovery.Action{{Op: recovery.Stop, Host: h, Why: whyStop}})
 	p.Placement, p.Steps, p.Promise, p.Proof = nil, nil, nil, analyze.Proof{}
@@ -48,9 +48,10 @@ func (g *group) planFindBeginning() (analyze.Plan, bool) {
 	}
 	return analyze.Plan{
 		ID: "copy-again", Kind: analyze.Restore, Warnings: []string{}, Loses: []analyze.Loss{},
-		Title: fmt.Sprintf("Nothing can start without %s, which is not in this copy. Look for that file or a snapshot, or stop %s and copy it again",
+		Title: fmt.Sprintf("Segment %s is missing, and the log cannot be replayed without it. "+
+			"Look for that file or a snapshot, or stop %s and copy it again",
 			cowsql.ClosedName(1, w.Log.First-1), w.name()),
-		Unproven: "the copy lacks the beginning of the log",
+		Unproven: "the start of the log is missing from the copy",
 		Commands: recovery.Commands([]recovery.Action{{Op: recovery.Stop, Host: w.host(), Why: whyStop}}),
 	}, true
 }
@@ -61,16 +62,20 @@ func (g *group) planFollowLinks() (analyze.Plan, bool) {
 	if len(linked) == 0 {
 		return analyze.Plan{}, false
 	}
-	p := analyze.Plan{ID: "follow-links", Kind: analyze.Wait, Sought: true, Warnings: []string{}, Loses: []analyze.Loss{}, Unproven: "a copy has a link in the place of the database"}
+	p := analyze.Plan{ID: "follow-links", Kind: analyze.Wait, Sought: true, Warnings: []string{}, Loses: []analyze.Loss{}, Unproven: "a copy has a " +
+		"symlink instead of the database"}
 	var copies []recovery.Action
 	for _, m := range linked {
 		h := m.host()
 		if dir := m.live(h, m.Data); dir != "" {
-			copies = append(copies, recovery.Action{Op: recovery.Run, Host: h, Text: recovery.Line("tar -chf %s %s", m.name()+".tar", path.Dir(dir)), Why: "on " + m.name() + ", while its server is stopped; -h follows links"})
+			copies = append(copies, recovery.Action{Op: recovery.Run, Host: h, Text: recovery.Line("tar -chf %s %s", m.name()+".tar", path.Dir(dir)), Why: "run this on " +
+				m.name() + " while its server is stopped; -h follows symlinks"})
 		}
 	}
-	where := lists.Map(linked, func(m *member) string { return fmt.Sprintf("the database of %s is in %s", m.name(), m.Layout.Link) })
-	p.Title = fmt.Sprintf("%s, where a link leads, and not in this copy. Copy %s again with links followed", prose.Sentence(prose.Join(where)), prose.Join(names(linked)))
+	where := lists.Map(linked, func(m *member) string {
+		return fmt.Sprintf("the data directory of %s is a symlink to %s", m.name(), m.Layout.Link)
+	})
+	p.Title = fmt.Sprintf("%s, which was not copied. Copy %s again and follow symlinks", prose.Sentence(prose.Join(where)), prose.Join(names(linked)))
 	p.Commands = recovery.Commands(copies)
 	return p, true
 }
@@ -82,7 +87,7 @@ func (g *group) planIdentities(p analyze.Plan, fixes []fix) analyze.Plan {
 	nodes := next.nodes()
 	var stop, write, start []recovery.Action
 	for _, f := range fixes {
-		stop = append(stop, recovery.Action{Op: recovery.Stop, Host: f.host(), Why: "before its files change"})
+		stop = append(stop, recovery.Action{Op: recovery.Stop, Host: f.host(), Why: "its files must not change while it is running"})
 		start = append(start, recovery.Action{Op: recovery.Start, Host: f.host(), Why: together(len(fixes))})
 	}
 	m := fixes[0]
@@ -91,12 +96,13 @@ func (g *group) planIdentities(p analyze.Plan, fixes []fix) analyze.Plan {
 		h := g.hostOf(s)
 		for _, file := range m.identityFiles() {
 			lines := strings.Split(strings.TrimSuffix(memberList(file, nodes, s.ID), "\n"), "\n")
-			write = append(write, recovery.Action{Op: recovery.Write, Host: h, Path: m.live(h, file), Lines: lines, Why: "on the host with this address alone"})
+			write = append(write, recovery.Action{Op: recovery.Write, Host: h, Path: m.live(h, file), Lines: lines, Why: "do this only on the host with " +
+				"this address"})
 			name = file[strings.LastIndexByte(file, '/')+1:]
 		}
 	}
 	p.ID, p.Kind = "own-identities", analyze.Edit
-	thenStart(&p, "All have the same "+name+". Give each host its own", startAll(len(fixes)))
+	thenStart(&p, "All nodes have the same "+name+". Restore each host's own identity", startAll(len(fixes)))
 	p.Commands = recovery.Commands(recovery.Guarded(slices.Concat(stop, write, start), m.unchanged))
 	for i := range p.Commands {
 		p.Commands[i].Work = nil // the directories are equal: no script knows on which host it runs

@@ -82,7 +82,8 @@ func TestDatabaseBehindALinkIsNotMissing(t *testing.T) {
 	assert.Contains(t, c.Verdict.Missing[0], "/srv/fast/global")
 	a := recovery.Answer(&c, nil, "", false)
 	assert.Equal(t, analyze.Wait, a.Kind)
-	assert.Equal(t, "The database of server1 is in /srv/fast/global, where a link leads, and not in this copy. Copy server1 again with links followed", a.Headline)
+	assert.Equal(t, "The data directory of server1 is a symlink to /srv/fast/global, which was not copied. "+
+		"Copy server1 again and follow symlinks", a.Headline)
 	assert.Contains(t, runs(c.Plans[0], "server1"), "tar -chf server1.tar /var/lib/incus/database")
 	for _, f := range c.Findings {
 		assert.NotEqual(t, "LWC005", f.ID, "what is behind a link is not missing")

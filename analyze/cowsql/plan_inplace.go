@@ -155,7 +155,8 @@ func (m *member) putBack(h *recovery.Host) (out []recovery.Action) {
 	if m.has(home) {
 		out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: to, Why: "it is empty"})
 	}
-	return append(out, recovery.Action{Op: recovery.Rename, Host: h, Path: path.Join(path.Dir(to), path.Base(m.Data)), To: to, Why: "the daemon looks for it under this name"})
+	return append(out, recovery.Action{Op: recovery.Rename, Host: h, Path: path.Join(path.Dir(to), path.Base(m.Data)), To: to, Why: "the daemon expects " +
+		"it under this name"})
 }
 
 // actions turns edits into what is done on the host.
@@ -165,19 +166,19 @@ func (m *member) actions(h *recovery.Host, edits []edit) (out []recovery.Action,
 		switch e.op {
 		case recovery.Rename:
 			a.To = m.live(h, m.path(e.to))
-			a.Why = "the loader finds it under this name"
+			a.Why = "the loader expects this name"
 		case cut:
 			to := m.live(h, m.path(e.to))
 			a.Text = recovery.Line("head -c %d %s > %s && chmod 600 %s", e.size, a.Path, to, to)
-			a.To, a.Why = to, "its good part; what follows is damaged"
+			a.To, a.Why = to, "this keeps the intact part; the rest is damaged"
 		case recovery.Place:
 			a.From = path.Join(m.name(), m.path(e.file))
-			a.Why = "OUT is what repair wrote; all other files stay as they are"
+			a.Why = "OUT is the output of lastwrite repair. All other files are unchanged"
 			if keys := m.keys(); len(keys) > 0 {
-				a.Why += ", " + path.Base(keys[0]) + " too"
+				a.Why += ", including " + path.Base(keys[0])
 			}
 		case recovery.SetAside:
-			a.Why = "the loader ignores the new name"
+			a.Why = "the loader skips a file with the new name"
 			if i+1 < len(edits) && edits[i+1].op == recovery.Place {
 				a.From = path.Join(m.name(), m.path(edits[i+1].file))
 			}

@@ -21,16 +21,17 @@ func (g *group) keep(p *draft, m *member, dir *mending) {
 	p.Proof.Kept = append(p.Proof.Kept, m.name())
 	p.Loses = append(p.Loses, m.Problems.Losses()...)
 	if dir.Lost > 0 {
-		text := "in files that an earlier start set aside, where nothing leads up to them any more"
+		text := "in files that an earlier start quarantined, and whose preceding entries are missing"
 		if dir.LostAt.First > 0 {
 			text = m.content(dir.LostAt)
 		} else if o, ok := m.Log.twice(); ok {
-			text = fmt.Sprintf("in %s, which has other entries for the same indexes", o.Left)
+			text = fmt.Sprintf("in %s, which has different entries for the same indexes", o.Left)
 		}
 		p.Loses = append(p.Loses, analyze.Loss{Node: m.name(), Entries: dir.Lost, From: dir.LostAt.First, To: dir.LostAt.Last, Text: text})
 	}
 	if dir.Gone > 0 {
-		p.Loses = append(p.Loses, analyze.Loss{Node: m.name(), Entries: dir.Gone, From: dir.GoneAt.First, To: dir.GoneAt.Last, Text: "lost already: no file that was given holds them"})
+		p.Loses = append(p.Loses, analyze.Loss{Node: m.name(), Entries: dir.Gone, From: dir.GoneAt.First, To: dir.GoneAt.Last, Text: "already lost: " +
+			"none of the provided files contains them"})
 	}
 }
 
@@ -44,7 +45,7 @@ func (g *group) discard(p *draft, m *member, dir *mending) {
 		return // a prefix of a log that the plan accounts for
 	}
 	if m.unplacedLead(p.base) != "" {
-		p.Loses = append(p.Loses, analyze.Loss{Node: m.name(), Text: "entries whose indexes are not known, and which " + p.Base + " does not have"})
+		p.Loses = append(p.Loses, analyze.Loss{Node: m.name(), Text: "entries whose indexes are unknown, and which " + p.Base + " does not have"})
 	}
 	if m.Log.Floating == "" {
 		g.lossAgainst(&p.Plan, m, p.base, dir)
@@ -96,9 +97,9 @@ func (g *group) addLoss(p *analyze.Plan, m *member, s span) {
 	}
 	stale := m.Conflict > 0 && s.First >= m.Conflict
 	if stale {
-		text += "; certainly never committed"
+		text += "; never committed"
 	} else if c, ok := g.commit(g.newest()); ok && m == g.newest() && s.First > c.Possible {
-		text += "; on no majority, so no client was told of success"
+		text += "; not on a majority, so no client received an acknowledgement"
 	}
 	p.Loses = append(p.Loses, analyze.Loss{Node: m.name(), Entries: n, From: s.First, To: s.Last, Text: text, Uncommitted: stale})
 }
@@ -106,7 +107,7 @@ func (g *group) addLoss(p *analyze.Plan, m *member, s span) {
 // maxCounted bounds how much of the log is read again to count pages.
 const maxCounted = 256 << 20
 
-var errTooMuch = errors.New("too much to count")
+var errTooMuch = errors.New("too many to count")
 
 // content sums up what the entries of a range change, by database.
 func (m *member) content(s span) string {

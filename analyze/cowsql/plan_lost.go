@@ -22,11 +22,12 @@ func (g *group) askForLost(p analyze.Plan) analyze.Plan {
 	file := w.lostSegment()
 	if w.Log.Floating != "" && w.Log.Lost != "" {
 		file = w.Log.Lost
-		p.Unproven = fmt.Sprintf("at least %s, and all that was in %s", prose.Count(lostEntries(&p), "entry"), file)
+		p.Unproven = fmt.Sprintf("at least %s are lost, and everything that was in %s", prose.Count(lostEntries(&p), "entry"), file)
 	}
 	if file != "" {
 		p.Sought = true
-		beginTitle(&p, fmt.Sprintf("Look for %s of %s first, or copy the stopped server again. Without it: ", file, w.name()))
+		beginTitle(&p, fmt.Sprintf("Segment %s of %s is missing. Look for it, or stop the server and take a fresh copy. "+
+			"If that is impossible: ", file, w.name()))
 	}
 	return p
 }

@@ -34,7 +34,7 @@ func TestLostOpenSegment(t *testing.T) {
 			c := judge(t, map[string]fstest.MapFS{"n1": d})
 			require.NotEmpty(t, c.Plans)
 			p := c.Plans[0]
-			assert.Contains(t, p.Title, "Look for "+tt.lost+" of n1 first")
+			assert.Contains(t, p.Title, "Segment "+tt.lost+" of n1 is missing")
 			assert.Equal(t, tt.end, p.Promise[0].Index)
 			lost := uint64(0)
 			for _, l := range p.Loses {
@@ -53,8 +53,9 @@ func TestLostClosedSegment(t *testing.T) {
 		return node(1, 1, []raftlog.Entry{change(1, voters(1))}, transactions(1, 2, 4), transactions(1, 6, 4), transactions(1, 10, 4))
 	}
 	for lost, headline := range map[string]string{
-		lastSegment: "Look for " + lastSegment + " of n1 first, or copy the stopped server again. Without it: Set aside 1 file on n1, then start it",
-		confSegment + " " + middleSegment: "Nothing can start without 0000000000000001-0000000000000005, which is not in this copy. " +
+		lastSegment: "Segment " + lastSegment + " of n1 is missing. Look for it, or stop the server and take a fresh copy. If that is impossible: " +
+			"Quarantine 1 file on n1, then start it",
+		confSegment + " " + middleSegment: "Segment 0000000000000001-0000000000000005 is missing, and the log cannot be replayed without it. " +
 			"Look for that file or a snapshot, or stop n1 and copy it again",
 	} {
 		t.Run(lost, func(t *testing.T) {

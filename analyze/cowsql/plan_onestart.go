@@ -44,7 +44,7 @@ func joinStarts(clusters []analyze.Cluster) {
 			joined.Kind = kind
 		}
 	}
-	b.Title, b.Commands, b.Placement = "Follow the steps for "+both[0].Product+": they bring both databases back with one start", nil, nil
+	b.Title, b.Commands, b.Placement = "Follow the steps for "+both[0].Product+": they recover both databases with one start", nil, nil
 	b.Steps, b.Promise = joined.Steps, joined.Promise
 	*a = joined
 }

@@ -152,7 +152,7 @@ func (g *group) warnOfUnhandled(p *analyze.Plan) {
 		if !isError(x) || slices.Contains(p.Proof.Handled, analyze.FindingRef{ID: x.ID, Node: x.Node}) {
 			continue
 		}
-		why := "no step of this plan deals with it, so read that page before you start"
+		why := "no step of this plan handles it, so read that page before you start"
 		if x.Effects == 0 {
 			why = cmp.Or(x.Impact.Harmless, why)
 		}

@@ -30,10 +30,10 @@ func (g *group) planTakeBack(w *member) (p analyze.Plan, idle, ok bool) {
 		return p, false, false
 	}
 	p, ok = back.planMend(changed)
-	p.ID, p.Does, p.Start, p.Title = "take-back", "", "", "Go back to what "+w.name()+" had before its last start, without what was written since"
+	p.ID, p.Does, p.Start, p.Title = "take-back", "", "", "Roll "+w.name()+" back to the state before its last start, without the later writes"
 	if idle = w.idleSince(since); idle {
-		thenStart(&p, fmt.Sprintf("Put back what %s had before its last start", w.name()), startAll(1))
-		p.Warnings = append(p.Warnings, "Since then the daemon wrote nothing but its own state.")
+		thenStart(&p, fmt.Sprintf("Restore the entries that %s had before its last start", w.name()), startAll(1))
+		p.Warnings = append(p.Warnings, "Since then the daemon has written only its own state.")
 	} else {
 		g.addLoss(&p, w, span{since, w.Log.End})
 	}
@@ -82,8 +82,8 @@ func (m *member) work(to uint64) (text string, ok bool) {
 func (m *member) chooseBack(stay, back analyze.Plan, idle bool) []analyze.Plan {
 	dumped := m.Dump != nil && m.Dump.Since > 0
 	if dumped {
-		endTitle(&stay, ", without what only db.bin has")
-		stay.Loses = append(stay.Loses, analyze.Loss{Node: m.name(), Text: "what only db.bin has"})
+		endTitle(&stay, ", without the writes that only db.bin has")
+		stay.Loses = append(stay.Loses, analyze.Loss{Node: m.name(), Text: "the writes that only db.bin has"})
 	}
 	switch {
 	case idle:

@@ -77,7 +77,8 @@ func (g *group) plans() []analyze.Plan {
 	}
 	for _, name := range slices.Sorted(maps.Keys(g.options.Members)) {
 		if len(out) > 0 && g.member(name) != nil && g.member(name).Node.Identity.Source != "--id" {
-			out[0].Warnings = append(out[0].Warnings, fmt.Sprintf("--id %s=%s changed nothing: no member of this cluster has that name.", name, g.options.Members[name]))
+			out[0].Warnings = append(out[0].Warnings, fmt.Sprintf("--id %s=%s has no effect: "+
+				"no member of this cluster has that name.", name, g.options.Members[name]))
 		}
 	}
 	if len(out) > 0 {
@@ -86,7 +87,7 @@ func (g *group) plans() []analyze.Plan {
 	}
 	if slices.ContainsFunc(g.members, func(m *member) bool { return m.Layout.Etcd }) {
 		for i := range out {
-			endTitle(&out[i], "; etcd, which has the state of Kubernetes itself, was not read")
+			endTitle(&out[i], "; etcd, which stores the Kubernetes objects, was not read")
 		}
 	}
 	return out
@@ -168,11 +169,13 @@ func (g *group) planMend(w *member) (analyze.Plan, bool) {
 	g.word(p, fixes)
 	p.Never = g.traps(p, fixes)
 	if g.verdict.Provisional {
-		p.Warnings = append(p.Warnings, fmt.Sprintf("%s %s not given; if one of them is ahead, it wins the election once it is back.", prose.Join(g.verdict.Missing), prose.Verb(len(g.verdict.Missing), "was", "were")))
+		p.Warnings = append(p.Warnings, fmt.Sprintf("%s %s not provided. A member that is ahead wins the election "+
+			"when it returns.", prose.Join(g.verdict.Missing), prose.Verb(len(g.verdict.Missing), "was", "were")))
 	}
 	if c, ok := g.commit(w); ok && whole < need && c.Possible < w.Best.End {
 		n := w.Best.End - c.Possible
-		p.Warnings = append(p.Warnings, fmt.Sprintf("Whether %s of %s survive%s depends on who wins the election; no client was told of success for %s. The plan continue-from-%s keeps %s.",
+		p.Warnings = append(p.Warnings, fmt.Sprintf("Whether %s of %s survive%s depends on the election; no client received an acknowledgement for %s. "+
+			"The plan continue-from-%s keeps %s.",
 			prose.Range("index", c.Possible+1, w.Best.End), w.name(), prose.Verb(n, "s", ""), prose.Verb(n, "it", "them"), w.name(), prose.Verb(n, "it", "them")))
 	}
 	g.protectAbsent(p)
@@ -243,7 +246,7 @@ func (g *group) traps(p *draft, fixes []fix) []analyze.Command {
 	if mended && g.reference != nil && len(others) > g.reference.Voters()/2 {
 		best := slices.MaxFunc(others, (*member).keepsMore)
 		for _, m := range others {
-			trap(m, "before "+w.name()+" is repaired", fmt.Sprintf("it has up to %s more", prose.Count(w.Best.End-min(w.Best.End, best.Best.End), "entry")))
+			trap(m, "before "+w.name()+" is repaired", fmt.Sprintf("that node has up to %s more", prose.Count(w.Best.End-min(w.Best.End, best.Best.End), "entry")))
 		}
 	}
 	for _, m := range g.members {
@@ -295,9 +298,9 @@ func (g *group) addDirectory(p *analyze.Plan, m *member, dir *repairedDirectory,
 func upgradePlan(node string, all []string) analyze.Plan {
 	return analyze.Plan{
 		ID: "upgrade-lxd", Kind: analyze.Wait, Base: node,
-		Title:    "Install the old LXD again (3.14 or what ran before), put the .bak files back, start it, stop it cleanly, and upgrade then.",
-		Loses:    []analyze.Loss{{Node: node, Text: "not known: lastwrite doesn't read this database"}},
-		Unproven: "lastwrite doesn't read the database of LXD 3.14 and older",
+		Title:    "Reinstall the old LXD (3.14 or the previous version), restore the .bak files, start it, stop it cleanly, and then upgrade.",
+		Loses:    []analyze.Loss{{Node: node, Text: "unknown: lastwrite does not read this database"}},
+		Unproven: "lastwrite does not read the database of LXD 3.14 and older",
 		Proof:    analyze.Proof{Kept: all, Handled: []analyze.FindingRef{{ID: "LWC068", Node: node}}},
 	}
 }

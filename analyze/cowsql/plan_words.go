@@ -22,7 +22,8 @@ func (g *group) word(p *draft, fixes []fix) {
 	endTitle(&p.Plan, fmt.Sprintf(", then %s: %s by %s", prose.Join(names(joining)), prose.Verb(len(joining), "it joins", "they join"), prose.Verb(len(joining), "itself", "themselves")))
 	var start []recovery.Action
 	for _, m := range joining {
-		start = append(start, recovery.Action{Op: recovery.Start, Host: m.host(), Later: true, Why: "once " + p.Base + " serves: the directory is empty and gets all data"})
+		start = append(start, recovery.Action{Op: recovery.Start, Host: m.host(), Later: true, Why: "do this once " + p.Base +
+			" is up. The directory is empty and will receive all data"})
 	}
 	p.Commands = append(p.Commands, recovery.Commands(start)...)
 	if p.Placement != nil {
@@ -81,11 +82,11 @@ func (g *group) wordFixes(p *draft, fixes []fix) {
 			p.Title = prose.Sentence(start)
 		}
 		if len(g.joining()) == 0 { // else the title goes on
-			p.Title += prose.Verb(len(names), " as it is", " as they are")
+			p.Title += prose.Verb(len(names), " normally", " normally")
 		}
 		return
 	case len(whole) > 0:
-		thenStart(&p.Plan, fmt.Sprintf("Give %s the data of %s", prose.Join(whole), p.Base), start)
+		thenStart(&p.Plan, fmt.Sprintf("Rebuild %s from %s", prose.Join(whole), p.Base), start)
 	default:
 		thenStart(&p.Plan, mendTitle(fixes, mended), start)
 	}
@@ -136,7 +137,7 @@ func mendTitle(fixes []fix, names []string) string {
 	case renamed > 0:
 		return fmt.Sprintf("Rename %s on %s", prose.Count(renamed, "file"), prose.Join(names))
 	case aside > 0:
-		return fmt.Sprintf("Set aside %s on %s", prose.Count(aside, "file"), prose.Join(names))
+		return fmt.Sprintf("Quarantine %s on %s", prose.Count(aside, "file"), prose.Join(names))
 	}
 	return "Repair " + prose.Join(names)
 }
@@ -150,5 +151,5 @@ func (g *group) askForSide() string {
 	text := lists.Map(sides, func(side []*member) string {
 		return fmt.Sprintf("%s %s on the side of %s. ", prose.Join(names(side[1:])), prose.Verb(len(side)-1, "is", "are"), side[0].name())
 	})
-	return strings.Join(text, "") + "Ask first which side the application used."
+	return strings.Join(text, "") + "Find out first which side the application was writing to."
 }

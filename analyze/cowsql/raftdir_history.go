@@ -281,7 +281,7 @@ func (h *history) findUnproven(closed, open []*file, newest *snapshot) {
 	for i, f := range open[1:] {
 		if f.Name.Counter != open[i].Name.Counter+1 {
 			h.Floats = f.Name.Counter
-			h.Floating = fmt.Sprintf("%s has entries and %s before it is missing", f.Name.File, lost(f))
+			h.Floating = fmt.Sprintf("%s has entries, but %s before it is missing", f.Name.File, lost(f))
 			return
 		}
 	}
@@ -299,12 +299,13 @@ func (h *history) findUnproven(closed, open []*file, newest *snapshot) {
 		// A snapshot is taken only after every entry that it covers is in a
 		// closed segment (src/uv_snapshot.c UvSnapshotPut waits for that).
 		h.EndsEarly = true
-		h.Floating = fmt.Sprintf("the closed segments end at index %s, the newest snapshot at index %s: a closed segment is missing", prose.Number(closed[n-1].Name.Last), prose.Number(newest.Index))
+		h.Floating = fmt.Sprintf("the closed segments end at index %s and the latest snapshot at index %s, so a closed "+
+			"segment is missing", prose.Number(closed[n-1].Name.Last), prose.Number(newest.Index))
 	case newest != nil:
 	case n == 0 && first.Segment.TypeAt(0) != cowsql.Change:
-		h.Floating = fmt.Sprintf("the log begins in %s without the configuration entry that every log begins with: what came before is missing", first.Name.File)
+		h.Floating = fmt.Sprintf("the log starts in %s without the initial configuration entry, so earlier entries are missing", first.Name.File)
 	case uint64(len(written)) < first.Name.Counter-1:
-		h.Floating = fmt.Sprintf("%s has entries, and what was in %s is neither open nor closed", first.Name.File, lost(first))
+		h.Floating = fmt.Sprintf("%s has entries, but the entries of %s are in neither an open nor a closed segment", first.Name.File, lost(first))
 	}
 }
 
@@ -390,17 +391,17 @@ func (h *history) judgeArtificial(c configurationAt, before *cowsql.Configuratio
 	switch {
 	case known && c.Term < previous.Term:
 		a.Sure = true
-		a.Why = fmt.Sprintf("its term %d is lower than the term %d of the entry before it, as dqlite's recover function writes it", c.Term, previous.Term)
+		a.Why = fmt.Sprintf("its term %d is lower than the previous entry's term %d, which is typical of dqlite's recover function", c.Term, previous.Term)
 	case before == nil:
 		return a, false
 	case before.Equal(c.Configuration):
 		a.Sure = true
-		a.Why = "it repeats the configuration before it, which no leader does"
+		a.Why = "it repeats the previous configuration, which a leader never does"
 	case serversChanged(*before, c.Configuration) > 1:
 		a.Sure = true
-		a.Why = fmt.Sprintf("it changes %d servers at once, and a leader changes one at a time", serversChanged(*before, c.Configuration))
+		a.Why = fmt.Sprintf("it changes %d servers at once, but a leader changes one at a time", serversChanged(*before, c.Configuration))
 	default:
-		a.Why = "it is alone in its segment; a restarted follower can leave the same"
+		a.Why = "it is the only entry in its segment, although a restarted follower can leave the same"
 	}
 	return a, true
 }

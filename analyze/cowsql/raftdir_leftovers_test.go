@@ -86,7 +86,7 @@ func TestExchangedNames(t *testing.T) {
 	list := closedNames(dirs["n1"])
 	dirs["n1"][list[0]], dirs["n1"][list[1]] = dirs["n1"][list[1]], dirs["n1"][list[0]]
 	c := judge(t, dirs)
-	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWC015", Node: "n1", Says: "exchanged"})
+	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWC015", Node: "n1", Says: "swapped"})
 	assert.Equal(t, uint64(1355), c.Plans[0].Promise[0].Index)
 	assert.Empty(t, c.Plans[0].Loses)
 }
@@ -99,7 +99,7 @@ func TestWrongIndexesInAName(t *testing.T) {
 	last := closedNames(dirs["n1"])[2]
 	dirs["n1"]["0000000000001042-0000000000001396"] = dirs["n1"][last]
 	delete(dirs["n1"], last)
-	analyzetest.AssertFound(t, []analyze.Cluster{judge(t, dirs)}, analyzetest.Want{ID: "LWC011", Node: "n1", Says: "it was " + last})
+	analyzetest.AssertFound(t, []analyze.Cluster{judge(t, dirs)}, analyzetest.Want{ID: "LWC011", Node: "n1", Says: "name was " + last})
 }
 
 // TestClusterWithoutDescriptions: no copy has a .meta file, and the snapshots
@@ -175,7 +175,7 @@ func TestSegmentWithoutAName(t *testing.T) {
 	rename("segment", list[1])
 	rename(list[0], "segment") // older than the other one
 	c = judge(t, dirs)
-	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWC019", Node: "n1", File: "segment", Says: "cannot be put back"})
+	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWC019", Node: "n1", File: "segment", Says: "cannot be restored"})
 	require.NotEmpty(t, c.Plans[0].Loses)
 	assert.Positive(t, c.Plans[0].Loses[0].Entries)
 

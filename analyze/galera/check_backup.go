@@ -11,14 +11,14 @@ func checkBackup(_ *comparison, m *model) (found check.Problems) {
 	if m.Condition != stateLost || m.Backup == nil {
 		return nil
 	}
-	text := "It is prepared: a server starts on it."
+	text := "It is prepared, so a server can start on it."
 	if !m.Backup.Prepared {
-		text = fmt.Sprintf("It is not prepared yet: run `%s --prepare` on it before a server starts.", m.backupTool())
+		text = fmt.Sprintf("It is not prepared yet: run `%s --prepare` on it before you start a server.", m.backupTool())
 	}
 	found = append(found, check.New("LWG057", m.name(), m.whole(m.Backup.File, ""),
-		"This is a backup by %s, and it is complete up to %s of the history %s. "+
-			"%s It has no grastate.dat, so a bootstrap begins a new history unless the file is written first.",
+		"This is a backup made by %s. It is complete up to %s of cluster UUID %s. "+
+			"%s It has no grastate.dat, so a bootstrap creates a new cluster UUID unless you write that file first.",
 		m.backupTool(), m.reach(), m.UUID, text).
-		With(check.NeedsStateFile).LossUnknown("all that was written after the backup"))
+		With(check.NeedsStateFile).LossUnknown("writes made after the backup are not in it"))
 	return found
 }

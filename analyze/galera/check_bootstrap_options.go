@@ -16,35 +16,35 @@ func checkBootstrapOptions(g *comparison, m *model) (found check.Problems) {
 	add := func(at parse.Span, quote, text string, fix ...recovery.Action) {
 		found = append(found, check.New("LWG044", m.name(), m.at(at, quote), "%s", text).
 			With(check.Bootstraps|check.OutsideData).FixedBy(fix...).
-			Warns("%s makes a cluster of its own at every start (LWG044): before the first command, name all nodes in "+
-				"wsrep_cluster_address of its option file, and take out what bootstraps.", m.name()))
+			Warns("%s bootstraps a new cluster at every start (LWG044). Before the first step, list all nodes in its wsrep_cluster_address and remove "+
+				"the bootstrap option.", m.name()))
 	}
 	s := m.Layout.Server
 	if a := s.ClusterAddress; a.V.Scheme == "gcomm" && len(a.V.Members) == 0 {
-		add(a.At, "wsrep_cluster_address = gcomm://", "wsrep_cluster_address names no other node: every start of this node, also an automatic one after a power failure, "+
-			"tries to make a cluster of its own. Name all nodes there, and bootstrap by command only.", g.listAllMembers(m)...)
+		add(a.At, "wsrep_cluster_address = gcomm://", "wsrep_cluster_address lists no other node, so every start bootstraps a new cluster, even an "+
+			"automatic start after a power failure. List all nodes there, and bootstrap only by command.", g.listAllMembers(m)...)
 	}
 	if o := s.WsrepNewCluster; o.V {
-		add(o.At, "wsrep_new_cluster", "wsrep_new_cluster is in the option file: every start bootstraps. Take it out.",
+		add(o.At, "wsrep_new_cluster", "wsrep_new_cluster is set in the option file, so every start bootstraps. Remove it.",
 			m.setOption(o.At, "wsrep_new_cluster", removeOption)...)
 	}
 	if o := s.Provider.PCBootstrap; o.V {
-		add(o.At, "pc.bootstrap", "pc.bootstrap is on in the option file: every start makes a primary component, whether the other nodes are there or "+
-			"not. Take it out.", m.removePCBootstrap(o.At)...)
+		add(o.At, "pc.bootstrap", "pc.bootstrap is set in the option file, so every start forms a Primary Component, with or without the other "+
+			"nodes. Remove it.", m.removePCBootstrap(o.At)...)
 	}
 	for _, b := range m.Layout.Boots {
-		text := b.File + " gives the server --wsrep-new-cluster at every start, also at an automatic one after a power failure: " +
-			"it makes a cluster of its own beside the others. Take the option out, and bootstrap by command only."
+		text := b.File + " passes --wsrep-new-cluster at every start, so even an automatic start after a power failure bootstraps a second cluster. " +
+			"Remove the option, and bootstrap only by command."
 		line := recovery.Line("sed -i"+recovery.Aside+" -E 's/--wsrep[-_]new[-_]cluster(=[[:alnum:]]+)?//' %s", "/"+b.File)
 		switch {
 		case b.File == enabledBootstrap:
-			text = b.File + ": a boot starts the unit that bootstraps, so the node makes a cluster of its own beside the others. " +
-				"Disable this unit, and enable mysql.service."
+			text = b.File + ": the bootstrap unit starts at boot, so the node would form a second cluster. Disable this unit and enable mysql.service."
 			line = "systemctl disable " + path.Base(enabledBootstrap)
 		case strings.Contains(b.File, "/systemd/"):
 			line += " && systemctl daemon-reload"
 		}
-		add(b.Span, b.Quote, text, recovery.Action{Op: recovery.Run, Host: m.host(), Text: line, Why: "the service bootstraps at every start"})
+		add(b.Span, b.Quote, text, recovery.Action{Op: recovery.Run, Host: m.host(), Text: line, Why: "remove the bootstrap setting from the service. " +
+			"It bootstraps at every start"})
 	}
 	return found
 }
@@ -58,12 +58,13 @@ func (m *model) removePCBootstrap(at parse.Span) []recovery.Action {
 		return nil
 	}
 	line := recovery.Line("sed -i"+recovery.Aside+"-$(date +%%s) -E %s %s", `s/pc\.bootstrap *= *[[:alnum:]]+ *;?//`, file)
-	return []recovery.Action{{Op: recovery.Run, Host: h, To: file, Text: line, Why: "remove pc.bootstrap from " + path.Base(file) + ". With it every start bootstraps"}}
+	return []recovery.Action{{Op: recovery.Run, Host: h, To: file, Text: line, Why: "remove pc.bootstrap from " + path.Base(file) +
+		". It makes every start a bootstrap"}}
 }
 
 // listAllMembers writes the addresses of all members into an empty wsrep_cluster_address.
 func (g *comparison) listAllMembers(m *model) []recovery.Action {
-	const why = "every start of this node makes a cluster of its own: name all nodes there first"
+	const why = "list all nodes in wsrep_cluster_address. Otherwise every start bootstraps a new cluster"
 	if all := g.addresses(); len(all) > 1 {
 		return m.setOption(m.Layout.Server.ClusterAddress.At, "wsrep_cluster_address = gcomm://"+strings.Join(all, ","), why)
 	}

@@ -31,7 +31,7 @@ func checkClusterName(g *comparison, m *model) check.Problems {
 	}
 	name := other.Layout.Server.ClusterName.V
 	peers := names(withName(name))
-	cause := fmt.Sprintf("Node %s cannot join: its wsrep_cluster_name is %s, and that of %s is %s.", m.name(), own.V, prose.Join(peers), name)
+	cause := fmt.Sprintf("Node %s cannot join: its wsrep_cluster_name is %s, but %s uses %s.", m.name(), own.V, prose.Join(peers), name)
 	fix := m.setOption(own.At, "wsrep_cluster_name = "+name, "set it to "+name)
 	for i := range fix {
 		fix[i].Why = "set wsrep_cluster_name to " + name
@@ -60,7 +60,8 @@ func checkWsrepOn(g *comparison, m *model) check.Problems {
 		}
 	}
 	cause := fmt.Sprintf("Node %s starts without replication: its option file has no wsrep_on=ON.", m.name())
-	p := check.New("LWG092", m.name(), m.at(s.ClusterAddress.At, "wsrep_cluster_address"), "%s It would serve old data alone, and accept writes.", cause).
+	p := check.New("LWG092", m.name(), m.at(s.ClusterAddress.At, "wsrep_cluster_address"), "%s It would run standalone, serve stale data and "+
+		"accept writes.", cause).
 		With(check.OutsideData).FixedBy(fix...).Warns("Add wsrep_on=ON to the option file of %s before it starts.", m.name())
 	p.Lead = cause
 	return check.Problems{p}

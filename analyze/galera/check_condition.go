@@ -18,9 +18,8 @@ func checkCondition(_ *comparison, m *model) (found check.Problems) {
 		}
 		if m.Engine.Missing && m.SST == "" {
 			found = append(found, check.New("LWG046", m.name(), m.whole(m.Layout.system("ibdata1"), "no such file"),
-				"ibdata1 is missing, and what is left cannot be opened as it was. "+
-					"The server refuses to start while ib_logfile0 or an undo tablespace is there; without them it makes a new and empty "+
-					"database, and says nothing.").
+				"ibdata1 is missing, so the remaining files cannot be opened. "+
+					"The server refuses to start while ib_logfile0 or an undo tablespace exists. Without them it silently creates a new, empty database.").
 				With(check.NeedsResync))
 			return found
 		}
@@ -28,16 +27,16 @@ func checkCondition(_ *comparison, m *model) (found check.Problems) {
 		if m.SST != "" {
 			evidence = m.whole(m.SST, "marker of an unfinished state transfer")
 		}
-		starts := "the server does not look at the marker, starts, and offers what it has as the cluster's data"
+		starts := "the server ignores the marker, starts, and serves these files as the cluster's data"
 		if m.SST == "" {
-			starts = "the server starts, and offers what it has as the cluster's data"
+			starts = "the server starts and serves these files as the cluster's data"
 		}
 		found = append(found, check.New("LWG005", m.name(), evidence,
-			"%s. Never bootstrap it: %s. Empty the directory and let it receive a full state transfer.", prose.Sentence(m.Why), starts).
+			"%s. Never bootstrap it: %s. Empty the directory so that the node receives an SST.", prose.Sentence(m.Why), starts).
 			With(check.NeedsResync))
 	case fresh:
 		found = append(found, check.New("LWG006", m.name(), append(m.stateEvidence(), m.positionEvidence()...),
-			"%s: freshly installed, or initialised again. A bootstrap from here succeeds and makes a new, empty cluster.",
+			"%s: the node was freshly installed or reinitialized. A bootstrap from it succeeds and creates a new, empty cluster.",
 			prose.Sentence(m.Why)).
 			With(check.NeedsResync))
 	case inconsistent:
@@ -69,8 +68,8 @@ func (m *model) evictionProblem() check.Problem {
 		evidence = evidence[:12]
 	}
 	return check.New("LWG007", m.name(), evidence,
-		"%s. InnoDB still states %s, and that includes a write set whose effect here differs from the other nodes. "+
-			"Do not bootstrap it and do not write its position back: with the zero UUID the provider asks for a full state transfer, "+
-			"which is what it needs.", prose.Sentence(m.Why), m.reach()).
+		"%s. InnoDB still records %s, which includes a write set that had a different effect here than on the other nodes. "+
+			"Do not bootstrap it, and do not write its position into grastate.dat: "+
+			"with the zero UUID it requests the SST that it needs.", prose.Sentence(m.Why), m.reach()).
 		With(check.NeedsResync)
 }

@@ -15,16 +15,16 @@ func checkCopies(g *group) (found check.Problems) {
 		s := g.copyOf(m)
 		if last := m.wentOn(); s == nil && last > 0 {
 			found = append(found, check.New("LWG020", m.name(), append(m.positionEvidence(), m.eventEvidence(last)...),
-				"The directory ends at %s, but %s had committed %s for a client, which then sent another transaction. "+
-					"The data is older than the write-set cache beside it: somebody put back a backup or a snapshot, or InnoDB writes its log "+
-					"late (innodb_flush_log_at_trx_commit). Look for the data that was there before.", m.reach(), m.name(), prose.Seqno(last)))
+				"The data ends at %s, but %s had committed %s for a client that then sent another transaction. "+
+					"The data is therefore older than the gcache: a backup or snapshot was restored, or InnoDB flushes its log late "+
+					"(innodb_flush_log_at_trx_commit). Look for the newer data.", m.reach(), m.name(), prose.Seqno(last)))
 		}
 		if s == nil {
 			continue
 		}
 		found = append(found, check.New("LWG020", m.name(), append(m.positionEvidence(), analyze.Evidence{Span: s.Source, Node: g.holder(s), Quote: "members: " + prose.Join(peerNames(s.Members))}),
-			"The directory ends at %s, but %s was a member again at %s: this is an older copy, a backup for instance, and not what the "+
-				"node held last. Never bootstrap it, and look for the node's own directory.",
+			"The data ends at %s, but %s was still a member at %s. This is an older copy, such as a backup, and not the node's latest state. "+
+				"Never bootstrap it, and find the node's current data directory.",
 			m.reach(), cmp.Or(lists.First(s.Members, m.is).Name, m.name()), prose.Seqno(s.Seqno)))
 	}
 	for i, a := range g.nodes {
@@ -33,9 +33,9 @@ func checkCopies(g *group) (found check.Problems) {
 				ua, _ := a.self()
 				ub, _ := b.self()
 				found = append(found, check.New("LWG021", "", append(a.at(a.View.MyUUIDField.Span, ua.String()), b.at(b.View.MyUUIDField.Span, ub.String())...),
-					"%s and %s are directories of the same node: both were written by the process %s. "+
-						"If they are two copies of one host, leave one out. If one was copied to another host, that one joins as a new member once "+
-						"its gvwstate.dat is gone; with it the cluster refuses the second one.", a.name(), b.name(), ua))
+					"%s and %s are directories of the same node: both were written by process %s. If they are two copies of one host, omit one. "+
+						"If the directory was cloned to another host, remove gvwstate.dat there; "+
+						"otherwise the cluster rejects the clone as a duplicate.", a.name(), b.name(), ua))
 			}
 		}
 	}

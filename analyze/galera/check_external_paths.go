@@ -22,12 +22,13 @@ func checkExternalPaths(_ *comparison, m *model) (found check.Problems) {
 	if rest := len(list) - len(shown); rest > 0 {
 		text += fmt.Sprintf("; and %d more", rest)
 	}
-	it, is := prose.Verb(len(list), "that", "these"), prose.Verb(len(list), "is", "are")
-	text += fmt.Sprintf(". What was given lacks %s", it)
+	it, is := prose.Verb(len(list), "it", "them"), prose.Verb(len(list), "is", "are")
+	text += fmt.Sprintf(". The copy does not include %s", it)
 	if m.awaits() {
-		text += prose.Either(m.Engine.Clean, "", ", and the server was killed") + fmt.Sprintf(": without %s nobody can say how far its data goes. Copy %s too.", it, it)
+		text += prose.Either(m.Engine.Clean, "", ", and the server was killed") + fmt.Sprintf(": without %s the node's position cannot be determined. "+
+			"Copy %s too.", it, it)
 	} else {
-		text += fmt.Sprintf(": as a backup it is not whole. On the host nothing is wrong as long as %s %s there: a disk that is not mounted looks the same.", it, is)
+		text += fmt.Sprintf(", so it is not a complete backup. The host is fine as long as %s %s there; check that the disk is mounted.", it, is)
 	}
 	found = append(found, check.New("LWG068", m.name(), analyze.Gather(shown, func(p place) []analyze.Evidence { return m.at(p.At, p.Quote) }),
 		"%s", text))
@@ -38,10 +39,10 @@ func checkExternalPaths(_ *comparison, m *model) (found check.Problems) {
 func (p place) String() string {
 	switch {
 	case p.Link == "":
-		lies := prose.Either(strings.HasSuffix(string(p.Holds), "s"), "lie", "lies")
-		return fmt.Sprintf("%s %s in %s, as %s says", p.Holds, lies, p.Path, path.Base(p.At.File))
+		verb := prose.Either(strings.HasSuffix(string(p.Holds), "s"), "are", "is")
+		return fmt.Sprintf("%s %s in %s, according to %s", p.Holds, verb, p.Path, path.Base(p.At.File))
 	case path.Ext(p.Link) == ".isl":
-		return fmt.Sprintf("the tablespace of %s lies at %s", strings.TrimSuffix(p.Link, ".isl"), p.Path)
+		return fmt.Sprintf("the tablespace of %s is at %s", strings.TrimSuffix(p.Link, ".isl"), p.Path)
 	}
-	return fmt.Sprintf("%s is a link to %s", p.Link, p.Path)
+	return fmt.Sprintf("%s is a symlink to %s", prose.Either(p.Link == ".", "the data directory", p.Link), p.Path)
 }

@@ -14,18 +14,17 @@ func checkCache(_ *comparison, m *model) (found check.Problems) {
 	case !m.Condition.usable():
 	case c == nil:
 		found = append(found, check.New("LWG037", m.name(), m.whole(m.Layout.Cache, "no such file"),
-			"galera.cache is missing: %s cannot serve other nodes incrementally, and its write sets cannot be compared with theirs.",
+			"galera.cache is missing: %s cannot serve an IST, and its write sets cannot be compared with those of other nodes.",
 			m.name()))
 	case c.First == 0:
 		found = append(found, check.New("LWG037", m.name(), append(damageEvidence(m, c.Damage), m.whole(c.File, "no usable write set")...),
-			"galera.cache holds no usable run of write sets: nodes that join need a full state transfer, and its write sets cannot be "+
-				"compared with theirs."))
+			"galera.cache contains no usable sequence of write sets: joining nodes need an SST, and the write sets cannot be compared with theirs."))
 	case c.UUID != m.UUID:
 		found = append(found, check.New("LWG037", m.name(), m.whole(c.File, c.UUID.String()),
-			"galera.cache belongs to the history %s, the data to %s: it cannot be used.", c.UUID, m.UUID))
+			"galera.cache belongs to cluster UUID %s and the data to %s, so the gcache cannot be used.", c.UUID, m.UUID))
 	case m.Span.Exact() && c.Last < m.Span.Lower:
 		found = append(found, check.New("LWG037", m.name(), m.whole(c.File, fmt.Sprintf("write sets %s to %s", prose.Number(c.First), prose.Number(c.Last))),
-			"galera.cache ends at %s, before the position %s: a start discards it, and nodes that join need a full state transfer.",
+			"galera.cache ends at %s, before the node's position %s. The server discards it at startup, and joining nodes need an SST.",
 			prose.Number(c.Last), prose.Number(m.Span.Lower)))
 	}
 	return found

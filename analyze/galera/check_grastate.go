@@ -23,7 +23,7 @@ func checkStateFiles(g *comparison, m *model) (found check.Problems) {
 	}
 	if len(damage) > 0 {
 		found = append(found, check.New("LWG013", m.name(), damageEvidence(m, damage),
-			"The text does not say what the provider makes of it: %s.", damage[0]))
+			"The file is malformed, and Galera may read it differently than it looks: %s.", damage[0]))
 	}
 	if m.Condition == fresh || m.Condition == incomplete {
 		return found
@@ -34,22 +34,23 @@ func checkStateFiles(g *comparison, m *model) (found check.Problems) {
 		found = append(found, m.contradictionProblem())
 	case ok && m.View == nil && m.Engine.Clean:
 		found = append(found, check.New("LWG002", m.name(), m.stateEvidence(),
-			"The server was shut down at %s: grastate.dat holds the position, gvwstate.dat is gone, the redo log is clean.", m.reach()))
+			"The server shut down cleanly at %s: grastate.dat has the position, gvwstate.dat was removed, and the redo log is clean.", m.reach()))
 	case ok && !m.clean():
 		found = append(found, check.New("LWG012", m.name(), append(m.stateEvidence(), m.uncleanEvidence()...),
-			"grastate.dat says %s although the server was killed (%s). A provider that is paused, as on the donor of a state transfer or "+
-				"under FLUSH TABLES WITH READ LOCK, writes its seqno and takes it back when it goes on. The file agrees with InnoDB.",
+			"grastate.dat has seqno %s although the server was killed (%s). "+
+				"Galera writes the seqno while it is paused, for example on an SST donor or under FLUSH TABLES WITH READ LOCK. "+
+				"The value agrees with InnoDB.",
 			prose.Number(seqno), m.unclean()))
 	case !ok && m.State != nil && !m.State.UUID.IsZero():
 		found = append(found, check.New("LWG001", m.name(), append(m.stateEvidence(), m.positionEvidence()...),
-			"grastate.dat says -1: the server was running or joining when it ended. "+
-				"%s The systemd unit hands this position to the server; a bare `mariadbd --wsrep-new-cluster`, as containers run it, does "+
-				"not: it makes a new group UUID, drops the write-set cache, and every other node needs a full state transfer.",
+			"grastate.dat has seqno -1: the server was running or joining when it went down. %s The systemd unit passes this position to the server. "+
+				"A bare `mariadbd --wsrep-new-cluster`, as used in containers, does not: "+
+				"it creates a new cluster UUID and discards the gcache, so every other node needs an SST.",
 			engineSays(m)))
 	}
 	if m.State != nil && m.State.Size > 0 && !m.State.SafeToBootstrap {
 		found = append(found, check.New("LWG003", m.name(), m.at(m.State.SafeField.Span, "0"),
-			"safe_to_bootstrap is 0, so a bootstrap ends with %q.", notSafe))
+			"safe_to_bootstrap is 0, so a bootstrap fails with %q.", notSafe))
 	}
 	return found
 }
@@ -63,42 +64,40 @@ func checkLostHistory(g *comparison, m *model) check.Problems {
 		return nil
 	case m.State == nil:
 		return check.Problems{check.New("LWG010", m.name(), append(m.stateEvidence(), m.positionEvidence()...),
-			"grastate.dat is not there, and InnoDB holds %s of the history %s. "+
-				"The server treats a directory without this file as a new one: a bootstrap succeeds at once and makes a new group UUID, even "+
-				"with the right --wsrep-start-position. Write the file again in a copy.", m.reach(), m.UUID).
+			"grastate.dat is missing, and InnoDB is at %s of cluster UUID %s. The server treats such a directory as new: "+
+				"a bootstrap succeeds and creates a new cluster UUID, even with the right --wsrep-start-position. "+
+				"Recreate the file first.", m.reach(), m.UUID).
 			With(check.NeedsStateFile)}
 	case m.stoppedUnnamed():
 		return check.Problems{check.New("LWG009", m.name(), append(m.stateEvidence(), m.positionEvidence()...),
 			"%s. Its data may differ from that of the other nodes, and no seqno shows which is newer. "+
-				"A plan that continues from it gives the cluster the new UUID %s.", prose.Sentence(m.Why), m.UUID).
+				"A plan that continues from it assigns the new cluster UUID %s.", prose.Sentence(m.Why), m.UUID).
 			With(check.NeedsStateFile).
 			LossUnknown("the nodes ran under the zero UUID, so their data may differ")}
 	case m.unnamed():
 		return check.Problems{check.New("LWG009", m.name(), append(m.stateEvidence(), m.positionEvidence()...),
-			"%s. Since then the history has no name, and the nodes may differ in what they wrote before. "+
-				"The position %s counts from there.", prose.Sentence(m.Why), prose.Number(m.Span.Lower)).
+			"%s. The cluster has run under the zero UUID since then, and the nodes may differ in their earlier writes. "+
+				"Position %s is counted from that restart.", prose.Sentence(m.Why), prose.Number(m.Span.Lower)).
 			With(check.NeedsStateFile).
-			LossUnknown("what only other nodes had when the containers last found each other, because nobody compared their data")}
+			LossUnknown("the nodes were not compared when the containers last restored the Primary Component, so other nodes may have had more data")}
 	}
 	p := check.New("LWG009", m.name(), append(m.stateEvidence(), m.positionEvidence()...),
-		"grastate.dat names no history, but InnoDB holds %s of %s. This happens in a schema change, in a state transfer, and on a "+
-			"node that is found inconsistent; nothing here tells which it was. "+
-			"Compare its tables with those of another node before its data is used.", m.reach(), m.UUID)
+		"grastate.dat has the zero UUID, but InnoDB is at %s of %s. This happens during a schema change, during an SST, and after a node is found "+
+			"inconsistent; the files do not show which. Compare its tables with another node's before you use its data.", m.reach(), m.UUID)
 	if len(g.usable()) == 1 {
-		p = p.LossUnknown("grastate.dat names no history, as in a state transfer that broke off, so this may be an incomplete copy")
+		p = p.LossUnknown("grastate.dat has the zero UUID, as after an interrupted SST, so this may be an incomplete copy")
 	}
 	return check.Problems{p.With(check.NeedsStateFile)}
 }
 
 func (m *model) schemaChangeProblem() check.Problem {
 	return check.New("LWG008", m.name(), append(m.stateEvidence(), m.positionEvidence()...),
-		"%s. While it ran, the provider kept the zero UUID in grastate.dat. "+
-			"The data is complete up to %s; the statement itself%s may have taken effect on some nodes and not on others (of two nodes, "+
-			"one was seen to have done a DROP TABLE). Neither the position nor an incremental transfer shows or repairs that. "+
-			"Compare the table definitions of all nodes before applications write (SHOW CREATE TABLE, information_schema.COLUMNS), or "+
-			"give the others a full state transfer, and issue the statement again where it is missing. "+
-			"A bootstrap of the directory as it is makes a new group UUID, even with the right --wsrep-start-position, and every other "+
-			"node needs a full state transfer: write UUID and seqno back into a copy first.",
+		"%s. During a schema change Galera keeps the zero UUID in grastate.dat. "+
+			"The data is complete up to %s, but the statement%s may have taken effect on only some nodes. "+
+			"The position does not show that, and an IST does not repair it. "+
+			"Before you allow writes, compare the table definitions of all nodes (SHOW CREATE TABLE, information_schema.COLUMNS) or give the others an "+
+			"SST, and run the statement again if it did not take effect. Write the UUID and seqno back into grastate.dat first: "+
+			"otherwise a bootstrap creates a new cluster UUID, even with the right --wsrep-start-position, and every other node needs an SST.",
 		prose.Sentence(m.Why), m.reach(), m.pending()).
 		With(check.NeedsStateFile)
 }
@@ -118,19 +117,21 @@ func (m *model) contradictionProblem() check.Problem {
 	var text string
 	switch {
 	case !ok:
-		text = fmt.Sprintf("grastate.dat names the history %s, InnoDB %s. A bootstrap that fails, or one of a directory without its state file, writes a new UUID before InnoDB is opened.", m.State.UUID, m.Engine.UUID)
+		text = fmt.Sprintf("grastate.dat has cluster UUID %s, but InnoDB has %s. A failed bootstrap, or a bootstrap without grastate.dat, writes a new "+
+			"UUID before InnoDB is opened.", m.State.UUID, m.Engine.UUID)
 	case m.Engine.Exact && u != m.Engine.UUID:
-		text = fmt.Sprintf("grastate.dat says %s:%d, InnoDB %s:%d: these files do not belong together.", u, seqno, m.Engine.UUID, m.Engine.Seqno)
+		text = fmt.Sprintf("grastate.dat has %s:%d, but InnoDB has %s:%d: these files do not belong together.", u, seqno, m.Engine.UUID, m.Engine.Seqno)
 	default:
-		text = fmt.Sprintf("grastate.dat says %s, InnoDB %s.", prose.Seqno(seqno), m.reach())
+		text = fmt.Sprintf("grastate.dat has %s, but InnoDB is at %s.", prose.Seqno(seqno), m.reach())
 	}
 	if ok && (m.View != nil || !m.Engine.Clean) {
-		text += fmt.Sprintf(" The server did not stop cleanly (%s), so it cannot have written this number: somebody typed it, or the file comes from elsewhere.", m.unclean())
+		text += fmt.Sprintf(" The server did not stop cleanly (%s), so it cannot have written this seqno: "+
+			"the file was edited by hand or copied from elsewhere.", m.unclean())
 	}
 	if ok {
-		text += fmt.Sprintf(" A start believes the file: the cluster would go on at %s", prose.Seqno(seqno+1))
+		text += fmt.Sprintf(" The server trusts the file: the cluster would continue at %s", prose.Seqno(seqno+1))
 		if m.Cache != nil && m.Cache.First > 0 && m.dropsCache() {
-			text += " and the write-set cache would be discarded"
+			text += " and the gcache would be discarded"
 		}
 		text += "."
 	}
@@ -140,9 +141,9 @@ func (m *model) contradictionProblem() check.Problem {
 
 // sources are the names for people of what a position comes from.
 var sources = map[string]string{
-	string(innodb.FromPages): "its pages", string(innodb.FromDoublewrite): "the doublewrite area", string(innodb.FromRedo): "the redo log",
-	string(innodb.FromUndo): "a prepared transaction", "grastate": "grastate.dat", "transfer": "a state transfer", "log": "the server's log",
-	"cache": "a commit that the write-set cache proves",
+	string(innodb.FromPages): "its pages", string(innodb.FromDoublewrite): "the doublewrite buffer", string(innodb.FromRedo): "the redo log",
+	string(innodb.FromUndo): "a prepared transaction", "grastate": "grastate.dat", "transfer": "a state transfer", "log": "the error log",
+	"cache": "a commit recorded in the gcache",
 }
 
 // origin says where a position comes from: a backup's is in a file that has a name.
@@ -152,25 +153,25 @@ func origin(of string) string { return cmp.Or(sources[of], of) }
 func engineSays(m *model) string {
 	switch {
 	case m.Engine.Exact:
-		return fmt.Sprintf("InnoDB says %s (from %s).", m.reach(), origin(m.Engine.From))
+		return fmt.Sprintf("InnoDB is at %s (from %s).", m.reach(), origin(m.Engine.From))
 	case m.Span.Known:
-		return fmt.Sprintf("What is left says %s; the lower bound comes from %s.", m.reach(), origin(m.Span.Because))
+		return fmt.Sprintf("The remaining files show %s; the lower bound comes from %s.", m.reach(), origin(m.Span.Because))
 	}
-	return fmt.Sprintf("InnoDB cannot be asked; other files say %s.", m.reach())
+	return fmt.Sprintf("InnoDB's position cannot be read; other files show %s.", m.reach())
 }
 
 // unclean says what shows that the server was killed.
 func (m *model) unclean() string {
 	var signs []string
 	if m.View != nil {
-		signs = append(signs, path.Base(m.View.File)+" is there")
+		signs = append(signs, path.Base(m.View.File)+" exists")
 	}
 	if !m.Engine.Clean {
 		signs = append(signs, "the redo log is not clean")
 	}
 	for _, name := range []string{"tc.log", "ibtmp1", "ddl_recovery.log"} {
 		if m.Has(m.Layout.data(name)) {
-			signs = append(signs, name+" is left")
+			signs = append(signs, name+" was left behind")
 		}
 	}
 	return prose.Join(signs)

@@ -22,9 +22,9 @@ func checkHoles(g *comparison, m *model) (found check.Problems) {
 		evidence = append(evidence, m.whole(index, "the binary log that was in use")...)
 	}
 	found = append(found, check.New("LWG053", m.name(), evidence,
-		"%s is at %s after a start, but without %s: InnoDB ends at %s, commits what is prepared and is in the binary log, and lost "+
-			"the rest (innodb_flush_log_at_trx_commit is not 1). The server says nothing, and an incremental transfer begins at %s, so %s "+
-			"would differ from the other nodes for good. %s",
+		"After a start %s is at %s but is missing %s. InnoDB ends at %s, commits the prepared transactions that are in the binary log, and has lost the "+
+			"rest (innodb_flush_log_at_trx_commit is not 1). The server does not report this, and an IST starts at %s, so %s would permanently differ "+
+			"from the other nodes. %s",
 		m.name(), prose.Seqno(m.Span.Lower), prose.Places("seqno", holes), prose.Number(m.Engine.Settled), prose.Number(m.Span.Lower+1), m.name(), g.heldBy(m)).
 		With(check.NeedsResync|check.ResyncsPeers|check.Demoted).Loses(m.holeLoss()).Warns("%s", g.holeWarning(m)))
 	return found
@@ -35,14 +35,15 @@ func (m *model) holeLoss() analyze.Loss {
 	holes := m.holes()
 	first, last := holes[0], holes[len(holes)-1]
 	return analyze.Loss{Node: m.name(), Entries: uint64(len(holes)), From: first, To: last, Select: seqnoFlags(first, last),
-		Text: fmt.Sprintf("%s below its position that it has lost: %s", prose.Count(len(holes), "transaction"), prose.Places("seqno", holes))}
+		Text: fmt.Sprintf("%s missing below its position: %s", prose.Count(len(holes), "transaction"), prose.Places("seqno", holes))}
 }
 
 // holeWarning is for a plan that continues from w.
 func (g *comparison) holeWarning(w *model) string {
-	text := fmt.Sprintf("%s lacks %s below its position (LWG053), and no start and no incremental transfer brings that back. So that all nodes are the same, the others start empty.", w.name(), prose.Places("seqno", w.holes()))
+	text := fmt.Sprintf("%s is missing %s below its position (LWG053), and neither a restart nor an IST repairs that. "+
+		"The other nodes start empty and receive an SST, so that all nodes are identical.", w.name(), prose.Places("seqno", w.holes()))
 	if from := names(g.holders(w)); len(from) > 0 {
-		text += fmt.Sprintf(" %s: read the rows there before that directory is given up, or continue from there.", haveThem(from, len(w.holes())))
+		text += fmt.Sprintf(" %s: export the rows before you discard that directory, or continue from that node.", haveThem(from, len(w.holes())))
 	}
-	return text + " The write sets may still be in the binary logs: write what is missing by hand once the cluster runs."
+	return text + " The write sets may still be in the binary logs: apply the missing ones by hand once the cluster is running."
 }

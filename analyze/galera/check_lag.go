@@ -24,25 +24,24 @@ func checkLag(g *group) (found check.Problems) {
 			switch {
 			case g.mayHoldMore(w):
 				found = append(found, check.New("LWG022", m.name(), m.positionEvidence(),
-					"%s ends at %s, %s at %s. It lacks at least %s (%s).",
+					"%s is at %s, and %s is at %s. It is missing at least %s (%s).",
 					m.name(), prose.Number(b.Upper), w.name(), w.reach(), t, prose.Range("seqno", b.Upper+1, best)))
 			case g.apart(m, w): // LWG069 describes the difference
 			case t.Transactions+t.Schema+t.Unknown+t.Skipped == 0:
 				found = append(found, check.New("LWG023", m.name(), m.positionEvidence(),
-					"%s ends at %s, %s at %s: between them are only %s and no transaction, so the rows are the same.",
+					"%s is at %s, and %s is at %s. They differ by %s and no transactions, so their rows are the same.",
 					m.name(), prose.Number(b.Upper), w.name(), prose.Number(best), t))
 			default:
 				found = append(found, check.New("LWG022", m.name(), m.positionEvidence(),
-					"%s ends at %s, %s at %s. It lacks %s (%s).",
+					"%s is at %s, and %s is at %s. It is missing %s (%s).",
 					m.name(), prose.Number(b.Upper), w.name(), prose.Number(best), t, prose.Range("seqno", b.Upper+1, best)))
 			}
 		}
 		if m.Span.Known && m.Span.Lower > g.reach[w].Lower {
 			found = append(found, check.New("LWG042", m.name(), m.positionEvidence(),
-				"%s is at %s, %s at %s: what it has more is only view changes of its own. "+
-					"If the cluster continues from %s, it ends with \"Reversing history: ... "+
-					"this member has applied %d more events than the primary component\" when it joins; let it join from an empty directory then, "+
-					"for a full state transfer.",
+				"%s is at %s, and %s is at %s, but the extra seqnos are only view changes. "+
+					"If the cluster continues from %s, this node fails to join with \"Reversing history: ... "+
+					"this member has applied %d more events than the primary component\". Let it join with an empty directory, so that it receives an SST.",
 				m.name(), prose.Seqno(m.Span.Lower), w.name(), prose.Number(best), w.name(), m.Span.Lower-best))
 		}
 	}
@@ -52,7 +51,7 @@ func checkLag(g *group) (found check.Problems) {
 		}
 		if j := m.joinAsIs(w); j.How == sst {
 			found = append(found, check.New("LWG030", m.name(), m.stateEvidence(),
-				"%s cannot join %s incrementally: %s. A full state transfer replaces all its files%s.",
+				"%s cannot join %s by IST: %s. A full state transfer (SST) replaces all its files%s.",
 				m.name(), w.name(), j.Why, g.volume(w)))
 		}
 	}
@@ -69,19 +68,23 @@ func checkUncommitted(g *group) (found check.Problems) {
 	if b.Holder == nil {
 		return nil
 	}
-	told := "The nodes that sent them are here and did not commit them, so no client was told of success, unless InnoDB writes its log late there (innodb_flush_log_at_trx_commit)."
+	told := "The nodes that sent them were analyzed and did not commit them, so no client received an acknowledgement, unless InnoDB flushes its log " +
+		"late there (innodb_flush_log_at_trx_commit)."
 	if b.Told > 0 {
-		told = fmt.Sprintf("Clients of %s may have been told of success; nobody else was.", prose.Join(b.By))
+		told = fmt.Sprintf("Only clients of %s may have received an acknowledgement.", prose.Join(b.By))
 	}
 	if by, _ := b.Holder.Cache.answered(); b.Answered > 0 && g.isAbsent(by) {
-		told = fmt.Sprintf("Clients of %s were told of success up to %s at least. That node had committed them, and these had not applied them yet.",
+		told = fmt.Sprintf("Clients of %s received acknowledgements up to at least %s. "+
+			"That node had committed the transactions, but the analyzed nodes had not applied them yet.",
 			g.nameOf(by), prose.Seqno(b.Answered))
 	} else if b.Answered > 0 {
-		told = fmt.Sprintf("Clients were told of success up to %s at least: their connections went on with another transaction. So the data was newer than it is in these directories: somebody put back an older backup or snapshot, or InnoDB writes its log late (innodb_flush_log_at_trx_commit). Look for what was replaced before any server starts.", prose.Seqno(b.Answered))
+		told = fmt.Sprintf("Clients received acknowledgements up to at least %s, because their connections continued with another transaction. "+
+			"The data was therefore newer than these directories: an older backup or snapshot was restored, or InnoDB flushes its log late "+
+			"(innodb_flush_log_at_trx_commit). Look for the replaced data before you start any server.", prose.Seqno(b.Answered))
 	}
 	found = append(found, check.New("LWG024", b.Holder.name(), b.Holder.eventEvidence(b.First),
-		"The write-set cache of %s holds %s after %s (%s). What is there was ordered in the group, but no given node committed it, "+
-			"and no server applies it from the cache at a start. %s",
+		"The gcache of %s has %s after %s (%s). They were replicated, but no analyzed node committed them, and the server does not apply them from the "+
+			"gcache at startup. %s",
 		b.Holder.name(), b.All, prose.Seqno(b.First-1), prose.Range("seqno", b.First, b.Last), told))
 	return found
 }

@@ -12,27 +12,27 @@ import (
 func checkLeftovers(_ *comparison, m *model) (found check.Problems) {
 	if tables := m.alterLeftovers(); len(tables) > 0 {
 		found = append(found, check.New("LWG041", m.name(), m.whole(tables[0], ""),
-			"%s of an interrupted schema change %s left: %s. The server does not use them; drop them once the cluster runs, and issue the "+
-				"statement again.",
+			"%s from an interrupted schema change %s left: %s. The server does not use them. "+
+				"Drop them once the cluster is running, and run the statement again.",
 			prose.Count(len(tables), "file"), prose.Verb(len(tables), "is", "are"), prose.Join(tables[:min(len(tables), 4)])))
 	}
 	if len(m.Transfers) > 0 && m.Condition != incomplete {
 		t := m.Transfers[len(m.Transfers)-1]
 		found = append(found, check.New("LWG039", m.name(), m.whole(t.File, fmt.Sprintf("%s:%d", t.UUID, t.Seqno)),
-			"%s holds the position at which the data was copied, %s. The node has moved on since: this is a lower bound, not its position.",
+			"%s records the position at which the data was copied, %s. The node has advanced since, so this is only a lower bound.",
 			path.Base(t.File), prose.Number(t.Seqno)))
 	}
 	if len(m.Unread) > 0 && !m.Engine.Exact { // else nobody needs it
 		d := m.Unread[0]
 		found = append(found, check.New("LWG039", m.name(), damageEvidence(m, m.Unread),
-			"%s is to say at which position the data was copied, and cannot be read: %s. Look for another copy of the file.",
+			"%s should record the position at which the data was copied, but cannot be read: %s. Look for another copy of the file.",
 			d.File, d.Quote()))
 	}
 	if len(m.Failed) > 0 && m.Condition != inconsistent {
 		f := m.Failed[len(m.Failed)-1]
 		found = append(found, check.New("LWG040", m.name(), m.whole(f.File, fmt.Sprintf("write set %s", prose.Number(f.Seqno))),
-			"%s %s saved because applying %s failed here (the last one is %s). %s row data.",
-			prose.Count(len(m.Failed), "write set"), prose.Verb(len(m.Failed), "was", "were"), prose.Verb(len(m.Failed), "it", "them"), prose.Seqno(f.Seqno), prose.Verb(len(m.Failed), "It holds", "They hold")))
+			"%s %s saved because applying %s failed on this node (the last one is %s). %s row data.",
+			prose.Count(len(m.Failed), "write set"), prose.Verb(len(m.Failed), "was", "were"), prose.Verb(len(m.Failed), "it", "them"), prose.Seqno(f.Seqno), prose.Verb(len(m.Failed), "It contains", "They contain")))
 	}
 	return found
 }

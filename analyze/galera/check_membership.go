@@ -11,7 +11,7 @@ func checkArbitrators(g *group) (found check.Problems) {
 	for _, m := range g.all {
 		if m.Arbitrator {
 			found = append(found, check.New("LWG034", m.name(), m.anything(),
-				"%s is an arbitrator: it had a vote and holds no data. It can neither be bootstrapped nor serve a state transfer.",
+				"%s is an arbitrator: it has a vote but no data. It can neither be bootstrapped nor serve as a donor.",
 				m.name()))
 		}
 	}
@@ -27,7 +27,7 @@ func checkOtherClusters(g *group) (found check.Problems) {
 }
 
 // unlinked is said of a cluster where others were given.
-const unlinked = "No history, process, member or cluster name links %s with the other given directories. They are judged as a cluster of their own."
+const unlinked = "No UUID, member or cluster name links %s to the other directories, so they are analyzed as separate clusters."
 
 // checkMissingMembers reports members of the last view without a directory.
 func checkMissingMembers(g *group) (found check.Problems) {
@@ -40,8 +40,7 @@ func checkMissingMembers(g *group) (found check.Problems) {
 				"If its volume is empty or gone for good, say so with --lost.", prose.Join(missing)))
 	default:
 		found = append(found, check.New("LWG035", "", []analyze.Evidence{{Span: v.Source, Node: g.holder(v), Quote: "members: " + prose.Join(peerNames(v.Members))}},
-			"%s %s in the last view that the given nodes know (at %s) and %s not given. They may hold more. "+
-				"If they are gone for good, say so with --lost.",
+			"%s %s in the last known view (at %s) but %s not provided, and may be ahead. Use --lost for a member that is permanently lost.",
 			prose.Join(missing), prose.Verb(len(missing), "was", "were"), prose.Seqno(v.Seqno), prose.Verb(len(missing), "was", "were")))
 	}
 	return found
@@ -58,7 +57,7 @@ func checkLeftBehind(g *group) (found check.Problems) {
 			continue
 		}
 		found = append(found, check.New("LWG032", m.name(), []analyze.Evidence{{Span: first.Source, Node: witness.name(), Quote: "members: " + prose.Join(peerNames(first.Members))}},
-			"From %s on the cluster consisted of %s, without %s, which ends at %s. It missed everything after that.",
+			"From %s on, the cluster consisted of %s. %s had left at %s and missed all later writes.",
 			prose.Seqno(first.Seqno), prose.Join(peerNames(first.Members)), m.name(), m.reach()))
 	}
 	return found

@@ -11,9 +11,9 @@ func checkMovedFiles(_ *comparison, m *model) (found check.Problems) {
 	for _, o := range m.obstacles(movedFile) {
 		h := m.host()
 		found = append(found, check.New("LWG064", m.name(), m.at(parse.Span{File: o.From}, ""),
-			"Somebody moved or renamed %s: it is %s now. A start without it %s. Put it back.", o.At.File, o.From, ends(o.Error)).
+			"%s was moved or renamed to %s. Without it the server %s. Move it back.", o.At.File, o.From, ends(o.Error)).
 			Refuses(o.Error).
-			FixedBy(recovery.Action{Op: recovery.Rename, Host: h, Path: m.on(h, o.From), To: m.on(h, o.At.File), Why: "the server looks for it there"}))
+			FixedBy(recovery.Action{Op: recovery.Rename, Host: h, Path: m.on(h, o.From), To: m.on(h, o.At.File), Why: "the server expects it there"}))
 	}
 	return found
 }

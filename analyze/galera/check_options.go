@@ -16,7 +16,7 @@ import (
 const readOnlyRecovery = 5
 
 // removeOption is the reason in the step that removes an option.
-const removeOption = "take it out of the option file before any start"
+const removeOption = "remove it from the option file before any start"
 
 // checkOptionFiles reports option files that the server refuses or ignores.
 func checkOptionFiles(_ *comparison, m *model) (found check.Problems) {
@@ -24,8 +24,8 @@ func checkOptionFiles(_ *comparison, m *model) (found check.Problems) {
 		found = append(found, m.optionProblem(d.Span, d.Got, recovery.ExplainDefaults(d.File, d.Got, recovery.BadDefaults)).FixedBy(m.corrected()...))
 	}
 	for _, file := range m.Layout.Ignored {
-		found = append(found, m.optionProblem(parse.Span{File: file}, "writable for everybody", fmt.Sprintf(
-			"Everybody may write to %s, so the server ignores it, and with it what it says about paths and about the cluster. Set its mode to 0644.", file)))
+		found = append(found, m.optionProblem(parse.Span{File: file}, "world-writable", fmt.Sprintf(
+			"%s is world-writable, so the server ignores it, including its path and cluster settings. Set its mode to 0644.", file)))
 	}
 	return found
 }
@@ -35,28 +35,28 @@ func checkOptionFiles(_ *comparison, m *model) (found check.Problems) {
 func checkRecoveryOptions(_ *comparison, m *model) (found check.Problems) {
 	add := func(at parse.Span, quote, text string, fix []recovery.Action) {
 		found = append(found, m.optionProblem(at, quote, text).FixedBy(fix...).
-			Warns("The option file of %s has settings that get in the way (LWG045): take them out before the first command.", m.name()))
+			Warns("The option file of %s has settings that interfere with the recovery (LWG045). Remove them before the first step.", m.name()))
 	}
 	s := m.Layout.Server
 	if o := s.WsrepStartPosition; o.Set {
-		add(o.At, "wsrep_start_position", "wsrep_start_position is in the option file: it overrides the recovered position with an old one at every start.",
+		add(o.At, "wsrep_start_position", "wsrep_start_position is set in the option file: "+
+			"it overrides the recovered position with an old one at every start.",
 			m.setOption(o.At, "wsrep_start_position", removeOption))
 	}
 	if o := s.WsrepRecover; o.V {
-		add(o.At, "wsrep_recover", "wsrep_recover is in the option file: the server prints its position and ends.",
+		add(o.At, "wsrep_recover", "wsrep_recover is set in the option file: the server prints its position and exits.",
 			m.setOption(o.At, "wsrep_recover", removeOption))
 	}
 	if o := s.ForceRecovery; o.V > 0 {
-		text := "innodb_force_recovery is set: InnoDB skips parts of its recovery, and still takes writes, on data that it did not " +
-			"make consistent."
+		text := "innodb_force_recovery is set: InnoDB skips parts of crash recovery but still accepts writes, on data that may be inconsistent."
 		if o.V >= readOnlyRecovery {
-			text = "innodb_force_recovery is set: InnoDB skips most of its recovery, and takes no writes."
+			text = "innodb_force_recovery is set: InnoDB skips most of crash recovery and accepts no writes."
 		}
 		add(o.At, fmt.Sprintf("innodb_force_recovery = %d", o.V), text, m.setOption(o.At, "innodb_force_recovery", removeOption))
 	}
 	if m.switchedOff() {
-		add(s.WsrepOn.At, "wsrep_on = OFF", "wsrep_on is off: the server would start alone, and its writes would not be replicated.",
-			m.setOption(s.WsrepOn.At, "wsrep_on = ON", "without it the node writes alone"))
+		add(s.WsrepOn.At, "wsrep_on = OFF", "wsrep_on is off: the server would run standalone, and its writes would not be replicated.",
+			m.setOption(s.WsrepOn.At, "wsrep_on = ON", "set wsrep_on = ON so that writes are replicated"))
 	}
 	return found
 }
@@ -66,15 +66,16 @@ func checkProviderOptions(_ *comparison, m *model) (found check.Problems) {
 	p := m.Layout.Server.Provider
 	if o := p.PCIgnoreSB; o.V {
 		found = append(found, m.optionProblem(o.At, "pc.ignore_sb",
-			"pc.ignore_sb is on: after a loss of connection both sides go on taking writes, and their data differs from then on."))
+			"pc.ignore_sb is on: after a network partition both sides keep accepting writes, and their data diverges."))
 	}
 	if o := p.PCRecovery; o.Set && !o.V {
 		found = append(found, m.optionProblem(o.At, "pc.recovery",
-			"pc.recovery is off: the cluster does not restore itself after a power failure, even if all members come back.").With(check.NeedsFix))
+			"pc.recovery is off: the cluster does not restore its Primary Component after a power failure, even if all "+
+				"members return.").With(check.NeedsFix))
 	}
 	if o := p.GCacheRecover; o.Set && !o.V {
 		found = append(found, m.optionProblem(o.At, "gcache.recover",
-			"gcache.recover is off: a start discards the write-set cache, so nodes that join the first one need a full state transfer."))
+			"gcache.recover is off: the server discards the gcache at startup, so nodes that join the bootstrapped one need an SST."))
 	}
 	return found
 }
@@ -83,13 +84,13 @@ func checkProviderOptions(_ *comparison, m *model) (found check.Problems) {
 func checkRefusedOptions(_ *comparison, m *model) (found check.Problems) {
 	for _, o := range m.obstacles(wrongOption) {
 		name, value, sets := strings.Cut(o.Option, " = ")
-		text := "The server does not know it: it was removed from this release, or is misspelt. Take it out."
+		text := "The server does not recognize it: it was removed from this release or is misspelled. Remove it."
 		if sets {
-			text = "The files are whole, so the option is wrong. It has to be " + value + "."
+			text = "The files are intact, so the option is wrong. It must be " + value + "."
 		}
-		found = append(found, m.optionProblem(o.At, o.Quote, fmt.Sprintf("Every start ends because of the option %s, with %q. %s", name, o.Error, text)).
+		found = append(found, m.optionProblem(o.At, o.Quote, fmt.Sprintf("Every start fails because of the option %s, with %q. %s", name, o.Error, text)).
 			Refuses(o.Error).
-			FixedBy(m.setOption(o.At, o.Option, "the last start ended because of this option: correct the file that has it")...))
+			FixedBy(m.setOption(o.At, o.Option, "correct the option that made the last start fail")...))
 	}
 	return found
 }
@@ -106,7 +107,7 @@ func (m *model) setOption(at parse.Span, option, why string) []recovery.Action {
 	switch file := m.optionFileOn(h, at); {
 	case file != "":
 		return []recovery.Action{{Op: recovery.Configure, Host: h, Path: file, Lines: []string{option},
-			Why: "the option file bootstraps at every start, or gets in the way of the recovery"}}
+			Why: "this option bootstraps at every start or interferes with the recovery"}}
 	case h.Remote():
 		return nil
 	}
@@ -141,5 +142,6 @@ func (m *model) corrected() []recovery.Action {
 func lookFor(h *recovery.Host, option, why string) recovery.Action {
 	name, _, _ := strings.Cut(option, " ")
 	pattern := strings.NewReplacer("-", "[-_]", "_", "[-_]").Replace(name)
-	return recovery.Action{Op: recovery.Run, Decides: true, Host: h, Text: recovery.Line("grep -rnE %s /etc/my.cnf /etc/my.cnf.d /etc/mysql", pattern), Why: why + ", then go on"}
+	return recovery.Action{Op: recovery.Run, Decides: true, Host: h, Text: recovery.Line("grep -rnE %s /etc/my.cnf /etc/my.cnf.d /etc/mysql", pattern), Why: why +
+		", then continue"}
 }

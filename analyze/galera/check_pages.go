@@ -20,7 +20,7 @@ func checkPages(_ *comparison, m *model) (found check.Problems) {
 		broken := t.Damaged - min(t.Check.Mended+t.Displaced, t.Damaged)
 		switch {
 		case t.Unknown:
-			damaged.add(t.File+" (no tablespace by its content)", t.Damage)
+			damaged.add(t.File+" (not a valid tablespace)", t.Damage)
 		case broken > 0:
 			damaged.add(fmt.Sprintf("%s (%d of %d pages)", t.File, broken, t.Pages), t.damage(false))
 		case t.Damaged == 0 && len(t.Damage) > 0:
@@ -43,28 +43,27 @@ func checkPages(_ *comparison, m *model) (found check.Problems) {
 	damagedPages := "tables of " + m.name() + " have damaged pages"
 	if len(damaged.files) > 0 {
 		found = append(found, check.New("LWG049", m.name(), damageEvidence(m, damaged.evidence),
-			"Damaged: %s. Neither the doublewrite area nor the redo log can restore these pages, so the server stops, or refuses the "+
-				"table, as soon as it reads one.", damaged).
+			"Damaged: %s. Neither the doublewrite buffer nor the redo log can restore these pages, so the server crashes or rejects the table when "+
+				"it reads one.", damaged).
 			With(check.NeedsResync|check.Demoted).LossUnknown(damagedPages))
 	}
 	if len(mended.files) > 0 {
 		found = append(found, check.New("LWG050", m.name(), damageEvidence(m, mended.evidence),
-			"Half-written pages: %s. The doublewrite area holds whole copies, or the redo log writes the pages again; the next start of "+
-				"the server puts them right.", mended))
+			"Torn pages: %s. The server repairs them at the next start, from the doublewrite buffer or the redo log.", mended))
 	}
 	if len(displaced.files) > 0 {
 		found = append(found, check.New("LWG051", m.name(), damageEvidence(m, displaced.evidence),
-			"Valid pages in the wrong places: %s. What belongs there is lost in this copy.", displaced).
+			"Valid pages at the wrong offsets: %s. The pages that belong there are missing from this copy.", displaced).
 			With(check.NeedsResync|check.Demoted).LossUnknown(damagedPages))
 	}
 	if len(ahead.files) > 0 {
-		why := "The files are not from one moment: they were copied while the server ran, or the log is that of another copy."
+		why := "The files are not from the same point in time: they were copied while the server was running, or the redo log belongs to another copy."
 		if m.Engine.Beyond != nil {
-			why = "They were written after the place at which the redo log is damaged."
+			why = "They were written after the point at which the redo log is damaged."
 		}
 		found = append(found, check.New("LWG052", m.name(), damageEvidence(m, ahead.evidence),
-			"The redo log ends at LSN %d, and pages have later changes: %s. "+
-				"%s A start does not make them fit together; MariaDB refuses a table when it reads such a page.", m.Engine.End, ahead, why).
+			"The redo log ends at LSN %d, but some pages have later changes: %s. %s A start does not repair this; "+
+				"MariaDB rejects a table when it reads such a page.", m.Engine.End, ahead, why).
 			With(check.NeedsResync|check.Demoted).LossUnknown(damagedPages))
 	}
 	return found
@@ -101,7 +100,7 @@ func (t *tablespace) damage(displaced bool) []parse.Damage {
 
 func whatElse(d parse.Damage) string {
 	if d.Kind == parse.Truncated {
-		return fmt.Sprintf("cut short: %s of %s", d.Got, d.Want)
+		return fmt.Sprintf("truncated: %s of %s", d.Got, d.Want)
 	}
-	return fmt.Sprintf("%s where %s belongs", d.Got, d.Want)
+	return fmt.Sprintf("%s instead of %s", d.Got, d.Want)
 }

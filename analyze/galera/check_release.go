@@ -18,18 +18,18 @@ func checkRelease(_ *comparison, m *model) (found check.Problems) {
 	}
 	maker, was := m.Engine.writer()
 	from, _, _ := m.eras()
-	alike := "Only " + was.short() + " is certain to do it."
+	alike := "Only " + was.short() + " is certain to work."
 	if e := eras[from]; e.Last != "" && e.First.short() != e.Last {
-		alike = "Every release from " + e.First.short() + " to " + e.Last + " can do it, and no other."
+		alike = "Only releases " + e.First.short() + " to " + e.Last + " can do this."
 	}
 	found = append(found, check.New("LWG055", m.name(), m.at(parse.Span{File: m.redo(), Field: "creator"}, m.Engine.Version),
-		"The server was killed under %s, and %s was started on it afterwards: it ends with %q. "+
-			"Start %s %s once more on this directory and stop it cleanly; then the other release starts. "+
-			"%s Never delete the redo log: the newest transactions are only there. The data is whole and reaches %s.",
+		"The server was killed while running %s, and %s was started afterwards, which fails with %q. "+
+			"Start %s %s once more on this directory and stop it cleanly; then the newer release can start. %s Never delete the redo log: "+
+			"it has the only copy of the latest transactions. The data is intact up to %s.",
 		m.Engine.Version, m.server(), why, maker, was.short(), alike, m.reach()).
 		Refuses(why).FixedBy(m.carriedOut(m.host())...).
-		Warns("Only %s %s applies the redo log of %s: set its image back to that release, let it start and stop once, "+
-			"and only then go on with the newer image.", maker, was.short(), m.name()))
+		Warns("Only %s %s can apply the redo log of %s. Switch its image back to that release, start and stop it once, and only then return to the "+
+			"newer image.", maker, was.short(), m.name()))
 	return found
 }
 
@@ -65,7 +65,8 @@ func (m *model) carriedOut(h *recovery.Host) []recovery.Action {
 	// The entry point of the images would change to a user who may not read the rest.
 	line := copies + "docker run --rm -u 0 --entrypoint ''" + mounts + recovery.Line(" %s %s --user=root --wsrep-recover --datadir=%s", image, server, m.Layout.hostData()) + m.formats() + owners
 	return []recovery.Action{{Op: recovery.Run, Host: h, Text: line,
-		Why: "only " + maker + " " + was.short() + " applies the redo log that it wrote; the newer release starts afterwards. Before that every part is copied"}}
+		Why: "back up the data and apply the redo log with " + maker + " " + was.short() +
+			". Only that release can read it; the newer one can start afterwards"}}
 }
 
 // formats are the options without which a server does not find or open the files.

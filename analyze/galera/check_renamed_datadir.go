@@ -13,11 +13,11 @@ func checkRenamedDatadir(g *comparison, m *model) (found check.Problems) {
 		return found
 	}
 	home := m.Layout.hostData()
-	text := "A start looks in " + home + ", and would not see it."
+	text := "The server uses " + home + " and would not find it."
 	if others := names(lists.Where(g.besides(m), func(o *model) bool { return o.aside() == "" })); len(others) > 0 {
-		text = "A start takes " + home + ", which is " + prose.Join(others) + ". The host can have only one of them."
+		text = "The server uses " + home + ", which is " + prose.Join(others) + ". The host can run only one of them."
 	}
-	found = append(found, check.New("LWG070", m.name(), m.anything(), "The data directory lies in %s. %s", from, text).
+	found = append(found, check.New("LWG070", m.name(), m.anything(), "The data directory is at %s. %s", from, text).
 		With(check.NeedsFix))
 	return found
 }

@@ -10,29 +10,26 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
-// checkScenario names the published recovery case that the outage matches.
+// checkScenario describes the course of the outage.
 func checkScenario(g *group) (found check.Problems) {
 	s, ok := g.scenario()
 	if !ok {
 		return found
 	}
 	evidence := analyze.Gather(g.all, (*model).anything)
-	name := fmt.Sprintf("case %s of the recovery cases in the Manticore manual, which hold for every Galera cluster", s.Manticore)
+	text := s.Happened
 	if s.Tassta != "" && g.tassta() {
-		name = fmt.Sprintf("the scenario %q of the TASSTA documentation (two nodes and an arbitrator), %s", s.Tassta, name)
+		text += fmt.Sprintf(" The TASSTA documentation for two nodes and an arbitrator calls this scenario %q.", s.Tassta)
 	}
-	found = append(found, check.New("LWG036", "", evidence, "%s This is %s.", s.Happened, name))
+	found = append(found, check.New("LWG036", "", evidence, "%s", text))
 	return found
 }
 
-// A scenario is one of the published cases of what happens to a Galera
-// cluster: those of the TASSTA documentation (two nodes, T.Lion and T.Brother,
-// and an arbitrator) and the numbered ones of the Manticore manual, which hold
-// for every Galera cluster.
+// A scenario is the course of an outage. The TASSTA documentation names some of
+// them for two nodes (T.Lion and T.Brother) and an arbitrator.
 type scenario struct {
-	Tassta    string // its heading there, "" if it has none
-	Manticore string
-	Happened  string // with the names of these nodes
+	Tassta   string // its heading there, "" if it has none
+	Happened string // with the names of these nodes
 }
 
 // tassta reports whether the cluster has two data nodes and an arbitrator.
@@ -80,24 +77,26 @@ func (g *group) scenario() (scenario, bool) {
 	w := g.node(g.verdict.Recommended)
 	crashed, before := prose.Join(names(p.Crashed)), g.disappeared(p)
 	var s scenario
-	tell := func(tassta, manticore, format string, args ...any) {
-		s = scenario{tassta, manticore, fmt.Sprintf(format, args...)}
+	tell := func(tassta, format string, args ...any) {
+		s = scenario{tassta, fmt.Sprintf(format, args...)}
 	}
 	switch alone := g.withoutQuorum(p); {
 	case len(p.Crashed) == 0:
 		s = g.stoppedScenario(w, p)
 	case alone != nil:
-		tell("T.Brother and Arbitrator disappear", "5", "%s went down without a shutdown; %s could not form a quorum any more, refused writes, and was stopped later.", crashed, alone.name())
+		tell("T.Brother and Arbitrator disappear", "%s crashed. %s lost quorum, refused writes, and was stopped later.", crashed, alone.name())
 	case len(p.Clean) == 0 && len(before) == 0:
-		tell("All nodes went down without proper shutdown procedures", "6", "All given nodes went down without a shutdown, so no grastate.dat has a seqno.")
+		tell("All nodes went down without proper shutdown procedures", "All analyzed nodes crashed, so no grastate.dat has a seqno.")
 	case len(p.Clean) == 0 && w.View != nil && w.View.Bootstrap:
-		tell("", "5", "%s disappeared, %s was made primary by hand (pc.bootstrap), served alone, and crashed too.", prose.Join(names(before)), w.name())
+		tell("", "%s went down. %s was forced Primary (pc.bootstrap), ran alone, and then crashed too.", prose.Join(names(before)), w.name())
 	case len(p.Clean) == 0:
-		tell("", "4, followed by case 6", "%s disappeared first, the others kept the quorum and went on, and went down without a shutdown later.", prose.Join(names(before)))
+		tell("", "%s went down first. The others kept quorum, continued, and crashed later.", prose.Join(names(before)))
 	case slices.Contains(p.Crashed, w):
-		tell("T.Lion or T.Brother is gracefully stopped", "1, followed by case 6", "%s stopped cleanly, the others went on without, and went down without a shutdown later. The only readable seqno is that of the older data.", prose.Join(names(p.Clean)))
+		tell("T.Lion or T.Brother is gracefully stopped", "%s stopped cleanly. The others continued and crashed later, so the "+
+			"only seqno in a grastate.dat belongs to older data.", prose.Join(names(p.Clean)))
 	default:
-		tell("T.Lion disappears from the cluster", "4", "%s disappeared without a shutdown; %s kept the quorum, went on, and was stopped cleanly.", crashed, prose.Join(names(p.Newest)))
+		tell("T.Lion disappears from the cluster", "%s crashed. %s kept quorum, continued, and was "+
+			"stopped cleanly.", crashed, prose.Join(names(p.Newest)))
 	}
 	return s, true
 }
@@ -117,13 +116,15 @@ func (g *group) stoppedScenario(w *model, p past) scenario {
 		}
 	}
 	if apart > 0 && w.safe() {
-		return scenario{"Both T.Brother and Arbitrator are gracefully stopped", "2, followed by case 3", fmt.Sprintf("%s stopped cleanly, %s went on alone and was stopped last.", prose.Join(names(p.Older)), w.name())}
+		return scenario{"Both T.Brother and Arbitrator are gracefully stopped", fmt.Sprintf("%s stopped cleanly. "+
+			"%s continued alone and was stopped last.", prose.Join(names(p.Older)), w.name())}
 	}
 	happened := fmt.Sprintf("All nodes stopped cleanly, %s last.", w.name())
 	if arbitrators, last := g.arbitrators(); last {
-		happened = fmt.Sprintf("All nodes stopped cleanly, %s last of them, while %s was still there: so no node has safe_to_bootstrap: 1.", w.name(), prose.Join(arbitrators))
+		happened = fmt.Sprintf("All nodes stopped cleanly, %s last. %s was still running, so no node has "+
+			"safe_to_bootstrap: 1.", w.name(), prose.Join(arbitrators))
 	}
-	return scenario{"All nodes are gracefully stopped", "3", happened}
+	return scenario{"All nodes are gracefully stopped", happened}
 }
 
 // splitScenario: both sides of a split were made primary.
@@ -132,7 +133,7 @@ func (g *group) splitScenario() (scenario, bool) {
 	for i, a := range list {
 		for _, b := range list[i+1:] {
 			if g.relation(a, b).fork() {
-				return scenario{"", "7", fmt.Sprintf("%s and %s took writes in two primary components at the same time.", a.name(), b.name())}, true
+				return scenario{"", fmt.Sprintf("%s and %s accepted writes in two Primary Components at the same time.", a.name(), b.name())}, true
 			}
 		}
 	}

@@ -28,8 +28,8 @@ func checkSeparateViews(g *group) (found check.Problems) {
 		}
 		members := prose.Join(peerNames(view.Members))
 		found = append(found, check.New("LWG016", "", analyze.Quote(witness.name(), view.Source, "members: "+members),
-			"%s and %s have both committed %s, but the view in which %s did so consisted of %s, without %s. "+
-				"Their write-set caches cannot be compared. Compare the tables before %s joins.",
+			"%s and %s have both committed %s, but the view in which %s did so consisted of %s, without %s. Their gcaches cannot be compared. "+
+				"Compare the tables before %s joins.",
 			m.name(), w.name(), prose.Seqno(seqno), witness.name(), members, absent.name(), m.name()).
 			LossUnknown(m.name()+" and "+w.name()+" may have committed different transactions"))
 	}

@@ -19,9 +19,9 @@ func checkTableFiles(g *comparison, m *model) (found check.Problems) {
 	}
 	if older := m.Engine.Older; len(older) > 0 {
 		found = append(found, check.New("LWG072", m.name(), g.fileEvidence(m, older, "older than the redo log"),
-			"%s %s older than the rest of the data: %s. The redo log still has changes that were in %s before, and that it does not write "+
-				"again. %s The server starts, serves the old rows and says nothing, and CHECK TABLE finds nothing wrong. "+
-				"Somebody put back files of an earlier backup, or copied them before the others. Put the files of the moment of the rest back.",
+			"%s %s older than the rest of the data: %s. Changes from before the last checkpoint are missing from %s, and the redo log does not replay "+
+				"them. %s The server starts and silently serves the old rows, and CHECK TABLE finds no error. "+
+				"The files were restored from an earlier backup, or copied before the others. Restore the files that match the rest of the data.",
 			prose.Count(len(older), "table file"), prose.Verb(len(older), "is", "are"), fileList(older), prose.Verb(len(older), "it", "them"), g.elsewhere(m, older)))
 	}
 	if cut := m.cutTables(); len(cut) > 0 && m.Condition.usable() {
@@ -29,8 +29,8 @@ func checkTableFiles(g *comparison, m *model) (found check.Problems) {
 	}
 	if swapped := m.Engine.Swapped; len(swapped) > 0 {
 		found = append(found, check.New("LWG073", m.name(), g.fileEvidence(m, swapped, "the tablespace of another table"),
-			"%s %s not what the name says: %s. The number of the tablespace inside is another one than InnoDB has for the table. "+
-				"%s The server starts, and calls the table corrupted when somebody reads it.",
+			"%s %s mislabeled: %s. The tablespace ID in the file differs from the ID in InnoDB's dictionary. "+
+				"%s The server starts, and reports the table as corrupted when it is read.",
 			prose.Count(len(swapped), "table file"), prose.Verb(len(swapped), "is", "are"), fileList(swapped), g.elsewhere(m, swapped)))
 	}
 	for i, p := range found {
@@ -43,30 +43,32 @@ func checkTableFiles(g *comparison, m *model) (found check.Problems) {
 }
 
 func (g *comparison) truncatedTablesProblem(m *model, cut []string) check.Problem {
-	return check.New("LWG074", m.name(), g.fileEvidence(m, cut, "shorter than its first page says, or filled up with zeros"),
-		"%s %s cut short: %s. The first page of a tablespace says how long it is, and the rest is not there: a copy broke off, its "+
-			"disk was full, or somebody copied over %s and stopped. %s The server starts, and the table is corrupted when somebody reads "+
-			"as far. Copy the files again from where these came from.",
+	return check.New("LWG074", m.name(), g.fileEvidence(m, cut, "shorter than its header states, or padded with zeros"),
+		"%s %s truncated: %s. The size is less than the tablespace header states: "+
+			"a copy was interrupted, its disk was full, or an overwrite of %s was aborted. "+
+			"%s The server starts, and reports the table as corrupted when a read reaches the missing part. Copy the files again from their source.",
 		prose.Count(len(cut), "table file"), prose.Verb(len(cut), "is", "are"), fileList(cut), prose.Verb(len(cut), "it", "them"), g.elsewhere(m, cut))
 }
 
 // missingTablesProblem describes tables without a data file or a definition.
 func (g *comparison) missingTablesProblem(m *model, lost []string) check.Problem {
-	then := "The server starts and does not mention it, and a full state transfer from here would take the data from the others too: put the files back first."
+	then := "The server starts without a warning, and an SST from this node would remove the data from the others too. Restore the files first."
 	if m.Engine.NeedsTables {
-		then = fmt.Sprintf("The redo log changes %s, so that the server does not start before %s back.", prose.Verb(len(lost), "it", "them"), prose.Verb(len(lost), "the file is", "the files are"))
+		then = fmt.Sprintf("The redo log has changes for %s, so the server does not start until "+
+			"%s restored.", prose.Verb(len(lost), "it", "them"), prose.Verb(len(lost), "the file is", "the files are"))
 	}
 	what := "data file"
 	if !slices.ContainsFunc(lost, func(name string) bool { return path.Ext(name) != ".frm" && path.Ext(name) != ".par" }) {
 		what = "definition"
 	}
 	tables := len(tablesOf(lost))
-	why := "A folder may have been deleted or moved, or its disk is not mounted."
+	why := "A directory may have been deleted or moved, or its disk is not mounted."
 	if folded := m.inOtherLetters(lost[0]); folded != "" {
-		why = fmt.Sprintf("%s is there: the files went through a system that does not tell small letters from capital ones, as Windows and macOS. Rename files and folders back.", folded)
+		why = fmt.Sprintf("%s exists: the files passed through a case-insensitive file system, as on Windows or macOS. "+
+			"Restore the original case of the names.", folded)
 	}
 	return check.New("LWG063", m.name(), g.fileEvidence(m, lost, "no data"),
-		"%s on %s %s no %s any more, or an empty one: %s. %s %s %s",
+		"%s on %s %s a missing or empty %s: %s. %s %s %s",
 		prose.Count(tables, "table"), m.name(), prose.Verb(tables, "has", "have"), what, fileList(lost), g.elsewhere(m, lost), why, then)
 }
 
@@ -76,9 +78,11 @@ func tableLoss(w *model) analyze.Loss {
 	tables := tablesOf(w.Lost)
 	n := len(tables)
 	if !slices.ContainsFunc(w.Lost, func(name string) bool { return !slices.Contains(w.Engine.Older, name) }) {
-		return analyze.Loss{Node: w.name(), Text: fmt.Sprintf("what was written last to %s (%s): %s of an earlier time", prose.Count(n, "table"), fileList(tables), prose.Verb(n, "its file is", "their files are"))}
+		return analyze.Loss{Node: w.name(), Text: fmt.Sprintf("the latest writes to %s (%s): "+
+			"%s out of date", prose.Count(n, "table"), fileList(tables), prose.Verb(n, "its file is", "their files are"))}
 	}
-	return analyze.Loss{Node: w.name(), Text: fmt.Sprintf("the data of %s (%s) unless %s back first", prose.Count(n, "table"), fileList(tables), prose.Verb(n, "its file is put", "their files are put"))}
+	return analyze.Loss{Node: w.name(), Text: fmt.Sprintf("the data of %s (%s) "+
+		"unless %s first", prose.Count(n, "table"), fileList(tables), prose.Verb(n, "its file is restored", "their files are restored"))}
 }
 
 func (g *comparison) fileEvidence(m *model, files []string, quote string) []analyze.Evidence {
@@ -89,7 +93,7 @@ func (g *comparison) fileEvidence(m *model, files []string, quote string) []anal
 func (g *comparison) elsewhere(m *model, tables []string) string {
 	from := names(lists.Where(g.usable(), func(o *model) bool { return o != m && o.UUID == m.UUID && o.holds(tables) }))
 	if len(from) == 0 {
-		return "No other node that was given has all of them."
+		return "No other analyzed node has all of them."
 	}
 	return haveThem(from, len(tables)) + "."
 }

@@ -25,11 +25,13 @@ func checkFailedTransfers(g *group) (found check.Problems) {
 				continue
 			}
 			told[f.Joiner] = true
-			why := fmt.Sprintf("The error log of %s has the reason shortly before this line.", f.Donor)
+			why := fmt.Sprintf("The error log of %s shows the reason shortly before this line.", f.Donor)
 			if f.Missing > 0 {
-				why = fmt.Sprintf("The write-set cache of %s is too small: it did not hold %s any more, which the joining node needs to certify what comes next. The next transfer fails in the same way under load: set a larger gcache.size on %s before %s joins, or let it join while little is written.", f.Donor, prose.Seqno(f.Missing), f.Donor, f.Joiner)
+				why = fmt.Sprintf("The gcache of %s is too small: it no longer had %s, which the joiner needs for certification. "+
+					"Under load the next SST will fail in the same way. Increase gcache.size on %s before %s joins, or let it join while there "+
+					"are few writes.", f.Donor, prose.Seqno(f.Missing), f.Donor, f.Joiner)
 			}
-			found = append(found, check.New("LWG056", "", m.at(f.Span, f.Quote), "%s could not send its state to %s. %s", f.Donor, f.Joiner, why))
+			found = append(found, check.New("LWG056", "", m.at(f.Span, f.Quote), "The state transfer from %s to %s failed. %s", f.Donor, f.Joiner, why))
 		}
 	}
 	return found

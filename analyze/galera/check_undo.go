@@ -16,9 +16,9 @@ func checkUndoTablespaces(_ *comparison, m *model) (found check.Problems) {
 		return nil
 	}
 	found = append(found, check.New("LWG071", m.name(), m.whole(first, "one of two is missing"),
-		"One of undo_001 and undo_002 is missing after a crash. The server makes a new one and starts, and cannot roll back what was "+
-			"under way: rows that were never committed stay in the tables.").
+		"undo_001 or undo_002 is missing after a crash. The server creates a new one and starts, but cannot roll back open transactions, so uncommitted "+
+			"rows remain in the tables.").
 		With(check.NeedsResync|check.Demoted).
-		LossUnknown("an undo tablespace of "+m.name()+" is gone: what was never committed can be in its tables"))
+		LossUnknown("an undo tablespace of "+m.name()+" is missing, so its tables may contain uncommitted rows"))
 	return found
 }

@@ -14,14 +14,14 @@ func checkUnreplicatedWrites(g *comparison, m *model) (found check.Problems) {
 		return found
 	}
 	u := m.Log.Unreplicated
-	text := "The other nodes lack these writes."
+	text := "The other nodes do not have these writes."
 	if lacking := names(lists.Where(g.usable(), func(o *model) bool { return g.missesWritesOf(o, m) })); len(lacking) > 0 {
-		text = fmt.Sprintf("%s %s these writes.", prose.Join(lacking), prose.Verb(len(lacking), "lacks", "lack"))
+		text = fmt.Sprintf("%s %s these writes.", prose.Join(lacking), prose.Verb(len(lacking), "does not have", "do not have"))
 	}
 	found = append(found, check.New("LWG069", m.name(), m.at(u.Span, u.Quote),
-		"%s %s without replication: it served on %s without Galera (wsrep_on=OFF, or no provider), and took %s. "+
-			"%s No position shows them, so an incremental transfer would leave the nodes different for good. "+
-			"Continue from %s, and give every other node a full state transfer.",
+		"%s %s without replication: on %s it ran without Galera (wsrep_on=OFF, or no provider) and committed %s. "+
+			"%s No seqno counts them, so an IST would leave the nodes permanently different. "+
+			"Continue from %s, and give every other node a full state transfer (SST).",
 		m.name(), u.wrote(), u.Time.Format("2006-01-02 15:04"), u.amount(), text, m.name()).
 		With(check.NeedsFix))
 	return found

@@ -17,17 +17,17 @@ func checkQuorum(g *group) (found check.Problems) {
 		case marked && (m.Log.Restored || g.leftNobody(v)): // members that restore what they had saved leave the same mark
 		case marked:
 			found = append(found, check.New("LWG033", m.name(), m.at(v.BootstrapField.Span, "1"),
-				"gvwstate.dat says that this primary component was made by hand (pc.bootstrap): %s. "+
-					"If the other members were alive at that moment, there are two clusters with different data; the write sets decide, see the "+
-					"findings on histories.", prose.Count(len(v.Members), "member")))
+				"According to gvwstate.dat, this Primary Component was forced with pc.bootstrap: %s. "+
+					"If the other members were running at that time, there are two clusters with different data; "+
+					"see the findings on diverged write sets.", prose.Count(len(v.Members), "member")))
 		case logged != nil:
 			found = append(found, check.New("LWG033", m.name(), m.at(logged.Span, logged.Quote),
-				"The error log says that a primary component was made by hand (pc.bootstrap)."))
+				"According to the error log, a Primary Component was forced with pc.bootstrap."))
 		}
 		if s := m.Log.LostQuorum; s != nil && m.clean() && m.Condition != inconsistent && !m.Arbitrator {
 			found = append(found, check.New("LWG043", m.name(), m.at(s.Span, s.Quote),
-				"The node lost quorum, refused writes, and was then shut down cleanly: grastate.dat has its position, and safe_to_bootstrap 0 "+
-					"although nobody came after it."))
+				"The node lost quorum, refused writes, and was then shut down cleanly. "+
+					"grastate.dat has its position, and safe_to_bootstrap is 0 although no node ran after it."))
 		}
 	}
 	return found
@@ -52,24 +52,24 @@ func checkSavedView(g *group) (found check.Problems) {
 	if !ok && len(absent) == 0 {
 		return found
 	}
-	text := prose.Join(names(r.Nodes)) + " died in one view and saved it. "
+	text := prose.Join(names(r.Nodes)) + " crashed as members of the same Primary Component. "
 	at := r.Nodes[0].at(r.View.ViewIDField.Span, r.View.ViewIDField.Raw)
 	if !ok {
 		found = append(found, check.New("LWG031", "", at,
-			"%s%s belongs to it too, and its own gvwstate.dat was not given. "+
-				"As packages run it, an arbitrator cannot save that file and comes back as another member: started all together, the nodes "+
-				"would wait for the old one for ever. Bootstrap instead, as the plan says.", text, prose.Join(absent)))
+			"%s%s was a member too, but its gvwstate.dat was not provided. A packaged arbitrator cannot save that file and returns with a new identity, "+
+				"so the nodes would wait for the old one indefinitely. Bootstrap instead, as in the plan.", text, prose.Join(absent)))
 		return found
 	}
 	if slices.ContainsFunc(r.Nodes, unnumbered) {
 		found = append(found, check.New("LWG031", "", at,
-			"%sStarted all together as they are, these containers find each other and go on, but they do not know their positions: nobody "+
-				"compares their data, and what one of them lacks it never gets. Start them as the plan says.", text))
+			"%sIf these containers are started unchanged, they restore the cluster without knowing their positions. "+
+				"Their data is not compared, and a node that is behind never catches up. Start them as in the plan.", text))
 		return found
 	}
-	text += "Started with the ordinary command, all of them, without any bootstrap, they find each other and restore the primary component. It takes every one of these members; with one missing they wait for ever."
+	text += "If all of them are started normally, without a bootstrap, they restore it. If one is missing, the others wait indefinitely."
 	if slices.ContainsFunc(r.Nodes, func(m *model) bool { return !m.Arbitrator && m.State != nil && m.State.Seqno < 0 }) {
-		text += " Give them their positions first, as the plan does: not every service asks InnoDB for them (Red Hat's own packages do not), and nodes that do not know them never repair what differs."
+		text += " Write their positions into grastate.dat first, as the plan does: " +
+			"some services, such as Red Hat's, do not recover the position from InnoDB, and a node without a position never catches up."
 	}
 	found = append(found, check.New("LWG031", "", at, "%s", text))
 	return found

@@ -12,7 +12,7 @@ func checkWsrepSchema(g *comparison, m *model) check.Problems {
 		return nil
 	}
 	return check.Problems{check.New("LWG078", m.name(), g.fileEvidence(m, files, "no data"),
-		"Tablespaces of Galera's own tables are missing or empty: %s. The server ends with %q. No rows of an application are affected.",
+		"Tablespaces of Galera's system tables are missing or empty: %s. The server fails with %q. Application data is not affected.",
 		fileList(files), noWsrepSchema).
 		With(check.NeedsFix|check.NeedsResync|check.Demoted).
 		Refuses(noWsrepSchema).

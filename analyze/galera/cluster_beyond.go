@@ -56,7 +56,7 @@ func (g *comparison) beyond(best []*model) remainder {
 			continue
 		}
 		r.Told++
-		if name := cmp.Or(g.nameOf(u), "a node that is not known"); !slices.Contains(r.By, name) {
+		if name := cmp.Or(g.nameOf(u), "an unknown node"); !slices.Contains(r.By, name) {
 			r.By = append(r.By, name)
 		}
 	}
@@ -136,7 +136,7 @@ func (g *comparison) unverified(w *model) []analyze.Loss {
 	if n == 0 {
 		return nil
 	}
-	text := fmt.Sprintf("up to %s of absent nodes that %s received and may not have committed", prose.Count(n, "transaction"), w.name())
+	text := fmt.Sprintf("up to %s from missing nodes that %s received but may not have committed", prose.Count(n, "transaction"), w.name())
 	return []analyze.Loss{{Node: w.name(), Entries: n, From: w.Span.Lower + 1, To: w.Span.Upper, Brief: text, Text: text, Unapplied: true}}
 }
 
@@ -157,6 +157,8 @@ func (r remainder) loss() []analyze.Loss {
 	}
 	whose, many := prose.Join(r.By), prose.Count(r.Told, "transaction")
 	return []analyze.Loss{{Node: r.Holder.name(), Entries: r.Told, From: r.First, To: r.Last, Unapplied: r.Holder.wentOn() == 0, Select: seqnoFlags(r.First, r.Last),
-		Brief: fmt.Sprintf("up to %s that clients of %s may have been told of: no given node committed %s", many, whose, prose.Verb(r.Told, "it", "them")),
-		Text:  fmt.Sprintf("%s that the group had ordered and that no given node committed; clients of %s may have been told of success", many, whose)}}
+		Brief: fmt.Sprintf("up to %s that may have been acknowledged to clients of %s: "+
+			"no analyzed node committed %s", many, whose, prose.Verb(r.Told, "it", "them")),
+		Text: fmt.Sprintf("%s that were replicated but not committed by any analyzed node; "+
+			"they may have been acknowledged to clients of %s", many, whose)}}
 }

@@ -23,7 +23,7 @@ func TestConfirmedAndLost(t *testing.T) {
 		assert.Contains(t, alone.Loses[0].Brief, "up to 6 transactions")
 	}
 	whole := judged(t, lost, node(t, "n1", 1, common).crashed(21).in(3, 0, 3))[0].Plans[0]
-	assert.Equal(t, "n2 and n3 may have had more, and you gave no copy of them", whole.Unproven, "after n1 had died")
+	assert.Equal(t, "n2 and n3 may have been ahead, and there is no copy of them", whole.Unproven, "after n1 had died")
 	assert.Empty(t, judged(t, lost, node(t, "n1", 1, common, members("n1")))[0].Plans[0].Loses, "it was the last one")
 }
 
@@ -40,7 +40,8 @@ func TestOlderDataPutBack(t *testing.T) {
 	c := restored(galera.Answer{Source: process(t, 0), Seqno: 20})
 	assert.Len(t, c.Plans[0].Loses, 1)
 	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG020", Node: "n1", Says: "had committed seqno 20 for a client"})
-	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG024", Node: "n1", Says: "Clients were told of success up to seqno 20"})
+	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG024", Node: "n1", Says: "Clients received acknowledgements up to at " +
+		"least seqno 20"})
 }
 
 // TestToldNobody: a node tells its clients after its own commit, which is on the disk

@@ -1,6 +1,10 @@
 package galera
 
-import "github.com/lastwrite/lastwrite/analyze/prose"
+import (
+	"fmt"
+
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
 
 // lacks says how much of the data of the recommended node m has not: a seqno
 // can also be a change of members. It is "" where that is not known.
@@ -10,7 +14,7 @@ func (g *group) lacks(m *model) string {
 	}
 	w := g.node(g.verdict.Recommended)
 	if w != nil && g.missesWritesOf(m, w) {
-		return "lacks writes"
+		return "missing writes"
 	}
 	if w == nil || m.UUID != w.UUID || g.conflict(m, w) || g.missesWritesOf(w, m) {
 		return ""
@@ -19,7 +23,7 @@ func (g *group) lacks(m *model) string {
 		return ""
 	}
 	t := g.itemise(w, m.Span.Lower+1, w.Span.Lower)
-	switch {
+	switch distance := w.Span.Lower - m.Span.Lower; {
 	case t.Unknown > 0:
 		return ""
 	case g.mayHoldMore(w) && t.data() == 0:
@@ -28,6 +32,8 @@ func (g *group) lacks(m *model) string {
 		return "at least " + prose.Count(t.data(), "transaction") + " behind"
 	case t.data() == 0:
 		return "same data"
+	case t.data() < distance: // the rest are view changes, or failed certification
+		return fmt.Sprintf("%d behind (%s)", distance, prose.Count(t.data(), "transaction"))
 	}
 	return prose.Count(t.data(), "transaction") + " behind"
 }

@@ -37,7 +37,7 @@ func (g *comparison) decide(missing []peer) analyze.Verdict {
 // why says what leaves that to a person, "" if nothing does.
 func (g *comparison) newest(list []*model) (best []*model, why string) {
 	if len(list) == 0 {
-		return nil, "None of the given directories is a complete database with a position."
+		return nil, "None of the directories is a complete database with a position."
 	}
 	if why := cmp.Or(g.undecidable(list), g.strayWrites(list)); why != "" {
 		return nil, why
@@ -47,14 +47,14 @@ func (g *comparison) newest(list []*model) (best []*model, why string) {
 		best = g.together(list)
 	}
 	if len(best) == 0 && len(list) == 1 {
-		return nil, "Only one directory can be used, and its position is not known: " + g.boundsOf(list) + "."
+		return nil, "Only one directory is usable, and its position is unknown: " + g.boundsOf(list) + "."
 	}
 	if len(best) == 0 {
-		return nil, "The positions are known within bounds only, and these overlap: " + g.boundsOf(list) + "."
+		return nil, "Only bounds of the positions are known, and they overlap: " + g.boundsOf(list) + "."
 	}
 	for _, m := range g.nodes {
 		if m.Condition == backwards && m.Span.Known && m.Span.Lower > g.reach[best[0]].Lower {
-			return nil, fmt.Sprintf("%s reaches further than every sound node, but its redo log is damaged, so that its data cannot be trusted.", m.name())
+			return nil, fmt.Sprintf("%s is ahead of every healthy node, but its redo log is damaged, so its data cannot be trusted.", m.name())
 		}
 	}
 	best = g.withOwnWrites(g.whole(best))
@@ -71,18 +71,20 @@ func (g *comparison) undecidable(list []*model) string {
 		return unnamedMayDiffer
 	}
 	if len(uuids) > 1 {
-		return fmt.Sprintf("There are %d histories with different group UUIDs, and their seqnos cannot be compared: a person has to choose.", len(uuids))
+		return fmt.Sprintf("There are %d histories with different cluster UUIDs, and their seqnos cannot be compared. You must choose one.", len(uuids))
 	}
 	for i, a := range list {
 		for _, b := range list[i+1:] {
 			switch r := g.relation(a, b); {
 			case r.fork():
-				return fmt.Sprintf("Split brain: %s and %s hold different write sets from %s on, and both committed theirs. A person has to choose; the other side loses its transactions.", a.name(), b.name(), prose.Seqno(r.Diverge))
+				return fmt.Sprintf("Split brain: %s and %s committed different write sets from %s on. You must choose a side; "+
+					"the other side loses its transactions.", a.name(), b.name(), prose.Seqno(r.Diverge))
 			case r.mayFork():
-				return fmt.Sprintf("%s and %s received different write sets from %s on, and the evidence does not tell whether both committed theirs.", a.name(), b.name(), prose.Seqno(r.Diverge))
+				return fmt.Sprintf("%s and %s received different write sets from %s on, and the files do not show whether both "+
+					"committed them.", a.name(), b.name(), prose.Seqno(r.Diverge))
 			}
 			if why := g.suspicion(a, b); why != "" {
-				return why + " Their write-set caches cannot be compared, so a split brain cannot be excluded."
+				return why + " Their gcaches cannot be compared, so a split brain cannot be ruled out."
 			}
 		}
 	}
@@ -149,10 +151,10 @@ func (g *comparison) suspicion(a, b *model) string {
 		return ""
 	}
 	if a.saysLast() && b.saysLast() {
-		return fmt.Sprintf("%s and %s both say that they left the cluster last.", a.name(), b.name())
+		return fmt.Sprintf("%s and %s both record that they left the cluster last.", a.name(), b.name())
 	}
 	if a.View != nil && b.View != nil && !g.inView(a, &b.View.View) && !g.inView(b, &a.View.View) {
-		return fmt.Sprintf("%s and %s died in primary components that do not have each other.", a.name(), b.name())
+		return fmt.Sprintf("%s and %s crashed in separate Primary Components.", a.name(), b.name())
 	}
 	return ""
 }
@@ -211,9 +213,12 @@ func (g *comparison) reason(best, all []*model, v analyze.Verdict) string {
 			best[0].name(), best[0].Log.Unreplicated.wrote(), at(top))
 	}
 	if !top.Exact() && !g.certain(best[0], all) {
-		return fmt.Sprintf("%s received the newest data of the history %s before all of its last members died together. How much each committed is known within bounds only (%s); whoever is ahead shows when all of them start.", prose.Join(v.MostRecent), best[0].UUID, g.boundsOf(best))
+		return fmt.Sprintf("%s received the latest data of cluster UUID %s, and then all members crashed together. "+
+			"Only bounds of their positions are known (%s); "+
+			"the most advanced node is determined when all of them start.", prose.Join(v.MostRecent), best[0].UUID, g.boundsOf(best))
 	}
-	text := fmt.Sprintf("%s %s furthest in the history %s: %s", prose.Join(v.MostRecent), prose.Verb(len(best), "reaches", "reach"), best[0].UUID, at(top))
+	text := fmt.Sprintf("%s %s the most advanced in "+
+		"cluster UUID %s: %s", prose.Join(v.MostRecent), prose.Verb(len(best), "is", "are"), best[0].UUID, at(top))
 	switch {
 	case len(all) == 1 && len(g.nodes) > 1:
 		text = fmt.Sprintf("%s is the only complete database with a position: %s of %s", best[0].name(), at(top), best[0].UUID)
@@ -226,24 +231,24 @@ func (g *comparison) reason(best, all []*model, v analyze.Verdict) string {
 		}
 		switch {
 		case next > 0 && next == top.Lower: // theirs is only known within bounds
-			text += "; none of the others can be further"
+			text += "; no other node can be ahead"
 		case next > 0:
-			text += fmt.Sprintf("; the others end at %s at the latest", prose.Number(next))
+			text += fmt.Sprintf("; the others are at %s or below", prose.Number(next))
 		}
 	}
 	for _, m := range all {
 		if len(m.holes()) > 0 && g.reach[m].Upper >= top.Lower {
-			text += fmt.Sprintf("; %s lacks %s below its position", m.name(), prose.Places("seqno", m.holes()))
+			text += fmt.Sprintf("; %s is missing %s below its position", m.name(), prose.Places("seqno", m.holes()))
 		}
 	}
 	if g.wroteAlone(best[0]) {
-		text += fmt.Sprintf("; %s %s without replication too, which the others lack", best[0].name(), best[0].Log.Unreplicated.wrote())
+		text += fmt.Sprintf("; %s also %s without replication, and the others do not have those writes", best[0].name(), best[0].Log.Unreplicated.wrote())
 	}
 	if len(best) > 1 {
-		text += fmt.Sprintf("; of these, %s needs the least repair and can bring the others up to date quickest", best[0].name())
+		text += fmt.Sprintf("; of these, %s needs the least repair and is the fastest donor", best[0].name())
 	}
 	if v.Provisional {
-		text += ", as far as the given nodes tell"
+		text += ", among the analyzed nodes"
 	}
 	return text + "."
 }

@@ -33,7 +33,7 @@ func TestTablesThatAreNotReplicated(t *testing.T) {
 				assert.Empty(t, p.Loses)
 			} else if assert.Len(t, p.Loses, 1) {
 				assert.Equal(t, "node1", p.Loses[0].Node)
-				assert.Equal(t, "what only node1 has in t.log, which Galera does not replicate", p.Loses[0].Brief)
+				assert.Equal(t, "the rows that only node1 has in t.log, which Galera does not replicate", p.Loses[0].Brief)
 			}
 		})
 	}

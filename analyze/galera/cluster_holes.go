@@ -11,9 +11,9 @@ import (
 func (g *comparison) heldBy(m *model) string {
 	whole := names(g.holders(m))
 	if len(whole) > 0 {
-		return fmt.Sprintf("%s: it needs a full state transfer from there.", haveThem(whole, len(m.holes())))
+		return fmt.Sprintf("%s, so this node needs an SST from there.", haveThem(whole, len(m.holes())))
 	}
-	return "No given node has committed all of it. The rows may be in the binary log (mariadb-binlog, mysqlbinlog)."
+	return "No analyzed node has committed all of them. The rows may be in the binary log (mariadb-binlog, mysqlbinlog)."
 }
 
 func haveThem(nodes []string, n int) string {

@@ -62,14 +62,14 @@ func TestLostBelowThePosition(t *testing.T) {
 	c := judged(t, analyze.Options{}, holed, node(t, "n2", 1, common).crashed(21).in(3, 1, 3), node(t, "n3", 1, common).crashed(18).in(3, 2, 3))[0]
 	assert.Equal(t, []string{"n2"}, c.Verdict.MostRecent)
 	assert.Equal(t, "n2", c.Verdict.Recommended)
-	assert.Contains(t, c.Verdict.Reason, "the others end at 18 at the latest; n1 lacks seqno 20 below its position")
+	assert.Contains(t, c.Verdict.Reason, "the others are at 18 or below; n1 is missing seqno 20 below its position")
 	require.Len(t, c.Plans, 1)
 	assert.Equal(t, "continue-from-n2", c.Plans[0].ID)
 	assert.Equal(t, []string{"n1"}, leftOut(c.Plans[0]))
 	i := slices.IndexFunc(c.Findings, func(f analyze.Finding) bool { return f.ID == "LWG053" })
 	require.GreaterOrEqual(t, i, 0)
 	assert.Equal(t, "n1", c.Findings[i].Node)
-	assert.Contains(t, c.Findings[i].Detail, "n1 is at seqno 21 after a start, but without seqno 20: InnoDB ends at 19")
+	assert.Contains(t, c.Findings[i].Detail, "n1 is at seqno 21 but is missing seqno 20. InnoDB ends at 19")
 	assert.Contains(t, c.Findings[i].Detail, "n2 has it")
 
 	c = judged(t, analyze.Options{}, holed, node(t, "n2", 1, common).crashed(20).in(3, 1, 3), node(t, "n3", 1, common).crashed(18).in(3, 2, 3))[0]
@@ -78,8 +78,9 @@ func TestLostBelowThePosition(t *testing.T) {
 	first, second := c.Plans[0], c.Plans[1]
 	assert.Equal(t, "n1", first.Base)
 	assert.Equal(t, []string{"n2", "n3"}, leftOut(first))
-	assert.Contains(t, first.Warnings[0], "n1 lacks seqno 20 below its position (LWG053)")
-	assert.Contains(t, first.Loses, analyze.Loss{Node: "n1", Entries: 1, From: 20, To: 20, Text: "1 transaction below its position that it has lost: seqno 20", Select: "--from 20 --to 20"})
+	assert.Contains(t, first.Warnings[0], "n1 is missing seqno 20 below its position (LWG053)")
+	assert.Contains(t, first.Loses, analyze.Loss{Node: "n1", Entries: 1, From: 20, To: 20, Text: "1 transaction missing below its " +
+		"position: seqno 20", Select: "--from 20 --to 20"})
 	assert.Equal(t, "n2", second.Base)
 	assert.Equal(t, []string{"n1"}, leftOut(second))
 	assert.Equal(t, uint64(21), second.Loses[0].From)

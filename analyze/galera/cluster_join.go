@@ -28,22 +28,22 @@ func (m *model) joinAsIs(donor *model) join {
 	case m.State == nil:
 		return join{How: sst, Why: "grastate.dat is missing"}
 	case m.State.UUID.IsZero():
-		return join{How: sst, Why: "grastate.dat holds no group UUID"}
+		return join{How: sst, Why: "grastate.dat has no cluster UUID"}
 	}
 	if m.refusal() != "" {
-		return join{How: sst, Why: "the server does not start on it; an empty directory in its place joins"}
+		return join{How: sst, Why: "the server cannot start on this directory, so it must join with an empty one"}
 	}
 	position := m.Span.Lower
 	u, seqno, ok := m.claims()
 	switch {
 	case ok && u != donor.UUID, !ok && m.State.UUID != donor.UUID:
-		return join{How: sst, Why: "its group UUID is another one"}
+		return join{How: sst, Why: "its cluster UUID is different"}
 	case ok:
 		position = uint64(seqno)
 	case m.UUID != m.State.UUID:
-		return join{How: sst, Why: "grastate.dat and InnoDB name different group UUIDs"}
+		return join{How: sst, Why: "grastate.dat and InnoDB have different cluster UUIDs"}
 	case !m.Span.Known:
-		return join{How: sst, Why: "its position is not known"}
+		return join{How: sst, Why: "its position is unknown"}
 	}
 	if m.Condition == incomplete {
 		return join{How: sst, Why: m.Why}
@@ -60,7 +60,7 @@ func (m *model) joinAt(donor *model, position uint64) join {
 	case position > at:
 		return join{How: sst, Why: "it is ahead of the donor", Ahead: position - at}
 	case position+1 < donor.serves(at):
-		return join{How: sst, Why: "the donor's cache does not reach back to its position"}
+		return join{How: sst, Why: "the donor's gcache does not reach back to its position"}
 	}
 	t := donor.Cache.tally(position+1, at)
 	return join{How: ist, Events: at - position, Bytes: t.Bytes}

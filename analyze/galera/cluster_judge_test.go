@@ -45,7 +45,7 @@ func TestVerdict(t *testing.T) {
 				node(t, "n2", 1, members("n1", "n2", "n3", "n4", "n5"), writes("w", 9)).crashed(8).in(5, 1, 5),
 				node(t, "n4", 1, members("n1", "n2", "n3", "n4", "n5"), writes("w", 9)).crashed(9).in(5, 3, 5),
 			},
-			[]string{"n1"}, "n1", []string{"n3", "n5"}, "as far as the given nodes tell",
+			[]string{"n1"}, "n1", []string{"n3", "n5"}, "among the analyzed nodes",
 		},
 		{
 			"a bound that ends below the best decides",
@@ -55,7 +55,7 @@ func TestVerdict(t *testing.T) {
 		{
 			"a bound that reaches further does not",
 			[]maker{node(t, "n1", 1, common).crashed(20).in(3, 0, 3), node(t, "n2", 1, common).in(3, 1, 3).within(7), node(t, "n3", 1, common).crashed(19).in(3, 2, 3)},
-			nil, "", nil, "within bounds only",
+			nil, "", nil, "Only bounds of the positions",
 		},
 		{
 			"a split brain with equal numbers",
@@ -70,7 +70,7 @@ func TestVerdict(t *testing.T) {
 		{
 			"it is not known whether the other side committed",
 			[]maker{node(t, "n1", 1, common, writes("left", 3)).within(15).in(3, 0, 3), node(t, "n2", 1, common, writes("right", 3)), node(t, "n3", 1, common)},
-			nil, "", nil, "does not tell whether both committed",
+			nil, "", nil, "files do not show whether both committed",
 		},
 		{
 			"what was received and never committed is no split brain",
@@ -95,7 +95,7 @@ func TestVerdict(t *testing.T) {
 		{
 			"two that left last, and nothing to compare",
 			[]maker{node(t, "n1", 1, common).state(historyA, 21, true), node(t, "n2", 100, writes("w", 9)).state(historyA, 108, true), node(t, "n3", 1, common)},
-			nil, "", nil, "cannot be excluded",
+			nil, "", nil, "cannot be ruled out",
 		},
 		{
 			"two primary components without each other, and nothing to compare",
@@ -103,7 +103,7 @@ func TestVerdict(t *testing.T) {
 				node(t, "n1", 50, members("n1"), writes("w", 3)).crashed(53).with(func(m *model) { m.View = view(t, 0, 0) }),
 				node(t, "n2", 100, members("n1", "n2"), writes("w", 3)).crashed(103).with(func(m *model) { m.View = view(t, 1, 1) }),
 			},
-			nil, "", nil, "do not have each other",
+			nil, "", nil, "separate Primary Components",
 		},
 		{
 			"InnoDB refuses: the newest data all the same, but others are preferred",
@@ -131,7 +131,7 @@ func TestVerdict(t *testing.T) {
 				node(t, "n2", 1, common, members("n1", "n2", "n3"), writes("w", 9)).crashed(31).in(4, 1, 3),
 				node(t, "n3", 1, common[:9]).crashed(9).in(4, 2, 3),
 			},
-			[]string{"n1", "n2"}, "n1", nil, "the others end at 9",
+			[]string{"n1", "n2"}, "n1", nil, "the others are at 9",
 		},
 	}
 	for _, test := range tests {
@@ -250,7 +250,7 @@ func TestJoins(t *testing.T) {
 		{"no group UUID", node(t, "n2", 5, writes("w", 9)).crashed(10).state(zero, -1, false), sst},
 		{"no file", node(t, "n2", 5, writes("w", 9)).with(func(m *model) { m.State = nil }), sst},
 		{"an invented number", node(t, "n2", 5, writes("w", 9)).state(historyA, 99999, true), sst},
-		{"position not known", node(t, "n2", 5, writes("w", 9)).within(-1), sst},
+		{"position unknown", node(t, "n2", 5, writes("w", 9)).within(-1), sst},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {

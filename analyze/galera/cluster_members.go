@@ -30,7 +30,7 @@ func (g *comparison) unseen() string {
 	if len(gone) == 0 {
 		return ""
 	}
-	return prose.Join(peerNames(gone)) + " may have had more, and you gave no copy of " + prose.Verb(len(gone), "it", "them")
+	return prose.Join(peerNames(gone)) + " may have been ahead, and there is no copy of " + prose.Verb(len(gone), "it", "them")
 }
 
 // absent lists the data nodes of the newest configuration without a directory.

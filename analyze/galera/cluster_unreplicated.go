@@ -38,7 +38,7 @@ func (g *comparison) apart(a, b *model) bool { return g.missesWritesOf(a, b) || 
 func (g *comparison) strayWrites(list []*model) string {
 	stray := lists.Where(list, g.wroteAlone)
 	if len(stray) > 1 {
-		return fmt.Sprintf("%s each served without replication, and nobody has the writes of all. A person has to choose.", prose.Join(names(stray)))
+		return fmt.Sprintf("%s each ran without replication, and no node has all the writes. You must choose one.", prose.Join(names(stray)))
 	}
 	for _, m := range stray {
 		for _, o := range list {
@@ -46,7 +46,8 @@ func (g *comparison) strayWrites(list []*model) string {
 				continue
 			}
 			if t := g.itemise(o, g.reach[m].Lower+1, max(g.reach[o].Lower, g.reach[o].Upper, g.reach[m].Lower+1)); t.mayHold() {
-				return fmt.Sprintf("%s %s without replication, and %s committed transactions that %s lacks. A person has to choose.", m.name(), m.Log.Unreplicated.wrote(), o.name(), m.name())
+				return fmt.Sprintf("%s %s without replication, and %s committed transactions that %s does not have. "+
+					"You must choose one.", m.name(), m.Log.Unreplicated.wrote(), o.name(), m.name())
 			}
 		}
 	}
@@ -70,5 +71,5 @@ func (g *comparison) withOwnWrites(best []*model) []*model {
 
 // strayLoss is what is given up of m if the cluster goes on from another node.
 func (m *model) strayLoss() analyze.Loss {
-	return analyze.Loss{Node: m.name(), Text: "what it wrote without replication (" + m.Log.Unreplicated.amount() + "), which no other node has"}
+	return analyze.Loss{Node: m.name(), Text: "its writes without replication (" + m.Log.Unreplicated.amount() + "), which no other node has"}
 }

@@ -30,12 +30,16 @@ func TestServedWithoutReplication(t *testing.T) {
 		loses     string // in the plan that goes on from n2
 		unfounded bool
 	}{
-		"one of three":       {nodes: []maker{n("n1", 0, 20, alone), n("n2", 1, 20, quiet), n("n3", 2, 20, quiet)}, recent: []string{"n1"}, title: "n1 wrote without replication: bootstrap n1 after one edit, then give the others a full copy"},
-		"the others went on": {nodes: []maker{n("n1", 0, 15, alone), n("n2", 1, 20, quiet), n("n3", 2, 20, quiet)}, loses: "what it wrote without replication (up to 85 transactions), which no other node has"},
+		"one of three": {nodes: []maker{n("n1", 0, 20, alone), n("n2", 1, 20, quiet), n("n3", 2, 20, quiet)}, recent: []string{"n1"}, title: "n1 " +
+			"wrote without replication: edit grastate.dat on n1, bootstrap it, then give the others a full state transfer"},
+		"The others continued and " +
+			"crashed later": {nodes: []maker{n("n1", 0, 15, alone), n("n2", 1, 20, quiet), n("n3", 2, 20, quiet)}, loses: "its writes without " +
+			"replication (up to 85 transactions), which no other node has"},
 		"behind by view changes": {nodes: []maker{
 			n("n1", 0, 20, alone), node(t, "n2", 1, writes("a", 20), members("n2")).with(func(m *model) { m.Log.Since = crash }),
 		}, recent: []string{"n1"}},
-		"two of them":                {nodes: []maker{n("n1", 0, 20, alone), n("n2", 1, 20, alone), n("n3", 2, 20, quiet)}, loses: "what it wrote without replication (up to 85 transactions), which no other node has"},
+		"two of them": {nodes: []maker{n("n1", 0, 20, alone), n("n2", 1, 20, alone), n("n3", 2, 20, quiet)}, loses: "its writes without " +
+			"replication (up to 85 transactions), which no other node has"},
 		"joined again incrementally": {nodes: []maker{n("n1", 0, 20, again), n("n2", 1, 20, quiet), n("n3", 2, 20, quiet)}, recent: []string{"n1"}},
 		"all others copied it since": {nodes: []maker{n("n1", 0, 20, again), n("n2", 1, 20, copied), n("n3", 2, 20, copied)}, recent: []string{"n1", "n2", "n3"}, unfounded: true},
 	} {

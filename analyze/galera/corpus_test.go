@@ -191,7 +191,7 @@ func assertSplit(t *testing.T, c analyze.Cluster, tr *truth) {
 	}
 	i := slices.IndexFunc(c.Findings, func(f analyze.Finding) bool { return f.ID == "LWG015" })
 	require.GreaterOrEqual(t, i, 0)
-	assert.Contains(t, c.Findings[i].Detail, fmt.Sprintf("up to seqno %d both hold", tr.Common))
+	assert.Contains(t, c.Findings[i].Detail, fmt.Sprintf("up to seqno %d and differ", tr.Common))
 }
 
 // assertPlan carries a plan out over the inputs and analyses the result.

@@ -20,7 +20,7 @@ func (System) Compare(_ context.Context, x, y *analyze.Node, limit int) (*analyz
 	a, b := x.Model.(*model), y.Model.(*model)
 	for _, m := range []*model{a, b} {
 		if m.Arbitrator {
-			return nil, fmt.Errorf("%s is an arbitrator: it holds no data to compare", m.Node.Name)
+			return nil, fmt.Errorf("%s is an arbitrator: it has no data to compare", m.Node.Name)
 		}
 	}
 	s := analyze.Section{Title: "Write-set caches", Noun: "seqno"}
@@ -31,15 +31,15 @@ func (System) Compare(_ context.Context, x, y *analyze.Node, limit int) (*analyz
 	case a.UUID != b.UUID:
 		s.History, s.Reason = analyze.Foreign, "their state UUIDs differ"
 	case !r.Overlap:
-		s.History, s.Reason = analyze.Apart, "they have one state UUID, and their write-set caches have no seqno in common: a split brain cannot be excluded"
+		s.History, s.Reason = analyze.Apart, "they have the same state UUID, but their gcaches have no seqno in common: a split brain cannot be ruled out"
 	case r.fork():
-		s.History, s.Reason = analyze.Forked, "both committed write sets of their own"
+		s.History, s.Reason = analyze.Forked, "each committed different write sets"
 	case r.mayFork():
-		s.History, s.Reason = analyze.Undecided, "they received different write sets, and it is not proven that both committed theirs"
+		s.History, s.Reason = analyze.Undecided, "they received different write sets, but it is not proven that both committed them"
 	case r.Diverge > 0:
 		s.History, s.Reason = analyze.OneHistory, fmt.Sprintf("they received different write sets from %s on, and one of them committed no data of its own", prose.Seqno(r.Diverge))
 	default:
-		s.History, s.Reason = analyze.OneHistory, "all write sets that both caches hold are equal"
+		s.History, s.Reason = analyze.OneHistory, "all write sets that are in both gcaches are identical"
 	}
 	if r.Overlap {
 		s.Common, s.First = &analyze.Interval{First: r.From, Last: r.To}, r.Diverge
@@ -66,7 +66,7 @@ func (m *model) side(other *model) analyze.Side {
 	s := analyze.Side{Name: m.Node.Name, Path: m.Node.Path}
 	s.Facts.Add("position", m.Node.Position.Bound, "%s", m.describePosition())
 	if c := m.Cache; c != nil && c.UUID == m.UUID && c.Index.Len() > 0 {
-		s.Facts.Add("cache", fmt.Sprintf("%d-%d", c.Index.At(0).Seqno, c.received()), "the write-set cache holds %s", prose.Range("seqno", c.Index.At(0).Seqno, int64(c.received())))
+		s.Facts.Add("cache", fmt.Sprintf("%d-%d", c.Index.At(0).Seqno, c.received()), "the gcache has %s", prose.Range("seqno", c.Index.At(0).Seqno, int64(c.received())))
 	}
 	if m.View == nil {
 		s.Facts.Add("gvwstate", "", "no saved primary view (gvwstate.dat): it was shut down cleanly")
@@ -75,7 +75,7 @@ func (m *model) side(other *model) analyze.Side {
 	members := lists.Map(m.View.Members, func(p galera.ViewMember) string { return m.processName(p.UUID, other) })
 	text := fmt.Sprintf("saved primary view %d: %s", m.View.Seq, prose.Join(members))
 	if m.View.Bootstrap {
-		text += ", made primary by pc.bootstrap"
+		text += ", forced Primary with pc.bootstrap"
 	}
 	s.Facts.Add("gvwstate", m.View.Seq, "%s", text)
 	return s
@@ -147,9 +147,11 @@ func (m *model) only(other *model, difference uint64) (out []analyze.Only) {
 		})
 	}
 	committed := func(first, last uint64) { add("committed", "only %[1]s committed %[2]s", first, last) }
-	perhaps := func(first, last uint64) { add("perhaps", "%[1]s may have %[2]s, which %[3]s may lack", first, last) }
+	perhaps := func(first, last uint64) {
+		add("perhaps", "%[1]s may have %[2]s, which %[3]s may be missing", first, last)
+	}
 	received := func(first, last uint64) {
-		add("received", "only %[1]s received %[2]s, and did not commit that", first, last)
+		add("received", "only %[1]s received %[2]s, but did not commit it", first, last)
 	}
 	held := func(m *model) uint64 {
 		if m.Cache == nil || m.Cache.UUID != m.UUID {
@@ -201,7 +203,7 @@ func (m *model) sources(first, last uint64, other *model) []string {
 func (m *model) describeJoin(donor *model, facts *analyze.Facts, key string) string {
 	joiner, to := m.Node.Name, donor.Node.Name
 	if !donor.Condition.usable() || !donor.Span.Known {
-		facts.Add(key, "none", "%s cannot join %s, which is no complete database with a position.", joiner, to)
+		facts.Add(key, "none", "%s cannot join %s, which is not a complete database with a position.", joiner, to)
 		return "none"
 	}
 	switch j := m.joinAsIs(donor); {

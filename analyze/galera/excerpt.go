@@ -155,15 +155,17 @@ func (r *remnant) readState(f *Facts) {
 	switch {
 	case r.torn != "":
 		f.Grastate.Seqno = -1
-		r.add("LWG013", "grastate.dat", r.torn, "%q can't be read for certain, so the node's position is not known.", r.torn)
+		r.add("LWG013", "grastate.dat", r.torn, "%q is ambiguous, so the node's position is unknown.", r.torn)
 	case r.partial():
 	case len(r.State) == 0, !s.UUIDField.Present:
-		r.add("LWG013", "grastate.dat", "", "grastate.dat is missing, empty or damaged, so it doesn't hold the node's position. InnoDB does.")
+		r.add("LWG013", "grastate.dat", "", "grastate.dat is missing, empty or damaged. The node's position must be recovered from InnoDB.")
 	case s.UUID.IsZero() && s.SafeToBootstrap:
 		r.fresh = true
-		r.add("LWG006", "grastate.dat", s.String(), "The state UUID is zero: this node never joined a cluster. Don't bootstrap it while another node holds data, although it has safe_to_bootstrap: 1.")
+		r.add("LWG006", "grastate.dat", s.String(), "The state UUID is zero: this node never joined a cluster. Although it has safe_to_bootstrap: "+
+			"1, do not bootstrap it while another node has data.")
 	case s.UUID.IsZero():
-		r.add("LWG009", "grastate.dat", s.String(), "The state UUID is zero. The node may be new and empty, or it was killed inside a schema change and holds everything. InnoDB tells which.")
+		r.add("LWG009", "grastate.dat", s.String(), "The state UUID is zero. The node is either new and empty, or it was killed during a schema change "+
+			"and has all its data. InnoDB's position shows which.")
 	case s.Seqno >= 0:
 		r.uuid, r.seqno, r.from, r.ended = s.UUID, s.Seqno, "grastate.dat", true
 	}
@@ -184,20 +186,25 @@ func (r *remnant) judgeNames() {
 	switch {
 	case r.Has("sst_in_progress"), r.Has(".sst"):
 		r.node.Position = analyze.Position{Bound: analyze.None}
-		r.add("LWG005", "sst_in_progress", "", "A full state transfer to this node never finished. Its files are a mix of old and new: it doesn't count as a copy of the data.")
+		r.add("LWG005", "sst_in_progress", "", "An SST to this node never finished. Its files are a mix of old and new, so it is not a valid copy "+
+			"of the data.")
 	case r.Lacks("ibdata1"), r.Empty("ibdata1"):
-		r.add("LWG046", "ibdata1", "missing or empty", "The system tablespace ibdata1 is missing or empty. InnoDB doesn't start without it, or makes a new, empty one. Look where innodb_data_home_dir points.")
+		r.add("LWG046", "ibdata1", "missing or empty", "The system tablespace ibdata1 is missing or empty. "+
+			"InnoDB does not start without it, or creates a new, empty one. Check innodb_data_home_dir.")
 	case r.Lacks("ib_logfile0") && !r.Has("#innodb_redo"), r.Empty("ib_logfile0"):
-		r.add("LWG025", "ib_logfile0", "missing or empty", "The redo log ib_logfile0 is missing or empty. After a crash it holds the latest transactions. Look where innodb_log_group_home_dir points, and for another copy.")
+		r.add("LWG025", "ib_logfile0", "missing or empty", "The redo log ib_logfile0 is missing or empty. "+
+			"After a crash it contains the latest transactions. Check innodb_log_group_home_dir, and look for another copy.")
 	case r.Lacks("mysql"):
-		r.add("LWG005", "mysql", "missing", "The directory mysql with the system tables is missing: the copy is incomplete, or a state transfer never finished.")
+		r.add("LWG005", "mysql", "missing", "The mysql directory with the system tables is missing: the copy is incomplete, or an SST never finished.")
 	}
 	if r.State == nil && r.Lacks("grastate.dat") && r.Has("galera.cache") {
-		r.add("LWG010", "grastate.dat", "missing", "grastate.dat is missing. The node joins by a full state transfer, which replaces its data. Its position is in InnoDB.")
+		r.add("LWG010", "grastate.dat", "missing", "grastate.dat is missing. The node will join by SST, which replaces its data. "+
+			"Its position is in InnoDB.")
 	}
 	for _, f := range []struct{ name, id string }{{"grastate.dat", "LWG013"}, {"gvwstate.dat", "LWG013"}, {"tc.log", "LWG054"}, {"aria_log_control", "LWG054"}} {
 		if r.State == nil && r.Empty(f.name) {
-			r.add(f.id, f.name, "0 bytes", "%s is empty, as a power loss or a full disk leaves it. The server stops at it. Move the file aside in a copy: InnoDB's tables don't depend on it.", f.name)
+			r.add(f.id, f.name, "0 bytes", "%s is empty, which is typical after a power loss or a full disk, and stops the server. Rename the file: "+
+				"InnoDB tables do not depend on it.", f.name)
 		}
 	}
 }
@@ -245,14 +252,14 @@ func decideRemnants(c *analyze.Cluster, nodes []*remnant, logs *logDiagnosis) {
 	case len(unknown) > 0:
 		title = unreadRemnants(c, known, unknown)
 	case len(known) == 1 && known[0].state != nil && !known[0].state.SafeField.Present:
-		c.Verdict.Reason = "The line safe_to_bootstrap of " + known[0].Name + " is not there, so nothing tells whether another node is newer."
-		title = "Do not bootstrap " + known[0].Name + " yet: another node may be newer. Compare all nodes."
+		c.Verdict.Reason = "The safe_to_bootstrap line of " + known[0].Name + " is missing, so it is unknown whether another node is ahead."
+		title = "Do not bootstrap " + known[0].Name + " yet: another node may be ahead. Compare all nodes."
 	case len(known) == 1:
-		c.Verdict.Reason = known[0].Name + " was not the last to leave the cluster, so another node is newer."
+		c.Verdict.Reason = known[0].Name + " was not the last to leave the cluster, so another node is ahead."
 		title = "Do not bootstrap " + known[0].Name + " yet: others left the cluster later. Compare all nodes."
 	default:
 		c.Verdict.Reason = "No node has a position in a cluster."
-		title = "Do not bootstrap yet: what was given never joined a cluster. Look for the nodes that hold the data."
+		title = "Do not bootstrap yet: these nodes never joined a cluster. Find the nodes that have the data."
 	}
 	c.Plans = []analyze.Plan{recovery.AskForFiles(title, lists.Map(nodes, (*remnant).host))}
 	logs.advise(&c.Plans[0])
@@ -263,27 +270,27 @@ func (r *remnant) summary() string {
 	say := func(format string, args ...any) { s = append(s, fmt.Sprintf(format, args...)) }
 	switch {
 	case r.runs() && r.seqno >= 0:
-		say("The running server says that it is at %s.", prose.Seqno(r.seqno))
+		say("The running server reports %s.", prose.Seqno(r.seqno))
 	case r.runs():
-		say("The server runs. A position is wsrep_last_committed together with wsrep_cluster_state_uuid.")
+		say("The server is running. Its position is wsrep_last_committed together with wsrep_cluster_state_uuid.")
 	case r.from == "grastate.dat", r.ended && r.seqno >= 0 && r.end.isStopped:
 		say("It was stopped cleanly at %s.", prose.Seqno(r.seqno))
 	case r.ended && r.seqno >= 0:
-		say("InnoDB's position, as the log has it, is %s.", prose.Seqno(r.seqno))
+		say("According to the log, InnoDB's position is %s.", prose.Seqno(r.seqno))
 	case r.seqno >= 0:
-		say("The log says that it reached %s, and went on after that.", prose.Seqno(r.seqno))
+		say("According to the log, it reached %s and continued after that.", prose.Seqno(r.seqno))
 	case r.torn != "":
-		say("%q in grastate.dat can't be read for certain, so its position isn't known. It may be the newest.", r.torn)
+		say("%q in grastate.dat is ambiguous, so the position is unknown. This node may be the most advanced.", r.torn)
 	case r.partial():
-		say("seqno is %s, but the line with uuid wasn't pasted: a seqno counts only within one history.", prose.Number(r.state.Seqno))
+		say("seqno is %s, but the uuid line is missing. Seqnos are comparable only within one cluster UUID.", prose.Number(r.state.Seqno))
 	case r.fresh:
 		say("It has no position in any cluster.")
 	case r.state != nil && !r.state.UUIDField.Present:
-		say("grastate.dat doesn't hold its position.")
+		say("grastate.dat does not show its position.")
 	case r.state != nil:
 		say("seqno is -1: the node was running or crashed. Its position is in InnoDB, not in this file.")
 	default:
-		say("Nothing that was given holds its position.")
+		say("None of the inputs shows its position.")
 	}
 	if r.log.Name != "" && r.log.Name != r.Name {
 		say("Its wsrep_node_name is %s.", r.log.Name)
@@ -294,9 +301,9 @@ func (r *remnant) summary() string {
 	switch {
 	case r.State != nil || r.View != nil:
 	case r.crashed():
-		say("It crashed or still runs: a clean stop removes gvwstate.dat and ibtmp1.")
+		say("It crashed or is still running: a clean shutdown removes gvwstate.dat and ibtmp1.")
 	case r.Has("ibdata1") && r.Lacks("gvwstate.dat") && r.Lacks("ibtmp1"):
-		say("Its names look like a clean stop, which removes gvwstate.dat and ibtmp1. Then the position is in grastate.dat.")
+		say("The listing suggests a clean shutdown, which removes gvwstate.dat and ibtmp1. In that case the position is in grastate.dat.")
 	}
 	if text := r.Incomplete(); text != "" {
 		say("%s", text)
@@ -309,7 +316,7 @@ func (r *remnant) summary() string {
 		if n := len(r.view.Members); n > 0 {
 			cluster += " of " + prose.Count(n, "node")
 		}
-		say("gvwstate.dat is there, so it ended while it was in %s.", cluster)
+		say("gvwstate.dat exists, so it went down as a member of %s.", cluster)
 	}
 	return strings.Join(s, " ")
 }
@@ -323,32 +330,32 @@ func splitRemnants(c *analyze.Cluster, histories map[galera.UUID][]string) (titl
 	}
 	slices.SortFunc(c.Histories, func(a, b analyze.History) int { return cmp.Compare(a.ID, b.ID) })
 	slices.Sort(sides)
-	c.Verdict.Reason = "The nodes have different histories, so their seqnos don't compare."
+	c.Verdict.Reason = "The nodes have different histories, so their seqnos are not comparable."
 	c.Findings = append(c.Findings, analyze.Finding{ID: "LWG014", Detail: "The state UUIDs differ: " + strings.Join(sides, "; ") + ". Two clusters were bootstrapped at different times, or a directory belongs to another cluster."})
-	return "Do not bootstrap yet: the nodes have different histories. The data files tell what each side holds."
+	return "Do not bootstrap yet: the nodes have different histories. Analyze the data files to see the writes of each side."
 }
 
 // unreadRemnants: some positions aren't in what was given.
 func unreadRemnants(c *analyze.Cluster, known, unknown []*remnant) (title string) {
 	names := lists.Map(unknown, func(r *remnant) string { return r.Name })
 	if torn := lists.Where(unknown, func(r *remnant) bool { return r.torn != "" }); len(torn) > 0 {
-		c.Verdict.Reason = fmt.Sprintf("%q of %s can't be read for certain.", torn[0].torn, torn[0].Name)
+		c.Verdict.Reason = fmt.Sprintf("%q of %s is ambiguous.", torn[0].torn, torn[0].Name)
 		if len(known) > 0 {
 			c.Verdict.Reason += fmt.Sprintf(" %s may be ahead of %s (%s).", torn[0].Name, known[0].Name, prose.Seqno(known[0].seqno))
 		}
 		names := lists.Map(torn, func(r *remnant) string { return r.Name })
-		return fmt.Sprintf("Do not bootstrap yet: send grastate.dat of %s again, as a file. %q there can't be read for certain.", prose.Join(names), torn[0].torn)
+		return fmt.Sprintf("Do not bootstrap yet: send grastate.dat of %s again, as a file. The text %q is ambiguous.", prose.Join(names), torn[0].torn)
 	}
 	if !slices.ContainsFunc(unknown, func(r *remnant) bool { return !r.partial() }) {
-		c.Verdict.Reason = "Only a part of grastate.dat was pasted."
-		return "Do not bootstrap yet: a seqno counts only together with its uuid. Send the whole files."
+		c.Verdict.Reason = "Only part of grastate.dat was pasted."
+		return "Do not bootstrap yet: a seqno is meaningless without its uuid. Send the complete files."
 	}
-	c.Verdict.Reason = fmt.Sprintf("The position of %s isn't in what was given.", prose.Join(names))
+	c.Verdict.Reason = fmt.Sprintf("The inputs do not show the position of %s.", prose.Join(names))
 	if len(known) > 0 {
 		c.Verdict.Reason += fmt.Sprintf(" %s may be ahead of %s (%s).", prose.Sentence(prose.Verb(len(names), "it", "they")), known[0].Name, prose.Seqno(known[0].seqno))
 	}
 	if !slices.ContainsFunc(unknown, (*remnant).crashed) {
-		return "Do not bootstrap yet: what was given doesn't hold the positions. Read them on every node."
+		return "Do not bootstrap yet: these files do not show each node's position. Read the positions on every node."
 	}
 	return "Do not bootstrap yet: the positions of the crashed nodes are in InnoDB. Read them on every node."
 }
@@ -367,11 +374,12 @@ func rankRemnants(c *analyze.Cluster, known []*remnant) {
 	c.Histories, c.Verdict.MostRecent = []analyze.History{h}, h.Ranking[0]
 	for _, r := range known {
 		if r.safe() && r.seqno < best.seqno {
-			c.Findings = append(c.Findings, analyze.Finding{ID: "LWG018", Node: r.Name, Detail: fmt.Sprintf("It has safe_to_bootstrap: 1, but %s is %s ahead. A bootstrap from here loses them.", best.Name, prose.Count(best.seqno-r.seqno, "transaction"))})
+			c.Findings = append(c.Findings, analyze.Finding{ID: "LWG018", Node: r.Name, Detail: fmt.Sprintf("It has safe_to_bootstrap: "+
+				"1, but %s is %s ahead. A bootstrap from this node loses them.", best.Name, prose.Count(best.seqno-r.seqno, "transaction"))})
 		}
 	}
 	c.Verdict.Decided, c.Verdict.Recommended = true, best.Name
-	c.Verdict.Reason = fmt.Sprintf("%s ended at %s, the highest of one history.", best.Name, prose.Seqno(best.seqno)) + departures(known)
+	c.Verdict.Reason = fmt.Sprintf("%s stopped at %s, the highest seqno of this cluster UUID.", best.Name, prose.Seqno(best.seqno)) + departures(known)
 
 	safe := best.safe()
 	if safe && best.state != nil {
@@ -380,9 +388,9 @@ func rankRemnants(c *analyze.Cluster, known []*remnant) {
 	p := analyze.Plan{ID: "continue-from-" + best.Name, Base: best.Name, Kind: analyze.Begin, Title: "Bootstrap " + best.Name + "."}
 	actions := stopEverywhere(lists.Map(known, (*remnant).host))
 	if !safe {
-		p.Kind, p.Title = analyze.Edit, "Bootstrap "+best.Name+" after one edit."
+		p.Kind, p.Title = analyze.Edit, "Set safe_to_bootstrap: 1 on "+best.Name+", then bootstrap it."
 		p.Provided = recovery.NoOthers
-		actions = append(actions, recovery.Action{Op: recovery.Edit, Host: best.host(), Path: path.Join(best.host().Data, "grastate.dat"), Lines: []string{"safe_to_bootstrap: 1"}, Why: "keeps the old file beside it"})
+		actions = append(actions, recovery.Action{Op: recovery.Edit, Host: best.host(), Path: path.Join(best.host().Data, "grastate.dat"), Lines: []string{"safe_to_bootstrap: 1"}, Why: "this sets safe_to_bootstrap: 1. A backup of the file is kept"})
 		if best.state != nil && best.state.SeqnoField.Present && best.torn == "" {
 			actions[len(actions)-1].Guards = seqnoGuard(best.state, "")
 		}

@@ -109,7 +109,8 @@ func (d *logDiagnosis) advise(p *analyze.Plan) {
 		t := d.troubles[0]
 		steps = append(steps, t.Remedy())
 		if t.Cause == nil && t.Quote.Answer.HasStage("connect") { // the rest of the page's advice is what follows
-			steps[0].Run = analyze.Task("Check wsrep_cluster_address, and that this host reaches the others on port 4567. Their logs may name the reason.")
+			steps[0].Run = analyze.Task("Check wsrep_cluster_address, and that this host can reach the others on port 4567. " +
+				"Their logs may show the reason.")
 		}
 	}
 	host := d.nodes[0].host()
@@ -117,7 +118,7 @@ func (d *logDiagnosis) advise(p *analyze.Plan) {
 		host = others[0].host()
 	}
 	check := recovery.Commands([]recovery.Action{{Op: recovery.Query, Host: host, Text: recovery.SQL("SHOW STATUS LIKE %s", "wsrep_cluster_status")}})
-	check[0].Node, check[0].Why = "", "on every node of the cluster, check whether the server runs and is Primary"
+	check[0].Node, check[0].Why = "", "on every node, check whether the server is running and Primary"
 	steps = append(steps, check[0])
 	for _, r := range d.failed {
 		op := recovery.Start
@@ -153,10 +154,11 @@ func (d *logDiagnosis) headline(withoutLogs string) string {
 	case n > 0 && len(d.troubles)+len(d.waiting) > 0:
 		return fmt.Sprintf("%s %s "+ends+" in a Primary Component: the cluster may still be up.", d.cause(), d.quorumLoss(), remnantNames(d.serving))
 	case n > 0:
-		return fmt.Sprintf("Do not bootstrap yet. "+ends+" in a Primary Component: %s crashed, or still %s. A crashed node's position has to be read on its host.",
+		return fmt.Sprintf("Do not bootstrap yet. "+ends+
+			" in a Primary Component: %s crashed, or still %s. Read the position of a crashed node on its host.",
 			remnantNames(d.serving), prose.Verb(n, "it", "they"), prose.Verb(n, "runs", "run"))
 	case len(d.waiting) > 0:
-		return d.cause() + " " + d.quorumLoss() + " Do not restart a node that still runs."
+		return d.cause() + " " + d.quorumLoss() + " Do not restart a node that is still running."
 	case d.troubles[0].Cause == nil && len(d.nodes) > 1:
 		return d.cause() + " " + withoutLogs
 	}
@@ -174,25 +176,27 @@ func (d *logDiagnosis) quorumLoss() string {
 func (d *logDiagnosis) restoreQuorum() []analyze.Command {
 	best := slices.MaxFunc(d.waiting, func(a, b *remnant) int { return cmp.Compare(a.seqno, b.seqno) })
 	steps := []analyze.Command{{
-		Run: analyze.Task("Start the other nodes, or repair the network to them. Quorum returns by itself."), Why: "if it is non-Primary",
+		Run: analyze.Task("Start the other nodes, or restore the network connection to them. " +
+			"Quorum then returns automatically."), Why: "if it is non-Primary",
 	}}
 	if best.seqno < 0 || len(d.serving) > 0 || slices.ContainsFunc(d.nodes, func(r *remnant) bool { return r.seqno > best.seqno || r.uuid != best.uuid }) {
 		return steps // another node is ahead, or may be
 	}
 	return append(steps, recovery.Commands([]recovery.Action{{
 		Op: recovery.Query, Host: best.host(), Text: recovery.SQL("SET GLOBAL wsrep_provider_options = %s", "pc.bootstrap=YES"),
-		Why: "only if the others are down for good and none of them kept running, make " + best.Name + " Primary",
+		Why: "only if the others are permanently down and none of them kept running, make " + best.Name + " Primary",
 	}})...)
 }
 
 // logObjection returns why the positions of logs alone do not justify a bootstrap, as a headline; "" if they do.
 func logObjection(c *analyze.Cluster, nodes []*remnant, best *remnant) string {
 	if a, b, seqno := divergedLogs(nodes); a != nil {
-		c.Verdict.Reason = fmt.Sprintf("%s and %s were in different Primary Components at %s, so their seqnos do not compare.", a.Name, b.Name, prose.Seqno(seqno))
+		c.Verdict.Reason = fmt.Sprintf("%s and %s were in different Primary Components at %s, so their seqnos are "+
+			"not comparable.", a.Name, b.Name, prose.Seqno(seqno))
 		return fmt.Sprintf("Do not bootstrap yet: the logs show a split brain between %s and %s from %s on.", a.Name, b.Name, prose.Seqno(seqno))
 	}
 	if run := best.Diagnosis().Run; run.State == messages.Failed && run.Error != nil && !best.mayRejoin() && !isRefusedBootstrap(run.Error) {
-		c.Verdict.Reason = best.Name + " is the most advanced, but its last start failed on an error that may be in its data."
+		c.Verdict.Reason = best.Name + " is the most advanced, but its last start failed with an error that may be caused by its data."
 		return fmt.Sprintf("Do not bootstrap yet: %s is the most advanced, but does not start.", best.Name)
 	}
 	if absent := best.absentMembers(nodes); len(absent) > 0 && !best.safe() {

@@ -52,7 +52,7 @@ func (r *remnant) readLog() {
 		r.Add("LWG007", r.Name, analyze.Quote(r.Name, s.Span, s.Quote), "It left the cluster as inconsistent. Do not bootstrap it; it needs an SST.")
 	}
 	if u := r.log.Unreplicated; u != nil {
-		r.Add("LWG069", r.Name, analyze.Quote(r.Name, u.Span, u.Quote), "It accepted clients without Galera, so it may hold writes that no seqno counts.")
+		r.Add("LWG069", r.Name, analyze.Quote(r.Name, u.Span, u.Quote), "It accepted clients without Galera, so it may have writes that no seqno counts.")
 	}
 }
 

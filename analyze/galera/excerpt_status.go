@@ -35,7 +35,7 @@ func decideRunning(c *analyze.Cluster, nodes []*remnant) bool {
 	switch {
 	case len(alive) > 0 && together(alive):
 		c.Verdict.Decided, c.Verdict.Recommended, c.Verdict.MostRecent = true, alive[0].Name, lists.Map(alive, name)
-		c.Verdict.Reason = prose.Join(c.Verdict.MostRecent) + prose.Verb(len(alive), " is", " are") + " Primary: the cluster is alive."
+		c.Verdict.Reason = prose.Join(c.Verdict.MostRecent) + prose.Verb(len(alive), " is", " are") + " Primary: the cluster is up."
 		p := analyze.Plan{ID: "join-" + alive[0].Name, Base: alive[0].Name, Kind: analyze.Begin, Title: "Do not bootstrap anything: the cluster is alive on " + prose.Join(c.Verdict.MostRecent)}
 		if len(waiting) > 0 {
 			p.Title += ". Restart " + prose.Join(lists.Map(waiting, name)) + prose.If(len(waiting) > 1, ", one at a time")
@@ -43,16 +43,19 @@ func decideRunning(c *analyze.Cluster, nodes []*remnant) bool {
 		reach := slices.MaxFunc(alive, func(a, b *remnant) int { return cmp.Compare(a.seqno, b.seqno) }).seqno
 		for _, r := range waiting {
 			if more := r.seqno - reach; more > 0 {
-				p.Loses = append(p.Loses, analyze.Loss{Node: r.Name, Entries: uint64(more), From: uint64(reach + 1), To: uint64(r.seqno), Text: prose.Count(more, "transaction") + " that the living cluster lacked when this was copied"})
+				p.Loses = append(p.Loses, analyze.Loss{Node: r.Name, Entries: uint64(more), From: uint64(reach + 1), To: uint64(r.seqno), Text: prose.Count(more, "transaction") +
+					" that the running cluster did not have when this output was copied"})
 			}
-			p.Commands = append(p.Commands, recovery.Commands([]recovery.Action{{Op: recovery.Restart, Host: r.host(), Why: "wait until wsrep_local_state_comment is Synced before the next one"}})...)
+			p.Commands = append(p.Commands, recovery.Commands([]recovery.Action{{Op: recovery.Restart, Host: r.host(), Why: "wait until " +
+				"wsrep_local_state_comment is Synced before you restart the next node"}})...)
 		}
 		c.Plans = []analyze.Plan{p}
 		return true
 	case len(alive) > 0:
 		names := prose.Join(lists.Map(alive, name))
-		c.Verdict.Reason = names + " are Primary without each other: a split brain."
-		c.Plans = []analyze.Plan{recovery.AskForFiles("Do not bootstrap anything: "+names+" are Primary without each other, and both may take writes. Stop the applications, and compare the data first", lists.Map(nodes, (*remnant).host))}
+		c.Verdict.Reason = "Split brain: " + names + " are Primary in separate components."
+		c.Plans = []analyze.Plan{recovery.AskForFiles("Do not bootstrap anything: "+names+" are Primary in separate components, and both may accept "+
+			"writes. Stop the applications, and compare the data first", lists.Map(nodes, (*remnant).host))}
 		return true
 	case slices.ContainsFunc(nodes, func(r *remnant) bool { return !r.runs() || r.seqno < 0 || r.uuid != nodes[0].uuid }):
 		return false
@@ -60,13 +63,15 @@ func decideRunning(c *analyze.Cluster, nodes []*remnant) bool {
 	best := slices.MaxFunc(nodes, func(a, b *remnant) int { return cmp.Compare(a.seqno, b.seqno) })
 	c.Verdict.Decided, c.Verdict.Recommended = true, best.Name
 	c.Verdict.MostRecent = lists.Map(lists.Where(nodes, func(r *remnant) bool { return r.seqno == best.seqno }), name)
-	c.Verdict.Reason = fmt.Sprintf("All of them run without a primary component, and %s is at %s, the highest.", best.Name, prose.Seqno(best.seqno))
+	c.Verdict.Reason = fmt.Sprintf("All nodes are non-Primary, and %s is the most advanced, at %s.", best.Name, prose.Seqno(best.seqno))
 	actions := []recovery.Action{
-		pcBootstrap(best.host(), "make it primary, on this node only, and only if all members that are not here are certainly down. From MariaDB 11.8 on: SET GLOBAL wsrep_provider_pc_bootstrap=ON"),
-		{Op: recovery.Check, Host: best.host(), Later: true, Text: recovery.SQL("SHOW STATUS LIKE %s", "wsrep_cluster_status"), Expect: recovery.Said{Query: recovery.SQL("SHOW STATUS LIKE %s", "wsrep_cluster_status"), Value: "Primary"}, Why: "go on if it says Primary. The others join by themselves; restart those that are not Synced after some minutes, one at a time"},
+		pcBootstrap(best.host(), "make this node Primary. Run this on one node only, and only if all other members are certainly down. "+
+			"On MariaDB 11.8 and later, use SET GLOBAL wsrep_provider_pc_bootstrap=ON"),
+		{Op: recovery.Check, Host: best.host(), Later: true, Text: recovery.SQL("SHOW STATUS LIKE %s", "wsrep_cluster_status"), Expect: recovery.Said{Query: recovery.SQL("SHOW STATUS LIKE %s", "wsrep_cluster_status"), Value: "Primary"}, Why: "continue only if it prints Primary. The others join automatically; restart any that are not Synced after a few minutes, one at a time"},
 	}
 	c.Plans = []analyze.Plan{{
-		ID: "continue-from-" + best.Name, Base: best.Name, Kind: analyze.Begin, Title: "Make " + best.Name + " primary while the servers run. No restart is needed",
+		ID: "continue-from-" + best.Name, Base: best.Name, Kind: analyze.Begin, Title: "Make " + best.Name +
+			" Primary with pc.bootstrap. No restart is needed",
 		Provided: recovery.NoOthers, Commands: recovery.Commands(actions),
 	}}
 	return true

@@ -128,7 +128,7 @@ func (t tally) String() string {
 		parts = append(parts, fmt.Sprintf("%d that failed certification", t.Skipped))
 	}
 	if t.Unknown > 0 {
-		parts = append(parts, fmt.Sprintf("%d whose content is in no cache", t.Unknown))
+		parts = append(parts, fmt.Sprintf("%d no longer in any gcache", t.Unknown))
 	}
 	return cmp.Or(prose.Join(parts), "nothing")
 }

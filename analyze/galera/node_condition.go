@@ -36,7 +36,7 @@ func judgeAll(models []*model) {
 // that were judged before tell whether the node was voted out.
 func (m *model) judge(others ...*model) {
 	if m.Arbitrator {
-		m.Condition, m.Why = arbitrator, "an arbitrator holds no data"
+		m.Condition, m.Why = arbitrator, "an arbitrator has no data"
 		return
 	}
 	m.UUID = m.history()
@@ -44,7 +44,8 @@ func (m *model) judge(others ...*model) {
 	m.Span = m.bounds()
 	if o := m.votedOutBy(others); o != nil {
 		m.Condition = inconsistent
-		m.Why = fmt.Sprintf("it was shut down cleanly and has no grastate.dat, while %s has one and reaches as far: the server removes this file of a node that was voted out, or somebody deleted it so that the node takes a full state transfer", o.name())
+		m.Why = fmt.Sprintf("it was shut down cleanly but has no grastate.dat, while %s has one and is at least as advanced: "+
+			"the server removes this file when a node is voted out, or it was deleted to force an SST", o.name())
 	}
 }
 
@@ -138,7 +139,7 @@ func (m *model) history() galera.UUID {
 func (m *model) condition() (condition, string) {
 	e := m.Engine
 	if m.SST != "" {
-		return incomplete, path.Base(m.SST) + " is there: the state transfer to this node did not finish, so the files are an incomplete copy"
+		return incomplete, path.Base(m.SST) + " exists: the SST to this node did not finish, so the files are an incomplete copy"
 	}
 	named := m.State != nil && !m.State.UUID.IsZero()
 	noPosition := e.Exact && e.UUID.IsZero() && !m.unnamed()
@@ -146,32 +147,34 @@ func (m *model) condition() (condition, string) {
 	case e.Missing && (named || m.View != nil || m.Cache != nil):
 		return incomplete, "the system tablespace is missing"
 	case noPosition && m.View != nil:
-		return incomplete, "the node was in a view, but InnoDB holds no position: the state transfer did not get far"
+		return incomplete, "the node was a member, but InnoDB has no position: its SST was interrupted early"
 	case noPosition && named:
-		return incomplete, fmt.Sprintf("grastate.dat names the history %s, but InnoDB holds no position: these are not the files of that node, or only a part of them", m.State.UUID)
+		return incomplete, fmt.Sprintf("grastate.dat has cluster UUID %s, but InnoDB has no position: "+
+			"these files are incomplete or belong to another node", m.State.UUID)
 	case m.UUID.IsZero():
-		return fresh, "neither InnoDB nor the state files hold a group UUID"
+		return fresh, "neither InnoDB nor the state files have a cluster UUID"
 	}
 	if signs := m.halfCopy(); signs != "" {
-		return incomplete, "grastate.dat names no history, and " + signs + ": the files are an incomplete copy of another node"
+		return incomplete, "grastate.dat has no cluster UUID, and " + signs + ": the files are an incomplete copy of another node"
 	}
 	if lost, why := m.expelled(); lost {
 		return inconsistent, why
 	}
 	if e.Beyond != nil {
-		return backwards, fmt.Sprintf("the redo log is damaged and goes on after the damage with %s; a server treats the damage as the end of the log", prose.Count(uint64(e.Beyond.Mtrs), "mini-transaction"))
+		return backwards, fmt.Sprintf("the redo log is damaged, with %s after the damage; "+
+			"the server treats the damage as the end of the log", prose.Count(uint64(e.Beyond.Mtrs), "mini-transaction"))
 	}
 	switch {
 	case m.State == nil:
 		return stateLost, "grastate.dat is missing"
 	case m.stoppedUnnamed():
-		return stateLost, "the node has tables of applications, but it last ran under the zero UUID"
+		return stateLost, "the node has application tables, but it last ran under the zero UUID"
 	case m.unnamed():
-		return stateLost, "the cluster had restored itself from saved views while no node knew its position"
+		return stateLost, "the cluster restored its Primary Component while no node knew its position"
 	case m.State.UUID.IsZero() && m.schemaChange():
-		return schemaChange, "a statement in total order isolation was running when the server died"
+		return schemaChange, "a schema change (TOI) was running when the server crashed"
 	case m.State.UUID.IsZero():
-		return stateLost, "grastate.dat holds no group UUID"
+		return stateLost, "grastate.dat has no cluster UUID"
 	}
 	return sound, ""
 }
@@ -184,15 +187,15 @@ func (m *model) expelled() (bool, string) {
 		return false, ""
 	}
 	if s := m.Log.Inconsistent; s != nil {
-		return true, fmt.Sprintf("its error log says that it left as inconsistent at %s", prose.Seqno(s.Seqno))
+		return true, fmt.Sprintf("according to its error log, it left the cluster as inconsistent at %s", prose.Seqno(s.Seqno))
 	}
 	for _, f := range m.Failed {
 		if d := m.Engine.Seqno - int64(f.Seqno); m.Engine.Exact && d >= -1 && d <= 1 {
-			return true, fmt.Sprintf("%s holds the write set %s that failed to apply where the data ends", f.File, prose.Number(f.Seqno))
+			return true, fmt.Sprintf("%s contains write set %s, which failed to apply at the end of the data", f.File, prose.Number(f.Seqno))
 		}
 	}
 	if m.View == nil && m.State.UUIDField.Present && !m.stoppedUnnamed() {
-		return true, "grastate.dat holds the zero UUID and gvwstate.dat is gone: the provider marked the state as corrupt and left the group"
+		return true, "grastate.dat has the zero UUID and gvwstate.dat is missing: Galera marked the state as corrupt and left the cluster"
 	}
 	return false, ""
 }

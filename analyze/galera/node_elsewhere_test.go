@@ -53,10 +53,10 @@ func TestRedoLogElsewhere(t *testing.T) {
 		assert.Equal(t, whole.Plans[0].Title, c.Plans[0].Title)
 
 		c = analysed(t, host(nodes.Load(t), options, map[string]string{part.file: "gone/"}), analyze.Options{})
-		analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG068", Node: "node1", File: "etc/mysql/my.cnf", Says: part.holds + " lies in /srv/disk2"})
+		analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG068", Node: "node1", File: "etc/mysql/my.cnf", Says: part.holds + " is in /srv/disk2"})
 		require.Equal(t, 1, len(c.Plans), part.holds)
 		assert.Equal(t, analyze.Wait, c.Plans[0].Kind)
-		assert.Contains(t, c.Plans[0].Title, "give /srv/disk2 of node1, node2 and node3 too")
+		assert.Contains(t, c.Plans[0].Title, "copy /srv/disk2 of node1, node2 and node3 too")
 		for _, n := range c.Nodes {
 			assert.True(t, n.Gaps)
 			assert.NotContains(t, n.Start.Error, "InnoDB")
@@ -78,7 +78,7 @@ func TestOldRedoLog(t *testing.T) {
 	}
 	c := analysed(t, host(dirs, "innodb_log_group_home_dir = /srv/redo\n", nil), analyze.Options{})
 	assert.Equal(t, analyze.Wait, c.Plans[0].Kind)
-	assert.Contains(t, c.Plans[0].Title, "give /srv/redo of")
+	assert.Contains(t, c.Plans[0].Title, "copy /srv/redo of")
 }
 
 // TestStoppedWithPartsElsewhere: a clean stop leaves the position in the state
@@ -87,7 +87,7 @@ func TestStoppedWithPartsElsewhere(t *testing.T) {
 	nodes, _ := analyzetest.Case(t, "galera", "clean-stop-one-by-one")
 	c := analysed(t, host(nodes.Load(t), "innodb_log_group_home_dir = /srv/redo\n", map[string]string{"ib_logfile": "gone/"}), analyze.Options{})
 	assert.Equal(t, []string{"node3"}, c.Verdict.MostRecent)
-	assert.Equal(t, "/srv/redo is there on node1, node2 and node3", c.Plans[0].Provided)
+	assert.Equal(t, "/srv/redo is present on node1, node2 and node3", c.Plans[0].Provided)
 	assert.True(t, runs(c.Plans[0], "node1, node2, node3", "ls -ld /srv/redo"))
 	assert.Empty(t, c.Plans[0].Steps, "no copy of a part is whole")
 }
@@ -105,9 +105,9 @@ func TestLinkedDatabase(t *testing.T) {
 		return analysed(t, dirs, analyze.Options{})
 	}
 	c := linked("gone/")
-	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG068", Node: "node1", File: "var/lib/mysql/t", Says: "t is a link to /disk2/t"})
+	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG068", Node: "node1", File: "var/lib/mysql/t", Says: "t is a symlink to /disk2/t"})
 	assert.Equal(t, whole.Verdict.MostRecent, c.Verdict.MostRecent)
-	assert.Contains(t, c.Plans[0].Provided, "/disk2/t is there")
+	assert.Contains(t, c.Plans[0].Provided, "/disk2/t is present")
 
 	c = linked("disk2/")
 	assert.Equal(t, whole.Verdict.MostRecent, c.Verdict.MostRecent)

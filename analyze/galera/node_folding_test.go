@@ -18,9 +18,9 @@ func TestFolding(t *testing.T) {
 	files := analyzetest.Nodes{"n1": os.DirFS(c.Nodes[0].Path)}.Load(t)["n1"]
 	for options, says := range map[string]string{
 		"":                             "",
-		"lower_case_table_names = 1\n": "It has to be 0.",
+		"lower_case_table_names = 1\n": "It must be 0.",
 		"lower_case_table_names = 2\n": "",
-		"lower_case_table_names\n":     "It has to be 0.",
+		"lower_case_table_names\n":     "It must be 0.",
 	} {
 		files["my.cnf"] = &fstest.MapFile{Data: []byte("[mysqld]\nwsrep_cluster_address = gcomm://a,b\n" + options)}
 		cluster := analysed(t, map[string]fstest.MapFS{"n1": files}, analyze.Options{})
@@ -51,5 +51,5 @@ func TestFoldedNames(t *testing.T) {
 	dirs := nodes.Load(t)
 	dirs["node3"]["t/A0.ibd"] = dirs["node3"]["t/a0.ibd"]
 	delete(dirs["node3"], "t/a0.ibd")
-	analyzetest.AssertFound(t, []analyze.Cluster{analysed(t, dirs, analyze.Options{})}, analyzetest.Want{ID: "LWG063", Node: "node3", File: "t/a0.ibd", Says: "t/A0.ibd is there"})
+	analyzetest.AssertFound(t, []analyze.Cluster{analysed(t, dirs, analyze.Options{})}, analyzetest.Want{ID: "LWG063", Node: "node3", File: "t/a0.ibd", Says: "t/A0.ibd exists"})
 }

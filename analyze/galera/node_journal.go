@@ -226,9 +226,9 @@ func (j *journal) moments(log *serverlog.Log) {
 			if full { // once a run is enough
 				continue
 			}
-			event, text, full = "failed", "finds its disk full", true
+			event, text, full = "failed", "runs out of disk space", true
 		case serverlog.BootstrapByOperator:
-			event, text = "bootstrapped", "is made primary by hand (pc.bootstrap), or restores what it had saved"
+			event, text = "bootstrapped", "is forced Primary (pc.bootstrap), or restores its saved view"
 		case serverlog.Bootstrapping:
 			event, text = "bootstrapped", "is bootstrapped"
 		case serverlog.BootstrapRefused:
@@ -243,7 +243,7 @@ func (j *journal) moments(log *serverlog.Log) {
 				missing = 0
 				continue
 			}
-			event, text, node = "failed", fmt.Sprintf("cannot send its state to %s", e.Member.Name), e.Donor.Name
+			event, text, node = "failed", fmt.Sprintf("fails as the donor for %s", e.Member.Name), e.Donor.Name
 			j.Failures = append(j.Failures, failedTransfer{statement{Span: e.Span, Seqno: -1, Quote: fmt.Sprintf("State transfer from %s to %s failed", e.Donor.Name, e.Member.Name)}, e.Donor.Name, e.Member.Name, missing})
 		case serverlog.ClusterView:
 			if e.To != "primary" || e.Incomplete {
@@ -255,7 +255,7 @@ func (j *journal) moments(log *serverlog.Log) {
 				continue
 			}
 			members = now
-			event, text = "view", fmt.Sprintf("sees a cluster of %s at %s", prose.Join(now), prose.Seqno(e.Position.Seqno))
+			event, text = "view", fmt.Sprintf("sees a new view: %s (%s)", prose.Join(now), prose.Seqno(e.Position.Seqno))
 		}
 		if e.Time.IsZero() {
 			continue

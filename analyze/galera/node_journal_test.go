@@ -38,9 +38,9 @@ func TestFailedTransfer(t *testing.T) {
 	clusters := judged(t, analyze.Options{},
 		node(t, "n1", 1, common).with(log("2026-12-17 15:43:04 5 [Warning] WSREP: Cert index preload first seqno 26 not found from gcache (min available: 27)\n"+failed)),
 		node(t, "n2", 1, common).with(log(failed)))
-	analyzetest.AssertFound(t, clusters, analyzetest.Want{ID: "LWG056", File: "error.log", Says: "did not hold seqno 26 any more"})
+	analyzetest.AssertFound(t, clusters, analyzetest.Want{ID: "LWG056", File: "error.log", Says: "no longer had seqno 26"})
 	require.Len(t, clusters[0].Timeline, 1)
-	assert.Equal(t, "cannot send its state to n3", clusters[0].Timeline[0].Text)
+	assert.Equal(t, "fails as the donor for n3", clusters[0].Timeline[0].Text)
 }
 
 // TestJournalWithoutLines: a line of 1 GiB is neither kept nor a reason to

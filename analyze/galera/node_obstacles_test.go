@@ -95,7 +95,7 @@ func TestRestoredAsRoot(t *testing.T) {
 		}
 	}
 	c := analyzetest.Memory(dirs).Run(t, []analyze.System{System{}}, analyze.Options{Choose: "node2"})[0]
-	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG061", Node: "node2", Says: "Most files of node2 belong to another user"})
+	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG061", Node: "node2", Says: "Most files of node2 are not owned by"})
 	assert.True(t, slices.ContainsFunc(c.Plans[0].Commands, func(x analyze.Command) bool {
 		return x.Node == "node2" && x.Run == "chown -R --reference=/var/lib/mysql/galera.cache /var/lib/mysql"
 	}))
@@ -109,7 +109,7 @@ func TestEmptyBinaryLog(t *testing.T) {
 	dirs["node1"]["binlog.index"] = &fstest.MapFile{Data: []byte("./binlog.000001\n./binlog.000002\n")}
 	dirs["node1"]["binlog.000002"] = &fstest.MapFile{}
 	c := analyzetest.Memory(dirs).Run(t, []analyze.System{System{}}, analyze.Options{Choose: "node1"})[0]
-	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG054", Node: "node1", File: "binlog.000002", Says: "without its line at the end of binlog.index"})
+	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG054", Node: "node1", File: "binlog.000002", Says: "its line at the end of binlog.index"})
 	assert.Contains(t, c.Plans[0].Commands[1].Run, " && sed -i.before-recovery-$(date +%s) '/binlog\\.000002$/d' /var/lib/mysql/binlog.index || ")
 	assert.Contains(t, c.Plans[0].Commands[2].Run, " && mv -T --backup=numbered /var/lib/mysql/binlog.000002 /var/lib/mysql/binlog.000002.before-recovery || ")
 }
@@ -123,7 +123,7 @@ func TestFullDisk(t *testing.T) {
 	c := analyzetest.Memory(dirs).Run(t, []analyze.System{System{}}, analyze.Options{})[0]
 	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG062", Node: "node3", File: "error.log"})
 	assert.Equal(t, "node3: df -h /var/lib/mysql", c.Plans[0].Commands[1].Node+": "+c.Plans[0].Commands[1].Run)
-	assert.True(t, slices.ContainsFunc(c.Timeline, func(m analyze.Moment) bool { return m.Node == "node3" && m.Text == "finds its disk full" }))
+	assert.True(t, slices.ContainsFunc(c.Timeline, func(m analyze.Moment) bool { return m.Node == "node3" && m.Text == "runs out of disk space" }))
 }
 
 // TestLostTables: a node without the data of tables is no base, and gets it back.
@@ -135,7 +135,7 @@ func TestLostTables(t *testing.T) {
 	c := analyzetest.Memory(dirs).Run(t, []analyze.System{System{}}, analyze.Options{})[0]
 	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG063", Node: "node3", File: "t/a1.ibd", Says: "2 tables on node3"})
 	assert.Equal(t, []string{"node2"}, c.Verdict.MostRecent, "what node3 has more is a view")
-	assert.Equal(t, "Bootstrap node2 after one edit, then start the others", c.Plans[0].Title)
+	assert.Equal(t, "Edit grastate.dat on node2, bootstrap it, then start the others", c.Plans[0].Title)
 	assert.Empty(t, c.Plans[0].Loses)
 	assert.True(t, slices.ContainsFunc(c.Plans[0].Commands, func(x analyze.Command) bool {
 		return x.Node == "node3" && strings.Contains(x.Run, " && { mv -T --backup=numbered /var/lib/mysql /var/lib/mysql.before-recovery && install ")

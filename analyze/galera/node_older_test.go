@@ -32,12 +32,12 @@ func TestReplacedTables(t *testing.T) {
 		put      func(fstest.MapFS)
 	}{
 		{"LWG072", "1 table file is older than the rest of the data: t/a1.ibd", func(files fstest.MapFS) { files["t/a1.ibd"] = aged(files["t/a1.ibd"]) }},
-		{"LWG073", "1 table file is not what the name says: t/a1.ibd", func(files fstest.MapFS) { files["t/a1.ibd"] = files["t/a2.ibd"] }},
-		{"LWG074", "1 table file is cut short: t/a1.ibd", func(files fstest.MapFS) {
+		{"LWG073", "1 table file is mislabeled: t/a1.ibd", func(files fstest.MapFS) { files["t/a1.ibd"] = files["t/a2.ibd"] }},
+		{"LWG074", "1 table file is truncated: t/a1.ibd", func(files fstest.MapFS) {
 			data := files["t/a1.ibd"].Data
 			files["t/a1.ibd"] = &fstest.MapFile{Data: data[:len(data)/2]}
 		}},
-		{"LWG074", "1 table file is cut short: t/a1.ibd", func(files fstest.MapFS) { // in its full length
+		{"LWG074", "1 table file is truncated: t/a1.ibd", func(files fstest.MapFS) { // in its full length
 			data := slices.Clone(files["t/a1.ibd"].Data)
 			clear(data[3*16<<10:])
 			files["t/a1.ibd"] = &fstest.MapFile{Data: data}
@@ -54,7 +54,7 @@ func TestReplacedTables(t *testing.T) {
 			delete(dirs, "node1")
 			delete(dirs, "node2")
 			c = analysed(t, dirs, analyze.Options{})
-			assert.Contains(t, c.Plans[0].Title, "Put the right table files of node3 back")
+			assert.Contains(t, c.Plans[0].Title, "Restore the correct table files of node3")
 			assert.NotEmpty(t, c.Plans[0].Loses)
 		})
 	}
@@ -64,8 +64,8 @@ func TestReplacedTables(t *testing.T) {
 func TestLogOfAnotherNode(t *testing.T) {
 	nodes, _ := analyzetest.Case(t, "galera", "all-killed-under-load")
 	for _, test := range []struct{ node, from, says string }{
-		{"node1", "node2", "The redo log belongs to other files"},
-		{"node2", "node1", "Pages of InnoDB are older than the redo log"},
+		{"node1", "node2", "The redo log does not belong to these data files"},
+		{"node2", "node1", "pages are older than the redo log"},
 	} {
 		t.Run(test.node, func(t *testing.T) {
 			dirs := nodes.Load(t)

@@ -65,8 +65,8 @@ func TestDeep(t *testing.T) {
 	}{
 		{"nothing", "", "", 0, func(b []byte) []byte { return b }},
 		{"a flipped byte", "LWG049", "t/a0.ibd (1 of 7 pages)", 1, func(b []byte) []byte { page(b, 3)[200] ^= 0xff; return b }},
-		{"cut short", "LWG049", "t/a0.ibd (cut short: 3 of 7 pages)", 0, func(b []byte) []byte { return b[:3*pageBytes] }},
-		{"another file", "LWG049", "t/a0.ibd (no tablespace by its content)", 0, func(b []byte) []byte { return bytes.Repeat([]byte("lastwrite"), len(b)/9) }},
+		{"cut short", "LWG049", "t/a0.ibd (truncated: 3 of 7 pages)", 0, func(b []byte) []byte { return b[:3*pageBytes] }},
+		{"another file", "LWG049", "t/a0.ibd (not a valid tablespace)", 0, func(b []byte) []byte { return bytes.Repeat([]byte("lastwrite"), len(b)/9) }},
 		{"a displaced page", "LWG051", "t/a0.ibd (1 page)", 1, func(b []byte) []byte { copy(page(b, 3), page(b, 2)); return b }},
 		{"a page of the future", "LWG052", "t/a0.ibd (LSN 1000000000)", 0, func(b []byte) []byte {
 			p := page(b, 3)

@@ -286,10 +286,10 @@ func (r *reading) Recall(data []byte) error {
 		return err
 	}
 	if m.Engine == nil && !m.Arbitrator {
-		return errors.New("nothing is known of InnoDB")
+		return errors.New("the InnoDB evidence is missing")
 	}
 	if m.Cache != nil && m.Cache.Index == nil {
-		return errors.New("the write sets of the cache are missing")
+		return errors.New("the write sets of the gcache are missing")
 	}
 	r.model = m
 	return nil

@@ -24,7 +24,7 @@ const (
 // InnoDB is opened, so it refuses first (sql/mysqld.cc init_server_components).
 func (m *model) start() analyze.Start {
 	if m.Arbitrator {
-		return analyze.Start{Outcome: analyze.Unknown, Server: "garbd", Joins: true, Why: "an arbitrator joins a cluster, it never forms one"}
+		return analyze.Start{Outcome: analyze.Unknown, Server: "garbd", Joins: true, Why: "an arbitrator can only join a cluster, not form one"}
 	}
 	s := analyze.Start{Outcome: analyze.Clean, Server: m.server(), Why: m.serverWhy()}
 	refusal, outcome := m.refusal(), analyze.Refuses
@@ -136,9 +136,9 @@ func (m *model) version() string {
 func (m *model) serverWhy() string {
 	switch {
 	case m.Log.Version != "":
-		return fmt.Sprintf("its error log says so (%s)", m.Log.File)
+		return fmt.Sprintf("according to its error log (%s)", m.Log.File)
 	case m.Engine.Version != "":
-		return "the redo log was made by " + m.Engine.Version
+		return "the redo log was created by " + m.Engine.Version
 	}
 	return ""
 }

@@ -86,7 +86,7 @@ func (j *journal) addUnreplicated(e serverlog.Event, newVersion string) {
 	}
 	if u == nil || u.Rejoined {
 		u = &unreplicated{statement: *newStatement(e, serverlog.Position{}), Time: e.Time, UpgradeTo: newVersion}
-		u.Quote = "ready for connections, and no line of WSREP since the start"
+		u.Quote = "ready for connections, with no WSREP line since the start"
 	}
 	u.Used += used
 	if !counted || u.Used > maxUpgradeIDs || newVersion == "" {

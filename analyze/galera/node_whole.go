@@ -129,16 +129,17 @@ func (m *model) halfCopy() string {
 	}
 	var signs []string
 	if s := m.Log.Unfinished; s != nil {
-		signs = append(signs, "the error log has the beginning of a state transfer to this node and not its end")
+		signs = append(signs, "the error log shows that an SST to this node started but never finished")
 	}
 	if n := len(m.Engine.Gone); n > 0 {
-		signs = append(signs, fmt.Sprintf("%s that InnoDB lists %s not there (%s)", prose.Count(n, "table"), prose.Verb(n, "is", "are"), fileList(m.Engine.Gone)))
+		signs = append(signs, fmt.Sprintf("%s in InnoDB's dictionary %s "+
+			"missing (%s)", prose.Count(n, "table"), prose.Verb(n, "is", "are"), fileList(m.Engine.Gone)))
 	}
 	if n := len(m.Engine.Cut); n > 0 {
-		signs = append(signs, fmt.Sprintf("%s %s cut short (%s)", prose.Count(n, "tablespace"), prose.Verb(n, "is", "are"), fileList(m.Engine.Cut)))
+		signs = append(signs, fmt.Sprintf("%s %s truncated (%s)", prose.Count(n, "tablespace"), prose.Verb(n, "is", "are"), fileList(m.Engine.Cut)))
 	}
 	if parts := m.leftByRsync(); len(parts) > 0 {
-		signs = append(signs, fmt.Sprintf("rsync left %s half written", fileList(parts)))
+		signs = append(signs, fmt.Sprintf("rsync left %s partially written", fileList(parts)))
 	}
 	return prose.Join(signs)
 }

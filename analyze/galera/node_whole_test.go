@@ -44,7 +44,7 @@ func TestLostDatabase(t *testing.T) {
 	delete(dirs, "node1")
 	delete(dirs, "node2")
 	c = analysed(t, dirs, analyze.Options{})
-	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG063", Node: "node3", File: "t/a0.ibd", Says: "No other node"})
+	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG063", Node: "node3", File: "t/a0.ibd", Says: "No other analyzed node"})
 	assert.NotEmpty(t, c.Plans[0].Loses)
 	assert.True(t, runs(c.Plans[0], "node3", "ls -l /var/lib/mysql/t/a0.ibd"))
 }
@@ -60,7 +60,7 @@ func TestLostDefinition(t *testing.T) {
 			dirs := nodes.Load(t)
 			damage(dirs["node3"])
 			c := analysed(t, dirs, analyze.Options{})
-			analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG063", Node: "node3", File: "t/a0.frm", Says: "no definition"})
+			analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG063", Node: "node3", File: "t/a0.frm", Says: "missing or empty definition"})
 			assert.NotContains(t, c.Verdict.MostRecent, "node3")
 		})
 	}
@@ -102,7 +102,7 @@ func TestLostDatabaseOfMySQL(t *testing.T) {
 	delete(dirs, "n1")
 	delete(dirs, "n2")
 	c = analysed(t, dirs, analyze.Options{})
-	assert.Contains(t, c.Plans[0].Title, "Put the lost tables of n3 back")
+	assert.Contains(t, c.Plans[0].Title, "Restore the missing tables of n3")
 	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG025", Node: "n3", Says: "Could not find any file associated with the tablespace ID: 2"})
 }
 
@@ -141,7 +141,7 @@ func TestHalfCopy(t *testing.T) {
 	file.Data = file.Data[:1<<15]
 	dirs["node3"][cut] = &file
 	c := analysed(t, dirs, analyze.Options{})
-	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG005", Node: "node3", Says: "cut short (" + cut + ")"})
+	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG005", Node: "node3", Says: "truncated (" + cut + ")"})
 	assert.True(t, runs(c.Plans[0], "node3", "install -d"))
 
 	delete(dirs, "node1")
@@ -173,7 +173,7 @@ func TestAbsentBinaryLog(t *testing.T) {
 	assert.Equal(t, []string{"node3"}, c.Verdict.MostRecent)
 	assert.True(t, analyzetest.NodeOf(t, c, "node3").Gaps)
 	assert.True(t, runs(c.Plans[0], "node3", "binlog.index.before-recovery"))
-	assert.Equal(t, "Set binlog.index aside where its last log is gone, then bootstrap node3, then start the others", c.Plans[0].Title)
+	assert.Equal(t, "Rename binlog.index where its last binary log is missing, then bootstrap node3, then start the others", c.Plans[0].Title)
 	for _, s := range c.Plans[0].Steps { // repair leaves the list out too
 		if s.Node == "node3" && strings.HasPrefix(s.File, "binlog.") {
 			assert.Equal(t, analyze.LeaveOut, s.Op, s.File)

@@ -32,9 +32,10 @@ func (g *group) broughtBack(actions []nodeAction) []recovery.Action {
 		h := a.host()
 		there := slices.ContainsFunc(g.besides(a.model), func(o *model) bool { return o.aside() == "" })
 		if there || a.Dirs[path.Join(path.Dir(a.Data), path.Base(h.Data))] {
-			out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: h.Data, Why: "the server would start with it, and it is not the one with the data"})
+			out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: h.Data, Why: "the server would start on this directory, which does " +
+				"not have the data"})
 		}
-		out = append(out, recovery.Action{Op: recovery.Rename, Host: h, Path: from, To: h.Data, Why: "the server looks for its data under this name"})
+		out = append(out, recovery.Action{Op: recovery.Rename, Host: h, Path: from, To: h.Data, Why: "the server expects its data under this name"})
 	}
 	return out
 }

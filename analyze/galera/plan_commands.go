@@ -44,9 +44,10 @@ func (a nodeAction) numbered(h *recovery.Host, base bool) []recovery.Action {
 	allLines := have != nil && have.UUIDField.Present && have.SeqnoField.Present && have.SafeField.Present
 	if !allLines || len(have.Damage) > 0 {
 		if have != nil {
-			out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: file, Why: "keep the old state file", Guards: a.stateGuards(h)})
+			out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: file, Why: "this keeps the old state file", Guards: a.stateGuards(h)})
 		}
-		return append(out, recovery.Action{Op: recovery.Write, Host: h, Path: file, Lines: text, Why: "the state file as the server writes it", Guards: seqnoGuard(nil, file)})
+		return append(out, recovery.Action{Op: recovery.Write, Host: h, Path: file, Lines: text, Why: "the file has the format that the " +
+			"server writes", Guards: seqnoGuard(nil, file)})
 	}
 	var lines []string
 	change := func(key string, differs bool) {
@@ -54,9 +55,9 @@ func (a nodeAction) numbered(h *recovery.Host, base bool) []recovery.Action {
 	}
 	change("uuid", have.UUID != want.UUID)
 	change("seqno", have.Seqno != want.Seqno)
-	why := prose.If(len(lines) > 0, "write the recovered position")
+	why := prose.If(len(lines) > 0, "this records the recovered position%s", prose.If(want.Seqno >= 0, " (%s)", prose.Seqno(want.Seqno)))
 	if base {
-		why = cmp.Or(why, "allow the bootstrap from this node")
+		why = cmp.Or(why, "this sets safe_to_bootstrap: 1")
 		change("safe_to_bootstrap", !have.SafeToBootstrap && (!h.Managed() || h.ElectsByFlag())) // other operators set it
 	} else if have.SafeToBootstrap {
 		why = prose.If(len(lines) > 0, "%s; ", why) + "only one node may have safe_to_bootstrap: 1"
@@ -76,14 +77,14 @@ func stateLines(s galera.SavedState) []string {
 // All of them: with a galera.cache of the past beside a grastate.dat that names
 // no history, a joiner may abort.
 func (m *model) emptied() []recovery.Action {
-	const why = "it will need a full state transfer (SST). Keep the original until the recovery is confirmed"
+	const why = "the node will need a full state transfer (SST). Keep the original until the recovery is confirmed"
 	h := m.host()
 	if m.Condition == fresh && m.Cache == nil {
 		return m.disarmed() // it asks for a full state transfer as it is
 	}
 	if h.Mounted() { // a state transfer deletes what lies in there, also what was set aside
 		return []recovery.Action{{Op: recovery.SetAside, Host: h, Path: m.on(h, m.Layout.state("grastate.dat")),
-			Why: "without this file it receives a full state transfer, which replaces all its files: take a snapshot of the volume first"}}
+			Why: "without this file the node receives a full state transfer (SST), which replaces all its files. Take a snapshot of the volume first"}}
 	}
 	var out []recovery.Action
 	l := &m.Layout
@@ -104,10 +105,11 @@ func (m *model) placed() []recovery.Action {
 	h := m.host()
 	var out []recovery.Action
 	for _, p := range m.parts(h) {
-		out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: p.live, Why: "keep the original"})
+		out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: p.live, Why: "keep it as a backup"})
 	}
 	for _, p := range m.parts(h) {
-		out = append(out, recovery.Action{Op: recovery.PlaceTree, Host: h, Path: p.live, From: path.Join(m.name(), p.below), Why: "OUT is what repair wrote; put keys and option files back as its restore-notes.txt says"})
+		out = append(out, recovery.Action{Op: recovery.PlaceTree, Host: h, Path: p.live, From: path.Join(m.name(), p.below), Why: "OUT is the output of " +
+			"lastwrite repair. Restore keys and option files as described in its restore-notes.txt"})
 	}
 	return out
 }
@@ -115,7 +117,7 @@ func (m *model) placed() []recovery.Action {
 // word adds the commands to a plan, what they touch, and what would defeat it.
 func (g *group) word(p *analyze.Plan, w *model, actions []nodeAction) {
 	var edits, identities, copies, empty []recovery.Action
-	touched := 0
+	var touched []string
 	for _, a := range actions {
 		switch {
 		case a.Idle:
@@ -123,12 +125,14 @@ func (g *group) word(p *analyze.Plan, w *model, actions []nodeAction) {
 		case !a.Kept:
 			e, emptying := a.beforeSST()
 			edits, copies, empty = append(edits, e...), append(copies, e...), append(empty, emptying...)
-			touched += min(len(e), 1)
+			if len(e) > 0 {
+				touched = append(touched, a.name())
+			}
 			continue
 		}
 		e, own := a.edits(a.model == w), newIdentity(a.model, w, actions)
 		if len(e)+len(own) > 0 {
-			touched++
+			touched = append(touched, a.name())
 		}
 		edits, identities = append(edits, e...), append(identities, own...)
 		setup, _ := a.fixes(a.model == w) // no copy replaces the option files
@@ -142,7 +146,7 @@ func (g *group) word(p *analyze.Plan, w *model, actions []nodeAction) {
 			return cmp.Compare(rank.Int(a.Host.Node == h.Node), rank.Int(b.Host.Node == h.Node))
 		})
 		alone := recovery.Action{Op: recovery.Write, Host: h, Path: w.on(h, w.Layout.state("gvwstate.dat")), Lines: g.aloneView(w),
-			Why: "a view of this node alone: with it an ordinary start of the container forms the cluster"}
+			Why: "with a single-node view, a normal container start forms the Primary Component"}
 		copies = append(copies, alone)
 		if base := lists.First(actions, func(a nodeAction) bool { return a.model == w }); base.Kept { // as its own edit has left it
 			alone.Guards = []recovery.Guard{recovery.HasValue(w.on(h, w.Layout.state("grastate.dat")), "seqno", fmt.Sprint(base.State.Seqno))}
@@ -160,12 +164,13 @@ func (g *group) word(p *analyze.Plan, w *model, actions []nodeAction) {
 	p.Commands = g.guardedCommands(slices.Concat(begin, edits, empty, rest))
 	p.Placement = g.guardedCommands(slices.Concat(begin, copies, empty, rest))
 	p.Kind, p.Title = analyze.Begin, "Bootstrap "+w.name()
-	if touched > 0 {
+	if len(touched) > 0 {
 		p.Kind = analyze.Edit
-		p.Title += " after " + prose.Verb(touched, "one edit", fmt.Sprintf("edits on %d nodes", touched))
+		p.Title = editsTitle(edits, touched) + prose.Either(len(actions) > 1, ", ", ", then ") + "bootstrap " +
+			prose.Either(slices.Equal(touched, []string{w.name()}), "it", w.name())
 	}
 	if index := lostBinlog(actions); index != "" {
-		p.Title = fmt.Sprintf("Set %s aside where its last log is gone, then bootstrap %s", index, w.name())
+		p.Title = fmt.Sprintf("Rename %s where its last binary log is missing, then bootstrap %s", index, w.name())
 	}
 	if from := w.aside(); from != "" {
 		p.Kind, p.Title = analyze.Edit, fmt.Sprintf("Rename %s to %s on %s, then bootstrap it", path.Base(from), path.Base(w.host().Data), strings.TrimSuffix(w.name(), "/"+path.Base(from)))
@@ -175,14 +180,35 @@ func (g *group) word(p *analyze.Plan, w *model, actions []nodeAction) {
 		p.Title = fmt.Sprintf("Restore the backup %s and bootstrap it", w.name())
 	}
 	if len(w.Lost) > 0 {
-		p.Kind, p.Title = analyze.Edit, fmt.Sprintf("Put %s of %s back, then bootstrap it", prose.Either(slices.ContainsFunc(w.Lost, w.replacedFile), "the right table files", "the lost tables"), w.name())
+		p.Kind, p.Title = analyze.Edit, fmt.Sprintf("Restore %s of %s, then "+
+			"bootstrap it", prose.Either(slices.ContainsFunc(w.Lost, w.replacedFile), "the correct table files", "the missing tables"), w.name())
 	}
 	if others := len(actions) - 1; g.wroteAlone(w) && others > 0 && !othersKept(w, actions) {
-		p.Title = w.name() + " " + w.Log.Unreplicated.wrote() + " without replication: " + prose.Clause(p.Title) + prose.Verb(others, ", then give the other node a full copy", ", then give the others a full copy")
+		p.Title = w.name() + " " + w.Log.Unreplicated.wrote() + " without replication: " + prose.Clause(p.Title) + prose.Verb(others, ", then give the "+
+			"other node a full state transfer", ", then give the others a full state transfer")
 	} else if others > 0 {
 		p.Title += prose.Verb(others, ", then start the other node", ", then start the others")
 	}
 	p.Never = g.traps(w)
+}
+
+// editsTitle summarizes the edits before a start: "Edit grastate.dat on db1 and db2".
+func editsTitle(edits []recovery.Action, nodes []string) string {
+	files := "files"
+	isStateFile := func(a recovery.Action) bool { return path.Base(a.Path) == "grastate.dat" }
+	isViewFile := func(a recovery.Action) bool { return path.Base(a.Path) == "gvwstate.dat" }
+	switch stateFiles := len(lists.Where(edits, isStateFile)); {
+	case stateFiles == len(edits):
+		files = "grastate.dat"
+	case stateFiles+len(lists.Where(edits, isViewFile)) == len(edits):
+		files = "the state files"
+	case stateFiles > 0:
+		files = "grastate.dat and other files"
+	}
+	if len(nodes) > 2 {
+		return fmt.Sprintf("Edit %s on %d nodes", files, len(nodes))
+	}
+	return fmt.Sprintf("Edit %s on %s", files, prose.Join(slices.Sorted(slices.Values(nodes))))
 }
 
 // aloneView is a gvwstate.dat that has w as its only member. A start restores
@@ -220,14 +246,15 @@ func (g *group) stopping() []recovery.Action {
 		h := m.host()
 		hosts = append(hosts, h)
 		if m.Log.FullDisk != nil && !h.Remote() {
-			disks = append(disks, recovery.Action{Op: recovery.Run, Host: h, Text: recovery.Line("df -h %s", h.Data), Why: "this disk was full: make room before any server starts"})
+			disks = append(disks, recovery.Action{Op: recovery.Run, Host: h, Text: recovery.Line("df -h %s", h.Data), Why: "check the free space. " +
+				"This disk was full: free up space before you start any server"})
 		}
 	}
 	return append(stopEverywhere(hosts), disks...)
 }
 
 // settled is when the first node may be started like the others.
-const settled = "when the others are Synced: back to the ordinary way of starting"
+const settled = "once the others are Synced, return to the normal start configuration"
 
 func stopEverywhere(hosts []*recovery.Host) []recovery.Action {
 	return recovery.Each(hosts, recovery.Action{Op: recovery.Stop, Why: "do this even if it seems to be down: a running server would cause a split brain"})
@@ -235,13 +262,13 @@ func stopEverywhere(hosts []*recovery.Host) []recovery.Action {
 
 // bootstrapping starts h alone and looks whether it has what it should have.
 func bootstrapping(h *recovery.Host, expected recovery.Said) []recovery.Action {
-	text := expected.Value
+	text := "it prints " + expected.Value
 	if expected.AtLeast > 0 {
-		text = fmt.Sprintf("%d or more", expected.AtLeast)
+		text = fmt.Sprintf("wsrep_last_committed is %d or more", expected.AtLeast)
 	}
 	return []recovery.Action{
 		{Op: recovery.Bootstrap, Host: h, Why: "do this once, and on this node only"},
-		{Op: recovery.Check, Host: h, Later: true, Why: "continue only if it prints " + text, Text: expected.Query, Expect: expected},
+		{Op: recovery.Check, Host: h, Later: true, Why: "check that " + text + ". If not, stop here", Text: expected.Query, Expect: expected},
 	}
 }
 
@@ -262,7 +289,7 @@ func (g *group) starting(w *model, actions []nodeAction, release []recovery.Acti
 	if w.host().Together() && len(others) > 0 {
 		why := "wait until wsrep_local_state_comment is Synced on each"
 		if full := lists.Map(lists.Where(others, func(a nodeAction) bool { return !a.Kept }), nodeAction.name); len(full) > 0 {
-			why += fmt.Sprintf("; a full state transfer to %s", prose.Join(full)) + g.volume(w)
+			why += fmt.Sprintf(". A full state transfer (SST) goes to %s", prose.Join(full)) + g.volume(w)
 		}
 		out = append(out, recovery.Each(lists.Map(others, nodeAction.host), recovery.Action{Op: recovery.Start, Later: true, Why: why})...)
 		others = nil
@@ -275,7 +302,7 @@ func (g *group) starting(w *model, actions []nodeAction, release []recovery.Acti
 			why += ". It needs a full state transfer" + g.volume(w)
 		}
 		if a.host().Sealed() && a.Node.Product == percona {
-			why += "; in Percona's image a container without CLUSTER_JOIN does not join: create it again with that"
+			why += ". In Percona's image a container joins only with CLUSTER_JOIN: recreate it with that variable"
 		}
 		out = append(out, recovery.Action{Op: recovery.Start, Host: a.host(), Later: true, Why: why})
 	}
@@ -283,12 +310,13 @@ func (g *group) starting(w *model, actions []nodeAction, release []recovery.Acti
 		for _, a := range actions {
 			if a.Kept {
 				out = append(out, recovery.Action{Op: recovery.Run, Decides: true, Host: a.host(), Later: true, Text: a.dumper() + " --all-databases --no-data --skip-lock-tables --skip-comments | sed 's/ AUTO_INCREMENT=[0-9]*//' | sha256sum",
-					Why: "before applications write: the sums have to be the same; where they differ, diff the dumps"})
+					Why: "before you allow writes, check that this schema checksum is the same on all nodes. If it is not, diff the dumps"})
 			}
 		}
 	}
 	for _, name := range g.arbitratorNodes() {
-		out = append(out, recovery.Action{Op: recovery.Start, Host: recovery.NewHost(name, "garbd", "", w.Node.Host, ""), Later: true, Why: "the arbitrator, after the nodes; the unit is called garbd on some systems"})
+		out = append(out, recovery.Action{Op: recovery.Start, Host: recovery.NewHost(name, "garbd", "", w.Node.Host, ""), Later: true, Why: "start the " +
+			"arbitrator after the nodes. On some systems the unit is named garbd"})
 	}
 	return append(out, recovery.Action{Op: recovery.Settle, Host: w.host(), Later: true, Why: settled})
 }
@@ -306,7 +334,8 @@ func (g *group) traps(w *model) []analyze.Command {
 	var starts, bootstraps []recovery.Action
 	for _, m := range g.nodes {
 		if m.Problems.Has(check.Bootstraps) && len(g.nodes) > 1 && !m.host().Managed() {
-			starts = append(starts, recovery.Action{Op: recovery.Start, Host: m.host(), Within: "before its options are changed", Why: "every start of it makes a cluster of its own"})
+			starts = append(starts, recovery.Action{Op: recovery.Start, Host: m.host(), Within: "before its options are changed", Why: "it bootstraps a " +
+				"new cluster at every start"})
 		}
 		if m.aside() != "" && g.givesWay(m, w) {
 			continue // no start takes it
@@ -317,32 +346,33 @@ func (g *group) traps(w *model) []analyze.Command {
 		why := ""
 		switch lost := g.itemise(w, m.Span.Lower+1, g.reach[w].Lower); {
 		case m.Condition == fresh:
-			why = "it is empty, and the others would copy that"
+			why = "it is empty, and an SST would wipe the others"
 		case m.Condition == incomplete:
-			why = "it is an incomplete copy, and the others would copy that"
+			why = "it is an incomplete copy, and an SST would overwrite the others with it"
 		case m.Condition == inconsistent:
-			why = "the cluster voted it out, and the others would copy what differs on it"
+			why = "the cluster voted it out, and an SST would spread its inconsistent data"
 		case m.UUID != w.UUID || g.conflict(m, w):
-			why = "it holds another history than " + w.name()
+			why = "its history differs from that of " + w.name()
 		case g.missesWritesOf(m, w):
-			why = "loses what " + w.name() + " " + w.Log.Unreplicated.wrote() + " without replication"
+			why = "you would lose the data that " + w.name() + " " + w.Log.Unreplicated.wrote() + " without replication"
 		case m.Span.Exact() && g.mayHoldMore(w) && lost.data() > 0:
-			why = "loses at least " + prose.Count(lost.data(), "transaction") + recovery.Only(g.ahead(m, w))
+			why = "you would lose at least " + prose.Count(lost.data(), "transaction") + recovery.Only(g.ahead(m, w))
 		case m.Span.Exact() && lost.Unknown == 0 && lost.data() > 0:
-			why = "loses " + prose.Count(lost.data(), "transaction") + recovery.Only(g.ahead(m, w))
+			why = "you would lose " + prose.Count(lost.data(), "transaction") + recovery.Only(g.ahead(m, w))
 		case m.Span.Known && lost.data()+lost.Unknown > 0:
-			why = "loses up to " + prose.Count(lost.data()+lost.Unknown, "transaction") + recovery.Only(g.ahead(m, w))
+			why = "you would lose up to " + prose.Count(lost.data()+lost.Unknown, "transaction") + recovery.Only(g.ahead(m, w))
 		default:
 			continue
 		}
 		trap := m.trap(why)
 		if from := w.aside(); from != "" && g.givesWay(m, w) {
-			trap.Within = "before " + path.Base(from) + " has its name"
+			trap.Within = "before " + path.Base(from) + " is renamed"
 		}
 		bootstraps = append(bootstraps, trap)
 	}
 	if g.canElectOlderNode(w) {
-		starts = append(starts, recovery.Action{Op: recovery.Run, Host: &recovery.Host{}, Text: analyze.Task("start all of them as they are"), Why: "they go on with different data"})
+		starts = append(starts, recovery.Action{Op: recovery.Run, Host: &recovery.Host{}, Text: analyze.Task("start all nodes " +
+			"without the edits"), Why: "they would continue with different data"})
 	}
 	return recovery.Commands(append(starts, bootstraps...))
 }
@@ -389,19 +419,20 @@ func (g *group) planJoin() (analyze.Plan, bool) {
 			continue
 		}
 		edits, emptying := nodeAction{model: m}.beforeSST()
-		empty = slices.Concat(empty, []recovery.Action{{Op: recovery.Stop, Host: h, Why: "on this node only"}}, edits, emptying)
-		start = append(start, recovery.Action{Op: recovery.Start, Host: h, Why: "while another member serves: it sends all its data"})
+		empty = slices.Concat(empty, []recovery.Action{{Op: recovery.Stop, Host: h, Why: "do this on this node only"}}, edits, emptying)
+		start = append(start, recovery.Action{Op: recovery.Start, Host: h, Why: "another member must be running, to serve as the SST donor"})
 	}
 	if len(empty) == 0 {
 		return analyze.Plan{}, false
 	}
 	p := analyze.Plan{
-		ID: "join-others", Kind: analyze.Edit, Title: fmt.Sprintf("Let %s join with an empty directory: the other members hold the data", prose.Join(names(g.nodes))),
+		ID: "join-others", Kind: analyze.Edit, Title: fmt.Sprintf("Let %s join with an empty directory: "+
+			"the other members have the data", prose.Join(names(g.nodes))),
 		Warnings: []string{}, Loses: []analyze.Loss{}, Provided: "another member has its data", Proof: analyze.Proof{Discarded: names(g.all)},
 	}
 	p.Commands = g.guardedCommands(append(empty, start...))
 	for _, m := range g.nodes {
-		p.Never = append(p.Never, recovery.Commands([]recovery.Action{m.trap("the others would copy its incomplete files")})...)
+		p.Never = append(p.Never, recovery.Commands([]recovery.Action{m.trap("an SST would overwrite the others with its incomplete files")})...)
 	}
 	return p, true
 }
@@ -414,33 +445,38 @@ func (g *group) planRestore() (analyze.Plan, bool) {
 		return analyze.Plan{}, false
 	}
 	p := analyze.Plan{ID: "restore-primary-component", Base: g.verdict.Recommended, Kind: analyze.Begin, Title: fmt.Sprintf("Start %s at the same time", prose.Join(names(r.Nodes))), Warnings: []string{}, Loses: []analyze.Loss{}}
-	p.Warnings = append(p.Warnings, "It works on the original directories only while gvwstate.dat is in place on all of them, and only if every one of these members comes up; otherwise they wait for ever, and the other plan is left.")
+	p.Warnings = append(p.Warnings, "This works only if gvwstate.dat is in place on all of these members and every one of them comes up. "+
+		"Otherwise they hang; use the bootstrap plan in that case.")
 	kept := lists.Map(lists.Where(r.Nodes, func(m *model) bool { return !m.Arbitrator }), func(m *model) nodeAction { return nodeAction{model: m, Kept: true} })
 	provided(&p, kept)
 	all := slices.Clone(kept)
-	actions, touched := append(g.stopping(), mounted(kept)...), 0
+	actions := append(g.stopping(), mounted(kept)...)
+	var allEdits []recovery.Action
+	var touched []string
 	for _, m := range r.Nodes {
 		if m.Arbitrator {
 			continue
 		}
 		if edits := (nodeAction{model: m, State: m.stateToWrite(false)}).edits(false); len(edits) > 0 {
-			actions = append(actions, edits...)
-			touched++
+			allEdits, touched = append(allEdits, edits...), append(touched, m.name())
 		}
 	}
-	if touched > 0 {
+	if len(touched) > 0 {
 		p.Kind = analyze.Edit
-		p.Title += prose.Verb(touched, " after one edit", fmt.Sprintf(" after edits on %d nodes", touched))
+		p.Title = editsTitle(allEdits, touched) + ", then " + prose.Either(len(touched) == len(r.Nodes), "start them at the same time", prose.Clause(p.Title))
 	}
+	p.Title += ". Do not bootstrap"
+	actions = append(actions, allEdits...)
 	for _, m := range r.Nodes {
-		actions = append(actions, recovery.Action{Op: recovery.Start, Host: m.host(), Why: "start them together; each command blocks until the others are up"})
+		actions = append(actions, recovery.Action{Op: recovery.Start, Host: m.host(), Why: "start these nodes together. " +
+			"Each command blocks until the others are up"})
 	}
 	for _, m := range g.nodes {
 		if slices.Contains(r.Nodes, m) {
 			continue
 		}
 		w := g.node(g.verdict.Recommended)
-		why, a := "when the others show wsrep_cluster_status = Primary", g.actionOn(m, w)
+		why, a := "do this once the others show wsrep_cluster_status = Primary", g.actionOn(m, w)
 		if g.givesWay(m, w) {
 			continue
 		}
@@ -452,7 +488,7 @@ func (g *group) planRestore() (analyze.Plan, bool) {
 		if !a.Kept {
 			edits, emptying := a.beforeSST()
 			actions = slices.Concat(actions, edits, emptying)
-			why = "after the others are Primary; a full state transfer" + g.volume(w)
+			why = "do this once the cluster is Primary. The node needs a full state transfer" + g.volume(w)
 		} else {
 			for _, edit := range a.edits(false) {
 				edit.Later = true
@@ -480,16 +516,16 @@ func (m *model) restored(state galera.SavedState) []recovery.Action {
 		out = append(out, recovery.Action{Op: recovery.Run, Host: h, Text: line, Why: why})
 	}
 	if !m.Backup.Prepared {
-		run("applies the log that was copied while the server wrote", recovery.Line("%s --prepare --target-dir=%s", m.backupTool(), from))
+		run("prepare the backup. This applies the redo log that was copied with it", recovery.Line("%s --prepare --target-dir=%s", m.backupTool(), from))
 	}
 	if from != live {
-		out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: live, Why: "keep what is there"})
+		out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: live, Why: "keep the current directory as a backup"})
 		line := recovery.Line("cp -aT %s %s && chown -R mysql:mysql %s", from, live, live)
 		if h.Labels {
 			line += recovery.Line(" && restorecon -R %s", live)
 		}
-		run("the backup becomes the data directory", line)
+		run("copy the backup into the data directory", line)
 	}
 	return append(out, recovery.Action{Op: recovery.Write, Host: h, Path: path.Join(live, "grastate.dat"), Lines: stateLines(state),
-		Why: "with it the cluster keeps its history, and later nodes and binary logs fit to it"})
+		Why: "this preserves the cluster UUID, so that other nodes and binary logs still match"})
 }

@@ -18,5 +18,5 @@ func TestTrapOfOpenPosition(t *testing.T) {
 	c := judged(t, analyze.Options{Choose: "n2"}, node(t, "n1", 1, events).within(5), node(t, "n2", 1, events).crashed(10))[0]
 	plan := lists.First(c.Plans, func(p analyze.Plan) bool { return p.Base == "n2" })
 	require.Len(t, plan.Never, 1)
-	assert.Equal(t, "loses up to 5 transactions that only n2 has", plan.Never[0].Why)
+	assert.Equal(t, "you would lose up to 5 transactions that only n2 has", plan.Never[0].Why)
 }

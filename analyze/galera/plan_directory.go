@@ -43,7 +43,8 @@ func (m *model) directory(state galera.SavedState, because string) []analyze.Ste
 		}
 	}
 	if text := m.Layout.paths(); text != "" {
-		steps = append(steps, analyze.Step{Op: analyze.Write, Node: m.name(), File: "etc/mysql/my.cnf", Because: "where the parts of this copy lie; not the node's own option file", Parts: []analyze.Part{{Data: []byte(text)}}})
+		steps = append(steps, analyze.Step{Op: analyze.Write, Node: m.name(), File: "etc/mysql/my.cnf", Because: "records the paths of this copy; " +
+			"it is not the node's own option file", Parts: []analyze.Part{{Data: []byte(text)}}})
 	}
 	return steps
 }
@@ -66,9 +67,9 @@ func (m *model) belongs(name string) bool {
 func omitted(name string) string {
 	switch base := path.Base(name); {
 	case base == "gvwstate.dat" || base == "gvwstate.dat.tmp":
-		return "the view of processes that are gone; with it the node would wait for them"
+		return "a stale view; the node would wait for its former members"
 	case strings.HasPrefix(base, "gcache.page."):
-		return "a page of the write-set cache that no start reads"
+		return "a gcache page that the server does not read at startup"
 	}
 	why, _ := recovery.LeftOut(name)
 	return string(why)

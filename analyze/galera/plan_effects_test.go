@@ -50,6 +50,6 @@ func TestMissingUndoMakesTheLossUnknown(t *testing.T) {
 	c := judged(t, analyze.Options{}, nodes...)[0]
 	require.NotEmpty(t, c.Plans)
 	for _, p := range c.Plans {
-		assert.Contains(t, p.Unproven, "an undo tablespace of n1 is gone", p.ID)
+		assert.Contains(t, p.Unproven, "an undo tablespace of n1 is missing, so", p.ID)
 	}
 }

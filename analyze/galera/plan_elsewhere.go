@@ -28,10 +28,12 @@ func (g *group) planParts() (analyze.Plan, bool) {
 	if len(wanted) == 0 || g.node(g.options.Choose) != nil {
 		return analyze.Plan{}, false
 	}
-	p := analyze.Plan{ID: "give-the-rest", Kind: analyze.Wait, Warnings: []string{}, Loses: []analyze.Loss{}, Unproven: "only a part of each node was given"}
+	p := analyze.Plan{ID: "give-the-rest", Kind: analyze.Wait, Warnings: []string{}, Loses: []analyze.Loss{}, Unproven: "only part of each node " +
+		"was provided"}
 	deciding := func(m *model) []place { return lists.Where(m.wanting(), place.decides) }
 	places := analyze.Gather(wanted, deciding)
-	p.Title = fmt.Sprintf("Do not start anything yet: give %s of %s too. Only %s there can tell where the data ends", pathList(places), prose.Join(names(wanted)), places[0].Holds)
+	p.Title = fmt.Sprintf("Do not start anything yet: copy %s of %s too. "+
+		"The position cannot be determined without %s", pathList(places), prose.Join(names(wanted)), places[0].Holds)
 	for _, m := range wanted {
 		for _, x := range deciding(m) {
 			p.Commands = append(p.Commands, recovery.Commands([]recovery.Action{m.fetch(x)})...)
@@ -47,11 +49,13 @@ func (g *group) planSearch(list []*model) (analyze.Plan, bool) {
 	if len(list) == 0 || slices.ContainsFunc(list, func(m *model) bool { return !m.lacksLog() || len(m.Layout.Options) > 0 }) {
 		return analyze.Plan{}, false
 	}
-	p := analyze.Plan{ID: "give-the-rest", Kind: analyze.Wait, Warnings: []string{}, Loses: []analyze.Loss{}, Unproven: "the redo log was not given"}
-	p.Title = fmt.Sprintf("Do not start anything yet: no redo log was given of %s. It may lie on another disk, and says where the data ends", prose.Join(names(list)))
+	p := analyze.Plan{ID: "give-the-rest", Kind: analyze.Wait, Warnings: []string{}, Loses: []analyze.Loss{}, Unproven: "the redo log was not provided"}
+	p.Title = fmt.Sprintf("Do not start anything yet: the copy of %s has no redo log, which determines the position. "+
+		"It may be on another disk", prose.Join(names(list)))
 	p.Commands = recovery.Commands(recovery.Each(lists.Map(list, (*model).host), recovery.Action{
 		Op: recovery.Run, Text: "grep -rsE '^[[:space:]]*innodb[-_]log[-_]group[-_]home[-_]dir' /etc/my.cnf /etc/my.cnf.d /etc/mysql",
-		Why: "on each host: it names the directory. Copy that and the option files to the rest, and run this again. No such line, and no ib_logfile0 there? Then -v shows what is left",
+		Why: "find the redo log directory on each host. Add it and the option files to the copy, and analyze again. " +
+			"If there is no such setting and no ib_logfile0, -v shows the remaining options",
 	}))
 	return p, true
 }
@@ -64,9 +68,10 @@ func (m *model) fetch(x place) recovery.Action {
 	h := m.host()
 	line := recovery.Line("rsync -aR %s %s", cmp.Or(h.Address, m.name())+":"+x.Path, path.Clean(m.Node.Path)+"/")
 	if archive.MatchString(m.Node.Path) {
-		line = analyze.Task(recovery.Line("unpack %s, and copy %s of %s into it, under the same path", m.Node.Path, x.Path, m.name()))
+		line = analyze.Task(recovery.Line("Unpack %s, and copy %s of %s into it under the same path.", m.Node.Path, x.Path, m.name()))
 	}
-	return recovery.Action{Op: recovery.Run, Host: &recovery.Host{}, Text: line, Why: fmt.Sprintf("copy %s of %s to the rest of it, and run this again", x.Path, m.name())}
+	return recovery.Action{Op: recovery.Run, Host: &recovery.Host{}, Text: line, Why: fmt.Sprintf("add %s of %s to the copy, and "+
+		"analyze again", x.Path, m.name())}
 }
 
 // pathList names places, each once.
@@ -86,7 +91,7 @@ func mounted(kept []nodeAction) []recovery.Action {
 	for _, a := range kept {
 		if list := a.wanting(); len(list) > 0 && a.Kept && !a.host().Bare() { // the shell of a host does not see what a container does
 			out = append(out, recovery.Action{Op: recovery.Run, Decides: true, Host: a.host(), Text: "ls -ld " + recovery.Words(paths(list)),
-				Why: "go on only if all of it is there: it belongs to the data, and is not in what was given. Else mount its disk first"})
+				Why: "these paths hold part of the database and were not analyzed. Continue only if all of them exist; otherwise mount their disk first"})
 		}
 	}
 	return out
@@ -99,7 +104,7 @@ func provided(p *analyze.Plan, actions []nodeAction) {
 		return
 	}
 	places := analyze.Gather(kept, func(a nodeAction) []place { return a.wanting() })
-	text := fmt.Sprintf("%s %s there on %s", pathList(places), prose.Verb(len(paths(places)), "is", "are"), prose.Join(lists.Map(kept, nodeAction.name)))
+	text := fmt.Sprintf("%s %s present on %s", pathList(places), prose.Verb(len(paths(places)), "is", "are"), prose.Join(lists.Map(kept, nodeAction.name)))
 	if p.Provided != "" {
 		text = p.Provided + " and " + text
 	}

@@ -54,11 +54,13 @@ func holds(w *model, actions []nodeAction) (hold, release []recovery.Action) {
 func (m *model) furnished(h *recovery.Host) []recovery.Action {
 	var out []recovery.Action
 	for _, dir := range m.neededSubdirs() {
-		out = append(out, recovery.Action{Op: recovery.Empty, Host: h, Path: path.Join(h.Data, dir), Why: "the server does not create this directory, and does not start without it"})
+		out = append(out, recovery.Action{Op: recovery.Empty, Host: h, Path: path.Join(h.Data, dir), Why: "the server needs this directory and does " +
+			"not create it"})
 	}
 	names := m.keyFiles()
 	if len(names) > 0 {
-		out = append(out, recovery.Action{Op: recovery.CarryOver, Host: h, Path: h.Data, Lines: names, Why: "with new certificates the other nodes would refuse it"})
+		out = append(out, recovery.Action{Op: recovery.CarryOver, Host: h, Path: h.Data, Lines: names, Why: "the other nodes would reject new " +
+			"certificates"})
 	}
 	if len(out) == 0 || !fromMySQL(m.Node.Product) || h.Bare() || h.Remote() {
 		return out
@@ -67,7 +69,7 @@ func (m *model) furnished(h *recovery.Host) []recovery.Action {
 	// directory has any file: percona/percona-xtradb-cluster build-ps/debian/extra/mysql-systemd,
 	// mysql/mysql-server sql/sql_initialize.cc initialize_create_data_directory.
 	return slices.Insert(out, 0, recovery.Action{
-		Op: recovery.Run, Host: h, To: h.Data, Why: "initialize it while it is empty. The unit cannot do that later",
+		Op: recovery.Run, Host: h, To: h.Data, Why: "initialize the directory while it is empty. The unit cannot do that later",
 		Text: recovery.Line("test -d %s || mysqld --initialize --user=mysql --tmpdir=/tmp --datadir=%s", path.Join(h.Data, "mysql"), h.Data),
 	})
 }
@@ -98,20 +100,20 @@ func (m *model) keyFiles() []string {
 func (g *group) environmentWarnings(w *model, actions []nodeAction) (out []string) {
 	h := w.host()
 	if own := h.Own(); own != "" {
-		out = append(out, fmt.Sprintf("`%s` on the deployment host brings the cluster back too, beginning with %s (before 2024.2 the command is mariadb_recovery). "+
-			"Without the option it takes the highest number and compares no histories.", own, w.name()))
+		out = append(out, fmt.Sprintf("`%s` on the deployment host also recovers the cluster, starting with %s (before 2024.2 the command is "+
+			"mariadb_recovery). Without the option it picks the highest seqno and does not compare cluster UUIDs.", own, w.name()))
 	}
 	switch {
 	case h.Kind == recovery.Pacemaker && g.agentAgrees(w, actions):
 		out = append(out, "If Pacemaker is off and all nodes are available, starting it is enough: its agent bootstraps a node with the same data. "+
-			"Do not run these steps after that. They are for a Pacemaker that waits for a node.")
+			"Do not run these steps after that. They are for a Pacemaker that is waiting for a node.")
 	case h.Kind == recovery.Pacemaker:
 		out = append(out, "If Pacemaker is off, leave it off until the files are edited: its agent could bootstrap the wrong node, or fail to start one.")
 	case h.Sealed() && w.Node.Product == percona && len(actions) > 1:
 		// percona/percona-docker percona-xtradb-cluster-8.0/dockerdir/entrypoint.sh and etc/mysql/node.cnf;
 		// codership/galera gcomm/src/gmcast.cpp GMCast::connect_precheck.
-		out = append(out, "In Percona's image a container without CLUSTER_JOIN bootstraps at every start, and one whose CLUSTER_JOIN names only stopped containers "+
-			"fails with \"No address to connect\". Create all containers with all members in CLUSTER_JOIN before you start any.")
+		out = append(out, "In Percona's image, a container without CLUSTER_JOIN bootstraps at every start, and one whose CLUSTER_JOIN lists only "+
+			"stopped containers fails with \"No address to connect\". Create all containers, with all members in CLUSTER_JOIN, before you start any.")
 	}
 	return out
 }

@@ -23,11 +23,11 @@ func (g *group) planReadPositions() (analyze.Plan, bool) {
 		return analyze.Plan{}, false
 	}
 	p := analyze.Plan{ID: "read-positions", Kind: analyze.Wait, Warnings: []string{}, Loses: []analyze.Loss{}, Unproven: "the positions are encrypted"}
-	p.Title = fmt.Sprintf("Do not bootstrap yet: InnoDB is encrypted on %s. Let the server read the position, then continue from the highest seqno",
+	p.Title = fmt.Sprintf("Do not bootstrap yet: InnoDB is encrypted on %s. Run --wsrep-recover to read the position, then continue from the highest seqno",
 		prose.Join(names(unread)))
 	p.Commands = recovery.Commands(recovery.Each(lists.Map(unread, (*model).host), recovery.Action{
 		Op: recovery.Run, Text: "mysqld --user=mysql --wsrep-recover --skip-log-error 2>&1 | grep 'Recovered position'",
-		Why: "with the service stopped. Then run this analysis again with --plan continue-from-NODE, for the node with the highest seqno",
+		Why: "run this with the service stopped. Then analyze again with --plan continue-from-NODE, where NODE has the highest seqno",
 	}))
 	return p, true
 }

@@ -22,30 +22,35 @@ func (g *group) planSalvage(m *model) (analyze.Plan, bool) {
 	if m.Engine.Refusal == "" && !mixed(m.Engine) {
 		return analyze.Plan{}, false
 	}
-	p := analyze.Plan{ID: "salvage-" + m.name(), Base: m.name(), Kind: analyze.Repair, Sought: true, Title: fmt.Sprintf("Look for a backup first. Without one: dump what a server still reads of %s, and load it into a new cluster", m.name()), Warnings: []string{}, Loses: []analyze.Loss{}}
-	why := "No server opens any of the complete directories as it is, so no repaired copy can be written."
+	p := analyze.Plan{ID: "salvage-" + m.name(), Base: m.name(), Kind: analyze.Repair, Sought: true, Title: fmt.Sprintf("Look for a backup first. "+
+		"If there is none, dump the readable data of %s and load it into a new cluster", m.name()), Warnings: []string{}, Loses: []analyze.Loss{}}
+	why := "The server cannot open any of the complete directories, so no repaired copy can be written."
 	lost := m.Engine.Refusal
 	if mixed(m.Engine) {
-		p.Title = fmt.Sprintf("Look for the files as they were, or a backup, first. Without them: dump what a server still reads of %s, and load it into a new cluster", m.name())
-		why = "A server may start on the directory as it is, but files and redo log are not of one moment: its tables then hold what was never true together."
-		lost = cmp.Or(lost, "files and redo log do not belong together")
+		p.Title = fmt.Sprintf("Look for the original files or a backup first. If there are none, dump the readable data of %s and load it into "+
+			"a new cluster", m.name())
+		why = "The server may start on this directory, but the data files and the redo log are from different points in time, so its tables would be " +
+			"inconsistent."
+		lost = cmp.Or(lost, "the data files and the redo log do not belong together")
 	}
 	if absent := m.Engine.Absent; len(absent) > 0 {
-		p.Title = fmt.Sprintf("Look for %s, or a backup, first. Without them: dump what a server still reads of %s, and load it into a new cluster", fileList(absent), m.name())
+		p.Title = fmt.Sprintf("Look for %s, or a backup, first. If there is neither, dump the readable data of %s and load it into "+
+			"a new cluster", fileList(absent), m.name())
 	}
 	p.Warnings = append(p.Warnings,
-		why+" The newest consistent state is a backup, if there is one: look for it first.",
-		"With innodb_force_recovery the server leaves parts of the recovery out: transactions may be missing, rolled back or incomplete. Compare the dumps of all nodes.")
-	p.Unproven = "only the dump shows what can still be read"
+		why+" The latest consistent state is a backup, if there is one: look for it first.",
+		"With innodb_force_recovery the server skips parts of crash recovery, so transactions may be missing, rolled back or incomplete. "+
+			"Compare the dumps of all nodes.")
+	p.Unproven = "only the dump will show how much is readable"
 	p.Proof.Discarded = names(g.all) // a new cluster is loaded from the dump
-	p.Loses = append(p.Loses, analyze.Loss{Node: m.name(), Text: "not known until the dump is compared: " + lost})
+	p.Loses = append(p.Loses, analyze.Loss{Node: m.name(), Text: "unknown until the dump is compared: " + lost})
 	p.Commands = recovery.Commands(m.salvage())
 	return p, true
 }
 
 // salvage copies a node and dumps what a server reads of the copy.
 func (m *model) salvage() []recovery.Action {
-	const socket, lowest = "/tmp/salvage.sock", "if it does not start, raise the last number by one, up to 6"
+	const socket, lowest = "/tmp/salvage.sock", "if it does not start, increase innodb-force-recovery by one, up to 6"
 	h := m.host()
 	run := func(why, line string) recovery.Action {
 		return recovery.Action{Op: recovery.Run, Host: h, Text: line, Why: why}
@@ -63,16 +68,17 @@ func (m *model) salvage() []recovery.Action {
 	copies, server := m.salvaged(h, socket)
 	to := recovery.Line(" > %s", m.name()+".sql")
 	if inside := h.ReadOnly(copies + " && { " + server + " & } && " + dump); inside != "" {
-		return []recovery.Action{run("in a container of its own, which reads the original and cannot write to it; "+lowest, inside+to)}
+		return []recovery.Action{run("start a server in a separate container, with the original mounted read-only; "+lowest, inside+to)}
 	}
 	var out []recovery.Action
 	if h.Remote() {
-		out = append(out, run("", analyze.Task("start a pod with the image of this server and a snapshot of its volume, mounted at "+h.Mount+", and type the rest in it")))
+		out = append(out, run("", analyze.Task("Start a pod with this server's image and a snapshot of its volume mounted at "+h.Mount+
+			", and run the remaining commands in it.")))
 	}
 	return append(out,
-		run("work on a full copy, never on the original", copies),
+		run("make a full copy. Never work on the original", copies),
 		run(lowest, server+" &"),
-		run("table by table if it breaks off", dump+to))
+		run("dump the data. If the dump fails, dump table by table", dump+to))
 }
 
 // salvaged returns the line that copies all parts of a node, and the one that

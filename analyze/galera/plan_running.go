@@ -65,7 +65,7 @@ func (g *group) planJoinSurvivors(force bool) analyze.Plan {
 		p.Loses = append(p.Loses, a.replaced(w)...)
 		if changes := a.preparation(); len(changes) > 0 {
 			p.Kind = analyze.Edit
-			steps = append(append(steps, recovery.Action{Op: recovery.Stop, Host: m.host(), Why: "on this node only"}), changes...)
+			steps = append(append(steps, recovery.Action{Op: recovery.Stop, Host: m.host(), Why: "do this on this node only"}), changes...)
 		}
 		transfer := prose.Either(a.Kept, "it needs an IST", "it needs an SST"+g.volume(w))
 		if !force && !w.isPrimary() && len(down) > 1 { // a restored Primary Component needs all its members

@@ -41,7 +41,7 @@ func TestSchemaChangePlans(t *testing.T) {
 	assert.Equal(t, []string{"n1, n2"}, compares(first))
 	assert.Equal(t, "continue-from-n1-others-empty", alike.ID)
 	assert.Equal(t, []string{"n2"}, leftOut(alike))
-	assert.True(t, warned(alike, "the files do not tell whether it took effect there"), alike.Warnings)
+	assert.True(t, warned(alike, "the files do not show whether it took effect"), alike.Warnings)
 	assert.Empty(t, compares(alike))
 
 	c = judged(t, analyze.Options{}, killed("n1", 0), node(t, "n2", 1, common[:21]).crashed(21).in(3, 1, 2))[0]
@@ -50,7 +50,7 @@ func TestSchemaChangePlans(t *testing.T) {
 
 	c = judged(t, analyze.Options{}, killed("n1", 0))[0]
 	require.Len(t, c.Plans, 1, "nobody to differ from")
-	assert.True(t, warned(c.Plans[0], "the files do not tell whether it took effect there"))
+	assert.True(t, warned(c.Plans[0], "the files do not show whether it took effect"))
 
 	c = judged(t, analyze.Options{}, node(t, "n1", 1, common).crashed(22).in(3, 0, 2), node(t, "n2", 1, common).crashed(22).in(3, 1, 2))[0]
 	for _, p := range c.Plans {

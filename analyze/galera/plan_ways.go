@@ -172,7 +172,7 @@ func (g *group) planAlike(w *model) (analyze.Plan, bool) {
 		}
 	}
 	p, ok := g.planOf(w, actions)
-	p.ID, p.Title = alikeID(w), fmt.Sprintf("Bootstrap %s, and give all others a full copy of it", w.name())
+	p.ID, p.Title = alikeID(w), fmt.Sprintf("Bootstrap %s, and give all other nodes a full state transfer", w.name())
 	return p, ok
 }
 
@@ -219,7 +219,7 @@ func (g *group) planOf(w *model, actions []nodeAction) (analyze.Plan, bool) {
 	recovery.CountOnce(p.Loses, g.oneSide)
 	p.Unproven = g.unproven(w)
 	if p.Unproven != "" && len(p.Loses) == 0 {
-		p.Loses = append(p.Loses, analyze.Loss{Node: w.name(), Text: "not known: " + p.Unproven})
+		p.Loses = append(p.Loses, analyze.Loss{Node: w.name(), Text: "unknown: " + p.Unproven})
 	}
 	if !g.knowsMembers(w) {
 		p.Provided = recovery.NoOthers
@@ -275,7 +275,7 @@ func (g *group) actionOn(m, w *model) nodeAction {
 		a.Reason = resync
 	case m.UUID != w.UUID:
 		a.Reason = prose.Either(m.stoppedUnnamed() || w.stoppedUnnamed(), "LWG009", "LWG014")
-		a.Loss = analyze.Loss{Node: m.name(), Text: fmt.Sprintf("what was written in its own history %s and %s does not hold", m.historyName(), w.name())}
+		a.Loss = analyze.Loss{Node: m.name(), Text: fmt.Sprintf("the writes in its own history %s that %s does not have", m.historyName(), w.name())}
 	case g.conflict(m, w):
 		a.Reason = "LWG015"
 		if !r.fork() {
@@ -322,7 +322,7 @@ func (g *group) unproven(w *model) string {
 	out := unknownLosses(w)
 	for _, m := range g.usable() {
 		if m.switchedOff() && m.Log.File == "" {
-			out = append(out, m.name()+" may have written without replication, because wsrep_on is off in its option file, and no error log was given that would show it")
+			out = append(out, m.name()+" may have written without replication: wsrep_on is off in its option file, and no error log was provided")
 		}
 		b := g.reach[m]
 		noFurther := b.Bounded && b.Upper <= g.reach[w].Lower
@@ -330,9 +330,9 @@ func (g *group) unproven(w *model) string {
 			continue
 		}
 		if b.Bounded {
-			out = append(out, fmt.Sprintf("%s may hold up to %s more", m.name(), prose.Count(b.Upper-g.reach[w].Lower, "transaction")))
+			out = append(out, fmt.Sprintf("%s may have up to %s more", m.name(), prose.Count(b.Upper-g.reach[w].Lower, "transaction")))
 		} else {
-			out = append(out, m.name()+" may hold more")
+			out = append(out, m.name()+" may be ahead")
 		}
 	}
 	if restored := g.restoredMembers(); len(restored) > 0 {
@@ -366,7 +366,8 @@ func (g *group) loss(m *model, first, last uint64) analyze.Loss {
 		return analyze.Loss{}
 	}
 	t := g.itemise(m, first, last)
-	return analyze.Loss{Node: m.name(), Entries: last - first + 1, From: first, To: last, Text: t.String() + " that no node of the new cluster holds", Uncounted: t.Views + t.Skipped}
+	return analyze.Loss{Node: m.name(), Entries: last - first + 1, From: first, To: last, Text: t.String() +
+		" that no node of the new cluster has", Uncounted: t.Views + t.Skipped}
 }
 
 // stateToWrite is what grastate.dat of a node has to say before it forms the
@@ -388,11 +389,11 @@ func (g *group) because(m, w *model) string {
 	case m == w && !m.safe():
 		return "LWG003"
 	case m != w && m.safe():
-		return "one node only may be bootstrapped"
+		return "only one node may be bootstrapped"
 	case m.State.Seqno < 0:
 		return "LWG001"
 	}
-	return "the state of a clean stop"
+	return "the state after a clean shutdown"
 }
 
 // warnings are what an operator has to know before the first command.
@@ -400,30 +401,40 @@ func (g *group) warnings(w *model, actions []nodeAction) []string {
 	out := lossWarnings(w)
 	add := func(format string, args ...any) { out = append(out, fmt.Sprintf(format, args...)) }
 	if !g.verdict.Decided && len(g.usable()) > 1 {
-		add("The evidence does not decide who wrote last: a person has to. Look at the tables of both sides, and save what only one of them has (mariadb-dump, mariadb-binlog) before its directory is given up.")
+		add("The files do not show which side to keep: you must choose. Inspect the tables of both sides, and save the writes that only one side has " +
+			"(mariadb-dump, mariadb-binlog) before you discard its directory.")
 	} else if !slices.Contains(g.verdict.MostRecent, w.name()) {
-		add("%s is not the most recent node. %s.", w.name(), strings.TrimSuffix(g.verdict.Reason, "."))
+		add("%s is not the most advanced node. %s.", w.name(), strings.TrimSuffix(g.verdict.Reason, "."))
 	}
 	if g.verdict.Provisional {
-		add("%s %s not given. If one of them is ahead, its writes are lost with this plan, and it aborts when it joins.", prose.Join(g.verdict.Missing), prose.Verb(len(g.verdict.Missing), "was", "were"))
+		add("%s %s not provided. A member that is ahead loses its extra writes with this plan, and aborts "+
+			"when it joins.", prose.Join(g.verdict.Missing), prose.Verb(len(g.verdict.Missing), "was", "were"))
 	}
 	out = append(out, g.environmentWarnings(w, actions)...)
 	behind := lists.Map(lists.Where(actions, func(x nodeAction) bool { return x.model != w && x.Kept && x.Span.Lower < w.Span.Lower }), nodeAction.name)
 	if len(behind) > 0 {
-		add("Start %s first. If %s %s bootstrapped instead, %s ends with \"Reversing history\" when it joins, and a full state transfer would then destroy its newer data.", w.name(), prose.Join(behind), prose.Verb(len(behind), "was", "were"), w.name())
+		add("Start %s first. If %s %s bootstrapped instead, %s would fail to join with \"Reversing history\", and an SST would then destroy "+
+			"its newer data.", w.name(), prose.Join(behind), prose.Verb(len(behind), "was", "were"), w.name())
 	}
 	switch changed := inSchemaChange(actions); {
 	case len(changed) == 0:
 	case othersKept(w, actions):
-		add("A schema change was running on %s. It may have taken effect on some nodes and not on others (measured: a DROP TABLE on one node of two), and an incremental transfer does not repair that. Before applications write, compare the table definitions of all nodes: with the command below, with SHOW CREATE TABLE, or in information_schema.COLUMNS. Where a node differs from %s, stop it, empty its directory and start it again, for a full state transfer. Then issue the statement again if %s does not show its effect. The plan %s needs no comparison: all others start empty.", prose.Join(changed), w.name(), w.name(), alikeID(w))
+		add("A schema change was running on %s. It may have taken effect on only some nodes, and an IST does not repair that. "+
+			"Before you allow writes, compare the table definitions of all nodes with the command below, SHOW CREATE TABLE or "+
+			"information_schema.COLUMNS. If a node differs from %s, stop it, empty its directory and start it again to force an SST. "+
+			"Then run the statement again if it did not take effect on %s. "+
+			"The plan %s needs no comparison, because all other nodes start empty.", prose.Join(changed), w.name(), w.name(), alikeID(w))
 	default:
-		add("A schema change was running on %s, and the files do not tell whether it took effect there. Look at the table (SHOW CREATE TABLE), and issue the statement again if it does not show; the others get a full copy of %s, so they are the same.", prose.Join(changed), w.name())
+		add("A schema change was running on %s, and the files do not show whether it took effect. "+
+			"Check the table (SHOW CREATE TABLE), and run the statement again if necessary. "+
+			"The others receive an SST from %s, so they will be identical.", prose.Join(changed), w.name())
 	}
 	if w.Condition == stateLost && w.State != nil {
-		add("Nothing tells why grastate.dat of %s lost its group UUID. Check its tables against another node before applications write.", w.name())
+		add("It is unknown why grastate.dat of %s lost its cluster UUID. Compare its tables with another node's before you allow writes.", w.name())
 	}
 	if !w.Span.Exact() {
-		add("The position of %s is not known exactly, so grastate.dat keeps seqno -1 and the server's own recovery (galera_recovery in the systemd unit) has to find it. Do not start it with a bare `mariadbd --wsrep-new-cluster`.", w.name())
+		add("The exact position of %s is unknown, so grastate.dat keeps seqno -1 and the server must recover it (galera_recovery in the systemd unit). "+
+			"Do not start it with a bare `mariadbd --wsrep-new-cluster`.", w.name())
 	}
 	out = append(out, manualFixes(w, actions)...)
 	return out

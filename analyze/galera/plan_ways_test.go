@@ -50,7 +50,7 @@ func TestNoSecondCluster(t *testing.T) {
 			clusters := analyzetest.Memory(hosts).Run(t, []analyze.System{System{}}, analyze.Options{})
 			analyzetest.AssertFound(t, clusters, analyzetest.Want{ID: "LWG044", Node: "node2", File: test.file})
 			plan := clusters[0].Plans[0]
-			assert.Equal(t, "Bootstrap node1 after edits on 3 nodes, then start the others", plan.Title)
+			assert.Equal(t, "Edit grastate.dat and other files on 3 nodes, bootstrap node1, then start the others", plan.Title)
 			change := slices.IndexFunc(plan.Commands, func(c analyze.Command) bool { return c.Node == "node2" && strings.Contains(c.Run, test.change) })
 			start := slices.IndexFunc(plan.Commands, func(c analyze.Command) bool { return c.Run == "galera_new_cluster" })
 			assert.Greater(t, change, 0, "%v", plan.Commands)
@@ -77,7 +77,7 @@ func TestSmallestChange(t *testing.T) {
 	nodes, _ := analyzetest.Case(t, "galera", "all-killed-under-load")
 	plans := nodes.Run(t, []analyze.System{System{}}, analyze.Options{})[0].Plans
 	assert.Equal(t, analyze.Edit, plans[0].Kind)
-	assert.Equal(t, "Start node1, node2 and node3 at the same time after edits on 3 nodes", plans[0].Title)
+	assert.Equal(t, "Edit grastate.dat on 3 nodes, then start them at the same time. Do not bootstrap", plans[0].Title)
 	for _, n := range []string{"node1", "node2", "node3"} {
 		assert.True(t, slices.ContainsFunc(plans[0].Commands, func(c analyze.Command) bool {
 			return slices.Contains(strings.Split(c.Node, ", "), n) && strings.Contains(c.Run, "s/^seqno:.*/seqno:   9")
@@ -91,7 +91,7 @@ func TestSmallestChange(t *testing.T) {
 		}
 	}
 	require.Equal(t, analyze.Edit, p.Kind)
-	assert.Equal(t, "Bootstrap node1 after edits on 3 nodes, then start the others", p.Title)
+	assert.Equal(t, "Edit grastate.dat on 3 nodes, bootstrap node1, then start the others", p.Title)
 	const unchanged = `grep -qw 'seqno:\s*-1' /var/lib/mysql/grastate.dat && grep -qw 'b253-eafecd97094f 3' /var/lib/mysql/gvwstate.dat && `
 	const file = " /var/lib/mysql/grastate.dat || ! echo STOP: analyze again"
 	assert.Equal(t, []string{
@@ -129,6 +129,6 @@ func TestRestoredWithoutPositions(t *testing.T) {
 	}
 	plans := judged(t, analyze.Options{}, list...)[0].Plans
 	require.Len(t, plans, 1)
-	assert.Equal(t, "Bootstrap n1 after one edit, then start the others", plans[0].Title)
-	assert.Contains(t, plans[0].Unproven, "nobody compared their data")
+	assert.Equal(t, "Edit grastate.dat on n1, bootstrap it, then start the others", plans[0].Title)
+	assert.Contains(t, plans[0].Unproven, "the nodes were not compared")
 }

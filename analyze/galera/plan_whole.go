@@ -23,8 +23,9 @@ func (a nodeAction) replaced(w *model) []analyze.Loss {
 	one := len(own) == 1
 	tables := prose.Either(one, tableOf(own[0]), prose.Count(len(own), "table"))
 	return []analyze.Loss{{Node: a.name(),
-		Brief: fmt.Sprintf("what only %s has in %s, which Galera does not replicate", a.name(), tables),
-		Text: fmt.Sprintf("what it has in %s, and %s not: Galera does not replicate tables of MyISAM, Aria, CSV and Archive, and a full state transfer replaces them. Dump them first where they matter",
+		Brief: fmt.Sprintf("the rows that only %s has in %s, which Galera does not replicate", a.name(), tables),
+		Text: fmt.Sprintf("its rows in %s that %s does not have: Galera does not replicate MyISAM, Aria, CSV or Archive tables, and an SST replaces "+
+			"them. Dump them first if you need them",
 			fileList(lists.Map(own, tableOf)), w.name())}}
 }
 
@@ -50,9 +51,10 @@ func askForTables(w *model) []recovery.Action {
 	for _, name := range w.Lost[:min(len(w.Lost), maxNamed)] {
 		line += recovery.Line(" %s", w.on(h, w.Layout.data(name)))
 	}
-	why := "put these files back first, or mount their disk; go on only if they are all listed: the others would copy the loss"
+	why := "restore these files first, or mount their disk. Continue only if all of them are listed; otherwise an SST would spread the loss"
 	if slices.ContainsFunc(w.Lost, w.replacedFile) {
-		why = "put the right files of these tables back first, those of the moment of the rest; go on only if size and time tell that they are: the others would copy the loss"
+		why = "restore the table files that match the rest of the data first. Continue only if their size and time are right; " +
+			"otherwise an SST would spread the loss"
 	}
 	return []recovery.Action{{Op: recovery.Run, Host: h, Text: line, Why: why}}
 }
@@ -66,10 +68,11 @@ func (m *model) letChoose(plans []analyze.Plan) []analyze.Plan {
 	for i := range plans {
 		plans[i].Kind = analyze.Choose
 		if slices.ContainsFunc(m.Lost, m.replacedFile) {
-			plans[i].AskFirst = fmt.Sprintf("Look for the right %s of %s first.", prose.Verb(len(m.Lost), "file", "files"), m.name())
+			plans[i].AskFirst = fmt.Sprintf("Look for the correct %s of %s first.", prose.Verb(len(m.Lost), "file", "files"), m.name())
 			continue
 		}
-		plans[i].AskFirst = fmt.Sprintf("Look for %s on %s first: moved, or on a disk that is not mounted.", prose.Verb(len(m.Lost), "that file", "those files"), m.name())
+		plans[i].AskFirst = fmt.Sprintf("Look for %s on %s first: "+
+			"check for a move or an unmounted disk.", prose.Verb(len(m.Lost), "that file", "those files"), m.name())
 	}
 	return plans
 }
@@ -99,5 +102,6 @@ func newIdentity(m, w *model, actions []nodeAction) []recovery.Action {
 
 func (m *model) withoutView() []recovery.Action {
 	h := m.host()
-	return []recovery.Action{{Op: recovery.SetAside, Host: h, Path: m.on(h, m.View.File), Why: "this directory is a copy of another node's: with the same identity the cluster refuses it"}}
+	return []recovery.Action{{Op: recovery.SetAside, Host: h, Path: m.on(h, m.View.File), Why: "this directory is a clone of another node, and the " +
+		"cluster rejects a duplicate identity"}}
 }

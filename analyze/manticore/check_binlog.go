@@ -21,15 +21,15 @@ func checkLogVersion(_ *ranking, m *member) (found check.Problems) {
 		hasHeader := l.Size > 8 && l.Stop != manticore.NoHeader
 		if l.Listed && !l.Missing && hasHeader && h.wrongVersion(l) {
 			p := check.New("LWM013", h.Name, h.at(parse.Span{File: l.Path, Offset: 4, Length: 4, Field: "version"}, fmt.Sprintf("version %d", l.Version)),
-				"The log has transactions in format %d, and %s (%s) replays format %d only. "+
-					"Start once with a release that writes format %d and stop it cleanly.",
+				"The binlog has transactions in format %d, but %s (%s) replays only format %d. "+
+					"Start the node once with a release that writes format %d, and stop it cleanly.",
 				l.Version, h.Server, h.Server.Why, h.Server.binlogVersion(), l.Version)
-			found = append(found, p.With(check.BlocksStart).Because("its log is of another version"))
+			found = append(found, p.With(check.BlocksStart).Because("its binlog has a different format version"))
 		}
 	}
 	if d := h.Meta; d != nil && d.Damage != nil {
 		p := check.New("LWM013", h.Name, h.damage(d.Damage),
-			"searchd ends when it reads binlog.meta, unless its own version is newer than the file's.")
+			"searchd exits when it reads binlog.meta, unless its own version is newer than the file's.")
 		found = append(found, p.With(rewritten))
 	}
 	return found
@@ -42,15 +42,15 @@ func checkLogOutsideCopy(k *ranking, m *member) check.Problems {
 		return nil
 	}
 	p := check.New("LWM016", h.Name, h.at(h.Conf.BinlogPath.Span, "binlog_path = "+h.Conf.BinlogPath.Value),
-		"The log is not among the files that were copied. What the tables show is less than the node may hold: copy %s too.",
+		"The binlog was not copied, so the node may have more transactions than its tables show. Copy %s too.",
 		h.Conf.BinlogPath.Value)
-	p = p.With(check.BlocksStart).Because("its transaction log is not in the copy")
+	p = p.With(check.BlocksStart).Because("its binlog was not copied")
 	if m.Cache != nil && m.Cache.UUID == m.UUID && k.seqnos.OK {
 		if top, ok := k.maxima[0].sum(); ok && m.Cache.Last-k.seqnos.K <= top {
 			return check.Problems{p} // it never received more than the newest node holds
 		}
 	}
-	why := fmt.Sprintf("the transaction log of %s lies outside of the copy, so it may hold more than its tables show", h.Name)
+	why := fmt.Sprintf("the binlog of %s was not copied, so it may have more transactions than its tables show", h.Name)
 	return check.Problems{p.With(mayBeAhead | blocksVerdict).LossUnknown(why)}
 }
 
@@ -59,19 +59,19 @@ func checkMissingLogs(k *ranking, m *member) (found check.Problems) {
 	h := m.Host
 	for _, l := range h.Logs {
 		if l.Missing {
-			p := check.New("LWM012", h.Name, h.file(l.Path, "not there"),
-				"binlog.meta lists %s. searchd ends, unless it is started with --replay-flags=ignore-open-errors; what the file held is not "+
-					"in this copy.", path.Base(l.Path))
+			p := check.New("LWM012", h.Name, h.file(l.Path, "missing"),
+				"binlog.meta lists %s, which is missing. searchd exits unless it is started with --replay-flags=ignore-open-errors. "+
+					"The transactions in that file are not in this copy.", path.Base(l.Path))
 			found = append(found, k.unlessHeldElsewhere(m, p, fmt.Sprintf("%s of %s is missing", path.Base(l.Path), h.Name)))
 		}
 	}
 	none := h.Meta == nil && len(h.Logs) == 0
 	expected := !h.BinlogOff && !h.BinlogAway
 	if none && expected && m.crashed() && len(m.Tables) > 0 {
-		p := check.New("LWM015", h.Name, append(h.file(path.Join(h.BinlogDir, "binlog.meta"), "not there"), m.tables()...),
-			"The node crashed and has no transaction log. It starts silently, with its tables as of their last flush: %s. "+
-				"Everything later is gone from this copy, or was not copied.", k.holdings(m))
-		found = append(found, k.unlessHeldElsewhere(m, p, fmt.Sprintf("the transaction log of %s is missing after a crash", h.Name)))
+		p := check.New("LWM015", h.Name, append(h.file(path.Join(h.BinlogDir, "binlog.meta"), "missing"), m.tables()...),
+			"The node crashed and has no binlog. It starts without a warning, with its tables as of their last flush: %s. "+
+				"All later transactions are lost or were not copied.", k.holdings(m))
+		found = append(found, k.unlessHeldElsewhere(m, p, fmt.Sprintf("the binlog of %s is missing after a crash", h.Name)))
 	}
 	return found
 }
@@ -89,7 +89,7 @@ func (k *ranking) unlessHeldElsewhere(m *member, p check.Problem, reason string)
 		return o.UUID == m.UUID && proven && seqno >= last
 	})
 	if recorded && held {
-		return p.Harmless("the tables of a node hold every write set that this node recorded")
+		return p.Harmless("another node's tables contain every write set that this node recorded")
 	}
 	return p.With(mayBeAhead).LossUnknown(reason)
 }
@@ -107,12 +107,12 @@ func checkDamagedLogs(k *ranking, m *member) (found check.Problems) {
 			return ok && o.UUID == m.UUID && uint64(tid) >= l.Broken.TID
 		}
 		if l.Stop == manticore.TornRecord && l.BehindCount == 0 && slices.ContainsFunc(k.counted(), hasTornRecord) {
-			p = p.Harmless("the log ends inside a transaction that a node holds intact")
+			p = p.Harmless("the binlog ends in the middle of a transaction that is intact on another node")
 		} else {
 			p = k.unlessHeldElsewhere(m, p, fmt.Sprintf("%s of %s is damaged", path.Base(l.Path), h.Name))
 		}
 		if l.Listed && l.Damage != nil && l.Size > 0 {
-			text := fmt.Sprintf("%s is cut at byte %d", path.Base(l.Path), l.End)
+			text := fmt.Sprintf("%s is truncated at byte %d", path.Base(l.Path), l.End)
 			if l.Broken.Table != "" && l.Broken.TID > 0 {
 				text += fmt.Sprintf(", before transaction %s of table %s", prose.Number(l.Broken.TID), l.Broken.Table)
 			}
@@ -131,26 +131,26 @@ func describeDamagedLog(h *host, l *logFile) check.Problem {
 			kept += fmt.Sprintf(", with table %s at TID %s", x.Name, prose.Number(x.Last))
 		}
 	}
-	does := fmt.Sprintf("searchd ends with a fatal error. Cut the file to %d bytes in a copy, or start with --replay-flags=ignore-trx-errors, "+
-		"or let the node rejoin by a full state transfer.", max(l.End, 8))
+	does := fmt.Sprintf("searchd exits with a fatal error. Truncate a copy of the file to %d bytes, start with --replay-flags=ignore-trx-errors, or let "+
+		"the node rejoin by SST.", max(l.End, 8))
 	if slices.Contains(h.Replay.Silent, l) {
-		does = "searchd thinks that the table has this record already, warns, and skips the rest of the file."
+		does = "searchd assumes that the table already has this record, logs a warning, and skips the rest of the file."
 	} else if !l.Listed {
-		does = "No start replays this file."
+		does = "searchd does not replay this file."
 	}
 	if l.BehindCount == 0 {
 		lost := "the record"
 		if l.Broken.TID > 0 && l.Broken.Table != "" {
 			lost = fmt.Sprintf("transaction %s of table %s", prose.Number(l.Broken.TID), l.Broken.Table)
 		}
-		return check.New("LWM010", h.Name, evidence, "%s; %s after it is not whole. %s", kept, lost, does)
+		return check.New("LWM010", h.Name, evidence, "%s; %s after it is incomplete. %s", kept, lost, does)
 	}
 	behind := prose.Count(l.BehindCount, "valid record") + prose.Verb(l.BehindCount, " follows", " follow")
 	for _, x := range l.Behind {
 		behind += fmt.Sprintf(", table %s up to TID %s", x.Name, prose.Number(x.Last))
 	}
 	return check.New("LWM011", h.Name, evidence,
-		"%s. After the damage %s, and no server replays them. %s", kept, behind, does)
+		"%s. After the damage %s, which searchd never replays. %s", kept, behind, does)
 }
 
 // checkUnlistedLogs reports logs with transactions that no start replays.
@@ -167,16 +167,16 @@ func checkUnlistedLogs(_ *ranking, m *member) check.Problems {
 		}
 	}
 	why := prose.Either(h.Meta == nil, "binlog.meta is missing", "binlog.meta does not list them")
-	what := "The tables have all of it already."
+	what := "The tables already contain all their transactions."
 	switch left := h.unserved(m.Tables); {
 	case len(lost) > 0 && h.Replay.Outcome == analyze.Refuses:
-		what = "Without them " + strings.Join(lost, "; ") + ". A binlog.meta that lists the files brings it back."
+		what = "Without them " + strings.Join(lost, "; ") + ". Listing the files in binlog.meta restores these transactions."
 	case len(left) > 0 && len(lost) == 0:
-		what = "A start does not serve table " + prose.Join(left) + ", so that the files may be all there is of it: keep them."
+		what = "searchd does not load table " + prose.Join(left) + ", so these files may be its only data: keep them."
 	case len(lost) > 0:
-		what = "A start loses it silently: " + strings.Join(lost, "; ") + ". A binlog.meta that lists the files brings it back."
+		what = "A start silently loses their transactions: " + strings.Join(lost, "; ") + ". Listing the files in binlog.meta restores them."
 	}
 	p := check.New("LWM014", h.Name, evidence,
-		"Only the files that binlog.meta lists are replayed, and %s. %s", why, what)
+		"searchd replays only the files listed in binlog.meta, and %s. %s", why, what)
 	return check.Problems{p.With(rewritten)}
 }

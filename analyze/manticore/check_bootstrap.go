@@ -32,22 +32,22 @@ func (g *group) describeBootstrap(m *member) check.Problem {
 	switch {
 	case m.safe() && g.verdict.Decided && !slices.Contains(g.maxima, m):
 		return check.New("LWM034", h.Name, evidence,
-			"manticore.json names no other node and safe_to_bootstrap is 1, so that a plain start of this node begins the cluster with "+
-				"its old data; %s would then lose what only they hold. Do not start it before they are up.", prose.Join(names(g.maxima)))
+			"manticore.json lists no other node and safe_to_bootstrap is 1, so a normal start bootstraps the cluster from this node's stale data. "+
+				"%s would then lose the newer transactions. Start this node last.", prose.Join(names(g.maxima)))
 	case m.safe():
 		uuid := "The state UUID is kept."
 		if !m.clean() && m.Memory == nil {
-			uuid = "It begins with a new state UUID, so that every other node takes a full state transfer."
+			uuid = "It creates a new state UUID, so every other node needs an SST."
 		}
 		return check.New("LWM035", h.Name, evidence,
-			"The cluster has no other member that could be asked: systemctl start manticore brings it up, no flag is needed. %s", uuid)
+			"The cluster has no other member, so systemctl start manticore brings it up without any flag. %s", uuid)
 	case m.clean() && len(m.Entry.Nodes) == 0:
 		return check.New("LWM033", h.Name, append(evidence, m.state("seqno")...),
-			"A plain start or --new-cluster is refused by the provider, and the refusal overwrites the valid %s with -1 for good. "+
-				"Set safe_to_bootstrap to 1 in a copy first, or leave the node for last.", prose.Seqno(m.State.Seqno))
+			"Galera refuses both a normal start and --new-cluster, and the attempt permanently overwrites the valid %s with -1. "+
+				"Set safe_to_bootstrap to 1 first, or start this node last.", prose.Seqno(m.State.Seqno))
 	}
 	return check.New("LWM033", h.Name, evidence,
-		"A plain start or --new-cluster is refused because safe_to_bootstrap is 0; the cluster stays closed.")
+		"Galera refuses both a normal start and --new-cluster because safe_to_bootstrap is 0, so the cluster does not come up.")
 }
 
 // checkLargestSeqno reports that the manual's rule, to take the largest seqno, would lose data.
@@ -61,10 +61,10 @@ func checkLargestSeqno(g *group) check.Problems {
 	}
 	w := g.maxima[0]
 	return check.Problems{check.New("LWM024", largest.name(), append(append(largest.state("seqno"), largest.tables()...), w.tables()...),
-		"The manual says to take the node with the largest seqno in grastate.dat. "+
-			"That is %s with %s, which stopped before the others crashed: %s. Bootstrapping it loses what %s hold%s. Do not bootstrap it.",
+		"The manual recommends the node with the largest seqno in grastate.dat. That is %s (%s), but it stopped before the others crashed: %s. "+
+			"Do not bootstrap it: you would lose the transactions that only %s %s.",
 		largest.name(), prose.Number(largest.State.Seqno), strings.Join(g.relate(w, largest).Why, "; "), prose.Join(names(g.maxima)),
-		prose.Verb(len(g.maxima), "s", ""))}
+		prose.Verb(len(g.maxima), "has", "have"))}
 }
 
 // checkSafeToBootstrap reports a safe_to_bootstrap: 1 that the tables or other nodes contradict.
@@ -76,13 +76,12 @@ func checkSafeToBootstrap(g *group) (found check.Problems) {
 		switch {
 		case g.verdict.Decided && !slices.Contains(g.maxima, m):
 			found = append(found, check.New("LWM026", name, append(m.state("safe_to_bootstrap"), m.tables()...),
-				"The file says that the cluster may be begun from this node, and %s hold%s more. "+
-					"The 1 comes from an earlier life of the cluster, from a person, or from --new-cluster-force that failed and left it behind. "+
-					"Set it to 0.", prose.Join(names(g.maxima)), prose.Verb(len(g.maxima), "s", "")))
+				"safe_to_bootstrap is 1 on this node, but %s %s ahead. The flag is left over from an earlier run, a manual edit, or a failed "+
+					"--new-cluster-force. Set it to 0.", prose.Join(names(g.maxima)), prose.Verb(len(g.maxima), "is", "are")))
 		case len(others) > 0:
 			found = append(found, check.New("LWM026", name, m.state("safe_to_bootstrap"),
-				"%s say%s the same. Only one node can have been the last: --new-cluster would be accepted on each of them, and two of them "+
-					"would begin two clusters.", prose.Join(others), prose.Verb(len(others), "s", "")))
+				"It is also 1 on %s. Only one node can have been the last. "+
+					"--new-cluster would succeed on each of them and create separate clusters.", prose.Join(others)))
 		}
 	}
 	return found
@@ -95,16 +94,17 @@ func checkForcedBootstrap(g *group) (found check.Problems) {
 			continue
 		}
 		seqno, proven, writable := g.seqno(m)
-		keep := "Its seqno is not proven, so this cannot be avoided."
+		keep := "Its seqno is not proven, so this is unavoidable."
 		if proven && writable {
-			keep = fmt.Sprintf("With %s written into its grastate.dat the state UUID is kept, and nodes at the same seqno need no transfer.", prose.Seqno(seqno))
+			keep = fmt.Sprintf("If %s is written into its grastate.dat, the state UUID is kept and nodes at the same seqno need no "+
+				"state transfer.", prose.Seqno(seqno))
 		}
 		memory := "There is no copy of its shared memory, so --new-cluster-force"
 		if m.Memory != nil {
-			memory = "Its position is in shared memory alone: once that is gone (a reboot, or a start on a copy), --new-cluster-force"
+			memory = "Its position exists only in shared memory. After a reboot, or on a copy, --new-cluster-force"
 		}
 		found = append(found, check.New("LWM038", m.name(), m.state("seqno"),
-			"%s begins with a new state UUID and seqno 0, and every other node takes a full state transfer. %s", memory, keep))
+			"%s creates a new state UUID at seqno 0, and every other node needs an SST. %s", memory, keep))
 	}
 	return found
 }

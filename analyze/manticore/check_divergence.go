@@ -21,11 +21,12 @@ func checkDivergence(g *group) (found check.Problems) {
 		parts := lists.Map(uuids, func(same []*member) string {
 			return fmt.Sprintf("%s on %s", cmp.Or(same[0].UUID, "no state UUID"), prose.Join(names(same)))
 		})
-		what := "Positions of different histories say nothing about each other. One of the nodes was bootstrapped by force or without its " +
-			"grastate.dat, or a directory is of another cluster."
+		what := "Positions of different histories are not comparable. One node was force-bootstrapped or bootstrapped without its grastate.dat, or a " +
+			"directory belongs to another cluster."
 		if !slices.ContainsFunc(counted, func(m *member) bool { return m.past != counted[0].past }) {
-			what = "Equal write sets or transactions show that it is still one history: a node that was started while the others were closed " +
-				"began a new UUID on top of the old rows. The tables are compared, not the seqnos."
+			what = "Identical write sets or transactions show that this is still one history: " +
+				"a node was started while the cluster was down and created a new UUID on top of the old rows. " +
+				"The nodes are ranked by their tables, not by seqno."
 		}
 		found = append(found, check.New("LWM028", "", evidence, "%s. %s", strings.Join(parts, "; "), what))
 	}
@@ -36,23 +37,23 @@ func checkDivergence(g *group) (found check.Problems) {
 			case r.Foreign:
 			case r.Fork != nil && r.Fork.Table != "":
 				found = append(found, check.New("LWM030", "", append(evidenceOf(a, r.Fork.Table), evidenceOf(b, r.Fork.Table)...),
-					"Table %s has other content on %s and %s from transaction %s on: they took writes while they did not replicate to each "+
-						"other. %s; %s. Continue from one of them, and write the rows of the other again by hand.",
+					"Table %s differs between %s and %s from transaction %s on: they accepted writes while they were not replicating. Since then, %s; %s. "+
+						"Continue from one of them, and reapply the other's rows by hand.",
 					r.Fork.Table, a.name(), b.name(), prose.Number(r.Fork.At), g.only(a, b, r.Fork.Table), g.only(b, a, r.Fork.Table)))
 			case r.Fork != nil:
 				found = append(found, check.New("LWM030", "", append(a.Host.at(a.Cache.place(int64(r.Fork.At)), prose.Seqno(r.Fork.At)),
 					b.Host.at(b.Cache.place(int64(r.Fork.At)), prose.Seqno(r.Fork.At))...),
-					"The write sets of %s and %s differ from %s on: two primary components wrote under one state UUID.",
+					"The write sets of %s and %s differ from %s on: two Primary Components wrote under the same state UUID.",
 					a.name(), b.name(), prose.Seqno(r.Fork.At)))
 			case r.Diverged:
 				found = append(found, check.New("LWM029", "", append(a.tables(), b.tables()...),
-					"Neither %s nor %s holds all that the other holds: %s. A table was written outside of the cluster, a node lost a part of "+
-						"one log, or a directory is mixed from two times. Continue from the one that is ahead in most tables and bring the rest "+
-						"over by hand.", a.name(), b.name(), strings.Join(r.Why, "; ")))
+					"%s and %s each have transactions that the other does not: %s. "+
+						"A table was written outside the cluster, a node lost part of a binlog, or a directory mixes files from different times. "+
+						"Continue from the node that is ahead in most tables, and copy the rest by hand.", a.name(), b.name(), strings.Join(r.Why, "; ")))
 			case !r.OK && r.Truncate != "":
 				found = append(found, check.New("LWM018", "", append(evidenceOf(a, r.Truncate), evidenceOf(b, r.Truncate)...),
-					"Table %s has the same TID on %s and %s and was emptied on one of them. "+
-						"TRUNCATE is a write set that no TID counts: equal TIDs do not mean equal rows here.", r.Truncate, a.name(), b.name()))
+					"Table %s has the same TID on %s and %s, but was truncated on one of them. "+
+						"TRUNCATE does not advance the TID, so equal TIDs do not mean equal rows here.", r.Truncate, a.name(), b.name()))
 			}
 		}
 	}
@@ -65,9 +66,9 @@ func checkDivergence(g *group) (found check.Problems) {
 func (g *group) only(m, o *member, name string) string {
 	from, to := g.alone(m, o, name), m.Host.held(name)
 	if to < from {
-		return fmt.Sprintf("%s alone has none", m.name())
+		return fmt.Sprintf("%s has none of its own", m.name())
 	}
-	return fmt.Sprintf("%s alone has %s (%s to %s%s)", m.name(), prose.Count(to-from+1, "transaction"), prose.Number(from), prose.Number(to),
+	return fmt.Sprintf("only %s has %s (%s to %s%s)", m.name(), prose.Count(to-from+1, "transaction"), prose.Number(from), prose.Number(to),
 		m.Host.documents(name, from, to))
 }
 
@@ -94,8 +95,8 @@ func checkTableLists(g *group) (found check.Problems) {
 	})
 	parts := lists.Map(shapes, func(same []*member) string { return prose.Join(names(same)) + ": " + shape(same[0]) })
 	found = append(found, check.New("LWM031", "", evidence,
-		"%s. An ALTER CLUSTER came between, or a node lost a table because it could not be loaded. "+
-			"A node whose cluster_epoch differs from the donor's deletes its grastate.dat and galera.cache and takes a full state transfer.",
+		"%s. An ALTER CLUSTER ran in between, or a node dropped a table that it could not load. "+
+			"A node whose cluster_epoch differs from the donor's deletes its grastate.dat and galera.cache and requests an SST.",
 		strings.Join(parts, "; ")))
 	return found
 }

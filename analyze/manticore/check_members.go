@@ -21,15 +21,15 @@ func checkMissingMembers(g *group) check.Problems {
 	seen := ""
 	for _, m := range g.maxima {
 		if n := g.strangers(m); n > 0 {
-			seen = fmt.Sprintf(" The last view of %s had %s that is not among the given nodes, so that it may be as new or newer.",
+			seen = fmt.Sprintf(" The last view of %s included %s that matches no analyzed node and may be ahead.",
 				m.name(), prose.Count(n, "process"))
 		}
 	}
 	return check.Problems{check.New("LWM037", "", evidence,
-		"%s %s not given.%s If %s still runs, this is no outage (cases 1, 2 and 4 of the manual's chapter on cluster recovery): start "+
-			"the stopped nodes plainly, and use no --new-cluster flag, which would begin a second cluster. "+
-			"If it runs and is not primary (case 5): SET CLUSTER %s GLOBAL 'pc.bootstrap' = 1 there, once it is certain that the others "+
-			"are dead. A member that is gone for good is named with --lost.",
+		"%s %s not provided.%s If %s is still running, the cluster is up: "+
+			"start the stopped nodes normally, and do not use --new-cluster, which would bootstrap a second cluster. "+
+			"If it is running but non-Primary, make sure that the others are down and run SET CLUSTER %s GLOBAL 'pc.bootstrap' = 1 there. "+
+			"Use --lost for a member that is permanently lost.",
 		prose.Join(g.verdict.Missing), prose.Verb(len(g.verdict.Missing), "was", "were"), seen,
 		prose.Verb(len(g.verdict.Missing), "it", "one of them"), g.name)}
 }
@@ -42,7 +42,7 @@ func checkServerIDs(g *group) (found check.Problems) {
 		if len(same) > 1 {
 			evidence := analyze.Gather(same, func(m *member) []analyze.Evidence { return m.Host.at(m.Host.Conf.ServerID.Span, "server_id = "+id(m)) })
 			found = append(found, check.New("LWM041", "", evidence,
-				"%s have the same server_id. The second of them is not let into the cluster.", prose.Join(names(same))))
+				"%s have the same server_id, so the cluster rejects whichever joins second.", prose.Join(names(same))))
 		}
 	}
 	return found
@@ -82,10 +82,10 @@ func checkSharedHosts(g *group) (found check.Problems) {
 			}
 		}
 	}
-	text := fmt.Sprintf("Begin %s from %s, %s. One plan does it for all of them. The flags --new-cluster and --new-cluster-force act on "+
-		"all clusters of a node at once.", g.name, g.verdict.Recommended, strings.Join(lines, ", "))
+	text := fmt.Sprintf("Bootstrap %s from %s, %s. One plan covers all of them. "+
+		"--new-cluster and --new-cluster-force apply to all clusters of a node at once.", g.name, g.verdict.Recommended, strings.Join(lines, ", "))
 	if len(stale) > 0 {
-		text += fmt.Sprintf(" Never use them on %s: the force flag begins %s with old data, the other one overwrites a valid seqno with -1.",
+		text += fmt.Sprintf(" Never use them on %s: --new-cluster-force bootstraps %s with stale data, and --new-cluster overwrites a valid seqno with -1.",
 			prose.Join(stale), g.name)
 	}
 	found = append(found, check.New("LWM036", "", evidence, "%s", text))

@@ -20,11 +20,11 @@ func checkOutage(g *group) check.Problems {
 	case len(counted) < 2:
 	case len(clean) == len(counted):
 		return check.Problems{check.New("LWM022", "", evidence,
-			"Case 3 of the manual's chapter on cluster recovery: %s were stopped cleanly. %s", prose.Join(clean), g.beginWith())}
+			"%s were stopped cleanly (case 3 of cluster recovery in the Manticore manual). %s", prose.Join(clean), g.beginWith())}
 	case len(lists.Where(counted, (*member).crashed)) == len(counted):
 		return check.Problems{check.New("LWM023", "", evidence,
-			"Case 6 of the manual's chapter on cluster recovery: every grastate.dat has seqno -1, so that it cannot tell who is newest; "+
-				"the transactions in the tables can.%s %s", g.overwritten(), g.beginWith())}
+			"Every grastate.dat has seqno -1, so the nodes are ranked by the transactions in their tables (case 6 of cluster recovery in the Manticore "+
+				"manual).%s %s", g.overwritten(), g.beginWith())}
 	}
 	return nil
 }
@@ -40,15 +40,15 @@ func (g *group) overwritten() string {
 	if len(stopped) == 0 {
 		return ""
 	}
-	return fmt.Sprintf(" %s %s still stopped cleanly, as the empty log shows: a refused bootstrap overwrites a valid seqno with -1.",
+	return fmt.Sprintf(" %s %s nevertheless stopped cleanly, as the empty binlog shows: a refused bootstrap overwrites a valid seqno with -1.",
 		prose.Join(stopped), prose.Verb(len(stopped), "was", "were"))
 }
 
 func (g *group) beginWith() string {
 	if !g.verdict.Decided {
-		return "Who is newest is not decided: do not bootstrap any of them yet."
+		return "The most advanced node is undecided: do not bootstrap any of them yet."
 	}
-	return fmt.Sprintf("Begin with %s; with another node, what only the newest hold is lost.", g.verdict.Recommended)
+	return fmt.Sprintf("Bootstrap %s; any other node would lose the latest transactions.", g.verdict.Recommended)
 }
 
 // checkViews reports groups of nodes that had lost each other in their last views.
@@ -71,9 +71,9 @@ func checkViews(g *group) (found check.Problems) {
 	}
 	if split {
 		found = append(found, check.New("LWM044", "", evidence,
-			"Case 5 or 7 of the manual's chapter on cluster recovery: some nodes do not have each other in their last views. "+
-				"A group without a majority takes no writes: bootstrap one group only. "+
-				"If both groups were made primary, they hold two histories under one state UUID."))
+			"Some nodes are missing from each other's last views (case 5 or 7 of cluster recovery in the Manticore manual). "+
+				"A partition without quorum accepts no writes: bootstrap only one partition. "+
+				"If both were forced Primary, they have diverged under the same state UUID."))
 	}
 	return found
 }
@@ -93,10 +93,10 @@ func checkLag(g *group) (found check.Problems) {
 		a, okA := w.sum()
 		b, okB := m.sum()
 		if okA && okB && a > b {
-			by = fmt.Sprintf(" %s lacks %s.", m.name(), prose.Count(a-b, "transaction"))
+			by = fmt.Sprintf(" %s is missing %s.", m.name(), prose.Count(a-b, "transaction"))
 		}
 		found = append(found, check.New("LWM027", m.name(), append(m.tables(), w.tables()...),
-			"%s is ahead of %s: %s.%s It gets what it lacks from the others when it joins.", w.name(), m.name(), strings.Join(r.Why, "; "), by))
+			"%s is ahead of %s: %s.%s It catches up when it joins.", w.name(), m.name(), strings.Join(r.Why, "; "), by))
 	}
 	return found
 }

@@ -13,9 +13,9 @@ import (
 func checkSharedMemory(_ *ranking, m *member) (found check.Problems) {
 	h := m.Host
 	for _, x := range h.Strangers {
-		found = append(found, check.New("LWM021", h.Name, h.file(x.File, "not of data_dir "+h.DataDir),
-			"The name is %s for this data_dir. The file belongs to another server or to a data_dir that is written in another way, and this "+
-				"one never reads it.", manticore.SharedMemoryName(h.DataDir)))
+		found = append(found, check.New("LWM021", h.Name, h.file(x.File, "does not match data_dir "+h.DataDir),
+			"For this data_dir the name would be %s. The file belongs to another server or to a differently spelled data_dir, so this server "+
+				"never reads it.", manticore.SharedMemoryName(h.DataDir)))
 	}
 	if h.Memory != nil && h.Memory.Damage != nil {
 		found = append(found, check.New("LWM021", h.Name, h.damage(h.Memory.Damage),
@@ -23,7 +23,7 @@ func checkSharedMemory(_ *ranking, m *member) (found check.Problems) {
 	}
 	if p := m.Memory; p != nil && m.State != nil && !m.State.UUID.IsZero() && p.UUID != m.State.UUID.String() {
 		found = append(found, check.New("LWM021", h.Name, h.at(p.Span, fmt.Sprintf("%s:%d", p.UUID, p.Seqno)),
-			"The entry of cluster %s names another state UUID than grastate.dat. The provider does not take a position from it.", m.Name))
+			"The entry for cluster %s has a different state UUID than grastate.dat, so Galera ignores its position.", m.Name))
 	}
 	return found
 }
@@ -42,34 +42,35 @@ func checkPosition(g *ranking, m *member) (found check.Problems) {
 		} else if m.clean() {
 			recorded = m.State.Seqno
 		}
-		do := "Let it rejoin by a full state transfer, and never bootstrap it."
+		do := "Let it rejoin by SST, and never bootstrap it."
 		if m.Memory != nil {
-			do = "Remove " + path.Join("/dev/shm", path.Base(m.Memory.Span.File)) + " before its next start so that it rejoins by a full state " +
-				"transfer, and never bootstrap it."
+			do = "Remove " + path.Join("/dev/shm", path.Base(m.Memory.Span.File)) +
+				" before its next start so that it rejoins by SST, and never bootstrap it."
 		}
 		p := check.New("LWM019", h.Name, append(evidence, m.tables()...),
-			"%s says %s, and the tables on disk only reach %s: %s that the node had committed %s not there. "+
-				"The server believes the position, so an incremental transfer would skip them. %s",
+			"%s records %s, but the tables on disk are only at %s: %s that the node had committed %s missing. "+
+				"searchd trusts the recorded position, so an IST would skip them. %s",
 			prose.Sentence(source), prose.Seqno(recorded), prose.Number(recorded-n), prose.Count(n, "write set"), prose.Verb(n, "is", "are"),
 			do)
-		found = append(found, g.unlessHeldElsewhere(m, p, fmt.Sprintf("%s committed write sets that no table holds", h.Name)))
+		found = append(found, g.unlessHeldElsewhere(m, p, fmt.Sprintf("%s committed write sets that are in no table", h.Name)))
 	}
 	if n := g.lost(m) - g.ahead(m); n > 0 && g.ahead(m) == 0 && m.Cache != nil {
-		how := "It was killed before it applied them, or it lost them with its log."
+		how := "The node was killed before it applied them, or lost them with its binlog."
 		if !m.crashed() {
-			how = "They were lost with the log, or the tables are of another time."
+			how = "They were lost with the binlog, or the tables are from an earlier time."
 		}
 		found = append(found, check.New("LWM020", h.Name, append(h.at(m.Cache.place(m.Cache.Last), prose.Seqno(m.Cache.Last)), m.tables()...),
-			"galera.cache reaches %s, the tables only %s: %s. %s",
+			"galera.cache reaches %s, but the tables only %s: %s. %s",
 			prose.Seqno(m.Cache.Last), prose.Number(m.Cache.Last-n), prose.Count(n, "write set")+prose.Verb(n, " is", " are")+" missing", how))
 	}
 	if m.crashed() && proven && g.seqnos.OK {
 		note := ""
 		if !writable {
-			note = " It is not written into a repaired grastate.dat: the tables need not hold every write set before it."
+			note = " It is not written into a repaired grastate.dat, because earlier write sets may be missing from the tables."
 		}
 		found = append(found, check.New("LWM039", h.Name, append(m.state("seqno"), m.tables()...),
-			"grastate.dat says -1. The tables hold %s transactions, and seqno minus transactions is %s on %s: the position is %s.%s",
+			"grastate.dat has seqno -1. The tables contain %s transactions, and the seqno is ahead of the transaction count by %s on %s, so the "+
+				"position is %s.%s",
 			prose.Number(seqno-g.seqnos.K), prose.Number(g.seqnos.K), prose.Join(g.seqnos.Voters), prose.Number(seqno), note))
 	}
 	return found
@@ -84,8 +85,8 @@ func checkCachedWriteSets(g *group) (found check.Problems) {
 	c := s.member.Cache
 	found = append(found, check.New("LWM047", s.member.name(), append(s.member.Host.at(c.place(s.first), prose.Seqno(s.first)),
 		s.member.Host.at(c.place(s.last), prose.Seqno(s.last))...),
-		"No table holds %s (%s), and the galera.cache of %s does. The node was overwritten by a state transfer, or killed before it applied "+
-			"them. searchd empties the file when the node joins: keep a copy.",
+		"No table contains %s (%s), but the galera.cache of %s does. The node was overwritten by a state transfer, or killed before it applied them. "+
+			"Keep a copy: searchd empties the file when the node joins.",
 		prose.Range("write set", s.first, s.last), prose.Count(s.count(), "transaction"), s.member.name()))
 	return found
 }

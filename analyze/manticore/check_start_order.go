@@ -16,14 +16,14 @@ func checkStartOrder(g *group) check.Problems {
 	}
 	list := g.asking()
 	evidence := analyze.Gather(list[:min(len(list), 16)], (*member).nodes)
-	cost := "Each of them then takes writes of its own."
+	cost := "Each of them would then accept its own writes."
 	if last, lacks := g.behind(); last != nil {
 		cost = fmt.Sprintf("If that is %s, all nodes lose %s.", last.name(), prose.Count(lacks, "transaction"))
 	}
 	p := check.New("LWM046", "", evidence,
-		"Do not just start %s. The first one finds no peer and stays closed. "+
-			"The second one mistakes the answer of the closed one for a list of nodes, and begins a new history with its own tables; the "+
-			"others are overwritten when they join. %s Hosts that boot together can end as two clusters that both take writes.",
+		"Do not simply start %s. The first node finds no peer and does not join a cluster. "+
+			"The second one misreads the first one's reply as a node list and bootstraps a new history from its own tables, which overwrites the others "+
+			"when they join. %s Hosts that boot together can end up as two clusters that both accept writes.",
 		prose.Join(names(list)), cost)
 	return check.Problems{p.With(rewritten)}
 }
@@ -35,12 +35,12 @@ func (g *group) staysClosed() check.Problems {
 		return nil // or one of the nodes comes up and lets the others in
 	}
 	evidence := analyze.Gather(stuck[:min(len(stuck), 16)], (*member).nodes)
-	text := "A start of %s finds no peer: searchd runs, the tables can be read, and the cluster stays closed."
+	text := "If started now, %s finds no peer: searchd runs and its tables are readable, but it does not join the cluster."
 	if g.newestServer().atLeast(checksPeers) {
-		text += " The flags --new-cluster and --new-cluster-force do not help. " +
-			"With an empty list of nodes in its manticore.json, a plain start begins the cluster."
+		text += " --new-cluster and --new-cluster-force do not help. With an empty node list in its manticore.json, a normal start bootstraps the cluster."
 	} else {
-		text += " Before 28.3.1 the failed start also drops the cluster from manticore.json at the next save: start nothing before one node is bootstrapped."
+		text += " Before 28.3.1 the failed start also removes the cluster from manticore.json at the next save, so start nothing until one node is " +
+			"bootstrapped."
 	}
 	return check.Problems{check.New("LWM032", "", evidence, text, prose.Join(names(stuck))).With(rewritten)}
 }

@@ -22,27 +22,27 @@ func checkClusterEntry(g *ranking, m *member) check.Problems {
 			return nil
 		}
 		p := check.New("LWM008", h.Name, evidence,
-			"The directory holds the state of the cluster as a crash left it, and manticore.json has no entry of it. "+
-				"Releases before 28.3.1 drop the entry when a start fails and the file is saved afterwards; the tables then take local "+
-				"writes. Restore the entry from another node only if its tables are not ahead of theirs.")
+			"The directory has the cluster's state files from a crash, but manticore.json has no entry for the cluster. "+
+				"Releases before 28.3.1 remove the entry after a failed start; the tables then accept local writes. "+
+				"Restore the entry from another node only if this node's tables are not ahead.")
 		return check.Problems{p.With(replacedByTransfer)}
 	}
 	how := "by EXIT CLUSTER or DELETE CLUSTER"
 	if !g.newestServer().atLeast(keepsEntries) {
-		how = "by EXIT CLUSTER, or its entry was dropped by a failed start, as releases before 28.3.1 do"
+		how = "by EXIT CLUSTER, or a failed start removed its entry, as releases before 28.3.1 do"
 	}
 	diverged := ""
 	if len(g.maxima) > 0 {
 		for _, name := range m.Tables {
 			if at, ok := forkAt(h, g.maxima[0].Host, name); ok {
-				diverged += fmt.Sprintf(" Its table %s has other content than the cluster from TID %s on: after it left, it took %s.",
+				diverged += fmt.Sprintf(" Its table %s differs from the cluster's from TID %s on: it committed %s after it left.",
 					name, prose.Number(at), prose.Count(h.held(name)-int64(at)+1, "local transaction"))
 			}
 		}
 	}
 	return check.Problems{check.New("LWM007", h.Name, append(evidence, m.tables()...),
-		"The node left the cluster %s. Neither its seqno nor its TIDs are to be compared with those of members: its tables take local "+
-			"writes since then.%s", how, diverged)}
+		"The node left the cluster %s. Its tables have accepted local writes since then, so its seqno and TIDs are not comparable with those "+
+			"of members.%s", how, diverged)}
 }
 
 // checkStateFile reports a grastate.dat, or its directory, that is missing, damaged or reset.
@@ -52,30 +52,30 @@ func checkStateFile(_ *ranking, m *member) (found check.Problems) {
 		return nil
 	}
 	if m.Dir == "" {
-		why := prose.Either(m.Outside, "lies outside of the copy", "is not there")
+		why := prose.Either(m.Outside, "was not copied", "is missing")
 		p := check.New("LWM004", h.Name, h.at(m.Entry.PathAt, m.Entry.Path),
-			"The directory of cluster %s, %s, %s. searchd does not create it and leaves the cluster out.", m.Name, m.fullDir(), why)
-		return check.Problems{p.Harmless("the directory holds the provider's state and no table")}
+			"The directory of cluster %s, %s, %s. searchd does not create it and skips the cluster.", m.Name, m.fullDir(), why)
+		return check.Problems{p.Harmless("the directory contains only Galera's state, no tables")}
 	}
 	switch s := m.State; {
 	case s == nil:
-		found = append(found, check.New("LWM005", h.Name, h.file(m.statePath(), "not there"),
-			"Without grastate.dat the provider treats the node as new: --new-cluster begins a new history with seqno 0, and "+
-				"--new-cluster-force fails because there is nothing to rename. The tables are not affected."))
+		found = append(found, check.New("LWM005", h.Name, h.file(m.statePath(), "missing"),
+			"Without grastate.dat Galera treats the node as new: --new-cluster creates a new history at seqno 0, and --new-cluster-force fails because "+
+				"it cannot rename the file. The tables are not affected."))
 	case len(s.Damage) > 0:
 		found = append(found, check.New("LWM005", h.Name, h.damage(&s.Damage[0]),
-			"The provider reads grastate.dat as %s, safe_to_bootstrap %d.", s, rank.Int(s.SafeToBootstrap)))
+			"Galera reads grastate.dat as %s, safe_to_bootstrap %d.", s, rank.Int(s.SafeToBootstrap)))
 	}
 	if len(m.Left) > 0 {
 		evidence := analyze.Gather(m.Left, func(name string) []analyze.Evidence { return h.file(name, "left behind") })
-		what := prose.Either(m.State == nil, "grastate.dat.old is the file as it was: give it its name back.", "Delete the leftover.")
+		what := prose.Either(m.State == nil, "grastate.dat.old is the original file: rename it back.", "Delete the leftover file.")
 		found = append(found, check.New("LWM006", h.Name, evidence,
-			"--new-cluster-force was interrupted while it wrote safe_to_bootstrap. %s", what))
+			"--new-cluster-force was interrupted while writing safe_to_bootstrap. %s", what))
 	}
 	if m.zeroed() {
 		p := check.New("LWM043", h.Name, m.state("uuid"),
-			"The provider marks its data as unsafe while a schema change runs, and as inconsistent when a write set cannot be applied. "+
-				"The node takes a full state transfer at its next join, and its tables are not ranked here.")
+			"Galera marks its state as unsafe during a schema change, and as inconsistent when a write set cannot be applied. "+
+				"The node needs an SST when it joins, and is not ranked.")
 		found = append(found, p.With(replacedByTransfer))
 	}
 	return found

@@ -15,9 +15,9 @@ func checkTables(_ *ranking, m *member) (found check.Problems) {
 		case t == nil:
 			if m.Entry != nil && len(h.Salvage.Damage) == 0 {
 				p := check.New("LWM017", h.Name, h.at(m.Entry.TablesAt, name),
-					"The cluster lists table %s and manticore.json does not know it. "+
-						"searchd starts, and the table silently leaves the cluster on this node.", name)
-				found = append(found, p.With(replacedByTransfer).LossUnknown(fmt.Sprintf("the manticore.json of %s does not name table %s", h.Name, name)))
+					"The cluster lists table %s, but manticore.json does not define it. "+
+						"searchd starts and silently removes the table from the cluster on this node.", name)
+				found = append(found, p.With(replacedByTransfer).LossUnknown(fmt.Sprintf("the manticore.json of %s does not list table %s", h.Name, name)))
 			}
 		case t.Refused != "":
 			evidence := h.file(t.Base+".meta", t.Refused)
@@ -25,11 +25,11 @@ func checkTables(_ *ranking, m *member) (found check.Problems) {
 				evidence = h.damage(t.Meta.Damage)
 			}
 			p := check.New("LWM017", h.Name, evidence,
-				"Table %s: %s. searchd starts without it, and the table silently leaves the cluster on this node.", name, t.Refused)
+				"Table %s: %s. searchd starts without it and silently removes the table from the cluster on this node.", name, t.Refused)
 			found = append(found, p.With(unservedTable|replacedByTransfer))
 		case !t.Known || h.BinlogOff:
 			found = append(found, check.New("LWM018", h.Name, h.at(t.Meta.TIDAt, fmt.Sprintf("tid: %d", t.Meta.TID)),
-				"Table %s has no transaction log on this node, so its TID does not count commits and says nothing about how far it is.", name))
+				"Table %s has no binlog on this node, so its TID does not count commits and does not show its position.", name))
 		}
 	}
 	return found

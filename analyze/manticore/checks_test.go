@@ -23,11 +23,11 @@ func corpusSightings() map[string][]want {
 		"last-member-alone":         {{ID: "LWM035", Node: "n1", File: data + "/manticore.json"}, {ID: "LWM007", Node: "n2", File: state}},
 		"left-cluster-local-writes": {{ID: "LWM007", Node: "n3", File: log}},
 		"plain-starts-after-clean-stop": {
-			{ID: "LWM028", File: state, Says: "it is still one history"},
+			{ID: "LWM028", File: state, Says: "this is still one history"},
 			{ID: "LWM046", File: data + "/manticore.json", Says: "all nodes lose 7 transactions"},
 			{ID: "LWM047", Node: "n2", File: data + "/galera.cache", Says: "write sets 21 to 25 (5 transactions)"},
 		},
-		"split-brain-after-boot":        {{ID: "LWM030", File: data + "/binlog/binlog.0001", Says: "n1 alone has 4 transactions (36 to 39, documents 5000 to 5003); n2 alone has 7 transactions (36 to 42, documents 6000 to 6006)"}},
+		"split-brain-after-boot":        {{ID: "LWM030", File: data + "/binlog/binlog.0001", Says: "only n1 has 4 transactions (36 to 39, documents 5000 to 5003); only n2 has 7 transactions (36 to 42, documents 6000 to 6006)"}},
 		"shared-memory-ahead-of-tables": {{ID: "LWM019", Node: "n3", File: memory}},
 		"stale-clean-versus-crashed":    {{ID: "LWM024", Node: "n1", File: state}},
 		"torn-log-tail":                 {{ID: "LWM010", Node: "n2", File: log}, {ID: "LWM020", Node: "n2", File: data + "/galera.cache"}},

@@ -58,14 +58,14 @@ func (c *comparison) compare(a, b *member) relation {
 	}
 	epochs := a.Entry != nil && b.Entry != nil && min(a.Entry.Epoch, b.Entry.Epoch) > 0 && a.Entry.Epoch != b.Entry.Epoch
 	if epochs {
-		note(cmp.Compare(a.Entry.Epoch, b.Entry.Epoch), "cluster_epoch %d against %d", a.Entry.Epoch, b.Entry.Epoch)
+		note(cmp.Compare(a.Entry.Epoch, b.Entry.Epoch), "cluster_epoch %d versus %d", a.Entry.Epoch, b.Entry.Epoch)
 	}
 	for _, name := range union(a.Tables, b.Tables) {
 		inA, inB := slices.Contains(a.Tables, name), slices.Contains(b.Tables, name)
 		if inA != inB {
 			// A later ALTER CLUSTER explains it, or one of them lost the table.
 			if !epochs {
-				note(rank.Int(inA)-rank.Int(inB), "table %s is replicated by one of them only", name)
+				note(rank.Int(inA)-rank.Int(inB), "table %s is replicated on only one of them", name)
 			}
 			continue
 		}
@@ -73,7 +73,7 @@ func (c *comparison) compare(a, b *member) relation {
 		tb, okB := b.tid(name)
 		switch {
 		case okA && okB && ta != tb:
-			note(cmp.Compare(ta, tb), "table %s at TID %s against %s", name, prose.Number(ta), prose.Number(tb))
+			note(cmp.Compare(ta, tb), "table %s at TID %s versus %s", name, prose.Number(ta), prose.Number(tb))
 		case okA && okB:
 			filled := func(t *table) bool { return t.Meta.Documents > 0 || t.Fresh }
 			if x, y := a.Host.Tables[name], b.Host.Tables[name]; x.truncated() && filled(y) || y.truncated() && filled(x) {
@@ -93,7 +93,7 @@ func (c *comparison) compare(a, b *member) relation {
 		if o, ok := seqnoOrder(a, b, true); ok && o == -r.Order {
 			// Two clean stops, and the seqnos say the opposite of the tables.
 			r.Order, r.OK, r.Diverged = 0, false, true
-			r.Why = append(r.Why, fmt.Sprintf("%s against %s says the opposite", prose.Seqno(a.State.Seqno), prose.Seqno(b.State.Seqno)))
+			r.Why = append(r.Why, fmt.Sprintf("%s versus %s indicates the opposite", prose.Seqno(a.State.Seqno), prose.Seqno(b.State.Seqno)))
 		}
 	default:
 		order, ok := seqnoOrder(a, b, !unknown && r.Truncate == "")
@@ -101,7 +101,7 @@ func (c *comparison) compare(a, b *member) relation {
 		case ok:
 			r.Order, r.OK = order, true
 			if order != 0 {
-				r.Why = append(r.Why, "the seqno alone tells them apart")
+				r.Why = append(r.Why, "they differ only in seqno")
 				r.Truncate = ""
 			}
 		case r.Truncate != "":

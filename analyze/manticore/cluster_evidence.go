@@ -21,7 +21,7 @@ func (m *member) state(field string) []analyze.Evidence {
 		f = m.State.UUIDField
 	}
 	if !f.Present {
-		return m.Host.at(parse.Span{File: m.State.File, Field: field}, field+" is not there")
+		return m.Host.at(parse.Span{File: m.State.File, Field: field}, field+" is missing")
 	}
 	return m.Host.at(f.Span, field+": "+f.Raw)
 }

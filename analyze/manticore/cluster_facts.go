@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 )
 
@@ -17,6 +18,7 @@ func (g *group) node(m *member) *analyze.Node {
 	n.Member = m.Member
 	n.Identity = h.identity(m.View)
 	n.Position = g.position(m)
+	n.Lacks = g.lagByTID(m)
 	n.Start = m.Start
 	n.Facts = g.facts(m)
 	n.Names = h.names()
@@ -29,6 +31,20 @@ func (g *group) node(m *member) *analyze.Node {
 	}
 	n.Picture = m.picture(n.Position)
 	return &n
+}
+
+// lagByTID returns the lag of a member whose seqno does not show it, and "" for all others.
+func (g *group) lagByTID(m *member) string {
+	if !g.verdict.Decided || slices.Contains(g.maxima, m) || !slices.Contains(g.counted(), m) {
+		return ""
+	}
+	best := g.maxima[0]
+	ahead, isAheadKnown := best.sum()
+	own, isOwnKnown := m.sum()
+	if !isAheadKnown || !isOwnKnown || own >= ahead || g.position(m).Index < g.position(best).Index {
+		return ""
+	}
+	return prose.Count(ahead-own, "transaction") + " behind (by TID)"
 }
 
 func (g *group) facts(m *member) *Facts {

@@ -227,12 +227,12 @@ func (p *part) standing(named bool) standing {
 	case p.Host.broken(), !named:
 		s = standing{Member: "unknown", Counts: true}
 	case p.crashed():
-		s = standing{Member: "unknown", Why: "its manticore.json does not name the cluster any more"}
+		s = standing{Member: "unknown", Why: "its manticore.json no longer lists the cluster"}
 	default:
 		s = standing{Member: "no", Why: "it left the cluster"}
 	}
 	if s.Counts && p.zeroed() {
-		return standing{Member: s.Member, Why: "its provider marked the data as unsafe"}
+		return standing{Member: s.Member, Why: "Galera marked its state as unsafe"}
 	}
 	return s
 }

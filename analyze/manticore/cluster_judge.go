@@ -51,7 +51,7 @@ func (c *comparison) best(list []*member) (out []*member, undecided *[2]*member)
 func (k *ranking) decide() analyze.Verdict {
 	v := analyze.Verdict{MostRecentStartable: k.startable()}
 	if len(k.counted()) == 0 {
-		v.Reason = "none of the given directories holds data of a member"
+		v.Reason = "none of the directories has the data of a member"
 		return v
 	}
 	if len(k.newer()) > 0 { // package analyze says so
@@ -79,17 +79,19 @@ func (c *comparison) whyUndecided(a, b *member) string {
 	r := c.relate(a, b)
 	switch {
 	case r.Foreign:
-		return fmt.Sprintf("%s and %s have different state UUIDs: two histories are not compared", a.name(), b.name())
+		return fmt.Sprintf("%s and %s have different state UUIDs, so their histories are not comparable", a.name(), b.name())
 	case r.Fork != nil && r.Fork.Table != "":
-		return fmt.Sprintf("%s and %s hold different content under the same TID %s of table %s: they diverged", a.name(), b.name(), prose.Number(r.Fork.At), r.Fork.Table)
+		return fmt.Sprintf("%s and %s have diverged: they have different content at TID "+
+			"%s of table %s", a.name(), b.name(), prose.Number(r.Fork.At), r.Fork.Table)
 	case r.Fork != nil:
-		return fmt.Sprintf("%s and %s hold different write sets under the same %s: they diverged", a.name(), b.name(), prose.Seqno(r.Fork.At))
+		return fmt.Sprintf("%s and %s have diverged: they have different write sets at %s", a.name(), b.name(), prose.Seqno(r.Fork.At))
 	case r.Diverged:
-		return fmt.Sprintf("%s and %s each hold transactions that the other lacks: %s", a.name(), b.name(), strings.Join(r.Why, "; "))
+		return fmt.Sprintf("%s and %s each have transactions that the other does not: %s", a.name(), b.name(), strings.Join(r.Why, "; "))
 	case r.Truncate != "":
-		return fmt.Sprintf("%s and %s have the same TIDs, but table %s was emptied on one of them and nothing tells which is later", a.name(), b.name(), r.Truncate)
+		return fmt.Sprintf("%s and %s have the same TIDs, but table %s was truncated on one of them, and it is unknown "+
+			"which is newer", a.name(), b.name(), r.Truncate)
 	}
-	return fmt.Sprintf("%s and %s do not compare: a table has no usable TID and there are no two exact seqnos", a.name(), b.name())
+	return fmt.Sprintf("%s and %s are not comparable: a table has no usable TID, and at least one seqno is not exact", a.name(), b.name())
 }
 
 // openQuestion returns what keeps the newest from being named, "" if nothing does:
@@ -108,7 +110,7 @@ func (k *ranking) openQuestion() string {
 			o := *m
 			o.UUID = k.maxima[0].UUID
 			if r := k.compare(&o, k.maxima[0]); r.Diverged || r.OK && r.Order > 0 {
-				return fmt.Sprintf("%s holds transactions that no member holds, and %s", m.name(), m.Why)
+				return fmt.Sprintf("%s has transactions that no member has, and %s", m.name(), m.Why)
 			}
 		}
 	}
@@ -122,13 +124,13 @@ func (k *ranking) reason() string {
 	what := k.holdings(k.maxima[0])
 	switch {
 	case len(k.counted()) == 1:
-		return fmt.Sprintf("%s is the only member that was given: %s", top[0], what)
+		return fmt.Sprintf("%s is the only member that was provided: %s", top[0], what)
 	case len(k.maxima) == len(k.counted()):
-		return fmt.Sprintf("%s hold the same transactions: %s", prose.Join(top), what)
+		return fmt.Sprintf("%s have the same transactions: %s", prose.Join(top), what)
 	case len(top) == 1:
-		return fmt.Sprintf("%s holds every transaction that the others hold, and more: %s", top[0], what)
+		return fmt.Sprintf("%s has all transactions of the others, and more: %s", top[0], what)
 	}
-	return fmt.Sprintf("%s hold the same transactions, and all that the others hold: %s", prose.Join(top), what)
+	return fmt.Sprintf("%s have the same transactions, including all those of the others: %s", prose.Join(top), what)
 }
 
 // holdings sums up how far a member's tables go.
@@ -140,7 +142,7 @@ func (k *ranking) holdings(m *member) string {
 		}
 	}
 	if len(m.Tables) > 4 {
-		parts = append(parts, fmt.Sprintf("%d tables more", len(m.Tables)-4))
+		parts = append(parts, fmt.Sprintf("%d more tables", len(m.Tables)-4))
 	}
 	if seqno, proven, _ := k.seqno(m); proven {
 		parts = append(parts, prose.Seqno(seqno))
@@ -237,7 +239,7 @@ func (k *ranking) unseen() string {
 	if len(gone) == 0 || !k.mayBeBehind() {
 		return ""
 	}
-	return prose.Join(gone) + " may have had more, and you gave no copy of " + prose.Verb(len(gone), "it", "them")
+	return prose.Join(gone) + " may have been ahead, and there is no copy of " + prose.Verb(len(gone), "it", "them")
 }
 
 func (k *ranking) declaredLost(address string) bool {

@@ -205,14 +205,14 @@ func (c *comparison) directly(a, b *member) relation {
 			holdsB, holdsA = holdsB && tb <= ta, holdsA && ta <= tb
 		} else {
 			if !proven {
-				r.Why = append(r.Why, fmt.Sprintf("nothing tells where table %s parted", name))
+				r.Why = append(r.Why, fmt.Sprintf("it is unknown where table %s diverged", name))
 				return r
 			}
 			holdsB = holdsB && newB == 0 && tb <= ta-newA
 			holdsA = holdsA && newA == 0 && ta <= tb-newB
 		}
 		if ta != tb {
-			r.Why = append(r.Why, fmt.Sprintf("table %s at TID %s against %s", name, prose.Number(ta), prose.Number(tb)))
+			r.Why = append(r.Why, fmt.Sprintf("table %s at TID %s versus %s", name, prose.Number(ta), prose.Number(tb)))
 		}
 	}
 	r.OK, r.Diverged = holdsA || holdsB, !holdsA && !holdsB

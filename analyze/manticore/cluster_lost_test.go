@@ -18,5 +18,5 @@ func TestLastSurvivor(t *testing.T) {
 	delete(dirs, "n1")
 	delete(dirs, "n2")
 	c := analyzetest.Memory(dirs).Run(t, []analyze.System{manticore.System{}}, analyze.Options{Lost: []string{"127.0.0.1:27062", "127.0.0.1:27112"}})[0]
-	assert.Equal(t, "127.0.0.1:27062 and 127.0.0.1:27112 may have had more, and you gave no copy of them", c.Plans[0].Unproven)
+	assert.Equal(t, "127.0.0.1:27062 and 127.0.0.1:27112 may have been ahead, and there is no copy of them", c.Plans[0].Unproven)
 }

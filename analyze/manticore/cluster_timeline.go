@@ -18,11 +18,11 @@ type told struct{ line, event, text string }
 var moments = []told{
 	{"starting daemon version", "started", "starts"},
 	{"shutdown complete", "stopped", "was shut down"},
-	{"WARNING: remote version check failed", "failed", "finds no other node and stays closed"},
-	{"WARNING: no nodes found, created new cluster", "bootstrapped", "begins the cluster"},
-	{"WARNING: Failed to prepare for incremental state transfer", "joined", "takes a full state transfer"},
+	{"WARNING: remote version check failed", "failed", "finds no other node and does not join the cluster"},
+	{"WARNING: no nodes found, created new cluster", "bootstrapped", "bootstraps the cluster"},
+	{"WARNING: Failed to prepare for incremental state transfer", "joined", "requests an SST"},
 	{"WARNING: moving position backwards", "lost", "is overwritten with older data"},
-	{"FATAL: binlog", "failed", "does not start: its transaction log is damaged"},
+	{"FATAL: binlog", "failed", "fails to start: its binlog is damaged"},
 }
 
 // timeline is what the logs of all members tell, oldest first, if it is more

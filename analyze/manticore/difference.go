@@ -32,7 +32,7 @@ func (System) Compare(_ context.Context, x, y *analyze.Node, _ int) (*analyze.Di
 	lone := func(s seat, other *judged) {
 		out := analyze.Section{Title: s.g.title(s.m.UUID), Noun: "seqno", History: analyze.Foreign, Reason: "only " + s.m.name() + " is in it"}
 		if s.g.name != "" && slices.ContainsFunc(other.in, func(o seat) bool { return o.g.name == s.g.name }) {
-			out.Reason += "; " + other.Name + " is in another cluster of this name, with other nodes and another state UUID"
+			out.Reason += "; " + other.Name + " is in another cluster with the same name, with different nodes and a different state UUID"
 		}
 		d.Sections = append(d.Sections, out)
 	}
@@ -79,21 +79,23 @@ func (g *group) section(a, b *member) analyze.Section {
 		s.History, s.Reason = analyze.Foreign, fmt.Sprintf("the state UUID of %s is %s", b.name(), cmp.Or(b.UUID, "missing"))
 		return s
 	case r.Fork != nil && r.Fork.Table != "":
-		s.History, s.Reason = analyze.Forked, fmt.Sprintf("from TID %s of table %s on they hold different transactions", prose.Number(r.Fork.At), r.Fork.Table)
+		s.History, s.Reason = analyze.Forked, fmt.Sprintf("they have different transactions from TID %s "+
+			"of table %s on", prose.Number(r.Fork.At), r.Fork.Table)
 	case r.Fork != nil:
-		s.History, s.Reason = analyze.Forked, fmt.Sprintf("from %s on they received different write sets", prose.Seqno(r.Fork.At))
+		s.History, s.Reason = analyze.Forked, fmt.Sprintf("they received different write sets from %s on", prose.Seqno(r.Fork.At))
 	case r.Diverged:
-		s.History, s.Reason = analyze.Forked, "each holds transactions that the other lacks"
+		s.History, s.Reason = analyze.Forked, "each has transactions that the other does not"
 	case !r.OK && r.Truncate != "":
-		s.History, s.Reason = analyze.Undecided, fmt.Sprintf("the TIDs are equal, but table %s was emptied on one of them, and nothing tells which is later", r.Truncate)
+		s.History, s.Reason = analyze.Undecided, fmt.Sprintf("the TIDs are equal, but table %s was truncated on one of them, and it is unknown "+
+			"which is newer", r.Truncate)
 	case !r.OK:
-		s.History, s.Reason = analyze.Undecided, "a table has no usable TID, and not both seqnos are exact"
+		s.History, s.Reason = analyze.Undecided, "a table has no usable TID, and at least one seqno is not exact"
 	case r.Order > 0:
-		ahead, s.Reason = "a", fmt.Sprintf("%s holds every transaction that %s holds, and more", a.name(), b.name())
+		ahead, s.Reason = "a", fmt.Sprintf("%s has all transactions of %s, and more", a.name(), b.name())
 	case r.Order < 0:
-		ahead, s.Reason = "b", fmt.Sprintf("%s holds every transaction that %s holds, and more", b.name(), a.name())
+		ahead, s.Reason = "b", fmt.Sprintf("%s has all transactions of %s, and more", b.name(), a.name())
 	default:
-		s.Reason = "both hold the same transactions"
+		s.Reason = "both have the same transactions"
 	}
 	if s.History != analyze.OneHistory {
 		ahead = ""
@@ -150,9 +152,9 @@ func (g *group) tellSeqno(m *member, facts *analyze.Facts, key string) {
 	case saved >= 0 && (!proven || seqno == saved):
 		add("%s in grastate.dat", prose.Seqno(saved))
 	case proven:
-		add("%s by its tables", prose.Seqno(seqno))
+		add("%s according to its tables", prose.Seqno(seqno))
 	default:
-		add("its tables prove no seqno")
+		add("its tables do not prove a seqno")
 	}
 	switch {
 	case m.State == nil:
@@ -193,13 +195,14 @@ func (g *group) compareTable(a, b *member, name string) analyze.Section {
 	alike = b.tellTable(name, &s.Facts, "tid_b") && alike
 	x, y := a.Host.Tables[name], b.Host.Tables[name]
 	if x == nil || y == nil || !x.counted() || !y.counted() {
-		s.History, s.Reason = analyze.Undecided, "the TIDs do not compare"
+		s.History, s.Reason = analyze.Undecided, "the TIDs are not comparable"
 		return s
 	}
 	switch {
 	case logs.Rows:
 		s.History, s.First = analyze.Forked, logs.At
-		s.Reason = fmt.Sprintf("no transaction is equal from TID %s to %s, the last one that both logs have", prose.Number(logs.At), prose.Number(logs.Last))
+		s.Reason = fmt.Sprintf("all transactions differ from TID %s to %s, the last one that both "+
+			"binlogs have", prose.Number(logs.At), prose.Number(logs.Last))
 	case x.Whole == y.Whole:
 		s.Reason = fmt.Sprintf("TID %s on both", prose.Number(x.Whole))
 	default:
@@ -225,9 +228,9 @@ func (m *member) tellTable(name string, facts *analyze.Facts, key string) bool {
 	case m.Member != "no" && !slices.Contains(m.Tables, name):
 		facts.Add(key, "", "%s does not replicate it in this cluster", m.name())
 	case t.Refused != "":
-		facts.Add(key, "", "%s does not serve it: %s", m.name(), t.Refused)
+		facts.Add(key, "", "%s does not load it: %s", m.name(), t.Refused)
 	case !t.counted():
-		facts.Add(key, "", "%s has no usable TID of it", m.name())
+		facts.Add(key, "", "%s has no usable TID for it", m.name())
 	}
 	if t.counted() && t.Start < t.Whole {
 		facts.Add(key, t.Start, "a start of %s drops %s", m.name(), prose.Range("TID", max(t.Start, 0)+1, t.Whole))
@@ -235,7 +238,8 @@ func (m *member) tellTable(name string, facts *analyze.Facts, key string) bool {
 	for _, l := range m.Host.Logs {
 		for _, x := range l.Behind {
 			if !l.Missing && x.Name == name && x.Transactions > 0 && int64(x.Last) > t.Whole {
-				facts.Add(key, x.Last, "%s also has %s after damage, where no start reads them", m.name(), prose.Range("TID", max(x.First, uint64(max(t.Whole, 0))+1), x.Last))
+				facts.Add(key, x.Last, "%s also has %s after the damage, which "+
+					"searchd never reads", m.name(), prose.Range("TID", max(x.First, uint64(max(t.Whole, 0))+1), x.Last))
 			}
 		}
 	}

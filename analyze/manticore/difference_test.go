@@ -45,12 +45,12 @@ func TestCompare(t *testing.T) {
 		want string // the cluster, then its table
 		says string
 	}{
-		"equal":         {posts(1, 40, nil), posts(2, 40, nil), "same 0, same 40", "both hold the same transactions"},
-		"behind":        {posts(1, 40, nil), posts(2, 22, nil), "same 0, same 22 n1:23-40", "n1 holds every transaction that n2 holds, and more"},
-		"stopped first": {posts(1, 14, clean), posts(2, 25, noMemory), "same 0, same 0 n2:15-25", "n2 holds every transaction that n1 holds, and more"},
+		"equal":         {posts(1, 40, nil), posts(2, 40, nil), "same 0, same 40", "both have the same transactions"},
+		"behind":        {posts(1, 40, nil), posts(2, 22, nil), "same 0, same 22 n1:23-40", "n1 has all transactions of n2, and more"},
+		"stopped first": {posts(1, 14, clean), posts(2, 25, noMemory), "same 0, same 0 n2:15-25", "n2 has all transactions of n1, and more"},
 		"other rows": {
 			posts(1, 40, wrote(30, "left")), posts(2, 38, wrote(30, "right")),
-			"forked 0, forked 29 n1:30-40 n2:30-38", "from TID 30 of table t1 on they hold different transactions",
+			"forked 0, forked 29 n1:30-40 n2:30-38", "they have different transactions from TID 30 of table t1 on",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -73,7 +73,7 @@ func TestCompareHostsInOtherClusters(t *testing.T) {
 	d, _ = difference(t, posts(1, 40, func(n *node) { n.clusters[0].nodes = []string{address(1)} }), posts(2, 22, func(n *node) {
 		n.clusters[0].uuid, n.clusters[0].nodes = uuidB, []string{address(2)}
 	}))
-	assert.Contains(t, d.Sections[0].Reason, "n2 is in another cluster of this name")
+	assert.Contains(t, d.Sections[0].Reason, "n2 is in another cluster with the same name")
 }
 
 // TestCompareSeesTransactionsAfterDamage: records that no start replays are
@@ -86,7 +86,7 @@ func TestCompareSeesTransactionsAfterDamage(t *testing.T) {
 	require.Len(t, d.Sections, 2)
 	table := d.Sections[1]
 	require.Len(t, table.Facts, 1)
-	assert.Regexp(t, `^n1 also has TIDs \d+ to 40 after damage, where no start reads them$`, table.Facts[0].Text)
+	assert.Regexp(t, "^n1 also has TIDs \\d+ to 40 after the damage, which searchd never reads$", table.Facts[0].Text)
 	require.Len(t, table.OnlyB, 1)
 	assert.Equal(t, uint64(40), table.OnlyB[0].Last)
 }

@@ -29,16 +29,16 @@ func (System) JudgeExcerpts(list []*analyze.Excerpt, o analyze.Options) []analyz
 		n := e.Node("manticore", "manticore")
 		c.Nodes = append(c.Nodes, n)
 		hosts = append(hosts, recovery.ExcerptHost(e, "manticore", o.Host))
-		summary := "Only names of files were given, so its position isn't known."
+		summary := "Only file names were provided, so its position is unknown."
 		if e.Log != nil {
-			summary = "Its position is not in its log. " + e.Diagnosis().Run.Summary()
+			summary = "Its log does not show its position. " + e.Diagnosis().Run.Summary()
 		}
 		unknown++
 		if e.State != nil {
 			s := galera.ParseState("grastate.dat", e.State, int64(len(e.State)))
-			summary = "seqno is -1 in grastate.dat: the node was running or crashed, and its tables tell its position."
+			summary = "seqno is -1 in grastate.dat: the node was running or crashed. Its position must be read from its tables."
 			if torn := s.Unclear("uuid", "seqno"); torn != "" {
-				summary = fmt.Sprintf("%q in grastate.dat can't be read for certain, so its position isn't known. Send the file again.", torn)
+				summary = fmt.Sprintf("%q in grastate.dat is ambiguous, so the position is unknown. Send the file again.", torn)
 			} else if s.Seqno >= 0 {
 				unknown--
 				histories[s.UUID.String()] = true
@@ -50,23 +50,25 @@ func (System) JudgeExcerpts(list []*analyze.Excerpt, o analyze.Options) []analyz
 			}
 		}
 		if e.Empty("manticore.json") || e.Lacks("manticore.json") {
-			found.Add("LWM002", e.Name, e.Quote("manticore.json", ""), "manticore.json is missing or empty: searchd starts without its tables and clusters. Look for manticore.json.new and manticore.json.old beside it.")
+			found.Add("LWM002", e.Name, e.Quote("manticore.json", ""), "manticore.json is missing or empty, so searchd starts without its tables and "+
+				"clusters. Look for manticore.json.new and manticore.json.old in the same directory.")
 		}
 		if e.State == nil && (e.Empty("grastate.dat") || e.Lacks("grastate.dat") && e.Has("galera.cache")) {
-			found.Add("LWM005", e.Name, e.Quote("grastate.dat", ""), "grastate.dat is missing or empty: the node joins with a state transfer, which replaces its tables.")
+			found.Add("LWM005", e.Name, e.Quote("grastate.dat", ""), "grastate.dat is missing or empty, so the node joins by SST, which "+
+				"replaces its tables.")
 		}
 		if e.Has("gvwstate.dat") {
-			summary += " gvwstate.dat is there, so it ended while it was in a cluster."
+			summary += " gvwstate.dat exists, so it went down as a member of a cluster."
 		}
 		found.Add("LWM060", e.Name, nil, "%s", summary)
 	}
 	title := "Do not start searchd yet: copy the data directories of all nodes first."
-	c.Verdict.Reason = "No data files were given."
+	c.Verdict.Reason = "No data files were provided."
 	switch {
 	case len(histories) > 1:
-		c.Verdict.Reason = "The nodes have different histories, so their seqnos don't compare."
+		c.Verdict.Reason = "The nodes have different histories, so their seqnos are not comparable."
 	case len(list) > 1 && unknown == 0:
-		title = fmt.Sprintf("Stop all nodes. Start %s first, then the other nodes: it stopped last, at %s.", ahead, prose.Seqno(most))
+		title = fmt.Sprintf("Stop all nodes. Start %s first, then the others: it stopped last, at %s.", ahead, prose.Seqno(most))
 		c.Verdict.Reason = fmt.Sprintf("Of %s, %s has the largest seqno.", prose.Count(len(list), "node"), ahead)
 	}
 	c.Findings = found.Found

@@ -19,7 +19,7 @@ func TestExcerpts(t *testing.T) {
 	n2 := &analyze.Excerpt{Name: "n2", Path: "n2/var/lib/manticore", State: state("44")}
 	require.True(t, System{}.Recognises(n1))
 	c := System{}.JudgeExcerpts([]*analyze.Excerpt{n1, n2}, analyze.Options{})[0]
-	assert.Equal(t, "Stop all nodes. Start n2 first, then the other nodes: it stopped last, at seqno 44.", c.Plans[0].Title)
+	assert.Equal(t, "Stop all nodes. Start n2 first, then the others: it stopped last, at seqno 44.", c.Plans[0].Title)
 	n2.State = bytes.Replace(state("44"), []byte("d39fb555"), []byte("0368e650"), 1)
 	c = System{}.JudgeExcerpts([]*analyze.Excerpt{n1, n2}, analyze.Options{})[0]
 	assert.Contains(t, c.Plans[0].Title, "copy the data directories of all nodes first", "seqnos of two histories don't compare")

@@ -39,7 +39,7 @@ func (h *host) confProblem() *confProblem {
 		if d.Got == manticore.NoSection {
 			says = fmt.Sprintf("'searchd' config section not found in '%s'", name)
 		}
-		return &confProblem{c.File, d.Span, d.Got + " in the place of " + d.Want, says}
+		return &confProblem{c.File, d.Span, d.Got + " instead of " + d.Want, says}
 	}
 	registered := h.Salvage != nil && len(h.Salvage.Tables)+len(h.Salvage.Clusters) > 0
 	if c.DataDir.Value == "" && registered {

@@ -248,9 +248,9 @@ func (h *host) refused(t *table) string {
 	case m.Damage != nil && m.Damage.Kind == parse.NewVersion: // its own release serves it
 		return ""
 	case m.Damage != nil && m.Damage.Kind == parse.BadVersion:
-		return "its .meta is of another version: " + m.Damage.Got
+		return "its .meta has a different version: " + m.Damage.Got
 	case m.Damage != nil:
-		return "its .meta does not parse"
+		return "its .meta cannot be parsed"
 	default:
 		for _, n := range m.Chunks {
 			chunk := fmt.Sprintf("%s.%d", t.Base, n)

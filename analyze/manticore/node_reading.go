@@ -106,7 +106,7 @@ func (r *reading) Finish(ctx context.Context) (*analyze.Node, error) {
 func (h *host) settle(o analyze.Options) {
 	h.build()
 	if v, ok := parseVersion(o.Server); ok {
-		h.Server = server{Version: v, Exact: true, Why: "--server asks for it"}
+		h.Server = server{Version: v, Exact: true, Why: "chosen with --server"}
 	}
 	h.replay()
 }
@@ -190,7 +190,7 @@ func (r *reading) Recall(data []byte) error {
 	}
 	for _, name := range slices.Sorted(maps.Keys(k.Files)) {
 		if f := k.Files[name]; f == nil || *f == (File{}) {
-			return fmt.Errorf("%s: nothing is known of it", name)
+			return fmt.Errorf("%s: its evidence is missing", name)
 		}
 	}
 	r.files = k.Files

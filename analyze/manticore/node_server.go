@@ -59,7 +59,7 @@ func (s server) binlogVersion() uint32 {
 
 // findServer concludes the version from what it left.
 func (h *host) findServer() server {
-	s := server{Why: "nothing tells its version"}
+	s := server{Why: "its version is unknown"}
 	atLeast := func(v version, why string) {
 		if !s.Exact && v != s.Version && v.atLeast(s.Version) {
 			s.Version, s.Why = v, why
@@ -68,7 +68,7 @@ func (h *host) findServer() server {
 	if h.Journal != nil {
 		// Builds without a release number call themselves 0.0.0.
 		if v, ok := parseVersion(h.Journal.Version); ok && v[0] > 0 {
-			return server{Version: v, Exact: true, Why: h.Journal.File + " names it"}
+			return server{Version: v, Exact: true, Why: "according to " + h.Journal.File}
 		}
 	}
 	for _, l := range h.Logs {

@@ -35,13 +35,15 @@ func TestOrderOfStarts(t *testing.T) {
 	}{
 		"one is behind": {
 			hosts: three(posts(1, 30, nil), posts(2, 30, nil), posts(3, 12, nil)),
-			says:  "If that is n3, all nodes lose 18 transactions.", never: "before n1 is up: if n3 begins, up to 18 transactions are lost",
+			says:  "If that is n3, all nodes lose 18 transactions.", never: "before n1 is up: it could bootstrap itself; " +
+				"if n3 does, up to 18 transactions are lost",
 		},
 		"stopped one after the other": {
 			hosts: three(posts(1, 9, clean), posts(2, 30, clean), posts(3, 14, clean)),
-			says:  "If that is n1, all nodes lose 21 transactions.", never: "before n2 is up: if n1 begins, up to 21 transactions are lost",
+			says:  "If that is n1, all nodes lose 21 transactions.", never: "before n2 is up: it could bootstrap itself; " +
+				"if n1 does, up to 21 transactions are lost",
 		},
-		"all are equal":      {hosts: three(posts(1, 9, nil), posts(2, 9, nil), posts(3, 9, nil)), says: "takes writes of its own", never: "begins a new history"},
+		"all are equal":      {hosts: three(posts(1, 9, nil), posts(2, 9, nil), posts(3, 9, nil)), says: "accept its own", never: "bootstrap a new history"},
 		"an older server":    {hosts: three(posts(1, 30, nil), posts(2, 30, nil), posts(3, 12, nil)), server: "28.3.1"},
 		"what a plan leaves": {hosts: three(posts(1, 30, beginner), posts(2, 30, asksFirst), posts(3, 12, asksFirst))},
 		"one node":           {hosts: map[string]fstest.MapFS{"n1": posts(1, 30, nil)}},
@@ -61,7 +63,7 @@ func TestOrderOfStarts(t *testing.T) {
 			assert.Contains(t, c.Findings[i].Detail, tt.says)
 			require.NotEmpty(t, c.Plans[0].Never)
 			assert.Contains(t, c.Plans[0].Never[0].Why, tt.never)
-			assert.Contains(t, c.Plans[0].Title, "Stop all nodes. Start ")
+			assert.Contains(t, c.Plans[0].Title, "Stop all nodes. Bootstrap cluster ")
 			assert.Equal(t, "systemctl mask --now manticore", c.Plans[0].Commands[0].Run)
 		})
 	}
@@ -211,7 +213,8 @@ func TestTimeline(t *testing.T) {
 		}
 	}
 	assert.Equal(t, []string{
-		"n1 starts", "n1 finds no other node and stays closed", "n3 starts", "n2 starts", "n2 is overwritten with older data", "n2 takes a full state transfer",
+		"n1 starts", "n1 finds no other node and does not " +
+			"join the cluster", "n3 starts", "n2 starts", "n2 is overwritten with older data", "n2 requests an SST",
 		"n1 was shut down", "n2 was shut down", "n3 was shut down",
 	}, told)
 }
@@ -239,7 +242,7 @@ func TestAddressesOfContainers(t *testing.T) {
 		}
 		require.NoError(t, json.Unmarshal(files["manticore-3"][data+"/manticore.json"].Data, &written))
 		assert.Equal(t, want, written.Clusters["posts"].Nodes)
-		told := slices.ContainsFunc(c.Plans[0].Commands, func(x analyze.Command) bool { return strings.HasPrefix(x.Why, "one at a time") })
+		told := slices.ContainsFunc(c.Plans[0].Commands, func(x analyze.Command) bool { return strings.Contains(x.Why, "Two that start together") })
 		assert.Equal(t, len(want) > 1, told)
 	}
 }

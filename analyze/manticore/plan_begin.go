@@ -120,7 +120,8 @@ func (g *group) plan(w *member, b begin, neighbours []*group) (analyze.Plan, boo
 		if i < 0 {
 			p.Steps = append(p.Steps, analyze.Step{Op: analyze.LeaveOut, Node: h.Name, File: ".", Because: refused[h]})
 			if !h.inNone() {
-				p.Warnings = append(p.Warnings, fmt.Sprintf("No directory is written for %s: %s. Add it back later, with an empty data directory.", h.Name, refused[h]))
+				p.Warnings = append(p.Warnings, fmt.Sprintf("No directory is written for %s: %s. "+
+					"Add it back later with an empty data directory.", h.Name, refused[h]))
 			}
 			continue
 		}
@@ -131,7 +132,7 @@ func (g *group) plan(w *member, b begin, neighbours []*group) (analyze.Plan, boo
 	for _, o := range neighbours {
 		x := b[o]
 		if x == nil {
-			p.Warnings = append(p.Warnings, fmt.Sprintf("Cluster %s is left as it is: who is newest in it is not decided.", o.name))
+			p.Warnings = append(p.Warnings, fmt.Sprintf("Cluster %s is not changed: its most advanced node is undecided.", o.name))
 			continue
 		}
 		for _, d := range dirs {
@@ -149,14 +150,15 @@ func (g *group) plan(w *member, b begin, neighbours []*group) (analyze.Plan, boo
 			p.Unproven = cmp.Or(p.Unproven, o.unknownLoss(proof))
 		}
 		if !slices.ContainsFunc(p.Promise, func(q analyze.Promise) bool { return q.Node == x.name() && q.Cluster == o.name }) {
-			p.Warnings = append(p.Warnings, fmt.Sprintf("The seqno of %s is not proven, so %s begins with a new state UUID and every other node takes a full state transfer.", x.name(), o.name))
+			p.Warnings = append(p.Warnings, fmt.Sprintf("The seqno of %s is not proven, so %s gets a new state UUID and every other node "+
+				"needs an SST.", x.name(), o.name))
 		}
 		if list := o.verdict.Missing; len(list) > 0 {
-			cost := fmt.Sprintf("Keep it from starting before %s is primary on %s: it could begin a cluster of its own.", o.name, x.name())
+			cost := fmt.Sprintf("Keep it from starting until %s is Primary on %s: it could bootstrap its own cluster.", o.name, x.name())
 			if o.verdict.Provisional {
 				cost = "If it is ahead, its transactions are lost with this plan."
 			}
-			p.Warnings = append(p.Warnings, fmt.Sprintf("%s of %s %s not given. %s", prose.Sentence(prose.Join(list)), o.name, prose.Verb(len(list), "was", "were"), cost))
+			p.Warnings = append(p.Warnings, fmt.Sprintf("%s of %s %s not provided. %s", prose.Sentence(prose.Join(list)), o.name, prose.Verb(len(list), "was", "were"), cost))
 		}
 	}
 	r := procedure{plan: &p, dirs: dirs, begin: b, groups: neighbours}
@@ -169,11 +171,11 @@ func (g *group) plan(w *member, b begin, neighbours []*group) (analyze.Plan, boo
 	}))
 	switch {
 	case p.Kind == analyze.Begin:
-		p.ID, p.Title = "start", "Start "+what+" as it is"
+		p.ID, p.Title = "start", "Start "+what+" normally"
 	case len(dirs) == 1:
-		p.Title = "Start " + what + " alone"
+		p.Title = "Bootstrap cluster " + what + " alone"
 	default:
-		p.Title = "Stop all nodes. Start " + what + " first, then the other nodes"
+		p.Title = "Stop all nodes. Bootstrap cluster " + what + ", then start the others"
 	}
 	for _, o := range neighbours {
 		if o.verdict.Decided { // else it is said for the whole cluster
@@ -181,7 +183,7 @@ func (g *group) plan(w *member, b begin, neighbours []*group) (analyze.Plan, boo
 		}
 	}
 	if first := neighbours[0]; first != g && first.verdict.Decided && g.verdict.Decided {
-		p.Title = fmt.Sprintf("Follow the plan of cluster %s: it begins %s too", first.name, g.name)
+		p.Title = fmt.Sprintf("Follow the plan of cluster %s: it bootstraps %s too", first.name, g.name)
 		p.Commands, p.Placement, p.Never = nil, nil, nil
 	}
 	return p, true
@@ -204,13 +206,15 @@ func (g *group) losses(p *analyze.Plan, w *member) {
 				continue
 			}
 			if r.Foreign {
-				p.Loses = append(p.Loses, analyze.Loss{Node: m.name(), Text: fmt.Sprintf("what is only in its table %s: the histories differ, so it cannot be counted", name)})
+				p.Loses = append(p.Loses, analyze.Loss{Node: m.name(), Text: fmt.Sprintf("the rows that exist only in its table %s, which cannot be "+
+					"counted because the histories differ", name)})
 				continue
 			}
 			if from := g.alone(m, w, name); t.Whole >= from {
 				text := fmt.Sprintf("%s of table %s%s", prose.Range("transaction", from, t.Whole), name, m.Host.documents(name, from, t.Whole))
 				if m.Member == "no" {
-					p.Warnings = append(p.Warnings, fmt.Sprintf("%s left the cluster and took writes alone: %s stay in its own directory.", m.name(), text))
+					p.Warnings = append(p.Warnings, fmt.Sprintf("%s left the cluster and accepted local writes: "+
+						"%s remain only in its own directory.", m.name(), text))
 					continue
 				}
 				var counted int64 // of a member of the same history
@@ -226,7 +230,7 @@ func (g *group) losses(p *analyze.Plan, w *member) {
 	if s, ok := g.surviving(); ok && s.member != w {
 		p.Loses = append(p.Loses, analyze.Loss{
 			Node: s.member.name(), Entries: s.count(), From: uint64(s.first), To: uint64(s.last),
-			Text: prose.Range("write set", s.first, s.last) + ", which no table holds, only its galera.cache",
+			Text: prose.Range("write set", s.first, s.last) + ", which only its galera.cache contains",
 		})
 	}
 }
@@ -237,9 +241,10 @@ func (g *group) never(w *member) []analyze.Command {
 	if !g.orderMatters() {
 		return []analyze.Command{}
 	}
-	why := "the second one to start begins a new history"
+	why := "the second node to start would bootstrap a new history"
 	if last, lacks := g.behind(); last != nil {
-		why = fmt.Sprintf("if %s begins, up to %s %s lost", last.name(), prose.Count(lacks, "transaction"), prose.Verb(lacks, "is", "are"))
+		why = fmt.Sprintf("it could bootstrap itself; "+
+			"if %s does, up to %s %s lost", last.name(), prose.Count(lacks, "transaction"), prose.Verb(lacks, "is", "are"))
 	}
 	within := ""
 	if w != nil {

@@ -68,15 +68,18 @@ func (r *procedure) commands() {
 		c.files = append(c.files, d.survivors(on)...)
 		c.stale = append(c.stale, r.forget(d.host, on)...)
 		for from, to := range d.directories(on) {
-			aside = append(aside, recovery.Action{Op: recovery.SetAside, Host: on, Path: to, Why: "keep the original, and never start it again: it would be another branch of the cluster"})
-			placed = append(placed, recovery.Action{Op: recovery.PlaceTree, Host: on, From: path.Join(d.host.Name, from), Path: to, Why: "OUT is what repair wrote; keys as its restore-notes.txt says"})
+			aside = append(aside, recovery.Action{Op: recovery.SetAside, Host: on, Path: to, Why: "keep it as a backup, and never start it again: " +
+				"it would cause a split brain"})
+			placed = append(placed, recovery.Action{Op: recovery.PlaceTree, Host: on, From: path.Join(d.host.Name, from), Path: to, Why: "OUT is the " +
+				"output of lastwrite repair. Restore keys as described in its restore-notes.txt"})
 		}
 	}
 	if r.plan.Kind == analyze.Begin {
 		r.plan.Commands = recovery.Commands(r.starts(false))
 		return
 	}
-	stop := recovery.Each(r.hosts, recovery.Action{Op: recovery.Disable, Why: "everywhere first: nodes that start by themselves, at a boot for example, begin clusters of their own"})
+	stop := recovery.Each(r.hosts, recovery.Action{Op: recovery.Disable, Why: "do this on every node first. A node that starts on boot would bootstrap " +
+		"its own cluster"})
 	start := r.starts(true)
 	r.plan.Commands = recovery.Commands(recovery.Guarded(slices.Concat(stop, join.all(), begin.all(), start), r.unchanged))
 	r.plan.Placement = recovery.Commands(recovery.Guarded(slices.Concat(stop, aside, placed, join.stale, begin.stale, start), r.unchanged))
@@ -102,16 +105,18 @@ func (r *procedure) forget(h *host, on *recovery.Host) []recovery.Action {
 	if on.Bare() || !stale { // it goes with the container
 		return nil
 	}
-	return []recovery.Action{{Op: recovery.Remove, Host: on, Path: "/dev/shm/" + manticore.SharedMemoryName(h.DataDir), Why: "a position that the tables need not hold"}}
+	return []recovery.Action{{Op: recovery.Remove, Host: on, Path: "/dev/shm/" + manticore.SharedMemoryName(h.DataDir), Why: "this position file in " +
+		"shared memory may be ahead of the tables"}}
 }
 
 // replace puts a file that repair wrote in the place of the old one.
 func (d *directory) replace(on *recovery.Host, name string) (out []recovery.Action) {
 	file := d.host.live(on, name)
 	if d.host.Has(name) {
-		out = append(out, recovery.Action{Op: recovery.SetAside, Host: on, Path: file, Why: "keep the original"})
+		out = append(out, recovery.Action{Op: recovery.SetAside, Host: on, Path: file, Why: "keep it as a backup"})
 	}
-	return append(out, recovery.Action{Op: recovery.Place, Host: on, From: path.Join(d.host.Name, name), Path: file, Why: "OUT is what repair wrote"})
+	return append(out, recovery.Action{Op: recovery.Place, Host: on, From: path.Join(d.host.Name, name), Path: file, Why: "OUT is the output of " +
+		"lastwrite repair"})
 }
 
 // survivors keeps a cache that has what no table holds.
@@ -120,7 +125,7 @@ func (d *directory) survivors(on *recovery.Host) (out []recovery.Action) {
 		if s, ok := g.surviving(); ok && s.member.Host == d.host && d.begin[g] != s.member {
 			out = append(out, recovery.Action{
 				Op: recovery.SetAside, Host: on, Path: d.host.live(on, s.member.Cache.File),
-				Why: fmt.Sprintf("keep it: %s are nowhere else", prose.Range("write set", s.first, s.last)),
+				Why: fmt.Sprintf("it has the only copy of %s", prose.Range("write set", s.first, s.last)),
 			})
 		}
 	}
@@ -168,11 +173,13 @@ func (r *procedure) starts(disabled bool) (out []recovery.Action) {
 			again = append(again, on)
 		}
 		up[d.host] = true
-		out = append(out, recovery.Action{Op: recovery.Bootstrap, Host: on, Unlock: disabled, Why: "begins the cluster; no flag"})
+		out = append(out, recovery.Action{Op: recovery.Bootstrap, Host: on, Unlock: disabled, Why: "a normal start bootstraps the cluster; " +
+			"--new-cluster is not needed"})
 		for _, g := range r.groups {
 			if w := r.begin[g]; w != nil && w.Host == d.host {
 				begun = slices.Insert(begun, 0, g)
-				out = append(out, recovery.Action{Op: recovery.Check, Host: on, Text: askStatus(g), Expect: primary(g), Why: "go on when it says primary"})
+				out = append(out, recovery.Action{Op: recovery.Check, Host: on, Text: askStatus(g), Expect: primary(g), Why: "continue when it " +
+					"prints primary"})
 			}
 		}
 	}
@@ -184,9 +191,9 @@ func (r *procedure) starts(disabled bool) (out []recovery.Action) {
 			others = append(others, h)
 		}
 	}
-	why := "one node after the other: each takes its data from one that is up"
+	why := "start one node at a time. Each one syncs from a running node"
 	if slices.ContainsFunc(r.dirs, func(d *directory) bool { return d.asksAll }) {
-		why = "one at a time: two that start together can begin another cluster"
+		why = "start one node at a time. Two that start together can bootstrap another cluster"
 	}
 	for _, h := range others {
 		out = append(out, recovery.Action{Op: recovery.Start, Host: h, Unlock: disabled, Later: true, Why: why})
@@ -194,7 +201,7 @@ func (r *procedure) starts(disabled bool) (out []recovery.Action) {
 	}
 	out = append(out, r.joined(begun, others, func(h *recovery.Host) bool { return !slices.Contains(again, h) })...)
 	if len(again) > 0 {
-		why := "joins the clusters that were not up at its first start"
+		why := "the node then joins the clusters that were down at its first start"
 		out = append(out, recovery.Each(again, recovery.Action{Op: recovery.Stop, Why: why, Later: true})...)
 		for _, h := range again {
 			out = append(out, recovery.Action{Op: recovery.Start, Host: h, Why: why, Later: true})
@@ -216,7 +223,7 @@ func (r *procedure) join(begun []*group, h *recovery.Host) (out []recovery.Actio
 			in.Closed = "recovery-required"
 			out = append(out, recovery.Action{
 				Op: recovery.Join, Host: h, Text: askStatus(g), Expect: in, Later: true,
-				Why: "go on when it says primary; until then it is started again where the others did not answer it in time",
+				Why: "continue when it prints primary. The loop restarts searchd if the join timed out",
 			})
 		}
 	}
@@ -233,11 +240,12 @@ func (r *procedure) joined(begun []*group, known []*recovery.Host, these func(*r
 		}
 		// One that began another cluster must not start again before that has its whole list.
 		hosts = lists.Where(hosts, func(h *recovery.Host) bool { return !slices.Contains(known, h) })
-		out = append(out, recovery.Each(hosts, recovery.Action{Op: recovery.Check, Text: askStatus(g), Expect: primary(g), Later: true, Why: "go on when it says primary"})...)
+		out = append(out, recovery.Each(hosts, recovery.Action{Op: recovery.Check, Text: askStatus(g), Expect: primary(g), Later: true, Why: "continue " +
+			"when it prints primary"})...)
 		if identifier.MatchString(g.name) {
 			out = append(out, recovery.Action{
 				Op: recovery.Query, Host: r.on(r.begin[g].Host), Text: "ALTER CLUSTER " + g.name + " UPDATE nodes", Later: true,
-				Why: "gives every node the whole list again, to find the others by at its next start",
+				Why: "restore the full node list on all nodes",
 			})
 		}
 	}

@@ -127,7 +127,7 @@ func leftOut(name string) string {
 	case strings.HasPrefix(base, "manticore.json."):
 		return "LWM002"
 	case manticore.IsSharedMemory(base):
-		return "belongs in /dev/shm, and says nothing about this directory"
+		return "belongs in /dev/shm, not in this directory"
 	}
 	return ""
 }
@@ -149,7 +149,7 @@ func (d *directory) config() string {
 	if src == nil || !src.Whole {
 		src, from = d.borrowed()
 		if src == nil {
-			return "LWM001: its manticore.json is broken and no other node has the same tables"
+			return "LWM001: its manticore.json is damaged, and no other node has the same tables"
 		}
 		because = "LWM001: the file of " + from + ", which has the same clusters and tables"
 	}
@@ -168,13 +168,13 @@ func (d *directory) config() string {
 			continue // it begins the cluster by itself
 		case w.Host == h:
 			to.Nodes = nil
-			because = cmp.Or(because, "begins the cluster: an empty list of nodes")
+			because = cmp.Or(because, "an empty node list, to bootstrap the cluster")
 		default:
 			to.Nodes = d.nodesFor(c, w)
 			if len(to.Nodes) == 0 {
-				return fmt.Sprintf("LWM034: its manticore.json names no other node of %s, and neither does another", c.Name)
+				return fmt.Sprintf("LWM034: neither its manticore.json nor that of another node lists other members of %s", c.Name)
 			}
-			because = cmp.Or(because, "asks the node that begins the cluster, and no other")
+			because = cmp.Or(because, "lists only the bootstrap node")
 		}
 		if c.SelfBootstrap && w.Host != h { // with one address it would begin a cluster, or refuse to
 			to.SelfBootstrap = false
@@ -212,7 +212,7 @@ func (d *directory) config() string {
 		return ""
 	}
 	if !whole {
-		d.edits[name] = []recovery.Action{{Op: recovery.EditList, Lists: lists, Why: "one node begins the cluster, the others ask that one and nobody else"}}
+		d.edits[name] = []recovery.Action{{Op: recovery.EditList, Lists: lists, Why: "point the node lists at the bootstrap node only"}}
 	}
 	slices.SortStableFunc(edits, func(a, b edit) int { return int(a.at - b.at) })
 	s := analyze.Step{Op: analyze.Assemble, File: name, Because: because}
@@ -276,10 +276,12 @@ func (d *directory) nodesFor(c *manticore.Cluster, w *member) []string {
 	}
 	d.asksAll = true
 	if moving {
-		d.warnings = append(d.warnings, fmt.Sprintf("Containers get new addresses in the order of their starts, so %s asks all nodes of %s. Start it when the node before it is synced, and not earlier.", d.host.Name, c.Name))
+		d.warnings = append(d.warnings, fmt.Sprintf("Containers get new addresses in the order in which they start, so %s contacts all nodes of %s. "+
+			"Start it only after the previous node is synced.", d.host.Name, c.Name))
 		return slices.Clone(all)
 	}
-	d.warnings = append(d.warnings, fmt.Sprintf("No file tells the address of %s, so %s asks all nodes of %s. Start it when the node before it is synced, and not earlier.", w.name(), d.host.Name, c.Name))
+	d.warnings = append(d.warnings, fmt.Sprintf("The address of %s is unknown, so %s contacts all nodes of %s. "+
+		"Start it only after the previous node is synced.", w.name(), d.host.Name, c.Name))
 	return slices.DeleteFunc(slices.Clone(all), func(a string) bool { return slices.Contains(d.host.Addresses, a) })
 }
 
@@ -311,7 +313,7 @@ func (d *directory) state(g *group, m *member) {
 		s.UUID = galera.UUID{}
 	case d.unproven[claim{g.name, d.host.Name}]:
 		if m != w {
-			d.warnings = append(d.warnings, fmt.Sprintf("%s takes a full state transfer in %s: what can be written of it is not what its seqno says.", d.host.Name, g.name))
+			d.warnings = append(d.warnings, fmt.Sprintf("%s needs an SST in %s: its recoverable data does not match its seqno.", d.host.Name, g.name))
 		}
 	case m.UUID != w.UUID:
 	case writable:
@@ -328,15 +330,16 @@ func (d *directory) state(g *group, m *member) {
 	because := fmt.Sprintf("LWM039: %s", prose.Seqno(s.Seqno))
 	switch {
 	case m == w && s.Seqno >= 0:
-		because = fmt.Sprintf("begins %s at %s", g.name, prose.Seqno(s.Seqno))
+		because = fmt.Sprintf("bootstraps %s at %s", g.name, prose.Seqno(s.Seqno))
 	case m == w:
-		because = fmt.Sprintf("begins %s; its seqno is not proven", g.name)
+		because = fmt.Sprintf("bootstraps %s; its seqno is not proven", g.name)
 	case s.Seqno < 0:
-		because = "joins by a full state transfer: the tables of this directory prove no seqno"
+		because = "joins by SST: the tables of this directory do not prove a seqno"
 	}
 	if old := m.State; old != nil && old.UUID == s.UUID && old.SeqnoField.Present && old.SafeField.Present {
 		unchanged := []recovery.Guard{recovery.HasValue("", "seqno", old.SeqnoField.Raw)}
-		d.edits[name] = []recovery.Action{{Op: recovery.Edit, Lines: g.stateLines(m, w, s), Guards: unchanged, Why: "the positions that the tables prove"}}
+		d.edits[name] = []recovery.Action{{Op: recovery.Edit, Lines: g.stateLines(m, w, s), Guards: unchanged, Why: "write the position recovered from " +
+			"the tables, and allow the bootstrap on one node only"}}
 	}
 	d.add(analyze.Step{Op: analyze.Write, File: name, Because: because, Parts: []analyze.Part{{Data: s.Encode()}}})
 }
@@ -381,10 +384,10 @@ func (d *directory) logs() {
 		switch {
 		case l.Missing:
 			changed = true
-			d.warnings = append(d.warnings, fmt.Sprintf("%s of %s is gone, and with it what it held.", path.Base(l.Path), h.Name))
+			d.warnings = append(d.warnings, fmt.Sprintf("%s of %s is missing, and its transactions are lost.", path.Base(l.Path), h.Name))
 			continue
 		case !l.Listed && !gains:
-			d.leaveOut(l.Path, "no start replays it, and no table lacks what it holds")
+			d.leaveOut(l.Path, "searchd does not replay it, and the tables already contain its transactions")
 			continue
 		case gains:
 			changed = true
@@ -394,17 +397,20 @@ func (d *directory) logs() {
 		switch {
 		case l.Damage == nil:
 		case l.End >= 8:
-			d.edits[l.Path] = []recovery.Action{{Op: recovery.Cut, Size: l.End, Guards: []recovery.Guard{recovery.HasSize("", l.Size)}, Why: "after its last valid record"}}
-			d.add(analyze.Step{Op: analyze.Cut, File: l.Path, Because: "cut at the last valid record", Parts: []analyze.Part{{Node: h.Name, File: l.Path, Length: l.End}}})
+			d.edits[l.Path] = []recovery.Action{{Op: recovery.Cut, Size: l.End, Guards: []recovery.Guard{recovery.HasSize("", l.Size)}, Why: "this " +
+				"removes the damage after its last valid record"}}
+			d.add(analyze.Step{Op: analyze.Cut, File: l.Path, Because: "truncated at the last " +
+				"valid record", Parts: []analyze.Part{{Node: h.Name, File: l.Path, Length: l.End}}})
 		default:
-			d.add(analyze.Step{Op: analyze.Write, File: l.Path, Because: "an empty log: its header does not parse", Parts: []analyze.Part{{Data: binary.LittleEndian.AppendUint32([]byte("SPBL"), version)}}})
+			d.add(analyze.Step{Op: analyze.Write, File: l.Path, Because: "an empty binlog, because the header " +
+				"cannot be parsed", Parts: []analyze.Part{{Data: binary.LittleEndian.AppendUint32([]byte("SPBL"), version)}}})
 		}
 	}
 	if !changed || h.BinlogDir == "" {
 		return
 	}
 	d.add(analyze.Step{
-		Op: analyze.Write, File: path.Join(h.BinlogDir, "binlog.meta"), Because: "lists the logs that are there",
+		Op: analyze.Write, File: path.Join(h.BinlogDir, "binlog.meta"), Because: "lists the existing binlogs",
 		Parts: []analyze.Part{{Data: binlogMeta(version, digits, numbers)}},
 	})
 }

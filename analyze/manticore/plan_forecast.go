@@ -140,13 +140,13 @@ func (d *directory) unfit() string {
 		switch w := d.begin[g]; {
 		case w == nil:
 		case w.Host == d.host && i < 0:
-			return fmt.Sprintf("its manticore.json would not name cluster %s", g.name)
+			return fmt.Sprintf("its manticore.json would not list cluster %s", g.name)
 		case w.Host == d.host:
 			if text := r.clusterStart(r.Parts[i], r.Server.Version); text != "" {
-				return fmt.Sprintf("it would not begin cluster %s: %s", g.name, text)
+				return fmt.Sprintf("it would not bootstrap cluster %s: %s", g.name, text)
 			}
 		case i >= 0 && r.Parts[i].bootstraps(r.Server.Version):
-			return fmt.Sprintf("it would begin cluster %s a second time", g.name)
+			return fmt.Sprintf("it would bootstrap cluster %s a second time", g.name)
 		}
 	}
 	return ""
@@ -161,11 +161,14 @@ func (d *directory) short(w *member) (out []analyze.Loss) {
 		switch {
 		case t == nil, !ok && t.Refused == "":
 		case !ok:
-			out = append(out, analyze.Loss{Node: w.name(), Text: fmt.Sprintf("table %s: %s, so that no start serves it, and how much it held is not known", name, t.Refused)})
+			out = append(out, analyze.Loss{Node: w.name(), Text: fmt.Sprintf("table %s: %s, so searchd cannot load it, and its "+
+				"size is unknown", name, t.Refused)})
 		case t.Refused != "":
-			out = append(out, analyze.Loss{Node: w.name(), Entries: uint64(have), Text: fmt.Sprintf("table %s, %s: %s, so that no start serves it", name, prose.Range("transaction", 1, have), t.Refused)})
+			out = append(out, analyze.Loss{Node: w.name(), Entries: uint64(have), Text: fmt.Sprintf("table %s, %s: "+
+				"%s, so searchd cannot load it", name, prose.Range("transaction", 1, have), t.Refused)})
 		case t.Start < have:
-			out = append(out, analyze.Loss{Node: w.name(), Entries: uint64(have - t.Start), Text: fmt.Sprintf("%s of table %s, which no log that is replayed holds", prose.Range("transaction", t.Start+1, have), name)})
+			out = append(out, analyze.Loss{Node: w.name(), Entries: uint64(have - t.Start), Text: fmt.Sprintf("%s of table %s, missing from every "+
+				"replayable binlog", prose.Range("transaction", t.Start+1, have), name)})
 		}
 	}
 	return out

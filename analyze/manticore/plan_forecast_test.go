@@ -86,7 +86,7 @@ func TestATableThatIsNotServedHasNoSeqno(t *testing.T) {
 		assert.Equal(t, in["n2"][firstLog].Data, files["n2"][firstLog].Data)
 		assert.Equal(t, []byte("SPLI\x10\x00\x00\x00\x04\x01\x00"), files["n2"][logList].Data)
 		assert.Contains(t, string(files["n2"][state].Data), "-1")
-		assert.True(t, slices.ContainsFunc(p.Warnings, func(w string) bool { return strings.HasPrefix(w, "n2 takes a full state transfer in posts") }), p.Warnings)
+		assert.True(t, slices.ContainsFunc(p.Warnings, func(w string) bool { return strings.HasPrefix(w, "n2 needs an SST in posts") }), p.Warnings)
 	}
 }
 
@@ -120,7 +120,8 @@ func TestTheOnlyNewestDoesNotServeItsTable(t *testing.T) {
 	require.Len(t, c.Plans, 2)
 	assert.Equal(t, "n2", c.Plans[0].Base)
 	require.NotEmpty(t, c.Plans[0].Loses)
-	assert.Equal(t, analyze.Loss{Node: "n2", Entries: 25, Text: "table t1, transactions 1 to 25: its .meta is of another version: 999, so that no start serves it"}, c.Plans[0].Loses[0])
+	assert.Equal(t, analyze.Loss{Node: "n2", Entries: 25, Text: "table t1, transactions 1 to 25: its .meta has a different version: " +
+		"999, so searchd cannot load it"}, c.Plans[0].Loses[0])
 	assert.Equal(t, "n1", c.Plans[1].Base)
 	assert.Equal(t, []analyze.Loss{{Node: "n2", Entries: 11, Text: "transactions 15 to 25 of table t1, documents 15 to 25"}}, c.Plans[1].Loses)
 	for _, p := range c.Plans {
@@ -170,7 +171,8 @@ func TestAnEqualBeginsInstead(t *testing.T) {
 	require.Len(t, c.Plans, 1)
 	p := c.Plans[0]
 	assert.Equal(t, "n2", p.Base)
-	assert.Equal(t, analyze.Loss{Node: "n2", Text: "table t1: it has no .meta, so that no start serves it, and how much it held is not known", Unknown: true}, p.Loses[0])
+	assert.Equal(t, analyze.Loss{Node: "n2", Text: "table t1: it has no .meta, so searchd cannot load it, and its " +
+		"size is unknown", Unknown: true}, p.Loses[0])
 	kept(t, p, in)
 }
 
@@ -195,7 +197,7 @@ func TestAJoinerDoesNotBeginByItself(t *testing.T) {
 func TestLogsThatNoListNamesAreNotSuperfluous(t *testing.T) {
 	for want, damage := range map[string]func(fstest.MapFS){
 		"table t1 would be at TID 0 instead of 25": func(m fstest.MapFS) { m[logList].Data[0] = 0 },
-		"A start does not serve table t1":          func(m fstest.MapFS) { delete(m, header); m[logList].Data[0] = 0 },
+		"searchd does not load table t1":           func(m fstest.MapFS) { delete(m, header); m[logList].Data[0] = 0 },
 	} {
 		in := real(t, "stale-clean-versus-crashed")
 		damage(in["n2"])

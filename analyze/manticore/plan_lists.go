@@ -24,7 +24,8 @@ func (g *group) planWithoutLists() (analyze.Plan, bool) {
 	}
 	return analyze.Plan{
 		ID: "put-back-lists", Kind: analyze.Restore, Base: best[0], Warnings: []string{}, Loses: []analyze.Loss{},
-		Title: fmt.Sprintf("The tables are there, and no node has the manticore.json that names them. Put back that of %s from a backup, then run lastwrite again",
+		Title: fmt.Sprintf("The tables exist, but no node has the manticore.json that lists them. "+
+			"Restore the file of %s from a backup, then run lastwrite again",
 			prose.Join(best)),
 		Unproven: "no node has a manticore.json",
 		Commands: []analyze.Command{}, Proof: proof,

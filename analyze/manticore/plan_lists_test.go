@@ -23,6 +23,6 @@ func TestNobodyHasLists(t *testing.T) {
 	}
 	plan := run(t, hosts, analyze.Options{})[0].Plans[0]
 	assert.Equal(t, analyze.Restore, plan.Kind)
-	assert.Contains(t, plan.Title, "The tables are there")
-	assert.Contains(t, plan.Title, "Put back that of n1 and n2")
+	assert.Contains(t, plan.Title, "The tables exist")
+	assert.Contains(t, plan.Title, "Restore the file of n1 and n2")
 }

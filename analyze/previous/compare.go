@@ -87,7 +87,8 @@ func (c *Cluster) compare(now *analyze.Cluster, all []analyze.Cluster, lost []st
 		}
 		elsewhere := slices.ContainsFunc(all, func(o analyze.Cluster) bool { return o.System == c.System && n.in(&o) != nil })
 		if !elsewhere && !slices.Contains(lost, n.Name) && (n.Identity.Address == "" || !slices.Contains(lost, n.Identity.Address)) {
-			add(now, "LWX003", "", fmt.Sprintf("%s was there, at %s. What it had is not looked at now; give its directory too, or declare it with --lost.", n.Name, n.Position))
+			add(now, "LWX003", "", fmt.Sprintf("%s was in the earlier report, at %s, but is missing now. "+
+				"Add its data directory, or declare it lost with --lost.", n.Name, n.Position))
 		}
 	}
 	c.changedVerdict(now)
@@ -103,7 +104,8 @@ func (n *Node) backwards(c *analyze.Cluster, now *analyze.Node) {
 	}
 	if cmp.Or(cmp.Compare(p.Term, uint64(before.Term)), cmp.Compare(p.Index, uint64(before.Index))) < 0 {
 		is := Position{p.History, number(p.Term), number(p.Index), p.Bound}
-		add(c, "LWX001", now.Name, fmt.Sprintf("It was at %s and is at %s: files were lost, replaced by an older copy, or a start dropped entries.", before, is))
+		add(c, "LWX001", now.Name, fmt.Sprintf("It was at %s and is now at %s: files were lost or replaced by an older copy, or a start "+
+			"dropped entries.", before, is))
 	}
 }
 
@@ -148,7 +150,7 @@ func (r *Report) changedDirectories(c *analyze.Cluster, inputs []Input) {
 		if i < 0 || in.ManifestSHA256 == "" || r.Inputs[i].ManifestSHA256 == "" || in.ManifestSHA256 == r.Inputs[i].ManifestSHA256 {
 			continue
 		}
-		add(c, "LWX002", n.Name, fmt.Sprintf("The digest over all files of %s was %s and is %s.", in.Path, r.Inputs[i].ManifestSHA256, in.ManifestSHA256))
+		add(c, "LWX002", n.Name, fmt.Sprintf("The digest of all files of %s was %s and is now %s.", in.Path, r.Inputs[i].ManifestSHA256, in.ManifestSHA256))
 	}
 }
 

@@ -43,23 +43,24 @@ func TestCompare(t *testing.T) {
 		"nothing": {nodes: []*analyze.Node{node("n1", "1", 3, 1<<64-1, analyze.Exact, 0), node("n2", "2", 3, 91, analyze.Exact, 1)}, verdict: n1, inputs: same},
 		"backwards in the term": {
 			nodes: []*analyze.Node{node("n1", "1", 2, 1<<64-1, analyze.Exact, 0), node("n2", "2", 3, 90, analyze.Exact, 1)}, verdict: n1, inputs: same,
-			want: []string{"LWX001 n1 It was at term 3, entry 18446744073709551615 and is at term 2, entry 18446744073709551615"},
+			want: []string{"LWX001 n1 It was at term 3, entry 18446744073709551615 and is now at term 2, entry 18446744073709551615"},
 		},
 		"a lower bound proves nothing": {
 			nodes: []*analyze.Node{node("n1", "1", 3, 1<<64-1, analyze.Exact, 0), node("n2", "2", 3, 10, analyze.AtLeast, 1)}, verdict: n1, inputs: same,
 		},
 		"another directory": {
 			nodes: []*analyze.Node{node("n1", "1", 3, 1<<64-1, analyze.Exact, 0), node("n2", "2", 3, 90, analyze.Exact, 1)}, verdict: n1,
-			inputs: []Input{{"n1", "directory", "aa"}, {"n2", "directory", "cc"}}, want: []string{"LWX002 n2 The digest over all files of n2 was bb and is cc."},
+			inputs: []Input{{"n1", "directory", "aa"}, {"n2", "directory", "cc"}}, want: []string{"LWX002 n2 The digest of all files of n2 was bb " +
+				"and is now cc."},
 		},
 		"gone": {
 			nodes: []*analyze.Node{node("n1", "1", 3, 1<<64-1, analyze.Exact, 0)}, verdict: n1, inputs: same,
-			want: []string{"LWX003  n2 was there, at term 3, entry 90."},
+			want: []string{"LWX003  n2 was in the earlier report, at term 3, entry 90,"},
 		},
 		"declared lost": {nodes: []*analyze.Node{node("n1", "1", 3, 1<<64-1, analyze.Exact, 0)}, verdict: n1, inputs: same, lost: []string{"10.0.0.2:9000"}},
 		"another node of that name": {
 			nodes: []*analyze.Node{node("n1", "1", 3, 1<<64-1, analyze.Exact, 0), node("n2", "7", 3, 10, analyze.Exact, 1)}, verdict: n1, inputs: same,
-			want: []string{"LWX003  n2 was there"},
+			want: []string{"LWX003  n2 was in the earlier report"},
 		},
 		"another answer": {
 			nodes: []*analyze.Node{node("n1", "1", 3, 1<<64-1, analyze.Exact, 0), node("n2", "2", 3, 90, analyze.Exact, 1)}, inputs: same,
@@ -81,15 +82,15 @@ func TestCompare(t *testing.T) {
 
 func TestReadRefuses(t *testing.T) {
 	for text, want := range map[string]string{
-		"":                     "is no JSON",
-		"\x28\xb5\x2f\xfd":     "is no JSON",
-		"[]":                   "is JSON, but not a report of lastwrite",
-		`{"schema": 1}`:        "is JSON, but not a report of lastwrite",
+		"":                     "is not JSON",
+		"\x28\xb5\x2f\xfd":     "is not JSON",
+		"[]":                   "is JSON, but not a lastwrite report",
+		`{"schema": 1}`:        "is JSON, but not a lastwrite report",
 		`{"clusters": []}`:     "it has no schema",
 		`{"schema": "spdx/2"}`: `has the schema "spdx/2"`,
-		`{"schema": "lastwrite.report/1", "clusters": {}}`:                                                                   "does not hold what a report holds",
-		`{"schema": "lastwrite.report/1", "clusters": [{"nodes": [{"position": {"index": -1}}]}]}`:                           "-1 is no whole number",
-		`{"schema": "lastwrite.report/1", "clusters": [{"nodes": [{"position": {"index": "99999999999999999999999999"}}]}]}`: "is no whole number",
+		`{"schema": "lastwrite.report/1", "clusters": {}}`:                                                                   "is not a valid report",
+		`{"schema": "lastwrite.report/1", "clusters": [{"nodes": [{"position": {"index": -1}}]}]}`:                           "-1 is not an integer",
+		`{"schema": "lastwrite.report/1", "clusters": [{"nodes": [{"position": {"index": "99999999999999999999999999"}}]}]}`: "is not an integer",
 	} {
 		_, err := Read(strings.NewReader(text))
 		assert.ErrorContains(t, err, want, text)

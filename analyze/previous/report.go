@@ -120,7 +120,7 @@ type number uint64
 func (n *number) UnmarshalJSON(data []byte) error {
 	v, err := strconv.ParseUint(strings.Trim(string(data), `"`), 10, 64)
 	if err != nil {
-		return fmt.Errorf("%.40s is no whole number", data)
+		return fmt.Errorf("%.40s is not an integer", data)
 	}
 	*n = number(v)
 	return nil
@@ -133,7 +133,7 @@ func Read(r io.Reader) (*Report, error) {
 		return nil, err
 	}
 	if len(data) > maxReport {
-		return nil, fmt.Errorf("is larger than %d MiB, which no report is", maxReport>>20)
+		return nil, fmt.Errorf("is larger than %d MiB, too large for a report", maxReport>>20)
 	}
 	var head struct {
 		Schema *string `json:"schema"`
@@ -142,17 +142,17 @@ func Read(r io.Reader) (*Report, error) {
 	var mistyped *json.UnmarshalTypeError
 	switch {
 	case errors.As(err, &mistyped):
-		return nil, errors.New("is JSON, but not a report of lastwrite")
+		return nil, errors.New("is JSON, but not a lastwrite report")
 	case err != nil:
-		return nil, fmt.Errorf("is no JSON: %w", err)
+		return nil, fmt.Errorf("is not JSON: %w", err)
 	case head.Schema == nil:
-		return nil, errors.New("is JSON, but not a report of lastwrite: it has no schema")
+		return nil, errors.New("is JSON, but not a lastwrite report: it has no schema")
 	case *head.Schema != Schema:
 		return nil, fmt.Errorf("has the schema %.60q, and only %q can be compared", *head.Schema, Schema)
 	}
 	out := new(Report)
 	if err := json.Unmarshal(data, out); err != nil {
-		return nil, fmt.Errorf("does not hold what a report holds: %w", err)
+		return nil, fmt.Errorf("is not a valid report: %w", err)
 	}
 	return out, nil
 }

@@ -27,11 +27,11 @@ func Answer(c *analyze.Cluster, given []string, options string, several bool) an
 		return a
 	}
 	if len(c.Plans) == 0 && !v.Provisional {
-		a.Kind, a.Headline = analyze.Restore, "No node can be repaired. Look for a backup."
+		a.Kind, a.Headline = analyze.Restore, "No node can be repaired. Restore from a backup."
 		if !slices.ContainsFunc(c.Nodes, hasData) {
-			a.Headline = "There is no data in what was given. Look for the data directories, or for a backup."
+			a.Headline = "The input contains no data. Find the data directories, or restore from a backup."
 		}
-		a.Loses = analyze.Losses{Text: "what is lost is not known: nothing can be started"}
+		a.Loses = analyze.Losses{Text: "data loss is unknown: no node can be started"}
 		a.Headline, a.Now = lead(c)+a.Headline, lists.Map(c.StartFailures, causeFix)
 		return a
 	}
@@ -74,7 +74,7 @@ func Answer(c *analyze.Cluster, given []string, options string, several bool) an
 // askToReadAll answers for a cluster with unread files. analysis is the command line of this run.
 func askToReadAll(a *analyze.Answer, u *analyze.Unread, analysis string) {
 	a.Kind, a.Headline = analyze.Wait, u.Summary
-	a.Loses = analyze.Losses{Text: "what is lost is not known: not every file was read"}
+	a.Loses = analyze.Losses{Text: "data loss is unknown: some files could not be read"}
 	a.Never = append(a.Never, analyze.Command{Why: "start or bootstrap any node before every file has been read"})
 	switch {
 	case u.Denied && u.Bundled:
@@ -137,12 +137,13 @@ func toChooseFrom(c *analyze.Cluster, first *analyze.Plan) []analyze.Plan {
 func (r *rerun) askForMissing(a *analyze.Answer, c *analyze.Cluster, given []string) {
 	missing, best := c.Verdict.Missing, c.Verdict.Recommended
 	are := prose.Verb(len(missing), "is", "are")
-	a.Headline = fmt.Sprintf("Do not start anything yet: %s %s missing.", prose.Join(lists.Map(missing, c.MemberLabel)), are)
+	a.Headline = fmt.Sprintf("Do not start anything yet: %s %s missing and may be ahead.", prose.Join(lists.Map(missing, c.MemberLabel)), are)
 	if best != "" && len(c.Nodes) > 1 {
-		a.Headline += fmt.Sprintf(" Of the nodes given, %s is newest.", best)
+		a.Headline += fmt.Sprintf(" %s is the most advanced so far.", best)
 	}
 	if slices.ContainsFunc(missing, untypable) {
-		a.Now = append(a.Now, analyze.Command{Run: "lastwrite analyze " + r.paths + r.options + " NAME=DIRECTORY", Why: "with the data directory that is missing, or a bundle of it"})
+		a.Now = append(a.Now, analyze.Command{Run: "lastwrite analyze " + r.paths + r.options + " NAME=DIRECTORY", Why: "once you have the missing data " +
+			"directory or a bundle of it, run"})
 		return
 	}
 	data := slices.DeleteFunc(slices.Clone(given), func(arg string) bool { // a text about it is not enough
@@ -155,8 +156,8 @@ func (r *rerun) askForMissing(a *analyze.Answer, c *analyze.Cluster, given []str
 		whole += Line(" %s=DIRECTORY", m)
 		without += Line(" --lost %s", m)
 	}
-	a.Now = append(a.Now, analyze.Command{Run: whole, Why: "with their data directories, or bundles of them"})
-	a.Then = append(a.Then, analyze.Command{Run: without, Why: fmt.Sprintf("only if %s %s gone for good", prose.Join(missing), are)})
+	a.Now = append(a.Now, analyze.Command{Run: whole, Why: "once you have the missing data directories or bundles, run"})
+	a.Then = append(a.Then, analyze.Command{Run: without, Why: fmt.Sprintf("only if %s %s permanently lost, run", prose.Join(missing), are)})
 }
 
 // untypable reports whether nobody can type what is missing as the name of a node. It
@@ -168,14 +169,14 @@ func untypable(name string) bool {
 // askToChoose answers with what a person has to decide.
 func (r *rerun) askToChoose(a *analyze.Answer, c *analyze.Cluster, ways []analyze.Plan) {
 	a.Kind = analyze.Choose
-	a.Headline, a.Loses = "Your decision: "+choices(c, ways), analyze.Losses{Text: "each way loses what only the other side holds"}
+	a.Headline, a.Loses = "Your decision: "+choices(c, ways), analyze.Losses{Text: "each choice loses the writes that only the other side has"}
 	base := ways[0].Base
 	if i := slices.IndexFunc(ways, func(p analyze.Plan) bool { return p.Base != base && p.Base != "" }); i > 0 && base != "" {
 		a.Headline += " " + cmp.Or(ways[0].AskFirst, whichUsed(c.Parted))
-		a.Now = append(a.Now, analyze.Command{Run: "lastwrite diff " + r.paths + Line(" --node %s --node %s", base, ways[i].Base), Why: "what each side has that the other lacks"})
+		a.Now = append(a.Now, analyze.Command{Run: "lastwrite diff " + r.paths + Line(" --node %s --node %s", base, ways[i].Base), Why: "to compare the two sides, run"})
 	}
 	for _, p := range ways {
-		a.Now = append(a.Now, analyze.Command{Run: r.line("analyze") + Line(" --plan %s", p.ID), Why: "the steps to " + way(&p, ways)})
+		a.Now = append(a.Now, analyze.Command{Run: r.line("analyze") + Line(" --plan %s", p.ID), Why: "to see the steps to " + way(&p, ways) + ", run"})
 	}
 	a.Never = append(a.Never, analyze.Command{Why: "start or bootstrap any node before you have decided"})
 }
@@ -197,15 +198,15 @@ func (r *rerun) follow(a *analyze.Answer, c *analyze.Cluster, p *analyze.Plan, g
 		if p.Restored {
 			other = "a member that still has its data"
 		}
-		a.Headline = "Look for " + other + " first. Without one: " + a.Headline
+		a.Headline = "Look for " + other + " first. If there is none: " + a.Headline
 	}
 	if len(p.Steps) > 0 && TakesCopies(p) {
 		copies := Repair("", "PLAN.json", given, "OUT", "")
-		copies.Does = "write repaired copies into the new directory OUT"
+		copies.Does = "build the repaired directories in ./OUT"
 		a.Now = append(a.Now,
-			analyze.Command{Run: r.line("plan") + " -o PLAN.json", Does: "write down what will be repaired"},
+			analyze.Command{Run: r.line("plan") + " -o PLAN.json", Does: "create the repair plan"},
 			copies,
-			analyze.Command{Run: analyze.Task("copy OUT to the same path on each host")})
+			analyze.Command{Run: analyze.Task("Copy OUT to the same path on each host.")})
 	}
 	for _, command := range p.Commands {
 		if command.Later {
@@ -221,9 +222,9 @@ func (r *rerun) follow(a *analyze.Answer, c *analyze.Cluster, p *analyze.Plan, g
 func whichUsed(parted string) string {
 	at, err := time.Parse(time.RFC3339, parted)
 	if err != nil {
-		return "Ask first which of them the application used."
+		return "Find out first which side the application was writing to."
 	}
-	return "They parted at " + at.Format(time.DateTime) + ": ask first which of them the application used after that."
+	return "The nodes diverged at " + at.Format(time.DateTime) + ". Find out first which side the application was writing to after that."
 }
 
 // touched says what a plan does to the directories.

@@ -53,7 +53,7 @@ func withConfirmation(commands []analyze.Command, base analyze.Position) []analy
 		check.Run += " && " + probe.Members
 		check.Why = fmt.Sprintf("confirm that the %d started members are ONLINE", members)
 	default:
-		check.Why = "confirm that the daemon is ready: this ends without an error"
+		check.Why = "confirm that the daemon is ready: the command must exit without an error"
 	}
 	return append(slices.Clip(commands), check)
 }

@@ -14,12 +14,12 @@ const BadDefaults = "Fatal error in defaults handling. Program aborted"
 // ExplainDefaults says what comes of an option file that the server cannot read; got is
 // what is there instead of an option.
 func ExplainDefaults(file, got, says string) string {
-	return fmt.Sprintf("%s cannot be read from this place on (%s), so every server program ends with %q. Correct it before anything else.", file, got, says)
+	return fmt.Sprintf("%s cannot be parsed from this point on (%s), so every server program fails with %q. Correct it first.", file, got, says)
 }
 
 // CorrectDefaults has a person correct such a file. my_print_defaults reads the same
 // files, ends in the same way, and starts nothing.
 func CorrectDefaults(h *Host, file, got string) Action {
 	return Action{Op: Run, Decides: true, Host: h, Text: "my_print_defaults mysqld",
-		Why: "correct " + path.Base(file) + " first: no server starts with " + got + "; go on only if this prints no error"}
+		Why: "correct " + path.Base(file) + " first: no server starts with " + got + ". Continue only if this prints no error"}
 }

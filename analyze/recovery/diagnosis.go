@@ -84,7 +84,7 @@ func askWhetherUp(a *analyze.Answer, c *analyze.Cluster) {
 	at := slices.IndexFunc(a.Now, isStop)
 	names := lists.Map(sites, func(s analyze.Site) string { return s.Node })
 	ask := analyze.Command{Node: strings.Join(names, ", "), Run: sites[0].Serves, Check: true, Preliminary: true, Remote: a.Now[at].Remote}
-	outcomes := "If this shows a result, the cluster serves: stop nothing, and start only the nodes that are down"
+	outcomes := "If this prints a result, the cluster is up: stop nothing, and start only the nodes that are down"
 	if c.System == "galera" {
 		outcomes = "Continue only if no server answers; otherwise analyze again with --running NODE"
 	}
@@ -108,7 +108,7 @@ func runningLead(c *analyze.Cluster) string {
 	failedToJoin := slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Observed.Last != nil && n.Observed.Last.Cause != nil })
 	switch {
 	case len(running) > 0:
-		return servers(running) + prose.Verb(len(running), " is", " are") + " running. Only if the cluster does not serve: "
+		return servers(running) + prose.Verb(len(running), " is", " are") + " running. Only if the cluster is down: "
 	case len(withoutQuorum) > 0:
 		return servers(withoutQuorum) + " lost quorum and may still be running. Check that first. If all nodes are down: "
 	case len(serving) > 0 && failedToJoin:
@@ -130,7 +130,7 @@ func offerRejoin(a *analyze.Answer, c *analyze.Cluster) {
 	missing := c.Verdict.Missing
 	nodes := prose.Join(lists.Map(c.Nodes, func(n *analyze.Node) string { return n.Name }))
 	condition := fmt.Sprintf("%s %s still running", prose.Join(missing), prose.Verb(len(missing), "is", "are"))
-	rejoin := analyze.Command{Why: "if " + condition + ", nothing has to be recovered", Run: analyze.Task("Start " + nodes + " normally, without a bootstrap.")}
+	rejoin := analyze.Command{Why: "if " + condition + ", no recovery is needed", Run: analyze.Task("Start " + nodes + " normally, without a bootstrap.")}
 	if len(c.StartFailures) == 0 {
 		a.Then = append(a.Then, rejoin)
 		return

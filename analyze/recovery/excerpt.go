@@ -19,15 +19,16 @@ func ExcerptHost(e *analyze.Excerpt, product, kind string) *Host {
 // AskForFiles returns the plan for nodes of which no data files were given. It
 // asks for bundles, which are small enough to be sent.
 func AskForFiles(title string, hosts []*Host) analyze.Plan {
-	p := analyze.Plan{ID: "give-the-files", Kind: analyze.Wait, Title: title, Unproven: "no data files were given"}
+	p := analyze.Plan{ID: "give-the-files", Kind: analyze.Wait, Title: title, Unproven: "no data files were provided"}
 	analyse := "lastwrite analyze"
 	for _, h := range hosts {
-		p.Loses = append(p.Loses, analyze.Loss{Node: h.Node, Text: "not known: no data files were given"})
-		p.Commands = append(p.Commands, analyze.Command{Node: h.Node, Run: Line("lastwrite bundle %s -o %s", h.Data, h.Node+".tar.zst"), Why: "write a small file for the analysis. It has no rows, so it is no backup"})
+		p.Loses = append(p.Loses, analyze.Loss{Node: h.Node, Text: "unknown: no data files were provided"})
+		p.Commands = append(p.Commands, analyze.Command{Node: h.Node, Run: Line("lastwrite bundle %s -o %s", h.Data, h.Node+".tar.zst"), Why: "collect " +
+			"a diagnostic bundle (metadata only, not a backup)"})
 		analyse += Line(" %s", h.Node+".tar.zst")
 	}
 	if len(hosts) > 1 {
-		p.Commands = append(p.Commands, analyze.Command{Run: analyse, Later: true, Why: "with the bundles of all nodes"})
+		p.Commands = append(p.Commands, analyze.Command{Run: analyse, Later: true, Why: "once you have the bundles of all nodes, run"})
 	}
 	return p
 }

@@ -99,7 +99,7 @@ func (t Trouble) Findings(id string, list []*analyze.Excerpt) []analyze.Finding 
 		meaning := strings.ReplaceAll(q.Answer.Meaning+" Data: "+q.Answer.Data, "`", "")
 		found.Add(id, e.Name, e.Quote("log", q.Text), "%s", strings.Join(strings.Fields(meaning), " "))
 		f := &found.Found[len(found.Found)-1]
-		f.Impact.Harmless = "it is about a start, not about data that a plan keeps"
+		f.Impact.Harmless = "it concerns a failed start, not data that a plan keeps"
 		if !t.IsOwn() && t.Cause == nil {
 			f.Severity = analyze.Warning
 		}
@@ -122,12 +122,12 @@ func DiagnoseLogs(c *analyze.Cluster, id string, list []*analyze.Excerpt) {
 	onlyLogs := !slices.ContainsFunc(list, func(e *analyze.Excerpt) bool { return e.Log == nil || e.State != nil || e.Pasted && e.Listing != nil })
 	switch {
 	case len(troubles) == 0 && onlyLogs:
-		p.Title = "No known error is in the last run. " + list[0].Diagnosis().Run.Summary()
+		p.Title = "The last run shows no known error. " + list[0].Diagnosis().Run.Summary()
 	case len(troubles) == 0:
 	case troubles[0].Cause != nil || onlyLogs:
 		p.Title = troubles[0].Sentence()
 		if len(p.Commands) > 0 {
-			p.Commands[0].Why = "to check the data, write a diagnostic bundle (metadata only, not a backup)"
+			p.Commands[0].Why = "to check the data, collect a diagnostic bundle (metadata only, not a backup)"
 		}
 		p.Commands = slices.Insert(p.Commands, 0, troubles[0].Remedy())
 	default:
@@ -139,11 +139,11 @@ func DiagnoseLogs(c *analyze.Cluster, id string, list []*analyze.Excerpt) {
 func BundleEveryNode(h *Host) analyze.Command {
 	return analyze.Command{
 		Run: Line("lastwrite bundle %s -o NODE.tar.zst", h.Data),
-		Why: "if no server runs, write a diagnostic bundle on every node and analyze them together",
+		Why: "if no server is running, collect a diagnostic bundle on every node and analyze them together",
 	}
 }
 
 // NeverDisturbPrimary forbids what would take down or split a cluster that still serves.
 func NeverDisturbPrimary() analyze.Command {
-	return analyze.Command{Why: "stop a node that is Primary, or bootstrap another one while it runs"}
+	return analyze.Command{Why: "stop a node that is Primary, or bootstrap another node while it is running"}
 }

@@ -186,7 +186,7 @@ func (onKubernetes) newVolume(h *Host) Action {
 	c, k := h.claim(), h.kubectl()
 	volume := c.volume()
 	return Action{
-		Op: Run, Host: h, Why: "it starts with an empty volume and receives a full state transfer, while another member serves; the old volume is kept",
+		Op: Run, Host: h, Why: "the node starts with an empty volume and receives a full state transfer from a running member. The old volume is kept",
 		Text: k + " patch pv $(" + k + Line(" get pvc %s -o jsonpath='{.spec.volumeName}') -p %s", volume, object{"spec": object{"persistentVolumeReclaimPolicy": "Retain"}}.String()) +
 			" && " + k + Line(" delete pvc %s --wait=false", volume) + " && " + k + Line(" delete pod %s", c.pod),
 	}

@@ -45,7 +45,7 @@ func counted(c *analyze.Cluster, p *analyze.Plan) analyze.Losses {
 	}
 	switch why := unproven(c, p); {
 	case why != "":
-		l.Text = "what is lost is not known: " + why
+		l.Text = "data loss is unknown: " + why
 		return l
 	case len(p.Loses) == 0:
 		l.Known, l.Text = true, "nothing is lost"
@@ -72,7 +72,7 @@ func without(p *analyze.Plan, list []analyze.Loss) string {
 		return list[0].Brief
 	}
 	if whose := holders(list); !slices.Contains(whose, p.Base) {
-		return "what only " + prose.Join(whose) + prose.Verb(len(whose), " has", " have")
+		return "the data that only " + prose.Join(whose) + prose.Verb(len(whose), " has", " have")
 	}
 	return list[0].Text
 }
@@ -82,7 +82,7 @@ func unproven(c *analyze.Cluster, p *analyze.Plan) string {
 	if p.Unproven != "" || !c.Verdict.Provisional {
 		return p.Unproven
 	}
-	return fmt.Sprintf("%s %s not given", prose.Join(c.Verdict.Missing), prose.Verb(len(c.Verdict.Missing), "was", "were"))
+	return fmt.Sprintf("%s %s not provided", prose.Join(c.Verdict.Missing), prose.Verb(len(c.Verdict.Missing), "was", "were"))
 }
 
 // lost says how much a plan gives up, and whose it is.

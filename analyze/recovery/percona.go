@@ -85,7 +85,7 @@ func (h *Host) Hold(prepared, others []*Host) (hold, release []Action) {
 		held.Node, held.Object = c.volume(), c.qualified()
 		why := "this pod starts first, and its volume was not analyzed: without this file it could bootstrap an empty or older cluster. If its claim was deleted, create it first"
 		if i := slices.IndexFunc(others, isPod); i >= 0 {
-			held, why = *others[i], "this pod starts first: without this file it could bootstrap with its own data, and the others would copy that"
+			held, why = *others[i], "this pod starts first. Without this file it could bootstrap from its own data and overwrite the others"
 		}
 		hold = append(hold, Action{Op: Write, Host: &held, Path: path.Join(held.Data, holdFile), Why: why})
 		release = append(release, Action{

@@ -148,7 +148,7 @@ func TestAnswerIsTheFirstPlan(t *testing.T) {
 
 // TestRepairIsAskedForOnce: a directory that repair wrote may be called OUT.
 func TestRepairIsAskedForOnce(t *testing.T) {
-	p := analyze.Plan{Title: "Put n1 in place", Commands: []analyze.Command{{Run: "less /srv/OUT/restore-notes.txt"}}}
+	p := analyze.Plan{Title: "Install n1", Commands: []analyze.Command{{Run: "less /srv/OUT/restore-notes.txt"}}}
 	assert.Equal(t, p.Commands, recovery.Answer(cluster(p), []string{"OUT"}, "", false).Now)
 	p.Steps, p.Commands = []analyze.Step{{Op: analyze.Copy, Node: "n1"}}, []analyze.Command{{Run: "cp -a OUT/n1 /srv/n1", Work: &analyze.Work{Takes: "n1"}}}
 	assert.Len(t, recovery.Answer(cluster(p), []string{"n1"}, "", false).Now, 4)
@@ -161,9 +161,10 @@ func TestAnswerNeverClaimsWhatIsNotProven(t *testing.T) {
 	c.Verdict.Provisional, c.Verdict.Missing = true, []string{"n3"}
 	a := recovery.Answer(c, []string{"n1", "n2"}, "", false)
 	assert.Equal(t, analyze.Wait, a.Kind)
-	assert.Equal(t, "Do not start anything yet: n3 is missing. Of the nodes given, n1 is newest.", a.Headline)
-	assert.Equal(t, analyze.Losses{Text: "what is lost is not known: n3 was not given"}, a.Loses)
-	assert.Equal(t, []analyze.Command{{Run: "lastwrite analyze n1 n2 n3=DIRECTORY", Why: "with their data directories, or bundles of them"}}, a.Now, "no command of the plan")
+	assert.Equal(t, "Do not start anything yet: n3 is missing and may be ahead. n1 is the most advanced so far.", a.Headline)
+	assert.Equal(t, analyze.Losses{Text: "data loss is unknown: n3 was not provided"}, a.Loses)
+	assert.Equal(t, []analyze.Command{{Run: "lastwrite analyze n1 n2 n3=DIRECTORY", Why: "once you have the missing data directories or " +
+		"bundles, run"}}, a.Now, "no command of the plan")
 
 	p.Unproven = "part of the log is encrypted"
 	assert.False(t, recovery.Answer(cluster(p), []string{"n1", "n2"}, "", false).Loses.Known)
@@ -188,8 +189,8 @@ func TestLossesSayWhoseTheyAre(t *testing.T) {
 	assert.Equal(t, "loses the last 11 transactions", loses(analyze.Loss{Node: "n1", Entries: 11, From: 20, To: 30}))
 	assert.Equal(t, "loses 11 transactions", loses(analyze.Loss{Node: "n1", Entries: 11, From: 10, To: 20}), "others stay")
 	ofItsOwn := analyze.Loss{Node: "n2", Text: "a history of its own"}
-	assert.Equal(t, "loses what only n2 has", loses(ofItsOwn))
-	assert.Equal(t, "loses what only n2 has, and 1 transaction", loses(ofItsOwn, analyze.Loss{Node: "n1", Entries: 1, From: 31, To: 31}), "one number is not all")
+	assert.Equal(t, "loses the data that only n2 has", loses(ofItsOwn))
+	assert.Equal(t, "loses the data that only n2 has, and 1 transaction", loses(ofItsOwn, analyze.Loss{Node: "n1", Entries: 1, From: 31, To: 31}), "one number is not all")
 }
 
 func TestAnswerOfAnOpenQuestion(t *testing.T) {
@@ -197,9 +198,9 @@ func TestAnswerOfAnOpenQuestion(t *testing.T) {
 	c.Verdict.Decided = false
 	a := recovery.Answer(c, []string{"n1", "n2"}, " --lost n3", false)
 	assert.Equal(t, analyze.Choose, a.Kind)
-	assert.Contains(t, a.Headline, "n1 or from n2. Ask first which of them the application used.")
+	assert.Contains(t, a.Headline, "n1 or from n2. Find out first which side the application was writing to.")
 	c.Parted = "2026-11-21T23:40:39Z"
-	assert.Contains(t, recovery.Answer(c, []string{"n1", "n2"}, "", false).Headline, "They parted at 2026-11-21 23:40:39: ask first")
+	assert.Contains(t, recovery.Answer(c, []string{"n1", "n2"}, "", false).Headline, "The nodes diverged at 2026-11-21 23:40:39. Find out first")
 	assert.True(t, slices.ContainsFunc(a.Now, func(c analyze.Command) bool { return c.Run == "lastwrite analyze n1 n2 --lost n3 --plan a" }), "without --lost the plan is another one")
 
 	assert.Equal(t, analyze.Restore, recovery.Answer(cluster(), []string{"n1", "n2"}, "", false).Kind)
@@ -285,13 +286,13 @@ func TestEditedListOfAnObject(t *testing.T) {
 }
 
 func TestAnswerOfAHealthyCluster(t *testing.T) {
-	c := cluster(analyze.Plan{Title: "Start n1 as it is", Base: "n1", Kind: analyze.Begin, Commands: []analyze.Command{{Run: "a"}}})
+	c := cluster(analyze.Plan{Title: "Start n1 normally", Base: "n1", Kind: analyze.Begin, Commands: []analyze.Command{{Run: "a"}}})
 	for _, n := range c.Nodes {
 		n.Start.Outcome = analyze.Clean
 	}
 	a := recovery.Answer(c, nil, "", false)
 	assert.Equal(t, analyze.Fine, a.Kind)
-	assert.Equal(t, "The database is fine. Start n1 as it is", a.Headline)
+	assert.Equal(t, "The database is fine. Start n1 normally", a.Headline)
 	assert.Len(t, a.Now, 1)
 
 	c.Findings = []analyze.Finding{{ID: "LWC012"}} // an error by the catalog
@@ -328,5 +329,5 @@ func TestMadeFileIsTakenBack(t *testing.T) {
 	assert.Empty(t, recovery.NoScript(p))
 	line.To = ""
 	p.Commands = recovery.Commands([]recovery.Action{{Op: recovery.Stop, Host: h}, line, {Op: recovery.Start, Host: h}})
-	assert.Contains(t, recovery.NoScript(p), "could not take this back")
+	assert.Contains(t, recovery.NoScript(p), "could not undo this command")
 }

@@ -14,10 +14,10 @@ func Repair(node, plan string, dirs []string, out, why string) analyze.Command {
 
 // SendPlan asks for the plan to be on the hosts whose commands follow.
 func SendPlan() analyze.Command {
-	return analyze.Command{Run: analyze.Task("copy PLAN.json to the hosts that are named next")}
+	return analyze.Command{Run: analyze.Task("Copy PLAN.json to the hosts of the next steps.")}
 }
 
 // ReadNotes shows what repair wrote about the copies beside the file.
 func ReadNotes(file string) analyze.Command {
-	return analyze.Command{Run: Line("less %s", file), Why: "the commands for each host, in order"}
+	return analyze.Command{Run: Line("less %s", file), Why: "read the commands for each host, in order"}
 }

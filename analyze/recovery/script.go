@@ -22,7 +22,7 @@ func NoScript(p *analyze.Plan) string {
 		c := &p.Commands[i]
 		w := c.Work
 		if w == nil || len(w.Sites) == 0 {
-			return "a person has to do a part of it: " + cmp.Or(c.Task(), c.Run)
+			return "one step must be done by hand: " + cmp.Or(c.Task(), c.Run)
 		}
 		if first == nil {
 			first = &w.Sites[0]
@@ -37,18 +37,18 @@ func NoScript(p *analyze.Plan) string {
 		byHand := c.Task() != ""
 		allByHand = allByHand && byHand
 		if !started && !byHand && !canUndo(c) {
-			return "a script could not take this back: " + c.Run
+			return "a script could not undo this command: " + c.Run
 		}
 		names := append([]string{c.Node}, w.Files...)
 		if byHand {
 			names = append(names, c.Run) // the script prints it
 		}
 		if slices.ContainsFunc(names, hasControl) {
-			return "a name in it has control characters"
+			return "a name in it contains control characters"
 		}
 	}
 	if allByHand {
-		return "a person has to do all of it: " + p.Commands[0].Task()
+		return "the commands of this application are unknown, so all steps must be done by hand: " + p.Commands[0].Task()
 	}
 	return ""
 }

@@ -39,31 +39,31 @@ func (a Action) does() string {
 	case Stop:
 		return "stop the service"
 	case Disable:
-		return "stop the service, and keep it from starting"
+		return "stop the service and prevent it from starting"
 	case Enable:
-		return "let the service start again"
+		return "allow the service to start again"
 	case Bootstrap:
-		return cmp.Or(map[bool]string{true: "bootstrap"}[a.Host.Service.Bootstrap != ""], "start the service")
+		return cmp.Or(map[bool]string{true: "bootstrap the cluster"}[a.Host.Service.Bootstrap != ""], "start the service")
 	case Start:
 		return "start the service"
 	case Restart:
 		return "restart the service"
 	case SetAside:
-		return "set " + file + " aside"
+		return "rename " + file
 	case Place, PlaceTree:
-		return "put the repaired " + file + " in place"
+		return "install the repaired " + file
 	case PutBack:
-		return "put the key " + file + " back"
+		return "restore the key " + file
 	case Empty:
-		return "make an empty " + file
+		return "create an empty " + file
 	case Renew:
-		return "set " + file + " aside, and make an empty one"
+		return "replace " + file + " with an empty directory"
 	case CarryOver:
 		return "copy keys and certificates into the new " + file
 	case Own:
-		return "give " + file + " to the server"
+		return "make the server's user the owner of " + file
 	case Keep:
-		return "keep a copy of " + file
+		return "back up " + file
 	case Remove:
 		return "remove " + file
 	case Rename:
@@ -71,7 +71,7 @@ func (a Action) does() string {
 	case CutLine, Edit, EditList, Configure:
 		return "edit " + file
 	case Cut:
-		return "cut " + file
+		return "truncate " + file
 	case Write:
 		return "write " + file
 	case Clone:

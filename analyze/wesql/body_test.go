@@ -68,7 +68,7 @@ func TestHalfEmptyDirectories(t *testing.T) {
 			}
 			analyzetest.AssertFound(t, clusters, at(c.finding, "n2", ""))
 			assert.Equal(t, []string{"n1", "n3"}, clusters[0].Verdict.MostRecent)
-			assert.Equal(t, "Give n1 the log of n2, and start it first", p.Title)
+			assert.Equal(t, "Copy the log of n2 to n1, and start it first", p.Title)
 		})
 	}
 }
@@ -90,7 +90,7 @@ func TestNoLogBesideTables(t *testing.T) {
 			clusters := run(t, three(m), analyze.Options{})
 			analyzetest.AssertFound(t, clusters, at("LWW035", "n2", "mysql.ibd"))
 			assert.NotEqual(t, analyze.Clean, analyzetest.NodeOf(t, clusters[0], "n2").Start.Outcome)
-			assert.Equal(t, "the log of n2 is gone", clusters[0].Plans[0].Unproven)
+			assert.Equal(t, "the log of n2 is missing", clusters[0].Plans[0].Unproven)
 		})
 	}
 }

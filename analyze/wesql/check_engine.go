@@ -22,10 +22,10 @@ func checkEngineDirectory(g *membership, m *model) check.Problems {
 	switch {
 	case m.stripped:
 		p = check.New("LWW043", m.Name, m.file(dir, "missing"),
-			"%s is missing. The server makes an empty one and starts; the tables that %s has in its own cannot be read.",
+			"%s is missing. The server creates an empty one and starts, but the tables that %s stores there cannot be read.",
 			dir, g.holder().Name)
 	case m.Engine == nil && m.withoutTables():
-		p = check.New("LWW043", m.Name, m.file(dir, "missing"), "%s is missing. A serverless node keeps its raft tables there, so the server aborts.", dir)
+		p = check.New("LWW043", m.Name, m.file(dir, "missing"), "%s is missing. A serverless node stores its Raft tables there, so the server aborts.", dir)
 	default:
 		return nil
 	}
@@ -68,10 +68,10 @@ func checkPreparedTransactions(_ *membership, m *model) check.Problems {
 	in := m.engineFacts().Prepared
 	unknown := len(e.Prepared) - len(in)
 	text := prose.If(len(in) > 0, " %d of them %s to %s of the log.", len(in), prose.Verb(len(in), "belongs", "belong"), prose.Places("entry", in))
-	text += prose.If(unknown > 0, " %d %s in no entry of the last term.", unknown, prose.Verb(unknown, "is", "are"))
+	text += prose.If(unknown > 0, " %d %s not in any entry of the last term.", unknown, prose.Verb(unknown, "is", "are"))
 	return check.Problems{check.New("LWW039", m.Name, m.at(e.PreparedAt, fmt.Sprintf("%d prepared", len(e.Prepared))),
-		"smartengine holds %s, neither committed nor rolled back.%s A start of a crashed leader rolls them back, and they come back "+
-			"when raft commits their entries.", prose.Count(len(e.Prepared), "prepared transaction"), text)}
+		"smartengine has %s, neither committed nor rolled back.%s A crashed leader rolls them back at startup and reapplies them when Raft commits "+
+			"their entries.", prose.Count(len(e.Prepared), "prepared transaction"), text)}
 }
 
 // diagnoseEngine records the faults of an engine and their repairs. It runs while the
@@ -102,34 +102,34 @@ func (e *engine) judge() {
 	if !o.Opens {
 		words := cmp.Or(o.Words, string(o.Cause))
 		problem("LWW042", parse.Span{File: o.File}, words,
-			"smartengine does not open (%s, code %d), and the server with it: %s.", o.Cause, o.Code, words)
+			"smartengine fails to open (%s, code %d), so the server does not start: %s.", o.Cause, o.Code, words)
 	}
 	if x.Current == nil && o.Overwrites && o.Cause != smartengine.NewEngine {
-		problem("LWW058", parse.Span{File: "CURRENT"}, "not there",
-			"CURRENT is missing. A start writes a new one, and a new checkpoint and manifest over the old ones, even if it fails then.")
+		problem("LWW058", parse.Span{File: "CURRENT"}, "missing",
+			"CURRENT is missing. A start creates a new one and overwrites the checkpoint and manifest, even if it then fails.")
 	} else if x.Current != nil && x.Current.NoNewline {
 		problem("LWW058", parse.Span{File: "CURRENT"}, "no line feed",
-			"CURRENT ends without a line feed, and the engine refuses it. Everything else in it can be read.")
+			"CURRENT has no trailing line feed, so the engine rejects it. The rest of the file is readable.")
 	}
 	if x.HasMissing {
-		empty := "what was in it is not known"
+		empty := "its content is unknown"
 		if x.MissingEmpty {
-			empty = "it was empty: the transactions after it go on where those before it end, and an empty file repairs the chain"
+			empty = "it was empty, because the transactions before and after it are contiguous, so an empty file repairs the chain"
 		}
 		lost = len(x.Vanished) > 0
-		problem("LWW041", parse.Span{File: fmt.Sprintf("%d.manifest", x.MissingManifest)}, "not there",
-			"%d.manifest is missing, although manifests with higher numbers are there. "+
-				"The engine opens silently and without the %d tables that only those tell of; %s.", x.MissingManifest, len(x.Vanished), empty)
+		problem("LWW041", parse.Span{File: fmt.Sprintf("%d.manifest", x.MissingManifest)}, "missing",
+			"%d.manifest is missing, although later manifests exist. "+
+				"The engine silently opens without the %d tables that only those describe; %s.", x.MissingManifest, len(x.Vanished), empty)
 	}
 	for _, m := range x.Manifests {
 		if m.Stop != nil && m.Ignored > 0 {
 			lost = lost || x.Recovered.Info == nil && x.Newest.Info != nil
 			problem("LWW041", m.Stop.Span, string(m.Stop.Kind),
-				"A record of %s is damaged. It and %d records after it are ignored silently; %d tables vanish.",
+				"A record of %s is damaged. The engine silently ignores it and the %d records after it, so %d tables disappear.",
 				m.File, m.Ignored, len(x.Vanished))
 		} else if m.Stop != nil && m.Stop.Kind != parse.Truncated {
 			problem("LWW041", m.Stop.Span, string(m.Stop.Kind),
-				"A record of %s is damaged and ignored silently; %d tables vanish.", m.File, len(x.Vanished))
+				"A record of %s is damaged. The engine silently ignores it, so %d tables disappear.", m.File, len(x.Vanished))
 		}
 	}
 	e.LostTables = lost && x.Recovered.Info == nil
@@ -137,21 +137,21 @@ func (e *engine) judge() {
 	for _, m := range x.Missing[:min(len(x.Missing), 8)] {
 		if m.ID.Object() {
 			problem("LWW043", parse.Span{File: "CURRENT", Field: "extents"}, m.Key(),
-				"The object %s of a live extent of subtable %d is not in the store, %d rows. The engine opens; reading the table fails.",
+				"The object %s of a live extent of subtable %d (%d rows) is missing from the object store. The engine opens, but reading the table fails.",
 				m.Key(), m.Subtable, m.Rows)
 		}
 	}
 	for _, f := range x.DataFiles {
 		if f.Refused && f.Good != 0 {
-			then := prose.Either(e.mended().Opens, "makes the engine open", "repairs that, and the engine still does not open")
-			problem("LWW043", parse.Span{File: f.File}, "one of two headers is whole",
-				"One of the two copies of the header of %s is damaged, the other is whole: copying it over the damaged one %s.", f.File, then)
+			then := prose.Either(e.mended().Opens, "lets the engine open", "repairs the header, but the engine still does not open")
+			problem("LWW043", parse.Span{File: f.File}, "one of two headers is intact",
+				"One of the two headers of %s is damaged. Copying the intact one over it %s.", f.File, then)
 		}
 	}
 	for i, d := range x.Damage {
 		if strings.HasSuffix(d.File, ".sst") && d.Kind == parse.BadChecksum && i < 32 && d.Offset >= smartengine.ExtentSize {
 			problem("LWW043", d.Span, string(d.Kind),
-				"A block of %s has a wrong checksum. The engine opens; reading the block fails.", d.File)
+				"A block of %s has a bad checksum. The engine opens, but reading the block fails.", d.File)
 		}
 	}
 }
@@ -167,9 +167,8 @@ func (e *engine) judgeLogs(problem func(id string, at parse.Span, quote, format 
 		}
 		e.Lost = true
 		problem("LWW040", w.Stop.Span, string(w.Stop.Kind),
-			"The engine opens, cuts %s at byte %d, and drops what follows: %d records that can be read, with %d rows and %d commits, "+
-				"sequences %d to %d. It says so in a warning only. A crashed leader would assume that the lost transactions are committed, and "+
-				"never apply them again; this node must not be a source.",
+			"The engine opens, truncates %s at byte %d with only a warning, and drops %d readable records (%d rows, %d commits, sequences %d to %d). "+
+				"A crashed leader would assume that these transactions are committed and never reapply them. Do not use this node as a source.",
 			w.File, w.End, w.Lost.Records, w.Lost.Rows, w.Lost.Commits, w.Lost.First, w.Lost.Last)
 	}
 	for _, w := range e.files.WALs {
@@ -177,16 +176,16 @@ func (e *engine) judgeLogs(problem func(id string, at parse.Span, quote, format 
 			if !g.Flipped {
 				e.Lost = true
 				problem("LWW040", parse.Span{File: g.File, Offset: g.Offset, Field: "sequence"}, fmt.Sprintf("sequence %d, %d expected", g.Got, g.Want),
-					"Sequences %d to %d are missing before what is in %s: a write-ahead log is gone. "+
-						"The engine opens silently, and their rows are lost.", g.Want, g.Got-1, g.File)
+					"Sequences %d to %d are missing before %s: a write-ahead log is missing. "+
+						"The engine opens without a warning, and their rows are lost.", g.Want, g.Got-1, g.File)
 			}
 		}
 	}
 	if e.files.WALMissing && !e.Lost {
 		e.Lost = true
 		problem("LWW040", parse.Span{File: "CURRENT", Field: "recovery-point"}, "no write-ahead log",
-			"The write-ahead logs that the tables need are not there. The engine opens silently; all rows since the last flush are lost, "+
-				"votes and members among them.")
+			"The write-ahead logs that the tables need are missing. The engine opens without a warning, and all rows since the last flush are lost, "+
+				"including the vote and the member list.")
 	}
 }
 
@@ -200,17 +199,18 @@ func (e *engine) repairs(after *smartengine.Engine) []repairedFile {
 	}
 	if x.Current != nil && x.Current.NoNewline {
 		const name = string(smartengine.CurrentFile)
-		out = append(out, repairedFile{name, analyze.Assemble, "LWW058: the line feed that is missing", 0, []analyze.Part{piece(name, 0, -1),
+		out = append(out, repairedFile{name, analyze.Assemble, "LWW058: adds the missing line feed", 0, []analyze.Part{piece(name, 0, -1),
 			{Data: []byte("\n")}}, []string{x.Current.Text()}})
 	}
 	for _, n := range after.Filled {
-		out = append(out, repairedFile{fmt.Sprintf("%d.manifest", n), analyze.Write, "LWW041: the empty manifest that is missing", 0o640, []analyze.Part{},
+		out = append(out, repairedFile{fmt.Sprintf("%d.manifest", n), analyze.Write, "LWW041: recreates the missing " +
+			"empty manifest", 0o640, []analyze.Part{},
 			[]string{}})
 	}
 	for _, f := range x.DataFiles {
 		if f.Mendable() {
 			good, header := f.Copies[f.Good-1].Offset, f.Copies[1].Offset
-			out = append(out, repairedFile{f.File, analyze.Assemble, "LWW043: the whole copy of the header over the damaged one", 0, []analyze.Part{
+			out = append(out, repairedFile{f.File, analyze.Assemble, "LWW043: replaces the damaged header with the intact one", 0, []analyze.Part{
 				piece(f.File, good, header), piece(f.File, good, header), piece(f.File, 2*header, -1),
 			}, nil})
 		}
@@ -223,12 +223,12 @@ func (e *engine) repairs(after *smartengine.Engine) []repairedFile {
 func (e *engine) beyondRepair() string {
 	after := e.mended()
 	x := after.files
-	still := prose.If(after != e, ", even after all that can be repaired is repaired")
+	still := prose.If(after != e, ", even after all possible repairs")
 	switch {
 	case e.Lost, after.Lost:
 		return "LWW040: its engine has lost commits"
 	case x.HasMissing && x.Opening.Cause != smartengine.NewEngine:
-		return fmt.Sprintf("LWW041: %d.manifest is missing, and nothing proves that it was empty", x.MissingManifest)
+		return fmt.Sprintf("LWW041: %d.manifest is missing and may not have been empty", x.MissingManifest)
 	case x.Current == nil && x.Opening.Cause != smartengine.NewEngine:
 		return "LWW058: CURRENT of its engine is missing"
 	case !after.Opens:
@@ -246,7 +246,7 @@ func (e *engine) addHidden() {
 	}
 	for _, p := range e.Mended.Problems {
 		if !e.has(p) {
-			p.Detail = "This shows once the rest is repaired. " + p.Detail
+			p.Detail = "This appears once the other damage is repaired. " + p.Detail
 			e.Problems = append(e.Problems, p)
 		}
 	}

@@ -35,8 +35,7 @@ func (g *group) describeFork(a, b *model, f *fork) check.Problem {
 	evidence := append(a.end(), b.end()...)
 	if f.SameTerm != 0 {
 		p := check.New("LWW020", "", evidence,
-			"%s and %s agree up to entry %s and diverge at %s; both wrote in term %d. "+
-				"In one term there is one leader, so one of them was forced to lead. %s",
+			"%s and %s match up to entry %s and diverge at %s; both wrote in term %d. A term has only one leader, so one of them was forced to lead. %s",
 			a.Name, b.Name, prose.Number(f.Index-1), prose.Number(f.Index), f.SameTerm, g.only(a, b, f.Index))
 		return p.LossUnknown(fmt.Sprintf("%s and %s were written by two leaders at once", a.Name, b.Name))
 	}
@@ -46,16 +45,16 @@ func (g *group) describeFork(a, b *model, f *fork) check.Problem {
 	}
 	n := loser.position().Index - f.Index + 1
 	return check.New("LWW019", loser.Name, evidence,
-		"%s holds %d entries, %s to %s, that %s does not: the logs diverge at %s. "+
-			"The other side ends in term %d, so they were never committed, and a node that joins it deletes them (truncate log, index: "+
-			"%s). They exist only in this directory.",
+		"%s has %d entries, %s to %s, that %s does not: the logs diverge at %s. "+
+			"The other side ends in term %d, so these entries were never committed, and the node deletes them when it joins (truncate log, index: %s). "+
+			"They exist only in this directory.",
 		loser.Name, n, prose.Number(f.Index), prose.Number(loser.position().Index), winner.Name, prose.Number(f.Index),
 		winner.position().Term, prose.Number(f.Index))
 }
 
 // only says what each side of a fork holds alone.
 func (g *group) only(a, b *model, from uint64) string {
-	return fmt.Sprintf("Only %s holds its %s, only %s its %s.",
+	return fmt.Sprintf("Only %s has its %s, and only %s has its %s.",
 		a.Name, prose.Range("entry", from, a.position().Index), b.Name, prose.Range("entry", from, b.position().Index))
 }
 
@@ -75,18 +74,18 @@ func differingEntries(a, b *model, r *relation, f *fork, seen map[string]bool) (
 	if key := fmt.Sprint("large ", large); len(large) > 0 && !seen[key] {
 		seen[key] = true
 		found = append(found, check.New("LWW022", "", evidence,
-			"%s %s between %s and %s although no checksum is wrong. Followers of some versions overwrite 4 bytes of large events and "+
-				"compute a new checksum; the node that led in that term holds the right ones.",
+			"%s %s between %s and %s although all checksums are valid. Followers of some versions overwrite 4 bytes of large events and recompute the "+
+				"checksum; the leader of that term has the correct data.",
 			prose.Sentence(prose.Places("entry", large)),
-			prose.Verb(len(large), "holds a large event and differs", "hold large events and differ"), a.Name, b.Name))
+			prose.Verb(len(large), "contains a large event and differs", "contain large events and differ"), a.Name, b.Name))
 	}
 	if len(other) == 0 {
 		return found
 	}
-	who := "nothing tells which of them is right"
+	who := "it is unknown which is correct"
 	bad := lists.Where([]*model{a, b}, func(m *model) bool { return slices.ContainsFunc(other, m.explained) })
 	if len(bad) > 0 {
-		who = fmt.Sprintf("a checksum of %s is wrong there", prose.Join(names(bad)))
+		who = fmt.Sprintf("%s has a bad checksum there", prose.Join(names(bad)))
 	}
 	key := fmt.Sprint(other, who)
 	if seen[key] {
@@ -94,10 +93,10 @@ func differingEntries(a, b *model, r *relation, f *fork, seen map[string]bool) (
 	}
 	seen[key] = true
 	p := check.New("LWW021", "", evidence,
-		"%s %s the same term on %s and %s, and different content; %s.",
+		"%s %s the same term on %s and %s but different content; %s.",
 		prose.Sentence(prose.Places("entry", other)), prose.Verb(len(other), "has", "have"), a.Name, b.Name, who)
 	if slices.ContainsFunc(other, func(index uint64) bool { return !a.explained(index) && !b.explained(index) }) {
-		return append(found, p.LossUnknown(fmt.Sprintf("%s and %s hold different content in the same entry", a.Name, b.Name)))
+		return append(found, p.LossUnknown(fmt.Sprintf("%s and %s have different content in the same entry", a.Name, b.Name)))
 	}
 	return append(found, p.Harmless("a checksum identifies the damaged copy, which no plan keeps unrepaired"))
 }

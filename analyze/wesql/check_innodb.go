@@ -11,11 +11,11 @@ import (
 // consensus log may be intact all the same.
 func checkInnoDBFiles(_ *membership, m *model) (found check.Problems) {
 	if m.partial() {
-		found = append(found, check.New("LWW061", m.Name, m.file(m.in("auto.cnf"), "beside no file of InnoDB"),
-			"The copy of %s has no tablespace. Its log is judged; whether its tables are whole on the host is not known.", m.Name))
+		found = append(found, check.New("LWW061", m.Name, m.file(m.in("auto.cnf"), "no InnoDB file in this directory"),
+			"The copy of %s has no tablespace. Its log was analyzed, but it is unknown whether its tables are intact on the host.", m.Name))
 	}
 	if x := m.lacks(); x != nil {
-		what := prose.Either(x.Says != "", "so the server refuses to start", "so rows are missing; the server may start, and end when it reads them")
+		what := prose.Either(x.Says != "", "so the server refuses to start", "so rows are missing; the server may start, and then crash when it reads them")
 		p := check.New("LWW060", m.Name, m.file(x.File, x.State), "%s is %s, %s.%s", m.within(x.File), x.State, what, logRemark(m))
 		found = append(found, p.With(check.BlocksStart|noTables).Because("%s is %s", m.within(x.File), x.State))
 	}
@@ -28,15 +28,15 @@ func checkRedoLog(_ *membership, m *model) check.Problems {
 		return nil
 	}
 	logIsWhole := logRemark(m)
-	p := check.New("LWW062", m.Name, m.file(m.in("#innodb_redo"), "no file of the redo log"),
-		"The server crashed, and its redo log is gone. It makes a new one and starts; changes that were only in the old one are lost, "+
-			"and tables can be corrupt.%s", logIsWhole)
-	return check.Problems{p.With(check.BlocksStart | noTables).Because("its redo log is gone after a crash")}
+	p := check.New("LWW062", m.Name, m.file(m.in("#innodb_redo"), "no redo log file"),
+		"The server crashed, and its redo log is missing. It creates a new one and starts, but changes that were only in the old log are lost, and "+
+			"tables may be corrupt.%s", logIsWhole)
+	return check.Problems{p.With(check.BlocksStart | noTables).Because("its redo log is missing after a crash")}
 }
 
 // logRemark is the sentence that follows a finding about unusable tables.
 func logRemark(m *model) string {
-	return prose.If(m.log.HasEntries, " Its consensus log is whole, and can serve others.")
+	return prose.If(m.log.HasEntries, " Its consensus log is intact and can be used for other nodes.")
 }
 
 // checkUndoTablespaces reports an undo tablespace that is missing after a crash. The
@@ -48,8 +48,8 @@ func checkUndoTablespaces(_ *membership, m *model) check.Problems {
 		return nil
 	}
 	p := check.New("LWW064", m.Name, m.file(m.in("undo_001"), "one of two is missing"),
-		"An undo tablespace is missing after a crash. The server makes a new one and starts, and cannot roll back what was only "+
-			"prepared: rows that were never committed stay in the tables.")
+		"An undo tablespace is missing after a crash. The server creates a new one and starts, but cannot roll back prepared transactions, so "+
+			"uncommitted rows remain in the tables.")
 	p = p.With(check.NeedsResync | check.Demoted).Because("an undo tablespace is missing after a crash")
-	return check.Problems{p.LossUnknown(fmt.Sprintf("an undo tablespace of %s is gone: what was never committed can be in its tables", m.Name))}
+	return check.Problems{p.LossUnknown(fmt.Sprintf("an undo tablespace of %s is missing, so its tables may contain uncommitted rows", m.Name))}
 }

@@ -22,7 +22,7 @@ func checkLag(g *group) (found check.Problems) {
 		}
 		lacks := top.position().Index - m.position().Index
 		found = append(found, check.New("LWW018", m.Name, append(m.end(), top.end()...),
-			"%s ends at %s, and lacks %s that %s holds. What it holds agrees with that log.",
+			"%s ends at %s and is missing %s that %s has. The rest of its log matches.",
 			m.Name, prose.Entry(m.position().Term, m.position().Index), prose.Count(lacks, "entry"), top.Name))
 		if top.log.First > m.position().Index+1 && top.Layout == layoutServer {
 			found = append(found, g.cannotFeed(top, m))
@@ -47,8 +47,9 @@ func (g *group) cannotFeed(leader, m *model) check.Problem {
 	can := names(lists.Where(g.servers(), func(o *model) bool {
 		return o != m && o.log.First <= m.position().Index+1 && o.position().Index > m.position().Index && o.sound()
 	}))
-	help := prose.Either(len(can) > 0, fmt.Sprintf("%s can: let it lead first.", prose.Join(can)), "No given log reaches back that far: it has to be rebuilt.")
+	help := prose.Either(len(can) > 0, fmt.Sprintf("%s can: let it lead first.", prose.Join(can)), "No analyzed log reaches back that far, so the node "+
+		"must be rebuilt.")
 	return check.New("LWW024", m.Name, append(m.end(), leader.end()...),
-		"The log of %s begins with entry %s, so it cannot feed %s, which needs entry %s next. %s",
+		"The log of %s starts at entry %s, so it cannot replicate to %s, which needs entry %s next. %s",
 		leader.Name, prose.Number(leader.log.First), m.Name, prose.Number(m.position().Index+1), help)
 }

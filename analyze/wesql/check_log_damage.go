@@ -24,13 +24,13 @@ func checkChecksums(_ *membership, m *model) (found check.Problems) {
 		if log.BadEvents == 0 {
 			continue
 		}
-		first, inEntries := "an event that is in no entry", l.Ledger != nil && len(l.Ledger.Bad) > 0
+		first, inEntries := "an event outside any entry", l.Ledger != nil && len(l.Ledger.Bad) > 0
 		if inEntries {
 			first = prose.Entry(l.Ledger.Bad[0].Term, l.Ledger.Bad[0].Index)
 		}
 		p := check.New("LWW002", m.Name, m.damage(l.Path, parse.BadChecksum),
-			"%d events of %s have a wrong checksum, the first in %s. A server does not look at checksums when it starts: it hands the "+
-				"damaged entry to others and applies it. With source_verify_checksum=ON it cuts the log before it instead.",
+			"%d events of %s have a bad checksum, the first in %s. The server does not verify checksums at startup, so it replicates and applies the "+
+				"damaged entry. With source_verify_checksum=ON it truncates the log before that entry instead.",
 			log.BadEvents, name, first)
 		switch {
 		case !inEntries:
@@ -56,10 +56,10 @@ func checkLogStructure(_ *membership, m *model) (found check.Problems) {
 		}
 		if s := l.Log.Server; s.Malformed != "" {
 			p := check.New("LWW004", m.Name, m.at(parse.Span{File: l.Path, Offset: s.From, Length: s.To - s.From, Field: "index"}, s.Malformed),
-				"The index goes back in %s at byte %s, after entry %s. If this is the last file, the server refuses to start.",
+				"The entry index decreases in %s at byte %s, after entry %s. If this is the last file, the server refuses to start.",
 				name, prose.Number(s.From), prose.Number(s.Index))
 			if l == m.log.LastFile {
-				p = p.With(unusableLog).Because("the index of its log goes back")
+				p = p.With(unusableLog).Because("the entry index in its log decreases")
 			}
 			add(p)
 		}
@@ -67,13 +67,13 @@ func checkLogStructure(_ *membership, m *model) (found check.Problems) {
 			if c := m.log.Cut; c != nil && l.Path == c.File && x.Offset >= c.From {
 				continue
 			}
-			add(check.New("LWW006", m.Name, m.at(x.Span, fmt.Sprintf("%d bytes announced, %d found", x.Want, x.Got)),
-				"In %s, %s announces %d bytes and has %d. A start does not notice it; whoever reads the entry does.",
+			add(check.New("LWW006", m.Name, m.at(x.Span, fmt.Sprintf("%d bytes declared, %d found", x.Want, x.Got)),
+				"In %s, %s declares %d bytes but has %d. The server notices only when it reads the entry, not at startup.",
 				name, prose.Entry(x.Term, x.Index), x.Want, x.Got))
 		}
 		for _, x := range l.Log.Decreases {
 			add(check.New("LWW013", m.Name, m.at(x.Span, fmt.Sprintf("term %d after term %d", x.Got, x.Want)),
-				"The term falls from %d to %d in %s. No leader writes that.", x.Want, x.Got, name))
+				"The term decreases from %d to %d in %s, which a leader never writes.", x.Want, x.Got, name))
 		}
 	}
 	return found
@@ -92,7 +92,7 @@ func checkLogGaps(_ *membership, m *model) (found check.Problems) {
 		switch {
 		case h.Seen && m.cutShort() && h.File == m.log.LastFile.Path:
 			p = p.With(mayBeAhead).LossUnknown(logEndMissing(m)).
-				Loses(analyze.Loss{Node: m.Name, Text: fmt.Sprintf("what was in %s, which is not there", path.Base(h.File))})
+				Loses(analyze.Loss{Node: m.Name, Text: fmt.Sprintf("the entries of %s, which is missing", path.Base(h.File))})
 		case slices.ContainsFunc(m.parsedLogs(), func(l *link) bool { return l.hasGapAt(h.At) }):
 			p = p.LossUnknown(fmt.Sprintf("entries are missing inside %s of %s", path.Base(h.File), m.Name))
 		}
@@ -112,25 +112,27 @@ func (l *link) hasGapAt(at parse.Span) bool {
 	return false
 }
 
-func logEndMissing(m *model) string { return fmt.Sprintf("the end of the log of %s is gone", m.Name) }
+func logEndMissing(m *model) string {
+	return fmt.Sprintf("the end of the log of %s is missing", m.Name)
+}
 
 func describeGap(m *model, h hole) check.Problem {
 	name := path.Base(h.File)
 	if !h.Seen {
 		return check.New("LWW005", m.Name, m.at(h.At, fmt.Sprintf("entry %s follows %d", prose.Number(h.Last+1), h.First-1)),
-			"Entries %s to %s are missing before what is in %s. A start does not notice that; reading across the gap fails later.",
+			"Entries %s to %s are missing before %s. The server starts, and fails later when it reads across the gap.",
 			prose.Number(h.First), prose.Number(h.Last), name)
 	}
 	missing := prose.If(h.Last != 0, " Entries %s to %s are missing.", prose.Number(h.First), prose.Number(h.Last))
 	l := lists.First(m.Chain, func(l *link) bool { return l.Path == h.File })
 	if l == nil || l.Missing {
 		return check.New("LWW007", m.Name, m.at(h.At, "./"+name),
-			"The index names %s, which is not there.%s The server refuses to start.", name, missing)
+			"The log index lists %s, which is missing.%s The server refuses to start.", name, missing)
 	}
 	evidence := m.damage(h.File)
 	if len(evidence) == 0 {
 		evidence = m.at(parse.Span{File: h.File}, fmt.Sprintf("%d bytes", l.Size))
 	}
 	return check.New("LWW008", m.Name, evidence,
-		"%s has no beginning that says which entry comes first: %d bytes.%s The server refuses to start.", name, l.Size, missing)
+		"%s has only %d bytes and no header with its first entry index.%s The server refuses to start.", name, l.Size, missing)
 }

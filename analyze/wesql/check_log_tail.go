@@ -13,28 +13,28 @@ import (
 func checkLogTail(_ *membership, m *model) (found check.Problems) {
 	v := &m.log
 	if c := v.Cut; c != nil {
-		what := prose.Either(c.Open, "the last entry there is not whole", "there is no whole event")
+		what := prose.Either(c.Open, "the last entry is incomplete", "it has no complete event")
 		found = append(found, check.New("LWW001", m.Name, append(m.at(parse.Span{File: c.File, Offset: c.From, Length: c.To - c.From},
 			fmt.Sprintf("%d bytes", c.To-c.From)), m.damage(c.File)...),
-			"A start cuts %s from %s to %s bytes: %s. The log then ends at %s.",
+			"At startup the server truncates %s from %s to %s bytes: %s. The log then ends at %s.",
 			path.Base(c.File), prose.Number(c.To), prose.Number(c.From), what, prose.Entry(v.Term, v.Index)))
 	}
 	if d := m.Node.Start.Discards; d != nil && v.BehindCount > 0 {
 		found = append(found, check.New("LWW003", m.Name, m.damage(v.LastFile.Path),
-			"%d whole entries, %s to %s, follow the damage in %s. A start cuts them off silently.",
+			"%d intact entries, %s to %s, follow the damage in %s. The server silently truncates them at startup.",
 			d.Entries, prose.Number(d.From), prose.Number(d.To), path.Base(v.LastFile.Path)))
 	}
 	last := v.LastFile // nil if there is no log
 	inLarge := last != nil && last.Log != nil && last.Log.Server.InLarge
 	if v.HasEntries && v.Complete < v.Index && inLarge {
 		found = append(found, check.New("LWW012", m.Name, m.end(),
-			"The log ends inside a large transaction: entries %s to %s are its parts, the one that ends it is not there. "+
-				"The last whole transaction ends with entry %s.", prose.Number(v.Complete+1), prose.Number(v.Index), prose.Number(v.Complete)))
+			"The log ends in the middle of a large transaction: entries %s to %s are its parts, but its final entry is missing. "+
+				"The last complete transaction ends at entry %s.", prose.Number(v.Complete+1), prose.Number(v.Index), prose.Number(v.Complete)))
 	}
 	if v.InUse && m.logSome() {
 		found = append(found, check.New("LWW014", m.Name, m.flag(),
-			"The last file of the log was not closed: %s led when it died, or it was copied while it ran. "+
-				"A start looks for transactions that are prepared in the engines and decides them by the log.", m.Name))
+			"The last log file was not closed: %s crashed as the leader, or was copied while running. "+
+				"At startup the server commits or rolls back prepared transactions according to the log.", m.Name))
 	}
 	return found
 }

@@ -21,11 +21,11 @@ func checkOwnMembership(g *membership, m *model) (found check.Problems) {
 	}
 	if m.forced() {
 		p := check.New("LWW029", m.Name, m.membersEvidence(),
-			"The member list of %s names only itself, after empty slots: it was started with raft_replication_force_single_mode. "+
-				"It does not know the other members any more.", m.Name)
+			"The member list of %s has only itself, after empty slots: it was started with raft_replication_force_single_mode and no longer knows the "+
+				"other members.", m.Name)
 		p = p.With(check.NeedsResync|check.ResyncsPeers|check.Demoted).Because("%s was forced to be the only member", m.Name)
 		if len(g.servers()) == 1 {
-			p = p.LossUnknown(fmt.Sprintf("%s was forced to lead alone, and what the other members held was not given", m.Name))
+			p = p.LossUnknown(fmt.Sprintf("%s was forced to lead alone, and the other members were not provided", m.Name))
 		} else {
 			p = p.Harmless("its log is compared with the other nodes' logs, and its term proves nothing in that comparison")
 		}
@@ -34,12 +34,13 @@ func checkOwnMembership(g *membership, m *model) (found check.Problems) {
 	x, _ := wesql.ParseMembers(r.Members)
 	if x.Position == 0 && len(x.List) == 1 && m.logSome() {
 		found = append(found, check.New("LWW032", m.Name, m.at(r.At, r.Members),
-			"The member list of %s is its own address without a position: it is a learner, or a rebuild whose last step, upgrade_learner, "+
-				"was forgotten. It can neither vote nor lead.", m.Name))
+			"The member list of %s is its own address without a position: it is a learner, or the last step of a rebuild (upgrade_learner) was skipped. "+
+				"It can neither vote nor lead.", m.Name))
 	}
 	if c := m.storeInfo(); c != nil && !slices.Equal(slot(c.Members), slot(x)) {
 		found = append(found, check.New("LWW030", m.Name, append(m.at(r.At, r.Members), m.file(c.File, c.Members.Text)...),
-			"The table names %s, the object store %s. A start goes by the object store.", prose.Join(slot(x)), prose.Join(slot(c.Members))))
+			"The table lists %s, but the object store lists %s. "+
+				"The server uses the object store's list.", prose.Join(slot(x)), prose.Join(slot(c.Members))))
 	}
 	return found
 }
@@ -55,8 +56,8 @@ func checkMemberLists(g *group) check.Problems {
 	evidence := analyze.Gather(stated, func(same []*model) []analyze.Evidence { return same[0].membersEvidence() })
 	parts := lists.Map(stated, func(same []*model) string { return list(same[0]) + " on " + prose.Join(names(same)) })
 	p := check.New("LWW028", "", evidence,
-		"The nodes do not agree about the members: %s.", strings.Join(parts, "; "))
-	return check.Problems{p.Harmless("all logs are compared whatever the lists say, and the newest list names the members that must be read")}
+		"The nodes have different member lists: %s.", strings.Join(parts, "; "))
+	return check.Problems{p.Harmless("all logs are compared regardless of the member lists, and the latest list determines which members must be read")}
 }
 
 // checkServerUUIDs reports directories that are copies of each other.
@@ -82,8 +83,8 @@ func checkMissingMembers(g *group) check.Problems {
 		evidence = m.membersEvidence()
 	}
 	return check.Problems{check.New("LWW025", "", evidence,
-		"%s belong to the cluster and no directory of them was given: a log that reaches further may be there. "+
-			"Give them too, or say with --lost that they are gone.", prose.Join(missing))}
+		"There is no copy of %s, which may be ahead. Add each member's data directory, or use --lost for a member that is "+
+			"permanently lost.", prose.Join(missing))}
 }
 
 // checkOnlyLoggers reports a cluster in which no node has tables.
@@ -94,7 +95,7 @@ func checkOnlyLoggers(g *group) check.Problems {
 		return nil
 	}
 	p := check.New("LWW034", "", servers[logger].end(),
-		"None of the given nodes has tables: loggers hold the log only. The tables have to come from a data node or from the object "+
-			"store, and the entries that are not in it from the loggers' logs.")
+		"None of the analyzed nodes has tables: loggers store only the log. "+
+			"The tables must come from a data node or the object store, and later entries from the loggers.")
 	return check.Problems{g.unlessTablesExist(p)}
 }

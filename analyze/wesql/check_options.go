@@ -17,7 +17,7 @@ func checkOptionFile(_ *membership, m *model) check.Problems {
 	p := check.New("LWW065", m.Name, m.at(d.Span, d.Got),
 		"%s", recovery.ExplainDefaults(d.File, d.Got, saysBadDefaults))
 	if m.host().Remote() { // the file comes from the pod's definition
-		return check.Problems{p.Harmless("the server ends before it opens any data")}
+		return check.Problems{p.Harmless("the server exits before it opens any data")}
 	}
 	return check.Problems{p.FixedBy(recovery.CorrectDefaults(nil, d.File, d.Got))}
 }
@@ -29,9 +29,9 @@ func checkTableNameCase(_ *membership, m *model) check.Problems {
 		return nil
 	}
 	p := check.New("LWW066", m.Name, m.at(x.At, x.Quote),
-		"The dictionary of this node was made with %s, and the option file has another value. "+
-			"The server refuses to start; no start changes the dictionary.", x.Option)
-	return check.Problems{p.FixedBy(m.editOptions([]string{x.Option}, "LWW066: the value that the dictionary was made with"))}
+		"This node's data dictionary was created with %s, but the option file has a different value. "+
+			"The server refuses to start, and the dictionary cannot be changed.", x.Option)
+	return check.Problems{p.FixedBy(m.editOptions([]string{x.Option}, "set the value that the data dictionary was created with (LWW066)"))}
 }
 
 // checkOneTimeOptions reports options that were meant for one start. One edit removes all.
@@ -43,7 +43,7 @@ func checkOneTimeOptions(_ *membership, m *model) (found check.Problems) {
 	}
 	if len(found) > 0 {
 		names := lists.Map(options, func(o force) string { return o.Name })
-		found[0] = found[0].FixedBy(m.editOptions(names, "LWW047: options that were meant for one start"))
+		found[0] = found[0].FixedBy(m.editOptions(names, "remove the options that were meant for one start only (LWW047)"))
 	}
 	return found
 }
@@ -59,6 +59,6 @@ func checkVerifyChecksum(_ *membership, m *model) check.Problems {
 		return nil
 	}
 	return check.Problems{check.New("LWW048", m.Name, append(m.at(v.At, "source_verify_checksum"), m.damage(m.bad[0].File, parse.BadChecksum)...),
-		"source_verify_checksum is on, and entry %s has a wrong checksum: a start would cut the log before it.",
+		"source_verify_checksum is on, and entry %s has a bad checksum: the server would truncate the log before it.",
 		prose.Number(m.bad[0].Index))}
 }

@@ -12,8 +12,8 @@ import (
 // checkPlainMySQL explains why a directory without raft parts is not ranked.
 func checkPlainMySQL(_ *membership, m *model) check.Problems {
 	return check.Problems{check.New("LWW049", m.Name, m.file(m.in("mysql.ibd"), "no consensus log, no smartengine directory, no consensus tables"),
-		"%s is the data directory of a MySQL 8.0 server. Nothing in it has a term or an index, so it is not compared with anything. "+
-			"To become a node of a cluster it has to be upgraded: mysqld --upgrade-wesql --raft-replication-force-change-meta=ON "+
+		"%s is the data directory of a plain MySQL 8.0 server. It has no term or index, so it is not compared with other nodes. "+
+			"To join a cluster it must be upgraded: mysqld --upgrade-wesql --raft-replication-force-change-meta=ON "+
 			"--raft-replication-cluster-info=ip:port@1.", m.Name)}
 }
 
@@ -31,7 +31,8 @@ func checkSystemTablespaces(_ *membership, m *model) check.Problems {
 	}
 	live := path.Base(m.Redo.System)
 	return check.Problems{check.New("LWW050", m.Name, found,
-		"There are two system tablespaces, ibdata with flush LSN %d and ibdata1 with %d; the redo log's checkpoint is %d, so %s is "+
-			"the one in use and the other is a leftover. The server has to be started with --innodb_data_file_path=%s:10M:autoextend.",
+		"There are two system tablespaces: ibdata with flush LSN %d and ibdata1 with %d. "+
+			"The redo log's checkpoint is %d, so %s is in use and the other is a leftover. "+
+			"Start the server with --innodb_data_file_path=%s:10M:autoextend.",
 		lsn["ibdata"], lsn["ibdata1"], m.Redo.Checkpoint, live, live)}
 }

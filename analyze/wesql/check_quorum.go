@@ -23,8 +23,8 @@ func (g *group) rivals(alone *model, others int) check.Problems {
 		return nil
 	}
 	return check.Problems{check.New("LWW059", alone.Name, alone.membersEvidence(),
-		"Once %s leads alone, the other members must never start from their old directories: %d of them are a majority of the old "+
-			"list, elect a leader of their own, and both sides take writes. Shut them out first.", alone.Name, others)}
+		"Once %s leads alone, the other members must never start from their old directories: "+
+			"%d of them form a quorum of the old member list, which causes a split brain. Fence them first.", alone.Name, others)}
 }
 
 // checkQuorum counts the usable copies against the number of members.
@@ -48,8 +48,8 @@ func checkQuorum(g *group) (found check.Problems) {
 	if len(voters) < need {
 		found = g.rivals(top, len(g.addr)-len(voters))
 		found = append(found, check.New("LWW026", "", top.membersEvidence(),
-			"The cluster has %d members, so %d make a majority; %d of the given directories can vote. "+
-				"Nobody can be elected with these, and nothing proves that the newest log holds every committed entry.",
+			"The cluster has %d members, so a quorum needs %d, but only %d of the analyzed nodes can vote. "+
+				"They cannot elect a leader, and the most advanced log may be missing committed entries.",
 			len(g.addr), need, len(voters)))
 		return found
 	}
@@ -65,12 +65,12 @@ func checkQuorum(g *group) (found check.Problems) {
 	if p := top.position(); p.Index > certain && top.Layout == layoutServer {
 		holders := lists.Where(voters, func(m *model) bool { return agrees[m] > certain })
 		found = append(found, check.New("LWW023", top.Name, top.end(),
-			"Only %s holds %s, fewer nodes than the %d that make a majority. This may have been committed with a member that is not here, or "+
-				"not at all; it survives if %s leads first.", prose.Join(names(holders)), prose.Range("entry", certain+1, p.Index), need, top.Name))
+			"Only %s has %s, fewer nodes than the quorum of %d. They may or may not have been committed together with a missing member. "+
+				"They survive if %s leads first.", prose.Join(names(holders)), prose.Range("entry", certain+1, p.Index), need, top.Name))
 	}
 	rest := names(lists.Where(voters, func(m *model) bool { return m != top }))
 	found = append(found, check.New("LWW027", "", top.end(),
-		"Start %s and any %d of %s: they are a majority of the %d members. No log is ahead of that of %s, so let it become the leader.",
+		"Start %s and any %d of %s: they form a quorum of the %d members. No log is ahead of that of %s, so let it become the leader.",
 		top.Name, need-1, prose.Join(rest), len(g.addr), top.Name))
 	return found
 }

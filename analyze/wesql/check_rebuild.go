@@ -14,13 +14,12 @@ func checkSelfRebuild(_ *membership, m *model) check.Problems {
 	if !m.rebuildsItself() {
 		return nil
 	}
-	evidence, lost := m.file(m.in("mysql"), "not there"), ""
+	evidence, lost := m.file(m.in("mysql"), "missing"), ""
 	if d := m.Node.Start.Discards; d != nil {
-		lost = fmt.Sprintf(" Entries %s to %s, which are not in the archive, would be gone.", prose.Number(d.From), prose.Number(d.To))
+		lost = fmt.Sprintf(" Entries %s to %s, which are not in the archive, would be lost.", prose.Number(d.From), prose.Number(d.To))
 	}
 	p := check.New("LWW045", m.Name, evidence,
-		"The directory mysql is missing. A start treats that as a new machine: it replaces the log by the archived one and then "+
-			"fails.%s", lost)
+		"The mysql directory is missing. The server treats the node as new: it replaces the log with the archived one and then fails.%s", lost)
 	return check.Problems{p.With(check.BlocksStart).Because("its mysql directory is missing")}
 }
 
@@ -29,12 +28,12 @@ func checkInterruptedRebuild(_ *membership, m *model) (found check.Problems) {
 	if name := m.in("#status_snapshot_recovery"); m.Sizes[name] > 0 {
 		if b, err := m.read(name, 64); err == nil && len(b) > 0 && b[0] == '1' {
 			found = append(found, check.New("LWW046", m.Name, m.file(name, "stage 1"),
-				"A rebuild from the object store was interrupted; a start begins it again and replaces what is in the directory."))
+				"A rebuild from the object store was interrupted. The next start repeats it and replaces the contents of the directory."))
 		}
 	}
 	if name := lists.First(m.Below(m.in("recovery_tmp/binlog")), func(name string) bool { return path.Ext(name) == ".slice" }); name != "" {
 		found = append(found, check.New("LWW046", m.Name, m.file(name, "left over"),
-			"A rebuild from the object store was interrupted while it fetched the archived log."))
+			"A rebuild from the object store was interrupted while fetching the archived log."))
 	}
 	return found
 }

@@ -24,8 +24,8 @@ func checkShutdown(g *group) (found check.Problems) {
 	if len(open) > 1 {
 		evidence := analyze.Gather(open, (*model).flag)
 		found = append(found, check.New("LWW015", "", evidence,
-			"The logs of %s were all open: one of them led before the other, and never learned that it was deposed, or a copy was made while "+
-				"the node ran.", prose.Join(names(open))))
+			"The logs of %s were all open: a former leader never learned that it was deposed, or a copy was taken while the node "+
+				"was running.", prose.Join(names(open))))
 	}
 	allClosed := len(open) == 0 && len(clean) > 0 && len(clean) == len(g.servers())
 	known := slices.ContainsFunc(clean, func(m *model) bool { return m.Redo.Known })
@@ -33,7 +33,7 @@ func checkShutdown(g *group) (found check.Problems) {
 	if allClosed && known && !crashed {
 		evidence := analyze.Gather(clean, (*model).end)
 		found = append(found, check.New("LWW017", "", evidence,
-			"Every node closed its log and its engines: the cluster was shut down cleanly. Sizes and numbers of log files may still differ."))
+			"Every node closed its log and its engines: the cluster was shut down cleanly. The log files may still differ in size and number."))
 	}
 	return found
 }

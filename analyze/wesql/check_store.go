@@ -17,7 +17,7 @@ func checkArchivedLog(g *membership, m *model) (found check.Problems) {
 	s := m.Store
 	for _, x := range s.Missing {
 		found = append(found, check.New("LWW051", m.Name, m.at(x.Span, x.Name),
-			"The archive's index names slice %s, which is not there. A rebuild fails at it and leaves a part of the log behind.", x.Name))
+			"The archive index lists slice %s, which is missing. A rebuild fails there and leaves an incomplete log.", x.Name))
 	}
 	for _, x := range s.Wrong {
 		found = append(found, check.New("LWW051", m.Name, m.at(x.Line, fmt.Sprintf("%d bytes, %d expected", x.Size, x.Want)),
@@ -25,7 +25,7 @@ func checkArchivedLog(g *membership, m *model) (found check.Problems) {
 	}
 	for _, b := range s.Bad {
 		p := check.New("LWW051", m.Name, m.damage(b.File),
-			"Entry %s of the archived log has a wrong checksum.", prose.Number(b.Index))
+			"Entry %s of the archived log has a bad checksum.", prose.Number(b.Index))
 		if m.Layout == layoutStore {
 			p = p.With(corruptEntries)
 		}
@@ -42,8 +42,8 @@ func checkArchivedLog(g *membership, m *model) (found check.Problems) {
 	if s.UnlistedLast > s.Listed {
 		evidence := m.file(s.Unlisted[len(s.Unlisted)-1].Path, "not listed")
 		found = append(found, check.New("LWW053", m.Name, evidence,
-			"The archive holds slices that its index does not name, with entries up to %s; the index ends with %s. "+
-				"The entries in them are committed; a rebuild does not fetch them.", prose.Number(s.UnlistedLast), prose.Number(s.Listed)))
+			"The archive has slices that are not in its index, with entries up to %s; the index ends at %s. "+
+				"These entries are committed, but a rebuild does not fetch them.", prose.Number(s.UnlistedLast), prose.Number(s.Listed)))
 	}
 	return found
 }
@@ -53,8 +53,8 @@ func checkStoredMembership(_ *membership, m *model) (found check.Problems) {
 	for _, name := range slices.Sorted(maps.Keys(m.Store.Clusters)) {
 		if c := m.Store.Clusters[name]; len(c.Damage) > 0 {
 			p := check.New("LWW052", m.Name, m.damage(c.File),
-				"The membership that the store keeps of %s does not parse. A node that reads it refuses to start.", name)
-			found = append(found, p.Harmless("the object holds a member list and no data"))
+				"The member list of %s in the object store cannot be parsed. A node that reads it refuses to start.", name)
+			found = append(found, p.Harmless("the object contains a member list, not data"))
 		}
 	}
 	return found
@@ -69,12 +69,12 @@ func checkSnapshots(g *group) (found check.Problems) {
 		switch index, ok, why := s.usable(); {
 		case ok:
 			found = append(found, check.New("LWW054", m.Name, m.at(snap.Span, fmt.Sprintf("snapshot at entry %s", prose.Number(snap.Index))),
-				"A data node can be rebuilt from the object store: the newest snapshot holds everything up to entry %s, the archived log goes "+
-					"on to %s.", prose.Number(snap.Index), prose.Number(index)))
+				"A data node can be rebuilt from the object store: "+
+					"the latest snapshot is at entry %s, and the archived log continues to %s.", prose.Number(snap.Index), prose.Number(index)))
 			continue
 		case snap != nil:
 			p = check.New("LWW055", m.Name, m.at(snap.Span, fmt.Sprintf("snapshot at entry %s", prose.Number(snap.Index))),
-				"No data node can be rebuilt from the object store as it is: %s.", why)
+				"No data node can be rebuilt from the object store in its current state: %s.", why)
 		default:
 			p = check.New("LWW055", m.Name, m.file(s.Dir, "no snapshot"),
 				"No data node can be rebuilt from the object store: %s.", why)
@@ -105,15 +105,16 @@ func checkArchiveEnd(g *group) (found check.Problems) {
 		switch p := best.position(); {
 		case s.Term > p.Term || s.Term == p.Term && s.Last > p.Index:
 			ahead := check.New("LWW056", m.Name, evidence,
-				"The archived log ends at %s, further than every log that was given (%s). "+
-					"What is archived is committed: a cluster of these logs would lose %s.",
+				"The archived log ends at %s, ahead of every analyzed log (%s). "+
+					"Archived entries are committed, so a cluster started from these logs would lose %s.",
 				prose.Entry(s.Term, s.Last), prose.Entry(p.Term, p.Index), prose.Range("entry", p.Index+1, s.Last))
 			found = append(found, ahead.LossUnknown(fmt.Sprintf("the archived log in %s has committed entries that no node has", m.Name)))
 		case s.Last < p.Index:
 			have := names(lists.Where(g.servers(), func(o *model) bool { return o.position().Index > s.Last && g.fork(o, best) == nil }))
 			found = append(found, check.New("LWW057", m.Name, evidence,
-				"The archived log ends with entry %s. What comes then, %s, exists only in the logs of %s: do not empty or initialise these "+
-					"before a data node has caught up from them.", prose.Number(s.Last), prose.Range("entry", s.Last+1, p.Index), prose.Join(have)))
+				"The archived log ends at entry %s. The rest (%s) exists only in the logs of %s. "+
+					"Do not empty or initialize these nodes until a data node has caught "+
+					"up from them.", prose.Number(s.Last), prose.Range("entry", s.Last+1, p.Index), prose.Join(have)))
 		}
 	}
 	return found

@@ -14,15 +14,15 @@ func checkTruncatedLog(g *membership, m *model) check.Problems {
 	switch o := g.overtaken(m); {
 	case o != nil:
 		p = check.New("LWW035", m.Name, append(m.end(), o.end()...),
-			"%s wrote entries after %s as the leader, %s has them, and its own log lost them. "+
-				"Its tables may hold them already; applied again, they fail. It may also have written entries that nobody else has.",
+			"%s wrote entries after %s as the leader. %s has them, but they are missing from its own log. "+
+				"Its tables may already contain them, so applying them again would fail. It may also have written entries that no other node has.",
 			m.Name, prose.Number(m.log.Index), o.Name)
-		p = p.With(unusableLog | mayBeAhead).Because("its log was cut, and its tables may be ahead of what is left").LossUnknown(logEndMissing(m))
+		p = p.With(unusableLog | mayBeAhead).Because("its log was truncated, and its tables may be ahead of it").LossUnknown(logEndMissing(m))
 	case n > 0:
 		p = check.New("LWW035", m.Name, m.end(),
-			"InnoDB has committed %s after the last one in the log: the log lost its end, or its copy is older than that of the tables. "+
-				"No log has them, so no other node gets them from %s.", prose.Count(n, "transaction"), m.Name)
-		p = p.LossUnknown(fmt.Sprintf("the log of %s lacks transactions that its tables have", m.Name))
+			"InnoDB has committed %s after the last one in the log: the log was truncated, or its copy is older than the tables. "+
+				"No log has them, so %s cannot replicate them to other nodes.", prose.Count(n, "transaction"), m.Name)
+		p = p.LossUnknown(fmt.Sprintf("the log of %s is missing transactions that its tables have", m.Name))
 	default:
 		return nil
 	}
@@ -37,8 +37,8 @@ func checkTablesAhead(_ *membership, m *model) check.Problems {
 	r := m.rows()
 	if len(m.Chain) == 0 && r != nil && r.Term > 1 {
 		return check.Problems{check.New("LWW035", m.Name, append(m.at(r.At, fmt.Sprintf("current_term %d", r.Term)), m.end()...),
-			"The tables are those of a member in term %d, and there is no file of its log: it was deleted, or it lies in a directory that "+
-				"was not given. A start begins a new, empty log, and the node cannot follow a leader as it is.", r.Term)}
+			"The tables belong to a member in term %d, but there is no log file: it was deleted, or is in a directory that was not provided. "+
+				"The server would start a new, empty log, and the node could not follow a leader.", r.Term)}
 	}
 	if _, ahead := m.beyond(); !ahead { // it may show only in the repaired engine
 		m = m.mendedEngine()
@@ -54,11 +54,11 @@ func checkTablesAhead(_ *membership, m *model) check.Problems {
 		quote = m.at(r.At, fmt.Sprintf("start_apply_index %d", to))
 	}
 	p := check.New("LWW035", m.Name, append(quote, m.end()...),
-		"The tables hold everything up to entry %s, and the log ends with %s: the log was cut, or belongs to another copy. "+
-			"The server aborts. Entries %s to %s of the log are gone here.",
+		"The tables are at entry %s, but the log ends at %s: it was truncated or belongs to another copy. The server aborts. "+
+			"Entries %s to %s are missing from this log.",
 		prose.Number(to), prose.Number(m.log.Index), prose.Number(m.log.Index+1), prose.Number(to))
 	if to, ahead = m.mendedEngine().beyond(); ahead {
-		p = p.With(unusableLog).Because("its tables are ahead of its log, which lacks entries up to %s", prose.Number(to))
+		p = p.With(unusableLog).Because("its tables are ahead of its log, which is missing entries up to %s", prose.Number(to))
 	}
 	return check.Problems{p}
 }
@@ -71,9 +71,9 @@ func checkSkippedEntries(_ *membership, m *model) check.Problems {
 	}
 	applied, at, _, _ := m.applied()
 	p := check.New("LWW036", m.Name, append(m.at(at, fmt.Sprintf("applied %d", applied)), m.end()...),
-		"The tables hold everything up to entry %s, and the log begins with %s. A start skips entries %s to %s silently.",
+		"The tables are at entry %s, but the log starts at %s. The server silently skips entries %s to %s.",
 		prose.Number(applied), prose.Number(m.log.First), prose.Number(from), prose.Number(to))
-	return check.Problems{p.With(unusableLog|unranked).Because("its tables lack %s, and its log too", prose.Range("entry", from, to))}
+	return check.Problems{p.With(unusableLog|unranked).Because("neither its tables nor its log have %s", prose.Range("entry", from, to))}
 }
 
 // checkUnappliedEntries reports a leader whose tables are older than its log.
@@ -84,10 +84,10 @@ func checkUnappliedEntries(_ *membership, m *model) check.Problems {
 		return nil
 	}
 	p := check.New("LWW063", m.Name, append(m.at(r.At, fmt.Sprintf("current_term %d, recover_status 1", r.Term)), m.end()...),
-		"The tables are older than the log, as when one disk is put back from a backup and the other is not: entries %s to %s of the "+
-			"log are not in them. The server assumes that a leader's log is applied, so it starts silently without these entries. "+
+		"The tables are older than the log, as after restoring only one of two disks: entries %s to %s were not applied. "+
+			"The server assumes that a leader's log is applied, so it silently starts without these entries. "+
 			"%s must not lead.", prose.Number(from), prose.Number(to), m.Name)
-	return check.Problems{p.With(check.BlocksStart|missingCommits).Because("its tables lack entries from %s on", prose.Number(from))}
+	return check.Problems{p.With(check.BlocksStart|missingCommits).Because("its tables are missing entries from %s on", prose.Number(from))}
 }
 
 // checkRaftRow reports a raft row that was reset, or is older than the log.
@@ -95,21 +95,20 @@ func checkRaftRow(_ *membership, m *model) check.Problems {
 	r := m.rows()
 	if m.forgot() {
 		p := check.New("LWW037", m.Name, append(m.at(r.At, fmt.Sprintf("term %d, vote 0, no members", r.Term)), m.end()...),
-			"The raft row is as a new node has it, beside a log of term %d. The node would forget what it voted for and start as a "+
-				"learner.", m.log.Term)
+			"The Raft metadata row is that of a new node, but the log is in term %d. The node would forget its vote and start as a learner.", m.log.Term)
 		return check.Problems{p.Harmless("only the vote and the member list are missing; the log and the tables keep their data")}
 	}
 	if _, unapplied := m.unapplied(); r == nil || unapplied > 0 || r.Term >= m.log.Term || !m.logSome() {
 		return nil
 	}
-	how := "the redo log holds a newer one"
+	how := "the redo log has a newer one"
 	switch {
 	case r.From != "innodb":
 		how = "a write-ahead log is missing, or the row belongs to another copy"
 	case m.Redo.Rows != nil || m.Redo.Clean:
-		how = "the redo log holds no newer one: the tables are older than the log"
+		how = "the redo log has no newer one, so the tables are older than the log"
 	}
 	return check.Problems{check.New("LWW038", m.Name, append(m.at(r.At, fmt.Sprintf("current_term %d", r.Term)), m.end()...),
-		"The raft row says term %d, the log ends in term %d: the row is old, and %s. Members and votes in it may be old too.",
+		"The Raft metadata row has term %d, but the log ends in term %d. The row is stale, and %s. Its member list and vote may be stale too.",
 		r.Term, m.log.Term, how)}
 }

@@ -30,13 +30,13 @@ func (c *membership) decide() analyze.Verdict {
 	v.Provisional = len(v.Missing) > 0
 	logs := c.logs()
 	if len(logs) == 0 {
-		v.Reason = "none of the given directories holds entries of a consensus log"
+		v.Reason = "none of the directories has consensus log entries"
 		return v
 	}
 	v.MostRecentStartable = c.startable()
 	counted, nobody := c.counted()
 	if len(counted) == 0 {
-		v.Reason = "every log is damaged or has a hole"
+		v.Reason = "every log is damaged or has a gap"
 		return v
 	}
 	top := slices.MaxFunc(counted, order)
@@ -70,7 +70,7 @@ func (c *membership) counted() (out []*model, nobody string) {
 	}
 	out = lists.Where(logs, func(m *model) bool { return m.Problems.Has(noTables) && m.sound() })
 	if len(out) > 0 {
-		nobody = "; no directory has tables that a server could use"
+		nobody = "; no directory has usable tables"
 	}
 	if len(logs) == 1 && len(logs[0].log.Holes) == 0 {
 		out = logs
@@ -83,8 +83,8 @@ func (c *membership) counted() (out []*model, nobody string) {
 func (c *membership) longer(top *model) (text string) {
 	for _, m := range c.logs() {
 		if order(m, top) > 0 && !c.counts(m) {
-			why := prose.Either(m.sound(), "a start cannot use its tables", "its log is damaged or has a hole")
-			text = fmt.Sprintf("; %s goes on to %s, and %s", m.Name, prose.Entry(m.position().Term, m.position().Index), why)
+			why := prose.Either(m.sound(), "its tables are unusable", "its log is damaged or has a gap")
+			text = fmt.Sprintf("; %s continues to %s, but %s", m.Name, prose.Entry(m.position().Term, m.position().Index), why)
 		}
 	}
 	return text
@@ -104,9 +104,11 @@ func (c *membership) open(top *model, counted []*model) string {
 		}
 		switch {
 		case f.SameTerm != 0:
-			return fmt.Sprintf("%s and %s diverge at entry %s and both wrote in term %d, so two leaders led at once: a person has to choose", m.Name, top.Name, prose.Number(f.Index), f.SameTerm)
+			return fmt.Sprintf("%s and %s diverge at entry %s and both wrote in term %d, so there were two leaders at once: "+
+				"you must choose one", m.Name, top.Name, prose.Number(f.Index), f.SameTerm)
 		case m.forced() || top.forced():
-			return fmt.Sprintf("%s and %s diverge at entry %s, and one of them was forced to be the only member: a person has to choose", m.Name, top.Name, prose.Number(f.Index))
+			return fmt.Sprintf("%s and %s diverge at entry %s, and one of them was forced to be the only member: "+
+				"you must choose one", m.Name, top.Name, prose.Number(f.Index))
 		}
 	}
 	return ""
@@ -163,11 +165,11 @@ func (c *membership) reason(top *model, best []*model) string {
 	at := prose.Entry(p.Term, p.Index)
 	switch {
 	case top.Layout == layoutStore:
-		return fmt.Sprintf("the archived log in %s reaches %s, further than every log", top.Name, at)
+		return fmt.Sprintf("the archived log in %s reaches %s, ahead of every node's log", top.Name, at)
 	case len(c.logs()) == 1:
-		return fmt.Sprintf("%s is the only log that was given; it ends at %s", best[0].Name, at)
+		return fmt.Sprintf("%s has the only log that was provided; it ends at %s", best[0].Name, at)
 	case len(best) == 1:
-		return fmt.Sprintf("the log of %s ends at %s, later than every other", best[0].Name, at)
+		return fmt.Sprintf("the log of %s ends at %s, ahead of all others", best[0].Name, at)
 	}
 	return fmt.Sprintf("the logs of %s end with the same entry: %s", prose.Join(names(best)), at)
 }

@@ -33,7 +33,7 @@ func (g *group) timeline() []analyze.Moment {
 			for _, e := range l.Ledger.Turns {
 				event, text := "leads", fmt.Sprintf("leads in term %d, from entry %s on", e.Term, prose.Number(e.Index))
 				if e.Change != nil {
-					event, text = "changed", "changes the members: "+e.Change.String()
+					event, text = "changed", "changes the membership: "+e.Change.String()
 				}
 				key := fmt.Sprint(e.Term, e.Index, e.Time, e.Leader)
 				if told[key] || e.Time == 0 {

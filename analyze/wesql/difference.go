@@ -72,9 +72,9 @@ func foreign(a, b *model, r *relation) string {
 	case p != nil && q != nil && p.ClusterID != q.ClusterID:
 		return fmt.Sprintf("their cluster IDs are %q and %q", p.ClusterID, q.ClusterID)
 	case r.common():
-		return fmt.Sprintf("none of the %s that both hold is equal", prose.Range("entry", r.First, r.Last))
+		return fmt.Sprintf("none of the %s that both have is identical", prose.Range("entry", r.First, r.Last))
 	}
-	return "their logs share no entry, and neither names a member that the other names"
+	return "their logs share no entry, and their member lists share no member"
 }
 
 func classify(a, b *model, f *fork, r *relation) (analyze.Relation, string) {
@@ -83,29 +83,32 @@ func classify(a, b *model, f *fork, r *relation) (analyze.Relation, string) {
 	}
 	switch {
 	case f != nil && f.SameTerm > 0:
-		return analyze.Forked, fmt.Sprintf("both wrote different entries in term %d, so there were two leaders at once, and neither side is simply older", f.SameTerm)
+		return analyze.Forked, fmt.Sprintf("both wrote different entries in term %d, so there were two leaders at once, and neither side is "+
+			"merely behind", f.SameTerm)
 	case f != nil && (a.forced() || b.forced()):
-		return analyze.Forked, "one of them was forced to be the only member, so terms do not tell which history counts"
+		return analyze.Forked, "one of them was forced to be the only member, so terms do not show which history is valid"
 	case f != nil: // the side with the older term lost
 		winner, lost := a, loser(a, b, f)
 		if lost == a {
 			winner = b
 		}
-		return analyze.Forked, fmt.Sprintf("the log of %s goes on to term %d, so what %s holds from there on was never committed", winner.Name, winner.position().Term, lost.Name)
+		return analyze.Forked, fmt.Sprintf("the log of %s continues to term %d, so the entries of %s from there on were "+
+			"never committed", winner.Name, winner.position().Term, lost.Name)
 	case a.position().Bound == analyze.None:
-		return analyze.Apart, a.Name + " holds no entries"
+		return analyze.Apart, a.Name + " has no entries"
 	case b.position().Bound == analyze.None:
-		return analyze.Apart, b.Name + " holds no entries"
+		return analyze.Apart, b.Name + " has no entries"
 	case !r.common():
-		return analyze.Apart, "the logs share no index: a fork cannot be excluded"
+		return analyze.Apart, "the logs share no index: a fork cannot be ruled out"
 	case has("unknown"):
-		return analyze.Diverged, "equal entries follow, so term and index do not show the difference"
+		return analyze.Diverged, "identical entries follow, so term and index do not reveal the difference"
 	case has("damage"):
-		return analyze.Diverged, "a checksum is wrong where they differ"
+		return analyze.Diverged, "there is a bad checksum where they differ"
 	case r.Different > 0:
-		return analyze.Diverged, "followers of some versions change such large events, and all checksums are right; the node that led in that term holds what clients wrote"
+		return analyze.Diverged, "followers of some versions alter such large events, and all checksums are valid; " +
+			"the leader of that term has the clients' data"
 	}
-	return analyze.OneHistory, "all entries that both hold are equal"
+	return analyze.OneHistory, "all entries that both have are identical"
 }
 
 // cause says why two entries of one index differ: fork, damage, large-event
@@ -149,17 +152,18 @@ func (m *model) side() analyze.Side {
 	}
 	for _, h := range m.log.Holes {
 		if h.First > 0 && h.Last >= h.First {
-			s.Facts.Add("gap", fmt.Sprintf("%d-%d", h.First, h.Last), "its log lacks %s", prose.Range("entry", h.First, h.Last))
+			s.Facts.Add("gap", fmt.Sprintf("%d-%d", h.First, h.Last), "its log is missing %s", prose.Range("entry", h.First, h.Last))
 		} else {
-			s.Facts.Add("gap", h.File, "its log lacks %s and its entries", h.File)
+			s.Facts.Add("gap", h.File, "its log is missing %s and its entries", h.File)
 		}
 	}
 	if m.log.BehindCount > 0 {
-		s.Facts.Add("after_damage", fmt.Sprintf("%d-%d", m.log.BehindFirst, m.log.BehindLast), "%s follow damage; no start reads them, and they are not compared", prose.Range("entry", m.log.BehindFirst, m.log.BehindLast))
+		s.Facts.Add("after_damage", fmt.Sprintf("%d-%d", m.log.BehindFirst, m.log.BehindLast), "%s follow damage; the server never reads them, and they "+
+			"are not compared", prose.Range("entry", m.log.BehindFirst, m.log.BehindLast))
 	}
 	switch {
 	case n.Start.Error != "":
-		s.Facts.Add("start", n.Start.Outcome, "does not start as it is: %s", n.Start.Error)
+		s.Facts.Add("start", n.Start.Outcome, "does not start: %s", n.Start.Error)
 	case n.Start.Discards != nil:
 		s.Facts.Add("start", n.Start.Outcome, "a start drops %s", prose.Range("entry", n.Start.Discards.From, n.Start.Discards.To))
 	}
@@ -194,16 +198,16 @@ func (m *model) tables(facts *analyze.Facts) {
 	case e.Opens != nil && !*e.Opens:
 		tell("its tables cannot be opened: %s", e.Error)
 	case m.Problems.Has(missingCommits):
-		tell("its tables lack commits that they held; it must not be a source")
+		tell("its tables have lost commits; do not use it as a source")
 	case e.AppliedIndex == nil || *e.AppliedIndex == 0:
 	case *e.AppliedIndex > last:
-		tell("its tables are ahead of its log: they hold everything up to entry %s", prose.Number(*e.AppliedIndex))
+		tell("its tables are ahead of its log: they are at entry %s", prose.Number(*e.AppliedIndex))
 	case *e.AppliedIndex == last:
-		tell("its tables hold the whole log")
+		tell("its tables have applied the entire log")
 	case e.AppliedExact:
-		tell("its tables hold everything up to entry %s; a start applies the rest", prose.Number(*e.AppliedIndex))
+		tell("its tables are at entry %s; a start applies the rest", prose.Number(*e.AppliedIndex))
 	default:
-		tell("its tables hold at least everything up to entry %s; a start applies the rest", prose.Number(*e.AppliedIndex))
+		tell("its tables are at entry %s or later; a start applies the rest", prose.Number(*e.AppliedIndex))
 	}
 	for _, index := range e.Prepared {
 		facts.Add("prepared", index, "entry %s is prepared, and neither committed nor rolled back", prose.Number(index))
@@ -214,7 +218,7 @@ func (m *model) tables(facts *analyze.Facts) {
 func lacks(a, b *model, f *fork) (out []analyze.Only) {
 	add := func(first, last uint64, why, text string) {
 		out = append(out, analyze.Only{Interval: analyze.Interval{First: first, Last: last}, Why: why,
-			Text: fmt.Sprintf("only %s holds %s ("+text+")", a.Name, prose.Range("entry", first, last), b.Name)})
+			Text: fmt.Sprintf("only %s has %s ("+text+")", a.Name, prose.Range("entry", first, last), b.Name)})
 	}
 	own, theirs := a.held(), b.held()
 	forked := analyze.Interval{}
@@ -228,13 +232,13 @@ func lacks(a, b *model, f *fork) (out []analyze.Only) {
 		case len(theirs) == 0 || s.First > theirs[len(theirs)-1].Last:
 			add(s.First, s.Last, "behind", "the log of %s ends before that")
 		case s.Last < theirs[0].First && !b.headless():
-			add(s.First, s.Last, "purged", "the log of %s begins after that")
+			add(s.First, s.Last, "purged", "the log of %s starts after that")
 		default:
 			add(s.First, s.Last, "missing", "missing or unreadable in the log of %s")
 		}
 	}
 	if f != nil && forked.First <= forked.Last {
-		add(forked.First, forked.Last, "forked", "%s has others from there on, or none")
+		add(forked.First, forked.Last, "forked", "%s has different entries from there on, or none")
 	}
 	return out
 }
@@ -274,11 +278,11 @@ func follow(m, leader *model, f *fork, r *relation, facts *analyze.Facts, key st
 	case next > q.Index && r.common():
 		tell("deletes", "%s", deletes)
 	case leader.log.First > next:
-		tell("cannot", "cannot follow: it needs entry %s next, and the leader's log begins with %s", prose.Number(next), prose.Number(leader.log.First))
+		tell("cannot", "cannot follow: it needs entry %s next, but the leader's log starts at %s", prose.Number(next), prose.Number(leader.log.First))
 	case !r.common() && p.Bound != analyze.None:
-		tell("unknown", "may do anything: the logs share no index")
+		tell("unknown", "behaves unpredictably: the logs share no index")
 	case hole >= 0:
-		tell("cannot", "cannot follow: the leader's log lacks %s", prose.Range("entry", leader.log.Holes[hole].First, leader.log.Holes[hole].Last))
+		tell("cannot", "cannot follow: the leader's log is missing %s", prose.Range("entry", leader.log.Holes[hole].First, leader.log.Holes[hole].Last))
 	case deletes != "":
 		tell("deletes", "%s and receives %s", deletes, prose.Range("entry", next, q.Index))
 	default:
@@ -293,7 +297,7 @@ func elect(a, b *model, f *fork, facts *analyze.Facts) {
 			return
 		}
 	}
-	but := prose.If(f != nil && (f.SameTerm != 0 || a.forced() || b.forced()), ", which does not say whose history counts")
+	but := prose.If(f != nil && (f.SameTerm != 0 || a.forced() || b.forced()), ", which does not show whose history is valid")
 	switch n := order(a, b); {
 	case n > 0:
 		facts.Add("election", "a", "An election between them prefers %s%s.", a.Name, but)

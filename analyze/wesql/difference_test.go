@@ -61,7 +61,7 @@ func TestCompare(t *testing.T) {
 		"a tail that lost": {
 			appended(1, 10, func(l *consensuslog.Log) { l.NoOp(3, 11, 0); l.Fill(3, 12, 14) }),
 			appended(2, 10, func(l *consensuslog.Log) { l.Fill(2, 11, 16) }),
-			analyze.Forked, 10, 11, "what b holds from there on was never committed", "a 11-14 forked, b 11-16 forked", "deletes deletes",
+			analyze.Forked, 10, 11, "the entries of b from there on were never committed", "a 11-14 forked, b 11-16 forked", "deletes deletes",
 		},
 		"two leaders": {
 			appended(1, 10, func(l *consensuslog.Log) { l.Transaction(3, 11, 0, "left"); l.Transaction(3, 12, 0, "left") }),
@@ -110,7 +110,7 @@ func TestCompareForeignLogs(t *testing.T) {
 	other.NoOp(5, 1, 0)
 	s := difference(t, build(1, filled(1, 20)), build(2, other.Fill(5, 2, 20))).Sections[0]
 	assert.Equal(t, analyze.Foreign, s.History)
-	assert.Equal(t, "none of the entries 1 to 20 that both hold is equal", s.Reason)
+	assert.Equal(t, "none of the entries 1 to 20 that both have is identical", s.Reason)
 	assert.Empty(t, s.OnlyA)
 }
 

@@ -43,8 +43,8 @@ func (System) JudgeExcerpts(list []*analyze.Excerpt, o analyze.Options) []analyz
 			c.Findings = append(c.Findings, judgeNames(e)...)
 		}
 	}
-	c.Verdict.Reason = "Only names of files were given: they don't tell who is most recent."
-	c.Plans = []analyze.Plan{recovery.AskForFiles("Copy the data directories of all nodes before you start one: every start can cut the log.", hosts)}
+	c.Verdict.Reason = "Only file names were provided, and they do not show which node is the most advanced."
+	c.Plans = []analyze.Plan{recovery.AskForFiles("Copy the data directories of all nodes before you start one: any start can truncate the log.", hosts)}
 	recovery.DiagnoseLogs(&c, "LWW110", list)
 	return []analyze.Cluster{c}
 }
@@ -61,25 +61,26 @@ func judgeNames(e *analyze.Excerpt) []analyze.Finding {
 		}
 	}
 	if len(missing) > 0 {
-		add("LWW007", missing[0], "%s %s missing between others. The server doesn't start if its index names them. Another node may have the same entries.",
-			prose.Verb(len(missing), "The log file with the number ", "The log files with the numbers ")+prose.Join(missing), prose.Verb(len(missing), "is", "are"))
+		add("LWW007", missing[0], "%s %s missing from the sequence. The server does not start if its index lists them. "+
+			"Another node may have the same entries.",
+			prose.Verb(len(missing), "Log file number ", "Log files number ")+prose.Join(missing), prose.Verb(len(missing), "is", "are"))
 	}
 	for _, f := range e.Listing.Files {
 		_, number := binlog.SplitName(f.Name)
 		switch {
 		case f.Size != 0 || f.IsDir:
 		case number >= 0:
-			add("LWW008", f.Name, "%s is empty, and the server doesn't start with an empty log file.", f.Name)
+			add("LWW008", f.Name, "%s is empty, and the server does not start with an empty log file.", f.Name)
 		case strings.HasSuffix(f.Name, ".index"):
-			add("LWW009", f.Name, "%s is empty: a start begins a new log and doesn't find the old entries any more.", f.Name)
+			add("LWW009", f.Name, "%s is empty, so the server would start a new log and no longer find the old entries.", f.Name)
 		}
 	}
 	for _, name := range []string{"ibdata1", "mysql.ibd"} {
 		if e.Lacks(name) || e.Empty(name) {
-			add("LWW060", name, "%s is missing or empty: InnoDB doesn't open without it.", name)
+			add("LWW060", name, "%s is missing or empty, and InnoDB does not start without it.", name)
 		}
 	}
-	text := "Only names of files were given."
+	text := "Only file names were provided."
 	if n := len(numbers); n > 0 {
 		text += fmt.Sprintf(" The log has %s, up to number %d.", prose.Count(n, "file"), numbers[n-1])
 	}

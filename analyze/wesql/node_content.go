@@ -18,7 +18,7 @@ import (
 func (m *model) describe(ctx context.Context, only []analyze.Only, pairs []analyze.Pair, side func(*analyze.Pair) *string, limit int) error {
 	if m.stored != nil {
 		for i := range only {
-			only[i].More = []string{"what is in them is not in the bundle"}
+			only[i].More = []string{"their content is not in the bundle"}
 		}
 		for i := range pairs {
 			*side(&pairs[i]) = "not in the bundle"
@@ -144,7 +144,7 @@ func describeEntry(e *wesql.Entry, file string, at int64) string {
 	out += fmt.Sprintf(", %s", prose.Size(e.End-e.Offset))
 	out += prose.If(e.Time != 0, ", %s", written(e.Time))
 	out += fmt.Sprintf(", %s at byte %d", file, at)
-	out += prose.If(e.Bad != 0, ", wrong checksum")
+	out += prose.If(e.Bad != 0, ", bad checksum")
 	return out
 }
 
@@ -214,7 +214,7 @@ func (c *content) more() (out []string) {
 		out = append(out, text)
 	}
 	if c.unfinished > 0 {
-		out = append(out, "the last transaction has no end: "+prose.Count(c.unfinished, "entry"))
+		out = append(out, "the last transaction is incomplete: "+prose.Count(c.unfinished, "entry"))
 	}
 	return append(out, c.changes...)
 }

@@ -255,11 +255,11 @@ func (m *model) node() {
 	switch m.Layout {
 	case layoutPlain:
 		n.Product, n.Member = "mysql", "no"
-		n.Start = analyze.Start{Outcome: analyze.Unknown, Server: "WeSQL 8.0.35", Why: "the directory has no raft parts"}
+		n.Start = analyze.Start{Outcome: analyze.Unknown, Server: "WeSQL 8.0.35", Why: "the directory has no Raft files"}
 		n.Position = analyze.Position{Bound: analyze.None}
 	case layoutStore:
 		n.Member = "no"
-		n.Start = analyze.Start{Outcome: analyze.Unknown, Why: "an object store is not started"}
+		n.Start = analyze.Start{Outcome: analyze.Unknown, Why: "an object store is not a server"}
 		n.Position = analyze.Position{Term: m.Store.Term, Index: m.Store.Last, Bound: analyze.Exact}
 		if m.Store.Last == 0 {
 			n.Position.Bound = analyze.None
@@ -337,7 +337,7 @@ func (m *model) picture() {
 		add(analyze.MarkGap, h.First, h.Last, path.Base(h.File))
 	}
 	for _, b := range m.bad {
-		add(analyze.MarkDamage, b.Index, b.Index, "wrong checksum")
+		add(analyze.MarkDamage, b.Index, b.Index, "bad checksum")
 	}
 }
 

@@ -53,7 +53,7 @@ func (m *model) unwhole(changed map[uint32]bool) *lack {
 		if m.Sizes[name] >= stated || system && !m.alone(base) || found != nil {
 			continue
 		}
-		found = &lack{File: name, State: fmt.Sprintf("cut short (%d bytes of %d)", m.Sizes[name], stated)}
+		found = &lack{File: name, State: fmt.Sprintf("truncated (%d of %d bytes)", m.Sizes[name], stated)}
 		if opened := system || s.ID >= reservedSpaces || changed[s.ID]; opened {
 			found.Says = m.saysOf(name, s)
 		}
@@ -61,7 +61,7 @@ func (m *model) unwhole(changed map[uint32]bool) *lack {
 	for _, id := range slices.Sorted(maps.Keys(changed)) {
 		opened := changed[id] && id != 0 && id < reservedSpaces
 		if opened && !there[id] && found == nil {
-			found = &lack{File: m.in("#innodb_redo"), State: fmt.Sprintf("about tablespace %d, of which there is no file", id), Says: fmt.Sprintf(saysNoFile, id)}
+			found = &lack{File: m.in("#innodb_redo"), State: fmt.Sprintf("for tablespace %d, whose file is missing", id), Says: fmt.Sprintf(saysNoFile, id)}
 		}
 	}
 	listed, damaged := m.inDictionary()

@@ -22,7 +22,7 @@ func (m *model) forces() (out []force) {
 	add(w.ForceSingleMode.V, w.ForceSingleMode.At, "raft_replication_force_single_mode", "makes the node the only member")
 	add(w.ForceRecoverIndex.V > 0, w.ForceRecoverIndex.At, "raft_replication_force_recover_index", "moves the apply position")
 	add(w.CurrentTerm.V > 0, w.CurrentTerm.At, "raft_replication_current_term", "sets the term")
-	add(w.RecoverBackup.V, w.RecoverBackup.At, "raft_replication_recover_backup", "cuts the log at the applied index")
+	add(w.RecoverBackup.V, w.RecoverBackup.At, "raft_replication_recover_backup", "truncates the log at the applied index")
 	add(w.ArchiveRecovery.V, w.ArchiveRecovery.At, "raft_replication_archive_recovery", "continues the log from archived files")
 	return out
 }

@@ -397,7 +397,7 @@ func (r *reading) Recall(data []byte) error {
 	}
 	m.Conf, _ = optionfile.NewServer(m.settings)
 	if m.Layout == layoutStore && m.Store == nil {
-		return errors.New("nothing is known of the object store")
+		return errors.New("the evidence of the object store is missing")
 	}
 	return nil
 }

@@ -34,7 +34,7 @@ const server = "WeSQL 8.0.35"
 // all other nodes down, in the order in which the server goes
 // (sql/mysqld.cc, sql/consensus_binlog.cc, plugin/raft_replication).
 func (m *model) start() analyze.Start {
-	s := analyze.Start{Outcome: analyze.Clean, Server: server, Why: "the log files are WeSQL's"}
+	s := analyze.Start{Outcome: analyze.Clean, Server: server, Why: "the log files were written by WeSQL"}
 	end := func(how analyze.Outcome, says string) analyze.Start {
 		s.Outcome, s.Error = how, says
 		return s

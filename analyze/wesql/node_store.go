@@ -253,7 +253,7 @@ func (s *store) usable() (index uint64, ok bool, why string) {
 	case snap == nil:
 		return 0, false, "no snapshot was ever taken"
 	case s.Current == nil:
-		return 0, false, "the archive of the log has no index"
+		return 0, false, "the log archive has no index"
 	case !s.Lock:
 		return 0, false, "data.lock is missing"
 	case len(s.Missing) > 0:
@@ -263,11 +263,11 @@ func (s *store) usable() (index uint64, ok bool, why string) {
 	case len(s.Bad) > 0:
 		return 0, false, "the archived log is damaged"
 	case snap.Index > s.Listed:
-		return 0, false, "the newest snapshot is newer than the archived log"
+		return 0, false, "the latest snapshot is newer than the archived log"
 	}
 	for _, key := range []string{snap.InnoDB, snap.Engine} {
 		if base := path.Base(strings.TrimSuffix(key, "/")); !s.SnapshotParts[base] {
-			return 0, false, "the snapshot's part " + base + " is missing"
+			return 0, false, "part " + base + " of the snapshot is missing"
 		}
 	}
 	return s.Listed, true, ""

@@ -24,11 +24,11 @@ func TestOrderOfStarts(t *testing.T) {
 	}{
 		"one has the end": {
 			analyzetest.Nodes{"n1": whole(1, 20), "n2": whole(2, 22), "n3": whole(3, 20)},
-			"Start n2 and n1 first, then n3", "n1, n3: without n2: loses 2 entries that only n2 has",
+			"Start n2 and n1 first, then n3", "n1, n3: without n2: you would lose 2 entries that only n2 has",
 		},
 		"one can send all that another lacks": {
 			analyzetest.Nodes{"n1": whole(1, 20), "n2": purged(2, 15, 20), "n3": whole(3, 4)},
-			"Start n1 and n3 first, then n2", "n3, n2: without n1: n3 cannot catch up",
+			"Start n1 and n3 first, then n2", "n3, n2: without n1: n3 could not catch up",
 		},
 		"all are equal":     {analyzetest.Nodes{"n1": whole(1, 20), "n2": whole(2, 20), "n3": whole(3, 20)}, "Start n1, n2 and n3", ""},
 		"a majority is new": {analyzetest.Nodes{"n1": whole(1, 20), "n2": whole(2, 20), "n3": whole(3, 4)}, "Start n1, n2 and n3", ""},
@@ -51,7 +51,7 @@ func TestOrderOfStarts(t *testing.T) {
 func TestForcedNodeAlone(t *testing.T) {
 	nodes, _ := analyzetest.Case(t, "wesql", "split-brain-forced-single")
 	c := run(t, analyzetest.Nodes{"node2": nodes["node2"]}, analyze.Options{})[0]
-	assert.Equal(t, "node2 was forced to lead alone, and what the other members held was not given", c.Plans[0].Unproven)
+	assert.Equal(t, "node2 was forced to lead alone, and the other members were not provided", c.Plans[0].Unproven)
 }
 
 // TestOldDirectoriesNeverComeBack: wherever a plan of any case makes a node lead
@@ -86,7 +86,7 @@ func assertShutOut(t *testing.T, name string, c analyze.Cluster, lost []string) 
 	t.Helper()
 	for _, p := range c.Plans {
 		alone := slices.IndexFunc(p.Commands, func(x analyze.Command) bool {
-			return strings.Contains(x.Run, "force-single-mode") || strings.Contains(x.Why, "the only member already")
+			return strings.Contains(x.Run, "force-single-mode") || strings.Contains(x.Why, "already the only member")
 		})
 		if alone < 0 {
 			continue

@@ -45,7 +45,7 @@ func (d *directory) make() string {
 	d.done, d.mended = map[string]bool{}, map[string]bool{}
 	switch {
 	case m != d.base && d.forked():
-		return "LWW020: it holds another history"
+		return "LWW020: it has a different history"
 	case len(m.Chain) == 0:
 		return "it has no log"
 	}
@@ -68,9 +68,9 @@ func (d *directory) make() string {
 	switch s := result.start(); {
 	case s.Outcome == analyze.Clean:
 	case s.Error != "":
-		return "a mended copy does not start either: " + s.Error
+		return "a repaired copy does not start either: " + s.Error
 	default:
-		return "a mended copy would not start with all it holds"
+		return "a repaired copy would not start with all its data"
 	}
 	d.engine()
 	for _, p := range m.Problems {
@@ -166,7 +166,7 @@ func (d *directory) leftOut(name string) bool {
 	case m.Store != nil && strings.HasPrefix(name, m.Store.Dir+"/"):
 		return false
 	case strings.Contains(name, "smartengine/hotbackup_tmp/"):
-		why, ok = "left over from a snapshot that was interrupted", true
+		why, ok = "left over from an interrupted snapshot", true
 	case ok && (why == recovery.Secret || why == recovery.Options) && path.Dir(name) == m.Data:
 		d.left = append(d.left, path.Base(name))
 	}
@@ -186,7 +186,7 @@ func (d *directory) edit(a recovery.Action) {
 func (d *directory) replace(name string, a recovery.Action) {
 	a.Path = d.model.place(d.model.host(), name)
 	if d.model.Has(name) {
-		d.edit(recovery.Action{Op: recovery.SetAside, Path: a.Path, Why: "keep the original"})
+		d.edit(recovery.Action{Op: recovery.SetAside, Path: a.Path, Why: "keep it as a backup"})
 	}
 	if a.Op == recovery.Place {
 		a.From = path.Join(d.model.Name, name)
@@ -198,7 +198,7 @@ func (d *directory) log() string {
 	m := d.model
 	keep := m.kept()
 	if len(keep) == 0 {
-		return "no file of its log can be kept"
+		return "none of its log files can be kept"
 	}
 	if first := keep[0]; first.Log.First > m.log.First && m.log.First > 0 {
 		x := m.mendedEngine()
@@ -207,10 +207,11 @@ func (d *directory) log() string {
 		if !ok || r == nil || r.RecoverStatus == 1 || applied+1 < first.Log.First {
 			return fmt.Sprintf("LWW007: entries up to %s are missing, and the tables do not prove that they were applied", prose.Number(first.Log.First-1))
 		}
-		d.warnings = append(d.warnings, fmt.Sprintf("The log of %s begins with entry %s: what comes before the hole is applied already (entry %s), and left out.", m.Name, prose.Number(first.Log.First), prose.Number(applied)))
+		d.warnings = append(d.warnings, fmt.Sprintf("The log of %s starts at entry %s: the entries before the gap are already applied (entry %s) and "+
+			"are omitted.", m.Name, prose.Number(first.Log.First), prose.Number(applied)))
 	}
 	if m.cutShort() && m.log.Index < d.base.log.Index {
-		return "LWW007: the end of its log is missing, and its tables may be ahead of what is left"
+		return "LWW007: the end of its log is missing, and its tables may be ahead of it"
 	}
 	if why := m.refusal(unusableLog); why != "" {
 		return why
@@ -219,9 +220,9 @@ func (d *directory) log() string {
 		switch {
 		case l.Missing:
 		case !slices.Contains(keep, l):
-			d.leaveOut(l.Path, "not a part of the log that goes on")
+			d.leaveOut(l.Path, "not part of the log that is kept")
 			if l.Number > keep[len(keep)-1].Number { // the server would find the name taken
-				d.edit(recovery.Action{Op: recovery.SetAside, Path: m.place(m.host(), l.Path), Why: "not a part of the log that goes on"})
+				d.edit(recovery.Action{Op: recovery.SetAside, Path: m.place(m.host(), l.Path), Why: "not part of the log that is kept"})
 			}
 		default:
 			if why := d.logFile(l); why != "" {
@@ -268,21 +269,23 @@ func (d *directory) logFile(l *link) string {
 	end := l.Size
 	if c := m.log.Cut; c != nil && c.File == l.Path {
 		end = c.From
-		d.add(analyze.Step{Op: analyze.Assemble, File: l.Path + ".tail.saved", Because: "LWW001: the bytes that are cut, for later study", Mode: 0o600, Parts: []analyze.Part{d.piece(l.Path, c.From, c.To-c.From)}})
+		d.add(analyze.Step{Op: analyze.Assemble, File: l.Path + ".tail.saved", Because: "LWW001: the truncated bytes, saved " +
+			"for inspection", Mode: 0o600, Parts: []analyze.Part{d.piece(l.Path, c.From, c.To-c.From)}})
 	}
 	if l.Log.Behind > 0 {
-		return "LWW003: whole entries follow the damage in " + path.Base(l.Path)
+		return "LWW003: intact entries follow the damage in " + path.Base(l.Path)
 	}
 	if l.Ledger == nil || len(l.Ledger.Bad) == 0 {
 		if end == l.Size {
 			d.add(analyze.Step{Op: analyze.Copy, File: l.Path, Parts: []analyze.Part{d.whole(l.Path)}})
 		} else {
-			d.add(analyze.Step{Op: analyze.Cut, File: l.Path, Because: "LWW001: cut to the last whole entry", Parts: []analyze.Part{d.piece(l.Path, 0, end)}})
+			d.add(analyze.Step{Op: analyze.Cut, File: l.Path, Because: "LWW001: truncated after the last " +
+				"complete entry", Parts: []analyze.Part{d.piece(l.Path, 0, end)}})
 		}
 		return ""
 	}
 	if l.Log.BadEvents > int64(len(l.Ledger.Bad)) && l.Log.BadEvents > int64(2*len(l.Ledger.Bad)) {
-		return "LWW002: events outside of entries are damaged in " + path.Base(l.Path)
+		return "LWW002: events outside any entry are damaged in " + path.Base(l.Path)
 	}
 	var parts []analyze.Part
 	at := int64(0)
@@ -290,10 +293,10 @@ func (d *directory) logFile(l *link) string {
 	for _, b := range l.Ledger.Bad {
 		donor, mended := d.group.mend(m, b)
 		if donor == nil && slices.ContainsFunc(d.group.nodes, func(o *model) bool { return o != m && o.stored != nil }) {
-			return fmt.Sprintf("LWW002, and it is not in bundle whether another log holds entry %s whole", prose.Number(b.Index))
+			return fmt.Sprintf("LWW002: the bundle does not show whether another node has an intact copy of entry %s", prose.Number(b.Index))
 		}
 		if donor == nil {
-			return fmt.Sprintf("LWW002: no other log holds entry %s whole", prose.Number(b.Index))
+			return fmt.Sprintf("LWW002: no other node has an intact copy of entry %s", prose.Number(b.Index))
 		}
 		parts = append(parts, d.piece(l.Path, at, b.Offset-at))
 		parts = append(parts, mended...)
@@ -303,9 +306,10 @@ func (d *directory) logFile(l *link) string {
 	parts = append(parts, d.piece(l.Path, at, end-at))
 	d.mended[l.Path] = true
 	d.add(analyze.Step{Op: analyze.Assemble, File: l.Path, Because: "LWW002: " + strings.Join(who, ", "), Parts: parts})
-	d.replace(l.Path, recovery.Action{Op: recovery.Place, Why: "with " + strings.Join(who, ", ")})
+	d.replace(l.Path, recovery.Action{Op: recovery.Place, Why: "the repaired file has " + strings.Join(who, ", ")})
 	if l.Log.Server.Index > 0 {
-		d.warnings = append(d.warnings, fmt.Sprintf("The tables of %s may have been made with the damaged entry, if it was damaged before it was applied: compare them with another node's.", m.Name))
+		d.warnings = append(d.warnings, fmt.Sprintf("The tables of %s may have been built from the damaged entry, if it was damaged before it was "+
+			"applied. Compare them with another node's.", m.Name))
 	}
 	return ""
 }
@@ -325,12 +329,12 @@ func (d *directory) index(keep []*link) string {
 		d.add(analyze.Step{Op: analyze.Copy, File: m.IndexPath, Parts: []analyze.Part{d.whole(m.IndexPath)}})
 		return ""
 	}
-	id, why := "LWW007", "names the files that are there"
+	id, why := "LWW007", "lists the existing files"
 	switch {
 	case !m.HasIndex || len(m.Index.Entries) == 0 || m.newLogOnly():
-		id, why = "LWW009", "names the files of the log"
+		id, why = "LWW009", "lists the log files"
 	case slices.ContainsFunc(keep, func(l *link) bool { return l.Bridge }):
-		id, why = "LWW010", "names the file that fits between two others"
+		id, why = "LWW010", "lists the file that fills the gap"
 	case slices.ContainsFunc(m.Index.Entries, func(e entry) bool { return m.elsewhere(e.Path) }):
 		id, why = "LWW011", "relative paths"
 	}
@@ -370,10 +374,11 @@ func (d *directory) copyOf(base *directory, why string) {
 	for _, s := range base.steps {
 		s.Node = d.model.Name
 		if s.File == d.base.in("auto.cnf") {
-			s = analyze.Step{Op: analyze.LeaveOut, Node: d.model.Name, File: s.File, Because: "the copy needs a server_uuid of its own, which the server makes"}
+			s = analyze.Step{Op: analyze.LeaveOut, Node: d.model.Name, File: s.File, Because: "the copy needs its own server_uuid, which the " +
+				"server generates"}
 		}
 		d.steps = append(d.steps, s)
 	}
 	d.promise = []analyze.Promise{{Node: d.model.Name, Term: base.promise[0].Term, Index: base.promise[0].Index}}
-	d.warnings = []string{fmt.Sprintf("%s is replaced by a copy of %s (%s).", d.model.Name, d.base.Name, why)}
+	d.warnings = []string{fmt.Sprintf("%s is reseeded from %s (%s).", d.model.Name, d.base.Name, why)}
 }

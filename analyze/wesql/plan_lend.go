@@ -34,7 +34,7 @@ func (d *directory) newerLog() *model {
 // borrow puts the log of the lender in the place of the node's own.
 func (d *directory) borrow() {
 	m, h := d.model, d.model.host()
-	why := "the log of " + d.lender.Name + " goes on further"
+	why := "the log of " + d.lender.Name + " is ahead"
 	for _, l := range m.Chain {
 		if !l.Missing {
 			d.done[l.Path] = true
@@ -61,11 +61,12 @@ func (d *directory) borrow() {
 		d.lent = append(d.lent, &to)
 		lines = append(lines, m.linePrefix()+path.Base(l.Path))
 		d.add(analyze.Step{Op: analyze.Assemble, File: to.Path, Because: why, Mode: 0o640, Parts: parts})
-		d.edit(recovery.Action{Op: recovery.Place, From: path.Join(m.Name, to.Path), Path: m.place(h, to.Path), Why: "OUT is what repair wrote"})
+		d.edit(recovery.Action{Op: recovery.Place, From: path.Join(m.Name, to.Path), Path: m.place(h, to.Path), Why: "OUT is the output of " +
+			"lastwrite repair"})
 	}
 	d.list = []byte(strings.Join(lines, "\n") + "\n")
 	d.add(analyze.Step{Op: analyze.Write, File: m.IndexPath, Because: why, Mode: 0o640, Parts: []analyze.Part{{Data: d.list}}})
-	d.replace(m.IndexPath, recovery.Action{Op: recovery.Write, Why: "names these files", Lines: lines})
+	d.replace(m.IndexPath, recovery.Action{Op: recovery.Write, Why: "the index must list these files", Lines: lines})
 }
 
 // lead is the node as it leads with its directory: with the position of a log

@@ -62,7 +62,7 @@ func (g *group) plans() []analyze.Plan {
 		}
 		return []analyze.Plan{{ // the loggers of a cluster whose data node is gone
 			ID: "give-the-store", Kind: analyze.Wait, Warnings: []string{}, Loses: []analyze.Loss{}, Unproven: "loggers have no tables",
-			Title: "Keep " + prose.Join(names(g.servers())) + " as they are, and give a copy of the object store too: a new data node takes its tables from there",
+			Title: "Leave " + prose.Join(names(g.servers())) + " unchanged, and add a copy of the object store: a new data node gets its tables from there",
 		}}
 	}
 	return out
@@ -84,10 +84,12 @@ func (g *group) askForTheRest() (p analyze.Plan, ok bool) {
 	if noLog == noData { // of no server, or of none alike
 		return p, false
 	}
-	p = analyze.Plan{ID: "give-the-rest", Kind: analyze.Wait, Warnings: []string{}, Loses: []analyze.Loss{}, Unproven: "only the " + given + " of each node was given"}
-	p.Title = fmt.Sprintf("Do not start anything yet: give %s of %s too", missing, prose.Join(names(g.servers())))
+	p = analyze.Plan{ID: "give-the-rest", Kind: analyze.Wait, Warnings: []string{}, Loses: []analyze.Loss{}, Unproven: "only the " + given +
+		" of each node was provided"}
+	p.Title = fmt.Sprintf("Do not start anything yet: copy %s of %s too", missing, prose.Join(names(g.servers())))
 	p.Commands = recovery.Commands(recovery.Each(hosts(g.servers()), recovery.Action{
-		Op: recovery.Run, Text: "grep -rsE '^[[:space:]]*(datadir|log[-_]bin)' /etc/my.cnf /etc/mysql", Why: "says where both lie; copy what both are in, as one directory",
+		Op: recovery.Run, Text: "grep -rsE '^[[:space:]]*(datadir|log[-_]bin)' /etc/my.cnf /etc/mysql", Why: "find the data directory and the log, then " +
+			"copy a directory that contains both",
 	}))
 	return p, true
 }
@@ -105,11 +107,12 @@ func (g *group) putBack() (p analyze.Plan, ok bool) {
 		}
 		if from := m.Renamed(m.Data, path.Base(x.File)); from != "" {
 			h := m.host()
-			actions = append(actions, recovery.Action{Op: recovery.Rename, Host: h, Path: m.place(h, from), To: m.place(h, x.File), Why: "somebody renamed or moved it, and the server does not start without it"})
+			actions = append(actions, recovery.Action{Op: recovery.Rename, Host: h, Path: m.place(h, from), To: m.place(h, x.File), Why: "the file was " +
+				"renamed or moved, and the server does not start without it"})
 			whose = append(whose, m)
 		}
 	}
-	p.Title = "Do not start anything yet: put the moved files of " + prose.Join(names(whose)) + " back, and analyse new copies"
+	p.Title = "Do not start anything yet: restore the moved files of " + prose.Join(names(whose)) + ", and analyze new copies"
 	p.Commands = recovery.Commands(actions)
 	return p, len(whose) > 0
 }
@@ -124,14 +127,15 @@ func (g *group) plan(base *model) (analyze.Plan, bool) {
 	var dirs []*directory
 	for _, m := range g.nodes {
 		if m.Layout != layoutServer {
-			p.Steps = append(p.Steps, analyze.Step{Op: analyze.LeaveOut, Node: m.Name, File: ".", Because: "the object store is used where it is"})
+			p.Steps = append(p.Steps, analyze.Step{Op: analyze.LeaveOut, Node: m.Name, File: ".", Because: "the object store is used in place"})
 			continue
 		}
 		d, why := first, ""
 		if m != base {
 			d = &directory{group: g, model: m, base: base}
 			if why = d.make(); why == "" && m.log.Index+1 < base.log.First {
-				why = fmt.Sprintf("LWW024: it needs entry %s next, and the log of %s begins with %s", prose.Number(m.log.Index+1), base.Name, prose.Number(base.log.First))
+				why = fmt.Sprintf("LWW024: it needs entry %s next, but the log of %s "+
+					"starts at %s", prose.Number(m.log.Index+1), base.Name, prose.Number(base.log.First))
 			}
 		}
 		switch {
@@ -141,7 +145,7 @@ func (g *group) plan(base *model) (analyze.Plan, bool) {
 		default:
 			d.lost = true
 			d.steps = []analyze.Step{{Op: analyze.LeaveOut, Node: m.Name, File: ".", Because: why}}
-			p.Warnings = append(p.Warnings, fmt.Sprintf("No directory is written for %s (%s): it is added again as a new node.", m.Name, why))
+			p.Warnings = append(p.Warnings, fmt.Sprintf("No directory is written for %s (%s): it is added back as a new node.", m.Name, why))
 		}
 		p.Steps = append(p.Steps, d.steps...)
 		p.Promise = append(p.Promise, d.promise...)
@@ -155,7 +159,8 @@ func (g *group) plan(base *model) (analyze.Plan, bool) {
 	}
 	recovery.CountOnce(p.Loses, func(a, b string) bool { return g.fork(g.named(a), g.named(b)) == nil })
 	if g.verdict.Provisional {
-		p.Warnings = append(p.Warnings, fmt.Sprintf("%s %s not given. If one of them is ahead, its entries are lost with this plan.", prose.Join(g.verdict.Missing), prose.Verb(len(g.verdict.Missing), "was", "were")))
+		p.Warnings = append(p.Warnings, fmt.Sprintf("%s %s not provided. A member that is ahead loses its extra entries "+
+			"with this plan.", prose.Join(g.verdict.Missing), prose.Verb(len(g.verdict.Missing), "was", "were")))
 	}
 	if len(g.addr) == 0 {
 		p.Provided = recovery.NoOthers
@@ -175,16 +180,19 @@ func (g *group) loss(p *analyze.Plan, m, base *model, last uint64) {
 	}
 	if f := g.fork(m, base); f != nil {
 		if loser(m, base, f) == m {
-			p.Warnings = append(p.Warnings, fmt.Sprintf("%s holds entries %s to %s, which were never committed: nobody was told that they were. It deletes them when it follows %s.", m.Name, prose.Number(f.Index), prose.Number(m.log.Index), base.Name))
+			p.Warnings = append(p.Warnings, fmt.Sprintf("%s has entries %s to %s, which were never committed or acknowledged. "+
+				"It deletes them when it follows %s.", m.Name, prose.Number(f.Index), prose.Number(m.log.Index), base.Name))
 			return
 		}
 		if f.Index <= m.log.Index {
-			p.Loses = append(p.Loses, analyze.Loss{Node: m.Name, Entries: m.log.Index - f.Index + 1, From: f.Index, To: m.log.Index, Text: prose.Range("entry", f.Index, m.log.Index) + ", written by a leader of its own; the original directory keeps what it has"})
+			p.Loses = append(p.Loses, analyze.Loss{Node: m.Name, Entries: m.log.Index - f.Index + 1, From: f.Index, To: m.log.Index, Text: prose.Range("entry", f.Index, m.log.Index) +
+				", written by a separate leader; they remain in the original directory"})
 		}
 		return
 	}
 	if m.log.Index > last {
-		p.Loses = append(p.Loses, analyze.Loss{Node: m.Name, Entries: m.log.Index - last, From: last + 1, To: m.log.Index, Text: prose.Range("entry", last+1, m.log.Index) + ", which only it holds"})
+		p.Loses = append(p.Loses, analyze.Loss{Node: m.Name, Entries: m.log.Index - last, From: last + 1, To: m.log.Index, Text: prose.Range("entry", last+1, m.log.Index) +
+			", which only this node has"})
 	}
 	// The last commits of InnoDB do not account for a whole missing file.
 	fileMissing := slices.ContainsFunc(m.Problems.With(mayBeAhead), func(x check.Problem) bool { return x.ID == "LWW007" })

@@ -31,8 +31,8 @@ func (g *group) configure(p *analyze.Plan, actions []recovery.Action, address st
 			p.Steps = append(p.Steps, analyze.Step{Op: analyze.Write, Node: dir, File: "my.cnf", Because: because, Mode: 0o600, Parts: []analyze.Part{{Data: []byte(text())}}})
 		}
 	}
-	add(rebuilt, "the values that have to agree with the old node", func() string { return g.dataOptions(address) })
-	add(newLogger, "a node that keeps the log and no tables", g.loggerOptions)
+	add(rebuilt, "the values that must match the old node", func() string { return g.dataOptions(address) })
+	add(newLogger, "a node that stores the log but no tables", g.loggerOptions)
 }
 
 // An optionFile is the text of an option file, a line for each value that is

@@ -67,7 +67,7 @@ func (g *group) proveRebuild(p *analyze.Plan, holder *model, survivors bool, cou
 		case f != nil && loser(m, holder, f) != m:
 			p.Unproven = fmt.Sprintf("the log of %s diverges from the archived log", m.Name)
 		case f == nil && m.log.Index > counted:
-			p.Unproven = fmt.Sprintf("the damaged log of %s reaches further than the archived log", m.Name)
+			p.Unproven = fmt.Sprintf("the damaged log of %s is ahead of the archived log", m.Name)
 		default:
 			discloseMissingEnd(p, m)
 		}
@@ -90,6 +90,6 @@ func discloseMissingEnd(p *analyze.Plan, m *model) {
 	if ahead := m.Problems.With(mayBeAhead); len(ahead) > 0 {
 		p.Unproven = ahead[0].Impact.LossUnknown
 	} else if len(m.Chain) == 0 {
-		p.Unproven = fmt.Sprintf("the log of %s is gone", m.Name)
+		p.Unproven = fmt.Sprintf("the log of %s is missing", m.Name)
 	}
 }

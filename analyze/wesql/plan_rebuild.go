@@ -34,24 +34,25 @@ func (g *group) rebuild() (analyze.Plan, bool) {
 	}
 	p = analyze.Plan{
 		ID: "rebuild-data-node", Title: "Rebuild the data node " + address + " from the object store", Kind: analyze.Repair, Base: holder.Name, Loses: []analyze.Loss{},
-		Warnings: []string{"The directory of the new node must be empty: a start replaces what is in it."},
+		Warnings: []string{"The directory of the new node must be empty: the server replaces its contents at startup."},
 	}
 	s := holder.Store
 	if top != nil && top.log.Index > s.Listed {
 		if top.log.First > s.Listed+1 {
-			p.Warnings = append(p.Warnings, fmt.Sprintf("The archive ends with entry %s and the logs begin with %s: the new node cannot catch up. Take a newer copy of the store.", prose.Number(s.Listed), prose.Number(top.log.First)))
+			p.Warnings = append(p.Warnings, fmt.Sprintf("The archive ends at entry %s, but the logs start at %s, so the new node cannot catch up. "+
+				"Take a newer copy of the object store.", prose.Number(s.Listed), prose.Number(top.log.First)))
 		} else {
 			p.Warnings = append(p.Warnings, fmt.Sprintf("Entries %s to %s are not in the archive: keep the logs until the new node has them.", prose.Number(s.Listed+1), prose.Number(top.log.Index)))
 		}
 	}
 	if s.Last > s.Listed {
-		p.Warnings = append(p.Warnings, "Slices that the archive's index does not name are not fetched.")
+		p.Warnings = append(p.Warnings, "Slices that are not in the archive index are not fetched.")
 	}
 	alive := g.servers()
 	h := g.newHost(address)
 	if !ahead && len(alive) >= g.need() {
-		starts := recovery.Each(hosts(alive), recovery.Action{Op: recovery.Start, Why: "if it does not run: a majority has to"})
-		find := recovery.Action{Op: recovery.Check, Host: top.host(), Text: leaderQuery, Why: "the CALLs below go to the node that this names"}
+		starts := recovery.Each(hosts(alive), recovery.Action{Op: recovery.Start, Why: "skip this if it is running. The cluster needs a quorum"})
+		find := recovery.Action{Op: recovery.Check, Host: top.host(), Text: leaderQuery, Why: "find the leader. Run the CALL statements below on that node"}
 		out := append(append(starts, find), g.rebuildNode(top.host(), h, g.addressNow(address), true)...)
 		p.Commands = g.guardedCommands(out)
 		g.configure(&p, out, address)
@@ -59,19 +60,24 @@ func (g *group) rebuild() (analyze.Plan, bool) {
 		return p, true
 	}
 	if ahead {
-		p.Warnings = append(p.Warnings, "The archive holds committed entries that no log has: the rebuilt node becomes the only member, and the others are added again as new nodes.")
+		p.Warnings = append(p.Warnings, "The archive has committed entries that are in no log. "+
+			"The rebuilt node becomes the only member, and the others are added back as new nodes.")
 	} else {
-		p.Warnings = append(p.Warnings, fmt.Sprintf("%d of %d members are left, which is no majority: the rebuilt node becomes the only member, and the others are added again. Entries that are only in their logs are lost then.", len(alive), len(g.addr)))
+		p.Warnings = append(p.Warnings, fmt.Sprintf("%d of %d members are left, which is not a quorum. "+
+			"The rebuilt node becomes the only member, and the others are added back. "+
+			"Entries that are only in their logs are lost.", len(alive), len(g.addr)))
 	}
 	counted := s.Listed
 	if top != nil && top.log.Index > s.Listed {
 		counted = top.log.Index
-		p.Loses = append(p.Loses, analyze.Loss{Node: top.Name, Entries: top.log.Index - s.Listed, From: s.Listed + 1, To: top.log.Index, Text: prose.Range("entry", s.Listed+1, top.log.Index) + ", which only its log holds"})
+		p.Loses = append(p.Loses, analyze.Loss{Node: top.Name, Entries: top.log.Index - s.Listed, From: s.Listed + 1, To: top.log.Index, Text: prose.Range("entry", s.Listed+1, top.log.Index) +
+			", which only its log has"})
 	}
 	out := append(append(g.shutOut(g.others(address)), g.emptied(h)...),
-		startWith(h, singleMode+" "+g.forceChange(g.addressNow(address)+"@1"), "takes snapshot and log from the object store, and leads alone"),
+		startWith(h, singleMode+" "+g.forceChange(g.addressNow(address)+"@1"), "the node fetches the snapshot and log from the object store, and "+
+			"becomes the only member"),
 		serving(h),
-		recovery.Action{Op: recovery.Restart, Host: h, Why: "from now on without the options"},
+		recovery.Action{Op: recovery.Restart, Host: h, Why: "this drops the one-time options"},
 		serving(h))
 	p.Commands = g.guardedCommands(out)
 	g.configure(&p, out, address)
@@ -103,15 +109,16 @@ func (g *group) newHost(address string) *recovery.Host {
 // store. A node that was given has its options already.
 func (g *group) emptied(h *recovery.Host) []recovery.Action {
 	out := []recovery.Action{
-		{Op: recovery.Stop, Host: h, Why: "if it runs"},
-		{Op: recovery.SetAside, Host: h, Path: h.Data, Why: "if there is one"},
-		{Op: recovery.Empty, Host: h, Path: h.Data, Why: "the server fills it"},
+		{Op: recovery.Stop, Host: h, Why: "skip this if it is not running"},
+		{Op: recovery.SetAside, Host: h, Path: h.Data, Why: "skip this if it does not exist"},
+		{Op: recovery.Empty, Host: h, Path: h.Data, Why: "the server fills it at startup"},
 	}
 	for _, m := range g.servers() {
 		switch {
 		case m.Name != h.Node:
 		case m.ConfFile != "" && path.Dir(m.ConfFile) == m.Data:
-			return append(out, recovery.Action{Op: recovery.PutBack, Host: h, Path: path.Join(h.Data, path.Base(m.ConfFile)), Why: "its options"})
+			return append(out, recovery.Action{Op: recovery.PutBack, Host: h, Path: path.Join(h.Data, path.Base(m.ConfFile)), Why: "the node needs " +
+				"its own options"})
 		default:
 			return out
 		}
@@ -119,10 +126,12 @@ func (g *group) emptied(h *recovery.Host) []recovery.Action {
 	if h.Together() { // one definition has the options of all
 		return out
 	}
-	return append(out, recovery.Action{Op: recovery.Place, Host: h, From: optionsOf(rebuilt), Path: "/etc/my.cnf", Why: "fill in what is in capitals"})
+	return append(out, recovery.Action{Op: recovery.Place, Host: h, From: optionsOf(rebuilt), Path: "/etc/my.cnf", Why: "replace the " +
+		"placeholders in capitals"})
 }
 
 // rebuildNode is the checklist for one node of a cluster that is alive.
 func (g *group) rebuildNode(leader, h *recovery.Host, address string, member bool) []recovery.Action {
-	return append(append(g.emptied(h), g.join(leader, h, address, member)...), recovery.Action{Op: recovery.Restart, Host: h, Why: "from now on without the options"})
+	return append(append(g.emptied(h), g.join(leader, h, address, member)...), recovery.Action{Op: recovery.Restart, Host: h, Why: "this drops the " +
+		"one-time options"})
 }

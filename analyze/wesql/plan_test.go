@@ -142,7 +142,7 @@ func TestHoleDoesNotCount(t *testing.T) {
 	v := run(t, three(build(2, l)), analyze.Options{})[0].Verdict
 	assert.True(t, v.Decided)
 	assert.Equal(t, []string{"n1", "n3"}, v.MostRecent)
-	assert.Contains(t, v.Reason, "n2 goes on to term 2, entry 40")
+	assert.Contains(t, v.Reason, "n2 continues to term 2, entry 40")
 }
 
 // TestArchiveAhead: the store is the newest, and a node is made of it.
@@ -172,9 +172,9 @@ func TestNodeWithoutTables(t *testing.T) {
 	in := analyzetest.Nodes{"n1": whole(1), "n2": without("ibdata1"), "n3": whole(3)}
 	c := run(t, in, analyze.Options{})[0]
 	assert.Equal(t, []string{"n1", "n3"}, c.Verdict.MostRecent)
-	assert.Contains(t, c.Verdict.Reason, "n2 goes on to term 2, entry 20, and a start cannot use its tables")
+	assert.Contains(t, c.Verdict.Reason, "n2 continues to term 2, entry 20, but its tables are unusable")
 	p, out := kept(t, in)
-	assert.Equal(t, "Give n1 the log of n2, and start it first", p.Title)
+	assert.Equal(t, "Copy the log of n2 to n1, and start it first", p.Title)
 	assert.Empty(t, p.Loses)
 	assert.EqualValues(t, 20, run(t, out, analyze.Options{})[0].Nodes[0].Position.Index)
 	assert.Contains(t, commands(p.Commands), "n1: cp -a OUT/n1/master-bin.000001 /var/lib/wesql/master-bin.000001")
@@ -185,7 +185,7 @@ func TestNodeWithoutTables(t *testing.T) {
 func TestCopiesVote(t *testing.T) {
 	whole := tables(build(1, filled(1, 18)), row{term: 2, members: list3 + "@1", applied: 18, workers: 4})
 	c := run(t, analyzetest.Nodes{"n1": whole, "n2": without("ibdata1")}, analyze.Options{Lost: []string{"10.0.0.3"}})[0]
-	assert.Equal(t, "Give n1 the log of n2, and start it first", c.Plans[0].Title)
+	assert.Equal(t, "Copy the log of n2 to n1, and start it first", c.Plans[0].Title)
 	assert.NotContains(t, commands(c.Plans[0].Commands), "force-single-mode")
 	for _, f := range c.Findings {
 		assert.NotContains(t, []string{"LWW026", "LWW059"}, f.ID, f.Detail)
@@ -203,7 +203,7 @@ func TestLeaderLostItsEnd(t *testing.T) {
 	in := analyzetest.Nodes{"n1": n(1, filled(1, 20)), "n2": n(2, torn), "n3": n(3, filled(3, 20))}
 	c := run(t, in, analyze.Options{})
 	analyzetest.AssertFound(t, c, at("LWW035", "n2", first))
-	assert.Equal(t, "Start n1 and n3, and replace n2 by a copy of n1", c[0].Plans[0].Title)
+	assert.Equal(t, "Start n1 and n3, and reseed n2 from n1", c[0].Plans[0].Title)
 	assert.NotEmpty(t, c[0].Plans[0].Unproven)
 }
 
@@ -215,7 +215,7 @@ func TestCopyMakesTheMajority(t *testing.T) {
 	}
 	in := analyzetest.Nodes{"n2": n(2, build(2, filled(2, 4))), "n3": n(3, purged(3, 10, 20))}
 	p := run(t, in, analyze.Options{Lost: []string{"10.0.0.1"}})[0].Plans[0]
-	assert.Equal(t, "Replace n2 by a copy of n3, then start n3 with it", p.Title)
+	assert.Equal(t, "Reseed n2 from n3, then start n3 with it", p.Title)
 	i := slices.IndexFunc(p.Commands, func(c analyze.Command) bool { return c.Check })
 	assert.Contains(t, p.Commands[i].Run, "wesql_cluster_local")
 	assert.False(t, p.Commands[i].Later)
@@ -241,7 +241,7 @@ func TestLoggersAlone(t *testing.T) {
 	logger := func(n int) fstest.MapFS { return build(n, filled(n, 18), "raft_replication_log_type_node=ON") }
 	c := run(t, analyzetest.Nodes{"n2": logger(2), "n3": logger(3)}, analyze.Options{Lost: []string{"10.0.0.1:13306"}})[0]
 	require.Len(t, c.Plans, 1)
-	assert.Equal(t, "Keep n2 and n3 as they are, and give a copy of the object store too: a new data node takes its tables from there", c.Plans[0].Title)
+	assert.Equal(t, "Leave n2 and n3 unchanged, and add a copy of the object store: a new data node gets its tables from there", c.Plans[0].Title)
 }
 
 // TestStripped: the server starts with an empty smartengine directory, and
@@ -267,7 +267,7 @@ func TestLogThatIsGone(t *testing.T) {
 	put(n2, first, string(filled(2, 12).Bytes))
 	put(n2, index, "./master-bin.000001\n./master-bin.000002\n")
 	p := run(t, three(n2), analyze.Options{})[0].Plans[0]
-	assert.Equal(t, "the end of the log of n2 is gone", p.Unproven)
+	assert.Equal(t, "the end of the log of n2 is missing", p.Unproven)
 }
 
 // TestFindsLogsBesideData: hosts whose log lies elsewhere are one node each, also
@@ -312,7 +312,7 @@ func TestOneHalfOfEachNode(t *testing.T) {
 		c := run(t, in, analyze.Options{})[0]
 		require.Len(t, c.Plans, 1)
 		assert.Equal(t, analyze.Wait, c.Plans[0].Kind)
-		assert.Equal(t, "Do not start anything yet: give "+what+" of n1, n2 and n3 too", c.Plans[0].Title)
+		assert.Equal(t, "Do not start anything yet: copy "+what+" of n1, n2 and n3 too", c.Plans[0].Title)
 	}
 }
 

@@ -31,14 +31,16 @@ func local(what, value string) recovery.Said {
 // (plugin/raft_replication/consensus_common.cc collect_show_local_results). Whoever
 // stops it earlier breaks its tables for good: measured.
 func serving(h *recovery.Host) recovery.Action {
-	return recovery.Action{Op: recovery.Check, Host: h, Text: leaderQuery, Expect: local("SERVER_READY_FOR_RW", "Yes"), Why: "go on when SERVER_READY_FOR_RW is Yes: until then it applies its log, and must not be stopped"}
+	return recovery.Action{Op: recovery.Check, Host: h, Text: leaderQuery, Expect: local("SERVER_READY_FOR_RW", "Yes"), Why: "continue when " +
+		"SERVER_READY_FOR_RW is Yes. Until then the node is applying its log and must not be stopped"}
 }
 
 // leading waits for a node that has to lead. A logger has no tables, and is never
 // ready for writes.
 func leading(m *model) recovery.Action {
 	if m.Node.Role == roleLogger {
-		return recovery.Action{Op: recovery.Check, Host: m.host(), Text: leaderQuery, Expect: local("ROLE", "Leader"), Why: "go on when its ROLE is Leader"}
+		return recovery.Action{Op: recovery.Check, Host: m.host(), Text: leaderQuery, Expect: local("ROLE", "Leader"), Why: "continue when its " +
+			"ROLE is Leader"}
 	}
 	return serving(m.host())
 }
@@ -74,7 +76,8 @@ func (w *way) fill(p *analyze.Plan) []recovery.Action {
 	if !w.alone() {
 		return actions
 	}
-	p.Warnings = append(p.Warnings, fmt.Sprintf("%d of %d members can start, which is no majority: %s becomes the only member, and the others are added again.", w.usable(), len(g.addr), w.base.Name))
+	p.Warnings = append(p.Warnings, fmt.Sprintf("%d of %d members can start, which is not a quorum. "+
+		"%s becomes the only member, and the others are added back.", w.usable(), len(g.addr), w.base.Name))
 	if read := len(lists.Where(g.servers(), g.votes)); read < g.need() {
 		p.Unproven = fmt.Sprintf("only %d of %d members %s read", read, len(g.addr), prose.Verb(read, "was", "were"))
 	}
@@ -113,7 +116,7 @@ func (w *way) title() (analyze.AnswerKind, string) {
 		kind, data = analyze.Repair, ", and rebuild "+prose.Join(lost)+" from the object store"
 	}
 	if d := lists.First(w.dirs, func(d *directory) bool { return d.lender != nil }); d != nil {
-		give := "Give " + w.base.Name + " the log of " + d.lender.Name
+		give := "Copy the log of " + d.lender.Name + " to " + w.base.Name
 		if data == "" {
 			return analyze.Repair, give + ", and start it first"
 		}
@@ -122,20 +125,20 @@ func (w *way) title() (analyze.AnswerKind, string) {
 	text += data
 	switch {
 	case len(repaired) > 0 && len(edited) > 0:
-		kind, text = analyze.Repair, "mend files on "+prose.Join(slices.Sorted(slices.Values(append(repaired, edited...))))+", then "+text
+		kind, text = analyze.Repair, "repair files on "+prose.Join(slices.Sorted(slices.Values(append(repaired, edited...))))+", then "+text
 	case len(repaired) > 0:
-		kind, text = analyze.Repair, "exchange a file on "+prose.Join(repaired)+", then "+text
+		kind, text = analyze.Repair, "replace a file on "+prose.Join(repaired)+", then "+text
 	case len(edited) > 0:
-		text = "edit a small file on " + prose.Join(edited) + ", then " + text
+		text = "edit a file on " + prose.Join(edited) + ", then " + text
 		if kind == analyze.Begin {
 			kind = analyze.Edit
 		}
 	}
 	if w.short() && len(copied) > 0 {
-		return analyze.Repair, prose.Sentence("replace " + prose.Join(copied) + " by a copy of " + w.base.Name + ", then " + text + " with it")
+		return analyze.Repair, prose.Sentence("reseed " + prose.Join(copied) + " from " + w.base.Name + ", then " + text + " with it")
 	}
 	if len(copied) > 0 && !w.alone() {
-		kind, text = analyze.Repair, text+", and replace "+prose.Join(copied)+" by a copy of "+w.base.Name
+		kind, text = analyze.Repair, text+", and reseed "+prose.Join(copied)+" from "+w.base.Name
 	}
 	return kind, prose.Sentence(text)
 }
@@ -214,15 +217,15 @@ func (w *way) actions(written bool) []recovery.Action {
 	for i, m := range nodes {
 		a := recovery.Action{Op: recovery.Start, Host: m.host()}
 		if i >= first {
-			a.Why = "follows " + w.base.Name
+			a.Why = "it will follow " + w.base.Name
 		} else if first < len(nodes) {
-			a.Why = "only " + w.base.Name + " can lead then"
+			a.Why = "only " + w.base.Name + " can then become the leader"
 		}
 		if options := w.group.remind(m); options != "" {
-			a = startWith(a.Host, options, "it forgot the members, and its vote (LWW037)")
+			a = startWith(a.Host, options, "it has lost its member list and its vote (LWW037)")
 		} else if w.group.moved() && w.group.place0(m) > 0 {
 			a.Text = w.group.forceChange(w.group.memberString(m))
-			learns := "it learns the new addresses once"
+			learns := "this one start sets the new addresses"
 			if a.Why != "" {
 				learns = a.Why + "; " + learns
 			}
@@ -264,13 +267,15 @@ func (w *way) leader(nodes []*model) recovery.Action {
 	for _, m := range nodes {
 		for _, behind := range w.starved(m) {
 			return recovery.Action{Op: recovery.Check, Host: w.base.host(), Text: leaderQuery,
-				Why: fmt.Sprintf("go on when %s leads and %s has entry %s too: %s no longer has all that others need", w.base.Name, behind, prose.Number(w.base.log.Index), m.Name)}
+				Why: fmt.Sprintf("continue when %s is the leader and %s has entry %s too. "+
+					"%s no longer has all the entries that others need", w.base.Name, behind, prose.Number(w.base.log.Index), m.Name)}
 		}
 	}
 	if w.orderMatters() {
 		return leading(w.base)
 	}
-	return recovery.Action{Op: recovery.Check, Host: w.base.host(), Text: leaderQuery, Expect: local("CURRENT_LEADER <> ''", "1"), Why: "go on when there is a leader"}
+	return recovery.Action{Op: recovery.Check, Host: w.base.host(), Text: leaderQuery, Expect: local("CURRENT_LEADER <> ''", "1"), Why: "continue when " +
+		"there is a leader"}
 }
 
 // applied is the last look at a cluster. A node whose tables do not fit its log
@@ -287,7 +292,7 @@ func (w *way) applied(later bool) []recovery.Action {
 	for _, d := range w.dirs {
 		if d.model.Node.Role != roleLogger {
 			out = append(out, recovery.Action{Op: recovery.Check, Host: d.model.host(), Text: leaderQuery, Later: later,
-				Why: "done when LAST_APPLY_INDEX has reached that of the leader. Where it stops rising before that, replace the node by a copy"})
+				Why: "the node is ready when LAST_APPLY_INDEX reaches the leader's. If it stalls earlier, reseed the node"})
 		}
 	}
 	return out
@@ -306,7 +311,7 @@ func (w *way) short() bool { return !w.alone() && len(w.starting()) < w.group.ne
 
 // ownPlace is the first start of a copy of the base.
 func (w *way) ownPlace(d *directory) recovery.Action {
-	return startWith(d.model.host(), w.group.forceChange(w.group.memberString(d.model)), "takes its own place in the member list")
+	return startWith(d.model.host(), w.group.forceChange(w.group.memberString(d.model)), "this start gives it its own slot in the member list")
 }
 
 // startWith starts a node once with options.
@@ -337,23 +342,23 @@ func (w *way) leadAlone(written bool) []recovery.Action {
 	if now := w.group.addressNow(w.base.own()); now != w.base.own() {
 		options = w.group.forceChange(now + "@1")
 	}
-	start := startWith(base, strings.TrimSpace(singleMode+" "+options), "as the only member")
+	start := startWith(base, strings.TrimSpace(singleMode+" "+options), "it starts as the only member")
 	start.Op = recovery.Bootstrap // without those that start together with it elsewhere
 	if w.base.forced() {          // it is that already
-		start.Text, start.Why = "", "it is the only member already"
+		start.Text, start.Why = "", "it is already the only member"
 		out = append(out, start, leading(w.base))
 	} else {
-		out = append(out, start, leading(w.base), recovery.Action{Op: recovery.Restart, Host: base, Why: "from now on without the option"}, leading(w.base))
+		out = append(out, start, leading(w.base), recovery.Action{Op: recovery.Restart, Host: base, Why: "this drops the one-time option"}, leading(w.base))
 	}
 	return append(out, afterwards(w.addAgain(others))...)
 }
 
 // shutOut keeps the old directories of members from ever starting again.
 func (g *group) shutOut(others []*recovery.Host) []recovery.Action {
-	out := recovery.Each(others, recovery.Action{Op: recovery.Disable, Why: "first: old directories would elect a leader of their own"})
+	out := recovery.Each(others, recovery.Action{Op: recovery.Disable, Why: "do this first: the old directories would elect their own leader"})
 	for _, h := range others {
 		for _, dir := range g.places(h) {
-			out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: dir, Why: "so that it never starts again"})
+			out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: dir, Why: "it must never be started again"})
 		}
 	}
 	return out
@@ -391,13 +396,13 @@ func (w *way) replace(address string, h *recovery.Host, aside []recovery.Action)
 	place := slices.Index(g.addr, address) + 1
 	switch {
 	case !w.base.onStore() && !w.base.forced() && w.base.serves() && place > 0:
-		stop := recovery.Each([]*recovery.Host{base, h}, recovery.Action{Op: recovery.Stop, Why: "while a directory is copied"})
+		stop := recovery.Each([]*recovery.Host{base, h}, recovery.Action{Op: recovery.Stop, Why: "it must not run while a directory is copied"})
 		if aside == nil {
 			stop = stop[:1]
 		}
 		return append(append(append(stop, aside...), w.clone(h, aside == nil)...),
 			recovery.Action{Op: recovery.Start, Host: base},
-			startWith(h, g.forceChange(g.memberList(place)), "takes the place of "+address+" in the member list"))
+			startWith(h, g.forceChange(g.memberList(place)), "it takes the slot of "+address+" in the member list"))
 	case w.base.onStore():
 		return w.logger(h, g.addressNow(address), true)
 	case g.source() != nil:
@@ -414,12 +419,12 @@ func (w *way) clone(h *recovery.Host, fresh bool) []recovery.Action {
 	base.Address, _, _ = strings.Cut(w.group.addressNow(m.own()), ":")
 	var out []recovery.Action
 	for i, dir := range w.group.places(base) {
-		a := recovery.Action{Op: recovery.Clone, Host: h, Source: base, Path: dir, Why: "all but its identity"}
+		a := recovery.Action{Op: recovery.Clone, Host: h, Source: base, Path: dir, Why: "the copy excludes the source's identity"}
 		if i == 0 {
 			a.Lines = []string{"auto.cnf"}
 		} else { // the log lies beside the data on all hosts alike
 			beside := *h
-			beside.Data, a.Host, a.Why = dir, &beside, "its log"
+			beside.Data, a.Host, a.Why = dir, &beside, "this copies the log"
 		}
 		out = append(out, a)
 	}
@@ -427,12 +432,12 @@ func (w *way) clone(h *recovery.Host, fresh bool) []recovery.Action {
 		return out
 	}
 	if fresh {
-		out[0].Why = "all but its identity; then change server_id and addresses in " + path.Base(m.ConfFile)
+		out[0].Why = "the copy excludes the source's identity. Afterwards change server_id and the addresses in " + path.Base(m.ConfFile)
 		return out
 	}
 	name := path.Base(m.ConfFile)
 	out[0].Lines = append(out[0].Lines, name)
-	return append(out, recovery.Action{Op: recovery.PutBack, Host: h, Path: path.Join(h.Data, name), Why: "its own options"})
+	return append(out, recovery.Action{Op: recovery.PutBack, Host: h, Path: path.Join(h.Data, name), Why: "the node keeps its own options"})
 }
 
 // addAgain makes members of new nodes. They are copies of the base; where its
@@ -447,7 +452,7 @@ func (w *way) addAgain(hosts []*recovery.Host) []recovery.Action {
 		}
 		return out
 	}
-	out = append(out, recovery.Action{Op: recovery.Stop, Host: base, Why: "while its directory is copied"})
+	out = append(out, recovery.Action{Op: recovery.Stop, Host: base, Why: "it must not run while its directory is copied"})
 	out = append(out, analyze.Gather(hosts, func(h *recovery.Host) []recovery.Action { return w.clone(h, false) })...)
 	again := recovery.Action{Op: recovery.Bootstrap, Host: base} // alone: the copies would lead alone too
 	out = append(out, again, leading(w.base))
@@ -455,7 +460,7 @@ func (w *way) addAgain(hosts []*recovery.Host) []recovery.Action {
 	for _, h := range hosts {
 		out = append(out, w.group.join(base, h, w.address(h), false)...)
 	}
-	return append(out, recovery.Each(hosts, recovery.Action{Op: recovery.Restart, Why: "from now on without the options"})...)
+	return append(out, recovery.Each(hosts, recovery.Action{Op: recovery.Restart, Why: "this drops the one-time options"})...)
 }
 
 // logger makes a new logger and adds it to the cluster. member: the cluster has it
@@ -464,12 +469,13 @@ func (w *way) logger(h *recovery.Host, address string, member bool) []recovery.A
 	g, base := w.group, w.base.host()
 	out := append(g.demote(base, address, member),
 		recovery.Action{Op: recovery.Enable, Host: h},
-		recovery.Action{Op: recovery.Empty, Host: h, Path: h.Data, Why: "the server fills it"})
+		recovery.Action{Op: recovery.Empty, Host: h, Path: h.Data, Why: "the server fills it at startup"})
 	if h.Together() { // the pod has its options, and fills an empty volume by itself
 		return append(out, g.join(base, h, address, false)...)
 	}
-	out = append(out, recovery.Action{Op: recovery.Place, Host: h, From: optionsOf(newLogger), Path: "/etc/my.cnf", Why: "fill in what is in capitals"},
-		recovery.Action{Op: recovery.Run, Host: h, Why: "a logger without entries, as a learner", Text: recovery.Line(
+	out = append(out, recovery.Action{Op: recovery.Place, Host: h, From: optionsOf(newLogger), Path: "/etc/my.cnf", Why: "replace the " +
+		"placeholders in capitals"},
+		recovery.Action{Op: recovery.Run, Host: h, Why: "initialize an empty logger as a learner", Text: recovery.Line(
 			"mysqld --initialize-insecure --user=mysql --raft-replication-cluster-id=%s --raft-replication-start-index=1 --raft-replication-cluster-info=%s --raft-replication-learner-node=ON", g.clusterID(), address)},
 		recovery.Action{Op: recovery.Start, Host: h})
 	return append(out, g.admit(base, address)...)
@@ -485,7 +491,7 @@ func (w *way) address(h *recovery.Host) string {
 // join starts a node as a learner and makes it a member; it is to be restarted
 // without the options then. member: the cluster has it in its list from before.
 func (g *group) join(leader, h *recovery.Host, address string, member bool) []recovery.Action {
-	out := append(g.demote(leader, address, member), startWith(h, g.forceChange(address), "as a learner: no @ after the address"))
+	out := append(g.demote(leader, address, member), startWith(h, g.forceChange(address), "it starts as a learner, so the address has no @ suffix"))
 	return append(out, g.admit(leader, address)...)
 }
 
@@ -499,7 +505,8 @@ func (g *group) demote(leader *recovery.Host, address string, member bool) []rec
 	if !member {
 		return nil
 	}
-	return []recovery.Action{call(leader, "downgrade_follower", address, "on the leader; errors 3 and 10: it is not a member any more, go on")}
+	return []recovery.Action{call(leader, "downgrade_follower", address, "run this on the leader. Errors 3 and 10 mean that it is no longer a "+
+		"member: continue")}
 }
 
 // admit makes a member of a node that runs as a learner. upgrade_learner looks
@@ -507,14 +514,15 @@ func (g *group) demote(leader *recovery.Host, address string, member bool) []rec
 // that in a small cluster a host that never started becomes a voter, and the
 // leader loses its majority (raft/consensus/algorithm/paxos.cc changeMember).
 func (g *group) admit(leader *recovery.Host, address string) []recovery.Action {
-	out := []recovery.Action{call(leader, "add_learner", address, "on the leader; error 4: it is known already, go on; error 9: type it again")}
+	out := []recovery.Action{call(leader, "add_learner", address, "add the learner, on the leader. On error 4 (already known), continue; "+
+		"on error 9, retry")}
 	if slices.Contains(g.learners, address) { // it never voted
 		return out
 	}
 	return append(out,
 		recovery.Action{Op: recovery.Check, Host: leader, Text: "SELECT IP_PORT, ROLE, MATCH_INDEX FROM information_schema.wesql_cluster_global",
-			Why: "go on when the MATCH_INDEX of " + address + " has reached that of the leader: a member that has nothing would stop the cluster"},
-		call(leader, "upgrade_learner", address, "it votes from now on; error 6: it has not caught up yet, type it again"))
+			Why: "continue when the MATCH_INDEX of " + address + " reaches the leader's. Promoting an empty member would stall the cluster"},
+		call(leader, "upgrade_learner", address, "promote it to a voter. On error 6 (not caught up yet), retry"))
 }
 
 // never are starts that lose entries: of a node before it is mended, and of a
@@ -523,7 +531,8 @@ func (w *way) never() []recovery.Action {
 	var out []recovery.Action
 	for _, d := range w.dirs {
 		if x := d.model.Node.Start.Discards; x != nil && !d.copied && len(d.edits) > 0 {
-			out = append(out, recovery.Action{Op: recovery.Start, Host: d.model.host(), Within: "before it is mended", Why: "drops " + prose.Count(x.Entries, "entry")})
+			out = append(out, recovery.Action{Op: recovery.Start, Host: d.model.host(), Within: "before it is repaired", Why: "it would drop " +
+				prose.Count(x.Entries, "entry")})
 		}
 	}
 	return append(out, w.rivals()...)
@@ -541,9 +550,9 @@ func (w *way) rivals() []recovery.Action {
 	leader := others[len(others)-1]
 	why := ""
 	if lacks := w.base.log.Index - min(leader.log.Index, w.base.log.Index); lacks > 0 {
-		why = "loses " + prose.Count(lacks, "entry") + recovery.Only([]string{w.base.Name})
+		why = "you would lose " + prose.Count(lacks, "entry") + recovery.Only([]string{w.base.Name})
 	} else if behind := w.starved(leader); len(behind) > 0 {
-		why = prose.Join(behind) + " cannot catch up"
+		why = prose.Join(behind) + " could not catch up"
 	} else {
 		return nil
 	}
@@ -553,9 +562,10 @@ func (w *way) rivals() []recovery.Action {
 // setAside keeps the original directories of a node.
 func (d *directory) setAside() []recovery.Action {
 	h := d.model.host()
-	out := []recovery.Action{{Op: recovery.Stop, Host: h, Why: "if it tries to start"}}
+	out := []recovery.Action{{Op: recovery.Stop, Host: h, Why: "it may be in a restart loop"}}
 	for _, home := range d.model.homes() {
-		out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: d.model.home(h, home), Why: "keep the original; a start of it cuts and deletes files"})
+		out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: d.model.home(h, home), Why: "keep it as a backup. " +
+			"Starting it would truncate and delete files"})
 	}
 	return out
 }
@@ -565,13 +575,16 @@ func (d *directory) place() []recovery.Action {
 	m, h := d.model, d.model.host()
 	var out []recovery.Action
 	for _, home := range m.homes() {
-		out = append(out, recovery.Action{Op: recovery.PlaceTree, Host: h, From: path.Join(m.Name, home), Path: m.home(h, home), Why: "OUT is what repair wrote"})
+		out = append(out, recovery.Action{Op: recovery.PlaceTree, Host: h, From: path.Join(m.Name, home), Path: m.home(h, home), Why: "OUT is the " +
+			"output of lastwrite repair"})
 	}
 	for _, name := range d.left {
-		out = append(out, recovery.Action{Op: recovery.PutBack, Host: h, Path: path.Join(h.Data, name), Why: "keys and option files are in no copy"})
+		out = append(out, recovery.Action{Op: recovery.PutBack, Host: h, Path: path.Join(h.Data, name), Why: "repaired copies contain no keys or " +
+			"option files"})
 	}
 	for _, dir := range m.emptyDirs() {
-		out = append(out, recovery.Action{Op: recovery.Empty, Host: h, Path: path.Join(h.Data, dir), Why: "this schema has no files, so a copy of the files lacks its directory"})
+		out = append(out, recovery.Action{Op: recovery.Empty, Host: h, Path: path.Join(h.Data, dir), Why: "this schema has no files, so the copy does " +
+			"not include its directory"})
 	}
 	return out
 }
@@ -588,7 +601,7 @@ func (d *directory) keepTail() []recovery.Action {
 	for _, l := range m.Chain {
 		if l.Listed && l.Log != nil && l.Log.LastIndex >= f.Index {
 			out = append(out, recovery.Action{
-				Op: recovery.Keep, Host: m.host(), Path: m.place(m.host(), l.Path), Why: "a copy: its start deletes the end of this log, which was never committed",
+				Op: recovery.Keep, Host: m.host(), Path: m.place(m.host(), l.Path), Why: "at startup the server deletes the uncommitted end of this log",
 			})
 		}
 	}
@@ -601,7 +614,7 @@ func (d *directory) bring(written bool) []recovery.Action {
 	case written && len(d.edits) > 0:
 		return append(d.setAside(), d.place()...)
 	case len(d.edits) > 0:
-		return append([]recovery.Action{{Op: recovery.Stop, Host: d.model.host(), Why: "if it tries to start"}}, d.edits...)
+		return append([]recovery.Action{{Op: recovery.Stop, Host: d.model.host(), Why: "it may be in a restart loop"}}, d.edits...)
 	}
 	return nil
 }

@@ -190,8 +190,8 @@ func (m *model) plainCluster() analyze.Cluster {
 	d := &directory{group: g, model: m, base: m, done: map[string]bool{}}
 	d.copyRest()
 	alone := analyze.Plan{
-		ID: "start", Kind: analyze.Begin, Title: "Start " + m.Name + " by itself: it is an ordinary MySQL server, and no member of a cluster", Base: m.Name,
-		Warnings: []string{}, Loses: []analyze.Loss{}, Provided: "its tables are whole: they were not checked", Steps: d.steps,
+		ID: "start", Kind: analyze.Begin, Title: "Start " + m.Name + " on its own: it is a plain MySQL server, not a cluster member", Base: m.Name,
+		Warnings: []string{}, Loses: []analyze.Loss{}, Provided: "its tables, which were not checked, are intact", Steps: d.steps,
 		Proof:    analyze.Proof{Kept: []string{m.Name}},
 		Commands: recovery.Commands([]recovery.Action{startWith(m.host(), options, "")}),
 	}
@@ -199,7 +199,8 @@ func (m *model) plainCluster() analyze.Cluster {
 		System: "wesql", Product: "mysql", Nodes: []*analyze.Node{m.Node}, Findings: g.findings(), Plans: []analyze.Plan{alone},
 		Verdict: analyze.Verdict{
 			Decided: true, MostRecent: []string{m.Name}, MostRecentStartable: []string{m.Name}, Recommended: m.Name,
-			Reason: fmt.Sprintf("%s is a MySQL directory without a consensus log, smartengine and raft tables: it never was in a raft cluster, and is compared with nothing", m.Name),
+			Reason: fmt.Sprintf("%s is a MySQL directory without a consensus log, smartengine or Raft tables: "+
+				"it was never in a Raft cluster, so it is not compared", m.Name),
 		},
 	}
 }

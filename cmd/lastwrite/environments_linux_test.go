@@ -44,7 +44,7 @@ func TestOpenFilesNextToNodes(t *testing.T) {
 	holdOpen("db1/_data/ibdata1")
 	status, _, errs := runCommand(t, "analyze", volumes)
 	assert.Equal(t, command.ExitUsage, status)
-	assert.Contains(t, errs, "a running server seems to hold it")
+	assert.Contains(t, errs, "a running server seems to be using it")
 }
 
 // TestNamespace: the flag reaches every command, and without it the steps say that it is missing.

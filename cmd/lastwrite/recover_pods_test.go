@@ -100,7 +100,7 @@ func podScript(t *testing.T) (script string, volumes []string) {
 	script = filepath.Join(from, "recover.sh")
 	status, out, errs := runCommand(t, append([]string{"plan", "-o", script}, volumes...)...)
 	require.Zero(t, status, "%s%s", out, errs)
-	assert.Contains(t, string(out), "run it once, where kubectl is")
+	assert.Contains(t, string(out), "run it once, on a machine with kubectl")
 	return script, volumes
 }
 

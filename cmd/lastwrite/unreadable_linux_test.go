@@ -73,7 +73,7 @@ func TestUnreadableFileLeavesNoWinner(t *testing.T) {
 					assert.Equal(t, 4, status, out)
 					assert.Contains(t, out, tt.says)
 					assert.Contains(t, out, "with sudo")
-					assert.NotRegexp(t, "(?i)nothing is lost|--lost|newest", out)
+					assert.NotRegexp(t, "(?i)nothing is lost|--lost|[0-9] +most advanced", out)
 				}
 			}
 			assert.NoFileExists(t, filepath.Join(dir, "PLAN.json"))

@@ -38,6 +38,14 @@ func TestOperatorsSeeNoTestNames(t *testing.T) {
 	}
 }
 
+// The screen offers numbered steps and recover.sh. It names PLAN.json itself where a repair needs one.
+func TestPagesDescribeThePrintedSteps(t *testing.T) {
+	for _, id := range findings.IDs() {
+		page, _ := findings.Page(id)
+		assert.NotContains(t, findings.Section(page, "What to do"), "-o PLAN.json", id)
+	}
+}
+
 func TestSearch(t *testing.T) {
 	tests := []struct {
 		name, message string

@@ -181,16 +181,15 @@ func codeCell(text string) string {
 
 const indexHead = `# Findings
 
-One page for each finding of a report: what it means, how we know, what the real server prints, what to do, what that
-costs, and where it was seen. The same pages come with the program: ` + "`lastwrite explain LWC011`" + `.
+Each finding has a page with its meaning, the detection method, the server's message, the remedy and its cost, and, for
+contributors, its test cases. The program includes the same pages: ` + "`lastwrite explain LWC011`" + `.
 
-What holds for all of them:
+These apply to all pages:
 
-- Work on copies. Never start an original directory, not even to look: starts rename, cut and delete files.
-- ` + "`n1 n2 n3`" + ` stands for the directories or archives of all nodes you have; damaged ones belong to them too.
-- A plan is written by ` + "`lastwrite plan n1 n2 n3 -o PLAN.json`" + `, read by a person, and carried out by
-  ` + "`lastwrite repair PLAN.json n1 n2 n3 --out DIR`" + `, which only writes DIR. ` + "`--lost`" + ` names members that are gone for good,
-  ` + "`--choose`" + ` the node to continue from where the evidence does not decide.
+- Work on copies. Never start an original directory as a test: a start renames, truncates and deletes files.
+- ` + "`n1 n2 n3`" + ` stands for the directories or archives of all nodes, including damaged ones.
+- "The report's steps" are the numbered commands that ` + "`lastwrite analyze`" + ` prints. ` + "`--lost`" + ` declares a member
+  permanently lost, and ` + "`plan --choose`" + ` selects the node to continue from. See [the recovery guide](../recovery/README.md).
 - Source files are those of cowsql/raft and cowsql unless another repository is named. canonical/raft has the same files;
   dqlite since 1.17 keeps them below ` + "`src/raft`" + `.
 - "Measured" means that the real libraries were run on such a directory: cowsql 1.15 with cowsql/raft 0.22, dqlite 1.18.6, and
@@ -205,5 +204,5 @@ IDs are never reused. Titles may change.
 const indexMessages = `
 ## Messages
 
-[What servers print](../messages/README.md), and the findings that explain it.
+[Server messages](../messages/README.md), and the findings that explain them.
 `

@@ -98,7 +98,7 @@ type Note struct {
 }
 
 // ErrNotInBundle is what reading a file of an input's listing gives.
-var ErrNotInBundle = errors.New("not in the bundle: this needs the directory that it was made from")
+var ErrNotInBundle = errors.New("not in the bundle: this needs the original directory")
 
 // validate refuses what no writer writes.
 func (m *Manifest) validate() error {
@@ -116,12 +116,12 @@ func (m *Manifest) validate() error {
 		for _, f := range in.Files {
 			badSum := f.Unreadable == "" && f.SHA256 != "" && len(f.SHA256) != 64
 			if !valid(f.Path) || f.Size < 0 || badSum {
-				return fmt.Errorf("manifest.json: the file %q is described wrongly", f.Path)
+				return fmt.Errorf("manifest.json: the entry for file %q is invalid", f.Path)
 			}
 		}
 		for _, d := range in.Directories {
 			if !valid(d) {
-				return fmt.Errorf("manifest.json: the directory %q is no path", d)
+				return fmt.Errorf("manifest.json: the directory %q is not a valid path", d)
 			}
 		}
 	}
@@ -132,7 +132,7 @@ func (m *Manifest) validate() error {
 		n := &m.Nodes[i]
 		found := 0 <= n.Input && n.Input < len(m.Inputs) && fs.ValidPath(n.Dir) && fs.ValidPath(n.Data)
 		if !found || n.Name == "" || n.File != memberName(i) {
-			return fmt.Errorf("manifest.json: the node %q is described wrongly", n.Name)
+			return fmt.Errorf("manifest.json: the entry for node %q is invalid", n.Name)
 		}
 	}
 	return nil

@@ -83,17 +83,18 @@ func TestHostile(t *testing.T) {
 		members []memberText
 		want    string
 	}{
-		"another version":   {[]memberText{{"manifest.json", with(Format, "lastwrite.bundle/2")}}, `its format is "lastwrite.bundle/2"`},
+		"binlog has a different " +
+			"format version": {[]memberText{{"manifest.json", with(Format, "lastwrite.bundle/2")}}, `its format is "lastwrite.bundle/2"`},
 		"no node":           {[]memberText{{"manifest.json", manifest}}, "nodes/1.json: is missing"},
-		"another name":      {[]memberText{{"manifest.json", manifest}, {"nodes/../1.json", node}}, "is in its place"},
-		"another size":      {[]memberText{{"manifest.json", manifest}, {"nodes/1.json", node + " "}}, "the manifest says"},
+		"another name":      {[]memberText{{"manifest.json", manifest}, {"nodes/../1.json", node}}, "is missing; found"},
+		"another size":      {[]memberText{{"manifest.json", manifest}, {"nodes/1.json", node + " "}}, "the manifest"},
 		"another digest":    {[]memberText{{"manifest.json", manifest}, {"nodes/1.json", strings.Replace(node, "VALUE", "OTHER", 1)}}, "its SHA-256 is not the one"},
-		"one more":          {[]memberText{{"manifest.json", manifest}, {"nodes/1.json", node}, {"nodes/2.json", node}}, "does not name"},
-		"escaping file":     {[]memberText{{"manifest.json", with(`"a/b"`, `"../b"`)}}, `the file "../b" is described wrongly`},
-		"deep file":         {[]memberText{{"manifest.json", with(`"a/b"`, `"`+strings.Repeat("a/", 500)+`b"`)}}, "is described wrongly"},
-		"negative size":     {[]memberText{{"manifest.json", with(`"size":5`, `"size":-5`)}}, "is described wrongly"},
-		"input of nowhere":  {[]memberText{{"manifest.json", with(`"input":0`, `"input":7`)}}, `the node "n1" is described wrongly`},
-		"file of a node":    {[]memberText{{"manifest.json", with(`"nodes/1.json"`, `"manifest.json"`)}}, `the node "n1" is described wrongly`},
+		"one more":          {[]memberText{{"manifest.json", manifest}, {"nodes/1.json", node}, {"nodes/2.json", node}}, "is not in its manifest"},
+		"escaping file":     {[]memberText{{"manifest.json", with(`"a/b"`, `"../b"`)}}, `the entry for file "../b" is invalid`},
+		"deep file":         {[]memberText{{"manifest.json", with(`"a/b"`, `"`+strings.Repeat("a/", 500)+`b"`)}}, "is invalid"},
+		"negative size":     {[]memberText{{"manifest.json", with(`"size":5`, `"size":-5`)}}, "is invalid"},
+		"input of nowhere":  {[]memberText{{"manifest.json", with(`"input":0`, `"input":7`)}}, `the entry for node "n1" is invalid`},
+		"file of a node":    {[]memberText{{"manifest.json", with(`"nodes/1.json"`, `"manifest.json"`)}}, `the entry for node "n1" is invalid`},
 		"wrong type":        {[]memberText{{"manifest.json", with(`"size":5`, `"size":"5"`)}}, "cannot unmarshal"},
 		"objects in masses": {[]memberText{{"manifest.json", with(`"notes":[]`, `"notes":[`+strings.Repeat("{},", maxObjects)+`{}]`)}}, "objects"},
 	} {

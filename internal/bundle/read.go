@@ -75,7 +75,7 @@ func Read(ctx context.Context, r io.Reader) (b *Bundle, ok bool, err error) {
 		b.Evidence = append(b.Evidence, data)
 	}
 	if h, err := t.Next(); err == nil {
-		return nil, true, fmt.Errorf("it has a member %q, which its manifest does not name", h.Name)
+		return nil, true, fmt.Errorf("it has a member %q that is not in its manifest", h.Name)
 	} else if err != io.EOF {
 		return nil, true, err
 	}
@@ -104,7 +104,7 @@ func (m *Manifest) read(data []byte) error {
 		return fmt.Errorf("%s: %w", manifestName, err)
 	}
 	if version.Format != Format {
-		return fmt.Errorf("its format is %.40q, and this version reads %q", version.Format, Format)
+		return fmt.Errorf("its format is %.40q, but this version reads %q", version.Format, Format)
 	}
 	if err := json.Unmarshal(data, m); err != nil {
 		return fmt.Errorf("%s: %w", manifestName, err)
@@ -121,9 +121,9 @@ func (b *Bundle) evidence(t *tar.Reader, n *Node) ([]byte, error) {
 	case err != nil:
 		return nil, err
 	case h.Typeflag != tar.TypeReg || h.Name != n.File:
-		return nil, fmt.Errorf("is missing; %.80q is in its place", h.Name)
+		return nil, fmt.Errorf("is missing; found %.80q instead", h.Name)
 	case h.Size != n.Size:
-		return nil, fmt.Errorf("has %d bytes, the manifest says %d", h.Size, n.Size)
+		return nil, fmt.Errorf("has %d bytes, but the manifest states %d", h.Size, n.Size)
 	}
 	data, err := member(t, h.Size)
 	if err != nil {
@@ -138,7 +138,7 @@ func (b *Bundle) evidence(t *tar.Reader, n *Node) ([]byte, error) {
 // member reads the content of a member, whose size is not believed.
 func member(r io.Reader, size int64) ([]byte, error) {
 	if size > maxMember {
-		return nil, fmt.Errorf("claims %d bytes, and %d is the most", size, maxMember)
+		return nil, fmt.Errorf("claims %d bytes, but the limit is %d", size, maxMember)
 	}
 	data, err := io.ReadAll(r)
 	if err == nil {

@@ -59,7 +59,7 @@ func (b *Bundle) write(w io.Writer) error {
 			name = memberName(i - 1)
 		}
 		if total += len(data); total > maxTotal {
-			return fmt.Errorf("the evidence has more than %d MiB; make a bundle for each node", maxTotal>>20)
+			return fmt.Errorf("the evidence exceeds %d MiB; create one bundle per node", maxTotal>>20)
 		}
 		if err := t.WriteHeader(&tar.Header{Typeflag: tar.TypeReg, Name: name, Mode: 0o644, Size: int64(len(data)), Format: tar.FormatUSTAR}); err != nil {
 			return err
@@ -74,10 +74,10 @@ func (b *Bundle) write(w io.Writer) error {
 // bounded refuses a member that a reader would refuse.
 func bounded(data []byte) error {
 	if len(data) > maxMember {
-		return fmt.Errorf("has %d MiB, and a bundle holds at most %d of one node", len(data)>>20, maxMember>>20)
+		return fmt.Errorf("has %d MiB, but the limit per node is %d", len(data)>>20, maxMember>>20)
 	}
 	if n := bytes.Count(data, []byte{'{'}); n > maxObjects {
-		return fmt.Errorf("has %d objects, and a bundle holds at most %d of one node", n, maxObjects)
+		return fmt.Errorf("has %d objects, but the limit per node is %d", n, maxObjects)
 	}
 	return nil
 }

@@ -168,7 +168,7 @@ func TestRefusals(t *testing.T) {
 	t.Parallel()
 	dir, out := fixtures.Open(t, "galera", "regenerated-uuid").Dir, filepath.Join(t.TempDir(), "out")
 	assert.Contains(t, extract(t, command.ExitIncomplete, dir, "--node", "node1", "--not-in", "node3", "--out", out), "different cluster UUIDs")
-	assert.Contains(t, extract(t, 3, dir, "--node", "node1", "--not-in", "node9", "--out", out), "the nodes here are")
+	assert.Contains(t, extract(t, 3, dir, "--node", "node1", "--not-in", "node9", "--out", out), "the available nodes are")
 	assert.Contains(t, extract(t, 3, dir, "--node", "node1", "--from", "noon", "--out", out), "neither a seqno nor a time")
 	assert.NoDirExists(t, out)
 }

@@ -42,7 +42,7 @@ func decodeBinlog(r *reading) {
 		r.fact("%s: %d", t, l.Types[t])
 	}
 	r.factIf(l.XIDCount > 0, "%s, the last has number %d (the seqno, on a Galera node)", prose.Count(l.XIDCount, "committed transaction"), l.LastXID)
-	r.factIf(l.Open >= 0 && l.Open < l.End, "a transaction that begins at byte %d does not end; whole transactions end at byte %d", l.Open, l.SafeEnd)
+	r.factIf(l.Open >= 0 && l.Open < l.End, "the transaction that starts at byte %d is incomplete; complete transactions end at byte %d", l.Open, l.SafeEnd)
 	for _, island := range l.Islands {
 		r.fact("after the damage, from byte %d: %s", island.Offset, prose.Count(island.Events, "event"))
 	}

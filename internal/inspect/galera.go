@@ -30,7 +30,7 @@ func findGalera(name string, head []byte) decoder {
 		galera.KindBinlogIndex: textOf(decodeBinlogIndex), galera.KindCoordinatorLog: decodeCoordinatorLog,
 		galera.KindPage:            mark("overflow page of the write-set cache; no server reads it at a start, a process that did not end cleanly left it"),
 		galera.KindTransferRunning: mark("a full state transfer into this directory did not end: the data are not complete"),
-		galera.KindFailedWriteSet:  mark(fmt.Sprintf("write set %d, which this node could not apply; it holds rows, which are not shown", n.Seqno)),
+		galera.KindFailedWriteSet:  mark(fmt.Sprintf("write set %d, which this node could not apply; its rows are not shown", n.Seqno)),
 		galera.KindTemporary:       mark("temporary tablespace, made again at every start"),
 		galera.KindDDLLog:          mark("schema changes in progress, of the server alone; no position"),
 	}
@@ -157,7 +157,7 @@ func (r *reading) buffers(x *galera.Index, l galera.Layout) {
 		if u, ok := x.Source(e); ok {
 			what += " of " + u.String()
 		}
-		what += prose.If(e.Skipped(), ", applied by nobody")
+		what += prose.If(e.Skipped(), ", not applied on any node")
 		what += prose.If(e.Damaged(), ", DAMAGED")
 		r.row(e.Offset(), int64(e.Size), fields, "%s at byte %d: %s, %d bytes, digest %016x", prose.Seqno(e.Seqno), e.Offset(), what, e.Size, e.Digest)
 	}

@@ -36,8 +36,9 @@ func decodeTablespace(r *reading) {
 	}
 	r.Damage = found.Damage
 	r.Sum = append(r.Sum, prose.Count(found.Pages, "page"))
-	r.factIf(ok && found.Pages < uint64(s.Pages), "the file has %d fewer: they are in further files of the tablespace, or it was cut", uint64(s.Pages)-found.Pages)
-	r.factIf(found.Guessed, "page 0 does not tell the format; it is that in which most pages are good")
+	r.factIf(ok && found.Pages < uint64(s.Pages), "the file has %d fewer: they are in other files of the tablespace, or it "+
+		"was truncated", uint64(s.Pages)-found.Pages)
+	r.factIf(found.Guessed, "page 0 does not show the format; the one in which most pages are valid is assumed")
 	for _, kind := range slices.Sorted(maps.Keys(found.Kinds)) {
 		r.factIf(found.Kinds[kind] > 0, "%s: %s", kind, prose.Count(found.Kinds[kind], "page"))
 	}
@@ -114,8 +115,8 @@ func decodeRedo(r *reading) {
 	r.factIf(l.Clean, "clean: nothing to apply")
 	r.factIf(!l.Clean && l.Mtrs > 0, "%s to apply, %d bytes, up to LSN %d", prose.Count(l.Mtrs, "mini-transaction"), l.Bytes, l.End)
 	r.factIf(l.Stop != innodb.StopNone, "it ends there because: %s", l.Stop)
-	r.factIf(found.Bound != innodb.None, "with the tablespaces beside it: position %s (%s)", found.Position, found.Bound)
-	r.factIf(found.Bound == innodb.None && found.LogSeqno >= 0, "it holds %s: the node has come that far at least", prose.Seqno(found.LogSeqno))
+	r.factIf(found.Bound != innodb.None, "with the tablespaces in its directory: position %s (%s)", found.Position, found.Bound)
+	r.factIf(found.Bound == innodb.None && found.LogSeqno >= 0, "it contains %s, a lower bound of the node's position", prose.Seqno(found.LogSeqno))
 	if b := found.Beyond; b != nil {
 		r.fact("DAMAGED in the middle: %s after the end, LSN %d to %d", prose.Count(b.Mtrs, "mini-transaction"), b.First, b.Last)
 		r.fact("a server starts without an error, at the older state before the damage")

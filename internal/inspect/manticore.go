@@ -48,7 +48,7 @@ func decodeClusters(r *reading) {
 		if x.Skipped != "" {
 			r.line("  the server leaves it out: %s", x.Skipped)
 		}
-		r.line("  nodes %s", cmp.Or(strings.Join(x.Nodes, ", "), "none: this node begins the cluster at a start"))
+		r.line("  nodes %s", cmp.Or(strings.Join(x.Nodes, ", "), "none: this node bootstraps the cluster at startup"))
 		r.line("  tables %s", cmp.Or(strings.Join(x.Tables, ", "), "none"))
 		for _, o := range x.Options {
 			r.line("  option %s = %s", o.Name, cmp.Or(o.Value, "[not shown]"))
@@ -57,7 +57,7 @@ func decodeClusters(r *reading) {
 			r.line("  epoch %d", x.Epoch)
 		}
 		if x.SelfBootstrap {
-			r.line("  begins by itself at a start (self_bootstrap_on_startup)")
+			r.line("  bootstraps itself at startup (self_bootstrap_on_startup)")
 		}
 	}
 	for _, t := range c.Tables {

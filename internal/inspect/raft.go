@@ -17,11 +17,11 @@ func findRaft(name string, _ []byte) decoder {
 	n, state := format.ParseName(name), ""
 	switch n.Kind {
 	case format.KindCorrupt:
-		n, state = format.ParseName(n.Of), ", set aside by automatic recovery"
+		n, state = format.ParseName(n.Of), ", quarantined by automatic recovery"
 	case format.KindTemporary:
 		n, state = format.ParseName(n.Of), ", unfinished: a start deletes it"
 	case format.KindIgnored:
-		state = ", whose name the servers do not read"
+		state = ", whose name the loader ignores"
 	}
 	var read decoder
 	switch {

@@ -28,7 +28,7 @@ func decodeCurrent(r *reading) {
 	}
 	r.Text = true
 	r.damaged(c.Damage)
-	r.is("where smartengine begins", fmt.Sprintf("%s, then manifest %d from record %d", c.Checkpoint, c.Manifest, c.LogID))
+	r.is("the entry point of smartengine", fmt.Sprintf("%s, then manifest %d from record %d", c.Checkpoint, c.Manifest, c.LogID))
 	r.fact("checkpoint %s, then manifests from %d.manifest on, records from log ID %d on", c.Checkpoint, c.Manifest, c.LogID)
 	r.factIf(c.NoNewline, "the newline at its end is missing, and the engine refuses it")
 }
@@ -54,7 +54,8 @@ func (r *reading) manifest(number uint64) {
 	r.is("manifest of smartengine", prose.Count(m.Records, "record"))
 	r.factIf(m.Records > 0, "%s, %s, %s", r.Sum[0], prose.Range("log ID", m.FirstLog, m.LastLog), prose.Range("transaction", m.FirstTransaction, m.LastTransaction))
 	r.factIf(m.Padded, "not closed: the engine was not shut down cleanly")
-	r.factIf(m.Stop != nil, "a start goes on with the next manifest at byte %d, without an error; %s after that are lost", m.End, prose.Count(m.Ignored, "readable record"))
+	r.factIf(m.Stop != nil, "the engine silently continues with the next manifest at byte %d; "+
+		"%s after that are lost", m.End, prose.Count(m.Ignored, "readable record"))
 }
 
 // decodeWAL reads the engine's directory: what a start makes of a log depends
@@ -79,7 +80,7 @@ func decodeWAL(r *reading) {
 	if r.failed(err) {
 		return
 	}
-	r.is("write-ahead log of smartengine", "not read: the engine's other files are not beside it")
+	r.is("write-ahead log of smartengine", "not read: the engine's other files are not in this directory")
 	for _, w := range e.WALs {
 		if w.File == name {
 			r.wal(w)
@@ -96,8 +97,8 @@ func (r *reading) wal(w *smartengine.WAL) {
 	r.fact("a start takes %s up to byte %d", r.Sum[0], w.End)
 	if s := w.Stop; s != nil {
 		r.damaged(&s.Damage)
-		r.factIf(s.Silent, "it takes what follows for the end of the log, without an error")
-		r.factIf(!s.Silent && s.AtEnd, "it cuts the newest log there, with a warning")
+		r.factIf(s.Silent, "it silently treats this as the end of the log")
+		r.factIf(!s.Silent && s.AtEnd, "it truncates the latest log there, with a warning")
 		r.factIf(!s.Silent && !s.AtEnd, "it refuses to open")
 	}
 	parse.SortDamage(r.Damage)
@@ -115,5 +116,5 @@ func (r *reading) extents(number uint64) {
 	r.factIf(x.Garbage, "no header: the engine deletes the file")
 	r.factIf(x.Refused && x.Good > 0, "the two headers differ, and the engine refuses the file; header %d is good", x.Good)
 	r.factIf(x.Refused && x.Good == 0, "the headers are damaged, and the engine refuses the file")
-	r.fact("the manifests tell which extents are in use, and whether their blocks are valid: see lastwrite analyze")
+	r.fact("the manifests determine which extents are in use, and whether their blocks are valid: see lastwrite analyze")
 }

@@ -55,7 +55,7 @@ func (r *reading) consensus(offset int64) {
 	}
 	r.factIf(l.InUse, "in use: the node led, and did not close the file")
 	r.factIf(l.Stopped, "ends with a clean stop")
-	r.factIf(l.NextFile != "", "goes on in %s", l.NextFile)
+	r.factIf(l.NextFile != "", "continues in %s", l.NextFile)
 	r.fact("a start keeps it up to %s, byte %d", prose.Entry(l.Server.Term, l.Server.Index), l.Server.End)
 	r.factIf(l.Strict.Index != l.Server.Index, "with source_verify_checksum=ON up to %s, byte %d", prose.Entry(l.Strict.Term, l.Strict.Index), l.Strict.End)
 	r.factIf(l.Server.Malformed != "", "a server does not start on it: %s", l.Server.Malformed)

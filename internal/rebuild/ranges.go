@@ -108,7 +108,7 @@ type ground struct {
 }
 
 func (l *ground) overwritten() string {
-	return fmt.Sprintf("entry %s is damaged; only at the end of the log has every page of it been written again", prose.Number(l.unsettled))
+	return fmt.Sprintf("entry %s is damaged; its pages are fully overwritten only at the end of the log", prose.Number(l.unsettled))
 }
 
 // survey looks at everything once. Entries whose indexes are not proven end
@@ -189,9 +189,9 @@ func (l *ground) lacks(first, last uint64) []run {
 
 func (l *ground) begins() string {
 	if l.noStart {
-		return "entry 1 is not the configuration that every log begins with"
+		return "entry 1 is not the initial configuration entry"
 	}
-	return fmt.Sprintf("the log begins with entry %s and no sound snapshot reaches it", prose.Number(l.runs[0].first))
+	return fmt.Sprintf("the log starts at entry %s, and no valid snapshot reaches it", prose.Number(l.runs[0].first))
 }
 
 func missing(first, last uint64) string {

@@ -19,15 +19,16 @@ func CheckPostconditions(f *repair.File, clusters []analyze.Cluster) (warnings [
 		subject := p.Node + ": the result" + inCluster
 		switch {
 		case n == nil:
-			errs = append(errs, fmt.Errorf("%s: the result is no node directory%s", p.Node, inCluster))
+			errs = append(errs, fmt.Errorf("%s: the result is not a node directory%s", p.Node, inCluster))
 		case p.Error != "" && !refusesToBootstrap(&n.Start, p.Error):
-			errs = append(errs, fmt.Errorf("%s is to join others, and its start is %s: %s", subject, n.Start.Outcome, n.Start.Error))
+			errs = append(errs, fmt.Errorf("%s must join other nodes, but its start forecast is %s: %s", subject, n.Start.Outcome, n.Start.Error))
 		case p.Error == "" && n.Start.Outcome != analyze.Clean && f.Early && p.Kept(n.Position):
-			warnings = append(warnings, fmt.Sprintf("%s holds what the plan promised, but its server %s: %s", p.Node, n.Start.Outcome, n.Start.Error))
+			warnings = append(warnings, fmt.Sprintf("%s is at the expected position, but its server %s: %s", p.Node, n.Start.Outcome, n.Start.Error))
 		case p.Error == "" && n.Start.Outcome != analyze.Clean:
 			errs = append(errs, fmt.Errorf("%s %s instead of starting: %s", subject, n.Start.Outcome, n.Start.Error))
 		case !p.Kept(n.Position):
-			errs = append(errs, fmt.Errorf("%s reaches %s, the plan promised %s", subject, prose.Place(n.Position.Term, n.Position.Index), prose.Place(p.Term, p.Index)))
+			errs = append(errs, fmt.Errorf("%s is at %s, but the "+
+				"plan expects %s", subject, prose.Place(n.Position.Term, n.Position.Index), prose.Place(p.Term, p.Index)))
 		}
 	}
 	return warnings, errors.Join(errs...)

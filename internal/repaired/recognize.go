@@ -27,7 +27,7 @@ func Recognize(c *analyze.Cluster, inputPath func(*analyze.Node) string) {
 	// The file is untrusted, so none of its commands is used. Its loss statement passed the gate when the plan was made.
 	c.Plans = []analyze.Plan{{
 		ID: "put-in-place", Kind: analyze.Fine, Base: c.Verdict.Recommended,
-		Title: fmt.Sprintf("These copies are good. Put %s in place as %s says", prose.Join(names), NotesName),
+		Title: fmt.Sprintf("These repaired copies are valid. Install %s as described in %s", prose.Join(names), NotesName),
 		Loses: f.Plan.Loses, Unproven: f.Plan.Unproven, Provided: f.Plan.Provided, Warnings: []string{},
 		Commands: []analyze.Command{recovery.ReadNotes(filepath.Join(output, NotesName))},
 	}}

@@ -28,13 +28,13 @@ func TestCheckPostconditions(t *testing.T) {
 	}{
 		{name: "met", postcondition: planned, start: clean},
 		{name: "upper bound", postcondition: analyze.Promise{Node: "n1", Term: 2, Index: 5, Upper: &analyze.Bar{Term: 2, Index: 7}}, start: clean},
-		{name: "other position", postcondition: analyze.Promise{Node: "n1", Term: 2, Index: 8}, start: clean, err: "n1: the result reaches"},
-		{name: "other cluster", postcondition: analyze.Promise{Node: "n1", Cluster: "b"}, start: clean, err: "is no node directory in cluster b"},
+		{name: "other position", postcondition: analyze.Promise{Node: "n1", Term: 2, Index: 8}, start: clean, err: "n1: the result is at"},
+		{name: "other cluster", postcondition: analyze.Promise{Node: "n1", Cluster: "b"}, start: clean, err: "is not a node directory in cluster b"},
 		{name: "refuses", postcondition: planned, start: refuses, err: "instead of starting: no"},
 		{name: "refuses, version 1", postcondition: planned, start: refuses, version1: true, warnings: 1},
 		{name: "joins", postcondition: joiner, start: analyze.Start{Outcome: analyze.Refuses, Joins: true}},
-		{name: "joiner would bootstrap", postcondition: joiner, start: clean, err: "is to join others"},
-		{name: "joiner fails otherwise", postcondition: joiner, start: refuses, err: "is to join others"},
+		{name: "joiner would bootstrap", postcondition: joiner, start: clean, err: "must join other nodes"},
+		{name: "joiner fails otherwise", postcondition: joiner, start: refuses, err: "must join other nodes"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			f := &repair.File{Early: tt.version1, Plan: analyze.Plan{Promise: []analyze.Promise{tt.postcondition}}}

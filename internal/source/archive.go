@@ -149,7 +149,7 @@ func (a *archive) readCompressed(ctx context.Context, format string, r io.Reader
 		}
 	}
 	if sniff(head) != "tar" && !zeroTar(head, a.path) {
-		return &NotArchiveError{Path: a.path, What: format + "-compressed, and there is no tar archive inside", Gzip: format == "gzip"}
+		return &NotArchiveError{Path: a.path, What: format + "-compressed, but not a tar archive", Gzip: format == "gzip"}
 	}
 	return a.readTar(ctx, &source{ctx: ctx, r: inner}, nil)
 }
@@ -159,7 +159,7 @@ func (a *archive) readCompressed(ctx context.Context, format string, r io.Reader
 func sniff(head []byte) string {
 	const firstName = 30 // of the first member of a zip archive
 	if len(head) > firstName && (bytes.HasPrefix(head[firstName:], []byte("[Content_Types].xml")) || bytes.HasPrefix(head[firstName:], []byte("mimetypeapplication/vnd.oasis"))) {
-		return "a document of an office program, which is not read; save it as plain text"
+		return "an office document, which is not read; save it as plain text"
 	}
 	for _, known := range []struct{ magic, format string }{
 		{"\x1f\x8b", "gzip"},

@@ -68,7 +68,7 @@ func TestArchiveMembersThatLeadOutAreRefused(t *testing.T) {
 					require.ErrorAs(t, err, &escape)
 					require.Equal(t, strconv.Quote(name), escape.Err.Error())
 					require.Equal(t, path, escape.Path)
-					require.Contains(t, err.Error(), "leads out of the archive")
+					require.Contains(t, err.Error(), "points outside the archive")
 					require.Len(t, fingerprint(t, outer), 3, "something was written")
 				})
 			}
@@ -215,23 +215,23 @@ func TestDamagedArchivesServeWhatIsWhole(t *testing.T) {
 		members    int
 		text       string
 	}{
-		{"cut within a member", "x.tar", plain[:len(plain)/2], "n1/second", 1, `damaged at member "n1/second" (it ends too early); 1 file was read completely`},
-		{"cut within a member", "x.tar.gz", packed[:len(packed)/2], "n1/second", 1, "it ends too early"},
-		{"cut within the first member", "x.tar.gz", packed[:len(packed)/5], "n1/first", 0, "it ends too early"},
-		{"cut within a member", "x.tar.zst", zstdOf(t, plain)[:200_000], "n1/second", 1, "it ends too early"},
-		{"cut within the header", "x.gz", packed[:9], "", 0, "it ends too early"},
-		{"cut within the header", "x.zst", zstdOf(t, plain)[:5], "", 0, "it ends too early"},
-		{"cut between members", "x.tar", plain[:512+100_352], "", 1, "it ends without the mark of its end"},
-		{"cut between members", "x.tar.gz", gzipOf(t, plain[:512+100_352]), "", 1, "it ends without the mark of its end"},
-		{"cut behind the last member", "x.tar.gz", packed[:len(packed)-4], "", 2, "it ends too early"},
-		{"wrong checksum", "x.tar.gz", flip(packed, len(packed)-6), "", 2, "the checksum of the whole is wrong"},
-		{"wrong checksum", "x.tar.zst", flip(zstdOf(t, plain), len(zstdOf(t, plain))-1), "", 2, "the checksum of the whole is wrong"},
-		{"broken header", "x.tar", flip(plain, 512+100_352+100), "", 1, "no valid tar header"},
-		{"lies about a size", "x.tar", huge, "n1/second", 1, "it ends too early"},
-		{"lies about a size", "x.tar.gz", gzipOf(t, huge), "n1/second", 1, "it ends too early"},
-		{"cut", "x.zip", zipped[:len(zipped)-10], "", 0, "the directory at its end is missing or damaged"},
+		{"cut within a member", "x.tar", plain[:len(plain)/2], "n1/second", 1, `damaged at member "n1/second" (it is truncated); 1 file was read completely`},
+		{"cut within a member", "x.tar.gz", packed[:len(packed)/2], "n1/second", 1, "it is truncated"},
+		{"cut within the first member", "x.tar.gz", packed[:len(packed)/5], "n1/first", 0, "it is truncated"},
+		{"cut within a member", "x.tar.zst", zstdOf(t, plain)[:200_000], "n1/second", 1, "it is truncated"},
+		{"cut within the header", "x.gz", packed[:9], "", 0, "it is truncated"},
+		{"cut within the header", "x.zst", zstdOf(t, plain)[:5], "", 0, "it is truncated"},
+		{"cut between members", "x.tar", plain[:512+100_352], "", 1, "its end-of-archive marker is missing"},
+		{"cut between members", "x.tar.gz", gzipOf(t, plain[:512+100_352]), "", 1, "its end-of-archive marker is missing"},
+		{"cut behind the last member", "x.tar.gz", packed[:len(packed)-4], "", 2, "it is truncated"},
+		{"wrong checksum", "x.tar.gz", flip(packed, len(packed)-6), "", 2, "the archive checksum is wrong"},
+		{"wrong checksum", "x.tar.zst", flip(zstdOf(t, plain), len(zstdOf(t, plain))-1), "", 2, "the archive checksum is wrong"},
+		{"broken header", "x.tar", flip(plain, 512+100_352+100), "", 1, "a tar header"},
+		{"lies about a size", "x.tar", huge, "n1/second", 1, "it is truncated"},
+		{"lies about a size", "x.tar.gz", gzipOf(t, huge), "n1/second", 1, "it is truncated"},
+		{"cut", "x.zip", zipped[:len(zipped)-10], "", 0, "its central directory is missing or damaged"},
 		{"wrong checksum", "x.zip", flip(zipped, 50_000), "n1/first", 1, "its checksum is wrong"},
-		{"lies about a size", "x.zip", lying, "n1/second", 1, "it ends too early"},
+		{"lies about a size", "x.zip", lying, "n1/second", 1, "it is truncated"},
 		{"lies about a size", "x.zip", short, "n1/second", 1, "its header is damaged"},
 		{"is encrypted", "x.zip", locked, "n1/second", 1, "it is encrypted"},
 		{"unknown method", "x.zip", method, "n1/second", 1, "method 14"},

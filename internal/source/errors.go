@@ -44,19 +44,19 @@ func (e *InputError) Unwrap() error { return e.Err }
 
 // Error is one sentence for the operator: what is wrong and what to do.
 func (e *InputError) Error() string {
-	const give = "; give the directory that holds the data files, or an archive of it"
+	const give = "; pass the data directory, or an archive of it"
 	return Printable(e.Path) + ": " + map[Problem]string{
-		Missing:    "there is no such file or directory; check the spelling, and that the copy is mounted here",
-		Unreadable: fmt.Sprintf("cannot be read (%s); run as a user who may read it, or copy it to a place that is readable", reason(e.Err)),
-		Empty:      "the file is empty; copy it again from where it was made",
+		Missing:    "no such file or directory; check the spelling, and that the copy is mounted",
+		Unreadable: fmt.Sprintf("cannot be read (%s); run with sudo, or copy it to a readable location", reason(e.Err)),
+		Empty:      "the file is empty; copy it again from its source",
 		FIFO:       "is a FIFO, which is never opened" + give,
-		Device:     "is a device, which is never opened; mount it read-only and give the directory",
+		Device:     "is a device, which is never opened; mount it read-only and pass the directory",
 		Socket:     "is a socket, which is never opened" + give,
-		LinkLoop:   "is a link that leads back to itself" + give,
+		LinkLoop:   "is a symlink loop" + give,
 		Irregular:  "is neither a directory nor a regular file" + give,
-		Escapes: "refused, because the member " + reason(e.Err) + " is an absolute path or leads out of the archive; " +
-			"make the archive again with relative names, or unpack it in a safe place and give the directory",
-		DiskFull: "unpacking stopped, " + reason(e.Err) + "; choose a directory with more space, or unpack it yourself and give the directory",
+		Escapes: "refused, because the member " + reason(e.Err) + " is an absolute path or points outside the archive; " +
+			"recreate the archive with relative names, or unpack it in a safe location and pass the directory",
+		DiskFull: "unpacking stopped, " + reason(e.Err) + "; choose a directory with more space, or unpack it yourself and pass the directory",
 	}[e.Problem]
 }
 
@@ -101,9 +101,9 @@ type NotArchiveError struct {
 func (e *NotArchiveError) Error() string {
 	what := e.What
 	if what == "" {
-		what = "not an archive"
+		what = "not a recognized archive or text file"
 	}
-	return fmt.Sprintf("%s: the file is %s; give a directory, or a .tar, .tar.gz, .tar.xz, .tar.zst or .zip of one", Printable(e.Path), what)
+	return fmt.Sprintf("%s: the file is %s; pass a directory, or a .tar, .tar.gz, .tar.xz, .tar.zst or .zip of one", Printable(e.Path), what)
 }
 
 // An IncompleteError says that an archive is damaged or cut off. The members
@@ -122,9 +122,9 @@ func (e *IncompleteError) Error() string {
 	if e.Member != "" {
 		place = " at member " + strconv.Quote(e.Member)
 	}
-	what, remedy := "is damaged", "copy the archive again from where it was made"
+	what, remedy := "is damaged", "copy the archive again from its source"
 	if errors.Is(e.Err, errEncrypted) || errors.Is(e.Err, zip.ErrAlgorithm) || errors.Is(e.Err, xz.ErrMemlimit) || errors.Is(e.Err, xz.ErrOptions) {
-		what, remedy = "can't be unpacked here", "unpack it yourself, and give the directory"
+		what, remedy = "cannot be unpacked here", "unpack it yourself, and pass the directory"
 	}
 	return fmt.Sprintf("%s: the archive %s%s (%s); %s %s read completely; %s",
 		Printable(e.Path), what, place, reason(e.Err), prose.Count(e.Members, "file"), prose.Verb(e.Members, "was", "were"), remedy)
@@ -137,7 +137,7 @@ type LiveError struct {
 }
 
 func (e *LiveError) Error() string {
-	return fmt.Sprintf("%s: a running server seems to hold it (%s: %s); stop the server or read a copy, or insist with --live-ok",
+	return fmt.Sprintf("%s: a running server seems to be using it (%s: %s); stop the server, read a copy, or override with --live-ok",
 		Printable(e.Path), Printable(e.Signs[0].Path), e.Signs[0].Text)
 }
 
@@ -146,7 +146,7 @@ var (
 	errNotDirectory = errors.New("not a directory")
 	errShrunk       = errors.New("the file became shorter while it was read")
 	errEncrypted    = errors.New("it is encrypted")
-	errEndMark      = errors.New("it ends without the mark of its end")
+	errEndMark      = errors.New("its end-of-archive marker is missing")
 )
 
 // innermost returns err without the names that the os package puts in front.
@@ -165,7 +165,7 @@ func reason(err error) string {
 	case err == nil:
 		return "unknown reason"
 	case errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, io.EOF), errors.Is(err, xz.ErrBuf):
-		return "it ends too early"
+		return "it is truncated"
 	}
 	return err.Error()
 }

@@ -32,9 +32,9 @@ func ReadHashdeep(r io.Reader) ([]ManifestFile, error) {
 		}
 		switch {
 		case n == 1 && line != "%%%% HASHDEEP-1.0":
-			return nil, fmt.Errorf("line 1 is not %q: no hashdeep manifest", "%%%% HASHDEEP-1.0")
+			return nil, fmt.Errorf("line 1 is not %q: not a hashdeep manifest", "%%%% HASHDEEP-1.0")
 		case n == 2 && line != "%%%% size,sha256,filename":
-			return nil, fmt.Errorf("line 2 is not %q: make the manifest with SHA-256 only", "%%%% size,sha256,filename")
+			return nil, fmt.Errorf("line 2 is not %q: create the manifest with SHA-256 only", "%%%% size,sha256,filename")
 		case n <= 2, line == "", strings.HasPrefix(line, "## "), line == "##":
 			continue
 		}
@@ -45,7 +45,7 @@ func ReadHashdeep(r io.Reader) ([]ManifestFile, error) {
 		f := ManifestFile{Path: strings.TrimPrefix(unescape.Replace(parts[2]), "./")}
 		size, err := strconv.ParseInt(parts[0], 10, 64)
 		if err != nil || size < 0 {
-			return nil, fmt.Errorf("line %d: %q is no size", n, parts[0])
+			return nil, fmt.Errorf("line %d: %q is not a size", n, parts[0])
 		}
 		f.Size = size
 		if parts[1] == notHashed {
@@ -53,7 +53,7 @@ func ReadHashdeep(r io.Reader) ([]ManifestFile, error) {
 			continue
 		}
 		if sum, err := hex.DecodeString(parts[1]); err != nil || copy(f.SHA256[:], sum) != len(f.SHA256) || len(sum) != len(f.SHA256) {
-			return nil, fmt.Errorf("line %d: %q is no SHA-256", n, parts[1])
+			return nil, fmt.Errorf("line %d: %q is not a SHA-256", n, parts[1])
 		}
 		out = append(out, f)
 	}

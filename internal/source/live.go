@@ -211,7 +211,7 @@ func (t *Tree) pidSign(name string) string {
 	if err != nil || pid <= 1 || !processLives(pid, x.info.ModTime()) {
 		return ""
 	}
-	return fmt.Sprintf("names the process %s, which is alive", describeProcess(pid))
+	return fmt.Sprintf("names the process %s, which is running", describeProcess(pid))
 }
 
 func describeProcess(pid int) string {

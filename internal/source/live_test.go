@@ -133,7 +133,7 @@ func TestLocksAreSigns(t *testing.T) {
 			var live *LiveError
 			require.ErrorAs(t, err, &live)
 			require.Equal(t, filepath.Join(dir, "n1"), live.Path)
-			require.Contains(t, err.Error(), "a running server seems to hold it")
+			require.Contains(t, err.Error(), "a running server seems to be using it")
 			require.NoError(t, open(t, dir, Options{LiveOK: true}).RefuseLive("n1"))
 			// The probe left nothing behind: whoever waits gets the lock.
 			require.NoError(t, unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB))
@@ -153,7 +153,7 @@ func TestPidFilesOfLiveProcessesAreSigns(t *testing.T) {
 	require.NoError(t, os.Chtimes(file, now, now))
 	got := signs(t, dir, "n1")
 	require.Len(t, got, 1)
-	require.Regexp(t, `^n1/mysqld.pid: names the process \d+.*, which is alive$`, got[0])
+	require.Regexp(t, "^n1/mysqld.pid: names the process \\d+.*, which is running$", got[0])
 }
 
 func TestProcessesWithFilesOpenAreSigns(t *testing.T) {

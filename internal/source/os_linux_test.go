@@ -41,7 +41,7 @@ func TestOpenWithoutPermission(t *testing.T) {
 		var input *InputError
 		require.ErrorAs(t, err, &input)
 		require.Equal(t, Unreadable, input.Problem)
-		require.Contains(t, err.Error(), "cannot be read (permission denied); run as a user who may read it")
+		require.Contains(t, err.Error(), "cannot be read (permission denied); run with sudo")
 	}
 }
 

@@ -38,7 +38,7 @@ func OpenReader(r io.Reader, name string, o Options) (*Tree, error) {
 	}
 	err = keep(r, filepath.Join(dir, StreamName))
 	if diskFull(err) {
-		err = &InputError{name, DiskFull, fmt.Errorf("nothing is left in %s", Printable(dir))}
+		err = &InputError{name, DiskFull, fmt.Errorf("no space is left in %s", Printable(dir))}
 	}
 	var t *Tree
 	if err == nil {

@@ -49,15 +49,15 @@ func TestOpenRefusesWhatIsNoInput(t *testing.T) {
 		problem Problem
 		text    string
 	}{
-		{at("none"), Missing, "there is no such file or directory"},
-		{at("file/below"), Missing, "there is no such file or directory"},
-		{at("dangling"), Missing, "there is no such file or directory"},
-		{"", Missing, `"": there is no such`},
+		{at("none"), Missing, "no such file or directory"},
+		{at("file/below"), Missing, "no such file or directory"},
+		{at("dangling"), Missing, "no such file or directory"},
+		{"", Missing, `"": no such`},
 		{at("fifo"), FIFO, "is a FIFO"},
 		{at("to-fifo"), FIFO, "is a FIFO"},
 		{at("socket"), Socket, "is a socket"},
 		{"/dev/null", Device, "is a device"},
-		{at("loop"), LinkLoop, "leads back to itself"},
+		{at("loop"), LinkLoop, "symlink loop"},
 		{at("empty.tar"), Empty, "is empty"},
 		{at("new\nline"), Missing, `new\nline`},
 	} {
@@ -77,15 +77,15 @@ func TestOpenRefusesWhatIsNoInput(t *testing.T) {
 
 func TestOpenRefusesFilesThatAreNoArchives(t *testing.T) {
 	for name, c := range map[string]struct{ data, text string }{
-		"grastate.dat": {"# GALERA saved state\n", "is not an archive"},
-		"short":        {"x", "is not an archive"},
-		"zeros":        {strings.Repeat("\x00", 8<<20), "is not an archive"},
-		"x.tar":        {strings.Repeat("no tar ", 1000), "is not an archive"},
+		"grastate.dat": {"# GALERA saved state\n", "is not a recognized archive or text file"},
+		"short":        {"x", "is not a recognized archive or text file"},
+		"zeros":        {strings.Repeat("\x00", 8<<20), "is not a recognized archive or text file"},
+		"x.tar":        {strings.Repeat("no tar ", 1000), "is not a recognized archive or text file"},
 		"x.7z":         {"7z\xbc\xaf\x27\x1c", "is a 7-Zip archive"},
-		"ticket.docx":  {"PK\x03\x04" + strings.Repeat("\x00", 26) + "[Content_Types].xml<?xml", "is a document of an office program"},
+		"ticket.docx":  {"PK\x03\x04" + strings.Repeat("\x00", 26) + "[Content_Types].xml<?xml", "is an office document"},
 		"local.db":     {"SQLite format 3\x00...", "is a SQLite database"},
-		"log.gz":       {string(gzipOf(t, []byte("a log\n"))), "no tar archive inside"},
-		"log.zst":      {string(zstdOf(t, []byte("a log\n"))), "no tar archive inside"},
+		"log.gz":       {string(gzipOf(t, []byte("a log\n"))), "but not a tar archive"},
+		"log.zst":      {string(zstdOf(t, []byte("a log\n"))), "but not a tar archive"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			tree, err := tryOpen(t, archiveFile(t, name, []byte(c.data)), Options{})

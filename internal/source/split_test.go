@@ -28,7 +28,7 @@ func TestOpenXZ(t *testing.T) {
 	assert.Equal(t, "# GALERA saved state\n", string(state))
 
 	_, err = tryOpen(t, archiveFile(t, "x.tar.xz", data[:len(data)/2]), Options{})
-	assert.ErrorContains(t, err, "it ends too early")
+	assert.ErrorContains(t, err, "it is truncated")
 
 	data[16] = 39 // the block header asks for a dictionary of 3 GiB
 	binary.LittleEndian.PutUint32(data[20:], crc32.ChecksumIEEE(data[12:20]))

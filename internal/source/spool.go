@@ -116,7 +116,7 @@ func (s *spool) put(r io.Reader, size int64) (extent, error) {
 		var got int
 		got, err = io.ReadFull(r, s.buffer)
 		if n+int64(got) > size {
-			err = fmt.Errorf("it is longer than the %d bytes that its header tells", size)
+			err = fmt.Errorf("it is longer than the %d bytes stated in its header", size)
 			break
 		}
 		if err := s.write(s.buffer[:got], base+n); err != nil {

@@ -153,9 +153,9 @@ func (a *archive) spoolError(name string, err error) error {
 
 // damages are errors of the libraries in words.
 var damages = map[error]string{
-	tar.ErrHeader:       "there is no valid tar header where one must be",
-	gzip.ErrChecksum:    "the checksum of the whole is wrong, so that any of its files may be",
-	zstd.ErrCRCMismatch: "the checksum of the whole is wrong, so that any of its files may be",
+	tar.ErrHeader:       "a tar header is invalid",
+	gzip.ErrChecksum:    "the archive checksum is wrong, so any of its files may be damaged",
+	zstd.ErrCRCMismatch: "the archive checksum is wrong, so any of its files may be damaged",
 	xz.ErrData:          "the compressed data is corrupt",
 	zip.ErrChecksum:     "its checksum is wrong",
 	zip.ErrFormat:       "its header is damaged",

@@ -26,7 +26,7 @@ func (a *archive) readZip(ctx context.Context, x *extent) error {
 	r, err := zip.NewReader(x, x.size)
 	if err != nil && (r == nil || !errors.Is(err, zip.ErrInsecurePath)) { // we judge names
 		if errors.Is(err, zip.ErrFormat) || err == io.EOF {
-			err = errors.New("the directory at its end is missing or damaged: " + zip.ErrFormat.Error())
+			err = errors.New("its central directory is missing or damaged: " + zip.ErrFormat.Error())
 		}
 		return a.incomplete("", err)
 	}
@@ -119,11 +119,11 @@ func (a *archive) addZipFile(name string, f *zip.File) error {
 	n := &node{member: member{mode: f.Mode().Perm(), modified: f.Modified}}
 	size := int64(f.UncompressedSize64)
 	if size < 0 {
-		return a.incomplete(name, errors.New("its size is not possible"))
+		return a.incomplete(name, errors.New("its size is invalid"))
 	}
 	r, err := f.Open()
 	if errors.Is(err, zip.ErrAlgorithm) {
-		err = fmt.Errorf("it is compressed by method %d, which is not read: %w", f.Method, err)
+		err = fmt.Errorf("it uses the unsupported compression method %d: %w", f.Method, err)
 	}
 	if err != nil {
 		return a.incomplete(name, err)

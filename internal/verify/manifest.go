@@ -28,15 +28,15 @@ func (r *Result) CompareManifest(manifest io.Reader, have *source.Manifest) erro
 		f, ok := unlisted[w.Path]
 		switch {
 		case !ok:
-			r.addMismatch(w.Path, "is in the manifest and not here")
+			r.addMismatch(w.Path, "is in the manifest but missing")
 		case f.Size != w.Size || w.Digest() != "" && f.SHA256 != w.SHA256:
-			r.addMismatch(w.Path, "is not what the manifest says")
+			r.addMismatch(w.Path, "differs from the manifest")
 		}
 		delete(unlisted, w.Path)
 	}
 	for _, f := range have.Files {
 		if _, ok := unlisted[f.Path]; ok && f.Path != repaired.ManifestName {
-			r.addMismatch(f.Path, "is here and not in the manifest")
+			r.addMismatch(f.Path, "is not in the manifest")
 		}
 	}
 	return nil

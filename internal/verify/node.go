@@ -37,7 +37,7 @@ func verifyNode(c *analyze.Cluster, n *analyze.Node) Node {
 	if n.Start.Joins && n.Start.Outcome == analyze.Unknown {
 		how, ok = "an arbitrator: it holds no data", true
 	} else if !ok && n.Start.Joins && hasRestorablePeer(c, n) {
-		how, ok = "joins the others once one of them runs", len(errorFindings(c, n)) == 0
+		how, ok = "joins the cluster once another node is running", len(errorFindings(c, n)) == 0
 	}
 	if hasUnrepairedPages(n) {
 		how, ok = "tables are damaged", false
@@ -83,7 +83,7 @@ func errorFindings(c *analyze.Cluster, n *analyze.Node) (out []Problem) {
 
 // restoresAlone reports whether a directory can be restored without another node.
 func restoresAlone(c *analyze.Cluster, n *analyze.Node) (how string, ok bool) {
-	const startsIntact = "starts with everything it holds"
+	const startsIntact = "starts with all its data"
 	intact := n.Start.Outcome == analyze.Clean && len(errorFindings(c, n)) == 0
 	if intact && len(c.Nodes) > 1 {
 		return startsIntact, true
@@ -99,8 +99,8 @@ func restoresAlone(c *analyze.Cluster, n *analyze.Node) (how string, ok bool) {
 		return startsIntact, true
 	}
 	how = map[analyze.Outcome]string{
-		analyze.Clean: "starts, but not with everything or not alone", analyze.Discards: "starts, and silently drops data",
-		analyze.Refuses: "does not start", analyze.Crashes: "crashes", analyze.Hangs: "hangs", analyze.Unknown: "it is not known whether it starts",
+		analyze.Clean: "starts, but not with all its data or not on its own", analyze.Discards: "starts, but silently drops data",
+		analyze.Refuses: "does not start", analyze.Crashes: "crashes", analyze.Hangs: "hangs", analyze.Unknown: "may or may not start",
 	}[n.Start.Outcome]
 	return how + prose.If(n.Start.Error != "", ": %s", n.Start.Error), false
 }

@@ -34,24 +34,26 @@ func TestRestorable(t *testing.T) {
 		restorable            bool
 		how                   string
 	}{
-		{name: "intact", node: analyze.Node{Start: clean}, restorable: true, how: "starts with everything it holds"},
-		{name: "starts with an error", node: analyze.Node{Start: clean}, hasError: true, how: "starts, but not with everything or not alone"},
+		{name: "intact", node: analyze.Node{Start: clean}, restorable: true, how: "starts with all its data"},
+		{name: "starts with an error", node: analyze.Node{Start: clean}, hasError: true, how: "starts, but not with all its data or not on its own"},
 		{name: "refuses", node: analyze.Node{Start: refuses}, hasError: true, how: "does not start: bad page"},
 		{name: "needs an edit", node: analyze.Node{Start: refuses}, plan: edit, restorable: true, how: "can be restored: Edit"},
 		{name: "the edit loses entries", node: analyze.Node{Start: refuses}, plan: lossyEdit, how: "does not start: bad page"},
 		{name: "applied late", node: analyze.Node{Start: refuses}, plan: lateEdit, restorable: true, how: "can be restored: Edit"},
 		{name: "needs a repair", node: analyze.Node{Start: refuses}, plan: analyze.Plan{Base: "n1", Kind: analyze.Repair}, how: "does not start: bad page"},
-		{name: "joins a peer", node: analyze.Node{Start: joins}, healthyPeer: true, restorable: true, how: "joins the others once one of them runs"},
-		{name: "joins with an error", node: analyze.Node{Start: joins}, healthyPeer: true, hasError: true, how: "joins the others once one of them runs"},
+		{name: "joins a peer", node: analyze.Node{Start: joins}, healthyPeer: true, restorable: true, how: "joins the cluster once another " +
+			"node is running"},
+		{name: "joins with an error", node: analyze.Node{Start: joins}, healthyPeer: true, hasError: true, how: "joins the cluster once another " +
+			"node is running"},
 		{name: "no peer to join", node: analyze.Node{Start: joins}, how: "does not start"},
 		{name: "arbitrator", node: analyze.Node{Start: analyze.Start{Outcome: analyze.Unknown, Joins: true}}, restorable: true, how: "an arbitrator: it holds no data"},
-		{name: "missing files", node: analyze.Node{Start: clean, Gaps: true}, how: "files are missing; starts with everything it holds"},
+		{name: "missing files", node: analyze.Node{Start: clean, Gaps: true}, how: "files are missing; starts with all its data"},
 		{
 			name: "corrupt pages", how: "tables are damaged",
 			node: analyze.Node{Start: clean, Damage: damage, Checked: []analyze.FileCheck{{File: "t.ibd", Damaged: 2, Mended: 1}}},
 		},
 		{
-			name: "pages that recovery repairs", restorable: true, how: "starts with everything it holds",
+			name: "pages that recovery repairs", restorable: true, how: "starts with all its data",
 			node: analyze.Node{Start: clean, Damage: damage, Checked: []analyze.FileCheck{{File: "t.ibd", Damaged: 2, Mended: 2}}},
 		},
 	} {
@@ -88,9 +90,9 @@ func TestCompareManifest(t *testing.T) {
 	assert.False(t, r.Restorable)
 	assert.Equal(t, 3, r.Compared)
 	assert.Equal(t, []verify.Mismatch{
-		{Path: "changed", Problem: "is not what the manifest says"},
-		{Path: "missing", Problem: "is in the manifest and not here"},
-		{Path: "added", Problem: "is here and not in the manifest"},
+		{Path: "changed", Problem: "differs from the manifest"},
+		{Path: "missing", Problem: "is in the manifest but missing"},
+		{Path: "added", Problem: "is not in the manifest"},
 	}, r.Files)
 	assert.Error(t, r.CompareManifest(strings.NewReader("no manifest"), have))
 }

@@ -45,7 +45,7 @@ func TestEveryExample(t *testing.T) {
 func TestWhatMattersIsThere(t *testing.T) {
 	out := render(t, example.Damaged())
 	for _, want := range []string{
-		"Do not start anything yet: 10.0.0.6:8443 and 10.0.0.7:8443 are missing.",
+		"Do not start anything yet: 10.0.0.6:8443 and 10.0.0.7:8443 are missing and may be ahead.",
 		"raft_start(): io: closed segment 0000000000000076-0000000000000113 is past last snapshot",
 		"The last closed segment is damaged", "stored 89a1897f, computed 0bad0bad",
 		"systemctl stop incus.service incus.socket",
@@ -53,7 +53,7 @@ func TestWhatMattersIsThere(t *testing.T) {
 	} {
 		assert.Contains(t, out, want)
 	}
-	assert.Contains(t, render(t, example.Clean()), "<h1>The database is fine. Start the nodes as they are.</h1>")
+	assert.Contains(t, render(t, example.Clean()), "<h1>The database is fine. Start the nodes normally.</h1>")
 	assert.Contains(t, render(t, example.Empty()), "No cluster found")
 }
 

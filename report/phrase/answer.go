@@ -17,8 +17,14 @@ func Losses(a *analyze.Answer) string {
 	if News(a) == Trap {
 		return ""
 	}
+	if strings.HasPrefix(a.Loses.Text, "loses ") { // in JSON and in lists it follows the plan's name
+		return sentence("this " + a.Loses.Text)
+	}
 	return sentence(a.Loses.Text)
 }
+
+// Instruction returns a manual task as a sentence.
+func Instruction(task string) string { return sentence(task) }
 
 // News returns how good the news are.
 func News(a *analyze.Answer) Mood {
@@ -40,12 +46,12 @@ func sentence(text string) string {
 
 // Forbidden says what must not be done, and what it costs.
 func Forbidden(c *analyze.Command) string {
-	out := cmp.Or(c.Task(), c.Run)
+	out := cmp.Or(c.Task(), prose.If(c.Run != "", "run %s", c.Run))
 	switch {
 	case out == "" && c.Node == "":
-		return c.Why
+		return c.Why + "."
 	case out == "":
-		out = c.Node
+		out = "start " + c.Node
 	case c.Node != "":
 		out += " on " + c.Node
 	}
@@ -56,7 +62,7 @@ func Forbidden(c *analyze.Command) string {
 	default:
 		out += ": " + c.Why
 	}
-	return out
+	return out + "."
 }
 
 // Clock returns a time of the report as people write it.

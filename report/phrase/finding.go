@@ -136,7 +136,7 @@ func Steps(steps []analyze.Step) []Work {
 		}{
 			{analyze.Copy, "copied"}, {analyze.Cut, "cut"}, {analyze.Assemble, "assembled"},
 			{analyze.Write, "written"}, {analyze.SQL, "edited with SQL"},
-			{analyze.Archive, "packed"}, {analyze.LeaveOut, "left out"},
+			{analyze.Archive, "packed"}, {analyze.LeaveOut, "omitted"},
 		} {
 			n := len(lists.Where(steps, func(s analyze.Step) bool { return s.Node == node && s.Op == op.op }))
 			switch {

@@ -46,33 +46,33 @@ func StateOf(c *analyze.Cluster, n *analyze.Node) State {
 	startsAlone := outcome == analyze.Clean && !n.Start.Closed() && !prepared(&c.Answer, n.Name)
 	switch {
 	case s.Mood == Trap && c.Answer.Kind == analyze.Restore: // what it lacks is looked for first
-		s.Next = "must not start like this"
+		s.Next = "do not start it yet"
 	case n.Name == base:
 		if s.Mood = Good; c.Answer.Kind == analyze.Wait {
 			s.Mood = Plain
 		}
 		switch {
 		case n.Running:
-			s.Next = "runs"
+			s.Next = "running"
 		case leads(&c.Answer, n.Name) && (edited || outcome != analyze.Clean) && c.Answer.Kind == analyze.Edit:
-			s.Next = "goes first, after the edit"
+			s.Next = "edit, then start it first"
 		case leads(&c.Answer, n.Name):
-			s.Next = "goes first"
-		case outcome == analyze.Clean && (c.Answer.Kind == analyze.Wait || c.Answer.Kind == analyze.Restore): // nobody is to start it yet
+			s.Next = "start it first"
+		case outcome == analyze.Clean && News(&c.Answer) == Trap: // nobody is to start it yet
 		case startsAlone && !gains(c, n) && !edited:
-			s.Next = "starts as it is"
+			s.Next = "start normally"
 		case len(c.Nodes) > 1 && (c.Answer.Kind == analyze.Begin || c.Answer.Kind == analyze.Fine):
-			s.Next = "starts with the others"
+			s.Next = "start with the others"
 		case c.Answer.Kind == analyze.Edit:
-			s.Next = "ready after the edit"
+			s.Next = "edit, then start"
 		case outcome == analyze.Clean && c.Answer.Kind == analyze.Repair:
-			s.Next = "ready after the repair"
+			s.Next = "repair, then start"
 		case outcome == analyze.Clean: // nobody is to start it yet
 		default:
 			s.Next = ShortOutcome(&n.Start)
 		}
 	case n.Observed.IsUp():
-		s.Next = "runs"
+		s.Next = "running"
 	case outcome != analyze.Clean && outcome != analyze.Unknown && !n.Start.Joins && !c.Units.Seqnos:
 		s.Next = ShortOutcome(&n.Start)
 	}
@@ -121,20 +121,20 @@ func data(c *analyze.Cluster, n *analyze.Node) string {
 	case n.Role == "spare":
 		return "spare, needs no data"
 	case !HasPosition(n):
-		return "position not known"
+		return "position unknown"
 	case !v.Decided:
 		return ""
 	case slices.Contains(v.MostRecent, n.Name) && v.Provisional:
-		return "newest so far"
+		return "most advanced so far"
 	case slices.Contains(v.MostRecent, n.Name):
-		return "newest"
+		return "most advanced"
 	}
 	best := lists.First(c.Nodes, func(n *analyze.Node) bool { return n.Name == v.Recommended })
 	switch {
 	case best == nil:
 		return ""
 	case best.Position.History != n.Position.History && best.Position.History != "" && n.Position.History != "":
-		return "another history"
+		return "different history"
 	case n.Lacks != "":
 		return n.Lacks
 	case n.Position.Index < best.Position.Index && n.Position.Bound == analyze.Exact:
@@ -142,7 +142,7 @@ func data(c *analyze.Cluster, n *analyze.Node) string {
 	case len(n.Damage) > 0:
 		return "damaged"
 	case n.Position.Index >= best.Position.Index && n.Position.Term < best.Position.Term:
-		return "overtaken by a newer term"
+		return "superseded by a newer term"
 	case n.Position.Index >= best.Position.Index && n.Position.Bound == analyze.Exact:
 		return "incomplete"
 	}

@@ -22,7 +22,7 @@ func Notes(list []report.Note) []report.Note {
 	}
 	for i, n := range same {
 		if n > 0 {
-			out[i].Text += fmt.Sprintf(" (and %d more like it)", n)
+			out[i].Text += fmt.Sprintf(" (and %d similar)", n)
 		}
 	}
 	return out

@@ -28,8 +28,8 @@ func TestAnswer(t *testing.T) {
 	a := &analyze.Answer{Headline: "bootstrap n2 after one edit", Loses: analyze.Losses{Known: true, Text: "nothing is lost"}}
 	assert.Equal(t, "Bootstrap n2 after one edit.", phrase.Headline(a))
 	assert.Equal(t, "Nothing is lost.", phrase.Losses(a))
-	assert.Equal(t, "galera_new_cluster on n1: loses 3 transactions", phrase.Forbidden(&analyze.Command{Node: "n1", Run: "galera_new_cluster", Why: "loses 3 transactions"}))
-	assert.Equal(t, "n1: it is older", phrase.Forbidden(&analyze.Command{Node: "n1", Why: "it is older"}))
+	assert.Equal(t, "run galera_new_cluster on n1: loses 3 transactions.", phrase.Forbidden(&analyze.Command{Node: "n1", Run: "galera_new_cluster", Why: "loses 3 transactions"}))
+	assert.Equal(t, "start n1: it is older.", phrase.Forbidden(&analyze.Command{Node: "n1", Why: "it is older"}))
 	assert.Equal(t, "2026-01-02 03:04:05", phrase.Clock("2026-01-02T03:04:05Z"))
 }
 
@@ -66,7 +66,7 @@ func TestSteps(t *testing.T) {
 		got = append(got, fmt.Sprintf("%d %s: %s (%d) %t %t", s.Number, s.Where, s.What, len(s.Commands), s.Check, s.Together))
 	}
 	assert.Equal(t, []string{
-		"1 n1, n2: stop it (1) false false", "2 n1, n2: start it (1) false true", "3 n1: edit a, then bootstrap: once (2) false false",
+		"1 n1, n2: stop it (1) false false", "2 n1, n2: start it (1) false true", "3 n1: edit a. Bootstrap. Once (2) false false",
 		"4 n1: Go on if it says 7 (1) true false", "5 this machine: Here (1) false false",
 	}, got)
 }
@@ -79,15 +79,15 @@ func TestStateOf(t *testing.T) {
 	c.Nodes[0].Start.Outcome = analyze.Refuses
 	c.Nodes[3].Position.Bound = analyze.AtLeast
 	for i, want := range []phrase.State{
-		{Reach: "term 1, entry 9", Data: "newest", Next: "ready after the edit", Mood: phrase.Good},
-		{Reach: "term 1, entry 9", Data: "newest", Mood: phrase.Plain},
+		{Reach: "term 1, entry 9", Data: "most advanced", Next: "edit, then start", Mood: phrase.Good},
+		{Reach: "term 1, entry 9", Data: "most advanced", Mood: phrase.Plain},
 		{Reach: "term 1, entry 7", Data: "2 transactions behind", Mood: phrase.Trap},
 		{Reach: "term 1, entry 7 or more", Data: "behind", Mood: phrase.Trap},
 	} {
 		assert.Equal(t, want, phrase.StateOf(c, c.Nodes[i]))
 	}
 	c.Nodes[1].Member, c.Nodes[2].Role, c.Nodes[3].Position.Bound = "no", "arbitrator", analyze.None
-	for i, want := range []string{"not a member", "arbitrator, holds no data", "position not known"} {
+	for i, want := range []string{"not a member", "arbitrator, holds no data", "position unknown"} {
 		assert.Equal(t, want, phrase.StateOf(c, c.Nodes[i+1]).Data)
 	}
 }
@@ -126,8 +126,8 @@ func TestOutcome(t *testing.T) {
 	assert.Equal(t, "starts, but silently drops 36 entries (114 to 149)", phrase.Outcome(&discards))
 	assert.Equal(t, "drops 36 entries", phrase.ShortOutcome(&discards))
 	assert.Equal(t, "starts, but silently drops entries", phrase.Outcome(&analyze.Start{Outcome: "discards"}))
-	assert.Equal(t, "is not known to start", phrase.Outcome(&analyze.Start{Outcome: "unknown"}))
-	assert.Equal(t, "not known", phrase.ShortOutcome(&analyze.Start{Outcome: "unknown"}))
+	assert.Equal(t, "may or may not start", phrase.Outcome(&analyze.Start{Outcome: "unknown"}))
+	assert.Equal(t, "unknown", phrase.ShortOutcome(&analyze.Start{Outcome: "unknown"}))
 }
 
 func TestRange(t *testing.T) {
@@ -146,13 +146,13 @@ func TestChanges(t *testing.T) {
 		{Op: "remove", File: "tmp-1"}, {Op: "remove", File: "snapshot-1-2-3"}, {Op: "truncate", File: "0000000000000001-0000000000000009"},
 	}
 	assert.Equal(t, []string{
-		"cuts and renames open-7 to 0000000000000001-0000000000000009",
+		"truncates and renames open-7 to 0000000000000001-0000000000000009",
 		"removes 2 open segments: open-8, open-9",
 		"renames 3 open segments: a/open-10 to corrupt-a/open-10, a/open-11 to corrupt-a/open-11, a/open-12 to corrupt-a/open-12",
 		"creates 3 files: x, y, z",
 		"removes tmp-1",
 		"removes snapshot-1-2-3",
-		"cuts 0000000000000001-0000000000000009",
+		"truncates 0000000000000001-0000000000000009",
 	}, phrase.Changes(changes))
 }
 
@@ -186,7 +186,7 @@ func TestLossAndSteps(t *testing.T) {
 	assert.Equal(t, "6 entries (68 to 73): on 4 pages", phrase.Loss(&analyze.Loss{Entries: 6, From: 68, To: 73, Text: "on 4 pages"}))
 	assert.Equal(t, "some pages", phrase.Loss(&analyze.Loss{Text: "some pages"}))
 	assert.Equal(t, "nothing", phrase.Loss(&analyze.Loss{}))
-	assert.Equal(t, []phrase.Work{{"n2", "2 files copied, 1 left out"}, {"n1", "1 file packed"}}, phrase.Steps([]analyze.Step{
+	assert.Equal(t, []phrase.Work{{"n2", "2 files copied, 1 omitted"}, {"n1", "1 file packed"}}, phrase.Steps([]analyze.Step{
 		{Op: "copy", Node: "n2"}, {Op: "leave-out", Node: "n2"}, {Op: "archive", Node: "n1"}, {Op: "copy", Node: "n2"},
 	}))
 }
@@ -196,6 +196,6 @@ func TestNotes(t *testing.T) {
 		return report.Note{Severity: severity, Path: path, Text: text}
 	}
 	assert.Equal(t,
-		[]report.Note{note("error", "a", "x"), note("info", "b", "x (and 2 more like it)"), note("info", "d", "y")},
+		[]report.Note{note("error", "a", "x"), note("info", "b", "x (and 2 similar)"), note("info", "d", "y")},
 		phrase.Notes([]report.Note{note("error", "a", "x"), note("info", "b", "x"), note("info", "c", "x"), note("info", "d", "y"), note("info", "e", "x")}))
 }

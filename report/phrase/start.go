@@ -19,7 +19,7 @@ func Outcome(s *analyze.Start) string {
 		return "starts, but silently drops " + Range(s.Discards.Entries, s.Discards.From, s.Discards.To)
 	}
 	if s.Closed() {
-		return "starts, and its cluster stays closed"
+		return "starts, but does not join the cluster"
 	}
 	return outcome(s.Outcome)
 }
@@ -31,11 +31,11 @@ func ShortOutcome(s *analyze.Start) string {
 	}
 	switch {
 	case s.Closed():
-		return "stays closed"
+		return "does not join"
 	case s.Outcome == analyze.Clean:
 		return "starts"
 	case s.Outcome == analyze.Unknown:
-		return "not known"
+		return "unknown"
 	}
 	return outcome(s.Outcome)
 }
@@ -44,7 +44,7 @@ func outcome(o analyze.Outcome) string {
 	return cmp.Or(map[analyze.Outcome]string{
 		analyze.Clean: "starts with all its data", analyze.Discards: "starts, but silently drops entries", analyze.Refuses: "refuses to start",
 		analyze.Crashes: "crashes", analyze.Hangs: "hangs",
-	}[o], "is not known to start")
+	}[o], "may or may not start")
 }
 
 // Each puts a word in front of an outcome that several nodes have, so that it
@@ -117,7 +117,7 @@ func Changes(changes []analyze.Change) []string {
 	return lines
 }
 
-const closing = "cut and rename" // what happens to an open segment that is closed
+const closing = "truncate and rename" // what happens to an open segment that is closed
 
 func grouped(changes []analyze.Change) []changeGroup {
 	var groups []changeGroup
@@ -139,7 +139,7 @@ func grouped(changes []analyze.Change) []changeGroup {
 }
 
 func (g changeGroup) verb() string {
-	verbs := map[string]string{"remove": "removes", "rename": "renames", "truncate": "cuts", closing: "cuts and renames", "create": "creates"}
+	verbs := map[string]string{"remove": "removes", "rename": "renames", "truncate": "truncates", closing: "truncates and renames", "create": "creates"}
 	return cmp.Or(verbs[g.op], g.op)
 }
 

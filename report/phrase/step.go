@@ -1,7 +1,6 @@
 package phrase
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -34,7 +33,7 @@ func Sequence(list []analyze.Command) []Step {
 		s.Commands = append(s.Commands, c)
 	}
 	for i := range out {
-		out[i].What = what(out[i].Commands)
+		out[i].What = out[i].summary()
 	}
 	return out
 }
@@ -75,46 +74,39 @@ func place(c analyze.Command) string {
 	return c.Node
 }
 
-// what says what commands do, each with its reasons.
-func what(list []analyze.Command) string {
-	type task struct {
-		does string
-		whys []string
+// An Action is one instruction of a step, with the commands that execute it.
+type Action struct {
+	Text     string // complete sentences; "" if the commands are tasks that explain themselves
+	Commands []analyze.Command
+}
+
+// Actions splits a step into its instructions. A reason is stated once per step.
+func (s *Step) Actions() []Action {
+	var out []Action
+	var reasons []string
+	for i, c := range s.Commands {
+		isNewReason := c.Why != "" && !slices.Contains(reasons, c.Why)
+		if i == 0 || c.Does != s.Commands[i-1].Does || c.Does == "" && isNewReason {
+			out = append(out, Action{Text: sentence(c.Does)})
+		}
+		a := &out[len(out)-1]
+		if isNewReason {
+			a.Text, reasons = strings.TrimSpace(a.Text+" "+sentence(c.Why)), append(reasons, c.Why)
+		}
+		a.Commands = append(a.Commands, c)
 	}
-	var tasks []task
-	for _, c := range list {
-		i := slices.IndexFunc(tasks, func(t task) bool { return t.does == c.Does })
-		if i < 0 {
-			i, tasks = len(tasks), append(tasks, task{does: c.Does})
-		}
-		why := strings.TrimSuffix(c.Why, ".")
-		said := slices.ContainsFunc(tasks, func(t task) bool { return slices.Contains(t.whys, why) })
-		if why != "" && !said {
-			tasks[i].whys = append(tasks[i].whys, why)
-		}
+	if len(out) > 0 && out[0].Text == "" {
+		out[0].Text = prose.Either(s.Commands[0].Task() != "", "Do this by hand.", "Run this.")
 	}
-	text, reasoned := "", false
-	for _, t := range tasks {
-		switch {
-		case text == "":
-			text = t.does // it follows the name of a host
-		case t.does == "":
-		case reasoned:
-			text += ". Then " + t.does
-		default:
-			text += ", then " + t.does
-		}
-		for i, why := range t.whys {
-			switch {
-			case text == "":
-				text = prose.Sentence(why)
-			case i == 0 && len(tasks) > 1 && t.does != "" && !strings.Contains(why, ":"):
-				text += ": " + why // which of the tasks it is about
-			default:
-				text += ". " + prose.Sentence(why)
-			}
-		}
-		reasoned = len(t.whys) > 0
+	return out
+}
+
+// summary joins the instructions of a step, for outputs that list them before all commands.
+func (s *Step) summary() string {
+	texts := lists.Map(s.Actions(), func(a Action) string { return a.Text })
+	text := strings.TrimSuffix(strings.Join(slices.DeleteFunc(texts, func(t string) bool { return t == "" }), " "), ".")
+	if s.Commands[0].Does != "" { // it follows the name of a host
+		return prose.Clause(text)
 	}
-	return cmp.Or(text, "run this")
+	return text
 }

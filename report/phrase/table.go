@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -24,9 +25,9 @@ func Table(c *analyze.Cluster, wide bool) (header []string, rows [][]string) {
 		{"id", wide, func(n *analyze.Node) string { return n.Identity.ID }},
 		{"role", true, Role},
 		{"history", wide && len(c.Histories) > 1, func(n *analyze.Node) string { return n.Position.History }},
-		{"reaches", true, func(n *analyze.Node) string { return Reach(c, n) }},
+		{"position", true, func(n *analyze.Node) string { return Reach(c, n) }},
 		{"data", true, func(n *analyze.Node) string { return data(c, n) }},
-		{Start(c, ""), true, func(n *analyze.Node) string { return ShortOutcome(&n.Start) }},
+		{prose.Either(c.Units.Bootstrap, "if bootstrapped now", "if started now"), true, func(n *analyze.Node) string { return ShortOutcome(&n.Start) }},
 	}
 	rows = make([][]string, len(nodes))
 	for _, column := range columns {

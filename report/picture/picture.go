@@ -72,11 +72,11 @@ func keys() []Key {
 		{'S', end, "snapshot"},
 		{'+', analyze.MarkReceived, "received, not committed"},
 		{'?', analyze.MarkUncommitted, "never committed"},
-		{'!', analyze.MarkDiscarded, "a start drops it"},
+		{'!', analyze.MarkDiscarded, "dropped at startup"},
 		{'_', analyze.MarkGap, "gap"},
 		{'x', analyze.MarkDamage, "damage"},
-		{'Y', analyze.MarkForked, "fork: content differs"},
-		{'A', analyze.MarkArtificial, "made by a recovery tool"},
+		{'Y', analyze.MarkForked, "diverged: content differs"},
+		{'A', analyze.MarkArtificial, "written by a recovery tool"},
 	}
 }
 

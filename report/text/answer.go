@@ -41,19 +41,23 @@ func (p *page) answer(a *analyze.Answer) {
 func (p *page) steps(list []phrase.Step) {
 	for _, s := range list {
 		p.blank()
-		p.heading(&s)
-		for _, c := range s.Commands {
-			p.command(&c)
+		for i, a := range s.Actions() {
+			switch {
+			case i == 0:
+				p.heading(&s, a.Text)
+			case a.Text != "":
+				p.para(stepCells, plain, a.Text)
+			}
+			for _, c := range a.Commands {
+				p.command(&c)
+			}
 		}
 	}
 }
 
-// heading writes the number of a step, its hosts, and what it does.
-func (p *page) heading(s *phrase.Step) {
-	where, what := p.short(s.Where)+":", s.What
-	if s.Check {
-		where += " WAIT."
-	}
+// heading writes the number of a step, its hosts, and its first instruction.
+func (p *page) heading(s *phrase.Step, what string) {
+	where := p.short(s.Where) + ":"
 	number := fmt.Sprintf("%-*d", stepCells, s.Number)
 	lines := Wrap(escape.Text(where+" "+p.short(what)), p.width-stepCells)
 	first, rest := lines[0], ""
@@ -69,7 +73,7 @@ func (p *page) heading(s *phrase.Step) {
 // command writes what to type, or what a person has to do, as a sentence.
 func (p *page) command(c *analyze.Command) {
 	if task := c.Task(); task != "" {
-		p.para(stepCells, bold, task)
+		p.para(stepCells, bold, phrase.Instruction(task))
 		return
 	}
 	p.shell(c.Run)
@@ -175,7 +179,7 @@ func (p *page) nodes(c *analyze.Cluster) {
 			name = fmt.Sprintf("%s and %d more", r.names[0], len(r.names)-1)
 		}
 		names = append(names, escape.Text(p.short(name)))
-		for i, text := range []string{names[len(names)-1], r.Reach, r.Data} {
+		for i, text := range []string{names[len(names)-1], r.Reach, prose.If(r.Next != "", "%s", r.Data)} {
 			widths[i] = max(widths[i], displaywidth.String(text)+2)
 		}
 	}

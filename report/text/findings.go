@@ -99,12 +99,12 @@ var severityStyles = map[analyze.Severity]style{analyze.Error: alarm, analyze.Wa
 // more says where the rest is: the page of a finding, "" for none, and those
 // that were left out.
 func (p *page) more(id string, left int) {
-	text := "-v shows all details"
+	text := "All details: add -v."
 	if left > 0 {
-		text = "-v shows " + prose.Count(left, "more finding") + " and all details"
+		text = prose.Count(left, "more finding") + ": add -v."
 	}
 	if id != "" {
-		text += "; lastwrite explain " + id + " says more"
+		text += " Explanation: lastwrite explain " + id
 	}
-	p.para(body, dim, text+".")
+	p.para(body, dim, text)
 }

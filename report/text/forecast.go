@@ -29,7 +29,7 @@ func (p *page) forecast(c *analyze.Cluster) {
 		return
 	}
 	server := phrase.Server(c)
-	p.section("What "+phrase.Start(c, server)+" does", "")
+	p.section("Forecast for "+phrase.Start(c, server), "")
 	labels := append(lists.Map(list, func(f forecast) string { return phrase.Names(c, f.nodes) }),
 		lists.Map(others, func(o phrase.Other) string { return phrase.Names(c, o.Nodes) })...)
 	column := labelColumn(labels)

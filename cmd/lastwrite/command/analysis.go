@@ -41,10 +41,10 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 		return nil, err
 	}
 	if o.System != "" && !slices.Contains(families(), o.System) {
-		return nil, usage("--system %s: not one of %s", o.System, strings.Join(families(), ", "))
+		return nil, usage("--system %s: must be one of %s", o.System, strings.Join(families(), ", "))
 	}
 	if o.Host != "" && !slices.Contains(recovery.Kinds(), o.Host) {
-		return nil, usage("--host %s: not one of %s", o.Host, strings.Join(recovery.Kinds(), ", "))
+		return nil, usage("--host %s: must be one of %s", o.Host, strings.Join(recovery.Kinds(), ", "))
 	}
 	host := o.Host
 	if o.Namespace != "" {
@@ -143,7 +143,7 @@ func (a *analysis) narrow(cluster, plan string) error {
 	if cluster != "" {
 		ids := lists.Map(a.result.Clusters, func(c analyze.Cluster) string { return c.ID })
 		if !slices.Contains(ids, cluster) {
-			return usage("there is no cluster %q; there are: %s", cluster, oneOf(ids))
+			return usage("unknown cluster %q; available: %s", cluster, oneOf(ids))
 		}
 		a.others = lists.Where(a.result.Clusters, func(c analyze.Cluster) bool { return c.ID != cluster })
 		a.result.Clusters = lists.Where(a.result.Clusters, func(c analyze.Cluster) bool { return c.ID == cluster })
@@ -164,7 +164,7 @@ func (a *analysis) narrow(cluster, plan string) error {
 		}
 	}
 	if !found {
-		return usage("there is no plan %q; there are: %s", plan, oneOf(ids))
+		return usage("unknown plan %q; available: %s", plan, oneOf(ids))
 	}
 	return nil
 }

@@ -17,21 +17,20 @@ func newAnalyze(env Env) *cobra.Command {
 	o := &analyzeOptions{inputOptions: inputOptions{Texts: true, Repaired: true}}
 	cmd := &cobra.Command{
 		Use:   "analyze [NAME=]PATH...",
-		Short: "Report who wrote last, what stops each start, and what to do",
-		Long: `analyze finds the node directories in the given paths, reads them without
-changing anything, ranks the nodes of each cluster, forecasts each start, and
-says what is wrong and what can be done.
+		Short: "Diagnose a failed cluster, and print the recovery steps",
+		Long: `analyze finds the data directories in the paths, ranks the nodes of each
+cluster, predicts whether each node starts, and prints the findings and the
+recovery steps. It never changes its input.
 
-PATH is a node directory, an evidence bundle, an archive (.zip, .tar, .tar.gz,
-.tar.xz, .tar.zst, .tar.bz2, or its parts made by split), or a directory or
-archive that contains several of these. Copies are best; originals are only
-read. A text is an input too: the output of ls, state files, logs. - reads any
-of these files from standard input.
+PATH is a data directory, a bundle, an archive (.zip, .tar, .tar.gz, .tar.xz,
+.tar.zst, .tar.bz2, or its parts made by split), or a directory or archive that
+contains several of these. Text works too: the output of ls, state files, and
+logs. Use - to read a file from standard input.
 
-Then: explain tells more about a finding, plan writes down a way out.
+Next: explain describes a finding, and plan writes a recovery plan or script.
 
-Exit status 0: nothing in the way; 1: findings, see --fail-on; 3: wrong command
-line or input; 4: incomplete, the report says why; 130: interrupted.`,
+Exit status 0: no findings at or above --fail-on; 1: findings; 3: invalid
+command line or input; 4: incomplete analysis; 130: interrupted.`,
 		Example: `  lastwrite analyze n1 n2 n3
   lastwrite analyze db1=/backup/a db2=/backup/b --lost 10.0.0.3:9000
   ls -lR /var/lib/incus/database | lastwrite analyze -
@@ -43,7 +42,7 @@ line or input; 4: incomplete, the report says why; 130: interrupted.`,
 				return err
 			}
 			if o.FailOn != "error" && o.FailOn != "warning" && o.FailOn != "never" {
-				return usage("--fail-on %s: not one of error, warning, never", o.FailOn)
+				return usage("--fail-on %s: must be one of error, warning, never", o.FailOn)
 			}
 			if err := o.openPrevious(cmd.Context(), env); err != nil {
 				return err
@@ -70,8 +69,8 @@ line or input; 4: incomplete, the report says why; 130: interrupted.`,
 	o.inputOptions.addMemberFlags(cmd.Flags())
 	o.reportOptions.addFlags(cmd.Flags())
 	acceptQuick(cmd)
-	cmd.Flags().StringVar(&o.Previous, "previous", "", "compare with an earlier JSON `REPORT` or collection; of a new collection, confirm the recovery")
-	cmd.Flags().BoolVar(&o.Custody, "custody", false, "add a chain of custody: when and with which program the input was read, and its digests before and after; reads it twice")
+	cmd.Flags().StringVar(&o.Previous, "previous", "", "compare with an earlier JSON `REPORT` or collection; for a new collection, confirm the recovery")
+	cmd.Flags().BoolVar(&o.Custody, "custody", false, "add a chain of custody: time, program, and input digests before and after (reads the input twice)")
 	cmd.Flags().StringVar(&o.FailOn, "fail-on", "error", "exit with status 1 for findings of this `SEVERITY` or worse: error, warning, never")
 	return cmd
 }

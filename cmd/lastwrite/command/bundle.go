@@ -28,19 +28,19 @@ func newBundle(env Env) *cobra.Command {
 	o := &bundleOptions{}
 	cmd := &cobra.Command{
 		Use:   "bundle [NAME=]PATH... -o FILE.tar.zst",
-		Short: "Write the evidence for a ticket into a small file, without data",
-		Long: `bundle reads node directories as analyze does and writes what it found of them
-into one small file: which files there are with sizes and digests, terms,
-indexes and seqnos, the checksum of every entry, state files, what the error
-logs say. No row, no statement, no key and no password is in it.
+		Short: "Write a small diagnostic bundle (metadata only, not a backup)",
+		Long: `bundle reads data directories like analyze, and writes the evidence into one
+small file: file names, sizes and digests, terms, indexes and seqnos, entry
+checksums, state files, and events from the error logs. It contains no rows,
+statements, keys or passwords.
 
-analyze, rank, plan, diff and verify take the file in place of the directories,
-alone or together with others, and come to the same result. Only what needs the
-data itself is marked: not in bundle.
+analyze, rank, plan, diff and verify accept a bundle instead of the directories,
+alone or together with others, and reach the same result. Details that need the
+data itself are marked "not in bundle".
 
-With --redact strict the names of hosts, clusters, databases and tables give way
-to pseudonyms; FILE.private-names.txt has the real names, and stays with
-you. No plan can be made from such a bundle.`,
+With --redact strict, the names of hosts, clusters, databases and tables are
+replaced by pseudonyms. FILE.private-names.txt has the real names: do not share
+it. No plan can be made from such a bundle.`,
 		Example: `  lastwrite bundle n1 n2 n3 -o ticket.tar.zst
   lastwrite analyze ticket.tar.zst
   lastwrite bundle n1 n2 n3 --redact strict -o ticket.tar.zst`,
@@ -50,7 +50,7 @@ you. No plan can be made from such a bundle.`,
 			case o.Output == "":
 				return usage("-o FILE.tar.zst is missing\nusage: %s", cmd.UseLine())
 			case !slices.Contains(report.Redactions(), report.Redaction(o.Redact)):
-				return usage("--redact %s: not one of none, values, strict", o.Redact)
+				return usage("--redact %s: must be one of none, values, strict", o.Redact)
 			}
 			if err := checkBundleName(o.Output); err != nil {
 				return err
@@ -60,9 +60,9 @@ you. No plan can be made from such a bundle.`,
 	}
 	f := cmd.Flags()
 	f.StringVar(&o.System, "system", "", "read only this `FAMILY`: "+strings.Join(families(), ", "))
-	f.BoolVar(&o.LiveOK, "live-ok", false, "read directories that a running server holds, too")
-	f.BoolVar(&o.NoProgress, "no-progress", false, "no progress bar")
-	f.BoolVarP(&o.Quiet, "quiet", "q", false, "no progress bar and no complaints about single files")
+	f.BoolVar(&o.LiveOK, "live-ok", false, "read directories even if a server is running on them")
+	f.BoolVar(&o.NoProgress, "no-progress", false, "hide the progress bar")
+	f.BoolVarP(&o.Quiet, "quiet", "q", false, "hide the progress bar and warnings about individual files")
 	f.StringVarP(&o.Output, "output", "o", "", "write the bundle to this new `FILE`, a .tar.zst")
 	f.StringVar(&o.Redact, "redact", string(report.RedactValues), "hide `LEVEL`: none, values (passwords, keys, tokens), strict (names of hosts and data too)")
 	return cmd
@@ -90,7 +90,7 @@ func runBundle(ctx context.Context, env Env, args []string, o *bundleOptions) er
 	}
 	defer a.close()
 	if b := a.bundled(); b != nil {
-		return usage("%s is a bundle already", b.path)
+		return usage("%s is already a bundle", b.path)
 	}
 	r := a.document.Redactor(report.Redaction(o.Redact))
 	b, err := a.bundle(o.Redact, r)
@@ -106,7 +106,7 @@ func runBundle(ctx context.Context, env Env, args []string, o *bundleOptions) er
 	}
 	fmt.Fprintf(env.Stdout, "%s: %s, %s\n", escape.Text(o.Output), prose.Count(len(b.Manifest.Nodes), "node"), prose.Size(data.Len()))
 	for _, text := range b.Manifest.Missing {
-		fmt.Fprintf(env.Stdout, "  left out to stay small: %s\n", escape.Text(text))
+		fmt.Fprintf(env.Stdout, "  omitted to limit the size: %s\n", escape.Text(text))
 	}
 	if o.Redact == string(report.RedactStrict) {
 		if err := writeKey(env, o.Output, r); err != nil {

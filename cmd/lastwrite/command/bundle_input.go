@@ -85,7 +85,7 @@ func bundleInputs(arg argument, b *bundle.Bundle) ([]*input, error) {
 		out = append(out, in)
 	}
 	if len(out) == 0 {
-		return nil, usage("%s: a bundle of nothing", arg.path)
+		return nil, usage("%s: the bundle is empty", arg.path)
 	}
 	return out, nil
 }
@@ -137,7 +137,8 @@ func (b *bundled) notes() (out []report.Note, incomplete bool) {
 	}
 	for _, in := range m.Inputs {
 		if len(in.Changed) > 0 {
-			out = append(out, report.Note{Severity: analyze.Warning, Path: in.Path, Text: "changed while the bundle was made: " + strings.Join(in.Changed, ", ")})
+			out = append(out, report.Note{Severity: analyze.Warning, Path: in.Path, Text: "changed while the bundle was created: " +
+				strings.Join(in.Changed, ", ")})
 		}
 	}
 	if b.origin != nil { // all hosts have the same paths
@@ -146,7 +147,8 @@ func (b *bundled) notes() (out []report.Note, incomplete bool) {
 		}
 	}
 	if slices.ContainsFunc(m.Nodes, func(n bundle.Node) bool { return n.System == "wesql" }) {
-		out = append(out, report.Note{Severity: analyze.Info, Path: b.path, Text: "not in bundle: log files and options of WeSQL nodes, whose bytes plans move; make them from the directories"})
+		out = append(out, report.Note{Severity: analyze.Info, Path: b.path, Text: "not in bundle: the log and option files of WeSQL nodes, which plans " +
+			"need; create plans from the directories"})
 	}
 	for _, text := range m.Missing {
 		out = append(out, report.Note{Severity: analyze.Info, Path: b.path, Text: "not in bundle: " + text})
@@ -172,7 +174,7 @@ func (a *analysis) wantFiles(command string) error {
 
 // refuse says that a command works on the files that a bundle has not.
 func (b *bundled) refuse(command string) error {
-	return usage("%s is an evidence bundle, and %s needs the data that is not in it: give the directories that it was made from: %s",
+	return usage("%s is a bundle, but %s needs the data files: pass the directories that it was created from: %s",
 		b.path, command, recovery.Words(b.madeFrom()))
 }
 

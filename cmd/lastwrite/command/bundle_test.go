@@ -49,7 +49,7 @@ func TestBundleRoundTrip(t *testing.T) {
 				require.NoError(t, reportjson.Render(&rendered, a.document))
 				require.NoError(t, schema.Validate(published, rendered.Bytes()))
 				want, got := comparable(t, direct), comparable(t, a.document)
-				if family == "wesql-synthetic" && strings.Contains(rendered.String(), "not in bundle whether another log") {
+				if family == "wesql-synthetic" && strings.Contains(rendered.String(), "not show whether another node has an intact copy of") {
 					withoutPlans(want)
 					withoutPlans(got)
 				}

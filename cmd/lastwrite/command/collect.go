@@ -36,15 +36,15 @@ func newCollect(env Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "collect --ssh HOST,... --out DIR",
 		Short: "Fetch the evidence from hosts, pods or containers, and analyze it",
-		Long: `collect runs your own ssh, kubectl, docker or podman to reach each target. There
-it finds the data directories, makes a bundle of each, and removes what it
-brought. It stops no server and changes no data. On a host it uses sudo if that
+		Long: `collect runs your own ssh, kubectl, docker or podman to reach each target. It
+finds the data directories, creates a bundle of each, and removes its temporary
+files. It stops no server and changes no data. On a host it uses sudo if that
 needs no password. No other command uses the network.
 
 A target that fails does not stop the others; collect it later into the same
-DIR. analyze and plan take DIR as their input.
+DIR. analyze and plan accept DIR as their input.
 
-Exit status: that of analyze, and 4 if a target was not collected.`,
+Exit status: that of analyze, or 4 if a target was not collected.`,
 		Example: `  lastwrite collect --ssh db1,db2,ops@db3 --out incident
   lastwrite collect --kubernetes shop/galera --out incident
   lastwrite collect --docker --out incident
@@ -68,11 +68,11 @@ Exit status: that of analyze, and 4 if a target was not collected.`,
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&o.Out, "out", "", "write the collection to this new `DIR`, or add to the one that is there")
+	f.StringVar(&o.Out, "out", "", "write the collection to this new `DIR`, or add to an existing collection")
 	f.StringSliceVar(&o.SSH, "ssh", nil, "collect from these `HOSTS`: [NAME=][USER@]HOST, separated by commas")
 	f.StringSliceVar(&o.Kubernetes, "kubernetes", nil, "collect from the volumes of this `NAMESPACE/STATEFULSET` (repeatable)")
 	f.StringSliceVar(&o.Docker, "docker", nil, "collect from Docker's database containers, or only from these `NAMES`")
-	f.StringSliceVar(&o.Podman, "podman", nil, "the same with Podman, or only from these `NAMES`")
+	f.StringSliceVar(&o.Podman, "podman", nil, "collect from Podman's database containers, or only from these `NAMES`")
 	f.Lookup("docker").NoOptDefVal, f.Lookup("podman").NoOptDefVal = allContainers, allContainers
 	f.StringArrayVar(&o.Paths, "path", nil, "the data directory is this `DIR` on the hosts or in the containers (repeatable; default: search the usual places)")
 	f.BoolVar(&o.Data, "data", false, "also copy the files that a script with repaired files and extract need")

@@ -48,7 +48,7 @@ func openCollection(ctx context.Context, dir string) (inputs []*input, err error
 				return nil, err
 			}
 			if len(opened) == 0 {
-				return nil, usage("%s is missing or is not a bundle, and %s lists it", file, collect.ManifestName)
+				return nil, usage("%s is missing or is not a bundle, although %s lists it", file, collect.ManifestName)
 			}
 			from := opened[0].stored.from
 			from.origin = &collected{dir, manifest, target, n}

@@ -175,16 +175,16 @@ func complain(env Env, err error) int {
 func Root(env Env) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "lastwrite",
-		Short: "Tell which node of a dead database cluster wrote last, and write copies that start",
-		Long: `lastwrite reads copies of the data directories of a dead database cluster and
-answers offline, from the files alone: which node wrote last, what stops each
-node from starting, what is lost with each choice. It starts no server and
-never changes what it reads.`,
-		Example: `  lastwrite n1 n2 n3                      # the report on the terminal
-  lastwrite rank backup.tar.zst           # the answer alone, for scripts
+		Short: "Offline recovery tool for failed database clusters",
+		Long: `lastwrite analyzes copies of the data directories of a failed database cluster,
+offline. It reports which node wrote last, why a node does not start, how much
+data each recovery plan loses, and which commands to run. It starts no server
+and never changes its input.`,
+		Example: `  lastwrite n1 n2 n3                      # diagnosis and recovery steps
+  lastwrite rank backup.tar.zst           # only the ranking, for scripts
   lastwrite plan n1 n2 n3 -o PLAN.json    # a plan to review
   lastwrite repair PLAN.json n1 n2 n3 --out repaired
-  lastwrite help recovery galera          # from the first stop to the end`,
+  lastwrite help recovery galera          # a step-by-step guide`,
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		Version:       Version(),
@@ -216,7 +216,7 @@ const colorUsage = "`WHEN` to use color: auto (on a terminal, unless NO_COLOR is
 
 func checkColor(choice string) error {
 	if !slices.Contains(colors(), choice) {
-		return usage("--color %s: not one of %s", choice, strings.Join(colors(), ", "))
+		return usage("--color %s: must be one of %s", choice, strings.Join(colors(), ", "))
 	}
 	return nil
 }
@@ -243,7 +243,7 @@ func atLeast(n int, what string) cobra.PositionalArgs {
 func exactly(n int, what string) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		if len(args) != n {
-			return usage("%s wanted, %d given\nusage: %s", what, len(args), cmd.UseLine())
+			return usage("expected %s, got %d\nusage: %s", what, len(args), cmd.UseLine())
 		}
 		return nil
 	}

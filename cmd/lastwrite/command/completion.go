@@ -23,7 +23,7 @@ const completionTime = 2 * time.Second
 func complete(env Env, root *cobra.Command) {
 	values := map[string][]cobra.Completion{
 		"color":   colors(),
-		"fail-on": {"error\tfindings that stop a start or lose data", "warning\tthose that a person should look at too", "never\twhatever is found"},
+		"fail-on": {"error\tfindings that prevent a start or lose data", "warning\talso findings that need attention", "never\tignore all findings"},
 		"host":    recovery.Kinds(),
 		"redact":  {"none\tnothing is hidden", "values\tpasswords, keys and tokens", "strict\tthe names of hosts and data too"},
 		"server":  servers(),
@@ -33,7 +33,7 @@ func complete(env Env, root *cobra.Command) {
 		"choose": nodeNames, "node": nodeNames, "cluster": clusterIDs, "lost": missingMembers,
 	}
 	formats := map[string][]cobra.Completion{
-		"analyze": {"text\tfor the terminal", "json\tfor scripts", "markdown\tfor a ticket", "html\ta page to look at"},
+		"analyze": {"text\tfor the terminal", "json\tfor scripts", "markdown\tfor a ticket", "html\ta self-contained web page"},
 		"diff":    {"text\tfor the terminal", "json\tfor scripts"},
 		"verify":  {"text\tfor the terminal", "json\tfor scripts"},
 	}
@@ -81,7 +81,7 @@ func strictCompletion(root *cobra.Command) {
 		if len(args) == 0 {
 			return cmd.Help()
 		}
-		return usage("there is no completion for %q; there is one for %s", args[0], oneOf(shells))
+		return usage("no completion for %q; supported shells: %s", args[0], oneOf(shells))
 	}
 }
 

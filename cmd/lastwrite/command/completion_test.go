@@ -90,7 +90,7 @@ func TestCompletion(t *testing.T) {
 		})
 	}
 	stdout, _, _ := run(0, "__complete", "plan", nodes+"/n1", "--lost", "")
-	assert.Contains(t, stdout, "127.0.0.1:", "addresses of the members that were not given")
+	assert.Contains(t, stdout, "127.0.0.1:", "addresses of the members that were not provided")
 }
 
 // TestCompletionOnlyReads: a look at the nodes for their names is a look.

@@ -32,49 +32,46 @@ func newDiff(env Env) *cobra.Command {
 	o := &diffOptions{}
 	cmd := &cobra.Command{
 		Use:   "diff [NAME=]A [NAME=]B",
-		Short: "Show where the histories of two nodes part, and what only one has",
-		Long: `diff says where the histories of two nodes of one cluster agree, where they
-part, and what only one of them holds.
+		Short: "Show where the histories of two nodes diverge",
+		Long: `diff shows where the histories of two nodes of one cluster diverge, and which
+writes only one of them has.
 
-Of two cowsql or dqlite nodes it compares the logs entry by entry: which indexes
-both hold, the first entry that differs, what only one side has. Then it
-rebuilds the databases of both sides in a temporary directory, at the highest
-index that their histories share and at the end of each, and counts the rows
-that differ.
+For cowsql and dqlite it compares the logs entry by entry. It then rebuilds the
+databases of both nodes in a temporary directory, at their last common index and
+at the end of each log, and counts the rows that differ.
 
-Of two Galera nodes it compares histories (state UUIDs), positions, and the
-write-set caches seqno by seqno: the first write set that differs, what only one
-side committed, and how each would join the other, by IST or by SST.
+For Galera it compares state UUIDs, positions, and the gcaches seqno by seqno:
+the first write set that differs, the write sets that only one node committed,
+and whether each would join the other by IST or SST.
 
-Of two Manticore hosts it compares every replication cluster that both are in:
-state UUIDs, seqnos, the transactions of each table in the binary logs by TID
-and content, and the write-set caches. It says which clusters only one is in.
+For Manticore it compares every replication cluster that both hosts belong to:
+state UUIDs, seqnos, each table's binlog by TID and content, and the gcaches. It
+also lists the clusters that only one host belongs to.
 
-Of two WeSQL nodes, or a node and an object store, it compares the consensus
-logs entry by entry: where they part, what only one side holds, and what each
-would delete if the other led.
+For two WeSQL nodes, or a node and an object store, it compares the consensus
+logs entry by entry, and shows the entries that each would delete if the other
+became the leader.
 
-Nodes without a common history are not compared any further. A and B are
-directories or archives that hold one node each. One path with several nodes
-will do, if --node names two of them. Of an evidence bundle the histories are
-compared, and not the databases.
+Nodes without a common history are not compared further. A and B are directories
+or archives with one node each. For a path with several nodes, choose two with
+--node. For bundles, only the histories are compared, not the databases.
 
-Rows may hold secrets; they are shown with --rows only, and of cowsql, dqlite
-and Galera only. The exit status is 1 if anything differs.`,
+Rows may contain secrets, so they are shown only with --rows (cowsql, dqlite and
+Galera). The exit status is 1 if anything differs.`,
 		Example: `  lastwrite diff n1 n2
   lastwrite diff backup.tar.zst --node n1 --node n3 -o json
   lastwrite diff old=/backup/n1 new=/srv/n1 --rows --limit 5
-  lastwrite diff node1 objectstore          # WeSQL: what is not archived`,
+  lastwrite diff node1 objectstore          # WeSQL: entries not yet archived`,
 		Args: atLeast(1, "a path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := o.validate(args); err != nil {
 				return err
 			}
 			if o.Limit < 0 {
-				return usage("--limit %d: not a number of entries", o.Limit)
+				return usage("--limit %d: must not be negative", o.Limit)
 			}
 			if two := len(o.Nodes) == 2 || len(o.Nodes) == 0 && len(args) == 2; !two {
-				return usage("diff compares two nodes: give two paths, or name two nodes with --node\nusage: %s", cmd.UseLine())
+				return usage("diff compares two nodes: pass two paths, or choose two nodes with --node\nusage: %s", cmd.UseLine())
 			}
 			return diff(cmd.Context(), env, args, o)
 		},
@@ -82,8 +79,8 @@ and Galera only. The exit status is 1 if anything differs.`,
 	o.inputOptions.addFlags(cmd.Flags())
 	unlisted(cmd, "lost", "server", "host")
 	o.offer(cmd.Flags(), "text", "json")
-	cmd.Flags().StringArrayVar(&o.Nodes, "node", nil, "compare the node of this `NAME`, if a path holds several (give it twice)")
-	cmd.Flags().BoolVar(&o.Rows, "rows", false, "show the rows that differ, which may hold secrets")
+	cmd.Flags().StringArrayVar(&o.Nodes, "node", nil, "compare the node with this `NAME`, if a path contains several (use it twice)")
+	cmd.Flags().BoolVar(&o.Rows, "rows", false, "show the rows that differ, which may contain secrets")
 	cmd.Flags().IntVar(&o.Limit, "limit", 20, "show at most `N` entries, rows and tables in each list; 0 for all")
 	return cmd
 }
@@ -139,11 +136,11 @@ func diff(ctx context.Context, env Env, args []string, o *diffOptions) error {
 func (a *analysis) compare(ctx context.Context, env Env, nodes [2]*analyze.Node, o *diffOptions) (*diffDocument, error) {
 	x, y := nodes[0], nodes[1]
 	if x.System != y.System {
-		return nil, usage("%s is of the family %s and %s of %s: they have nothing to compare", x.Name, x.System, y.Name, y.System)
+		return nil, usage("%s is a %s node and %s is a %s node: they cannot be compared", x.Name, x.System, y.Name, y.System)
 	}
 	_, rebuilds := cowsql.ViewOf(x)
 	if o.Rows && !rebuilds && x.System != (galera.System{}).Name() {
-		return nil, usage("--rows: rows are compared of cowsql, dqlite and Galera only; these are nodes of %s", x.System)
+		return nil, usage("--rows supports only cowsql, dqlite and Galera; these are %s nodes", x.System)
 	}
 	family := lists.First(systems.All(), func(s analyze.System) bool { return s.Name() == x.System })
 	found, err := family.Compare(ctx, x, y, o.Limit)
@@ -163,7 +160,7 @@ func (a *analysis) compare(ctx context.Context, env Env, nodes [2]*analyze.Node,
 		}
 		found.Sections = append(found.Sections, rows...)
 	case a.bundled() != nil:
-		found.Facts.Add("databases", "", "The databases are not in the bundle. To compare them, give the directories: %s", recovery.Words(a.directories()))
+		found.Facts.Add("databases", "", "The databases are not in the bundle. To compare them, pass the directories: %s", recovery.Words(a.directories()))
 	default:
 		databases, err := a.compareDatabases(ctx, env, nodes, &found.Sections[0], o)
 		if err != nil {
@@ -190,7 +187,7 @@ func (a *analysis) diffSides(args, names []string) (sides [2]*analyze.Node, err 
 	}
 	for i, name := range names {
 		if sides[i] = a.node(name); sides[i] == nil {
-			return sides, usage("--node %s: the nodes here are %s", name, strings.Join(lists.Map(all, nodeName), ", "))
+			return sides, usage("--node %s: the available nodes are %s", name, strings.Join(lists.Map(all, nodeName), ", "))
 		}
 	}
 	if len(names) == 2 {
@@ -201,11 +198,11 @@ func (a *analysis) diffSides(args, names []string) (sides [2]*analyze.Node, err 
 		here := lists.Where(all, func(n *analyze.Node) bool { return a.inputs[n.Input].argument == i })
 		switch len(here) {
 		case 0:
-			return sides, &exit{ExitIncomplete, fmt.Errorf("%s: no node was recognised here", where)}
+			return sides, &exit{ExitIncomplete, fmt.Errorf("%s: no node was recognized", where)}
 		case 1:
 			sides[i] = here[0]
 		default:
-			return sides, usage("%s holds several nodes; choose one for each side with --node: %s", where, strings.Join(lists.Map(here, nodeName), ", "))
+			return sides, usage("%s contains several nodes; choose one for each side with --node: %s", where, strings.Join(lists.Map(here, nodeName), ", "))
 		}
 	}
 	return sides, nil

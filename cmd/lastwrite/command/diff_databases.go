@@ -63,7 +63,8 @@ func (a *analysis) compareDatabases(ctx context.Context, env Env, nodes [2]*anal
 }
 
 func notRebuilt(node, why string) analyze.Section {
-	return analyze.Section{Title: "Databases", Noun: "row", History: analyze.Apart, Reason: fmt.Sprintf("those of %s cannot be rebuilt: %s", node, why)}
+	return analyze.Section{Title: "Databases", Noun: "row", History: analyze.Apart, Reason: fmt.Sprintf("the databases of %s cannot "+
+		"be rebuilt: %s", node, why)}
 }
 
 // compareAt compares the databases of both nodes at one index each.
@@ -135,14 +136,14 @@ type databases struct {
 func (d *databases) compare(ctx context.Context, facts *analyze.Facts, o *diffOptions) (equal int, out []analyze.Section, err error) {
 	found, err := database.Diff(ctx, d.pathA, d.pathB)
 	if errors.Is(err, database.ErrUnreadable) {
-		facts.Add(d.name, "", "SQLite does not accept database %s of one node", d.name)
+		facts.Add(d.name, "", "SQLite cannot open database %s of one node", d.name)
 		return 0, nil, nil
 	}
 	if err != nil {
 		return 0, nil, err
 	}
 	for _, s := range found.Schema {
-		text := "was made by different statements"
+		text := "has a different definition"
 		if !s.InA {
 			text = "is only on " + d.b
 		} else if !s.InB {

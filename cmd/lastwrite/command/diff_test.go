@@ -280,7 +280,7 @@ func TestDiffEscapesNames(t *testing.T) {
 // TestDiffOfBundles: a bundle has the digests, and not the entries.
 func TestDiffOfBundles(t *testing.T) {
 	for _, tt := range []struct{ family, name, a, b, want string }{
-		{"wesql", "split-brain-forced-single", "node1", "node2", "what is in them is not in the bundle\n"},
+		{"wesql", "split-brain-forced-single", "node1", "node2", "their content is not in the bundle\n"},
 		{"cowsql", "lagging-node-stale", "n1", "n2", "The databases are not in the bundle."},
 	} {
 		c := fixtures.Open(t, tt.family, tt.name)
@@ -306,13 +306,13 @@ func TestDiffRefuses(t *testing.T) {
 	}{
 		{"one node", []string{n1}, 3, "diff compares two nodes"},
 		{"several nodes", []string{n1, c.Dir}, 3, "choose one for each side with --node: "},
-		{"no node", []string{n1, t.TempDir()}, 4, "no node was recognised here"},
-		{"markdown", []string{n1, n1, "-o", "markdown"}, 3, "the format is one of text, json"},
-		{"html", []string{n1, n1, "-o", "html"}, 3, "--output html: the format is one of text, json"},
-		{"limit", []string{n1, n1, "--limit", "-1"}, 3, "not a number of entries"},
+		{"no node", []string{n1, t.TempDir()}, 4, "no node was recognized"},
+		{"markdown", []string{n1, n1, "-o", "markdown"}, 3, "the format must be one of text, json"},
+		{"html", []string{n1, n1, "-o", "html"}, 3, "--output html: the format must be one of text, json"},
+		{"limit", []string{n1, n1, "--limit", "-1"}, 3, "not be negative"},
 		{"three paths", []string{n1, n1, n1}, 3, "diff compares two nodes"},
-		{"arbitrator", []string{node1, garbd}, 3, "is an arbitrator: it holds no data to compare"},
-		{"families", []string{node1, n1}, 3, "they have nothing to compare"},
+		{"arbitrator", []string{node1, garbd}, 3, "is an arbitrator: it has no data to compare"},
+		{"families", []string{node1, n1}, 3, "they cannot be compared"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			status, stdout, stderr := raftRun(t, []string{c.Dir}, append([]string{"diff"}, tt.args...)...)

@@ -52,7 +52,7 @@ func (d *diffDocument) text(p printer, limit int) {
 		p.line("")
 	}
 	if left > 0 {
-		p.para(0, "%s differ too (--limit).", prose.Count(left, "section"))
+		p.para(0, "%s more differ (--limit).", prose.Count(left, "section"))
 	}
 	if equal > 0 {
 		p.para(0, "%s without a difference.", prose.Count(equal, "section"))
@@ -107,7 +107,7 @@ func headline(s *analyze.Section) string {
 	case s.History == analyze.Diverged:
 		word = fmt.Sprintf("DIFFERENT CONTENT at %s %d", s.Noun, s.First)
 	case s.History == analyze.Undecided:
-		word = "not decided"
+		word = "undecided"
 	case s.History == analyze.Foreign:
 		word = "NO COMMON HISTORY"
 	case s.History == analyze.Apart:

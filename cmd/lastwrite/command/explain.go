@@ -21,13 +21,13 @@ func newExplain(env Env) *cobra.Command {
 	o := &explainOptions{}
 	cmd := &cobra.Command{
 		Use:   "explain [ID...|MESSAGE|LOGFILE]",
-		Short: "Tell what a finding or a message of a server means, and what to do",
-		Long: `explain answers a line of a server's log, pasted as it stands there: what it
-means, whether data is in danger, and what to do next. For a whole log, a file
-or - for what is piped in, it finds the cause of the last failure. With an ID
-it prints the page of that finding; without anything it lists all findings.
+		Short: "Explain a finding, a server message or an error log",
+		Long: `explain takes a line of a server's log, pasted unchanged, and reports its
+meaning, whether data is at risk, and the next step. For an entire log (a file,
+or - for standard input) it finds the cause of the last failure. With an ID it
+prints the page of that finding. Without arguments it lists all findings.
 
-The pages are formatted for a terminal; elsewhere they are Markdown.`,
+Pages are formatted on a terminal, and printed as Markdown otherwise.`,
 		Example: `  lastwrite explain
   lastwrite explain LWC013
   lastwrite explain "WSREP: It may not be safe to bootstrap the cluster"
@@ -74,7 +74,8 @@ func explain(ctx context.Context, env Env, args []string, page func(string) stri
 		message := strings.Join(args, " ")
 		markdown, ok := explainMessage(message)
 		if !ok {
-			return "", usage("no page explains %q; give the whole line as it is in the log, or the log itself: lastwrite explain FILE\nsee all findings: lastwrite explain", message)
+			return "", usage("no page explains %q; pass the complete line, or the entire log: lastwrite explain FILE\nto list all findings: "+
+				"lastwrite explain", message)
 		}
 		return page(markdown), nil
 	}
@@ -83,7 +84,7 @@ func explain(ctx context.Context, env Env, args []string, page func(string) stri
 		id := strings.ToUpper(arg)
 		markdown, ok := findings.Page(id)
 		if !ok {
-			return "", usage("there is no finding %s; the nearest are %s\nsee all: lastwrite explain", arg, strings.Join(nearestIDs(id), ", "))
+			return "", usage("unknown finding %s; the closest are %s\nto list all findings: lastwrite explain", arg, strings.Join(nearestIDs(id), ", "))
 		}
 		pages = append(pages, page(findings.ForOperators(markdown)))
 	}

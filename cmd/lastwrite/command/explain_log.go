@@ -53,12 +53,12 @@ func explainLog(r io.Reader) (string, error) {
 	var b strings.Builder
 	b.WriteString(logDiagnosis(log.Diagnose()))
 	if log.Served {
-		b.WriteString("\nThe log ends while the server was up: it is still running, or it was killed (power, memory, `kill -9`).\n")
+		b.WriteString("\nThe log ends while the server was up: it is still running, or it was killed (power failure, out of memory, `kill -9`).\n")
 	}
 	if len(log.Events) == 0 {
 		return b.String(), nil
 	}
-	b.WriteString("\n## What the log says, the latest last\n\n")
+	b.WriteString("\n## Events in the log, oldest first\n\n")
 	from := max(0, len(log.Events)-shownEvents)
 	if from > 0 {
 		fmt.Fprintf(&b, "- … %d earlier\n", from)
@@ -80,9 +80,10 @@ func logDiagnosis(d *messages.Diagnosis) string {
 	lead := "The first error of the last failure is"
 	switch {
 	case d.Past != nil:
-		return fmt.Sprintf("# No known error is in the last run\n\n%s An earlier error is history (line %d: %s).\n", d.Run.Summary(), d.Past.Line, d.Past.Answer.Title)
+		return fmt.Sprintf("# The last run shows no known error\n\n"+
+			"%s An earlier run had an error (line %d: %s).\n", d.Run.Summary(), d.Past.Line, d.Past.Answer.Title)
 	case d.Quote == nil:
-		return "# No known error is in this log\n"
+		return "# This log shows no known error\n"
 	case d.Cause != nil && d.Cause == d.Run.PeerCause:
 		lead = "A node could not join because " + d.Cause.Clause + ". The cause is in"
 	case d.Cause != nil:

@@ -61,7 +61,8 @@ func severalCauses(ids []string) string {
 		e, _ := catalog.Get(id) // every page has an entry
 		fmt.Fprintf(&b, "- %s %s\n", id, e.Title)
 	}
-	fmt.Fprintf(&b, "\n**Next:** The files tell which one it is: `lastwrite analyze node1 node2 node3`. More about each: `lastwrite explain %s`\n", strings.Join(ids, " "))
+	fmt.Fprintf(&b, "\n**Next:** The data files show which one applies: `lastwrite analyze node1 node2 node3`. More about each: "+
+		"`lastwrite explain %s`\n", strings.Join(ids, " "))
 	return b.String()
 }
 
@@ -72,15 +73,15 @@ const lineWords = 4
 // it is, and where the cause is more likely to be found. ok is false for what is
 // too short to be a line.
 func unknownLine(line string) (markdown string, ok bool) {
-	origin := "It doesn't name its program either"
+	origin := "It does not identify its program either"
 	if program := messages.Program(messages.Family(line)); program != "" {
 		origin = "It comes from " + program
 	} else if len(strings.Fields(line)) < lineWords {
 		return "", false
 	}
 	what := prose.Either(messages.Harmless(line),
-		"It doesn't report an error, and doesn't say that data is in danger", "No page explains it, so nothing can be said about your data")
-	return fmt.Sprintf("# lastwrite doesn't know this line\n\n%s. %s.\n\n"+
-		"**Next:** Give the whole log: `lastwrite explain FILE`. The first error after a start is usually the cause. "+
-		"Copies of the data directories tell more than any log: `lastwrite analyze node1 node2 node3`.\n", origin, what), true
+		"It reports no error and no risk to data", "No page explains it, so the state of your data is unknown")
+	return fmt.Sprintf("# lastwrite does not recognize this line\n\n%s. %s.\n\n**Next:** Pass the entire log: `lastwrite explain FILE`. "+
+		"The first error after a start is usually the cause. Copies of the data directories show more than any log: "+
+		"`lastwrite analyze node1 node2 node3`.\n", origin, what), true
 }

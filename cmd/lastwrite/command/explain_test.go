@@ -84,9 +84,9 @@ func TestExplainOtherMessages(t *testing.T) {
 	tests := []struct{ name, line, want string }{
 		{"several programs print it", "Could not open log file.", "In a log of WeSQL:\n\n# A log file is missing\n"},
 		{"only a finding's page quotes it", "# Latest cowsql segment ID: 81", "# LWC059 "},
-		{"unknown, and so is the program", "23:12:30.099 [DEBUG]: the moon is full", "# lastwrite doesn't know this line\n\nIt doesn't name "},
+		{"unknown, and so is the program", "23:12:30.099 [DEBUG]: the moon is full", "# lastwrite does not recognize this line\n\nIt does not identify "},
 		{"a note is no error", "2026-03-01 4:05:06 0 [Note] WSREP: the moon is full", "# A note; the server doesn't call it an error\n"},
-		{"unknown, but the program is known", "WSREP: the moon is full", "# lastwrite doesn't know this line\n\nIt comes from MariaDB, "},
+		{"unknown, but the program is known", "WSREP: the moon is full", "# lastwrite does not recognize this line\n\nIt comes from MariaDB, "},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -117,10 +117,10 @@ func TestExplainRefuses(t *testing.T) {
 		args []string
 		want string
 	}{
-		{"unknown", []string{"LWC7"}, "lastwrite: there is no finding LWC7; the nearest are LWC007, LWC017, LWC027\n"},
-		{"one of several", []string{"LWC001", "LWC999"}, "there is no finding LWC999"},
+		{"unknown", []string{"LWC7"}, "lastwrite: unknown finding LWC7; the closest are LWC007, LWC017, LWC027\n"},
+		{"one of several", []string{"LWC001", "LWC999"}, "unknown finding LWC999"},
 		{"no message", []string{"weather report"}, `no page explains "weather report"`},
-		{"color", []string{"--color", "blue"}, "--color blue: not one of auto, always, never"},
+		{"color", []string{"--color", "blue"}, "--color blue: must be one of auto, always, never"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -139,7 +139,7 @@ func TestExplainCompletes(t *testing.T) {
 		Terminal: func(io.Writer) (int, bool) { return 0, false },
 	})
 	assert.Equal(t, command.ExitOK, status)
-	assert.Contains(t, out.String(), "LWC002\tA metadata file does not decode\n")
+	assert.Contains(t, out.String(), "LWC002\tA metadata file cannot be decoded\n")
 	assert.NotContains(t, out.String(), "LWC001")
 	assert.Contains(t, out.String(), ":4\n", "no file names")
 }

@@ -67,10 +67,10 @@ Rows are written to DIR only, never to the terminal.`,
 				return usage("--out is missing\nusage: %s", cmd.UseLine())
 			}
 			if cmd.Flags().Changed("at") && o.At == 0 {
-				return usage("--at 0: a log begins at index 1")
+				return usage("--at 0: a log starts at index 1")
 			}
 			if o.selectsTransactions() && (o.At > 0 || o.Salvage) {
-				return usage("--at and --salvage rebuild databases; they do not go with --not-in, --from and --to")
+				return usage("--at and --salvage rebuild databases and cannot be combined with --not-in, --from or --to")
 			}
 			return extract(cmd.Context(), env, args, o)
 		},
@@ -78,12 +78,12 @@ Rows are written to DIR only, never to the terminal.`,
 	o.inputOptions.addFlags(cmd.Flags())
 	unlisted(cmd, "lost", "server", "host")
 	cmd.Flags().StringVar(&o.Out, "out", "", "write the files into this new `DIR`")
-	cmd.Flags().StringVar(&o.Node, "node", "", "the node of this `NAME`, if the paths hold several")
-	cmd.Flags().StringVar(&o.NotIn, "not-in", "", "only what the node of this `NAME` lacks")
+	cmd.Flags().StringVar(&o.Node, "node", "", "extract from the node with this `NAME`, if the paths contain several")
+	cmd.Flags().StringVar(&o.NotIn, "not-in", "", "extract only the writes that the node with this `NAME` does not have")
 	cmd.Flags().StringVar(&o.From, "from", "", "Galera: start at this `SEQNO` or time")
 	cmd.Flags().StringVar(&o.To, "to", "", "Galera: end with this `SEQNO` or time")
 	cmd.Flags().Uint64Var(&o.At, "at", 0, "as of this log `INDEX` (default: the last one)")
-	cmd.Flags().BoolVar(&o.Salvage, "salvage", false, "go on where something is missing, and mark the result unsafe")
+	cmd.Flags().BoolVar(&o.Salvage, "salvage", false, "continue despite missing entries, and mark the result unsafe")
 	return cmd
 }
 
@@ -103,7 +103,7 @@ func extract(ctx context.Context, env Env, args []string, o *extractOptions) err
 		return a.extractTransactions(ctx, env, o)
 	}
 	if nodes := a.nodes(); len(nodes) > 0 && !slices.ContainsFunc(nodes, isRaftNode) {
-		return &exit{ExitIncomplete, errors.New("no cowsql or dqlite node was recognised here\nto extract transactions, select them: --node A --not-in B")}
+		return &exit{ExitIncomplete, errors.New("no cowsql or dqlite node was recognized\nto extract transactions, select them: --node A --not-in B")}
 	}
 	n, err := a.raftNode(o.Node)
 	if err != nil {
@@ -123,7 +123,7 @@ func extract(ctx context.Context, env Env, args []string, o *extractOptions) err
 	}
 	m.print(printer{env.Stdout}, filepath.Clean(o.Out))
 	for _, f := range a.wrongWith(n.Node) {
-		fmt.Fprintf(env.Stdout, "The directory of %s has an error, whatever could be taken from it: %s (%s)\n", escape.Text(n.Name), f.Title, f.ID)
+		fmt.Fprintf(env.Stdout, "The directory of %s has an error, which may affect the extracted data: %s (%s)\n", escape.Text(n.Name), f.Title, f.ID)
 	}
 	switch {
 	case a.incomplete:
@@ -140,7 +140,7 @@ func (n *raftNode) extract(ctx context.Context, dir string, o *extractOptions) (
 	index := o.At
 	if index == 0 {
 		if index = rebuild.End(n.view); index == 0 {
-			return nil, &exit{ExitIncomplete, fmt.Errorf("%s holds neither a log entry nor a snapshot, so there is no database to extract", n.Name)}
+			return nil, &exit{ExitIncomplete, fmt.Errorf("%s has neither a log entry nor a snapshot, so there is no database to extract", n.Name)}
 		}
 	}
 	progress := n.input.progress
@@ -181,8 +181,8 @@ func rebuildError(node, out string, err error) error {
 		return &exit{ExitIncomplete, fmt.Errorf("%s: %w", node, err)}
 	}
 	text := fmt.Sprintf("%s: %s", node, missing)
-	text += prose.If(len(missing.Ranges) > 0, "\nwhat can be had with --at: %s", strings.Join(lists.Map(missing.Ranges, rebuild.Range.String), ", "))
-	return &exit{ExitIncomplete, errors.New(text + "\n--salvage writes what is left, marked as unsafe")}
+	text += prose.If(len(missing.Ranges) > 0, "\nindexes available with --at: %s", strings.Join(lists.Map(missing.Ranges, rebuild.Range.String), ", "))
+	return &exit{ExitIncomplete, errors.New(text + "\n--salvage writes the remaining data, marked as unsafe")}
 }
 
 // print says what was written. Names come from the evidence.
@@ -201,7 +201,7 @@ func (m *extractManifest) print(p printer, dir string) {
 		}
 	}
 	if len(m.Databases) == 0 {
-		p.line("  no database had been written to at that index")
+		p.line("  no database existed at that index")
 	}
 	for _, why := range m.Unsafe {
 		p.line("  UNSAFE: %s", why)

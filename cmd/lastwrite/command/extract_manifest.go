@@ -106,10 +106,10 @@ func (m *extractManifest) readme() []byte {
 	var b bytes.Buffer
 	fmt.Fprintf(&b, `DO NOT PUT THESE FILES INTO SERVICE.
 
-They were put together from what is left of node %s, as near to log index %s
-as possible. They mix states of different times and no server ever held them:
-rows may be missing, old or wrong even where SQLite finds nothing to say. Use
-them to look up single rows, and trust none without a second source.
+They were assembled from the remaining files of node %s, as close to log index
+%s as possible. They mix states from different times, and no server ever had
+them: rows may be missing, stale or wrong even if SQLite reports no error. Use
+them to look up individual rows, and verify each against a second source.
 
 Why they are unsafe:
 `, escape.Text(m.Node), prose.Number(m.Index))

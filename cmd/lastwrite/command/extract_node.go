@@ -39,17 +39,18 @@ func (a *analysis) raftNode(name string) (*raftNode, error) {
 	case len(found) == 1:
 		return found[0], nil
 	case len(all) == 0:
-		return nil, &exit{ExitIncomplete, fmt.Errorf("%s: no cowsql or dqlite node was recognised here\nsee what was found there: lastwrite analyze %s", a.inputs[0].Path(), a.commandLine())}
+		return nil, &exit{ExitIncomplete, fmt.Errorf("%s: no cowsql or dqlite node was recognized\nto see its contents: "+
+			"lastwrite analyze %s", a.inputs[0].Path(), a.commandLine())}
 	case name == "":
-		return nil, usage("%s holds several nodes; choose one with --node: %s", a.inputs[0].Path(), strings.Join(names, ", "))
+		return nil, usage("%s contains several nodes; choose one with --node: %s", a.inputs[0].Path(), strings.Join(names, ", "))
 	default:
-		return nil, usage("--node %s: the nodes here are %s", name, strings.Join(names, ", "))
+		return nil, usage("--node %s: the available nodes are %s", name, strings.Join(names, ", "))
 	}
 }
 
 // nothing is the error for inputs in which no node directory was recognised.
 func (a *analysis) nothing() error {
-	return &exit{ExitIncomplete, fmt.Errorf("no node directory was recognised\nsee what was found there: lastwrite analyze %s", a.commandLine())}
+	return &exit{ExitIncomplete, fmt.Errorf("no node directory was recognized\nto see the contents: lastwrite analyze %s", a.commandLine())}
 }
 
 // complain prints what could not be read; if quiet, only what concerns an input

@@ -195,14 +195,14 @@ func TestExtractRefuses(t *testing.T) {
 		want   string
 	}{
 		{"gap", []string{gap.Node(t, "n2").Path}, 4, "n2: the databases cannot be rebuilt at index 149: entries 42 to 77 are missing or unreadable\n" +
-			"lastwrite: what can be had with --at: 1 to 41\nlastwrite: --salvage writes what is left, marked as unsafe\n"},
+			"lastwrite: indexes available with --at: 1 to 41\nlastwrite: --salvage writes the remaining data, marked as unsafe\n"},
 		{"behind the end", []string{gap.Node(t, "n1").Path, "--at", "150"}, 4, "the last index is 149"},
 		{"several nodes", []string{gap.Dir}, 3, "choose one with --node: n1, n2, n3"},
-		{"no such node", []string{gap.Dir, "--node", "n9"}, 3, "--node n9: the nodes here are n1, n2, n3"},
-		{"index 0", []string{gap.Dir, "--at", "0"}, 3, "a log begins at index 1"},
-		{"empty node", []string{spare.Node(t, "n5").Path}, 4, "n5 holds neither a log entry nor a snapshot"},
-		{"no node", []string{t.TempDir()}, 4, "no cowsql or dqlite node was recognised here"},
-		{"missing path", []string{filepath.Join(gap.Dir, "n7")}, 3, "there is no such file or directory"},
+		{"no such node", []string{gap.Dir, "--node", "n9"}, 3, "--node n9: the available nodes are n1, n2, n3"},
+		{"index 0", []string{gap.Dir, "--at", "0"}, 3, "a log starts at index 1"},
+		{"empty node", []string{spare.Node(t, "n5").Path}, 4, "n5 has neither a log entry nor a snapshot"},
+		{"no node", []string{t.TempDir()}, 4, "no cowsql or dqlite node was recognized"},
+		{"missing path", []string{filepath.Join(gap.Dir, "n7")}, 3, "no such file or directory"},
 		{"two paths", []string{gap.Dir, spare.Dir}, 3, "choose one with --node"},
 	}
 	for _, tt := range tests {
@@ -227,12 +227,12 @@ func TestExtractWritesNothingIntoInputs(t *testing.T) {
 	for _, out := range []string{filepath.Join(n1, "out"), filepath.Join(link, "out")} {
 		status, _, stderr := raftRun(t, []string{c.Dir}, "extract", n1, "--out", out)
 		assert.Equal(t, 3, status)
-		assert.Contains(t, stderr, "lies inside the input")
+		assert.Contains(t, stderr, "is inside the input")
 	}
 	existing := t.TempDir()
 	status, _, stderr := raftRun(t, []string{existing}, "extract", n1, "--out", existing)
 	assert.Equal(t, 3, status)
-	assert.Contains(t, stderr, "exists already")
+	assert.Contains(t, stderr, "already exists")
 }
 
 func TestExtractSalvage(t *testing.T) {

@@ -47,7 +47,7 @@ func (a *analysis) extractTransactions(ctx context.Context, env Env, o *extractO
 	}
 	request, ok := a.galeraRequest(node, notIn)
 	if !ok {
-		return usage("%s is no Galera database node", node.Name)
+		return usage("%s is not a Galera database node", node.Name)
 	}
 	if request.From, err = parseBound("--from", o.From); err != nil {
 		return err
@@ -123,18 +123,18 @@ func (a *analysis) extractSides(o *extractOptions) (node, notIn *analyze.Node, e
 	}
 	names := strings.Join(lists.Map(all, nodeName), ", ")
 	if notIn = a.node(o.NotIn); o.NotIn != "" && notIn == nil {
-		return nil, nil, usage("--not-in %s: the nodes here are %s", o.NotIn, names)
+		return nil, nil, usage("--not-in %s: the available nodes are %s", o.NotIn, names)
 	}
 	candidates := lists.Where(all, func(n *analyze.Node) bool { return n.Name == o.Node || o.Node == "" && n.Name != o.NotIn })
 	switch {
 	case o.Node == "" && len(candidates) != 1:
-		return nil, nil, usage("--node is missing: the nodes here are %s", names)
+		return nil, nil, usage("--node is missing: the available nodes are %s", names)
 	case len(candidates) == 0:
-		return nil, nil, usage("--node %s: the nodes here are %s", o.Node, names)
+		return nil, nil, usage("--node %s: the available nodes are %s", o.Node, names)
 	case o.Node != "" && o.Node == o.NotIn:
 		return nil, nil, usage("--node and --not-in name the same node")
 	case notIn != nil && notIn.System != candidates[0].System:
-		return nil, nil, usage("%s and %s are of different database families", candidates[0].Name, notIn.Name)
+		return nil, nil, usage("%s and %s belong to different database families", candidates[0].Name, notIn.Name)
 	}
 	return candidates[0], notIn, nil
 }

@@ -17,12 +17,9 @@ const recoveryTopic = "recovery"
 func newHelp(env Env) *cobra.Command {
 	return &cobra.Command{
 		Use:   "help [COMMAND | recovery [FAMILY]]",
-		Short: "Help about a command, or a walk-through: help recovery [FAMILY]",
-		Long: `help shows what a command does and which flags it has.
-
-help recovery leads through a recovery: what to stop, what to copy and how, what
-to run, how to read the answer, what to do then, and what never to do. There is a
-page for each family, with an example: ` + strings.Join(recovery.Families(), ", ") + `.`,
+		Short: "Show help for a command, or a guide: help recovery [FAMILY]",
+		Long: "help describes a command and its flags.\n\nhelp recovery is a step-by-step guide: stopping the servers, copying the data,\n" +
+			"reading the report, and restarting the cluster. Each family has a page with an\nexample: " + strings.Join(recovery.Families(), ", ") + ".",
 		Example: `  lastwrite help analyze
   lastwrite help recovery
   lastwrite help recovery galera`,
@@ -44,12 +41,12 @@ page for each family, with an example: ` + strings.Join(recovery.Families(), ", 
 // showRecovery prints the walk-through of a family.
 func showRecovery(env Env, args []string) error {
 	if len(args) > 1 {
-		return usage("one family at a time: lastwrite help recovery %s", args[0])
+		return usage("choose one family: lastwrite help recovery %s", args[0])
 	}
 	family := strings.ToLower(strings.Join(args, ""))
 	page, ok := recovery.Page(family)
 	if !ok {
-		return usage("there is no walk-through for %q; there is one for %s: lastwrite help recovery FAMILY", args[0], strings.Join(recovery.Families(), ", "))
+		return usage("no recovery guide for %q; available: %s. Run: lastwrite help recovery FAMILY", args[0], strings.Join(recovery.Families(), ", "))
 	}
 	width, _ := env.Terminal(env.Stdout)
 	fmt.Fprint(env.Stdout, renderPage(page, min(cmp.Or(width, pageWidth), pageWidth), colored(env, env.Stdout, "auto")))
@@ -66,7 +63,7 @@ func completeHelp(cmd *cobra.Command, args []string, _ string) ([]cobra.Completi
 				out = append(out, cobra.CompletionWithDesc(c.Name(), c.Short))
 			}
 		}
-		out = append(out, cobra.CompletionWithDesc(recoveryTopic, "A walk-through from the first stop to the running cluster"))
+		out = append(out, cobra.CompletionWithDesc(recoveryTopic, "A step-by-step guide from the outage to a running cluster"))
 	case len(args) == 1 && args[0] == recoveryTopic:
 		out = append(out, recovery.Families()...)
 	}

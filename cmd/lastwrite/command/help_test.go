@@ -78,8 +78,8 @@ func TestHelp(t *testing.T) {
 	tests := []struct{ args, want string }{
 		{"help nonsense", `unknown command or topic "nonsense"; see: lastwrite help`},
 		{"help analyze nonsense", `unknown command or topic "analyze nonsense"`},
-		{"help recovery postgres", `there is no walk-through for "postgres"; there is one for cowsql, galera, manticore, wesql`},
-		{"help recovery galera wesql", "one family at a time: lastwrite help recovery galera"},
+		{"help recovery postgres", `no recovery guide for "postgres"; available: cowsql, galera, manticore, wesql`},
+		{"help recovery galera wesql", "one family: lastwrite help recovery galera"},
 	}
 	for _, tt := range tests {
 		stdout, stderr, status := run(0, strings.Fields(tt.args)...)

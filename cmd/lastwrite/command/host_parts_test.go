@@ -90,6 +90,6 @@ func TestLinkAlone(t *testing.T) {
 	a := analyseTest(t, []argument{{"n1", dir}})
 	require.NotEmpty(t, a.document.Notes)
 	assert.True(t, slices.ContainsFunc(a.document.Notes, func(n report.Note) bool {
-		return strings.Contains(n.Text, "var/lib/mysql is a link to /data/mysql, which is not in it: give that directory")
+		return strings.Contains(n.Text, "var/lib/mysql is a symlink to /data/mysql, which was not copied: pass that directory")
 	}))
 }

@@ -54,13 +54,15 @@ type inputOptions struct {
 
 func (o *inputOptions) addFlags(f *pflag.FlagSet) {
 	f.StringVar(&o.System, "system", "", "read only this `FAMILY`: "+strings.Join(families(), ", "))
-	f.StringVar(&o.Server, "server", "", "forecast starts for this `SERVER`: "+strings.Join(servers(), ", ")+", or any release of Manticore (default: as the files tell)")
-	f.StringVar(&o.Host, "host", "", "print commands for hosts of this `KIND`: "+strings.Join(recovery.Kinds(), ", ")+" (default: as the paths tell)")
-	f.StringArrayVar(&o.Lost, "lost", nil, "the member of this `NAME` or address is gone for good (repeatable)")
+	f.StringVar(&o.Server, "server", "", "predict startup behavior for this `SERVER` version: "+strings.Join(servers(), ", ")+
+		", or any release of Manticore (default: detected from the files)")
+	f.StringVar(&o.Host, "host", "", "print commands for hosts of this `KIND`: "+strings.Join(recovery.Kinds(), ", ")+
+		" (default: detected from the paths)")
+	f.StringArrayVar(&o.Lost, "lost", nil, "the member with this `NAME` or address is permanently lost (repeatable)")
 	f.StringArrayVar(&o.Running, "running", nil, "the server of this `NODE` is up, although its copy looks crashed (repeatable)")
-	f.BoolVar(&o.LiveOK, "live-ok", false, "read directories that a running server holds, too")
-	f.BoolVar(&o.NoProgress, "no-progress", false, "no progress bar")
-	f.BoolVarP(&o.Quiet, "quiet", "q", false, "no progress bar and no complaints about single files")
+	f.BoolVar(&o.LiveOK, "live-ok", false, "read directories even if a server is running on them")
+	f.BoolVar(&o.NoProgress, "no-progress", false, "hide the progress bar")
+	f.BoolVarP(&o.Quiet, "quiet", "q", false, "hide the progress bar and warnings about individual files")
 }
 
 // said is what the options say about the nodes, for a command line that has to
@@ -94,12 +96,13 @@ func (o *inputOptions) said() string {
 
 // addMemberFlags adds the flags of commands that offer ways out.
 func (o *inputOptions) addMemberFlags(f *pflag.FlagSet) {
-	f.StringVar(&o.Plan, "plan", "", "the way out with this `ID`, as analyze lists it (default: the first)")
+	f.StringVar(&o.Plan, "plan", "", "use the recovery plan with this `ID`, as listed by analyze -v (default: the first)")
 	f.StringVar(&o.Cluster, "cluster", "", "only the cluster with this `ID`, if there are several")
-	f.StringVar(&o.Namespace, "namespace", "", "the nodes are pods in the Kubernetes namespace `NAME` (default: as the paths tell)")
-	f.StringToStringVar(&o.Members, "id", nil, "a node's directory is that of a member, named by id, name or address: `NODE=MEMBER` (repeatable)")
-	f.StringToStringVar(&o.Addresses, "address", nil, "a member is at a new address, or at a new host with the same port: `MEMBER=HOST:PORT` (repeatable)")
-	f.StringVar(&o.Database, "database", "", "cowsql and dqlite: make this SQLite `FILE` the database of the repaired copies")
+	f.StringVar(&o.Namespace, "namespace", "", "the nodes are pods in the Kubernetes namespace `NAME` (default: detected from the paths)")
+	f.StringToStringVar(&o.Members, "id", nil, "assign a node's directory to a member, by ID, name or address: `NODE=MEMBER` (repeatable)")
+	f.StringToStringVar(&o.Addresses, "address", nil, "a member has moved to a new address, or to a new host with the same port: "+
+		"`MEMBER=HOST:PORT` (repeatable)")
+	f.StringVar(&o.Database, "database", "", "cowsql and dqlite: use this SQLite `FILE` as the database of the repaired copies")
 	f.Lookup("id").DefValue, f.Lookup("address").DefValue = "", "" // none, instead of []
 }
 
@@ -212,9 +215,9 @@ func openAll(ctx context.Context, env Env, args []argument, o *inputOptions) (in
 	for number, arg := range args {
 		switch {
 		case arg.path == "":
-			return inputs, usage("an argument names no path; write PATH or NAME=PATH")
+			return inputs, usage("an argument has no path; use PATH or NAME=PATH")
 		case arg.name != "" && slices.ContainsFunc(args[:number], func(a argument) bool { return a.name == arg.name }):
-			return inputs, usage("the name %q is given twice; give each node a name of its own", arg.name)
+			return inputs, usage("the name %q is used twice; each node needs a unique name", arg.name)
 		}
 		if slices.ContainsFunc(inputs, func(in *input) bool { return in.outer == nil && slices.Index(in.tree.Parts(), arg.path) > 0 }) {
 			continue // a later part of a split archive
@@ -304,7 +307,8 @@ func notes(inputs []*input, result *analyze.Result) (out []report.Note, incomple
 		}
 	}
 	for _, p := range result.Aside {
-		add(analyze.Warning, p, "an earlier recovery set this directory aside, so it was not read. If the one in its place has no data, analyse this one alone")
+		add(analyze.Warning, p, "this is a backup from an earlier recovery, so it was not read. "+
+			"If the current directory has no data, analyze this one separately")
 	}
 	for _, p := range result.Empty {
 		i := slices.IndexFunc(inputs, func(in *input) bool { return in.stored == nil && in.Path() == p })
@@ -341,7 +345,7 @@ func outsideInputs(out string, args []string) error {
 			continue // opening it will say what is wrong
 		}
 		if rel, err := filepath.Rel(in, parent); err == nil && filepath.IsLocal(rel) {
-			return usage("%s lies inside the input %s; nothing is ever written there\nchoose a place outside of it", out, file)
+			return usage("%s is inside the input %s, which lastwrite never writes to\nchoose a path outside it", out, file)
 		}
 	}
 	return nil

@@ -29,27 +29,26 @@ func newInspect(env Env) *cobra.Command {
 	o := &inspectOptions{}
 	cmd := &cobra.Command{
 		Use:   "inspect PATH",
-		Short: "Decode one file of a node, or list a whole directory",
-		Long: `inspect decodes one file of a node. The name tells the type, or, for files that
-were renamed, the content. Of a directory or an archive it says in one line each
-what the files are. It reads
+		Short: "Decode one file of a node, or list a directory",
+		Long: `inspect decodes one file of a node. The type is detected from the name or, for
+renamed files, from the content. For a directory or an archive it prints one
+line per file. It reads:
 
   cowsql, dqlite   segments, snapshots and their .meta files, metadata1 and
                    metadata2, info.yaml, cluster.yaml
   Galera           grastate.dat, gvwstate.dat, galera.cache, tablespaces (every
-                   page is checked), redo logs, binary logs, tc.log, records of
-                   backups, option files, error logs
-  Manticore        manticore.json, transaction logs and their list, headers of
-                   tables, positions in shared memory, manticore.conf,
-                   searchd.log
+                   page is checked), redo logs, binary logs, tc.log, backup
+                   metadata, option files, error logs
+  Manticore        manticore.json, binlogs and binlog.meta, table headers,
+                   positions in shared memory, manticore.conf, searchd.log
   WeSQL            the consensus log and its archive; CURRENT, checkpoints,
                    manifests, logs and extents of the engine
 
-With --hex it prints the bytes of one file, field by field, beside their
-meaning. Content is never shown, as it may hold secrets: rows, pages and
-statements appear as a count of bytes, passwords not at all.
+With --hex it prints an annotated hex dump of one file. Data is never shown,
+because it may contain secrets: rows, pages and statements appear as byte
+counts, and passwords are omitted.
 
-The exit status is 1 if something is damaged.`,
+The exit status is 1 if anything is damaged.`,
 		Example: `  lastwrite inspect n1
   lastwrite inspect n1/0000000000000043-0000000000000108
   lastwrite inspect n1/open-1 --hex --limit 3
@@ -57,14 +56,14 @@ The exit status is 1 if something is damaged.`,
 		Args: exactly(1, "one path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if o.Limit < 0 {
-				return usage("--limit %d: not a number of entries", o.Limit)
+				return usage("--limit %d: must not be negative", o.Limit)
 			}
 			return inspectPath(cmd.Context(), env, args[0], o)
 		},
 	}
-	cmd.Flags().BoolVar(&o.Hex, "hex", false, "print the bytes of one file, annotated; never content of databases")
+	cmd.Flags().BoolVar(&o.Hex, "hex", false, "print an annotated hex dump of one file, without database content")
 	cmd.Flags().IntVar(&o.Limit, "limit", 100, "show at most `N` entries, pages or frames; 0 for all")
-	cmd.Flags().BoolVar(&o.LiveOK, "live-ok", false, "read directories that a running server holds, too")
+	cmd.Flags().BoolVar(&o.LiveOK, "live-ok", false, "read directories even if a server is running on them")
 	return cmd
 }
 
@@ -134,7 +133,7 @@ func inspectOne(ctx context.Context, env Env, arg string, o *inspectOptions) err
 		return &exit{ExitIncomplete, fmt.Errorf("%s: %w", arg, err)}
 	}
 	if r == nil {
-		return &exit{ExitIncomplete, fmt.Errorf("%s: neither the name nor the content is that of a file that tells anything about a position", arg)}
+		return &exit{ExitIncomplete, fmt.Errorf("%s: neither its name nor its content matches a supported file type", arg)}
 	}
 	// What is shown is shown only after it is known that nothing moved.
 	var out bytes.Buffer
@@ -239,7 +238,7 @@ func summary(fsys fs.FS, name string) (text string, damaged bool, err error) {
 		return "", false, err
 	}
 	if r == nil {
-		return "tells nothing about a position", false, nil
+		return "not relevant to the position", false, nil
 	}
 	text = r.Kind + ": " + strings.Join(r.Sum, ", ")
 	if len(r.Damage) > 0 {

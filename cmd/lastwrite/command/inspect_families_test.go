@@ -41,14 +41,14 @@ func TestInspectEveryFileOfOtherFamilies(t *testing.T) {
 					assert.Empty(t, stderr, name)
 					assert.Equal(t, status == 1, strings.Contains(stdout, "DAMAGE"), "%s\n%s", name, stdout)
 				case 4:
-					assert.Contains(t, stderr, "neither the name nor the content", name)
+					assert.Contains(t, stderr, "neither its name nor its content", name)
 				default:
 					t.Errorf("%s: status %d, %s", name, status, stderr)
 				}
 				hexStatus, hex, stderr := raftRun(t, nil, "inspect", "--hex", "--limit", "3", name)
 				switch hexStatus {
 				case 3:
-					assert.Regexp(t, "is a text file|are not annotated", stderr, name)
+					assert.Regexp(t, "is a text file|is not supported", stderr, name)
 				default:
 					assert.Equal(t, status, hexStatus, "%s: %s", name, stderr)
 				}
@@ -79,7 +79,7 @@ func TestInspectFilesOfOtherFamilies(t *testing.T) {
 			"ib_logfile0: InnoDB redo log, 0 bytes\n  DAMAGE: ib_logfile0 redo: truncated: "}},
 		{"galera", "damaged-checkpoints-and-system-tablespace", "node3", "ib_logfile0", 0, []string{
 			"checkpoint at LSN 66433, its record at 123734\n", "4555 mini-transactions to apply, 335869 bytes, up to LSN 402302\n",
-			"with the tablespaces beside it: position 4982f9ac-e606-11f1-a7d8-4a591494ab78:560 (exact)\n"}},
+			"with the tablespaces in its directory: position 4982f9ac-e606-11f1-a7d8-4a591494ab78:560 (exact)\n"}},
 		{"galera", "damaged-checkpoints-and-system-tablespace", "node3", "ibdata1", 0, []string{
 			"space 0, pages of 16384 bytes, flags 0x15, 640 pages by its header\n", "the file has 128 fewer: ", "in the doublewrite area: 128 pages\n"}},
 		{"galera", "donor-killed-while-paused", "node1", "grastate.dat", 0, []string{", seqno 718, safe_to_bootstrap 0\n", "    safe_to_bootstrap: 0 (byte 112)\n"}},
@@ -101,7 +101,8 @@ func TestInspectFilesOfOtherFamilies(t *testing.T) {
 		{"wesql", "missing-middle-log-file", "node2", "auto.cnf", 0, []string{"server UUID 81694463-e611-11f1-b3f9-02fc00000001\n"}},
 		{"wesql", "missing-middle-log-file", "node2", "mysql.ibd", 0, []string{"raft: current term 2, voted for ", ", members 127.0.0.1:23101;"}},
 		{"wesql-synthetic", "engine-damage", "node1", "smartengine/3.wal", 1, []string{
-			"a start takes 8 records up to byte 669\n", "it cuts the newest log there, with a warning\n", "readable after that: 15 records with 8 rows, sequences 38 to 52\n",
+			"a start takes 8 records up to byte 669\n", "it truncates the latest log there, " +
+				"with a warning\n", "readable after that: 15 records with 8 rows, sequences 38 to 52\n",
 			"sequence 30, prepare, 1 row, transaction 116 of server 901\n", ", LOST by a start\n", "DAMAGE: 3.wal@669+55 checksum: bad-checksum: "}},
 		{"wesql-synthetic", "engine-damage", "node2", "smartengine/CURRENT", 0, []string{"checkpoint 0.checkpoint, then manifests from 1.manifest on"}},
 		{"wesql-synthetic", "engine-damage", "node3", "smartengine/0.sst", 1, []string{"the two headers differ, and the engine refuses the file; header 2 is good\n"}},

@@ -128,12 +128,12 @@ func TestInspectRefuses(t *testing.T) {
 		status int
 		want   string
 	}{
-		{"missing", []string{filepath.Join(dir, "none")}, 3, "there is no such file or directory"},
-		{"empty", []string{empty}, 4, "neither the name nor the content is that of a file that tells anything about a position"},
-		{"text", []string{text}, 4, "neither the name nor the content is that of a file that tells anything about a position"},
+		{"missing", []string{filepath.Join(dir, "none")}, 3, "no such file or directory"},
+		{"empty", []string{empty}, 4, "neither its name nor its content matches a supported file type"},
+		{"text", []string{text}, 4, "neither its name nor its content matches a supported file type"},
 		{"hex of a directory", []string{n1, "--hex"}, 3, "--hex prints one file"},
 		{"hex of text", []string{filepath.Join(n1, "info.yaml"), "--hex"}, 3, "info.yaml is a text file"},
-		{"limit", []string{n1, "--limit", "-2"}, 3, "not a number of entries"},
+		{"limit", []string{n1, "--limit", "-2"}, 3, "not be negative"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -42,7 +42,7 @@ func (p printer) hex(f *inspect.File, r *inspect.Report) error {
 		return usage("--hex: %s is a text file", f.Name)
 	}
 	if !slices.ContainsFunc(r.Rows, func(row inspect.Row) bool { return len(row.Fields) > 0 }) && len(r.Damage) == 0 {
-		return usage("--hex: the bytes of %s are not annotated", f.Name)
+		return usage("--hex is not supported for %s", f.Name)
 	}
 	for _, row := range r.Rows {
 		p.line("%s", row.Text)

@@ -70,7 +70,7 @@ func TestListingForms(t *testing.T) {
 			}
 		}
 		three := forms["ls -l"](nodes[0]) + forms["ls -l"](nodes[1]) + forms["ls -l"](nodes[2])
-		assert.Equal(t, strings.Replace(tt.want, "db2", "2nd-in-text", 1), strings.Join(provenBy(t, three), ", "), "nothing names the nodes")
+		assert.Equal(t, strings.Replace(tt.want, "db2", "unnamed-2", 1), strings.Join(provenBy(t, three), ", "), "nothing names the nodes")
 		assert.Empty(t, provenBy(t, strings.Join(tt.files[:tt.gone], "\n")+"\n...\n"+strings.Join(tt.files[tt.gone+1:], "\n")), "lines were left out")
 	}
 }

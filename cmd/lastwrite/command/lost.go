@@ -40,7 +40,7 @@ func (o *inputOptions) checkMembers(env Env, clusters []analyze.Cluster, incompl
 		if slices.Contains(all, x.name) {
 			continue
 		}
-		line := fmt.Sprintf("%s %s: the files name no such member", x.flag, x.name)
+		line := fmt.Sprintf("%s %s: no such member", x.flag, x.name)
 		if addresses := addressesOn(x.name, all); len(addresses) > 0 {
 			line = fmt.Sprintf("%s %s: add the port: %s", x.flag, x.name, listed(addresses))
 		} else if near := nearest(all, x.name); near != "" {
@@ -53,10 +53,10 @@ func (o *inputOptions) checkMembers(env Env, clusters []analyze.Cluster, incompl
 	}
 	text = append(text, "members without a copy: "+listed(missing), "other known members: "+listed(known))
 	if incomplete {
-		complain(env, errors.New(strings.Join(append(text, "not all was read, so it may be one; here it changed nothing"), "\n")))
+		complain(env, errors.New(strings.Join(append(text, "some files were not read, so it may be a member; the flag had no effect"), "\n")))
 		return nil
 	}
-	return usage("%s\ncorrect it, or leave it out: it would change nothing", strings.Join(text, "\n"))
+	return usage("%s\ncorrect the flag or omit it: it would have no effect", strings.Join(text, "\n"))
 }
 
 // addPorts replaces each host in --lost that is no member's name with the address of the

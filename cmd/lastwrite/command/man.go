@@ -20,9 +20,9 @@ func newMan(env Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "man",
 		Short: "Print the manual page, or write all pages into a directory",
-		Long: `man prints the manual page of the program in the format of man(7). With --dir
-it writes one page for the program and one for each command into a directory,
-which it makes if necessary. Pages that exist already are not overwritten.`,
+		Long: `man prints the manual page in man(7) format. With --dir it writes one page for
+the program and one for each command into a directory, which it creates if
+necessary. Existing pages are not overwritten.`,
 		Example: `  lastwrite man | man -l -
   lastwrite man --dir ~/.local/share/man/man1`,
 		Args: exactly(0, "no argument"),
@@ -32,7 +32,7 @@ which it makes if necessary. Pages that exist already are not overwritten.`,
 				return err
 			}
 			if err := os.MkdirAll(dir, 0o777); err != nil {
-				return usage("--dir %s: %w\ngive a directory, or a name that is free", dir, err)
+				return usage("--dir %s: %w\npass a directory, or a path that does not exist", dir, err)
 			}
 			return writePages(cmd.Root(), dir)
 		},

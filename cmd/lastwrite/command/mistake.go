@@ -32,7 +32,7 @@ func flagMistake(cmd *cobra.Command, err error) error {
 		case "bool":
 			wanted = "use true or false, or the flag alone"
 		case "int", "uint64":
-			wanted = "not a whole number"
+			wanted = "not an integer"
 		case "stringToString":
 			wanted = "not NAME=VALUE"
 		}
@@ -73,13 +73,13 @@ func checkNew(name string) error {
 		return usage("%s cannot be written: %w", name, err)
 	}
 	if info, err := os.Stat(filepath.Dir(name)); err != nil || !info.IsDir() {
-		return usage("%s cannot be written: there is no directory %s; make it first", name, filepath.Dir(name))
+		return usage("%s cannot be written: the directory %s does not exist; create it first", name, filepath.Dir(name))
 	}
 	return nil
 }
 
 func existsAlready(name string) error {
-	return usage("%s exists already; nothing is overwritten\nchoose another name, or move it away first", name)
+	return usage("%s already exists; lastwrite does not overwrite it\nchoose another name, or move it away first", name)
 }
 
 // oneOf quotes what may be given instead.

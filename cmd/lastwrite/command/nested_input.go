@@ -55,11 +55,11 @@ func (u *unpacker) openInside(ctx context.Context, outer *input, nesting int) er
 		switch {
 		case slices.Contains(joined, a.Name):
 		case !a.ShouldRead:
-			skip("it is an archive next to unpacked nodes. If it holds another member, unpack it there")
+			skip("it is an archive next to unpacked nodes. If it contains another member, unpack it there")
 		case nesting > nested.MaxNesting:
 			skip("archives are nested more than %d deep. Unpack the outer ones", nested.MaxNesting)
 		case len(u.inputs) >= nested.MaxArchives:
-			skip("there are more than %d archives. Pass those of the nodes as paths", nested.MaxArchives)
+			skip("there are more than %d archives. Pass the nodes' archives as separate paths", nested.MaxArchives)
 		default:
 			opened, err := u.open(ctx, outer, a.Name, where)
 			if ctx.Err() != nil {
@@ -147,7 +147,7 @@ func (in *input) archiveNotes(result *analyze.Result) []report.Note {
 		return report.Note{Severity: nested.Severity(u.path, result), Path: u.path, Text: u.reason}
 	})
 	if in.Path() == pipedName && in.tree.Kind() == source.Archive {
-		notes = append(notes, report.Note{Severity: analyze.Warning, Path: pipedName, Text: "pipe the archive in again for each command that names '-'"})
+		notes = append(notes, report.Note{Severity: analyze.Warning, Path: pipedName, Text: "pipe the archive in again for each command that uses '-'"})
 	}
 	return notes
 }

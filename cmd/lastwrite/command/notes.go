@@ -45,10 +45,10 @@ func notesText(f *repair.File, a *analysis, out string) []byte {
 	var b bytes.Buffer
 	line := printer{&b}.line
 	line("%s", f.Plan.Title)
-	line("made by %s; plan.json holds every step", f.Tool)
+	line("created by %s; plan.json lists every step", f.Tool)
 	line("")
 	if losses := f.Plan.StatedLosses(); len(losses) > 0 {
-		line("WHAT IS LOST")
+		line("DATA LOSS")
 		for _, l := range losses {
 			line("  %s", lossText(l))
 		}
@@ -61,9 +61,10 @@ func notesText(f *repair.File, a *analysis, out string) []byte {
 		}
 		line("")
 	}
-	copies := "(on each host its own directory has to be at " + filepath.Join(out, "NODE") + " first: rsync -aS, or scp -rp)"
+	copies := "(first copy each host's directory to " + filepath.Join(out, "NODE") + " on that host: rsync -aS, or scp -rp)"
 	if !filepath.IsAbs(out) {
-		copies = "(on each host its own directory has to be at " + filepath.Join(out, "NODE") + " first, below the directory where you type this: rsync -aS, or scp -rp)"
+		copies = "(first copy each host's directory to " + filepath.Join(out, "NODE") +
+			" on that host, relative to your working directory: rsync -aS, or scp -rp)"
 	}
 	line("COMMANDS, in this order: the steps that analyze prints")
 	if f.Plan.Placement == nil && len(f.Plan.Steps) > 0 {
@@ -81,17 +82,17 @@ func notesText(f *repair.File, a *analysis, out string) []byte {
 		}
 	}
 	line("")
-	line("KEYS AND OPTION FILES are never copied. Put these back from the original host:")
+	line("KEYS AND OPTION FILES are never copied. Restore these from the original host:")
 	keys := keysOf(a, nodeDirs(f))
 	for _, k := range keys {
 		line("  %s", k)
 	}
 	if len(keys) == 0 {
-		line("  none were seen in the input")
+		line("  none were found in the input")
 	}
 	if f.Plan.Placement != nil {
 		line("")
-		line("WITH THE COPIES instead, in the place of the directories on the hosts")
+		line("ALTERNATIVE: replace the directories on the hosts with these copies")
 		line("  %s", copies)
 		noteSteps(line, f.Plan.Placement, out)
 	}

@@ -37,7 +37,8 @@ var extensionFormats = map[string]string{".txt": "text", ".json": "json", ".md":
 // offer adds the flag. The first format is the default.
 func (o *outputs) offer(f *pflag.FlagSet, formats ...string) {
 	o.formats = formats
-	f.StringArrayVarP(&o.Outputs, "output", "o", nil, "print `FORMAT[=FILE]`: "+strings.Join(formats, ", ")+"; or a FILE whose extension tells the format (repeatable; default "+formats[0]+")")
+	f.StringArrayVarP(&o.Outputs, "output", "o", nil, "print `FORMAT[=FILE]`: "+strings.Join(formats, ", ")+
+		"; or a FILE whose extension selects the format (repeatable; default "+formats[0]+")")
 }
 
 // validate checks the flag. args are the inputs, in which nothing is written.
@@ -52,14 +53,14 @@ func (o *outputs) validate(args []string) error {
 			format, file, named = byExtension, s, true
 		}
 		if !slices.Contains(o.formats, format) {
-			return usage("--output %s: the format is one of %s", s, strings.Join(o.formats, ", "))
+			return usage("--output %s: the format must be one of %s", s, strings.Join(o.formats, ", "))
 		}
 		if named && file == "" {
-			return usage("--output %s: no file named; write %s=FILE, or %s alone for standard output", s, format, format)
+			return usage("--output %s: the file name is missing; use %s=FILE, or just %s for standard output", s, format, format)
 		}
 		if !named {
 			if stdout++; stdout > 1 {
-				return usage("two formats want standard output; give one of them a file: --output %s=FILE", format)
+				return usage("two formats cannot both go to standard output; write one to a file: --output %s=FILE", format)
 			}
 		}
 		if named {
@@ -117,14 +118,14 @@ func (o *reportOptions) addFlags(f *pflag.FlagSet) {
 	o.offer(f, "text", "json", "markdown", "html")
 	f.StringVar(&o.Color, "color", "auto", colorUsage)
 	f.StringVar(&o.Redact, "redact", "", "hide `LEVEL`: none, values (passwords, keys, tokens), strict (names of hosts and data too) (default values, and none for text)")
-	f.BoolVarP(&o.Verbose, "verbose", "v", false, "all details, nothing summed up")
-	f.BoolVar(&o.Steps, "steps", false, "print what is to be typed, and nothing else")
-	f.BoolVar(&o.NoPager, "no-pager", false, "never show the text in a pager (PAGER, or less)")
+	f.BoolVarP(&o.Verbose, "verbose", "v", false, "show all details")
+	f.BoolVar(&o.Steps, "steps", false, "print only the recovery steps")
+	f.BoolVar(&o.NoPager, "no-pager", false, "do not use a pager (PAGER, or less)")
 }
 
 func (o *reportOptions) validate(args []string) error {
 	if o.Redact != "" && !slices.Contains(report.Redactions(), report.Redaction(o.Redact)) {
-		return usage("--redact %s: not one of none, values, strict", o.Redact)
+		return usage("--redact %s: must be one of none, values, strict", o.Redact)
 	}
 	return errors.Join(o.outputs.validate(args), checkColor(o.Color))
 }
@@ -135,11 +136,11 @@ const keySuffix = ".private-names.txt"
 // writeKey writes what stands for which name beside a file that is to be passed
 // on without names.
 func writeKey(env Env, file string, r *report.Redactor) error {
-	head := "# The real names for the pseudonyms in " + filepath.Base(file) + ". Keep this file: it is not for the ticket.\n"
+	head := "# The real names for the pseudonyms in " + filepath.Base(file) + ". Keep this file private: do not attach it to a ticket.\n"
 	if err := writeNew(file+keySuffix, []byte(head+r.Key())); err != nil {
 		return err
 	}
-	fmt.Fprintf(env.Stderr, "lastwrite: %s has the real names; keep it, and pass on the other file alone\n", escape.Text(file+keySuffix))
+	fmt.Fprintf(env.Stderr, "lastwrite: %s has the real names; keep it private, and share only the other file\n", escape.Text(file+keySuffix))
 	return nil
 }
 

@@ -32,22 +32,21 @@ func newPlan(env Env) *cobra.Command {
 	o := &planOptions{}
 	cmd := &cobra.Command{
 		Use:   "plan [NAME=]PATH... -o PLAN.json",
-		Short: "Write a plan of the recovery to a file, to be reviewed first",
-		Long: `plan analyses the nodes and writes one of the plans that the report offers, the
-first unless another is named, to a new file. The file holds every step and the
-digest of every input file that it takes bytes from; repair refuses to work on
-other bytes.
+		Short: "Write a recovery plan or script to a file, for review",
+		Long: `plan analyzes the nodes and writes one of the recovery plans to a new file: the
+first, unless you choose another. The file lists every step and the digest of
+every input file that it uses; repair refuses to work on different files.
 
-If the name of the file ends with .sh, it is a shell script that does the same
-on the hosts: copied to each of them and run there, it knows which node that is,
-does its part, checks, stops where something is not as it has to be, and puts
-everything back with undo. The hosts need nothing else.
+If the file name ends with .sh, plan writes a shell script instead. Run it on
+each host: it identifies the node, executes that node's steps, verifies them,
+and stops at the first failed check. Its undo command reverts the changes. The
+hosts need nothing else.
 
-Then: read it, and carry it out with repair, or run the script.`,
+Next: review the file, then execute it with repair, or run the script.`,
 		Example: `  lastwrite plan n1 n2 n3 -o recover.sh
   lastwrite plan n1 n2 n3 -o PLAN.json
   lastwrite plan n1 n2 n3 --plan continue-from-n2 -o PLAN.json
-  lastwrite plan n1 n2 n3 --choose n1 -o PLAN.json    # if nothing else decides`,
+  lastwrite plan n1 n2 n3 --choose n1 -o PLAN.json    # after a split brain`,
 		Args: atLeast(1, "a path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if o.Output == "" {
@@ -62,7 +61,7 @@ Then: read it, and carry it out with repair, or run the script.`,
 	o.inputOptions.addFlags(cmd.Flags())
 	o.inputOptions.addMemberFlags(cmd.Flags())
 	cmd.Flags().StringVarP(&o.Output, "output", "o", "", "write the plan to this new `FILE`")
-	cmd.Flags().StringVar(&o.Choose, "choose", "", "continue from this `NODE`, where the evidence does not decide or you know better")
+	cmd.Flags().StringVar(&o.Choose, "choose", "", "continue from this `NODE`, after a split brain or to override the recommendation")
 	cmd.Flags().StringArrayVar(&o.SSH, "ssh", nil, "in a script, reach `NODE=TARGET` with ssh")
 	return cmd
 }
@@ -78,7 +77,7 @@ func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error 
 	defer a.close()
 	from := a.bundled()
 	if from != nil && from.bundle.Manifest.Redaction == string(report.RedactStrict) {
-		return usage("%s was made with --redact strict: nodes and files have other names in it, so no plan can be made from it", from.path)
+		return usage("%s was created with --redact strict: its node and file names are pseudonyms, so no plan can be made from it", from.path)
 	}
 	c, p, err := o.pick(a)
 	if err != nil {
@@ -104,10 +103,10 @@ func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error 
 	}
 	printPlan(env, p, o.Output, a.repairs(p, args, o.Output, "NEW"))
 	if p.EmbedsDatabase {
-		printFolded(env, "", escape.Text(o.Output)+" contains the whole database, with any secrets in it. Do not attach it to tickets.")
+		printFolded(env, "", escape.Text(o.Output)+" contains the entire database, including any secrets. Do not attach it to tickets.")
 	}
 	if from = a.bundledWithoutData(p.Steps); from != nil {
-		printFolded(env, "", escape.Text(from.path)+" is an evidence bundle: the plan was made from what it says, and repair needs the directories themselves")
+		printFolded(env, "", escape.Text(from.path)+" is a bundle: it is enough for the plan, but repair needs the data directories")
 	}
 	return a.status("never")
 }
@@ -122,7 +121,8 @@ func (o *planOptions) pick(a *analysis) (*analyze.Cluster, *analyze.Plan, error)
 	case len(found) == 0 && len(a.result.Clusters) == 0:
 		return nil, nil, a.nothing()
 	case len(found) == 0:
-		return nil, nil, &exit{ExitFindings, fmt.Errorf("there is no plan for what was found\nsee what is wrong: lastwrite analyze %s\nand what can be done: lastwrite explain ID", a.commandLine())}
+		return nil, nil, &exit{ExitFindings, fmt.Errorf("no recovery plan applies\nto see the findings: lastwrite analyze %s\nfor advice on each: "+
+			"lastwrite explain ID", a.commandLine())}
 	case len(found) > 1:
 		ids := lists.Map(found, func(c analyze.Cluster) string { return c.ID })
 		return nil, nil, usage("there are plans for several clusters (%s): choose one with --cluster", strings.Join(ids, ", "))
@@ -143,11 +143,11 @@ func (o *planOptions) pick(a *analysis) (*analyze.Cluster, *analyze.Plan, error)
 		case o.Choose != "" && (p.Base != o.Choose || !strings.HasPrefix(p.ID, "continue")):
 			continue
 		case o.Plan == "" && o.Choose == "" && !c.Verdict.Decided:
-			return nil, nil, usage("the evidence does not decide which node counts: %s\nchoose one with --choose NODE", c.Verdict.Reason)
+			return nil, nil, usage("the files do not show which node to continue from: %s\nchoose one with --choose NODE", c.Verdict.Reason)
 		}
 		return c, p, nil
 	}
-	return nil, nil, usage("no plan continues from %q; there are: %s", o.Choose, oneOf(ids))
+	return nil, nil, usage("no plan continues from %q; available: %s", o.Choose, oneOf(ids))
 }
 
 // commandLine is the inputs as they were given, for a shell.
@@ -179,7 +179,7 @@ func printPlan(env Env, p *analyze.Plan, file string, repairs []analyze.Command)
 		printFolded(env, "  note   ", escape.Text(t))
 	}
 	if len(p.Steps) == 0 {
-		fmt.Fprintf(w, "\nwritten to %s; it makes no directories. What to do on the hosts:\n  %s\n", escape.Text(file), escape.Text(p.See))
+		fmt.Fprintf(w, "\nwritten to %s; it creates no directories. To see the steps for the hosts:\n  %s\n", escape.Text(file), escape.Text(p.See))
 		return
 	}
 	fmt.Fprintf(w, "\nwritten to %s; nothing has changed yet. Next:\n", escape.Text(file))

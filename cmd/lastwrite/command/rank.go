@@ -15,16 +15,16 @@ func newRank(env Env) *cobra.Command {
 	o := &analyzeOptions{inputOptions: inputOptions{Texts: true, Repaired: true}}
 	cmd := &cobra.Command{
 		Use:   "rank [NAME=]PATH...",
-		Short: "Print the answer alone, one line a node, for scripts",
-		Long: `rank prints one line a node: rank (1 is the newest; - for a node that cannot be
-ranked), node, position and what a start would come to, separated by tabs. With
-several clusters a fifth column names the cluster. Nodes of one rank hold the
-same. A rank with a question mark (1?) is one among those that were given: a
-member that may be ahead was not. The last column is clean, discards, refuses,
-crashes, hangs or unknown.
+		Short: "Print only the ranking, one line per node, for scripts",
+		Long: `rank prints one line per node, with tab-separated columns: rank (1 is the most
+advanced; - if the node cannot be ranked), node, position and start forecast.
+With several clusters, a fifth column names the cluster. Nodes with equal ranks
+have the same data. A question mark (1?) means that a member that may be ahead
+was not provided. The forecast is clean, discards, refuses, crashes, hangs or
+unknown.
 
-Then: analyze says why. Exit status 0 whatever is found; 4: incomplete, or a
-member that may be ahead was not given.`,
+Next: analyze shows the reasons. The exit status is 0 regardless of findings, or
+4 if the analysis is incomplete or a member that may be ahead is missing.`,
 		Example: `  lastwrite rank n1 n2 n3
   lastwrite rank /backup/today | head -n 1`,
 		Args: atLeast(1, "a path"),

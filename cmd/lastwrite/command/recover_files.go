@@ -34,10 +34,10 @@ func (a *analysis) repaired(ctx context.Context, env Env, c *analyze.Cluster, p 
 	plan.Promise = lists.Where(p.Promise, func(x analyze.Promise) bool { return a.isBuiltForScript(p, x.Node) })
 	if from := a.bundledWithoutData(plan.Steps); from != nil && from.origin != nil {
 		return nil, &exit{ExitFindings, fmt.Errorf("no script was written: it needs repaired files, and %s lacks their data; to fetch it, run:\n%s\n"+
-			"or see the steps to type: %s", from.origin.dir, from.origin.recollectLine(plan.Steps), p.See)}
+			"or see the manual steps: %s", from.origin.dir, from.origin.recollectLine(plan.Steps), p.See)}
 	} else if from != nil {
-		return nil, &exit{ExitFindings, fmt.Errorf("no script was written: it needs repaired files, and %s is an evidence bundle without data\n"+
-			"run plan on the data directories instead (for a lone survivor, on its host), or see the steps to type: %s", from.path, p.See)}
+		return nil, &exit{ExitFindings, fmt.Errorf("no script was written: it needs repaired files, and %s is a bundle without data\n"+
+			"run plan on the data directories instead (for a lone survivor, on its host), or see the manual steps: %s", from.path, p.See)}
 	}
 	if err := a.openFiles(ctx, env, "plan", plan.Steps); err != nil {
 		return nil, err
@@ -72,7 +72,8 @@ func (a *analysis) repaired(ctx context.Context, env Env, c *analyze.Cluster, p 
 		size += len(packed[node])
 	}
 	if size > maxPacked {
-		return nil, &exit{ExitFindings, fmt.Errorf("no script was written: it would have %s of repaired files in it, and %s is the most\nsee the steps to type: %s",
+		return nil, &exit{ExitFindings, fmt.Errorf("no script was written: it would contain %s of repaired files, but the limit is %s\n"+
+			"see the manual steps: %s",
 			humanize.IBytes(uint64(size)), humanize.IBytes(maxPacked), p.See)}
 	}
 	return packed, nil

@@ -28,10 +28,11 @@ func wantsScript(file string) bool { return path.Ext(file) == ".sh" }
 // none and what to do instead.
 func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster, p *analyze.Plan, o *planOptions) error {
 	if c.Verdict.Provisional {
-		return &exit{ExitIncomplete, fmt.Errorf("no script was written: %s\nsee what can be done: lastwrite analyze %s", strings.Join(c.Verdict.Missing, ", ")+" may be ahead, and was not given", a.commandLine())}
+		return &exit{ExitIncomplete, fmt.Errorf("no script was written: %s\nsee the options: lastwrite analyze %s", strings.Join(c.Verdict.Missing, ", ")+
+			" may be ahead, and was not provided", a.commandLine())}
 	}
 	if why := recovery.NoScript(p); why != "" {
-		return &exit{ExitFindings, fmt.Errorf("no script was written: %s\nsee the steps to type: %s", why, p.See)}
+		return &exit{ExitFindings, fmt.Errorf("no script was written: %s\nsee the manual steps: %s", why, p.See)}
 	}
 	known, err := a.tellHosts(p)
 	if err != nil {
@@ -40,7 +41,8 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 	r := &script.Recovery{Tool: "lastwrite " + Version(), Cluster: &a.document.Clusters[0], Plan: p, Files: func(s analyze.Site) []script.File { return known[s.Node] }}
 	for _, s := range script.Sites(p) {
 		if n := a.node(s.Node); n != nil && (n.Role != "arbitrator" || s.Volume != nil) && len(known[s.Node]) == 0 {
-			return &exit{ExitFindings, fmt.Errorf("no script was written: nothing in what was given of %s would tell its host that it is that node\nsee the steps to type: %s", s.Node, p.See)}
+			return &exit{ExitFindings, fmt.Errorf("no script was written: the copy of %s has nothing that identifies its host\n"+
+				"see the manual steps: %s", s.Node, p.See)}
 		}
 	}
 	inPods := script.Sites(p)[0].Volume != nil
@@ -76,7 +78,7 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 	where, file := "copy it to "+strings.Join(nodes, ", ")+", and run it on each as root", path.Base(o.Output)
 	switch {
 	case inPods:
-		where, file = "and run it once, where kubectl is", o.Output
+		where, file = "and run it once, on a machine with kubectl", o.Output
 	case len(r.SSH) > 0:
 		where, file = "and run it here; it reaches the hosts with ssh", o.Output
 	case recovery.MayShareHost(script.Sites(p)):
@@ -101,7 +103,7 @@ func (a *analysis) sshTargets(values []string, p *analyze.Plan, inPods bool) (ma
 			return nil, usage("--ssh %q is not NODE=[USER@]HOST", value)
 		}
 		if a.node(node) == nil && !slices.ContainsFunc(script.Sites(p), func(s analyze.Site) bool { return s.Node == node }) {
-			return nil, usage("--ssh: there is no node %q", node)
+			return nil, usage("--ssh: unknown node %q", node)
 		}
 		targets[node] = target
 	}

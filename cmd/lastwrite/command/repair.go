@@ -28,21 +28,21 @@ func newRepair(env Env) *cobra.Command {
 	o := &repairOptions{}
 	cmd := &cobra.Command{
 		Use:   "repair PLAN.json [NAME=]PATH... --out DIR",
-		Short: "Carry a plan out on copies, and analyse the result",
-		Long: `repair makes a new directory with one directory for each node, as the plan says,
-from the same inputs that the plan was made from. The inputs are never changed.
-The result is analysed like any other input; if it does not hold what the plan
-promised, nothing is kept and the command fails.
+		Short: "Execute a plan on copies, and analyze the result",
+		Long: `repair executes a plan on the inputs that it was created from, and writes one
+repaired directory per node into a new directory. The inputs are never changed.
+The result is analyzed like any other input; if it does not match the plan,
+nothing is kept and the command fails.
 
-DIR gets, beside the node directories: restore-notes.txt (owners, modes, keys to
-put back, commands in order), MANIFEST.txt (hashdeep) and plan.json.
+DIR also gets restore-notes.txt (owners, modes, keys to restore, and the
+commands in order), MANIFEST.txt (hashdeep) and plan.json.
 
-With --node only the directory of that node is made, on its own host: the paths
-are those of the nodes that its files come from, in most plans of that node
-alone. Files that are taken over whole are cloned where the file system can do
-that, and copied within the kernel elsewhere.
+With --node, only that node's directory is written, typically on its own host.
+Pass the nodes that its files come from, which for most plans is only that node.
+Unchanged files are cloned if the file system supports it, and copied in the
+kernel otherwise.
 
-Then: follow restore-notes.txt. On the hosts verify --manifest tells whether all
+Next: follow restore-notes.txt. On the hosts, verify --manifest checks that all
 files have arrived.`,
 		Example: `  lastwrite repair PLAN.json n1 n2 n3 --out repaired
   lastwrite repair PLAN.json --node n2 /var/lib/mysql --out /var/lib/mysql.new
@@ -58,7 +58,7 @@ files have arrived.`,
 	o.inputOptions.addFlags(cmd.Flags())
 	unlisted(cmd, "lost", "host")
 	cmd.Flags().StringVar(&o.Out, "out", "", "write the directories below this new `DIR`")
-	cmd.Flags().StringVar(&o.Node, "node", "", "make the directory of the node of this `NAME` only")
+	cmd.Flags().StringVar(&o.Node, "node", "", "write only the directory of the node with this `NAME`")
 	return cmd
 }
 
@@ -74,7 +74,7 @@ func runRepair(ctx context.Context, env Env, planFile string, args []string, o *
 	if o.Node != "" {
 		all := nodeDirs(f)
 		if f = f.Only(o.Node); len(f.Plan.Steps) == 0 {
-			return usage("--node %s: the plan makes no directory for it; it makes those of %s", o.Node, oneOf(all))
+			return usage("--node %s: the plan has no directory for it, only for %s", o.Node, oneOf(all))
 		}
 		if from := f.Sources(); len(paths) == 1 && paths[0].name == "" && len(from) == 1 {
 			paths[0].name = from[0] // on its host a directory is not called after the node
@@ -114,32 +114,33 @@ func runRepair(ctx context.Context, env Env, planFile string, args []string, o *
 	if err != nil {
 		return &exit{ExitUsage, fmt.Errorf("%w\nnothing was kept", err)}
 	}
-	result := "every node is what the plan promised"
+	result := "every node matches the plan"
 	if len(unforeseen) > 0 {
 		result = "NOT every server starts"
 		for _, refusal := range unforeseen {
 			fmt.Fprintf(env.Stderr, "warning: %s\n", escape.Text(refusal))
 		}
-		fmt.Fprintln(env.Stderr, "The lastwrite that made this plan did not know that. Make a new plan before you use these copies.")
+		fmt.Fprintln(env.Stderr, "This plan was created by a version of lastwrite that did not detect that. Create a new plan before you use these copies.")
 	}
-	written := fmt.Sprintf("written to %s and analysed: %s", escape.Text(o.Out), result)
+	written := fmt.Sprintf("written to %s and analyzed: %s", escape.Text(o.Out), result)
 	if len(f.Plan.Steps) == 0 {
-		written = fmt.Sprintf("written to %s: only notes, as this plan makes no directories", escape.Text(o.Out))
+		written = fmt.Sprintf("written to %s: only notes, because this plan creates no directories", escape.Text(o.Out))
 	}
 	fmt.Fprintf(env.Stdout, "%s\n%s\nnext: read %s\n", escape.Text(f.Plan.Title), written, escape.Text(filepath.Join(o.Out, repaired.NotesName)))
 	for _, in := range a.document.Inputs {
 		if !in.Unchanged {
-			return &exit{ExitIncomplete, fmt.Errorf("%s changed while it was read: %s\nmake a copy that nothing writes to, and begin again with lastwrite plan", in.Path, strings.Join(in.Changed, ", "))}
+			return &exit{ExitIncomplete, fmt.Errorf("%s changed while it was read: %s\ntake a copy that nothing writes to, and start again with "+
+				"lastwrite plan", in.Path, strings.Join(in.Changed, ", "))}
 		}
 	}
 	return nil
 }
 
 func readPlan(name string) (*repair.File, error) {
-	const first = "the first argument is the file that lastwrite plan wrote"
+	const first = "the first argument must be a file written by lastwrite plan"
 	in, err := openRegular(name)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, usage("%s: there is no such file; %s", name, first)
+		return nil, usage("%s: no such file; %s", name, first)
 	}
 	if err != nil {
 		return nil, usage("%w; %s", err, first)
@@ -161,7 +162,7 @@ func (a *analysis) sameInputs(f *repair.File) error {
 	for _, d := range f.Inputs {
 		now, err := a.identify(d.Node, d.File)
 		if err != nil {
-			return usage("the plan needs %s:%s, which the inputs do not have; give the same paths and names as for the plan", d.Node, d.File)
+			return usage("the plan needs %s:%s, which is not in the inputs; pass the same paths and names as for the plan", d.Node, d.File)
 		}
 		if d.Modified == "" && d.Size == now.Size && now.SHA256 == "" { // plans of version 1 have the digests of all files
 			if now.SHA256, err = digestOf(files[d.Node], d.File); err != nil {
@@ -169,7 +170,8 @@ func (a *analysis) sameInputs(f *repair.File) error {
 			}
 		}
 		if !d.Same(now) {
-			return usage("%s:%s is not what the plan was made from: its size, content or time differs\nmake a new plan; copy with cp -a or rsync -a to keep the times", d.Node, d.File)
+			return usage("%s:%s has changed since the plan was created: its size, content or time differs\ncreate a new plan; "+
+				"copy with cp -a or rsync -a to preserve times", d.Node, d.File)
 		}
 	}
 	return nil
@@ -215,7 +217,7 @@ func keepsPromise(ctx context.Context, env Env, dir string, f *repair.File, o *r
 	options := inputOptions{System: f.System, Server: cmp.Or(o.Server, f.Plan.Server), NoProgress: o.NoProgress, Quiet: o.Quiet, LiveOK: true}
 	a, err := analyse(ctx, env, args, &options)
 	if err != nil {
-		return nil, fmt.Errorf("the result could not be analysed: %w", err)
+		return nil, fmt.Errorf("the result could not be analyzed: %w", err)
 	}
 	defer a.close()
 	return repaired.CheckPostconditions(f, a.result.Clusters)

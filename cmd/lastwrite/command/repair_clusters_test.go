@@ -43,7 +43,7 @@ func TestRepairChecksEveryClusterOfAHost(t *testing.T) {
 	require.NoError(t, os.WriteFile(wrong, content, 0o600))
 	status, _, stderr = raftRun(t, []string{c.Dir}, "repair", wrong, c.Dir, "--out", filepath.Join(dir, "broken"))
 	assert.Equal(t, 3, status)
-	assert.Contains(t, stderr, "n2: the result in cluster beta reaches seqno ")
-	assert.Contains(t, stderr, "the plan promised seqno 4711")
+	assert.Contains(t, stderr, "n2: the result in cluster beta is at seqno ")
+	assert.Contains(t, stderr, "the plan expects seqno 4711")
 	assert.NoDirExists(t, filepath.Join(dir, "broken"))
 }

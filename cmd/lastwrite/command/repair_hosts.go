@@ -17,7 +17,7 @@ func (a *analysis) repairs(p *analyze.Plan, args []string, file, out string) []a
 		args = a.directories()
 	}
 	if !a.onHosts(p) {
-		return []analyze.Command{recovery.Repair("", file, args, out, "it makes a new directory for each node")}
+		return []analyze.Command{recovery.Repair("", file, args, out, "it creates a new directory for each node")}
 	}
 	var commands []analyze.Command
 	f := &repair.File{Plan: *p}
@@ -26,12 +26,12 @@ func (a *analysis) repairs(p *analyze.Plan, args []string, file, out string) []a
 		if len(from) == 0 {
 			from = append(from, node)
 		}
-		why := "it makes a new directory beside the old one"
+		why := "it creates a new directory next to the old one"
 		var dirs []string
 		for _, name := range from {
 			dir := a.node(name).Path
 			if len(from) > 1 || name != node {
-				dir, why = name+"="+dir, "it takes files of other nodes too: copy their directories here first"
+				dir, why = name+"="+dir, "it also needs files from other nodes: copy their directories here first"
 			}
 			dirs = append(dirs, dir)
 		}

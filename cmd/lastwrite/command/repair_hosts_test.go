@@ -49,7 +49,7 @@ func TestDirectoriesStayOnTheirHosts(t *testing.T) {
 					}
 					require.NoError(t, json.Unmarshal([]byte(stdout), &report))
 					require.Len(t, report.Clusters, 1)
-					assert.Contains(t, report.Clusters[0].Answer.Headline, "Put "+node+" in place as restore-notes.txt says")
+					assert.Contains(t, report.Clusters[0].Answer.Headline, "Install "+node+" as described in restore-notes.txt")
 				}
 				made++
 			}

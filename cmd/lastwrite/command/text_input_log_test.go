@@ -82,7 +82,7 @@ func TestLogsAlone(t *testing.T) {
 		{"must-gather", map[string]string{
 			pods + "db-0/galera/galera/logs/current.log": stamped(stoppedLog("node1")), pods + "db-2/galera/galera/logs/previous.log": stamped(stoppedLog("node3")),
 			pods + "db-2/galera/galera/logs/current.log": stamped("2026-12-24 10:00:00 0 [Note] Starting MariaDB 10.11.19-MariaDB source revision 1 as process 1\n"),
-		}, "db-0 db-2", "db-2 seqno 674", "in-text"},
+		}, "db-0 db-2", "db-2 seqno 674", "unnamed-"},
 		{"an error and a listing", map[string]string{"t.txt": damaged + "snapshot-1-100-5\nsnapshot-1-100-5.meta\n"}, "n1", "0077 is damaged. The snapshot at index 100 covers it", "do not show"},
 		{"which no snapshot covers", map[string]string{"t.txt": damaged + "snapshot-1-50-5\nsnapshot-1-50-5.meta\n"}, "n1", "do not delete the segment", "covers it"},
 		{"MicroK8s", map[string]string{"t.txt": "Jun 03 08:15:21 h microk8s.daemon-k8s-dqlite[5]: Error: unknown flag: --gone\n"}, "ticket", "^MicroK8s .* failed because .* flag.* --gone", "explain t"},

@@ -48,7 +48,7 @@ func TestPastedText(t *testing.T) {
 	assert.Equal(t, command.ExitIncomplete, status, stderr)
 	_, stderr, status = pipe(t, "", "plan", file, "-o", filepath.Join(t.TempDir(), "plan.json"))
 	assert.Equal(t, command.ExitUsage, status)
-	assert.Contains(t, stderr, "the file is not an archive", "a plan needs the files")
+	assert.Contains(t, stderr, "the file is not a recognized archive or text file", "a plan needs the files")
 }
 
 // TestFolderOfLogs: each log is of another node, unless it names the same one; of
@@ -71,7 +71,7 @@ func TestFolderOfLogs(t *testing.T) {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
 	}
 	stdout, stderr, _ := pipe(t, "", "analyze", "--no-progress", dir)
-	assert.Contains(t, stdout, "Bootstrap db1 after one edit", stderr)
+	assert.Contains(t, stdout, "Set safe_to_bootstrap: 1 on db1, then bootstrap it", stderr)
 	assert.Contains(t, stdout, "db2  seqno 650")
 }
 

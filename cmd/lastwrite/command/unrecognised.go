@@ -13,16 +13,17 @@ import (
 // unrecognised is what to do with an input in which no node directory was
 // recognised.
 func unrecognised(in *input) string {
-	const none = "no node directory was recognised here; "
+	const none = "no node directory was recognized; "
 	switch {
 	case in.tree.Kind() == source.File:
-		return "this text holds no listing of a data directory and no state file" + promisingLine(in)
+		return "this text contains no listing of a data directory and no state file" + promisingLine(in)
 	case repaired.RebuildPlan(in.FS()) != nil:
-		return none + "lastwrite repair wrote it for servers that make their data directories themselves: follow restore-notes.txt, and check it with lastwrite verify"
+		return none +
+			"lastwrite repair wrote it for servers that create their own data directories: follow restore-notes.txt, and check it with lastwrite verify"
 	case linkIn(in.FS()) != "":
-		return none + linkIn(in.FS()) + ", which is not in it: give that directory, or an archive of it (tar -h follows links)"
+		return none + linkIn(in.FS()) + ", which was not copied: pass that directory, or an archive of it (tar -h follows symlinks)"
 	}
-	return none + "give the directory that holds the data files, whole (lastwrite help recovery says which), and see with lastwrite inspect what is in it"
+	return none + "pass the complete data directory (see lastwrite help recovery), or list its contents with lastwrite inspect"
 }
 
 // promisingLine quotes the first line of a text that looks like a part of what was looked
@@ -48,7 +49,8 @@ func promisingLine(in *input) string {
 	if text := []rune(line); len(text) > most {
 		line = string(text[:most]) + "…"
 	}
-	return fmt.Sprintf(" that can be read. Line %d looks like a part of one: %q. Send the files themselves, or paste them as they are, each after the name of its node", number, line)
+	return fmt.Sprintf(" that can be parsed. Line %d looks like part of one: %q. Send the files themselves, or paste them unchanged, each after the "+
+		"name of its node", number, line)
 }
 
 // linkIn says where the first link leads in a tree without any file, "" if there is
@@ -63,7 +65,7 @@ func linkIn(fsys fs.FS) string {
 			return fs.SkipAll
 		case found == "":
 			if to, err := fs.ReadLink(fsys, name); err == nil {
-				found = name + " is a link to " + to
+				found = name + " is a symlink to " + to
 			}
 		}
 		return nil

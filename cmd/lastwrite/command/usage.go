@@ -57,6 +57,6 @@ func unlisted(cmd *cobra.Command, names ...string) {
 
 // acceptQuick takes --quick, which scripts of earlier releases give.
 func acceptQuick(cmd *cobra.Command) {
-	cmd.Flags().Bool("quick", false, "changes nothing")
+	cmd.Flags().Bool("quick", false, "has no effect")
 	unlisted(cmd, "quick")
 }

@@ -32,21 +32,21 @@ func newVerify(env Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "verify [NAME=]DIR...",
 		Short: "Check whether a backup or a repaired copy can be restored",
-		Long: `verify says for each node directory whether it can be restored as it is, or
-after an edit of a small file, up to which position, and what is wrong if not.
-It takes copies of data directories, snapshots of running servers, and backups
-by mariadb-backup, prepared or not. Members that are not given do not matter.
+		Long: `verify reports for each data directory whether it can be restored, unchanged or
+after editing a small file, up to which position, and otherwise why not. It
+accepts copies of data directories, snapshots of running servers, and
+mariadb-backup directories, prepared or not. Other members are not needed.
 
-With --deep every page of every InnoDB tablespace is checked: its checksum, its
-place, and the tablespace that it belongs to. With --manifest the files are
-compared with a hashdeep manifest as well.
+With --deep, every page of every InnoDB tablespace is checked: its checksum,
+page number and tablespace ID. With --manifest, the files are also compared with
+a hashdeep manifest.
 
 A compressed archive is unpacked into $TMPDIR, which needs room for all its
 files. A directory or a plain .tar is read in place.
 
-Exit status 0: everything can be restored with all that it holds; 1: something
-cannot, or differs from the manifest; 3: wrong command line or input; 4: not all
-could be read, or there is no node directory; 130: interrupted.`,
+Exit status 0: everything can be restored with all its data; 1: something
+cannot, or differs from the manifest; 3: invalid command line or input; 4: some
+files were unreadable, or there is no data directory; 130: interrupted.`,
 		Example: `  lastwrite verify /backup/today/n1
   lastwrite verify --deep /backup/today || mail -s "bad backup" ops
   lastwrite verify repaired --manifest repaired/MANIFEST.txt`,
@@ -62,14 +62,14 @@ could be read, or there is no node directory; 130: interrupted.`,
 	unlisted(cmd, "lost")
 	o.offer(cmd.Flags(), "text", "json")
 	cmd.Flags().BoolVar(&o.Deep, "deep", false, "check every page of every InnoDB tablespace")
-	cmd.Flags().StringVar(&o.Manifest, "manifest", "", "compare the one DIR given with this hashdeep `FILE` (paths relative to DIR)")
-	cmd.Flags().StringVar(&o.Write, "write-manifest", "", "write a manifest of the one DIR given to this new `FILE`")
+	cmd.Flags().StringVar(&o.Manifest, "manifest", "", "compare a single DIR with this hashdeep `FILE` (paths relative to DIR)")
+	cmd.Flags().StringVar(&o.Write, "write-manifest", "", "write a manifest of a single DIR to this new `FILE`")
 	return cmd
 }
 
 func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) error {
 	if (o.Manifest != "" || o.Write != "") && len(args) != 1 {
-		return usage("a manifest belongs to one directory, and %d are given", len(args))
+		return usage("a manifest applies to one directory, but %d were passed", len(args))
 	}
 	if o.Write != "" {
 		if err := checkOutput(o.Write, args); err != nil {
@@ -140,7 +140,9 @@ func printVerification(env Env, w io.Writer, v *verify.Result) {
 	live := lists.Where(v.Nodes, func(n verify.Node) bool { return n.Restorable && n.Live })
 	if len(live) > 0 {
 		names := lists.Map(live, func(n verify.Node) string { return escape.Text(n.Name) })
-		fmt.Fprint(w, foldedFor(env, "note  ", prose.Join(names)+": not shut down. Good if all files are of one moment: of a host that is down, or of a snapshot. Files that were copied one by one while the server ran are no backup, even if nothing shows."))
+		fmt.Fprint(w, foldedFor(env, "note  ", prose.Join(names)+": not shut down cleanly. The copy is valid if all files are from the same point in "+
+			"time: from a host that is down, or from a snapshot. Files copied one by one from a running server are not a backup, even if no "+
+			"error is found."))
 	}
 	for _, n := range v.Notes {
 		fmt.Fprint(w, foldedFor(env, escape.Text(n.Path)+": ", escape.Text(n.Text)))
@@ -149,7 +151,7 @@ func printVerification(env Env, w io.Writer, v *verify.Result) {
 		fmt.Fprintf(w, "BAD   %s: %s\n", escape.Text(f.Path), f.Problem)
 	}
 	if v.Compared > 0 && len(v.Files) == 0 {
-		fmt.Fprintf(w, "good  all %d files are what the manifest says\n", v.Compared)
+		fmt.Fprintf(w, "good  all %d files match the manifest\n", v.Compared)
 	}
 }
 
@@ -162,7 +164,7 @@ func pages(p printer, checked []analyze.FileCheck) {
 		for _, k := range f.Kinds {
 			kinds[k.Kind] += k.Pages
 		}
-		mended := prose.If(f.Mended > 0, "; a start mends %d of them", f.Mended)
+		mended := prose.If(f.Mended > 0, "; %d of them are repaired at startup", f.Mended)
 		if f.Damaged > 0 {
 			p.line("      %s: %d of %s damaged%s", f.File, f.Damaged, prose.Count(f.Pages, "page"), mended)
 		}

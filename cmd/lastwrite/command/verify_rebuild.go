@@ -31,7 +31,7 @@ func (a *analysis) verifyRebuilds(ctx context.Context, v *verify.Result) (err er
 		if err != nil {
 			return &exit{ExitIncomplete, err}
 		}
-		v.Notes = append(v.Notes, report.Note{Severity: "info", Path: in.Path(), Text: "no data directory is here, as planned: " + plan.Plan.Title})
+		v.Notes = append(v.Notes, report.Note{Severity: "info", Path: in.Path(), Text: "there is no data directory, as planned: " + plan.Plan.Title})
 		err = v.CompareManifest(f, in.manifest)
 		f.Close()
 		if err != nil {

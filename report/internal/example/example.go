@@ -87,7 +87,7 @@ func Clean() *report.Document {
 // start is the plan for directories that only have to be started.
 func start(nodes string) []analyze.Plan {
 	return []analyze.Plan{{
-		ID: "start", Kind: analyze.Begin, Title: "Start the nodes as they are",
+		ID: "start", Kind: analyze.Begin, Title: "Start the nodes normally",
 		Commands: []analyze.Command{{Node: nodes, Run: "systemctl start incus.socket incus.service", Why: "within a few seconds of each other"}},
 	}}
 }
