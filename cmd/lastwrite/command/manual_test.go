@@ -1,0 +1,81 @@
+package command
+
+import (
+	"encoding/json"
+	"io/fs"
+	"os"
+	"path"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+const repositoryRoot = "../../.."
+
+func readPage(t *testing.T, name string) string {
+	t.Helper()
+	page, err := fs.ReadFile(os.DirFS(repositoryRoot), name)
+	require.NoError(t, err)
+	return string(page)
+}
+
+// manualPages returns the README and the pages directly below docs and docs/recovery.
+func manualPages(t *testing.T) []string {
+	t.Helper()
+	var pages []string
+	for _, pattern := range []string{"*.md", "docs/*.md", "docs/recovery/*.md"} {
+		found, err := fs.Glob(os.DirFS(repositoryRoot), pattern)
+		require.NoError(t, err)
+		pages = append(pages, found...)
+	}
+	return pages
+}
+
+func TestFactsOfEveryFamilyAreDocumented(t *testing.T) {
+	var schema struct {
+		Definitions map[string]struct {
+			Properties map[string]any `json:"properties"`
+		} `json:"$defs"`
+	}
+	require.NoError(t, json.Unmarshal([]byte(readPage(t, "docs/report.schema.json")), &schema))
+	for _, family := range families() {
+		_, section, _ := strings.Cut(readPage(t, "docs/json.md"), "\n### facts of "+family)
+		section, _, _ = strings.Cut(section, "\n#")
+		keys := schema.Definitions[family+".Facts"].Properties
+		require.NotEmpty(t, keys, family)
+		for key := range keys {
+			assert.Regexp(t, "`"+key+`(\[\])?`+"`", section, family)
+		}
+	}
+}
+
+func TestExitStatusesAreListedOnce(t *testing.T) {
+	var listed []int
+	for _, row := range regexp.MustCompile(`(?m)^\| (\d+) \|`).FindAllStringSubmatch(readPage(t, "README.md"), -1) {
+		status, err := strconv.Atoi(row[1])
+		require.NoError(t, err)
+		listed = append(listed, status)
+	}
+	assert.Equal(t, []int{ExitOK, ExitFindings, ExitUsage, ExitIncomplete, ExitInterrupted}, listed)
+	for _, name := range manualPages(t) {
+		assert.Equal(t, name == "README.md", strings.Contains(readPage(t, name), "\n| 130 |"), name)
+	}
+}
+
+func TestLinksInTheManualResolve(t *testing.T) {
+	link := regexp.MustCompile(`\]\(([\w./-]+)(?:#([\w-]+))?\)`)
+	for _, name := range manualPages(t) {
+		for _, m := range link.FindAllStringSubmatch(readPage(t, name), -1) {
+			target := path.Join(path.Dir(name), m[1])
+			if _, err := fs.Stat(os.DirFS(repositoryRoot), target); !assert.NoError(t, err, name) || m[2] == "" {
+				continue
+			}
+			heading := regexp.MustCompile(`(?mi)^#+ \W*` + strings.ReplaceAll(m[2], "-", `\W+`) + `\W*$`)
+			assert.True(t, heading.MatchString(readPage(t, target)), "%s links to %s#%s", name, target, m[2])
+		}
+	}
+}
