@@ -25,6 +25,8 @@ const (
 	maxWritten = 4
 	// maxSkipped is how many bytes that begin nothing are tried one after the other.
 	maxSkipped = 1 << 16
+	// blockOverhead is the most that LSNs count between two mini-transactions: a trailer and a header.
+	blockOverhead = 20
 )
 
 // A past is what the log says of the time before its checkpoint.
@@ -78,6 +80,7 @@ func (r *recovery) readPast(ctx context.Context) error {
 		}
 	}
 	slices.Sort(lsns)
+	var read uint64 // the end of the last mini-transaction
 	for begun := false; ; {
 		m, ok, err := s.next()
 		if err != nil || ok && m.end > r.Log.Checkpoint {
@@ -85,6 +88,9 @@ func (r *recovery) readPast(ctx context.Context) error {
 		}
 		if !ok { // overwritten, or damaged where it does no harm any more
 			if again, err := s.sync(ctx, r.Log.Checkpoint); err != nil || !again {
+				if read+blockOverhead < r.Log.Checkpoint { // the rest may have freed any page
+					clear(p.changes)
+				}
 				return err
 			}
 			begun = false
@@ -102,13 +108,15 @@ func (r *recovery) readPast(ctx context.Context) error {
 			}
 		}
 		r.Log.version.records.note(m, p)
+		read = m.end
 	}
 }
 
 // pastScanner returns a scanner of what is looked at, nil if that is nothing.
 func (r *recovery) pastScanner() pastScanner {
 	l, g := r.Log, r.ring
-	from := max(l.First, l.Checkpoint-min(l.Checkpoint, pastBytes, g.length))
+	lap := g.length - min(g.length, blockSize) // a scanner reads one lap from the start of a block, which has to include the checkpoint
+	from := max(l.First, l.Checkpoint-min(l.Checkpoint, pastBytes, lap))
 	if from < g.lsn && l.version.framing != numbered && g.lsn >= g.length {
 		g.lsn -= g.length // the place of the lap before
 	}

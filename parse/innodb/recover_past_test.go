@@ -140,3 +140,12 @@ func TestGapBeforeCheckpoint(t *testing.T) {
 	n.checkpoint = n.log.LSN
 	assert.Equal(t, map[uint32][]innodb.PageLSN{8: {{Number: 3, LSN: n.checkpoint}}}, n.stopped().recover(t, innodb.Options{}).Written)
 }
+
+// TestGapAtCheckpoint: the same holds where nothing can be read between the gap and the checkpoint.
+func TestGapAtCheckpoint(t *testing.T) {
+	n := newNode()
+	n.log.Append(redolog.Write(9, 3, 100, 1))
+	n.log.Raw(make([]byte, 64))
+	n.checkpoint = n.log.LSN
+	assert.Empty(t, n.stopped().recover(t, innodb.Options{}).Written)
+}
