@@ -109,6 +109,7 @@ func TestMissingTableFiles(t *testing.T) {
 		"definition":        {remove: fstest.MapFS{"t/a1.frm": nil}, missing: "t/a1.frm"},
 		"half a definition": {add: fstest.MapFS{"t/a1.frm": {Data: original["t/a1.frm"].Data[:200]}}, missing: "t/a1.frm"},
 		"empty tablespace":  {add: fstest.MapFS{"t/a1.ibd": {}}, missing: "t/a1.ibd"},
+		"empty definition":  {add: fstest.MapFS{"t/shared.frm": {}}, missing: "t/shared.frm"},
 		"partition list":    {add: fstest.MapFS{"t/p.frm": definition(frmPartitioned)}, missing: "t/p.par"},
 		"Aria data":         {add: fstest.MapFS{"t/x.frm": definition(frmAria), "t/x.MAI": some}, missing: "t/x.MAD"},
 		"MyISAM, both":      {add: fstest.MapFS{"t/x.frm": definition(frmMyISAM)}, missing: "t/x.MYD and t/x.MYI"},

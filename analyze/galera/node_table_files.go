@@ -103,7 +103,7 @@ var engineExtensions = map[byte][]string{frmMyISAM: {".MYD", ".MYI"}, frmAria: {
 var indexExtensions = map[string]string{".MYD": ".MYI", ".MAD": ".MAI"}
 
 // findMissingParts looks for the files that the storage engine of each table needs, and
-// for MyISAM and Aria tables that are complete except for their definition.
+// for empty definitions and the missing ones of MyISAM and Aria tables.
 func (m *model) findMissingParts() error {
 	withData, isMariaDB := m.copiedTables(), m.Has(m.Layout.data("aria_log_control"))
 	var errs []error
@@ -113,7 +113,9 @@ func (m *model) findMissingParts() error {
 			continue
 		}
 		if definition := definitionOf(table); m.Sizes[m.Layout.data(definition)] == 0 {
-			if index, isData := indexExtensions[path.Ext(file)]; isData && m.Has(m.Layout.data(table+index)) && m.isMissing(definition) {
+			index, isData := indexExtensions[path.Ext(file)]
+			isEmpty := file == definition && withData && !m.killedInDDL()
+			if (isEmpty || isData && m.Has(m.Layout.data(table+index))) && m.isMissing(definition) {
 				m.Tables.Definitions = append(m.Tables.Definitions, definition)
 			}
 			continue
