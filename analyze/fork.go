@@ -9,6 +9,11 @@ type ForkSide struct {
 	Since        string       `json:"since"` // RFC 3339 in UTC, "" if no file has the times
 	Until        string       `json:"until"`
 	Tables       []TableCount `json:"tables"` // the busiest first
+
+	// Replayable counts the transactions that conflict with nothing on the other side, if
+	// the keys of both were Compared. A bundle has no keys.
+	Replayable uint64 `json:"-"`
+	Compared   bool   `json:"-"`
 }
 
 // A TableCount is the number of transactions that changed a table.

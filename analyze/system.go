@@ -41,6 +41,9 @@ type Options struct {
 
 	// Database is to replace the database of a cowsql or dqlite cluster; nil for none.
 	Database *DatabaseFile
+
+	// ReadReplay lets the analysis read Galera transactions; with nil it knows the indexes of caches only.
+	ReadReplay ReplayReader
 }
 
 // A DatabaseFile is an SQLite file that the operator provides.

@@ -325,6 +325,10 @@ type Plan struct {
 
 	// Save are the command lines of extract that save what Loses lists. They run before Commands.
 	Save []string `json:"save,omitempty"`
+	// Replay is nil unless the plan rolls its base forward.
+	Replay *Replay `json:"replay,omitempty"`
+	// Uncounted are further transactions to save: those of discarded nodes that Loses cannot count.
+	Uncounted []Loss `json:"-"`
 
 	Proof    Proof  `json:"-"`
 	Does     string `json:"-"` // the part of Title that says what is done, if it then says who is started

@@ -46,6 +46,7 @@ var nodeChecks = []check.Node[*comparison, *model]{
 	checkRenamedDatadir,
 	checkFullDisk,
 	checkLeftovers,
+	checkUnfinishedReplay,
 }
 
 // survivorChecks replace clusterChecks where the cluster continues from running servers.
@@ -64,6 +65,7 @@ var clusterChecks = []check.Cluster[*group]{
 	checkHistories,
 	checkSeparateViews,
 	checkUnusableAhead,
+	checkRollForward,
 	checkSafeToBootstrap,
 	checkQuorum,
 	checkLeftBehind,

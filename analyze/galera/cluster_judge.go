@@ -43,6 +43,8 @@ type group struct {
 	histories []history
 	missing   []peer
 	verdict   analyze.Verdict
+
+	rollForward *rollForward // nil if none is needed or possible
 }
 
 // rosters puts the nodes of one cluster together. A directory that nothing links to

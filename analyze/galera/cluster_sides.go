@@ -35,7 +35,23 @@ func (g *group) sides() (out []analyze.ForkSide) {
 		top.Cache.describe(&side)
 		out = append(out, side)
 	}
+	if len(tops) == 2 {
+		g.countReplayable(&out[0], tops[0], tops[1])
+		g.countReplayable(&out[1], tops[1], tops[0])
+	}
 	return out
+}
+
+// maxCompared is how many bytes of write sets a side may have for the analysis to look for conflicts.
+const maxCompared = 256 << 20
+
+// countReplayable counts the transactions of the side of top that conflict with nothing on other.
+func (g *group) countReplayable(side *analyze.ForkSide, top, other *model) {
+	if max(top.Cache.tally(side.First, side.Last).Bytes, other.Cache.tally(side.First, other.Span.Lower).Bytes) > maxCompared {
+		return
+	}
+	found, ok := g.readReplay(top, other, 0, 0)
+	side.Replayable, side.Compared = found.Transactions, ok && found.Obstacle == ""
 }
 
 // describe adds the tables and the times of a side's write sets. Bundles of earlier releases do not have them.

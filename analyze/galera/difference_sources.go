@@ -1,6 +1,7 @@
 package galera
 
 import (
+	"cmp"
 	"io/fs"
 	"path"
 	"slices"
@@ -23,9 +24,12 @@ type Sources struct {
 	HasPosition  bool     // without one Lower is 0; an unknown Upper is the end of the cache
 	Holes        []uint64 // seqnos below its position that a start of the node loses
 	Defect       string   // why its data cannot be continued from, "" if it can
+	IsBackup     bool     // a backup tool wrote it
+	IsVotedOut   bool
 
 	Cache     string        // galera.cache, "" if it is missing
 	Index     *galera.Index // empty if the cache is of another history
+	RowsOnly  []bool        // for each entry of Index, see galera.Activity.RowsOnly
 	Pages     []string      // gcache.page.*
 	Binlogs   []string      // the oldest first
 	Failed    map[int64]string
@@ -40,6 +44,7 @@ func SourcesOf(n *analyze.Node) (*Sources, bool) {
 	}
 	s := &Sources{
 		Name: n.Name, FS: m.FS, Data: m.Data, History: m.UUID, HasPosition: m.Span.Known, Index: &galera.Index{},
+		IsBackup: m.Backup != nil, IsVotedOut: m.Condition == inconsistent,
 		Binlogs: m.binlogFiles(), Failed: map[int64]string{}, Processes: map[galera.UUID]string{},
 	}
 	if m.Cache != nil {
@@ -48,6 +53,7 @@ func SourcesOf(n *analyze.Node) (*Sources, bool) {
 		}
 		if m.Cache.UUID == s.History {
 			s.Index, s.Upper = m.Cache.Index, int64(m.Cache.received())
+			s.RowsOnly = cmp.Or(m.Cache.Activity, &galera.Activity{}).RowsOnly(s.Index)
 		}
 	}
 	if m.Span.Known {

@@ -54,6 +54,7 @@ func (g roster) judge(clusters int) *group {
 	} else {
 		out.verdict = c.decide(missing)
 	}
+	out.rollForward = out.findRollForward()
 	return out
 }
 
@@ -79,7 +80,7 @@ func (g *group) cluster() analyze.Cluster {
 	c.Histories = lists.Map(g.histories, func(h history) analyze.History {
 		return analyze.History{ID: h.ID, Nodes: names(h.Nodes), Ranking: g.ranking(h)}
 	})
-	c.Sides, c.Plans = g.sides(), g.plans()
+	c.Sides, c.Plans = g.sides(), g.withUncounted(g.withRollForward(g.plans()))
 	g.addPeers(&c)
 	return c
 }

@@ -87,7 +87,7 @@ func (m maker) cache(history string, first int64, list []action) maker {
 		if a.view != nil {
 			b.Type, b.Payload = 3, gcachering.Change{Group: history, Seqno: b.Seqno, ConfID: b.Seqno, Members: a.view}.Encode()
 		} else {
-			w := gcachering.WriteSet{Version: 6, Flags: 0x4001, Seqno: b.Seqno, Keys: "k", Data: a.data}
+			w := gcachering.WriteSet{Version: 6, Flags: 0x4041, Seqno: b.Seqno, Keys: "k", Data: a.data}
 			if a.toi {
 				w.Flags |= 4
 			}

@@ -47,6 +47,7 @@ func Answer(c *analyze.Cluster, given []string, options string, several bool) an
 	r.offerSteps(c)
 	addNotes(c)
 	offerSaves(c, given)
+	offerReplays(c, given)
 	p := &analyze.Plan{} // with what was given nothing can be started
 	if len(c.Plans) > 0 {
 		p = &c.Plans[0]
@@ -125,6 +126,8 @@ func (r *rerun) offerSteps(c *analyze.Cluster) {
 func toChooseFrom(c *analyze.Cluster, first *analyze.Plan) []analyze.Plan {
 	switch {
 	case first.Kind == analyze.Wait && first.Base == "": // what it asks for comes before any choice
+		return nil
+	case first.Replay != nil: // it keeps what each of the others would lose
 		return nil
 	case c.Verdict.Decided:
 		return lists.Where(c.Plans, func(p analyze.Plan) bool { return p.Kind == analyze.Choose })
@@ -208,6 +211,7 @@ func (r *rerun) follow(a *analyze.Answer, c *analyze.Cluster, p *analyze.Plan, g
 			copies,
 			analyze.Command{Run: analyze.Task("Copy OUT to the same path on each host.")})
 	}
+	a.Now = append(a.Now, prepareReplay(c, p)...)
 	for _, command := range p.Commands {
 		if command.Later {
 			a.Then = append(a.Then, command)

@@ -19,14 +19,14 @@ func offerSaves(c *analyze.Cluster, given []string) {
 	for i := range c.Plans {
 		p := &c.Plans[i]
 		p.Save = nil
-		for _, l := range p.Loses {
+		for k, l := range slices.Concat(p.Loses, p.Uncounted) {
 			selection, out := " "+l.Select, prefix+strings.NewReplacer("/", "-", `\`, "-").Replace(l.Node)
 			switch {
 			case !hasFiles(c, l.Node) || !hasFiles(c, p.Base):
 				continue
 			case l.Select != "":
-				out += "-" + prose.Number(l.From)
-			case l.Node != p.Base && l.Entries > l.Uncounted && !isCovered(c, p, l):
+				out += prose.If(l.From > 0, "-%s", prose.Number(l.From))
+			case k >= len(p.Loses), l.Node != p.Base && l.Entries > l.Uncounted && !isCovered(c, p, l):
 				selection = Line(" --not-in %s", p.Base)
 			default:
 				continue

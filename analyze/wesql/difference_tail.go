@@ -14,6 +14,7 @@ import (
 // A Tail is the entries that one node holds and another does not.
 type Tail struct {
 	FS     fs.FS
+	Data   string // the data directory in FS
 	Ranges []analyze.Interval
 
 	m *model
@@ -28,7 +29,7 @@ func TailOf(x, y *analyze.Node) (*Tail, error) {
 		return nil, fmt.Errorf("%s and %s have no consensus log in common", x.Name, y.Name)
 	}
 	only := lists.Where(lacks(a, b, forkOf(a, b, g.relate(a, b))), func(o analyze.Only) bool { return o.Why != "purged" })
-	return &Tail{a.FS, lists.Map(only, func(o analyze.Only) analyze.Interval { return o.Interval }), a}, nil
+	return &Tail{a.FS, a.Data, lists.Map(only, func(o analyze.Only) analyze.Interval { return o.Interval }), a}, nil
 }
 
 // Each visits all complete entries of the files that hold a part of the tail. The

@@ -15,14 +15,14 @@ import (
 	"github.com/lastwrite/lastwrite/internal/realserver"
 )
 
-// filledCache returns the directory of a server whose cache holds about mebibytes() of
+// filledCache returns the directory of a server whose cache holds about that many MiB of
 // transactions that each update 50 rows.
-func filledCache(b *testing.B) string {
+func filledCache(b *testing.B, size int) string {
 	const perMiB = 60
 	c := realserver.Available(b).NewCluster(b, 1, realserver.Options{
 		Life:     time.Hour,
 		Settings: map[string]string{"innodb_log_file_size": redoLog, "innodb_flush_log_at_trx_commit": "0"},
-		Provider: map[string]string{"gcache.size": fmt.Sprintf("%dM", mebibytes()*9/8)},
+		Provider: map[string]string{"gcache.size": fmt.Sprintf("%dM", size*9/8+1)},
 	})
 	n := c.Nodes[0]
 	require.NoError(b, n.Bootstrap(b.Context()))
@@ -30,7 +30,7 @@ func filledCache(b *testing.B) string {
 		"CREATE TABLE t (id INT PRIMARY KEY, n BIGINT, price DECIMAL(12,2), at DATETIME(6), name VARCHAR(200));"+
 		"INSERT INTO t SELECT seq, seq, seq / 7, NOW(6), REPEAT(MD5(seq), 4) FROM seq_1_to_5000")
 	require.NoError(b, err)
-	for range mebibytes() {
+	for range size {
 		_, err := n.SQL(b.Context(), fmt.Sprintf("USE x;\nDELIMITER //\nFOR i IN 1..%d DO "+
 			"UPDATE t SET n = n + 1, price = price + 1, at = NOW(6), name = REPEAT(MD5(n), 4) WHERE id BETWEEN i * 50 AND i * 50 + 49; END FOR//", perMiB))
 		require.NoError(b, err)
@@ -39,18 +39,19 @@ func filledCache(b *testing.B) string {
 	return n.Dir
 }
 
-// BenchmarkExtract writes the binary log and the SQL of a full cache in one run, and has
-// mariadb-binlog read that log, without and with decoding its rows.
+// BenchmarkExtract writes a full cache as a binary log, as SQL, and as both. It has
+// mariadb-binlog read that log, without and with decoding its rows. "tenth" writes both
+// of a cache of a tenth of the size.
 func BenchmarkExtract(b *testing.B) {
 	fixtures.Program(b, "/usr/bin/time")
-	decoder, dir, out := fixtures.Program(b, "mariadb-binlog"), filledCache(b), filepath.Join(b.TempDir(), "out")
+	decoder, size, out := fixtures.Program(b, "mariadb-binlog"), int(mebibytes()), filepath.Join(b.TempDir(), "out")
 	program, err := program()
 	require.NoError(b, err)
-	measure := func(name string, before func(), args ...string) {
+	measure := func(name, result string, args ...string) {
 		b.Run(name, func(b *testing.B) {
 			report, peak := cpuTime(b, syscall.RUSAGE_CHILDREN), 0
 			for b.Loop() {
-				before()
+				require.NoError(b, os.RemoveAll(result))
 				_, peak = timed(b, 0, args...)
 			}
 			report()
@@ -58,8 +59,15 @@ func BenchmarkExtract(b *testing.B) {
 			assert.Less(b, peak, 256<<10)
 		})
 	}
-	measure("extract", func() { os.RemoveAll(out) }, program, "extract", dir, "--from", "1", "--out", out)
-	read := []string{decoder, "--no-defaults", "--result-file=" + filepath.Join(out, "decoded"), filepath.Join(out, "replay.binlog")}
-	measure("mariadb-binlog", func() {}, read...)
-	measure("mariadb-binlog-v", func() {}, append(read, "-v")...)
+	extract := func(name, dir, format string) {
+		measure(name, out, program, "extract", dir, "--from", "1", "--format="+format, "--out", out)
+	}
+	extract("tenth", filledCache(b, max(size/10, 1)), "")
+	dir, decoded := filledCache(b, size), filepath.Join(out, "decoded")
+	extract("both", dir, "")
+	extract("sql", dir, "sql")
+	extract("binlog", dir, "binlog")
+	read := []string{decoder, "--no-defaults", "--result-file=" + decoded, filepath.Join(out, "replay.binlog")}
+	measure("mariadb-binlog", decoded, read...)
+	measure("mariadb-binlog-v", decoded, append(read, "-v")...)
 }

@@ -32,7 +32,8 @@ type group struct {
 // fromBinlogs replaces the gap r by what the binary logs hold at its start, or shortens it.
 func (h *history) fromBinlogs(ctx context.Context, r *record, from int64) error {
 	if !h.logsRead {
-		h.logsRead = true
+		defer func(was bool) { h.onlyStatements = was }(h.onlyStatements)
+		h.logsRead, h.onlyStatements = true, false // rows confirm the history of a log
 		if err := h.readBinlogs(ctx, from); err != nil {
 			return err
 		}

@@ -154,6 +154,8 @@ func (x *Extraction) survey(ctx context.Context, r *Request) error {
 		x.lost.progress = x.progress.Add
 	}
 	selected, started := x.span, r.From.Time.IsZero()
+	x.lost.onlyStatements = r.From.Time.IsZero() && r.To.Time.IsZero()
+	defer func() { x.lost.onlyStatements = false }()
 	// The files of the node have the definitions of its position, which may be before the selection.
 	err := x.lost.walk(ctx, min(x.first, r.Node.Lower+1), x.last, func(rec *record) error {
 		if x.lost.changes.add(rec); rec.kind != applied || rec.first < x.first {

@@ -178,7 +178,7 @@ func TestPlansNameTheCommand(t *testing.T) {
 	for name, c := range map[string]struct{ family, file, want string }{
 		"split-brain-two-bootstraps-same-uuid": {"galera", "replay.sql", "INSERT INTO `t`."},
 		"split-brain-two-recoveries":           {"cowsql", "demo.sql", `INSERT OR ABORT INTO "kv" ("k", "v") VALUES ('after-n2-00000', `},
-		"split-brain-forced-single":            {"wesql", "withheld.sql", "--     (41, 'single', "},
+		"split-brain-forced-single":            {"wesql", "withheld.sql", "`t` (`id`, `tag`, `v`) VALUES\n--     (41, 'single', "},
 		"split-brain-after-boot":               {"manticore", "transactions.jsonl", `"operation":"commit","documents":[{`},
 	} {
 		t.Run(c.family, func(t *testing.T) {
@@ -203,19 +203,14 @@ func TestPlansNameTheCommand(t *testing.T) {
 // TestSides: the first screen has the numbers that extract finds, also from a bundle, and hides the names on request.
 func TestSides(t *testing.T) {
 	t.Parallel()
-	screen := func(args ...string) string {
-		var out bytes.Buffer
-		env := command.System()
-		env.Stdout, env.Stderr, env.Root = &out, &out, ""
-		command.Main(args, env)
-		return out.String()
-	}
 	dir, bundle := fixtures.Open(t, "galera", "split-brain-isolated-pc-bootstrap").Dir, filepath.Join(t.TempDir(), "b.tar.zst")
-	busiest := run(t, 1, dir, "--node", "node3", "--not-in", "node1").Tables[0]
+	lost := run(t, 1, dir, "--node", "node3", "--not-in", "node1")
+	busiest := lost.Tables[0]
 	want := fmt.Sprintf("  side B  node3: 884 transactions, to seqno 1504, 23:40:41 to 23:40:43\n          %s %d, ", busiest.Name, busiest.Transactions)
-	screen("bundle", dir, "-o", bundle)
-	assert.Contains(t, screen("analyze", bundle), want)
-	strict := screen("analyze", bundle, "--redact", "strict")
+	assert.Regexp(t, fmt.Sprintf(`\d+ of A on B, or %d of B on A`, lost.Replayable), lastwrite("analyze", dir))
+	lastwrite("bundle", dir, "-o", bundle)
+	assert.Contains(t, lastwrite("analyze", bundle), want)
+	strict := lastwrite("analyze", bundle, "--redact", "strict")
 	assert.Contains(t, strict, ": 884 transactions, to seqno 1504")
 	assert.NotContains(t, strict, "a0")
 }

@@ -21,6 +21,7 @@ const (
 	fragment                     // of a streamed transaction, which counts at its commit
 	notLogged                    // absent from a complete binary log: one of the three above
 	gap                          // no file holds it
+	unread                       // row changes that a walk for statements has skipped
 )
 
 // A record is one seqno, or a range of them without a transaction.
@@ -33,11 +34,12 @@ type record struct {
 
 // A cache is a galera.cache or a page file.
 type cache struct {
-	file   *file
-	layout galera.Layout
-	index  *galera.Index
-	last   int64                // the highest seqno for which it is known to be of the history
-	known  map[galera.UUID]bool // of a page file: the processes whose write sets are of the history
+	file     *file
+	layout   galera.Layout
+	index    *galera.Index
+	last     int64                // the highest seqno for which it is known to be of the history
+	rowsOnly []bool               // for each entry of index; nil for a page file
+	known    map[galera.UUID]bool // of a page file: the processes whose write sets are of the history
 }
 
 // A history is the sequence of transactions of one node, from all files that hold a part of it.
@@ -52,6 +54,8 @@ type history struct {
 	failed   map[int64]*node.Sources
 	notes    []string // about files that could not be used
 	progress func(bytes int64)
+
+	onlyStatements bool // a walk need not read transactions that are known to have none
 }
 
 func newHistory(n *node.Sources, all []*node.Sources, open *files, d *decoder) (*history, error) {
@@ -122,7 +126,7 @@ func (h *history) addCaches(n *node.Sources, last int64) error {
 	case n.Index.Len() == 0:
 		return nil
 	}
-	h.caches = append(h.caches, &cache{file: f, layout: layout, index: n.Index, last: last})
+	h.caches = append(h.caches, &cache{file: f, layout: layout, index: n.Index, rowsOnly: n.RowsOnly, last: last})
 	if len(n.Pages) == 0 {
 		return nil
 	}

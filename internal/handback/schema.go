@@ -100,17 +100,21 @@ func (d *dictionary) lookup(database, table string) definition {
 		if d.tables == nil {
 			d.tables = map[[2]string]definition{}
 		}
-		found = d.read(path.Join(d.node.Data, frm.FileName(database), frm.FileName(table)))
+		found = d.read(path.Join(d.node.Data, frm.FileName(database)), table)
 		d.tables[name] = found
 	}
 	return found
 }
 
 // read turns every failure into a reason: a row event needs no definition.
-func (d *dictionary) read(base string) definition {
+func (d *dictionary) read(dir, name string) definition {
+	base := path.Join(dir, frm.FileName(name))
 	f, err := d.node.FS.Open(base + ".frm")
 	if err != nil {
-		return definition{reason: "no .frm file has its definition"}
+		if table := d.readSDI(dir, name); table != nil {
+			return definition{table: table}
+		}
+		return definition{reason: "no file has its definition"}
 	}
 	defer f.Close()
 	var table *frm.Table

@@ -36,7 +36,7 @@ func WriteRows(ctx context.Context, dir string, x, y *analyze.Node) (_ *Listing,
 	scratch := filepath.Join(dir, "scratch")
 	defer func() { err = errors.Join(err, os.RemoveAll(scratch)) }()
 	end := lostRanges[len(lostRanges)-1].Last
-	lost, err := rebuildInto(ctx, filepath.Join(dir, databasesDir), lostView, end)
+	lost, err := rebuild.Into(ctx, lostView, end, filepath.Join(dir, databasesDir))
 	if err != nil {
 		return nil, err
 	}
@@ -54,16 +54,16 @@ func WriteRows(ctx context.Context, dir string, x, y *analyze.Node) (_ *Listing,
 		l.add("No state that both nodes share can be rebuilt, so there is no SQL. Compare the rows with: lastwrite diff --rows")
 		return l, nil
 	}
-	base, err := rebuildInto(ctx, filepath.Join(scratch, "shared"), lostView, shared)
+	base, err := rebuild.Into(ctx, lostView, shared, filepath.Join(scratch, "shared"))
 	if err != nil {
 		return nil, err
 	}
-	kept, err := rebuildInto(ctx, filepath.Join(scratch, "kept"), keptView, keptRanges[len(keptRanges)-1].Last)
+	kept, err := rebuild.Into(ctx, keptView, keptRanges[len(keptRanges)-1].Last, filepath.Join(scratch, "kept"))
 	if err != nil {
 		return nil, err
 	}
-	empty := filepath.Join(scratch, "empty") // an empty file is an empty database
-	if err := os.WriteFile(empty, nil, 0o600); err != nil {
+	empty, err := rebuild.Empty(scratch)
+	if err != nil {
 		return nil, err
 	}
 	scripts := 0
@@ -99,20 +99,4 @@ func writeScript(ctx context.Context, dir, name, base, lost, kept string) (datab
 		err = os.Remove(filepath.Join(dir, name))
 	}
 	return changes, err
-}
-
-// rebuildInto returns the paths of the databases by their names.
-func rebuildInto(ctx context.Context, dir string, v cowsql.View, index uint64) (map[string]string, error) {
-	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return nil, err
-	}
-	state, err := rebuild.At(ctx, v, index, dir, rebuild.Options{})
-	if err != nil {
-		return nil, err
-	}
-	paths := map[string]string{}
-	for _, d := range state.Databases {
-		paths[d.Name] = filepath.Join(dir, d.File)
-	}
-	return paths, nil
 }

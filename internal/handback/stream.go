@@ -41,6 +41,9 @@ func (s *streams) take(r *record, c *cache, e galera.Entry) error {
 	case e.Skipped():
 		r.kind = discarded
 		return nil
+	case s.onlyStatements && s.decoder.hasRows && c.rowsOnly != nil && c.rowsOnly[c.index.Search(e.Seqno)]:
+		r.kind = unread
+		return nil
 	}
 	ws, err := galera.ReadWriteSet(c.file, c.layout, e)
 	if err != nil {

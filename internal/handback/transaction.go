@@ -72,11 +72,12 @@ const maxTableMaps = 4096
 
 // A decoder reads the events of transactions.
 type decoder struct {
-	format rowlog.Format // of the first description that it met
-	mysql  bool          // it met rows events of MySQL
-	known  map[string]*tableMap
-	byID   map[uint64]*tableMap
-	event  rowlog.Event
+	format  rowlog.Format // of the first description that it met
+	mysql   bool          // it met rows events of MySQL
+	hasRows bool          // it met any
+	known   map[string]*tableMap
+	byID    map[uint64]*tableMap
+	event   rowlog.Event
 }
 
 func newDecoder() *decoder {
@@ -142,6 +143,8 @@ func (d *decoder) follow(e *rowlog.Event) (table *tableMap, framing bool, err er
 	switch e.Type {
 	case binlog.FormatDescriptionType, binlog.XIDType, binlog.GTIDType, binlog.MySQLGTIDType, binlog.AnonymousGTIDType, binlog.TaggedGTIDType:
 		return nil, true, nil
+	case rowlog.IntvarType:
+		return nil, e.IsBinlogControl(), nil
 	case binlog.QueryType:
 		s, err := rowlog.ParseStatement(e)
 		return nil, s.IsBoundary(), err
@@ -162,7 +165,7 @@ func (d *decoder) follow(e *rowlog.Event) (table *tableMap, framing bool, err er
 		return nil, false, nil
 	}
 	if e.IsRows() {
-		d.mysql = d.mysql || e.IsMySQLRows()
+		d.mysql, d.hasRows = d.mysql || e.IsMySQLRows(), true
 		if table = d.byID[rowlog.TableID(e)]; table == nil {
 			return nil, false, fmt.Errorf("%w: rows without a table map", rowlog.ErrMalformed)
 		}

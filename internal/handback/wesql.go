@@ -23,37 +23,50 @@ type tailWriter struct {
 	saved   []analyze.Interval // entries that were written, or that hold no data
 	first   uint64             // of pending
 	count   int
+
+	surveying bool // nothing is written yet
 }
 
 // WriteTail writes the entries that the WeSQL node x has and y lacks. All go to the withheld
-// files: without certification keys and table definitions nothing excludes a conflict.
+// files: without certification keys nothing excludes a conflict.
 func WriteTail(ctx context.Context, dir string, x, y *analyze.Node) (_ *Listing, err error) {
 	tail, err := family.TailOf(x, y)
 	if err != nil {
 		return nil, err
 	}
-	sources := &node.Sources{Name: x.Name, FS: tail.FS, Index: &galera.Index{}}
-	e := &Extraction{decoder: newDecoder(), lost: &side{history: &history{node: sources}}}
+	sources := &node.Sources{Name: x.Name, FS: tail.FS, Data: tail.Data, Index: &galera.Index{}, HasPosition: true, Upper: int64(x.Position.Index)}
+	if len(tail.Ranges) > 0 { // the node may have applied any part of the tail
+		sources.Lower = int64(tail.Ranges[0].First) - 1
+	}
+	e := &Extraction{decoder: newDecoder(), lost: &side{history: &history{node: sources}, own: dictionary{node: sources}}}
 	defer e.Close()
 	e.decoder.mysql = true
 	w := &tailWriter{writer: writer{Extraction: e, outputs: outputs{dir: dir}, summary: e.newSummary()}, opened: map[string]*file{}}
 	defer func() { err = errors.Join(err, w.outputs.close()) }()
 	w.listing = &Listing{Node: x.Name, NotIn: y.Name, Complete: true}
 	head := []string{"Transactions that " + x.Name + " has and " + y.Name + " lacks. They were not checked for conflicts."}
-	if w.out, err = w.newScript(WithheldFiles, head, reviewGuard); err != nil {
+	if w.out, err = w.newScript(WithheldFiles, Both, head, reviewGuard); err != nil {
 		return nil, err
 	}
+	// The first pass finds the schema changes, after which a definition is not that of earlier rows.
+	for _, w.surveying = range []bool{true, false} {
+		if err := w.pass(ctx, tail); err != nil {
+			return nil, err
+		}
+	}
+	w.summarize(tail)
+	return w.listing, nil
+}
+
+func (w *tailWriter) pass(ctx context.Context, tail *family.Tail) error {
 	var failed error
-	err = tail.Each(ctx, func(entry *wesql.Entry, name string, offset int64, checksums bool) {
+	w.pending, w.first = nil, 0
+	err := tail.Each(ctx, func(entry *wesql.Entry, name string, offset int64, checksums bool) {
 		if failed == nil {
 			failed = w.entry(tail, entry, name, part{Extent: galera.Extent{Offset: offset, Length: entry.End - entry.Start}, checksums: checksums})
 		}
 	})
-	if err = errors.Join(err, failed); err != nil {
-		return nil, err
-	}
-	w.summarize(tail)
-	return w.listing, nil
+	return errors.Join(err, failed)
 }
 
 func (w *tailWriter) entry(tail *family.Tail, e *wesql.Entry, name string, p part) (err error) {
@@ -83,6 +96,10 @@ func (w *tailWriter) entry(tail *family.Tail, e *wesql.Entry, name string, p par
 		return nil // it stays a gap
 	} else if err != nil {
 		return err
+	}
+	if w.surveying {
+		w.lost.changes.add(&record{kind: applied, first: t.seqno, last: t.seqno, transaction: t})
+		return nil
 	}
 	w.saved = appendInterval(w.saved, entries)
 	if len(t.parts) == 0 {

@@ -49,10 +49,25 @@ func (o *outputs) close() (err error) {
 	return err
 }
 
-// A script is the two forms of one list of transactions.
+// A Format selects the replay files.
+type Format string
+
+// The formats.
+const (
+	Both       Format = ""       // replay.sql and replay.binlog
+	SQLOnly    Format = "sql"    // replay.sql
+	BinlogOnly Format = "binlog" // replay.binlog
+	Script     Format = "script" // replay.sh, and a replay.sql that records its progress
+)
+
+// Formats are the values of Format.
+var Formats = []Format{Both, SQLOnly, BinlogOnly, Script}
+
+// A script is the forms of one list of transactions. Those that are not wanted are nil.
 type script struct {
-	sql    *replay.SQL
-	binlog *replay.Binlog
+	sql       *replay.SQL
+	binlog    *replay.Binlog
+	resumable *replay.Resumable
 }
 
 // A writer distributes the selection over the files.
@@ -61,25 +76,36 @@ type writer struct {
 	outputs
 	summary            *Summary
 	replayed, withheld *script
-	blocked            *Withheld // the reason for all further transactions, nil while there is none
+	blocked            *Withheld     // the reason for all further transactions, nil while there is none
+	change             rowlog.Change // reused
 }
 
 // Write writes the files into the directory dir.
-func (x *Extraction) Write(ctx context.Context, dir string) (_ *Summary, err error) {
+func (x *Extraction) Write(ctx context.Context, dir string, f Format) (_ *Summary, err error) {
 	w := &writer{Extraction: x, outputs: outputs{dir: dir}, summary: x.newSummary()}
 	defer func() { err = errors.Join(err, w.outputs.close()) }()
 	if x.unsafe != "" {
 		w.block(Unverified, x.unsafe)
 	}
 	head := []string{w.summary.title() + ".", "Run it once, as an account with all privileges, before applications write. It stops at the first error."}
-	if w.replayed, err = w.newScript(ReplayFiles, head, ""); err != nil {
+	if f == Script {
+		head[1] = "Run it with " + ReplayFiles + ".sh, as an account with all privileges, before applications write."
+	}
+	if w.replayed, err = w.newScript(ReplayFiles, f, head, ""); err != nil {
 		return nil, err
 	}
 	if err := x.lost.walk(ctx, x.first, x.last, w.record); err != nil {
 		return nil, err
 	}
-	if w.withheld != nil || len(w.summary.Gaps) > 0 {
+	if f != BinlogOnly && (w.withheld != nil || len(w.summary.Gaps) > 0) {
 		w.replayed.sql.Heading("This file is not all: summary.txt lists what is withheld or missing.")
+	}
+	if f == Script {
+		shell, err := w.create(ReplayFiles + ".sh")
+		if err != nil {
+			return nil, err
+		}
+		w.replayed.resumable.Finish(shell)
 	}
 	if x.fork != nil && len(x.fork.conflicts) > 0 {
 		if err := x.writeConflicts(ctx, &w.outputs); err != nil {
@@ -90,18 +116,27 @@ func (x *Extraction) Write(ctx context.Context, dir string) (_ *Summary, err err
 	return w.summary, nil
 }
 
-func (w *writer) newScript(name string, head []string, guard string) (*script, error) {
-	sql, err := w.create(name + ".sql")
-	if err != nil {
-		return nil, err
+func (w *writer) newScript(name string, f Format, head []string, guard string) (*script, error) {
+	out, events := &script{}, w.decoder.outputFormat()
+	w.summary.MySQL = !events.IsMariaDB()
+	if f != BinlogOnly {
+		sql, err := w.create(name + ".sql")
+		if err != nil {
+			return nil, err
+		}
+		out.sql = replay.NewSQL(sql, events, head, guard)
 	}
-	log, err := w.create(name + ".binlog")
-	if err != nil {
-		return nil, err
+	if f == Script {
+		out.resumable = replay.NewResumable(out.sql, w.lost.node.History, w.first)
 	}
-	format := w.decoder.outputFormat()
-	w.summary.MySQL = !format.IsMariaDB()
-	return &script{replay.NewSQL(sql, format, head, guard), replay.NewBinlog(log, format)}, nil
+	if f == Both || f == BinlogOnly {
+		log, err := w.create(name + ".binlog")
+		if err != nil {
+			return nil, err
+		}
+		out.binlog = replay.NewBinlog(log, events)
+	}
+	return out, nil
 }
 
 // block withholds all further transactions.
@@ -128,13 +163,18 @@ func (w *writer) record(r *record) error {
 	if why != nil {
 		if w.withheld == nil {
 			head := []string{"Transactions that are not safe to replay. Each block says why. Copy those that you have reviewed."}
-			if w.withheld, err = w.newScript(WithheldFiles, head, reviewGuard); err != nil {
+			if w.withheld, err = w.newScript(WithheldFiles, Both, head, reviewGuard); err != nil {
 				return err
 			}
 		}
 		out = w.withheld
 	}
-	out.sql.Heading(w.lost.heading(t))
+	if out.resumable != nil {
+		out.resumable.Mark(t.seqno)
+	}
+	if out.sql != nil {
+		out.sql.Heading(w.lost.heading(t))
+	}
 	if why != nil {
 		out.sql.Comment("withheld: " + detail)
 	}
@@ -183,35 +223,54 @@ func formatTime(seconds uint32) string {
 
 func (w *writer) transaction(out *script, t *transaction) error {
 	// A schema change commits by itself; that of CREATE TABLE ... SELECT is inside of its transaction.
-	framed := t.hasRows || len(t.statements) == 0
+	framed := out.binlog != nil && (t.hasRows || len(t.statements) == 0)
 	if framed {
 		out.binlog.Begin(t.time, t.serverID)
 	}
+	if out.resumable != nil {
+		out.resumable.Begin(t.seqno, len(t.statements) > 0)
+	}
 	if t.notRendered != nil {
-		out.sql.NotRendered(t.notRendered.Error())
+		out.sql.NotRendered(t.notRendered.Error()) // it is withheld, so both forms are written
 	}
 	err := w.decoder.events(t, func(e *rowlog.Event, table *tableMap) error {
-		out.binlog.Event(e)
-		switch {
-		case e.Annotation() != nil:
-			out.sql.Original(e.Annotation())
-		case e.Type == binlog.QueryType:
-			s, _ := rowlog.ParseStatement(e) // inspect has parsed it
-			if t.notRendered != nil {
-				out.sql.Original(s.Text)
-			} else {
-				out.sql.Statement(&s)
-			}
-		case table != nil && t.notRendered == nil:
-			rows, _ := rowlog.ParseRows(e)
-			table.event.Time = e.Time
-			count, inexact := out.sql.Rows(w.lost.table(table, t.seqno), &table.event, e)
-			w.summary.countRows(table, t.seqno, rows.Operation, count, inexact)
+		if out.binlog != nil {
+			out.binlog.Event(e)
+		}
+		if out.sql != nil {
+			w.eventAsSQL(out.sql, t, e, table)
+		} else if table != nil {
+			rows, _ := rowlog.ParseRows(e) // inspect has parsed it
+			w.summary.countRows(table, t.seqno, rows.Operation, rows.Count(table.TableMap, &w.change), "")
 		}
 		return nil
 	})
-	if out.sql.Commit(); framed {
+	if framed {
 		out.binlog.Commit(t.time, t.serverID, t.seqno)
 	}
+	if out.resumable != nil {
+		out.resumable.End(t.seqno)
+	} else if out.sql != nil {
+		out.sql.Commit()
+	}
 	return err
+}
+
+func (w *writer) eventAsSQL(sql *replay.SQL, t *transaction, e *rowlog.Event, table *tableMap) {
+	switch {
+	case e.Annotation() != nil:
+		sql.Original(e.Annotation())
+	case e.Type == binlog.QueryType:
+		s, _ := rowlog.ParseStatement(e) // inspect has parsed it
+		if t.notRendered != nil {
+			sql.Original(s.Text)
+		} else {
+			sql.Statement(&s)
+		}
+	case table != nil && t.notRendered == nil:
+		rows, _ := rowlog.ParseRows(e)
+		table.event.Time = e.Time
+		count, inexact := sql.Rows(w.lost.table(table, t.seqno), &table.event, e)
+		w.summary.countRows(table, t.seqno, rows.Operation, count, inexact)
+	}
 }

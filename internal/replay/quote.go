@@ -20,7 +20,7 @@ const (
 const binaryCollation = 63
 
 // charsetOf classifies a collation by its ID in information_schema.COLLATIONS of
-// MariaDB. An ID that is missing here costs readability only.
+// MariaDB and MySQL. An ID that is missing here costs readability only.
 func charsetOf(collation uint16) charset {
 	within := func(first, last uint16) bool { return collation >= first && collation <= last }
 	switch collation {
@@ -29,7 +29,7 @@ func charsetOf(collation uint16) charset {
 	case 5, 8, 15, 31, 47, 48, 49, 94, 11, 65, binaryCollation: // latin1, ascii
 		return asciiOnly
 	}
-	if within(192, 215) || within(224, 247) || within(2048, 2559) {
+	if within(192, 215) || within(224, 247) || within(255, 323) || within(2048, 2559) {
 		return unicode
 	}
 	return opaque

@@ -4,7 +4,9 @@
 //
 // It is the only package that returns rows and the text of statements, which are
 // secrets; parse/binlog reads the framing for reports. Layouts are those of
-// MariaDB/server sql/log_event.h.
+// MariaDB/server sql/log_event.h, and of mysql/mysql-server libbinlogevents/src:
+// rows_event.cpp (table maps and rows), binary_log_funcs.cpp calc_field_size (values)
+// and statement_events.cpp (statements).
 package rowlog
 
 import (
@@ -20,6 +22,7 @@ import (
 
 // Event types besides those of package binlog.
 const (
+	IntvarType        binlog.Type = 5
 	RowsQueryType     binlog.Type = 29 // MySQL: the original statement
 	PartialUpdateType binlog.Type = 39 // MySQL: an update with JSON differences
 	AnnotateType      binlog.Type = 160
@@ -104,6 +107,13 @@ func (e *Event) IsRows() bool {
 // IsMySQLRows reports whether e is a rows event of version 2, which only MySQL writes.
 func (e *Event) IsMySQLRows() bool {
 	return e.Type >= writeRowsV2 && e.Type <= deleteRowsV2 || e.Type == PartialUpdateType
+}
+
+// IsBinlogControl reports whether e is the mark with which Percona XtraDB Cluster starts a write set of a
+// session without sql_log_bin (percona/percona-xtradb-cluster libs/mysql/binlog/event/statement_events.h
+// BINLOG_CONTROL_EVENT). It changes no data.
+func (e *Event) IsBinlogControl() bool {
+	return e.Type == IntvarType && len(e.Body) > 0 && e.Body[0] == 3
 }
 
 // Annotation returns the statement that caused the rows events after e, nil if e

@@ -54,3 +54,15 @@ func FuzzEvent(f *testing.F) {
 		}
 	})
 }
+
+// TestPerconaStatusVariables: 128 is one byte after a variable of MySQL, and microseconds in MariaDB.
+func TestPerconaStatusVariables(t *testing.T) {
+	for status, timestamp := range map[string]string{"\x12\xff\x00\x15\x00\x80\x01": "7", "\x80\x01\x00\x00": "7.000001"} {
+		body := append(make([]byte, 11), byte(len(status)), 0)
+		s, err := rowlog.ParseStatement(&rowlog.Event{Time: 7, Body: append(body, status+"\x00DROP TABLE t"...)})
+		require.NoError(t, err)
+		session, err := s.Session(false)
+		require.NoError(t, err)
+		assert.Contains(t, session.Settings, rowlog.Setting{Name: "timestamp", Value: timestamp})
+	}
+}

@@ -100,6 +100,14 @@ func (r *Rows) Each(m *TableMap, change *Change, visit func()) error {
 	return nil
 }
 
+// Count returns the number of rows, 0 if they cannot be decoded. It reuses the memory of change.
+func (r *Rows) Count(m *TableMap, change *Change) (n int64) {
+	if r.Each(m, change, func() { n++ }) != nil {
+		return 0
+	}
+	return n
+}
+
 func image(row []Value, c *cursor, m *TableMap, present []byte) ([]Value, error) {
 	count := 0
 	for i, b := range present {

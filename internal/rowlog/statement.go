@@ -75,9 +75,18 @@ func (s *Statement) Session(mariaDB bool) (Session, error) {
 		out.Settings = append(out.Settings, Setting{name, strconv.FormatUint(value, 10)})
 	}
 	var microseconds uint64
+	isMySQL := false // it has a variable that MariaDB does not know
 	c := cursor{b: s.status}
 	for len(c.b) > 0 {
-		switch code := c.u8(); code {
+		code := c.u8()
+		isMySQL = isMySQL || code >= 12 && code <= 21
+		// Two variables of Percona XtraDB Cluster that only steer its appliers; MariaDB has another 128
+		// (percona/percona-xtradb-cluster libs/mysql/binlog/event/statement_events.cpp).
+		if code == 21 || code == 128 && isMySQL {
+			c.take(1)
+			continue
+		}
+		switch code {
 		case 0:
 			out.options(c.uint(4), mariaDB, set)
 		case 1:
@@ -102,8 +111,8 @@ func (s *Statement) Session(mariaDB bool) (Session, error) {
 		case 11: // invoker
 			c.text()
 			c.text()
-		case 12: // MySQL: the databases that it changed, 254 for too many
-			for n := c.u8(); n > 0 && n != 254; n-- {
+		case 12: // MySQL: the databases that it changed, more than 16 for too many
+			for n := c.u8(); n > 0 && n <= 16; n-- {
 				c.take(bytes.IndexByte(c.b, 0) + 1)
 			}
 		case 13, 128:

@@ -75,10 +75,13 @@ func (tr *trial) choosePlan(c analyze.Cluster, action operatorAction) (analyze.P
 
 // carryOut runs the printed commands that change files, and plays the service manager.
 func (tr *trial) carryOut(plan analyze.Plan) error {
+	replay := tr.prepareReplay(plan)
 	for _, c := range plan.Commands {
 		nodes := lists.Where(tr.cluster.Nodes, func(n *realserver.Node) bool { return c.On(n.Name) })
 		var err error
 		switch {
+		case strings.Contains(c.Run, "replay.sh"):
+			err = replay(nodes[0])
 		case c.Changes:
 			for i := 0; i < len(nodes) && err == nil; i++ {
 				// The servers of a trial do not run as mysql.

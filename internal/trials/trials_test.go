@@ -124,6 +124,8 @@ func (tr *trial) round(withDamage bool) bool {
 	tr.checkHealthy("after an outage")
 	if withDamage {
 		tr.checkDamagedCopies()
+	} else {
+		tr.checkExtraction()
 	}
 	return tr.recover(tr.drawOperatorAction())
 }

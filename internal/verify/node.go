@@ -21,6 +21,8 @@ type Node struct {
 	Problems   []Problem           `json:"problems"`
 	Checked    []analyze.FileCheck `json:"checked"` // with --deep
 	Live       bool                `json:"-"`       // the server was not shut down
+
+	RollForward *RollForward `json:"roll_forward,omitempty"`
 }
 
 // A Problem is a finding that prevents a complete restore.

@@ -16,14 +16,25 @@ type Activity struct {
 	// Base64 has varints for each write set, in the order of the file: the signed distances of
 	// seqno and time from those before, the number of its tables, and their indexes in Tables.
 	Base64 []byte
+	// RowsOnlyBase64 has a bit for each of these write sets, which is set if it holds complete
+	// row changes and no other statement. Evidence of earlier releases does not have it.
+	RowsOnlyBase64 []byte `json:",omitempty"`
 
 	seqno, time int64 // of the last write set
+	count       int
 }
 
 // maxActiveTables is how many tables an Activity tells apart.
 const maxActiveTables = 1 << 16
 
-func (a *Activity) add(seqno, time int64, tables []uint64) {
+func (a *Activity) add(seqno, time int64, tables []uint64, rowsOnly bool) {
+	if a.count%8 == 0 {
+		a.RowsOnlyBase64 = append(a.RowsOnlyBase64, 0)
+	}
+	if rowsOnly {
+		a.RowsOnlyBase64[a.count/8] |= 1 << (a.count % 8)
+	}
+	a.count++
 	a.Base64 = binary.AppendVarint(binary.AppendVarint(a.Base64, seqno-a.seqno), time-a.time)
 	a.Base64 = binary.AppendUvarint(a.Base64, uint64(len(tables)))
 	for _, t := range tables {
@@ -51,11 +62,34 @@ func (a *Activity) Each(visit func(seqno, time int64, tables []uint64)) {
 
 // Since returns the activity from a seqno on.
 func (a *Activity) Since(first int64) *Activity {
-	out := &Activity{Tables: a.Tables}
+	out, i := &Activity{Tables: a.Tables}, 0
 	a.Each(func(seqno, time int64, tables []uint64) {
 		if seqno >= first {
-			out.add(seqno, time, tables)
+			out.add(seqno, time, tables, a.isRowsOnly(i))
 		}
+		i++
+	})
+	return out
+}
+
+func (a *Activity) isRowsOnly(i int) bool {
+	return i/8 < len(a.RowsOnlyBase64) && a.RowsOnlyBase64[i/8]>>(i%8)&1 != 0
+}
+
+// RowsOnly reports for each entry of the cache's index whether it is an entire transaction
+// that changes rows, and has no other statement.
+func (a *Activity) RowsOnly(x *Index) []bool {
+	const entire = Begin | Commit
+	out, i, at := make([]bool, x.Len()), 0, 0
+	a.Each(func(seqno, _ int64, _ []uint64) {
+		if at++; at >= x.Len() || x.At(at).Seqno != seqno { // nearly all are in order
+			at = x.Search(seqno)
+		}
+		if at < x.Len() && x.At(at).Seqno == seqno {
+			e := x.At(at)
+			out[at] = a.isRowsOnly(i) && e.Flags&(entire|TOI|Rollback) == entire && !e.Skipped() && !e.Damaged()
+		}
+		i++
 	})
 	return out
 }
@@ -68,13 +102,25 @@ type eventScanner struct {
 	broken bool              // the data is no sequence of events
 	time   uint32
 	tables []uint64
+
+	other bool // it met an event that neither changes rows nor frames or annotates them
+	ended bool // the last rows event ends its statement
 }
 
 // tableMapHead is as much of a table map as can hold its names.
 const tableMapHead = binlog.HeaderSize + 8 + 2*257
 
+// rowsHead is a rows event up to its flags.
+const rowsHead = binlog.HeaderSize + 8
+
 func (s *eventScanner) reset() {
 	s.head, s.skip, s.broken, s.time, s.tables = s.head[:0], 0, false, 0, s.tables[:0]
+	s.other, s.ended = false, false
+}
+
+// hasRowsOnly reports whether the data so far is complete row changes and nothing else.
+func (s *eventScanner) hasRowsOnly() bool {
+	return s.ended && !s.other && s.skip == 0 && len(s.head) < 8 // a record set is padded
 }
 
 func (s *eventScanner) feed(a *Activity, b []byte) {
@@ -92,14 +138,33 @@ func (s *eventScanner) feed(a *Activity, b []byte) {
 		if s.broken = length < binlog.HeaderSize || !binlog.Type(s.head[4]).Known(); s.broken {
 			return
 		}
-		if binlog.Type(s.head[4]) == binlog.TableMapType {
-			if !fill(int(min(length, tableMapHead))) {
-				return
-			}
-			s.tableMap(a, s.head[binlog.HeaderSize:])
+		kind, needed := binlog.Type(s.head[4]), int64(rowsHead)
+		if kind == binlog.TableMapType || kind == binlog.QueryType {
+			needed = tableMapHead
 		}
+		if !fill(int(min(length, needed))) {
+			return
+		}
+		s.event(a, kind, s.head[binlog.HeaderSize:], length <= needed)
 		s.time = max(s.time, binary.LittleEndian.Uint32(s.head))
 		s.skip, s.head = length-int64(len(s.head)), s.head[:0]
+	}
+}
+
+// event looks at the start of the body of an event, which may be all of it.
+func (s *eventScanner) event(a *Activity, kind binlog.Type, body []byte, complete bool) {
+	const rowsQuery, annotateRows, endOfStatement = 29, 160, 1
+	switch kind {
+	case binlog.TableMapType:
+		s.tableMap(a, body)
+	case 23, 24, 25, 30, 31, 32, 166, 167, 168, 169, 170, 171: // rows: version 1, version 2, compressed
+		s.ended = len(body) > 6 && body[6]&endOfStatement != 0
+	case binlog.QueryType:
+		q, _ := binlog.ParseQuery(&binlog.Event{Header: binlog.Header{Type: kind}, Body: body})
+		s.other = s.other || !complete || q.Class != binlog.Begin && q.Class != binlog.Commit
+	case rowsQuery, annotateRows, binlog.XIDType, binlog.GTIDType, binlog.MySQLGTIDType, binlog.AnonymousGTIDType:
+	default:
+		s.other = true
 	}
 }
 

@@ -44,3 +44,11 @@ func SideTables(s *analyze.ForkSide, most int) string {
 	}
 	return strings.Join(parts, ", ") + prose.If(len(s.Tables) > most, " and %s", prose.Count(len(s.Tables)-most, "more table"))
 }
+
+// Replayable says how many transactions of each of two sides can be merged into the other, "" if that is not known.
+func Replayable(sides []analyze.ForkSide) string {
+	if len(sides) != 2 || !sides[0].Compared || !sides[1].Compared {
+		return ""
+	}
+	return fmt.Sprintf("Can be replayed without a conflict: %d of A on B, or %d of B on A.", sides[0].Replayable, sides[1].Replayable)
+}

@@ -39,7 +39,7 @@ func StateOf(c *analyze.Cluster, n *analyze.Node) State {
 	}
 	outcome := n.Start.Outcome
 	base := c.Verdict.Recommended
-	if base == "" && c.Answer.Kind != analyze.Choose && len(c.Plans) > 0 { // a person chose it
+	if len(c.Plans) > 0 && (base == "" && c.Answer.Kind != analyze.Choose || c.Plans[0].Replay != nil) { // a person chose it, or it is rolled forward
 		base = c.Plans[0].Base
 	}
 	edited := changes(&c.Answer, n.Name)

@@ -19,6 +19,9 @@ func (p *page) sides(c *analyze.Cluster, tables int) {
 			p.para(body+len(name)+2, plain, text)
 		}
 	}
+	if text := phrase.Replayable(c.Sides); text != "" {
+		p.para(body, plain, text)
+	}
 }
 
 // showsSides reports whether the first screen has sides in the place of nodes: until one is chosen.

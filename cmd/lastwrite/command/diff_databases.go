@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"os"
 	"path/filepath"
@@ -76,14 +77,10 @@ func compareAt(ctx context.Context, env Env, sides [2]*raftNode, at [2]uint64, o
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	where := fmt.Sprintf("at entry %s", prose.Number(at[0]))
 	where += prose.If(at[0] != at[1], " of %s and %s of %s", sides[0].Name, prose.Number(at[1]), sides[1].Name)
-	var files [2]map[string]string // path by name
+	var files [2]rebuild.Paths
 	var names []string
 	for i, s := range sides {
-		below := filepath.Join(dir, strconv.Itoa(i))
-		if err := os.Mkdir(below, 0o700); err != nil {
-			return nil, err
-		}
-		state, err := rebuild.At(ctx, s.view, at[i], below, rebuild.Options{})
+		files[i], err = rebuild.Into(ctx, s.view, at[i], filepath.Join(dir, strconv.Itoa(i)))
 		var missing *rebuild.MissingError
 		if errors.As(err, &missing) {
 			return []analyze.Section{notRebuilt(s.Name, missing.Error())}, nil
@@ -91,16 +88,12 @@ func compareAt(ctx context.Context, env Env, sides [2]*raftNode, at [2]uint64, o
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", s.Name, err)
 		}
-		files[i] = map[string]string{}
-		for _, x := range state.Databases {
-			files[i][x.Name] = filepath.Join(below, x.File)
-			names = append(names, x.Name)
-		}
+		names = slices.AppendSeq(names, maps.Keys(files[i]))
 	}
 	slices.Sort(names)
 	names = slices.Compact(names)
-	empty := filepath.Join(dir, "empty") // an empty file is an empty database
-	if err := os.WriteFile(empty, nil, 0o600); err != nil {
+	empty, err := rebuild.Empty(dir)
+	if err != nil {
 		return nil, err
 	}
 	all := analyze.Section{Title: "Databases " + where, Noun: "row"}

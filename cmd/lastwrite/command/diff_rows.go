@@ -11,7 +11,7 @@ import (
 // changedRows returns a section for each of two Galera nodes that changed rows which the other did not.
 func (a *analysis) changedRows(ctx context.Context, nodes [2]*analyze.Node, limit int) (out []analyze.Section, err error) {
 	for i, n := range nodes {
-		request, ok := a.galeraRequest(n, nodes[1-i])
+		request, ok := handback.NewRequest(n, nodes[1-i], a.nodes())
 		if !ok {
 			continue
 		}

@@ -2,6 +2,7 @@ package command
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -29,6 +30,7 @@ type extractOptions struct {
 	Salvage bool
 
 	NotIn, From, To string // select transactions instead of databases
+	Format          string // of the replay files
 }
 
 func newExtract(env Env) *cobra.Command {
@@ -82,13 +84,14 @@ Rows are written to DIR only, never to the terminal.`,
 	cmd.Flags().StringVar(&o.NotIn, "not-in", "", "extract only the writes that the node with this `NAME` does not have")
 	cmd.Flags().StringVar(&o.From, "from", "", "Galera: start at this `SEQNO` or time")
 	cmd.Flags().StringVar(&o.To, "to", "", "Galera: end with this `SEQNO` or time")
+	cmd.Flags().StringVar(&o.Format, "format", "", "Galera: write the replay as `KIND`: sql, binlog, or a resumable script (default: sql and binlog)")
 	cmd.Flags().Uint64Var(&o.At, "at", 0, "as of this log `INDEX` (default: the last one)")
 	cmd.Flags().BoolVar(&o.Salvage, "salvage", false, "continue despite missing entries, and mark the result unsafe")
 	return cmd
 }
 
 func extract(ctx context.Context, env Env, args []string, o *extractOptions) error {
-	if err := checkOutput(o.Out, args); err != nil {
+	if err := cmp.Or(o.checkFormat(), checkOutput(o.Out, args)); err != nil {
 		return err
 	}
 	a, err := analyse(ctx, env, arguments(args), &o.inputOptions)

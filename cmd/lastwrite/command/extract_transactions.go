@@ -6,12 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/galera"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -29,6 +29,16 @@ const shownLines = 8
 
 func (o *extractOptions) selectsTransactions() bool { return o.NotIn+o.From+o.To != "" }
 
+func (o *extractOptions) checkFormat() error {
+	switch {
+	case !slices.Contains(handback.Formats, handback.Format(o.Format)):
+		return usage("--format %s: not one of sql, binlog, script", o.Format)
+	case o.Format != "" && !o.selectsTransactions():
+		return usage("--format needs --not-in, --from or --to")
+	}
+	return nil
+}
+
 // A transactionsManifest is the content of MANIFEST.json for extracted transactions.
 type transactionsManifest struct {
 	Schema string      `json:"schema"`
@@ -43,9 +53,12 @@ func (a *analysis) extractTransactions(ctx context.Context, env Env, o *extractO
 		return err
 	}
 	if listingWriters[node.System] != nil {
+		if o.Format != "" {
+			return usage("--format is only for Galera")
+		}
 		return a.extractListing(ctx, env, o, node, notIn)
 	}
-	request, ok := a.galeraRequest(node, notIn)
+	request, ok := handback.NewRequest(node, notIn, a.nodes())
 	if !ok {
 		return usage("%s is not a Galera database node", node.Name)
 	}
@@ -64,19 +77,20 @@ func (a *analysis) extractTransactions(ctx context.Context, env Env, o *extractO
 	}
 	defer x.Close()
 	var s *handback.Summary
+	format := handback.Format(o.Format)
 	err = a.writeExtracted(ctx, o.Out, func(dir string) (err error) {
-		if s, err = x.Write(ctx, dir); err != nil {
+		if s, err = x.Write(ctx, dir, format); err != nil {
 			return err
 		}
 		var summary bytes.Buffer
-		printTransactions(printer{&summary}, s, ".", 0)
+		printTransactions(printer{&summary}, s, format, ".", 0)
 		return writeSummary(dir, &transactionsManifest{"lastwrite.transactions/1", reportTool(), report.Complete(s)}, summary.Bytes())
 	})
 	if err != nil {
 		return err
 	}
 	meter.Done()
-	printTransactions(printer{env.Stdout}, s, filepath.Clean(o.Out), shownLines)
+	printTransactions(printer{env.Stdout}, s, format, filepath.Clean(o.Out), shownLines)
 	return a.extracted(env, o, s.Complete())
 }
 
@@ -139,22 +153,6 @@ func (a *analysis) extractSides(o *extractOptions) (node, notIn *analyze.Node, e
 	return candidates[0], notIn, nil
 }
 
-// galeraRequest selects what node has and notIn, which may be nil, lacks. ok is false unless they are Galera databases.
-func (a *analysis) galeraRequest(node, notIn *analyze.Node) (r handback.Request, ok bool) {
-	for _, n := range a.nodes() {
-		sources, ok := galera.SourcesOf(n)
-		if !ok {
-			continue
-		}
-		if r.All = append(r.All, sources); n.Name == node.Name {
-			r.Node = sources
-		} else if notIn != nil && n.Name == notIn.Name {
-			r.NotIn = sources
-		}
-	}
-	return r, r.Node != nil && (notIn == nil || r.NotIn != nil)
-}
-
 // parseBound reads a seqno, or a time that is in UTC unless it has an offset.
 func parseBound(flag, text string) (handback.Bound, error) {
 	if text == "" {
@@ -172,7 +170,7 @@ func parseBound(flag, text string) (handback.Bound, error) {
 }
 
 // printTransactions prints the summary of the files in dir, with at most limit tables and gaps, all if it is 0.
-func printTransactions(p printer, s *handback.Summary, dir string, limit int) {
+func printTransactions(p printer, s *handback.Summary, format handback.Format, dir string, limit int) {
 	shown := *s
 	if limit > 0 {
 		shown.Tables, shown.Gaps = s.Tables[:min(limit, len(s.Tables))], s.Gaps[:min(limit, len(s.Gaps))]
@@ -210,9 +208,16 @@ func printTransactions(p printer, s *handback.Summary, dir string, limit int) {
 		p.line("There is nothing to replay.")
 		return
 	}
-	p.para(0, "To replay %s%s, run one of these commands once, before applications write:",
-		prose.Count(s.Replayable, "transaction"), prose.If(s.NotIn != "", " on %s", s.NotIn))
+	p.para(0, "To replay %s%s, run %s before applications write:", prose.Count(s.Replayable, "transaction"), prose.If(s.NotIn != "", " on %s", s.NotIn),
+		prose.Either(format == handback.Both, "one of these commands once,", "this"))
 	client, decoder := prose.Either(s.MySQL, "mysql", "mariadb"), prose.Either(s.MySQL, "mysqlbinlog --skip-gtids", "mariadb-binlog")
-	p.line("%s < %s", client, file(handback.ReplayFiles+".sql"))
-	p.line("%s %s | %s --binary-mode", decoder, file(handback.ReplayFiles+".binlog"), client)
+	if format == handback.Script {
+		p.line("sh %s %s", file(handback.ReplayFiles+".sh"), client)
+	}
+	if format == handback.Both || format == handback.SQLOnly {
+		p.line("%s < %s", client, file(handback.ReplayFiles+".sql"))
+	}
+	if format == handback.Both || format == handback.BinlogOnly {
+		p.line("%s %s | %s --binary-mode", decoder, file(handback.ReplayFiles+".binlog"), client)
+	}
 }

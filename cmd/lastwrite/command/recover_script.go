@@ -52,7 +52,11 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 	if r.SSH, err = a.sshTargets(o.SSH, p, inPods); err != nil {
 		return err
 	}
-	if recovery.TakesCopies(p) {
+	if p.Replay != nil {
+		if r.Repaired, err = a.packedReplay(ctx, env, p); err != nil {
+			return err
+		}
+	} else if recovery.TakesCopies(p) {
 		if r.Repaired, err = a.repaired(ctx, env, c, p, o); err != nil {
 			return err
 		}

@@ -15,6 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/handback"
 	"github.com/lastwrite/lastwrite/internal/verify"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/escape"
@@ -36,6 +37,9 @@ func newVerify(env Env) *cobra.Command {
 after editing a small file, up to which position, and otherwise why not. It
 accepts copies of data directories, snapshots of running servers, and
 mariadb-backup directories, prepared or not. Other members are not needed.
+
+With the nodes of its cluster after it, verify also reports how far their caches
+and binary logs roll a Galera backup forward.
 
 With --deep, every page of every InnoDB tablespace is checked: its checksum,
 page number and tablespace ID. With --manifest, the files are also compared with
@@ -91,6 +95,7 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 	if err := a.verifyRebuilds(ctx, v); err != nil {
 		return err
 	}
+	v.RollForward(a.result.Clusters, args, handback.Reader(ctx))
 	var unread []report.Note // of the inputs that are left
 	unread, a.incomplete = notes(a.inputs, a.result)
 	report.SortNotes(unread)
@@ -136,6 +141,9 @@ func printVerification(env Env, w io.Writer, v *verify.Result) {
 			fmt.Fprint(w, foldedFor(env, "      "+p.ID+"  ", escape.Text(p.Detail)))
 		}
 		pages(printer{w}, n.Checked)
+		if r := n.RollForward; r != nil {
+			fmt.Fprint(w, foldedFor(env, "      ", escape.Text(r.Text)), prose.If(r.Extract != "", "%s\n", escape.Text(r.Extract)))
+		}
 	}
 	live := lists.Where(v.Nodes, func(n verify.Node) bool { return n.Restorable && n.Live })
 	if len(live) > 0 {

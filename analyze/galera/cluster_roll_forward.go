@@ -1,0 +1,159 @@
+package galera
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+)
+
+// A rollForward brings an intact node or backup up to the position of a damaged node, with
+// the transactions in a cache or in binary logs.
+type rollForward struct {
+	tally            // the seqnos that are replayed
+	base    *model   // continues the cluster
+	source  *model   // has the files with them
+	damaged []*model // have transactions that no intact node has
+	unsure  []*model // damaged nodes that may have committed more than their caches show
+	// unproven counts the write sets whose replay may fail: schema changes, which Galera
+	// replicates without their result, other statements, and fragments of streamed transactions.
+	unproven uint64
+}
+
+// isIntact reports whether a plan can continue from all data that the node's position counts.
+func (m *model) isIntact() bool {
+	return m.Condition.usable() && !m.stuck() && !m.hasLostData()
+}
+
+// canRollForward reports whether the data of an intact node is exactly that of its position.
+func (m *model) canRollForward() bool {
+	doubtful := func(p check.Problem) bool {
+		return p.Has(check.NeedsResync) || p.Impact.LossUnknown != "" && m.Backup == nil
+	}
+	return m.Span.Exact() && m.Condition != schemaChange && !m.unnamed() && !slices.ContainsFunc(m.Problems, doubtful) && m.host().CanReplay()
+}
+
+// upperBound returns the highest seqno that a node may have committed.
+func (g *comparison) upperBound(m *model) (seqno uint64, known bool) {
+	if m.Condition.usable() {
+		return g.reach[m].Upper, g.reach[m].Bounded
+	}
+	if seqno, known = m.lastPossibleSeqno(); m.Engine.Beyond != nil {
+		seqno = max(seqno, uint64(max(m.Engine.Beyond.Seqno, 0)))
+	}
+	return max(seqno, m.Span.Lower, m.Span.Upper), known
+}
+
+// isBoundedByCache reports whether only the end of its cache bounds what a node has committed.
+// The cache is not synced, so after a power failure it may end too early.
+func (m *model) isBoundedByCache() bool {
+	_, _, stated := m.claims()
+	return !(m.Condition.usable() && m.Span.Exact()) && !(stated && m.View == nil)
+}
+
+// findRollForward returns nil unless a damaged node is ahead of every intact one in the same
+// history, and the files hold every seqno from an intact node to the most advanced node.
+func (g *group) findRollForward() *rollForward {
+	intact := lists.Where(g.nodes, (*model).isIntact)
+	bases := lists.Where(intact, (*model).canRollForward)
+	if len(g.up) > 0 || len(bases) == 0 || g.undecidable(g.usable())+g.strayWrites(g.usable()) != "" || slices.ContainsFunc(g.nodes, g.wroteAlone) {
+		return nil
+	}
+	base := slices.MinFunc(bases, func(a, b *model) int { return cmp.Or(-g.furthest(a, b), g.prefer(a, b)) })
+	// A node that was voted out has applied other changes than those in the write sets.
+	members := lists.Where(g.nodes, func(m *model) bool {
+		return m.UUID == base.UUID && m.Condition != inconsistent && (m.Condition.usable() || m.hadOwnData())
+	})
+	var best *rollForward
+	for _, source := range members {
+		if r := g.rollForwardWith(base, source, members); r != nil && (best == nil || r.Last > best.Last) {
+			best = r
+		}
+	}
+	return best
+}
+
+// rollForwardWith returns nil unless the files of source take base to the end of all members.
+func (g *group) rollForwardWith(base, source *model, members []*model) *rollForward {
+	first, ends := base.Span.Lower+1, map[*model]uint64{}
+	var intactEnd, end uint64
+	for _, m := range members {
+		seqno, known := g.upperBound(m)
+		r := g.relation(m, source)
+		switch {
+		case !known, r.Diverge > 0 && (r.Open || r.A.data()+r.AMay > 0), m != source && g.suspicion(m, source) != "":
+			return nil
+		case r.Diverge > 0: // it went on alone, with view changes only
+			seqno = min(seqno, r.Diverge-1)
+		}
+		if m == base {
+			first = seqno + 1
+		}
+		if ends[m], end = seqno, max(end, seqno); m.isIntact() {
+			intactEnd = max(intactEnd, seqno)
+		}
+	}
+	r := &rollForward{base: base, source: source}
+	r.damaged = lists.Where(members, func(m *model) bool { return g.itemise(m, intactEnd+1, ends[m]).mayHold() })
+	if len(r.damaged) == 0 || !r.fromCache(first, end) && !g.fromAllFiles(r, first, end) || r.data() == 0 {
+		return nil
+	}
+	r.unsure = lists.Where(members, func(m *model) bool { return !m.isIntact() && m.isBoundedByCache() })
+	return r
+}
+
+// fromCache takes the seqnos from the cache of the source, which also works with a bundle. It
+// includes write sets after end: the node had certified them, and clients may rely on them.
+func (r *rollForward) fromCache(first, end uint64) bool {
+	c := r.source.Cache
+	if !r.source.cacheFits() || c.intactUntil(first) < end {
+		return false
+	}
+	r.tally = c.tally(first, c.intactUntil(first))
+	r.unproven = r.data() - c.plainTransactions(r.First, r.Last)
+	return true
+}
+
+// fromAllFiles has the transactions read as extract would: also from binary logs, page files
+// and the caches of other nodes.
+func (g *group) fromAllFiles(r *rollForward, first, end uint64) bool {
+	found, ok := g.readReplay(r.source, r.base, first, end)
+	r.tally, r.unproven = tally{First: first, Last: end, Transactions: found.Transactions}, found.Statements
+	return ok && !found.Forked && found.First == first && found.Last == end
+}
+
+func (g *group) readReplay(source, base *model, first, last uint64) (analyze.Replayable, bool) {
+	if g.options.ReadReplay == nil {
+		return analyze.Replayable{}, false
+	}
+	return g.options.ReadReplay(source.Node, base.Node, lists.Map(g.nodes, func(m *model) *analyze.Node { return m.Node }), first, last)
+}
+
+// intactUntil returns the end of the gapless range of undamaged seqnos that starts at first,
+// or the seqno before first.
+func (c *cache) intactUntil(first uint64) uint64 {
+	last := first - 1
+	for e := range c.Index.Range(int64(first), maxSeqno) {
+		if uint64(e.Seqno) != last+1 || e.Damaged() {
+			break
+		}
+		last++
+	}
+	return last
+}
+
+// plainTransactions counts the write sets in a range that are entire transactions of row
+// changes. Replayed on the state before them, these cannot fail.
+func (c *cache) plainTransactions(first, last uint64) (n uint64) {
+	if c.Activity == nil {
+		return 0
+	}
+	for i, rowsOnly := range c.Activity.RowsOnly(c.Index) {
+		if seqno := uint64(c.Index.At(i).Seqno); rowsOnly && first <= seqno && seqno <= last {
+			n++
+		}
+	}
+	return n
+}

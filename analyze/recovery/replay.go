@@ -1,0 +1,80 @@
+package recovery
+
+import (
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// replayScript is what extract writes with --format script, followed by the client.
+const replayScript = "sh OUT/replay.sh "
+
+// CanReplay reports whether the host's server can be bootstrapped alone, and be given a
+// file of SQL before any other node starts.
+func (h *Host) CanReplay() bool {
+	return !h.Managed() && !h.Together() && !h.Remote() && !h.ElectsByFlag() && h.Service.Joined == synced
+}
+
+// Replay applies the extracted transactions on a host for which CanReplay holds.
+func (h *Host) Replay(transactions uint64) analyze.Command {
+	line := replayScript + h.Service.Client
+	switch e := h.environment().(type) {
+	case onKolla:
+		line = login + replayScript + e.program + " exec -i -e MYSQL_PWD mariadb " + h.Service.Client + " -uroot"
+	case interface{ client(*Host) string }:
+		line = replayScript + e.client(h)
+	}
+	c := Commands([]Action{{Op: Run, Host: h, Text: line, From: ".", Later: true, Why: "if it stops, run it again: it continues where it stopped"}})[0]
+	c.Does = "replay " + prose.Count(transactions, "transaction")
+	return c
+}
+
+// client is a command that passes SQL from standard input to the server's container.
+func (e *container) client(h *Host) string {
+	return e.program + " exec -i " + e.containers(h, "-q") + " " + h.statement("-B", "--skip-force")
+}
+
+// offerReplays gives each plan that rolls forward its extract command.
+func offerReplays(c *analyze.Cluster, given []string) {
+	for _, p := range c.Plans {
+		r := p.Replay
+		if r == nil {
+			continue
+		}
+		switch source := nodeNamed(c, r.Node); {
+		case source.Bundled: // the files are still where the bundle was made
+			r.Extract = ExtractReplay([]string{source.Path}, "", "", r.First, r.Last)
+		case r.Node == p.Base || nodeNamed(c, p.Base).Bundled:
+			r.Extract = ExtractReplay(given, r.Node, "", r.First, r.Last)
+		default:
+			r.Extract = ExtractReplay(given, r.Node, p.Base, r.First, r.Last)
+		}
+	}
+}
+
+// ExtractReplay words the command that writes a range of seqnos as a resumable script. The
+// table definitions of base name the columns. Either node may be "".
+func ExtractReplay(paths []string, source, base string, first, last uint64) string {
+	nodes := prose.If(source != "", "%s", Line(" --node %s", source)) + prose.If(base != "", "%s", Line(" --not-in %s", base))
+	return "lastwrite extract " + Words(paths) + nodes + Line(" --from %d --to %d --format script --out OUT", first, last)
+}
+
+func nodeNamed(c *analyze.Cluster, name string) *analyze.Node {
+	return lists.First(c.Nodes, func(n *analyze.Node) bool { return n.Name == name })
+}
+
+// prepareReplay returns the steps that bring the transactions to the host of the base. They
+// precede all others, because an SST may overwrite their source.
+func prepareReplay(c *analyze.Cluster, p *analyze.Plan) []analyze.Command {
+	if p.Replay == nil {
+		return nil
+	}
+	extract := analyze.Command{Run: p.Replay.Extract, Does: "extract the transactions that " + p.Base + " lacks", Why: "continue only if it ends with status 0"}
+	if nodeNamed(c, p.Replay.Node).Bundled {
+		if extract.Node = p.Replay.Node; extract.Node == p.Base {
+			return []analyze.Command{extract}
+		}
+	}
+	send := analyze.Task("copy the directory OUT to " + printable(p.Base) + ", into the directory where you type its commands")
+	return []analyze.Command{extract, {Node: extract.Node, Run: send}}
+}

@@ -1,0 +1,71 @@
+package command
+
+import (
+	"context"
+	"fmt"
+	"io/fs"
+	"os"
+	"strings"
+
+	"github.com/dustin/go-humanize"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/handback"
+)
+
+// packedReplay extracts the transactions of a plan that rolls forward, and packs them for the host of its base.
+func (a *analysis) packedReplay(ctx context.Context, env Env, p *analyze.Plan) (map[string][]byte, error) {
+	refuse := func(format string, args ...any) error {
+		return &exit{ExitFindings, fmt.Errorf("no script was written: %s\nsee the steps to type: %s", fmt.Sprintf(format, args...), p.See)}
+	}
+	if in := lists.First(a.inputs, (*input).isBundleOnly); in != nil && in.stored.from.origin == nil {
+		return nil, refuse("it needs the transactions to replay, and %s is an evidence bundle without data", in.stored.from.path)
+	}
+	request, err := a.replayRequest(ctx, env, p)
+	if err != nil {
+		return nil, err
+	}
+	x, err := handback.Open(ctx, request)
+	if err != nil {
+		return nil, &exit{ExitIncomplete, err}
+	}
+	defer x.Close()
+	temp, err := os.MkdirTemp(env.TempDir, "lastwrite-")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(temp)
+	s, err := x.Write(ctx, temp, handback.Script)
+	if err != nil {
+		return nil, err
+	}
+	if !s.Complete() {
+		_, details := s.Paragraphs()
+		return nil, refuse("not every transaction can be replayed. %s", strings.Join(details, " "))
+	}
+	packed, err := pack(os.DirFS(temp), []string{handback.ReplayFiles + ".sh", handback.ReplayFiles + ".sql"})
+	if len(packed) > maxPacked {
+		return nil, refuse("it would contain %s of transactions, and the limit is %s", humanize.IBytes(uint64(len(packed))), humanize.IBytes(maxPacked))
+	}
+	return map[string][]byte{p.Base: packed}, err
+}
+
+// replayRequest selects the transactions that a plan replays. Of a collection it needs one file: the cache.
+func (a *analysis) replayRequest(ctx context.Context, env Env, p *analyze.Plan) (r handback.Request, err error) {
+	source, base, all := a.node(p.Replay.Node), a.node(p.Base), a.nodes()
+	if a.bundled() != nil {
+		base, all = nil, []*analyze.Node{source}
+	}
+	r, _ = handback.NewRequest(source, base, all) // only Galera has such plans
+	r.From.Seqno, r.To.Seqno = int64(p.Replay.First), int64(p.Replay.Last)
+	if !source.Bundled {
+		return r, nil
+	}
+	if err := a.openFiles(ctx, env, "plan", []analyze.Step{{Parts: []analyze.Part{{Node: source.Name, File: r.Node.Cache}}}}); err != nil {
+		return r, err
+	}
+	r.Node.Pages, r.Node.Binlogs = nil, nil
+	r.Node.FS, err = fs.Sub(a.inputs[source.Input].collectedData(), source.Dir)
+	return r, err
+}

@@ -1,0 +1,22 @@
+-- What only the newer MySQL server has.
+SET NAMES utf8mb4, time_zone = '+05:30', binlog_rows_query_log_events = ON;
+USE shop;
+INSERT INTO kinds (u8, i3, f, d, price, b, y, da, t, dt, ts, c, v, l1, bi, body, e, s, j, g, secret) VALUES
+  (18446744073709551615, -8388608, 1.5, -2.25, -12345678901234567890.0000000001, 4097, 2155, '9999-12-31', '-01:02:03.0405',
+   '2024-02-29 23:59:59.999999', '2024-01-01 05:30:00.25', 'grüße', 'a\\b\0c''', 'é', 0x01, REPEAT(0xFE, 70000), 'paid', 'a,b', '{"a": [1, 2.5]}',
+   POINT(1, 2), 7);
+INSERT INTO kinds () VALUES (), ();
+UPDATE kinds SET i3 = 5, j = JSON_SET(j, '$.b', 'x'), v = 'plain' WHERE id < 3;
+DELETE FROM kinds WHERE id = 3;
+INSERT INTO no_key VALUES ('twin', 1), ('twin', 1);
+DELETE FROM no_key LIMIT 1;
+INSERT INTO parts VALUES (1, 1), (2, 2);
+UPDATE parts SET id = 3 WHERE id = 1;
+DELETE FROM parent WHERE id = 1;
+INSERT INTO watched VALUES (9);
+INSERT INTO instant VALUES (1, 2, 3);
+BEGIN; INSERT INTO altered VALUES (1); SAVEPOINT here; INSERT INTO altered VALUES (2); ROLLBACK TO here; COMMIT;
+ALTER TABLE altered ADD at TIMESTAMP NULL, ADD note VARCHAR(10) DEFAULT 'é';
+INSERT INTO altered (id) VALUES (3);
+CREATE TABLE copied AS SELECT * FROM parts;
+CREATE PROCEDURE nothing() SELECT 1;
