@@ -15,6 +15,7 @@ type words struct {
 	skip    [1 << 14]uint8
 	bucket  [1 << 14]uint16 // which of the buckets has the words whose beginning ends with them
 	buckets [][]word
+	grams   *gramFilter // nil if the words are too short for one
 }
 
 type word struct {
@@ -43,7 +44,7 @@ func newWords(rules []*Rule) *words {
 		}
 		all = append(all, list...)
 	}
-	w := &words{least: shortest(all), buckets: make([][]word, 1)}
+	w := &words{least: shortest(all), buckets: make([][]word, 1), grams: newGramFilter(all)}
 	const worthwhile = 3
 	if w.least < worthwhile {
 		return nil
@@ -96,21 +97,31 @@ func (w *words) in(text []byte) bool { return w.index(text) >= 0 }
 
 // index returns the offset of the first word in a text, or -1.
 func (w *words) index(text []byte) int {
+	if w.grams != nil {
+		return w.indexByGrams(text)
+	}
 	for end := w.least - 1; end < len(text); {
 		p := pair(text[end-1], text[end])
 		if skip := w.skip[p]; skip > 0 {
 			end += int(skip)
 			continue
 		}
-		rest := text[end+1-w.least:]
-		for _, one := range w.buckets[w.bucket[p]] {
-			if one.begins(rest) {
-				return end + 1 - w.least
-			}
+		if w.startsWithWord(text[end+1-w.least:], p) {
+			return end + 1 - w.least
 		}
 		end++
 	}
 	return -1
+}
+
+// startsWithWord reports whether a text starts with a word. p is the pair that ends its first w.least bytes.
+func (w *words) startsWithWord(text []byte, p uint16) bool {
+	for _, one := range w.buckets[w.bucket[p]] {
+		if one.begins(text) {
+			return true
+		}
+	}
+	return false
 }
 
 func (w word) begins(text []byte) bool {

@@ -48,3 +48,21 @@ func TestWords(t *testing.T) {
 	set.Rule(`[a-z]+:`)
 	assert.Nil(t, newWords(set.rules), "one can match without a text")
 }
+
+// TestLongWords: the filter finds a word at every alignment, and at both ends of a text.
+func TestLongWords(t *testing.T) {
+	set := &Set{}
+	rule := set.Rule(`New COMPONENT: |: ready for connections`)
+	w := newWords(set.rules)
+	require.NotNil(t, w.grams)
+	const filler = "New COMPONENT; : ready for connection "
+	for _, word := range []string{"New COMPONENT: ", ": ready for connections", ""} {
+		for before := range len(filler) {
+			for after := range 10 {
+				text := []byte(filler[:before] + word + filler[:after])
+				want := append(rule.re.FindIndex(text), -1)[0]
+				assert.Equal(t, want, w.index(text), "%q", text)
+			}
+		}
+	}
+}

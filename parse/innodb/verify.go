@@ -1,6 +1,7 @@
 package innodb
 
 import (
+	"bufio"
 	"errors"
 	"io"
 
@@ -84,17 +85,19 @@ func Verify(in io.Reader, at io.ReaderAt, size int64, file string) (Result, erro
 	if err := v.settle(at, size); err != nil {
 		return v.result, err
 	}
-	page := make([]byte, v.result.Space.Physical)
+	pageSize := int(v.result.Space.Physical)
+	pages := bufio.NewReaderSize(in, pageSize) // in itself if it has a buffer: pages are checked in place
 	for !v.result.Unknown {
-		n, err := io.ReadFull(in, page)
+		page, err := pages.Peek(pageSize)
 		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-			v.end(n)
+			v.end(len(page))
 			return v.result, nil
 		}
 		if err != nil {
 			return v.result, err
 		}
 		v.page(page)
+		_, _ = pages.Discard(pageSize) // it is buffered
 	}
 	v.damage(parse.Damage{Span: parse.Span{File: file, Field: "page[0]"}, Kind: parse.BadMagic, Want: "a tablespace", Got: "no good page in any format"})
 	return v.result, nil

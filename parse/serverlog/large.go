@@ -118,6 +118,7 @@ func Condense(r io.Reader) ([]byte, error) {
 		switch {
 		case isTail:
 			tail = append(tail, c.text...)
+		case c.offset >= headSize && g.block == nil && !g.inLongLine && lasting.Skip(c.text) == len(c.text):
 		case g.parsed <= lineBudget:
 			g.chunk(c, false, keep)
 		default:
