@@ -106,10 +106,15 @@ func (p *Plan) StatedLosses() []Loss {
 	return p.Loses
 }
 
-// keepAllNodes is the proof of plans that were made from excerpts: they replace no directory.
-func (c *Cluster) keepAllNodes() {
+// proveFromExcerpts gives the plans that were made from logs and state files their proof: they replace
+// no directory. Such evidence shows positions, but not that a stopped node still holds its data.
+func (c *Cluster) proveFromExcerpts() {
 	for i := range c.Plans {
-		c.Plans[i].Proof.Kept = lists.Map(c.Nodes, func(n *Node) string { return n.Name })
+		p := &c.Plans[i]
+		p.Proof.Kept = lists.Map(c.Nodes, func(n *Node) string { return n.Name })
+		if slices.ContainsFunc(c.Nodes, func(n *Node) bool { return n.Name == p.Base && !n.Running }) {
+			p.Provided += prose.If(p.Provided != "", " and ") + "the data files of " + p.Base + ", which were not checked, are intact"
+		}
 	}
 }
 

@@ -226,7 +226,7 @@ func (r *run) judge(ctx context.Context) error {
 		if list := r.excerpts[sys.Name()]; len(list) > 0 {
 			partial = sys.JudgeExcerpts(list, r.options.of(sys))
 			for i := range partial {
-				partial[i].keepAllNodes()
+				partial[i].proveFromExcerpts()
 			}
 		}
 		if list := r.nodes[sys.Name()]; len(list) > 0 {
