@@ -47,6 +47,8 @@ type Excerpt struct {
 	shortText     []byte // the last of them, unless it is longer than maxTicket
 	isHost        bool   // it was merged from the directories of one host
 	isNamedByFile bool   // Host comes from the name or the content of a log file
+	isWholeText   bool   // Log is a text in which nothing else was recognised
+	isAdopted     bool   // it is a log of a node whose directory was provided
 	diagnosis     *messages.Diagnosis
 }
 
@@ -312,21 +314,6 @@ func (c *Cluster) join(partial *Cluster, lost []string) bool {
 	c.Findings = append(c.Findings, partial.Findings...)
 	SortFindings(c.Findings)
 	return true
-}
-
-// withoutUnplacedLogs returns the cluster without the nodes that are only a log of some member. Their
-// findings become those of the cluster.
-func (c Cluster) withoutUnplacedLogs(list []*Excerpt) *Cluster {
-	for _, e := range lists.Where(list, (*Excerpt).isUnplacedLog) {
-		c.Nodes = lists.Where(c.Nodes, func(n *Node) bool { return n.Name != e.Name })
-		c.Findings = lists.Map(c.Findings, func(f Finding) Finding {
-			if f.Node == e.Name {
-				f.Node, f.Detail = "", e.Name+": "+f.Detail
-			}
-			return f
-		})
-	}
-	return &c
 }
 
 // unnamed names a node by its place in a text.

@@ -14,6 +14,9 @@ func (e *Excerpt) Diagnosis() *messages.Diagnosis {
 	if e.diagnosis == nil {
 		log, _ := messages.ReadLog(bytes.NewReader(e.Log)) // memory can be read
 		e.diagnosis = log.Diagnose()
+		if e.isWholeText && e.diagnosis.Quote == nil && e.diagnosis.Past == nil {
+			e.diagnosis = log.QuoteLastError()
+		}
 	}
 	return e.diagnosis
 }
@@ -111,5 +114,5 @@ func wholeText(list []*Excerpt) []*Excerpt {
 	if len(list) == 0 || list[0].shortText == nil || len(list[0].Listing.Files) != 1 {
 		return nil
 	}
-	return []*Excerpt{{Path: list[0].Path, Input: list[0].Input, Pasted: true, Log: list[0].shortText, dir: list[0].dir}}
+	return []*Excerpt{{Path: list[0].Path, Input: list[0].Input, Pasted: true, Log: list[0].shortText, dir: list[0].dir, isWholeText: true}}
 }

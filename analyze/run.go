@@ -230,6 +230,7 @@ func (r *run) judge(ctx context.Context) error {
 			}
 		}
 		if list := r.nodes[sys.Name()]; len(list) > 0 {
+			adoptSeparateLogs(list, r.excerpts[sys.Name()])
 			var err error
 			if clusters, err = sys.Judge(ctx, list, r.options.of(sys)); err != nil {
 				return err
@@ -237,7 +238,7 @@ func (r *run) judge(ctx context.Context) error {
 		}
 		if len(clusters) == 1 {
 			partial = slices.DeleteFunc(partial, func(c Cluster) bool {
-				return clusters[0].join(c.withoutUnplacedLogs(r.excerpts[sys.Name()]), r.options.Lost)
+				return clusters[0].join(c.withoutUnplacedLogs(r.excerpts[sys.Name()], &clusters[0]), r.options.Lost)
 			})
 		}
 		r.result.Clusters = slices.Concat(r.result.Clusters, partial, clusters)

@@ -32,9 +32,11 @@ func (c *Cluster) diagnoseStarts() {
 	var certain, probable, donors, peers []loggedCause
 	for _, n := range c.Nodes {
 		o := &n.Observed
-		if own := n.ownCause(); own != nil && own.Probable {
+		switch own := n.ownCause(); {
+		case own == nil || c.hasLeadFromLog(n):
+		case own.Probable:
 			probable = append(probable, loggedCause{n, o.Last.File, own})
-		} else if own != nil {
+		default:
 			certain = append(certain, loggedCause{n, o.Last.File, own})
 		}
 		if o.Backup != nil && o.Backup.Cause != nil && c.hasFailedJoiner() {
@@ -71,6 +73,13 @@ func (n *Node) ownCause() *Cause {
 		return nil
 	}
 	return n.Observed.Last.Cause
+}
+
+// hasLeadFromLog reports whether a check has explained the line that ended a node's last start.
+func (c *Cluster) hasLeadFromLog(n *Node) bool {
+	return slices.ContainsFunc(c.Findings, func(f Finding) bool {
+		return f.Node == n.Name && f.Lead != "" && slices.ContainsFunc(f.Evidence, func(e Evidence) bool { return e.File == n.Observed.Last.File })
+	})
 }
 
 // hasFailedJoiner reports whether a node may still be unable to join. Otherwise a failure

@@ -10,18 +10,40 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/fixtures"
 )
 
+const startupRows = `
+CREATE TABLE volumes (id INTEGER PRIMARY KEY, name TEXT, description TEXT, size INTEGER, pool INTEGER REFERENCES storage_pools (id));
+CREATE TABLE volumes_config (id INTEGER PRIMARY KEY, volume INTEGER REFERENCES volumes (id) ON DELETE CASCADE, key TEXT);
+INSERT INTO storage_pools (id, name, driver, description, state) VALUES (41, 'main', 'dir', '', 1), (42, 'tank', 'dir', '', 1);
+INSERT INTO storage_pools_config (storage_pool_id, key, value) VALUES (42, 'source', '/srv/disk/tank');
+INSERT INTO volumes VALUES (7, 'a', NULL, NULL, 41), (8, 'a', 'x', 1, 41);
+INSERT INTO volumes_config VALUES (1, 7, 'k'), (2, 7, 'k'), (3, 99, 'k');`
+
 func TestFailedStart(t *testing.T) {
-	server := withRows(t, standalone(t), "CREATE TABLE volumes (id INTEGER PRIMARY KEY, description TEXT); INSERT INTO volumes VALUES (7, NULL), (8, 'x')")
-	const failed = `time="2026-01-05T10:00:00Z" level=error msg="Failed to start the daemon" err="%s"` + "\n"
-	const update = "Failed to initialize global database: failed to ensure schema: failed to apply update 34: "
-	for _, tt := range []struct{ name, log, id, step string }{
-		{"a warning", `time="2026-01-05T10:00:00Z" level=warning msg="AppArmor support has been disabled"` + "\n", "", "systemctl start"},
-		{"a NULL", fmt.Sprintf(failed, update+`sql: Scan error on column index 5, name \"description\": converting NULL to string is unsupported`),
-			"LWC093", "UPDATE volumes SET description = '' WHERE description IS NULL;"},
-		{"another update", fmt.Sprintf(failed, update+"no such table: x"), "LWC093", "# Run lastwrite explain"},
-		{"a known cause", fmt.Sprintf(failed, `Failed initializing storage pool \"tank\": no such pool`), "LWX007", "systemctl start"},
+	server := withRows(t, standalone(t), startupRows)
+	failed := func(err string) string {
+		return fmt.Sprintf(`time="2026-01-05T10:00:00Z" level=error msg="Failed to start the daemon" err=%q`+"\n", err)
+	}
+	update := func(err string) string {
+		return failed("Failed to initialize global database: failed to ensure schema: failed to apply update 34: " + err)
+	}
+	const unmounted = `time="2026-01-05T09:59:59Z" level=error msg="Failed mounting storage pool" err="no such file or directory" pool=tank` + "\n"
+	for _, tt := range []struct{ name, log, id, says, step string }{
+		{"a warning", `time="2026-01-05T10:00:00Z" level=warning msg="AppArmor support has been disabled"` + "\n", "", "", "systemctl start"},
+		{"a NULL", update(`sql: Scan error on column index 5, name "description": converting NULL to string is unsupported`),
+			"LWC093", "1 row with NULL in description (id 7)", "UPDATE volumes SET description = '' WHERE description IS NULL;"},
+		{"a NULL in a number", update("NOT NULL constraint failed: volumes_new.size"), "LWC093", "NULL in size (id 7)", "# Write statements"},
+		{"a copy", update("Failed adding unique index to volumes_config: UNIQUE constraint failed: index 'x'"),
+			"LWC093", "of an earlier row (id 2)", "DELETE FROM volumes_config WHERE rowid IN (2);"},
+		{"rows that differ", update("UNIQUE constraint failed: volumes_new.name, volumes_new.pool"), "LWC093", "same name and pool (id 7, 8)", "# Write statements"},
+		{"an orphan", update("FOREIGN KEY constraint failed"), "LWC093", "of deleted volumes (id 3)", "DELETE FROM volumes_config WHERE rowid IN (3);"},
+		{"another update", update("no such table: x"), "LWC093", "", "# Run lastwrite explain"},
+		{"a patch needs a pool", string(fixtures.Log(t, "incus-pool-patch")), "LWC094", "tank (dir, source /srv/disk/tank, 0 volumes)", "SET state = 0 WHERE id IN (42);"},
+		{"the images are on a pool", string(fixtures.Log(t, "incus-pool-images")), "LWC094", "tank (dir", "DELETE FROM config WHERE key = 'storage.images_volume';"},
+		{"a pool without a row", failed(`Failed initializing storage pool "other": no such pool`), "LWX007", "storage pool", "systemctl start"},
+		{"a pool is not the cause", unmounted + failed("Bind network address: listen tcp 10.0.0.1:8443: bind: address already in use"), "LWX007", "8443", "systemctl start"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
@@ -30,7 +52,15 @@ func TestFailedStart(t *testing.T) {
 			c := judge(t, map[string]fstest.MapFS{"server1": host})
 			faults := lists.Where(c.Findings, func(f analyze.Finding) bool { return f.Severity != analyze.Info })
 			assert.Equal(t, tt.id, strings.Join(lists.Map(faults, func(f analyze.Finding) string { return f.ID }), " "))
+			assert.Contains(t, strings.Join(lists.Map(faults, func(f analyze.Finding) string { return f.Lead }), " "), tt.says)
 			assert.Contains(t, c.Plans[0].Commands[0].Run, tt.step)
 		})
 	}
+}
+
+func TestLogBesideDirectory(t *testing.T) {
+	server := withRows(t, standalone(t), startupRows)
+	c := judge(t, map[string]fstest.MapFS{"server1": server, "logs": {"journal.txt": file(fixtures.Log(t, "incus-pool-patch"))}})
+	assert.Len(t, c.Nodes, 1)
+	assert.Contains(t, c.Plans[0].Commands[0].Run, "UPDATE storage_pools")
 }

@@ -140,12 +140,19 @@ func (m *member) withPatch(p check.Problem, w *member, title string, statements 
 		if err != nil || tryErr != nil || !isRepaired(tables) {
 			return p.With(check.NeedsFix).Harmless(beforeDatabase)
 		}
-		why = "the daemon executes it at its next start. It was tested on a copy of the database"
+		why = triedPatch
 	}
-	return p.Titled(title).FixedBy(lists.Map(statements, func(statement string) recovery.Action {
+	return p.Titled(title).FixedBy(m.patchActions(statements, why)...)
+}
+
+const triedPatch = "the daemon executes it at its next start. It was tested on a copy of the database"
+
+// patchActions add statements to patch.global.sql.
+func (m *member) patchActions(statements []string, why string) []recovery.Action {
+	return lists.Map(statements, func(statement string) recovery.Action {
 		line := recovery.Line("printf '%%s\\n' %s >> %s", statement, m.globalPatch())
 		return recovery.Action{Op: recovery.Run, Host: m.host(), Text: line, To: m.globalPatch(), Edits: "add a statement to patch.global.sql", Why: why}
-	})...)
+	})
 }
 
 // globalPatch is the path of patch.global.sql on the host.

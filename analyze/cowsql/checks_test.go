@@ -114,7 +114,7 @@ func TestEveryFindingIsProvoked(t *testing.T) {
 	seen["LWC077"] = true                       // of listings
 	seen["LWC110"] = true                       // of logs
 	seen["LWC090"] = true                       // TestNewerDump
-	seen["LWC093"] = true                       // TestFailedStart
+	seen["LWC093"], seen["LWC094"] = true, true // TestFailedStart
 	seen["LWC091"], seen["LWC092"] = true, true // TestStartupRows
 	for _, e := range catalog.All() {
 		if strings.HasPrefix(e.ID, "LWC") {

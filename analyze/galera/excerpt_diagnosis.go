@@ -20,6 +20,7 @@ type logDiagnosis struct {
 	serving  []*remnant // their logs end in a Primary Component
 	waiting  []*remnant // their logs end without quorum
 	failed   []*remnant // their last start failed, or they aborted
+	joining  []*remnant // their logs end in a state transfer, without an error
 }
 
 func remnantNames(nodes []*remnant) string {
@@ -61,6 +62,8 @@ func diagnoseLogs(c *analyze.Cluster, nodes []*remnant, backups []*analyze.Excer
 		case state == messages.NonPrimary, r.Log == nil, r.IsBackupLog():
 		case r.Diagnosis().Run.Error != nil:
 			d.failed = append(d.failed, r)
+		case state == messages.Starting && r.end.isJoiner:
+			d.joining = append(d.joining, r)
 		}
 	}
 	return d
@@ -100,7 +103,7 @@ func (d *logDiagnosis) prependCause(p *analyze.Plan) {
 // advise rewrites the plan that asks for files. Logs cannot tell a running server from a killed one,
 // so its first command is a read-only check, and the others are for its outcomes.
 func (d *logDiagnosis) advise(p *analyze.Plan) {
-	if len(d.troubles)+len(d.serving)+len(d.waiting) == 0 {
+	if len(d.troubles)+len(d.serving)+len(d.waiting)+len(d.joining) == 0 {
 		return
 	}
 	p.Title = strings.Join(strings.Fields(d.headline(p.Title)), " ")
@@ -112,6 +115,13 @@ func (d *logDiagnosis) advise(p *analyze.Plan) {
 			steps[0].Run = analyze.Task("Check wsrep_cluster_address, and that this host can reach the others on port 4567. " +
 				"Their logs may show the reason.")
 		}
+		steps = append(steps, d.networkTest(t)...)
+	}
+	if len(d.joining) > 0 && len(d.troubles) == 0 { // neither side logs a blocked port until TCP gives up, two minutes later
+		steps = append(steps, analyze.Command{
+			Run: analyze.Task("Open TCP ports 4568 (IST) and 4444 (SST) on " + remnantNames(d.joining) + ", and read the donor's log."),
+			Why: "a large transfer takes hours. If no data arrives",
+		})
 	}
 	host := d.nodes[0].host()
 	if others := slices.Concat(d.serving, d.waiting); len(others) > 0 {
@@ -120,6 +130,9 @@ func (d *logDiagnosis) advise(p *analyze.Plan) {
 	check := recovery.Commands([]recovery.Action{{Op: recovery.Query, Host: host, Text: recovery.SQL("SHOW STATUS LIKE %s", "wsrep_cluster_status")}})
 	check[0].Node, check[0].Why = "", "on every node, check whether the server is running and Primary"
 	steps = append(steps, check[0])
+	if len(d.troubles) > 0 && d.troubles[0].IsUnexplained() && d.troubles[0].Run.Start.IsZero() {
+		steps = append(steps, recovery.CollectLog(host)...)
+	}
 	for _, r := range d.failed {
 		op := recovery.Start
 		if r.logState() == messages.Disconnected || r.logState() == messages.Starting {
@@ -140,6 +153,18 @@ func (d *logDiagnosis) advise(p *analyze.Plan) {
 	p.Never = append(p.Never, recovery.NeverDisturbPrimary())
 }
 
+// networkTest returns the test of the connections of a node that reached no peer for an unknown reason.
+func (d *logDiagnosis) networkTest(t recovery.Trouble) []analyze.Command {
+	at := slices.IndexFunc(d.nodes, func(r *remnant) bool { return r.Name == t.Nodes[0] })
+	if at < 0 || t.IsCertain() || !t.IsOwn() || !t.Quote.Answer.HasStage("connect") {
+		return nil
+	}
+	if step, ok := recovery.TestPeers(d.nodes[at].Log); ok {
+		return []analyze.Command{step}
+	}
+	return nil
+}
+
 // mayRejoin reports whether a plain start is the next step once the cause is gone. Other errors have the
 // advice of their page: a node that is ahead of the cluster must not simply join it.
 func (r *remnant) mayRejoin() bool {
@@ -151,6 +176,8 @@ func (d *logDiagnosis) headline(withoutLogs string) string {
 	n := len(d.serving)
 	ends := prose.Verb(n, "The log of %s ends", "The logs of %s end")
 	switch {
+	case len(d.joining) > 0 && len(d.troubles)+len(d.waiting) == 0:
+		return "The last start of " + remnantNames(d.joining) + " has not completed: the log ends in a state transfer, so a donor was up. Do not bootstrap while a node runs."
 	case n > 0 && len(d.troubles)+len(d.waiting) > 0:
 		return fmt.Sprintf("%s %s "+ends+" in a Primary Component: the cluster may still be up.", d.cause(), d.quorumLoss(), remnantNames(d.serving))
 	case n > 0:

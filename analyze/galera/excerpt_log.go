@@ -26,6 +26,7 @@ type logEnd struct {
 	leftAt    int64 // the seqno at which it left the group, -1 while it is a member
 	isMember  bool  // it has joined a Primary Component in this run
 	isSynced  bool  // since it last joined
+	isJoiner  bool  // it waits for a state transfer
 
 	// views are the primary views since it last joined.
 	views   []serverlog.Event
@@ -61,7 +62,7 @@ func (l *logEnd) follow(e *serverlog.Event) {
 	hasPosition := e.Position.Set && !uuid.IsZero() && e.Position.Seqno >= 0
 	switch e.Kind {
 	case serverlog.Start:
-		l.isMember, l.isSynced, l.leftAt = false, false, -1
+		l.isMember, l.isSynced, l.isJoiner, l.leftAt = false, false, false, -1
 	case serverlog.SavedState:
 		if hasPosition {
 			l.uuid, l.seqno, l.isExact, l.isStopped, l.wasLast = uuid, e.Position.Seqno, true, true, e.First == 1 && l.wasLast
@@ -125,6 +126,7 @@ func (l *logEnd) followView(e *serverlog.Event, uuid galera.UUID, hasPosition bo
 // followShift notes the last seqno that a member received before it left. A clean stop applies
 // all of them, and writes this seqno into grastate.dat.
 func (l *logEnd) followShift(e *serverlog.Event) {
+	l.isJoiner = e.To == "JOINER"
 	switch e.To {
 	case "SYNCED":
 		l.isSynced = true

@@ -14,6 +14,9 @@ import (
 func addConfirmations(c *analyze.Cluster) {
 	for i := range c.Plans {
 		p := &c.Plans[i]
+		if p.ID == askForFilesID { // its starts are conditional, and the members are not known
+			continue
+		}
 		var base analyze.Position
 		if at := slices.IndexFunc(c.Nodes, func(n *analyze.Node) bool { return n.Name == p.Base }); at >= 0 {
 			base = c.Nodes[at].Position

@@ -155,9 +155,9 @@ func (h *Host) serves() string {
 	case h.Remote() || h.Bare():
 	// The clients of Incus and LXD start the daemon through its socket, so they run only if it does.
 	case s.Unit == "incus.service":
-		return "pgrep -x incusd && timeout 20 incus admin sql global 'SELECT 1'"
+		return "systemctl is-active -q incus.service && timeout 20 incus admin sql global 'SELECT 1'"
 	case s.Unit == "lxd.service":
-		return "pgrep -x lxd && timeout 20 lxd sql global 'SELECT 1'"
+		return "systemctl is-active -q lxd.service snap.lxd.daemon.service && timeout 20 lxd sql global 'SELECT 1'"
 	case s.Tool == "microk8s":
 		return "timeout 20 microk8s kubectl get nodes"
 	case s.Snap == "k8s":
@@ -166,6 +166,10 @@ func (h *Host) serves() string {
 		return "timeout 20 k3s kubectl get nodes"
 	case strings.HasSuffix(s.Snap, ".daemon"):
 		return Line("timeout 20 %s cluster list", strings.TrimSuffix(s.Snap, ".daemon"))
+	case s.Unit == jujuUnit:
+		return analyze.Task("Run juju status -m controller on a client.")
+	case s == Service{}: // only the application knows its clients and their credentials
+		return analyze.Task("Send a query through the application.")
 	}
 	return ""
 }

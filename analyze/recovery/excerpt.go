@@ -16,10 +16,12 @@ func ExcerptHost(e *analyze.Excerpt, product, kind string) *Host {
 	return h
 }
 
+const askForFilesID = "give-the-files"
+
 // AskForFiles returns the plan for nodes of which no data files were given. It
 // asks for bundles, which are small enough to be sent.
 func AskForFiles(title string, hosts []*Host) analyze.Plan {
-	p := analyze.Plan{ID: "give-the-files", Kind: analyze.Wait, Title: title, Unproven: "no data files were provided"}
+	p := analyze.Plan{ID: askForFilesID, Kind: analyze.Wait, Title: title, Unproven: "no data files were provided"}
 	analyse := "lastwrite analyze"
 	for _, h := range hosts {
 		p.Loses = append(p.Loses, analyze.Loss{Node: h.Node, Text: "unknown: no data files were provided"})

@@ -43,6 +43,9 @@ func (t Trouble) IsOwn() bool { return t.Quote == t.Run.Error && t.Run.State != 
 // IsCertain reports whether the log leaves no doubt about the root cause.
 func (t Trouble) IsCertain() bool { return t.Cause != nil && !t.Cause.Probable }
 
+// IsUnexplained reports whether no page names a reason for the quoted line.
+func (t Trouble) IsUnexplained() bool { return t.Quote.Answer.Unknown || t.Quote.Answer.Consequence }
+
 func (t Trouble) rank() int {
 	if t.IsCertain() {
 		return 10 + t.Weight()
@@ -113,6 +116,7 @@ func IsLogFinding(f analyze.Finding) bool { return strings.HasSuffix(f.ID, "110"
 // DiagnoseLogs puts the failures in the logs of a cluster before its first plan, which asks for files.
 // id is the family's finding for them.
 func DiagnoseLogs(c *analyze.Cluster, id string, list []*analyze.Excerpt) {
+	host := ExcerptHost(list[0], c.Product, c.Nodes[0].Host)
 	troubles := Troubles(list)
 	for _, t := range troubles {
 		c.Findings = append(c.Findings, t.Findings(id, list)...)
@@ -123,16 +127,48 @@ func DiagnoseLogs(c *analyze.Cluster, id string, list []*analyze.Excerpt) {
 	switch {
 	case len(troubles) == 0 && onlyLogs:
 		p.Title = "The last run shows no known error. " + list[0].Diagnosis().Run.Summary()
+		if list[0].Diagnosis().Run.State == messages.Starting {
+			p.Title += " It may still be replaying its log, or waiting for other nodes."
+			p.Commands = slices.Concat(askIfServing(host), CollectLog(host), p.Commands)
+		}
 	case len(troubles) == 0:
 	case troubles[0].Cause != nil || onlyLogs:
 		p.Title = troubles[0].Sentence()
 		if len(p.Commands) > 0 {
 			p.Commands[0].Why = "to check the data, collect a diagnostic bundle (metadata only, not a backup)"
 		}
-		p.Commands = slices.Insert(p.Commands, 0, troubles[0].Remedy())
+		steps := []analyze.Command{troubles[0].Remedy()}
+		if troubles[0].IsUnexplained() {
+			steps = slices.Concat(steps, askIfServing(host), CollectLog(host))
+		}
+		p.Commands = append(steps, p.Commands...)
 	default:
 		p.Title = troubles[0].Sentence() + " " + p.Title
 	}
+}
+
+// askIfServing returns the read-only check whether a server runs, if one is known.
+func askIfServing(h *Host) []analyze.Command {
+	if h.serves() == "" {
+		return nil
+	}
+	return []analyze.Command{{Run: h.serves(), Why: "check whether the server runs. If this shows a result, do not stop it"}}
+}
+
+// CollectLog returns the step that analyzes the complete log of a server on its host, if its unit is known.
+func CollectLog(h *Host) []analyze.Command {
+	s := h.Service
+	units := Line("-u %s", s.Unit)
+	switch {
+	case h.Remote() || h.Bare() || s.Unit == jujuUnit || s.Unit+s.Snap == "":
+		return nil
+	case s.Snap != "":
+		units = prose.If(s.Unit != "", "%s ", units) + Line("-u %s", "snap."+s.Snap+"*")
+	}
+	return []analyze.Command{{
+		Run: "journalctl -b " + units + " | lastwrite analyze -",
+		Why: "analyze the complete log. If the server writes a log file, provide that instead",
+	}}
 }
 
 // BundleEveryNode returns the last resort of an answer from logs.

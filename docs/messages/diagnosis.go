@@ -38,7 +38,7 @@ func (l *Log) Diagnose() *Diagnosis {
 	default:
 		d.Quote, d.Line = &Quote{Text: secret.Redact(e.Text), Time: e.Time, Answer: e.Answer}, e.Line
 	}
-	if d.Family == "" && len(Find(d.Quote.Text)) == 1 {
+	if d.Family == "" && len(Find(d.Quote.Text)) <= 1 {
 		d.Family = d.Quote.Answer.Family
 	}
 	return d

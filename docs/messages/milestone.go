@@ -30,7 +30,8 @@ const (
 var milestoneLines sieve.Set
 
 // milestoneRules are tried in order. Each alternative holds a long literal, so that
-// the set skips other lines quickly.
+// the set skips other lines quickly. The lines of Incus are in lxc/incus cmd/incusd/daemon.go and
+// main_daemon.go, those of MicroK8s in canonical/k8s-dqlite pkg/server/server.go and cmd/root.go.
 var milestoneRules = []struct {
 	milestone milestone
 	rule      *sieve.Rule
@@ -46,7 +47,7 @@ var milestoneRules = []struct {
 	{groupLeft, milestoneLines.Rule(`-> CLOSED \(TO: `)},
 	{nodeSynced, milestoneLines.Rule(`Synchronized with group|INFO: Shifting JOINED -> SYNCED`)},
 	{clientsAccepted, milestoneLines.Rule(`: ready for connections|\] accepting connections|msg="Daemon started"|=> LXD is ready|` +
-		`: Started (?:incus\.service|Incus - )|k3s is up and running|msg="Started kine`)},
+		`: Started (?:incus\.service|Incus - )|k3s is up and running|msg="Started kine|msg="started k8s-dqlite server`)},
 	{transferRequested, milestoneLines.Rule(`requested state transfer from`)},
 	{transferCompleted, milestoneLines.Rule(`State transfer from .* complete`)},
 	{stopRequested, milestoneLines.Rule(`Normal shutdown|Received SHUTDOWN from|Received shutdown signal|caught SIGTERM, shutting|Starting shutdown sequence`)},

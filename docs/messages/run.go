@@ -1,6 +1,7 @@
 package messages
 
 import (
+	"cmp"
 	"io"
 	"regexp"
 	"slices"
@@ -62,6 +63,7 @@ func (q *Quote) Message() string {
 	for range 2 { // of the journal, and of the server
 		text = linePrefix.ReplaceAllString(text, "")
 	}
+	text = strings.Replace(text, `" err="`, ": ", 1) // of Incus and LXD
 	text = strings.TrimSuffix(strings.ReplaceAll(strings.Trim(text, `"`), `\"`, `"`), `\n`)
 	words := strings.Fields(strings.ReplaceAll(text, `"`, "'"))
 	for length := len(text); length > longest && len(words) > 4; {
@@ -201,6 +203,9 @@ func (t *runTracker) add(line logLine) {
 		t.State, t.clues = UnknownState, nil
 	}
 	found := t.known.answers(line.text, length)
+	if len(found) == 0 && strings.Contains(line.text, " [ERROR] ") { // it says more than the "Aborting" after it
+		found = []*Answer{unknownError(cmp.Or(t.Family, "galera"))}
+	}
 	if len(found) == 0 || found[0].isNormal() || listed([]byte(line.text)) {
 		return
 	}

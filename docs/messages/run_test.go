@@ -2,6 +2,7 @@ package messages_test
 
 import (
 	"bytes"
+	"fmt"
 	"io"
 	"strings"
 	"testing"
@@ -40,6 +41,9 @@ func TestLastRunOfRealLogs(t *testing.T) {
 		{"dns", messages.Failed, "^names .* do not resolve", "none"},
 		{"port-4567-joiner", messages.Failed, "^probably .* port 4567", "none"},
 		{"port-4567-member", messages.Running, "none", "none"},
+		{"port-4568-hanging", messages.Starting, "none", "none"},
+		{"port-4568-donor", messages.Stopping, "none", "IST port 4568"},
+		{"incus-pool-patch", messages.Failed, "^a storage pool", "none"},
 		{"loopback-joiner", messages.Failed, "^the joiner .* loopback", "none"},
 		{"cluster-name-joiner", messages.Failed, "none", "none"},
 		{"cluster-name-member", messages.Stopped, "none", "wsrep_cluster_name differs"},
@@ -63,6 +67,18 @@ func TestLastRunOfRealLogs(t *testing.T) {
 			}
 		})
 	}
+}
+
+// The records have the format of the audit log's examples in MariaDB's manual.
+func TestSELinuxDenials(t *testing.T) {
+	const record = `type=AVC msg=audit(1.1:4): avc:  denied  { %s } for  pid=3 comm=%q %s scontext=system_u:system_r:mysqld_t:s0 tclass=tcp_socket`
+	isBlamed := func(line string) bool {
+		found := messages.Find(line)
+		return len(found) > 0 && strings.Contains(found[0].Title, "SELinux")
+	}
+	assert.True(t, isBlamed(fmt.Sprintf(record, "name_connect", "socat", "dest=4444")))
+	assert.True(t, isBlamed(fmt.Sprintf(record, "name_bind", "mariadbd", "src=4568")))
+	assert.False(t, isBlamed(fmt.Sprintf(record, "name_connect", "mysqld", "dest=1433")), "no port of Galera")
 }
 
 func TestLastRun(t *testing.T) {

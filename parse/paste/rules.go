@@ -29,9 +29,10 @@ var (
 	viewDetail = lines.Rule(`^\s*(?:(?:id|Group state|Local state): +[0-9a-f-]{36}:-?\d+|group UUID *= .*|\d+: [0-9a-f-]{36}, .*)$`)
 	// preambleLine follows "GCache DEBUG: opened preamble:" at every start of Galera 4.
 	preambleLine = lines.Rule(`^\s*(?:(?:Version|Offset|Synced|Encrypted|Enc\w+|MasterKey\w+): -?[\w-]+|UUID: [0-9a-f-]{36}|Seqno: -?\d+ - -?\d+)$`)
-	// daemonLine is a line of a log of LXD, Incus, searchd, a backup or a container's entrypoint.
+	// daemonLine is a line of a log of LXD, Incus, searchd, a backup, an SST's tools or a container's entrypoint.
 	daemonLine = lines.Rule(`^\W*(?:Error|FATAL|WARNING|panic): |\blvl=\w+ msg=|^(?:EROR|CRIT|WARN|INFO|DBUG|ERROR|WARNING) *\[\d|` +
-		`\[\w{3} \w{3} +\d+ [\d:.]+ \d{4}\] \[\d+\]|^\[\d\d\] \d{4}-|^\d{6} +\d+:\d\d:\d\d |(?:ERROR|WARN|INFO) +==> |\w\[\d+\]: |: Assertion `)
+		`\[\w{3} \w{3} +\d+ [\d:.]+ \d{4}\] \[\d+\]|^\[\d\d\] \d{4}-|^\d{6} +\d+:\d\d:\d\d |(?:ERROR|WARN|INFO) +==> |\w\[\d+\]: |: Assertion |` +
+		`^rsync(?: error)?: | socat\[\d+\] E `)
 	// prompted has the end of a prompt: no line without it is a command line.
 	prompted = lines.Rule(`[$#%>](?: |$)`)
 	// looped begins a command over several hosts.

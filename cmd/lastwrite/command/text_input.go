@@ -104,12 +104,16 @@ const maxTicket = 4 << 20
 // inLog returns the diagnosis of a text whose error the report does not show, as in a ticket about
 // several nodes; "" if it has no known error.
 func inLog(ctx context.Context, in *input, clusters []analyze.Cluster) string {
-	isShown := slices.ContainsFunc(clusters, func(c analyze.Cluster) bool { return slices.ContainsFunc(c.Findings, recovery.IsLogFinding) })
+	isFromLog := func(f analyze.Finding) bool { return recovery.IsLogFinding(f) || f.Lead != "" }
+	isShown := slices.ContainsFunc(clusters, func(c analyze.Cluster) bool { return slices.ContainsFunc(c.Findings, isFromLog) })
 	if isShown || in.stored != nil || in.tree.Kind() != source.File {
 		return ""
 	}
 	entries, err := fs.ReadDir(in.FS(), ".")
 	if err != nil || len(entries) != 1 {
+		return ""
+	}
+	if info, err := entries[0].Info(); err != nil || info.Size() >= maxTicket {
 		return ""
 	}
 	f, err := in.FS().Open(entries[0].Name())
@@ -123,8 +127,20 @@ func inLog(ctx context.Context, in *input, clusters []analyze.Cluster) string {
 	}
 	log, _ := messages.ReadLog(bytes.NewReader(text)) // memory can be read
 	d := log.Diagnose()
+	if d.Quote == nil && len(clusters) == 0 {
+		return lastErrorOf(log.QuoteLastError())
+	}
 	if d.Quote == nil || d.Run.WasUp && d.Run.Error == nil {
 		return ""
 	}
 	return fmt.Sprintf("line %d: %s. %s", d.Line, d.Quote.Answer.Title, strings.ReplaceAll(d.Quote.Answer.Next, "`", ""))
+}
+
+// lastErrorOf returns the advice for a text that names no known server; "" if it has no error either.
+func lastErrorOf(d *messages.Diagnosis) string {
+	if d.Quote == nil {
+		return ""
+	}
+	return fmt.Sprintf("line %d has the last error, which lastwrite does not know: \"%s\". Check whether the server still runs before you stop or start "+
+		"anything. Then provide its complete log since the last start, or run lastwrite bundle on its data directory.", d.Line, d.Quote.Message())
 }

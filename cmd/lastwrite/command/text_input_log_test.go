@@ -60,7 +60,8 @@ func TestLogsAlone(t *testing.T) {
 		has, lacks string // expressions
 	}{
 		{"clean stops", map[string]string{"a.log": stoppedLog("node1"), "b.log": stoppedLog("node2"), "c.log": stoppedLog("node3")},
-			"node1 node2 node3", `Bootstrap node3\..* node3 seqno 674 .* node2 seqno 673 .* node1 seqno 672 `, "database is fine"},
+			"node1 node2 node3", `Bootstrap node3\. Nothing is lost if the data files of node3, .* node3 seqno 674 .* node2 seqno 673 .* node1 seqno 672 `,
+			`database is fine|Nothing is lost\.`},
 		{"the last to leave is missing", map[string]string{"a.log": stoppedLog("node1"), "b.log": stoppedLog("node2")},
 			"node1 node2", "node3 may be ahead of node2", "galera_new_cluster"},
 		{"the most advanced does not start", map[string]string{"a.log": stoppedLog("node2"), "b.log": stoppedLog("node3") +
@@ -69,6 +70,16 @@ func TestLogsAlone(t *testing.T) {
 			"node2 node3", "node3 is the most advanced, but does not start", "galera_new_cluster"},
 		{"one cannot join", map[string]string{"a.log": log("port-4567-member"), "b.log": log("port-4567-joiner")},
 			"db1 db3", "db3 failed, probably because .* 4567.* may still be up.* NEVER stop", "galera_new_cluster|systemctl stop"},
+		{"an IST hangs", map[string]string{"b.log": log("port-4568-hanging")}, "ticket", "has not completed: .* ports 4568", "galera_new_cluster|systemctl"},
+		{"port 4444 is blocked", map[string]string{"a.log": log("port-4444-donor"), "b.log": log("port-4444-joiner")},
+			"node1 node2", "join of node2 failed because .* port 4444", "galera_new_cluster"},
+		{"no peer was reached", map[string]string{"b.log": log("cluster-name-joiner")}, "ticket", `for p in \S+/4567 .*/dev/tcp`, "galera_new_cluster|size at least"},
+		{"an unknown error ends the start", map[string]string{"t.txt": "2026-03-02 08:00:01 0 [ERROR] out of sprockets\n2026-03-02 08:00:01 0 [ERROR] Aborting\n"},
+			"ticket", `has "out of sprockets":.* wsrep_cluster_status.* journalctl -b -u mariadb`, "galera_new_cluster|systemctl start"},
+		{"no page knows any line", map[string]string{"t.txt": "# lxd --debug\nmount failed: password=x1y2z3 is wrong\n"},
+			"ticket", `^LXD .* has "mount failed.* lxd sql global.* journalctl .* lastwrite bundle`, "x1y2z3"},
+		{"the start has not completed", map[string]string{"t.txt": "[Sun Aug 24 13:32:00.231 2025] [25] starting daemon version '7.0.1' ...\n"},
+			"ticket", "has not completed.* whether the server runs", "systemctl st"},
 		{"the cause is in the donor's log", map[string]string{"a.log": log("sst-password-donor"), "b.log": log("sst-password-joiner")},
 			"db1 db3", "join of db3 failed because the donor rejects.*Access denied for user 'sst'", "galera_new_cluster"},
 		{"or in that of its backup", map[string]string{"mariabackup.backup.log": log("backup-stray-directory"), "b.log": log("sst-password-joiner")},

@@ -1,0 +1,41 @@
+package recovery
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+)
+
+var (
+	// peerList is wsrep_cluster_address as Galera logs it, before and after it has tried to connect.
+	peerList = regexp.MustCompile(`(?:connecting to group '[^']*', peer '|gcomm://)([\w.:,-]+)`)
+	peer     = regexp.MustCompile(`^(\w[\w.-]*):?(\d*)$`)
+)
+
+// maxTestedPeers bounds the length of the command.
+const maxTestedPeers = 8
+
+// TestPeers returns the step that tests the connections from a Galera node to the peers that its log
+// names. ok is false if it names none.
+func TestPeers(log []byte) (step analyze.Command, ok bool) {
+	const searched = 1 << 20
+	lists := peerList.FindAllSubmatch(log[max(0, len(log)-searched):], -1)
+	if len(lists) == 0 {
+		return step, false
+	}
+	var peers []string
+	for address := range strings.SplitSeq(string(lists[len(lists)-1][1]), ",") {
+		if m := peer.FindStringSubmatch(address); m != nil && len(peers) < maxTestedPeers {
+			peers = append(peers, m[1]+"/"+cmp.Or(m[2], "4567"))
+		}
+	}
+	// Minimal hosts and images have bash, but no nc.
+	return analyze.Command{
+		Run: "for p in " + Words(slices.Compact(peers)) + `; do timeout 3 bash -c ": </dev/tcp/$p" && echo "$p is open"; done`,
+		Why: `on the node that failed, test the connections to its peers. "Connection refused" means that the server there is down; ` +
+			"no output for a peer means a firewall or a wrong address",
+	}, len(peers) > 0
+}

@@ -1,0 +1,41 @@
+package messages
+
+import (
+	"bytes"
+	"strings"
+)
+
+// unknownError returns the answer to an error that no page explains.
+func unknownError(family string) *Answer {
+	return &Answer{
+		Family: family, Unknown: true,
+		Title:   "lastwrite does not know this error",
+		Meaning: "The line reports an error, and no page explains it.",
+		Data:    "not known from this line.",
+		Next:    "Remove the cause if this line names one. The first error since the last start usually explains the later ones.",
+	}
+}
+
+// QuoteLastError returns the diagnosis of a text in which no page explains any line: its last line that
+// reports an error. Quote is nil if there is none, or if a start or a success follows it.
+func (l *Log) QuoteLastError() *Diagnosis {
+	d := &Diagnosis{Run: l.Run, Family: l.Run.Family}
+	number := l.Lines - int64(bytes.Count(bytes.TrimSuffix(l.tail, []byte("\n")), []byte("\n")))
+	for line := range bytes.Lines(l.tail) {
+		line = bytes.TrimRight(line[:min(len(line), maxEvent)], "\r\n")
+		switch {
+		case recovered.Match(line), began.Match(line):
+			d.Quote = nil
+		case levelOf(lines.Look(line)) == Error && !listed(line) && !isNormalLine(string(line)):
+			d.Quote, d.Line = clue{Quote: Quote{Text: string(line), Answer: unknownError(d.Family)}}.redacted(), number
+		}
+		number++
+	}
+	return d
+}
+
+// isNormalLine reports whether healthy servers print a line, although it reads like an error.
+func isNormalLine(line string) bool {
+	found := Find(line)
+	return len(found) > 0 && (found[0].isNormal() || strings.HasPrefix(found[0].Title, "A note"))
+}
