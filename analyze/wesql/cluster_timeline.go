@@ -57,7 +57,8 @@ func (g *group) timeline() []analyze.Moment {
 		}
 	}
 	if len(told) < 2 && !slices.ContainsFunc(g.servers(), func(m *model) bool { return len(m.Told) > 0 }) {
-		return []analyze.Moment{} // one leader all the time: the table of the nodes says it all
+		// One leader all the time: only its crash adds to the table of the nodes.
+		return slices.DeleteFunc(out, func(x analyze.Moment) bool { return x.Event != "died" })
 	}
 	return out
 }

@@ -227,3 +227,25 @@ func TestCollectFromDocker(t *testing.T) {
 	assert.Contains(t, out, "docker ps -aq --filter volume=shop_"+s.nodes[0])
 	assert.Equal(t, 3, strings.Count(s.read("runs"), "/_data:ro "))
 }
+
+// TestALaterCollectionShowsWhichSideWasKept: after the recovery, every host has the data of one side.
+func TestALaterCollectionShowsWhichSideWasKept(t *testing.T) {
+	fixtures.FullTier(t)
+	s := newMockSite(t, "galera", "split-brain-isolated-pc-bootstrap", onOwnHost)
+	outage, kept := s.out, s.nodes[2]
+	s.collect("--path", "data", "--ssh", strings.Join(s.nodes, ","))
+	s.out += "-after"
+	s.collect("--path", "data", "--ssh", strings.Join(lists.Map(s.nodes, func(n string) string { return n + "=" + kept }), ","))
+	running := lists.Map(s.nodes, func(n string) string { return "--running=" + n })
+	for _, format := range []string{"text", "json", "markdown", "html"} {
+		status, out, stderr := runCommand(t, append([]string{"analyze", s.out, "--previous", outage, "--fail-on=never", "-o", format}, running...)...)
+		require.Equal(t, 0, status, stderr)
+		text := strings.Join(strings.Fields(string(out)), " ")
+		for _, part := range []string{"recorded no shutdown", "The recovery is confirmed", "history of " + kept, "291 transactions"} {
+			assert.Contains(t, text, part, format)
+		}
+	}
+	status, out, _ := runCommand(t, "analyze", s.out, "--previous", outage)
+	assert.Equal(t, 1, status)
+	assert.Contains(t, string(out), "NOT confirmed", "no server is known to run")
+}

@@ -12,7 +12,7 @@ var times = []struct {
 	layout  string
 }{
 	{regexp.MustCompile(`\d{4}-\d\d-\d\d[ T] ?\d{1,2}:\d\d:\d\d`), "2006-01-02 15:04:05"},
-	{regexp.MustCompile(`^\[\w{3} (\w{3} +\d{1,2} \d\d:\d\d:\d\d)\.\d+ \d{4}\]`), "Jan 2 15:04:05"},
+	{regexp.MustCompile(`^\[\w{3} (\w{3} +\d{1,2} \d\d:\d\d:\d\d\.\d+ \d{4})\]`), "Jan 2 15:04:05 2006"},
 	{regexp.MustCompile(`^\w{3} +\d{1,2} \d\d:\d\d:\d\d`), "Jan 2 15:04:05"},
 	{regexp.MustCompile(`^\d{6} +\d{1,2}:\d\d:\d\d`), "060102 15:04:05"},
 }
@@ -31,7 +31,7 @@ func timeOf(line string) (t time.Time, length int) {
 		}
 		text := strings.Join(strings.Fields(strings.Replace(m[len(m)-1], "T", " ", 1)), " ")
 		if got, err := time.Parse(t.layout, text); err == nil {
-			return got, 0
+			return got.Truncate(time.Second), 0
 		}
 	}
 	return t, 0

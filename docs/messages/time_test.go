@@ -18,7 +18,7 @@ func TestTimeOf(t *testing.T) {
 		"time=2026-02-28T04:00:05Z level=error":    early,
 		"260228  4:00:05 [Note]":                   early,
 		"Feb 28 04:00:05 db1 mariadbd[9]":          early.AddDate(-2026, 0, 0),
-		"[Sat Feb 28 04:00:05.123 2026] [9] FATAL": early.AddDate(-2026, 0, 0),
+		"[Sat Feb 28 04:00:05.123 2026] [9] FATAL": early,
 		"2026-02-30 12:00:05 0 [Note]":             {},
 		"2026-02-28 24:00:05 0 [Note]":             {},
 		"no time":                                  {},

@@ -31,6 +31,10 @@ func TestOutages(t *testing.T) {
 		"a copy may be live":  {analyze.Observation{Last: serving}, time.Time{}, analyze.OutageUnknown, "ended", "last log line: 2026-03-01 21:01:00"},
 		"no log":              {analyze.Observation{LooksRunning: true}, time.Time{}, analyze.OutageUnknown, "", "no record"},
 		"clean files":         {analyze.Observation{Stopped: true}, at(7), analyze.OutageUnknown, "", "went down (last write"},
+		"syslog has no year": {
+			analyze.Observation{Last: &analyze.LastRun{State: analyze.StateServing, WasUp: true, End: at(1).AddDate(-2026, 0, 0)}},
+			time.Time{}, analyze.OutageUnknown, "", "last log line: Mar  1 21:01:00",
+		},
 		"shut down": {
 			analyze.Observation{Last: &analyze.LastRun{State: analyze.StateNotServing, WasUp: true, Served: shutDown}},
 			at(7), analyze.OutageShutdown, "stopped", "shut down at 2026-03-01 21:02:00",

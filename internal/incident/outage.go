@@ -18,18 +18,23 @@ type outage struct {
 }
 
 func timedOutage(kind analyze.OutageKind, at time.Time, text, event, moment string) outage {
+	if at.Year() == 0 {
+		return outage{Outage: analyze.Outage{Kind: kind, Text: text}}
+	}
 	return outage{analyze.Outage{Kind: kind, Time: at.UTC().Format(time.RFC3339), Text: text}, event, moment}
 }
 
-// clock prints the time of a log. Most logs have no time zone, so none is added.
-func clock(t time.Time) string { return t.UTC().Format(time.DateTime) }
+// clock prints the time of a log. Most logs have no time zone, and syslog has no year.
+func clock(t time.Time) string {
+	return t.UTC().Format(prose.Either(t.Year() == 0, time.Stamp, time.DateTime))
+}
 
 // isToldBy reports whether the family's timeline has the outage already.
 func (o outage) isToldBy(m analyze.Moment) bool {
 	const shutdownTime = time.Minute // between the first and the last line of one shutdown or crash
 	at, _ := time.Parse(time.RFC3339, o.Time)
 	told, _ := time.Parse(time.RFC3339, m.Time)
-	return m.Event == o.event && told.Sub(at).Abs() <= shutdownTime
+	return (m.Event == o.event || m.Event == "died") && told.Sub(at).Abs() <= shutdownTime
 }
 
 // outageOf returns what the evidence proves of the end of a node's service. moments are its own.
@@ -94,7 +99,7 @@ func unloggedOutage(seen *analyze.Observation, lastWrite time.Time, moments []an
 // lastSignOfLife returns the latest time at which a server is known to have run, and the evidence for it.
 func lastSignOfLife(seen *analyze.Observation, lastWrite time.Time, moments []analyze.Moment) (at time.Time, sign string) {
 	consider := func(t time.Time, text string) {
-		if t.After(at) {
+		if !t.IsZero() && (at.IsZero() || t.After(at)) {
 			at, sign = t, "(last "+text+")"
 		}
 	}
