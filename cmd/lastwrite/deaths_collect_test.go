@@ -143,6 +143,7 @@ func (d *desk) recoverFrom(o collectedOutage, dir string) {
 		require.Equal(d, 0, status)
 	}
 	d.Logf("from dead to confirmed: %s", (took + time.Since(begin)).Round(time.Second))
+	assert.Contains(d, out, "Incident summary")
 	if o.script != "" {
 		assert.Contains(d, d.run("on", d.machines[0], "cat "+deskDir+"/"+dir+".sh"), o.script)
 	}

@@ -85,6 +85,7 @@ func TestPresetTargets(t *testing.T) {
 		one.env = append(one.env, "PASSWORD=it's secret", "MYSQL_PWD=it's secret")
 		out := one.runBeside(0, "--yes", "--checksums")
 		assert.Contains(t, out, "The table checksums are equal.\n\nAll steps are done on all hosts")
+		assert.Contains(t, out, "\nIncident summary:\n")
 		assert.Equal(t, 3, strings.Count(out, "Confirmed on"))
 		assert.NotContains(t, out, "secret")
 		assert.FileExists(t, filepath.Join(host("node2").root(), "sudo"))

@@ -126,8 +126,17 @@ everywhere() {
 	stage_on "$everyone" "The result is not confirmed"
 	if [ $checksums = yes ]; then compare_checksums; fi
 	say "" "All steps are done on all hosts."
+	all_done=yes
 	[ -z "$unreached" ] || say "NOT done on $(called "$unreached"), which had no target. If such a host comes back, run this there first:  sh $(word "${0##*/}") --node NAME"
 }
+
+# show_incident prints the paragraph for the ticket after a run that has done the steps of all nodes.
+show_incident() {
+	if [ $pods = yes ] && [ "${mode:-}" = go ] && [ "$partial" = no ]; then all_done=yes; fi
+	[ -n "$incident" ] && [ "$all_done" = yes ] || return 0
+	say "" "Incident summary:" "$incident All steps were done by $(date -u '+%Y-%m-%d %H:%M:%S UTC')."
+}
+all_done=no
 
 # task_everywhere runs undo, cleanup, release, --status or --dry-run on each host.
 task_everywhere() {

@@ -85,8 +85,9 @@ func Write(w io.Writer, r *Recovery) error {
 	}
 	fmt.Fprintf(&b, "keep=%s\ntitle=%s\npods=%s\n", keep, recovery.Quote(r.title()), pods)
 	fmt.Fprintf(&b, "preset_targets=%s\n", recovery.Quote(r.targets(sites)))
+	fmt.Fprintf(&b, "# shellcheck disable=SC2016 # it is only printed\nincident=%s\n", recovery.Quote(r.incidentSummary()))
 	b.Write(plan.Bytes())
-	b.WriteString("\n" + engine + server + galera + containers + remote + files + "\nmain \"$@\"\n")
+	b.WriteString("\n" + engine + server + galera + containers + remote + files + "\nmain \"$@\" && show_incident\n")
 	r.repaired(&b, sites)
 	_, err := w.Write(b.Bytes())
 	return err
@@ -118,6 +119,15 @@ func (r *Recovery) answer() *analyze.Answer {
 	c.Plans, c.Verdict.Decided = []analyze.Plan{*r.Plan}, true
 	a := recovery.Answer(&c, nil, "", false)
 	return &a
+}
+
+// incidentSummary returns the paragraph for the ticket, "" if the report's is about another plan.
+func (r *Recovery) incidentSummary() string {
+	x := r.Cluster.Incident
+	if x == nil || x.Loss == "" || len(r.Cluster.Plans) == 0 || r.Cluster.Plans[0].ID != r.Plan.ID {
+		return ""
+	}
+	return r.text(x.Summary)
 }
 
 // repaired writes the archives after the last command, where no shell reads them.
