@@ -79,6 +79,9 @@ func (m *model) mend() {
 		if undoFile.MatchString(path.Base(t.File)) && m.Engine.Made[pageID{t.Space.ID, 0}] { // truncated after its header was last flushed
 			t.Damage = slices.DeleteFunc(t.Damage, isShortFile)
 		}
+		if m.isBeingCreated(t.File) {
+			t.Damage = nil
+		}
 		for _, p := range t.BadPages {
 			switch made := m.Engine.Made[pageID{t.Space.ID, p.Number}]; {
 			case made && p.Displaced():
@@ -98,6 +101,12 @@ func (m *model) mend() {
 		m.Node.Checked = append(m.Node.Checked, t.Check)
 		m.Damage = append(m.Damage, m.unknownDamage(t)...)
 	}
+}
+
+// isBeingCreated reports whether a file is the empty tablespace of an interrupted schema change.
+func (m *model) isBeingCreated(name string) bool {
+	isListed := slices.ContainsFunc(m.Engine.Gone, func(file string) bool { return m.Layout.data(file) == name })
+	return path.Ext(name) == ".ibd" && m.Sizes[name] == 0 && m.killedInDDL() && !isListed
 }
 
 // unknownDamage is the damage of a tablespace without what the engine has met

@@ -200,3 +200,13 @@ func TestIsRedo(t *testing.T) {
 	assert.False(t, l.isRedo("t/ib_logfile0"))
 	assert.False(t, l.isRedo("#innodb_redo/#ib_redo12_tmp"))
 }
+
+// TestEmptyTablespaceOfASchemaChange: the server creates a file before it logs its first page.
+func TestEmptyTablespaceOfASchemaChange(t *testing.T) {
+	const file = "t/p#P#p0#TMP#.ibd"
+	m := node(t, "n1", 1, writes("w", 3)).crashed(3).in(3, 0, 1)
+	assert.False(t, m.isBeingCreated(file))
+	assert.True(t, m.state(zero, -1, false).isBeingCreated(file))
+	m.Engine.Gone = []string{file}
+	assert.False(t, m.isBeingCreated(file), "it had an index")
+}

@@ -37,6 +37,7 @@ func drawConfiguration(random *rand.Rand, maxNodes int, canBackUp bool) configur
 			"innodb_flush_log_at_trx_commit": pick(random, "1", "1", "2"), // 2 survives the death of the process
 			"innodb_file_per_table":          pick(random, "ON", "ON", "ON", "OFF"),
 			"innodb_use_native_aio":          "OFF", // a suspended server has no write in flight then
+			"loose_plugin_wsrep_provider":    "OFF", // else 11.8 does not let the trial set wsrep_provider_options
 			"character_set_server":           "utf8mb4",
 		},
 		// A suspended member must not be evicted.
