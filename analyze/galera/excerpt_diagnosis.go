@@ -209,10 +209,9 @@ func (d *logDiagnosis) restoreQuorum() []analyze.Command {
 	if best.seqno < 0 || len(d.serving) > 0 || slices.ContainsFunc(d.nodes, func(r *remnant) bool { return r.seqno > best.seqno || r.uuid != best.uuid }) {
 		return steps // another node is ahead, or may be
 	}
-	return append(steps, recovery.Commands([]recovery.Action{{
-		Op: recovery.Query, Host: best.host(), Text: recovery.SQL("SET GLOBAL wsrep_provider_options = %s", "pc.bootstrap=YES"),
-		Why: "only if the others are permanently down and none of them kept running, make " + best.Name + " Primary",
-	}})...)
+	return append(steps, recovery.Commands([]recovery.Action{
+		pcBootstrap(best.host(), "only if the others are permanently down and none of them kept running, make "+best.Name+" Primary"),
+	})...)
 }
 
 // logObjection returns why the positions of logs alone do not justify a bootstrap, as a headline; "" if they do.
