@@ -71,15 +71,16 @@ func (p *page) brief(c *analyze.Cluster, later []analyze.Cluster, alone bool) {
 		last -= 4 + more + min(titles, 1) + titles + p.try(func(q *page) { q.answer(&later[i].Answer); q.nodes(&later[i]) })
 	}
 	p.answer(&c.Answer)
+	var hoisted []phrase.Topic
 	if decisive := decisiveErrors(c); !p.showsOnScreen(c, decisive, last, alone) {
 		for _, t := range decisive {
 			p.title(&t, phrase.Names(c, t.Nodes()))
 		}
 		rest := *c
 		rest.Findings = lists.Where(c.Findings, func(f analyze.Finding) bool { return !isDecisiveError(f) })
-		c = &rest
+		c, hoisted = &rest, decisive
 	}
-	p.details(c, last, alone)
+	p.details(c, hoisted, last, alone)
 }
 
 func isDecisiveError(f analyze.Finding) bool { return f.Decisive && f.Severity == analyze.Error }
@@ -94,12 +95,13 @@ func decisiveErrors(c *analyze.Cluster) []phrase.Topic {
 func (p *page) showsOnScreen(c *analyze.Cluster, errors []phrase.Topic, last int, alone bool) bool {
 	trial := &page{width: p.width, labels: p.labels, never: p.never, rows: p.rows, titleRows: map[string]int{}}
 	trial.buf.WriteByte('\n') // the end of the answer
-	trial.details(c, last, alone)
+	trial.details(c, nil, last, alone)
 	return !slices.ContainsFunc(errors, func(t phrase.Topic) bool { row, shown := trial.titleRows[t.ID]; return !shown || row > screen })
 }
 
-// details writes what follows the answer in a brief report, up to the row last.
-func (p *page) details(c *analyze.Cluster, last int, alone bool) {
+// details writes what follows the answer in a brief report, up to the row last. hoisted are the
+// errors whose titles are part of the answer: the only error still gets its reason if there is room.
+func (p *page) details(c *analyze.Cluster, hoisted []phrase.Topic, last int, alone bool) {
 	p.blank()
 	p.nodes(c)
 	end := max(last, p.rows)
@@ -108,6 +110,10 @@ func (p *page) details(c *analyze.Cluster, last int, alone bool) {
 	}
 	errors := errorTitles(c) // they have to fit
 	p.way(c, max(last, p.rows)-errors-min(errors, 1))
+	explain := func(q *page) { q.blank(); q.topic(&hoisted[0], phrase.Lead, false) }
+	if len(hoisted) == 1 && errors == 0 && p.rows+1+p.try(explain) <= last {
+		explain(p)
+	}
 	id, left := p.reasons(c, end, last)
 	if free := end - p.rows - 2; free > 1 {
 		p.timeline(c, min(free, 5))
