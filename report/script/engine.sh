@@ -320,16 +320,18 @@ cleanup() {
 
 # The steps.
 
-# alone stops if this script already runs here. A process number from before a reboot
-# belongs to another program now.
+# start_time tells a process from another one with the same number. The boot ID alone does
+# not: it stays the same when a system container restarts.
+start_time() { { cat /proc/sys/kernel/random/boot_id && cut -d ' ' -f 22 "/proc/$1/stat"; } 2>/dev/null; }
+
+# alone stops if this script already runs here.
 alone() {
-	boot=$(cat /proc/sys/kernel/random/boot_id 2>/dev/null)
-	if ! mkdir "$state/busy" 2>/dev/null && [ "$(cat "$state/busy/boot" 2>/dev/null)" = "$boot" ] &&
-		kill -0 "$(cat "$state/busy/process" 2>/dev/null)" 2>/dev/null; then
-		say "" "This script already runs on this host, as process $(cat "$state/busy/process")."
+	if ! mkdir "$state/busy" 2>/dev/null && holder=$(cat "$state/busy/process" 2>/dev/null) && kill -0 "$holder" 2>/dev/null &&
+		[ "$(cat "$state/busy/since" 2>/dev/null)" = "$(start_time "$holder")" ]; then
+		say "" "This script already runs on this host, as process $holder."
 		exit 1
 	fi
-	say "$boot" >"$state/busy/boot"
+	start_time $$ >"$state/busy/since"
 	say $$ >"$state/busy/process"
 }
 
