@@ -17,7 +17,7 @@ func (m *model) host() *recovery.Host {
 	h := recovery.NewHost(m.name(), m.Node.Product, m.Node.Path, kind, m.Node.Identity.Address)
 	h.Object = cmp.Or(h.Object, m.Resource)
 	if path.IsAbs(m.Resource) && kind == m.RunBy {
-		h.SetBindMount(m.Resource, "/"+m.Data)
+		h.SetBindMount(m.Resource)
 	}
 	if dir := m.Layout.Server.DataDir.V; dir != "" {
 		h.SetData(dir)

@@ -120,7 +120,7 @@ func TestEmptiedDirectoryIsFurnished(t *testing.T) {
 	})
 	p := planFrom(t, "n1", "", killedAt(t, "n1", 30).with(options(settings+"wsrep_cluster_address = gcomm://n1,n2\n")), emptied)
 	for _, text := range []string{transcript(p.Commands), transcript(p.Placement)} {
-		assert.Regexp(t, `(?s)n2: mv .*n2: install -d -m 0700 '/var/lib/mysql/#tmp' .*n2: install -d -m 0700 /var/lib/mysql/logs .*galera_new_cluster`, text)
+		assert.Regexp(t, `(?s)n2: [^\n]*mv .*n2: install -d -m 0700 '/var/lib/mysql/#tmp' .*n2: install -d -m 0700 /var/lib/mysql/logs .*galera_new_cluster`, text)
 		assert.Contains(t, text, `\( -name '*.key' -o -name '*.pem' -o -name keyfile.enc \)`)
 		assert.Regexp(t, `(?m)^n2: .*wsrep_cluster_address = gcomm:\\/\\/n1,n2`, text)
 		assert.NotContains(t, text, "--initialize")
@@ -132,7 +132,7 @@ func TestEmptiedDirectoryIsFurnished(t *testing.T) {
 func TestPerconaIsInitializedBeforeItsCertificates(t *testing.T) {
 	name := options("wsrep_cluster_name = shop\n")
 	p := planFrom(t, "n1", "", killedAt(t, "n1", 30).with(asPercona).with(name), foreignHistory(t, "n2").with(asPercona).with(name))
-	assert.Regexp(t, `n2: mv .*\nn2: .*mysqld --initialize .*\nn2: .*-name '\*\.pem'`, transcript(p.Commands))
+	assert.Regexp(t, `n2: .*mv .*\nn2: .*mysqld --initialize .*\nn2: .*-name '\*\.pem'`, transcript(p.Commands))
 }
 
 // TestPercona5Bootstrap: its packages for Debian have no unit that bootstraps.
@@ -187,7 +187,7 @@ func TestFailedKollaRecovery(t *testing.T) {
 
 		other := killedAt(t, "n2", 20).with(func(m *model) { m.Layout.Server, m.Layout.Options, m.RunBy = l.Server, l.Options, string(kind) })
 		p := planFrom(t, "n1", "kolla", killedAt(t, "n1", 30), other)
-		assert.Regexp(t, `(?m)^n2: .*pc\\\.bootstrap.* /etc/kolla/mariadb/galera.cnf$`, transcript(p.Commands))
+		assert.Regexp(t, `(?m)^n2: .*pc\\\.bootstrap.* /etc/kolla/mariadb/galera.cnf\b`, transcript(p.Commands))
 		assert.Contains(t, transcript(p.Commands), "/"+data+"/grastate.dat")
 		assert.Contains(t, strings.Join(p.Warnings, "\n"), "kolla-ansible mariadb-recovery -i INVENTORY")
 	}

@@ -13,8 +13,8 @@ const (
 	podmanContainers = "var/lib/containers/storage/overlay-containers/*/userdata/config.json" // the OCI runtime specification
 )
 
-// imageDataDirs are where the images of MariaDB, Percona and Bitnami have their volume.
-var imageDataDirs = []string{"/var/lib/mysql", "/bitnami/mariadb"}
+// imageDataDir is the data directory in the images of MariaDB and Percona.
+const imageDataDir = "/var/lib/mysql"
 
 // A mount is an entry of Docker's MountPoints, or of the mounts of a runtime specification.
 type mount struct {
@@ -32,19 +32,20 @@ func (e *container) recognise(host fs.FS, data string) (object string, ok bool) 
 
 // bindMount returns the description of a container that mounts a data directory where a server
 // writes, and the source of the mount. The directory of a server that is installed on the host
-// does not count: a container on it is a backup job.
+// does not count: a container on it is a backup job. If data is ".", host is the data directory
+// itself, and has only the description that Markers chose for it.
 func (e *container) bindMount(host fs.FS, data string) (file, source string) {
 	installed := data == "var/lib/mysql" && (exists(host, "usr/sbin/mariadbd") || exists(host, "usr/sbin/mysqld") || exists(host, "usr/libexec/mysqld"))
-	if data == "." || installed || isInVolume(data) {
+	if installed || isInVolume(data) {
 		return "", ""
 	}
 	files, _ := fs.Glob(host, e.descriptions) // the pattern is valid
 	for _, file := range files {
 		for _, m := range mountsOf(host, file) {
 			source := path.Clean(m.Source)
-			holdsData := source == "/"+data || path.Join(source, "data") == "/"+data
+			holdsData := source == "/"+data || data == "." && len(files) == 1 && path.IsAbs(source)
 			writable := m.RW || m.Options != nil && !slices.Contains(m.Options, "ro")
-			if m.Type == "bind" && holdsData && writable && slices.Contains(imageDataDirs, path.Clean(m.Destination)) {
+			if m.Type == "bind" && holdsData && writable && path.Clean(m.Destination) == imageDataDir {
 				return file, source
 			}
 		}
@@ -66,12 +67,7 @@ func mountsOf(host fs.FS, file string) []mount {
 	if json.Unmarshal([]byte(start(host, file)), &description) != nil {
 		return nil
 	}
-	for _, destination := range imageDataDirs {
-		if m, ok := description.MountPoints[destination]; ok {
-			description.Mounts = append(description.Mounts, m)
-		}
-	}
-	return description.Mounts
+	return append(description.Mounts, description.MountPoints[imageDataDir])
 }
 
 // IsBindMounted reports whether the files of a host show that a container runs on a data directory of it.
@@ -80,8 +76,8 @@ func IsBindMounted(host fs.FS, data string) bool {
 	return path.IsAbs(object)
 }
 
-// SetBindMount notes that the server's container mounts a directory of the host, which has the data directory.
-func (h *Host) SetBindMount(source, data string) { h.Object, h.Data, h.Mount = source, data, "" }
+// SetBindMount notes that the server's container mounts a directory of the host as its data directory.
+func (h *Host) SetBindMount(source string) { h.Object, h.Data, h.Mount = source, source, "" }
 
 func isContainerDescription(name string) bool {
 	docker, _ := path.Match(dockerContainers, name)

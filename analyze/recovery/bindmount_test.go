@@ -19,7 +19,6 @@ func TestBindMounts(t *testing.T) {
 		kind             recovery.Kind
 	}{
 		"Docker":              {docker, mounted("/var/lib/mysql", `"Source":"/srv/db1","Type":"bind","RW":true`), "srv/db1", recovery.Docker},
-		"Bitnami":             {docker, mounted("/bitnami/mariadb", `"Source":"/srv/db1","Type":"bind","RW":true`), "srv/db1/data", recovery.Docker},
 		"Podman":              {podman, `{"mounts":[{"destination":"/var/lib/mysql","type":"bind","source":"/srv/db1","options":["rbind"]}]}`, "srv/db1", recovery.Podman},
 		"another directory":   {docker, mounted("/var/lib/mysql", `"Source":"/srv/db1","Type":"bind","RW":true`), "srv/db10", ""},
 		"a read-only mount":   {docker, mounted("/var/lib/mysql", `"Source":"/srv/db1","Type":"bind","RW":false`), "srv/db1", ""},
