@@ -37,8 +37,7 @@ func TestCommandsNameLiveDirectories(t *testing.T) {
 			var lines []string
 			for _, x := range append(c.Plans[0].Commands, c.Plans[0].Placement...) {
 				if strings.Contains(x.Run, "mv ") {
-					_, move, _ := strings.Cut(x.Run, "mv ")
-					lines = append(lines, " "+move)
+					lines = append(lines, strings.Replace(x.Run, "/"+dir+"/metadata?", "", 1)) // without its guard
 				}
 			}
 			require.NotEmpty(t, lines)

@@ -67,7 +67,7 @@ func TestNeverTheOldest(t *testing.T) {
 	nodes, _ := analyzetest.Case(t, "galera", "minority-pc-bootstrap")
 	never := nodes.Run(t, []analyze.System{System{}}, analyze.Options{})[0].Plans[0].Never
 	require.Len(t, never, 1)
-	assert.Equal(t, "node2, node3: galera_new_cluster: loses 261 transactions that only node1 has", never[0].Node+": "+never[0].Run+": "+never[0].Why)
+	assert.Equal(t, "node2, node3: galera_new_cluster: you would lose 261 transactions that only node1 has", never[0].Node+": "+never[0].Run+": "+never[0].Why)
 }
 
 // TestSmallestChange: one file of each node is enough to bring back a cluster that

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/klauspost/compress/zstd"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
@@ -84,4 +85,29 @@ func TestPacemakerOnTheHost(t *testing.T) {
 	for _, s := range plan.Steps {
 		assert.NotContains(t, s.File, "pacemaker")
 	}
+}
+
+// TestBindMountOnTheHost: a bundle of a container's bind mount gives steps for that container, and has none of its secrets.
+func TestBindMountOnTheHost(t *testing.T) {
+	root := copyNodes(t, "srv/db%d")
+	args := []string{"analyze", "--steps"}
+	for i := range 3 {
+		description := filepath.Join(root, fmt.Sprintf("var/lib/docker/containers/%d/config.v2.json", i))
+		require.NoError(t, os.MkdirAll(filepath.Dir(description), 0o700))
+		mount := fmt.Sprintf(`{"/var/lib/mysql":{"Source":"/srv/db%d","Destination":"/var/lib/mysql","Type":"bind","RW":true}}`, i)
+		require.NoError(t, os.WriteFile(description, []byte(`{"Config":{"Env":["MARIADB_ROOT_PASSWORD=hunter2"]},"MountPoints":`+mount+`}`), 0o600))
+		bundle := filepath.Join(root, fmt.Sprintf("db%d.tar.zst", i))
+		env := command.System()
+		env.Root, env.Stdout, env.Stderr = root, io.Discard, io.Discard
+		command.Main([]string{"bundle", fmt.Sprintf("db%[1]d=%[2]s/srv/db%[1]d", i, root), "-o", bundle}, env)
+		packed, err := os.ReadFile(bundle)
+		require.NoError(t, err)
+		content, err := zstd.DecodeTo(nil, packed)
+		require.NoError(t, err)
+		assert.NotContains(t, string(content), "hunter2")
+		args = append(args, bundle)
+	}
+	_, out, errs := runCommand(t, args...)
+	assert.Contains(t, string(out), "docker ps -aq --filter volume=/srv/db1 ", errs)
+	assert.Contains(t, string(out), " /srv/db1/grastate.dat")
 }
