@@ -31,6 +31,9 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 		return &exit{ExitIncomplete, fmt.Errorf("no script was written: %s\nsee the options: lastwrite analyze %s", strings.Join(c.Verdict.Missing, ", ")+
 			" may be ahead, and was not provided", a.commandLine())}
 	}
+	if len(p.Commands) == 0 {
+		return &exit{ExitFindings, fmt.Errorf("no script was written: the plan has no commands (%s)", p.Title)}
+	}
 	if why := recovery.NoScript(p); why != "" {
 		return &exit{ExitFindings, fmt.Errorf("no script was written: %s\nsee the manual steps: %s", why, p.See)}
 	}
