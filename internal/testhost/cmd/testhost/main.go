@@ -104,8 +104,8 @@ func runVerb(ctx context.Context, c *clusters.Cluster, verb string, operands []s
 	switch count := len(operands); {
 	case verb == "up" && count > 0:
 		size, err := strconv.Atoi(operands[0])
-		if err != nil || size < 1 || size > 9 {
-			return fmt.Errorf("the number of nodes must be 1 to 9, not %q", operands[0])
+		if err != nil || size < 1 || size > 200 {
+			return fmt.Errorf("the number of nodes must be 1 to 200, not %q", operands[0])
 		}
 		return c.Up(ctx, size, operands[1:]...)
 	case verb == "load" && count == 1:
