@@ -43,6 +43,7 @@ func foreignNode(n *analyze.Node, largest *analyze.Cluster) analyze.Finding {
 		"It shares no entries or members with %s. It belongs to another cluster, so its position (%s) is not comparable. "+
 			"If you expected a node of that cluster, the wrong directory was collected.", theirs, position(n.Position))
 	if m.standsAlone() {
+		p.Severity = analyze.Warning // every host is one until it has joined
 		p.Detail = fmt.Sprintf("It is a standalone server with its own database, not a member of the cluster of %s. "+
 			"If it was about to join, repeat the join once the cluster is up.", theirs)
 	}

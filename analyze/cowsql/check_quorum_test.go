@@ -59,3 +59,8 @@ func TestStandbys(t *testing.T) {
 		})
 	}
 }
+
+func TestStandbyAloneGetsNoError(t *testing.T) {
+	c := analyzetest.Memory(withStandbys(map[int]int{4: 4})).Run(t, systems.All(), analyze.Options{})
+	analyzetest.AssertFound(t, c, analyzetest.Want{ID: "LWC060", Node: "n4", Severity: analyze.Warning})
+}

@@ -50,3 +50,9 @@ func TestForeignDirectoryIsNamedWhereAMemberIsMissing(t *testing.T) {
 	analyzetest.AssertFound(t, nodes.Run(t, systems.All(), analyze.Options{})[:1],
 		analyzetest.Want{ID: "LWC044", Says: "n3 belongs to another cluster", Severity: analyze.Warning})
 }
+
+func TestHostThatIsAboutToJoinGetsNoError(t *testing.T) {
+	nodes := analyzetest.Nodes{"n1": healthy(1), "n2": healthy(2), "n3": healthy(3), "new": newServer(60)}
+	analyzetest.AssertFound(t, nodes.Run(t, systems.All(), analyze.Options{})[1:],
+		analyzetest.Want{ID: "LWC044", Node: "new", Says: "standalone", Severity: analyze.Warning})
+}
