@@ -22,10 +22,31 @@ import (
 
 // checkSettings reports the members that lost their settings.
 func checkSettings(g *group, _ *member) (found check.Problems) {
+	if g.isStandaloneDaemon() {
+		return g.checkStandaloneSettings()
+	}
 	list := g.withoutSettings()
 	title := "Restore local.db of " + prose.Join(names(list))
 	for _, m := range list {
 		found = append(found, g.lostSettings(m).FixedBy(g.settingsActions(m)...).Titled(title))
+	}
+	return found
+}
+
+// isStandaloneDaemon reports whether the log is that of Incus or LXD before any join, whose Raft address is "1".
+func (g *group) isStandaloneDaemon() bool {
+	return g.reference != nil && len(g.reference.Servers) == 1 && g.reference.Servers[0].Address == "1"
+}
+
+// checkStandaloneSettings reports a corrupt local.db of a standalone daemon, which starts without the file.
+func (g *group) checkStandaloneSettings() (found check.Problems) {
+	for _, m := range g.members {
+		if m.isStarted() && m.hasBrokenSettings() {
+			p := check.New("LWC087", m.name(), m.place(parse.Span{File: m.settingsFile()}, "is corrupt"),
+				"local.db of %s is corrupt, which can prevent the daemon's start. The file holds only this server's own settings, "+
+					"such as core.https_address. Set them again after the start.", m.name())
+			found = append(found, p.FixedBy(m.setAsideFile(m.settingsFile(), "the daemon creates a new one")).Titled("Rename local.db of "+m.name()))
+		}
 	}
 	return found
 }
@@ -36,6 +57,10 @@ func (g *group) lostSettings(m *member) check.Problem {
 		return check.New("LWC087", m.name(), m.place(file, other.Address),
 			"local.db of %s belongs to another member, so the daemon would identify as %s. Its copy of the cluster database is not affected.",
 			m.name(), other.Address)
+	}
+	if m.hasBrokenSettings() {
+		return check.New("LWC087", m.name(), m.place(file, "is corrupt"),
+			"local.db of %s is corrupt, which can prevent the daemon's start. The replicated database is not affected.", m.name())
 	}
 	state := "has no cluster settings"
 	switch {
@@ -82,13 +107,15 @@ func (g *group) settingsActions(m *member) (out []recovery.Action) {
 
 // withSettings returns a member with settings that others can take over, nil if there is none.
 func (g *group) withSettings() *member {
-	return lists.First(g.members, func(m *member) bool { return m.Layout.LocalDB != nil && len(m.Layout.LocalDB.Nodes) > 0 })
+	return lists.First(g.members, func(m *member) bool {
+		return m.Layout.LocalDB != nil && len(m.Layout.LocalDB.Nodes) > 0 && !m.hasBrokenSettings()
+	})
 }
 
 // withoutSettings are the members whose local.db says nothing, or is gone while others
 // have theirs at the same place. A server alone starts without it.
 func (g *group) withoutSettings() []*member {
-	if g.reference == nil || len(g.reference.Servers) < 2 {
+	if g.reference == nil {
 		return nil
 	}
 	from := g.withSettings()
@@ -98,12 +125,12 @@ func (g *group) withoutSettings() []*member {
 		if !daemon || m.Layout.Stale || m.Server == nil && !unknown {
 			return false
 		}
-		if m.settingsOf(g.reference.Servers) != nil {
+		if m.hasBrokenSettings() || m.settingsOf(g.reference.Servers) != nil {
 			return true
 		}
 		dir := path.Dir(m.Data)
 		gone := m.Layout.LocalDB == nil && from != nil && path.Base(dir) == path.Base(path.Dir(from.Data)) && !slices.Contains([]string{".", "/"}, dir)
-		return gone || m.forgotSettings()
+		return len(g.reference.Servers) > 1 && (gone || m.forgotSettings())
 	})
 }
 
@@ -119,6 +146,10 @@ func (m *member) settingsOf(servers []cowsql.Server) *cowsql.Server {
 		return nil
 	}
 	return &servers[i]
+}
+
+func (m *member) hasBrokenSettings() bool {
+	return m.Layout.HasCorruptLocalDB() || m.Layout.HasDamagedLocalDB()
 }
 
 // settingsFile is where the settings of a member are.

@@ -2,8 +2,10 @@ package cowsql_test
 
 import (
 	"database/sql"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -105,5 +107,26 @@ func TestSettingsOfSeveral(t *testing.T) {
 			}
 			assert.Contains(t, text.String(), test.want)
 		})
+	}
+}
+
+func TestCorruptSettingsOfAStandaloneServer(t *testing.T) {
+	healthy := withRows(t, standalone(t), "UPDATE nodes SET description = 'changed'")
+	intact := healthy["database/local.db"].Data
+	zeroed := slices.Clone(intact)
+	clear(zeroed[3*4096-512 : 3*4096]) // the rows of a table that holds no settings
+	for name, tt := range map[string]struct {
+		content []byte
+		start   analyze.Outcome
+	}{
+		"empty": {nil, analyze.Clean}, "truncated": {intact[:5000], analyze.Refuses}, "a zeroed sector": {zeroed, analyze.Unknown},
+	} {
+		server := maps.Clone(healthy)
+		server["database/local.db"] = file(tt.content)
+		c := judge(t, map[string]fstest.MapFS{"server1": server})
+		assert.Equal(t, tt.start, c.Nodes[0].Start.Outcome, name)
+		isRenamed := slices.ContainsFunc(c.Plans[0].Commands, func(c analyze.Command) bool { return c.Changes && strings.Contains(c.Run, "local.db") })
+		assert.Equal(t, tt.start != analyze.Clean, isRenamed, name)
+		assert.Empty(t, c.Plans[0].StatedLosses(), name)
 	}
 }

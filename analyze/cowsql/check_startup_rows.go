@@ -33,6 +33,7 @@ func checkMemberRows(g *group, w *member) (found check.Problems) {
 			continue
 		}
 		switch own, ok := g.ownRow(m, rows); {
+		case m.hasBrokenSettings() && !g.isStandaloneDaemon(): // checkSettings restores the file
 		case len(g.reference.Servers) == 1 && len(db.Nodes) == 0:
 			found = append(found, m.standaloneRowProblem(w))
 		case ok && len(db.Nodes) > 0 && db.ClusterAddress.V == m.Server.Address:

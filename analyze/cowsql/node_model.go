@@ -142,6 +142,12 @@ func (m *model) start() analyze.Start {
 	if old := m.Layout.AppErrors(""); m.Layout.OldLog && len(m.pairs)+len(m.closed)+len(m.open) == 0 && len(old) > 0 {
 		return analyze.Start{Outcome: analyze.Refuses, Server: m.Layout.Name, Why: "the directory has the logs.db of LXD 3.0", Error: old[0].Message}
 	}
+	if m.Layout.HasCorruptLocalDB() {
+		return analyze.Start{Outcome: analyze.Refuses, Server: m.Layout.Name, Why: "the daemon reads local.db first", Error: "SQLite cannot read local.db"}
+	}
+	if m.Layout.HasDamagedLocalDB() && l.starts() {
+		return analyze.Start{Outcome: analyze.Unknown, Server: m.Layout.Name, Why: "local.db is damaged, and the daemon may need the damaged part"}
+	}
 	for _, o := range m.Others {
 		if o.Implementation.NoWAL && m.successorDoes(o) {
 			continue

@@ -52,6 +52,22 @@ func (a *Application) LostSettings() bool {
 		slices.ContainsFunc(a.Damage, func(d parse.Damage) bool { return d.File == l.File })
 }
 
+// HasCorruptLocalDB reports whether SQLite rejects local.db, which ends every start of the daemon.
+// An empty file is a valid database, and a rollback journal may repair the file.
+func (a *Application) HasCorruptLocalDB() bool {
+	l := a.LocalDB
+	return l != nil && !l.Journal && slices.ContainsFunc(a.Damage, func(d parse.Damage) bool { return d.File == l.File && sqlite.IsRejected(d) })
+}
+
+// integrityField marks damage in a local.db whose settings are readable.
+const integrityField = "integrity"
+
+// HasDamagedLocalDB reports whether the settings in local.db are readable, but the file fails SQLite's
+// integrity check. The daemon starts only if it does not need the damaged pages.
+func (a *Application) HasDamagedLocalDB() bool {
+	return slices.ContainsFunc(a.Damage, func(d parse.Damage) bool { return d.Field == integrityField })
+}
+
 func (r *reader) localDB(p string) {
 	l := &LocalDB{File: p}
 	r.app.LocalDB = l
@@ -69,6 +85,12 @@ func (r *reader) localDB(p string) {
 	l.WALMode = header.WAL()
 	tables, damage := sqlite.ReadTables(p, main, wal, "raft_nodes", "config")
 	r.damage(damage)
+	if r.app.HasCorruptLocalDB() { // the daemon gets nothing from it either
+		return
+	}
+	if _, err := sqlite.Checkpointed(main, wal); err != nil && len(damage) == 0 && !l.Journal {
+		r.damage([]parse.Damage{{Span: parse.Span{File: p, Field: integrityField}, Kind: parse.BadValue, Want: "an intact database", Got: err.Error()}})
+	}
 	for _, table := range []string{"raft_nodes", "config"} {
 		if _, ok := tables[table]; !ok && len(damage) == 0 {
 			r.damage([]parse.Damage{{Span: parse.Span{File: p, Field: table}, Kind: parse.BadValue, Want: "the table", Got: "none"}})
