@@ -46,7 +46,7 @@ func (g comparison) registered() register {
 	for _, m := range g.members {
 		out.seat(m)
 	}
-	out.absent = lists.Where(out.reference.Servers, out.isAbsent)
+	out.absent = lists.Where(out.reference.Servers, func(s cowsql.Server) bool { return out.isAbsent(s) && !out.isRemovedSpare(s) })
 	out.missing = lists.Where(out.absent, isVoter)
 	out.unnamed = min(len(out.unidentified()), len(out.missing))
 	if out.unnamed == len(out.missing) { // each of them can be one of these
@@ -157,6 +157,13 @@ func (g *register) isAbsent(s cowsql.Server) bool {
 	return !g.declaredLost(s) && !slices.ContainsFunc(g.members, func(m *member) bool {
 		return m.ID == s.ID || m.waitsToJoin() && m.Node.Identity.Address == s.Address
 	})
+}
+
+// isRemovedSpare reports whether a spare is only in the Raft configuration and no longer in the table nodes.
+// Incus 6.0 can leave the removed member there when it was the leader.
+func (g *register) isRemovedSpare(s cowsql.Server) bool {
+	rows := g.refNode.Versions
+	return s.Role == cowsql.Spare && len(rows) > 0 && !slices.ContainsFunc(rows, func(v Version) bool { return v.Address == s.Address })
 }
 
 // unidentified are the members of which no file says which server they are.
