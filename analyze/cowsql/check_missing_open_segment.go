@@ -12,20 +12,32 @@ import (
 // blank ones ready, so the blank ones remain when the used one is deleted.
 func checkMissingOpenSegment(g *group) (found check.Problems) {
 	for _, m := range g.members {
-		isUsed := func(f *file) bool { return f.Segment == nil || !f.Segment.AllZero }
-		if len(m.open) == 0 || m.isSpare() || slices.ContainsFunc(m.open, isUsed) {
+		missing := m.missingOpenSegment()
+		if missing == "" {
 			continue
 		}
-		first := m.open[0].Name
-		if first.Counter <= 1 || m.closedForSnapshot() {
-			continue
-		}
-		missing := fmt.Sprintf("open-%d", first.Counter-1)
-		found = append(found, check.New("LWC100", "", m.whole(first.File, "zero bytes only"),
+		found = append(found, check.New("LWC100", "", m.whole(m.open[0].Name.File, "zero bytes only"),
 			"All open segments of %s are blank, and %s is missing. It may have contained the latest entries: look for it on the host.", m.name(), missing).
 			LossUnknown(fmt.Sprintf("%s of %s is missing", missing, m.name())))
 	}
 	return found
+}
+
+// missingOpenSegment returns the name of the used open segment if only blank ones are left, else "".
+func (m *member) missingOpenSegment() string {
+	isUsed := func(f *file) bool { return f.Segment == nil || !f.Segment.AllZero }
+	if len(m.open) == 0 || m.isSpare() || slices.ContainsFunc(m.open, isUsed) || m.open[0].Name.Counter <= 1 || m.closedForSnapshot() {
+		return ""
+	}
+	return fmt.Sprintf("open-%d", m.open[0].Name.Counter-1)
+}
+
+// isMissingLogFiles reports whether the directory is no complete backup although it starts: the used open
+// segment is missing, or the entire log of a member that votes or has stored a term.
+func (m *member) isMissingLogFiles() bool {
+	hasHadLog := m.Server != nil && isVoter(*m.Server) || m.has(m.path("metadata1")) || m.has(m.path("metadata2"))
+	isEmpty := m.Node.Position.Index == 0 && !m.isSpare() && !m.waitsToJoin()
+	return isEmpty && hasHadLog || m.missingOpenSegment() != ""
 }
 
 // closedForSnapshot reports whether a snapshot explains why the last segment was closed

@@ -2,6 +2,7 @@ package cowsql
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -25,6 +26,19 @@ func checkRolledBackVoters(g *group, w *member) check.Problems {
 	start := recovery.Action{Op: recovery.Start, Within: "before it has the data of " + w.name(), Why: "a node with stale data could win " +
 		"the election"}
 	return check.Problems{p.With(check.NeedsResync).On(names(o.Old)...).Forbids(start)}
+}
+
+// rollbackCondition returns the condition under which w has all that a restored majority committed, "" if no
+// majority was restored. That majority may have continued after w went down, and no file would show it.
+func (g *group) rollbackCondition(w *member) string {
+	isRestored := func(m *member) bool {
+		_, isDamaged := m.unreadableTail()
+		return !isDamaged
+	}
+	if o := g.outvoted(w); o == nil || g.reference.Voters() == 1 || !slices.ContainsFunc(o.Old, isRestored) {
+		return ""
+	}
+	return w.name() + " was up to date when the cluster went down"
 }
 
 // An outvote is a majority that would go on without committed entries: its members

@@ -100,6 +100,8 @@ func (g *register) unseen() string {
 			gone = append(gone, s.Address)
 		} else if m.Node.Position.Index == 0 {
 			gone, why = append(gone, m.name()), "and their logs are missing"
+		} else if m.hasTruncatedOpenSegment() {
+			gone, why = append(gone, m.name()), prose.Either(len(gone) == 0, "and the end of the log is truncated", "and their logs are truncated or missing")
 		}
 	}
 	if len(gone)-len(g.unidentified()) <= g.reference.Voters()/2 {

@@ -82,6 +82,7 @@ func TestMajorityIsPutBack(t *testing.T) {
 			assert.Empty(t, c.Plans[0].Loses)
 			warned := slices.ContainsFunc(c.Findings, func(f analyze.Finding) bool { return f.ID == "LWC084" })
 			assert.Equal(t, c.Plans[0].Kind != analyze.Begin, warned, "LWC084")
+			assert.Equal(t, warned, c.Plans[0].Provided != "", "the restored majority may have been ahead of the base")
 		})
 	}
 }

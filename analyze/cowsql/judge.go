@@ -49,6 +49,7 @@ func judge(members []*member, o analyze.Options) *group {
 func (g *group) cluster() analyze.Cluster {
 	c := analyze.Cluster{System: "cowsql", Verdict: g.verdict, Findings: g.findings}
 	for _, m := range g.members {
+		m.Node.Gaps = m.isMissingLogFiles()
 		c.Nodes = append(c.Nodes, m.Node)
 		m.draw()
 	}

@@ -15,6 +15,9 @@ import (
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
 
+// lostAlready describes entries that are known only from the name of a damaged segment.
+const lostAlready = "already lost: none of the provided files contains them"
+
 // keep records that the data of m stays in use, and which of its own entries are not in
 // its new directory.
 func (g *group) keep(p *draft, m *member, dir *mending) {
@@ -29,9 +32,10 @@ func (g *group) keep(p *draft, m *member, dir *mending) {
 		}
 		p.Loses = append(p.Loses, analyze.Loss{Node: m.name(), Entries: dir.Lost, From: dir.LostAt.First, To: dir.LostAt.Last, Text: text})
 	}
-	if dir.Gone > 0 {
-		p.Loses = append(p.Loses, analyze.Loss{Node: m.name(), Entries: dir.Gone, From: dir.GoneAt.First, To: dir.GoneAt.Last, Text: "already lost: " +
-			"none of the provided files contains them"})
+	if m != p.base {
+		m.addUnreadableTail(p, p.base.Best.End)
+	} else if dir.Gone > 0 {
+		p.Loses = append(p.Loses, analyze.Loss{Node: m.name(), Entries: dir.Gone, From: dir.GoneAt.First, To: dir.GoneAt.Last, Text: lostAlready})
 	}
 }
 
@@ -50,6 +54,26 @@ func (g *group) discard(p *draft, m *member, dir *mending) {
 	if m.Log.Floating == "" {
 		g.lossAgainst(&p.Plan, m, p.base, dir)
 	}
+	m.addUnreadableTail(p, dir.End)
+}
+
+// addUnreadableTail records the loss of the member's unreadable entries after end, the last index that the plan keeps.
+func (m *member) addUnreadableTail(p *draft, end uint64) {
+	if tail, ok := m.unreadableTail(); ok && tail.Last > end && m.Conflict == 0 {
+		first := max(tail.First, end+1)
+		p.Loses = append(p.Loses, analyze.Loss{Node: m.name(), Entries: tail.Last - first + 1, From: first, To: tail.Last, Text: lostAlready})
+	}
+}
+
+// unreadableTail returns the entries that a damaged closed segment held after the last readable one of the member.
+func (m *member) unreadableTail() (span, bool) {
+	tail := span{First: m.Node.Position.Index + 1}
+	for _, x := range m.Log.Holes {
+		if !m.onlyPromised(x) {
+			tail.Last = max(tail.Last, x.Last)
+		}
+	}
+	return tail, tail.Last >= tail.First
 }
 
 // lossAgainst notes what m holds that the data of w does not.

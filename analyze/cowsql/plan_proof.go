@@ -40,6 +40,7 @@ type treatment struct {
 func (g *group) newDraft(id string, base *member) *draft {
 	d := &draft{base: base, byNode: map[string]check.Problems{}, started: map[string]treatment{}}
 	d.Plan = analyze.Plan{ID: id, Base: base.name(), Server: g.server(base), Unproven: g.unseen(), Warnings: []string{}, Loses: []analyze.Loss{}}
+	d.Provided = g.rollbackCondition(base)
 	d.problems, d.ofBase = g.problemsWith(base)
 	for _, p := range d.problems {
 		for _, node := range affectedNodes(p) {
