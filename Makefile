@@ -16,9 +16,9 @@ package := github.com/lastwrite/lastwrite/cmd/lastwrite/command
 ldflags := -s -w -X $(package).version=$(VERSION:v%=%) -X $(package).commit=$(COMMIT)
 
 export CGO_ENABLED = 0
-bench differential crashloop trials deaths: export LASTWRITE_TEST_FULL = 1
+bench differential crashloop trials-galera deaths: export LASTWRITE_TEST_FULL = 1
 
-.PHONY: build test test-full ci lint fuzz bench differential crashloop trials deaths faults update man install packages clean
+.PHONY: build test test-full ci lint fuzz bench differential crashloop trials trials-galera trials-raft deaths faults update man install packages clean
 
 build:
 	go build -trimpath -ldflags '$(ldflags)' -o lastwrite ./cmd/lastwrite
@@ -62,9 +62,15 @@ crashloop:
 	go test -count=1 -timeout 12h -v $(if $(ROOT),-exec '$(CURDIR)/.ci/in-root $(ROOT)') -run '^TestGalera(Crashes|Backups|MySQL)$$' \
 		./cmd/lastwrite -crashes $(CRASHES) $(CRASHLOOP)
 
-# Randomized outages of real MariaDB Galera clusters: docs/trials.md. For other seeds:
+# Randomized outages of real MariaDB Galera and Incus clusters: docs/trials.md. For other seeds:
 #   make trials TRIALS='-seed 500 -trials 10'
-trials:
+trials: trials-galera trials-raft
+
+# Incus runs on test hosts, which need root: docs/test-hosts.md.
+trials-raft:
+	go test -count=1 -timeout 24h -v ./internal/trials/raft -trials 30 $(TRIALS)
+
+trials-galera:
 	go test -count=1 -timeout 24h -v $(if $(ROOT),-exec '$(CURDIR)/.ci/in-root $(ROOT)') ./internal/trials -trials 30 $(TRIALS)
 
 # Clusters of real hosts (MariaDB 10.5, 10.11 and 11.8, Incus, LXD, Manticore) and of
