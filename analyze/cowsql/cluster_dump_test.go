@@ -83,6 +83,12 @@ func TestDumpOfTheLastStopFillsHoles(t *testing.T) {
 			found := in.Run(t, systems.All(), analyze.Options{})
 			require.NotEmpty(t, found[0].Plans)
 			p := found[0].Plans[0]
+			if f := files[dir+last]; x.dumped == 1342 && len(f.Data) < len(whole[dir+last].Data) {
+				removesOlder := func(c analyze.Command) bool {
+					return strings.Contains(c.Run, before) || strings.Contains(c.Run, "global.before-recovery")
+				}
+				assert.True(t, slices.ContainsFunc(p.Commands, removesOlder), "segments that end before the new snapshot misnumber the next open segment")
+			}
 			made := analyzetest.CarryOut(t, p, in)["server1"]
 			_, dumped := made[fmt.Sprintf("%ssnapshot-1-%d-1", dir, x.dumped)]
 			assert.Equal(t, x.dumped > 0, dumped)

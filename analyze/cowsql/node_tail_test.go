@@ -65,3 +65,11 @@ func TestMissingLogFiles(t *testing.T) {
 		assert.Equal(t, tt.isMissing, judge(t, map[string]fstest.MapFS{"n1": tt.dir}).Nodes[0].Gaps, name)
 	}
 }
+
+// An earlier recovery left a truncated segment under another name, and its good part is put back.
+func TestTruncatedLeftoverOfARecovery(t *testing.T) {
+	d := node(1, 1, []raftlog.Entry{change(1, voters(1))}, transactions(1, 2, 4), transactions(1, 6, 4))
+	d[lastSegment+".before-recovery"] = file(d[lastSegment].Data[:len(d[lastSegment].Data)-100])
+	delete(d, lastSegment)
+	assert.NotEmpty(t, judge(t, map[string]fstest.MapFS{"n1": d}).Plans)
+}

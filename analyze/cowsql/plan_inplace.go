@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -18,6 +17,7 @@ type edit struct {
 	file string
 	to   string // Rename, cut
 	size int64  // cut: bytes that are taken over
+	from *file  // cut: the file that has them, under its original name
 }
 
 // mostEdits is how many files a person should change by hand. With more of them
@@ -43,7 +43,11 @@ func (m *member) edits(dir *repairedDirectory) (out []edit, ok bool) {
 		}
 	}
 	loads := func(leave []edit) bool {
-		l := simulate(m.after(slices.Concat(leave, out)), m.Default, m.ID)
+		edited := m.after(slices.Concat(leave, out))
+		if (dir.Dump != nil || dir.Described != nil) && edited.closedEndBefore(dir.Base.Index) {
+			return false // it would start once, but the next start would number the new open segment from their end
+		}
+		l := simulate(edited, m.Default, m.ID)
 		sameEnd := l.LastIndex == dir.End && (l.LastTerm == dir.EndTerm || l.LastTerm == 0)
 		soundBase := l.Snapshot == nil || l.Snapshot.sound() // the server checks no page of it
 		return l.Outcome == analyze.Clean && !l.Bootstraps && sameEnd && soundBase
@@ -68,6 +72,12 @@ func (m *member) edits(dir *repairedDirectory) (out []edit, ok bool) {
 	return out, len(out) <= mostEdits
 }
 
+// closedEndBefore reports whether there are closed segments, and all end before an index.
+func (d *directory) closedEndBefore(index uint64) bool {
+	isClosed := func(f *file) bool { return f.Name.Kind == cowsql.KindClosed }
+	return slices.ContainsFunc(d.Files, isClosed) && !slices.ContainsFunc(d.Files, func(f *file) bool { return isClosed(f) && f.Name.Last >= index })
+}
+
 // editFor says how a file of the repaired directory comes into the one on the
 // host: it is there, it has another name, or it has to be copied.
 func (m *member) editFor(s analyze.Step) []edit {
@@ -87,7 +97,7 @@ func (m *member) editFor(s analyze.Step) []edit {
 		return nil // a start closes it
 	}
 	if p.Length >= 0 && p.Length < own.Size {
-		part := edit{op: cut, file: own.Name.File, to: s.File, size: p.Length}
+		part := edit{op: cut, file: own.Name.File, to: s.File, size: p.Length, from: own}
 		if own.Name.Kind != cowsql.KindClosed {
 			return []edit{part}
 		}
@@ -124,7 +134,7 @@ func (m *member) after(edits []edit) *directory {
 			delete(files, e.file)
 			files[e.to] = &moved
 		case cut:
-			short := *m.file(strings.TrimSuffix(e.file, recovery.Aside))
+			short := *e.from
 			seg := *short.Segment
 			seg.Stop, seg.Size, short.Size = cowsql.EndOfFile, e.size, e.size
 			short.Name, short.Segment = cowsql.ParseName(e.to), &seg

@@ -32,11 +32,25 @@ func (g *group) keep(p *draft, m *member, dir *mending) {
 		}
 		p.Loses = append(p.Loses, analyze.Loss{Node: m.name(), Entries: dir.Lost, From: dir.LostAt.First, To: dir.LostAt.Last, Text: text})
 	}
+	if n := m.floatingUpTo(dir.End); n > 0 {
+		p.Loses = append(p.Loses, analyze.Loss{Node: m.name(), Entries: n, Text: "in open segments whose indexes are not known"})
+	}
 	if m != p.base {
 		m.addUnreadableTail(p, p.base.Best.End)
 	} else if dir.Gone > 0 {
 		p.Loses = append(p.Loses, analyze.Loss{Node: m.name(), Entries: dir.Gone, From: dir.GoneAt.First, To: dir.GoneAt.Last, Text: lostAlready})
 	}
+}
+
+// floatingUpTo counts the entries of open segments that only seem to be covered by a snapshot at end,
+// because they were numbered from closed segments that end before it.
+func (m *member) floatingUpTo(end uint64) (n uint64) {
+	for _, s := range m.Log.Stretches {
+		if m.Log.EndsEarly && cowsql.ParseName(s.File).Kind == cowsql.KindOpen && s.First <= end {
+			n += min(s.last(), end) - s.First + 1
+		}
+	}
+	return n
 }
 
 // discard compares m with dir, the directory made from the base, and records the
