@@ -71,8 +71,9 @@ func (tr *trial) checkDamagedCopies(dead copySet) {
 func (tr *trial) checkDamagedCopy(h *testhost.Host, dir string, d damage, intact []string) {
 	tr.totals["damaged copies"]++
 	analysis := tr.analyze([]string{dir})
-	tr.checkForecast(h, dir, d, analysis[0].Nodes[0].Start.Outcome)
-	if len(errorFindings(analysis)) > 0 || tr.verify(dir) != "" {
+	forecast := analysis[0].Nodes[0].Start.Outcome
+	tr.checkForecast(h, dir, d, forecast)
+	if forecast == analyze.Refuses || len(errorFindings(analysis)) > 0 || tr.verify(dir) != "" {
 		tr.notef("%s of %s: reported", d, h.Name)
 		tr.totals["damaged copies, reported"]++
 		return

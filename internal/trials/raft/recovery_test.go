@@ -21,12 +21,8 @@ func (tr *trial) recover(action operatorAction) bool {
 	tr.members = without(tr.members, action.omitted...)
 	set := tr.copyMembers(tr.members)
 	defer set.remove()
-	var flags []string
-	for _, h := range action.omitted {
-		flags = append(flags, "--lost", raftAddress(h))
-	}
-	c, flags := tr.choosePlan(set, flags)
-	if len(c.Plans) == 0 || len(c.Plans[0].Commands) == 0 {
+	c, flags := tr.choosePlan(set, lostFlags(action.omitted))
+	if len(c.Plans) == 0 || len(c.Plans[0].Commands) == 0 || c.Answer.Kind == analyze.Restore {
 		tr.notef("no plan: %s", c.Answer.Headline)
 		if action.name == "none" || c.Answer.Loses.Known {
 			tr.violatef(set.dirs, "there is no plan to execute")
@@ -63,6 +59,14 @@ func (tr *trial) recover(action operatorAction) bool {
 
 func raftAddress(h *testhost.Host) string { return h.Address + ":8443" }
 
+func lostFlags(hosts []*testhost.Host) []string {
+	return analyze.Gather(hosts, func(h *testhost.Host) []string { return []string{"--lost", raftAddress(h)} })
+}
+
+func (tr *trial) formerMembers() []*testhost.Host {
+	return lists.Where(tr.cluster.Hosts(), func(h *testhost.Host) bool { return !slices.Contains(names(tr.members), h.Name) })
+}
+
 // dropFormerMembers gives up the hosts that are no members in the kept log, which has lost the entry of their join.
 func (tr *trial) dropFormerMembers(c analyze.Cluster) {
 	for _, h := range tr.members {
@@ -78,6 +82,11 @@ func (tr *trial) dropFormerMembers(c analyze.Cluster) {
 // It returns the analysis in which that plan is the first, and the flags for it.
 func (tr *trial) choosePlan(set copySet, flags []string) (analyze.Cluster, []string) {
 	c := tr.analyze(set.dirs, flags...)[0]
+	// A log that has lost its end can list members again that an earlier round gave up.
+	if former := lists.Where(tr.formerMembers(), func(h *testhost.Host) bool { return slices.Contains(c.Answer.WaitsFor, raftAddress(h)) }); len(former) > 0 {
+		flags = append(flags, lostFlags(former)...)
+		c = tr.analyze(set.dirs, flags...)[0]
+	}
 	executable := lists.Where(c.Plans, func(p analyze.Plan) bool { return len(p.Commands) > 0 })
 	if len(executable) == 0 || c.Answer.Kind != analyze.Choose && c.Answer.Kind != analyze.Wait {
 		return c, flags
@@ -100,7 +109,7 @@ func (tr *trial) execute(plan analyze.Plan, set copySet, flags []string, action 
 	}
 	for _, c := range plan.Commands {
 		hosts := lists.Where(tr.members, func(h *testhost.Host) bool { return c.On(h.Name) })
-		isForLostHosts := slices.ContainsFunc(action.omitted, func(h *testhost.Host) bool { return c.On(h.Name) || c.On(raftAddress(h)) })
+		isForLostHosts := action.name != "none" && slices.ContainsFunc(tr.formerMembers(), func(h *testhost.Host) bool { return c.On(h.Name) || c.On(raftAddress(h)) })
 		if len(hosts) == 0 && !isForLostHosts {
 			return fmt.Errorf("a command is for %q, which is no provided member: %s", c.Node, c.Run)
 		}
