@@ -21,5 +21,6 @@ func TestRecordsWithoutPageChange(t *testing.T) {
 
 func TestMinFileSize(t *testing.T) {
 	assert.EqualValues(t, 32*2048, Space{Pages: 33, Physical: 2048}.MinFileSize())
+	assert.EqualValues(t, 4*4096, Space{Pages: 5, Logical: 4096, Physical: 2048, Compressed: true}.MinFileSize())
 	assert.EqualValues(t, 33*16384, Space{Pages: 33, Physical: 16384}.MinFileSize())
 }
