@@ -110,6 +110,7 @@ func BenchmarkCrashed(b *testing.B) {
 	require.NoError(b, err)
 	var ours, theirs string
 	b.Run("rank", func(b *testing.B) {
+		defer cpuTime(b, syscall.RUSAGE_CHILDREN)()
 		peak := 0
 		for b.Loop() {
 			ours, peak = timed(b, 0, program, "rank", dir)
@@ -149,7 +150,7 @@ func BenchmarkCrashed(b *testing.B) {
 // what it logged.
 func recoverByServer(b *testing.B, dir, options string) (log string) {
 	copies := b.TempDir()
-	peak := 0
+	peak, used := 0, int64(0)
 	for i := 0; b.Loop(); i++ {
 		b.StopTimer()
 		to := filepath.Join(copies, strconv.Itoa(i))
@@ -157,8 +158,10 @@ func recoverByServer(b *testing.B, dir, options string) (log string) {
 		syscall.Sync()
 		b.StartTimer()
 		file := filepath.Join(copies, "log.err")
+		used -= processorTime(b, syscall.RUSAGE_CHILDREN) // without that of the copy
 		_, peak = timed(b, 0, "mariadbd", "--defaults-file="+options, "--user=root", "--datadir="+to, "--tmpdir="+to,
 			"--socket="+filepath.Join(to, "s"), "--pid-file="+filepath.Join(to, "p"), "--log-error="+file, "--wsrep-recover")
+		used += processorTime(b, syscall.RUSAGE_CHILDREN)
 		b.StopTimer()
 		text, err := os.ReadFile(file)
 		require.NoError(b, err)
@@ -167,6 +170,7 @@ func recoverByServer(b *testing.B, dir, options string) (log string) {
 		b.StartTimer()
 	}
 	b.ReportMetric(float64(peak), "peak-KiB")
+	b.ReportMetric(float64(used)/float64(b.N), "cpu-ns/op")
 	return log
 }
 

@@ -126,13 +126,15 @@ func BenchmarkInnochecksum(b *testing.B) {
 // children; the result of it reports the time for each run. Other than the
 // time that passes, it does not depend on what else the machine does.
 func cpuTime(b *testing.B, who int) (report func()) {
-	now := func() int64 {
-		var use syscall.Rusage
-		require.NoError(b, syscall.Getrusage(who, &use))
-		return use.Utime.Nano() + use.Stime.Nano()
-	}
-	start := now()
-	return func() { b.ReportMetric(float64(now()-start)/float64(b.N), "cpu-ns/op") }
+	start := processorTime(b, who)
+	return func() { b.ReportMetric(float64(processorTime(b, who)-start)/float64(b.N), "cpu-ns/op") }
+}
+
+// processorTime returns the nanoseconds that this process, or its children, have used.
+func processorTime(b *testing.B, who int) int64 {
+	var use syscall.Rusage
+	require.NoError(b, syscall.Getrusage(who, &use))
+	return use.Utime.Nano() + use.Stime.Nano()
 }
 
 // eachCore deals the files out to as many goroutines as there are cores.

@@ -11,10 +11,10 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"strconv"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -74,40 +74,18 @@ func run(b *testing.B, args ...string) {
 // verified, the report rendered.
 func BenchmarkAnalyze(b *testing.B) {
 	dir := directory(b)
+	defer cpuTime(b, syscall.RUSAGE_SELF)()
 	for b.Loop() {
 		run(b, "analyze", "--fail-on", "never", dir)
 	}
 }
 
-// BenchmarkOpenSSL hashes the same files, with one process for each core.
+// BenchmarkOpenSSL hashes the same files.
 func BenchmarkOpenSSL(b *testing.B) {
 	dir := directory(b)
 	files, err := filepath.Glob(filepath.Join(dir, "0*"))
 	require.NoError(b, err)
-	cores := runtime.GOMAXPROCS(0)
-	for b.Loop() {
-		var wait sync.WaitGroup
-		for c := range cores {
-			var mine []string
-			for i := c; i < len(files); i += cores {
-				mine = append(mine, files[i])
-			}
-			wait.Go(func() {
-				out, err := exec.Command("openssl", append([]string{"dgst", "-sha256"}, mine...)...).CombinedOutput()
-				if err != nil {
-					b.Errorf("openssl: %v: %s", err, strings.TrimSpace(string(out)))
-				}
-			})
-		}
-		wait.Wait()
-	}
-}
-
-// BenchmarkOpenSSLOneProcess is the command as one would type it.
-func BenchmarkOpenSSLOneProcess(b *testing.B) {
-	dir := directory(b)
-	files, err := filepath.Glob(filepath.Join(dir, "0*"))
-	require.NoError(b, err)
+	defer cpuTime(b, syscall.RUSAGE_CHILDREN)()
 	for b.Loop() {
 		require.NoError(b, exec.Command("openssl", append([]string{"dgst", "-sha256"}, files...)...).Run())
 	}
@@ -117,6 +95,7 @@ func BenchmarkOpenSSLOneProcess(b *testing.B) {
 func BenchmarkRealLoader(b *testing.B) {
 	lib := reallib.Available(b)
 	dir := directory(b)
+	defer cpuTime(b, syscall.RUSAGE_CHILDREN)()
 	for b.Loop() {
 		loads, err := lib.LoadAll(b.Context(), []string{dir}, reallib.LoadOptions{NoDigest: true, Timeout: 10 * time.Minute})
 		require.NoError(b, err)
@@ -142,14 +121,5 @@ func TestMemoryStaysFlat(t *testing.T) {
 		require.NoError(t, err, string(out))
 		t.Logf("%d MiB of segments: peak of %d KiB", mib, peak)
 		require.Less(t, peak, 128<<10, "KiB at %d MiB of segments", mib)
-	}
-}
-
-// BenchmarkRank ranks a directory with 100,000 segment files.
-func BenchmarkRank(b *testing.B) {
-	dir := b.TempDir()
-	require.NoError(b, large.Names(dir, 100_000))
-	for b.Loop() {
-		run(b, "rank", dir)
 	}
 }
