@@ -39,7 +39,7 @@ func (p *page) cluster(c *analyze.Cluster, several bool) {
 		p.line(text(p.labels.In(c.Incident.Summary)))
 	}
 	p.timeline(c)
-	p.fold("What "+text(phrase.Start(c, phrase.Server(c)))+" does", func() { p.forecast(c) })
+	p.fold("Forecast for "+text(phrase.Start(c, phrase.Server(c))), func() { p.forecast(c) })
 	p.fold("History", func() { p.picture(c) })
 	if len(c.Findings) > 0 {
 		p.fold("Findings: "+text(phrase.Tally(c.Findings)), func() { p.findings(c) })
