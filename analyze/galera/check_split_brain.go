@@ -100,7 +100,7 @@ func began(u galera.UUID) string {
 
 func (g *group) forkProblem(a, b *model, r relation) check.Problem {
 	evidence := append(a.eventEvidence(r.Diverge), b.eventEvidence(r.Diverge)...)
-	since := fmt.Sprintf("their write sets are identical up to %s and differ from %s on", prose.Seqno(r.Diverge-1), prose.Number(r.Diverge))
+	since := fmt.Sprintf("their write sets match only up to %s and differ from %s on", prose.Seqno(r.Diverge-1), prose.Number(r.Diverge))
 	if r.Open {
 		since = fmt.Sprintf("all write sets that are still in both gcaches differ, from %s on; they may have diverged earlier", prose.Seqno(r.Diverge))
 	}

@@ -35,13 +35,11 @@ func TestOrderOfStarts(t *testing.T) {
 	}{
 		"one is behind": {
 			hosts: three(posts(1, 30, nil), posts(2, 30, nil), posts(3, 12, nil)),
-			says:  "If that is n3, all nodes lose 18 transactions.", never: "before n1 is up: it could bootstrap itself; " +
-				"if n3 does, up to 18 transactions are lost",
+			says:  "If that is n3, all nodes lose 18 transactions.", never: "before n1 is up: if n3 bootstraps itself, up to 18 transactions are lost",
 		},
 		"stopped one after the other": {
 			hosts: three(posts(1, 9, clean), posts(2, 30, clean), posts(3, 14, clean)),
-			says:  "If that is n1, all nodes lose 21 transactions.", never: "before n2 is up: it could bootstrap itself; " +
-				"if n1 does, up to 21 transactions are lost",
+			says:  "If that is n1, all nodes lose 21 transactions.", never: "before n2 is up: if n1 bootstraps itself, up to 21 transactions are lost",
 		},
 		"all are equal":      {hosts: three(posts(1, 9, nil), posts(2, 9, nil), posts(3, 9, nil)), says: "accept its own", never: "bootstrap a new history"},
 		"an older server":    {hosts: three(posts(1, 30, nil), posts(2, 30, nil), posts(3, 12, nil)), server: "28.3.1"},

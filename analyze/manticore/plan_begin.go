@@ -243,8 +243,7 @@ func (g *group) never(w *member) []analyze.Command {
 	}
 	why := "the second node to start would bootstrap a new history"
 	if last, lacks := g.behind(); last != nil {
-		why = fmt.Sprintf("it could bootstrap itself; "+
-			"if %s does, up to %s %s lost", last.name(), prose.Count(lacks, "transaction"), prose.Verb(lacks, "is", "are"))
+		why = fmt.Sprintf("if %s bootstraps itself, up to %s %s lost", last.name(), prose.Count(lacks, "transaction"), prose.Verb(lacks, "is", "are"))
 	}
 	within := ""
 	if w != nil {

@@ -197,7 +197,7 @@ func (onKubernetes) newVolume(h *Host) Action {
 // docs/tasks/run-application/force-delete-stateful-set-pod.md.
 func (h *Host) gone(pods []string) string {
 	return h.kubectl() + " delete pod --ignore-not-found --timeout=15m " + Words(pods) +
-		" || { echo 'a pod is still there: if its machine is off for good, add --force'; false; }"
+		" || { echo 'a pod still exists: if its machine is permanently off, add --force'; false; }"
 }
 
 // siblings are the pods of the host's stateful set that actions are for.

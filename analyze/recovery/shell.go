@@ -54,7 +54,7 @@ func Words(list []string) string {
 // patiently repeats a line until it succeeds, for five minutes at most. log is
 // the command that shows why it does not. Only the first error is printed.
 func patiently(line, log string) string {
-	return `timeout 5m sh -c '"$@" || until "$@" 2>/dev/null; do sleep 2; done' - ` + line + Line(" || { echo %s; false; }", "no success in 5 minutes: look into "+log+", then try again")
+	return `timeout 5m sh -c '"$@" || until "$@" 2>/dev/null; do sleep 2; done' - ` + line + Line(" || { echo %s; false; }", "timed out after 5 minutes: check "+log+", then retry")
 }
 
 // SQL builds a statement. Every value becomes a string literal that MySQL and

@@ -25,7 +25,7 @@ func lines(product, dir string, actions ...recovery.Action) []string {
 
 // gone is what deletes pods, without its first word.
 func gone(pods string) string {
-	return "delete pod --ignore-not-found --timeout=15m " + pods + " || { echo 'a pod is still there: if its machine is off for good, add --force'; false; }"
+	return "delete pod --ignore-not-found --timeout=15m " + pods + " || { echo 'a pod still exists: if its machine is permanently off, add --force'; false; }"
 }
 
 // thenGone is the same after another command, whose failure must not print that advice.

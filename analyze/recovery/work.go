@@ -57,7 +57,7 @@ func (a Action) does() string {
 	case Empty:
 		return "create an empty " + file
 	case Renew:
-		return "replace " + file + " with an empty directory"
+		return "rename the directory " + file + " and create an empty one"
 	case CarryOver:
 		return "copy keys and certificates into the new " + file
 	case Own:
