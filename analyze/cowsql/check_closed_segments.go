@@ -92,7 +92,7 @@ func (g *parting) closedDamage(m *member, f *file, last bool) (found check.Probl
 	if seg.Run.Uneven {
 		n := seg.Len() + entries
 		return append(found, m.raftDamage("LWC079", m.damage(seg.Damage),
-			"All %s are readable, but some payload lengths are not a multiple of 8. The file has padding after them, which the loader does not expect. "+
+			"All %s can be read, but some payload lengths are not a multiple of 8. The file has padding after them, which the loader does not expect. "+
 				"The plan rewrites them with lengths that the loader accepts.", prose.Count(n, "entry")))
 	}
 	behind := ""

@@ -32,7 +32,7 @@ func checkMembership(g *parting, m *member) check.Problems {
 		hint := prose.If(len(g.absent) > 0, " If this host is another member, specify it with --id %s=MEMBER.", m.name())
 		p = check.New("LWC050", m.name(), identity,
 			"It has the same ID and address as %s, which is at %s. It is another copy of that node, or info.yaml was copied between nodes. "+
-				"Only that node counts here; two running nodes with the same ID never form a cluster.%s",
+				"Only that directory is used. Never run both: they have the same ID.%s",
 			m.Copy, position(g.member(m.Copy).Node.Position), hint)
 	case m.Node.Member == "no":
 		p = check.New("LWC046", m.name(), m.itself(fmt.Sprintf("id %d", m.ID)),

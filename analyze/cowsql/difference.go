@@ -46,7 +46,7 @@ func (System) Compare(ctx context.Context, x, y *analyze.Node, limit int) (*anal
 	}
 	switch {
 	case s.Equal == 0 && s.Different > 0:
-		s.History, s.Reason = analyze.Foreign, fmt.Sprintf("none of the %s that both have is identical, although their configurations belong to the "+
+		s.History, s.Reason = analyze.Foreign, fmt.Sprintf("none of the %s in both logs is identical, although their configurations belong to the "+
 			"same cluster; if a file is missing before the open segments, all their entries have wrong indexes: "+
 			"see lastwrite analyze", prose.Count(s.Different, "entry"))
 		d.Sections = append(d.Sections, s)

@@ -22,7 +22,7 @@ func (g *group) askForLost(p analyze.Plan) analyze.Plan {
 	file := w.lostSegment()
 	if w.Log.Floating != "" && w.Log.Lost != "" {
 		file = w.Log.Lost
-		p.Unproven = fmt.Sprintf("at least %s are lost, and everything that was in %s", prose.Count(lostEntries(&p), "entry"), file)
+		p.Unproven = fmt.Sprintf("at least %s, and everything that was in %s", prose.Count(lostEntries(&p), "entry"), file)
 	}
 	if file != "" {
 		p.Sought = true

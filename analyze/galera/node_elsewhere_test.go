@@ -56,7 +56,7 @@ func TestRedoLogElsewhere(t *testing.T) {
 		analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG068", Node: "node1", File: "etc/mysql/my.cnf", Says: part.holds + " is in /srv/disk2"})
 		require.Equal(t, 1, len(c.Plans), part.holds)
 		assert.Equal(t, analyze.Wait, c.Plans[0].Kind)
-		assert.Contains(t, c.Plans[0].Title, "copy /srv/disk2 of node1, node2 and node3 too")
+		assert.Contains(t, c.Plans[0].Title, "Copy /srv/disk2 from node1, node2 and node3")
 		for _, n := range c.Nodes {
 			assert.True(t, n.Gaps)
 			assert.NotContains(t, n.Start.Error, "InnoDB")
@@ -78,7 +78,7 @@ func TestOldRedoLog(t *testing.T) {
 	}
 	c := analysed(t, host(dirs, "innodb_log_group_home_dir = /srv/redo\n", nil), analyze.Options{})
 	assert.Equal(t, analyze.Wait, c.Plans[0].Kind)
-	assert.Contains(t, c.Plans[0].Title, "copy /srv/redo of")
+	assert.Contains(t, c.Plans[0].Title, "Copy /srv/redo from")
 }
 
 // TestStoppedWithPartsElsewhere: a clean stop leaves the position in the state

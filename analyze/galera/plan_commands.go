@@ -194,16 +194,10 @@ func (g *group) word(p *analyze.Plan, w *model, actions []nodeAction) {
 
 // editsTitle summarizes the edits before a start: "Edit grastate.dat on db1 and db2".
 func editsTitle(edits []recovery.Action, nodes []string) string {
-	files := "files"
-	isStateFile := func(a recovery.Action) bool { return path.Base(a.Path) == "grastate.dat" }
-	isViewFile := func(a recovery.Action) bool { return path.Base(a.Path) == "gvwstate.dat" }
-	switch stateFiles := len(lists.Where(edits, isStateFile)); {
-	case stateFiles == len(edits):
-		files = "grastate.dat"
-	case stateFiles+len(lists.Where(edits, isViewFile)) == len(edits):
-		files = "the state files"
-	case stateFiles > 0:
-		files = "grastate.dat and other files"
+	names := lists.Distinct(edits, func(a recovery.Action) string { return path.Base(a.Path) }) // "." for a command that has no path
+	files := prose.Join(names)
+	if len(names) == 0 || len(names) > 2 || slices.Contains(names, ".") {
+		files = prose.Either(slices.Contains(names, "grastate.dat"), "grastate.dat and other files", "files")
 	}
 	if len(nodes) > 2 {
 		return fmt.Sprintf("Edit %s on %d nodes", files, len(nodes))
@@ -257,7 +251,7 @@ func (g *group) stopping() []recovery.Action {
 const settled = "once the others are Synced, return to the normal start configuration"
 
 func stopEverywhere(hosts []*recovery.Host) []recovery.Action {
-	return recovery.Each(hosts, recovery.Action{Op: recovery.Stop, Why: "do this even if it seems to be down: a running server would cause a split brain"})
+	return recovery.Each(hosts, recovery.Action{Op: recovery.Stop, Why: "do this even if it looks down: a leftover process can cause a split brain"})
 }
 
 // bootstrapping starts h alone and looks whether it has what it should have.

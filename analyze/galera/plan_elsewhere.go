@@ -32,8 +32,8 @@ func (g *group) planParts() (analyze.Plan, bool) {
 		"was provided"}
 	deciding := func(m *model) []place { return lists.Where(m.wanting(), place.decides) }
 	places := analyze.Gather(wanted, deciding)
-	p.Title = fmt.Sprintf("Do not start anything yet: copy %s of %s too. "+
-		"The position cannot be determined without %s", pathList(places), prose.Join(names(wanted)), places[0].Holds)
+	p.Title = fmt.Sprintf("Do not start anything yet: the copies do not include %s. Copy %s from %s, then analyze again",
+		places[0].Holds, pathList(places), prose.Join(names(wanted)))
 	for _, m := range wanted {
 		for _, x := range deciding(m) {
 			p.Commands = append(p.Commands, recovery.Commands([]recovery.Action{m.fetch(x)})...)

@@ -77,7 +77,7 @@ func (m *model) salvage() []recovery.Action {
 	}
 	return append(out,
 		run("make a full copy. Never work on the original", copies),
-		run(lowest, server+" &"),
+		run("start a temporary server on the copy; "+lowest, server+" &"),
 		run("dump the data. If the dump fails, dump table by table", dump+to))
 }
 

@@ -207,7 +207,7 @@ func (r *rerun) follow(a *analyze.Answer, c *analyze.Cluster, p *analyze.Plan, g
 		copies := Repair("", "PLAN.json", given, "OUT", "")
 		copies.Does = "build the repaired directories in ./OUT"
 		a.Now = append(a.Now,
-			analyze.Command{Run: r.line("plan") + " -o PLAN.json", Does: "create the repair plan"},
+			analyze.Command{Run: r.line("plan") + " -o PLAN.json", Does: "write PLAN.json for lastwrite repair"},
 			copies,
 			analyze.Command{Run: analyze.Task("Copy OUT to the same path on each host.")})
 	}

@@ -86,7 +86,7 @@ func askWhetherUp(a *analyze.Answer, c *analyze.Cluster) {
 	ask := analyze.Command{Node: strings.Join(names, ", "), Run: sites[0].Serves, Check: true, Preliminary: true, Remote: a.Now[at].Remote}
 	outcomes := "If this prints a result, the cluster is up: stop nothing, and start only the nodes that are down"
 	if c.System == "galera" {
-		outcomes = "Continue only if no server answers; otherwise analyze again with --running NODE"
+		outcomes = "This command should fail to connect. If it connects, analyze again with --running NODE"
 	}
 	ask.Why = prose.Verb(len(sites), "The server", "The servers") + " may still be running. " + outcomes
 	if sites[len(sites)-1].Serves != ask.Run {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"path"
+	"regexp"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -35,6 +36,9 @@ func (a Action) does() string {
 		return a.Edits
 	}
 	file := path.Base(path.Clean(a.Path))
+	if segmentName.MatchString(file) {
+		file = "log segment " + file
+	}
 	switch a.Op {
 	case Stop:
 		return "stop the service"
@@ -186,3 +190,5 @@ func (h *Host) volume() *analyze.Volume {
 	}
 	return nil
 }
+
+var segmentName = regexp.MustCompile(`^(\d+|open)-\d+$`)

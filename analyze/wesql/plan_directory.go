@@ -329,14 +329,14 @@ func (d *directory) index(keep []*link) string {
 		d.add(analyze.Step{Op: analyze.Copy, File: m.IndexPath, Parts: []analyze.Part{d.whole(m.IndexPath)}})
 		return ""
 	}
-	id, why := "LWW007", "lists the existing files"
+	id, why := "LWW007", "the new index lists only the existing log files"
 	switch {
 	case !m.HasIndex || len(m.Index.Entries) == 0 || m.newLogOnly():
-		id, why = "LWW009", "lists the log files"
+		id, why = "LWW009", "the new index lists the log files"
 	case slices.ContainsFunc(keep, func(l *link) bool { return l.Bridge }):
-		id, why = "LWW010", "lists the file that fills the gap"
+		id, why = "LWW010", "the new index includes the file that fills the gap"
 	case slices.ContainsFunc(m.Index.Entries, func(e entry) bool { return m.elsewhere(e.Path) }):
-		id, why = "LWW011", "relative paths"
+		id, why = "LWW011", "the new index has relative paths"
 	}
 	d.add(analyze.Step{Op: analyze.Write, File: m.IndexPath, Because: id + ": " + why, Mode: 0o640, Parts: []analyze.Part{{Data: b.Bytes()}}})
 	d.replace(m.IndexPath, recovery.Action{Op: recovery.Write, Why: why, Lines: strings.Split(strings.TrimSuffix(b.String(), "\n"), "\n")})

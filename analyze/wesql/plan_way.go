@@ -116,11 +116,9 @@ func (w *way) title() (analyze.AnswerKind, string) {
 		kind, data = analyze.Repair, ", and rebuild "+prose.Join(lost)+" from the object store"
 	}
 	if d := lists.First(w.dirs, func(d *directory) bool { return d.lender != nil }); d != nil {
-		give := "Copy the log of " + d.lender.Name + " to " + w.base.Name
-		if data == "" {
-			return analyze.Repair, give + ", and start it first"
-		}
-		return analyze.Repair, give + ", start it first" + data
+		text = fmt.Sprintf("Copy the log of %s to %[2]s, then start %[2]s first", d.lender.Name, w.base.Name)
+		return analyze.Repair, text + data + prose.If(len(copied) > 0, ". Reseed %s afterwards, and do not start %s before that", prose.Join(copied),
+			prose.Verb(len(copied), "it", "them"))
 	}
 	text += data
 	switch {
@@ -129,7 +127,7 @@ func (w *way) title() (analyze.AnswerKind, string) {
 	case len(repaired) > 0:
 		kind, text = analyze.Repair, "replace a file on "+prose.Join(repaired)+", then "+text
 	case len(edited) > 0:
-		text = "edit a file on " + prose.Join(edited) + ", then " + text
+		text = "edit " + w.editedFiles() + " on " + prose.Join(edited) + ", then " + text
 		if kind == analyze.Begin {
 			kind = analyze.Edit
 		}
@@ -138,9 +136,23 @@ func (w *way) title() (analyze.AnswerKind, string) {
 		return analyze.Repair, prose.Sentence("reseed " + prose.Join(copied) + " from " + w.base.Name + ", then " + text + " with it")
 	}
 	if len(copied) > 0 && !w.alone() {
-		kind, text = analyze.Repair, text+", and reseed "+prose.Join(copied)+" from "+w.base.Name
+		kind, text = analyze.Repair, text+", and reseed "+prose.Join(copied)+" from "+w.base.Name+". Do not start "+prose.Join(copied)+" before that"
 	}
 	return kind, prose.Sentence(text)
+}
+
+// editedFiles names the file that the plan edits, if there is only one.
+func (w *way) editedFiles() string {
+	var files []string
+	for _, d := range w.dirs {
+		if !d.lost && !d.copied {
+			files = append(files, lists.Map(d.edits, func(a recovery.Action) string { return path.Base(a.Path) })...)
+		}
+	}
+	if files = slices.Compact(files); len(files) == 1 && files[0] != "." {
+		return files[0]
+	}
+	return "files"
 }
 
 // starting are the nodes that start with a directory of their own, the base

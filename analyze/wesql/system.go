@@ -20,6 +20,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
@@ -190,8 +191,9 @@ func (m *model) plainCluster() analyze.Cluster {
 	d := &directory{group: g, model: m, base: m, done: map[string]bool{}}
 	d.copyRest()
 	alone := analyze.Plan{
-		ID: "start", Kind: analyze.Begin, Title: "Start " + m.Name + " on its own: it is a plain MySQL server, not a cluster member", Base: m.Name,
-		Warnings: []string{}, Loses: []analyze.Loss{}, Provided: "its tables, which were not checked, are intact", Steps: d.steps,
+		ID: "start", Kind: analyze.Begin, Title: "Start " + m.Name + " on its own" + prose.If(options != "", " with %s", options) +
+			": it is a plain MySQL server, not a cluster member", Base: m.Name,
+		Warnings: []string{}, Loses: []analyze.Loss{}, Provided: "its tables are intact; they were not checked", Steps: d.steps,
 		Proof:    analyze.Proof{Kept: []string{m.Name}},
 		Commands: recovery.Commands([]recovery.Action{startWith(m.host(), options, "")}),
 	}

@@ -2,6 +2,7 @@ package phrase
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -39,7 +40,9 @@ func StateOf(c *analyze.Cluster, n *analyze.Node) State {
 	}
 	outcome := n.Start.Outcome
 	base := c.Verdict.Recommended
-	if len(c.Plans) > 0 && (base == "" && c.Answer.Kind != analyze.Choose || c.Plans[0].Replay != nil) { // a person chose it, or it is rolled forward
+	isChosen := base == "" && c.Answer.Kind != analyze.Choose
+	isRebuilt := len(c.Plans) > 0 && (c.Plans[0].Replay != nil || c.Answer.Kind == analyze.Repair && c.Plans[0].Base != "") // from another node's log
+	if len(c.Plans) > 0 && isChosen || isRebuilt {
 		base = c.Plans[0].Base
 	}
 	edited := changes(&c.Answer, n.Name)
@@ -54,6 +57,8 @@ func StateOf(c *analyze.Cluster, n *analyze.Node) State {
 		switch {
 		case n.Running:
 			s.Next = "running"
+		case c.Units.Seqnos && bootstraps(&c.Answer, n.Name) && c.Answer.Kind != analyze.Repair:
+			s.Next = prose.Either(c.Answer.Kind == analyze.Edit && edited, "edit, then bootstrap", "bootstrap here")
 		case leads(&c.Answer, n.Name) && (edited || outcome != analyze.Clean) && c.Answer.Kind == analyze.Edit:
 			s.Next = "edit, then start it first"
 		case leads(&c.Answer, n.Name):
@@ -102,6 +107,18 @@ func prepared(a *analyze.Answer, n string) bool {
 	})
 }
 
+// bootstraps reports whether the answer forms the cluster on n.
+func bootstraps(a *analyze.Answer, n string) bool {
+	return slices.ContainsFunc(a.Now, func(c analyze.Command) bool { return c.Work != nil && c.Work.Server == analyze.Forms && c.On(n) })
+}
+
+// hasOtherHistory reports whether a node with a position has another cluster UUID than n.
+func hasOtherHistory(c *analyze.Cluster, n *analyze.Node) bool {
+	return slices.ContainsFunc(c.Nodes, func(o *analyze.Node) bool {
+		return HasPosition(o) && o.Position.History != "" && o.Position.History != n.Position.History
+	})
+}
+
 // leads reports whether n has to serve before others are started.
 func leads(a *analyze.Answer, n string) bool {
 	last := len(a.Now) - 1
@@ -122,6 +139,9 @@ func data(c *analyze.Cluster, n *analyze.Node) string {
 		return "spare, needs no data"
 	case !HasPosition(n):
 		return "position unknown"
+	case !v.Decided && c.Units.Seqnos && n.Position.History != "" && hasOtherHistory(c, n): // the seqnos are no ranking
+		prefix, _, _ := strings.Cut(n.Position.History, "-")
+		return "of cluster UUID " + prefix
 	case !v.Decided:
 		return ""
 	case slices.Contains(v.MostRecent, n.Name) && v.Provisional:
@@ -134,7 +154,7 @@ func data(c *analyze.Cluster, n *analyze.Node) string {
 	case best == nil:
 		return ""
 	case best.Position.History != n.Position.History && best.Position.History != "" && n.Position.History != "":
-		return "different history"
+		return prose.Either(n.Position.Term < best.Position.Term, "diverged in an older term", "different history")
 	case n.Lacks != "":
 		return n.Lacks
 	case n.Position.Index < best.Position.Index && n.Position.Bound == analyze.Exact:

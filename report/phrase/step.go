@@ -83,15 +83,15 @@ type Action struct {
 // Actions splits a step into its instructions. A reason is stated once per step.
 func (s *Step) Actions() []Action {
 	var out []Action
-	var reasons []string
+	stated := map[string]bool{}
 	for i, c := range s.Commands {
-		isNewReason := c.Why != "" && !slices.Contains(reasons, c.Why)
+		isNewReason := c.Why != "" && !stated[c.Why]
 		if i == 0 || c.Does != s.Commands[i-1].Does || c.Does == "" && isNewReason {
 			out = append(out, Action{Text: sentence(c.Does)})
 		}
 		a := &out[len(out)-1]
 		if isNewReason {
-			a.Text, reasons = strings.TrimSpace(a.Text+" "+sentence(c.Why)), append(reasons, c.Why)
+			a.Text, stated[c.Why] = strings.TrimSpace(a.Text+" "+sentence(c.Why)), true
 		}
 		a.Commands = append(a.Commands, c)
 	}
