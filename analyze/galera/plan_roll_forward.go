@@ -113,7 +113,7 @@ func (r *rollForward) title(actions []nodeAction) string {
 		start, prose.Count(r.data(), "transaction"), r.source.name(), prose.Verb(others, "node", "nodes"))
 }
 
-// traps are the bootstraps of the damaged nodes, and writes that may conflict with the replay.
+// traps are the starts of the other nodes, and writes that may conflict with the replay.
 func (r *rollForward) traps(actions []nodeAction) []analyze.Command {
 	var out []recovery.Action
 	for _, a := range actions {
@@ -126,12 +126,14 @@ func (r *rollForward) traps(actions []nodeAction) []analyze.Command {
 		}
 	}
 	early := analyze.Task("let applications write before the replay is complete")
-	return recovery.Commands(append(out, recovery.Action{Op: recovery.Run, Host: &recovery.Host{}, Text: early, Why: "they may conflict with it"}))
+	stale := analyze.Task("start another node with its old directory")
+	return recovery.Commands(append(out,
+		recovery.Action{Op: recovery.Run, Host: &recovery.Host{}, Text: stale, Why: "it may join by IST, with other data"},
+		recovery.Action{Op: recovery.Run, Host: &recovery.Host{}, Text: early, Why: "they may conflict with it"}))
 }
 
 func (r *rollForward) warnings() []string {
-	out := []string{fmt.Sprintf("The replayed transactions get new seqnos, so every other node needs an SST. "+
-		"Never start a node with its old directory afterwards: it could join by IST with other data than %s.", r.base.name())}
+	out := []string{"The replayed transactions get new seqnos, so every other node needs an SST. That includes lost members that come back later."}
 	for _, m := range lists.Where(r.damaged, func(m *model) bool { return len(m.Lost) > 0 }) {
 		out = append(out, fmt.Sprintf("If the table files of %s were only moved, or their disk is not mounted, restore them and analyze again. That needs no replay.", m.name()))
 	}

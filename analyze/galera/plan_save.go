@@ -21,6 +21,7 @@ func (g *group) withUncounted(plans []analyze.Plan) []analyze.Plan {
 				continue
 			}
 			switch end := m.Cache.received(); {
+			case m.UUID != w.UUID && slices.ContainsFunc(g.usable(), func(o *model) bool { return g.hasLongerCache(o, m) }):
 			case m.UUID != w.UUID && m.Cache.tally(1, end).data() > 0: // seqnos of two histories do not compare
 				p.Uncounted = append(p.Uncounted, analyze.Loss{Node: m.name(), Select: "--from 1"})
 			case m.UUID != w.UUID || !w.Span.Known:
@@ -30,4 +31,13 @@ func (g *group) withUncounted(plans []analyze.Plan) []analyze.Plan {
 		}
 	}
 	return plans
+}
+
+// hasLongerCache reports whether the cache of o continues that of m, so that one command saves both.
+// Of two that end at the same seqno, the first by name counts.
+func (g *group) hasLongerCache(o, m *model) bool {
+	if o == m || o.UUID != m.UUID || !o.cacheFits() || g.relation(o, m).Diverge > 0 {
+		return false
+	}
+	return o.Cache.received() > m.Cache.received() || o.Cache.received() == m.Cache.received() && o.name() < m.name()
 }

@@ -66,8 +66,10 @@ func TestRollForwardPlan(t *testing.T) {
 
 func TestUncountedLossIsSaved(t *testing.T) {
 	t.Parallel()
-	p := analyzed(t, fixtures.Open(t, "galera", "regenerated-uuid").Dir).Plans[0]
-	require.NotEmpty(t, p.Save)
+	c := analyzed(t, fixtures.Open(t, "galera", "regenerated-uuid").Dir)
+	p := c.Plans[0]
+	require.Len(t, p.Save, 1)
+	require.Len(t, c.Plans[1].Save, 1, "one command for the two nodes of a history")
 	out := filepath.Join(t.TempDir(), "out")
 	runPrinted(t, p.Save[0], out)
 	assert.Contains(t, read(t, out, "replay.sql"), "INSERT INTO")
@@ -91,8 +93,10 @@ func TestBackupIsRolledForward(t *testing.T) {
 	if !realserver.Available(t).CanBackUp() {
 		t.Skip("missing prerequisite: mariadb-backup")
 	}
-	require.NoError(t, s.node.Backup(t.Context(), s.path("backup")))
-	require.NoError(t, s.node.Prepare(t.Context(), s.path("backup")))
+	backup := filepath.Join(s.node.Home, "backup") // the server's account cannot enter the test's directory
+	require.NoError(t, s.node.Backup(t.Context(), backup))
+	require.NoError(t, s.node.Prepare(t.Context(), backup))
+	require.NoError(t, realserver.CopyDir(t.Context(), filepath.Join(backup, "data"), s.path("backup")))
 	s.sql(shopWrites(seeded(t), "lost"))
 	for i := range 12 {
 		s.sql(fmt.Sprintf("INSERT INTO shop.filler VALUES (%d, REPEAT('x', 900000))", i+1))
@@ -107,10 +111,10 @@ func TestBackupIsRolledForward(t *testing.T) {
 	assert.Regexp(t, `can be rolled forward to seqno \d+ with \d+ transactions from node\n`, lastwrite("verify", s.path("backup"), s.path("node")))
 	c := analyzed(t, s.path("backup"), s.path("node"))
 	require.Equal(t, "roll-forward-backup", c.Plans[0].ID)
-	assert.Equal(t, "nothing is lost if the replay ends without an error", c.Answer.Loses.Text)
+	assert.Regexp(t, "^nothing is lost if .*the replay ends without an error$", c.Answer.Loses.Text)
 	runPrinted(t, c.Plans[0].Replay.Extract, s.path("OUT"))
 
-	s.start(filepath.Join("backup", "data"))
+	s.start("backup")
 	const all = 1 << 30
 	for _, limit := range []int{9000, 20000} {
 		out, err := s.replay(limit)

@@ -39,7 +39,7 @@ func NewResumable(s *SQL, history galera.UUID, first int64) *Resumable {
 // Mark precedes the heading of a block.
 func (r *Resumable) Mark(seqno int64) {
 	fmt.Fprintf(r.sql.w, "\n%s%d", blockMark, seqno)
-	r.sql.described = false // the blocks before may be skipped
+	r.sql.described = !r.sql.format.IsMariaDB() // the blocks before may be skipped; that of MySQL precedes them
 }
 
 // Begin follows the heading. A block with statements commits more than once, so it is recorded as pending first.

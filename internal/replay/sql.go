@@ -43,6 +43,9 @@ func NewSQL(w *bufio.Writer, f rowlog.Format, head []string, guard string) *SQL 
 		s.fail(guard)
 	}
 	w.WriteString(rowSession + prepareCheck)
+	if !f.IsMariaDB() { // MySQL refuses a description inside of a transaction (measured with 8.0)
+		s.describe()
+	}
 	return s
 }
 
@@ -155,11 +158,7 @@ func (s *SQL) rowEvent(tableMap, e *rowlog.Event) {
 			s.Comment("  " + string(bytes.TrimSuffix(line, []byte("\n"))))
 		}
 	}
-	if !s.described {
-		description := s.format.Event()
-		s.binlog(&description)
-		s.described = true
-	}
+	s.describe()
 	last := *e
 	if last.Body[6]&rowlog.EndOfStatement == 0 {
 		last.Body = bytes.Clone(e.Body)
@@ -167,6 +166,15 @@ func (s *SQL) rowEvent(tableMap, e *rowlog.Event) {
 	}
 	s.binlog(tableMap, &last)
 	s.w.WriteString(afterRowEvent)
+}
+
+// describe gives the server the format description, which it needs before the first row event.
+func (s *SQL) describe() {
+	if !s.described {
+		description := s.format.Event()
+		s.binlog(&description)
+		s.described = true
+	}
 }
 
 // afterRowEvent restores what the server takes from the header and the flags of a row event.

@@ -70,7 +70,11 @@ func (s *SQL) Statement(st *rowlog.Statement) {
 		}
 	}
 	s.w.WriteString("SET SESSION " + strings.Join(set, ", ") + ";\n")
-	s.text(st.Text, charsetOf(session.ClientCollation))
+	text := st.Text
+	if bytes.HasPrefix(text, []byte("CREATE TABLE ")) { // MySQL logs CREATE ... SELECT with a suffix after which it would refuse SET
+		text = bytes.TrimSuffix(text, []byte(" START TRANSACTION"))
+	}
+	s.text(text, charsetOf(session.ClientCollation))
 	if len(reset) > 0 {
 		s.w.WriteString("SET SESSION " + strings.Join(reset, ", ") + ";\n")
 	}

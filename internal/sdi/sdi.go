@@ -51,6 +51,7 @@ type index struct {
 // Values of mysql/mysql-server sql/dd/types/column.h and index.h.
 const (
 	hiddenByEngine          = 2 // DB_ROW_ID, DB_TRX_ID, and columns that were dropped instantly
+	hiddenBySQL             = 3 // the values of a functional index
 	primaryKey, uniqueIndex = 1, 2
 )
 
@@ -71,7 +72,7 @@ func Parse(text []byte, name string) (*frm.Table, error) {
 	t := &frm.Table{Special: unknownTriggers}
 	keyColumns := map[int]int{} // positions in t by those in d, for columns that can identify a row
 	for i, c := range d.Table.Columns {
-		if c.Hidden == hiddenByEngine {
+		if c.Hidden == hiddenByEngine || c.Hidden == hiddenBySQL { // no row event has these
 			continue
 		}
 		if !c.Nullable && c.Expression == "" {
