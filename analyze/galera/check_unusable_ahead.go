@@ -23,15 +23,6 @@ func checkUnusableAhead(g *group) (found check.Problems) {
 	return found
 }
 
-// hadOwnData reports whether an unusable node was a member with a database. A joiner whose
-// SST failed has only received write sets, and its grastate.dat names no history.
-func (m *model) hadOwnData() bool {
-	if m.Condition == incomplete {
-		return m.SST == "" && m.State != nil && !m.State.UUID.IsZero()
-	}
-	return m.Condition == inconsistent || m.Condition == backwards
-}
-
 // hasAllWritesOf reports whether o provably holds every transaction of the unusable node m.
 func (g *group) hasAllWritesOf(o, m *model) bool {
 	rejected := uint64(0)
@@ -49,17 +40,4 @@ func (g *group) hasAllWritesOf(o, m *model) bool {
 	}
 	beyond := m.Cache.tally(o.Span.Lower+1, end)
 	return beyond.data()+beyond.Unknown <= rejected
-}
-
-// lastPossibleSeqno returns an upper bound of what an unusable node has committed.
-func (m *model) lastPossibleSeqno() (seqno uint64, known bool) {
-	switch _, stated, ok := m.claims(); {
-	case m.Condition == inconsistent && m.Span.Exact():
-		return m.Span.Lower, true
-	case ok && m.View == nil:
-		return uint64(stated), true
-	case m.cacheFits() && m.Cache.received() > 0:
-		return m.Cache.received(), true
-	}
-	return 0, false
 }

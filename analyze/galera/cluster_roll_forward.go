@@ -32,7 +32,8 @@ func (m *model) canRollForward() bool {
 	doubtful := func(p check.Problem) bool {
 		return p.Has(check.NeedsResync) || p.Impact.LossUnknown != "" && m.Backup == nil
 	}
-	return m.Span.Exact() && m.Condition != schemaChange && !m.unnamed() && !slices.ContainsFunc(m.Problems, doubtful) && m.host().CanReplay()
+	isExact := m.Span.Exact() && m.Condition != schemaChange && !m.unnamed()
+	return isExact && !slices.ContainsFunc(m.Problems, doubtful) && m.host().CanReplay()
 }
 
 // upperBound returns the highest seqno that a node may have committed.

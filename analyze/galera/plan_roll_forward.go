@@ -58,7 +58,8 @@ func (r *rollForward) withReplay(commands []analyze.Command) []analyze.Command {
 	checked := 1 + slices.IndexFunc(commands, func(c analyze.Command) bool { return c.Check && c.Later })
 	var first, postponed []analyze.Command
 	for _, c := range commands[:checked] {
-		if c.Work == nil || c.Work.Helps || c.Work.Server != analyze.Untouched || c.Check || c.On(r.base.name()) {
+		onFiles := c.Work != nil && !c.Work.Helps && c.Work.Server == analyze.Untouched
+		if !onFiles || c.Check || c.On(r.base.name()) {
 			first = append(first, c)
 			continue
 		}

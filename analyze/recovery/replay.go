@@ -12,7 +12,8 @@ const replayScript = "sh OUT/replay.sh "
 // CanReplay reports whether the host's server can be bootstrapped alone, and be given a
 // file of SQL before any other node starts.
 func (h *Host) CanReplay() bool {
-	return !h.Managed() && !h.Together() && !h.Remote() && !h.ElectsByFlag() && h.Service.Joined == synced
+	startsWithOthers := h.Managed() || h.Together() || h.ElectsByFlag()
+	return !startsWithOthers && !h.Remote() && h.Service.Joined == synced
 }
 
 // Replay applies the extracted transactions on a host for which CanReplay holds.

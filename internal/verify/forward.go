@@ -29,7 +29,8 @@ func (r *Result) RollForward(clusters []analyze.Cluster, args []string, read ana
 			s, ok := galera.SourcesOf(n)
 			i := slices.IndexFunc(r.Nodes, func(v Node) bool { return v.Name == n.Name })
 			isFirst := len(args) > 1 && len(inFirst) == 1 && n == inFirst[0]
-			if ok && i >= 0 && r.Nodes[i].Restorable && s.HasPosition && (s.IsBackup || isFirst) {
+			isBackup := ok && s.HasPosition && (s.IsBackup || isFirst)
+			if isBackup && i >= 0 && r.Nodes[i].Restorable {
 				r.Nodes[i].RollForward = rollForward(n, s, c.Nodes, args, read)
 			}
 		}

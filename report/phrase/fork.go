@@ -45,10 +45,8 @@ func SideTables(s *analyze.ForkSide, most int) string {
 	return strings.Join(parts, ", ") + prose.If(len(s.Tables) > most, " and %s", prose.Count(len(s.Tables)-most, "more table"))
 }
 
-// Replayable says how many transactions of each of two sides can be merged into the other, "" if that is not known.
-func Replayable(sides []analyze.ForkSide) string {
-	if len(sides) != 2 || !sides[0].Compared || !sides[1].Compared {
-		return ""
-	}
-	return fmt.Sprintf("Can be replayed without a conflict: %d of A on B, or %d of B on A.", sides[0].Replayable, sides[1].Replayable)
+// Replayable continues the tables of one of two sides: how many of its transactions can be merged into the other.
+func Replayable(sides []analyze.ForkSide, i int) string {
+	s := &sides[i]
+	return prose.If(s.Compared, "%s%d replayable on %c", prose.If(len(s.Tables) > 0, "; "), s.Replayable, 'B'-i)
 }

@@ -15,12 +15,9 @@ func (p *page) sides(c *analyze.Cluster, tables int) {
 	for i := range c.Sides {
 		name := phrase.SideName(i)
 		p.entry(body, piece{bold, name}, len(name)+2, plain, phrase.Side(&c.Sides[i]))
-		if text := phrase.SideTables(&c.Sides[i], tables); text != "" {
+		if text := phrase.SideTables(&c.Sides[i], tables) + phrase.Replayable(c.Sides, i); text != "" {
 			p.para(body+len(name)+2, plain, text)
 		}
-	}
-	if text := phrase.Replayable(c.Sides); text != "" {
-		p.para(body, plain, text)
 	}
 }
 
