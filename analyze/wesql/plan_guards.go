@@ -1,6 +1,8 @@
 package wesql
 
 import (
+	"slices"
+
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
@@ -14,9 +16,14 @@ func (g *group) guardedCommands(actions []recovery.Action) []analyze.Command {
 	}
 	return recovery.Commands(recovery.Guarded(actions, func(h *recovery.Host) []recovery.Guard {
 		m := nodes[h.Node]
-		if m == nil || m.Node.Running || m.log.LastFile == nil || m.log.LastFile.Missing {
+		if m == nil || m.Node.Running {
 			return nil
 		}
-		return []recovery.Guard{recovery.HasSize(m.place(h, m.log.LastFile.Path), m.log.LastFile.Size)}
+		for _, l := range slices.Backward(m.Chain) {
+			if !l.Missing {
+				return []recovery.Guard{recovery.HasSize(m.place(h, l.Path), l.Size)}
+			}
+		}
+		return nil
 	}))
 }
