@@ -79,7 +79,7 @@ func checkLostHistory(g *comparison, m *model) check.Problems {
 			"%s. The cluster has run under the zero UUID since then, and the nodes may differ in their earlier writes. "+
 				"Position %s is counted from that restart.", prose.Sentence(m.Why), prose.Number(m.Span.Lower)).
 			With(check.NeedsStateFile).
-			LossUnknown("the nodes were not compared when the containers last restored the Primary Component, so other nodes may have had more data")}
+			LossUnknown("the nodes were not compared when they last restored the Primary Component, so other nodes may have had more data")}
 	}
 	p := check.New("LWG009", m.name(), append(m.stateEvidence(), m.positionEvidence()...),
 		"grastate.dat has the zero UUID, but InnoDB is at %s of %s. This happens during a schema change, during an SST, and after a node is found "+
