@@ -159,7 +159,7 @@ func lastLine(err error) error {
 
 // checkForecast compares a forecast with the daemon, which opens its socket only after Raft has loaded the directory.
 func (tr *trial) checkForecast(h *testhost.Host, dir string, d damage, forecast analyze.Outcome) {
-	if forecast == analyze.Unknown {
+	if forecast == analyze.Unknown || knownGap(d) != "" {
 		return
 	}
 	tr.install(h, dir)

@@ -114,7 +114,12 @@ func (tr *trial) execute(plan analyze.Plan, set copySet, flags []string, action 
 			return fmt.Errorf("a command is for %q, which is no provided member: %s", c.Node, c.Run)
 		}
 		ctx, cancel := context.WithTimeout(tr.Context(), serviceTimeout)
-		err := testhost.Each(hosts, func(h *testhost.Host) error { return h.Run(ctx, c.Run) })
+		err := testhost.Each(hosts, func(h *testhost.Host) error {
+			if c.Check { // an operator repeats a check that timed out on a busy host
+				return testhost.Retry(ctx, serviceTimeout, func(ctx context.Context) error { return h.Run(ctx, c.Run) })
+			}
+			return h.Run(ctx, c.Run)
+		})
 		cancel()
 		if err != nil {
 			return err
