@@ -46,7 +46,7 @@ func (g *comparison) truncatedTablesProblem(m *model, cut []string) check.Proble
 	return check.New("LWG074", m.name(), g.fileEvidence(m, cut, "shorter than its header states, or padded with zeros"),
 		"%s %s truncated: %s. The size is less than the tablespace header states: "+
 			"a copy was interrupted, its disk was full, or an overwrite of %s was aborted. "+
-			"%s The server starts, and reports the table as corrupted when a read reaches the missing part. Copy the files again from their source.",
+			"%s If the server starts, it reports the table as corrupted when a read reaches the missing part. Copy the files again from their source.",
 		prose.Count(len(cut), "table file"), prose.Verb(len(cut), "is", "are"), fileList(cut), prose.Verb(len(cut), "it", "them"), g.elsewhere(m, cut))
 }
 

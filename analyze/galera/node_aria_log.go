@@ -2,14 +2,17 @@ package galera
 
 import (
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/isam"
 )
 
+const ariaControl = "aria_log_control"
+
 // ariaCheckpoint returns the place in the Aria log that the next start reads first.
 func (m *model) ariaCheckpoint() (isam.Checkpoint, bool) {
-	name := m.Layout.data("aria_log_control")
+	name := m.Layout.data(ariaControl)
 	if !m.Has(name) {
 		return isam.Checkpoint{}, false
 	}
@@ -27,15 +30,19 @@ func (m *model) endsBeforeCheckpoint(name string) bool {
 	return ok && path.Base(name) == checkpoint.File && m.Sizes[name] <= checkpoint.Page
 }
 
-// missingAriaLog returns the missing log file of a crashed server that has Aria tables of applications.
+// missingAriaLog returns the missing log or control file of a crashed server that has Aria tables of applications.
 func (m *model) missingAriaLog(clean bool) string {
 	checkpoint, ok := m.ariaCheckpoint()
-	if !ok || clean || m.Backup != nil || m.Has(m.Layout.data(checkpoint.File)) {
+	needed := checkpoint.File
+	if !ok && slices.ContainsFunc(m.in(m.Data), func(name string) bool { return strings.HasPrefix(name, "aria_log.") }) {
+		needed = ariaControl
+	}
+	if needed == "" || clean || m.Backup != nil || m.Has(m.Layout.data(needed)) {
 		return ""
 	}
 	for file := range m.sizes() {
 		if path.Ext(file) == ".MAI" && strings.Count(file, "/") == 1 && holdsRows(file) {
-			return checkpoint.File
+			return needed
 		}
 	}
 	return ""

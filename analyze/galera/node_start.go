@@ -49,7 +49,7 @@ func (m *model) start() analyze.Start {
 	case refusal != "":
 		s.Outcome, s.Error = outcome, words
 		return s
-	case m.mayFailAriaRecovery(), m.hasTruncatedPrivileges(), m.mayFailOnEmptyTablespace():
+	case m.mayFailAriaRecovery(), m.hasTruncatedPrivileges(), m.mayFailOnShortTablespace():
 		s.Outcome, s.Joins = analyze.Unknown, false
 		return s
 	case m.awaits(), mixed(m.Engine):

@@ -52,11 +52,18 @@ func (m *model) findTableFiles(r *innodb.Recovery) error {
 		return nil
 	}
 	defined := slices.Concat(r.Tables, r.Created, lists.Where(r.Shared, func(t innodb.Table) bool { return !t.Stale }))
+	defined = slices.DeleteFunc(defined, m.hasFormerDefinition)
 	t.Definitions = lists.Where(definitionsOf(defined), m.isMissing)
 	t.Shared = definitionsOf(r.Shared)
 	err := errors.Join(m.findMissingParts(), m.findTruncatedParts(clean))
 	t.Parts = slices.Compact(slices.Sorted(slices.Values(t.Parts)))
 	return err
+}
+
+// hasFormerDefinition reports whether an interrupted RENAME has logged the new name of a table, and not
+// yet moved its definition. MariaDB before 10.6 has no ddl_recovery.log that would show this.
+func (m *model) hasFormerDefinition(t innodb.Table) bool {
+	return t.Former != "" && m.killedInDDL() && m.Has(m.Layout.data(definitionOf(t.Former)))
 }
 
 // findAuxiliaryTablespaces looks for the tablespaces that hold no rows of an application.

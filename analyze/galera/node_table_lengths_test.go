@@ -2,11 +2,15 @@ package galera
 
 import (
 	"encoding/binary"
+	"os"
 	"testing"
 	"testing/fstest"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
 func TestTruncatedParts(t *testing.T) {
@@ -58,4 +62,29 @@ func TestTruncatedParts(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAriaLog(t *testing.T) {
+	control, err := os.ReadFile("../internal/isam/testdata/aria_log_control")
+	require.NoError(t, err)
+	const log = "aria_log.00000001"
+	for removed, want := range map[string]string{"": "", log: log, ariaControl: ariaControl} {
+		m := node(t, "n1", 1, writes("w", 3))
+		files := fstest.MapFS{ariaControl: {Data: control}, log: {Data: make([]byte, 8192)}, "t/x.MAI": {}}
+		delete(files, removed)
+		m.FS = files
+		m.Tree, err = analyze.NewTree(t.Context(), files)
+		require.NoError(t, err)
+		assert.Equal(t, want, m.missingAriaLog(false))
+		assert.Empty(t, m.missingAriaLog(true), "a clean shutdown has flushed the tables")
+		assert.Equal(t, removed != ariaControl, m.endsBeforeCheckpoint(log))
+	}
+}
+
+func TestInterruptedRenameWithoutDDLLog(t *testing.T) {
+	renamed := innodb.Table{Name: "t/new", Former: "t/old"}
+	m := node(t, "n1", 1, writes("w", 3)).crashed(3).in(3, 0, 1)
+	m.Sizes["t/old.frm"] = 900
+	assert.False(t, m.hasFormerDefinition(renamed))
+	assert.True(t, m.state(zero, -1, false).hasFormerDefinition(renamed))
 }

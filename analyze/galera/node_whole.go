@@ -37,10 +37,11 @@ func (m *model) gone(r *innodb.Recovery) []string {
 	return slices.Compact(slices.Sorted(slices.Values(out)))
 }
 
-// mayFailOnEmptyTablespace reports whether crash recovery meets an empty tablespace. MariaDB 10.11
-// rebuilds some from the redo log, and aborts on others.
-func (m *model) mayFailOnEmptyTablespace() bool {
-	return !m.Engine.Clean && slices.ContainsFunc(m.Engine.Gone, func(file string) bool { return m.Has(m.Layout.data(file)) })
+// mayFailOnShortTablespace reports whether crash recovery meets an empty or truncated tablespace.
+// MariaDB 10.11 rebuilds or skips some, and aborts on others.
+func (m *model) mayFailOnShortTablespace() bool {
+	isEmpty := func(file string) bool { return m.Has(m.Layout.data(file)) }
+	return !m.Engine.Clean && (len(m.cutTables()) > 0 || slices.ContainsFunc(m.Engine.Gone, isEmpty))
 }
 
 // cannotRecreate returns the server's error for a tablespace that the redo log creates in a

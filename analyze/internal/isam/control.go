@@ -29,6 +29,9 @@ func ReadCheckpoint(control []byte) (Checkpoint, bool) {
 		return Checkpoint{}, false
 	}
 	number := binary.LittleEndian.Uint32(control[at:]) & 0xffffff // three bytes, then the offset
+	if number == 0 {
+		return Checkpoint{}, false
+	}
 	offset := int64(binary.LittleEndian.Uint32(control[at+3:]))
-	return Checkpoint{File: fmt.Sprintf("aria_log.%08d", number), Page: offset - offset%logPageSize}, number > 0
+	return Checkpoint{File: fmt.Sprintf("aria_log.%08d", number), Page: offset - offset%logPageSize}, true
 }
