@@ -249,3 +249,14 @@ func TestALaterCollectionShowsWhichSideWasKept(t *testing.T) {
 	assert.Equal(t, 1, status)
 	assert.Contains(t, string(out), "NOT confirmed", "no server is known to run")
 }
+
+func TestCollectedDataGivesAScriptThatRollsForward(t *testing.T) {
+	fixtures.FullTier(t)
+	s := newMockSite(t, "galera", "tassta-a-lion-disappears", onOwnHost)
+	require.NoError(t, os.Truncate(filepath.Join(s.dir, "node2/data/ibdata1"), 1<<20))
+	s.collect("--path", "data", "--data", "--ssh", "node1,node2")
+	status, _, stderr := runCommand(t, "plan", s.out, "-o", filepath.Join(s.dir, "recover.sh"))
+	require.Equal(t, 0, status, stderr)
+	assert.Contains(t, s.read("recover.sh"), "replay.sh")
+	assert.Contains(t, s.read("recover.sh"), "\n#repaired ")
+}

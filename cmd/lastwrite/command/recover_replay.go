@@ -59,7 +59,7 @@ func (a *analysis) replayRequest(ctx context.Context, env Env, p *analyze.Plan) 
 	}
 	r, _ = handback.NewRequest(source, base, all) // only Galera has such plans
 	r.From.Seqno, r.To.Seqno = int64(p.Replay.First), int64(p.Replay.Last)
-	if !source.Bundled {
+	if a.inputs[source.Input].stored == nil {
 		return r, nil
 	}
 	if err := a.openFiles(ctx, env, "plan", []analyze.Step{{Parts: []analyze.Part{{Node: source.Name, File: r.Node.Cache}}}}); err != nil {
