@@ -57,7 +57,10 @@ var runEndings = map[messages.State]OutageKind{
 // lastServedRun returns nil if the log has no such run, or no time for it.
 func lastServedRun(log io.ReaderAt, size int64) *ServedRun {
 	r, changed, err := messages.LastServedRun(log, size)
-	if err != nil || r == nil || r.IsBackup || changed.IsZero() || runEndings[r.State] == "" {
+	if err != nil || r == nil {
+		return nil
+	}
+	if r.IsBackup || changed.IsZero() || runEndings[r.State] == "" {
 		return nil
 	}
 	return &ServedRun{runEndings[r.State], changed}

@@ -157,11 +157,17 @@ func (k *confirmation) checkHistory(p *previous.Plan) keptHistory {
 			kept.problem = fmt.Sprintf("%s differs from the earlier data of %s from %s on", n.Name, p.Base, k.place(s.First))
 		case n.Position.Index < kept.index:
 			kept.problem = fmt.Sprintf("%s is at %s, and %s was at %s", n.Name, k.place(n.Position.Index), p.Base, k.place(kept.index))
-		case s != nil && s.Common != nil && s.Common.First <= kept.index && kept.index <= s.Common.Last && s.Equal > 0 && s.Unknown == 0:
+		case s != nil && hasCompared(s, kept.index):
 			kept.compared = true
 		}
 	}
 	return kept
+}
+
+// hasCompared reports whether both sides hold an index, and all that they share could be compared.
+func hasCompared(s *analyze.Section, index uint64) bool {
+	isShared := s.Common != nil && s.Common.First <= index && index <= s.Common.Last
+	return isShared && s.Equal > 0 && s.Unknown == 0
 }
 
 // hasLostData reports whether a difference concerns data. Galera's nodes also number view changes.
