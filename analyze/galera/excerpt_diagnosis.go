@@ -117,11 +117,8 @@ func (d *logDiagnosis) advise(p *analyze.Plan) {
 		}
 		steps = append(steps, d.networkTest(t)...)
 	}
-	if len(d.joining) > 0 && len(d.troubles) == 0 { // neither side logs a blocked port until TCP gives up, two minutes later
-		steps = append(steps, analyze.Command{
-			Run: analyze.Task("Open TCP ports 4568 (IST) and 4444 (SST) on " + remnantNames(d.joining) + ", and read the donor's log."),
-			Why: "a large transfer takes hours. If no data arrives",
-		})
+	if len(d.joining) > 0 && len(d.troubles) == 0 {
+		steps = append(steps, recovery.OpenTransferPorts(remnantNames(d.joining)))
 	}
 	host := d.nodes[0].host()
 	if others := slices.Concat(d.serving, d.waiting); len(others) > 0 {
@@ -177,7 +174,8 @@ func (d *logDiagnosis) headline(withoutLogs string) string {
 	ends := prose.Verb(n, "The log of %s ends", "The logs of %s end")
 	switch {
 	case len(d.joining) > 0 && len(d.troubles)+len(d.waiting) == 0:
-		return "The last start of " + remnantNames(d.joining) + " has not completed: the log ends in a state transfer, so a donor was up. Do not bootstrap while a node runs."
+		return "The last start of " + remnantNames(d.joining) + " has not completed: the log ends in a state transfer, so a donor was up. " +
+			"Do not bootstrap while a node runs."
 	case n > 0 && len(d.troubles)+len(d.waiting) > 0:
 		return fmt.Sprintf("%s %s "+ends+" in a Primary Component: the cluster may still be up.", d.cause(), d.quorumLoss(), remnantNames(d.serving))
 	case n > 0:

@@ -39,3 +39,12 @@ func TestPeers(log []byte) (step analyze.Command, ok bool) {
 			"no output for a peer means a firewall or a wrong address",
 	}, len(peers) > 0
 }
+
+// OpenTransferPorts returns the step for joiners whose logs end in a state transfer. Neither side logs a
+// blocked port until TCP gives up, two minutes later.
+func OpenTransferPorts(joiners string) analyze.Command {
+	return analyze.Command{
+		Run: analyze.Task("Open TCP ports 4568 (IST) and 4444 (SST) on " + joiners + ", and read the donor's log."),
+		Why: "a large transfer takes hours. If no data arrives",
+	}
+}

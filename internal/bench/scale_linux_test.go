@@ -49,7 +49,8 @@ func BenchmarkLog(b *testing.B) {
 	const (
 		size      = 300_000_000
 		reconnect = "2026-12-24 10:00:00 0 [Note] WSREP: (c912f31f-884c, 'tcp://0.0.0.0:4567') reconnecting to 8d40a1f1-a3b7 (tcp://10.0.0.3:4567), attempt %d\n"
-		aborted   = "2026-12-24 10:00:00 %d [Warning] Aborted connection %[1]d to db: 'shop' user: 'app' host: '10.0.0.9' (Got an error reading communication packets)\n"
+		aborted   = "2026-12-24 10:00:00 %d [Warning] Aborted connection %[1]d to db: 'shop' user: 'app' host: '10.0.0.9' " +
+			"(Got an error reading communication packets)\n"
 	)
 	realLog := string(fixtures.Log(b, "port-4567-member"))
 	for _, kind := range []struct {

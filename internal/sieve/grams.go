@@ -35,8 +35,10 @@ func gramHash(text []byte) uint64 {
 // next returns the offset of the first block from an offset on that may be part of a word, or -1.
 func (f *gramFilter) next(text []byte, from int) int {
 	rest := text[from:]
-	for len(rest) >= 4*gramSize && !f[gramHash(rest)] && !f[gramHash(rest[gramSize:])] && !f[gramHash(rest[2*gramSize:])] && !f[gramHash(rest[3*gramSize:])] {
-		rest = rest[4*gramSize:]
+	for ; len(rest) >= 4*gramSize; rest = rest[4*gramSize:] {
+		if f[gramHash(rest)] || f[gramHash(rest[gramSize:])] || f[gramHash(rest[2*gramSize:])] || f[gramHash(rest[3*gramSize:])] {
+			break
+		}
 	}
 	for ; len(rest) >= gramSize; rest = rest[gramSize:] {
 		if f[gramHash(rest)] {
