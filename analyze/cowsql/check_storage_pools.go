@@ -12,7 +12,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/internal/secret"
 	"github.com/lastwrite/lastwrite/parse/sqlite"
 )
 
@@ -41,7 +40,7 @@ func storagePoolsIn(tables map[string][]sqlite.Row) []storagePool {
 		p.driver, _ = row["driver"].(string)
 		isOwn := func(row sqlite.Row) bool { return row["storage_pool_id"] == p.id }
 		sources := lists.Where(tables["storage_pools_config"], func(row sqlite.Row) bool { return isOwn(row) && row["key"] == "source" })
-		p.sources = lists.Distinct(sources, func(row sqlite.Row) string { return secret.Redact(fmt.Sprint(row["value"])) })
+		p.sources = lists.Distinct(sources, func(row sqlite.Row) string { return fmt.Sprint(row["value"]) })
 		p.volumes = len(lists.Where(tables["storage_volumes"], isOwn))
 		return p
 	})
