@@ -66,7 +66,8 @@ func (g *group) restores(r restore) bool {
 // comesBack reports whether a node starts as it is, as a member of its saved view and
 // with all that it had. A running server would be stopped first, which deletes that view.
 func comesBack(m *model) bool {
-	return m.Condition == sound && !m.Node.Observed.Running && !m.Problems.Has(check.BlocksStart|check.NeedsFix|check.NeedsResync|check.NeedsStateFile)
+	intact := m.Condition == sound && !m.lacksLog()
+	return intact && !m.Node.Observed.Running && !m.Problems.Has(check.BlocksStart|check.NeedsFix|check.NeedsResync|check.NeedsStateFile)
 }
 
 // waitsFor are the arbitrators of the newest saved view, where nobody else is

@@ -90,6 +90,10 @@ func readEngine(ctx context.Context, m *model) (*engine, error) {
 	if e.Refusal == "" && resolver.refusal != "" {
 		e.Refusal, e.Refused = resolver.refusal, m.Layout.Index
 	}
+	if m.emptiedLog(r, f) {
+		e.Clean, e.Exact = false, false
+		e.Doubts = append(e.Doubts, doubt{string(innodb.LogMissing), f.span(parse.Span{File: r.Log.File})})
+	}
 	m.remoteTables(r.Tables)
 	e.Listed, e.Gone = len(r.Tables) > 0, m.gone(r)
 	if !mixed(e) {

@@ -88,3 +88,15 @@ func TestInterruptedRenameWithoutDDLLog(t *testing.T) {
 	assert.False(t, m.hasFormerDefinition(renamed))
 	assert.True(t, m.state(zero, -1, false).hasFormerDefinition(renamed))
 }
+
+func TestEmptiedRedoLog(t *testing.T) {
+	history := append(members("n1", "n2"), writes("w", 9)...)
+	empty := &engineFiles{Files: innodb.Files{Log: []innodb.File{{Name: "ib_logfile0"}}}}
+	asClean := &innodb.Recovery{Log: innodb.Log{Clean: true}}
+	assert.False(t, node(t, "n1", 1, history).emptiedLog(asClean, empty), "a stopped node needs no log")
+
+	crashed := node(t, "n2", 1, history).crashed(10).in(2, 1, 2)
+	assert.True(t, crashed.emptiedLog(asClean, empty))
+	plan := judged(t, analyze.Options{}, node(t, "n1", 1, history).crashed(10).in(2, 0, 2), crashed.within(5))[0].Plans[0]
+	assert.Equal(t, []string{"n1"}, plan.Proof.Kept)
+}

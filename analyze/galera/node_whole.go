@@ -37,6 +37,13 @@ func (m *model) gone(r *innodb.Recovery) []string {
 	return slices.Compact(slices.Sorted(slices.Values(out)))
 }
 
+// emptiedLog reports whether the redo log of a crashed member is empty. A server takes such a log
+// for that of a prepared backup, and starts on pages that were never recovered.
+func (m *model) emptiedLog(r *innodb.Recovery, f *engineFiles) bool {
+	crashed := m.View != nil && m.State != nil && !m.State.UUID.IsZero()
+	return crashed && r.Log.Clean && len(f.Log) > 0 && f.Log[0].Size == 0
+}
+
 // mayFailOnShortTablespace reports whether crash recovery meets an empty or truncated tablespace.
 // MariaDB 10.11 rebuilds or skips some, and aborts on others.
 func (m *model) mayFailOnShortTablespace() bool {

@@ -16,7 +16,7 @@ const SizeField = "page[0].fsp-header.size"
 func (s Space) MinFileSize() int64 {
 	const block = 4096
 	stated := int64(s.Pages) * int64(s.Physical)
-	if s.Compressed && !s.MySQL { // MariaDB rejects a file below four uncompressed pages (measured with 11.8)
+	if !s.MySQL { // MariaDB rejects a file below four uncompressed pages (measured with 11.8)
 		stated = max(stated, 4*int64(s.Logical))
 	}
 	return stated - stated%block
