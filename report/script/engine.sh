@@ -628,10 +628,19 @@ ready_to_start() {
 	for me in $all; do
 		locate "$me"
 		if [ $pods = yes ] && ! grep -qxF -e "$me" "$state/stopped" 2>/dev/null && [ -n "$(eval "$server")" ]; then continue; fi
+		if waits_for_quorum; then continue; fi
 		if [ $started = no ]; then unused; fi
 		files startable
 	done
 	me=$all
+}
+
+# waits_for_quorum tells whether systemd already runs a daemon of Incus or LXD that the plan
+# only starts. Starting its unit again changes nothing, and it joins once the others are up.
+waits_for_quorum() {
+	[ "$how" = starts ] && [ "$protocol" = incus ] && [ -n "$units" ] && [ ! -f "$state/edited" ] && [ ! -f "$state/stopped" ] || return 1
+	observe_units
+	[ "$unit_seen" != down ]
 }
 
 # await waits until a condition is true, for so many seconds at most.
