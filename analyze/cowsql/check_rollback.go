@@ -75,3 +75,14 @@ func (g *group) outvoted(w *member) *outvote {
 	}
 	return &out
 }
+
+// unreadableTail returns the entries that a damaged closed segment held after the last readable one of the member.
+func (m *member) unreadableTail() (span, bool) {
+	tail := span{First: m.Node.Position.Index + 1}
+	for _, x := range m.Log.Holes {
+		if !m.onlyPromised(x) {
+			tail.Last = max(tail.Last, x.Last)
+		}
+	}
+	return tail, tail.Last >= tail.First
+}

@@ -79,17 +79,6 @@ func (m *member) addUnreadableTail(p *draft, end uint64) {
 	}
 }
 
-// unreadableTail returns the entries that a damaged closed segment held after the last readable one of the member.
-func (m *member) unreadableTail() (span, bool) {
-	tail := span{First: m.Node.Position.Index + 1}
-	for _, x := range m.Log.Holes {
-		if !m.onlyPromised(x) {
-			tail.Last = max(tail.Last, x.Last)
-		}
-	}
-	return tail, tail.Last >= tail.First
-}
-
 // lossAgainst notes what m holds that the data of w does not.
 func (g *group) lossAgainst(p *analyze.Plan, m, w *member, dir *mending) {
 	r := g.relation(m, w)

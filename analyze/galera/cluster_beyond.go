@@ -95,7 +95,8 @@ func (m *model) wentOn() uint64 {
 func (g *comparison) toldNobody(process galera.UUID, seqno uint64, witness *cache) bool {
 	return slices.ContainsFunc(g.usable(), func(m *model) bool {
 		own, _ := m.self()
-		return !m.flushesLate() && m.Span.Exact() && !own.IsZero() && own.SameProcess(process) && !m.predates(seqno, witness)
+		isSender := !own.IsZero() && own.SameProcess(process)
+		return isSender && !m.flushesLate() && m.Span.Exact() && !m.predates(seqno, witness)
 	})
 }
 

@@ -115,15 +115,6 @@ func (m *model) replacedFile(name string) bool {
 	return slices.Contains(m.Engine.Older, name) || slices.Contains(m.Engine.Swapped, name) || slices.Contains(m.cutTables(), name)
 }
 
-// cutTables returns the tables of applications whose files end too early, and that
-// show nothing else.
-func (m *model) cutTables() []string {
-	return lists.Where(m.Engine.Cut, func(name string) bool {
-		known := slices.Contains(m.Engine.Older, name) || slices.Contains(m.Engine.Swapped, name)
-		return !known && strings.Contains(name, "/") && holdsRows(strings.TrimSuffix(name, ".ibd"))
-	})
-}
-
 // whole returns the nodes to prefer to best where all of these have lost data:
 // the intact ones that lack none of their transactions.
 func (g *comparison) whole(best []*model) []*model {

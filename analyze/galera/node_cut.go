@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
@@ -83,4 +84,13 @@ func (e *engine) wholeLog() bool {
 	hides := []innodb.Cause{innodb.LogMissing, innodb.LogUnreadable, innodb.LogNotApplied, innodb.LogEncrypted,
 		innodb.LogIncomplete, innodb.LogDamaged, innodb.LogCut}
 	return e.Clean || !slices.ContainsFunc(e.Doubts, func(d doubt) bool { return slices.Contains(hides, d.cause()) })
+}
+
+// cutTables returns the tables of applications whose files end too early, and that
+// show nothing else.
+func (m *model) cutTables() []string {
+	return lists.Where(m.Engine.Cut, func(name string) bool {
+		known := slices.Contains(m.Engine.Older, name) || slices.Contains(m.Engine.Swapped, name)
+		return !known && strings.Contains(name, "/") && holdsRows(strings.TrimSuffix(name, ".ibd"))
+	})
 }

@@ -56,7 +56,8 @@ func (m *model) mayFailOnShortTablespace() bool {
 func (m *model) cannotRecreate(r *innodb.Recovery) string {
 	for _, t := range slices.Concat(r.Tables, r.Created) {
 		database := path.Dir(t.Name)
-		if !t.New || t.Remote || !holdsRows(t.Name) || !fs.ValidPath(t.Name) || len(m.in(m.Layout.data(database))) > 0 {
+		isLocal := !t.Remote && holdsRows(t.Name) && fs.ValidPath(t.Name)
+		if !t.New || !isLocal || len(m.in(m.Layout.data(database))) > 0 {
 			continue
 		}
 		if _, err := fs.Lstat(m.FS, m.Layout.data(database)); errors.Is(err, fs.ErrNotExist) && !m.beingRenamed(t) {
