@@ -74,8 +74,9 @@ func TestLostBelowThePosition(t *testing.T) {
 
 	c = judged(t, analyze.Options{}, holed, node(t, "n2", 1, common).crashed(20).in(3, 1, 3), node(t, "n3", 1, common).crashed(18).in(3, 2, 3))[0]
 	assert.Equal(t, []string{"n1"}, c.Verdict.MostRecent)
-	require.Len(t, c.Plans, 2, "the second one gives up the end")
-	first, second := c.Plans[0], c.Plans[1]
+	require.Len(t, c.Plans, 3, "a roll forward, and the two plans that lose something")
+	assert.Equal(t, "roll-forward-n2", c.Plans[0].ID)
+	first, second := c.Plans[1], c.Plans[2]
 	assert.Equal(t, "n1", first.Base)
 	assert.Equal(t, []string{"n2", "n3"}, leftOut(first))
 	assert.Contains(t, first.Warnings[0], "n1 is missing seqno 20 below its position (LWG053)")

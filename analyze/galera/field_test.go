@@ -30,7 +30,7 @@ func outcomes() map[string]outcome {
 		"m105-hand-edited-grastate":               {"Edit grastate.dat on node1 and node3, then start them at the same time. Do not bootstrap", "LWG011", "node2"},
 		"m105-joiner-killed-in-rsync-sst":         {"Edit grastate.dat on node1 and node2, then start them at the same time. Do not bootstrap", "LWG005", "node3"},
 		"m105-killed-after-schema-changes":        {"Edit grastate.dat on node1, then bootstrap it", "LWG008", "node1"},
-		"m105-redo-log-deleted":                   {"Edit grastate.dat on 3 nodes, then start them at the same time. Do not bootstrap", "LWG018", "node2"},
+		"m105-redo-log-deleted":                   {"Edit grastate.dat on node1 and node3, bootstrap node3, then start the others", "LWG018", "node2"},
 		"m105-upgraded-before-recovery":           {"Edit grastate.dat and other files on 3 nodes, bootstrap node1, then start the others", "LWG055", "node1"},
 		"m118-clean-stop-4k-pages":                {"Bootstrap node3, then start the others", "LWG002", "node1"},
 		"m118-encrypted-binary-log":               {"Edit grastate.dat on node1, then bootstrap it", "LWG028", "node1"},

@@ -70,6 +70,6 @@ func TestRollForward(t *testing.T) {
 func TestRollForwardEmptiesAllOthers(t *testing.T) {
 	common := slices.Concat(members("n1", "n2", "n3"), writes("w", 20))
 	c := judged(t, analyze.Options{}, node(t, "n1", 1, common), node(t, "n2", 1, common, rowChanges(3)).with(withoutTable), node(t, "n3", 1, common[:10]))[0]
-	emptying := lists.First(c.Plans[0].Commands, func(c analyze.Command) bool { return c.Work.Moves })
-	assert.Equal(t, "n2, n3", emptying.Node)
+	emptying := lists.Where(c.Plans[0].Commands, func(c analyze.Command) bool { return c.Work.Moves })
+	assert.Equal(t, []string{"n2", "n3"}, lists.Map(emptying, func(c analyze.Command) string { return c.Node }))
 }

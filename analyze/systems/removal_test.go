@@ -124,7 +124,8 @@ func assertNoOlderWinner(t *testing.T, before, after []analyze.Cluster, r *remov
 			if n == nil || old.Name != c.Name || len(old.Plans) > 0 && old.Plans[0].Base == winner && old.Verdict.Decided {
 				continue
 			}
-			equal := slices.Contains(old.Verdict.MostRecent, winner) || n.Lacks == "same data" || receivesNewestData(&c.Plans[0], &old)
+			equal := slices.Contains(old.Verdict.MostRecent, winner) || n.Lacks == "same data" || receivesNewestData(&c.Plans[0], &old) ||
+				replaysNewestData(&c.Plans[0], &old)
 			assert.True(t, equal, "without %s of %s nothing is lost with %s; before: %v, %s", r.file, r.node, winner, old.Verdict.MostRecent, old.Answer.Headline)
 		}
 	}
@@ -201,5 +202,12 @@ func (s removalSource) Sweep(ctx context.Context, take func(string) analyze.Take
 			return nil
 		}
 		return consume
+	})
+}
+
+// replaysNewestData reports whether a plan rolls forward to the position of a node that was the most advanced.
+func replaysNewestData(p *analyze.Plan, old *analyze.Cluster) bool {
+	return p.Replay != nil && slices.ContainsFunc(old.Nodes, func(n *analyze.Node) bool {
+		return n.Name == p.Replay.Node && slices.Contains(old.Verdict.MostRecent, n.Name) && p.Replay.Last >= n.Position.Index
 	})
 }

@@ -38,6 +38,12 @@ func (tr *trial) knownGap(class string, crashed bool) string {
 	if crashed && slices.Contains([]string{"halve .MAD", "halve .MAI", "halve mysql/global_priv.*", "halve aria_log*"}, class) {
 		return "truncated Aria file after a crash"
 	}
+	if crashed && class == "halve binlog.0*" {
+		return "truncated binary log after a crash"
+	}
+	if crashed && class == "halve ib_logfile0" && strings.Contains(tr.version, " 10.5.") {
+		return "truncated redo log of MariaDB 10.5 after a crash"
+	}
 	return ""
 }
 

@@ -79,6 +79,7 @@ type trial struct {
 	*testing.T
 	configuration
 	cluster *realserver.Cluster
+	version string // of the server
 	seed    uint64
 	random  *rand.Rand
 	work    size
@@ -90,7 +91,7 @@ type trial struct {
 }
 
 func newTrial(t *testing.T, server *realserver.Server, seed uint64, work size, totals tally) *trial {
-	tr := &trial{T: t, seed: seed, random: rand.New(rand.NewPCG(seed, 0)), work: work, totals: totals}
+	tr := &trial{T: t, version: server.Version, seed: seed, random: rand.New(rand.NewPCG(seed, 0)), work: work, totals: totals}
 	tr.configuration = drawConfiguration(tr.random, work.maxNodes, server.CanBackUp())
 	tr.notef("%s", tr.configuration)
 	tr.cluster = server.NewCluster(t, tr.nodes, tr.options)

@@ -21,6 +21,8 @@ func TestRecordsWithoutPageChange(t *testing.T) {
 
 func TestMinFileSize(t *testing.T) {
 	assert.EqualValues(t, 32*2048, Space{Pages: 33, Physical: 2048}.MinFileSize())
-	assert.EqualValues(t, 4*4096, Space{Pages: 5, Logical: 4096, Physical: 2048, Compressed: true}.MinFileSize())
+	assert.EqualValues(t, 4*4096, Space{ID: 7, Pages: 5, Logical: 4096, Physical: 2048, Compressed: true}.MinFileSize())
+	blank, _ := ReadSpace(make([]byte, 256))
+	assert.Zero(t, blank.MinFileSize())
 	assert.EqualValues(t, 33*16384, Space{Pages: 33, Physical: 16384}.MinFileSize())
 }

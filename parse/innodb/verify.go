@@ -85,7 +85,7 @@ func Verify(in io.Reader, at io.ReaderAt, size int64, file string) (Result, erro
 	if err := v.settle(at, size); err != nil {
 		return v.result, err
 	}
-	pageSize := int(v.result.Space.Physical)
+	pageSize := v.result.Space.Physical
 	pages := bufio.NewReaderSize(in, pageSize) // in itself if it has a buffer: pages are checked in place
 	for !v.result.Unknown {
 		page, err := pages.Peek(pageSize)

@@ -16,7 +16,7 @@ const SizeField = "page[0].fsp-header.size"
 func (s Space) MinFileSize() int64 {
 	const block = 4096
 	stated := int64(s.Pages) * int64(s.Physical)
-	if !s.MySQL { // MariaDB rejects a file below four uncompressed pages (measured with 11.8)
+	if !s.MySQL && s.ID != 0 { // MariaDB rejects a file below four uncompressed pages (measured with 11.8); a blank header tells no page size
 		stated = max(stated, 4*int64(s.Logical))
 	}
 	return stated - stated%block
