@@ -335,7 +335,7 @@ func (w *written) besideOriginal(t *testing.T) {
 	}
 }
 
-// cluster starts the members together, reads all rows, writes one more, and
+// cluster starts the members together, writes a row, reads all of them, and
 // checks that every member has the same rows then.
 func (w *written) cluster(t *testing.T, members []reallib.Member) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -344,17 +344,6 @@ func (w *written) cluster(t *testing.T, members []reallib.Member) {
 	require.NoError(t, err)
 	defer func() { cluster.Kill() }()
 	database := w.c.Cowsql.Databases[0]
-	kept, err := cluster.Rows(ctx, w.c.Cowsql.Databases)
-	require.NoError(t, err)
-	if strings.HasPrefix(w.file.Plan.ID, "continue") {
-		assert.Equal(t, w.expected(t, w.file.Plan.Base), kept, "rows of the cluster")
-	} else {
-		var any []map[string]reallib.Tables // the election decides which
-		for _, node := range w.nodes() {
-			any = append(any, w.expected(t, node))
-		}
-		assert.Contains(t, any, kept, "rows of the cluster")
-	}
 	var changed uint64
 	for _, statement := range []string{
 		"CREATE TABLE IF NOT EXISTS after_the_repair (n INTEGER PRIMARY KEY)", "INSERT OR REPLACE INTO after_the_repair VALUES (1)",
@@ -367,8 +356,18 @@ func (w *written) cluster(t *testing.T, members []reallib.Member) {
 	assert.EqualValues(t, 1, changed)
 	all, err := cluster.Rows(ctx, w.c.Cowsql.Databases)
 	require.NoError(t, err)
-	for table, content := range kept[database] {
-		assert.Equal(t, content, all[database][table], table)
+	// The rows are read after the write, which also commits the last entries of the old term.
+	kept := maps.Clone(all)
+	kept[database] = maps.Clone(all[database])
+	delete(kept[database], "after_the_repair")
+	if strings.HasPrefix(w.file.Plan.ID, "continue") {
+		assert.Equal(t, w.expected(t, w.file.Plan.Base), kept, "rows of the cluster")
+	} else {
+		var any []map[string]reallib.Tables // the election decides which
+		for _, node := range w.nodes() {
+			any = append(any, w.expected(t, node))
+		}
+		assert.Contains(t, any, kept, "rows of the cluster")
 	}
 	w.catchUp(ctx, t, members)
 	cluster.Kill()
