@@ -23,7 +23,9 @@ import (
 // says so only when somebody reads the table (measured with MariaDB 10.11).
 func (m *model) gone(r *innodb.Recovery) []string {
 	var out []string
-	defined := lists.Where(r.Created, func(t innodb.Table) bool { return m.Has(m.Layout.data(definitionOf(t.Name))) })
+	defined := lists.Where(r.Created, func(t innodb.Table) bool {
+		return m.Backup == nil && m.Has(m.Layout.data(definitionOf(t.Name))) // the preparation of a backup puts new tables in place
+	})
 	for _, t := range slices.Concat(r.Tables, defined) {
 		file := t.Name + ".ibd"
 		elsewhere := t.Remote || m.Has(m.Layout.data(t.Name+".isl")) || m.behindLink(file)
