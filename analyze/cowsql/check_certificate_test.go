@@ -51,10 +51,10 @@ func TestTrust(t *testing.T) {
 		title        string
 		check        bool
 	}{
-		"the same":    {[3][]byte{own, own, own}, "Start all 3 nodes normally", false},
+		"the same":    {[3][]byte{own, own, own}, "Start all 3 nodes as they are", false},
 		"one differs": {[3][]byte{own, other, own}, "Replace the cluster certificate of server2 with that of server1, then start all 3 nodes", false},
 		"one emptied": {[3][]byte{own, nil, own}, "Replace the cluster certificate of server2 with that of server3, then start all 3 nodes", false},
-		"a year":      {[3][]byte{bought, bought, bought}, "Start all 3 nodes normally", true},
+		"a year":      {[3][]byte{bought, bought, bought}, "Start all 3 nodes as they are", true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := analyzetest.Memory(certified(t, c.certificates)).Run(t, systems.All(), analyze.Options{})

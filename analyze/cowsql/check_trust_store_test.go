@@ -25,7 +25,7 @@ func trusting(t *testing.T, records ...[]int) map[string]fstest.MapFS {
 }
 
 func TestTrustStore(t *testing.T) {
-	const start = "Start all 3 nodes normally"
+	const start = "Start all 3 nodes as they are"
 	all := []int{1, 2, 3}
 	for _, tt := range []struct {
 		name, title string

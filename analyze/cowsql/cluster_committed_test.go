@@ -57,16 +57,16 @@ func TestMajorityIsPutBack(t *testing.T) {
 		{"three of five", "Rebuild n1, n2 and n3 from n4, then start all 5 nodes", []fstest.MapFS{
 			of(5, 1, 1, 0, old...), of(5, 2, 1, 0, old...), of(5, 3, 1, 0, old...), of(5, 4, 1, 0, newer...), of(5, 5, 1, 0, newer...),
 		}},
-		{"two of five", "Start all 5 nodes normally", []fstest.MapFS{
+		{"two of five", "Start all 5 nodes as they are", []fstest.MapFS{
 			of(5, 1, 1, 0, old...), of(5, 2, 1, 0, old...), of(5, 3, 1, 0, newer...), of(5, 4, 1, 0, newer...), of(5, 5, 1, 0, newer...),
 		}},
-		{"one of three", "Start all 3 nodes normally", []fstest.MapFS{
+		{"one of three", "Start all 3 nodes as they are", []fstest.MapFS{
 			of(3, 1, 1, 0, old...), of(3, 2, 2, 0, elected...), of(3, 3, 2, 0, elected...),
 		}},
-		{"the last transaction of a leader", "Start all 3 nodes normally", []fstest.MapFS{
+		{"the last transaction of a leader", "Start all 3 nodes as they are", []fstest.MapFS{
 			of(3, 1, 1, 0, old...), of(3, 2, 1, 0, old...), of(3, 3, 1, 0, transactions(1, 2, 7)...),
 		}},
-		{"the last transactions of a leader in two databases", "Start all 3 nodes normally", []fstest.MapFS{
+		{"the last transactions of a leader in two databases", "Start all 3 nodes as they are", []fstest.MapFS{
 			of(3, 1, 1, 0, old...), of(3, 2, 1, 0, old...), of(3, 3, 1, 0, append(transactions(1, 2, 7), other...)...),
 		}},
 	} {
@@ -109,8 +109,8 @@ func TestRecoveryIsBelieved(t *testing.T) {
 		missing     int
 		nodes       map[string]fstest.MapFS
 	}{
-		{"alone", "Start n1 normally", 0, map[string]fstest.MapFS{"n1": recovered(1)}},
-		{"with the old directories", "Start n1 normally", 0, map[string]fstest.MapFS{"n1": recovered(1), "n2": left(2, before...), "n3": left(3, before[:4]...)}},
+		{"alone", "Start n1 as it is", 0, map[string]fstest.MapFS{"n1": recovered(1)}},
+		{"with the old directories", "Start n1 as it is", 0, map[string]fstest.MapFS{"n1": recovered(1), "n2": left(2, before...), "n3": left(3, before[:4]...)}},
 		{"its program lists the others", "Continue with n1 alone", 2, map[string]fstest.MapFS{"n1": recovered(3)}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

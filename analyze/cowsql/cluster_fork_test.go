@@ -36,7 +36,7 @@ func TestTailOfADeposedLeader(t *testing.T) {
 	}
 	// Without a quorum a leader appends one transaction, and then a barrier for each request.
 	uncommitted := with(append(transactions(1, 100, 1), slices.Repeat([]raftlog.Entry{barrier(1)}, 40)...)...)
-	assert.Equal(t, "Start all 3 nodes normally", uncommitted.Plans[0].Title)
+	assert.Equal(t, "Start all 3 nodes as they are", uncommitted.Plans[0].Title)
 
 	committed := with(transactions(1, 100, 20)...)
 	assert.False(t, committed.Verdict.Decided)

@@ -82,7 +82,7 @@ func (g *group) wordFixes(p *draft, fixes []fix) {
 			p.Title = prose.Sentence(start)
 		}
 		if len(g.joining()) == 0 { // else the title goes on
-			p.Title += prose.Verb(len(names), " normally", " normally")
+			p.Title += prose.Verb(len(names), " as it is", " as they are")
 		}
 		return
 	case len(whole) > 0:
