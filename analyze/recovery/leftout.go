@@ -13,11 +13,11 @@ type Reason string
 
 // The reasons.
 const (
-	Secret  Reason = "a key or password: restore it from the host"
-	Process Reason = "belongs to a process that has exited"
-	Options Reason = "an option file, which may contain passwords"
-	Rebuilt Reason = "recreated at the next start"
-	Over    Reason = "left over from a state transfer"
+	Secret  Reason = "a key or password: put it back from the host"
+	Process Reason = "belongs to a process that is gone"
+	Options Reason = "an option file, which may hold passwords"
+	Rebuilt Reason = "made again at the next start"
+	Over    Reason = "belongs to a state transfer that is over"
 )
 
 // A pattern names files by path.Match on their names.

@@ -9,7 +9,7 @@ import (
 )
 
 // SaveFirst introduces the commands of Answer.Save.
-const SaveFirst = "First save the transactions that would be lost. Run this where the copies are:"
+const SaveFirst = "First save what would be lost, on the machine with the copies:"
 
 // ManyTables is how many tables of a side a full report names.
 const ManyTables = 20
