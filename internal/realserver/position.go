@@ -60,7 +60,7 @@ func (n *Node) Recover(ctx context.Context, dir string) (Position, string, error
 	}
 	ctx, cancel := context.WithTimeout(ctx, toolTimeout)
 	defer cancel()
-	output, runErr := n.cluster.server.command(ctx, n.cluster.server.mariadbd, "--defaults-file="+config, "--wsrep-recover").CombinedOutput()
+	output, runErr := n.cluster.server.command(ctx, n.cluster.server.mariadbd, "--defaults-file="+config, "--wsrep-recover", "--log-warnings=3").CombinedOutput()
 	log, err := os.ReadFile(filepath.Join(home, "error.log"))
 	if err != nil {
 		return Position{}, "", fmt.Errorf("--wsrep-recover: %w (%w)\n%s", runErr, err, output)
@@ -72,8 +72,8 @@ func (n *Node) Recover(ctx context.Context, dir string) (Position, string, error
 	return p, string(log), err
 }
 
-// RecoverCopy copies the node's data directory and has the position of the copy
-// recovered, which is then removed.
+// RecoverCopy recovers a temporary copy of the node's data directory, and returns the
+// position of its data. That can be beyond the position that the server prints: see lastCommitted.
 func (n *Node) RecoverCopy(ctx context.Context) (Position, string, error) {
 	parent, err := os.MkdirTemp(n.cluster.dir, "c")
 	if err != nil {
@@ -84,7 +84,25 @@ func (n *Node) RecoverCopy(ctx context.Context) (Position, string, error) {
 	if err := errors.Join(n.cluster.server.owns(parent), CopyDir(ctx, n.Dir, dir)); err != nil {
 		return Position{}, "", err
 	}
-	return n.Recover(ctx, dir)
+	p, log, err := n.Recover(ctx, dir)
+	p.Seqno = max(p.Seqno, lastCommitted(log))
+	return p, log, err
+}
+
+var committedInRecovery = regexp.MustCompile(`Committed transaction with xid (\d+)`)
+
+// lastCommitted is the highest seqno among the prepared transactions that a recovery
+// committed, or -1. The server commits them in the order of a hash table, and logs each with
+// log_warnings=3 (MariaDB sql/handler.cc ha_recover_complete, xarecover_do_commit_or_rollback).
+// Of two in the same rollback segment, the later commit overwrites the stored position.
+func lastCommitted(log string) int64 {
+	last := int64(-1)
+	for _, found := range committedInRecovery.FindAllStringSubmatch(log, -1) {
+		if seqno, err := strconv.ParseInt(found[1], 10, 64); err == nil {
+			last = max(last, seqno)
+		}
+	}
+	return last
 }
 
 // RecoveredPosition finds the position in what mariadbd --wsrep-recover logged.

@@ -211,6 +211,9 @@ func (r *recovery) undoLogs() {
 		r.reason(PreparedUnknown, r.Prepared[0].At)
 		return
 	}
+	// The highest commit is the position of the data. --wsrep-recover can print a lower one: it commits in
+	// the order of a hash table (MariaDB sql/handler.cc ha_recover_complete), and a rollback segment
+	// keeps the position of its last commit.
 	for i := range r.Prepared {
 		p := &r.Prepared[i]
 		if p.Committed = committed[i]; p.Committed && p.Seqno > r.Position.Seqno {
