@@ -89,6 +89,14 @@ func TestInterruptedRenameWithoutDDLLog(t *testing.T) {
 	assert.True(t, m.state(zero, -1, false).hasFormerDefinition(renamed))
 }
 
+func TestCrashedCopyWithoutRedoLogIsIncomplete(t *testing.T) {
+	m := node(t, "n1", 1, writes("w", 9)).crashed(9)
+	m.Engine.Clean = false
+	assert.False(t, m.gaps())
+	m.Engine.Doubts = []doubt{{Text: string(innodb.LogMissing)}}
+	assert.True(t, m.gaps())
+}
+
 func TestEmptiedRedoLog(t *testing.T) {
 	history := append(members("n1", "n2"), writes("w", 9)...)
 	empty := &engineFiles{Files: innodb.Files{Log: []innodb.File{{Name: "ib_logfile0"}}}}

@@ -166,7 +166,7 @@ func (m *model) leftByRsync() []string {
 // gaps reports whether files are missing that belong to the database.
 func (m *model) gaps() bool {
 	files := len(m.Lost) + len(m.Tables.FullText) + len(m.Tables.WsrepSchema)
-	return files > 0 || len(m.wanting()) > 0 || slices.ContainsFunc(m.Obstacles, func(o obstacle) bool { return o.Absent })
+	return files > 0 || m.lacksLog() || len(m.wanting()) > 0 || slices.ContainsFunc(m.Obstacles, func(o obstacle) bool { return o.Absent })
 }
 
 // torn reports whether files and redo log are not of one moment, or not of one server.
