@@ -16,6 +16,7 @@ var nodeChecks = []check.Node[*parting, *member]{
 	checkClosedSegments,
 	checkGaps,
 	checkOpenSegments,
+	checkOutdatedSegments,
 	checkDumpAtLogEnd,
 	checkIgnoredFiles,
 	checkSnapshots,

@@ -343,6 +343,9 @@ func snapshotScenarios(t *testing.T) []scenario {
 			d["snapshot-1-20-1000"], d["snapshot-1-20-1000.meta"] = file(empty), file(meta)
 			d["open-1"] = file(opened(transactions(1, 21, 3)...))
 		})},
+		{sighting{"LWC101", "n1", raftlog.ClosedName(6, 9)}, "closed segments end at 9, snapshot at 20, no open segment", damaged(func(d fstest.MapFS) {
+			d["snapshot-1-20-1000"], d["snapshot-1-20-1000.meta"] = file(empty), file(meta)
+		})},
 		{sighting{"LWC031", "n1", "snapshot-1-5-1000.meta"}, "data file lost", damaged(func(d fstest.MapFS) { d["snapshot-1-5-1000.meta"] = file(meta) })},
 		{sighting{"LWC036", "n1", newest}, "cut", map[string]fstest.MapFS{"n1": cut}},
 		{sighting{"LWC038", "n1", newest}, "one byte of a row", map[string]fstest.MapFS{"n1": contradicted}},

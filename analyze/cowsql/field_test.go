@@ -44,7 +44,7 @@ func outcomes() map[string]outcome {
 		"last-batch-zero":              {analyze.Edit, backupFirst + "Repair host, then start it", 28, "LWC013"},
 		"last-segment-one-entry-short": {analyze.Edit, "Rename 1 file on server, then start it", 0, "LWC015"},
 		"lone-host-gap-behind-snapshot": {analyze.Edit, "Segment 0000000000049153-0000000000049265 of host is missing. " +
-			"Look for it, or stop the server and take a fresh copy. If that is impossible: Quarantine 1 file on host, then start it", 114, "LWC011"},
+			"Look for it, or stop the server and take a fresh copy. If that is impossible: Quarantine 2 files on host, then start it", 114, "LWC011"},
 		"member-version-behind": {analyze.Begin, "Update m10 to the version of the others, then start all 3 nodes", 0, "LWC078"},
 		"old-segment-left-over": {analyze.Fine, "The database is fine. Start host as it is", 0, "LWC071"},
 		"one-voter-missing": {analyze.Wait, "Do not start anything yet: a3 (10.71.0.3:8443) is missing and may be ahead. " +

@@ -44,7 +44,7 @@ func (m *member) edits(dir *repairedDirectory) (out []edit, ok bool) {
 	}
 	loads := func(leave []edit) bool {
 		edited := m.after(slices.Concat(leave, out))
-		if (dir.Dump != nil || dir.Described != nil) && edited.closedEndBefore(dir.Base.Index) {
+		if dir.Base != nil && edited.closedEndBefore(dir.Base.Index) {
 			return false // it would start once, but the next start would number the new open segment from their end
 		}
 		l := simulate(edited, m.Default, m.ID)

@@ -1,0 +1,28 @@
+package cowsql
+
+import (
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// checkOutdatedSegments reports closed segments that all end before the loaded snapshot. The
+// loader skips them if there is no open segment, but leaves the files, and after the next
+// crash numbers the open segment from their end (cowsql/raft src/uv.c uvFilterSegments).
+func checkOutdatedSegments(g *parting, m *member) check.Problems {
+	s := m.Load.Snapshot
+	if s == nil || !m.Load.starts() || m.Log.Floating != "" || m.Log.Lifted > 0 || !m.closedEndBefore(s.Index) {
+		return nil
+	}
+	last := m.closed[len(m.closed)-1].Name
+	p := m.raftDamage("LWC101", m.whole(last.File, "last closed segment"),
+		"The closed segments end at index %s, before the latest snapshot at index %s. The server starts, but after its next crash "+
+			"it would load new entries at the wrong index. The plan removes these segments; the snapshot contains their data.",
+		prose.Number(last.Last), prose.Number(s.Index))
+	// Unless the snapshot came from a leader, the segments after it were deleted.
+	if !slices.ContainsFunc(g.members, func(o *member) bool { return o != m && o.Log.End > s.Index }) {
+		p = p.LossUnknown("the segments of " + m.name() + " after its snapshot are missing")
+	}
+	return check.Problems{p}
+}
