@@ -57,6 +57,7 @@ var rules = []rule{
 
 	{dir: "internal/realserver", ours: []string{"fixtures"}, theirs: []string{"github.com/go-sql-driver/mysql"}},
 	{dir: "internal/collect", ours: []string{"internal", "analyze", "parse", "docs/messages"}, theirs: []string{"github.com/klauspost/compress", "golang.org/x/sync"}},
+	{dir: "internal/testhost", ours: []string{"internal/testhost"}, theirs: []string{"golang.org/x/sys", "golang.org/x/tools/txtar"}},
 	{dir: "internal/repaired", ours: []string{"repair", "analyze"}},
 	{dir: "internal/verify", ours: []string{"internal", "report", "analyze", "parse"}, forbidden: outside},
 

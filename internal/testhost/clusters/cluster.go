@@ -52,6 +52,10 @@ type (
 		// resume brings freshly booted hosts into the state in which an operator starts the recovery.
 		resume(ctx context.Context) error
 	}
+	// A provisioner adds programs to the root file system that no Debian package has.
+	provisioner interface {
+		provision(ctx context.Context, options []string) error
+	}
 	// A crasher kills servers and leaves their hosts running.
 	crasher interface {
 		crash(ctx context.Context, nodes []string) error
@@ -76,6 +80,11 @@ func (c *Cluster) Up(ctx context.Context, size int, options ...string) error {
 	if c.isSingleHost {
 		hosts = 1
 	}
+	if p, ok := c.product.(provisioner); ok {
+		if err := p.provision(ctx, options); err != nil {
+			return err
+		}
+	}
 	if err := c.Create(ctx, hosts); err != nil {
 		return err
 	}
@@ -89,6 +98,15 @@ func (c *Cluster) hostNames() (names []string) {
 		names = append(names, h.Name)
 	}
 	return names
+}
+
+// hostsFile returns an /etc/hosts with all hosts.
+func (c *Cluster) hostsFile() string {
+	file := "127.0.0.1 localhost\n"
+	for _, h := range c.Hosts() {
+		file += h.Address + " " + h.Name + "\n"
+	}
+	return file
 }
 
 // hostOf returns the host on which the commands for a node run.
@@ -215,4 +233,15 @@ func (c *Cluster) Report(ctx context.Context, w io.Writer) error {
 		fmt.Fprintf(w, "%s: %d of %d acknowledged writes are there\n", node, len(acknowledged)-len(Missing(acknowledged, stored)), len(acknowledged))
 	}
 	return nil
+}
+
+// describe returns the output of a status command, or its error.
+func describe(ctx context.Context, h *testhost.Host, command string) string {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	out, err := h.Output(ctx, command)
+	if err != nil {
+		return err.Error()
+	}
+	return out
 }

@@ -79,7 +79,14 @@ func (m mariadb) storedWrites(ctx context.Context, node string) ([]string, error
 	return strings.Fields(ids), err
 }
 
-// checksums returns each node's checksum of the table.
+// awaitRecovery returns each node's checksum of the table.
+func (m mariadb) awaitRecovery(ctx context.Context) string {
+	if err := m.awaitSynced(ctx, syncTimeout, m.product.nodes()...); err != nil {
+		return err.Error()
+	}
+	return m.checksums(ctx)
+}
+
 func (m mariadb) checksums(ctx context.Context) string {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()

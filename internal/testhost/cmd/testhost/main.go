@@ -26,6 +26,9 @@ const usage = `usage: testhost KIND VERB [ARGUMENT...]
 kinds:
   dead-incus [--lxd]
   dead-galera SUITE
+  dead-pacemaker SUITE
+  dead-containers SUITE docker|podman
+  dead-kubernetes SUITE
 
 verbs:
   up N [OPTION...]     create a cluster of N nodes
@@ -96,6 +99,12 @@ func selectCluster(args []string) (*clusters.Cluster, []string) {
 		return clusters.NewIncus().Cluster, args[1:]
 	case kind == "dead-galera":
 		return clusters.NewGalera(variant), args[2:]
+	case kind == "dead-pacemaker":
+		return clusters.NewPacemaker(variant), args[2:]
+	case kind == "dead-containers" && len(args) > 2:
+		return clusters.NewContainers(variant, args[2]), args[3:]
+	case kind == "dead-kubernetes":
+		return clusters.NewKubernetes(variant), args[2:]
 	}
 	return nil, nil
 }
