@@ -390,10 +390,11 @@ func rankRemnants(c *analyze.Cluster, known []*remnant) {
 	if !safe {
 		p.Kind, p.Title = analyze.Edit, "Set safe_to_bootstrap: 1 on "+best.Name+", then bootstrap it."
 		p.Provided = recovery.NoOthers
-		actions = append(actions, recovery.Action{Op: recovery.Edit, Host: best.host(), Path: path.Join(best.host().Data, "grastate.dat"), Lines: []string{"safe_to_bootstrap: 1"}, Why: "this sets safe_to_bootstrap: 1. A backup of the file is kept"})
-		if best.state != nil && best.state.SeqnoField.Present && best.torn == "" {
-			actions[len(actions)-1].Guards = seqnoGuard(best.state, "")
-		}
+		actions = append(actions, best.setBootstrapFlag("1", "this sets safe_to_bootstrap: 1. A backup of the file is kept"))
+	}
+	for _, r := range lists.Where(known, func(r *remnant) bool { return r != best && r.safe() }) {
+		p.Kind = analyze.Edit
+		actions = append(actions, r.setBootstrapFlag("0", "only one node may have safe_to_bootstrap: 1"))
 	}
 	actions = append(actions, bootstrapping(best.host(), committed(uint64(max(best.seqno, 0))))...)
 	for _, r := range lists.Where(known, func(r *remnant) bool { return r != best }) {

@@ -16,6 +16,7 @@ type backup struct {
 	File     string // that says it
 	Version  string // of the server that was backed up
 	Prepared bool   // its log was applied
+	ToLSN    string `json:",omitempty"` // to_lsn in File, which tells it from other backups; --prepare keeps it
 }
 
 // findBackup tells a backup from the directory of a node that received its data
@@ -41,6 +42,7 @@ func (m *model) findBackup() {
 		}
 		if t := info.Get("backup_type"); t != "" {
 			m.Backup.File, m.Backup.Prepared = file, t == "log-applied" || t == "full-prepared"
+			m.Backup.ToLSN = info.Get("to_lsn")
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"path"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
@@ -30,12 +31,17 @@ func (g *group) broughtBack(actions []nodeAction) []recovery.Action {
 			continue
 		}
 		h := a.host()
-		there := slices.ContainsFunc(g.besides(a.model), func(o *model) bool { return o.aside() == "" })
-		if there || a.Dirs[path.Join(path.Dir(a.Data), path.Base(h.Data))] {
-			out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: h.Data, Why: "the server would start on this directory, which does " +
-				"not have the data"})
+		unchanged := seqnoGuard(a.model.State, path.Join(from, "grastate.dat"))
+		inPlace := lists.First(g.besides(a.model), func(o *model) bool { return o.aside() == "" })
+		guards := unchanged
+		if inPlace != nil && !inPlace.Node.Running {
+			guards = slices.Concat(unchanged, inPlace.stateGuards(h))
 		}
-		out = append(out, recovery.Action{Op: recovery.Rename, Host: h, Path: from, To: h.Data, Why: "the server expects its data under this name"})
+		if inPlace != nil || a.Dirs[path.Join(path.Dir(a.Data), path.Base(h.Data))] {
+			out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: h.Data, Why: "the server would start on this directory, which does " +
+				"not have the data", Guards: guards})
+		}
+		out = append(out, recovery.Action{Op: recovery.Rename, Host: h, Path: from, To: h.Data, Why: "the server expects its data under this name", Guards: unchanged})
 	}
 	return out
 }

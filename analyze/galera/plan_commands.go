@@ -506,20 +506,24 @@ func (m *model) restored(state galera.SavedState) []recovery.Action {
 		live = from // it lies there already
 	}
 	var out []recovery.Action
-	run := func(why, line string) {
-		out = append(out, recovery.Action{Op: recovery.Run, Host: h, Text: line, Why: why})
+	var unchanged []recovery.Guard
+	if h.Mount == "" { // a command in a volume does not see the backup
+		unchanged = m.backupGuards(from)
+	}
+	run := func(why, line string, more ...recovery.Guard) {
+		out = append(out, recovery.Action{Op: recovery.Run, Host: h, Text: line, Why: why, Guards: slices.Concat(unchanged, more)})
 	}
 	if !m.Backup.Prepared {
 		run("prepare the backup. This applies the redo log that was copied with it", recovery.Line("%s --prepare --target-dir=%s", m.backupTool(), from))
 	}
 	if from != live {
-		out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: live, Why: "keep the current directory as a backup"})
+		out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: live, Why: "keep the current directory as a backup", Guards: unchanged})
 		line := recovery.Line("cp -aT %s %s && chown -R mysql:mysql %s", from, live, live)
 		if h.Labels {
 			line += recovery.Line(" && restorecon -R %s", live)
 		}
-		run("copy the backup into the data directory", line)
+		run("copy the backup into the data directory", line, recovery.IsMissing(path.Join(live, "ibdata1")))
 	}
-	return append(out, recovery.Action{Op: recovery.Write, Host: h, Path: path.Join(live, "grastate.dat"), Lines: stateLines(state),
+	return append(out, recovery.Action{Op: recovery.Write, Host: h, Path: path.Join(live, "grastate.dat"), Lines: stateLines(state), Guards: m.backupGuards(live),
 		Why: "this preserves the cluster UUID, so that other nodes and binary logs still match"})
 }

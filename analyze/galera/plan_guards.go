@@ -2,6 +2,7 @@ package galera
 
 import (
 	"fmt"
+	"path"
 	"slices"
 	"strconv"
 
@@ -11,7 +12,7 @@ import (
 )
 
 // guardedCommands words actions whose edits first check that the node is as it was analyzed.
-// A backup, or a directory that was moved aside, is not where the guards would look.
+// A backup, or a directory that was moved aside, is elsewhere: its actions bring their own guards.
 func (g *group) guardedCommands(actions []recovery.Action) []analyze.Command {
 	nodes := map[string]*model{}
 	for _, m := range g.nodes {
@@ -35,8 +36,23 @@ func (m *model) stateGuards(h *recovery.Host) []recovery.Guard {
 	if !crashed || !keepsView {
 		return guards
 	}
-	// The fourth part of the UUID counts the starts of the view's first member.
-	return append(guards, recovery.HasText(m.on(h, v.File), fmt.Sprintf("%s %d", v.Representative.String()[19:], v.Seq)))
+	return append(guards, viewGuard(v, m.on(h, v.File)))
+}
+
+// viewGuard holds while a gvwstate.dat has the view that was read. The fourth part of the
+// UUID counts the starts of the view's first member.
+func viewGuard(v *galera.ViewFile, file string) recovery.Guard {
+	return recovery.HasText(file, fmt.Sprintf("%s %d", v.Representative.String()[19:], v.Seq))
+}
+
+// backupGuards hold while a directory has the analyzed backup, and no server has run on it.
+// A nightly job may have replaced it, and the analyzed seqno would then be too low.
+func (m *model) backupGuards(dir string) []recovery.Guard {
+	guards := []recovery.Guard{recovery.IsMissing(path.Join(dir, "grastate.dat"))}
+	if m.Backup.ToLSN == "" {
+		return guards
+	}
+	return append(guards, recovery.HasText(path.Join(dir, path.Base(m.Backup.File)), "to_lsn = "+m.Backup.ToLSN))
 }
 
 // seqnoGuard holds while a grastate.dat has the seqno that was read, or is still missing

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -17,6 +18,12 @@ type Guard struct{ before, file, after string }
 // HasValue holds while a file has the line "key: value".
 func HasValue(file, key, value string) Guard {
 	return Guard{before: Line("grep -qw %s ", key+`:\s*`+literalPattern.Replace(value)), file: file}
+}
+
+// HasNumber holds while a file has the line "key: N", with one of the numbers.
+func HasNumber(file, key string, numbers ...int64) Guard {
+	alternatives := lists.Map(numbers, func(n int64) string { return strconv.FormatInt(n, 10) })
+	return Guard{before: Line("grep -qwE %s ", key+`:\s*(`+strings.Join(alternatives, "|")+")"), file: file}
 }
 
 // HasText holds while a file contains a text that starts and ends at word boundaries.

@@ -25,6 +25,7 @@ func TestGuardedEdits(t *testing.T) {
 	}{
 		"a clean shutdown since": {recovery.HasValue("", "seqno", "-1"), "seqno:   -1\n", "seqno:   6300\n"},
 		"a longer number":        {recovery.HasValue("", "seqno", "63"), "seqno:\t63\r\n", "seqno:   6300\n"},
+		"a logged position":      {recovery.HasNumber("", "seqno", 63, -1), "seqno:   -1\n", "seqno:   6300\n"},
 		"another view":           {recovery.HasText("", "b253-eafe 3"), "view_id: 3 b253-eafe 3\nseqno: 1\n", "view_id: 3 b253-eafe 31\nseqno: 1\n"},
 		"a damaged file":         {recovery.LacksNumber("", "seqno"), "seqno:   1x\n", "seqno:   -1\n"},
 		"a file that grew":       {recovery.HasSize("", 9), "seqno: 1\n", "seqno: 12\n"},

@@ -1,0 +1,23 @@
+package galera
+
+import (
+	"path"
+
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+)
+
+// setBootstrapFlag returns the edit of safe_to_bootstrap, guarded by everything that the
+// pasted text shows of the node's state.
+func (r *remnant) setBootstrapFlag(value, why string) recovery.Action {
+	h := r.host()
+	edit := recovery.Action{Op: recovery.Edit, Host: h, Path: path.Join(h.Data, "grastate.dat"), Lines: []string{"safe_to_bootstrap: " + value}, Why: why}
+	if r.wholeState() && r.state.SeqnoField.Present {
+		edit.Guards = seqnoGuard(r.state, "")
+	} else { // the position is from a log; the file has -1 after a crash
+		edit.Guards = []recovery.Guard{recovery.HasNumber("", "seqno", r.seqno, -1)}
+	}
+	if r.view != nil && r.view.Complete && !r.runs() {
+		edit.Guards = append(edit.Guards, viewGuard(r.view, path.Join(h.Data, "gvwstate.dat")))
+	}
+	return edit
+}
