@@ -52,6 +52,9 @@ func withConfirmation(commands []analyze.Command, base analyze.Position) []analy
 			expected = append(expected, "state UUID "+base.History, fmt.Sprintf("last_committed at least %d", position))
 		}
 		check.Why = "confirm the result: " + prose.Join(expected)
+		if probe.Units == "" && members > 1 { // only the start of a unit blocks until its node has joined
+			check.Run = awaitMembers(probe.Query, members)
+		}
 	case members > 1:
 		check.Run += " && " + probe.Members
 		check.Why = fmt.Sprintf("confirm that the %d started members are ONLINE", members)
@@ -59,6 +62,16 @@ func withConfirmation(commands []analyze.Command, base analyze.Position) []analy
 		check.Why = "confirm that the daemon is ready: the command must exit without an error"
 	}
 	return append(slices.Clip(commands), check)
+}
+
+// awaitMembers returns a line that prints the status of a Galera cluster once it has a number
+// of members, or fails after five minutes. query is a Probe's.
+func awaitMembers(query string, members int) string {
+	const parameter = `"$1"`
+	at := strings.LastIndex(query, parameter)
+	ask := query[:at] + Quote(clusterStatus) + query[at+len(parameter):]
+	return "for i in $(seq 150); do s=$(" + ask + Line(` 2>&1) && echo "$s" | awk '/_size/&&$2<%d{exit 1}' && break; sleep 2; done; `, members) +
+		`echo "$s"; [ $i != 150 ] || ! echo 'timed out after 5 minutes: check the logs of the missing nodes'`
 }
 
 // startedSites returns the sites that have a start command, how many servers start in

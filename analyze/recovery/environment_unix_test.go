@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
@@ -86,6 +87,22 @@ func TestContainerStart(t *testing.T) {
 	}
 }
 
+// TestPerconaJoiner: Percona's entrypoint bootstraps a container that has no members to join.
+func TestPerconaJoiner(t *testing.T) {
+	start := lines("percona-xtradb-cluster", "/var/lib/docker/volumes/db1/_data", recovery.Action{Op: recovery.Start})[0]
+	for env, joins := range map[string]bool{
+		`"CLUSTER_NAME=shop"`:                      false,
+		`"CLUSTER_NAME=shop","CLUSTER_JOIN="`:      false,
+		`"CLUSTER_NAME=shop","CLUSTER_JOIN=node2"`: true,
+		`"MYSQL_ROOT_PASSWORD=x"`:                  true, // an option file names the members
+	} {
+		h := newMockHost(t, map[string]string{"docker": `case $1 in ps) echo c1 ;; inspect) echo '{"Env":[` + env + `]}' ;; esac`})
+		out, started := h.run(start)
+		assert.Equal(t, joins, started, "%s: %s", env, out)
+		assert.Equal(t, joins, strings.Contains(h.read("calls"), "docker start"), env)
+	}
+}
+
 // TestPacemakerStop: a cluster that the agent has recovered is not stopped, and a manager
 // that is off is no error.
 func TestPacemakerStop(t *testing.T) {
@@ -101,6 +118,19 @@ func TestPacemakerStop(t *testing.T) {
 		out, ok := h.run(stop)
 		assert.Equal(t, want.succeeds, ok, "%s: %s", locate, out)
 		assert.Equal(t, want.disables, strings.Contains(h.read("calls"), "pcs resource disable galera"), locate)
+	}
+}
+
+// TestConfirmationAwaitsJoiners: Pacemaker starts the other nodes some time after the first.
+func TestConfirmationAwaitsJoiners(t *testing.T) {
+	first, second := recovery.NewHost("n1", "mariadb", "n1", "pacemaker", ""), recovery.NewHost("n2", "mariadb", "n2", "pacemaker", "")
+	c := cluster(analyze.Plan{Base: "n1", Commands: recovery.Commands([]recovery.Action{{Op: recovery.Bootstrap, Host: first}, {Op: recovery.Start, Host: second, Later: true}})})
+	then := recovery.Answer(c, nil, "", false).Then
+	for attempts, confirmed := range map[string]bool{"1 2 3": true, "1 150": false} {
+		h := newMockHost(t, map[string]string{"seq": "echo " + attempts, "mariadb": `printf 'wsrep_cluster_size\t%s\n' $(($(grep -c ^mariadb calls) - 1))`})
+		out, ok := h.run(then[len(then)-1].Run)
+		assert.Equal(t, confirmed, ok, out)
+		assert.Equal(t, confirmed, out == "wsrep_cluster_size\t2\n", out)
 	}
 }
 
