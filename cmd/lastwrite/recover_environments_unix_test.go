@@ -196,7 +196,7 @@ func TestEveryRunner(t *testing.T) {
 			h.change("", os.RemoveAll)
 			h.change("", func(name string) error { return os.Mkdir(name, 0o700) })
 			h.change("notes", func(name string) error { return os.WriteFile(name, []byte("mine"), 0o600) })
-		}, 4, "none of the data directories", "--yes"},
+		}, 4, "none of the analyzed data directories", "--yes"},
 		"on a directory that changed": {func(h *ranHost) {
 			h.change(h.writes, func(name string) error {
 				f, err := os.OpenFile(name, os.O_WRONLY, 0)
@@ -205,7 +205,7 @@ func TestEveryRunner(t *testing.T) {
 				_, err = f.WriteAt([]byte("by a server"), 8)
 				return err
 			})
-		}, 4, "analyse again", "--yes"},
+		}, 4, "Analyze again", "--yes"},
 		"while the server runs": {func(h *ranHost) {
 			h.env = append(h.env, "STAYS=yes")
 			require.NoError(h, os.WriteFile(filepath.Join(h.dir, "runs"), nil, 0o600))
@@ -215,7 +215,7 @@ func TestEveryRunner(t *testing.T) {
 				return err
 			})
 		}, 1, "still use", "--yes --after 99"},
-		"without room for copies": {nil, 1, "no room", "--yes --after 99 --keep /dev/null/keep"},
+		"without room for copies": {nil, 1, "cannot write to", "--yes --after 99 --keep /dev/null/keep"},
 	}
 	for _, name := range fixtures.Sample(slices.Sorted(maps.Keys(runners())), 1) {
 		r := runners()[name]
@@ -244,11 +244,11 @@ func TestEveryRunner(t *testing.T) {
 			assert.Equal(t, 128+9, status, "%s", said)
 			second, err := os.ReadFile(filepath.Join(first.dir, "second"))
 			require.NoError(t, err)
-			assert.Contains(t, string(second), "already runs on this host")
+			assert.Contains(t, string(second), "already running on this host")
 			first.env = []string{"FREE=100"}
 			first.run(1, "is full", "--yes --after 99")
 			first.env = nil
-			first.run(0, "Every file is as it was", "undo")
+			first.run(0, "All original files are restored", "undo")
 			assert.Equal(t, before, first.files())
 
 			p := &person{T: t, next: map[string]string{}, needs: map[string][]part{}, did: map[string]int{}}
@@ -265,7 +265,7 @@ func TestEveryRunner(t *testing.T) {
 			first.run(0, "All steps", "--yes") // a second time it does nothing
 			assert.Equal(t, served, first.files())
 			require.NoError(t, os.Remove(filepath.Join(first.dir, "runs")))
-			first.run(4, "Nothing was put back", "undo")
+			first.run(4, "Nothing was restored", "undo")
 			assert.Equal(t, served, first.files())
 		})
 	}

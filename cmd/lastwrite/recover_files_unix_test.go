@@ -48,7 +48,7 @@ func TestScriptCarriesRepairedFiles(t *testing.T) {
 			}
 			before, err := readTree(nodes)
 			require.NoError(t, err)
-			assert.Contains(t, run(5, "", "--yes"), "A person has to do this: stop the application that uses this database")
+			assert.Contains(t, run(5, "", "--yes"), "This step is manual: stop the application that uses this database")
 
 			const damaged = "n1/0000000000000002-0000000000000041"
 			assert.Contains(t, run(0, "yes\n\n\nyes\n"), "NOT confirmed")
@@ -58,7 +58,7 @@ func TestScriptCarriesRepairedFiles(t *testing.T) {
 			require.NoError(t, err)
 			assert.Equal(t, repaired, now)
 
-			assert.Contains(t, run(0, "", "undo"), "Every file is as it was before")
+			assert.Contains(t, run(0, "", "undo"), "All original files are restored")
 			after, err := readTree(nodes)
 			require.NoError(t, err)
 			for name := range before { // directories got another time

@@ -46,7 +46,7 @@ func TestJointStartAfterPowerCut(t *testing.T) {
 		status    int
 		says      string
 	}{
-		"the data is as it was":    {"true", 0, "InnoDB is at seqno 949: writing that again"},
+		"the data is as it was":    {"true", 0, "InnoDB is at seqno 949: restoring that value"},
 		"the data is behind":       {`sed -i s/:949/:940/ "$HOST/innodb"`, 4, "cannot be verified"},
 		"the cluster has moved on": {`sed -i s/:949/:990/ "$HOST/innodb"`, 4, "the cluster has run since"},
 		"an SST was interrupted":   {`sed -i 's/^uuid:.*/uuid: 00000000-0000-0000-0000-000000000000/' "$DATA/grastate.dat"`, 4, "cannot be verified"},
@@ -72,7 +72,7 @@ func TestJointStartAfterPowerCut(t *testing.T) {
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
 		one := host("node1")
 		one.env = []string{"REACHES=940"}
-		assert.Contains(t, one.run(1, "--yes", "--after", "4"), "It lacks transactions")
+		assert.Contains(t, one.run(1, "--yes", "--after", "4"), "It is missing transactions")
 	})
 }
 
@@ -111,7 +111,7 @@ func TestInterruptedBootstrap(t *testing.T) {
 		two.env = []string{"CUT=yes"}
 		two.run(-1, "--yes", "--after", "2")
 		two.env = nil
-		assert.Contains(t, two.run(4, "--yes", "--no-peer-check"), "nothing shows whether other nodes run")
+		assert.Contains(t, two.run(4, "--yes", "--no-peer-check"), "the other nodes cannot be probed")
 		two.do(`printf 'member: a 0\nmember: b 0\n' >"$DATA/gvwstate.dat"`)
 		assert.Contains(t, two.run(4, "--yes"), "other nodes have joined it since")
 		assert.Equal(t, "stop\nbootstrap\n", two.calls())
@@ -125,7 +125,7 @@ func TestNoBootstrapBesideLivePeer(t *testing.T) {
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
 		two := host("node2")
 		host("node3").serveAt(427)
-		assert.Contains(t, two.run(1, "--yes", "--after", "2"), "a Galera node answers on node3:4567")
+		assert.Contains(t, two.run(1, "--yes", "--after", "2"), "a Galera node is running at node3:4567")
 		assert.Equal(t, "stop\n", two.calls())
 	})
 }
@@ -143,7 +143,7 @@ func TestServingNodeIsNotStopped(t *testing.T) {
 		"all members":            {700, "SIZE=3", false, 0, "This script did not start it"},
 		"analyzed while it ran":  {700, "SIZE=3", true, 0, "Step 1 is skipped"},
 		"without the right node": {700, "SIZE=2", false, 4, "If node2 is not among them, NEVER start it"},
-		"on older data":          {427, "SIZE=3", false, 1, "It lacks transactions"},
+		"on older data":          {427, "SIZE=3", false, 1, "It is missing transactions"},
 		"out of connections":     {700, "FULL=yes", true, 1, "may be serving clients"},
 		"root has a password":    {700, "PASSWORD=x", true, 1, "export MYSQL_PWD"},
 	} {

@@ -168,7 +168,7 @@ func TestPodsComeBack(t *testing.T) {
 		after := c.files()
 		assert.Contains(c, c.run(1, "undo"), "still use")
 		require.NoError(c, os.RemoveAll(filepath.Join(c.dir, "pods")))
-		assert.Contains(c, c.run(4, "undo"), "Nothing was put back")
+		assert.Contains(c, c.run(4, "undo"), "Nothing was restored")
 		assert.Empty(c, cmp.Diff(after, c.files()))
 	})
 }
@@ -189,7 +189,7 @@ func TestPodsAreUndone(t *testing.T) {
 		before := c.files()
 		c.untilStart()
 		assert.NotEqual(c, before, c.files())
-		assert.Contains(c, c.run(0, "undo"), "Every file is as it was before")
+		assert.Contains(c, c.run(0, "undo"), "All original files are restored")
 		assert.Empty(c, cmp.Diff(before, c.files()))
 		c.run(0, "--yes")
 	})
@@ -222,7 +222,7 @@ func TestPodsAreRefused(t *testing.T) {
 		"a pod does not stop":    {func(c *podCluster) { pod(c, "db-0 False"); c.env = []string{"STAYS=yes"} }, 1, "still use", scaled},
 		"a volume changed since": {write, 4, "ib_logfile0", scaled},
 		"helper pods do not run": {func(c *podCluster) { c.env = []string{"HELPERS=no"} }, 1, "could not be read through a helper pod", scaled},
-		"its log has no room":    {func(c *podCluster) { require.NoError(c, os.WriteFile(filepath.Join(c.dir, "keep"), nil, 0o600)) }, 1, "no room", ""},
+		"its log has no room":    {func(c *podCluster) { require.NoError(c, os.WriteFile(filepath.Join(c.dir, "keep"), nil, 0o600)) }, 1, "cannot write to", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withPods(t, script, volumes, func(c *podCluster) {
@@ -246,7 +246,7 @@ func TestPodsThatNobodyStops(t *testing.T) {
 	withPods(t, script, volumes, func(c *podCluster) {
 		require.NoError(c, os.WriteFile(filepath.Join(c.dir, "pods/db-1"), []byte("db-1 False\n"), 0o600))
 		c.run(0, "--yes")
-		assert.Contains(c, c.run(0, "undo"), "Every file is as it was before")
+		assert.Contains(c, c.run(0, "undo"), "All original files are restored")
 	})
 }
 
@@ -263,7 +263,7 @@ func TestPodPositionDecides(t *testing.T) {
 	script, volumes := podScript(t)
 	withPods(t, script, volumes, func(c *podCluster) {
 		c.env = []string{"REACHES=680"}
-		assert.Contains(c, c.run(1, "--yes"), "That is not what step")
+		assert.Contains(c, c.run(1, "--yes"), "The check of step")
 		assert.NotContains(c, c.changes(), `"replicas":3`)
 	})
 }

@@ -58,7 +58,7 @@ func TestScriptReachesAllHosts(t *testing.T) {
 			return all
 		}
 		before := files()
-		assert.Contains(t, one.runBeside(3, targets[:4]...), "Where is node3?")
+		assert.Contains(t, one.runBeside(3, targets[:4]...), "node3 has no ssh target")
 		for _, looks := range []string{"--dry-run", "--status"} {
 			out := run(0, looks)
 			for _, n := range nodes {

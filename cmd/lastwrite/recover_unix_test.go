@@ -209,7 +209,7 @@ func TestScriptBringsClusterBack(t *testing.T) {
 		assert.Equal(t, all, one.calls(), "a second time it does nothing")
 		two.do("power_off")
 		before := two.files()
-		assert.Contains(t, two.run(4, "undo"), "Nothing was put back")
+		assert.Contains(t, two.run(4, "undo"), "Nothing was restored")
 		assert.Equal(t, before, two.files())
 	})
 }
@@ -245,11 +245,11 @@ func TestScriptRefuses(t *testing.T) {
 		"another host": {"node2", func(h *scriptHost) {
 			require.NoError(h, os.RemoveAll(h.data))
 			require.NoError(h, os.CopyFS(h.data, os.DirFS(filepath.Join(h.dir, "node3"))))
-		}, []string{"--yes"}, 4, "none of the data directories", ""},
+		}, []string{"--yes"}, 4, "none of the analyzed data directories", ""},
 		"no data": {"node2", func(h *scriptHost) {
 			require.NoError(h, os.RemoveAll(h.data))
 			require.NoError(h, os.Mkdir(h.data, 0o700)) // its disk is not mounted
-		}, []string{"--yes"}, 4, "none of the data directories", ""},
+		}, []string{"--yes"}, 4, "none of the analyzed data directories", ""},
 		"changed since": {"node2", func(h *scriptHost) {
 			f, err := os.OpenFile(h.data+"/ib_logfile0", os.O_WRONLY, 0)
 			require.NoError(h, err)
@@ -264,10 +264,10 @@ func TestScriptRefuses(t *testing.T) {
 			require.NoError(h, err)
 			h.Cleanup(func() { f.Close() })
 		}, []string{"--yes", "--after", "2"}, 1, "still use", stopped},
-		"no room to keep anything": {"node2", nil, []string{"--yes", "--after", "2", "--keep", "/dev/null/keep"}, 1, "no room", ""},
+		"no room to keep anything": {"node2", nil, []string{"--yes", "--after", "2", "--keep", "/dev/null/keep"}, 1, "cannot write to", ""},
 		"no room for the server":   {"node3", func(h *scriptHost) { h.env = []string{"FREE=100"} }, []string{"--yes", "--after", "5"}, 1, "is full", stopped},
-		"a command fails":          {"node1", func(h *scriptHost) { h.env = []string{"CHOWN=1"} }, []string{"--yes", "--after", "1"}, 1, "files are as they were", stopped},
-		"nobody answers":           {"node2", nil, nil, 5, "go on at any time", ""},
+		"a command fails":          {"node1", func(h *scriptHost) { h.env = []string{"CHOWN=1"} }, []string{"--yes", "--after", "1"}, 1, "files were restored", stopped},
+		"nobody answers":           {"node2", nil, nil, 5, "To continue, run", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withScript(t, text, nodes, func(host func(string) *scriptHost) {
@@ -317,7 +317,7 @@ func TestPositionDecides(t *testing.T) {
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
 		two := host("node2")
 		two.env = []string{"REACHES=680"}
-		assert.Contains(t, two.run(1, "--yes", "--after", "2"), "Do not go on with the other hosts")
+		assert.Contains(t, two.run(1, "--yes", "--after", "2"), "Do not continue on the other hosts")
 	})
 }
 
@@ -338,6 +338,6 @@ func TestJoinersTakeTurns(t *testing.T) {
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
 		three := host("node3")
 		three.env = []string{"SIZE=3"}
-		assert.Contains(t, three.run(0, "--yes", "--after", "4"), "Run this script there too, without waiting for this host")
+		assert.Contains(t, three.run(0, "--yes", "--after", "4"), "Run this script there now, without waiting for this host")
 	})
 }

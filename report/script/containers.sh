@@ -21,7 +21,7 @@ containers() { "$engine" ps -aq --no-trunc --filter "volume=$engine_volume"; }
 # record_policy ID NAME:RETRIES fails if the container does not restart by itself.
 record_policy() {
 	case $2 in '' | :* | no:*) return 1 ;; esac
-	{ mkdir -p "$keep/restart-policies" && say "${2%:0}" >"$keep/restart-policies/$1"; } || stop 1 "There is no room in $keep."
+	{ mkdir -p "$keep/restart-policies" && say "${2%:0}" >"$keep/restart-policies/$1"; } || stop 1 "Cannot write to $keep. Is the disk full?"
 	flush "$keep/restart-policies"
 }
 
@@ -31,7 +31,7 @@ hold_containers() {
 		for member in $(each=number && nodes); do (locate "$member" && hold_offline) || exit; done
 		say "   The Docker daemon is off. Starting it, without the containers of the database."
 		note "\$ systemctl start docker.service"
-		systemctl start docker.service || stop 1 "The Docker daemon does not start. Run this script again when the reason is gone."
+		systemctl start docker.service || stop 1 "The Docker daemon does not start. Fix the cause, then run this script again."
 	fi
 	for container in $(containers); do
 		policy=$("$engine" inspect -f '{{.HostConfig.RestartPolicy.Name}}:{{.HostConfig.RestartPolicy.MaximumRetryCount}}' "$container")
@@ -64,7 +64,7 @@ release_containers() {
 		if "$engine" update --restart="$policy" "$container" >/dev/null; then
 			rm -f "$keep/restart-policies/$container"
 		else
-			say "NOTE: the restart policy of $self was not restored. Type:  $engine update --restart=$policy $container"
+			say "NOTE: the restart policy of $self was not restored. Run:  $engine update --restart=$policy $container"
 		fi
 	done
 }
@@ -83,6 +83,6 @@ find_live_containers() {
 require_startable() {
 	[ "$started" = no ] && ! engine_is_off || return 0
 	refusal=$(eval "${ask_startable:-true}" 2>&1 && if [ "$which" != "$base" ]; then eval "${ask_joinable:-true}" 2>&1; fi) ||
-		stop 1 "$self could not be started, so none of its steps was run:
+		stop 1 "$self would fail to start, so none of its steps was run:
 $refusal"
 }

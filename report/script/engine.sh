@@ -25,22 +25,22 @@ finish() {
 usage() {
 	scope=' of this host'
 	if [ $pods = yes ] || [ -n "$preset_targets" ]; then scope=''; fi
-	say "sh $0              does the steps$scope, in order; asks before each command" \
-		"sh $0 undo         puts every file$scope back, as long as no server wrote since" \
-		"sh $0 cleanup      deletes the originals that it kept, once the cluster is confirmed"
-	[ $pods = yes ] || say "sh $0 release      lets the service start again without finishing the steps"
+	say "sh $0              run the steps$scope in order, asking before each command" \
+		"sh $0 undo         restore the original files$scope, unless a server has written since" \
+		"sh $0 cleanup      delete the backups of the originals, once the cluster is confirmed"
+	[ $pods = yes ] || say "sh $0 release      allow the service to start again without finishing the steps"
 	say "" \
-		"  --dry-run         show the steps$scope, and do nothing" \
-		"  --status          show what was done, and the state of the server" \
+		"  --dry-run         show the steps$scope without running them" \
+		"  --status          show the completed steps and the state of the server" \
 		"  --yes             do not ask before each command" \
 		"  --checksums       at the end, also compute the checksums of all tables (Galera)" \
-		"  --keep DIR        where copies and the log are kept: $keep"
+		"  --keep DIR        directory for backups and the log (default $keep)"
 	[ $pods = yes ] || say \
-		"  --after N         the other hosts have done their parts of the steps up to N" \
-		"  --node NAME       this host is that node (needed where it has no data directory)" \
-		"  --ssh NODE=TARGET do all steps on all hosts from here, in the right order (once for each node)" \
-		"  --local           do only the steps of this host, although the script has ssh targets" \
-		"  --no-peer-check   do not look which other nodes answer on Galera's port before a start"
+		"  --after N         the other hosts have completed all steps up to N" \
+		"  --node NAME       run as this node (required if it has no data directory)" \
+		"  --ssh NODE=TARGET run all steps on all hosts from here (repeat for each node)" \
+		"  --local           run only this host's steps, ignoring the preset ssh targets" \
+		"  --no-peer-check   do not probe the Galera port of the other nodes before a start"
 }
 
 # word writes a text as one word of a shell.
@@ -127,7 +127,7 @@ in_pod() {
 	cat "$state/said"
 	[ $status -ne 0 ] || return 0
 	cat "$state/said" >>"$state/log"
-	grep -q '^STOPPED' "$state/said" || stop 1 "The volume of $self could not be read through a helper pod. Run this script again when the reason is gone."
+	grep -q '^STOPPED' "$state/said" || stop 1 "The volume of $self could not be read through a helper pod. Fix the cause, then run this script again."
 	exit $status
 }
 
@@ -163,7 +163,7 @@ recognise() {
 		found="$found $1"
 	elif [ $(($(say "$differs" | wc -l) * 2)) -le "$(say "$list" | wc -l)" ]; then
 		near="$near
-  $3 looks like that of $2, but these files are not as they were analysed:
+  $3 resembles the data directory of $2, but these files have changed since the analysis:
 $(say "$differs" | sed 's/^/    /')"
 	fi
 }
@@ -181,11 +181,11 @@ identify() {
 		require_access
 		explain_running_server
 		[ -z "$near" ] || stop 4 "Nothing was done.$near
-A server or a person wrote there since. The plan may be wrong now: analyse again, and use the new script."
-		stop 4 "Nothing was done: this host has none of the data directories that were analysed:$places
-If it should be one of them, a server wrote there since: analyse again, and use the new script."
+The plan may be outdated. Analyze again, and use the new script."
+		stop 4 "Nothing was done: this host has none of the analyzed data directories:$places
+If this is one of those nodes, its files have changed. Analyze again, and use the new script."
 		;;
-	*) stop 4 "Nothing was done: this host fits several nodes ($(called "$found")). Run this for each of them that it is:  $again --node NAME" ;;
+	*) stop 4 "Nothing was done: this host matches several nodes ($(called "$found")). Name the one that it runs:  $again --node NAME" ;;
 	esac
 	locate "$me"
 	if [ "$(uname -n)" != "$self" ] && [ -z "$stage" ] && (each=has_name && nodes) | grep -q .; then
@@ -218,10 +218,10 @@ reach() {
 	each=number me=$(nodes | paste -s -d ' ' -) state=$keep/$id/pods
 	for one in $me; do
 		locate "$one"
-		now=$(eval "$server") || stop 4 "Nothing was done: the volume of $self is not there, or kubectl does not reach it. Is this the right cluster? See: kubectl config current-context"
+		now=$(eval "$server") || stop 4 "Nothing was done: the volume of $self does not exist, or kubectl cannot reach it. Is this the right cluster? Check: kubectl config current-context"
 		case $started$mode$now in
-		nogo*True) stop 4 "Nothing was done: the pod ${now% True} serves. Is this the right cluster? See: kubectl config current-context
-If it is, its data is newer than the analysis: stop its pods, and analyse again." ;;
+		nogo*True) stop 4 "Nothing was done: the pod ${now% True} is serving. Is this the right cluster? Check: kubectl config current-context
+If it is, its data is newer than the analysis: stop its pods, and analyze again." ;;
 		esac
 	done
 	self=$(called "$me") data=''
@@ -248,22 +248,22 @@ unused() {
 	for one in $me; do
 		locate "$one"
 		if [ -n "$server" ]; then
-			hint='' busy=$(list_users) || stop 1 "Nothing tells what uses the data of $self. Run this script again when the reason is gone. This failed:
+			hint='' busy=$(list_users) || stop 1 "Cannot determine whether the data of $self is in use. Fix the cause, then run this script again. The failed command:
 $server"
 		else
-			busy=${data:+$(users "$data")} hint=" What runs them: systemctl status NUMBER"
+			busy=${data:+$(users "$data")} hint=" To find their units: systemctl status PID"
 		fi
 		[ -n "$busy" ] || continue
 		observe
 		[ "$seen" != serving ] || stop 1 "The server of $self is up and still uses $data ($reason). Nothing was changed. Do not stop it."
 		stop 1 "These processes still use $data of $self: $busy
-Two servers on one directory destroy it. End them, and run this script again.$hint"
+A second server on the same directory would corrupt it. Stop them, then run this script again.$hint"
 	done
 }
 
 undo() {
-	[ -d "$state" ] || stop 0 "Nothing was done on this host, so there is nothing to put back."
-	[ ! -f "$state/cleaned" ] || stop 4 "Nothing was put back: cleanup has deleted the originals."
+	[ -d "$state" ] || stop 0 "Nothing was done on this host, so there is nothing to undo."
+	[ ! -f "$state/cleaned" ] || stop 4 "Nothing was restored: cleanup has deleted the originals."
 	if [ $pods = yes ]; then # the others are as they were
 		me=$(sort -u "$state/edited" 2>/dev/null | paste -s -d ' ' -)
 	fi
@@ -271,7 +271,7 @@ undo() {
 	for one in $me; do
 		locate "$one"
 		observe
-		[ "$seen" != serving ] || stop 1 "Nothing was put back: the server of $self is up ($reason). Do not stop it."
+		[ "$seen" != serving ] || stop 1 "Nothing was restored: the server of $self is up ($reason). Do not stop it."
 	done
 	files undoable
 	files put_back
@@ -279,16 +279,16 @@ undo() {
 		run=$state/$number
 		if [ -s "$run/back" ]; then
 			say "$(cat "$run/back")"
-			sh "$run/back" || say "That failed. Type it yourself."
+			sh "$run/back" || say "That command failed. Run it manually."
 		fi
 	done
 	release_units
 	note "undone"
 	mv "$state" "$state.undone-$(date +%s)"
 	if [ $pods = yes ]; then
-		say "Every file is as it was before. Pods that were stopped stay so."
+		say "All original files are restored. Stopped pods remain stopped."
 	else
-		say "Every file is as it was before. The service is stopped."
+		say "All original files are restored. The service is stopped."
 	fi
 }
 
@@ -315,7 +315,7 @@ cleanup() {
 	rm -rf "$state/OUT"
 	[ -n "$only" ] || rm -f "$keep/recover-$id.sh" # other nodes of this host may still need it
 	note "deleted the originals"
-	say "They are deleted. The log stays: $state/log"
+	say "The originals are deleted. The log is kept: $state/log"
 }
 
 # The steps.
@@ -328,7 +328,7 @@ start_time() { { cat /proc/sys/kernel/random/boot_id && cut -d ' ' -f 22 "/proc/
 alone() {
 	if ! mkdir "$state/busy" 2>/dev/null && holder=$(cat "$state/busy/process" 2>/dev/null) && kill -0 "$holder" 2>/dev/null &&
 		[ "$(cat "$state/busy/since" 2>/dev/null)" = "$(start_time "$holder")" ]; then
-		say "" "This script already runs on this host, as process $holder."
+		say "" "This script is already running on this host, as process $holder."
 		exit 1
 	fi
 	start_time $$ >"$state/busy/since"
@@ -426,8 +426,8 @@ reconcile() {
 		note "skipped, because the server is up: $command"
 		return 1
 		;;
-	silent) stop 1 "The server of $self runs but does not answer, so it may be serving clients: $reason
-Nothing was stopped. If it has to go down, stop it yourself, and run this script again." ;;
+	silent) stop 1 "The server of $self is running but does not respond, so it may be serving clients: $reason
+Nothing was stopped. If it must be stopped, stop it manually, then run this script again." ;;
 	esac
 }
 
@@ -475,15 +475,15 @@ others() {
 	fi
 	say "" "Before step $at, on the other hosts:$earlier"
 	answer=no
-	[ $yes = yes ] || ask "Run this script there. Is all of that done? Type yes, or press Enter to stop here:"
+	[ $yes = yes ] || ask "Run this script there. Are those steps complete? Type yes, or press Enter to stop here:"
 	if [ "$answer" != yes ]; then
-		note "waits for the other hosts to do all steps up to $last"
-		say "" "This host waits. Once that is done, run here:  $again$(if [ $yes = yes ]; then say " --yes"; fi) --after $last"
+		note "waiting for the other hosts to complete all steps up to $last"
+		say "" "This host must wait. When those steps are complete, run here:  $again$(if [ $yes = yes ]; then say " --yes"; fi) --after $last"
 		exit 5
 	fi
 	after=$last earlier=''
 	say "$after" >"$state/after"
-	note "the operator says that the other hosts have done all steps up to $last"
+	note "the operator confirmed that the other hosts have completed all steps up to $last"
 }
 
 # unpack writes the repaired files of this host, which this script has at its end,
@@ -494,22 +494,22 @@ unpack() {
 	rm -rf "$state/new"
 	if ! mkdir -p "$state/new/OUT" || ! sed -e "1,/^#repaired $me\$/d" -e "/^#end $me\$/,\$d" -e 's/^#//' "$0" | base64 -d | gzip -dc | tar -xf - -C "$state/new/OUT" ||
 		! mv "$state/new/OUT" "$state/OUT"; then
-		stop 1 "The repaired files of this script could not be unpacked into $state. Is the disk full, or the script cut?"
+		stop 1 "The repaired files of this script could not be unpacked into $state. Is the disk full, or the script truncated?"
 	fi
 }
 
 # by_hand asks for something that only a person knows how to do.
 by_hand() {
-	[ $yes = no ] || stop 5 "A person has to do this: ${command#\# }. Run this script again without --yes."
+	[ $yes = no ] || stop 5 "This step is manual: ${command#\# }. Run this script again without --yes."
 	ask "   Do that now, in another terminal. Is it done? Type yes, or press Enter to stop here:"
-	[ "$answer" = yes ] || stop 5 "You can go on at any time: run this script again. To put everything back: $again undo"
+	[ "$answer" = yes ] || stop 5 "To continue, run this script again. To restore the original files: $again undo"
 }
 
 # carry_out runs a command, after all that has to be true before it is.
 carry_out() {
 	[ -n "$stage" ] || say "$command"
 	if [ "$order" = together ] && [ -z "$stage" ]; then
-		say "   The server waits for those of $with. Run this script there too, without waiting for this host."
+		say "   This start blocks until $with start too. Run this script there now, without waiting for this host."
 	fi
 	case $command in
 	\#*)
@@ -532,7 +532,7 @@ agree() {
 			note "skipped: $command"
 			return 1
 			;;
-		*) stop 5 "You can go on at any time: run this script again. To put everything back: $again undo" ;;
+		*) stop 5 "To continue, run this script again. To restore the original files: $again undo" ;;
 		esac
 	fi
 }
@@ -540,12 +540,12 @@ agree() {
 # perform runs a command, and looks whether it had its effect.
 perform() {
 	unpack
-	mkdir -p "$run" || stop 1 "There is no room in $state."
+	mkdir -p "$run" || stop 1 "Cannot write to $state. Is the disk full?"
 	case $how in
 	edits | moves)
 		if [ $# -gt 0 ]; then
 			unused_unless_started
-			say "$me" >>"$state/edited" || stop 1 "There is no room in $state."
+			say "$me" >>"$state/edited" || stop 1 "Cannot write to $state. Is the disk full?"
 			files prepare "$how" "$@"
 		fi
 		;;
@@ -559,11 +559,11 @@ perform() {
 	starts | forms)
 		ready_to_start
 		if [ $pods = no ] && [ "$protocol" = galera ]; then prepare_galera_start; fi
-		{ say "$me" | tr ' ' '\n' >>"$state/started" && say "$count" >"$state/latest"; } || stop 1 "There is no room in $state."
+		{ say "$me" | tr ' ' '\n' >>"$state/started" && say "$count" >"$state/latest"; } || stop 1 "Cannot write to $state. Is the disk full?"
 		permit_start
 		;;
 	esac
-	: >"$run/begun" || stop 1 "There is no room in $state."
+	: >"$run/begun" || stop 1 "Cannot write to $state. Is the disk full?"
 	note "\$ $command"
 	flush_notes
 	report_progress &
@@ -577,10 +577,10 @@ perform() {
 		if [ "$how" = edits ] || [ "$how" = moves ]; then
 			files restore
 			rm -f "$run/begun"
-			stop 1 "The command failed with status $status, and its files are as they were. Run this script again when the reason is gone."
+			stop 1 "The command failed with status $status, and its files were restored. Fix the cause, then run this script again."
 		fi
 		require_login "$(cat "$run/output")"
-		stop 1 "The command failed with status $status. Run this script again when the reason is gone.$(log_excerpt)"
+		stop 1 "The command failed with status $status. Fix the cause, then run this script again.$(log_excerpt)"
 	fi
 	case $how in
 	edits | moves) [ $# -eq 0 ] || files result ;;
@@ -647,11 +647,11 @@ waits_for_quorum() {
 await() {
 	if [ -z "$1" ]; then
 		if [ "$how" = asks ] && [ $yes = yes ]; then
-			stop 5 "A person has to read that answer: $what. If it is so, run this script again without --yes."
+			stop 5 "This output must be checked manually: $what. Run this script again without --yes."
 		fi
 		if [ "$how" = asks ]; then
-			ask "   Is it as step $at says? Type yes, or press Enter to stop here:"
-			[ "$answer" = yes ] || stop 1 "Do not go on with the other hosts."
+			ask "   Does the output match step $at? Type yes, or press Enter to stop here:"
+			[ "$answer" = yes ] || stop 1 "Do not continue on the other hosts."
 		fi
 		return 0
 	fi
@@ -662,12 +662,12 @@ await() {
 		observe
 		if [ "$how" != asks ] && [ $waited -ge "$2" ]; then
 			stop 1 "The server is not ready after $((waited / 60)) min: $reason
-Perhaps it still receives all data: look into its log. Run this script again to wait on."
+A state transfer may still be running: check its log. Run this script again to keep waiting."
 		fi
 		if [ $waited -ge "$2" ]; then
-			stop 1 "That is not what step $at says: $what.
+			stop 1 "The check of step $at failed: $what.
 $reason $(cat "$run/why")
-Do not go on with the other hosts. Analyse again, or ask for help with $state/log"
+Do not continue on the other hosts. Analyze again, or ask for help with $state/log"
 		fi
 		require_running
 		pause
@@ -694,7 +694,7 @@ conclude() {
 	flush_notes
 	if [ $checksums = yes ]; then show_checksums; fi
 	[ -z "$stage" ] || return 0
-	say "" "All steps of $who are done, since $(cat "$state/finished"). The log for the ticket: $state/log"
+	say "" "All steps of $who are done (finished at $(cat "$state/finished")). Log: $state/log"
 	if [ $partial = yes ]; then say "The cluster is not complete yet. Run this script here again to confirm it."; fi
 	if [ $partial = no ] && [ -n "$launched" ] && [ "$expected_members" -gt 1 ]; then earlier='' queued=''; fi
 	[ -z "$earlier$queued$reminders" ] || say "Next, on the other hosts:$earlier$queued$reminders"
@@ -712,7 +712,7 @@ reject_new_outage() {
 		observe
 		case $seen in serving | running | unknown) continue ;; esac
 		stop 4 "Nothing was done. This script finished here at $(cat "$state/finished"), and the server of $self is not up now: $reason
-This is a new outage. Analyse again, and use the new script."
+This is a new outage. Analyze again, and use the new script."
 	done
 }
 
@@ -723,9 +723,9 @@ on_exit() {
 	rm -rf "$state/busy"
 	if [ $exit_status -eq 4 ] && [ ! -f "$state/edited" ] && [ ! -f "$state/started" ]; then release_units; fi
 	if [ $exit_status -ne 0 ] && [ -z "$stage" ] && [ -s "$state/held" ]; then
-		say "" "Until this script finishes, only it can start $(paste -s -d ' ' "$state/held"), even after a reboot." "To lift that:  $again release"
+		say "" "Until this script finishes, only it can start $(paste -s -d ' ' "$state/held"), even after a reboot." "To release the hold:  $again release"
 	elif [ $exit_status -ne 0 ] && [ -z "$stage" ] && [ -n "$engine" ] && holds_containers; then
-		say "" "Until this script finishes, the containers have the restart policy \"no\"." "To restore theirs:  $again release"
+		say "" "Until this script finishes, the containers have the restart policy \"no\"." "To restore their policies:  $again release"
 	fi
 }
 
@@ -760,7 +760,7 @@ $2" again="$again --ssh $(word "$2")" ;;
 		esac
 		shift
 	done
-	case $given in '' | *[!0-9]*) stop 3 "--after needs the number of a step." ;; esac
+	case $given in '' | *[!0-9]*) stop 3 "--after needs a step number." ;; esac
 }
 
 main() {
@@ -775,13 +775,13 @@ main() {
 	one_host=no
 	if [ -z "$targets$only" ] && [ $pods = no ] && [ "$mode" != release ] && hosts_all; then one_host=yes; fi
 	if [ -n "$targets" ] || [ $one_host = yes ]; then
-		[ $pods = no ] || stop 3 "All steps are done from here, so there is nothing for --ssh."
+		[ $pods = no ] || stop 3 "--ssh does not apply to pods: all steps run from here."
 		everywhere
 		return
 	fi
 	if [ $pods = yes ]; then
 		reach
-		say "$title" "This does the steps of all pods: $self."
+		say "$title" "Running the steps of all pods: $self."
 	elif [ "$mode" = release ]; then # on any host: another script may have left the hold
 		release_all
 		return
@@ -798,12 +798,12 @@ main() {
 	go)
 		mask=$(umask) # commands make files as they would for the person
 		umask 077
-		if ! { mkdir -p "$state" && note "begins on $(uname -n): $self, $data"; } 2>/dev/null; then
-			stop 1 "Nothing was done: there is no room in $keep, or you may not write there. Run it as root, or give another place: --keep DIR"
+		if ! { mkdir -p "$state" && note "started on $(uname -n): $self, $data"; } 2>/dev/null; then
+			stop 1 "Nothing was done: cannot write to $keep (disk full, or permission denied). Run as root, or use --keep DIR."
 		fi
 		alone
 		trap on_exit EXIT
-		trap 'stty echo <&3 2>/dev/null; say "" "Interrupted. Run this script again: it looks at the host, and continues from there."; exit 130' INT TERM HUP
+		trap 'stty echo <&3 2>/dev/null; say "" "Interrupted. Run this script again: it checks the state of the host and resumes."; exit 130' INT TERM HUP
 		reject_new_outage
 		if [ $pods = no ] && [ -z "$stage" ]; then require_startable; fi
 		if [ "$given" -gt 0 ] && [ -z "$stage" ]; then say "$given" >"$state/after"; fi

@@ -32,25 +32,25 @@ differing() {
 unchanged() {
 	[ "$started" = no ] || return 0
 	each=differing differs=$(nodes)
-	[ -z "$differs" ] || stop 4 "A server wrote to $data of $self since the analysis, perhaps while it was stopped just now:
+	[ -z "$differs" ] || stop 4 "A server wrote to $data of $self since the analysis, possibly during the shutdown just now:
 $(say "$differs" | sed 's/^/    /')
-Nothing is lost, but the plan may be wrong now: analyse again, and use the new script."
+Nothing is lost, but the plan may be outdated. Analyze again, and use the new script."
 }
 
 # roomy stops if a disk has less than 64 MiB left: a server that starts there
 # breaks off.
 roomy() {
 	free=$(df -Pk "$1" 2>/dev/null | sed -n '2s/.* \([0-9][0-9]*\)  *[0-9]*%.*/\1/p')
-	[ "${free:-65536}" -ge 65536 ] || stop 1 "The disk of $1 is full ($free KiB left). Make room, and run this script again."
+	[ "${free:-65536}" -ge 65536 ] || stop 1 "The disk of $1 is full ($free KiB left). Free some space, then run this script again."
 }
 
 # startable stops if a server should not start on the data.
 startable() {
 	unchanged
 	if [ "$started" = no ] && [ -n "$(overwritten)" ]; then
-		stop 4 "A server or a person changed these files after this script had edited them:
+		stop 4 "These files changed after this script edited them:
 $(overwritten | sed 's/^/    /')
-The plan may be wrong now: analyse again, and use the new script."
+The plan may be outdated. Analyze again, and use the new script."
 	fi
 	roomy "$data"
 }
@@ -121,10 +121,10 @@ prepare() {
 	if [ -f "$run/begun" ]; then restore; fi # it was interrupted
 	rm -rf "$run"
 	[ -d "${state%/*}" ] || made=yes
-	mkdir -p "$run" || stop 1 "There is no room for copies in $state."
+	mkdir -p "$run" || stop 1 "Cannot write backups to $state. Is the disk full?"
 	[ "${made:-no}" = no ] || : >"$state/around"
 	if ! preserve "$@" || ! : >"$run/begun"; then
-		stop 1 "The files could not be kept in $run, so the command did not run. Is the disk full?"
+		stop 1 "The files could not be backed up to $run, so the command did not run. Is the disk full?"
 	fi
 	flush "$run" "$state/touched"
 }
@@ -209,7 +209,7 @@ restore() {
 		copied) cp -a "$saved.copy" "$path.undo" && mv -f "$path.undo" "$path" ;;
 		moved) return_to "$path" ;;
 		empty) if [ -d "$path" ] && [ "$(inode "$path")" = "$number" ]; then refill "$path"; else rm -rf "$path"; fi ;;
-		esac || stop 1 "$path could not be put back. What it was lies in $run or beside it, as $path.before-recovery"
+		esac || stop 1 "$path could not be restored. The original is in $run, or at $path.before-recovery"
 		rm -rf "$path".incoming-?????? # a copy that was never renamed
 		asides "$path" | while read -r aside; do # copies that the command made
 			if ! grep -qxF -e "$aside" "$saved.asides" && [ -f "$aside" ]; then rm -f "$aside"; fi
@@ -256,13 +256,13 @@ undoable() {
 	for was in "$state"/*/*.now; do
 		[ -f "$was" ] || continue
 		path=$(cat "${was%.now}.path")
-		[ "$(shape "$path")" = "$(cat "$was")" ] || stop 4 "Nothing was put back: $path changed after this script had changed it.
-A server has used it since, and going back would lose what it wrote. What was there before is kept:
+		[ "$(shape "$path")" = "$(cat "$was")" ] || stop 4 "Nothing was restored: $path changed after this script edited it.
+A server has used it since, and undo would lose its writes. The originals are kept:
 $(kept)"
 	done
 	each=differing differs=$(nodes)
-	[ -z "$differs" ] || stop 4 "Nothing was put back: a server wrote to $data of $self since, and going back would lose that.
-What this script changed is kept:
+	[ -z "$differs" ] || stop 4 "Nothing was restored: a server wrote to $data of $self since, and undo would lose those writes.
+The originals are kept:
 $(kept)"
 }
 

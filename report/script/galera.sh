@@ -7,7 +7,7 @@ refuses_login() { case $1 in *'ERROR 1045'* | *'ERROR 1698'*) true ;; *) false ;
 ask_password() {
 	[ "$yes" = no ] && [ -z "$server" ] && [ -t 3 ] && [ -t 1 ] || return 1
 	stty -echo <&3
-	printf '%s ' "   The server of $self refuses the login. Password of the database user root (Enter to stop):"
+	printf '%s ' "   The server of $self rejects the login. Password of the database user root (Enter to stop):"
 	IFS= read -r MYSQL_PWD <&3
 	stty echo <&3
 	say ""
@@ -18,8 +18,8 @@ ask_password() {
 # require_login stops if a client's message says that it was refused: waiting does not help.
 require_login() {
 	if refuses_login "$1"; then
-		stop 1 "The server of $self refuses the login: $(say "$1" | grep ERROR | head -n 1)
-Put the password of root into the [client] section of ~/.my.cnf, or pass it like this (it also works with --ssh):
+		stop 1 "The server of $self rejects the login: $(say "$1" | grep ERROR | head -n 1)
+Put the root password into the [client] section of ~/.my.cnf, or export it (this also works with --ssh):
 read -r MYSQL_PWD; export MYSQL_PWD; $again"
 	fi
 }
@@ -35,7 +35,7 @@ observe_galera() {
 		case $unit_seen.$query_status.$reply in
 		starting.*) ;;
 		running.* | *.124.* | *'ERROR 1'[0-9][0-9][0-9]*) seen=silent reason="$reason; ${reply:-the query timed out}" ;;
-		*) seen=starting reason="$reason; it does not answer yet" ;;
+		*) seen=starting reason="$reason; it does not accept connections yet" ;;
 		esac
 		if [ -z "$units$server" ] && [ "$seen" = starting ] && [ -z "$(users "$data")" ]; then
 			seen=down reason='the cluster manager has not started the server'
@@ -56,7 +56,7 @@ $reply
 END
 	seen=isolated reason="$component, $member_state"
 	if [ -z "$component" ] || [ "$component$member_state" = Disconnected ]; then # wsrep is off: clients may use it all the same
-		seen=silent reason='it runs without replication'
+		seen=silent reason='it is running without replication'
 	fi
 	[ "$component" = Primary ] || return 0
 	seen=serving
@@ -71,7 +71,7 @@ await_answer() {
 	start_waiting
 	while observe && { [ "$seen" = down ] || [ "$seen" = starting ]; }; do
 		require_running
-		[ $waited -lt 3600 ] || stop 1 "The server of $self does not answer after $((waited / 60)) min: $reason. Run this script again to wait on."
+		[ $waited -lt 3600 ] || stop 1 "The server of $self does not accept connections after $((waited / 60)) min: $reason. Run this script again to keep waiting."
 		pause
 	done
 }
@@ -82,8 +82,8 @@ verify_history() {
 	[ "$seen" = serving ] && [ $synced = yes ] && [ -n "$expected_history" ] || return 0
 	[ "$history" = "$expected_history" ] && [ "$position" -ge "$expected_position" ] && return 0
 	stop 1 "The server of $self is up at $history:$position, but the plan keeps $expected_history:$expected_position.
-It lacks transactions, or has another history. Do not go on with the other hosts: a node that joins it is overwritten.
-Keep the applications away, and analyse again."
+It is missing transactions, or has another cluster UUID. Do not continue on the other hosts: a joining node would be overwritten.
+Block application traffic, and analyze again."
 }
 
 # peers prints HOST PORT for each address in the server's wsrep_cluster_address.
@@ -122,8 +122,8 @@ prepare_galera_start() {
 	if [ "$how" = starts ] && [ "$order" != together ] && [ "$me" != "$base" ]; then joins=yes; fi
 	saved_position="$(saved_value uuid) $(saved_value seqno)"
 	if [ $joins = yes ] && [ $can_see_peers = yes ] && [ -z "$live_peers" ]; then
-		stop 1 "$self was not started: no other node of its wsrep_cluster_address answers, so it would hang.
-Run this script again when the cluster is up. If it was up and has failed again, analyse again."
+		stop 1 "$self was not started: no other node in its wsrep_cluster_address is reachable, so it would hang.
+Run this script again when the cluster is up. If it was up and has failed again, analyze again."
 	fi
 	if [ "$retry" = no ]; then
 		say "$saved_position" >"$run/position"
@@ -133,11 +133,11 @@ Run this script again when the cluster is up. If it was up and has failed again,
 		prepare_restart # the earlier start got as far as the files
 	fi
 	if [ "$how" = forms ] && [ -n "$live_peers" ]; then
-		stop 1 "$self was not bootstrapped: a Galera node answers on $live_peers. A bootstrap beside it would cause a split brain.
-If that node is Primary, the cluster is up: analyse again. Otherwise stop it, and run this script again."
+		stop 1 "$self was not bootstrapped: a Galera node is running at $live_peers. A bootstrap now would cause a split brain.
+If that node is Primary, the cluster is up: analyze again. Otherwise stop it, and run this script again."
 	fi
 	if [ "$how" = forms ] && [ $can_see_peers = no ] && [ $peer_check = yes ] && [ -n "$units" ]; then
-		say "   NOTE: not checked whether another node runs: that needs bash, timeout and a wsrep_cluster_address."
+		say "   NOTE: cannot check for other running nodes. That needs bash, timeout and a wsrep_cluster_address."
 	fi
 }
 
@@ -149,18 +149,18 @@ prepare_restart() {
 	read -r first_history first_seqno <"$run/position"
 	if ! recover_position; then
 		[ $joins = no ] || return 0 # an SST replaces its data, as the plan allows
-		refuse_restart "its position cannot be verified${recovered:+ (InnoDB has $recovered)}"
+		refuse_restart "its position cannot be verified${recovered:+ (InnoDB has $recovered)}. See $state/log"
 	fi
 	if [ "$how" = forms ] && [ "$(saved_value safe_to_bootstrap)" != 1 ]; then # Galera clears it when a second node joins
-		[ -n "$live_peers" ] || refuse_restart "other nodes have joined it since, and none of them answers"
-		say "   The cluster has been bootstrapped, and goes on at $live_peers. $self joins it:" "$plain_start"
+		[ -n "$live_peers" ] || refuse_restart "other nodes have joined it since, and none of them is reachable"
+		say "   The cluster was already bootstrapped, and is running at $live_peers. $self joins it:" "$plain_start"
 		how=starts command=$plain_start
 	elif [ "$how" = forms ]; then
 		require_lone_bootstrap
 	elif [ "$how" = starts ] && [ $joins = no ] && [ "$seqno" -gt "$first_seqno" ] && [ -z "$live_peers" ]; then
-		refuse_restart "the cluster has run since, up to seqno $seqno, and no other node answers"
+		refuse_restart "the cluster has run since, up to seqno $seqno, and no other node is reachable"
 	fi
-	say "   The earlier start reset grastate.dat. InnoDB is at seqno $seqno: writing that again."
+	say "   The earlier start reset grastate.dat. InnoDB is at seqno $seqno: restoring that value."
 	note "wrote seqno $seqno into grastate.dat again"
 	sed -i "s/^seqno:.*/seqno:   $seqno/" "$data/grastate.dat" || stop 1 "$data/grastate.dat cannot be written."
 	flush "$data/grastate.dat"
@@ -176,7 +176,7 @@ require_lone_bootstrap() {
 		[ "$(cksum <"$data/gvwstate.dat")" != "$(cat "$run/view" 2>/dev/null)" ]; then
 		refuse_restart "other nodes have joined it since"
 	fi
-	[ $can_see_peers = yes ] || refuse_restart "nothing shows whether other nodes run"
+	[ $can_see_peers = yes ] || refuse_restart "the other nodes cannot be probed"
 }
 
 # recover_position sets $seqno from InnoDB. It fails unless the data continues the history
@@ -185,15 +185,26 @@ require_lone_bootstrap() {
 recover_position() {
 	recovered=''
 	[ -n "$ask_position" ] && [ "$(saved_value uuid)" = "$first_history" ] && [ "$first_seqno" -ge 0 ] 2>/dev/null || return 1
-	say "   Asking InnoDB for its position: $ask_position"
+	say "   Recovering the position from InnoDB: $ask_position"
+	create_socket_directory
 	recovered=$(eval "$ask_position" </dev/null 2>>"$state/log" | sed -n 's/.*start.position=//p' | cut -d , -f 1)
 	seqno=${recovered##*:}
 	[ "${recovered%:*}" = "$first_history" ] && [ "$seqno" -ge "$first_seqno" ] 2>/dev/null
 }
 
+# create_socket_directory does what Debian's unit of MariaDB 10.5 does before galera_recovery.
+# A boot removes /run/mysqld, and that release binds its socket even to recover the position.
+create_socket_directory() {
+	for unit in $(services); do
+		case $(unit_property "$unit" ExecStartPre) in
+		*/run/mysqld*) [ -d /run/mysqld ] || install -d -m 755 -o mysql -g root /run/mysqld ;;
+		esac
+	done
+}
+
 refuse_restart() {
-	stop 4 "$self was not started again: it was started before and is down, and $1.
-Stop the servers that wait on the other hosts, analyse again, and use the new script."
+	stop 4 "$self went down after this script started it, and was not restarted: $1.
+Stop any waiting servers on the other hosts, analyze again, and use the new script."
 }
 
 # show_checksums prints one digest of the checksums of all replicated tables for each node.
@@ -202,7 +213,7 @@ show_checksums() {
 	for member in $launched; do
 		locate "$member"
 		if [ "$protocol" != galera ]; then
-			say "No checksums of $self: they are only for Galera nodes."
+			say "No checksums of $self: only Galera nodes support them."
 			continue
 		fi
 		observe

@@ -64,7 +64,7 @@ distribute() {
 		case $(target "$self") in
 		-*) stop 3 "Nothing was done. The target of $self is not [USER@]HOST." ;;
 		'') if say "$all" | grep -v '^[0-9]* whenever ' | cut -d ' ' -f 3- | grep -qw "$number"; then
-			stop 3 "Nothing was done. Where is $self? Add --ssh $self=USER@HOST"
+			stop 3 "Nothing was done. $self has no ssh target. Add --ssh $self=USER@HOST"
 		fi ;;
 		*) everyone="$everyone $number" ;;
 		esac
@@ -90,7 +90,7 @@ $said"
 	done
 	[ -n "$foreign" ] || return 0
 	[ $base_is_out = no ] || stop 4 "Nothing was done on any host: the cluster is up on $(called "$foreign"), without $(named "$base").
-NEVER start $(named "$base") now: joining may overwrite its data. Analyse again."
+NEVER start $(named "$base") now: joining may overwrite its data. Analyze again."
 	say "The cluster is up on $(called "$foreign"). Nothing is stopped or bootstrapped there."
 }
 
@@ -117,7 +117,7 @@ everywhere() {
 		[ -n "$reachable" ] || continue
 		if [ $yes = no ]; then
 			ask "   [Enter] run it there   [q] quit:"
-			[ -z "$answer" ] || stop 5 "You can go on at any time with the same command line. To lift the hold on the services instead, add: release"
+			[ -z "$answer" ] || stop 5 "To continue, run the same command again. To release the held services instead, add: release"
 		fi
 		stage_on "$reachable" "Step $stage is not done"
 	done
@@ -149,7 +149,7 @@ task_everywhere() {
 		say ""
 		there "$number" "$task" --yes || failed="$failed $(named "$number")"
 	done
-	[ -z "$failed" ] || stop 1 "That was not done on:$failed. The reason is above."
+	[ -z "$failed" ] || stop 1 "$task failed on$failed. See the errors above."
 	if [ "$task" = cleanup ]; then
 		for number in $everyone; do as_root "$number" "rm -f $copy" </dev/null; done
 	fi
@@ -170,10 +170,10 @@ stage_on() {
 	done
 	wait
 	[ -s "$scratch/failed" ] || return 0
-	held="Services that this script stopped stay held. To lift that, add to this command line: release"
-	[ ! -f "$scratch/outdated" ] || stop 4 "$2 on$(cat "$scratch/failed"): this script does not fit any more. The reason is above.
+	held="Services that this script stopped remain held. To release them, add to this command: release"
+	[ ! -f "$scratch/outdated" ] || stop 4 "$2 on$(cat "$scratch/failed"): this script is outdated. See the errors above.
 $held"
-	stop 1 "$2 on$(cat "$scratch/failed"). The reason is above. Once it is gone, use the same command line again.
+	stop 1 "$2 on$(cat "$scratch/failed"). Fix the errors above, then run the same command again.
 $held"
 }
 
@@ -199,8 +199,8 @@ compare_checksums() {
 	if [ "$(sed 's/.* //' "$scratch/checksums" | sort -u | wc -l)" -eq 1 ]; then
 		say "" "The table checksums are equal."
 	elif [ "$(sed 's/.* at seqno //; s/:.*//' "$scratch/checksums" | sort -u | wc -l)" -eq 1 ]; then
-		stop 1 "The table checksums DIFFER at the same seqno. Keep the applications away, and compare $keep/$id/*/checksums-* of the hosts."
+		stop 1 "The table checksums DIFFER at the same seqno. Block application traffic, and compare $keep/$id/*/checksums-* of the hosts."
 	else
-		stop 1 "The table checksums cannot be compared: the cluster took writes meanwhile. Pause the applications, and run this again."
+		stop 1 "The table checksums cannot be compared: the cluster accepted writes in the meantime. Pause the applications, and run this again."
 	fi
 }

@@ -17,7 +17,7 @@ permit=/run/lastwrite/started-by-recover.sh
 #   unknown   nothing on this host tells
 # Of a serving node it also sets $size, $synced, and for Galera $history and $position.
 observe() {
-	seen=unknown reason='nothing shows whether the server runs' size=0 synced=yes history='' position=0 unit_seen=down
+	seen=unknown reason='the state of the server is unknown' size=0 synced=yes history='' position=0 unit_seen=down
 	if [ -n "$units" ]; then
 		observe_units
 	elif [ -n "$server" ]; then
@@ -69,8 +69,8 @@ observe_units() {
 
 observe_container() {
 	listed=$(list_users 2>/dev/null) || return 0
-	seen=down reason='no container or pod runs'
-	if [ -n "$listed" ]; then seen=running reason="${listed%% *} runs"; fi # a pod's readiness follows its name
+	seen=down reason='no container or pod is running'
+	if [ -n "$listed" ]; then seen=running reason="${listed%% *} is running"; fi # a pod's readiness follows its name
 }
 
 # limited SECONDS LINE [ARGUMENT] runs a command line that may hang.
@@ -112,8 +112,8 @@ is_complete() {
 # need a moment to show up; Kubernetes and cluster managers start it when they like.
 require_running() {
 	if [ "$seen" = down ] && [ $pods = no ] && [ -n "$units$server$ask_running" ] && [ $waited -ge 4 ]; then
-		[ -n "$protocol" ] || stop 4 "The server of $self was started, and is down again: $reason. Analyse again, and use the new script.$(log_excerpt)"
-		stop 1 "The server of $self is down: $reason. Run this script again when the reason is gone.$(log_excerpt)"
+		[ -n "$protocol" ] || stop 4 "The server of $self was started, and is down again: $reason. Analyze again, and use the new script.$(log_excerpt)"
+		stop 1 "The server of $self is down: $reason. Fix the cause, then run this script again.$(log_excerpt)"
 	fi
 }
 
@@ -163,6 +163,7 @@ flush_notes() { sync "$keep" "$keep/$id" "$state" "$state/started" "$state/lates
 hold_units() {
 	[ "$order" != whenever ] || return 0
 	hold_containers
+	if [ -z "$units$server" ]; then warn_not_held; fi
 	[ -n "$units" ] || return 0
 	rm -f "$permit"
 	for unit in $(services); do
@@ -171,10 +172,19 @@ hold_units() {
 		(umask 022 && mkdir -p "$unit_dir/$unit.d" &&
 			say "# Written by lastwrite's recover.sh, which removes it when it finishes." \
 				"[Unit]" "AssertPathExists=$permit" "[Service]" "Restart=no" >"$unit_dir/$unit.d/$hold_file") ||
-			stop 1 "$unit cannot be kept from starting: $unit_dir is not writable. Run this script as root."
+			stop 1 "$unit cannot be held: $unit_dir is not writable. Run this script as root."
 		flush "$state/held" "$unit_dir/$unit.d"
 	done
 	if [ -s "$state/held" ]; then systemctl daemon-reload; fi
+}
+
+# warn_not_held names the servers that can still start by themselves.
+warn_not_held() {
+	if [ -n "$ask_running" ]; then
+		say "   NOTE: this script cannot hold a snap. Do not reboot or refresh it before the start step."
+	elif [ "$protocol" = galera ]; then
+		say "   NOTE: this script cannot hold a Pacemaker that is off. If it is, do not start it or reboot before the bootstrap step."
+	fi
 }
 
 permit_start() {
@@ -246,10 +256,10 @@ stop_hung_units() {
 			if never_ready "$hung"; then sleep 1; fi
 		done
 		never_ready "$hung" || continue
-		say "   It ignores the request, as a server does that waits for its cluster." "$(kill_line "$hung")"
+		say "   It ignores SIGTERM, which is usual while a server waits for a quorum." "$(kill_line "$hung")"
 		if [ $yes = no ]; then
 			ask "   [Enter] kill it   [q] quit:"
-			[ -z "$answer" ] || stop 5 "$hung still hangs. Run this script again to go on."
+			[ -z "$answer" ] || stop 5 "$hung still hangs. Run this script again to continue."
 		fi
 		note "\$ $(kill_line "$hung")"
 		eval "$(kill_line "$hung")"
@@ -266,11 +276,11 @@ explain_running_server() {
 		serving) report_foreign_start ;;
 		starting | running | isolated)
 			[ $unit_seen != down ] || continue
-			stop 4 "Nothing was done: the service runs or keeps restarting here ($reason), and has written to $data since the analysis.
-Stop it on every host where it is not serving, then analyse again. If it hangs in startup, this ends it:
+			stop 4 "Nothing was done: the service is running or keeps restarting here ($reason), and has written to $data since the analysis.
+Stop it on every host where it is not serving, then analyze again. If it hangs in startup, kill it:
 $(for unit in $(services); do say "systemctl stop --no-block $unit; $(kill_line "$unit")"; done)"
 			;;
-		silent) stop 4 "Nothing was done: a server runs here, does not answer, and has written to $data since the analysis: $reason" ;;
+		silent) stop 4 "Nothing was done: a server is running here, does not respond, and has written to $data since the analysis: $reason" ;;
 		esac
 	done
 }
@@ -290,7 +300,7 @@ The cluster is not complete: the plan has $expected_members members.$(foreign_wa
 }
 
 foreign_warning() {
-	if [ "$base" != 0 ]; then say "" "If $(named "$base") is not among them, NEVER start it: joining may overwrite its data. Analyse again."; fi
+	if [ "$base" != 0 ]; then say "" "If $(named "$base") is not among them, NEVER start it: joining may overwrite its data. Analyze again."; fi
 }
 
 # confirm waits until the server of the located node is in the expected cluster. While
@@ -299,7 +309,7 @@ confirm() {
 	start_waiting
 	while observe && verify_history && ! is_complete; do
 		if [ "$seen" = unknown ]; then
-			say "" "NOT confirmed: nothing on this host shows whether the server of $self runs. Check that yourself."
+			say "" "NOT confirmed: this script cannot query the server of $self. Check it manually."
 			return
 		fi
 		if [ -n "$earlier$queued" ] && [ "$seen" = serving ] && [ $synced = yes ] && { [ "$protocol" = galera ] || [ $waited -ge 30 ]; }; then
@@ -313,7 +323,7 @@ confirm() {
 			earlier=$earlier$queued queued='' last=$at at=$((at + 1))
 			others
 		fi
-		[ $waited -lt 300 ] || stop 1 "NOT confirmed after 5 min: $self: $reason. The plan has $expected_members members. Run this script again to wait on."
+		[ $waited -lt 300 ] || stop 1 "NOT confirmed after 5 min: $self: $reason. The plan has $expected_members members. Run this script again to keep waiting."
 		pause
 	done
 	say "" "Confirmed on $self: $reason."
