@@ -75,11 +75,11 @@ trials-galera:
 
 # Clusters of real hosts (MariaDB 10.5, 10.11 and 11.8, Incus, LXD, Manticore) and of
 # pods die in several ways and are brought back by what the program prints, typed word
-# for word. Needs root: docs/test-hosts.md. Pods and Manticore still need ../shared/tools/realhosts,
-# and what the programs in cmd/lastwrite/testdata say in their heads; pods need $KUBERNETES_BIN (see deaths_test.go).
+# for word. Needs root: docs/test-hosts.md. Pods need $KUBERNETES_BIN (see deaths_test.go).
+# Manticore needs $MANTICORE and ../shared/tools/realhosts: see cmd/lastwrite/testdata/dead-manticore.
 # For a few: make deaths DEATHS=/dead-incus
 deaths:
-	go test -count=1 -timeout 12h -v -run '^Test(Deaths|ThreeCommands|CollectTenHosts)$$$(DEATHS)' ./cmd/lastwrite -deaths
+	go test -count=1 -timeout 12h -v -run '^Test(Deaths|ScriptSituations|ThreeCommands|CollectTenHosts)$$$(DEATHS)' ./cmd/lastwrite -deaths
 
 # recover.sh is killed, or its host loses power, before and after each of its commands on
 # real hosts. Needs the same. For a few: make faults FAULTS=/Red_Hat_bootstrap/node1_

@@ -46,6 +46,7 @@ func faultSubjects() []faultSubject {
 		{"Debian joint start", "dead-galera trixie", nil, killed, joint},
 		{"Red Hat bootstrap", "dead-galera trixie", redHat, oneBehind, first},
 		{"Red Hat joint start", "dead-galera trixie", redHat, killed, joint},
+		{"MariaDB 10.5 joint start", "dead-galera bullseye", redHat, killed, joint},
 		{"Incus", "dead-incus", nil, noDatabase, nil},
 	}
 }
@@ -151,6 +152,8 @@ func (h hosts) interrupted(victims []string, point int, power bool) {
 			if status == 4 {
 				_, after := h.on(host, stateFiles)
 				assert.Equal(h, before, after, "a refusal changes nothing")
+				_, log := h.on(host, "cat /var/lib/lastwrite/*/*/log")
+				out += log
 				refused.Store(true)
 				cut() // the others may wait for this host
 			}
@@ -179,7 +182,7 @@ func (h hosts) interrupted(victims []string, point int, power bool) {
 // assertRecovered checks that the hosts are one cluster with every acknowledged write, and
 // that no unit is held.
 func (h hosts) assertRecovered() {
-	cluster, rows := "trixie-galera", "mariadb -NBe 'SELECT id FROM real_load.writes'"
+	cluster, rows := h.program[len(h.program)-1]+"-galera", "mariadb -NBe 'SELECT id FROM real_load.writes'"
 	whole := `mariadb -NBe "SHOW STATUS LIKE 'wsrep_cluster_size'" | grep -qw 3`
 	if filepath.Base(h.program[0]) == "dead-incus" {
 		cluster, rows = "trixie-incus", "incus admin sql global 'SELECT name FROM profiles'"

@@ -11,13 +11,16 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// testhostProgram builds internal/testhost's program, and returns the command that operates a kind of cluster.
+// hostsProgram builds internal/testhost's program, and returns the command that operates a kind of cluster.
 // The command's directory also has server-root and redhat-unit.conf.
-func testhostProgram(t *testing.T, kind string) []string {
+func hostsProgram(t *testing.T, kind string) []string {
 	if runtime.GOOS != "linux" || os.Geteuid() != 0 {
 		t.Skip("missing prerequisite: root on Linux")
 	}
 	dir, program := t.TempDir(), strings.Fields(kind)
+	if program[0] == "dead-manticore" {
+		return append([]string{manticoreProgram(t)}, program[1:]...)
+	}
 	program[0] = filepath.Join(dir, program[0])
 	out, err := exec.CommandContext(t.Context(), "go", "build", "-o", program[0], "../../internal/testhost/cmd/testhost").CombinedOutput()
 	require.NoError(t, err, "%s", out)
@@ -25,5 +28,15 @@ func testhostProgram(t *testing.T, kind string) []string {
 	unit, err := filepath.Abs("testdata/redhat-unit.conf")
 	require.NoError(t, err)
 	require.NoError(t, os.Symlink(unit, filepath.Join(dir, filepath.Base(unit))))
+	return program
+}
+
+// manticoreProgram returns the Python program for Manticore, whose library is outside the repository.
+func manticoreProgram(t *testing.T) string {
+	if _, err := os.Stat("../../../shared/tools/realhosts"); err != nil {
+		t.Skip("missing prerequisite: ../shared/tools/realhosts")
+	}
+	program, err := filepath.Abs("testdata/dead-manticore")
+	require.NoError(t, err)
 	return program
 }

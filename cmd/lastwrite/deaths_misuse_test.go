@@ -30,21 +30,21 @@ func (h hosts) unit() string {
 // misuses are tried on a host one after another. After each of them, and undo, its
 // directories are as they were.
 func (h hosts) misuses() []misuse {
-	const failed = "Run this script again when the reason is gone"
-	data, unit, status, says := "/var/lib/mysql", h.unit(), 5, "This host waits"
+	const failed = "Fix the cause, then run this script again"
+	data, unit, status, says := "/var/lib/mysql", h.unit(), 5, "This host must wait"
 	if strings.HasSuffix(h.program[0], "dead-incus") { // nobody has to do anything before its start
 		data, status, says = "/var/lib/"+h.daemon().name+"/database", 1, failed
 	}
 	return []misuse{
 		{name: "until a server would start", args: "--yes", status: status, says: says},
-		{name: "two at once", before: "(" + onHost + " --yes; true) >/dev/null 2>&1 & sleep 1", args: "--yes", status: 1, says: "already runs on this host", after: "sleep 20"},
+		{name: "two at once", before: "(" + onHost + " --yes; true) >/dev/null 2>&1 & sleep 1", args: "--yes", status: 1, says: "already running on this host", after: "sleep 20"},
 		{
-			name: "a host without the data directory", before: "mv " + data + " " + data + ".away", args: "--yes", status: 4, says: "none of the data directories",
+			name: "a host without the data directory", before: "mv " + data + " " + data + ".away", args: "--yes", status: 4, says: "none of the analyzed data directories",
 			after: "mv " + data + ".away " + data,
 		},
 		{
 			name: "a server was started since", before: fmt.Sprintf("cp -a %[1]s %[1]s.saved && systemctl unmask --runtime %[2]s && systemctl start --no-block %[2]s; sleep 10; systemctl kill -s KILL %[2]s; systemctl stop %[2]s", data, unit),
-			args: "--yes", status: 4, says: "analyse again", after: fmt.Sprintf("rm -r %[1]s && mv %[1]s.saved %[1]s && systemctl mask --runtime %[2]s", data, unit),
+			args: "--yes", status: 4, says: "Analyze again", after: fmt.Sprintf("rm -r %[1]s && mv %[1]s.saved %[1]s && systemctl mask --runtime %[2]s", data, unit),
 		},
 		{
 			name: "another process uses the directory", before: "f=$(find " + data + " -type f | head -n 1); (exec 9<\"$f\"; echo $BASHPID > /run/user-of-data; exec sleep 600) >/dev/null 2>&1 & sleep 1",
@@ -52,7 +52,7 @@ func (h hosts) misuses() []misuse {
 		},
 		{
 			name: "no room for copies", before: "mkdir -p /mnt/small && mount -t tmpfs -o size=8k tmpfs /mnt/small && head -c 8000 /dev/zero > /mnt/small/full",
-			args: "--yes --keep /mnt/small", status: 1, says: "no room", after: "umount /mnt/small",
+			args: "--yes --keep /mnt/small", status: 1, says: "cannot write to", after: "umount /mnt/small",
 		},
 		{name: "the server does not start", args: "--yes --after 9 --no-peer-check", status: 1, says: failed},
 	}

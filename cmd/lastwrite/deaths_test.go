@@ -200,25 +200,6 @@ func TestDeaths(t *testing.T) {
 	t.Logf("\n%s", table.String())
 }
 
-// hostsProgram returns the command that makes a kind of cluster, or skips the test.
-func hostsProgram(t *testing.T, kind string) []string {
-	program := strings.Fields(kind)
-	if slices.Contains([]string{"dead-incus", "dead-galera"}, program[0]) {
-		return testhostProgram(t, kind)
-	}
-	for _, dir := range []string{"../../../shared/tools/realhosts", "testdata"} {
-		file, err := filepath.Abs(filepath.Join(dir, strings.Fields(kind)[0]))
-		require.NoError(t, err)
-		if _, err := os.Stat(file); err == nil {
-			program[0] = file
-		}
-	}
-	if !filepath.IsAbs(program[0]) {
-		t.Skip("missing prerequisite: ../shared/tools/realhosts")
-	}
-	return program
-}
-
 // down ends and removes the hosts.
 func (h hosts) down() {
 	_, _ = exec.Command(h.program[0], append(slices.Clone(h.program[1:]), "down")...).CombinedOutput()

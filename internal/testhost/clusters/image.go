@@ -130,7 +130,10 @@ if [ "$(id --user)" != 999 ]; then
 fi
 if [ ! -e /var/lib/mysql/mysql ]; then
 	mariadb-install-db --wsrep-on=OFF --skip-test-db --auth-root-authentication-method=normal >/dev/null
-	echo "FLUSH PRIVILEGES; SET PASSWORD FOR root@localhost = PASSWORD('$MARIADB_ROOT_PASSWORD');" | mariadbd --bootstrap --wsrep-on=OFF
+	mariadbd --bootstrap --wsrep-on=OFF <<-END
+		FLUSH PRIVILEGES;
+		SET PASSWORD FOR root@localhost = PASSWORD('$MARIADB_ROOT_PASSWORD');
+	END
 fi
 exec "$@"
 `
