@@ -15,12 +15,12 @@ import (
 
 // A collectedOutage is an outage that an operator ends with collect, plan and recover.sh.
 type collectedOutage struct {
-	name        string
-	cause       func(d *desk) // leaves the hosts on, and the cluster down
-	options     string        // of collect
-	script      string        // a text that recover.sh has to contain
-	serversRun  bool          // so the hosts change by themselves
-	unreachable bool          // the last host stays off
+	name       string
+	cause      func(d *desk) // leaves the hosts on, and the cluster down
+	options    string        // of collect
+	script     string        // a text that recover.sh has to contain
+	serversRun bool          // so the hosts change by themselves
+	losesNode  bool          // the last host stays off, or the last volume is gone
 }
 
 // collectedOutages follow each other on one cluster of each kind.
@@ -32,19 +32,12 @@ func collectedOutages() map[string][]collectedOutage {
 	then := func(host int, command string) func(*desk) {
 		return func(d *desk) { powerCut.cause(d); d.run("on", d.machines[host], command) }
 	}
-	lost := collectedOutage{name: "one host is lost", options: " --data", unreachable: true, cause: func(d *desk) {
+	lost := collectedOutage{name: "one host is lost", options: " --data", losesNode: true, cause: func(d *desk) {
 		died(d.hosts)
 		d.wake(d.machines[:2]...)
 	}}
 	hanging := func(start, started string) collectedOutage {
 		return collectedOutage{name: "a server hangs in startup", serversRun: true, cause: then(1, start+"; "+retried(started))}
-	}
-	// A node that dies before the others is behind, and keeps them from finding each other again.
-	inTurn := func(first func(d *desk)) func(*desk) {
-		return func(d *desk) {
-			d.under(12*time.Second, func() { first(d); time.Sleep(8 * time.Second); d.run("kill") })
-			d.run("wake")
-		}
 	}
 	return map[string][]collectedOutage{
 		"dead-galera trixie": {
@@ -65,24 +58,46 @@ func collectedOutages() map[string][]collectedOutage {
 			hanging("systemctl start --no-block incus", "ls -l /proc/*/fd | grep -q incus/database/global"),
 			lost,
 		},
-		"dead-containers trixie docker": {
-			{name: "the servers were killed", cause: func(d *desk) {
-				d.under(12*time.Second, func() { d.run("crash", "db3"); time.Sleep(8 * time.Second); d.run("crash", "db1", "db2") })
-			}},
-			{name: "the containers restart in vain", options: " --data", serversRun: true, cause: inTurn(func(d *desk) { d.run("crash", "db3") })},
-		},
-		"dead-kubernetes trixie": {
-			{name: "the set was scaled down", cause: func(d *desk) {
-				d.under(8*time.Second, func() {
-					d.run("on", "host1", "kubectl -n shop scale sts db --replicas=0 && kubectl -n shop wait --for=delete pod --all --timeout=5m")
-				})
-			}},
-			{name: "the pods restart in vain", options: " --data", serversRun: true, cause: func(d *desk) {
-				d.run("load", "4")
-				d.run("on", "host1", "kubectl -n shop scale sts db --replicas=0 && kubectl -n shop wait --for=delete pod --all --timeout=5m && "+
-					"kubectl -n shop scale sts db --replicas=3 && "+retried("kubectl -n shop logs db-2 | grep -q 'gcomm: connecting'"))
-			}},
-		},
+		"dead-containers trixie docker": composeOutages(),
+		"dead-kubernetes trixie":        kubernetesOutages(),
+	}
+}
+
+// afterwards returns a cause that ends with a command on the only host.
+func afterwards(cause func(*desk), command string) func(*desk) {
+	return func(d *desk) { cause(d); d.run("on", "host1", command) }
+}
+
+// In composeOutages, db3 dies before the others. It is behind, and keeps them from finding each other again.
+func composeOutages() []collectedOutage {
+	inTurn := func(rest ...string) func(*desk) {
+		return func(d *desk) {
+			d.under(12*time.Second, func() { d.run("crash", "db3"); time.Sleep(8 * time.Second); d.run(rest...) })
+		}
+	}
+	killed := inTurn("crash", "db1", "db2")
+	return []collectedOutage{
+		{name: "the servers were killed", cause: killed},
+		{name: "files need repair", options: " --data", cause: afterwards(killed,
+			"cd /var/lib/docker/volumes && truncate -s 0 shop_db1/_data/grastate.dat && truncate -s 1M shop_db3/_data/ibdata1")},
+		{name: "the servers hang in startup", options: " --data", serversRun: true, cause: func(d *desk) { inTurn("kill")(d); d.run("wake") }},
+		{name: "one volume is lost", losesNode: true, cause: afterwards(killed, "docker rm shop-db3-1 && docker volume rm shop_db3")},
+	}
+}
+
+func kubernetesOutages() []collectedOutage {
+	scaledDown := func(d *desk) {
+		d.under(8*time.Second, func() {
+			d.run("on", "host1", "kubectl -n shop scale sts db --replicas=0 && kubectl -n shop wait --for=delete pod --all --timeout=5m")
+		})
+	}
+	return []collectedOutage{
+		{name: "the set was scaled down", cause: scaledDown},
+		{name: "files need repair", options: " --data", cause: afterwards(scaledDown,
+			"cd /opt/local-path-provisioner && truncate -s 0 *db-0/grastate.dat && truncate -s 1M *db-2/ibdata1")},
+		{name: "the servers hang in startup", options: " --data", serversRun: true, cause: afterwards(scaledDown,
+			"kubectl -n shop scale sts db --replicas=3 && "+retried("kubectl -n shop logs db-2 | grep -q 'gcomm: connecting'"))},
+		{name: "one volume is lost", losesNode: true, cause: afterwards(scaledDown, "kubectl -n shop delete pvc data-db-2")},
 	}
 }
 
@@ -114,7 +129,7 @@ var offersLost = regexp.MustCompile(` --lost \S+`)
 func (d *desk) recoverFrom(o collectedOutage, dir string) {
 	collect := "lastwrite collect " + d.targets + o.options + " --out "
 	reached, before := d.machines, ""
-	if o.unreachable {
+	if o.losesNode && len(reached) > 1 {
 		reached = reached[:len(reached)-1]
 	}
 	if !o.serversRun {
@@ -130,7 +145,7 @@ func (d *desk) recoverFrom(o collectedOutage, dir string) {
 	if !o.serversRun {
 		require.Equal(d, before, d.state(reached), "after collect")
 	}
-	if o.unreachable {
+	if o.losesNode {
 		require.Equal(d, 4, status)
 		lost = offersLost.FindString(out)
 		require.NotEmpty(d, lost)
@@ -153,7 +168,11 @@ func (d *desk) recoverFrom(o collectedOutage, dir string) {
 	assert.Equal(d, 0, status)
 	assert.Contains(d, strings.Join(strings.Fields(out), " "), "The recovery is confirmed")
 	counts := writesThere.FindAllStringSubmatch(d.run("report"), -1)
-	require.Len(d, counts, 3-len(d.machines)+len(reached))
+	members := 3
+	if o.losesNode {
+		members--
+	}
+	require.Len(d, counts, members)
 	for _, m := range counts {
 		assert.Equal(d, m[2], m[1], m[0])
 	}
