@@ -157,6 +157,14 @@ func TestAuxiliaryTablespaces(t *testing.T) {
 	assert.Equal(t, []string{"n2"}, keptNodes(c.Plans[0]))
 }
 
+func TestEmptyWsrepTablespaceWithoutDictionary(t *testing.T) {
+	m := node(t, "n1", 1, writes("w", 3))
+	m.Sizes["mysql/wsrep_cluster.ibd"], m.Sizes["mysql/wsrep_cluster_members.ibd"], m.Sizes["mysql/wsrep_allowlist.ibd"] = 1<<16, 0, 0
+	m.FS = fstest.MapFS{"mysql/db.frm": {Data: []byte(frmMagic)}}
+	require.NoError(t, m.findTableFiles(&innodb.Recovery{Begun: []string{"mysql/wsrep_allowlist.ibd"}}))
+	assert.Equal(t, []string{"mysql/wsrep_cluster_members.ibd"}, m.Tables.WsrepSchema)
+}
+
 func TestInterruptedSchemaChangeExplainsFiles(t *testing.T) {
 	m := node(t, "n1", 1, writes("w", 3))
 	m.Tables.Changing = []ddllog.Target{

@@ -88,6 +88,21 @@ func (m *model) findAuxiliaryTablespaces(r *innodb.Recovery) {
 		}
 	}
 	t.Indexed = definitionsOf(indexed)
+	if r.Tables == nil { // the dictionary is unreadable, but an empty tablespace needs no other proof
+		t.WsrepSchema = m.emptyWsrepTablespaces(r.Begun)
+	}
+}
+
+// emptyWsrepTablespaces returns the empty tablespaces of mysql.wsrep_*, except those that the server was creating.
+func (m *model) emptyWsrepTablespaces(begun []string) (files []string) {
+	for _, name := range m.in(m.Layout.data("mysql")) {
+		file := "mysql/" + name
+		isWsrep := strings.HasPrefix(name, "wsrep_") && path.Ext(name) == ".ibd"
+		if isWsrep && m.isMissing(file) && !slices.Contains(begun, file) {
+			files = append(files, file)
+		}
+	}
+	return files
 }
 
 // Offsets in a .frm file, and its numbers of storage engines (measured with MariaDB 10.11).
