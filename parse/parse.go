@@ -77,7 +77,7 @@ func UnknownVersion[T ~int64 | ~uint32 | ~uint64](version, newest T) Kind {
 func (d Damage) Quote() string {
 	out := string(d.Kind)
 	if d.Want != "" || d.Got != "" {
-		out += fmt.Sprintf(": want %s, got %s", d.Want, d.Got)
+		out += fmt.Sprintf(": expected %s, found %s", d.Want, d.Got)
 	}
 	if d.Note != "" {
 		out += "; " + d.Note

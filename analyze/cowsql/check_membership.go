@@ -32,8 +32,8 @@ func checkMembership(g *parting, m *member) check.Problems {
 		hint := prose.If(len(g.absent) > 0, " If this host is another member, specify it with --id %s=MEMBER.", m.name())
 		p = check.New("LWC050", m.name(), identity,
 			"It has the same ID and address as %s, which is at %s. It is another copy of that node, or info.yaml was copied between nodes. "+
-				"Only that directory is used. Never run both: they have the same ID.%s",
-			m.Copy, position(g.member(m.Copy).Node.Position), hint)
+				"Use only %s. Never run both: they have the same ID.%s",
+			m.Copy, position(g.member(m.Copy).Node.Position), m.Copy, hint)
 	case m.Node.Member == "no":
 		p = check.New("LWC046", m.name(), m.itself(fmt.Sprintf("id %d", m.ID)),
 			"The configuration at index %s of %s does not list ID %d. This node's log ends at %s, before its removal. "+

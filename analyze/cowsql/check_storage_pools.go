@@ -75,7 +75,7 @@ func (m *member) unavailablePoolProblem(w *member) (p check.Problem, ok bool) {
 	names := prose.Join(lists.Map(pools, func(pool storagePool) string { return pool.name }))
 	task := fmt.Sprintf("Make the %s %s available on this host.", noun, names)
 	if patch := m.patchWithoutPools(w, pools); patch != "" {
-		task += " Only if the storage is lost for good, do this instead: " + patch
+		task += " Only if the storage is permanently lost, do this instead: " + patch
 	}
 	p = m.failedStartProblem("LWC094", "The daemon needs the %s %s at startup. The database is intact.", noun, rows)
 	p.Lead = fmt.Sprintf("The last start of %s failed because the %s %s cannot be mounted %s.", m.name(), noun, rows, m.quotedError())

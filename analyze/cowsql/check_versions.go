@@ -77,8 +77,8 @@ func (m *member) updateActions(all []update) (out []recovery.Action) {
 	for _, u := range all {
 		if !u.gone {
 			h := recovery.NewHost(u.Name, m.Layout.Product, m.Node.Path, m.Node.Host, "")
-			out = append(out, recovery.Action{Op: recovery.Run, Host: h, Text: updateCommand(m.Layout.Product, h.Kind), Why: "the other daemons wait " +
-				"until it has their version"})
+			out = append(out, recovery.Action{Op: recovery.Run, Host: h, Text: updateCommand(m.Layout.Product, h.Kind),
+				Why: "update this member. The other daemons wait until it has their version"})
 			continue
 		}
 		h := m.host()

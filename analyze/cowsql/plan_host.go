@@ -141,7 +141,7 @@ func together(members int) string {
 	if members < 2 {
 		return ""
 	}
-	return "start them within a few seconds of each other"
+	return "do this on all of these nodes within a few seconds"
 }
 
 // inPlace are the commands that change no more on the hosts than is needed. out
@@ -228,7 +228,7 @@ func (m *member) replacement(h *recovery.Host, file, why string) []recovery.Acti
 	var out []recovery.Action
 	if m.has(file) && (file != m.Data || m.has(m.home())) {
 		out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: live, From: path.Join(m.name(), file), Why: "keep it as a backup, and " +
-			"never start it again"})
+			"never start a server on it"})
 	}
 	place := recovery.Action{Op: recovery.Place, Host: h, Path: live, From: path.Join(m.name(), file), Why: why}
 	if file == m.Data {
@@ -251,7 +251,7 @@ func (g *group) placement(p *draft, names []string) []analyze.Command {
 	for _, name := range names {
 		m := g.member(name)
 		h := m.host()
-		stop = append(stop, recovery.Action{Op: recovery.Stop, Host: h, Why: "do this on every node before you copy anything"})
+		stop = append(stop, recovery.Action{Op: recovery.Stop, Host: h, Why: "do this before you install any repaired copy"})
 		replace = append(replace, m.replacement(h, m.Data, "OUT is the output of lastwrite repair")...)
 		for _, t := range m.Layout.Tarballs {
 			replace = append(replace, recovery.Action{Op: recovery.SetAside, Host: h, Path: m.live(h, t.File), From: path.Join(name, m.Data), Why: replacesDatabase})

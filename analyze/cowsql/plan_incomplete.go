@@ -68,8 +68,8 @@ func (g *group) planFollowLinks() (analyze.Plan, bool) {
 	for _, m := range linked {
 		h := m.host()
 		if dir := m.live(h, m.Data); dir != "" {
-			copies = append(copies, recovery.Action{Op: recovery.Run, Host: h, Text: recovery.Line("tar -chf %s %s", m.name()+".tar", path.Dir(dir)), Why: "run this on " +
-				m.name() + " while its server is stopped; -h follows symlinks"})
+			copies = append(copies, recovery.Action{Op: recovery.Run, Host: h, Text: recovery.Line("tar -chf %s %s", m.name()+".tar", path.Dir(dir)),
+				Why: "run this while the server is stopped (-h follows symlinks)"})
 		}
 	}
 	where := lists.Map(linked, func(m *member) string {

@@ -39,6 +39,9 @@ func thenStart(p *analyze.Plan, does, start string) {
 
 // beginTitle puts something before a plan's title.
 func beginTitle(p *analyze.Plan, first string) {
+	if strings.HasSuffix(first, ", ") {
+		p.Title, p.Does = prose.Clause(p.Title), prose.Clause(p.Does)
+	}
 	p.Title = first + p.Title
 	if p.Start != "" {
 		p.Does = first + p.Does
@@ -88,7 +91,11 @@ func (g *group) wordFixes(p *draft, fixes []fix) {
 	case len(whole) > 0:
 		thenStart(&p.Plan, fmt.Sprintf("Rebuild %s from %s", prose.Join(whole), p.Base), start)
 	default:
-		thenStart(&p.Plan, mendTitle(fixes, mended), start)
+		title := mendTitle(fixes, mended)
+		if len(names) == 1 && strings.Contains(title, " so that ") { // "it" would be the file
+			start = "start " + names[0]
+		}
+		thenStart(&p.Plan, title, start)
 	}
 	if update != "" {
 		beginTitle(&p.Plan, update+". ")
@@ -137,7 +144,7 @@ func mendTitle(fixes []fix, names []string) string {
 	case renamed > 0:
 		return fmt.Sprintf("Rename %s on %s", prose.Count(renamed, "file"), prose.Join(names))
 	case aside > 0:
-		return fmt.Sprintf("Quarantine %s on %s", prose.Count(aside, "file"), prose.Join(names))
+		return fmt.Sprintf("Rename %s on %s so that the server ignores %s", prose.Count(aside, "file"), prose.Join(names), prose.Verb(aside, "it", "them"))
 	}
 	return "Repair " + prose.Join(names)
 }

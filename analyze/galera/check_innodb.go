@@ -18,10 +18,10 @@ func checkInnoDBRefusal(_ *comparison, m *model) (found check.Problems) {
 	if e.Refusal == "" {
 		return nil
 	}
-	text := fmt.Sprintf("The server fails with %q, whether it runs --wsrep-recover, bootstraps or joins.", e.Refusal)
+	text := fmt.Sprintf("Every start fails with %q, even with --wsrep-recover.", e.Refusal)
 	switch {
 	case m.Condition.usable() && m.Span.Known:
-		text += fmt.Sprintf(" According to the files, its data is still at %s.", m.reach())
+		text += fmt.Sprintf(" The files show that its data is at %s.", m.reach())
 	case m.Condition.usable() && m.Span.Bounded:
 		text += fmt.Sprintf(" According to the files, its data ends at or before %s.", prose.Seqno(m.Span.Upper))
 	}

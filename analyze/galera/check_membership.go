@@ -37,7 +37,7 @@ func checkMissingMembers(g *group) (found check.Problems) {
 	case v == nil:
 		found = append(found, check.New("LWG035", "", g.nodes[0].anything(),
 			"There is no data directory of %s, although the stateful set has a pod with a higher ordinal. A missing pod may be ahead. "+
-				"If its volume is empty or gone for good, say so with --lost.", prose.Join(missing)))
+				"If its volume is empty or permanently lost, declare that with --lost.", prose.Join(missing)))
 	default:
 		found = append(found, check.New("LWG035", "", []analyze.Evidence{{Span: v.Source, Node: g.holder(v), Quote: "members: " + prose.Join(peerNames(v.Members))}},
 			"%s %s in the last known view (at %s) but %s not provided, and may be ahead. Use --lost for a member that is permanently lost.",

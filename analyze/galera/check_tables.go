@@ -67,9 +67,17 @@ func (g *comparison) missingTablesProblem(m *model, lost []string) check.Problem
 		why = fmt.Sprintf("%s exists: the files passed through a case-insensitive file system, as on Windows or macOS. "+
 			"Restore the original case of the names.", folded)
 	}
-	return check.New("LWG063", m.name(), g.fileEvidence(m, lost, "no data"),
-		"%s on %s %s a missing or empty %s: %s. %s %s %s",
-		prose.Count(tables, "table"), m.name(), prose.Verb(tables, "has", "have"), what, fileList(lost), g.elsewhere(m, lost), why, then)
+	state, quote := "missing or empty", "no data"
+	if slices.ContainsFunc(lost, func(name string) bool { return m.Sizes[m.Layout.data(name)] > 0 }) {
+		state, quote = "missing or truncated", "missing, or shorter than a header states"
+		why = "A copy may have been interrupted, or a disk was full."
+		if !slices.ContainsFunc(lost, func(name string) bool { return m.Sizes[m.Layout.data(name)] == 0 }) {
+			state, quote = "truncated", "shorter than a header states"
+		}
+	}
+	return check.New("LWG063", m.name(), g.fileEvidence(m, lost, quote),
+		"%s on %s %s a %s %s: %s. %s %s %s",
+		prose.Count(tables, "table"), m.name(), prose.Verb(tables, "has", "have"), state, what, fileList(lost), g.elsewhere(m, lost), why, then)
 }
 
 // tableLoss is what a cluster that goes on from w gives up unless somebody puts
@@ -78,11 +86,11 @@ func tableLoss(w *model) analyze.Loss {
 	tables := tablesOf(w.Lost)
 	n := len(tables)
 	if !slices.ContainsFunc(w.Lost, func(name string) bool { return !slices.Contains(w.Engine.Older, name) }) {
-		return analyze.Loss{Node: w.name(), Text: fmt.Sprintf("the latest writes to %s (%s): "+
-			"%s out of date", prose.Count(n, "table"), fileList(tables), prose.Verb(n, "its file is", "their files are"))}
+		return analyze.Loss{Node: w.name(), Text: fmt.Sprintf("the latest writes to %s %s: %s out of date",
+			prose.Verb(n, "table", "tables"), fileList(tables), prose.Verb(n, "its file is", "their files are"))}
 	}
-	return analyze.Loss{Node: w.name(), Text: fmt.Sprintf("the data of %s (%s) "+
-		"unless %s first", prose.Count(n, "table"), fileList(tables), prose.Verb(n, "its file is restored", "their files are restored"))}
+	return analyze.Loss{Node: w.name(), Text: fmt.Sprintf("the data of %s %s unless %s first",
+		prose.Verb(n, "table", "tables"), fileList(tables), prose.Verb(n, "its file is restored", "their files are restored"))}
 }
 
 func (g *comparison) fileEvidence(m *model, files []string, quote string) []analyze.Evidence {

@@ -31,9 +31,9 @@ func (g *group) lacks(m *model) string {
 	case g.mayHoldMore(w):
 		return "at least " + prose.Count(t.data(), "transaction") + " behind"
 	case t.data() == 0:
-		return "same data"
+		return "same data (only view changes behind)"
 	case t.data() < distance: // the rest are view changes, or failed certification
-		return fmt.Sprintf("%d behind (%s)", distance, prose.Count(t.data(), "transaction"))
+		return fmt.Sprintf("%s (%d seqnos) behind", prose.Count(t.data(), "transaction"), distance)
 	}
 	return prose.Count(t.data(), "transaction") + " behind"
 }

@@ -69,7 +69,7 @@ func (m *model) findObstacles() {
 		b, size, err := readSmall(m.FS, name)
 		quote = fmt.Sprintf("%d bytes", size)
 		if size > 0 {
-			quote += fmt.Sprintf(", beginning with % x", b[:min(len(b), 4)])
+			quote += fmt.Sprintf(", starting with % x", b[:min(len(b), 4)])
 		}
 		return b, size, quote, err == nil
 	}

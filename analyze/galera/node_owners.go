@@ -71,7 +71,7 @@ func (m *model) findOwners() {
 		}
 		foreign = append(foreign, obstacle{
 			Error: denied(name), At: parse.Span{File: file}, Like: like,
-			Quote: fmt.Sprintf("mode %04o, of user %d; %s is of user %d", mode.Perm(), o.uid, path.Base(like), server.uid),
+			Quote: fmt.Sprintf("mode %04o, owned by user %d; %s is owned by user %d", mode.Perm(), o.uid, path.Base(like), server.uid),
 		})
 	}
 	if len(foreign) > count[server] { // then the tables are, too

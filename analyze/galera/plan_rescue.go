@@ -34,7 +34,7 @@ func (g *group) planSalvage(m *model) (analyze.Plan, bool) {
 		lost = cmp.Or(lost, "the data files and the redo log do not belong together")
 	}
 	if absent := m.Engine.Absent; len(absent) > 0 {
-		p.Title = fmt.Sprintf("Look for %s, or a backup, first. If there is neither, dump the readable data of %s and load it into "+
+		p.Title = fmt.Sprintf("First look for %s or a backup. If you find neither, dump the readable data of %s and load it into "+
 			"a new cluster", fileList(absent), m.name())
 	}
 	p.Warnings = append(p.Warnings,

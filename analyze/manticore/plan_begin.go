@@ -167,11 +167,11 @@ func (g *group) plan(w *member, b begin, neighbours []*group) (analyze.Plan, boo
 	first := func(o *group) string { return b[o].name() }
 	what := prose.Join(lists.Map(lists.Distinct(begun, first), func(node string) string {
 		list := lists.Where(begun, func(o *group) bool { return first(o) == node })
-		return prose.Join(lists.Map(list, func(o *group) string { return o.name })) + " on " + node
+		return prose.Join(lists.Map(list, func(o *group) string { return `"` + o.name + `"` })) + " on " + node
 	}))
 	switch {
 	case p.Kind == analyze.Begin:
-		p.ID, p.Title = "start", "Start "+what+" normally"
+		p.ID, p.Title = "start", "Start cluster "+what+" normally"
 	case len(dirs) == 1:
 		p.Title = "Bootstrap cluster " + what + " alone"
 	default:

@@ -178,8 +178,7 @@ func (r *procedure) starts(disabled bool) (out []recovery.Action) {
 		for _, g := range r.groups {
 			if w := r.begin[g]; w != nil && w.Host == d.host {
 				begun = slices.Insert(begun, 0, g)
-				out = append(out, recovery.Action{Op: recovery.Check, Host: on, Text: askStatus(g), Expect: primary(g), Why: "continue when it " +
-					"prints primary"})
+				out = append(out, recovery.Action{Op: recovery.Check, Host: on, Text: askStatus(g), Expect: primary(g), Why: "continue when this command prints primary"})
 			}
 		}
 	}
@@ -223,7 +222,7 @@ func (r *procedure) join(begun []*group, h *recovery.Host) (out []recovery.Actio
 			in.Closed = "recovery-required"
 			out = append(out, recovery.Action{
 				Op: recovery.Join, Host: h, Text: askStatus(g), Expect: in, Later: true,
-				Why: "continue when it prints primary. The loop restarts searchd if the join timed out",
+				Why: "continue when this command prints primary. The loop restarts searchd if the join timed out",
 			})
 		}
 	}

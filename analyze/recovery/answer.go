@@ -67,6 +67,9 @@ func Answer(c *analyze.Cluster, given []string, options string, several bool) an
 	default:
 		r.follow(&a, c, p, given)
 		askWhetherUp(&a, c)
+		if lead(c) != "" && slices.ContainsFunc(a.Now, func(c analyze.Command) bool { return c.Does == removeCause }) {
+			a.Headline = "Fix that first. " + a.Headline
+		}
 	}
 	a.Headline = lead(c) + a.Headline
 	return a
@@ -86,6 +89,14 @@ func askToReadAll(a *analyze.Answer, u *analyze.Unread, analysis string) {
 	default:
 		a.Headline += " Make a complete copy, and analyze that."
 	}
+}
+
+// asClause turns a headline into the continuation of a sentence. A node's name keeps its case.
+func asClause(c *analyze.Cluster, headline string) string {
+	if slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return strings.HasPrefix(headline, n.Name+" ") }) {
+		return headline
+	}
+	return prose.Clause(headline)
 }
 
 func isRunning(n *analyze.Node) bool { return n.Running }
@@ -140,7 +151,7 @@ func toChooseFrom(c *analyze.Cluster, first *analyze.Plan) []analyze.Plan {
 func (r *rerun) askForMissing(a *analyze.Answer, c *analyze.Cluster, given []string) {
 	missing, best := c.Verdict.Missing, c.Verdict.Recommended
 	are := prose.Verb(len(missing), "is", "are")
-	a.Headline = fmt.Sprintf("Do not start anything yet: %s %s missing and may be ahead.", prose.Join(lists.Map(missing, c.MemberLabel)), are)
+	a.Headline = fmt.Sprintf("Do not start anything yet: there is no copy of %s, which may be ahead.", prose.Join(lists.Map(missing, c.MemberLabel)))
 	if best != "" && len(c.Nodes) > 1 {
 		a.Headline += fmt.Sprintf(" %s is the most advanced so far.", best)
 	}
@@ -197,17 +208,17 @@ func (r *rerun) follow(a *analyze.Answer, c *analyze.Cluster, p *analyze.Plan, g
 	loses := a.Loses.Entries > 0 || p.Unproven != ""
 	changed := a.Kind != analyze.Fine && a.Kind != analyze.Begin
 	if last && loses && changed && !p.Sought {
-		other := "another member or a backup"
+		other := "a newer copy (on another member, or a backup)"
 		if p.Restored {
 			other = "a member that still has its data"
 		}
-		a.Headline = "Look for " + other + " first. If there is none: " + a.Headline
+		a.Headline = "Look for " + other + " first. If there is none, " + asClause(c, a.Headline)
 	}
 	if len(p.Steps) > 0 && TakesCopies(p) {
 		copies := Repair("", "PLAN.json", given, "OUT", "")
 		copies.Does = "build the repaired directories in ./OUT"
 		a.Now = append(a.Now,
-			analyze.Command{Run: r.line("plan") + " -o PLAN.json", Does: "write PLAN.json for lastwrite repair"},
+			analyze.Command{Run: r.line("plan") + " -o PLAN.json", Does: "write the repair plan to PLAN.json"},
 			copies,
 			analyze.Command{Run: analyze.Task("Copy OUT to the same path on each host.")})
 	}
@@ -269,7 +280,7 @@ func choices(c *analyze.Cluster, ways []analyze.Plan) string {
 		bases = append(bases, p.Base)
 		text := p.Base
 		if one {
-			text = p.Title
+			text = asClause(c, p.Title)
 		}
 		if len(p.Loses) > 0 && unproven(c, p) == "" {
 			l := losses(c, p)
@@ -284,12 +295,12 @@ func choices(c *analyze.Cluster, ways []analyze.Plan) string {
 	case len(out) < 2:
 		return ways[0].Title + "."
 	case one:
-		return strings.Join(out, ". Or: ") + "."
+		return "either " + strings.Join(out, ", or ") + "."
 	}
 	last := len(out) - 1
 	text := "continue from " + strings.Join(out[:last], ", from ") + " or from " + out[last]
 	if provided != "" {
-		text += ", if " + provided
+		text += ". This assumes that " + provided
 	}
 	return text + "."
 }

@@ -46,12 +46,12 @@ func withConfirmation(commands []analyze.Command, base analyze.Position) []analy
 	}
 	switch {
 	case probe.Protocol == analyze.GaleraProtocol:
-		expected := []string{"Primary", fmt.Sprintf("size at least %d", members)}
+		expected := []string{"Primary", fmt.Sprintf("a cluster size of at least %d", members)}
 		if position := expectedPosition(commands, base); position > 0 {
 			target.History, target.Position = base.History, position
-			expected = append(expected, "state UUID "+base.History, fmt.Sprintf("last_committed at least %d", position))
+			expected = append(expected, "state UUID "+base.History, fmt.Sprintf("a last_committed of at least %d", position))
 		}
-		check.Why = "confirm the result: " + prose.Join(expected)
+		check.Why = "confirm that the output shows " + prose.Join(expected)
 		if probe.Units == "" && members > 1 { // only the start of a unit blocks until its node has joined
 			check.Run = awaitMembers(probe.Query, members)
 		}

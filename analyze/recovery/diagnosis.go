@@ -43,8 +43,10 @@ func withCauseFixes(commands []analyze.Command, failures []analyze.StartFailure)
 	return append(fixes, commands...)
 }
 
+const removeCause = "remove the cause of the failed start"
+
 func causeFix(f analyze.StartFailure) analyze.Command {
-	return analyze.Command{Node: strings.Join(f.Nodes, ", "), Run: analyze.Task(f.Fix), Does: "remove the cause of the failed start", Preliminary: true}
+	return analyze.Command{Node: strings.Join(f.Nodes, ", "), Run: analyze.Task(f.Fix), Does: removeCause, Preliminary: true}
 }
 
 // sitesOf returns the site of each node that has one of the commands.
@@ -74,8 +76,8 @@ func askWhetherUp(a *analyze.Answer, c *analyze.Cluster) {
 		up[n.Name] = n.Observed.IsUp() || n.Observed.MayBeUp() && !explainsOutage
 	}
 	stopped := lists.Where(sitesOf(lists.Where(a.Now, isStop)), func(s analyze.Site) bool { return up[s.Node] })
-	if len(stopped) > 0 || c.System != "galera" { // Galera has plans of its own for running servers
-		a.Headline = runningLead(c) + a.Headline
+	if warning := runningLead(c); warning != "" && (len(stopped) > 0 || c.System != "galera") { // Galera has plans of its own for running servers
+		a.Headline = warning + asClause(c, a.Headline)
 	}
 	sites := lists.Where(stopped, func(s analyze.Site) bool { return s.Serves != "" })
 	if len(sites) == 0 {
@@ -84,9 +86,9 @@ func askWhetherUp(a *analyze.Answer, c *analyze.Cluster) {
 	at := slices.IndexFunc(a.Now, isStop)
 	names := lists.Map(sites, func(s analyze.Site) string { return s.Node })
 	ask := analyze.Command{Node: strings.Join(names, ", "), Run: sites[0].Serves, Check: true, Preliminary: true, Remote: a.Now[at].Remote}
-	outcomes := "If this prints a result, the cluster is up: stop nothing, and start only the nodes that are down"
+	outcomes := "If this check succeeds, the cluster is up: stop nothing, and start only the nodes that are down"
 	if c.System == "galera" {
-		outcomes = "This command should fail to connect. If it connects, analyze again with --running NODE"
+		outcomes = "If this command connects, stop here and analyze again with --running NODE"
 	}
 	ask.Why = prose.Verb(len(sites), "The server", "The servers") + " may still be running. " + outcomes
 	if sites[len(sites)-1].Serves != ask.Run {
@@ -108,11 +110,11 @@ func runningLead(c *analyze.Cluster) string {
 	failedToJoin := slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Observed.Last != nil && n.Observed.Last.Cause != nil })
 	switch {
 	case len(running) > 0:
-		return servers(running) + prose.Verb(len(running), " is", " are") + " running. Only if the cluster is down: "
+		return servers(running) + prose.Verb(len(running), " is", " are") + " running. Only if the cluster is down, "
 	case len(withoutQuorum) > 0:
-		return servers(withoutQuorum) + " lost quorum and may still be running. Check that first. If all nodes are down: "
+		return servers(withoutQuorum) + " lost quorum and may still be running. Check that first. If all nodes are down, "
 	case len(serving) > 0 && failedToJoin:
-		return servers(serving) + " may still be running. Check that first. If all nodes are down: "
+		return servers(serving) + " may still be running. Check that first. If all nodes are down, "
 	}
 	return ""
 }

@@ -39,6 +39,9 @@ func (a Action) does() string {
 	if segmentName.MatchString(file) {
 		file = "log segment " + file
 	}
+	if a.Op == SetAside && a.Path == a.Host.Data {
+		file = "the directory " + file
+	}
 	switch a.Op {
 	case Stop:
 		return "stop the service"
@@ -61,7 +64,7 @@ func (a Action) does() string {
 	case Empty:
 		return "create an empty " + file
 	case Renew:
-		return "rename the directory " + file + " and create an empty one"
+		return "rename " + path.Clean(a.Path) + " and create an empty directory in its place"
 	case CarryOver:
 		return "copy keys and certificates into the new " + file
 	case Own:

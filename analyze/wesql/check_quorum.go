@@ -65,8 +65,9 @@ func checkQuorum(g *group) (found check.Problems) {
 	if p := top.position(); p.Index > certain && top.Layout == layoutServer {
 		holders := lists.Where(voters, func(m *model) bool { return agrees[m] > certain })
 		found = append(found, check.New("LWW023", top.Name, top.end(),
-			"Only %s has %s, fewer nodes than the quorum of %d. They may or may not have been committed together with a missing member. "+
-				"They survive if %s leads first.", prose.Join(names(holders)), prose.Range("entry", certain+1, p.Index), need, top.Name))
+			"Only %s %s %s, but a quorum needs %d nodes. The entries may have been committed together with a missing member. "+
+				"They survive if %s leads first.",
+			prose.Join(names(holders)), prose.Verb(len(holders), "has", "have"), prose.Range("entry", certain+1, p.Index), need, top.Name))
 	}
 	rest := names(lists.Where(voters, func(m *model) bool { return m != top }))
 	found = append(found, check.New("LWW027", "", top.end(),

@@ -574,7 +574,7 @@ func (w *way) rivals() []recovery.Action {
 // setAside keeps the original directories of a node.
 func (d *directory) setAside() []recovery.Action {
 	h := d.model.host()
-	out := []recovery.Action{{Op: recovery.Stop, Host: h, Why: "it may be in a restart loop"}}
+	out := []recovery.Action{{Op: recovery.Stop, Host: h, Why: "do this even if it is down: it may be in a restart loop"}}
 	for _, home := range d.model.homes() {
 		out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: d.model.home(h, home), Why: "keep it as a backup. " +
 			"Starting it would truncate and delete files"})
@@ -626,7 +626,7 @@ func (d *directory) bring(written bool) []recovery.Action {
 	case written && len(d.edits) > 0:
 		return append(d.setAside(), d.place()...)
 	case len(d.edits) > 0:
-		return append([]recovery.Action{{Op: recovery.Stop, Host: d.model.host(), Why: "it may be in a restart loop"}}, d.edits...)
+		return append([]recovery.Action{{Op: recovery.Stop, Host: d.model.host(), Why: "do this even if it is down: it may be in a restart loop"}}, d.edits...)
 	}
 	return nil
 }

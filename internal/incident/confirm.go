@@ -78,7 +78,7 @@ func (k *confirmation) serviceProblems() (problems []string) {
 		}
 	}
 	add(missing, "was neither collected nor declared lost", "were neither collected nor declared lost")
-	add(lists.Map(lists.Where(k.servers, func(n *analyze.Node) bool { return !k.isServing(n) }), nameOf), "is not known to serve", "are not known to serve")
+	add(lists.Map(lists.Where(k.servers, func(n *analyze.Node) bool { return !k.isServing(n) }), nameOf), "is not known to be serving", "are not known to be serving")
 	switch {
 	case k.now.Unread != nil:
 		problems = append(problems, "not every file was read")

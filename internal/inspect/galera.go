@@ -16,7 +16,7 @@ func findGalera(name string, head []byte) decoder {
 	n := galera.ParseName(name)
 	mark := func(text string) decoder {
 		return func(r *reading) {
-			r.is("a file that its name explains", text)
+			r.is("a file that is recognized by its name", text)
 			r.fact("%s", text)
 		}
 	}
@@ -28,11 +28,11 @@ func findGalera(name string, head []byte) decoder {
 		galera.KindErrorLog: decodeServerLog, galera.KindRecoveryLog: decodeServerLog,
 		galera.KindSystemTablespace: decodeTablespace, galera.KindUndoTablespace: decodeTablespace, galera.KindRedoLog: decodeRedo,
 		galera.KindBinlogIndex: textOf(decodeBinlogIndex), galera.KindCoordinatorLog: decodeCoordinatorLog,
-		galera.KindPage:            mark("overflow page of the write-set cache; no server reads it at a start, a process that did not end cleanly left it"),
-		galera.KindTransferRunning: mark("a full state transfer into this directory did not end: the data are not complete"),
+		galera.KindPage:            mark("gcache overflow page, left by a crash; the server does not read it at startup"),
+		galera.KindTransferRunning: mark("an SST into this directory never finished: the data is incomplete"),
 		galera.KindFailedWriteSet:  mark(fmt.Sprintf("write set %d, which this node could not apply; its rows are not shown", n.Seqno)),
-		galera.KindTemporary:       mark("temporary tablespace, made again at every start"),
-		galera.KindDDLLog:          mark("schema changes in progress, of the server alone; no position"),
+		galera.KindTemporary:       mark("temporary tablespace, recreated at every start"),
+		galera.KindDDLLog:          mark("the server's log of schema changes in progress; it has no position"),
 	}
 	if d := byKind[n.Kind]; d != nil {
 		return d
@@ -72,7 +72,7 @@ func decodeState(r *reading, text []byte) {
 		if f.Present {
 			r.line("%s: %s (byte %d)", f.name, cmp.Or(f.Raw, "nothing"), f.Offset)
 		} else if f.name != "cert_index" {
-			r.line("%s: no such line; the default counts", f.name)
+			r.line("%s: no such line; the default applies", f.name)
 		}
 	}
 }
@@ -83,7 +83,7 @@ func born(u galera.UUID) string {
 	if !ok || u.IsZero() {
 		return ""
 	}
-	return ", made " + t.UTC().Format("2006-01-02 15:04:05 UTC")
+	return ", created " + t.UTC().Format("2006-01-02 15:04:05 UTC")
 }
 
 func decodeView(r *reading, text []byte) {
@@ -92,7 +92,7 @@ func decodeView(r *reading, text []byte) {
 	r.is("last primary view", fmt.Sprintf("view %d", v.Seq), prose.Count(len(v.Members), "member"))
 	r.fact("this process %s%s", v.MyUUID, born(v.MyUUID))
 	r.fact("view %s %s %d", v.Type, v.Representative, v.Seq)
-	r.factIf(v.Bootstrap, "made primary by pc.bootstrap")
+	r.factIf(v.Bootstrap, "forced Primary with pc.bootstrap")
 	r.factIf(!v.Complete, "the file is not complete")
 	for _, m := range v.Members {
 		r.line("member %s, segment %d%s", m.UUID, m.Segment, born(m.UUID))
@@ -103,9 +103,9 @@ func decodeTransfer(r *reading, text []byte) {
 	t := galera.ParseTransferInfo(r.Name, text)
 	r.Damage = t.Damage
 	r.is("position of a backup or state transfer", fmt.Sprintf("%s:%d", t.UUID, t.Seqno))
-	r.fact("position %s:%d: the data are as new as this, or newer", t.UUID, t.Seqno)
+	r.fact("position %s:%d: the data is at least this recent", t.UUID, t.Seqno)
 	r.factIf(t.GTID != "", "server GTID %s", t.GTID)
-	r.factIf(t.Bypass, "only the position was sent; an incremental transfer followed")
+	r.factIf(t.Bypass, "only the position was sent; an IST followed")
 }
 
 func decodeBackup(r *reading, text []byte) {
@@ -127,8 +127,8 @@ func decodeCache(r *reading) {
 	r.is("write-set cache", "history "+c.Preamble.GID.String(), usable, prose.Count(c.Buffers, "buffer"))
 	closed := prose.Either(c.Preamble.Synced, "closed cleanly", "not closed: the process was killed or crashed")
 	r.fact("version %d, history %s, layout of %s, %s", c.Preamble.Version, c.Preamble.GID, c.Layout, closed)
-	r.fact("the provider says: %s", c.Outcome)
-	r.factIf(c.Outcome == galera.Recovered, "usable for incremental transfers: %s, %s", prose.Range("seqno", c.First, c.Last), prose.Size(max(c.Index.Bytes(c.First, c.Last), 0)))
+	r.fact("the provider reports: %s", c.Outcome)
+	r.factIf(c.Outcome == galera.Recovered, "usable for IST: %s, %s", prose.Range("seqno", c.First, c.Last), prose.Size(max(c.Index.Bytes(c.First, c.Last), 0)))
 	for _, s := range c.Segments {
 		r.fact("%s at bytes %d to %d", prose.Count(s.Buffers, "buffer"), s.Start, s.End)
 	}

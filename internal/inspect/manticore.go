@@ -46,7 +46,7 @@ func decodeClusters(r *reading) {
 	for _, x := range c.Clusters {
 		r.line("cluster %s, in %s", x.Name, cmp.Or(x.Path, "the data directory itself"))
 		if x.Skipped != "" {
-			r.line("  the server leaves it out: %s", x.Skipped)
+			r.line("  the server skips it: %s", x.Skipped)
 		}
 		r.line("  nodes %s", cmp.Or(strings.Join(x.Nodes, ", "), "none: this node bootstraps the cluster at startup"))
 		r.line("  tables %s", cmp.Or(strings.Join(x.Tables, ", "), "none"))
@@ -147,7 +147,7 @@ func decodeServerConf(r *reading) {
 	r.Text = true
 	r.is("configuration of Manticore", "data_dir "+cmp.Or(c.DataDir.Value, "not set"))
 	r.factIf(c.Script, "a script: the server runs it and reads its output, which is not known here")
-	r.factIf(!c.Searchd, "no section searchd")
+	r.factIf(!c.Searchd, "no searchd section")
 	for _, s := range []struct {
 		name string
 		manticore.Setting

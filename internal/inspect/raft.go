@@ -193,7 +193,7 @@ func (r *reading) segment(n format.Name, open bool) {
 	}
 	if s.AllZero || s.Stop == format.EmptyFile {
 		r.Sum = append(r.Sum, "never written")
-		r.row(0, r.Size, []Field{{8, "format", Little}}, "prepared and never written: all bytes are zero")
+		r.row(0, r.Size, []Field{{8, "format", Little}}, "preallocated and never written: all bytes are zero")
 		return
 	}
 	r.Sum = append(r.Sum, contents(&s.Run))
@@ -339,7 +339,7 @@ func (r *reading) snapshot(n format.Name) {
 		// Nothing protects the sizes: after a wrong one content would be taken for names.
 		if at = end; d.MainSize != uint64(d.MainPages)*uint64(d.PageSize) || d.WALSize > 0 && !d.WAL.Complete(int64(d.WALSize)) {
 			if rest := len(s.Databases) - i - 1; rest > 0 {
-				r.fact("what follows is not proven to be %s", prose.Count(rest, "more database"))
+				r.fact("the following data is not proven to be %s", prose.Count(rest, "more database"))
 			}
 			break
 		}

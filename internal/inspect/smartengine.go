@@ -74,7 +74,7 @@ func decodeWAL(r *reading) {
 		if b.XID.MySQL { // XIDs of clients are their own
 			text += fmt.Sprintf(", transaction %d of server %d", b.XID.Number, b.XID.ServerID)
 		}
-		text += prose.If(behind, ", LOST by a start")
+		text += prose.If(behind, ", LOST at startup")
 		r.row(b.Offset, 0, nil, "%s", text)
 	}})
 	if r.failed(err) {
@@ -94,7 +94,7 @@ func (r *reading) wal(w *smartengine.WAL) {
 	if w.Records > 0 {
 		r.Sum = append(r.Sum, prose.Range("sequence", w.First, w.Last))
 	}
-	r.fact("a start takes %s up to byte %d", r.Sum[0], w.End)
+	r.fact("a start applies %s up to byte %d", r.Sum[0], w.End)
 	if s := w.Stop; s != nil {
 		r.damaged(&s.Damage)
 		r.factIf(s.Silent, "it silently treats this as the end of the log")

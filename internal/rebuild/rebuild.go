@@ -192,7 +192,7 @@ func (b *builder) overlay(e cowsql.EntryView, c format.CommandBody, m *image) er
 		return nil
 	}
 	if why := m.setPageSize(c.PageSize); why != "" {
-		return b.harm(e.Index, fmt.Sprintf("entry %s does not fit: %s", prose.Number(e.Index), why))
+		return b.harm(e.Index, fmt.Sprintf("entry %s cannot be applied: %s", prose.Number(e.Index), why))
 	}
 	for i, number := range c.Pages {
 		if err := b.ctx.Err(); err != nil {

@@ -134,7 +134,7 @@ func (t *Tree) heldSigns(dir string, list []fs.DirEntry, running processes) (sig
 	}
 	for _, f := range running.mapped {
 		if _, ok := held[f.pid]; !ok && isBelow(f.path, full) {
-			hold(f.pid, f.path, "has it mapped into its memory")
+			hold(f.pid, f.path, "has it memory-mapped")
 		}
 	}
 	signs = slices.Collect(maps.Values(held))

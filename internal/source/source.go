@@ -245,7 +245,7 @@ func (t *Tree) listing(name string) ([]fs.DirEntry, error) {
 // out of the tree.
 func (t *Tree) unlisted(name string, err error) string {
 	if target, notLink := t.store.readlink(name); notLink == nil {
-		return linkOutside + Printable(target) + ", which was not given: copy it again with links followed (tar -h, rsync -L)"
+		return linkOutside + Printable(target) + ", which was not copied: copy it again and follow symlinks (tar -h, rsync -L)"
 	}
 	return "directory that cannot be listed: " + reason(err)
 }

@@ -97,7 +97,7 @@ func (tr *trial) checkDamagedCopy(spare *realserver.Node, damage, intact string)
 		return
 	case !reported:
 		tr.totals["damaged copies, missed: "+class]++
-		tr.violatef([]string{saved}, "%s is not reported. The server says:\n%s", damage, difference(intact, content))
+		tr.violatef([]string{saved}, "%s is not reported. The server reports:\n%s", damage, difference(intact, content))
 		return
 	}
 	if forecast == analyze.Unknown {

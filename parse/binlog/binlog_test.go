@@ -332,7 +332,7 @@ func TestLargeEvents(t *testing.T) {
 			require.Equal(t, uint64(5), f.LastXID)
 			require.Equal(t, len(offsets), i)
 		}
-		// Cut, and changed, inside of the last large one.
+		// Cut, and changed, inside the last large one.
 		last := offsets[len(offsets)-1]
 		cut := b.Bytes()[:last+2*window]
 		f := read(t, cut)

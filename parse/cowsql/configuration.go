@@ -58,9 +58,9 @@ func ParseConfiguration(file, prefix string, base int64, buf []byte) (Configurat
 		case s.Role > Spare:
 			c.FailAt(fmt.Sprintf("server[%d].role", i), parse.BadValue, c.Offset()-1, 1, "0, 1 or 2", fmt.Sprint(uint8(s.Role)))
 		case ids[s.ID]:
-			c.FailAt(fmt.Sprintf("server[%d].id", i), parse.BadValue, at, 8, "an id of its own", fmt.Sprintf("%d again", s.ID))
+			c.FailAt(fmt.Sprintf("server[%d].id", i), parse.BadValue, at, 8, "a unique id", fmt.Sprintf("%d again", s.ID))
 		case addresses[s.Address]:
-			c.FailAt(fmt.Sprintf("server[%d].address", i), parse.BadValue, at+8, int64(len(s.Address)), "an address of its own", fmt.Sprintf("%q again", s.Address))
+			c.FailAt(fmt.Sprintf("server[%d].address", i), parse.BadValue, at+8, int64(len(s.Address)), "a unique address", fmt.Sprintf("%q again", s.Address))
 		default:
 			ids[s.ID], addresses[s.Address] = true, true
 			out.Servers = append(out.Servers, s)

@@ -120,11 +120,11 @@ func TestEverySegmentBit(t *testing.T) {
 				require.Equal(t, BadFormat, s.Stop, name)
 			case into < 4:
 				require.Equal(t, HeaderChecksum, s.Stop, name)
-				note += ", in the stored checksum; what it covers is as it was written"
+				note += ", in the stored checksum; the data that it covers is intact"
 				skipped = -1
 			case into < 8:
 				require.Equal(t, DataChecksum, s.Stop, name)
-				note += ", in the stored checksum; what it covers is as it was written"
+				note += ", in the stored checksum; the data that it covers is intact"
 				skipped = batches[hit].N
 			case into < 16+16*batches[hit].N:
 				require.Contains(t, []Stop{HeaderChecksum, CountZero, CountTooHigh, ShortHeader}, s.Stop, name)

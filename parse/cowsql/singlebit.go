@@ -25,7 +25,7 @@ type Flip struct {
 func (f Flip) String() string {
 	text := fmt.Sprintf("one flipped bit explains it: bit %d of byte %d", f.Bit, f.Offset)
 	if f.Sum {
-		text += ", in the stored checksum; what it covers is as it was written"
+		text += ", in the stored checksum; the data that it covers is intact"
 	}
 	return text
 }

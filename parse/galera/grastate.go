@@ -204,5 +204,5 @@ func (s *StateFile) once(have *Field, f Field) {
 // says, or of one that says nothing.
 func (s *StateFile) misread(f Field, want, believed string) {
 	s.damage(parse.BadText, f.Offset, f.Length, f.Field, want, quote(f.Raw))
-	s.Damage[len(s.Damage)-1].Note = "the provider goes on with " + believed
+	s.Damage[len(s.Damage)-1].Note = "the provider continues with " + believed
 }

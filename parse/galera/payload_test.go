@@ -12,7 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
-// FuzzPage: the parts of a write set are inside of its buffer. The seed is a real
+// FuzzPage: the parts of a write set are inside its buffer. The seed is a real
 // buffer of a ring, which differs from that of a page in one byte.
 func FuzzPage(f *testing.F) {
 	ring, err := os.ReadFile(filepath.Join(fixtures.Open(f, "galera", "tassta-a-lion-disappears").Dir, "node2", "galera.cache"))

@@ -67,7 +67,7 @@ func (s *scanner) offset() int64 {
 	case p.Offset < -1, p.Version >= 2 && p.Offset%8 != 0:
 		return bad("-1 or a multiple of 8")
 	case p.Offset > s.end-size && !s.extend(p.Offset+2*size):
-		return bad("an offset inside of the file")
+		return bad("an offset inside the file")
 	}
 	return p.Offset
 }
@@ -159,7 +159,7 @@ func (s *scanner) search(at int64, l Layout) (int64, bool) {
 				return at + int64(i), true
 			}
 			if s.jump-jumps > maxJumps {
-				s.cache.damageAt(parse.BadValue, at, s.size-at, "ring", "buffers", "bytes that look like headers and are not")
+				s.cache.damageAt(parse.BadValue, at, s.size-at, "ring", "buffers", "bytes that only look like headers")
 				return 0, false
 			}
 		}

@@ -274,7 +274,7 @@ func (l *Log) physical(f File, head []byte) (ring, *parse.Damage, string) {
 
 func (l *Log) noCheckpoint(first, second int64) (*parse.Damage, string) {
 	return &parse.Damage{Span: parse.Span{File: l.File, Offset: first, Length: second + 64 - first, Field: "redo.checkpoint"},
-			Kind: parse.BadValue, Want: "a checkpoint with a good checksum", Got: "none"},
+			Kind: parse.BadValue, Want: "a checkpoint with a valid checksum", Got: "none"},
 		fmt.Sprintf("InnoDB: No valid checkpoint was found; the log was created with %s.", l.Creator)
 }
 

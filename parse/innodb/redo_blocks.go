@@ -60,7 +60,7 @@ func (l *Log) group(files []File, head []byte) (g ring, d *parse.Damage, message
 	before := blockFirst * (1 + offset/size) // headers of files
 	if offset%size < blockFirst || l.Checkpoint < offset-before || (l.Checkpoint^offset)%blockSize != 0 {
 		return g, &parse.Damage{Span: parse.Span{File: l.File, Offset: blockSize, Length: 2 * blockSize, Field: "redo.checkpoint.offset"}, Kind: parse.BadValue,
-			Want: fmt.Sprintf("the place of LSN %d", l.Checkpoint), Got: fmt.Sprint(offset)}, ""
+			Want: fmt.Sprintf("the offset of LSN %d", l.Checkpoint), Got: fmt.Sprint(offset)}, ""
 	}
 	var extents []extent
 	for _, f := range files {

@@ -99,7 +99,7 @@ func Verify(in io.Reader, at io.ReaderAt, size int64, file string) (Result, erro
 		v.page(page)
 		_, _ = pages.Discard(pageSize) // it is buffered
 	}
-	v.damage(parse.Damage{Span: parse.Span{File: file, Field: "page[0]"}, Kind: parse.BadMagic, Want: "a tablespace", Got: "no good page in any format"})
+	v.damage(parse.Damage{Span: parse.Span{File: file, Field: "page[0]"}, Kind: parse.BadMagic, Want: "a tablespace", Got: "no valid page in any format"})
 	return v.result, nil
 }
 

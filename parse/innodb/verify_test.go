@@ -189,7 +189,7 @@ func TestDamageIsDescribed(t *testing.T) {
 		{"empty", func(b []byte) []byte { return nil },
 			parse.Damage{Span: parse.Span{File: "t.ibd", Field: "page[0]"}, Kind: parse.Truncated, Want: "a page", Got: "0 bytes"}},
 		{"no tablespace", func(b []byte) []byte { return bytes.Repeat([]byte("lastwrite"), 10_000) },
-			parse.Damage{Span: parse.Span{File: "t.ibd", Field: "page[0]"}, Kind: parse.BadMagic, Want: "a tablespace", Got: "no good page in any format"}},
+			parse.Damage{Span: parse.Span{File: "t.ibd", Field: "page[0]"}, Kind: parse.BadMagic, Want: "a tablespace", Got: "no valid page in any format"}},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

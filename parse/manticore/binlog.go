@@ -362,7 +362,7 @@ func (l *Log) addTable(r *recordReader) judgement {
 			return BadTable, "table.id", fmt.Sprint(len(l.Tables)), fmt.Sprint(id)
 		}
 		if slices.ContainsFunc(l.Tables, func(t LogTable) bool { return t.Name == name }) {
-			return BadTable, "table.name", "a name that is new to the file", "the name of an earlier one"
+			return BadTable, "table.name", "a unique table name", "a duplicate"
 		}
 		l.Tables = append(l.Tables, LogTable{Name: name})
 		return EndOfFile, "", "", ""

@@ -146,7 +146,7 @@ func (r *reader) file(name string, data []byte, depth int, f File) {
 		r.damage(name, maxFile, 0, "", parse.BadValue, fmt.Sprintf("an option file of up to %d bytes", maxFile), fmt.Sprintf("%d bytes", f.Size))
 	}
 	if text, mark := plainText(data); mark > 0 {
-		stop(r.damage(name, 0, mark, "encoding", parse.BadText, "[group]", "a mark that editors of Windows write"))
+		stop(r.damage(name, 0, mark, "encoding", parse.BadText, "[group]", "a byte order mark (BOM), as Windows editors write it"))
 		data = text // it says where things are all the same
 	}
 	group, grouped := "", false

@@ -93,7 +93,7 @@ func part(out *bytes.Buffer, header func(string) string, body io.Reader, depth i
 	}
 	text := bufio.NewReader(body)
 	if !IsText(text) {
-		fmt.Fprintf(out, "The attachment %q is no text: save it, and give its path\n", name)
+		fmt.Fprintf(out, "The attachment %q is not text: save it, and pass its path\n", name)
 		return true
 	}
 	if name != "" {

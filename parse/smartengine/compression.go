@@ -39,7 +39,7 @@ func (c *decompressor) expand(stored []byte, b Block) ([]byte, error) {
 		return stored, nil
 	}
 	if b.RawSize > maxRaw {
-		return nil, fmt.Errorf("%d bytes are more than the %d that are decompressed", b.RawSize, maxRaw)
+		return nil, fmt.Errorf("%d bytes exceed the decompression limit of %d", b.RawSize, maxRaw)
 	}
 	var err error
 	switch b.Compression {

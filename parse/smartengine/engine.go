@@ -177,7 +177,7 @@ func with(dir fs.FS, name string, use func(f fs.File, at io.ReaderAt, size int64
 	}
 	at, ok := f.(io.ReaderAt)
 	if !ok {
-		return false, fmt.Errorf("%s: not readable at random", name)
+		return false, fmt.Errorf("%s: does not support random access", name)
 	}
 	return true, use(f, at, info.Size())
 }

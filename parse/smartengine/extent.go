@@ -103,7 +103,7 @@ func (r *extentReader) entries(field string, b Block, content []byte, each func(
 	}
 	restarts := binary.LittleEndian.Uint32(content[len(content)-4:])
 	if uint64(restarts) > uint64(len(content)-4)/4 {
-		bad(len(content)-4, "restarts inside of the block", fmt.Sprint(restarts))
+		bad(len(content)-4, "restarts inside the block", fmt.Sprint(restarts))
 		return
 	}
 	end := len(content) - 4 - 4*int(restarts)
@@ -112,7 +112,7 @@ func (r *extentReader) entries(field string, b Block, content []byte, each func(
 		d := newDecoder(r.file, field, 0, content[pos:end])
 		shared, own, length := d.varint("shared"), d.varint("own"), d.varint("length")
 		if !d.OK() || shared > uint64(len(key)) || own > uint64(d.Left()) || length > uint64(d.Left())-own {
-			bad(pos, "an entry inside of the block", "another")
+			bad(pos, "an entry inside the block", "another")
 			return
 		}
 		last := key

@@ -94,7 +94,7 @@ func (d decoder) block(field string) Block {
 		Checksum: uint32(d.varint(field + ".checksum")), Compression: d.U8(field + ".compression"),
 	}
 	if d.OK() && uint64(out.Offset)+uint64(out.Size) > ExtentSize {
-		d.FailAt(field, parse.BadValue, d.Offset(), 0, "a block inside of its extent", fmt.Sprintf("%d+%d", out.Offset, out.Size))
+		d.FailAt(field, parse.BadValue, d.Offset(), 0, "a block inside its extent", fmt.Sprintf("%d+%d", out.Offset, out.Size))
 	}
 	return out
 }

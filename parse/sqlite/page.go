@@ -181,7 +181,7 @@ func (c *pageCheck) cell(n *node, i, content int) *parse.Damage {
 	overflow, ok := readCell(c.page[:c.usable], n, start)
 	if !ok {
 		return c.fail(parse.Truncated, start, c.usable-start, fmt.Sprintf("page.cell[%d]", i),
-			"a cell that ends within the page", "one that does not")
+			"a cell that ends within the page", "a cell that ends beyond it")
 	}
 	if overflow != 0 {
 		return c.link(overflow, fmt.Sprintf("page.cell[%d].overflow", i))

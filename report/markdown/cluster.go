@@ -160,7 +160,7 @@ func (p *page) evidence(point *phrase.Point) {
 		p.item(2, code(phrase.Place(&shown[i], point.Nodes))+says(shown[i].Quote))
 	}
 	if rest := len(point.Evidence) - len(shown); rest > 0 {
-		p.item(2, fmt.Sprintf("and %d more places", rest))
+		p.item(2, fmt.Sprintf("and %d more locations", rest))
 	}
 }
 

@@ -51,9 +51,9 @@ func Forbidden(c *analyze.Command) string {
 	case out == "" && c.Node == "":
 		return c.Why + "."
 	case out == "":
-		out = "start " + c.Node
+		out = "start " + anyOf(c.Node)
 	case c.Node != "":
-		out += " on " + c.Node
+		out += " on " + anyOf(c.Node)
 	}
 	switch {
 	case c.Why == "":
@@ -63,6 +63,15 @@ func Forbidden(c *analyze.Command) string {
 		out += ": " + c.Why
 	}
 	return out + "."
+}
+
+// anyOf turns a list of nodes into alternatives: "n1, n2 or n3".
+func anyOf(nodes string) string {
+	last := strings.LastIndex(nodes, ", ")
+	if last < 0 {
+		return nodes
+	}
+	return nodes[:last] + " or" + nodes[last+1:]
 }
 
 // Clock returns a time of the report as people write it.

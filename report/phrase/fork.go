@@ -24,7 +24,7 @@ func SideName(i int) string {
 
 // Side returns the nodes of a side, how much it wrote, and when.
 func Side(s *analyze.ForkSide) string {
-	text := fmt.Sprintf("%s: %s, to %s", strings.Join(s.Nodes, ", "), prose.Count(s.Transactions, "transaction"), prose.Seqno(s.Last))
+	text := fmt.Sprintf("%s: %s up to %s", strings.Join(s.Nodes, ", "), prose.Count(s.Transactions, "transaction"), prose.Seqno(s.Last))
 	if s.Since == "" {
 		return text
 	}
@@ -40,7 +40,7 @@ func Side(s *analyze.ForkSide) string {
 func SideTables(s *analyze.ForkSide, most int) string {
 	var parts []string
 	for _, t := range s.Tables[:min(most, len(s.Tables))] {
-		parts = append(parts, fmt.Sprintf("%s.%s %d", t.Database, t.Table, t.Transactions))
+		parts = append(parts, fmt.Sprintf("%s.%s (%d)", t.Database, t.Table, t.Transactions))
 	}
 	return strings.Join(parts, ", ") + prose.If(len(s.Tables) > most, " and %s", prose.Count(len(s.Tables)-most, "more table"))
 }
@@ -48,5 +48,5 @@ func SideTables(s *analyze.ForkSide, most int) string {
 // Replayable continues the tables of one of two sides: how many of its transactions can be merged into the other.
 func Replayable(sides []analyze.ForkSide, i int) string {
 	s := &sides[i]
-	return prose.If(s.Compared, "%s%d replayable on %c", prose.If(len(s.Tables) > 0, "; "), s.Replayable, 'B'-i)
+	return prose.If(s.Compared, "%s%d can be replayed on %c", prose.If(len(s.Tables) > 0, "; "), s.Replayable, 'B'-i)
 }

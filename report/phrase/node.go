@@ -64,6 +64,7 @@ func StateOf(c *analyze.Cluster, n *analyze.Node) State {
 		case leads(&c.Answer, n.Name):
 			s.Next = "start it first"
 		case outcome == analyze.Clean && News(&c.Answer) == Trap: // nobody is to start it yet
+		case outcome == analyze.Clean && startsWithOthers(&c.Answer, n.Name): // a label would single it out
 		case startsAlone && !gains(c, n) && !edited:
 			s.Next = "start normally"
 		case len(c.Nodes) > 1 && (c.Answer.Kind == analyze.Begin || c.Answer.Kind == analyze.Fine):
@@ -74,14 +75,35 @@ func StateOf(c *analyze.Cluster, n *analyze.Node) State {
 			s.Next = "repair, then start"
 		case outcome == analyze.Clean: // nobody is to start it yet
 		default:
-			s.Next = ShortOutcome(&n.Start)
+			s.Next = startProblem(&n.Start)
 		}
 	case n.Observed.IsUp():
 		s.Next = "running"
 	case outcome != analyze.Clean && outcome != analyze.Unknown && !n.Start.Joins && !c.Units.Seqnos:
-		s.Next = ShortOutcome(&n.Start)
+		s.Next = startProblem(&n.Start)
 	}
 	return s
+}
+
+// startProblem describes a start that fails or loses data, for a column that also has instructions.
+func startProblem(s *analyze.Start) string {
+	switch s.Outcome {
+	case analyze.Discards:
+		if s.Discards == nil {
+			return "a start drops entries"
+		}
+		return "a start " + ShortOutcome(s)
+	case analyze.Crashes, analyze.Hangs:
+		return ShortOutcome(s) + " at startup"
+	case analyze.Unknown:
+		return ""
+	}
+	return ShortOutcome(s)
+}
+
+// startsWithOthers reports whether one command of the answer starts n and other nodes.
+func startsWithOthers(a *analyze.Answer, n string) bool {
+	return slices.ContainsFunc(a.Now, func(c analyze.Command) bool { return server(c) == analyze.Starts && c.On(n) && len(nodesOf(c)) > 1 })
 }
 
 // gains reports whether the first plan gives n more than it holds.
@@ -154,7 +176,7 @@ func data(c *analyze.Cluster, n *analyze.Node) string {
 	case best == nil:
 		return ""
 	case best.Position.History != n.Position.History && best.Position.History != "" && n.Position.History != "":
-		return prose.Either(n.Position.Term < best.Position.Term, "diverged in an older term", "different history")
+		return prose.Either(n.Position.Term < best.Position.Term, "has entries that a newer leader replaced", "different history")
 	case n.Lacks != "":
 		return n.Lacks
 	case n.Position.Index < best.Position.Index && n.Position.Bound == analyze.Exact:
@@ -162,7 +184,7 @@ func data(c *analyze.Cluster, n *analyze.Node) string {
 	case len(n.Damage) > 0:
 		return "damaged"
 	case n.Position.Index >= best.Position.Index && n.Position.Term < best.Position.Term:
-		return "superseded by a newer term"
+		return "has entries that a newer leader replaced"
 	case n.Position.Index >= best.Position.Index && n.Position.Bound == analyze.Exact:
 		return "incomplete"
 	}
@@ -178,6 +200,8 @@ func Reach(c *analyze.Cluster, n *analyze.Node) string {
 	switch {
 	case c.Units.Seqnos:
 		text = prose.Seqno(n.Position.Index)
+	case n.Position.Term == 0 && n.Position.Index == 0 && n.Position.Bound == analyze.Exact:
+		text = "no entries"
 	case n.Position.Term == 0: // only names of files were given
 		text = "entry " + prose.Number(n.Position.Index)
 	}

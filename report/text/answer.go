@@ -101,7 +101,7 @@ func (p *page) way(c *analyze.Cluster, last int) {
 	if len(c.Plans) > 0 {
 		if see = c.Plans[0].See; c.Plans[0].Script != "" && len(steps) > 1 {
 			p.blank()
-			p.para(0, bold, "Run the steps below, or generate a script (with undo) for all hosts:")
+			p.para(0, bold, "To automate the steps below, generate a script (it can undo them):")
 			p.shell(c.Plans[0].Script)
 		}
 	}
@@ -112,12 +112,12 @@ func (p *page) way(c *analyze.Cluster, last int) {
 		p.steps(steps)
 		return
 	}
-	others := func(q *page, shown int) { // where the steps are that are not shown
+	others := func(q *page) {
 		q.blank()
-		q.para(0, bold, prose.Either(shown+1 == len(steps), fmt.Sprintf("Then step %d:", len(steps)), fmt.Sprintf("Then steps %d to %d:", shown+1, len(steps))))
+		q.para(0, bold, fmt.Sprintf("To see all %d steps, run:", len(steps)))
 		q.shell(see)
 	}
-	rest := p.try(func(q *page) { others(q, 1) })
+	rest := p.try(others)
 	most := 1 + slices.IndexFunc(steps, func(s phrase.Step) bool { return s.Check && !s.Commands[0].Preliminary })
 	if most == 0 || most == len(steps) {
 		most = len(steps) - 1
@@ -127,7 +127,7 @@ func (p *page) way(c *analyze.Cluster, last int) {
 		shown++
 	}
 	p.steps(steps[:shown])
-	others(p, shown)
+	others(p)
 }
 
 // offers writes commands of which a person takes one, each under what it is for

@@ -61,7 +61,7 @@ func (p *page) findings(c *analyze.Cluster) {
 func (p *page) title(t *phrase.Topic, where string) {
 	text := t.Title
 	if where != "" {
-		text += ": " + where
+		text = where + ": " + text
 	}
 	p.entry(body, piece{severityStyles[t.Severity], phrase.Severity(t.Severity)}, severityCells, bold, text+" ("+t.ID+")")
 	if p.titleRows != nil {

@@ -85,7 +85,7 @@ func TestExplainOtherMessages(t *testing.T) {
 		{"several programs print it", "Could not open log file.", "In a log of WeSQL:\n\n# A log file is missing\n"},
 		{"only a finding's page quotes it", "# Latest cowsql segment ID: 81", "# LWC059 "},
 		{"unknown, and so is the program", "23:12:30.099 [DEBUG]: the moon is full", "# lastwrite does not recognize this line\n\nIt does not identify "},
-		{"a note is no error", "2026-03-01 4:05:06 0 [Note] WSREP: the moon is full", "# A note; the server doesn't call it an error\n"},
+		{"a note is no error", "2026-03-01 4:05:06 0 [Note] WSREP: the moon is full", "# A note of the server, not an error\n"},
 		{"unknown, but the program is known", "WSREP: the moon is full", "# lastwrite does not recognize this line\n\nIt comes from MariaDB, "},
 	}
 	for _, tt := range tests {

@@ -74,7 +74,7 @@ func TestInspectFilesOfOtherFamilies(t *testing.T) {
 		want                     []string
 	}{
 		{"galera", "damaged-checkpoints-and-system-tablespace", "node2", "ib_logfile0", 1, []string{
-			"format MariaDB 10.8 (0x50687973), made by MariaDB 10.11.19\n", "DAMAGE: ib_logfile0@4096+4160 redo.checkpoint: bad-value: want a checkpoint with a good checksum, got none\n"}},
+			"format MariaDB 10.8 (0x50687973), made by MariaDB 10.11.19\n", "DAMAGE: ib_logfile0@4096+4160 redo.checkpoint: bad-value: want a checkpoint with a valid checksum, got none\n"}},
 		{"galera", "damaged-checkpoints-and-system-tablespace", "node1", "ib_logfile0", 1, []string{
 			"ib_logfile0: InnoDB redo log, 0 bytes\n  DAMAGE: ib_logfile0 redo: truncated: "}},
 		{"galera", "damaged-checkpoints-and-system-tablespace", "node3", "ib_logfile0", 0, []string{
@@ -84,7 +84,7 @@ func TestInspectFilesOfOtherFamilies(t *testing.T) {
 			"space 0, pages of 16384 bytes, flags 0x15, 640 pages by its header\n", "the file has 128 fewer: ", "in the doublewrite area: 128 pages\n"}},
 		{"galera", "donor-killed-while-paused", "node1", "grastate.dat", 0, []string{", seqno 718, safe_to_bootstrap 0\n", "    safe_to_bootstrap: 0 (byte 112)\n"}},
 		{"galera", "donor-killed-while-paused", "node1", "galera.cache", 0, []string{
-			"layout of Galera 4, not closed", "the provider says: found gapless sequence\n", ", digest ", "configuration "}},
+			"layout of Galera 4, not closed", "the provider reports: found gapless sequence\n", ", digest ", "configuration "}},
 		{"galera", "donor-killed-while-paused", "node1", "error.log", 0, []string{"server log, ", "ist-sending\n"}},
 		{"manticore", "torn-log-tail", "n2", data + "binlog/binlog.0000", 1, []string{
 			"version 16, 15 transactions in 16 records\n", "the replay ends at byte 2732: torn-record\n", "table t1: 15 transactions, TIDs 1 to 15\n", "DAMAGE: binlog.0000@"}},
@@ -103,7 +103,7 @@ func TestInspectFilesOfOtherFamilies(t *testing.T) {
 		{"wesql-synthetic", "engine-damage", "node1", "smartengine/3.wal", 1, []string{
 			"a start takes 8 records up to byte 669\n", "it truncates the latest log there, " +
 				"with a warning\n", "readable after that: 15 records with 8 rows, sequences 38 to 52\n",
-			"sequence 30, prepare, 1 row, transaction 116 of server 901\n", ", LOST by a start\n", "DAMAGE: 3.wal@669+55 checksum: bad-checksum: "}},
+			"sequence 30, prepare, 1 row, transaction 116 of server 901\n", ", LOST at startup\n", "DAMAGE: 3.wal@669+55 checksum: bad-checksum: "}},
 		{"wesql-synthetic", "engine-damage", "node2", "smartengine/CURRENT", 0, []string{"checkpoint 0.checkpoint, then manifests from 1.manifest on"}},
 		{"wesql-synthetic", "engine-damage", "node3", "smartengine/0.sst", 1, []string{"the two headers differ, and the engine refuses the file; header 2 is good\n"}},
 		{"manticore", "two-clusters-opposite-winners", "n1", "var/log/manticore/searchd.log", 0, []string{"log of Manticore, "}},

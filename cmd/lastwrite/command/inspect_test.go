@@ -25,7 +25,7 @@ func TestInspectFiles(t *testing.T) {
 			": term 1, command, 8248 bytes at byte ", ": database demo, pages 3, 7\n"}},
 		{"replicas-diverged-silently", "n2", "open-1", 0, []string{
 			"open-1: open segment, 8388608 bytes\n", "#1: term 1, command", "valid data ends at byte 371984\n", "zeros from byte 371984 to the end\n"}},
-		{"replicas-diverged-silently", "n2", "open-2", 0, []string{"prepared and never written: all bytes are zero\n"}},
+		{"replicas-diverged-silently", "n2", "open-2", 0, []string{"preallocated and never written: all bytes are zero\n"}},
 		{"replicas-diverged-silently", "n2", "metadata1", 0, []string{"format 1, version 3, term 2, voted for nobody\n"}},
 		{"replicas-diverged-silently", "n2", "info.yaml", 0, []string{"ID 8092667911390072010, address 127.0.0.1:21291, role voter\n"}},
 		{"replicas-diverged-silently", "n2", "cluster.yaml", 0, []string{"ID 14969681177632161753, address 127.0.0.1:21292, role voter\n"}},
