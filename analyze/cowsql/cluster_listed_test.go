@@ -30,23 +30,23 @@ func TestLoneMemberWaits(t *testing.T) {
 		name, missing string
 		dir           fstest.MapFS
 	}{
-		{"a spare", "10.0.0.1:9000 and 10.0.0.2:9000 are", fstest.MapFS{
+		{"a spare", "10.0.0.1:9000 and 10.0.0.2:9000", fstest.MapFS{
 			"metadata1": file(raftlog.Metadata{Version: 1, Term: 1}.Encode()), "info.yaml": own["info.yaml"], "cluster.yaml": list(0, 0, 2),
 		}},
-		{"its log is gone", "10.0.0.1:9000 and 10.0.0.2:9000 are", fstest.MapFS{
+		{"its log is gone", "10.0.0.1:9000 and 10.0.0.2:9000", fstest.MapFS{
 			"metadata1": own["metadata1"], "info.yaml": own["info.yaml"], "cluster.yaml": list(0, 0, 0),
 		}},
-		{"it waits to join", "10.0.0.1:9000 is", fstest.MapFS{
+		{"it waits to join", "10.0.0.1:9000", fstest.MapFS{
 			"info.yaml": own["info.yaml"], "cluster.yaml": file([]byte("- Address: 10.0.0.1:9000\n  ID: 0\n  Role: 0\n")), "join": file(nil),
 		}},
-		{"nothing tells which member it is", "the data of 2 of 10.0.0.1:9000, 10.0.0.2:9000 and 10.0.0.3:9000 is", unknown},
+		{"nothing tells which member it is", "the data of 2 of 10.0.0.1:9000, 10.0.0.2:9000 and 10.0.0.3:9000", unknown},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
 			c := judge(t, map[string]fstest.MapFS{"n3": tt.dir})
 			a := recovery.Answer(&c, []string{"n3"}, "", false)
 			assert.Equal(t, analyze.Wait, a.Kind)
-			assert.Equal(t, "Do not start anything yet: "+tt.missing+" missing and may be ahead.", a.Headline)
+			assert.Equal(t, "Do not start anything yet: there is no copy of "+tt.missing+", which may be ahead.", a.Headline)
 			assert.False(t, a.Loses.Known)
 		})
 	}

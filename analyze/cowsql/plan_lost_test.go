@@ -53,8 +53,8 @@ func TestLostClosedSegment(t *testing.T) {
 		return node(1, 1, []raftlog.Entry{change(1, voters(1))}, transactions(1, 2, 4), transactions(1, 6, 4), transactions(1, 10, 4))
 	}
 	for lost, headline := range map[string]string{
-		lastSegment: "Segment " + lastSegment + " of n1 is missing. Look for it, or stop the server and take a fresh copy. If that is impossible: " +
-			"Quarantine 1 file on n1, then start it",
+		lastSegment: "Segment " + lastSegment + " of n1 is missing. Look for it, or stop the server and take a fresh copy. If that is impossible, " +
+			"rename 1 file on n1 so that the server ignores it, then start n1",
 		confSegment + " " + middleSegment: "Segment 0000000000000001-0000000000000005 is missing, and the log cannot be replayed without it. " +
 			"Look for that file or a snapshot, or stop n1 and copy it again",
 	} {

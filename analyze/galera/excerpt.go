@@ -385,10 +385,11 @@ func rankRemnants(c *analyze.Cluster, known []*remnant) {
 	if safe && best.state != nil {
 		best.node.Start = analyze.Start{Outcome: analyze.Clean, Why: "safe_to_bootstrap is 1 in grastate.dat"}
 	}
-	p := analyze.Plan{ID: "continue-from-" + best.Name, Base: best.Name, Kind: analyze.Begin, Title: "Bootstrap " + best.Name + "."}
+	rest := prose.If(len(known) > 1, " Start the others afterwards.")
+	p := analyze.Plan{ID: "continue-from-" + best.Name, Base: best.Name, Kind: analyze.Begin, Title: "Bootstrap " + best.Name + "." + rest}
 	actions := stopEverywhere(lists.Map(known, (*remnant).host))
 	if !safe {
-		p.Kind, p.Title = analyze.Edit, "Set safe_to_bootstrap: 1 on "+best.Name+", then bootstrap it."
+		p.Kind, p.Title = analyze.Edit, "Set safe_to_bootstrap: 1 on "+best.Name+", then bootstrap it."+rest
 		p.Provided = recovery.NoOthers
 		actions = append(actions, best.setBootstrapFlag("1", "this sets safe_to_bootstrap: 1. A backup of the file is kept"))
 	}

@@ -46,8 +46,8 @@ func (a nodeAction) numbered(h *recovery.Host, base bool) []recovery.Action {
 		if have != nil {
 			out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: file, Why: "this keeps the old state file", Guards: a.stateGuards(h)})
 		}
-		return append(out, recovery.Action{Op: recovery.Write, Host: h, Path: file, Lines: text, Why: "the file has the format that the " +
-			"server writes", Guards: seqnoGuard(nil, file)})
+		return append(out, recovery.Action{Op: recovery.Write, Host: h, Path: file, Lines: text, Why: "the new file has the recovered position",
+			Guards: seqnoGuard(nil, file)})
 	}
 	var lines []string
 	change := func(key string, differs bool) {
@@ -170,7 +170,7 @@ func (g *group) word(p *analyze.Plan, w *model, actions []nodeAction) {
 			prose.Either(slices.Equal(touched, []string{w.name()}), "it", w.name())
 	}
 	if index := lostBinlog(actions); index != "" {
-		p.Title = fmt.Sprintf("Rename %s where its last binary log is missing, then bootstrap %s", index, w.name())
+		p.Title = fmt.Sprintf("Rename %s on each node whose last binary log is missing, %sbootstrap %s", index, prose.If(len(actions) == 1, "then "), w.name())
 	}
 	if from := w.aside(); from != "" {
 		p.Kind, p.Title = analyze.Edit, fmt.Sprintf("Rename %s to %s on %s, then bootstrap it", path.Base(from), path.Base(w.host().Data), strings.TrimSuffix(w.name(), "/"+path.Base(from)))
@@ -251,7 +251,7 @@ func (g *group) stopping() []recovery.Action {
 const settled = "once the others are Synced, return to the normal start configuration"
 
 func stopEverywhere(hosts []*recovery.Host) []recovery.Action {
-	return recovery.Each(hosts, recovery.Action{Op: recovery.Stop, Why: "do this even if it looks down: a leftover process can cause a split brain"})
+	return recovery.Each(hosts, recovery.Action{Op: recovery.Stop, Why: "do this even if it is down: an automatic restart can cause a split brain"})
 }
 
 // bootstrapping starts h alone and looks whether it has what it should have.
@@ -291,7 +291,7 @@ func (g *group) starting(w *model, actions []nodeAction, release []recovery.Acti
 	for _, a := range others {
 		why := "start one node at a time, and wait until wsrep_local_state_comment is Synced"
 		if a.Kept {
-			why += fmt.Sprintf(" (IST, %s)", prose.Count(a.Join.Events, "write set"))
+			why += fmt.Sprintf(". It needs an IST of %s", prose.Count(a.Join.Events, "write set"))
 		} else {
 			why += ". It needs a full state transfer" + g.volume(w)
 		}

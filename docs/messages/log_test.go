@@ -32,7 +32,7 @@ func TestReadLog(t *testing.T) {
 		served    bool
 	}{
 		{"the cause is before its consequences", started + redo + plugin + aborting, "The redo log was written by another version", 2, false},
-		{"only the last start counts", started + redo + aborting + started + plugin + aborting, "InnoDB doesn't start", 5, false},
+		{"only the last start counts", started + redo + aborting + started + plugin + aborting, "InnoDB does not start", 5, false},
 		{"killed while it served", started + ready + client, "", 0, true},
 		{"stopped cleanly", started + ready + stopped, "", 0, false},
 		{"an error long before the last one", started + ready + strings.Replace(redo, "4:00:02", "4:20:00", 1) + strings.Replace(aborting, "4:00:02", "4:50:00", 1), "The start failed", 4, true},

@@ -38,7 +38,7 @@ func TestLastRunOfRealLogs(t *testing.T) {
 		cause, peer string // expressions
 	}{
 		{"expired-certificate", messages.Failed, "^the TLS certificate .* expired", "none"},
-		{"dns", messages.Failed, "^names .* do not resolve", "none"},
+		{"dns", messages.Failed, "^DNS does not resolve", "none"},
 		{"port-4567-joiner", messages.Failed, "^probably .* port 4567", "none"},
 		{"port-4567-member", messages.Running, "none", "none"},
 		{"port-4568-hanging", messages.Starting, "none", "none"},
@@ -103,8 +103,8 @@ func TestLastRun(t *testing.T) {
 		cause     string
 	}{
 		{"a later good start supersedes", connecting + unresolved + timeout + connecting + unresolved + synced, messages.Running, "none"},
-		{"a restart that has only begun does not", connecting + unresolved + timeout + started, messages.Failed, "^probably names"},
-		{"a position query does not", connecting + unresolved + timeout + recovery, messages.Failed, "^probably names"},
+		{"a restart that has only begun does not", connecting + unresolved + timeout + started, messages.Failed, "^probably DNS"},
+		{"a position query does not", connecting + unresolved + timeout + recovery, messages.Failed, "^probably DNS"},
 		{"a stale name does not explain damage", connecting + unresolved + redo + aborting, messages.Failed, "none"},
 		{"nor a timeout among peers", connecting + unresolved + established("10.0.0.2") + timeout, messages.Failed, "none"},
 		{"loopback among hosts", connecting + established("10.0.0.2") + loopback + noState, messages.Failed, "loopback"},

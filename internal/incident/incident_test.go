@@ -118,7 +118,7 @@ func TestConfirm(t *testing.T) {
 		"another view change": {analyze.Edit, forkAt(100, analyze.OneHistory, "view change"), nil, nil, true, "Nothing is lost."},
 		"behind":              {analyze.Edit, none, func(c *analyze.Cluster) { c.Nodes[1].Position.Index = 99 }, nil, false, "db2 is at seqno 99"},
 		"new history":         {analyze.Edit, none, func(c *analyze.Cluster) { c.Nodes[0].Position.History = "v" }, nil, false, "another history"},
-		"one is down":         {analyze.Edit, same, func(c *analyze.Cluster) { c.Nodes[2].Observed.Running = false }, nil, false, "db3 is not known to serve"},
+		"one is down":         {analyze.Edit, same, func(c *analyze.Cluster) { c.Nodes[2].Observed.Running = false }, nil, false, "db3 is not known to be serving"},
 		"no quorum":           {analyze.Edit, same, func(c *analyze.Cluster) { c.Nodes[2].Observed.Last.State = analyze.StateNoQuorum }, nil, false, "db3 is not"},
 		"one is missing":      {analyze.Edit, same, func(c *analyze.Cluster) { c.Nodes = c.Nodes[:2] }, nil, false, "db3 was neither"},
 		"one is lost":         {analyze.Edit, same, func(c *analyze.Cluster) { c.Nodes = c.Nodes[:2] }, []string{"db3"}, true, "db1 and db2 serve"},

@@ -221,7 +221,7 @@ func TestMappedFilesAreSigns(t *testing.T) {
 	got := signs(t, dir, "n1")
 	require.Len(t, got, 1)
 	require.Contains(t, got[0], real(t, file)+": the process ")
-	require.Contains(t, got[0], "has it mapped")
+	require.Contains(t, got[0], "has it memory-mapped")
 }
 
 func TestListeningSocketsAreSigns(t *testing.T) {

@@ -69,7 +69,7 @@ func words() template.FuncMap {
 		"cluster": phrase.Cluster, "headline": phrase.Headline, "losses": phrase.Losses, "news": phrase.News,
 		"sideName": phrase.SideName, "side": phrase.Side, "saveFirst": func() string { return phrase.SaveFirst },
 		"sideTables": func(s *analyze.ForkSide) string { return phrase.SideTables(s, phrase.ManyTables) },
-		"walk":       phrase.Sequence, "way": phrase.AnswerSteps, "forbidden": phrase.Forbidden,
+		"walk":       phrase.Sequence, "way": phrase.AnswerSteps, "forbidden": phrase.Forbidden, "sentence": prose.Sentence,
 		"ranked": report.Ranked, "state": phrase.StateOf, "role": phrase.Role, "clock": phrase.Clock,
 		"chart": chart, "axis": axis, "meaning": meaning, "characters": characters,
 		"tally": phrase.Tally, "topics": phrase.Topics, "severity": phrase.Severity, "place": phrase.Place,
@@ -137,6 +137,9 @@ func steps(p *analyze.Plan, node string) []string {
 			continue
 		}
 		step := string(s.Op) + " " + s.File
+		if s.Op == analyze.LeaveOut {
+			step = "omit " + prose.Either(s.File == ".", "the entire directory", s.File)
+		}
 		if from := head(s.From, 4); len(s.From) > 0 && s.Op != analyze.Write {
 			step += " from " + strings.Join(from.Shown.([]string), ", ")
 			if from.More > 0 {

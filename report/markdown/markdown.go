@@ -30,7 +30,7 @@ func Render(w io.Writer, d *report.Document) error {
 		p.cluster(&d.Clusters[i], len(d.Clusters) > 1)
 	}
 	p.inputs(d)
-	p.line(fmt.Sprintf("Made by %s, which changed nothing.", text(phrase.Tool(d))))
+	p.line(fmt.Sprintf("Created by %s. No input was changed.", text(phrase.Tool(d))))
 	_, err := w.Write(p.buf.Bytes())
 	return errors.Join(p.err, err)
 }

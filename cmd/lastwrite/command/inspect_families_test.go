@@ -74,7 +74,7 @@ func TestInspectFilesOfOtherFamilies(t *testing.T) {
 		want                     []string
 	}{
 		{"galera", "damaged-checkpoints-and-system-tablespace", "node2", "ib_logfile0", 1, []string{
-			"format MariaDB 10.8 (0x50687973), made by MariaDB 10.11.19\n", "DAMAGE: ib_logfile0@4096+4160 redo.checkpoint: bad-value: want a checkpoint with a valid checksum, got none\n"}},
+			"format MariaDB 10.8 (0x50687973), created by MariaDB 10.11.19\n", "DAMAGE: ib_logfile0@4096+4160 redo.checkpoint: bad-value: expected a checkpoint with a valid checksum, found none\n"}},
 		{"galera", "damaged-checkpoints-and-system-tablespace", "node1", "ib_logfile0", 1, []string{
 			"ib_logfile0: InnoDB redo log, 0 bytes\n  DAMAGE: ib_logfile0 redo: truncated: "}},
 		{"galera", "damaged-checkpoints-and-system-tablespace", "node3", "ib_logfile0", 0, []string{

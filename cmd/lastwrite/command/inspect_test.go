@@ -31,9 +31,9 @@ func TestInspectFiles(t *testing.T) {
 		{"replicas-diverged-silently", "n2", "cluster.yaml", 0, []string{"ID 14969681177632161753, address 127.0.0.1:21292, role voter\n"}},
 		{"closed-segment-checksum-middle", "n1", "0000000000000002-0000000000000041", 1, []string{
 			"valid data ends at byte 149360\n", "after the damage, from byte 157640: 19 entries in 19 batches of term 1\n", "    23: term 1, command",
-			"DAMAGE: 0000000000000002-0000000000000041@149364+4 batch[21].data-crc: bad-checksum: want 38912219, got 9ef36bb0 computed; one flipped bit explains it: bit 4 of byte 149592\n"}},
-		{"odd-segment-names", "n2", "0000000000000128-0000000000000127", 1, []string{"DAMAGE: ", "count: bad-value: want 1 to 262144, got 0\n"}},
-		{"metadata-damaged", "n3", "metadata2", 1, []string{"DAMAGE: metadata2@32+11 size: trailing: want 32 bytes, got 43 bytes\n"}},
+			"DAMAGE: 0000000000000002-0000000000000041@149364+4 batch[21].data-crc: bad-checksum: expected 38912219, found 9ef36bb0 computed; one flipped bit explains it: bit 4 of byte 149592\n"}},
+		{"odd-segment-names", "n2", "0000000000000128-0000000000000127", 1, []string{"DAMAGE: ", "count: bad-value: expected 1 to 262144, found 0\n"}},
+		{"metadata-damaged", "n3", "metadata2", 1, []string{"DAMAGE: metadata2@32+11 size: trailing: expected 32 bytes, found 43 bytes\n"}},
 		{"snapshot-data-damaged-silent", "n2", "snapshot-1-320-3583728", 1, []string{
 			"state at index 320, term 1, by its name\n", "database demo: 1 page of 4096 bytes at byte 40, WAL of ",
 			"668 valid frames in 314 transactions, 667 of 669 committed, 23 pages after it\n", "DAMAGE: ", "checksum: bad-checksum"}},
