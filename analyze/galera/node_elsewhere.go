@@ -236,5 +236,5 @@ func (e *engine) lacksUndo() bool {
 
 // lacksLog reports whether the server was killed and no redo log was given.
 func (m *model) lacksLog() bool {
-	return !m.Engine.Clean && slices.ContainsFunc(m.Engine.Doubts, func(d doubt) bool { return d.cause() == innodb.LogMissing })
+	return !m.Arbitrator && !m.Engine.Clean && slices.ContainsFunc(m.Engine.Doubts, func(d doubt) bool { return d.cause() == innodb.LogMissing })
 }
