@@ -165,6 +165,21 @@ func TestEmptyWsrepTablespaceWithoutDictionary(t *testing.T) {
 	assert.Equal(t, []string{"mysql/wsrep_cluster_members.ibd"}, m.Tables.WsrepSchema)
 }
 
+func TestTruncatedWsrepTablespace(t *testing.T) {
+	m := node(t, "n1", 1, writes("w", 3)).with(func(m *model) { m.Engine.Cut = []string{"mysql/wsrep_cluster.ibd"} })
+	c := judged(t, analyze.Options{}, m)[0]
+	assert.Contains(t, findingIDs(c, "n1"), "LWG078")
+	assert.Equal(t, analyze.Refuses, c.Nodes[0].Start.Outcome)
+}
+
+func TestMissingAfterRename(t *testing.T) {
+	m, gone := node(t, "n1", 1, writes("w", 3)), []string{"t/next.ibd"}
+	r := &innodb.Recovery{Tables: []innodb.Table{{Name: "t/next", Former: "t/last", Space: 98}}}
+	assert.Empty(t, m.missingAfterRename(r, gone), "the log has nothing to apply")
+	r.Tables[0].Modified = true
+	assert.Equal(t, "InnoDB: Tablespace 98 was not found at ./t/last.ibd.", m.missingAfterRename(r, gone))
+}
+
 func TestInterruptedSchemaChangeExplainsFiles(t *testing.T) {
 	m := node(t, "n1", 1, writes("w", 3))
 	m.Tables.Changing = []ddllog.Target{

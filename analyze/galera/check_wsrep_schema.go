@@ -1,18 +1,25 @@
 package galera
 
-import "github.com/lastwrite/lastwrite/analyze/internal/check"
+import (
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+)
 
 // noWsrepSchema ends a start that cannot open the tables mysql.wsrep_* (measured with MariaDB 10.11).
 const noWsrepSchema = "WSREP: Failed to init wsrep schema"
 
-// checkWsrepSchema reports missing tablespaces of the tables in which Galera stores its view.
+// checkWsrepSchema reports missing and truncated tablespaces of the tables in which Galera stores its view.
 func checkWsrepSchema(g *comparison, m *model) check.Problems {
-	files := m.Tables.WsrepSchema
+	truncated := lists.Where(m.Engine.Cut, func(file string) bool { return strings.HasPrefix(file, "mysql/wsrep_") })
+	files := slices.Concat(m.Tables.WsrepSchema, truncated)
 	if len(files) == 0 || !m.Condition.usable() {
 		return nil
 	}
 	return check.Problems{check.New("LWG078", m.name(), g.fileEvidence(m, files, "no data"),
-		"Tablespaces of Galera's system tables are missing or empty: %s. The server fails with %q. Application data is not affected.",
+		"Tablespaces of Galera's system tables are missing or truncated: %s. The server fails with %q. Application data is not affected.",
 		fileList(files), noWsrepSchema).
 		With(check.NeedsFix|check.NeedsResync|check.Demoted).
 		Refuses(noWsrepSchema).

@@ -102,7 +102,7 @@ func readEngine(ctx context.Context, m *model) (*engine, error) {
 		}
 	}
 	e.NeedsTables = r.TableMissing && len(e.Gone) > 0
-	if refusal := m.cannotRecreate(r); refusal != "" && e.Refusal == "" {
+	if refusal := cmp.Or(m.cannotRecreate(r), m.missingAfterRename(r, e.Gone)); refusal != "" && e.Refusal == "" {
 		e.Refusal, e.Refused, e.NeedsTables = refusal, r.Log.File, true
 	}
 	e.Cut = ends.cut(e)

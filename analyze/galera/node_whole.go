@@ -209,3 +209,15 @@ func fileList(files []string) string {
 
 // maxNamed is how many tablespaces a finding names.
 const maxNamed = 8
+
+// missingAfterRename returns the server's error for a deleted tablespace that the redo log renames and
+// changes, "" if there is none. Another table's file can have its former name (measured with MariaDB 10.11).
+func (m *model) missingAfterRename(r *innodb.Recovery, gone []string) string {
+	for _, t := range r.Tables {
+		file := t.Name + ".ibd"
+		if t.Modified && !t.New && t.Former != "" && !m.Has(m.Layout.data(file)) && slices.Contains(gone, file) {
+			return fmt.Sprintf("InnoDB: Tablespace %d was not found at ./%s.ibd.", t.Space, t.Former)
+		}
+	}
+	return ""
+}

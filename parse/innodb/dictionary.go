@@ -29,6 +29,8 @@ type Table struct {
 	ID uint64
 	// Stale tells that the log may have dropped or renamed a table of Recovery.Shared.
 	Stale bool
+	// Modified tells that the log changes pages of a table of Recovery.Tables.
+	Modified bool
 }
 
 // Where SYS_TABLES begins, and offsets in a page of an index (MariaDB
@@ -88,7 +90,7 @@ func (r *recovery) tables() (out []Table, err error) {
 		case listed && n.deleted:
 			delete(found, id)
 		case listed:
-			t.Name, t.Former, t.New = cmp.Or(n.renamed, t.Name), n.former, n.headed
+			t.Name, t.Former, t.New, t.Modified = cmp.Or(n.renamed, t.Name), n.former, n.headed, n.modified
 			found[id] = t
 		case n.created && n.indexed && strings.HasPrefix(n.name, "./"):
 			r.Created = append(r.Created, Table{Name: cmp.Or(n.renamed, tableOfFile(n.name)), Space: id, Former: n.former, New: true})
