@@ -37,7 +37,7 @@ func checkLag(g *group) (found check.Problems) {
 					m.name(), prose.Number(b.Upper), w.name(), prose.Number(best), t, prose.Range("seqno", b.Upper+1, best)))
 			}
 		}
-		if m.Span.Known && m.Span.Lower > g.reach[w].Lower {
+		if m.Span.Known && g.reach[w].Bounded && m.Span.Lower > g.reach[w].Upper {
 			found = append(found, check.New("LWG042", m.name(), m.positionEvidence(),
 				"%s is at %s, and %s is at %s, but the extra seqnos are only view changes. "+
 					"If the cluster continues from %s, this node fails to join with \"Reversing history: ... "+

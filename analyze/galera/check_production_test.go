@@ -218,6 +218,16 @@ func TestEncryptedPositions(t *testing.T) {
 		assert.Equal(t, []string{"read-positions", "continue-from-n1", "continue-from-n2"}, lists.Map(c.Plans, func(p analyze.Plan) string { return p.ID }))
 		assert.NotContains(t, findingIDs(c, "n1"), "LWG024")
 	})
+	t.Run("a joint start gets the positions from the servers", func(t *testing.T) {
+		crashed := func(name string, i int) maker { return node(t, name, 1, history).crashed(10).in(2, i, 2).within(5).with(encrypted) }
+		plan := judged(t, analyze.Options{}, crashed("n1", 0), crashed("n2", 1))[0].Plans[0]
+		require.Equal(t, "restore-primary-component", plan.ID)
+		for _, name := range []string{"n1", "n2"} {
+			assert.True(t, slices.ContainsFunc(plan.Commands, func(c analyze.Command) bool {
+				return c.On(name) && c.Changes && strings.Contains(c.Run, "--wsrep-recover")
+			}), name)
+		}
+	})
 	t.Run("a lower bound is not the position", func(t *testing.T) {
 		c := judged(t, analyze.Options{}, node(t, "n1", 1, history[:10], members("n1"), writes("x", 5)).within(11).with(encrypted), node(t, "n2", 1, history[:10]))[0]
 		assert.Equal(t, "behind", nodeOf(t, c, "n2").Lacks)

@@ -451,7 +451,8 @@ func (g *group) planRestore() (analyze.Plan, bool) {
 		if m.Arbitrator {
 			continue
 		}
-		if edits := (nodeAction{model: m, State: m.stateToWrite(false)}).edits(false); len(edits) > 0 {
+		edits := nodeAction{model: m, State: m.stateToWrite(false)}.edits(false)
+		if edits = append(edits, m.recordServerPosition()...); len(edits) > 0 {
 			allEdits, touched = append(allEdits, edits...), append(touched, m.name())
 		}
 	}

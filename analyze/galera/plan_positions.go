@@ -10,6 +10,29 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
+// wsrepRecover runs crash recovery and prints the position. Newer packages of MariaDB have no program named mysqld.
+const wsrepRecover = "$(command -v mariadbd || echo mysqld) --user=mysql --wsrep-recover --skip-log-error 2>&1"
+
+// recordServerPosition lets the server recover a position that the files do not reveal, and writes it into
+// grastate.dat. A joint start needs it there: see nodeAction.numbered.
+func (m *model) recordServerPosition() []recovery.Action {
+	h := m.host()
+	if m.Span.Exact() || h.Remote() {
+		return nil
+	}
+	file := m.on(h, m.Layout.state("grastate.dat"))
+	guards := m.stateGuards(h)
+	if m.State == nil || m.State.Seqno != -1 { // the preceding edit has written -1
+		guards = []recovery.Guard{recovery.HasValue(file, "seqno", "-1")}
+	}
+	read := "s=$(" + wsrepRecover + ` | sed -n 's/.*Recovered position: [^:]*:\([0-9]*\).*/\1/p') && [ -n "$s" ]`
+	return []recovery.Action{{
+		Op: recovery.Run, Host: h, Path: file, To: file, Guards: guards,
+		Text:  read + recovery.Line(` && sed -i "s/^seqno:.*/seqno:   $s/" %s`, file),
+		Edits: "recover the position and record it in grastate.dat", Why: "only the server can read this node's position",
+	}}
+}
+
 // planReadPositions asks the servers for the positions that only they can read, because
 // they have the encryption keys. It applies if nothing else prevents a ranking.
 func (g *group) planReadPositions() (analyze.Plan, bool) {
@@ -26,7 +49,7 @@ func (g *group) planReadPositions() (analyze.Plan, bool) {
 	p.Title = fmt.Sprintf("Do not bootstrap yet: InnoDB is encrypted on %s. Run --wsrep-recover to read the position, then continue from the highest seqno",
 		prose.Join(names(unread)))
 	p.Commands = recovery.Commands(recovery.Each(lists.Map(unread, (*model).host), recovery.Action{
-		Op: recovery.Run, Text: "mysqld --user=mysql --wsrep-recover --skip-log-error 2>&1 | grep 'Recovered position'",
+		Op: recovery.Run, Text: wsrepRecover + " | grep 'Recovered position'",
 		Why: "run this with the service stopped. Then analyze again with --plan continue-from-NODE, where NODE has the highest seqno",
 	}))
 	return p, true

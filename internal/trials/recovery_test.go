@@ -73,6 +73,9 @@ func (tr *trial) choosePlan(c analyze.Cluster, action operatorAction) (analyze.P
 	return plan, true
 }
 
+// hostFunctions adapt the printed commands: the servers of a trial do not run as mysql, and have their own option files.
+const hostFunctions = `chown() { :; }; mariadbd() { PATH=$PATH:/usr/sbin command mariadbd --defaults-file="$PWD/my.cnf" "$@"; }; `
+
 // carryOut runs the printed commands that change files, and plays the service manager.
 func (tr *trial) carryOut(plan analyze.Plan) error {
 	replay := tr.prepareReplay(plan)
@@ -84,8 +87,7 @@ func (tr *trial) carryOut(plan analyze.Plan) error {
 			err = replay(nodes[0])
 		case c.Changes:
 			for i := 0; i < len(nodes) && err == nil; i++ {
-				// The servers of a trial do not run as mysql.
-				err = nodes[i].Shell(tr.Context(), "chown() { :; }; "+strings.ReplaceAll(c.Run, "/var/lib/mysql", nodes[i].Dir))
+				err = nodes[i].Shell(tr.Context(), hostFunctions+strings.ReplaceAll(c.Run, "/var/lib/mysql", nodes[i].Dir))
 			}
 		case strings.Contains(c.Run, "galera_new_cluster"):
 			err = tr.startAsUnit(nodes, "--wsrep-new-cluster")
