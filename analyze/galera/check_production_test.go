@@ -219,7 +219,9 @@ func TestEncryptedPositions(t *testing.T) {
 		assert.NotContains(t, findingIDs(c, "n1"), "LWG024")
 	})
 	t.Run("a joint start gets the positions from the servers", func(t *testing.T) {
-		crashed := func(name string, i int) maker { return node(t, name, 1, history).crashed(10).in(2, i, 2).within(5).with(encrypted) }
+		crashed := func(name string, i int) maker {
+			return node(t, name, 1, history).crashed(10).in(2, i, 2).within(5).with(encrypted)
+		}
 		plan := judged(t, analyze.Options{}, crashed("n1", 0), crashed("n2", 1))[0].Plans[0]
 		require.Equal(t, "restore-primary-component", plan.ID)
 		for _, name := range []string{"n1", "n2"} {

@@ -76,12 +76,13 @@ func composeOutages() []collectedOutage {
 		}
 	}
 	killed := inTurn("crash", "db1", "db2")
+	together := func(d *desk) { d.under(8*time.Second, func() { d.run("crash") }) }
 	return []collectedOutage{
 		{name: "the servers were killed", cause: killed},
 		{name: "files need repair", options: " --data", cause: afterwards(killed,
 			"cd /var/lib/docker/volumes && truncate -s 0 shop_db1/_data/grastate.dat && truncate -s 1M shop_db3/_data/ibdata1")},
 		{name: "the servers hang in startup", options: " --data", serversRun: true, cause: func(d *desk) { inTurn("kill")(d); d.run("wake") }},
-		{name: "one volume is lost", losesNode: true, cause: afterwards(killed, "docker rm shop-db3-1 && docker volume rm shop_db3")},
+		{name: "one volume is lost", losesNode: true, cause: afterwards(together, "docker rm shop-db3-1 && docker volume rm shop_db3")},
 	}
 }
 
