@@ -75,3 +75,13 @@ func TestRestoredMember(t *testing.T) {
 	assert.Empty(t, unproven(9))
 	assert.Contains(t, unproven(15), "n2 may have had more")
 }
+
+// TestRestoredMemberWithInexactPosition: the upper bound is enough to show that a copy is outdated.
+func TestRestoredMemberWithInexactPosition(t *testing.T) {
+	history := append(members("n1", "n2"), writes("w", 20)...)
+	newest := node(t, "n1", 1, history).crashed(21).in(2, 0, 2).with(func(m *model) {
+		m.Cache.Answers = []galera.Answer{{Source: process(t, 1), Seqno: 15}}
+	})
+	plan := judged(t, analyze.Options{}, newest, node(t, "n2", 1, history[:10]).within(8).in(2, 1, 2))[0].Plans[0]
+	assert.Contains(t, plan.Unproven, "n2 may have had more")
+}

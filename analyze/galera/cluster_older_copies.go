@@ -21,14 +21,17 @@ func (g *comparison) restoredMembers() []peer {
 
 // isOlderCopy reports whether another node saw the server of a directory after the end of that directory.
 func (g *comparison) isOlderCopy(m *model) bool {
-	if !m.Condition.usable() || !m.Span.Exact() {
+	if g.copyOf(m) != nil {
+		return true
+	}
+	if !m.Condition.usable() || !m.Span.Bounded {
 		return false
 	}
 	end := m.Span.Upper
 	if m.cacheFits() {
 		end = max(end, m.Cache.received())
 	}
-	return g.copyOf(m) != nil || slices.ContainsFunc(g.usable(), func(o *model) bool {
+	return slices.ContainsFunc(g.usable(), func(o *model) bool {
 		return o.UUID == m.UUID && o.cacheFits() && !g.conflict(m, o) && m.answeredAfter(end, o.Cache)
 	})
 }
