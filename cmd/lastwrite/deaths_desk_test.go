@@ -118,6 +118,7 @@ func (d *desk) state(machines []string) (all string) {
 	find /var/lib/mysql /var/lib/incus /var/lib/docker/volumes/*/_data /opt/local-path-provisioner -type f -exec cksum {} + 2>/dev/null | sort
 	`
 	for _, name := range machines {
+		d.run("on", name, "systemctl stop '*.timer'") // apt's daily jobs would change files meanwhile
 		all += d.run("on", name, retried(`! pgrep -f 'collect --agen[t]'`)+"; "+files+d.objects)
 	}
 	return all
