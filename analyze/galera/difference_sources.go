@@ -26,6 +26,8 @@ type Sources struct {
 	Defect       string   // why its data cannot be continued from, "" if it can
 	IsBackup     bool     // a backup tool wrote it
 	IsVotedOut   bool
+	IsMySQL      bool // Percona XtraDB Cluster or MySQL with Galera
+	IsClean      bool // it shut down cleanly, so its tablespaces are current without the redo log
 
 	Cache     string        // galera.cache, "" if it is missing
 	Index     *galera.Index // empty if the cache is of another history
@@ -44,7 +46,7 @@ func SourcesOf(n *analyze.Node) (*Sources, bool) {
 	}
 	s := &Sources{
 		Name: n.Name, FS: m.FS, Data: m.Data, History: m.UUID, HasPosition: m.Span.Known, Index: &galera.Index{},
-		IsBackup: m.Backup != nil, IsVotedOut: m.Condition == inconsistent,
+		IsBackup: m.Backup != nil, IsVotedOut: m.Condition == inconsistent, IsMySQL: fromMySQL(n.Product),
 		Binlogs: m.binlogFiles(), Failed: map[int64]string{}, Processes: map[galera.UUID]string{},
 	}
 	if m.Cache != nil {
@@ -63,7 +65,7 @@ func SourcesOf(n *analyze.Node) (*Sources, bool) {
 		s.Upper = int64(min(m.Span.Upper, maxSeqno))
 	}
 	if m.Engine != nil {
-		s.Holes = m.Engine.Holes
+		s.Holes, s.IsClean = m.Engine.Holes, m.Engine.Clean
 	}
 	if !m.Condition.usable() {
 		s.Defect = m.Why

@@ -150,14 +150,20 @@ func (t *Table) readExpressions(b []byte) bool {
 		if column >= len(t.Columns) {
 			return false
 		}
-		t.Columns[column].Generated = true
-		for _, c := range t.Columns {
-			if c.Type == rowlog.Timestamp && kind == 1 {
-				t.Special = "a stored generated column may depend on the time zone"
-			}
+		if t.Columns[column].Generated = true; kind == 1 {
+			t.NoteStoredExpression()
 		}
 	}
 	return !r.short
+}
+
+// NoteStoredExpression records that one of the columns, which must be complete, is generated and stored.
+func (t *Table) NoteStoredExpression() {
+	for _, c := range t.Columns {
+		if c.Type == rowlog.Timestamp {
+			t.Special = "a stored generated column may depend on the time zone"
+		}
+	}
 }
 
 // readExtra reads the typed values that MariaDB stores after the header (sql/unireg.h
@@ -165,7 +171,6 @@ func (t *Table) readExpressions(b []byte) bool {
 func (t *Table) readExtra(b []byte) bool {
 	const systemTime, fieldFlags, dataTypes, withoutOverlaps = 4, 129, 130, 131
 	if bytes.HasPrefix(b, []byte("/")) {
-		t.Special = "MySQL or MariaDB 5 wrote its definition"
 		return true
 	}
 	for len(b) >= 3 {

@@ -63,6 +63,7 @@ type Extraction struct {
 // Open makes the selection. The caller closes the result.
 func Open(ctx context.Context, r Request) (_ *Extraction, err error) {
 	x := &Extraction{decoder: newDecoder(), progress: r.Progress}
+	x.decoder.mysql = r.Node.IsMySQL // its schema changes may come without a format description
 	defer func() {
 		if err != nil {
 			x.Close()

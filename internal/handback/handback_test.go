@@ -60,6 +60,17 @@ func run(t *testing.T, status int, args ...string) *result {
 	return r
 }
 
+// write extracts without the command, and returns the summary and the directory.
+func write(t *testing.T, r handback.Request, format handback.Format) (*handback.Summary, string) {
+	x, err := handback.Open(t.Context(), r)
+	require.NoError(t, err)
+	defer x.Close()
+	dir := t.TempDir()
+	summary, err := x.Write(t.Context(), dir, format)
+	require.NoError(t, err)
+	return summary, dir
+}
+
 // editCache changes the galera.cache of a node.
 func editCache(t *testing.T, node string, edit func(content []byte, c *galera.Cache)) {
 	content := []byte(read(t, node, "galera.cache"))

@@ -25,21 +25,36 @@ import (
 type mysqlServer struct {
 	*testing.T
 	programs, dir string
+	server        *exec.Cmd
 }
 
 func startMySQL(t *testing.T) *mysqlServer {
 	fixtures.FullTier(t)
-	s := &mysqlServer{t, os.Getenv("LASTWRITE_TEST_MYSQL"), t.TempDir()}
+	s := &mysqlServer{T: t, programs: os.Getenv("LASTWRITE_TEST_MYSQL"), dir: t.TempDir()}
 	if s.programs == "" {
 		t.Skip("missing prerequisite: $LASTWRITE_TEST_MYSQL, a directory with mysqld, mysql and mysqlbinlog of MySQL 8")
 	}
-	options := []string{"--user=root", "--datadir=" + filepath.Join(s.dir, "data")}
-	s.run("", "mysqld", append(options, "--initialize-insecure")...)
-	server := s.command("mysqld", append(options, s.socket(), "--skip-networking", "--mysqlx=OFF", "--log-bin=binlog", "--binlog-checksum=NONE")...)
-	require.NoError(t, server.Start())
-	t.Cleanup(func() { _ = server.Wait() }) // the end of the context kills it
-	require.Eventually(t, func() bool { return s.command("mysql", s.socket(), "-uroot", "-e", "DO 1").Run() == nil }, 5*time.Minute, time.Second)
+	s.run("", "mysqld", s.options("--initialize-insecure")...)
+	s.start()
+	t.Cleanup(func() { _ = s.server.Wait() }) // the end of the context kills it
 	return s
+}
+
+func (s *mysqlServer) options(more ...string) []string {
+	return append([]string{"--user=root", "--datadir=" + filepath.Join(s.dir, "data")}, more...)
+}
+
+func (s *mysqlServer) start() {
+	s.server = s.command("mysqld", s.options(s.socket(), "--skip-networking", "--mysqlx=OFF", "--log-bin=binlog", "--binlog-checksum=NONE")...)
+	require.NoError(s, s.server.Start())
+	require.Eventually(s, func() bool { return s.command("mysql", s.socket(), "-uroot", "-e", "DO 1").Run() == nil }, 5*time.Minute, time.Second)
+}
+
+// extract writes all transactions of source, and returns the directory.
+func (s *mysqlServer) extract(source *node.Sources, format handback.Format) string {
+	summary, dir := write(s.T, handback.Request{Node: source}, format)
+	require.True(s, summary.Complete(), "%v %v", summary.Gaps, summary.Withheld)
+	return dir
 }
 
 func (s *mysqlServer) socket() string { return "--socket=" + filepath.Join(s.dir, "s") }
@@ -98,28 +113,27 @@ func (s *mysqlServer) asNode(log string) *node.Sources {
 func TestReplayOnMySQL(t *testing.T) {
 	t.Parallel()
 	s, before := startMySQL(t), read(t, "testdata/mysql_before.sql")
-	s.sql(before + "FLUSH BINARY LOGS;" + read(t, "testdata/mysql_after.sql") + "FLUSH BINARY LOGS;" +
-		"FLUSH TABLES kinds, no_key, parts, instant FOR EXPORT;") // the definitions reach their files
-	want, source, out := s.state(), s.asNode("binlog.000002"), map[handback.Format]string{}
-	for _, format := range []handback.Format{handback.Both, handback.Script} {
-		x, err := handback.Open(t.Context(), handback.Request{Node: source})
-		require.NoError(t, err)
-		out[format] = t.TempDir()
-		summary, err := x.Write(t.Context(), out[format], format)
-		x.Close()
-		require.NoError(t, err)
-		require.True(t, summary.Complete(), "%v %v", summary.Gaps, summary.Withheld)
-	}
+	s.sql(before + "FLUSH BINARY LOGS;" + read(t, "testdata/mysql_after.sql") + "FLUSH BINARY LOGS;")
+	want, source := s.state(), s.asNode("binlog.000002")
+	s.sql("SHUTDOWN")
+	require.NoError(t, s.server.Wait())
+	afterCrash := read(t, s.extract(source, handback.SQLOnly), "replay.sql")
+	assert.NotContains(t, afterCrash, "\nINSERT INTO")
+	source.IsClean = true
+	out := map[handback.Format]string{handback.Both: s.extract(source, handback.Both), handback.Script: s.extract(source, handback.Script)}
+	s.start()
 	sql := read(t, out[handback.Both], "replay.sql")
 	for _, text := range []string{
 		"`kinds` (`id`, `u8`, `i3`,", "(1, 18446744073709551615, -8388608, 1.5e0, -2.25e0, -12345678901234567890.0000000001, 4097, 2155, '9999-12-31', " +
 			"'-01:02:03.0405', '2024-02-29 23:59:59.999999', '2024-01-01 00:00:00.25', 'grüße', X'615c62006327', X'e9', X'01000000', X'fefe",
-		"2 /* paid */, 3, ", "`instant` (`added`, `id`, `kept`)", "`no_key` (`name`, `n`)", "DELETE FROM `shop`.`kinds`\n--     WHERE `id` = 3 AND ",
+		"2 /* paid */, 3, ", "\nINSERT INTO `shop`.`instant` (`added`, `id`, `kept`)", "\nUPDATE `shop`.`parts` SET `id` = 3", "\nDELETE FROM `shop`.`kinds`\n",
+		"`watched` is changed by a row event: plain SQL would fire its triggers",
 	} {
 		assert.Contains(t, sql, text)
 	}
 	for name, replay := range map[string]func(){
-		"replay.sql": func() { s.sql(sql) },
+		"replay.sql":               func() { s.sql(sql) },
+		"replay.sql after a crash": func() { s.sql(afterCrash) },
 		"replay.binlog": func() {
 			s.sql(s.run("", "mysqlbinlog", "--skip-gtids", "--verify-binlog-checksum", filepath.Join(out[handback.Both], "replay.binlog")))
 		},

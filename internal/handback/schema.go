@@ -91,6 +91,8 @@ type definition struct {
 type dictionary struct {
 	node   *node.Sources
 	tables map[[2]string]definition
+
+	triggers *triggerList // of MySQL 8, once it was needed
 }
 
 func (d *dictionary) lookup(database, table string) definition {
@@ -111,8 +113,8 @@ func (d *dictionary) read(dir, name string) definition {
 	base := path.Join(dir, frm.FileName(name))
 	f, err := d.node.FS.Open(base + ".frm")
 	if err != nil {
-		if table := d.readSDI(dir, name); table != nil {
-			return definition{table: table}
+		if table, id := d.readSDI(dir, name); table != nil {
+			return definition{table, d.whyNotPlainSQL(id)}
 		}
 		return definition{reason: "no file has its definition"}
 	}

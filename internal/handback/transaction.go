@@ -73,8 +73,8 @@ const maxTableMaps = 4096
 // A decoder reads the events of transactions.
 type decoder struct {
 	format  rowlog.Format // of the first description that it met
-	mysql   bool          // it met rows events of MySQL
-	hasRows bool          // it met any
+	mysql   bool          // the events are those of MySQL
+	hasRows bool          // it met a rows event
 	known   map[string]*tableMap
 	byID    map[uint64]*tableMap
 	event   rowlog.Event

@@ -5,6 +5,7 @@ package sdi
 import (
 	"encoding/json"
 	"errors"
+	"slices"
 
 	"github.com/lastwrite/lastwrite/internal/frm"
 	"github.com/lastwrite/lastwrite/internal/rowlog"
@@ -15,9 +16,6 @@ const MaxSize = 16 << 20
 
 // ErrMalformed means that a file has no readable definition of the table.
 var ErrMalformed = errors.New("no table definition")
-
-// unknownTriggers is why no table of MySQL is changed by plain SQL.
-const unknownTriggers = "its definition does not show whether it has triggers"
 
 type document struct {
 	Type  string `json:"dd_object_type"`
@@ -34,6 +32,7 @@ type column struct {
 	Hidden     int
 	Nullable   bool   `json:"is_nullable"`
 	Unsigned   bool   `json:"is_unsigned"`
+	Virtual    bool   `json:"is_virtual"`
 	Expression string `json:"generation_expression"`
 	Collation  uint16 `json:"collation_id"`
 	Elements   []struct{ Name []byte }
@@ -63,13 +62,13 @@ var columnTypes = map[int]rowlog.ColumnType{
 	31: rowlog.JSON,
 }
 
-// Parse reads the JSON of the table of that name.
+// Parse reads the JSON of the table of that name. It does not show whether the table has triggers.
 func Parse(text []byte, name string) (*frm.Table, error) {
 	var d document
 	if err := json.Unmarshal(text, &d); err != nil || d.Type != "Table" || d.Table.Name != name {
 		return nil, ErrMalformed
 	}
-	t := &frm.Table{Special: unknownTriggers}
+	t := &frm.Table{}
 	keyColumns := map[int]int{} // positions in t by those in d, for columns that can identify a row
 	for i, c := range d.Table.Columns {
 		if c.Hidden == hiddenByEngine || c.Hidden == hiddenBySQL { // no row event has these
@@ -86,6 +85,9 @@ func Parse(text []byte, name string) (*frm.Table, error) {
 	}
 	if len(t.Columns) == 0 {
 		return nil, ErrMalformed
+	}
+	if slices.ContainsFunc(d.Table.Columns, func(c column) bool { return c.Expression != "" && !c.Virtual }) {
+		t.NoteStoredExpression()
 	}
 	if len(d.Table.Indexes) > 0 { // the server sorts the keys that identify a row first
 		t.Key = d.Table.Indexes[0].key(keyColumns)

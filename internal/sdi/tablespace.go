@@ -13,10 +13,10 @@ const (
 	pageData, infimum, supremum       = 38, 99, 112
 	indexPage, blobPage               = 17853, 18 // FIL_PAGE_SDI, FIL_PAGE_SDI_BLOB
 
-	// In a record: the kind of object, the compressed length, and the zlib data.
-	tableObject, lengthAt, dataAt = 1, 29, 33
-	deleteMarked, storedOffPage   = 0x20, 0xc0
-	blobReference                 = 20
+	// In a record: the kind of object, its ID, the compressed length, and the zlib data.
+	tableObject, idAt, lengthAt, dataAt = 1, 4, 29, 33
+	deleteMarked, storedOffPage         = 0x20, 0xc0
+	blobReference                       = 20
 )
 
 // A tablespace is an uncompressed .ibd file.
@@ -25,12 +25,12 @@ type tablespace struct {
 	pageSize int
 }
 
-// FromTablespace returns the JSON of the table in a file-per-table tablespace. It does not
-// read compressed or encrypted pages.
-func FromTablespace(r io.ReaderAt) ([]byte, error) {
+// FromTablespace returns the JSON and the dictionary ID of the table in a file-per-table
+// tablespace. It does not read compressed or encrypted pages.
+func FromTablespace(r io.ReaderAt) (text []byte, id uint64, err error) {
 	var head [spaceFlagsAt + 4]byte
 	if _, err := r.ReadAt(head[:], 0); err != nil {
-		return nil, ErrMalformed
+		return nil, 0, ErrMalformed
 	}
 	const hasSDI, compressed = 1 << 14, 15 << 1
 	flags, t := binary.BigEndian.Uint32(head[spaceFlagsAt:]), tablespace{r, 16 << 10}
@@ -38,12 +38,12 @@ func FromTablespace(r io.ReaderAt) ([]byte, error) {
 		t.pageSize = 512 << shift
 	}
 	if flags&hasSDI == 0 || flags&compressed != 0 || t.pageSize < 4<<10 || t.pageSize > 64<<10 {
-		return nil, ErrMalformed
+		return nil, 0, ErrMalformed
 	}
 	// The two records of such a tablespace fit into the root.
 	root := t.page(t.rootNumber(), indexPage)
 	if root == nil || binary.BigEndian.Uint16(root[levelAt:]) != 0 {
-		return nil, ErrMalformed
+		return nil, 0, ErrMalformed
 	}
 	at := infimum
 	for range t.pageSize / dataAt {
@@ -52,10 +52,11 @@ func FromTablespace(r io.ReaderAt) ([]byte, error) {
 			break
 		}
 		if root[at-5]&deleteMarked == 0 && binary.BigEndian.Uint32(root[at:]) == tableObject {
-			return inflate(t.field(root, at))
+			text, err = inflate(t.field(root, at))
+			return text, binary.BigEndian.Uint64(root[at+idAt:]), err
 		}
 	}
-	return nil, ErrMalformed
+	return nil, 0, ErrMalformed
 }
 
 // page returns nil unless the page can be read and has that type.

@@ -28,8 +28,9 @@ type clustered struct {
 
 // A column has a fixed size; with 0 its length is stored before the record.
 type column struct {
-	size int
-	null bool // may be NULL
+	size  int
+	null  bool // may be NULL
+	short bool // has at most 255 bytes, so its length is always one byte
 }
 
 var (
@@ -65,12 +66,10 @@ const (
 // mysql.ibd, as the file is. It returns none if part of it cannot be read: damage is
 // the first page on the way that no copy in the doublewrite files makes good.
 func DictionaryTables(f File, doublewrite []File) (tables []Table, damage *parse.Damage, err error) {
-	first, err := readFirstPage(f)
-	if err != nil || !first.ok {
+	s, err := dictionaryStorage(f)
+	if s == nil {
 		return nil, nil, err
 	}
-	t := &spaceFiles{first.Space, []File{f}}
-	s := &storage{system: t, spaces: map[uint32]*spaceFiles{t.ID: t}, pageSize: t.Logical, copies: map[pageID][]pageCopy{}}
 	if err := s.addCopies(doublewrite); err != nil {
 		return nil, nil, err
 	}
@@ -79,6 +78,16 @@ func DictionaryTables(f File, doublewrite []File) (tables []Table, damage *parse
 		damage = s.damage
 	}
 	return tables, damage, err
+}
+
+// dictionaryStorage returns the pages of mysql.ibd, nil if its first page cannot be read.
+func dictionaryStorage(f File) (*storage, error) {
+	first, err := readFirstPage(f)
+	if err != nil || !first.ok {
+		return nil, err
+	}
+	t := &spaceFiles{first.Space, []File{f}}
+	return &storage{system: t, spaces: map[uint32]*spaceFiles{t.ID: t}, pageSize: t.Logical, copies: map[pageID][]pageCopy{}}, nil
 }
 
 // ReadTables is DictionaryTables without a look at copies and damage.
@@ -332,7 +341,7 @@ func (c clustered) row(page []byte, at int) (out [][]byte, ok bool) {
 			}
 			size = int(page[header])
 			header--
-			if size&0x80 != 0 { // columns of up to 255 bytes are not among them
+			if size&0x80 != 0 && !col.short {
 				size = size&0x3f<<8 | int(page[header])
 				header--
 			}

@@ -3,6 +3,8 @@ package innodb
 import (
 	"bytes"
 	"encoding/binary"
+	"os"
+	"path/filepath"
 	"slices"
 	"testing"
 
@@ -45,6 +47,22 @@ func TestDictionaryTables(t *testing.T) {
 	for _, name := range []string{"shop/t7", "shop/t8", "shop/t9"} { // dropped, discarded, renamed
 		assert.Nil(t, listed(name), name)
 	}
+}
+
+// TestTablesWithTriggers: a new installation has two triggers, both on sys.sys_config.
+func TestTablesWithTriggers(t *testing.T) {
+	ids, ok, err := TablesWithTriggers(ofMySQL(t, "many.ibd"))
+	require.NoError(t, err)
+	assert.False(t, ok, "the sample lacks their page: %v", ids)
+
+	fixtures.FullTier(t)
+	b, err := os.ReadFile(filepath.Join(fixtures.Field(t, "galera", "pxc-all-killed-newest-in-redo").Node(t, "n1").Path, "mysql.ibd"))
+	require.NoError(t, err)
+	ids, ok, err = TablesWithTriggers(File{Name: "mysql.ibd", At: bytes.NewReader(b), Size: int64(len(b))})
+	require.NoError(t, err)
+	require.True(t, ok)
+	require.Len(t, ids, 2)
+	assert.Equal(t, ids[0], ids[1])
 }
 
 // TestReadDamagedTables: a list that misses some is none.
@@ -103,7 +121,7 @@ func FuzzRowsOfMySQL(f *testing.F) {
 		if len(page) < MinPageSize {
 			return
 		}
-		for _, c := range []clustered{datafileRows, tablespaceRows} {
+		for _, c := range []clustered{datafileRows, tablespaceRows, triggerRows} {
 			rows, ok := c.rows(page)
 			if !ok && rows != nil || slices.ContainsFunc(rows, func(row [][]byte) bool { return len(row) != len(c.columns) }) {
 				t.Fatal("a row of another shape")

@@ -8,6 +8,13 @@ INSERT INTO kinds (u8, i3, f, d, price, b, y, da, t, dt, ts, c, v, l1, bi, body,
 INSERT INTO kinds () VALUES (), ();
 UPDATE kinds SET i3 = 5, j = JSON_SET(j, '$.b', 'x'), v = 'plain' WHERE id < 3;
 DELETE FROM kinds WHERE id = 3;
+-- Without a JSON value these rows become plain SQL.
+INSERT INTO kinds (id, u8, i3, f, d, price, b, y, da, t, dt, ts, c, v, l1, bi, body, e, s, g, secret)
+  SELECT 10, u8, i3, f, d, price, b, y, da, t, dt, ts, c, 'a\\b\0c''', l1, bi, LEFT(body, 9), e, s, g, secret FROM kinds WHERE id = 1;
+INSERT INTO kinds (id, u8, i3, f, d, price, b, y, da, t, dt, ts, c, v, l1, bi, body, e, s, g, secret)
+  SELECT 11, u8, i3, f, d, price, b, y, da, t, dt, ts, c, v, l1, bi, body, e, s, g, secret FROM kinds WHERE id = 10;
+UPDATE kinds SET f = 0.1, c = 'x', b = 1, ts = NULL WHERE id = 10;
+DELETE FROM kinds WHERE id = 11;
 INSERT INTO no_key VALUES ('twin', 1), ('twin', 1);
 DELETE FROM no_key LIMIT 1;
 INSERT INTO parts VALUES (1, 1), (2, 2);

@@ -12,6 +12,7 @@ CREATE TABLE parent (id INT PRIMARY KEY);
 CREATE TABLE child (id INT PRIMARY KEY, parent INT, FOREIGN KEY (parent) REFERENCES parent (id) ON DELETE CASCADE);
 CREATE TABLE watched (id INT PRIMARY KEY);
 CREATE TRIGGER watch AFTER INSERT ON watched FOR EACH ROW INSERT INTO no_key VALUES ('trigger', NEW.id);
+CREATE TRIGGER äöüäöüäöüäöüäöüäöüäöüäöüäöüäöüäöüäöüäöüäöüäöüäöüäöüäöüäöüäöü€€€€ AFTER UPDATE ON child FOR EACH ROW DO 1;
 CREATE TABLE instant (id INT PRIMARY KEY, dropped INT, kept INT);
 ALTER TABLE instant DROP dropped, ADD added INT FIRST, ALGORITHM = INSTANT;
 CREATE TABLE altered (id INT PRIMARY KEY);
