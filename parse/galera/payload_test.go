@@ -3,25 +3,18 @@ package galera_test
 import (
 	"bytes"
 	"os"
-	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
 // FuzzPage: the parts of a write set are inside its buffer. The seed is a real
-// buffer of a ring, which differs from that of a page in one byte.
+// buffer of a ring, with the one byte changed in which that of a page differs.
 func FuzzPage(f *testing.F) {
-	ring, err := os.ReadFile(filepath.Join(fixtures.Open(f, "galera", "tassta-a-lion-disappears").Dir, "node2", "galera.cache"))
+	seed, err := os.ReadFile("testdata/page_buffer")
 	require.NoError(f, err)
-	c, err := galera.ReadCache(bytes.NewReader(ring), "galera.cache", int64(len(ring)))
-	require.NoError(f, err)
-	e := c.Index.At(c.Index.Len() - 9)
-	seed := ring[e.Offset():][:e.Size]
-	seed[22] = 2
 	f.Add(seed)
 	f.Fuzz(func(t *testing.T, page []byte) {
 		index, err := galera.ReadPage(bytes.NewReader(page), "gcache.page.000000", int64(len(page)), galera.Galera4)
