@@ -7,6 +7,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/rank"
 )
 
 // A rollForward brings an intact node or backup up to the position of a damaged node, with
@@ -33,8 +34,11 @@ func (m *model) canRollForward() bool {
 		return p.Has(check.NeedsResync) || p.Impact.LossUnknown != "" && m.Backup == nil
 	}
 	isExact := m.Span.Exact() && m.Condition != schemaChange && !m.unnamed()
-	return isExact && !slices.ContainsFunc(m.Problems, doubtful) && m.host().CanReplay()
+	return isExact && !slices.ContainsFunc(m.Problems, doubtful)
 }
+
+// isOffered reports whether a plan can contain the replay. Otherwise the operator is told how to do it.
+func (r *rollForward) isOffered() bool { return r.base.host().CanReplay() }
 
 // upperBound returns the highest seqno that a node may have committed.
 func (g *comparison) upperBound(m *model) (seqno uint64, known bool) {
@@ -62,10 +66,18 @@ func (g *group) findRollForward() *rollForward {
 	if len(g.up) > 0 || len(bases) == 0 || g.undecidable(g.usable())+g.strayWrites(g.usable()) != "" || slices.ContainsFunc(g.nodes, g.wroteAlone) {
 		return nil
 	}
-	base := slices.MinFunc(bases, func(a, b *model) int { return cmp.Or(-g.furthest(a, b), g.prefer(a, b)) })
+	base := slices.MinFunc(bases, func(a, b *model) int {
+		return cmp.Or(rank.Int(b.host().CanReplay())-rank.Int(a.host().CanReplay()), -g.furthest(a, b), g.prefer(a, b))
+	})
 	// A node that was voted out has applied other changes than those in the write sets.
 	members := lists.Where(g.nodes, func(m *model) bool {
 		return m.UUID == base.UUID && m.Condition != inconsistent && (m.Condition.usable() || m.hadOwnData())
+	})
+	// The most advanced node is the first choice as a source: the others only borrow its cache.
+	slices.SortStableFunc(members, func(a, b *model) int {
+		endA, _ := g.upperBound(a)
+		endB, _ := g.upperBound(b)
+		return cmp.Compare(endB, endA)
 	})
 	var best *rollForward
 	for _, source := range members {

@@ -19,11 +19,32 @@ func (g *group) withRollForward(plans []analyze.Plan) []analyze.Plan {
 	if g.rollForward == nil {
 		return plans
 	}
+	if !g.rollForward.isOffered() {
+		return g.rollForward.explainManualReplay(plans)
+	}
 	p, ok := g.planRollForward(g.rollForward)
 	if !ok {
 		return plans
 	}
 	return slices.Insert(plans, min(len(plans), rank.Int(g.options.Choose != "")), p)
+}
+
+// noReplayPlan is why Kubernetes and Pacemaker get no plan that rolls forward.
+const noReplayPlan = "No plan rolls forward here, because a manager starts the nodes"
+
+// explainManualReplay adds to the plan of the intact node that its loss can be replayed afterwards.
+func (r *rollForward) explainManualReplay(plans []analyze.Plan) []analyze.Plan {
+	for i := range plans {
+		p := &plans[i]
+		if p.Base == r.base.name() {
+			p.Warnings = append(p.Warnings, fmt.Sprintf("%s. Run the extract command first, and its replay.sql once the cluster is up, "+
+				"before applications write. That restores %s.", noReplayPlan, prose.Count(r.data(), "transaction")))
+		}
+		if p.AskFirst != "" {
+			p.AskFirst += fmt.Sprintf(" %s; what %s lacks can be replayed afterwards (LWG130).", noReplayPlan, r.base.name())
+		}
+	}
+	return plans
 }
 
 // planRollForward bootstraps the intact node, and replays the transactions that it lacks.

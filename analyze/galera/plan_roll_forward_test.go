@@ -66,6 +66,16 @@ func TestRollForward(t *testing.T) {
 	}
 }
 
+// TestRollForwardUnderAManager: the plan of the intact node says why there is none, and what to do.
+func TestRollForwardUnderAManager(t *testing.T) {
+	common := slices.Concat(members("n1", "n2"), writes("w", 20))
+	underPacemaker := func(m *model) { m.Node.Host = "pacemaker" }
+	c := judged(t, analyze.Options{}, node(t, "n1", 1, common).with(underPacemaker), node(t, "n2", 1, common, rowChanges(3)).with(withoutTable))[0]
+	assert.Empty(t, lists.Where(c.Plans, func(p analyze.Plan) bool { return p.Replay != nil }))
+	p := lists.First(c.Plans, func(p analyze.Plan) bool { return p.Base == "n1" })
+	assert.Regexp(t, noReplayPlan+".* restores 3 transactions", p.Warnings)
+}
+
 // TestRollForwardEmptiesAllOthers: also a node that could join by IST in any other plan.
 func TestRollForwardEmptiesAllOthers(t *testing.T) {
 	common := slices.Concat(members("n1", "n2", "n3"), writes("w", 20))
