@@ -342,6 +342,9 @@ type Plan struct {
 	EmbedsDatabase bool `json:"-"` // Steps hold a whole database as literal data, so a plan file is private
 }
 
+// SelectSalvage is the Loss.Select of entries that a node's files hold and that no start of it applies.
+const SelectSalvage = "--salvage"
+
 // A Loss is what a plan gives up on one node.
 type Loss struct {
 	Node    string `json:"node"`
@@ -355,6 +358,9 @@ type Loss struct {
 	// Select are the flags of extract that select these entries, as a shell reads them; "" for
 	// those that Node has and the base of the plan lacks.
 	Select string `json:"-"`
+	// Unextractable means that extract cannot save it: no file holds it, or only table files
+	// and entries without a position do. A plan names a command for every other loss.
+	Unextractable bool `json:"-"`
 
 	Uncounted   uint64 `json:"uncounted,omitempty" report:"-"`   // of Entries: those without data, and those that another loss of the plan has too
 	Uncommitted bool   `json:"uncommitted,omitempty" report:"-"` // nobody was told that they were stored

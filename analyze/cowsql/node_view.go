@@ -1,6 +1,7 @@
 package cowsql
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -181,6 +182,33 @@ func (v View) Unproven() (why string, first uint64) {
 		}
 	}
 	return v.m.Log.Floating, 0
+}
+
+// hasUnprovenOpenEntries reports whether an open segment has entries whose indexes are unknown or not proven.
+func (m *model) hasUnprovenOpenEntries() bool {
+	return m.Log.Floating != "" || slices.ContainsFunc(m.Log.Unplaced, stretch.isOpen)
+}
+
+func (s stretch) isOpen() bool { return cowsql.ParseName(s.File).Kind == cowsql.KindOpen }
+
+// UnprovenTail returns the entries of all open segments in the order of writing, without their
+// indexes. It returns none if the indexes of all of them are proven.
+func (v View) UnprovenTail() (entries []EntryView) {
+	if !v.m.hasUnprovenOpenEntries() {
+		return nil
+	}
+	for _, s := range lists.Where(slices.Concat(v.m.Log.Stretches, v.m.Log.Unplaced), stretch.isOpen) {
+		for pos, e := range s.Run.All() {
+			if pos >= s.From && pos < s.To {
+				entries = append(entries, EntryView{Term: e.Term, Type: e.Type, Size: e.Size, CRC: e.CRC, File: path.Join(v.m.Data, s.File), Offset: e.Offset})
+			}
+		}
+	}
+	counter := func(e EntryView) uint64 { return cowsql.ParseName(path.Base(e.File)).Counter }
+	slices.SortFunc(entries, func(a, b EntryView) int {
+		return cmp.Or(cmp.Compare(counter(a), counter(b)), cmp.Compare(a.Offset, b.Offset))
+	})
+	return entries
 }
 
 // Unsettled returns the first entry of a damaged transaction that is in the log as

@@ -30,16 +30,27 @@ func (g *group) keep(p *draft, m *member, dir *mending) {
 		} else if o, ok := m.Log.twice(); ok {
 			text = fmt.Sprintf("in %s, which has different entries for the same indexes", o.Left)
 		}
-		p.Loses = append(p.Loses, analyze.Loss{Node: m.name(), Entries: dir.Lost, From: dir.LostAt.First, To: dir.LostAt.Last, Text: text})
+		loss := analyze.Loss{Node: m.name(), Entries: dir.Lost, From: dir.LostAt.First, To: dir.LostAt.Last, Text: text}
+		p.Loses = append(p.Loses, m.withSalvage(loss))
 	}
 	if n := m.floatingUpTo(dir.End); n > 0 {
-		p.Loses = append(p.Loses, analyze.Loss{Node: m.name(), Entries: n, Text: "in open segments whose indexes are not known"})
+		p.Loses = append(p.Loses, m.withSalvage(analyze.Loss{Node: m.name(), Entries: n, Text: "in open segments whose indexes are not known"}))
 	}
 	if m != p.base {
 		m.addUnreadableTail(p, p.base.Best.End)
 	} else if dir.Gone > 0 {
-		p.Loses = append(p.Loses, analyze.Loss{Node: m.name(), Entries: dir.Gone, From: dir.GoneAt.First, To: dir.GoneAt.Last, Text: lostAlready})
+		p.Loses = append(p.Loses, analyze.Loss{Node: m.name(), Entries: dir.Gone, From: dir.GoneAt.First, To: dir.GoneAt.Last, Text: lostAlready, Unextractable: true})
 	}
+}
+
+// withSalvage completes a loss of entries that no start of m applies. extract --salvage applies
+// those that have an index or are in an open segment.
+func (m *member) withSalvage(l analyze.Loss) analyze.Loss {
+	if l.From > 0 || m.hasUnprovenOpenEntries() {
+		l.Select = analyze.SelectSalvage
+	}
+	l.Unextractable = l.Select == ""
+	return l
 }
 
 // floatingUpTo counts the entries of open segments that only seem to be covered by a snapshot at end,
@@ -63,7 +74,7 @@ func (g *group) discard(p *draft, m *member, dir *mending) {
 		return // a prefix of a log that the plan accounts for
 	}
 	if m.unplacedLead(p.base) != "" {
-		p.Loses = append(p.Loses, analyze.Loss{Node: m.name(), Text: "entries whose indexes are unknown, and which " + p.Base + " does not have"})
+		p.Loses = append(p.Loses, m.withSalvage(analyze.Loss{Node: m.name(), Text: "entries whose indexes are unknown, and which " + p.Base + " does not have"}))
 	}
 	if m.Log.Floating == "" {
 		g.lossAgainst(&p.Plan, m, p.base, dir)
@@ -75,7 +86,7 @@ func (g *group) discard(p *draft, m *member, dir *mending) {
 func (m *member) addUnreadableTail(p *draft, end uint64) {
 	if tail, ok := m.unreadableTail(); ok && tail.Last > end && m.Conflict == 0 {
 		first := max(tail.First, end+1)
-		p.Loses = append(p.Loses, analyze.Loss{Node: m.name(), Entries: tail.Last - first + 1, From: first, To: tail.Last, Text: lostAlready})
+		p.Loses = append(p.Loses, analyze.Loss{Node: m.name(), Entries: tail.Last - first + 1, From: first, To: tail.Last, Text: lostAlready, Unextractable: true})
 	}
 }
 
@@ -128,7 +139,11 @@ func (g *group) addLoss(p *analyze.Plan, m *member, s span) {
 	} else if c, ok := g.commit(g.newest()); ok && m == g.newest() && s.First > c.Possible {
 		text += "; not on a majority, so no client received an acknowledgement"
 	}
-	p.Loses = append(p.Loses, analyze.Loss{Node: m.name(), Entries: n, From: s.First, To: s.Last, Text: text, Uncommitted: stale})
+	loss := analyze.Loss{Node: m.name(), Entries: n, From: s.First, To: s.Last, Text: text, Uncommitted: stale}
+	if m.name() == p.Base { // the plan returns to an earlier state of the node
+		loss = m.withSalvage(loss)
+	}
+	p.Loses = append(p.Loses, loss)
 }
 
 // maxCounted bounds how much of the log is read again to count pages.

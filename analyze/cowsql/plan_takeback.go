@@ -83,7 +83,7 @@ func (m *member) chooseBack(stay, back analyze.Plan, idle bool) []analyze.Plan {
 	dumped := m.Dump != nil && m.Dump.Since > 0
 	if dumped {
 		endTitle(&stay, ", without the writes that only db.bin has")
-		stay.Loses = append(stay.Loses, analyze.Loss{Node: m.name(), Text: "the writes that only db.bin has"})
+		stay.Loses = append(stay.Loses, analyze.Loss{Node: m.name(), Text: "the writes that only db.bin has", Unextractable: true})
 	}
 	switch {
 	case idle:

@@ -138,7 +138,8 @@ func (g *comparison) unverified(w *model) []analyze.Loss {
 		return nil
 	}
 	text := fmt.Sprintf("up to %s from missing nodes that %s received but may not have committed", prose.Count(n, "transaction"), w.name())
-	return []analyze.Loss{{Node: w.name(), Entries: n, From: w.Span.Lower + 1, To: w.Span.Upper, Brief: text, Text: text, Unapplied: true}}
+	return []analyze.Loss{{Node: w.name(), Entries: n, From: w.Span.Lower + 1, To: w.Span.Upper, Brief: text, Text: text, Unapplied: true,
+		Select: seqnoFlags(w.Span.Lower+1, w.Span.Upper)}}
 }
 
 // confirmed is what every plan loses that begins with w: nobody has it but a cache.

@@ -71,5 +71,5 @@ func (g *comparison) withOwnWrites(best []*model) []*model {
 
 // strayLoss is what is given up of m if the cluster goes on from another node.
 func (m *model) strayLoss() analyze.Loss {
-	return analyze.Loss{Node: m.name(), Text: "its writes without replication (" + m.Log.Unreplicated.amount() + "), which no other node has"}
+	return analyze.Loss{Node: m.name(), Text: "its writes without replication (" + m.Log.Unreplicated.amount() + "), which no other node has", Unextractable: true}
 }

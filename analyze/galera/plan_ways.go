@@ -276,6 +276,7 @@ func (g *group) actionOn(m, w *model) nodeAction {
 	case m.UUID != w.UUID:
 		a.Reason = prose.Either(m.stoppedUnnamed() || w.stoppedUnnamed(), "LWG009", "LWG014")
 		a.Loss = analyze.Loss{Node: m.name(), Text: fmt.Sprintf("the writes in its own history %s that %s does not have", m.historyName(), w.name())}
+		a.Loss.Unextractable = true // not by a comparison: withUncounted saves what its cache holds
 	case g.conflict(m, w):
 		a.Reason = "LWG015"
 		if !r.fork() {

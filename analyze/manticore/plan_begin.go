@@ -230,7 +230,7 @@ func (g *group) losses(p *analyze.Plan, w *member) {
 	if s, ok := g.surviving(); ok && s.member != w {
 		p.Loses = append(p.Loses, analyze.Loss{
 			Node: s.member.name(), Entries: s.count(), From: uint64(s.first), To: uint64(s.last),
-			Text: prose.Range("write set", s.first, s.last) + ", which only its galera.cache contains",
+			Text: prose.Range("write set", s.first, s.last) + ", which only its galera.cache contains", Select: analyze.SelectSalvage,
 		})
 	}
 }

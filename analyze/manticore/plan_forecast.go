@@ -161,13 +161,13 @@ func (d *directory) short(w *member) (out []analyze.Loss) {
 		switch {
 		case t == nil, !ok && t.Refused == "":
 		case !ok:
-			out = append(out, analyze.Loss{Node: w.name(), Text: fmt.Sprintf("table %s: %s, so searchd cannot load it, and its "+
+			out = append(out, analyze.Loss{Node: w.name(), Unextractable: true, Text: fmt.Sprintf("table %s: %s, so searchd cannot load it, and its "+
 				"size is unknown", name, t.Refused)})
 		case t.Refused != "":
-			out = append(out, analyze.Loss{Node: w.name(), Entries: uint64(have), Text: fmt.Sprintf("table %s, %s: "+
+			out = append(out, analyze.Loss{Node: w.name(), Entries: uint64(have), Select: analyze.SelectSalvage, Text: fmt.Sprintf("table %s, %s: "+
 				"%s, so searchd cannot load it", name, prose.Range("transaction", 1, have), t.Refused)})
 		case t.Start < have:
-			out = append(out, analyze.Loss{Node: w.name(), Entries: uint64(have - t.Start), Text: fmt.Sprintf("%s of table %s, missing from every "+
+			out = append(out, analyze.Loss{Node: w.name(), Entries: uint64(have - t.Start), Select: analyze.SelectSalvage, Text: fmt.Sprintf("%s of table %s, missing from every "+
 				"replayable binlog", prose.Range("transaction", t.Start+1, have), name)})
 		}
 	}

@@ -20,18 +20,20 @@ func offerSaves(c *analyze.Cluster, given []string) {
 		p := &c.Plans[i]
 		p.Save = nil
 		for k, l := range slices.Concat(p.Loses, p.Uncounted) {
-			selection, out := " "+l.Select, prefix+strings.NewReplacer("/", "-", `\`, "-").Replace(l.Node)
+			selection, other, out := " "+l.Select, l.Node, prefix+strings.NewReplacer("/", "-", `\`, "-").Replace(l.Node)
 			switch {
-			case !hasFiles(c, l.Node) || !hasFiles(c, p.Base):
+			case l.Unextractable || !hasFiles(c, l.Node) || !hasFiles(c, p.Base): // a plan without a base overwrites nothing
 				continue
+			case l.Select == analyze.SelectSalvage:
+				out += "-salvaged"
 			case l.Select != "":
-				out += prose.If(l.From > 0, "-%s", prose.Number(l.From))
-			case k >= len(p.Loses), l.Node != p.Base && l.Entries > l.Uncounted && !isCovered(c, p, l):
-				selection = Line(" --not-in %s", p.Base)
+				other, out = p.Base, out+prose.If(l.From > 0, "-%s", prose.Number(l.From))
+			case k >= len(p.Loses), l.Node != p.Base && !isCountedElsewhere(p, l) && !isCovered(c, p, l):
+				other, selection = p.Base, Line(" --not-in %s", p.Base)
 			default:
 				continue
 			}
-			run := "lastwrite extract " + extractInputs(c, given, l.Node, p.Base) + Line(" --node %s", l.Node) + selection + Line(" --out %s", out)
+			run := "lastwrite extract " + extractInputs(c, given, l.Node, other) + Line(" --node %s", l.Node) + selection + Line(" --out %s", out)
 			if !slices.Contains(p.Save, run) {
 				p.Save = append(p.Save, run)
 			}
@@ -57,6 +59,16 @@ func hasFiles(c *analyze.Cluster, name string) bool {
 	return slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Name == name && n.Model != nil })
 }
 
+// isCountedElsewhere reports whether each entry of a loss has no data, or is in a loss that
+// --not-in saves. A node may have intact copies of entries that are destroyed on another.
+func isCountedElsewhere(p *analyze.Plan, l analyze.Loss) bool {
+	isDamagedCopy := func(o analyze.Loss) bool {
+		overlaps := o.From > 0 && o.From <= l.To && l.From <= o.To
+		return overlaps && (o.Unextractable || o.Select == analyze.SelectSalvage)
+	}
+	return l.Entries > 0 && l.Entries <= l.Uncounted && !slices.ContainsFunc(p.Loses, isDamagedCopy)
+}
+
 // isCovered reports whether a more advanced node of the same history holds all of a loss.
 // With a command for each, the operator would replay those transactions twice.
 func isCovered(c *analyze.Cluster, p *analyze.Plan, l analyze.Loss) bool {
@@ -64,7 +76,7 @@ func isCovered(c *analyze.Cluster, p *analyze.Plan, l analyze.Loss) bool {
 		together := func(h analyze.History) bool {
 			return slices.Contains(h.Nodes, l.Node) && slices.Contains(h.Nodes, o.Node)
 		}
-		saved := o.Select == "" && o.Node != p.Base && o.Entries > o.Uncounted
-		return saved && o.From <= l.From && o.To > l.To && slices.ContainsFunc(c.Histories, together)
+		saved := o.Select == "" && !o.Unextractable && o.Node != p.Base && o.Entries > o.Uncounted
+		return saved && l.Entries > 0 && o.From <= l.From && o.To > l.To && slices.ContainsFunc(c.Histories, together)
 	})
 }

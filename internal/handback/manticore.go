@@ -1,6 +1,7 @@
 package handback
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"encoding/json"
@@ -13,8 +14,10 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	node "github.com/lastwrite/lastwrite/analyze/galera"
 	family "github.com/lastwrite/lastwrite/analyze/manticore"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/manticore"
 )
 
@@ -24,10 +27,11 @@ const documentsFile = "transactions.jsonl"
 type documentChange struct {
 	Table     string           `json:"table"`
 	TID       uint64           `json:"tid"`
-	Operation string           `json:"operation"` // commit, update, percolate or unknown
+	Seqno     int64            `json:"seqno,omitempty"` // of a write set, which has no TID
+	Operation string           `json:"operation"`       // commit, update, percolate, unknown, or write set
 	Documents []map[string]any `json:"documents,omitempty"`
 	Deleted   []int64          `json:"deleted,omitempty"`
-	Payload   []byte           `json:"payload"` // as the log has it
+	Payload   []byte           `json:"payload"` // as the log or the cache has it
 }
 
 // A tableSchema is the part of a table's .meta that names the values of a document.
@@ -116,7 +120,8 @@ type lostTable struct {
 	written, deleted, unknown int
 }
 
-// WriteDocuments writes the transactions that the Manticore host x has and y lacks, as far as its binary logs hold them.
+// WriteDocuments writes the transactions that the Manticore host x has and y lacks, as far as its binary logs
+// and caches hold them. If y is nil, it writes those that a start of x does not serve.
 func WriteDocuments(ctx context.Context, dir string, x, y *analyze.Node) (_ *Listing, err error) {
 	lost, ok := family.LostOf(x, y)
 	if !ok {
@@ -157,17 +162,60 @@ func WriteDocuments(ctx context.Context, dir string, x, y *analyze.Node) (_ *Lis
 			return nil, err
 		}
 	}
-	l := &Listing{Node: x.Name, NotIn: y.Name, Complete: true}
+	l := &Listing{Node: x.Name, Complete: true}
+	if y != nil {
+		l.NotIn = y.Name
+	}
 	for _, t := range lost.Tables {
 		tables[t.Name].summarize(l)
 	}
-	if len(lost.Tables) == 0 {
-		l.add("%s has no transaction that %s lacks.", x.Name, y.Name)
-		return l, nil
+	for _, r := range lost.WriteSets {
+		if err := writeCached(&node.Sources{Name: x.Name, FS: lost.FS}, r, lines, l); err != nil {
+			return nil, err
+		}
 	}
-	l.add("%s has IDs, numeric attributes and stored text fields. Strings, JSON, multi-value and columnar attributes, updates of attributes "+
-		"and percolate queries are only in the raw payload; fields that are not stored are in no file.", documentsFile)
+	switch {
+	case len(lost.Tables) > 0:
+		l.add("%s has IDs, numeric attributes and stored text fields. Strings, JSON, multi-value and columnar attributes, updates of attributes "+
+			"and percolate queries are only in the raw payload; fields that are not stored are in no file.", documentsFile)
+	case len(lost.WriteSets) == 0:
+		l.add("%s has no transaction that %s lacks.", x.Name, cmp.Or(l.NotIn, "its next start"))
+	}
 	return l, nil
+}
+
+// writeCached writes write sets that only a galera.cache holds. Their documents are not decoded.
+func writeCached(host *node.Sources, r family.LostWriteSets, lines *json.Encoder, l *Listing) error {
+	var opened files
+	defer opened.close()
+	f, err := opened.open(host, r.Path)
+	if err != nil {
+		return err
+	}
+	layout, _, err := galera.ReadLayout(f.r, f.size, r.Index)
+	if err != nil {
+		return err
+	}
+	count := 0
+	for e := range r.Index.Range(r.First, r.Last) {
+		if e.Skipped() {
+			continue
+		}
+		ws, err := galera.ReadWriteSet(f, layout, e)
+		if err != nil {
+			return err
+		}
+		data, err := f.bytes(ws.Data.Offset, ws.Data.Length)
+		if err != nil {
+			return err
+		}
+		if err := lines.Encode(&documentChange{Table: manticore.WriteSetTable(data), Seqno: e.Seqno, Operation: "write set", Payload: data}); err != nil {
+			return err
+		}
+		count++
+	}
+	l.add("Only %s has %s. %s has the table and the raw payload of %s.", f.label, prose.Range("seqno", r.First, r.Last), documentsFile, prose.Count(count, "write set"))
+	return nil
 }
 
 func (t *lostTable) summarize(l *Listing) {

@@ -16,7 +16,10 @@ import (
 	"github.com/lastwrite/lastwrite/internal/rebuild"
 )
 
-const databasesDir = "databases"
+const (
+	databasesDir = "databases"
+	salvagedDir  = "salvaged"
+)
 
 // WriteRows writes the databases of the cowsql or dqlite node x, and SQL for the rows that it
 // changed and y did not. The log has pages and no statements, so the rows come from a comparison
@@ -30,8 +33,10 @@ func WriteRows(ctx context.Context, dir string, x, y *analyze.Node) (_ *Listing,
 	keptView, _ := cowsql.ViewOf(y)
 	lostRanges, why := rebuild.Ranges(lostView)
 	keptRanges, _ := rebuild.Ranges(keptView)
+	l := &Listing{Node: x.Name, NotIn: y.Name}
 	if len(lostRanges) == 0 {
-		return nil, errors.New("the databases of " + x.Name + " cannot be rebuilt; try extract --salvage without --not-in: " + prose.Join(why))
+		l.add("GAP: the databases of %s cannot be rebuilt: %s.", x.Name, prose.Join(why))
+		return l, salvageDatabases(ctx, dir, lostView, l)
 	}
 	scratch := filepath.Join(dir, "scratch")
 	defer func() { err = errors.Join(err, os.RemoveAll(scratch)) }()
@@ -40,10 +45,13 @@ func WriteRows(ctx context.Context, dir string, x, y *analyze.Node) (_ *Listing,
 	if err != nil {
 		return nil, err
 	}
-	l := &Listing{Node: x.Name, NotIn: y.Name, Complete: end >= x.Position.Index}
+	l.Complete = end >= x.Position.Index
 	l.add("%s/ has the databases of %s as of entry %s.", databasesDir, x.Name, prose.Number(end))
 	if !l.Complete {
 		l.add("GAP: %s cannot be applied to them.", prose.Range("entry", end+1, x.Position.Index))
+		if err := salvageDatabases(ctx, dir, lostView, l); err != nil {
+			return nil, err
+		}
 	}
 	logs, shared := found.Sections[0], uint64(0)
 	if logs.History != analyze.Foreign && logs.History != analyze.Apart {
@@ -80,11 +88,22 @@ func WriteRows(ctx context.Context, dir string, x, y *analyze.Node) (_ *Listing,
 		}
 	}
 	if scripts == 0 {
-		l.add("%s changed no row that %s did not.", x.Name, y.Name)
+		l.add("Up to entry %s, %s changed no row that %s did not.", prose.Number(end), x.Name, y.Name)
 	} else {
 		l.add("The SQL is the net change of all transactions. Review it, and run it with a client that stops at the first error.")
 	}
 	return l, nil
+}
+
+// salvageDatabases writes the databases with the entries after a gap, as extract --salvage does.
+func salvageDatabases(ctx context.Context, dir string, v cowsql.View, l *Listing) error {
+	out := filepath.Join(dir, salvagedDir)
+	if err := os.Mkdir(out, 0o700); err != nil {
+		return err
+	}
+	_, err := rebuild.At(ctx, v, rebuild.End(v), out, rebuild.Options{Salvage: true})
+	l.add("%s/ has the databases with all readable entries. They mix states from different times: use them only to look up rows.", salvagedDir)
+	return err
 }
 
 // writeScript leaves no file for a database without changes.

@@ -87,7 +87,31 @@ func At(ctx context.Context, v cowsql.View, index uint64, dir string, o Options)
 	if err := b.entries(p.from, index); err != nil {
 		return nil, err
 	}
+	if o.Salvage && index >= End(v) {
+		if err := b.unprovenTail(); err != nil {
+			return nil, err
+		}
+	}
 	return b.finish()
+}
+
+// unprovenTail applies the open segments once more, with the entries that have no known index.
+// Entries hold entire pages, so applying one twice changes nothing.
+func (b *builder) unprovenTail() error {
+	tail := b.view.UnprovenTail()
+	if len(tail) == 0 {
+		return nil
+	}
+	b.pending, b.state.Unsafe = nil, append(b.state.Unsafe, "entries of open segments whose indexes are unknown were applied last")
+	for _, e := range tail {
+		if b.used[e.File] = true; e.Type != format.Command {
+			continue
+		}
+		if err := b.command(e); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // A builder is one rebuild under way.

@@ -48,6 +48,14 @@ func EachTransaction(in io.Reader, l *Log, visit func(*Transaction) error) error
 	return r.err
 }
 
+// WriteSetTable returns the table that the data of a write set changes, "" if it is too short.
+// The name follows the command and its version (src/replication/serialize.cpp LoadCmdHeader).
+func WriteSetTable(data []byte) string {
+	c := parse.NewCursor("", "", 0, data)
+	c.Bytes("command and version", 4)
+	return string(c.Bytes("table", int64(c.U32("length"))))
+}
+
 // A Commit is the content of a transaction that writes or deletes documents.
 type Commit struct {
 	Rows   [][]byte   // the attributes of fixed size of each document; the ID is in the first 8 bytes

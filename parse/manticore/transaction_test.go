@@ -37,6 +37,7 @@ func FuzzTransactions(f *testing.F) {
 				require.GreaterOrEqual(t, len(row), 8)
 			}
 		}
+		require.LessOrEqual(t, len(manticore.WriteSetTable(b)), len(b))
 		l := &manticore.Log{Version: 16, End: int64(len(b)), Tables: []manticore.LogTable{{Name: "t"}}}
 		require.NoError(t, manticore.EachTransaction(bytes.NewReader(b), l, func(x *manticore.Transaction) error {
 			require.Less(t, len(x.Payload), len(b))

@@ -190,6 +190,9 @@ func (p *page) plan(plan *analyze.Plan) {
 	for i := range plan.Loses {
 		p.item(0, "loses "+on(plan.Loses[i].Node)+text(phrase.Loss(&plan.Loses[i])))
 	}
+	for _, run := range phrase.Extracts(plan) {
+		p.item(0, "save first: "+code(run))
+	}
 	for _, work := range phrase.Steps(plan.Steps) {
 		p.item(0, "writes "+on(work.Node)+text(work.Text))
 	}

@@ -36,7 +36,7 @@ func (p *page) plan(plan *analyze.Plan) {
 		p.entry(at, label, severityCells, plain, on(l.Node)+phrase.Loss(l))
 		label.text = ""
 	}
-	for _, run := range plan.Save {
+	for _, run := range phrase.Extracts(plan) {
 		p.entry(at, piece{plain, "save"}, severityCells, plain, run)
 	}
 	label.text = "writes"

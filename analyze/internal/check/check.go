@@ -114,6 +114,7 @@ func (p Problem) Warns(format string, args ...any) Problem {
 
 // Loses declares the data that a plan gives up if it continues from the node.
 func (p Problem) Loses(loss analyze.Loss) Problem {
+	loss.Unextractable = loss.Select == "" // damage has destroyed it
 	p.Loss = &loss
 	return p
 }

@@ -57,6 +57,8 @@ one file a database and MANIFEST.json, which names the input files with their
 digests. The exit status is 1 if SQLite finds a file corrupt. Where entries are
 missing extract refuses, and lists the indexes that are available. With
 --salvage it writes what is left, in files that end with .unsafe (status 1).
+For Manticore, --salvage writes the transactions that a node's files hold and
+that a start of it does not serve.
 
 Rows are written to DIR only, never to the terminal.`,
 		Example: `  lastwrite extract db1 db2 db3 --node db3 --not-in db1 --out lost
@@ -104,6 +106,9 @@ func extract(ctx context.Context, env Env, args []string, o *extractOptions) err
 	}
 	if o.selectsTransactions() {
 		return a.extractTransactions(ctx, env, o)
+	}
+	if n, _, err := a.extractSides(o); err == nil && o.Salvage && o.At == 0 && n.System == "manticore" {
+		return a.extractListing(ctx, env, o, n, nil)
 	}
 	if nodes := a.nodes(); len(nodes) > 0 && !slices.ContainsFunc(nodes, isRaftNode) {
 		return &exit{ExitIncomplete, errors.New("no cowsql or dqlite node was recognized\nto extract transactions, select them: --node A --not-in B")}

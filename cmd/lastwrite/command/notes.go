@@ -52,6 +52,9 @@ func notesText(f *repair.File, a *analysis, out string) []byte {
 		for _, l := range losses {
 			line("  %s", lossText(l))
 		}
+		for _, run := range f.Plan.Save {
+			line("  Save it before the first command: %s", run)
+		}
 		line("")
 	}
 	if len(f.Plan.Warnings) > 0 {
