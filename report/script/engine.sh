@@ -395,7 +395,11 @@ run() {
 	[ -z "$stage" ] || [ "$stage" = "$at" ] || return 0
 	run=$state/$count
 	if [ "$mode" = go ]; then
-		reconcile "$@" || return 0
+		finished_at=$(cat "$run/done" 2>/dev/null)
+		if ! reconcile "$@"; then
+			if [ -n "$stage" ] && [ -n "$finished_at" ]; then say "Not repeated: $finished_at."; fi # --ssh has printed the command
+			return 0
+		fi
 		if [ "$order" != whenever ] && { [ $serves = yes ] || [ "$order" = after ]; }; then others; fi
 	fi
 	if [ $shown = no ] && { [ -z "$stage" ] || [ "$mode" = show ]; }; then say "" "$at  $self: $what"; fi

@@ -18,9 +18,11 @@ ask_password() {
 # require_login stops if a client's message says that it was refused: waiting does not help.
 require_login() {
 	if refuses_login "$1"; then
+		rerun="; $again"
+		if [ -n "$stage" ] || [ "$mode" = survey ]; then rerun=''; fi # the operator's command line is that of --ssh
 		stop 1 "The server of $self rejects the login: $(say "$1" | grep ERROR | head -n 1)
 Put the root password into the [client] section of ~/.my.cnf, or export it (this also works with --ssh):
-read -r MYSQL_PWD; export MYSQL_PWD; $again"
+read -r MYSQL_PWD; export MYSQL_PWD$rerun"
 	fi
 }
 
