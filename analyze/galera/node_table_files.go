@@ -1,7 +1,6 @@
 package galera
 
 import (
-	"errors"
 	"fmt"
 	"io/fs"
 	"path"
@@ -55,7 +54,8 @@ func (m *model) findTableFiles(r *innodb.Recovery) error {
 	defined = slices.DeleteFunc(defined, m.hasFormerDefinition)
 	t.Definitions = lists.Where(definitionsOf(defined), m.isMissing)
 	t.Shared = definitionsOf(r.Shared)
-	err := errors.Join(m.findMissingParts(), m.findTruncatedParts(clean))
+	engines, err := m.findTruncatedParts(clean)
+	m.findMissingParts(engines)
 	t.Parts = slices.Compact(slices.Sorted(slices.Values(t.Parts)))
 	return err
 }
@@ -126,9 +126,8 @@ var indexExtensions = map[string]string{".MYD": ".MYI", ".MAD": ".MAI"}
 
 // findMissingParts looks for the files that the storage engine of each table needs, and
 // for empty definitions and the missing ones of MyISAM and Aria tables.
-func (m *model) findMissingParts() error {
+func (m *model) findMissingParts(engines map[string]byte) {
 	withData, isMariaDB := m.copiedTables(), m.Has(m.Layout.data("aria_log_control"))
-	var errs []error
 	for file := range m.sizes() {
 		table := strings.TrimSuffix(file, path.Ext(file))
 		if strings.Count(file, "/") != 1 || !holdsRows(table) {
@@ -142,9 +141,7 @@ func (m *model) findMissingParts() error {
 			}
 			continue
 		}
-		needed, err := m.neededExtensions(table, path.Ext(file))
-		errs = append(errs, err)
-		for _, extension := range needed {
+		for _, extension := range neededExtensions(table, path.Ext(file), engines) {
 			expected := withData
 			if extension == ".par" {
 				expected = isMariaDB // InnoDB of MySQL 5.7 partitions without this file
@@ -156,26 +153,21 @@ func (m *model) findMissingParts() error {
 		}
 	}
 	m.Tables.Definitions = slices.Compact(slices.Sorted(slices.Values(m.Tables.Definitions)))
-	return errors.Join(errs...)
 }
 
 // neededExtensions returns the files that have to accompany one file of a table.
-func (m *model) neededExtensions(table, extension string) ([]string, error) {
+func neededExtensions(table, extension string, engines map[string]byte) []string {
 	if partition.MatchString(table) { // it has no definition of its own
 		for _, extensions := range engineExtensions {
 			if slices.Contains(extensions, extension) {
-				return extensions, nil
+				return extensions
 			}
 		}
 	}
 	if extension != ".frm" {
-		return nil, nil
+		return nil
 	}
-	head, err := readHead(m.FS, m.Layout.data(table+extension), frmEngine+1)
-	if err != nil || len(head) <= frmEngine || !strings.HasPrefix(string(head), frmMagic) { // a view is a text file
-		return nil, err
-	}
-	return engineExtensions[head[frmEngine]], nil
+	return engineExtensions[engines[table]]
 }
 
 // isMissing reports whether a file of a table is absent or empty, and no crash explains that.

@@ -13,52 +13,59 @@ import (
 // privilegeTables are the system tables without which no client can connect.
 var privilegeTables = []string{"mysql/global_priv", "mysql/db"}
 
+// withLengths are the extensions of the files whose header states a length.
+var withLengths = []string{".frm", ".par", ".MYI", ".MAI"}
+
 // findTruncatedParts looks for definitions, partition lists and files of MyISAM and Aria
-// that are shorter than a header states. clean is set after a complete shutdown.
-func (m *model) findTruncatedParts(clean bool) error {
+// that are shorter than a header states. clean is set after a complete shutdown. It returns
+// the storage engine of each table, which is in the same header.
+func (m *model) findTruncatedParts(clean bool) (map[string]byte, error) {
 	var errs []error
+	engines := map[string]byte{}
 	for file, size := range m.sizes() {
 		table := strings.TrimSuffix(file, path.Ext(file))
 		isNeeded := holdsRows(table) || slices.Contains(privilegeTables, table)
-		if strings.Count(file, "/") != 1 || size == 0 || !isNeeded || m.isChanging(file) {
+		if strings.Count(file, "/") != 1 || size == 0 || !isNeeded || !slices.Contains(withLengths, path.Ext(file)) {
 			continue
 		}
-		lengths, err := m.statedLengths(table, path.Ext(file), clean)
-		errs = append(errs, err)
-		for extension, length := range lengths {
+		head, err := readHead(m.FS, m.Layout.data(file), isam.HeadSize)
+		if err != nil {
+			errs = append(errs, err)
+			continue
+		}
+		if path.Ext(file) == ".frm" && len(head) > frmEngine && strings.HasPrefix(string(head), frmMagic) { // a view is a text file
+			engines[table] = head[frmEngine]
+		}
+		if m.isChanging(file) {
+			continue
+		}
+		for extension, length := range m.statedLengths(head, path.Ext(file), clean) {
 			if name := m.Layout.data(table + extension); m.Has(name) && uint64(m.Sizes[name]) < length {
 				m.Tables.Parts = append(m.Tables.Parts, table+extension)
 			}
 		}
 	}
-	return errors.Join(errs...)
+	return engines, errors.Join(errs...)
 }
 
-// statedLengths returns the minimum lengths, by extension, that one file of a table states.
-func (m *model) statedLengths(table, extension string, clean bool) (map[string]uint64, error) {
-	if !slices.Contains([]string{".frm", ".par", ".MYI", ".MAI"}, extension) {
-		return nil, nil
-	}
-	head, err := readHead(m.FS, m.Layout.data(table+extension), isam.HeadSize)
-	if err != nil {
-		return nil, err
-	}
+// statedLengths returns the minimum lengths, by extension, that the header of a table's file states.
+func (m *model) statedLengths(head []byte, extension string, clean bool) map[string]uint64 {
 	switch extension {
 	case ".frm": // MySQL rounds the length up
 		if strings.HasPrefix(string(head), frmMagic) && strings.HasPrefix(string(head[min(len(head), frmVersionTag):]), mariaDBVersionTag) {
-			return map[string]uint64{extension: uint64(binary.LittleEndian.Uint32(head[frmLength:]))}, nil
+			return map[string]uint64{extension: uint64(binary.LittleEndian.Uint32(head[frmLength:]))}
 		}
 	case ".par": // a count of words (MariaDB/server sql/ha_partition.cc, read_par_file)
 		const word = 4
 		if len(head) >= word {
-			return map[string]uint64{extension: word * uint64(binary.LittleEndian.Uint32(head))}, nil
+			return map[string]uint64{extension: word * uint64(binary.LittleEndian.Uint32(head))}
 		}
 	default:
 		if state, ok := isam.ReadState(head); ok && !m.killedInDDL() {
-			return flushedLengths(state, extension, clean), nil
+			return flushedLengths(state, extension, clean)
 		}
 	}
-	return nil, nil
+	return nil
 }
 
 // flushedLengths returns the lengths of a table's files that no crash can have undone.

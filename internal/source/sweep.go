@@ -10,6 +10,7 @@ import (
 	"runtime"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"golang.org/x/sync/errgroup"
 )
@@ -37,7 +38,7 @@ type Progress interface {
 // gets the error from its reader; the sweep goes on. Any other error of a
 // consumer, and the end of ctx, ends the sweep.
 func (t *Tree) Sweep(ctx context.Context, take func(name string) Consumer, p Progress) (*Manifest, error) {
-	m, err := t.sweep(ctx, take, p, func(*ManifestFile) bool { return true })
+	m, err := t.sweep(ctx, take, p, func(*ManifestFile) bool { return true }, 0)
 	if m != nil {
 		m.hashed = true
 	}
@@ -46,7 +47,7 @@ func (t *Tree) Sweep(ctx context.Context, take func(name string) Consumer, p Pro
 
 // Hash reads the files that want chooses, and returns their digests.
 func (t *Tree) Hash(ctx context.Context, want func(f *ManifestFile) bool) (*Manifest, error) {
-	return t.sweep(ctx, nil, nil, want)
+	return t.sweep(ctx, nil, nil, want, 0)
 }
 
 // Read opens only the files that take wants: the others, the archive file and
@@ -54,10 +55,16 @@ func (t *Tree) Hash(ctx context.Context, want func(f *ManifestFile) bool) (*Mani
 // to 64 MiB that were read to their end have a digest; of the rest the manifest
 // keeps what the file system tells, and Check goes by that.
 func (t *Tree) Read(ctx context.Context, take func(name string) Consumer, p Progress) (*Manifest, error) {
-	return t.sweep(ctx, take, p, func(*ManifestFile) bool { return false })
+	return t.sweep(ctx, take, p, func(*ManifestFile) bool { return false }, alwaysHashed)
 }
 
-func (t *Tree) sweep(ctx context.Context, take func(name string) Consumer, p Progress, whole func(*ManifestFile) bool) (*Manifest, error) {
+// Scan is Read for callers that use no digests. SHA-256 costs several times as much as checking InnoDB's pages.
+func (t *Tree) Scan(ctx context.Context, take func(name string) Consumer, p Progress) (*Manifest, error) {
+	return t.sweep(ctx, take, p, func(*ManifestFile) bool { return false }, 0)
+}
+
+// sweep reads and hashes the files that whole selects. Other files that have a consumer are hashed up to a size of hashLimit.
+func (t *Tree) sweep(ctx context.Context, take func(name string) Consumer, p Progress, whole func(*ManifestFile) bool, hashLimit int64) (*Manifest, error) {
 	m, err := t.Snapshot(ctx)
 	if err != nil {
 		return nil, err
@@ -65,7 +72,7 @@ func (t *Tree) sweep(ctx context.Context, take func(name string) Consumer, p Pro
 	var jobs []job
 	largest, total := int64(0), int64(0)
 	consider := func(f *ManifestFile, c Consumer) {
-		if j := (job{f, c, whole(f)}); j.whole || c != nil {
+		if j := (job{f, c, whole(f), hashLimit}); j.whole || c != nil {
 			jobs = append(jobs, j)
 			largest, total = max(largest, f.Size), total+f.Size
 		}
@@ -94,16 +101,19 @@ func (t *Tree) sweep(ctx context.Context, take func(name string) Consumer, p Pro
 		}
 	}
 	workers, ctx := errgroup.WithContext(ctx)
-	workers.SetLimit(runtime.GOMAXPROCS(0))
-	passes := sync.Pool{New: func() any { return newPass(ctx, largest, add) }}
-	for _, j := range jobs {
+	var taken atomic.Int64 // a goroutine per file would grow a new stack for each
+	for range min(runtime.GOMAXPROCS(0), len(jobs)) {
 		workers.Go(func() error {
-			p := passes.Get().(*pass)
-			defer passes.Put(p)
-			if err := context.Cause(ctx); err != nil {
-				return err
+			p := newPass(ctx, largest, add)
+			for n := taken.Add(1); n <= int64(len(jobs)); n = taken.Add(1) {
+				if err := context.Cause(ctx); err != nil {
+					return err
+				}
+				if err := t.work(p, jobs[n-1], jobs[n-1].file == m.Archive); err != nil {
+					return err
+				}
 			}
-			return t.work(p, j, j.file == m.Archive)
+			return nil
 		})
 	}
 	if err := workers.Wait(); err != nil {
@@ -114,9 +124,10 @@ func (t *Tree) sweep(ctx context.Context, take func(name string) Consumer, p Pro
 
 // A job is one file to read, with its consumer or nil.
 type job struct {
-	file    *ManifestFile
-	consume Consumer
-	whole   bool // it is read to its end and hashed
+	file      *ManifestFile
+	consume   Consumer
+	whole     bool  // it is read to its end and hashed
+	hashLimit int64 // otherwise it is hashed only up to this size
 }
 
 // alwaysHashed is the size up to which a file that is read anyway is hashed.
@@ -143,7 +154,7 @@ func (t *Tree) work(p *pass, j job, archive bool) error {
 		return nil
 	}
 	defer x.close()
-	p.reset(x, j.whole || x.size <= alwaysHashed)
+	p.reset(x, j.whole || x.size <= j.hashLimit)
 	f.describe(x.info)
 	var failed error
 	if j.consume != nil {

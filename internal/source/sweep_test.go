@@ -153,6 +153,28 @@ func TestReadHandsOutEveryByteWithoutDigests(t *testing.T) {
 	}
 }
 
+func TestScanComputesNoDigests(t *testing.T) {
+	dir := t.TempDir()
+	write(t, filepath.Join(dir, "file"), []byte("content"))
+	tree := open(t, dir, Options{})
+	var got []byte
+	take := func(string) Consumer {
+		return func(r io.Reader, _ io.ReaderAt, _ int64) (err error) {
+			got, err = io.ReadAll(r)
+			return err
+		}
+	}
+	m, err := tree.Scan(t.Context(), take, nil)
+	require.NoError(t, err)
+	require.Equal(t, "content", string(got))
+	require.Empty(t, m.Files[0].Digest())
+
+	write(t, filepath.Join(dir, "file"), []byte("longer content"))
+	changed, err := tree.Check(t.Context(), m)
+	require.NoError(t, err)
+	require.Len(t, changed, 1)
+}
+
 // TestReadStopsWhereTheConsumerDoes: a consumer that reads at random does not
 // have its file read twice.
 func TestReadStopsWhereTheConsumerDoes(t *testing.T) {

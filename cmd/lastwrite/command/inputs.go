@@ -46,6 +46,7 @@ type inputOptions struct {
 	Digests    bool // read and hash every file, also what the answer does not depend on
 	Custody    bool // say when and with what was read, and hash it again
 
+	noDigests bool               // the command neither prints nor stores digests of the files that it analyzes
 	onHost    bool               // the input is a data directory that collect found
 	container *collect.Container // with onHost: of the server, nil on a host
 	previous  *previous.Report   // to compare with, nil for none
@@ -115,6 +116,7 @@ type input struct {
 	manifest *source.Manifest
 	progress source.Progress
 	hashed   bool  // every file is read and hashed
+	unhashed bool  // otherwise, not even the files that are read anyway
 	partial  error // the archive is not whole
 
 	outer  *input          // the directory or archive that contains it, nil for a path of the command line
@@ -159,8 +161,11 @@ func (in *input) Found(dirs []string) error {
 // Sweep implements analyze.Source.
 func (in *input) Sweep(ctx context.Context, take func(string) analyze.Take) error {
 	read := in.tree.Read
-	if in.hashed {
+	switch {
+	case in.hashed:
 		read = in.tree.Sweep
+	case in.unhashed:
+		read = in.tree.Scan
 	}
 	m, err := read(ctx, func(name string) source.Consumer {
 		if t := take(name); t != nil {

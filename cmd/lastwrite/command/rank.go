@@ -29,6 +29,7 @@ Next: analyze shows the reasons. The exit status is 0 regardless of findings, or
   lastwrite rank /backup/today | head -n 1`,
 		Args: atLeast(1, "a path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			o.noDigests = true
 			a, err := analyse(cmd.Context(), env, arguments(args), &o.inputOptions)
 			if err != nil {
 				return err

@@ -45,7 +45,8 @@ func openArgument(ctx context.Context, env Env, arg argument, label string, o *i
 	if _, isPartial := errors.AsType[*source.IncompleteError](err); err != nil && (tree == nil || !isPartial) {
 		return nil, &exit{ExitUsage, err}
 	}
-	in := &input{env: env, name: arg.name, tree: tree, partial: err, progress: newProgress(env, label, o), hashed: o.Digests || o.Custody}
+	in := &input{env: env, name: arg.name, tree: tree, partial: err, progress: newProgress(env, label, o), hashed: o.Digests || o.Custody,
+		unhashed: o.noDigests}
 	if o.onHost { // archives in a data directory are backups, not members
 		in.container = o.container
 		in.tree.Skip(collect.InstanceDirs(in.FS()))

@@ -81,6 +81,7 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 		}
 	}
 	o.Digests = o.Manifest != "" || o.Write != ""
+	o.noDigests = !o.Digests
 	a, err := analyse(ctx, env, arguments(args), &o.inputOptions)
 	if err != nil {
 		return err
