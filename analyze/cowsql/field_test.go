@@ -30,7 +30,8 @@ const backupFirst = "Look for a newer copy (on another member, or a backup) firs
 func outcomes() map[string]outcome {
 	return map[string]outcome{
 		"after-automatic-recovery": {analyze.Edit, backupFirst + "repair host, then start it", 28, "LWC027"},
-		"copy-before-and-live-directory": {analyze.Choose, "Your decision: continue from backup-before (loses 71 entries) or from now (loses 202 " +
+		"copy-before-and-live-directory": {analyze.Choose, "Your decision: continue from backup-before (loses 71 entries, including 43 on now) " +
+			"or from now (loses 202 " +
 			"entries that only backup-before has). Find out first which side the application was writing to.", 0, "LWC042"},
 		"deleted-segment-other-node-has-it": {analyze.Repair, "Repair n1, then start both nodes", 0, "LWC011"},
 		"global-directories-only":           {analyze.Fine, "The database is fine. Start all 3 nodes as they are", 0, ""},
@@ -52,7 +53,7 @@ func outcomes() map[string]outcome {
 			"a1 is the most advanced so far.", 0, "LWC048"},
 		"open-segment-closed-as-first": {analyze.Wait, "Do not start anything yet: there is no copy of 1 of 127.0.0.1:9001, 127.0.0.1:9002 and 127.0.0.1:9003, " +
 			"which may be ahead. 1 is the most advanced so far.", 0, "LWC019"},
-		"payload-of-157-bytes":       {analyze.Repair, "Repair 1, then start it", 0, "LWC079"},
+		"payload-of-157-bytes":       {analyze.Repair, "Repair node 1, then start it", 0, "LWC079"},
 		"rightly-renamed-segment":    {analyze.Begin, "Start host as it is", 0, "LWC019"},
 		"same-range-twice":           {analyze.Choose, "Your decision: either keep the entries of 966400-966419 on host (loses 20 entries), or keep the entries of 0000000000966400-0000000000966419 on host (loses 20 entries).", 0, "LWC016"},
 		"segment-moved-beside":       {analyze.Edit, "Rename 1 file on host, then start it", 0, "LWC019"},

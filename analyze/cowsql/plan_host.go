@@ -189,13 +189,15 @@ func (g *group) startRest() []recovery.Action {
 // (canonical/go-dqlite app/roles.go Adjust), so the roles in an old log can be outdated.
 func (g *group) protectAbsent(p *draft) {
 	for _, s := range g.standbys {
-		start := recovery.Action{Op: recovery.Start, Host: g.hostOf(s), Within: "before its directory was analyzed", Why: "it may have the only copy of newer writes"}
+		start := recovery.Action{Op: recovery.Start, Host: g.hostOf(s), Within: "before its directory was analyzed",
+			Why: "it may have the only copy of newer writes"}
 		p.Never = append(p.Never, recovery.Commands([]recovery.Action{start})...)
 	}
 	spares := g.called(lists.Where(g.absent, func(s cowsql.Server) bool { return s.Role == cowsql.Spare }))
 	if n := len(spares); n > 0 && !g.votersHoldAllCommitted() {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("%s %s in the log of %s, and may have been promoted after its last entry. Analyze %s before you start %s.",
-			prose.Join(spares), prose.Verb(n, "is a spare", "are spares"), p.Base, prose.Verb(n, "its directory", "their directories"), prose.Verb(n, "it", "them")))
+			prose.Join(spares), prose.Verb(n, "is a spare", "are spares"), p.Base, prose.Verb(n, "its directory", "their directories"),
+			prose.Verb(n, "it", "them")))
 	}
 }
 
@@ -267,7 +269,8 @@ func (g *group) placement(p *draft, names []string) []analyze.Command {
 			case s.Node != name || path.Dir(s.File) == path.Clean(m.Data):
 			case s.Op == analyze.SQL:
 				for _, file := range localDB(m.Layout.LocalDB)[1:] {
-					replace = append(replace, recovery.Action{Op: recovery.SetAside, Host: h, Path: m.live(h, file), From: path.Join(name, s.File), Why: "it belongs to the original, and SQLite would apply it to the new file"})
+					replace = append(replace, recovery.Action{Op: recovery.SetAside, Host: h, Path: m.live(h, file), From: path.Join(name, s.File),
+						Why: "it belongs to the original, and SQLite would apply it to the new file"})
 				}
 				replace = append(replace, m.replacement(h, s.File, "it contains the daemon's member list")...)
 			case s.Op == analyze.Write || s.Op == analyze.Assemble:

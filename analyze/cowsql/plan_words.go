@@ -19,7 +19,8 @@ func (g *group) word(p *draft, fixes []fix) {
 	if len(joining) == 0 {
 		return
 	}
-	endTitle(&p.Plan, fmt.Sprintf(", then %s: %s by %s", prose.Join(names(joining)), prose.Verb(len(joining), "it joins", "they join"), prose.Verb(len(joining), "itself", "themselves")))
+	endTitle(&p.Plan, fmt.Sprintf(", then %s: %s by %s", prose.Join(names(joining)), prose.Verb(len(joining), "it joins", "they join"),
+		prose.Verb(len(joining), "itself", "themselves")))
 	var start []recovery.Action
 	for _, m := range joining {
 		start = append(start, recovery.Action{Op: recovery.Start, Host: m.host(), Later: true, Why: "do this once " + p.Base +
@@ -117,6 +118,12 @@ func startAll(nodes int) string {
 	return "start all " + prose.Count(nodes, "node")
 }
 
+// repairTitle keeps a name such as "1" from reading as a count.
+func repairTitle(names []string) string {
+	isNumber := len(names) > 0 && strings.Trim(names[0], "0123456789") == ""
+	return "Repair " + prose.If(isNumber, "%s ", prose.Verb(len(names), "node", "nodes")) + prose.Join(names)
+}
+
 // mendTitle says what is done where a single kind of change is enough.
 func mendTitle(fixes []fix, names []string) string {
 	ops := map[recovery.Op]int{}
@@ -124,7 +131,7 @@ func mendTitle(fixes []fix, names []string) string {
 		one := len(f.Edits)+len(f.Fixes) == 0 && len(names) == 1
 		switch {
 		case f.Whole:
-			return "Repair " + prose.Join(names)
+			return repairTitle(names)
 		case one && len(f.Lists) > 0:
 			return "Correct " + path.Base(f.Lists[0].File) + " on " + names[0]
 		case one && f.home() != f.Data:
@@ -146,7 +153,7 @@ func mendTitle(fixes []fix, names []string) string {
 	case aside > 0:
 		return fmt.Sprintf("Rename %s on %s so that the server ignores %s", prose.Count(aside, "file"), prose.Join(names), prose.Verb(aside, "it", "them"))
 	}
-	return "Repair " + prose.Join(names)
+	return repairTitle(names)
 }
 
 // askForSide names the members of each side of a fork; "" if no side has several.

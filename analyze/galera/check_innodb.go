@@ -30,7 +30,8 @@ func checkInnoDBRefusal(_ *comparison, m *model) (found check.Problems) {
 			"Do not start the server before that: "+
 			"it may create new, empty files.", fileList(e.Absent), prose.Verb(len(e.Absent), "is", "are"), prose.Verb(len(e.Absent), "it", "them"))
 	}
-	if short := lists.First(e.Damage, func(d parse.Damage) bool { return d.Kind == parse.Truncated && d.Field == "file" }); short.File != "" && len(e.Absent) == 0 {
+	if short := lists.First(e.Damage, func(d parse.Damage) bool { return d.Kind == parse.Truncated && d.Field == "file" }); short.File != "" &&
+		len(e.Absent) == 0 {
 		text += fmt.Sprintf(" %s is truncated, or later files listed in innodb_data_file_path, such as ibdata2, are missing.", short.File)
 	}
 	if e.Resized {

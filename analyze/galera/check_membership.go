@@ -39,7 +39,8 @@ func checkMissingMembers(g *group) (found check.Problems) {
 			"There is no data directory of %s, although the stateful set has a pod with a higher ordinal. A missing pod may be ahead. "+
 				"If its volume is empty or permanently lost, declare that with --lost.", prose.Join(missing)))
 	default:
-		found = append(found, check.New("LWG035", "", []analyze.Evidence{{Span: v.Source, Node: g.holder(v), Quote: "members: " + prose.Join(peerNames(v.Members))}},
+		found = append(found, check.New("LWG035", "",
+			[]analyze.Evidence{{Span: v.Source, Node: g.holder(v), Quote: "members: " + prose.Join(peerNames(v.Members))}},
 			"%s %s in the last known view (at %s) but %s not provided, and may be ahead. Use --lost for a member that is permanently lost.",
 			prose.Join(missing), prose.Verb(len(missing), "was", "were"), prose.Seqno(v.Seqno), prose.Verb(len(missing), "was", "were")))
 	}
@@ -56,7 +57,8 @@ func checkLeftBehind(g *group) (found check.Problems) {
 		if first == nil {
 			continue
 		}
-		found = append(found, check.New("LWG032", m.name(), []analyze.Evidence{{Span: first.Source, Node: witness.name(), Quote: "members: " + prose.Join(peerNames(first.Members))}},
+		found = append(found, check.New("LWG032", m.name(),
+			[]analyze.Evidence{{Span: first.Source, Node: witness.name(), Quote: "members: " + prose.Join(peerNames(first.Members))}},
 			"From %s on, the cluster consisted of %s. %s had left at %s and missed all later writes.",
 			prose.Seqno(first.Seqno), prose.Join(peerNames(first.Members)), m.name(), m.reach()))
 	}

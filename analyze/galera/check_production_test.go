@@ -107,7 +107,7 @@ func TestMissingTableFiles(t *testing.T) {
 		missing     string
 	}{
 		"definition":        {remove: fstest.MapFS{"t/a1.frm": nil}, missing: "t/a1.frm"},
-		"half a definition": {add: fstest.MapFS{"t/a1.frm": {Data: original["t/a1.frm"].Data[:200]}}, missing: "t/a1.frm"},
+		"half a definition": {add: fstest.MapFS{"t/a1.frm": {Data: original["t/a1.frm"].Data[:200]}}, missing: "truncated definition: t/a1.frm"},
 		"empty tablespace":  {add: fstest.MapFS{"t/a1.ibd": {}}, missing: "t/a1.ibd"},
 		"empty definition":  {add: fstest.MapFS{"t/shared.frm": {}}, missing: "t/shared.frm"},
 		"partition list":    {add: fstest.MapFS{"t/p.frm": definition(frmPartitioned)}, missing: "t/p.par"},

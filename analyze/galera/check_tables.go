@@ -22,7 +22,8 @@ func checkTableFiles(g *comparison, m *model) (found check.Problems) {
 			"%s %s older than the rest of the data: %s. Changes from before the last checkpoint are missing from %s, and the redo log does not replay "+
 				"them. %s The server starts and silently serves the old rows, and CHECK TABLE finds no error. "+
 				"The files were restored from an earlier backup, or copied before the others. Restore the files that match the rest of the data.",
-			prose.Count(len(older), "table file"), prose.Verb(len(older), "is", "are"), fileList(older), prose.Verb(len(older), "it", "them"), g.elsewhere(m, older)))
+			prose.Count(len(older), "table file"), prose.Verb(len(older), "is", "are"), fileList(older), prose.Verb(len(older), "it", "them"),
+			g.elsewhere(m, older)))
 	}
 	if cut := m.cutTables(); len(cut) > 0 && m.Condition.usable() {
 		found = append(found, g.truncatedTablesProblem(m, cut))

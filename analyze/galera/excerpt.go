@@ -399,7 +399,8 @@ func rankRemnants(c *analyze.Cluster, known []*remnant) {
 	}
 	actions = append(actions, bootstrapping(best.host(), committed(uint64(max(best.seqno, 0))))...)
 	for _, r := range lists.Where(known, func(r *remnant) bool { return r != best }) {
-		actions = append(actions, recovery.Action{Op: recovery.Start, Host: r.host(), Later: true, Why: "start one node at a time, and wait until wsrep_local_state_comment is Synced"})
+		actions = append(actions, recovery.Action{Op: recovery.Start, Host: r.host(), Later: true,
+			Why: "start one node at a time, and wait until wsrep_local_state_comment is Synced"})
 	}
 	actions = append(actions, recovery.Action{Op: recovery.Settle, Host: best.host(), Later: true, Why: settled})
 	p.Commands = recovery.Commands(actions)

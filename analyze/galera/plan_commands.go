@@ -177,7 +177,7 @@ func (g *group) word(p *analyze.Plan, w *model, actions []nodeAction) {
 	}
 	if w.Backup != nil {
 		p.Restored = true
-		p.Title = fmt.Sprintf("Restore the backup %s and bootstrap it", w.name())
+		p.Title = fmt.Sprintf("Restore the backup in %s and bootstrap it", w.name())
 	}
 	if len(w.Lost) > 0 {
 		p.Kind, p.Title = analyze.Edit, fmt.Sprintf("Restore %s of %s, then "+
@@ -518,13 +518,14 @@ func (m *model) restored(state galera.SavedState) []recovery.Action {
 		run("prepare the backup. This applies the redo log that was copied with it", recovery.Line("%s --prepare --target-dir=%s", m.backupTool(), from))
 	}
 	if from != live {
-		out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: live, Why: "keep the current directory as a backup", Guards: unchanged})
+		out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: live, Why: "keep it until the recovery is confirmed", Guards: unchanged})
 		line := recovery.Line("cp -aT %s %s && chown -R mysql:mysql %s", from, live, live)
 		if h.Labels {
 			line += recovery.Line(" && restorecon -R %s", live)
 		}
 		run("copy the backup into the data directory", line, recovery.IsMissing(path.Join(live, "ibdata1")))
 	}
-	return append(out, recovery.Action{Op: recovery.Write, Host: h, Path: path.Join(live, "grastate.dat"), Lines: stateLines(state), Guards: m.backupGuards(live),
-		Why: "this preserves the cluster UUID, so that other nodes and binary logs still match"})
+	return append(out, recovery.Action{Op: recovery.Write, Host: h, Path: path.Join(live, "grastate.dat"), Lines: stateLines(state),
+		Guards: m.backupGuards(live),
+		Why:    "this preserves the cluster UUID, so that other nodes and binary logs still match"})
 }

@@ -158,7 +158,8 @@ func (g *group) plan(w *member, b begin, neighbours []*group) (analyze.Plan, boo
 			if o.verdict.Provisional {
 				cost = "If it is ahead, its transactions are lost with this plan."
 			}
-			p.Warnings = append(p.Warnings, fmt.Sprintf("%s of %s %s not provided. %s", prose.Sentence(prose.Join(list)), o.name, prose.Verb(len(list), "was", "were"), cost))
+			p.Warnings = append(p.Warnings, fmt.Sprintf("%s of %s %s not provided. %s", prose.Sentence(prose.Join(list)), o.name,
+				prose.Verb(len(list), "was", "were"), cost))
 		}
 	}
 	r := procedure{plan: &p, dirs: dirs, begin: b, groups: neighbours}

@@ -178,7 +178,8 @@ func (r *procedure) starts(disabled bool) (out []recovery.Action) {
 		for _, g := range r.groups {
 			if w := r.begin[g]; w != nil && w.Host == d.host {
 				begun = slices.Insert(begun, 0, g)
-				out = append(out, recovery.Action{Op: recovery.Check, Host: on, Text: askStatus(g), Expect: primary(g), Why: "continue when this command prints primary"})
+				out = append(out, recovery.Action{Op: recovery.Check, Host: on, Text: askStatus(g), Expect: primary(g),
+					Why: "continue when this command prints primary"})
 			}
 		}
 	}

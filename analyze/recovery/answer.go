@@ -187,7 +187,8 @@ func (r *rerun) askToChoose(a *analyze.Answer, c *analyze.Cluster, ways []analyz
 	base := ways[0].Base
 	if i := slices.IndexFunc(ways, func(p analyze.Plan) bool { return p.Base != base && p.Base != "" }); i > 0 && base != "" {
 		a.Headline += " " + cmp.Or(ways[0].AskFirst, whichUsed(c.Parted))
-		a.Now = append(a.Now, analyze.Command{Run: "lastwrite diff " + r.paths + Line(" --node %s --node %s", base, ways[i].Base), Why: "to compare the two sides, run"})
+		a.Now = append(a.Now, analyze.Command{Run: "lastwrite diff " + r.paths + Line(" --node %s --node %s", base, ways[i].Base),
+			Why: "to compare the two sides, run"})
 	}
 	for _, p := range ways {
 		a.Now = append(a.Now, analyze.Command{Run: r.line("analyze") + Line(" --plan %s", p.ID), Why: "to see the steps to " + way(&p, ways) + ", run"})
@@ -220,7 +221,7 @@ func (r *rerun) follow(a *analyze.Answer, c *analyze.Cluster, p *analyze.Plan, g
 		a.Now = append(a.Now,
 			analyze.Command{Run: r.line("plan") + " -o PLAN.json", Does: "write the repair plan to PLAN.json"},
 			copies,
-			analyze.Command{Run: analyze.Task("Copy OUT to the same path on each host.")})
+			analyze.Command{Run: analyze.Task("Copy OUT to each host, into the directory where you type its commands.")})
 	}
 	a.Now = append(a.Now, prepareReplay(c, p)...)
 	for _, command := range p.Commands {

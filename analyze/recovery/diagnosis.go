@@ -87,6 +87,9 @@ func askWhetherUp(a *analyze.Answer, c *analyze.Cluster) {
 	names := lists.Map(sites, func(s analyze.Site) string { return s.Node })
 	ask := analyze.Command{Node: strings.Join(names, ", "), Run: sites[0].Serves, Check: true, Preliminary: true, Remote: a.Now[at].Remote}
 	outcomes := "If this check succeeds, the cluster is up: stop nothing, and start only the nodes that are down"
+	if c.System == "cowsql" && len(c.Plans) > 0 && c.Plans[0].ID == "mend" { // it keeps the membership, so a repaired node can rejoin
+		outcomes = "If this check succeeds, the cluster is up: leave the running nodes alone, and do the next steps only on the others"
+	}
 	if c.System == "galera" {
 		outcomes = "If this command connects, stop here and analyze again with --running NODE"
 	}

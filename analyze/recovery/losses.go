@@ -100,11 +100,23 @@ func lost(c *analyze.Cluster, p *analyze.Plan, entries uint64) string {
 		text += Only(whose)
 	case len(whose) == 1 && last-first+1 == entries && slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Name == p.Base && n.Position.Index == last }):
 		return "the last " + prose.Either(entries == 1, c.Units.Entry, text)
+	default:
+		text += heldElsewhere(list, p.Base, entries)
 	}
 	if !committed {
 		text += "; " + prose.Verb(entries, "it was", "they were") + " never committed"
 	}
 	return text
+}
+
+// heldElsewhere tells the lost entries of other nodes from those that the kept node loses itself.
+func heldElsewhere(list []analyze.Loss, base string, total uint64) string {
+	others := lists.Where(list, func(x analyze.Loss) bool { return x.Node != base })
+	var n uint64
+	for _, x := range others {
+		n += x.Entries - x.Uncounted
+	}
+	return prose.If(0 < n && n < total, ", including %d on %s", n, prose.Join(holders(others)))
 }
 
 // holders are the nodes that hold what is given up.

@@ -57,7 +57,8 @@ func Confirm(c *analyze.Cluster, before *previous.Cluster, lost []string, compar
 			loses.Known, loses.Text = false, "if the plan was followed: "+loses.Text
 		}
 		x.Loss, x.Recovery = sentence(prose.Sentence(loses.Text)), &analyze.RecoveryCheck{Confirmed: true, Text: k.success(kept)}
-		c.Answer = analyze.Answer{Kind: analyze.Fine, Headline: x.Recovery.Text, Loses: analyze.Losses{Known: loses.Known, Entries: uint64(loses.Entries), Text: loses.Text}}
+		c.Answer = analyze.Answer{Kind: analyze.Fine, Headline: x.Recovery.Text,
+			Loses: analyze.Losses{Known: loses.Known, Entries: uint64(loses.Entries), Text: loses.Text}}
 		c.Plans, c.Findings = nil, lists.Where(c.Findings, func(f analyze.Finding) bool { return f.ID != "LWX004" }) // the verdict has to change
 	}
 	x.Summary, c.Incident = summary(&x), &x
@@ -78,7 +79,8 @@ func (k *confirmation) serviceProblems() (problems []string) {
 		}
 	}
 	add(missing, "was neither collected nor declared lost", "were neither collected nor declared lost")
-	add(lists.Map(lists.Where(k.servers, func(n *analyze.Node) bool { return !k.isServing(n) }), nameOf), "is not known to be serving", "are not known to be serving")
+	add(lists.Map(lists.Where(k.servers, func(n *analyze.Node) bool { return !k.isServing(n) }), nameOf), "is not known to be serving",
+		"are not known to be serving")
 	switch {
 	case k.now.Unread != nil:
 		problems = append(problems, "not every file was read")

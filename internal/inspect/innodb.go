@@ -72,7 +72,8 @@ func (r *reading) pages(s innodb.Space) {
 		}
 		h, _ := innodb.ParseHeader(page)
 		verdict := s.Check(page, uint32(n))
-		state := prose.Either(verdict.Good(), string(verdict.Kind), fmt.Sprintf("DAMAGED: %s, expected %#x, found %#x", verdict.Problem, verdict.Want, verdict.Got))
+		state := prose.Either(verdict.Good(), string(verdict.Kind),
+			fmt.Sprintf("DAMAGED: %s, expected %#x, found %#x", verdict.Problem, verdict.Want, verdict.Got))
 		fields := []Field{first, {4, "page number", Big}, {8, "previous, next", Hex}, {8, "LSN", Big}, {2, "type", Big}, {8, "", Hidden}, {4, "space ID", Big}}
 		if verdict.Kind == innodb.Zero || int64(h.Number) != n || !verdict.Good() && h.SpaceID != s.ID {
 			fields = nil // no header of this page: it may be content

@@ -64,7 +64,7 @@ func StateOf(c *analyze.Cluster, n *analyze.Node) State {
 		case leads(&c.Answer, n.Name):
 			s.Next = "start it first"
 		case outcome == analyze.Clean && News(&c.Answer) == Trap: // nobody is to start it yet
-		case outcome == analyze.Clean && startsWithOthers(&c.Answer, n.Name): // a label would single it out
+		case (outcome == analyze.Clean || c.Units.Bootstrap) && startsWithOthers(&c.Answer, n.Name): // a label would single it out
 		case startsAlone && !gains(c, n) && !edited:
 			s.Next = "start normally"
 		case len(c.Nodes) > 1 && (c.Answer.Kind == analyze.Begin || c.Answer.Kind == analyze.Fine):
@@ -90,9 +90,9 @@ func startProblem(s *analyze.Start) string {
 	switch s.Outcome {
 	case analyze.Discards:
 		if s.Discards == nil {
-			return "a start drops entries"
+			return "drops entries unless repaired"
 		}
-		return "a start " + ShortOutcome(s)
+		return ShortOutcome(s) + " unless repaired"
 	case analyze.Crashes, analyze.Hangs:
 		return ShortOutcome(s) + " at startup"
 	case analyze.Unknown:
