@@ -54,7 +54,8 @@ func TestTruncatedParts(t *testing.T) {
 				dir[file], m.Sizes[file] = &fstest.MapFile{Data: data}, int64(len(data))
 			}
 			m.FS = dir
-			require.NoError(t, m.findTruncatedParts(!tt.crashed))
+			_, err := m.findTruncatedParts(!tt.crashed)
+			require.NoError(t, err)
 			if tt.want == "" {
 				assert.Empty(t, m.Tables.Parts)
 			} else {

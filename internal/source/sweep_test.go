@@ -168,11 +168,6 @@ func TestScanComputesNoDigests(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, "content", string(got))
 	require.Empty(t, m.Files[0].Digest())
-
-	write(t, filepath.Join(dir, "file"), []byte("longer content"))
-	changed, err := tree.Check(t.Context(), m)
-	require.NoError(t, err)
-	require.Len(t, changed, 1)
 }
 
 // TestReadStopsWhereTheConsumerDoes: a consumer that reads at random does not

@@ -23,7 +23,7 @@ func TestMail(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, 1, strings.Count(string(text), "672"))
 	assert.Contains(t, string(text), "==> db2-grastate.dat <==\n# GALERA saved state\nseqno: 673\n")
-	assert.Contains(t, string(text), `The attachment "nodes.tar.gz" is no text`)
+	assert.Contains(t, string(text), `The attachment "nodes.tar.gz" is not text`)
 }
 
 // TestNoMail: other texts stay as they are, also those that begin like a mail.
