@@ -12,7 +12,7 @@ func (p *page) plans(c *analyze.Cluster) {
 	if len(c.Plans) == 0 {
 		return
 	}
-	p.section("Plans", "the first one is the answer above")
+	p.section("Plans", "each with its data loss and its steps")
 	for i := range c.Plans {
 		if i > 0 {
 			p.blank()
