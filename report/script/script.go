@@ -33,6 +33,12 @@ type File struct {
 	SHA256 string // of its first HeadBytes
 }
 
+// UnchangedByStop returns the files that stay the same when a server that hangs in startup is stopped.
+// Galera rewrites the preamble of its cache when it closes it (gcache/src/gcache_rb_store.cpp close_preamble).
+func UnchangedByStop(files []File) []File {
+	return slices.DeleteFunc(slices.Clone(files), func(f File) bool { return f.Name == "galera.cache" })
+}
+
 // A Recovery is what a script is made from.
 type Recovery struct {
 	Tool    string

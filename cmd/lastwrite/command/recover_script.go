@@ -132,6 +132,9 @@ func (a *analysis) tellHosts(p *analyze.Plan) (map[string][]script.File, error) 
 		if err != nil {
 			return nil, err
 		}
+		if n := a.node(s.Node); n != nil && n.Observed.Running {
+			files = script.UnchangedByStop(files)
+		}
 		known[s.Node] = files
 		for _, c := range p.Commands {
 			if i := slices.IndexFunc(c.Work.Sites, func(o analyze.Site) bool { return o.Node == s.Node }); i >= 0 && len(files) > 0 {
