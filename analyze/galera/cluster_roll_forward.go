@@ -37,6 +37,9 @@ func (m *model) canRollForward() bool {
 	return isExact && !slices.ContainsFunc(m.Problems, doubtful)
 }
 
+// noReplayPlan is why Kubernetes and Pacemaker get no plan that rolls forward.
+const noReplayPlan = "No plan rolls forward here, because a manager starts the nodes"
+
 // isOffered reports whether a plan can contain the replay. Otherwise the operator is told how to do it.
 func (r *rollForward) isOffered() bool { return r.base.host().CanReplay() }
 

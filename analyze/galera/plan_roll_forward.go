@@ -29,9 +29,6 @@ func (g *group) withRollForward(plans []analyze.Plan) []analyze.Plan {
 	return slices.Insert(plans, min(len(plans), rank.Int(g.options.Choose != "")), p)
 }
 
-// noReplayPlan is why Kubernetes and Pacemaker get no plan that rolls forward.
-const noReplayPlan = "No plan rolls forward here, because a manager starts the nodes"
-
 // explainManualReplay adds to the plan of the intact node that its loss can be replayed afterwards.
 func (r *rollForward) explainManualReplay(plans []analyze.Plan) []analyze.Plan {
 	for i := range plans {

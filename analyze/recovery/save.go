@@ -77,6 +77,7 @@ func isCovered(c *analyze.Cluster, p *analyze.Plan, l analyze.Loss) bool {
 			return slices.Contains(h.Nodes, l.Node) && slices.Contains(h.Nodes, o.Node)
 		}
 		saved := o.Select == "" && !o.Unextractable && o.Node != p.Base && o.Entries > o.Uncounted
-		return saved && l.Entries > 0 && o.From <= l.From && o.To > l.To && slices.ContainsFunc(c.Histories, together)
+		contains := l.Entries > 0 && o.From <= l.From && o.To > l.To
+		return saved && contains && slices.ContainsFunc(c.Histories, together)
 	})
 }

@@ -16,7 +16,8 @@ const (
 // triggerRows may start with any trigger, so the table is recognized by the values of its enumerations.
 var triggerRows = clustered{8, []column{{size: 8}, {size: 6}, {size: 7}, {size: 8}, {short: true}, {size: 1}, {size: 8}, {size: 1}}, func(row [][]byte) bool {
 	event, timing := row[triggerEvent][0], row[triggerTiming][0]
-	return event >= 1 && event <= 3 && timing >= 1 && timing <= 2 && binary.BigEndian.Uint32(row[triggerTable]) == 0
+	hasEnumerations := event >= 1 && event <= 3 && timing >= 1 && timing <= 2
+	return hasEnumerations && binary.BigEndian.Uint32(row[triggerTable]) == 0
 }}
 
 // TablesWithTriggers returns the dictionary IDs of the tables of MySQL 8 that have triggers,
