@@ -12,7 +12,8 @@ import (
 // crash numbers the open segment from their end (cowsql/raft src/uv.c uvFilterSegments).
 func checkOutdatedSegments(g *parting, m *member) check.Problems {
 	s := m.Load.Snapshot
-	if s == nil || !m.Load.starts() || m.Log.Floating != "" || m.Log.Lifted > 0 || !m.closedEndBefore(s.Index) {
+	isMisnumbered := m.Log.Floating != "" || m.Log.Lifted > 0 // checkOpenSegments reports that
+	if s == nil || !m.Load.starts() || isMisnumbered || !m.closedEndBefore(s.Index) {
 		return nil
 	}
 	last := m.closed[len(m.closed)-1].Name

@@ -72,12 +72,6 @@ func (m *member) edits(dir *repairedDirectory) (out []edit, ok bool) {
 	return out, len(out) <= mostEdits
 }
 
-// closedEndBefore reports whether there are closed segments, and all end before an index.
-func (d *directory) closedEndBefore(index uint64) bool {
-	isClosed := func(f *file) bool { return f.Name.Kind == cowsql.KindClosed }
-	return slices.ContainsFunc(d.Files, isClosed) && !slices.ContainsFunc(d.Files, func(f *file) bool { return isClosed(f) && f.Name.Last >= index })
-}
-
 // editFor says how a file of the repaired directory comes into the one on the
 // host: it is there, it has another name, or it has to be copied.
 func (m *member) editFor(s analyze.Step) []edit {

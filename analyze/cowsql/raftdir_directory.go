@@ -187,3 +187,9 @@ func (s *snapshot) sound() bool {
 func (s *snapshot) readable() bool { return s.Data.Snapshot != nil && len(s.Data.Damage) == 0 }
 
 func formatWord() []byte { return binary.LittleEndian.AppendUint64(nil, 1) }
+
+// closedEndBefore reports whether there are closed segments, and all end before an index.
+func (d *directory) closedEndBefore(index uint64) bool {
+	isClosed := func(f *file) bool { return f.Name.Kind == cowsql.KindClosed }
+	return slices.ContainsFunc(d.Files, isClosed) && !slices.ContainsFunc(d.Files, func(f *file) bool { return isClosed(f) && f.Name.Last >= index })
+}

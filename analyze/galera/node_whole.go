@@ -215,7 +215,8 @@ const maxNamed = 8
 func (m *model) missingAfterRename(r *innodb.Recovery, gone []string) string {
 	for _, t := range r.Tables {
 		file := t.Name + ".ibd"
-		if t.Modified && !t.New && t.Former != "" && !m.Has(m.Layout.data(file)) && slices.Contains(gone, file) {
+		isDeleted := slices.Contains(gone, file) && !m.Has(m.Layout.data(file))
+		if isDeleted && t.Modified && !t.New && t.Former != "" {
 			return fmt.Sprintf("InnoDB: Tablespace %d was not found at ./%s.ibd.", t.Space, t.Former)
 		}
 	}
