@@ -74,7 +74,7 @@ func TestExplainMessage(t *testing.T) {
 	stdout, _, status := explain(0, "past last snapshot")
 	assert.Equal(t, command.ExitOK, status)
 	assert.Contains(t, stdout, "# Entries are missing between the newest snapshot and the log\n")
-	assert.Contains(t, stdout, "\n**Next:** Don't delete the file that the message names")
+	assert.Contains(t, stdout, "\n**Next:** Do not delete the file that the message names")
 	assert.Contains(t, stdout, "\nMore: `lastwrite explain LWC011`\n")
 	unquoted, _, _ := explain(0, "past", "last", "snapshot")
 	assert.Equal(t, stdout, unquoted)

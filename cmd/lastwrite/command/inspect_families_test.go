@@ -101,7 +101,7 @@ func TestInspectFilesOfOtherFamilies(t *testing.T) {
 		{"wesql", "missing-middle-log-file", "node2", "auto.cnf", 0, []string{"server UUID 81694463-e611-11f1-b3f9-02fc00000001\n"}},
 		{"wesql", "missing-middle-log-file", "node2", "mysql.ibd", 0, []string{"raft: current term 2, voted for ", ", members 127.0.0.1:23101;"}},
 		{"wesql-synthetic", "engine-damage", "node1", "smartengine/3.wal", 1, []string{
-			"a start takes 8 records up to byte 669\n", "it truncates the latest log there, " +
+			"a start applies 8 records up to byte 669\n", "it truncates the latest log there, " +
 				"with a warning\n", "readable after that: 15 records with 8 rows, sequences 38 to 52\n",
 			"sequence 30, prepare, 1 row, transaction 116 of server 901\n", ", LOST at startup\n", "DAMAGE: 3.wal@669+55 checksum: bad-checksum: "}},
 		{"wesql-synthetic", "engine-damage", "node2", "smartengine/CURRENT", 0, []string{"checkpoint 0.checkpoint, then manifests from 1.manifest on"}},
