@@ -67,7 +67,7 @@ func Answer(c *analyze.Cluster, given []string, options string, several bool) an
 	default:
 		r.follow(&a, c, p, given)
 		askWhetherUp(&a, c)
-		if lead(c) != "" && slices.ContainsFunc(a.Now, func(c analyze.Command) bool { return c.Does == removeCause }) {
+		if lead(c) != "" && len(c.StartFailures) > 0 && slices.ContainsFunc(a.Now, isCauseFix) {
 			a.Headline = "Fix that first. " + a.Headline
 		}
 	}

@@ -43,10 +43,11 @@ func withCauseFixes(commands []analyze.Command, failures []analyze.StartFailure)
 	return append(fixes, commands...)
 }
 
-const removeCause = "remove the cause of the failed start"
+// isCauseFix reports whether a command precedes the plan and is a task, not a check.
+func isCauseFix(c analyze.Command) bool { return c.Preliminary && !c.Check }
 
 func causeFix(f analyze.StartFailure) analyze.Command {
-	return analyze.Command{Node: strings.Join(f.Nodes, ", "), Run: analyze.Task(f.Fix), Does: removeCause, Preliminary: true}
+	return analyze.Command{Node: strings.Join(f.Nodes, ", "), Run: analyze.Task(f.Fix), Does: "remove the cause of the failed start", Preliminary: true}
 }
 
 // sitesOf returns the site of each node that has one of the commands.
