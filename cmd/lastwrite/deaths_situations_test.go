@@ -105,16 +105,16 @@ func (d *desk) plan(options string) {
 
 // assertAllWrites checks the hosts that are expected back.
 func (d *desk) assertAllWrites() {
-	report := d.run("report")
-	d.Log(report)
-	counts := writesThere.FindAllStringSubmatch(report, -1)
+	out := d.run("report")
+	d.Log(out)
+	counts := writesThere.FindAllStringSubmatch(out, -1)
 	require.Len(d, counts, len(d.machines))
 	for _, m := range counts {
 		assert.Equal(d, m[2], m[1], m[0])
 	}
 	if d.unit() == "mariadb.service" {
 		d.assertRecovered()
-		sums := regexp.MustCompile(`(?m)\t\d+$`).FindAllString(report, -1)
+		sums := regexp.MustCompile(`(?m)\t\d+$`).FindAllString(out, -1)
 		assert.Len(d, slices.Compact(sums), 1, "table checksums")
 	}
 }
@@ -185,15 +185,13 @@ func galeraSituations() []situation {
 		{"all hang in startup, with another datadir", hangInStartup},
 		{"root needs a password", rootNeedsPassword},
 		{"ssh drops during the bootstrap", sshDropsInBootstrap},
-		{"one node is non-Primary, and a dead one reboots", func(d *desk) {
+		{"one node is non-Primary, and two are dead", func(d *desk) {
 			d.under(6*time.Second, func() { d.run("kill", "node2", "node3") })
 			d.wake("node2", "node3")
 			d.asRoot("node1", retried(`mariadb -e "SHOW STATUS LIKE 'wsrep_cluster_status'" | grep non-Primary`), 0)
-			d.run("kill", "node2")
-			d.powerOn("node2")
-			d.asRoot("node2", retried("journalctl -u mariadb --since -9s | grep 'gcomm: connecting'"), 0)
+			d.asRoot("node1", "ip neighbour flush all", 0)
 			d.plan("")
-			d.recoverAfterRefusal()
+			d.must(0, "sh recover.sh --yes")
 		}},
 		{"one host is lost, and an SST outlasts the start timeout", slowTransfer},
 		{"identical clones", func(d *desk) {
