@@ -151,7 +151,7 @@ func (g *group) withoutQuorum(p past) *model {
 			return m
 		}
 		v := m.lastView()
-		if v == nil || len(v.Members) < 2 {
+		if v == nil || len(v.Members) < 2 || m.Log.LeftPrimary {
 			continue
 		}
 		for _, o := range p.Crashed {

@@ -85,3 +85,14 @@ func TestRestoredMemberWithInexactPosition(t *testing.T) {
 	plan := judged(t, analyze.Options{}, newest, node(t, "n2", 1, history[:10]).within(8).in(2, 1, 2))[0].Plans[0]
 	assert.Contains(t, plan.Unproven, "n2 may have had more")
 }
+
+// TestMemberOutlivesItsCopy: a node that shut down in a Primary Component left its peer running.
+func TestMemberOutlivesItsCopy(t *testing.T) {
+	history := append(members("n1", "n2"), writes("w", 20)...)
+	unproven := func(leftPrimary bool) string {
+		stopped := node(t, "n1", 1, history).with(func(m *model) { m.Log.LeftPrimary = leftPrimary })
+		return judged(t, analyze.Options{}, stopped, node(t, "n2", 1, history[:10]).crashed(10).in(2, 1, 2))[0].Plans[0].Unproven
+	}
+	assert.Empty(t, unproven(false), "n2 crashed, and n1 lost quorum")
+	assert.Contains(t, unproven(true), "n2 may have had more")
+}

@@ -32,8 +32,17 @@ func (g *comparison) isOlderCopy(m *model) bool {
 		end = max(end, m.Cache.received())
 	}
 	return slices.ContainsFunc(g.usable(), func(o *model) bool {
-		return o.UUID == m.UUID && o.cacheFits() && !g.conflict(m, o) && m.answeredAfter(end, o.Cache)
+		sawIt := o.cacheFits() && m.answeredAfter(end, o.Cache) || o.leftBehind(m, end)
+		return sawIt && o.UUID == m.UUID && !g.conflict(m, o)
 	})
+}
+
+// leftBehind reports whether m shut down after seqno end while the server of a crashed directory was still
+// a member. Had that server crashed at end, m would have logged a new component before its shutdown.
+func (m *model) leftBehind(crashed *model, end uint64) bool {
+	v := m.lastView()
+	leftLater := m.Log.LeftPrimary && m.clean() && m.Span.Lower > end
+	return leftLater && !crashed.clean() && v != nil && slices.ContainsFunc(v.Members, crashed.is)
 }
 
 // answeredAfter reports whether a cache shows that the server of a directory acknowledged a later seqno.

@@ -107,9 +107,9 @@ func lastRun(log *serverlog.Log) int64 {
 // quorum looks at the last statement on quorum before the node left the
 // group by itself: a stop prints a non-primary component too.
 func (j *journal) quorum(log *serverlog.Log, run int64) {
-	stop := int64(1) << 62
+	stop, shutsDown := int64(1)<<62, false
 	if e, ok := log.LastOf(serverlog.ShutdownBegin); ok && e.Offset >= run {
-		stop = e.Offset
+		stop, shutsDown = e.Offset, true
 	}
 	if j.Inconsistent != nil {
 		stop = min(stop, j.Inconsistent.Offset)
@@ -120,7 +120,7 @@ func (j *journal) quorum(log *serverlog.Log, run int64) {
 		}
 		s := newStatement(e, serverlog.Position{})
 		s.Quote = fmt.Sprintf("New COMPONENT: primary = %s, bootstrap = %s, memb_num = %d", yes(e.Flag), yes(e.Bootstrap), e.Last)
-		j.LostQuorum = nil
+		j.LostQuorum, j.LeftPrimary = nil, shutsDown && e.Flag && e.Last > 1
 		if !e.Flag {
 			j.LostQuorum = s
 		}

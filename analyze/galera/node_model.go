@@ -170,6 +170,7 @@ type journal struct {
 	Inconsistent *statement     // it left as inconsistent in its last run
 	Votes        []statement    // lines of votes on that seqno
 	LostQuorum   *statement     // the last component was not primary
+	LeftPrimary  bool           `json:",omitempty"` // it began its shutdown in a Primary Component with other members
 	Bootstrapped *statement     // made primary by hand in its last run
 	Restored     bool           `json:",omitempty"` // the last primary component of that kind came about by itself
 	FullDisk     *statement     // the last line about a full disk in its last run

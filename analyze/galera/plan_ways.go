@@ -219,7 +219,7 @@ func (g *group) planOf(w *model, actions []nodeAction) (analyze.Plan, bool) {
 	recovery.CountOnce(p.Loses, g.oneSide)
 	p.Unproven = g.unproven(w)
 	if p.Unproven != "" && len(p.Loses) == 0 {
-		p.Loses = append(p.Loses, analyze.Loss{Node: w.name(), Text: "unknown: " + p.Unproven})
+		p.Loses = append(p.Loses, analyze.Loss{Node: w.name(), Text: "unknown: " + p.Unproven, Unknown: true})
 	}
 	if !g.knowsMembers(w) {
 		p.Provided = recovery.NoOthers
