@@ -43,7 +43,7 @@ func (g *group) planSalvage(m *model) (analyze.Plan, bool) {
 			"Compare the dumps of all nodes.")
 	p.Unproven = "only the dump will show how much is readable"
 	p.Proof.Discarded = names(g.all) // a new cluster is loaded from the dump
-	p.Loses = append(p.Loses, analyze.Loss{Node: m.name(), Text: "unknown until the dump is compared: " + lost})
+	p.Loses = append(p.Loses, analyze.Loss{Node: m.name(), Unknown: true, Text: "unknown until the dump is compared: " + lost})
 	p.Commands = recovery.Commands(m.salvage())
 	return p, true
 }
