@@ -50,7 +50,7 @@ func (g *group) planJoinSurvivors(force bool) analyze.Plan {
 	w := g.up[0]
 	p := analyze.Plan{ID: "join-" + w.name(), Base: w.name(), Kind: analyze.Begin, Warnings: []string{}, Loses: []analyze.Loss{}}
 	all := lists.Map(g.up, func(m *model) nodeAction { return nodeAction{model: m, Kept: true} })
-	var steps, starts []recovery.Action
+	var kills, steps, starts []recovery.Action
 	if force {
 		p.ID, p.Unproven = "force-primary-"+w.name(), g.unseen()
 		steps = forcePrimary(w.host())
@@ -64,7 +64,7 @@ func (g *group) planJoinSurvivors(force bool) analyze.Plan {
 		}
 		p.Loses = append(p.Loses, a.replaced(w)...)
 		if changes := a.preparation(); len(changes) > 0 {
-			p.Kind = analyze.Edit
+			p.Kind, kills = analyze.Edit, append(kills, m.killHungStart()...)
 			steps = append(append(steps, recovery.Action{Op: recovery.Stop, Host: m.host(), Why: "do this on this node only"}), changes...)
 		}
 		transfer := prose.Either(a.Kept, "it needs an IST", "it needs an SST"+g.volume(w))
@@ -73,7 +73,7 @@ func (g *group) planJoinSurvivors(force bool) analyze.Plan {
 		}
 		starts = append(starts, recovery.Action{Op: recovery.Start, Host: m.host(), Why: transfer})
 	}
-	p.Commands = recovery.Commands(append(steps, starts...))
+	p.Commands = recovery.Commands(slices.Concat(kills, steps, starts))
 	p.Warnings = append(p.Warnings, manualFixes(w, all[len(g.up):])...)
 	p.Proof = g.proof(w, all)
 	p.Never = []analyze.Command{{Why: fmt.Sprintf("stop or restart %s, or run a bootstrap command on any node", prose.Join(names(g.up)))}}
@@ -82,6 +82,19 @@ func (g *group) planJoinSurvivors(force bool) analyze.Plan {
 		p.Kind, p.Sought = analyze.Wait, true
 	}
 	return p
+}
+
+// killHungStart ends a server that was seen hanging in startup. It ignores SIGTERM, so a stop would
+// block until the unit's timeout, and it would join unprepared as soon as there is a Primary Component.
+func (m *model) killHungStart() []recovery.Action {
+	h := m.host()
+	if !m.Node.Observed.Running || h.Kind != recovery.Systemd || h.Service.Unit == "" {
+		return nil
+	}
+	return []recovery.Action{{
+		Op: recovery.Run, Host: h, Text: recovery.Line("systemctl stop --no-block %s && systemctl kill -s KILL %s", h.Service.Unit, h.Service.Unit),
+		Why: "kill the server on this node only. It hangs in startup and ignores a normal stop",
+	}}
 }
 
 // preparation is what a stopped node needs before it joins.

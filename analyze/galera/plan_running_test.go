@@ -50,6 +50,16 @@ func TestPlansWithRunningServers(t *testing.T) {
 	}
 }
 
+func TestHungJoinerIsKilledBeforePrimaryIsForced(t *testing.T) {
+	n := crashedTogether(t)
+	n[0].with(running(analyze.StateNoQuorum))
+	n[1].with(withoutUndo).with(running(analyze.StateStarting))
+	p := judged(t, analyze.Options{}, n...)[0].Plans[0]
+	assert.Equal(t, "n2", p.Commands[0].Node)
+	assert.Equal(t, "systemctl stop --no-block mariadb && systemctl kill -s KILL mariadb", p.Commands[0].Run)
+	assert.Contains(t, p.Commands[1].Run, "pc.bootstrap")
+}
+
 func TestEmptiedJoinerAlone(t *testing.T) {
 	joiner := crashedTogether(t)[2].state(zero, -1, true).with(func(m *model) {
 		m.Engine, m.View, m.Dirs = &engine{Seqno: -1, Missing: true}, nil, map[string]bool{}

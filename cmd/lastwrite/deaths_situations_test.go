@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"fmt"
 	"maps"
 	"os"
@@ -193,6 +194,7 @@ func galeraSituations() []situation {
 			d.plan("")
 			d.must(0, "sh recover.sh --yes")
 		}},
+		{"one node is non-Primary, and a dead one reboots", rebootBesideSurvivor},
 		{"one host is lost, and an SST outlasts the start timeout", slowTransfer},
 		{"identical clones", func(d *desk) {
 			d.run("stop", "node3", "node2", "node1")
@@ -236,6 +238,28 @@ func galeraSituations() []situation {
 				"; lastwrite plan node?.tar.zst --ssh node1=node1 --ssh node2=node2 --ssh node3=node3 -o recover.sh && sh recover.sh --yes")
 			assert.Equal(d, before, d.must(0, "for host in node1 node2 node3; do ssh $host pgrep -x mariadbd; done"), "no server was restarted")
 		}},
+	}
+}
+
+// rebootBesideSurvivor needs pc.bootstrap, for which there is no script: the steps are typed.
+func rebootBesideSurvivor(d *desk) {
+	d.under(6*time.Second, func() { d.run("kill", "node2", "node3") })
+	d.wake("node3")
+	d.asRoot("node1", retried(`mariadb -e "SHOW STATUS LIKE 'wsrep_cluster_status'" | grep non-Primary`), 0)
+	d.powerOn("node2")
+	d.asRoot("node2", retried("journalctl -u mariadb --since -20s | grep 'gcomm: connecting'"), 0)
+	d.asRoot("node3", "rm "+dataDir+"/gvwstate.dat", 0) // so the quorum cannot return by itself
+	d.enter("rm -rf incident; lastwrite collect " + d.targets + " --out incident")
+	var analysis struct {
+		Clusters []struct {
+			Plans []struct{ Commands []struct{ Node, Run string } }
+		}
+	}
+	require.NoError(d, json.Unmarshal([]byte(d.must(0, "lastwrite analyze incident -o json 2>/dev/null; true")), &analysis))
+	for _, c := range analysis.Clusters[0].Plans[0].Commands {
+		for host := range strings.SplitSeq(c.Node, ", ") {
+			d.asRoot(host, c.Run, 0)
+		}
 	}
 }
 
