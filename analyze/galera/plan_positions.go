@@ -11,7 +11,8 @@ import (
 )
 
 // wsrepRecover runs crash recovery and prints the position. Newer packages of MariaDB have no program named mysqld.
-const wsrepRecover = "$(command -v mariadbd || echo mysqld) --user=mysql --wsrep-recover --skip-log-error 2>&1"
+// The server would bind its socket, whose directory can be missing after a boot (measured with MariaDB 10.5 and 10.11).
+const wsrepRecover = "$(command -v mariadbd || echo mysqld) --user=mysql --wsrep-recover --skip-log-error --socket= 2>&1"
 
 // recordServerPosition lets the server recover a position that the files do not reveal, and writes it into
 // grastate.dat. A joint start needs it there: see nodeAction.numbered.
