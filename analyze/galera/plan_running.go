@@ -86,14 +86,16 @@ func (g *group) planJoinSurvivors(force bool) analyze.Plan {
 
 // killHungStart ends a server that was seen hanging in startup. It ignores SIGTERM, so a stop would
 // block until the unit's timeout, and it would join unprepared as soon as there is a Primary Component.
+// A pc.bootstrap has no effect while the killed server is still in the view (measured with MariaDB 11.8).
 func (m *model) killHungStart() []recovery.Action {
 	h := m.host()
-	if !m.Node.Observed.Running || h.Kind != recovery.Systemd || h.Service.Unit == "" {
+	unit := h.Service.Unit
+	if !m.Node.Observed.Running || h.Kind != recovery.Systemd || unit == "" {
 		return nil
 	}
 	return []recovery.Action{{
-		Op: recovery.Run, Host: h, Text: recovery.Line("systemctl stop --no-block %s && systemctl kill -s KILL %s", h.Service.Unit, h.Service.Unit),
-		Why: "kill the server on this node only. It hangs in startup and ignores a normal stop",
+		Op: recovery.Run, Host: h, Text: recovery.Line("systemctl stop --no-block %s && systemctl kill -s KILL %s && sleep 20", unit, unit),
+		Why: "kill the server on this node only: it hangs in startup and ignores a normal stop. Then wait until the others have dropped it",
 	}}
 }
 

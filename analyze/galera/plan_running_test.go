@@ -56,7 +56,7 @@ func TestHungJoinerIsKilledBeforePrimaryIsForced(t *testing.T) {
 	n[1].with(withoutUndo).with(running(analyze.StateStarting))
 	p := judged(t, analyze.Options{}, n...)[0].Plans[0]
 	assert.Equal(t, "n2", p.Commands[0].Node)
-	assert.Equal(t, "systemctl stop --no-block mariadb && systemctl kill -s KILL mariadb", p.Commands[0].Run)
+	assert.Equal(t, "systemctl stop --no-block mariadb && systemctl kill -s KILL mariadb && sleep 20", p.Commands[0].Run)
 	assert.Contains(t, p.Commands[1].Run, "pc.bootstrap")
 }
 

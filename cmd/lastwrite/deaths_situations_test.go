@@ -258,7 +258,7 @@ func rebootBesideSurvivor(d *desk) {
 	require.NoError(d, json.Unmarshal([]byte(d.must(0, "lastwrite analyze incident -o json 2>/dev/null; true")), &analysis))
 	for _, c := range analysis.Clusters[0].Plans[0].Commands {
 		for host := range strings.SplitSeq(c.Node, ", ") {
-			d.asRoot(host, c.Run, 0)
+			require.NotContains(d, d.asRoot(host, c.Run, 0), "non-Primary")
 		}
 	}
 }
