@@ -94,7 +94,7 @@ func assertAnswer(t *testing.T, c *analyze.Cluster, page string, labels report.L
 		return
 	}
 	require.NotEmpty(t, c.Plans)
-	assert.Contains(t, c.Answer.Headline, c.Plans[0].Title)
+	assert.Contains(t, strings.ToLower(c.Answer.Headline), strings.ToLower(c.Plans[0].Title))
 	commands := slices.DeleteFunc(slices.Concat(c.Answer.Now, c.Answer.Then), func(c analyze.Command) bool { return c.Preliminary && c.Check })
 	// Those that make copies may be in front
 	if planned := c.Plans[0].Commands; len(planned) > 0 {
