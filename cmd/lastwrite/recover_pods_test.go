@@ -218,7 +218,7 @@ func TestPodsAreRefused(t *testing.T) {
 		calls  string
 	}{
 		"another cluster":        {func(c *podCluster) { require.NoError(c, os.Rename(c.volume(1), c.volume(7))) }, 4, "Is this the right cluster?", ""},
-		"a pod serves":           {func(c *podCluster) { pod(c, "db-0 True") }, 4, "the pod db-0 serves", ""},
+		"a pod serves":           {func(c *podCluster) { pod(c, "db-0 True") }, 4, "the pod db-0 is serving", ""},
 		"a pod does not stop":    {func(c *podCluster) { pod(c, "db-0 False"); c.env = []string{"STAYS=yes"} }, 1, "still use", scaled},
 		"a volume changed since": {write, 4, "ib_logfile0", scaled},
 		"helper pods do not run": {func(c *podCluster) { c.env = []string{"HELPERS=no"} }, 1, "could not be read through a helper pod", scaled},

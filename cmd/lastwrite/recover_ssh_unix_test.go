@@ -71,7 +71,7 @@ func TestScriptReachesAllHosts(t *testing.T) {
 		one.env = append(one.env, "REACHES=1")
 		assert.Contains(t, run(1, "--yes"), "Step 4 is not done on node2")
 		assert.Equal(t, strings.Repeat(stopped, 3)+"bootstrap\n", one.calls(), "every step is done on its own hosts")
-		assert.Contains(t, run(1, "undo"), "not done on: node2")
+		assert.Contains(t, run(1, "undo"), "undo failed on node2")
 		assert.Equal(t, before[0], files()[0])
 	})
 }

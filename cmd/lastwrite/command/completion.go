@@ -17,7 +17,7 @@ import (
 
 // completionTime is how long a look into the nodes may take before the shell
 // goes on without it.
-const completionTime = 2 * time.Second
+var completionTime = 2 * time.Second
 
 // complete tells the shell what can be after each flag and each command.
 func complete(env Env, root *cobra.Command) {
