@@ -37,6 +37,7 @@ esac
 // TestContainersComeBack runs the script on a machine that has all containers: for one
 // of them, which is undone before a start, then for all in one run.
 func TestContainersComeBack(t *testing.T) {
+	fixtures.FullTier(t)
 	from := t.TempDir()
 	args := []string{"plan", "-o", filepath.Join(from, "recover.sh")}
 	for _, n := range fixtures.Open(t, "galera", "grastate-deleted").Nodes {
