@@ -100,10 +100,12 @@ func (g *comparison) toldNobody(process galera.UUID, seqno uint64, witness *cach
 	})
 }
 
+// inFlight is how many write sets a member may have received or sent without having stored them.
+const inFlight = 16
+
 // predates reports whether the directory is a backup or snapshot from before its server sent a
 // write set: another cache shows later commits of this server, or it is far from receiving the seqno.
 func (m *model) predates(seqno uint64, witness *cache) bool {
-	const inFlight = 16 // write sets that a node may be sending while it has not stored the earlier ones
 	return m.answeredAfter(m.Span.Upper, witness) || m.cacheFits() && max(m.Span.Upper, m.Cache.Last)+inFlight < seqno
 }
 

@@ -2,6 +2,7 @@ package galera
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -95,4 +96,25 @@ func TestMemberOutlivesItsCopy(t *testing.T) {
 	}
 	assert.Empty(t, unproven(false), "n2 crashed, and n1 lost quorum")
 	assert.Contains(t, unproven(true), "n2 may have had more")
+}
+
+// TestMemberMayOutliveItsCopy: without an error log, only safe_to_bootstrap shows that a peer was left behind.
+func TestMemberMayOutliveItsCopy(t *testing.T) {
+	history := append(members("n1", "n2"), writes("w", 60)...)
+	crashedAt := func(seqno int64) maker { return node(t, "n2", 1, history[:seqno]).crashed(seqno).in(2, 1, 2) }
+	viewOverwritten := func() maker { return node(t, "n1", 41, history[40:]) }
+	for name, tt := range map[string]struct {
+		stopped, crashed maker
+		suspected        bool
+	}{
+		"far behind":                 {node(t, "n1", 1, history), crashedAt(10), true},
+		"the cache has no view":      {viewOverwritten(), crashedAt(10), true},
+		"behind by writes in flight": {node(t, "n1", 1, history), crashedAt(55), false},
+		"n1 left last":               {viewOverwritten().state(historyA, 61, true), crashedAt(10), false},
+		"n2 had been evicted":        {node(t, "n1", 1, history, members("n1")), crashedAt(10), false},
+		"n1 logged a loss of quorum": {node(t, "n1", 1, history).with(func(m *model) { m.Log.File = "error.log" }), crashedAt(10), false},
+	} {
+		unproven := judged(t, analyze.Options{}, tt.stopped, tt.crashed)[0].Plans[0].Unproven
+		assert.Equal(t, tt.suspected, strings.Contains(unproven, "the directory of n2 may be an older backup"), "%s: %s", name, unproven)
+	}
 }

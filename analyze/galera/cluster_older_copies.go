@@ -27,13 +27,40 @@ func (g *comparison) isOlderCopy(m *model) bool {
 	if !m.Condition.usable() || !m.Span.Bounded {
 		return false
 	}
-	end := m.Span.Upper
-	if m.cacheFits() {
-		end = max(end, m.Cache.received())
-	}
+	end := m.lastReceived()
 	return slices.ContainsFunc(g.usable(), func(o *model) bool {
 		sawIt := o.cacheFits() && m.answeredAfter(end, o.Cache) || o.leftBehind(m, end)
 		return sawIt && o.UUID == m.UUID && !g.conflict(m, o)
+	})
+}
+
+// lastReceived is the highest seqno that a directory with a bounded position has, applied or not.
+func (m *model) lastReceived() uint64 {
+	if m.cacheFits() {
+		return max(m.Span.Upper, m.Cache.received())
+	}
+	return m.Span.Upper
+}
+
+// suspectedCopies returns the crashed directories that end long before w, although their node may
+// have been the member that w left behind. safe_to_bootstrap is 0 after a shutdown if the last Primary
+// Component had other members (galera galera/src/replicator_smm.cpp process_prim_conf_change). Without w's error
+// log, an older copy of such a member cannot be told from a member that lost its last writes in a power cut.
+func (g *comparison) suspectedCopies(w *model) []*model {
+	leftOthers := w.clean() && w.State.SafeField.Present && !w.State.SafeToBootstrap
+	if !leftOthers || w.Log.File != "" {
+		return nil
+	}
+	others := lists.Where(g.all, func(m *model) bool { return m != w })
+	farBehind := lists.Where(others, func(m *model) bool {
+		return m.Condition.usable() && m.UUID == w.UUID && m.Span.Bounded && m.lastReceived()+inFlight < w.Span.Lower
+	})
+	view := w.lastView()
+	if view == nil && len(farBehind) < len(others) { // another directory accounts for the member
+		return nil
+	}
+	return lists.Where(farBehind, func(m *model) bool {
+		return !m.clean() && (view == nil || slices.ContainsFunc(view.Members, m.is))
 	})
 }
 
