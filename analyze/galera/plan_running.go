@@ -87,14 +87,17 @@ func (g *group) planJoinSurvivors(force bool) analyze.Plan {
 // killHungStart ends a server that was seen hanging in startup. It ignores SIGTERM, so a stop would
 // block until the unit's timeout, and it would join unprepared as soon as there is a Primary Component.
 // A pc.bootstrap has no effect while the killed server is still in the view (measured with MariaDB 11.8).
+// The unit becomes active once the server has joined (MariaDB support-files/mariadb.service.in, Type=notify).
 func (m *model) killHungStart() []recovery.Action {
 	h := m.host()
 	unit := h.Service.Unit
 	if !m.Node.Observed.Running || h.Kind != recovery.Systemd || unit == "" {
 		return nil
 	}
+	kill := recovery.Line("systemctl stop --no-block %s && systemctl kill -s KILL %s && sleep 20", unit, unit)
+	line := recovery.Line("case $(systemctl is-active %s) in *activating) ", unit) + kill + ";; active) ! echo STOP: analyze again;; esac"
 	return []recovery.Action{{
-		Op: recovery.Run, Host: h, Text: recovery.Line("systemctl stop --no-block %s && systemctl kill -s KILL %s && sleep 20", unit, unit),
+		Op: recovery.Run, Host: h, Text: line,
 		Why: "kill the server on this node only: it hangs in startup and ignores a normal stop. Then wait until the others have dropped it",
 	}}
 }

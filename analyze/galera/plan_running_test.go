@@ -1,12 +1,14 @@
 package galera
 
 import (
+	"os/exec"
 	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/optionfile"
 )
@@ -56,8 +58,19 @@ func TestHungJoinerIsKilledBeforePrimaryIsForced(t *testing.T) {
 	n[1].with(withoutUndo).with(running(analyze.StateStarting))
 	p := judged(t, analyze.Options{}, n...)[0].Plans[0]
 	assert.Equal(t, "n2", p.Commands[0].Node)
-	assert.Equal(t, "systemctl stop --no-block mariadb && systemctl kill -s KILL mariadb && sleep 20", p.Commands[0].Run)
 	assert.Contains(t, p.Commands[1].Run, "pc.bootstrap")
+
+	fixtures.Program(t, "sh")
+	const mocks = `systemctl() { if [ "$1" = is-active ]; then echo "$STATE"; else echo "$*"; fi; }; sleep() { :; }; `
+	for state, want := range map[string]string{
+		"activating": "stop --no-block mariadb\nkill -s KILL mariadb\n",
+		"active":     "STOP: analyze again\n", // it has joined since the analysis
+		"failed":     "",
+	} {
+		out, err := exec.CommandContext(t.Context(), "sh", "-c", "STATE="+state+"; "+mocks+p.Commands[0].Run).CombinedOutput()
+		assert.Equal(t, want, string(out), state)
+		assert.Equal(t, state == "active", err != nil, state)
+	}
 }
 
 func TestEmptiedJoinerAlone(t *testing.T) {
