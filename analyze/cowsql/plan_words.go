@@ -92,8 +92,8 @@ func (g *group) wordFixes(p *draft, fixes []fix) {
 	case len(whole) > 0:
 		thenStart(&p.Plan, fmt.Sprintf("Rebuild %s from %s", prose.Join(whole), p.Base), start)
 	default:
-		title := mendTitle(fixes, mended)
-		if len(names) == 1 && strings.Contains(title, " so that ") { // "it" would be the file
+		title, refersToFiles := mendTitle(fixes, mended)
+		if len(names) == 1 && refersToFiles { // "it" would be the file
 			start = "start " + names[0]
 		}
 		thenStart(&p.Plan, title, start)
@@ -124,18 +124,18 @@ func repairTitle(names []string) string {
 	return "Repair " + prose.If(isNumber, "%s ", prose.Verb(len(names), "node", "nodes")) + prose.Join(names)
 }
 
-// mendTitle says what is done where a single kind of change is enough.
-func mendTitle(fixes []fix, names []string) string {
+// mendTitle says what is done where a single kind of change is enough. refersToFiles tells that it ends with their pronoun.
+func mendTitle(fixes []fix, names []string) (title string, refersToFiles bool) {
 	ops := map[recovery.Op]int{}
 	for _, f := range fixes {
 		one := len(f.Edits)+len(f.Fixes) == 0 && len(names) == 1
 		switch {
 		case f.Whole:
-			return repairTitle(names)
+			return repairTitle(names), false
 		case one && len(f.Lists) > 0:
-			return "Correct " + path.Base(f.Lists[0].File) + " on " + names[0]
+			return "Correct " + path.Base(f.Lists[0].File) + " on " + names[0], false
 		case one && f.home() != f.Data:
-			return fmt.Sprintf("Rename %s to %s on %s", path.Base(f.Data), path.Base(f.home()), names[0])
+			return fmt.Sprintf("Rename %s to %s on %s", path.Base(f.Data), path.Base(f.home()), names[0]), false
 		case f.home() != f.Data:
 			ops[recovery.Rename]++
 		}
@@ -149,11 +149,11 @@ func mendTitle(fixes []fix, names []string) string {
 	switch renamed, aside := ops[recovery.Rename], ops[recovery.SetAside]; {
 	case len(ops) > 1:
 	case renamed > 0:
-		return fmt.Sprintf("Rename %s on %s", prose.Count(renamed, "file"), prose.Join(names))
+		return fmt.Sprintf("Rename %s on %s", prose.Count(renamed, "file"), prose.Join(names)), false
 	case aside > 0:
-		return fmt.Sprintf("Rename %s on %s so that the server ignores %s", prose.Count(aside, "file"), prose.Join(names), prose.Verb(aside, "it", "them"))
+		return fmt.Sprintf("Rename %s on %s so that the server ignores %s", prose.Count(aside, "file"), prose.Join(names), prose.Verb(aside, "it", "them")), true
 	}
-	return repairTitle(names)
+	return repairTitle(names), false
 }
 
 // askForSide names the members of each side of a fork; "" if no side has several.
