@@ -117,6 +117,7 @@ func BenchmarkCrashed(b *testing.B) {
 		}
 		b.ReportMetric(float64(peak), "peak-KiB")
 	})
+	b.Run("position", func(b *testing.B) { recoverInProcess(b, dir) })
 	b.Run("wsrep-recover", func(b *testing.B) { theirs = recoverByServer(b, dir, options) })
 	position := regexp.MustCompile(`WSREP: Recovered position: (\S+)`).FindStringSubmatch(theirs)
 	if ours != "" && theirs != "" && assert.NotNil(b, position, theirs) {
@@ -144,6 +145,30 @@ func BenchmarkCrashed(b *testing.B) {
 			eachCore(files, checksum(b))
 		}
 	})
+}
+
+// recoverInProcess computes the position from InnoDB's files, which are all that --wsrep-recover reads.
+func recoverInProcess(b *testing.B, dir string) {
+	open := func(pattern string) (files []innodb.File) {
+		names, err := filepath.Glob(filepath.Join(dir, pattern))
+		require.NoError(b, err)
+		for _, name := range names {
+			f, err := os.Open(name)
+			require.NoError(b, err)
+			b.Cleanup(func() { f.Close() })
+			info, err := f.Stat()
+			require.NoError(b, err)
+			files = append(files, innodb.File{Name: filepath.Base(name), At: f, Size: info.Size()})
+		}
+		return files
+	}
+	files := innodb.Files{System: open("ibdata1"), Undo: open("undo0*"), Log: open("ib_logfile0")}
+	defer cpuTime(b, syscall.RUSAGE_SELF)()
+	for b.Loop() {
+		r, err := innodb.Recover(b.Context(), files, innodb.Options{})
+		require.NoError(b, err)
+		require.Equal(b, innodb.Exact, r.Bound)
+	}
 }
 
 // recoverByServer has the server recover the position of copies, and returns

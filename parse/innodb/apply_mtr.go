@@ -41,15 +41,12 @@ func (physical) pass(p *player, m mtr, again bool) {
 	rs := records{rest: m.records}
 	var t target
 	last := uint32(0) // space of the record before
-	for {
-		r, ok := rs.next()
-		if !ok {
-			break
-		}
+	for rs.next() {
+		r := &rs.record
 		switch {
 		case r.file:
 			if !again {
-				p.files.operation(r)
+				p.files.operation(*r)
 			}
 			continue
 		case r.same:
@@ -79,7 +76,7 @@ func (physical) pass(p *player, m mtr, again bool) {
 				continue
 			}
 		}
-		p.carried(&t, m, t.apply(r))
+		p.carried(&t, m, t.apply(*r))
 	}
 	if rs.err && p.malformed == 0 {
 		p.malformed = m.end
@@ -103,10 +100,11 @@ func (p *player) carried(t *target, m mtr, ok bool) {
 // target returns the page that a record is about, without a page if it does
 // not matter.
 func (p *player) target(id pageID, m mtr, again bool) target {
-	if !p.isWatched(id) && !again {
+	watched := p.isWatched(id)
+	if !watched && !again {
 		return p.dictionaryTarget(id, m)
 	}
-	if !p.isWatched(id) || again && !p.added[id] {
+	if !watched || again && !p.added[id] {
 		return target{}
 	}
 	i := p.image(id)

@@ -22,6 +22,7 @@ const (
 type pages struct {
 	store   *storage
 	watched map[pageID]*image // nil: not in memory yet
+	spaces  [256]bool         // the low bytes of their tablespaces, which rule out most pages without a lookup
 	rsegs   []pageID          // the headers of the rollback segments; a number may be noPage
 	listed  []pageID          // those that undo tablespaces of MySQL list themselves
 	added   map[pageID]bool   // since the records of this mini-transaction began
@@ -84,11 +85,15 @@ func (p *pages) watch(id pageID) {
 		}
 	}
 	p.watched[id] = nil
+	p.spaces[byte(id.space)] = true
 	p.added[id] = true
 }
 
 // isWatched reports whether the records of a page matter.
 func (p *pages) isWatched(id pageID) bool {
+	if !p.spaces[byte(id.space)] {
+		return false
+	}
 	_, ok := p.watched[id]
 	return ok
 }

@@ -74,7 +74,8 @@ func (l *Log) keyFits(g ring) (bool, error) {
 			return false, err
 		}
 		rs := records{rest: m.records}
-		for rec, ok := rs.next(); ok; rec, ok = rs.next() {
+		for rs.next() {
+			rec := rs.record
 			if lsn, ok := checkpointAt(rec); ok {
 				return lsn == l.Checkpoint, nil
 			}

@@ -22,8 +22,11 @@ func (r *recovery) watchDictionary() error {
 
 // dictionaryTarget returns the image of a watched page of SYS_TABLES, if its file lacks m.
 func (p *player) dictionaryTarget(id pageID, m mtr) target {
+	if id.space != 0 {
+		return target{}
+	}
 	i := p.dictionary[id.number]
-	if id.space != 0 || i == nil || m.end <= i.base {
+	if i == nil || m.end <= i.base {
 		return target{}
 	}
 	if i.bytes == nil {

@@ -49,14 +49,15 @@ func (physical) isCheckpoint(m mtr) bool {
 // note implements language.
 func (physical) note(m mtr, p *past) {
 	rs := records{rest: m.records}
-	for r, ok := rs.next(); ok; r, ok = rs.next() {
-		switch {
+	for rs.next() {
+		switch r := &rs.record; {
 		case r.file && r.kind == fileDelete:
 			p.forgetFrom(pageID{r.id.space, 0})
 		case r.file:
 		case r.trims():
 			p.forgetFrom(r.id)
-		case r.kind == recFree && !r.same:
+		case r.same: // the record before has noted the page
+		case r.kind == recFree:
 			p.forget(r.id)
 		default:
 			p.changed(r.id, m.end)
@@ -65,7 +66,7 @@ func (physical) note(m mtr, p *past) {
 }
 
 // trims reports whether the record cuts a tablespace short.
-func (r record) trims() bool {
+func (r *record) trims() bool {
 	return r.kind == recExtended && len(r.body) == 1 && r.body[0] == extTrimPages
 }
 
@@ -203,30 +204,36 @@ type record struct {
 	body []byte // without length and page
 }
 
-// records iterates over the records of a mini-transaction.
+// records iterates over the records of a mini-transaction. It decodes each in place:
+// a log has millions.
 type records struct {
-	rest  []byte // ends where the mini-transaction ends
-	id    pageID
-	paged bool // a page was named
-	err   bool // a record does not decode
+	record        // the current one
+	rest   []byte // ends where the mini-transaction ends
+	paged  bool   // a page was named
+	err    bool   // a record does not decode
 }
 
-// next decodes the next record. ok is false at the end, and at a record that
+// next decodes the next record. It returns false at the end, and at a record that
 // is malformed, which sets err.
-func (r *records) next() (rec record, ok bool) {
-	if len(r.rest) == 0 {
-		return rec, false
+func (r *records) next() bool {
+	rest := r.rest
+	if len(rest) == 0 {
+		return false
 	}
-	c := r.rest[0]
-	size, head := recordSize(r.rest)
-	if size == 0 || size > len(r.rest) || head > size {
+	c := rest[0]
+	size, head := 1+int(c&recLength), 1
+	if size == 1 {
+		size, head = recordSize(rest)
+	}
+	if size == 0 || size > len(rest) || head > size {
 		r.err = true
-		return rec, false
+		return false
 	}
-	body := r.rest[head:size]
-	r.rest = r.rest[size:]
-	if c&recSame != 0 && r.paged {
-		return record{kind: c & recType, same: true, id: r.id, body: body}, true
+	body := rest[head:size]
+	r.rest = rest[size:]
+	if r.same = c&recSame != 0 && r.paged; r.same {
+		r.kind, r.body = c&recType, body
+		return true
 	}
 	space, n := varint(body)
 	page, m := uint32(0), 0
@@ -235,15 +242,13 @@ func (r *records) next() (rec record, ok bool) {
 	}
 	if m == 0 {
 		if c&^recLength == fileCheckpoint && parse.IsZero(body) { // padding
-			return record{kind: fileCheckpoint, file: true}, true
+			r.record = record{kind: fileCheckpoint, file: true}
+			return true
 		}
 		r.err = true
-		return rec, false
+		return false
 	}
-	body = body[n+m:]
-	if c&recSame != 0 {
-		return record{kind: c &^ recLength, file: true, id: pageID{space, page}, body: body}, true
-	}
-	r.id, r.paged = pageID{space, page}, true
-	return record{kind: c & recType, id: r.id, body: body}, true
+	r.kind, r.file, r.id, r.body = c&^recLength, c&recSame != 0, pageID{space, page}, body[n+m:]
+	r.paged = !r.file
+	return true
 }

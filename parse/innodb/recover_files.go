@@ -20,9 +20,10 @@ type fileRecords struct {
 	exists      func(name string, space uint32) bool
 	confirmedAt uint64 // end of the FILE_CHECKPOINT of the checkpoint
 	named       map[uint32]*named
-	full        bool // not all are kept
-	unnamed     bool // the log may change a file that it does not name
-	changed     int  // how many of them have records for their pages
+	full        bool   // not all are kept
+	unnamed     bool   // the log may change a file that it does not name
+	changed     int    // how many of them have records for their pages
+	lastChanged uint32 // the one that modified saw last
 	// message is what a server would refuse to start with.
 	message string
 }
@@ -160,9 +161,10 @@ func (t *fileRecords) get(space uint32) *named {
 
 // modified notes that the log changes a page (log0recv.cc log_page_modify).
 func (t *fileRecords) modified(id pageID, end uint64) {
-	if id.space == 0 || t.undo[id.space] {
+	if id.space == 0 || id.space == t.lastChanged || t.undo[id.space] {
 		return
 	}
+	t.lastChanged = id.space
 	n := t.named[id.space]
 	if n == nil {
 		if end >= t.confirmedAt && t.confirmedAt != 0 && !t.full {

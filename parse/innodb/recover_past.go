@@ -225,14 +225,19 @@ func (r *recovery) comparePast() {
 	}
 	r.Written = map[uint32][]PageLSN{}
 	for id, lsn := range p.changes {
-		r.Written[id.space] = append(r.Written[id.space], PageLSN{id.number, lsn})
-	}
-	for space, list := range r.Written {
-		slices.SortFunc(list, func(a, b PageLSN) int { return -cmp.Or(cmp.Compare(a.LSN, b.LSN), cmp.Compare(a.Number, b.Number)) })
-		r.Written[space] = slices.Clone(list[:min(len(list), maxWritten)])
+		list, change := r.Written[id.space], PageLSN{id.number, lsn}
+		if len(list) == maxWritten && lsn < list[maxWritten-1].LSN {
+			continue
+		}
+		at, _ := slices.BinarySearchFunc(list, change, newestFirst)
+		r.Written[id.space] = slices.Insert(list, at, change)[:min(len(list)+1, maxWritten)]
 	}
 	r.compareLater()
 	maps.DeleteFunc(r.Written, func(space uint32, _ []PageLSN) bool { return r.store.spaces[space] != nil })
+}
+
+func newestFirst(a, b PageLSN) int {
+	return -cmp.Or(cmp.Compare(a.LSN, b.LSN), cmp.Compare(a.Number, b.Number))
 }
 
 // compareLater looks at the files of the system tablespace after the first one, in

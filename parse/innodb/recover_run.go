@@ -264,7 +264,8 @@ func (r *recovery) confirm() error {
 			return nil
 		}
 		rs := records{rest: m.records}
-		for rec, ok := rs.next(); ok; rec, ok = rs.next() {
+		for rs.next() {
+			rec := rs.record
 			if lsn, ok := checkpointAt(rec); ok && lsn == r.Log.Checkpoint {
 				r.Log.Confirmed, p.files.confirmedAt = true, m.end
 				return nil

@@ -38,10 +38,21 @@ type physScanner struct {
 	key    *logKey
 	why    Stop
 	synced uint64 // where sync stopped last
+
+	lapStart uint64 // LSN of the lap that sequenceBit saw last
+	lapBit   byte
+}
+
+// sequenceBit is ring.bit without a division for each mini-transaction.
+func (s *physScanner) sequenceBit(lsn uint64) byte {
+	if lsn-s.lapStart >= s.length {
+		s.lapStart, s.lapBit = lsn-(lsn-s.ring.lsn)%s.length, s.bit(lsn)
+	}
+	return s.lapBit
 }
 
 func newPhysScanner(g ring, l Log, lsn uint64, buf []byte) *physScanner {
-	s := &physScanner{window: newWindow(g, lsn, buf), key: l.key}
+	s := &physScanner{window: newWindow(g, lsn, buf), key: l.key, lapStart: g.lsn, lapBit: g.bit(g.lsn)}
 	if l.Encrypted {
 		s.nonce = 8
 	}
@@ -102,7 +113,7 @@ func (s *physScanner) judge(b []byte, end int) Stop {
 		return StopZero
 	case end < 0:
 		return StopShape
-	case b[end] != s.ring.bit(s.lsn+uint64(end)):
+	case b[end] != s.sequenceBit(s.lsn+uint64(end)):
 		return StopSequence
 	case !s.sumHolds(b, end):
 		return StopSum
