@@ -47,7 +47,7 @@ func (m *model) lastReceived() uint64 {
 // Component had other members (galera galera/src/replicator_smm.cpp process_prim_conf_change). Without w's error
 // log, an older copy of such a member cannot be told from a member that lost its last writes in a power cut.
 func (g *comparison) suspectedCopies(w *model) []*model {
-	leftOthers := w.clean() && w.State.SafeField.Present && !w.State.SafeToBootstrap
+	leftOthers := w.clean() && w.State != nil && w.State.SafeField.Present && !w.State.SafeToBootstrap
 	if !leftOthers || w.Log.File != "" {
 		return nil
 	}
