@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
@@ -43,26 +44,26 @@ func (m *member) edits(dir *repairedDirectory) (out []edit, ok bool) {
 		}
 	}
 	loads := func(leave []edit) bool {
-		edited := m.after(slices.Concat(leave, out))
-		if dir.Base != nil && edited.closedEndBefore(dir.Base.Index) {
+		l := simulate(m.after(slices.Concat(leave, out)), m.Default, m.ID)
+		byLoader := lists.Map(l.SetAside, func(name string) edit { return edit{op: recovery.SetAside, file: name} })
+		if dir.Base != nil && m.after(slices.Concat(leave, out, byLoader)).closedEndBefore(dir.Base.Index) {
 			return false // it would start once, but the next start would number the new open segment from their end
 		}
-		l := simulate(edited, m.Default, m.ID)
 		sameEnd := l.LastIndex == dir.End && (l.LastTerm == dir.EndTerm || l.LastTerm == 0)
 		soundBase := l.Snapshot == nil || l.Snapshot.sound() // the server checks no page of it
 		return l.Outcome == analyze.Clean && !l.Bootstraps && sameEnd && soundBase
 	}
+	// A start gives the entries of an open segment the next free indexes, right or wrong, so it always goes.
+	isOpen := func(e edit) bool { return cowsql.ParseName(e.file).Kind == cowsql.KindOpen }
 	const tried = 64 // each costs a look at the whole directory
-	switch {
-	case len(leave) == 0 && loads(nil):
+	switch open := lists.Where(leave, isOpen); {
+	case loads(open): // one at a time would not find this: closed segments load only up to the snapshot or beyond
+		leave = open
 	case len(leave) > tried || !loads(leave):
 		return nil, false
 	}
 	for i := 0; i < len(leave); {
-		// A start gives what an open segment holds the next free indexes, right
-		// or wrong.
-		open := cowsql.ParseName(leave[i].file).Kind == cowsql.KindOpen
-		if fewer := slices.Delete(slices.Clone(leave), i, i+1); !open && loads(fewer) {
+		if fewer := slices.Delete(slices.Clone(leave), i, i+1); !isOpen(leave[i]) && loads(fewer) {
 			leave = fewer
 		} else {
 			i++
