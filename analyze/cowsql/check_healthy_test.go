@@ -27,6 +27,8 @@ func TestOrdinaryStatesAreNoFaults(t *testing.T) {
 	}
 	starting := of(3, 3, 1, 0, transactions(1, 2, 4)...)
 	starting["open-1"] = file(make([]byte, 4096))
+	allocating := of(3, 3, 1, 0, transactions(1, 2, 4)...)
+	allocating["open-1"], allocating["open-2"] = file(make([]byte, 4096)), file(nil)
 	lagging := map[string]fstest.MapFS{}
 	for _, name := range []string{"server1", "server2", "server3"} {
 		lagging[name] = loaded(t, "incus-layout", name, "")
@@ -36,6 +38,7 @@ func TestOrdinaryStatesAreNoFaults(t *testing.T) {
 		"a standby without entries":               with(node(4, 1)),
 		"a standby before the entry that adds it": with(node(4, 1, log[:2]...)),
 		"a crash during a start":                  {"n1": healthy(1), "n2": healthy(2), "n3": starting},
+		"a crash while a segment is allocated":    {"n1": healthy(1), "n2": healthy(2), "n3": allocating},
 		"an older role in local.db":               lagging,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -68,4 +71,40 @@ func TestOldGapIsNotBlamed(t *testing.T) {
 	c := judge(t, map[string]fstest.MapFS{"n1": d})
 	assert.False(t, slices.ContainsFunc(c.Findings, func(f analyze.Finding) bool { return f.ID == "LWC010" }))
 	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWC014", Node: "n1", Says: "the snapshot at index 30 covers it"})
+}
+
+// A crash can come at any distance from the last snapshot, and from the last closed segment.
+func TestEveryEndOfLogStartsAsItIs(t *testing.T) {
+	const snapshot = 150
+	for _, closedEnd := range []int{snapshot, snapshot + 1} { // a snapshot closes the segments that it covers
+		for _, length := range []int{2, 50, snapshot + 1} { // of a closed segment
+			for _, end := range []int{snapshot, snapshot + 1, snapshot + 9} {
+				if end < closedEnd {
+					continue
+				}
+				var closed [][2]int
+				for first := 2; first <= closedEnd; first += length {
+					closed = append(closed, [2]int{first, min(first+length-1, closedEnd)})
+				}
+				dirs := map[string]fstest.MapFS{}
+				for i, name := range []string{"n1", "n2", "n3"} {
+					dirs[name] = withSnapshot(node(i+1, 1, []raftlog.Entry{change(1, voters(3))}), snapshot, closed...)
+					if end > closedEnd {
+						dirs[name]["open-1"] = file(segment(transactions(1, closedEnd+1, end-closedEnd)...).EncodeOpen())
+					}
+				}
+				plan := judge(t, dirs).Plans[0]
+				assert.Equal(t, "start", plan.ID, "%d segments up to %d, the log up to %d: %s", len(closed), closedEnd, end, plan.Title)
+			}
+		}
+	}
+}
+
+// The daemon can hang on a log without its term, so such a copy is no complete backup.
+func TestCopyWithoutMetadataHasGaps(t *testing.T) {
+	incomplete := healthy(2)
+	delete(incomplete, "metadata1")
+	c := judge(t, map[string]fstest.MapFS{"n1": healthy(1), "n2": incomplete, "n3": healthy(3)})
+	assert.False(t, analyzetest.NodeOf(t, c, "n1").Gaps)
+	assert.True(t, analyzetest.NodeOf(t, c, "n2").Gaps)
 }

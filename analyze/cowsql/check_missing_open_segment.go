@@ -12,6 +12,12 @@ import (
 // blank ones ready, so the blank ones remain when the used one is deleted.
 func checkMissingOpenSegment(g *group) (found check.Problems) {
 	for _, m := range g.members {
+		if f := m.emptiedOpenSegment(); f != nil {
+			found = append(found, check.New("LWC100", "", m.whole(f.Name.File, "0 bytes"),
+				"%s of %s is empty, although a later open segment is allocated. It may have contained the latest entries: look for it on the host.",
+				f.Name.File, m.name()).LossUnknown(fmt.Sprintf("%s of %s is empty", f.Name.File, m.name())))
+			continue
+		}
 		missing := m.missingOpenSegment()
 		if missing == "" {
 			continue
@@ -33,12 +39,27 @@ func (m *member) missingOpenSegment() string {
 	return fmt.Sprintf("open-%d", m.open[0].Name.Counter-1)
 }
 
+// emptiedOpenSegment returns an open segment without a byte that precedes an allocated one, else nil. A crash
+// can leave only the last one empty: they are allocated one at a time (cowsql/raft src/uv_prepare.c uvPrepareStart).
+func (m *member) emptiedOpenSegment() *file {
+	isEmpty := func(f *file) bool { return f.Segment != nil && f.Size == 0 }
+	i := slices.IndexFunc(m.open, isEmpty)
+	if i < 0 || m.isSpare() || !slices.ContainsFunc(m.open[i:], func(f *file) bool { return f.Size > 0 }) {
+		return nil
+	}
+	return m.open[i]
+}
+
 // isMissingLogFiles reports whether the directory is no complete backup although it starts: the used open
-// segment is missing, or the entire log of a member that votes or has stored a term.
+// segment is missing, the metadata of a log, or the entire log of a member that votes or has stored a term.
 func (m *member) isMissingLogFiles() bool {
-	hasHadLog := m.Server != nil && isVoter(*m.Server) || m.has(m.path("metadata1")) || m.has(m.path("metadata2"))
+	hasMetadata := m.has(m.path("metadata1")) || m.has(m.path("metadata2"))
+	if m.Node.Position.Index > 0 && !hasMetadata {
+		return true
+	}
+	hasHadLog := m.Server != nil && isVoter(*m.Server) || hasMetadata
 	isEmpty := m.Node.Position.Index == 0 && !m.isSpare() && !m.waitsToJoin()
-	return isEmpty && hasHadLog || m.missingOpenSegment() != ""
+	return isEmpty && hasHadLog || m.missingOpenSegment() != "" || m.emptiedOpenSegment() != nil
 }
 
 // closedForSnapshot reports whether a snapshot explains why the last segment was closed

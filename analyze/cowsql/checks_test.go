@@ -287,6 +287,9 @@ func segmentScenarios() []scenario {
 			delete(d, "open-1")
 			d["open-2"] = file(make([]byte, 8192))
 		})},
+		{sighting{"LWC100", "", "open-1"}, "used open segment emptied", damaged(func(d fstest.MapFS) {
+			d["open-1"], d["open-2"] = file(nil), file(make([]byte, 8192))
+		})},
 		{sighting{"LWC025", "n1", "open-1"}, "first block zeroed", damaged(func(d fstest.MapFS) {
 			data := opened(transactions(1, 10, 8)...)
 			clear(data[:512])
