@@ -2,11 +2,13 @@ package cowsql
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
 
 // checkForeignClusters reports directories that do not belong to the largest cluster,
@@ -47,7 +49,22 @@ func foreignNode(n *analyze.Node, largest *analyze.Cluster) analyze.Finding {
 		p.Detail = fmt.Sprintf("It is a standalone server with its own database, not a member of the cluster of %s. "+
 			"If it was about to join, repeat the join once the cluster is up.", theirs)
 	}
+	if m.wasJoining(largest) {
+		p.Severity = analyze.Warning
+		p.Detail = fmt.Sprintf("It was joining the cluster of %s: local.db lists the members, but the log is still that of a standalone server. "+
+			"Once the cluster is up, reset this host and repeat the join.", theirs)
+	}
 	return p.Harmless("the plans for this directory use no data of the other cluster").Finding
+}
+
+// wasJoining reports whether a daemon has recorded the members of a cluster and still has its standalone
+// log. A join does the first before it replaces the second (lxc/incus internal/server/cluster/membership.go Join).
+func (m *model) wasJoining(c *analyze.Cluster) bool {
+	_, own := m.configuration()
+	isStandalone := own != nil && len(own.Servers) == 1 && isDefaultIdentity(own.Servers[0].ID, own.Servers[0].Address)
+	return isStandalone && m.Layout.LocalDB != nil && slices.ContainsFunc(m.Layout.LocalDB.Nodes, func(listed hostlayout.Node) bool {
+		return slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Identity.Address == listed.Address.V })
+	})
 }
 
 func nodeNames(c *analyze.Cluster) []string {

@@ -6,6 +6,7 @@ import (
 	"testing/fstest"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
@@ -55,4 +56,22 @@ func TestHostThatIsAboutToJoinGetsNoError(t *testing.T) {
 	nodes := analyzetest.Nodes{"n1": healthy(1), "n2": healthy(2), "n3": healthy(3), "new": newServer(60)}
 	analyzetest.AssertFound(t, nodes.Run(t, systems.All(), analyze.Options{})[1:],
 		analyzetest.Want{ID: "LWC044", Node: "new", Says: "standalone", Severity: analyze.Warning})
+}
+
+func TestInterruptedJoinGetsNoError(t *testing.T) {
+	dirs := map[string]fstest.MapFS{}
+	for _, server := range []string{"server1", "server2", "server3"} {
+		dirs[server] = loaded(t, "incus-layout", server, "")
+	}
+	alone := raftlog.Configuration{Servers: []raftlog.Server{{ID: 1, Address: "1", Role: raftlog.Voter}}}
+	dirs["new"] = fstest.MapFS{
+		"database/global/metadata1":      file(raftlog.Metadata{Version: 1, Term: 1}.Encode()),
+		"database/global/" + confSegment: file(segment(change(1, alone)).Encode()),
+		"database/local.db": file(executed(t, dirs["server3"]["database/local.db"].Data,
+			"UPDATE config SET value = '127.0.0.1:21229' WHERE key = 'cluster.https_address'; "+
+				"INSERT INTO raft_nodes (id, address, role, name) VALUES (4, '127.0.0.1:21229', 2, 'new')")),
+	}
+	clusters := analyzetest.Memory(dirs).Run(t, systems.All(), analyze.Options{})
+	require.Len(t, clusters, 2)
+	analyzetest.AssertFound(t, clusters[1:], analyzetest.Want{ID: "LWC044", Node: "new", Says: "was joining", Severity: analyze.Warning})
 }
