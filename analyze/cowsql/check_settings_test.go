@@ -66,6 +66,9 @@ func TestSettings(t *testing.T) {
 			c := clusters[0]
 			assert.Equal(t, "127.0.0.1:21221", analyzetest.NodeOf(t, c, "server2").Identity.Address)
 			analyzetest.AssertFound(t, clusters, analyzetest.Want{ID: "LWC087", Node: "server2", File: "database/local.db"})
+			if name != "gone" { // the copy may have left the file out
+				assert.NotEqual(t, analyze.Clean, analyzetest.NodeOf(t, c, "server2").Start.Outcome)
+			}
 			var on []string // what is done on server2
 			for _, command := range c.Plans[0].Commands {
 				if command.Node == "server2" {

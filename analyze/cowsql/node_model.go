@@ -148,6 +148,9 @@ func (m *model) start() analyze.Start {
 	if m.Layout.HasDamagedLocalDB() && l.starts() {
 		return analyze.Start{Outcome: analyze.Unknown, Server: m.Layout.Name, Why: "local.db is damaged, and the daemon may need the damaged part"}
 	}
+	if _, c := m.configuration(); m.forgotSettings() && c != nil && len(c.Servers) > 1 && l.starts() {
+		return analyze.Start{Outcome: analyze.Unknown, Server: m.Layout.Name, Why: "local.db has no cluster settings, so the daemon may exit or hang"}
+	}
 	for _, o := range m.Others {
 		if o.Implementation.NoWAL && m.successorDoes(o) {
 			continue
