@@ -65,6 +65,7 @@ var clusterChecks = []check.Cluster[*group]{
 	checkHistories,
 	checkSeparateViews,
 	checkUnusableAhead,
+	checkUnexplainedDefinitions,
 	checkRollForward,
 	checkSafeToBootstrap,
 	checkQuorum,

@@ -2,6 +2,7 @@ package galera
 
 import (
 	"cmp"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -85,22 +86,43 @@ func (g *comparison) undefined(m *model) []string {
 			out = append(out, definition)
 		}
 	}
-	for _, o := range others { // after a crash the dictionary of m may not list the tables in its system tablespace yet
-		if m.Condition == sound && !m.Engine.Clean && g.sameSchema(m, o) {
-			out = append(out, lists.Where(o.Tables.Shared, func(definition string) bool { return g.sizes[o][definition] > 0 && m.isMissing(definition) })...)
+	// After a crash the dictionary of m may not list the tables in its system tablespace yet.
+	needsPeers := !m.Engine.Clean || m.Engine.encrypted()
+	for _, o := range others {
+		if m.Condition == sound && needsPeers && g.sameSchema(m, o) {
+			shared := slices.Concat(o.Tables.Shared, g.hiddenSharedDefinitions(o, m))
+			out = append(out, lists.Where(shared, func(definition string) bool { return g.sizes[o][definition] > 0 && m.isMissing(definition) })...)
 		}
 	}
 	return slices.Compact(slices.Sorted(slices.Values(out)))
 }
 
-// sameSchema reports whether two nodes have the same tables: their positions are
-// exact, and a cache proves that no schema was changed between them.
+// hiddenSharedDefinitions stands in for Tables.Shared of a peer of m if encryption hides both
+// dictionaries: it returns the peer's .frm files that have no other file next to them.
+func (g *comparison) hiddenSharedDefinitions(peer, m *model) []string {
+	isHidden := func(n *model) bool { return n.Engine.encrypted() && !n.Engine.Listed }
+	hasDefinitions := m.hasSystemFile(".frm") && m.hasUserTables() // else the copy was made without them
+	if !isHidden(peer) || !isHidden(m) || !hasDefinitions || peer.Condition != sound {
+		return nil
+	}
+	files := map[string]int{}
+	for name := range g.sizes[peer] {
+		if table := strings.TrimSuffix(name, path.Ext(name)); strings.Count(name, "/") == 1 && holdsRows(table) {
+			files[definitionOf(table)]++
+		}
+	}
+	return lists.Where(slices.Sorted(maps.Keys(files)), func(definition string) bool { return files[definition] == 1 && g.sizes[peer][definition] > 0 })
+}
+
+// sameSchema reports whether two nodes have the same tables: a cache proves that no
+// schema was changed between any positions within their bounds.
 func (g *comparison) sameSchema(a, b *model) bool {
 	x, y := g.reach[a], g.reach[b]
-	if !x.Exact() || !y.Exact() || g.conflict(a, b) {
+	bounded := x.Known && x.Bounded && y.Known && y.Bounded
+	if !bounded || g.conflict(a, b) {
 		return false
 	}
-	between := g.itemise(a, min(x.Lower, y.Lower)+1, max(x.Lower, y.Lower))
+	between := g.itemise(a, min(x.Lower, y.Lower)+1, max(x.Upper, y.Upper))
 	return between.Schema+between.Unknown == 0
 }
 

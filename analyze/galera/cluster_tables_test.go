@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
 // TestDatabaseGoneUnderMySQL: where the dictionary of MySQL 8 cannot be read, a folder
@@ -34,5 +35,36 @@ func TestDatabaseGoneUnderMySQL(t *testing.T) {
 				assert.Equal(t, "n2", c.Verdict.Recommended, "the one that has everything")
 			}
 		})
+	}
+}
+
+// encryptedWith hides a node's dictionary and position, and gives it tables in the system tablespace.
+func encryptedWith(definitions ...string) func(*model) {
+	return func(m *model) {
+		m.Engine.Doubts = []doubt{{Text: string(innodb.PageEncrypted)}}
+		for _, name := range definitions {
+			m.Sizes[name] = 1000
+		}
+	}
+}
+
+// TestDefinitionGoneUnderEncryption: only a peer shows that a table in ibdata1 had a definition.
+func TestDefinitionGoneUnderEncryption(t *testing.T) {
+	common := slices.Concat(members("n1", "n2"), writes("w", 10))
+	for name, tt := range map[string]struct {
+		inFlight    []action
+		definitions []string // of n2
+		finding     string
+	}{
+		"both have it":            {schema("ALTER TABLE shop.o FORCE"), []string{"shop/o.frm"}, ""},
+		"only rows in between":    {writes("more", 2), nil, "LWG063"},
+		"a schema change as well": {schema("DROP TABLE shop.o"), nil, "LWG095"},
+	} {
+		c := judged(t, analyze.Options{},
+			node(t, "n1", 1, common, tt.inFlight).within(9).in(2, 0, 2).with(encryptedWith("shop/o.frm")),
+			node(t, "n2", 1, common, tt.inFlight).within(10).in(2, 1, 2).with(encryptedWith(tt.definitions...)))[0]
+		for _, id := range []string{"LWG063", "LWG095"} {
+			assert.Equal(t, id == tt.finding, slices.ContainsFunc(c.Findings, func(f analyze.Finding) bool { return f.ID == id }), "%s: %s", name, id)
+		}
 	}
 }
