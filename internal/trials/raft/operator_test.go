@@ -7,6 +7,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/testhost"
 )
 
@@ -17,7 +19,7 @@ type operatorAction struct {
 }
 
 // drawOperatorAction changes the hosts' files as operators do in an outage.
-func (tr *trial) drawOperatorAction() operatorAction {
+func (tr *trial) drawOperatorAction(dead copySet) operatorAction {
 	action := operatorAction{name: pick(tr.random, "none", "none", "delete a segment", "truncate a segment", "omit members", "restore older copies")}
 	size := len(tr.members)
 	switch {
@@ -30,8 +32,9 @@ func (tr *trial) drawOperatorAction() operatorAction {
 		tr.notef("%v are lost", names(action.omitted))
 		require.NoError(tr, testhost.Each(action.omitted, (*testhost.Host).PowerOff))
 	case action.name == "restore older copies" && size > 1 && tr.backup.parent != "":
-		// If all members were restored, no file could show that there were later writes.
-		for _, h := range pickSome(tr.random, 1+tr.random.IntN(size-1), tr.members) {
+		// If all members with a log were restored, no file could show that there were later writes.
+		witness := pick(tr.random, tr.replicatingMembers(dead)...)
+		for _, h := range pickSome(tr.random, 1+tr.random.IntN(size-1), without(tr.members, witness)) {
 			dir := pick(tr.random, databaseDir, databaseDir+"/global")
 			tr.notef("%s of %s is restored from an older copy", dir, h.Name)
 			tr.replace(h, dir, tr.backup.of(h)+dir)
@@ -40,6 +43,14 @@ func (tr *trial) drawOperatorAction() operatorAction {
 		action.name = "none"
 	}
 	return action
+}
+
+// replicatingMembers returns the voters and standbys. A spare receives no entries.
+func (tr *trial) replicatingMembers(dead copySet) []*testhost.Host {
+	nodes := tr.analyze(dead.dirs)[0].Nodes
+	return lists.Where(tr.members, func(h *testhost.Host) bool {
+		return slices.ContainsFunc(nodes, func(n *analyze.Node) bool { return n.Name == h.Name && n.Role != "spare" })
+	})
 }
 
 // harmSegment deletes or truncates a segment that has entries, mostly the newest.

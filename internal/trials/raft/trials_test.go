@@ -127,7 +127,7 @@ func (tr *trial) round(withDamage bool) bool {
 	if withDamage {
 		tr.checkDamagedCopies(dead)
 	}
-	return tr.recover(tr.drawOperatorAction())
+	return tr.recover(tr.drawOperatorAction(dead))
 }
 
 func (tr *trial) notef(format string, args ...any) {
