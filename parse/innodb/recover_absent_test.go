@@ -44,3 +44,15 @@ func TestAbsentFiles(t *testing.T) {
 	r := n.recover(t, innodb.Options{})
 	assert.Equal(t, []string{"undo001"}, r.Absent)
 }
+
+func TestOnlyMariaDB105NeedsAFileThatTheLogCreates(t *testing.T) {
+	n := newNode()
+	n.end = n.log.Confirm(n.checkpoint)
+	n.log.Append(redolog.FileCreate(9, "./t/a.ibd"))
+	n.log.Append(redolog.Init(9, 0), redolog.Write(9, 0, 100, 1))
+	refusal := func(release [2]int) string {
+		return n.recover(t, innodb.Options{Release: release, Exists: func(string, uint32) bool { return false }}).StartError
+	}
+	assert.Equal(t, "InnoDB: Tablespace 9 was not found at ./t/a.ibd.", refusal([2]int{10, 5}))
+	assert.Empty(t, refusal([2]int{10, 6}))
+}

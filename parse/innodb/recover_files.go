@@ -24,6 +24,9 @@ type fileRecords struct {
 	unnamed     bool   // the log may change a file that it does not name
 	changed     int    // how many of them have records for their pages
 	lastChanged uint32 // the one that modified saw last
+	// needsCreated tells that recovery does not make a file again that the log creates. MariaDB 10.5
+	// refuses to start without it (measured with 10.5.23); 10.6 added deferred_spaces to log0recv.cc.
+	needsCreated bool
 	// message is what a server would refuse to start with.
 	message string
 }
@@ -43,8 +46,11 @@ type named struct {
 	order    int  // of the first of them, among the tablespaces
 }
 
-// gone reports whether a file that the log names has to be there, and is not.
-func (n *named) gone() bool { return n.name != "" && !n.deleted && !n.created && !n.found }
+// isMissing reports whether a file that the log names has to be there, and is not.
+func (t *fileRecords) isMissing(n *named) bool {
+	isRecreated := n.created && !t.needsCreated
+	return n.name != "" && !n.deleted && !n.found && !isRecreated
+}
 
 // checkpointAt returns the LSN of a FILE_CHECKPOINT record.
 func checkpointAt(r record) (lsn uint64, ok bool) {
@@ -204,7 +210,7 @@ func (t *fileRecords) missing() (message string, table bool) {
 		return "", false
 	}
 	for _, id := range ids {
-		if n := t.named[id]; n.modified && n.gone() {
+		if n := t.named[id]; n.modified && t.isMissing(n) {
 			return fmt.Sprintf("InnoDB: Tablespace %d was not found at %s.", id, n.name), true
 		}
 	}

@@ -44,7 +44,7 @@ func (r *recovery) run(ctx context.Context) error {
 	}
 	var open map[uint32]bool
 	open, r.undoStart = r.openUndo()
-	files := &fileRecords{undo: open, exists: r.options.Exists, named: map[uint32]*named{}}
+	files := &fileRecords{undo: open, exists: r.options.Exists, named: map[uint32]*named{}, needsCreated: r.options.Release == [2]int{10, 5}}
 	if len(r.files.Dictionary) > 0 { // see missingFile
 		files.exists = nil
 	}
