@@ -131,6 +131,9 @@ func (g *group) word(p *analyze.Plan, w *model, actions []nodeAction) {
 			continue
 		}
 		e, own := a.edits(a.model == w), newIdentity(a.model, w, actions)
+		if len(own) == 0 && a.model != w {
+			own = g.withoutOutdatedView(a.model)
+		}
 		if len(e)+len(own) > 0 {
 			touched = append(touched, a.name())
 		}

@@ -63,7 +63,11 @@ func (g *group) planJoinSurvivors(force bool) analyze.Plan {
 			p.Loses = append(p.Loses, a.Loss)
 		}
 		p.Loses = append(p.Loses, a.replaced(w)...)
-		if changes := a.preparation(); len(changes) > 0 {
+		changes := a.preparation()
+		if a.Kept {
+			changes = append(changes, g.withoutOutdatedView(m)...)
+		}
+		if len(changes) > 0 {
 			p.Kind, kills = analyze.Edit, append(kills, m.killHungStart()...)
 			steps = append(append(steps, recovery.Action{Op: recovery.Stop, Host: m.host(), Why: "do this on this node only"}), changes...)
 		}

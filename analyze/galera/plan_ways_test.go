@@ -12,6 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
@@ -131,4 +132,19 @@ func TestRestoredWithoutPositions(t *testing.T) {
 	require.Len(t, plans, 1)
 	assert.Equal(t, "Edit grastate.dat on n1, bootstrap it, then start the others", plans[0].Title)
 	assert.Contains(t, plans[0].Unproven, "the nodes were not compared")
+}
+
+// A restored snapshot has the view of its time, and its node was a member of later ones.
+func TestJoinerLosesItsOutdatedView(t *testing.T) {
+	history := append(members("n1", "n2"), writes("w", 20)...)
+	for name, tt := range map[string]struct {
+		members int // of the last view of n1
+		renamed bool
+	}{"n2 was in the later view": {2, true}, "n2 had left": {1, false}} {
+		c := judged(t, analyze.Options{}, node(t, "n1", 1, history).crashed(21).in(5, 0, tt.members), node(t, "n2", 1, history[:10]).crashed(10).in(4, 1, 2))[0]
+		plan := lists.First(c.Plans, func(p analyze.Plan) bool { return p.ID == "continue-from-n1" })
+		require.NotEmpty(t, plan.Commands, name)
+		renames := func(c analyze.Command) bool { return c.On("n2") && strings.Contains(c.Run, "gvwstate.dat.before-recovery") }
+		assert.Equal(t, tt.renamed, slices.ContainsFunc(plan.Commands, renames), name)
+	}
 }

@@ -105,3 +105,22 @@ func (m *model) withoutView() []recovery.Action {
 	return []recovery.Action{{Op: recovery.SetAside, Host: h, Path: m.on(h, m.View.File), Why: "this directory is a clone of another node, and the " +
 		"cluster rejects a duplicate identity"}}
 }
+
+// withoutOutdatedView renames the gvwstate.dat of a joiner that was a member of a later view than the one
+// it saved, as in a restored snapshot. The joiner could reuse the ID of that view, and its peers ignore
+// messages from views that they have left (galera gcomm/src/evs_proto.cpp previous_views_). It then hangs
+// in startup (measured with MariaDB 10.11 and Galera 26.4.23).
+func (g *comparison) withoutOutdatedView(m *model) []recovery.Action {
+	if m.View == nil || !m.View.Complete || slices.Contains(m.inTheWay(), m.View.File) {
+		return nil
+	}
+	sawItLater := func(o *model) bool { return o.View != nil && o.View.Seq > m.View.Seq && o.View.Has(m.View.MyUUID) }
+	if !slices.ContainsFunc(g.all, sawItLater) {
+		return nil
+	}
+	h := m.host()
+	return []recovery.Action{{
+		Op: recovery.SetAside, Host: h, Path: m.on(h, m.View.File), Guards: []recovery.Guard{viewGuard(m.View, m.on(h, m.View.File))},
+		Why: "its view is outdated, and the node could hang when it joins",
+	}}
+}
