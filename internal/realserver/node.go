@@ -165,7 +165,7 @@ func (n *Node) wait(ctx context.Context, what string, done func(Status) bool) er
 		case <-ended:
 			return fmt.Errorf("%s ended before it was %s: %w\n%s", n.Name, what, n.daemon.err, n.tail())
 		case <-ctx.Done():
-			return fmt.Errorf("%s is not %s: %w (%w)", n.Name, what, ctx.Err(), err)
+			return fmt.Errorf("%s is not %s: %w (%w)\n%s", n.Name, what, ctx.Err(), err, n.tail())
 		}
 	}
 }
