@@ -54,14 +54,3 @@ func (g *register) sameIdentity() []*member {
 	}
 	return g.members
 }
-
-// forgotSettings reports whether local.db is there and says nothing of the cluster whose
-// log the member has. A start without the file makes such a one.
-func (m *model) forgotSettings() bool {
-	db := m.Layout.LocalDB
-	if db == nil || len(db.Nodes) > 0 || db.ClusterAddress.Set {
-		return false
-	}
-	_, c := m.configuration()
-	return m.Layout.LostSettings() || c != nil && len(c.Servers) > 1
-}

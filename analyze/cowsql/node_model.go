@@ -162,6 +162,17 @@ func (m *model) start() analyze.Start {
 	return out
 }
 
+// forgotSettings reports whether local.db is there and says nothing of the cluster whose
+// log the member has. A start without the file makes such a one.
+func (m *model) forgotSettings() bool {
+	db := m.Layout.LocalDB
+	if db == nil || len(db.Nodes) > 0 || db.ClusterAddress.Set {
+		return false
+	}
+	_, c := m.configuration()
+	return m.Layout.LostSettings() || c != nil && len(c.Servers) > 1
+}
+
 // successorDoes reports whether the newest dqlite does what the releases before it do.
 func (m *model) successorDoes(o *load) bool {
 	return slices.ContainsFunc(append(m.Others, m.Load), func(l *load) bool {
