@@ -75,6 +75,9 @@ func trimEnd(line string) string {
 	})
 }
 
+// parenthesis matches a remark of several words in a cell, which is dropped before a word is cut.
+var parenthesis = regexp.MustCompile(` \([^()]* [^()]*\)`)
+
 // squeeze shortens cells until the columns fit into width.
 func (p *page) squeeze(width int, header []string, rows [][]piece, keep int) {
 	widths, floors := make([]int, len(header)), make([]int, len(header))
@@ -99,7 +102,9 @@ func (p *page) squeeze(width int, header []string, rows [][]piece, keep int) {
 	}
 	for _, row := range rows {
 		for i := range row {
-			row[i].text = shorten(row[i].text, widths[i])
+			if displaywidth.String(row[i].text) > widths[i] {
+				row[i].text = shorten(parenthesis.ReplaceAllString(row[i].text, ""), widths[i])
+			}
 		}
 	}
 }

@@ -199,3 +199,12 @@ func TestNarrowTerminal(t *testing.T) {
 		}
 	}
 }
+
+func TestNarrowTableDropsARemarkBeforeItCutsAWord(t *testing.T) {
+	d := example.Clean()
+	c := &d.Clusters[0]
+	behind := c.Nodes[len(c.Nodes)-1]
+	c.Verdict.MostRecent = slices.DeleteFunc(c.Verdict.MostRecent, func(name string) bool { return name == behind.Name })
+	behind.Lacks = "2 entries (of which the first is a change of members) behind"
+	assert.Regexp(t, `\d +`+behind.Name+` .* 2 entries behind `, render(t, d, text.Options{Verbose: true}))
+}
