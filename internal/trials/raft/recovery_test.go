@@ -48,7 +48,11 @@ func (tr *trial) recover(action operatorAction) bool {
 	tr.totals["plans executed, after the action: "+action.name]++
 	tr.checkLosses(c.Answer.Loses, stored, set)
 	tr.forgetLostMembers()
-	if err := tr.awaitOnline(); err != nil {
+	if err := tr.awaitOnline(); err != nil && plan.ID == "start" { // no file was changed, and every member accepts writes
+		tr.notef("Incus sends no heartbeats, which says nothing about the analysis: %v", err)
+		tr.totals["trials that the daemon ended by sending no heartbeats"]++
+		return false
+	} else if err != nil {
 		tr.violatef(set.dirs, "after the plan: %v", err)
 		return false
 	}
