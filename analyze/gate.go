@@ -113,7 +113,7 @@ func (c *Cluster) proveFromExcerpts() {
 		p := &c.Plans[i]
 		p.Proof.Kept = lists.Map(c.Nodes, func(n *Node) string { return n.Name })
 		if slices.ContainsFunc(c.Nodes, func(n *Node) bool { return n.Name == p.Base && !n.Running }) {
-			p.Provided += prose.If(p.Provided != "", " and ") + "the data files of " + p.Base + ", which were not checked, are intact"
+			p.Provided += prose.If(p.Provided != "", ", and if ") + "the data files of " + p.Base + " (not checked) are intact"
 		}
 	}
 }

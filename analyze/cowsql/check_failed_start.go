@@ -60,5 +60,5 @@ func (m *member) quotedError() string {
 }
 
 func (m *member) manualFix(task string) recovery.Action {
-	return recovery.Action{Op: recovery.Run, Host: m.host(), Text: analyze.Task(task), Why: "remove the cause of the failed start"}
+	return recovery.Action{Op: recovery.Run, Host: m.host(), Text: analyze.Task(task), Why: "fix the cause of the failure"}
 }

@@ -92,7 +92,7 @@ func (g *parting) forkProblem(f fork) check.Problem {
 				a.name(), b.name(), prose.Number(d.First-1), prose.Number(d.First), what)
 		}
 		return check.New("LWC042", "", evidence,
-			"%s and %s have the same history up to index %s, and different entries of the same terms from %s on. "+
+			"%s and %s have the same history up to index %s, and different entries of the same terms from index %s on. "+
 				"They ran separately and both may have acknowledged writes, so Raft cannot choose. Writes since then: %s. "+
 				"Choose a side, export the other with lastwrite extract, and merge by hand.",
 			a.name(), b.name(), prose.Number(d.First-1), prose.Number(d.First), what)

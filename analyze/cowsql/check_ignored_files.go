@@ -47,7 +47,7 @@ func checkIgnoredFiles(g *parting, m *member) (found check.Problems) {
 // ignoredSegment says where a segment lies that the loader passes over, and
 // what it is worth.
 func (g *parting) ignoredSegment(m *member, l leftover) (found check.Problems) {
-	id, where := "LWC019", "This segment was moved or renamed, so the loader skips it."
+	id, where := "LWC019", "The segment "+l.File.Name.File+" was moved or renamed, so the server skips it."
 	switch l.File.Name.Kind {
 	case cowsql.KindCorrupt:
 		id, where = "LWC027", "An earlier start quarantined "+l.File.Name.Of+" because of damage, and the loader no longer reads it."

@@ -13,7 +13,7 @@ import (
 )
 
 // replacesDatabase is why an archive of an earlier recovery is set aside.
-const replacesDatabase = "the daemon would replace the database with it"
+const replacesDatabase = "otherwise the daemon would replace the database with it"
 
 // checkPendingRecovery reports the files of an earlier recovery that the next start applies.
 func checkPendingRecovery(_ *parting, m *member) (found check.Problems) {

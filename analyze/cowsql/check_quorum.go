@@ -54,7 +54,7 @@ func checkQuorum(g *group) (found check.Problems) {
 	present := min(voters, len(given)+len(g.unidentified()))
 	if need := voters/2 + 1; present < need {
 		found = append(found, check.New("LWC049", "", g.referenceEvidence(),
-			"%d of %d voters were provided, and a quorum needs %d. These nodes cannot elect a leader without the missing voters or a new configuration "+
+			"The analyzed nodes include %d of %d voters, and a quorum needs %d. These nodes cannot elect a leader without the missing voters or a new configuration "+
 				"(see the plan).", present, voters, need))
 	}
 	m := g.members[0]

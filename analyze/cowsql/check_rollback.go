@@ -23,7 +23,7 @@ func checkRolledBackVoters(g *group, w *member) check.Problems {
 			"If started unchanged, %s can elect a leader, which erases the entries on %s too.",
 		old, prose.Verb(len(o.Old), "is missing", "are missing"), prose.Count(n, "entry"), w.name(), prose.Range("index", o.First, w.Node.Position.Index),
 		prose.Sentence(o.Why), old, w.name())
-	start := recovery.Action{Op: recovery.Start, Within: "before it has the data of " + w.name(), Why: "a node with stale data could win " +
+	start := recovery.Action{Op: recovery.Start, Within: "before the rebuild from " + w.name(), Why: "a node with stale data could win " +
 		"the election"}
 	return check.Problems{p.With(check.NeedsResync).On(names(o.Old)...).Forbids(start)}
 }

@@ -96,10 +96,10 @@ func (g *parting) unneededSnapshots(m *member, list []*file) check.Problems {
 		size += max(f.Size, 0)
 	}
 	return check.Problems{m.raftDamage("LWC030", m.whole(list[len(list)-1].Name.File, list[len(list)-1].Name.File+".meta is missing"),
-		"%s left over without the .meta file for %s. Other files contain the same data, so %s can be deleted, which frees %s. "+
+		"%s no .meta file. The data is also in other files, so deleting %s is safe and frees %s. "+
 			"The server also deletes them at startup.",
-		prose.Count(len(list), "snapshot")+prose.Verb(len(list), " is", " are"), prose.Verb(len(list), "it", "each"),
-		prose.Verb(len(list), "it", "they"), prose.Size(size))}
+		prose.Count(len(list), "leftover snapshot")+prose.Verb(len(list), " has", " have"),
+		prose.Verb(len(list), "the snapshot", "these snapshots"), prose.Size(size))}
 }
 
 func (g *parting) snapshotContent(m *member, f *file) (found check.Problems) {

@@ -146,7 +146,7 @@ func (m *member) withPatch(p check.Problem, w *member, title string, statements 
 	return p.Titled(title).FixedBy(m.patchActions(statements, why)...)
 }
 
-const triedPatch = "the daemon executes it at its next start. It was tested on a copy of the database"
+const triedPatch = "the statement was tested on a copy of the database, and runs at the next start"
 
 // patchActions add statements to patch.global.sql.
 func (m *member) patchActions(statements []string, why string) []recovery.Action {

@@ -46,7 +46,7 @@ func TestLoneMemberWaits(t *testing.T) {
 			c := judge(t, map[string]fstest.MapFS{"n3": tt.dir})
 			a := recovery.Answer(&c, []string{"n3"}, "", false)
 			assert.Equal(t, analyze.Wait, a.Kind)
-			assert.Equal(t, "Do not start anything yet: there is no copy of "+tt.missing+", which may be ahead.", a.Headline)
+			assert.Regexp(t, "^Do not start anything yet: (members? )?"+tt.missing+` (was|were) not provided and may be ahead\.$`, a.Headline)
 			assert.False(t, a.Loses.Known)
 		})
 	}

@@ -24,13 +24,13 @@ type outcome struct {
 }
 
 // backupFirst is what a lone host is told that would lose something.
-const backupFirst = "Look for a newer copy (on another member, or a backup) first. If there is none, "
+const backupFirst = "First look for an intact copy on another member or in a backup. If there is none, "
 
 // outcomes are the answers to what people described in public.
 func outcomes() map[string]outcome {
 	return map[string]outcome{
 		"after-automatic-recovery": {analyze.Edit, backupFirst + "repair host, then start it", 28, "LWC027"},
-		"copy-before-and-live-directory": {analyze.Choose, "Your decision: continue from backup-before (loses 71 entries, including 43 on now) " +
+		"copy-before-and-live-directory": {analyze.Choose, "Your decision: continue from backup-before (loses 71 entries: 43 from now, and 28 from backup-before) " +
 			"or from now (loses 202 " +
 			"entries that only backup-before has). Find out first which side the application was writing to.", 0, "LWC042"},
 		"deleted-segment-other-node-has-it": {analyze.Repair, "Repair n1, then start both nodes", 0, "LWC011"},
@@ -49,13 +49,13 @@ func outcomes() map[string]outcome {
 			"If that is impossible, rename 2 files on host so that the server ignores them, then start host", 114, "LWC011"},
 		"member-version-behind": {analyze.Begin, "Update m10 to the version of the others, then start all 3 nodes", 0, "LWC078"},
 		"old-segment-left-over": {analyze.Fine, "The database is fine. Start host as it is", 0, "LWC071"},
-		"one-voter-missing": {analyze.Wait, "Do not start anything yet: there is no copy of a3 (10.71.0.3:8443), which may be ahead. " +
+		"one-voter-missing": {analyze.Wait, "Do not start anything yet: member a3 (10.71.0.3:8443) was not provided and may be ahead. " +
 			"a1 is the most advanced so far.", 0, "LWC048"},
-		"open-segment-closed-as-first": {analyze.Wait, "Do not start anything yet: there is no copy of 1 of 127.0.0.1:9001, 127.0.0.1:9002 and 127.0.0.1:9003, " +
-			"which may be ahead. 1 is the most advanced so far.", 0, "LWC019"},
+		"open-segment-closed-as-first": {analyze.Wait, "Do not start anything yet: 1 of 127.0.0.1:9001, 127.0.0.1:9002 and 127.0.0.1:9003 " +
+			"was not provided and may be ahead. 1 is the most advanced so far.", 0, "LWC019"},
 		"payload-of-157-bytes":       {analyze.Repair, "Repair node 1, then start it", 0, "LWC079"},
 		"rightly-renamed-segment":    {analyze.Begin, "Start host as it is", 0, "LWC019"},
-		"same-range-twice":           {analyze.Choose, "Your decision: either keep the entries of 966400-966419 on host (loses 20 entries), or keep the entries of 0000000000966400-0000000000966419 on host (loses 20 entries).", 0, "LWC016"},
+		"same-range-twice":           {analyze.Choose, "Your decision: either keep the segment file 966400-966419 on host (loses 20 entries), or keep the segment file 0000000000966400-0000000000966419 on host (loses 20 entries).", 0, "LWC016"},
 		"segment-moved-beside":       {analyze.Edit, "Rename 1 file on host, then start it", 0, "LWC019"},
 		"segment-moved-inside":       {analyze.Edit, "Rename 1 file on host, then start it", 0, "LWC019"},
 		"segment-moved-renamed":      {analyze.Edit, "Rename 1 file on host, then start it", 0, "LWC019"},

@@ -114,7 +114,7 @@ func (g *group) planFromDump(w, m *member) (analyze.Plan, error) {
 	if err != nil {
 		return analyze.Plan{}, err
 	}
-	return g.planFromDatabase("restore-dump", w, "db.bin of "+m.name(), main, wal)
+	return g.planFromDatabase("restore-dump", w, "the db.bin file of "+m.name(), main, wal)
 }
 
 // planFromOperator is the only plan if the operator names a file as the database.

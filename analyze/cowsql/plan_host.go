@@ -141,7 +141,7 @@ func together(members int) string {
 	if members < 2 {
 		return ""
 	}
-	return "do this on all of these nodes within a few seconds"
+	return "start all of these nodes within a few seconds of each other"
 }
 
 // inPlace are the commands that change no more on the hosts than is needed. out
@@ -154,7 +154,7 @@ func (g *group) inPlace(p *draft, fixes []fix) (commands []analyze.Command, out 
 		if !f.needed() {
 			continue
 		}
-		stop = append(stop, recovery.Action{Op: recovery.Stop, Host: h, Why: "its files must not change while it is running"})
+		stop = append(stop, recovery.Action{Op: recovery.Stop, Host: h, Why: "the next steps change its files"})
 		if !f.Whole {
 			change = append(change, f.putBack(h)...)
 		}

@@ -29,7 +29,7 @@ func (g *group) planCopyAgain(p analyze.Plan, w *member) analyze.Plan {
 	p.ID, p.Kind, p.Base = "copy-again", analyze.Restore, ""
 	p.Title = "This copy has no data, only the member list. Stop " + w.name() + " and copy it again, or look for a backup"
 	if lost := w.Log.Lost; lost != "" {
-		p.Title = "Segment " + lost + " is missing, and this copy has no data without it. Look for that file, or stop " + w.name() + " and copy it again"
+		p.Title = "Segment " + lost + " is missing, and this copy is unusable without it. Look for that file, or stop " + w.name() + " and copy it again"
 	}
 	p.Unproven = "the copy is missing its data files"
 	h := w.host()
@@ -87,7 +87,7 @@ func (g *group) planIdentities(p analyze.Plan, fixes []fix) analyze.Plan {
 	nodes := next.nodes()
 	var stop, write, start []recovery.Action
 	for _, f := range fixes {
-		stop = append(stop, recovery.Action{Op: recovery.Stop, Host: f.host(), Why: "its files must not change while it is running"})
+		stop = append(stop, recovery.Action{Op: recovery.Stop, Host: f.host(), Why: "the next steps change its files"})
 		start = append(start, recovery.Action{Op: recovery.Start, Host: f.host(), Why: together(len(fixes))})
 	}
 	m := fixes[0]

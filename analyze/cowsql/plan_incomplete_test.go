@@ -104,7 +104,7 @@ func TestCopyOfARunningServerHasNoData(t *testing.T) {
 	require.NotEmpty(t, c.Plans)
 	a := recovery.Answer(&c, nil, "", false)
 	assert.Equal(t, analyze.Restore, a.Kind)
-	assert.Contains(t, a.Headline, "no data")
+	assert.Contains(t, a.Headline, "is unusable")
 	assert.False(t, a.Loses.Known)
 }
 

@@ -175,7 +175,7 @@ func (m *member) actions(h *recovery.Host, edits []edit) (out []recovery.Action,
 		case cut:
 			to := m.live(h, m.path(e.to))
 			a.Text = recovery.Line("head -c %d %s > %s && chmod 600 %s", e.size, a.Path, to, to)
-			a.To, a.Why = to, "this keeps the intact part; the rest is damaged"
+			a.To, a.Why = to, "copy the intact part of the damaged segment to a new file"
 		case recovery.Place:
 			a.From = path.Join(m.name(), m.path(e.file))
 			a.Why = "OUT is the output of lastwrite repair. All other files are unchanged"

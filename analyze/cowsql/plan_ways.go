@@ -87,7 +87,7 @@ func (g *group) plans() []analyze.Plan {
 	}
 	if slices.ContainsFunc(g.members, func(m *member) bool { return m.Layout.Etcd }) {
 		for i := range out {
-			endTitle(&out[i], "; etcd, which stores the Kubernetes objects, was not read")
+			endTitle(&out[i], "; the Kubernetes objects are in etcd, which was not checked")
 		}
 	}
 	return out
@@ -251,7 +251,7 @@ func (g *group) traps(p *draft, fixes []fix) []analyze.Command {
 	}
 	for _, m := range g.members {
 		if m.Node.Member == "no" {
-			trap(m, "", "it was removed from the cluster")
+			trap(m, "", "a removed member must not return")
 		}
 	}
 	return recovery.Commands(out)
@@ -298,7 +298,7 @@ func (g *group) addDirectory(p *analyze.Plan, m *member, dir *repairedDirectory,
 func upgradePlan(node string, all []string) analyze.Plan {
 	return analyze.Plan{
 		ID: "upgrade-lxd", Kind: analyze.Wait, Base: node,
-		Title:    "Reinstall the old LXD (3.14 or the previous version), restore the .bak files, start it, stop it cleanly, and then upgrade.",
+		Title:    "Reinstall the LXD version that ran before (or 3.14), restore the database's .bak files, start LXD, stop it cleanly, and then upgrade.",
 		Loses:    []analyze.Loss{{Node: node, Text: "unknown: lastwrite does not read this database"}},
 		Unproven: "lastwrite does not read the database of LXD 3.14 and older",
 		Proof:    analyze.Proof{Kept: all, Handled: []analyze.FindingRef{{ID: "LWC068", Node: node}}},

@@ -163,7 +163,7 @@ func (g *group) askForSide() string {
 		return ""
 	}
 	text := lists.Map(sides, func(side []*member) string {
-		return fmt.Sprintf("%s %s on the side of %s. ", prose.Join(names(side[1:])), prose.Verb(len(side)-1, "is", "are"), side[0].name())
+		return fmt.Sprintf("%s %s the same history as %s. ", prose.Join(names(side[1:])), prose.Verb(len(side)-1, "has", "have"), side[0].name())
 	})
 	return strings.Join(text, "") + "Find out first which side the application was writing to."
 }

@@ -399,7 +399,7 @@ func (h *history) judgeArtificial(c configurationAt, before *cowsql.Configuratio
 		a.Why = "it repeats the previous configuration, which a leader never does"
 	case serversChanged(*before, c.Configuration) > 1:
 		a.Sure = true
-		a.Why = fmt.Sprintf("it changes %d servers at once, but a leader changes one at a time", serversChanged(*before, c.Configuration))
+		a.Why = fmt.Sprintf("it changes %d servers at once, which Raft itself never does", serversChanged(*before, c.Configuration))
 	default:
 		a.Why = "it is the only entry in its segment, although a restarted follower can leave the same"
 	}

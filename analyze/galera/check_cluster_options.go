@@ -59,7 +59,7 @@ func checkWsrepOn(g *comparison, m *model) check.Problems {
 			fix[i] = recovery.Action{Op: recovery.Run, Host: a.Host, Text: line, To: a.Path, Why: "add wsrep_on=ON to the option file"}
 		}
 	}
-	cause := fmt.Sprintf("Node %s starts without replication: its option file has no wsrep_on=ON.", m.name())
+	cause := fmt.Sprintf("Replication is off on %s: its option file has no wsrep_on=ON.", m.name())
 	p := check.New("LWG092", m.name(), m.at(s.ClusterAddress.At, "wsrep_cluster_address"), "%s It would run standalone, serve stale data and "+
 		"accept writes.", cause).
 		With(check.OutsideData).FixedBy(fix...).Warns("Add wsrep_on=ON to the option file of %s before it starts.", m.name())

@@ -74,7 +74,7 @@ func TestRestoredMember(t *testing.T) {
 		return judged(t, analyze.Options{}, newest, node(t, "n2", 1, history[:10]).crashed(10).in(2, 1, 2))[0].Plans[0].Unproven
 	}
 	assert.Empty(t, unproven(9))
-	assert.Contains(t, unproven(15), "n2 may have had more")
+	assert.Contains(t, unproven(15), "n2 may have been ahead")
 }
 
 // TestRestoredMemberWithInexactPosition: the upper bound is enough to show that a copy is outdated.
@@ -84,7 +84,7 @@ func TestRestoredMemberWithInexactPosition(t *testing.T) {
 		m.Cache.Answers = []galera.Answer{{Source: process(t, 1), Seqno: 15}}
 	})
 	plan := judged(t, analyze.Options{}, newest, node(t, "n2", 1, history[:10]).within(8).in(2, 1, 2))[0].Plans[0]
-	assert.Contains(t, plan.Unproven, "n2 may have had more")
+	assert.Contains(t, plan.Unproven, "n2 may have been ahead")
 }
 
 // TestMemberOutlivesItsCopy: a node that shut down in a Primary Component left its peer running.
@@ -95,7 +95,7 @@ func TestMemberOutlivesItsCopy(t *testing.T) {
 		return judged(t, analyze.Options{}, stopped, node(t, "n2", 1, history[:10]).crashed(10).in(2, 1, 2))[0].Plans[0].Unproven
 	}
 	assert.Empty(t, unproven(false), "n2 crashed, and n1 lost quorum")
-	assert.Contains(t, unproven(true), "n2 may have had more")
+	assert.Contains(t, unproven(true), "n2 may have been ahead")
 }
 
 // TestMemberMayOutliveItsCopy: without an error log, only safe_to_bootstrap shows that a peer was left behind.

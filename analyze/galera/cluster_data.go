@@ -31,7 +31,7 @@ func (g *group) lacks(m *model) string {
 	case g.mayHoldMore(w):
 		return "at least " + prose.Count(t.data(), "transaction") + " behind"
 	case t.data() == 0:
-		return "same data (only view changes behind)"
+		return "same data (missed only membership changes)"
 	case t.data() < distance: // the rest are view changes, or failed certification
 		return fmt.Sprintf("%s (%d seqnos) behind", prose.Count(t.data(), "transaction"), distance)
 	}

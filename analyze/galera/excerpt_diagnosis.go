@@ -208,7 +208,7 @@ func (d *logDiagnosis) restoreQuorum() []analyze.Command {
 		return steps // another node is ahead, or may be
 	}
 	return append(steps, recovery.Commands([]recovery.Action{
-		pcBootstrap(best.host(), "only if the others are permanently down and none of them kept running, make "+best.Name+" Primary"),
+		pcBootstrap(best.host(), "only if the others are permanently down and accepted no later writes, make "+best.Name+" Primary"),
 	})...)
 }
 

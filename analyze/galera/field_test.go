@@ -36,7 +36,7 @@ func outcomes() map[string]outcome {
 		"m118-encrypted-binary-log":               {"Edit grastate.dat on node1, then bootstrap it", "LWG028", "node1"},
 		"m118-encrypted-tablespaces":              {"Edit grastate.dat on node1 and node2, then start them at the same time. Do not bootstrap", "LWG022", "node3"},
 		"m118-killed-one-by-one-binlog-gtid":      {"Edit grastate.dat on node2 and node3, then start them at the same time. Do not bootstrap", "LWG022", "node1"},
-		"m118-prepared-backup":                    {"Restore the backup in node1 and bootstrap it", "LWG057", "node1"},
+		"m118-prepared-backup":                    {"Restore the backup (node1), then bootstrap the restored node", "LWG057", "node1"},
 		"mariadb-operator-volumes-bootstrap-left": {"Edit grastate.dat on 3 nodes, bootstrap storage-mariadb-galera-0, then start the others", "LWG044", "storage-mariadb-galera-0"},
 		"one-member-of-three-at-hand":             {"Edit grastate.dat on n1, then bootstrap it", "LWG035", ""},
 		"pxc-all-killed-newest-in-redo":           {"Edit grastate.dat on n2, bootstrap it, then start the others", "LWG022", "n1"},

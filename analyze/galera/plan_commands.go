@@ -180,15 +180,15 @@ func (g *group) word(p *analyze.Plan, w *model, actions []nodeAction) {
 	}
 	if w.Backup != nil {
 		p.Restored = true
-		p.Title = fmt.Sprintf("Restore the backup in %s and bootstrap it", w.name())
+		p.Title = fmt.Sprintf("Restore the backup (%s), then bootstrap the restored node", w.name())
 	}
 	if len(w.Lost) > 0 {
 		p.Kind, p.Title = analyze.Edit, fmt.Sprintf("Restore %s of %s, then "+
-			"bootstrap it", prose.Either(slices.ContainsFunc(w.Lost, w.replacedFile), "the correct table files", "the missing tables"), w.name())
+			"bootstrap it", prose.Either(slices.ContainsFunc(w.Lost, w.replacedFile), "the correct table files", "the missing table files"), w.name())
 	}
 	if others := len(actions) - 1; g.wroteAlone(w) && others > 0 && !othersKept(w, actions) {
-		p.Title = w.name() + " " + w.Log.Unreplicated.wrote() + " without replication: " + prose.Clause(p.Title) + prose.Verb(others, ", then give the "+
-			"other node a full state transfer", ", then give the others a full state transfer")
+		p.Title = w.name() + " " + w.Log.Unreplicated.wrote() + " without replication: " + prose.Clause(p.Title) +
+			prose.Verb(others, ", then give the other node a full state transfer", ", then give the others a full state transfer")
 	} else if others > 0 {
 		p.Title += prose.Verb(others, ", then start the other node", ", then start the others")
 	}
@@ -254,7 +254,7 @@ func (g *group) stopping() []recovery.Action {
 const settled = "once the others are Synced, return to the normal start configuration"
 
 func stopEverywhere(hosts []*recovery.Host) []recovery.Action {
-	return recovery.Each(hosts, recovery.Action{Op: recovery.Stop, Why: "do this even if it is down: an automatic restart can cause a split brain"})
+	return recovery.Each(hosts, recovery.Action{Op: recovery.Stop, Why: "do this even if it has crashed, so that it cannot restart by itself"})
 }
 
 // bootstrapping starts h alone and looks whether it has what it should have.
@@ -294,9 +294,9 @@ func (g *group) starting(w *model, actions []nodeAction, release []recovery.Acti
 	for _, a := range others {
 		why := "start one node at a time, and wait until wsrep_local_state_comment is Synced"
 		if a.Kept {
-			why += fmt.Sprintf(". It needs an IST of %s", prose.Count(a.Join.Events, "write set"))
+			why += fmt.Sprintf(". Expect an IST of %s", prose.Count(a.Join.Events, "write set"))
 		} else {
-			why += ". It needs a full state transfer" + g.volume(w)
+			why += ". Expect a full state transfer" + g.volume(w)
 		}
 		if a.host().Sealed() && a.Node.Product == percona {
 			why += ". In Percona's image a container joins only with CLUSTER_JOIN: recreate it with that variable"
@@ -331,8 +331,8 @@ func (g *group) traps(w *model) []analyze.Command {
 	var starts, bootstraps []recovery.Action
 	for _, m := range g.nodes {
 		if m.Problems.Has(check.Bootstraps) && len(g.nodes) > 1 && !m.host().Managed() {
-			starts = append(starts, recovery.Action{Op: recovery.Start, Host: m.host(), Within: "before its options are changed", Why: "it bootstraps a " +
-				"new cluster at every start"})
+			starts = append(starts, recovery.Action{Op: recovery.Start, Host: m.host(), Within: "before you edit its option file",
+				Why: "the server would bootstrap a new cluster"})
 		}
 		if m.aside() != "" && g.givesWay(m, w) {
 			continue // no start takes it
@@ -345,7 +345,7 @@ func (g *group) traps(w *model) []analyze.Command {
 		case m.Condition == fresh:
 			why = "it is empty, and an SST would wipe the others"
 		case m.Condition == incomplete:
-			why = "it is an incomplete copy, and an SST would overwrite the others with it"
+			why = "its data directory is incomplete, and an SST would spread it to the others"
 		case m.Condition == inconsistent:
 			why = "the cluster voted it out, and an SST would spread its inconsistent data"
 		case m.UUID != w.UUID || g.conflict(m, w):
@@ -425,7 +425,7 @@ func (g *group) planJoin() (analyze.Plan, bool) {
 	p := analyze.Plan{
 		ID: "join-others", Kind: analyze.Edit, Title: fmt.Sprintf("Let %s join with an empty directory: "+
 			"the other members have the data", prose.Join(names(g.nodes))),
-		Warnings: []string{}, Loses: []analyze.Loss{}, Provided: "another member has its data", Proof: analyze.Proof{Discarded: names(g.all)},
+		Warnings: []string{}, Loses: []analyze.Loss{}, Provided: "another member is intact", Proof: analyze.Proof{Discarded: names(g.all)},
 	}
 	p.Commands = g.guardedCommands(append(empty, start...))
 	for _, m := range g.nodes {

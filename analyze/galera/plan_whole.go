@@ -51,7 +51,7 @@ func askForTables(w *model) []recovery.Action {
 	for _, name := range w.Lost[:min(len(w.Lost), maxNamed)] {
 		line += recovery.Line(" %s", w.on(h, w.Layout.data(name)))
 	}
-	why := "restore these files first, or mount their disk. Continue only if all of them are listed; otherwise an SST would spread the loss"
+	why := "restore the files below, or mount their disk. Continue only if ls finds them all; otherwise an SST would spread the loss"
 	if slices.ContainsFunc(w.Lost, w.replacedFile) {
 		why = "restore the table files that match the rest of the data first. Continue only if their size and time are right; " +
 			"otherwise an SST would spread the loss"
@@ -71,8 +71,8 @@ func (m *model) letChoose(plans []analyze.Plan) []analyze.Plan {
 			plans[i].AskFirst = fmt.Sprintf("Look for the correct %s of %s first.", prose.Verb(len(m.Lost), "file", "files"), m.name())
 			continue
 		}
-		plans[i].AskFirst = fmt.Sprintf("Look for %s on %s first: "+
-			"check for a move or an unmounted disk.", prose.Verb(len(m.Lost), "that file", "those files"), m.name())
+		plans[i].AskFirst = fmt.Sprintf("First look for %s on %s: %s may have been moved, or be on an unmounted disk.",
+			prose.Verb(len(m.Lost), "that file", "those files"), m.name(), prose.Verb(len(m.Lost), "it", "they"))
 	}
 	return plans
 }

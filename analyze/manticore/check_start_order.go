@@ -16,7 +16,7 @@ func checkStartOrder(g *group) check.Problems {
 	}
 	list := g.asking()
 	evidence := analyze.Gather(list[:min(len(list), 16)], (*member).nodes)
-	cost := "Each of them would then accept its own writes."
+	cost := "The nodes can then diverge."
 	if last, lacks := g.behind(); last != nil {
 		cost = fmt.Sprintf("If that is %s, all nodes lose %s.", last.name(), prose.Count(lacks, "transaction"))
 	}

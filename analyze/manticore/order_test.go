@@ -41,7 +41,7 @@ func TestOrderOfStarts(t *testing.T) {
 			hosts: three(posts(1, 9, clean), posts(2, 30, clean), posts(3, 14, clean)),
 			says:  "If that is n1, all nodes lose 21 transactions.", never: "before n2 is up: if n1 bootstraps itself, up to 21 transactions are lost",
 		},
-		"all are equal":      {hosts: three(posts(1, 9, nil), posts(2, 9, nil), posts(3, 9, nil)), says: "accept its own", never: "bootstrap a new history"},
+		"all are equal":      {hosts: three(posts(1, 9, nil), posts(2, 9, nil), posts(3, 9, nil)), says: "can then diverge", never: "a new cluster UUID"},
 		"an older server":    {hosts: three(posts(1, 30, nil), posts(2, 30, nil), posts(3, 12, nil)), server: "28.3.1"},
 		"what a plan leaves": {hosts: three(posts(1, 30, beginner), posts(2, 30, asksFirst), posts(3, 12, asksFirst))},
 		"one node":           {hosts: map[string]fstest.MapFS{"n1": posts(1, 30, nil)}},

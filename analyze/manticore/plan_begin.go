@@ -242,7 +242,7 @@ func (g *group) never(w *member) []analyze.Command {
 	if !g.orderMatters() {
 		return []analyze.Command{}
 	}
-	why := "the second node to start would bootstrap a new history"
+	why := "a node could bootstrap itself with a new cluster UUID"
 	if last, lacks := g.behind(); last != nil {
 		why = fmt.Sprintf("if %s bootstraps itself, up to %s %s lost", last.name(), prose.Count(lacks, "transaction"), prose.Verb(lacks, "is", "are"))
 	}

@@ -212,7 +212,7 @@ func (d *directory) config() string {
 		return ""
 	}
 	if !whole {
-		d.edits[name] = []recovery.Action{{Op: recovery.EditList, Lists: lists, Why: "point the node lists at the bootstrap node only"}}
+		d.edits[name] = []recovery.Action{{Op: recovery.EditList, Lists: lists, Why: "leave only the bootstrap node in each node list"}}
 	}
 	slices.SortStableFunc(edits, func(a, b edit) int { return int(a.at - b.at) })
 	s := analyze.Step{Op: analyze.Assemble, File: name, Because: because}

@@ -151,7 +151,9 @@ func toChooseFrom(c *analyze.Cluster, first *analyze.Plan) []analyze.Plan {
 func (r *rerun) askForMissing(a *analyze.Answer, c *analyze.Cluster, given []string) {
 	missing, best := c.Verdict.Missing, c.Verdict.Recommended
 	are := prose.Verb(len(missing), "is", "are")
-	a.Headline = fmt.Sprintf("Do not start anything yet: there is no copy of %s, which may be ahead.", prose.Join(lists.Map(missing, c.MemberLabel)))
+	members := prose.If(!slices.ContainsFunc(missing, untypable), "%s ", prose.Verb(len(missing), "member", "members"))
+	a.Headline = fmt.Sprintf("Do not start anything yet: %s%s %s not provided and may be ahead.",
+		members, prose.Join(lists.Map(missing, c.MemberLabel)), prose.Verb(len(missing), "was", "were"))
 	if best != "" && len(c.Nodes) > 1 {
 		a.Headline += fmt.Sprintf(" %s is the most advanced so far.", best)
 	}
@@ -188,7 +190,7 @@ func (r *rerun) askToChoose(a *analyze.Answer, c *analyze.Cluster, ways []analyz
 	if i := slices.IndexFunc(ways, func(p analyze.Plan) bool { return p.Base != base && p.Base != "" }); i > 0 && base != "" {
 		a.Headline += " " + cmp.Or(ways[0].AskFirst, whichUsed(c.Parted))
 		a.Now = append(a.Now, analyze.Command{Run: "lastwrite diff " + r.paths + Line(" --node %s --node %s", base, ways[i].Base),
-			Why: "to compare the two sides, run"})
+			Why: "to compare " + base + " and " + ways[i].Base + ", run"})
 	}
 	for _, p := range ways {
 		a.Now = append(a.Now, analyze.Command{Run: r.line("analyze") + Line(" --plan %s", p.ID), Why: "to see the steps to " + way(&p, ways) + ", run"})
@@ -209,11 +211,11 @@ func (r *rerun) follow(a *analyze.Answer, c *analyze.Cluster, p *analyze.Plan, g
 	loses := a.Loses.Entries > 0 || p.Unproven != ""
 	changed := a.Kind != analyze.Fine && a.Kind != analyze.Begin
 	if last && loses && changed && !p.Sought {
-		other := "a newer copy (on another member, or a backup)"
+		other := "an intact copy on another member or in a backup"
 		if p.Restored {
 			other = "a member that still has its data"
 		}
-		a.Headline = "Look for " + other + " first. If there is none, " + asClause(c, a.Headline)
+		a.Headline = "First look for " + other + ". If there is none, " + asClause(c, a.Headline)
 	}
 	if len(p.Steps) > 0 && TakesCopies(p) {
 		copies := Repair("", "PLAN.json", given, "OUT", "")
@@ -221,7 +223,7 @@ func (r *rerun) follow(a *analyze.Answer, c *analyze.Cluster, p *analyze.Plan, g
 		a.Now = append(a.Now,
 			analyze.Command{Run: r.line("plan") + " -o PLAN.json", Does: "write the repair plan to PLAN.json"},
 			copies,
-			analyze.Command{Run: analyze.Task("Copy OUT to each host, into the directory where you type its commands.")})
+			analyze.Command{Run: analyze.Task("Copy ./OUT to your working directory on each host.")})
 	}
 	a.Now = append(a.Now, prepareReplay(c, p)...)
 	for _, command := range p.Commands {

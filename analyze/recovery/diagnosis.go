@@ -47,7 +47,7 @@ func withCauseFixes(commands []analyze.Command, failures []analyze.StartFailure)
 func isCauseFix(c analyze.Command) bool { return c.Preliminary && !c.Check }
 
 func causeFix(f analyze.StartFailure) analyze.Command {
-	return analyze.Command{Node: strings.Join(f.Nodes, ", "), Run: analyze.Task(f.Fix), Does: "remove the cause of the failed start", Preliminary: true}
+	return analyze.Command{Node: strings.Join(f.Nodes, ", "), Run: analyze.Task(f.Fix), Does: "fix the cause of the failure", Preliminary: true}
 }
 
 // sitesOf returns the site of each node that has one of the commands.
@@ -87,12 +87,15 @@ func askWhetherUp(a *analyze.Answer, c *analyze.Cluster) {
 	at := slices.IndexFunc(a.Now, isStop)
 	names := lists.Map(sites, func(s analyze.Site) string { return s.Node })
 	ask := analyze.Command{Node: strings.Join(names, ", "), Run: sites[0].Serves, Check: true, Preliminary: true, Remote: a.Now[at].Remote}
-	outcomes := "If this check succeeds, the cluster is up: stop nothing, and start only the nodes that are down"
+	outcomes := "If the check below succeeds, the cluster is up: skip the next steps, and only start the nodes that are down"
 	if c.System == "cowsql" && len(c.Plans) > 0 && c.Plans[0].ID == "mend" { // it keeps the membership, so a repaired node can rejoin
-		outcomes = "If this check succeeds, the cluster is up: leave the running nodes alone, and do the next steps only on the others"
+		outcomes = "If the check below succeeds, the cluster is up: do the next steps only on nodes that are down"
+	}
+	if len(c.Nodes) == 1 {
+		outcomes = "If the check below succeeds, it is up: skip the next steps"
 	}
 	if c.System == "galera" {
-		outcomes = "If this command connects, stop here and analyze again with --running NODE"
+		outcomes = "If this command connects" + prose.If(len(sites) > 1, " on any of them") + ", skip the next steps and analyze again with --running NODE"
 	}
 	ask.Why = prose.Verb(len(sites), "The server", "The servers") + " may still be running. " + outcomes
 	if sites[len(sites)-1].Serves != ask.Run {
@@ -116,9 +119,9 @@ func runningLead(c *analyze.Cluster) string {
 	case len(running) > 0:
 		return servers(running) + prose.Verb(len(running), " is", " are") + " running. Only if the cluster is down, "
 	case len(withoutQuorum) > 0:
-		return servers(withoutQuorum) + " lost quorum and may still be running. Check that first. If all nodes are down, "
+		return servers(withoutQuorum) + " lost quorum and may still be running: check for running servers first. If all nodes are down, "
 	case len(serving) > 0 && failedToJoin:
-		return servers(serving) + " may still be running. Check that first. If all nodes are down, "
+		return servers(serving) + " may still be running: check for running servers first. If all nodes are down, "
 	}
 	return ""
 }
@@ -136,7 +139,7 @@ func offerRejoin(a *analyze.Answer, c *analyze.Cluster) {
 	missing := c.Verdict.Missing
 	nodes := prose.Join(lists.Map(c.Nodes, func(n *analyze.Node) string { return n.Name }))
 	condition := fmt.Sprintf("%s %s still running", prose.Join(missing), prose.Verb(len(missing), "is", "are"))
-	rejoin := analyze.Command{Why: "if " + condition + ", no recovery is needed", Run: analyze.Task("Start " + nodes + " normally, without a bootstrap.")}
+	rejoin := analyze.Command{Why: "if " + condition + ", the cluster needs no recovery", Run: analyze.Task("Start " + nodes + " normally, without a bootstrap.")}
 	if len(c.StartFailures) == 0 {
 		a.Then = append(a.Then, rejoin)
 		return
@@ -175,7 +178,7 @@ func (h *Host) serves() string {
 	case s.Unit == jujuUnit:
 		return analyze.Task("Run juju status -m controller on a client.")
 	case s == Service{}: // only the application knows its clients and their credentials
-		return analyze.Task("Send a query through the application.")
+		return analyze.Task("Check whether the application answers a query.")
 	}
 	return ""
 }

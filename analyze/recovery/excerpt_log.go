@@ -181,5 +181,5 @@ func BundleEveryNode(h *Host) analyze.Command {
 
 // NeverDisturbPrimary forbids what would take down or split a cluster that still serves.
 func NeverDisturbPrimary() analyze.Command {
-	return analyze.Command{Why: "stop a node that is Primary, or bootstrap another node while it is running"}
+	return analyze.Command{Why: "stop a Primary node, and never bootstrap while any node is Primary"}
 }

@@ -76,6 +76,6 @@ func prepareReplay(c *analyze.Cluster, p *analyze.Plan) []analyze.Command {
 			return []analyze.Command{extract}
 		}
 	}
-	send := analyze.Task("copy the directory OUT to " + printable(p.Base) + ", into the directory where you type its commands")
+	send := analyze.Task("copy ./OUT to your working directory on " + printable(p.Base))
 	return []analyze.Command{extract, {Node: extract.Node, Run: send}}
 }

@@ -32,11 +32,11 @@ func (h *Host) unitLines(a Action) []string {
 		switch a.Op {
 		case Stop, Disable:
 			if h.Data == unknownDir {
-				return []string{analyze.Task("Use your application's own stop command. Replace " + unknownDir + " below with its data directory.")}
+				return []string{analyze.Task("Use your application's own stop command. " + unknownDir + " stands for its data directory.")}
 			}
 			return []string{analyze.Task("stop the application that uses this database")}
 		case Bootstrap, Start:
-			return []string{analyze.Task("start the application that uses this database")}
+			return []string{analyze.Task("start the application that embeds this database")}
 		case Enable, Settle:
 			return nil
 		}

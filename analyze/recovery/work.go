@@ -39,8 +39,12 @@ func (a Action) does() string {
 	if segmentName.MatchString(file) {
 		file = "log segment " + file
 	}
-	if a.Op == SetAside && a.Path == a.Host.Data {
-		file = "the directory " + file
+	isPlainWord := !strings.ContainsAny(file, ".-_ 0123456789") // such as "join", "global" or "mysql"
+	if a.Op == SetAside && (a.Path == a.Host.Data || isPlainWord) {
+		file = path.Clean(a.Path)
+	}
+	if a.Op == Rename && path.Base(a.Path) == path.Base(a.To) {
+		return fmt.Sprintf("move %s to %s", file, path.Dir(a.To))
 	}
 	switch a.Op {
 	case Stop:

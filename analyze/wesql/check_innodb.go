@@ -36,7 +36,7 @@ func checkRedoLog(_ *membership, m *model) check.Problems {
 
 // logRemark is the sentence that follows a finding about unusable tables.
 func logRemark(m *model) string {
-	return prose.If(m.log.HasEntries, " Only the tables are affected; the consensus log is intact.")
+	return prose.If(m.log.HasEntries, " The consensus log is intact.")
 }
 
 // checkUndoTablespaces reports an undo tablespace that is missing after a crash. The

@@ -24,11 +24,11 @@ func TestOrderOfStarts(t *testing.T) {
 	}{
 		"one has the end": {
 			analyzetest.Nodes{"n1": whole(1, 20), "n2": whole(2, 22), "n3": whole(3, 20)},
-			"Start n2 and n1 first, then n3", "n1, n3: without n2: you would lose 2 entries that only n2 has",
+			"Start n2 and n1 first, then n3", "n1, n3: unless you also start n2: you would lose 2 entries that only n2 has",
 		},
 		"one can send all that another lacks": {
 			analyzetest.Nodes{"n1": whole(1, 20), "n2": purged(2, 15, 20), "n3": whole(3, 4)},
-			"Start n1 and n3 first, then n2", "n3, n2: without n1: n3 could not catch up",
+			"Start n1 and n3 first, then n2", "n3, n2: unless you also start n1: n3 would never catch up",
 		},
 		"all are equal":     {analyzetest.Nodes{"n1": whole(1, 20), "n2": whole(2, 20), "n3": whole(3, 20)}, "Start n1, n2 and n3", ""},
 		"a majority is new": {analyzetest.Nodes{"n1": whole(1, 20), "n2": whole(2, 20), "n3": whole(3, 4)}, "Start n1, n2 and n3", ""},

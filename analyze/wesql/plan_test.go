@@ -203,7 +203,7 @@ func TestLeaderLostItsEnd(t *testing.T) {
 	in := analyzetest.Nodes{"n1": n(1, filled(1, 20)), "n2": n(2, torn), "n3": n(3, filled(3, 20))}
 	c := run(t, in, analyze.Options{})
 	analyzetest.AssertFound(t, c, at("LWW035", "n2", first))
-	assert.Equal(t, "Start n1 and n3, and reseed n2 from n1. Do not start n2 before that", c[0].Plans[0].Title)
+	assert.Equal(t, "Start n1 and n3, and reseed n2 from n1. Keep n2 down until the reseed is done", c[0].Plans[0].Title)
 	assert.NotEmpty(t, c[0].Plans[0].Unproven)
 }
 

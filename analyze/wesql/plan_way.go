@@ -117,8 +117,8 @@ func (w *way) title() (analyze.AnswerKind, string) {
 	}
 	if d := lists.First(w.dirs, func(d *directory) bool { return d.lender != nil }); d != nil {
 		text = fmt.Sprintf("Copy the log of %s to %[2]s, then start %[2]s first", d.lender.Name, w.base.Name)
-		return analyze.Repair, text + data + prose.If(len(copied) > 0, ". Reseed %s afterwards, and do not start %s before that", prose.Join(copied),
-			prose.Verb(len(copied), "it", "them"))
+		return analyze.Repair, text + data + prose.If(len(copied) > 0, ". Keep %s down until %s reseeded", prose.Join(copied),
+			prose.Verb(len(copied), "it is", "they are"))
 	}
 	text += data
 	switch {
@@ -136,7 +136,7 @@ func (w *way) title() (analyze.AnswerKind, string) {
 		return analyze.Repair, prose.Sentence("reseed " + prose.Join(copied) + " from " + w.base.Name + ", then " + text + " with it")
 	}
 	if len(copied) > 0 && !w.alone() {
-		kind, text = analyze.Repair, text+", and reseed "+prose.Join(copied)+" from "+w.base.Name+". Do not start "+prose.Join(copied)+" before that"
+		kind, text = analyze.Repair, text+", and reseed "+prose.Join(copied)+" from "+w.base.Name+". Keep "+prose.Join(copied)+" down until the reseed is done"
 	}
 	return kind, prose.Sentence(text)
 }
@@ -229,9 +229,9 @@ func (w *way) actions(written bool) []recovery.Action {
 	for i, m := range nodes {
 		a := recovery.Action{Op: recovery.Start, Host: m.host()}
 		if i >= first {
-			a.Why = "it will follow " + w.base.Name
+			a.Why = "it joins as a follower of " + w.base.Name
 		} else if first < len(nodes) {
-			a.Why = "only " + w.base.Name + " can then become the leader"
+			a.Why = "this order ensures that " + w.base.Name + " is elected leader"
 		}
 		if options := w.group.remind(m); options != "" {
 			a = startWith(a.Host, options, "it has lost its member list and its vote (LWW037)")
@@ -280,7 +280,7 @@ func (w *way) leader(nodes []*model) recovery.Action {
 		for _, behind := range w.starved(m) {
 			return recovery.Action{Op: recovery.Check, Host: w.base.host(), Text: leaderQuery,
 				Why: fmt.Sprintf("continue when %s is the leader and %s has entry %s too. "+
-					"%s no longer has all the entries that others need", w.base.Name, behind, prose.Number(w.base.log.Index), m.Name)}
+					"%s has purged old entries that others need", w.base.Name, behind, prose.Number(w.base.log.Index), m.Name)}
 		}
 	}
 	if w.orderMatters() {
@@ -304,7 +304,7 @@ func (w *way) applied(later bool) []recovery.Action {
 	for _, d := range w.dirs {
 		if d.model.Node.Role != roleLogger {
 			out = append(out, recovery.Action{Op: recovery.Check, Host: d.model.host(), Text: leaderQuery, Later: later,
-				Why: "the node is ready when LAST_APPLY_INDEX reaches the leader's. If it stalls earlier, reseed the node"})
+				Why: "wait until LAST_APPLY_INDEX matches the value on the leader. If it gets stuck, reseed the node"})
 		}
 	}
 	return out
@@ -564,17 +564,17 @@ func (w *way) rivals() []recovery.Action {
 	if lacks := w.base.log.Index - min(leader.log.Index, w.base.log.Index); lacks > 0 {
 		why = "you would lose " + prose.Count(lacks, "entry") + recovery.Only([]string{w.base.Name})
 	} else if behind := w.starved(leader); len(behind) > 0 {
-		why = prose.Join(behind) + " could not catch up"
+		why = prose.Join(behind) + " would never catch up"
 	} else {
 		return nil
 	}
-	return recovery.Each(hosts(others), recovery.Action{Op: recovery.Start, Within: "without " + w.base.Name, Why: why})
+	return recovery.Each(hosts(others), recovery.Action{Op: recovery.Start, Within: "unless you also start " + w.base.Name, Why: why})
 }
 
 // setAside keeps the original directories of a node.
 func (d *directory) setAside() []recovery.Action {
 	h := d.model.host()
-	out := []recovery.Action{{Op: recovery.Stop, Host: h, Why: "do this even if it is down: it may be in a restart loop"}}
+	out := []recovery.Action{{Op: recovery.Stop, Host: h, Why: "do this even if it has crashed, so that it cannot restart by itself"}}
 	for _, home := range d.model.homes() {
 		out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: d.model.home(h, home), Why: "keep it as a backup. " +
 			"Starting it would truncate and delete files"})
@@ -626,7 +626,7 @@ func (d *directory) bring(written bool) []recovery.Action {
 	case written && len(d.edits) > 0:
 		return append(d.setAside(), d.place()...)
 	case len(d.edits) > 0:
-		return append([]recovery.Action{{Op: recovery.Stop, Host: d.model.host(), Why: "do this even if it is down: it may be in a restart loop"}}, d.edits...)
+		return append([]recovery.Action{{Op: recovery.Stop, Host: d.model.host(), Why: "do this even if it has crashed, so that it cannot restart by itself"}}, d.edits...)
 	}
 	return nil
 }

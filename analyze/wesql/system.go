@@ -191,7 +191,7 @@ func (m *model) plainCluster() analyze.Cluster {
 	d := &directory{group: g, model: m, base: m, done: map[string]bool{}}
 	d.copyRest()
 	alone := analyze.Plan{
-		ID: "start", Kind: analyze.Begin, Title: "Start " + m.Name + " on its own" + prose.If(options != "", " with %s", options) +
+		ID: "start", Kind: analyze.Begin, Title: "Start " + m.Name + " standalone" + prose.If(options != "", " with %s", options) +
 			": it is a plain MySQL server, not a cluster member", Base: m.Name,
 		Warnings: []string{}, Loses: []analyze.Loss{}, Provided: "its tables are intact; they were not checked", Steps: d.steps,
 		Proof:    analyze.Proof{Kept: []string{m.Name}},

@@ -60,9 +60,9 @@ func StateOf(c *analyze.Cluster, n *analyze.Node) State {
 		case c.Units.Seqnos && bootstraps(&c.Answer, n.Name) && c.Answer.Kind != analyze.Repair:
 			s.Next = prose.Either(c.Answer.Kind == analyze.Edit && edited, "edit, then bootstrap", "bootstrap here")
 		case leads(&c.Answer, n.Name) && (edited || outcome != analyze.Clean) && c.Answer.Kind == analyze.Edit:
-			s.Next = "edit, then start it first"
+			s.Next = "fix, then start first"
 		case leads(&c.Answer, n.Name):
-			s.Next = "start it first"
+			s.Next = "start first"
 		case outcome == analyze.Clean && News(&c.Answer) == Trap: // nobody is to start it yet
 		case (outcome == analyze.Clean || c.Units.Bootstrap) && startsWithOthers(&c.Answer, n.Name): // a label would single it out
 		case startsAlone && !gains(c, n) && !edited:
@@ -70,7 +70,7 @@ func StateOf(c *analyze.Cluster, n *analyze.Node) State {
 		case len(c.Nodes) > 1 && (c.Answer.Kind == analyze.Begin || c.Answer.Kind == analyze.Fine):
 			s.Next = "start with the others"
 		case c.Answer.Kind == analyze.Edit:
-			s.Next = "edit, then start"
+			s.Next = "fix, then start"
 		case outcome == analyze.Clean && c.Answer.Kind == analyze.Repair:
 			s.Next = "repair, then start"
 		case outcome == analyze.Clean: // nobody is to start it yet
@@ -90,9 +90,9 @@ func startProblem(s *analyze.Start) string {
 	switch s.Outcome {
 	case analyze.Discards:
 		if s.Discards == nil {
-			return "drops entries unless repaired"
+			return "drops entries if started now"
 		}
-		return ShortOutcome(s) + " unless repaired"
+		return ShortOutcome(s) + " if started now"
 	case analyze.Crashes, analyze.Hangs:
 		return ShortOutcome(s) + " at startup"
 	case analyze.Unknown:
@@ -176,7 +176,7 @@ func data(c *analyze.Cluster, n *analyze.Node) string {
 	case best == nil:
 		return ""
 	case best.Position.History != n.Position.History && best.Position.History != "" && n.Position.History != "":
-		return prose.Either(n.Position.Term < best.Position.Term, "has entries that a newer leader replaced", "different history")
+		return prose.Either(n.Position.Term < best.Position.Term, "has entries from an outdated term", "different history")
 	case n.Lacks != "":
 		return n.Lacks
 	case n.Position.Index < best.Position.Index && n.Position.Bound == analyze.Exact:
@@ -184,7 +184,7 @@ func data(c *analyze.Cluster, n *analyze.Node) string {
 	case len(n.Damage) > 0:
 		return "damaged"
 	case n.Position.Index >= best.Position.Index && n.Position.Term < best.Position.Term:
-		return "has entries that a newer leader replaced"
+		return "has entries from an outdated term"
 	case n.Position.Index >= best.Position.Index && n.Position.Bound == analyze.Exact:
 		return "incomplete"
 	}

@@ -101,7 +101,7 @@ func (p *page) way(c *analyze.Cluster, last int) {
 	if len(c.Plans) > 0 {
 		if see = c.Plans[0].See; c.Plans[0].Script != "" && len(steps) > 1 {
 			p.blank()
-			p.para(0, bold, "To automate the steps below, generate a script (it can undo them):")
+			p.para(0, bold, "To automate the steps below, generate a script (with an undo option):")
 			p.shell(c.Plans[0].Script)
 		}
 	}
@@ -114,7 +114,7 @@ func (p *page) way(c *analyze.Cluster, last int) {
 	}
 	others := func(q *page) {
 		q.blank()
-		q.para(0, bold, fmt.Sprintf("To see all %d steps, run:", len(steps)))
+		q.para(0, bold, prose.Either(len(steps) == 2, "To see both steps, run:", fmt.Sprintf("To see all %d steps, run:", len(steps))))
 		q.shell(see)
 	}
 	rest := p.try(others)

@@ -60,7 +60,7 @@ func TestLogsAlone(t *testing.T) {
 		has, lacks string // expressions
 	}{
 		{"clean stops", map[string]string{"a.log": stoppedLog("node1"), "b.log": stoppedLog("node2"), "c.log": stoppedLog("node3")},
-			"node1 node2 node3", `Bootstrap node3\. Start the others afterwards\. Nothing is lost if the data files of node3, .* ` +
+			"node1 node2 node3", `Bootstrap node3\. Start the others afterwards\. Nothing is lost if the data files of node3 .* ` +
 				`node3 seqno 674 .* node2 seqno 673 .* node1 seqno 672 `,
 			`database is fine|Nothing is lost\.`},
 		{"the last to leave is missing", map[string]string{"a.log": stoppedLog("node1"), "b.log": stoppedLog("node2")},
