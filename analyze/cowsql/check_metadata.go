@@ -57,7 +57,7 @@ func checkMetadata(g *parting, m *member) (found check.Problems) {
 		found = append(found, m.raftDamage("LWC005", m.itself(fmt.Sprintf("no metadata; id %d", m.ID)),
 			"ID %d bootstraps whenever its metadata is missing: it writes term 1 and its own initial configuration, %s. "+
 				"Write a metadata file before you start it.", m.ID, outcome).
-			Forbids(recovery.Action{Op: recovery.Start, Why: "unrepaired, it would create a new, empty database"}))
+			Forbids(recovery.Action{Op: recovery.Start, Within: "before the repair", Why: "it would create a new, empty database"}))
 	}
 	return found
 }

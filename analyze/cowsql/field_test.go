@@ -43,7 +43,7 @@ func outcomes() map[string]outcome {
 		"incus-standalone-one-bit":     {analyze.Repair, "Repair server1, then start it", 0, "LWC013"},
 		"join-flag-on-first-node":      {analyze.Edit, "Rename 1 file on master2 so that the server ignores it, then start master2", 0, "LWC054"},
 		"last-batch-zero":              {analyze.Edit, backupFirst + "repair host, then start it", 28, "LWC013"},
-		"last-segment-one-entry-short": {analyze.Edit, "Rename 1 file on server, then start it", 0, "LWC015"},
+		"last-segment-one-entry-short": {analyze.Edit, "Rename 1 file on server, then start server", 0, "LWC015"},
 		"lone-host-gap-behind-snapshot": {analyze.Edit, "Segment 0000000000049153-0000000000049265 of host is missing. " +
 			"Look for it, or stop the server and take a fresh copy. " +
 			"If that is impossible, rename 2 files on host so that the server ignores them, then start host", 114, "LWC011"},
@@ -56,9 +56,9 @@ func outcomes() map[string]outcome {
 		"payload-of-157-bytes":       {analyze.Repair, "Repair node 1, then start it", 0, "LWC079"},
 		"rightly-renamed-segment":    {analyze.Begin, "Start host as it is", 0, "LWC019"},
 		"same-range-twice":           {analyze.Choose, "Your decision: either keep the segment file 966400-966419 on host (loses 20 entries), or keep the segment file 0000000000966400-0000000000966419 on host (loses 20 entries).", 0, "LWC016"},
-		"segment-moved-beside":       {analyze.Edit, "Rename 1 file on host, then start it", 0, "LWC019"},
-		"segment-moved-inside":       {analyze.Edit, "Rename 1 file on host, then start it", 0, "LWC019"},
-		"segment-moved-renamed":      {analyze.Edit, "Rename 1 file on host, then start it", 0, "LWC019"},
+		"segment-moved-beside":       {analyze.Edit, "Rename 1 file on host, then start host", 0, "LWC019"},
+		"segment-moved-inside":       {analyze.Edit, "Rename 1 file on host, then start host", 0, "LWC019"},
+		"segment-moved-renamed":      {analyze.Edit, "Rename 1 file on host, then start host", 0, "LWC019"},
 		"snapshot-cut-by-full-disk":  {analyze.Edit, "Rename 1 file on host so that the server ignores it, then start host", 0, "LWC033"},
 		"snapshots-without-meta":     {analyze.Begin, "Start node02 as it is", 0, "LWC030"},
 		"standby-with-empty-segment": {analyze.Edit, "Rename 1 file on node4 so that the server ignores it, then start all 4 nodes", 0, "LWC017"},

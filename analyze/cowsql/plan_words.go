@@ -124,7 +124,7 @@ func repairTitle(names []string) string {
 	return "Repair " + prose.If(isNumber, "%s ", prose.Verb(len(names), "node", "nodes")) + prose.Join(names)
 }
 
-// mendTitle says what is done where a single kind of change is enough. refersToFiles tells that it ends with their pronoun.
+// mendTitle says what is done where a single kind of change is enough. refersToFiles tells that a following "it" could mean a file.
 func mendTitle(fixes []fix, names []string) (title string, refersToFiles bool) {
 	ops := map[recovery.Op]int{}
 	for _, f := range fixes {
@@ -149,7 +149,7 @@ func mendTitle(fixes []fix, names []string) (title string, refersToFiles bool) {
 	switch renamed, aside := ops[recovery.Rename], ops[recovery.SetAside]; {
 	case len(ops) > 1:
 	case renamed > 0:
-		return fmt.Sprintf("Rename %s on %s", prose.Count(renamed, "file"), prose.Join(names)), false
+		return fmt.Sprintf("Rename %s on %s", prose.Count(renamed, "file"), prose.Join(names)), true
 	case aside > 0:
 		return fmt.Sprintf("Rename %s on %s so that the server ignores %s", prose.Count(aside, "file"), prose.Join(names), prose.Verb(aside, "it", "them")), true
 	}

@@ -74,6 +74,8 @@ func StateOf(c *analyze.Cluster, n *analyze.Node) State {
 		case outcome == analyze.Clean && c.Answer.Kind == analyze.Repair:
 			s.Next = "repair, then start"
 		case outcome == analyze.Clean: // nobody is to start it yet
+		case outcome == analyze.Refuses && c.Units.Bootstrap: // it may well join the others
+			s.Next = "refuses to bootstrap"
 		default:
 			s.Next = startProblem(&n.Start)
 		}
