@@ -68,3 +68,10 @@ func TestDefinitionGoneUnderEncryption(t *testing.T) {
 		}
 	}
 }
+
+func TestEmptyTablespaceUnderEncryptionLeavesTheStartUnknown(t *testing.T) {
+	for size, want := range map[int64]analyze.Outcome{0: analyze.Unknown, 1 << 20: analyze.Clean} {
+		n := node(t, "n1", 1, members("n1"), writes("w", 5)).crashed(6).state(historyA, -1, true).with(func(m *model) { m.Sizes["t/a.ibd"] = size })
+		assert.Equal(t, want, judged(t, analyze.Options{}, n)[0].Nodes[0].Start.Outcome, "%d bytes", size)
+	}
+}

@@ -50,7 +50,18 @@ func (m *model) emptiedLog(r *innodb.Recovery, f *engineFiles) bool {
 // MariaDB 10.11 rebuilds or skips some, and aborts on others.
 func (m *model) mayFailOnShortTablespace() bool {
 	isEmpty := func(file string) bool { return m.Has(m.Layout.data(file)) }
-	return !m.Engine.Clean && (len(m.cutTables()) > 0 || slices.ContainsFunc(m.Engine.Gone, isEmpty))
+	return !m.Engine.Clean && (len(m.cutTables()) > 0 || slices.ContainsFunc(m.Engine.Gone, isEmpty) || m.hasUnlistedEmptyTablespace())
+}
+
+// hasUnlistedEmptyTablespace reports whether the dictionary is unreadable, as under encryption, and a
+// tablespace is empty that the server was not just creating.
+func (m *model) hasUnlistedEmptyTablespace() bool {
+	for file, size := range m.sizes() {
+		if !m.Engine.Listed && size == 0 && path.Ext(file) == ".ibd" && !slices.Contains(m.Engine.Begun, file) {
+			return true
+		}
+	}
+	return false
 }
 
 // cannotRecreate returns the server's error for a tablespace that the redo log creates in a
