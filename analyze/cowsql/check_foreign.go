@@ -57,12 +57,9 @@ func foreignNode(n *analyze.Node, largest *analyze.Cluster) analyze.Finding {
 	return p.Harmless("the plans for this directory use no data of the other cluster").Finding
 }
 
-// wasJoining reports whether a daemon has recorded the members of a cluster and still has its standalone
-// log. A join does the first before it replaces the second (lxc/incus internal/server/cluster/membership.go Join).
+// wasJoining reports whether a daemon was interrupted while it joined this cluster.
 func (m *model) wasJoining(c *analyze.Cluster) bool {
-	_, own := m.configuration()
-	isStandalone := own != nil && len(own.Servers) == 1 && isDefaultIdentity(own.Servers[0].ID, own.Servers[0].Address)
-	return isStandalone && m.Layout.LocalDB != nil && slices.ContainsFunc(m.Layout.LocalDB.Nodes, func(listed hostlayout.Node) bool {
+	return m.isMidJoin() && slices.ContainsFunc(m.Layout.LocalDB.Nodes, func(listed hostlayout.Node) bool {
 		return slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Identity.Address == listed.Address.V })
 	})
 }

@@ -42,7 +42,7 @@ type card struct {
 
 func newCard(n *analyze.Node) *card {
 	m := n.Model.(*model)
-	return &card{m, m.Layout.clusterCertificate(), m.everyServer(), m.standsAlone(), m.waitsToJoin()}
+	return &card{m, m.Layout.clusterCertificate(), m.everyServer(), m.standsAlone() || m.isMidJoin(), m.waitsToJoin()}
 }
 
 // joins reports whether the node waits to join the cluster of another one.
@@ -58,6 +58,18 @@ func (c *card) joins(o *card) bool {
 		}
 		return false
 	})
+}
+
+// isMidJoin reports whether a daemon has recorded itself as a new member and still has its standalone
+// log. A join does the first before it replaces the second (lxc/incus internal/server/cluster/membership.go Join).
+func (m *model) isMidJoin() bool {
+	_, own := m.configuration()
+	hasStandaloneLog := own != nil && len(own.Servers) == 1 && isDefaultIdentity(own.Servers[0].ID, own.Servers[0].Address)
+	if !hasStandaloneLog || m.Layout.LocalDB == nil {
+		return false
+	}
+	self, listed := m.Layout.LocalDB.Own()
+	return listed && !bootstraps(self.ID.V) && len(m.Layout.LocalDB.Nodes) > 1
 }
 
 // provenCommands is how many equal commands prove that two stand-alone servers

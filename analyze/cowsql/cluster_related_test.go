@@ -65,13 +65,19 @@ func TestInterruptedJoinGetsNoError(t *testing.T) {
 	}
 	alone := raftlog.Configuration{Servers: []raftlog.Server{{ID: 1, Address: "1", Role: raftlog.Voter}}}
 	dirs["new"] = fstest.MapFS{
-		"database/global/metadata1":      file(raftlog.Metadata{Version: 1, Term: 1}.Encode()),
-		"database/global/" + confSegment: file(segment(change(1, alone)).Encode()),
+		"database/global/metadata1":        file(raftlog.Metadata{Version: 1, Term: 1}.Encode()),
+		"database/global/" + confSegment:   file(segment(change(1, alone)).Encode()),
+		"database/global/" + middleSegment: file(segment(transactions(1, 2, 4)...).Encode()),
 		"database/local.db": file(executed(t, dirs["server3"]["database/local.db"].Data,
 			"UPDATE config SET value = '127.0.0.1:21229' WHERE key = 'cluster.https_address'; "+
 				"INSERT INTO raft_nodes (id, address, role, name) VALUES (4, '127.0.0.1:21229', 2, 'new')")),
 	}
+	shared := file(certificate(t, 1, 10))
+	for _, d := range dirs { // a join installs it before it replaces the log
+		d["cluster.crt"] = shared
+	}
 	clusters := analyzetest.Memory(dirs).Run(t, systems.All(), analyze.Options{})
 	require.Len(t, clusters, 2)
 	analyzetest.AssertFound(t, clusters[1:], analyzetest.Want{ID: "LWC044", Node: "new", Says: "was joining", Severity: analyze.Warning})
+	assert.Equal(t, "join-again", clusters[1].Plans[0].ID)
 }

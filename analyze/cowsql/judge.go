@@ -29,6 +29,7 @@ func (System) Judge(ctx context.Context, nodes []*analyze.Node, o analyze.Option
 		return cmp.Or(-cmp.Compare(len(a.Nodes), len(b.Nodes)), cmp.Compare(a.Nodes[0].Name, b.Nodes[0].Name))
 	})
 	checkForeignClusters(out)
+	planJoinsAgain(out)
 	joinStarts(out)
 	return out, nil
 }

@@ -114,7 +114,8 @@ func (tr *trial) checkHealthy(when string, set copySet) {
 	if len(set.dirs) > 1 {
 		wrong = append(wrong, errorFindings(tr.analyze([]string{one}))...)
 	}
-	answer := together[0].Answer
+	// A host that joins a single member can come first, and is told to join again.
+	answer := lists.First(together, func(c analyze.Cluster) bool { return len(c.Plans) == 0 || c.Plans[0].ID != "join-again" }).Answer
 	switch {
 	case len(wrong) > 0:
 		tr.violatef(set.dirs, "%s: false error %s on %q: %s", when, wrong[0].ID, wrong[0].Node, wrong[0].Detail)

@@ -1,0 +1,31 @@
+package cowsql
+
+import (
+	"fmt"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// planJoinsAgain replaces the plans for half-joined hosts: each would start its host as a cluster of its own.
+func planJoinsAgain(clusters []analyze.Cluster) {
+	for i, c := range clusters {
+		host := c.Nodes[0].Model.(*model)
+		if len(c.Nodes) > 1 || !host.isMidJoin() {
+			continue
+		}
+		for j := range clusters {
+			if i != j && host.wasJoining(&clusters[j]) {
+				clusters[i].Plans = []analyze.Plan{planJoinAgain(host.Node.Name, &clusters[j])}
+			}
+		}
+	}
+}
+
+func planJoinAgain(node string, c *analyze.Cluster) analyze.Plan {
+	return analyze.Plan{
+		ID: "join-again", Kind: analyze.Wait, Warnings: []string{}, Loses: []analyze.Loss{}, Unproven: "a join replaces the host's standalone database",
+		Title: fmt.Sprintf("Do not start %s: it was interrupted while it joined %s. Once the cluster is up, reset this host and repeat the join",
+			node, prose.Join(nodeNames(c))),
+	}
+}
