@@ -20,7 +20,8 @@ func checkRanking(g *group) (found check.Problems) {
 	able := lists.Where(g.members, func(m *member) bool { return m.Best != nil })
 	found = append(found, g.highestIndex(able, w)...)
 	for _, m := range able {
-		if m != w && m.compare(w) < 0 && m.Conflict == 0 && m.Wrong == "" {
+		isPrefix := m.Conflict == 0 && m.Wrong == "" && len(g.relation(m, w).Diffs) == 0
+		if m != w && m.compare(w) < 0 && isPrefix {
 			found = append(found, g.behind(m, w)...)
 		}
 	}
