@@ -144,7 +144,9 @@ func TestJoinerLosesItsOutdatedView(t *testing.T) {
 		c := judged(t, analyze.Options{}, node(t, "n1", 1, history).crashed(21).in(5, 0, tt.members), node(t, "n2", 1, history[:10]).crashed(10).in(4, 1, 2))[0]
 		plan := lists.First(c.Plans, func(p analyze.Plan) bool { return p.ID == "continue-from-n1" })
 		require.NotEmpty(t, plan.Commands, name)
-		renames := func(c analyze.Command) bool { return c.On("n2") && strings.Contains(c.Run, "gvwstate.dat.before-recovery") }
+		renames := func(c analyze.Command) bool {
+			return c.On("n2") && strings.Contains(c.Run, "gvwstate.dat.before-recovery")
+		}
 		assert.Equal(t, tt.renamed, slices.ContainsFunc(plan.Commands, renames), name)
 	}
 }

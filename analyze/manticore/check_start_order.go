@@ -22,7 +22,7 @@ func checkStartOrder(g *group) check.Problems {
 	}
 	p := check.New("LWM046", "", evidence,
 		"Do not simply start %s. The first node finds no peer and does not join a cluster. "+
-			"The second node misreads its reply as a node list and bootstraps a new history. The tables of the second node then overwrite those of "+
+			"The second node contacts the first, mistakes the reply for a node list, and bootstraps a new history. Its tables then overwrite those of "+
 			"each node that joins. %s Hosts that boot together can end up as two clusters that both accept writes.",
 		prose.Join(names(list)), cost)
 	return check.Problems{p.With(rewritten)}

@@ -63,6 +63,7 @@ func (q *Quote) Message() string {
 	for range 2 { // of the journal, and of the server
 		text = linePrefix.ReplaceAllString(text, "")
 	}
+	text, _, _ = strings.Cut(text, ", socket stats:") // of Galera: its numbers would displace the failure
 	text = strings.Replace(text, `" err="`, ": ", 1) // of Incus and LXD
 	text = strings.TrimSuffix(strings.ReplaceAll(strings.Trim(text, `"`), `\"`, `"`), `\n`)
 	words := strings.Fields(strings.ReplaceAll(text, `"`, "'"))

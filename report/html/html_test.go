@@ -45,7 +45,7 @@ func TestEveryExample(t *testing.T) {
 func TestWhatMattersIsThere(t *testing.T) {
 	out := render(t, example.Damaged())
 	for _, want := range []string{
-		"Do not start anything yet: 10.0.0.6:8443 and 10.0.0.7:8443 were not provided and may be ahead.",
+		"Do not start anything yet: members 10.0.0.6:8443 and 10.0.0.7:8443 were not provided and may be ahead.",
 		"raft_start(): io: closed segment 0000000000000076-0000000000000113 is past last snapshot",
 		"The last closed segment is damaged", "stored 89a1897f, computed 0bad0bad",
 		"systemctl stop incus.service incus.socket",

@@ -9,7 +9,7 @@ import (
 )
 
 // SaveFirst introduces the commands of Answer.Save.
-const SaveFirst = "First save what would be lost, on the machine with the copies:"
+const SaveFirst = "Before the steps, run this here to save the data that would be lost:"
 
 // ManyTables is how many tables of a side a full report names.
 const ManyTables = 20
