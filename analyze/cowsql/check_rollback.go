@@ -35,7 +35,11 @@ func (g *group) rollbackCondition(w *member) string {
 		_, isDamaged := m.unreadableTail()
 		return !isDamaged
 	}
-	if o := g.outvoted(w); o == nil || g.reference.Voters() == 1 || !slices.ContainsFunc(o.Old, isRestored) {
+	o := g.outvoted(w)
+	if o == nil || !slices.ContainsFunc(o.Old, isRestored) {
+		return ""
+	}
+	if isStandby := w.Server != nil && !isVoter(*w.Server); g.reference.Voters() == 1 && !isStandby { // two copies of one server
 		return ""
 	}
 	return w.name() + " was up to date when the cluster went down"

@@ -137,3 +137,12 @@ func TestBothSidesWereCommitted(t *testing.T) {
 		assert.NotEmpty(t, p.Loses, p.Title)
 	}
 }
+
+// The only voter commits without its standby, so it may have been ahead of it before the restore.
+func TestOnlyVoterIsPutBack(t *testing.T) {
+	members := voters(2)
+	members.Servers[1].Role = raftlog.Standby
+	first := []raftlog.Entry{change(1, members)}
+	c := judge(t, map[string]fstest.MapFS{"n1": node(1, 1, first, transactions(1, 2, 6)), "n2": node(2, 1, first, transactions(1, 2, 12))})
+	assert.Equal(t, "n2 was up to date when the cluster went down", c.Plans[0].Provided)
+}
