@@ -102,9 +102,11 @@ func TestEveryEndOfLogStartsAsItIs(t *testing.T) {
 
 // The daemon can hang on a log without its term, so such a copy is no complete backup.
 func TestCopyWithoutMetadataHasGaps(t *testing.T) {
-	incomplete := healthy(2)
-	delete(incomplete, "metadata1")
-	c := judge(t, map[string]fstest.MapFS{"n1": healthy(1), "n2": incomplete, "n3": healthy(3)})
+	deleted, emptied := healthy(2), healthy(3)
+	delete(deleted, "metadata1")
+	emptied["metadata1"] = file(nil)
+	c := judge(t, map[string]fstest.MapFS{"n1": healthy(1), "n2": deleted, "n3": emptied})
 	assert.False(t, analyzetest.NodeOf(t, c, "n1").Gaps)
 	assert.True(t, analyzetest.NodeOf(t, c, "n2").Gaps)
+	assert.True(t, analyzetest.NodeOf(t, c, "n3").Gaps)
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
 
 // checkMissingOpenSegment reports a member whose last run used an open segment that is neither
@@ -53,11 +55,12 @@ func (m *member) emptiedOpenSegment() *file {
 // isMissingLogFiles reports whether the directory is no complete backup although it starts: the used open
 // segment is missing, the metadata of a log, or the entire log of a member that votes or has stored a term.
 func (m *member) isMissingLogFiles() bool {
-	hasMetadata := m.has(m.path("metadata1")) || m.has(m.path("metadata2"))
-	if m.Node.Position.Index > 0 && !hasMetadata {
+	metadata := lists.Where([]*file{m.file("metadata1"), m.file("metadata2")}, func(f *file) bool { return f != nil })
+	isComplete := func(f *file) bool { return f.Size < 0 || f.Size >= cowsql.MetadataSize } // the loader deletes a shorter one
+	if m.Node.Position.Index > 0 && !slices.ContainsFunc(metadata, isComplete) {
 		return true
 	}
-	hasHadLog := m.Server != nil && isVoter(*m.Server) || hasMetadata
+	hasHadLog := m.Server != nil && isVoter(*m.Server) || len(metadata) > 0
 	isEmpty := m.Node.Position.Index == 0 && !m.isSpare() && !m.waitsToJoin()
 	return isEmpty && hasHadLog || m.missingOpenSegment() != "" || m.emptiedOpenSegment() != nil
 }
