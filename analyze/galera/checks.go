@@ -27,6 +27,7 @@ var nodeChecks = []check.Node[*comparison, *model]{
 	checkSystemDatabase,
 
 	checkTableFiles,
+	checkUnexplainedDefinitions,
 	checkFullTextFiles,
 	checkWsrepSchema,
 	checkAriaLog,
@@ -65,7 +66,6 @@ var clusterChecks = []check.Cluster[*group]{
 	checkHistories,
 	checkSeparateViews,
 	checkUnusableAhead,
-	checkUnexplainedDefinitions,
 	checkRollForward,
 	checkSafeToBootstrap,
 	checkQuorum,

@@ -87,7 +87,7 @@ func (g *comparison) undefined(m *model) []string {
 		}
 	}
 	// After a crash the dictionary of m may not list the tables in its system tablespace yet.
-	needsPeers := !m.Engine.Clean || m.Engine.encrypted()
+	needsPeers := !m.Engine.Clean || !m.Engine.Listed
 	for _, o := range others {
 		if m.Condition == sound && needsPeers && g.sameSchema(m, o) {
 			shared := slices.Concat(o.Tables.Shared, g.hiddenSharedDefinitions(o, m))
@@ -97,12 +97,11 @@ func (g *comparison) undefined(m *model) []string {
 	return slices.Compact(slices.Sorted(slices.Values(out)))
 }
 
-// hiddenSharedDefinitions stands in for Tables.Shared of a peer of m if encryption hides both
-// dictionaries: it returns the peer's .frm files that have no other file next to them.
+// hiddenSharedDefinitions stands in for Tables.Shared of a peer of m if neither dictionary can be
+// read, as under encryption. It returns the peer's .frm files that have no other file next to them.
 func (g *comparison) hiddenSharedDefinitions(peer, m *model) []string {
-	isHidden := func(n *model) bool { return n.Engine.encrypted() && !n.Engine.Listed }
 	hasDefinitions := m.hasSystemFile(".frm") && m.hasUserTables() // else the copy was made without them
-	if !isHidden(peer) || !isHidden(m) || !hasDefinitions || peer.Condition != sound {
+	if peer.Engine.Listed || m.Engine.Listed || !hasDefinitions || peer.Condition != sound {
 		return nil
 	}
 	files := map[string]int{}

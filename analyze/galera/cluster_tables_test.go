@@ -48,6 +48,15 @@ func encryptedWith(definitions ...string) func(*model) {
 	}
 }
 
+// With a plain redo log the position is exact, and only the dictionary is hidden.
+func TestDefinitionGoneAtAnExactPosition(t *testing.T) {
+	history := slices.Concat(members("n1", "n2"), writes("w", 10))
+	incomplete := node(t, "n1", 1, history).crashed(11).in(2, 0, 2)
+	c := judged(t, analyze.Options{}, incomplete, node(t, "n2", 1, history).crashed(11).in(2, 1, 2).with(func(m *model) { m.Sizes["t/b.frm"] = 900 }))[0]
+	assert.Equal(t, []string{"t/b.frm"}, incomplete.Lost)
+	assert.Equal(t, "n2", c.Verdict.Recommended)
+}
+
 // TestDefinitionGoneUnderEncryption: only a peer shows that a table in ibdata1 had a definition.
 func TestDefinitionGoneUnderEncryption(t *testing.T) {
 	common := slices.Concat(members("n1", "n2"), writes("w", 10))
@@ -74,4 +83,13 @@ func TestEmptyTablespaceUnderEncryptionLeavesTheStartUnknown(t *testing.T) {
 		n := node(t, "n1", 1, members("n1"), writes("w", 5)).crashed(6).state(historyA, -1, true).with(func(m *model) { m.Sizes["t/a.ibd"] = size })
 		assert.Equal(t, want, judged(t, analyze.Options{}, n)[0].Nodes[0].Start.Outcome, "%d bytes", size)
 	}
+}
+
+// An IST fails on a table without its definition, so a node that may have lost one gets an SST.
+func TestJoinerWithUnexplainedDefinitionIsResynced(t *testing.T) {
+	common := slices.Concat(members("n1", "n2"), writes("w", 10))
+	ahead := node(t, "n1", 1, common, members("n1"), schema("ALTER TABLE shop.o FORCE")).with(func(m *model) { m.Sizes["t/b.frm"] = 900 })
+	plan := judged(t, analyze.Options{}, ahead, node(t, "n2", 1, common))[0].Plans[0]
+	assert.Equal(t, []string{"n1"}, plan.Proof.Kept)
+	assert.Empty(t, plan.Unproven)
 }

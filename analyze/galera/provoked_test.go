@@ -125,7 +125,7 @@ func provocations(t *testing.T) []provocation {
 		{"LWG077", "n1", []maker{n("n1").with(func(m *model) {
 			m.Log.Upgraded = &unreplicated{statement: statement{Span: parse.Span{File: "error.log"}}, Used: 5, UpgradeTo: "11.8.9"}
 		})}},
-		{"LWG095", "", []maker{
+		{"LWG095", "n2", []maker{
 			n("n1").with(encryptedWith("shop/o.frm")), node(t, "n2", 1, common, schema("DROP TABLE shop.o")).with(encryptedWith()),
 		}},
 		{"LWG094", "n1", []maker{n("n1").with(func(m *model) { m.Tables.AriaLog = "aria_log.00000001" })}},
