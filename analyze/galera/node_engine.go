@@ -322,9 +322,18 @@ func (f *engineFiles) close() {
 }
 
 // tablespaceExists answers for the data directory; of files elsewhere nobody
-// knows.
-func (m *model) tablespaceExists(name string, _ uint32) bool {
-	return !strings.HasPrefix(name, "./") || m.Has(m.Layout.data(path.Clean(name))) || m.behindLink(path.Clean(name))
+// knows. Like the server, it does not accept the file of another tablespace, which a RENAME
+// may have given that name (MariaDB storage/innobase/fil/fil0fil.cc fil_ibd_load).
+func (m *model) tablespaceExists(name string, space uint32) bool {
+	if !strings.HasPrefix(name, "./") || m.behindLink(path.Clean(name)) {
+		return true
+	}
+	file := m.Layout.data(path.Clean(name))
+	if !m.Has(file) {
+		return false
+	}
+	s, hasHeader, _ := m.spaceIn(file) // a read error is reported when the dictionary's tables are compared
+	return !hasHeader || s.ID == 0 || s.ID == space
 }
 
 func (m *model) redo() string {

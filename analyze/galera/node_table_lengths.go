@@ -71,15 +71,13 @@ func (m *model) statedLengths(head []byte, extension string, clean bool) map[str
 // flushedLengths returns the lengths of a table's files that no crash can have undone.
 func flushedLengths(state isam.State, indexExtension string, clean bool) map[string]uint64 {
 	dataExtension := strings.TrimSuffix(indexExtension, "I") + "D"
-	switch {
-	case state.Closed && (clean || !state.Transactional):
+	if state.Closed && (clean || !state.Transactional) {
 		return map[string]uint64{indexExtension: state.IndexLength, dataExtension: state.DataLength}
-	case state.Transactional:
-		// Recovery restores the pages of the Aria log, but not the first one. The server records
-		// the length 0 before it empties the file (storage/maria/ma_delete_all.c).
-		return map[string]uint64{dataExtension: min(state.DataLength, 1)}
 	}
-	return nil
+	// The lengths of an open table lag, but its data file is not empty. Aria's recovery does not restore the
+	// first page, and Aria records the length 0 before it empties the file (storage/maria/ma_delete_all.c).
+	// A MyISAM table looks like this for an instant while all its rows are deleted.
+	return map[string]uint64{dataExtension: min(state.DataLength, 1)}
 }
 
 // killedInDDL reports whether the server died in a schema change. TRUNCATE rewrites the

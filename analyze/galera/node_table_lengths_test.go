@@ -36,7 +36,8 @@ func TestTruncatedParts(t *testing.T) {
 		"MyISAM, complete":          {files: files{"t/x.MYI": myISAM(50), "t/x.MYD": half}},
 		"MyISAM, half the data":     {files: files{"t/x.MYI": myISAM(100), "t/x.MYD": half}, crashed: true, want: "t/x.MYD"},
 		"MyISAM, half the index":    {files: files{"t/x.MYI": myISAM(50)[:512], "t/x.MYD": half}, want: "t/x.MYI"},
-		"MyISAM, being changed":     {files: files{"t/x.MYI": myISAM(100, open), "t/x.MYD": nil}, crashed: true},
+		"MyISAM, being changed":     {files: files{"t/x.MYI": myISAM(100, open), "t/x.MYD": half}, crashed: true},
+		"MyISAM, open and empty":    {files: files{"t/x.MYI": myISAM(100, open), "t/x.MYD": nil}, crashed: true, want: "t/x.MYD"},
 		"Aria without rows":         {files: files{"t/x.MAI": aria(0), "t/x.MAD": nil}},
 		"Aria, being emptied":       {files: files{"t/x.MAI": aria(0, transactional), "t/x.MAD": nil}, crashed: true},
 		"Aria, pages in its log":    {files: files{"t/x.MAI": aria(100, transactional), "t/x.MAD": half}, crashed: true},
@@ -108,4 +109,17 @@ func TestEmptiedRedoLog(t *testing.T) {
 	assert.True(t, crashed.emptiedLog(asClean, empty))
 	plan := judged(t, analyze.Options{}, node(t, "n1", 1, history).crashed(10).in(2, 0, 2), crashed.within(5))[0].Plans[0]
 	assert.Equal(t, []string{"n1"}, plan.Proof.Kept)
+}
+
+func TestRedoLogNeedsTheFileOfItsOwnTablespace(t *testing.T) {
+	const pageSpaceID, headerSpaceID = 34, 38
+	page := make([]byte, 16<<10)
+	m := node(t, "n1", 1, writes("w", 3))
+	m.FS = fstest.MapFS{"t/a.ibd": {Data: page}}
+	assert.True(t, m.tablespaceExists("./t/a.ibd", 9), "the first page is not written yet")
+
+	binary.BigEndian.PutUint32(page[pageSpaceID:], 8)
+	binary.BigEndian.PutUint32(page[headerSpaceID:], 8)
+	assert.True(t, m.tablespaceExists("./t/a.ibd", 8))
+	assert.False(t, m.tablespaceExists("./t/a.ibd", 9))
 }

@@ -103,8 +103,7 @@ func (tr *trial) checkDamagedCopy(spare *realserver.Node, damage, intact string)
 	if forecast == analyze.Unknown {
 		return
 	}
-	dependsOnRelease := class == "delete ib_logfile0" || class == "delete .ibd" && strings.Contains(tr.version, " 10.5.")
-	if dependsOnRelease && !strings.ContainsAny(c.Nodes[0].Start.Server, "0123456789") {
+	if class == "delete ib_logfile0" && !strings.ContainsAny(c.Nodes[0].Start.Server, "0123456789") {
 		return // no file tells the release, and the forecast is that of the current ones
 	}
 	tr.totals["start forecasts checked"]++

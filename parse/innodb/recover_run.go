@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/parse"
 )
@@ -44,7 +45,7 @@ func (r *recovery) run(ctx context.Context) error {
 	}
 	var open map[uint32]bool
 	open, r.undoStart = r.openUndo()
-	files := &fileRecords{undo: open, exists: r.options.Exists, named: map[uint32]*named{}, needsCreated: r.options.Release == [2]int{10, 5}}
+	files := &fileRecords{undo: open, exists: r.options.Exists, named: map[uint32]*named{}, needsCreated: r.isMariaDB105()}
 	if len(r.files.Dictionary) > 0 { // see missingFile
 		files.exists = nil
 	}
@@ -120,6 +121,14 @@ func (r *recovery) openLog() (bool, error) {
 // srv_start; 10.8 and later refuse).
 func (o Options) makesLog() bool {
 	return o.Release != [2]int{} && slices.Compare(o.Release[:], []int{10, 8}) < 0
+}
+
+// isMariaDB105 goes by the creator of the log if nothing else tells the release.
+func (r *recovery) isMariaDB105() bool {
+	if r.options.Release == [2]int{} {
+		return strings.HasPrefix(r.Log.Creator, "MariaDB 10.5.")
+	}
+	return r.options.Release == [2]int{10, 5}
 }
 
 // apply applies the log.
