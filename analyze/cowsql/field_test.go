@@ -24,7 +24,7 @@ type outcome struct {
 }
 
 // backupFirst is what a lone host is told that would lose something.
-const backupFirst = "First look for an intact copy on another member or in a backup. If there is none, "
+const backupFirst = "First look for a more complete copy on another member or in a backup. If there is none, "
 
 // outcomes are the answers to what people described in public.
 func outcomes() map[string]outcome {

@@ -114,6 +114,14 @@ func (r *rerun) line(command string) string {
 	return "lastwrite " + command + " " + r.paths + r.options + r.cluster
 }
 
+// planFlag selects a plan on a command line. A chosen plan needs none, nor does the first of a decided verdict.
+func planFlag(c *analyze.Cluster, i int) string {
+	if i == 0 && c.Verdict.Decided || c.Plans[i].Chosen {
+		return ""
+	}
+	return Line(" --plan %s", c.Plans[i].ID)
+}
+
 // offerSteps gives each plan the command lines that print its steps, and that write
 // them as a script.
 func (r *rerun) offerSteps(c *analyze.Cluster) {
@@ -122,10 +130,7 @@ func (r *rerun) offerSteps(c *analyze.Cluster) {
 		if len(p.Commands) == 0 {
 			continue
 		}
-		plan := ""
-		if first := i == 0 && c.Verdict.Decided; !first && !p.Chosen { // those need no name
-			plan = Line(" --plan %s", p.ID)
-		}
+		plan := planFlag(c, i)
 		p.See = r.line("analyze") + plan + " --steps"
 		if !c.Verdict.Provisional && NoScript(p) == "" {
 			p.Script = r.line("plan") + plan + " -o recover.sh"
@@ -211,7 +216,7 @@ func (r *rerun) follow(a *analyze.Answer, c *analyze.Cluster, p *analyze.Plan, g
 	loses := a.Loses.Entries > 0 || p.Unproven != ""
 	changed := a.Kind != analyze.Fine && a.Kind != analyze.Begin
 	if last && loses && changed && !p.Sought {
-		other := "an intact copy on another member or in a backup"
+		other := "a more complete copy on another member or in a backup"
 		if p.Restored {
 			other = "a member that still has its data"
 		}
@@ -221,7 +226,7 @@ func (r *rerun) follow(a *analyze.Answer, c *analyze.Cluster, p *analyze.Plan, g
 		copies := Repair("", "PLAN.json", given, "OUT", "")
 		copies.Does = "build the repaired directories in ./OUT"
 		a.Now = append(a.Now,
-			analyze.Command{Run: r.line("plan") + " -o PLAN.json", Does: "write the repair plan to PLAN.json"},
+			analyze.Command{Run: r.line("plan") + planFlag(c, 0) + " -o PLAN.json", Does: "write the repair plan to PLAN.json"},
 			copies,
 			analyze.Command{Run: analyze.Task("Copy ./OUT to your working directory on each host.")})
 	}

@@ -152,6 +152,11 @@ func TestRepairIsAskedForOnce(t *testing.T) {
 	assert.Equal(t, p.Commands, recovery.Answer(cluster(p), []string{"OUT"}, "", false).Now)
 	p.Steps, p.Commands = []analyze.Step{{Op: analyze.Copy, Node: "n1"}}, []analyze.Command{{Run: "cp -a OUT/n1 /srv/n1", Work: &analyze.Work{Takes: "n1"}}}
 	assert.Len(t, recovery.Answer(cluster(p), []string{"n1"}, "", false).Now, 4)
+
+	p.ID = "continue-from-n1"
+	undecided := cluster(p)
+	undecided.Verdict.Decided = false
+	assert.Equal(t, "lastwrite plan n1 --plan continue-from-n1 -o PLAN.json", recovery.Answer(undecided, []string{"n1"}, "", false).Now[0].Run)
 }
 
 func TestAnswerNeverClaimsWhatIsNotProven(t *testing.T) {

@@ -92,7 +92,8 @@ func (tr *trial) choosePlan(set copySet, flags []string) (analyze.Cluster, []str
 		c = tr.analyze(set.dirs, flags...)[0]
 	}
 	executable := lists.Where(c.Plans, func(p analyze.Plan) bool { return len(p.Commands) > 0 })
-	if len(executable) == 0 || c.Answer.Kind != analyze.Choose && c.Answer.Kind != analyze.Wait {
+	needsFlag := c.Answer.Kind == analyze.Choose || c.Answer.Kind == analyze.Wait || !c.Verdict.Decided
+	if len(executable) == 0 || !needsFlag {
 		return c, flags
 	}
 	tr.notef("the first answer: %s", c.Answer.Headline)
