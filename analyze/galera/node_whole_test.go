@@ -102,7 +102,7 @@ func TestLostDatabaseOfMySQL(t *testing.T) {
 	delete(dirs, "n1")
 	delete(dirs, "n2")
 	c = analysed(t, dirs, analyze.Options{})
-	assert.Contains(t, c.Plans[0].Title, "Restore the missing tables of n3")
+	assert.Contains(t, c.Plans[0].Title, "Restore the missing table files of n3")
 	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG025", Node: "n3", Says: "Could not find any file associated with the tablespace ID: 2"})
 }
 

@@ -64,7 +64,7 @@ func (q *Quote) Message() string {
 		text = linePrefix.ReplaceAllString(text, "")
 	}
 	text, _, _ = strings.Cut(text, ", socket stats:") // of Galera: its numbers would displace the failure
-	text = strings.Replace(text, `" err="`, ": ", 1) // of Incus and LXD
+	text = strings.Replace(text, `" err="`, ": ", 1)  // of Incus and LXD
 	text = strings.TrimSuffix(strings.ReplaceAll(strings.Trim(text, `"`), `\"`, `"`), `\n`)
 	words := strings.Fields(strings.ReplaceAll(text, `"`, "'"))
 	for length := len(text); length > longest && len(words) > 4; {
