@@ -110,3 +110,18 @@ func TestCopyWithoutMetadataHasGaps(t *testing.T) {
 	assert.True(t, analyzetest.NodeOf(t, c, "n2").Gaps)
 	assert.True(t, analyzetest.NodeOf(t, c, "n3").Gaps)
 }
+
+func TestSnapshotExplainsBlankOpenSegments(t *testing.T) {
+	for name, tt := range map[string]struct {
+		closed    [][2]int
+		isMissing bool
+	}{
+		"it is in the last segment":  {[][2]int{{11, 25}}, false},
+		"it ends the segment before": {[][2]int{{11, 20}, {21, 25}}, false},
+		"it precedes the entire log": {[][2]int{{21, 25}}, true},
+	} {
+		d := withSnapshot(node(1, 1), 20, tt.closed...)
+		d["open-2"] = file(make([]byte, 4096))
+		assert.Equal(t, tt.isMissing, judge(t, map[string]fstest.MapFS{"n1": d}).Nodes[0].Gaps, name)
+	}
+}

@@ -69,5 +69,10 @@ func (m *member) isMissingLogFiles() bool {
 // although no entry followed.
 func (m *member) closedForSnapshot() bool {
 	s := m.newestSnapshot()
-	return s != nil && (len(m.sorted) == 0 || s.Index+1 >= m.sorted[len(m.sorted)-1].Name.First)
+	if s == nil || len(m.sorted) == 0 {
+		return s != nil
+	}
+	// The snapshot may end with the segment before the last. One that precedes the entire log closed none of it.
+	first := m.sorted[len(m.sorted)-1].Name.First
+	return s.Index >= first || s.Index+1 == first && len(m.sorted) > 1
 }
