@@ -41,6 +41,7 @@ func (g *comparison) lostTables(m *model) []string {
 			case there && here != 0:
 				held++
 			case slices.Contains(m.Engine.Begun, name), m.isChanging(name): // it never had a row, or the next start restores it
+			case there && m.killedInDDL(): // MariaDB 10.5 creates a file before it logs that; Gone has those of committed tables
 			case !m.Engine.Listed && m.mayBeRenamed(name):
 			case (there || defined) && !elsewhere && !m.behindLink(name):
 				lost = append(lost, name)

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/parse/innodb"
@@ -92,4 +93,17 @@ func TestJoinerWithUnexplainedDefinitionIsResynced(t *testing.T) {
 	plan := judged(t, analyze.Options{}, ahead, node(t, "n2", 1, common))[0].Plans[0]
 	assert.Equal(t, []string{"n1"}, plan.Proof.Kept)
 	assert.Empty(t, plan.Unproven)
+}
+
+// The peer is further in the same schema change, and has already written the new file.
+func TestEmptyFileOfAnInterruptedSchemaChangeIsNoLoss(t *testing.T) {
+	const file = "t/FTS_000000000000001c_BEING_DELETED_CACHE.ibd"
+	history := slices.Concat(members("n1", "n2"), writes("w", 10), schema("ALTER TABLE t.a FORCE"))
+	interrupted := func(name string, i int, size int64) maker {
+		return node(t, name, 1, history).crashed(11).in(2, i, 2).state(zero, -1, false).with(func(m *model) { m.Sizes[file] = size })
+	}
+	creating := interrupted("n1", 0, 0)
+	judged(t, analyze.Options{}, creating, interrupted("n2", 1, 1<<16))
+	require.True(t, creating.Condition.usable())
+	assert.Empty(t, creating.Lost)
 }
