@@ -55,11 +55,14 @@ func checkMembership(g *parting, m *member) check.Problems {
 }
 
 // checkStaleSoleVoter finds a member whose log ends at a time when it was the only
-// voter of a cluster that has more now: it would elect itself without the others.
+// voter of a cluster that has other voters now: it would elect itself without the others.
 func checkStaleSoleVoter(g *parting, m *member) check.Problems {
-	if c := m.votesIn(); c == nil || g.reference == nil || c.Voters() > 1 || g.reference.Voters() <= 1 {
+	if c := m.votesIn(); c == nil || g.reference == nil || c.Voters() > 1 {
 		return nil
 	}
-	start := recovery.Action{Op: recovery.Start, Why: "it would serve a stale database on its own"}
+	if isDemoted := m.Server != nil && !isVoter(*m.Server); g.reference.Voters() <= 1 && !isDemoted {
+		return nil
+	}
+	start := recovery.Action{Op: recovery.Start, Within: "before the rebuild", Why: "it would serve a stale database on its own"}
 	return check.Problems{m.unreported().With(check.NeedsResync).Forbids(start)}
 }

@@ -133,3 +133,20 @@ func TestDamagedSpareIsRebuilt(t *testing.T) {
 	assert.Equal(t, "Repair n3, then start all 3 nodes", p.Title)
 	assert.Empty(t, p.Unproven)
 }
+
+// The founder was demoted later. With a log that ends while it was the only voter, it would elect itself.
+func TestFormerSoleVoterIsRebuiltFromTheBase(t *testing.T) {
+	for name, roles := range map[string][3]raftlog.Role{
+		"a spare beside two voters":  {raftlog.Spare, raftlog.Voter, raftlog.Voter},
+		"a standby beside one voter": {raftlog.Standby, raftlog.Voter, raftlog.Standby},
+	} {
+		early, late := voters(3), voters(3)
+		early.Servers[1].Role, early.Servers[2].Role = raftlog.Standby, raftlog.Standby
+		for i, role := range roles {
+			late.Servers[i].Role = role
+		}
+		log := [][]raftlog.Entry{{change(1, early)}, transactions(1, 2, 4), append([]raftlog.Entry{change(1, late)}, transactions(1, 7, 3)...)}
+		p := judge(t, map[string]fstest.MapFS{"n1": node(1, 1, log[:2]...), "n2": node(2, 1, log...), "n3": node(3, 1, log...)}).Plans[0]
+		assert.Equal(t, "Rebuild n1 from n2, then start all 3 nodes", p.Title, name)
+	}
+}

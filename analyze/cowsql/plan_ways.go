@@ -190,7 +190,11 @@ func (g *group) mendMember(p *draft, m *member) (f fix, dir *repairedDirectory, 
 	dir, ok = g.repairDirectory(m, 0)
 	falls := ok && (dir.End < m.Node.Position.Index || g.setAside(m) > 0 && dir.End < w.Best.End) // short of what it had
 	unfit := !ok || falls || p.byNode[m.name()].Has(check.NeedsResync)
-	needsNoData := m.isSpare() || m.isEmptyStandby()
+	// A spare needs no data, unless its own log would let it stand for election with outdated voters.
+	isCutShort := ok && dir.End < m.Node.Position.Index
+	mayElect := m != w && m.isSpare() && (isCutShort || g.votesOfThePast(m) || p.byNode[m.name()].Has(check.NeedsResync))
+	unfit = unfit || mayElect
+	needsNoData := m.isSpare() && !mayElect || m.isEmptyStandby()
 	if m != w && !needsNoData && unfit {
 		if dir, ok = g.repairDirectory(w, 0); !ok {
 			return f, nil, false
@@ -202,7 +206,7 @@ func (g *group) mendMember(p *draft, m *member) (f fix, dir *repairedDirectory, 
 	dir.metadata(m, g.highestTerm(), f.Whole)
 	switch {
 	case needsNoData:
-		f.Whole = g.votesOfThePast(m) || slices.ContainsFunc(m.Problems.With(needsRebuild), isError)
+		f.Whole = slices.ContainsFunc(m.Problems.With(needsRebuild), isError)
 	case !f.Whole:
 		f.Edits, ok = m.edits(dir)
 		f.Whole = !ok
