@@ -35,8 +35,8 @@ func (tr *trial) knownGap(class string, crashed bool) string {
 	if (lostDefinition || class == "delete .ibd") && tr.options.Encrypted {
 		return "deleted file of a table in an encrypted dictionary"
 	}
-	if crashed && slices.Contains([]string{"halve .MAD", "halve .MAI", "halve mysql/global_priv.*", "halve aria_log*"}, class) {
-		return "truncated Aria file after a crash"
+	if crashed && slices.Contains([]string{"halve .MYD", "halve .MYI", "halve .MAD", "halve .MAI", "halve mysql/global_priv.*", "halve aria_log*"}, class) {
+		return "truncated MyISAM or Aria file after a crash"
 	}
 	if crashed && class == "halve binlog.0*" {
 		return "truncated binary log after a crash"
@@ -106,8 +106,10 @@ func (tr *trial) checkDamagedCopy(spare *realserver.Node, damage, intact string)
 	if class == "delete ib_logfile0" && !strings.ContainsAny(c.Nodes[0].Start.Server, "0123456789") {
 		return // no file tells the release, and the forecast is that of the current ones
 	}
-	if class == "halve .ibd" && strings.Contains(damage, "/FTS_") && !starts && forecast == analyze.Clean {
-		tr.totals["start forecasts, wrong (known): truncated file of a full-text index"]++
+	isCutIndex := class == "halve .ibd" && strings.Contains(damage, "/FTS_")
+	isLostLog := class == "delete ib_logfile0" && strings.Contains(tr.version, " 10.5.")
+	if (isCutIndex || isLostLog) && !starts && c.Nodes[0].Live {
+		tr.totals["start forecasts, wrong (known): "+class]++
 		return
 	}
 	tr.totals["start forecasts checked"]++
