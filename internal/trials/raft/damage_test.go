@@ -85,13 +85,32 @@ func (tr *trial) checkDamagedCopy(h *testhost.Host, dir string, d damage, intact
 		tr.totals["damaged copies, unreported and harmless"]++
 		return
 	}
-	if gap := knownGap(d); gap != "" {
+	gap := knownGap(d)
+	if d.class == "open segment" && d.operation == "delete" && hasFreshSnapshot(dir+databaseDir) {
+		gap = "the open segment is deleted, and a snapshot explains why the last segment is closed"
+	}
+	if gap != "" {
 		tr.notef("%s of %s: missed (known)", d, h.Name)
 		tr.totals["damaged copies, missed (known): "+gap]++
 		return
 	}
 	tr.totals[fmt.Sprintf("damaged copies, missed: %s %s", d.operation, d.class)]++
 	tr.violatef([]string{dir}, "%s is not reported, and the daemon misses %d of %d writes (error: %v)", d, len(missing), len(intact), err)
+}
+
+// hasFreshSnapshot reports whether no closed segment begins after the entry that follows the latest snapshot.
+func hasFreshSnapshot(database string) bool {
+	var snapshot, lastSegment uint64
+	files, _ := os.ReadDir(database + "/global")
+	for _, f := range files {
+		var term, index uint64
+		if _, err := fmt.Sscanf(f.Name(), "snapshot-%d-%d-", &term, &index); err == nil {
+			snapshot = max(snapshot, index)
+		} else if _, err := fmt.Sscanf(f.Name(), "%d-", &index); err == nil {
+			lastSegment = max(lastSegment, index)
+		}
+	}
+	return snapshot > 0 && snapshot+1 >= lastSegment
 }
 
 func (tr *trial) damage(database string) damage {
