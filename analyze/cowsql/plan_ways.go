@@ -191,8 +191,8 @@ func (g *group) mendMember(p *draft, m *member) (f fix, dir *repairedDirectory, 
 	falls := ok && (dir.End < m.Node.Position.Index || g.setAside(m) > 0 && dir.End < w.Best.End) // short of what it had
 	unfit := !ok || falls || p.byNode[m.name()].Has(check.NeedsResync)
 	// A spare needs no data, unless its own log would let it stand for election with outdated voters.
-	isCutShort := ok && dir.End < m.Node.Position.Index
-	mayElect := m != w && m.isSpare() && (isCutShort || g.votesOfThePast(m) || p.byNode[m.name()].Has(check.NeedsResync))
+	isCutShort, isOtherSpare := ok && dir.End < m.Node.Position.Index, m != w && m.isSpare()
+	mayElect := isOtherSpare && (isCutShort || g.votesOfThePast(m) || p.byNode[m.name()].Has(check.NeedsResync))
 	unfit = unfit || mayElect
 	needsNoData := m.isSpare() && !mayElect || m.isEmptyStandby()
 	if m != w && !needsNoData && unfit {
