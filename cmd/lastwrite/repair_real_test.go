@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -382,6 +383,19 @@ func (w *written) cluster(t *testing.T, members []reallib.Member) {
 	}
 }
 
+// copyOfRunning copies the directory of a running member. It starts again if the member renames or removes a file meanwhile.
+func copyOfRunning(ctx context.Context, t *testing.T, dir string) string {
+	t.Helper()
+	for {
+		target := t.TempDir()
+		err := os.CopyFS(target, os.DirFS(dir))
+		if !errors.Is(err, os.ErrNotExist) || ctx.Err() != nil {
+			require.NoError(t, err)
+			return target
+		}
+	}
+}
+
 // catchUp waits until the logs of all members end at the same entry, which
 // copies of their directories tell.
 func (w *written) catchUp(ctx context.Context, t *testing.T, members []reallib.Member) {
@@ -394,7 +408,7 @@ func (w *written) catchUp(ctx context.Context, t *testing.T, members []reallib.M
 			if m.Role == reallib.Spare {
 				continue
 			}
-			l, err := w.lib.Load(ctx, fixtures.Copy(t, m.Dir))
+			l, err := w.lib.Load(ctx, copyOfRunning(ctx, t, m.Dir))
 			require.NoError(t, err)
 			ends[fmt.Sprint(l.Outcome, " ", l.LastTerm, "^", l.LastIndex, " ", l.Error)] = true
 		}
