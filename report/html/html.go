@@ -67,7 +67,7 @@ func words() template.FuncMap {
 		"head":  head,
 
 		"cluster": phrase.Cluster, "headline": phrase.Headline, "losses": phrase.Losses, "news": phrase.News,
-		"sideName": phrase.SideName, "side": phrase.Side, "saveFirst": func() string { return phrase.SaveFirst },
+		"sideName": phrase.SideName, "side": phrase.Side, "saveFirst": func() string { return phrase.SaveBeforeSteps },
 		"sideTables": func(s *analyze.ForkSide) string { return phrase.SideTables(s, phrase.ManyTables) },
 		"walk":       phrase.Sequence, "way": phrase.AnswerSteps, "forbidden": phrase.Forbidden, "sentence": prose.Sentence,
 		"ranked": report.Ranked, "state": phrase.StateOf, "role": phrase.Role, "clock": phrase.Clock,

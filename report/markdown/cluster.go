@@ -29,7 +29,7 @@ func (p *page) cluster(c *analyze.Cluster, several bool) {
 	if steps := phrase.AnswerSteps(&c.Answer); len(steps) > 0 {
 		p.line("### Steps")
 		if len(c.Answer.Save) > 0 {
-			p.line(phrase.SaveFirst)
+			p.line(phrase.SaveBeforeSteps)
 			p.block("", "sh", c.Answer.Save)
 		}
 		p.steps(steps)

@@ -8,8 +8,11 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
-// SaveFirst introduces the commands of Answer.Save.
-const SaveFirst = "Before the steps, run this here to save the data that would be lost:"
+// SaveBeforeSteps introduces the commands of Answer.Save.
+const SaveBeforeSteps = "Before the steps, run this here to save the data that would be lost:"
+
+// SaveFirst is another wording of SaveBeforeSteps. It stays for the programs that use it.
+const SaveFirst = "First save what would be lost, on the machine with the copies:"
 
 // ManyTables is how many tables of a side a full report names.
 const ManyTables = 20

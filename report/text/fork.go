@@ -38,7 +38,7 @@ func (p *page) save(a *analyze.Answer) {
 		return
 	}
 	p.blank()
-	p.para(0, bold, phrase.SaveFirst)
+	p.para(0, bold, phrase.SaveBeforeSteps)
 	for _, run := range a.Save {
 		p.shell(run)
 	}
