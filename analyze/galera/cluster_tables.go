@@ -98,7 +98,7 @@ func (g *comparison) undefined(m *model) []string {
 	return slices.Compact(slices.Sorted(slices.Values(out)))
 }
 
-// hiddenSharedDefinitions stands in for Tables.Shared of a peer of m if neither dictionary can be
+// hiddenSharedDefinitions replaces Tables.Shared of a peer of m if neither dictionary can be
 // read, as under encryption. It returns the peer's .frm files that have no other file next to them.
 func (g *comparison) hiddenSharedDefinitions(peer, m *model) []string {
 	hasDefinitions := m.hasSystemFile(".frm") && m.hasUserTables() // else the copy was made without them

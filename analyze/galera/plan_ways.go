@@ -339,7 +339,8 @@ func (g *group) unproven(w *model) string {
 	if restored := g.restoredMembers(); len(restored) > 0 {
 		out = append(out, prose.Join(peerNames(restored))+" may have been ahead; only an older backup or snapshot was analyzed")
 	} else if suspects := g.suspectedCopies(w); len(suspects) > 0 {
-		out = append(out, fmt.Sprintf("%s did not leave the cluster last, and the directory of %s may be an older backup", w.name(), strings.Join(names(suspects), " or ")))
+		out = append(out, fmt.Sprintf("%s did not leave the cluster last, and the directory of %s may be an older backup",
+			w.name(), strings.Join(names(suspects), " or ")))
 	}
 	if why := g.unseen(); why != "" {
 		out = append(out, why)

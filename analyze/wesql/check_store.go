@@ -113,7 +113,8 @@ func checkArchiveEnd(g *group) (found check.Problems) {
 			have := names(lists.Where(g.servers(), func(o *model) bool { return o.position().Index > s.Last && g.fork(o, best) == nil }))
 			found = append(found, check.New("LWW057", m.Name, evidence,
 				"The archived log ends at entry %s. The rest (%s) exists only in the logs of %s. "+
-					"Do not wipe or reinitialize a node while it has the only copy of these entries.", prose.Number(s.Last), prose.Range("entry", s.Last+1, p.Index), prose.Join(have)))
+					"Do not wipe or reinitialize a node while it has the only copy of these entries.",
+				prose.Number(s.Last), prose.Range("entry", s.Last+1, p.Index), prose.Join(have)))
 		}
 	}
 	return found

@@ -571,10 +571,15 @@ func (w *way) rivals() []recovery.Action {
 	return recovery.Each(hosts(others), recovery.Action{Op: recovery.Start, Within: "unless you also start " + w.base.Name, Why: why})
 }
 
+// stop stops the node before its files change.
+func (d *directory) stop() recovery.Action {
+	return recovery.Action{Op: recovery.Stop, Host: d.model.host(), Why: "do this even if it has crashed, so that it cannot restart by itself"}
+}
+
 // setAside keeps the original directories of a node.
 func (d *directory) setAside() []recovery.Action {
 	h := d.model.host()
-	out := []recovery.Action{{Op: recovery.Stop, Host: h, Why: "do this even if it has crashed, so that it cannot restart by itself"}}
+	out := []recovery.Action{d.stop()}
 	for _, home := range d.model.homes() {
 		out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: d.model.home(h, home), Why: "keep it as a backup. " +
 			"Starting it would truncate and delete files"})
@@ -626,7 +631,7 @@ func (d *directory) bring(written bool) []recovery.Action {
 	case written && len(d.edits) > 0:
 		return append(d.setAside(), d.place()...)
 	case len(d.edits) > 0:
-		return append([]recovery.Action{{Op: recovery.Stop, Host: d.model.host(), Why: "do this even if it has crashed, so that it cannot restart by itself"}}, d.edits...)
+		return append([]recovery.Action{d.stop()}, d.edits...)
 	}
 	return nil
 }
