@@ -13,7 +13,7 @@ func TestRecordsWithoutPageChange(t *testing.T) {
 		body    int
 		changes bool
 	}{logIndexLoad: {8, false}, logTruncate: {8, false}, logFileExtend: {16, false}, logInit: {0, true}} {
-		p := &past{changes: map[pageID]uint64{}}
+		p := new(past)
 		logical{mysqlShapes}.note(mtr{end: 100, records: append([]byte{kind | logSingle, space, page}, make([]byte, tt.body)...)}, p)
 		assert.Equal(t, tt.changes, len(p.changes) > 0, "type %d", kind)
 	}

@@ -21,6 +21,8 @@ import (
 const (
 	// pastBytes is how much of the log before the checkpoint is looked at.
 	pastBytes = 8 << 20
+	// bytesPerChange is about the size of a small mini-transaction. It only sizes the list of changes.
+	bytesPerChange = 16
 	// maxWritten is how many pages of a tablespace are compared.
 	maxWritten = 4
 	// maxSkipped is how many bytes that begin nothing are tried one after the other.
@@ -28,29 +30,6 @@ const (
 	// blockOverhead is the most that LSNs count between two mini-transactions: a trailer and a header.
 	blockOverhead = 20
 )
-
-// A past is what the log says of the time before its checkpoint.
-type past struct {
-	changes map[pageID]uint64 // where the last mini-transaction ends that changed the page
-	inside  []uint64          // LSNs of pages at which no mini-transaction ends
-}
-
-// changed takes note of a change of a page.
-func (p *past) changed(id pageID, end uint64) { p.changes[id] = end }
-
-// forget drops a page that a server need not have written: it was freed or made again.
-func (p *past) forget(id pageID) { delete(p.changes, id) }
-
-// forgetFrom drops a page and all after it in its tablespace.
-func (p *past) forgetFrom(id pageID) {
-	maps.DeleteFunc(p.changes, func(other pageID, _ uint64) bool { return other.space == id.space && other.number >= id.number })
-}
-
-// forgetUpTo drops what was read of the log up to an LSN.
-func (p *past) forgetUpTo(lsn uint64) {
-	maps.DeleteFunc(p.changes, func(_ pageID, end uint64) bool { return end <= lsn })
-	p.inside = slices.DeleteFunc(p.inside, func(at uint64) bool { return at <= lsn })
-}
 
 // overwritten is the LSN up to which the lap before the end of the log may be gone. A
 // server writes whole blocks, and the rest of the last one is whatever its buffer held:
@@ -64,8 +43,7 @@ func (r *recovery) overwritten() uint64 {
 // readPast reads the log before its checkpoint, and compares it with the LSNs of the
 // pages that are watched.
 func (r *recovery) readPast(ctx context.Context) error {
-	p := &past{changes: map[pageID]uint64{}}
-	r.player.past = p
+	p := r.player.past
 	s := r.pastScanner()
 	if s == nil {
 		return nil
@@ -89,7 +67,7 @@ func (r *recovery) readPast(ctx context.Context) error {
 		if !ok { // overwritten, or damaged where it does no harm any more
 			if again, err := s.sync(ctx, r.Log.Checkpoint); err != nil || !again {
 				if read+blockOverhead < r.Log.Checkpoint { // the rest may have freed any page
-					clear(p.changes)
+					p.forgetChanges()
 				}
 				return err
 			}
@@ -98,7 +76,8 @@ func (r *recovery) readPast(ctx context.Context) error {
 		}
 		if !begun { // of what was skipped nothing is known: it may have freed any page
 			begun = true
-			*p = past{changes: map[pageID]uint64{}}
+			p.forgetChanges()
+			p.changes, p.inside = slices.Grow(p.changes, int(min(r.Log.Checkpoint-m.start, pastBytes)/bytesPerChange)), nil
 			known, _ := slices.BinarySearch(lsns, m.start)
 			lsns = lsns[known:]
 		}
@@ -210,6 +189,7 @@ func (r *recovery) comparePast() {
 	}
 	p.forgetUpTo(r.overwritten())
 	ids := slices.SortedFunc(maps.Keys(r.player.watched), pageID.compare)
+	last := p.lastChanges(r.player.isWatched)
 	for _, id := range ids {
 		i := r.player.watched[id]
 		if i == nil || !i.initial {
@@ -219,19 +199,11 @@ func (r *recovery) comparePast() {
 		if slices.Contains(p.inside, i.base) {
 			r.reason(LogForeign, span)
 		}
-		if i.base != 0 && i.base < p.changes[id] {
+		if i.base != 0 && i.base < last[id] {
 			r.reason(PagesOlder, span)
 		}
 	}
-	r.Written = map[uint32][]PageLSN{}
-	for id, lsn := range p.changes {
-		list, change := r.Written[id.space], PageLSN{id.number, lsn}
-		if len(list) == maxWritten && lsn < list[maxWritten-1].LSN {
-			continue
-		}
-		at, _ := slices.BinarySearchFunc(list, change, newestFirst)
-		r.Written[id.space] = slices.Insert(list, at, change)[:min(len(list)+1, maxWritten)]
-	}
+	r.Written = p.newestPages()
 	r.compareLater()
 	maps.DeleteFunc(r.Written, func(space uint32, _ []PageLSN) bool { return r.store.spaces[space] != nil })
 }
@@ -248,10 +220,11 @@ func (r *recovery) compareLater() {
 		return
 	}
 	head := make([]byte, offData)
-	for _, id := range slices.SortedFunc(maps.Keys(r.player.past.changes), pageID.compare) {
-		c := PageLSN{id.number, r.player.past.changes[id]}
+	last := r.player.past.lastChanges(func(id pageID) bool { return id.space == 0 })
+	for _, id := range slices.SortedFunc(maps.Keys(last), pageID.compare) {
+		c := PageLSN{id.number, last[id]}
 		f, at, ok := system.locate(id.number)
-		if id.space != 0 || !ok || f.Name == system.files[0].Name || readFull(f, head, at) != nil {
+		if !ok || f.Name == system.files[0].Name || readFull(f, head, at) != nil {
 			continue
 		}
 		span := parse.Span{File: f.Name, Offset: at, Length: int64(system.Physical), Field: pageField(c.Number)}
