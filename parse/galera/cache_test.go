@@ -409,9 +409,9 @@ func TestHashes(t *testing.T) {
 		require.Equal(t, gcachering.Murmur32(b[:n]), mmh32(b[:n]), n)
 		parts := newMMH()
 		for at := 0; at < n; at += at%13 + 1 {
-			parts.append(b[at:min(n, at+at%13+1)])
+			parts.Write(b[at:min(n, at+at%13+1)])
 		}
-		h1, h2 := parts.sum()
+		h1, h2 := parts.Sum128()
 		require.Equal(t, want[:], binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(nil, h1), h2), n)
 	}
 }

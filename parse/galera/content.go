@@ -133,17 +133,18 @@ func (s *scanner) recordSet(b *orderedBuffer, name string, at, n int64, common b
 	if common {
 		d.add(head[:set.begin])
 	}
-	m, isData := newMMH(), name == "data"
+	isData := name == "data"
+	s.hash.Reset()
 	s.stream(at+set.begin, set.size-set.begin, func(part []byte) {
-		if m.append(part); isData {
+		if s.hash.Write(part); isData {
 			s.events.feed(&s.cache.Activity, part)
 		}
 		if common {
 			d.add(part)
 		}
 	})
-	m.append(set.header)
-	h1, h2 := m.sum()
+	s.hash.Write(set.header)
+	h1, h2 := s.hash.Sum128()
 	binary.LittleEndian.PutUint64(s.sum[:], h1)
 	binary.LittleEndian.PutUint64(s.sum[8:], h2)
 	if computed := s.sum[:len(set.stored)]; string(computed) != string(set.stored) {

@@ -6,6 +6,8 @@ import (
 	"hash/crc32"
 	"io"
 
+	"github.com/twmb/murmur3"
+
 	"github.com/lastwrite/lastwrite/parse"
 )
 
@@ -20,11 +22,15 @@ type scanner struct {
 	index  indexer
 	events eventScanner
 	head   [maxSetHeader]byte // of the record set being read
+	hash   murmur3.Hash128    // of its records
 	sum    [16]byte           // computed of its records
 }
 
 func newScanner(c *Cache, r io.ReaderAt) *scanner {
-	return &scanner{window: newWindow(r, c.Size), cache: c, end: c.Size, index: indexer{known: map[UUID]uint16{}, requests: map[connection]request{}, answered: map[uint16]int64{}}, table: crc32.MakeTable(crc32.Castagnoli)}
+	return &scanner{
+		window: newWindow(r, c.Size), cache: c, end: c.Size, table: crc32.MakeTable(crc32.Castagnoli), hash: newMMH(),
+		index: indexer{known: map[UUID]uint16{}, requests: map[connection]request{}, answered: map[uint16]int64{}},
+	}
 }
 
 // maxJumps is how many headers a search looks up after far jumps. Real files

@@ -5,8 +5,8 @@ import (
 	"io"
 )
 
-// windowSize is how much of a cache is in memory at a time.
-const windowSize = 1 << 20
+// windowSize is how much of a cache is in memory at a time. It fits the processor's second-level cache, because three checksums read it in turn.
+const windowSize = 256 << 10
 
 // maxHeader is how far after the end of a file something is read: the header
 // that follows the last buffer.
