@@ -20,7 +20,7 @@ const (
 	Over    Reason = "belongs to a state transfer that is over"
 )
 
-// A pattern names files by path.Match on their names.
+// A pattern names files by their base names, in which one star stands for any text.
 type pattern struct {
 	reason Reason
 	names  []string
@@ -47,11 +47,21 @@ func LeftOut(name string) (why Reason, ok bool) {
 		return "", false
 	}
 	for _, p := range leftOut {
-		if slices.ContainsFunc(p.names, func(n string) bool { matched, _ := path.Match(n, base); return matched }) {
+		if slices.ContainsFunc(p.names, func(pattern string) bool { return matchesName(pattern, base) }) {
 			return p.reason, true
 		}
 	}
 	return "", false
+}
+
+// matchesName reports whether name matches a pattern with at most one star. It runs for every file and pattern, where path.Match is too slow.
+func matchesName(pattern, name string) bool {
+	prefix, suffix, hasStar := strings.Cut(pattern, "*")
+	if !hasStar {
+		return name == pattern
+	}
+	rest, ok := strings.CutPrefix(name, prefix)
+	return ok && strings.HasSuffix(rest, suffix)
 }
 
 // carriedOver copies the files with one of these names (patterns of find) from the original
