@@ -25,6 +25,7 @@ var outside = []string{"os", "net", "syscall", "unsafe", "log", "path/filepath"}
 var rules = []rule{
 	{dir: "parse", ours: []string{"parse", "internal/sieve"}, forbidden: outside},
 	{dir: "parse/cowsql", ours: []string{"parse"}, theirs: []string{"github.com/pierrec/lz4/v4", "golang.org/x/sys/cpu"}, forbidden: outside},
+	{dir: "parse/galera", ours: []string{"parse"}, theirs: []string{"github.com/twmb/murmur3"}, forbidden: outside},
 	// Blocks of extents are compressed.
 	{dir: "parse/smartengine", ours: []string{"parse"}, theirs: []string{"github.com/klauspost/compress/zstd", "github.com/pierrec/lz4/v4"}, forbidden: outside},
 	{dir: "parse/plain", theirs: []string{"golang.org/x/text"}, forbidden: outside},
