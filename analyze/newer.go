@@ -14,7 +14,7 @@ func NeedsNewer(nodes []string) Plan {
 	return Plan{
 		ID: "newer-lastwrite", Kind: Wait,
 		Title: fmt.Sprintf("This version of lastwrite is too old for the files of %s. "+
-			"Use a newer version, and change nothing until then", prose.Join(nodes)),
+			"Upgrade lastwrite, and change nothing on the nodes until then", prose.Join(nodes)),
 		Unproven: "a newer release wrote these files",
 	}
 }

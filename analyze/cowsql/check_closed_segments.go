@@ -34,7 +34,7 @@ func checkClosedSegments(g *parting, m *member) (found check.Problems) {
 	}
 	if len(short) > 0 {
 		found = append(found, check.New("LWC018", m.name(), short,
-			"%s %s a name with fewer than 16 digits per index. Old library versions wrote such names, and the loader accepts them.",
+			"%s %s a name with fewer than 16 digits per index. Old library versions wrote such names, and the server accepts them.",
 			prose.Count(len(short), "segment"), prose.Verb(len(short), "has", "have")))
 	}
 	for _, o := range m.Log.Overlaps {
@@ -44,9 +44,9 @@ func checkClosedSegments(g *parting, m *member) (found check.Problems) {
 }
 
 func (g *parting) overlappingSegments(m *member, o overlap) check.Problems {
-	what := "The shared entries are identical"
+	what := "The overlapping entries are identical"
 	if o.Differ > 0 {
-		what = "The shared entries differ"
+		what = "Their entries differ"
 	} else if o.Tail > 0 {
 		return check.Problems{m.raftDamage("LWC016", append(m.whole(o.Kept, "kept"), m.whole(o.Left, prose.Count(o.Tail, "entry")+" more")...),
 			"%s and %s start at the same index. %s, and %s has %s more. The node crashed while truncating its log at the leader's request. "+
@@ -54,7 +54,7 @@ func (g *parting) overlappingSegments(m *member, o overlap) check.Problems {
 			o.Kept, o.Left, what, o.Left, prose.Count(o.Tail, "entry"))}
 	}
 	return check.Problems{m.raftDamage("LWC016", append(m.whole(o.Kept, "kept"), m.whole(o.Left, "")...),
-		"%s and %s cover the same indexes. %s. The loader does not handle this case and reads them in the order of their names.", o.Kept, o.Left, what)}
+		"%s and %s cover the same indexes. %s. The server does not expect an overlap, and reads both files in the order of their names.", o.Kept, o.Left, what)}
 }
 
 // islands sums up the valid batches after damage.
@@ -92,8 +92,8 @@ func (g *parting) closedDamage(m *member, f *file, last bool) (found check.Probl
 	if seg.Run.Uneven {
 		n := seg.Len() + entries
 		return append(found, m.raftDamage("LWC079", m.damage(seg.Damage),
-			"All %s can be read, but some payload lengths are not a multiple of 8. The file has padding after them, which the loader does not expect. "+
-				"The plan rewrites them with lengths that the loader accepts.", prose.Count(n, "entry")))
+			"All %s can be read, but some payload lengths are not a multiple of 8. The file has padding after them, which the server does not expect. "+
+				"The plan rewrites them with lengths that the server accepts.", prose.Count(n, "entry")))
 	}
 	behind := ""
 	if entries > 0 {
@@ -117,11 +117,11 @@ func (g *parting) closedDamage(m *member, f *file, last bool) (found check.Probl
 	case seg.Stop == cowsql.BadType:
 		found = append(found, m.raftDamage("LWC064", m.damage(seg.Damage),
 			"%s has an entry of an invalid type, although its checksums are valid. "+
-				"The loader rejects it with a message that ends in \"starting at byte %d: \".%s%s", where, seg.StopAt, behind, missing))
+				"The server rejects it with a message that ends in \"starting at byte %d: \".%s%s", where, seg.StopAt, behind, missing))
 	case seg.Stop.Cut():
 		found = append(found, m.raftDamage("LWC014", m.damage(seg.Damage),
 			"The file ends in the middle of a batch, because of an incomplete copy or a full disk. "+
-				"%s The loader reports an I/O error and refuses to start; automatic recovery does not apply.%s", before, missing))
+				"%s The server reports an I/O error and refuses to start; automatic recovery does not apply.%s", before, missing))
 	case last:
 		found = append(found, m.raftDamage("LWC013", m.damage(seg.Damage),
 			"%s is damaged. At startup the server silently renames this file and all open segments to corrupt-*, so the log falls back to "+

@@ -60,10 +60,10 @@ func (g *parting) forkProblem(f fork) check.Problem {
 	case conflict:
 		n := f.Loser.Log.End - d.First + 1
 		return check.New("LWC043", f.Loser.name(), evidence,
-			"From index %s on it has %s (up to %s) that %s replaced with entries of a newer term. "+
+			"It has %s (%s) that %s replaced with entries of a newer term. "+
 				"They were never committed, so clients saw a failure or no response. Raft discards them when the nodes run together. "+
 				"A recovery from this node would revive them and lose the writes of %s.",
-			prose.Number(d.First), prose.Count(n, "entry"), prose.Number(f.Loser.Log.End), others, others)
+			prose.Count(n, "entry"), prose.Range("index", d.First, f.Loser.Log.End), others, others)
 	case divergence:
 		if f.Loser != nil {
 			return check.New("LWC041", f.Loser.name(), evidence,
@@ -92,7 +92,7 @@ func (g *parting) forkProblem(f fork) check.Problem {
 				a.name(), b.name(), prose.Number(d.First-1), prose.Number(d.First), what)
 		}
 		return check.New("LWC042", "", evidence,
-			"%s and %s have the same history up to index %s, and different entries of the same terms from index %s on. "+
+			"%s and %s have the same history up to index %s. From index %s on, their entries differ although the terms match. "+
 				"They ran separately and both may have acknowledged writes, so Raft cannot choose. Writes since then: %s. "+
 				"Choose a side, export the other with lastwrite extract, and merge by hand.",
 			a.name(), b.name(), prose.Number(d.First-1), prose.Number(d.First), what)

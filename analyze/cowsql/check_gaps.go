@@ -18,12 +18,12 @@ func checkGaps(g *parting, m *member) (found check.Problems) {
 		if h.File != "" {
 			continue // told with the damaged file
 		}
-		id, note := "LWC010", "The loader needs a log without gaps, so it refuses to start."
+		id, note := "LWC010", "The server needs a log without gaps, so it refuses to start."
 		switch {
 		case m.Load.starts(), m.coveringSnapshot(h.Last) > 0:
 			continue // before the newest snapshot, so the loader skips it
 		case past:
-			id, note = "LWC011", "The loader fails with \"past last snapshot\"."
+			id, note = "LWC011", "The server fails with \"past last snapshot\"."
 		}
 		found = append(found, m.raftDamage(id, m.whole(cowsql.ClosedName(h.First, h.Last), "missing"),
 			"%s %s missing: no segment contains %s. %s The entries after the gap are intact but cannot be applied. Other sources: %s.%s",
@@ -39,7 +39,7 @@ func checkGaps(g *parting, m *member) (found check.Problems) {
 	}
 	if newest := m.newestSnapshot(); newest == nil && m.Log.First > 1 && !m.Load.starts() {
 		found = append(found, m.raftDamage("LWC010", m.whole(cowsql.ClosedName(m.Log.First, m.Log.First), "first segment"),
-			"The log starts at index %s and no usable snapshot precedes it, so the loader expects index 1 and refuses to start. "+
+			"The log starts at index %s and no usable snapshot precedes it, so the server expects index 1 and refuses to start. "+
 				"Other sources of entries 1 to %s: %s.",
 			prose.Number(m.Log.First), prose.Number(m.Log.First-1), g.elsewhere(m, 1, m.Log.First-1)))
 	}

@@ -19,13 +19,13 @@ func checkIgnoredFiles(g *parting, m *member) (found check.Problems) {
 	}
 	for _, f := range m.closed {
 		if n := f.content(); f.Begins > 0 && f.promised() == uint64(n.Len()) {
-			why := "By its name this segment precedes the log, but its pages were changed after all others"
+			why := "This segment is misnamed as preceding the log: its pages were changed after all others"
 			if f.Name.First == 1 {
-				why = "By its name this segment starts the log, but its first entry is not a configuration, and its pages belong to a larger database " +
+				why = "This segment is misnamed as the first of the log. Its first entry is not a configuration, and its pages belong to a larger database " +
 					"than the latest snapshot"
 			}
 			found = append(found, m.raftDamage("LWC019", m.whole(f.Name.File, prose.Count(n.Len(), "valid entry")),
-				"%s. Old releases gave the last segment such a name (canonical/raft issue 199). The loader skips it; "+
+				"%s. Old releases gave the last segment such a name (canonical/raft issue 199). The server skips it; "+
 					"%s %s at the end of the log.", why, prose.Count(n.Len(), "entry"), prose.Verb(n.Len(), "belongs", "belong")))
 		}
 	}
@@ -50,9 +50,9 @@ func (g *parting) ignoredSegment(m *member, l leftover) (found check.Problems) {
 	id, where := "LWC019", "The segment "+l.File.Name.File+" was moved or renamed, so the server skips it."
 	switch l.File.Name.Kind {
 	case cowsql.KindCorrupt:
-		id, where = "LWC027", "An earlier start quarantined "+l.File.Name.Of+" because of damage, and the loader no longer reads it."
+		id, where = "LWC027", "An earlier start quarantined "+l.File.Name.Of+" because of damage, and the server no longer reads it."
 	case cowsql.KindIgnored:
-		where = "An index in the name has more than 16 digits, so the loader ignores the file."
+		where = "An index in the name has more than 16 digits, so the server ignores the file."
 	}
 	worth := fmt.Sprintf(" Of its %s that can be read, ", prose.Count(l.Entries, "entry"))
 	switch {

@@ -11,7 +11,7 @@ func checkIncompleteCopy(_ *parting, m *member) (found check.Problems) {
 	if l.Link != "" {
 		found = append(found, check.New("LWC083", m.name(), m.itself("a symlink to "+l.Link),
 			"%s is a symlink to %s, which was not copied. The member is not lost: its data is still on its host. "+
-				"Copy it again and follow symlinks, with tar -h or rsync -aL.", m.Data, l.Link).
+				"Take a fresh copy that follows symlinks, with tar -h or rsync -aL.", m.Data, l.Link).
 			With(check.BlocksStart).LossUnknown("the database of "+m.name()+" was not copied"))
 	}
 	if l.Etcd {

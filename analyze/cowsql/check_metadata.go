@@ -27,11 +27,11 @@ func checkMetadata(g *parting, m *member) (found check.Problems) {
 		switch {
 		case f.Size > cowsql.MetadataSize:
 			found = append(found, m.raftDamage("LWC001", m.at(name, cowsql.MetadataSize, f.Size-cowsql.MetadataSize, "size", fmt.Sprintf("%d bytes", f.Size)),
-				"%s has %d bytes instead of 32. The loader rejects it even if the other file is valid. "+
+				"%s has %d bytes instead of 32. The server rejects it even if the other file is valid. "+
 					"The log is not affected, so a new metadata file is enough.", name, f.Size))
 		case f.Size < cowsql.MetadataSize:
 			found = append(found, m.raftDamage("LWC006", m.at(name, 0, f.Size, "size", fmt.Sprintf("%d bytes", f.Size)),
-				"%s has %d of 32 bytes. The loader treats it as never written and deletes it. "+
+				"%s has %d of 32 bytes. The server treats it as never written and deletes it. "+
 					"The node then continues with the other file, or with no term and no vote.", name, f.Size))
 		case f.Metadata.Format != 1 || f.Metadata.Version == 0:
 			found = append(found, m.raftDamage("LWC002",
@@ -79,10 +79,10 @@ func (g *parting) metadataVersions(m *member, files [2]*file, usable int) (found
 		a, b := files[0].Metadata, files[1].Metadata
 		if a.Version == b.Version {
 			found = append(found, m.raftDamage("LWC003", versions(),
-				"Both files are at version %d: one was copied over the other. The loader refuses to choose. The log is not affected.", a.Version))
+				"Both files are at version %d: one was copied over the other. The server refuses to choose. The log is not affected.", a.Version))
 		} else if a.Version%2 == 0 && b.Version%2 == 1 {
 			found = append(found, check.New("LWC009", m.name(), versions(),
-				"Odd versions belong in metadata1 and even versions in metadata2. The loader does not check this and uses the higher version."))
+				"Odd versions belong in metadata1 and even versions in metadata2. The server does not check this and uses the higher version."))
 		}
 	case files[0] == nil || files[1] == nil:
 		f := cmp.Or(files[0], files[1])

@@ -21,7 +21,7 @@ func checkOpenSegments(g *parting, m *member) (found check.Problems) {
 	}
 	if n := m.Log.Lifted; n > 0 {
 		found = append(found, m.raftDamage("LWC024", nil,
-			"The loader would place the entries of the open segments %s too low: another node's log shows that a closed segment is missing before them. "+
+			"The server would place the entries of the open segments %s too low: another node's log shows that a closed segment is missing before them. "+
 				"Pages would be applied to the wrong state: rows disappear, and the database may be corrupted.", prose.Count(n, "index")))
 	}
 	if m.Log.Floating != "" {
@@ -38,7 +38,7 @@ func checkOpenSegments(g *parting, m *member) (found check.Problems) {
 				evidence = append(evidence, m.at(f.Name.File, 8, f.Segment.End-8, "", prose.Count(f.Segment.Len(), "entry"))...)
 			}
 		}
-		text := "Open segments do not record their first index, so the loader silently loads every entry at the wrong index. " +
+		text := "Open segments do not record their first index, so the server silently loads every entry at the wrong index. " +
 			"Pages would be applied to the wrong state: rows disappear, and the database may be corrupted. Do not start this node: " +
 			"look for the missing file first."
 		found = append(found, m.raftDamage(id, evidence, "The entry indexes are "+
@@ -62,7 +62,7 @@ func (g *parting) openDamage(m *member, f *file, later []*file) (found check.Pro
 		}
 		return append(found, m.raftDamage("LWC023", m.damage(seg.Damage),
 			"The file ends in the middle of batch %d, at byte %d: the copy is incomplete. "+
-				"The loader does not truncate it %s The earlier data is intact (%s, up to index %s), so truncating the file to %d bytes is enough.",
+				"The server does not truncate it %s The earlier data is intact (%s, up to index %s), so truncating the file to %d bytes is enough.",
 			seg.Batches+1, seg.Size, crash, prose.Count(seg.Len(), "entry"), prose.Number(m.endOf(name)), seg.End))
 	case seg.Stop == cowsql.BadFormat:
 		also := ""
@@ -76,7 +76,7 @@ func (g *parting) openDamage(m *member, f *file, later []*file) (found check.Pro
 	}
 	if seg.Stop == cowsql.BadType {
 		return append(found, m.raftDamage("LWC064", m.damage(seg.Damage),
-			"Batch %d at byte %d has an entry of an invalid type, although its checksums are valid. The loader does not truncate the file there: "+
+			"Batch %d at byte %d has an entry of an invalid type, although its checksums are valid. The server does not truncate the file there: "+
 				"it refuses to start, or crashes if batches precede it. %s before it %s intact.",
 			seg.Batches+1, seg.StopAt, prose.Count(seg.Len(), "entry"), prose.Verb(seg.Len(), "is", "are")))
 	}
@@ -86,7 +86,7 @@ func (g *parting) openDamage(m *member, f *file, later []*file) (found check.Pro
 	}
 	if entries == 0 {
 		return append(found, check.New("LWC021", m.name(), m.damage(seg.Damage),
-			"The last valid batch is followed by a torn write at byte %d. The loader truncates it at startup. "+
+			"The last valid batch is followed by a torn write at byte %d. The server truncates it at startup. "+
 				"This node never acknowledged it.", seg.StopAt))
 	}
 	missing := ""
@@ -127,7 +127,7 @@ func (g *parting) zeroedSegment(m *member, f *file, later []*file) check.Problem
 	}
 	p := check.New("LWC022", m.name(), m.at(f.Name.File, 0, f.Size, "", "zero bytes only"),
 		"The segment for this node's writes since its last start contains only zeros, and other nodes are ahead (%s entries). "+
-			"Either nothing was written, or a power failure or a bad copy zeroed the file. The loader deletes it; "+
+			"Either nothing was written, or a power failure or a bad copy zeroed the file. The server deletes it; "+
 			"the node then continues from index %s and can vote.", strings.Join(ahead, ", "), prose.Number(m.Load.LastIndex))
 	if m.isEmptyStandby() || m.Node.Position.Index > 0 && !g.mayDecideElection(m) { // as after any crash during a start
 		p.Severity = analyze.Info

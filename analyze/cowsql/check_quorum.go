@@ -27,7 +27,7 @@ func checkMissingMembers(g *group) check.Problems {
 			"it is unknown which of them %s %s. If you know, specify it with --id NODE=MEMBER", prose.Join(unknown), prose.Verb(len(unknown), "is", "are"))
 	}
 	return check.Problems{check.New("LWC048", "", g.referenceEvidence(),
-		"%s lists %s, and %s. A missing member may be ahead of all analyzed nodes. Add its data directory, or use --lost if it is permanently lost.",
+		"%s lists %s, and %s. A missing member may be ahead of all analyzed nodes. Analyze again with its data directory. If the member is permanently lost, use --lost.",
 		list, prose.Join(names), given)}
 }
 
@@ -54,7 +54,7 @@ func checkQuorum(g *group) (found check.Problems) {
 	present := min(voters, len(given)+len(g.unidentified()))
 	if need := voters/2 + 1; present < need {
 		found = append(found, check.New("LWC049", "", g.referenceEvidence(),
-			"The analyzed nodes include %d of %d voters, and a quorum needs %d. These nodes cannot elect a leader without the missing voters or a new configuration "+
+			"You provided %d of %d voters, and a quorum needs %d. The analyzed nodes cannot elect a leader without the missing voters or a new configuration "+
 				"(see the plan).", present, voters, need))
 	}
 	m := g.members[0]

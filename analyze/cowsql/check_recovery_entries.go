@@ -19,7 +19,7 @@ func checkRecoveryEntries(g *parting, m *member) (found check.Problems) {
 			follow = fmt.Sprintf("It is the last entry and contains no data; the real end of this log is %s.", position(m.Node.Position))
 		}
 		found = append(found, check.New("LWC040", m.name(), m.entryAt(a.Index),
-			"%s contains only one configuration entry, at index %s: %s. %s", a.File, prose.Number(a.Index), a.Why, follow))
+			"A recovery tool wrote %s. Its only entry is the configuration at index %s, and %s. %s", a.File, prose.Number(a.Index), a.Why, follow))
 	}
 	return found
 }

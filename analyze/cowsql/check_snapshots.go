@@ -33,7 +33,7 @@ func checkSnapshots(g *parting, m *member) (found check.Problems) {
 			}
 			if f.Size == 0 {
 				found = append(found, m.raftDamage("LWC035", m.whole(n.File, "0 bytes"),
-					"The loader skips an empty snapshot and uses the previous one, which together with the log must reach index %s.",
+					"The server skips an empty snapshot and uses the previous one, which together with the log must reach index %s.",
 					prose.Number(n.Index)))
 				continue
 			}
@@ -78,13 +78,13 @@ func checkSnapshots(g *parting, m *member) (found check.Problems) {
 }
 
 func (g *parting) damagedMeta(m *member, f *file) check.Problems {
-	effect := "cowsql uses the previous snapshot and replays more of the log; dqlite and the old raft library read only the latest one and refuse to start."
+	effect := "cowsql starts from the previous snapshot. dqlite and the old raft library refuse to start until the .meta file is repaired."
 	if !m.Load.starts() {
 		effect = "No other snapshot can be used, so the node refuses to start."
 	}
 	return check.Problems{m.raftDamage("LWC032", m.firstDamage(f),
 		"The snapshot data itself is not affected. %s The file can be rebuilt: "+
-			"term and index are in its name, the configuration is in the log or in another node's .meta.", effect)}
+			"its name has the term and index, and the log or another node's .meta file has the configuration.", effect)}
 }
 
 func (g *parting) unneededSnapshots(m *member, list []*file) check.Problems {
@@ -113,7 +113,7 @@ func (g *parting) snapshotContent(m *member, f *file) (found check.Problems) {
 	damage := m.firstDamage(f)
 	switch {
 	case s.LZ4.Err != "":
-		effect := "The loader stops with an LZ4 error."
+		effect := "The server stops with an LZ4 error."
 		if s.LZ4.Cut {
 			effect = "The file is truncated: cowsql and dqlite up to 1.18.2 loop forever at 100 % CPU, and dqlite 1.18.3 and later fails with " +
 				"\"short read\"."
@@ -122,7 +122,7 @@ func (g *parting) snapshotContent(m *member, f *file) (found check.Problems) {
 	case s.Missing > 0:
 		effect := "cowsql does not check the length and reads past the end of its buffer: it crashes, or starts with garbage or fewer rows."
 		if !used {
-			effect = "The loader does not currently use this snapshot."
+			effect = "The server does not currently use this snapshot."
 		}
 		found = append(found, m.raftDamage("LWC033", damage, "According to its header, the snapshot is %d bytes too short. %s %s", s.Missing, effect, back))
 	case s.Format != 1:
@@ -146,9 +146,9 @@ func (g *parting) damagedPages(m *member, f *file, used bool, back string) check
 				d.Name, d.WAL.Frames+1, d.WAL.Slots, prose.If(after > 0, " and the %s after it", prose.Count(after, "frame")))
 		}
 	}
-	effect := "The loader does not check this and starts."
+	effect := "The server does not check this and starts."
 	if !used {
-		effect = "The loader does not currently use this snapshot."
+		effect = "The server does not currently use this snapshot."
 	}
 	return check.Problems{m.raftDamage("LWC034", m.firstDamage(f), "%s %s %s", detail, effect, back)}
 }

@@ -146,7 +146,7 @@ func (m *member) withPatch(p check.Problem, w *member, title string, statements 
 	return p.Titled(title).FixedBy(m.patchActions(statements, why)...)
 }
 
-const triedPatch = "the statement was tested on a copy of the database, and runs at the next start"
+const triedPatch = "the daemon runs it at the next start. lastwrite tested it on a copy of the database"
 
 // patchActions add statements to patch.global.sql.
 func (m *member) patchActions(statements []string, why string) []recovery.Action {

@@ -65,7 +65,7 @@ func updateTitle(all []update) string {
 		return prose.Join(lists.Map(lists.Where(all, func(u update) bool { return u.gone == gone }), func(u update) string { return u.Name }))
 	}
 	if present := named(false); present != "" {
-		return fmt.Sprintf("Update %s to the version of the others", present)
+		return fmt.Sprintf("Update %s to the version of the other members", present)
 	}
 	return fmt.Sprintf("Mark %s as updated in the database", named(true))
 }
@@ -78,7 +78,7 @@ func (m *member) updateActions(all []update) (out []recovery.Action) {
 		if !u.gone {
 			h := recovery.NewHost(u.Name, m.Layout.Product, m.Node.Path, m.Node.Host, "")
 			out = append(out, recovery.Action{Op: recovery.Run, Host: h, Text: updateCommand(m.Layout.Product, h.Kind),
-				Why: "update this member. The other daemons wait until it has their version"})
+				Why: "update this member. The other members do not finish starting until all versions match"})
 			continue
 		}
 		h := m.host()
@@ -96,7 +96,7 @@ func updateCommand(product string, kind recovery.Kind) string {
 	if product == hostlayout.LXD && kind == recovery.Snap {
 		return "snap refresh lxd"
 	}
-	return analyze.Task(recovery.Line("Update %s on this host to the version of the others.", product))
+	return analyze.Task(recovery.Line("Update %s on this host to the version of the other members.", product))
 }
 
 // schemaCounts is the number of API extensions from which on Incus compares the

@@ -24,7 +24,7 @@ func TestForkHasSides(t *testing.T) {
 	assert.Equal(t, []string{"n2", "n4"}, lists.Map(lists.Where(c.Plans, func(p analyze.Plan) bool { return !p.Secondary }), base))
 	assert.Equal(t, []string{"n2", "n4", "n1", "n3", "n5"}, lists.Map(c.Plans, base), "every plan can still be named")
 	assert.Equal(t, "n1 and n3 have the same history as n2. n5 has the same history as n4. "+
-		"Find out first which side the application was writing to.", c.Plans[0].AskFirst)
+		"First find out which side the application was writing to.", c.Plans[0].AskFirst)
 	assert.Len(t, lists.Where(c.Findings, func(f analyze.Finding) bool { return f.ID == "LWC042" }), 1)
 }
 

@@ -170,7 +170,7 @@ func (g *parting) noCandidateReason() string {
 		if m.Node.Position.Index == 0 {
 			return m.name() + " has no data"
 		}
-		return fmt.Sprintf("%s cannot be repaired from its own files: entries are missing between its snapshot and its log", m.name())
+		return fmt.Sprintf("%s cannot be repaired from its own files: required log entries are missing or damaged", m.name())
 	}
 	return "no copy has a history without gaps, and the copies cannot be combined into one"
 }

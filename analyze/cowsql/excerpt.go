@@ -397,7 +397,7 @@ func (l *listed) summary() string {
 		}
 		say("%s", text)
 	}
-	say("File names show neither whether the content is intact nor the term of the last entry.")
+	say("File names do not show whether the content is intact, or which term the last entry has.")
 	return strings.Join(s, " ")
 }
 
@@ -438,8 +438,8 @@ func (l *listed) advice() string {
 		return l.advised
 	case len(l.holes) > 0:
 		h := l.holes[0]
-		return fmt.Sprintf("Look for %s on the other nodes: "+
-			"without %s, %s does not start.", prose.Range("index", h.First, h.Last), prose.Verb(h.Last-h.First+1, "it", "them"), l.Name)
+		return fmt.Sprintf("Node %s cannot start without log %s. Look for the missing segment files on the other nodes.",
+			l.Name, prose.Range("entry", h.First, h.Last))
 	case len(l.hollow) > 0:
 		return fmt.Sprintf("Stop %s and move %s out of its directory: the file has no entries, and the node crashes on it.", l.Name, l.hollow[0])
 	}

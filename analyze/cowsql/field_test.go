@@ -32,7 +32,7 @@ func outcomes() map[string]outcome {
 		"after-automatic-recovery": {analyze.Edit, backupFirst + "repair host, then start it", 28, "LWC027"},
 		"copy-before-and-live-directory": {analyze.Choose, "Your decision: continue from backup-before (loses 71 entries: 43 from now, and 28 from backup-before) " +
 			"or from now (loses 202 " +
-			"entries that only backup-before has). Find out first which side the application was writing to.", 0, "LWC042"},
+			"entries that only backup-before has). First find out which side the application was writing to.", 0, "LWC042"},
 		"deleted-segment-other-node-has-it": {analyze.Repair, "Repair n1, then start both nodes", 0, "LWC011"},
 		"global-directories-only":           {analyze.Fine, "The database is fine. Start all 3 nodes as they are", 0, ""},
 		"gone-on-after-automatic-recovery": {analyze.Choose, "Your decision: either start host as it is (loses 79 entries), or " +
@@ -47,7 +47,7 @@ func outcomes() map[string]outcome {
 		"lone-host-gap-behind-snapshot": {analyze.Edit, "Segment 0000000000049153-0000000000049265 of host is missing. " +
 			"Look for it, or stop the server and take a fresh copy. " +
 			"If that is impossible, rename 2 files on host so that the server ignores them, then start host", 114, "LWC011"},
-		"member-version-behind": {analyze.Begin, "Update m10 to the version of the others, then start all 3 nodes", 0, "LWC078"},
+		"member-version-behind": {analyze.Begin, "Update m10 to the version of the other members, then start all 3 nodes", 0, "LWC078"},
 		"old-segment-left-over": {analyze.Fine, "The database is fine. Start host as it is", 0, "LWC071"},
 		"one-voter-missing": {analyze.Wait, "Do not start anything yet: member a3 (10.71.0.3:8443) was not provided and may be ahead. " +
 			"a1 is the most advanced so far.", 0, "LWC048"},

@@ -47,7 +47,7 @@ func (g *group) distribute(p *draft, dir *repairedDirectory, term uint64) (analy
 	case len(others) > 0:
 		thenStart(&p.Plan, fmt.Sprintf("Rebuild %s from %s", prose.Join(others), w.name()), startAll(len(names))+" "+with)
 	case len(g.options.Addresses) > 0 && len(next.Dropped) == 0:
-		thenStart(&p.Plan, "Write the new address of "+w.name()+" into its Raft log", startAll(1))
+		thenStart(&p.Plan, "Write the new address of "+nodeLabel(w.name())+" into its Raft log", "start the node")
 	default:
 		p.Title = fmt.Sprintf("Continue with %s alone", w.name())
 	}

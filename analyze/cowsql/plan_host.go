@@ -141,7 +141,7 @@ func together(members int) string {
 	if members < 2 {
 		return ""
 	}
-	return "start all of these nodes within a few seconds of each other"
+	return "the nodes must come up within a few seconds of each other"
 }
 
 // inPlace are the commands that change no more on the hosts than is needed. out
@@ -154,7 +154,7 @@ func (g *group) inPlace(p *draft, fixes []fix) (commands []analyze.Command, out 
 		if !f.needed() {
 			continue
 		}
-		stop = append(stop, recovery.Action{Op: recovery.Stop, Host: h, Why: "the next steps change its files"})
+		stop = append(stop, recovery.Action{Op: recovery.Stop, Host: h, Why: "the next steps change the data files"})
 		if !f.Whole {
 			change = append(change, f.putBack(h)...)
 		}
@@ -178,7 +178,7 @@ func (g *group) startRest() []recovery.Action {
 	var out []recovery.Action
 	for _, s := range g.absent {
 		if s.Role != cowsql.Voter && !slices.Contains(g.standbys, s) {
-			out = append(out, recovery.Action{Op: recovery.Start, Host: g.hostOf(s), Later: true, Why: "these members catch up automatically"})
+			out = append(out, recovery.Action{Op: recovery.Start, Host: g.hostOf(s), Later: true, Why: "a member that was not analyzed catches up automatically"})
 		}
 	}
 	return out
@@ -253,7 +253,7 @@ func (g *group) placement(p *draft, names []string) []analyze.Command {
 	for _, name := range names {
 		m := g.member(name)
 		h := m.host()
-		stop = append(stop, recovery.Action{Op: recovery.Stop, Host: h, Why: "do this before you install any repaired copy"})
+		stop = append(stop, recovery.Action{Op: recovery.Stop, Host: h, Why: "the next steps replace its data with the repaired copy"})
 		replace = append(replace, m.replacement(h, m.Data, "OUT is the output of lastwrite repair")...)
 		for _, t := range m.Layout.Tarballs {
 			replace = append(replace, recovery.Action{Op: recovery.SetAside, Host: h, Path: m.live(h, t.File), From: path.Join(name, m.Data), Why: replacesDatabase})

@@ -20,16 +20,16 @@ func (m *member) hasData(dir *mending) bool {
 }
 
 // whyStop is why a server is stopped before it is copied again.
-const whyStop = "a running server renames and deletes files while you copy"
+const whyStop = "a copy of a running server can miss files"
 
 // planCopyAgain asks for the files that a copy lacks: what is there would start as an
 // empty database. Programs write all the time, so that a log without any transaction
 // is one whose files were renamed or deleted while somebody copied them.
 func (g *group) planCopyAgain(p analyze.Plan, w *member) analyze.Plan {
 	p.ID, p.Kind, p.Base = "copy-again", analyze.Restore, ""
-	p.Title = "This copy has no data, only the member list. Stop " + w.name() + " and copy it again, or look for a backup"
+	p.Title = "This copy has no data, only the member list. Stop the server and take a fresh copy, or look for a backup"
 	if lost := w.Log.Lost; lost != "" {
-		p.Title = "Segment " + lost + " is missing, and this copy is unusable without it. Look for that file, or stop " + w.name() + " and copy it again"
+		p.Title = "Segment " + lost + " is missing, and this copy is unusable without it. Look for that file, or stop the server and take a fresh copy"
 	}
 	p.Unproven = "the copy is missing its data files"
 	h := w.host()
@@ -49,8 +49,8 @@ func (g *group) planFindBeginning() (analyze.Plan, bool) {
 	return analyze.Plan{
 		ID: "copy-again", Kind: analyze.Restore, Warnings: []string{}, Loses: []analyze.Loss{},
 		Title: fmt.Sprintf("Segment %s is missing, and the log cannot be replayed without it. "+
-			"Look for that file or a snapshot, or stop %s and copy it again",
-			cowsql.ClosedName(1, w.Log.First-1), w.name()),
+			"Look for that file or a snapshot, or stop the server and take a fresh copy",
+			cowsql.ClosedName(1, w.Log.First-1)),
 		Unproven: "the start of the log is missing from the copy",
 		Commands: recovery.Commands([]recovery.Action{{Op: recovery.Stop, Host: w.host(), Why: whyStop}}),
 	}, true
@@ -87,7 +87,7 @@ func (g *group) planIdentities(p analyze.Plan, fixes []fix) analyze.Plan {
 	nodes := next.nodes()
 	var stop, write, start []recovery.Action
 	for _, f := range fixes {
-		stop = append(stop, recovery.Action{Op: recovery.Stop, Host: f.host(), Why: "the next steps change its files"})
+		stop = append(stop, recovery.Action{Op: recovery.Stop, Host: f.host(), Why: "the next steps change the data files"})
 		start = append(start, recovery.Action{Op: recovery.Start, Host: f.host(), Why: together(len(fixes))})
 	}
 	m := fixes[0]
@@ -102,7 +102,7 @@ func (g *group) planIdentities(p analyze.Plan, fixes []fix) analyze.Plan {
 		}
 	}
 	p.ID, p.Kind = "own-identities", analyze.Edit
-	thenStart(&p, "All nodes have the same "+name+". Restore each host's own identity", startAll(len(fixes)))
+	thenStart(&p, "All nodes have the same "+name+". Restore each host's own ID and address", startAll(len(fixes)))
 	p.Commands = recovery.Commands(recovery.Guarded(slices.Concat(stop, write, start), m.unchanged))
 	for i := range p.Commands {
 		p.Commands[i].Work = nil // the directories are equal: no script knows on which host it runs

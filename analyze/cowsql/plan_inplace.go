@@ -171,7 +171,7 @@ func (m *member) actions(h *recovery.Host, edits []edit) (out []recovery.Action,
 		switch e.op {
 		case recovery.Rename:
 			a.To = m.live(h, m.path(e.to))
-			a.Why = "the server expects this name"
+			a.Why = "the server looks for it at this path"
 		case cut:
 			to := m.live(h, m.path(e.to))
 			a.Text = recovery.Line("head -c %d %s > %s && chmod 600 %s", e.size, a.Path, to, to)
@@ -183,7 +183,7 @@ func (m *member) actions(h *recovery.Host, edits []edit) (out []recovery.Action,
 				a.Why += ", including " + path.Base(keys[0])
 			}
 		case recovery.SetAside:
-			a.Why = "the server ignores it under the new name"
+			a.Why = "the server ignores the renamed file"
 			if i+1 < len(edits) && edits[i+1].op == recovery.Place {
 				a.From = path.Join(m.name(), m.path(edits[i+1].file))
 			}

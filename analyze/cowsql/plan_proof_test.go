@@ -105,7 +105,7 @@ func TestUnrepairedErrorIsNamedOnAnEditedNode(t *testing.T) {
 	assert.Equal(t, analyze.Edit, p.Kind)
 	assert.Contains(t, p.Proof.Handled, analyze.FindingRef{ID: "LWC058", Node: "server1"})
 	assert.NotContains(t, p.Proof.Handled, analyze.FindingRef{ID: "LWC068", Node: "server1"})
-	assert.Contains(t, strings.Join(p.Warnings, "\n"), "server1: A logs.db file stops the daemon (LWC068): no step of this plan handles it")
+	assert.Contains(t, strings.Join(p.Warnings, "\n"), "server1: The daemon cannot read the old logs.db format (LWC068): no step of this plan handles it")
 }
 
 // No server notices a changed row in a snapshot, so a clean start proves nothing about it.

@@ -38,7 +38,7 @@ func (w *repairedDirectory) writeSegment(m *member, chunks []chunk) {
 		step.Op = analyze.Copy
 	case asItIs:
 		step.Parts[0].Length = c.From.Run.End
-		step.Because = "an open segment has the end of the log; it is closed as the loader would close it"
+		step.Because = "an open segment has the end of the log; it is closed as the server would close it"
 		switch {
 		case c.from != m:
 			step.Because = "LWC010"

@@ -31,6 +31,6 @@ func (g *group) planToKeep(w *member, segment string) []analyze.Plan {
 	if !ok {
 		return nil
 	}
-	p.ID, p.Title = "keep-"+segment, "Keep the segment file "+segment+" on "+w.name()
+	p.ID, p.Title = "keep-"+segment, "Keep the file named "+segment+" on "+nodeLabel(w.name())
 	return []analyze.Plan{p}
 }

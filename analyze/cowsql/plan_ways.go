@@ -255,7 +255,7 @@ func (g *group) traps(p *draft, fixes []fix) []analyze.Command {
 	}
 	for _, m := range g.members {
 		if m.Node.Member == "no" {
-			trap(m, "", "a removed member must not return")
+			trap(m, "", "a member that was removed from the cluster must stay down")
 		}
 	}
 	return recovery.Commands(out)
@@ -302,7 +302,7 @@ func (g *group) addDirectory(p *analyze.Plan, m *member, dir *repairedDirectory,
 func upgradePlan(node string, all []string) analyze.Plan {
 	return analyze.Plan{
 		ID: "upgrade-lxd", Kind: analyze.Wait, Base: node,
-		Title:    "Reinstall the LXD version that ran before (or 3.14), restore the database's .bak files, start LXD, stop it cleanly, and then upgrade.",
+		Title:    "Reinstall the LXD version that ran before (or 3.14), and restore the database's .bak files. Then start LXD, stop it cleanly, and upgrade.",
 		Loses:    []analyze.Loss{{Node: node, Text: "unknown: lastwrite does not read this database"}},
 		Unproven: "lastwrite does not read the database of LXD 3.14 and older",
 		Proof:    analyze.Proof{Kept: all, Handled: []analyze.FindingRef{{ID: "LWC068", Node: node}}},

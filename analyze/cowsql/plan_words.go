@@ -3,6 +3,7 @@ package cowsql
 import (
 	"fmt"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -81,7 +82,7 @@ func (g *group) wordFixes(p *draft, fixes []fix) {
 		thenStart(&p.Plan, update, start)
 		return
 	case len(whole)+len(mended) == 0:
-		p.ID, p.Kind, p.Title = "start", analyze.Begin, "Start "+names[0]
+		p.ID, p.Kind, p.Title = "start", analyze.Begin, "Start "+nodeLabel(names[0])
 		if len(names) > 1 {
 			p.Title = prose.Sentence(start)
 		}
@@ -94,7 +95,7 @@ func (g *group) wordFixes(p *draft, fixes []fix) {
 	default:
 		title, refersToFiles := mendTitle(fixes, mended)
 		if len(names) == 1 && refersToFiles { // "it" would be the file
-			start = "start " + names[0]
+			start = "start the node"
 		}
 		thenStart(&p.Plan, title, start)
 	}
@@ -118,10 +119,14 @@ func startAll(nodes int) string {
 	return "start all " + prose.Count(nodes, "node")
 }
 
-// repairTitle keeps a name such as "1" from reading as a count.
-func repairTitle(names []string) string {
-	isNumber := len(names) > 0 && strings.Trim(names[0], "0123456789") == ""
-	return "Repair " + prose.If(isNumber, "%s ", prose.Verb(len(names), "node", "nodes")) + prose.Join(names)
+func repairTitle(names []string) string { return "Repair " + nodeLabel(names...) }
+
+// wordOrNumber matches a name that would read as part of a sentence, such as "live" or "1".
+var wordOrNumber = regexp.MustCompile(`^([a-z]+|[0-9]+)$`)
+
+// nodeLabel names nodes in a title. It puts "node" before a name that does not look like one.
+func nodeLabel(names ...string) string {
+	return prose.If(len(names) > 0 && wordOrNumber.MatchString(names[0]), "%s ", prose.Verb(len(names), "node", "nodes")) + prose.Join(names)
 }
 
 // mendTitle says what is done where a single kind of change is enough. refersToFiles tells that a following "it" could mean a file.
@@ -133,9 +138,9 @@ func mendTitle(fixes []fix, names []string) (title string, refersToFiles bool) {
 		case f.Whole:
 			return repairTitle(names), false
 		case one && len(f.Lists) > 0:
-			return "Correct " + path.Base(f.Lists[0].File) + " on " + names[0], false
+			return "Fix " + path.Base(f.Lists[0].File) + " on " + nodeLabel(names[0]), false
 		case one && f.home() != f.Data:
-			return fmt.Sprintf("Rename %s to %s on %s", path.Base(f.Data), path.Base(f.home()), names[0]), false
+			return fmt.Sprintf("Rename %s to %s on %s", path.Base(f.Data), path.Base(f.home()), nodeLabel(names[0])), false
 		case f.home() != f.Data:
 			ops[recovery.Rename]++
 		}
@@ -149,9 +154,10 @@ func mendTitle(fixes []fix, names []string) (title string, refersToFiles bool) {
 	switch renamed, aside := ops[recovery.Rename], ops[recovery.SetAside]; {
 	case len(ops) > 1:
 	case renamed > 0:
-		return fmt.Sprintf("Rename %s on %s", prose.Count(renamed, "file"), prose.Join(names)), true
+		return fmt.Sprintf("Rename %s on %s", prose.Count(renamed, "file"), nodeLabel(names...)), true
 	case aside > 0:
-		return fmt.Sprintf("Rename %s on %s so that the server ignores %s", prose.Count(aside, "file"), prose.Join(names), prose.Verb(aside, "it", "them")), true
+		return fmt.Sprintf("Rename %s on %s so that the server ignores %s",
+			prose.Count(aside, "file"), nodeLabel(names...), prose.Verb(aside, "that file", "them")), true
 	}
 	return repairTitle(names), false
 }
@@ -165,5 +171,5 @@ func (g *group) askForSide() string {
 	text := lists.Map(sides, func(side []*member) string {
 		return fmt.Sprintf("%s %s the same history as %s. ", prose.Join(names(side[1:])), prose.Verb(len(side)-1, "has", "have"), side[0].name())
 	})
-	return strings.Join(text, "") + "Find out first which side the application was writing to."
+	return strings.Join(text, "") + "First find out which side the application was writing to."
 }

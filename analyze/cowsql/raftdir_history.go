@@ -305,7 +305,7 @@ func (h *history) findUnproven(closed, open []*file, newest *snapshot) {
 	case n == 0 && first.Segment.TypeAt(0) != cowsql.Change:
 		h.Floating = fmt.Sprintf("the log starts in %s without the initial configuration entry, so earlier entries are missing", first.Name.File)
 	case uint64(len(written)) < first.Name.Counter-1:
-		h.Floating = fmt.Sprintf("%s has entries, but the entries of %s are in neither an open nor a closed segment", first.Name.File, lost(first))
+		h.Floating = fmt.Sprintf("%s has entries, but the preceding segment %s is missing", first.Name.File, lost(first))
 	}
 }
 

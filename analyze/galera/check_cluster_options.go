@@ -31,7 +31,7 @@ func checkClusterName(g *comparison, m *model) check.Problems {
 	}
 	name := other.Layout.Server.ClusterName.V
 	peers := names(withName(name))
-	cause := fmt.Sprintf("Node %s cannot join: its wsrep_cluster_name is %s, but it is %s on %s.", m.name(), own.V, name, prose.Join(peers))
+	cause := fmt.Sprintf("Node %s cannot join: its wsrep_cluster_name is \"%s\", not \"%s\" as on %s.", m.name(), own.V, name, prose.Join(peers))
 	fix := m.setOption(own.At, "wsrep_cluster_name = "+name, "set it to "+name)
 	for i := range fix {
 		fix[i].Why = "set wsrep_cluster_name to " + name

@@ -14,7 +14,7 @@ func checkFullTextFiles(g *comparison, m *model) check.Problems {
 		return nil
 	}
 	tables := fileList(tablesOf(m.Tables.Indexed))
-	loss := fmt.Sprintf("the full-text index of %s; rebuild it before use, or a search can crash the server", tables)
+	loss := fmt.Sprintf("the full-text index of %s. Rebuild the index before clients connect, or a search can crash the server", tables)
 	return check.Problems{check.New("LWG076", m.name(), g.fileEvidence(m, files, "no data"),
 		"Files of the full-text index of %s are missing or empty: %s. The rows are intact, but the server can crash at the first search. %s",
 		tables, fileList(files), g.elsewhere(m, files)).

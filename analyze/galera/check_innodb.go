@@ -21,7 +21,7 @@ func checkInnoDBRefusal(_ *comparison, m *model) (found check.Problems) {
 	text := fmt.Sprintf("Every start fails with %q, even with --wsrep-recover.", e.Refusal)
 	switch {
 	case m.Condition.usable() && m.Span.Known:
-		text += fmt.Sprintf(" The files show that its data is at %s.", m.reach())
+		text += fmt.Sprintf(" The files show that its position is %s.", m.reach())
 	case m.Condition.usable() && m.Span.Bounded:
 		text += fmt.Sprintf(" According to the files, its data ends at or before %s.", prose.Seqno(m.Span.Upper))
 	}

@@ -68,7 +68,7 @@ func (g *group) differentHistories(uuids []galera.UUID) check.Problem {
 				evidence = append(evidence, m.positionEvidence()...)
 			}
 		}
-		parts = append(parts, fmt.Sprintf("%s, created %s: %s", u, began(u), prose.Join(reach)))
+		parts = append(parts, fmt.Sprintf("%s %s %s, created %s", prose.Join(reach), prose.Verb(len(reach), "has", "have"), u, began(u)))
 	}
 	text := strings.Join(parts, "; ") + "."
 	for _, m := range g.nodes {
@@ -83,7 +83,7 @@ func (g *group) differentHistories(uuids []galera.UUID) check.Problem {
 		}
 	}
 	return check.New("LWG014", "", evidence,
-		"The data belongs to %d histories (cluster UUIDs): %s Seqnos of different histories are not comparable; "+
+		"The nodes have %d different cluster UUIDs. %s Seqnos of different UUIDs are not comparable; "+
 			"the smaller number may be the newer data. Whichever history you keep, the nodes of the other lose their own transactions in an SST.",
 		len(uuids), text)
 }

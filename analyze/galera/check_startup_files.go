@@ -61,8 +61,8 @@ func (m *model) quarantine(o obstacle) (fix []recovery.Action) {
 		rename := recovery.Action{Op: recovery.SetAside, Host: h, Path: m.on(h, name), Why: "the server cannot start with this file, and recreates it"}
 		if o.Absent {
 			rename.List = m.on(h, o.Without[0])
-			rename.Why = fmt.Sprintf("the last binary log listed in %s is missing, which stops the server. "+
-				"If the log does exist, this command changes nothing", path.Base(o.Without[0]))
+			rename.Why = fmt.Sprintf("the server does not start, because the last binary log listed in %s is missing. "+
+				"The command first verifies that the log is missing", path.Base(o.Without[0]))
 		}
 		fix = append(fix, rename)
 	}

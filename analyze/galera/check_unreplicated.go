@@ -19,10 +19,10 @@ func checkUnreplicatedWrites(g *comparison, m *model) (found check.Problems) {
 		text = fmt.Sprintf("%s %s these writes.", prose.Join(lacking), prose.Verb(len(lacking), "does not have", "do not have"))
 	}
 	found = append(found, check.New("LWG069", m.name(), m.at(u.Span, u.Quote),
-		"%s %s without replication: on %s it ran without Galera (wsrep_on=OFF, or no provider) and committed %s. "+
+		"On %s, %s %s without replication (wsrep_on=OFF, or no provider) and committed %s. "+
 			"%s No seqno counts them, so an IST would leave the nodes permanently different. "+
 			"Continue from %s, and give every other node a full state transfer (SST).",
-		m.name(), u.wrote(), u.Time.Format("2006-01-02 15:04"), u.amount(), text, m.name()).
+		u.Time.Format("2006-01-02 15:04"), m.name(), u.wrote(), u.amount(), text, m.name()).
 		With(check.NeedsFix))
 	return found
 }

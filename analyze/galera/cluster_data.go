@@ -14,7 +14,7 @@ func (g *group) lacks(m *model) string {
 	}
 	w := g.node(g.verdict.Recommended)
 	if w != nil && g.missesWritesOf(m, w) {
-		return "missing writes"
+		return "missing the unreplicated writes of " + w.name()
 	}
 	if w == nil || m.UUID != w.UUID || g.conflict(m, w) || g.missesWritesOf(w, m) {
 		return ""
@@ -33,7 +33,7 @@ func (g *group) lacks(m *model) string {
 	case t.data() == 0:
 		return "same data (missed only membership changes)"
 	case t.data() < distance: // the rest are view changes, or failed certification
-		return fmt.Sprintf("%s (%d seqnos) behind", prose.Count(t.data(), "transaction"), distance)
+		return fmt.Sprintf("%s behind (plus %s without data)", prose.Count(t.data(), "transaction"), prose.Count(distance-t.data(), "seqno"))
 	}
 	return prose.Count(t.data(), "transaction") + " behind"
 }

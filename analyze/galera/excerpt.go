@@ -391,7 +391,7 @@ func rankRemnants(c *analyze.Cluster, known []*remnant) {
 	if !safe {
 		p.Kind, p.Title = analyze.Edit, "Set safe_to_bootstrap: 1 on "+best.Name+", then bootstrap it."+rest
 		p.Provided = recovery.NoOthers
-		actions = append(actions, best.setBootstrapFlag("1", "this sets safe_to_bootstrap: 1. A backup of the file is kept"))
+		actions = append(actions, best.setBootstrapFlag("1", "the command sets safe_to_bootstrap: 1. A backup of the file is kept"))
 	}
 	for _, r := range lists.Where(known, func(r *remnant) bool { return r != best && r.safe() }) {
 		p.Kind = analyze.Edit

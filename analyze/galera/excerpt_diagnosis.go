@@ -96,7 +96,7 @@ func (d *logDiagnosis) prependCause(p *analyze.Plan) {
 	if d.certainCause() == nil {
 		return
 	}
-	p.Title = d.cause() + " Fix that first. " + p.Title
+	p.Title = d.cause() + " Fix that first. After that, " + prose.Clause(p.Title)
 	p.Commands = slices.Insert(p.Commands, 0, d.troubles[0].Remedy())
 }
 
@@ -136,7 +136,7 @@ func (d *logDiagnosis) advise(p *analyze.Plan) {
 			op = recovery.Restart
 		}
 		if r.mayRejoin() {
-			steps = append(steps, recovery.Commands([]recovery.Action{{Op: op, Host: r.host(), Why: "if another node is Primary, start this one so that it joins"}})...)
+			steps = append(steps, recovery.Commands([]recovery.Action{{Op: op, Host: r.host(), Why: "if another node is Primary, start the failed node so that it joins"}})...)
 		}
 	}
 	if len(d.waiting) > 0 {
@@ -202,13 +202,13 @@ func (d *logDiagnosis) restoreQuorum() []analyze.Command {
 	best := slices.MaxFunc(d.waiting, func(a, b *remnant) int { return cmp.Compare(a.seqno, b.seqno) })
 	steps := []analyze.Command{{
 		Run: analyze.Task("Start the other nodes, or restore the network connection to them. " +
-			"Quorum then returns automatically."), Why: "if it is non-Primary",
+			"Quorum then returns automatically."), Why: "if no running node is Primary",
 	}}
 	if best.seqno < 0 || len(d.serving) > 0 || slices.ContainsFunc(d.nodes, func(r *remnant) bool { return r.seqno > best.seqno || r.uuid != best.uuid }) {
 		return steps // another node is ahead, or may be
 	}
 	return append(steps, recovery.Commands([]recovery.Action{
-		pcBootstrap(best.host(), "only if the others are permanently down and accepted no later writes, make "+best.Name+" Primary"),
+		pcBootstrap(best.host(), "only if the other nodes are permanently down and have no newer writes, make "+best.Name+" Primary"),
 	})...)
 }
 

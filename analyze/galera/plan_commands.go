@@ -55,9 +55,9 @@ func (a nodeAction) numbered(h *recovery.Host, base bool) []recovery.Action {
 	}
 	change("uuid", have.UUID != want.UUID)
 	change("seqno", have.Seqno != want.Seqno)
-	why := prose.If(len(lines) > 0, "this records the recovered position%s", prose.If(want.Seqno >= 0, " (%s)", prose.Seqno(want.Seqno)))
+	why := prose.If(len(lines) > 0, "the command writes the recovered position%s", prose.If(want.Seqno >= 0, " (%s)", prose.Seqno(want.Seqno)))
 	if base {
-		why = cmp.Or(why, "this sets safe_to_bootstrap: 1")
+		why = cmp.Or(why, "the command sets safe_to_bootstrap: 1")
 		change("safe_to_bootstrap", !have.SafeToBootstrap && (!h.Managed() || h.ElectsByFlag())) // other operators set it
 	} else if have.SafeToBootstrap {
 		why = prose.If(len(lines) > 0, "%s; ", why) + "only one node may have safe_to_bootstrap: 1"
@@ -77,7 +77,7 @@ func stateLines(s galera.SavedState) []string {
 // All of them: with a galera.cache of the past beside a grastate.dat that names
 // no history, a joiner may abort.
 func (m *model) emptied() []recovery.Action {
-	const why = "the node will need a full state transfer (SST). Keep the original until the recovery is confirmed"
+	const why = "the node will need a full state transfer (SST). Keep the renamed directory until the recovery is confirmed"
 	h := m.host()
 	if m.Condition == fresh && m.Cache == nil {
 		return m.disarmed() // it asks for a full state transfer as it is
@@ -169,8 +169,7 @@ func (g *group) word(p *analyze.Plan, w *model, actions []nodeAction) {
 	p.Kind, p.Title = analyze.Begin, "Bootstrap "+w.name()
 	if len(touched) > 0 {
 		p.Kind = analyze.Edit
-		p.Title = editsTitle(edits, touched) + prose.Either(len(actions) > 1, ", ", ", then ") + "bootstrap " +
-			prose.Either(slices.Equal(touched, []string{w.name()}), "it", w.name())
+		p.Title = editsTitle(edits, touched, len(actions)) + prose.Either(len(actions) > 1, ", ", ", then ") + "bootstrap " + w.name()
 	}
 	if index := lostBinlog(actions); index != "" {
 		p.Title = fmt.Sprintf("Rename %s on each node whose last binary log is missing, %sbootstrap %s", index, prose.If(len(actions) == 1, "then "), w.name())
@@ -187,23 +186,23 @@ func (g *group) word(p *analyze.Plan, w *model, actions []nodeAction) {
 			"bootstrap it", prose.Either(slices.ContainsFunc(w.Lost, w.replacedFile), "the correct table files", "the missing table files"), w.name())
 	}
 	if others := len(actions) - 1; g.wroteAlone(w) && others > 0 && !othersKept(w, actions) {
-		p.Title = w.name() + " " + w.Log.Unreplicated.wrote() + " without replication: " + prose.Clause(p.Title) +
-			prose.Verb(others, ", then give the other node a full state transfer", ", then give the others a full state transfer")
+		p.Title = w.name() + " " + w.Log.Unreplicated.wrote() + " without replication. " + p.Title +
+			prose.Verb(others, ", then rejoin the other node", ", then rejoin the others") + " with a full state transfer"
 	} else if others > 0 {
-		p.Title += prose.Verb(others, ", then start the other node", ", then start the others")
+		p.Title += prose.Verb(len(g.nodes)-1, ", then start the other node", ", then start the others")
 	}
 	p.Never = g.traps(w)
 }
 
-// editsTitle summarizes the edits before a start: "Edit grastate.dat on db1 and db2".
-func editsTitle(edits []recovery.Action, nodes []string) string {
+// editsTitle summarizes the edits on some of total nodes before a start: "Edit grastate.dat on db1 and db2".
+func editsTitle(edits []recovery.Action, nodes []string, total int) string {
 	names := lists.Distinct(edits, func(a recovery.Action) string { return path.Base(a.Path) }) // "." for a command that has no path
 	files := prose.Join(names)
 	if len(names) == 0 || len(names) > 2 || slices.Contains(names, ".") {
 		files = prose.Either(slices.Contains(names, "grastate.dat"), "grastate.dat and other files", "files")
 	}
 	if len(nodes) > 2 {
-		return fmt.Sprintf("Edit %s on %d nodes", files, len(nodes))
+		return fmt.Sprintf("Edit %s on %s%d nodes", files, prose.If(len(nodes) == total, "all "), len(nodes))
 	}
 	return fmt.Sprintf("Edit %s on %s", files, prose.Join(slices.Sorted(slices.Values(nodes))))
 }
@@ -254,7 +253,7 @@ func (g *group) stopping() []recovery.Action {
 const settled = "once the others are Synced, return to the normal start configuration"
 
 func stopEverywhere(hosts []*recovery.Host) []recovery.Action {
-	return recovery.Each(hosts, recovery.Action{Op: recovery.Stop, Why: "do this even if it has crashed, so that it cannot restart by itself"})
+	return recovery.Each(hosts, recovery.Action{Op: recovery.Stop, Why: "do this even after a crash, to prevent an automatic restart"})
 }
 
 // bootstrapping starts h alone and looks whether it has what it should have.
@@ -265,7 +264,7 @@ func bootstrapping(h *recovery.Host, expected recovery.Said) []recovery.Action {
 	}
 	return []recovery.Action{
 		{Op: recovery.Bootstrap, Host: h, Why: "do this once, and on this node only"},
-		{Op: recovery.Check, Host: h, Later: true, Why: "check that " + text + ". If not, stop here", Text: expected.Query, Expect: expected},
+		{Op: recovery.Check, Host: h, Later: true, Why: "check that " + text + ". If it is lower, do not continue", Text: expected.Query, Expect: expected},
 	}
 }
 
@@ -292,10 +291,10 @@ func (g *group) starting(w *model, actions []nodeAction, release []recovery.Acti
 		others = nil
 	}
 	for _, a := range others {
-		why := "start one node at a time, and wait until wsrep_local_state_comment is Synced"
-		if a.Kept {
+		why := "wait until wsrep_local_state_comment is Synced" + prose.If(len(others) > 1, " before you start the next node")
+		if a.Kept && a.Join.Events > 0 {
 			why += fmt.Sprintf(". Expect an IST of %s", prose.Count(a.Join.Events, "write set"))
-		} else {
+		} else if !a.Kept {
 			why += ". Expect a full state transfer" + g.volume(w)
 		}
 		if a.host().Sealed() && a.Node.Product == percona {
@@ -345,9 +344,9 @@ func (g *group) traps(w *model) []analyze.Command {
 		case m.Condition == fresh:
 			why = "it is empty, and an SST would wipe the others"
 		case m.Condition == incomplete:
-			why = "its data directory is incomplete, and an SST would spread it to the others"
+			why = "the other nodes would receive its incomplete data by SST"
 		case m.Condition == inconsistent:
-			why = "the cluster voted it out, and an SST would spread its inconsistent data"
+			why = "it was voted out as inconsistent, and the other nodes would receive its data by SST"
 		case m.UUID != w.UUID || g.conflict(m, w):
 			why = "its history differs from that of " + w.name()
 		case g.missesWritesOf(m, w):
@@ -417,19 +416,19 @@ func (g *group) planJoin() (analyze.Plan, bool) {
 		}
 		edits, emptying := nodeAction{model: m}.beforeSST()
 		empty = slices.Concat(empty, []recovery.Action{{Op: recovery.Stop, Host: h, Why: "do this on this node only"}}, edits, emptying)
-		start = append(start, recovery.Action{Op: recovery.Start, Host: h, Why: "another member must be running, to serve as the SST donor"})
+		start = append(start, recovery.Action{Op: recovery.Start, Host: h, Why: "another member must be running as the SST donor"})
 	}
 	if len(empty) == 0 {
 		return analyze.Plan{}, false
 	}
 	p := analyze.Plan{
-		ID: "join-others", Kind: analyze.Edit, Title: fmt.Sprintf("Let %s join with an empty directory: "+
-			"the other members have the data", prose.Join(names(g.nodes))),
+		ID: "join-others", Kind: analyze.Edit, Title: fmt.Sprintf("Rejoin %s with an empty data directory, "+
+			"so that another member sends a full SST", prose.Join(names(g.nodes))),
 		Warnings: []string{}, Loses: []analyze.Loss{}, Provided: "another member is intact", Proof: analyze.Proof{Discarded: names(g.all)},
 	}
 	p.Commands = g.guardedCommands(append(empty, start...))
 	for _, m := range g.nodes {
-		p.Never = append(p.Never, recovery.Commands([]recovery.Action{m.trap("an SST would overwrite the others with its incomplete files")})...)
+		p.Never = append(p.Never, recovery.Commands([]recovery.Action{m.trap("the other nodes would receive its incomplete data by SST")})...)
 	}
 	return p, true
 }
@@ -461,7 +460,12 @@ func (g *group) planRestore() (analyze.Plan, bool) {
 	}
 	if len(touched) > 0 {
 		p.Kind = analyze.Edit
-		p.Title = editsTitle(allEdits, touched) + ", then " + prose.Either(len(touched) == len(r.Nodes), "start them at the same time", prose.Clause(p.Title))
+		p.Title = editsTitle(allEdits, touched, len(g.nodes)) + ", then " + prose.Either(len(touched) == len(r.Nodes), "start them at the same time", prose.Clause(p.Title))
+	}
+	if late := lists.Where(g.nodes, func(m *model) bool {
+		return !slices.Contains(r.Nodes, m) && !g.givesWay(m, g.node(g.verdict.Recommended))
+	}); len(late) > 0 {
+		p.Title += ". Start " + prose.Join(names(late)) + " afterwards"
 	}
 	p.Title += ". Do not bootstrap"
 	actions = append(actions, allEdits...)

@@ -70,7 +70,7 @@ func (m *model) fetch(x place) recovery.Action {
 	if archive.MatchString(m.Node.Path) {
 		line = analyze.Task(recovery.Line("Unpack %s, and copy %s of %s into it under the same path.", m.Node.Path, x.Path, m.name()))
 	}
-	return recovery.Action{Op: recovery.Run, Host: &recovery.Host{}, Text: line, Why: fmt.Sprintf("add %s of %s to the copy, and "+
+	return recovery.Action{Op: recovery.Run, Host: &recovery.Host{}, Text: line, Why: fmt.Sprintf("copy %s from %s. When all copies are complete, "+
 		"analyze again", x.Path, m.name())}
 }
 

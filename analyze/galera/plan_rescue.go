@@ -76,7 +76,7 @@ func (m *model) salvage() []recovery.Action {
 			", and run the remaining commands in it.")))
 	}
 	return append(out,
-		run("make a full copy. Never work on the original", copies),
+		run("copy the entire data directory. Never work on the original", copies),
 		run("start a temporary server on the copy; "+lowest, server+" &"),
 		run("dump the data. If the dump fails, dump table by table", dump+to))
 }

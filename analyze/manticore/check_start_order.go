@@ -21,8 +21,8 @@ func checkStartOrder(g *group) check.Problems {
 		cost = fmt.Sprintf("If that is %s, all nodes lose %s.", last.name(), prose.Count(lacks, "transaction"))
 	}
 	p := check.New("LWM046", "", evidence,
-		"Do not simply start %s. The first node finds no peer and does not join a cluster. "+
-			"The second node contacts the first, mistakes the reply for a node list, and bootstraps a new history. Its tables then overwrite those of "+
+		"Do not start %s normally. The first node would find no peer. "+
+			"The second node would bootstrap a new cluster, because it mistakes the first node's reply for a node list. Its tables would then overwrite those of "+
 			"each node that joins. %s Hosts that boot together can end up as two clusters that both accept writes.",
 		prose.Join(names(list)), cost)
 	return check.Problems{p.With(rewritten)}

@@ -27,7 +27,7 @@ func checkClusterEntry(g *ranking, m *member) check.Problems {
 				"Restore the entry from another node only if this node's tables are not ahead.")
 		return check.Problems{p.With(replacedByTransfer)}
 	}
-	how := "by EXIT CLUSTER or DELETE CLUSTER"
+	how := "with EXIT CLUSTER or DELETE CLUSTER"
 	if !g.newestServer().atLeast(keepsEntries) {
 		how = "by EXIT CLUSTER, or a failed start removed its entry, as releases before 28.3.1 do"
 	}

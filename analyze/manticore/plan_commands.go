@@ -78,8 +78,8 @@ func (r *procedure) commands() {
 		r.plan.Commands = recovery.Commands(r.starts(false))
 		return
 	}
-	stop := recovery.Each(r.hosts, recovery.Action{Op: recovery.Disable, Why: "do this on every node first. A node that starts on boot would bootstrap " +
-		"its own cluster"})
+	stop := recovery.Each(r.hosts, recovery.Action{Op: recovery.Disable, Why: "finish this step on all nodes first. " +
+		"Otherwise a rebooted node could bootstrap its own cluster"})
 	start := r.starts(true)
 	r.plan.Commands = recovery.Commands(recovery.Guarded(slices.Concat(stop, join.all(), begin.all(), start), r.unchanged))
 	r.plan.Placement = recovery.Commands(recovery.Guarded(slices.Concat(stop, aside, placed, join.stale, begin.stale, start), r.unchanged))

@@ -68,7 +68,7 @@ func Answer(c *analyze.Cluster, given []string, options string, several bool) an
 		r.follow(&a, c, p, given)
 		askWhetherUp(&a, c)
 		if lead(c) != "" && len(c.StartFailures) > 0 && slices.ContainsFunc(a.Now, isCauseFix) {
-			a.Headline = "Fix that first. " + a.Headline
+			a.Headline = "Fix that first. After that, " + asClause(c, a.Headline)
 		}
 	}
 	a.Headline = lead(c) + a.Headline
@@ -226,9 +226,9 @@ func (r *rerun) follow(a *analyze.Answer, c *analyze.Cluster, p *analyze.Plan, g
 		copies := Repair("", "PLAN.json", given, "OUT", "")
 		copies.Does = "build the repaired directories in ./OUT"
 		a.Now = append(a.Now,
-			analyze.Command{Run: r.line("plan") + planFlag(c, 0) + " -o PLAN.json", Does: "write the repair plan to PLAN.json"},
+			analyze.Command{Run: r.line("plan") + planFlag(c, 0) + " -o PLAN.json", Does: "generate the repair plan"},
 			copies,
-			analyze.Command{Run: analyze.Task("Copy ./OUT to your working directory on each host.")})
+			analyze.Command{Run: analyze.Task("Copy ./OUT to each host, into the directory where you will run the next steps.")})
 	}
 	a.Now = append(a.Now, prepareReplay(c, p)...)
 	for _, command := range p.Commands {
@@ -245,9 +245,9 @@ func (r *rerun) follow(a *analyze.Answer, c *analyze.Cluster, p *analyze.Plan, g
 func whichUsed(parted string) string {
 	at, err := time.Parse(time.RFC3339, parted)
 	if err != nil {
-		return "Find out first which side the application was writing to."
+		return "First find out which side the application was writing to."
 	}
-	return "The nodes diverged at " + at.Format(time.DateTime) + ". Find out first which side the application was writing to after that."
+	return "The nodes diverged at " + at.UTC().Format(time.DateTime) + " UTC. First find out which side the application has written to since then."
 }
 
 // touched says what a plan does to the directories.
@@ -308,7 +308,7 @@ func choices(c *analyze.Cluster, ways []analyze.Plan) string {
 	last := len(out) - 1
 	text := "continue from " + strings.Join(out[:last], ", from ") + " or from " + out[last]
 	if provided != "" {
-		text += ". This assumes that " + provided
+		text += ". These choices assume that " + provided
 	}
 	return text + "."
 }

@@ -46,7 +46,10 @@ func withConfirmation(commands []analyze.Command, base analyze.Position) []analy
 	}
 	switch {
 	case probe.Protocol == analyze.GaleraProtocol:
-		expected := []string{"Primary", fmt.Sprintf("a cluster size of at least %d", members)}
+		expected := []string{"Primary"}
+		if members > 1 {
+			expected = append(expected, fmt.Sprintf("a cluster size of at least %d", members))
+		}
 		if position := expectedPosition(commands, base); position > 0 {
 			target.History, target.Position = base.History, position
 			expected = append(expected, "state UUID "+base.History, fmt.Sprintf("a last_committed of at least %d", position))
@@ -59,7 +62,7 @@ func withConfirmation(commands []analyze.Command, base analyze.Position) []analy
 		check.Run += " && " + probe.Members
 		check.Why = fmt.Sprintf("confirm that the %d started members are ONLINE", members)
 	default:
-		check.Why = "confirm that the daemon is ready: the command must exit without an error"
+		check.Why = "confirm that the daemon is ready. This command must succeed"
 	}
 	return append(slices.Clip(commands), check)
 }

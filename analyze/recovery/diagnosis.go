@@ -87,15 +87,15 @@ func askWhetherUp(a *analyze.Answer, c *analyze.Cluster) {
 	at := slices.IndexFunc(a.Now, isStop)
 	names := lists.Map(sites, func(s analyze.Site) string { return s.Node })
 	ask := analyze.Command{Node: strings.Join(names, ", "), Run: sites[0].Serves, Check: true, Preliminary: true, Remote: a.Now[at].Remote}
-	outcomes := "If the check below succeeds, the cluster is up: skip the next steps, and only start the nodes that are down"
+	outcomes := "If this check succeeds, the cluster is up. In that case, start the nodes that are down and skip all other steps"
 	if c.System == "cowsql" && len(c.Plans) > 0 && c.Plans[0].ID == "mend" { // it keeps the membership, so a repaired node can rejoin
-		outcomes = "If the check below succeeds, the cluster is up: do the next steps only on nodes that are down"
+		outcomes = "If this check succeeds, the cluster is up. In that case, apply the next steps only to nodes that are down"
 	}
 	if len(c.Nodes) == 1 {
-		outcomes = "If the check below succeeds, it is up: skip the next steps"
+		outcomes = "If this check succeeds, the server is up and you can skip all other steps"
 	}
 	if c.System == "galera" {
-		outcomes = "If this command connects" + prose.If(len(sites) > 1, " on any of them") + ", skip the next steps and analyze again with --running NODE"
+		outcomes = "If this command connects" + prose.If(len(sites) > 1, " on any of them") + ", do not continue. Instead, rerun lastwrite with --running NODE"
 	}
 	ask.Why = prose.Verb(len(sites), "The server", "The servers") + " may still be running. " + outcomes
 	if sites[len(sites)-1].Serves != ask.Run {
@@ -119,9 +119,9 @@ func runningLead(c *analyze.Cluster) string {
 	case len(running) > 0:
 		return servers(running) + prose.Verb(len(running), " is", " are") + " running. Only if the cluster is down, "
 	case len(withoutQuorum) > 0:
-		return servers(withoutQuorum) + " lost quorum and may still be running: check for running servers first. If all nodes are down, "
+		return servers(withoutQuorum) + " lost quorum and may still be running, so check that first. If all nodes are down, "
 	case len(serving) > 0 && failedToJoin:
-		return servers(serving) + " may still be running: check for running servers first. If all nodes are down, "
+		return servers(serving) + " may still be running, so check that first. If all nodes are down, "
 	}
 	return ""
 }

@@ -90,7 +90,7 @@ func (t Trouble) Remedy() analyze.Command {
 	if t.Cause != nil {
 		task = t.Cause.Fix
 	}
-	why := fmt.Sprintf("the log of %s has \"%s\"", t.Nodes[0], t.Quote.Message())
+	why := fmt.Sprintf("the error log of %s reports \"%s\"", t.Nodes[0], t.Quote.Message())
 	return analyze.Command{Run: analyze.Task(task), Why: why, Does: "remove the cause"}
 }
 
@@ -181,5 +181,5 @@ func BundleEveryNode(h *Host) analyze.Command {
 
 // NeverDisturbPrimary forbids what would take down or split a cluster that still serves.
 func NeverDisturbPrimary() analyze.Command {
-	return analyze.Command{Why: "stop a Primary node, and never bootstrap while any node is Primary"}
+	return analyze.Command{Why: "bootstrap while any node is Primary, and never stop a Primary node"}
 }

@@ -36,7 +36,7 @@ func (h *Host) unitLines(a Action) []string {
 			}
 			return []string{analyze.Task("stop the application that uses this database")}
 		case Bootstrap, Start:
-			return []string{analyze.Task("start the application that embeds this database")}
+			return []string{analyze.Task("start your application")}
 		case Enable, Settle:
 			return nil
 		}

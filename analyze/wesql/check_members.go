@@ -96,6 +96,6 @@ func checkOnlyLoggers(g *group) check.Problems {
 	}
 	p := check.New("LWW034", "", servers[logger].end(),
 		"None of the analyzed nodes has tables: loggers store only the log. "+
-			"The tables must come from a data node or the object store, and later entries from the loggers.")
+			"The tables must come from a data node or the object store. The loggers can then supply the later entries.")
 	return check.Problems{g.unlessTablesExist(p)}
 }

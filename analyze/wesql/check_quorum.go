@@ -23,8 +23,8 @@ func (g *group) rivals(alone *model, others int) check.Problems {
 		return nil
 	}
 	return check.Problems{check.New("LWW059", alone.Name, alone.membersEvidence(),
-		"Once %s leads alone, the other members must never start from their old directories: "+
-			"%d of them form a quorum of the old member list, which causes a split brain. Fence them first.", alone.Name, others)}
+		"If %s becomes the only member, the other members must never start from their old directories. "+
+			"Any %d of them could elect a second leader (split brain), so fence them before that change.", alone.Name, others)}
 }
 
 // checkQuorum counts the usable copies against the number of members.

@@ -101,7 +101,7 @@ func (w *way) title() (analyze.AnswerKind, string) {
 	}
 	nodes := names(w.starting())
 	start := "start " + prose.Join(nodes)
-	if mended := len(edited) + len(repaired); mended == len(nodes) && mended > 1 {
+	if mended := slices.Concat(edited, repaired); len(mended) > 1 && slices.Equal(slices.Sorted(slices.Values(mended)), slices.Sorted(slices.Values(nodes))) {
 		start = "start them" // the title names them already
 	}
 	kind, text := analyze.Begin, start
@@ -116,7 +116,7 @@ func (w *way) title() (analyze.AnswerKind, string) {
 		kind, data = analyze.Repair, ", and rebuild "+prose.Join(lost)+" from the object store"
 	}
 	if d := lists.First(w.dirs, func(d *directory) bool { return d.lender != nil }); d != nil {
-		text = fmt.Sprintf("Copy the log of %s to %[2]s, then start %[2]s first", d.lender.Name, w.base.Name)
+		text = fmt.Sprintf("Copy the consensus log of %s to %[2]s, then start %[2]s first", d.lender.Name, w.base.Name)
 		return analyze.Repair, text + data + prose.If(len(copied) > 0, ". Keep %s down until %s reseeded", prose.Join(copied),
 			prose.Verb(len(copied), "it is", "they are"))
 	}
@@ -231,7 +231,7 @@ func (w *way) actions(written bool) []recovery.Action {
 		if i >= first {
 			a.Why = "it joins as a follower of " + w.base.Name
 		} else if first < len(nodes) {
-			a.Why = "this order ensures that " + w.base.Name + " is elected leader"
+			a.Why = "start only these nodes now, so that " + w.base.Name + " is elected leader"
 		}
 		if options := w.group.remind(m); options != "" {
 			a = startWith(a.Host, options, "it has lost its member list and its vote (LWW037)")
@@ -280,7 +280,7 @@ func (w *way) leader(nodes []*model) recovery.Action {
 		for _, behind := range w.starved(m) {
 			return recovery.Action{Op: recovery.Check, Host: w.base.host(), Text: leaderQuery,
 				Why: fmt.Sprintf("continue when %s is the leader and %s has entry %s too. "+
-					"%s has purged old entries that others need", w.base.Name, behind, prose.Number(w.base.log.Index), m.Name)}
+					"%s must not lead, because it has purged entries that %[2]s needs", w.base.Name, behind, prose.Number(w.base.log.Index), m.Name)}
 		}
 	}
 	if w.orderMatters() {
@@ -304,7 +304,7 @@ func (w *way) applied(later bool) []recovery.Action {
 	for _, d := range w.dirs {
 		if d.model.Node.Role != roleLogger {
 			out = append(out, recovery.Action{Op: recovery.Check, Host: d.model.host(), Text: leaderQuery, Later: later,
-				Why: "wait until LAST_APPLY_INDEX matches the value on the leader. If it gets stuck, reseed the node"})
+				Why: "wait until LAST_APPLY_INDEX is the same as on the leader. Reseed a node whose value stays lower"})
 		}
 	}
 	return out
@@ -573,7 +573,7 @@ func (w *way) rivals() []recovery.Action {
 
 // stop stops the node before its files change.
 func (d *directory) stop() recovery.Action {
-	return recovery.Action{Op: recovery.Stop, Host: d.model.host(), Why: "do this even if it has crashed, so that it cannot restart by itself"}
+	return recovery.Action{Op: recovery.Stop, Host: d.model.host(), Why: "do this even after a crash, to prevent an automatic restart"}
 }
 
 // setAside keeps the original directories of a node.
@@ -618,7 +618,7 @@ func (d *directory) keepTail() []recovery.Action {
 	for _, l := range m.Chain {
 		if l.Listed && l.Log != nil && l.Log.LastIndex >= f.Index {
 			out = append(out, recovery.Action{
-				Op: recovery.Keep, Host: m.host(), Path: m.place(m.host(), l.Path), Why: "at startup the server deletes the uncommitted end of this log",
+				Op: recovery.Keep, Host: m.host(), Path: m.place(m.host(), l.Path), Why: "at startup the server deletes the uncommitted entries at the end of this log",
 			})
 		}
 	}

@@ -53,7 +53,7 @@ func Forbidden(c *analyze.Command) string {
 	case out == "":
 		out = "start " + anyOf(c.Node)
 	case c.Node != "":
-		out += " on " + anyOf(c.Node)
+		out += prose.Either(c.Remote && c.Task() == "", " for ", " on ") + anyOf(c.Node) // kubectl does not run on the node
 	}
 	switch {
 	case c.Why == "":

@@ -9,7 +9,7 @@ import (
 )
 
 // SaveBeforeSteps introduces the commands of Answer.Save.
-const SaveBeforeSteps = "Before the steps, run this here to save the data that would be lost:"
+const SaveBeforeSteps = "Before step 1, save the data that would be lost. On this machine, run:"
 
 // SaveFirst is another wording of SaveBeforeSteps. It stays for the programs that use it.
 const SaveFirst = "First save what would be lost, on the machine with the copies:"
@@ -51,5 +51,5 @@ func SideTables(s *analyze.ForkSide, most int) string {
 // Replayable continues the tables of one of two sides: how many of its transactions can be merged into the other.
 func Replayable(sides []analyze.ForkSide, i int) string {
 	s := &sides[i]
-	return prose.If(s.Compared, "%s%s replayable on %c", prose.If(len(s.Tables) > 0, "; "), prose.Count(s.Replayable, "transaction"), 'B'-i)
+	return prose.If(s.Compared, "%s%d can be replayed on side %c", prose.If(len(s.Tables) > 0, "; "), s.Replayable, 'B'-i)
 }

@@ -160,12 +160,12 @@ func data(c *analyze.Cluster, n *analyze.Node) string {
 	case n.Empty:
 		return "empty: is its disk mounted?"
 	case n.Role == "spare":
-		return "spare, needs no data"
+		return "spare (does not replicate)"
 	case !HasPosition(n):
 		return "position unknown"
 	case !v.Decided && c.Units.Seqnos && n.Position.History != "" && hasOtherHistory(c, n): // the seqnos are no ranking
 		prefix, _, _ := strings.Cut(n.Position.History, "-")
-		return "of cluster UUID " + prefix
+		return "with cluster UUID " + prefix
 	case !v.Decided:
 		return ""
 	case slices.Contains(v.MostRecent, n.Name) && v.Provisional:
@@ -178,7 +178,7 @@ func data(c *analyze.Cluster, n *analyze.Node) string {
 	case best == nil:
 		return ""
 	case best.Position.History != n.Position.History && best.Position.History != "" && n.Position.History != "":
-		return prose.Either(n.Position.Term < best.Position.Term, "has entries from an outdated term", "different history")
+		return prose.Either(n.Position.Term < best.Position.Term, "last entries are from an older term", "different history")
 	case n.Lacks != "":
 		return n.Lacks
 	case n.Position.Index < best.Position.Index && n.Position.Bound == analyze.Exact:
@@ -186,9 +186,9 @@ func data(c *analyze.Cluster, n *analyze.Node) string {
 	case len(n.Damage) > 0:
 		return "damaged"
 	case n.Position.Index >= best.Position.Index && n.Position.Term < best.Position.Term:
-		return "has entries from an outdated term"
+		return "last entries are from an older term"
 	case n.Position.Index >= best.Position.Index && n.Position.Bound == analyze.Exact:
-		return "incomplete"
+		return "incomplete files"
 	}
 	return "behind"
 }

@@ -101,7 +101,7 @@ func (p *page) way(c *analyze.Cluster, last int) {
 	if len(c.Plans) > 0 {
 		if see = c.Plans[0].See; c.Plans[0].Script != "" && len(steps) > 1 {
 			p.blank()
-			p.para(0, bold, "To automate the steps below, generate a script (with an undo option):")
+			p.para(0, bold, "Run the steps below by hand, or generate a script (with undo) that runs them:")
 			p.shell(c.Plans[0].Script)
 		}
 	}

@@ -99,12 +99,12 @@ var severityStyles = map[analyze.Severity]style{analyze.Error: alarm, analyze.Wa
 // more says where the rest is: the page of a finding, "" for none, and those
 // that were left out.
 func (p *page) more(id string, left int) {
-	text := "All details: add -v."
+	text := "Add -v for all details."
 	if left > 0 {
-		text = prose.Count(left, "more finding") + ": add -v."
+		text = "Add -v for " + prose.Count(left, "more finding") + "."
 	}
 	if id != "" {
-		text += " Explanation: lastwrite explain " + id
+		text += " For help, run: lastwrite explain " + id
 	}
 	p.para(body, dim, text)
 }
