@@ -47,9 +47,9 @@ func TestIdentityOfNobody(t *testing.T) {
 func TestLostIdentities(t *testing.T) {
 	dirs := map[string]fstest.MapFS{"n1": k3s(1, "\x00\x00"), "n2": k3s(2, "id 2"), "n3": k3s(3, "")}
 	for want, known := range map[string]map[string]string{
-		"Restore node-id of n1, n2 and n3, then start all 3 nodes":                    nil,
-		"Restore node-id of n2 and n3. Correct node-id on n1, then start all 3 nodes": {"n1": address(1)},
-		"Repair n1, n2 and n3, then start all 3 nodes":                                {"n1": address(1), "n2": address(2)},
+		"Restore node-id of n1, n2 and n3, then start all 3 nodes":                nil,
+		"Restore node-id of n2 and n3. Fix node-id on n1, then start all 3 nodes": {"n1": address(1)},
+		"Repair n1, n2 and n3, then start all 3 nodes":                            {"n1": address(1), "n2": address(2)},
 	} {
 		c := analyzetest.Memory(dirs).Run(t, systems.All(), analyze.Options{Members: known})[0]
 		require.NotEmpty(t, c.Plans)

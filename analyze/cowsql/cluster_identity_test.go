@@ -23,7 +23,7 @@ func TestFurtherCopy(t *testing.T) {
 		"without snapshots": {func(dirs map[string]fstest.MapFS) {
 			maps.DeleteFunc(dirs["copy"], func(name string, _ *fstest.MapFile) bool { return name[0] == 's' })
 		}, "Start all 3 nodes as they are"},
-		"and the member lost its own": {func(dirs map[string]fstest.MapFS) { dirs["n2"]["info.yaml"] = file(nil) }, "Correct info.yaml on n2, then start all 3 nodes"},
+		"and the member lost its own": {func(dirs map[string]fstest.MapFS) { dirs["n2"]["info.yaml"] = file(nil) }, "Fix info.yaml on n2, then start all 3 nodes"},
 		"and another is missing":      {func(dirs map[string]fstest.MapFS) { delete(dirs, "n1") }, "Start both nodes as they are"},
 	} {
 		t.Run(name, func(t *testing.T) {

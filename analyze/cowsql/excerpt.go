@@ -397,7 +397,7 @@ func (l *listed) summary() string {
 		}
 		say("%s", text)
 	}
-	say("File names do not show whether the content is intact, or which term the last entry has.")
+	say("File names cannot prove that the content is intact, and they omit the term of the last entry.")
 	return strings.Join(s, " ")
 }
 

@@ -67,7 +67,7 @@ func TestFilesWithWhichTheApplicationRefuses(t *testing.T) {
 			dirs["m1"][name] = file(text)
 			in := analyzetest.Memory(dirs)
 			p := in.Run(t, systems.All(), analyze.Options{})[0].Plans[0]
-			assert.Equal(t, "Correct "+path.Base(name)+" on m1, then start all 3 nodes", p.Title)
+			assert.Equal(t, "Fix "+path.Base(name)+" on m1, then start all 3 nodes", p.Title)
 			assert.Equal(t, analyze.Edit, p.Kind)
 			p.Steps = slices.DeleteFunc(slices.Clone(p.Steps), func(s analyze.Step) bool { return s.Op == analyze.Archive })
 			made := analyzetest.CarryOut(t, p, in)

@@ -69,7 +69,7 @@ func TestBlankListsAreWrittenAgain(t *testing.T) {
 		d := alone()
 		d[name] = file(nil)
 		p := judge(t, map[string]fstest.MapFS{"n1": d}).Plans[0]
-		assert.Equal(t, "Correct "+name+" on n1, then start it", p.Title)
+		assert.Equal(t, "Fix "+name+" on n1, then start it", p.Title)
 		assert.Contains(t, runs(p, "n1"), address(1))
 	}
 }

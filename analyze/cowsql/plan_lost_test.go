@@ -54,9 +54,9 @@ func TestLostClosedSegment(t *testing.T) {
 	}
 	for lost, headline := range map[string]string{
 		lastSegment: "Segment " + lastSegment + " of n1 is missing. Look for it, or stop the server and take a fresh copy. If that is impossible, " +
-			"rename 1 file on n1 so that the server ignores it, then start n1",
+			"rename 1 file on n1 so that the server ignores it, then start the node",
 		confSegment + " " + middleSegment: "Segment 0000000000000001-0000000000000005 is missing, and the log cannot be replayed without it. " +
-			"Look for that file or a snapshot, or stop n1 and copy it again",
+			"Look for that file or a snapshot, or stop the server and take a fresh copy",
 	} {
 		t.Run(lost, func(t *testing.T) {
 			t.Parallel()

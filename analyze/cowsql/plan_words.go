@@ -157,7 +157,7 @@ func mendTitle(fixes []fix, names []string) (title string, refersToFiles bool) {
 		return fmt.Sprintf("Rename %s on %s", prose.Count(renamed, "file"), nodeLabel(names...)), true
 	case aside > 0:
 		return fmt.Sprintf("Rename %s on %s so that the server ignores %s",
-			prose.Count(aside, "file"), nodeLabel(names...), prose.Verb(aside, "that file", "them")), true
+			prose.Count(aside, "file"), nodeLabel(names...), prose.Verb(aside, "it", "them")), true
 	}
 	return repairTitle(names), false
 }

@@ -96,7 +96,7 @@ func (d *logDiagnosis) prependCause(p *analyze.Plan) {
 	if d.certainCause() == nil {
 		return
 	}
-	p.Title = d.cause() + " Fix that first. After that, " + prose.Clause(p.Title)
+	p.Title = d.cause() + " Fix that before any other step. " + p.Title
 	p.Commands = slices.Insert(p.Commands, 0, d.troubles[0].Remedy())
 }
 

@@ -462,26 +462,16 @@ func (g *group) planRestore() (analyze.Plan, bool) {
 		p.Kind = analyze.Edit
 		p.Title = editsTitle(allEdits, touched, len(g.nodes)) + ", then " + prose.Either(len(touched) == len(r.Nodes), "start them at the same time", prose.Clause(p.Title))
 	}
-	if late := lists.Where(g.nodes, func(m *model) bool {
-		return !slices.Contains(r.Nodes, m) && !g.givesWay(m, g.node(g.verdict.Recommended))
-	}); len(late) > 0 {
-		p.Title += ". Start " + prose.Join(names(late)) + " afterwards"
-	}
-	p.Title += ". Do not bootstrap"
+	w := g.node(g.verdict.Recommended)
+	joiners := lists.Where(g.nodes, func(m *model) bool { return !slices.Contains(r.Nodes, m) && !g.givesWay(m, w) })
+	p.Title += prose.If(len(joiners) > 0, ". Start %s afterwards", prose.Join(names(joiners))) + ". Do not bootstrap"
 	actions = append(actions, allEdits...)
 	for _, m := range r.Nodes {
-		actions = append(actions, recovery.Action{Op: recovery.Start, Host: m.host(), Why: "start these nodes together. " +
-			"Each command blocks until the others are up"})
+		actions = append(actions, recovery.Action{Op: recovery.Start, Host: m.host(), Why: "run the command on these nodes at the same time. " +
+			"It blocks until all of them are up"})
 	}
-	for _, m := range g.nodes {
-		if slices.Contains(r.Nodes, m) {
-			continue
-		}
-		w := g.node(g.verdict.Recommended)
+	for _, m := range joiners {
 		why, a := "do this once the others show wsrep_cluster_status = Primary", g.actionOn(m, w)
-		if g.givesWay(m, w) {
-			continue
-		}
 		all = append(all, a)
 		if a.Loss.Text != "" {
 			p.Loses = append(p.Loses, a.Loss)
@@ -492,17 +482,17 @@ func (g *group) planRestore() (analyze.Plan, bool) {
 			actions = slices.Concat(actions, edits, emptying)
 			why = "do this once the cluster is Primary. The node needs a full state transfer" + g.volume(w)
 		} else {
-			for _, edit := range a.edits(false) {
+			for _, edit := range slices.Concat(a.edits(false), g.withoutOutdatedView(m)) {
 				edit.Later = true
 				actions = append(actions, edit)
 			}
 		}
 		actions = append(actions, recovery.Action{Op: recovery.Start, Host: m.host(), Later: true, Why: why})
 	}
-	p.Loses = append(p.Loses, g.confirmed(g.node(g.verdict.Recommended))...)
+	p.Loses = append(p.Loses, g.confirmed(w)...)
 	recovery.CountOnce(p.Loses, g.oneSide)
-	p.Proof = g.proof(g.node(g.verdict.Recommended), all)
-	p.Commands, p.Never = g.guardedCommands(actions), g.traps(g.node(g.verdict.Recommended))
+	p.Proof = g.proof(w, all)
+	p.Commands, p.Never = g.guardedCommands(actions), g.traps(w)
 	return p, true
 }
 

@@ -73,7 +73,7 @@ func (g *group) planJoinSurvivors(force bool) analyze.Plan {
 		}
 		transfer := prose.Either(a.Kept, "it needs an IST", "it needs an SST"+g.volume(w))
 		if !force && !w.isPrimary() && len(down) > 1 { // a restored Primary Component needs all its members
-			transfer = "start these nodes at the same time. Each command blocks until the others are up"
+			transfer = "run the command on these nodes at the same time. It blocks until all of them are up"
 		}
 		starts = append(starts, recovery.Action{Op: recovery.Start, Host: m.host(), Why: transfer})
 	}

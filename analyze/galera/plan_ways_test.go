@@ -51,7 +51,7 @@ func TestNoSecondCluster(t *testing.T) {
 			clusters := analyzetest.Memory(hosts).Run(t, []analyze.System{System{}}, analyze.Options{})
 			analyzetest.AssertFound(t, clusters, analyzetest.Want{ID: "LWG044", Node: "node2", File: test.file})
 			plan := clusters[0].Plans[0]
-			assert.Regexp(t, "^Edit .*grastate.dat.* on 3 nodes, bootstrap node1, then start the others$", plan.Title)
+			assert.Regexp(t, "^Edit .*grastate.dat.* on all 3 nodes, bootstrap node1, then start the others$", plan.Title)
 			change := slices.IndexFunc(plan.Commands, func(c analyze.Command) bool { return c.Node == "node2" && strings.Contains(c.Run, test.change) })
 			start := slices.IndexFunc(plan.Commands, func(c analyze.Command) bool { return c.Run == "galera_new_cluster" })
 			assert.Greater(t, change, 0, "%v", plan.Commands)
@@ -78,7 +78,7 @@ func TestSmallestChange(t *testing.T) {
 	nodes, _ := analyzetest.Case(t, "galera", "all-killed-under-load")
 	plans := nodes.Run(t, []analyze.System{System{}}, analyze.Options{})[0].Plans
 	assert.Equal(t, analyze.Edit, plans[0].Kind)
-	assert.Equal(t, "Edit grastate.dat on 3 nodes, then start them at the same time. Do not bootstrap", plans[0].Title)
+	assert.Equal(t, "Edit grastate.dat on all 3 nodes, then start them at the same time. Do not bootstrap", plans[0].Title)
 	for _, n := range []string{"node1", "node2", "node3"} {
 		assert.True(t, slices.ContainsFunc(plans[0].Commands, func(c analyze.Command) bool {
 			return slices.Contains(strings.Split(c.Node, ", "), n) && strings.Contains(c.Run, "s/^seqno:.*/seqno:   9")
@@ -92,7 +92,7 @@ func TestSmallestChange(t *testing.T) {
 		}
 	}
 	require.Equal(t, analyze.Edit, p.Kind)
-	assert.Equal(t, "Edit grastate.dat on 3 nodes, bootstrap node1, then start the others", p.Title)
+	assert.Equal(t, "Edit grastate.dat on all 3 nodes, bootstrap node1, then start the others", p.Title)
 	const unchanged = `grep -qw 'seqno:\s*-1' /var/lib/mysql/grastate.dat && grep -qw 'b253-eafecd97094f 3' /var/lib/mysql/gvwstate.dat && `
 	const file = " /var/lib/mysql/grastate.dat || ! echo STOP: analyze again"
 	assert.Equal(t, []string{
@@ -130,8 +130,20 @@ func TestRestoredWithoutPositions(t *testing.T) {
 	}
 	plans := judged(t, analyze.Options{}, list...)[0].Plans
 	require.Len(t, plans, 1)
-	assert.Equal(t, "Edit grastate.dat on n1, bootstrap it, then start the others", plans[0].Title)
+	assert.Equal(t, "Edit grastate.dat on n1, bootstrap n1, then start the others", plans[0].Title)
 	assert.Contains(t, plans[0].Unproven, "the nodes were not compared")
+}
+
+func TestLateJoinerLosesItsOutdatedView(t *testing.T) {
+	history := append(members("n1", "n2", "n3", "n4"), writes("w", 20)...)
+	c := judged(t, analyze.Options{},
+		node(t, "n1", 1, history).crashed(21).in(6, 0, 2), node(t, "n2", 1, history).crashed(21).in(6, 1, 2),
+		node(t, "n3", 1, history[:15]).crashed(15).in(5, 2, 4), node(t, "n4", 1, history[:10]).crashed(10).in(4, 3, 4))[0]
+	plan := lists.First(c.Plans, func(p analyze.Plan) bool { return p.ID == "restore-primary-component" })
+	assert.Contains(t, plan.Title, "Start n3 and n4 afterwards")
+	renames := lists.Where(plan.Commands, func(c analyze.Command) bool { return strings.Contains(c.Run, "gvwstate.dat.before-recovery") })
+	require.Len(t, renames, 1)
+	assert.Equal(t, "n4", renames[0].Node)
 }
 
 // A restored snapshot has the view of its time, and its node was a member of later ones.

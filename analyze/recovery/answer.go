@@ -68,7 +68,7 @@ func Answer(c *analyze.Cluster, given []string, options string, several bool) an
 		r.follow(&a, c, p, given)
 		askWhetherUp(&a, c)
 		if lead(c) != "" && len(c.StartFailures) > 0 && slices.ContainsFunc(a.Now, isCauseFix) {
-			a.Headline = "Fix that first. After that, " + asClause(c, a.Headline)
+			a.Headline = "Fix that before any other step. " + a.Headline
 		}
 	}
 	a.Headline = lead(c) + a.Headline

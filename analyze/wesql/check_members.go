@@ -21,7 +21,7 @@ func checkOwnMembership(g *membership, m *model) (found check.Problems) {
 	}
 	if m.forced() {
 		p := check.New("LWW029", m.Name, m.membersEvidence(),
-			"The member list of %s has only itself, after empty slots: it was started with raft_replication_force_single_mode and no longer knows the "+
+			"The member list of %s has only itself and empty slots: it was started with raft_replication_force_single_mode and no longer knows the "+
 				"other members.", m.Name)
 		p = p.With(check.NeedsResync|check.ResyncsPeers|check.Demoted).Because("%s was forced to be the only member", m.Name)
 		if len(g.servers()) == 1 {

@@ -174,7 +174,7 @@ func TestNodeWithoutTables(t *testing.T) {
 	assert.Equal(t, []string{"n1", "n3"}, c.Verdict.MostRecent)
 	assert.Contains(t, c.Verdict.Reason, "n2 continues to term 2, entry 20, but its tables are unusable")
 	p, out := kept(t, in)
-	assert.Contains(t, p.Title, "Copy the log of n2 to n1, then start n1 first")
+	assert.Contains(t, p.Title, "Copy the consensus log of n2 to n1, then start n1 first")
 	assert.Empty(t, p.Loses)
 	assert.EqualValues(t, 20, run(t, out, analyze.Options{})[0].Nodes[0].Position.Index)
 	assert.Contains(t, commands(p.Commands), "n1: cp -a OUT/n1/master-bin.000001 /var/lib/wesql/master-bin.000001")
@@ -185,7 +185,7 @@ func TestNodeWithoutTables(t *testing.T) {
 func TestCopiesVote(t *testing.T) {
 	whole := tables(build(1, filled(1, 18)), row{term: 2, members: list3 + "@1", applied: 18, workers: 4})
 	c := run(t, analyzetest.Nodes{"n1": whole, "n2": without("ibdata1")}, analyze.Options{Lost: []string{"10.0.0.3"}})[0]
-	assert.Contains(t, c.Plans[0].Title, "Copy the log of n2 to n1, then start n1 first")
+	assert.Contains(t, c.Plans[0].Title, "Copy the consensus log of n2 to n1, then start n1 first")
 	assert.NotContains(t, commands(c.Plans[0].Commands), "force-single-mode")
 	for _, f := range c.Findings {
 		assert.NotContains(t, []string{"LWW026", "LWW059"}, f.ID, f.Detail)
@@ -267,7 +267,7 @@ func TestLogThatIsGone(t *testing.T) {
 	put(n2, first, string(filled(2, 12).Bytes))
 	put(n2, index, "./master-bin.000001\n./master-bin.000002\n")
 	p := run(t, three(n2), analyze.Options{})[0].Plans[0]
-	assert.Equal(t, "the end of the log of n2 is missing", p.Unproven)
+	assert.Equal(t, "the log of n2 is missing its end", p.Unproven)
 }
 
 // TestFindsLogsBesideData: hosts whose log lies elsewhere are one node each, also

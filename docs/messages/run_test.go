@@ -49,7 +49,7 @@ func TestLastRunOfRealLogs(t *testing.T) {
 		{"cluster-name-member", messages.Stopped, "none", "wsrep_cluster_name differs"},
 		{"sst-password-joiner", messages.Failed, "none", "none"},
 		{"sst-password-donor", messages.Stopped, "none", "password of wsrep_sst_auth"},
-		{"backup-stray-directory", messages.Failed, "cannot read a directory", "none"},
+		{"backup-stray-directory", messages.Failed, "cannot read a subdirectory", "none"},
 		{"backup-completed", messages.Stopped, "none", "none"},
 		{"no-quorum", messages.NonPrimary, "none", "none"},
 	}

@@ -230,7 +230,7 @@ func TestMissing(t *testing.T) {
 		{"closed-segment-checksum-middle", "n1", []rebuild.Range{{First: 1, Last: 149}}, nil}, // a flipped bit is flipped back
 		{"closed-segment-gap-past-snapshot", "n3", []rebuild.Range{{First: 280, Last: 280}}, []string{"entry 281 is missing or unreadable"}},
 		{"open-segment-counter-gap", "n1", []rebuild.Range{{First: 1, Last: 1}},
-			[]string{"open-2 has entries, but the entries of open-1 are in neither an open nor a closed segment"}},
+			[]string{"open-2 has entries, but the preceding segment open-1 is missing"}},
 		{"five-nodes-voter-standby-spare", "n5", nil, []string{"there is neither a log entry nor a snapshot"}},
 	}
 	for _, tt := range tests {
