@@ -19,14 +19,14 @@ func checkIgnoredFiles(g *parting, m *member) (found check.Problems) {
 	}
 	for _, f := range m.closed {
 		if n := f.content(); f.Begins > 0 && f.promised() == uint64(n.Len()) {
-			why := "This segment is misnamed as preceding the log: its pages were changed after all others"
+			why := "A segment has a wrong name, which places it before the log. Its pages were changed after all others"
 			if f.Name.First == 1 {
-				why = "This segment is misnamed as the first of the log. Its first entry is not a configuration, and its pages belong to a larger database " +
-					"than the latest snapshot"
+				why = "A segment has a wrong name, which places it at the start of the log. Its first entry is not a configuration, " +
+					"and its pages belong to a larger database than the latest snapshot"
 			}
 			found = append(found, m.raftDamage("LWC019", m.whole(f.Name.File, prose.Count(n.Len(), "valid entry")),
-				"%s. Old releases gave the last segment such a name (canonical/raft issue 199). The server skips it; "+
-					"%s %s at the end of the log.", why, prose.Count(n.Len(), "entry"), prose.Verb(n.Len(), "belongs", "belong")))
+				"%s. Old releases gave the last segment such a name (canonical/raft issue 199). The server skips the segment, although "+
+					"its %s %s at the end of the log.", why, prose.Count(n.Len(), "entry"), prose.Verb(n.Len(), "belongs", "belong")))
 		}
 	}
 	if len(tmp) > 0 {

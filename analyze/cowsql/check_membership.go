@@ -36,9 +36,9 @@ func checkMembership(g *parting, m *member) check.Problems {
 			m.Copy, position(g.member(m.Copy).Node.Position), m.Copy, hint)
 	case m.Node.Member == "no":
 		p = check.New("LWC046", m.name(), m.itself(fmt.Sprintf("id %d", m.ID)),
-			"The configuration at index %s of %s does not list ID %d. This node's log ends at %s, before its removal. "+
+			"This node's ID %d is missing from the member list in the log of %s (index %s). Its own log ends at %s, before its removal. "+
 				"It must not come back into the cluster.",
-			prose.Number(g.refIndex), g.refNode.name(), m.ID, position(m.Node.Position))
+			m.ID, g.refNode.name(), prose.Number(g.refIndex), position(m.Node.Position))
 	case m.isSpare():
 		p = check.New("LWC047", m.name(), m.itself("role spare"),
 			"A spare neither votes nor receives the log; its data dates from when it joined. It is never used as a source.")

@@ -38,7 +38,7 @@ func checkTrustStore(g *group, _ *member) (found check.Problems) {
 			source = donor.name()
 		}
 		p := check.New("LWC088", m.name(), m.place(parse.Span{File: m.trustStore()}, prose.Count(len(m.Layout.TrustStore), "record")),
-			"Its trust store has no record of any other member, so it rejects their connections, including database traffic. Its data is not affected.")
+			"The trust store lists no other member, so the daemon rejects all cluster connections, including database traffic. The data is not affected.")
 		if donor == nil && len(m.Layout.Certificates) == 0 { // the copies may have been made without any certificate
 			p.Severity, p.Detail = analyze.Warning, "The copy of its trust store has no record of any other member. "+
 				"If the same is true on the host, it rejects their connections."

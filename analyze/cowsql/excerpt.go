@@ -288,8 +288,9 @@ func (l *listed) judge() {
 			words = fmt.Sprintf(" The server does not start: %q.", l.load.err())
 		}
 		l.add(id, cowsql.ClosedName(h.First, h.Last), "not listed", "%s %s missing (%s): no listed segment contains %s, and the log continues after the "+
-			"gap.%s Another node or another copy may have %s: compare its listing. Do not delete the segment after the gap.",
-			prose.Sentence(prose.Range("index", h.First, h.Last)), prose.Verb(n, "is", "are"), prose.Count(n, "entry"), prose.Verb(n, "it", "them"), words, prose.Verb(n, "it", "them"))
+			"gap.%s Another node or a backup may have the missing %s. Do not delete the segment after the gap.",
+			prose.Sentence(prose.Range("index", h.First, h.Last)), prose.Verb(n, "is", "are"), prose.Count(n, "entry"), prose.Verb(n, "it", "them"), words,
+			prose.Verb(n, "entry", "entries"))
 	}
 	for i, f := range l.closed {
 		if i > 0 && f.Name.First <= l.closed[i-1].Name.Last && f.Name.Last >= f.Name.First {

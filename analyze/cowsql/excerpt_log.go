@@ -65,7 +65,7 @@ func (l *listed) judgeLoggedDamage() {
 		consequence = fmt.Sprintf("The snapshot at index %s has the same entries, if it is intact. Back up the directory, "+
 			"then move this segment and all older segments out of the data directory.", prose.Number(l.pairs[n-1].Index))
 	}
-	l.advised = fmt.Sprintf("The last start of %s failed because segment %s is damaged. %s", l.Name, name.File, consequence)
+	l.advised = fmt.Sprintf("The last start of %s failed because segment %s is damaged. %s", prose.Name(l.Name), name.File, consequence)
 	l.add("LWC110", name.File, line, "\"%s\"", line)
 	l.Found[len(l.Found)-1].Impact.Harmless = "it concerns a failed start, not data that a plan keeps"
 }

@@ -26,7 +26,7 @@ func (g *group) askForLost(p analyze.Plan) analyze.Plan {
 	}
 	if file != "" {
 		p.Sought = true
-		beginTitle(&p, fmt.Sprintf("Segment %s of %s is missing. Look for it, or stop the server and take a fresh copy. "+
+		beginTitle(&p, fmt.Sprintf("Segment %s on %s is missing. Look for it, or stop the server and take a fresh copy. "+
 			"If that is impossible, ", file, w.name()))
 	}
 	return p

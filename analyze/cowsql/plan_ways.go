@@ -302,7 +302,7 @@ func (g *group) addDirectory(p *analyze.Plan, m *member, dir *repairedDirectory,
 func upgradePlan(node string, all []string) analyze.Plan {
 	return analyze.Plan{
 		ID: "upgrade-lxd", Kind: analyze.Wait, Base: node,
-		Title:    "Reinstall the LXD version that ran before (or 3.14), and restore the database's .bak files. Then start LXD, stop it cleanly, and upgrade.",
+		Title:    "Reinstall the LXD version that ran before; 3.14 also works. Restore the database's .bak files, start LXD, and stop it cleanly. Then upgrade.",
 		Loses:    []analyze.Loss{{Node: node, Text: "unknown: lastwrite does not read this database"}},
 		Unproven: "lastwrite does not read the database of LXD 3.14 and older",
 		Proof:    analyze.Proof{Kept: all, Handled: []analyze.FindingRef{{ID: "LWC068", Node: node}}},

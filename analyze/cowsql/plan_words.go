@@ -3,7 +3,6 @@ package cowsql
 import (
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -70,6 +69,11 @@ func (g *group) wordFixes(p *draft, fixes []fix) {
 		}
 	}
 	start := startAll(len(names))
+	if len(g.startRest()) > 0 { // the steps start more nodes than the table shows
+		start = "start all members"
+	} else if slices.ContainsFunc(g.members, func(m *member) bool { return m.Node.Member == "no" }) {
+		start = "start " + nodeLabel(names...)
+	}
 	commands, out := g.inPlace(p, fixes)
 	p.Commands = commands
 	update := fixTitle(p.preparations())
@@ -121,12 +125,10 @@ func startAll(nodes int) string {
 
 func repairTitle(names []string) string { return "Repair " + nodeLabel(names...) }
 
-// wordOrNumber matches a name that would read as part of a sentence, such as "live" or "1".
-var wordOrNumber = regexp.MustCompile(`^([a-z]+|[0-9]+)$`)
-
-// nodeLabel names nodes in a title. It puts "node" before a name that does not look like one.
+// nodeLabel names nodes in a title, with the word "node" if a name needs quotes.
 func nodeLabel(names ...string) string {
-	return prose.If(len(names) > 0 && wordOrNumber.MatchString(names[0]), "%s ", prose.Verb(len(names), "node", "nodes")) + prose.Join(names)
+	quoted := lists.Map(names, prose.Name)
+	return prose.If(!slices.Equal(quoted, names), "%s ", prose.Verb(len(names), "node", "nodes")) + prose.Join(quoted)
 }
 
 // mendTitle says what is done where a single kind of change is enough. refersToFiles tells that a following "it" could mean a file.
@@ -156,8 +158,8 @@ func mendTitle(fixes []fix, names []string) (title string, refersToFiles bool) {
 	case renamed > 0:
 		return fmt.Sprintf("Rename %s on %s", prose.Count(renamed, "file"), nodeLabel(names...)), true
 	case aside > 0:
-		return fmt.Sprintf("Rename %s on %s so that the server ignores %s",
-			prose.Count(aside, "file"), nodeLabel(names...), prose.Verb(aside, "it", "them")), true
+		return fmt.Sprintf("Rename %s%s on %s so that the server ignores %s",
+			prose.Count(aside, "file"), prose.If(len(names) > 1, " in total"), nodeLabel(names...), prose.Verb(aside, "it", "them")), true
 	}
 	return repairTitle(names), false
 }

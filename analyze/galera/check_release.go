@@ -66,7 +66,7 @@ func (m *model) carriedOut(h *recovery.Host) []recovery.Action {
 	line := copies + "docker run --rm -u 0 --entrypoint ''" + mounts + recovery.Line(" %s %s --user=root --wsrep-recover --datadir=%s", image, server, m.Layout.hostData()) + m.formats() + owners
 	return []recovery.Action{{Op: recovery.Run, Host: h, Text: line,
 		Why: "back up the data and apply the redo log with " + maker + " " + was.short() +
-			". The newer release cannot read this redo log, but starts once it has been applied"}}
+			". The newer release cannot read this redo log, and can start only after this step"}}
 }
 
 // formats are the options without which a server does not find or open the files.

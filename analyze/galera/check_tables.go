@@ -90,8 +90,8 @@ func tableLoss(w *model) analyze.Loss {
 		return analyze.Loss{Node: w.name(), Text: fmt.Sprintf("the latest writes to %s %s: %s out of date",
 			prose.Verb(n, "table", "tables"), fileList(tables), prose.Verb(n, "its file is", "their files are"))}
 	}
-	return analyze.Loss{Node: w.name(), Text: fmt.Sprintf("the data of %s %s unless %s first",
-		prose.Verb(n, "table", "tables"), fileList(tables), prose.Verb(n, "its file is restored", "their files are restored"))}
+	return analyze.Loss{Node: w.name(), Text: fmt.Sprintf("the data of %s %s if %s cannot be restored",
+		prose.Verb(n, "table", "tables"), fileList(tables), prose.Verb(n, "its file", "their files"))}
 }
 
 func (g *comparison) fileEvidence(m *model, files []string, quote string) []analyze.Evidence {

@@ -33,7 +33,9 @@ func (g *group) lacks(m *model) string {
 	case t.data() == 0:
 		return "same data (missed only membership changes)"
 	case t.data() < distance: // the rest are view changes, or failed certification
-		return fmt.Sprintf("%s behind (plus %s without data)", prose.Count(t.data(), "transaction"), prose.Count(distance-t.data(), "seqno"))
+		views, skipped := prose.Count(t.Views, "view change"), prose.Count(t.Skipped, "failed write set")
+		return fmt.Sprintf("%d behind (%s%s%s)", distance, prose.Count(t.data(), "transaction"),
+			prose.If(t.Views > 0, ", %s", views), prose.If(t.Skipped > 0, ", %s", skipped))
 	}
 	return prose.Count(t.data(), "transaction") + " behind"
 }

@@ -171,15 +171,16 @@ func (g *group) word(p *analyze.Plan, w *model, actions []nodeAction) {
 		p.Kind = analyze.Edit
 		p.Title = editsTitle(edits, touched, len(actions)) + prose.Either(len(actions) > 1, ", ", ", then ") + "bootstrap " + w.name()
 	}
-	if index := lostBinlog(actions); index != "" {
-		p.Title = fmt.Sprintf("Rename %s on each node whose last binary log is missing, %sbootstrap %s", index, prose.If(len(actions) == 1, "then "), w.name())
+	if index, nodes := lostBinlog(actions); index != "" {
+		p.Title = fmt.Sprintf("The last binary log is missing on %s. Rename %s there, %sbootstrap %s",
+			prose.Join(nodes), index, prose.If(len(actions) == 1, "then "), w.name())
 	}
 	if from := w.aside(); from != "" {
 		p.Kind, p.Title = analyze.Edit, fmt.Sprintf("Rename %s to %s on %s, then bootstrap it", path.Base(from), path.Base(w.host().Data), strings.TrimSuffix(w.name(), "/"+path.Base(from)))
 	}
 	if w.Backup != nil {
 		p.Restored = true
-		p.Title = fmt.Sprintf("Restore the backup (%s), then bootstrap the restored node", w.name())
+		p.Title = fmt.Sprintf("Restore the backup named %s, then bootstrap the restored node", w.name())
 	}
 	if len(w.Lost) > 0 {
 		p.Kind, p.Title = analyze.Edit, fmt.Sprintf("Restore %s of %s, then "+
@@ -189,7 +190,7 @@ func (g *group) word(p *analyze.Plan, w *model, actions []nodeAction) {
 		p.Title = w.name() + " " + w.Log.Unreplicated.wrote() + " without replication. " + p.Title +
 			prose.Verb(others, ", then rejoin the other node", ", then rejoin the others") + " with a full state transfer"
 	} else if others > 0 {
-		p.Title += prose.Verb(len(g.nodes)-1, ", then start the other node", ", then start the others")
+		p.Title += prose.Verb(others+len(g.arbitratorNodes()), ", then start the other node", ", then start the others")
 	}
 	p.Never = g.traps(w)
 }
@@ -464,7 +465,7 @@ func (g *group) planRestore() (analyze.Plan, bool) {
 	}
 	w := g.node(g.verdict.Recommended)
 	joiners := lists.Where(g.nodes, func(m *model) bool { return !slices.Contains(r.Nodes, m) && !g.givesWay(m, w) })
-	p.Title += prose.If(len(joiners) > 0, ". Start %s afterwards", prose.Join(names(joiners))) + ". Do not bootstrap"
+	p.Title += prose.If(len(joiners) > 0, ". Afterwards, start %s", prose.Join(names(joiners))) + ". Do not bootstrap"
 	actions = append(actions, allEdits...)
 	for _, m := range r.Nodes {
 		actions = append(actions, recovery.Action{Op: recovery.Start, Host: m.host(), Why: "run the command on these nodes at the same time. " +

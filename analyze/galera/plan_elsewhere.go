@@ -70,8 +70,7 @@ func (m *model) fetch(x place) recovery.Action {
 	if archive.MatchString(m.Node.Path) {
 		line = analyze.Task(recovery.Line("Unpack %s, and copy %s of %s into it under the same path.", m.Node.Path, x.Path, m.name()))
 	}
-	return recovery.Action{Op: recovery.Run, Host: &recovery.Host{}, Text: line, Why: fmt.Sprintf("copy %s from %s. When all copies are complete, "+
-		"analyze again", x.Path, m.name())}
+	return recovery.Action{Op: recovery.Run, Host: &recovery.Host{}, Text: line, Why: fmt.Sprintf("copy %s from %s", x.Path, m.name())}
 }
 
 // pathList names places, each once.
@@ -113,12 +112,12 @@ func provided(p *analyze.Plan, actions []nodeAction) {
 }
 
 // lostBinlog is the index of a binary log of a node that is kept, whose newest file
-// is not there, "" if there is none.
-func lostBinlog(actions []nodeAction) string {
+// is not there, "" if there is none. nodes are all such nodes.
+func lostBinlog(actions []nodeAction) (index string, nodes []string) {
 	for _, a := range actions {
 		if o := lists.First(a.Obstacles, func(o obstacle) bool { return o.Absent && o.ofBinlog() }); a.Kept && o.Absent {
-			return path.Base(o.Without[0])
+			index, nodes = cmp.Or(index, path.Base(o.Without[0])), append(nodes, a.name())
 		}
 	}
-	return ""
+	return index, nodes
 }

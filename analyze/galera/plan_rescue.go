@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
@@ -34,8 +35,8 @@ func (g *group) planSalvage(m *model) (analyze.Plan, bool) {
 		lost = cmp.Or(lost, "the data files and the redo log do not belong together")
 	}
 	if absent := m.Engine.Absent; len(absent) > 0 {
-		p.Title = fmt.Sprintf("First look for %s or a backup. If you find neither, dump the readable data of %s and load it into "+
-			"a new cluster", fileList(absent), m.name())
+		p.Title = fmt.Sprintf("The data directory of %s is missing %s. First look for %s or a backup. If you find neither, dump the readable data of %[1]s and load it into "+
+			"a new cluster", m.name(), fileList(absent), prose.Verb(len(absent), "that file", "those files"))
 	}
 	p.Warnings = append(p.Warnings,
 		why+" The latest consistent state is a backup, if there is one: look for it first.",

@@ -140,7 +140,7 @@ func TestLateJoinerLosesItsOutdatedView(t *testing.T) {
 		node(t, "n1", 1, history).crashed(21).in(6, 0, 2), node(t, "n2", 1, history).crashed(21).in(6, 1, 2),
 		node(t, "n3", 1, history[:15]).crashed(15).in(5, 2, 4), node(t, "n4", 1, history[:10]).crashed(10).in(4, 3, 4))[0]
 	plan := lists.First(c.Plans, func(p analyze.Plan) bool { return p.ID == "restore-primary-component" })
-	assert.Contains(t, plan.Title, "Start n3 and n4 afterwards")
+	assert.Contains(t, plan.Title, "Afterwards, start n3 and n4")
 	renames := lists.Where(plan.Commands, func(c analyze.Command) bool { return strings.Contains(c.Run, "gvwstate.dat.before-recovery") })
 	require.Len(t, renames, 1)
 	assert.Equal(t, "n4", renames[0].Node)

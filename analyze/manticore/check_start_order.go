@@ -22,7 +22,7 @@ func checkStartOrder(g *group) check.Problems {
 	}
 	p := check.New("LWM046", "", evidence,
 		"Do not start %s normally. The first node would find no peer. "+
-			"The second node would bootstrap a new cluster, because it mistakes the first node's reply for a node list. Its tables would then overwrite those of "+
+			"The second node would contact the first and then bootstrap a new cluster. Its tables would then overwrite those of "+
 			"each node that joins. %s Hosts that boot together can end up as two clusters that both accept writes.",
 		prose.Join(names(list)), cost)
 	return check.Problems{p.With(rewritten)}

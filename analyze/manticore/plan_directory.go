@@ -212,7 +212,7 @@ func (d *directory) config() string {
 		return ""
 	}
 	if !whole {
-		d.edits[name] = []recovery.Action{{Op: recovery.EditList, Lists: lists, Why: "each node list must contain only the bootstrap node"}}
+		d.edits[name] = []recovery.Action{{Op: recovery.EditList, Lists: lists, Why: "the command reduces the list of peers to the node that will bootstrap"}}
 	}
 	slices.SortStableFunc(edits, func(a, b edit) int { return int(a.at - b.at) })
 	s := analyze.Step{Op: analyze.Assemble, File: name, Because: because}

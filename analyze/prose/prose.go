@@ -4,6 +4,7 @@ package prose
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -152,3 +153,9 @@ func Either(yes bool, one, other string) string {
 	}
 	return other
 }
+
+// wordOrNumber matches a name that would read as part of a sentence, such as "now" or "1".
+var wordOrNumber = regexp.MustCompile(`^([a-z.]+|[0-9]+)$`)
+
+// Name returns the name of a node for use in a sentence, in quotes if it does not look like a name.
+func Name(name string) string { return Either(wordOrNumber.MatchString(name), `"`+name+`"`, name) }

@@ -160,7 +160,7 @@ func (r *rerun) askForMissing(a *analyze.Answer, c *analyze.Cluster, given []str
 	a.Headline = fmt.Sprintf("Do not start anything yet: %s%s %s not provided and may be ahead.",
 		members, prose.Join(lists.Map(missing, c.MemberLabel)), prose.Verb(len(missing), "was", "were"))
 	if best != "" && len(c.Nodes) > 1 {
-		a.Headline += fmt.Sprintf(" %s is the most advanced so far.", best)
+		a.Headline += fmt.Sprintf(" %s is the most advanced so far.", prose.Name(best))
 	}
 	if slices.ContainsFunc(missing, untypable) {
 		a.Now = append(a.Now, analyze.Command{Run: "lastwrite analyze " + r.paths + r.options + " NAME=DIRECTORY", Why: "once you have the missing data " +
@@ -275,6 +275,7 @@ func healthy(c *analyze.Cluster) bool {
 // same one, with what each of them loses.
 func choices(c *analyze.Cluster, ways []analyze.Plan) string {
 	var out, bases []string
+	costs := ""
 	one := !slices.ContainsFunc(ways, func(p analyze.Plan) bool { return p.Base != ways[0].Base })
 	provided := ways[0].Provided // said once if it is the same for all
 	if one || slices.ContainsFunc(ways, func(p analyze.Plan) bool { return p.Provided != provided }) {
@@ -286,16 +287,16 @@ func choices(c *analyze.Cluster, ways []analyze.Plan) string {
 			continue
 		}
 		bases = append(bases, p.Base)
-		text := p.Base
+		text, subject := prose.Name(p.Base), "Choosing "+prose.Name(p.Base)
 		if one {
-			text = asClause(c, p.Title)
+			text, subject = fmt.Sprintf("(%d) %s", len(bases), asClause(c, p.Title)), fmt.Sprintf("Option %d", len(bases))
 		}
 		if len(p.Loses) > 0 && unproven(c, p) == "" {
 			l := losses(c, p)
 			if provided != "" {
 				l = counted(c, p)
 			}
-			text += " (" + l.Text + ")"
+			costs += " " + subject + " " + l.Text + "."
 		}
 		out = append(out, text)
 	}
@@ -303,20 +304,17 @@ func choices(c *analyze.Cluster, ways []analyze.Plan) string {
 	case len(out) < 2:
 		return ways[0].Title + "."
 	case one:
-		return "either " + strings.Join(out, ", or ") + "."
+		return "either " + strings.Join(out, ", or ") + "." + costs
 	}
 	last := len(out) - 1
-	text := "continue from " + strings.Join(out[:last], ", from ") + " or from " + out[last]
-	if provided != "" {
-		text += ". These choices assume that " + provided
-	}
-	return text + "."
+	text := "continue from " + strings.Join(out[:last], ", from ") + " or from " + out[last] + "."
+	return text + costs + prose.If(provided != "", " These choices assume that %s.", provided)
 }
 
 // way says what one of several plans does, after "to".
 func way(p *analyze.Plan, ways []analyze.Plan) string {
 	if slices.ContainsFunc(ways, func(q analyze.Plan) bool { return q.Base != p.Base }) {
-		return "continue from " + p.Base
+		return "continue from " + prose.Name(p.Base)
 	}
 	return prose.Clause(p.Title)
 }

@@ -89,7 +89,7 @@ func askWhetherUp(a *analyze.Answer, c *analyze.Cluster) {
 	ask := analyze.Command{Node: strings.Join(names, ", "), Run: sites[0].Serves, Check: true, Preliminary: true, Remote: a.Now[at].Remote}
 	outcomes := "If this check succeeds, the cluster is up. In that case, start the nodes that are down and skip all other steps"
 	if c.System == "cowsql" && len(c.Plans) > 0 && c.Plans[0].ID == "mend" { // it keeps the membership, so a repaired node can rejoin
-		outcomes = "If this check succeeds, the cluster is up. In that case, apply the next steps only to nodes that are down"
+		outcomes = "If this check succeeds, the cluster is up. In that case, skip the next steps on every node whose server is running"
 	}
 	if len(c.Nodes) == 1 {
 		outcomes = "If this check succeeds, the server is up and you can skip all other steps"
@@ -97,8 +97,13 @@ func askWhetherUp(a *analyze.Answer, c *analyze.Cluster) {
 	if c.System == "galera" {
 		outcomes = "If this command connects" + prose.If(len(sites) > 1, " on any of them") + ", do not continue. Instead, rerun lastwrite with --running NODE"
 	}
-	ask.Why = prose.Verb(len(sites), "The server", "The servers") + " may still be running. " + outcomes
-	if sites[len(sites)-1].Serves != ask.Run {
+	ask.Why = prose.Verb(len(sites), "The server", "The servers") + " may still be running"
+	if task := ask.Task(); task != "" { // the outcomes follow the instruction that they refer to
+		ask.Run = analyze.Task(task + " " + outcomes + ".")
+	} else {
+		ask.Why += ". " + outcomes
+	}
+	if sites[len(sites)-1].Serves != sites[0].Serves {
 		ask.Why += fmt.Sprintf(". The command is for %s; adapt it for the others", names[0])
 	}
 	a.Now = slices.Insert(a.Now, at, ask)

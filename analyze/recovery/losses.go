@@ -116,7 +116,7 @@ func heldElsewhere(list []analyze.Loss, base string, total uint64) string {
 	for _, x := range others {
 		n += x.Entries - x.Uncounted
 	}
-	return prose.If(0 < n && n < total, ": %d from %s, and %d from %s", n, prose.Join(holders(others)), total-n, base)
+	return prose.If(0 < n && n < total, ": %d on %s, and %d on %s itself", n, prose.Join(lists.Map(holders(others), prose.Name)), total-n, prose.Name(base))
 }
 
 // holders are the nodes that hold what is given up.

@@ -32,7 +32,7 @@ func (h *Host) unitLines(a Action) []string {
 		switch a.Op {
 		case Stop, Disable:
 			if h.Data == unknownDir {
-				return []string{analyze.Task("Use your application's own stop command. " + unknownDir + " stands for its data directory.")}
+				return []string{analyze.Task("Use your application's own stop command. " + unknownDir + " in later steps stands for its data directory.")}
 			}
 			return []string{analyze.Task("stop the application that uses this database")}
 		case Bootstrap, Start:

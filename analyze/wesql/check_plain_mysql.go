@@ -33,6 +33,6 @@ func checkSystemTablespaces(_ *membership, m *model) check.Problems {
 	return check.Problems{check.New("LWW050", m.Name, found,
 		"There are two system tablespaces: ibdata with flush LSN %d and ibdata1 with %d. "+
 			"The redo log's checkpoint is %d, so %s is in use and the other is a leftover. "+
-			"Start the server with --innodb_data_file_path=%s:10M:autoextend.",
+			"Start the server with --innodb-data-file-path=%s:10M:autoextend.",
 		lsn["ibdata"], lsn["ibdata1"], m.Redo.Checkpoint, live, live)}
 }

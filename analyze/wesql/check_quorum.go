@@ -23,8 +23,8 @@ func (g *group) rivals(alone *model, others int) check.Problems {
 		return nil
 	}
 	return check.Problems{check.New("LWW059", alone.Name, alone.membersEvidence(),
-		"If %s becomes the only member, the other members must never start from their old directories. "+
-			"Any %d of them could elect a second leader (split brain), so fence them before that change.", alone.Name, others)}
+		"If %s is forced to be the only member, the other members must never start from their old directories. "+
+			"Any %d of them could elect a second leader, so fence them first.", alone.Name, others)}
 }
 
 // checkQuorum counts the usable copies against the number of members.
@@ -48,9 +48,9 @@ func checkQuorum(g *group) (found check.Problems) {
 	if len(voters) < need {
 		found = g.rivals(top, len(g.addr)-len(voters))
 		found = append(found, check.New("LWW026", "", top.membersEvidence(),
-			"The cluster has %d members, so a quorum needs %d, but only %d of the analyzed nodes can vote. "+
-				"They cannot elect a leader, and the most advanced log may be missing committed entries.",
-			len(g.addr), need, len(voters)))
+			"The cluster has %d members, so a quorum needs %d, but only %d of the analyzed nodes can vote%s. "+
+				"No leader can be elected, and the most advanced log may be missing committed entries.",
+			len(g.addr), need, len(voters), prose.If(len(voters) > 0, " (%s)", prose.Join(names(voters)))))
 		return found
 	}
 	voters = lists.Where(voters, (*model).fit)

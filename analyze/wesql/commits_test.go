@@ -75,6 +75,6 @@ func TestTablesOlderThanLog(t *testing.T) {
 	require.NotEmpty(t, c[0].Plans)
 	p := c[0].Plans[0]
 	assert.NotEqual(t, leader, p.Base)
-	assert.Contains(t, p.Title, "the log of "+leader)
+	assert.Contains(t, p.Title, "the consensus log of "+leader)
 	assert.Empty(t, p.Loses)
 }

@@ -80,6 +80,11 @@ func TestPlansLookBehindDamage(t *testing.T) {
 	}
 }
 
+func TestTitleNamesTheRebuiltNode(t *testing.T) {
+	p, _ := kept(t, damaged(t, nil))
+	assert.Equal(t, "Repair files on node2 and node3, then start them. Afterwards, rebuild node1", p.Title)
+}
+
 // TestNoPlanWithoutAnEngine: where no engine can be made whole there is no
 // plan, and the findings name what is after the first damage.
 func TestNoPlanWithoutAnEngine(t *testing.T) {

@@ -138,7 +138,20 @@ func (w *way) title() (analyze.AnswerKind, string) {
 	if len(copied) > 0 && !w.alone() {
 		kind, text = analyze.Repair, text+", and reseed "+prose.Join(copied)+" from "+w.base.Name+". Keep "+prose.Join(copied)+" down until the reseed is done"
 	}
+	if replaced := w.replaced(); len(replaced) > 0 && data == "" && !w.alone() {
+		text += ". Afterwards, rebuild " + prose.Join(replaced)
+	}
 	return kind, prose.Sentence(text)
+}
+
+// replaced names the unusable nodes for which the plan has steps that rebuild them.
+func (w *way) replaced() (nodes []string) {
+	for _, d := range w.dirs {
+		if m := d.model; d.lost && m.own() != "" && len(w.replace(m.own(), m.host(), nil)) > 0 {
+			nodes = append(nodes, m.Name)
+		}
+	}
+	return nodes
 }
 
 // editedFiles names the file that the plan edits, if there is only one.

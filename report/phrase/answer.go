@@ -46,14 +46,14 @@ func sentence(text string) string {
 
 // Forbidden says what must not be done, and what it costs.
 func Forbidden(c *analyze.Command) string {
-	out := cmp.Or(c.Task(), prose.If(c.Run != "", "run %s", c.Run))
+	out := cmp.Or(c.Task(), prose.If(c.Run != "", "run %s", inSentence(c.Run)))
 	switch {
 	case out == "" && c.Node == "":
 		return c.Why + "."
-	case out == "":
+	case out == "", c.Remote && c.Task() == "" && server(*c) == analyze.Starts: // one kubectl command starts all pods
 		out = "start " + anyOf(c.Node)
 	case c.Node != "":
-		out += prose.Either(c.Remote && c.Task() == "", " for ", " on ") + anyOf(c.Node) // kubectl does not run on the node
+		out += " on " + anyOf(c.Node)
 	}
 	switch {
 	case c.Why == "":
@@ -63,6 +63,11 @@ func Forbidden(c *analyze.Command) string {
 		out += ": " + c.Why
 	}
 	return out + "."
+}
+
+// inSentence quotes a command of several words, so that it does not run into the text around it.
+func inSentence(command string) string {
+	return prose.Either(strings.Contains(command, " ") && !strings.Contains(command, `"`), `"`+command+`"`, command)
 }
 
 // anyOf turns a list of nodes into alternatives: "n1, n2 or n3".

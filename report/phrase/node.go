@@ -75,7 +75,7 @@ func StateOf(c *analyze.Cluster, n *analyze.Node) State {
 			s.Next = "repair, then start"
 		case outcome == analyze.Clean: // nobody is to start it yet
 		case outcome == analyze.Refuses && c.Units.Bootstrap: // it may well join the others
-			s.Next = "refuses to bootstrap"
+			s.Next = prose.Either(c.Answer.Kind == analyze.Wait, "do not bootstrap it yet", "a bootstrap would fail")
 		default:
 			s.Next = startProblem(&n.Start)
 		}

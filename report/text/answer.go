@@ -114,7 +114,7 @@ func (p *page) way(c *analyze.Cluster, last int) {
 	}
 	others := func(q *page) {
 		q.blank()
-		q.para(0, bold, prose.Either(len(steps) == 2, "To see both steps, run:", fmt.Sprintf("To see all %d steps, run:", len(steps))))
+		q.para(0, bold, prose.Either(len(steps) == 2, "To see the next step, run:", fmt.Sprintf("To see all %d steps, run:", len(steps))))
 		q.shell(see)
 	}
 	rest := p.try(others)

@@ -86,7 +86,7 @@ func TestLogsAlone(t *testing.T) {
 		{"or in that of its backup", map[string]string{"mariabackup.backup.log": log("backup-stray-directory"), "b.log": log("sst-password-joiner")},
 			"db3", `join of db3 failed because .* Can't open dir \./exports`, "galera_new_cluster"},
 		{"without quorum", map[string]string{"db1.log": log("no-quorum")}, "ticket", `Quorum is lost.* Only if .*pc\.bootstrap`, "galera_new_cluster|systemctl"},
-		{"a note is the cause", map[string]string{"db3.log": log("expired-certificate")}, "ticket", "certificate .* has expired.* renew", "firewall"},
+		{"a note is the cause", map[string]string{"db3.log": log("expired-certificate")}, "ticket", "certificate .* has expired.* Renew", "firewall"},
 		{"sosreports", map[string]string{
 			"sosreport-x-1/hostname": "ctl1.example.org\n", "sosreport-x-1/var/lib/mysql/grastate.dat": crashed, "sosreport-x-1/var/log/mariadb/mariadb.log": log("port-4567-member"),
 			"sosreport-x-2/hostname": "ctl2\n", "sosreport-x-2/var/lib/mysql/grastate.dat": crashed,
