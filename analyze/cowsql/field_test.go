@@ -52,7 +52,7 @@ func outcomes() map[string]outcome {
 		"one-voter-missing": {analyze.Wait, "Do not start anything yet: member a3 (10.71.0.3:8443) was not provided and may be ahead. " +
 			"a1 is the most advanced so far.", 0, "LWC048"},
 		"open-segment-closed-as-first": {analyze.Wait, "Do not start anything yet: 1 of 127.0.0.1:9001, 127.0.0.1:9002 and 127.0.0.1:9003 " +
-			"was not provided and may be ahead. 1 is the most advanced so far.", 0, "LWC019"},
+			"was not provided and may be ahead. \"1\" is the most advanced so far.", 0, "LWC019"},
 		"payload-of-157-bytes":    {analyze.Repair, "Repair node \"1\", then start it", 0, "LWC079"},
 		"rightly-renamed-segment": {analyze.Begin, "Start node \"host\" as it is", 0, "LWC019"},
 		"same-range-twice": {analyze.Choose, "Your decision: either (1) keep the file named 966400-966419 on node \"host\", " +
