@@ -89,7 +89,8 @@ func askWhetherUp(a *analyze.Answer, c *analyze.Cluster) {
 	ask := analyze.Command{Node: strings.Join(names, ", "), Run: sites[0].Serves, Check: true, Preliminary: true, Remote: a.Now[at].Remote}
 	outcomes := "If this check succeeds, the cluster is up. In that case, start the nodes that are down and skip all other steps"
 	if c.System == "cowsql" && len(c.Plans) > 0 && c.Plans[0].ID == "mend" { // it keeps the membership, so a repaired node can rejoin
-		outcomes = "If this check succeeds, the cluster is up. In that case, skip the next steps on every node whose server is running"
+		outcomes = "If this check succeeds, the cluster is up. In that case, continue only " +
+			prose.Either(len(names) == 1, "if the server on "+names[0]+" is down", "on the nodes whose server is down")
 	}
 	if len(c.Nodes) == 1 {
 		outcomes = "If this check succeeds, the server is up and you can skip all other steps"

@@ -116,7 +116,8 @@ func (w *way) title() (analyze.AnswerKind, string) {
 		kind, data = analyze.Repair, ", and rebuild "+prose.Join(lost)+" from the object store"
 	}
 	if d := lists.First(w.dirs, func(d *directory) bool { return d.lender != nil }); d != nil {
-		text = fmt.Sprintf("Copy the consensus log of %s to %[2]s, then start %[2]s first", d.lender.Name, w.base.Name)
+		text = fmt.Sprintf("The tables of %s are unusable, but its log is ahead. Copy the consensus log of %[1]s to %[2]s, then start %[2]s first",
+			d.lender.Name, w.base.Name)
 		return analyze.Repair, text + data + prose.If(len(copied) > 0, ". Keep %s down until %s reseeded", prose.Join(copied),
 			prose.Verb(len(copied), "it is", "they are"))
 	}
