@@ -27,7 +27,8 @@ func checkMissingMembers(g *group) check.Problems {
 			"it is unknown which of them %s %s. If you know, specify it with --id NODE=MEMBER", prose.Join(unknown), prose.Verb(len(unknown), "is", "are"))
 	}
 	return check.Problems{check.New("LWC048", "", g.referenceEvidence(),
-		"%s lists %s, and %s. A missing member may be ahead of all analyzed nodes. Analyze again with its data directory. If the member is permanently lost, use --lost.",
+		"%s lists %s, and %s. A missing member may be ahead of all analyzed nodes. "+
+			"Analyze again with its data directory. If the member is permanently lost, use --lost.",
 		list, prose.Join(names), given)}
 }
 

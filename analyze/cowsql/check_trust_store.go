@@ -46,7 +46,8 @@ func checkTrustStore(g *group, _ *member) (found check.Problems) {
 			continue
 		}
 		task := fmt.Sprintf("Copy all files in the truststore directory of %s into %s.", source, m.live(h, m.trustStore()))
-		restore := recovery.Action{Op: recovery.Run, Host: h, Text: analyze.Task(task), Why: "restore the trust store, because the daemon rejects members that it does not list"}
+		restore := recovery.Action{Op: recovery.Run, Host: h, Text: analyze.Task(task),
+			Why: "restore the trust store, because the daemon rejects members that it does not list"}
 		found = append(found, p.FixedBy(restore).Titled(title))
 	}
 	return found

@@ -141,7 +141,7 @@ func together(members int) string {
 	if members < 2 {
 		return ""
 	}
-	return "the nodes must come up within a few seconds of each other"
+	return "do this on all of these nodes within a few seconds"
 }
 
 // inPlace are the commands that change no more on the hosts than is needed. out
@@ -178,7 +178,8 @@ func (g *group) startRest() []recovery.Action {
 	var out []recovery.Action
 	for _, s := range g.absent {
 		if s.Role != cowsql.Voter && !slices.Contains(g.standbys, s) {
-			out = append(out, recovery.Action{Op: recovery.Start, Host: g.hostOf(s), Later: true, Why: "a member that was not analyzed catches up automatically"})
+			out = append(out, recovery.Action{Op: recovery.Start, Host: g.hostOf(s), Later: true,
+				Why: "a member that was not analyzed catches up automatically"})
 		}
 	}
 	return out

@@ -136,7 +136,8 @@ func (d *logDiagnosis) advise(p *analyze.Plan) {
 			op = recovery.Restart
 		}
 		if r.mayRejoin() {
-			steps = append(steps, recovery.Commands([]recovery.Action{{Op: op, Host: r.host(), Why: "if another node is Primary, start the failed node so that it joins"}})...)
+			steps = append(steps, recovery.Commands([]recovery.Action{{Op: op, Host: r.host(),
+				Why: "if another node is Primary, start the failed node so that it joins"}})...)
 		}
 	}
 	if len(d.waiting) > 0 {

@@ -461,7 +461,8 @@ func (g *group) planRestore() (analyze.Plan, bool) {
 	}
 	if len(touched) > 0 {
 		p.Kind = analyze.Edit
-		p.Title = editsTitle(allEdits, touched, len(g.nodes)) + ", then " + prose.Either(len(touched) == len(r.Nodes), "start them at the same time", prose.Clause(p.Title))
+		p.Title = editsTitle(allEdits, touched, len(g.nodes)) + ", then " +
+			prose.Either(len(touched) == len(r.Nodes), "start them at the same time", prose.Clause(p.Title))
 	}
 	w := g.node(g.verdict.Recommended)
 	joiners := lists.Where(g.nodes, func(m *model) bool { return !slices.Contains(r.Nodes, m) && !g.givesWay(m, w) })

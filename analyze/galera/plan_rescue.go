@@ -35,8 +35,9 @@ func (g *group) planSalvage(m *model) (analyze.Plan, bool) {
 		lost = cmp.Or(lost, "the data files and the redo log do not belong together")
 	}
 	if absent := m.Engine.Absent; len(absent) > 0 {
-		p.Title = fmt.Sprintf("The data directory of %s is missing %s. First look for %s or a backup. If you find neither, dump the readable data of %[1]s and load it into "+
-			"a new cluster", m.name(), fileList(absent), prose.Verb(len(absent), "that file", "those files"))
+		p.Title = fmt.Sprintf("The data directory of %s is missing %s. First look for %s or a backup. "+
+			"If you find neither, dump the readable data of %[1]s and load it into a new cluster",
+			m.name(), fileList(absent), prose.Verb(len(absent), "that file", "those files"))
 	}
 	p.Warnings = append(p.Warnings,
 		why+" The latest consistent state is a backup, if there is one: look for it first.",

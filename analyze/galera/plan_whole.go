@@ -51,7 +51,8 @@ func askForTables(w *model) []recovery.Action {
 	for _, name := range w.Lost[:min(len(w.Lost), maxNamed)] {
 		line += recovery.Line(" %s", w.on(h, w.Layout.data(name)))
 	}
-	why := "restore each missing file, or mount its disk. Continue only if this command reports no error, because an SST would copy the loss to other nodes"
+	why := "restore each missing file, or mount its disk. Continue only if this command reports no error. " +
+		"Otherwise the whole cluster will be missing these tables"
 	if slices.ContainsFunc(w.Lost, w.replacedFile) {
 		why = "restore the table files that match the rest of the data first. Continue only if their size and time are right; " +
 			"otherwise an SST would spread the loss"

@@ -41,7 +41,8 @@ func Commands(actions []Action) []analyze.Command {
 				if a.Host.volume() != nil { // a script has the function too
 					w = &analyze.Work{Sites: []analyze.Site{a.Host.site()}, Helps: true}
 				}
-				out.add(analyze.Command{Node: a.Host.Node, Run: shell.define, Why: "paste this function into your shell once. Later commands use it to access the data volume", Remote: remote, Work: w})
+				out.add(analyze.Command{Node: a.Host.Node, Run: shell.define,
+					Why: "paste this function into your shell once. Later commands use it to access the data volume", Remote: remote, Work: w})
 				first = len(out.commands)
 			}
 			shell.define = ""

@@ -46,6 +46,10 @@ func (a Action) does() string {
 	if a.Op == Rename && path.Base(a.Path) == path.Base(a.To) {
 		return fmt.Sprintf("move %s to %s", file, path.Dir(a.To))
 	}
+	hasNoService := a.Host.Kind == Systemd && a.Host.Service == Service{}
+	if hasNoService && (a.Op == Start || a.Op == Bootstrap) { // the task itself names the action
+		return ""
+	}
 	switch a.Op {
 	case Stop:
 		return "stop the service"

@@ -632,7 +632,8 @@ func (d *directory) keepTail() []recovery.Action {
 	for _, l := range m.Chain {
 		if l.Listed && l.Log != nil && l.Log.LastIndex >= f.Index {
 			out = append(out, recovery.Action{
-				Op: recovery.Keep, Host: m.host(), Path: m.place(m.host(), l.Path), Why: "at startup the server deletes the uncommitted entries at the end of this log",
+				Op: recovery.Keep, Host: m.host(), Path: m.place(m.host(), l.Path),
+				Why: "at startup the server deletes the uncommitted entries at the end of this log",
 			})
 		}
 	}
