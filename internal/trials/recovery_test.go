@@ -91,7 +91,7 @@ func (tr *trial) carryOut(plan analyze.Plan) error {
 			}
 		case strings.Contains(c.Run, "galera_new_cluster"):
 			err = tr.startAsUnit(nodes, "--wsrep-new-cluster")
-		case strings.Contains(c.Run, "systemctl start") && strings.Contains(c.Why, "one node at a time"):
+		case strings.Contains(c.Run, "systemctl start") && strings.Contains(c.Why, "before you start the next node"):
 			for i := 0; i < len(nodes) && err == nil; i++ {
 				err = tr.startAsUnit(nodes[i : i+1])
 			}
