@@ -9,7 +9,7 @@ import (
 )
 
 // SaveBeforeSteps introduces the commands of Answer.Save.
-const SaveBeforeSteps = "Before step 1, save the data that would be lost. On this machine, run:"
+const SaveBeforeSteps = "Before the steps, run this here to save the data that would be lost:"
 
 // SaveFirst is another wording of SaveBeforeSteps. It stays for the programs that use it.
 const SaveFirst = "First save what would be lost, on the machine with the copies:"
