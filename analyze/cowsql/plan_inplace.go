@@ -171,7 +171,7 @@ func (m *member) actions(h *recovery.Host, edits []edit) (out []recovery.Action,
 		switch e.op {
 		case recovery.Rename:
 			a.To = m.live(h, m.path(e.to))
-			a.Why = "the server looks for it at this path"
+			a.Why = "the server needs the file under the new path"
 		case cut:
 			to := m.live(h, m.path(e.to))
 			a.Text = recovery.Line("head -c %d %s > %s && chmod 600 %s", e.size, a.Path, to, to)
