@@ -259,13 +259,13 @@ func stopEverywhere(hosts []*recovery.Host) []recovery.Action {
 
 // bootstrapping starts h alone and looks whether it has what it should have.
 func bootstrapping(h *recovery.Host, expected recovery.Said) []recovery.Action {
-	text := "it prints " + expected.Value
+	text := "it prints " + expected.Value + ". If it does not"
 	if expected.AtLeast > 0 {
-		text = fmt.Sprintf("wsrep_last_committed is %d or more", expected.AtLeast)
+		text = fmt.Sprintf("wsrep_last_committed is %d or more. If it is lower", expected.AtLeast)
 	}
 	return []recovery.Action{
 		{Op: recovery.Bootstrap, Host: h, Why: "do this once, and on this node only"},
-		{Op: recovery.Check, Host: h, Later: true, Why: "check that " + text + ". If it is lower, do not continue", Text: expected.Query, Expect: expected},
+		{Op: recovery.Check, Host: h, Later: true, Why: "check that " + text + ", do not continue", Text: expected.Query, Expect: expected},
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
@@ -132,6 +133,12 @@ func TestRestoredWithoutPositions(t *testing.T) {
 	require.Len(t, plans, 1)
 	assert.Equal(t, "Edit grastate.dat on n1, bootstrap n1, then start the others", plans[0].Title)
 	assert.Contains(t, plans[0].Unproven, "the nodes were not compared")
+}
+
+func TestCheckAfterBootstrapSaysWhenToStop(t *testing.T) {
+	check := func(expected recovery.Said) string { return bootstrapping(&recovery.Host{}, expected)[1].Why }
+	assert.Equal(t, "check that it prints Primary. If it does not, do not continue", check(recovery.Said{Value: "Primary"}))
+	assert.Equal(t, "check that wsrep_last_committed is 7 or more. If it is lower, do not continue", check(recovery.Said{AtLeast: 7}))
 }
 
 func TestLateJoinerLosesItsOutdatedView(t *testing.T) {

@@ -24,7 +24,7 @@ func (g *group) rivals(alone *model, others int) check.Problems {
 	}
 	return check.Problems{check.New("LWW059", alone.Name, alone.membersEvidence(),
 		"If %s is forced to be the only member, the other members must never start from their old directories. "+
-			"Any %d of them could elect a second leader, so fence them first.", alone.Name, others)}
+			"Any %d of them could elect a second leader, so fence them first.", alone.Name, g.need())}
 }
 
 // checkQuorum counts the usable copies against the number of members.

@@ -95,7 +95,7 @@ func checkRaftRow(_ *membership, m *model) check.Problems {
 	r := m.rows()
 	if m.forgot() {
 		p := check.New("LWW037", m.Name, append(m.at(r.At, fmt.Sprintf("term %d, vote 0, no members", r.Term)), m.end()...),
-			"The node has lost its vote and its member list, but the log is in term %d. The node would forget its vote and start as a learner.", m.log.Term)
+			"The Raft metadata row is that of a new node, but the log is in term %d. The node would forget its vote and start as a learner.", m.log.Term)
 		return check.Problems{p.Harmless("only the vote and the member list are missing; the log and the tables keep their data")}
 	}
 	if _, unapplied := m.unapplied(); r == nil || unapplied > 0 || r.Term >= m.log.Term || !m.logSome() {

@@ -180,6 +180,19 @@ func TestNodeWithoutTables(t *testing.T) {
 	assert.Contains(t, commands(p.Commands), "n1: cp -a OUT/n1/master-bin.000001 /var/lib/wesql/master-bin.000001")
 }
 
+// TestSecondLeaderNeedsOnlyAQuorum: fencing one of four other members is not enough.
+func TestSecondLeaderNeedsOnlyAQuorum(t *testing.T) {
+	const five = list3 + ";10.0.0.4:13306;10.0.0.5:13306"
+	n1 := tables(build(1, filled(1, 18)), row{term: 2, members: five + "@1", applied: 18, workers: 4})
+	var detail string
+	for _, f := range run(t, analyzetest.Nodes{"n1": n1}, analyze.Options{})[0].Findings {
+		if f.ID == "LWW059" {
+			detail = f.Detail
+		}
+	}
+	assert.Contains(t, detail, "Any 3 of them")
+}
+
 // TestCopiesVote: no finding says that nobody can be elected, or that a node leads
 // alone, where the plan makes a majority by replacing a node by a copy.
 func TestCopiesVote(t *testing.T) {

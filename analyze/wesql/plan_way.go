@@ -101,7 +101,7 @@ func (w *way) title() (analyze.AnswerKind, string) {
 	}
 	nodes := names(w.starting())
 	start := "start " + prose.Join(nodes)
-	if mended := slices.Concat(edited, repaired); len(mended) > 1 && slices.Equal(slices.Sorted(slices.Values(mended)), slices.Sorted(slices.Values(nodes))) {
+	if changed := len(edited) + len(repaired); changed == len(nodes) && changed > 1 {
 		start = "start them" // the title names them already
 	}
 	kind, text := analyze.Begin, start
