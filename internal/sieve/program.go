@@ -48,7 +48,7 @@ func newProgram(rules []*Rule) *program {
 	t := takers{number: map[string]int{}}
 	var by []int // of each step that takes a character: which taker
 	for _, r := range rules {
-		compiled, err := compile(r.re.String())
+		compiled, err := compile(r.expression)
 		if err != nil {
 			return nil
 		}

@@ -27,9 +27,10 @@ type Set struct {
 
 // A Rule is a regular expression of a set.
 type Rule struct {
-	bit   uint64
-	re    *regexp.Regexp
-	aside bool
+	bit        uint64
+	expression string
+	compiled   func() *regexp.Regexp // on first use: most runs need few of the rules
+	aside      bool
 }
 
 // most is how many bits a result has. The rules from the last one on share it, and
@@ -38,7 +39,8 @@ const most = 64
 
 // Rule adds an expression. All rules are there before the first line is looked at.
 func (s *Set) Rule(expression string) *Rule {
-	r := &Rule{bit: 1 << min(len(s.rules), most-1), re: regexp.MustCompile(expression)}
+	r := &Rule{bit: 1 << min(len(s.rules), most-1), expression: expression}
+	r.compiled = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(expression) })
 	s.rules = append(s.rules, r)
 	return r
 }
@@ -112,7 +114,7 @@ func (f Found) None() bool { return f.rules == 0 }
 // In reports whether the rule matches.
 func (r *Rule) In(f Found) bool {
 	certain := f.sure && r.bit != 1<<(most-1)
-	return f.rules&r.bit != 0 && (certain || r.re.Match(f.text))
+	return f.rules&r.bit != 0 && (certain || r.compiled().Match(f.text))
 }
 
 // Groups returns the text that the rule matches and those of its groups, nil if it
@@ -121,5 +123,5 @@ func (r *Rule) Groups(f Found) []string {
 	if f.rules&r.bit == 0 {
 		return nil
 	}
-	return r.re.FindStringSubmatch(string(f.text))
+	return r.compiled().FindStringSubmatch(string(f.text))
 }

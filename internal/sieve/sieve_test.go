@@ -21,7 +21,7 @@ var expressions = []string{
 func compare(t *testing.T, set *Set, rules []*Rule, text string) {
 	found := set.Look([]byte(text))
 	for i, r := range rules {
-		want := r.re.FindStringSubmatch(text)
+		want := r.compiled().FindStringSubmatch(text)
 		assert.Equal(t, want, r.Groups(found), "%s in %q", expressions[i], text)
 		assert.Equal(t, want != nil, r.In(found), "%s in %q", expressions[i], text)
 		if found.None() {

@@ -34,7 +34,7 @@ func newWords(rules []*Rule) *words {
 		if r.aside {
 			continue
 		}
-		parsed, err := syntax.Parse(r.re.String(), syntax.Perl)
+		parsed, err := syntax.Parse(r.expression, syntax.Perl)
 		if err != nil {
 			return nil
 		}
@@ -185,7 +185,7 @@ func needed(e *syntax.Regexp) []word {
 
 // isPlain reports whether a rule is one of several texts.
 func (r *Rule) isPlain() bool {
-	parsed, err := syntax.Parse(r.re.String(), syntax.Perl)
+	parsed, err := syntax.Parse(r.expression, syntax.Perl)
 	return err == nil && exact(parsed) != nil
 }
 

@@ -32,11 +32,11 @@ func TestWords(t *testing.T) {
 		text := b.String()
 		found, any := set.Look([]byte(text)), false
 		for _, r := range rules {
-			want := r.re.MatchString(text)
+			want := r.compiled().MatchString(text)
 			any = any || want
-			assert.Equal(t, want, r.In(found), "%s in %q", r.re, text)
+			assert.Equal(t, want, r.In(found), "%s in %q", r.expression, text)
 		}
-		assert.Equal(t, any && aside.re.MatchString(text), aside.In(found), text)
+		assert.Equal(t, any && aside.compiled().MatchString(text), aside.In(found), text)
 		if any {
 			matched++
 		}
@@ -60,7 +60,7 @@ func TestLongWords(t *testing.T) {
 		for before := range len(filler) {
 			for after := range 10 {
 				text := []byte(filler[:before] + word + filler[:after])
-				want := append(rule.re.FindIndex(text), -1)[0]
+				want := append(rule.compiled().FindIndex(text), -1)[0]
 				assert.Equal(t, want, w.index(text), "%q", text)
 			}
 		}

@@ -22,7 +22,7 @@ const (
 type pages struct {
 	store   *storage
 	watched map[pageID]*image // nil: not in memory yet
-	spaces  [256]bool         // the low bytes of their tablespaces, which rule out most pages without a lookup
+	filter  [1 << 14]bool     // by filterIndex; rules out most other pages without a lookup
 	rsegs   []pageID          // the headers of the rollback segments; a number may be noPage
 	listed  []pageID          // those that undo tablespaces of MySQL list themselves
 	added   map[pageID]bool   // since the records of this mini-transaction began
@@ -85,13 +85,16 @@ func (p *pages) watch(id pageID) {
 		}
 	}
 	p.watched[id] = nil
-	p.spaces[byte(id.space)] = true
+	p.filter[id.filterIndex()] = true
 	p.added[id] = true
 }
 
+// filterIndex hashes a page to 14 bits.
+func (id pageID) filterIndex() uint32 { return (id.space<<8 + id.number) % (1 << 14) }
+
 // isWatched reports whether the records of a page matter.
 func (p *pages) isWatched(id pageID) bool {
-	if !p.spaces[byte(id.space)] {
+	if !p.filter[id.filterIndex()] {
 		return false
 	}
 	_, ok := p.watched[id]

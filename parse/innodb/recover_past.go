@@ -103,7 +103,7 @@ func (r *recovery) pastScanner() pastScanner {
 	if from >= l.Checkpoint {
 		return nil
 	}
-	buf := make([]byte, min(2*maxMtr, g.length))
+	buf := r.windowMemory()
 	if l.version.framing == unframed {
 		return newPhysScanner(g, l, from, buf)
 	}

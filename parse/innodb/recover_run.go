@@ -226,13 +226,18 @@ func (r *recovery) logSpan(lsn uint64) parse.Span {
 // scanner returns a scanner from lsn on. It shares its memory with those that
 // were returned before.
 func (r *recovery) scanner(lsn uint64) scanner {
+	if r.Log.version.framing == unframed {
+		return newPhysScanner(r.ring, r.Log, lsn, r.windowMemory())
+	}
+	return newBlockScanner(r.ring, r.Log, lsn, r.windowMemory())
+}
+
+// windowMemory returns the buffer that all scanners share.
+func (r *recovery) windowMemory() []byte {
 	if r.window == nil {
 		r.window = make([]byte, windowLength(r.ring))
 	}
-	if r.Log.version.framing == unframed {
-		return newPhysScanner(r.ring, r.Log, lsn, r.window)
-	}
-	return newBlockScanner(r.ring, r.Log, lsn, r.window)
+	return r.window
 }
 
 // namesCheckpoint reports whether an encrypted mini-transaction has the record

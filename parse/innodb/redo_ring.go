@@ -75,6 +75,9 @@ func chain(files []beginning, lsn uint64) (g ring, ok bool) {
 // mini-transaction several times.
 const windowSize = 4 << 20
 
+// readAhead is the size of a sequential read. It fits the processor's second-level cache.
+const readAhead = 256 << 10
+
 // A window shows a ring in the order of LSNs, so that nobody else sees where
 // it wraps.
 type window struct {
@@ -97,13 +100,16 @@ func windowLength(g ring) uint64 { return min(windowSize, g.length) }
 // bytes returns what is in memory from lsn on.
 func (w *window) bytes() []byte { return w.buf[w.at:w.end] }
 
-// more reads on. It reports false at the limit, and when the window is full.
-func (w *window) more() (bool, error) {
+// more fills the window. It reports false at the limit, and when the window is full.
+func (w *window) more() (bool, error) { return w.readUpTo(len(w.buf)) }
+
+// readUpTo is more for at most size bytes.
+func (w *window) readUpTo(size int) (bool, error) {
 	copy(w.buf, w.buf[w.at:w.end])
 	w.end -= w.at
 	w.at = 0
 	next := w.lsn + uint64(w.end)
-	n := min(uint64(len(w.buf)-w.end), w.limit-next)
+	n := min(uint64(size), uint64(len(w.buf)-w.end), w.limit-next)
 	if n == 0 {
 		return false, nil
 	}

@@ -70,7 +70,7 @@ func (s *physScanner) next() (m mtr, ok bool, err error) {
 			more = true
 		}
 		if more {
-			grown, err := s.more()
+			grown, err := s.readUpTo(readAhead)
 			if err != nil {
 				return m, false, err
 			}
