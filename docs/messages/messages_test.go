@@ -73,7 +73,7 @@ func TestFind(t *testing.T) {
 		{"the library wasn't found", "2026-12-24  3:12:11 0 [ERROR] WSREP: wsrep_load(): dlopen(): /usr/lib/galera/libgalera_smm.so: cannot open shared object file", "The Galera library does not load"},
 		{"a step of InnoDB", "2026-12-24T03:12:11.123456Z 1 [System] [MY-013577] [InnoDB] InnoDB initialization has ended.", "A note at a normal start"},
 		{"a size that nobody changed", "2026-12-24  3:12:11 0 [Note] InnoDB: innodb_page_size=16384", "A note at a normal start"},
-		{"an ordered stop", "2026-12-24  3:12:11 1 [Note] WSREP: Server status change disconnecting -> disconnected", "The connection to the cluster was closed cleanly; this is normal"},
+		{"an ordered stop", "2026-12-24  3:12:11 1 [Note] WSREP: Server status change disconnecting -> disconnected", "The node leaves the cluster; at a stop this is normal"},
 		{"the arbitrator's unit", "garb-systemd[811]: None of the nodes in GALERA_NODES is accessible", "The arbitrator has no address to connect to"},
 		{"Pacemaker's progress", "Dec 24 03:12:11 db1 galera(galera)[2213]: INFO: Last commit version found:  238", "Pacemaker reports a node's position"},
 		{"Pacemaker can't start it", "galera(galera)[2213]: ERROR: MySQL server failed to start (pid=2213) (rc=0), please check your installation", "Pacemaker could not start the server"},
