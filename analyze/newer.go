@@ -34,7 +34,7 @@ func (c *Cluster) withoutNewer() {
 		nodes = append(nodes, n.Name)
 		found = append(found, Finding{
 			ID: "LWX005", Node: n.Name, Evidence: QuoteDamage(n.Name, newer),
-			Detail: "This version of lastwrite cannot read these files, so it draws no conclusion from them. That is no sign of damage.",
+			Detail: "This version of lastwrite cannot read these files, so the position is unknown. This does not mean that the files are damaged.",
 		})
 		n.Start = Start{Outcome: Unknown, Server: n.Start.Server, Why: n.Start.Why}
 		n.Position, n.Picture, n.Lacks = Position{History: n.Position.History, Bound: None}, nil, ""

@@ -102,7 +102,7 @@ func TestOperatorProvidesTheDatabase(t *testing.T) {
 		return in.Run(t, systems.All(), analyze.Options{Database: &analyze.DatabaseFile{Name: "edited.db", Main: main}})[0].Plans[0]
 	}
 	p := plan(executed(t, image, "INSERT INTO profiles (id, name, description, project_id) VALUES (9000, 'added', '', 1)"))
-	assert.Equal(t, "Restore the database from edited.db, then start it", p.Title)
+	assert.Equal(t, "Restore the database from edited.db, then start the node", p.Title)
 	assert.NotEmpty(t, p.Unproven)
 	p.Steps = lists.Where(p.Steps, func(s analyze.Step) bool { return s.Op != analyze.SQL })
 	assert.Equal(t, int64(9000), lastProfile(t, analyzetest.CarryOut(t, p, in)["server1"]))

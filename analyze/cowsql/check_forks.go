@@ -60,8 +60,8 @@ func (g *parting) forkProblem(f fork) check.Problem {
 	case conflict:
 		n := f.Loser.Log.End - d.First + 1
 		return check.New("LWC043", f.Loser.name(), evidence,
-			"It has %s (%s) that %s replaced with entries of a newer term. "+
-				"They were never committed, so clients saw a failure or no response. Raft discards them when the nodes run together. "+
+			"It has %s (%s) from an old term, which the newer log of %s does not have. "+
+				"The old entries were never committed, so clients saw a failure or no response. Raft discards them when the nodes run together. "+
 				"A recovery from this node would revive them and lose the writes of %s.",
 			prose.Count(n, "entry"), prose.Range("index", d.First, f.Loser.Log.End), others, others)
 	case divergence:

@@ -21,8 +21,7 @@ func checkIgnoredFiles(g *parting, m *member) (found check.Problems) {
 		if n := f.content(); f.Begins > 0 && f.promised() == uint64(n.Len()) {
 			why := "A segment has a wrong name, which places it before the log. Its pages were changed after all others"
 			if f.Name.First == 1 {
-				why = "A segment has a wrong name, which places it at the start of the log. Its first entry is not a configuration, " +
-					"and its pages belong to a larger database than the latest snapshot"
+				why = "A segment is named as the first of the log, but its entries are newer than the latest snapshot"
 			}
 			found = append(found, m.raftDamage("LWC019", m.whole(f.Name.File, prose.Count(n.Len(), "valid entry")),
 				"%s. Old releases gave the last segment such a name (canonical/raft issue 199). The server skips the segment, although "+

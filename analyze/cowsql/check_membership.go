@@ -31,9 +31,9 @@ func checkMembership(g *parting, m *member) check.Problems {
 	case m.Copy != "":
 		hint := prose.If(len(g.absent) > 0, " If this host is another member, specify it with --id %s=MEMBER.", m.name())
 		p = check.New("LWC050", m.name(), identity,
-			"It has the same ID and address as %s, which is at %s. It is another copy of that node, or info.yaml was copied between nodes. "+
+			"This directory has the same ID and address as %s, which is at %s. It is another copy of that node, or info.yaml was copied between nodes. "+
 				"Use only %s. Never run both: they have the same ID.%s",
-			m.Copy, position(g.member(m.Copy).Node.Position), m.Copy, hint)
+			prose.Name(m.Copy), position(g.member(m.Copy).Node.Position), prose.Name(m.Copy), hint)
 	case m.Node.Member == "no":
 		p = check.New("LWC046", m.name(), m.itself(fmt.Sprintf("id %d", m.ID)),
 			"This node's ID %d is missing from the member list in the log of %s (index %s). Its own log ends at %s, before its removal. "+

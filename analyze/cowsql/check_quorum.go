@@ -20,7 +20,7 @@ func checkMissingMembers(g *group) check.Problems {
 	if g.refIndex == 0 {
 		list = "The application's member list"
 	}
-	given := "there is no copy of " + prose.Verb(len(names), "it", "them")
+	given := prose.Verb(len(names), "its directory was", "their directories were") + " not provided"
 	if g.unnamed > 0 {
 		unknown := lists.Map(g.unidentified(), (*member).name)
 		given = fmt.Sprintf(
@@ -55,8 +55,9 @@ func checkQuorum(g *group) (found check.Problems) {
 	present := min(voters, len(given)+len(g.unidentified()))
 	if need := voters/2 + 1; present < need {
 		found = append(found, check.New("LWC049", "", g.referenceEvidence(),
-			"You provided %d of %d voters, and a quorum needs %d. The analyzed nodes cannot elect a leader without the missing voters or a new configuration "+
-				"(see the plan).", present, voters, need))
+			"%s. The analyzed nodes cannot elect a leader without the missing voters or a new configuration (see the plan).",
+			prose.Either(voters == 1, "The cluster's only voter was not provided",
+				fmt.Sprintf("A quorum needs %d of the %d voters, but you provided %d", need, voters, present))))
 	}
 	m := g.members[0]
 	withoutPeers := len(g.members) == 1 && len(g.missing) > 0

@@ -14,12 +14,12 @@ import (
 // checkRecoveryEntries reports the configuration entries that a recovery tool wrote.
 func checkRecoveryEntries(g *parting, m *member) (found check.Problems) {
 	for _, a := range g.recoveryEntries(m) {
-		follow := "Entries follow it, so the node ran with this configuration."
+		follow := "The node has since run with this configuration."
 		if a.Last {
 			follow = fmt.Sprintf("It is the last entry and contains no data; the real end of this log is %s.", position(m.Node.Position))
 		}
 		found = append(found, check.New("LWC040", m.name(), m.entryAt(a.Index),
-			"A recovery tool wrote %s. Its only entry is the configuration at index %s, and %s. %s", a.File, prose.Number(a.Index), a.Why, follow))
+			"A recovery tool wrote segment %s. The configuration at index %s shows this: %s. %s", a.File, prose.Number(a.Index), a.Why, follow))
 	}
 	return found
 }

@@ -47,7 +47,7 @@ func checkTrustStore(g *group, _ *member) (found check.Problems) {
 		}
 		task := fmt.Sprintf("Copy all files in the truststore directory of %s into %s.", source, m.live(h, m.trustStore()))
 		restore := recovery.Action{Op: recovery.Run, Host: h, Text: analyze.Task(task),
-			Why: "restore the trust store, because the daemon rejects members that it does not list"}
+			Why: "restore the trust store. The daemon rejects members that are not in the trust store"}
 		found = append(found, p.FixedBy(restore).Titled(title))
 	}
 	return found

@@ -416,7 +416,7 @@ func judgeListed(nodes []*listed) analyze.Cluster {
 	}
 	analyze.SortFindings(c.Findings)
 	c.Verdict.Reason = reach(nodes)
-	title := "Copy the directories before you start anything. File names alone do not show whether a start is safe."
+	title := "Do not start anything yet: file names alone do not show whether a start is safe. Back up the directories, then collect bundles."
 	unread := slices.IndexFunc(nodes, func(l *listed) bool { return l.Listing.Unread > 0 })
 	switch {
 	case len(stopped) > 0:

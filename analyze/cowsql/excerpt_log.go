@@ -62,8 +62,8 @@ func (l *listed) judgeLoggedDamage() {
 	consequence := fmt.Sprintf("No listed snapshot covers %s: look for these entries on another node, and do not delete the segment.",
 		prose.Range("index", name.First, name.Last))
 	if n := len(l.pairs); n > 0 && l.pairs[n-1].Index >= name.Last {
-		consequence = fmt.Sprintf("The snapshot at index %s has the same entries, if it is intact. Back up the directory, "+
-			"then move this segment and all older segments out of the data directory.", prose.Number(l.pairs[n-1].Index))
+		consequence = fmt.Sprintf("Back up the directory. If the snapshot at index %s is intact, "+
+			"move this segment and all older segments out of the data directory: the snapshot replaces them.", prose.Number(l.pairs[n-1].Index))
 	}
 	l.advised = fmt.Sprintf("The last start of %s failed because segment %s is damaged. %s", prose.Name(l.Name), name.File, consequence)
 	l.add("LWC110", name.File, line, "\"%s\"", line)

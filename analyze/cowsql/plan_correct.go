@@ -43,7 +43,7 @@ func (g *group) corrections(m *member) []correction {
 	address := nodes[own].Address.V
 	var out []correction
 	for _, file := range refused {
-		c := correction{File: file, Why: "the command writes the values from the Raft log", Text: memberList(file, nodes, m.ID)}
+		c := correction{File: file, Why: "the new content comes from the Raft log", Text: memberList(file, nodes, m.ID)}
 		if l := m.Layout; path.Base(file) == "info.yaml" && l.Info != nil && l.Info.Address.V == address && l.Daemon != nil {
 			c.File, c.At, c.Value = l.Daemon.At.File, l.Daemon.Address.At, string(hostlayout.EncodeAddress(address))
 			if c.Text = "address: " + c.Value; c.At.Length == 0 { // no place to edit

@@ -42,7 +42,7 @@ func (g *group) planFromDatabase(id string, w *member, source string, main, wal 
 		return p, errors.New("none of the directories belongs to a member")
 	}
 	p.EmbedsDatabase = true
-	thenStart(&p, "Restore the database from "+source, startAll(len(d.started)))
+	thenStart(&p, "Restore the database from "+source, prose.Either(len(d.started) == 1, "start the node", startAll(len(d.started))))
 	return p, nil
 }
 

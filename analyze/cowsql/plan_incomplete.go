@@ -22,6 +22,12 @@ func (m *member) hasData(dir *mending) bool {
 // whyStop is why a server is stopped before it is copied again.
 const whyStop = "a copy of a running server can miss files"
 
+// Advice for a missing segment: a copy of a running server can miss the files that it renames.
+const (
+	copyAgain       = "If the server was running while you copied its directory, stop it and copy the directory again"
+	lookOrCopyAgain = "Look for that file in the original data directory. " + copyAgain
+)
+
 // planCopyAgain asks for the files that a copy lacks: what is there would start as an
 // empty database. Programs write all the time, so that a log without any transaction
 // is one whose files were renamed or deleted while somebody copied them.
@@ -29,7 +35,7 @@ func (g *group) planCopyAgain(p analyze.Plan, w *member) analyze.Plan {
 	p.ID, p.Kind, p.Base = "copy-again", analyze.Restore, ""
 	p.Title = "This copy has no data, only the member list. Stop the server and take a fresh copy, or look for a backup"
 	if lost := w.Log.Lost; lost != "" {
-		p.Title = "Segment " + lost + " is missing, and this copy is unusable without it. Look for that file, or stop the server and take a fresh copy"
+		p.Title = "Segment " + lost + " is missing, and this copy is unusable without it. " + lookOrCopyAgain
 	}
 	p.Unproven = "the copy is missing its data files"
 	h := w.host()
@@ -49,7 +55,7 @@ func (g *group) planFindBeginning() (analyze.Plan, bool) {
 	return analyze.Plan{
 		ID: "copy-again", Kind: analyze.Restore, Warnings: []string{}, Loses: []analyze.Loss{},
 		Title: fmt.Sprintf("Segment %s is missing, and the log cannot be replayed without it. "+
-			"Look for that file or a snapshot, or stop the server and take a fresh copy",
+			"Look for that file or a snapshot in the original data directory. "+copyAgain,
 			cowsql.ClosedName(1, w.Log.First-1)),
 		Unproven: "the start of the log is missing from the copy",
 		Commands: recovery.Commands([]recovery.Action{{Op: recovery.Stop, Host: w.host(), Why: whyStop}}),

@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
@@ -171,7 +172,7 @@ func (m *member) actions(h *recovery.Host, edits []edit) (out []recovery.Action,
 		switch e.op {
 		case recovery.Rename:
 			a.To = m.live(h, m.path(e.to))
-			a.Why = "the server needs the file under the new path"
+			a.Why = prose.Either(path.Base(e.to) == path.Base(e.file), "the server reads the file only there", "the server reads the file only under this name")
 		case cut:
 			to := m.live(h, m.path(e.to))
 			a.Text = recovery.Line("head -c %d %s > %s && chmod 600 %s", e.size, a.Path, to, to)

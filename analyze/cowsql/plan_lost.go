@@ -26,8 +26,8 @@ func (g *group) askForLost(p analyze.Plan) analyze.Plan {
 	}
 	if file != "" {
 		p.Sought = true
-		beginTitle(&p, fmt.Sprintf("Segment %s on %s is missing. Look for it, or stop the server and take a fresh copy. "+
-			"If that is impossible, ", file, w.name()))
+		beginTitle(&p, fmt.Sprintf("Segment %s is missing from the copy of %s. %s. "+
+			"If the segment is permanently lost, ", file, nodeLabel(w.name()), lookOrCopyAgain))
 	}
 	return p
 }

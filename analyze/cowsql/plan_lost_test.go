@@ -34,7 +34,7 @@ func TestLostOpenSegment(t *testing.T) {
 			c := judge(t, map[string]fstest.MapFS{"n1": d})
 			require.NotEmpty(t, c.Plans)
 			p := c.Plans[0]
-			assert.Contains(t, p.Title, "Segment "+tt.lost+" on n1 is missing")
+			assert.Contains(t, p.Title, "Segment "+tt.lost+" is missing from the copy of n1")
 			assert.Equal(t, tt.end, p.Promise[0].Index)
 			lost := uint64(0)
 			for _, l := range p.Loses {
@@ -49,14 +49,15 @@ func TestLostOpenSegment(t *testing.T) {
 // TestLostClosedSegment names the segment that a lone node lacks: before the entries
 // that would follow it, or at the beginning, where nothing starts without it.
 func TestLostClosedSegment(t *testing.T) {
+	const copyAgain = "If the server was running while you copied its directory, stop it and copy the directory again"
 	whole := func() fstest.MapFS {
 		return node(1, 1, []raftlog.Entry{change(1, voters(1))}, transactions(1, 2, 4), transactions(1, 6, 4), transactions(1, 10, 4))
 	}
 	for lost, headline := range map[string]string{
-		lastSegment: "Segment " + lastSegment + " on n1 is missing. Look for it, or stop the server and take a fresh copy. If that is impossible, " +
-			"rename 1 file on n1 so that the server ignores it, then start the node",
+		lastSegment: "Segment " + lastSegment + " is missing from the copy of n1. Look for that file in the original data directory. " + copyAgain +
+			". If the segment is permanently lost, rename the file 0000000000000010-0000000000000013 on n1 so that the server ignores it, then start the node",
 		confSegment + " " + middleSegment: "Segment 0000000000000001-0000000000000005 is missing, and the log cannot be replayed without it. " +
-			"Look for that file or a snapshot, or stop the server and take a fresh copy",
+			"Look for that file or a snapshot in the original data directory. " + copyAgain,
 	} {
 		t.Run(lost, func(t *testing.T) {
 			t.Parallel()

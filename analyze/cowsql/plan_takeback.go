@@ -30,7 +30,7 @@ func (g *group) planTakeBack(w *member) (p analyze.Plan, idle, ok bool) {
 		return p, false, false
 	}
 	p, ok = back.planMend(changed)
-	p.ID, p.Does, p.Start, p.Title = "take-back", "", "", "Roll "+nodeLabel(w.name())+" back to the state before its last start, without the later writes"
+	p.ID, p.Does, p.Start, p.Title = "take-back", "", "", "Roll "+nodeLabel(w.name())+" back to the state before its last start"
 	if idle = w.idleSince(since); idle {
 		thenStart(&p, fmt.Sprintf("Restore the entries that %s had before its last start", nodeLabel(w.name())), startAll(1))
 		p.Warnings = append(p.Warnings, "Since then the daemon has written only its own state.")

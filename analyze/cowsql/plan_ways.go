@@ -87,7 +87,7 @@ func (g *group) plans() []analyze.Plan {
 	}
 	if slices.ContainsFunc(g.members, func(m *member) bool { return m.Layout.Etcd }) {
 		for i := range out {
-			endTitle(&out[i], "; the Kubernetes objects are in etcd, which was not checked")
+			endTitle(&out[i], ". lastwrite did not check etcd, which holds the Kubernetes objects")
 		}
 	}
 	return out
@@ -302,7 +302,7 @@ func (g *group) addDirectory(p *analyze.Plan, m *member, dir *repairedDirectory,
 func upgradePlan(node string, all []string) analyze.Plan {
 	return analyze.Plan{
 		ID: "upgrade-lxd", Kind: analyze.Wait, Base: node,
-		Title:    "Reinstall the LXD version that ran before; 3.14 also works. Restore the database's .bak files, start LXD, and stop it cleanly. Then upgrade.",
+		Title:    "First downgrade LXD to your previous version or to 3.14. Restore the database's .bak files, start LXD, and stop it cleanly. Then upgrade again.",
 		Loses:    []analyze.Loss{{Node: node, Text: "unknown: lastwrite does not read this database"}},
 		Unproven: "lastwrite does not read the database of LXD 3.14 and older",
 		Proof:    analyze.Proof{Kept: all, Handled: []analyze.FindingRef{{ID: "LWC068", Node: node}}},

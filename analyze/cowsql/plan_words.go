@@ -24,7 +24,7 @@ func (g *group) word(p *draft, fixes []fix) {
 	var start []recovery.Action
 	for _, m := range joining {
 		start = append(start, recovery.Action{Op: recovery.Start, Host: m.host(), Later: true, Why: "do this once " + p.Base +
-			" is up. The directory is empty and will receive all data"})
+			" is up. The node is empty and will receive all data from " + p.Base})
 	}
 	p.Commands = append(p.Commands, recovery.Commands(start)...)
 	if p.Placement != nil {
@@ -93,7 +93,12 @@ func (g *group) wordFixes(p *draft, fixes []fix) {
 		if len(g.joining()) == 0 { // else the title goes on
 			p.Title += prose.Verb(len(names), " as it is", " as they are")
 		}
+		if slices.ContainsFunc(g.members, (*member).startsOnlyIfCowsql) {
+			beginTitle(&p.Plan, "If your application uses dqlite, analyze again with --server dqlite. If it uses cowsql, ")
+		}
 		return
+	case len(whole) > 0 && len(mended) > 0:
+		thenStart(&p.Plan, fmt.Sprintf("%s, rebuild %s from %s", repairTitle(mended), prose.Join(whole), p.Base), start)
 	case len(whole) > 0:
 		thenStart(&p.Plan, fmt.Sprintf("Rebuild %s from %s", prose.Join(whole), p.Base), start)
 	default:
@@ -111,6 +116,11 @@ func (g *group) wordFixes(p *draft, fixes []fix) {
 		p.Kind = analyze.Repair
 	}
 	p.Placement = g.placement(p, names)
+}
+
+// startsOnlyIfCowsql reports whether cowsql was merely assumed, and every other library fails on this directory.
+func (m *member) startsOnlyIfCowsql() bool {
+	return m.Assumed && m.Load.starts() && !slices.ContainsFunc(m.Others, func(o *load) bool { return o.starts() })
 }
 
 func startAll(nodes int) string {
@@ -136,6 +146,7 @@ func mendTitle(fixes []fix, names []string) (title string, refersToFiles bool) {
 	ops := map[recovery.Op]int{}
 	for _, f := range fixes {
 		one := len(f.Edits)+len(f.Fixes) == 0 && len(names) == 1
+		rename, isOnlyRename := f.onlyRename()
 		switch {
 		case f.Whole:
 			return repairTitle(names), false
@@ -143,6 +154,8 @@ func mendTitle(fixes []fix, names []string) (title string, refersToFiles bool) {
 			return "Fix " + path.Base(f.Lists[0].File) + " on " + nodeLabel(names[0]), false
 		case one && f.home() != f.Data:
 			return fmt.Sprintf("Rename %s to %s on %s", path.Base(f.Data), path.Base(f.home()), nodeLabel(names[0])), false
+		case len(names) == 1 && isOnlyRename:
+			return singleEditTitle(rename, nodeLabel(names[0])), true
 		case f.home() != f.Data:
 			ops[recovery.Rename]++
 		}
@@ -157,11 +170,34 @@ func mendTitle(fixes []fix, names []string) (title string, refersToFiles bool) {
 	case len(ops) > 1:
 	case renamed > 0:
 		return fmt.Sprintf("Rename %s on %s", prose.Count(renamed, "file"), nodeLabel(names...)), true
+	case aside > 1 && aside == len(names):
+		return fmt.Sprintf("Rename one file on each of %s so that the server ignores it", nodeLabel(names...)), true
 	case aside > 0:
 		return fmt.Sprintf("Rename %s%s on %s so that the server ignores %s",
 			prose.Count(aside, "file"), prose.If(len(names) > 1, " in total"), nodeLabel(names...), prose.Verb(aside, "it", "them")), true
 	}
 	return repairTitle(names), false
+}
+
+// onlyRename returns the edit of a fix that renames one file and does nothing else.
+func (f fix) onlyRename() (edit, bool) {
+	edits := slices.Concat(f.Edits, lists.Map(f.Fixes, func(a recovery.Action) edit { return edit{op: a.Op, file: a.Path, to: a.To} }))
+	if len(edits) != 1 || f.home() != f.Data {
+		return edit{}, false
+	}
+	return edits[0], edits[0].op == recovery.SetAside || edits[0].op == recovery.Rename
+}
+
+// singleEditTitle names the one file that a plan renames or moves.
+func singleEditTitle(e edit, node string) string {
+	file := path.Base(e.file)
+	switch {
+	case e.op == recovery.SetAside:
+		return fmt.Sprintf("Rename the file %s on %s so that the server ignores it", file, node)
+	case path.Base(e.to) == file:
+		return fmt.Sprintf("Move the file %s back into the data directory of %s", file, node)
+	}
+	return fmt.Sprintf("Rename the file %s to %s on %s", file, path.Base(e.to), node)
 }
 
 // askForSide names the members of each side of a fork; "" if no side has several.
@@ -171,7 +207,7 @@ func (g *group) askForSide() string {
 		return ""
 	}
 	text := lists.Map(sides, func(side []*member) string {
-		return fmt.Sprintf("%s %s the same history as %s. ", prose.Join(names(side[1:])), prose.Verb(len(side)-1, "has", "have"), side[0].name())
+		return fmt.Sprintf("%s also has all entries of %s. ", side[0].name(), prose.Join(names(side[1:])))
 	})
 	return strings.Join(text, "") + "First find out which side the application was writing to."
 }

@@ -75,7 +75,7 @@ func checkUncommitted(g *group) (found check.Problems) {
 	}
 	if by, _ := b.Holder.Cache.answered(); b.Answered > 0 && g.isAbsent(by) {
 		told = fmt.Sprintf("Clients of %s received acknowledgements up to at least %s. "+
-			"That node had committed the transactions, but the analyzed nodes had not applied them yet.",
+			"%[1]s had committed those transactions, but the analyzed nodes had not applied them yet.",
 			g.nameOf(by), prose.Seqno(b.Answered))
 	} else if b.Answered > 0 {
 		told = fmt.Sprintf("Clients received acknowledgements up to at least %s, because their connections continued with another transaction. "+
@@ -83,8 +83,7 @@ func checkUncommitted(g *group) (found check.Problems) {
 			"(innodb_flush_log_at_trx_commit). Look for the replaced data before you start any server.", prose.Seqno(b.Answered))
 	}
 	found = append(found, check.New("LWG024", b.Holder.name(), b.Holder.eventEvidence(b.First),
-		"The gcache of %s has %s after %s (%s). They were replicated, but no analyzed node committed them, and the server does not apply them from the "+
-			"gcache at startup. %s",
-		b.Holder.name(), b.All, prose.Seqno(b.First-1), prose.Range("seqno", b.First, b.Last), told))
+		"The gcache of %s has %s (%s) that no analyzed node committed. The server does not apply write sets from the gcache at startup. %s",
+		b.Holder.name(), b.All, prose.Range("seqno", b.First, b.Last), told))
 	return found
 }

@@ -64,7 +64,7 @@ func (m *model) carriedOut(h *recovery.Host) []recovery.Action {
 	}
 	// The entry point of the images would change to a user who may not read the rest.
 	line := copies + "docker run --rm -u 0 --entrypoint ''" + mounts + recovery.Line(" %s %s --user=root --wsrep-recover --datadir=%s", image, server, m.Layout.hostData()) + m.formats() + owners
-	return []recovery.Action{{Op: recovery.Run, Host: h, Text: line,
+	return []recovery.Action{{Op: recovery.Run, Host: h, Text: line, Title: "apply the redo log with " + maker + " " + was.short(),
 		Why: "back up the data and apply the redo log with " + maker + " " + was.short() +
 			". The newer release cannot read this redo log, and can start only after this step"}}
 }

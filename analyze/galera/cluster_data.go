@@ -12,12 +12,18 @@ func (g *group) lacks(m *model) string {
 	if m.Condition == inconsistent {
 		return "voted out"
 	}
+	if m.Condition == incomplete && !m.Span.Known {
+		return "incomplete data"
+	}
 	w := g.node(g.verdict.Recommended)
 	if w != nil && g.missesWritesOf(m, w) {
 		return "missing the unreplicated writes of " + w.name()
 	}
 	if w == nil || m.UUID != w.UUID || g.conflict(m, w) || g.missesWritesOf(w, m) {
 		return ""
+	}
+	if !m.Span.Exact() && m.Span.Known && m.Span.Bounded && m != w {
+		return fmt.Sprintf("somewhere between %s and %s", prose.Number(m.Span.Lower), prose.Number(m.Span.Upper))
 	}
 	if !m.Span.Exact() || m.Span.Lower >= w.Span.Lower {
 		return ""
@@ -28,6 +34,8 @@ func (g *group) lacks(m *model) string {
 		return ""
 	case g.mayHoldMore(w) && t.data() == 0:
 		return "behind"
+	case g.mayHoldMore(w) && t.data() < distance:
+		return fmt.Sprintf("at least %d behind (%s)", distance, prose.Count(t.data(), "transaction"))
 	case g.mayHoldMore(w):
 		return "at least " + prose.Count(t.data(), "transaction") + " behind"
 	case t.data() == 0:

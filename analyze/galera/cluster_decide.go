@@ -62,7 +62,7 @@ func (g *comparison) newest(list []*model) (best []*model, why string) {
 	return best, ""
 }
 
-const unnamedMayDiffer = "grastate.dat has the zero UUID, so the nodes' data may differ whatever their seqnos. Compare their tables before you choose."
+const unnamedMayDiffer = "grastate.dat has the zero UUID, so the seqnos do not show how the nodes' data differs. Compare their tables before you choose."
 
 // undecidable says why numbers do not decide, "" if they do.
 func (g *comparison) undecidable(list []*model) string {

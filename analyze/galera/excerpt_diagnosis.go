@@ -96,7 +96,7 @@ func (d *logDiagnosis) prependCause(p *analyze.Plan) {
 	if d.certainCause() == nil {
 		return
 	}
-	p.Title = d.cause() + " Fix that before any other step. " + p.Title
+	p.Title = d.cause() + " Fix this cause before any other step. " + p.Title
 	p.Commands = slices.Insert(p.Commands, 0, d.troubles[0].Remedy())
 }
 
@@ -202,7 +202,7 @@ func (d *logDiagnosis) quorumLoss() string {
 func (d *logDiagnosis) restoreQuorum() []analyze.Command {
 	best := slices.MaxFunc(d.waiting, func(a, b *remnant) int { return cmp.Compare(a.seqno, b.seqno) })
 	steps := []analyze.Command{{
-		Run: analyze.Task("Start the other nodes, or restore the network connection to them. " +
+		Run: analyze.Task("Start the stopped nodes, or restore the network between the nodes. " +
 			"Quorum then returns automatically."), Why: "if no running node is Primary",
 	}}
 	if best.seqno < 0 || len(d.serving) > 0 || slices.ContainsFunc(d.nodes, func(r *remnant) bool { return r.seqno > best.seqno || r.uuid != best.uuid }) {

@@ -22,7 +22,7 @@ type outcome struct{ title, finding, node string }
 func outcomes() map[string]outcome {
 	return map[string]outcome{
 		"aria-and-tc-files-emptied-by-power-loss": {"Edit grastate.dat and other files on 3 nodes, bootstrap a-control-empty, then start the others", "LWG054", "a-control-empty"},
-		"crashed-then-started-by-newer-server":    {"Edit grastate.dat and other files on mariadb-0, then bootstrap mariadb-0", "LWG055", "mariadb-0"},
+		"crashed-then-started-by-newer-server":    {"Apply the redo log with MariaDB 10.5 on mariadb-0. Edit grastate.dat on mariadb-0, then bootstrap mariadb-0", "LWG055", "mariadb-0"},
 		"empty-node-claims-safe-to-bootstrap":     {"Edit grastate.dat on pod-0 and pod-1, bootstrap pod-0, then start the others", "LWG006", "pod-2"},
 		"joiner-alone-with-sst-leftovers":         {"Rejoin pod-0 with an empty data directory, so that another member sends a full SST", "LWG005", "pod-0"},
 		"kubernetes-volumes-bitnami":              {"Edit grastate.dat on all 3 nodes, bootstrap mysql-data-mysql-mariadb-galera-0-pvc-876725bc-84e3-45f0-81ac-b8cd74c2175f, then start the others", "LWG031", ""},
@@ -31,12 +31,12 @@ func outcomes() map[string]outcome {
 		"m105-joiner-killed-in-rsync-sst":         {"Edit grastate.dat on node1 and node2, then start them at the same time. Afterwards, start node3. Do not bootstrap", "LWG005", "node3"},
 		"m105-killed-after-schema-changes":        {"Edit grastate.dat on node1, then bootstrap node1", "LWG008", "node1"},
 		"m105-redo-log-deleted":                   {"Edit grastate.dat on node1 and node3, bootstrap node3, then start the others", "LWG018", "node2"},
-		"m105-upgraded-before-recovery":           {"Edit grastate.dat and other files on all 3 nodes, bootstrap node1, then start the others", "LWG055", "node1"},
+		"m105-upgraded-before-recovery":           {"Apply the redo log with MariaDB 10.5 on node1, node2 and node3. Edit grastate.dat on all 3 nodes, bootstrap node1, then start the others", "LWG055", "node1"},
 		"m118-clean-stop-4k-pages":                {"Bootstrap node3, then start the others", "LWG002", "node1"},
 		"m118-encrypted-binary-log":               {"Edit grastate.dat on node1, then bootstrap node1", "LWG028", "node1"},
 		"m118-encrypted-tablespaces":              {"Edit grastate.dat on node1 and node2, then start them at the same time. Afterwards, start node3. Do not bootstrap", "LWG022", "node3"},
 		"m118-killed-one-by-one-binlog-gtid":      {"Edit grastate.dat on node2 and node3, then start them at the same time. Afterwards, start node1. Do not bootstrap", "LWG022", "node1"},
-		"m118-prepared-backup":                    {"Restore the backup named node1, then bootstrap the restored node", "LWG057", "node1"},
+		"m118-prepared-backup":                    {"Restore the backup that you provided as node1, then bootstrap the restored node", "LWG057", "node1"},
 		"mariadb-operator-volumes-bootstrap-left": {"Edit grastate.dat on all 3 nodes, bootstrap storage-mariadb-galera-0, then start the others", "LWG044", "storage-mariadb-galera-0"},
 		"one-member-of-three-at-hand":             {"Edit grastate.dat on n1, then bootstrap n1", "LWG035", ""},
 		"pxc-all-killed-newest-in-redo":           {"Edit grastate.dat on n2, bootstrap n2, then start the others", "LWG022", "n1"},

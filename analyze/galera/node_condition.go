@@ -354,7 +354,7 @@ func (m *model) reach() string {
 	case m.Span.Exact():
 		return prose.Seqno(m.Span.Lower)
 	case m.Span.Known && m.Span.Bounded:
-		return prose.Seqno(m.Span.Lower) + " to " + prose.Number(m.Span.Upper)
+		return "a seqno between " + prose.Number(m.Span.Lower) + " and " + prose.Number(m.Span.Upper)
 	case m.Span.Known:
 		return fmt.Sprintf("at least %s", prose.Seqno(m.Span.Lower))
 	case m.Span.Bounded:

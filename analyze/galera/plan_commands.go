@@ -180,14 +180,14 @@ func (g *group) word(p *analyze.Plan, w *model, actions []nodeAction) {
 	}
 	if w.Backup != nil {
 		p.Restored = true
-		p.Title = fmt.Sprintf("Restore the backup named %s, then bootstrap the restored node", w.name())
+		p.Title = fmt.Sprintf("Restore the backup that you provided as %s, then bootstrap the restored node", w.name())
 	}
 	if len(w.Lost) > 0 {
 		p.Kind, p.Title = analyze.Edit, fmt.Sprintf("Restore %s of %s, then "+
 			"bootstrap it", prose.Either(slices.ContainsFunc(w.Lost, w.replacedFile), "the correct table files", "the missing table files"), w.name())
 	}
 	if others := len(actions) - 1; g.wroteAlone(w) && others > 0 && !othersKept(w, actions) {
-		p.Title = w.name() + " " + w.Log.Unreplicated.wrote() + " without replication. " + p.Title +
+		p.Title = w.name() + " " + w.Log.Unreplicated.wrote() + " data without replication. " + p.Title +
 			prose.Verb(others, ", then rejoin the other node", ", then rejoin the others") + " with a full state transfer"
 	} else if others > 0 {
 		p.Title += prose.Verb(others+len(g.arbitratorNodes()), ", then start the other node", ", then start the others")
@@ -197,6 +197,15 @@ func (g *group) word(p *analyze.Plan, w *model, actions []nodeAction) {
 
 // editsTitle summarizes the edits on some of total nodes before a start: "Edit grastate.dat on db1 and db2".
 func editsTitle(edits []recovery.Action, nodes []string, total int) string {
+	if named := lists.Where(edits, func(a recovery.Action) bool { return a.Title != "" }); len(named) > 0 {
+		title := prose.Sentence(prose.Join(lists.Distinct(named, func(a recovery.Action) string { return a.Title }))) + " on " +
+			prose.Join(slices.Sorted(slices.Values(lists.Distinct(named, func(a recovery.Action) string { return a.Host.Node }))))
+		rest := lists.Where(edits, func(a recovery.Action) bool { return a.Title == "" })
+		if len(rest) == 0 {
+			return title
+		}
+		return title + ". " + editsTitle(rest, lists.Distinct(rest, func(a recovery.Action) string { return a.Host.Node }), total)
+	}
 	names := lists.Distinct(edits, func(a recovery.Action) string { return path.Base(a.Path) }) // "." for a command that has no path
 	files := prose.Join(names)
 	if len(names) == 0 || len(names) > 2 || slices.Contains(names, ".") {
@@ -353,11 +362,13 @@ func (g *group) traps(w *model) []analyze.Command {
 		case g.missesWritesOf(m, w):
 			why = "you would lose the data that " + w.name() + " " + w.Log.Unreplicated.wrote() + " without replication"
 		case m.Span.Exact() && g.mayHoldMore(w) && lost.data() > 0:
-			why = "you would lose at least " + prose.Count(lost.data(), "transaction") + recovery.Only(g.ahead(m, w))
+			why = "you would lose at least " + prose.Count(lost.data(), "transaction") + g.holdersOfMissing(m, w)
 		case m.Span.Exact() && lost.Unknown == 0 && lost.data() > 0:
-			why = "you would lose " + prose.Count(lost.data(), "transaction") + recovery.Only(g.ahead(m, w))
+			why = "you would lose " + prose.Count(lost.data(), "transaction") + g.holdersOfMissing(m, w)
+		case m.Span.Known && lost.data()+lost.Unknown == 1:
+			why = "you could lose 1 transaction" + g.holdersOfMissing(m, w)
 		case m.Span.Known && lost.data()+lost.Unknown > 0:
-			why = "you would lose up to " + prose.Count(lost.data()+lost.Unknown, "transaction") + recovery.Only(g.ahead(m, w))
+			why = "you would lose up to " + prose.Count(lost.data()+lost.Unknown, "transaction") + g.holdersOfMissing(m, w)
 		default:
 			continue
 		}
@@ -368,8 +379,8 @@ func (g *group) traps(w *model) []analyze.Command {
 		bootstraps = append(bootstraps, trap)
 	}
 	if g.canElectOlderNode(w) {
-		starts = append(starts, recovery.Action{Op: recovery.Run, Host: &recovery.Host{}, Text: analyze.Task("start all nodes " +
-			"without the edits"), Why: "they would continue with different data"})
+		starts = append(starts, recovery.Action{Op: recovery.Run, Host: &recovery.Host{}, Text: analyze.Task("start the nodes " +
+			"before the edits"), Why: "their data would differ from node to node"})
 	}
 	return recovery.Commands(append(starts, bootstraps...))
 }
@@ -381,6 +392,18 @@ func (m *model) trap(why string) recovery.Action {
 		a.Op, a.Text = recovery.Run, analyze.Task("bootstrap")
 	}
 	return a
+}
+
+// holdersOfMissing says which nodes have the transactions that m is missing, after their number.
+func (g *group) holdersOfMissing(m, w *model) string {
+	ahead := g.ahead(m, w)
+	hasOnlySome := func(name string) bool {
+		return name != w.name() && g.itemise(w, g.reach[g.node(name)].Lower+1, g.reach[w].Lower).mayHold()
+	}
+	if slices.ContainsFunc(ahead, hasOnlySome) {
+		return " that " + w.name() + " has"
+	}
+	return recovery.Only(ahead)
 }
 
 // ahead names the nodes on the side of w that hold more than m does for certain.

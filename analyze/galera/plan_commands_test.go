@@ -20,3 +20,12 @@ func TestTrapOfOpenPosition(t *testing.T) {
 	require.Len(t, plan.Never, 1)
 	assert.Equal(t, "you would lose up to 5 transactions that only n2 has", plan.Never[0].Why)
 }
+
+// TestTrapNamesOnlyCompleteHolders: a node that has some of the missing transactions is not said to have them all.
+func TestTrapNamesOnlyCompleteHolders(t *testing.T) {
+	events := slices.Concat(members("n1", "n2", "n3"), writes("w", 10))
+	c := judged(t, analyze.Options{}, node(t, "n1", 1, events).crashed(4), node(t, "n2", 1, events).crashed(7), node(t, "n3", 1, events).crashed(10))[0]
+	require.NotEmpty(t, c.Plans)
+	assert.Equal(t, []string{"you would lose 6 transactions that n3 has", "you would lose 3 transactions that only n3 has"},
+		lists.Map(c.Plans[0].Never, func(never analyze.Command) string { return never.Why }))
+}

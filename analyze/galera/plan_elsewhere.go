@@ -90,7 +90,7 @@ func mounted(kept []nodeAction) []recovery.Action {
 	for _, a := range kept {
 		if list := a.wanting(); len(list) > 0 && a.Kept && !a.host().Bare() { // the shell of a host does not see what a container does
 			out = append(out, recovery.Action{Op: recovery.Run, Decides: true, Host: a.host(), Text: "ls -ld " + recovery.Words(paths(list)),
-				Why: "these paths hold part of the database and were not analyzed. Continue only if all of them exist; otherwise mount their disk first"})
+				Why: "part of the database is outside the data directory and was not analyzed. If this command reports an error, mount the missing disk before you continue"})
 		}
 	}
 	return out
@@ -116,7 +116,7 @@ func provided(p *analyze.Plan, actions []nodeAction) {
 func lostBinlog(actions []nodeAction) (index string, nodes []string) {
 	for _, a := range actions {
 		if o := lists.First(a.Obstacles, func(o obstacle) bool { return o.Absent && o.ofBinlog() }); a.Kept && o.Absent {
-			index, nodes = cmp.Or(index, path.Base(o.Without[0])), append(nodes, a.name())
+			index, nodes = cmp.Or(index, prose.Join(lists.Map(o.Without, path.Base))), append(nodes, a.name())
 		}
 	}
 	return index, nodes

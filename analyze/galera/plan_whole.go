@@ -51,8 +51,8 @@ func askForTables(w *model) []recovery.Action {
 	for _, name := range w.Lost[:min(len(w.Lost), maxNamed)] {
 		line += recovery.Line(" %s", w.on(h, w.Layout.data(name)))
 	}
-	why := "restore each missing file, or mount its disk. Continue only if this command reports no error. " +
-		"Otherwise the whole cluster will be missing these tables"
+	why := "restore each missing file, or mount its disk. This command reports an error for each file that is still missing. " +
+		"If you bootstrap while a file is missing, all nodes lose that table"
 	if slices.ContainsFunc(w.Lost, w.replacedFile) {
 		why = "restore the table files that match the rest of the data first. Continue only if their size and time are right; " +
 			"otherwise an SST would spread the loss"
@@ -72,8 +72,8 @@ func (m *model) letChoose(plans []analyze.Plan) []analyze.Plan {
 			plans[i].AskFirst = fmt.Sprintf("Look for the correct %s of %s first.", prose.Verb(len(m.Lost), "file", "files"), m.name())
 			continue
 		}
-		plans[i].AskFirst = fmt.Sprintf("First look for %s on %s: %s may have been moved, or be on an unmounted disk.",
-			prose.Verb(len(m.Lost), "that file", "those files"), m.name(), prose.Verb(len(m.Lost), "it", "they"))
+		plans[i].AskFirst = fmt.Sprintf("Before you choose, look for the missing table %s on %s. %s may have been moved, or a disk may not be mounted.",
+			prose.Verb(len(m.Lost), "file", "files"), m.name(), prose.Verb(len(m.Lost), "It", "They"))
 	}
 	return plans
 }

@@ -16,13 +16,13 @@ func checkStartOrder(g *group) check.Problems {
 	}
 	list := g.asking()
 	evidence := analyze.Gather(list[:min(len(list), 16)], (*member).nodes)
-	cost := "The nodes can then diverge."
+	cost := "A joining node loses the transactions that the second node does not have."
 	if last, lacks := g.behind(); last != nil {
-		cost = fmt.Sprintf("If that is %s, all nodes lose %s.", last.name(), prose.Count(lacks, "transaction"))
+		cost = fmt.Sprintf("If the second node is %s, all nodes lose %s.", last.name(), prose.Count(lacks, "transaction"))
 	}
 	p := check.New("LWM046", "", evidence,
-		"Do not start %s normally. The first node would find no peer. "+
-			"The second node would contact the first and then bootstrap a new cluster. Its tables would then overwrite those of "+
+		"A normal start is unsafe on %s. The first node that you start would wait for its peers. "+
+			"The second node would bootstrap a new cluster. Its tables would then overwrite those of "+
 			"each node that joins. %s Hosts that boot together can end up as two clusters that both accept writes.",
 		prose.Join(names(list)), cost)
 	return check.Problems{p.With(rewritten)}

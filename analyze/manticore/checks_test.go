@@ -18,7 +18,7 @@ import (
 func corpusSightings() map[string][]want {
 	const state, log = data + "/grastate.dat", data + "/binlog/binlog.0000"
 	return map[string][]want{
-		"all-killed-one-behind":     {{ID: "LWM023", Node: "", File: state}, {ID: "LWM027", Node: "n3", File: log}, {ID: "LWM046", File: data + "/manticore.json", Says: "If that is n3, all nodes lose 15 transactions"}, {ID: "LWM038", Node: "n1", File: state}, {ID: "LWM039", Node: "n3", File: log}},
+		"all-killed-one-behind":     {{ID: "LWM023", Node: "", File: state}, {ID: "LWM027", Node: "n3", File: log}, {ID: "LWM046", File: data + "/manticore.json", Says: "If the second node is n3, all nodes lose 15 transactions"}, {ID: "LWM038", Node: "n1", File: state}, {ID: "LWM039", Node: "n3", File: log}},
 		"clean-stop-staggered":      {{ID: "LWM022", Node: "", File: state}, {ID: "LWM027", Node: "n1", File: data + "/t1/t1.meta"}},
 		"last-member-alone":         {{ID: "LWM035", Node: "n1", File: data + "/manticore.json"}, {ID: "LWM007", Node: "n2", File: state}},
 		"left-cluster-local-writes": {{ID: "LWM007", Node: "n3", File: log}},

@@ -19,6 +19,9 @@ func (g *group) node(m *member) *analyze.Node {
 	n.Identity = h.identity(m.View)
 	n.Position = g.position(m)
 	n.Lacks = g.lagByTID(m)
+	if s, ok := g.surviving(); ok && s.member == m {
+		n.Lacks = "diverged: " + prose.Count(s.count(), "transaction") + " only in its gcache"
+	}
 	n.Start = m.Start
 	n.Facts = g.facts(m)
 	n.Names = h.names()

@@ -35,13 +35,13 @@ func TestOrderOfStarts(t *testing.T) {
 	}{
 		"one is behind": {
 			hosts: three(posts(1, 30, nil), posts(2, 30, nil), posts(3, 12, nil)),
-			says:  "If that is n3, all nodes lose 18 transactions.", never: "before n1 is up: if n3 bootstraps itself, up to 18 transactions are lost",
+			says:  "If the second node is n3, all nodes lose 18 transactions.", never: "before n1 is up: the node could bootstrap itself, and cluster \"posts\" would lose up to 18 transactions",
 		},
 		"stopped one after the other": {
 			hosts: three(posts(1, 9, clean), posts(2, 30, clean), posts(3, 14, clean)),
-			says:  "If that is n1, all nodes lose 21 transactions.", never: "before n2 is up: if n1 bootstraps itself, up to 21 transactions are lost",
+			says:  "If the second node is n1, all nodes lose 21 transactions.", never: "before n2 is up: the node could bootstrap itself, and cluster \"posts\" would lose up to 21 transactions",
 		},
-		"all are equal":      {hosts: three(posts(1, 9, nil), posts(2, 9, nil), posts(3, 9, nil)), says: "can then diverge", never: "a new cluster UUID"},
+		"all are equal":      {hosts: three(posts(1, 9, nil), posts(2, 9, nil), posts(3, 9, nil)), says: "A joining node loses", never: "a new cluster UUID"},
 		"an older server":    {hosts: three(posts(1, 30, nil), posts(2, 30, nil), posts(3, 12, nil)), server: "28.3.1"},
 		"what a plan leaves": {hosts: three(posts(1, 30, beginner), posts(2, 30, asksFirst), posts(3, 12, asksFirst))},
 		"one node":           {hosts: map[string]fstest.MapFS{"n1": posts(1, 30, nil)}},
@@ -61,7 +61,7 @@ func TestOrderOfStarts(t *testing.T) {
 			assert.Contains(t, c.Findings[i].Detail, tt.says)
 			require.NotEmpty(t, c.Plans[0].Never)
 			assert.Contains(t, c.Plans[0].Never[0].Why, tt.never)
-			assert.Contains(t, c.Plans[0].Title, "Stop all nodes. Bootstrap cluster ")
+			assert.Contains(t, c.Plans[0].Title, "Stop all nodes, bootstrap cluster ")
 			assert.Equal(t, "systemctl mask --now manticore", c.Plans[0].Commands[0].Run)
 		})
 	}

@@ -176,7 +176,7 @@ func (g *group) plan(w *member, b begin, neighbours []*group) (analyze.Plan, boo
 	case len(dirs) == 1:
 		p.Title = "Bootstrap cluster " + what + " alone"
 	default:
-		p.Title = "Stop all nodes. Bootstrap cluster " + what + ", then start the others"
+		p.Title = "Stop all nodes, bootstrap cluster " + what + ", then start the others"
 	}
 	for _, o := range neighbours {
 		if o.verdict.Decided { // else it is said for the whole cluster
@@ -242,9 +242,9 @@ func (g *group) never(w *member) []analyze.Command {
 	if !g.orderMatters() {
 		return []analyze.Command{}
 	}
-	why := "a node could bootstrap itself with a new cluster UUID"
+	why := "the node could bootstrap itself with a new cluster UUID"
 	if last, lacks := g.behind(); last != nil {
-		why = fmt.Sprintf("if %s bootstraps itself, up to %s %s lost", last.name(), prose.Count(lacks, "transaction"), prose.Verb(lacks, "is", "are"))
+		why = fmt.Sprintf("the node could bootstrap itself, and cluster %q would lose up to %s", g.name, prose.Count(lacks, "transaction"))
 	}
 	within := ""
 	if w != nil {

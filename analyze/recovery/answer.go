@@ -68,7 +68,7 @@ func Answer(c *analyze.Cluster, given []string, options string, several bool) an
 		r.follow(&a, c, p, given)
 		askWhetherUp(&a, c)
 		if lead(c) != "" && len(c.StartFailures) > 0 && slices.ContainsFunc(a.Now, isCauseFix) {
-			a.Headline = "Fix that before any other step. " + a.Headline
+			a.Headline = "Fix this cause before any other step. " + a.Headline
 		}
 	}
 	a.Headline = lead(c) + a.Headline
@@ -159,8 +159,12 @@ func (r *rerun) askForMissing(a *analyze.Answer, c *analyze.Cluster, given []str
 	members := prose.If(!slices.ContainsFunc(missing, untypable), "%s ", prose.Verb(len(missing), "member", "members"))
 	a.Headline = fmt.Sprintf("Do not start anything yet: %s%s %s not provided and may be ahead.",
 		members, prose.Join(lists.Map(missing, c.MemberLabel)), prose.Verb(len(missing), "was", "were"))
+	if len(missing) == 1 && untypable(missing[0]) && strings.HasPrefix(missing[0], "1 of ") {
+		a.Headline = "Do not start anything yet: one member was not provided and may be ahead. The files do not show which of " +
+			strings.TrimPrefix(missing[0], "1 of ") + " it is."
+	}
 	if best != "" && len(c.Nodes) > 1 {
-		a.Headline += fmt.Sprintf(" %s is the most advanced so far.", prose.Name(best))
+		a.Headline += " " + mostAdvancedSoFar(c)
 	}
 	if slices.ContainsFunc(missing, untypable) {
 		a.Now = append(a.Now, analyze.Command{Run: "lastwrite analyze " + r.paths + r.options + " NAME=DIRECTORY", Why: "once you have the missing data " +
@@ -179,6 +183,18 @@ func (r *rerun) askForMissing(a *analyze.Answer, c *analyze.Cluster, given []str
 	}
 	a.Now = append(a.Now, analyze.Command{Run: whole, Why: "once you have the missing data directories or bundles, run"})
 	a.Then = append(a.Then, analyze.Command{Run: without, Why: fmt.Sprintf("only if %s %s permanently lost, run", prose.Join(missing), are)})
+}
+
+// mostAdvancedSoFar names the nodes that share the first rank.
+func mostAdvancedSoFar(c *analyze.Cluster) string {
+	tied := c.Verdict.MostRecent
+	switch {
+	case len(tied) < 2 || !slices.Contains(tied, c.Verdict.Recommended):
+		return "Node " + prose.Name(c.Verdict.Recommended) + " is the most advanced so far."
+	case len(tied) == len(c.Nodes):
+		return "The analyzed nodes are equally advanced."
+	}
+	return "Nodes " + prose.Join(lists.Map(tied, prose.Name)) + " are the most advanced so far."
 }
 
 // untypable reports whether nobody can type what is missing as the name of a node. It
@@ -216,7 +232,7 @@ func (r *rerun) follow(a *analyze.Answer, c *analyze.Cluster, p *analyze.Plan, g
 	loses := a.Loses.Entries > 0 || p.Unproven != ""
 	changed := a.Kind != analyze.Fine && a.Kind != analyze.Begin
 	if last && loses && changed && !p.Sought {
-		other := "a more complete copy on another member or in a backup"
+		other := "a backup or another member that has the missing data"
 		if p.Restored {
 			other = "a member that still has its data"
 		}
@@ -226,9 +242,9 @@ func (r *rerun) follow(a *analyze.Answer, c *analyze.Cluster, p *analyze.Plan, g
 		copies := Repair("", "PLAN.json", given, "OUT", "")
 		copies.Does = "build the repaired directories in ./OUT"
 		a.Now = append(a.Now,
-			analyze.Command{Run: r.line("plan") + planFlag(c, 0) + " -o PLAN.json", Does: "generate the repair plan"},
+			analyze.Command{Run: r.line("plan") + planFlag(c, 0) + " -o PLAN.json", Does: "write the repair plan to PLAN.json"},
 			copies,
-			analyze.Command{Run: analyze.Task("Copy ./OUT to each host, into the directory where you will run the next steps.")})
+			analyze.Command{Run: analyze.Task("Copy ./OUT to each database server, into the directory where you will run the next steps.")})
 	}
 	a.Now = append(a.Now, prepareReplay(c, p)...)
 	for _, command := range p.Commands {
@@ -274,7 +290,7 @@ func healthy(c *analyze.Cluster) bool {
 // choices names the nodes to continue from, or the ways to continue from the
 // same one, with what each of them loses.
 func choices(c *analyze.Cluster, ways []analyze.Plan) string {
-	var out, bases []string
+	var out, bases, amounts []string
 	costs := ""
 	one := !slices.ContainsFunc(ways, func(p analyze.Plan) bool { return p.Base != ways[0].Base })
 	provided := ways[0].Provided // said once if it is the same for all
@@ -296,13 +312,15 @@ func choices(c *analyze.Cluster, ways []analyze.Plan) string {
 			if provided != "" {
 				l = counted(c, p)
 			}
-			costs += " " + subject + " " + l.Text + "."
+			costs, amounts = costs+" "+subject+" "+l.Text+".", append(amounts, l.Text)
 		}
 		out = append(out, text)
 	}
 	switch {
 	case len(out) < 2:
 		return ways[0].Title + "."
+	case one && len(slices.Compact(slices.Clone(amounts))) == 1 && len(amounts) == len(out):
+		return "either " + strings.Join(out, ", or ") + ". Each option " + amounts[0] + "."
 	case one:
 		return "either " + strings.Join(out, ", or ") + "." + costs
 	}

@@ -84,15 +84,18 @@ func askWhetherUp(a *analyze.Answer, c *analyze.Cluster) {
 	if len(sites) == 0 {
 		return
 	}
+	if c.System == "manticore" && len(c.Nodes) > 1 && runningLead(c) == "" { // its headline begins with a stop of all nodes
+		a.Headline = "If the cluster is down, " + asClause(c, a.Headline)
+	}
 	at := slices.IndexFunc(a.Now, isStop)
 	names := lists.Map(sites, func(s analyze.Site) string { return s.Node })
 	ask := analyze.Command{Node: strings.Join(names, ", "), Run: sites[0].Serves, Check: true, Preliminary: true, Remote: a.Now[at].Remote}
 	outcomes := "If this check succeeds, the cluster is up. In that case, start the nodes that are down and skip all other steps"
 	if c.System == "cowsql" && len(c.Plans) > 0 && c.Plans[0].ID == "mend" { // it keeps the membership, so a repaired node can rejoin
-		outcomes = "If this check fails, continue. If it succeeds, the cluster is up: do not stop a running server, and repair only nodes that are down"
+		outcomes = "If this check succeeds, the cluster is up: repair only the nodes that are down. Otherwise continue on all listed nodes"
 	}
 	if len(c.Nodes) == 1 {
-		outcomes = "If this check succeeds, the server is up and you can skip all other steps"
+		outcomes = "If this check succeeds, the server is up and needs no recovery: skip the remaining steps"
 	}
 	if c.System == "galera" {
 		outcomes = "If this command connects" + prose.If(len(sites) > 1, " on any of them") + ", do not continue. Instead, rerun lastwrite with --running NODE"
@@ -144,8 +147,10 @@ func offerRejoin(a *analyze.Answer, c *analyze.Cluster) {
 	missing := c.Verdict.Missing
 	nodes := prose.Join(lists.Map(c.Nodes, func(n *analyze.Node) string { return n.Name }))
 	condition := fmt.Sprintf("%s %s still running", prose.Join(missing), prose.Verb(len(missing), "is", "are"))
-	rejoin := analyze.Command{Why: "if " + condition + ", the cluster needs no recovery", Run: analyze.Task("Start " + nodes + " normally, without a bootstrap.")}
+	rejoin := analyze.Command{Why: "if " + condition + ", the cluster needs no recovery"}
+	rejoin.Run = analyze.Task("Start " + nodes + " normally, without a bootstrap.")
 	if len(c.StartFailures) == 0 {
+		a.Headline += " First check whether " + condition + "."
 		a.Then = append(a.Then, rejoin)
 		return
 	}

@@ -181,5 +181,5 @@ func BundleEveryNode(h *Host) analyze.Command {
 
 // NeverDisturbPrimary forbids what would take down or split a cluster that still serves.
 func NeverDisturbPrimary() analyze.Command {
-	return analyze.Command{Why: "bootstrap while any node is Primary, and never stop a Primary node"}
+	return analyze.Command{Why: "bootstrap while any node is Primary. Keep every Primary node running"}
 }

@@ -101,7 +101,8 @@ func lost(c *analyze.Cluster, p *analyze.Plan, entries uint64) string {
 	case len(whose) == 1 && last-first+1 == entries && slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Name == p.Base && n.Position.Index == last }):
 		return "the last " + prose.Either(entries == 1, c.Units.Entry, text)
 	default:
-		text += heldElsewhere(list, p.Base, entries)
+		isDamaged := slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Name == p.Base && len(n.Damage) > 0 })
+		text += heldElsewhere(list, p.Base, entries, isDamaged)
 	}
 	if !committed {
 		text += "; " + prose.Verb(entries, "it was", "they were") + " never committed"
@@ -110,13 +111,14 @@ func lost(c *analyze.Cluster, p *analyze.Plan, entries uint64) string {
 }
 
 // heldElsewhere tells the lost entries of other nodes from those that the kept node loses itself.
-func heldElsewhere(list []analyze.Loss, base string, total uint64) string {
+func heldElsewhere(list []analyze.Loss, base string, total uint64, isDamaged bool) string {
 	others := lists.Where(list, func(x analyze.Loss) bool { return x.Node != base })
 	var n uint64
 	for _, x := range others {
 		n += x.Entries - x.Uncounted
 	}
-	return prose.If(0 < n && n < total, ": %d on %s, and %d on %s itself", n, prose.Join(lists.Map(holders(others), prose.Name)), total-n, prose.Name(base))
+	return prose.If(0 < n && n < total, ": %d%s, and %d that %s %s",
+		n, Only(lists.Map(holders(others), prose.Name)), total-n, prose.Name(base), prose.Either(isDamaged, "loses to its own damage", "cannot keep"))
 }
 
 // holders are the nodes that hold what is given up.

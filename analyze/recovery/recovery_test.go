@@ -166,7 +166,7 @@ func TestAnswerNeverClaimsWhatIsNotProven(t *testing.T) {
 	c.Verdict.Provisional, c.Verdict.Missing = true, []string{"n3"}
 	a := recovery.Answer(c, []string{"n1", "n2"}, "", false)
 	assert.Equal(t, analyze.Wait, a.Kind)
-	assert.Equal(t, "Do not start anything yet: member n3 was not provided and may be ahead. n1 is the most advanced so far.", a.Headline)
+	assert.Equal(t, "Do not start anything yet: member n3 was not provided and may be ahead. Node n1 is the most advanced so far.", a.Headline)
 	assert.Equal(t, analyze.Losses{Text: "data loss is unknown: n3 was not provided"}, a.Loses)
 	assert.Equal(t, []analyze.Command{{Run: "lastwrite analyze n1 n2 n3=DIRECTORY", Why: "once you have the missing data directories or " +
 		"bundles, run"}}, a.Now, "no command of the plan")

@@ -113,7 +113,7 @@ func (l *link) hasGapAt(at parse.Span) bool {
 }
 
 func logEndMissing(m *model) string {
-	return fmt.Sprintf("the log of %s is missing its end", m.Name)
+	return fmt.Sprintf("the last part of the log of %s is missing", m.Name)
 }
 
 func describeGap(m *model, h hole) check.Problem {

@@ -47,10 +47,12 @@ func checkQuorum(g *group) (found check.Problems) {
 	})
 	if len(voters) < need {
 		found = g.rivals(top, len(g.addr)-len(voters))
+		withoutVote := names(lists.Where(g.servers(), func(m *model) bool { return m.Node.Role == roleLearner }))
 		found = append(found, check.New("LWW026", "", top.membersEvidence(),
-			"The cluster has %d members, so a quorum needs %d, but only %d of the analyzed nodes can vote%s. "+
+			"The cluster has %d voting members, so a quorum needs %d, but only %d of the analyzed nodes can vote%s. %s"+
 				"No leader can be elected, and the most advanced log may be missing committed entries.",
-			len(g.addr), need, len(voters), prose.If(len(voters) > 0, " (%s)", prose.Join(names(voters)))))
+			len(g.addr), need, len(voters), prose.If(len(voters) > 0, " (%s)", prose.Join(names(voters))),
+			prose.If(len(withoutVote) > 0, "%s %s no vote. ", prose.Join(withoutVote), prose.Verb(len(withoutVote), "is a learner and has", "are learners and have"))))
 		return found
 	}
 	voters = lists.Where(voters, (*model).fit)

@@ -28,7 +28,7 @@ func TestOrderOfStarts(t *testing.T) {
 		},
 		"one can send all that another lacks": {
 			analyzetest.Nodes{"n1": whole(1, 20), "n2": purged(2, 15, 20), "n3": whole(3, 4)},
-			"Start n1 and n3 first, then n2", "n3, n2: unless you also start n1: n3 would never catch up",
+			"Start n1 and n3 first, then n2", "n3, n2: unless you also start n1: n2 would become the leader, and n3 could not catch up from it",
 		},
 		"all are equal":     {analyzetest.Nodes{"n1": whole(1, 20), "n2": whole(2, 20), "n3": whole(3, 20)}, "Start n1, n2 and n3", ""},
 		"a majority is new": {analyzetest.Nodes{"n1": whole(1, 20), "n2": whole(2, 20), "n3": whole(3, 4)}, "Start n1, n2 and n3", ""},

@@ -180,6 +180,14 @@ func TestNodeWithoutTables(t *testing.T) {
 	assert.Contains(t, commands(p.Commands), "n1: cp -a OUT/n1/master-bin.000001 /var/lib/wesql/master-bin.000001")
 }
 
+// TestTitleWithBorrowedLogNamesRebuild: the base has no readable metadata row, so no copy of it can replace n2.
+func TestTitleWithBorrowedLogNamesRebuild(t *testing.T) {
+	in := analyzetest.Nodes{"n1": build(1, filled(1, 18)), "n2": without("ibdata1"), "n3": build(3, filled(3, 18))}
+	plans := run(t, in, analyze.Options{})[0].Plans
+	require.NotEmpty(t, plans)
+	assert.Contains(t, plans[0].Title, "then start n1 first. Afterwards, rebuild n2")
+}
+
 // TestSecondLeaderNeedsOnlyAQuorum: fencing one of four other members is not enough.
 func TestSecondLeaderNeedsOnlyAQuorum(t *testing.T) {
 	const five = list3 + ";10.0.0.4:13306;10.0.0.5:13306"
@@ -280,7 +288,7 @@ func TestLogThatIsGone(t *testing.T) {
 	put(n2, first, string(filled(2, 12).Bytes))
 	put(n2, index, "./master-bin.000001\n./master-bin.000002\n")
 	p := run(t, three(n2), analyze.Options{})[0].Plans[0]
-	assert.Equal(t, "the log of n2 is missing its end", p.Unproven)
+	assert.Equal(t, "the last part of the log of n2 is missing", p.Unproven)
 }
 
 // TestFindsLogsBesideData: hosts whose log lies elsewhere are one node each, also

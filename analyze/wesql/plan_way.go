@@ -115,11 +115,15 @@ func (w *way) title() (analyze.AnswerKind, string) {
 	if !w.base.serves() && len(lost) > 0 && w.group.source() != nil {
 		kind, data = analyze.Repair, ", and rebuild "+prose.Join(lost)+" from the object store"
 	}
+	afterwards := ""
+	if replaced := w.replaced(); len(replaced) > 0 && data == "" && !w.alone() {
+		afterwards = ". Afterwards, rebuild " + prose.Join(replaced) + ", whose data is unusable"
+	}
 	if d := lists.First(w.dirs, func(d *directory) bool { return d.lender != nil }); d != nil {
-		text = fmt.Sprintf("The tables of %s are unusable, but its log is ahead. Copy the consensus log of %[1]s to %[2]s, then start %[2]s first",
+		text = fmt.Sprintf("%s has the newest log, but its tables are unusable. Copy the consensus log of %[1]s to %[2]s, then start %[2]s first",
 			d.lender.Name, w.base.Name)
 		return analyze.Repair, text + data + prose.If(len(copied) > 0, ". Keep %s down until %s reseeded", prose.Join(copied),
-			prose.Verb(len(copied), "it is", "they are"))
+			prose.Verb(len(copied), "it is", "they are")) + afterwards
 	}
 	text += data
 	switch {
@@ -134,15 +138,12 @@ func (w *way) title() (analyze.AnswerKind, string) {
 		}
 	}
 	if w.short() && len(copied) > 0 {
-		return analyze.Repair, prose.Sentence("reseed " + prose.Join(copied) + " from " + w.base.Name + ", then " + text + " with it")
+		return analyze.Repair, prose.Sentence("reseed " + prose.Join(copied) + " from " + w.base.Name + ", then " + text + " with it" + afterwards)
 	}
 	if len(copied) > 0 && !w.alone() {
 		kind, text = analyze.Repair, text+", and reseed "+prose.Join(copied)+" from "+w.base.Name+". Keep "+prose.Join(copied)+" down until the reseed is done"
 	}
-	if replaced := w.replaced(); len(replaced) > 0 && data == "" && !w.alone() {
-		text += ". Afterwards, rebuild " + prose.Join(replaced)
-	}
-	return kind, prose.Sentence(text)
+	return kind, prose.Sentence(text + afterwards)
 }
 
 // replaced names the unusable nodes for which the plan has steps that rebuild them.
@@ -245,7 +246,7 @@ func (w *way) actions(written bool) []recovery.Action {
 		if i >= first {
 			a.Why = "it joins as a follower of " + w.base.Name
 		} else if first < len(nodes) {
-			a.Why = "start only these nodes now, so that " + w.base.Name + " is elected leader"
+			a.Why = "do not start any other node yet. This ensures that " + w.base.Name + " becomes the leader"
 		}
 		if options := w.group.remind(m); options != "" {
 			a = startWith(a.Host, options, "it has lost its member list and its vote (LWW037)")
@@ -578,7 +579,7 @@ func (w *way) rivals() []recovery.Action {
 	if lacks := w.base.log.Index - min(leader.log.Index, w.base.log.Index); lacks > 0 {
 		why = "you would lose " + prose.Count(lacks, "entry") + recovery.Only([]string{w.base.Name})
 	} else if behind := w.starved(leader); len(behind) > 0 {
-		why = prose.Join(behind) + " would never catch up"
+		why = leader.Name + " would become the leader, and " + prose.Join(behind) + " could not catch up from it"
 	} else {
 		return nil
 	}
@@ -633,7 +634,7 @@ func (d *directory) keepTail() []recovery.Action {
 		if l.Listed && l.Log != nil && l.Log.LastIndex >= f.Index {
 			out = append(out, recovery.Action{
 				Op: recovery.Keep, Host: m.host(), Path: m.place(m.host(), l.Path),
-				Why: "at startup the server deletes the uncommitted entries at the end of this log",
+				Why: "its last entries were never committed, and the server deletes them at startup",
 			})
 		}
 	}

@@ -315,7 +315,7 @@ func TestScriptHeader(t *testing.T) {
 	require.NoError(t, err)
 	header, _, _ := strings.Cut(string(text), "line_end=")
 	assert.Contains(t, header, "on node3, bootstrap node3")
-	assert.Regexp(t, `This loses \d+ transactions`, header)
+	assert.Regexp(t, `This plan loses \d+ transactions`, header)
 	assert.NotContains(t, header, "Your decision")
 	assert.NotContains(t, header+string(out), "database content")
 }

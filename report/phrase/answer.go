@@ -18,7 +18,7 @@ func Losses(a *analyze.Answer) string {
 		return ""
 	}
 	if strings.HasPrefix(a.Loses.Text, "loses ") { // in JSON and in lists it follows the plan's name
-		return sentence("this " + a.Loses.Text)
+		return sentence("this plan " + a.Loses.Text)
 	}
 	return sentence(a.Loses.Text)
 }
@@ -74,7 +74,7 @@ func inSentence(command string) string {
 func anyOf(nodes string) string {
 	last := strings.LastIndex(nodes, ", ")
 	if last < 0 {
-		return nodes
+		return prose.Name(nodes)
 	}
 	return nodes[:last] + " or" + nodes[last+1:]
 }

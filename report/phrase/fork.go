@@ -51,5 +51,6 @@ func SideTables(s *analyze.ForkSide, most int) string {
 // Replayable continues the tables of one of two sides: how many of its transactions can be merged into the other.
 func Replayable(sides []analyze.ForkSide, i int) string {
 	s := &sides[i]
-	return prose.If(s.Compared, "%s%s can be replayed on side %c", prose.If(len(s.Tables) > 0, "; "), prose.Count(s.Replayable, "transaction"), 'B'-i)
+	return prose.If(s.Compared, "%s%d of the %s can be replayed on side %c", prose.If(len(s.Tables) > 0, "; "),
+		s.Replayable, prose.Count(s.Transactions, "transaction"), 'B'-i)
 }

@@ -1,6 +1,7 @@
 package phrase
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -22,11 +23,14 @@ const (
 	Trap     Mood = "bad"
 )
 
+// objectStore is the role of a WeSQL archive, which is analyzed like a node.
+const objectStore = "objectstore"
+
 // A State is one line about a node.
 type State struct {
 	Reach string // "seqno 711"
 	Data  string // "235 transactions behind"
-	Next  string // "ready after the edit"
+	Next  string // "bootstrap node"
 	Mood  Mood
 }
 
@@ -38,97 +42,68 @@ func StateOf(c *analyze.Cluster, n *analyze.Node) State {
 			s.Mood = Trap
 		}
 	}
-	outcome := n.Start.Outcome
 	base := c.Verdict.Recommended
 	isChosen := base == "" && c.Answer.Kind != analyze.Choose
 	isRebuilt := len(c.Plans) > 0 && (c.Plans[0].Replay != nil || c.Answer.Kind == analyze.Repair && c.Plans[0].Base != "") // from another node's log
 	if len(c.Plans) > 0 && isChosen || isRebuilt {
 		base = c.Plans[0].Base
 	}
-	edited := changes(&c.Answer, n.Name)
-	startsAlone := outcome == analyze.Clean && !n.Start.Closed() && !prepared(&c.Answer, n.Name)
-	switch {
-	case s.Mood == Trap && c.Answer.Kind == analyze.Restore: // what it lacks is looked for first
-		s.Next = "do not start it yet"
-	case n.Name == base:
-		if s.Mood = Good; c.Answer.Kind == analyze.Wait {
+	isBase, isRepair := n.Name == base, c.Answer.Kind == analyze.Edit || c.Answer.Kind == analyze.Repair
+	mustWait := s.Mood == Trap && c.Answer.Kind == analyze.Restore // what it lacks is looked for first
+	if isBase && !mustWait {
+		s.Mood = Good
+		if c.Answer.Kind == analyze.Wait {
 			s.Mood = Plain
 		}
-		switch {
-		case n.Running:
-			s.Next = "running"
-		case c.Units.Seqnos && bootstraps(&c.Answer, n.Name) && c.Answer.Kind != analyze.Repair:
-			s.Next = prose.Either(c.Answer.Kind == analyze.Edit && edited, "edit, then bootstrap", "bootstrap here")
-		case leads(&c.Answer, n.Name) && (edited || outcome != analyze.Clean) && c.Answer.Kind == analyze.Edit:
-			s.Next = "fix, then start first"
-		case leads(&c.Answer, n.Name):
-			s.Next = "start first"
-		case outcome == analyze.Clean && News(&c.Answer) == Trap: // nobody is to start it yet
-		case (outcome == analyze.Clean || c.Units.Bootstrap) && startsWithOthers(&c.Answer, n.Name): // a label would single it out
-		case startsAlone && !gains(c, n) && !edited:
-			s.Next = "start normally"
-		case len(c.Nodes) > 1 && (c.Answer.Kind == analyze.Begin || c.Answer.Kind == analyze.Fine):
-			s.Next = "start with the others"
-		case c.Answer.Kind == analyze.Edit:
-			s.Next = "fix, then start"
-		case outcome == analyze.Clean && c.Answer.Kind == analyze.Repair:
-			s.Next = "repair, then start"
-		case outcome == analyze.Clean: // nobody is to start it yet
-		case outcome == analyze.Refuses && c.Units.Bootstrap: // it may well join the others
-			s.Next = prose.Either(c.Answer.Kind == analyze.Wait, "do not bootstrap it yet", "a bootstrap would fail")
-		default:
-			s.Next = startProblem(&n.Start)
-		}
-	case n.Observed.IsUp():
+	}
+	startsFirst := leads(&c.Answer, n.Name) && !startsWithOthers(&c.Answer, n.Name)
+	// The last column names a role or a forecast. Instructions belong to the headline and the steps.
+	switch outcome := n.Start.Outcome; {
+	case mustWait:
+		s.Next = "do not start it yet"
+	case isBase && n.Running, !isBase && n.Observed.IsUp():
 		s.Next = "running"
-	case outcome != analyze.Clean && outcome != analyze.Unknown && !n.Start.Joins && !c.Units.Seqnos:
-		s.Next = startProblem(&n.Start)
+	case isBase && c.Units.Seqnos && bootstraps(&c.Answer, n.Name):
+		s.Next = "bootstrap node"
+	case isBase && startsFirst && outcome == analyze.Clean && !c.Units.Bootstrap:
+		s.Next = "starts first"
+	case outcome == analyze.Clean:
+	case isBase && c.Units.Bootstrap: // a node that refuses a bootstrap may well join the others
+		isGivenUp := !slices.Contains([]analyze.AnswerKind{analyze.Wait, analyze.Edit, analyze.Begin}, c.Answer.Kind) && !leads(&c.Answer, n.Name)
+		s.Next = prose.If(outcome == analyze.Refuses && isGivenUp, "cannot be bootstrapped")
+	case isBase || !n.Start.Joins && !c.Units.Seqnos:
+		s.Next = startProblem(&n.Start, isRepair)
+	}
+	if s.Next == "" && isRepair && !c.Units.Seqnos && isRepaired(&c.Answer, n.Name) { // else the headline would name a node that looks healthy
+		s.Next = "needs repair"
 	}
 	return s
 }
 
-// startProblem describes a start that fails or loses data, for a column that also has instructions.
-func startProblem(s *analyze.Start) string {
-	switch s.Outcome {
-	case analyze.Discards:
-		if s.Discards == nil {
-			return "drops entries if started now"
-		}
-		return ShortOutcome(s) + " if started now"
-	case analyze.Crashes, analyze.Hangs:
-		return ShortOutcome(s) + " at startup"
-	case analyze.Unknown:
+// startProblem describes a start that fails or loses data. hasRepair tells that the steps prevent this.
+func startProblem(s *analyze.Start, hasRepair bool) string {
+	problem := ShortOutcome(s)
+	switch {
+	case s.Outcome == analyze.Unknown:
 		return ""
+	case s.Outcome == analyze.Refuses:
+		return prose.If(hasRepair, "without repair: ") + "cannot start"
+	case s.Outcome == analyze.Discards && s.Discards == nil:
+		problem = "drops entries"
 	}
-	return ShortOutcome(s)
+	return prose.Either(hasRepair, "without repair: "+problem, problem+" if started now")
+}
+
+// isRepaired reports whether the answer stops n and changes its files. A step that only backs up a file needs no stop.
+func isRepaired(a *analyze.Answer, n string) bool {
+	own := lists.Where(slices.Concat(a.Now, a.Then), func(c analyze.Command) bool { return c.On(n) })
+	return slices.ContainsFunc(own, func(c analyze.Command) bool { return c.Changes }) &&
+		slices.ContainsFunc(own, func(c analyze.Command) bool { return server(c) == analyze.Stops })
 }
 
 // startsWithOthers reports whether one command of the answer starts n and other nodes.
 func startsWithOthers(a *analyze.Answer, n string) bool {
 	return slices.ContainsFunc(a.Now, func(c analyze.Command) bool { return server(c) == analyze.Starts && c.On(n) && len(nodesOf(c)) > 1 })
-}
-
-// gains reports whether the first plan gives n more than it holds.
-func gains(c *analyze.Cluster, n *analyze.Node) bool {
-	return len(c.Plans) > 0 && slices.ContainsFunc(c.Plans[0].Promise, func(p analyze.Promise) bool {
-		return p.Node == n.Name && p.Index > n.Position.Index && n.Position.Bound == analyze.Exact
-	})
-}
-
-// changes reports whether files of n are to be changed before a start.
-func changes(a *analyze.Answer, n string) bool {
-	return slices.ContainsFunc(a.Now, func(c analyze.Command) bool {
-		return c.Changes && c.On(n)
-	})
-}
-
-// prepared reports whether a person has something to do on n before a start. To start or
-// stop a server by hand is not meant.
-func prepared(a *analyze.Answer, n string) bool {
-	return slices.ContainsFunc(a.Now, func(c analyze.Command) bool {
-		files := c.Work != nil && c.Work.Server == analyze.Untouched
-		return c.Task() != "" && files && c.On(n)
-	})
 }
 
 // bootstraps reports whether the answer forms the cluster on n.
@@ -153,6 +128,8 @@ func leads(a *analyze.Answer, n string) bool {
 func data(c *analyze.Cluster, n *analyze.Node) string {
 	v := &c.Verdict
 	switch {
+	case n.Role == objectStore:
+		return "object store, not a node"
 	case n.Member == "no":
 		return "not a member"
 	case n.Role == "arbitrator":
@@ -162,14 +139,17 @@ func data(c *analyze.Cluster, n *analyze.Node) string {
 	case n.Role == "spare":
 		return "spare (does not replicate)"
 	case !HasPosition(n):
-		return "position unknown"
+		return cmp.Or(n.Lacks, "position unknown")
 	case !v.Decided && c.Units.Seqnos && n.Position.History != "" && hasOtherHistory(c, n): // the seqnos are no ranking
 		prefix, _, _ := strings.Cut(n.Position.History, "-")
-		return "with cluster UUID " + prefix
+		return "data of cluster UUID " + prefix
 	case !v.Decided:
-		return ""
+		isOnSide := func(s analyze.ForkSide) bool { return slices.Contains(s.Nodes, n.Name) }
+		return prose.If(len(c.Sides) > 0 && !slices.ContainsFunc(c.Sides, isOnSide), "on neither side")
 	case slices.Contains(v.MostRecent, n.Name) && v.Provisional:
 		return "most advanced so far"
+	case slices.Contains(v.MostRecent, n.Name) && hasHigherPosition(c, n):
+		return prose.Either(c.Units.Seqnos, "newest data, despite its seqno", "most advanced usable node")
 	case slices.Contains(v.MostRecent, n.Name):
 		return "most advanced"
 	}
@@ -182,7 +162,7 @@ func data(c *analyze.Cluster, n *analyze.Node) string {
 	case n.Lacks != "":
 		return n.Lacks
 	case n.Position.Index < best.Position.Index && n.Position.Bound == analyze.Exact:
-		return prose.Count(best.Position.Index-n.Position.Index, c.Units.Entry) + " behind"
+		return lag(c, best.Position.Index-n.Position.Index)
 	case len(n.Damage) > 0:
 		return "damaged"
 	case n.Position.Index >= best.Position.Index && n.Position.Term < best.Position.Term:
@@ -190,7 +170,26 @@ func data(c *analyze.Cluster, n *analyze.Node) string {
 	case n.Position.Index >= best.Position.Index && n.Position.Bound == analyze.Exact:
 		return "incomplete files"
 	}
-	return "behind"
+	return "exact position unknown"
+}
+
+// lag describes a distance between positions whose content is unknown. In Galera, any of these seqnos may be a view change.
+func lag(c *analyze.Cluster, distance uint64) string {
+	switch {
+	case !c.Units.Bootstrap:
+		return prose.Count(distance, c.Units.Entry) + " behind"
+	case distance == 1:
+		return "1 seqno behind"
+	}
+	return "up to " + prose.Count(distance, c.Units.Entry) + " behind"
+}
+
+// hasHigherPosition reports whether a node of the same history shows a higher position than n, although it ranks lower.
+func hasHigherPosition(c *analyze.Cluster, n *analyze.Node) bool {
+	return n.Position.Bound == analyze.Exact && slices.ContainsFunc(c.Nodes, func(o *analyze.Node) bool {
+		ranksLower := (o.Lacks != "" || !c.Units.Seqnos) && o.Member != "no" && !slices.Contains(c.Verdict.MostRecent, o.Name)
+		return ranksLower && o.Position.History == n.Position.History && o.Position.Term >= n.Position.Term && o.Position.Index > n.Position.Index
+	})
 }
 
 // Reach returns how far n goes, in words.

@@ -21,7 +21,7 @@ var products = map[string]string{
 	"k8s-dqlite": "Kubernetes (k8s-dqlite)", "k8sd": "Kubernetes (k8sd)", "juju": "Juju",
 }
 
-// Cluster returns the title of a cluster: what it is and how large. The ID is
+// Cluster returns the title of a cluster: what it is, and how many of its nodes were analyzed. The ID is
 // only told where there is more than one.
 func Cluster(c *analyze.Cluster, several bool) string {
 	kinds := strings.Split(cmp.Or(c.Product, c.System), ", ")
@@ -29,7 +29,8 @@ func Cluster(c *analyze.Cluster, several bool) string {
 	if c.Name != "" {
 		title += ` "` + c.Name + `"`
 	}
-	title += ", " + prose.Count(len(c.Nodes), "node")
+	nodes := lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Role != objectStore })
+	title += ", " + prose.Count(len(nodes), "node") + " analyzed" // the cluster may have more
 	if several {
 		title = c.ID + ": " + title
 	}

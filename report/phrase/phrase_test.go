@@ -79,10 +79,10 @@ func TestStateOf(t *testing.T) {
 	c.Nodes[0].Start.Outcome = analyze.Refuses
 	c.Nodes[3].Position.Bound = analyze.AtLeast
 	for i, want := range []phrase.State{
-		{Reach: "term 1, entry 9", Data: "most advanced", Next: "fix, then start", Mood: phrase.Good},
+		{Reach: "term 1, entry 9", Data: "most advanced", Next: "without repair: cannot start", Mood: phrase.Good},
 		{Reach: "term 1, entry 9", Data: "most advanced", Mood: phrase.Plain},
 		{Reach: "term 1, entry 7", Data: "2 transactions behind", Mood: phrase.Trap},
-		{Reach: "term 1, entry 7 or more", Data: "behind", Mood: phrase.Trap},
+		{Reach: "term 1, entry 7 or more", Data: "exact position unknown", Mood: phrase.Trap},
 	} {
 		assert.Equal(t, want, phrase.StateOf(c, c.Nodes[i]))
 	}
@@ -90,6 +90,34 @@ func TestStateOf(t *testing.T) {
 	for i, want := range []string{"not a member", "arbitrator, holds no data", "position unknown"} {
 		assert.Equal(t, want, phrase.StateOf(c, c.Nodes[i+1]).Data)
 	}
+}
+
+// Without a gcache, nothing proves that a Galera seqno is a transaction.
+func TestLagOfUnknownSeqnos(t *testing.T) {
+	c := cluster(analyze.Verdict{Decided: true, MostRecent: []string{"n1"}, Recommended: "n1"}, 9, 8, 6)
+	c.Units = analyze.Units{Entry: "transaction", Seqnos: true, Bootstrap: true}
+	assert.Equal(t, "1 seqno behind", phrase.StateOf(c, c.Nodes[1]).Data)
+	assert.Equal(t, "up to 3 transactions behind", phrase.StateOf(c, c.Nodes[2]).Data)
+}
+
+func TestRepairedNodesAreLabelled(t *testing.T) {
+	c := cluster(analyze.Verdict{Decided: true, MostRecent: []string{"n1", "n2", "n3"}, Recommended: "n1"}, 9, 9, 9)
+	for _, n := range c.Nodes {
+		n.Start.Outcome = analyze.Clean
+	}
+	c.Answer = analyze.Answer{Kind: analyze.Repair, Now: []analyze.Command{
+		{Node: "n2", Run: "stop", Work: &analyze.Work{Server: analyze.Stops, Sites: []analyze.Site{{Node: "n2"}}}},
+		{Node: "n2", Run: "mv", Changes: true},
+		{Node: "n3", Run: "cp", Changes: true}, // a backup, without a stop
+	}}
+	for i, want := range []string{"", "needs repair", ""} {
+		assert.Equal(t, want, phrase.StateOf(c, c.Nodes[i]).Next, c.Nodes[i].Name)
+	}
+}
+
+func TestHigherPositionOfUnusableNode(t *testing.T) {
+	c := cluster(analyze.Verdict{Decided: true, MostRecent: []string{"n1"}, Recommended: "n1"}, 9, 11)
+	assert.Equal(t, "most advanced usable node", phrase.StateOf(c, c.Nodes[0]).Data)
 }
 
 func TestPosition(t *testing.T) {
@@ -110,10 +138,11 @@ func TestPosition(t *testing.T) {
 
 func TestCluster(t *testing.T) {
 	for want, c := range map[string]analyze.Cluster{
-		"cowsql cluster, 0 nodes":            {System: "cowsql"},
-		"Incus cluster, 1 node":              {System: "cowsql", Product: "incus", Nodes: make([]*analyze.Node, 1)},
-		`Manticore cluster "posts", 0 nodes`: {System: "manticore", Product: "manticore", Name: "posts"},
-		"cowsql or dqlite cluster, 0 nodes":  {System: "cowsql", Product: "cowsql or dqlite"},
+		"cowsql cluster, 0 nodes analyzed":            {System: "cowsql"},
+		"Incus cluster, 1 node analyzed":              {System: "cowsql", Product: "incus", Nodes: []*analyze.Node{{}}},
+		"WeSQL cluster, 1 node analyzed":              {System: "wesql", Nodes: []*analyze.Node{{}, {Role: "objectstore"}}},
+		`Manticore cluster "posts", 0 nodes analyzed`: {System: "manticore", Product: "manticore", Name: "posts"},
+		"cowsql or dqlite cluster, 0 nodes analyzed":  {System: "cowsql", Product: "cowsql or dqlite"},
 	} {
 		assert.Equal(t, want, phrase.Cluster(&c, false))
 		c.ID = "c7"

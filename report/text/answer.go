@@ -42,7 +42,10 @@ func (p *page) steps(list []phrase.Step) {
 	for _, s := range list {
 		p.blank()
 		for i, a := range s.Actions() {
-			switch {
+			switch first := &a.Commands[0]; {
+			case i == 0 && isManualStart(first): // the instruction goes before its reason
+				p.heading(&s, phrase.Instruction(first.Task())+prose.If(first.Why != "", " %s", a.Text))
+				a.Commands = a.Commands[1:]
 			case i == 0:
 				p.heading(&s, a.Text)
 			case a.Text != "":
@@ -53,6 +56,10 @@ func (p *page) steps(list []phrase.Step) {
 			}
 		}
 	}
+}
+
+func isManualStart(c *analyze.Command) bool {
+	return c.Does == "" && c.Task() != "" && c.Work != nil && c.Work.Server >= analyze.Starts
 }
 
 // heading writes the number of a step, its hosts, and its first instruction.

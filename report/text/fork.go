@@ -2,6 +2,7 @@ package text
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/report/phrase"
@@ -15,7 +16,10 @@ func (p *page) sides(c *analyze.Cluster, tables int) {
 	for i := range c.Sides {
 		name := phrase.SideName(i)
 		p.entry(body, piece{bold, name}, len(name)+2, plain, phrase.Side(&c.Sides[i]))
-		if text := phrase.SideTables(&c.Sides[i], tables) + phrase.Replayable(c.Sides, i); text != "" {
+		if text := phrase.SideTables(&c.Sides[i], tables); text != "" {
+			p.para(body+len(name)+2, plain, "by table: "+text)
+		}
+		if text := strings.TrimPrefix(phrase.Replayable(c.Sides, i), "; "); text != "" {
 			p.para(body+len(name)+2, plain, text)
 		}
 	}
