@@ -374,13 +374,11 @@ func (d *directory) logs() {
 	h := d.host
 	var numbers []uint64
 	changed := h.Meta != nil && h.Meta.Damage != nil
-	version := uint32(manticore.LogVersion)
+	// searchd exits on a binlog.meta that is newer than itself (src/binlog.cpp Binlog_c::LoadMeta).
+	version := cmp.Or(h.Server.binlogVersion(), manticore.LogVersion)
 	digits := 4
 	for _, l := range h.Logs {
-		if !l.Missing && l.Version >= 15 {
-			version = l.Version
-		}
-		gains := !l.Listed && l.Transactions > 0 && l.Version >= 15 && h.gains(l)
+		gains := !l.Listed && l.Transactions > 0 && h.gains(l)
 		switch {
 		case l.Missing:
 			changed = true
@@ -391,6 +389,9 @@ func (d *directory) logs() {
 			continue
 		case gains:
 			changed = true
+		}
+		if hasKnownFormat := l.End >= 8 && 9 <= l.Version && l.Version <= manticore.LogVersion; hasKnownFormat {
+			version = l.Version
 		}
 		numbers = append(numbers, l.Number)
 		digits = len(path.Base(l.Path)) - len("binlog.")
@@ -415,8 +416,11 @@ func (d *directory) logs() {
 	})
 }
 
-// binlogMeta is a binlog.meta of versions from 15 on.
+// binlogMeta encodes a binlog.meta.
 func binlogMeta(version uint32, digits int, numbers []uint64) []byte {
+	if version < 15 {
+		digits = 1 // the byte means "64-bit document IDs" there (6.2.12 src/binlog.cpp Binlog_c::SaveMeta)
+	}
 	out := binary.LittleEndian.AppendUint32([]byte("SPLI"), version)
 	out = append(out, byte(digits))
 	out = appendVarint(out, uint64(len(numbers)))
