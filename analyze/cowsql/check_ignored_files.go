@@ -52,6 +52,11 @@ func (g *parting) ignoredSegment(m *member, l leftover) (found check.Problems) {
 		id, where = "LWC027", "An earlier start quarantined "+l.File.Name.Of+" because of damage, and the server no longer reads it."
 	case cowsql.KindIgnored:
 		where = "An index in the name has more than 16 digits, so the server ignores the file."
+	default: // the first screen shows only this sentence
+		if l.Surplus > 0 {
+			where = fmt.Sprintf("The segment %s was moved or renamed, so the server skips %s that the log does not have.",
+				l.File.Name.File, prose.Count(l.Surplus, "entry"))
+		}
 	}
 	worth := fmt.Sprintf(" Of its %s that can be read, ", prose.Count(l.Entries, "entry"))
 	switch {
@@ -64,7 +69,7 @@ func (g *parting) ignoredSegment(m *member, l leftover) (found check.Problems) {
 	case l.Conflict > 0:
 		worth += fmt.Sprintf(
 			"%d cannot be restored: from index %s on, the log continued with other entries. "+
-				"If you need their data, view them with lastwrite inspect.", l.Surplus, prose.Number(l.Conflict))
+				"Keep the file; lastwrite inspect lists its entries.", l.Surplus, prose.Number(l.Conflict))
 	default:
 		worth += fmt.Sprintf("%d cannot be restored: the preceding entries are missing, or their indexes are unknown.", l.Surplus)
 	}

@@ -34,6 +34,10 @@ const (
 func (g *group) planCopyAgain(p analyze.Plan, w *member) analyze.Plan {
 	p.ID, p.Kind, p.Base = "copy-again", analyze.Restore, ""
 	p.Title = "This copy has no data, only the member list. Stop the server and take a fresh copy, or look for a backup"
+	if len(w.Node.Damage) > 0 {
+		p.Title = "No data can be loaded from this copy, because its log is damaged. Look for a backup. " +
+			"If there is none, lastwrite extract --salvage may recover rows"
+	}
 	if lost := w.Log.Lost; lost != "" {
 		p.Title = "Segment " + lost + " is missing, and this copy is unusable without it. " + lookOrCopyAgain
 	}

@@ -71,3 +71,14 @@ func TestLostClosedSegment(t *testing.T) {
 		})
 	}
 }
+
+// TestDamagedLogIsNotCalledEmpty: the entries after the damage can still be salvaged.
+func TestDamagedLogIsNotCalledEmpty(t *testing.T) {
+	d := of(1, 1, 1, 0)
+	segment := opened(transactions(1, 2, 20)...)
+	clear(segment[:64])
+	d["open-1"] = file(segment)
+	c := judge(t, map[string]fstest.MapFS{"n1": d})
+	require.NotEmpty(t, c.Plans)
+	assert.Contains(t, c.Plans[0].Title, "because its log is damaged")
+}
