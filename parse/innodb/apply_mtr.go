@@ -24,7 +24,7 @@ func (p *player) makes(id pageID) {
 }
 
 // play applies one mini-transaction.
-func (p *player) play(m mtr) {
+func (p *player) play(m *mtr) {
 	if p.opaque {
 		return
 	}
@@ -37,7 +37,7 @@ func (p *player) play(m mtr) {
 }
 
 // pass implements language.
-func (physical) pass(p *player, m mtr, again bool) {
+func (physical) pass(p *player, m *mtr, again bool) {
 	rs := records{rest: m.records}
 	var t target
 	last := uint32(0) // space of the record before
@@ -84,7 +84,7 @@ func (physical) pass(p *player, m mtr, again bool) {
 }
 
 // carried notes that a record was applied.
-func (p *player) carried(t *target, m mtr, ok bool) {
+func (p *player) carried(t *target, m *mtr, ok bool) {
 	if !ok && p.malformed == 0 {
 		p.malformed = m.end
 	}
@@ -99,7 +99,7 @@ func (p *player) carried(t *target, m mtr, ok bool) {
 
 // target returns the page that a record is about, without a page if it does
 // not matter.
-func (p *player) target(id pageID, m mtr, again bool) target {
+func (p *player) target(id pageID, m *mtr, again bool) target {
 	watched := p.isWatched(id)
 	if !watched && !again {
 		return p.dictionaryTarget(id, m)

@@ -22,7 +22,7 @@ const (
 type pages struct {
 	store   *storage
 	watched map[pageID]*image // nil: not in memory yet
-	filter  [1 << 14]bool     // by filterIndex; rules out most other pages without a lookup
+	filter  pageFilter        // of the watched pages
 	rsegs   []pageID          // the headers of the rollback segments; a number may be noPage
 	listed  []pageID          // those that undo tablespaces of MySQL list themselves
 	added   map[pageID]bool   // since the records of this mini-transaction began
@@ -85,16 +85,13 @@ func (p *pages) watch(id pageID) {
 		}
 	}
 	p.watched[id] = nil
-	p.filter[id.filterIndex()] = true
+	p.filter.add(id)
 	p.added[id] = true
 }
 
-// filterIndex hashes a page to 14 bits.
-func (id pageID) filterIndex() uint32 { return (id.space<<8 + id.number) % (1 << 14) }
-
 // isWatched reports whether the records of a page matter.
 func (p *pages) isWatched(id pageID) bool {
-	if !p.filter[id.filterIndex()] {
+	if !p.filter.mayHave(id) {
 		return false
 	}
 	_, ok := p.watched[id]

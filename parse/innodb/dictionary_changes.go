@@ -21,7 +21,7 @@ func (r *recovery) watchDictionary() error {
 }
 
 // dictionaryTarget returns the image of a watched page of SYS_TABLES, if its file lacks m.
-func (p *player) dictionaryTarget(id pageID, m mtr) target {
+func (p *player) dictionaryTarget(id pageID, m *mtr) target {
 	if id.space != 0 {
 		return target{}
 	}

@@ -22,7 +22,7 @@ func TestStaleDictionaryRecord(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := &player{pages: &pages{store: &storage{pageSize: 4096}}, dictionary: map[uint32]*image{id.number: {id: id, base: pageLSN}}}
-			if target := p.dictionaryTarget(id, mtr{end: tt.end}); target.image != nil {
+			if target := p.dictionaryTarget(id, &mtr{end: tt.end}); target.image != nil {
 				target.wrote(tt.offset, 1)
 			}
 			r := &recovery{Recovery: &Recovery{}, player: p}

@@ -98,7 +98,7 @@ func (l logical) split(b []byte) (records, size int) {
 }
 
 // isCheckpoint implements language.
-func (logical) isCheckpoint(m mtr) bool { return m.records[0]&^logSingle == logCheckpoint }
+func (logical) isCheckpoint(m *mtr) bool { return m.records[0]&^logSingle == logCheckpoint }
 
 // record decodes the record that b begins with; its size is 0 if b is too short
 // to tell, and less if no record begins so.
@@ -273,7 +273,7 @@ func (f *fields) update() {
 }
 
 // pass implements language.
-func (l logical) pass(p *player, m mtr, again bool) {
+func (l logical) pass(p *player, m *mtr, again bool) {
 	last := uint32(0) // space of the record before
 	for b := m.records; len(b) > 0; {
 		r, n := l.record(b)
@@ -299,7 +299,7 @@ func (l logical) pass(p *player, m mtr, again bool) {
 }
 
 // note implements language.
-func (l logical) note(m mtr, p *past) {
+func (l logical) note(m *mtr, p *past) {
 	for b := m.records; len(b) > 0; {
 		r, n := l.record(b)
 		if n <= 0 {

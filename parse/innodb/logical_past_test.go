@@ -14,7 +14,7 @@ func TestRecordsWithoutPageChange(t *testing.T) {
 		changes bool
 	}{logIndexLoad: {8, false}, logTruncate: {8, false}, logFileExtend: {16, false}, logInit: {0, true}} {
 		p := new(past)
-		logical{mysqlShapes}.note(mtr{end: 100, records: append([]byte{kind | logSingle, space, page}, make([]byte, tt.body)...)}, p)
+		logical{mysqlShapes}.note(&mtr{end: 100, records: append([]byte{kind | logSingle, space, page}, make([]byte, tt.body)...)}, p)
 		assert.Equal(t, tt.changes, len(p.changes) > 0, "type %d", kind)
 	}
 }

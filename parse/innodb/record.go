@@ -14,12 +14,12 @@ type language interface {
 	split(b []byte) (records, size int)
 	// isCheckpoint reports whether a mini-transaction only says where a checkpoint
 	// is.
-	isCheckpoint(m mtr) bool
+	isCheckpoint(m *mtr) bool
 	// pass applies the records once, again only on pages that are watched
 	// since.
-	pass(p *player, m mtr, again bool)
+	pass(p *player, m *mtr, again bool)
 	// note tells which pages a mini-transaction changes.
-	note(m mtr, p *past)
+	note(m *mtr, p *past)
 }
 
 // physical is the language of MariaDB since 10.5: a record writes bytes.
@@ -42,12 +42,12 @@ func (physical) split(b []byte) (records, size int) {
 }
 
 // isCheckpoint implements language.
-func (physical) isCheckpoint(m mtr) bool {
+func (physical) isCheckpoint(m *mtr) bool {
 	return len(m.records) > 0 && m.records[0]&^recLength == fileCheckpoint
 }
 
 // note implements language.
-func (physical) note(m mtr, p *past) {
+func (physical) note(m *mtr, p *past) {
 	rs := records{rest: m.records}
 	for rs.next() {
 		switch r := &rs.record; {
@@ -194,6 +194,15 @@ type pageID struct{ space, number uint32 }
 func (id pageID) compare(other pageID) int {
 	return cmp.Or(cmp.Compare(id.space, other.space), cmp.Compare(id.number, other.number))
 }
+
+// A pageFilter rules out most pages that are not in a map, at less cost than a lookup.
+type pageFilter [1 << 14]bool
+
+func (f *pageFilter) slot(id pageID) *bool { return &f[(id.space<<8+id.number)%uint32(len(f))] }
+
+func (f *pageFilter) add(id pageID) { *f.slot(id) = true }
+
+func (f *pageFilter) mayHave(id pageID) bool { return *f.slot(id) }
 
 // A record is one record of a mini-transaction that is about a page or a file.
 type record struct {

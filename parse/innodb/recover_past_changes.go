@@ -62,6 +62,10 @@ func (p *past) forgetUpTo(lsn uint64) {
 // dropForgotten removes each change whose page was later freed or truncated.
 func (p *past) dropForgotten() {
 	firstRemoved := map[uint32]uint32{} // by tablespace, of the truncations after change i
+	var freed pageFilter
+	for id := range p.freed {
+		freed.add(id)
+	}
 	first, pending := len(p.changes), len(p.truncations)
 	for i, c := range slices.Backward(p.changes) {
 		for ; pending > 0 && p.truncations[pending-1].changes > i; pending-- {
@@ -70,7 +74,7 @@ func (p *past) dropForgotten() {
 				firstRemoved[from.space] = from.number
 			}
 		}
-		if number, ok := firstRemoved[c.id.space]; ok && c.id.number >= number || i < p.freed[c.id] {
+		if number, ok := firstRemoved[c.id.space]; ok && c.id.number >= number || freed.mayHave(c.id) && i < p.freed[c.id] {
 			continue
 		}
 		first--

@@ -170,7 +170,7 @@ func (r *recovery) apply(ctx context.Context) error {
 }
 
 // follow goes through the log from the checkpoint to its end.
-func (r *recovery) follow(ctx context.Context, each func(mtr)) error {
+func (r *recovery) follow(ctx context.Context, each func(*mtr)) error {
 	r.scan = r.scanner(r.Log.Checkpoint)
 	only := true // nothing but the record of the checkpoint so far
 	for n := 0; ; n++ {
@@ -213,7 +213,7 @@ func ReadLog(ctx context.Context, files []File, each func(records []byte)) (l Lo
 		return r.Log, r.StartError, r.Damage, err
 	}
 	r.Log.Confirmed = true
-	err = r.follow(ctx, func(m mtr) { each(m.records) })
+	err = r.follow(ctx, func(m *mtr) { each(m.records) })
 	return r.Log, r.StartError, r.Damage, err
 }
 
@@ -243,7 +243,7 @@ func (r *recovery) windowMemory() []byte {
 // namesCheckpoint reports whether an encrypted mini-transaction has the record
 // of a checkpoint. Types and lengths are not encrypted, the LSN is (MariaDB
 // storage/innobase/log/log0crypt.cc log_decrypt_mtr).
-func namesCheckpoint(m mtr) bool {
+func namesCheckpoint(m *mtr) bool {
 	for b := m.records; len(b) > 0; {
 		if b[0]&^recLength == fileCheckpoint {
 			return true

@@ -148,6 +148,7 @@ func numberOf(lsn uint64) uint32 { return uint32(lsn/blockSize)&0x3fffffff + 1 }
 
 // A blockScanner reads a log of blocks, whose payload is mini-transactions.
 type blockScanner struct {
+	current mtr     // returned by next
 	raw     *window // in front of the next block
 	records language
 	key     *logKey // nil: the blocks are plain
@@ -194,13 +195,14 @@ func (s *blockScanner) stop() (uint64, Stop) { return s.lsn, s.why }
 // as any other does.
 func (s *blockScanner) cut() bool { return false }
 
-func (s *blockScanner) next() (m mtr, ok bool, err error) {
+func (s *blockScanner) next() (m *mtr, ok bool, err error) {
 	for {
 		b := s.buf[s.at:]
 		records, size := s.records.split(b)
 		if size > 0 {
-			if m.end = s.after(size); m.end <= s.read {
-				m.start, m.records = s.lsn, b[:records]
+			if end := s.after(size); end <= s.read {
+				m = &s.current
+				m.start, m.end, m.records = s.lsn, end, b[:records]
 				s.at += size
 				s.lsn = m.end
 				return m, true, nil

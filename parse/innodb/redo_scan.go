@@ -17,7 +17,7 @@ type mtr struct {
 type scanner interface {
 	// next returns the next mini-transaction, which is valid until the next
 	// call. It returns false at the end of the log; stop tells why.
-	next() (mtr, bool, error)
+	next() (*mtr, bool, error)
 	// stop tells where the log ends and why.
 	stop() (lsn uint64, why Stop)
 	// cut reports whether the records at the end run over the end of the file.
@@ -34,10 +34,11 @@ type scanner interface {
 // CRC-32C (storage/innobase/log/log0recv.cc log_parse_start).
 type physScanner struct {
 	*window
-	nonce  int // 8 bytes with encryption
-	key    *logKey
-	why    Stop
-	synced uint64 // where sync stopped last
+	nonce   int // 8 bytes with encryption
+	key     *logKey
+	why     Stop
+	synced  uint64 // where sync stopped last
+	current mtr    // returned by next; copying it for each of millions costs a sixth of the time
 
 	lapStart uint64 // LSN of the lap that sequenceBit saw last
 	lapBit   byte
@@ -61,7 +62,7 @@ func newPhysScanner(g ring, l Log, lsn uint64, buf []byte) *physScanner {
 
 func (s *physScanner) stop() (uint64, Stop) { return s.lsn, s.why }
 
-func (s *physScanner) next() (m mtr, ok bool, err error) {
+func (s *physScanner) next() (m *mtr, ok bool, err error) {
 	for {
 		b := s.bytes()
 		end, more := mtrEnd(b)
@@ -86,7 +87,8 @@ func (s *physScanner) next() (m mtr, ok bool, err error) {
 		if s.why = s.judge(b, end); s.why != StopNone {
 			return m, false, nil
 		}
-		m = mtr{start: s.lsn, end: s.lsn + uint64(tail), records: b[:end]}
+		m = &s.current
+		m.start, m.end, m.records = s.lsn, s.lsn+uint64(tail), b[:end]
 		if s.key != nil {
 			m.records = s.key.decryptMtr(m.records, b[end+1:][:s.nonce])
 		}

@@ -22,7 +22,7 @@ func LimitMemory(env Env) {
 		return
 	}
 	debug.SetMemoryLimit(memoryLimit)
-	debug.SetGCPercent(800) // the limit is what counts
+	debug.SetGCPercent(400) // the limit is what counts
 	go func() {
 		limit := uint64(memoryLimit)
 		used := []metrics.Sample{{Name: "/gc/heap/live:bytes"}} // what the last collection left
