@@ -211,7 +211,7 @@ func (g *parting) cover(m *member, log *history, base uint64) (out []chunk, end 
 	if base == 0 && first > 1 {
 		first = 1
 	}
-	end = base
+	out, end = make([]chunk, 0, len(log.Stretches)), base
 	for index := first; index <= limit; {
 		if _, s, ok := log.at(index); ok {
 			last := min(s.last(), limit)

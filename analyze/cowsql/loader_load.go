@@ -3,6 +3,7 @@ package cowsql
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
@@ -384,6 +385,7 @@ func (s *simulation) loadSegments(segments []*file) (next uint64, f failure) {
 		s.Outcome = analyze.Crashes
 		return next, corrupt
 	}
+	s.Pieces = slices.Grow(s.Pieces, len(segments))
 	for i, seg := range segments {
 		if seg.Name.Kind == cowsql.KindOpen {
 			name, first := seg.Name.File, next

@@ -9,6 +9,7 @@ import (
 
 // writeSegments turns the chunks into files.
 func (w *repairedDirectory) writeSegments(m *member, chunks []chunk) {
+	w.Steps = slices.Grow(w.Steps, len(chunks))
 	for i := 0; i < len(chunks); {
 		j := i + 1
 		for j < len(chunks) && chunks[j].group == chunks[i].group && chunks[j].group != "" {

@@ -281,6 +281,7 @@ func (g *group) votesOfThePast(m *member) bool {
 // membership the lists of members are written again. It returns the files of the
 // application that it rewrites.
 func (g *group) addDirectory(p *analyze.Plan, m *member, dir *repairedDirectory, next *membership) (written []string) {
+	p.Steps = slices.Grow(p.Steps, len(dir.Steps))
 	for _, s := range dir.Steps {
 		s.Node, s.File = m.name(), path.Join(m.Data, s.File)
 		p.Steps = append(p.Steps, s)
