@@ -54,8 +54,8 @@ func (g *parting) ignoredSegment(m *member, l leftover) (found check.Problems) {
 		where = "An index in the name has more than 16 digits, so the server ignores the file."
 	default: // the first screen shows only this sentence
 		if l.Surplus > 0 {
-			where = fmt.Sprintf("The segment %s was moved or renamed, so the server skips %s that the log does not have.",
-				l.File.Name.File, prose.Count(l.Surplus, "entry"))
+			where = fmt.Sprintf("The segment %s was moved or renamed, so the server skips %s that %s not in the log.",
+				l.File.Name.File, prose.Count(l.Surplus, "entry"), prose.Verb(l.Surplus, "is", "are"))
 		}
 	}
 	worth := fmt.Sprintf(" Of its %s that can be read, ", prose.Count(l.Entries, "entry"))

@@ -23,7 +23,7 @@ func TestForkHasSides(t *testing.T) {
 	base := func(p analyze.Plan) string { return p.Base }
 	assert.Equal(t, []string{"n2", "n4"}, lists.Map(lists.Where(c.Plans, func(p analyze.Plan) bool { return !p.Secondary }), base))
 	assert.Equal(t, []string{"n2", "n4", "n1", "n3", "n5"}, lists.Map(c.Plans, base), "every plan can still be named")
-	assert.Equal(t, "n2 also has all entries of n1 and n3. n4 also has all entries of n5. "+
+	assert.Equal(t, "n1 and n3 are on the same side as n2. n5 is on the same side as n4. "+
 		"First find out which side the application was writing to.", c.Plans[0].AskFirst)
 	assert.Len(t, lists.Where(c.Findings, func(f analyze.Finding) bool { return f.ID == "LWC042" }), 1)
 }

@@ -24,7 +24,7 @@ type outcome struct {
 }
 
 // backupFirst is what a lone host is told that would lose something.
-const backupFirst = "First look for a backup or another member that has the missing data. If there is none, "
+const backupFirst = "First look for a backup or another member with more complete data. If there is none, "
 
 // outcomes are the answers to what people described in public.
 func outcomes() map[string]outcome {
@@ -40,10 +40,11 @@ func outcomes() map[string]outcome {
 		"incus-global-deleted-on-two": {analyze.Repair, backupFirst + "rebuild server1 and server3 from server2, then start all 3 nodes", 0, "LWC061"},
 		"incus-recovered-on-one": {analyze.Repair, "Rebuild server2 and server3 from server1, then start all 3 nodes with the " +
 			"new membership", 1, "LWC040"},
-		"incus-standalone-one-bit":     {analyze.Repair, "Repair server1, then start it", 0, "LWC013"},
-		"join-flag-on-first-node":      {analyze.Edit, "Rename the file join on master2 so that the server ignores it, then start the node", 0, "LWC054"},
-		"last-batch-zero":              {analyze.Edit, backupFirst + `repair node "host", then start it`, 28, "LWC013"},
-		"last-segment-one-entry-short": {analyze.Edit, "Rename the file 0000000000064324-0000000000064793 to 0000000000064324-0000000000064792 on node \"server\", then start the node", 0, "LWC015"},
+		"incus-standalone-one-bit": {analyze.Repair, "Repair server1, then start it", 0, "LWC013"},
+		"join-flag-on-first-node":  {analyze.Edit, "Rename the file join on master2 so that the server ignores it, then start the node", 0, "LWC054"},
+		"last-batch-zero":          {analyze.Edit, backupFirst + `repair node "host", then start it`, 28, "LWC013"},
+		"last-segment-one-entry-short": {analyze.Edit, "Rename the file 0000000000064324-0000000000064793 " +
+			"to 0000000000064324-0000000000064792 on node \"server\", then start the node", 0, "LWC015"},
 		"lone-host-gap-behind-snapshot": {analyze.Edit, `Segment 0000000000049153-0000000000049265 is missing from the copy of node "host". ` +
 			"Look for that file in the original data directory. " +
 			"If the server was running while you copied its directory, stop it and copy the directory again. " +

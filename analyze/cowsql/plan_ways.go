@@ -303,7 +303,8 @@ func (g *group) addDirectory(p *analyze.Plan, m *member, dir *repairedDirectory,
 func upgradePlan(node string, all []string) analyze.Plan {
 	return analyze.Plan{
 		ID: "upgrade-lxd", Kind: analyze.Wait, Base: node,
-		Title:    "First downgrade LXD to your previous version or to 3.14. Restore the database's .bak files, start LXD, and stop it cleanly. Then upgrade again.",
+		Title: "First downgrade LXD to your previous version or to 3.14. " +
+			"Restore the database's .bak files, start LXD, and stop it cleanly. Then upgrade again.",
 		Loses:    []analyze.Loss{{Node: node, Text: "unknown: lastwrite does not read this database"}},
 		Unproven: "lastwrite does not read the database of LXD 3.14 and older",
 		Proof:    analyze.Proof{Kept: all, Handled: []analyze.FindingRef{{ID: "LWC068", Node: node}}},

@@ -207,7 +207,7 @@ func (g *group) askForSide() string {
 		return ""
 	}
 	text := lists.Map(sides, func(side []*member) string {
-		return fmt.Sprintf("%s also has all entries of %s. ", side[0].name(), prose.Join(names(side[1:])))
+		return fmt.Sprintf("%s %s on the same side as %s. ", prose.Join(names(side[1:])), prose.Verb(len(side)-1, "is", "are"), side[0].name())
 	})
 	return strings.Join(text, "") + "First find out which side the application was writing to."
 }

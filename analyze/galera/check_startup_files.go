@@ -62,7 +62,7 @@ func (m *model) quarantine(o obstacle) (fix []recovery.Action) {
 		rename := recovery.Action{Op: recovery.SetAside, Host: h, Path: m.on(h, name), Why: "the server cannot start with this file, and recreates it"}
 		if o.Absent {
 			rename.List = m.on(h, o.Without[0])
-			rename.Why = fmt.Sprintf("without %s, the server no longer looks for the missing binary log. "+
+			rename.Why = fmt.Sprintf("this step renames %s, so that the server stops looking for the missing binary log. "+
 				"The command first verifies that the log is missing", prose.Join(lists.Map(files, path.Base)))
 		}
 		fix = append(fix, rename)

@@ -90,7 +90,8 @@ func mounted(kept []nodeAction) []recovery.Action {
 	for _, a := range kept {
 		if list := a.wanting(); len(list) > 0 && a.Kept && !a.host().Bare() { // the shell of a host does not see what a container does
 			out = append(out, recovery.Action{Op: recovery.Run, Decides: true, Host: a.host(), Text: "ls -ld " + recovery.Words(paths(list)),
-				Why: "part of the database is outside the data directory and was not analyzed. If this command reports an error, mount the missing disk before you continue"})
+				Why: "part of the database is outside the data directory and was not analyzed. " +
+					"If this command reports an error, mount the missing disk before you continue"})
 		}
 	}
 	return out

@@ -337,7 +337,7 @@ func (g *group) unproven(w *model) string {
 		}
 	}
 	if restored := g.restoredMembers(); len(restored) > 0 {
-		out = append(out, prose.Join(peerNames(restored))+" may have been ahead; you provided only an older backup or snapshot of "+prose.Join(peerNames(restored)))
+		out = append(out, fmt.Sprintf("%s may have been ahead; you provided only an older backup or snapshot of %[1]s", prose.Join(peerNames(restored))))
 	} else if suspects := g.suspectedCopies(w); len(suspects) > 0 {
 		out = append(out, fmt.Sprintf("%s did not leave the cluster last, and the directory of %s may be an older backup",
 			w.name(), strings.Join(names(suspects), " or ")))

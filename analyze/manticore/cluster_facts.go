@@ -20,7 +20,7 @@ func (g *group) node(m *member) *analyze.Node {
 	n.Position = g.position(m)
 	n.Lacks = g.lagByTID(m)
 	if s, ok := g.surviving(); ok && s.member == m {
-		n.Lacks = "diverged: " + prose.Count(s.count(), "transaction") + " only in its gcache"
+		n.Lacks = "behind, but has " + prose.Count(s.count(), "extra transaction") + " in its gcache"
 	}
 	n.Start = m.Start
 	n.Facts = g.facts(m)

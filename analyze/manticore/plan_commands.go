@@ -78,7 +78,7 @@ func (r *procedure) commands() {
 		r.plan.Commands = recovery.Commands(r.starts(false))
 		return
 	}
-	stop := recovery.Each(r.hosts, recovery.Action{Op: recovery.Disable, Why: "finish this step on all nodes first. " +
+	stop := recovery.Each(r.hosts, recovery.Action{Op: recovery.Disable, Why: "finish this step on each of these nodes first. " +
 		"Otherwise a rebooted node could bootstrap its own cluster"})
 	start := r.starts(true)
 	r.plan.Commands = recovery.Commands(recovery.Guarded(slices.Concat(stop, join.all(), begin.all(), start), r.unchanged))

@@ -232,7 +232,7 @@ func (r *rerun) follow(a *analyze.Answer, c *analyze.Cluster, p *analyze.Plan, g
 	loses := a.Loses.Entries > 0 || p.Unproven != ""
 	changed := a.Kind != analyze.Fine && a.Kind != analyze.Begin
 	if last && loses && changed && !p.Sought {
-		other := "a backup or another member that has the missing data"
+		other := "a backup or another member with more complete data"
 		if p.Restored {
 			other = "a member that still has its data"
 		}

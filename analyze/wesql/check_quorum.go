@@ -52,7 +52,8 @@ func checkQuorum(g *group) (found check.Problems) {
 			"The cluster has %d voting members, so a quorum needs %d, but only %d of the analyzed nodes can vote%s. %s"+
 				"No leader can be elected, and the most advanced log may be missing committed entries.",
 			len(g.addr), need, len(voters), prose.If(len(voters) > 0, " (%s)", prose.Join(names(voters))),
-			prose.If(len(withoutVote) > 0, "%s %s no vote. ", prose.Join(withoutVote), prose.Verb(len(withoutVote), "is a learner and has", "are learners and have"))))
+			prose.If(len(withoutVote) > 0, "%s %s no vote. ", prose.Join(withoutVote),
+				prose.Verb(len(withoutVote), "is a learner and has", "are learners and have"))))
 		return found
 	}
 	voters = lists.Where(voters, (*model).fit)

@@ -87,11 +87,11 @@ func startProblem(s *analyze.Start, hasRepair bool) string {
 	case s.Outcome == analyze.Unknown:
 		return ""
 	case s.Outcome == analyze.Refuses:
-		return prose.If(hasRepair, "without repair: ") + "cannot start"
+		return "cannot start" + prose.If(hasRepair, " until repaired")
 	case s.Outcome == analyze.Discards && s.Discards == nil:
 		problem = "drops entries"
 	}
-	return prose.Either(hasRepair, "without repair: "+problem, problem+" if started now")
+	return problem + prose.Either(hasRepair, " if not repaired", " if started now")
 }
 
 // isRepaired reports whether the answer stops n and changes its files. A step that only backs up a file needs no stop.
@@ -149,7 +149,7 @@ func data(c *analyze.Cluster, n *analyze.Node) string {
 	case slices.Contains(v.MostRecent, n.Name) && v.Provisional:
 		return "most advanced so far"
 	case slices.Contains(v.MostRecent, n.Name) && hasHigherPosition(c, n):
-		return prose.Either(c.Units.Seqnos, "newest data, despite its seqno", "most advanced usable node")
+		return prose.Either(c.Units.Seqnos, "best data, despite its lower seqno", "most advanced usable node")
 	case slices.Contains(v.MostRecent, n.Name):
 		return "most advanced"
 	}

@@ -24,7 +24,7 @@ func TestScreenIsConsistent(t *testing.T) {
 		"a salvaged node is not bootstrapped":                            {"galera", "damaged-redo-and-undo-files", "cannot be bootstrapped", "bootstrap node"},
 		"nodes with all missing transactions are named":                  {"galera", "grastate-deleted", "253 transactions that only node1 and node2 have", ""},
 		"a node that loses transactions is not merely behind": {"manticore", "plain-starts-after-clean-stop",
-			"n2 seqno 13 diverged: 5 transactions only in its gcache", ""},
+			"n2 seqno 13 behind, but has 5 extra transactions in its gcache", ""},
 		"a loss names its cluster":       {"manticore", "two-clusters-opposite-winners", `cluster "beta" would lose up to 8 transactions`, ""},
 		"the object store is not a node": {"wesql-synthetic", "data-node-lost", "2 nodes analyzed", "not a member"},
 	} {
