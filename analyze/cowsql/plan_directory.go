@@ -68,8 +68,8 @@ func (w *repairedDirectory) copyWhole(m *member, name, because string) {
 
 // leaveOut names the files that are not taken over, and why.
 func (w *repairedDirectory) leaveOut(m *member) {
-	made := map[string]bool{}
-	used := map[string]bool{}
+	made := make(map[string]bool, len(w.Steps))
+	used := make(map[string]bool, len(w.Steps))
 	for _, s := range w.Steps {
 		made[s.File] = true
 		for _, p := range s.Parts {

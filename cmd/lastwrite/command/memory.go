@@ -10,7 +10,7 @@ import (
 // what is in use; most runs need no more than a few tens of MiB.
 const memoryLimit = 96 << 20
 
-// mostRoom is how much the heap may grow between two collections. One that is much larger
+// mostRoom is how much the heap may grow between two collections, up to three times its size. One that is much larger
 // may grow by half: otherwise each collection takes longer, and as many are needed.
 const mostRoom = 128 << 20
 
@@ -26,10 +26,10 @@ func LimitMemory(env Env) {
 	go func() {
 		limit := uint64(memoryLimit)
 		used := []metrics.Sample{{Name: "/gc/heap/live:bytes"}} // what the last collection left
-		for range time.Tick(200 * time.Millisecond) {
+		for range time.Tick(50 * time.Millisecond) {
 			metrics.Read(used)
 			live := used[0].Value.Uint64()
-			if needed := live + min(live, max(mostRoom, live/2)); needed > limit {
+			if needed := live + min(3*live, max(mostRoom, live/2)); needed > limit {
 				limit = needed
 				debug.SetMemoryLimit(int64(limit))
 			}
