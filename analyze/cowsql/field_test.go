@@ -41,7 +41,7 @@ func outcomes() map[string]outcome {
 		"incus-recovered-on-one": {analyze.Repair, "Rebuild server2 and server3 from server1, then start all 3 nodes with the " +
 			"new membership", 1, "LWC040"},
 		"incus-standalone-one-bit": {analyze.Repair, "Repair server1, then start it", 0, "LWC013"},
-		"join-flag-on-first-node":  {analyze.Edit, "Rename the file join on master2 so that the server ignores it, then start the node", 0, "LWC054"},
+		"join-flag-on-first-node":  {analyze.Edit, `Rename the file "join" on master2 so that the server ignores it, then start the node`, 0, "LWC054"},
 		"last-batch-zero":          {analyze.Edit, backupFirst + `repair node "host", then start it`, 28, "LWC013"},
 		"last-segment-one-entry-short": {analyze.Edit, "Rename the file 0000000000064324-0000000000064793 " +
 			"to 0000000000064324-0000000000064792 on node \"server\", then start the node", 0, "LWC015"},

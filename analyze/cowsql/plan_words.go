@@ -193,7 +193,7 @@ func singleEditTitle(e edit, node string) string {
 	file := path.Base(e.file)
 	switch {
 	case e.op == recovery.SetAside:
-		return fmt.Sprintf("Rename the file %s on %s so that the server ignores it", file, node)
+		return fmt.Sprintf("Rename the file %s on %s so that the server ignores it", prose.Name(file), node)
 	case path.Base(e.to) == file:
 		return fmt.Sprintf("Move the file %s back into the data directory of %s", file, node)
 	}

@@ -173,7 +173,7 @@ func TestAbsentBinaryLog(t *testing.T) {
 	assert.Equal(t, []string{"node3"}, c.Verdict.MostRecent)
 	assert.True(t, analyzetest.NodeOf(t, c, "node3").Gaps)
 	assert.True(t, runs(c.Plans[0], "node3", "binlog.index.before-recovery"))
-	assert.Equal(t, "The last binary log is missing on node3. Rename binlog.index and binlog.state there, bootstrap node3, then start the others", c.Plans[0].Title)
+	assert.Equal(t, "The last binary log is missing on node3. Rename the list of binary logs (binlog.index and binlog.state) on node3, bootstrap node3, then start the others", c.Plans[0].Title)
 	for _, s := range c.Plans[0].Steps { // repair leaves the list out too
 		if s.Node == "node3" && strings.HasPrefix(s.File, "binlog.") {
 			assert.Equal(t, analyze.LeaveOut, s.Op, s.File)

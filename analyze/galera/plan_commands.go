@@ -172,7 +172,7 @@ func (g *group) word(p *analyze.Plan, w *model, actions []nodeAction) {
 		p.Title = editsTitle(edits, touched, len(actions)) + prose.Either(len(actions) > 1, ", ", ", then ") + "bootstrap " + w.name()
 	}
 	if index, nodes := lostBinlog(actions); index != "" {
-		p.Title = fmt.Sprintf("The last binary log is missing on %s. Rename %s there, %sbootstrap %s",
+		p.Title = fmt.Sprintf("The last binary log is missing on %s. Rename the list of binary logs (%s) on %[1]s, %[3]sbootstrap %[4]s",
 			prose.Join(nodes), index, prose.If(len(actions) == 1, "then "), w.name())
 	}
 	if from := w.aside(); from != "" {
