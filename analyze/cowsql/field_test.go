@@ -60,9 +60,10 @@ func outcomes() map[string]outcome {
 		"same-range-twice": {analyze.Choose, "Your decision: either (1) keep the file named 966400-966419 on node \"host\", " +
 			"or (2) keep the file named 0000000000966400-0000000000966419 on node \"host\". " +
 			"Each option loses 20 entries.", 0, "LWC016"},
-		"segment-moved-beside":       {analyze.Edit, "Move the file 0000000000035834-0000000000035834 back into the data directory of node \"host\", then start the node", 0, "LWC019"},
-		"segment-moved-inside":       {analyze.Edit, "Move the file 0000000000035834-0000000000035834 back into the data directory of node \"host\", then start the node", 0, "LWC019"},
-		"segment-moved-renamed":      {analyze.Edit, "Move the file 0000000000035834-0000000000035834 back into the data directory of node \"host\", then start the node", 0, "LWC019"},
+		"segment-moved-beside": {analyze.Edit, "Move the file 0000000000035834-0000000000035834 back into the data directory of node \"host\", then start the node", 0, "LWC019"},
+		"segment-moved-inside": {analyze.Edit, "Move the file 0000000000035834-0000000000035834 back into the data directory of node \"host\", then start the node", 0, "LWC019"},
+		"segment-moved-renamed": {analyze.Edit, "Rename the file 0000000000035834-0000000000035834.bak " +
+			`to 0000000000035834-0000000000035834 on node "host", then start the node`, 0, "LWC019"},
 		"snapshot-cut-by-full-disk":  {analyze.Edit, "Rename the file snapshot-1-10240-200200.meta on node \"host\" so that the server ignores it, then start the node", 0, "LWC033"},
 		"snapshots-without-meta":     {analyze.Begin, "Start node02 as it is", 0, "LWC030"},
 		"standby-with-empty-segment": {analyze.Edit, "Rename the file 0000000000001025-0000000000001024 on node4 so that the server ignores it, then start all 4 nodes", 0, "LWC017"},

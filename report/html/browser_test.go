@@ -301,7 +301,7 @@ func TestComfort(t *testing.T) {
 		require.NoError(t, json.Unmarshal(page.call(page.session, "DOM.getDocument", nil), &document))
 		var outer struct{ OuterHTML string }
 		require.NoError(t, json.Unmarshal(page.call(page.session, "DOM.getOuterHTML", map[string]any{"nodeId": document.Root.NodeID}), &outer))
-		for _, want := range []string{"n1 is the most advanced so far", "A segment is missing", "stored 89a1897f", "systemctl start incus.socket"} {
+		for _, want := range []string{"n1 and n3 are the most advanced so far", "A segment is missing", "stored 89a1897f", "systemctl start incus.socket"} {
 			assert.Contains(t, outer.OuterHTML, want)
 		}
 		assert.NotContains(t, outer.OuterHTML, ">Copy<", "no button that does nothing")
