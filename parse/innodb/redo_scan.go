@@ -38,7 +38,7 @@ type physScanner struct {
 	key     *logKey
 	why     Stop
 	synced  uint64 // where sync stopped last
-	current mtr    // returned by next; copying it for each of millions costs a sixth of the time
+	current mtr    // returned by next, so that none of millions is copied
 
 	lapStart uint64 // LSN of the lap that sequenceBit saw last
 	lapBit   byte
