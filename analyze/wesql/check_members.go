@@ -95,7 +95,7 @@ func checkOnlyLoggers(g *group) check.Problems {
 		return nil
 	}
 	p := check.New("LWW034", "", servers[logger].end(),
-		"Every analyzed node is a logger, and a logger has only the log. "+
+		"No analyzed node has usable tables. A logger has only the log. "+
 			"The tables must come from a data node or the object store. The loggers can then supply the later entries.")
 	return check.Problems{g.unlessTablesExist(p)}
 }

@@ -117,7 +117,7 @@ func (w *way) title() (analyze.AnswerKind, string) {
 	}
 	afterwards := ""
 	if replaced := w.replaced(); len(replaced) > 0 && data == "" && !w.alone() {
-		afterwards = ". Afterwards, rebuild " + prose.Join(replaced) + ", whose data is unusable"
+		afterwards = ". Afterwards, rebuild " + prose.Join(replaced) + ", which cannot rejoin with its current data"
 	}
 	if d := lists.First(w.dirs, func(d *directory) bool { return d.lender != nil }); d != nil {
 		text = fmt.Sprintf("%s has the newest log, but its tables are unusable. Copy the consensus log of %[1]s to %[2]s, then start %[2]s first",
