@@ -34,7 +34,9 @@ const (
 	serverFunctions = "#!/bin/sh\n" + answersAsPrimary + `up() { : >"$HOST/runs"; printf %s "$(date +%N) started" | dd of="$HOST/$WRITES" bs=512 seek=1 conv=notrunc 2>/dev/null; }
 down() { [ -n "$STAYS" ] || rm -f "$HOST/runs"; }
 asked() { [ -z "$STAYS" ] && [ -e "$HOST/runs" ] && answer_as_primary "$@"; }
-[ -z "$TWICE" ] || TWICE='' sh "$HOST/recover.sh" --yes >"$HOST/second" 2>&1 # while the first one waits for this
+if [ -n "$TWICE" ] && [ ! -e "$HOST/second" ] && [ -s "$HOST"/var/lib/lastwrite/*/*/busy/process ]; then
+	TWICE='' sh "$HOST/recover.sh" --yes >"$HOST/second" 2>&1 # once, while the first run has the lock and waits for this
+fi
 `
 	containerProgram = `case "$*" in
 "ps -aq"* | "ps -q "*) echo db ;;

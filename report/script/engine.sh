@@ -232,10 +232,18 @@ number() {
 	cat >/dev/null
 }
 
-# users names the processes that have files of a directory open.
+# resolved prints the path of a directory as /proc shows it: absolute, and without links.
+resolved() { (CDPATH='' cd -P -- "$1" && pwd -P) 2>/dev/null || say "$1"; }
+
+# is_open tells whether any process has a file of a directory open.
 # shellcheck disable=SC2010 # a pattern cannot see where links lead
+is_open() { ls -l /proc/[0-9]*/fd 2>/dev/null | grep -qF -e "-> $(resolved "$1")/"; }
+
+# users names the processes that have files of a directory open.
+# shellcheck disable=SC2010
 users() {
-	ls -l /proc/[0-9]*/fd 2>/dev/null | grep -qF -e "-> $1/" || return 0
+	is_open "$1" || return 0
+	set -- "$(resolved "$1")"
 	for process in /proc/[0-9]*; do
 		if ls -l "$process/fd" 2>/dev/null | grep -qF -e "-> $1/"; then
 			printf '%s (%s) ' "${process#/proc/}" "$(cat "$process/comm" 2>/dev/null)"
@@ -279,11 +287,12 @@ undo() {
 		run=$state/$number
 		if [ -s "$run/back" ]; then
 			say "$(cat "$run/back")"
-			sh "$run/back" || say "That command failed. Run it manually."
+			sh "$run/back" 9<&- || say "That command failed. Run it manually."
 		fi
 	done
 	release_units
 	note "undone"
+	unlock
 	mv "$state" "$state.undone-$(date +%s)"
 	if [ $pods = yes ]; then
 		say "All original files are restored. Stopped pods remain stopped."
@@ -319,21 +328,6 @@ cleanup() {
 }
 
 # The steps.
-
-# start_time tells a process from another one with the same number. The boot ID alone does
-# not: it stays the same when a system container restarts.
-start_time() { { cat /proc/sys/kernel/random/boot_id && cut -d ' ' -f 22 "/proc/$1/stat"; } 2>/dev/null; }
-
-# alone stops if this script already runs here.
-alone() {
-	if ! mkdir "$state/busy" 2>/dev/null && holder=$(cat "$state/busy/process" 2>/dev/null) && kill -0 "$holder" 2>/dev/null &&
-		[ "$(cat "$state/busy/since" 2>/dev/null)" = "$(start_time "$holder")" ]; then
-		say "" "This script is already running on this host, as process $holder."
-		exit 1
-	fi
-	start_time $$ >"$state/busy/since"
-	say $$ >"$state/busy/process"
-}
 
 # step NUMBER NODES WHAT [together|turns|after|whenever] begins a step. Its nodes do it
 # at the same time, one after another, or when they like. Until the first server starts
@@ -572,7 +566,7 @@ perform() {
 	flush_notes
 	report_progress &
 	reporter=$!
-	(cd "$state" && umask "$mask" && eval "$command") </dev/null >"$run/output" 2>&1
+	(execute "$@") </dev/null >"$run/output" 2>&1
 	status=$?
 	end_progress
 	sed 's/^/   /' "$run/output"
@@ -724,7 +718,7 @@ This is a new outage. Analyze again, and use the new script."
 on_exit() {
 	exit_status=$?
 	end_progress
-	rm -rf "$state/busy"
+	unlock
 	if [ $exit_status -eq 4 ] && [ ! -f "$state/edited" ] && [ ! -f "$state/started" ]; then release_units; fi
 	if [ $exit_status -ne 0 ] && [ -z "$stage" ] && [ -s "$state/held" ]; then
 		say "" "Until this script finishes, only it can start $(paste -s -d ' ' "$state/held"), even after a reboot." "To release the hold:  $again release"
@@ -795,7 +789,13 @@ main() {
 	fi
 	who=$self
 	case $mode in
-	undo | cleanup | survey)
+	survey)
+		survey
+		return
+		;;
+	undo | cleanup)
+		lock
+		trap unlock EXIT
 		"$mode"
 		return
 		;;
@@ -805,7 +805,7 @@ main() {
 		if ! { mkdir -p "$state" && note "started on $(uname -n): $self, $data"; } 2>/dev/null; then
 			stop 1 "Nothing was done: cannot write to $keep (disk full, or permission denied). Run as root, or use --keep DIR."
 		fi
-		alone
+		lock
 		trap on_exit EXIT
 		trap 'stty echo <&3 2>/dev/null; say "" "Interrupted. Run this script again: it checks the state of the host and resumes."; exit 130' INT TERM HUP
 		reject_new_outage

@@ -62,6 +62,8 @@ var (
 	files string
 	//go:embed engine.sh
 	engine string
+	//go:embed lock.sh
+	lock string
 	//go:embed server.sh
 	server string
 	//go:embed galera.sh
@@ -93,7 +95,7 @@ func Write(w io.Writer, r *Recovery) error {
 	fmt.Fprintf(&b, "preset_targets=%s\n", recovery.Quote(r.targets(sites)))
 	fmt.Fprintf(&b, "# shellcheck disable=SC2016 # it is only printed\nincident=%s\n", recovery.Quote(r.incidentSummary()))
 	b.Write(plan.Bytes())
-	b.WriteString("\n" + engine + server + galera + containers + remote + files + "\nmain \"$@\" && show_incident\n")
+	b.WriteString("\n" + engine + lock + server + galera + containers + remote + files + "\nmain \"$@\" && show_incident\n")
 	r.repaired(&b, sites)
 	_, err := w.Write(b.Bytes())
 	return err

@@ -131,6 +131,7 @@ pause() {
 
 # report_progress runs beside a command that may take long.
 report_progress() {
+	exec 9<&- # it changes nothing, so the next run need not wait for it
 	seconds=0
 	while command -p sleep 1 >/dev/null 2>&1 && kill -0 $$ 2>/dev/null; do
 		seconds=$((seconds + 1))

@@ -1,0 +1,50 @@
+
+# One run at a time.
+
+# The lock is the directory $state/busy. Its holder keeps a file in it open as descriptor 9,
+# which its child processes inherit: if the holder is killed, they can still be found.
+
+# start_time tells a process from another one with the same number. The boot ID alone does
+# not: it stays the same when a system container restarts.
+start_time() { { cat /proc/sys/kernel/random/boot_id && cut -d ' ' -f 22 "/proc/$1/stat"; } 2>/dev/null; }
+
+# lock stops if this script already runs here. It does not fail on a full disk, where undo
+# must still work.
+lock() {
+	stale=no
+	if ! mkdir "$state/busy" 2>/dev/null && [ -d "$state/busy" ]; then
+		if holder=$(cat "$state/busy/process" 2>/dev/null) && kill -0 "$holder" 2>/dev/null &&
+			[ "$(cat "$state/busy/since" 2>/dev/null)" = "$(start_time "$holder")" ]; then
+			say "" "This script is already running on this host, as process $holder."
+			exit 1
+		fi
+		stale=yes
+	fi
+	{
+		start_time $$ >"$state/busy/since"
+		say $$ >"$state/busy/process"
+	} 2>/dev/null
+	if [ $stale = yes ]; then await_orphans; fi
+	if [ -f "$state/busy/process" ]; then exec 9<"$state/busy/process"; fi
+}
+
+unlock() { rm -rf "$state/busy"; }
+
+# await_orphans waits for the processes of a run that was killed. They may still copy or
+# rename the files that this run is about to restore.
+await_orphans() {
+	orphans=$(users "$state/busy")
+	[ -n "$orphans" ] || return 0
+	say "" "A previous run was killed, and its processes are still running: $orphans" "Waiting for them to end. If one hangs, kill it."
+	while is_open "$state/busy"; do sleep 1; done
+}
+
+# execute runs the current command, in a subshell. Only a stop, or an edit of named files,
+# inherits the lock: any other command may leave a server running, which nobody may wait for.
+execute() {
+	case $how.$# in
+	stops.* | edits.[1-9]* | moves.[1-9]*) ;;
+	*) exec 9<&- ;;
+	esac
+	cd "$state" && umask "$mask" && eval "$command"
+}
