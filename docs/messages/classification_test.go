@@ -21,6 +21,8 @@ func TestClassification(t *testing.T) {
 		incus   = "incusd[812]: "
 		wesql   = "[2026-03-01 04:05:06.123456] [ERROR] Server 1 : "
 
+		bitnami = "Bitnami's image refuses to bootstrap"
+
 		safe, notSafe = true, false
 	)
 	tests := []struct {
@@ -71,6 +73,42 @@ func TestClassification(t *testing.T) {
 		{"WSREP_SST: [INFO] Removing the sst_in_progress file", "A note at a normal start", safe},
 		{"The /var/lib/mysql/sleep-forever file is detected, node is going to infinity loop", "A marker file keeps the server from starting", notSafe},
 		{"galera(galera)[2213]: INFO: now attempting to detect last commit version using 'mysqld_safe --wsrep-recover'", "Pacemaker works on the cluster; this is normal", safe},
+
+		{"WSREP_SST: [ERROR] FATAL: Encryption algorithm empty from my.cnf, bailing out", "The method for the state transfer is not usable", safe},
+		{"WSREP_SST: [ERROR] FATAL: Encryption parameters empty from my.cnf, bailing out", "The method for the state transfer is not usable", safe},
+		{"WSREP_SST: [ERROR] the rsync or stunnel daemon (PID: 812) terminated unexpectedly.", "The state transfer script failed", notSafe},
+		{"mariadb 04:05:06.12 ERROR ==> It is not safe to bootstrap form this node ('safe_to_bootstrap=0' is set in 'grastate.dat').", bitnami, safe},
+		{"If you want to force bootstrap, set the environment variable MARIADB_GALERA_FORCE_SAFETOBOOTSTRAP=yes", bitnami, safe},
+		{"mariadb 04:05:06.12 ERROR ==> The allowed values for MARIADB_GALERA_FORCE_SAFETOBOOTSTRAP are yes or no.", "The server reports an error", notSafe},
+		{"mariadb 04:05:06.12 INFO  ==> Installing database", "The image finds no database", notSafe},
+		{"##########LAST_LINE:db-pxc-0:-1:##########", "Percona's operator: all nodes of the cluster crashed", safe},
+		{"kubectl -n db exec db-pxc-0 -c pxc -- sh -c 'kill -s USR1 1'", "Percona's operator: all nodes of the cluster crashed", safe},
+		{`{"level":"info","logger":"galera.recovery","msg":"Recovering cluster"}`, "MariaDB's operator: the Galera cluster is not healthy", notSafe},
+		{"galera(db)[2213]: ERROR: the moon is full", "Pacemaker could not start the server", notSafe},
+		{"galera-0 " + failure + "mariadbd: Got error: the moon is full", "The server reports an error", notSafe},
+		{warning + "WSREP: Could not get exclusive lock on state file: grastate.dat: Resource temporarily unavailable", "grastate.dat cannot be locked", notSafe},
+		{failure + "InnoDB: Unable to lock ./undo001 error: 37", "Another server is using the files", safe},
+		{warning + "WSREP: Provider does not support allowlist service v1", "The Galera library does not load", safe},
+		{note + "WSREP: Provider does not support connection monitor service", "A performance setting is not available; this is harmless", safe},
+		{note + "WSREP: Attempt (1) to reuse the same seqno: 22. New ptr = 0x7f", "The gcache is damaged", notSafe},
+		{note + "WSREP: forgetting 1f79aa02-8899 (tcp://192.0.2.7:4567)", "Another node does not respond", safe},
+		{warning + "WSREP: unknown/unsupported protocol version: 9 dropping message", "A message between the nodes was ignored; this is normal", safe},
+		{"ERROR 1034 (HY000): Incorrect key file for table 'orders'; try to repair it", "Pages on the disk are damaged", notSafe},
+		{failure + `Got error 180 "Index corrupted" from storage engine InnoDB`, "Pages on the disk are damaged", notSafe},
+		{failure + "mysqld: Incorrect key file for table '/tmp/#sql_32c_0.MYI'; try to repair it", "An Aria or MyISAM table was not closed", notSafe},
+		{failure + "mariadbd: Index for table './shop/t.MAI' is corrupt; try to repair it", "An Aria or MyISAM table was not closed", notSafe},
+		{failure + "Plugin 'file_key_management' init function returned error.", "The encryption key is not available", notSafe},
+		{failure + "mariadbd: unknown variable 'file_key_management_filename=/etc/mysql/keys'", "The encryption key is not available", notSafe},
+		{note + "[MY-013532] [InnoDB] Using './#ib_16384_0.dblwr' for doublewrite", "InnoDB reports its progress; this is normal", safe},
+		{"export MARIADB_GALERA_CLUSTER_BOOTSTRAP=no", "", notSafe},
+		{"backup.sh: no free tape, bailing out", "", notSafe},
+		{"E: Unable to lock directory /var/lib/apt/lists/", "", notSafe},
+		{"sshd[812]: forgetting the old host key", "", notSafe},
+		{"rsyslogd: queue is busy, dropping message", "", notSafe},
+		{"kernel: the neighbour table of eth0 is full", "", notSafe},
+		{"| innodb_page_size | 16384 |", "", notSafe},
+		{"| lower_case_table_names | 0 |", "", notSafe},
+		{"| pxc_strict_mode | ENFORCING |", "", notSafe},
 
 		{incus + "new index conflicts with committed entry -> shutdown", "The leader's log conflicts with committed entries", notSafe},
 		{incus + "raft_bootstrap(): io: metadata contains term 3", "The node would start as a new one", safe},
