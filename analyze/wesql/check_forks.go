@@ -73,11 +73,12 @@ func differingEntries(a, b *model, r *relation, f *fork, seen map[string]bool) (
 	evidence := append(a.end(), b.end()...)
 	if key := fmt.Sprint("large ", large); len(large) > 0 && !seen[key] {
 		seen[key] = true
-		found = append(found, check.New("LWW022", "", evidence,
+		p := check.New("LWW022", "", evidence,
 			"%s %s between %s and %s although all checksums are valid. Followers of some versions overwrite 4 bytes of large events and recompute the "+
 				"checksum; the leader of that term has the correct data.",
 			prose.Sentence(prose.Places("entry", large)),
-			prose.Verb(len(large), "contains a large event and differs", "contain large events and differ"), a.Name, b.Name))
+			prose.Verb(len(large), "contains a large event and differs", "contain large events and differ"), a.Name, b.Name)
+		found = append(found, p.LossUnknown(fmt.Sprintf("a row written by %s may be damaged on the followers (LWW022)", prose.Places("entry", large))))
 	}
 	if len(other) == 0 {
 		return found

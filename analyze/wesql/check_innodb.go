@@ -2,6 +2,7 @@ package wesql
 
 import (
 	"fmt"
+	"path"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -39,17 +40,32 @@ func logRemark(m *model) string {
 	return prose.If(m.log.HasEntries, " The consensus log is intact.")
 }
 
-// checkUndoTablespaces reports an undo tablespace that is missing after a crash. The
-// server makes a new one, and prepared transactions stay in the tables: measured.
+// checkUndoTablespaces reports undo tablespaces that are missing after a crash. With one
+// of two, the server makes a new one, and prepared transactions stay in the tables: measured.
 func checkUndoTablespaces(_ *membership, m *model) check.Problems {
 	crashed := m.Redo.Known && !m.Redo.Clean
-	bothPresent := m.hasFile("undo_001") && m.hasFile("undo_002")
-	if !crashed || bothPresent || !m.hasFile("mysql.ibd") || !m.hasGlob("undo_") {
+	missing := m.missingUndo()
+	if !crashed || len(missing) == 0 || !m.hasFile("mysql.ibd") {
 		return nil
 	}
-	p := check.New("LWW064", m.Name, m.file(m.in("undo_001"), "one of two is missing"),
-		"An undo tablespace is missing after a crash. The server creates a new one and starts, but cannot roll back prepared transactions, so "+
-			"uncommitted rows remain in the tables.")
-	p = p.With(check.NeedsResync | check.Demoted).Because("an undo tablespace is missing after a crash")
+	p := check.New("LWW064", m.Name, m.file(m.in(missing[0]), "missing or empty"),
+		"%s %s missing or empty after a crash. If the server starts, it cannot roll back prepared transactions, so uncommitted rows remain in the tables.",
+		prose.Join(missing), prose.Verb(len(missing), "is", "are"))
+	p = p.With(check.NeedsResync | check.Demoted | uncommittedRows).Because("an undo tablespace is missing after a crash")
 	return check.Problems{p.LossUnknown(fmt.Sprintf("an undo tablespace of %s is missing, so its tables may contain uncommitted rows", m.Name))}
+}
+
+// missingUndo names the default undo tablespaces that the data directory should hold and does not.
+func (m *model) missingUndo() (missing []string) {
+	if dir := path.Clean(m.Conf.UndoDirectory.V); dir != "." && !m.hasGlob("undo_0") {
+		return nil // they are kept elsewhere
+	}
+	for n := 1; n <= 2; n++ {
+		name := fmt.Sprintf("undo_%03d", n)
+		truncating := m.hasFile(fmt.Sprintf("undo_%d_trunc.log", n)) // a start makes this tablespace again
+		if m.Sizes[m.in(name)] == 0 && !truncating {
+			missing = append(missing, name)
+		}
+	}
+	return missing
 }

@@ -25,6 +25,8 @@ const (
 	missingCommits
 	// brokenEngine: no copy of smartengine can be written that has all its tables.
 	brokenEngine
+	// uncommittedRows: the tables may keep rows that were never committed. They are used only if no intact node can take the log.
+	uncommittedRows
 
 	// unusableTables are the effects after which only the node's log is of use.
 	unusableTables = noTables | missingCommits | brokenEngine

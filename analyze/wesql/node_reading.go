@@ -33,7 +33,8 @@ type reading struct {
 
 // used are the options that a judgement rests on.
 var used = []string{
-	"datadir", "log_bin", "log_bin_index", "innodb_data_file_path", "innodb_log_group_home_dir", "serverless", "source_verify_checksum", "recovery_snapshot_from_objectstore",
+	"datadir", "log_bin", "log_bin_index", "innodb_data_file_path", "innodb_log_group_home_dir", "innodb_undo_directory",
+	"serverless", "source_verify_checksum", "recovery_snapshot_from_objectstore",
 	"raft_replication_cluster_info", "raft_replication_cluster_id", "raft_replication_log_type_node", "raft_replication_current_term",
 	"raft_replication_force_change_meta", "raft_replication_force_reset_meta", "raft_replication_force_single_mode", "raft_replication_force_recover_index",
 	"raft_replication_recover_backup", "raft_replication_archive_recovery",

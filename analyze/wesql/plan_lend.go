@@ -15,7 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/parse/wesql"
 )
 
-// newerLog returns a node without usable tables whose log goes on where that of the
+// newerLog returns a node without intact tables whose log goes on where that of the
 // base ends, nil if there is none. Entries are the same on all nodes, so the
 // base can take that log for its own, as a node does that is rebuilt from the
 // archive.
@@ -24,7 +24,7 @@ func (d *directory) newerLog() *model {
 		return nil
 	}
 	return rank.Top(lists.Where(d.group.servers(), func(m *model) bool {
-		if !m.Problems.Has(unusableTables) || !m.sound() || !m.log.HasEntries {
+		if !m.Problems.Has(unusableTables|uncommittedRows) || !m.sound() || !m.log.HasEntries {
 			return false
 		}
 		return order(m, d.base) > 0 && m.log.First <= d.base.log.Index+1 && d.group.fork(m, d.base) == nil

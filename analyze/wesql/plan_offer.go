@@ -32,7 +32,11 @@ func (g *group) plans() []analyze.Plan {
 		}
 	}
 	if g.verdict.Decided {
-		offer(g.top())
+		if p, ok := g.planWithIntactTables(); ok {
+			out = append(out, p)
+		} else {
+			offer(g.top())
+		}
 		rest := slices.Clone(g.servers()) // equals, if no directory can be made of that one, then the next best
 		slices.SortStableFunc(rest, func(a, b *model) int { return order(b, a) })
 		for _, m := range rest {
@@ -66,6 +70,22 @@ func (g *group) plans() []analyze.Plan {
 		}}
 	}
 	return out
+}
+
+// planWithIntactTables is the plan for a most advanced node whose tables may keep uncommitted
+// rows: a voter with intact tables leads with its log, provided that this loses no entry.
+func (g *group) planWithIntactTables() (analyze.Plan, bool) {
+	if !g.top().Problems.Has(uncommittedRows) {
+		return analyze.Plan{}, false
+	}
+	intact := lists.Where(g.servers(), func(m *model) bool { return m.serves() && g.votes(m) && !m.Problems.Has(uncommittedRows) })
+	slices.SortStableFunc(intact, func(a, b *model) int { return order(b, a) })
+	for _, m := range intact {
+		if p, ok := g.plan(m); ok && len(p.Loses) == 0 {
+			return p, true
+		}
+	}
+	return analyze.Plan{}, false
 }
 
 // askForTheRest is the plan for nodes of which only one half was given: the data
