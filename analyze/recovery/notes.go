@@ -45,6 +45,9 @@ func (h *Host) notes() []string {
 	if h.Kind == Kubernetes && h.claim().namespace == "" {
 		out = append(out, "The namespace is not known, so kubectl uses that of your current context. To name it, add --namespace.")
 	}
+	if h.inBlocks() {
+		out = append(out, "To start a server under KubeBlocks, the commands delete and recreate pods. The volumes are kept.")
+	}
 	if h.Kind == Docker {
 		out = append(out, "If the Docker daemon is off, the first docker command starts it, and with it all containers that have a restart policy. "+
 			"recover.sh prevents that. With typed steps, stop the containers and analyze again.")
