@@ -214,6 +214,18 @@ func TestScriptBringsClusterBack(t *testing.T) {
 	})
 }
 
+// TestScriptExplainsEachCommand: in a step with several actions, each explanation precedes its command.
+func TestScriptExplainsEachCommand(t *testing.T) {
+	text, nodes := deadScript(t)
+	withScript(t, text, nodes, func(host func(string) *scriptHost) {
+		for _, args := range [][]string{{"--dry-run"}, {"--yes", "--after", "2"}} {
+			out := host("node2").run(0, args...)
+			assert.Regexp(t, `\n3  node2: [^.]*grastate\.dat; bootstrap the cluster\n   [A-Z]`, out)
+			assert.Regexp(t, `\n   Bootstrap the cluster\. .*\ngalera_new_cluster\n`, out)
+		}
+	})
+}
+
 func TestScriptIsUndone(t *testing.T) {
 	text, nodes := deadScript(t)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {

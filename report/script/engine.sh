@@ -334,7 +334,7 @@ cleanup() {
 # no host waits for the others, but for a step that needs what they have. Nobody waits
 # for a step "whenever": its hosts are lost.
 step() {
-	earlier=$earlier$queued queued='' at=$1 hosts=$2 what=$3 order=${4:-each} shown=no
+	earlier=$earlier$queued queued='' at=$1 hosts=$2 what=$3 order=${4:-each} shown=no instruction=''
 	if [ $pods = yes ]; then # all steps are done here
 		self=$(called "$hosts") me=$hosts
 	fi
@@ -375,6 +375,9 @@ turns() {
 	fi
 }
 
+# action TEXT explains the next commands of the current step.
+action() { instruction=$1; }
+
 # run HOW [CONDITION or FILE...] has a command of the current step.
 run() {
 	count=$((count + 1)) command=$(cat) how=$1
@@ -396,8 +399,11 @@ run() {
 		fi
 		if [ "$order" != whenever ] && { [ $serves = yes ] || [ "$order" = after ]; }; then others; fi
 	fi
-	if [ $shown = no ] && { [ -z "$stage" ] || [ "$mode" = show ]; }; then say "" "$at  $self: $what"; fi
-	shown=yes
+	if [ -z "$stage" ] || [ "$mode" = show ]; then
+		[ $shown = yes ] || say "" "$at  $self: $what"
+		[ -z "$instruction" ] || say "   $instruction"
+	fi
+	shown=yes instruction=''
 	case $mode in
 	go) carry_out "$@" ;;
 	status) say "$command" "   $(cat "$run/done" 2>/dev/null || say "not done")" ;;

@@ -268,19 +268,40 @@ func (r *Recovery) steps(b *bytes.Buffer, sites []analyze.Site) {
 			fmt.Fprintf(b, "# Step %d is the confirmation. Every host ends with it: see the expected result above.\n", s.Number)
 			continue
 		}
-		fmt.Fprintf(b, "step %d %s %s%s\n", s.Number, nodeNumbers(s.Nodes, sites), recovery.Quote(r.text(s.What)), order(&s, r.Plan))
-		for _, c := range s.Commands {
-			if c.Work.Helps {
-				continue
+		actions := s.Actions()
+		what, isItemized := overview(&s, actions)
+		fmt.Fprintf(b, "step %d %s %s%s\n", s.Number, nodeNumbers(s.Nodes, sites), recovery.Quote(r.text(what)), order(&s, r.Plan))
+		for _, a := range actions {
+			if isItemized {
+				fmt.Fprintf(b, "action %s\n", recovery.Quote(r.text(a.Text)))
 			}
-			end := "END"
-			for slices.Contains(strings.Split(c.Run, "\n"), end) {
-				end += "_"
-			}
-			fmt.Fprintf(b, "run %s <<'%s'\n%s\n%s\n", how(&c, s.Check), end, c.Run, end)
+			writeCommands(b, a.Commands, s.Check)
 		}
 	}
 	b.WriteString("}\n")
+}
+
+// overview returns the heading of a step. If the step has several named actions, the heading
+// only lists them, and isItemized is true: each is then explained in front of its commands.
+func overview(s *phrase.Step, actions []phrase.Action) (heading string, isItemized bool) {
+	names := lists.Map(actions, func(a phrase.Action) string { return a.Commands[0].Does })
+	if len(names) < 2 || slices.Contains(names, "") {
+		return s.What, false
+	}
+	return strings.Join(names, "; "), true
+}
+
+func writeCommands(b *bytes.Buffer, commands []analyze.Command, check bool) {
+	for _, c := range commands {
+		if c.Work.Helps {
+			continue
+		}
+		end := "END"
+		for slices.Contains(strings.Split(c.Run, "\n"), end) {
+			end += "_"
+		}
+		fmt.Fprintf(b, "run %s <<'%s'\n%s\n%s\n", how(&c, check), end, c.Run, end)
+	}
 }
 
 // nodeNumbers returns the script's numbers of nodes, as one word of a shell.
