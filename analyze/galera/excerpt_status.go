@@ -66,7 +66,7 @@ func decideRunning(c *analyze.Cluster, nodes []*remnant) bool {
 	c.Verdict.Reason = fmt.Sprintf("All nodes are non-Primary, and %s is the most advanced, at %s.", best.Name, prose.Seqno(best.seqno))
 	actions := []recovery.Action{
 		pcBootstrap(best.host(), "make this node Primary. Run this on one node only, and only if all other members are certainly down. "+
-			"On MariaDB 11.8 and later, use SET GLOBAL wsrep_provider_pc_bootstrap=ON"),
+			"If MariaDB answers with error 1210, use SET GLOBAL wsrep_provider_pc_bootstrap=ON"),
 		{Op: recovery.Check, Host: best.host(), Later: true, Text: recovery.SQL("SHOW STATUS LIKE %s", "wsrep_cluster_status"), Expect: recovery.Said{Query: recovery.SQL("SHOW STATUS LIKE %s", "wsrep_cluster_status"), Value: "Primary"}, Why: "continue only if it prints Primary. The others join automatically; restart any that are not Synced after a few minutes, one at a time"},
 	}
 	c.Plans = []analyze.Plan{{
