@@ -5,12 +5,13 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
 // checkEntries reports entries that are intact, and that no current leader writes.
-func checkEntries(_ *parting, m *member) (found check.Problems) {
+func checkEntries(g *parting, m *member) (found check.Problems) {
 	var term uint64
 	partial := map[string]int{}
 	for _, s := range m.Log.Stretches {
@@ -37,11 +38,26 @@ func checkEntries(_ *parting, m *member) (found check.Problems) {
 				"dqlite 1.18 and later starts and then fails when it reaches them.", prose.Count(partial[name], "entry")))
 	}
 	for _, c := range m.Log.configurations() {
-		if c.Damage == nil {
-			continue
+		if c.Damage != nil {
+			found = append(found, g.undecodableConfiguration(m, c))
 		}
-		found = append(found, m.raftDamage("LWC065", m.at(c.File, 0, 0, c.Damage.Field, c.Damage.String()),
-			"The configuration at index %s is malformed, although its checksum is valid. The node stops when it reaches it.", prose.Number(c.Index)))
 	}
 	return found
+}
+
+// undecodableConfiguration is only a warning if the plan keeps the entry, because no start decodes it.
+func (g *parting) undecodableConfiguration(m *member, c configurationAt) check.Problem {
+	s := m.newestSnapshot()
+	isReplaced := slices.ContainsFunc(m.Log.configurations(), func(o configurationAt) bool { return o.Damage == nil && o.Index > c.Index })
+	effect, severity := "The node does not start with it.", analyze.Error
+	switch {
+	case s != nil && c.Index <= s.Meta.Meta.ConfigurationIndex, c.Index < g.supersededBefore(m, m.Log.End):
+		effect, severity = "A newer configuration replaces it, so a start does not decode it.", analyze.Warning
+	case isReplaced && !m.Default.decodesAllConfigurations:
+		effect = "A newer configuration replaces it at startup, but a member that receives this entry from the node rejects it."
+	}
+	p := m.raftDamage("LWC065", m.at(c.File, 0, 0, c.Damage.Field, c.Damage.String()),
+		"The configuration at index %s is malformed, although its checksum is valid. %s", prose.Number(c.Index), effect)
+	p.Severity = severity
+	return p
 }

@@ -61,7 +61,8 @@ func (g *parting) mendInTerm(m *member, term uint64) (*mending, bool) {
 	if len(pieces) > 0 {
 		w.EndTerm = pieces[len(pieces)-1].From.at(end).Term
 	}
-	if w.End == 0 || slices.ContainsFunc(pieces, func(c chunk) bool { return c.malformed(w.Base) }) {
+	superseded := g.supersededBefore(m, w.End)
+	if w.End == 0 || slices.ContainsFunc(pieces, func(c chunk) bool { return c.malformed(w.Base, superseded) }) {
 		return nil, false
 	}
 	if term > 0 {
@@ -422,12 +423,25 @@ type chunk struct {
 	group string // chunks of one group go into one file
 }
 
+// supersededBefore returns the index of the last valid configuration up to end if no
+// server will decode the earlier ones, else 0. A follower decodes every entry that it receives
+// (canonical/dqlite src/raft/membership.c membershipUncommittedChange), so m has to be the only member.
+func (g *parting) supersededBefore(m *member, end uint64) uint64 {
+	valid := lists.Where(m.Log.configurations(), func(c configurationAt) bool { return c.Damage == nil && c.Index <= end })
+	if m.Default.decodesAllConfigurations || len(g.members) > 1 || len(valid) == 0 {
+		return 0
+	}
+	if last := valid[len(valid)-1]; len(last.Configuration.Servers) == 1 {
+		return last.Index
+	}
+	return 0
+}
+
 // malformed reports whether a chunk has a configuration that does not decode,
-// after the one of the snapshot: no server starts with it (checkEntries).
-func (c chunk) malformed(base *snapshot) bool {
-	known := uint64(0)
+// after the one of the snapshot and after the index known (checkEntries).
+func (c chunk) malformed(base *snapshot, known uint64) bool {
 	if base != nil {
-		known = base.Meta.Meta.ConfigurationIndex
+		known = max(known, base.Meta.Meta.ConfigurationIndex)
 	}
 	for _, special := range c.From.Run.Specials {
 		index := c.From.First + uint64(special.Pos-c.From.From)

@@ -23,6 +23,9 @@ type Implementation struct {
 	// NoWAL: a snapshot with a write-ahead log, as releases up to 1.16 wrote it, ends
 	// the process (canonical/dqlite 1.18.3 and 1.18.4, src/fsm.c decodeDatabase).
 	NoWAL bool
+	// decodesAllConfigurations: a start decodes every configuration entry after that of the snapshot
+	// (cowsql/raft since 0.20, src/restore.c). The others decode only the last one.
+	decodesAllConfigurations bool
 	// OpensAtStart: two open segments are prepared as soon as the node runs.
 	OpensAtStart bool
 }
@@ -30,7 +33,7 @@ type Implementation struct {
 // implementations lists what --server accepts; the first is the default when
 // the files do not tell.
 var implementations = []Implementation{
-	{Name: "cowsql", Fallback: true, OpensAtStart: true},
+	{Name: "cowsql", Fallback: true, OpensAtStart: true, decodesAllConfigurations: true},
 	{Name: "dqlite", LZ4Only: true, BeginsWithChange: true, Asserts: true},
 	{Name: "dqlite-1.18.4", LZ4Only: true, BeginsWithChange: true, Asserts: true, NoWAL: true},
 	{Name: "dqlite-1.17", Asserts: true},

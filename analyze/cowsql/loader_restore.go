@@ -205,10 +205,12 @@ func (s *simulation) checkEntries() bool {
 		}
 	}
 	switch {
-	case last && s.Implementation.Fallback:
-		s.Outcome = analyze.Crashes // cowsql/raft frees the configuration twice
-	case bad:
+	case bad && s.Implementation.decodesAllConfigurations:
+		s.Outcome = analyze.Crashes // a double free during the cleanup
+	case last:
 		s.Outcome, s.Stage, s.Message = analyze.Refuses, "raft_start", ""
+	default:
+		return true
 	}
-	return !bad
+	return false
 }
