@@ -54,8 +54,12 @@ func checkCertificateExpiry(g *group, w *member) check.Problems {
 		return nil
 	}
 	from, end := g.trusted(w), c.Until.Format(time.DateOnly)
-	h := from.host()
-	p := check.New("LWC086", from.name(), from.place(parse.Span{File: c.File}, "valid until "+end),
+	h, evidence := from.host(), from.place(parse.Span{File: c.File}, "valid until "+end)
+	if w.ignoresExpiry() {
+		return check.Problems{check.New("LWC086", from.name(), evidence,
+			"The cluster certificate expires on %s. The members run an Incus release that starts even after that date. Renew it for the clients.", end)}
+	}
+	p := check.New("LWC086", from.name(), evidence,
 		"The cluster certificate expires on %s. Renew it: after that date the cluster does not start.", end)
 	return check.Problems{p.FixedBy(recovery.Action{
 		Op: recovery.Run, Decides: true, Host: h, Text: recovery.Line("openssl x509 -noout -checkend 0 -in %s", from.live(h, c.File)),
@@ -63,6 +67,17 @@ func checkCertificateExpiry(g *group, w *member) check.Problems {
 			"the cluster certificate expires on %s. If it has expired or is about to, install a new cluster.crt and cluster.key on all members before "+
 				"you continue", end),
 	})}
+}
+
+// expiryIgnored is the number of API extensions from which on Incus compares the cluster
+// certificate and ignores its dates: 6.17 has 477 and 6.0.6 has 499, the releases before them
+// have 473 and fewer (lxc/incus internal/server/cluster/tls.go tlsTransport, internal/version/api.go).
+const expiryIgnored = 477
+
+// ignoresExpiry reports whether the database proves that all members last ran such a release.
+func (m *member) ignoresExpiry() bool {
+	isOlder := func(v Version) bool { return v.Extensions < expiryIgnored }
+	return m.Layout.Product == hostlayout.Incus && len(m.Versions) > 0 && !slices.ContainsFunc(m.Versions, isOlder)
 }
 
 // trusted returns the member from which others can take the certificate and its key: w,

@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"crypto/x509"
 	"encoding/pem"
+	"fmt"
 	"math/big"
 	"strings"
 	"testing"
@@ -19,6 +20,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/systems"
+	"github.com/lastwrite/lastwrite/fixtures/raftlog"
 )
 
 func certificate(t *testing.T, serial int64, years int) []byte {
@@ -61,6 +63,33 @@ func TestTrust(t *testing.T) {
 			p := got[0].Plans[0]
 			assert.Equal(t, c.title, p.Title)
 			assert.Equal(t, c.check, p.Commands[0].Check)
+		})
+	}
+}
+
+// Incus 6.17 and 6.0.6 start with an expired certificate, so the plan does not check its date.
+func TestExpiryCheckDependsOnTheRelease(t *testing.T) {
+	bought, server := certificate(t, 3, 1), standalone(t)
+	for _, tt := range []struct {
+		name, dir  string
+		extensions int
+		isChecked  bool
+	}{
+		{"Incus 6.16", "incus", 473, true},
+		{"Incus 6.17", "incus", 477, false},
+		{"LXD", "lxd", 477, true},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			rows := withRows(t, server, fmt.Sprintf("UPDATE nodes SET api_extensions = %d", tt.extensions))
+			dirs := map[string]fstest.MapFS{}
+			for n := 1; n <= 3; n++ {
+				d := below(globalDir, node(n, 1, []raftlog.Entry{change(1, voters(3))}))
+				d[globalDir+"open-1"], d["cluster.crt"] = rows[globalDir+"open-1"], file(bought)
+				dirs[fmt.Sprint("n", n)] = below(tt.dir, d)
+			}
+			c := judge(t, dirs)
+			analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWC086", Node: "n1"})
+			assert.Equal(t, tt.isChecked, strings.Contains(runs(c.Plans[0], "n1"), "-checkend"))
 		})
 	}
 }
