@@ -20,6 +20,8 @@ const (
 	needsDump
 	// divergent: the nodes have conflicting entries, so a plan can keep at most one of them.
 	divergent
+	// needsOtherRelease: the files are intact, and the operator has to install a release that reads them.
+	needsOtherRelease
 )
 
 // raftDamage returns a problem in the member's raft directory.

@@ -11,6 +11,10 @@ import (
 // beforeDatabase is why a failure of the application costs no data.
 const beforeDatabase = "the application stops before it changes the database"
 
+// oldLog is the Raft log of LXD 3.0 to 3.14. LXD 3.15 to 4.24 convert and delete it; LXD 5.0 and
+// later, and Incus, refuse to start (canonical/lxd and lxc/incus cluster/gateway.go init).
+const oldLog = "logs.db"
+
 // checkApplicationStart reports the files with which the application does not start or
 // never serves, whatever the state of the log.
 func checkApplicationStart(_ *parting, m *member) (found check.Problems) {
@@ -20,14 +24,11 @@ func checkApplicationStart(_ *parting, m *member) (found check.Problems) {
 			"The flag file \"join\" shows that this node never finished joining the cluster. Its log may be incomplete."))
 	}
 	for _, e := range l.AppErrors("") {
-		id := "LWC054"
-		if path.Base(e.File) == "logs.db" { // of LXD 3.0
-			id = "LWC068"
-		}
+		id := prose.Either(path.Base(e.File) == oldLog, "LWC068", "LWC054")
 		p := check.New(id, m.name(), m.place(parse.Span{File: e.File}, ""),
 			"The application stops before it loads the raft log, with: %s%s", e.Message, prose.Either(e.Exact, "", " …"))
-		p = p.With(check.Demoted | needsRewrite).Harmless(beforeDatabase)
-		if file := m.leftoverInstruction(e.File); file != "" {
+		p = p.With(check.Demoted | check.NeedsFix | needsRewrite).Harmless(beforeDatabase)
+		if file := m.leftoverFile(e.File); file != "" {
 			p = p.FixedBy(m.setAsideFile(file, "the application refuses to start with this file"))
 		}
 		found = append(found, p)
@@ -38,19 +39,22 @@ func checkApplicationStart(_ *parting, m *member) (found check.Problems) {
 	for _, file := range l.Blank() {
 		found = append(found, check.New("LWC080", m.name(), m.place(parse.Span{File: file}, "no record"),
 			"The application starts, finds no member to contact, and never becomes available. The plan rewrites the file from the log.").
-			With(needsRewrite).Harmless(beforeDatabase))
+			With(check.NeedsFix|needsRewrite).Harmless(beforeDatabase))
 	}
 	return found
 }
 
-// leftoverInstruction returns the file that requests a one-time operation (a join, a
-// first start, a new address) and makes the application refuse a file; "" if there is none.
-func (m *member) leftoverInstruction(refused string) string {
+// leftoverFile returns the file that makes the application refuse a file and is no longer
+// needed; "" if there is none. It requests a one-time operation (a join, a first start, a
+// new address), or is the old log next to the one that replaced it.
+func (m *member) leftoverFile(refused string) string {
 	l := m.Layout
 	switch name := path.Base(refused); {
 	case l.Init != nil && l.Unexpected != "" && (name == l.Unexpected || name == "init.yaml"):
 		return m.path("init.yaml")
 	case name == "join", name == "update.yaml":
+		return refused
+	case name == oldLog && m.Node.Position.Index > 0:
 		return refused
 	}
 	return ""

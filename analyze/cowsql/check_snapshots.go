@@ -27,9 +27,7 @@ func checkSnapshots(g *parting, m *member) (found check.Problems) {
 			}
 		case cowsql.KindSnapshotData:
 			if f.hasWAL() && m.Default.Name != "cowsql" {
-				found = append(found, check.New("LWC081", m.name(), m.whole(n.File, "a write-ahead log in a snapshot"),
-					"This snapshot was written by dqlite 1.16 or earlier. 1.18.3 and 1.18.4 crash on it at every start. "+
-						"Install an earlier release, or 1.18.5 or later."))
+				found = append(found, m.snapshotWithWAL(f))
 			}
 			if f.Size == 0 {
 				found = append(found, m.raftDamage("LWC035", m.whole(n.File, "0 bytes"),
@@ -71,10 +69,22 @@ func checkSnapshots(g *parting, m *member) (found check.Problems) {
 		"%s is uncompressed. dqlite 1.18.3 and later reads only LZ4 frames and fails with \"LZ4F_getFrameInfo ERROR_frameType_unknown\". "+
 			"Use the library version that wrote the directory.", s.Data.Name.File)
 	if m.Default.LZ4Only {
-		plain = plain.With(check.NeedsFix).Harmless("the server rejects the snapshot and leaves it unchanged")
+		plain = plain.With(check.NeedsFix | needsOtherRelease).Harmless("the server rejects the snapshot and leaves it unchanged")
 		plain.Severity = analyze.Error
 	}
 	return append(found, plain)
+}
+
+// snapshotWithWAL is an error if the forecast is for a release that crashes on the snapshot.
+func (m *member) snapshotWithWAL(f *file) check.Problem {
+	p := check.New("LWC081", m.name(), m.whole(f.Name.File, "a write-ahead log in a snapshot"),
+		"This snapshot was written by dqlite 1.16 or earlier. 1.18.3 and 1.18.4 crash on it at every start. "+
+			"Install an earlier release, or 1.18.5 or later.")
+	if s := m.Load.Snapshot; m.Default.NoWAL && s != nil && s.Data == f {
+		p = p.With(check.NeedsFix | needsOtherRelease).Harmless("the server crashes and leaves the snapshot unchanged")
+		p.Severity = analyze.Error
+	}
+	return p
 }
 
 func (g *parting) damagedMeta(m *member, f *file) check.Problems {

@@ -165,7 +165,7 @@ func (g *parting) noCandidateReason() string {
 	if len(g.members) == 1 {
 		m := g.members[0]
 		if m.Layout.OldLog {
-			return m.name() + " has the logs.db of LXD 3.0, an old raft format that newer releases cannot read, and no dump of it"
+			return m.name() + " has only the logs.db of LXD 3.14 or older, a format that lastwrite does not read"
 		}
 		if m.Node.Position.Index == 0 {
 			return m.name() + " has no data"

@@ -68,7 +68,7 @@ func (System) JudgeExcerpts(list []*analyze.Excerpt, o analyze.Options) []analyz
 func ancientCluster(e *analyze.Excerpt) analyze.Cluster {
 	n, found := listedNode(e, "lxd"), analyze.Findings{}
 	why := "This directory belongs to LXD 3.14 or older, which stored its database in logs.db and snapshots. lastwrite does not read this format."
-	found.Add("LWC068", n.Name, e.Quote(path.Join(e.Listing.Path, "logs.db"), ""), "%s Newer versions convert it from a dump that the old version "+
+	found.Add("LWC068", n.Name, e.Quote(path.Join(e.Listing.Path, "logs.db"), ""), "%s LXD 3.15 to 4.24 convert it from a dump that the old version "+
 		"writes at a clean shutdown. \"No database dump found\" means that it crashed before the upgrade.", why)
 	return analyze.Cluster{
 		System: "cowsql", Product: "lxd", Nodes: []*analyze.Node{n}, Verdict: analyze.Verdict{Reason: why}, Findings: found.Found, Plans: []analyze.Plan{upgradePlan(n.Name, []string{n.Name})},

@@ -139,8 +139,8 @@ func (m *model) start() analyze.Start {
 			out.Outcome = analyze.Discards
 		}
 	}
-	if old := m.Layout.AppErrors(""); m.Layout.OldLog && len(m.pairs)+len(m.closed)+len(m.open) == 0 && len(old) > 0 {
-		return analyze.Start{Outcome: analyze.Refuses, Server: m.Layout.Name, Why: "the directory has the logs.db of LXD 3.0", Error: old[0].Message}
+	if old := m.Layout.AppErrors(""); m.Layout.OldLog && len(old) > 0 && m.isIncusOrLXD() {
+		return analyze.Start{Outcome: analyze.Refuses, Server: m.Layout.Name, Why: "the directory has the logs.db of LXD 3.14 or older", Error: old[0].Message}
 	}
 	if m.Layout.HasCorruptLocalDB() {
 		return analyze.Start{Outcome: analyze.Refuses, Server: m.Layout.Name, Why: "the daemon reads local.db first", Error: "SQLite cannot read local.db"}

@@ -23,6 +23,7 @@ type correction struct {
 	Value string     // what comes at At, if Text is a line
 	At    parse.Span // the old value in that line
 	Why   string
+	For   string // the file that the application refuses, which differs from File if the two disagree
 
 	Lost bool    // no log has it, and another member has the same file
 	From *member // that has it, nil if nobody was given
@@ -43,7 +44,7 @@ func (g *group) corrections(m *member) []correction {
 	address := nodes[own].Address.V
 	var out []correction
 	for _, file := range refused {
-		c := correction{File: file, Why: "the new content comes from the Raft log", Text: memberList(file, nodes, m.ID)}
+		c := correction{File: file, For: file, Why: "the new content comes from the Raft log", Text: memberList(file, nodes, m.ID)}
 		if l := m.Layout; path.Base(file) == "info.yaml" && l.Info != nil && l.Info.Address.V == address && l.Daemon != nil {
 			c.File, c.At, c.Value = l.Daemon.At.File, l.Daemon.Address.At, string(hostlayout.EncodeAddress(address))
 			if c.Text = "address: " + c.Value; c.At.Length == 0 { // no place to edit

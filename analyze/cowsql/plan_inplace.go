@@ -44,8 +44,12 @@ func (m *member) edits(dir *repairedDirectory) (out []edit, ok bool) {
 			out = append(out, edit{op: recovery.SetAside, file: s.File})
 		}
 	}
+	library := m.Default
+	if m.Problems.Has(needsOtherRelease) { // as after the operator's task
+		library.LZ4Only, library.NoWAL = false, false
+	}
 	loads := func(leave []edit) bool {
-		l := simulate(m.after(slices.Concat(leave, out)), m.Default, m.ID)
+		l := simulate(m.after(slices.Concat(leave, out)), library, m.ID)
 		byLoader := lists.Map(l.SetAside, func(name string) edit { return edit{op: recovery.SetAside, file: name} })
 		if dir.Base != nil && m.after(slices.Concat(leave, out, byLoader)).closedEndBefore(dir.Base.Index) {
 			return false // it would start once, but the next start would number the new open segment from their end

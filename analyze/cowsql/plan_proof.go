@@ -34,7 +34,7 @@ type treatment struct {
 	Rebuilt       bool     // its raft directory is repaired, or needs no change
 	Replaced      bool     // only the files that the steps write remain in its raft directory
 	NewMembership bool     // it gets a new configuration entry
-	Rewritten     []string // files of the application, relative to the node's root
+	Rewritten     []string // files of the application that it rewrites or makes acceptable, relative to the node's root
 }
 
 func (g *group) newDraft(id string, base *member) *draft {
@@ -57,11 +57,39 @@ func affectedNodes(p check.Problem) []string {
 	return p.Nodes
 }
 
-// preparations returns the fixes of the base checks that the started members need.
+// preparations returns the fixes that precede the start: those of the base checks that the
+// started members need, and a task for each error that would still prevent a start.
 func (d *draft) preparations() check.Problems {
-	return lists.Where(d.ofBase, func(p check.Problem) bool {
+	fixed := lists.Where(d.ofBase, func(p check.Problem) bool {
 		_, started := d.started[p.Node]
 		return len(p.Fix) > 0 && (started || p.Node == "")
+	})
+	return append(fixed, d.manualRepairs()...)
+}
+
+// preventsStart reports whether a problem is an error with which its node must not be started.
+func preventsStart(p check.Problem) bool {
+	return isError(p) && p.Has(check.NeedsFix|check.BlocksStart)
+}
+
+// manualRepairs returns the errors that prevent the start of a started member and that
+// no step repairs, each with a task for the operator as its fix.
+func (d *draft) manualRepairs() check.Problems {
+	open := lists.Where(d.problems, func(p check.Problem) bool {
+		_, started := d.started[p.Node]
+		return started && preventsStart(p) && len(p.Fix) == 0 && !d.repairs(p, p.Node)
+	})
+	ids := lists.Distinct(open, func(p check.Problem) string { return p.ID })
+	nodes := lists.Distinct(open, func(p check.Problem) string { return p.Node })
+	return lists.Map(open, func(p check.Problem) check.Problem {
+		m := d.started[p.Node]
+		file := ""
+		if len(p.Evidence) > 0 && p.Evidence[0].File != "." && m.has(p.Evidence[0].File) {
+			file = " (" + path.Base(p.Evidence[0].File) + ")"
+		}
+		task := m.manualFix(fmt.Sprintf("Fix the error %s%s. Run lastwrite explain %s for instructions.", p.ID, file, p.ID))
+		task.Why = "the node does not start with this error, and lastwrite cannot repair it"
+		return p.FixedBy(task).Titled(fmt.Sprintf("Fix %s on %s by hand", prose.Join(ids), nodeLabel(nodes...)))
 	})
 }
 
@@ -138,7 +166,10 @@ func (d *draft) replacesFile(t treatment, file string) bool {
 		return false
 	}
 	isArchive := slices.ContainsFunc(t.Layout.Tarballs, func(x hostlayout.Tarball) bool { return x.File == file })
-	copied := slices.Contains(t.hostFiles(), file) || slices.Contains(t.keys(), file)
+	isCopy := func(s analyze.Step) bool {
+		return s.Op == analyze.Copy && s.Node == t.name() && s.File == file
+	}
+	copied := slices.Contains(t.hostFiles(), file) || slices.Contains(t.keys(), file) || slices.ContainsFunc(d.Steps, isCopy)
 	return isArchive || path.Dir(file) == path.Clean(t.Data) && t.has(file) && !copied
 }
 
@@ -154,8 +185,11 @@ func (g *group) warnOfUnhandled(p *analyze.Plan) {
 			continue
 		}
 		why := "no step of this plan handles it, so read that page before you start"
-		if x.Effects == 0 {
+		switch {
+		case x.Effects == 0:
 			why = cmp.Or(x.Impact.Harmless, why)
+		case preventsStart(x):
+			why = "this plan cannot repair it, so fix it by hand before you start"
 		}
 		page, _ := catalog.Get(x.ID)
 		warning := fmt.Sprintf("%s%s (%s): %s.", prose.If(x.Node != "", "%s: ", x.Node), page.Title, x.ID, why)

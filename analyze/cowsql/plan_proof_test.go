@@ -1,7 +1,9 @@
 package cowsql_test
 
 import (
+	"bytes"
 	"cmp"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -9,7 +11,9 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"github.com/pierrec/lz4/v4"
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
@@ -38,7 +42,12 @@ func TestNoFindingForetellsTroubleInVain(t *testing.T) {
 			for _, n := range c.Nodes {
 				assert.True(t, n.Start.Outcome == analyze.Clean || answers(c.Plans[0], "", n.Name), "%s %s (%s), and the plan is: %s", n.Name, n.Start.Outcome, n.Start.Error, c.Plans[0].Title)
 			}
+			startsUnchanged := strings.HasSuffix(c.Plans[0].Title, " as it is") || strings.HasSuffix(c.Plans[0].Title, " as they are")
 			for _, f := range c.Findings {
+				isHandled := slices.Contains(c.Plans[0].Proof.Handled, analyze.FindingRef{ID: f.ID, Node: f.Node})
+				if startsUnchanged && f.Severity == analyze.Error && slices.Contains(c.Plans[0].Proof.Kept, f.Node) {
+					assert.True(t, isHandled, "%s on %s, and the plan is: %s", f.ID, f.Node, c.Plans[0].Title)
+				}
 				title, severity, _, _ := catalog.Catalog{}.Lookup(f.ID)
 				isForetelling := slices.Contains(foretelling, f.ID) && f.Severity != analyze.Info
 				if cmp.Or(f.Severity, analyze.Severity(severity)) != analyze.Error && !isForetelling {
@@ -95,17 +104,86 @@ func answers(p analyze.Plan, id, node string) bool {
 // An edit that repairs one error of a node does not hide another error of the same node.
 func TestUnrepairedErrorIsNamedOnAnEditedNode(t *testing.T) {
 	server := loaded(t, "incus-layout", "server1", "")
-	server["database/global/logs.db"] = file(nil)
 	server["database/lxd_recovery_db.tar.gz"] = file([]byte{0x1f, 0x8b})
 	dirs := map[string]fstest.MapFS{"server1": server}
 	for _, name := range []string{"server2", "server3"} {
 		dirs[name] = loaded(t, "incus-layout", name, "")
 	}
-	p := judge(t, dirs).Plans[0]
+	// This release rejects the uncompressed snapshots, and no step can change that.
+	p := analyzetest.Memory(dirs).Run(t, systems.All(), analyze.Options{Server: "dqlite"})[0].Plans[0]
 	assert.Equal(t, analyze.Edit, p.Kind)
 	assert.Contains(t, p.Proof.Handled, analyze.FindingRef{ID: "LWC058", Node: "server1"})
-	assert.NotContains(t, p.Proof.Handled, analyze.FindingRef{ID: "LWC068", Node: "server1"})
-	assert.Contains(t, strings.Join(p.Warnings, "\n"), "server1: The daemon cannot read the old logs.db format (LWC068): no step of this plan handles it")
+	assert.NotContains(t, p.Proof.Handled, analyze.FindingRef{ID: "LWC037", Node: "server1"})
+	assert.Regexp(t, `server1: .* \(LWC037\): this plan cannot repair it`, strings.Join(p.Warnings, "\n"))
+}
+
+// An error that prevents a start and has no repair becomes a task before the start, in every plan.
+func TestUnrepairedStartErrorBecomesATask(t *testing.T) {
+	spareWithOldLog := func() map[string]fstest.MapFS {
+		members := voters(2)
+		members.Servers[1].Role = raftlog.Spare
+		spare := fstest.MapFS{"logs.db": file(nil), "metadata1": healthy(2)["metadata1"], "info.yaml": healthy(2)["info.yaml"]}
+		const dir = "incus/database/global"
+		return map[string]fstest.MapFS{"n1": below(dir, node(1, 1, []raftlog.Entry{change(1, members)}, transactions(1, 2, 4))), "n2": below(dir, spare)}
+	}
+	const rejectsUpdates = "UPDATE nodes SET address = '10.0.0.1:8443'; CREATE TRIGGER no BEFORE UPDATE ON nodes BEGIN SELECT RAISE(ABORT, 'no'); END"
+	for _, tt := range []struct {
+		id, node, server string
+		dirs             map[string]fstest.MapFS
+		isRebuilt        bool // by the plans after the first
+	}{
+		{"LWC037", "n1", "dqlite", oldSnapshot(t), false},
+		{"LWC081", "n1", "dqlite-1.18.4", compressedOldSnapshot(t), false},
+		{"LWC068", "n2", "", spareWithOldLog(), true},
+		{"LWC091", "n1", "", map[string]fstest.MapFS{"n1": withRows(t, standalone(t), rejectsUpdates)}, false},
+	} {
+		t.Run(tt.id, func(t *testing.T) {
+			plans := analyzetest.Memory(tt.dirs).Run(t, systems.All(), analyze.Options{Server: tt.server})[0].Plans
+			require.NotEmpty(t, plans)
+			assert.Contains(t, plans[0].Title, "Fix "+tt.id+" on "+tt.node+" by hand, then start")
+			for i, p := range plans {
+				task := slices.IndexFunc(p.Commands, func(c analyze.Command) bool { return c.On(tt.node) && strings.Contains(c.Task(), tt.id) })
+				start := slices.IndexFunc(p.Commands, func(c analyze.Command) bool { return c.Work != nil && c.Work.Server == analyze.Starts })
+				assert.Equal(t, i == 0 || !tt.isRebuilt, task >= 0, p.Title)
+				assert.True(t, start < 0 || task < start, p.Title)
+			}
+		})
+	}
+}
+
+// compressedOldSnapshot has snapshots with a write-ahead log as LZ4 frames.
+func compressedOldSnapshot(t *testing.T) map[string]fstest.MapFS {
+	dirs := oldSnapshot(t)
+	for name, f := range dirs["n1"] {
+		if strings.HasPrefix(name, "snapshot-") && !strings.HasSuffix(name, ".meta") {
+			var frame bytes.Buffer
+			w := lz4.NewWriter(&frame)
+			require.NoError(t, w.Apply(lz4.SizeOption(uint64(len(f.Data)))))
+			_, err := w.Write(f.Data)
+			require.NoError(t, errors.Join(err, w.Close()))
+			dirs["n1"][name] = file(frame.Bytes())
+		}
+	}
+	return dirs
+}
+
+func TestLeftoverOldLogIsRenamed(t *testing.T) {
+	dirs := map[string]fstest.MapFS{}
+	for _, name := range []string{"server1", "server2", "server3"} {
+		dirs[name] = loaded(t, "incus-layout", name, "")
+	}
+	dirs["server1"]["database/global/logs.db"] = file([]byte("old"))
+	c := judge(t, dirs)
+	p := c.Plans[0]
+	assert.Equal(t, "incus", c.Product, "a leftover does not identify the product")
+	assert.Equal(t, `Rename the file "logs.db" on server1 so that the server ignores it, then start all 3 nodes`, p.Title)
+	assert.Regexp(t, `metadata\? .* && mv -T --backup=numbered \S+/logs.db \S+/logs.db.before-recovery`, runs(p, "server1"))
+	assert.Contains(t, p.Proof.Handled, analyze.FindingRef{ID: "LWC068", Node: "server1"})
+	for _, n := range c.Nodes {
+		assert.Equal(t, n.Name == "server1", n.Start.Outcome == analyze.Refuses, n.Name)
+	}
+	repaired := judge(t, analyzetest.CarryOut(t, p, analyzetest.Memory(dirs)))
+	assert.Equal(t, "Start all 3 nodes as they are", repaired.Plans[0].Title)
 }
 
 // No server notices a changed row in a snapshot, so a clean start proves nothing about it.

@@ -212,6 +212,7 @@ func (g *group) mendMember(p *draft, m *member) (f fix, dir *repairedDirectory, 
 		f.Whole = !ok
 	}
 	written := g.addDirectory(&p.Plan, m, dir, nil)
+	written = append(written, lists.Map(f.Lists, func(c correction) string { return c.For })...)
 	p.started[m.name()] = treatment{member: m, Rebuilt: f.Whole || !needsNoData, Replaced: f.Whole, Rewritten: written}
 	if f.From != nil {
 		g.discard(p, m, &dir.mending)
@@ -299,12 +300,13 @@ func (g *group) addDirectory(p *analyze.Plan, m *member, dir *repairedDirectory,
 }
 
 // upgradePlan is the way out for the database of LXD 3.14 and older. It changes
-// none of all the nodes of the cluster.
+// none of all the nodes of the cluster. The conversion needs the db.bin that the old
+// release writes (canonical/lxd 4.0 lxd/cluster/migrate.go MigrateToDqlite10).
 func upgradePlan(node string, all []string) analyze.Plan {
 	return analyze.Plan{
 		ID: "upgrade-lxd", Kind: analyze.Wait, Base: node,
 		Title: "First downgrade LXD to your previous version or to 3.14. " +
-			"Restore the database's .bak files, start LXD, and stop it cleanly. Then upgrade again.",
+			"Restore the database's .bak files, start LXD, and stop it cleanly. Then upgrade to LXD 4.0, which converts the database.",
 		Loses:    []analyze.Loss{{Node: node, Text: "unknown: lastwrite does not read this database"}},
 		Unproven: "lastwrite does not read the database of LXD 3.14 and older",
 		Proof:    analyze.Proof{Kept: all, Handled: []analyze.FindingRef{{ID: "LWC068", Node: node}}},

@@ -77,6 +77,9 @@ func (g *group) wordFixes(p *draft, fixes []fix) {
 	commands, out := g.inPlace(p, fixes)
 	p.Commands = commands
 	update := fixTitle(p.preparations())
+	if manual := fixTitle(p.manualRepairs()); manual != update && manual != "" {
+		update += ". " + manual
+	}
 	switch {
 	case len(whole)+len(mended) == 0 && update != "":
 		p.ID, p.Kind = "start", analyze.Begin

@@ -53,7 +53,7 @@ type Application struct {
 	Keys         []string      `json:"keys"` // private keys that are there; never opened
 	EmptyKeys    []string      `json:"empty_keys,omitempty"`
 	Locks        []string      `json:"locks"`   // lock files; one does not prove that a process holds it
-	OldLog       bool          `json:"old_log"` // logs.db of LXD 3.0 in the raft directory
+	OldLog       bool          `json:"old_log"` // logs.db of LXD 3.14 or older in the raft directory
 
 	Damage []parse.Damage `json:"damage"`
 

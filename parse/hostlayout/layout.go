@@ -117,7 +117,7 @@ func (l *layout) global() bool {
 		l.found.Product = Incus
 	case l.within("lxd"):
 		l.found.Product = LXD
-	case l.writtenByDqlite(), l.dir.has("logs.db"): // Incus began after that file was gone
+	case l.writtenByDqlite(), l.dir.has("logs.db") && !l.dir.raft: // Incus never wrote that file, but can have a leftover next to its log
 		l.found.Product = LXD
 	default:
 		l.found.Product = Incus
