@@ -30,20 +30,26 @@ func (h hosts) unit() string {
 // misuses are tried on a host one after another. After each of them, and undo, its
 // directories are as they were.
 func (h hosts) misuses() []misuse {
-	const failed = "Fix the cause, then run this script again"
+	const failed, locked = "Fix the cause, then run this script again", "[ -s /var/lib/lastwrite/*/*/busy/process ]"
 	data, unit, status, says := "/var/lib/mysql", h.unit(), 5, "This host must wait"
+	write := fmt.Sprintf("systemctl unmask --runtime %[1]s && systemctl start --no-block %[1]s; sleep 10; systemctl kill -s KILL %[1]s; systemctl stop %[1]s", unit)
 	if strings.HasSuffix(h.program[0], "dead-incus") { // nobody has to do anything before its start
 		data, status, says = "/var/lib/"+h.daemon().name+"/database", 1, failed
+		// The daemon fails on the cut segment before it writes anything.
+		write = "printf x | dd of=" + data + "/global/metadata1 bs=1 seek=31 conv=notrunc"
 	}
 	return []misuse{
 		{name: "until a server would start", args: "--yes", status: status, says: says},
-		{name: "two at once", before: "(" + onHost + " --yes; true) >/dev/null 2>&1 & sleep 1", args: "--yes", status: 1, says: "already running on this host", after: "sleep 20"},
+		{ // the first run waits for an answer
+			name: "two at once", before: "(until [ -e /run/quit ]; do sleep 0.2; done | " + onHost + ") >/dev/null 2>&1 & until " + locked + "; do sleep 0.2; done",
+			args: "--yes", status: 1, says: "already running on this host", after: "touch /run/quit; while " + locked + "; do sleep 0.2; done",
+		},
 		{
 			name: "a host without the data directory", before: "mv " + data + " " + data + ".away", args: "--yes", status: 4, says: "none of the analyzed data directories",
 			after: "mv " + data + ".away " + data,
 		},
 		{
-			name: "a server was started since", before: fmt.Sprintf("cp -a %[1]s %[1]s.saved && systemctl unmask --runtime %[2]s && systemctl start --no-block %[2]s; sleep 10; systemctl kill -s KILL %[2]s; systemctl stop %[2]s", data, unit),
+			name: "a server has written since", before: fmt.Sprintf("cp -a %[1]s %[1]s.saved && %[2]s", data, write),
 			args: "--yes", status: 4, says: "Analyze again", after: fmt.Sprintf("rm -r %[1]s && mv %[1]s.saved %[1]s && systemctl mask --runtime %[2]s", data, unit),
 		},
 		{
