@@ -113,7 +113,7 @@ func (m *model) readEngine(ctx context.Context, deep bool) error {
 			return err
 		}
 	}
-	x, err := readEngineFiles(ctx, sub, o)
+	x, err := smartengine.Read(ctx, sub, o)
 	if x == nil {
 		return err
 	}
@@ -125,45 +125,6 @@ func (m *model) readEngine(ctx context.Context, deep bool) error {
 	}
 	e.Crashed = rows != 0 // a shutdown leaves empty batches only
 	return errors.Join(err, e.readMended(ctx, sub, o))
-}
-
-// readEngineFiles reads an engine. A start skips a data file whose first extent is all zeros
-// (storage/extent_space_manager.cc), so it opens only if it would without that file.
-func readEngineFiles(ctx context.Context, dir fs.FS, o smartengine.Options) (*smartengine.Engine, error) {
-	x, err := smartengine.Read(ctx, dir, o)
-	if err != nil || !x.Opening.Opens {
-		return x, err
-	}
-	rest := withoutFiles{FS: dir}
-	for _, f := range x.DataFiles {
-		if f.Garbage {
-			rest.names = append(rest.names, f.File)
-		}
-	}
-	if len(rest.names) == 0 {
-		return x, nil
-	}
-	o.Each, o.Deep = nil, false
-	started, err := smartengine.Read(ctx, rest, o)
-	if err != nil {
-		return nil, err
-	}
-	x.Opening = started.Opening
-	return x, nil
-}
-
-// withoutFiles is a directory in which some files cannot be found.
-type withoutFiles struct {
-	fs.FS
-	names []string
-}
-
-// Open opens any other file.
-func (w withoutFiles) Open(name string) (fs.File, error) {
-	if slices.Contains(w.names, name) {
-		return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrNotExist}
-	}
-	return w.FS.Open(name)
 }
 
 // newEngine is what was read of an engine, without a judgement.
@@ -253,7 +214,7 @@ func (e *engine) readMended(ctx context.Context, dir fs.FS, o smartengine.Option
 		return nil
 	}
 	o.Each, o.Mended = nil, true
-	x, err := readEngineFiles(ctx, dir, o)
+	x, err := smartengine.Read(ctx, dir, o)
 	if err == nil {
 		e.Mended = newEngine(x, e.Dir)
 		e.Mended.Crashed = e.Crashed

@@ -85,7 +85,9 @@ func (r *reading) judge() {
 func (r *reading) judgeDataFiles(refuse func(Cause, int, string, string)) {
 	sizes := map[uint64]int64{}
 	for _, f := range r.DataFiles {
-		sizes[f.Number] = f.Size
+		if isSkipped := f.Garbage && f.Size > 0; !isSkipped { // storage/extent_space_manager.cc; an empty file fails as a short one
+			sizes[f.Number] = f.Size
+		}
 		switch {
 		case !f.Refused:
 		case f.Copies[0].Magic != headerMagic || f.Copies[1].Magic != headerMagic:
