@@ -30,6 +30,9 @@ func checkApplicationStart(_ *parting, m *member) (found check.Problems) {
 		p = p.With(check.Demoted | check.NeedsFix | needsRewrite).Harmless(beforeDatabase)
 		if file := m.leftoverFile(e.File); file != "" {
 			p = p.FixedBy(m.setAsideFile(file, "the application refuses to start with this file"))
+			if id == "LWC068" { // a downgrade after a failed conversion writes to it again
+				p = p.LossUnknown("lastwrite does not read the logs.db of " + m.name() + ", which has newer writes if LXD was downgraded to 3.14 or older")
+			}
 		}
 		found = append(found, p)
 	}

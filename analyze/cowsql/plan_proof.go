@@ -119,6 +119,9 @@ func (g *group) finish(d *draft) analyze.Plan {
 	for _, p := range d.problems {
 		nodes := affectedNodes(p)
 		repaired := len(p.Fix) > 0 || len(nodes) > 0 && !slices.ContainsFunc(nodes, func(node string) bool { return !d.repairs(p, node) })
+		if len(p.Fix) > 0 { // a fix lets the node start, and proves nothing about its data
+			d.Unproven = cmp.Or(d.Unproven, p.Impact.LossUnknown)
+		}
 		if !repaired {
 			unrepaired[analyze.FindingRef{ID: p.ID, Node: p.Node}] = true
 		}

@@ -179,6 +179,7 @@ func TestLeftoverOldLogIsRenamed(t *testing.T) {
 	assert.Equal(t, `Rename the file "logs.db" on server1 so that the server ignores it, then start all 3 nodes`, p.Title)
 	assert.Regexp(t, `metadata\? .* && mv -T --backup=numbered \S+/logs.db \S+/logs.db.before-recovery`, runs(p, "server1"))
 	assert.Contains(t, p.Proof.Handled, analyze.FindingRef{ID: "LWC068", Node: "server1"})
+	assert.Contains(t, p.Unproven, "does not read the logs.db of server1")
 	for _, n := range c.Nodes {
 		assert.Equal(t, n.Name == "server1", n.Start.Outcome == analyze.Refuses, n.Name)
 	}
