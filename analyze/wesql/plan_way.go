@@ -246,7 +246,7 @@ func (w *way) actions(written bool) []recovery.Action {
 		if i >= first {
 			a.Why = "it joins as a follower of " + w.base.Name
 		} else if first < len(nodes) {
-			a.Why = "do not start any other node yet. This ensures that " + w.base.Name + " becomes the leader"
+			a.Why = "do not start any other node yet, or the wrong node could become the leader"
 		}
 		if options := w.group.remind(m); options != "" {
 			a = startWith(a.Host, options, "it has lost its member list and its vote (LWW037)")
