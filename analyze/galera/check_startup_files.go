@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -62,8 +61,7 @@ func (m *model) quarantine(o obstacle) (fix []recovery.Action) {
 		rename := recovery.Action{Op: recovery.SetAside, Host: h, Path: m.on(h, name), Why: "the server cannot start with this file, and recreates it"}
 		if o.Absent {
 			rename.List = m.on(h, o.Without[0])
-			rename.Why = fmt.Sprintf("this step renames %s, so that the server stops looking for the missing binary log. "+
-				"The command first verifies that the log is missing", prose.Join(lists.Map(files, path.Base)))
+			rename.Why = "the server then stops looking for the missing binary log. The command first verifies that the log is missing"
 		}
 		fix = append(fix, rename)
 	}

@@ -29,23 +29,20 @@ func (g *group) lacks(m *model) string {
 		return ""
 	}
 	t := g.itemise(w, m.Span.Lower+1, w.Span.Lower)
+	bound := prose.If(g.mayHoldMore(w), "at least ")
 	switch distance := w.Span.Lower - m.Span.Lower; {
 	case t.Unknown > 0:
 		return ""
 	case g.mayHoldMore(w) && t.data() == 0:
 		return "behind"
-	case g.mayHoldMore(w) && t.data() < distance:
-		return fmt.Sprintf("at least %d behind (%s)", distance, prose.Count(t.data(), "transaction"))
-	case g.mayHoldMore(w):
-		return "at least " + prose.Count(t.data(), "transaction") + " behind"
 	case t.data() == 0:
 		return "same data (missed only membership changes)"
 	case t.data() < distance: // the rest are view changes, or failed certification
 		views, skipped := prose.Count(t.Views, "view change"), prose.Count(t.Skipped, "failed write set")
-		return fmt.Sprintf("%d behind (%s%s%s)", distance, prose.Count(t.data(), "transaction"),
+		return fmt.Sprintf("%s%d behind (%s%s%s)", bound, distance, prose.Count(t.data(), "transaction"),
 			prose.If(t.Views > 0, ", %s", views), prose.If(t.Skipped > 0, ", %s", skipped))
 	}
-	return prose.Count(t.data(), "transaction") + " behind"
+	return bound + prose.Count(t.data(), "transaction") + " behind"
 }
 
 // mayHoldMore reports whether a node may have committed transactions after its lower bound.

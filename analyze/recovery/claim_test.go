@@ -100,7 +100,7 @@ func TestDerivedStepsSaySo(t *testing.T) {
 		if test.from != "" {
 			want = []string{"These steps were derived from the source of " + test.from + ", not run on the real system."}
 		}
-		if test.from == "KubeBlocks" { // the heading of the step says only that it starts the service
+		if test.from == "KubeBlocks" {
 			want = append(want, "To start a server under KubeBlocks, the commands delete and recreate pods. The volumes are kept.")
 		}
 		assert.Equal(t, want, c.Plans[0].Warnings, "%v", test)

@@ -50,6 +50,9 @@ func (a Action) does() string {
 	if hasNoService && (a.Op == Start || a.Op == Bootstrap) { // the task itself names the action
 		return ""
 	}
+	if a.Host.inBlocks() && (a.Op == Start || a.Op == Bootstrap) {
+		return "start the service in a new pod"
+	}
 	switch a.Op {
 	case Stop:
 		return "stop the service"
