@@ -36,7 +36,7 @@ func outcomes() map[string]outcome {
 		"m118-encrypted-binary-log":               {"Edit grastate.dat on node1, then bootstrap node1", "LWG028", "node1"},
 		"m118-encrypted-tablespaces":              {"Edit grastate.dat on node1 and node2, then start them at the same time. Afterwards, start node3. Do not bootstrap", "LWG022", "node3"},
 		"m118-killed-one-by-one-binlog-gtid":      {"Edit grastate.dat on node2 and node3, then start them at the same time. Afterwards, start node1. Do not bootstrap", "LWG022", "node1"},
-		"m118-prepared-backup":                    {"Restore the backup that you provided as node1, then bootstrap the restored node", "LWG057", "node1"},
+		"m118-prepared-backup":                    {"Restore the backup named node1, then bootstrap the restored node", "LWG057", "node1"},
 		"mariadb-operator-volumes-bootstrap-left": {"Edit grastate.dat on all 3 nodes, bootstrap storage-mariadb-galera-0, then start the others", "LWG044", "storage-mariadb-galera-0"},
 		"one-member-of-three-at-hand":             {"Edit grastate.dat on n1, then bootstrap n1", "LWG035", ""},
 		"pxc-all-killed-newest-in-redo":           {"Edit grastate.dat on n2, bootstrap n2, then start the others", "LWG022", "n1"},

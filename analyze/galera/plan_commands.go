@@ -180,7 +180,7 @@ func (g *group) word(p *analyze.Plan, w *model, actions []nodeAction) {
 	}
 	if w.Backup != nil {
 		p.Restored = true
-		p.Title = fmt.Sprintf("Restore the backup that you provided as %s, then bootstrap the restored node", w.name())
+		p.Title = fmt.Sprintf("Restore the backup named %s, then bootstrap the restored node", w.name())
 	}
 	if len(w.Lost) > 0 {
 		p.Kind, p.Title = analyze.Edit, fmt.Sprintf("Restore %s of %s, then "+
