@@ -78,6 +78,16 @@ await_answer() {
 	done
 }
 
+# quorum_failure explains a start that hangs although the nodes see each other. That was measured
+# after both donors lost power during the SST of a third node, which stayed up (codership/galera
+# gcs/src/gcs_state_msg.cpp gcs_state_msg_get_quorum).
+quorum_failure() {
+	[ "$protocol" = galera ] || return 0
+	journal 60 | grep -e 'Failed to establish quorum' -e 'component *= PRIMARY' | tail -n 1 | grep -q Failed || return 0
+	say "" "   Galera failed to establish a quorum. If all nodes are started and none becomes Primary," \
+		"   waiting does not help: stop the server on every node, and analyze again."
+}
+
 # verify_history stops if the observed server serves other data than the plan keeps. A node
 # that is still catching up is not judged yet.
 verify_history() {

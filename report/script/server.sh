@@ -122,7 +122,7 @@ start_waiting() { waited=0 reported=-16; }
 # pause waits before the next look at the server, and shows why every 20 seconds.
 pause() {
 	if [ $waited -ge $((reported + 20)) ]; then
-		say "   waiting for $waited s: $reason$(latest_log_line)"
+		say "   waiting for $waited s: $reason$(latest_log_line)$(quorum_failure)"
 		reported=$waited
 	fi
 	sleep 2
@@ -135,7 +135,7 @@ report_progress() {
 	seconds=0
 	while command -p sleep 1 >/dev/null 2>&1 && kill -0 $$ 2>/dev/null; do
 		seconds=$((seconds + 1))
-		if [ $((seconds % 20)) -eq 10 ]; then say "   running for $seconds s$(latest_log_line)"; fi
+		if [ $((seconds % 20)) -eq 10 ]; then say "   running for $seconds s$(latest_log_line)$(quorum_failure)"; fi
 	done
 }
 
