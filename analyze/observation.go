@@ -103,6 +103,8 @@ type TracedReading interface {
 type Host struct {
 	Running, Opened, Stopped bool              // as in Observation
 	Logs                     map[string][]byte // the ends of logs outside the directory, the journal included
+	// Starting says that the running process only prepares a start. The logs are those of an earlier one.
+	Starting bool
 }
 
 // An ObservingSource is an input on this machine.
@@ -148,6 +150,12 @@ func observeSource(src Source, c Candidate, traces Traces) (o Observation) {
 		o.Running, o.Opened, o.Stopped = host.Running, host.Opened, host.Stopped
 		for _, name := range slices.Sorted(maps.Keys(host.Logs)) {
 			o.Last = laterRun(o.Last, lastRun(name, bytes.NewReader(host.Logs[name]), int64(len(host.Logs[name]))))
+		}
+		if host.Starting {
+			o.Opened = false
+			if o.IsUp() { // by the log of a server that was killed
+				o.Last.State = StateStarting
+			}
 		}
 	}
 	return o

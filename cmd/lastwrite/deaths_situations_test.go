@@ -42,6 +42,7 @@ func TestScriptSituations(t *testing.T) {
 					}
 					d := *site
 					d.T = t
+					defer d.logJournalsOnFailure()
 					s.run(&d)
 					d.assertAllWrites()
 				})
@@ -51,6 +52,17 @@ func TestScriptSituations(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// logJournalsOnFailure keeps what the servers said: the hosts of a failed situation are deleted.
+func (d *desk) logJournalsOnFailure() {
+	if !d.Failed() {
+		return
+	}
+	for _, host := range d.machines {
+		_, journal := d.on(host, "journalctl -u "+d.unit()+" -n 150 --no-pager")
+		d.Logf("journal of %s:\n%s", host, journal)
 	}
 }
 

@@ -50,6 +50,23 @@ func (t *Tree) HeldByServer(dir string) (running, opened bool) {
 	return len(signs) > 0, len(signs) > 0 && (err != nil || locked)
 }
 
+// IsRecoveringPosition reports whether dir is held only by --wsrep-recover, which the units
+// run before each start of a Galera server (MariaDB scripts/galera_recovery.sh). It opens
+// InnoDB like a server that is up, and logs to a temporary file.
+func (t *Tree) IsRecoveringPosition(dir string) bool {
+	if running, _ := t.HeldByServer(dir); !running {
+		return false
+	}
+	list, _ := t.listing(dir) // a directory that cannot be listed has been reported
+	holders := t.holders(dir, list, t.running)
+	for pid := range holders {
+		if args := processArguments(pid); !slices.Contains(args, "--wsrep_recover") && !slices.Contains(args, "--wsrep-recover") {
+			return false
+		}
+	}
+	return len(holders) > 0
+}
+
 func (t *Tree) processes() processes {
 	root, err := t.directory()
 	if err != nil {
@@ -119,6 +136,18 @@ func (t *Tree) heldSigns(dir string, list []fs.DirEntry, running processes) (sig
 		return nil
 	}
 	full := filepath.Join(running.root, filepath.FromSlash(dir))
+	signs = slices.Collect(maps.Values(t.holders(dir, list, running)))
+	for _, name := range running.sockets {
+		if isBelow(name, full) && filepath.Base(name) != incusUserSocket {
+			signs = append(signs, LiveSign{name, "a process listens on this socket"})
+		}
+	}
+	return signs
+}
+
+// holders returns the processes that have files in or below dir open or mapped, by their IDs.
+func (t *Tree) holders(dir string, list []fs.DirEntry, running processes) map[int]LiveSign {
+	full := filepath.Join(running.root, filepath.FromSlash(dir))
 	held := make(map[int]LiveSign)
 	hold := func(pid int, path, text string) {
 		if have, ok := held[pid]; !ok || path < have.Path {
@@ -137,13 +166,7 @@ func (t *Tree) heldSigns(dir string, list []fs.DirEntry, running processes) (sig
 			hold(f.pid, f.path, "has it memory-mapped")
 		}
 	}
-	signs = slices.Collect(maps.Values(held))
-	for _, name := range running.sockets {
-		if isBelow(name, full) && filepath.Base(name) != incusUserSocket {
-			signs = append(signs, LiveSign{name, "a process listens on this socket"})
-		}
-	}
-	return signs
+	return held
 }
 
 // isSame reports whether link leads to the file called base in dir. A process

@@ -63,6 +63,14 @@ func processName(pid int) string {
 	return strings.TrimSpace(string(name))
 }
 
+func processArguments(pid int) []string {
+	line, err := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid))
+	if err != nil {
+		return nil
+	}
+	return strings.Split(string(line), "\x00")
+}
+
 // listProcesses looks at all processes but this one.
 func listProcesses(root string) processes {
 	running := processes{sockets: listeningSockets(root)}

@@ -30,9 +30,9 @@ func hold(t *testing.T, program, file string) *os.Process {
 	return holdAs(t, program, file, os.O_RDWR)
 }
 
-func holdAs(t *testing.T, program, file string, flag int) *os.Process {
+func holdAs(t *testing.T, program, file string, flag int, args ...string) *os.Process {
 	t.Helper()
-	cmd := exec.Command(program)
+	cmd := exec.Command(program, args...)
 	in, err := cmd.StdinPipe()
 	require.NoError(t, err)
 	out, err := cmd.StdoutPipe()
@@ -179,6 +179,22 @@ func TestProcessesWithFilesOpenAreSigns(t *testing.T) {
 	hold(t, "cat", elsewhere)
 	require.Len(t, signs(t, other, "."), 1)
 	require.Empty(t, signs(t, other, "n1"))
+}
+
+func TestRecoveryOfThePositionIsNoServer(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("needs /proc")
+	}
+	for _, option := range []string{"--wsrep_recover", "--wsrep-recover"} {
+		dir := makeDir(t)
+		file := filepath.Join(dir, "n1", "open-1")
+		isRecovering := func() bool { return open(t, dir, Options{LiveOK: true}).IsRecoveringPosition("n1") }
+		require.False(t, isRecovering(), "no process")
+		holdAs(t, "sh", file, os.O_RDWR, "-c", "cat 3<&-; true", option)
+		require.True(t, isRecovering())
+		hold(t, "cat", file)
+		require.False(t, isRecovering(), "a server runs beside it")
+	}
 }
 
 // TestMapsForAnother is no test of its own: it is the other process of

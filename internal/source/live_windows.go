@@ -26,6 +26,8 @@ func processLives(pid int, _ time.Time) bool {
 
 func processName(int) string { return "" }
 
+func processArguments(int) []string { return nil }
+
 func listProcesses(string) processes { return processes{} }
 
 // writes is never asked: listProcesses finds none here.

@@ -1,0 +1,28 @@
+package analyze
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+)
+
+type observedHost struct {
+	Source
+	host Host
+}
+
+func (s observedHost) Observe(string, string, []string) Host { return s.host }
+
+// TestOldLogBesideAStartingProcess: a killed server's log ends as if it were serving.
+func TestOldLogBesideAStartingProcess(t *testing.T) {
+	const synced = "2026-12-26 19:53:27 2 [Note] WSREP: Synchronized with group, ready for connections\n" +
+		"2026-12-26 19:53:27 0 [Note] /usr/sbin/mariadbd: ready for connections.\n"
+	for name, logs := range map[string]map[string][]byte{"with a log": {"journal": []byte(synced)}, "without a log": nil} {
+		for _, starting := range []bool{false, true} {
+			o := observeSource(observedHost{host: Host{Running: true, Opened: true, Logs: logs, Starting: starting}}, Candidate{}, Traces{})
+			assert.True(t, o.Running, name)
+			assert.Equal(t, !starting, o.IsUp(), name)
+			assert.Equal(t, !starting && logs != nil, o.State() == StateServing, name)
+		}
+	}
+}
