@@ -76,8 +76,11 @@ func (m *model) mend() {
 	for i := range m.Pages {
 		t := &m.Pages[i]
 		torn[i].Space, torn[i].Copies = t.Space, t.Copies
-		if undoFile.MatchString(path.Base(t.File)) && m.Engine.Made[pageID{t.Space.ID, 0}] { // truncated after its header was last flushed
-			t.Damage = slices.DeleteFunc(t.Damage, isShortFile)
+		if m.Engine.Made[pageID{t.Space.ID, 0}] {
+			t.Damage = slices.DeleteFunc(t.Damage, isBlankHeader) // created, and other pages were flushed first
+			if undoFile.MatchString(path.Base(t.File)) {          // truncated after its header was last flushed
+				t.Damage = slices.DeleteFunc(t.Damage, isShortFile)
+			}
 		}
 		if m.isBeingCreated(t.File) {
 			t.Damage = nil
@@ -121,6 +124,10 @@ func isShortFile(d parse.Damage) bool {
 	return d.Kind == parse.Truncated && d.Field == innodb.SizeField
 }
 
+func isBlankHeader(d parse.Damage) bool {
+	return d.Kind == parse.BadMagic && d.Got == innodb.BlankHeader
+}
+
 type pageID struct{ space, number uint32 }
 
 // watch returns what Recover is to tell of pages that the log makes again, and
@@ -131,7 +138,7 @@ func (m *model) watch(blank ...pageID) (made map[pageID]bool, tell func(space, n
 		bad[id] = true
 	}
 	for _, t := range m.Pages {
-		if slices.ContainsFunc(t.Damage, isShortFile) {
+		if slices.ContainsFunc(t.Damage, isShortFile) || slices.ContainsFunc(t.Damage, isBlankHeader) {
 			bad[pageID{t.Space.ID, 0}] = true
 		}
 		for _, p := range t.BadPages {

@@ -173,6 +173,25 @@ func TestMend(t *testing.T) {
 	assert.Nil(t, tell)
 }
 
+// TestBlankHeader: the header of a new tablespace can be flushed after its other pages.
+func TestBlankHeader(t *testing.T) {
+	page := make([]byte, pageBytes)
+	binary.BigEndian.PutUint32(page[4:], 1)  // its number
+	binary.BigEndian.PutUint32(page[34:], 5) // its tablespace
+	binary.BigEndian.PutUint32(page[pageBytes-4:], crc32.Checksum(page[:pageBytes-4], crc32.MakeTable(crc32.Castagnoli)))
+	file := slices.Concat(make([]byte, pageBytes), page, make([]byte, 2*pageBytes))
+	for created, damaged := range map[uint32]bool{5: false, 6: true} { // the tablespace that the redo log creates
+		r, err := innodb.Verify(bytes.NewReader(file), bytes.NewReader(file), int64(len(file)), table)
+		require.NoError(t, err)
+		m := &model{Pages: []tablespace{newTablespace(r)}, Node: &analyze.Node{}}
+		made, tell := m.watch()
+		tell(created, 0)
+		m.Engine = &engine{Made: made}
+		m.mend()
+		assert.Equal(t, damaged, len(checkPages(nil, m)) > 0, "tablespace %d", created)
+	}
+}
+
 // TestHolds: copies beside the data directory are not the node's.
 func TestHolds(t *testing.T) {
 	host := fstest.MapFS{

@@ -10,6 +10,9 @@ import (
 // SizeField is the field of the damage of a file that is shorter than its first page states.
 const SizeField = "page[0].fsp-header.size"
 
+// BlankHeader is Damage.Got of a file whose first page is zero while others are not.
+const BlankHeader = "zero bytes"
+
 // MinFileSize returns the size that the file of the tablespace has at least. The server
 // extends files in blocks of 4 KiB, so the last compressed pages of a smaller size may
 // not exist yet (measured with MariaDB 10.11).
@@ -33,7 +36,7 @@ func (v *verifier) end(part int) {
 	}
 	if v.zeroStart && r.First == 0 {
 		v.damage(parse.Damage{Span: parse.Span{File: r.File, Length: int64(r.Space.Physical), Field: pageField(0)}, Kind: parse.BadMagic,
-			Want: "the header of a tablespace", Got: "zero bytes"})
+			Want: "the header of a tablespace", Got: BlankHeader})
 	}
 	if part > 0 {
 		v.damage(parse.Damage{
