@@ -60,7 +60,7 @@ func (c *Incus) form(ctx context.Context, _ int, options []string) error {
 
 // Join adds a host with a running, uninitialized daemon to the cluster of a member.
 func (c *Incus) Join(ctx context.Context, h, member *testhost.Host) error {
-	token, err := member.Output(ctx, fmt.Sprintf("%s cluster add --quiet %s | tail -n 1", c.client, h.Name))
+	token, err := member.Output(ctx, fmt.Sprintf(`added=$(%s cluster add --quiet %s) && echo "$added" | tail -n 1`, c.client, h.Name))
 	if err != nil {
 		return err
 	}
