@@ -3,10 +3,12 @@ package cowsql
 import (
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
@@ -37,27 +39,28 @@ func checkEntries(g *parting, m *member) (found check.Problems) {
 			"The file has partial transactions in %s, as written by dqlite 1.0. cowsql still applies them; "+
 				"dqlite 1.18 and later starts and then fails when it reaches them.", prose.Count(partial[name], "entry")))
 	}
-	for _, c := range m.Log.configurations() {
-		if c.Damage != nil {
-			found = append(found, g.undecodableConfiguration(m, c))
-		}
-	}
-	return found
+	return append(found, g.undecodableConfigurations(m)...)
 }
 
-// undecodableConfiguration is only a warning if the plan keeps the entry, because no start decodes it.
-func (g *parting) undecodableConfiguration(m *member, c configurationAt) check.Problem {
-	s := m.newestSnapshot()
-	isReplaced := slices.ContainsFunc(m.Log.configurations(), func(o configurationAt) bool { return o.Damage == nil && o.Index > c.Index })
-	effect, severity := "The node does not start with it.", analyze.Error
-	switch {
-	case s != nil && c.Index <= s.Meta.Meta.ConfigurationIndex, c.Index < g.supersededBefore(m, m.Log.End):
-		effect, severity = "A newer configuration replaces it, so a start does not decode it.", analyze.Warning
-	case isReplaced && !m.Default.decodesAllConfigurations:
-		effect = "A newer configuration replaces it at startup, but a member that receives this entry from the node rejects it."
+// undecodableConfigurations reports each such entry. It is only a warning if the plan keeps it, because no start decodes it.
+func (g *parting) undecodableConfigurations(m *member) check.Problems {
+	damaged := lists.Where(m.Log.configurations(), func(c configurationAt) bool { return c.Damage != nil })
+	if len(damaged) == 0 {
+		return nil
 	}
-	p := m.raftDamage("LWC065", m.at(c.File, 0, 0, c.Damage.Field, c.Damage.String()),
-		"The configuration at index %s is malformed, although its checksum is valid. %s", prose.Number(c.Index), effect)
-	p.Severity = severity
-	return p
+	s, superseded := m.newestSnapshot(), g.supersededBefore(m, m.Log.End)
+	last, _ := m.lastValidConfiguration(math.MaxUint64)
+	return lists.Map(damaged, func(c configurationAt) check.Problem {
+		effect, severity := "The node does not start with it.", analyze.Error
+		switch {
+		case s != nil && c.Index <= s.Meta.Meta.ConfigurationIndex, c.Index < superseded:
+			effect, severity = "A newer configuration replaces it, so a start does not decode it.", analyze.Warning
+		case c.Index < last.Index && !m.Default.decodesAllConfigurations:
+			effect = "A newer configuration replaces it at startup, but a member that receives this entry from the node rejects it."
+		}
+		p := m.raftDamage("LWC065", m.at(c.File, 0, 0, c.Damage.Field, c.Damage.String()),
+			"The configuration at index %s is malformed, although its checksum is valid. %s", prose.Number(c.Index), effect)
+		p.Severity = severity
+		return p
+	})
 }

@@ -427,14 +427,23 @@ type chunk struct {
 // server will decode the earlier ones, else 0. A follower decodes every entry that it receives
 // (canonical/dqlite src/raft/membership.c membershipUncommittedChange), so m has to be the only member.
 func (g *parting) supersededBefore(m *member, end uint64) uint64 {
-	valid := lists.Where(m.Log.configurations(), func(c configurationAt) bool { return c.Damage == nil && c.Index <= end })
-	if m.Default.decodesAllConfigurations || len(g.members) > 1 || len(valid) == 0 {
+	if m.Default.decodesAllConfigurations || len(g.members) > 1 {
 		return 0
 	}
-	if last := valid[len(valid)-1]; len(last.Configuration.Servers) == 1 {
+	if last, ok := m.lastValidConfiguration(end); ok && len(last.Configuration.Servers) == 1 {
 		return last.Index
 	}
 	return 0
+}
+
+// lastValidConfiguration returns the newest configuration entry up to end that decodes.
+func (m *member) lastValidConfiguration(end uint64) (configurationAt, bool) {
+	for _, c := range slices.Backward(m.Log.configurations()) {
+		if c.Damage == nil && c.Index <= end {
+			return c, true
+		}
+	}
+	return configurationAt{}, false
 }
 
 // malformed reports whether a chunk has a configuration that does not decode,

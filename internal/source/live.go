@@ -54,9 +54,7 @@ func (t *Tree) HeldByServer(dir string) (running, opened bool) {
 // run before each start of a Galera server (MariaDB scripts/galera_recovery.sh). It opens
 // InnoDB like a server that is up, and logs to a temporary file.
 func (t *Tree) IsRecoveringPosition(dir string) bool {
-	if running, _ := t.HeldByServer(dir); !running {
-		return false
-	}
+	t.scanning.Do(func() { t.running = t.processes() })
 	list, _ := t.listing(dir) // a directory that cannot be listed has been reported
 	holders := t.holders(dir, list, t.running)
 	for pid := range holders {

@@ -18,7 +18,7 @@ func (in *input) Observe(dir, product string, logs []string) (h analyze.Host) {
 		return h
 	}
 	h.Running, h.Opened = in.tree.HeldByServer(dir)
-	h.Starting = in.tree.IsRecoveringPosition(dir)
+	h.Starting = h.Running && in.tree.IsRecoveringPosition(dir)
 	if in.container != nil {
 		return in.container.Observe(h)
 	}
