@@ -92,7 +92,7 @@ func askWhetherUp(a *analyze.Answer, c *analyze.Cluster) {
 	ask := analyze.Command{Node: strings.Join(names, ", "), Run: sites[0].Serves, Check: true, Preliminary: true, Remote: a.Now[at].Remote}
 	outcomes := "If this check succeeds, the cluster is up. In that case, start the nodes that are down and skip all other steps"
 	if c.System == "cowsql" && len(c.Plans) > 0 && c.Plans[0].ID == "mend" { // it keeps the membership, so a repaired node can rejoin
-		outcomes = "Expect this check to fail. If it succeeds, the cluster is up: repair only the nodes that are down"
+		outcomes = "If this check succeeds, the cluster is up: repair only the nodes that are down. If it fails, run all steps"
 	}
 	if len(c.Nodes) == 1 {
 		outcomes = "If this check succeeds, the server is up and needs no recovery: skip the remaining steps"

@@ -79,8 +79,8 @@ await_answer() {
 }
 
 # quorum_failure explains a start that hangs although the nodes see each other. That was measured
-# after both donors lost power during the SST of a third node, which stayed up (codership/galera
-# gcs/src/gcs_state_msg.cpp gcs_state_msg_get_quorum).
+# after both donors lost power during the state transfer of a third node, which stayed up
+# (codership/galera gcs/src/gcs_state_msg.cpp gcs_state_msg_get_quorum).
 quorum_failure() {
 	[ "$protocol" = galera ] || return 0
 	journal 60 | grep -e 'Failed to establish quorum' -e 'component *= PRIMARY' | tail -n 1 | grep -q Failed || return 0

@@ -40,7 +40,8 @@ await_orphans() {
 }
 
 # execute runs the current command, in a subshell. Only a stop, or an edit of named files,
-# inherits the lock: any other command may leave a server running, which nobody may wait for.
+# inherits the lock: any other command may leave a server running, and the next run
+# must not wait for that server.
 execute() {
 	case $how.$# in
 	stops.* | edits.[1-9]* | moves.[1-9]*) ;;
