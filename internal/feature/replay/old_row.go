@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/internal/format/rowlog"
+	"github.com/lastwrite/lastwrite/internal/format/sqltext"
 )
 
 // Every update and delete requires the entire old row, so that it never overwrites a newer write.
@@ -86,7 +87,7 @@ func (s *SQL) requireOldRow(t *Table, row []rowlog.Value) {
 		s.w.WriteString("SET @statement = CONCAT(CONCAT_WS(' AND ', @search")
 		for i, v := range row {
 			if condition := t.columns[i].untypedComparison(v); condition != "" {
-				fmt.Fprintf(s.w, ", REPLACE(%s, '?', @column%d)", appendString(nil, []byte(condition), asciiOnly), i+1)
+				fmt.Fprintf(s.w, ", REPLACE(%s, '?', @column%d)", sqltext.AppendString(nil, []byte(condition), sqltext.ASCIIOnly), i+1)
 			}
 		}
 		s.w.WriteString("), ' LOCK IN SHARE MODE');\nPREPARE statement FROM @statement;\nEXECUTE statement;\n")
@@ -97,7 +98,9 @@ func (s *SQL) requireOldRow(t *Table, row []rowlog.Value) {
 // lookUpColumns makes the server supply the names that no file has. The variable of a generated
 // or hidden column is NULL, which removes its comparison.
 func (s *SQL) lookUpColumns(t *Table) {
-	text := func(name string) string { return "_utf8mb4 " + string(appendString(nil, []byte(name), unicode)) }
+	text := func(name string) string {
+		return "_utf8mb4 " + string(sqltext.AppendString(nil, []byte(name), sqltext.Unicode))
+	}
 	where := "WHERE table_schema = " + text(t.Map.Database) + " AND table_name = " + text(t.Map.Table)
 	var names, variables []string
 	for i := range t.columns {
@@ -116,7 +119,7 @@ func (c column) untypedComparison(v rowlog.Value) string {
 	if v.Absent {
 		return ""
 	}
-	c.charset = opaque
+	c.charset = sqltext.Opaque
 	condition, ok := c.appendComparison(nil, "?", v)
 	switch {
 	case !ok:
@@ -144,7 +147,7 @@ type Child struct {
 func (s *SQL) RequireNoChildren(t *Table, row []rowlog.Value, child Child) {
 	isQuoted := true
 	quote := func(name string) string {
-		quoted, ok := identifier(name)
+		quoted, ok := sqltext.Identifier(name)
 		isQuoted = isQuoted && ok
 		return quoted
 	}

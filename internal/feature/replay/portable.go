@@ -8,6 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/internal/format/ddl"
 	"github.com/lastwrite/lastwrite/internal/format/rowlog"
+	"github.com/lastwrite/lastwrite/internal/format/sqltext"
 )
 
 var namesAdmin = regexp.MustCompile(`(?i)\bWITH\s+ADMIN\b`)
@@ -26,8 +27,8 @@ func ForClient(st *rowlog.Statement, isMariaDB, mayFail bool) []byte {
 	text, parsed := st.Text, ddl.Parse(string(st.Text), st.Database)
 	createsRole := parsed.Verb == "CREATE" && parsed.Kind == "ROLE"
 	if createsRole && session.User != "" && !namesAdmin.Match(text) { // the default is the account that runs it
-		admin, _ := identifier(session.User)
-		if host, _ := identifier(session.Host); session.Host != "" {
+		admin, _ := sqltext.Identifier(session.User)
+		if host, _ := sqltext.Identifier(session.Host); session.Host != "" {
 			admin += "@" + host
 		}
 		text = fmt.Appendf(nil, "%s\nWITH ADMIN %s", bytes.TrimRight(text, "; \t\r\n"), admin)
@@ -49,6 +50,6 @@ func portableSavepoint(text string) string {
 	if !isQuoted || strings.Contains(verb, "`") {
 		return text
 	}
-	name, _ = identifier(strings.ReplaceAll(strings.TrimSuffix(name, `"`), `""`, `"`))
+	name, _ = sqltext.Identifier(strings.ReplaceAll(strings.TrimSuffix(name, `"`), `""`, `"`))
 	return verb + " " + name
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/internal/format/frm"
 	"github.com/lastwrite/lastwrite/internal/format/rowlog"
+	"github.com/lastwrite/lastwrite/internal/format/sqltext"
 	"github.com/lastwrite/lastwrite/parse/binlog"
 )
 
@@ -88,7 +89,7 @@ func FuzzRows(f *testing.F) {
 		for line := range strings.Lines(text) {
 			require.True(t, slices.ContainsFunc(starts, func(s string) bool { return strings.HasPrefix(line, s) }), "%q", line)
 			if line = strings.TrimSuffix(line, "\n"); !strings.HasPrefix(line, "-- ") {
-				require.True(t, isPlain([]byte(line), unicode) && isBalanced([]byte(line)), "%q", line)
+				require.True(t, sqltext.IsPlain([]byte(line), sqltext.Unicode) && isBalanced([]byte(line)), "%q", line)
 			}
 		}
 	})

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/internal/format/rowlog"
+	"github.com/lastwrite/lastwrite/internal/format/sqltext"
 )
 
 // A Sequence is the only row of a sequence, in the order of its columns. A row event replaces all of it.
@@ -35,8 +36,8 @@ func (q Sequence) setval(name string) string {
 
 // Advance adds the statement that moves a sequence at least to q to the outputs that are not nil.
 func (q Sequence) Advance(database, sequence string, sql *SQL, log *Binlog) {
-	database, isPlainDatabase := identifier(database)
-	sequence, isPlainSequence := identifier(sequence)
+	database, isPlainDatabase := sqltext.Identifier(database)
+	sequence, isPlainSequence := sqltext.Identifier(sequence)
 	if !isPlainDatabase || !isPlainSequence {
 		return
 	}

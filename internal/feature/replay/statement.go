@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/internal/format/rowlog"
+	"github.com/lastwrite/lastwrite/internal/format/sqltext"
 )
 
 var (
@@ -24,7 +25,7 @@ var (
 // CheckStatement returns why a statement cannot be replayed exactly, nil if it can.
 func CheckStatement(st *rowlog.Statement) error {
 	session, err := st.Session(true)
-	_, plainName := identifier(st.Database)
+	_, plainName := sqltext.Identifier(st.Database)
 	switch {
 	case err != nil:
 		return err
@@ -32,7 +33,7 @@ func CheckStatement(st *rowlog.Statement) error {
 		return fmt.Errorf("it ended with error %d at its origin", st.ErrorCode)
 	case st.Database != "" && (!plainName || strings.ContainsAny(st.Database, "`;")):
 		return errors.New("the name of its default database cannot be quoted for the client")
-	case !isPlain([]byte(session.TimeZone), asciiOnly):
+	case !sqltext.IsPlain([]byte(session.TimeZone), sqltext.ASCIIOnly):
 		return errors.New("the name of its time zone is not plain text")
 	case st.IsSavepoint() && !isPlainSavepoint(st.Text):
 		return errors.New("the name of a savepoint cannot be quoted for the client")
@@ -43,7 +44,7 @@ func CheckStatement(st *rowlog.Statement) error {
 }
 
 func isPlainSavepoint(text []byte) bool {
-	return isPlain(text, unicode) && isBalanced(text) && !bytes.ContainsRune(text, ';')
+	return sqltext.IsPlain(text, sqltext.Unicode) && isBalanced(text) && !bytes.ContainsRune(text, ';')
 }
 
 // Statement writes a statement that has passed CheckStatement, in the session that it had.
@@ -56,7 +57,7 @@ func (s *SQL) Statement(st *rowlog.Statement) {
 	s.Commit()
 	session, _ := st.Session(s.format.IsMariaDB()) // checked before
 	if st.Database != "" {
-		name, _ := identifier(st.Database)
+		name, _ := sqltext.Identifier(st.Database)
 		s.w.WriteString("USE " + name + ";\n")
 	}
 	if session.ClientCollation != 0 { // character_set_client takes only the IDs of default collations
@@ -70,7 +71,7 @@ func (s *SQL) Statement(st *rowlog.Statement) {
 		}
 	}
 	s.w.WriteString("SET SESSION " + strings.Join(set, ", ") + ";\n")
-	s.text(st.Text, charsetOf(session.ClientCollation))
+	s.text(st.Text, sqltext.CharsetOf(session.ClientCollation))
 	if len(reset) > 0 {
 		s.w.WriteString("SET SESSION " + strings.Join(reset, ", ") + ";\n")
 	}
@@ -82,7 +83,7 @@ func (s *SQL) settings(session *rowlog.Session) []rowlog.Setting {
 	out := session.Settings
 	add := func(name, value string) { out = append(out, rowlog.Setting{Name: name, Value: value}) }
 	if session.TimeZone != "" {
-		add("time_zone", string(appendString(nil, []byte(session.TimeZone), asciiOnly)))
+		add("time_zone", string(sqltext.AppendString(nil, []byte(session.TimeZone), sqltext.ASCIIOnly)))
 	} else {
 		add("time_zone", "DEFAULT") // as on the nodes that applied it
 	}
@@ -98,14 +99,14 @@ func (s *SQL) settings(session *rowlog.Session) []rowlog.Setting {
 }
 
 // text writes a statement so that the client passes it on as one, and unchanged.
-func (s *SQL) text(text []byte, c charset) {
+func (s *SQL) text(text []byte, c sqltext.Charset) {
 	const delimiter = "$$end$$"
 	text = bytes.TrimRight(text, " \t\r\n;")
 	switch {
 	case !isVerbatim(text, c) || bytes.Contains(text, []byte("$$")):
 		s.Original(text)
 		s.w.WriteString("SET @statement = ")
-		s.w.Write(appendString(nil, text, opaque))
+		s.w.Write(sqltext.AppendString(nil, text, sqltext.Opaque))
 		s.w.WriteString(";\nPREPARE statement FROM @statement;\n" + s.label + "EXECUTE statement;\n")
 	case bytes.ContainsAny(text, ";#") || bytes.Contains(text, []byte("--")):
 		s.w.WriteString("DELIMITER " + delimiter + "\n" + s.label)
@@ -120,9 +121,9 @@ func (s *SQL) text(text []byte, c charset) {
 
 // isVerbatim reports whether the clients read text as the server did, and find no
 // command of their own in it.
-func isVerbatim(text []byte, c charset) bool {
+func isVerbatim(text []byte, c sqltext.Charset) bool {
 	for line := range bytes.SplitSeq(bytes.ReplaceAll(text, []byte("\t"), nil), []byte("\n")) {
-		if !isPlain(line, c) {
+		if !sqltext.IsPlain(line, c) {
 			return false
 		}
 	}

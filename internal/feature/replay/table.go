@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/internal/format/frm"
 	"github.com/lastwrite/lastwrite/internal/format/rowlog"
+	"github.com/lastwrite/lastwrite/internal/format/sqltext"
 )
 
 // A Table renders the rows of one table under one definition.
@@ -28,7 +29,7 @@ type column struct {
 	*rowlog.Column
 	definition frm.Column
 	name       string // quoted; @1 if it is unknown
-	charset    charset
+	charset    sqltext.Charset
 }
 
 // NewTable combines a table map with the definition at its time. If d is nil, reason says
@@ -41,7 +42,7 @@ func NewTable(m *rowlog.TableMap, d *frm.Table, reason string) *Table {
 		}
 	}
 	quote := func(name string) string {
-		quoted, ok := identifier(name)
+		quoted, ok := sqltext.Identifier(name)
 		if !ok {
 			t.hasNames = false
 			fallBack("a name contains a backslash or a control character")
@@ -57,13 +58,13 @@ func NewTable(m *rowlog.TableMap, d *frm.Table, reason string) *Table {
 	}
 	t.name = quote(m.Database) + "." + quote(m.Table)
 	for i := range m.Columns {
-		c := column{Column: &m.Columns[i], name: "@" + strconv.Itoa(i+1), charset: unicode}
+		c := column{Column: &m.Columns[i], name: "@" + strconv.Itoa(i+1), charset: sqltext.Unicode}
 		if d != nil {
 			c.definition = d.Columns[i]
-			c.name, c.charset = quote(c.definition.Name), charsetOf(c.definition.Collation)
+			c.name, c.charset = quote(c.definition.Name), sqltext.CharsetOf(c.definition.Collation)
 		}
 		if c.definition.Plugin != "" || c.Type == rowlog.Geometry {
-			c.charset = opaque // a quoted string would be parsed as text
+			c.charset = sqltext.Opaque // a quoted string would be parsed as text
 		}
 		if !slices.Contains([]string{"", "json", "inet4", "inet6", "uuid"}, c.definition.Plugin) && c.Type != rowlog.Geometry {
 			fallBack("a column has the type " + c.definition.Plugin)
@@ -99,11 +100,11 @@ func (c *column) appendValue(out []byte, v rowlog.Value) (_ []byte, ok bool) {
 		if c.isPadded() && len(v.Bytes) < c.Length { // row events omit the padding
 			v.Bytes = append(bytes.Clone(v.Bytes), make([]byte, c.Length-len(v.Bytes))...)
 		}
-		return appendString(out, v.Bytes, c.charset), true
+		return sqltext.AppendString(out, v.Bytes, c.charset), true
 	case rowlog.VarChar, rowlog.Blob:
-		return appendString(out, v.Bytes, c.charset), true
+		return sqltext.AppendString(out, v.Bytes, c.charset), true
 	case rowlog.Geometry:
-		return appendString(out, v.Bytes, opaque), len(v.Bytes) > 0
+		return sqltext.AppendString(out, v.Bytes, sqltext.Opaque), len(v.Bytes) > 0
 	case rowlog.Enum: // by number: a label may look like a number, or like another label
 		out, ok = c.AppendNumber(out, v, true)
 		if n, labels := v.Unsigned(), c.definition.Labels; ok && n <= uint64(len(labels)) && plainLabel.MatchString(labels[n-1]) {
@@ -113,14 +114,14 @@ func (c *column) appendValue(out []byte, v rowlog.Value) (_ []byte, ok bool) {
 	}
 	number, ok := c.AppendNumber(out, v, c.definition.Unsigned)
 	if len(number) == len(out) {
-		return appendString(out, v.Bytes, opaque), false
+		return sqltext.AppendString(out, v.Bytes, sqltext.Opaque), false
 	}
 	return number, ok
 }
 
 // isPadded reports whether a Char column is filled with NUL bytes.
 func (c *column) isPadded() bool {
-	return c.definition.Collation == binaryCollation || c.definition.Plugin != ""
+	return c.definition.Collation == sqltext.BinaryCollation || c.definition.Plugin != ""
 }
 
 // A builder collects the SQL of one rows event.

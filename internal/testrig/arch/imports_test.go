@@ -69,6 +69,7 @@ var rules = []rule{
 	{dir: "internal/feature/verify", ours: []string{"internal", "report", "analyze", "parse"}, forbidden: outside},
 
 	// Text from rows is escaped as in reports.
+	{dir: "internal/format/sqltext", ours: []string{"report/escape"}, forbidden: outside},
 	{dir: "internal/feature/replay", ours: []string{"internal", "parse", "report/escape"}, forbidden: outside},
 	{dir: "internal/feature/independence", ours: []string{"internal", "analyze", "parse"}, theirs: []string{"github.com/twmb/murmur3", "golang.org/x/text"}},
 	{dir: "internal/feature/handback", ours: []string{"internal", "analyze", "parse", "report/escape"}},
