@@ -25,44 +25,25 @@ func (t *Table) ColumnIndex(name string) int {
 	return slices.IndexFunc(t.Columns, func(c Column) bool { return strings.EqualFold(c.Name, name) })
 }
 
-// readKeys reads the unique keys (MariaDB/server sql/table.cc create_key_infos). The server sorts
-// those that identify a row first.
-func (t *Table) readKeys(r *reader) {
-	const longHash, keySize, partSize = 5, 8, 9 // HA_KEY_ALG_LONG_HASH
-	at := r.number(6, 2)
-	count := r.number(at, 1)
-	if count >= 0x80 {
-		count = count&0x7f | r.number(at+1, 1)<<7
-	}
-	at += 6
-	var numbers []int // of t.Unique among all keys
-	for number := 0; number < count && !r.short; number++ {
-		isUnique, isHashed := r.number(at, 2)&1 == 0, r.number(at+5, 1) == longHash
-		parts := make([]KeyPart, r.number(at+4, 1))
-		at += keySize
-		for i := range parts {
-			parts[i] = KeyPart{r.number(at, 2)&0x3fff - 1, r.number(at+7, 2)}
-			r.short = r.short || parts[i].Column < 0 || parts[i].Column >= len(t.Columns)
-			at += partSize
-		}
-		if !isUnique || r.short {
+// addUniqueKeys relies on the server, which sorts the keys that identify a row first.
+func (t *Table) addUniqueKeys(indexes []Index) {
+	for number, x := range indexes {
+		if !x.IsUnique() {
 			continue
 		}
-		parts = slices.DeleteFunc(parts, func(p KeyPart) bool { return t.Columns[p.Column].IsRowEnd })
-		if number == 0 && !isHashed {
+		var parts []KeyPart
+		for _, p := range x.Parts {
+			if !t.Columns[p.Column].IsRowEnd {
+				parts = append(parts, p.KeyPart)
+			}
+		}
+		if number == 0 && !x.IsHashed {
 			t.Key = t.identifyingColumns(parts)
 		}
-		hasPeriod := slices.Contains(t.periodKeys, number)
-		if hasPeriod {
+		if x.HasPeriod {
 			parts = parts[:max(0, len(parts)-2)]
 		}
-		t.Unique, numbers = append(t.Unique, UniqueKey{Parts: parts, HasUnlistedParts: hasPeriod, IsHashed: isHashed}), append(numbers, number)
-	}
-	names, _ := nameList(r.file[min(at, len(r.file)):])
-	for i, number := range numbers {
-		if number < len(names) {
-			t.Unique[i].Name = names[number]
-		}
+		t.Unique = append(t.Unique, UniqueKey{Name: x.Name, Parts: parts, HasUnlistedParts: x.HasPeriod, IsHashed: x.IsHashed})
 	}
 }
 

@@ -95,13 +95,11 @@ func parseColumn(t ColumnType, meta *cursor) Column {
 			c.size = size
 		}
 	case Timestamp, DateTime, Time:
-		if c.Scale = int(meta.u8()); c.Scale <= 6 {
-			c.size = [...]int{4, 5, 3}[t-Timestamp] + (c.Scale+1)/2
-		}
+		c.Scale = int(meta.u8())
+		c.size = c.FixedSize()
 	case Decimal:
-		if c.Length, c.Scale = int(meta.u8()), int(meta.u8()); c.Length > 0 && c.Scale <= c.Length {
-			c.size = decimalSize(c.Length-c.Scale) + decimalSize(c.Scale)
-		}
+		c.Length, c.Scale = int(meta.u8()), int(meta.u8())
+		c.size = c.FixedSize()
 	case Bit:
 		if bits := int(meta.u8()) + 8*int(meta.u8()); bits <= 64 {
 			c.size = (bits + 7) / 8
@@ -121,11 +119,27 @@ func parseColumn(t ColumnType, meta *cursor) Column {
 			c.size = length
 		}
 	default:
-		if size, ok := fixedSizes[t]; ok {
-			c.size = size
-		}
+		c.size = c.FixedSize()
 	}
 	return c
+}
+
+// FixedSize returns the bytes of an integer, decimal or temporal value; -1 for other types and for an impossible scale.
+func (c *Column) FixedSize() int {
+	switch c.Type {
+	case Timestamp, DateTime, Time:
+		if c.Scale <= 6 {
+			return [...]int{4, 5, 3}[c.Type-Timestamp] + (c.Scale+1)/2
+		}
+	case Decimal:
+		if c.Length > 0 && c.Scale <= c.Length {
+			return decimalSize(c.Length-c.Scale) + decimalSize(c.Scale)
+		}
+	}
+	if size, ok := fixedSizes[c.Type]; ok {
+		return size
+	}
+	return -1
 }
 
 func (c *Column) setLength(n int) {

@@ -110,6 +110,9 @@ func (c *Column) appendDecimal(out, b []byte) (_ []byte, ok bool) {
 }
 
 func appendPadded(out []byte, n uint64, digits int) []byte {
+	if digits == 2 && n < 100 {
+		return append(out, '0'+byte(n/10), '0'+byte(n%10))
+	}
 	for ; digits > 1 && n < powersOfTen[digits-1]; digits-- {
 		out = append(out, '0')
 	}
@@ -142,7 +145,9 @@ func (c *Column) AppendTime(out []byte, v Value) (_ []byte, ok bool) {
 	case n == 0:
 		out = append(out, "0000-00-00 00:00:00"...)
 	default:
-		out = time.Unix(int64(whole), 0).UTC().AppendFormat(out, time.DateTime)
+		year, month, day := time.Unix(int64(whole), 0).UTC().Date()
+		out = append(appendDate(out, uint64(year), uint64(month), uint64(day)), ' ')
+		out = appendClock(out, whole/3600%24, whole/60%60, whole%60)
 	}
 	if c.Scale == 0 {
 		return out, true

@@ -18,59 +18,14 @@ const MaxSize = 16 << 20
 // ErrMalformed means that a file has no readable definition of the table.
 var ErrMalformed = errors.New("no table definition")
 
-type document struct {
-	Type  string `json:"dd_object_type"`
-	Table struct {
-		Name        string
-		Columns     []column
-		Indexes     []index
-		Database    string       `json:"schema_ref"`
-		ForeignKeys []foreignKey `json:"foreign_keys"`
-		Checks      []struct{}   `json:"check_constraints"`
-	} `json:"dd_object"`
-}
-
-type column struct {
-	Name            string
-	Type            int
-	Hidden          int
-	Nullable        bool   `json:"is_nullable"`
-	Unsigned        bool   `json:"is_unsigned"`
-	IsAutoIncrement bool   `json:"is_auto_increment"`
-	Expression      string `json:"generation_expression"`
-	Collation       uint16 `json:"collation_id"`
-	Elements        []struct{ Name []byte }
-}
-
-type foreignKey struct {
-	Database string `json:"referenced_table_schema_name"`
-	Table    string `json:"referenced_table_name"`
-	OnUpdate int    `json:"update_rule"`
-	OnDelete int    `json:"delete_rule"`
-	Elements []struct {
-		Column int    `json:"column_opx"`
-		Parent string `json:"referenced_column_name"`
-	}
-}
-
 // actions maps the rules of a foreign key that change child rows.
 var actions = map[int]ddl.Action{3: ddl.Cascade, 4: ddl.SetNull}
-
-type index struct {
-	Name     string
-	Type     int
-	Hidden   bool
-	Elements []struct {
-		Hidden bool
-		Length uint32
-		Column int `json:"column_opx"`
-	}
-}
 
 // Values of mysql/mysql-server sql/dd/types/column.h and index.h.
 const (
 	hiddenByEngine          = 2 // DB_ROW_ID, DB_TRX_ID, and columns that were dropped instantly
 	hiddenBySQL             = 3 // the values of a functional index
+	hiddenByUser            = 4
 	primaryKey, uniqueIndex = 1, 2
 )
 
@@ -164,9 +119,7 @@ func (d *document) addConstraints(t *frm.Table) {
 			Child: ddl.NewName(d.Table.Database, d.Table.Name), Parent: ddl.NewName(k.Database, k.Table),
 			OnDelete: actions[k.OnDelete], OnUpdate: actions[k.OnUpdate],
 		}
-		for _, e := range k.Elements {
-			key.Columns, key.ParentColumns = append(key.Columns, d.columnName(e.Column)), append(key.ParentColumns, e.Parent)
-		}
+		key.Columns, key.ParentColumns = d.keyColumns(&k)
 		t.ForeignKeys = append(t.ForeignKeys, key)
 	}
 }

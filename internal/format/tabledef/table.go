@@ -1,0 +1,129 @@
+// Package tabledef turns the definition of an InnoDB table into the layout of its records, its CREATE TABLE
+// statement, and SQL or JSON for its values.
+package tabledef
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/internal/format/frm"
+	"github.com/lastwrite/lastwrite/internal/format/rowlog"
+	"github.com/lastwrite/lastwrite/internal/format/sdi"
+)
+
+// ErrView means that a .frm file defines a view.
+var ErrView = frm.ErrView
+
+const innoDB = "InnoDB"
+
+// A Table is a table of MariaDB or MySQL 8. That of another engine than InnoDB has no columns.
+type Table struct {
+	Database, Name string    // a .frm file has neither: the caller sets them
+	Engine         string    // of the partitions, if there are any
+	Columns        []Column  // in the order of the definition, with hidden and virtual ones
+	ClusteredKey   []KeyPart // nil if InnoDB clusters by DB_ROW_ID
+
+	HasFulltext, IsPartitioned, IsSequence, IsVersioned, IsMySQL bool
+
+	ForeignKeys   []ForeignKey // a .frm file has none: the caller sets them
+	AutoIncrement uint64       // the next value, which the caller sets; 0 for none
+	Storage       []Storage    // MySQL only: one for each partition
+
+	definition *frm.Definition
+}
+
+// A KeyPart is a column of the clustered key.
+type KeyPart struct {
+	Column       int
+	PrefixBytes  int // 0 for the whole value
+	IsDescending bool
+}
+
+// A ForeignKey is a constraint.
+type ForeignKey = sdi.ForeignKey
+
+// Storage locates the clustered index of a table or partition.
+type Storage = sdi.Storage
+
+// FromFRM reads a .frm file. The result refers to file.
+func FromFRM(file []byte) (*Table, error) {
+	d, err := frm.ParseDefinition(file)
+	if err != nil {
+		return nil, err
+	}
+	t := &Table{}
+	if err := t.define(d); err != nil {
+		return nil, err
+	}
+	if t.Engine == innoDB && len(d.Indexes) > 0 && t.canCluster(&d.Indexes[0]) {
+		t.clusterBy(&d.Indexes[0])
+	}
+	return t, nil
+}
+
+// FromSDI reads the JSON of a MySQL 8 table.
+func FromSDI(document []byte) (*Table, error) {
+	d, err := sdi.ParseDefinition(document)
+	if err != nil {
+		return nil, err
+	}
+	t := &Table{Database: d.Database, Name: d.Name, IsMySQL: true, ForeignKeys: d.ForeignKeys, Storage: d.Storage}
+	if err := t.define(&d.Definition); err != nil {
+		return nil, err
+	}
+	for i := range t.Columns {
+		c := &t.Columns[i]
+		if c.Placement = d.Placements[i]; c.IsSystem {
+			c.FixedSize, c.encoding = min(c.field.Length, 8), unsignedInteger
+			c.size = c.FixedSize
+		}
+	}
+	if t.Engine == innoDB && d.HasClusteredKey {
+		t.clusterBy(&d.Indexes[0])
+	}
+	return t, nil
+}
+
+func (t *Table) define(d *frm.Definition) error {
+	t.definition, t.Engine = d, d.Engine
+	t.IsPartitioned, t.IsSequence, t.IsVersioned = d.Partitioning != "", d.IsSequence, d.SystemTime != nil
+	t.HasFulltext = slices.ContainsFunc(d.Indexes, func(x frm.Index) bool { return x.Kind == frm.FulltextIndex })
+	if t.Engine != innoDB {
+		return nil
+	}
+	if d.Unsupported != "" {
+		return errors.New(d.Unsupported)
+	}
+	for i := range d.Fields {
+		c, err := t.newColumn(&d.Fields[i])
+		if err != nil {
+			return fmt.Errorf("column %q %w", d.Fields[i].Name, err)
+		}
+		t.Columns = append(t.Columns, c)
+	}
+	if p := d.SystemTime; p != nil {
+		start, end := &t.Columns[p.Start], &t.Columns[p.End]
+		start.systemTime, end.systemTime = rowStart, rowEnd
+		start.IsInserted, start.IsData, end.IsInserted, end.IsData = true, true, true, true
+	}
+	return nil
+}
+
+// canCluster reports whether the server takes an index for the primary key (sql/table.cc init_from_binary_frm_image).
+func (t *Table) canCluster(x *frm.Index) bool {
+	if x.Kind != frm.UniqueIndex || x.IsHashed {
+		return x.Kind == frm.PrimaryIndex
+	}
+	return !slices.ContainsFunc(x.Parts, func(p frm.IndexPart) bool {
+		c := &t.Columns[p.Column]
+		isWhole := c.prefixBytes(p) == 0 || c.field.Type == rowlog.TinyBlob && p.Length == 255
+		return c.IsNullable || !isWhole
+	})
+}
+
+func (t *Table) clusterBy(x *frm.Index) {
+	for _, p := range x.Parts {
+		t.ClusteredKey = append(t.ClusteredKey, KeyPart{p.Column, t.Columns[p.Column].prefixBytes(p), p.IsDescending})
+	}
+}
