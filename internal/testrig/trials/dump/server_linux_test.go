@@ -1,0 +1,113 @@
+package dump
+
+import (
+	"database/sql"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"syscall"
+	"testing"
+	"time"
+
+	_ "github.com/go-sql-driver/mysql"
+	"github.com/stretchr/testify/require"
+)
+
+// A server is a running MariaDB or MySQL server that listens only on a unix socket.
+type server struct {
+	db      *sql.DB
+	socket  string
+	dataDir string
+	process *exec.Cmd
+}
+
+// command prepares a program of the installation under test.
+func command(t *testing.T, mariaDBName, mySQLName string, args ...string) *exec.Cmd {
+	t.Helper()
+	program := []string{mariaDBName}
+	switch {
+	case *mySQLDir != "":
+		program = []string{filepath.Join(*mySQLDir, "bin", mySQLName)}
+	case *rootDir != "":
+		program = []string{"../../../../.ci/in-root", *rootDir, mariaDBName}
+	}
+	cmd := exec.CommandContext(t.Context(), program[0], slices.Concat(program[1:], []string{"--no-defaults"}, args)...)
+	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	return cmd
+}
+
+// startServer initializes dataDir unless it exists, and starts a server on it.
+func startServer(t *testing.T, dataDir string) *server {
+	t.Helper()
+	home := t.TempDir()
+	options := []string{"--datadir=" + dataDir, "--user=root", "--tmpdir=" + home, "--innodb-page-size=" + *pageSize, "--innodb-flush-log-at-trx-commit=0"}
+	initialize := []string{"--auth-root-authentication-method=normal", "--skip-test-db", "--skip-name-resolve"}
+	if *mySQLDir != "" {
+		options, initialize = append(options, "--loose-mysqlx=OFF", "--skip-log-bin", "--performance-schema=OFF"), []string{"--initialize-insecure"}
+	} else {
+		options = append(options, "--innodb-log-file-size=32M", "--debug-no-sync")
+	}
+	if _, err := os.Stat(dataDir); err != nil {
+		out, err := command(t, "mariadb-install-db", "mysqld", slices.Concat(options, initialize)...).CombinedOutput()
+		require.NoError(t, err, "%s", out)
+	}
+	s := &server{socket: home + "/socket", dataDir: dataDir}
+	cmd := command(t, "mariadbd", "mysqld", append(options, "--skip-networking", "--socket="+s.socket, "--pid-file="+home+"/pid",
+		"--log-error="+home+"/server.err", "--secure-file-priv="+home, "--max-allowed-packet=256M", "--default-time-zone=+03:00")...)
+	require.NoError(t, cmd.Start())
+	var err error
+	s.db, err = sql.Open("mysql", "root@unix("+s.socket+")/")
+	require.NoError(t, err)
+	s.process = cmd
+	for deadline := time.Now().Add(2 * time.Minute); s.db.PingContext(t.Context()) != nil; time.Sleep(200 * time.Millisecond) {
+		log, _ := os.ReadFile(home + "/server.err")
+		require.True(t, time.Now().Before(deadline), "the server does not start:\n%s", log)
+	}
+	return s
+}
+
+func (s *server) stop(t *testing.T) {
+	t.Helper()
+	require.NoError(t, s.db.Close())
+	require.NoError(t, s.process.Process.Signal(syscall.SIGTERM))
+	require.NoError(t, s.process.Wait())
+}
+
+// recoverFromCrash restarts a dead server and drops the database that killed it. Tests of fixed bugs crash other releases.
+func (s *server) recoverFromCrash(t *testing.T, database string) (hasCrashed bool) {
+	t.Helper()
+	if s.db.PingContext(t.Context()) == nil {
+		return false
+	}
+	t.Logf("%s crashed the server: %v", database, s.process.Wait())
+	*s = *startServer(t, s.dataDir)
+	s.pairs(t, "DROP DATABASE IF EXISTS "+quote(database))
+	return true
+}
+
+// load runs a file through the ordinary client.
+func (s *server) load(t *testing.T, path string) (output []byte, err error) {
+	t.Helper()
+	file, err := os.Open(path)
+	require.NoError(t, err)
+	defer file.Close()
+	cmd := command(t, "mariadb", "mysql", "--user=root", "--socket="+s.socket, "--max-allowed-packet=256M")
+	cmd.Stdin = file
+	return cmd.CombinedOutput()
+}
+
+// pairs returns the rows of a query with two columns.
+func (s *server) pairs(t *testing.T, query string) (pairs [][2]string) {
+	t.Helper()
+	rows, err := s.db.QueryContext(t.Context(), query)
+	require.NoError(t, err, query)
+	defer rows.Close()
+	for rows.Next() {
+		var first, second sql.NullString
+		require.NoError(t, rows.Scan(&first, &second))
+		pairs = append(pairs, [2]string{first.String, second.String})
+	}
+	require.NoError(t, rows.Err(), query)
+	return pairs
+}
