@@ -75,3 +75,14 @@ func (c *Collation) ASCII(b byte) []byte {
 	}
 	return append(make([]byte, c.MinBytes-1), b)
 }
+
+// Find returns the ID of a collation, or that of some collation of a character set.
+func Find(name string) (id uint16, ok bool) {
+	prefix := strings.Replace(strings.ToLower(name)+"_", "utf8_", "utf8mb3_", 1)
+	for candidate, full := range namesByID() {
+		if strings.HasPrefix(full+"_", prefix) && (!ok || candidate < id) {
+			id, ok = candidate, true
+		}
+	}
+	return id, ok
+}

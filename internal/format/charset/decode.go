@@ -41,3 +41,13 @@ func (c *Collation) Decode(b []byte) (text []byte, ok bool) {
 	text, err := encodings[c.Charset].NewDecoder().Bytes(b)
 	return text, err == nil && !bytes.ContainsRune(text, utf8.RuneError)
 }
+
+// Encode reverses Decode, and leaves a byte string as it is.
+func (c *Collation) Encode(text string) (encoded string, ok bool) {
+	if e := encodings[c.Charset]; e != nil {
+		encoded, err := e.NewEncoder().String(text)
+		return encoded, err == nil
+	}
+	_, ok = c.Decode([]byte(text))
+	return text, ok || c.IsBinary()
+}

@@ -17,7 +17,8 @@ const (
 	nullableFlag  = 1 << 15
 )
 
-var geometryTypes = []string{"geometry", "point", "linestring", "polygon", "multipoint", "multilinestring", "multipolygon", "geometrycollection"}
+// GeometryTypes has the names of the spatial types by their number.
+var GeometryTypes = []string{"geometry", "point", "linestring", "polygon", "multipoint", "multilinestring", "multipolygon", "geometrycollection"}
 
 // readFields reads the columns. defaults is a record with their default values.
 func (p *parser) readFields(defaults []byte) {
@@ -87,8 +88,8 @@ func (p *parser) parseField(entry *reader) Field {
 	if p.ServerVersion < 100200 { // FIELDFLAG_LONG_DECIMAL had another meaning
 		f.Scale &= 31
 	}
-	if f.Type == rowlog.Geometry && p.require(int(b[14]) < len(geometryTypes)) {
-		f.DeclaredType = geometryTypes[b[14]]
+	if f.Type == rowlog.Geometry && p.require(int(b[14]) < len(GeometryTypes)) {
+		f.DeclaredType = GeometryTypes[b[14]]
 	}
 	return f
 }

@@ -31,9 +31,21 @@ func (t *Table) CreateStatement() (string, error) {
 		return "", errors.New("it is versioned by transaction IDs, which SQL cannot restore")
 	}
 	w := &statementWriter{Table: t}
-	w.add("CREATE TABLE ", QuoteName(t.Name), " (")
-	for i := range t.Columns {
-		if c := &t.Columns[i]; !c.field.IsHidden {
+	w.add("CREATE TABLE ", QuoteName(t.Name), " ", t.givenSQL)
+	if t.givenSQL == "" {
+		w.body()
+	}
+	if w.fail(sqltext.CheckClause(w.String())); w.err != nil {
+		return "", w.err
+	}
+	return w.String(), nil
+}
+
+func (w *statementWriter) body() {
+	d := w.definition
+	w.add("(")
+	for i := range w.Columns {
+		if c := &w.Columns[i]; !c.field.IsHidden {
 			w.column(c)
 		}
 	}
@@ -48,10 +60,6 @@ func (t *Table) CreateStatement() (string, error) {
 	}
 	w.constraints()
 	w.tableOptions()
-	if w.fail(sqltext.CheckClause(w.String())); w.err != nil {
-		return "", w.err
-	}
-	return w.String(), nil
 }
 
 func (w *statementWriter) fail(err error) { w.err = cmp.Or(w.err, err) }

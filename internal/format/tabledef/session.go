@@ -47,6 +47,9 @@ func (t *Table) Warnings() (warnings []string) {
 		warnings = append(warnings, "it is system-versioned: only MariaDB 10.11 and later can load its rows")
 	}
 	for _, c := range t.Columns {
+		if c.encoding == uuid && t.givenSQL != "" {
+			warnings = append(warnings, fmt.Sprintf("column %q is read in the UUID format of MariaDB 10.11.5 and later; an older table needs its .frm file", c.Name))
+		}
 		if c.IsData && !c.IsInserted && t.dependsOnTimeZone(&c) {
 			warnings = append(warnings, fmt.Sprintf("loading computes the generated column %q again, in UTC", c.Name))
 		}

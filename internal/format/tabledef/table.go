@@ -31,6 +31,7 @@ type Table struct {
 	Storage       []Storage    // MySQL only: one for each partition
 
 	definition *frm.Definition
+	givenSQL   string // what follows the name in the statement that FromSQL read
 }
 
 // A KeyPart is a column of the clustered key.

@@ -32,16 +32,30 @@ type table struct {
 	Checksum   string
 }
 
+const listTables = "SELECT table_schema, table_name FROM information_schema.tables " +
+	"WHERE table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema') AND engine = 'InnoDB'"
+
 // tables describes the InnoDB tables by DATABASE.TABLE.
 func (s *server) tables(t *testing.T) map[string]table {
 	t.Helper()
 	tables := map[string]table{}
-	for _, p := range s.pairs(t, "SELECT table_schema, table_name FROM information_schema.tables "+
-		"WHERE table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema') AND engine = 'InnoDB'") {
+	for _, p := range s.pairs(t, listTables) {
 		name := quote(p[0]) + "." + quote(p[1])
 		tables[p[0]+"."+p[1]] = table{[]byte(s.pairs(t, "SHOW CREATE TABLE "+name)[0][1]), s.pairs(t, "CHECKSUM TABLE "+name+" EXTENDED")[0][1]}
 	}
 	return tables
+}
+
+// dropUnreadable removes the tables that the server itself cannot read.
+func (s *server) dropUnreadable(t *testing.T) {
+	t.Helper()
+	for _, p := range s.pairs(t, listTables) {
+		name := quote(p[0]) + "." + quote(p[1])
+		if err := s.db.QueryRowContext(t.Context(), "CHECKSUM TABLE "+name).Scan(new(string), new(string)); err != nil && !s.recoverFromCrash(t, p[0]) {
+			t.Logf("the server cannot read %s: %v", name, err)
+			s.pairs(t, "DROP TABLE IF EXISTS "+name)
+		}
+	}
 }
 
 // original fills dataDir unless an earlier run did, and returns its tables as the server shows them after a restart.
@@ -59,6 +73,7 @@ func original(t *testing.T, dataDir string) (tables map[string]table) {
 	}
 	s := startServer(t, dataDir)
 	defer s.stop(t)
+	s.dropUnreadable(t)
 	tables = s.tables(t)
 	text, err := json.Marshal(tables)
 	require.NoError(t, err)
@@ -93,6 +108,7 @@ func TestDump(t *testing.T) {
 		dataDir = t.TempDir() + "/original"
 	}
 	want := original(t, dataDir)
+	checkStatementsAsDefinitions(t, dataDir, want)
 	files, messages := runDump(t, dataDir)
 	s := startServer(t, t.TempDir()+"/loaded")
 	defer s.stop(t)
