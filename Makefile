@@ -86,6 +86,11 @@ trials-replay:
 	LASTWRITE_TEST_FULL=1 go test -count=1 -timeout 24h -v ./internal/feature/handback -run 'RandomForks|UndoUnderLoad' -forks 300 $(TRIALS)
 	go test -count=1 -timeout 24h -v ./internal/testrig/trials/raft -run IncusForks -forks 30 $(TRIALS)
 
+# Dumps are loaded into real servers: docs/dev/trials-dump.md.
+.PHONY: trials-dump
+trials-dump:
+	go test -count=1 -timeout 6h -v ./internal/testrig/trials/dump -tables 400 $(if $(ROOT),-root '$(ROOT)') $(TRIALS)
+
 trials-galera:
 	go test -count=1 -timeout 24h -v $(if $(ROOT),-exec '$(CURDIR)/.ci/in-root $(ROOT)') ./internal/testrig/trials -trials 30 $(TRIALS)
 

@@ -44,6 +44,14 @@ func TestParse(t *testing.T) {
 	assert.Equal(t, "my@002dtable@002e@002f", frm.FileName("my-table./"))
 }
 
+func TestFileNames(t *testing.T) {
+	for name, file := range map[string]string{"naïve": "na@0vve", "表 1": "@8868@00201", "À00": "@0G00"} {
+		assert.Equal(t, file, frm.FileName(name))
+		assert.Equal(t, name, frm.NameOfFile(file))
+	}
+	assert.Equal(t, "con", frm.NameOfFile("con@@@"))
+}
+
 func FuzzParse(f *testing.F) {
 	for _, name := range []string{"computed", "texts", "text_key", "period", "long_unique"} {
 		f.Add(file(f, name))

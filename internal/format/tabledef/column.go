@@ -82,6 +82,9 @@ func (t *Table) newColumn(f *frm.Field) (Column, error) {
 	default:
 		err = c.setType()
 	}
+	if f.Type == rowlog.Char && f.Length > 255*c.collation.MaxBytes && c.FixedSize > 0 {
+		err = errors.New("is too long for CHAR")
+	}
 	if err == nil && c.size <= 0 && c.encoding != text && c.encoding != binaryJSON {
 		err = errors.New("has an impossible size")
 	}

@@ -110,6 +110,7 @@ func (w *statementWriter) defaultValue(c *Column) {
 	switch f := c.field; {
 	case f.IsAutoIncrement:
 		w.add(" AUTO_INCREMENT")
+		w.addIf(f.IsNullable, " NULL")
 	case f.DefaultExpression != "":
 		w.fragment(" DEFAULT (", f.DefaultExpression, ")")
 	case f.DefaultsToNow:

@@ -50,6 +50,9 @@ func (t *Table) Warnings() (warnings []string) {
 		if c.encoding == uuid && t.givenSQL != "" {
 			warnings = append(warnings, fmt.Sprintf("column %q is read in the UUID format of MariaDB 10.11.5 and later; an older table needs its .frm file", c.Name))
 		}
+		if c.IsAutoIncrement && c.IsNullable {
+			warnings = append(warnings, fmt.Sprintf("loading replaces NULL by a new number in the AUTO_INCREMENT column %q", c.Name))
+		}
 		if c.IsData && !c.IsInserted && t.dependsOnTimeZone(&c) {
 			warnings = append(warnings, fmt.Sprintf("loading computes the generated column %q again, in UTC", c.Name))
 		}

@@ -17,6 +17,7 @@ import (
 type sqlParser struct {
 	frm.Definition
 	positions map[string]int // of the fields, by their name in lower case
+	undecided []int          // the fields that may be NOT NULL without saying so
 	err       error
 }
 
@@ -45,6 +46,11 @@ func FromSQL(script []byte) (*Table, error) {
 	for item := range items.Split(",") {
 		if p.err == nil && !p.readConstraint(item) {
 			p.readColumn(item)
+		}
+	}
+	for _, i := range p.undecided {
+		if p.Fields[i].IsNullable {
+			p.fail(fmt.Errorf("add NULL or NOT NULL to column %q", p.Fields[i].Name))
 		}
 	}
 	if len(p.Fields) == 0 {

@@ -58,12 +58,13 @@ func (p *sqlParser) setType(f *frm.Field, name string) {
 	if slices.Contains(frm.GeometryTypes, name) {
 		f.Type, f.Collation = rowlog.Geometry, sqltext.BinaryCollation
 	} else if f.Type == 0 {
-		f.Plugin = name
+		f.Type, f.Plugin = rowlog.Char, name
 	}
 }
 
 // readAttributes returns the kind of the key that the column declares, or "".
 func (p *sqlParser) readAttributes(s *ddl.Phrase, f *frm.Field) (key frm.IndexKind) {
+	saysNull := false
 	for !s.IsEmpty() {
 		switch {
 		case p.acceptCollation(s, &f.Collation):
@@ -72,7 +73,9 @@ func (p *sqlParser) readAttributes(s *ddl.Phrase, f *frm.Field) (key frm.IndexKi
 		case s.Accept("NOT", "NULL"):
 			f.IsNullable = false
 		case s.Accept("AUTO_INCREMENT"):
-			f.IsAutoIncrement, f.IsNullable = true, false
+			f.IsAutoIncrement = true
+		case s.Accept("NULL"):
+			saysNull = true
 		case s.Accept("COMPRESSED"):
 			f.IsCompressed = true
 		case s.Accept("UNIQUE", "KEY"), s.Accept("UNIQUE"):
@@ -92,6 +95,9 @@ func (p *sqlParser) readAttributes(s *ddl.Phrase, f *frm.Field) (key frm.IndexKi
 			s.Accept("DEFAULT")
 			s.Skip()
 		}
+	}
+	if mayImplyNotNull := f.IsAutoIncrement || f.Type == rowlog.Timestamp; mayImplyNotNull && !saysNull && f.Generation == "" {
+		p.undecided = append(p.undecided, len(p.Fields))
 	}
 	return key
 }
@@ -117,6 +123,9 @@ func (p *sqlParser) setLength(f *frm.Field, arguments []string) {
 			}
 		}
 	case rowlog.Char, rowlog.VarChar:
+		if f.Plugin == "vector" {
+			collation.MaxBytes = 4 // of a dimension
+		}
 		if f.Length = argument(0, 1) * collation.MaxBytes; f.IsCompressed {
 			f.Length++
 		}
@@ -132,8 +141,6 @@ func (p *sqlParser) setLength(f *frm.Field, arguments []string) {
 			f.Type = rowlog.Double
 		}
 	default:
-		if f.Length = argument(0, 1); f.Plugin == "vector" {
-			f.Length *= 4
-		}
+		f.Length = argument(0, 1)
 	}
 }

@@ -19,7 +19,7 @@ func (c *Column) setLabelledType() {
 		c.size = (bits.Len(uint(len(labels))) + 7) / 8
 	case len(labels) <= 32:
 		c.size = (len(labels) + 7) / 8
-	case len(labels) <= 64:
+	default: // with duplicates there can be more than 64
 		c.size = 8
 	}
 	// A label may look like a number, or equal another one. The Roman collations equate I with J and U with V.
