@@ -63,7 +63,7 @@ func TestClusteredKey(t *testing.T) {
 	unique := []tabledef.KeyPart{{Column: 1}, {Column: 0, IsDescending: true}}
 	for name, want := range map[string][]tabledef.KeyPart{
 		"constraints.frm": unique, "constraints.json": unique, "reals.frm": nil, "by_range.json": nil,
-		"versioned.frm": {{Column: 0}, {Column: 4}}, "cs_utf16.frm": {{Column: 1, PrefixBytes: 12}},
+		"versioned.frm": {{Column: 1}, {Column: 4}}, "cs_utf16.frm": {{Column: 1, PrefixBytes: 12}},
 	} {
 		assert.Equal(t, want, open(t, name).ClusteredKey, name)
 	}
