@@ -17,7 +17,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/docs/messages"
-	"github.com/lastwrite/lastwrite/internal/feature/startlog"
+	"github.com/lastwrite/lastwrite/internal/format/logline"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/listing"
 	"github.com/lastwrite/lastwrite/parse/paste"
@@ -194,7 +194,7 @@ func (e *Excerpt) read(ctx context.Context, fsys fs.FS, name string, progress fu
 	if len(head) < text.Size() {
 		e.shortText = bytes.Clone(head)
 	}
-	nodes, err := paste.Read(startlog.OldestFirst(text))
+	nodes, err := paste.Read(logline.OldestFirst(text))
 	if errors.Is(err, io.ErrUnexpectedEOF) {
 		err = nil // a compressed log that was cut
 	}

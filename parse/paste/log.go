@@ -15,17 +15,6 @@ const maxLog = 8 << 20
 // lines, with sentences or names between them.
 var recoveredPosition = []byte("Recovered position")
 
-// isServerLog reports whether the first block of a large text is a log as it was written: it
-// starts with a line of one, and has no state file or heading of another node.
-func isServerLog(block []byte) bool {
-	first, _, _ := bytes.Cut(block[:min(len(block), maxLine)], []byte("\n"))
-	has := lines.Look(first)
-	_, _, isPrefixed := prefixOf(first)
-	isLog := logLine.In(has) || daemonLine.In(has)
-	isCollected := bytes.Contains(block, []byte("# GALERA saved")) || bytes.Contains(block, []byte("\n==> "))
-	return isLog && !isPrefixed && first[0] != '{' && !isCollected
-}
-
 // continuesLog reports whether a line belongs to a message of several lines. The gcache
 // preamble looks like a grastate.dat, and pages drop the indentation of a view.
 func (p *parser) continuesLog(s string, has sieve.Found) bool {

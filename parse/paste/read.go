@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/parse/plain"
-	"github.com/lastwrite/lastwrite/parse/serverlog"
 )
 
 // blockSize is how much of a text is taken apart at a time. A text of this length
@@ -31,10 +30,13 @@ func Read(r io.Reader) ([]*Node, error) {
 			}
 			return t.nodes(), err
 		}
-		if !t.began && isServerLog(block) {
-			condensed, err := serverlog.Condense(io.MultiReader(bytes.NewReader(block), r))
-			t.add(condensed)
+		after, err := t.condenseLog(block, r)
+		if err != nil {
 			return t.nodes(), err
+		}
+		if after != nil {
+			r, rest = after, nil
+			continue
 		}
 		end := bytes.LastIndexByte(block, '\n') + 1
 		if end == 0 { // no line of a database is that long

@@ -82,3 +82,26 @@ func TestLongLog(t *testing.T) {
 	require.Contains(t, log, position(99))
 	require.True(t, strings.HasSuffix(log, position(238)))
 }
+
+// A large log is condensed whatever precedes its first message, and ends at the heading of the next node.
+func TestLargeLogAfterOtherLines(t *testing.T) {
+	const position = "2026-11-23 10:00:00 0 [Note] WSREP: Recovered position: 63162fcd-e604-11f1-b617-1e0bf65a9bc5:"
+	log := position + "7\n" + string(text(large["refused logins"], 5<<20))
+	for _, first := range []string{"\n", "ssword: YES)\n", "View:\n  status: primary\n", "-- Logs begin at Mon 2026-11-23 10:00:00 UTC. --\n"} {
+		nodes, err := paste.Read(strings.NewReader(first + log))
+		require.NoError(t, err)
+		require.Len(t, nodes, 1, first)
+		require.Less(t, len(nodes[0].Log), 1<<20, first)
+		require.True(t, bytes.Contains(nodes[0].Log, []byte(position+"7")), first)
+	}
+	for _, heading := range []string{"root@%s:~# cat error.log\n", "==> %s/error.log <==\n", "### %s\n"} {
+		nodes, err := paste.Read(strings.NewReader(fmt.Sprintf(heading, "db1") + log + fmt.Sprintf(heading, "db2") + position + "8\n" + log))
+		require.NoError(t, err)
+		require.Len(t, nodes, 2, heading)
+		for i, node := range nodes {
+			require.Equal(t, fmt.Sprint("db", i+1), node.Name)
+			require.Less(t, len(node.Log), 1<<20, heading)
+			require.Equal(t, i == 1, bytes.Contains(node.Log, []byte(position+"8")), heading)
+		}
+	}
+}

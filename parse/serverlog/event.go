@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/lastwrite/lastwrite/internal/format/logline"
 	"github.com/lastwrite/lastwrite/parse"
 )
 
@@ -120,11 +121,11 @@ type Level uint8
 
 // The levels.
 const (
-	NoLevel Level = iota
-	Note
-	Warning
-	Error
-	Fatal
+	NoLevel = Level(logline.NoLevel)
+	Note    = Level(logline.Note)
+	Warning = Level(logline.Warning)
+	Error   = Level(logline.Error)
+	Fatal   = Level(logline.Fatal)
 )
 
 // A Position is a place in a cluster's history.

@@ -4,10 +4,6 @@ import (
 	"strings"
 )
 
-// maxLine is how much of a line is looked at. The longest real lines are the
-// provider's configuration with some KiB.
-const maxLine = 32 << 10
-
 // Named reports whether a file name is that of an error log, rotated ones aside.
 func Named(name string) bool {
 	switch name {

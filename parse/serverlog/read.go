@@ -6,6 +6,7 @@ import (
 	"io"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/internal/format/logline"
 	"github.com/lastwrite/lastwrite/parse"
 )
 
@@ -20,7 +21,7 @@ const maxRuns = 20
 // then is returned with it.
 func Read(r io.Reader, file string) (*Log, error) {
 	g := newReader(file)
-	err := eachChunk(r, func(c chunk, isTail bool) { g.chunk(c, isTail, nil) })
+	err := logline.Forward(r, func(c logline.Chunk) { g.chunk(c, nil) })
 	g.endBlock()
 	g.endServed()
 	for kind, list := range g.log.Kinds {
@@ -44,7 +45,6 @@ type reader struct {
 	event      Event // of the block
 	blockLines int
 	parsed     int   // lines
-	inLongLine bool  // the last chunk ended within a line
 	holes      int64 // offset after the last NUL byte
 	run        run
 	capture    capture // of the rule that matched last
@@ -52,15 +52,11 @@ type reader struct {
 
 // line looks at one line.
 func (g *reader) line(line []byte, off int64) {
-	line = bytes.TrimRight(line, "\r\x00")
 	if g.block == nil && !Tells(line) {
 		return
 	}
 	g.parsed++
-	lead := len(line)
-	line = bytes.TrimLeft(line, "\x00") // a log goes on behind a hole
-	off += int64(lead - len(line))
-	h, message := splitLine(line)
+	h, message := logline.Split(line)
 	if g.block != nil {
 		if g.inBlock(h, message, off+int64(len(line))) {
 			return
@@ -71,7 +67,7 @@ func (g *reader) line(line []byte, off int64) {
 	}
 	g.current = Event{
 		Span: parse.Span{File: g.log.File, Offset: off, Length: int64(len(line))},
-		Line: g.log.Lines, Time: h.time,
+		Line: g.log.Lines, Time: h.Stamp.UTC(),
 	}
 	g.message(h, message, &g.current)
 	g.run.port(message)
@@ -79,9 +75,9 @@ func (g *reader) line(line []byte, off int64) {
 
 // inBlock gives a line to the block. It returns false if the line does not
 // belong to it, and the block is over.
-func (g *reader) inBlock(h header, message []byte, end int64) bool {
+func (g *reader) inBlock(h logline.Header, message []byte, end int64) bool {
 	text := bytes.TrimSpace(message)
-	if h.level != NoLevel || g.blockLines >= maxBlockSize {
+	if Level(h.Level) != NoLevel || g.blockLines >= maxBlockSize {
 		g.endBlock()
 		return false
 	}
@@ -118,14 +114,14 @@ func (g *reader) endBlock() {
 }
 
 // message finds out what a line says.
-func (g *reader) message(h header, message []byte, e *Event) {
-	wsrep := h.system == "Galera" || h.system == "WSREP"
+func (g *reader) message(h logline.Header, message []byte, e *Event) {
+	wsrep := h.System == "Galera" || h.System == "WSREP"
 	if rest, ok := bytes.CutPrefix(message, []byte("WSREP: ")); ok {
 		message, wsrep = rest, true
 	} else if at := bytes.Index(message, []byte(" WSREP: ")); at >= 0 && at < 64 && !wsrep {
 		message, wsrep = message[at+len(" WSREP: "):], true
 	}
-	innodb := h.system == "InnoDB"
+	innodb := h.System == "InnoDB"
 	if rest, ok := bytes.CutPrefix(message, []byte("InnoDB: ")); ok {
 		message, innodb = rest, true
 	}
@@ -133,7 +129,7 @@ func (g *reader) message(h header, message []byte, e *Event) {
 	if wsrep {
 		g.run.wsrepLine(message)
 	}
-	if h.level >= Warning && saysFull(message) {
+	if Level(h.Level) >= Warning && saysFull(message) {
 		e.Kind = DiskFull
 		g.add(e)
 		return
@@ -142,18 +138,19 @@ func (g *reader) message(h header, message []byte, e *Event) {
 	case wsrep && g.begin(message, e):
 	case wsrep && wsrepBook.apply(message, e, &g.capture), innodb && innodbBook.apply(message, e, &g.capture):
 		g.add(e)
-	case innodb && h.level >= Error:
+	case innodb && Level(h.Level) >= Error:
 		if !innodbErrorBook.apply(message, e, &g.capture) {
 			e.Kind = InnoDBOther
 		}
 		g.add(e)
-	case h.level == Warning && bytes.Contains(message, []byte("unknown ")) && bytes.Contains(message, []byte("loose")): // the server ignores that option
-	case serverBook.apply(message, e, &g.capture), !within.Look(message).None() && inside(message, e):
+	case Level(h.Level) == Warning && bytes.Contains(message, []byte("unknown ")) && bytes.Contains(message, []byte("loose")):
+		// The server ignores that option.
+	case isStart(message, e), serverBook.apply(message, e, &g.capture), !within.Look(message).None() && inside(message, e):
 		g.add(e)
 	case bytes.HasPrefix(message, []byte("WSREP_SST: [ERROR]")):
 		e.Kind = SSTFailed
 		g.add(e)
-	case wsrep && h.level >= Error:
+	case wsrep && Level(h.Level) >= Error:
 		e.Kind = WsrepOther
 		g.add(e)
 	}
@@ -193,6 +190,15 @@ func (g *reader) begin(message []byte, e *Event) bool {
 	return b != nil
 }
 
+// isStart fills the event if the message is the first one of a server.
+func isStart(message []byte, e *Event) bool {
+	version, ok := logline.MySQLVersion(message)
+	if ok {
+		e.Kind, e.Text = Start, clean(version)
+	}
+	return ok
+}
+
 // inside looks for texts after a program's name.
 func inside(message []byte, e *Event) bool {
 	for _, a := range anywhere {
@@ -209,11 +215,6 @@ func inside(message []byte, e *Event) bool {
 			e.First = c.d[0]
 		} else {
 			a.set(e, c)
-		}
-		if a.kind == Start {
-			if open := bytes.LastIndexByte(message[:at], ' '); open >= 0 {
-				e.Text = clean(message[open:at])
-			}
 		}
 		return true
 	}
@@ -239,15 +240,15 @@ func ends(list []Event) []Event {
 }
 
 // noteZeros notes the NUL bytes of a chunk.
-func (g *reader) noteZeros(c chunk) {
-	for i := 0; i < len(c.text); {
-		at := bytes.IndexByte(c.text[i:], 0)
+func (g *reader) noteZeros(c logline.Chunk) {
+	for i := 0; i < len(c.Text); {
+		at := bytes.IndexByte(c.Text[i:], 0)
 		if at < 0 {
 			break
 		}
 		i += at
-		n := len(c.text[i:]) - len(bytes.TrimLeft(c.text[i:], "\x00"))
-		g.nulRun(c.offset+int64(i), int64(n))
+		n := len(c.Text[i:]) - len(bytes.TrimLeft(c.Text[i:], "\x00"))
+		g.nulRun(c.Offset+int64(i), int64(n))
 		i += n
 	}
 }

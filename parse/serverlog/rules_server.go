@@ -66,8 +66,6 @@ var innodbErrors = []rule{
 
 // serverRules are messages of the server itself.
 var serverRules = []rule{
-	{Start, "Starting MariaDB %s source revision", nil},
-	{Start, "Starting MariaDB %s as process", nil},
 	{Version, "Version: '%s'", nil},
 	{Aborting, "Aborting", nothing},
 	{Aborting, "Data Dictionary initialization failed", nothing},
@@ -111,7 +109,6 @@ var anywhere = []struct {
 	{OptionRefused, "unknown option '", "unknown option '%s'", refusedOption},
 	{ShutdownBegin, ": Normal shutdown", ": Normal shutdown", nothing},
 	{Signal, " got signal ", " got signal %d", nil},
-	{Start, ") starting as process ", ") starting as process ", nothing},
 	{Assertion, ": Assertion `", ": Assertion `", nothing},
 	{Assertion, "InnoDB: Assertion failure", "InnoDB: Assertion failure in file %s line %d", assertion},
 	{Assertion, "Assertion failure: ", "Assertion failure: %s:%d", assertion},

@@ -255,7 +255,7 @@ func TestLongLinesAndHoles(t *testing.T) {
 		assert.Equal(t, int64(300000), l.NULs)
 		require.Len(t, l.Damage, 1)
 		assert.Equal(t, parse.Span{File: "f", Offset: 1<<20 + 1 + int64(len(line)), Length: 300000, Field: "text"}, l.Damage[0].Span)
-		assert.Equal(t, int64(1), int64(len(l.Of(PCSaved))), "behind a hole longer than a line nothing is known")
+		assert.Equal(t, int64(2), int64(len(l.Of(PCSaved))), "the line after a hole of any length is read")
 	}
 	short := read(t, line+strings.Repeat("\x00", 5000)+line)
 	assert.Equal(t, int64(2), int64(len(short.Of(PCSaved))))

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/internal/format/logline"
 	"github.com/lastwrite/lastwrite/internal/sieve"
 )
 
@@ -18,7 +19,7 @@ var heads = []string{"WSREP", "InnoDB", "Galera]", "INFO: ", "WARN: ", "ERROR: "
 var (
 	lines, within sieve.Set
 
-	_ = lines.Rule(oneOf(slices.Concat(heads, full, serverTexts(), withinTexts())))
+	_ = lines.Rule(logline.MySQLStart + "|" + oneOf(slices.Concat(heads, full, serverTexts(), withinTexts())))
 	_ = within.Rule(oneOf(withinTexts()))
 )
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/internal/feature/catalogue"
+	"github.com/lastwrite/lastwrite/internal/format/logline"
 )
 
 // A clue is a line that may explain a failure.
@@ -58,10 +59,7 @@ func (a *Attempt) findClues(cache *catalogue.Cache, routine map[string]bool) (cl
 		quote := Quote{Text: line.Text, File: line.File, Offset: line.Offset, Time: line.Time}
 		line = line.withoutWrapper()
 		c := clue{quote, line.level(), line.milestone, i}
-		timeLength := 0
-		if _, ok := ordinary(line.Text); ok {
-			timeLength = len(form)
-		}
+		timeLength := datePrefix(line.Text, logline.FirstStamp([]byte(line.Text)))
 		if found := cache.Find(line.Text, timeLength); len(found) > 0 {
 			c.Answer = found[max(0, slices.IndexFunc(found, func(p *catalogue.Page) bool { return p.Family == a.Family }))]
 		} else if strings.Contains(line.Text, " [ERROR] ") || line.milestone == daemonFailed { // it says more than the "Aborting" after it

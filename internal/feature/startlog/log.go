@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/internal/feature/catalogue"
+	"github.com/lastwrite/lastwrite/internal/format/logline"
 	"github.com/lastwrite/lastwrite/internal/sieve"
 )
 
@@ -62,7 +63,6 @@ type Log struct {
 const (
 	maxEvent  = 1000 // bytes of a line that are looked at
 	maxEvents = 2000 // that are kept
-	timed     = 32   // bytes that hold the time of nearly every line
 )
 
 // lines holds what every line of a log is asked for, all in one pass.
@@ -70,27 +70,28 @@ var lines sieve.Set
 
 var (
 	// wrong is in lines that report an error, in the spellings of all servers.
-	wrong = lines.Rule(`(?i)error|eror|fatal|fail|panic|crit|abort|refus|corrupt|unrecoverable|not safe|may not be safe|killed|got signal|assertion|no space|denied|\] WARNING: |Handling signal|past last snapshot|non-primary|\bOFFLINE\b|wsrep_(ready|connected)\W+OFF`)
+	wrong = lines.Rule(`(?i)error|eror|fatal|fail|panic|crit|abort|refus|corrupt|unrecoverable|not safe|may not be safe|` +
+		`killed|got signal|assertion|no space|denied|\] WARNING: |Handling signal|past last snapshot|non-primary|\bOFFLINE\b|wsrep_(ready|connected)\W+OFF`)
 	// grave is in lines that may tell of a loss without calling it an error.
-	grave  = regexp.MustCompile(`(?i)diverg|discard|dropp|los[st]|missing|mismatch|damag|invalid|inconsisten|unexpected|reject|unable|can ?no?t|can't|could not|not found|no such|time[d ]*out|stale|truncat`)
+	grave = regexp.MustCompile(`(?i)diverg|discard|dropp|los[st]|missing|mismatch|damag|invalid|inconsisten|unexpected|reject|` +
+		`unable|can ?no?t|can't|could not|not found|no such|time[d ]*out|stale|truncat`)
 	warned = lines.Aside(`(?i)\[warning\]|warning: |l(e?ve)?l=warn|\bwarn\b`)
 	// phase is in lines that tell how far a server got.
-	phase = lines.Rule(`starting as process|Starting MariaDB|starting daemon version|is starting in normal mode|ready for connections|Shutdown complete|accepting connections`)
+	phase = lines.Rule(logline.AnyStart + `|ready for connections|Shutdown complete|accepting connections`)
 	told  = lines.Aside(`\[Note\]|\[System\]|l(e?ve)?l=(info|dbug|debug)|\[INFO\]|\bDEBUG\b`)
 	// signalled is how a server tells that it crashed.
 	signalled = lines.Rule(`got signal`)
 	up        = lines.Aside(`ready for connections|accepting connections`)
-	began     = regexp.MustCompile(`starting as process|Starting MariaDB|starting daemon version|is starting in normal mode`)
+	began     = regexp.MustCompile(logline.AnyStart)
 )
 
 // ReadLog reads a log of any size. The error is about reading, never about
 // content.
 func ReadLog(r io.Reader) (*Log, error) {
 	l := &Log{}
-	end := &tailWriter{}
-	err := inParts(io.TeeReader(OldestFirst(r), end), l.follow)
+	tail, err := inParts(logline.OldestFirst(r), l.follow)
+	l.tail = tail
 	l.findCause()
-	l.tail = end.kept
 	history, _ := Read(bytes.NewReader(l.tail), int64(len(l.tail))) // memory can be read
 	l.Run = history.LastRun()
 	return l, err
@@ -117,7 +118,6 @@ func (l *Log) follow(next *part) {
 // line looks at one line. What ls prints is not said by a server, even if the file
 // is called error.log.
 func (p *part) line(line []byte) {
-	p.Lines++
 	has := lines.Look(line)
 	if has.None() || isListing(line) {
 		return
@@ -131,12 +131,12 @@ func (p *part) line(line []byte) {
 		return
 	}
 	e := Event{Line: p.Lines, Lines: 1, Text: string(line), Level: level}
-	t, length := timeOf(e.Text)
-	if !t.IsZero() {
-		p.last = t
+	stamp := logline.DatedStamp(line)
+	if stamp.IsSet() {
+		p.last = stamp.Second()
 	}
 	e.Time = p.last
-	if found := p.known.Find(e.Text, length); len(found) > 0 && (e.Level == Error || !found[0].Unknown) {
+	if found := p.known.Find(e.Text, datePrefix(e.Text, stamp)); len(found) > 0 && (e.Level == Error || !found[0].Unknown) {
 		e.Answer = found[0]
 	}
 	if e.Answer != nil || began.MatchString(e.Text) {

@@ -1,10 +1,11 @@
 package startlog
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/lastwrite/lastwrite/internal/format/logline"
 )
 
 // MergeJournal interleaves the journal of a unit with the log file of its server, so that one attempt has both the server's
@@ -45,14 +46,8 @@ func precedes(ofJournal, ofFile Line) bool {
 	return !slices.Contains([]milestone{unitStarted, unitReady, unitStopped, unitKilled, unitExited, unitFailed}, ofJournal.milestone)
 }
 
-var zonedTime = regexp.MustCompile(`^(?:time="|t=)?[\d-]{10}T[\d:.]{8,18}(Z|[+-]\d\d:?\d\d)`)
-
+// zoneOffset returns the zone of the timestamp that a line begins with.
 func zoneOffset(line string) (time.Duration, bool) {
-	match := zonedTime.FindStringSubmatch(line)
-	if match == nil {
-		return 0, false
-	}
-	zone, err := time.Parse("Z0700", strings.ReplaceAll(match[1], ":", ""))
-	_, seconds := zone.Zone()
-	return time.Duration(seconds) * time.Second, err == nil
+	stamp := logline.FirstStamp([]byte(line))
+	return stamp.Zone, stamp.HasZone && stamp.Start <= len(`time="`)
 }

@@ -1,6 +1,9 @@
 package startlog
 
-import "github.com/lastwrite/lastwrite/internal/sieve"
+import (
+	"github.com/lastwrite/lastwrite/internal/format/logline"
+	"github.com/lastwrite/lastwrite/internal/sieve"
+)
 
 // A milestone is a line that changes the state of a server.
 type milestone uint8
@@ -63,8 +66,7 @@ var milestoneRules = []struct {
 	milestone milestone
 	rule      *sieve.Rule
 }{
-	{processStarted, milestoneLines.Rule(`starting as process|Starting MariaDB \d|starting daemon version|is starting in normal mode|` +
-		`msg="LXD is starting"|msg="Starting up"|=> Starting LXD|msg="Starting k3s |msg="Starting dqlite`)},
+	{processStarted, milestoneLines.Rule(logline.AnyStart)},
 	{startupWarning, milestoneLines.Rule(`Couldn't find the CGroup|AppArmor support has been disabled`)},
 	{positionRecovered, milestoneLines.Rule(`Recovered position: `)},
 	{groupConnecting, milestoneLines.Rule(`gcomm: connecting to group`)},
@@ -89,7 +91,8 @@ var milestoneRules = []struct {
 	{startAborted, milestoneLines.Rule(`\[ERROR\] Aborting|\[Server\] Aborting`)},
 	{daemonFailed, milestoneLines.Rule(`Failed to start the daemon|Failed to start daemon|Unable to start daemon`)},
 	{processFailed, milestoneLines.Rule(`State transfer cannot be completed|(?:mysqld|mariadbd|garbd): Terminated\.|got signal \d+ ;|mysqld got signal|` +
-		`failed to open gcomm backend connection|may not be safe to bootstrap|is not safe to bootstrap|Will never receive state|Failed to start mysqld for wsrep|` +
+		`failed to open gcomm backend connection|may not be safe to bootstrap|is not safe to bootstrap|Will never receive state|` +
+		`Failed to start mysqld for wsrep|` +
 		`=> LXD failed to start|Error: unknown flag|Handling signal \d|killed dirtily with signal|FATAL: CRASH DUMP`)},
 	{fatalError, milestoneLines.Rule(`\d\] FATAL: |level=fatal msg|Error: Failed to |Error: create node|Error: start node`)},
 	{backupStarted, milestoneLines.Rule(`Connecting to MariaDB server host|Connecting to MySQL server host`)},

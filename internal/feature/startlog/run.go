@@ -55,7 +55,8 @@ type Quote struct {
 }
 
 // linePrefix is the time, host, program and level before a message.
-var linePrefix = regexp.MustCompile(`^.{0,140}?(?:\[(?:Note|Warning|ERROR|System)\](?: \[MY-\d+\] \[\w+\])? (?:WSREP: )?|\bmsg=|\d\]:? )|^\[\d\d\] [\d-]+ [\d:]+ `)
+var linePrefix = regexp.MustCompile(`^.{0,140}?(?:\[(?:Note|Warning|ERROR|System)\](?: \[MY-\d+\] \[\w+\])? (?:WSREP: )?|\bmsg=|\d\]:? )|` +
+	`^\[\d\d\] [\d-]+ [\d:]+ `)
 
 func withoutPrefix(line string) string {
 	line = strings.Join(strings.Fields(strings.ReplaceAll(line, "\a", "")), " ")

@@ -1,15 +1,11 @@
 package startlog
 
 import (
-	"bytes"
 	"io"
 	"slices"
 	"time"
-)
 
-const (
-	tailSize  = 512 << 10 // bytes at the end of a log in which every line counts
-	blockSize = 64 << 10  // bytes that are read at once
+	"github.com/lastwrite/lastwrite/internal/format/logline"
 )
 
 // A Line is a line of a log.
@@ -35,8 +31,8 @@ func ReadLines(file string, r io.ReaderAt, size int64) ([]Line, error) {
 	var kept []Line
 	var seen [milestoneCount]bool
 	hasStart, hasServed := false, false
-	err := linesBackwards(r, size, func(line []byte, offset int64) bool {
-		m, inTail := milestoneOf(line), size-offset <= tailSize
+	visit := func(line []byte, offset int64) bool {
+		m, inTail := milestoneOf(line), size-offset <= logline.TailSize
 		if inTail || m != noMilestone && !seen[m] {
 			kept = append(kept, Line{File: file, Offset: offset, Text: string(line), milestone: m})
 		}
@@ -46,51 +42,20 @@ func ReadLines(file string, r io.ReaderAt, size int64) ([]Line, error) {
 			seen, hasStart = [milestoneCount]bool{}, true
 		}
 		return inTail || !hasServed && (!hasStart || size-offset < maxFailedBytes)
+	}
+	err := logline.Backward(r, size, func(c logline.Chunk) bool {
+		skip := milestoneLines.Skip
+		if c.IsTail {
+			skip = nil
+		}
+		for _, line := range slices.Backward(slices.Collect(c.Lines(nil, skip))) {
+			if len(line.Text) > 0 && !visit(line.Text[:min(len(line.Text), maxEvent)], line.Offset) {
+				return false
+			}
+		}
+		return true
 	})
 	slices.Reverse(kept)
 	setTimes(kept)
 	return kept, err
-}
-
-// linesBackwards passes the first maxEvent bytes of each line to visit, the last line
-// first, until it returns false. Zeros, which a power loss leaves, end a line too.
-func linesBackwards(r io.ReaderAt, size int64, visit func(line []byte, offset int64) bool) error {
-	buffer := make([]byte, blockSize+maxEvent)
-	var partial []byte // the start of the line that the block before ends in
-	for end := size; end > 0; {
-		start := max(0, end-blockSize)
-		block := buffer[:end-start]
-		if n, err := r.ReadAt(block, start); n < len(block) {
-			return err
-		}
-		block = append(block, partial...)
-		for {
-			at := bytes.LastIndexByte(block, '\n') + 1
-			if at == 0 && start > 0 {
-				break
-			}
-			line := bytes.TrimRight(block[at:], "\r\x00")
-			zeros := bytes.LastIndexByte(line, 0) + 1
-			line = line[zeros:]
-			if len(line) > 0 && !visit(line[:min(len(line), maxEvent)], start+int64(at+zeros)) || at == 0 {
-				return nil
-			}
-			block = block[:at-1]
-		}
-		block = bytes.TrimLeft(block, "\x00")
-		partial = append(partial[:0], block[:min(len(block), maxEvent)]...)
-		end = start
-	}
-	return nil
-}
-
-// A tailWriter keeps at least the last tailSize bytes of a stream.
-type tailWriter struct{ kept []byte }
-
-func (w *tailWriter) Write(p []byte) (int, error) {
-	if len(w.kept) > 8*tailSize {
-		w.kept = append(w.kept[:0], w.kept[len(w.kept)-tailSize:]...)
-	}
-	w.kept = append(w.kept, p...)
-	return len(p), nil
 }

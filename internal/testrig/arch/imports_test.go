@@ -23,7 +23,7 @@ var outside = []string{"os", "net", "syscall", "unsafe", "log", "path/filepath"}
 
 // The nearest rule above a package counts. Imports point down only.
 var rules = []rule{
-	{dir: "parse", ours: []string{"parse", "internal/sieve"}, forbidden: outside},
+	{dir: "parse", ours: []string{"parse", "internal/sieve", "internal/format/logline"}, forbidden: outside},
 	{dir: "parse/cowsql", ours: []string{"parse"}, theirs: []string{"github.com/pierrec/lz4/v4", "golang.org/x/sys/cpu"}, forbidden: outside},
 	{dir: "parse/galera", ours: []string{"parse"}, theirs: []string{"github.com/twmb/murmur3"}, forbidden: outside},
 	// Blocks of extents are compressed.
@@ -33,9 +33,11 @@ var rules = []rule{
 	{dir: "parse/hostlayout", ours: []string{"parse"}, theirs: []string{"github.com/goccy/go-yaml"}, forbidden: outside},
 
 	{dir: "analyze/recovery", ours: []string{"analyze", "parse", "docs/messages", "internal/helperpod", "internal/feature"}, forbidden: outside},
-	{dir: "analyze", ours: []string{"analyze", "parse", "docs/messages", "internal/feature/catalogue", "internal/feature/startlog", "internal/feature/nodestate"},
+	{dir: "analyze", ours: []string{"analyze", "parse", "docs/messages", "internal/feature/catalogue", "internal/feature/startlog", "internal/feature/nodestate",
+		"internal/format/logline"}, forbidden: outside},
+	{dir: "internal/feature/startlog", ours: []string{"internal/feature/catalogue", "internal/format/logline", "internal/secret", "internal/sieve"},
 		forbidden: outside},
-	{dir: "internal/feature/startlog", ours: []string{"internal/feature/catalogue", "internal/secret", "internal/sieve"}, forbidden: outside},
+	{dir: "internal/format/logline", forbidden: outside},
 	{dir: "internal/feature/nodestate", ours: []string{"internal/feature", "analyze/lists", "analyze/prose"}, forbidden: outside},
 	// A view hands out the content of compressed snapshots.
 	{dir: "analyze/cowsql", ours: []string{"analyze", "parse", "docs/messages"}, theirs: []string{"github.com/pierrec/lz4/v4"}, forbidden: outside},

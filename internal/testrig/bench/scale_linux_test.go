@@ -44,7 +44,7 @@ func builtProgram(b *testing.B) string {
 	return name
 }
 
-// BenchmarkLog analyzes Galera logs of 300 MB, and has grep count their errors. Each log starts with a real one.
+// BenchmarkLog analyzes Galera logs of 300 MB, and has grep count their errors. Each log starts with a partial line and a real log.
 func BenchmarkLog(b *testing.B) {
 	const (
 		size      = 300_000_000
@@ -64,7 +64,7 @@ func BenchmarkLog(b *testing.B) {
 		f, err := os.Create(filepath.Join(b.TempDir(), "error.log"))
 		require.NoError(b, err)
 		w := bufio.NewWriter(f)
-		for n, written, text := 0, 0, realLog; written < size; n, written, text = n+1, written+len(text), kind.next(n) {
+		for n, written, text := 0, 0, "cut by tail -c\n"+realLog; written < size; n, written, text = n+1, written+len(text), kind.next(n) {
 			_, _ = w.WriteString(text) // Flush returns the error
 		}
 		require.NoError(b, w.Flush())

@@ -1,4 +1,4 @@
-package startlog
+package logline
 
 import (
 	"bufio"
@@ -42,7 +42,7 @@ func isNewestFirst(head []byte) bool {
 	var total, timed, falls, rises int
 	for line := range bytes.Lines(head) {
 		total++
-		at := leadingTime(string(line[:min(len(line), maxEvent)]))
+		at := FirstStamp(line).Second()
 		if at.IsZero() {
 			continue
 		}

@@ -1,4 +1,4 @@
-package startlog
+package logline
 
 import (
 	"testing"
@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-func TestTimeOf(t *testing.T) {
+func TestDatedStamp(t *testing.T) {
 	noon := time.Date(2026, 2, 28, 12, 0, 5, 0, time.UTC)
 	early := noon.Add(-8 * time.Hour)
 	for line, want := range map[string]time.Time{
@@ -23,7 +23,6 @@ func TestTimeOf(t *testing.T) {
 		"2026-02-28 24:00:05 0 [Note]":             {},
 		"no time":                                  {},
 	} {
-		got, _ := timeOf(line)
-		assert.Equal(t, want, got, line)
+		assert.Equal(t, want, DatedStamp([]byte(line)).Second(), line)
 	}
 }
