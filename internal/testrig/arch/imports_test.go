@@ -28,6 +28,10 @@ var rules = []rule{
 	{dir: "parse/galera", ours: []string{"parse"}, theirs: []string{"github.com/twmb/murmur3"}, forbidden: outside},
 	// Blocks of extents are compressed.
 	{dir: "parse/smartengine", ours: []string{"parse"}, theirs: []string{"github.com/klauspost/compress/zstd", "github.com/pierrec/lz4/v4"}, forbidden: outside},
+	// Page compression has six algorithms.
+	{dir: "parse/innodb", ours: []string{"parse", "internal/format/undolog"}, forbidden: outside, theirs: []string{
+		"github.com/anchore/go-lzo", "github.com/klauspost/compress", "github.com/mikelolasagasti/xz", "github.com/pierrec/lz4/v4",
+	}},
 	{dir: "parse/plain", theirs: []string{"golang.org/x/text"}, forbidden: outside},
 	{dir: "parse/sqlite", ours: []string{"parse"}, theirs: []string{"modernc.org/sqlite"}, forbidden: outside},
 	{dir: "parse/hostlayout", ours: []string{"parse"}, theirs: []string{"github.com/goccy/go-yaml"}, forbidden: outside},
@@ -74,6 +78,8 @@ var rules = []rule{
 	{dir: "internal/format/sqltext", ours: []string{"report/escape"}, forbidden: outside},
 	{dir: "internal/feature/replay", ours: []string{"internal", "parse", "report/escape"}, forbidden: outside},
 	{dir: "internal/feature/independence", ours: []string{"internal", "analyze", "parse"}, theirs: []string{"github.com/twmb/murmur3", "golang.org/x/text"}},
+	{dir: "internal/feature/dump", ours: []string{"internal", "analyze", "report/escape"}},
+	{dir: "internal/feature/tablediff", ours: []string{"internal", "analyze"}, theirs: []string{"github.com/twmb/murmur3"}},
 	{dir: "internal/feature/handback", ours: []string{"internal", "analyze", "parse", "report/escape"}},
 
 	{dir: "internal/testrig/schema", ours: []string{"report", "analyze"}, theirs: []string{"github.com/santhosh-tekuri/jsonschema/v6"}},

@@ -1,0 +1,186 @@
+package innodb
+
+import (
+	"cmp"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"iter"
+	"maps"
+	"slices"
+	"sync/atomic"
+)
+
+// ErrEncrypted is the result of reading an encrypted page.
+var ErrEncrypted = errors.New("it is encrypted")
+
+// A Tablespace reads the pages of one tablespace of a Snapshot.
+type Tablespace struct {
+	spaceFiles
+	snapshot *Snapshot
+
+	usedCopy, isAhead atomic.Bool
+}
+
+// Tablespace opens a file. id is the space id that the dictionary has for it, or NoID; it is used if the file
+// does not show one. The file may be empty if the redo log creates it.
+func (s *Snapshot) Tablespace(f File, id uint32) (*Tablespace, error) {
+	var v verifier
+	if err := v.settle(f.At, f.Size); err != nil {
+		return nil, err
+	}
+	t := &Tablespace{spaceFiles: spaceFiles{v.result.Space, []File{f}}, snapshot: s}
+	if !v.result.Guessed {
+		return t, nil
+	}
+	if t.ID == 0 || t.ID == NoID {
+		t.ID = id
+	}
+	if redo := s.redo[t.ID][0]; redo != nil && redo.isFresh {
+		page := make([]byte, s.pageSize)
+		redo.apply(pageID{t.ID, 0}, page, 0)
+		if space, ok := ReadSpace(page); ok {
+			t.Space = space
+			return t, nil
+		}
+	}
+	if v.result.Unknown || v.zeros >= f.Size {
+		return nil, fmt.Errorf("%s has no readable page", f.Name)
+	}
+	if t.Compressed {
+		t.Logical = max(cmp.Or(s.pageSize, t.Logical), t.Physical)
+	}
+	return t, nil
+}
+
+// Format returns the id and the page sizes.
+func (t *Tablespace) Format() Space { return t.Space }
+
+// Name returns that of its first file.
+func (t *Tablespace) Name() string { return t.files[0].Name }
+
+// Size returns the bytes of its files.
+func (t *Tablespace) Size() (n int64) {
+	for _, f := range t.files {
+		n += f.Size
+	}
+	return n
+}
+
+// UsedDoublewrite reports whether a page that was read so far came from the doublewrite buffer.
+func (t *Tablespace) UsedDoublewrite() bool { return t.usedCopy.Load() }
+
+// IsAhead reports whether a page that was read so far is newer than the end of the redo log.
+func (t *Tablespace) IsAhead() bool { return t.isAhead.Load() }
+
+// Numbers lists the pages that are in the files or that the redo log adds.
+func (t *Tablespace) Numbers() iter.Seq[uint32] {
+	return func(yield func(uint32) bool) {
+		stored := uint32(t.Size() / int64(t.Physical))
+		for number := range stored {
+			if !yield(number) {
+				return
+			}
+		}
+		for _, number := range slices.Sorted(maps.Keys(t.snapshot.redo[t.ID])) {
+			if number >= stored && !yield(number) {
+				return
+			}
+		}
+	}
+}
+
+// Read fills page, which has the physical size, with a verified and recovered page. It reverses page
+// compression, but not ROW_FORMAT=COMPRESSED.
+func (t *Tablespace) Read(number uint32, page []byte) error {
+	redo := t.snapshot.redo[t.ID][number]
+	var lsn uint64
+	if redo == nil || !redo.isFresh {
+		if err := t.readStored(number, page); err != nil {
+			return err
+		}
+		if lsn = binary.BigEndian.Uint64(page[offLSN:]); t.snapshot.end != 0 && lsn > t.snapshot.end {
+			t.isAhead.Store(true)
+		}
+	}
+	if redo != nil && !redo.apply(pageID{t.ID, number}, page, lsn) {
+		return errors.New("the redo log does not fit it")
+	}
+	return nil
+}
+
+func (t *Tablespace) readStored(number uint32, page []byte) error {
+	f, at, err := t.read(number, page)
+	switch {
+	case err != nil:
+		clear(page)
+	case at >= f.Size:
+		err = errors.New("the file ends before it")
+	default:
+		err = t.decode(number, page)
+	}
+	if err != nil && !errors.Is(err, ErrEncrypted) && t.restore(number, page) {
+		t.usedCopy.Store(true)
+		return nil
+	}
+	return err
+}
+
+func (t *Tablespace) decode(number uint32, page []byte) error {
+	switch v := t.Check(page, number); {
+	case v.Displaced():
+		return errors.New("another page is in its place")
+	case !v.Good():
+		return errors.New("its checksum is wrong")
+	case v.Kind == Zero:
+		return errors.New("it contains only zeros")
+	case encrypted(v, pageID{t.ID, number}):
+		return ErrEncrypted
+	}
+	return t.decompress(page)
+}
+
+// restore replaces a damaged page with a doublewrite copy that is proven to be current: the log has all
+// changes since the copy, or the remains of the page show its LSN.
+func (t *Tablespace) restore(number uint32, page []byte) bool {
+	trailer := len(page) - 4
+	if t.FullCRC32 {
+		trailer -= 4
+	}
+	remains, _ := ParseHeader(page)
+	lowLSN := uint32(remains.LSN)
+	if remains.Number != number || remains.LSN == 0 {
+		lowLSN = binary.BigEndian.Uint32(page[trailer:])
+	}
+	for _, c := range t.snapshot.copies[number] {
+		isCovered := t.snapshot.checkpoint <= c.lsn && c.lsn <= t.snapshot.end
+		if !isCovered && uint32(c.lsn) != lowLSN {
+			continue
+		}
+		if readFull(c.file, page, c.at) == nil && t.decode(number, page) == nil && binary.BigEndian.Uint32(page[offSpaceID:]) == t.ID {
+			return true
+		}
+	}
+	return false
+}
+
+// Allocation returns a function that looks pages up in the extent descriptors (MariaDB
+// storage/innobase/fsp/fsp0fsp.cc fseg_page_is_allocated). It is fastest for ascending numbers.
+func (t *Tablespace) Allocation() func(number uint32) (isFree, isKnown bool) {
+	const state, unused, free = 20, 0, 1
+	page, loaded, isReadable := make([]byte, t.Physical), uint32(noPage), false
+	extent := extentPages(t.Logical)
+	return func(number uint32) (isFree, isKnown bool) {
+		within := number % uint32(t.Physical)
+		if loaded != number-within {
+			loaded = number - within
+			isReadable = t.Read(loaded, page) == nil
+		}
+		if !isReadable {
+			return false, false
+		}
+		descriptor, bit := page[xdesStart+xdesSize(extent)*int(within/extent):], within%extent*2
+		use := binary.BigEndian.Uint32(descriptor[state:])
+		return use == unused || use == free || descriptor[xdesBitmap+bit/8]>>(bit%8)&1 != 0, true
+	}
+}
