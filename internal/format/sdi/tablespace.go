@@ -41,7 +41,8 @@ func FromTablespace(r io.ReaderAt) (text []byte, id uint64, err error) {
 		return nil, 0, ErrMalformed
 	}
 	// The two records of such a tablespace fit into the root.
-	root := t.page(t.rootNumber(), indexPage)
+	const spaceHeader = 8
+	root := t.page(RootPage(t.page(0, spaceHeader), t.pageSize), indexPage)
 	if root == nil || binary.BigEndian.Uint16(root[levelAt:]) != 0 {
 		return nil, 0, ErrMalformed
 	}
@@ -52,7 +53,7 @@ func FromTablespace(r io.ReaderAt) (text []byte, id uint64, err error) {
 			break
 		}
 		if root[at-5]&deleteMarked == 0 && binary.BigEndian.Uint32(root[at:]) == tableObject {
-			text, err = inflate(t.field(root, at))
+			text, err = Inflate(t.field(root, at))
 			return text, binary.BigEndian.Uint64(root[at+idAt:]), err
 		}
 	}
@@ -68,16 +69,15 @@ func (t tablespace) page(number uint32, kind uint16) []byte {
 	return b
 }
 
-// rootNumber reads the pointer that follows the extent descriptors and the encryption key in
+// RootPage reads the pointer that follows the extent descriptors and the encryption key in
 // the first page (storage/innobase/include/fsp0fsp.ic fsp_header_get_sdi_offset).
-func (t tablespace) rootNumber() uint32 {
-	const spaceHeader, descriptorsAt, encryptionInfo = 8, 150, 115
-	first := t.page(0, spaceHeader)
-	if first == nil {
+func RootPage(first []byte, logicalPageSize int) uint32 {
+	const descriptorsAt, encryptionInfo = 150, 115
+	extent := max(1<<20/logicalPageSize, 64) // pages
+	at := descriptorsAt + (24+extent/4)*(len(first)/extent) + encryptionInfo
+	if at+8 > len(first) {
 		return 0
 	}
-	extent := max(1<<20/t.pageSize, 64) // pages
-	at := descriptorsAt + (24+extent/4)*(t.pageSize/extent) + encryptionInfo
 	return binary.BigEndian.Uint32(first[at+4:])
 }
 
@@ -103,7 +103,8 @@ func (t tablespace) field(page []byte, at int) []byte {
 	return out
 }
 
-func inflate(data []byte) ([]byte, error) {
+// Inflate returns the JSON in the data of a record.
+func Inflate(data []byte) ([]byte, error) {
 	z, err := zlib.NewReader(bytes.NewReader(data))
 	if err != nil {
 		return nil, ErrMalformed
