@@ -79,7 +79,7 @@ func usage(format string, args ...any) error {
 // directories take the time to remove what isn't finished.
 const patience = 2 * time.Second
 
-var writing = []string{"repair", "extract", "bundle", "collect"}
+var writing = []string{"repair", "extract", "dump", "bundle", "collect"}
 
 func firstWord(args []string) string {
 	if len(args) == 0 {
@@ -208,7 +208,7 @@ Supported databases:
 	root.SetHelpCommand(newHelp(env))
 	jobs := []job{
 		{"Recover a cluster", []*cobra.Command{newCollect(env), newAnalyze(env), newPlan(env), newRepair(env)}},
-		{"Get lost data back", []*cobra.Command{newDiff(env), newExtract(env)}},
+		{"Get lost data back", []*cobra.Command{newDiff(env), newExtract(env), newDump(env)}},
 		{"Check a backup", []*cobra.Command{newVerify(env)}},
 		{"Investigate", []*cobra.Command{newBundle(env), newExplain(env), newInspect(env), newRank(env)}},
 	}

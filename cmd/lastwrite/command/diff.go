@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/cowsql"
 	"github.com/lastwrite/lastwrite/analyze/galera"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/systems"
@@ -26,6 +27,9 @@ type diffOptions struct {
 	Nodes []string
 	Rows  bool
 	Limit int
+
+	Tables   bool
+	Patterns []string // of the tables
 }
 
 func newDiff(env Env) *cobra.Command {
@@ -42,7 +46,9 @@ at the end of each log, and counts the rows that differ.
 
 For Galera it compares state UUIDs, positions, and the gcaches seqno by seqno:
 the first write set that differs, the write sets that only one node committed,
-and whether each would join the other by IST or SST.
+and whether each would join the other by IST or SST. With --tables it compares
+the rows of two stopped nodes instead. Differences that the write sets between
+their positions explain do not count.
 
 For Manticore it compares every replication cluster that both hosts belong to:
 state UUIDs, seqnos, each table's binlog by TID and content, and the gcaches. It
@@ -59,6 +65,7 @@ or archives with one node each. For a path with several nodes, choose two with
 Rows may contain secrets, so they are shown only with --rows (cowsql, dqlite and
 Galera). The exit status is 1 if anything differs.`,
 		Example: `  lastwrite diff n1 n2
+  lastwrite diff db1 db2 --tables --rows    # Galera: the rows that diverged
   lastwrite diff backup.tar.zst --node n1 --node n3 -o json
   lastwrite diff old=/backup/n1 new=/srv/n1 --rows --limit 5
   lastwrite diff node1 objectstore          # WeSQL: entries not yet archived`,
@@ -81,9 +88,13 @@ Galera). The exit status is 1 if anything differs.`,
 	o.offer(cmd.Flags(), "text", "json")
 	cmd.Flags().StringArrayVar(&o.Nodes, "node", nil, "compare the node with this `NAME`, if a path contains several (use it twice)")
 	cmd.Flags().BoolVar(&o.Rows, "rows", false, "show the rows that differ, which may contain secrets")
+	cmd.Flags().BoolVar(&o.Tables, "tables", false, "Galera: compare the rows of all tables")
+	cmd.Flags().StringArrayVar(&o.Patterns, "table", nil, "Galera: compare the rows of this `DB.TABLE`; * and ? are wildcards (repeatable)")
 	cmd.Flags().IntVar(&o.Limit, "limit", 20, "show at most `N` entries, rows and tables in each list; 0 for all")
 	return cmd
 }
+
+const diffSchema = "lastwrite.diff/2"
 
 // A diffDocument is what diff prints.
 type diffDocument struct {
@@ -92,16 +103,20 @@ type diffDocument struct {
 	System string      `json:"system"`
 	Equal  bool        `json:"identical"` // nothing that counts differs
 	analyze.Difference
+
+	ofTables bool // each section compares the rows of a table
 }
 
 func diff(ctx context.Context, env Env, args []string, o *diffOptions) error {
+	o.Tables = o.Tables || o.Patterns != nil
+	o.noDigests = o.Tables
 	a, err := analyse(ctx, env, arguments(args), &o.inputOptions)
 	if err != nil {
 		return err
 	}
 	defer a.close()
-	if o.Rows {
-		if err := a.wantFiles("diff --rows"); err != nil {
+	if o.Rows || o.Tables {
+		if err := a.wantFiles(prose.Either(o.Tables, "diff --tables", "diff --rows")); err != nil {
 			return err
 		}
 	}
@@ -139,6 +154,11 @@ func (a *analysis) compare(ctx context.Context, env Env, nodes [2]*analyze.Node,
 		return nil, usage("%s is a %s node and %s is a %s node: they cannot be compared", x.Name, x.System, y.Name, y.System)
 	}
 	_, rebuilds := cowsql.ViewOf(x)
+	if o.Tables && !rebuilds {
+		return a.compareTables(ctx, env, nodes, o)
+	} else if o.Patterns != nil {
+		return nil, usage("--table is for Galera; of cowsql and dqlite nodes, diff compares all tables")
+	}
 	if o.Rows && !rebuilds && x.System != (galera.System{}).Name() {
 		return nil, usage("--rows supports only cowsql, dqlite and Galera; these are %s nodes", x.System)
 	}
@@ -173,7 +193,7 @@ func (a *analysis) compare(ctx context.Context, env Env, nodes [2]*analyze.Node,
 			side.Facts.Add("finding", f.ID, "error: %s (%s)", f.Title, f.ID)
 		}
 	}
-	return report.Complete(&diffDocument{"lastwrite.diff/2", reportTool(), x.System, found.Identical(), *found}), nil
+	return report.Complete(&diffDocument{Schema: diffSchema, Tool: reportTool(), System: x.System, Equal: found.Identical(), Difference: *found}), nil
 }
 
 func reportTool() report.Tool { return report.Tool{Name: "lastwrite", Version: Version()} }

@@ -43,6 +43,9 @@ func (d *diffDocument) text(p printer, limit int) {
 			equal++
 		case limit > 0 && shown == limit:
 			left++
+		case d.ofTables:
+			shown++
+			d.tableSection(p, s)
 		default:
 			shown++
 			d.section(p, s)
@@ -54,7 +57,7 @@ func (d *diffDocument) text(p printer, limit int) {
 	if left > 0 {
 		p.para(0, "%s more differ (--limit).", prose.Count(left, "section"))
 	}
-	if equal > 0 {
+	if equal > 0 && !d.ofTables { // their verdict counts them
 		p.para(0, "%s without a difference.", prose.Count(equal, "section"))
 	}
 	for _, f := range d.Facts {

@@ -1,0 +1,94 @@
+package galera
+
+import (
+	"context"
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/parse/innodb"
+)
+
+// Storage is the open InnoDB of a data directory.
+type Storage struct {
+	*innodb.Snapshot
+	FS fs.FS
+	// Files maps names relative to the data directory to paths in FS. It includes the files that links lead to.
+	Files   map[string]string
+	Absent  []string // links to databases that were not provided
+	Stale   []string // the files that lack changes from before the checkpoint
+	IsMySQL bool     // MySQL 8
+
+	engine *engineFiles
+}
+
+// OpenStorage opens the data directory of a node. The result is nil if it is no database node of this family.
+func OpenStorage(ctx context.Context, n *analyze.Node) (*Storage, error) {
+	m, ok := n.Model.(*model)
+	if !ok || m.Arbitrator {
+		return nil, nil
+	}
+	return m.openStorage(ctx)
+}
+
+// OpenDataDirectory is OpenStorage for a directory that shows no sign of Galera.
+func OpenDataDirectory(ctx context.Context, fsys fs.FS, data string) (*Storage, error) {
+	tree, err := analyze.NewTree(ctx, fsys)
+	if err != nil {
+		return nil, err
+	}
+	m := &model{FS: fsys, Data: data, Tree: tree}
+	m.Layout = readLayout(fsys, data, percona)
+	m.findBackup()
+	m.linkPlaces()
+	return m.openStorage(ctx)
+}
+
+// Close closes the files.
+func (s *Storage) Close() { s.engine.close() }
+
+func (m *model) openStorage(ctx context.Context) (*Storage, error) {
+	f, err := m.openEngine()
+	s := &Storage{FS: m.FS, Files: map[string]string{}, IsMySQL: len(f.Dictionary) > 0, engine: f}
+	settled := int64(-1)
+	if m.Engine != nil {
+		settled, s.Stale = m.Engine.Settled, slices.Clone(m.Engine.Older)
+	}
+	o := innodb.Options{PageSize: int(m.Layout.Server.PageSize.V), Release: m.release(), Histories: m.namedHistories(), LogKeys: m.keys}
+	o.Resolve = (&resolver{model: m, position: &settled}).resolve
+	hasNoLog := len(f.Log) == 0 || f.Log[0].Size == 0
+	isPrepared := hasNoLog && m.Backup != nil && m.Backup.Prepared
+	if hasNoLog && m.View != nil { // see emptiedLog
+		f.Log = nil
+	}
+	if err == nil {
+		s.Snapshot, err = innodb.OpenSnapshot(ctx, f.Files, o, isPrepared)
+	}
+	if err != nil {
+		s.Close()
+		return nil, err
+	}
+	m.listFiles(s)
+	return s, nil
+}
+
+func (m *model) listFiles(s *Storage) {
+	for name := range m.sizes() {
+		s.Files[name] = m.Layout.data(name)
+	}
+	for _, p := range m.Layout.Places {
+		switch {
+		case p.Holds == aTable && p.Given != "":
+			s.Files[strings.Replace(p.Link, ".isl", ".ibd", 1)] = p.Given
+		case p.Holds != aDatabase:
+		case p.Given == "":
+			s.Absent = append(s.Absent, p.Link)
+		default:
+			for _, name := range m.in(p.Given) {
+				s.Files[path.Join(p.Link, name)] = path.Join(p.Given, name)
+			}
+		}
+	}
+}

@@ -1,0 +1,83 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/feature/tablediff"
+	"github.com/lastwrite/lastwrite/internal/feature/tables"
+	"github.com/lastwrite/lastwrite/report"
+	"github.com/lastwrite/lastwrite/report/escape"
+)
+
+// compareTables compares the committed rows of two Galera nodes.
+func (a *analysis) compareTables(ctx context.Context, env Env, nodes [2]*analyze.Node, o *diffOptions) (*diffDocument, error) {
+	r := tablediff.Request{Selection: tables.NewSelection(o.Patterns), TempDir: env.TempDir}
+	r.Progress = func(table string) tablediff.Progress { return newProgress(env, escape.Text(table), &o.inputOptions) }
+	if o.Rows {
+		r.ShownRows = cmp.Or(o.Limit, math.MaxInt)
+	}
+	d := &diffDocument{Schema: diffSchema, Tool: reportTool(), System: nodes[0].System, Equal: true, ofTables: true}
+	for i, side := range []*analyze.Side{&d.A, &d.B} {
+		n := nodes[i]
+		storage, err := galera.OpenStorage(ctx, n)
+		if err != nil {
+			return nil, &exit{ExitIncomplete, err}
+		} else if storage == nil {
+			return nil, usage("--tables supports Galera, cowsql and dqlite; %s has none of their databases", n.Name)
+		}
+		defer storage.Close()
+		if storage.Unrecovered != "" {
+			return nil, &exit{ExitIncomplete, fmt.Errorf("the rows of %s are not known: %s", n.Name, storage.Unrecovered)}
+		}
+		if r.Sides[i], err = tables.Open(ctx, n.Name, storage); err != nil {
+			return nil, err
+		}
+		side.Name, side.Path = n.Name, n.Path
+		side.Facts.Add("position", storage.Position, "position %s", storage.Position)
+		for _, doubt := range r.Sides[i].Doubts {
+			side.Facts.Add("doubt", doubt, "WARNING: %s", doubt)
+			d.Equal = false
+		}
+	}
+	r.Gap = tablediff.GapBetween(r.Sides, nodes, a.nodes())
+	compared, err := tablediff.Compare(ctx, r)
+	if unmatched := r.Selection.Unmatched(); unmatched != nil {
+		return nil, &exit{ExitUsage, unmatched}
+	} else if err != nil {
+		return nil, &exit{ExitIncomplete, err}
+	}
+	d.Sections = tablediff.Sections(compared, [2]string{d.A.Name, d.B.Name})
+	d.Equal = d.Equal && (len(d.Sections) == 0 || d.Identical())
+	d.Facts.Add("gap", "", "%s", r.Gap.Text)
+	d.Facts.Add("tables", len(compared), "%s", tablediff.Verdict(compared, d.Sections))
+	if !o.Rows && slices.ContainsFunc(compared, func(t *tablediff.Table) bool { return t.ChangedAt == 0 && t.Differences() > 0 }) {
+		d.Facts.Add("hint", "--rows", "Add --rows to see the rows.")
+	}
+	return report.Complete(d), nil
+}
+
+// tableSection prints rows unwrapped, so that they can be copied.
+func (d *diffDocument) tableSection(p printer, s *analyze.Section) {
+	words := map[analyze.Relation]string{analyze.Diverged: "DIVERGED", analyze.Undecided: "undecided", analyze.Apart: "not compared"}
+	p.line("")
+	p.para(0, "%s: %s; %s.", s.Title, cmp.Or(words[s.History], "no divergence"), s.Reason)
+	for _, f := range s.Facts {
+		if f.Text != "" {
+			p.para(2, "%s", f.Text)
+		}
+	}
+	for _, pair := range s.Differences {
+		p.line("  - %s: %s", d.A.Name, cmp.Or(pair.A, "no such row"))
+		p.line("    %s: %s", d.B.Name, cmp.Or(pair.B, "no such row"))
+	}
+	if all, shown := s.Different+s.Unknown, uint64(len(s.Differences)); shown > 0 && all > shown {
+		p.line("  and %s more (--limit)", prose.Number(all-shown))
+	}
+}

@@ -1,0 +1,165 @@
+package command
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/feature/dump"
+	"github.com/lastwrite/lastwrite/internal/feature/tables"
+	"github.com/lastwrite/lastwrite/repair"
+	"github.com/lastwrite/lastwrite/report/escape"
+)
+
+// shownLosses is how many lost key ranges of a table the terminal shows.
+const shownLosses = 20
+
+type dumpOptions struct {
+	inputOptions
+	Node        string
+	Tables      []string
+	Format      string
+	Out         string
+	Definition  string
+	List        bool
+	Unrecovered bool
+}
+
+func newDump(env Env) *cobra.Command {
+	o := &dumpOptions{}
+	cmd := &cobra.Command{
+		Use:   "dump [NAME=]PATH [OTHER_NODE...]",
+		Short: "Write the tables of a dead node or a backup as SQL",
+		Long: `dump writes CREATE TABLE and the rows of each table, without a server.
+
+PATH is a data directory, a backup or an archive of MariaDB 10.5 to 11.8, of
+MySQL 8, or of a cowsql or dqlite node. It can also be one .ibd file.
+
+The rows are those that the server would show after its recovery. For a crashed
+MariaDB node or an unprepared backup, dump applies the redo log in memory and
+leaves uncommitted changes out. Where that is not possible it stops, unless you
+pass --unrecovered.
+
+A damaged page does not end the dump. The lost key ranges are listed, with the
+number of rows that each OTHER_NODE has in them. Encrypted tables and other
+engines are skipped. The databases mysql and sys are dumped only if --table
+names them.
+
+The summary goes to standard error. The exit status is 1 if a table was skipped,
+or if rows are lost or in doubt.`,
+		Example: `  lastwrite dump db1 --list
+  lastwrite dump backup.tar.zst --table shop.orders | mariadb
+  lastwrite dump db1 db2 --table 'shop.*' --out tables
+  lastwrite dump shop/orders.ibd --format jsonl`,
+		Args: atLeast(1, "a path"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := o.check(args); err != nil {
+				return err
+			}
+			return dumpTables(cmd.Context(), env, args, o)
+		},
+	}
+	o.addFlags(cmd.Flags())
+	unlisted(cmd, "lost", "server", "host", "running")
+	cmd.Flags().StringVar(&o.Node, "node", "", "dump the node with this `NAME`, if PATH contains several")
+	cmd.Flags().StringArrayVar(&o.Tables, "table", nil, "dump only this `DB.TABLE`; * and ? are wildcards (repeatable)")
+	cmd.Flags().StringVar(&o.Format, "format", string(dump.SQL), "write the rows as `KIND`: sql or jsonl")
+	cmd.Flags().StringVar(&o.Out, "out", "", "write one file for each table into this new `DIR` (default: standard output)")
+	cmd.Flags().StringVar(&o.Definition, "definition", "", "the .frm or CREATE TABLE `FILE` for one .ibd file of MariaDB (default: the .frm beside it)")
+	cmd.Flags().BoolVar(&o.List, "list", false, "print the tables and their sizes, and no rows")
+	cmd.Flags().BoolVar(&o.Unrecovered, "unrecovered", false, "read the pages as they are if the log cannot be applied")
+	return cmd
+}
+
+func (o *dumpOptions) check(args []string) error {
+	switch {
+	case o.Format != string(dump.SQL) && o.Format != string(dump.JSONL):
+		return usage("--format %s: must be sql or jsonl", o.Format)
+	case o.List && o.Out != "":
+		return usage("--list writes no files and cannot be combined with --out")
+	case o.Out != "":
+		return checkOutput(o.Out, args)
+	}
+	return nil
+}
+
+func dumpTables(ctx context.Context, env Env, args []string, o *dumpOptions) error {
+	in := &dumpInput{env: env, options: o, selection: tables.NewSelection(o.Tables)}
+	defer in.close()
+	source, err := in.open(ctx, arguments(args))
+	if err != nil {
+		return err
+	}
+	if err := in.selection.Unmatched(); err != nil {
+		return usage("%w\nto see the tables, use --list instead of --table", err)
+	}
+	isComplete := true
+	if o.List {
+		err = listTables(ctx, printer{env.Stdout}, source)
+	} else {
+		isComplete, err = in.write(ctx, source)
+	}
+	switch {
+	case err != nil:
+		return err
+	case in.isIncomplete():
+		in.analysis.complain(env.Stderr, o.Quiet)
+		return &exit{ExitIncomplete, nil}
+	case !isComplete:
+		return &exit{ExitFindings, nil}
+	}
+	return nil
+}
+
+func (in *dumpInput) write(ctx context.Context, source *dump.Source) (isComplete bool, err error) {
+	o := in.options
+	job := dump.Job{Source: source, Format: dump.Format(o.Format)}
+	job.Progress = func(table string) dump.Progress { return newProgress(in.env, escape.Text(table), &o.inputOptions) }
+	var summary *dump.Summary
+	if o.Out == "" {
+		summary, err = job.WriteStream(ctx, in.env.Stdout)
+	} else {
+		err = repair.NewDir(o.Out, func(dir string) (err error) {
+			if summary, err = job.WriteFiles(ctx, dir); err != nil {
+				return fmt.Errorf("%s was not written: %w", o.Out, err)
+			}
+			var text strings.Builder
+			printLines(printer{&text}, summary.Lines(0))
+			return writeNew(filepath.Join(dir, summaryFile), []byte(text.String()))
+		})
+	}
+	if err != nil {
+		return false, err
+	}
+	if !o.Quiet || !summary.IsComplete() {
+		printLines(printer{in.env.Stderr}, summary.Lines(shownLosses))
+	}
+	return summary.IsComplete(), in.unchanged(ctx)
+}
+
+func printLines(p printer, lines []string) {
+	for _, line := range lines {
+		p.line("%s", line)
+	}
+}
+
+func listTables(ctx context.Context, p printer, source *dump.Source) error {
+	shown := func(bytes int64) string { return prose.Either(bytes > 0, prose.Size(bytes), "-") }
+	p.line("%s of %s", prose.Count(len(source.Tables), "table"), source.Header.Title)
+	p.line("%9s %9s  %s", "row data", "files", "table")
+	for _, e := range source.Tables {
+		size, err := e.Size(ctx)
+		if ctx.Err() != nil {
+			return ctx.Err()
+		}
+		p.line("%9s %9s  %s%s", shown(size.Rows), shown(size.Files), e.Name(), prose.If(err != nil, "  (cannot be dumped: %v)", err))
+	}
+	for _, warning := range source.Header.Warnings {
+		p.para(0, "WARNING: %s", warning)
+	}
+	return nil
+}

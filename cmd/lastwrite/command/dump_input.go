@@ -1,0 +1,229 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/feature/dump"
+	"github.com/lastwrite/lastwrite/internal/feature/rebuild"
+	"github.com/lastwrite/lastwrite/internal/feature/tables"
+	"github.com/lastwrite/lastwrite/internal/format/frm"
+	"github.com/lastwrite/lastwrite/internal/input/source"
+)
+
+// A dumpInput finds what to dump: a node, a data directory without Galera, or tablespace files.
+type dumpInput struct {
+	env       Env
+	options   *dumpOptions
+	selection *tables.Selection
+	analysis  *analysis // nil for a single file
+	node      *analyze.Node
+	closers   []func()
+}
+
+func (in *dumpInput) close() {
+	for _, release := range slices.Backward(in.closers) {
+		release()
+	}
+}
+
+func (in *dumpInput) open(ctx context.Context, args []argument) (*dump.Source, error) {
+	o := in.options
+	if slices.ContainsFunc(args, func(a argument) bool { return filepath.Ext(a.path) == ".ibd" }) {
+		return in.openTablespace(ctx, args)
+	} else if o.Definition != "" {
+		return nil, usage("--definition is for one .ibd file")
+	}
+	o.noDigests = true
+	a, err := analyse(ctx, in.env, args, &o.inputOptions)
+	if err != nil {
+		return nil, err
+	}
+	in.analysis, in.closers = a, append(in.closers, a.close)
+	candidates := lists.Where(a.nodes(), func(n *analyze.Node) bool { return n.Name == o.Node || o.Node == "" && a.inputs[n.Input].argument == 0 })
+	switch names := strings.Join(lists.Map(a.nodes(), nodeName), ", "); {
+	case len(candidates) > 1:
+		return nil, usage("%s contains several nodes; choose one with --node: %s", args[0].path, names)
+	case len(candidates) == 1:
+		in.node = candidates[0]
+	case o.Node != "":
+		return nil, usage("--node %s: the available nodes are %s", o.Node, names)
+	}
+	if in.node != nil && isRaftNode(in.node) {
+		return in.openRaft(ctx)
+	}
+	if err := a.wantFiles("dump"); err != nil {
+		return nil, err
+	}
+	return in.openInnoDB(ctx)
+}
+
+func (in *dumpInput) openInnoDB(ctx context.Context) (_ *dump.Source, err error) {
+	var c *tables.Catalog
+	if in.node != nil {
+		c, err = in.catalogOf(ctx, in.node)
+	} else {
+		c, err = in.unrecognizedCatalog(ctx, in.analysis.inputs[0])
+	}
+	switch {
+	case err != nil:
+		return nil, &exit{ExitIncomplete, err}
+	case c == nil:
+		return nil, usage("dump reads MariaDB, MySQL, cowsql and dqlite; %s is a node of %s", in.node.Name, in.node.Product)
+	case c.Snapshot.Unrecovered != "" && !in.options.Unrecovered && !in.options.List:
+		return nil, &exit{ExitIncomplete, fmt.Errorf("%s: %s\nto read the pages as they are, with missing, outdated or uncommitted rows, add --unrecovered",
+			c.Node, c.Snapshot.Unrecovered)}
+	}
+	return dump.FromInnoDB(c, in.selection, sync.OnceValues(func() ([]*tables.Catalog, error) { return in.peers(ctx) })), nil
+}
+
+// catalogOf returns nil for a node without InnoDB tables.
+func (in *dumpInput) catalogOf(ctx context.Context, n *analyze.Node) (*tables.Catalog, error) {
+	storage, err := galera.OpenStorage(ctx, n)
+	if storage == nil {
+		return nil, err
+	}
+	in.closers = append(in.closers, storage.Close)
+	return tables.Open(ctx, n.Name, storage)
+}
+
+func (in *dumpInput) peers(ctx context.Context) (peers []*tables.Catalog, err error) {
+	for _, n := range in.analysis.nodes() {
+		if n == in.node {
+			continue
+		}
+		if c, err := in.catalogOf(ctx, n); err != nil {
+			printer{in.env.Stderr}.line("%s was not searched for the lost rows: %s", n.Name, err)
+		} else if c != nil {
+			peers = append(peers, c)
+		}
+	}
+	return peers, ctx.Err()
+}
+
+// unrecognizedCatalog reads the only data directory in an input that has no node, or else its tablespace files.
+func (in *dumpInput) unrecognizedCatalog(ctx context.Context, from *input) (*tables.Catalog, error) {
+	tree, err := analyze.NewTree(ctx, from.FS())
+	if err != nil {
+		return nil, err
+	}
+	name, files := cmp.Or(from.name, from.Base()), slices.Sorted(maps.Keys(tree.Sizes))
+	switch system := lists.Where(files, func(file string) bool { return path.Base(file) == "ibdata1" }); {
+	case len(system) > 1:
+		return nil, fmt.Errorf("%s contains several data directories; pass one of them", from.Path())
+	case len(system) == 1:
+		storage, err := galera.OpenDataDirectory(ctx, from.FS(), path.Dir(system[0]))
+		if err != nil {
+			return nil, err
+		}
+		in.closers = append(in.closers, storage.Close)
+		return tables.Open(ctx, name, storage)
+	case slices.ContainsFunc(files, func(file string) bool { return path.Ext(file) == ".ibd" }):
+		return tables.OpenFiles(ctx, name, from.FS(), files, nil)
+	}
+	return nil, in.analysis.nothing()
+}
+
+// openTablespace opens one .ibd file. Its definition may be a second argument.
+func (in *dumpInput) openTablespace(ctx context.Context, args []argument) (*dump.Source, error) {
+	paths := lists.Map(args, func(a argument) string { return a.path })
+	if in.options.Definition != "" {
+		paths = append(paths, in.options.Definition)
+	}
+	others := lists.Where(paths, func(p string) bool { return filepath.Ext(p) != ".ibd" })
+	if len(others) > 1 || len(paths)-len(others) > 1 {
+		return nil, usage("pass one .ibd file and its definition, or the directory that has several")
+	}
+	file := lists.First(paths, func(p string) bool { return filepath.Ext(p) == ".ibd" })
+	table, _, _ := strings.Cut(strings.TrimSuffix(filepath.Base(file), ".ibd"), "#") // a partition
+	definition, err := readDefinition(append(others, filepath.Join(filepath.Dir(file), table+".frm"))[0])
+	if err != nil && (len(others) > 0 || !errors.Is(err, fs.ErrNotExist)) { // MySQL 8 needs none
+		return nil, &exit{ExitUsage, err}
+	}
+	tree, err := source.OpenFile(file, file, source.Options{TempDir: in.env.TempDir})
+	if err != nil {
+		return nil, &exit{ExitUsage, err}
+	}
+	in.closers = append(in.closers, func() { tree.Close() })
+	c, err := tables.OpenFiles(ctx, filepath.Base(file), tree.FS(), []string{filepath.Base(file)}, definition)
+	if err != nil {
+		return nil, &exit{ExitIncomplete, err}
+	} else if len(c.Entries) == 0 {
+		return nil, &exit{ExitIncomplete, fmt.Errorf("%s defines no table of its own; pass its directory", file)}
+	}
+	return dump.FromInnoDB(c, in.selection, func() ([]*tables.Catalog, error) { return nil, nil }), nil
+}
+
+func readDefinition(file string) ([]byte, error) {
+	f, err := os.Open(file)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	return io.ReadAll(io.LimitReader(f, frm.MaxSize))
+}
+
+// openRaft rebuilds the databases of a cowsql or dqlite node in a temporary directory.
+func (in *dumpInput) openRaft(ctx context.Context) (*dump.Source, error) {
+	if err := in.analysis.openFiles(ctx, in.env, "dump", nil); err != nil {
+		return nil, err
+	}
+	n, err := in.analysis.raftNode(in.node.Name)
+	if err != nil {
+		return nil, err
+	}
+	index := rebuild.End(n.view)
+	if index == 0 {
+		return nil, &exit{ExitIncomplete, fmt.Errorf("%s has neither a log entry nor a snapshot, so there is no database to dump", n.Name)}
+	}
+	dir, err := os.MkdirTemp(in.env.TempDir, "lastwrite-dump-")
+	if err != nil {
+		return nil, err
+	}
+	in.closers = append(in.closers, func() { os.RemoveAll(dir) })
+	progress := newProgress(in.env, "rebuilding", &in.options.inputOptions)
+	progress.Start(0)
+	defer progress.Done()
+	state, err := rebuild.At(ctx, n.view, index, dir, rebuild.Options{Salvage: in.options.Unrecovered, Read: progress.Add})
+	if _, isMissing := errors.AsType[*rebuild.MissingError](err); isMissing {
+		err = fmt.Errorf("%w\nto read the remaining data, which may be inconsistent, add --unrecovered", err)
+	}
+	if err != nil {
+		return nil, &exit{ExitIncomplete, fmt.Errorf("%s: %w", n.Name, err)}
+	}
+	s, closeAll := dump.FromSQLite(ctx, n.Name, state, dir, in.selection)
+	in.closers = append(in.closers, closeAll)
+	return s, nil
+}
+
+// isIncomplete reports whether files of the inputs could not be read. That no node was recognized does not count.
+func (in *dumpInput) isIncomplete() bool {
+	if in.analysis == nil {
+		return false
+	}
+	result := in.analysis.result
+	result.Empty = slices.DeleteFunc(result.Empty, func(p string) bool { return p == in.analysis.inputs[0].Path() })
+	_, isIncomplete := notes(in.analysis.inputs, result)
+	return isIncomplete
+}
+
+func (in *dumpInput) unchanged(ctx context.Context) (err error) {
+	for i := 0; in.analysis != nil && i < len(in.analysis.inputs) && err == nil; i++ {
+		err = in.analysis.inputs[i].unchanged(ctx)
+	}
+	return err
+}

@@ -1,0 +1,227 @@
+// Package dump writes the definitions and rows of tables as SQL or as JSON lines.
+package dump
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/internal/feature/tables"
+	"github.com/lastwrite/lastwrite/internal/format/frm"
+	"github.com/lastwrite/lastwrite/report/escape"
+)
+
+// A Format is the syntax of a dump, and the extension of its files.
+type Format string
+
+// The formats.
+const (
+	SQL   Format = "sql"
+	JSONL Format = "jsonl"
+)
+
+// A Source is a node whose selected tables can be dumped.
+type Source struct {
+	Header Header
+	Tables []Entry
+
+	prologue, epilogue string // of each SQL file
+}
+
+// A Header says which state of a node the rows are.
+type Header struct {
+	Node     string   `json:"node"`
+	UUID     string   `json:"uuid,omitempty"`
+	Seqno    *int64   `json:"seqno,omitempty"`
+	Index    uint64   `json:"index,omitempty"` // of a Raft log
+	Title    string   `json:"title"`           // the node and its position
+	Notes    []string `json:"notes,omitempty"`
+	Warnings []string `json:"warnings,omitempty"` // why any row may be wrong
+}
+
+// An Entry is a table that is not open yet.
+type Entry struct {
+	Database, Table string
+
+	open func(context.Context) (table, error) // the error is why it is skipped
+}
+
+// Name returns database.table.
+func (e Entry) Name() string { return strings.TrimPrefix(e.Database+"."+e.Table, ".") }
+
+type table interface {
+	size() Size
+	write(ctx context.Context, out *output, progress func(int64)) (*tables.Result, error)
+	Close()
+}
+
+// A Size has the bytes of the pages with rows, and of the files with indexes and off-page values; 0 if the file is shared.
+type Size struct{ Rows, Files int64 }
+
+// Size opens the table. The error says why it cannot be dumped.
+func (e Entry) Size(ctx context.Context) (Size, error) {
+	t, err := e.open(ctx)
+	if err != nil {
+		return Size{}, err
+	}
+	defer t.Close()
+	return t.size(), nil
+}
+
+// A Progress shows how far the current table is.
+type Progress interface {
+	Start(total int64)
+	Add(n int64)
+	Done()
+}
+
+// A Job writes the tables of a source.
+type Job struct {
+	*Source
+	Format   Format
+	Progress func(table string) Progress
+}
+
+// WriteStream writes all tables to w.
+func (j Job) WriteStream(ctx context.Context, w io.Writer) (*Summary, error) {
+	out := j.begin(w)
+	summary, err := j.each(ctx, func(_ Entry, write func(*output) error) error { return write(out) })
+	if err != nil {
+		return nil, err
+	}
+	for _, outcome := range summary.Tables {
+		if outcome.Skipped != "" {
+			out.record("skipped", outcome, outcome.Lines(0)...)
+		}
+	}
+	return summary, j.end(out)
+}
+
+// WriteFiles writes one file for each table into dir. Each loads by itself.
+func (j Job) WriteFiles(ctx context.Context, dir string) (*Summary, error) {
+	return j.each(ctx, func(e Entry, write func(*output) error) error {
+		f, err := j.create(dir, e)
+		if err != nil {
+			return err
+		}
+		out := j.begin(f)
+		return cmp.Or(write(out), j.end(out), f.Sync(), f.Close())
+	})
+}
+
+// create adds a digest to a name that is too long, or that differs from another only in case where the file system ignores that.
+func (j Job) create(dir string, e Entry) (*os.File, error) {
+	const maxName = 200
+	open := func(name string) (*os.File, error) {
+		return os.OpenFile(filepath.Join(dir, name+"."+string(j.Format)), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	}
+	name := strings.TrimPrefix(frm.FileName(e.Database)+"."+frm.FileName(e.Table), ".")
+	if len(name) <= maxName {
+		if f, err := open(name); !errors.Is(err, fs.ErrExist) {
+			return f, err
+		}
+	}
+	return open(fmt.Sprintf("%.*s-%.4x", maxName, name, sha256.Sum256([]byte(name))))
+}
+
+func (j Job) each(ctx context.Context, into func(Entry, func(*output) error) error) (*Summary, error) {
+	summary := &Summary{Header: j.Header}
+	for _, e := range j.Tables {
+		outcome := Outcome{Table: e.Name()}
+		var err error
+		if t, reason := e.open(ctx); reason != nil {
+			outcome.Skipped = reason.Error()
+		} else {
+			err = into(e, func(out *output) error { return j.writeTable(ctx, out, t, &outcome) })
+			t.Close()
+		}
+		if err = cmp.Or(ctx.Err(), err); err != nil {
+			return nil, fmt.Errorf("%s: %w", e.Name(), err)
+		}
+		summary.Tables = append(summary.Tables, outcome)
+	}
+	return summary, nil
+}
+
+func (j Job) writeTable(ctx context.Context, out *output, t table, outcome *Outcome) error {
+	progress := j.Progress(outcome.Table)
+	progress.Start(t.size().Rows)
+	defer progress.Done()
+	out.table = outcome.Table
+	result, err := t.write(ctx, out, progress.Add)
+	if err != nil {
+		return err
+	}
+	outcome.Rows, outcome.Losses, outcome.Warnings, outcome.Notes = result.Rows, result.Losses, result.Doubts, result.Notes
+	out.record("result", outcome, append(outcome.Lines(0), outcome.total())...)
+	return nil
+}
+
+func (j Job) begin(w io.Writer) *output {
+	out := &output{Writer: bufio.NewWriterSize(w, 64<<10), format: j.Format}
+	header := struct {
+		Schema string `json:"schema"`
+		Header
+	}{"lastwrite.dump/1", j.Header}
+	out.record("header", header, append([]string{"lastwrite dump of " + j.Header.Title}, j.Header.lines()...)...)
+	out.sql("%s", j.prologue)
+	return out
+}
+
+func (j Job) end(out *output) error {
+	out.sql("%s", j.epilogue)
+	out.record("end", true, "End of the dump.")
+	return out.Flush()
+}
+
+// An output keeps its first error until it is flushed.
+type output struct {
+	*bufio.Writer
+	format Format
+	table  string // that is being written
+}
+
+// sql writes text that only the SQL format has.
+func (o *output) sql(format string, args ...any) {
+	if o.format == SQL {
+		fmt.Fprintf(o, format, args...)
+	}
+}
+
+// record writes a JSON line with one key, or SQL comments.
+func (o *output) record(key string, value any, comments ...string) {
+	if o.format == JSONL {
+		fmt.Fprintf(o, "%s\n", toJSON(map[string]any{key: value}))
+	}
+	for _, line := range comments {
+		o.sql("-- %s\n", escape.Text(line))
+	}
+}
+
+func (o *output) definition(create string) {
+	o.record("definition", map[string]string{"table": o.table, "sql": create})
+	o.sql("%s;\n", create)
+}
+
+// jsonPrefixes returns the start of a row's line, and the text before the value of each column. "}}" ends the line.
+func (o *output) jsonPrefixes(columns []string) (start string, prefixes []string) {
+	separator := ""
+	for _, name := range columns {
+		prefixes, separator = append(prefixes, fmt.Sprintf("%s%s:", separator, toJSON(name))), ","
+	}
+	return fmt.Sprintf(`{"table":%s,"row":{`, toJSON(o.table)), prefixes
+}
+
+func toJSON(value any) []byte {
+	text, _ := json.Marshal(value) // strings and finite numbers always encode
+	return text
+}

@@ -1,0 +1,58 @@
+package handback
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/format/ddl"
+	"github.com/lastwrite/lastwrite/internal/format/rowlog"
+)
+
+// A ChangeVisitor receives what transactions did to tables.
+type ChangeVisitor interface {
+	Row(table *rowlog.TableMap, change *rowlog.Change)
+	// Statement names a table or a database whose definition or rows a statement may have changed.
+	Statement(target ddl.Name, seqno int64)
+	// Unknown says why some changes cannot be read.
+	Unknown(reason string)
+}
+
+// VisitChanges reads the transactions of r.Node from the seqno r.From to the seqno r.To.
+func VisitChanges(ctx context.Context, r Request, v ChangeVisitor) error {
+	x := &Extraction{decoder: newDecoder()}
+	defer x.Close()
+	x.decoder.mysql = r.Node.IsMySQL
+	h, err := newHistory(r.Node, r.All, &x.files, x.decoder)
+	if err != nil {
+		return err
+	}
+	var change rowlog.Change
+	return h.walk(ctx, r.From.Seqno, r.To.Seqno, func(rec *record) error {
+		if rec.kind == gap {
+			v.Unknown(fmt.Sprintf("%s cannot be read: %s", prose.Range("seqno", rec.first, rec.last), rec.reason))
+		}
+		t := rec.transaction
+		if t == nil {
+			return nil
+		}
+		for _, st := range t.parsed {
+			for _, target := range slices.Concat(st.Tables, redefined(st, false)) {
+				if !st.IsMaintenance() {
+					v.Statement(target, t.seqno)
+				}
+			}
+		}
+		return x.decoder.events(t, func(e *rowlog.Event, m *tableMap) error {
+			if m == nil {
+				return nil
+			}
+			rows, _ := rowlog.ParseRows(e) // inspect has parsed it
+			if rows.Each(m.TableMap, &change, func() { v.Row(m.TableMap, &change) }) != nil {
+				v.Unknown(fmt.Sprintf("the rows of %s in seqno %s cannot be decoded", m.name, prose.Seqno(t.seqno)))
+			}
+			return nil
+		})
+	})
+}

@@ -1,0 +1,93 @@
+package tablediff
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/feature/tables"
+)
+
+// Sections returns a section for each table, the diverged ones first. One is Identical if replication explains all of its differences.
+func Sections(compared []*Table, nodes [2]string) []analyze.Section {
+	sections := lists.Map(compared, func(t *Table) analyze.Section { return t.section(nodes) })
+	order := []analyze.Relation{analyze.Diverged, analyze.Undecided, analyze.Apart, analyze.OneHistory}
+	slices.SortStableFunc(sections, func(a, b analyze.Section) int { return slices.Index(order, a.History) - slices.Index(order, b.History) })
+	return sections
+}
+
+func (t *Table) section(nodes [2]string) analyze.Section {
+	s := analyze.Section{Title: t.Name, Noun: "row", History: analyze.OneHistory}
+	switch {
+	case t.NotCompared != "":
+		s.History, s.Reason = analyze.Apart, t.NotCompared
+	case t.ChangedAt > 0:
+		s.Reason = fmt.Sprintf("a statement at seqno %s changes it on one node, so its rows are not compared", prose.Seqno(t.ChangedAt))
+		s.Facts.Add("changed_at", t.ChangedAt, "")
+		s.Unknown = uint64(t.Differences())
+	case t.IsSequence && t.Schema == "":
+		s.Reason = "it is a sequence, whose value differs between healthy nodes"
+	default:
+		t.describeRows(&s, nodes)
+	}
+	s.Identical = s.History == analyze.OneHistory
+	return s
+}
+
+func (t *Table) describeRows(s *analyze.Section, nodes [2]string) {
+	parts := []string{t.Schema, prose.If(t.Changed > 0, "%s with different values", prose.Count(t.Changed, "row"))}
+	s.Facts.Add("changed", t.Changed, "")
+	for side, letter := range []string{"a", "b"} {
+		parts = append(parts, prose.If(t.Only[side] > 0, "%s only on %s", prose.Count(t.Only[side], "row"), nodes[side]))
+		s.Facts.Add("only_"+letter, t.Only[side], "")
+		s.Facts.Add("rows_"+letter, t.Rows[side], "")
+	}
+	sizes := fmt.Sprintf("%s on %s, %s on %s", prose.Count(t.Rows[0], "row"), nodes[0], prose.Number(t.Rows[1]), nodes[1])
+	s.Reason = cmp.Or(strings.Join(slices.DeleteFunc(parts, func(p string) bool { return p == "" }), ", "), sizes)
+	s.Facts.Add("explained", t.Explained, "%s", prose.If(t.Explained > 0, "Not counted: %s that the write sets explain.", prose.Count(t.Explained, "difference")))
+	doubts := slices.Clone(t.Doubts)
+	if t.Undecided != "" {
+		doubts = append(doubts, t.Undecided)
+	}
+	for _, doubt := range doubts {
+		s.Facts.Add("doubt", doubt, "Reason: %s.", doubt)
+	}
+	switch {
+	case len(doubts) > 0:
+		s.History, s.Unknown = analyze.Undecided, uint64(t.Differences())
+	case t.Differences() > 0 || t.Schema != "":
+		s.History, s.Different = analyze.Diverged, uint64(t.Differences())
+	}
+	if len(t.Shown) > 0 {
+		columns := "(" + strings.Join(lists.Map(t.codec.columns, func(c tables.Column) string { return c.Name }), ",") + ")"
+		s.Facts.Add("columns", columns, "columns: %s", columns)
+	}
+	for i, pair := range t.Shown {
+		s.Differences = append(s.Differences, analyze.Pair{At: uint64(i + 1), A: pair[0], B: pair[1]})
+	}
+}
+
+// Verdict sums the sections up.
+func Verdict(compared []*Table, sections []analyze.Section) string {
+	count := map[analyze.Relation]int{}
+	var explained int64
+	var altered int
+	for i, t := range compared {
+		count[sections[i].History]++
+		if explained += t.Explained; t.ChangedAt > 0 {
+			altered++
+		}
+	}
+	diverged, open := count[analyze.Diverged], count[analyze.Undecided]+count[analyze.Apart]
+	text := fmt.Sprintf("No divergence in %s.", prose.Count(len(compared)-open-altered, "table"))
+	if diverged > 0 {
+		text = fmt.Sprintf("%s of %s DIVERGED.", prose.Number(diverged), prose.Count(len(compared), "table"))
+	}
+	return text + prose.If(open > 0, " No verdict on %s.", prose.Count(open, "table")) +
+		prose.If(explained > 0, " The write sets explain %s.", prose.Count(explained, "differing row")) +
+		prose.If(altered > 0, " Replicated statements changed %s, whose rows are not compared.", prose.Count(altered, "table"))
+}

@@ -1,0 +1,130 @@
+package tablediff
+
+import (
+	"cmp"
+	"context"
+	"encoding/binary"
+	"fmt"
+	"slices"
+
+	"github.com/twmb/murmur3"
+
+	"github.com/lastwrite/lastwrite/internal/feature/tables"
+	"github.com/lastwrite/lastwrite/internal/format/tabledef"
+)
+
+const (
+	buckets    = 4096
+	digestSize = 16
+)
+
+// A digest stands for the SQL literals of a row and of its key, which do not depend on the row format.
+// Without a primary key, the whole row is the key.
+type digest struct{ key, row uint64 }
+
+// A codec computes the digests of a table.
+type codec struct {
+	definition   *tabledef.Table
+	key, columns []tables.Column
+}
+
+func newCodec(t *tables.Table) *codec {
+	return &codec{t.Definition, t.Key(), t.Columns}
+}
+
+func (c *codec) matches(other *codec) bool {
+	sameName := func(a, b tables.Column) bool { return a.Name == b.Name }
+	return slices.EqualFunc(c.key, other.key, sameName) && slices.EqualFunc(c.columns, other.columns, sameName)
+}
+
+// hashTuple uses the space after buffer, and returns buffer with the capacity that this took.
+func hashTuple(buffer []byte, columns []tables.Column, value func(tables.Column) []byte) (uint64, []byte, error) {
+	text, err := tables.AppendTuple(buffer, columns, value)
+	if err != nil {
+		return 0, buffer, err
+	}
+	return murmur3.Sum64(text[len(buffer):]), text[:len(buffer)], nil
+}
+
+func (c *codec) digest(buffer []byte, value func(tables.Column) []byte) (d digest, _ []byte, err error) {
+	d.row, buffer, err = hashTuple(buffer, c.columns, value)
+	if d.key = d.row; len(c.key) > 0 && err == nil {
+		d.key, buffer, err = hashTuple(buffer, c.key, value)
+	}
+	return d, buffer, err
+}
+
+func (c *comparison) scan(ctx context.Context, t *tables.Table, s tables.Scan) (*tables.Result, error) {
+	progress := c.Progress(t.Name())
+	progress.Start(t.Bytes())
+	defer progress.Done()
+	s.Progress = progress.Add
+	return s.Run(ctx, t)
+}
+
+func (c *comparison) digest(ctx context.Context, t *tables.Table, visit func(digest)) (*tables.Result, error) {
+	codec := newCodec(t)
+	return c.scan(ctx, t, tables.Scan{
+		Encode: func(out []byte, row *tables.Row) ([]byte, error) {
+			d, out, err := codec.digest(out, row.Value)
+			return d.append(out), err
+		},
+		Write: func(chunk []byte) error {
+			for encoded := range slices.Chunk(chunk, digestSize) {
+				visit(decodeDigest(encoded))
+			}
+			return nil
+		},
+	})
+}
+
+func (d digest) append(out []byte) []byte {
+	return binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(out, d.key), d.row)
+}
+
+func decodeDigest(b []byte) digest {
+	return digest{binary.LittleEndian.Uint64(b), binary.LittleEndian.Uint64(b[8:])}
+}
+
+// fetchShown reads the text of the rows that classify has chosen.
+func (c *comparison) fetchShown(ctx context.Context, t *Table) error {
+	for side := 0; side < len(t.entries) && len(t.Shown) > 0; side++ {
+		if err := c.fetchSide(ctx, t, side); err != nil {
+			return err
+		}
+	}
+	slices.SortFunc(t.Shown, func(a, b RowPair) int { return cmp.Compare(cmp.Or(a[0], a[1]), cmp.Or(b[0], b[1])) })
+	return nil
+}
+
+func (c *comparison) fetchSide(ctx context.Context, t *Table, side int) error {
+	open, err := c.Sides[side].Open(ctx, t.entries[side])
+	if err != nil {
+		return err
+	}
+	defer open.Close()
+	codec, copies := newCodec(open), make([]int, len(t.Shown))
+	_, err = c.scan(ctx, open, tables.Scan{
+		Encode: func(out []byte, row *tables.Row) ([]byte, error) { // the number of the pair, a length, and the text
+			d, out, err := codec.digest(out, row.Value)
+			pair, isWanted := t.wanted[d.key]
+			if err != nil || !isWanted {
+				return out, err
+			}
+			text, err := row.AppendSQL(nil, codec.columns)
+			return append(binary.AppendUvarint(binary.AppendUvarint(out, uint64(pair)), uint64(len(text))), text...), err
+		},
+		Write: func(chunk []byte) error {
+			for len(chunk) > 0 {
+				pair, n := binary.Uvarint(chunk)
+				length, m := binary.Uvarint(chunk[n:])
+				t.Shown[pair][side], chunk = string(chunk[n+m:][:length]), chunk[n+m:][length:]
+				if copies[pair]++; copies[pair] > 1 {
+					t.Shown[pair][side] += fmt.Sprintf(" %d times", copies[pair])
+				}
+			}
+			return nil
+		},
+	})
+	return err
+}

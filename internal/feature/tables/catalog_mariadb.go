@@ -1,0 +1,87 @@
+package tables
+
+import (
+	"bytes"
+	"maps"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/internal/format/frm"
+	"github.com/lastwrite/lastwrite/internal/format/innodict"
+	"github.com/lastwrite/lastwrite/internal/format/tabledef"
+)
+
+// auxiliary matches the tables of full-text and vector indexes, and the copies that a schema change works on.
+var auxiliary = regexp.MustCompile(`(?i)(^|/)(fts_[0-9a-f]{16}_|#sql)|#i#\d+|#(tmp|ren)#?(\.ibd)?$`)
+
+// tableOf returns the table that a name such as "shop/orders#P#p0.ibd" belongs to. In table names, "#" and "." are encoded.
+func tableOf(name string) (database, table string) {
+	database, table = path.Split(name)
+	if at := strings.IndexAny(table, "#."); at > 0 {
+		table = table[:at]
+	}
+	return frm.NameOfFile(strings.TrimSuffix(database, "/")), frm.NameOfFile(table)
+}
+
+// addMariaDB joins .frm files with the dictionary, or with the .ibd files if that is nil.
+func (c *Catalog) addMariaDB(dictionary map[string]*innodict.Table) {
+	for _, name := range c.files(".frm") {
+		database, table := tableOf(name)
+		switch text, _ := c.readSmall(name); { // Definition reports an error
+		case auxiliary.MatchString(name):
+			c.unfinished = append(c.unfinished, name)
+		case bytes.HasPrefix(text, []byte("TYPE=VIEW")):
+		default:
+			c.entry(database, table).definition = func() (*tabledef.Table, error) { return c.readFRM(name) }
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(dictionary)) {
+		if strings.Contains(name, "/") && !auxiliary.MatchString(name) {
+			e := c.entry(tableOf(name))
+			e.places = append(e.places, place{file: name + ".ibd", listed: dictionary[name]})
+		}
+	}
+	for _, name := range slices.DeleteFunc(c.files(".ibd"), auxiliary.MatchString) {
+		if dictionary != nil && c.Find(tableOf(name)) == nil {
+			continue // without a definition and a dictionary entry it is no table
+		}
+		if e := c.entry(tableOf(name)); len(e.places) == 0 || e.places[0].listed == nil {
+			// Pages that were not recovered may lack the newest tables.
+			e.places = append(e.places, place{file: name, isOrphan: dictionary != nil && c.Snapshot.Unrecovered == ""})
+		}
+	}
+}
+
+func (c *Catalog) readFRM(name string) (*tabledef.Table, error) {
+	text, err := c.readSmall(name)
+	if err != nil {
+		return nil, err
+	}
+	return tabledef.FromFRM(text)
+}
+
+// rivalDefinition returns the .frm file of an interrupted ALTER TABLE that fits the stored columns too, "" if there is none.
+func (c *Catalog) rivalDefinition(listed *innodict.Table) string {
+	for _, name := range c.unfinished {
+		if path.Dir(name) != path.Dir(listed.Name) {
+			continue
+		}
+		if d, err := c.readFRM(name); err == nil && fitsDictionary(storedColumns(d), listed) {
+			return name
+		}
+	}
+	return ""
+}
+
+func foreignKeys(t *innodict.Table) (keys []tabledef.ForeignKey) {
+	for _, k := range t.ForeignKeys {
+		database, table := tableOf(k.Parent)
+		keys = append(keys, tabledef.ForeignKey{
+			Name: k.Name, ParentDatabase: database, ParentTable: table, Columns: k.Columns, ParentColumns: k.ParentColumns,
+			OnDelete: k.OnDelete, OnUpdate: k.OnUpdate,
+		})
+	}
+	return keys
+}

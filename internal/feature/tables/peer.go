@@ -1,0 +1,91 @@
+package tables
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// Label names the node with its position.
+func (c *Catalog) Label() string {
+	p := c.Snapshot.Position
+	return c.Node + prose.If(!p.UUID.IsZero() && p.Seqno >= 0, " at seqno %s", prose.Seqno(p.Seqno))
+}
+
+// LookUp adds to each loss of another node's table what this node has in that range.
+func (c *Catalog) LookUp(ctx context.Context, damaged *Entry, losses []Loss) error {
+	answer, err := c.lookUp(ctx, damaged, losses)
+	for i := 0; i < len(losses) && err == nil; i++ {
+		losses[i].Peers = append(losses[i].Peers, c.Label()+" "+answer(losses[i]))
+	}
+	return err
+}
+
+// lookUp finds the rows around each loss by their keys. Counting the rows between them needs no collation.
+func (c *Catalog) lookUp(ctx context.Context, damaged *Entry, losses []Loss) (answer func(Loss) string, err error) {
+	always := func(text string) func(Loss) string { return func(Loss) string { return text } }
+	e := c.Find(damaged.Database, damaged.Table)
+	if c.Snapshot.Unrecovered != "" {
+		return always("was not searched: " + c.Snapshot.Unrecovered), nil
+	} else if e == nil {
+		return always("does not have the table"), nil
+	}
+	t, err := c.Open(ctx, e)
+	if err != nil {
+		return always("has no readable copy of the table: " + err.Error()), ctx.Err()
+	}
+	defer t.Close()
+	ordinals, count := map[string]int64{}, int64(0) // from 1
+	if len(t.key) > 0 {                             // each node assigns its own row IDs
+		for _, l := range losses {
+			ordinals[l.After], ordinals[l.Before] = 0, 0
+		}
+	}
+	result, err := Scan{
+		Encode: func(out []byte, row *Row) ([]byte, error) { return append(row.AppendKey(out), 0), nil },
+		Write: func(chunk []byte) error {
+			for key := range bytes.SplitSeq(chunk[:len(chunk)-1], []byte{0}) {
+				count++
+				if _, isBound := ordinals[string(key)]; isBound {
+					ordinals[string(key)] = count
+				}
+			}
+			return nil
+		},
+		Progress: func(int64) {},
+	}.Run(ctx, t)
+	return func(l Loss) string { return result.within(l, ordinals) }, err
+}
+
+func (r *Result) within(l Loss, ordinals map[string]int64) string {
+	from, to, isFound := r.partitionRange(l.Partition)
+	if l.After != "" {
+		from, isFound = ordinals[l.After], isFound && ordinals[l.After] > 0
+	}
+	if l.Before != "" {
+		to = ordinals[l.Before] - 1
+	}
+	if !isFound || to < from {
+		state := prose.Either(len(r.Losses) == 0, "an undamaged", "a damaged")
+		return fmt.Sprintf("has %s copy of the table with %s, in which this range cannot be located", state, prose.Count(r.Rows, "row"))
+	}
+	isDamaged := slices.ContainsFunc(r.Losses, func(own Loss) bool {
+		return own.Partition == l.Partition && from <= own.rowsBefore && own.rowsBefore <= to
+	})
+	return fmt.Sprintf("has %s in this range%s", prose.Count(to-from, "row"), prose.If(isDamaged, ", and is damaged there too"))
+}
+
+// partitionRange returns how many rows precede the start and the end of a partition.
+func (r *Result) partitionRange(name string) (from, to int64, isFound bool) {
+	to = r.Rows
+	for _, start := range slices.Backward(r.starts) {
+		if start.name == name {
+			return start.rowsBefore, to, true
+		}
+		to = start.rowsBefore
+	}
+	return 0, 0, false
+}

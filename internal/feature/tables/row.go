@@ -1,0 +1,58 @@
+package tables
+
+import (
+	"fmt"
+	"strconv"
+
+	"github.com/lastwrite/lastwrite/internal/format/btree"
+)
+
+// A Row is one committed row. It is valid only during the call that receives it.
+type Row struct {
+	table     *Table
+	positions []int
+	values    []btree.Value
+}
+
+// Value returns a value as InnoDB stores it, nil for NULL.
+func (r *Row) Value(c Column) []byte { return r.values[r.positions[c.Stored]].Bytes }
+
+// AppendSQL appends the values of columns as a list of literals in parentheses.
+func (r *Row) AppendSQL(out []byte, columns []Column) ([]byte, error) {
+	return AppendTuple(out, columns, r.Value)
+}
+
+// AppendTuple is Row.AppendSQL for any source of stored values.
+func AppendTuple(out []byte, columns []Column, value func(Column) []byte) (_ []byte, err error) {
+	out = append(out, '(')
+	for i, c := range columns {
+		if i > 0 {
+			out = append(out, ',')
+		}
+		if stored := value(c); stored == nil {
+			out = append(out, "NULL"...)
+		} else if out, err = c.AppendSQL(out, stored); err != nil {
+			return nil, fmt.Errorf("column %s: %w", c.Name, err)
+		}
+	}
+	return append(out, ')'), nil
+}
+
+// AppendKey appends the key in one line, such as "id=7". It also works for a row whose other values are lost.
+func (r *Row) AppendKey(out []byte) []byte {
+	if len(r.table.key) == 0 {
+		return strconv.AppendUint(append(out, "DB_ROW_ID="...), r.values[0].Number(), 10)
+	}
+	for i, part := range r.table.key {
+		if i > 0 {
+			out = append(out, ',')
+		}
+		out = append(append(out, part.Name...), '=')
+		if literal, err := part.AppendSQL(out, r.values[i].Bytes); err == nil {
+			out = literal
+		} else {
+			out = fmt.Appendf(out, "X'%x'", r.values[i].Bytes)
+		}
+	}
+	return out
+}
