@@ -25,7 +25,9 @@ type Answer struct {
 	Then     []Command  `json:"then"`           // once the first node serves again
 	Never    []Command  `json:"never"`          // what must not be done; Why has its cost
 	Save     []string   `json:"save,omitempty"` // before Now: command lines that save what is discarded
-	WaitsFor []string   `json:"waits_for"`      // members that may be ahead and were not given
+	// Inspect are optional commands, before Now, that read the rows of damaged or diverged tables.
+	Inspect  []Command `json:"inspect,omitempty"`
+	WaitsFor []string  `json:"waits_for"` // members that may be ahead and were not given
 
 	Choices []Choice `json:"choices,omitempty"` // with Choose: the plans that exclude each other
 }

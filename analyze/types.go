@@ -146,6 +146,7 @@ type Node struct {
 	Status *nodestate.Status `json:"status,omitempty"` // of its server; nil if nothing is known
 
 	Observed   Observation `json:"-"`
+	Rows       RowState    `json:"-"`
 	Standalone bool        `json:"-"` // it has tables, but no position in any cluster
 	Bundled    bool        `json:"-"` // it was read from a bundle, not from its files
 	Rejoins    bool        `json:"-"` // a normal start joins members that still run, and risks nothing
@@ -163,6 +164,13 @@ type Node struct {
 	Names   []Name      `json:"-"` // what a strict redaction has to hide, beside node, cluster and addresses
 	Model   any         `json:"-"` // what the System read; nobody else looks inside
 	Judged  any         `json:"-"` // the cluster as the System judged it, for its Compare; nobody else looks inside
+}
+
+// A RowState is what is known about the tables of a node, apart from its position.
+type RowState struct {
+	MayDiverge bool // it was voted out, or wrote without replication
+	AreDamaged bool
+	NeedServer bool // only a server's recovery shows the committed rows
 }
 
 // A NameKind says what a Name is the name of.

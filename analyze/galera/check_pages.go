@@ -45,7 +45,7 @@ func checkPages(_ *comparison, m *model) (found check.Problems) {
 		found = append(found, check.New("LWG049", m.name(), damageEvidence(m, damaged.evidence),
 			"Damaged: %s. Neither the doublewrite buffer nor the redo log can restore these pages, so the server crashes or rejects the table when "+
 				"it reads one.", damaged).
-			With(check.NeedsResync|check.Demoted).LossUnknown(damagedPages))
+			With(check.NeedsResync|check.Demoted|damagedTables).LossUnknown(damagedPages))
 	}
 	if len(mended.files) > 0 {
 		found = append(found, check.New("LWG050", m.name(), damageEvidence(m, mended.evidence),
@@ -54,7 +54,7 @@ func checkPages(_ *comparison, m *model) (found check.Problems) {
 	if len(displaced.files) > 0 {
 		found = append(found, check.New("LWG051", m.name(), damageEvidence(m, displaced.evidence),
 			"Valid pages at the wrong offsets: %s. The pages that belong there are missing from this copy.", displaced).
-			With(check.NeedsResync|check.Demoted).LossUnknown(damagedPages))
+			With(check.NeedsResync|check.Demoted|damagedTables).LossUnknown(damagedPages))
 	}
 	if len(ahead.files) > 0 {
 		why := "The files are not from the same point in time: they were copied while the server was running, or the redo log belongs to another copy."
@@ -64,7 +64,7 @@ func checkPages(_ *comparison, m *model) (found check.Problems) {
 		found = append(found, check.New("LWG052", m.name(), damageEvidence(m, ahead.evidence),
 			"The redo log ends at LSN %d, but some pages have later changes: %s. %s A start does not repair this; "+
 				"MariaDB rejects a table when it reads such a page.", m.Engine.End, ahead, why).
-			With(check.NeedsResync|check.Demoted).LossUnknown(damagedPages))
+			With(check.NeedsResync|check.Demoted|damagedTables).LossUnknown(damagedPages))
 	}
 	return found
 }

@@ -71,6 +71,7 @@ func (g *group) cluster() analyze.Cluster {
 		m.Node.Facts = g.facts(m)
 		m.Node.Member = g.member(m)
 		m.Node.Lacks = g.lacks(m)
+		m.Node.Rows = g.rowState(m)
 		if len(g.up) > 0 && !m.Node.Observed.Running {
 			m.Node.Lacks = cmp.Or(m.Node.Lacks, "stopped")
 		}

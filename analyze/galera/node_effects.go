@@ -18,4 +18,6 @@ const (
 	inexactPosition
 	// alwaysBootstraps: every start of the node forms a cluster of its own.
 	alwaysBootstraps
+	// damagedTables: pages of tables are unreadable, and lastwrite dump can save the other rows.
+	damagedTables
 )

@@ -172,7 +172,7 @@ func (g *group) warnings(w *model, actions []nodeAction) []string {
 	add := func(format string, args ...any) { out = append(out, fmt.Sprintf(format, args...)) }
 	if !g.verdict.Decided && len(g.usable()) > 1 {
 		add("The files do not show which side to keep: you must choose. Inspect the tables of both sides, and save the writes that only one side has " +
-			"(mariadb-dump, mariadb-binlog) before you discard its directory.")
+			"(lastwrite diff --tables, lastwrite extract) before you discard its directory.")
 	} else if !slices.Contains(g.verdict.MostRecent, w.name()) {
 		add("%s is not the most advanced node. %s.", w.name(), strings.TrimSuffix(g.verdict.Reason, "."))
 	}

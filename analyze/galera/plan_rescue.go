@@ -45,6 +45,7 @@ func draftSalvage(g *group, m *model) (plan.Draft, bool) {
 	p.Nodes = lists.Map(g.all, func(o *model) plan.Node { return plan.Node{Name: o.name(), Fate: analyze.FateUnused} })
 	p.Warnings = append(p.Warnings,
 		why+" The latest consistent state is a backup, if there is one: look for it first.",
+		"lastwrite dump reads the InnoDB tables without a server and continues after damaged pages. The steps also save other engines and routines.",
 		"With innodb_force_recovery the server skips parts of crash recovery, so transactions may be missing, rolled back or incomplete. "+
 			"Compare the dumps of all nodes.")
 	p.Losses = append(p.Losses, analyze.Loss{Node: m.name(), Unknown: true, Text: "unknown until the dump is compared: " + lost})

@@ -240,6 +240,7 @@ func (r *rerun) follow(a *analyze.Answer, c *analyze.Cluster, p *analyze.Plan, g
 		a.Kind = touched(p)
 	}
 	a.Never, a.Save = append(slices.Clone(p.Never), a.Never...), p.Save
+	a.Inspect = rowCommands(c, p, given)
 	if a.Kind == analyze.Begin && a.Loses == (analyze.Losses{Known: true, Text: a.Loses.Text}) && healthy(c) && !slices.ContainsFunc(c.Nodes, isRunning) {
 		a.Kind, a.Headline = analyze.Fine, "The database is fine. "+p.Title
 	}

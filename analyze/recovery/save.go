@@ -30,15 +30,11 @@ func SaveAfterFetch(c *analyze.Cluster, fetch, dir string) {
 }
 
 func addSaves(c *analyze.Cluster, given []string, inputs func(node, base string) string) {
-	prefix := "lost-"
-	if slices.ContainsFunc(given, func(p string) bool { return path.Clean(p) == "." }) { // nothing is written into an input
-		prefix = "../lost-"
-	}
 	for i := range c.Plans {
 		p := &c.Plans[i]
 		p.Save = nil
 		for k, l := range slices.Concat(p.Loses, p.Uncounted) {
-			selection, other, out := " "+l.Select, l.Node, prefix+strings.NewReplacer("/", "-", `\`, "-").Replace(l.Node)
+			selection, other, out := " "+l.Select, l.Node, outputName(given, "lost-", l.Node)
 			switch {
 			case l.Unextractable || !hasFiles(c, l.Node) || !hasFiles(c, p.Base): // a plan without a base overwrites nothing
 				continue
@@ -57,6 +53,14 @@ func addSaves(c *analyze.Cluster, given []string, inputs func(node, base string)
 			}
 		}
 	}
+}
+
+// outputName returns the directory for a node's saved data. Nothing is written into an input.
+func outputName(given []string, prefix, node string) string {
+	if slices.ContainsFunc(given, func(p string) bool { return path.Clean(p) == "." }) {
+		prefix = "../" + prefix
+	}
+	return prefix + strings.NewReplacer("/", "-", `\`, "-").Replace(node)
 }
 
 // extractInputs returns the paths for extract. A bundle holds no transactions, so the

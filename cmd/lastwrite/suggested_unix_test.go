@@ -62,6 +62,9 @@ func followAnswers(t *testing.T, analysis string, seen map[string]bool) {
 	}
 	for _, c := range report.Clusters {
 		lines := slices.Clone(c.Answer.Save)
+		for _, command := range c.Answer.Inspect {
+			lines = append(lines, command.Run)
+		}
 		for _, step := range slices.Concat(c.Answer.Now, c.Answer.Then) {
 			if step.Node == "" { // the others need the files of a host
 				lines = append(lines, step.Run)

@@ -32,6 +32,7 @@ func (p *page) cluster(c *analyze.Cluster, several bool) {
 		p.offers(slices.Concat(c.Answer.Now, c.Answer.Then))
 	} else if steps := phrase.AnswerSteps(&c.Answer); len(steps) > 0 {
 		p.line("### Steps")
+		p.offers(c.Answer.Inspect)
 		if len(c.Answer.Save) > 0 {
 			p.line(phrase.SaveBeforeSteps)
 			p.block("", "sh", c.Answer.Save)

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
 // Extracts returns the extract commands that precede the steps of a plan.
@@ -13,3 +14,6 @@ func Extracts(p *analyze.Plan) []string {
 	}
 	return append(slices.Clone(p.Save), p.Replay.Extract)
 }
+
+// Invitation introduces a command of Answer.Inspect.
+func Invitation(c analyze.Command) string { return prose.Sentence(c.Why) + ":" }

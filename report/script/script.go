@@ -200,6 +200,9 @@ func (r *Recovery) introduction(b *bytes.Buffer, sites []analyze.Site) {
 	for i := range answer.Never {
 		line("  NEVER %s", phrase.Forbidden(&answer.Never[i]))
 	}
+	for _, command := range answer.Inspect {
+		line("  %s %s", phrase.Invitation(command), command.Run)
+	}
 	for _, run := range r.Plan.Save {
 		line("  Before this script, save what would be lost: %s", run)
 	}

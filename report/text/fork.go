@@ -36,8 +36,13 @@ func isShownAsSide(c *analyze.Cluster, n *analyze.Node) bool {
 	})
 }
 
-// save writes the commands that save what the answer discards.
+// save writes the commands that save what the answer discards, and those that show it.
 func (p *page) save(a *analyze.Answer) {
+	for _, command := range a.Inspect {
+		p.blank()
+		p.para(0, bold, phrase.Invitation(command))
+		p.shell(command.Run)
+	}
 	if len(a.Save) == 0 {
 		return
 	}

@@ -139,6 +139,7 @@ func comparable(t *testing.T, d *report.Document) map[string]any {
 	for _, c := range out["clusters"].([]any) {
 		answer := c.(map[string]any)["answer"].(map[string]any)
 		delete(answer, "save")
+		delete(answer, "inspect")
 		choices, _ := answer["choices"].([]any)
 		for _, choice := range choices {
 			delete(choice.(map[string]any), "run") // it names the paths too

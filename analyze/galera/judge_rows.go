@@ -1,0 +1,23 @@
+package galera
+
+import (
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/parse/innodb"
+)
+
+// rowState says why an operator would read the tables of a node, and whether lastwrite can.
+func (g *group) rowState(m *model) analyze.RowState {
+	e := m.Engine
+	if m.Arbitrator || e == nil {
+		return analyze.RowState{NeedServer: true}
+	}
+	isRefused := e.Refusal != "" && !e.NeedsTables && !m.Condition.usable()
+	hasOldLog := fromMySQL(m.Node.Product) || m.release() != [2]int{} && m.release()[0] <= 10 && m.release()[1] < 5
+	return analyze.RowState{
+		MayDiverge: m.Condition == inconsistent && m.voteEvidence() != voteRefuted || g.wroteAlone(m),
+		AreDamaged: isRefused || mixed(e) || m.Problems.Has(damagedTables) || len(m.cutTables()) > 0,
+		NeedServer: hasOldLog && !e.Clean || slices.ContainsFunc(e.Doubts, func(d doubt) bool { return d.cause() != innodb.PreparedUnknown }),
+	}
+}
