@@ -74,14 +74,16 @@ func (in *dumpInput) open(ctx context.Context, args []argument) (*dump.Source, e
 
 func (in *dumpInput) openInnoDB(ctx context.Context) (_ *dump.Source, err error) {
 	var c *tables.Catalog
-	if in.node != nil {
+	if first := in.analysis.inputs[0]; in.node != nil {
 		c, err = in.catalogOf(ctx, in.node)
 	} else {
-		c, err = in.unrecognizedCatalog(ctx, in.analysis.inputs[0])
+		c, err = in.catalogBelow(ctx, cmp.Or(first.name, first.Base()), first.FS(), ".")
 	}
 	switch {
 	case err != nil:
 		return nil, &exit{ExitIncomplete, err}
+	case c == nil && in.node == nil:
+		return nil, in.analysis.nothing()
 	case c == nil:
 		return nil, usage("dump reads MariaDB, MySQL, cowsql and dqlite; %s is a node of %s", in.node.Name, in.node.Product)
 	case c.Snapshot.Unrecovered != "" && !in.options.Unrecovered && !in.options.List:
@@ -94,8 +96,10 @@ func (in *dumpInput) openInnoDB(ctx context.Context) (_ *dump.Source, err error)
 // catalogOf returns nil for a node without InnoDB tables.
 func (in *dumpInput) catalogOf(ctx context.Context, n *analyze.Node) (*tables.Catalog, error) {
 	storage, err := galera.OpenStorage(ctx, n)
-	if storage == nil {
+	if err != nil {
 		return nil, err
+	} else if storage == nil {
+		return in.catalogBelow(ctx, n.Name, in.analysis.inputs[n.Input].FS(), n.Dir)
 	}
 	in.closers = append(in.closers, storage.Close)
 	return tables.Open(ctx, n.Name, storage)
@@ -115,27 +119,27 @@ func (in *dumpInput) peers(ctx context.Context) (peers []*tables.Catalog, err er
 	return peers, ctx.Err()
 }
 
-// unrecognizedCatalog reads the only data directory in an input that has no node, or else its tablespace files.
-func (in *dumpInput) unrecognizedCatalog(ctx context.Context, from *input) (*tables.Catalog, error) {
-	tree, err := analyze.NewTree(ctx, from.FS())
+// catalogBelow reads the only data directory below dir, or else its tablespace files. It returns nil if there is neither.
+func (in *dumpInput) catalogBelow(ctx context.Context, name string, fsys fs.FS, dir string) (*tables.Catalog, error) {
+	tree, err := analyze.NewTree(ctx, fsys)
 	if err != nil {
 		return nil, err
 	}
-	name, files := cmp.Or(from.name, from.Base()), slices.Sorted(maps.Keys(tree.Sizes))
+	files := lists.Where(slices.Sorted(maps.Keys(tree.Sizes)), func(file string) bool { return dir == "." || strings.HasPrefix(file, dir+"/") })
 	switch system := lists.Where(files, func(file string) bool { return path.Base(file) == "ibdata1" }); {
 	case len(system) > 1:
-		return nil, fmt.Errorf("%s contains several data directories; pass one of them", from.Path())
+		return nil, fmt.Errorf("%s contains several data directories; pass one of them", name)
 	case len(system) == 1:
-		storage, err := galera.OpenDataDirectory(ctx, from.FS(), path.Dir(system[0]))
+		storage, err := galera.OpenDataDirectory(ctx, fsys, path.Dir(system[0]))
 		if err != nil {
 			return nil, err
 		}
 		in.closers = append(in.closers, storage.Close)
 		return tables.Open(ctx, name, storage)
 	case slices.ContainsFunc(files, func(file string) bool { return path.Ext(file) == ".ibd" }):
-		return tables.OpenFiles(ctx, name, from.FS(), files, nil)
+		return tables.OpenFiles(ctx, name, fsys, files, nil)
 	}
-	return nil, in.analysis.nothing()
+	return nil, nil
 }
 
 // openTablespace opens one .ibd file. Its definition may be a second argument.
