@@ -494,6 +494,7 @@ type Work struct {
 	Helps  bool       // it does nothing but to define a function for those after it: see Volume
 	Notes  []string   // what to know about the environment before the first command
 
+	EditsText  bool     // Files are text files, and keep their names
 	Promotes   bool     // it makes a running server Primary
 	Reaches    uint64   // the position that a check demands, 0 if it demands none
 	AlsoStarts []string // nodes that a cluster manager starts after this start, without a command of their own

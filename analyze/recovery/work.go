@@ -118,6 +118,8 @@ func (a Action) work() *analyze.Work {
 		w.Server = analyze.Forms
 	case Start, Restart:
 		w.Server, w.Waits = analyze.Starts, h.says(h.Service.Joined)
+	case Edit, EditList, CutLine, Configure, Write:
+		w.EditsText = true
 	case Query:
 		w.Promotes = a.Promotes
 	case Check, Join:

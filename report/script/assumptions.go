@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -21,6 +20,12 @@ type role struct {
 }
 
 func (o role) isBystander() bool { return !o.isStopped && !o.isStarted && !o.isEdited }
+
+// mayHang reports whether the analysis leaves open that the server is stuck in its start.
+func (o role) mayHang() bool {
+	sawUnit := o.observed.Facts != nil && o.observed.Facts.Manager != nil
+	return !sawUnit || !o.observed.Stopped || o.observed.NeedsStop() || o.observed.NodeState().IsStarting()
+}
 
 func isStop(c analyze.Command) bool { return c.Work.Server == analyze.Stops }
 
@@ -48,7 +53,8 @@ func (r *Recovery) roles() map[string]role {
 }
 
 // assumptions writes what the script checks of the members, and what it prints if a check fails.
-func (r *Recovery) assumptions(b *bytes.Buffer, members []analyze.Site) {
+// An optional setting is written only if it has a value, and its name is then added to uses.
+func (r *Recovery) assumptions(b *bytes.Buffer, members []analyze.Site, uses features) {
 	roles, isGalera := r.roles(), r.Cluster.System == "galera"
 	list := func(name, comment string, has func(role) bool) {
 		var numbers []string
@@ -57,7 +63,9 @@ func (r *Recovery) assumptions(b *bytes.Buffer, members []analyze.Site) {
 				numbers = append(numbers, strconv.Itoa(i+1))
 			}
 		}
-		fmt.Fprintf(b, "%s='%s'%s\n", name, strings.Join(numbers, " "), comment)
+		if uses[name] = len(numbers) > 0; uses[name] || name == "bystanders" { // every script reads that one
+			fmt.Fprintf(b, "%s='%s'%s\n", name, strings.Join(numbers, " "), comment)
+		}
 	}
 	b.WriteString("\n# The plan assumes that each node keeps its analyzed files and does not serve until a step\n" +
 		"# starts it, and that it stays up from then on. The exceptions follow all_nodes.\n")
@@ -76,15 +84,17 @@ func (r *Recovery) assumptions(b *bytes.Buffer, members []analyze.Site) {
 		return o.isStopped && o.observed.IsUp()
 	})
 	list("lost_nodes", " # they may never return", func(o role) bool { return o.isLost })
-	mostMembers := 0
-	if r.LostWarning != "" && slices.ContainsFunc(r.Plan.Commands, func(c analyze.Command) bool { return c.Work.Server == analyze.Forms }) {
-		mostMembers = len(members)
+	if r.LostWarning != "" && uses["forms"] {
+		uses["most_members"] = true
+		fmt.Fprintf(b, "most_members=%d # one more would be a lost host\n", len(members))
 	}
-	fmt.Fprintf(b, "most_members=%d # 0 for no limit\n\n# What the script prints when it ends.\n", mostMembers)
+	b.WriteString("\n# What the script prints when it ends.\n")
 	for _, v := range [][2]string{
 		{"recollect", cmp.Or(r.Replan.Collect, "lastwrite collect --ssh HOST,...")}, {"collection", cmp.Or(r.Replan.Directory, "incident")},
 		{"decisions", r.Replan.Decisions}, {"lost_warning", r.text(r.LostWarning)},
 	} {
-		fmt.Fprintf(b, "%s=%s\n", v[0], recovery.Quote(v[1]))
+		if uses[v[0]] = v[1] != ""; uses[v[0]] {
+			fmt.Fprintf(b, "%s=%s\n", v[0], recovery.Quote(v[1]))
+		}
 	}
 }

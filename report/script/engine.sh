@@ -1,13 +1,13 @@
-# From here on the script is the same for all plans of this family and environment. Its
-# notes in $state record what it attempted. It checks the assumptions of the plan before
-# each action and during each wait. If one fails, it stops and asks for a new analysis.
 
-# Messages and options.
+# Options, messages and the main program.
 
 say() { printf '%s\n' "$@"; }
 
 # note writes a line for the ticket.
 note() { printf '%s  %s\n' "$(date -u '+%Y-%m-%d %H:%M:%S')" "$*" >>"$state/log"; }
+
+# record FILE TEXT replaces a note.
+record() { say "$2" >"$1" || stop 1 "Cannot write to $state. Is the disk full?"; }
 
 # stop ends with a reason and a status.
 stop() {
@@ -29,14 +29,10 @@ replan_lines() {
 	while [ -e "$collection-$attempt" ] || [ -e "$collection-$attempt.sh" ]; do attempt=$((attempt + 1)); done
 	next=$(word "$collection-$attempt")
 	say "" "Start no server by hand. Analyze again, and use the new script:" "$recollect --out $next" "lastwrite plan $next -o $next.sh" "sh $next.sh"
-	[ -z "$decisions" ] || say "This plan was made with $decisions. Repeat that only if the new analysis asks for it."
+	say "This plan was made with $decisions. Repeat that only if the new analysis asks for it." #[decisions]
 }
 
-# finish ends with a message and status 0.
-finish() {
-	say "$@"
-	exit 0
-}
+finish() { say "$@" && exit 0; }
 
 usage() {
 	say "sh $0              run the steps in order, asking before each command" \
@@ -64,20 +60,15 @@ word() {
 	esac
 }
 
-# ask asks the person at the terminal. If there is nobody, the answer is "q".
-exec 3<&0
+# ask reads an answer from descriptor 3, the script's standard input. Without one, it is "q".
 ask() {
 	printf '%s ' "$1"
-	if ! read -r answer <&3; then
-		answer=q
-		say ""
-	fi
+	read -r answer <&3 || { answer=q && say ""; }
 }
 
-# read_options reads the command line.
 read_options() {
 	mode=go task='' yes=no only='' stage='' targets=$preset_targets given=0 checksums=no peer_check=yes again="sh $(word "$0")"
-	relay='' alone=no #[hosts]
+	relay='' alone=no #[hosts kills|manual|together]
 	while [ $# -gt 0 ]; do
 		case $1 in
 		undo | cleanup | release) mode=$1 task=$1 ;;
@@ -89,8 +80,8 @@ read_options() {
 		--local) targets='' again="$again --local" ;;
 		# These, --stage and --password-stdin are how --ssh calls the script on a host. #[hosts]
 		--survey) mode=survey ;; #[hosts]
-		--alone) alone=yes ;; #[galera_hosts]
-		--relay | --agreed) relay=$1 ;; #[hosts]
+		--alone) alone=yes ;; #[galera_hosts together]
+		--relay | --agreed) relay=$1 ;; #[hosts kills|manual]
 		--password-stdin) IFS= read -r MYSQL_PWD && export MYSQL_PWD ;;
 		--after | --node | --stage | --ssh | --keep)
 			[ $# -gt 1 ] || stop 3 "$1 needs a value."
@@ -112,150 +103,33 @@ $2" again="$again --ssh $(word "$2")" ;;
 	case $given in '' | *[!0-9]*) stop 3 "--after needs a step number." ;; esac
 }
 
-# The nodes.
-
-node() { "$each" "$@"; }
+# node takes a row of the table of nodes, if it is the one with the number $which.
+node() {
+	[ "$1" = "$which" ] || return 0
+	self=$2 data=$3 within=${4:-} volume=${5:-} server=${6:-} analyzed=$(cat)
+}
 
 # is_in NUMBER LIST
 is_in() { case " $2 " in *" $1 "*) true ;; *) false ;; esac }
 
-# name tells the node whose number is in $which.
-name() {
-	if [ "$1" = "$which" ]; then say "$2"; fi
-	cat >/dev/null
-}
+# called prints the names of the nodes with these numbers.
+called() (
+	names=''
+	for which in $1; do nodes && names=${names:+$names, }$self; done
+	say "$names"
+)
 
-# called tells the names of nodes in one line.
-called() {
-	for one in $1; do named "$one"; done | paste -s -d , - | sed 's/,/, /g'
-}
-
-# named tells the node with a number.
-named() {
-	each=name which=$1
-	nodes
-}
-
-# locate finds out where the files of a node are, and whether a step has started
-# its server. It has a volume if only helper pods see them.
+# locate makes a node the current one, and reads what this script has done to its server.
 locate() {
-	each=located which=$1
+	which=$1 started=no phase=untouched
 	nodes
 	select_probe "$1"
-	started=no phase=untouched
 	if [ -s "$state/phase-$1" ]; then read -r phase <"$state/phase-$1"; fi
-	if grep -qxF -e "$1" "$state/started" 2>/dev/null; then started=yes; fi
-}
-
-located() {
-	cat >/dev/null
-	[ "$1" = "$which" ] || return 0
-	self=$2 data=$3 volume=${5:-} server=${6:-}
-	within=$4 #[pods]
-}
-
-# The tasks.
-
-undo() {
-	if [ ! -d "$state" ] || is_in "$me" "$bystanders"; then finish "Nothing was done on this host, so there is nothing to undo."; fi
-	[ ! -f "$state/cleaned" ] || stop 4 "Nothing was restored: cleanup has deleted the originals."
-	me=$(sort -u "$state/edited" 2>/dev/null | paste -s -d ' ' -) #[pods]
-	unused
-	for one in $me; do
-		locate "$one"
-		observe
-		[ "$seen" != serving ] || stop 1 "Nothing was restored: the server of $self is up ($reason). Do not stop it."
-	done
-	files undoable
-	files put_back
-	for number in $(backwards); do
-		run=$state/$number
-		if [ -s "$run/back" ]; then
-			say "$(cat "$run/back")"
-			sh "$run/back" 9<&- || say "That command failed. Run it manually."
-		fi
-	done
-	release_holds #[hosts]
-	note "undone"
-	unlock
-	mv "$state" "$state.undone-$(date +%s)"
-	say "All original files are restored. Stopped pods remain stopped." #[pods]
-	say "All original files are restored. The service is stopped." #[hosts]
-}
-
-# cleanup deletes the originals and copies that the steps kept. The log stays.
-cleanup() {
-	[ -f "$state/finished" ] || stop 1 "Nothing was deleted: the steps of $self are not finished."
-	who=$self launched=$(cat "$state/launched")
-	if is_started_by_manager; then launched=$me; fi #[pacemaker]
-	for member in $launched; do
-		locate "$member"
-		observe
-		is_complete || [ "$seen" = unknown ] || stop 1 "Nothing was deleted: the cluster is not complete on $self ($reason)."
-		verify_history
-	done
-	me=$(sort -u "$state/edited" 2>/dev/null | paste -s -d ' ' -) #[pods]
-	say "" "The originals of $who, which may hold the only copy of discarded transactions:"
-	files list_originals
-	if [ "$yes" = no ]; then
-		ask "Delete them? Type yes, or press Enter to keep them:"
-		[ "$answer" = yes ] || stop 5 "Nothing was deleted."
-	fi
-	: >"$state/cleaned"
-	files delete_originals
-	rm -rf "$state/OUT"
-	[ -n "$only" ] || rm -f "$keep/recover-$id.sh" # other nodes of this host may still need it
-	note "deleted the originals"
-	say "The originals are deleted. The log is kept: $state/log"
-}
-
-# show_incident RESULT prints the paragraph for the ticket.
-show_incident() {
-	[ -n "$incident" ] || return 0
-	duration=''
-	if [ "$down_since" -gt 0 ] && minutes=$((($(date +%s) - down_since + 59) / 60)) && [ "$minutes" -gt 0 ]; then
-		duration=", $((minutes / 60)) h $((minutes % 60)) min after the last node went down"
-	fi
-	say "" "Incident summary:" "$incident All steps were done by $(date -u '+%Y-%m-%d %H:%M:%S UTC')$duration.${1:+ Final state: $1}"
-}
-
-# begin_run takes the lock, and sets the traps of a run that changes something.
-begin_run() {
-	mask=$(umask) # commands make files as they would for the person
-	umask 077
-	if ! { mkdir -p "$state" && note "started on $(uname -n): $self, $data"; } 2>/dev/null; then
-		stop 1 "Nothing was done: cannot write to $keep (disk full, or permission denied). Run as root, or use --keep DIR."
-	fi
-	lock
-	trap on_exit EXIT
-	trap interrupted INT TERM HUP PIPE
-	trap 'stop 1 "The command has not ended after 60 min, and continues. Run this script again to keep waiting."' ALRM
-	if [ -n "$stage" ]; then end_with_connection; fi #[hosts]
-}
-
-interrupted() {
-	trap '' PIPE
-	stty echo <&3 2>/dev/null
-	note "interrupted"
-	[ -n "$stage" ] || say "" "Interrupted. A stop or start that was issued continues. To resume:  $again"
-	exit 130
-}
-
-# on_exit never kills a stop or a start: galera_new_cluster, for one, has to reset its option.
-on_exit() {
-	exit_status=$?
-	end_progress
-	[ -z "$watchdog" ] || kill -9 "$watchdog" 2>/dev/null #[hosts]
-	case ${worker:+$how} in
-	stops) ;; # the next run waits for it
-	asks | waits) kill "$worker" 2>/dev/null; unlock ;;
-	*) unlock ;;
-	esac
-	if [ $exit_status -ne 0 ] && [ -z "$stage" ] && is_held; then say "" "$(hold_notice)"; fi #[hosts]
-	exit $exit_status
+	if grep -qsxF -e "$1" "$state/started"; then started=yes; fi
 }
 
 main() {
+	exec 3<&0
 	state='' reporter='' worker='' stage='' me=''
 	if [ "${1:-}" = --in-pod ]; then shift && pod_main "$@"; return; fi #[pods]
 	read_options "$@"

@@ -49,7 +49,8 @@ func TestFilesComeBack(t *testing.T) {
 				before := content(t, data)
 				run := func(text string) error {
 					cmd := exec.Command(words[0], append(words[1:len(words):len(words)], "-c", "cd "+data+"\nstate=../state started=no volume=\n"+
-						"say() { printf '%s\\n' \"$@\"; }; stop() { say \"$2\"; exit \"$1\"; }; nodes() { true; }\n"+source("files")+text)...)
+						"say() { printf '%s\\n' \"$@\"; }; stop() { say \"$2\"; exit \"$1\"; }; analyzed=\n"+
+						selectLines(source("files")+source("backups"), features{"edits": true, "directories": true})+text)...)
 					out, err := cmd.CombinedOutput()
 					if err != nil {
 						t.Logf("%s", out)
@@ -60,13 +61,13 @@ func TestFilesComeBack(t *testing.T) {
 					work, command, _ := strings.Cut(c, ": ")
 					how, paths, _ := strings.Cut(work, " ")
 					paths = data + "/" + strings.ReplaceAll(paths, " ", " "+data+"/")
-					require.NoError(t, run("run=$state/"+string(rune('1'+i))+"\nprepare "+how+" "+strings.ReplaceAll(paths, "/.", "")+"\n("+command+") || exit 1\nresult"))
+					require.NoError(t, run("run=$state/"+string(rune('1'+i))+"\nback_up "+how+" "+strings.ReplaceAll(paths, "/.", "")+"\n("+command+") || exit 1\nrecord_result"))
 				}
 				assert.NotEqual(t, before, content(t, data))
 				require.NoError(t, run("undoable && put_back"))
 				assert.Equal(t, before, content(t, data))
 
-				require.NoError(t, run("run=$state/1\nprepare edits "+data+"/state && result"))
+				require.NoError(t, run("run=$state/1\nback_up edits "+data+"/state && record_result"))
 				require.NoError(t, os.WriteFile(filepath.Join(data, "state"), []byte("by a server"), 0o600))
 				assert.Error(t, run("undoable"))
 			})

@@ -1,5 +1,5 @@
 
-# Galera.
+# Galera: querying a server.
 
 refuses_login() { case $1 in *'ERROR 1045'* | *'ERROR 1698'*) true ;; *) false ;; esac }
 
@@ -78,17 +78,21 @@ await_answer() {
 # verify_history stops if the observed server has left the cluster, or serves other data than
 # the plan keeps. A node that is still catching up is not judged yet.
 verify_history() {
+#[if donors]
 	if is_in "$which" "$donors" && is_in "$seen" 'down isolated'; then
 		replan "The plan relies on $self, which no longer serves: $reason."
 	fi
+#[end]
 	if [ "$phase.$seen" = started.isolated ] && { [ -f "$state/served-$which" ] || [ "$member_state" = Inconsistent ]; }; then
 		replan "The server of $self has left the Primary Component: $reason."
 	fi
 	[ "$seen" = serving ] || return 0
 	if [ "$phase" = started ]; then : >"$state/served-$which"; fi
-	if [ "$most_members" -gt 0 ] && [ "$size" -gt "$most_members" ]; then
+#[if most_members]
+	if [ "$size" -gt "$most_members" ]; then
 		replan "The cluster of $self has $size members, and the plan has $most_members. If a lost host has returned, stop its server now."
 	fi
+#[end]
 	[ $synced = yes ] && [ -n "$expected_history" ] || return 0
 	if [ "$history" = "$expected_history" ]; then # a donor applies nothing during its SST
 		if [ "$position" -ge "$expected_position" ] || [ "$member_state" != Synced ]; then return 0; fi

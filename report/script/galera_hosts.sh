@@ -1,5 +1,5 @@
 
-# Galera's peers. Their ports also show members that this script cannot log in to.
+# Galera: probing the ports of peers, also of those without an ssh target.
 
 # peers prints HOST PORT for each address in the server's wsrep_cluster_address.
 peers() {
@@ -34,9 +34,8 @@ Collect that host too. If it is an arbitrator, stop it and run this script again
 
 prepare_start() {
 	[ "$protocol" = galera ] || return 0
-	if [ "$how" = forms ]; then
-		require_alone
-	elif [ "$order" != together ] && [ "$me" != "$base" ] && find_live_peers && [ -z "$live_peers" ]; then
+	if [ "$how" = forms ]; then require_alone; return; fi #[forms]
+	if [ "$order" != together ] && [ "$me" != "$base" ] && find_live_peers && [ -z "$live_peers" ]; then
 		stop 1 "$self was not started: no other node in its wsrep_cluster_address is reachable, so it would hang.
 Run this script again when the cluster is up. If it was up and has failed again, analyze again."
 	fi

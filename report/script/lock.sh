@@ -1,5 +1,5 @@
 
-# One run at a time.
+# The lock and signals.
 
 # The lock is the directory $state/busy. Its holder keeps a file in it open as descriptor 9,
 # which its child processes inherit: if the holder is killed, they can still be found.
@@ -54,4 +54,40 @@ execute() {
 	*) exec 9<&- ;;
 	esac
 	cd "$state" && umask "$mask" && eval "$command"
+}
+
+# begin_run takes the lock, and sets the traps of a run that changes something.
+begin_run() {
+	mask=$(umask) # commands make files as they would for the person
+	umask 077
+	if ! { mkdir -p "$state" && note "started on $(uname -n): $self, $data"; } 2>/dev/null; then
+		stop 1 "Nothing was done: cannot write to $keep (disk full, or permission denied). Run as root, or use --keep DIR."
+	fi
+	lock
+	trap on_exit EXIT
+	trap interrupted INT TERM HUP PIPE
+	trap 'stop 1 "The command has not ended after 60 min, and continues. Run this script again to keep waiting."' ALRM
+	if [ -n "$stage" ]; then end_with_connection; fi #[hosts]
+}
+
+interrupted() {
+	trap '' PIPE
+	stty echo <&3 2>/dev/null
+	note "interrupted"
+	[ -n "$stage" ] || say "" "Interrupted. A stop or start that was issued continues. To resume:  $again"
+	exit 130
+}
+
+# on_exit never kills a stop or a start: galera_new_cluster, for one, has to reset its option.
+on_exit() {
+	exit_status=$?
+	end_progress
+	[ -z "$watchdog" ] || kill -9 "$watchdog" 2>/dev/null #[hosts]
+	case ${worker:+$how} in
+	stops) ;; # the next run waits for it
+	asks | waits) kill "$worker" 2>/dev/null; unlock ;; #[checks]
+	*) unlock ;;
+	esac
+	if [ $exit_status -ne 0 ] && [ -z "$stage" ] && is_held; then say "" "$(hold_notice)"; fi #[hosts]
+	exit $exit_status
 }

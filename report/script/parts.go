@@ -1,29 +1,39 @@
 package script
 
 import (
-	"bytes"
 	"embed"
+	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
-// The engine consists of parts, one in each file. A script has only those that its plan needs:
+// The engine consists of parts, one in each file, whose first comment is its title. A script has
+// the common parts and those that are named after one of its features. Of these it omits:
 //
-//	engine, steps, server, files, lock    always
-//	hosts and remote, or pods             where the script runs
-//	systemd, containers, snap, pacemaker  what runs the servers
-//	PROTOCOL, PROTOCOL_hosts              how a family's servers are asked: see analyze.Protocol
-//	repaired                              for repaired files at the end of the script
-//
-// A line that ends with "#[PART]" is left out without that part. hooks.sh has a default for each
-// function that a part may define.
+//   - a line that ends with "#[CONDITION]", if the condition is false: see features.satisfy
+//   - the lines from "#[if CONDITION]" to "#[end]", likewise. Such blocks do not nest
+//   - each function that nothing calls any more
 //
 //go:embed *.sh
 var sources embed.FS
+
+var commonParts = []string{"engine", "steps", "server", "files", "backups", "lock", "tasks"}
+
+var (
+	lineMarker = regexp.MustCompile(` #\[([\w !|]+)\]\n`)
+	// definition matches a function with the comment before it.
+	definition = regexp.MustCompile(`(?m)(?:^# .*\n)*^(\w+)\(\) (?:[{(]\n(?s:.*?)^[})]\n|.*\n)`)
+	comment    = regexp.MustCompile(`(?m)^\s*# .*| # [^"\n]*$`)
+	identifier = regexp.MustCompile(`\w+`)
+	blankLines = regexp.MustCompile(`\n{3,}`)
+)
+
+const engineIntroduction = `# From here on the script has no names or values of your cluster. Its notes in $state record what
+# it attempted. It checks the assumptions of the plan before each action and during each wait. If
+# one fails, it stops and asks for a new analysis. Its sections, with their numbers of lines:
+`
 
 // source returns the text of a part, "" if there is no such part.
 func source(part string) string {
@@ -34,78 +44,66 @@ func source(part string) string {
 	return string(text)
 }
 
-// parts returns the parts of the engine that the members need.
-func (r *Recovery) parts(members []analyze.Site) []string {
-	var optional []string
-	add := func(isNeeded bool, part string) {
-		if isNeeded && source(part) != "" {
-			optional = append(optional, part)
+// assemble returns the engine for a set of features.
+func assemble(uses features) string {
+	var parts []string
+	for _, name := range slices.Concat(commonParts, slices.Sorted(maps.Keys(uses))) {
+		if uses[name] || slices.Contains(commonParts, name) {
+			parts = append(parts, selectLines(source(name), uses))
 		}
 	}
-	onHosts := !inPods(members)
-	add(onHosts, "hosts")
-	add(onHosts, "remote")
-	add(!onHosts, "pods")
-	add(len(r.Repaired) > 0, "repaired")
-	for _, s := range members {
-		add(s.Kind == string(recovery.Pacemaker), "pacemaker")
-		if p := s.Probe; p != nil {
-			add(p.Units != "", "systemd")
-			add(p.Running != "", "snap")
-			add(p.Engine != "", "containers")
-			add(true, string(p.Protocol))
-			add(onHosts, string(p.Protocol)+"_hosts")
-		}
-	}
-	slices.Sort(optional)
-	return append([]string{"engine", "steps", "server", "files", "lock"}, slices.Compact(optional)...)
-}
-
-var partMarker = regexp.MustCompile(` #\[(\w+)\]\n`)
-
-// assemble returns the engine that consists of the parts.
-func assemble(parts []string) string {
-	var b strings.Builder
+	called := calledFunctions(strings.Join(parts, ""))
+	var contents, code strings.Builder
 	for _, part := range parts {
-		for line := range strings.Lines(source(part)) {
-			if m := partMarker.FindStringSubmatch(line); m == nil {
-				b.WriteString(line)
-			} else if slices.Contains(parts, m[1]) {
-				b.WriteString(strings.TrimSuffix(line, m[0]) + "\n")
+		part = definition.ReplaceAllStringFunc(part, func(function string) string {
+			if called[definition.FindStringSubmatch(function)[1]] {
+				return function
 			}
+			return ""
+		})
+		part = blankLines.ReplaceAllString(strings.TrimSpace(part), "\n\n")
+		if title, _, hasCode := strings.Cut(part, "\n"); hasCode {
+			fmt.Fprintf(&contents, "# %5d %s\n", strings.Count(part, "\n")+1, strings.TrimPrefix(title, "#"))
+			code.WriteString("\n" + part + "\n")
 		}
 	}
-	for line := range strings.Lines(source("hooks")) {
-		if name, _, isHook := strings.Cut(line, "()"); !isHook || !strings.Contains(b.String(), "\n"+name+"()") {
-			b.WriteString(line)
-		}
-	}
-	return b.String() + "\nmain \"$@\"\n"
+	return engineIntroduction + contents.String() + code.String() + "\nmain \"$@\"\n"
 }
 
-// listChanges writes the part of the header that names every kind of change besides the steps.
-func (r *Recovery) listChanges(b *bytes.Buffer, parts []string) {
-	stops := slices.ContainsFunc(r.Plan.Commands, isStop)
-	b.WriteString("#\n# Besides the commands of its steps, this script can make these changes:\n")
-	for _, change := range []struct {
-		part      string
-		needsStop bool
-		text      string
-	}{
-		{"hosts", false, "write its log, backups and a copy of itself to /var/lib/lastwrite (--keep)"},
-		{"pods", false, "write its log to ~/.local/state/lastwrite (--keep), and backups to .before-recovery in the volumes"},
-		{"pods", false, "create and delete helper pods that mount the volumes"},
-		{"systemd", true, "hold each unit that it stops: with the drop-in zz-lastwrite-hold.conf, nothing else starts it, not even a boot"},
-		{"systemd", true, "send SIGKILL to a server that hangs in startup and ignores SIGTERM; it asks first, unless you add --yes"},
-		{"systemd", false, "remove the holds and masks of this and earlier scripts on all members, and reload systemd"},
-		{"containers", true, `hold each container that it stops with the restart policy "no"; the engine kills one that does not stop in time`},
-		{"containers", true, "if the Docker daemon is off: set that policy in the containers' hostconfig.json, and start the daemon"},
-		{"containers", false, "restore the restart policies that this and earlier scripts changed"},
-		{"files", false, "restore the files of a step that failed or was interrupted; with undo, those of all steps"},
-		{"files", false, "with cleanup, delete the backups and the renamed originals"},
-	} {
-		if slices.Contains(parts, change.part) && (stops || !change.needsStop) {
-			b.WriteString("#   - " + change.text + "\n")
+// selectLines applies the conditions in a part, and removes their markers.
+func selectLines(part string, uses features) string {
+	var b strings.Builder
+	isSkipping := false
+	for line := range strings.Lines(part) {
+		condition, beginsBlock := strings.CutPrefix(line, "#[if ")
+		switch m := lineMarker.FindStringSubmatch(line); {
+		case beginsBlock:
+			isSkipping = !uses.satisfy(strings.TrimSuffix(condition, "]\n"))
+		case line == "#[end]\n":
+			isSkipping = false
+		case isSkipping:
+		case m == nil:
+			b.WriteString(line)
+		case uses.satisfy(m[1]):
+			b.WriteString(strings.TrimSuffix(line, m[0]) + "\n")
 		}
 	}
+	return b.String()
+}
+
+// calledFunctions returns the functions that main and the plan's tables can reach. Any mention
+// outside a comment counts as a call, because functions are also passed by name.
+func calledFunctions(code string) map[string]bool {
+	bodies := map[string]string{}
+	for _, m := range definition.FindAllStringSubmatch(code, -1) {
+		bodies[m[1]] = comment.ReplaceAllString(m[0], "")
+	}
+	called := map[string]bool{}
+	for queue := []string{"main", "node", "step", "action", "run"}; len(queue) > 0; queue = queue[1:] {
+		if name := queue[0]; bodies[name] != "" && !called[name] {
+			called[name] = true
+			queue = append(queue, identifier.FindAllString(bodies[name], -1)...)
+		}
+	}
+	return called
 }

@@ -1,8 +1,13 @@
 package script
 
 import (
+	"bytes"
 	"io/fs"
+	"maps"
+	"math/rand/v2"
+	"os/exec"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -11,46 +16,95 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/fixtures"
 )
 
-// TestEnginesAreComplete: in every family and environment, a script defines each function that it
-// calls, once, and has no code of another environment.
-func TestEnginesAreComplete(t *testing.T) {
-	definition, comment := regexp.MustCompile(`(?m)^(\w+_\w+)\(\) `), regexp.MustCompile(`(?m)(^|\s)# .*`)
+var (
+	stepFeatures     = strings.Fields("repaired kills together turns checks stops disables forms edits directories manual bystanders")
+	optionalSettings = strings.Fields("donors start_only rewritten_by_stop lost_nodes most_members decisions lost_warning")
+)
+
+func allSources(t *testing.T) (text string) {
 	files, err := fs.Glob(sources, "*.sh")
 	require.NoError(t, err)
-	functions, protocols := map[string]bool{}, []string{""}
 	for _, file := range files {
-		part := strings.TrimSuffix(file, ".sh")
-		for _, m := range definition.FindAllStringSubmatch(source(part), -1) {
-			functions[m[1]] = true
-			if m[1] == "observe_server" && part != "hooks" {
-				protocols = append(protocols, part)
-			}
-		}
-		for _, m := range partMarker.FindAllStringSubmatch(source(part), -1) {
-			assert.Contains(t, files, m[1]+".sh", "a marker in %s", file)
+		text += source(strings.TrimSuffix(file, ".sh"))
+	}
+	return text
+}
+
+func systemdGalera() features {
+	return environmentFeatures([]analyze.Site{{Probe: &analyze.Probe{Units: "db", Protocol: analyze.GaleraProtocol}}})
+}
+
+// TestConditionsNameFeatures: a misspelled feature would silently remove its code from every script.
+func TestConditionsNameFeatures(t *testing.T) {
+	known := slices.Concat(stepFeatures, optionalSettings, slices.Collect(maps.Keys(systemdGalera())))
+	for _, m := range regexp.MustCompile(`#\[(?:if )?(.*)\]`).FindAllStringSubmatch(allSources(t), -1) {
+		for _, name := range identifier.FindAllString(m[1], -1) {
+			assert.True(t, name == "end" || slices.Contains(known, name) || source(name) != "", m[0])
 		}
 	}
+}
+
+// TestEnginesAreComplete: with no, all and random features of a plan, a script is valid shell, defines
+// each function that it calls once, reads no setting that it lacks, and has no code of another environment.
+func TestEnginesAreComplete(t *testing.T) {
+	functions := map[string]bool{}
+	for _, m := range definition.FindAllStringSubmatch(allSources(t), -1) {
+		functions[m[1]] = strings.Contains(m[1], "_") // other names are also words of messages
+	}
 	environments := map[string]analyze.Site{ // by a word that only their code has
-		"AssertPathExists": {Probe: &analyze.Probe{Units: "db"}}, "RestartPolicy": {Probe: &analyze.Probe{Engine: "docker"}},
+		"unit_property": {Probe: &analyze.Probe{Units: "db"}}, "release_containers": {Users: "docker ps", Probe: &analyze.Probe{Engine: "docker"}},
 		"observe_snap": {Probe: &analyze.Probe{Running: "snap"}}, "is_managed": {Kind: "pacemaker", Probe: &analyze.Probe{}},
 		"kubectl": {Volume: &analyze.Volume{}, Probe: &analyze.Probe{}},
 	}
-	for own, site := range environments {
-		for _, protocol := range protocols {
-			site.Probe.Protocol = analyze.Protocol(protocol)
-			parts := (&Recovery{}).parts([]analyze.Site{site})
-			code := comment.ReplaceAllString(assemble(parts), "")
-			words := slices.Compact(slices.Sorted(slices.Values(regexp.MustCompile(`\w+`).FindAllString(code, -1))))
-			for _, word := range words {
-				if functions[word] {
-					assert.Equal(t, 1, strings.Count(code, "\n"+word+"() "), "definitions of %s in %v", word, parts)
+	random := rand.New(rand.NewPCG(1, 2))
+	for _, own := range slices.Sorted(maps.Keys(environments)) {
+		for _, protocol := range []analyze.Protocol{"", analyze.GaleraProtocol, analyze.IncusProtocol, analyze.ManticoreProtocol} {
+			for round := range fixtures.ByTier(3, 10) {
+				environments[own].Probe.Protocol = protocol
+				uses := environmentFeatures([]analyze.Site{environments[own]})
+				for _, name := range slices.Concat(stepFeatures, optionalSettings) {
+					uses[name] = round == 1 || round > 1 && random.IntN(2) == 0
+				}
+				engine := assemble(uses)
+				assertValidShell(t, engine, uses)
+				words := slices.Compact(slices.Sorted(slices.Values(identifier.FindAllString(comment.ReplaceAllString(engine, ""), -1))))
+				for _, word := range words {
+					if functions[word] {
+						require.Equal(t, 1, strings.Count(engine, "\n"+word+"() "), "definitions of %s in %v", word, uses)
+					}
+					require.True(t, uses[word] || !slices.Contains(optionalSettings, word), "%s is read in %v", word, uses)
+				}
+				for word := range environments {
+					require.Equal(t, word == own, slices.Contains(words, word), "%s in %v", word, uses)
 				}
 			}
-			for word := range environments {
-				assert.Equal(t, word == own, slices.Contains(words, word), "%s in %v", word, parts)
-			}
+		}
+	}
+}
+
+func assertValidShell(t *testing.T, engine string, uses features) {
+	if runtime.GOOS == "windows" {
+		return
+	}
+	cmd := exec.CommandContext(t.Context(), "sh", "-n")
+	cmd.Stdin = strings.NewReader(engine)
+	out, err := cmd.CombinedOutput()
+	require.NoError(t, err, "%s in %v", out, uses)
+}
+
+// TestHeaderAgreesWithCode: the header announces a kind of change exactly if the engine has its code.
+func TestHeaderAgreesWithCode(t *testing.T) {
+	changes := map[string]string{"SIGKILL": `eval "$(kill_line`, "hold each unit": "AssertPathExists", "delete the backups": `rm -rf "$original"`}
+	uses := systemdGalera()
+	for _, next := range []string{"checks", "stops", "edits", "kills"} {
+		uses[next] = true
+		var header bytes.Buffer
+		listChanges(&header, uses)
+		for announcement, code := range changes {
+			assert.Equal(t, strings.Contains(header.String(), announcement), strings.Contains(assemble(uses), code), "%s after %s", announcement, next)
 		}
 	}
 }

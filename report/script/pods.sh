@@ -58,7 +58,10 @@ check_members() {
 }
 
 # may_run_already: after the first start, Kubernetes or an operator starts the other pods.
-may_run_already() { [ -f "$state/started" ] || is_in "$which" "$bystanders $start_only"; }
+may_run_already() {
+	if is_in "$which" "$start_only"; then return 0; fi #[start_only]
+	[ -f "$state/started" ] || is_in "$which" "$bystanders"
+}
 
 # ready_to_start stops if a server should not start on its data. A pod that is there,
 # and that no step has stopped, is not started a second time.
@@ -67,7 +70,7 @@ ready_to_start() {
 	for me in $all; do
 		locate "$me"
 		if [ "$phase" = untouched ] && [ -n "$(list_users)" ]; then continue; fi
-		if [ $started = no ]; then unused; fi
+		require_unused unless-started
 		if [ -z "$(list_users)" ]; then files startable; fi # a ReadWriteOncePod volume has one user
 	done
 	if [ "$how" = forms ] && [ ! -f "$state/started" ]; then # no other pod has come back since its stop

@@ -1,5 +1,5 @@
 
-# All hosts from one place.
+# With ssh: running the steps on all hosts, and watching all members.
 
 # target tells where to reach a node. --ssh replaces a preset target.
 target() {
@@ -15,7 +15,7 @@ target() {
 connect() {
 	ssh -T -o ConnectTimeout=15 -o ServerAliveInterval=10 -o ServerAliveCountMax=3 -o LogLevel=ERROR \
 		-o ControlMaster=auto -o ControlPersist=1800 -o "ControlPath=$scratch/ssh-$1" ${no_remote_command:+-o RemoteCommand=none} \
-		-- "$(target "$(named "$1")")" "$2"
+		-- "$(target "$(called "$1")")" "$2"
 }
 
 # as_root runs a command line as root on the host of a node, through any login shell.
@@ -66,15 +66,17 @@ relay_question() {
 distribute() {
 	everyone='' unwatched='' failed=''
 	for number in $all_nodes; do
-		self=$(named "$number")
+		self=$(called "$number")
 		case $(target "$self") in
 		-*) stop 3 "Nothing was done. The target of $self is not [USER@]HOST." ;;
 		?*) ;;
 		*)
-			if is_in "$number" "$lost_nodes"; then continue; fi
+			if is_in "$number" "$lost_nodes"; then continue; fi #[lost_nodes]
 			if say "$all" | cut -d ' ' -f 3- | grep -qw "$number"; then stop 3 "Nothing was done. $self has no ssh target. Add --ssh $self=USER@HOST"; fi
+#[if bystanders]
 			unwatched="$unwatched $number"
 			continue
+#[end]
 			;;
 		esac
 		as_root "$number" "umask 077; mkdir -p $(word "$keep") && cat >$copy.new && mv $copy.new $copy" <"$0"
@@ -91,7 +93,7 @@ without_sudo() {
 	if [ "$one_host" = yes ]; then say " Run:  sudo $again"; return; fi #[containers]
 	say " If sudo needs a password there, run these lines, each in its own terminal:"
 	for number in $(say "$all" | cut -d ' ' -f 3- | tr ' ' '\n' | sort -un); do
-		destination=$(target "$(named "$number")")
+		destination=$(target "$(called "$number")")
 		[ -z "$destination" ] || say "scp $(word "$0") $(word "$destination:recover.sh") && ssh -t $(word "$destination") sudo sh recover.sh --node $number $task"
 	done
 }
@@ -101,7 +103,7 @@ survey() {
 	observe
 	say "survey: $(describe_member)"
 	check_member
-	if [ $alone = yes ] && [ "$protocol" = galera ]; then require_alone; fi #[galera_hosts]
+	if [ $alone = yes ] && [ "$protocol" = galera ]; then require_alone; fi #[galera_hosts together]
 	exit 0
 }
 
@@ -113,7 +115,7 @@ survey_hosts() (
 			result=$?
 			[ $result -ne 0 ] || exit
 			case $result in
-			255) say "$(named "$number") cannot be reached. If only the connection failed, run this script again." ;;
+			255) say "$(called "$number") cannot be reached. If only the connection failed, run this script again." ;;
 			*) sed -e '/^survey: /d' -e '/^$/d' -e 's/^STOPPED. //' "$scratch/survey-$number" ;;
 			esac >>"$scratch/surprises"
 			[ $result -eq 1 ] || : >"$scratch/outdated"
@@ -127,7 +129,7 @@ show_survey() {
 	ls "$scratch"/survey-* >/dev/null 2>&1 || return 0
 	say "" "The members are now:"
 	for number in $everyone; do
-		say "  $(named "$number"): $(sed -n 's/^survey: //p' "$scratch/survey-$number" | grep . || say unknown)"
+		say "  $(called "$number"): $(sed -n 's/^survey: //p' "$scratch/survey-$number" | grep . || say unknown)"
 	done | sort
 	if grep -q '^survey: .*; held$' "$scratch"/survey-*; then hold_notice; fi
 }
@@ -167,7 +169,7 @@ open_connections() {
 
 close_connections() {
 	for socket in "$scratch"/ssh-*; do
-		[ ! -S "$socket" ] || ssh -o "ControlPath=$socket" -O exit -- "$(target "$(named "${socket##*-}")")" 2>/dev/null
+		[ ! -S "$socket" ] || ssh -o "ControlPath=$socket" -O exit -- "$(target "$(called "${socket##*-}")")" 2>/dev/null
 	done
 	rm -rf "$scratch"
 }
@@ -188,45 +190,49 @@ everywhere() {
 	require_assumptions "$everyone"
 	current=end when=each
 	stage_on "$everyone" "The result is not confirmed"
-	compare_contents "$scratch/output"
+	compare_contents "$scratch/output" #[manticore]
 	compare_checksums #[galera_hosts]
 	say "" "All steps are done on all hosts."
-	remind_of_holds "$unwatched"
+	remind_of_holds "$unwatched" #[bystanders]
 	show_incident "$(sed -n 's/^Confirmed on [^ ]*: //p' "$scratch/output" | tail -n 1)"
-	[ -z "$lost_warning" ] || say "" "$lost_warning"
+	say "" "$lost_warning" #[lost_warning]
+#[if lost_nodes]
 	[ -z "$unreached" ] || say "NOT done on $(called "$unreached"), which had no target. If such a host comes back, run this there first:" \
 		"sh $(word "${0##*/}") --node NAME"
+#[end]
 }
 
 step_everywhere() {
 	line=$(say "$all" | grep "^$current ")
-	when=$(say "$line" | cut -d ' ' -f 2) those=$(say "$line" | cut -d ' ' -f 3-) reachable=''
-	(show_for "$those")
+	when=$(say "$line" | cut -d ' ' -f 2) those=$(say "$line" | cut -d ' ' -f 3-)
+	(show_step)
+#[if lost_nodes]
+	reachable=''
 	for number in $those; do
 		if is_in "$number" "$everyone"; then reachable="$reachable $number"; else unreached="$unreached $number"; fi
 	done
-	[ -n "$reachable" ] || return 0
+	those=$reachable
+	[ -n "$those" ] || return 0
+#[end]
 	if [ $yes = no ]; then
 		ask "   [Enter] run it there   [q] quit:"
 		[ -z "$answer" ] || stop 5 "To continue, run the same command again. To release the held services instead, add: release"
 	fi
-	stage_on "$reachable" "Step $current is not done"
+	stage_on "$those" "Step $current is not done"
 }
 
-# show_for shows the current step. It changes all that belongs to a step.
-show_for() {
-	self=$(called "$1") me=${1%% *} mode=show stage=$current
-	steps
-}
+show_step() { self=$(called "$those") me=${those%% *} mode=show stage=$current && steps; }
 
 # stage_on NODES FAILURE does the current step on some nodes, at once or in turn.
 stage_on() {
+#[if together]
 	if [ "$when" = together ]; then
 		require_assumptions "$everyone"
 		cat "$scratch"/survey-* | grep '^survey: ' | grep -qv '^survey: down ' || require_assumptions "${1##* }" --alone #[galera_hosts]
 		run_batch "$1" "$2"
 		return
 	fi
+#[end]
 	for turn in $1; do
 		[ "$current" = end ] || require_assumptions "$everyone"
 		run_batch "$turn" "$2"
@@ -257,29 +263,31 @@ run_batch() {
 		survey_hosts "$everyone"
 		give_up "$why"
 	fi
+#[if kills|manual]
 	asking=$(cat "$scratch"/question-* 2>/dev/null | paste -s -d ' ' -)
 	[ -n "$asking" ] || return 0
-	[ ! -f "$scratch/question-6" ] || agree_to_kill #[systemd]
-	[ ! -f "$scratch/question-7" ] || require_yes '' "$(called "$asking"):"
+	[ ! -f "$scratch/question-6" ] || agree_to_kill #[systemd kills]
+	[ ! -f "$scratch/question-7" ] || require_yes '' "$(called "$asking"):" #[manual]
 	require_assumptions "$everyone"
 	run_batch "$asking" "$2" --agreed
+#[end]
 }
 
 # on_stage does one step on the host of a node, and puts its name before each line.
 on_stage() {
-	host=$(named "$1") extra=$2
-	if [ $yes = no ]; then extra=${2:---relay}; fi
+	host=$(called "$1") extra=$2
+	if [ $yes = no ]; then extra=${2:---relay}; fi #[kills|manual]
 	if [ "$current" = end ] && [ $checksums = yes ]; then extra=--checksums; fi
 	{
 		there "$1" --stage "$current" --yes "$extra"
 		result=$?
 		case $result in
 		0) say "done" ;;
-		6 | 7) say "$1" >>"$scratch/question-$result" ;;
+		6 | 7) say "$1" >>"$scratch/question-$result" ;; #[kills|manual]
 		4) : >"$scratch/outdated" ;;
 		255) say "The connection to $host was lost." >>"$scratch/surprises" ;;
 		esac
-		is_in $result '0 6 7' || rm -f "$scratch/active"
+		[ $result -eq 0 ] || [ -f "$scratch/question-$result" ] || rm -f "$scratch/active"
 	} 2>&1 | while IFS= read -r line && [ -d "$scratch" ]; do
 		say "$line" >>"$scratch/output"
 		if [ -n "$line" ]; then say "   $host: $line"; fi
@@ -294,7 +302,7 @@ task_everywhere() {
 	fi
 	for number in $everyone; do
 		say ""
-		there "$number" "$task" --yes || failed="$failed $(named "$number")"
+		there "$number" "$task" --yes || failed="$failed $(called "$number")"
 	done
 	[ -z "$failed" ] || stop 1 "$task failed on$failed. See the errors above."
 	if [ "$task" = cleanup ]; then

@@ -1,5 +1,5 @@
 
-# The server of a node.
+# Observing a server, and waiting for it.
 
 # observe looks at the server of the located node. It sets $reason for the person, and $seen:
 #   down      nothing runs
@@ -15,14 +15,21 @@ observe() {
 	if is_managed; then seen=starting reason='the cluster manager runs the server'; fi #[pacemaker]
 	[ -z "$units" ] || observe_units #[systemd]
 	[ -z "$ask_running" ] || observe_snap #[snap]
+#[if listed_users]
 	if [ -n "$server" ] && listed=$(list_users 2>/dev/null); then
 		seen=down reason='no container or pod is running'
 		if [ -n "$listed" ]; then seen=running reason="${listed%% *} is running"; fi # a pod's readiness follows its name
-	elif [ "$seen" = down ] && listed=$(list_users) && [ -n "$listed" ]; then
+	fi
+#[end]
+#[if hosts]
+	if [ "$seen$server" = down ] && listed=$(list_users) && [ -n "$listed" ]; then
 		seen=starting reason="$reason; the data directory is open in process $listed"
 	fi
+#[end]
+#[if protocol]
 	# A query would start a stopped server through its socket unit.
 	case $seen in starting | running) [ -z "$protocol" ] || observe_server ;; esac
+#[end]
 	return 0
 }
 
@@ -68,21 +75,21 @@ This is a new outage."
 		*.serving | stopped.running | stopped.isolated | stopped.silent) replan "$(foreign_start)" ;;
 		esac
 	fi
-	verify_history
+	verify_history #[galera]
 }
 
 foreign_start() {
 	say "The server of $self is up ($reason). This script did not start it, and does not stop it."
 	[ "$seen" = serving ] || return 0
-	if [ "$base" != 0 ] && [ "$base" != "$which" ]; then say "NEVER start $(named "$base") now: joining may overwrite its data."; fi
-	say "If the next plan stops $self too, move its clients away and stop it yourself before you collect."
+	if [ "$base" != 0 ] && [ "$base" != "$which" ]; then say "NEVER start $(called "$base") now: joining may overwrite its data."; fi
+	say "If the next plan stops $self too, move its clients away and stop it yourself before you collect." #[!galera]
 }
 
 # describe_member prints the observed server, and what this script has done to its node.
 describe_member() {
 	changes=''
 	case $phase in stopped | started) changes="; $phase by this script" ;; esac
-	if grep -qsw "$which" "$state/edited"; then changes="$changes; files edited, originals kept"; fi
+	if grep -qsw "$which" "$state/edited"; then changes="$changes; files edited, originals kept"; fi #[edits]
 	if is_held; then changes="$changes; held"; fi #[hosts]
 	say "$seen ($(say "$reason" | head -n 1))$changes"
 }
@@ -94,7 +101,7 @@ failure_details() {
 	say "" "Check: kubectl get events" #[pods]
 }
 
-# Waiting.
+latest_log_line() { true; } #[!systemd]
 
 start_waiting() { waited=0 reported=-16 waiting_since=$(date +%s); }
 
@@ -130,10 +137,8 @@ end_progress() {
 
 # await waits until a condition is true, for so many seconds at most.
 await() {
-	if [ -z "$1" ]; then
-		[ "$how" != asks ] || require_yes "This output must be checked manually: $what" "Does the output match step $at?"
-		return 0
-	fi
+	[ "$how.$1" != asks. ] || require_yes "This output must be checked manually: $what" "Does the output match step $at?" #[manual]
+	[ -n "$1" ] || return 0
 	start_waiting
 	locate "${me%% *}"
 	until limited 60 "$1" >/dev/null 2>"$run/why"; do
@@ -153,17 +158,21 @@ Do not continue on the other hosts."
 
 await_start() {
 	await "$1" 3600
-	if [ "$order" = together ] && [ -n "$1" ]; then earlier='' queued=''; fi # the others did it too
+	if [ "$order" = together ] && [ -n "$1" ]; then earlier='' queued=''; fi # the others did it too #[together]
 }
 
 # confirm waits until the server of the located node is in the expected cluster.
 confirm() {
 	start_waiting
-	while observe && verify_history && ! is_complete; do
+	while observe; do
+		verify_history #[galera]
+		if is_complete; then break; fi
+#[if unobserved]
 		if [ "$seen" = unknown ]; then
 			say "" "NOT confirmed: this script cannot query the server of $self. Check it manually."
 			return
 		fi
+#[end]
 		if [ -n "$earlier$queued" ] && confirm_part; then return; fi #[hosts]
 		[ $waited -lt 300 ] || replan "NOT confirmed after 5 min: $self: $reason. The plan has $expected_members members.
 If a state transfer is still running, run this script again to keep waiting."
@@ -171,6 +180,6 @@ If a state transfer is still running, run this script again to keep waiting."
 	done
 	say "" "Confirmed on $self: $reason."
 	note "confirmed on $self: $reason"
-	content=$(content_digest) || stop 1 "NOT confirmed: the tables of $self could not be read. $content"
-	[ -z "$content" ] || say "Content of $self: $content" | tee -a "$state/contents"
+	content=$(content_digest) || stop 1 "NOT confirmed: the tables of $self could not be read. $content" #[manticore]
+	[ -z "$content" ] || say "Content of $self: $content" | tee -a "$state/contents" #[manticore]
 }

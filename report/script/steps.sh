@@ -1,5 +1,5 @@
 
-# The steps.
+# Running a step.
 
 # step NUMBER NODES WHAT [together|turns|after|whenever] begins a step. Its nodes do it
 # at the same time, one after another, or when they like. Until the first server starts
@@ -20,7 +20,7 @@ run() {
 	shift
 	case $how in starts | forms | asks | waits) serves=yes ;; esac #[hosts]
 	[ "$mine" = yes ] && [ "$mode" != order ] || return 0
-	case $how in starts | forms) launched=$(say "$launched $me" | tr ' ' '\n' | sort -un | paste -s -d ' ' -) ;; esac
+	case $how in starts | forms) for one in $me; do is_in "$one" "$launched" || launched="$launched $one"; done ;; esac
 	[ -z "$stage" ] || [ "$stage" = "$at" ] || return 0
 	run=$state/$count
 	if [ "$mode" = go ]; then
@@ -29,7 +29,7 @@ run() {
 			if [ -n "$stage" ] && [ -n "$finished_at" ]; then say "Not repeated: $finished_at."; fi # --ssh has printed the command
 			return 0
 		fi
-		if [ "$order" != whenever ] && { [ $serves = yes ] || [ "$order" = after ]; }; then others; fi #[hosts]
+		if [ "$order" != whenever ] && { [ $serves = yes ] || [ "$order" = after ]; }; then await_other_hosts; fi #[hosts]
 	fi
 	if [ -z "$stage" ] || [ "$mode" = show ]; then
 		[ $shown = yes ] || say "" "$at  $self: $what"
@@ -37,7 +37,7 @@ run() {
 	fi
 	shown=yes instruction=''
 	case $mode in
-	go) carry_out "$@" ;;
+	go) if is_approved; then perform "$@"; fi ;;
 	status) say "$command" "   $(cat "$run/done" 2>/dev/null || say "not done")" ;;
 	*) say "$command" ;;
 	esac
@@ -62,34 +62,28 @@ require_yes() {
 	[ "$answer" = yes ] || stop 5 "Do not continue on the other hosts. To resume, run this script again. To restore the original files: $again undo"
 }
 
-# carry_out runs a command, after all that has to be true before it is.
-carry_out() {
+# is_approved shows a command, and asks whether to run it. It fails if the answer is to skip it.
+is_approved() {
 	[ -n "$stage" ] || say "$command"
-	[ "$order$stage" != together ] || say "   This start blocks until $with start too. Run this script there now, without waiting for this host." #[hosts]
-	case $command in
-	\#*)
+#[if hosts together]
+	[ "$order$stage" != together ] || say "   This start blocks until $(called "$with") start too. Run this script there now, without waiting for this host."
+#[end]
+#[if manual]
+	case $command in \#*)
 		require_yes "This step is manual: ${command#\# }" "Do that now, in another terminal. Is it done?"
 		command="true $command"
+		return 0
 		;;
-	*) agree || return 0 ;;
 	esac
-	perform "$@"
-}
-
-# agree asks whether to run a command. It fails if the answer is to skip it.
-agree() {
-	if [ $yes = no ]; then
-		ask "   [Enter] run it   [s] skip it   [q] quit:"
-		case $answer in
-		'') ;;
-		s*)
-			mkdir -p "$run" && say "skipped" >"$run/done"
-			note "skipped: $command"
-			return 1
-			;;
-		*) stop 5 "To continue, run this script again. To restore the original files: $again undo" ;;
-		esac
-	fi
+#[end]
+	[ $yes = no ] || return 0
+	ask "   [Enter] run it   [s] skip it   [q] quit:"
+	case $answer in
+	'') return 0 ;;
+	s*) mkdir -p "$run" && record "$run/done" skipped && note "skipped: $command" ;;
+	*) stop 5 "To continue, run this script again. To restore the original files: $again undo" ;;
+	esac
+	return 1
 }
 
 # perform runs a command, and checks that it had its effect.
@@ -98,12 +92,12 @@ perform() {
 	unpack #[repaired]
 	mkdir -p "$run" || stop 1 "Cannot write to $state. Is the disk full?"
 	case $how in
-	edits | moves) [ $# -eq 0 ] || before_edit "$@" ;;
-	asks | waits) if [ -n "${1:-}" ]; then await_answer; fi ;; #[galera]
-	stops) before_stop "${1:-}" ;;
+	edits | moves) [ $# -eq 0 ] || before_edit "$@" ;; #[edits]
+	asks | waits) if [ -n "${1:-}" ]; then await_answer; fi ;; #[galera checks]
+	stops) before_stop "${1:-}" ;; #[stops]
 	starts | forms) before_start ;;
 	esac
-	: >"$run/begun" || stop 1 "Cannot write to $state. Is the disk full?"
+	record "$run/begun" ''
 	note "\$ $command"
 	flush_notes
 	report_progress &
@@ -116,11 +110,11 @@ perform() {
 	sed 's/^/    /' "$run/output" >>"$state/log"
 	[ $status -eq 0 ] || command_failed "The command failed with status $status"
 	case $how in
-	edits | moves) [ $# -eq 0 ] || files result ;;
-	stops) after_stop ;;
+	edits | moves) [ $# -eq 0 ] || files record_result ;; #[edits]
+	stops) after_stop ;; #[stops]
 	starts | forms) await_start "${1:-}" ;;
-	asks) await "${1:-}" 60 ;;
-	waits) await "$1" 3600 ;;
+	asks) await "${1:-}" 60 ;; #[checks]
+	waits) await "$1" 3600 ;; #[checks]
 	esac
 	mark_done
 }
@@ -139,9 +133,9 @@ run_command() {
 
 command_failed() {
 	case $how in edits | moves)
-		files restore
+		files restore_files #[edits]
 		rm -f "$run/begun"
-		[ ! -s "$state/after-stop" ] || replan "$1, and its files were restored. The shutdown of the server had changed some." #[hosts]
+		[ ! -s "$state/after-stop" ] || replan "$1, and its files were restored. The shutdown of the server had changed some." #[hosts rewritten_by_stop]
 		stop 1 "$1, and its files were restored. Fix the cause, then run this script again."
 		;;
 	esac
@@ -153,7 +147,7 @@ command_failed() {
 # set_phase records what this script last did to the servers of the current step.
 set_phase() {
 	for one in $me; do
-		{ say "$1" >"$state/phase-$one" && say "$count" >"$state/latest"; } || stop 1 "Cannot write to $state. Is the disk full?"
+		record "$state/phase-$one" "$1" && record "$state/latest" "$count"
 		rm -f "$state/served-$one"
 	done
 }
@@ -161,39 +155,41 @@ set_phase() {
 flush_notes() { sync "$keep" "$keep/$id" "$state" "$state"/* 2>/dev/null; }
 
 before_edit() {
-	unused_unless_started
+	require_unused unless-started
 	say "$me" >>"$state/edited" || stop 1 "Cannot write to $state. Is the disk full?"
-	files prepare "$how" "$@"
+	files back_up "$how" "$@"
 }
 
 # before_stop takes the command that reverts the stop, if it needs one.
 before_stop() {
 	require_not_serving #[hosts]
-	say "$1" >"$run/back"
+	say "$1" >"$run/back" #[disables]
 	set_phase stopping
-	[ "$order" = whenever ] || hold "$1" #[hosts]
-	stop_hung_units #[systemd]
+	[ "$order" = whenever ] || hold_server "$1" #[hosts]
+	stop_hung_units #[systemd kills]
+	reject_hung_units #[systemd !kills]
 }
 
 after_stop() {
-	unused
-	if [ -f "$run/was-running" ] && is_in "$me" "$rewritten_by_stop"; then accept_shutdown_writes; fi #[hosts]
+	require_unused
+	if [ -f "$run/was-running" ] && is_in "$me" "$rewritten_by_stop"; then accept_shutdown_writes; fi #[hosts rewritten_by_stop]
 	set_phase stopped
 	files unchanged # before any of them is edited
 }
 
 before_start() {
 	ready_to_start
-	prepare_start
+	prepare_start #[galera_hosts]
 	say "$me" | tr ' ' '\n' >>"$state/started" || stop 1 "Cannot write to $state. Is the disk full?"
 	set_phase started
 	permit_start #[systemd]
 }
 
-# unused stops if something still uses the files.
-unused() {
+# require_unused [unless-started] stops if something uses the files of the step's nodes.
+require_unused() {
 	for one in $me; do
 		locate "$one"
+		[ "${1:-}.$started" != unless-started.yes ] || continue
 		busy=$(list_users) || stop 1 "Cannot determine whether the data of $self is in use. Fix the cause, then run this script again. The failed command:
 $server"
 		[ -n "$busy" ] || continue
@@ -204,50 +200,40 @@ A second server on the same directory would corrupt it. Stop them, then run this
 	done
 }
 
-# unused_unless_started stops if a server uses the files that no step started.
-unused_unless_started() {
-	all=$me
-	for me in $all; do
-		locate "$me"
-		if [ $started = no ]; then unused; fi
-	done
-	me=$all
-}
-
 # conclude confirms the result on the nodes that this run started, and removes their holds.
 conclude() {
 	partial=no
 	if is_started_by_manager && [ -z "$earlier$queued" ]; then launched=$me; fi #[pacemaker]
-	: >"$state/contents"
+	: >"$state/contents" #[manticore]
 	for member in $launched; do
 		locate "$member"
 		confirm
 	done
-	compare_contents "$state/contents" #[pods]
+	compare_contents "$state/contents" #[pods manticore]
 	release_holds #[hosts]
 	check_units #[systemd]
 	say "$launched" >"$state/launched"
 	[ -f "$state/finished" ] || date -u '+%Y-%m-%d %H:%M:%S UTC' >"$state/finished"
 	note "done"
 	flush_notes
-	if [ $checksums = yes ]; then show_checksums; fi
+	if [ $checksums = yes ]; then show_checksums; fi #[galera]
+	if [ $checksums = yes ]; then say "No checksums: only Galera nodes support them."; fi #[!galera]
 	[ -z "$stage" ] || return 0
 	say "" "All steps of $who are done (finished at $(cat "$state/finished")). Log: $state/log"
 	show_remaining_steps #[hosts]
 	if [ $partial = no ] && [ -z "$earlier$queued" ]; then
-		if [ -f "$state/edited" ] && [ ! -f "$state/cleaned" ]; then say "When the data has been checked, delete the kept originals:  $again cleanup"; fi
+		if [ -f "$state/edited" ] && [ ! -f "$state/cleaned" ]; then say "When the data has been checked, delete the kept originals:  $again cleanup"; fi #[edits]
 		[ "$seen" = unknown ] || [ -z "$launched" ] || show_incident "$reason."
 	fi
-	[ -z "$lost_warning" ] || say "" "$lost_warning"
+	say "" "$lost_warning" #[lost_warning]
 }
 
-# show_state ends the output of --status.
-show_state() {
-	say ""
-	for member in $launched; do
-		locate "$member"
-		observe
-		say "The server of $self now: $seen ($reason)."
-	done
-	if [ -f "$state/finished" ]; then say "This script finished here at $(cat "$state/finished")."; fi
+# show_incident RESULT prints the paragraph for the ticket.
+show_incident() {
+	[ -n "$incident" ] || return 0
+	duration=''
+	if [ "$down_since" -gt 0 ] && minutes=$((($(date +%s) - down_since + 59) / 60)) && [ "$minutes" -gt 0 ]; then
+		duration=", $((minutes / 60)) h $((minutes % 60)) min after the last node went down"
+	fi
+	say "" "Incident summary:" "$incident All steps were done by $(date -u '+%Y-%m-%d %H:%M:%S UTC')$duration.${1:+ Final state: $1}"
 }

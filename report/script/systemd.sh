@@ -1,5 +1,5 @@
 
-# systemd.
+# systemd: observing, holding and releasing units.
 
 # A unit is held by a drop-in that lets it start only while the permit exists. The permit
 # is in /run, so a reboot removes it: no server starts by itself on half-edited files.
@@ -54,8 +54,7 @@ hold_units() {
 	[ -n "$units" ] || return 0
 	rm -f "$permit"
 	for unit in $(services); do
-		grep -qs "^$unit " "$state/enabled" || say "$unit $(unit_property "$unit" UnitFileState)" >>"$state/enabled"
-		[ -z "$1" ] || { mkdir -p "$keep/masks" && : >"$keep/masks/$unit"; } || stop 1 "Cannot write to $keep. Is the disk full?"
+		[ -z "$1" ] || { mkdir -p "$keep/masks" && : >"$keep/masks/$unit"; } || stop 1 "Cannot write to $keep. Is the disk full?" #[disables]
 		(umask 022 && mkdir -p "$unit_dir/$unit.d" &&
 			say "# Written by lastwrite's recover.sh, which removes it when it finishes." \
 				"[Unit]" "AssertPathExists=$permit" "[Service]" "Restart=no" >"$unit_dir/$unit.d/$hold_file") ||
@@ -83,6 +82,7 @@ unmask_unit() {
 permit_start() {
 	for unit in $(services); do
 		unmask_unit "$unit"
+		[ "$(unit_property "$unit" LoadState)" != masked ] || stop 1 "$unit is masked, and not by a recovery script. To allow its start on $self:  systemctl unmask $unit"
 		if [ -f "$unit_dir/$unit.d/$hold_file" ]; then mkdir -p "${permit%/*}" && : >"$permit"; fi
 	done
 }
@@ -90,7 +90,7 @@ permit_start() {
 release_units() {
 	for unit in $(services); do
 		[ "$mode.$phase" = go.stopped ] || unmask_unit "$unit" # the plan leaves that node down
-		[ -f "$unit_dir/$unit.d/$hold_file" ] || [ -f "$state/enabled" ] || continue
+		[ -f "$unit_dir/$unit.d/$hold_file" ] || [ "$phase" != untouched ] || continue # an interrupted release may lack the reload
 		rm -f "$unit_dir/$unit.d/$hold_file" "$permit" || stop 1 "The hold of $unit cannot be removed. Run this script as root."
 		rmdir "$unit_dir/$unit.d" 2>/dev/null
 		sync "$unit_dir" "$unit_dir/$unit.d" 2>/dev/null
@@ -98,16 +98,19 @@ release_units() {
 	done
 }
 
-# check_units warns of a unit that would not start at the next boot, or is not as it was.
+# check_units warns of a running unit that would not start at the next boot.
 check_units() {
-	[ -n "$launched" ] && [ -f "$state/enabled" ] || return 0
-	while read -r unit before; do
-		now=$(unit_property "$unit" UnitFileState)
-		if [ "$now" != "$before" ]; then say "NOTE: $unit was $before before the recovery, and is $now now."; fi
-		if [ "$now" = disabled ] && [ "$(unit_property "$unit" ActiveState)" = active ] && [ "${unit#*@}" = "$unit" ]; then
+	for unit in $(services | grep -v @); do
+		[ "$(unit_property "$unit" UnitFileState).$(unit_property "$unit" ActiveState)" != disabled.active ] ||
 			say "NOTE: $unit is disabled, and will not start at the next boot. To change that:  systemctl enable $unit"
-		fi
-	done <"$state/enabled"
+	done
+}
+
+# reject_hung_units stops if a unit is starting that the analysis saw down. Its server may ignore the stop.
+reject_hung_units() {
+	for unit in $(services); do
+		[ "$(unit_property "$unit" ActiveState)" != activating ] || replan "The server of $self was down at the analysis, and is starting now."
+	done
 }
 
 # never_ready tells whether a unit has been started, and has not become active since.

@@ -1,0 +1,80 @@
+
+# The tasks undo, cleanup, release and --status.
+
+undo() {
+	if [ ! -d "$state" ] || is_in "$me" "$bystanders"; then finish "Nothing was done on this host, so there is nothing to undo."; fi
+	[ ! -f "$state/cleaned" ] || stop 4 "Nothing was restored: cleanup has deleted the originals."
+	me=$(sort -u "$state/edited" 2>/dev/null | paste -s -d ' ' -) #[pods]
+	require_unused
+	for one in $me; do
+		locate "$one"
+		observe
+		[ "$seen" != serving ] || stop 1 "Nothing was restored: the server of $self is up ($reason). Do not stop it."
+	done
+	files undoable
+	files put_back #[edits]
+#[if disables]
+	for number in $(backwards); do
+		run=$state/$number
+		if [ -s "$run/back" ]; then
+			say "$(cat "$run/back")"
+			sh "$run/back" 9<&- || say "That command failed. Run it manually."
+		fi
+	done
+#[end]
+	release_holds #[hosts]
+	note "undone"
+	unlock
+	mv "$state" "$state.undone-$(date +%s)"
+	say "All original files are restored. Stopped pods remain stopped." #[pods]
+	say "All original files are restored. The service is stopped." #[hosts]
+}
+
+# cleanup deletes the originals and copies that the steps kept. The log stays.
+cleanup() {
+	[ -f "$state/finished" ] || stop 1 "Nothing was deleted: the steps of $self are not finished."
+	who=$self launched=$(cat "$state/launched")
+	if is_started_by_manager; then launched=$me; fi #[pacemaker]
+	for member in $launched; do
+		locate "$member"
+		observe
+		is_complete || [ "$seen" = unknown ] || stop 1 "Nothing was deleted: the cluster is not complete on $self ($reason)."
+		verify_history #[galera]
+	done
+	me=$(sort -u "$state/edited" 2>/dev/null | paste -s -d ' ' -) #[pods]
+#[if edits]
+	say "" "The originals of $who, which may hold the only copy of discarded transactions:"
+	files list_originals
+	if [ "$yes" = no ]; then
+		ask "Delete them? Type yes, or press Enter to keep them:"
+		[ "$answer" = yes ] || stop 5 "Nothing was deleted."
+	fi
+#[end]
+	: >"$state/cleaned"
+	files delete_originals #[edits]
+	rm -rf "$state/OUT" #[repaired]
+	[ -n "$only" ] || rm -f "$keep/recover-$id.sh" # other nodes of this host may still need it
+	note "deleted the originals"
+	say "The originals are deleted. The log is kept: $state/log"
+}
+
+# show_state ends the output of --status.
+show_state() {
+	say ""
+	for member in $launched; do
+		locate "$member"
+		observe
+		say "The server of $self now: $seen ($reason)."
+	done
+	if [ -f "$state/finished" ]; then say "This script finished here at $(cat "$state/finished")."; fi
+}
+
+release_all() {
+	[ "$(id -u)" = 0 ] || [ -w "$keep" ] || stop 1 "Nothing was done. Run this script as root:  sudo $again release"
+	for member in $all_nodes; do
+		state=$keep/$id/$member
+		locate "$member"
+		if is_wanted; then release_holds; fi
+	done
+	finish "The service can start again, also by itself at a boot. Nothing was started."
+}
