@@ -37,6 +37,7 @@ esac
 // TestContainersComeBack runs the script on a machine that has all containers: for one
 // of them, which is undone before a start, then for all in one run.
 func TestContainersComeBack(t *testing.T) {
+	t.Parallel()
 	fixtures.FullTier(t)
 	from := t.TempDir()
 	args := []string{"plan", "-o", filepath.Join(from, "recover.sh")}
@@ -47,10 +48,12 @@ func TestContainersComeBack(t *testing.T) {
 	}
 	status, out, errs := runCommand(t, args...)
 	require.Zero(t, status, "%s%s", out, errs)
+	truncateDataFiles(t, from)
 	text, err := os.ReadFile(args[2])
 	require.NoError(t, err)
 	for _, shell := range fixtures.Shells() {
 		t.Run(shell, func(t *testing.T) {
+			t.Parallel()
 			words := strings.Fields(shell)
 			if _, err := exec.LookPath(words[0]); err != nil {
 				t.Skip(err)
@@ -61,7 +64,9 @@ func TestContainersComeBack(t *testing.T) {
 			require.NoError(t, os.WriteFile(script, []byte(strings.ReplaceAll(string(text), "/var/lib/docker/volumes", volumes)), 0o600))
 			require.NoError(t, os.Mkdir(filepath.Join(host, "bin"), 0o700))
 			require.NoError(t, os.WriteFile(filepath.Join(host, "bin/docker"), []byte(docker), 0o700))
-			require.NoError(t, os.WriteFile(filepath.Join(host, "bin/systemctl"), []byte("#!/bin/sh\n"), 0o700))
+			for _, idle := range []string{"systemctl", "sleep", "sync"} {
+				require.NoError(t, os.WriteFile(filepath.Join(host, "bin", idle), []byte("#!/bin/sh\n"), 0o700))
+			}
 			run := func(status int, env string, args ...string) string {
 				t.Helper()
 				cmd := exec.Command(words[0], append(append(words[1:len(words):len(words)], script, "--keep", filepath.Join(host, "keep")), args...)...)

@@ -102,6 +102,12 @@ func (r runner) cluster(t *testing.T) (dir string) {
 	}
 	status, said, errs := runCommand(t, args...)
 	require.Zero(t, status, "%s%s", said, errs)
+	truncateDataFiles(t, dir)
+	return dir
+}
+
+// truncateDataFiles makes the hosts cheap to copy and to compare, once their script is written.
+func truncateDataFiles(t *testing.T, dir string) {
 	const known = 1 << 16 // more than the script looks at
 	require.NoError(t, filepath.Walk(dir, func(name string, e os.FileInfo, err error) error {
 		if err != nil || !e.Mode().IsRegular() || e.Size() <= known || e.Name() == "recover.sh" {
@@ -109,7 +115,6 @@ func (r runner) cluster(t *testing.T) (dir string) {
 		}
 		return os.Truncate(name, known)
 	}))
-	return dir
 }
 
 // hosts copies the hosts of a cluster. Each gets the script, whose paths lead into the
@@ -129,7 +134,7 @@ func (r runner) hosts(t *testing.T, cluster string, shell []string) map[string]*
 		own := strings.NewReplacer("/var/lib/", h.dir+"/var/lib/", "/var/snap/", h.dir+"/var/snap/", "/etc/kolla/", h.dir+"/etc/kolla/").Replace(string(text))
 		require.NoError(t, os.WriteFile(h.script(), []byte(own), 0o600))
 		programs := map[string]string{
-			"sleep": "exit 0", "chown": "exit 0", "df": "printf 'x\\n/dev/x 1 1 %s 1%% /\\n' \"${FREE:-999999}\"",
+			"sleep": "exit 0", "sync": "exit 0", "chown": "exit 0", "df": "printf 'x\\n/dev/x 1 1 %s 1%% /\\n' \"${FREE:-999999}\"",
 			"date": killed("+%s", "date"), "cp": killed("-aT", "cp"), // commands that edit files begin so
 		}
 		maps.Copy(programs, r.programs)
@@ -188,6 +193,7 @@ func (h *ranHost) change(name string, edit func(string) error) {
 // TestEveryRunner uses the script rightly and wrongly in every environment. Whatever
 // goes wrong, no file changes, and undo puts back what did.
 func TestEveryRunner(t *testing.T) {
+	t.Parallel()
 	misuses := map[string]struct {
 		before func(h *ranHost)
 		status int
@@ -224,6 +230,7 @@ func TestEveryRunner(t *testing.T) {
 		cluster := r.cluster(t)
 		for misuse, m := range misuses {
 			t.Run(name+" "+misuse, func(t *testing.T) {
+				t.Parallel()
 				h := r.hosts(t, cluster, []string{"sh"})[r.first]
 				if m.before != nil {
 					m.before(h)
@@ -234,6 +241,7 @@ func TestEveryRunner(t *testing.T) {
 			})
 		}
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			shell := []string{"busybox", "sh"}
 			if _, err := exec.LookPath(shell[0]); err != nil || !fixtures.IsFullTier() {
 				shell = shell[1:]

@@ -20,6 +20,7 @@ import (
 // it out of the script, and the old one back with undo. What only a person can do
 // is asked for.
 func TestScriptCarriesRepairedFiles(t *testing.T) {
+	t.Parallel()
 	for _, shell := range fixtures.Shells() {
 		t.Run(shell, func(t *testing.T) {
 			words := strings.Fields(shell)
@@ -72,6 +73,7 @@ func TestScriptCarriesRepairedFiles(t *testing.T) {
 // TestScriptKnowsEmptyHost: somebody deleted the database of a host, which is known
 // by what lies around it.
 func TestScriptKnowsEmptyHost(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	args := []string{"plan", "-o", filepath.Join(dir, "recover.sh")}
 	nodes := fixtures.Open(t, "cowsql", "incus-layout").Nodes

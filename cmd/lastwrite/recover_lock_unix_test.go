@@ -25,6 +25,7 @@ func needsProc(t *testing.T) {
 // TestOrphanedCommandEndsFirst kills the script while a command goes on. That command writes
 // only when the next run sleeps, so a run that does not wait would restore the file too early.
 func TestOrphanedCommandEndsFirst(t *testing.T) {
+	t.Parallel()
 	needsProc(t)
 	text, nodes := deadScript(t)
 	for name, next := range map[string]struct {
@@ -60,6 +61,7 @@ echo late >>"$DATA/grastate.dat"
 
 // TestServerDoesNotKeepTheLock: a process that a start leaves behind is not waited for.
 func TestServerDoesNotKeepTheLock(t *testing.T) {
+	t.Parallel()
 	needsProc(t)
 	text, nodes := deadScript(t)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
@@ -75,6 +77,7 @@ func TestServerDoesNotKeepTheLock(t *testing.T) {
 
 // TestNoTaskBesideARun calls undo and cleanup while a command of the same script edits a file.
 func TestNoTaskBesideARun(t *testing.T) {
+	t.Parallel()
 	text, nodes := deadScript(t)
 	for _, task := range []string{"undo", "cleanup"} {
 		t.Run(task, func(t *testing.T) {
@@ -93,6 +96,7 @@ func TestNoTaskBesideARun(t *testing.T) {
 
 // TestOpenFilesBehindALink: /proc shows the paths of open files with all links resolved.
 func TestOpenFilesBehindALink(t *testing.T) {
+	t.Parallel()
 	needsProc(t)
 	text, nodes := deadScript(t)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {

@@ -40,6 +40,7 @@ func (h *scriptHost) serveAt(seqno int) {
 // TestStartAfterPowerCut: a start resets the seqno in grastate.dat. Started again like that,
 // the most advanced node would count as the oldest. Only a new analysis can tell what to do.
 func TestStartAfterPowerCut(t *testing.T) {
+	t.Parallel()
 	for _, plan := range []string{"restore-primary-component", "continue-from-node1"} {
 		text, nodes := scriptOf(t, "all-killed-under-load", "--plan", plan)
 		withScript(t, text, nodes, func(host func(string) *scriptHost) {
@@ -60,6 +61,7 @@ func TestStartAfterPowerCut(t *testing.T) {
 // TestBootstrapIsNotRepeated: the connection drops while the bootstrap goes through, and
 // another node joins.
 func TestBootstrapIsNotRepeated(t *testing.T) {
+	t.Parallel()
 	text, nodes := deadScript(t)
 	withScript(t, withFaults(t, text, "fault"), nodes, func(host func(string) *scriptHost) {
 		one, two := host("node1"), host("node2")
@@ -73,6 +75,7 @@ func TestBootstrapIsNotRepeated(t *testing.T) {
 }
 
 func TestNoBootstrapBesideLivePeer(t *testing.T) {
+	t.Parallel()
 	text, nodes := deadScript(t)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
 		two := host("node2")
@@ -84,6 +87,7 @@ func TestNoBootstrapBesideLivePeer(t *testing.T) {
 
 // TestServingNodeIsNotStopped runs the script where the cluster has come back by itself.
 func TestServingNodeIsNotStopped(t *testing.T) {
+	t.Parallel()
 	text, nodes := deadScript(t)
 	for name, test := range map[string]struct {
 		seqno  int
@@ -122,6 +126,7 @@ func TestServingNodeIsNotStopped(t *testing.T) {
 
 // TestHungUnit: a server that waits for its cluster ignores SIGTERM.
 func TestHungUnit(t *testing.T) {
+	t.Parallel()
 	text, nodes := deadScript(t)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
 		two, three := host("node2"), host("node3")
@@ -142,6 +147,7 @@ func TestHungUnit(t *testing.T) {
 
 // TestScriptAfterItsEnd: what the script does once it has finished.
 func TestScriptAfterItsEnd(t *testing.T) {
+	t.Parallel()
 	text, nodes := deadScript(t)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
 		two := host("node2")
@@ -173,6 +179,7 @@ func TestScriptAfterItsEnd(t *testing.T) {
 
 // TestDamagedScript: a script that was changed on its way says how.
 func TestDamagedScript(t *testing.T) {
+	t.Parallel()
 	text, nodes := deadScript(t)
 	for says, damaged := range map[string]string{"CRLF": strings.ReplaceAll(text, "\n", "\r\n"), "truncated": text[:len(text)/2]} {
 		withScript(t, damaged, nodes, func(host func(string) *scriptHost) {
@@ -190,6 +197,7 @@ func TestDamagedScript(t *testing.T) {
 
 // TestScriptNeedsRoot runs the script as a user who may not read the data directory.
 func TestScriptNeedsRoot(t *testing.T) {
+	t.Parallel()
 	if os.Geteuid() == 0 {
 		fixtures.Program(t, "setpriv")
 	}
@@ -210,6 +218,7 @@ func TestScriptNeedsRoot(t *testing.T) {
 // after each command on each host. Run again, it brings the whole cluster back, unless a
 // server has run and is down again: then it starts nothing.
 func TestInterruptedAtEveryCommand(t *testing.T) {
+	t.Parallel()
 	text, nodes := deadScript(t)
 	var faults []string
 	for point := 1; point <= 18; point++ {
@@ -259,6 +268,7 @@ func TestInterruptedAtEveryCommand(t *testing.T) {
 
 // TestScriptHeader: the script is private, and says what it does.
 func TestScriptHeader(t *testing.T) {
+	t.Parallel()
 	script := filepath.Join(t.TempDir(), "recover.sh")
 	args := []string{"plan", "-o", script, "--choose", "node3"}
 	for _, n := range fixtures.Open(t, "galera", "split-brain-isolated-pc-bootstrap").Nodes {

@@ -83,14 +83,23 @@ func withPods(t *testing.T, script string, volumes []string, test func(c *podClu
 				require.NoError(t, os.CopyFS(filepath.Join(c.dir, "volumes", filepath.Base(v)), os.DirFS(v)))
 			}
 			require.NoError(t, os.WriteFile(filepath.Join(c.dir, "bin/kubectl"), []byte(kubectl), 0o700))
-			require.NoError(t, os.WriteFile(filepath.Join(c.dir, "bin/sleep"), []byte("#!/bin/sh\n"), 0o700))
+			for _, idle := range []string{"sleep", "sync"} {
+				require.NoError(t, os.WriteFile(filepath.Join(c.dir, "bin", idle), []byte("#!/bin/sh\n"), 0o700))
+			}
 			test(c)
 		})
 	}
 }
 
-// podScript writes the script for three pods, and returns it with their volumes.
+// podScript is podScriptWithData with volumes that are cheap to copy and to compare.
 func podScript(t *testing.T) (script string, volumes []string) {
+	script, volumes = podScriptWithData(t)
+	truncateDataFiles(t, filepath.Dir(script))
+	return script, volumes
+}
+
+// podScriptWithData writes the script for three pods, and returns it with their volumes.
+func podScriptWithData(t *testing.T) (script string, volumes []string) {
 	from := t.TempDir()
 	for i, n := range fixtures.Open(t, "galera", "grastate-deleted").Nodes {
 		volume := filepath.Join(from, fmt.Sprintf("data-db-%d", i))
@@ -148,6 +157,7 @@ func (c *podCluster) volume(i int) string {
 
 // TestPodsComeBack: one run does all steps of all pods, and a second one nothing.
 func TestPodsComeBack(t *testing.T) {
+	t.Parallel()
 	script, volumes := podScript(t)
 	withPods(t, script, volumes, func(c *podCluster) {
 		before := c.files()
@@ -183,6 +193,7 @@ func (c *podCluster) untilStart() {
 
 // TestPodsAreUndone puts all volumes back before a server has started.
 func TestPodsAreUndone(t *testing.T) {
+	t.Parallel()
 	fixtures.FullTier(t)
 	script, volumes := podScript(t)
 	withPods(t, script, volumes, func(c *podCluster) {
@@ -198,6 +209,7 @@ func TestPodsAreUndone(t *testing.T) {
 // TestPodsAreRefused uses the script where the pods are not as they have to be: no
 // volume changes.
 func TestPodsAreRefused(t *testing.T) {
+	t.Parallel()
 	fixtures.FullTier(t)
 	script, volumes := podScript(t)
 	const scaled = "scale sts db --replicas=0\ndelete pod --ignore-not-found --timeout=15m db-0 db-1 db-2"
@@ -239,6 +251,7 @@ func TestPodsAreRefused(t *testing.T) {
 
 // TestPodsThatNobodyStops: a plan may start servers whose pods are there and wait.
 func TestPodsThatNobodyStops(t *testing.T) {
+	t.Parallel()
 	script, volumes := podScript(t)
 	text, err := os.ReadFile(script)
 	require.NoError(t, err)
@@ -253,6 +266,7 @@ func TestPodsThatNobodyStops(t *testing.T) {
 
 // TestPodScriptIsClean has shellcheck read the script.
 func TestPodScriptIsClean(t *testing.T) {
+	t.Parallel()
 	check := fixtures.Program(t, "shellcheck")
 	script, _ := podScript(t)
 	out, err := exec.Command(check, "--shell", "sh", script).CombinedOutput()
@@ -261,6 +275,7 @@ func TestPodScriptIsClean(t *testing.T) {
 
 // TestPodPositionDecides: a bootstrapped pod that lacks transactions stops the rest.
 func TestPodPositionDecides(t *testing.T) {
+	t.Parallel()
 	script, volumes := podScript(t)
 	withPods(t, script, volumes, func(c *podCluster) {
 		c.env = []string{"REACHES=680"}
@@ -271,7 +286,8 @@ func TestPodPositionDecides(t *testing.T) {
 
 // TestBundlesMakeTheSameScript: evidence is enough to recognise a volume later.
 func TestBundlesMakeTheSameScript(t *testing.T) {
-	script, volumes := podScript(t)
+	t.Parallel()
+	script, volumes := podScriptWithData(t)
 	dir := t.TempDir()
 	again, args := filepath.Join(dir, "recover.sh"), []string{"plan"}
 	for _, v := range volumes {

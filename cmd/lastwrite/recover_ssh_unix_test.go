@@ -49,6 +49,7 @@ func sshTargets() []string {
 
 // TestScriptReachesAllHosts has one person look at all hosts from one place, begin, and go back.
 func TestScriptReachesAllHosts(t *testing.T) {
+	t.Parallel()
 	fixtures.FullTier(t)
 	text, nodes := deadScript(t)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
@@ -82,6 +83,7 @@ func TestScriptReachesAllHosts(t *testing.T) {
 // TestPresetTargets: a script that has the targets brings the cluster back with one line,
 // through sudo and with a password. After the next outage it refuses.
 func TestPresetTargets(t *testing.T) {
+	t.Parallel()
 	text, nodes := scriptOf(t, "grastate-deleted", sshTargets()...)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
 		one := withSSH(host("node1"))

@@ -25,6 +25,7 @@ func (h *scriptHost) converse(atPrompt func(text string)) (status int, out strin
 // TestSurpriseAtAPrompt changes a member while the script waits for the operator. No further
 // server is stopped or started then.
 func TestSurpriseAtAPrompt(t *testing.T) {
+	t.Parallel()
 	const byHand = `rm -rf "$HOST/systemd"; sed -i 's/^seqno:.*/seqno: 9999/' "$DATA/grastate.dat"; start`
 	type surprise struct{ name, plan, prompt, node, change string }
 	surprises := []surprise{
@@ -58,6 +59,7 @@ func TestSurpriseAtAPrompt(t *testing.T) {
 // TestSurpriseDuringAWait: the donor loses power while the start of a joiner blocks. The run on
 // the joiner ends with the one that started it.
 func TestSurpriseDuringAWait(t *testing.T) {
+	t.Parallel()
 	fixtures.FullTier(t)
 	text, nodes := scriptOf(t, "grastate-deleted", sshTargets()...)
 	withShells(t, []string{"sh"}, text, nodes, func(host func(string) *scriptHost) {
@@ -75,6 +77,7 @@ fi
 }
 
 func TestKillOverSSHNeedsConsent(t *testing.T) {
+	t.Parallel()
 	fixtures.FullTier(t)
 	text, nodes := scriptOf(t, "grastate-deleted", sshTargets()...)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
@@ -90,6 +93,7 @@ func TestKillOverSSHNeedsConsent(t *testing.T) {
 }
 
 func TestSudoNeedsAPassword(t *testing.T) {
+	t.Parallel()
 	text, nodes := scriptOf(t, "grastate-deleted", sshTargets()...)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
 		one := withSSH(host("node1"))
@@ -101,6 +105,7 @@ func TestSudoNeedsAPassword(t *testing.T) {
 
 // TestReleaseOfAnotherScript: holds and recorded masks are removed by any script, other masks by none.
 func TestReleaseOfAnotherScript(t *testing.T) {
+	t.Parallel()
 	text, nodes := deadScript(t)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
 		one := host("node1")
@@ -116,6 +121,7 @@ func TestReleaseOfAnotherScript(t *testing.T) {
 }
 
 func TestLostHostIsForbidden(t *testing.T) {
+	t.Parallel()
 	nodes := fixtures.Open(t, "galera", "all-killed-under-load").Nodes
 	args := []string{nodes[0].Path, nodes[1].Path, "--lost", "node3"}
 	for _, command := range [][]string{{"analyze"}, {"plan", "-o", filepath.Join(t.TempDir(), "recover.sh")}} {

@@ -191,6 +191,7 @@ const stopped = "stop\n"
 // TestScriptBringsClusterBack runs the script on all hosts, in the order that it
 // asks for.
 func TestScriptBringsClusterBack(t *testing.T) {
+	t.Parallel()
 	text, nodes := deadScript(t)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
 		one, two, three := host("node1"), host("node2"), host("node3")
@@ -216,6 +217,7 @@ func TestScriptBringsClusterBack(t *testing.T) {
 
 // TestScriptExplainsEachCommand: in a step with several actions, each explanation precedes its command.
 func TestScriptExplainsEachCommand(t *testing.T) {
+	t.Parallel()
 	text, nodes := deadScript(t)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
 		for _, args := range [][]string{{"--dry-run"}, {"--yes", "--after", "2"}} {
@@ -227,6 +229,7 @@ func TestScriptExplainsEachCommand(t *testing.T) {
 }
 
 func TestScriptIsUndone(t *testing.T) {
+	t.Parallel()
 	text, nodes := deadScript(t)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
 		one := host("node1")
@@ -245,6 +248,7 @@ func TestScriptIsUndone(t *testing.T) {
 // TestScriptRefuses uses the script wrongly, or on hosts that are not as they have
 // to be: no file changes, and no server starts.
 func TestScriptRefuses(t *testing.T) {
+	t.Parallel()
 	text, nodes := deadScript(t)
 	for name, test := range map[string]struct {
 		node   string
@@ -299,6 +303,7 @@ func TestScriptRefuses(t *testing.T) {
 
 // TestScriptIsInterrupted kills the script in the middle of a command.
 func TestScriptIsInterrupted(t *testing.T) {
+	t.Parallel()
 	text, nodes := deadScript(t)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
 		one := host("node1")
@@ -315,6 +320,7 @@ func TestScriptIsInterrupted(t *testing.T) {
 
 // TestScriptIsClean has shellcheck read the script.
 func TestScriptIsClean(t *testing.T) {
+	t.Parallel()
 	check := fixtures.Program(t, "shellcheck")
 	text, _ := deadScript(t)
 	cmd := exec.Command(check, "--shell", "sh", "-")
@@ -325,6 +331,7 @@ func TestScriptIsClean(t *testing.T) {
 
 // TestPositionDecides: a bootstrapped node that lacks transactions stops the rest.
 func TestPositionDecides(t *testing.T) {
+	t.Parallel()
 	text, nodes := deadScript(t)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
 		two := host("node2")
@@ -336,6 +343,7 @@ func TestPositionDecides(t *testing.T) {
 // TestJoinersTakeTurns: a host that joins waits for those before it in the same step.
 // Hosts that start together wait for nobody, and say so.
 func TestJoinersTakeTurns(t *testing.T) {
+	t.Parallel()
 	fixtures.FullTier(t)
 	text, nodes := scriptOf(t, "all-killed-under-load", "--plan", "continue-from-node1")
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
