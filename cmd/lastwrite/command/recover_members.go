@@ -31,7 +31,7 @@ func bystanders(c *analyze.Cluster, p *analyze.Plan, lost []string) (out []analy
 }
 
 // replanSuffix is what a script or a hint has added to the name of a collection.
-var replanSuffix = regexp.MustCompile(`(-[2-9]|-data)+$`)
+var replanSuffix = regexp.MustCompile(`(-[2-9]|-data|-stopped)+$`)
 
 // replan returns how to collect the members of a script again.
 func (a *analysis) replan(r *script.Recovery, o *planOptions) script.Replan {
@@ -72,19 +72,7 @@ func (a *analysis) requireStoppedFirst(c *analyze.Cluster, p *analyze.Plan) erro
 			needed[s.Node] = needed[s.Node] || editsInside && c.System != "galera"
 		}
 	}
-	var nodes, lines []string
-	for _, command := range p.Commands {
-		if command.Work.Server != analyze.Stops {
-			continue
-		}
-		up := lists.Where(command.Work.Sites, func(s analyze.Site) bool {
-			return needed[s.Node] && a.node(s.Node) != nil && a.node(s.Node).Observed.IsUp()
-		})
-		if names := lists.Map(up, func(s analyze.Site) string { return s.Node }); len(names) > 0 {
-			nodes = append(nodes, names...)
-			lines = append(lines, prose.Either(command.Remote, "with kubectl:", "as root on "+prose.Join(names)+":"), command.Run)
-		}
-	}
+	nodes, lines := a.stopLines(p, func(n *analyze.Node) bool { return needed[n.Name] })
 	if len(nodes) == 0 {
 		return nil
 	}
@@ -94,4 +82,39 @@ func (a *analysis) requireStoppedFirst(c *analyze.Cluster, p *analyze.Plan) erro
 	}
 	return &exit{ExitFindings, fmt.Errorf("no script was written: the plan needs the files of %s as a shutdown leaves them. Stop the server first, %s\n%s",
 		prose.Join(nodes), strings.Join(lines, "\n"), again)}
+}
+
+// stopLines returns a plan's commands that stop selected servers which are up, each after a line that says where to run it.
+func (a *analysis) stopLines(p *analyze.Plan, applies func(*analyze.Node) bool) (nodes, lines []string) {
+	for _, command := range p.Commands {
+		if command.Work.Server != analyze.Stops {
+			continue
+		}
+		up := lists.Where(command.Work.Sites, func(s analyze.Site) bool {
+			return a.node(s.Node) != nil && a.node(s.Node).Observed.IsUp() && applies(a.node(s.Node))
+		})
+		if names := lists.Map(up, func(s analyze.Site) string { return s.Node }); len(names) > 0 {
+			nodes = append(nodes, names...)
+			lines = append(lines, prose.Either(command.Remote, "with kubectl:", "as root on "+prose.Join(names)+":"), command.Run)
+		}
+	}
+	return nodes, lines
+}
+
+// requireNotServing refuses a script that would end at its first check: it never stops a Primary
+// node. Only an analysis after the stop covers that node's last writes.
+func (a *analysis) requireNotServing(c *analyze.Cluster, r *script.Recovery) error {
+	nodes, lines := a.stopLines(r.Plan, func(n *analyze.Node) bool { return n.Observed.State() == analyze.StateServing })
+	if len(nodes) == 0 || c.System != "galera" {
+		return nil
+	}
+	if r.Replan.Source == "" {
+		lines = append(lines, "then make new copies, and plan again")
+	} else {
+		next := r.Replan.Source + "-stopped"
+		lines = append(lines, "then analyze again:", r.Replan.Collect+recovery.Line(" --out %s", next),
+			strings.TrimSpace(recovery.Line("lastwrite plan %s -o %s ", next, next+".sh")+r.Replan.Decisions), recovery.Line("sh %s", next+".sh"))
+	}
+	return &exit{ExitFindings, fmt.Errorf("no script was written: the plan stops %s, and a script never stops a server that accepts writes\n"+
+		"to follow this plan, move the clients away and stop the service yourself,\n%s", prose.Join(nodes), strings.Join(lines, "\n"))}
 }

@@ -61,6 +61,9 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 	}
 	r.Bystanders, r.Incident = bystanders(c, p, o.Lost), incident.ForPlan(c, p, o.Lost)
 	r.Replan = a.replan(r, o)
+	if err := a.requireNotServing(c, r); err != nil {
+		return err
+	}
 	if rule := a.lostHostRule(c, o.Lost); rule != "" {
 		r.LostWarning = "NEVER " + rule + "."
 	}
