@@ -90,7 +90,10 @@ func (g *group) doubts(w *model) (out []string) {
 		}
 	}
 	if restored := g.restoredMembers(); len(restored) > 0 {
-		out = append(out, fmt.Sprintf("%s may have been ahead; you provided only an older backup or snapshot of %[1]s", prose.Join(peerNames(restored))))
+		who := prose.Join(peerNames(restored))
+		isLive := slices.ContainsFunc(g.nodes, func(m *model) bool { return m.isUp() && slices.ContainsFunc(restored, m.is) })
+		why := prose.Either(isLive, "the other nodes saw a later position than the files show", "you provided only an older backup or snapshot of "+who)
+		out = append(out, who+" may have been ahead; "+why)
 	} else if suspects := g.suspectedCopies(w); len(suspects) > 0 {
 		out = append(out, fmt.Sprintf("%s did not leave the cluster last, and the directory of %s may be an older backup",
 			w.name(), strings.Join(names(suspects), " or ")))
