@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/innodb"
@@ -41,7 +42,7 @@ func checkStateFiles(g *comparison, m *model) (found check.Problems) {
 				"Galera writes the seqno while it is paused, for example on an SST donor or under FLUSH TABLES WITH READ LOCK. "+
 				"The value agrees with InnoDB.",
 			prose.Number(seqno), m.unclean()))
-	case !ok && m.State != nil && !m.State.UUID.IsZero():
+	case !ok && provider.HasHistory(m.State):
 		found = append(found, check.New("LWG001", m.name(), append(m.stateEvidence(), m.positionEvidence()...),
 			"grastate.dat has seqno -1: the server was running or joining when it went down. %s The systemd unit passes this position to the server. "+
 				"A bare `mariadbd --wsrep-new-cluster`, as used in containers, does not: "+

@@ -6,6 +6,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
@@ -20,7 +21,7 @@ func checkSafeToBootstrap(g *group) (found check.Problems) {
 		if o := m.Node.Start.Outcome; (o == analyze.Clean || o == analyze.Discards) && !m.newHistory() && !m.contradicted() {
 			ready = true
 		}
-		if m.State != nil && m.State.SafeField.Present && m.State.SafeToBootstrap {
+		if provider.IsMarkedSafe(m.State) {
 			claim = append(claim, m)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
@@ -67,7 +68,7 @@ func checkSavedView(g *group) (found check.Problems) {
 		return found
 	}
 	text += "If all of them are started normally, without a bootstrap, they restore it. If one is missing, the others wait indefinitely."
-	if slices.ContainsFunc(r.Nodes, func(m *model) bool { return !m.Arbitrator && m.State != nil && m.State.Seqno < 0 }) {
+	if slices.ContainsFunc(r.Nodes, func(m *model) bool { return !m.Arbitrator && provider.LacksSeqno(m.State) }) {
 		text += " Write their positions into grastate.dat first, as the plan does: " +
 			"some services, such as Red Hat's, do not recover the position from InnoDB, and a node without a position never catches up."
 	}

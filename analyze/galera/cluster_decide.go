@@ -8,6 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
@@ -100,7 +101,7 @@ func (g *comparison) together(list []*model) []*model {
 		return b.Bounded && slices.ContainsFunc(list, func(o *model) bool { return g.reach[o].Known && g.reach[o].Lower > b.Upper })
 	})
 	for _, m := range newest {
-		sameView := m.View != nil && m.View.Same(&newest[0].View.View)
+		sameView := provider.IsSameView(m.View, newest[0].View)
 		measured := (g.reach[m].Known || m.Engine.encrypted()) && g.reach[m].Bounded
 		if !sameView || !measured || !m.Engine.recoverable() || m.positionMayLag() {
 			return nil
@@ -141,7 +142,7 @@ func (g *comparison) prefer(a, b *model) int {
 // saysLast reports whether a state file that can be believed says that the node
 // left the cluster last.
 func (m *model) saysLast() bool {
-	return m.State != nil && m.State.SafeField.Present && m.State.SafeToBootstrap && !m.contradicted()
+	return provider.IsMarkedSafe(m.State) && !m.contradicted()
 }
 
 // suspicion says why two nodes that cannot be compared may have gone on

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
@@ -31,18 +32,20 @@ func (g *group) restorable() (restore, bool) {
 	if best.View == nil {
 		return best, false
 	}
-	best.Nodes = lists.Where(g.all, func(m *model) bool { return m.View != nil && m.View.Same(&best.View.View) })
-	missing := lists.Where(best.View.Members, func(p galera.ViewMember) bool {
-		return !slices.ContainsFunc(best.Nodes, func(m *model) bool { return m.View.MyUUID.SameProcess(p.UUID) })
-	})
+	best.Nodes = lists.Where(g.all, func(m *model) bool { return provider.IsSameView(m.View, best.View) })
+	missing := provider.AbsentMembers(best.View, savedViews(best.Nodes))
 	best.Missing = lists.Map(missing, func(p galera.ViewMember) string { return cmp.Or(g.nameOf(p.UUID), p.UUID.String()) })
 	return best, len(best.View.Members) > 1 && g.restores(best)
+}
+
+func savedViews(nodes []*model) []*galera.ViewFile {
+	return lists.Map(nodes, func(m *model) *galera.ViewFile { return m.View })
 }
 
 // unnumbered reports whether the server of a node starts without its position:
 // nothing asks InnoDB for it, and grastate.dat has none.
 func unnumbered(m *model) bool {
-	if m.Arbitrator || m.State == nil || m.State.Seqno >= 0 {
+	if m.Arbitrator || !provider.LacksSeqno(m.State) {
 		return false
 	}
 	return m.host().Bare() && !m.host().Managed()

@@ -3,6 +3,7 @@ package galera
 import (
 	"path"
 
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
@@ -12,7 +13,7 @@ func (r *remnant) setBootstrapFlag(value, why string) recovery.Action {
 	h := r.host()
 	edit := recovery.Action{Op: recovery.Edit, Host: h, Path: path.Join(h.Data, "grastate.dat"), Lines: []string{"safe_to_bootstrap: " + value}, Why: why}
 	if r.wholeState() && r.state.SeqnoField.Present {
-		edit.Guards = seqnoGuard(r.state, "")
+		edit.Guards = provider.SeqnoGuard(r.state, "")
 	} else { // the position is from a log; the file has -1 after a crash
 		edit.Guards = []recovery.Guard{recovery.HasNumber("", "seqno", r.seqno, -1)}
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse/galera"
@@ -141,7 +142,7 @@ func (m *model) condition() (condition, string) {
 	if m.SST != "" {
 		return incomplete, path.Base(m.SST) + " exists: the SST to this node did not finish, so the files are an incomplete copy"
 	}
-	named := m.State != nil && !m.State.UUID.IsZero()
+	named := provider.HasHistory(m.State)
 	noPosition := e.Exact && e.UUID.IsZero() && !m.unnamed() && !m.crashedInFirstBootstrap()
 	switch {
 	case e.Missing && (named || m.View != nil || m.Cache != nil):
@@ -374,7 +375,7 @@ func (m *model) contradicted() bool {
 	}
 	inEngine := m.Engine.Exact && !m.Engine.UUID.IsZero() && !m.positionMayLag()
 	if !ok {
-		return inEngine && m.State != nil && !m.State.UUID.IsZero() && m.State.UUID != m.Engine.UUID
+		return inEngine && provider.HasHistory(m.State) && m.State.UUID != m.Engine.UUID
 	}
 	if inEngine {
 		return u != m.Engine.UUID || seqno != m.Engine.Seqno

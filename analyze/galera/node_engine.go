@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/galera"
@@ -162,7 +163,7 @@ func releaseOf(version string) (r [2]int) {
 // only where neither the state file, which loses its UUID in a schema change, nor
 // the error log names one.
 func (m *model) namedHistories() (out []galera.UUID) {
-	if m.State != nil && !m.State.UUID.IsZero() {
+	if provider.HasHistory(m.State) {
 		out = append(out, m.State.UUID)
 	}
 	out = append(out, m.Log.Histories...)

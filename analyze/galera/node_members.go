@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
@@ -16,7 +17,7 @@ func (m *model) identity() analyze.Identity {
 	if !u.IsZero() {
 		id.UUID = u.String()
 	}
-	if m.State != nil && !m.State.UUID.IsZero() {
+	if provider.HasHistory(m.State) {
 		id.ID, id.Source = m.State.UUID.String(), m.State.File
 	} else if !m.UUID.IsZero() {
 		id.ID, id.Source = m.UUID.String(), "ibdata1"

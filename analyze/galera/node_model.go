@@ -6,6 +6,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/innodb"
@@ -227,14 +228,14 @@ func (m *model) clean() bool { return m.Engine != nil && m.Engine.Clean && m.Vie
 
 // claims returns the position that grastate.dat states.
 func (m *model) claims() (u galera.UUID, seqno int64, ok bool) {
-	if m.State == nil || m.State.UUID.IsZero() || m.State.Seqno < 0 {
+	if !provider.HasPosition(m.State) {
 		return galera.UUID{}, -1, false
 	}
 	return m.State.UUID, m.State.Seqno, true
 }
 
 // safe reports whether the provider would allow a bootstrap.
-func (m *model) safe() bool { return m.State == nil || m.State.SafeToBootstrap }
+func (m *model) safe() bool { return provider.AllowsBootstrap(m.State) }
 
 // A failedTransfer is a state transfer that its donor gave up.
 type failedTransfer struct {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/optionfile"
 )
@@ -19,7 +20,7 @@ func (r *reading) Traces() analyze.Traces {
 	if m.Arbitrator {
 		return analyze.Traces{}
 	}
-	notShutDown := !m.Engine.Clean && m.State != nil && !m.State.UUID.IsZero()
+	notShutDown := !m.Engine.Clean && provider.HasHistory(m.State)
 	t := analyze.Traces{
 		Logs:         m.Layout.Logs,
 		BackupLogs:   lists.Where(lists.Map(backupLogs, m.Layout.data), m.Has),

@@ -1,10 +1,12 @@
 package galera
 
+import "github.com/lastwrite/lastwrite/analyze/internal/provider"
+
 // hadOwnData reports whether an unusable node was a member with a database. A joiner whose
 // SST failed has only received write sets, and its grastate.dat names no history.
 func (m *model) hadOwnData() bool {
 	if m.Condition == incomplete {
-		return m.SST == "" && m.State != nil && !m.State.UUID.IsZero()
+		return m.SST == "" && provider.HasHistory(m.State)
 	}
 	return m.Condition == inconsistent || m.Condition == backwards
 }

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse/innodb"
@@ -42,7 +43,7 @@ func (m *model) gone(r *innodb.Recovery) []string {
 // emptiedLog reports whether the redo log of a crashed member is empty. A server takes such a log
 // for that of a prepared backup, and starts on pages that were never recovered.
 func (m *model) emptiedLog(r *innodb.Recovery, f *engineFiles) bool {
-	crashed := m.View != nil && m.State != nil && !m.State.UUID.IsZero()
+	crashed := m.View != nil && provider.HasHistory(m.State)
 	return crashed && r.Log.Clean && len(f.Log) > 0 && f.Log[0].Size == 0
 }
 

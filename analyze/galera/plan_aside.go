@@ -4,6 +4,7 @@ import (
 	"path"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
@@ -31,7 +32,7 @@ func (g *group) broughtBack(actions []nodeAction) []recovery.Action {
 			continue
 		}
 		h := a.host()
-		unchanged := seqnoGuard(a.model.State, path.Join(from, "grastate.dat"))
+		unchanged := provider.SeqnoGuard(a.model.State, path.Join(from, "grastate.dat"))
 		inPlace := lists.First(g.besides(a.model), func(o *model) bool { return o.aside() == "" })
 		guards := unchanged
 		if inPlace != nil && !inPlace.Node.Running {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
@@ -39,18 +40,19 @@ func (a nodeAction) edits(base bool) []recovery.Action {
 func (a nodeAction) numbered(h *recovery.Host, base bool) []recovery.Action {
 	var out []recovery.Action
 	file, have, want := a.on(h, a.Layout.state("grastate.dat")), a.model.State, a.State
-	text := stateLines(want)
-	allLines := have != nil && have.UUIDField.Present && have.SeqnoField.Present && have.SafeField.Present
-	if !allLines || len(have.Damage) > 0 {
+	text := provider.StateLines(want)
+	if !provider.IsEditable(have) {
 		if have != nil {
 			out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: file, Why: "this keeps the old state file", Guards: a.stateGuards(h)})
 		}
 		return append(out, recovery.Action{Op: recovery.Write, Host: h, Path: file, Lines: text, Why: "the new file has the recovered position",
-			Guards: seqnoGuard(nil, file)})
+			Guards: provider.SeqnoGuard(nil, file)})
 	}
 	var lines []string
 	change := func(key string, differs bool) {
-		lines = append(lines, lists.Where(text, func(l string) bool { return differs && strings.HasPrefix(l, key+":") })...)
+		if differs {
+			lines = append(lines, provider.StateLines(want, key)...)
+		}
 	}
 	change("uuid", have.UUID != want.UUID)
 	change("seqno", have.Seqno != want.Seqno)
@@ -66,10 +68,6 @@ func (a nodeAction) numbered(h *recovery.Host, base bool) []recovery.Action {
 		return nil
 	}
 	return []recovery.Action{{Op: recovery.Edit, Host: h, Path: file, Lines: lines, Guards: a.stateGuards(h), Why: why}}
-}
-
-func stateLines(s galera.SavedState) []string {
-	return strings.Split(strings.TrimSuffix(string(s.Encode()), "\n"), "\n")
 }
 
 // emptyDataDir puts the directories of a node aside and empty ones in their place.
@@ -344,7 +342,7 @@ func restoreBackup(m *model, state galera.SavedState) []recovery.Action {
 		}
 		run("copy the backup into the data directory", line, recovery.IsMissing(path.Join(live, "ibdata1")))
 	}
-	return append(out, recovery.Action{Op: recovery.Write, Host: h, Path: path.Join(live, "grastate.dat"), Lines: stateLines(state),
+	return append(out, recovery.Action{Op: recovery.Write, Host: h, Path: path.Join(live, "grastate.dat"), Lines: provider.StateLines(state),
 		Guards: m.backupGuards(live),
 		Why:    "this preserves the cluster UUID, so that other nodes and binary logs still match"})
 }

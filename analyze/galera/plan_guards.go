@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"path"
 	"slices"
-	"strconv"
 
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
@@ -28,9 +28,9 @@ func (g *group) guards() func(*recovery.Host) []recovery.Guard {
 // stateGuards hold until a server runs on the node again. A clean shutdown then leaves
 // another seqno in grastate.dat. A second crash leaves -1 again, but in another view.
 func (m *model) stateGuards(h *recovery.Host) []recovery.Guard {
-	guards := seqnoGuard(m.State, m.on(h, m.Layout.state("grastate.dat")))
+	guards := provider.SeqnoGuard(m.State, m.on(h, m.Layout.state("grastate.dat")))
 	v := m.View
-	crashed := m.State != nil && m.State.Seqno < 0
+	crashed := provider.LacksSeqno(m.State)
 	keepsView := v != nil && v.Complete && !slices.Contains(m.inTheWay(), v.File)
 	if !crashed || !keepsView || m.Node.Observed.Running { // the plan's own stop may delete gvwstate.dat
 		return guards
@@ -52,21 +52,6 @@ func (m *model) backupGuards(dir string) []recovery.Guard {
 		return guards
 	}
 	return append(guards, recovery.HasText(path.Join(dir, path.Base(m.Backup.File)), "to_lsn = "+m.Backup.ToLSN))
-}
-
-// seqnoGuard holds while a grastate.dat has the seqno that was read, or is still missing
-// or incomplete. s is nil for a missing file.
-func seqnoGuard(s *galera.StateFile, file string) []recovery.Guard {
-	if s == nil {
-		return []recovery.Guard{recovery.IsMissing(file)}
-	}
-	if _, err := strconv.ParseInt(s.SeqnoField.Raw, 10, 64); err == nil {
-		return []recovery.Guard{recovery.HasValue(file, "seqno", s.SeqnoField.Raw)}
-	}
-	if !s.SafeField.Present { // the seqno may be there, in a last line without an end
-		return []recovery.Guard{recovery.LacksNumber(file, "safe_to_bootstrap")}
-	}
-	return []recovery.Guard{recovery.LacksNumber(file, "seqno")}
 }
 
 // canElectOlderNode reports whether a joint start of the last view depends on edited

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
@@ -69,7 +70,7 @@ func checkLargestSeqno(g *group) check.Problems {
 
 // checkSafeToBootstrap reports a safe_to_bootstrap: 1 that the tables or other nodes contradict.
 func checkSafeToBootstrap(g *group) (found check.Problems) {
-	safe := names(lists.Where(g.counted(), func(m *member) bool { return m.State != nil && m.State.SafeField.Present && m.State.SafeToBootstrap }))
+	safe := names(lists.Where(g.counted(), func(m *member) bool { return provider.IsMarkedSafe(m.State) }))
 	for _, name := range safe {
 		m := g.member(name)
 		others := slices.DeleteFunc(slices.Clone(safe), func(s string) bool { return s == name })

@@ -5,6 +5,7 @@ import (
 	"path"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse/manticore"
 )
@@ -21,7 +22,7 @@ func checkSharedMemory(_ *ranking, m *member) (found check.Problems) {
 		found = append(found, check.New("LWM021", h.Name, h.damage(h.Memory.Damage),
 			"searchd logs an error, ignores the file and removes it."))
 	}
-	if p := m.Memory; p != nil && m.State != nil && !m.State.UUID.IsZero() && p.UUID != m.State.UUID.String() {
+	if p := m.Memory; p != nil && provider.HasHistory(m.State) && p.UUID != m.State.UUID.String() {
 		found = append(found, check.New("LWM021", h.Name, h.at(p.Span, fmt.Sprintf("%s:%d", p.UUID, p.Seqno)),
 			"The entry for cluster %s has a different state UUID than grastate.dat, so Galera ignores its position.", m.Name))
 	}

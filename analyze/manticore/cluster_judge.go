@@ -8,6 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
@@ -292,9 +293,7 @@ func (k *ranking) mayBeBehind() bool {
 	if slices.ContainsFunc(k.maxima, (*member).young) {
 		return true
 	}
-	safe := slices.DeleteFunc(k.counted(), func(m *member) bool {
-		return m.State == nil || !m.State.SafeField.Present || !m.State.SafeToBootstrap
-	})
+	safe := lists.Where(k.counted(), func(m *member) bool { return provider.IsMarkedSafe(m.State) })
 	if len(safe) == 1 && slices.Contains(k.maxima, safe[0]) {
 		return false
 	}
@@ -305,10 +304,5 @@ func (k *ranking) mayBeBehind() bool {
 // strangers is how many processes of a node's last view are none of the given
 // nodes.
 func (r *roster) strangers(m *member) int {
-	if m.View == nil {
-		return 0
-	}
-	return len(lists.Where(m.View.Members, func(x galera.ViewMember) bool {
-		return !slices.ContainsFunc(r.members, func(o *member) bool { return o.View != nil && o.View.MyUUID.SameProcess(x.UUID) })
-	}))
+	return len(provider.AbsentMembers(m.View, lists.Map(r.members, func(o *member) *galera.ViewFile { return o.View })))
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/galera"
@@ -40,7 +41,9 @@ func (System) JudgeExcerpts(list []*analyze.Excerpt, o analyze.Options) []analyz
 			summary = "seqno is -1 in grastate.dat: the node was running or crashed. Its position must be read from its tables."
 			if torn := s.Unclear("uuid", "seqno"); torn != "" {
 				summary = fmt.Sprintf("%q in grastate.dat is ambiguous, so the position is unknown. Send the file again.", torn)
-			} else if s.Seqno >= 0 {
+			} else if !provider.HasHistory(s) {
+				summary = "grastate.dat has no state UUID, so the position is unknown."
+			} else if provider.HasPosition(s) {
 				unknown--
 				histories[s.UUID.String()] = true
 				n.Position = analyze.Position{History: s.UUID.String(), Index: uint64(s.Seqno), Bound: analyze.Exact}

@@ -29,6 +29,10 @@ func TestExcerpts(t *testing.T) {
 	c = System{}.JudgeExcerpts([]*analyze.Excerpt{n1, n2}, analyze.Options{})[0]
 	assert.Contains(t, c.Plans[0].Title, "copy the data directories of all nodes first", "a crashed node may be ahead")
 
+	n1.State, n2.State = []byte("seqno: 41\n"), []byte("seqno: 44\n")
+	c = System{}.JudgeExcerpts([]*analyze.Excerpt{n1, n2}, analyze.Options{})[0]
+	assert.Equal(t, analyze.None, c.Nodes[1].Position.Bound, "a seqno without a state UUID is no position")
+
 	list := listing.Parse([]byte("binlog\ngalera.cache\n-rw------- 1 root root 0 Nov 22 00:16 manticore.json\nstate.sql\nt1\n"))[0]
 	c = System{}.JudgeExcerpts([]*analyze.Excerpt{{Name: "n3", Listing: list}}, analyze.Options{})[0]
 	var ids []string

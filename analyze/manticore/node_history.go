@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/manticore"
 )
@@ -96,7 +97,7 @@ func (p *part) ledAlone() bool {
 	if p.View != nil && p.View.Bootstrap {
 		return true
 	}
-	return p.State != nil && p.State.SafeField.Present && p.State.SafeToBootstrap
+	return provider.IsMarkedSafe(p.State)
 }
 
 // diedAlone reports whether a start could restore such a Primary Component from gvwstate.dat.
@@ -116,7 +117,7 @@ func runTogether(a, b *part) bool {
 
 // sameView reports whether two nodes were last in the same Primary Component.
 func sameView(a, b *part) bool {
-	return a.View != nil && b.View != nil && len(a.View.Members) > 1 && a.View.Same(&b.View.View)
+	return provider.IsSameView(a.View, b.View) && len(a.View.Members) > 1
 }
 
 // readHistory derives what the part's cache says about the history of its tables.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/manticore"
 )
@@ -26,7 +27,7 @@ type part struct {
 
 // uuid is the history that the part belongs to, "" if no file tells.
 func (p *part) uuid() string {
-	if p.State != nil && !p.State.UUID.IsZero() {
+	if provider.HasHistory(p.State) {
 		return p.State.UUID.String()
 	}
 	if p.Memory != nil && p.Memory.UUID != zeroUUID {
@@ -46,14 +47,14 @@ func (p *part) zeroed() bool {
 }
 
 // clean reports whether grastate.dat has a position.
-func (p *part) clean() bool { return p.State != nil && !p.State.UUID.IsZero() && p.State.Seqno >= 0 }
+func (p *part) clean() bool { return provider.HasPosition(p.State) }
 
 // safe reports whether the provider lets this node begin a cluster. A missing
 // line or file counts as yes.
-func (p *part) safe() bool { return p.State == nil || p.State.SafeToBootstrap }
+func (p *part) safe() bool { return provider.AllowsBootstrap(p.State) }
 
 // crashed reports whether the node was not stopped.
-func (p *part) crashed() bool { return p.State != nil && p.State.Seqno < 0 }
+func (p *part) crashed() bool { return provider.LacksSeqno(p.State) }
 
 // exact returns the position that the provider or the server wrote down.
 func (p *part) exact(cleanOnly bool) (int64, bool) {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/galera"
@@ -347,7 +348,7 @@ func (d *directory) state(g *group, m *member) {
 	case s.Seqno < 0:
 		because = "joins by SST: the tables of this directory do not prove a seqno"
 	}
-	if old := m.State; old != nil && old.UUID == s.UUID && old.SeqnoField.Present && old.SafeField.Present {
+	if provider.IsEditable(m.State) && m.State.UUID == s.UUID {
 		d.edits[name] = []recovery.Action{{Op: recovery.Edit, Lines: g.stateLines(m, w, s), Guards: m.stateGuards(), Why: "write the position recovered from " +
 			"the tables, and allow the bootstrap on one node only"}}
 	}
@@ -360,16 +361,16 @@ func (d *directory) state(g *group, m *member) {
 // hold.
 func (g *group) stateLines(m, w *member, s galera.SavedState) (out []string) {
 	if m.isUp() { // its stop writes the exact seqno, and may set the flag
-		return []string{"safe_to_bootstrap: " + prose.Either(s.SafeToBootstrap, "1", "0")}
+		return provider.StateLines(s, "safe_to_bootstrap")
 	}
 	newest, _, _ := g.seqno(g.maxima[0])
 	spared := s.Seqno == newest && !g.remembers(m)
 	needed := m == w || s.Seqno < 0 || spared
 	if m.State.Seqno != s.Seqno && m.UUID == w.UUID && needed {
-		out = append(out, fmt.Sprintf("seqno:   %d", s.Seqno))
+		out = append(out, provider.StateLines(s, "seqno")...)
 	}
 	if m.State.SafeToBootstrap != s.SafeToBootstrap { // only one node may have it
-		out = append(out, "safe_to_bootstrap: "+prose.Either(s.SafeToBootstrap, "1", "0"))
+		out = append(out, provider.StateLines(s, "safe_to_bootstrap")...)
 	}
 	return out
 }

@@ -2,8 +2,8 @@ package manticore
 
 import (
 	"slices"
-	"strconv"
 
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
@@ -17,15 +17,8 @@ func (r *procedure) unchanged(on *recovery.Host) (guards []recovery.Guard) {
 		return nil
 	}
 	h := dir.host
-	for _, p := range h.Parts {
-		if p.State == nil {
-			continue
-		}
-		seqno := p.State.SeqnoField
-		if _, err := strconv.ParseInt(seqno.Raw, 10, 64); err == nil {
-			guards = append(guards, recovery.HasValue(h.live(on, seqno.Span.File), "seqno", seqno.Raw))
-			break
-		}
+	if p := lists.First(h.Parts, func(p *part) bool { return p.State != nil && p.State.SeqnoField.Present }); p != nil {
+		guards = provider.SeqnoGuard(p.State, h.live(on, p.statePath()))
 	}
 	if !r.begins(h) && len(guards) > 0 {
 		return guards

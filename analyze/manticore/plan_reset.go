@@ -6,6 +6,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/galera"
@@ -99,9 +100,9 @@ func (d *directory) dropLogs() bool {
 func (d *directory) reset(m *member) {
 	s := galera.SavedState{Version: galera.StateVersion, Seqno: -1}
 	d.add(analyze.Step{Op: analyze.Write, File: m.statePath(), Because: "no position, so that it joins by SST", Parts: []analyze.Part{{Data: s.Encode()}}})
-	if old := m.State; old != nil && old.UUIDField.Present && old.SeqnoField.Present && old.SafeField.Present {
+	if provider.IsEditable(m.State) {
 		d.edits[m.statePath()] = []recovery.Action{{
-			Op: recovery.Edit, Lines: []string{"uuid:    " + zeroUUID, "seqno:   -1", "safe_to_bootstrap: 0"}, Guards: m.stateGuards(),
+			Op: recovery.Edit, Lines: provider.StateLines(s, "uuid", "seqno", "safe_to_bootstrap"), Guards: m.stateGuards(),
 			Why: "reset the position, so that the node gets a full copy",
 		}}
 	}
@@ -132,5 +133,5 @@ func (m *member) stateGuards() []recovery.Guard {
 	if m.Host.Node.Observed.Running {
 		return nil
 	}
-	return []recovery.Guard{recovery.HasValue("", "seqno", m.State.SeqnoField.Raw)}
+	return provider.SeqnoGuard(m.State, "")
 }
