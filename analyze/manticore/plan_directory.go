@@ -171,7 +171,7 @@ func (d *directory) config() string {
 			to.SelfBootstrap = false
 			edits = append(edits, edit{c.SelfAt.Offset, c.SelfAt.Length, "false"})
 		}
-		if slices.Equal(to.Nodes, c.Nodes) {
+		if slices.Equal(to.Nodes, c.Nodes) && to.SelfBootstrap == c.SelfBootstrap {
 			continue
 		}
 		var value any = append([]string{}, to.Nodes...)
@@ -184,19 +184,8 @@ func (d *directory) config() string {
 		} else {
 			edits = append(edits, edit{c.Span.Offset + 1, 0, `"nodes":` + string(text) + ","})
 		}
-		line := c.NodesAt.Offset-c.Span.Offset == int64(len("{\n\"nodes\":")) // as the server writes it
-		found := len(src.Clusters) == 1 || line && identifier.MatchString(c.Name)
-		plain := c.NodesAt.Length > 0 && !strings.ContainsAny(strings.Join(c.Nodes, ""), `]"\`)
-		if found && plain && !c.SelfBootstrap {
-			list := recovery.List{Name: "nodes", Elements: to.Nodes, Joined: c.NodesJoined}
-			if len(src.Clusters) > 1 {
-				list.Object = c.Name
-			}
-			lists = append(lists, list)
-		} else {
-			whole = true
-		}
-
+		list, ok := editInPlace(src, c, to)
+		lists, whole = append(lists, list), whole || !ok
 	}
 	if len(edits) == 0 && from == h.Name && src.File == name {
 		d.add(analyze.Step{Op: analyze.Copy, File: name, Parts: []analyze.Part{d.whole(name)}})
@@ -216,6 +205,28 @@ func (d *directory) config() string {
 	s.Parts = append(s.Parts, analyze.Part{Node: from, File: src.File, Offset: at, Length: -1})
 	d.add(s)
 	return ""
+}
+
+// editInPlace returns the edit that turns a cluster's entry into another one. ok is false if sed could not locate it.
+// searchd omits an empty node list (src/searchdconfig.cpp ClusterDesc_t::Save).
+func editInPlace(file *manticore.Config, c, to *manticore.Cluster) (list recovery.List, ok bool) {
+	list = recovery.List{Name: "nodes", Elements: to.Nodes, Joined: c.NodesJoined, IsNew: c.NodesAt.Length == 0}
+	ok = !strings.ContainsAny(strings.Join(c.Nodes, ""), `]"\`)
+	if to.SelfBootstrap != c.SelfBootstrap {
+		list.Unsets = "self_bootstrap_on_startup"
+		ok = ok && c.SelfAt.Length == int64(len("true")) && (len(file.Clusters) == 1 || !list.IsNew)
+	}
+	switch {
+	case list.IsNew:
+		isTable := slices.ContainsFunc(file.Tables, func(t manticore.Table) bool { return t.Name == c.Name })
+		ok = ok && !isTable && !slices.Contains([]string{"clusters", "indexes", "options"}, c.Name)
+	case len(file.Clusters) > 1:
+		ok = ok && c.NodesAt.Offset-c.Span.Offset == int64(len("{\n\"nodes\":")) // as the server writes it
+	default:
+		return list, ok
+	}
+	list.Object = c.Name
+	return list, ok && identifier.MatchString(c.Name)
 }
 
 // reaches reports whether a normal start with a cluster's entry asks a member, and does not bootstrap.

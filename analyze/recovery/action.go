@@ -87,6 +87,9 @@ type List struct {
 	Object   string // that it is in, "" where the file has one list of that name
 	Elements []string
 	Joined   bool // it is one text, with commas between the elements
+
+	IsNew  bool   // Object lacks the list, and no other object has its name
+	Unsets string // a later key of the object, which changes from true to false
 }
 
 // alike reports whether two actions are the same for different hosts.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
 // Aside is analyze.Aside, for the formats of commands.
@@ -202,11 +203,16 @@ func editLists(all []List) string {
 			there, elements = `"[^"]*"`, strings.Join(l.Elements, ",")
 		}
 		text, _ := json.Marshal(elements) // strings always have a text
-		lines := ""
-		if l.Object != "" {
-			lines = `/"` + l.Object + `" *: *{/,/"` + l.Name + `"/`
+		entry, object := `"`+l.Name+`":`+replacement.Replace(string(text)), `"`+l.Object+`" *: *{`
+		upTo := func(key string) string { return prose.If(l.Object != "", `/%s/,/"%s"/`, object, key) }
+		if l.IsNew { // a second run replaces the list of the first
+			script = append(script, `s/`+object+`\("`+l.Name+`":`+there+`,\)*/"`+l.Object+`":{`+entry+",/")
+		} else {
+			script = append(script, upTo(l.Name)+`s/"`+l.Name+`" *: *`+there+"/"+entry+"/")
 		}
-		script = append(script, lines+`s/"`+l.Name+`" *: *`+there+`/"`+l.Name+`":`+replacement.Replace(string(text))+"/")
+		if l.Unsets != "" {
+			script = append(script, upTo(l.Unsets)+`s/"`+l.Unsets+`" *: *true/"`+l.Unsets+`":false/`)
+		}
 	}
 	return strings.Join(script, "; ")
 }
