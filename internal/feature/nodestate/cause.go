@@ -63,14 +63,8 @@ func (c *cluster) causeOfFailure(e *Evidence, a *startlog.Attempt) *Cause {
 	if a.EndedBy == startlog.Manager && a.Reached == startlog.Connecting {
 		return c.causeOfWait(e, a)
 	}
-	foundNoPeer := func(q startlog.Quote) bool {
-		return q.Answer != nil && q.Answer.Stages == catalogue.Connecting && !c.hadPeersUp(e, q.Time)
-	}
-	if a.Error == nil && slices.ContainsFunc(a.Unusual, foundNoPeer) { // searchd only warns, and runs on without its cluster
-		return noCluster(e)
-	}
 	if a.Error == nil {
-		return unknown
+		return cmp.Or(c.causeOfSilentPeers(e, a), unknown)
 	}
 	switch page := a.Error.Answer; {
 	case page.Stages == catalogue.Connecting && !c.hadPeersUp(e, a.Error.Time):
