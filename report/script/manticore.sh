@@ -56,6 +56,18 @@ content_digest() {
 	if [ "$position" = "$read_at" ]; then say "seqno $read_at:$digests"; else say 'changing'; fi
 }
 
+# describe_bystanders adds the tables of the nodes that kept running: those that joined must equal them.
+describe_bystanders() {
+	for member in $me; do
+		is_in "$member" "$bystanders" || continue
+		locate "$member"
+		observe
+		[ "$seen" = serving ] || continue
+		content=$(content_digest) || stop 1 "NOT confirmed: the tables of $self could not be read. $content"
+		[ -z "$content" ] || say "Content of $self: $content" | tee -a "$state/contents"
+	done
+}
+
 # compare_contents checks the "Content of" lines in a file: members only have to agree at equal seqnos.
 compare_contents() {
 	versions=$(sed -n 's/^Content of [^ ]*: //p' "$1" | sort -u)

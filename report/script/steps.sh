@@ -209,6 +209,7 @@ conclude() {
 		locate "$member"
 		confirm
 	done
+	describe_bystanders #[manticore]
 	compare_contents "$state/contents" #[pods manticore]
 	release_holds #[hosts]
 	check_units #[systemd]
