@@ -171,6 +171,7 @@
 //	index     value: u32 and u32 big-endian size and version, handle, text first
 //	          key, varints rows, deletes, single deletes, smallest and largest
 //	          sequence, u8 bits: 1 columns, 2 a filter follows
+//	          later source: size and version twice, handle, u8 bits, varint rows, …
 //
 // Checksums are of the stored bytes. ZSTD, LZ4 and zlib are decompressed; no real
 // compressed block was seen. Of blocks in column format and of extents of large

@@ -142,19 +142,34 @@ func compareKeys(a, b []byte) int {
 	return cmp.Compare(binary.LittleEndian.Uint64(b[j:]), binary.LittleEndian.Uint64(a[i:]))
 }
 
-// data checks a data block by its entry in the index.
-func (r *extentReader) data(key, value []byte) error {
-	d := newDecoder(r.file, "", 0, value)
+// blockInfo reads an entry of an extent's index block (table/block_struct.cc BlockInfo::serialize).
+//
+// Commit 03bef387 of WeSQL nests the handle in a ReadCriticalInfo, and keeps the version 1. The handle's own version
+// is then at byte 20, where the older layout has the first byte of the block's size, which is never 0.
+func (d decoder) blockInfo(value []byte) (b Block, rows uint64, isColumnar bool) {
 	d.be32("size")
 	d.be32("version")
-	b := d.block("handle")
+	if isNested := len(value) >= 24 && binary.BigEndian.Uint32(value[20:]) == 1; isNested {
+		d.be32("critical.size")
+		d.be32("critical.version")
+		b = d.block("handle")
+		isColumnar = d.U8("attr")&1 != 0
+		return b, d.varint("rows"), isColumnar
+	}
+	b = d.block("handle")
 	d.text("first-key")
-	count := d.varint("rows")
+	rows = d.varint("rows")
 	d.varint("deletes")
 	d.varint("single-deletes")
 	d.varint("smallest-sequence")
 	d.varint("largest-sequence")
-	columns := d.U8("attr")&1 != 0
+	return b, rows, d.U8("attr")&1 != 0
+}
+
+// data checks a data block by its entry in the index.
+func (r *extentReader) data(key, value []byte) error {
+	d := newDecoder(r.file, "", 0, value)
+	b, count, columns := d.blockInfo(value)
 	if x := d.Damage(); x != nil {
 		r.fail("index."+x.Field, x.Kind, int64(r.x.Index.Offset), int64(r.x.Index.Size), x.Want, x.Got)
 		return nil
