@@ -67,6 +67,11 @@ func checkSnapshots(g *group) (found check.Problems) {
 		snap := s.snapshot()
 		var p check.Problem
 		switch index, ok, why := s.usable(); {
+		case len(s.newerFormat()) > 0:
+			p = check.New("LWX005", m.Name, m.damage(s.newerFormat()[0].File),
+				"A newer release of WeSQL wrote this object store, and lastwrite cannot read it. This does not mean that it is damaged.")
+			found = append(found, p.LossUnknown("the object store "+m.Name+" was not read"))
+			continue
 		case ok:
 			found = append(found, check.New("LWW054", m.Name, m.at(snap.Span, fmt.Sprintf("snapshot at entry %s", prose.Number(snap.Index))),
 				"A data node can be rebuilt from the object store: "+

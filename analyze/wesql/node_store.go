@@ -5,12 +5,14 @@ import (
 	"io/fs"
 	"maps"
 	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/wesql"
 )
@@ -144,6 +146,10 @@ func (m *model) readStore(root string, errs *[]error) *store {
 			s.lease(read(name))
 		}
 	}
+	if s.Current == nil && isArchiveWithoutRaft(m.FS, root) {
+		span := parse.Span{File: path.Join(root, "binlog", indexWithoutRaft)}
+		s.Snapshots, s.Damage = nil, []parse.Damage{{Span: span, Kind: parse.NewVersion, Want: "an archive with Raft terms", Got: "one without"}}
+	}
 	s.join()
 	if snap := s.snapshot(); snap != nil { // the keys tell too
 		if repo, rest, ok := strings.Cut(snap.InnoDB, "/"); ok {
@@ -153,6 +159,23 @@ func (m *model) readStore(root string, errs *[]error) *store {
 		}
 	}
 	return s
+}
+
+// WeSQL has dropped Raft, and with it the term in the names of the archive (wesql
+// docs/mysql-9.7.2-archive-recovery-build-dependencies.md, section 2.3).
+const indexWithoutRaft = "binlog-index.index"
+
+var sliceWithoutRaft = regexp.MustCompile(`^[^.]+\.\d{6,}\.\d+$`)
+
+// isArchiveWithoutRaft needs a slice too, because releases with Raft give their local copy of the index that name.
+func isArchiveWithoutRaft(fsys fs.FS, branch string) bool {
+	objects := analyze.List(fsys, path.Join(branch, "binlog"))
+	return objects.File(indexWithoutRaft) && slices.ContainsFunc(objects, func(e fs.DirEntry) bool { return sliceWithoutRaft.MatchString(e.Name()) })
+}
+
+// newerFormat returns the objects that a newer release has written.
+func (s *store) newerFormat() []parse.Damage {
+	return lists.Where(s.Damage, func(d parse.Damage) bool { return d.Kind == parse.NewVersion })
 }
 
 // currentSnapshotIndex returns the name of the snapshot index that a rebuild from a branch reads, "" if there is none.

@@ -2,7 +2,9 @@ package wesql_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -33,4 +35,31 @@ func TestSnapshotIndexOfTheHighestTermCounts(t *testing.T) {
 
 	delete(store, dir+"innodb_0000000010_000001.tar.gz")
 	assert.Len(t, findings("LWW055"), 1, "a rebuild does not fall back to an older index")
+}
+
+// withTerm returns a store in whose archive the term is written differently.
+func withTerm(store fstest.MapFS, term string) fstest.MapFS {
+	renamed, r := fstest.MapFS{}, strings.NewReplacer(fmt.Sprintf(".%020d", 2), term)
+	for name, f := range store {
+		put(renamed, r.Replace(name), r.Replace(string(f.Data)))
+	}
+	return renamed
+}
+
+func TestNamesOfLaterArchives(t *testing.T) {
+	older := archive(filled(1, 20), 5, 10, 20)
+	upgraded := withTerm(older, ".0000000002")
+	put(upgraded, fmt.Sprintf("bucket/repo/main/binlog/binlog-index.%020d.index", 1), "")
+	ids := func(c analyze.Cluster) []string {
+		return lists.Map(c.Findings, func(f analyze.Finding) string { return f.ID })
+	}
+
+	c := run(t, analyzetest.Nodes{"store": upgraded}, analyze.Options{})[0]
+	assert.Contains(t, ids(c), "LWW054")
+	assert.EqualValues(t, 20, c.Nodes[0].Position.Index)
+
+	c = run(t, analyzetest.Nodes{"store": withTerm(older, "")}, analyze.Options{})[0]
+	assert.Contains(t, ids(c), "LWX005")
+	assert.NotContains(t, ids(c), "LWW055", "a store without Raft is not damaged")
+	assert.Equal(t, analyze.Wait, c.Plans[0].Kind)
 }

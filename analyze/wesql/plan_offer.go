@@ -15,6 +15,9 @@ import (
 // drafts returns the recovery plans: one that goes on from the newest log, or, where that
 // is not decided, one for every branch; and the rebuild of what is lost.
 func (g *group) drafts() []plan.Draft {
+	if newer := lists.Where(g.stores(), func(m *model) bool { return len(m.Store.newerFormat()) > 0 }); len(newer) > 0 {
+		return []plan.Draft{plan.AskForNewerProgram(names(newer))}
+	}
 	if p, ok := askForMissingHalf(g); ok {
 		return []plan.Draft{p}
 	}

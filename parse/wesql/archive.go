@@ -25,7 +25,8 @@ type SliceName struct {
 	End  int64  `json:"end"`  // offset after its last byte in the log
 }
 
-var sliceName = regexp.MustCompile(`^(.+\.\d{6,})\.(\d{20})\.(\d{10,})$`)
+// A term has 20 digits, or 10 in later source (wesql sql/binlog_archive.h BINLOG_ARCHIVE_TERM_EXT).
+var sliceName = regexp.MustCompile(`^(.+\.\d{6,})\.(\d{10,20})\.(\d{10,})$`)
 
 // ParseSliceName reads "binlog.000001.00000000000000000003.0000004701".
 func ParseSliceName(name string) (s SliceName, ok bool) {
@@ -43,7 +44,7 @@ func ParseSliceName(name string) (s SliceName, ok bool) {
 func ParseIndexName(name string) (term uint64, ok bool) {
 	rest, ok1 := strings.CutPrefix(name, "binlog-index.")
 	text, ok2 := strings.CutSuffix(rest, ".index")
-	if !ok1 || !ok2 || len(text) != 20 || !parse.Digits(text) {
+	if !ok1 || !ok2 || len(text) < 10 || !parse.Digits(text) {
 		return 0, false
 	}
 	term, err := strconv.ParseUint(text, 10, 64)
