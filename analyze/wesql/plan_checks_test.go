@@ -11,6 +11,22 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 )
 
+func TestReplacingAMemberNamesTheStopOfItsSource(t *testing.T) {
+	const lost = "127.0.0.1:23102"
+	nodes, _ := analyzetest.Case(t, "wesql", "missing-middle-log-file")
+	delete(nodes, "node2")
+	p := run(t, nodes, analyze.Options{Lost: []string{lost}, Running: []string{"node1", "node3"}})[0].Plans[0]
+	assert.Contains(t, p.Title, lost)
+	assert.Contains(t, p.Title, "stops node1, and the cluster")
+	var changed []string
+	for _, c := range p.Commands {
+		if c.Work != nil && c.Work.Server >= analyze.Stops {
+			changed = append(changed, c.Node)
+		}
+	}
+	assert.Equal(t, []string{"node1", "node1", lost}, changed)
+}
+
 // TestProgramWaitsForTheLeader: a script can tell when a node serves, however long it
 // takes to apply its log.
 func TestProgramWaitsForTheLeader(t *testing.T) {

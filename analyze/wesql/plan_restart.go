@@ -174,5 +174,13 @@ func (w *restart) title() (analyze.AnswerKind, plan.Title) {
 	} else {
 		t.Before = append(t.Before, start...)
 	}
+	if replaced := w.replacedMembers(); len(replaced) > 0 {
+		t.After = append(t.After, "replace "+prose.Join(replaced))
+	}
 	return kind, t
+}
+
+// replacedMembers returns the addresses of the lost members whose slots the plan fills with new nodes.
+func (w *restart) replacedMembers() []string {
+	return lists.Where(w.gone(), func(address string) bool { return !w.alone() && len(w.replace(address, w.group.newHost(address), nil)) > 0 })
 }

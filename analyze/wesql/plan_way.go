@@ -225,7 +225,8 @@ func (w *restart) applied(later bool) []recovery.Action {
 	for _, d := range w.dirs {
 		if d.model.Node.Role != roleLogger {
 			out = append(out, recovery.Action{Op: recovery.Check, Host: d.model.host(), Text: leaderQuery, Later: later,
-				Why: "wait until LAST_APPLY_INDEX is the same as on the leader. Reseed a node whose value stays lower"})
+				Why: "wait until LAST_APPLY_INDEX is the same as on the leader. To rebuild a node that stays behind, stop it, " +
+					"rename its directories, and analyze the others with --lost and its address"})
 		}
 	}
 	return out
