@@ -13,10 +13,11 @@ import (
 
 // An outage is the truth that a recovery is judged by.
 type outage struct {
-	sides  []*side   // two after a split brain
-	before documents // at the fork
-	fault  *fault    // keeps victim from starting or joining
-	victim *host
+	sides     []*side   // two after a split brain
+	before    documents // at the fork
+	survivors []*host   // run without quorum
+	fault     *fault    // keeps victim from starting or joining
+	victim    *host
 }
 
 type outageKind struct {
@@ -28,6 +29,7 @@ var outageKinds = []outageKind{
 	{"all nodes fail under load", (*trial).failUnderLoad},
 	{"nodes fail one after another", (*trial).failInTurn},
 	{"a minority fails", (*trial).failMinority},
+	{"a node cannot start or join", (*trial).injectFault},
 	{"a node cannot start or join", (*trial).injectFault},
 	{"quorum is lost", (*trial).loseQuorum},
 	{"split brain by pc.bootstrap", (*trial).splitByPartition},
@@ -120,11 +122,16 @@ type fault struct{ inject, remove, named string }
 
 const (
 	library       = "/usr/share/manticore/modules/libgalera_manticore.so"
+	fallback      = "/usr/lib/galera/libgalera_smm.so" // manticoresearch src/replication/wsrep_cxx.cpp
 	configuration = "/etc/manticoresearch/manticore.conf"
 )
 
 var faults = []fault{
-	{"mv " + library + " /root/provider", "mv /root/provider " + library, "library|provider"},
+	{"tar -cPf /root/provider --remove-files " + library + " " + fallback, "tar -xPf /root/provider", "library|provider"},
+	{"systemd-run --unit=other --socket-property=ListenStream=127.0.0.1:9400 true && sed -i '2i listen = 9400' " + configuration,
+		"systemctl stop other.socket && sed -i 2d " + configuration, "in use|another process"},
+	{"ip rule add ipproto 6 dport 9360-9370 blackhole", "ip rule del ipproto 6 dport 9360-9370 blackhole", "reach|replication ports"},
+	{"chown -R root: /var/lib/manticore/items", "chown -R manticore: /var/lib/manticore/items", "permission|owner"},
 	{"chown root: /var/lib/manticore/manticore.json", "chown manticore: /var/lib/manticore/manticore.json", "permission|owner"},
 	{"sed -i '2i listen = 10.0.0.250:9400' " + configuration, "sed -i 2d " + configuration, "address"},
 	{"sed -i '2i no_such_key = 1' " + configuration, "sed -i 2d " + configuration, "no_such_key"},
@@ -145,7 +152,7 @@ func (tr *trial) loseQuorum() outage {
 	tr.end(pick(tr.random, kill, powerCut), dead...)
 	tr.awaitNonPrimary(survivors)
 	require.NoError(tr, tr.cluster.Partition(tr.Context()))
-	return outage{sides: []*side{s}}
+	return outage{sides: []*side{s}, survivors: survivors}
 }
 
 func (tr *trial) awaitNonPrimary(hosts []*host) {

@@ -29,12 +29,13 @@ func (tr *trial) checkHealthy() {
 	tr.totals["collections of a healthy cluster"]++
 }
 
-// servingProcesses returns the start of each server that is Primary, by host.
-func (tr *trial) servingProcesses() map[string]string {
+// servingProcesses returns the start of each server that is Primary or a survivor, by host.
+func (tr *trial) servingProcesses(survivors ...*host) map[string]string {
 	serving := map[string]string{}
 	for _, h := range tr.hosts {
-		if tr.cluster.Status(tr.Context(), h)["status"] == "primary" {
+		if tr.cluster.Status(tr.Context(), h)["status"] == "primary" || slices.Contains(survivors, h) {
 			serving[h.Name] = tr.run(h, "systemctl show --value --property=InvocationID manticore")
+			require.NotEmpty(tr, strings.TrimSpace(serving[h.Name]))
 		}
 	}
 	return serving
@@ -44,6 +45,10 @@ func (tr *trial) servingProcesses() map[string]string {
 func (tr *trial) recover(o outage) {
 	screen, _ := tr.collect("--data")
 	r := tr.analyze("")
+	if len(o.sides) == 1 && o.fault == nil && tr.oneIn(2) && tr.abandonScript(r.Plans[0]) {
+		screen, _ = tr.collect("--data")
+		r = tr.analyze("")
+	}
 	if o.fault != nil {
 		require.Regexp(tr, "(?is)"+o.victim.Name+".*("+o.fault.named+")", r.Answer.Headline, screen)
 		tr.run(o.victim, o.fault.remove+"; systemctl reset-failed")
@@ -55,11 +60,12 @@ func (tr *trial) recover(o outage) {
 		p = tr.chooseSide(r, kept, o.sides[1])
 		r = tr.analyze("--plan " + p.ID)
 	}
-	loses, serving := r.Answer.Loses, tr.servingProcesses()
+	loses, serving := r.Answer.Loses, tr.servingProcesses(o.survivors...)
 	tr.notef("%s: %s (%s)", p.ID, p.Title, loses.Text)
 	isComplete := true
 	for _, save := range p.Save {
-		out, _ := tr.lastwrite(strings.TrimPrefix(save, "lastwrite "))
+		out, status := tr.lastwrite(strings.TrimPrefix(save, "lastwrite "))
+		require.False(tr, status == 0 && strings.Contains(out, "GAP"), "a gap must make the status 1")
 		isComplete = isComplete && !strings.Contains(out, "GAP")
 	}
 	needsRepair := slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return strings.Contains(c.Run, " OUT/") })
@@ -69,16 +75,43 @@ func (tr *trial) recover(o outage) {
 	} else {
 		out, status := tr.runScript(p)
 		require.Zero(tr, status, out)
+		for _, h := range tr.hosts {
+			require.Contains(tr, out, "Content of "+h.Name, "the confirmation must compare the tables of all nodes")
+		}
 		tr.totals["plans that recover.sh ran"]++
 	}
 	tr.awaitSynced(tr.hosts)
 	require.Subset(tr, tr.servingProcesses(), serving, "a serving node was stopped")
+	require.Empty(tr, tr.heldHosts(), "a unit is still masked or held")
 	tr.checkTables()
 	require.Equal(tr, kept.documents, tr.documents(tr.hosts[0], "items", "orders"), "the documents of the kept side")
 	tr.countStatement(o, loses)
 	if len(o.sides) > 1 {
 		tr.checkLoss(o, loses, isComplete)
 	}
+}
+
+// abandonScript quits a script after its first step, if that masks the units, and releases them.
+func (tr *trial) abandonScript(p analyze.Plan) bool {
+	if !strings.HasPrefix(p.Commands[0].Run, "systemctl mask") {
+		return false
+	}
+	tr.lastwrite("plan incident --plan " + p.ID + " -o abandoned.sh")
+	out, _ := tr.shell(`printf '\nq\n' | sh abandoned.sh`)
+	require.NotEmpty(tr, tr.heldHosts(), out)
+	out, status := tr.shell("sh abandoned.sh release")
+	require.Zero(tr, status, out)
+	require.Empty(tr, tr.heldHosts(), out)
+	tr.totals["scripts that were abandoned and released"]++
+	return true
+}
+
+// heldHosts returns the hosts whose unit is masked, or has the drop-in of a script.
+func (tr *trial) heldHosts() []string {
+	return names(lists.Where(tr.hosts, func(h *host) bool {
+		unit := tr.run(h, "systemctl show --property=LoadState,DropInPaths manticore")
+		return strings.Contains(unit, "masked") || strings.Contains(unit, "lastwrite")
+	}))
 }
 
 func (tr *trial) countStatement(o outage, loses analyze.Losses) {
@@ -109,7 +142,7 @@ func (tr *trial) chooseSide(r report, kept, discarded *side) analyze.Plan {
 		require.NotZero(tr, status, out)
 		require.Equal(tr, serving, tr.servingProcesses(), "the script stopped a serving node")
 		require.NoError(tr, os.RemoveAll(filepath.Join(tr.dir, "recover.sh")))
-		tr.totals["scripts that refused to stop a serving node"]++
+		tr.totals["refusals of plan or recover.sh to stop a serving node"]++
 	}
 	tr.end(cleanStop, discarded.hosts...)
 	tr.collect("--data")
@@ -142,7 +175,8 @@ func (tr *trial) checkLoss(o outage, loses analyze.Losses, isComplete bool) {
 	maps.Copy(all, discarded)
 	now := tr.replay("replay.sql")
 	for key := range all {
-		if kept[key] != o.before[key] {
+		isSharedAndUnchanged := o.before[key] != "" && discarded[key] == o.before[key] && !slices.Contains(o.sides[1].replaced, key)
+		if kept[key] != o.before[key] || isSharedAndUnchanged {
 			require.Equal(tr, kept[key], now[key], "replay.sql has overwritten %s of the kept side", key)
 		}
 	}
@@ -151,14 +185,34 @@ func (tr *trial) checkLoss(o outage, loses analyze.Losses, isComplete bool) {
 		if discarded[key] == o.before[key] {
 			continue
 		}
-		if kept[key] != o.before[key] && discarded[key] != now[key] { // an UPDATE sets only some attributes of the kept side's version
+		isOnlyUpdated := o.before[key] != "" && discarded[key] != "" && !slices.Contains(o.sides[1].replaced, key)
+		switch {
+		case !isOnlyUpdated || kept[key] == o.before[key]:
+			require.Equal(tr, discarded[key], now[key], "the replay has not restored %s", key)
+			tr.totals["documents that a replay restored"]++
+		case kept[key] == "":
+			require.Empty(tr, now[key])
+			tr.totals["updates of documents that the kept side had deleted"]++
+		default:
+			tr.checkUpdatedValues(o.before[key], discarded[key], now[key])
 			tr.totals["documents of both sides that a replay merged"]++
-			continue
 		}
-		require.Equal(tr, discarded[key], now[key], "the replay has not restored %s", key)
-		tr.totals["documents that a replay restored"]++
+	}
+	for key := range now {
+		require.Contains(tr, all, key, "the replay has left a document that neither side had")
 	}
 	tr.checkTables()
+}
+
+// checkUpdatedValues requires each value that the discarded side has changed. The others are those of the kept side's version.
+func (tr *trial) checkUpdatedValues(before, discarded, now string) {
+	old, got := strings.Split(before, "\t"), strings.Split(now, "\t")
+	require.Len(tr, got, len(old))
+	for i, value := range strings.Split(discarded, "\t") {
+		if value != old[i] {
+			require.Equal(tr, value, got[i], "the replay has not restored column %d of document %s", i, old[0])
+		}
+	}
 }
 
 // replay runs the extracted files of a name as they are.

@@ -3,6 +3,7 @@ package manticore
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"strings"
 	"time"
 
@@ -22,7 +23,10 @@ type side struct {
 	hosts        []*host
 	transactions int       // since the outage began
 	documents    documents // after the last of them
+	replaced     []string  // the keys of the items that they have inserted or replaced
 }
+
+var writtenItem = regexp.MustCompile(`INTO posts:items \([^)]*\) VALUES \((\d+)`)
 
 // commit runs random transactions through a node of a side, and records the result.
 func (tr *trial) commit(s *side, transactions int) {
@@ -30,6 +34,9 @@ func (tr *trial) commit(s *side, transactions int) {
 	var statements []string
 	for range transactions {
 		statements = append(statements, tr.drawTransaction()+";")
+	}
+	for _, match := range writtenItem.FindAllStringSubmatch(strings.Join(statements, "\n"), -1) {
+		s.replaced = append(s.replaced, "items/"+match[1])
 	}
 	h := pick(tr.random, s.hosts...)
 	if tr.oneIn(6) { // it deletes this node's binary log
