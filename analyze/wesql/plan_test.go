@@ -236,7 +236,7 @@ func TestCopyMakesTheMajority(t *testing.T) {
 	}
 	in := analyzetest.Nodes{"n2": n(2, build(2, filled(2, 4))), "n3": n(3, purged(3, 10, 20))}
 	p := run(t, in, analyze.Options{Lost: []string{"10.0.0.1"}})[0].Plans[0]
-	assert.Equal(t, "Rebuild n2 from n3, then start n3 with it", p.Title)
+	assert.Equal(t, "Rebuild n2 from n3, start n3 with it, then replace 10.0.0.1:13306", p.Title)
 	i := slices.IndexFunc(p.Commands, func(c analyze.Command) bool { return c.Check })
 	assert.Contains(t, p.Commands[i].Run, "wesql_cluster_local")
 	assert.False(t, p.Commands[i].Later)
