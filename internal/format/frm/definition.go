@@ -37,10 +37,10 @@ type Field struct {
 	IsHidden    bool // added by the server
 	IsVirtual   bool
 
-	Generation, DefaultExpression, Check string // SQL
-	DefaultsToNow, UpdatesToNow          bool
-	Default                              []byte   // starts with the constant default in the server's record format; nil if it is NULL or absent
-	Options                              []string // SQL
+	Generation, DefaultExpression, Check      string // SQL
+	HasNoDefault, DefaultsToNow, UpdatesToNow bool
+	Default                                   []byte   // starts with the constant default in the server's record format; nil if it is NULL or absent
+	Options                                   []string // SQL
 }
 
 // IsBlob reports whether the field has one of the BLOB or TEXT types.

@@ -46,7 +46,7 @@ func (p *parser) readFields(defaults []byte) {
 			}
 		}
 		isNull := f.IsNullable && record.number(nullBit/8, 1)>>(nullBit%8)&1 != 0
-		if flags&noDefaultFlag == 0 && !isNull {
+		if !f.HasNoDefault && !isNull {
 			f.Default = record.bytes(offset, len(defaults)-offset)
 		}
 		if f.IsNullable {
@@ -82,7 +82,7 @@ func (p *parser) parseField(entry *reader) Field {
 	f := Field{
 		Type: rowlog.ColumnType(b[13]), Length: entry.number(3, 2), Scale: flags >> 8 & 63, Collation: uint16(b[11])<<8 | uint16(b[14]),
 		IsUnsigned: flags&signedFlag == 0, IsZerofill: flags&zerofillFlag != 0, IsNullable: flags&nullableFlag != 0,
-		IsAutoIncrement: b[10] == nextNumber, IsCompressed: b[10] == compressed,
+		IsAutoIncrement: b[10] == nextNumber, IsCompressed: b[10] == compressed, HasNoDefault: flags&noDefaultFlag != 0,
 		DefaultsToNow: b[10] == defaultNow || b[10] == bothNow, UpdatesToNow: b[10] == updateNow || b[10] == bothNow,
 	}
 	if p.ServerVersion < 100200 { // FIELDFLAG_LONG_DECIMAL had another meaning

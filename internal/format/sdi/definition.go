@@ -103,7 +103,7 @@ func (d *document) keyColumns(k *foreignKey) (child, parent []string) {
 func (c *column) field() frm.Field {
 	f := frm.Field{
 		Name: c.Name, Comment: c.Comment, Type: columnTypes[c.Type], Length: int(min(c.Length, math.MaxInt32)), Scale: int(c.Scale),
-		Collation: c.Collation, HasExplicitCollation: c.HasExplicitCollation,
+		Collation: c.Collation, HasExplicitCollation: c.HasExplicitCollation, HasNoDefault: c.HasNoDefault,
 		IsUnsigned: c.Unsigned, IsNullable: c.Nullable, IsAutoIncrement: c.IsAutoIncrement, IsVirtual: c.IsVirtual,
 		IsInvisible: c.Hidden == hiddenByUser, IsHidden: c.Hidden == hiddenByEngine || c.Hidden == hiddenBySQL,
 		Generation: c.Expression, DefaultsToNow: strings.HasPrefix(c.DefaultOption, "CURRENT_TIMESTAMP"), UpdatesToNow: c.UpdateOption != "",

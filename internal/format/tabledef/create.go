@@ -4,7 +4,10 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"regexp"
+	"strconv"
 	"strings"
+	"time"
 
 	"github.com/lastwrite/lastwrite/internal/format/charset"
 	"github.com/lastwrite/lastwrite/internal/format/frm"
@@ -169,5 +172,17 @@ func (w *statementWriter) tableOptions() {
 	if w.IsPartitioned && !strings.HasPrefix(d.Partitioning, "PARTITION BY ") {
 		w.fail(sqltext.ErrUnsafe)
 	}
-	w.fragment("\n", d.Partitioning, "")
+	w.fragment("\n", withStartAsTime(d.Partitioning), "")
+}
+
+var intervalStart = regexp.MustCompile(`^(PARTITION BY SYSTEM_TIME .* STARTS )(\d{1,10})\b`)
+
+// withStartAsTime replaces the seconds since 1970, which the server accepts only in a .frm file.
+func withStartAsTime(partitioning string) string {
+	match := intervalStart.FindStringSubmatch(partitioning)
+	if match == nil {
+		return partitioning
+	}
+	seconds, _ := strconv.ParseInt(match[2], 10, 64) // the pattern admits only numbers
+	return match[1] + "TIMESTAMP'" + time.Unix(seconds, 0).UTC().Format(time.DateTime) + "'" + partitioning[len(match[0]):]
 }

@@ -33,7 +33,18 @@ func (t *Table) SessionSettings() (before, after string) {
 			"SET " + endOfTimeVariable + " = COALESCE(FROM_UNIXTIME(4294967295.999999), '2038-01-19 03:14:07.999999');\n"
 		after = "SET system_versioning_insert_history = 0;\n"
 	}
+	for _, c := range t.Columns {
+		if c.hasDroppedDefault() && !t.IsVersioned { // which forbids ALTER TABLE
+			after += "ALTER TABLE " + QuoteName(t.Name) + " ALTER " + QuoteName(c.Name) + " DROP DEFAULT;\n"
+		}
+	}
 	return before, after
+}
+
+// hasDroppedDefault reports whether a nullable column has no default, which CREATE TABLE cannot express.
+func (c *Column) hasDroppedDefault() bool {
+	isComputed := !c.IsInserted || c.IsAutoIncrement || c.field.DefaultsToNow || c.field.DefaultExpression != ""
+	return c.IsNullable && c.field.HasNoDefault && !isComputed
 }
 
 func (c *Column) wouldGetImplicitDefault() bool {

@@ -20,6 +20,10 @@ func (c *Column) AppendSQL(out, stored []byte) ([]byte, error) {
 	result, ok := out, true
 	switch c.encoding {
 	case text:
+		// ADD COLUMN ... NOT NULL leaves empty geometries. Only NULL in an INSERT of several rows stores one.
+		if len(stored) == 0 && c.logged.Type == rowlog.Geometry && !c.IsNullable {
+			return append(out, "NULL"...), nil
+		}
 		if stored, ok = c.content(stored); ok {
 			result = sqltext.AppendText(out, stored, c.quoting)
 		}

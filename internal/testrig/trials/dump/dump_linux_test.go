@@ -11,8 +11,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/internal/format/frm"
 )
 
 var (
@@ -26,37 +27,7 @@ var (
 	program    = flag.String("program", "", "the lastwrite to test; by default it is built")
 )
 
-// A table is what a server says about one.
-type table struct {
-	Definition []byte // may be invalid UTF-8
-	Checksum   string
-}
-
-const listTables = "SELECT table_schema, table_name FROM information_schema.tables " +
-	"WHERE table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema') AND engine = 'InnoDB'"
-
-// tables describes the InnoDB tables by DATABASE.TABLE.
-func (s *server) tables(t *testing.T) map[string]table {
-	t.Helper()
-	tables := map[string]table{}
-	for _, p := range s.pairs(t, listTables) {
-		name := quote(p[0]) + "." + quote(p[1])
-		tables[p[0]+"."+p[1]] = table{[]byte(s.pairs(t, "SHOW CREATE TABLE "+name)[0][1]), s.pairs(t, "CHECKSUM TABLE "+name+" EXTENDED")[0][1]}
-	}
-	return tables
-}
-
-// dropUnreadable removes the tables that the server itself cannot read.
-func (s *server) dropUnreadable(t *testing.T) {
-	t.Helper()
-	for _, p := range s.pairs(t, listTables) {
-		name := quote(p[0]) + "." + quote(p[1])
-		if err := s.db.QueryRowContext(t.Context(), "CHECKSUM TABLE "+name).Scan(new(string), new(string)); err != nil && !s.recoverFromCrash(t, p[0]) {
-			t.Logf("the server cannot read %s: %v", name, err)
-			s.pairs(t, "DROP TABLE IF EXISTS "+name)
-		}
-	}
-}
+const equal, failed = "equal", "failed"
 
 // original fills dataDir unless an earlier run did, and returns its tables as the server shows them after a restart.
 func original(t *testing.T, dataDir string) (tables map[string]table) {
@@ -112,27 +83,48 @@ func TestDump(t *testing.T) {
 	files, messages := runDump(t, dataDir)
 	s := startServer(t, t.TempDir()+"/loaded")
 	defer s.stop(t)
-	for _, file := range files {
-		if out, err := s.load(t, file); err != nil {
-			t.Errorf("%s does not load: %s", filepath.Base(file), out[max(0, len(out)-400):])
-		}
-	}
-	got, equal, refused := s.tables(t), 0, 0
+	rejections := s.loadAll(t, files)
+	got, outcomes := s.tables(t), map[string]int{}
 	for _, name := range slices.Sorted(maps.Keys(want)) {
+		outcome := failed
 		_, reason, isRefused := strings.Cut(messages, "skipped "+name+": ")
 		switch loaded, exists := got[name]; {
 		case isRefused:
-			reason, _, _ = strings.Cut(reason, "\n")
-			t.Logf("refused %s: %s", name, reason)
-			refused++
-		case !exists:
-			t.Errorf("%s is missing", name)
-		case !assert.Equal(t, string(want[name].Definition), string(loaded.Definition), name):
-		case want[name].Checksum != loaded.Checksum:
-			t.Errorf("%s has other rows", name)
+			outcome, _, _ = strings.Cut("refused: "+reason, "\n")
+		case strings.Contains(rejections[name], "Unknown system variable 'system_versioning_insert_history'") && strings.Contains(messages, name):
+			outcome = "system-versioned: this server cannot load it, as the program warns"
+		case !exists || rejections[name] != "":
+			t.Errorf("%s is not loaded: %s", name, rejections[name])
 		default:
-			equal++
+			outcome = s.compare(t, name, want[name], loaded)
+		}
+		if outcomes[outcome]++; outcome != equal && outcome != failed {
+			t.Logf("%s: %s", name, outcome)
 		}
 	}
-	t.Logf("%s: %d tables, %d equal, %d refused", s.pairs(t, "SELECT VERSION(), ''")[0][0], len(want), equal, refused)
+	t.Logf("%s: %d tables", s.pairs(t, "SELECT VERSION(), ''")[0][0], len(want))
+	for _, outcome := range slices.Sorted(maps.Keys(outcomes)) {
+		t.Logf("%5d %s", outcomes[outcome], outcome)
+	}
+}
+
+// loadAll returns the client's errors by table. It loads a file again at the end if its table needs a sequence that is still missing.
+func (s *server) loadAll(t *testing.T, files []string) map[string]string {
+	t.Helper()
+	const noSuchTable = "1146 "
+	rejections := map[string]string{}
+	for round := range 2 {
+		for _, file := range files {
+			name := frm.NameOfFile(strings.TrimSuffix(filepath.Base(file), ".sql"))
+			if round > 0 && !strings.Contains(rejections[name], noSuchTable) {
+				continue
+			}
+			delete(rejections, name)
+			if out, err := s.load(t, file); err != nil {
+				_, message, _ := strings.Cut(string(out), "ERROR ")
+				rejections[name] = err.Error() + ": " + message
+			}
+		}
+	}
+	return rejections
 }

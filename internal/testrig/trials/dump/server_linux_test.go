@@ -57,7 +57,7 @@ func startServer(t *testing.T, dataDir string) *server {
 		"--log-error="+home+"/server.err", "--secure-file-priv="+home, "--max-allowed-packet=256M", "--default-time-zone=+03:00")...)
 	require.NoError(t, cmd.Start())
 	var err error
-	s.db, err = sql.Open("mysql", "root@unix("+s.socket+")/")
+	s.db, err = sql.Open("mysql", "root@unix("+s.socket+")/?character_set_results=NULL")
 	require.NoError(t, err)
 	s.process = cmd
 	for deadline := time.Now().Add(2 * time.Minute); s.db.PingContext(t.Context()) != nil; time.Sleep(200 * time.Millisecond) {
@@ -92,15 +92,15 @@ func (s *server) load(t *testing.T, path string) (output []byte, err error) {
 	file, err := os.Open(path)
 	require.NoError(t, err)
 	defer file.Close()
-	cmd := command(t, "mariadb", "mysql", "--user=root", "--socket="+s.socket, "--max-allowed-packet=256M")
+	cmd := command(t, "mariadb", "mysql", "--user=root", "--loose-skip-ssl", "--socket="+s.socket, "--max-allowed-packet=256M")
 	cmd.Stdin = file
 	return cmd.CombinedOutput()
 }
 
 // pairs returns the rows of a query with two columns.
-func (s *server) pairs(t *testing.T, query string) (pairs [][2]string) {
+func (s *server) pairs(t *testing.T, query string, args ...any) (pairs [][2]string) {
 	t.Helper()
-	rows, err := s.db.QueryContext(t.Context(), query)
+	rows, err := s.db.QueryContext(t.Context(), query, args...)
 	require.NoError(t, err, query)
 	defer rows.Close()
 	for rows.Next() {
