@@ -50,7 +50,7 @@ func VisitChanges(ctx context.Context, r Request, v ChangeVisitor) error {
 			}
 			rows, _ := rowlog.ParseRows(e) // inspect has parsed it
 			if rows.Each(m.TableMap, &change, func() { v.Row(m.TableMap, &change) }) != nil {
-				v.Unknown(fmt.Sprintf("the rows of %s in seqno %s cannot be decoded", m.name, prose.Seqno(t.seqno)))
+				v.Unknown(fmt.Sprintf("the rows of %s in %s cannot be decoded", m.name, prose.Seqno(t.seqno)))
 			}
 			return nil
 		})

@@ -26,7 +26,7 @@ func (t *Table) section(nodes [2]string) analyze.Section {
 	case t.NotCompared != "":
 		s.History, s.Reason = analyze.Apart, t.NotCompared
 	case t.ChangedAt > 0:
-		s.Reason = fmt.Sprintf("a statement at seqno %s changes it on one node, so its rows are not compared", prose.Seqno(t.ChangedAt))
+		s.Reason = fmt.Sprintf("a statement at %s changes it on one node, so its rows are not compared", prose.Seqno(t.ChangedAt))
 		s.Facts.Add("changed_at", t.ChangedAt, "")
 		s.Unknown = uint64(t.Differences())
 	case t.IsSequence && t.Schema == "":

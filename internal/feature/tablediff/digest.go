@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"context"
 	"encoding/binary"
-	"fmt"
 	"slices"
 
 	"github.com/twmb/murmur3"
 
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/tables"
 	"github.com/lastwrite/lastwrite/internal/format/tabledef"
 )
@@ -62,10 +62,14 @@ func (c *comparison) scan(ctx context.Context, t *tables.Table, s tables.Scan) (
 	return s.Run(ctx, t)
 }
 
-func (c *comparison) digest(ctx context.Context, t *tables.Table, visit func(digest)) (*tables.Result, error) {
+// digest visits the digests of the rows that pass a filter, or of all if it is nil.
+func (c *comparison) digest(ctx context.Context, t *tables.Table, filter func(*tables.Row) bool, visit func(digest)) (*tables.Result, error) {
 	codec := newCodec(t)
 	return c.scan(ctx, t, tables.Scan{
 		Encode: func(out []byte, row *tables.Row) ([]byte, error) {
+			if filter != nil && !filter(row) {
+				return out, nil
+			}
 			d, out, err := codec.digest(out, row.Value)
 			return d.append(out), err
 		},
@@ -105,26 +109,36 @@ func (c *comparison) fetchSide(ctx context.Context, t *Table, side int) error {
 	defer open.Close()
 	codec, copies := newCodec(open), make([]int, len(t.Shown))
 	_, err = c.scan(ctx, open, tables.Scan{
-		Encode: func(out []byte, row *tables.Row) ([]byte, error) { // the number of the pair, a length, and the text
+		Encode: func(out []byte, row *tables.Row) ([]byte, error) {
 			d, out, err := codec.digest(out, row.Value)
 			pair, isWanted := t.wanted[d.key]
 			if err != nil || !isWanted {
 				return out, err
 			}
 			text, err := row.AppendSQL(nil, codec.columns)
-			return append(binary.AppendUvarint(binary.AppendUvarint(out, uint64(pair)), uint64(len(text))), text...), err
+			return appendNumbered(out, pair, text), err
 		},
 		Write: func(chunk []byte) error {
-			for len(chunk) > 0 {
-				pair, n := binary.Uvarint(chunk)
-				length, m := binary.Uvarint(chunk[n:])
-				t.Shown[pair][side], chunk = string(chunk[n+m:][:length]), chunk[n+m:][length:]
-				if copies[pair]++; copies[pair] > 1 {
-					t.Shown[pair][side] += fmt.Sprintf(" %d times", copies[pair])
-				}
-			}
+			eachNumbered(chunk, func(pair int, text []byte) {
+				copies[pair]++
+				t.Shown[pair][side] = string(text) + prose.If(copies[pair] > 1, " %d times", copies[pair])
+			})
 			return nil
 		},
 	})
 	return err
+}
+
+// appendNumbered encodes a text with a number, for eachNumbered.
+func appendNumbered(out []byte, number int, text []byte) []byte {
+	return append(binary.AppendUvarint(binary.AppendUvarint(out, uint64(number)), uint64(len(text))), text...)
+}
+
+func eachNumbered(chunk []byte, visit func(number int, text []byte)) {
+	for len(chunk) > 0 {
+		number, n := binary.Uvarint(chunk)
+		length, m := binary.Uvarint(chunk[n:])
+		visit(int(number), chunk[n+m:][:length])
+		chunk = chunk[n+m:][length:]
+	}
 }

@@ -14,7 +14,7 @@ type origin uint8
 const (
 	beforeImage origin = 2 + iota
 	afterImage
-	partialImage // it has the key, but not all columns
+	unverified // a cascade or an image without all columns changes the row of this key
 	origins
 )
 

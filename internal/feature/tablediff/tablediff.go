@@ -12,7 +12,6 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/feature/handback"
 	"github.com/lastwrite/lastwrite/internal/feature/tables"
 )
 
@@ -67,6 +66,8 @@ type comparison struct {
 	spill  *spill
 }
 
+func (c *comparison) behind() *tables.Catalog { return c.Sides[1-c.Gap.Ahead] }
+
 // Compare returns the selected tables of both nodes, sorted by name.
 func Compare(ctx context.Context, r Request) ([]*Table, error) {
 	c := &comparison{Request: r, spill: &spill{dir: r.TempDir}}
@@ -82,11 +83,9 @@ func Compare(ctx context.Context, r Request) ([]*Table, error) {
 			return nil, err
 		}
 	}
-	writes := newWriteSets(c)
-	if r.Gap.Transactions != nil && slices.ContainsFunc(c.tables, func(t *Table) bool { return t.differs != nil || t.Schema != "" }) {
-		if err := handback.VisitChanges(ctx, *r.Gap.Transactions, writes); err != nil {
-			return nil, err
-		}
+	writes, err := readWriteSets(ctx, c)
+	if err != nil {
+		return nil, err
 	}
 	if err := c.spill.eachKey(ctx, c.classify); err != nil {
 		return nil, err
@@ -129,7 +128,7 @@ func (c *comparison) compareTable(ctx context.Context, number uint32, t *Table) 
 		return err
 	}
 	for side := range open {
-		if _, err := c.digest(ctx, open[side], func(d digest) { c.add(number, origin(side), d) }); err != nil {
+		if _, err := c.digest(ctx, open[side], nil, func(d digest) { c.add(number, origin(side), d) }); err != nil {
 			return err
 		}
 	}
@@ -147,7 +146,7 @@ func definitionOf(t *tables.Table) string {
 func (c *comparison) compareBuckets(ctx context.Context, t *Table, open [2]*tables.Table) error {
 	var sums [2][buckets]uint64
 	for side, table := range open {
-		result, err := c.digest(ctx, table, func(d digest) { sums[side][d.key%buckets] += d.row })
+		result, err := c.digest(ctx, table, nil, func(d digest) { sums[side][d.key%buckets] += d.row })
 		if err != nil {
 			return err
 		}
@@ -184,7 +183,7 @@ func (c *comparison) classify(entries []entry) {
 		}
 		surplus[0], surplus[1] = surplus[0]+max(count[0]-count[1], 0), surplus[1]+max(count[1]-count[0], 0)
 		isExplained = isExplained && count[1-c.Gap.Ahead]-count[beforeImage]+count[afterImage] == count[c.Gap.Ahead]
-		isUnverified = isUnverified || count[partialImage] > 0
+		isUnverified = isUnverified || count[unverified] > 0
 	}
 	changed, all := min(surplus[0], surplus[1]), max(surplus[0], surplus[1])
 	if all == 0 || isExplained || isUnverified {

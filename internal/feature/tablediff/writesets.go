@@ -2,6 +2,7 @@ package tablediff
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 
@@ -11,7 +12,6 @@ import (
 	"github.com/lastwrite/lastwrite/internal/feature/tables"
 	"github.com/lastwrite/lastwrite/internal/format/ddl"
 	"github.com/lastwrite/lastwrite/internal/format/rowlog"
-	"github.com/lastwrite/lastwrite/internal/format/tabledef"
 )
 
 // A Gap is what lies between the positions of two nodes.
@@ -37,13 +37,13 @@ func GapBetween(sides [2]*tables.Catalog, nodes [2]*analyze.Node, all []*analyze
 	case older.UUID != newer.UUID:
 		g.Text = "The nodes have different cluster UUIDs, so no write set can explain a difference."
 	case older.Seqno == newer.Seqno:
-		g.Text = fmt.Sprintf("Both nodes are at seqno %s.", prose.Seqno(newer.Seqno))
+		g.Text = fmt.Sprintf("Both nodes are at %s.", prose.Seqno(newer.Seqno))
 	default:
 		r.From.Seqno, r.To.Seqno, g.Transactions = older.Seqno+1, newer.Seqno, &r
 		g.Text = fmt.Sprintf("Only %s has applied %s.", sides[g.Ahead].Node, prose.Range("seqno", r.From.Seqno, r.To.Seqno))
 	}
 	if older.UUID == newer.UUID && fork > 0 && fork <= older.Seqno {
-		g.Text += fmt.Sprintf(" Their write sets differ at seqno %s already.", prose.Seqno(fork))
+		g.Text += fmt.Sprintf(" Their write sets differ at %s already.", prose.Seqno(fork))
 	}
 	return g
 }
@@ -51,25 +51,34 @@ func GapBetween(sides [2]*tables.Catalog, nodes [2]*analyze.Node, all []*analyze
 // writeSets adds the row images of the gap to a comparison, and notes the changes that they do not show.
 type writeSets struct {
 	*comparison
-	numbers        map[[2]string]uint32 // of the tables whose rows differ
-	removals       map[[2]string]removal
-	statements     map[ddl.Name]int64
-	unknown        string
-	buffer, stored []byte
+	cascades   *cascades
+	numbers    map[*tables.Entry]uint32 // of the tables whose rows differ, by the entry of the side that is behind
+	statements map[ddl.Name]int64
+	unknown    string
+	buffer     []byte
 }
 
-// A removal says how a table lost values that a foreign key may have referred to.
-type removal struct{ byDelete, byUpdate bool }
-
-func newWriteSets(c *comparison) *writeSets {
-	w := &writeSets{comparison: c, numbers: map[[2]string]uint32{}, removals: map[[2]string]removal{}, statements: map[ddl.Name]int64{}, stored: []byte{}}
+func readWriteSets(ctx context.Context, c *comparison) (*writeSets, error) {
+	w := &writeSets{comparison: c, cascades: &cascades{}, numbers: map[*tables.Entry]uint32{}, statements: map[ddl.Name]int64{}}
+	w.unknown = prose.If(c.Gap.IsUnknown, "the position of a node is unknown")
+	if c.Gap.Transactions == nil || !slices.ContainsFunc(c.tables, func(t *Table) bool { return t.differs != nil || t.Schema != "" }) {
+		return w, nil
+	}
+	w.cascades = newCascades(c)
+	if err := w.cascades.follow(ctx); err != nil {
+		return nil, err
+	}
 	for number, t := range c.tables {
 		if t.differs != nil {
-			w.numbers[[2]string{t.entries[0].Database, t.entries[0].Table}] = uint32(number)
+			w.numbers[t.entries[1-c.Gap.Ahead]] = uint32(number)
+		}
+		for side := range c.Sides {
+			if err := w.cascades.markStoredRows(ctx, uint32(number), side); err != nil {
+				return nil, err
+			}
 		}
 	}
-	w.unknown = prose.If(c.Gap.IsUnknown, "the position of a node is unknown")
-	return w
+	return w, handback.VisitChanges(ctx, *c.Gap.Transactions, w)
 }
 
 func (w *writeSets) Statement(target ddl.Name, seqno int64) { w.statements[target] = seqno }
@@ -77,56 +86,34 @@ func (w *writeSets) Statement(target ddl.Name, seqno int64) { w.statements[targe
 func (w *writeSets) Unknown(reason string) { w.unknown = cmp.Or(w.unknown, reason) }
 
 func (w *writeSets) Row(m *rowlog.TableMap, change *rowlog.Change) {
-	name := [2]string{m.Database, m.Table}
-	if r := w.removals[name]; len(change.Before) > 0 {
-		w.removals[name] = removal{r.byDelete || len(change.After) == 0, r.byUpdate || len(change.After) > 0}
-	}
-	number, differs := w.numbers[name]
-	if !differs {
-		return
-	}
-	for i := range min(len(change.Before), len(change.After)) {
-		if change.After[i].Absent {
-			change.After[i] = change.Before[i]
-		}
-	}
-	if !w.addImage(number, beforeImage, change.Before) || !w.addImage(number, afterImage, change.After) {
+	e := w.behind().Find(m.Database, m.Table)
+	before, after := imagesOf(change)
+	if number, differs := w.numbers[e]; differs && (!w.addImage(e, beforeImage, before) || !w.addImage(e, afterImage, after)) {
 		w.tables[number].Undecided = "its row images in the write sets cannot be compared with its rows"
 	}
 }
 
-func (w *writeSets) addImage(table uint32, from origin, image []rowlog.Value) bool {
-	codec := w.tables[table].codec
-	lacks := func(c tables.Column) bool { return c.Ordinal >= len(image) || image[c.Ordinal].Absent }
-	value := func(c tables.Column) []byte {
-		if image[c.Ordinal].Null {
-			return nil
-		}
-		w.stored = c.AppendStored(w.stored[:0], image[c.Ordinal].Bytes)
-		return w.stored
-	}
-	var d digest
-	var err error
-	switch isPartial := slices.ContainsFunc(codec.columns, lacks); {
-	case len(image) == 0:
+func (w *writeSets) addImage(e *tables.Entry, from origin, m image) bool {
+	codec := w.tables[w.numbers[e]].codec
+	isPartial := slices.ContainsFunc(codec.columns, m.lacks)
+	switch {
+	case len(m) == 0:
 		return true
-	case slices.ContainsFunc(codec.key, lacks), isPartial && len(codec.key) == 0:
+	case slices.ContainsFunc(codec.key, m.lacks), isPartial && len(codec.key) == 0:
 		return false
-	case isPartial:
-		from = partialImage
-		d.key, w.buffer, err = hashTuple(w.buffer, codec.key, value)
-	default:
-		d, w.buffer, err = codec.digest(w.buffer, value)
+	case isPartial, w.cascades.reachesRow(e, m.value):
+		from = unverified
 	}
-	if err == nil {
-		w.add(table, from, d)
+	d, buffer, err := codec.digest(w.buffer, m.value)
+	if w.buffer = buffer; err == nil {
+		w.add(w.numbers[e], from, d)
 	}
 	return err == nil
 }
 
 // qualify says why the remaining differences of a table do not prove a divergence.
 func (w *writeSets) qualify(t *Table) {
-	e := cmp.Or(t.entries[0], t.entries[1])
+	e := cmp.Or(t.entries[1-w.Gap.Ahead], t.entries[w.Gap.Ahead])
 	changedAt := max(w.statements[ddl.NewName(e.Database, e.Table)], w.statements[ddl.NewName(e.Database, "")])
 	switch {
 	case t.Differences() == 0 && t.Schema == "":
@@ -138,25 +125,7 @@ func (w *writeSets) qualify(t *Table) {
 	case t.Schema != "":
 	case t.codec.definition.IsVersioned:
 		t.Undecided = "it is system-versioned, and the nodes may have different times in its history"
-	case w.mayCascade(t.codec.definition, map[*tables.Entry]bool{}):
+	case w.cascades.isInexact(e), len(t.codec.key) == 0 && w.cascades.reachesTable(e):
 		t.Undecided = "a foreign key may have cascaded into it, which write sets do not record"
 	}
-}
-
-// mayCascade reports whether a change of a parent table in the gap can have changed rows of a table.
-func (w *writeSets) mayCascade(d *tabledef.Table, visited map[*tables.Entry]bool) bool {
-	changesRows := func(action string) bool { return action == "CASCADE" || action == "SET NULL" }
-	return slices.ContainsFunc(d.ForeignKeys, func(k tabledef.ForeignKey) bool {
-		onDelete, onUpdate := changesRows(k.OnDelete), changesRows(k.OnUpdate)
-		if r := w.removals[[2]string{k.ParentDatabase, k.ParentTable}]; onDelete && r.byDelete || onUpdate && r.byUpdate {
-			return true
-		}
-		e := w.Sides[0].Find(k.ParentDatabase, k.ParentTable)
-		if !onDelete && !onUpdate || e == nil || visited[e] {
-			return false
-		}
-		visited[e] = true
-		parent, err := e.Definition()
-		return err != nil || w.mayCascade(parent, visited)
-	})
 }

@@ -68,7 +68,7 @@ func (c *Catalog) rivalDefinition(listed *innodict.Table) string {
 		if path.Dir(name) != path.Dir(listed.Name) {
 			continue
 		}
-		if d, err := c.readFRM(name); err == nil && fitsDictionary(storedColumns(d), listed) {
+		if d, err := c.readFRM(name); err == nil && fitsDictionary(StoredColumns(d), listed) {
 			return name
 		}
 	}

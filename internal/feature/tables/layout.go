@@ -29,7 +29,8 @@ type Column struct {
 	Stored  int // among the stored ones
 }
 
-func storedColumns(d *tabledef.Table) (columns []Column) {
+// StoredColumns returns the columns that the records of a table have, without InnoDB's own.
+func StoredColumns(d *tabledef.Table) (columns []Column) {
 	for i := range d.Columns {
 		if c := &d.Columns[i]; !c.IsVirtual && !c.IsSystem {
 			columns = append(columns, Column{c, i, len(columns)})

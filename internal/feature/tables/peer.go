@@ -12,7 +12,7 @@ import (
 // Label names the node with its position.
 func (c *Catalog) Label() string {
 	p := c.Snapshot.Position
-	return c.Node + prose.If(!p.UUID.IsZero() && p.Seqno >= 0, " at seqno %s", prose.Seqno(p.Seqno))
+	return c.Node + prose.If(!p.UUID.IsZero() && p.Seqno >= 0, " at %s", prose.Seqno(p.Seqno))
 }
 
 // LookUp adds to each loss of another node's table what this node has in that range.

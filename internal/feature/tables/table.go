@@ -49,7 +49,7 @@ func (c *Catalog) Open(ctx context.Context, e *Entry) (*Table, error) {
 	case len(e.places) == 0:
 		return nil, errors.New("it has a definition, but no tablespace was found")
 	}
-	t := &Table{Entry: e, Definition: d, catalog: c, stored: storedColumns(d)}
+	t := &Table{Entry: e, Definition: d, catalog: c, stored: StoredColumns(d)}
 	t.Columns = lists.Where(t.stored, func(c Column) bool { return c.IsData })
 	if t.key, err = clusteredKey(d, t.stored, e.places[0].listed); err != nil {
 		return nil, err
