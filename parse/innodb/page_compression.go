@@ -14,7 +14,7 @@ import (
 	"github.com/pierrec/lz4/v4"
 )
 
-// The algorithms of page compression (MariaDB storage/innobase/include/fsp0pagecompress.h). MySQL has the first two.
+// The algorithms of page compression (MariaDB storage/innobase/include/fsp0types.h). MySQL has the first two.
 const (
 	algorithmZlib = iota + 1
 	algorithmLZ4

@@ -18,7 +18,7 @@ const defaultPacketLimit = 16 << 20
 // FromInnoDB returns the selected tables of a catalog. peers opens the other nodes, which are searched for lost rows.
 func FromInnoDB(c *tables.Catalog, selection *tables.Selection, peers func() ([]*tables.Catalog, error)) *Source {
 	s := &Source{Header: headerOf(c), prologue: tabledef.Session}
-	for _, e := range sequencesFirst(selection.Filter(c.Entries)) {
+	for _, e := range inLoadOrder(selection.Filter(c.Entries)) {
 		s.Tables = append(s.Tables, Entry{e.Database, e.Table, func(ctx context.Context) (table, error) {
 			t, err := c.Open(ctx, e)
 			if err != nil {
@@ -35,17 +35,20 @@ func FromInnoDB(c *tables.Catalog, selection *tables.Selection, peers func() ([]
 	return s
 }
 
-// sequencesFirst orders the entries so that a table's DEFAULT can refer to a sequence.
-func sequencesFirst(entries []*tables.Entry) []*tables.Entry {
-	var sequences, others []*tables.Entry
+// inLoadOrder puts sequences first, since a DEFAULT can refer to them, and system-versioned tables last, since older servers stop at them.
+func inLoadOrder(entries []*tables.Entry) []*tables.Entry {
+	var sequences, others, versioned []*tables.Entry
 	for _, e := range entries {
-		if d, err := e.Definition(); err == nil && d.IsSequence {
+		switch d, err := e.Definition(); {
+		case err == nil && d.IsSequence:
 			sequences = append(sequences, e)
-		} else {
+		case err == nil && d.IsVersioned:
+			versioned = append(versioned, e)
+		default:
 			others = append(others, e)
 		}
 	}
-	return append(sequences, others...)
+	return slices.Concat(sequences, others, versioned)
 }
 
 func headerOf(c *tables.Catalog) Header {

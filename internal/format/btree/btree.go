@@ -148,7 +148,7 @@ func Open(ctx context.Context, space Tablespace, transactions Transactions, layo
 	if layout.IsMySQL || space.Format().Compressed || alteration == notAltered {
 		return x, nil
 	}
-	return x, x.readMetadata(alteration)
+	return x, x.readMetadata(ctx, alteration)
 }
 
 // Bytes returns the size of the leaves.

@@ -2,6 +2,7 @@ package btree
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -21,7 +22,10 @@ const (
 	columnsMapped
 )
 
-var errMetadata = errors.New("the record of its instant ALTER TABLE does not fit the table definition")
+var (
+	errMetadata  = errors.New("the record of its instant ALTER TABLE does not fit the table definition")
+	errLostOrder = errors.New("the stored order of its columns after an instant ALTER TABLE is lost")
+)
 
 func (x *Index) readRoot(root []byte) alteration {
 	if !x.layout.IsMySQL {
@@ -38,7 +42,7 @@ func (x *Index) readRoot(root []byte) alteration {
 	return columnsAdded
 }
 
-func (x *Index) readMetadata(a alteration) error {
+func (x *Index) readMetadata(ctx context.Context, a alteration) error {
 	r := x.NewReader()
 	var first uint32
 	if err := x.Leaves(func(number uint32) bool {
@@ -49,7 +53,7 @@ func (x *Index) readMetadata(a alteration) error {
 	}
 	page, err := r.load(first, 0)
 	if err != nil {
-		return x.withoutMetadata(a, &PageError{first, err})
+		return x.withoutMetadata(ctx, a, &PageError{first, err})
 	}
 	f := formatOf(page)
 	origin := f.next(page, f.infimum)
@@ -68,7 +72,7 @@ func (x *Index) readMetadata(a alteration) error {
 		reference := system[transactionSize+pointerSize:]
 		fieldMap, err := r.offPage.read(reference[:min(len(reference), referenceSize)])
 		if err != nil {
-			return x.withoutMetadata(columnsMapped, err)
+			return fmt.Errorf("%w (%w)", errLostOrder, err)
 		}
 		if !x.applyFieldMap(fieldMap) {
 			return errMetadata
@@ -83,14 +87,38 @@ func (x *Index) readMetadata(a alteration) error {
 	return x.readDefaults(r, page, origin)
 }
 
-func (x *Index) withoutMetadata(a alteration, cause error) error {
-	if a == columnsMapped {
-		return fmt.Errorf("the order of its columns after an instant ALTER TABLE is lost with %w", cause)
+// withoutMetadata continues without the first leaf. Rows that need a default value from it are lost.
+func (x *Index) withoutMetadata(ctx context.Context, a alteration, cause error) error {
+	if a == columnsMapped && !x.findFieldMap(ctx) {
+		return fmt.Errorf("%w (%w)", errLostOrder, cause)
 	}
 	if a == unknownAlteration && x.leafCount > 1 {
 		x.Doubts = append(x.Doubts, "its root and its first leaf are damaged, so values are in the wrong columns if ALTER TABLE reordered them instantly")
 	}
 	return nil
+}
+
+// findFieldMap applies the only allocated off-page value that is a map of the table's columns.
+func (x *Index) findFieldMap(ctx context.Context) bool {
+	var candidates [][]Field
+	page, allocation := make([]byte, x.space.Format().Physical), x.space.Allocation()
+	for number := range x.space.Numbers() {
+		isFree, isKnown := allocation(number)
+		if ctx.Err() != nil || !isKnown || len(candidates) > 1 {
+			return false
+		}
+		if isFree || x.space.Read(number, page) != nil || u16(page, offType) != typeBlob {
+			continue
+		}
+		if value := page[offData+8:]; u32(page, offData) == 4+2*u32(value, 0) && x.applyFieldMap(value) {
+			candidates = append(candidates, slices.Clone(x.Fields))
+		}
+	}
+	if len(candidates) != 1 || x.space.Format().ID == 0 { // in ibdata1 it may be that of another table
+		return false
+	}
+	x.Fields = candidates[0]
+	return true
 }
 
 // afterMetadataKey returns the page from the system fields of the metadata record on. They can be found
