@@ -37,6 +37,7 @@ func Answer(c *analyze.Cluster, given []string, options string, several bool) an
 			}
 		}
 		a.Loses = analyze.Losses{Text: "data loss is unknown: no node can be started"}
+		a.Inspect = offerDump(c, "", given)
 		a.Headline, a.Now = lead(c)+a.Headline, lists.Map(c.StartFailures, causeFix)
 		return a
 	}
@@ -240,7 +241,7 @@ func (r *rerun) follow(a *analyze.Answer, c *analyze.Cluster, p *analyze.Plan, g
 		a.Kind = touched(p)
 	}
 	a.Never, a.Save = append(slices.Clone(p.Never), a.Never...), p.Save
-	a.Inspect = rowCommands(c, p, given)
+	a.Inspect = append(offerDump(c, p.Base, given), offerTableDiffs(c, p, given)...)
 	if a.Kind == analyze.Begin && a.Loses == (analyze.Losses{Known: true, Text: a.Loses.Text}) && healthy(c) && !slices.ContainsFunc(c.Nodes, isRunning) {
 		a.Kind, a.Headline = analyze.Fine, "The database is fine. "+p.Title
 	}

@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -9,19 +10,33 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
-// rowCommands returns the commands that read rows before a plan changes them: dump if it continues
-// from damaged tables, and diff if it overwrites tables that may differ at the same position.
-func rowCommands(c *analyze.Cluster, p *analyze.Plan, given []string) (commands []analyze.Command) {
+// damagedPageCause is the catalogue's ID for a server that met a damaged InnoDB page.
+const damagedPageCause = "page-damaged"
+
+func hasDamagedRows(n *analyze.Node) bool {
+	isLogged := n.System == "galera" && n.Status != nil && n.Status.Cause != nil && n.Status.Cause.ID == damagedPageCause
+	return n.Rows.AreDamaged || isLogged
+}
+
+// offerDump returns the command that saves the rows of a damaged base. Without a base, it does so if every copy is damaged.
+func offerDump(c *analyze.Cluster, base string, given []string) []analyze.Command {
+	copies := lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Name == base || base == "" && (hasData(n) || hasDamagedRows(n)) })
+	if len(copies) == 0 || len(lists.Where(copies, hasDamagedRows)) < len(copies) {
+		return nil
+	}
+	n := slices.MaxFunc(copies, func(a, b *analyze.Node) int { return cmp.Compare(a.Position.Index, b.Position.Index) })
+	flags := Line(" --node %s --out %s", n.Name, outputName(given, "rows-", n.Name)) + prose.If(n.Rows.NeedServer, " --unrecovered")
+	return []analyze.Command{{
+		Run: "lastwrite dump " + stoppedInputs(c, given, n) + flags,
+		Why: fmt.Sprintf("to save the readable rows of %s without a server, run", prose.Name(n.Name)),
+	}}
+}
+
+// offerTableDiffs returns the commands that compare the base with the nodes that a plan overwrites, if their rows may differ at the same position.
+func offerTableDiffs(c *analyze.Cluster, p *analyze.Plan, given []string) (commands []analyze.Command) {
 	base := lists.First(c.Nodes, func(n *analyze.Node) bool { return n.Name == p.Base })
 	if base == nil {
 		return nil
-	}
-	if base.Rows.AreDamaged {
-		flags := Line(" --node %s --out %s", base.Name, outputName(given, "rows-", base.Name)) + prose.If(base.Rows.NeedServer, " --unrecovered")
-		commands = append(commands, analyze.Command{
-			Run: "lastwrite dump " + stoppedInputs(c, given, base) + flags,
-			Why: fmt.Sprintf("to save the readable rows of %s without a server, run", prose.Name(base.Name)),
-		})
 	}
 	overwritten := lists.Where(c.Nodes, func(n *analyze.Node) bool {
 		fate := p.FateOf(n.Name)
