@@ -24,6 +24,7 @@ var hostChecks = []check.Node[*ranking, *member]{
 var memberChecks = []check.Node[*ranking, *member]{
 	checkClusterEntry,
 	checkStateFile,
+	checkTableAccess,
 	ifStopped(checkPosition),
 	ifStopped(checkStaleLog),
 }

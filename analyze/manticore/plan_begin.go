@@ -23,6 +23,9 @@ func (g *group) plans(all []*group) []analyze.Plan {
 	if newer := analyze.Gather(neighbours, (*group).newer); len(newer) > 0 {
 		return plan.Build(plan.AskForNewerProgram(lists.Distinct(newer, (*member).name)))
 	}
+	if stop, ok := askToStop(g); ok {
+		return plan.Build(stop)
+	}
 	if wait, ok := askToWait(g); ok {
 		return plan.Build(wait)
 	}

@@ -44,6 +44,18 @@ func (b begin) keepsRunning(h *host, clusters []*group) bool {
 	})
 }
 
+// askToStop is for a member that runs without one of its tables. It may serve the others, so the operator stops it.
+// That has to wait while no complete member serves.
+func askToStop(g *group) (plan.Draft, bool) {
+	m := lists.First(g.members, func(m *member) bool { return m.isUp() && m.deniedTable() != "" })
+	if m == nil || !slices.ContainsFunc(g.counted(), func(o *member) bool { return g.componentOf(o).hasQuorum && o.deniedTable() == "" }) {
+		return plan.Draft{}, false
+	}
+	title := fmt.Sprintf("Move the clients away from %s, stop searchd there, and collect again", m.name())
+	stop := recovery.Action{Op: recovery.Run, Host: m.Host.onHost(), Text: analyze.Task("Stop searchd on this node only.")}
+	return plan.Ask("stop-"+m.name(), title, m.name()+" is still running", stop), true
+}
+
 // askToWait leaves a start or a state transfer next to running members alone. searchd accepts connections
 // while it receives the tables, and the provider keeps a zero UUID in grastate.dat until it has them.
 func askToWait(g *group) (plan.Draft, bool) {
@@ -218,6 +230,8 @@ func (r *joinProcedure) title(g *group, force bool) (t plan.Title) {
 	case len(t.After) > 0:
 	case len(left) > 0:
 		t.After = []string{"add " + prose.Join(names(left)) + " back with an empty data directory"}
+	case base.deniedTable() != "":
+		t.Suffix = ". Correct the owner of the files, then restart one node at a time"
 	default:
 		t.Suffix = ". If it is Primary, there is nothing to recover"
 	}

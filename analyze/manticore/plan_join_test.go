@@ -65,3 +65,23 @@ func TestServingNodeThatIsBehind(t *testing.T) {
 	assert.Equal(t, uint64(21), countedLoss(plans[1]))
 	assert.Equal(t, analyze.FateReset, plans[1].FateOf("n1"))
 }
+
+func TestNodeThatCannotOpenATable(t *testing.T) {
+	const (
+		start   = "[Sun] [1] starting daemon version '29.2.2' ...\n"
+		denied  = "[Sun] [1] WARNING: table 't1': prealloc: failed to open /var/lib/manticore/t1/t1.lock: Permission denied - NOT SERVING\n"
+		removed = "[Sun] [1] WARNING: unknown table, or wrong type of table 't1', removed from cluster 'posts'\n"
+		up      = "[Sun] [1] accepting connections\n"
+	)
+	planFor := func(log string, running ...string) analyze.Plan {
+		hosts := three(inView(1, 30, 1, 2, 3), inView(2, 30, 1, 2, 3), inView(3, 30, 1, 2, 3))
+		hosts["n3"]["var/log/manticore/searchd.log"] = &fstest.MapFile{Data: []byte(log + up)}
+		return run(t, hosts, analyze.Options{Running: running})[0].Plans[0]
+	}
+	assert.Equal(t, "stop-n3", planFor(start+denied+removed, "n1", "n2", "n3").ID)
+	stopped := planFor(start+denied+removed, "n1", "n2")
+	assert.Equal(t, analyze.FateReset, stopped.FateOf("n3"))
+	for _, healthy := range []string{start + denied, start + removed, start + denied + removed + up + start} {
+		assert.Equal(t, "join-n1", planFor(healthy, "n1", "n2", "n3").ID)
+	}
+}

@@ -30,7 +30,6 @@ var outageKinds = []outageKind{
 	{"nodes fail one after another", (*trial).failInTurn},
 	{"a minority fails", (*trial).failMinority},
 	{"a node cannot start or join", (*trial).injectFault},
-	{"a node cannot start or join", (*trial).injectFault},
 	{"quorum is lost", (*trial).loseQuorum},
 	{"split brain by pc.bootstrap", (*trial).splitByPartition},
 	{"split brain by pc.bootstrap", (*trial).splitByPartition},
@@ -138,7 +137,8 @@ var faults = []fault{
 }
 
 func (tr *trial) injectFault() outage {
-	s, f := tr.wholeCluster(), pick(tr.random, faults...)
+	s, f := tr.wholeCluster(), faults[(int(tr.seed%uint64(len(faults)))+tr.injected)%len(faults)]
+	tr.injected++ // in turn, so that a short series has all of them
 	h := tr.leave(s)
 	tr.notef("fault on %s: %s", h.Name, f.inject)
 	tr.run(h, f.inject+" && { systemctl start manticore || { sleep 3; systemctl stop manticore; }; }")

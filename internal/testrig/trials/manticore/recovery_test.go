@@ -51,6 +51,11 @@ func (tr *trial) recover(o outage) {
 	}
 	if o.fault != nil {
 		require.Regexp(tr, "(?is)"+o.victim.Name+".*("+o.fault.named+")", r.Answer.Headline, screen)
+		if r.Plans[0].ID == "stop-"+o.victim.Name { // it runs without a table
+			tr.end(cleanStop, o.victim)
+			tr.collect("--data")
+			r = tr.analyze("")
+		}
 		tr.run(o.victim, o.fault.remove+"; systemctl reset-failed")
 		tr.totals["injected causes that were named"]++
 	}

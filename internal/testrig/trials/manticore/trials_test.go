@@ -69,17 +69,19 @@ func TestManticore(t *testing.T) {
 // A trial is one cluster on its way from outage to outage. It ends at its first violation.
 type trial struct {
 	*testing.T
-	random  *rand.Rand
-	totals  map[string]int
-	cluster *clusters.Manticore
-	hosts   []*host
-	lastID  int
-	dir     string // the operator's working directory in this round
-	story   []string
+	random   *rand.Rand
+	totals   map[string]int
+	cluster  *clusters.Manticore
+	hosts    []*host
+	seed     uint64
+	injected int // faults so far
+	lastID   int
+	dir      string // the operator's working directory in this round
+	story    []string
 }
 
 func newTrial(t *testing.T, seed uint64, totals map[string]int) *trial {
-	tr := &trial{T: t, random: rand.New(rand.NewPCG(seed, 1)), totals: totals, dir: t.TempDir()}
+	tr := &trial{T: t, seed: seed, random: rand.New(rand.NewPCG(seed, 1)), totals: totals, dir: t.TempDir()}
 	size, isChart := min(*maxNodes, pick(tr.random, 2, 3, 3, 3, 3, 4)), tr.oneIn(4)
 	tr.notef("%d nodes, layout of the Helm chart: %t", size, isChart)
 	tr.cluster = clusters.NewManticore(isChart)

@@ -1,0 +1,38 @@
+package manticore
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+)
+
+// deniedTable returns a table that the server's last run was not permitted to open, and has therefore removed from
+// this cluster; "" if there is none. The node still becomes primary, and no state transfer brings the table back
+// (measured with 29.2.2).
+func (p *part) deniedTable() (name string) {
+	removed := map[string]bool{}
+	isDenied := p.Host.lastRunLogged(func(line string) bool { // newest first
+		_, rest, _ := strings.Cut(line, "table '")
+		name, rest, _ = strings.Cut(rest, "'")
+		removed[name] = removed[name] || rest == ", removed from cluster '"+p.Name+"'"
+		return removed[name] && strings.HasSuffix(rest, "Permission denied - NOT SERVING")
+	})
+	if !isDenied {
+		return ""
+	}
+	return name
+}
+
+// checkTableAccess reports a replicated table that searchd could not open.
+func checkTableAccess(_ *ranking, m *member) check.Problems {
+	h, table := m.Host, m.deniedTable()
+	if table == "" {
+		return nil
+	}
+	p := check.New("LWM017", h.Name, h.file(h.Journal.File, "Permission denied - NOT SERVING"),
+		"At its last start, searchd had no permission to open table %s, and removed it from the cluster on this node.", table)
+	p.Lead = fmt.Sprintf("The server on %s had no permission to open table %s.", h.Name, table)
+	p.Remedy = "Make the user of searchd the owner of the data directory and all files in it."
+	return check.Problems{p.With(unservedTable | replacedByTransfer)}
+}
