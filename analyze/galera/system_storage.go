@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
@@ -20,6 +21,10 @@ type Storage struct {
 	Absent  []string // links to databases that were not provided
 	Stale   []string // the files that lack changes from before the checkpoint
 	IsMySQL bool     // MySQL 8
+	// IsChanging reports whether the next start completes or reverts a schema change of a file's table.
+	IsChanging func(file string) bool
+	// PositionDoubt says why the rows may not be exactly those of Position, "" if they are.
+	PositionDoubt string
 
 	engine *engineFiles
 }
@@ -51,7 +56,7 @@ func (s *Storage) Close() { s.engine.close() }
 
 func (m *model) openStorage(ctx context.Context) (*Storage, error) {
 	f, err := m.openEngine()
-	s := &Storage{FS: m.FS, Files: map[string]string{}, IsMySQL: len(f.Dictionary) > 0, engine: f}
+	s := &Storage{FS: m.FS, Files: map[string]string{}, IsMySQL: len(f.Dictionary) > 0, IsChanging: m.isChanging, engine: f}
 	settled := int64(-1)
 	if m.Engine != nil {
 		settled, s.Stale = m.Engine.Settled, slices.Clone(m.Engine.Older)
@@ -70,8 +75,26 @@ func (m *model) openStorage(ctx context.Context) (*Storage, error) {
 		s.Close()
 		return nil, err
 	}
-	m.listFiles(s)
+	if m.listFiles(s); m.Engine != nil {
+		m.qualifyStorage(s)
+	}
 	return s, nil
+}
+
+// qualifyStorage adds what only the files beside InnoDB show.
+func (m *model) qualifyStorage(s *Storage) {
+	if m.Condition == incomplete {
+		s.Doubts = append(s.Doubts, "tables may be missing or from different nodes: "+prose.Clause(m.Why))
+	}
+	switch e := m.Engine; {
+	case s.Unrecovered != "":
+	case len(e.Holes) > 0:
+		s.PositionDoubt = "its recovery rolls back " + prose.Places("seqno", e.Holes)
+	case e.UndoErased && m.Span.Exact():
+		s.Position.Seqno = int64(m.Span.Lower)
+	case e.UndoErased && m.Span.Known:
+		s.PositionDoubt = "a truncated undo tablespace may have held a later seqno"
+	}
 }
 
 func (m *model) listFiles(s *Storage) {

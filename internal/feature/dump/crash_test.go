@@ -27,7 +27,7 @@ func TestCrashes(t *testing.T) {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 0))
 			o := realserver.Options{
-				UndoTablespaces: pick(r, 0, 3), Binlog: r.IntN(2) == 0,
+				UndoTablespaces: pick(r, 0, 3), Binlog: r.IntN(2) == 0, Provider: map[string]string{"gcache.size": "32M"},
 				Init:     map[string]string{"innodb_page_size": pick(r, "4K", "8K", "16K", "16K", "32K", "64K")},
 				Settings: map[string]string{"innodb_buffer_pool_size": "24M", "innodb_checksum_algorithm": pick(r, "full_crc32", "crc32")},
 			}

@@ -58,6 +58,9 @@ func headerOf(c *tables.Catalog) Header {
 		h.UUID, h.Seqno = p.UUID.String(), &p.Seqno
 		h.Notes = append(h.Notes, fmt.Sprintf("Galera position: %s:%d", h.UUID, p.Seqno))
 	}
+	if doubt := c.PositionDoubt(); doubt != "" {
+		h.Notes = append(h.Notes, prose.Sentence(doubt)+".")
+	}
 	switch {
 	case snapshot.Unrecovered != "":
 		h.Warnings = append(h.Warnings, "the pages were read as they are, so rows may be missing, repeated, outdated or uncommitted: "+snapshot.Unrecovered)

@@ -37,6 +37,7 @@ func (s *server) createTables(r *rand.Rand, pageSize string) {
 			insertRows(r, name, 1, workloadRows) + ";\n" +
 			pick(r, "", "ALTER TABLE "+name+" ADD added VARCHAR(9) DEFAULT 'added'", "ALTER TABLE "+name+" DROP old"))
 	}
+	s.sql("SET GLOBAL innodb_file_per_table = ON")
 }
 
 func randomBody(r *rand.Rand, id string) string {

@@ -60,7 +60,7 @@ type writeSets struct {
 
 func readWriteSets(ctx context.Context, c *comparison) (*writeSets, error) {
 	w := &writeSets{comparison: c, cascades: &cascades{}, numbers: map[*tables.Entry]uint32{}, statements: map[ddl.Name]int64{}}
-	w.unknown = prose.If(c.Gap.IsUnknown, "the position of a node is unknown")
+	w.unknown = cmp.Or(prose.If(c.Gap.IsUnknown, "the position of a node is unknown"), c.Sides[0].PositionDoubt(), c.Sides[1].PositionDoubt())
 	if c.Gap.Transactions == nil || !slices.ContainsFunc(c.tables, func(t *Table) bool { return t.differs != nil || t.Schema != "" }) {
 		return w, nil
 	}

@@ -15,6 +15,11 @@ func (c *Catalog) Label() string {
 	return c.Node + prose.If(!p.UUID.IsZero() && p.Seqno >= 0, " at %s", prose.Seqno(p.Seqno))
 }
 
+// PositionDoubt says why the rows may not be exactly those of the position, "" if they are.
+func (c *Catalog) PositionDoubt() string {
+	return prose.If(c.storage.PositionDoubt != "", "the position of %s is not exact: %s", c.Node, c.storage.PositionDoubt)
+}
+
 // LookUp adds to each loss of another node's table what this node has in that range.
 func (c *Catalog) LookUp(ctx context.Context, damaged *Entry, losses []Loss) error {
 	answer, err := c.lookUp(ctx, damaged, losses)

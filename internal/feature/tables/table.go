@@ -152,7 +152,9 @@ func (t *Table) openPartition(ctx context.Context, p *partition, where place) er
 	}
 	if where.listed != nil {
 		p.isEmptied = t.catalog.Snapshot.IsEmptied(where.listed.ID)
-		if rival := t.catalog.rivalDefinition(where.listed); rival != "" {
+		if t.catalog.storage.IsChanging(where.file) {
+			t.doubts = append(t.doubts, "a schema change of it was interrupted, which a server completes or reverts when it starts")
+		} else if rival := t.catalog.rivalDefinition(where.listed); rival != "" {
 			t.doubts = append(t.doubts, "an ALTER TABLE was interrupted, and a server may continue with the definition in "+rival)
 		}
 	}
