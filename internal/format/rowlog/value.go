@@ -157,9 +157,14 @@ func (c *Column) AppendTime(out []byte, v Value) (_ []byte, ok bool) {
 }
 
 func appendDate(out []byte, year, month, day uint64) []byte {
-	return appendPadded(append(appendPadded(append(appendPadded(out, year, 4), '-'), month, 2), '-'), day, 2)
+	return appendPair(appendPair(appendPadded(out, year, 4), '-', month), '-', day)
+}
+
+// appendPair appends a separator and a number below 100.
+func appendPair(out []byte, separator byte, n uint64) []byte {
+	return append(out, separator, '0'+byte(n)/10, '0'+byte(n)%10)
 }
 
 func appendClock(out []byte, hour, minute, second uint64) []byte {
-	return appendPadded(append(appendPadded(append(appendPadded(out, hour, 2), ':'), minute, 2), ':'), second, 2)
+	return appendPair(appendPair(appendPadded(out, hour, 2), ':', minute), ':', second)
 }

@@ -3,7 +3,9 @@ package sqltext
 import (
 	"encoding/binary"
 	"errors"
+	"math/bits"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -20,40 +22,56 @@ func AppendText(out, b []byte, c Charset) []byte {
 	if c == Opaque && len(b) > 0 {
 		return AppendString(out, b, Opaque)
 	}
-	start, copied := len(out), 0
-	out = append(out, '\'')
-	for i := verbatimPrefix(b); i < len(b); i += verbatimPrefix(b[i:]) {
+	// It copies a word at a time, and keeps the bytes before the first one that needs a closer look.
+	out = slices.Grow(out, 2*len(b)+2*wordSize)
+	text, end := out[len(out):cap(out)], 1
+	for i := 0; i < len(b); {
+		word := wordAt(b, i)
+		binary.LittleEndian.PutUint64(text[end:], word)
+		special := specialBytes(word)
+		if special == 0 {
+			i, end = i+wordSize, end+wordSize
+			continue
+		}
+		n := bits.TrailingZeros64(special) / 8
+		if i, end = i+n, end+n; i == len(b) {
+			break
+		}
 		// A client that runs in GBK or Shift JIS can take a backslash for the second byte of a character.
 		isAmbiguous := b[i] == '\\' && i > 0 && b[i-1] >= utf8.RuneSelf
 		if spelling := escapes[b[i]]; spelling != "" && b[i] != 0 && !isAmbiguous {
-			out = append(append(out, b[copied:i]...), spelling...)
-			i++
-			copied = i
+			text[end], text[end+1] = spelling[0], spelling[1]
+			i, end = i+1, end+2
 			continue
 		}
 		r, n := utf8.DecodeRune(b[i:])
 		if c != Unicode || n == 1 || !escape.Visible(r) {
-			return AppendString(out[:start], b, Opaque)
+			return AppendString(out, b, Opaque)
 		}
-		i += n
+		i, end = i+n, end+copy(text[end:], b[i:i+n])
 	}
-	return append(append(out, b[copied:]...), '\'')
+	text[0], text[end] = '\'', '\''
+	return out[:len(out)+end+1]
 }
 
-// verbatimPrefix counts the leading bytes that are printable ASCII other than the quote and the backslash.
-func verbatimPrefix(b []byte) (n int) {
+const wordSize = 8
+
+// wordAt returns the bytes from i on, the first as the lowest, with zeros after the end of b.
+func wordAt(b []byte, i int) (word uint64) {
+	if i+wordSize <= len(b) {
+		return binary.LittleEndian.Uint64(b[i:])
+	}
+	for k := len(b) - 1; k >= i; k-- {
+		word = word<<8 | uint64(b[k])
+	}
+	return word
+}
+
+// specialBytes sets the high bit of the first byte that is not ASCII, DEL, a control character, a quote or a
+// backslash, with one term for each. It may mark the bytes after that one too.
+func specialBytes(w uint64) uint64 {
 	const ones, highBits = 0x0101010101010101, 0x8080808080808080
-	for ; n+8 <= len(b); n += 8 {
-		// Each term sets the high bit of one kind of byte: not ASCII, DEL, control, quote, backslash.
-		w := binary.LittleEndian.Uint64(b[n:])
-		if (w|(w+ones)|(w-' '*ones)|((w^'\''*ones)-ones)|((w^'\\'*ones)-ones))&highBits != 0 {
-			break
-		}
-	}
-	for n < len(b) && b[n]-' ' <= '~'-' ' && b[n] != '\'' && b[n] != '\\' {
-		n++
-	}
-	return n
+	return (w | (w + ones) | (w - ' '*ones) | ((w ^ '\''*ones) - ones) | ((w ^ '\\'*ones) - ones)) & highBits
 }
 
 // Quote returns a string literal for the places that accept no hexadecimal one, such as COMMENT.
