@@ -40,7 +40,8 @@ func offerTableDiffs(c *analyze.Cluster, p *analyze.Plan, given []string) (comma
 	}
 	overwritten := lists.Where(c.Nodes, func(n *analyze.Node) bool {
 		fate := p.FateOf(n.Name)
-		return n != base && (fate.IsReplaced() || fate == analyze.FateResynced) && hasData(n) && !n.Rows.NeedServer
+		isOverwritten := fate.IsReplaced() || fate == analyze.FateResynced
+		return n != base && isOverwritten && hasData(n) && !n.Rows.NeedServer
 	})
 	compared := lists.Where(overwritten, func(n *analyze.Node) bool { return n.Rows.MayDiverge })
 	if len(compared) == 0 && base.Rows.MayDiverge { // one of the others stands for all

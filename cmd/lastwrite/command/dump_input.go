@@ -85,7 +85,7 @@ func (in *dumpInput) openInnoDB(ctx context.Context) (_ *dump.Source, err error)
 	case c == nil && in.node == nil:
 		return nil, in.analysis.nothing()
 	case c == nil:
-		return nil, usage("dump reads MariaDB, MySQL, cowsql and dqlite; %s is a node of %s", in.node.Name, in.node.Product)
+		return nil, usage("%s has no InnoDB tablespace and no cowsql or dqlite log, which are what dump reads", in.node.Name)
 	case c.Snapshot.Unrecovered != "" && !in.options.Unrecovered && !in.options.List:
 		return nil, &exit{ExitIncomplete, fmt.Errorf("%s: %s\nto read the pages as they are, with missing, outdated or uncommitted rows, add --unrecovered",
 			c.Node, c.Snapshot.Unrecovered)}

@@ -149,7 +149,7 @@ func (t *innodbTable) writeJSON(ctx context.Context, out *output, progress func(
 				if stored := row.Value(c); stored == nil {
 					text = append(text, "null"...)
 				} else if text, err = c.AppendJSON(text, stored); err != nil {
-					return nil, fmt.Errorf("column %s: %w", c.Name, err)
+					return nil, err
 				}
 			}
 			return append(text, "}}\n"...), nil

@@ -32,7 +32,7 @@ func AppendTuple(out []byte, columns []Column, value func(Column) []byte) (_ []b
 		if stored := value(c); stored == nil {
 			out = append(out, "NULL"...)
 		} else if out, err = c.AppendSQL(out, stored); err != nil {
-			return nil, fmt.Errorf("column %s: %w", c.Name, err)
+			return nil, err
 		}
 	}
 	return append(out, ')'), nil
