@@ -81,6 +81,7 @@ func TestDump(t *testing.T) {
 	want := original(t, dataDir)
 	checkStatementsAsDefinitions(t, dataDir, want)
 	files, messages := runDump(t, dataDir)
+	checkSingleFile(t, dataDir, filepath.Dir(files[0]))
 	s := startServer(t, t.TempDir()+"/loaded")
 	defer s.stop(t)
 	rejections := s.loadAll(t, files)
@@ -127,4 +128,21 @@ func (s *server) loadAll(t *testing.T, files []string) map[string]string {
 		}
 	}
 	return rejections
+}
+
+// checkSingleFile requires that a tablespace without its data directory gives the same rows as the dump in outDir.
+func checkSingleFile(t *testing.T, dataDir, outDir string) {
+	t.Helper()
+	rows := func(path string) []string {
+		text, err := os.ReadFile(path)
+		require.NoError(t, err)
+		return slices.DeleteFunc(strings.Split(string(text), "\n"), func(line string) bool { return !strings.HasPrefix(line, "(") })
+	}
+	dir := t.TempDir()
+	originals, err := filepath.Glob(dataDir + "/types/instant.*")
+	require.NoError(t, err)
+	require.NoError(t, exec.CommandContext(t.Context(), "cp", append(originals, dir)...).Run())
+	files, _ := runDump(t, dir+"/instant.ibd")
+	require.Len(t, rows(files[0]), 901)
+	require.Equal(t, rows(outDir+"/types.instant.sql"), rows(files[0]))
 }

@@ -3,6 +3,7 @@ package dump
 import (
 	"cmp"
 	"database/sql"
+	"errors"
 	"fmt"
 	"hash/fnv"
 	"regexp"
@@ -40,9 +41,11 @@ func (s *server) dropUnreadable(t *testing.T) {
 	t.Helper()
 	for _, p := range s.pairs(t, listTables) {
 		name := quote(p[0]) + "." + quote(p[1])
-		if err := s.db.QueryRowContext(t.Context(), "CHECKSUM TABLE "+name).Scan(new(string), new(string)); err != nil && !s.recoverFromCrash(t, p[0]) {
+		err := errors.Join(s.db.QueryRowContext(t.Context(), "SELECT COUNT(*) FROM "+name).Scan(new(int)),
+			s.db.QueryRowContext(t.Context(), "CHECKSUM TABLE "+name).Scan(new(string), new(string)))
+		if err != nil && !s.recoverFromCrash(t, p[0]) {
 			t.Logf("the server cannot read %s: %v", name, err)
-			s.pairs(t, "DROP TABLE IF EXISTS "+name)
+			require.Empty(t, s.runEpisode(t, p[0], []string{"SET foreign_key_checks = 0", "DROP TABLE IF EXISTS " + name}))
 		}
 	}
 }

@@ -29,7 +29,7 @@ var (
 		`insert|replace|update|delete|set|begin|commit|rollback)\b.*?;$`)
 	// excluded statements reach beyond their database, wait, or write much.
 	excluded = regexp.MustCompile(`(?i)global|persist|directory|connection|_file|outfile|sleep|benchmark|_lock|password|role|debug|mysql.?\.|` +
-		`max_statement|read.only|storage_engine|_to_\d{5}`)
+		`max_statement|read.only|storage_engine|_to_\d{5}|discard`)
 	engineOption    = regexp.MustCompile(`(?i)\bengine\s*=?\s*['"]?\w+['"]?`)
 	dropStatement   = regexp.MustCompile(`(?i)^drop`)
 	setStatement    = regexp.MustCompile(`(?i)^set`)
