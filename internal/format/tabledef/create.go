@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"regexp"
 	"strconv"
 	"strings"
@@ -164,7 +165,7 @@ func (w *statementWriter) tableOptions() {
 		w.fail(fmt.Errorf("it has the unknown collation %d", d.Collation))
 	}
 	w.add("\n) ENGINE=", innoDB)
-	w.addIf(w.AutoIncrement > 1, fmt.Sprint(" AUTO_INCREMENT=", w.AutoIncrement))
+	w.addIf(w.AutoIncrement > 1, fmt.Sprint(" AUTO_INCREMENT=", w.nextAutoIncrement()))
 	w.add(" DEFAULT CHARSET=", collation.Charset)
 	w.addIf(!collation.IsBinary(), " COLLATE=", collation.Name)
 	w.options(d.Options, d.Comment)
@@ -173,6 +174,20 @@ func (w *statementWriter) tableOptions() {
 		w.fail(sqltext.ErrUnsafe)
 	}
 	w.fragment("\n", withStartAsTime(d.Partitioning), "")
+}
+
+// nextAutoIncrement marks a counter beyond its column's range as the server does (ha_innodb.cc innobase_next_autoinc).
+func (t *Table) nextAutoIncrement() uint64 {
+	for _, c := range t.Columns {
+		bits := 8 * c.size
+		if c.encoding == signedInteger {
+			bits--
+		}
+		if c.IsAutoIncrement && c.logged.IsInteger() && (t.AutoIncrement-1)>>bits != 0 {
+			return math.MaxUint64
+		}
+	}
+	return t.AutoIncrement
 }
 
 var intervalStart = regexp.MustCompile(`^(PARTITION BY SYSTEM_TIME .* STARTS )(\d{1,10})\b`)

@@ -141,7 +141,7 @@ func (p *sqlParser) readUniqueKey(s *ddl.Phrase, kind frm.IndexKind) {
 			}
 			collation, _ := charset.ByID(p.Fields[column].Collation, false)
 			length := p.number(part.Group().Next(), 0) * collation.MaxBytes
-			x.Parts = append(x.Parts, frm.IndexPart{KeyPart: frm.KeyPart{Column: column, Length: length}, IsDescending: part.Accept("DESC")})
+			x.Parts = append(x.Parts, frm.IndexPart{KeyPart: frm.KeyPart{Column: column, Length: length}})
 		}
 		x.IsHashed = s.Accept("USING", "HASH") || x.IsHashed
 		if next := *s; !next.Accept("(") {

@@ -15,6 +15,7 @@ import (
 var (
 	typeAliases      = map[string]string{"integer": "int", "bool": "tinyint", "boolean": "tinyint", "numeric": "decimal", "json": "longtext"}
 	oldTemporalTypes = map[rowlog.ColumnType]rowlog.ColumnType{rowlog.Time: rowlog.OldTime, rowlog.DateTime: rowlog.OldDateTime, rowlog.Timestamp: rowlog.OldTimestamp}
+	typeModifiers    = []string{"VARYING", "BYTE", "ASCII", "UNICODE", "SERIAL"}
 	labelEscapes     = strings.NewReplacer(`\\`, `\`, `\'`, `'`, `\0`, "\x00", `\n`, "\n", `\r`, "\r", `\t`, "\t")
 )
 
@@ -89,7 +90,7 @@ func (p *sqlParser) readAttributes(s *ddl.Phrase, f *frm.Field) (key frm.IndexKi
 			f.IsVirtual = !s.Accept("STORED") && !s.Accept("PERSISTENT")
 		case s.Accept("WITH", "SYSTEM"):
 			p.fail(errNeedsFRM)
-		case s.Accept("VARYING"), s.Accept("BYTE"), s.Accept("ASCII"), s.Accept("UNICODE"), s.Accept("SERIAL"):
+		case slices.ContainsFunc(typeModifiers, func(word string) bool { return s.Accept(word) }):
 			p.fail(fmt.Errorf("write the type of column %q as SHOW CREATE TABLE does", f.Name))
 		default:
 			s.Accept("DEFAULT")

@@ -36,9 +36,8 @@ type Table struct {
 
 // A KeyPart is a column of the clustered key.
 type KeyPart struct {
-	Column       int
-	PrefixBytes  int // 0 for the whole value
-	IsDescending bool
+	Column      int
+	PrefixBytes int // 0 for the whole value
 }
 
 // A ForeignKey is a constraint.
@@ -125,6 +124,6 @@ func (t *Table) canCluster(x *frm.Index) bool {
 
 func (t *Table) clusterBy(x *frm.Index) {
 	for _, p := range x.Parts {
-		t.ClusteredKey = append(t.ClusteredKey, KeyPart{p.Column, t.Columns[p.Column].prefixBytes(p), p.IsDescending})
+		t.ClusteredKey = append(t.ClusteredKey, KeyPart{p.Column, t.Columns[p.Column].prefixBytes(p)})
 	}
 }

@@ -60,7 +60,7 @@ func TestCreateStatement(t *testing.T) {
 }
 
 func TestClusteredKey(t *testing.T) {
-	unique := []tabledef.KeyPart{{Column: 1}, {Column: 0, IsDescending: true}}
+	unique := []tabledef.KeyPart{{Column: 1}, {Column: 0}}
 	for name, want := range map[string][]tabledef.KeyPart{
 		"constraints.frm": unique, "constraints.json": unique, "reals.frm": nil, "by_range.json": nil,
 		"versioned.frm": {{Column: 1}, {Column: 4}}, "cs_utf16.frm": {{Column: 1, PrefixBytes: 12}},

@@ -113,19 +113,18 @@ func TestDump(t *testing.T) {
 func (s *server) loadAll(t *testing.T, files []string) map[string]string {
 	t.Helper()
 	const noSuchTable = "1146 "
-	rejections := map[string]string{}
-	for round := range 2 {
-		for _, file := range files {
-			name := frm.NameOfFile(strings.TrimSuffix(filepath.Base(file), ".sql"))
-			if round > 0 && !strings.Contains(rejections[name], noSuchTable) {
-				continue
-			}
-			delete(rejections, name)
-			if out, err := s.load(t, file); err != nil {
-				_, message, _ := strings.Cut(string(out), "ERROR ")
-				rejections[name] = err.Error() + ": " + message
-			}
+	rejections, isPostponed := map[string]string{}, map[string]bool{}
+	for len(files) > 0 {
+		n, message := s.load(t, files)
+		if n == len(files) {
+			break
 		}
+		if file := files[n]; strings.Contains(message, noSuchTable) && !isPostponed[file] {
+			files, isPostponed[file] = append(files, file), true
+		} else {
+			rejections[frm.NameOfFile(strings.TrimSuffix(filepath.Base(file), ".sql"))] = message
+		}
+		files = files[n+1:]
 	}
 	return rejections
 }

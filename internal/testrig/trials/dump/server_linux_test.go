@@ -1,11 +1,13 @@
 package dump
 
 import (
+	"bytes"
 	"database/sql"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -86,15 +88,22 @@ func (s *server) recoverFromCrash(t *testing.T, database string) (hasCrashed boo
 	return true
 }
 
-// load runs a file through the ordinary client.
-func (s *server) load(t *testing.T, path string) (output []byte, err error) {
+// load runs files through the ordinary client, each in a new session, until one fails. It returns how many succeeded, and the error.
+func (s *server) load(t *testing.T, paths []string) (loaded int, message string) {
 	t.Helper()
-	file, err := os.Open(path)
-	require.NoError(t, err)
-	defer file.Close()
-	cmd := command(t, "mariadb", "mysql", "--user=root", "--loose-skip-ssl", "--socket="+s.socket, "--max-allowed-packet=256M")
-	cmd.Stdin = file
-	return cmd.CombinedOutput()
+	var script, output, messages bytes.Buffer
+	for _, path := range paths {
+		text, err := os.ReadFile(path)
+		require.NoError(t, err)
+		script.Write(append(text, "SELECT 'file is loaded';\nconnect mysql\n"...))
+	}
+	cmd := command(t, "mariadb", "mysql", "--user=root", "--loose-skip-ssl", "--socket="+s.socket, "--max-allowed-packet=256M", "--skip-column-names")
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = &script, &output, &messages
+	if err := cmd.Run(); err != nil {
+		_, message, _ = strings.Cut(messages.String(), "ERROR ")
+		message = err.Error() + ": " + message
+	}
+	return strings.Count(output.String(), "file is loaded\n"), message
 }
 
 // pairs returns the rows of a query with two columns.

@@ -118,8 +118,8 @@ func (s *server) runOwnWorkload(t *testing.T) {
 			fmt.Sprintf("CREATE TABLE cs_%s (c CHAR(9) DEFAULT 'a', v VARCHAR(130), t TEXT, e ENUM('x','é','я表'), PRIMARY KEY (v(3))) CHARSET %[1]s", p[0]),
 			fmt.Sprintf(`INSERT IGNORE INTO cs_%s VALUES ('', '', '', 1), ('a ', 'b~{ ', 'it''s\\\n', 2), ('é†Ġ', REPEAT('я表', 65), '😀表€', 3)`, p[0]))
 	}
-	for _, err := range s.runEpisode(t, "types", statements) {
-		t.Error(err)
+	if failures := s.runEpisode(t, "types", statements); failures != nil {
+		t.Errorf("%d statements fail, first %v", len(failures), failures[0])
 	}
 }
 

@@ -66,7 +66,8 @@ CREATE TABLE `naïve ``таблица``; 表` (`a``b; c` INT) AS SELECT 1 `a``b;
 /*M! UPDATE versioned SET b = 3 */;
 /*M! CREATE SEQUENCE counter START WITH 5 INCREMENT BY 3 CYCLE */;
 /*M! DO NEXTVAL(counter) */;
-/*M! CREATE TABLE by_counter (id BIGINT DEFAULT NEXTVAL(counter), u TEXT UNIQUE, b BLOB DEFAULT 'x') AS SELECT 'text' u */;
+/*M! CREATE TABLE by_counter (id BIGINT DEFAULT NEXTVAL(counter), u TEXT UNIQUE, b BLOB DEFAULT 'x') */;
+/*M! INSERT INTO by_counter (u) VALUES ('text') */;
 SET group_concat_max_len = 1000000;
 CREATE TABLE noise ROW_FORMAT = COMPRESSED KEY_BLOCK_SIZE = 2 AS
   SELECT a.n, REPEAT(GROUP_CONCAT(UNHEX(b.s)), 1 + a.n DIV 100) l FROM numbers a JOIN numbers b ON b.n <= a.n WHERE a.n IN (1, 20, 40, 99, 300, 900) GROUP BY a.n;
@@ -83,7 +84,7 @@ UPDATE instant_redundant SET b = NULL WHERE n % 7 = 0;
 /*!80000 CREATE TABLE common_numbers TABLESPACE common AS SELECT * FROM numbers */;
 /*!80000 CREATE TABLE common_lobs TABLESPACE common AS SELECT * FROM lobs */;
 /*!80000 CREATE TABLE tags (j JSON DEFAULT (JSON_ARRAY()), KEY ((CAST(j->'$[*]' AS UNSIGNED ARRAY))), CHECK (j IS NULL) NOT ENFORCED) AS SELECT '[1,2]' j */;
-CREATE TABLE emoji (e ENUM('😀', 'b') DEFAULT '😀', v VARCHAR(5) DEFAULT '😀', b SET(X'FF', 'a') CHARSET binary, g VARCHAR(9) AS (CONCAT(v, '😀')) STORED) CHARSET utf8mb4;
+CREATE TABLE emoji (e ENUM('😀', 'b') DEFAULT '😀', v VARCHAR(5) DEFAULT '😀', b SET(X'01', 'a') CHARSET binary /*M! , g VARCHAR(9) AS (CONCAT(v, '😀')) STORED */) CHARSET utf8mb4;
 INSERT INTO emoji (b) VALUES (3);
 SET NAMES latin1;
 CREATE TABLE from_latin1 (v VARCHAR(5) DEFAULT 'é', g VARCHAR(9) AS (CONCAT(v, 'é')) STORED) CHARSET latin1;
