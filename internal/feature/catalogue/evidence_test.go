@@ -1,9 +1,9 @@
 package catalogue
 
 import (
-	"cmp"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -35,37 +35,57 @@ func ids(pages []*Page) string {
 	return strings.Join(list, " ")
 }
 
-func TestRealLines(t *testing.T) {
+// A sample is a line with the page that it must get.
+type sample struct{ family, id, origin, line string }
+
+// The forms of the origins. A rendered line was never seen in a log: it is a format string with invented arguments, which are marked.
+const (
+	observedOrigin = `^(case|report|trial|mariadb-test|provoked \S+@\S+)$`
+	renderedOrigin = `^(\S+@\S+ \S+|https://\S+)$`
+)
+
+func readSamples(t testing.TB, name, originForm string) (samples []sample) {
+	t.Helper()
+	origin, unmark := regexp.MustCompile(originForm), strings.NewReplacer("‹", "", "›", "")
+	for _, row := range readTable(t, name, 4) {
+		assert.Regexp(t, origin, row[2])
+		samples = append(samples, sample{row[0], row[1], row[2], unmark.Replace(row[3])})
+	}
+	return samples
+}
+
+func allSamples(t testing.TB) []sample {
+	t.Helper()
+	return slices.Concat(readSamples(t, "observed.tsv", observedOrigin), readSamples(t, "rendered.tsv", renderedOrigin))
+}
+
+func TestSamplesGetTheirPages(t *testing.T) {
 	var cache Cache
-	for _, row := range readTable(t, "lines.tsv", 3) {
-		family, id, line := row[0], row[1], row[2]
-		assert.Equal(t, id, ids(FindIn(family, line)), line)
-		cache.Family = family
-		assert.Equal(t, id, ids(cache.Find(line, 0)), "cached: %s", line)
+	for _, s := range allSamples(t) {
+		assert.Equal(t, s.id, ids(FindIn(s.family, s.line)), "%s: %s", s.origin, s.line)
+		cache.Family = s.family
+		assert.Equal(t, s.id, ids(cache.Find(s.line, 0)), "cached: %s", s.line)
 	}
 }
 
-// A pattern needs a real line, or else the place where its program prints it.
-func TestEveryPatternHasEvidence(t *testing.T) {
+func TestEveryPatternHasASample(t *testing.T) {
 	lines := map[pageKey][]string{}
-	for _, row := range readTable(t, "lines.tsv", 3) {
-		for _, key := range []pageKey{{row[0], row[1]}, {"", row[1]}} {
-			lines[key] = append(lines[key], normalize(row[2]))
+	for _, s := range allSamples(t) {
+		for _, key := range []pageKey{{s.family, s.id}, {"", s.id}} {
+			lines[key] = append(lines[key], normalize(s.line))
 		}
-	}
-	sources := map[[3]string]string{}
-	for _, row := range readTable(t, "sources.tsv", 4) {
-		assert.Regexp(t, `^(\S+@\S+ \S+|public|format)$`, row[3])
-		sources[[3]string(row[:3])] = row[3]
 	}
 	for _, page := range All() {
 		for _, p := range page.patterns {
-			key := [3]string{cmp.Or(page.Family, systemFile), page.ID, p.text}
-			assert.True(t, sources[key] != "" || slices.ContainsFunc(lines[pageKey{page.Family, page.ID}], p.matches), "no evidence for %q", key)
-			delete(sources, key)
+			assert.True(t, slices.ContainsFunc(lines[pageKey{page.Family, page.ID}], p.matches), "%s: no line for %q", page.ID, p.text)
 		}
 	}
-	assert.Empty(t, sources, "sources of patterns that do not exist")
+}
+
+func TestReleasedIDsRemain(t *testing.T) {
+	for _, row := range readTable(t, "released-ids.tsv", 2) {
+		assert.NotNil(t, loadIndex().byID[pageKey{strings.TrimPrefix(row[0], systemFile), row[1]}], "%s", row)
+	}
 }
 
 func TestEveryPatternSelectsItsPage(t *testing.T) {
