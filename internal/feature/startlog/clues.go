@@ -155,9 +155,15 @@ func unusualLines(clues []clue) (quotes []Quote) {
 		}
 		return 0
 	}
+	order := func(c clue) int { // among warnings, those about the join come first
+		if c.level == Warning && c.Answer != nil && c.Answer.Stages != 0 {
+			return 2*rank(c) - 1
+		}
+		return 2 * rank(c)
+	}
 	var chosen []clue
 	seen := map[string]bool{}
-	for _, c := range slices.SortedStableFunc(slices.Values(clues), func(a, b clue) int { return rank(a) - rank(b) }) {
+	for _, c := range slices.SortedStableFunc(slices.Values(clues), func(a, b clue) int { return order(a) - order(b) }) {
 		if len(chosen) == quoted || len(chosen) > 0 && rank(c) >= 2 && rank(chosen[0]) == 0 {
 			break
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/feature/catalogue"
 )
 
 func linesOf(t testing.TB, file, text string) []Line {
@@ -73,4 +74,19 @@ func FuzzHistory(f *testing.F) {
 		excerpt := NewHistory("", MergeJournal(lines[:len(lines)/2], lines[len(lines)/2:])).Excerpt()
 		assert.LessOrEqual(t, len(excerpt.History("").Attempts), len(lines))
 	})
+}
+
+func TestMessageKeepsAFieldCalledMsg(t *testing.T) {
+	const message = "WARNING: '10.0.0.1:9312': receiving failure (errno=111, msg=Connection refused)"
+	assert.Equal(t, message, (&Quote{Text: "[Sun Mar  1 04:05:06.123 2026] [812] " + message}).Message())
+	assert.Equal(t, "Failed", (&Quote{Text: `time="2026-03-01T04:05:06Z" level=error msg="Failed"`}).Message())
+}
+
+func TestWarningsAboutTheJoinAreQuoted(t *testing.T) {
+	var clues []clue
+	for i, text := range []string{"one", "two", "three", "peer"} {
+		clues = append(clues, clue{Quote: Quote{Text: text}, level: Warning, index: i})
+	}
+	clues[3].Answer = &catalogue.Page{Stages: catalogue.Connecting}
+	assert.Equal(t, []Quote{clues[0].Quote, clues[1].Quote, clues[3].Quote}, unusualLines(clues))
 }

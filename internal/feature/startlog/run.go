@@ -55,7 +55,7 @@ type Quote struct {
 }
 
 // linePrefix is the time, host, program and level before a message.
-var linePrefix = regexp.MustCompile(`^.{0,140}?(?:\[(?:Note|Warning|ERROR|System)\](?: \[MY-\d+\] \[\w+\])? (?:WSREP: )?|\bmsg=|\d\]:? )|` +
+var linePrefix = regexp.MustCompile(`^.{0,140}?(?:\[(?:Note|Warning|ERROR|System)\](?: \[MY-\d+\] \[\w+\])? (?:WSREP: )?|(?:^|[^,] )msg=|\d\]:? )|` +
 	`^\[\d\d\] [\d-]+ [\d:]+ `)
 
 func withoutPrefix(line string) string {
