@@ -139,7 +139,8 @@ func (c *column) placement() (p Placement, err error) {
 		VersionAdded: int(uint16(c.Private.number("version_added"))), VersionDropped: int(uint16(c.Private.number("version_dropped"))),
 	}
 	if c.Private.has("physical_pos") {
-		p.PhysicalPosition = int(uint16(c.Private.number("physical_pos"))) // the upper half is the position of a key prefix
+		// The other bits locate a key prefix (storage/innobase/include/dict0mem.h get_col_phy_pos).
+		p.PhysicalPosition = int(c.Private.number("physical_pos") & 0x7fff)
 	}
 	if value, ok := c.Private.get("default"); ok {
 		p.InstantDefault, err = hex.AppendDecode([]byte{}, []byte(value))

@@ -25,9 +25,9 @@ func (w *statementWriter) column(c *Column) {
 	w.item(QuoteName(c.Name))
 	w.fragment(" ", c.typeSQL(), "")
 	w.addIf(f.IsCompressed, " COMPRESSED")
-	if c.collation.IsBinary() {
-		w.addIf(c.encoding == labelled, " CHARACTER SET binary")
-	} else if f.Collation != w.definition.Collation || f.HasExplicitCollation {
+	if hasOwnCollation := f.Collation != w.definition.Collation || f.HasExplicitCollation; c.collation.IsBinary() {
+		w.addIf(hasOwnCollation && c.encoding == labelled, " CHARACTER SET binary")
+	} else if hasOwnCollation {
 		w.add(" CHARACTER SET ", c.collation.Charset, " COLLATE ", c.collation.Name)
 	}
 	switch {

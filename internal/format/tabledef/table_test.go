@@ -76,6 +76,7 @@ func TestInstantColumnsOfMySQL(t *testing.T) {
 	assert.True(t, null.HasInstantDefault && null.InstantDefault == nil)
 	assert.True(t, rollPointer.IsSystem && rollPointer.FixedSize == 7)
 	assert.True(t, dropped.VersionDropped == 2 && dropped.IsLong && !dropped.IsData)
+	assert.Equal(t, 12, open(t, "dropped.json").Columns[0].PhysicalPosition, "a column with a prefix in the primary key")
 	assert.Len(t, open(t, "by_range.json").Storage, 4)
 }
 

@@ -139,6 +139,11 @@ CREATE TABLE `documents.json` (
   `j` json DEFAULT NULL,
   PRIMARY KEY (`id`)
 ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb3 COLLATE=utf8mb3_general_ci;
+CREATE TABLE `dropped.json` (
+  `k` varchar(9) NOT NULL,
+  `v` int DEFAULT NULL,
+  PRIMARY KEY (`k`(2))
+) ENGINE=InnoDB DEFAULT CHARSET=utf8mb3 COLLATE=utf8mb3_general_ci;
 CREATE TABLE `instant.json` (
   `d` varchar(5) DEFAULT '',
   `n` int NOT NULL,

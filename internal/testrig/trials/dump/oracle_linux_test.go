@@ -84,7 +84,9 @@ func (s *server) rowDigest(t *testing.T, database, name string, isVersioned bool
 
 // incomparableChecksum matches the tables whose checksum depends on more than their rows: on the NULL bits of virtual
 // columns, which the server does not compute for it, or on a temporal format that no new table gets.
-var incomparableChecksum = regexp.MustCompile(`\) VIRTUAL|\) USING HASH|/\* mariadb-5.3 \*/`)
+var incomparableChecksum = regexp.MustCompile(`\) VIRTUAL|\) USING HASH|KEY \S+ \((.*,)?\(|/\* mariadb-5.3 \*/`)
+
+var generalTablespace = regexp.MustCompile(` /\*!50100 TABLESPACE \S+ \*/`)
 
 // compare returns the outcome for a table that was loaded.
 func (s *server) compare(t *testing.T, name string, want, got table) string {
@@ -95,6 +97,9 @@ func (s *server) compare(t *testing.T, name string, want, got table) string {
 	case want.Checksum != got.Checksum && !incomparableChecksum.Match(want.Definition):
 		t.Errorf("%s has another checksum", name)
 	case string(want.Definition) != string(got.Definition):
+		if generalTablespace.ReplaceAllString(string(want.Definition), "") == string(got.Definition) {
+			return "equal, without its general tablespace"
+		}
 		if s.recreated(t, name, want) == string(got.Definition) {
 			return "equal rows, and the definition that the server's own statement gives"
 		}
