@@ -18,6 +18,7 @@ type Snapshot struct {
 	// Doubts say why uncommitted changes may be taken for committed ones, or the reverse.
 	Doubts      []string
 	AppliesRedo bool // the server crashed, or the backup is not prepared
+	LacksUndo   bool // it applies the redo log, but an undo tablespace is missing
 	// ListedFiles are the tablespaces that the dictionary names, such as "shop/orders.ibd"; nil if it is not current.
 	ListedFiles []string
 
@@ -57,6 +58,7 @@ func OpenSnapshot(ctx context.Context, files Files, o Options, isPrepared bool) 
 		s.checkpoint, s.end, s.AppliesRedo = r.Log.Checkpoint, r.Log.End, !r.Log.Clean
 	}
 	if s.AppliesRedo {
+		s.LacksUndo = slices.ContainsFunc(r.Reasons, func(x Reason) bool { return x.Cause == SpaceMissing })
 		s.redo = map[uint32]map[uint32]*pageRedo{}
 		if err := r.follow(ctx, s.addRedo); err != nil {
 			return nil, err

@@ -86,7 +86,10 @@ func (in *dumpInput) openInnoDB(ctx context.Context) (_ *dump.Source, err error)
 		return nil, in.analysis.nothing()
 	case c == nil:
 		return nil, usage("%s has no InnoDB tablespace and no cowsql or dqlite log, which are what dump reads", in.node.Name)
-	case c.Snapshot.Unrecovered != "" && !in.options.Unrecovered && !in.options.List:
+	case in.options.Unrecovered, in.options.List:
+	case c.Snapshot.LacksUndo:
+		return nil, &exit{ExitIncomplete, fmt.Errorf("%s: an undo tablespace is missing\nto read the rows with uncommitted changes, add --unrecovered", c.Node)}
+	case c.Snapshot.Unrecovered != "":
 		return nil, &exit{ExitIncomplete, fmt.Errorf("%s: %s\nto read the pages as they are, with missing, outdated or uncommitted rows, add --unrecovered",
 			c.Node, c.Snapshot.Unrecovered)}
 	}

@@ -120,3 +120,10 @@ func TestStoredCrash(t *testing.T) {
 	asIs, _ := run(t, 1, "dump", node, "--unrecovered")
 	assert.Contains(t, asIs, "-- WARNING")
 }
+
+func TestMissingUndoTablespace(t *testing.T) {
+	dir := fixtures.Open(t, "galera", "damaged-redo-and-undo-files").Dir
+	run(t, 4, "dump", dir, "--node", "node2")
+	out, _ := run(t, 1, "dump", dir, "--node", "node2", "--unrecovered")
+	assert.Contains(t, out, "\nINSERT INTO")
+}

@@ -137,7 +137,7 @@ func (c *Catalog) refuse(database, table string, reason error) {
 // Definition returns the definition of a table without opening its tablespaces.
 func (e *Entry) Definition() (*tabledef.Table, error) {
 	if e.definition == nil {
-		return nil, errors.New("its .frm file is missing; pass its .ibd file alone, with --definition")
+		return nil, errors.New("its .frm file is missing; if its .ibd file exists, pass that alone with --definition")
 	}
 	d, err := e.definition()
 	if err != nil {
