@@ -18,7 +18,7 @@ var mariaDB = product{
 		systemctl stop $unit; systemctl reset-failed`,
 	probe:    `mariadb -e "SHOW STATUS LIKE 'wsrep_local_state_comment'" | grep -w Synced`,
 	write:    `mariadb -e "INSERT INTO real_load.writes VALUES ($(date +%s%N), NULL, '')"`,
-	faults:   map[string][]fault{"development": mariaDBDevelopment, "held-out": mariaDBHeldOut},
+	faults:   map[string][]fault{"development": mariaDBDevelopment, "held-out": mariaDBHeldOut, "second": mariaDBSecondSet},
 	controls: []control{{"under-load", healthyUnderLoad}, {"slow-sst", slowSST}},
 }
 
@@ -105,7 +105,7 @@ var mariaDBDevelopment = []fault{
 	},
 	{
 		name: "aria-control-empty", ids: "aria-log-damaged", evidence: "aria_log_control",
-		inject: "save $data/aria_log_control; : >$data/aria_log_control", undo: "restore $data/aria_log_control",
+		inject: "save $data/aria_log_control; : >$data/aria_log_control", undo: "restore $data/aria_log_control", isDamage: true,
 	},
 }
 

@@ -164,34 +164,3 @@ func (tr *trial) lastwrite(args ...string) (stdout string, exitStatus int) {
 	}
 	return string(out), cmd.ProcessState.ExitCode()
 }
-
-// follow types the commands of the first plan. The victim must rejoin, and the other servers must keep running.
-// A command may fail: those that look for the cause find nothing once it is removed.
-func (tr *trial) follow(a *answer) error {
-	tr.onPeers("systemctl show -p MainPID $unit >/run/server-before")
-	var transcript strings.Builder
-	for _, c := range a.commands() {
-		hosts := []*testhost.Host{tr.victim()}
-		if c.Node != "" {
-			var err error
-			if hosts, err = tr.cluster.Named(strings.Split(c.Node, ", ")...); err != nil {
-				return err
-			}
-		}
-		for _, h := range hosts {
-			ctx, cancel := context.WithTimeout(tr.Context(), joinTimeout)
-			out, err := h.Command(ctx, c.Run).CombinedOutput()
-			hangs := ctx.Err() != nil
-			cancel()
-			fmt.Fprintf(&transcript, "%s: %s\n%.300s(error: %v)\n", h.Name, c.Run, out, err)
-			if hangs {
-				return fmt.Errorf("a step does not return:\n%s", &transcript)
-			}
-		}
-	}
-	tr.onPeers("systemctl show -p MainPID $unit | cmp - /run/server-before")
-	if !tr.isServing(joinTimeout / 3) {
-		return fmt.Errorf("the steps did not bring the member back:\n%s", &transcript)
-	}
-	return nil
-}

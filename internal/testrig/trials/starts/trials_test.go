@@ -13,6 +13,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -41,6 +42,7 @@ type fault struct {
 	// injectPeers and undoPeers run on the other members.
 	injectPeers, undoPeers string
 	hangsAfter             time.Duration // for a start that waits instead of failing
+	isDamage               bool          // of files that a plan may repair or replace; undo would then harm them
 }
 
 // A control is a situation in which nothing is wrong.
@@ -143,19 +145,22 @@ func (tr *trial) runFault(f fault) {
 		tr.sleepUpTo(restartCycle)
 		a = tr.collect("failed")
 	}
-	hasStarted := tr.isServing(time.Second)
-	tr.onVictim(f.undo, "reset_settings")
-	tr.onPeers(f.undoPeers)
-	tr.isClean = true
-	require.False(tr, hasStarted, "the injected cause did not keep the server from starting")
-	if a == nil {
+	removeCause := sync.OnceFunc(func() {
+		tr.onVictim(f.undo, "reset_settings")
+		tr.onPeers(f.undoPeers)
+		tr.isClean = true
+	})
+	if hasStarted := tr.isServing(time.Second); hasStarted || a == nil {
+		removeCause()
+		require.False(tr, hasStarted, "the injected cause did not keep the server from starting")
 		return
 	}
 	result := a.grade(tr.victim().Name, f)
 	tr.totals["causes "+string(result)]++
 	tr.Logf("%s: %+v", result, a.status(tr.victim().Name))
 	assert.Contains(tr, []grade{named, quoted}, result, a.screen)
-	if tr.check("steps", tr.follow(a)) {
+	if tr.check("steps", tr.follow(a, f, removeCause)) {
+		tr.isClean = true
 		tr.checkHealthy("just repaired")
 	}
 }
