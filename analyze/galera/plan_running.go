@@ -68,10 +68,14 @@ func stopBeforeJoin(g *group, m *model) recovery.Action {
 	isStuck := func(m *model) bool {
 		return m.Node.Observed.NeedsStop() && m.Node.Observed.NodeState() != nodestate.Disconnected
 	}
-	if isStuck(m) && len(lists.Where(g.up, (*model).isPrimary)) > len(lists.Where(g.nodes, isStuck)) {
-		return recovery.StopStuck(m.host())
+	stop := recovery.Action{Op: recovery.Stop, Host: m.host(), Why: "do this on this node only"}
+	if !isStuck(m) {
+		return stop
 	}
-	return recovery.Action{Op: recovery.Stop, Host: m.host(), Why: "do this on this node only"}
+	if len(lists.Where(g.up, (*model).isPrimary)) > len(lists.Where(g.nodes, isStuck)) {
+		stop = recovery.StopStuck(m.host())
+	}
+	return recovery.UnlessJoining(stop, &m.Node.Observed)
 }
 
 func neverDisturb(up []*model) analyze.Command {
@@ -101,11 +105,11 @@ func draftJoinSurvivors(g *group, force bool) plan.Draft {
 	p := draftFates(g, w, all)
 	p.Strategy = "join-survivors"
 	p.ID = "join-" + w.name()
-	var kills, steps, starts []recovery.Action
+	var kills, promotion, stops, edits, starts []recovery.Action
 	if force {
 		p.Strategy = "force-primary"
 		p.ID, p.Doubts = "force-primary-"+w.name(), []string{g.unseen()}
-		steps = forcePrimary(w.host())
+		promotion = forcePrimary(w.host())
 	}
 	down := lists.Where(all, func(a nodeAction) bool { return !a.isUp() && !a.Idle })
 	for _, a := range down {
@@ -122,7 +126,7 @@ func draftJoinSurvivors(g *group, force bool) plan.Draft {
 			kills = append(kills, m.killHungStart()...)
 		}
 		if len(changes) > 0 || m.Node.Observed.NeedsStop() && !waitsForQuorum {
-			steps = append(append(steps, stopBeforeJoin(g, m)), changes...)
+			stops, edits = append(stops, stopBeforeJoin(g, m)), append(edits, changes...)
 		}
 		transfer := prose.Either(a.Kept, "it needs an IST", "it needs an SST"+g.volume(w))
 		if !force && !w.isPrimary() && len(down) > 1 { // a restored Primary Component needs all its members
@@ -130,7 +134,7 @@ func draftJoinSurvivors(g *group, force bool) plan.Draft {
 		}
 		starts = append(starts, recovery.Action{Op: recovery.Start, Host: m.host(), Why: transfer})
 	}
-	p.Actions, p.Never = slices.Concat(kills, steps, starts), []analyze.Command{neverDisturb(g.up)}
+	p.Actions, p.Never = slices.Concat(kills, promotion, stops, edits, starts), []analyze.Command{neverDisturb(g.up)}
 	p.Title = g.survivorTitle(lists.Map(down, nodeAction.name), force)
 	if g.verdict.Provisional {
 		p.Kind, p.Sought = analyze.Wait, true

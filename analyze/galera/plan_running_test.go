@@ -3,6 +3,7 @@ package galera
 import (
 	"os/exec"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -132,4 +133,67 @@ func TestVoteNeedsEvidence(t *testing.T) {
 	assert.Equal(t, voteRefuted, m.voteEvidence())
 	m.Log.Inconsistent = &statement{}
 	assert.Equal(t, voteProven, m.voteEvidence())
+}
+
+func restarting(m *model) {
+	unit := &nodestate.Manager{Kind: nodestate.Systemd, State: nodestate.Activating, SubState: nodestate.AutoRestart}
+	m.Node.Observed = analyze.Observation{Stopped: true, Facts: &nodestate.Facts{Manager: unit}}
+}
+
+func TestStopSparesAJoinThatBeganLater(t *testing.T) {
+	fixtures.Program(t, "sh")
+	const mocks = `systemctl() { if [ "$2" = is-active ]; then [ $STATE = active ]; else echo "ran $1"; fi; }; timeout() { shift; "$@"; }
+		ss() { case "$*" in *:$PORT*) echo "ESTAB 0 0 10.0.0.3:$PORT 10.0.0.1:9 users:((socat,pid=7,fd=6))";; esac; }; `
+	for _, tt := range []struct {
+		now      string
+		transfer *nodestate.Transfer
+		stops    bool
+	}{
+		{"STATE=activating PORT=1", nil, true},
+		{"STATE=active PORT=1", nil, false},
+		{"STATE=activating PORT=4444", nil, false},
+		{"STATE=activating PORT=4568", nil, false},
+		{"STATE=activating PORT=4568", &nodestate.Transfer{}, true}, // it still waits for its SST
+	} {
+		for _, second := range []func(*model){running(analyze.StateServing), restarting} { // with and without a kill
+			n := crashedTogether(t)
+			n[0].with(running(analyze.StateServing))
+			n[2].with(second)
+			n[1].with(restarting).Node.Observed.Facts.Transfer = tt.transfer
+			stop := judged(t, analyze.Options{}, n...)[0].Plans[0].Commands[0]
+			out, err := exec.CommandContext(t.Context(), "sh", "-c", tt.now+"; "+mocks+stop.Run).CombinedOutput()
+			assert.Equal(t, tt.stops, strings.Contains(string(out), "ran stop"), tt.now)
+			assert.Equal(t, tt.stops, err == nil, tt.now)
+		}
+	}
+}
+
+func TestAllJoinersStopBeforeTheCauseIsFixed(t *testing.T) {
+	n := crashedTogether(t)
+	n[0].with(running(analyze.StateServing))
+	n[1].with(withoutUndo).with(restarting)
+	n[2].with(withoutUndo).with(restarting)
+	c := judged(t, analyze.Options{}, n...)[0]
+	c.StartFailures = []analyze.StartFailure{{Nodes: []string{"n1"}, Fix: "Install rsync."}}
+	steps := recovery.Answer(&c, nil, "", false).Now
+	before := analyze.Plan{Commands: steps[:slices.IndexFunc(steps, func(x analyze.Command) bool { return x.Task() != "" })]}
+	assert.True(t, stopsNode(before, "n2") && stopsNode(before, "n3"))
+}
+
+func TestStaleBootstrapDoesNotOverwriteTheOthers(t *testing.T) {
+	common := slices.Concat(members("n1", "n2", "n3"), writes("common", 20))
+	nodes := func() []maker {
+		return []maker{
+			node(t, "n1", 1, common, writes("later", 9)).crashed(30).in(3, 0, 3),
+			node(t, "n2", 1, common, writes("later", 9)).crashed(30).in(3, 1, 3),
+			node(t, "n3", 1, common, members("n3")).crashed(22).with(running(analyze.StateServing)),
+		}
+	}
+	for _, o := range []analyze.Options{{}, {Choose: "n1"}} {
+		p := judged(t, o, nodes()...)[0].Plans[0]
+		assert.Equal(t, "n1", p.Base)
+		assert.True(t, stopsNode(p, "n3"))
+		assert.Empty(t, p.Loses)
+		assert.Empty(t, p.Unproven)
+	}
 }

@@ -57,7 +57,7 @@ type Action struct {
 	Size   int64    // Cut
 	List   string   // SetAside: a list of files; Path stays where the last one that it names is there
 	// Text is statements made with SQL for Query and Check, a line made with Line for Run,
-	// and for Bootstrap and Start options of this start alone, made with Line.
+	// and for Bootstrap and Start options of this start alone, made with Line. For Stop, see UnlessJoining.
 	Text    string
 	Else    string // Query: the statement to run if the server refuses Text
 	Edits   string // Run: how the line changes the file To, as the heading of its command

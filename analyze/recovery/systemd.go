@@ -44,10 +44,7 @@ func (h *Host) unitLines(a Action) []string {
 	units := func(verb, list string) string { return "systemctl " + verb + " " + list }
 	switch a.Op {
 	case Stop:
-		if a.Force {
-			return []string{s.forcedStop(units("stop", strings.TrimSpace(s.Unit+" "+s.Sockets)))}
-		}
-		return []string{one(units("stop", strings.TrimSpace(s.Unit+" "+s.Sockets))).and(s.StopBootstrap).text}
+		return []string{s.stopLine(a, units("stop", strings.TrimSpace(s.Unit+" "+s.Sockets)))}
 	case Disable:
 		if a.Force {
 			return []string{s.forcedStop(units("mask --now", strings.TrimSpace(s.Unit+" "+s.Sockets)))}
