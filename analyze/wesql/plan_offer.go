@@ -18,6 +18,9 @@ func (g *group) drafts() []plan.Draft {
 	if newer := lists.Where(g.stores(), func(m *model) bool { return len(m.Store.newerFormat()) > 0 }); len(newer) > 0 {
 		return []plan.Draft{plan.AskForNewerProgram(names(newer))}
 	}
+	if p, ok := askToWait(g); ok {
+		return []plan.Draft{p}
+	}
 	if p, ok := askForMissingHalf(g); ok {
 		return []plan.Draft{p}
 	}
