@@ -355,6 +355,8 @@ type Plan struct {
 
 	Secondary      bool `json:"-"` // another plan keeps at least as much of the same history, and stands for it in a choice
 	EmbedsDatabase bool `json:"-"` // Steps hold a whole database as literal data, so a plan file is private
+
+	KeepsMembership bool `json:"-"` // the steps of one node also work while the others serve
 }
 
 // SelectSalvage is the Loss.Select of entries that a node's files hold and that no start of it applies.

@@ -37,6 +37,7 @@ func draftRepairInPlace(g *group, w *member) (plan.Draft, bool) {
 	}
 	p := newDraft(g, "mend", w)
 	p.Strategy = "repair-in-place"
+	p.KeepsMembership = true
 	if len(g.members) == 1 && path.Base(w.Data) == "global.bak" {
 		p.Doubts = append(p.Doubts, "global.bak may be a copy that the daemon made before an update")
 	}

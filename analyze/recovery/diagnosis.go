@@ -106,7 +106,7 @@ func askWhetherUp(a *analyze.Answer, c *analyze.Cluster) {
 	names := lists.Map(sites, func(s analyze.Site) string { return s.Node })
 	ask := analyze.Command{Node: strings.Join(names, ", "), Run: sites[0].Serves, Check: true, Preliminary: true, Remote: a.Now[at].Remote}
 	outcomes := "If this check succeeds, the cluster is up: do not continue. Rerun lastwrite with --running NODE for each node that runs"
-	if c.System == "cowsql" && len(c.Plans) > 0 && c.Plans[0].ID == "mend" { // it keeps the membership, so a repaired node can rejoin
+	if len(c.Plans) > 0 && c.Plans[0].KeepsMembership {
 		outcomes = "If this check succeeds, the cluster is up: run the following steps only on the nodes that are down. If it fails, run all steps"
 	}
 	if isSplit {

@@ -67,6 +67,8 @@ type Draft struct {
 	Warnings   []string
 	Never      []analyze.Command
 
+	KeepsMembership bool // as in analyze.Plan
+
 	Preface   []analyze.Command                     // precede the actions
 	Actions   []recovery.Action                     // Build adds the fixes that the strategy has not placed
 	Placement []recovery.Action                     // the same with the copies that repair writes
