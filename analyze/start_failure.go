@@ -45,7 +45,7 @@ func (c *Cluster) diagnoseStarts() {
 	failed := lists.Where(c.Nodes, func(n *Node) bool { return n.Status != nil && n.Status.Cause != nil })
 	failed = lists.Where(failed, func(n *Node) bool { return !c.adoptsCauseOfCheck(n) })
 	for _, n := range lists.Where(failed, c.planRemovesCause) {
-		n.Status.Cause.Fix = ""
+		n.Status.Cause.Fix, n.Status.Cause.Finding = "", c.relatedError(n).ID
 	}
 	for _, kind := range lists.Distinct(failed, failureKindOf) {
 		c.reportFailure(lists.Where(failed, func(n *Node) bool { return failureKindOf(n) == kind }))
@@ -123,7 +123,14 @@ func (c *Cluster) planRemovesCause(n *Node) bool {
 	case !c.hasServerUp() && isRefused: // the files say more than a line without a cause
 		return true
 	}
-	return isRefused && slices.ContainsFunc(c.Findings, func(f Finding) bool { return f.Node == n.Name && f.isError() && slices.Contains(cause.Related, f.ID) })
+	return isRefused && c.relatedError(n).Node == n.Name
+}
+
+// relatedError returns the error in a node's files that the page about its failed start refers to, or an empty finding.
+func (c *Cluster) relatedError(n *Node) Finding {
+	return lists.First(c.Findings, func(f Finding) bool {
+		return f.Node == n.Name && f.isError() && slices.Contains(n.Status.Cause.Related, f.ID)
+	})
 }
 
 func (c *Cluster) reportFailure(nodes []*Node) {

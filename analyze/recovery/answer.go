@@ -75,6 +75,7 @@ func Answer(c *analyze.Cluster, given []string, options string, several bool) an
 		if at := slices.IndexFunc(a.Now, isCauseFix); at >= 0 && lead(c) != "" && len(c.StartFailures) > 0 {
 			a.Headline = prose.Either(at == 0, "Fix this cause before any other step. ", "Fix this cause before the next start. ") + a.Headline
 		}
+		offerConnectionTests(&a, c)
 	}
 	a.Headline = lead(c) + a.Headline
 	return a

@@ -26,8 +26,9 @@ type Status struct {
 	Holds       []Hold    `json:"holds,omitempty"`
 	Unknown     []string  `json:"unknown,omitempty"` // facts that could not be read
 
-	hadServed     bool   // Cause ended a run, not a start
-	mayReceive    bool   // a restart has reached its transfer, whose progress is unknown
+	hadServed     bool // Cause ended a run, not a start
+	mayReceive    bool // a restart has reached its transfer, whose progress is unknown
+	mayBeCutOff   bool
 	earlierCause  *Cause // of the failed start before one that an operator began
 	versionChange string
 }
@@ -50,7 +51,7 @@ func (c *cluster) assess(e *Evidence) *Status {
 	if !s.State.IsUp() {
 		c.explain(s, e)
 	} else if s.State == NoQuorum || e.IsStalled() {
-		s.Cause = c.blockedPort(e)
+		s.Cause, s.mayBeCutOff = c.blockedPort(e), len(c.serving) > 0
 	}
 	if s.State == Unknown && s.Cause == nil && s.earlierCause == nil {
 		return nil
@@ -85,6 +86,8 @@ func (c *cluster) explain(s *Status, e *Evidence) {
 	if s.Cause == nil {
 		return
 	}
+	isExplained := s.Cause.Clause != "" && s.Cause.Quote != "" && !s.Cause.Probable
+	s.mayBeCutOff = attempt.Reached == startlog.Connecting && !isExplained && (s.State == Waiting || s.Cause.isAboutNetwork || s.Cause.Clause == "")
 	if e.outOfMemory(attempt) != nil {
 		s.EndedBy = startlog.Kernel
 	}
@@ -137,6 +140,9 @@ func (c *cluster) hadPeersUp(e *Evidence, at time.Time) bool {
 func (s *Status) IsInProgress() bool {
 	return s != nil && (s.State == Receiving || s.State == Starting || s.mayReceive)
 }
+
+// MayBeCutOff reports whether the server does not find its cluster, for a reason that may lie in the network.
+func (s *Status) MayBeCutOff() bool { return s.mayBeCutOff }
 
 // FollowsFailure reports whether a start in progress comes after a failed one.
 func (s *Status) FollowsFailure() bool { return s.earlierCause != nil }

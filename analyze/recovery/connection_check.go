@@ -1,0 +1,89 @@
+package recovery
+
+import (
+	"net"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+)
+
+// offerConnectionTests adds a test of the network for each node that does not reach members whose servers run.
+func offerConnectionTests(a *analyze.Answer, c *analyze.Cluster) {
+	at := max(0, slices.IndexFunc(a.Now, isCauseFix))
+	var tests []analyze.Command
+	for _, n := range lists.Where(c.Nodes, runsOnHost) {
+		isStopped := slices.ContainsFunc(a.Now[:at], func(x analyze.Command) bool { return isStop(x) && x.On(n.Name) })
+		from, addresses := n.Name, []string(nil)
+		switch cause := n.Status.Cause; {
+		case cause != nil && cause.Endpoint != "":
+			if cause.Node == n.Name || isStopped || !n.Observed.NeedsStop() { // a joiner would take the test for its donor
+				from, addresses = cause.Node, []string{cause.Endpoint}
+			}
+		case n.Status.MayBeCutOff():
+			addresses = peerAddresses(c, n)
+		}
+		line := connectionTest(addresses)
+		if line == "" {
+			continue
+		}
+		if same := slices.IndexFunc(tests, func(x analyze.Command) bool { return x.Run == line }); same < 0 {
+			tests = append(tests, analyze.Command{
+				Node: from, Run: line, Does: "test the connection", Preliminary: true,
+				Why: `a timeout means a firewall or a wrong address. "Connection refused" means that nothing listens there, or that a firewall rejects it`,
+			})
+		} else if !tests[same].On(from) {
+			tests[same].Node += ", " + from
+		}
+	}
+	a.Now = slices.Insert(a.Now, at, tests...)
+}
+
+// runsOnHost reports whether a shell on the node's host shares the network of its server.
+func runsOnHost(n *analyze.Node) bool {
+	facts := n.Observed.Facts
+	return n.Status != nil && facts != nil && facts.Manager != nil && facts.Manager.Kind == nodestate.Systemd
+}
+
+// peerAddresses returns the HOST:PORT under which a node looks for the other members, or none if all of them are down.
+func peerAddresses(c *analyze.Cluster, n *analyze.Node) []string {
+	running := lists.Where(c.Nodes, func(peer *analyze.Node) bool { return peer != n && peer.Observed.Running })
+	if c.System != "galera" {
+		return lists.Map(running, func(peer *analyze.Node) string { return peer.Identity.Address })
+	}
+	if len(running) == 0 || n.Observed.Settings == nil {
+		return nil
+	}
+	list, _, _ := strings.Cut(strings.TrimPrefix(n.Observed.Settings.Options["wsrep_cluster_address"], "gcomm://"), "?")
+	var addresses []string
+	for address := range strings.SplitSeq(list, ",") {
+		host, port, err := net.SplitHostPort(strings.TrimSpace(address))
+		if err != nil {
+			host, port = strings.Trim(address, "[] "), "4567"
+		}
+		if host != n.Name && !slices.Contains(n.Observed.Facts.Addresses, host) {
+			addresses = append(addresses, net.JoinHostPort(host, port))
+		}
+	}
+	return addresses
+}
+
+// tcpTarget is HOST/PORT without any character that the inner shell of connectionTest would interpret.
+var tcpTarget = regexp.MustCompile(`^[\w:][\w.:-]*/\d+$`)
+
+// connectionTest returns a line that connects to each HOST:PORT, "" if none is valid. Minimal hosts have bash, but no nc.
+func connectionTest(addresses []string) string {
+	var targets []string
+	for _, address := range addresses {
+		if host, port, err := net.SplitHostPort(address); err == nil && tcpTarget.MatchString(host+"/"+port) && len(targets) < maxTestedPeers {
+			targets = append(targets, host+"/"+port)
+		}
+	}
+	if len(targets) == 0 {
+		return ""
+	}
+	return "for p in " + Words(targets) + `; do timeout 3 bash -c ": </dev/tcp/$p" && echo "$p: open"; [ $? != 124 ] || echo "$p: timeout"; done`
+}
