@@ -23,7 +23,9 @@ func (m Machine) ContainerHolds(engine, id string) []nodestate.Hold {
 	if err != nil {
 		return nil
 	}
-	return []nodestate.Hold{{Unit: id, File: "/" + file, Since: info.ModTime().Format(time.DateTime), Engine: engine, Policy: strings.TrimSpace(string(policy))}}
+	return []nodestate.Hold{{
+		Unit: id, File: "/" + file, Since: info.ModTime().Format(time.DateTime), Engine: engine, Policy: strings.TrimSpace(string(policy)),
+	}}
 }
 
 // readContainerHolds finds the held containers of the host that still exist.

@@ -34,8 +34,9 @@ func mockMachine(unitState string) Machine {
 		"etc/systemd/system/mariadb.service.d/zz-lastwrite-hold.conf": file(""), "etc/systemd/system/mysql.service": link("/dev/null"),
 	}
 	outputs := map[string]string{
-		"systemctl": "Id=mysql.service\nActiveState=inactive\n\nId=mariadb.service\nActiveState=" + unitState + "\nNRestarts=2\nMainPID=7\nEnvironment=A=PLANTED\n",
-		"mysql":     "wsrep_cluster_status\tnon-Primary\nwsrep_other\tPLANTED\n",
+		"systemctl": "Id=mysql.service\nActiveState=inactive\n\nId=mariadb.service\nActiveState=" + unitState +
+			"\nNRestarts=2\nMainPID=7\nEnvironment=A=PLANTED\n",
+		"mysql": "wsrep_cluster_status\tnon-Primary\nwsrep_other\tPLANTED\n",
 		"journalctl": "2026-03-01T04:00:00+00:00 h kernel: Out of memory: Killed process 5 (mariadbd) total-vm:1kB\n" +
 			"2026-03-01T04:00:01+00:00 h kernel: Out of memory: Killed process 6 (PLANTED) total-vm:1kB\n",
 	}
@@ -62,6 +63,12 @@ func TestRead(t *testing.T) {
 	stored, err := json.Marshal(facts)
 	require.NoError(t, err)
 	assert.NotContains(t, string(stored), "PLANTED")
+}
+
+func TestJoinerHasNotLostQuorum(t *testing.T) {
+	for comment, want := range map[string]nodestate.State{"Joining: receiving State Transfer": nodestate.Receiving, "Initialized": nodestate.NoQuorum} {
+		assert.Equal(t, want, galeraReply(map[string]string{"wsrep_cluster_status": "non-Primary", "wsrep_local_state_comment": comment}).State)
+	}
 }
 
 func TestStartingServerIsNotAsked(t *testing.T) {

@@ -79,7 +79,8 @@ func parseTCPTable(table string) (sockets []tcpSocket) {
 	const local, remote, state, retransmissions, inode = 1, 2, 3, 6, 9
 	for line := range strings.Lines(table) {
 		if f := strings.Fields(line); len(f) > inode && parseEndpoint(f[local]).IsValid() {
-			sockets = append(sockets, tcpSocket{parseEndpoint(f[local]), parseEndpoint(f[remote]), f[state], f[inode], strings.Trim(f[retransmissions], "0") != ""})
+			hasRetransmitted := strings.Trim(f[retransmissions], "0") != ""
+			sockets = append(sockets, tcpSocket{parseEndpoint(f[local]), parseEndpoint(f[remote]), f[state], f[inode], hasRetransmitted})
 		}
 	}
 	return sockets

@@ -69,7 +69,8 @@ func (r *reader) nameListeners(all []process, sockets []tcpSocket) {
 		inodes, _ := r.socketInodes(all[i].pid) // the name is only a hint
 		sockets = slices.DeleteFunc(sockets, func(s tcpSocket) bool {
 			isOwner := slices.Contains(inodes, s.inode)
-			if l := (nodestate.Listener{Port: int(s.local.Port()), PID: all[i].pid, Program: all[i].name}); isOwner && !slices.Contains(r.facts.Listeners, l) {
+			l := nodestate.Listener{Port: int(s.local.Port()), PID: all[i].pid, Program: all[i].name}
+			if isOwner && !slices.Contains(r.facts.Listeners, l) {
 				r.facts.Listeners = append(r.facts.Listeners, l)
 			}
 			return isOwner

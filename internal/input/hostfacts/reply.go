@@ -70,16 +70,18 @@ func (r *reader) query(ctx context.Context, interpret func(map[string]string) *n
 	}
 }
 
-var keptStatus = regexp.MustCompile(`^(?:wsrep_(?:cluster_(?:status|size|state_uuid)|local_state_comment|ready|last_committed)|cluster_\w+_(?:status|node_state))$`)
+var keptStatus = regexp.MustCompile(`^(?:wsrep_(?:cluster_(?:status|size|state_uuid)|local_state_comment|ready|last_committed)|` +
+	`cluster_\w+_(?:status|node_state))$`)
 
 func galeraReply(values map[string]string) *nodestate.Reply {
 	reply := &nodestate.Reply{Values: values}
+	if strings.HasPrefix(values["wsrep_local_state_comment"], "Joining") { // until its IST is complete, MariaDB 11.8 also says non-Primary
+		reply.State = nodestate.Receiving
+		return reply
+	}
 	switch strings.ToLower(values["wsrep_cluster_status"]) {
 	case "primary":
 		reply.State = nodestate.Serving
-		if strings.HasPrefix(values["wsrep_local_state_comment"], "Joining") {
-			reply.State = nodestate.Receiving
-		}
 	case "non-primary":
 		reply.State = nodestate.NoQuorum
 	case "disconnected":
