@@ -26,7 +26,7 @@ func (in *input) Observe(dir, product string, logs []string) (h analyze.Host) {
 	if in.container != nil {
 		h = in.container.Observe(h)
 		if storage, err := hostfacts.StatStorage(filepath.Join(in.Path(), filepath.FromSlash(dir))); err == nil {
-			storage.ReadOnly = false // only the helper's mount is
+			storage.ReadOnly = in.container.IsReadOnly // the helper's own mount always is
 			h.Facts.Storage = storage
 		}
 		return h

@@ -30,7 +30,7 @@ func (f *Facts) WithoutFreeText() *Facts {
 	out.Listeners, out.Kernel, out.Unknown = nil, nil, nil
 	if f.Manager != nil {
 		out.Manager = new(*f.Manager)
-		out.Manager.Settings = nil
+		out.Manager.Settings, out.Manager.Error = nil, ""
 	}
 	if f.Reply != nil {
 		out.Reply = &Reply{State: f.Reply.State, Stalled: f.Reply.Stalled}
@@ -46,7 +46,8 @@ type Manager struct {
 	SubState string `json:"sub_state,omitempty" redact:"keep"` // AutoRestart during the pause before a restart
 	Result   string `json:"result,omitempty" redact:"keep"`    // as Result of systemd
 	Restarts int    `json:"restarts,omitempty"`                // automatic ones
-	// Settings are the limits and the sandbox of a unit.
+	Error    string `json:"error,omitempty"`                   // why a container could not be started
+	// Settings are the limits and the sandbox of a unit, or the image, user and memory limit of a container.
 	Settings map[string]string `json:"settings,omitempty"`
 }
 

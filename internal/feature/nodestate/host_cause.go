@@ -32,6 +32,17 @@ func (e *Evidence) missingVolume() *Cause {
 	}
 }
 
+// engineError is the cause of a start that failed before the server could log anything.
+func (e *Evidence) engineError() *Cause {
+	if e.manager().Error == "" {
+		return nil
+	}
+	return &Cause{
+		ID: "container-not-started", Node: e.Node, File: "container status", Quote: e.manager().Error, Probable: true,
+		Clause: "its container could not be started", Fix: "Correct the image, port, mount or setting that the quoted error names.",
+	}
+}
+
 // storageFault returns a state of the data directory's file system in which no start can succeed.
 func (e *Evidence) storageFault() *Cause {
 	const minFreeBytes, minFreeInodes = 1 << 20, 4
@@ -109,7 +120,7 @@ func (e *Evidence) accessFault(a *startlog.Attempt) *Cause {
 	switch {
 	case hidesHome && isUnderHome != nil:
 		return sandbox("ProtectHome in its systemd unit hides "+isUnderHome[1], "ProtectHome=false")
-	case isWritableOutside && (unit["ProtectSystem"] == "strict" || isOn("ReadOnlyPaths")), isWritableOutside && isOn("ProtectSystem") && systemPath.MatchString(line):
+	case isWritableOutside && (unit["ProtectSystem"] == "strict" || isOn("ReadOnlyPaths") || isOn("ProtectSystem") && systemPath.MatchString(line)):
 		return sandbox("ProtectSystem or ReadOnlyPaths in its systemd unit forbids a write", "ReadWritePaths")
 	}
 	if denial := e.kernelEvent(a, true); denial != nil && (id == permissionDenied || a.Cause == nil) {

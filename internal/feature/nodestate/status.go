@@ -64,11 +64,11 @@ func (c *cluster) assess(e *Evidence) *Status {
 func (c *cluster) explain(s *Status, e *Evidence) {
 	last, failure := e.Log.Last(), e.Log.Failure()
 	attempt := cmp.Or(failure, last)
-	s.Transfer, s.hadServed = e.facts().Transfer, attempt.WasUp
+	s.Transfer, s.hadServed = e.facts().Transfer, attempt.WasUp && e.engineError() == nil
 	s.mayReceive = s.State == Restarting && s.Transfer == nil && last.State == startlog.Starting && last.Reached >= startlog.Transferring
 	switch {
 	case s.State == Failed, s.State == Restarting, s.State == Held && failure != nil:
-		s.Cause = c.causeOfFailure(e, attempt)
+		s.Cause = cmp.Or(e.engineError(), c.causeOfFailure(e, attempt))
 	case s.State.IsStarting(), s.State == Unknown && last.State == startlog.Starting:
 		c.explainStart(s, e)
 	case last.State == startlog.Disconnected && !last.WasUp:

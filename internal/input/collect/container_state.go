@@ -3,12 +3,14 @@ package collect
 import (
 	"bytes"
 	"context"
+	"maps"
 	"os/exec"
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/docs/messages"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/internal/feature/startlog"
 	"github.com/lastwrite/lastwrite/internal/input/hostfacts"
 )
 
@@ -20,6 +22,10 @@ type Container struct {
 	Restarts   int    `json:"restarts"`
 	OOMKilled  bool   `json:"oom_killed"` // the last time that it ended
 	Log        []byte `json:"log"`        // its end; the bundle keeps only an excerpt
+
+	Error      string            `json:"error"`        // of the engine or the kubelet
+	Settings   map[string]string `json:"settings"`     // as in nodestate.Manager; "" is not set
+	IsReadOnly bool              `json:"is_read_only"` // its mounts of the data are
 
 	Holds []nodestate.Hold `json:"holds"`
 	// HasImageZone says that nothing overrides the time zone of the image, which the agent has too.
@@ -49,12 +55,15 @@ func (c *Container) Observe(h analyze.Host) analyze.Host {
 }
 
 func (c *Container) manager() *nodestate.Manager {
-	m := &nodestate.Manager{Kind: nodestate.Container, State: nodestate.Inactive, Restarts: c.Restarts}
+	m := &nodestate.Manager{Kind: nodestate.Container, State: nodestate.Inactive, Restarts: c.Restarts, Settings: maps.Clone(c.Settings)}
+	maps.DeleteFunc(m.Settings, func(_, value string) bool { return value == "" })
 	switch {
 	case c.Restarting:
 		m.State, m.SubState = nodestate.Activating, nodestate.AutoRestart
 	case c.Running:
 		m.State = nodestate.Active
+	default:
+		m.Error = startlog.Redact(c.Error)
 	}
 	if c.OOMKilled {
 		m.Result = nodestate.OOMKill

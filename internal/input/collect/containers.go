@@ -8,19 +8,25 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/input/hostfacts"
 )
 
 // A container is the part of "container inspect" that Docker and Podman have in common.
 type container struct {
-	ID           string `json:"Id"`
-	Name         string
-	Image        string
-	State        struct{ Running, Restarting, OOMKilled bool }
+	ID    string `json:"Id"`
+	Name  string
+	Image string
+	State struct {
+		Running, Restarting, OOMKilled bool
+		Error                          string // a successful start clears it: moby/moby container/state.go, SetRunning
+	}
+	HostConfig   struct{ Memory int64 }
 	RestartCount int
 	Config       struct {
-		Env      []string
-		Timezone string // of Podman
+		Image, User string
+		Env         []string
+		Timezone    string // of Podman
 	}
 	Mounts []containerMount
 }
@@ -29,7 +35,16 @@ func (c container) hasImageZone() bool {
 	return c.Config.Timezone == "" && !slices.ContainsFunc(c.Config.Env, func(v string) bool { return strings.HasPrefix(v, "TZ=") })
 }
 
-type containerMount struct{ Type, Name, Source, Destination string }
+type containerMount struct {
+	Type, Name, Source, Destination string
+	RW                              *bool
+}
+
+func (m containerMount) mayBeWritable() bool { return m.RW == nil || *m.RW }
+
+func (c container) settings() map[string]string {
+	return map[string]string{"Image": c.Config.Image, "User": c.Config.User, "MemoryMax": prose.If(c.HostConfig.Memory > 0, "%d", c.HostConfig.Memory)}
+}
 
 // isKollaConfig reports whether a mount has the configuration of a container of kolla-ansible
 // (openstack/kolla-ansible ansible/roles/mariadb/defaults/main.yml).
@@ -123,6 +138,7 @@ func containerTarget(engine Transport, c container, mounts []containerMount) Tar
 		inspect: func(ctx context.Context) *Container {
 			return &Container{
 				Running: c.State.Running, Restarting: c.State.Restarting, OOMKilled: c.State.OOMKilled, Restarts: c.RestartCount,
+				Error: c.State.Error, Settings: c.settings(), IsReadOnly: !slices.ContainsFunc(mounts, containerMount.mayBeWritable),
 				Holds: hostfacts.Local().ContainerHolds(string(engine), c.ID), HasImageZone: c.hasImageZone(),
 				Log: readLog(ctx, string(engine), "logs", "--tail="+logLines, "--", c.ID),
 			}

@@ -52,6 +52,12 @@ func (c podContainer) hasImageZone() bool {
 	return !mountsZone && len(c.EnvFrom) == 0 && !slices.Contains(c.Env, metadata{"TZ"})
 }
 
+func (c podContainer) settings() map[string]string {
+	limits, _ := c.Resources["limits"].(object)
+	memory, _ := limits["memory"].(string)
+	return map[string]string{"Image": c.Image, "MemoryMax": memory}
+}
+
 type containerPort struct {
 	Number int `json:"containerPort"`
 }
@@ -204,12 +210,16 @@ func (s *statefulSet) hostKind(namespace string) string {
 // inspect returns the state of the database container in the member's own pod.
 func (h *helperPod) inspect(ctx context.Context) *Container {
 	c, name := &Container{HasImageZone: h.set.server().hasImageZone()}, h.set.server().Name
+	c.Settings = lists.First(h.member.Spec.Containers, func(p podContainer) bool { return p.Name == name }).settings()
 	for _, status := range h.member.Status.ContainerStatuses {
 		if status.Name != name {
 			continue
 		}
 		c.Running, c.Restarting, c.Restarts = status.State.Running != nil, status.State.Waiting.Reason == "CrashLoopBackOff", status.RestartCount
 		c.OOMKilled = cmp.Or(status.State.Terminated.Reason, status.LastState.Terminated.Reason) == "OOMKilled"
+		if waiting := status.State.Waiting; waiting.Message != "" && !c.Restarting { // such as a missing image or Secret
+			c.Error = waiting.Reason + ": " + waiting.Message
+		}
 		logs := kubectl(h.namespace, "logs", "--tail="+logLines, "--container="+name, "pod/"+h.member.Metadata.Name)
 		if c.Running && c.Restarts > 0 { // the run before has the cause
 			c.Log = readLog(ctx, append(slices.Clone(logs), "--previous")...)
