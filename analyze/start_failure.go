@@ -22,6 +22,9 @@ type StartFailure struct {
 // Run calls it for every cluster; a family whose plans read the result calls it earlier.
 func AssessServers(nodes []*Node, hasOthers bool) {
 	evidence := lists.Map(nodes, func(n *Node) *nodestate.Evidence {
+		if n.Successor(nodes) != nil { // the unit and the journal of its host are not about it
+			return &nodestate.Evidence{Node: n.Name}
+		}
 		e := n.Observed.evidence()
 		if backup := n.Observed.Backup; backup != nil {
 			e.Backup = backup.Cause.logged(n.System, backup.File)

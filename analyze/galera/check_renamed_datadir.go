@@ -8,6 +8,10 @@ import (
 
 // checkRenamedDatadir reports a data directory under a name that the server does not use.
 func checkRenamedDatadir(g *comparison, m *model) (found check.Problems) {
+	if next := m.Node.Successor(nodesOf(g.nodes)); next != nil {
+		return check.Problems{check.New("LWG070", m.name(), m.anything(),
+			"The server of this host uses %s, which is %s. To start it on this directory, change datadir first.", next.Observed.Facts.Storage.Path, next.Name)}
+	}
 	from := m.aside()
 	if from == "" {
 		return found

@@ -14,6 +14,8 @@ import (
 func (g *group) givesWay(m, w *model) bool {
 	others := g.besides(m)
 	switch {
+	case m != w && m.Node.Successor(nodesOf(g.nodes)) != nil:
+		return true
 	case len(others) == 0 || m == w:
 		return false
 	case slices.Contains(others, w):

@@ -33,10 +33,16 @@ type nodeStatus struct {
 
 type command struct{ Node, Run string }
 
+// hostOf returns the host of a node, whose name has a suffix if the host has several data directories.
+func hostOf(node string) string {
+	host, _, _ := strings.Cut(node, "-")
+	return host
+}
+
 func (a *answer) status(node string) nodeStatus {
 	for _, c := range a.Clusters {
 		for _, n := range c.Nodes {
-			if n.Name == node {
+			if hostOf(n.Name) == node && n.Status.State != "" {
 				return n.Status
 			}
 		}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 )
 
@@ -48,7 +49,7 @@ func (tr *trial) typeCommands(a *answer, removeCause func()) error {
 		hosts := []*testhost.Host{tr.victim()}
 		if c.Node != "" {
 			var err error
-			if hosts, err = tr.cluster.Named(strings.Split(c.Node, ", ")...); err != nil {
+			if hosts, err = tr.cluster.Named(lists.Map(strings.Split(c.Node, ", "), hostOf)...); err != nil {
 				return err
 			}
 		}
