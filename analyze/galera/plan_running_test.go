@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 	"github.com/lastwrite/lastwrite/parse"
+	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/optionfile"
 )
 
@@ -170,7 +171,7 @@ func TestStopSparesAJoinThatBeganLater(t *testing.T) {
 
 func TestAllJoinersStopBeforeTheCauseIsFixed(t *testing.T) {
 	n := crashedTogether(t)
-	n[0].with(running(analyze.StateServing))
+	n[0].with(running(analyze.StateServing)).Node.Running = true
 	n[1].with(withoutUndo).with(restarting)
 	n[2].with(withoutUndo).with(restarting)
 	c := judged(t, analyze.Options{}, n...)[0]
@@ -196,4 +197,12 @@ func TestStaleBootstrapDoesNotOverwriteTheOthers(t *testing.T) {
 		assert.Empty(t, p.Loses)
 		assert.Empty(t, p.Unproven)
 	}
+
+	n := nodes() // n3 had acknowledged a commit that it lost in the crash
+	n[0].in(3, 2, 3)
+	n[2].in(4, 0, 1)
+	n[0].Cache.Answers = []galera.Answer{{Source: process(t, 0), Seqno: 28}}
+	doubt := judged(t, analyze.Options{Choose: "n1"}, n...)[0].Plans[0].Unproven
+	assert.Contains(t, doubt, "n3 may have been ahead")
+	assert.NotContains(t, doubt, "backup")
 }
