@@ -97,6 +97,9 @@ func (o *Observation) IsStalled() bool {
 // WasVotedOut reports whether the log shows that the server left its cluster as inconsistent, and has not served since.
 func (o *Observation) WasVotedOut() bool { return o.history.WasVotedOut() }
 
+// HasRestoredView reports whether the log shows that the last Primary Component was restored after a crash, and not forced.
+func (o *Observation) HasRestoredView() bool { return o.history.HasRestoredView() }
+
 // OnlyFailedSinceShutdown reports whether the log shows a clean shutdown, and after it only starts that cannot have applied a write set.
 func (o *Observation) OnlyFailedSinceShutdown() bool {
 	served := o.history.Served()

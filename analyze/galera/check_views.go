@@ -15,7 +15,7 @@ func checkQuorum(g *group) (found check.Problems) {
 		v, logged := m.View, m.Log.Bootstrapped
 		marked := v != nil && v.Bootstrap
 		switch {
-		case marked && (m.Log.Restored || g.leftNobody(v)): // members that restore what they had saved leave the same mark
+		case marked && (g.wasRestored(v) || g.leftNobody(v)): // members that restore what they had saved leave the same mark
 		case marked:
 			found = append(found, check.New("LWG033", m.name(), m.at(v.BootstrapField.Span, "1"),
 				"According to gvwstate.dat, this Primary Component (%s) was forced with pc.bootstrap, or restored after a crash of all members. "+
@@ -32,6 +32,14 @@ func checkQuorum(g *group) (found check.Problems) {
 		}
 	}
 	return found
+}
+
+// wasRestored reports whether the error log or the journal of any member of a view shows that it formed by itself.
+func (g *group) wasRestored(v *galera.ViewFile) bool {
+	return slices.ContainsFunc(g.all, func(m *model) bool {
+		isMember := m.View != nil && m.View.Seq == v.Seq && m.View.Representative == v.Representative
+		return isMember && (m.Log.Restored || m.Node.Observed.HasRestoredView())
+	})
 }
 
 // leftNobody reports whether a view of several has every node that is known: nobody

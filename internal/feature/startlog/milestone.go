@@ -16,6 +16,7 @@ const (
 	groupConnecting             // the run is that of a Galera node
 	primaryView
 	nonPrimaryView
+	viewRestored
 	groupLeft
 	groupSkipped // searchd continues without its clusters
 	leaderAwaited
@@ -72,6 +73,7 @@ var milestoneRules = []struct {
 	{groupConnecting, milestoneLines.Rule(`gcomm: connecting to group`)},
 	{primaryView, milestoneLines.Rule(`New COMPONENT: primary = yes`)},
 	{nonPrimaryView, milestoneLines.Rule(`New COMPONENT: primary = no|Received NON-PRIMARY`)},
+	{viewRestored, milestoneLines.Rule(`promote to primary component`)},
 	{groupLeft, milestoneLines.Rule(`-> CLOSED \(TO: `)},
 	{groupSkipped, milestoneLines.Rule(`WARNING: no clusters to start`)},
 	{leaderAwaited, milestoneLines.Rule(`Failed connecting to global database|Wait for other cluster (?:nodes|members) to`)},
