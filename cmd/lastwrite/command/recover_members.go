@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/report/escape"
 	"github.com/lastwrite/lastwrite/report/script"
 )
 
@@ -103,7 +104,7 @@ func (a *analysis) stopLines(p *analyze.Plan, applies func(*analyze.Node) bool) 
 
 // requireNotServing refuses a script that would end at its first check: it never stops a Primary
 // node. Only an analysis after the stop covers that node's last writes.
-func (a *analysis) requireNotServing(c *analyze.Cluster, r *script.Recovery) error {
+func (a *analysis) requireNotServing(env Env, c *analyze.Cluster, r *script.Recovery) error {
 	nodes, lines := a.stopLines(r.Plan, func(n *analyze.Node) bool { return n.Observed.State() == analyze.StateServing })
 	if len(nodes) == 0 || c.System != "galera" {
 		return nil
@@ -115,6 +116,8 @@ func (a *analysis) requireNotServing(c *analyze.Cluster, r *script.Recovery) err
 		lines = append(lines, "then analyze again:", r.Replan.Collect+recovery.Line(" --out %s", next),
 			strings.TrimSpace(recovery.Line("lastwrite plan %s -o %s ", next, next+".sh")+r.Replan.Decisions), recovery.Line("sh %s", next+".sh"))
 	}
-	return &exit{ExitFindings, fmt.Errorf("no script was written: the plan stops %s, and a script never stops a server that accepts writes\n"+
-		"to follow this plan, move the clients away and stop the service yourself,\n%s", prose.Join(nodes), strings.Join(lines, "\n"))}
+	printFolded(env, "", escape.Text(r.Plan.Title))
+	fmt.Fprintln(env.Stdout, "\nTo follow this plan, move the clients away and stop the service yourself,")
+	fmt.Fprintf(env.Stdout, "%s\n\n", strings.Join(lists.Map(lines, escape.Text), "\n"))
+	return &exit{ExitFindings, fmt.Errorf("no script was written: a script never stops a server that accepts writes (%s)", prose.Join(nodes))}
 }

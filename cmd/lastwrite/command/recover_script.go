@@ -61,7 +61,7 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 	}
 	r.Bystanders, r.Incident = bystanders(c, p, o.Lost), incident.ForPlan(c, p, o.Lost)
 	r.Replan = a.replan(r, o)
-	if err := a.requireNotServing(c, r); err != nil {
+	if err := a.requireNotServing(env, c, r); err != nil {
 		return err
 	}
 	if rule := a.lostHostRule(c, o.Lost); rule != "" {
@@ -96,6 +96,9 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 	}
 	if len(r.Repaired) > 0 {
 		printFolded(env, "  note   ", script.ContentNotice)
+	}
+	if len(p.Save) > 0 {
+		fmt.Fprintf(env.Stdout, "\nBefore the script, save the data that would be lost:\n  %s\n", strings.Join(lists.Map(p.Save, escape.Text), "\n  "))
 	}
 	where, file := "copy it to "+strings.Join(nodes, ", ")+", and run it on each as root", path.Base(o.Output)
 	switch {

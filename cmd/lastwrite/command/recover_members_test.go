@@ -1,0 +1,36 @@
+package command
+
+import (
+	"io"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/report/script"
+)
+
+// TestNoScriptStopsAPrimaryNode: the operator gets lines to paste instead, which keep the decision.
+func TestNoScriptStopsAPrimaryNode(t *testing.T) {
+	last := &analyze.LastRun{State: analyze.StateNoQuorum, WasUp: true}
+	c := analyze.Cluster{System: "galera", Nodes: []*analyze.Node{
+		{Name: "n1"}, {Name: "n2", Observed: analyze.Observation{Running: true, Opened: true, Last: last}},
+	}}
+	stop := analyze.Command{Run: "systemctl stop db", Work: &analyze.Work{Server: analyze.Stops, Sites: []analyze.Site{{Node: "n1"}, {Node: "n2"}}}}
+	r := &script.Recovery{
+		Plan:   &analyze.Plan{Commands: []analyze.Command{stop}},
+		Replan: script.Replan{Collect: "lastwrite collect --ssh n1,n2", Source: "i", Decisions: "--choose n1"},
+	}
+	a := &analysis{result: &analyze.Result{Clusters: []analyze.Cluster{c}}}
+	var out strings.Builder
+	env := Env{Stdout: &out, Getenv: func(string) string { return "" }, Terminal: func(io.Writer) (int, bool) { return 0, false }}
+	require.NoError(t, a.requireNotServing(env, &c, r))
+	assert.Empty(t, out.String())
+
+	last.State = analyze.StateServing
+	require.Error(t, a.requireNotServing(env, &c, r))
+	assert.Contains(t, out.String(), " on n2:\nsystemctl stop db\n")
+	assert.Contains(t, out.String(), "\nlastwrite plan i-stopped -o i-stopped.sh --choose n1\n")
+}
