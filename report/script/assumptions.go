@@ -24,7 +24,7 @@ func (o role) isBystander() bool { return !o.isStopped && !o.isStarted && !o.isE
 // mayHang reports whether the analysis leaves open that the server is stuck in its start.
 func (o role) mayHang() bool {
 	sawUnit := o.observed.Facts != nil && o.observed.Facts.Manager != nil
-	return !sawUnit || !o.observed.Stopped || o.observed.NeedsStop() || o.observed.NodeState().IsStarting()
+	return !sawUnit || !o.observed.Stopped || o.observed.NeedsStop()
 }
 
 func isStop(c analyze.Command) bool { return c.Work.Server == analyze.Stops }

@@ -228,7 +228,7 @@ stage_on() {
 #[if together]
 	if [ "$when" = together ]; then
 		require_assumptions "$everyone"
-		cat "$scratch"/survey-* | grep '^survey: ' | grep -qv '^survey: down ' || require_assumptions "${1##* }" --alone #[galera_hosts]
+		cat "$scratch"/survey-* | grep '^survey: ' | grep -qv '^survey: down ' || require_assumptions "${1##* }" --alone #[galera_hosts !donors]
 		run_batch "$1" "$2"
 		return
 	fi

@@ -108,7 +108,7 @@ perform() {
 	worker=''
 	sed 's/^/   /' "$run/output"
 	sed 's/^/    /' "$run/output" >>"$state/log"
-	[ $status -eq 0 ] || command_failed "The command failed with status $status"
+	[ $status -eq 0 ] || command_failed "The command failed with status $status" $#
 	case $how in
 	edits | moves) [ $# -eq 0 ] || files record_result ;; #[edits]
 	stops) after_stop ;; #[stops]
@@ -131,14 +131,17 @@ run_command() {
 	esac
 }
 
+# command_failed MESSAGE NUMBER_OF_FILES
 command_failed() {
-	case $how in edits | moves)
-		files restore_files #[edits]
+#[if edits]
+	case $how.$2 in edits.[1-9]* | moves.[1-9]*)
+		files restore_files
 		rm -f "$run/begun"
 		[ ! -s "$state/after-stop" ] || replan "$1, and its files were restored. The shutdown of the server had changed some." #[hosts rewritten_by_stop]
 		stop 1 "$1, and its files were restored. Fix the cause, then run this script again."
 		;;
 	esac
+#[end]
 	require_login "$(cat "$run/output")" #[galera]
 	check_members
 	stop 1 "$1. Fix the cause, then run this script again.$(failure_details)"
