@@ -334,8 +334,7 @@ func restoreBackup(m *model, state galera.SavedState) []recovery.Action {
 		run("prepare the backup. This applies the redo log that was copied with it", recovery.Line("%s --prepare --target-dir=%s", m.backupTool(), from))
 	}
 	if from != live {
-		out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: live, Why: "keep it until the recovery is confirmed", Guards: unchanged})
-		out = append(out, recovery.Action{Op: recovery.Empty, Host: h, Path: live})
+		out = append(out, recovery.Action{Op: recovery.Renew, Host: h, Path: live, Why: "keep it until the recovery is confirmed", Guards: unchanged})
 		line := recovery.Line("cp -aT %s %s/ && chown -R mysql:mysql %s/", from, live, live) // also behind a symbolic link
 		if h.Labels {
 			line += recovery.Line(" && restorecon -R %s/", live)
