@@ -51,15 +51,20 @@ func newDesk(t *testing.T, kind string, boot func(hosts), count int) *desk {
 	program := filepath.Join(d.dir, "lastwrite")
 	out, err := exec.CommandContext(t.Context(), "go", "build", "-o", program, ".").CombinedOutput()
 	require.NoError(t, err, "%s", out)
-	file, err := os.Open(program)
-	require.NoError(t, err)
-	defer file.Close()
-	install := fmt.Sprintf("cat >/usr/local/bin/lastwrite && chmod 755 /usr/local/bin/lastwrite && install -d -o %s %s", d.user, deskDir)
-	cmd := exec.CommandContext(t.Context(), d.program[0], append(slices.Clone(d.program[1:]), "on", d.machines[0], install)...)
-	cmd.Stdin = file
-	out, err = cmd.CombinedOutput()
-	require.NoError(t, err, "%s", out)
+	d.install(program, "lastwrite")
 	return d
+}
+
+// install copies a program to the first host.
+func (d *desk) install(program, name string) {
+	file, err := os.Open(program)
+	require.NoError(d, err)
+	defer file.Close()
+	install := fmt.Sprintf("cat >/usr/local/bin/%[1]s && chmod 755 /usr/local/bin/%[1]s && install -d -o %s %s", name, d.user, deskDir)
+	cmd := exec.CommandContext(d.Context(), d.program[0], append(slices.Clone(d.program[1:]), "on", d.machines[0], install)...)
+	cmd.Stdin = file
+	out, err := cmd.CombinedOutput()
+	require.NoError(d, err, "%s", out)
 }
 
 // addOperator gives each host a user with sudo, who can log in from the first one.

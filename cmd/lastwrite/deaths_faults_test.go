@@ -1,8 +1,12 @@
 package main
 
 import (
+	"bytes"
+	"flag"
 	"fmt"
+	"math/rand/v2"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -18,6 +22,8 @@ import (
 // script when it first reaches the one that the file fault-at names. /root is that of the test host.
 const faultHook = `point="$count $(ls "$run/output" 2>/dev/null)"; if ! grep -qsxF "$point" /root/points; then echo "$point" >>/root/points; ` +
 	`case $(cat /root/fault-at 2>/dev/null) in "$(wc -l </root/points)" | 0) kill -9 $$ ;; esac; fi`
+
+var faultSample = flag.Int("fault-sample", 0, "number of single interruptions that TestScriptFaults draws for each cluster; 0 runs all")
 
 // everyPoint in fault-at interrupts one recovery at all of its points.
 const everyPoint = 0
@@ -53,7 +59,8 @@ func faultSubjects() []faultSubject {
 
 // TestScriptFaults kills recover.sh, or cuts the power of its host, before and after each
 // of its commands on real hosts, and runs it again. Each run must end with every
-// acknowledged write on every host, or with a refusal that changed nothing.
+// acknowledged write on every host. If the script asks for a new analysis, it must have changed
+// nothing, and the next script must succeed.
 //
 // The runs named "everywhere" have all of these interruptions in one recovery.
 //
@@ -64,7 +71,8 @@ func TestScriptFaults(t *testing.T) {
 	if !*deaths {
 		t.Skip("clusters of real hosts die only with -deaths")
 	}
-	for _, subject := range faultSubjects() {
+	seed := drawFaultSeed(t)
+	for number, subject := range faultSubjects() {
 		t.Run(subject.name, func(t *testing.T) {
 			h := hosts{T: t, program: hostsProgram(t, subject.kind), dir: t.TempDir()}
 			h.told = subject.options
@@ -80,23 +88,40 @@ func TestScriptFaults(t *testing.T) {
 			text, err := os.ReadFile(file)
 			require.NoError(t, err)
 			require.NoError(t, os.WriteFile(file, []byte(withFaults(t, string(text), faultHook)), 0o600))
-			try := func(name string, victims []string, point int) {
-				for _, kind := range []string{"kill", "power"} {
-					t.Run(name+" "+kind, func(t *testing.T) {
-						h := h
-						h.T = t
-						h.interrupted(victims, point, kind == "power")
-					})
-				}
-			}
-			try("everywhere", h.names(), everyPoint)
-			for i, host := range h.names() {
-				for point := 1; point <= 2*commandsOf(string(text), i+1); point++ {
-					try(fmt.Sprintf("%s %d", host, point), []string{host}, point)
-				}
+			for _, f := range drawFaults(string(text), h.names(), rand.New(rand.NewPCG(seed, uint64(number)))) {
+				t.Run(f.name+" "+f.kind, func(t *testing.T) {
+					h := h
+					h.T = t
+					h.interrupted(f.victims, f.point, f.kind == "power")
+				})
 			}
 		})
 	}
+}
+
+// A scriptFault is one run of TestScriptFaults.
+type scriptFault struct {
+	name, kind string
+	victims    []string
+	point      int
+}
+
+// drawFaults returns the runs that are interrupted everywhere, then all others or a sample of them.
+func drawFaults(script string, hosts []string, random *rand.Rand) []scriptFault {
+	var everywhere, single []scriptFault
+	for _, kind := range []string{"kill", "power"} {
+		everywhere = append(everywhere, scriptFault{"everywhere", kind, hosts, everyPoint})
+		for i, host := range hosts {
+			for point := 1; point <= 2*commandsOf(script, i+1); point++ {
+				single = append(single, scriptFault{fmt.Sprintf("%s %d", host, point), kind, []string{host}, point})
+			}
+		}
+	}
+	if *faultSample > 0 {
+		random.Shuffle(len(single), func(i, j int) { single[i], single[j] = single[j], single[i] })
+		single = single[:min(len(single), *faultSample)]
+	}
+	return append(everywhere, single...)
 }
 
 // commandsOf counts the commands of a node in a script.
@@ -170,12 +195,39 @@ func (h hosts) interrupted(victims []string, point int, power bool) {
 	}
 	assert.NotZero(h, interruptions.Load())
 	if refused.Load() {
-		h.Logf("outcome: refused after %d interruptions", interruptions.Load())
-		return
+		h.Log("the script asked for a new analysis")
+		h.recoverFromNewCopies()
 	}
 	h.assertRecovered()
 	if !h.Failed() {
 		h.Logf("outcome: recovered after %d interruptions", interruptions.Load())
+	}
+}
+
+// recoverFromNewCopies plans again, and runs the new script. The verb "copy" would replace the saved outage.
+func (h hosts) recoverFromNewCopies() {
+	h.dir, h.told = h.TempDir(), nil
+	command := func(host, line string) *exec.Cmd {
+		return exec.CommandContext(h.Context(), h.program[0], append(slices.Clone(h.program[1:]), "on", host, line)...)
+	}
+	var copies []string
+	for _, host := range h.names() {
+		archive, err := command(host, "cd / && tar --create --sparse --ignore-failed-read var/lib/mysql etc/mysql var/log/mysql var/lib/incus").Output()
+		require.NoError(h, err)
+		require.NoError(h, os.WriteFile(filepath.Join(h.dir, host+".tar"), archive, 0o600))
+		copies = append(copies, host+".tar")
+	}
+	h.writeScript(copies)
+	script, err := os.ReadFile(filepath.Join(h.dir, "script/recover.sh"))
+	require.NoError(h, err)
+	p := &person{T: h.T, on: h.on, next: map[string]string{}, needs: map[string][]part{}, did: map[string]int{}}
+	for _, host := range h.names() {
+		install := command(host, "cat >/root/OUT/recover.sh")
+		install.Stdin = bytes.NewReader(script)
+		require.NoError(h, install.Run())
+		p.next[host] = onHost + " --yes"
+	}
+	for p.round() {
 	}
 }
 

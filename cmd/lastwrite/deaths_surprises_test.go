@@ -20,13 +20,18 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
-var faultSeed = flag.Uint64("fault-seed", 0, "seed of TestScriptSurprises; 0 draws a new one")
+var faultSeed = flag.Uint64("fault-seed", 0, "seed of TestScriptSurprises and TestScriptFaults; 0 draws a new one")
+
+func drawFaultSeed(t *testing.T) uint64 {
+	seed := cmp.Or(*faultSeed, uint64(time.Now().Unix()))
+	t.Logf("-fault-seed %d", seed)
+	return seed
+}
 
 // A surprised is an operator whose recovery is disturbed, and who does only what the screens say.
 type surprised struct {
 	*desk
 	random *rand.Rand
-	newest string // the node whose side the operator keeps, if asked
 }
 
 // TestScriptSurprises disturbs recover.sh on real hosts with a second actor or a silent power cut.
@@ -36,8 +41,7 @@ func TestScriptSurprises(parent *testing.T) {
 	if !*deaths {
 		parent.Skip("clusters of real hosts die only with -deaths")
 	}
-	seed := cmp.Or(*faultSeed, uint64(time.Now().Unix()))
-	parent.Logf("-fault-seed %d", seed)
+	seed := drawFaultSeed(parent)
 	var site *desk
 	for i, surprise := range []struct {
 		name string
@@ -48,6 +52,16 @@ func TestScriptSurprises(parent *testing.T) {
 		{"bootstrap by hand", (*surprised).bootstrapByHand},
 		{"start by hand", (*surprised).startByHand},
 		{"lost host returns", (*surprised).lostHostReturns},
+		{"fork by hand", (*surprised).forkByHand},
+		{"healthy transfer", (*surprised).healthyTransfer},
+		{"voted out", (*surprised).votedOut},
+		{"full disk", (*surprised).fullDisk},
+		{"released scripts", (*surprised).releasedScripts},
+		{"masks", (*surprised).masks},
+		{"sudo password", (*surprised).sudoPassword},
+		{"dynamic program", (*surprised).dynamicProgram},
+		{"wrong permissions", (*surprised).wrongPermissions},
+		{"backup on a mount point", (*surprised).backupOnMountPoint},
 		{"ordinary site", (*surprised).ordinarySite},
 		{"all reboot", (*surprised).rebootAll},
 	} {
@@ -78,14 +92,11 @@ func (s *surprised) others() (string, string) {
 
 // dieInTurn ends a cluster so that the first node needs an SST, and the last one is bootstrapped.
 func (s *surprised) dieInTurn(first, second, last string) {
-	const fill = `mariadb real_load -e 'CREATE OR REPLACE TABLE big (id SERIAL, b TEXT)' &&
-		for i in $(seq 12); do mariadb real_load -e "INSERT INTO big (b) SELECT REPEAT('y', 1000) FROM seq_1_to_1000"; done`
 	s.run("stop", first)
-	s.run("on", last, fill) // more than the cache holds
+	s.run("on", last, overflowCache)
 	s.run("stop", second)
 	s.under(4*time.Second, func() { s.run("kill") })
 	s.wake(s.machines...)
-	s.newest = last
 }
 
 // runScript presses Enter at each prompt of recover.sh, and calls disturb before the one with that number.
@@ -104,12 +115,12 @@ func (s *surprised) runScript(prompt int, disturb func()) (status int, out strin
 // cutDuringTransfer cuts the power of hosts while the joiner receives its SST. Their connections stay open.
 func (s *surprised) cutDuringTransfer(joiner string, victims ...string) {
 	s.plan("")
-	s.everywhere("tc qdisc replace dev eth0 root tbf rate 10mbit burst 64k latency 50ms")
+	s.everywhere(slowNetwork)
 	var status int
 	var out string
 	var script sync.WaitGroup
 	script.Go(func() { status, out = s.enter("sh recover.sh --yes") })
-	s.asRoot(joiner, `timeout 900 sh -c 'until [ $(pgrep -cx rsync) -gt 1 ]; do sleep 1; done'`, 0)
+	s.asRoot(joiner, transferRunning, 0)
 	time.Sleep(time.Duration(s.random.IntN(3000)) * time.Millisecond)
 	for _, host := range victims {
 		s.run("on", host, "ip link set eth0 down")
@@ -138,27 +149,30 @@ func (s *surprised) cutDonors() {
 	s.cutDuringTransfer("node1", a, b)
 }
 
-// bootstrapByHand bootstraps the node that is behind. Whoever does that also removes a hold that is in the way.
-func (s *surprised) bootstrapByHand() {
+func (s *surprised) bootstrapByHand() { s.followScreens(s.runBesideBootstrap(func() {})) }
+
+// runBesideBootstrap bootstraps the node that is behind. Whoever does that also removes a hold that is in the way.
+func (s *surprised) runBesideBootstrap(afterwards func()) (status int, out string) {
 	s.planJointStart()
-	s.newest = "node1"
-	status, out := s.runScript(1+s.random.IntN(2), func() {
+	status, out = s.runScript(1+s.random.IntN(2), func() {
 		s.asRoot("node3", "rm -f /etc/systemd/system/mariadb.service.d/zz-lastwrite-hold.conf && systemctl daemon-reload && "+
 			"sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' /var/lib/mysql/grastate.dat && galera_new_cluster", 0)
+		afterwards()
 	})
 	require.Equal(s, 4, status)
 	for _, host := range s.machines[:2] {
 		s.asRoot(host, "! pgrep -x mariadbd", 0)
 	}
-	s.followScreens(status, out)
+	return status, out
 }
 
+// startByHand also removes the hold, which would otherwise refuse the start.
 func (s *surprised) startByHand() {
 	a, b := s.others()
 	s.dieInTurn(a, "node1", b)
 	s.plan("")
 	s.followScreens(s.runScript(1+s.random.IntN(2), func() {
-		s.on(s.machines[s.random.IntN(3)], "systemctl start --no-block mariadb; sleep 15")
+		s.on(s.machines[s.random.IntN(3)], "rm -f "+holdFile+"; systemctl daemon-reload; systemctl start --no-block mariadb; sleep 15")
 	}))
 }
 
@@ -206,33 +220,35 @@ func (s *surprised) rebootAll() {
 }
 
 var (
-	replanLines  = regexp.MustCompile(`(?m)^(lastwrite collect .* --out (\S+))\n(lastwrite plan .*)\n(sh .*)$`)
-	foreignStart = regexp.MustCompile(`If the next plan stops (\S+) too`)
+	replanLines = regexp.MustCompile(`(?m)^ *(lastwrite collect .* --out (\S+))\n *(lastwrite plan .*)\n *(sh .*)$`)
+	stopFirst   = regexp.MustCompile(`as root on (\S+):\n\s*(.*)`)
 )
 
-// followScreens types the lines that a stopped script has printed, until a script succeeds.
-func (s *surprised) followScreens(status int, out string) {
+// followScreens types the lines that a stopped script has printed, until a script succeeds. It makes no
+// decision of its own, and returns what the last plan has printed.
+func (s *surprised) followScreens(status int, out string) (said string) {
 	for round := 1; status != 0; round++ {
 		require.LessOrEqual(s, round, 3, "the screens lead in a circle")
 		lines := replanLines.FindStringSubmatch(out)
 		require.NotNil(s, lines, "the script names no way on")
-		if m := foreignStart.FindStringSubmatch(out); m != nil && round > 1 {
-			s.run("stop", m[1])
+		if m := stopFirst.FindStringSubmatch(out); m != nil {
+			s.asRoot(m[1], m[2], 0)
 		}
 		if stop := regexp.MustCompile(`systemctl stop --no-block .*`).FindString(out); stop != "" && round > 1 {
 			s.everywhere("systemctl is-active mariadb || { " + stop + "; }; true")
 		}
 		s.enter(lines[1])
-		planned, said := s.enter(lines[3])
-		if strings.Contains(said, "--choose") || strings.Contains(said, "\n  loses ") { // no surprise writes, so this side has everything
-			planned, _ = s.enter("rm -f " + lines[2] + ".sh; " + lines[3] + " --choose " + s.newest)
-		}
-		if planned != 0 {
+		switch status, said = s.enter(lines[3]); {
+		case status == 0:
+			status, out = s.enter("yes '' | " + lines[4])
+		case stopFirst.MatchString(said):
+			out = said
+		default:
 			s.typeSteps(lines[2])
-			return
+			return said
 		}
-		status, out = s.enter("yes '' | " + lines[4])
 	}
+	return said
 }
 
 // typeSteps types the steps of a collection's answer, for a plan that has no script.
