@@ -76,7 +76,7 @@ func (a nodeAction) numbered(h *recovery.Host, base bool) []recovery.Action {
 func emptyDataDir(m *model) []recovery.Action {
 	const why = "the node will need a full state transfer (SST). Keep the renamed directory until the recovery is confirmed"
 	h := m.host()
-	if h.Mounted() && m.Has(m.Layout.state("grastate.dat")) { // a state transfer deletes what lies in there, also what was set aside
+	if isResetInPlace(h) && m.Has(m.Layout.state("grastate.dat")) { // a state transfer deletes what lies in there, also what was set aside
 		return []recovery.Action{{Op: recovery.SetAside, Host: h, Path: m.on(h, m.Layout.state("grastate.dat")),
 			Why: "without this file the node receives a full state transfer (SST), which replaces all its files. Take a snapshot of the volume first"}}
 	}

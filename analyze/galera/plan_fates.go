@@ -78,10 +78,17 @@ func (a nodeAction) fate() analyze.Fate {
 		return analyze.FateUnused
 	case a.Lagging, a.Node.Empty && a.Cache == nil: // it asks for an SST as it is
 		return analyze.FateResynced
-	case a.host().Mounted():
+	case isResetInPlace(a.host()):
 		return analyze.FateReset
 	}
 	return analyze.FateEmptied
+}
+
+// isResetInPlace reports whether the old files stay in a volume until the SST replaces them. On a host they move to
+// the directory that the SST spares: MariaDB's unit runs InnoDB's recovery first, and fails on damaged files
+// (MariaDB/server scripts/galera_recovery.sh).
+func isResetInPlace(h *recovery.Host) bool {
+	return h.Mounted() && (h.Kind != recovery.Systemd || h.Spared == "")
 }
 
 // withDonor returns problems as they are in a cluster that continues from base. An SST does not

@@ -58,7 +58,8 @@ func (s *surprised) votedOut() {
 	s.asRoot("node1", `mariadb real_load -e 'SET wsrep_sync_wait = 7; INSERT INTO vote VALUES (1)'`, 0)
 	s.asRoot(victim, retried(`mariadb -e "SHOW STATUS LIKE 'wsrep_cluster_status'" | grep Disconnected`), 0)
 	s.plan("")
-	s.must(0, "yes '' | sh recover.sh")
+	status, _ := s.runScript("sh recover.sh", 0, nil)
+	require.Zero(s, status)
 }
 
 // mountDataDirectory moves the data of a stopped node to a small file system of its own.
@@ -66,7 +67,7 @@ func (d *desk) mountDataDirectory(host string) (unmount func()) {
 	d.asRoot(host, `cd /var/lib && cp -aT mysql/ moving && mount -t tmpfs -o size=600m tmpfs mysql && cp -aT moving mysql/ && rm -r moving`, 0)
 	return func() {
 		d.asRoot(host, `cd /var/lib && systemctl stop mariadb && cp -aT mysql/ moving && umount mysql && find mysql/ -mindepth 1 -delete && `+
-			`cp -aT moving mysql/ && rm -r moving && `+rejoin, 0)
+			`cp -aT moving mysql/ && rm -rf moving mysql/lost+found && `+rejoin, 0)
 	}
 }
 
@@ -91,6 +92,7 @@ func (s *surprised) fullDisk() {
 		status, out = s.enter("sh recover.sh --yes")
 	}
 	s.followScreens(status, out)
+	s.asRoot("node1", "ls -d /var/lib/mysql/lost+found/.before-recovery-*/grastate.dat", 0)
 	unmount()
 }
 

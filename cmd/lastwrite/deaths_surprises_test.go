@@ -99,16 +99,16 @@ func (s *surprised) dieInTurn(first, second, last string) {
 	s.wake(s.machines...)
 }
 
-// runScript presses Enter at each prompt of recover.sh, and calls disturb before the one with that number.
-func (s *surprised) runScript(prompt int, disturb func()) (status int, out string) {
-	line := recovery.Line("runuser -l ops -c %s", "cd "+deskDir+"; sh recover.sh 2>&1")
+// runScript presses Enter at each prompt of a script, and calls disturb before the one with that number.
+func (s *surprised) runScript(command string, prompt int, disturb func()) (status int, out string) {
+	line := recovery.Line("runuser -l ops -c %s", "cd "+deskDir+"; "+command+" 2>&1")
 	cmd := exec.CommandContext(s.Context(), s.program[0], append(slices.Clone(s.program[1:]), "on", s.machines[0], line)...)
 	status, out = converse(s.T, cmd, func(string) {
 		if prompt--; prompt == 0 {
 			disturb()
 		}
 	})
-	s.Logf("$ sh recover.sh\n%s(status %d)", out, status)
+	s.Logf("$ %s\n%s(status %d)", command, out, status)
 	return status, out
 }
 
@@ -154,7 +154,7 @@ func (s *surprised) bootstrapByHand() { s.followScreens(s.runBesideBootstrap(fun
 // runBesideBootstrap bootstraps the node that is behind. Whoever does that also removes a hold that is in the way.
 func (s *surprised) runBesideBootstrap(afterwards func()) (status int, out string) {
 	s.planJointStart()
-	status, out = s.runScript(1+s.random.IntN(2), func() {
+	status, out = s.runScript("sh recover.sh", 1+s.random.IntN(2), func() {
 		s.asRoot("node3", "rm -f /etc/systemd/system/mariadb.service.d/zz-lastwrite-hold.conf && systemctl daemon-reload && "+
 			"sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' /var/lib/mysql/grastate.dat && galera_new_cluster", 0)
 		afterwards()
@@ -171,7 +171,7 @@ func (s *surprised) startByHand() {
 	a, b := s.others()
 	s.dieInTurn(a, "node1", b)
 	s.plan("")
-	s.followScreens(s.runScript(1+s.random.IntN(2), func() {
+	s.followScreens(s.runScript("sh recover.sh", 1+s.random.IntN(2), func() {
 		s.on(s.machines[s.random.IntN(3)], "rm -f "+holdFile+"; systemctl daemon-reload; systemctl start --no-block mariadb; sleep 15")
 	}))
 }
@@ -183,7 +183,7 @@ func (s *surprised) lostHostReturns() {
 	s.run("kill", lost)
 	s.plan("--lost " + lost)
 	assert.Contains(s, s.must(0, "sed '/^line_end/q' recover.sh"), "if it returns")
-	status, out := s.runScript(1+s.random.IntN(2), func() {
+	status, out := s.runScript("sh recover.sh", 1+s.random.IntN(2), func() {
 		s.powerOn(lost)
 		s.asRoot(lost, retried("ss -ltn | grep :4567"), 0)
 		s.everywhere("ip neighbour flush all")
@@ -240,7 +240,7 @@ func (s *surprised) followScreens(status int, out string) (said string) {
 		s.enter(lines[1])
 		switch status, said = s.enter(lines[3]); {
 		case status == 0:
-			status, out = s.enter("yes '' | " + lines[4])
+			status, out = s.runScript(lines[4], 0, nil)
 		case stopFirst.MatchString(said):
 			out = said
 		default:

@@ -20,6 +20,7 @@ func withFaults(t *testing.T, script, hook string) string {
 }
 
 // converse runs a script. It presses Enter at each prompt, after it has called atPrompt with the text since the last one.
+// It confirms manual steps.
 func converse(t *testing.T, cmd *exec.Cmd, atPrompt func(text string)) (status int, out string) {
 	keyboard, err := cmd.StdinPipe()
 	require.NoError(t, err)
@@ -33,6 +34,8 @@ func converse(t *testing.T, cmd *exec.Cmd, atPrompt func(text string)) (status i
 			atPrompt(out[answered:])
 			answered = len(out)
 			_, err = io.WriteString(keyboard, "\n")
+		} else if strings.HasSuffix(text, "Type yes, or press Enter to stop here:") {
+			_, err = io.WriteString(keyboard, "yes\n")
 		}
 	}
 	_ = cmd.Wait() // the status tells
