@@ -38,11 +38,15 @@ func (tr *trial) shell(line string) (string, int) {
 	return string(out), cmd.ProcessState.ExitCode()
 }
 
-// lastwrite runs a command that must end with status 0 or 1.
+// lastwrite runs a command that must end with status 0 or 1, or 4 while the answer is to stop a node first.
 func (tr *trial) lastwrite(arguments string) (string, int) {
 	tr.Helper()
 	out, status := tr.shell("lastwrite " + arguments)
-	require.Contains(tr, []int{0, 1}, status, "lastwrite %s\n%s", arguments, out)
+	want := []int{0, 1}
+	if tr.expectsStop {
+		want = []int{4}
+	}
+	require.Contains(tr, want, status, "lastwrite %s\n%s", arguments, out)
 	return out, status
 }
 

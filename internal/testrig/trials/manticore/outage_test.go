@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -134,6 +135,8 @@ var faults = []fault{
 	{"chown root: /var/lib/manticore/manticore.json", "chown manticore: /var/lib/manticore/manticore.json", "permission|owner"},
 	{"sed -i '2i listen = 10.0.0.250:9400' " + configuration, "sed -i 2d " + configuration, "address"},
 	{"sed -i '2i no_such_key = 1' " + configuration, "sed -i 2d " + configuration, "no_such_key"},
+	{"sed -i.old 's/server_id = 1/server_id = 2/; t; s/server_id = .*/server_id = 1/' " + configuration,
+		"mv " + configuration + ".old " + configuration, "server_id"},
 }
 
 func (tr *trial) injectFault() outage {
@@ -142,6 +145,7 @@ func (tr *trial) injectFault() outage {
 	h := tr.leave(s)
 	tr.notef("fault on %s: %s", h.Name, f.inject)
 	tr.run(h, f.inject+" && { systemctl start manticore || { sleep 3; systemctl stop manticore; }; }")
+	tr.expectsStop = strings.HasSuffix(f.inject, "/items")
 	return outage{sides: []*side{s}, fault: &f, victim: h}
 }
 

@@ -51,7 +51,9 @@ func (tr *trial) recover(o outage) {
 	}
 	if o.fault != nil {
 		require.Regexp(tr, "(?is)"+o.victim.Name+".*("+o.fault.named+")", r.Answer.Headline, screen)
-		if r.Plans[0].ID == "stop-"+o.victim.Name { // it runs without a table
+		if tr.expectsStop {
+			require.Equal(tr, "stop-"+o.victim.Name, r.Plans[0].ID, screen)
+			tr.expectsStop = false
 			tr.end(cleanStop, o.victim)
 			tr.collect("--data")
 			r = tr.analyze("")

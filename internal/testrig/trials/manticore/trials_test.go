@@ -78,6 +78,8 @@ type trial struct {
 	lastID   int
 	dir      string // the operator's working directory in this round
 	story    []string
+
+	expectsStop bool // a node is primary without one of its tables
 }
 
 func newTrial(t *testing.T, seed uint64, totals map[string]int) *trial {
