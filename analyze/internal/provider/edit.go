@@ -12,7 +12,8 @@ import (
 
 // IsEditable reports whether replacing lines can give grastate.dat any state. Otherwise a plan replaces the file.
 func IsEditable(s *galera.StateFile) bool {
-	return s != nil && s.UUIDField.Present && s.SeqnoField.Present && s.SafeField.Present && len(s.Damage) == 0
+	hasAllLines := s != nil && s.UUIDField.Present && s.SeqnoField.Present && s.SafeField.Present
+	return hasAllLines && len(s.Damage) == 0
 }
 
 // StateLines returns the lines of a grastate.dat that have these keys, or all lines without any key.
