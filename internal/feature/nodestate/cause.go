@@ -38,13 +38,19 @@ const (
 	NoCluster    = "no-cluster" // the other members were down too
 )
 
+// noPrimaryComponent is the page that leaves open whether the other members are down or unreachable.
+const noPrimaryComponent = "no-primary-component"
+
+// unitCommandFailed says who ended a start, but not why.
+const unitCommandFailed = "unit-command-failed"
+
 // causeOfFailure never returns nil. Who ended the attempt comes first, then facts, then known lines.
 func (c *cluster) causeOfFailure(e *Evidence, a *startlog.Attempt) *Cause {
 	if cause := cmp.Or(e.missingVolume(), e.outOfMemory(a)); cause != nil {
 		return cause
 	}
 	logged := c.loggedCause(e, a)
-	if logged != nil && a.EndedBy != startlog.Server && !logged.Probable {
+	if logged != nil && a.EndedBy != startlog.Server && !logged.Probable && logged.ID != readOnly { // the host shows why it is read-only
 		return logged
 	}
 	if cause := cmp.Or(e.storageFault(), e.accessFault(a)); cause != nil {
@@ -69,6 +75,8 @@ func (c *cluster) causeOfFailure(e *Evidence, a *startlog.Attempt) *Cause {
 	switch page := a.Error.Answer; {
 	case page.Stages == catalogue.Connecting && !c.hadPeersUp(e, a.Error.Time):
 		return noCluster(e).quoting(a.Error)
+	case page.ID == noPrimaryComponent && len(c.serving) > 0:
+		return c.causeOfWait(e, a).quoting(a.Error)
 	case !page.Unknown && !page.Consequence:
 		advice := strings.Join(strings.Fields(strings.ReplaceAll(page.Next, "`", "")), " ")
 		return (&Cause{ID: page.ID, Node: e.Node, Title: page.Title, Fix: advice, Related: page.Findings}).quoting(a.Error)
@@ -91,7 +99,8 @@ func (c *cluster) causeOfWait(e *Evidence, a *startlog.Attempt) *Cause {
 	}
 	return &Cause{
 		ID: "peers-unreachable", Node: e.Node, File: a.File, Probable: true, Clause: "it cannot reach the serving members, or they refuse it",
-		Fix: "Check the addresses, firewalls and certificates between this node and the others, in both directions.",
+		isAboutNetwork: true,
+		Fix:            "Check the addresses, firewalls and certificates between this node and the others, in both directions.",
 	}
 }
 
@@ -171,7 +180,7 @@ func unansweredConnection(from, to *Evidence) *Cause {
 			return &Cause{
 				ID: "port-blocked", Node: from.Node, Endpoint: endpoint, isAboutNetwork: true,
 				Clause: fmt.Sprintf("connections from %s to port %d of %s get no answer", from.Node, target.Port(), to.Node),
-				Fix:    fmt.Sprintf("Open TCP port %d in the firewalls between the nodes.", target.Port()),
+				Fix:    fmt.Sprintf("Open TCP port %d in the firewalls between the nodes. If it is open, check their routes.", target.Port()),
 			}
 		}
 	}

@@ -92,6 +92,8 @@ func (s *Status) describeCause(c *Cause) string {
 	switch {
 	case c.ID == NoCluster:
 		return " because " + c.Clause + "."
+	case c.Clause != "" && len(s.Lines) > 0:
+		return " because " + c.Clause + s.describeLines(c)
 	case c.Clause != "":
 		return prose.If(c.Probable, ", probably") + " because " + c.Clause + quote + "."
 	case c.ID != UnknownCause:
@@ -101,5 +103,9 @@ func (s *Status) describeCause(c *Cause) string {
 	if len(s.Lines) == 0 {
 		return unknown + quote + "."
 	}
-	return unknown + ". Unusual lines in " + path.Base(c.File) + ": \"" + strings.Join(s.Lines, "\", \"") + "\"."
+	return unknown + s.describeLines(c)
+}
+
+func (s *Status) describeLines(c *Cause) string {
+	return ". Unusual lines in " + path.Base(c.File) + ": \"" + strings.Join(s.Lines, "\", \"") + "\"."
 }

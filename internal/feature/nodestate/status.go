@@ -94,10 +94,10 @@ func (c *cluster) explain(s *Status, e *Evidence) {
 	if good := e.Log.Served(); good != nil && good.Version != "" && attempt.Version != "" && good.Version != attempt.Version {
 		s.versionChange = "from " + good.Version + " to " + attempt.Version
 	}
-	if s.Cause.ID == UnknownCause {
+	if s.Cause.ID == UnknownCause || s.Cause.ID == unitCommandFailed && attempt.Reached == startlog.Launched {
 		s.Lines = lists.Map(attempt.Unusual, func(q startlog.Quote) string { return q.Message() })
 	}
-	if s.Cause.Clause == "" || s.Cause.Probable {
+	if s.Cause.Clause == "" || s.Cause.Probable || len(s.Lines) > 0 {
 		s.Differences = c.differences(e)
 	}
 }

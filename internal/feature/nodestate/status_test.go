@@ -156,3 +156,45 @@ func TestMountPoints(t *testing.T) {
 	table := "# /dev/a /old ext4 defaults\r\n/dev/b /srv/my\\040db/ xfs nofail 0 2\r\n/dev/c none swap sw\n/dev/d /mnt ext4 ro,noauto\n/dev/e\n"
 	assert.Equal(t, []string{"/srv/my db"}, MountPoints(table))
 }
+
+func TestFatalSignals(t *testing.T) {
+	for line, want := range map[string]string{
+		"sh[6]: File size limit exceeded'":      "file-size-limit",
+		"sh[6]: Bad system call (core dumped)'": "unit-sandbox",
+		"sh[6]: Killed'":                        UnknownCause,
+		"systemd[1]: mariadb.service: Main process exited, code=dumped, status=24/XCPU": "cpu-time-limit",
+	} {
+		s := assessNextTo(servingPeer(), Evidence{Log: journal(goodRun, begin, line, unitFailed)})
+		assert.Equal(t, want, s.Cause.ID, line)
+		assert.Contains(t, s.Summary, strings.Fields(strings.TrimSuffix(line, "'"))[1])
+	}
+}
+
+func TestOnlyTheHelpersOfADonorExplainATransfer(t *testing.T) {
+	for line, witness := range map[string]string{
+		`mariadbd[8]: rsync: [sender] send_files failed to open "/var/lib/mysql/a/b.ibd": Permission denied (13)`: "db1",
+		`mariadbd[7]: [ERROR] mariadbd: File '/srv/slow.log' not found (Errcode: 13 "Permission denied")`:         "db3",
+	} {
+		donor := servingPeer()
+		donor.Log = journal(synced, line)
+		assert.Equal(t, witness, assessNextTo(donor, Evidence{Log: journal(joining, noState, unitFailed)}).Cause.Node)
+	}
+}
+
+func TestNoPrimaryComponentBesideServingMembers(t *testing.T) {
+	const gaveUp = "mariadbd[7]: [ERROR] WSREP: failed to open gcomm backend connection: 110: failed to reach primary view"
+	s := assessNextTo(servingPeer(), Evidence{Log: journal(goodRun, begin, connecting, gaveUp, unitFailed)})
+	assert.Equal(t, "peers-unreachable", s.Cause.ID)
+	assert.True(t, s.MayBeCutOff())
+}
+
+func TestFailedCommandOfAUnitShowsItsError(t *testing.T) {
+	const exited = "systemd[1]: incus.service: Control process exited, code=exited, status=1/FAILURE"
+	facts := &Facts{Manager: unit(UnitFailed, 0), Storage: &Storage{Bytes: 1 << 30, FreeBytes: 1 << 30}}
+	facts.Manager.Settings = map[string]string{"ProtectSystem": "strict"}
+	after := func(line string) *Status {
+		return assessNextTo(servingPeer(), Evidence{Facts: facts, Log: journal(incusStart, line, exited)})
+	}
+	assert.Equal(t, "unit-sandbox", after("chown[8]: chown: changing ownership of '/var/log/incus/': Read-only file system").Cause.ID)
+	assert.Contains(t, after("incusd[9]: fatal error: the flux capacitor is empty").Summary, "flux capacitor")
+}

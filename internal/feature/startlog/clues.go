@@ -60,12 +60,18 @@ func (a *Attempt) findClues(cache *catalogue.Cache, routine map[string]bool) (cl
 		line = line.withoutWrapper()
 		c := clue{quote, line.level(), line.milestone, i}
 		timeLength := datePrefix(line.Text, logline.FirstStamp([]byte(line.Text)))
-		if found := cache.Find(line.Text, timeLength); len(found) > 0 {
+		if page := signalPage(a.Family, line); page != nil {
+			c.Answer, c.level = page, Error
+		} else if found := cache.Find(line.Text, timeLength); len(found) > 0 {
 			c.Answer = found[max(0, slices.IndexFunc(found, func(p *catalogue.Page) bool { return p.Family == a.Family }))]
 		} else if strings.Contains(line.Text, " [ERROR] ") || line.milestone == daemonFailed { // it says more than the "Aborting" after it
 			c.Answer = unknownError(cmp.Or(a.Family, "galera"))
 		}
 		page := cmp.Or(c.Answer, &catalogue.Page{})
+		mayEndCommand := a.seen[unitCommandFailed] && c.level == Note && page.Cause != "" && page.Stages == 0
+		if mayEndCommand && !told.In(lines.Look([]byte(line.Text))) { // programs such as chown print no level
+			c.level = Error
+		}
 		switch {
 		case page.Normal, isListing([]byte(line.Text)), c.Answer == nil && !hasHeader.MatchString(line.Text):
 		case c.level == Note && page.Cause == "" && line.milestone != nonPrimaryView:
@@ -118,7 +124,11 @@ func (a *Attempt) diagnose(cache *catalogue.Cache, routine map[string]bool) {
 // findJoinFailures records the first certain cause after each request for a transfer.
 func (a *Attempt) findJoinFailures(clues []clue) {
 	const kept = 8
-	clues = slices.DeleteFunc(slices.Clone(clues), func(c clue) bool { return c.index < a.servedAt || c.Answer == nil || c.Answer.Stages == 0 })
+	clues = slices.Clone(clues)
+	for i, c := range clues {
+		clues[i] = c.asDonorError()
+	}
+	clues = slices.DeleteFunc(clues, func(c clue) bool { return c.index < a.servedAt || c.Answer == nil || c.Answer.Stages == 0 })
 	for end := len(a.lines); len(clues) > 0 && len(a.JoinFailures) < kept; {
 		start := end - 1
 		for start > 0 && a.lines[start].milestone != transferRequested && a.lines[start].milestone != transferCompleted {
