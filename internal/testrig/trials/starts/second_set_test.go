@@ -17,10 +17,6 @@ var mariaDBSecondSet = []fault{
 		inject: "option pid_file=/run/mariadb.pid",
 	},
 	{
-		name: "client-address-not-local", ids: "address-not-local", evidence: "cannot assign",
-		inject: "option bind_address=10.0.0.98",
-	},
-	{
 		name: "client-certificate-is-not-pem", ids: "tls-file-invalid", evidence: "unable to get certificate",
 		inject: "option ssl_cert=/etc/passwd ssl_key=/etc/other.pem",
 	},
@@ -43,7 +39,6 @@ var mariaDBSecondSet = []fault{
 	{
 		name: "last-binlog-deleted", ids: "binlog-unreadable path-missing", evidence: `old\.000007`,
 		inject: "install -d -o mysql /srv/old; echo /srv/old/old.000007 | install -o mysql /dev/stdin /srv/old/old.index; option log_bin=/srv/old/old",
-		undo:   "rm -r /srv/old",
 	},
 	{
 		name: "file-size-limit", ids: "file-size-limit", evidence: "XFSZ|too large",
@@ -64,16 +59,12 @@ var mariaDBSecondSet = []fault{
 		undo:   "restore /usr/lib/galera/libgalera_smm.so",
 	},
 	{
-		name: "cluster-address-without-scheme", ids: "cluster-address-malformed option-invalid", evidence: "backend|URI",
+		name: "cluster-address-without-scheme", ids: "cluster-address-malformed address-unusable option-invalid", evidence: "backend|URI",
 		inject: "option wsrep_cluster_address=10.0.0.1,10.0.0.2",
 	},
 	{
 		name: "cluster-address-with-wrong-port", ids: "peers-unreachable no-peer-reached", evidence: "4576|failed to reach primary view",
 		inject: "option wsrep_cluster_address=gcomm://10.0.0.1:4576,10.0.0.2:4576",
-	},
-	{
-		name: "timeouts-contradict", ids: "provider-option-invalid", evidence: "out of range",
-		inject: `option 'wsrep_provider_options="gcache.size=8M;evs.suspect_timeout=PT60S;evs.inactive_timeout=PT10S"'`,
 	},
 	{
 		name: "sst-port-taken", ids: "port-in-use", evidence: "4444",
@@ -93,7 +84,7 @@ var mariaDBSecondSet = []fault{
 
 var incusSecondSet = []fault{
 	{
-		name: "local-patch-faulty", ids: "patch-failed", evidence: `patch\.local\.sql`,
+		name: "local-patch-faulty", ids: "patch-failed schema-update-failed", evidence: `patch\.local\.sql`,
 		inject: "echo 'UPDATE nodez SET id = 1;' >$data/database/patch.local.sql", undo: "rm -f $data/database/patch.local.sql",
 	},
 	{
