@@ -53,6 +53,10 @@ func askToStop(g *group) (plan.Draft, bool) {
 	}
 	title := fmt.Sprintf("Move the clients away from %s, stop searchd there, and collect again", m.name())
 	stop := recovery.Action{Op: recovery.Run, Host: m.Host.onHost(), Text: analyze.Task("Stop searchd on this node only.")}
+	if len(g.componentOf(m).members) == 2 { // systemd kills it, and its donor then accepts no joiner (measured with 29.2.2)
+		title = fmt.Sprintf("Schedule a downtime: the stop of %s can hang, and cost the other node its quorum. Then stop both, and collect again", m.name())
+		stop.Text = analyze.Task("In that downtime, stop searchd on this node, and then on the other one.")
+	}
 	return plan.Ask("stop-"+m.name(), title, m.name()+" is still running", stop), true
 }
 

@@ -55,6 +55,10 @@ func (tr *trial) recover(o outage) {
 			require.Equal(tr, "stop-"+o.victim.Name, r.Plans[0].ID, screen)
 			tr.expectsStop = false
 			tr.end(cleanStop, o.victim)
+			if len(tr.hosts) == 2 {
+				require.Contains(tr, r.Answer.Headline, "stop both")
+				tr.end(cleanStop, o.sides[0].hosts...)
+			}
 			tr.collect("--data")
 			r = tr.analyze("")
 		}
