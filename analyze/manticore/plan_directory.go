@@ -374,8 +374,8 @@ func (g *group) stateLines(m, w *member, s galera.SavedState) (out []string) {
 	if m.isUp() { // its stop writes the exact seqno, and may set the flag
 		return provider.StateLines(s, "safe_to_bootstrap")
 	}
-	newest, _, _ := g.seqno(g.maxima[0])
-	spared := s.Seqno == newest && !g.remembers(m)
+	start, _, _ := g.seqno(w)
+	spared := s.Seqno == start && !g.remembers(m)
 	needed := m == w || s.Seqno < 0 || spared
 	if m.State.Seqno != s.Seqno && m.UUID == w.UUID && needed {
 		out = append(out, provider.StateLines(s, "seqno")...)

@@ -85,3 +85,19 @@ func TestNodeThatCannotOpenATable(t *testing.T) {
 		assert.Equal(t, "join-n1", planFor(healthy, "n1", "n2", "n3").ID)
 	}
 }
+
+// After a reboot, a node takes an SST although its tables are level with the donor's.
+func TestRebootedJoinerDropsItsRAMChunk(t *testing.T) {
+	for memory, want := range map[int]analyze.Fate{0: analyze.FateReset, 31: analyze.FateKept} {
+		flushed := func(number, memory int, members ...int) fstest.MapFS {
+			return posts(number, 30, func(n *node) {
+				n.clusters[0].members, n.clusters[0].memory = members, memory
+				n.tables["t1"] = table{tid: 30, flushed: 30, documents: 30}
+			})
+		}
+		hosts := three(flushed(1, 31, 1, 2), flushed(2, 31, 1, 2), flushed(3, memory, 1, 2, 3))
+		hosts["n3"][data+"/t1/t1.ram"] = &fstest.MapFile{Data: make([]byte, 20)}
+		p := run(t, hosts, analyze.Options{Running: []string{"n1", "n2"}})[0].Plans[0]
+		assert.Equal(t, want, p.FateOf("n3"))
+	}
+}
