@@ -182,10 +182,10 @@ func TestAllJoinersStopBeforeTheCauseIsFixed(t *testing.T) {
 }
 
 func TestStaleBootstrapDoesNotOverwriteTheOthers(t *testing.T) {
-	common := slices.Concat(members("n1", "n2", "n3"), writes("common", 20))
+	common := slices.Concat(members("n3", "n2", "n1"), writes("common", 20))
 	nodes := func() []maker {
 		return []maker{
-			node(t, "n1", 1, common, writes("later", 9)).crashed(30).in(3, 0, 3),
+			node(t, "n1", 1, common, writes("later", 9)).crashed(30).in(3, 2, 3),
 			node(t, "n2", 1, common, writes("later", 9)).crashed(30).in(3, 1, 3),
 			node(t, "n3", 1, common, members("n3")).crashed(22).with(running(analyze.StateServing)),
 		}
@@ -199,7 +199,6 @@ func TestStaleBootstrapDoesNotOverwriteTheOthers(t *testing.T) {
 	}
 
 	n := nodes() // n3 had acknowledged a commit that it lost in the crash
-	n[0].in(3, 2, 3)
 	n[2].in(4, 0, 1)
 	n[0].Cache.Answers = []galera.Answer{{Source: process(t, 0), Seqno: 28}}
 	doubt := judged(t, analyze.Options{Choose: "n1"}, n...)[0].Plans[0].Unproven

@@ -1,7 +1,7 @@
 package recovery
 
 import (
-	"net"
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -60,15 +60,20 @@ func peerAddresses(c *analyze.Cluster, n *analyze.Node) []string {
 	list, _, _ := strings.Cut(strings.TrimPrefix(n.Observed.Settings.Options["wsrep_cluster_address"], "gcomm://"), "?")
 	var addresses []string
 	for address := range strings.SplitSeq(list, ",") {
-		host, port, err := net.SplitHostPort(strings.TrimSpace(address))
-		if err != nil {
-			host, port = strings.Trim(address, "[] "), "4567"
-		}
+		host, port := splitEndpoint(strings.TrimSpace(address))
 		if host != n.Name && !slices.Contains(n.Observed.Facts.Addresses, host) {
-			addresses = append(addresses, net.JoinHostPort(host, port))
+			addresses = append(addresses, "["+host+"]:"+cmp.Or(port, "4567"))
 		}
 	}
 	return addresses
+}
+
+// splitEndpoint splits HOST or HOST:PORT, where HOST may be in brackets.
+func splitEndpoint(address string) (host, port string) {
+	if at := strings.LastIndex(address, ":"); at > strings.LastIndex(address, "]") {
+		address, port = address[:at], address[at+1:]
+	}
+	return strings.Trim(address, "[]"), port
 }
 
 // tcpTarget is HOST/PORT without any character that the inner shell of connectionTest would interpret.
@@ -78,7 +83,7 @@ var tcpTarget = regexp.MustCompile(`^[\w:][\w.:-]*/\d+$`)
 func connectionTest(addresses []string) string {
 	var targets []string
 	for _, address := range addresses {
-		if host, port, err := net.SplitHostPort(address); err == nil && tcpTarget.MatchString(host+"/"+port) && len(targets) < maxTestedPeers {
+		if host, port := splitEndpoint(address); tcpTarget.MatchString(host+"/"+port) && len(targets) < maxTestedPeers {
 			targets = append(targets, host+"/"+port)
 		}
 	}

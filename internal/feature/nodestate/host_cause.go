@@ -116,11 +116,12 @@ func (e *Evidence) accessFault(a *startlog.Attempt) *Cause {
 	// MariaDB's own unit has ProtectHome=true (support-files/mariadb.service.in).
 	hidesHome := isOn("ProtectHome") || unit == nil && a.Managed && a.Family == "galera"
 	isUnderHome := homePath.FindStringSubmatch(prose.If(id == permissionDenied, "%s", line) + " " + e.storage().Path)
+	forbidsWrite := unit["ProtectSystem"] == "strict" || isOn("ReadOnlyPaths") || isOn("ProtectSystem") && systemPath.MatchString(line)
 	isWritableOutside := id == readOnly && e.storage().Bytes > 0
 	switch {
 	case hidesHome && isUnderHome != nil:
 		return sandbox("ProtectHome in its systemd unit hides "+isUnderHome[1], "ProtectHome=false")
-	case isWritableOutside && (unit["ProtectSystem"] == "strict" || isOn("ReadOnlyPaths") || isOn("ProtectSystem") && systemPath.MatchString(line)):
+	case isWritableOutside && forbidsWrite:
 		return sandbox("ProtectSystem or ReadOnlyPaths in its systemd unit forbids a write", "ReadWritePaths")
 	}
 	if denial := e.kernelEvent(a, true); denial != nil && (id == permissionDenied || a.Cause == nil) {

@@ -86,8 +86,9 @@ func (c *cluster) explain(s *Status, e *Evidence) {
 	if s.Cause == nil {
 		return
 	}
+	mayBeNetwork := s.State == Waiting || s.Cause.isAboutNetwork || s.Cause.Clause == ""
 	isExplained := s.Cause.Clause != "" && s.Cause.Quote != "" && !s.Cause.Probable
-	s.mayBeCutOff = attempt.Reached == startlog.Connecting && !isExplained && (s.State == Waiting || s.Cause.isAboutNetwork || s.Cause.Clause == "")
+	s.mayBeCutOff = attempt.Reached == startlog.Connecting && !isExplained && mayBeNetwork
 	if e.outOfMemory(attempt) != nil {
 		s.EndedBy = startlog.Kernel
 	}
