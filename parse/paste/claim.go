@@ -48,6 +48,9 @@ func (p *parser) claims(line string) {
 // unread returns a node for each claim that is above all that was read: whoever it is
 // of may be the newest. A text of which nothing was read says so itself.
 func unread(claims []claim, nodes []*Node) (out []*Node) {
+	if len(claims) == 0 {
+		return nil
+	}
 	highest, known := uint64(0), false
 	for _, n := range nodes {
 		for _, m := range held.FindAllSubmatch(bytes.Join([][]byte{n.State, n.Log}, []byte("\n")), -1) {
