@@ -9,7 +9,9 @@ import (
 )
 
 func TestCollations(t *testing.T) {
-	for id, name := range map[uint16]string{8: "latin1_swedish_ci", 255: "utf8mb4_0900_ai_ci", 2304: "utf8mb4_uca1400_ai_ci", 2240: "utf8mb3_uca1400_croatian_ai_ci"} {
+	for id, name := range map[uint16]string{
+		8: "latin1_swedish_ci", 255: "utf8mb4_0900_ai_ci", 2304: "utf8mb4_uca1400_ai_ci", 2240: "utf8mb3_uca1400_croatian_ai_ci",
+	} {
 		c, _ := charset.ByID(id, false)
 		found, _ := charset.Find(name)
 		assert.Equal(t, name, c.Name)

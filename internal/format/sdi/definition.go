@@ -16,11 +16,12 @@ import (
 // A Definition adds what the dictionary of MySQL 8 has and a .frm file has not.
 type Definition struct {
 	frm.Definition
-	Database, Name  string
-	ForeignKeys     []ForeignKey
-	Placements      []Placement // one for each field
-	Storage         []Storage
-	HasClusteredKey bool // the first index; otherwise InnoDB clusters by DB_ROW_ID
+	Database, Name    string
+	ForeignKeys       []ForeignKey
+	Placements        []Placement // one for each field
+	Storage           []Storage
+	UsedAutoIncrement uint64 // as of the last DDL statement
+	HasClusteredKey   bool   // the first index; otherwise InnoDB clusters by DB_ROW_ID
 }
 
 // A ForeignKey is a constraint. Its actions are SQL, or "" for the default.
@@ -64,6 +65,7 @@ func ParseDefinition(text []byte) (*Definition, error) {
 	t := &doc.Table
 	d := &Definition{Database: t.Database, Name: t.Name, Storage: t.storage(), HasClusteredKey: len(t.Indexes) > 0 && !t.Indexes[0].Hidden}
 	d.Definition = frm.Definition{Engine: t.Engine, Collation: t.Collation, Comment: t.Comment, Options: t.options()}
+	d.UsedAutoIncrement = t.Private.number("autoinc")
 	for _, c := range t.Columns {
 		placement, err := c.placement()
 		if err != nil {
@@ -171,7 +173,8 @@ func (x *index) definition(t *table) frm.Index {
 
 // options omits TABLESPACE and DATA DIRECTORY, which need not exist where the table is created.
 func (t *table) options() []string {
-	options := t.Options.options("min_rows", "max_rows", "avg_row_length", "checksum", "delay_key_write", "stats_sample_pages", "key_block_size", "autoextend_size")
+	options := t.Options.options("min_rows", "max_rows", "avg_row_length", "checksum", "delay_key_write",
+		"stats_sample_pages", "key_block_size", "autoextend_size")
 	for _, key := range []string{"pack_keys", "stats_persistent"} {
 		if t.Options.has(key) {
 			options = append(options, fmt.Sprint(strings.ToUpper(key), "=", t.Options.number(key)))

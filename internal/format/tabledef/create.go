@@ -90,6 +90,9 @@ func (w *statementWriter) item(parts ...string) {
 
 // fragment adds SQL from the file between two strings, unless it is empty.
 func (w *statementWriter) fragment(before, sql, after string) {
+	if w.IsMySQL && strings.ContainsRune(sql, '\ufffd') { // the JSON decoder has replaced bytes
+		w.fail(errors.New("an expression in its definition is not UTF-8"))
+	}
 	if sql != "" {
 		w.fail(sqltext.CheckClause(sql))
 		w.add(before, sql, after)

@@ -33,10 +33,14 @@ func (t *Table) SessionSettings() (before, after string) {
 			"SET " + endOfTimeVariable + " = COALESCE(FROM_UNIXTIME(4294967295.999999), '2038-01-19 03:14:07.999999');\n"
 		after = "SET system_versioning_insert_history = 0;\n"
 	}
+	var changes []string
 	for _, c := range t.Columns {
-		if c.hasDroppedDefault() && !t.IsVersioned { // which forbids ALTER TABLE
-			after += "ALTER TABLE " + QuoteName(t.Name) + " ALTER " + QuoteName(c.Name) + " DROP DEFAULT;\n"
+		if c.hasDroppedDefault() {
+			changes = append(changes, " ALTER "+QuoteName(c.Name)+" DROP DEFAULT")
 		}
+	}
+	if changes != nil && t.IsMySQL { // MariaDB would keep DEFAULT NULL
+		after += "ALTER TABLE " + QuoteName(t.Name) + strings.Join(changes, ",") + ";\n"
 	}
 	return before, after
 }

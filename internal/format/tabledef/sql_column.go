@@ -14,9 +14,11 @@ import (
 
 var (
 	typeAliases      = map[string]string{"integer": "int", "bool": "tinyint", "boolean": "tinyint", "numeric": "decimal", "json": "longtext"}
-	oldTemporalTypes = map[rowlog.ColumnType]rowlog.ColumnType{rowlog.Time: rowlog.OldTime, rowlog.DateTime: rowlog.OldDateTime, rowlog.Timestamp: rowlog.OldTimestamp}
-	typeModifiers    = []string{"VARYING", "BYTE", "ASCII", "UNICODE", "SERIAL"}
-	labelEscapes     = strings.NewReplacer(`\\`, `\`, `\'`, `'`, `\0`, "\x00", `\n`, "\n", `\r`, "\r", `\t`, "\t")
+	oldTemporalTypes = map[rowlog.ColumnType]rowlog.ColumnType{
+		rowlog.Time: rowlog.OldTime, rowlog.DateTime: rowlog.OldDateTime, rowlog.Timestamp: rowlog.OldTimestamp,
+	}
+	typeModifiers = []string{"VARYING", "BYTE", "ASCII", "UNICODE", "SERIAL"}
+	labelEscapes  = strings.NewReplacer(`\\`, `\`, `\'`, `'`, `\0`, "\x00", `\n`, "\n", `\r`, "\r", `\t`, "\t")
 )
 
 func (p *sqlParser) readColumn(s *ddl.Phrase) {

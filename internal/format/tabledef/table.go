@@ -27,7 +27,7 @@ type Table struct {
 	HasFulltext, IsPartitioned, IsSequence, IsVersioned, IsMySQL bool
 
 	ForeignKeys   []ForeignKey // a .frm file has none: the caller sets them
-	AutoIncrement uint64       // the next value, which the caller sets; 0 for none
+	AutoIncrement uint64       // the next value, 0 for none; MySQL records a lower bound, otherwise the caller sets it
 	Storage       []Storage    // MySQL only: one for each partition
 
 	definition *frm.Definition
@@ -74,6 +74,9 @@ func FromSDI(document []byte) (*Table, error) {
 	}
 	for i := range t.Columns {
 		c := &t.Columns[i]
+		if c.IsAutoIncrement {
+			t.AutoIncrement = d.UsedAutoIncrement + 1
+		}
 		if c.Placement = d.Placements[i]; c.IsSystem {
 			c.FixedSize, c.encoding = min(c.field.Length, 8), unsignedInteger
 			c.size = c.FixedSize

@@ -104,7 +104,9 @@ func TestFromSQL(t *testing.T) {
 	assert.Equal(t, "CREATE TABLE `t` (\na datetime , b char(3), PRIMARY KEY (b(2))) CHARSET=ucs2", statement)
 	assert.Equal(t, []any{"shop", 8, 6, false}, []any{table.Database, table.Columns[0].FixedSize, table.Columns[1].FixedSize, table.Columns[1].IsNullable})
 	assert.Equal(t, []tabledef.KeyPart{{Column: 1, PrefixBytes: 4}}, table.ClusteredKey)
-	for _, ambiguous := range []string{"(a char(3))", "(a timestamp)", "(a serial)", "LIKE u", "(a int) WITH SYSTEM VERSIONING", "(a int); CREATE TABLE u (a int)"} {
+	for _, ambiguous := range []string{
+		"(a char(3))", "(a timestamp)", "(a serial)", "LIKE u", "(a int) WITH SYSTEM VERSIONING", "(a int); CREATE TABLE u (a int)",
+	} {
 		_, err := tabledef.FromSQL([]byte("CREATE TABLE t " + ambiguous))
 		assert.Error(t, err, ambiguous)
 	}

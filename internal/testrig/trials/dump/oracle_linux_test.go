@@ -1,6 +1,7 @@
 package dump
 
 import (
+	"bytes"
 	"cmp"
 	"database/sql"
 	"errors"
@@ -86,7 +87,8 @@ func (s *server) rowDigest(t *testing.T, database, name string, isVersioned bool
 // columns, which the server does not compute for it, or on a temporal format that no new table gets.
 var incomparableChecksum = regexp.MustCompile(`\) VIRTUAL|\) USING HASH|KEY \S+ \((.*,)?\(|/\* mariadb-5.3 \*/`)
 
-var generalTablespace = regexp.MustCompile(` /\*!50100 TABLESPACE \S+ \*/`)
+// mySQLLimits matches the options that the dump of a MySQL table is documented to lose.
+var mySQLLimits = regexp.MustCompile(` /\*!50100 TABLESPACE \S+ \*/| AUTO_INCREMENT=\d+`)
 
 // compare returns the outcome for a table that was loaded.
 func (s *server) compare(t *testing.T, name string, want, got table) string {
@@ -97,8 +99,8 @@ func (s *server) compare(t *testing.T, name string, want, got table) string {
 	case want.Checksum != got.Checksum && !incomparableChecksum.Match(want.Definition):
 		t.Errorf("%s has another checksum", name)
 	case string(want.Definition) != string(got.Definition):
-		if generalTablespace.ReplaceAllString(string(want.Definition), "") == string(got.Definition) {
-			return "equal, without its general tablespace"
+		if *mySQLDir != "" && bytes.Equal(mySQLLimits.ReplaceAll(want.Definition, nil), mySQLLimits.ReplaceAll(got.Definition, nil)) {
+			return "equal rows, another AUTO_INCREMENT or tablespace"
 		}
 		if s.recreated(t, name, want) == string(got.Definition) {
 			return "equal rows, and the definition that the server's own statement gives"
