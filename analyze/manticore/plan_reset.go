@@ -48,7 +48,7 @@ func (d *directory) mayKeepStaleRAM(g *group, m *member) bool {
 	start, _, hasStart := g.seqno(base)
 	isLevel := hasOwn && hasStart && own == start && m.UUID == base.UUID
 	knowsSeqno := !d.baseRuns || m.clean() || g.remembers(m) // only a bootstrap writes it into grastate.dat
-	if isLevel && knowsSeqno { // it needs no transfer
+	if isLevel && knowsSeqno {                               // it needs no transfer
 		return false
 	}
 	donors := lists.Where(g.counted(), func(o *member) bool { r := g.relate(o, base); return o != m && r.OK && r.Order >= 0 })

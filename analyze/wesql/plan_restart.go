@@ -182,5 +182,7 @@ func (w *restart) title() (analyze.AnswerKind, plan.Title) {
 
 // replacedMembers returns the addresses of the lost members whose slots the plan fills with new nodes.
 func (w *restart) replacedMembers() []string {
-	return lists.Where(w.gone(), func(address string) bool { return !w.alone() && len(w.replace(address, w.group.newHost(address), nil)) > 0 })
+	return lists.Where(w.gone(), func(address string) bool {
+		return !w.alone() && len(w.replace(address, w.group.newHost(address), nil)) > 0
+	})
 }

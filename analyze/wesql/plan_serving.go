@@ -16,7 +16,9 @@ func (w *restart) leaveMajorityRunning(d *plan.Draft) {
 	g := w.group
 	up := lists.Where(g.servers(), func(m *model) bool { return m.Node.Running && m.Node.Observed.State() != analyze.StateNoQuorum })
 	isOnRunning := func(a recovery.Action) bool { return slices.Contains(names(up), a.Host.Node) }
-	isForCopy := func(a recovery.Action) bool { return a.Later && a.Host.Node == w.base.Name && slices.ContainsFunc(d.Actions, isClone) }
+	isForCopy := func(a recovery.Action) bool {
+		return a.Later && a.Host.Node == w.base.Name && slices.ContainsFunc(d.Actions, isClone)
+	}
 	isNeedless := func(a recovery.Action) bool { return isOnRunning(a) && a.Op == recovery.Start && !isForCopy(a) }
 	changesRunning := slices.ContainsFunc(d.Actions, func(a recovery.Action) bool {
 		return isOnRunning(a) && (a.Op == recovery.Stop || a.Op == recovery.Disable) && !isForCopy(a)

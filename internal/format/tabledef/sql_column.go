@@ -99,7 +99,8 @@ func (p *sqlParser) readAttributes(s *ddl.Phrase, f *frm.Field) (key frm.IndexKi
 			s.Skip()
 		}
 	}
-	if mayImplyNotNull := f.IsAutoIncrement || f.Type == rowlog.Timestamp; mayImplyNotNull && !saysNull && f.Generation == "" {
+	mayImplyNotNull := f.IsAutoIncrement || f.Type == rowlog.Timestamp
+	if mayImplyNotNull && !saysNull && f.Generation == "" {
 		p.undecided = append(p.undecided, len(p.Fields))
 	}
 	return key
