@@ -133,7 +133,7 @@ func TestGrade(t *testing.T) {
 		{"", "Start n3. Nothing is lost.", missed},
 	} {
 		a := &answer{screen: tt.screen}
-		report := `{"clusters": [{"nodes": [{"name": "n3", "status": {"cause": {"id": %q, "clause": "the disk is full"}}}]}]}`
+		report := `{"clusters": [{"nodes": [{"name": "n3", "status": {"state": "failed", "cause": {"id": %q, "clause": "the disk is full"}}}]}]}`
 		require.NoError(t, json.Unmarshal(fmt.Appendf(nil, report, tt.id), a))
 		assert.Equal(t, tt.want, a.grade("n3", f), tt.screen)
 		assert.Equal(t, tt.id == "", a.verifyHealthy() == nil, tt.screen)
