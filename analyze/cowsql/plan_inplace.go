@@ -171,7 +171,7 @@ func (m *member) putBack(h *recovery.Host) (out []recovery.Action) {
 
 // actions turns edits into what is done on the host.
 func (m *member) actions(h *recovery.Host, edits []edit) (out []recovery.Action, ok bool) {
-	for i, e := range edits {
+	for _, e := range edits {
 		a := recovery.Action{Op: e.op, Host: h, Path: m.live(h, m.path(e.file))}
 		switch e.op {
 		case recovery.Rename:
@@ -189,9 +189,6 @@ func (m *member) actions(h *recovery.Host, edits []edit) (out []recovery.Action,
 			}
 		case recovery.SetAside:
 			a.Why = "the server ignores the renamed file"
-			if i+1 < len(edits) && edits[i+1].op == recovery.Place {
-				a.From = path.Join(m.name(), m.path(edits[i+1].file))
-			}
 		}
 		if a.Path == "" {
 			return nil, false

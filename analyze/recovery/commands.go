@@ -11,7 +11,7 @@ import (
 // Commands words actions for the hosts that they are for, in order. Neighbours
 // that come to the same line are one command for several nodes.
 func Commands(actions []Action) []analyze.Command {
-	actions = withReplacedDirectories(actions)
+	actions = withReplacements(withReplacedDirectories(actions))
 	out := gathering{last: map[string]int{}, has: map[place]bool{}}
 	first := 0 // of the commands made by the current run of equal operations
 	shell := session{running: map[string]pods{}, all: actions}
@@ -24,7 +24,7 @@ func Commands(actions []Action) []analyze.Command {
 		}
 		lines, remote := a.Host.lines(a, &shell), a.Host.Remote()
 		if a.Op == SetAside && a.From != "" && len(lines) > 0 { // OUT is where the shell is, whatever the rest runs on
-			if len(a.Guards) > 0 && a.Host.seesFiles() {
+			if (len(a.Guards) > 0 || a.List != "") && a.Host.seesFiles() {
 				lines[0] = "{ " + lines[0] + "; }"
 			}
 			lines[0] = Line("test -e %s && ", path.Join("OUT", a.From)) + lines[0]

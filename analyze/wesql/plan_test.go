@@ -369,7 +369,7 @@ func TestRebuild(t *testing.T) {
 	assert.Equal(t, `l2, l3: systemctl start mysqld
 l2: mysql -e 'SELECT * FROM information_schema.wesql_cluster_local'
 10.0.0.1:13306: systemctl stop mysqld
-10.0.0.1:13306: d="$(readlink -m /var/lib/wesql)" && mv -T --backup=numbered "$d" "$d.before-recovery"
+10.0.0.1:13306: test -e OUT/rebuilt-data-node/my.cnf && d="$(readlink -m /var/lib/wesql)" && mv -T --backup=numbered "$d" "$d.before-recovery"
 10.0.0.1:13306: install -d -m 0700 "$(readlink -m /var/lib/wesql)" && chown -R mysql:mysql "$(readlink -m /var/lib/wesql)"
 10.0.0.1:13306: cp -a OUT/rebuilt-data-node/my.cnf /etc/my.cnf && chown -R mysql:mysql /etc/my.cnf
 l2: mysql -e "CALL dbms_consensus.downgrade_follower('10.0.0.1:13306')"
