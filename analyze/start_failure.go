@@ -64,7 +64,7 @@ func (c *Cluster) diagnoseStarts() {
 		case s == nil || s.Cause != nil:
 		case s.State == nodestate.Held:
 			c.addLead("LWX011", s.Summary, "", Quote(n.Name, parse.Span{File: s.Holds[0].File}, s.Holds[0].Unit))
-		case s.IsInProgress() && isUp, s.FollowsFailure():
+		case s.IsInProgress() && isUp, s.FollowsFailure(), s.IsStalled():
 			c.addLead("LWX010", s.Summary, "", Quote(n.Name, parse.Span{File: n.Observed.history.Last().File}, string(s.State)))
 		case len(s.Holds) > 0:
 			var found Findings
@@ -119,7 +119,7 @@ func (c *Cluster) planRemovesCause(n *Node) bool {
 	cause := n.Status.Cause
 	isRefused := n.Start.Outcome != Clean && n.Start.Outcome != Unknown
 	switch {
-	case isRefused && cause.ID != nodestate.UnknownCause && pageOf(n.System, n.Start.Error).ID == cause.ID:
+	case isRefused && pageOf(n.System, n.Start.Error).ID == cmp.Or(cause.Symptom, cause.ID):
 		return len(c.Plans) > 0
 	case cause.Clause != "":
 		return false

@@ -57,7 +57,7 @@ func askToWait(g *group) (plan.Draft, bool) {
 		return s.IsInProgress() && s.Cause == nil && s.State == nodestate.Receiving && !s.Transfer.IsConnected()
 	})
 	if len(unmeasured) > 0 {
-		d.Preface = []analyze.Command{recovery.OpenTransferPorts(prose.Join(names(unmeasured)))}
+		d.Preface = append(d.Preface, recovery.OpenTransferPorts(prose.Join(names(unmeasured))))
 	}
 	return d, ok
 }

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
@@ -20,6 +21,14 @@ func AskToWait(base string, nodes []*analyze.Node) (Draft, bool) {
 	d := Ask("wait", "Wait until any state transfer has ended and the start of "+names+" is complete, then analyze again", "a start is still in progress")
 	d.Base, d.Sought = base, true
 	d.Never = []analyze.Command{{Why: "stop " + names + " while data arrives: the transfer would start again from the beginning"}}
+	if stalled := lists.Where(busy, func(n *analyze.Node) bool { return n.Status.IsStalled() }); len(stalled) > 0 {
+		if len(stalled) == len(busy) {
+			d.Title.Lead, d.Never = "Find out whether "+names+" is busy or hangs", nil
+		}
+		hosts := strings.Join(lists.Map(stalled, func(n *analyze.Node) string { return n.Name }), ", ")
+		d.Preface = []analyze.Command{{Node: hosts, Does: "watch the server's process", Run: analyze.Task("While it uses CPU or disk, wait. " +
+			"Otherwise read the logs of the other members, and restart it with verbose logging. Then collect and analyze again.")}}
+	}
 	return d, len(busy) > 0
 }
 

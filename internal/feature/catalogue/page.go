@@ -28,6 +28,7 @@ type Page struct {
 	Fix      string // one imperative sentence
 	Probable bool   // the line has other explanations than Cause
 	Stages   Stage
+	IsFault  bool // without a Cause: Title names why a start fails, and not only how
 
 	file     string   // without its extension
 	products []string // of the family that print these messages; empty for all
@@ -152,6 +153,8 @@ func (p *Page) addParagraph(paragraph string) {
 		p.Next = value
 	case label == "Cause", label == "Probable cause":
 		p.Cause, p.Probable = value, label != "Cause"
+	case label == "Kind":
+		p.IsFault = value == "fault"
 	case label == "Fix":
 		p.Fix = value
 	case label == "Stage":

@@ -29,6 +29,9 @@ type Cause struct {
 
 	Related []string `json:"-"` // the findings that the page with Title refers to
 
+	// Symptom is the ID of the page with Title, if that only describes how a start with an unknown cause ended.
+	Symptom string `json:"symptom,omitempty" redact:"keep"`
+
 	isAboutNetwork, isOfPeer bool
 }
 
@@ -41,8 +44,7 @@ const (
 // noPrimaryComponent is the page that leaves open whether the other members are down or unreachable.
 const noPrimaryComponent = "no-primary-component"
 
-// unitCommandFailed says who ended a start, but not why.
-const unitCommandFailed = "unit-command-failed"
+const peersUnreachable = "peers-unreachable"
 
 // causeOfFailure never returns nil. Who ended the attempt comes first, then facts, then known lines.
 func (c *cluster) causeOfFailure(e *Evidence, a *startlog.Attempt) *Cause {
@@ -59,8 +61,11 @@ func (c *cluster) causeOfFailure(e *Evidence, a *startlog.Attempt) *Cause {
 	if logged != nil && !logged.Probable {
 		return e.withHostDetails(logged)
 	}
-	if a.Reached >= startlog.Connecting {
+	if mayHaveConnected(a) {
 		logged = cmp.Or(c.peerCause(e, a), c.blockedPort(e), logged)
+	}
+	if a.Reached == startlog.Connecting && logged != nil && logged.Probable && logged.isAboutNetwork {
+		logged = cmp.Or(c.missingRoute(e), logged)
 	}
 	if logged != nil {
 		return logged
@@ -79,9 +84,18 @@ func (c *cluster) causeOfFailure(e *Evidence, a *startlog.Attempt) *Cause {
 		return c.causeOfWait(e, a).quoting(a.Error)
 	case !page.Unknown && !page.Consequence:
 		advice := strings.Join(strings.Fields(strings.ReplaceAll(page.Next, "`", "")), " ")
-		return (&Cause{ID: page.ID, Node: e.Node, Title: page.Title, Fix: advice, Related: page.Findings}).quoting(a.Error)
+		cause := &Cause{ID: page.ID, Node: e.Node, Title: page.Title, Fix: advice, Related: page.Findings}
+		if !page.IsFault {
+			cause.ID, cause.Symptom = UnknownCause, page.ID
+		}
+		return cause.quoting(a.Error)
 	}
 	return unknown.quoting(a.Error)
+}
+
+// mayHaveConnected reports whether a start may depend on its peers. Incus and LXD log nothing of their first minute of attempts to connect.
+func mayHaveConnected(a *startlog.Attempt) bool {
+	return a.Reached >= startlog.Connecting || a.Family == "cowsql" && a.EndedBy != startlog.Server
 }
 
 func noCluster(e *Evidence) *Cause {
@@ -96,9 +110,11 @@ func (c *cluster) causeOfWait(e *Evidence, a *startlog.Attempt) *Cause {
 		return &Cause{ID: "no-leader", Node: e.Node, File: a.File, Clause: "it finds no leader: it cannot reach a majority of the voters"}
 	case len(c.serving) == 0:
 		return noCluster(e)
+	case c.missingRoute(e) != nil:
+		return c.missingRoute(e)
 	}
 	return &Cause{
-		ID: "peers-unreachable", Node: e.Node, File: a.File, Probable: true, Clause: "it cannot reach the serving members, or they refuse it",
+		ID: peersUnreachable, Node: e.Node, File: a.File, Probable: true, Clause: "it cannot reach the serving members, or they refuse it",
 		isAboutNetwork: true,
 		Fix:            "Check the addresses, firewalls and certificates between this node and the others, in both directions.",
 	}
@@ -144,7 +160,7 @@ func isDuring(a *startlog.Attempt, at time.Time) bool {
 
 // peerCause returns what a donor or another member logged about an attempt, at the time of that attempt.
 func (c *cluster) peerCause(e *Evidence, a *startlog.Attempt) *Cause {
-	if a.Reached < startlog.Connecting {
+	if !mayHaveConnected(a) {
 		return nil
 	}
 	for _, peer := range c.nodes {
@@ -155,7 +171,8 @@ func (c *cluster) peerCause(e *Evidence, a *startlog.Attempt) *Cause {
 	isInTransfer := a.State == startlog.Starting && a.Reached >= startlog.Joined // a refused handshake is that of another node
 	for _, peer := range c.nodes {
 		for _, cause := range cmp.Or(peer.Log.Served(), peer.Log.Last()).JoinFailures {
-			if peer != e && isDuring(a, cause.Time) && (!isInTransfer || cause.Answer.HasStage("transfer")) {
+			isAboutNode := peer != e && (cause.Client() == "" || slices.Contains(e.facts().Addresses, cause.Client()))
+			if isAboutNode && isDuring(a, cause.Time) && (!isInTransfer || cause.Answer.HasStage("transfer")) {
 				return fromPeerLog(peer.Node, cause)
 			}
 		}
@@ -168,7 +185,7 @@ func (c *cluster) peerCause(e *Evidence, a *startlog.Attempt) *Cause {
 func (c *cluster) blockedPort(e *Evidence) *Cause {
 	for _, peer := range c.serving {
 		if cause := cmp.Or(unansweredConnection(e, peer), unansweredConnection(peer, e)); cause != nil {
-			return cause
+			return cmp.Or(c.missingRoute(e), cause)
 		}
 	}
 	return nil

@@ -57,6 +57,10 @@ func (s *Status) describeState(names string) string {
 		return fmt.Sprintf("%s cannot start: %s has been masked since %s.", names, s.Holds[0].Unit, s.Holds[0].Since)
 	case s.State == Held:
 		return fmt.Sprintf("%s cannot start: recover.sh has held it since %s.", names, s.Holds[0].Since)
+	case s.IsStalled():
+		return fmt.Sprintf("The start of %s has shown no progress for %s, for an unknown reason%s", names, s.stalledFor, s.describeLines("its log"))
+	case s.State == Receiving && t != nil && t.BytesPerSecond > 0 && t.Bytes == 0:
+		return fmt.Sprintf("%s is receiving a state transfer: its volume grows by %s/s.", names, prose.Size(t.BytesPerSecond))
 	case s.State == Receiving && t != nil && t.BytesPerSecond > 0:
 		return fmt.Sprintf("%s is receiving a state transfer: %s so far, at %s/s.", names, prose.Size(t.Bytes), prose.Size(t.BytesPerSecond))
 	case s.State == Receiving && !s.Observed:
@@ -92,20 +96,24 @@ func (s *Status) describeCause(c *Cause) string {
 	switch {
 	case c.ID == NoCluster:
 		return " because " + c.Clause + "."
-	case c.Clause != "" && len(s.Lines) > 0:
-		return " because " + c.Clause + s.describeLines(c)
 	case c.Clause != "":
 		return prose.If(c.Probable, ", probably") + " because " + c.Clause + quote + "."
-	case c.ID != UnknownCause:
+	case c.ID != UnknownCause, c.Finding != "":
 		return quote + "." + prose.If(c.Fix != "", " %s.", c.Title)
 	}
 	unknown := " for an unknown reason" + prose.If(s.EndedBy != "", ": %s", actorClauses[s.EndedBy])
+	if c.Title != "" {
+		unknown = " for an unknown reason. " + c.Title
+	}
 	if len(s.Lines) == 0 {
 		return unknown + quote + "."
 	}
-	return unknown + s.describeLines(c)
+	return unknown + s.describeLines(path.Base(c.File))
 }
 
-func (s *Status) describeLines(c *Cause) string {
-	return ". Unusual lines in " + path.Base(c.File) + ": \"" + strings.Join(s.Lines, "\", \"") + "\"."
+func (s *Status) describeLines(log string) string {
+	if len(s.Lines) == 0 {
+		return "."
+	}
+	return ". Unusual lines in " + log + ": \"" + strings.Join(s.Lines, "\", \"") + "\"."
 }

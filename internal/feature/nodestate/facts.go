@@ -13,7 +13,8 @@ type Facts struct {
 	Storage   *Storage  `json:"storage,omitempty"`
 	Version   string    `json:"version,omitempty"` // of the installed program, where the log has none
 
-	Addresses  []string      `json:"addresses,omitempty"`  // of the host
+	Addresses  []string      `json:"addresses,omitempty"` // of the host
+	Routing    *Routing      `json:"routing,omitempty"`
 	Unanswered []string      `json:"unanswered,omitempty"` // IP:PORT to which the server or a helper has had to repeat a SYN
 	Listeners  []Listener    `json:"listeners,omitempty"`  // other programs on the server's usual ports
 	Kernel     []KernelEvent `json:"kernel,omitempty"`
@@ -27,7 +28,7 @@ func (f *Facts) WithoutFreeText() *Facts {
 		return nil
 	}
 	out := *f
-	out.Listeners, out.Kernel, out.Unknown = nil, nil, nil
+	out.Listeners, out.Kernel, out.Unknown, out.Routing = nil, nil, nil, nil
 	if f.Manager != nil {
 		out.Manager = new(*f.Manager)
 		out.Manager.Settings, out.Manager.Error = nil, ""
@@ -86,7 +87,7 @@ type Reply struct {
 // A Transfer is the progress of the helpers that receive a state transfer.
 type Transfer struct {
 	Connected      bool  `json:"connected"`
-	Bytes          int64 `json:"bytes"`
+	Bytes          int64 `json:"bytes"` // 0 if unknown
 	BytesPerSecond int64 `json:"bytes_per_second"`
 }
 
@@ -96,6 +97,8 @@ func (t *Transfer) IsConnected() bool { return t != nil && t.Connected }
 // Storage describes a data directory and its file system.
 type Storage struct {
 	Path         string `json:"path"`
+	ServerPath   string `json:"server_path,omitempty"`   // the directory that the server is configured to use instead of Path
+	DanglingLink string `json:"dangling_link,omitempty"` // on the way to the database
 	MountPoint   string `json:"mount_point,omitempty"`
 	MissingMount string `json:"missing_mount,omitempty"` // a mount point of /etc/fstab, at or above Path, on which nothing is mounted
 	ReadOnly     bool   `json:"read_only,omitempty"`

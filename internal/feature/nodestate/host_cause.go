@@ -22,6 +22,12 @@ func (e *Evidence) storage() *Storage { return cmp.Or(e.facts().Storage, &Storag
 
 func (e *Evidence) missingVolume() *Cause {
 	point := e.storage().MissingMount
+	if link := e.storage().DanglingLink; point == "" && link != "" {
+		return &Cause{
+			ID: "path-missing", Node: e.Node, File: link, Clause: "the target of the link " + link + " does not exist",
+			Fix: "Mount the volume that " + link + " leads to, or correct the link. Do not create an empty directory there.",
+		}
+	}
 	if point == "" {
 		return nil
 	}

@@ -31,6 +31,7 @@ type Status struct {
 	mayBeCutOff   bool
 	earlierCause  *Cause // of the failed start before one that an operator began
 	versionChange string
+	stalledFor    time.Duration // a start in progress has shown none for longer than usual
 }
 
 // Assess returns the status of each server of a cluster, nil where nothing is known. hasOthers says that members without evidence may be up.
@@ -95,7 +96,7 @@ func (c *cluster) explain(s *Status, e *Evidence) {
 	if good := e.Log.Served(); good != nil && good.Version != "" && attempt.Version != "" && good.Version != attempt.Version {
 		s.versionChange = "from " + good.Version + " to " + attempt.Version
 	}
-	if s.Cause.ID == UnknownCause || s.Cause.ID == unitCommandFailed && attempt.Reached == startlog.Launched {
+	if s.Cause.ID == UnknownCause {
 		s.Lines = lists.Map(attempt.Unusual, func(q startlog.Quote) string { return q.Message() })
 	}
 	if s.Cause.Clause == "" || s.Cause.Probable || len(s.Lines) > 0 {
@@ -114,6 +115,9 @@ func (c *cluster) explainStart(s *Status, e *Evidence) {
 		}
 		if s.Cause == nil && s.State == Waiting {
 			s.Cause = c.causeOfWait(e, last)
+		}
+		if s.Cause == nil && s.State == Starting {
+			c.explainStall(s, e)
 		}
 	}
 	if s.Cause != nil {

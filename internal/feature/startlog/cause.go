@@ -2,6 +2,7 @@ package startlog
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/lastwrite/lastwrite/internal/feature/catalogue"
@@ -29,7 +30,23 @@ func (a *Attempt) endingCause(clues []clue) (found *clue, probable bool) {
 	if isConsequence || a.EndedBy == Signal && a.WasUp {
 		return found, probable
 	}
-	return &clue{Quote: Quote{Text: line.Text, File: line.File, Offset: line.Offset, Time: line.Time, Answer: ending.page(a.Family)}}, false
+	page := ending.page(a.Family)
+	if a.isSymptom(line) {
+		page.Title, page.Cause, page.Fix = "The start ended when "+page.Cause, "", ""
+		page.Next = "Find the cause in the unit's journal, and remove it."
+	}
+	return &clue{Quote: Quote{Text: line.Text, File: line.File, Offset: line.Offset, Time: line.Time, Answer: page}}, false
+}
+
+// isSymptom reports whether systemd only reacted to a fault: a command failed with an error of its own, or a daemon that usually starts at once hung.
+func (a *Attempt) isSymptom(ending Line) bool {
+	switch ending.milestone {
+	case unitCommandFailed:
+		return a.Reached == Launched && slices.ContainsFunc(a.Unusual, func(q Quote) bool { return !strings.Contains(q.Text, " systemd[1]: ") })
+	case unitTimedOut:
+		return a.Family == "cowsql" && ending.Time.Sub(a.Start) > silenceGap
+	}
+	return false
 }
 
 // rootCause returns the line that best explains why the run ended or hangs, and whether it
@@ -43,6 +60,7 @@ func (a *Attempt) rootCause(clues []clue) (found *clue, probable bool) {
 	// A server survives some errors, such as a missing plugin: those of "Probable cause" yield to later ones.
 	failure := a.firstClue(clues,
 		func(c clue) bool { return isError(c) && c.isCertainCause() && (hasEnded || c.Answer.Stages != 0) },
+		func(c clue) bool { return isError(c) && c.Answer.IsFault && isDown },
 		func(c clue) bool {
 			return isSpecific(c) && (c.Answer.Stages != 0 || !c.Answer.Probable && isDown)
 		},

@@ -21,6 +21,9 @@ type clue struct {
 // variablePart matches process IDs, times, positions and UUIDs, but not error numbers.
 var variablePart = regexp.MustCompile(`[0-9][0-9a-f:.-]{3,}`)
 
+// stackFrame matches a line of the stack trace of a Go program.
+var stackFrame = regexp.MustCompile(`\.go:\d+ \+0x`)
+
 // messageShape returns what two occurrences of a message have in common.
 func messageShape(line string) string { return variablePart.ReplaceAllString(withoutPrefix(line), "#") }
 
@@ -73,7 +76,7 @@ func (a *Attempt) findClues(cache *catalogue.Cache, routine map[string]bool) (cl
 			c.level = Error
 		}
 		switch {
-		case page.Normal, isListing([]byte(line.Text)), c.Answer == nil && !hasHeader.MatchString(line.Text):
+		case page.Normal, isListing([]byte(line.Text)), c.level != Note && stackFrame.MatchString(line.Text), c.Answer == nil && !hasHeader.MatchString(line.Text):
 		case c.level == Note && page.Cause == "" && line.milestone != nonPrimaryView:
 		case page.Stages == 0 && len(routine) > 0 && routine[messageShape(line.Text)]: // a good start may have skipped a stage
 		default:
@@ -126,7 +129,7 @@ func (a *Attempt) findJoinFailures(clues []clue) {
 	const kept = 8
 	clues = slices.Clone(clues)
 	for i, c := range clues {
-		clues[i] = c.asDonorError()
+		clues[i] = c.asDonorError().asRefusal()
 	}
 	clues = slices.DeleteFunc(clues, func(c clue) bool { return c.index < a.servedAt || c.Answer == nil || c.Answer.Stages == 0 })
 	for end := len(a.lines); len(clues) > 0 && len(a.JoinFailures) < kept; {
@@ -137,7 +140,7 @@ func (a *Attempt) findJoinFailures(clues []clue) {
 		at, _ := slices.BinarySearchFunc(clues, start, func(c clue, index int) int { return c.index - index })
 		if first := a.firstClue(clues[at:], clue.isCertainCause); first != nil {
 			a.JoinFailures = append(a.JoinFailures, first.cause(false))
-			if end == len(a.lines) {
+			if end == len(a.lines) && first.Client() == "" { // that host may be no member
 				a.PeerCause = first.cause(false)
 			}
 			slices.Reverse(clues[at:]) // a refused handshake repeats without any request

@@ -20,3 +20,26 @@ func (c clue) asDonorError() clue {
 	c.Answer = &page
 	return c
 }
+
+// refusedClient matches the line with which Incus and LXD refuse a member: lxc/incus internal/server/cluster/tls.go, tlsCheckCert.
+var refusedClient = regexp.MustCompile(`Invalid client certificate .* from \[?([0-9a-f:.]+)\]?:\d+`)
+
+// asRefusal makes a refused certificate the cause of its owner's failure to join. That daemon logs nothing about it.
+func (c clue) asRefusal() clue {
+	if c.Answer == nil || !refusedClient.MatchString(c.Text) {
+		return c
+	}
+	page := *catalogue.ByID("certificate-rejected")
+	page.Stages, page.Probable, page.Cause = catalogue.Connecting, false, "the other members reject its server certificate"
+	page.Fix = "Restore the original server.crt and server.key of the rejected member, and check the clocks. If it was removed from the cluster, leave it stopped."
+	c.Answer = &page
+	return c
+}
+
+// Client returns the IP address of the host that a line refuses, "" if it names none.
+func (q *Quote) Client() string {
+	if match := refusedClient.FindStringSubmatch(q.Text); match != nil {
+		return match[1]
+	}
+	return ""
+}

@@ -22,7 +22,8 @@ import (
 // A Server identifies the server to look at.
 type Server struct {
 	Product string
-	Dir     string // its data directory, absolute and without links
+	Dir     string // its data directory, absolute
+	MovedTo string // the directory that the server is configured to use instead, if any
 	PIDs    []int  // of the processes that hold the directory
 }
 
@@ -63,6 +64,7 @@ func (m Machine) Read(ctx context.Context, s Server) (facts *nodestate.Facts, jo
 	all.Go(func() { r.readVersion(short) })
 	r.readStorage()
 	r.readAddresses()
+	r.readRoutes()
 	r.readProcesses(short, r.readUnit(short))
 	r.readHolds()
 	r.readContainerHolds()

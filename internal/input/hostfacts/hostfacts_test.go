@@ -92,3 +92,26 @@ func FuzzTCPTable(f *testing.F) {
 		}
 	})
 }
+
+func TestDanglingLinkToAnUnmountedVolume(t *testing.T) {
+	m := mockMachine("failed")
+	m.Root.(fstest.MapFS)["incus/database"] = &fstest.MapFile{Data: []byte("../mock/database"), Mode: fs.ModeSymlink}
+	facts, _ := m.Read(t.Context(), Server{Product: "incus", Dir: "/incus"})
+	assert.Equal(t, "/incus/database", facts.Storage.DanglingLink)
+	assert.Equal(t, "/mock", facts.Storage.MissingMount)
+}
+
+const routeTable = "Iface Destination Gateway Flags RefCnt Use Metric Mask\neth0 00000000 0A00000A 0003 0 0 0 00000000\n* 0A03030A 00000000 0205 0 0 0 FFFFFFFF\n"
+
+func TestRoutes(t *testing.T) {
+	assert.Equal(t, []nodestate.Route{{Prefix: "0.0.0.0/0"}, {Prefix: "10.3.3.10/32", Rejects: true}}, parseRoutes(routeTable).Routes)
+}
+
+func FuzzRoutes(f *testing.F) {
+	f.Add(routeTable)
+	f.Fuzz(func(t *testing.T, table string) {
+		for _, route := range parseRoutes(table).Routes {
+			assert.Contains(t, route.Prefix, "/")
+		}
+	})
+}
