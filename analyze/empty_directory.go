@@ -13,6 +13,11 @@ type serverDirectory interface{ IsServerDirectory() bool }
 // findCandidates returns the directories of a family in a source. An empty directory is a node
 // only on its own host: an empty copy may be a failed one.
 func findCandidates(sys System, src Source) ([]Candidate, error) {
+	if s, ok := src.(dataLessSource); ok {
+		if family, product := s.MissingData(); family == sys.Name() {
+			return []Candidate{{Dir: ".", Data: ".", Product: product, Layout: layoutNoData}}, nil
+		}
+	}
 	candidates, err := sys.Find(src.FS())
 	if err != nil || len(candidates) > 0 {
 		return candidates, err

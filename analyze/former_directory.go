@@ -1,6 +1,7 @@
 package analyze
 
 import (
+	"fmt"
 	"path"
 	"slices"
 
@@ -17,8 +18,64 @@ func (n *Node) Successor(nodes []*Node) *Node {
 	}
 	return lists.First(nodes, func(other *Node) bool {
 		facts := other.Observed.Facts
-		return isOfUnit(facts) && slices.Equal(facts.Addresses, own.Addresses) && facts.Storage.Path != own.Storage.Path && other.isConfiguredDirectory()
+		isOnSameHost := isOfUnit(facts) && slices.Equal(facts.Addresses, own.Addresses) && facts.Storage.Path != own.Storage.Path
+		return isOnSameHost && (facts.Storage.Path == own.Storage.ServerPath || other.isConfiguredDirectory())
 	})
+}
+
+// ServerDirectory returns the path that the host's server uses instead of n, whether or not it is among the nodes; "" if there is none.
+func (n *Node) ServerDirectory(nodes []*Node) string {
+	if next := n.Successor(nodes); next != nil {
+		return next.Observed.Facts.Storage.Path
+	}
+	if facts := n.Observed.Facts; facts != nil && facts.Storage != nil {
+		return facts.Storage.ServerPath
+	}
+	return ""
+}
+
+// withoutFormerDirectories withdraws the steps that start a server for a directory that it does not use: they would start other data.
+func (c *Cluster) withoutFormerDirectories() {
+	for _, n := range c.Nodes {
+		used := n.ServerDirectory(c.Nodes)
+		if used == "" {
+			continue
+		}
+		startsIt := func(p Plan) bool { return p.FateOf(n.Name) != "" && p.FateOf(n.Name) != FateUnused }
+		c.Plans = lists.Where(c.Plans, func(p Plan) bool {
+			return !startsIt(p) || !slices.ContainsFunc(c.Plans, func(q Plan) bool { return q.Base == p.Base && !startsIt(q) })
+		})
+		for i, p := range c.Plans {
+			if startsIt(p) {
+				c.Plans[i] = askWhichDirectory(&p, n, used)
+			}
+		}
+	}
+}
+
+func askWhichDirectory(p *Plan, n *Node, used string) Plan {
+	own := n.Observed.Facts.Storage.Path
+	task := fmt.Sprintf("If the current data is in %[1]s, make it available, and collect this host with --path %[1]s. "+
+		"To use %[2]s instead, stop the server and set that directory in its configuration. Then collect and analyze again.", used, own)
+	title := fmt.Sprintf("The data of %s is in %s, but its server is configured to use %s", n.Name, own, used)
+	if p.Base == n.Name {
+		title += ". The recovery would continue from " + own
+	}
+	ask := request(p, title, "a start would not use the data of "+n.Name)
+	ask.Commands = []Command{{Node: n.Name, Run: Task(task), Does: "choose the data directory"}}
+	ask.Never = []Command{{Why: "bootstrap any node, or start the server of " + n.Name + ", before the new analysis"}}
+	if p.Kind == Choose {
+		ask.Kind = Choose
+	}
+	return ask
+}
+
+// request returns a plan that takes the place of another one, changes nothing, and waits for more evidence.
+func request(p *Plan, title, doubt string) Plan {
+	return Plan{
+		ID: p.ID, Base: p.Base, Kind: Wait, Sought: true, Secondary: p.Secondary, Title: title, Unproven: doubt,
+		Warnings: []string{}, Loses: []Loss{}, Commands: []Command{}, Never: p.Never,
+	}
 }
 
 func isOfUnit(f *nodestate.Facts) bool {

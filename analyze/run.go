@@ -65,6 +65,7 @@ type run struct {
 	excerpts map[string][]*Excerpt // by family
 	nodes    map[string][]*Node    // by family
 	failures map[int][]UnreadFile  // by source: directories whose reading failed
+	dataLess []*Node
 	result   Result
 }
 
@@ -169,7 +170,9 @@ func (r *run) open() error {
 		if err != nil {
 			return err
 		}
-		if f.reading, err = f.system.Open(f.name, dir, f.candidate, r.options.of(f.system)); err != nil {
+		if f.hasNoData() {
+			f.reading = dataLessReading{f}
+		} else if f.reading, err = f.system.Open(f.name, dir, f.candidate, r.options.of(f.system)); err != nil {
 			return err
 		}
 		if err := f.recall(); err != nil {
@@ -211,7 +214,11 @@ func (r *run) read(ctx context.Context) error {
 			n.Input, n.Path, n.Dir, n.Host = f.source, where, f.candidate.Dir, r.options.Host
 			n.Observed, n.Bundled = r.observe(f), f.stored != nil
 			n.Running = n.Observed.IsUp()
-			r.nodes[f.system.Name()] = append(r.nodes[f.system.Name()], n)
+			if f.hasNoData() {
+				r.dataLess = append(r.dataLess, n)
+			} else {
+				r.nodes[f.system.Name()] = append(r.nodes[f.system.Name()], n)
+			}
 			r.result.Read = append(r.result.Read, ReadNode{f.system.Name(), f.candidate, f.reading, n})
 		}
 	}
@@ -244,9 +251,11 @@ func (r *run) judge(ctx context.Context) error {
 		}
 		r.result.Clusters = slices.Concat(r.result.Clusters, partial, clusters)
 	}
+	r.addDataLessNodes()
 	unread := r.unreadPlaces()
 	for i := range r.result.Clusters {
 		c := &r.result.Clusters[i]
+		c.withoutFormerDirectories()
 		c.withoutNewer()
 		c.withoutUnread(unread)
 		c.diagnoseStarts()

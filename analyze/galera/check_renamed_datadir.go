@@ -8,9 +8,9 @@ import (
 
 // checkRenamedDatadir reports a data directory under a name that the server does not use.
 func checkRenamedDatadir(g *comparison, m *model) (found check.Problems) {
-	if next := m.Node.Successor(nodesOf(g.nodes)); next != nil {
+	if used := m.Node.ServerDirectory(nodesOf(g.nodes)); used != "" {
 		return check.Problems{check.New("LWG070", m.name(), m.anything(),
-			"The server of this host uses %s, which is %s. To start it on this directory, change datadir first.", next.Observed.Facts.Storage.Path, next.Name)}
+			"The server of this host uses %s. To start it on this directory, change datadir first.", used).With(check.Demoted)}
 	}
 	from := m.aside()
 	if from == "" {

@@ -107,3 +107,10 @@ func TestWaitingNodeGetsAConnectionTest(t *testing.T) {
 	assert.Equal(t, "n3", step.Node)
 	assert.Contains(t, step.Run, "for p in n1/4567 fd00::2/5567;")
 }
+
+func TestFormerDataDirectoryLosesATie(t *testing.T) {
+	n := crashedTogether(t)[1:]
+	n[0].Node.Observed.Facts, n[1].Node.Observed.Facts = hostFacts("10.0.0.2", "/var/lib/mysql"), hostFacts("10.0.0.2", "/srv/mysql")
+	n[0].Node.Observed.Facts.Storage.ServerPath = "/srv/mysql"
+	assert.Equal(t, "n3", judged(t, analyze.Options{}, n...)[0].Verdict.Recommended)
+}

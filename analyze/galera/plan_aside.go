@@ -14,7 +14,7 @@ import (
 func (g *group) givesWay(m, w *model) bool {
 	others := g.besides(m)
 	switch {
-	case m != w && m.Node.Successor(nodesOf(g.nodes)) != nil:
+	case m != w && g.hasSuccessor(m):
 		return true
 	case len(others) == 0 || m == w:
 		return false
@@ -48,3 +48,5 @@ func (g *group) broughtBack(actions []nodeAction) []recovery.Action {
 	}
 	return out
 }
+
+func (g *group) hasSuccessor(m *model) bool { return m.Node.Successor(nodesOf(g.nodes)) != nil }

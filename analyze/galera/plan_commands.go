@@ -137,7 +137,7 @@ func (g *group) stopping() []recovery.Action {
 	var hosts []*recovery.Host
 	var disks []recovery.Action
 	for _, m := range g.nodes {
-		if m.aside() != "" && len(g.besides(m)) > 0 {
+		if m.aside() != "" && len(g.besides(m)) > 0 || g.hasSuccessor(m) {
 			continue // of the same host
 		}
 		h := m.host()
@@ -234,7 +234,7 @@ func (g *group) traps(w *model) []analyze.Command {
 			starts = append(starts, recovery.Action{Op: recovery.Start, Host: m.host(), Within: "before you edit its option file",
 				Why: "the server would bootstrap a new cluster"})
 		}
-		if m.aside() != "" && g.givesWay(m, w) {
+		if m.aside() != "" && g.givesWay(m, w) || g.hasSuccessor(m) {
 			continue // no start takes it
 		}
 		if o := m.Node.Start; m == w || o.Outcome != analyze.Clean && o.Outcome != analyze.Discards && o.Error != notSafe {

@@ -200,3 +200,15 @@ func (System) Parts(host fs.FS, data string) []string {
 	}
 	return out
 }
+
+// ConfiguredDirectory implements analyze.Configurable.
+func (System) ConfiguredDirectory(machine fs.FS) (dir, product string) {
+	l := readLayout(machine, "var/lib/mysql", mariaDB)
+	switch {
+	case len(l.Server.ClusterAddress.V.Members) == 0:
+		return "", ""
+	case !l.Server.WsrepOn.Set: // MariaDB replicates only with it
+		return l.hostData(), percona
+	}
+	return l.hostData(), mariaDB
+}

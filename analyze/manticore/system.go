@@ -103,18 +103,27 @@ func hostRoot(fsys fs.FS, name string) (root, data string) {
 
 // Parts implements analyze.Scattered: the configuration and the log of the packages, and
 // the shared memory file with the position of a server that crashed.
-func (System) Parts(machine fs.FS, data string) []string {
+func (s System) Parts(machine fs.FS, data string) []string {
+	dir, _ := s.ConfiguredDirectory(machine)
+	if path.Clean(dir) != "/"+data {
+		return nil // a copy, or the directory of another server
+	}
+	parts := []string{packagedConf, packagedLog, "dev/shm/" + manticore.SharedMemoryName(dir)}
+	return slices.DeleteFunc(parts, func(name string) bool { return !hasFile(machine, name) })
+}
+
+// ConfiguredDirectory implements analyze.Configurable.
+func (System) ConfiguredDirectory(machine fs.FS) (dir, product string) {
 	f, err := machine.Open(packagedConf)
 	if err != nil {
-		return nil
+		return "", ""
 	}
 	defer f.Close()
 	conf, err := manticore.ReadServerConf(f, packagedConf)
-	if err != nil || path.Clean(conf.DataDir.Value) != "/"+data {
-		return nil // a copy, or the directory of another server
+	if err != nil {
+		return "", ""
 	}
-	parts := []string{packagedConf, packagedLog, "dev/shm/" + manticore.SharedMemoryName(conf.DataDir.Value)}
-	return slices.DeleteFunc(parts, func(name string) bool { return !hasFile(machine, name) })
+	return conf.DataDir.Value, "manticore"
 }
 
 // Servers returns the releases of searchd since which a start is another.

@@ -60,6 +60,15 @@ func (System) Find(fsys fs.FS) ([]analyze.Candidate, error) {
 	return out, err
 }
 
+// ConfiguredDirectory implements analyze.Configurable.
+func (System) ConfiguredDirectory(machine fs.FS) (dir, product string) {
+	m := &model{FS: machine, Data: "etc"}
+	if m.configure(); !m.Conf.WeSQL.ClusterInfo.Set {
+		return "", ""
+	}
+	return m.Conf.DataDir.V, "wesql"
+}
+
 // join takes a directory that holds log files only, and the data directory
 // without a log that is nearest to it, for one node, if nothing else is below
 // what both are in.

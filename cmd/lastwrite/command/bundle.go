@@ -25,7 +25,7 @@ type bundleOptions struct {
 }
 
 func newBundle(env Env) *cobra.Command {
-	o := &bundleOptions{}
+	o := &bundleOptions{inputOptions: inputOptions{makesBundle: true}}
 	cmd := &cobra.Command{
 		Use:   "bundle [NAME=]PATH... -o FILE.tar.zst",
 		Short: "Write a small diagnostic bundle (metadata only, not a backup)",

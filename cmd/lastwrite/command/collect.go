@@ -162,7 +162,7 @@ func runCollect(ctx context.Context, env Env, o *collectOptions) error {
 	}
 	var missing []string
 	for _, c := range a.result.Clusters {
-		missing = append(missing, c.Verdict.Missing...)
+		missing = append(missing, lists.Where(c.Verdict.Missing, func(name string) bool { return a.node(name) == nil })...)
 	}
 	if names, flags := manifest.Uncollected(missing); len(names) > 0 {
 		fmt.Fprintln(env.Stdout)
@@ -202,7 +202,7 @@ func printCollected(w io.Writer, r collect.Record) {
 
 // readOnHost is a collect.Reader. It does what "bundle --live-ok NAME=DIR" does.
 func (env Env) readOnHost(ctx context.Context, name, dir string, container *collect.Container) (*collect.Evidence, error) {
-	a, err := analyse(ctx, env, []argument{{name, dir}}, &inputOptions{LiveOK: true, Quiet: true, onHost: true, container: container})
+	a, err := analyse(ctx, env, []argument{{name, dir}}, &inputOptions{LiveOK: true, Quiet: true, onHost: true, makesBundle: true, container: container})
 	if err != nil {
 		return nil, err
 	}

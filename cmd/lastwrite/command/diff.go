@@ -153,6 +153,9 @@ func (a *analysis) compare(ctx context.Context, env Env, nodes [2]*analyze.Node,
 	if x.System != y.System {
 		return nil, usage("%s is a %s node and %s is a %s node: they cannot be compared", x.Name, x.System, y.Name, y.System)
 	}
+	if n := lists.First(nodes[:], func(n *analyze.Node) bool { return n.Model == nil }); n != nil {
+		return nil, usage("%s has no data to compare", n.Name)
+	}
 	_, rebuilds := cowsql.ViewOf(x)
 	if o.Tables && !rebuilds {
 		return a.compareTables(ctx, env, nodes, o)

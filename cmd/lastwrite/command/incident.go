@@ -63,7 +63,8 @@ func (a *analysis) comparisonWith(ctx context.Context, outage *analysis) inciden
 	}
 	return func(before, now string) *analyze.Section {
 		x, y := find(outage.result.Read, before, 0), find(a.result.Read, now, len(outage.result.Read))
-		if x == nil || y == nil || x.System != y.System {
+		hasData := func(n *analyze.Node) bool { return n != nil && n.Model != nil }
+		if !hasData(x) || !hasData(y) || x.System != y.System {
 			return nil
 		}
 		family := lists.First(systems.All(), func(s analyze.System) bool { return s.Name() == x.System })

@@ -47,6 +47,7 @@ type inputOptions struct {
 	Custody    bool // say when and with what was read, and hash it again
 
 	printsSteps bool // each node stands for a host of its own
+	makesBundle bool // a server's directory without a database is a node too
 	showsChoice bool // Choose also selects the plan of the answer
 
 	noDigests bool               // the command neither prints nor stores digests of the files that it analyzes
@@ -128,6 +129,8 @@ type input struct {
 	unread []unreadArchive // inside it
 
 	container *collect.Container // as in inputOptions
+
+	withoutData collect.Place // see openWithoutData
 
 	data   *source.Tree // the files of a collected bundle, once they were opened
 	stored *storedInput // of a bundle; the tree lists its files then

@@ -4,12 +4,12 @@ import (
 	"context"
 	"errors"
 	"io/fs"
-	"path"
+	"os"
 	"path/filepath"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/internal/input/collect"
 	"github.com/lastwrite/lastwrite/internal/input/hostfacts"
 	"github.com/lastwrite/lastwrite/internal/input/hostlog"
 	"github.com/lastwrite/lastwrite/internal/input/source"
@@ -18,23 +18,22 @@ import (
 // Observe implements analyze.ObservingSource. The logs of the machine belong to a directory
 // only if it is the server's own, and not a copy.
 func (in *input) Observe(dir, product string, logs []string) (h analyze.Host) {
-	if in.tree.Kind() != source.Directory {
+	if in.tree.Kind() != source.Directory && in.withoutData.Family == "" {
 		return h
 	}
 	h.Running, h.Opened = in.tree.HeldByServer(dir)
 	h.Starting = h.Running && in.tree.IsRecoveringPosition(dir)
 	if in.container != nil {
 		h = in.container.Observe(h)
+		h.Facts.Transfer = in.container.SampleTransfer(os.DirFS(in.Path()))
 		if storage, err := hostfacts.StatStorage(filepath.Join(in.Path(), filepath.FromSlash(dir))); err == nil {
 			storage.ReadOnly = in.container.IsReadOnly // the helper's own mount always is
 			h.Facts.Storage = storage
 		}
 		return h
 	}
-	root, data, ok := in.env.onMachine(filepath.Join(in.Path(), filepath.FromSlash(dir)))
-	usual := recovery.NewHost("", product, "", "", "")
-	isUsualPath := strings.HasPrefix("/"+data+"/", path.Clean(usual.Data)+"/")
-	if !ok || !isUsualPath && !in.tree.HasHostParts() {
+	root, data, ok := in.env.belowRoot(filepath.Join(in.Path(), filepath.FromSlash(dir)))
+	if !ok || !in.tree.HasHostParts() && !collect.IsServerPlace(os.DirFS(root), data) {
 		return h
 	}
 	h.Stopped, h.Logs = !h.Running, map[string][]byte{}
@@ -42,8 +41,13 @@ func (in *input) Observe(dir, product string, logs []string) (h analyze.Host) {
 		server := hostfacts.Server{Product: product, Dir: "/" + data}
 		if h.Running {
 			server.PIDs = in.tree.Holders(dir)
+		} else if !in.tree.HasHostParts() {
+			server.MovedTo = collect.MovedTo(os.DirFS(root), data, product)
 		}
 		h.Facts, h.Logs[analyze.JournalLog] = hostfacts.Local().Read(context.Background(), server)
+		if unit := h.Facts.Manager; unit != nil && unit.State == nodestate.Active && in.withoutData.Family != "" {
+			h.Stopped = false // it runs on another directory
+		}
 	}
 	for _, name := range logs {
 		var err error
@@ -52,4 +56,33 @@ func (in *input) Observe(dir, product string, logs []string) (h analyze.Host) {
 		}
 	}
 	return h
+}
+
+// belowRoot is like onMachine, but keeps the links in the path, so the directory need not exist.
+func (env Env) belowRoot(dir string) (root, below string, ok bool) {
+	absolute, err := filepath.Abs(dir)
+	if err == nil {
+		below, err = filepath.Rel(env.Root, absolute)
+	}
+	if err != nil || below == "." || !filepath.IsLocal(below) {
+		return env.onMachine(dir)
+	}
+	return env.Root, filepath.ToSlash(below), true
+}
+
+// openWithoutData returns an input without files for a server's directory that holds no database, and nil for any other path.
+func openWithoutData(env Env, arg argument, o *inputOptions) *input {
+	if !o.makesBundle || o.container != nil || env.Root == "" {
+		return nil
+	}
+	place, ok := collect.WithoutData(env.Root, arg.path)
+	if !ok {
+		return nil
+	}
+	return &input{env: env, name: arg.name, tree: source.List(arg.path, nil, nil, fs.ErrNotExist), withoutData: place}
+}
+
+// MissingData names the server of an input from openWithoutData.
+func (in *input) MissingData() (family, product string) {
+	return in.withoutData.Family, in.withoutData.Product
 }

@@ -27,6 +27,9 @@ const pipedName = "stdin"
 // openArgument opens one path of the command line, and the archives and bundles inside it.
 // The inputs that were opened before an error come back with it.
 func openArgument(ctx context.Context, env Env, arg argument, label string, o *inputOptions) ([]*input, error) {
+	if in := openWithoutData(env, arg, o); in != nil {
+		return []*input{in}, nil
+	}
 	var tree *source.Tree
 	var stored []*input
 	var err error

@@ -150,10 +150,17 @@ func (a *agent) findDataDirs() (dirs []string, err error) {
 			seen, empty = append(seen, info), append(empty, dir)
 		}
 	}
-	if len(dirs) == 0 { // beside a node, an empty directory is the leftover of a package
-		return empty, nil
+	if len(dirs) > 0 { // beside a node, an empty directory is the leftover of a package
+		return dirs, nil
 	}
-	return dirs, nil
+	if len(empty) == 0 && a.Container == nil {
+		for _, dir := range places {
+			if _, ok := WithoutData(a.root, dir); ok {
+				return []string{dir}, nil
+			}
+		}
+	}
+	return empty, nil
 }
 
 // accessDenied names the way to read a directory that this user cannot.

@@ -14,15 +14,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/systems"
 )
 
-// usualDataDirs are the places of the packages, snaps and container engines, as patterns.
-var usualDataDirs = []string{
-	"var/lib/mysql", "var/lib/manticore", "var/lib/wesql", "var/lib/incus", "var/lib/lxd", "var/lib/juju",
-	"var/lib/rancher/k3s/server/db/state.dqlite",
-	"var/snap/lxd/common/lxd", "var/snap/microk8s/current/var/kubernetes/backend",
-	"var/snap/k8s/common/var/lib/k8s-dqlite", "var/snap/k8s/common/var/lib/k8sd/state",
-	"var/snap/microcloud/common/state", "var/snap/microceph/common/state", "var/snap/microovn/common/state",
-}
-
 // optionFiles may name another data directory.
 var optionFiles = []string{"etc/my.cnf", "etc/my.cnf.d/*.cnf", "etc/mysql/*.cnf", "etc/mysql/*/*.cnf", "etc/manticoresearch/manticore.conf"}
 
@@ -48,7 +39,9 @@ func searchPlaces(machine fs.FS) (dirs []string) {
 			}
 		}
 	}
-	dirs = append(dirs, usualDataDirs...)
+	for _, p := range slices.Concat(configuredPlaces(machine), usualPlaces) {
+		dirs = append(dirs, p.Dir)
+	}
 	for _, engine := range []Transport{Docker, Podman} {
 		volumes, _ := fs.Glob(machine, volumeRoots[engine]+"/*/_data")
 		dirs = append(dirs, volumes...)

@@ -1,0 +1,77 @@
+package analyze
+
+import (
+	"context"
+	"fmt"
+	"io/fs"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/parse"
+)
+
+// A Configurable system reads the place of its data from the configuration files of a machine.
+type Configurable interface {
+	// ConfiguredDirectory returns the absolute path of the data directory, which need not exist; "" if no server of the family is configured.
+	ConfiguredDirectory(machine fs.FS) (dir, product string)
+}
+
+// A dataLessSource stands for a data directory of this machine that holds no database: it is empty, not mounted or behind a dangling link.
+type dataLessSource interface {
+	MissingData() (family, product string)
+}
+
+// layoutNoData is the Candidate.Layout of such a directory in every family. The family does not see that
+// node, so it treats the member as not provided, and never as one that lost its data.
+const layoutNoData = "no-data"
+
+func (f *found) hasNoData() bool { return f.candidate.Layout == layoutNoData }
+
+// A dataLessReading reads no files. The evidence is the Observation.
+type dataLessReading struct{ node *found }
+
+func (dataLessReading) Take(string) Take                 { return nil }
+func (dataLessReading) Evidence(func(string) string) any { return struct{}{} }
+func (dataLessReading) Missing() []string                { return nil }
+func (dataLessReading) Recall([]byte) error              { return nil }
+
+func (r dataLessReading) Finish(context.Context) (*Node, error) {
+	return &Node{
+		Name: r.node.name, System: r.node.system.Name(), Product: r.node.candidate.Product, Member: "unknown", Empty: true,
+		Position: Position{Bound: None}, Start: Start{Outcome: Unknown, Why: "no database was found"},
+	}, nil
+}
+
+// addDataLessNodes adds each such node to the first cluster of its family, preferably of its product.
+func (r *run) addDataLessNodes() {
+	for _, n := range r.dataLess {
+		at := slices.IndexFunc(r.result.Clusters, func(c Cluster) bool { return c.Product == n.Product })
+		if at < 0 {
+			at = slices.IndexFunc(r.result.Clusters, func(c Cluster) bool { return c.System == n.System })
+		}
+		if at < 0 {
+			at = len(r.result.Clusters)
+			r.result.Clusters = append(r.result.Clusters, Cluster{System: n.System, Product: n.Product, Verdict: Verdict{Reason: "no database was found"}})
+		} else if slices.Contains(r.options.Lost, n.Name) {
+			continue
+		}
+		r.result.Clusters[at].addDataLessNode(n)
+	}
+}
+
+func (c *Cluster) addDataLessNode(n *Node) {
+	up := lists.Map(lists.Where(c.Nodes, func(n *Node) bool { return n.Observed.IsUp() }), func(n *Node) string { return n.Name })
+	c.Nodes = append(c.Nodes, n)
+	c.Never = append(c.Never, Command{Why: "start " + n.Name + " without its data: it may create a new, empty database"})
+	c.addLead("LWX014", fmt.Sprintf("No database was found in %s on %s.", n.Path, n.Name), "", Quote(n.Name, parse.Span{File: "."}, n.Path))
+	c.Findings[len(c.Findings)-1].Impact.Harmless = "the member counts as not provided"
+	for i := range c.Plans {
+		p := &c.Plans[i]
+		p.Proof.Discarded = append(p.Proof.Discarded, n.Name)
+		if isIdle := len(p.Commands) == 0 && p.Kind != Wait; isIdle && len(up) > 0 {
+			*p = request(p, "Leave "+prose.Join(up)+" running", "the data of "+n.Name+" was not found")
+			p.Commands = []Command{{Run: Task("Once the data is back in its place, collect and analyze again. If it is elsewhere, add --path DIR.")}}
+		}
+	}
+}
