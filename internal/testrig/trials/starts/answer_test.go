@@ -22,7 +22,7 @@ type answer struct {
 			Name   string
 			Status nodeStatus
 		}
-		Plans []struct{ Commands []command }
+		Answer struct{ Now, Then []command }
 	}
 }
 
@@ -50,12 +50,10 @@ func (a *answer) status(node string) nodeStatus {
 	return nodeStatus{}
 }
 
-// commands returns the commands of each cluster's first plan.
+// commands returns the steps on the screen.
 func (a *answer) commands() (commands []command) {
 	for _, c := range a.Clusters {
-		if len(c.Plans) > 0 {
-			commands = append(commands, c.Plans[0].Commands...)
-		}
+		commands = slices.Concat(commands, c.Answer.Now, c.Answer.Then)
 	}
 	return commands
 }

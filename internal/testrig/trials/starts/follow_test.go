@@ -4,11 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 )
 
@@ -16,7 +21,7 @@ var errOutdated = errors.New("a step asks for a new analysis")
 
 func (c command) isTask() bool { return (&analyze.Command{Run: c.Run}).Task() != "" }
 
-// follow types the commands of the first plan, and removes the cause where the plan leaves that to the operator.
+// follow types the steps, and removes the cause where the plan leaves that to the operator.
 // The victim must rejoin, and the other servers must keep running.
 func (tr *trial) follow(a *answer, f fault, removeCause func()) error {
 	tr.onPeers("systemctl show -p MainPID $unit >/run/server-before")
@@ -42,8 +47,19 @@ func (tr *trial) follow(a *answer, f fault, removeCause func()) error {
 // typeCommands stops at the first command that fails.
 func (tr *trial) typeCommands(a *answer, removeCause func()) error {
 	for _, c := range a.commands() {
-		if c.isTask() {
-			removeCause()
+		switch {
+		case c.Run == recovery.SendPlan().Run:
+			tr.sendPlan()
+			continue
+		case c.isTask():
+			if removeCause(); strings.Contains(c.Run, "collect and analyze again") {
+				return errOutdated
+			}
+			continue
+		case c.Node == "" && strings.HasPrefix(c.Run, "lastwrite "):
+			if out, status := tr.lastwrite(strings.Fields(c.Run)[1:]...); status > 1 {
+				return fmt.Errorf("%s: exit status %d\n%s", c.Run, status, out)
+			}
 			continue
 		}
 		hosts := []*testhost.Host{tr.victim()}
@@ -67,4 +83,15 @@ func (tr *trial) typeCommands(a *answer, removeCause func()) error {
 		}
 	}
 	return nil
+}
+
+// sendPlan copies PLAN.json and the program to the victim.
+func (tr *trial) sendPlan() {
+	for from, to := range map[string]string{filepath.Join(tr.dir, "PLAN.json"): "PLAN.json", tr.program: "/usr/bin/lastwrite"} {
+		file, err := os.Open(from)
+		require.NoError(tr, err)
+		install := tr.victim().Command(tr.Context(), "rm -rf OUT && cat >"+to+" && chmod 755 "+to)
+		install.Stdin = file
+		require.NoError(tr, errors.Join(install.Run(), file.Close()))
+	}
 }

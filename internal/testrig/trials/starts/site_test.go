@@ -149,6 +149,7 @@ func (tr *trial) collect(name string) *answer {
 	a.screen, a.exitStatus = tr.lastwrite("collect", "--ssh", strings.Join(hosts, ","), "--out", out)
 	journal, err := tr.victim().Output(tr.Context(), "journalctl --no-pager -o short-iso -n 2000 -u "+tr.unit)
 	require.NoError(tr, errors.Join(err, os.WriteFile(out+".journal", []byte(journal+"\n"), 0o644), os.WriteFile(out+".txt", []byte(a.screen), 0o644)))
+	a.screen = strings.ReplaceAll(a.screen, tr.dir, "DIR") // its name would pass for evidence
 	report, _ := tr.lastwrite("analyze", "-o", "json", out)
 	require.NoError(tr, json.Unmarshal([]byte(report), a), a.screen)
 	return a
@@ -156,7 +157,7 @@ func (tr *trial) collect(name string) *answer {
 
 func (tr *trial) lastwrite(args ...string) (stdout string, exitStatus int) {
 	cmd := exec.CommandContext(tr.Context(), tr.program, args...)
-	cmd.Env = append(os.Environ(), "PATH="+tr.writeSSH()+":"+os.Getenv("PATH"))
+	cmd.Dir, cmd.Env = tr.dir, append(os.Environ(), "PATH="+tr.writeSSH()+":"+os.Getenv("PATH"))
 	out, err := cmd.Output()
 	require.NotNil(tr, cmd.ProcessState, "%v", err)
 	if exit := new(exec.ExitError); errors.As(err, &exit) && exit.ExitCode() > 2 {

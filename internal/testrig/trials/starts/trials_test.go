@@ -26,7 +26,7 @@ import (
 var (
 	isEnabled    = flag.Bool("starts", false, "run the trials")
 	seed         = flag.Uint64("seed", 1, "seed of the order of the causes and of the times of collection")
-	keep         = flag.String("keep", "", "directory for collections, screens and journals (default: a new temporary directory)")
+	keep         = flag.String("keep", "", "absolute path of the directory for collections, screens and journals (default: a new temporary directory)")
 	programPath  = flag.String("program", "", "absolute path of a static lastwrite to test (default: build one)")
 	isInjectOnly = flag.Bool("inject-only", false, "only check that each cause keeps the server from starting")
 )
