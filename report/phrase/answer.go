@@ -50,7 +50,7 @@ func Forbidden(c *analyze.Command) string {
 	switch {
 	case out == "" && c.Node == "":
 		return c.Why + "."
-	case out == "", c.Remote && c.Task() == "" && server(*c) == analyze.Starts: // one kubectl command starts all pods
+	case out == "", isIndirectStart(c):
 		out = "start " + anyOf(c.Node)
 	case c.Node != "":
 		out += " on " + anyOf(c.Node)
@@ -63,6 +63,12 @@ func Forbidden(c *analyze.Command) string {
 		out += ": " + c.Why
 	}
 	return out + "."
+}
+
+// isIndirectStart reports whether a start is better named than quoted: one kubectl command starts
+// all pods, and the start of a container is a compound command that checks it first.
+func isIndirectStart(c *analyze.Command) bool {
+	return c.Task() == "" && server(*c) == analyze.Starts && (c.Remote || strings.ContainsAny(c.Run, ";|&"))
 }
 
 // inSentence quotes a command of several words, so that it does not run into the text around it.
