@@ -159,7 +159,7 @@ func (d *desk) recoverFrom(o collectedOutage, dir string) {
 		require.Equal(d, 0, status)
 	}
 	d.Logf("from dead to confirmed: %s", (took + time.Since(begin)).Round(time.Second))
-	assert.Contains(d, out, "Incident summary")
+	assert.Regexp(d, `Incident summary:\n.*(Cluster "|cluster of ).* Decision: .* Final state of .*(:\d+\.|entry \d+ or later)`, out)
 	if o.script != "" {
 		assert.Contains(d, d.run("on", d.machines[0], "cat "+deskDir+"/"+dir+".sh"), o.script)
 	}

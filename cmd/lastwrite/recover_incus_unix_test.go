@@ -53,6 +53,7 @@ func TestIncusSurvivor(t *testing.T) {
 	h.env = nil
 	said := h.runBeside(0, "--yes")
 	assert.Contains(t, said, "Confirmed on server1: its database has a leader")
+	assert.Regexp(t, `\nIncus cluster of server1: .* Final state of server1: .* entry [1-9]\d* or later\.\n`, said)
 	assert.Contains(t, said, "NOT done on server2, server3")
 	assert.Empty(t, h.calls(), "no query wakes the stopped daemon through its socket")
 }

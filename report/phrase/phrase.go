@@ -21,11 +21,16 @@ var products = map[string]string{
 	"k8s-dqlite": "Kubernetes (k8s-dqlite)", "k8sd": "Kubernetes (k8sd)", "juju": "Juju",
 }
 
+// Product returns the name of the product that a cluster runs.
+func Product(c *analyze.Cluster) string {
+	kinds := strings.Split(cmp.Or(c.Product, c.System), ", ")
+	return strings.Join(lists.Map(kinds, func(kind string) string { return cmp.Or(products[kind], kind) }), ", ")
+}
+
 // Cluster returns the title of a cluster: what it is, and how many of its nodes were analyzed. The ID is
 // only told where there is more than one.
 func Cluster(c *analyze.Cluster, several bool) string {
-	kinds := strings.Split(cmp.Or(c.Product, c.System), ", ")
-	title := strings.Join(lists.Map(kinds, func(kind string) string { return cmp.Or(products[kind], kind) }), ", ") + " cluster"
+	title := Product(c) + " cluster"
 	if c.Name != "" {
 		title += ` "` + c.Name + `"`
 	}

@@ -110,13 +110,15 @@ show_checksums() {
 		[ "$protocol" = galera ] || continue
 		observe
 		position_before=$position
+		start_progress
 		statements=$(limited 600 "$ask_sql" "SELECT CONCAT('CHECKSUM TABLE \`', REPLACE(table_schema, '\`', '\`\`'), '\`.\`', REPLACE(table_name, '\`', '\`\`'), '\`')
 FROM information_schema.tables WHERE engine = 'InnoDB' AND table_schema NOT IN ('mysql', 'sys') ORDER BY table_schema, table_name") ||
 			stop 1 "The tables of $self could not be listed."
 		sums=$(say "$statements" | while IFS= read -r statement; do
 			[ -z "$statement" ] || limited 86400 "$ask_sql" "$statement" || exit 1
 		done) || stop 1 "The checksums of $self could not be computed."
-		if [ -n "$state" ]; then say "$sums" >"$state/checksums-$member"; fi
+		end_progress
+		say "$sums" >"$state/checksums-$member"
 		observe
 		if [ "$position" != "$position_before" ]; then position="$position_before-$position"; fi
 		say "Checksum of $(say "$sums" | grep -c .) tables on $self at seqno $position: $(say "$sums" | sha256sum | cut -c 1-16)"

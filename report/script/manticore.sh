@@ -56,15 +56,20 @@ content_digest() {
 	if [ "$position" = "$read_at" ]; then say "seqno $read_at:$digests"; else say 'changing'; fi
 }
 
+show_content() {
+	start_progress
+	content=$(content_digest) || stop 1 "NOT confirmed: the tables of $self could not be read. $content"
+	end_progress
+	[ -z "$content" ] || say "Content of $self: $content" | tee -a "$state/contents"
+}
+
 # describe_bystanders adds the tables of the nodes that kept running: those that joined must equal them.
 describe_bystanders() {
 	for member in $me; do
 		is_in "$member" "$bystanders" || continue
 		locate "$member"
 		observe
-		[ "$seen" = serving ] || continue
-		content=$(content_digest) || stop 1 "NOT confirmed: the tables of $self could not be read. $content"
-		[ -z "$content" ] || say "Content of $self: $content" | tee -a "$state/contents"
+		if [ "$seen" = serving ]; then show_content; fi
 	done
 }
 

@@ -194,7 +194,8 @@ everywhere() {
 	compare_checksums #[galera_hosts]
 	say "" "All steps are done on all hosts."
 	remind_of_holds "$unwatched" #[bystanders]
-	show_incident "$(sed -n 's/^Confirmed on [^ ]*: //p' "$scratch/output" | tail -n 1)"
+	confirmed=$(grep -F "Confirmed on $(called "$base"): " "$scratch/output" || grep '^Confirmed on ' "$scratch/output" | tail -n 1)
+	show_incident "${confirmed#Confirmed on }"
 	say "" "$lost_warning" #[lost_warning]
 #[if lost_nodes]
 	[ -z "$unreached" ] || say "NOT done on $(called "$unreached"), which had no target. If such a host comes back, run this there first:" \

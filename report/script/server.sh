@@ -118,14 +118,19 @@ pause() {
 	if [ $elapsed -gt $waited ]; then waited=$elapsed; fi # a query may have taken long
 }
 
-# report_progress runs beside a command that may take long.
+# start_progress [LIMIT] shows progress until end_progress. After LIMIT seconds it ends the script.
+start_progress() {
+	report_progress "${1:-0}" &
+	reporter=$!
+}
+
 report_progress() {
 	exec 9<&- # it changes nothing, so the next run need not wait for it
 	seconds=0
 	while command -p sleep 1 >/dev/null 2>&1 && kill -0 $$ 2>/dev/null; do
 		seconds=$((seconds + 1))
 		if [ $((seconds % 20)) -eq 10 ]; then say "   running for $seconds s$(latest_log_line)"; fi
-		if [ $seconds -eq 3600 ] && ! is_in "$how" 'edits moves'; then kill -s ALRM $$; fi
+		if [ $seconds -eq "$1" ]; then kill -s ALRM $$; fi
 	done
 }
 
@@ -178,8 +183,9 @@ confirm() {
 If a state transfer is still running, run this script again to keep waiting."
 		pause
 	done
+	reason=$reason$(raft_position) #[raft_log]
+	[ -z "${cluster_tables:-}" ] || reason="$reason; $expected_cluster is at seqno $position" #[manticore]
 	say "" "Confirmed on $self: $reason."
 	note "confirmed on $self: $reason"
-	content=$(content_digest) || stop 1 "NOT confirmed: the tables of $self could not be read. $content" #[manticore]
-	[ -z "$content" ] || say "Content of $self: $content" | tee -a "$state/contents" #[manticore]
+	show_content #[manticore]
 }

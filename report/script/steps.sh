@@ -100,8 +100,7 @@ perform() {
 	record "$run/begun" ''
 	note "\$ $command"
 	flush_notes
-	report_progress &
-	reporter=$!
+	case $how in edits | moves) start_progress ;; *) start_progress 3600 ;; esac
 	run_command "$@"
 	status=$?
 	end_progress
@@ -227,7 +226,7 @@ conclude() {
 	show_remaining_steps #[hosts]
 	if [ $partial = no ] && [ -z "$earlier$queued" ]; then
 		if [ -f "$state/edited" ] && [ ! -f "$state/cleaned" ]; then say "When the data has been checked, delete the kept originals:  $again cleanup"; fi #[edits]
-		[ "$seen" = unknown ] || [ -z "$launched" ] || show_incident "$reason."
+		[ "$seen" = unknown ] || [ -z "$launched" ] || show_incident "$self: $reason."
 	fi
 	say "" "$lost_warning" #[lost_warning]
 }
@@ -239,5 +238,5 @@ show_incident() {
 	if [ "$down_since" -gt 0 ] && minutes=$((($(date +%s) - down_since + 59) / 60)) && [ "$minutes" -gt 0 ]; then
 		duration=", $((minutes / 60)) h $((minutes % 60)) min after the last node went down"
 	fi
-	say "" "Incident summary:" "$incident All steps were done by $(date -u '+%Y-%m-%d %H:%M:%S UTC')$duration.${1:+ Final state: $1}"
+	say "" "Incident summary:" "$incident All steps were done by $(date -u '+%Y-%m-%d %H:%M:%S UTC')$duration.${1:+ Final state of $1}"
 }

@@ -64,12 +64,13 @@ func TestOutages(t *testing.T) {
 func TestSummaryHasEachPartOnce(t *testing.T) {
 	const lead = "The last start of db1 failed because its disk is full."
 	c := &analyze.Cluster{
+		Product:  "incus",
 		Nodes:    []*analyze.Node{{Name: "db2"}, {Name: "db1"}},
 		Findings: []analyze.Finding{{ID: "LWX007", Lead: lead}},
 		Answer:   analyze.Answer{Kind: analyze.Edit, Headline: lead + " Bootstrap db1", Loses: analyze.Losses{Text: "loses 3 transactions"}},
 	}
 	Describe(c, []string{"db3"}, func(*analyze.Node) time.Time { return time.Time{} })
-	assert.Equal(t, "db1 and db2 left no record of the time of the outage. "+lead+
+	assert.Equal(t, "Incus cluster of db1 and db2: db1 and db2 left no record of the time of the outage. "+lead+
 		" Declared permanently lost: db3. Plan: Bootstrap db1. Loses 3 transactions.", c.Incident.Summary)
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
 // A paragraph names at most this many outages, errors or nodes. The report has all.
@@ -132,11 +133,20 @@ func summary(c *analyze.Cluster, x *analyze.Incident) string {
 	clauses := lists.Map(groupBy(x.Outages, func(o analyze.Outage) string { return o.Text }), func(same []analyze.Outage) string {
 		return prose.Join(shortened(lists.Map(same, func(o analyze.Outage) string { return o.Node }))) + " " + same[0].Text
 	})
-	text := joinSentences(prose.If(c.Name != "", `Cluster "%s":`, c.Name), sentence(strings.Join(shortened(clauses), "; ")), x.Cause, x.Decision)
+	text := joinSentences(clusterLabel(c, x)+":", sentence(strings.Join(shortened(clauses), "; ")), x.Cause, x.Decision)
 	if x.Recovery == nil {
 		return joinSentences(text, x.Loss)
 	}
 	return joinSentences(text, x.Recovery.Text, x.Loss)
+}
+
+// clusterLabel names a cluster. Raft clusters have no name, so their nodes identify them.
+func clusterLabel(c *analyze.Cluster, x *analyze.Incident) string {
+	if c.Name != "" {
+		return `Cluster "` + c.Name + `"`
+	}
+	nodes := slices.Sorted(slices.Values(lists.Map(x.Outages, func(o analyze.Outage) string { return o.Node })))
+	return phrase.Product(c) + " cluster" + prose.If(len(nodes) > 0, " of %s", prose.Join(shortened(nodes)))
 }
 
 // groupBy returns the elements with equal keys, in the order in which the keys first occur.
