@@ -316,13 +316,16 @@ func slowTransfer(d *desk) {
 	d.run("kill", "node3")
 	d.asRoot("node1", "rm "+dataDir+`/galera.cache && sed -i.fast '2i case "$*" in *donor*) sleep 35 ;; esac' /usr/bin/wsrep_sst_rsync`, 0)
 	d.plan("--lost node3")
-	_, out := d.enter("sh recover.sh --yes") // systemd ends the joiner, unless MariaDB extends the timeout in time
+	status, out := d.enter("sh recover.sh --yes") // systemd ends the joiner, unless MariaDB extends the timeout in time
 	assert.Contains(d, out, "running for 30 s")
-	d.asRoot("node1", "mv /usr/bin/wsrep_sst_rsync.fast /usr/bin/wsrep_sst_rsync", 0)
-	if status, _ := d.enter("sh recover.sh --yes"); status != 0 {
+	if status != 0 {
+		require.Equal(d, 4, status)
 		d.plan("--lost node3")
-		d.must(0, "sh recover.sh --yes")
+		assert.Contains(d, d.must(5, "sh recover.sh --yes"), "Set TimeoutStartSec=infinity")
+		d.asRoot("node2", "sed -i s/=30/=infinity/ /etc/systemd/system/mariadb.service.d/situation.conf && systemctl daemon-reload", 0)
+		d.must(0, `(printf '\nyes\n'; yes '') | sh recover.sh`)
 	}
+	d.asRoot("node1", "mv /usr/bin/wsrep_sst_rsync.fast /usr/bin/wsrep_sst_rsync", 0)
 	d.wake("node3")
 	d.asRoot("node3", rejoin, 0)
 }

@@ -137,6 +137,12 @@ show_survey() {
 # give_up ends a run on all hosts, with the reason and the state that it leaves.
 give_up() {
 	[ ! -f "$scratch/outdated" ] || replan "$1"
+#[if manual]
+	[ ! -f "$scratch/needs-operator" ] || stop 5 "$1
+$(show_survey)
+
+This step needs your answer. Continue without --yes:  $again"
+#[end]
 	stop 1 "$1
 $(show_survey)
 
@@ -286,6 +292,7 @@ on_stage() {
 		0) say "done" ;;
 		6 | 7) say "$1" >>"$scratch/question-$result" ;; #[kills|manual]
 		4) : >"$scratch/outdated" ;;
+		5) : >"$scratch/needs-operator" ;; #[manual]
 		255) say "The connection to $host was lost." >>"$scratch/surprises" ;;
 		esac
 		[ $result -eq 0 ] || [ -f "$scratch/question-$result" ] || rm -f "$scratch/active"

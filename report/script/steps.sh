@@ -57,7 +57,7 @@ mark_done() {
 # require_yes REASON QUESTION stops unless the operator confirms something that this script cannot check.
 require_yes() {
 	if [ -n "$relay" ]; then relay_question 7 "$2"; return; fi #[hosts]
-	[ $yes = no ] || stop 5 "$1. Run this script again without --yes."
+	[ $yes = no ] || stop 5 "${1%.}. Run this script again without --yes."
 	ask "   $2 Type yes, or press Enter to stop here:"
 	[ "$answer" = yes ] || stop 5 "Do not continue on the other hosts. To resume, run this script again. To restore the original files: $again undo"
 }
