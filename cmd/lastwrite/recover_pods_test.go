@@ -206,6 +206,36 @@ func TestPodsAreUndone(t *testing.T) {
 	})
 }
 
+// TestPodsKeepEarlierBackups: the volumes have the notes of an earlier recovery. The next script must
+// not take them for its own interrupted steps, and restore or delete their files.
+func TestPodsKeepEarlierBackups(t *testing.T) {
+	t.Parallel()
+	script, volumes := podScript(t)
+	text, err := os.ReadFile(script)
+	require.NoError(t, err)
+	earlier := script + ".earlier"
+	require.NoError(t, os.WriteFile(earlier, []byte(strings.Replace(string(text), "\nid=", "\nid=earlier", 1)), 0o600))
+	withPods(t, earlier, volumes, func(c *podCluster) {
+		c.untilStart()
+		const notes = "lost+found"
+		used := filepath.Join(c.dir, "used")
+		for i, analyzed := range volumes {
+			require.NoError(c, os.Rename(c.volume(i), used))
+			require.NoError(c, os.CopyFS(c.volume(i), os.DirFS(analyzed)))
+			if _, err := os.Stat(filepath.Join(used, notes)); err == nil {
+				require.NoError(c, os.Rename(filepath.Join(used, notes), filepath.Join(c.volume(i), notes)))
+			}
+			require.NoError(c, os.RemoveAll(used))
+		}
+		require.DirExists(c, filepath.Join(c.volume(1), notes))
+		before := c.files()
+		c.script = script
+		c.untilStart()
+		c.run(0, "undo")
+		assert.Empty(c, cmp.Diff(before, c.files()))
+	})
+}
+
 // TestPodsAreRefused uses the script where the pods are not as they have to be: no
 // volume changes.
 func TestPodsAreRefused(t *testing.T) {

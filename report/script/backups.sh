@@ -31,7 +31,7 @@ back_up() {
 	unchanged
 	if [ -f "$run/begun" ]; then restore_files; fi # it was interrupted
 	rm -rf "$run"
-	[ -d "${state%/*}" ] || made=yes #[pods]
+	[ -d "${volume%/*}" ] || made=yes #[pods]
 	mkdir -p "$run" || stop 1 "Cannot write backups to $state. Is the disk full?"
 	[ "${made:-no}" = no ] || : >"$state/around" #[pods]
 	if ! preserve "$@" || ! : >"$run/begun"; then
@@ -112,7 +112,7 @@ list_originals() {
 delete_originals() {
 	kept_originals | while read -r original; do rm -rf "$original"; done
 	rm -f "$state"/*/*.copy "$state"/*/*.originals
-	if [ "$state" = "$volume" ]; then rm -rf "$state"; fi #[pods]
+	remove_volume_notes #[pods]
 }
 
 # restore_files puts back what one command changed.
@@ -193,9 +193,8 @@ put_back() {
 		restore_files
 	done
 #[if pods]
-	[ "$state" = "$volume" ] || return 0
 	around=$(find "$state" -name around)
-	rm -rf "$state" # all that it has is back in its place
-	[ -z "$around" ] || rmdir "${state%/*}"
+	remove_volume_notes # all that they hold is back in its place
+	if [ -n "$around" ] && is_empty_directory "${volume%/*}"; then rmdir "${volume%/*}"; fi
 #[end]
 }

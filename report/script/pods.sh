@@ -42,11 +42,17 @@ in_pod() {
 # pod_main is what this script does in a helper pod: one function.
 pod_main() {
 	locate "$1"
-	stage=pod started=$2 state=$volume run=$volume/$3
+	stage=pod started=$2 state=$volume/$id run=$volume/$id/$3 # the volume may have the notes of earlier scripts
 	umask 022 # the server may have to read what is in its volume
 	note() { true; } # the log is where kubectl is
 	shift 3
 	"$@"
+}
+
+# remove_volume_notes deletes this script's notes in a volume, and leaves those of others.
+remove_volume_notes() {
+	rm -rf "$state"
+	if is_empty_directory "$volume"; then rmdir "$volume"; fi
 }
 
 check_members() {
