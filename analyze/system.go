@@ -39,6 +39,10 @@ type Options struct {
 	// list of each other do not look at them.
 	Members, Addresses map[string]string
 
+	// Uncollected names the hosts that the operator listed as members, and that could not be read.
+	// They count as missing where the files do not name the members.
+	Uncollected []string
+
 	// Database is to replace the database of a cowsql or dqlite cluster; nil for none.
 	Database *DatabaseFile
 

@@ -37,7 +37,10 @@ func (g *comparison) unseen() string {
 func (g *comparison) absent() []peer {
 	v := g.newestView()
 	if v == nil {
-		return g.absentPods()
+		if slices.ContainsFunc(g.usable(), func(m *model) bool { return m.clean() && m.saysLast() }) {
+			return nil // all others are behind the node that left last
+		}
+		return g.presumedMembers()
 	}
 	// An empty directory does not show how far its member got: its disk may not be mounted.
 	isServing := slices.ContainsFunc(g.nodes, (*model).isPrimary)
@@ -57,18 +60,24 @@ func (g *comparison) absent() []peer {
 	return out
 }
 
-// absentPods lists the pods without a directory whose ordinal is below that of a provided one. A
-// stateful set had them, also where no view names its members. They are behind a node that left last.
-func (g *comparison) absentPods() []peer {
-	if slices.ContainsFunc(g.usable(), func(m *model) bool { return m.clean() && m.saysLast() }) {
-		return nil
-	}
-	return lists.Map(recovery.SkippedPods(lists.Map(g.nodes, (*model).host)), func(pod string) peer { return peer{Name: pod, Address: unknownAddress} })
+// presumedMembers lists the members without a directory where no view names them, as after a clean
+// stop with a cache that has wrapped. They are the hosts that could not be collected, and the pods
+// whose ordinal is below that of a provided one.
+func (g *comparison) presumedMembers() []peer {
+	names := lists.Where(g.options.Uncollected, func(name string) bool {
+		return !slices.ContainsFunc(g.all, func(m *model) bool { return m.Node.Name == name })
+	})
+	names = append(names, recovery.SkippedPods(lists.Map(g.nodes, (*model).host))...)
+	names = lists.Distinct(names, func(name string) string { return name })
+	return lists.Map(names, func(name string) peer { return peer{Name: name, Address: unknownAddress} })
 }
 
 // addPeers adds all members of all configurations that any node saw.
 func (g *group) addPeers(c *analyze.Cluster) {
 	seen := append(g.everyMember(), g.absent()...)
+	if g.newestView() == nil {
+		seen = append(seen, g.presumedMembers()...)
+	}
 	if s := g.savedView(); s != nil {
 		seen = append(seen, s.Members...)
 	}

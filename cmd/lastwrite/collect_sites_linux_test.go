@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -75,4 +76,33 @@ func TestCollectFromBindMounts(t *testing.T) {
 	require.Zero(t, status, errs)
 	assert.Contains(t, s.read("recover.sh"), " /srv/node2/grastate.dat")
 	assert.Contains(t, s.read("recover.sh"), "volume=/srv/node2 ")
+}
+
+// TestUnreachableHostWithoutAView: after a clean stop, with a wrapped cache and the log in the journal, no
+// file names the members. A host that collect cannot reach may be ahead, unless another one left last.
+func TestUnreachableHostWithoutAView(t *testing.T) {
+	for name, isLastOff := range map[string]bool{"the last node is off": true, "another node is off": false} {
+		t.Run(name, func(t *testing.T) {
+			s := newMockSite(t, "galera", "clean-stop-one-by-one", onOwnHost)
+			var off string
+			for _, node := range s.nodes {
+				for _, file := range []string{"galera.cache", "error.log"} {
+					require.NoError(t, os.Remove(filepath.Join(s.dir, node, "data", file)))
+				}
+				if strings.Contains(s.read(node+"/data/grastate.dat"), "safe_to_bootstrap: 1") == isLastOff {
+					off = node
+				}
+			}
+			require.NoError(t, os.Rename(filepath.Join(s.dir, off), filepath.Join(s.dir, "off")))
+			_, out := s.collect("--path", "data", "--ssh", strings.Join(s.nodes, ","))
+			assert.Equal(t, isLastOff, strings.Contains(out, "--lost "+off), out)
+			plan := func(options ...string) int {
+				status, _, _ := runCommand(t, append([]string{"plan", s.out, "-o", filepath.Join(t.TempDir(), "recover.sh")}, options...)...)
+				return status
+			}
+			assert.Equal(t, isLastOff, plan() != 0)
+			assert.Zero(t, plan("--lost", off))
+			assert.Zero(t, plan(off+"="+filepath.Join(s.dir, "off/data")), "a copy of the host replaces its bundle")
+		})
+	}
 }

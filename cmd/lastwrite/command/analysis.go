@@ -61,7 +61,10 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 		return nil, err
 	}
 	run := func() (*analyze.Result, error) {
-		return analyze.Run(ctx, lists.Map(a.inputs, (*input).source), systems.All(), analyze.Options{System: o.System, Server: o.Server, Lost: o.Lost, Running: o.Running, Deep: o.Deep, Choose: o.Choose, Host: host, Members: o.Members, Addresses: o.Addresses, Database: database, ReadReplay: handback.Reader(ctx)})
+		return analyze.Run(ctx, lists.Map(a.inputs, (*input).source), systems.All(), analyze.Options{
+			System: o.System, Server: o.Server, Lost: o.Lost, Running: o.Running, Deep: o.Deep, Choose: o.Choose, Host: host,
+			Members: o.Members, Addresses: o.Addresses, Uncollected: a.failedTargets(), Database: database, ReadReplay: handback.Reader(ctx),
+		})
 	}
 	result, err := run()
 	if err == nil && o.addPorts(result.Clusters) { // only the files have the ports

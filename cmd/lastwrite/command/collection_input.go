@@ -94,6 +94,12 @@ func (a *analysis) collectedSSHTargets() map[string]string {
 	return targets
 }
 
+// failedTargets returns the names of the targets that collect could not read.
+func (a *analysis) failedTargets() []string {
+	failed := analyze.Gather(a.origins(), func(c *collected) []collect.Record { return c.manifest.Failed() })
+	return lists.Distinct(failed, func(r collect.Record) string { return r.Name })
+}
+
 // collectionNotes names the targets that collect could not read.
 func (a *analysis) collectionNotes() (notes []report.Note) {
 	var seen []*collect.Manifest
