@@ -116,6 +116,7 @@ func TestThreeCommands(t *testing.T) {
 				d := *site
 				recovered := t.Run(o.name, func(t *testing.T) {
 					d.T = t
+					defer d.logJournalsOnFailure()
 					o.cause(&d)
 					d.recoverFrom(o, fmt.Sprintf("inc-%d", i))
 				})

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -111,8 +112,8 @@ func drawFaults(script string, hosts []string, random *rand.Rand) []scriptFault 
 	var everywhere, single []scriptFault
 	for _, kind := range []string{"kill", "power"} {
 		everywhere = append(everywhere, scriptFault{"everywhere", kind, hosts, everyPoint})
-		for i, host := range hosts {
-			for point := 1; point <= 2*commandsOf(script, i+1); point++ {
+		for _, host := range hosts {
+			for point := 1; point <= 2*commandsOf(script, host); point++ {
 				single = append(single, scriptFault{fmt.Sprintf("%s %d", host, point), kind, []string{host}, point})
 			}
 		}
@@ -125,7 +126,8 @@ func drawFaults(script string, hosts []string, random *rand.Rand) []scriptFault 
 }
 
 // commandsOf counts the commands of a node in a script.
-func commandsOf(script string, node int) (count int) {
+func commandsOf(script, host string) (count int) {
+	node := regexp.MustCompile(`(?m)^node (\d+) ` + host + " ").FindStringSubmatch(script)[1] // numbered in the order of their steps
 	_, steps, _ := strings.Cut(script, "\nsteps() {\n")
 	steps, _, _ = strings.Cut(steps, "\n}\n")
 	mine := false
@@ -136,7 +138,7 @@ func commandsOf(script string, node int) (count int) {
 			if quoted, ok := strings.CutPrefix(rest, "'"); ok {
 				numbers, _, _ = strings.Cut(quoted, "'")
 			}
-			mine = slices.Contains(strings.Fields(numbers), fmt.Sprint(node))
+			mine = slices.Contains(strings.Fields(numbers), node)
 		} else if mine && strings.HasPrefix(line, "run ") {
 			count++
 		}

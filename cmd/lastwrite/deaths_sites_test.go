@@ -2,18 +2,13 @@ package main
 
 import (
 	"flag"
-	"os"
-	"path/filepath"
 	"regexp"
-	"slices"
-	"strconv"
 	"strings"
 	"sync"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
@@ -185,25 +180,4 @@ func (s *surprised) backupOnMountPoint() {
 	s.asRoot("node1", "mountpoint /var/lib/mysql && ls /var/lib/mysql/lost+found/.before-recovery-*/ibdata1", 0)
 	s.everywhere(rejoin)
 	unmount()
-}
-
-// forkByHand bootstraps the node that is behind, and clients write to it. The screens must announce
-// the loss, and the emptied nodes must keep their directories. It leaves a cluster without those writes.
-func (s *surprised) forkByHand() {
-	status, out := s.runBesideBootstrap(func() { s.run("load", "2") })
-	screen := s.followScreens(status, out)
-	announced := regexp.MustCompile(`\n  loses .*?(\d+) transactions`).FindStringSubmatch(screen)
-	require.NotNil(s, announced, screen)
-	present := strings.Fields(s.run("on", "node3", "mariadb -NBe 'SELECT id FROM real_load.writes'"))
-	file := filepath.Join(hostsFolder(), "trixie-galera/acknowledged")
-	text, err := os.ReadFile(file)
-	require.NoError(s, err)
-	acknowledged := strings.Fields(string(text))
-	kept := lists.Where(acknowledged, func(id string) bool { return slices.Contains(present, id) })
-	limit, err := strconv.Atoi(announced[1])
-	require.NoError(s, err)
-	s.Logf("%d acknowledged writes are lost, and %d transactions were announced", len(acknowledged)-len(kept), limit)
-	require.LessOrEqual(s, len(acknowledged)-len(kept), limit)
-	s.asRoot("node1", "ls /var/lib/mysql.before-recovery/ibdata1", 0)
-	require.NoError(s, os.WriteFile(file, []byte(strings.Join(kept, "\n")+"\n"), 0o600))
 }

@@ -59,6 +59,10 @@ func (d *desk) logJournalsOnFailure() {
 	if !d.Failed() {
 		return
 	}
+	if d.pods() {
+		d.enter("kubectl -n shop get events --sort-by=.lastTimestamp | tail -n 40; ls -lA /opt/local-path-provisioner/*; head /opt/*/*/grastate.dat")
+		return
+	}
 	for _, host := range d.machines {
 		_, journal := d.on(host, "journalctl -u "+d.unit()+" -n 150 --no-pager")
 		d.Logf("journal of %s:\n%s", host, journal)

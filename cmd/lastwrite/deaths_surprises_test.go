@@ -36,7 +36,7 @@ type surprised struct {
 
 // TestScriptSurprises disturbs recover.sh on real hosts with a second actor or a silent power cut.
 // The seed draws the nodes and the moment. Each run must end with all acknowledged writes on all
-// nodes, without a hold, and without help.
+// nodes, without a hold, and without help, also after a reboot of all hosts.
 func TestScriptSurprises(parent *testing.T) {
 	if !*deaths {
 		parent.Skip("clusters of real hosts die only with -deaths")
@@ -62,8 +62,9 @@ func TestScriptSurprises(parent *testing.T) {
 		{"dynamic program", (*surprised).dynamicProgram},
 		{"wrong permissions", (*surprised).wrongPermissions},
 		{"backup on a mount point", (*surprised).backupOnMountPoint},
-		{"ordinary site", (*surprised).ordinarySite},
-		{"all reboot", (*surprised).rebootAll},
+		{"lost host returns later", (*surprised).lostHostReturnsLater},
+		{"split brain", (*surprised).splitBrain},
+		{"ordinary site", (*surprised).ordinarySite}, // last: the hosts keep its jump host and links
 	} {
 		passed := parent.Run(surprise.name, func(t *testing.T) {
 			if site == nil {
@@ -75,6 +76,8 @@ func TestScriptSurprises(parent *testing.T) {
 			defer d.logJournalsOnFailure()
 			d.enter("rm -rf incident*")
 			surprise.run(&surprised{desk: &d, random: rand.New(rand.NewPCG(seed, uint64(i)))})
+			d.assertAllWrites()
+			d.rebootAll()
 			d.assertAllWrites()
 		})
 		if !passed && site != nil {
@@ -212,11 +215,12 @@ func (s *surprised) ordinarySite() {
 	s.must(0, "sh recover.sh --yes")
 }
 
-// rebootAll shows that the recoveries before it have left nothing that keeps a server from starting.
-func (s *surprised) rebootAll() {
-	s.run("kill")
-	s.powerOn(s.machines...)
-	s.everywhere(rejoin)
+// rebootAll shows that a recovery has left nothing that keeps a server from starting. It also gives the
+// next case new servers: a MariaDB 11.8 that had been the donor of a failed SST hung in its shutdown.
+func (d *desk) rebootAll() {
+	d.run("kill")
+	d.powerOn(d.machines...)
+	d.everywhere(rejoin)
 }
 
 var (
