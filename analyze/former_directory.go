@@ -59,7 +59,7 @@ func askWhichDirectory(p *Plan, n *Node, used string) Plan {
 		"To use %[2]s instead, stop the server and set that directory in its configuration. Then collect and analyze again.", used, own)
 	title := fmt.Sprintf("The data of %s is in %s, but its server is configured to use %s", n.Name, own, used)
 	if p.Base == n.Name {
-		title += ". The recovery would continue from " + own
+		title += ". Among the analyzed directories, the recovery needs " + own
 	}
 	ask := request(p, title, "a start would not use the data of "+n.Name)
 	ask.Commands = []Command{{Node: n.Name, Run: Task(task), Does: "choose the data directory"}}

@@ -28,6 +28,13 @@ const layoutNoData = "no-data"
 
 func (f *found) hasNoData() bool { return f.candidate.Layout == layoutNoData }
 
+// isSuperseded reports whether the data of a stored node without any was provided later, as NAME=DIRECTORY.
+func (r *run) isSuperseded(f *found) bool {
+	return f.hasNoData() && f.stored != nil && slices.ContainsFunc(r.all, func(other *found) bool {
+		return !other.hasNoData() && r.sources[other.source].Name() == f.stored.Name
+	})
+}
+
 // A dataLessReading reads no files. The evidence is the Observation.
 type dataLessReading struct{ node *found }
 
@@ -72,6 +79,17 @@ func (c *Cluster) addDataLessNode(n *Node) {
 		if isIdle := len(p.Commands) == 0 && p.Kind != Wait; isIdle && len(up) > 0 {
 			*p = request(p, "Leave "+prose.Join(up)+" running", "the data of "+n.Name+" was not found")
 			p.Commands = []Command{{Run: Task("Once the data is back in its place, collect and analyze again. If it is elsewhere, add --path DIR.")}}
+		}
+	}
+}
+
+// reportUnmountedVolumes reports the servers that started although their volume was missing. They may have created a new database.
+func (c *Cluster) reportUnmountedVolumes() {
+	for _, n := range c.Nodes {
+		if facts := n.Observed.Facts; n.Observed.IsUp() && facts != nil && facts.Storage != nil && facts.Storage.MissingMount != "" {
+			point := facts.Storage.MissingMount
+			sentence := fmt.Sprintf("%s runs without the volume that /etc/fstab names for %s, so it may not have its real data.", n.Name, point)
+			c.addLead("LWX015", sentence, "Stop the server before you mount it.", Quote(n.Name, parse.Span{File: "/etc/fstab"}, point))
 		}
 	}
 }

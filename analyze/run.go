@@ -91,6 +91,7 @@ func Run(ctx context.Context, sources []Source, systems []System, o Options) (re
 		return nil, err
 	}
 	r.all, r.result.Aside = withoutAside(r.all, sources)
+	r.all = lists.Where(r.all, func(f *found) bool { return !r.isSuperseded(f) })
 	nameAll(r.all, sources)
 	if err := r.open(); err != nil {
 		return nil, err

@@ -57,6 +57,7 @@ func (c *Cluster) diagnoseStarts() {
 		c.reportFailedJoin()
 	}
 	c.reportReplacedHistories()
+	c.reportUnmountedVolumes()
 	c.reportUnknownFacts()
 	isUp := c.hasServerUp()
 	for _, n := range c.Nodes {

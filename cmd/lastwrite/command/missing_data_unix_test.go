@@ -38,6 +38,7 @@ func TestHostWithoutDataCountsAsNotProvided(t *testing.T) {
 			assert.Equal(t, analyseTest(t, []argument{peer}).result.Clusters[0].Verdict, c.Verdict)
 			assert.Contains(t, lists.Map(c.Findings, func(f analyze.Finding) string { return f.ID }), "LWX014")
 			assert.False(t, slices.ContainsFunc(c.Answer.Now, func(x analyze.Command) bool { return x.On("empty") }))
+			assert.Len(t, analyseTest(t, []argument{{path: stored}, {"empty", peer.path}}).nodes(), 1, "its data was provided later")
 
 			for _, line := range []string{"analyze -v", "analyze -o html", "verify", "diff", "plan -o OUT.sh", "extract --node empty --out OUT"} {
 				for _, inputs := range [][]string{{stored}, {stored, peer.String()}} {

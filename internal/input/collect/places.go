@@ -61,7 +61,8 @@ func MovedTo(machine fs.FS, dir, product string) string {
 		return ""
 	}
 	for _, p := range configuredPlaces(machine) {
-		if used, err := fs.Stat(machine, p.Dir); p.Product == product && (err != nil || !os.SameFile(own, used)) {
+		isSameServer := p.Product == product || p.Family == "galera" && dir == "var/lib/mysql" // options do not show the vendor
+		if used, err := fs.Stat(machine, p.Dir); isSameServer && (err != nil || !os.SameFile(own, used)) {
 			return "/" + hostfacts.Resolve(machine, p.Dir)
 		}
 	}
