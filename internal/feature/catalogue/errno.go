@@ -129,3 +129,15 @@ func (e *osError) yieldsTo(c candidate) bool {
 	}
 	return !e.isConclusive() && !c.page.Consequence && !c.page.Unknown
 }
+
+// IsSymptom reports whether a page says how a start failed, but not why.
+func (p *Page) IsSymptom() bool { return p.Cause == "" && !p.IsFault }
+
+// MissingPath returns the page about a missing file if a line reports one, whichever page the line has otherwise; or nil.
+func MissingPath(family, line string) *Page {
+	normalized := normalize(line)
+	if page := osErrorPage(originOf(family, line, normalized), normalized, nil); page != nil && page.ID == pathMissing {
+		return page
+	}
+	return nil
+}

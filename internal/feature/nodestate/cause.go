@@ -61,11 +61,12 @@ func (c *cluster) causeOfFailure(e *Evidence, a *startlog.Attempt) *Cause {
 	if logged != nil && !logged.Probable {
 		return e.withHostDetails(logged)
 	}
-	if mayHaveConnected(a) {
+	explainsDonorErrors := logged != nil && !logged.isAboutNetwork && a.Reached >= startlog.Joined
+	if mayHaveConnected(a) && !explainsDonorErrors {
 		logged = cmp.Or(c.peerCause(e, a), c.blockedPort(e), logged)
 	}
 	if a.Reached == startlog.Connecting && logged != nil && logged.Probable && logged.isAboutNetwork {
-		logged = cmp.Or(c.missingRoute(e), logged)
+		logged = cmp.Or(c.isolation(e), logged)
 	}
 	if logged != nil {
 		return logged
@@ -85,7 +86,7 @@ func (c *cluster) causeOfFailure(e *Evidence, a *startlog.Attempt) *Cause {
 	case !page.Unknown && !page.Consequence:
 		advice := strings.Join(strings.Fields(strings.ReplaceAll(page.Next, "`", "")), " ")
 		cause := &Cause{ID: page.ID, Node: e.Node, Title: page.Title, Fix: advice, Related: page.Findings}
-		if !page.IsFault {
+		if page.IsSymptom() {
 			cause.ID, cause.Symptom = UnknownCause, page.ID
 		}
 		return cause.quoting(a.Error)
@@ -110,8 +111,8 @@ func (c *cluster) causeOfWait(e *Evidence, a *startlog.Attempt) *Cause {
 		return &Cause{ID: "no-leader", Node: e.Node, File: a.File, Clause: "it finds no leader: it cannot reach a majority of the voters"}
 	case len(c.serving) == 0:
 		return noCluster(e)
-	case c.missingRoute(e) != nil:
-		return c.missingRoute(e)
+	case c.isolation(e) != nil:
+		return c.isolation(e)
 	}
 	return &Cause{
 		ID: peersUnreachable, Node: e.Node, File: a.File, Probable: true, Clause: "it cannot reach the serving members, or they refuse it",
@@ -180,12 +181,23 @@ func (c *cluster) peerCause(e *Evidence, a *startlog.Attempt) *Cause {
 	return nil
 }
 
+func (c *cluster) donorError(a *startlog.Attempt) string {
+	for _, peer := range c.serving {
+		for _, q := range peer.Log.Last().DonorErrors {
+			if a.Reached >= startlog.Joined && isDuring(a, q.Time) {
+				return peer.Node + ": " + q.Message()
+			}
+		}
+	}
+	return ""
+}
+
 // blockedPort finds a connection between the node and a serving member whose SYN gets no answer. Both hosts
 // are up, since facts were read on them, and a closed port would answer with a reset.
 func (c *cluster) blockedPort(e *Evidence) *Cause {
 	for _, peer := range c.serving {
 		if cause := cmp.Or(unansweredConnection(e, peer), unansweredConnection(peer, e)); cause != nil {
-			return cmp.Or(c.missingRoute(e), cause)
+			return cmp.Or(c.isolation(e), cause)
 		}
 	}
 	return nil

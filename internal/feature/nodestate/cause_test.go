@@ -52,3 +52,46 @@ func TestMissingRouteIsNoFirewall(t *testing.T) {
 		assert.Equal(t, want, assessNextTo(peer, e).Cause.ID)
 	}
 }
+
+func TestCauseBehindTheLastError(t *testing.T) {
+	const (
+		noPlugin = "mariadbd[7]: [ERROR] mariadbd: Can't open shared library '/lib/ha_spider.so' (errno: 2, cannot open shared object file)"
+		refused  = "mariadbd[7]: [ERROR] /usr/sbin/mariadbd: unknown variable "
+		noCache  = "mariadbd[7]: [ERROR] WSREP: Failed to open file '/srv/galera.cache': System error: 2 (No such file or directory)"
+		noIST    = "mariadbd[7]: [Warning] WSREP: Failed to prepare for incremental state transfer: Failed to open IST listener at tcp://10.0.0.2:4568', " +
+			"asio error 'Failed to listen: bind: Cannot assign requested address: System error: 99 (Cannot assign requested address)"
+	)
+	for want, log := range map[string][]string{
+		"plugin-missing":    {begin, noPlugin, refused + "'spider-bgs-mode=1'", aborting},
+		"option-invalid":    {begin, noPlugin, refused + "'prot=1'", aborting},
+		"path-missing":      {begin, noCache, aborting},
+		"address-not-local": {joining, noIST, noState},
+	} {
+		assert.Equal(t, want, assessNextTo(servingPeer(), Evidence{Log: journal(log...)}).Cause.ID)
+	}
+}
+
+func TestUnknownErrorOfTheDonorIsQuoted(t *testing.T) {
+	donor := servingPeer()
+	donor.Log = journal(synced, "mariadbd[7]: [Note] WSREP: Member 0.0 (db3) requested state transfer from '*any*'.",
+		"mariadbd[8]: WSREP_SST: [ERROR] The flux capacitor is empty", "mariadbd[8]: WSREP_SST: [ERROR] Cleanup after exit with status: 3")
+	s := assessNextTo(donor, Evidence{Log: journal(joining, noState)})
+	assert.Equal(t, UnknownCause, s.Cause.ID)
+	assert.Equal(t, "db1: The flux capacitor is empty", s.DonorError)
+}
+
+func TestSkippedStartIsAFailedStart(t *testing.T) {
+	const skipped = " skipped, unmet condition check ConditionPathIsMountPoint=/srv"
+	const own = "systemd[1]: mariadb.service - MariaDB" + skipped
+	for after, want := range map[string]State{own: Failed, own + "\n" + goodRun: Stopped, "systemd[1]: cron.service - cron" + skipped: Stopped} {
+		assert.Equal(t, want, assessNextTo(servingPeer(), Evidence{Log: journal(goodRun, after)}).State, after)
+	}
+}
+
+func TestNetworkSandbox(t *testing.T) {
+	for families, want := range map[string]bool{"": false, "~": false, "AF_INET AF_UNIX": false, "~AF_INET6": false, "AF_UNIX": true, "~AF_INET": true} {
+		e := silentIncus(time.Minute)
+		e.Facts.Manager.Settings = map[string]string{"RestrictAddressFamilies": families}
+		assert.Equal(t, want, assessNextTo(servingPeer(), e).Cause != nil, families)
+	}
+}

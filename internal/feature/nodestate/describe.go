@@ -36,6 +36,9 @@ func (s *Status) Describe(nodes []string) string {
 	case s.earlierCause != nil:
 		sentences = append(sentences, "Its previous start failed"+s.describeCause(s.earlierCause))
 	}
+	if s.DonorError != "" {
+		sentences = append(sentences, "The donor logged an error (\""+s.DonorError+"\").")
+	}
 	if s.versionChange != "" {
 		sentences = append(sentences, "The version has changed "+s.versionChange+" since the server last served.")
 	}

@@ -38,8 +38,15 @@ func (e *Evidence) missingVolume() *Cause {
 	}
 }
 
-// engineError is the cause of a start that failed before the server could log anything.
-func (e *Evidence) engineError() *Cause {
+// refusalToStart is the cause of a start that failed before the server could log anything.
+func (e *Evidence) refusalToStart() *Cause {
+	if e.Log != nil && e.Log.Skipped != nil {
+		cause := &Cause{
+			ID: "unit-condition-unmet", Node: e.Node, Clause: "systemd skipped it: a condition of its unit is not met",
+			Fix: "Meet the condition that systemctl status shows. If it protects a mount, do not remove it.",
+		}
+		return cause.quoting(&startlog.Quote{Text: e.Log.Skipped.Text, File: e.Log.Skipped.File, Offset: e.Log.Skipped.Offset})
+	}
 	if e.manager().Error == "" {
 		return nil
 	}

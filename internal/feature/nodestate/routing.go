@@ -3,6 +3,7 @@ package nodestate
 import (
 	"net/netip"
 	"slices"
+	"strings"
 )
 
 // Routing is the main IPv4 routing table of a host.
@@ -31,8 +32,26 @@ func (t *Routing) mayReach(address string) bool {
 	return reaches
 }
 
-// missingRoute explains a node that is known not to connect. Alone it proves nothing: policy routing uses other tables.
-func (c *cluster) missingRoute(e *Evidence) *Cause {
+// networkSandbox returns the setting of a unit that forbids all IP traffic to other hosts, or "": systemd.exec(5).
+func networkSandbox(unit map[string]string) string {
+	families, isDenyList := strings.CutPrefix(unit["RestrictAddressFamilies"], "~")
+	switch {
+	case unit["PrivateNetwork"] == "yes":
+		return "PrivateNetwork"
+	case isDenyList && slices.Contains(strings.Fields(families), "AF_INET"), !isDenyList && strings.HasPrefix(families, "AF_") && !strings.Contains(families, "AF_INET"):
+		return "RestrictAddressFamilies"
+	}
+	return ""
+}
+
+// isolation explains a node that is known not to connect. A missing route alone proves nothing: policy routing uses other tables.
+func (c *cluster) isolation(e *Evidence) *Cause {
+	if setting := networkSandbox(e.manager().Settings); setting != "" {
+		return &Cause{
+			ID: "unit-sandbox", Node: e.Node, File: e.manager().Name, Clause: setting + " in its systemd unit cuts it off from the network",
+			Fix: "Remove " + setting + " from the unit, with systemctl edit.",
+		}
+	}
 	for _, peer := range c.serving {
 		if addresses := peer.facts().Addresses; len(addresses) > 0 && !slices.ContainsFunc(addresses, e.facts().Routing.mayReach) {
 			return &Cause{

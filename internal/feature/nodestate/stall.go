@@ -22,12 +22,21 @@ func (c *cluster) explainStall(s *Status, e *Evidence) {
 		return
 	}
 	if s.Cause = cmp.Or(e.missingVolume(), e.storageFault()); s.Cause == nil && mayHaveConnected(last) {
-		s.Cause = c.missingRoute(e)
+		s.Cause = cmp.Or(c.isolation(e), causeAmongErrors(e.Node, last))
 	}
 	if s.Cause == nil {
 		s.stalledFor, s.mayBeCutOff, s.Differences = stalledFor.Truncate(time.Second), last.Family == "cowsql", c.differences(e)
 		s.Lines = lists.Map(last.Unusual, func(q startlog.Quote) string { return q.Message() })
 	}
+}
+
+// causeAmongErrors returns the cause that an error of a stalled start names, if the start has not reached its cluster.
+func causeAmongErrors(node string, a *startlog.Attempt) *Cause {
+	q := lists.First(a.Unusual, func(q startlog.Quote) bool { return q.Answer != nil && q.Answer.Cause != "" && q.IsError() })
+	if q.Answer == nil || a.Reached >= startlog.Joined {
+		return nil
+	}
+	return fromLog(node, &startlog.Cause{Quote: q, Clause: q.Answer.Cause, Fix: q.Answer.Fix, Probable: true})
 }
 
 // IsStalled reports whether a start in progress may hang, for an unknown reason.

@@ -63,7 +63,7 @@ func (e *Evidence) State() State {
 		return Held
 	case unit.SubState == AutoRestart:
 		return Restarting
-	case last.HasFailed(), unit.Error != "":
+	case last.HasFailed(), e.refusalToStart() != nil:
 		return Failed
 	case unit.State == Activating:
 		return e.stateOfStart()

@@ -22,6 +22,7 @@ type Status struct {
 	// did not have, and the settings in which the node differs from all serving peers.
 	Lines       []string  `json:"lines,omitempty"`
 	Differences []string  `json:"differences,omitempty"`
+	DonorError  string    `json:"donor_error,omitempty"` // "NODE: LINE", where the cause of a failed transfer is unknown
 	Transfer    *Transfer `json:"transfer,omitempty"`
 	Holds       []Hold    `json:"holds,omitempty"`
 	Unknown     []string  `json:"unknown,omitempty"` // facts that could not be read
@@ -65,11 +66,11 @@ func (c *cluster) assess(e *Evidence) *Status {
 func (c *cluster) explain(s *Status, e *Evidence) {
 	last, failure := e.Log.Last(), e.Log.Failure()
 	attempt := cmp.Or(failure, last)
-	s.Transfer, s.hadServed = e.facts().Transfer, attempt.WasUp && e.engineError() == nil
+	s.Transfer, s.hadServed = e.facts().Transfer, attempt.WasUp && e.refusalToStart() == nil
 	s.mayReceive = s.State == Restarting && s.Transfer == nil && last.State == startlog.Starting && last.Reached >= startlog.Transferring
 	switch {
 	case s.State == Failed, s.State == Restarting, s.State == Held && failure != nil:
-		s.Cause = cmp.Or(e.engineError(), c.causeOfFailure(e, attempt))
+		s.Cause = cmp.Or(e.refusalToStart(), c.causeOfFailure(e, attempt))
 	case s.State.IsStarting(), s.State == Unknown && last.State == startlog.Starting:
 		c.explainStart(s, e)
 	case last.State == startlog.Disconnected && !last.WasUp:
@@ -83,7 +84,9 @@ func (c *cluster) explain(s *Status, e *Evidence) {
 			s.Since = formatTime(cmp.Or(failed[0].Start, failed[0].End))
 		}
 	}
-	s.EndedBy = attempt.EndedBy
+	if s.EndedBy = attempt.EndedBy; s.State == Failed && e.refusalToStart() != nil {
+		s.EndedBy = startlog.Manager
+	}
 	if s.Cause == nil {
 		return
 	}
@@ -98,6 +101,7 @@ func (c *cluster) explain(s *Status, e *Evidence) {
 	}
 	if s.Cause.ID == UnknownCause {
 		s.Lines = lists.Map(attempt.Unusual, func(q startlog.Quote) string { return q.Message() })
+		s.DonorError = c.donorError(attempt)
 	}
 	if s.Cause.Clause == "" || s.Cause.Probable || len(s.Lines) > 0 {
 		s.Differences = c.differences(e)
@@ -112,6 +116,9 @@ func (c *cluster) explainStart(s *Status, e *Evidence) {
 		s.Cause = cmp.Or(c.blockedPort(e), c.peerCause(e, last), c.loggedCause(e, last))
 		if s.Cause != nil && s.Cause.Probable && s.State == Receiving { // a guess must not end a transfer
 			s.Cause = nil
+		}
+		if s.Cause != nil && s.Cause.Probable && s.Cause.isAboutNetwork {
+			s.Cause = cmp.Or(c.isolation(e), s.Cause)
 		}
 		if s.Cause == nil && s.State == Waiting {
 			s.Cause = c.causeOfWait(e, last)

@@ -35,6 +35,7 @@ type Attempt struct {
 	Unusual []Quote
 	// JoinFailures are the causes that it logged for the failed joins of other nodes.
 	JoinFailures []*Cause
+	DonorErrors  []Quote // the first of each transfer that it failed to send
 
 	lines        []Line
 	seen         [milestoneCount]bool

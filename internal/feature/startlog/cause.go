@@ -23,7 +23,7 @@ func (a *Attempt) endingCause(clues []clue) (found *clue, probable bool) {
 	}
 	// A time limit only ends a start that was stuck, and an ordinary kill of a serving server prevents no start.
 	const usualSearch = 25 * time.Second
-	found, probable = a.rootCause(slices.DeleteFunc(clues, func(c clue) bool { return c.index >= a.intervention }))
+	found, probable = a.rootCause(slices.DeleteFunc(slices.Clone(clues), func(c clue) bool { return c.index >= a.intervention }))
 	isStuck := a.Reached == Connecting && line.Time.Sub(a.lastAt[groupConnecting]) > usualSearch
 	hasOwnCause := found != nil && found.isCertainCause() && !probable
 	isConsequence := a.EndedBy == Manager && (isStuck || hasOwnCause)
@@ -31,6 +31,9 @@ func (a *Attempt) endingCause(clues []clue) (found *clue, probable bool) {
 		return found, probable
 	}
 	page := ending.page(a.Family)
+	if strings.HasSuffix(line.Text, ": Resource temporarily unavailable") { // EAGAIN in fork(2) and execve(2)
+		page = intervention{Manager, "thread-limit", "it reached a limit on processes", "Raise LimitNPROC and TasksMax of the unit."}.page(a.Family)
+	}
 	if a.isSymptom(line) {
 		page.Title, page.Cause, page.Fix = "The start ended when "+page.Cause, "", ""
 		page.Next = "Find the cause in the unit's journal, and remove it."

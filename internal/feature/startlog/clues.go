@@ -115,6 +115,10 @@ func (a *Attempt) diagnose(cache *catalogue.Cache, routine map[string]bool) {
 	if found == nil {
 		return
 	}
+	if behind := a.underlying(found, explained); behind != nil {
+		a.witnesses = append(a.witnesses, found.Offset)
+		found, probable = behind, true
+	}
 	a.Error = found.redacted()
 	if found.Answer.Cause != "" {
 		a.Cause = found.cause(probable)
@@ -127,6 +131,7 @@ func (a *Attempt) diagnose(cache *catalogue.Cache, routine map[string]bool) {
 // findJoinFailures records the first certain cause after each request for a transfer.
 func (a *Attempt) findJoinFailures(clues []clue) {
 	const kept = 8
+	a.findDonorErrors(clues, kept)
 	clues = slices.Clone(clues)
 	for i, c := range clues {
 		clues[i] = c.asDonorError().asRefusal()
@@ -155,11 +160,16 @@ func (a *Attempt) findJoinFailures(clues []clue) {
 // unusualLines selects the three clues that say most, in the order of the log.
 func unusualLines(clues []clue) (quotes []Quote) {
 	const quoted = 3
+	end := slices.IndexFunc(clues, func(c clue) bool {
+		return c.milestone == processFailed && c.Answer != nil && c.Answer.HasStage("transfer")
+	})
 	rank := func(c clue) int {
 		switch {
 		case c.milestone.isOfUnit() || strings.Contains(c.Text, " systemd[1]: "):
 			return 3
 		case c.Answer != nil && c.Answer.Consequence && c.milestone != daemonFailed, c.milestone == startupWarning:
+			return 2
+		case end >= 0 && c.index >= clues[end].index: // the cleanup after a failed transfer
 			return 2
 		case c.level != Error && c.Text != (Line{Text: c.Text}).withoutWrapper().Text: // usually routine
 			return 2

@@ -7,7 +7,7 @@ import (
 )
 
 // transferHelper matches the lines of the programs that send an SST. They share the log of the donor.
-var transferHelper = regexp.MustCompile(`(?:^|\]: )(?:rsync: |WSREP_SST: |[mx]bstream: )`)
+var transferHelper = regexp.MustCompile(`(?:^|\]: )(?:rsync: |WSREP_SST: |[mx]bstream: |(?:sh: (?:line )?\d+: )?\S*wsrep_sst_\w+: )`)
 
 // asDonorError makes a general error of such a program, such as a denied access, a cause of the transfer's failure.
 func (c clue) asDonorError() clue {
@@ -19,6 +19,20 @@ func (c clue) asDonorError() clue {
 	page.Stages, page.Cause, page.Fix = catalogue.Transferring, "the donor could not send its data: "+page.Cause, "On the donor: "+page.Fix
 	c.Answer = &page
 	return c
+}
+
+// findDonorErrors records the first error of such a program after each request for a transfer, known or not.
+func (a *Attempt) findDonorErrors(clues []clue, kept int) {
+	next, isRequested := 0, false
+	for _, c := range clues {
+		for ; next < c.index; next++ {
+			isRequested = isRequested || a.lines[next].milestone == transferRequested
+		}
+		if isRequested && c.index >= a.servedAt && c.level == Error && transferHelper.MatchString(c.Text) {
+			a.DonorErrors, isRequested = append(a.DonorErrors, *c.redacted()), false
+		}
+	}
+	a.DonorErrors = a.DonorErrors[max(0, len(a.DonorErrors)-kept):]
 }
 
 // refusedClient matches the line with which Incus and LXD refuse a member: lxc/incus internal/server/cluster/tls.go, tlsCheckCert.

@@ -39,6 +39,9 @@ func (h *History) Excerpt() *Excerpt {
 			e.Lines = append(e.Lines, line)
 		}
 	}
+	if h.Skipped != nil {
+		e.Lines = append(e.Lines, *h.Skipped)
+	}
 	return e
 }
 
@@ -54,7 +57,7 @@ func (e *Excerpt) History(family string) *History {
 
 // essentialLines marks the first and the last milestone of each kind, and the lines that conclusions rest on.
 func (a *Attempt) essentialLines() []bool {
-	quoted := slices.Clone(a.Unusual)
+	quoted := slices.Concat(a.Unusual, a.DonorErrors)
 	if a.Error != nil {
 		quoted = append(quoted, *a.Error)
 	}

@@ -13,6 +13,7 @@ import (
 // A History is the attempts since a server last served, oldest first. The first is the one that served, if the log has it.
 type History struct {
 	Attempts []*Attempt
+	Skipped  *Line // a later start that a condition of the unit prevented
 
 	replacement *Replacement
 }
@@ -30,7 +31,7 @@ func NewHistory(family string, lines []Line) *History {
 	for from > 0 && !all[from].mayHaveServed() {
 		from--
 	}
-	h := &History{Attempts: all[from:], replacement: lastReplacement(all)}
+	h := &History{Attempts: all[from:], Skipped: lastSkippedStart(lines), replacement: lastReplacement(all)}
 	cache, routine := &catalogue.Cache{Family: family}, h.routineMessages()
 	for _, a := range h.diagnosed() {
 		a.diagnose(cache, routine)

@@ -74,9 +74,13 @@ func (q *Quote) Message() string {
 	text = strings.Replace(text, `" err="`, ": ", 1)  // of Incus and LXD
 	text = strings.TrimSuffix(strings.ReplaceAll(strings.Trim(text, `"`), `\"`, `"`), `\n`)
 	words := strings.Fields(strings.ReplaceAll(text, `"`, "'"))
-	for length := len(text); length > longest && len(words) > 4; {
+	length := len(text)
+	for _, word := range words { // a long path must not displace the message
+		length -= max(0, len(word)-longest/2)
+	}
+	for length > longest && len(words) > 4 {
 		middle := len(words) / 2
-		length -= len(words[middle]) + 1
+		length -= min(len(words[middle]), longest/2) + 1
 		if words = slices.Delete(words, middle, middle+1); length <= longest || len(words) == 4 {
 			words = slices.Insert(words, (len(words)+1)/2, "...")
 			break
@@ -84,6 +88,9 @@ func (q *Quote) Message() string {
 	}
 	return strings.Join(words, " ")
 }
+
+// IsError reports whether the line is more than a warning.
+func (q *Quote) IsError() bool { return Line{Text: q.Text}.level() == Error }
 
 // A Cause is a root cause of a failure.
 type Cause struct {

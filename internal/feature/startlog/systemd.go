@@ -3,6 +3,7 @@ package startlog
 import (
 	"bytes"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/internal/feature/catalogue"
@@ -105,9 +106,25 @@ func (i intervention) page(family string) *catalogue.Page {
 // OutOfMemory returns the page about a server that the kernel killed.
 func OutOfMemory() *catalogue.Page { return interventions[unitOutOfMemory].page("") }
 
-var skippedStart = regexp.MustCompile(`systemd\[1\]: .*(?:Assertion failed for |asserts failed|unmet condition check)`)
+var skippedStart = regexp.MustCompile(`systemd\[1\]: .*(?:Assertion failed for |asserts failed|unmet condition check|Condition check resulted in )`)
 
 // isSkippedStart reports whether systemd declined to start a unit, as it does for a held one. That is no sign of life of the run before.
 func isSkippedStart(line string) bool {
 	return strings.Contains(line, "systemd[1]: ") && skippedStart.MatchString(line)
+}
+
+var unmetCondition = regexp.MustCompile(`(?:` + serverUnit + `|` + serverDescription + `).*(?:unmet condition check|being skipped)`)
+
+// lastSkippedStart returns the line with which systemd skipped the last start because of a condition of the unit, or nil: src/core/job.c.
+func lastSkippedStart(lines []Line) *Line {
+	for _, line := range slices.Backward(lines) {
+		if isSkippedStart(line.Text) && unmetCondition.MatchString(line.Text) {
+			line.Text = Redact(line.Text)
+			return &line
+		}
+		if line.milestone != noMilestone {
+			break
+		}
+	}
+	return nil
 }

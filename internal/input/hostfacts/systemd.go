@@ -18,7 +18,7 @@ import (
 // unitSettings are the properties that a bundle keeps. Environment and the Exec lines can hold secrets.
 var unitSettings = []string{
 	"User", "TimeoutStartUSec", "MemoryMax", "LimitNOFILE", "LimitAS", "LimitFSIZE", "ProtectHome", "ProtectSystem", "PrivateNetwork",
-	"ReadOnlyPaths", "InaccessiblePaths", "DropInPaths",
+	"ReadOnlyPaths", "InaccessiblePaths", "DropInPaths", "RestrictAddressFamilies",
 }
 
 // readUnit records the most active of the product's units, and returns its main process.
