@@ -13,7 +13,7 @@ var incus = product{
 		systemctl stop $unit.socket $unit; systemctl reset-failed`,
 	probe:    "incus profile list",
 	write:    "for try in 1 2 3; do incus profile create p$(date +%s%N) </dev/null && break; done",
-	faults:   map[string][]fault{"development": incusDevelopment, "held-out": incusHeldOut, "second": incusSecondSet},
+	faults:   map[string][]fault{"development": incusDevelopment, "held-out": incusHeldOut, "second": incusSecondSet, "third": incusThirdSet},
 	controls: []control{{"under-load", healthyUnderLoad}},
 }
 

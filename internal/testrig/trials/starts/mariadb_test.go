@@ -18,7 +18,7 @@ var mariaDB = product{
 		systemctl stop $unit; systemctl reset-failed`,
 	probe:    `mariadb -e "SHOW STATUS LIKE 'wsrep_local_state_comment'" | grep -w Synced`,
 	write:    `mariadb -e "INSERT INTO real_load.writes VALUES ($(date +%s%N), NULL, '')"`,
-	faults:   map[string][]fault{"development": mariaDBDevelopment, "held-out": mariaDBHeldOut, "second": mariaDBSecondSet},
+	faults:   map[string][]fault{"development": mariaDBDevelopment, "held-out": mariaDBHeldOut, "second": mariaDBSecondSet, "third": mariaDBThirdSet},
 	controls: []control{{"under-load", healthyUnderLoad}, {"slow-sst", slowSST}},
 }
 
