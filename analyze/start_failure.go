@@ -100,6 +100,7 @@ func (c *Cluster) adoptsCauseOfCheck(n *Node) bool {
 	})
 	if at >= 0 {
 		n.Status.Summary, cause.Finding = c.Findings[at].Lead, c.Findings[at].ID
+		c.escalate(&c.Findings[at], n)
 	}
 	return at >= 0
 }
@@ -127,6 +128,11 @@ func (c *Cluster) planRemovesCause(n *Node) bool {
 	case !c.hasServerUp() && isRefused: // the files say more than a line without a cause
 		return true
 	}
+	for _, other := range n.Start.Others { // Galera's first forecast is that of a bootstrap
+		if isRefused && pageOf(n.System, other.Error).ID == cause.ID {
+			return len(c.Plans) > 0
+		}
+	}
 	return isRefused && c.relatedError(n).Node == n.Name
 }
 
@@ -143,13 +149,18 @@ func (c *Cluster) reportFailure(nodes []*Node) {
 	c.addLead("LWX007", nodes[0].Status.Describe(names), fix, Gather(causes, func(x *nodestate.Cause) []Evidence {
 		return Quote(x.Node, parse.Span{File: x.File, Offset: x.Offset}, cmp.Or(x.Quote, x.Clause))
 	}))
-	if f := &c.Findings[len(c.Findings)-1]; nodes[0].Status.Observed && c.hasServerUp() { // the exit status must differ from a healthy cluster's
-		f.Severity, f.Impact.Harmless = Error, "it concerns a start, not the data"
-	}
+	c.escalate(&c.Findings[len(c.Findings)-1], nodes[0])
 	if fix != "" {
 		// What a peer shows can be wrong on either side.
 		hosts := append(lists.Map(causes, func(x *nodestate.Cause) string { return x.Node }), names...)
 		c.StartFailures = append(c.StartFailures, StartFailure{Nodes: lists.Distinct(hosts, func(name string) string { return name }), Fix: fix})
+	}
+}
+
+// escalate makes the finding about a failed start beside running servers an error: the exit status must differ from a healthy cluster's.
+func (c *Cluster) escalate(f *Finding, n *Node) {
+	if n.Status.Observed && c.hasServerUp() && !f.isError() {
+		f.Severity, f.Impact.Harmless = Error, "it concerns a start, not the data"
 	}
 }
 

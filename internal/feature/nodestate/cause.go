@@ -159,21 +159,44 @@ func isDuring(a *startlog.Attempt, at time.Time) bool {
 	return !at.Before(a.Start.Add(-clockSlack)) && !(hasEnded && at.After(a.End.Add(clockSlack)))
 }
 
+// asSeenBy returns the attempt that a peer can have logged. Hosts are not read at the same moment, so in a
+// restart loop that may be the previous one, if it failed at the same point.
+func (e *Evidence) asSeenBy(peer *Evidence, a *startlog.Attempt) *startlog.Attempt {
+	read := peer.facts().Time
+	if !a.HasFailed() || read.IsZero() || read.After(a.End) {
+		return a
+	}
+	for _, earlier := range slices.Backward(e.Log.FailedStarts()) {
+		if earlier.Reached != a.Reached || read.Sub(earlier.End) > time.Minute {
+			break
+		}
+		if !read.Before(earlier.Changed) {
+			return earlier
+		}
+	}
+	return a
+}
+
+// isAbout reports whether a peer logged a line during an attempt.
+func (e *Evidence) isAbout(a *startlog.Attempt, peer *Evidence, q *startlog.Quote) bool {
+	namesOtherHost := q.Client() != "" && !slices.Contains(e.facts().Addresses, q.Client())
+	return peer != e && !namesOtherHost && (isDuring(a, q.Time) || isDuring(e.asSeenBy(peer, a), q.Time))
+}
+
 // peerCause returns what a donor or another member logged about an attempt, at the time of that attempt.
 func (c *cluster) peerCause(e *Evidence, a *startlog.Attempt) *Cause {
 	if !mayHaveConnected(a) {
 		return nil
 	}
 	for _, peer := range c.nodes {
-		if peer != e && peer.Backup != nil && a.Reached >= startlog.Joined && isDuring(a, peer.Backup.Time) {
+		if peer.Backup != nil && a.Reached >= startlog.Joined && e.isAbout(a, peer, &peer.Backup.Quote) {
 			return fromPeerLog(peer.Node, peer.Backup)
 		}
 	}
 	isInTransfer := a.State == startlog.Starting && a.Reached >= startlog.Joined // a refused handshake is that of another node
 	for _, peer := range c.nodes {
 		for _, cause := range cmp.Or(peer.Log.Served(), peer.Log.Last()).JoinFailures {
-			isAboutNode := peer != e && (cause.Client() == "" || slices.Contains(e.facts().Addresses, cause.Client()))
-			if isAboutNode && isDuring(a, cause.Time) && (!isInTransfer || cause.Answer.HasStage("transfer")) {
+			if e.isAbout(a, peer, &cause.Quote) && (!isInTransfer || cause.Answer.HasStage("transfer")) {
 				return fromPeerLog(peer.Node, cause)
 			}
 		}
@@ -181,10 +204,10 @@ func (c *cluster) peerCause(e *Evidence, a *startlog.Attempt) *Cause {
 	return nil
 }
 
-func (c *cluster) donorError(a *startlog.Attempt) string {
+func (c *cluster) donorError(e *Evidence, a *startlog.Attempt) string {
 	for _, peer := range c.serving {
 		for _, q := range peer.Log.Last().DonorErrors {
-			if a.Reached >= startlog.Joined && isDuring(a, q.Time) {
+			if a.Reached >= startlog.Joined && e.isAbout(a, peer, &q) {
 				return peer.Node + ": " + q.Message()
 			}
 		}

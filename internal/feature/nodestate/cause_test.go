@@ -95,3 +95,19 @@ func TestNetworkSandbox(t *testing.T) {
 		assert.Equal(t, want, assessNextTo(servingPeer(), e).Cause != nil, families)
 	}
 }
+
+func TestDonorWasReadBeforeTheLastAttempt(t *testing.T) {
+	for read, witness := range map[time.Duration]string{9 * time.Second: "db1", 30 * time.Second: "db3"} {
+		donor := servingPeer()
+		donor.Log, donor.Facts.Time = journal(synced, noRoute), epoch.Add(read)
+		assert.Equal(t, witness, assessNextTo(donor, Evidence{Log: journal(joining, noState, unitFailed, joining, noState, unitFailed)}).Cause.Node)
+	}
+}
+
+func TestDamageByAnInterruptedTransferIsNoCause(t *testing.T) {
+	const damage = "mariadbd[7]: [ERROR] InnoDB: Inconsistent tablespace ID in ./ibdata1"
+	for line, want := range map[string]string{damage: "start-timeout", strange: UnknownCause} {
+		log := journal(goodRun, joining, timedOut, unitFailed, begin, line, aborting, unitFailed)
+		assert.Equal(t, want, assessNextTo(servingPeer(), Evidence{Log: log}).Cause.ID)
+	}
+}

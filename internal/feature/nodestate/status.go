@@ -101,7 +101,7 @@ func (c *cluster) explain(s *Status, e *Evidence) {
 	}
 	if s.Cause.ID == UnknownCause {
 		s.Lines = lists.Map(attempt.Unusual, func(q startlog.Quote) string { return q.Message() })
-		s.DonorError = c.donorError(attempt)
+		s.DonorError = c.donorError(e, attempt)
 	}
 	if s.Cause.Clause == "" || s.Cause.Probable || len(s.Lines) > 0 {
 		s.Differences = c.differences(e)

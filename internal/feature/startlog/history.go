@@ -3,8 +3,10 @@
 package startlog
 
 import (
+	"cmp"
 	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/lastwrite/lastwrite/internal/feature/catalogue"
@@ -79,14 +81,29 @@ func (h *History) Failure() *Attempt {
 		return nil
 	}
 	furthest := Launched
-	for _, a := range slices.Backward(h.diagnosed()) {
+	for i, a := range slices.Backward(h.diagnosed()) {
 		if a.HasFailed() {
 			if a.Reached < furthest && a.EndedBy == Server {
 				return nil
 			}
-			return a
+			return cmp.Or(interruptedTransfer(h.diagnosed()[:i+1]), a)
 		}
 		furthest = max(furthest, a.Reached)
+	}
+	return nil
+}
+
+// interruptedTransfer returns the attempt that failed during its SST, if all later ones failed on the files that it left; or nil.
+func interruptedTransfer(attempts []*Attempt) *Attempt {
+	for _, a := range slices.Backward(attempts) {
+		switch {
+		case !a.HasFailed():
+			return nil
+		case a.Reached == Transferring, a.Reached == Streaming:
+			return a
+		case a.Reached > Launched, a.Cause != nil, a.Error == nil, !strings.Contains(a.Error.Text, "InnoDB: "):
+			return nil
+		}
 	}
 	return nil
 }

@@ -21,11 +21,14 @@ var errOutdated = errors.New("a step asks for a new analysis")
 
 func (c command) isTask() bool { return (&analyze.Command{Run: c.Run}).Task() != "" }
 
+// removesCause reports whether a step asks the operator to, or corrects the injected option itself.
+func (c command) removesCause() bool { return c.isTask() || strings.Contains(c.Run, "/90-local.cnf") }
+
 // follow types the steps, and removes the cause where the plan leaves that to the operator.
 // The victim must rejoin, and the other servers must keep running.
 func (tr *trial) follow(a *answer, f fault, removeCause func()) error {
 	tr.onPeers("systemctl show -p MainPID $unit >/run/server-before")
-	if !f.isDamage && !slices.ContainsFunc(a.commands(), command.isTask) {
+	if !f.isDamage && !slices.ContainsFunc(a.commands(), command.removesCause) {
 		removeCause()
 	}
 	err := tr.typeCommands(a, removeCause)

@@ -159,6 +159,7 @@ func (tr *trial) runFault(f fault) {
 	tr.totals["causes "+string(result)]++
 	tr.Logf("%s: %+v", result, a.status(tr.victim().Name))
 	assert.Contains(tr, []grade{named, quoted}, result, a.screen)
+	assert.NotZero(tr, a.exitStatus, a.screen)
 	if tr.check("steps", tr.follow(a, f, removeCause)) {
 		tr.isClean = true
 		tr.checkHealthy("just repaired")
