@@ -109,6 +109,13 @@ func (o *Observation) OnlyFailedSinceShutdown() bool {
 	return !slices.ContainsFunc(o.history.Attempts[1:], func(a *startlog.Attempt) bool { return a.Reached >= startlog.Received })
 }
 
+// HasUnfinishedTransfer reports whether a start since the server last served got a donor, but not all of its data.
+func (o *Observation) HasUnfinishedTransfer() bool {
+	return slices.ContainsFunc(o.history.FailedStarts(), func(a *startlog.Attempt) bool {
+		return a.Reached == startlog.Transferring || a.Reached == startlog.Streaming
+	})
+}
+
 // Holds returns what keeps the server's unit from starting.
 func (o *Observation) Holds() []nodestate.Hold { return cmp.Or(o.Facts, &nodestate.Facts{}).Holds }
 

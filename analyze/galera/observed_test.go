@@ -114,3 +114,13 @@ func TestFormerDataDirectoryLosesATie(t *testing.T) {
 	n[0].Node.Observed.Facts.Storage.ServerPath = "/srv/mysql"
 	assert.Equal(t, "n3", judged(t, analyze.Options{}, n...)[0].Verdict.Recommended)
 }
+
+func TestNodeIsNotKeptAfterAFailedSST(t *testing.T) {
+	const joiner = logPrimary + "mariadbd[7]: [Note] WSREP: Shifting PRIMARY -> JOINER (TO: 21)\n"
+	for reached, want := range map[string]analyze.Fate{"": analyze.FateKept, joiner: analyze.FateEmptied} {
+		n := crashedTogether(t)
+		n[0].with(running(analyze.StateServing))
+		n[2].state(zero, -1, false).withJournal(logConnecting + logServing + logShutdown + logConnecting + reached + logAborted)
+		assert.Equal(t, want, judged(t, analyze.Options{}, n...)[0].Plans[0].FateOf("n3"))
+	}
+}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -99,6 +100,9 @@ func (g *group) quorumReturns() bool {
 func draftJoinSurvivors(g *group, force bool) plan.Draft {
 	w := g.up[0]
 	all := lists.Map(nodeActions(g, w), func(a nodeAction) nodeAction {
+		if a.Kept && w.isPrimary() && a.mayHaveDonorFiles() {
+			return a.discarded("LWG009")
+		}
 		a.Kept = a.Kept || a.isUp()
 		return a
 	})
@@ -142,6 +146,11 @@ func draftJoinSurvivors(g *group, force bool) plan.Draft {
 		p.SetIdleTitle(nodesOf(g.up), g.absentFromServing())
 	}
 	return p
+}
+
+// mayHaveDonorFiles reports whether a failed SST may have replaced some files. InnoDB's position then says nothing about the tables.
+func (m *model) mayHaveDonorFiles() bool {
+	return !m.isUp() && !provider.HasHistory(m.State) && m.Node.Observed.HasUnfinishedTransfer()
 }
 
 // killHungStart ends a server that was seen hanging in startup. It ignores SIGTERM, so a stop would

@@ -25,6 +25,9 @@ func UnlessJoining(stop Action, seen *analyze.Observation) Action {
 		ports += " or sport = :4568"
 	}
 	stop.Text = "ss -tnp " + ports + " | grep -q 'ESTAB.*pid='" // a connection that nobody has accepted has no process
+	if facts.Transfer.IsConnected() {                           // that of the failed start; only a new start counts
+		stop.Text = Line("{ systemctl is-active %s | grep -qx activating && ", stop.Host.Service.Unit) + stop.Text + "; }"
+	}
 	if facts.Manager == nil || facts.Manager.State != nodestate.Active {
 		stop.Text = Line("systemctl -q is-active %s || ", stop.Host.Service.Unit) + stop.Text
 	}
