@@ -69,6 +69,7 @@ func Answer(c *analyze.Cluster, given []string, options string, several bool) an
 		r.follow(&a, c, p, given)
 		askWhetherUp(&a, c)
 		releaseHolds(&a, c)
+		awaitDonors(&a, c)
 		resetStartLimits(&a, c)
 		if !slices.ContainsFunc(p.Commands, isStart) {
 			a.Now = append(lists.Map(c.StartFailures, causeFix), a.Now...)

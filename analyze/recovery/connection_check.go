@@ -42,6 +42,21 @@ func offerConnectionTests(a *analyze.Answer, c *analyze.Cluster) {
 	a.Now = slices.Insert(a.Now, at, tests...)
 }
 
+// awaitDonors lets a Galera donor give up its connection to a blocked joiner before that starts again.
+// Its timeout would otherwise fail the new transfer (measured with MariaDB 11.8).
+func awaitDonors(a *analyze.Answer, c *analyze.Cluster) {
+	for _, n := range lists.Where(c.Nodes, runsOnHost) {
+		cause := cmp.Or(n.Status.Cause, &nodestate.Cause{})
+		at := slices.IndexFunc(a.Now, func(x analyze.Command) bool { return isStart(x) && x.On(n.Name) })
+		if c.System == "galera" && cause.Endpoint != "" && cause.Node != n.Name && at >= 0 {
+			a.Now = slices.Insert(a.Now, at, analyze.Command{
+				Node: cause.Node, Does: "wait until the blocked connection has ended", Why: "this takes up to two minutes",
+				Run: Line("for i in $(seq 130); do ss -tn dst %s | grep -q SYN-SENT || break; sleep 1; done", cause.Endpoint),
+			})
+		}
+	}
+}
+
 // runsOnHost reports whether a shell on the node's host shares the network of its server.
 func runsOnHost(n *analyze.Node) bool {
 	facts := n.Observed.Facts
