@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -153,8 +154,16 @@ func (h hosts) interrupted(victims []string, point int, power bool) {
 	for _, victim := range victims {
 		h.run("on", victim, fmt.Sprintf("echo %d >/root/fault-at", point))
 	}
-	const stateFiles = "cat /var/lib/mysql/g*state.dat"
+	var powered sync.RWMutex // a refusal on one host cuts the power of all
+	stateFiles := func(host string) string {
+		powered.RLock()
+		defer powered.RUnlock()
+		_, text := h.on(host, "cat /var/lib/mysql/g*state.dat")
+		return text
+	}
 	cut := func(names ...string) {
+		powered.Lock()
+		defer powered.Unlock()
 		out, err := h.try(h.program[0], slices.Concat(h.program[1:], []string{"kill"}, names)...)
 		assert.NoError(h, err, out)
 	}
@@ -172,13 +181,12 @@ func (h hosts) interrupted(victims []string, point int, power bool) {
 				cut(host)
 				h.on(host, "systemctl start --no-block "+h.unit())
 			}
-			_, before := h.on(host, stateFiles)
+			before := stateFiles(host)
 			var again string
 			status, again = h.on(host, command+"; exit $?")
 			out += "\n-- interrupted, and run again --\n" + again
 			if status == 4 {
-				_, after := h.on(host, stateFiles)
-				assert.Equal(h, before, after, "a refusal changes nothing")
+				assert.Equal(h, before, stateFiles(host), "a refusal changes nothing")
 				_, log := h.on(host, "cat /var/lib/lastwrite/*/*/log")
 				out += log
 				refused.Store(true)
