@@ -2,6 +2,7 @@ package phrase
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -68,7 +69,8 @@ func Forbidden(c *analyze.Command) string {
 // isIndirectStart reports whether a start is better named than quoted: one kubectl command starts
 // all pods, and the start of a container is a compound command that checks it first.
 func isIndirectStart(c *analyze.Command) bool {
-	return c.Task() == "" && server(*c) == analyze.Starts && (c.Remote || strings.ContainsAny(c.Run, ";|&"))
+	isContainer := func(s analyze.Site) bool { return s.Users != "" }
+	return c.Task() == "" && server(*c) == analyze.Starts && (c.Remote || slices.ContainsFunc(c.Work.Sites, isContainer))
 }
 
 // inSentence quotes a command of several words, so that it does not run into the text around it.

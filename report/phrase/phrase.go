@@ -4,7 +4,6 @@
 package phrase
 
 import (
-	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -14,23 +13,10 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
-// products are the names that their makers give to products.
-var products = map[string]string{
-	"mariadb": "MariaDB Galera", "percona-xtradb-cluster": "Percona XtraDB", "mysql-wsrep": "MySQL Galera", "garbd": "Galera", "mysql": "MySQL", "wesql": "WeSQL", "manticore": "Manticore",
-	"incus": "Incus", "lxd": "LXD", "microk8s": "MicroK8s", "microcloud": "MicroCloud", "microceph": "MicroCeph", "microovn": "MicroOVN",
-	"k8s-dqlite": "Kubernetes (k8s-dqlite)", "k8sd": "Kubernetes (k8sd)", "juju": "Juju",
-}
-
-// Product returns the name of the product that a cluster runs.
-func Product(c *analyze.Cluster) string {
-	kinds := strings.Split(cmp.Or(c.Product, c.System), ", ")
-	return strings.Join(lists.Map(kinds, func(kind string) string { return cmp.Or(products[kind], kind) }), ", ")
-}
-
 // Cluster returns the title of a cluster: what it is, and how many of its nodes were analyzed. The ID is
 // only told where there is more than one.
 func Cluster(c *analyze.Cluster, several bool) string {
-	title := Product(c) + " cluster"
+	title := c.ProductName() + " cluster"
 	if c.Name != "" {
 		title += ` "` + c.Name + `"`
 	}

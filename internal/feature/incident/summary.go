@@ -15,7 +15,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
 // A paragraph names at most this many outages, errors or nodes. The report has all.
@@ -146,7 +145,7 @@ func clusterLabel(c *analyze.Cluster, x *analyze.Incident) string {
 		return `Cluster "` + c.Name + `"`
 	}
 	nodes := slices.Sorted(slices.Values(lists.Map(x.Outages, func(o analyze.Outage) string { return o.Node })))
-	return phrase.Product(c) + " cluster" + prose.If(len(nodes) > 0, " of %s", prose.Join(shortened(nodes)))
+	return c.ProductName() + " cluster" + prose.If(len(nodes) > 0, " of %s", prose.Join(shortened(nodes)))
 }
 
 // groupBy returns the elements with equal keys, in the order in which the keys first occur.
