@@ -38,7 +38,8 @@ func networkSandbox(unit map[string]string) string {
 	switch {
 	case unit["PrivateNetwork"] == "yes":
 		return "PrivateNetwork"
-	case isDenyList && slices.Contains(strings.Fields(families), "AF_INET"), !isDenyList && strings.HasPrefix(families, "AF_") && !strings.Contains(families, "AF_INET"):
+	case isDenyList && slices.Contains(strings.Fields(families), "AF_INET"),
+		!isDenyList && strings.HasPrefix(families, "AF_") && !strings.Contains(families, "AF_INET"):
 		return "RestrictAddressFamilies"
 	}
 	return ""

@@ -101,7 +101,8 @@ func TestDanglingLinkToAnUnmountedVolume(t *testing.T) {
 	assert.Equal(t, "/mock", facts.Storage.MissingMount)
 }
 
-const routeTable = "Iface Destination Gateway Flags RefCnt Use Metric Mask\neth0 00000000 0A00000A 0003 0 0 0 00000000\n* 0A03030A 00000000 0205 0 0 0 FFFFFFFF\n"
+const routeTable = "Iface Destination Gateway Flags RefCnt Use Metric Mask\n" +
+	"eth0 00000000 0A00000A 0003 0 0 0 00000000\n* 0A03030A 00000000 0205 0 0 0 FFFFFFFF\n"
 
 func TestRoutes(t *testing.T) {
 	assert.Equal(t, []nodestate.Route{{Prefix: "0.0.0.0/0"}, {Prefix: "10.3.3.10/32", Rejects: true}}, parseRoutes(routeTable).Routes)
