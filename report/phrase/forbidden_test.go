@@ -10,11 +10,13 @@ import (
 
 func TestForbiddenStartQuotesNoCompoundCommand(t *testing.T) {
 	for _, kind := range []string{"systemd", "docker", "podman", "kolla", "kolla-podman", "kubernetes"} {
-		start := recovery.Action{Op: recovery.Start, Host: recovery.NewHost("db1", "mariadb", "data-db-1", kind, ""), Why: "it would bootstrap"}
-		commands := recovery.Commands([]recovery.Action{start})
-		assert.NotEmpty(t, commands, kind)
-		for i := range commands {
-			assert.Regexp(t, `^[^;|&]+$`, Forbidden(&commands[i]), kind)
+		for _, dir := range []string{"data-db-1", "db1", "volumes/db1/_data"} {
+			start := recovery.Action{Op: recovery.Start, Host: recovery.NewHost("db1", "mariadb", dir, kind, ""), Why: "it would bootstrap"}
+			commands := recovery.Commands([]recovery.Action{start})
+			assert.NotEmpty(t, commands, kind)
+			for i := range commands {
+				assert.Regexp(t, `^[^;|&]+$`, Forbidden(&commands[i]), kind)
+			}
 		}
 	}
 }
