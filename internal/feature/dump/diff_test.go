@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -64,6 +65,10 @@ CREATE TABLE created (id INT PRIMARY KEY); SET binlog_row_image = MINIMAL; UPDAT
 	newer := s.save("newer")
 	assert.Empty(t, diffTables(t, 0, older, newer))
 	assert.Empty(t, diffTables(t, 0, newer, older))
+	for table, hasPartialImage := range map[string]bool{"shop.large": true, "shop.types": false} {
+		text, _ := run(t, 0, "diff", "--tables", "--table", table, older, newer)
+		assert.Equal(t, hasPartialImage, strings.Contains(strings.Join(strings.Fields(text), " "), "Not checked"), text)
+	}
 
 	s.start()
 	s.sql(`USE shop; SET wsrep_on = 0; UPDATE large SET v = 'secret' WHERE id = 4711; DELETE FROM keyless WHERE v = 1 LIMIT 1; UPDATE types SET b = 1 LIMIT 1;

@@ -49,6 +49,7 @@ func (t *Table) describeRows(s *analyze.Section, nodes [2]string) {
 	sizes := fmt.Sprintf("%s on %s, %s on %s", prose.Count(t.Rows[0], "row"), nodes[0], prose.Number(t.Rows[1]), nodes[1])
 	s.Reason = cmp.Or(strings.Join(slices.DeleteFunc(parts, func(p string) bool { return p == "" }), ", "), sizes)
 	s.Facts.Add("explained", t.Explained, "%s", prose.If(t.Explained > 0, "Not counted: %s that the write sets explain.", prose.Count(t.Explained, "difference")))
+	s.Facts.Add("unverified", t.Unverified, "%s", describeUnverified(t.Unverified))
 	doubts := slices.Clone(t.Doubts)
 	if t.Undecided != "" {
 		doubts = append(doubts, t.Undecided)
@@ -71,14 +72,19 @@ func (t *Table) describeRows(s *analyze.Section, nodes [2]string) {
 	}
 }
 
+func describeUnverified(rows int64) string {
+	return prose.If(rows > 0, "Not checked: the values of %s that a cascade or a partial row image changed.", prose.Count(rows, "differing row"))
+}
+
 // Verdict sums the sections up.
 func Verdict(compared []*Table, sections []analyze.Section) string {
 	count := map[analyze.Relation]int{}
-	var explained int64
+	var explained, unverified int64
 	var altered int
 	for i, t := range compared {
 		count[sections[i].History]++
-		if explained += t.Explained; t.ChangedAt > 0 {
+		explained, unverified = explained+t.Explained, unverified+t.Unverified
+		if t.ChangedAt > 0 {
 			altered++
 		}
 	}
@@ -89,5 +95,6 @@ func Verdict(compared []*Table, sections []analyze.Section) string {
 	}
 	return text + prose.If(open > 0, " No verdict on %s.", prose.Count(open, "table")) +
 		prose.If(explained > 0, " The write sets explain %s.", prose.Count(explained, "differing row")) +
+		prose.If(unverified > 0, " %s", describeUnverified(unverified)) +
 		prose.If(altered > 0, " Replicated statements changed %s, whose rows are not compared.", prose.Count(altered, "table"))
 }

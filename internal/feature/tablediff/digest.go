@@ -8,6 +8,7 @@ import (
 
 	"github.com/twmb/murmur3"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/tables"
 	"github.com/lastwrite/lastwrite/internal/format/tabledef"
@@ -28,8 +29,9 @@ type codec struct {
 	key, columns []tables.Column
 }
 
+// newCodec leaves generated columns out. They follow from the others, and MariaDB 11.8 omits them from the images of updates and deletes.
 func newCodec(t *tables.Table) *codec {
-	return &codec{t.Definition, t.Key(), t.Columns}
+	return &codec{t.Definition, t.Key(), lists.Where(t.Columns, func(c tables.Column) bool { return c.IsInserted })}
 }
 
 func (c *codec) matches(other *codec) bool {

@@ -32,14 +32,15 @@ type Progress interface {
 	Done()
 }
 
-// A Table is the comparison of one table. The counts of differences leave the explained ones out.
+// A Table is the comparison of one table. The counts of differences leave the explained and unverified ones out.
 type Table struct {
-	Name      string
-	Rows      [2]int64
-	Only      [2]int64 // rows whose key the other side lacks; without a key, rows that it lacks
-	Changed   int64
-	Explained int64
-	Shown     []RowPair
+	Name       string
+	Rows       [2]int64
+	Only       [2]int64 // rows whose key the other side lacks; without a key, rows that it lacks
+	Changed    int64
+	Explained  int64
+	Unverified int64 // differing rows that a cascade or a partial row image changed, whose values cannot be checked
+	Shown      []RowPair
 
 	Schema      string // how the definitions differ, "" if they do not
 	NotCompared string // why the rows were not compared
@@ -186,8 +187,12 @@ func (c *comparison) classify(entries []entry) {
 		isUnverified = isUnverified || count[unverified] > 0
 	}
 	changed, all := min(surplus[0], surplus[1]), max(surplus[0], surplus[1])
-	if all == 0 || isExplained || isUnverified {
+	if all == 0 || isExplained {
 		t.Explained += all
+		return
+	}
+	if isUnverified {
+		t.Unverified += all
 		return
 	}
 	t.Changed, t.Only[0], t.Only[1] = t.Changed+changed, t.Only[0]+surplus[0]-changed, t.Only[1]+surplus[1]-changed
