@@ -88,6 +88,23 @@ func TestWrongDefinitionGivesNoRows(t *testing.T) {
 	}
 }
 
+func TestDefinitionAsPeopleSaveIt(t *testing.T) {
+	args := writeTablespace(t, storedTablespace(t, "dynamic"), storedColumns)
+	expected, _ := run(t, 0, args...)
+	file := args[1] + ".sql"
+	clean, err := os.ReadFile(file)
+	require.NoError(t, err)
+
+	utf16 := "\xff\xfe" + strings.Join(strings.Split(string(clean), ""), "\x00") + "\x00"
+	require.NoError(t, os.WriteFile(file, []byte(utf16), 0o600))
+	out, _ := run(t, 0, args...)
+	assert.True(t, expected == out)
+
+	require.NoError(t, os.WriteFile(file, bytes.ReplaceAll(clean, []byte(" "), []byte("\u00a0")), 0o600))
+	_, summary := run(t, 1, args...)
+	assert.Contains(t, summary, "no-break spaces")
+}
+
 func TestStoredCrash(t *testing.T) {
 	node := filepath.Join(fixtures.Copy(t, fixtures.Open(t, "galera", "all-killed-under-load").Dir), "node1")
 	first, summary := run(t, 0, "dump", node)

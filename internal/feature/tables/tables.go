@@ -19,6 +19,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/format/innodict"
 	"github.com/lastwrite/lastwrite/internal/format/tabledef"
 	"github.com/lastwrite/lastwrite/parse/innodb"
+	"github.com/lastwrite/lastwrite/parse/plain"
 )
 
 // A Catalog lists the tables of a node.
@@ -96,12 +97,23 @@ func OpenFiles(ctx context.Context, node string, fsys fs.FS, names []string, def
 	return c.sorted(), nil
 }
 
+// pastedCharacters come from web pages and terminals. They are not replaced, because an ENUM label may contain them.
+const pastedCharacters = "\u00a0\u202f\u200b‘’“”\x1b"
+
 // parseDefinition reads a .frm file or a CREATE TABLE statement.
 func parseDefinition(text []byte) (*tabledef.Table, error) {
 	if bytes.HasPrefix(text, []byte{0xfe, 1}) {
 		return tabledef.FromFRM(text)
 	}
-	return tabledef.FromSQL(text)
+	text, err := io.ReadAll(plain.Decoded(bytes.NewReader(text)))
+	if err != nil {
+		return nil, err
+	}
+	d, err := tabledef.FromSQL(text)
+	if err != nil && bytes.ContainsAny(text, pastedCharacters) {
+		return nil, fmt.Errorf("its definition has no-break spaces, typographic quotes or color codes; save it as plain text (%w)", err)
+	}
+	return d, err
 }
 
 func newCatalog(node string, s *galera.Storage) *Catalog {
