@@ -38,16 +38,24 @@ type tableFiles struct {
 // maxDDLLog is how much of ddl_recovery.log is read: 16,384 entries.
 const maxDDLLog = 64 << 20
 
-// findTableFiles compares the files with InnoDB's dictionary and with the table definitions.
-func (m *model) findTableFiles(r *innodb.Recovery) error {
-	t, name := &m.Tables, m.Layout.data(ddllog.File)
+func (m *model) readDDLLog() error {
+	name := m.Layout.data(ddllog.File)
 	if size := m.Sizes[name]; size > 0 {
 		log, err := readHead(m.FS, name, int(min(size, maxDDLLog)))
 		if err != nil {
 			return err
 		}
-		t.Changing = ddllog.Pending(log)
+		m.Tables.Changing = ddllog.Pending(log)
 	}
+	return nil
+}
+
+// findTableFiles compares the files with InnoDB's dictionary and with the table definitions.
+func (m *model) findTableFiles(r *innodb.Recovery) error {
+	if err := m.readDDLLog(); err != nil {
+		return err
+	}
+	t := &m.Tables
 	m.findAuxiliaryTablespaces(r)
 	clean := r.Log.Clean && m.View == nil && m.State != nil && m.State.Seqno >= 0
 	t.AriaLog = m.missingAriaLog(clean)

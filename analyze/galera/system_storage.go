@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/parse/ddllog"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
@@ -21,6 +22,8 @@ type Storage struct {
 	Absent  []string // links to databases that were not provided
 	Stale   []string // the files that lack changes from before the checkpoint
 	IsMySQL bool     // MySQL 8
+	// Changing has the tables of interrupted schema changes, which may have no file of their name.
+	Changing []ddllog.Target
 	// IsChanging reports whether the next start completes or reverts a schema change of a file's table.
 	IsChanging func(file string) bool
 	// PositionDoubt says why the rows may not be exactly those of Position, "" if they are.
@@ -48,6 +51,9 @@ func OpenDataDirectory(ctx context.Context, fsys fs.FS, data string) (*Storage, 
 	m.Layout = readLayout(fsys, data, percona)
 	m.findBackup()
 	m.linkPlaces()
+	if err := m.readDDLLog(); err != nil {
+		return nil, err
+	}
 	return m.openStorage(ctx)
 }
 
@@ -56,7 +62,7 @@ func (s *Storage) Close() { s.engine.close() }
 
 func (m *model) openStorage(ctx context.Context) (*Storage, error) {
 	f, err := m.openEngine()
-	s := &Storage{FS: m.FS, Files: map[string]string{}, IsMySQL: len(f.Dictionary) > 0, IsChanging: m.isChanging, engine: f}
+	s := &Storage{FS: m.FS, Files: map[string]string{}, IsMySQL: len(f.Dictionary) > 0, Changing: m.Tables.Changing, IsChanging: m.isChanging, engine: f}
 	settled := int64(-1)
 	if m.Engine != nil {
 		settled, s.Stale = m.Engine.Settled, slices.Clone(m.Engine.Older)

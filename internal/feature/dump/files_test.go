@@ -138,6 +138,22 @@ func TestStoredCrash(t *testing.T) {
 	assert.Contains(t, asIs, "-- WARNING")
 }
 
+func TestTableBetweenTwoRenamesIsNamed(t *testing.T) {
+	node := filepath.Join(fixtures.Copy(t, fixtures.Open(t, "galera", "all-killed-under-load").Dir), "node1")
+	system, _ := filepath.Glob(filepath.Join(node, "*", "ibdata1"))
+	data := filepath.Dir(append(system, filepath.Join(node, "ibdata1"))[0])
+
+	const block = 64 // see package ddllog: a header, an unfinished statement, and its action
+	log := make([]byte, 3*block)
+	copy(log, "\xfe\xfe\x0b\x02\x40\x00\x08\x00")
+	log[block], log[block+4], log[2*block] = 1, 2, 2
+	copy(log[2*block+8:], "\x00\x00\x00"+"\x04\x00shop\x00"+"\x07\x00altered\x00")
+	require.NoError(t, os.WriteFile(filepath.Join(data, "ddl_recovery.log"), log, 0o600))
+
+	_, summary := run(t, 1, "dump", node)
+	assert.Contains(t, summary, "skipped shop.altered")
+}
+
 func TestMissingUndoTablespace(t *testing.T) {
 	dir := fixtures.Open(t, "galera", "damaged-redo-and-undo-files").Dir
 	run(t, 4, "dump", dir, "--node", "node2")

@@ -2,6 +2,7 @@ package tables
 
 import (
 	"bytes"
+	"errors"
 	"maps"
 	"path"
 	"regexp"
@@ -50,6 +51,25 @@ func (c *Catalog) addMariaDB(dictionary map[string]*innodict.Table) {
 		if e := c.entry(tableOf(name)); len(e.places) == 0 || e.places[0].listed == nil {
 			// Pages that were not recovered may lack the newest tables.
 			e.places = append(e.places, place{file: name, isOrphan: dictionary != nil && c.Snapshot.Unrecovered == ""})
+		}
+	}
+}
+
+var errInterrupted = errors.New("a schema change of it was interrupted, and only a server can finish that; " +
+	"to read an .ibd file of it as it is, pass that alone with --definition")
+
+// addInterrupted names the tables that a schema change has left without a definition and a dictionary entry of their name.
+func (c *Catalog) addInterrupted() {
+	for _, target := range c.storage.Changing {
+		database, table := target.Database, target.Table
+		if table == "" || auxiliary.MatchString(table) {
+			continue
+		}
+		if target.Encoded {
+			database, table = tableOf(database + "/" + table)
+		}
+		if c.Find(database, table) == nil {
+			c.refuse(database, table, errInterrupted)
 		}
 	}
 }

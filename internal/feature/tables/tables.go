@@ -65,6 +65,7 @@ func Open(ctx context.Context, node string, s *galera.Storage) (*Catalog, error)
 			c.Doubts = append(c.Doubts, fmt.Sprintf("InnoDB's dictionary is unreadable, so foreign keys and the tables in ibdata1 are missing (%s)", err))
 		}
 		c.addMariaDB(dictionary)
+		c.addInterrupted()
 	}
 	for _, link := range s.Absent {
 		c.refuse(frm.NameOfFile(link), "*", errors.New("the database is a link to a directory that was not provided"))
