@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
@@ -76,6 +77,29 @@ func TestSingleTablespaces(t *testing.T) {
 				clear(content[:1024]) // the format has to be guessed
 			}
 		})
+	}
+}
+
+// TestStoredDump: a reader of lastwrite.dump/1 finds each stored line in today's output, possibly with more keys.
+func TestStoredDump(t *testing.T) {
+	stored, err := os.ReadFile("testdata/dump-1.jsonl")
+	require.NoError(t, err)
+	out, _ := run(t, 0, writeTablespace(t, storedTablespace(t, "dynamic"), storedColumns)...)
+	lines := slices.Collect(strings.Lines(out))
+	lines = slices.Delete(lines, 3, 2+storedRows) // the file has only the first row
+	require.Len(t, lines, bytes.Count(stored, []byte("\n")))
+	for i, line := range slices.Collect(bytes.Lines(stored)) {
+		var expected, actual map[string]any
+		require.NoError(t, json.Unmarshal(line, &expected))
+		require.NoError(t, json.Unmarshal([]byte(lines[i]), &actual))
+		for key, value := range expected {
+			if object, ok := value.(map[string]any); ok {
+				delete(object, "notes") // prose
+				assert.Subset(t, actual[key], object)
+			} else {
+				assert.Equal(t, value, actual[key])
+			}
+		}
 	}
 }
 
