@@ -91,6 +91,11 @@ trials-replay:
 trials-dump:
 	go test -count=1 -timeout 6h -v ./internal/testrig/trials/dump -tables 400 $(if $(ROOT),-root '$(ROOT)') $(TRIALS)
 
+.PHONY: trials-dump-crashes
+trials-dump-crashes:
+	LASTWRITE_TEST_FULL=1 go test -count=1 -timeout 6h -v $(if $(ROOT),-exec '$(CURDIR)/.ci/in-root $(ROOT)') ./internal/feature/dump \
+		-run 'TestCrashes|TestDiffTables' -crashes $(CRASHES) -rows 1000000 $(TRIALS)
+
 trials-galera:
 	go test -count=1 -timeout 24h -v $(if $(ROOT),-exec '$(CURDIR)/.ci/in-root $(ROOT)') ./internal/testrig/trials -trials 30 $(TRIALS)
 
