@@ -17,7 +17,8 @@ func (c *Column) AppendSQL(out, stored []byte) ([]byte, error) {
 	if !c.fits(stored) {
 		return out, c.invalid()
 	}
-	result, ok := out, true
+	var result []byte
+	var ok bool
 	switch c.encoding {
 	case text:
 		// ADD COLUMN ... NOT NULL leaves empty geometries. Only NULL in an INSERT of several rows stores one.
