@@ -55,8 +55,7 @@ func (c *Catalog) addMariaDB(dictionary map[string]*innodict.Table) {
 	}
 }
 
-var errInterrupted = errors.New("a schema change of it was interrupted, and only a server can finish that; " +
-	"to read an .ibd file of it as it is, pass that alone with --definition")
+var errInterrupted = errors.New("a schema change of it was interrupted, which a server completes or reverts when it starts")
 
 // addInterrupted names the tables that a schema change has left without a definition and a dictionary entry of their name.
 func (c *Catalog) addInterrupted() {
