@@ -1,10 +1,6 @@
 
 # Containers of Docker and Podman.
 
-# A container is held by the restart policy "no". Its own policy is recorded outside the notes
-# of this script, so that the script of a new analysis restores it too.
-docker_root=/var/lib/docker
-
 # engine_is_off tells whether the located node's Docker daemon is stopped. Any docker command
 # would start it through its socket, and with it every container that has a restart policy.
 engine_is_off() {
@@ -22,9 +18,15 @@ record_policy() {
 	flush "$keep/restart-policies"
 }
 
+# hold_containers sets the restart policy "no". A container's own policy is recorded outside the
+# notes of this script, so that the script of a new analysis restores it too.
 hold_containers() {
 	[ -n "$engine" ] || return 0
 	if engine_is_off; then
+		[ -n "$(for member in $all_nodes; do locate "$member" && list_descriptions; done)" ] ||
+			stop 1 "The Docker daemon is off, and $(docker_root)/containers has no container of the database. The daemon was not started.
+If the containers were removed, start it, create them without starting them, and run this script again.
+Otherwise they start with it: back up the data directories, start it, stop the containers, and collect again."
 		for member in $all_nodes; do (locate "$member" && hold_offline) || exit; done
 		say "   The Docker daemon is off. Starting it, without the containers of the database."
 		note "\$ systemctl start docker.service"
@@ -39,13 +41,28 @@ hold_containers() {
 	done
 }
 
-# hold_offline changes the policy in the files that the daemon reads when it starts
+# docker_root prints the daemon's data-root, from its unit, the unit's environment files or daemon.json.
+# A daemon that has it both as a flag and in that file does not start (moby/moby docs/reference/dockerd.md).
+docker_root() {
+	{
+		systemctl show -p ExecStart -p Environment docker.service
+		cat /etc/default/docker /etc/sysconfig/docker /etc/docker/daemon.json
+		say '' --data-root=/var/lib/docker
+	} 2>/dev/null | sed -n -e "s/^[^#]*--data-root[= ]*\([^ \"']*\).*/\1/p" -e 's/.*"data-root"[[:space:]]*:[[:space:]]*"\([^"][^"]*\)".*/\1/p' | sed q
+}
+
+# list_descriptions prints the files in which the daemon describes the containers of the located node
 # (moby/moby container/container.go: config.v2.json and hostconfig.json).
-hold_offline() {
+list_descriptions() {
 	[ "$engine" = docker ] || return 0
-	for settings in "$docker_root"/containers/*/hostconfig.json; do
-		grep -qsF -e "\"Name\":\"$engine_volume\"" -e "\"Source\":\"$engine_volume\"" "${settings%/*}/config.v2.json" || continue
-		container=${settings%/*}
+	grep -lsF -e "\"Name\":\"$engine_volume\"" -e "\"Source\":\"$engine_volume\"" "$(docker_root)"/containers/*/config.v2.json
+}
+
+# hold_offline changes the policy in the files that the daemon reads when it starts.
+hold_offline() {
+	list_descriptions | while read -r description; do
+		container=${description%/*}
+		settings=$container/hostconfig.json
 		record_policy "${container##*/}" "$(sed -n 's/.*"RestartPolicy":{"Name":"\([a-z-]*\)","MaximumRetryCount":\([0-9]*\)}.*/\1:\2/p' "$settings")" || continue
 		sed -i 's/"RestartPolicy":{[^}]*}/"RestartPolicy":{"Name":"no","MaximumRetryCount":0}/' "$settings" || stop 1 "$settings cannot be written."
 		flush "$settings"
