@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/innodb"
@@ -81,6 +82,18 @@ func TestStaleBootstrapWithoutOverlapIsADecision(t *testing.T) {
 	assert.Equal(t, analyze.FateEmptied, c.Plans[1].FateOf("n1"))
 	require.Len(t, c.Plans[1].Loses, 1)
 	assert.Equal(t, uint64(5), c.Plans[1].Loses[0].Entries-c.Plans[1].Loses[0].Uncounted)
+}
+
+func TestOnlyTheDiscardedSideLosesItsClients(t *testing.T) {
+	shared := slices.Concat(members("n1", "n2"), writes("w", 9))
+	side := func(name string) maker {
+		return node(t, name, 1, shared, members(name), writes(name, 5)).crashed(16).
+			with(running(analyze.StateServing)).with(func(m *model) { m.Node.Running = true })
+	}
+	c := judged(t, analyze.Options{}, side("n1"), side("n2"))[0]
+	c.Plans = c.Plans[:1] // as --plan does
+	require.False(t, stopsNode(c.Plans[0], "n1"))
+	assert.Contains(t, recovery.Answer(&c, nil, "", false).Headline, "Stop the clients of n2 first")
 }
 
 func TestNodeThatServesAloneIsEmptied(t *testing.T) {

@@ -103,8 +103,11 @@ func askWhetherUp(a *analyze.Answer, c *analyze.Cluster) {
 	if warning := runningLead(c); warning != "" && len(stopped) > 0 && !isSplit {
 		a.Headline = warning + asClause(c, a.Headline)
 	}
-	if isSplit && c.System == "galera" && len(stopped) > 0 {
-		a.Headline = "Stop the clients of " + prose.Join(lists.Map(serving, func(n *analyze.Node) string { return n.Name })) + " first. " + a.Headline
+	interrupted := lists.Where(serving, func(n *analyze.Node) bool {
+		return slices.ContainsFunc(stopped, func(s analyze.Site) bool { return s.Node == n.Name })
+	})
+	if c.System == "galera" && len(interrupted) > 0 {
+		a.Headline = "Stop the clients of " + prose.Join(lists.Map(interrupted, func(n *analyze.Node) string { return n.Name })) + " first. " + a.Headline
 	}
 	sites := lists.Where(stopped, func(s analyze.Site) bool { return s.Serves != "" })
 	if len(sites) == 0 {
