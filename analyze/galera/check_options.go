@@ -27,7 +27,9 @@ func checkOptionFiles(_ *comparison, m *model) (found check.Problems) {
 	for _, d := range m.Layout.Damage {
 		if d.Field == optionfile.FieldLineEnds {
 			found = append(found, m.optionProblem(d.Span, d.Got, fmt.Sprintf("The lines of %s end in carriage returns alone, so neither the server "+
-				"nor lastwrite sees its options. Convert them to line feeds, and analyze again.", d.File)))
+				"nor lastwrite sees its options. Convert them to line feeds, and analyze again.", d.File)).
+				FixedBy(m.convertLineEnds(d.File)...).
+				Warns("The options of %s are unknown (LWG045). Convert the line ends of %s, and analyze again.", m.name(), d.File))
 		}
 	}
 	for _, file := range m.Layout.Ignored {
@@ -144,6 +146,17 @@ func (m *model) corrected() []recovery.Action {
 		return nil
 	}
 	return []recovery.Action{recovery.CorrectDefaults(h, d.File, d.Got)}
+}
+
+// convertLineEnds has a person convert an option file. The plan cannot allow for its options, so the step asks for a new analysis.
+func (m *model) convertLineEnds(file string) []recovery.Action {
+	h := m.host()
+	if h.Remote() {
+		return nil
+	}
+	return []recovery.Action{{Op: recovery.Run, Decides: true, Host: h, Text: "my_print_defaults mysqld",
+		Why: "the lines of " + path.Base(file) + " end in carriage returns alone, which hides its options. " +
+			"Convert them to line feeds until this prints the options. Then analyze again: they can change the steps"}}
 }
 
 // lookFor has a person change an option in a file that was not given.

@@ -2,6 +2,7 @@ package galera
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"testing/fstest"
 
@@ -43,9 +44,15 @@ func TestOptionFileLineEnds(t *testing.T) {
 		"\r\n": {ID: "LWG044", Node: "n1"},
 		"\r":   {ID: "LWG045", Node: "n1", Says: "carriage returns"},
 	} {
-		n := node(t, "n1", 1, members("n1"), writes("w", 20)).state(historyA, 21, true)
-		analyzetest.AssertFound(t, judged(t, analyze.Options{}, n.with(configured(map[string]*fstest.MapFile{
+		history := slices.Concat(members("n1", "n2"), writes("w", 20))
+		n := node(t, "n1", 1, history).state(historyA, 21, true)
+		clusters := judged(t, analyze.Options{}, node(t, "n2", 1, history), n.with(configured(map[string]*fstest.MapFile{
 			"etc/mysql/my.cnf": {Data: []byte("[mysqld]" + end + "wsrep_cluster_address = gcomm://" + end), Mode: 0o644},
-		}))), want)
+		})))
+		analyzetest.AssertFound(t, clusters, want)
+		commands := clusters[0].Plans[0].Commands
+		assert.True(t, slices.ContainsFunc(commands, func(c analyze.Command) bool {
+			return c.Run == "my_print_defaults mysqld" || strings.Contains(c.Run, "/etc/mysql")
+		}), "%q: no step corrects the file", end)
 	}
 }
