@@ -9,7 +9,6 @@ import (
 	"io/fs"
 	"path"
 	"path/filepath"
-	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -130,14 +129,15 @@ func listTransactions(ctx context.Context, p printer, s *handback.Search, args [
 	if err := s.Unmatched(); err != nil {
 		return &exit{ExitUsage, err}
 	}
+	input := recovery.Words(args)
 	if o.Node != "" {
-		args = append(slices.Clone(args), "--node", o.Node)
+		input += recovery.Line(" --node %s", o.Node)
 	}
 	if matches == 0 {
 		p.line("No transaction matches.")
 	} else {
 		p.line("To write the SQL that reverses a transaction:")
-		p.line("lastwrite extract %s --undo --from SEQNO --to SEQNO --out undo", recovery.Words(args))
+		p.line("lastwrite extract %s --undo --from SEQNO --to SEQNO --out undo", input)
 	}
 	if hasGaps {
 		return &exit{ExitFindings, nil}

@@ -56,6 +56,7 @@ func TestUndoFromCacheAndDefinitions(t *testing.T) {
 	list := extract(t, 0, node, "--list", "--from", fmt.Sprint(all.First), "--table", table.Name)
 	assert.Equal(t, table.Transactions, int64(strings.Count(list, " UTC  ")))
 	assert.NotContains(t, list, "'", "values stay out of the terminal")
+	assert.Contains(t, extract(t, 0, dir, "--list", "--node", "node2", "--table", table.Name), " --node node2 --undo ")
 
 	r := undo(t, 0, node, all.First, all.Last, "--table", table.Name)
 	require.Len(t, r.Tables, 1)
