@@ -2,6 +2,7 @@ package innodb
 
 import (
 	"bytes"
+	"context"
 	"crypto/aes"
 	"crypto/cipher"
 	"encoding/binary"
@@ -55,7 +56,7 @@ func deriveKeys(server, message, nonce []byte) []*cipherKey {
 
 // unlock looks for the key of an encrypted log: with any other the record of
 // the checkpoint, or the header of its block, makes no sense.
-func (l *Log) unlock(g ring, servers [][]byte) error {
+func (l *Log) unlock(ctx context.Context, g ring, servers [][]byte) error {
 	for _, server := range servers {
 		var fitting []*cipherKey
 		for _, l.key = range deriveKeys(server, l.message, l.nonce) {
@@ -66,7 +67,7 @@ func (l *Log) unlock(g ring, servers [][]byte) error {
 			}
 		}
 		if len(fitting) > 0 {
-			return l.chooseMode(g, fitting)
+			return l.chooseMode(ctx, g, fitting)
 		}
 	}
 	l.key = nil
@@ -75,7 +76,7 @@ func (l *Log) unlock(g ring, servers [][]byte) error {
 
 // chooseMode takes the key whose records make most sense. Both modes decrypt a text that is shorter than a
 // cipher block alike, such as the record of a checkpoint.
-func (l *Log) chooseMode(g ring, keys []*cipherKey) error {
+func (l *Log) chooseMode(ctx context.Context, g ring, keys []*cipherKey) error {
 	l.key = keys[0]
 	if len(keys) == 1 || l.version.framing != unframed {
 		return nil
@@ -84,7 +85,7 @@ func (l *Log) chooseMode(g ring, keys []*cipherKey) error {
 	for _, key := range keys {
 		trial := *l
 		trial.key = key
-		disorder, err := trial.disorder(g)
+		disorder, err := trial.disorder(ctx, g)
 		if err != nil {
 			return err
 		}
@@ -96,32 +97,56 @@ func (l *Log) chooseMode(g ring, keys []*cipherKey) error {
 	return nil
 }
 
-// disorder counts the malformed mini-transactions at the start of the log, and the tablespaces that the others
-// name. With the wrong mode, their IDs are random.
-func (l *Log) disorder(g ring) ([]int, error) {
-	const sample = 500
-	malformed := 0
-	spaces := map[uint32]bool{}
-	s := newPhysScanner(g, *l, l.Checkpoint, make([]byte, windowLength(g)))
-	for long := 0; long < sample; {
-		m, ok, err := s.next()
-		if err != nil {
+// disorder counts the malformed mini-transactions in a sample of the log, and the tablespaces that the others
+// name. With the wrong mode, their IDs are random. The sample includes the log before the checkpoint, because a
+// shutdown leaves only a short record after it.
+func (l *Log) disorder(ctx context.Context, g ring) ([]int, error) {
+	sample := modeSample{spaces: map[uint32]bool{}}
+	buf := make([]byte, windowLength(g))
+	if err := sample.read(newPhysScanner(g, *l, l.Checkpoint, buf)); err != nil {
+		return nil, err
+	}
+	for past := newPastScanner(g, *l, buf); past != nil && !sample.isComplete(); {
+		if isFound, err := past.sync(ctx, l.Checkpoint); err != nil {
 			return nil, err
-		} else if !ok {
+		} else if !isFound {
 			break
 		}
+		if err := sample.read(past); err != nil {
+			return nil, err
+		}
+	}
+	return []int{sample.malformed, len(sample.spaces)}, nil
+}
+
+// A modeSample describes the mini-transactions that were decrypted with one mode.
+type modeSample struct {
+	long      int // those that the modes decrypt differently
+	malformed int
+	spaces    map[uint32]bool
+}
+
+func (sample *modeSample) isComplete() bool { return sample.long >= 500 }
+
+// read adds mini-transactions until the sample is complete or the log ends.
+func (sample *modeSample) read(s scanner) error {
+	for !sample.isComplete() {
+		m, ok, err := s.next()
+		if !ok {
+			return err
+		}
 		if len(m.records) > 2*aes.BlockSize { // at most half of the bytes are types and lengths
-			long++
+			sample.long++
 		}
 		rs := records{rest: m.records}
 		for rs.next() {
-			spaces[rs.id.space] = true
+			sample.spaces[rs.id.space] = true
 		}
 		if rs.err {
-			malformed++
+			sample.malformed++
 		}
 	}
-	return []int{malformed, len(spaces)}, nil
+	return nil
 }
 
 func (l *Log) keyFits(g ring) (bool, error) {

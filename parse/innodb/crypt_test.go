@@ -108,3 +108,24 @@ func TestLogKey(t *testing.T) {
 		assert.True(t, r.Log.Encrypted)
 	}
 }
+
+// TestCipherModeAfterShutdown: only the log before the checkpoint tells the mode. The wrong one
+// invents changes that the pages seem to lack.
+func TestCipherModeAfterShutdown(t *testing.T) {
+	key := []byte("a key of sixteen")
+	for _, isCTR := range []bool{false, true} {
+		n := newNode()
+		n.log.Nonce = []byte("12345678")
+		n.log.Secret = redolog.NewSecret(key)
+		n.log.Secret.IsCTR = isCTR
+		for i := range byte(50) {
+			n.log.Nonce[0] = i
+			n.log.Append(redolog.Write(9, 3, 100, make([]byte, 40)...), redolog.Write(9, 3, 200, i))
+		}
+		n.checkpoint = n.log.LSN
+		r := n.stopped().recover(t, innodb.Options{LogKeys: func() [][]byte { return [][]byte{key} }})
+		assert.True(t, r.Log.Clean)
+		assert.Empty(t, r.Reasons)
+		assert.Equal(t, map[uint32][]innodb.PageLSN{9: {{Number: 3, LSN: n.checkpoint}}}, r.Written, "CTR: %v", isCTR)
+	}
+}

@@ -62,7 +62,7 @@ func ReadForeignKeys(ctx context.Context, files Files) (keys []ForeignKey, isCur
 // ArePagesCurrent reports whether the log has no change after the LSNs of some pages of the system tablespace.
 func ArePagesCurrent(ctx context.Context, log []File, pages map[uint32]uint64) (bool, error) {
 	r := &recovery{Recovery: &Recovery{}, files: Files{Log: log}}
-	readable, err := r.openLog()
+	readable, err := r.openLog(ctx)
 	if _, isPhysical := r.Log.version.records.(physical); !readable || !isPhysical || r.Log.opaque() {
 		return r.Log.Clean, err
 	}

@@ -44,7 +44,7 @@ func (r *recovery) overwritten() uint64 {
 // pages that are watched.
 func (r *recovery) readPast(ctx context.Context) error {
 	p := r.player.past
-	s := r.pastScanner()
+	s := newPastScanner(r.ring, r.Log, r.windowMemory())
 	if s == nil {
 		return nil
 	}
@@ -91,9 +91,8 @@ func (r *recovery) readPast(ctx context.Context) error {
 	}
 }
 
-// pastScanner returns a scanner of what is looked at, nil if that is nothing.
-func (r *recovery) pastScanner() pastScanner {
-	l, g := r.Log, r.ring
+// newPastScanner returns a scanner of what is looked at, nil if that is nothing.
+func newPastScanner(g ring, l Log, buf []byte) pastScanner {
 	lap := g.length - min(g.length, blockSize) // a scanner reads one lap from the start of a block, which has to include the checkpoint
 	from := max(l.First, l.Checkpoint-min(l.Checkpoint, pastBytes, lap))
 	if from < g.lsn && l.version.framing != numbered && g.lsn >= g.length {
@@ -103,7 +102,6 @@ func (r *recovery) pastScanner() pastScanner {
 	if from >= l.Checkpoint {
 		return nil
 	}
-	buf := r.windowMemory()
 	if l.version.framing == unframed {
 		return newPhysScanner(g, l, from, buf)
 	}

@@ -32,7 +32,7 @@ func (r *recovery) run(ctx context.Context) error {
 	if !r.makeAbsent() {
 		return r.withoutSystem()
 	}
-	readable, err := r.openLog()
+	readable, err := r.openLog(ctx)
 	if err != nil {
 		return err
 	}
@@ -88,13 +88,13 @@ func (r *recovery) run(ctx context.Context) error {
 
 // openLog reads the headers of the log. It reports whether the records of the
 // log can be followed.
-func (r *recovery) openLog() (bool, error) {
+func (r *recovery) openLog(ctx context.Context) (bool, error) {
 	l, g, damage, message, err := readLog(r.files.Log)
 	if err != nil {
 		return false, fmt.Errorf("read %s: %w", l.File, err)
 	}
 	if l.Encrypted && l.message != nil && damage == nil && r.options.LogKeys != nil {
-		if err := l.unlock(g, r.options.LogKeys()); err != nil {
+		if err := l.unlock(ctx, g, r.options.LogKeys()); err != nil {
 			return false, err
 		}
 	}
@@ -229,7 +229,7 @@ func (r *recovery) follow(ctx context.Context, each func(*mtr)) error {
 // takes them; the damage is what keeps the log from being followed.
 func ReadLog(ctx context.Context, files []File, each func(records []byte)) (l Log, refusal string, damage []parse.Damage, err error) {
 	r := &recovery{Recovery: &Recovery{}, files: Files{Log: files}}
-	readable, err := r.openLog()
+	readable, err := r.openLog(ctx)
 	if err != nil || !readable {
 		return r.Log, r.StartError, r.Damage, err
 	}

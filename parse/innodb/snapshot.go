@@ -96,7 +96,7 @@ func OpenSnapshot(ctx context.Context, files Files, o Options, isPrepared bool) 
 func (r *recovery) snapshotWithoutSystem(ctx context.Context) (*Snapshot, error) {
 	s := &Snapshot{Position: undefined(), Unrecovered: "the system tablespace is missing", pageSize: cmp.Or(r.options.PageSize, 16<<10)}
 	s.KeyFiles = r.options.KeyFiles
-	isReadable, err := r.openLog()
+	isReadable, err := r.openLog(ctx)
 	if _, isPhysical := r.Log.version.records.(physical); !isReadable || !isPhysical || r.Log.opaque() {
 		return s, err
 	}

@@ -16,7 +16,7 @@ type Patch struct{ records Snapshot }
 // that only a server can apply, or ends before that LSN.
 func ReadPatch(ctx context.Context, log []File, upTo uint64) (*Patch, error) {
 	r := &recovery{Recovery: &Recovery{}, files: Files{Log: log}}
-	readable, err := r.openLog()
+	readable, err := r.openLog(ctx)
 	if err != nil || !readable {
 		return nil, err
 	}
