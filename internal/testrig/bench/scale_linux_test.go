@@ -90,7 +90,9 @@ func BenchmarkNodes(b *testing.B) {
 	for _, n := range []int{3, 30} {
 		args := []string{builtProgram(b), "analyze", "--no-progress"}
 		for i := range n {
-			args = append(args, fmt.Sprintf("db%d=%s", i, c.Node(b, fmt.Sprint("node", i%3+1)).Path))
+			dir := filepath.Join(b.TempDir(), fmt.Sprint("db", i))
+			require.NoError(b, os.CopyFS(dir, os.DirFS(c.Node(b, fmt.Sprint("node", i%3+1)).Path)))
+			args = append(args, dir)
 		}
 		measureCommand(b, fmt.Sprint("n", n), fmt.Sprint(n, " nodes"), args...)
 	}
