@@ -28,7 +28,7 @@ bind_address = 0.0.0.0
 	syncTimeout = 3 * time.Minute
 )
 
-var galeraPackages = []string{"galera-4", "mariadb-server", "mariadb-backup", "lsof", "procps", "rsync", "socat"}
+var galeraPackages = []string{"galera-4", "galera-arbitrator-4", "mariadb-server", "mariadb-backup", "lsof", "procps", "rsync", "socat"}
 
 // mariadb is the SQL side of a Galera cluster, whatever starts its servers.
 type mariadb struct {
