@@ -210,6 +210,15 @@ func (g *group) completeRestore(d *plan.Draft, base *model) {
 			d.Placement = nil
 		}
 	}
+	if base.Backup != nil && len(g.nodes) == 1 {
+		const why = "with its old data, a node can join by IST and be Synced with different rows"
+		others := recovery.NewHost("every other node", base.Node.Product, "", "", "")
+		first = append(first, recovery.Action{Op: recovery.Run, Host: others, Why: why,
+			Text: analyze.Task("Stop the server, rename its data directory, and create an empty one in its place.")})
+		d.Actions = append(d.Actions, recovery.Action{Op: recovery.Run, Host: others, Later: true,
+			Text: analyze.Task("Start the servers one at a time. Each receives a full state transfer (SST).")})
+		d.Never = append(d.Never, analyze.Command{Why: "start another node before it is emptied: " + why})
+	}
 	d.Actions = append(first, d.Actions...)
 }
 
