@@ -1,9 +1,12 @@
 package analyze
 
+import "time"
+
 // A BackupSet says how to make a data directory of a backup as it is kept: in archives, as a chain of
 // increments, and with archived binary logs.
 type BackupSet struct {
 	Backups []KeptBackup // the full backup, then its increments
+	Dump    *KeptDump    // instead of Backups
 	// IsSelection says that the input has other backups, which the analysis does not see.
 	IsSelection bool
 
@@ -11,6 +14,24 @@ type BackupSet struct {
 	Start, Stop  int64      // offsets in the first and in the last of them
 	Transactions uint64
 	Reaches      string // the time and position of the last one
+	Seqno        uint64 // of the last one that has a seqno, 0 if none has
+}
+
+// A KeptDump is a complete SQL dump of all databases of a server, with its accounts.
+type KeptDump struct {
+	KeptFile // a compressed dump ends with a Packing without a Format
+
+	Name, Path string
+	Server     string    // the version that it states
+	IsGalera   bool      // it has the table mysql.wsrep_cluster
+	Size       int64     // of the text, in bytes
+	Completed  time.Time // zero if it is not stated
+}
+
+// A DumpRestorer is a System that plans the restore of an SQL dump.
+type DumpRestorer interface {
+	// JudgeDump returns a cluster whose only node is set.Dump. It still has to pass the gate.
+	JudgeDump(set *BackupSet, o Options) Cluster
 }
 
 // A KeptBackup is one run of a backup tool.
