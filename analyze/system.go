@@ -46,6 +46,9 @@ type Options struct {
 	// Database is to replace the database of a cowsql or dqlite cluster; nil for none.
 	Database *DatabaseFile
 
+	// Target replaces the members of a cowsql or dqlite cluster; nil keeps them.
+	Target []TargetMember
+
 	// ReadReplay lets the analysis read Galera transactions; with nil it knows the indexes of caches only.
 	ReadReplay ReplayReader
 }

@@ -1,0 +1,43 @@
+package analyze
+
+// A DataSource is one place that holds a state of the database of a single server.
+type DataSource struct {
+	Name     string        `json:"name"`
+	Modified string        `json:"modified"` // of its newest file, RFC 3339; "" if unknown
+	Index    uint64        `json:"index"`    // the last log entry that can be kept; 0 for a dump, and without usable data
+	Holds    []ObjectCount `json:"holds"`    // empty if the rows cannot be read
+	Note     string        `json:"note"`
+}
+
+// An ObjectCount is the number of an application's objects of one kind.
+type ObjectCount struct {
+	Kind  string `json:"kind"` // a noun in the singular: "instance"
+	Count int    `json:"count"`
+}
+
+// An ObjectEffect is what a plan does to an object.
+type ObjectEffect string
+
+// The effects.
+const (
+	ObjectDisappears ObjectEffect = "disappears"
+	ObjectReverts    ObjectEffect = "reverts" // it loses changes
+	ObjectReturns    ObjectEffect = "returns" // its deletion is lost
+)
+
+// An ObjectLoss is a part of a plan's loss in the terms of the application. It is a lower bound: destroyed entries show nothing.
+type ObjectLoss struct {
+	Plan   string       `json:"plan"`
+	Effect ObjectEffect `json:"effect" redact:"keep"`
+	Kind   string       `json:"kind"`            // as in ObjectCount; "row" for an unknown application
+	Table  string       `json:"table,omitempty"` // of rows
+	Count  int          `json:"count"`
+	Names  []string     `json:"names,omitempty"` // row values, which redacted reports and bundles omit
+}
+
+// A TargetMember is a member of the cluster that the operator wants after a recovery.
+type TargetMember struct {
+	ID      uint64
+	Address string
+	Role    uint8 // as in cluster.yaml: 0 voter, 1 standby, 2 spare
+}
