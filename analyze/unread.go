@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/clutter"
 	"github.com/lastwrite/lastwrite/parse"
 )
 
@@ -63,8 +64,7 @@ func (r *run) unreadPlaces() (places []unreadPlace) {
 	return places
 }
 
-// unreadFiles returns the unread files of an input, each once. The directory lost+found
-// belongs to root on every file system, and no server reads it.
+// unreadFiles returns the unread files of an input, each once. Older bundles and other sources list clutter too.
 func (r *run) unreadFiles(source int) []UnreadFile {
 	src := r.sources[source]
 	files := lists.Map(src.Unread(), func(name string) UnreadFile { return UnreadFile{Path: name, Cause: "read error"} })
@@ -74,7 +74,7 @@ func (r *run) unreadFiles(source int) []UnreadFile {
 	if len(files) == 0 { // else these are their consequences
 		files = r.failures[source]
 	}
-	files = lists.Where(files, func(f UnreadFile) bool { return path.Base(f.Path) != "lost+found" })
+	files = lists.Where(files, func(f UnreadFile) bool { return !clutter.Is(f.Path) })
 	slices.SortStableFunc(files, func(a, b UnreadFile) int { return cmp.Compare(a.Path, b.Path) })
 	return slices.CompactFunc(files, func(a, b UnreadFile) bool { return a.Path == b.Path })
 }

@@ -7,7 +7,6 @@ import (
 	"io/fs"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -86,9 +85,6 @@ func (m *model) missingAfterPrepare(r *innodb.Recovery, engines map[string]byte)
 	}
 	return slices.Compact(slices.Sorted(slices.Values(files)))
 }
-
-// isMacMetadata reports whether a file is the AppleDouble companion that macOS writes beside each file on foreign media.
-func isMacMetadata(name string) bool { return strings.HasPrefix(path.Base(name), "._") }
 
 // findBackup tells a backup from the directory of a node that received its data
 // from one: no server ever ran on it.

@@ -14,6 +14,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/clutter"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/innodb"
@@ -41,7 +42,7 @@ type reading struct {
 // tablespaces, whose pages are to be checked.
 func (r *reading) Take(name string) analyze.Take {
 	switch {
-	case isMacMetadata(name):
+	case clutter.Is(name):
 	case name == r.layout.Cache:
 		return func(_ io.Reader, at io.ReaderAt, size int64) error {
 			c, err := readCache(at, name, size)
@@ -77,7 +78,7 @@ func (r *reading) Finish(ctx context.Context) (*analyze.Node, error) {
 	m := &model{FS: r.dir, Data: r.candidate.Data, Pages: r.pages, Copies: r.copies, Evidence: Evidence{Layout: r.layout, Cache: r.cache, Arbitrator: r.candidate.Layout == layoutArbitrator}}
 	m.Damage = append(m.Damage, r.layout.Damage...)
 	tree, err := analyze.NewTree(ctx, r.dir)
-	maps.DeleteFunc(tree.Sizes, func(name string, _ int64) bool { return isMacMetadata(name) })
+	maps.DeleteFunc(tree.Sizes, func(name string, _ int64) bool { return clutter.Is(name) })
 	m.Tree, errs = tree, append(errs, err)
 	for _, name := range r.layout.Logs {
 		if j, ok := r.logs[name]; ok {
@@ -310,7 +311,7 @@ func (r *reading) recalled(ctx context.Context) (_ *analyze.Node, err error) {
 	m := r.model
 	m.FS, m.Data = r.dir, r.candidate.Data
 	m.Tree, err = analyze.NewTree(ctx, m.FS)
-	maps.DeleteFunc(m.Sizes, func(name string, _ int64) bool { return isMacMetadata(name) })
+	maps.DeleteFunc(m.Sizes, func(name string, _ int64) bool { return clutter.Is(name) })
 	err = errors.Join(err, m.follow(ctx))
 	m.sight()
 	m.Node = r.node(m)

@@ -2,7 +2,9 @@ package verify
 
 import (
 	"io"
+	"slices"
 
+	"github.com/lastwrite/lastwrite/internal/clutter"
 	"github.com/lastwrite/lastwrite/internal/feature/repaired"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 )
@@ -19,6 +21,7 @@ func (r *Result) CompareManifest(manifest io.Reader, have *source.Manifest) erro
 	if err != nil {
 		return err
 	}
+	want = slices.DeleteFunc(want, func(f source.ManifestFile) bool { return clutter.Is(f.Path) })
 	r.Compared += len(want)
 	unlisted := map[string]source.ManifestFile{}
 	for _, f := range have.Files {

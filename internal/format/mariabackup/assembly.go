@@ -92,16 +92,12 @@ func (a *Assembly) findDuplicates(files []string, base *Assembly) {
 // list returns the files at the top and in the directories of databases.
 func (a *Assembly) list() (files []string) {
 	_ = fs.WalkDir(a.fsys, ".", func(name string, e fs.DirEntry, err error) error { // the analysis reports what cannot be listed
-		isMacMetadata := strings.HasPrefix(path.Base(name), "._")
 		switch {
 		case err != nil:
 		case e.IsDir() && strings.Contains(name, "/"):
 			return fs.SkipDir
-		case !e.Type().IsRegular():
-		case !isMacMetadata:
+		case e.Type().IsRegular():
 			files = append(files, name)
-		case path.Ext(name) == deltaSuffix && len(a.Defects) == 0:
-			a.Defects = defect(Unpreparable, name, "--prepare takes %s for pages of a table: delete the ._ files that macOS added", name)
 		}
 		return nil
 	})

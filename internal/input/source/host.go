@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/lastwrite/lastwrite/internal/clutter"
 )
 
 // A host is the store of a directory with other parts of the same machine beside
@@ -117,7 +119,7 @@ func (h *host) walk(ctx context.Context, skip func(string) bool, visit func(item
 		}
 		below, err := h.machine.root.OpenRoot(filepath.FromSlash(p))
 		if err == nil {
-			err = (&directory{root: below}).walk(ctx, skipNone, func(it item) {
+			err = (&directory{root: below}).walk(ctx, clutter.Is, func(it item) {
 				it.name = join(p, it.name)
 				visit(it)
 			})

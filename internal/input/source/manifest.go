@@ -81,7 +81,7 @@ func skipNone(string) bool { return false }
 // snapshot is Snapshot without the contents of the directories that skip selects.
 func (t *Tree) snapshot(ctx context.Context, skip func(dir string) bool) (*Manifest, error) {
 	m := &Manifest{skip: skip}
-	err := t.store.walk(ctx, skip, func(it item) {
+	err := t.walk(ctx, skip, func(it item) {
 		switch {
 		case it.err != nil && it.mode.IsDir():
 			t.report(Stranger{Path: it.name, Reason: "directory that cannot be listed: " + reason(it.err), Unread: true})
@@ -236,7 +236,7 @@ func (t *Tree) Check(ctx context.Context, m *Manifest) (changed []string, err er
 				now[m.Files[i].Path] = info
 			}
 		}
-	} else if err := t.store.walk(ctx, m.skips, func(it item) {
+	} else if err := t.walk(ctx, m.skips, func(it item) {
 		if it.mode.IsRegular() && it.err == nil {
 			now[it.name] = it.info
 		}

@@ -24,6 +24,9 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/clutter"
 )
 
 // A Kind tells directories from archives.
@@ -85,6 +88,7 @@ type Tree struct {
 
 	mu        sync.Mutex
 	strangers map[string]Stranger
+	clutter   map[string]bool
 	listings  map[string][]fs.DirEntry
 	opened    map[string]ManifestFile // regular files opened through FS, as they were then
 }
@@ -175,6 +179,7 @@ func newTree(path string, o Options) *Tree {
 	return &Tree{
 		path: path, options: o,
 		strangers: make(map[string]Stranger),
+		clutter:   make(map[string]bool),
 		listings:  make(map[string][]fs.DirEntry),
 		opened:    make(map[string]ManifestFile),
 	}
@@ -236,7 +241,11 @@ func (t *Tree) listing(name string) ([]fs.DirEntry, error) {
 		t.report(Stranger{Path: name, Reason: instanceStorageReason})
 		return nil, nil
 	}
+	if clutter.Is(name) {
+		return nil, nil
+	}
 	list, err := t.store.list(name)
+	list = lists.Where(list, func(e entry) bool { return !t.omits(join(name, e.name)) })
 	entries := make([]dirEntry, len(list))
 	out = make([]fs.DirEntry, len(list))
 	for i, e := range list {
