@@ -5,27 +5,29 @@ import "time"
 // A BackupSet says how to make a data directory of a backup as it is kept: in archives, as a chain of
 // increments, and with archived binary logs.
 type BackupSet struct {
-	Backups []KeptBackup // the full backup, then its increments
-	Dump    *KeptDump    // instead of Backups
+	Backups []KeptBackup `json:"backups,omitempty"` // the full backup, then its increments
+	Dump    *KeptDump    `json:"dump,omitempty"`    // instead of Backups
 	// IsSelection says that the input has other backups, which the analysis does not see.
-	IsSelection bool
+	IsSelection bool `json:"is_selection,omitempty"`
 
-	Logs         []KeptFile // to replay, in order
-	Start, Stop  int64      // offsets in the first and in the last of them
-	Transactions uint64
-	Reaches      string // the time and position of the last one
-	Seqno        uint64 // of the last one that has a seqno, 0 if none has
+	Logs         []KeptFile `json:"logs,omitempty"`  // to replay, in order
+	Start        int64      `json:"start,omitempty"` // offset in the first of them
+	Stop         int64      `json:"stop,omitempty"`  // offset in the last
+	Transactions uint64     `json:"transactions,omitempty"`
+	Reaches      string     `json:"reaches,omitempty" redact:"keep"` // the time and position of the last one
+	Seqno        uint64     `json:"seqno,omitempty"`                 // of the last one that has a seqno, 0 if none has
 }
 
 // A KeptDump is a complete SQL dump of all databases of a server, with its accounts.
 type KeptDump struct {
 	KeptFile // a compressed dump ends with a Packing without a Format
 
-	Name, Path string
-	Server     string    // the version that it states
-	IsGalera   bool      // it has the table mysql.wsrep_cluster
-	Size       int64     // of the text, in bytes
-	Completed  time.Time // zero if it is not stated
+	Name      string    `json:"name,omitempty"`
+	Path      string    `json:"path,omitempty"`
+	Server    string    `json:"server,omitempty" redact:"keep"` // the version that it states
+	IsGalera  bool      `json:"is_galera,omitempty"`            // it has the table mysql.wsrep_cluster
+	Size      int64     `json:"size,omitempty"`                 // of the text, in bytes
+	Completed time.Time `json:"completed,omitzero"`             // zero if it is not stated
 }
 
 // A DumpRestorer is a System that plans the restore of an SQL dump.
@@ -34,30 +36,32 @@ type DumpRestorer interface {
 	JudgeDump(set *BackupSet, o Options) Cluster
 }
 
-// A KeptBackup is one run of a backup tool.
+// A KeptBackup is one run of a backup tool, or a copy of a data directory, which has no record.
 type KeptBackup struct {
 	KeptFile
-	IsPrepared bool
+	IsPrepared bool `json:"is_prepared,omitempty"`
 
 	// The files of its record, and the values in them that tell it from other backups. Info and RunID may be "".
-	Checkpoints, ToLSN string
-	Info, RunID        string
+	Checkpoints string `json:"checkpoints,omitempty" redact:"keep"`
+	ToLSN       string `json:"to_lsn,omitempty" redact:"keep"`
+	Info        string `json:"info,omitempty" redact:"keep"`
+	RunID       string `json:"run_id,omitempty" redact:"keep"`
 }
 
 // A KeptFile is the way to a file or directory that may be inside archives.
 type KeptFile struct {
-	Paths    []string  // on this machine; several for the parts of a split archive
-	Packings []Packing // the outermost first
+	Paths    []string  `json:"paths,omitempty"`    // on this machine; several for the parts of a split archive
+	Packings []Packing `json:"packings,omitempty"` // the outermost first
 
-	HasCompressedFiles bool // a backup made with --compress
-	IsPiped            bool // it was read from standard input, so Paths names no file
+	HasCompressedFiles bool `json:"has_compressed_files,omitempty"` // a backup made with --compress
+	IsPiped            bool `json:"is_piped,omitempty"`             // it was read from standard input, so Paths names no file
 }
 
 // A Packing is one archive or compressed file around a KeptFile.
 type Packing struct {
-	Format       string   // "tar", "zip" or "xbstream"; "" for a single compressed file
-	Compressions []string // the programs, the outer one first
-	Member       string   // the path inside, "." for all of it
+	Format       string   `json:"format,omitempty" redact:"keep"`       // "tar", "zip" or "xbstream"; "" for a single compressed file
+	Compressions []string `json:"compressions,omitempty" redact:"keep"` // the programs, the outer one first
+	Member       string   `json:"member,omitempty"`                     // the path inside, "." for all of it
 }
 
 // A BackupSource is a Source that knows how its backups are kept.
