@@ -30,6 +30,8 @@ func (h *Host) derivedFrom() string {
 		return "TripleO"
 	case h.Service.Snap != "" && (h.Kind == Snap || h.Service.Unit == ""):
 		return "the snap"
+	case h.product == "wesql" && h.Standalone:
+		return "MySQL"
 	case h.product == "manticore" && h.Kind != Systemd:
 		return "Manticore's image and chart"
 	}

@@ -7,14 +7,25 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/parse"
+	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
 // checkPlainMySQL explains why a directory without raft parts is not ranked.
 func checkPlainMySQL(_ *membership, m *model) check.Problems {
 	return check.Problems{check.New("LWW049", m.Name, m.file(m.in("mysql.ibd"), "no consensus log, no smartengine directory, no consensus tables"),
-		"%s is the data directory of a plain MySQL 8.0 server. It has no term or index, so it is not compared with other nodes. "+
-			"To join a cluster it must be upgraded: mysqld --upgrade-wesql --raft-replication-force-change-meta=ON "+
+		"%s is the data directory of a plain MySQL server. It has no term or index, so it is not compared with other nodes. "+
+			"Only to join a WeSQL cluster, it must be upgraded: mysqld --upgrade-wesql --raft-replication-force-change-meta=ON "+
 			"--raft-replication-cluster-info=ip:port@1.", m.Name)}
+}
+
+// checkPlainRedoLog reports a plain directory without the directory of its redo log.
+func checkPlainRedoLog(_ *membership, m *model) check.Problems {
+	if m.hasRedoDirectory() || m.hasFile("xtrabackup_checkpoints") { // --prepare creates it
+		return nil
+	}
+	p := check.New("LWW060", m.Name, m.file(m.in("#innodb_redo"), "missing"), "#innodb_redo is missing, so the server refuses to start. "+
+		"Look for it where innodb_log_group_home_dir points. After a crash, a start with an empty one loses changes and can corrupt tables.")
+	return check.Problems{p.With(check.NeedsFix).Refuses(innodb.NoRedo).LossUnknown("the redo log of " + m.Name + " is missing")}
 }
 
 // checkSystemTablespaces reports a directory that has both ibdata and ibdata1.

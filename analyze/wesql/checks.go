@@ -46,6 +46,8 @@ var plainChecks = []check.Node[*membership, *model]{
 	checkPlainMySQL,
 	checkSystemTablespaces,
 	checkPlainTablespaces,
+	checkPlainRedoLog,
+	checkRedoLog,
 	checkPages,
 }
 

@@ -21,6 +21,7 @@ func TestEffectContract(t *testing.T) {
 	for _, name := range []string{"ibdata1", "mysql.ibd", "mysql/general_log.CSV"} {
 		put(plain, name, tablespace(0, 4, 4))
 	}
+	put(plain, "ib_logfile0", "")
 	plantest.AssertContract(t, plantest.Family{System: system, AddCheck: wesql.AddCheck, Equals: all, Cases: map[string]plantest.Case{
 		"restart":       all,
 		"single-member": of(analyzetest.Nodes{"n1": build(1, filled(1, 20))}, "10.0.0.2:13306", "10.0.0.3:13306"),

@@ -255,7 +255,7 @@ func (m *model) node() {
 	switch m.Layout {
 	case layoutPlain:
 		n.Product, n.Member = "mysql", "no"
-		n.Start = analyze.Start{Outcome: analyze.Unknown, Server: "WeSQL 8.0.35", Why: "the directory has no Raft files"}
+		n.Start = analyze.Start{Outcome: analyze.Unknown, Server: "MySQL", Why: "the directory has no Raft files"}
 		n.Position = analyze.Position{Bound: analyze.None}
 	case layoutStore:
 		n.Member = "no"

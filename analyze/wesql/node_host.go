@@ -12,6 +12,7 @@ func (m *model) host() *recovery.Host {
 	h := recovery.NewHost(m.Name, "wesql", path.Join(m.Node.Path, m.Data), m.Node.Host, m.own())
 	h.Address, _, _ = strings.Cut(m.own(), ":")
 	h.Below = m.Data
+	h.Standalone = m.Layout == layoutPlain
 	switch root := m.volume(); {
 	case !h.ServerPaths():
 		if h.Mounted() {

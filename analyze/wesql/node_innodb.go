@@ -51,7 +51,9 @@ func (m *model) readRedo(ctx context.Context) error {
 	if len(files) == 0 {
 		var system redoState
 		m.flushed(&system)
-		r.Gone = err == nil && m.hasDir("#innodb_redo") && !m.hasGlob("ib_logfile") && innodb.Running(m.FS, system.System)
+		isBackup := m.hasFile("xtrabackup_checkpoints") && !m.HasAuto // --prepare leaves an empty directory
+		hasCrashed := !isBackup && innodb.Running(m.FS, system.System)
+		r.Gone = err == nil && m.hasDir("#innodb_redo") && !m.hasGlob("ib_logfile") && hasCrashed
 		return err
 	}
 	var replay *wesql.Replay
@@ -130,6 +132,11 @@ func (m *model) tablespaces() bool {
 	return m.hasDir("#innodb_redo") || m.hasGlob("ibdata") || m.hasGlob("undo_0") || m.hasFile("mysql.ibd")
 }
 
+// hasRedoDirectory also holds where an option puts the redo log outside the data directory.
+func (m *model) hasRedoDirectory() bool {
+	return m.hasDir("#innodb_redo") || m.hasGlob("ib_logfile") || m.Conf.LogGroupHomeDir.Set
+}
+
 // lacks returns the first such file, nil if there is none.
 func (m *model) lacks() *lack {
 	if m.Layout != layoutServer || m.partial() {
@@ -146,13 +153,12 @@ func (m *model) lacks() *lack {
 	}
 	named := func(says string) string { return strings.Replace(says, "ibdata1", system, 1) }
 	size, there := m.Sizes[m.in(system)]
-	redo := m.hasDir("#innodb_redo") || m.hasGlob("ib_logfile") || m.Conf.LogGroupHomeDir.Set
 	switch {
 	case !there && len(m.Conf.DataFilePath.V) == 0:
 		return &lack{m.in(system), "missing", named(innodb.NoSystem)}
 	case there && size == 0:
 		return &lack{m.in(system), "empty", named(saysEmptySystem)}
-	case !redo:
+	case !m.hasRedoDirectory():
 		return &lack{m.in("#innodb_redo"), "missing", innodb.NoRedo}
 	case m.Redo.Refusal != "":
 		return &lack{m.in("#innodb_redo"), "incomplete", m.Redo.Refusal}

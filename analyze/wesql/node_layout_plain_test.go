@@ -9,6 +9,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/wesql"
 )
 
@@ -21,6 +23,27 @@ func ordinaryLog() string {
 	binary.LittleEndian.PutUint32(header[9:], uint32(headerSize+len(body)))
 	binary.LittleEndian.PutUint32(header[13:], uint32(4+headerSize+len(body)))
 	return "\xfebin" + string(header) + string(body)
+}
+
+func TestPlainServerNeedsItsRedoDirectory(t *testing.T) {
+	m := fstest.MapFS{}
+	for _, name := range []string{"ibdata1", "mysql.ibd", "mysql/general_log.CSV"} {
+		put(m, name, tablespace(0, 4, 4))
+	}
+	c := run(t, analyzetest.Nodes{"db": m}, analyze.Options{})[0]
+	assert.Equal(t, analyze.Refuses, c.Nodes[0].Start.Outcome)
+	assert.NotEmpty(t, c.Plans[0].Unproven)
+	assert.NotContains(t, analyze.Notes(c.Plans[0].Commands)[0], "WeSQL")
+
+	put(m, "my.cnf", "[mysqld]\ninnodb_log_group_home_dir=/redo\n")
+	assert.Equal(t, analyze.Unknown, run(t, analyzetest.Nodes{"db": m}, analyze.Options{})[0].Nodes[0].Start.Outcome)
+}
+
+func TestLogsAreNoData(t *testing.T) {
+	nodes := analyzetest.Nodes{"data": build(1, filled(1, 18)), "logger": build(2, filled(2, 18), "raft_replication_log_type_node=ON")}
+	c := run(t, nodes, analyze.Options{})[0]
+	assert.Equal(t, analyze.Contradicted, analyzetest.NodeOf(t, c, "data").DataPremise().Support)
+	assert.True(t, analyzetest.NodeOf(t, c, "logger").DataPremise().Holds())
 }
 
 func TestDefaultBinaryLogIsOfAPlainServer(t *testing.T) {

@@ -49,6 +49,9 @@ func (System) Find(fsys fs.FS) ([]analyze.Candidate, error) {
 		switch layout {
 		case layoutPlain:
 			c.Product = "mysql"
+			if !l.Dir("#innodb_redo") { // the host's option file may say where it is
+				c.Dir, c.Data = hostRoot(fsys, name)
+			}
 		case layoutServer:
 			c.Dir, c.Data = hostRoot(fsys, name)
 		}
@@ -118,8 +121,10 @@ func common(a, b string) string {
 // Open begins to read a node.
 func (System) Open(name string, dir fs.FS, c analyze.Candidate, o analyze.Options) (analyze.Reading, error) {
 	m := &model{Name: name, FS: dir, Data: c.Data, Layout: c.Layout, where: c.Dir, Logs: map[string]LogEvidence{}}
-	if c.Layout == layoutServer {
+	if c.Layout != layoutStore {
 		m.configure()
+	}
+	if c.Layout == layoutServer {
 		m.locate()
 	}
 	return &reading{m: m, options: o, diagnose: diagnoseEngine}, nil

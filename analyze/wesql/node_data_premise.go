@@ -1,0 +1,33 @@
+package wesql
+
+import "github.com/lastwrite/lastwrite/analyze"
+
+// DataPremise implements analyze.DataWitness.
+func (m *model) DataPremise() analyze.Premise {
+	claim := analyze.DataPresent.Of(m.Name)
+	dictionary := m.in("mysql.ibd")
+	switch {
+	case m.Layout == layoutStore:
+		return m.storeDataPremise(claim)
+	case m.Layout == layoutServer && m.logger():
+		return claim.Standing("it is a logger, which has no tables")
+	case m.Sizes[dictionary] == 0:
+		return claim.Contradicted("it has no tables: the data dictionary mysql.ibd is missing or empty")
+	case m.Layout == layoutServer && m.withoutTables():
+		return claim.Contradicted("it has no tables: the files of smartengine are missing")
+	}
+	return claim.Shown("it has a data dictionary, and the files of its storage engine", m.file(dictionary, "data dictionary"))
+}
+
+func (m *model) storeDataPremise(claim analyze.Claim) analyze.Premise {
+	_, hasSnapshot, _ := m.Store.usable()
+	switch s := m.Store; {
+	case len(s.newerFormat()) > 0:
+		return claim.Unknown("its files are from a newer release than lastwrite knows")
+	case !hasSnapshot:
+		return claim.Contradicted("it has no usable snapshot of the tables")
+	case s.SnapshotFault != "":
+		return claim.Contradicted(s.SnapshotFault)
+	}
+	return claim.Shown("it has a snapshot of the tables", m.storeEnd())
+}
