@@ -275,6 +275,9 @@ type Cluster struct {
 
 	Sides []ForkSide `json:"sides,omitempty"` // of a split brain, where the family can count them
 
+	Sources      []DataSource `json:"sources,omitempty"`       // of a single cowsql or dqlite server; nil for a cluster
+	ObjectLosses []ObjectLoss `json:"object_losses,omitempty"` // of all plans
+
 	Incident *Incident `json:"incident,omitempty"` // Run leaves it nil
 
 	Units Units `json:"-"` // those of the family
