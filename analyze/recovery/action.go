@@ -1,6 +1,10 @@
 package recovery
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/lastwrite/lastwrite/internal/shell"
+)
 
 // An Op is what an Action does.
 type Op uint8
@@ -61,15 +65,18 @@ type Action struct {
 	// Text is statements made with SQL for Query and Check, a line made with Line for Run,
 	// and for Bootstrap and Start options of this start alone, made with Line. For Stop, see UnlessJoining.
 	Text    string
-	Else    string // Query: the statement to run if the server refuses Text
-	Edits   string // Run: how the line changes the file To, as the heading of its command
-	Does    string // Run: the heading of a command that changes no file
-	Title   string // Run: how the title of a plan names it, where no file name does
-	Decides bool   // Run: what it prints decides how to go on, as with Check
-	Expect  Said   // Check, Join: what the server has to say, where a program can tell
-	Force   bool   // Stop, Disable: kill a server that ignores it
-	Unlock  bool   // Bootstrap, Start: undo Disable first
-	Why     string // for the person who types it
+	Code    shell.Code // Run: the commands, in the place of Text
+	Dir     string     // Run: the directory in which they run, "" for that of the operator's shell
+	Failure string     // Run: what a failure prints after "STOP: ". With guards or results it defaults to "analyze again"
+	Else    string     // Query: the statement to run if the server refuses Text
+	Edits   string     // Run: how the line changes the file To, as the heading of its command
+	Does    string     // Run: the heading of a command that changes no file
+	Title   string     // Run: how the title of a plan names it, where no file name does
+	Decides bool       // Run: what it prints decides how to go on, as with Check
+	Expect  Said       // Check, Join: what the server has to say, where a program can tell
+	Force   bool       // Stop, Disable: kill a server that ignores it
+	Unlock  bool       // Bootstrap, Start: undo Disable first
+	Why     string     // for the person who types it
 	// Within is when or how the action is forbidden, for one that must not be done:
 	// "before n2 is up". At other times it is right.
 	Within string

@@ -49,7 +49,7 @@ func (h *Host) fileOperation(a Action) []shellLine {
 		}
 		// The directory appears complete or not at all. The rename replaces an empty one,
 		// which a server may have made, and fails on any other.
-		place := "d=" + h.directory(p) + Line(` && n=$(mktemp -d "$d.incoming-XXXXXX") && cp -aT %s "$n" && sync && mv -T "$n" "$d"`, from)
+		place := "d=" + h.directory(p) + Line(` && n=$(mktemp -d "$d.incoming-XXXXXX") && cp -aT %s "$n" && `, from) + h.sanitized(`find "$n"`).Line() + ` && sync && mv -T "$n" "$d"`
 		return []shellLine{onlyShell(place).and(h.ownedAs(p, `"$d"`))}
 	case PutBack:
 		dir, name := path.Split(p)

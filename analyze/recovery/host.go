@@ -126,6 +126,8 @@ type Service struct {
 
 	// StopBootstrap stops a server that Bootstrap started outside of any unit, "" if it starts none so.
 	StopBootstrap string
+	// Start and Stop are the commands of a server without a unit. The options of one start are appended to Start.
+	Start, Stop string
 }
 
 // Bare reports whether the server is started without the script that asks the

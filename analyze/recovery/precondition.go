@@ -122,3 +122,6 @@ func (a Action) changedFiles() []string {
 
 // seesFiles reports whether the shell that runs the commands has the paths of the data directory.
 func (h *Host) seesFiles() bool { return !h.Remote() && (!h.Bare() || h.Mount == "") }
+
+// Exists holds while a file or directory is there.
+func Exists(file string) Guard { return Guard{"[ -e ", file, " ]"} }

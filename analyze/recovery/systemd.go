@@ -7,6 +7,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // Systemd hosts run the server from a Debian or RPM package.
@@ -28,6 +30,16 @@ func (onSystemd) lines(h *Host, a Action, _ *session) []string {
 // unitLines words an action for a server of a Debian or RPM package.
 func (h *Host) unitLines(a Action) []string {
 	s := h.Service
+	if s.Start != "" {
+		switch a.Op {
+		case Stop, Disable:
+			return []string{s.Stop}
+		case Bootstrap, Start:
+			return []string{strings.TrimSpace(s.Start + " " + a.Text)}
+		case Restart:
+			return []string{s.Stop + " && " + s.Start}
+		}
+	}
 	if s.Unit == "" { // nobody knows how this program is run
 		switch a.Op {
 		case Stop, Disable:
@@ -102,7 +114,7 @@ func (h *Host) onServer(a Action) []string {
 	case Query, Check:
 		return []string{Line(h.Service.Client+" -e %s", a.Text)}
 	case Run:
-		return []string{a.guarded(onlyShell(a.Text)).text}
+		return []string{a.guarded(onlyShell(cmp.Or(a.Text, shell.Subshell(shell.And(shell.Cmd(prose.If(a.Dir != "", "cd %s", Quote(a.Dir))), a.Code)).Line()))).text}
 	case Clone:
 		source := cmp.Or(a.Source.Address, a.Source.Node)
 		return []string{"rsync -as" + excluded(a.Lines) + Line(" -- %s ", source+":"+path.Clean(a.Path)+"/") + h.directory(path.Clean(h.Data)) + "/"}

@@ -1,0 +1,52 @@
+package recovery
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/clutter"
+	"github.com/lastwrite/lastwrite/internal/shell"
+)
+
+// A copy has the owners, modes and clutter of the machines and media that it came through: on
+// exFAT or from Windows, everything is writable for everybody. So steps set all of them.
+
+// DirectoryMode is the mode of the directories that steps install.
+const DirectoryMode = 0o700
+
+// fileMode is the mode of the files that steps install. In a pod, the server may have only their group.
+func (h *Host) fileMode() int {
+	if h.Remote() {
+		return 0o660
+	}
+	return 0o600
+}
+
+// Sanitize removes the clutter from a fresh copy of a directory, and sets its modes. dir is a word of a shell.
+// It spares lost+found and what was set aside, so dir may be a mount point.
+func (h *Host) Sanitize(dir string) shell.Code {
+	return h.sanitized("find " + dir + "/" + ` \( -name lost+found -o -name '` + Aside + `*' \) -prune -o`)
+}
+
+// sanitized is Sanitize for the files that a find command visits.
+func (h *Host) sanitized(find string) shell.Code {
+	names := lists.Where(clutter.Patterns(), func(name string) bool { return name != clutter.LostAndFound })
+	return shell.And(
+		shell.Cmd(find).With(append(anyName(names), "-prune -exec rm -r {} +")...),
+		shell.Cmd(find, Line("-type d -exec chmod %o {} +", DirectoryMode), Line("-o -type f -exec chmod %o {} +", h.fileMode())))
+}
+
+// anyName returns the parts of a test of find that matches any of the names.
+func anyName(names []string) (parts []string) {
+	const perLine = 3
+	for some := range slices.Chunk(names, perLine) {
+		tests := lists.Map(some, func(name string) string { return Line("-name %s", name) })
+		parts = append(parts, prose.Either(parts == nil, `\( `, "-o ")+strings.Join(tests, " -o "))
+	}
+	if len(parts) > 0 {
+		parts[len(parts)-1] += ` \)`
+	}
+	return parts
+}

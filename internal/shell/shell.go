@@ -1,0 +1,190 @@
+// Package shell composes POSIX shell code that has two layouts: one line for programs, and
+// one action on each line for people. It quotes nothing: its texts come from recovery.Line.
+package shell
+
+import (
+	"slices"
+	"strings"
+)
+
+// Width is the length up to which a command stays on one line. With its indentation and
+// the operator after it, it then fits in 100 columns.
+const Width = 90
+
+// Code is a command, or a list of commands. The zero Code is empty, and lists skip it.
+type Code struct {
+	line, block string
+	isLoose     bool // it has a ; or || at its top level, so it needs braces after &&
+}
+
+// Line returns the code on one line.
+func (c Code) Line() string { return c.line }
+
+// Block returns the code with one action on each line.
+func (c Code) Block() string {
+	if strings.Contains(c.line, "\n") { // indentation would change the value that has the line break
+		return c.line
+	}
+	return c.block
+}
+
+// IsEmpty reports whether there is no command.
+func (c Code) IsEmpty() bool { return c.line == "" }
+
+// Cmd is one command. Each part is a group of words that belong together, such as an option
+// and its value. In a long command each part has a line of its own.
+func Cmd(parts ...string) Code {
+	parts = slices.DeleteFunc(slices.Clone(parts), func(part string) bool { return part == "" })
+	line := strings.Join(parts, " ")
+	if len(line) <= Width {
+		return Code{line: line, block: line}
+	}
+	return Code{line: line, block: strings.Join(parts, " \\\n  ")}
+}
+
+// With appends parts to the last command, as for Cmd.
+func (c Code) With(parts ...string) Code {
+	if c.line == c.block {
+		return Cmd(append([]string{c.line}, parts...)...)
+	}
+	for _, part := range parts {
+		c.line += " " + part
+		c.block += " \\\n  " + part
+	}
+	return c
+}
+
+// Layouts is code whose two layouts the caller has written. They must have the same effect.
+func Layouts(line, block string) Code { return Code{line: line, block: block} }
+
+// And runs commands until one fails.
+func And(list ...Code) Code {
+	list = present(list)
+	if len(list) == 1 {
+		return list[0]
+	}
+	for i := range list {
+		list[i] = list[i].Operand()
+	}
+	return join(list, " && ", " &&\n")
+}
+
+// Or runs commands until one succeeds. Only the first may be a list without a Group around it.
+func Or(list ...Code) Code {
+	c := chain(list, " ||")
+	c.isLoose = true
+	return c
+}
+
+// Pipe connects commands.
+func Pipe(list ...Code) Code { return chain(list, " |") }
+
+// Seq runs all commands, whatever their status.
+func Seq(list ...Code) Code {
+	c := join(present(list), "; ", "\n")
+	c.isLoose = true
+	return c
+}
+
+// Operand returns the code in a form that can follow &&.
+func (c Code) Operand() Code {
+	if c.isLoose {
+		return Group(c)
+	}
+	return c
+}
+
+// Group makes one command of a list.
+func Group(c Code) Code {
+	line := "{ " + c.line + "; }"
+	if len(line) <= Width {
+		return Cmd(line)
+	}
+	return Code{line: line, block: "{ " + Hang(c.block) + "\n}"}
+}
+
+// Subshell runs a list without changing the directory or the variables of the operator's shell.
+func Subshell(c Code) Code {
+	return Code{line: "( " + c.line + " )", block: "( " + Hang(c.block) + "\n)"}
+}
+
+// Capture assigns the output of a command to a variable.
+func Capture(variable string, c Code) Code { return c.Between(variable+"=$(", ")") }
+
+// Between puts texts directly before and after the code.
+func (c Code) Between(before, after string) Code {
+	return Code{line: before + c.line + after, block: before + c.block + after}
+}
+
+// If runs then or otherwise, which may be empty.
+func If(condition, then, otherwise Code) Code {
+	c := Code{line: "if " + condition.line + "; then " + then.line, block: "if " + Hang(condition.block) + "; then" + indented(then)}
+	if !otherwise.IsEmpty() {
+		c.line += "; else " + otherwise.line
+		c.block += "\nelse" + indented(otherwise)
+	}
+	return Code{line: c.line + "; fi", block: c.block + "\nfi"}
+}
+
+// Loop repeats a body. head is "for f in a b", or begins with while or until.
+func Loop(head, body Code) Code {
+	do := "; do"
+	if head.line != head.block {
+		do = "\ndo"
+	}
+	return Code{line: head.line + "; do " + body.line + "; done", block: head.block + do + indented(body) + "\ndone"}
+}
+
+// A Branch is one alternative of a Case.
+type Branch struct {
+	Pattern string
+	Code    Code
+}
+
+// Case runs the first branch whose pattern matches a word.
+func Case(word string, branches ...Branch) Code {
+	c := Cmd("case " + word + " in")
+	for _, b := range branches {
+		c.line += " " + b.Pattern + ") " + b.Code.line + ";;"
+		if len(b.Pattern+b.Code.line) <= Width && b.Code.line == b.Code.block {
+			c.block += "\n" + b.Pattern + ") " + b.Code.block + ";;"
+		} else {
+			c.block += "\n" + b.Pattern + ")" + indented(b.Code) + ";;"
+		}
+	}
+	return Code{line: c.line + " esac", block: c.block + "\nesac"}
+}
+
+// Hang indents all lines of a block but the first.
+func Hang(block string) string { return strings.ReplaceAll(block, "\n", "\n  ") }
+
+func indented(c Code) string { return Hang("\n" + c.block) }
+
+func present(list []Code) []Code { return slices.DeleteFunc(slices.Clone(list), Code.IsEmpty) }
+
+// chain puts an operator between commands, and a line break after it where the next one does not fit.
+func chain(list []Code, operator string) (c Code) {
+	for i, next := range present(list) {
+		if i == 0 {
+			c = next
+			continue
+		}
+		c.line += operator + " " + next.line
+		lastLine := c.block[strings.LastIndexByte(c.block, '\n')+1:]
+		if len(lastLine+operator+next.block) < Width {
+			c.block += operator + " " + next.block
+		} else {
+			c.block += operator + indented(next)
+		}
+	}
+	return c
+}
+
+func join(list []Code, inLine, inBlock string) Code {
+	var lines, blocks []string
+	for _, c := range list {
+		lines = append(lines, c.line)
+		blocks = append(blocks, c.block)
+	}
+	return Code{line: strings.Join(lines, inLine), block: strings.Join(blocks, inBlock)}
+}
