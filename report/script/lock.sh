@@ -73,7 +73,8 @@ begin_run() {
 interrupted() {
 	trap '' PIPE
 	stty echo <&3 2>/dev/null
-	note "interrupted"
+	note "interrupted${1:+: $1}"
+	[ $# -eq 0 ] || say "$1" #[hosts]
 	[ -n "$stage" ] || say "" "Interrupted. A stop or start that was issued continues. To resume:  $again"
 	exit 130
 }

@@ -36,14 +36,15 @@ there() {
 
 heartbeat() {
 	[ -z "${MYSQL_PWD+set}" ] || say "$MYSQL_PWD"
-	while [ -f "$scratch/active" ] && kill -0 $$ && printf .; do command -p sleep 1; done
+	while [ -f "$scratch/active" ] && kill -0 $$ && printf .; do tick; done
 }
 
 # end_with_connection ends this run on a host when the heartbeat ends, or is silent for a minute.
 end_with_connection() {
+	trap 'interrupted "The controlling script has ended this step, or its heartbeat no longer arrives."' USR1
 	{
 		while [ -n "$(limited 60 'dd bs=1 count=1 <&4')" ]; do :; done
-		kill $$
+		kill -s USR1 $$
 	} 4<&3 >/dev/null 2>&1 9<&- &
 	watchdog=$!
 }
@@ -154,7 +155,7 @@ require_assumptions() { survey_hosts "$@" || give_up "$(cat "$scratch/surprises"
 # watch_hosts checks members every 10 seconds while a step runs on others. A failure ends the heartbeat.
 watch_hosts() {
 	ticks=0
-	while command -p sleep 1 && [ -f "$scratch/active" ] && kill -0 $$; do
+	while tick && [ -f "$scratch/active" ] && kill -0 $$; do
 		ticks=$((ticks + 1))
 		[ $((ticks % 10)) -eq 0 ] || continue
 		: >"$scratch/watching"

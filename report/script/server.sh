@@ -103,6 +103,9 @@ failure_details() {
 
 latest_log_line() { true; } #[!systemd]
 
+# tick waits for a second. The subshell is needed on macOS: in a background job, its "command" replaces the shell with the program.
+tick() { (command -p sleep 1); }
+
 start_waiting() { waited=0 reported=-16 waiting_since=$(date +%s); }
 
 # pause waits before the next look at the server. Every 20 seconds it shows why, and checks the members.
@@ -127,7 +130,7 @@ start_progress() {
 report_progress() {
 	exec 9<&- # it changes nothing, so the next run need not wait for it
 	seconds=0
-	while command -p sleep 1 >/dev/null 2>&1 && kill -0 $$ 2>/dev/null; do
+	while tick >/dev/null 2>&1 && kill -0 $$ 2>/dev/null; do
 		seconds=$((seconds + 1))
 		if [ $((seconds % 20)) -eq 10 ]; then say "   running for $seconds s$(latest_log_line)"; fi
 		if [ $seconds -eq "$1" ]; then kill -s ALRM $$; fi
