@@ -83,7 +83,7 @@ func checkUnflushedCopy(g *comparison, m *model) check.Problems {
 		return nil
 	}
 	zeroed := m.Tables.Zeroed
-	p := check.New("LWG162", m.name(), g.fileEvidence(m, zeroed, "zeros instead of a definition"),
+	p := check.New("LWG162", m.name(), g.fileEvidence(m, zeroed[:min(len(zeroed), maxNamed)], "zeros instead of a definition"),
 		"%s contain zeros: they were copied here, as by an rsync SST, and had not reached the disk when the host went down. "+
 			"Any other file of that copy may be incomplete too, so the node needs another SST.",
 		prose.Count(len(zeroed), "table definition")).With(check.NeedsResync | check.Demoted)

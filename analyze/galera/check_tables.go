@@ -103,7 +103,7 @@ func tableLoss(w *model) analyze.Loss {
 }
 
 func (g *comparison) fileEvidence(m *model, files []string, quote string) []analyze.Evidence {
-	return analyze.Gather(files[:min(len(files), maxNamed)], func(name string) []analyze.Evidence { return m.whole(m.Layout.data(name), quote) })
+	return analyze.Gather(files, func(name string) []analyze.Evidence { return m.whole(m.Layout.data(name), quote) })
 }
 
 // elsewhere says which other nodes have these tables.

@@ -49,7 +49,7 @@ func putBackFirst(w *model, actions []nodeAction) []recovery.Action {
 func askForTables(w *model) []recovery.Action {
 	h := w.host()
 	line := "ls -l"
-	for _, name := range w.Lost[:min(len(w.Lost), maxNamed)] {
+	for _, name := range w.Lost {
 		line += recovery.Line(" %s", w.on(h, w.Layout.data(name)))
 	}
 	why := "restore each missing file, or mount its disk. This command reports an error for each file that is still missing. " +
