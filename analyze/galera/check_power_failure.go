@@ -30,7 +30,7 @@ func (m *model) unrenamedProblem(o obstacle) check.Problem {
 // checkStaleTables reports tables whose files are from before a schema change that InnoDB has completed.
 // The position may not count that statement, so no other node is known to have the same tables.
 func checkStaleTables(_ *comparison, m *model) (found check.Problems) {
-	if !m.Condition.usable() {
+	if !m.hasDatabase() {
 		return nil
 	}
 	for _, s := range m.Tables.Stale {

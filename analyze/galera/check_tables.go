@@ -28,7 +28,7 @@ func checkTableFiles(g *comparison, m *model) (found check.Problems) {
 			prose.Count(len(older), "table file"), prose.Verb(len(older), "is", "are"), fileList(older), prose.Verb(len(older), "it", "them"),
 			g.elsewhere(m, older)))
 	}
-	if cut := m.cutTables(); len(cut) > 0 && m.Condition.usable() {
+	if cut := m.cutTables(); len(cut) > 0 && m.hasDatabase() {
 		found = append(found, g.truncatedTablesProblem(m, cut))
 	}
 	if swapped := m.Engine.Swapped; len(swapped) > 0 {
@@ -57,6 +57,9 @@ func (g *comparison) truncatedTablesProblem(m *model, cut []string) check.Proble
 // missingTablesProblem describes tables without a data file or a definition.
 func (g *comparison) missingTablesProblem(m *model, lost []string) check.Problem {
 	then := "The server starts without a warning, and an SST from this node would remove the data from the others too. Restore the files first."
+	if m.Condition == fresh {
+		then = "The server starts without a warning. Restore the files first."
+	}
 	if m.Engine.NeedsTables {
 		then = fmt.Sprintf("The redo log has changes for %s, so the server does not start until "+
 			"%s restored.", prose.Verb(len(lost), "it", "them"), prose.Verb(len(lost), "the file is", "the files are"))

@@ -168,7 +168,7 @@ func (g roster) compared() comparison {
 		c.sizes[m] = m.sizes()
 		m.Forks = c.forksByViews(m)
 	}
-	for _, m := range c.usable() {
+	for _, m := range lists.Where(c.nodes, (*model).hasDatabase) {
 		m.Lost = c.lostTables(m)
 	}
 	for _, m := range g.all {

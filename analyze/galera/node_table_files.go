@@ -266,7 +266,13 @@ func (m *model) hasUserTables() bool {
 }
 
 // isStandalone reports whether the directory has tables of applications, and has never been in a cluster.
-func (m *model) isStandalone() bool { return m.Condition == fresh && m.hasUserTables() }
+// A table counts also if only the dictionary still lists it.
+func (m *model) isStandalone() bool {
+	return m.Condition == fresh && (m.hasUserTables() || len(m.Engine.Gone)+len(m.Tables.Definitions) > 0)
+}
+
+// hasDatabase reports whether the tables of the directory are expected to be complete, with or without Galera.
+func (m *model) hasDatabase() bool { return m.Condition.usable() || m.isStandalone() }
 
 // tableOf returns the table of a file, as SQL names it.
 func tableOf(file string) string {
