@@ -89,6 +89,17 @@ func (o *Observation) NeedsStop() bool {
 	return e.NeedsStop()
 }
 
+// AwaitsCluster reports whether the server was seen in a start that has not joined a cluster.
+func (o *Observation) AwaitsCluster() bool {
+	state := o.NodeState()
+	return o.Running && state.IsStarting() && state != nodestate.Receiving && o.history.Last().Reached < startlog.Joined
+}
+
+// HasRunSinceRestoredView reports whether the server's current run began with the restoration of a crashed Primary Component.
+func (o *Observation) HasRunSinceRestoredView() bool {
+	return o.history.Last().Mentions("promote to primary component")
+}
+
 // IsStalled reports whether a running server did not answer a query of its database.
 func (o *Observation) IsStalled() bool {
 	e := o.evidence()

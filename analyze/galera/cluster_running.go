@@ -12,13 +12,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/rank"
 )
 
-func (m *model) isUp() bool { return m.Node.Observed.IsUp() && !m.UUID.IsZero() && !m.servesAlone() }
-
-// servesAlone reports whether the server of a former member runs without replication.
-func (m *model) servesAlone() bool { return m.Node.Observed.ServesAlone() && !m.UUID.IsZero() }
-
-func (m *model) isPrimary() bool { return m.isUp() && m.Node.Observed.State() == analyze.StateServing }
-
 // survivors returns the nodes whose servers are up, the Primary and most advanced first.
 // It returns nil if they are not of one history: then the operator has to choose.
 func (g *comparison) survivors() []*model {
@@ -65,7 +58,7 @@ func (g *comparison) continuingSurvivors() []*model {
 func (g *comparison) hasStoppedSide(w *model) bool {
 	return slices.ContainsFunc(g.usable(), func(m *model) bool {
 		isForeign := m.UUID != w.UUID && m.hasUserTables()
-		return !m.Node.Observed.Running && !m.mayHaveDonorFiles() && (isForeign || g.mayHaveForked(m, w))
+		return (!m.Node.Observed.Running || m.isWaiting()) && !m.mayHaveDonorFiles() && (isForeign || g.mayHaveForked(m, w))
 	})
 }
 
@@ -93,9 +86,6 @@ func decideForSurvivors(up []*model, missing []peer) analyze.Verdict {
 func nodesOf(models []*model) []*analyze.Node {
 	return lists.Map(models, func(m *model) *analyze.Node { return m.Node })
 }
-
-// isJoining reports whether the server was seen in a start or a transfer that may complete without help.
-func (m *model) isJoining() bool { return m.Node.Status.IsInProgress() && m.Node.Status.Observed }
 
 // absentFromServing returns the members of a serving cluster that were not analyzed. One that has left is only in wsrep_cluster_address.
 func (g *group) absentFromServing() []string {

@@ -132,15 +132,17 @@ func (m *model) ceiling() bound.Ceiling {
 // hasCompleteCache reports whether the cache has all that the node received. The provider syncs it when it
 // closes, and not while it runs (measured after power cuts with MariaDB 11.8: it ended before InnoDB's position
 // on 158 of 172 nodes). The cache of a running server is read through the same memory that the server writes.
-func (m *model) hasCompleteCache() bool {
+func (m *model) hasCompleteCache() bool { return m.isWriterAlive() || m.hasClosedCache() }
+
+func (m *model) hasClosedCache() bool {
 	_, _, hasSavedPosition := m.claims()
-	return m.Node.Observed.Running || m.View == nil && (m.Engine.Clean || hasSavedPosition)
+	return m.View == nil && (m.Engine.Clean || hasSavedPosition) && !m.logsStartAfterCrash()
 }
 
-// hasShortCache reports whether the cache ends before the node's position, which points to a power cut.
+// hasShortCache reports whether the cache of a crashed node ends before its position, which points to a power cut.
+// The next start empties such a cache (gcache/src/GCache_seqno.cpp seqno_reset).
 func (m *model) hasShortCache() bool {
-	hasCache := m.cacheFits() && m.Cache.received() > 0
-	return m.Span.Exact() && !m.hasCompleteCache() && hasCache && m.Cache.received() < m.Span.Lower
+	return m.Span.Known && m.hasCrashed() && m.Cache != nil && m.Cache.received() < m.Span.Lower
 }
 
 func (m *model) reach() string {

@@ -33,6 +33,9 @@ func (m *model) anything() []analyze.Evidence {
 	return m.whole(m.Data, "")
 }
 
+// serverEvidence quotes what the reply, the unit and the log say about a running server.
+func (m *model) serverEvidence() []analyze.Evidence { return m.Node.WitnessPremise().Evidence }
+
 func (m *model) stateEvidence() []analyze.Evidence {
 	switch {
 	case m.State == nil:

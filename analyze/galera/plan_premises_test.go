@@ -3,6 +3,7 @@ package galera
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -123,5 +124,51 @@ func TestAHalfAppliedSchemaChangeNeedsAnSST(t *testing.T) {
 			node(t, "n1", 1, history).state(historyA, 21, true).with(definition(952)),
 			node(t, "n2", 1, history).crashed(21).in(2, 1, 2).state(galera.UUID{}.String(), -1, false).with(definition(size)))[0]
 		assert.Equal(t, want, c.Plans[0].FateOf("n2"), size)
+	}
+}
+
+func TestAStartDoesNotEraseTheCrash(t *testing.T) {
+	starts := map[string]func(maker){
+		"it waits":      func(m maker) { m.with(running(analyze.StateStarting)) },
+		"it was copied": func(maker) {},
+		"it has given up": func(m maker) {
+			m.state(historyA, 21, false).withJournal(logConnecting + logServing + logConnecting + logAborted).View = nil
+		},
+	}
+	for name, start := range starts {
+		for settings, isUnsafe := range map[string]bool{
+			"": true, "log_bin\n": true, "innodb_flush_log_at_trx_commit = 2\n": true, "innodb_flush_log_at_trx_commit = 1\n": false,
+		} {
+			var nodes []maker
+			for i, name := range []string{"n1", "n2"} {
+				n := node(t, name, 1, writes("w", 21)).state(historyA, -1, false).in(2, i, 2).cache(historyA, 1, nil)
+				if start(n); settings != "" {
+					n.with(options(settings))
+				}
+				nodes = append(nodes, n)
+			}
+			p := judged(t, analyze.Options{}, nodes...)[0].Plans[0]
+			assert.Equal(t, isUnsafe, slices.Contains(weakPremises(p), analyze.CommitsDurable), "%s: %q", name, settings)
+		}
+	}
+}
+
+func TestClusterThatRestoredItselfKeepsTheRisk(t *testing.T) {
+	for _, isRestored := range []bool{false, true} {
+		n := crashedTogether(t)
+		n[0].with(running(analyze.StateServing)).with(options("innodb_flush_log_at_trx_commit = 0\n")).Log.Restored = isRestored
+		assert.Equal(t, isRestored, slices.Contains(weakPremises(judged(t, analyze.Options{}, n...)[0].Plans[0]), analyze.CommitsDurable))
+	}
+}
+
+func TestOnlyABootLosesThePageCache(t *testing.T) {
+	const killed = "systemd[1]: mariadb.service: Main process exited, code=killed, status=9/KILL\n"
+	for boot, isUnsafe := range map[time.Duration]bool{-time.Hour: false, time.Minute: true} {
+		nodes := crashedTogether(t)
+		for _, n := range nodes {
+			n.with(options("innodb_flush_log_at_trx_commit = 2\n")).withJournal(logConnecting + logServing + killed)
+			n.Node.Observed.Facts = &nodestate.Facts{Booted: journalStart.Add(boot)}
+		}
+		assert.Equal(t, isUnsafe, slices.Contains(weakPremises(judged(t, analyze.Options{}, nodes...)[0].Plans[0]), analyze.CommitsDurable))
 	}
 }

@@ -6,6 +6,7 @@ import "time"
 type Facts struct {
 	Time      time.Time `json:"time,omitzero"`        // by the host's wall clock, like the times of its logs
 	UTCOffset int       `json:"utc_offset,omitempty"` // of that clock, in seconds
+	Booted    time.Time `json:"booted,omitzero"`      // by the same clock; it may be too late, but not too early
 	Manager   *Manager  `json:"manager,omitempty"`
 	Holds     []Hold    `json:"holds,omitempty"`
 	Records   []Record  `json:"records,omitempty"`

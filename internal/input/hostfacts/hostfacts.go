@@ -62,6 +62,7 @@ func (m Machine) Read(ctx context.Context, s Server) (facts *nodestate.Facts, jo
 	all.Go(func() { journal = r.readJournal(ctx) })
 	all.Go(func() { r.readKernelLog(short) })
 	all.Go(func() { r.readVersion(short) })
+	r.readBootTime()
 	r.readStorage()
 	r.readAddresses()
 	r.readRoutes()
@@ -92,6 +93,14 @@ func (r *reader) failed(fact string, err error) bool {
 		r.facts.Unknown = append(r.facts.Unknown, fact+": "+err.Error())
 	}
 	return err != nil
+}
+
+// readBootTime takes the time of a directory that systemd creates at each boot: sd_booted(3). In a system container,
+// the kernel's own boot time is that of another machine.
+func (r *reader) readBootTime() {
+	if info, err := fs.Stat(r.Root, "run/systemd/system"); err == nil {
+		r.facts.Booted, _ = WallClock(info.ModTime())
+	}
 }
 
 func (r *reader) readAddresses() {

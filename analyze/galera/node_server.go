@@ -1,0 +1,61 @@
+package galera
+
+import (
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
+)
+
+// isUp reports whether the server runs as a member, with or without a quorum.
+func (m *model) isUp() bool { return m.Node.Observed.IsUp() && !m.UUID.IsZero() && !m.servesAlone() }
+
+// servesAlone reports whether the server of a former member runs without replication.
+func (m *model) servesAlone() bool { return m.Node.Observed.ServesAlone() && !m.UUID.IsZero() }
+
+func (m *model) isPrimary() bool { return m.isUp() && m.Node.Observed.State() == analyze.StateServing }
+
+// isJoining reports whether the server was seen in a start or a transfer that may complete without help.
+func (m *model) isJoining() bool { return m.Node.Status.IsInProgress() && m.Node.Status.Observed }
+
+// isWaiting reports whether the server was seen in a start that has not found a Primary Component.
+// Its data is still that of the run before.
+func (m *model) isWaiting() bool { return m.Node.Observed.AwaitsCluster() }
+
+// isWriterAlive reports whether the process that last committed to the directory still runs.
+func (m *model) isWriterAlive() bool {
+	o := &m.Node.Observed
+	return o.IsUp() || o.Running && (o.ServesAlone() || o.Last != nil && o.Last.WasUp)
+}
+
+// wasShutDown reports whether the node left no commit unflushed. A clean InnoDB alone does not show that: --wsrep-recover,
+// which the units run before each start, also shuts it down cleanly after a crash, but leaves seqno -1 in grastate.dat.
+func (m *model) wasShutDown() bool {
+	isStillOpen := provider.HasHistory(m.State) && !provider.HasPosition(m.State)
+	return m.hasClosedCache() && !isStillOpen
+}
+
+func (m *model) hasCrashed() bool { return !m.isWriterAlive() && !m.wasShutDown() }
+
+// wasStartedAfterCrash reports whether a start has run the crash recovery, and has not served. It has rolled back prepared
+// transactions and reset a short cache, which were the signs of lost commits.
+func (m *model) wasStartedAfterCrash() bool {
+	return m.hasCrashed() && (m.Engine.Clean || m.isWaiting() || m.logsStartAfterCrash())
+}
+
+// logsStartAfterCrash reports whether the log shows a start after a run that served and was not shut down.
+// The end of such a start can leave the files of a clean shutdown.
+func (m *model) logsStartAfterCrash() bool {
+	last := m.Node.Observed.Last
+	if last == nil || last.WasUp || last.Served == nil {
+		return false
+	}
+	return last.Served.Ending == analyze.OutageCrash || last.Served.Ending == analyze.OutageUnknown
+}
+
+// hasKeptPageCache reports whether the host saw the crash of its server, and has not booted since.
+func (m *model) hasKeptPageCache() bool {
+	o := &m.Node.Observed
+	if o.Facts == nil || o.Facts.Booted.IsZero() || o.Last == nil || o.Last.Served == nil {
+		return false
+	}
+	return o.Last.Served.Ending == analyze.OutageCrash && o.Last.File == analyze.JournalLog && o.Facts.Booted.Before(o.Last.Served.Time)
+}

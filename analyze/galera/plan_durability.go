@@ -1,0 +1,134 @@
+package galera
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// durabilityPremises say whether the nodes that ran last may have acknowledged commits that no disk has.
+func (g *group) durabilityPremises(base *model) []analyze.Premise {
+	claim := analyze.CommitsDurable.Of("")
+	if base.isUp() {
+		return []analyze.Premise{g.runningDurabilityPremise(base)}
+	}
+	crashed := lists.Where(g.nodes, func(m *model) bool { return m.UUID == base.UUID && g.crashedLast(m, base) })
+	if len(crashed) == 0 {
+		return []analyze.Premise{claim.Shown("the last nodes were shut down or backed up, which flushes all commits", base.stateEvidence())}
+	}
+	if late := lists.Where(crashed, (*model).mayHaveLostRedo); len(late) > 0 {
+		return []analyze.Premise{lateFlushPremise(late)}
+	}
+	var premises []analyze.Premise
+	if p, ok := g.unsyncedBinlogPremise(crashed, base); ok {
+		premises = append(premises, p)
+	}
+	unconfigured := lists.Where(crashed, func(m *model) bool { return len(m.Layout.Options) == 0 })
+	switch {
+	case len(unconfigured) > 0 && slices.ContainsFunc(crashed, (*model).hasShortCache):
+		return append(premises, claim.Unsynced("innodb_flush_log_at_trx_commit was 1", "The files point to a power cut, and no option file was provided: "+
+			"unless innodb_flush_log_at_trx_commit was 1, about the last second of commits may be gone"))
+	case len(unconfigured) > 0:
+		return append(premises, claim.Standing("innodb_flush_log_at_trx_commit had its default of 1; no option file was provided"))
+	case slices.ContainsFunc(crashed, (*model).flushesLate):
+		evidence := analyze.Gather(lists.Where(crashed, (*model).flushesLate), (*model).bootEvidence)
+		return append(premises, claim.Shown("the hosts that flush late have not booted since their servers crashed", evidence))
+	}
+	return append(premises, claim.Shown("the option files leave innodb_flush_log_at_trx_commit at 1", analyze.Gather(crashed, (*model).flushEvidence)))
+}
+
+// runningDurabilityPremise is for a cluster that is up. If it has come back from a crash of all members, that crash still counts.
+func (g *group) runningDurabilityPremise(base *model) analyze.Premise {
+	claim := analyze.CommitsDurable.Of("")
+	if g.hasRestartedAfterCrash(base) {
+		if late := lists.Where(g.nodes, (*model).flushesLate); len(late) > 0 {
+			return afterRestart(lateFlushPremise(late))
+		}
+		if exposed := lists.Where(g.nodes, (*model).hasUnsyncedBinlog); len(exposed) > 0 {
+			return afterRestart(binlogPremise(exposed, "the last commits may have been rolled back"))
+		}
+		if len(base.Layout.Options) == 0 {
+			return claim.Assumed("innodb_flush_log_at_trx_commit was 1 when the cluster crashed")
+		}
+	}
+	return claim.Standing("no commit was lost before the running server on "+base.name()+" started", base.serverEvidence()...)
+}
+
+func afterRestart(p analyze.Premise) analyze.Premise {
+	p.Risk = "The cluster has restarted after a crash. " + p.Risk
+	return p
+}
+
+// hasRestartedAfterCrash reports whether the running servers restored a crashed view, or have started since a node crashed that is still down.
+func (g *group) hasRestartedAfterCrash(base *model) bool {
+	return slices.ContainsFunc(g.nodes, func(m *model) bool {
+		if m.isUp() {
+			return m.Log.Restored || m.Node.Observed.HasRunSinceRestoredView()
+		}
+		return m.View != nil && base.View != nil && !sharesRun(m.savedProcesses(), base.savedProcesses())
+	})
+}
+
+// mayHaveLostRedo reports whether a crashed node may lack commits that it acknowledged. With the value 2, only a crash of the host loses them.
+func (m *model) mayHaveLostRedo() bool {
+	return m.flushesLate() && (m.Layout.Server.FlushLog.V == 0 || !m.hasKeptPageCache())
+}
+
+func (m *model) bootEvidence() []analyze.Evidence {
+	return m.whole("/run/systemd/system", "booted by "+m.Node.Observed.Facts.Booted.Format(time.DateTime))
+}
+
+// crashedLast reports whether a node crashed, and the base is not shown to have outlived it.
+func (g *group) crashedLast(m, base *model) bool {
+	hadNoData := !m.Condition.usable() && !m.hadOwnData()
+	if !m.hasCrashed() || m.Backup != nil || hadNoData {
+		return false
+	}
+	view, isDropped := g.droppedFrom(m)
+	leftLast := base.clean() && base.saysLast() && base.Span.Lower >= m.Span.Last()
+	return m == base || !leftLast && (!isDropped || view.Seqno > base.Span.Lower)
+}
+
+func (m *model) flushEvidence() []analyze.Evidence {
+	if flush := m.Layout.Server.FlushLog; flush.Set {
+		return m.at(flush.At, fmt.Sprintf("innodb_flush_log_at_trx_commit = %d", flush.V))
+	}
+	return m.whole(m.Layout.Options[0], "no innodb_flush_log_at_trx_commit")
+}
+
+// lateFlushPremise is for nodes that flush once a second. With 0 the log is not even written at a commit, so
+// the crash of the server alone loses it (MariaDB/server storage/innobase/trx/trx0trx.cc trx_flush_log_if_needed).
+func lateFlushPremise(late []*model) analyze.Premise {
+	values := lists.Map(late, func(m *model) int64 { return m.Layout.Server.FlushLog.V })
+	option := fmt.Sprintf("innodb_flush_log_at_trx_commit=%d", slices.Min(values))
+	risk := prose.Either(slices.Min(values) == 0, "About", "If the hosts lost power, about") + " the last second of commits may be gone (" + option + ")"
+	return analyze.CommitsDurable.Of("").Unsynced("the last commits reached a disk despite "+option, risk, analyze.Gather(late, (*model).flushEvidence)...)
+}
+
+// unsyncedBinlogPremise is for prepared transactions that a start rolls back although a client may have seen them committed.
+func (g *group) unsyncedBinlogPremise(crashed []*model, base *model) (analyze.Premise, bool) {
+	exposed := lists.Where(crashed, func(m *model) bool { return m.hasUnsyncedBinlog() && !m.hasKeptPageCache() })
+	seqnos := analyze.Gather(exposed, func(m *model) []int64 { return m.rolledBackAfter(base.Span.Lower) })
+	switch {
+	case slices.ContainsFunc(exposed, (*model).wasStartedAfterCrash):
+		return binlogPremise(exposed, "the last commits may have been rolled back"), true
+	case slices.ContainsFunc(exposed, func(m *model) bool { return !m.Span.Ceiling.IsProven() }):
+		return binlogPremise(exposed, "the last commits may be rolled back at the start"), true
+	case len(seqnos) > 0:
+		count := len(lists.Distinct(seqnos, func(s int64) int64 { return s }))
+		return binlogPremise(exposed, "a start may roll back "+prose.Count(count, "prepared transaction")+", possibly acknowledged"), true
+	}
+	return analyze.Premise{}, false
+}
+
+func binlogPremise(exposed []*model, consequence string) analyze.Premise {
+	option := fmt.Sprintf("sync_binlog=%d", exposed[0].syncBinlog())
+	risk := fmt.Sprintf("If the hosts lost power, %s (%s)", consequence, option)
+	evidence := analyze.Gather(exposed, func(m *model) []analyze.Evidence { return m.whole(cmp.Or(m.binlogIndex(), m.Data), option) })
+	return analyze.CommitsDurable.Of("").Unsynced("the last commits reached the binary log despite "+option, risk, evidence...)
+}
