@@ -10,7 +10,7 @@ import (
 func checkArbitrators(g *group) (found check.Problems) {
 	for _, m := range g.all {
 		if m.Arbitrator {
-			found = append(found, check.New("LWG034", m.name(), m.anything(),
+			found = append(found, check.New("LWG034", m.name(), m.conditionEvidence(),
 				"%s is an arbitrator: it has a vote but no data. It can neither be bootstrapped nor serve as a donor.",
 				m.name()))
 		}
@@ -21,7 +21,7 @@ func checkArbitrators(g *group) (found check.Problems) {
 // checkOtherClusters reports that the inputs hold more than one cluster.
 func checkOtherClusters(g *group) (found check.Problems) {
 	if g.clusters > 1 && len(g.nodes) > 0 {
-		found = append(found, check.New("LWG047", "", g.nodes[0].anything(), unlinked, prose.Join(names(g.all))))
+		found = append(found, check.New("LWG047", "", g.nodes[0].stateEvidence(), unlinked, prose.Join(names(g.all))))
 	}
 	return found
 }
@@ -35,7 +35,7 @@ func checkMissingMembers(g *group) (found check.Problems) {
 	switch v := g.newestView(); {
 	case len(missing) == 0:
 	case v == nil:
-		found = append(found, check.New("LWG035", "", g.nodes[0].anything(),
+		found = append(found, check.New("LWG035", "", g.nodes[0].stateEvidence(),
 			"There is no data directory of %s, although the stateful set has a pod with a higher ordinal. A missing pod may be ahead. "+
 				"If its volume is empty or permanently lost, declare that with --lost.", prose.Join(missing)))
 	default:

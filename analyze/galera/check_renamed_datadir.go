@@ -9,7 +9,7 @@ import (
 // checkRenamedDatadir reports a data directory under a name that the server does not use.
 func checkRenamedDatadir(g *comparison, m *model) (found check.Problems) {
 	if used := m.Node.ServerDirectory(nodesOf(g.nodes)); used != "" {
-		return check.Problems{check.New("LWG070", m.name(), m.anything(),
+		return check.Problems{check.New("LWG070", m.name(), m.stateEvidence(),
 			"The server of this host uses %s. To start it on this directory, change datadir first.", used).With(check.Demoted)}
 	}
 	from := m.aside()
@@ -21,7 +21,7 @@ func checkRenamedDatadir(g *comparison, m *model) (found check.Problems) {
 	if others := names(lists.Where(g.besides(m), func(o *model) bool { return o.aside() == "" })); len(others) > 0 {
 		text = "The server uses " + home + ", which is " + prose.Join(others) + ". The host can run only one of them."
 	}
-	found = append(found, check.New("LWG070", m.name(), m.anything(), "The data directory is at %s. %s", from, text).
+	found = append(found, check.New("LWG070", m.name(), m.stateEvidence(), "The data directory is at %s. %s", from, text).
 		With(check.NeedsFix))
 	return found
 }

@@ -16,7 +16,7 @@ func checkScenario(g *group) (found check.Problems) {
 	if !ok {
 		return found
 	}
-	evidence := analyze.Gather(g.all, (*model).anything)
+	evidence := analyze.Gather(g.all, (*model).conditionEvidence)
 	text := s.Happened
 	if s.Tassta != "" && g.tassta() {
 		text += fmt.Sprintf(" The TASSTA documentation for two nodes and an arbitrator calls this scenario %q.", s.Tassta)

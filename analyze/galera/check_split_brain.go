@@ -35,7 +35,7 @@ func checkHistories(g *group) (found check.Problems) {
 				}
 			case r.Diverge == 0:
 				if why := g.suspicion(a, b); why != "" {
-					found = append(found, check.New("LWG016", "", append(a.anything(), b.anything()...),
+					found = append(found, check.New("LWG016", "", append(a.stateEvidence(), b.stateEvidence()...),
 						"%s Their gcaches have no seqno in common, so they cannot be compared. Compare the tables before you delete either directory.",
 						why))
 				}

@@ -15,7 +15,7 @@ func checkUnusableAhead(g *group) (found check.Problems) {
 		if len(usable) == 0 || !m.hadOwnData() || slices.ContainsFunc(usable, func(o *model) bool { return g.hasAllWritesOf(o, m) }) {
 			continue
 		}
-		found = append(found, check.New("LWG090", "", m.anything(),
+		found = append(found, check.New("LWG090", "", m.conditionEvidence(),
 			"%s cannot be used (%s), and it may have committed transactions that no other node has. "+
 				"Keep its directory, and look for its missing files before you continue.", m.name(), m.Why).
 			On(m.name()).With(check.MayBeAhead|unusableAhead).LossUnknown(m.name()+" is unusable and may have been ahead"))

@@ -20,17 +20,28 @@ func (m *model) whole(file, quote string) []analyze.Evidence {
 	return m.at(parse.Span{File: file}, quote)
 }
 
-// anything quotes whatever names the node best.
-func (m *model) anything() []analyze.Evidence {
+// conditionEvidence quotes the files that decided the node's condition.
+func (m *model) conditionEvidence() []analyze.Evidence {
 	switch {
-	case m.State != nil && m.State.Size > 0:
-		return m.at(m.State.UUIDField.Span, m.State.String())
-	case m.View != nil:
+	case m.Arbitrator && m.View != nil:
 		return m.at(m.View.MyUUIDField.Span, m.View.MyUUID.String())
-	case m.Log.File != "":
-		return m.whole(m.Log.File, "")
+	case m.Arbitrator:
+		return m.whole(cmp.Or(m.Log.File, m.Node.Path, m.Data), "a file of garbd")
+	case m.SST != "":
+		return m.whole(m.SST, "marker of an unfinished state transfer")
+	case m.Engine.Missing:
+		return append(m.stateEvidence(), m.whole(m.Layout.system("ibdata1"), "no such file")...)
 	}
-	return m.whole(m.Data, "")
+	return append(m.stateEvidence(), m.positionEvidence()...)
+}
+
+// endEvidence quotes the sources of lastShownSeqno.
+func (m *model) endEvidence() []analyze.Evidence {
+	evidence := m.conditionEvidence()
+	if m.cacheFits() && m.Cache.received() > 0 {
+		evidence = append(evidence, m.eventEvidence(m.Cache.received())...)
+	}
+	return evidence
 }
 
 // serverEvidence quotes what the reply, the unit and the log say about a running server.

@@ -12,7 +12,7 @@ import (
 
 // withoutData returns the comparison of a directory that has no writes of its own.
 func withoutData(m *model) plan.Comparison {
-	return plan.Ancestor(analyze.InHistory.Of(m.name()).Shown(m.name()+" has no writes of its own: "+m.Why, m.anything()))
+	return plan.Ancestor(analyze.InHistory.Of(m.name()).Shown(m.name()+" has no writes of its own: "+m.Why, m.conditionEvidence()))
 }
 
 // compareWithBase returns the writes of m that base lacks, whatever a plan does with m.
@@ -52,7 +52,7 @@ func (g *group) runsWith(m, base *model) analyze.Premise {
 	if p := g.sharedHistory(m, base); p.Support == analyze.Shown {
 		return p
 	}
-	return analyze.InHistory.Of(m.name()).Standing(m.name()+" runs in the history of "+base.name()+": both have one cluster UUID", m.anything()...)
+	return analyze.InHistory.Of(m.name()).Standing(m.name()+" runs in the history of "+base.name()+": both have one cluster UUID", m.stateEvidence()...)
 }
 
 // lossFrom returns the comparison of a node whose own writes begin at a seqno.

@@ -20,7 +20,7 @@ func (g *group) premises(base *model) []analyze.Premise {
 func (g *group) membersPremises(base *model) []analyze.Premise {
 	claim := analyze.MembersPresent.Of("")
 	if base.isPrimary() && slices.Contains(g.up, base) {
-		return []analyze.Premise{claim.Shown(base.name()+" is in a Primary Component, which has every acknowledged write", base.anything())}
+		return []analyze.Premise{claim.Shown(base.name()+" is in a Primary Component, which has every acknowledged write", base.serverEvidence())}
 	}
 	var premises []analyze.Premise
 	if restored := g.restoredMembers(); len(restored) > 0 && len(g.up) == 0 {
@@ -77,6 +77,8 @@ func (m *model) filesPremise() analyze.Premise {
 	switch {
 	case m.isUp():
 		return claim.Standing("the running server of " + m.name() + " has its table files")
+	case m.Engine.Listed && len(m.Lost) > 0:
+		return claim.Standing(m.name() + " has its tablespaces, except those that the findings name")
 	case m.Engine.Listed:
 		return claim.Shown(m.name()+" has the tablespaces that its dictionary lists", m.whole(m.Layout.system("ibdata1"), "data dictionary"))
 	}

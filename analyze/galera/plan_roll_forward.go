@@ -76,7 +76,7 @@ func draftRollForward(g *group, r *rollForward) (plan.Draft, bool) {
 			n.Comparison = plan.Ancestor(analyze.InHistory.Of(a.name()).Shown("the replay reaches the last seqno of "+a.name(), r.source.eventEvidence(r.Last)))
 			n.Restores = unusableAhead
 		case a.hadOwnData() && slices.ContainsFunc(r.members, func(o *model) bool { return o.Condition.usable() && g.hasAllWritesOf(o, a.model) }):
-			n.Comparison = plan.Ancestor(analyze.InHistory.Of(a.name()).Shown("the replay reaches a node that has every write of "+a.name(), a.anything()))
+			n.Comparison = plan.Ancestor(analyze.InHistory.Of(a.name()).Shown("the replay reaches a node that has every write of "+a.name(), a.endEvidence()))
 		}
 	}
 	d.Losses = slices.DeleteFunc(d.Losses, func(l analyze.Loss) bool { return l.Entries > 0 && r.First <= l.From && l.To <= r.Last })
