@@ -25,6 +25,8 @@ type Observation struct {
 	Log       *startlog.Excerpt   `json:"log,omitempty"` // if set, Last is derived from it
 
 	LooksRunning bool `json:"-"` // the files are those of a crashed or a running server
+	// IsAuxiliary says that the server is no data node of its cluster, so that its state says nothing about the cluster's.
+	IsAuxiliary bool `json:"-"`
 
 	history          *startlog.History
 	isDirectoryEmpty bool // in the copy of its host, so the node's position is from its log
@@ -70,6 +72,9 @@ type Cause struct {
 }
 
 func (o *Observation) evidence() nodestate.Evidence {
+	if o.IsAuxiliary {
+		return nodestate.Evidence{Stopped: o.Stopped, Facts: &nodestate.Facts{Holds: o.Holds()}}
+	}
 	e := nodestate.Evidence{Running: o.Running, Opened: o.Opened, Preparing: o.Preparing, Stopped: o.Stopped, Facts: o.Facts, Settings: o.Settings, Log: o.history}
 	if e.Log == nil {
 		e.Log = o.Last.history("")
@@ -156,13 +161,14 @@ func (o *Observation) IsUp() bool { return o.Running && o.NodeState().IsUp() }
 func (o *Observation) Stored(withoutNames bool) Observation {
 	stored := *o
 	stored.LooksRunning, stored.history = false, nil
+	stored.IsAuxiliary = false
 	return stored
 }
 
 // MayBeUp reports whether the evidence leaves open that the server is up.
 func (o *Observation) MayBeUp() bool {
 	state := o.State()
-	knownDown := o.Stopped || state == StateStarting || state == StateNotServing
+	knownDown := o.Stopped || o.IsAuxiliary || state == StateStarting || state == StateNotServing
 	return o.IsUp() || o.LooksRunning && !o.Running && !knownDown
 }
 

@@ -201,7 +201,7 @@ func (c *Cluster) addLead(id, sentence, fix string, evidence []Evidence) {
 // reportFailedJoin reports what a donor or another member logged about the last join, if the joiner's own log was not provided.
 func (c *Cluster) reportFailedJoin() {
 	isSilentJoiner := func(n *Node) bool {
-		return n.Position.Bound == None && n.Role != "arbitrator" && n.Observed.Last == nil
+		return n.Position.Bound == None && n.Role != "arbitrator" && !n.Observed.IsAuxiliary && n.Observed.Last == nil
 	}
 	if !c.Verdict.Provisional && !slices.ContainsFunc(c.Nodes, isSilentJoiner) {
 		return

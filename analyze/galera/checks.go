@@ -61,6 +61,8 @@ var nodeChecks = []check.Node[*comparison, *model]{
 // survivorChecks replace clusterChecks where the cluster continues from running servers.
 var survivorChecks = []check.Cluster[*group]{
 	checkArbitrators,
+	checkNonMembers,
+	checkReplicatingMembers,
 	checkHistories,
 	checkUnusableAhead,
 	checkFailedTransfers,
@@ -70,6 +72,8 @@ var survivorChecks = []check.Cluster[*group]{
 // clusterChecks run after the ranking, and may read the verdict.
 var clusterChecks = []check.Cluster[*group]{
 	checkArbitrators,
+	checkNonMembers,
+	checkReplicatingMembers,
 	checkHistories,
 	checkUnusableAhead,
 	checkRollForward,

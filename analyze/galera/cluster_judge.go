@@ -25,6 +25,8 @@ type roster struct {
 	options analyze.Options
 	all     []*model
 	nodes   []*model // those that are no arbitrators
+	// nonMembers are replicas and standalone servers. They are not in all, and no plan touches them.
+	nonMembers []*model
 }
 
 // A comparison knows how the data of any two nodes compares. The node checks run
@@ -75,8 +77,19 @@ func rosters(models []*model, o analyze.Options) []roster {
 	}
 	return lists.Map(out, func(all []*model) roster {
 		slices.SortFunc(all, func(a, b *model) int { return cmp.Compare(a.name(), b.name()) })
-		return roster{options: o, all: all, nodes: lists.Where(all, func(m *model) bool { return !m.Arbitrator })}
+		return newRoster(o, all)
 	})
+}
+
+func newRoster(o analyze.Options, all []*model) roster {
+	g := roster{options: o, all: all}
+	if slices.ContainsFunc(all, func(m *model) bool { return m.role() == roleMember && !m.UUID.IsZero() }) {
+		isLeftAlone := func(m *model) bool { return m.isNonMember() && m.name() != o.Choose }
+		g.nonMembers = lists.Where(all, isLeftAlone)
+		g.all = slices.DeleteFunc(slices.Clone(all), isLeftAlone)
+	}
+	g.nodes = lists.Where(g.all, func(m *model) bool { return !m.Arbitrator })
+	return g
 }
 
 // mostTogether is how many directories side by side are taken for one cluster. More of

@@ -94,7 +94,29 @@ func (g *group) cluster() analyze.Cluster {
 	c.Histories = lists.Map(g.histories, func(h history) analyze.History {
 		return analyze.History{ID: h.ID, Nodes: names(h.Nodes), Ranking: g.ranking(h)}
 	})
-	c.Sides, c.Plans = g.sides(), plan.Build(withRollForward(g, g.drafts())...)
+	c.Sides = g.sides()
+	c.Plans = plan.Build(lists.Map(withRollForward(g, g.drafts()), g.completeDraft)...)
 	g.addPeers(&c)
+	for _, m := range g.nonMembers {
+		addNonMember(&c, m)
+	}
 	return c
+}
+
+// addNonMember lists a server that is outside the cluster, with the errors that its files have on their own.
+func addNonMember(c *analyze.Cluster, m *model) {
+	newRoster(analyze.Options{}, []*model{m}).judge(1).cluster()
+	damage := lists.Where(m.Problems, func(p check.Problem) bool {
+		return p.Severity == analyze.Error && !p.Has(runningServer|check.OutsideData|check.NeedsStateFile|unreplicatedWrites)
+	})
+	c.Findings = append(c.Findings, check.Problems(damage).Findings()...)
+	n := m.Node
+	n.Role = m.role()
+	n.Member = "no"
+	n.Position = analyze.Position{Bound: analyze.None} // a seqno that came with a copy does not advance
+	n.Picture = nil
+	n.Empty = false
+	n.Running = false
+	n.Observed.IsAuxiliary = true
+	c.Nodes = append(c.Nodes, n)
 }

@@ -122,9 +122,9 @@ func (r *reading) Finish(ctx context.Context) (*analyze.Node, error) {
 }
 
 func (r *reading) node(m *model) *analyze.Node {
-	n := &analyze.Node{Name: r.name, System: "galera", Product: productOf(r.candidate.Product, m.lastVersion()), Role: "data", Damage: m.Damage, Model: m}
+	n := &analyze.Node{Name: r.name, System: "galera", Product: productOf(r.candidate.Product, m.lastVersion()), Role: roleMember, Damage: m.Damage, Model: m}
 	if m.Arbitrator {
-		n.Role = "arbitrator"
+		n.Role = roleArbitrator
 	}
 	return n
 }

@@ -89,6 +89,9 @@ func repairSteps(g *group, base *model, actions []nodeAction) (steps []analyze.S
 	for _, n := range arbitratorFates(g) {
 		steps = append(steps, analyze.Step{Op: analyze.LeaveOut, Node: n.Name, File: ".", Because: "LWG034"})
 	}
+	for _, m := range g.nonMembers {
+		steps = append(steps, analyze.Step{Op: analyze.LeaveOut, Node: m.name(), File: ".", Because: "LWG181"})
+	}
 	return steps, promises
 }
 

@@ -149,6 +149,7 @@ func draftFates(g *group, base *model, actions []nodeAction) plan.Draft {
 		d.Nodes = append(d.Nodes, n)
 	}
 	d.Nodes = append(d.Nodes, arbitratorFates(g)...)
+	d.Nodes = append(d.Nodes, nonMemberFates(g)...)
 	return d
 }
 

@@ -13,7 +13,8 @@ import (
 func draftRejoin(g *group) (plan.Draft, bool) {
 	const intactDonor = "another member is intact"
 	d := plan.Draft{
-		Strategy: "rejoin", ID: "join-others", Kind: analyze.Edit, Nodes: arbitratorFates(g), Problems: g.problems, Guards: g.guards(),
+		Strategy: "rejoin", ID: "join-others", Kind: analyze.Edit, Problems: g.problems, Guards: g.guards(),
+		Nodes: append(arbitratorFates(g), nonMemberFates(g)...),
 		Title: plan.Title{After: []string{"start " + prose.Verb(len(g.nodes), "it", "them")}, Suffix: ": another member sends a full SST"},
 		Premises: []analyze.Premise{
 			analyze.MembersPresent.Of("").Assumed(intactDonor), analyze.NoOutsideWrites.Of("").Assumed(intactDonor),

@@ -136,3 +136,6 @@ func (g *group) heads() []*model {
 	}
 	return out
 }
+
+// completeDraft adds what all strategies need.
+func (g *group) completeDraft(d plan.Draft) plan.Draft { return protectReplicas(g, d) }

@@ -144,6 +144,8 @@ func data(c *analyze.Cluster, n *analyze.Node) string {
 	switch {
 	case n.Role == objectStore:
 		return "object store, not a node"
+	case n.Role == "replica":
+		return "asynchronous replica, not a member"
 	case n.Member == "no":
 		return prose.Either(n.Standalone, "has tables, and belongs to no cluster", "not a member")
 	case n.Role == "arbitrator":

@@ -32,7 +32,7 @@ type confirmation struct {
 // incident by that of the outage, and, on success, its answer.
 func Confirm(c *analyze.Cluster, before *previous.Cluster, lost []string, compare Comparison) {
 	k := &confirmation{before: before, now: c, compare: compare}
-	k.servers = lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Role != "arbitrator" })
+	k.servers = lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Role != "arbitrator" && !n.Observed.IsAuxiliary })
 	x := analyze.Incident{Decision: "Plan: " + sentence(before.Answer.Headline)}
 	if before.Incident != nil {
 		x = *before.Incident

@@ -1,0 +1,61 @@
+package galera
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+)
+
+func withSource(m *model) { m.Sizes["master.info"] = 130 }
+
+func withoutGaleraFiles(m *model) {
+	m.State = nil
+	m.Cache = nil
+	m.Sightings = nil
+}
+
+func neverJoined(m *model) {
+	withoutGaleraFiles(m)
+	m.Engine = &engine{Seqno: -1, Exact: true, Listed: true}
+}
+
+func TestReplicaIsLeftAlone(t *testing.T) {
+	for name, origin := range map[string]func(*model){"loaded from a dump": neverJoined, "copied from a member": withoutGaleraFiles} {
+		for flush, mayHaveMore := range map[string]bool{"1": false, "2": true} {
+			nodes := crashedTogether(t)
+			nodes[0].with(options("innodb_flush_log_at_trx_commit = " + flush + "\n"))
+			replica := node(t, "r", 1, writes("common", 5)).with(origin).with(withSource).with(running(analyze.StateServing))
+			c := judged(t, analyze.Options{}, append(nodes, replica)...)[0]
+			assert.Equal(t, roleReplica, replica.Node.Role, name)
+			assert.Subset(t, findingIDs(c, "r"), []string{"LWG181", "LWG182"}, name)
+			require.NotEmpty(t, c.Plans)
+			for _, p := range c.Plans {
+				assert.Equal(t, analyze.FateUnused, p.FateOf("r"), name)
+				assert.Empty(t, p.Unproven, name)
+				assert.False(t, slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return c.On("r") }), name)
+				assert.Equal(t, mayHaveMore, slices.ContainsFunc(p.Never, func(c analyze.Command) bool { return strings.Contains(c.Why, "replica") }), name)
+			}
+		}
+	}
+}
+
+func TestStandaloneServerLacksTableFiles(t *testing.T) {
+	for name, remove := range map[string]func(*model){
+		"tablespace": func(m *model) { m.Engine.Gone = []string{"t/b.ibd"} },
+		"definition": func(m *model) { m.Tables.Definitions = []string{"t/a.frm"} },
+		"MyISAM":     func(m *model) { m.Tables.Parts = []string{"t/c.MYD"} },
+		"the only database": func(m *model) {
+			delete(m.Sizes, "t/a.ibd")
+			m.Engine.Gone = []string{"t/a.ibd"}
+		},
+	} {
+		c := judged(t, analyze.Options{}, node(t, "db", 1, writes("w", 1)).with(neverJoined).with(remove))[0]
+		assert.Contains(t, findingIDs(c, "db"), "LWG063", name)
+		assert.True(t, c.Nodes[0].Gaps, name)
+	}
+}

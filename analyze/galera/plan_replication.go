@@ -1,0 +1,29 @@
+package galera
+
+import (
+	"fmt"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/plan"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+)
+
+func nonMemberFates(g *group) []plan.Node {
+	return lists.Map(g.nonMembers, func(m *model) plan.Node {
+		premise := analyze.InHistory.Of(m.name()).Standing(m.name()+" is no member, and keeps its own data", m.roleEvidence()...)
+		return plan.Node{Name: m.name(), Fate: analyze.FateUnused, Comparison: plan.Ancestor(premise)}
+	})
+}
+
+// protectReplicas warns in a plan that may lose commits: a replica may have received them.
+func protectReplicas(g *group, d plan.Draft) plan.Draft {
+	replicas := names(lists.Where(g.nonMembers, func(m *model) bool { return m.role() == roleReplica }))
+	if len(replicas) == 0 || len(d.Nodes) == 0 || len(d.KnownLosses()) == 0 && analyze.Basis(d.Premises).Holds() {
+		return d
+	}
+	d.Never = append(d.Never, recovery.Never(fmt.Sprintf(
+		"rebuild %s before you compare the tables: a replica may have the only copy of writes that the cluster lost", prose.Join(replicas))))
+	return d
+}
