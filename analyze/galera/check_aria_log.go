@@ -10,7 +10,7 @@ import (
 // checkAriaLog reports a crashed node whose Aria tables cannot be recovered.
 func checkAriaLog(g *comparison, m *model) check.Problems {
 	file := m.Tables.AriaLog
-	if file == "" || !m.Condition.usable() {
+	if file == "" || !m.hasDatabase() {
 		return nil
 	}
 	return check.Problems{check.New("LWG094", m.name(), g.fileEvidence(m, []string{file}, "no such file"),

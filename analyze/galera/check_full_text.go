@@ -10,7 +10,7 @@ import (
 // checkFullTextFiles reports missing tablespaces of full-text indexes.
 func checkFullTextFiles(g *comparison, m *model) check.Problems {
 	files := m.Tables.FullText
-	if len(files) == 0 || !m.Condition.usable() {
+	if len(files) == 0 || !m.hasDatabase() {
 		return nil
 	}
 	tables := fileList(tablesOf(m.Tables.Indexed))

@@ -40,7 +40,7 @@ func checkStartupFiles(_ *comparison, m *model) (found check.Problems) {
 
 // checkSystemDatabase reports a directory without any privilege table.
 func checkSystemDatabase(_ *comparison, m *model) check.Problems {
-	if m.hasPrivileges() || !m.Condition.usable() || m.isPartialBackup() {
+	if m.hasPrivileges() || !m.hasDatabase() || m.isPartialBackup() {
 		return nil
 	}
 	p := check.New("LWG066", m.name(), m.whole(m.Layout.data("mysql"), "no privilege tables"),

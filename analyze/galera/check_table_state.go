@@ -13,7 +13,7 @@ import (
 // checkCrashedTables reports MyISAM and Aria tables that the server has marked as crashed.
 func checkCrashedTables(g *comparison, m *model) check.Problems {
 	files := m.Tables.Crashed
-	if len(files) == 0 || !m.Condition.usable() {
+	if len(files) == 0 || !m.hasDatabase() {
 		return nil
 	}
 	tables := tablesOf(files)
@@ -32,7 +32,7 @@ func checkCrashedTables(g *comparison, m *model) check.Problems {
 // each node, so a peer that has run the same statements may have the rows.
 func checkDiscardedTables(g *comparison, m *model) check.Problems {
 	files := m.Tables.Discarded
-	if len(files) == 0 || !m.Condition.usable() {
+	if len(files) == 0 || !m.hasDatabase() {
 		return nil
 	}
 	tables := fileList(tablesOf(files))

@@ -57,5 +57,6 @@ func TestStandaloneServerLacksTableFiles(t *testing.T) {
 		c := judged(t, analyze.Options{}, node(t, "db", 1, writes("w", 1)).with(neverJoined).with(remove))[0]
 		assert.Contains(t, findingIDs(c, "db"), "LWG063", name)
 		assert.True(t, c.Nodes[0].Gaps, name)
+		assert.Equal(t, analyze.Contradicted, c.Nodes[0].DataPremise().Support, name)
 	}
 }
