@@ -233,7 +233,7 @@ select_step() {
 
 step_everywhere() {
 	select_step
-	(show_step)
+	(step_asks=no; show_step; [ $step_asks = yes ]) && asks=yes || asks=no
 #[if lost_nodes]
 	reachable=''
 	for number in $those; do
@@ -242,7 +242,7 @@ step_everywhere() {
 	those=$reachable
 	[ -n "$those" ] || return 0
 #[end]
-	if [ $yes = no ]; then
+	if [ $yes.$asks = no.yes ]; then
 		ask "   [Enter] run it there   [q] quit:"
 		[ -z "$answer" ] || stop 5 "To continue, run the same command again. To release the held services instead, add: release"
 	fi

@@ -6,7 +6,7 @@
 # no host waits for the others, but for a step that needs what they have. Nobody waits
 # for a step "whenever": its hosts are lost.
 step() {
-	at=$1 hosts=$2 what=$3 order=${4:-each} shown=no instruction=''
+	at=$1 hosts=$2 what=$3 order=${4:-each} shown=no instruction='' next_asks=yes
 	self=$(called "$hosts") me=$hosts mine=yes #[pods]
 	place_step #[hosts]
 }
@@ -14,22 +14,27 @@ step() {
 # action TEXT explains the next commands of the current step.
 action() { instruction=$1; }
 
+# unasked marks the next command as one that changes nothing, and so needs no prompt.
+unasked() { next_asks=no; }
+
 # run HOW [CONDITION or FILE...] has a command of the current step.
 run() {
-	count=$((count + 1)) command=$(cat) how=$1
+	count=$((count + 1)) command=$(cat) how=$1 asks=$next_asks
+	next_asks=yes
 	shift
 	case $how in starts | forms | asks | waits) serves=yes ;; esac #[hosts]
 	[ "$mine" = yes ] && [ "$mode" != order ] || return 0
 	case $how in starts | forms) for one in $me; do is_in "$one" "$launched" || launched="$launched $one"; done ;; esac
 	[ -z "$stage" ] || [ "$stage" = "$at" ] || return 0
 	run=$state/$count
+	[ "$asks" = no ] || step_asks=yes #[hosts]
 	if [ "$mode" = go ]; then
 		finished_at=$(cat "$run/done" 2>/dev/null)
 		if ! reconcile "$@"; then
 			if [ -n "$stage" ] && [ -n "$finished_at" ]; then say "Not repeated: $finished_at."; fi # --ssh has printed the command
 			return 0
 		fi
-		if [ "$order" != whenever ] && { [ $serves = yes ] || [ "$order" = after ]; }; then await_other_hosts; fi #[hosts]
+		if [ "$order" != whenever ] && { [ $serves = yes ] || is_in "$order" 'after turns'; }; then await_other_hosts; fi #[hosts]
 	fi
 	if [ -z "$stage" ] || [ "$mode" = show ]; then
 		[ $shown = yes ] || say "" "$at  $self: $what"
@@ -76,7 +81,7 @@ is_approved() {
 		;;
 	esac
 #[end]
-	[ $yes = no ] || return 0
+	[ "$yes.$asks" = no.yes ] || return 0
 	ask "   [Enter] run it   [s] skip it   [q] quit:"
 	case $answer in
 	'') return 0 ;;
