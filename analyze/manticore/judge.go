@@ -94,3 +94,25 @@ func (h *host) aloneCluster() analyze.Cluster {
 		Verdict: verdict,
 	}
 }
+
+// DataPremise implements analyze.DataWitness.
+func (j *judged) DataPremise() analyze.Premise {
+	claim := analyze.DataPresent.Of(j.Name)
+	names := j.tableNames()
+	old := j.tablesWhere(names, (*table).isTooOld)
+	unserved := j.unserved(names)
+	switch {
+	case len(j.Newer) > 0:
+		return claim.Unknown("its files are from a newer release than lastwrite knows", j.damage(&j.Newer[0])...)
+	case len(old) > 0:
+		return claim.Unknown(tooOld(old))
+	case len(unserved) > 0:
+		return claim.Contradicted(fmt.Sprintf("searchd cannot load table %s: %s", unserved[0], j.Tables[unserved[0]].Refused))
+	case len(names) == 0:
+		return claim.Contradicted("it has no table")
+	}
+	return claim.Shown("the header of each table was decoded", analyze.Gather(names[:min(len(names), 8)], func(name string) []analyze.Evidence {
+		meta := j.Tables[name].Meta
+		return j.file(meta.File, prose.Count(meta.Documents, "document"))
+	}))
+}

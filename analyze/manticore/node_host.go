@@ -254,7 +254,7 @@ func (h *host) refused(t *table) string {
 		return "its directory is not in the copy"
 	case m == nil:
 		return "it has no .meta"
-	case m.Damage != nil && m.Damage.Kind == parse.NewVersion: // its own release serves it
+	case m.Binary && m.Percolate, m.Damage != nil && m.Damage.Kind == parse.NewVersion: // its own release serves it
 		return ""
 	case m.Damage != nil && m.Damage.Kind == parse.BadVersion:
 		return "its .meta has a different version: " + m.Damage.Got

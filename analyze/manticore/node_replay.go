@@ -75,10 +75,10 @@ func (h *host) metaStart() {
 		return
 	}
 	name := h.binlogPath("binlog.meta")
-	switch m.Damage.Kind {
-	case parse.BadMagic:
+	switch {
+	case m.Damage.Offset == 0: // the magic number is wrong or missing
 		h.Replay.refuse("invalid meta file %s", name)
-	case parse.BadVersion:
+	case m.Damage.Kind == parse.BadVersion:
 		h.Replay.refuse("binlog meta file %s is v.%d, binary is v.%d; recovery requires previous binary version", name, m.Version, manticore.LogVersion)
 	}
 }

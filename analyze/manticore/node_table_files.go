@@ -6,6 +6,7 @@ import (
 	"path"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse/manticore"
 )
@@ -112,3 +113,23 @@ func (p *part) maxStoredDocuments(t *table) (documents int64, ok bool) {
 	}
 	return documents, true
 }
+
+func (h *host) tableNames() []string { return slices.Sorted(maps.Keys(h.Tables)) }
+
+// tablesWhere returns those of the named tables that have a .meta and match.
+func (h *host) tablesWhere(names []string, matches func(*table) bool) []string {
+	return lists.Where(names, func(name string) bool {
+		t := h.Tables[name]
+		return t != nil && t.Meta != nil && matches(t)
+	})
+}
+
+// isTooOld reports whether a table has a binary .meta, whose list of chunks is not decoded.
+func (t *table) isTooOld() bool { return t.Meta.Binary }
+
+func tooOld(tables []string) string {
+	return fmt.Sprintf("table %s is too old to be checked (a format before Manticore 5.0)", tables[0])
+}
+
+// isUnlogged reports whether a table has binlog='0'.
+func (t *table) isUnlogged() bool { return t.Meta.HasTID && t.Meta.TID < 0 }

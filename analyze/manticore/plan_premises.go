@@ -21,12 +21,12 @@ func (g *group) premises(base *member) []analyze.Premise {
 	}
 }
 
-// positionEvidence quotes the tables of a member, or its directory if it has none.
+// positionEvidence quotes the TIDs of a member, or its seqno if it replicates no table.
 func (m *member) positionEvidence() []analyze.Evidence {
 	if evidence := m.tables(); len(evidence) > 0 {
 		return evidence
 	}
-	return m.Host.file(m.Host.Data, "no replicated table")
+	return m.state("seqno")
 }
 
 func (g *group) membersPremise(base *member) analyze.Premise {
@@ -35,28 +35,39 @@ func (g *group) membersPremise(base *member) analyze.Premise {
 	case why != "" && g.verdict.Decided:
 		return claim.Unknown(why)
 	case base.Entry == nil:
-		return claim.Shown("the node lists of the peers name no member that may be ahead and was not provided", base.positionEvidence())
+		listing := lists.Where(g.members, func(m *member) bool { return m.Entry != nil })
+		if len(listing) == 0 {
+			return claim.Assumed("all members were provided (no manticore.json lists them)")
+		}
+		return claim.Shown("the node lists of the peers name no member that may be ahead and was not provided", analyze.Gather(listing, (*member).entry))
 	}
-	return claim.Shown("each listed member that may be ahead was provided", base.Host.at(base.Entry.Span, "nodes: "+prose.Join(base.Entry.Nodes)))
+	return claim.Shown("each listed member that may be ahead was provided", base.entry())
+}
+
+// entry quotes the cluster's entry in the member's manticore.json.
+func (m *member) entry() []analyze.Evidence {
+	return m.Host.at(m.Entry.Span, "nodes: "+prose.Join(m.Entry.Nodes))
 }
 
 func (m *member) filesPremise() analyze.Premise {
+	h := m.Host
 	claim := analyze.FilesComplete.Of(m.name())
-	isUncounted := func(name string) bool {
-		t := m.Host.Tables[name]
-		if t == nil || t.Meta == nil || t.Meta.Percolate {
-			return false
-		}
+	old := h.tablesWhere(m.Tables, (*table).isTooOld)
+	uncounted := h.tablesWhere(m.Tables, func(t *table) bool {
 		_, ok := m.maxStoredDocuments(t)
-		return !ok
-	}
-	switch uncounted := lists.Where(m.Tables, isUncounted); {
+		return !ok && !t.Meta.Percolate
+	})
+	switch {
 	case m.isUp():
 		return claim.Standing("the running server of " + m.name() + " has its tables")
+	case len(old) > 0:
+		return claim.Unknown(tooOld(old), evidenceOf(m, old[0])...)
 	case len(uncounted) > 0:
 		return claim.Standing(fmt.Sprintf("the chunks of %s on %s have all their documents; they could not be counted", prose.Join(uncounted), m.name()))
+	case len(m.tables()) == 0:
+		return claim.Standing(m.name() + " has no real-time table whose documents could be counted")
 	}
-	return claim.Shown("the chunks of each table on "+m.name()+" were compared with its .meta", m.positionEvidence())
+	return claim.Shown("the chunks of each table on "+m.name()+" were compared with its .meta", m.tables())
 }
 
 // durabilityPremise says whether the members that ran last may have acknowledged commits that no binlog has. With binlog_flush 0 a commit is
@@ -67,7 +78,7 @@ func (g *group) durabilityPremise(base *member) analyze.Premise {
 	exposed := lists.Where(g.counted(), func(m *member) bool { return !m.clean() && m.UUID == base.UUID && !g.remembers(m) })
 	switch {
 	case base.isUp():
-		return claim.Shown("the server on "+base.name()+" is running", base.positionEvidence())
+		return claim.Standing("the running server on " + base.name() + " has all that it acknowledged")
 	case len(exposed) == 0, base.clean() && provider.IsMarkedSafe(base.State):
 		return claim.Shown("the last members were shut down, or their tables reach the position in shared memory", base.positionEvidence())
 	}
@@ -83,6 +94,11 @@ func flushPremise(exposed []*member) analyze.Premise {
 	const lastSecond = "the last second of commits may be gone"
 	if m := lists.First(exposed, func(m *member) bool { return m.Host.BinlogOff }); m != nil {
 		return claim.Unknown(m.name()+" crashed without a binlog", m.Host.at(m.Host.Conf.BinlogPath.Span, "binlog_path is empty")...)
+	}
+	for _, m := range exposed {
+		if unlogged := m.Host.tablesWhere(m.Tables, (*table).isUnlogged); len(unlogged) > 0 {
+			return claim.Unknown(fmt.Sprintf("%s crashed, and table %s has no binlog", m.name(), unlogged[0]), evidenceOf(m, unlogged[0])...)
+		}
 	}
 	if m := flush("0"); m != nil {
 		return claim.Unsynced("the last commits reached a disk despite binlog_flush=0", "About "+lastSecond+" (binlog_flush=0)", m.Host.flushEvidence()...)

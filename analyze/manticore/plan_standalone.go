@@ -1,13 +1,16 @@
 package manticore
 
 import (
+	"fmt"
 	"maps"
+	"path"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/parse"
 )
 
 // askWhetherDeleted is for servers that have the state files of a cluster, but no entry for it. DELETE CLUSTER leaves
@@ -92,25 +95,31 @@ func askForOwnRegistry(h *host) plan.Draft {
 
 func standalonePremises(m *member) []analyze.Premise {
 	h := m.Host
-	evidence := h.file(h.Data, "no cluster")
-	durable := analyze.CommitsDurable.Of("")
-	var durability analyze.Premise
+	members := analyze.MembersPresent.Of("")
+	outside := analyze.NoOutsideWrites.Of("")
+	premises := []analyze.Premise{m.filesPremise(), standaloneDurability(m)}
+	if h.Salvage == nil || !h.Salvage.Whole {
+		return append(premises, members.Standing("a server without Galera's files is in no cluster"), outside.Standing("no table is replicated"))
+	}
+	evidence := h.at(parse.Span{File: h.Salvage.File, Field: "clusters"}, "no cluster")
+	return append(premises, members.Shown("manticore.json lists no cluster", evidence), outside.Shown("no table is replicated", evidence))
+}
+
+func standaloneDurability(m *member) analyze.Premise {
+	h := m.Host
+	claim := analyze.CommitsDurable.Of("")
+	unlogged := h.tablesWhere(m.Tables, (*table).isUnlogged)
 	switch {
 	case h.Node.Observed.IsUp():
-		durability = durable.Shown("the server on "+h.Name+" is running", evidence)
+		return claim.Standing("the running server on " + h.Name + " has all that it acknowledged")
 	case h.BinlogOff:
-		durability = durable.Assumed(h.Name+" was shut down cleanly (it has no binlog)", h.at(h.Conf.BinlogPath.Span, "binlog_path is empty")...)
-	case h.Meta == nil && len(h.Logs) == 0:
-		durability = durable.Assumed(h.Name + " was shut down cleanly (its binlog directory is empty or was not copied)")
-	case len(h.Logs) == 0:
-		durability = durable.Shown("binlog.meta lists no binlog, as after a clean shutdown", evidence)
-	default:
-		durability = flushPremise([]*member{m})
+		return claim.Assumed(h.Name+" was shut down cleanly (it has no binlog)", h.at(h.Conf.BinlogPath.Span, "binlog_path is empty")...)
+	case len(h.Logs) > 0:
+		return flushPremise([]*member{m})
+	case h.Meta == nil || h.Meta.Damage != nil:
+		return claim.Assumed(h.Name + " was shut down cleanly (its binlog directory is empty or was not copied)")
+	case len(unlogged) > 0 && (h.Journal == nil || !h.Journal.Clean):
+		return claim.Assumed(fmt.Sprintf("%s was shut down cleanly (table %s has no binlog)", h.Name, unlogged[0]), evidenceOf(m, unlogged[0])...)
 	}
-	return []analyze.Premise{
-		analyze.MembersPresent.Of("").Shown("manticore.json lists no cluster", evidence),
-		analyze.NoOutsideWrites.Of("").Shown("no table is replicated", evidence),
-		m.filesPremise(),
-		durability,
-	}
+	return claim.Shown("binlog.meta lists no binlog, as after a clean shutdown", h.file(path.Join(h.BinlogDir, "binlog.meta"), "0 files"))
 }

@@ -27,6 +27,9 @@ const (
 	PercolateMetaVersion = 9
 )
 
+// percolateVersionOf6 is what 6.3.8 writes. 7.0.0 returned to 9, and reserves 11 for the next change (src/sphinxpq.cpp META_VERSION).
+const percolateVersionOf6 = 10
+
 // maxChunks bounds the list of disk chunks.
 const maxChunks = 1 << 16
 
@@ -142,7 +145,7 @@ func (m *TableMeta) json(in io.Reader, size int64) error {
 	m.Columnar = slices.ContainsFunc(root.child("schema").elements("attributes"), isColumnar)
 	newest := int64(TableMetaVersion)
 	if m.Percolate {
-		newest = PercolateMetaVersion
+		newest = percolateVersionOf6
 	}
 	// What a newer release has changed looks like damage.
 	if newer := m.Version > newest; newer || m.Version < 1 && m.Damage == nil {
