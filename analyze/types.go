@@ -393,6 +393,8 @@ type Loss struct {
 	Unextractable bool `json:"-"`
 	// Unreplicated means that it is the rows of tables that the cluster does not replicate.
 	Unreplicated bool `json:"-"`
+	// IsMinimum means that Entries is a lower bound.
+	IsMinimum bool `json:"-"`
 
 	Uncounted   uint64 `json:"uncounted,omitempty" report:"-"`   // of Entries: those without data, and those that another loss of the plan has too
 	Uncommitted bool   `json:"uncommitted,omitempty" report:"-"` // nobody was told that they were stored
@@ -514,6 +516,9 @@ type Work struct {
 
 	EditsText  bool     // Files are text files, and keep their names
 	Recovers   bool     // it runs the server's crash recovery, which also rewrites data files
+	InTurn     bool     // its hosts run it one after another
+	IsTest     bool     // its exit status decides whether to continue
+	IsHarmless bool     // it changes no data and no service
 	Promotes   bool     // it makes a running server Primary
 	EndsReplay bool     // after it the replay of a roll-forward is complete, and clients can connect
 	Reaches    uint64   // the position that a check demands, 0 if it demands none

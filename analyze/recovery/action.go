@@ -88,6 +88,12 @@ type Action struct {
 	Results []Guard
 	// Promotes marks a Query that makes the running server Primary. Like a start, it cannot be undone.
 	Promotes bool
+	// InTurn marks a Stop that its hosts do one after another, in the order of the actions.
+	InTurn bool
+	// IsTest marks a Run that changes nothing, and has to succeed before the plan continues. It needs Decides.
+	IsTest bool
+	// IsHarmless marks a Run that changes no data and no service, such as a flush.
+	IsHarmless bool
 	// Recovers marks a Run that lets the server recover from its crash, which rewrites data files but commits nothing.
 	Recovers bool
 

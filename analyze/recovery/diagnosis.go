@@ -100,7 +100,10 @@ func askWhetherUp(a *analyze.Answer, c *analyze.Cluster) {
 		up[n.Name] = n.Observed.IsUp() || n.Observed.MayBeUp() && !explainsOutage
 	}
 	stopped := lists.Where(sitesOf(lists.Where(a.Now, isStop)), func(s analyze.Site) bool { return up[s.Node] })
-	if warning := runningLead(c); warning != "" && len(stopped) > 0 && !isSplit {
+	sparesRunning := c.System == "galera" && slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { // the title names such a server
+		return n.Running && !slices.ContainsFunc(stopped, func(s analyze.Site) bool { return s.Node == n.Name })
+	})
+	if warning := runningLead(c); warning != "" && len(stopped) > 0 && !isSplit && !sparesRunning {
 		a.Headline = warning + asClause(c, a.Headline)
 	}
 	interrupted := lists.Where(serving, func(n *analyze.Node) bool {

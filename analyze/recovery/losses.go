@@ -60,6 +60,9 @@ func counted(c *analyze.Cluster, p *analyze.Plan) analyze.Losses {
 	case why != "":
 		l.Text = "data loss is unknown: " + why
 		return l
+	case len(p.Loses) == 0 && p.Provided == "" && p.Kind == analyze.Fine && c.System == "galera": // it may have recovered from an outage
+		l.Known = true
+		l.Text = "earlier outages were not checked for losses"
 	case len(p.Loses) == 0:
 		l.Known, l.Text = true, "nothing is lost"
 	case len(p.Loses) == 1 && p.Loses[0].Brief != "":
@@ -108,6 +111,9 @@ func lost(c *analyze.Cluster, p *analyze.Plan, entries uint64) string {
 		first, last = min(first, x.From), max(last, x.To)
 	}
 	text := prose.Count(entries, c.Units.Entry)
+	if slices.ContainsFunc(list, func(x analyze.Loss) bool { return x.IsMinimum }) {
+		text = "at least " + text
+	}
 	switch {
 	case !slices.Contains(whose, p.Base):
 		text += Only(whose)

@@ -105,6 +105,9 @@ func (a Action) does() string {
 func (a Action) work() *analyze.Work {
 	h := a.Host
 	w := &analyze.Work{Sites: []analyze.Site{h.site()}, Moves: a.Op == SetAside || a.Op == Renew || a.Op == Rename, Notes: h.notes()}
+	w.InTurn = a.InTurn
+	w.IsTest = a.IsTest
+	w.IsHarmless = a.IsHarmless || a.IsTest || a.Op == Check
 	if a.Op != Own { // whose From is a file of the host
 		w.Takes = a.From
 	}

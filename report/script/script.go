@@ -304,6 +304,9 @@ func writeCommands(b *bytes.Buffer, commands []analyze.Command, check bool) {
 		if c.Work.Helps {
 			continue
 		}
+		if c.Work.IsHarmless {
+			b.WriteString("unasked\n")
+		}
 		end := "END"
 		for slices.Contains(strings.Split(c.Run, "\n"), end) {
 			end += "_"
@@ -336,6 +339,8 @@ func order(s *phrase.Step, p *analyze.Plan) string {
 		return ""
 	case isForLostMembers(s, p):
 		return " whenever"
+	case c.Work.InTurn:
+		return " turns"
 	case s.Together:
 		return " together"
 	case len(s.Nodes) > 1 && c.Later && c.Work.Server >= analyze.Starts: // each joins those that serve
@@ -362,6 +367,8 @@ func how(c *analyze.Command, check bool) string {
 		return with("starts", w.Until)
 	case w.Server == analyze.Forms:
 		return with("forms", w.Until)
+	case w.IsTest:
+		return "asks true"
 	case check && w.Slow && w.Until != "":
 		return with("waits", w.Until)
 	case check:
