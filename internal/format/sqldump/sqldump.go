@@ -1,6 +1,6 @@
-// Package sqldump reads the comments of mariadb-dump and mysqldump: what was dumped, when, at which position
-// of the binary log, and whether the program reached its end (MariaDB/server client/mysqldump.c write_header,
-// write_footer, do_show_master_status). It keeps no statement and no row.
+// Package sqldump reads the output of mariadb-dump and mysqldump: what was dumped, when, at which position of the
+// binary log, and whether it consists of whole statements up to the program's closing line (MariaDB/server
+// client/mysqldump.c write_header, write_footer, dump_table, do_show_master_status). It keeps no statement and no row.
 package sqldump
 
 import (
@@ -9,7 +9,7 @@ import (
 	"errors"
 	"io"
 	"regexp"
-	"strconv"
+	"slices"
 	"time"
 
 	"github.com/lastwrite/lastwrite/parse/plain"
@@ -19,19 +19,12 @@ import (
 const HeadSize = 4096
 
 var (
-	header = regexp.MustCompile(`(?m)^(-- (MariaDB|MySQL) dump \d|/\*M?!999999\\- enable the sandbox mode|/\*!40101 SET @OLD_CHARACTER_SET_CLIENT)`)
-	// preamble is what may precede the header: warnings of a redirected standard error, and the noise of a terminal.
-	preamble = regexp.MustCompile(`^(\s|(?i:.*(warning|deprecated|password).*\n))*$`)
-
-	server    = regexp.MustCompile(`^-- Server version\s+(\S+)`)
-	position  = regexp.MustCompile(`^(?:-- )?CHANGE (?:MASTER|REPLICATION SOURCE) TO \w+_LOG_FILE='([^']+)', \w+_LOG_POS=(\d+)`)
-	gtids     = regexp.MustCompile(`^(?:-- )?SET GLOBAL gtid_slave_pos='([\d,-]+)'`)
-	completed = regexp.MustCompile(`^-- Dump completed(?: on (\d{4}-\d\d-\d\d) +(\d?\d:\d\d:\d\d))?\s*$`)
-	lastSet   = regexp.MustCompile(`^/\*M?!\d+ SET (SQL_NOTES=@OLD_SQL_NOTES|NOTE_VERBOSITY=@OLD_NOTE_VERBOSITY) \*/;`)
-	failure   = regexp.MustCompile(`^(mariadb-dump|mysqldump): (Error|Got error|Couldn't)`)
+	header = regexp.MustCompile(`(?m)^(Enter password: )?(-- (MariaDB|MySQL) dump \d|/\*M?!999999\\- enable the sandbox mode|/\*!40101 SET @OLD_CHARACTER_SET_CLIENT)`)
+	// preamble is what may precede the header: comments, a wrapper's statements, and messages of a redirected standard error.
+	preamble = regexp.MustCompile(`^(?i:\s|(--|#|(set|use|create|drop|start|begin|mysqldump|mariadb-dump)\b|.*(warning|deprecated|password)).*\n)*$`)
 )
 
-// Recognize reports whether a file starts like a dump.
+// Recognize reports whether a file starts like a dump, whether or not a client can load it.
 func Recognize(head []byte) bool {
 	head, _ = io.ReadAll(plain.Decoded(bytes.NewReader(head))) // memory can be read
 	at := header.FindIndex(head)
@@ -40,83 +33,86 @@ func Recognize(head []byte) bool {
 
 // A Summary describes a dump.
 type Summary struct {
+	Host      string    // as the program was told to connect; "" if it is not stated
 	Server    string    // its version, "" if it is not stated
 	Completed time.Time // in UTC, from the local time of this machine: a dump states no zone. Zero if it is not stated
 	LogFile   string    // "" without --master-data
 	LogOffset int64
 	GTIDs     string
-	Databases int  // that it creates or selects
-	HasUsers  bool // the database mysql is one of them
+
+	Databases     int      // that it selects; with 0, the client has to name one
+	DatabaseNames []string // those that it selects, or else the one in its header; sorted
+	HasUsers      bool     // the database mysql is one of them
+	IsGalera      bool     // it has the table mysql.wsrep_cluster
+
+	Application, System Contents // System is the server's own databases
+	HasObjects          bool     // it creates views, routines, sequences or accounts
 
 	IsComplete bool
 	IsCompact  bool // --compact writes nothing that marks the end
+	IsUTF16    bool
+	Size       int64 // of the text
 	Lines      int64
-	ErrorLine  int64 // of an error message of the program, 0 if there is none
-	ZeroLine   int64 // the first line with a NUL byte, which the program always escapes; 0 if there is none
+
+	ErrorLine, ZeroLine int64 // the line of a Flaw of these kinds
+
+	Flaw          Flaw   // the first one
+	UndefinedLine int64  // of the first rows for a table that the dump does not create, 0 if there are none
+	LossyCharset  string // the dump's character set, if a table has a larger one and its rows have question marks
+}
+
+// Contents counts what a dump restores.
+type Contents struct {
+	Tables int
+	Dumped int // tables whose rows the program has read, even if there were none
+	Rows   int64
+}
+
+// A Flaw keeps a dump from being loaded with all its rows.
+type Flaw struct {
+	Kind FlawKind // "" if there is none
+	Line int64
+}
+
+// A FlawKind is the predicate of a sentence about a line.
+type FlawKind string
+
+// The kinds of flaws.
+const (
+	ZeroBytes       FlawKind = "has zero bytes, which the dump program never writes"
+	ErrorMessage    FlawKind = "is an error message of the dump program"
+	StrayText       FlawKind = "is not SQL, so the client stops there"
+	BrokenStatement FlawKind = "has an unfinished or damaged statement"
+	SkippedRows     FlawKind = "starts a table whose rows were not dumped to their end"
+	SecondDump      FlawKind = "starts another dump, although the one before it did not finish"
+)
+
+// IsSystemDatabase reports whether a database is the server's own.
+func IsSystemDatabase(name string) bool {
+	return name == "mysql" || name == "sys" || name == "information_schema" || name == "performance_schema"
 }
 
 // Read reads a dump to its end. With an error, the summary is of the part before it.
 func Read(r io.Reader) (*Summary, error) {
-	s := &Summary{IsCompact: true}
-	lines := bufio.NewReaderSize(plain.Decoded(r), 1<<16)
-	hasComments := false
-	for isLineStart := true; ; {
-		line, err := lines.ReadSlice('\n')
-		if isLineStart && len(line) > 0 {
-			s.Lines++
-			hasComments = hasComments || bytes.HasPrefix(line, []byte("-- Host:"))
-			s.readLine(line, hasComments)
-		}
-		if s.ZeroLine == 0 && bytes.IndexByte(line, 0) >= 0 {
-			s.ZeroLine = s.Lines
-		}
-		isLineStart = err == nil
-		switch {
-		case errors.Is(err, io.EOF):
-			return s, nil
-		case err != nil && !errors.Is(err, bufio.ErrBufferFull):
-			s.IsComplete = false
-			return s, err
-		}
+	raw := bufio.NewReader(r)
+	mark, _ := raw.Peek(4) // an error comes again with the first read
+	s := &Summary{IsCompact: true, IsUTF16: bytes.HasPrefix(mark, []byte("\xff\xfe")) || bytes.HasPrefix(mark, []byte("\xfe\xff"))}
+	s.IsUTF16 = s.IsUTF16 || bytes.Count(mark, []byte{0}) == 2
+	p := &parser{Summary: s, in: newScanner(plain.Decoded(raw)), delimiter: ";", selected: map[string]bool{}, tables: map[tableName]*table{}}
+	p.readAll()
+	s.Size = p.in.size
+	s.Lines = p.in.lines()
+	if p.in.zeroLine > 0 {
+		s.Flaw = Flaw{ZeroBytes, p.in.zeroLine}
+		s.ZeroLine = p.in.zeroLine
 	}
-}
-
-func (s *Summary) readLine(line []byte, hasComments bool) {
-	if len(bytes.TrimSpace(line)) == 0 {
-		return
+	if s.Flaw.Kind == ErrorMessage {
+		s.ErrorLine = s.Flaw.Line
 	}
-	s.IsComplete = false // another dump may follow a closing line
-	switch line[0] {
-	case 'U':
-		if bytes.HasPrefix(line, []byte("USE `")) {
-			s.Databases++
-			s.HasUsers = s.HasUsers || bytes.HasPrefix(line, []byte("USE `mysql`;"))
-		}
-	case '/':
-		s.IsCompact = s.IsCompact && !bytes.Contains(line, []byte("SET @OLD_SQL_MODE"))
-		s.IsComplete = !hasComments && lastSet.Match(line)
-	case 'm':
-		if s.ErrorLine == 0 && failure.Match(line) {
-			s.ErrorLine = s.Lines
-		}
-	case '-', 'C', 'S':
-		s.readComment(line)
+	s.HasUsers = slices.Contains(s.DatabaseNames, "mysql")
+	if !errors.Is(p.in.err, io.EOF) {
+		s.IsComplete = false
+		return s, p.in.err
 	}
-}
-
-func (s *Summary) readComment(line []byte) {
-	if m := completed.FindSubmatch(line); m != nil {
-		s.IsComplete = true
-		if t, err := time.ParseInLocation(time.DateTime, string(m[1])+" "+string(m[2]), time.Local); err == nil {
-			s.Completed = t.UTC()
-		}
-	} else if m := server.FindSubmatch(line); m != nil {
-		s.Server = string(m[1])
-		s.IsCompact = false
-	} else if m := gtids.FindSubmatch(line); m != nil {
-		s.GTIDs = string(m[1])
-	} else if m := position.FindSubmatch(line); m != nil && s.LogFile == "" {
-		s.LogFile = string(m[1])
-		s.LogOffset, _ = strconv.ParseInt(string(m[2]), 10, 64) // too large a number is in no log
-	}
+	return s, nil
 }

@@ -1,0 +1,219 @@
+package sqldump
+
+import (
+	"bytes"
+	"cmp"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+var (
+	host      = regexp.MustCompile(`^-- Host: (\S*)\s+Database: ?(.*)`)
+	server    = regexp.MustCompile(`^-- Server version\s+(\S+)`)
+	position  = regexp.MustCompile(`^(?:-- )?CHANGE (?:MASTER|REPLICATION SOURCE) TO \w+_LOG_FILE='([^']+)', \w+_LOG_POS=(\d+)`)
+	gtids     = regexp.MustCompile(`^(?:-- )?SET GLOBAL gtid_slave_pos='([\d,-]+)'`)
+	completed = regexp.MustCompile(`^-- Dump completed(?: on (\d{4}-\d\d-\d\d) +(\d?\d:\d\d:\d\d))?\s*$`)
+	lastSet   = regexp.MustCompile(`^/\*M?!\d+ SET (SQL_NOTES=@OLD_SQL_NOTES|NOTE_VERBOSITY=@OLD_NOTE_VERBOSITY) \*/;`)
+	setNames  = regexp.MustCompile(`^(?:/\*!\d+ )?SET NAMES (\w+)`)
+	setMode   = regexp.MustCompile(`^/\*!\d+ SET sql_mode +=`)
+
+	createTable  = regexp.MustCompile(`^CREATE (?:OR REPLACE |TEMPORARY )?TABLE (?:IF NOT EXISTS )?(.+)`)
+	createObject = regexp.MustCompile(`^(/\*M?!\d+ )?(CREATE|GRANT)\b`)
+)
+
+// maxNames bounds the memory for the names of tables and databases.
+const maxNames = 1 << 20
+
+type tableName struct{ database, table string }
+
+type table struct {
+	isCreated    bool
+	isDumped     bool
+	charset      string // the largest Unicode character set of its columns, "" if they have none
+	values       int    // in each row
+	rows         int64
+	firstRowLine int64
+}
+
+// A dataSection is the part of a dump with the rows of one table.
+type dataSection struct {
+	table              *table
+	line               int64
+	isOpened, isClosed bool // by DISABLE KEYS and ENABLE KEYS
+}
+
+// firstName returns the name at the start of a text, without its quotes.
+func firstName(text []byte) string {
+	if len(text) == 0 || text[0] != '`' && text[0] != '"' {
+		if end := bytes.IndexAny(text, " ;("); end >= 0 {
+			text = text[:end]
+		}
+		return string(text)
+	}
+	quote := string(text[:1])
+	end := 1
+	for ; end < len(text); end++ {
+		if hasPrefix(text[end:], quote+quote) {
+			end++
+		} else if text[end] == text[0] {
+			break
+		}
+	}
+	return strings.ReplaceAll(string(text[1:end]), quote+quote, quote)
+}
+
+func (p *parser) tableNamed(text []byte) *table {
+	name := tableName{p.database, firstName(text)}
+	if p.tables[name] == nil {
+		if len(p.tables) == maxNames {
+			return &table{}
+		}
+		p.tables[name] = &table{}
+	}
+	return p.tables[name]
+}
+
+func (p *parser) enterDatabase(name string, isSelected bool) {
+	if name != "" && len(p.selected) < maxNames {
+		p.database = name
+		p.selected[name] = p.selected[name] || isSelected
+	}
+}
+
+func (p *parser) noteComment(line []byte) {
+	p.notePosition(line)
+	if name, ok := bytes.CutPrefix(line, []byte("-- Dumping data for table ")); ok {
+		p.startSection(p.tableNamed(name))
+	} else if m := completed.FindSubmatch(line); m != nil {
+		p.endDump()
+		if t, err := time.ParseInLocation(time.DateTime, string(m[1])+" "+string(m[2]), time.Local); err == nil {
+			p.Completed = t.UTC()
+		}
+	} else if m := server.FindSubmatch(line); m != nil {
+		p.Server = string(m[1])
+		p.IsCompact = false
+	} else if m := host.FindSubmatch(line); m != nil {
+		p.hasComments = true
+		p.Host = string(m[1])
+		p.enterDatabase(string(m[2]), false)
+	} else if header.Match(line) {
+		p.IsComplete = false
+	}
+}
+
+func (p *parser) notePosition(line []byte) {
+	if m := gtids.FindSubmatch(line); m != nil {
+		p.GTIDs = string(m[1])
+	} else if m := position.FindSubmatch(line); m != nil && p.LogFile == "" {
+		p.LogFile = string(m[1])
+		p.LogOffset, _ = strconv.ParseInt(string(m[2]), 10, 64) // too large a number is in no log
+	}
+}
+
+// noteStatement looks at the first line of a statement, and returns the table that it creates, if any.
+func (p *parser) noteStatement(line []byte) *table {
+	p.notePosition(line)
+	if m := createTable.FindSubmatch(line); m != nil {
+		t := p.tableNamed(m[1])
+		*t = table{isCreated: true}
+		return t
+	}
+	if m := setNames.FindSubmatch(line); m != nil {
+		p.charset = string(m[1])
+	}
+	const alterKeys = "/*!40000 ALTER TABLE "
+	switch {
+	case hasPrefix(line, "USE "):
+		p.enterDatabase(firstName(line[len("USE "):]), true)
+	case hasPrefix(line, alterKeys):
+		p.noteBracket(p.tableNamed(line[len(alterKeys):]), bytes.Contains(line, []byte(" DISABLE KEYS */")))
+	case hasPrefix(line, "/*!40101 SET @OLD_SQL_MODE"):
+		p.startDump()
+	case !p.hasComments && lastSet.Match(line):
+		p.endDump()
+	case setMode.Match(line):
+		p.lacksEscapes = bytes.Contains(line, []byte("NO_BACKSLASH_ESCAPES"))
+	case createObject.Match(line) && !hasPrefix(line, "CREATE DATABASE "):
+		p.HasObjects = true
+	}
+	return nil
+}
+
+func (p *parser) startDump() {
+	if p.isInDump {
+		p.flag(SecondDump, p.in.line())
+	}
+	p.isInDump = true
+	p.IsComplete = false
+	p.IsCompact = false
+}
+
+// endDump looks for tables that --force has skipped: the program announces the rows before it asks for them.
+func (p *parser) endDump() {
+	p.endSection()
+	if p.hasBrackets && p.bareLine > 0 {
+		p.flag(SkippedRows, p.bareLine)
+	}
+	p.hasBrackets = false
+	p.bareLine = 0
+	p.hasComments = false
+	p.isInDump = false
+	p.IsComplete = true
+}
+
+func (p *parser) startSection(t *table) {
+	p.endSection()
+	t.isDumped = true
+	if !IsSystemDatabase(p.database) { // the programs have special rules for log and statistics tables
+		p.section = dataSection{table: t, line: p.in.line()}
+	}
+}
+
+func (p *parser) noteBracket(t *table, isOpening bool) {
+	if p.section.table != t {
+		p.startSection(t)
+	}
+	p.hasBrackets = true
+	p.section.isOpened = p.section.isOpened || isOpening
+	p.section.isClosed = !isOpening
+}
+
+func (p *parser) endSection() {
+	switch s := p.section; {
+	case s.table == nil:
+	case s.isOpened != s.isClosed:
+		p.flag(SkippedRows, s.line)
+	case !s.isOpened && s.table.rows == 0:
+		p.bareLine = cmp.Or(p.bareLine, s.line)
+	}
+	p.section = dataSection{}
+}
+
+func (p *parser) summarize() {
+	for name, isSelected := range p.selected {
+		p.DatabaseNames = append(p.DatabaseNames, name)
+		if isSelected {
+			p.Databases++
+		}
+	}
+	slices.Sort(p.DatabaseNames)
+	p.IsGalera = p.tables[tableName{"mysql", "wsrep_cluster"}] != nil
+	for name, t := range p.tables {
+		contents := &p.Application
+		if IsSystemDatabase(name.database) {
+			contents = &p.System
+		} else if !t.isCreated && t.rows > 0 {
+			p.UndefinedLine = min(cmp.Or(p.UndefinedLine, t.firstRowLine), t.firstRowLine)
+		}
+		contents.Rows += t.rows
+		if t.isCreated {
+			contents.Tables++
+		}
+		if t.isDumped || t.rows > 0 {
+			contents.Dumped++
+		}
+	}
+}

@@ -1,0 +1,225 @@
+package sqldump
+
+import (
+	"bytes"
+	"regexp"
+	"strings"
+)
+
+var (
+	failure = regexp.MustCompile(`^\S*(mariadb-dump|mysqldump)(\.exe)?: (Error|Got err|Couldn't)`)
+	// statementStart has the statements that the programs write, and those that scripts put around a dump.
+	statementStart = regexp.MustCompile(`^(?i)(/\*|(ALTER|ANALYZE|BEGIN|CALL|CHANGE|COMMIT|CREATE|DEALLOCATE|DELETE|DO|DROP|EXECUTE|FLUSH|GRANT|IF|INSERT|INSTALL|LOCK|` +
+		`OPTIMIZE|PREPARE|RENAME|REPLACE|RESET|REVOKE|SELECT|SET|START|STOP|TRUNCATE|UNINSTALL|UNLOCK|UPDATE|USE)\b)`)
+	// programStart has the statements after "DELIMITER ;;". Anything else is the body of a routine that has lost its first line.
+	programStart = regexp.MustCompile(`^(?i)(/\*|CREATE |ALTER |DROP )`)
+	// ownLine starts a statement or a dump, and never continues one outside a routine.
+	ownLine     = regexp.MustCompile(`^(INSERT INTO |DROP TABLE |CREATE TABLE |(UN)?LOCK TABLES|/\*!40\d+ (SET|ALTER) |-- (MariaDB|MySQL) dump \d)`)
+	wideCharset = regexp.MustCompile(`(?:CHARSET=|CHARACTER SET )(utf8mb4|utf8)`)
+
+	statementStops = setOf("'\"`()\n#-/;|$")
+	rowStops       = setOf("'\"`(),\n-/;\\")
+	valuesStops    = setOf("`\"V;\n")
+)
+
+// A parser splits a dump into statements by the client's rules for quotes, comments and DELIMITER.
+type parser struct {
+	*Summary
+	in           *scanner
+	delimiter    string
+	lacksEscapes bool // sql_mode has NO_BACKSLASH_ESCAPES
+
+	hasComments bool
+	isInDump    bool // after a header, and before its closing line
+	charset     string
+	database    string
+	selected    map[string]bool // by each named database: whether a USE selects it
+	tables      map[tableName]*table
+	section     dataSection
+	hasBrackets bool  // the program writes DISABLE KEYS and ENABLE KEYS around the rows of a table
+	bareLine    int64 // of the first data section without them
+}
+
+func (p *parser) flag(kind FlawKind, line int64) {
+	if p.Flaw.Kind == "" {
+		p.Flaw = Flaw{kind, line}
+	}
+}
+
+func hasPrefix(line []byte, prefix string) bool { return bytes.HasPrefix(line, []byte(prefix)) }
+
+func (p *parser) readAll() {
+	for p.in.skipSpace() {
+		if p.in.accept(p.delimiter) {
+			continue
+		}
+		switch line := p.in.peekLine(); {
+		case hasPrefix(line, "INSERT "), hasPrefix(line, "REPLACE "):
+			p.check(p.readInsert(line))
+		case hasPrefix(line, "--"), hasPrefix(line, "#"):
+			p.noteComment(line)
+			p.in.skipTo(lineEnd)
+		case hasPrefix(line, `/*M!999999\-`), hasPrefix(line, `/*!999999\-`):
+			p.IsComplete = false
+			p.in.skipTo(lineEnd)
+		case len(line) > len("DELIMITER ") && bytes.EqualFold(line[:len("DELIMITER ")], []byte("DELIMITER ")):
+			p.delimiter = strings.Fields(string(line) + " ;")[1]
+			p.in.skipTo(lineEnd)
+		case p.in.skipComment():
+		case failure.Match(line):
+			p.flag(ErrorMessage, p.in.line())
+			p.in.skipTo(lineEnd)
+		case !statementStart.Match(line), p.delimiter == ";;" && !programStart.Match(line):
+			if len(line) < len(p.in.peek(len(line)+1)) || p.IsComplete { // otherwise the dump is truncated
+				p.flag(StrayText, p.in.line())
+			}
+			p.in.skipTo(lineEnd)
+		default:
+			p.check(p.readStatement(p.noteStatement(line)))
+		}
+	}
+	p.summarize()
+}
+
+// check flags a statement that is not whole, and continues with the next line.
+func (p *parser) check(isWhole bool) {
+	if isWhole {
+		return
+	}
+	if failure.Match(p.in.peekLine()) {
+		p.flag(ErrorMessage, p.in.line())
+	}
+	if len(p.in.peek(1)) > 0 || p.IsCompact { // otherwise the missing closing line says more
+		p.flag(BrokenStatement, p.in.line())
+	}
+	p.in.skipTo(lineEnd)
+}
+
+// readStatement reads up to the delimiter. created is the table that the statement creates, or nil.
+func (p *parser) readStatement(created *table) (isWhole bool) {
+	for depth := 0; ; {
+		c, ok := p.in.skipTo(statementStops)
+		switch {
+		case !ok:
+			return false
+		case p.in.accept(p.delimiter):
+			return depth == 0
+		case c == '\'', c == '"', c == '`':
+			if !p.in.skipQuoted(c, true, !p.lacksEscapes) {
+				return false
+			}
+			continue
+		case p.in.skipComment():
+			continue
+		}
+		p.in.at++
+		switch {
+		case c == '(':
+			depth++
+		case c == ')':
+			depth--
+		case c == '\n' && p.delimiter == ";":
+			line := p.in.peekLine()
+			if ownLine.Match(line) || failure.Match(line) {
+				return false
+			}
+			if m := wideCharset.FindSubmatch(line); m != nil && created != nil {
+				created.charset = max(created.charset, string(m[1]))
+			}
+		}
+	}
+}
+
+// readInsert counts the rows of a statement. All must have the same number of values.
+func (p *parser) readInsert(line []byte) (isWhole bool) {
+	_, target, _ := bytes.Cut(line, []byte(" INTO "))
+	if p.IsComplete && !bytes.Contains(target, []byte("VALUES")) { // a script has added it
+		return p.readStatement(nil)
+	}
+	t := p.tableNamed(target)
+	if t.firstRowLine == 0 {
+		t.firstRowLine = p.in.line()
+	}
+	if !p.skipToValues() {
+		return false
+	}
+	p.in.hasQuestionMark = false
+	for {
+		p.skipFiller()
+		values := p.readRow()
+		if values == 0 || t.values != 0 && values != t.values {
+			return false
+		}
+		t.values = values
+		t.rows++
+		p.skipFiller()
+		if !p.in.accept(",") {
+			break
+		}
+	}
+	if p.in.hasQuestionMark && isNarrower(p.charset, t.charset) && !IsSystemDatabase(p.database) {
+		p.LossyCharset = p.charset
+	}
+	return p.in.accept(p.delimiter)
+}
+
+func (p *parser) skipFiller() {
+	for p.in.skipSpace() {
+		if !p.in.skipComment() {
+			return
+		}
+	}
+}
+
+func (p *parser) skipToValues() bool {
+	for {
+		switch c, ok := p.in.skipTo(valuesStops); {
+		case !ok, c == ';':
+			return false
+		case p.in.accept("VALUES"):
+			return true
+		case c == 'V', c == '\n':
+			p.in.at++
+		case !p.in.skipQuoted(c, true, false):
+			return false
+		}
+	}
+}
+
+// readRow returns the number of values in a row, 0 if it is damaged. The programs write only literals, and escape their newlines.
+func (p *parser) readRow() (values int) {
+	if !p.in.accept("(") {
+		return 0
+	}
+	for values = 1; ; {
+		switch c, _ := p.in.skipTo(rowStops); c {
+		case '\'':
+			if !p.in.skipQuoted(c, false, true) {
+				return 0
+			}
+		case ',':
+			values++
+			p.in.at++
+		case ')':
+			p.in.at++
+			return values
+		case '-':
+			if !p.in.skipComment() {
+				p.in.at++
+			}
+		default:
+			return 0
+		}
+	}
+}
+
+// isNarrower reports whether the server replaces some characters of a table when it converts them for a connection.
+func isNarrower(connection, table string) bool {
+	switch connection {
+	case "", "binary", "utf8mb4", "gb18030":
+		return false
+	case "utf8", "utf8mb3":
+		return table == "utf8mb4"
+	}
+	return table != ""
+}
