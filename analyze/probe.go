@@ -1,8 +1,13 @@
 package analyze
 
+import "github.com/lastwrite/lastwrite/internal/shell"
+
 // A Probe holds the command lines with which a recovery script observes a server.
 // A line is "" where the environment offers no way to find that out.
 type Probe struct {
+	// StatusCode is Status with its layout. BareStatus prints the same once, without a heading.
+	StatusCode, BareStatus shell.Code
+
 	Protocol Protocol
 	Units    string // the systemd units of the server, as words of a shell
 	Running  string // lists the server with its state, "active" while it runs; for servers without Units

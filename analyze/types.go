@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/internal/shell"
 	"github.com/lastwrite/lastwrite/parse"
 )
 
@@ -347,6 +348,11 @@ type Plan struct {
 	Provided string    `json:"provided,omitempty" report:"-"` // what has to be true for Loses to be all: "the cluster had no other members"
 	Promise  []Promise `json:"promise,omitempty" report:"-"`  // what the written directories must satisfy
 
+	// Repair is the command line that writes repaired copies instead of editing the hosts, "" if there is no such alternative.
+	Repair string `json:"repair,omitempty"`
+	// Export is the command line that writes the plan to PLAN.json.
+	Export string `json:"-"`
+
 	// Fates say what becomes of the data of each node. A plan that only asks for something has none.
 	Fates []NodeFate `json:"fates,omitempty"`
 	// Basis has the premises of the loss statement. Unproven and Provided sum it up.
@@ -448,6 +454,8 @@ type Command struct {
 	Within bool `json:"within,omitempty"`
 	// Changes says that it changes the files of the node.
 	Changes bool `json:"changes,omitempty"`
+	// Block is the same as Run for people, nil if Run is simple enough.
+	Block *Block `json:"block,omitempty"`
 	// Preliminary says that it precedes the recovery: it removes the cause of a failed start,
 	// or asks whether a server is up.
 	Preliminary bool `json:"-"`
@@ -511,6 +519,7 @@ type Work struct {
 	Helps  bool       // it does nothing but to define a function for those after it: see Volume
 	Notes  []string   // what to know about the environment before the first command
 
+	Script   string   // Run with one action on each line, "" if it is the same
 	Argument string   // the SQL statement, or the options of one start, that it gives to the server
 	Sets     []string // the lines "key: value" that an edit writes
 
@@ -554,6 +563,8 @@ type Site struct {
 	Users string
 	// Serves is a read-only line that succeeds if the server is up, "" if none is known.
 	Serves string
+	// ServesCode is Serves with its layout.
+	ServesCode shell.Code
 	// Volume is how the data is reached where no shell of a host sees it, else nil.
 	Volume *Volume
 	// Probe is how a script observes the server, nil if it cannot.

@@ -112,7 +112,7 @@ func (w *writer) step(ctx context.Context, s analyze.Step) error {
 	default:
 		return fmt.Errorf("unknown operation %q", s.Op)
 	}
-	mode := fs.FileMode(s.Mode).Perm()
+	mode := fs.FileMode(s.Mode) & 0o660 // a mode from the input may be that of a USB stick
 	if mode == 0 {
 		mode = 0o600
 	}

@@ -10,10 +10,13 @@ import (
 	"io"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/clutter"
 	"github.com/lastwrite/lastwrite/parse/plain"
 )
 
@@ -34,6 +37,9 @@ type File struct {
 	Cluster string       `json:"cluster"` // its id in the report
 	Plan    analyze.Plan `json:"plan"`
 	Inputs  []Digest     `json:"inputs"` // every input file that the plan takes bytes from
+
+	// Prechecks come before the commands of the plan. If one succeeds, the cluster is up.
+	Prechecks []analyze.Command `json:"prechecks,omitempty"`
 
 	// Early says that the plan was read from a file of version 1. Programs of that
 	// time missed some reasons why a server does not start.
@@ -71,7 +77,24 @@ func Read(r io.Reader) (*File, error) {
 		return nil, fmt.Errorf("unsupported plan file: its schema is %q, but this version reads %s", f.Schema, prose.Join(schemas))
 	}
 	f.Early, f.Schema = f.Schema == schemas[0], Schema
+	f.dropClutter()
 	return &f, f.validate()
+}
+
+// dropClutter removes the copies of files such as .DS_Store, which plans of earlier releases have.
+func (f *File) dropClutter() {
+	f.Plan.Steps = slices.DeleteFunc(f.Plan.Steps, func(s analyze.Step) bool { return s.Op == analyze.Copy && clutter.Is(s.File) })
+	isUsed := map[Digest]bool{}
+	for _, d := range uses(&f.Plan) {
+		isUsed[d] = true
+	}
+	f.Inputs = slices.DeleteFunc(f.Inputs, func(d Digest) bool { return clutter.Is(d.File) && !isUsed[Digest{Node: d.Node, File: d.File}] })
+}
+
+// IsPlan reports whether a file is JSON with the schema of a plan, of any version.
+func IsPlan(r io.Reader) bool {
+	var head struct{ Schema string }
+	return json.NewDecoder(plain.Decoded(r)).Decode(&head) == nil && strings.HasPrefix(head.Schema, "lastwrite.plan/")
 }
 
 // Write writes the plan file.
@@ -140,6 +163,8 @@ func New(tool string, c analyze.Cluster, p analyze.Plan, identify func(node, fil
 		return nil, errors.New("no plan was written: it contains the database, and a bundle has no rows. Pass the data directories instead")
 	}
 	f := &File{Schema: Schema, Tool: tool, System: c.System, Product: c.Product, Cluster: c.ID, Plan: p, Inputs: []Digest{}}
+	f.Prechecks, f.Plan.Commands = recovery.ByHand(&c, p.Commands)
+	_, f.Plan.Placement = recovery.ByHand(&c, p.Placement)
 	for _, d := range uses(&p) {
 		known, err := identify(d.Node, d.File)
 		if err != nil {

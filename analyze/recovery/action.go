@@ -18,7 +18,7 @@ const (
 	Start               // start the server as a member that joins others
 	Restart             // the server, without options of an earlier start
 	Settle              // from the service that bootstraps to the ordinary one
-	SetAside            // Path becomes Path.before-recovery
+	SetAside            // Path becomes Path.before-recovery-TIME; without the time if a later action needs it
 	Place               // the file From, below what repair wrote, becomes Path
 	PlaceTree           // the directory From, below what repair wrote, becomes Path, which is not there
 	PutBack             // the file Path, from what SetAside made of its directory: a key that no copy holds
@@ -63,9 +63,9 @@ type Action struct {
 	Size   int64    // Cut
 	List   string   // SetAside: a list of files; Path stays where the last one that it names is there
 	// Text is statements made with SQL for Query and Check, a line made with Line for Run,
-	// and for Bootstrap and Start options of this start alone, made with Line. For Stop, see UnlessJoining.
+	// and for Bootstrap and Start options of this start alone, made with Line.
 	Text    string
-	Code    shell.Code // Run: the commands, in the place of Text
+	Code    shell.Code // Run: the commands, in the place of Text. For Stop, see UnlessJoining
 	Dir     string     // Run: the directory in which they run, "" for that of the operator's shell
 	Failure string     // Run: what a failure prints after "STOP: ". With guards or results it defaults to "analyze again"
 	Else    string     // Query: the statement to run if the server refuses Text
@@ -84,6 +84,8 @@ type Action struct {
 	// Guards must all hold, or a command that changes files does nothing: a server may
 	// have run since the analysis.
 	Guards []Guard
+	// Pending hold before a Run and not after it, where its Guards would let a second paste through.
+	Pending []Guard
 	// Results must all hold after a Run, or it fails. The other operations know theirs.
 	Results []Guard
 	// Promotes marks a Query that makes the running server Primary. Like a start, it cannot be undone.
@@ -97,8 +99,11 @@ type Action struct {
 	// Recovers marks a Run that lets the server recover from its crash, which rewrites data files but commits nothing.
 	Recovers bool
 
-	isReplaced bool // SetAside: see withReplacedDirectories
-	endsReplay bool // Run: as in analyze.Work
+	isReplaced  bool // SetAside: see withReplacedDirectories
+	isRewritten bool // SetAside, Rename: a later action makes another file at Path
+	isReadLater bool // SetAside: a later action reads the renamed file
+	replaces    bool // PlaceTree: an earlier action has set Path aside
+	endsReplay  bool // Run: as in analyze.Work
 }
 
 // A List is a list of strings in a JSON file.

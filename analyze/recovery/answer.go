@@ -53,7 +53,7 @@ func Answer(c *analyze.Cluster, given []string, options string, several bool) an
 	if len(c.Plans) > 0 {
 		p = &c.Plans[0]
 	}
-	a.Kind, a.Headline, a.Loses = cmp.Or(p.Kind, analyze.Repair), p.Title, losses(c, p)
+	a.Kind, a.Headline, a.Loses = cmp.Or(p.Kind, analyze.Repair), p.Title, LossesOf(c, p)
 	if v.Provisional {
 		a.Kind, a.WaitsFor = analyze.Wait, v.Missing
 	}
@@ -67,10 +67,7 @@ func Answer(c *analyze.Cluster, given []string, options string, several bool) an
 		r.askToChoose(&a, c, ways)
 	default:
 		r.follow(&a, c, p, given)
-		askWhetherUp(&a, c)
-		releaseHolds(&a, c)
-		awaitDonors(&a, c)
-		resetStartLimits(&a, c)
+		addManualSteps(&a, c)
 		if !slices.ContainsFunc(p.Commands, isStart) {
 			a.Now = append(lists.Map(c.StartFailures, causeFix), a.Now...)
 		}
@@ -81,6 +78,23 @@ func Answer(c *analyze.Cluster, given []string, options string, several bool) an
 	}
 	a.Headline = lead(c) + a.Headline
 	return a
+}
+
+// addManualSteps adds what a person has to do, and a script does by itself.
+func addManualSteps(a *analyze.Answer, c *analyze.Cluster) {
+	askWhetherUp(a, c)
+	releaseHolds(a, c)
+	awaitDonors(a, c)
+	resetStartLimits(a, c)
+}
+
+// ByHand completes the commands of a plan as an answer does. prechecks ask whether the cluster is down at all.
+func ByHand(c *analyze.Cluster, commands []analyze.Command) (prechecks, steps []analyze.Command) {
+	a := analyze.Answer{Now: slices.Clone(commands)}
+	addManualSteps(&a, c)
+	isPrecheck := func(x analyze.Command) bool { return x.Preliminary && x.Check && x.Work == nil }
+	prechecks = lists.Where(a.Now, isPrecheck)
+	return prechecks, slices.DeleteFunc(a.Now, isPrecheck)
 }
 
 // finishPlans adds what every plan needs and no family knows. It changes no fate, loss, proof or title.
@@ -134,7 +148,7 @@ func (r *rerun) line(command string) string {
 
 // planFlag selects a plan on a command line. A chosen plan needs none, nor does the first of a decided verdict.
 func planFlag(c *analyze.Cluster, i int) string {
-	if i == 0 && c.Verdict.Decided || c.Plans[i].Chosen {
+	if i == 0 && c.Verdict.Decided && len(toChooseFrom(c, &c.Plans[0])) < 2 || c.Plans[i].Chosen {
 		return ""
 	}
 	return Line(" --plan %s", c.Plans[i].ID)
@@ -150,6 +164,10 @@ func (r *rerun) offerSteps(c *analyze.Cluster) {
 		}
 		plan := planFlag(c, i)
 		p.See = r.line("analyze") + plan + " --steps"
+		p.Export = r.line("plan") + plan + " -o PLAN.json"
+		if len(p.Steps) > 0 && touched(p) == analyze.Edit && !c.Verdict.Provisional {
+			p.Repair = r.line("repair") + plan + " --out repaired"
+		}
 		if !c.Verdict.Provisional && NoScriptFor(c, p) == "" {
 			p.Script = r.line("plan") + plan + " -o recover.sh"
 		}
@@ -236,7 +254,7 @@ func (r *rerun) askToChoose(a *analyze.Answer, c *analyze.Cluster, ways []analyz
 	}
 	for _, p := range ways {
 		a.Now = append(a.Now, analyze.Command{Run: r.line("analyze") + Line(" --plan %s", p.ID), Why: "to see the steps to " + way(&p, ways) + ", run"})
-		a.Choices = append(a.Choices, analyze.Choice{Plan: p.ID, Loses: losses(c, &p), Run: a.Now[len(a.Now)-1].Run})
+		a.Choices = append(a.Choices, analyze.Choice{Plan: p.ID, Loses: LossesOf(c, &p), Run: a.Now[len(a.Now)-1].Run})
 	}
 	a.Never = append(a.Never, analyze.Command{Why: "start or bootstrap any node before you have decided"})
 }
@@ -267,11 +285,8 @@ func (r *rerun) follow(a *analyze.Answer, c *analyze.Cluster, p *analyze.Plan, g
 			first := max(0, slices.IndexFunc(commands, func(x analyze.Command) bool { return !isStop(x) && !x.Preliminary }))
 			a.Now, commands = append(a.Now, commands[:first]...), commands[first:]
 		}
-		copies := Repair("", "PLAN.json", given, "OUT", "")
-		copies.Does = "build the repaired directories in ./OUT"
 		a.Now = append(a.Now,
-			analyze.Command{Run: r.line("plan") + planFlag(c, 0) + " -o PLAN.json", Does: "write the repair plan to PLAN.json"},
-			copies,
+			analyze.Command{Run: r.line("repair") + planFlag(c, 0) + " --out OUT", Does: "write the repaired directories to ./OUT", Repairs: true},
 			analyze.Command{Run: analyze.Task("Copy ./OUT to each database server, into the directory where you will run the next steps.")})
 	}
 	a.Now = append(a.Now, prepareReplay(c, p)...)
@@ -336,7 +351,7 @@ func choices(c *analyze.Cluster, ways []analyze.Plan) string {
 			text, subject = fmt.Sprintf("(%d) %s", len(bases), asClause(c, p.Title)), fmt.Sprintf("Option %d", len(bases))
 		}
 		if len(p.Loses) > 0 && unproven(c, p) == "" {
-			l := losses(c, p)
+			l := LossesOf(c, p)
 			if provided != "" {
 				l = counted(c, p)
 			}

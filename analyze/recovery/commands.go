@@ -1,11 +1,12 @@
 package recovery
 
 import (
-	"path"
+	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // Commands words actions for the hosts that they are for, in order. Neighbours
@@ -14,39 +15,36 @@ func Commands(actions []Action) []analyze.Command {
 	actions = withReplacements(withReplacedDirectories(actions))
 	out := gathering{last: map[string]int{}, has: map[place]bool{}}
 	first := 0 // of the commands made by the current run of equal operations
-	shell := session{running: map[string]pods{}, all: actions}
+	terminal := session{running: map[string]pods{}, all: actions}
 	for i, a := range actions {
 		if i == 0 || !alike(a, actions[i-1]) {
-			first, shell.alike, shell.started = len(out.commands), actions[i:], nil
-			if n := slices.IndexFunc(shell.alike, func(b Action) bool { return !alike(a, b) }); n > 0 {
-				shell.alike = shell.alike[:n]
+			first, terminal.alike, terminal.started = len(out.commands), actions[i:], nil
+			if n := slices.IndexFunc(terminal.alike, func(b Action) bool { return !alike(a, b) }); n > 0 {
+				terminal.alike = terminal.alike[:n]
 			}
 		}
-		lines, remote := a.Host.lines(a, &shell), a.Host.Remote()
-		if a.Op == SetAside && a.From != "" && len(lines) > 0 { // OUT is where the shell is, whatever the rest runs on
-			if (len(a.Guards) > 0 || a.List != "") && a.Host.seesFiles() {
-				lines[0] = "{ " + lines[0] + "; }"
-			}
-			lines[0] = Line("test -e %s && ", path.Join("OUT", a.From)) + lines[0]
+		lines, remote := a.Host.lines(a, &terminal), a.Host.Remote()
+		if a.Op == SetAside && a.From != "" && len(lines) > 0 {
+			lines[0] = lines[0].needsReplacement(a.From)
 		}
 		if a.Unlock {
 			enable := a
 			enable.Op = Enable
-			if lines = append(a.Host.environment().lines(a.Host, enable, &shell), lines...); len(lines) == 2 {
-				lines = []string{strings.Join(lines, " && ")}
+			if lines = append(a.Host.environment().lines(a.Host, enable, &terminal), lines...); len(lines) == 2 {
+				lines = only(allOf(lines))
 			}
 		}
-		if shell.define != "" {
-			if !out.also(0, shell.define, a) {
+		if !terminal.define.IsEmpty() {
+			if !out.also(0, terminal.define.Line(), a) {
 				var w *analyze.Work
 				if a.Host.volume() != nil { // a script has the function too
 					w = &analyze.Work{Sites: []analyze.Site{a.Host.site()}, Helps: true}
 				}
-				out.add(analyze.Command{Node: a.Host.Node, Run: shell.define,
-					Why: "paste this function into your shell once. Later commands use it to access the data volume", Remote: remote, Work: w})
+				out.add(withCode(analyze.Command{Node: a.Host.Node,
+					Why: "paste this function into your shell once. Later commands use it to access the data volume", Remote: remote, Work: w}, terminal.define))
 				first = len(out.commands)
 			}
-			shell.define = ""
+			terminal.define = shell.Code{}
 		}
 		if len(lines) == 0 && (a.Op == Stop || a.Op == Disable) && len(out.commands) > first { // one command is enough; a script makes sure on every host
 			w := out.commands[len(out.commands)-1].Work
@@ -56,13 +54,23 @@ func Commands(actions []Action) []analyze.Command {
 			out.startedByManager(a.Host.Node)
 		}
 		for _, line := range lines {
-			if out.also(first, line, a) {
-				continue
+			if !out.also(first, line.code.Line(), a) {
+				out.add(a.command(line))
 			}
-			out.add(analyze.Command{Node: a.Host.Node, Run: line, Why: a.reason(), Within: a.Within != "", Does: a.does(), Later: a.Later, Check: a.Op == Check || a.Op == Join || a.Decides, Remote: remote, Changes: a.changes(), Work: a.work()})
 		}
 	}
 	return out.joined()
+}
+
+// command describes one of the commands of an action.
+func (a Action) command(line command) analyze.Command {
+	c := withCode(analyze.Command{
+		Node: a.Host.Node, Why: a.reason(), Within: a.Within != "", Does: a.does(), Later: a.Later,
+		Check: a.Op == Check || a.Op == Join || a.Decides, Remote: a.Host.Remote(), Changes: a.changes(), Work: a.work(),
+	}, line.code)
+	c.Block = cmp.Or(line.block, c.Block)
+	c.Work.Script = line.code.Block()
+	return c
 }
 
 // A gathering is the commands that were made so far. It finds those that a host can

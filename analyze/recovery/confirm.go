@@ -8,6 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // addConfirmations ends every plan that starts servers with a check of the result.
@@ -41,9 +42,10 @@ func withConfirmation(cluster *analyze.Cluster, commands []analyze.Command, base
 	sites = lists.Where(sites, func(s analyze.Site) bool { return s.Probe.Status == probe.Status })
 	target := &analyze.Target{Members: members}
 	check := analyze.Command{
-		Node: strings.Join(lists.Map(sites, func(s analyze.Site) string { return s.Node }), ", "), Run: probe.Status,
+		Node:  strings.Join(lists.Map(sites, func(s analyze.Site) string { return s.Node }), ", "),
 		Later: true, Check: true, Remote: remote, Work: &analyze.Work{Sites: sites, Confirms: target},
 	}
+	code := probe.StatusCode
 	switch {
 	case probe.Protocol == analyze.GaleraProtocol:
 		expected := []string{"Primary"}
@@ -56,7 +58,7 @@ func withConfirmation(cluster *analyze.Cluster, commands []analyze.Command, base
 		}
 		check.Why = "confirm that the output shows " + prose.Join(expected)
 		if probe.Units == "" && members > 1 { // only the start of a unit blocks until its node has joined
-			check.Run = awaitMembers(probe.Query, members)
+			code = awaitMembers(probe.BareStatus, members)
 		}
 	case probe.Protocol == analyze.ManticoreProtocol: // some of the started hosts may be in other clusters only
 		isStarted := func(n *analyze.Node) bool {
@@ -65,22 +67,21 @@ func withConfirmation(cluster *analyze.Cluster, commands []analyze.Command, base
 		target.Cluster, target.Members = cluster.Name, len(lists.Where(cluster.Nodes, isStarted))
 		check.Why = "confirm that this command prints synced. A state transfer can delay that"
 	case members > 1:
-		check.Run += " && " + probe.Members
+		code = shell.And(code, shell.Cmd(probe.Members))
 		check.Why = fmt.Sprintf("confirm that the %d started members are ONLINE", members)
 	default:
 		check.Why = "confirm that the daemon is ready. This command must succeed"
 	}
-	return append(slices.Clip(commands), check)
+	return append(slices.Clip(commands), withCode(check, code))
 }
 
 // awaitMembers returns a line that prints the status of a Galera cluster once it has a number
-// of members, or fails after five minutes. query is a Probe's.
-func awaitMembers(query string, members int) string {
-	const parameter = `"$1"`
-	at := strings.LastIndex(query, parameter)
-	ask := query[:at] + Quote(clusterStatus) + query[at+len(parameter):]
-	return "for i in $(seq 150); do s=$(" + ask + Line(` 2>&1) && echo "$s" | awk '/_size/&&$2<%d{exit 1}' && break; sleep 2; done; `, members) +
-		`echo "$s"; [ $i != 150 ] || ! echo 'timed out after 5 minutes: check the logs of the missing nodes'`
+// of members, or fails after five minutes.
+func awaitMembers(status shell.Code, members int) shell.Code {
+	hasAll := shell.Cmd(Line(`echo "$s" | awk '/_size/&&$2<%d{exit 1}'`, members))
+	attempt := shell.Seq(shell.And(status.Between("s=$(", " 2>&1)"), hasAll, shell.Cmd("break")), shell.Cmd("sleep 2"))
+	return shell.Seq(shell.Loop(shell.Cmd("for i in $(seq 150)"), attempt), shell.Cmd(`echo "$s"`),
+		shell.Cmd(`[ $i != 150 ] || ! echo 'timed out after 5 minutes: check the logs of the missing nodes'`))
 }
 
 // startedSites returns the sites that have a start command, how many servers start in

@@ -8,6 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // A container is what environments have in common that run a container for each
@@ -68,78 +69,78 @@ func (e *container) users(volume string) string {
 // lines words an action for containers that mount the volume of a node. They are
 // found by the volume, because their names are not in the evidence. Where the
 // volume is not known, the node has the name of its container.
-func (e *container) lines(h *Host, a Action, s *session) []string {
+func (e *container) lines(h *Host, a Action, s *session) []command {
 	lines := e.commands(h, a, s)
 	if name := containerName(h); len(lines) > 0 && h.Object == "" && name != h.Node && !slices.Contains(s.unnamed, h.Node) {
 		s.unnamed = append(s.unnamed, h.Node)
 		task := analyze.Task(Line("replace %s below with the name of the container of %s", name, printable(h.Node)))
-		return append([]string{task}, lines...)
+		return append(simple(task), lines...)
 	}
 	return lines
 }
 
-func (e *container) commands(h *Host, a Action, s *session) []string {
+func (e *container) commands(h *Host, a Action, s *session) []command {
 	run := e.program + " "
 	once := onceName(h.Node)
 	asks := a.Op == Query || a.Op == Check
 	if slices.Contains(s.once, h.Node) && (asks || a.Op == Stop || a.Op == Restart) {
 		if asks {
-			return []string{answered(a, run+"exec "+once+" "+h.statement("-e", a.Text), run+"logs")}
+			return only(answered(a, shell.Via(run+"exec "+once, h.statement("-e", a.Text)), run+"logs"))
 		}
 		s.once = slices.DeleteFunc(s.once, func(node string) bool { return node == h.Node })
-		stop := run + "stop " + once
+		stop := shell.Cmd(run + "stop " + once)
 		if a.Op == Stop {
-			return []string{stop}
+			return only(stop)
 		}
 		if h.Object != "" { // the other one is found by the volume that both have
-			stop += " && while " + run + "inspect " + once + " >/dev/null 2>&1; do sleep 1; done"
+			stop = shell.And(stop, shell.Cmd("while "+run+"inspect "+once+" >/dev/null 2>&1; do sleep 1; done"))
 		}
-		return []string{stop + " && " + e.start(h, false)}
+		return only(shell.And(stop, e.start(h, false)))
 	}
 	switch a.Op {
 	case Stop:
-		return []string{e.forEach(h, "stop")}
+		return only(e.forEach(h, "stop"))
 	case Disable:
-		return []string{e.forEach(h, "update --restart=no") + " && " + e.forEach(h, "stop")}
+		return only(shell.And(e.forEach(h, "update --restart=no"), e.forEach(h, "stop")))
 	case Enable:
-		return []string{e.forEach(h, "update --restart=unless-stopped")}
+		return only(e.forEach(h, "update --restart=unless-stopped"))
 	case Bootstrap, Start:
 		if a.Text != "" && h.Service.Options != "" {
 			s.once = append(s.once, h.Node)
-			return []string{e.startOnce(e.containers(h, "-aq"), once, a.Text)}
+			return only(e.startOnce(e.containers(h, "-aq"), once, a.Text))
 		}
-		return []string{e.start(h, a.Op == Start)}
+		return only(e.start(h, a.Op == Start))
 	case Restart:
-		return []string{e.forEach(h, "stop") + "; " + e.start(h, false)}
+		return only(shell.Seq(e.forEach(h, "stop"), e.start(h, false)))
 	case Settle:
 		return nil
 	case Query, Check:
-		return []string{answered(a, run+"exec "+e.containers(h, "-q")+" "+h.statement("-e", a.Text), run+"logs")}
+		return only(answered(a, shell.Via(run+"exec "+e.containers(h, "-q"), h.statement("-e", a.Text)), run+"logs"))
 	}
-	in := func(h *Host) func(shellLine) string {
-		return func(l shellLine) string { return s.inVolume(e.beside(), containerName(h), l) }
-	}
+	in := func(h *Host) string { return s.inVolume(e.beside(), containerName(h)) }
 	switch {
 	case h.Mount == "" || a.Op == Run || a.Op == Clone && a.Source.Mount == "":
 		return h.onServer(a)
 	case a.Op == Clone: // the host does not have these paths
-		return []string{h.piped(a, in(a.Source), in(h))}
+		return only(piped(a, in(a.Source), in(h)))
 	}
-	return h.inVolume(a, in(h))
+	return inVolume(a, in(h))
 }
 
 // forEach runs a command of the engine on all containers of the node. After "docker compose
 // down" a volume has none.
-func (e *container) forEach(h *Host, command string) string {
+func (e *container) forEach(h *Host, command string) shell.Code {
 	if h.Object == "" {
-		return e.program + " " + command + " " + e.containers(h, "")
+		return shell.Cmd(e.program + " " + command + " " + e.containers(h, ""))
 	}
-	each := e.program + Line(" ps -aq --filter volume=%s | xargs -r ", h.Object) + e.program + " "
+	each := func(command string) shell.Code {
+		return shell.Pipe(shell.Cmd(e.program+Line(" ps -aq --filter volume=%s", h.Object)), shell.Cmd("xargs -r "+e.program+" "+command))
+	}
 	if command != "stop" || !anonymousVolume.MatchString(h.Object) {
-		return each + command
+		return each(command)
 	}
-	return guarded(each+command, refusal{ // docker/cli docs/reference/commandline/container_run.md, "--rm"
-		when:    each + "inspect -f '{{.HostConfig.AutoRemove}}' | grep -q true",
+	return guarded(each(command), refusal{ // docker/cli docs/reference/commandline/container_run.md, "--rm"
+		when:    each("inspect -f '{{.HostConfig.AutoRemove}}' | grep -q true"),
 		message: "This container was run with --rm: a stop would delete its anonymous volume. Copy the data to a named volume first.",
 	})
 }
@@ -147,7 +148,7 @@ func (e *container) forEach(h *Host, command string) string {
 var anonymousVolume = regexp.MustCompile(`^[0-9a-f]{64}$`)
 
 // start starts the server's container, unless a guard refuses.
-func (e *container) start(h *Host, joins bool) string {
+func (e *container) start(h *Host, joins bool) shell.Code {
 	name := e.containers(h, "-aq")
 	var refusals []refusal
 	if h.Object != "" {
@@ -156,14 +157,15 @@ func (e *container) start(h *Host, joins bool) string {
 	if joins {
 		refusals = append(refusals, e.joinGuards(h, name)...)
 	}
-	return guarded(e.program+" start "+name, refusals...)
+	return guarded(shell.Cmd(e.program+" start "+name), refusals...)
 }
 
 // onlyContainer sets $c to the container on the node's volume. It refuses if there is none, or
 // several: no rule tells the server's from that of a backup job.
 func (e *container) onlyContainer(h *Host) refusal {
 	return refusal{
-		when: "c=" + e.containers(h, "-aq") + `; [ $(echo "$c" | wc -w) != 1 ]`, show: e.program + Line(" ps -a --filter volume=%s", h.Object),
+		when:    shell.Seq(shell.Cmd("c="+e.containers(h, "-aq")), shell.Cmd(`[ $(echo "$c" | wc -w) != 1 ]`)),
+		show:    e.program + Line(" ps -a --filter volume=%s", h.Object),
 		message: "Exactly one container must use this volume. If there is none, create it without starting it (" + e.program + " compose create). If there are several, remove the others.",
 	}
 }
@@ -174,14 +176,14 @@ func (e *container) joinGuards(h *Host, name string) []refusal {
 	if h.Service.Joined != synced {
 		return nil
 	}
-	config := e.program + " inspect -f '{{json .Config}}' " + name
+	config := shell.Cmd(e.program + " inspect -f '{{json .Config}}' " + name)
 	refusals := []refusal{{
-		when:    config + ` | grep -qE '[="]--wsrep.new.cluster"|=gcomm://"'`,
+		when:    shell.Pipe(config, shell.Cmd(`grep -qE '[="]--wsrep.new.cluster"|=gcomm://"'`)),
 		message: "This container bootstraps at every start. Create it again without --wsrep-new-cluster, and with all members in its cluster address.",
 	}}
 	if h.product == "percona-xtradb-cluster" { // percona/percona-docker percona-xtradb-cluster-8.0/dockerdir/entrypoint.sh
 		refusals = append(refusals, refusal{
-			when:    config + ` | grep '"CLUSTER_NAME=' | grep -qvE '"(CLUSTER_JOIN|DISCOVERY_SERVICE|PXC_SERVICE)=[^"]|gcomm://'`,
+			when:    shell.Pipe(config, shell.Cmd(`grep '"CLUSTER_NAME='`), shell.Cmd(`grep -qvE '"(CLUSTER_JOIN|DISCOVERY_SERVICE|PXC_SERVICE)=[^"]|gcomm://'`)),
 			message: "Without CLUSTER_JOIN this container bootstraps at every start. Create it again with all members in CLUSTER_JOIN.",
 		})
 	}
@@ -190,27 +192,28 @@ func (e *container) joinGuards(h *Host, name string) []refusal {
 
 // probe lets a script hold the node's containers, and check the guards of the start before its first step.
 func (e *container) probe(h *Host, p *analyze.Probe) {
-	p.Engine, p.Volume, p.Startable = e.program, h.Object, guarded("true", e.onlyContainer(h))
+	p.Engine, p.Volume, p.Startable = e.program, h.Object, guarded(shell.Cmd("true"), e.onlyContainer(h)).Line()
 	if refusals := e.joinGuards(h, e.containers(h, "-aq")); len(refusals) > 0 {
-		p.Joinable = guarded("true", refusals...)
+		p.Joinable = guarded(shell.Cmd("true"), refusals...).Line()
 	}
 }
 
 // ask: where a server takes options for one start, a container of its own may run it.
-func (e *container) ask(h *Host, sql string) string {
+func (e *container) ask(h *Host, sql string) shell.Code {
 	if h.Service.Options != "" {
-		return ""
+		return shell.Code{}
 	}
-	return e.program + " exec " + e.containers(h, "-q") + " " + h.statement("-NBe", sql)
+	return shell.Via(e.program+" exec "+e.containers(h, "-q"), h.statement("-NBe", sql))
 }
 
 // startOnce starts a server with options in a container of its own, which is gone
 // when it stops. It has the environment of the ordinary one, where the images of
 // MySQL and WeSQL have all settings (wesql/deploy interactive-wesql-in-docker).
-func (e *container) startOnce(containers, name, options string) string {
-	run := e.program + " "
-	return "c=" + containers + " && " + run + `inspect -f '{{range .Config.Env}}{{println .}}{{end}}' "$c" | ` +
-		run + "run -d --rm --name " + name + ` --env-file /dev/stdin --volumes-from "$c" --network "` + e.inspected("{{.HostConfig.NetworkMode}}") + `" "` + e.inspected("{{.Config.Image}}") + `" mysqld ` + options
+func (e *container) startOnce(containers, name, options string) shell.Code {
+	environment := shell.Cmd(e.program + ` inspect -f '{{range .Config.Env}}{{println .}}{{end}}' "$c"`)
+	run := shell.Cmd(e.program+" run -d --rm --name "+name, `--env-file /dev/stdin --volumes-from "$c"`,
+		`--network "`+e.inspected("{{.HostConfig.NetworkMode}}")+`"`, `"`+e.inspected("{{.Config.Image}}")+`" mysqld`)
+	return shell.And(shell.Cmd("c="+containers), shell.Pipe(environment, run.With(byOption(options)...)))
 }
 
 // onceName is the name of that container.
@@ -235,8 +238,9 @@ func (e *container) inspected(field string) string {
 
 // beside defines the function that runs a command in a container of its own, with
 // the volumes and the image of another one.
-func (e *container) beside() string {
-	return "in_volume() { c=$1; shift; " + e.program + ` run --rm -i -u 0 --volumes-from "$c" --entrypoint env "` + e.inspected("{{.Config.Image}}") + `" "$@"; }`
+func (e *container) beside() shell.Code {
+	run := shell.Cmd(e.program+` run --rm -i -u 0 --volumes-from "$c" --entrypoint env`, `"`+e.inspected("{{.Config.Image}}")+`" "$@"`)
+	return shell.Group(shell.Seq(shell.Cmd("c=$1"), shell.Cmd("shift"), run)).Between("in_volume() ", "")
 }
 
 // ReadOnly words a script that runs in a container of its own, with the image and
@@ -266,7 +270,7 @@ func (e *container) containers(h *Host, options string) string {
 // answered words a line that asks a server which began to start a moment ago: a check
 // waits for it, because a node that joins the first one of a Galera cluster too early
 // takes its primary component away for good. log shows what the server writes.
-func answered(a Action, line, log string) string {
+func answered(a Action, line shell.Code, log string) shell.Code {
 	if a.Op == Check {
 		return patiently(line, log)
 	}
@@ -276,10 +280,13 @@ func answered(a Action, line, log string) string {
 // statement runs SQL in a container, as root with the password that its
 // environment or a file has (MariaDB/mariadb-docker, percona/percona-docker,
 // bitnami/containers). option is the one of the client that takes it.
-func (h *Host) statement(option, text string) string {
+func (h *Host) statement(option, text string) shell.Code {
 	client := h.Service.Client
-	if client == "mysql" || client == "mariadb" {
-		return Line("sh -c %s %s", `MYSQL_PWD=${MARIADB_ROOT_PASSWORD-${MYSQL_ROOT_PASSWORD-$(cat $MARIADB_ROOT_PASSWORD_FILE $MYSQL_ROOT_PASSWORD_FILE)}} `+client+` -uroot `+option+` "$0"`, text)
+	if client != "mysql" && client != "mariadb" {
+		return shell.Cmd(client+" "+option, Quote(text))
 	}
-	return Line(client+" "+option+" %s", text)
+	return inShell(shell.Seq(
+		shell.Cmd(`files="$MARIADB_ROOT_PASSWORD_FILE $MYSQL_ROOT_PASSWORD_FILE"`),
+		shell.Cmd(`export MYSQL_PWD="${MARIADB_ROOT_PASSWORD-${MYSQL_ROOT_PASSWORD-$(cat $files)}}"`),
+		shell.Cmd(client+` -uroot `+option+` "$0"`))).With(Quote(text))
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // lead returns the sentences that precede the headline: the causes of failed starts.
@@ -121,7 +122,7 @@ func askWhetherUp(a *analyze.Answer, c *analyze.Cluster) {
 	}
 	at := slices.IndexFunc(a.Now, isStop)
 	names := lists.Map(sites, func(s analyze.Site) string { return s.Node })
-	ask := analyze.Command{Node: strings.Join(names, ", "), Run: sites[0].Serves, Check: true, Preliminary: true, Remote: a.Now[at].Remote}
+	ask := withCode(analyze.Command{Node: strings.Join(names, ", "), Check: true, Preliminary: true, Remote: a.Now[at].Remote}, sites[0].ServesCode)
 	outcomes := "If this check succeeds, the cluster is up: do not continue. Rerun lastwrite with --running NODE for each node that runs"
 	if len(c.Plans) > 0 && c.Plans[0].KeepsMembership {
 		outcomes = "If this check succeeds, the cluster is up: run the following steps only on the nodes that are down. If it fails, run all steps"
@@ -198,9 +199,9 @@ func offerRejoin(a *analyze.Answer, c *analyze.Cluster) {
 	a.Now = slices.Insert(a.Now, 0, rejoin)
 }
 
-// serves returns a read-only command line that succeeds if the host's server is up, "" if none is known.
-func (h *Host) serves() string {
-	ask := func(query string) string { return h.environment().ask(h, query) }
+// serves returns a read-only command line that succeeds if the host's server is up, if one is known.
+func (h *Host) serves() shell.Code {
+	ask := func(query string) shell.Code { return h.environment().ask(h, query) }
 	switch s := h.Service; {
 	case s.Joined == synced:
 		return ask(SQL("SHOW STATUS LIKE %s", "wsrep_cluster_status"))
@@ -211,26 +212,31 @@ func (h *Host) serves() string {
 	case h.Remote() || h.Bare():
 	// The clients of Incus and LXD start the daemon through its socket, so they run only if it does.
 	case s.Unit == "incus.service":
-		return "systemctl is-active -q incus.service && timeout 20 incus admin sql global 'SELECT 1'"
+		return shell.And(shell.Cmd("systemctl is-active -q incus.service"), shell.Cmd("timeout 20 incus admin sql global 'SELECT 1'"))
 	case s.Unit == "lxd.service":
-		return "systemctl is-active -q lxd.service snap.lxd.daemon.service && timeout 20 lxd sql global 'SELECT 1'"
+		return shell.And(shell.Cmd("systemctl is-active -q lxd.service snap.lxd.daemon.service"), shell.Cmd("timeout 20 lxd sql global 'SELECT 1'"))
 	case s.Tool == "microk8s":
-		return "timeout 20 microk8s kubectl get nodes"
+		return shell.Cmd("timeout 20 microk8s kubectl get nodes")
 	case s.Snap == "k8s":
-		return "timeout 20 k8s kubectl get nodes"
+		return shell.Cmd("timeout 20 k8s kubectl get nodes")
 	case s.Unit == "k3s":
-		return "timeout 20 k3s kubectl get nodes"
+		return shell.Cmd("timeout 20 k3s kubectl get nodes")
 	case strings.HasSuffix(s.Snap, ".daemon"):
-		return Line("timeout 20 %s cluster list", strings.TrimSuffix(s.Snap, ".daemon"))
+		return shell.Cmd(Line("timeout 20 %s cluster list", strings.TrimSuffix(s.Snap, ".daemon")))
 	case s.Unit == jujuUnit:
-		return analyze.Task("Run juju status -m controller on a client.")
+		return shell.Cmd(analyze.Task("Run juju status -m controller on a client."))
 	case s == Service{}: // only the application knows its clients and their credentials
-		return analyze.Task("Check whether the application answers a query.")
+		return shell.Cmd(analyze.Task("Check whether the application answers a query."))
 	}
-	return ""
+	return shell.Code{}
 }
 
-func grepped(line, pattern string) string { return prose.If(line != "", "%s | grep %s", line, pattern) }
+func grepped(code shell.Code, pattern string) shell.Code {
+	if code.IsEmpty() {
+		return code
+	}
+	return shell.Pipe(code, shell.Cmd("grep "+pattern))
+}
 
 // JournalUnits returns the systemd units under which the host's server logs, if its family has no other log to read.
 //

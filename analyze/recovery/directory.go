@@ -3,61 +3,143 @@ package recovery
 import (
 	"path"
 	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // A data directory may be a symbolic link to another disk, or a mount point. A copy shows
 // neither, so the commands that replace a directory find out when they run.
 
-// directory returns a word of a shell for the directory at a path, behind any symbolic link.
+// resolved sets $d to the directory at a path, behind any symbolic link, and returns that word.
 // It also works while the link dangles.
-func (h *Host) directory(p string) string {
-	isInVolume := h.Mount != "" && !h.ServerPaths() || h.Sealed() && !path.IsAbs(h.Object)
-	if isInVolume {
-		return Quote(p)
-	}
-	return Line(`"$(readlink -m %s)"`, p)
+func (s *step) resolved(p string) string {
+	s.set("d", shell.Cmd(Line("readlink -f %s", path.Clean(p))))
+	return `"$d"`
 }
 
-// withReplacedDirectories marks each SetAside whose directory a later action creates again. Any
+// withReplacedDirectories marks each SetAside whose directory or file a later action creates again, or reads. Any
 // other one renames a link itself: the path has to be free afterwards.
 func withReplacedDirectories(actions []Action) []Action {
-	out, created := slices.Clone(actions), map[[2]string]bool{}
+	out := slices.Clone(actions)
+	created := map[[2]string]*Action{}
+	used := map[[2]string]bool{}
 	for i, a := range slices.Backward(out) {
 		at := [2]string{a.Host.Node, path.Clean(a.Path)}
 		switch a.Op {
 		case Clone:
-			created[[2]string{a.Host.Node, path.Clean(a.Host.Data)}] = true
+			created[[2]string{a.Host.Node, path.Clean(a.Host.Data)}] = &out[i]
 		case Empty, PlaceTree:
-			created[at] = true
+			created[at] = &out[i]
 		case SetAside:
-			out[i].isReplaced = created[at]
+			if next := created[at]; next != nil {
+				out[i].isReplaced = true
+				next.replaces = true
+			}
+			out[i].isReadLater = used[[2]string{at[0], at[1] + Aside}]
+		}
+		out[i].isRewritten = used[at]
+		for _, file := range a.changedFiles() {
+			used[[2]string{a.Host.Node, file}] = true
 		}
 	}
 	return out
 }
 
-// renewed returns a line that sets a directory aside and leaves an empty one, on the same disk.
-// A mount point cannot be renamed: its content moves to where a state transfer spares it. Without
-// such a place, only the file also does, so that the transfer replaces the rest.
-func (h *Host) renewed(p, also string) string {
-	rename := onlyShell(`mv -T --backup=numbered "$d" "$d` + Aside + `" && install -d -m 0700 "$d"`).and(h.ownedAs(p, `"$d"`)).text
-	inPlace := Line(`cd "$d" && mkdir -p %[1]s && a=$(mktemp -dp %[1]s `+Aside+`-XXXX) && chown --reference=. $a && `+
-		`find . -mindepth 1 -maxdepth 1 ! -name %[1]s ! -name '`+Aside+`*' -exec mv -t $a {} +`, h.Spared)
-	switch {
-	case h.Spared == "" && also == "":
-		return "d=" + h.directory(p) + " && " + rename
-	case h.Spared == "":
-		also = path.Clean(also)
-		inPlace = "echo 'This is a mount point: the SST will replace its files. Take a snapshot before the start.'; " +
-			Line("[ ! -e %[1]s ] || mv -T --backup=numbered %[1]s %[2]s", also, also+Aside)
+// keepsName reports whether a SetAside leaves the time out of the new name, so that later commands know it.
+func (a Action) keepsName() bool { return (a.isReplaced || a.isReadLater) && !a.isMountPoint() }
+
+// moveAside sets a file or a directory aside. Of a mount point the content is moved instead.
+func (s *step) moveAside() {
+	file := s.at(s.Path)
+	if s.From != "" && s.isPasted && s.Host.seesFiles() { // otherwise see needsReplacement
+		s.guards = append(s.guards, shell.Cmd("ls "+s.repaired()+" >/dev/null"))
 	}
-	return "d=" + h.directory(p) + ` && if mountpoint -q "$d"; then (` + inPlace + "); else " + rename + "; fi"
+	if s.isReplaced && !s.isMountPoint() {
+		file = s.resolved(s.Path)
+	}
+	switch {
+	case s.isMountPoint():
+		s.do(s.Host.emptied(file))
+	case s.keepsName() && s.isPasted: // nothing else tells the replacement from the original
+		exists := fail("This step has run before, or an earlier recovery left that " + Aside + ". In that case rename it, and retry.")
+		s.guards = append(s.guards, shell.If(shell.Cmd("ls -d "+file+Aside+" 2>/dev/null"), exists, shell.Code{}))
+		s.do(shell.Cmd("mv -T "+file, file+Aside))
+	case s.keepsName():
+		s.do(rotated(file))
+	case s.List != "": // its paths begin in the data directory
+		data := path.Clean(s.Host.Data)
+		isThere := shell.Cmd("(cd " + s.at(data) + Line(` && test -e "$(tail -qn1 %s)")`, strings.TrimPrefix(path.Clean(s.List), data+"/")))
+		s.do(shell.Or(isThere, setAside(file)))
+	default:
+		s.setsAside = []string{file}
+	}
 }
 
-// original returns a word of a shell for the former content of a directory that renewed has emptied.
-func (h *Host) original(p string) string {
-	if h.Spared == "" {
-		return h.directory(p) + Aside
+// rotated renames a file to the name without a time. What an earlier recovery left under that name gets one.
+func rotated(file string) shell.Code {
+	isTaken := shell.Cmd("[ -e " + file + " ] && [ -e " + file + Aside + " ]")
+	return shell.And(shell.If(isTaken, shell.Cmd("mv -T "+file+Aside, file+dated), shell.Code{}), shell.Cmd("mv -T "+file, file+Aside))
+}
+
+// emptied moves what a mount point holds into a new directory there, with the same owner: a state
+// transfer reads every directory as the user of the server.
+func (h *Host) emptied(root string) shell.Code {
+	spared := root + prose.If(h.Spared != "", "/%s", Quote(h.Spared))
+	return shell.And(
+		shell.Cmd(prose.If(h.Spared != "", "mkdir -p %s", spared)),
+		shell.Cmd("old=$(mktemp -d "+spared+"/"+Aside+"-XXXXXX)"),
+		ownedLike(root, "", `"$old"`),
+		shell.Cmd("find "+root+" -mindepth 1 -maxdepth 1",
+			"! -name '"+Aside+"*'"+prose.If(h.Spared != "", " ! -name %s", Quote(h.Spared)), `-exec mv -t "$old" {} +`))
+}
+
+// findOriginals is the start of a command that finds what emptied has moved.
+func (h *Host) findOriginals() string {
+	return Line("find %s -mindepth 2 -maxdepth 2 -path '*/"+Aside+"-*'", h.spared())
+}
+
+// renew sets a directory aside and leaves an empty one, on the same disk.
+// A mount point cannot be renamed: its content moves to where a state transfer spares it. Without
+// such a place, only the file Also does, so that the transfer replaces the rest.
+func (s *step) renew() {
+	if s.isMountPoint() {
+		s.do(s.Host.emptied(s.at(s.Path)))
+		return
 	}
-	return `"$(ls -dtc ` + h.directory(p) + Aside + " " + Quote(path.Join(p, h.Spared, Aside)) + `-* 2>/dev/null | head -n 1)"`
+	dir := s.resolved(s.Path)
+	rename := shell.And(rotated(dir), shell.Cmd("install -d -m 0700 "+dir), s.owned(dir))
+	inPlace := s.Host.emptied(dir)
+	switch {
+	case s.Host.Spared == "" && s.Also == "":
+		s.do(rename)
+		return
+	case s.Host.Spared == "":
+		warning := shell.Cmd("echo 'This is a mount point: the SST will replace its files.'", "'Take a snapshot before the start.'")
+		inPlace = shell.Seq(warning, shell.Or(s.test(IsMissing(s.Also)), setAside(s.at(s.Also))))
+	}
+	s.do(shell.If(shell.Cmd("mountpoint -q "+dir), inPlace, rename))
+}
+
+// putBack copies a file from what was set aside of its directory.
+func (s *step) putBack() {
+	h, dir, name := s.Host, path.Dir(s.Path), path.Base(s.Path)
+	if h.Mounted() && dir == h.Mount {
+		s.do(shell.Cmd(h.findOriginals(), Line("-name %s -exec cp -a -t %s {} +", name, dir)))
+		return
+	}
+	s.do(shell.Cmd("cp -a "+s.resolved(dir)+Quote(Aside+"/"+name), s.resolved(dir)))
+}
+
+// carryOver copies the files named in Lines from the former content of a directory that renew has emptied.
+func (s *step) carryOver() {
+	dir := s.resolved(s.Path)
+	original := shell.Cmd("old=" + dir + Aside)
+	if spared := s.Host.Spared; spared != "" {
+		both := shell.Cmd("ls -dtc " + dir + Aside + " " + dir + "/" + Quote(path.Join(spared, Aside)) + "-* 2>/dev/null")
+		original = shell.Capture("old", shell.Pipe(both, shell.Cmd("head -n 1")))
+	}
+	find := shell.Cmd("find . -maxdepth 2 ! -type d").With(append(anyName(s.Lines), "-exec cp -a --parents -t "+dir+" {} +")...)
+	s.do(original, shell.If(shell.Cmd(`[ -d "$old" ]`), shell.Subshell(shell.And(shell.Cmd(`cd "$old"`), find)), shell.Code{}))
 }

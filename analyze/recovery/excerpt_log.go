@@ -150,10 +150,10 @@ func DiagnoseLogs(c *analyze.Cluster, id string, list []*analyze.Excerpt) {
 
 // askIfServing returns the read-only check whether a server runs, if one is known.
 func askIfServing(h *Host) []analyze.Command {
-	if h.serves() == "" {
+	if h.serves().IsEmpty() {
 		return nil
 	}
-	return []analyze.Command{{Run: h.serves(), Why: "check whether the server runs. If this shows a result, do not stop it"}}
+	return []analyze.Command{withCode(analyze.Command{Why: "check whether the server runs. If this shows a result, do not stop it"}, h.serves())}
 }
 
 // CollectLog returns the step that analyzes the complete log of a server on its host, if its unit is known.

@@ -1,134 +1,151 @@
 package recovery
 
 import (
+	"cmp"
 	"encoding/json"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // Aside is analyze.Aside, for the formats of commands.
 const Aside = analyze.Aside
 
-// edit begins a command that changes lines of a file. It keeps a copy with the
-// time in its name: typed again, it must not replace the first one.
-const edit = "sed -i" + Aside + "-$(date +%%s)"
-
-// onFiles words an operation on files for a root shell that sees them, behind its guards.
-func (h *Host) onFiles(a Action) []shellLine {
-	return lists.Map(h.fileOperation(a), a.guarded)
+// onFiles words an operation on files for a root shell that sees them.
+func onFiles(a Action) []command {
+	if !a.changes() || a.Op == Empty && a.isMountPoint() { // that is empty once its content was set aside
+		return nil
+	}
+	return []command{worded(a, (*step).changeFiles)}
 }
 
-// fileOperation words the operation itself. Of a mount point the content is moved instead.
-func (h *Host) fileOperation(a Action) []shellLine {
-	p := path.Clean(a.Path)
-	mount := h.Mounted() && p == h.Mount
-	switch a.Op {
+// isMountPoint reports whether Path is known to be the root of a volume.
+func (a Action) isMountPoint() bool { return a.Host.Mounted() && path.Clean(a.Path) == a.Host.Mount }
+
+// changeFiles adds the operation itself. It uses only options that BusyBox has too.
+func (s *step) changeFiles() {
+	p := path.Clean(s.Path)
+	file := s.at(p)
+	switch s.Op {
 	case SetAside:
-		if mount {
-			return []shellLine{onlyShell(h.emptied())}
-		}
-		if dir := h.directory(p); a.isReplaced && dir != Quote(p) {
-			return []shellLine{onlyShell("d=" + dir + ` && mv -T --backup=numbered "$d" "$d` + Aside + `"`)}
-		}
-		move := Line("mv -T --backup=numbered %s %s", p, p+Aside)
-		if a.List != "" { // its paths begin in the data directory
-			data, list := path.Clean(h.Data), path.Clean(a.List)
-			return []shellLine{onlyShell(Line(`(cd %s && test -e "$(tail -qn1 %s)") || `, data, strings.TrimPrefix(list, data+"/")) + move)}
-		}
-		return []shellLine{one(move)}
+		s.moveAside()
 	case Place:
-		return []shellLine{one(Line("cp -a %s %s", path.Join("OUT", a.From), p)).and(h.owned(p))}
+		s.do(shell.Cmd("cp -a "+s.repaired(), file), s.withFileMode(), s.owned(file))
 	case PlaceTree:
-		from := path.Join("OUT", a.From)
-		if mount {
-			return []shellLine{one(Line("cp -a %s/. %s", from, p)).and(h.owned(p))}
-		}
-		// The directory appears complete or not at all. The rename replaces an empty one,
-		// which a server may have made, and fails on any other.
-		place := "d=" + h.directory(p) + Line(` && n=$(mktemp -d "$d.incoming-XXXXXX") && cp -aT %s "$n" && `, from) + h.sanitized(`find "$n"`).Line() + ` && sync && mv -T "$n" "$d"`
-		return []shellLine{onlyShell(place).and(h.ownedAs(p, `"$d"`))}
+		s.placeTree()
 	case PutBack:
-		dir, name := path.Split(p)
-		dir = path.Clean(dir)
-		if h.Mounted() && dir == h.Mount {
-			return []shellLine{one(Line("find %s -mindepth 2 -maxdepth 2 -path '*/"+Aside+"-*' -name %s -exec cp -a -t %s {} +", h.spared(), name, dir))}
-		}
-		return []shellLine{one("cp -a " + h.directory(dir) + Line("%s %s", Aside+"/"+name, dir))}
-	case Empty:
-		if mount {
-			return nil // it is empty once its content was set aside
-		}
-		return []shellLine{one("install -d -m 0700 " + h.directory(p)).and(h.ownedAs(p, h.directory(p)))}
+		s.putBack()
+	case Empty: // readlink fails if the parent is missing too
+		s.set("d", shell.Or(shell.Cmd("readlink -f "+file), shell.Cmd("echo "+file)))
+		s.do(shell.Cmd(`install -d -m 0700 "$d"`), s.owned(`"$d"`))
 	case Renew:
-		if mount {
-			return []shellLine{onlyShell(h.emptied())}
-		}
-		return []shellLine{onlyShell(h.renewed(p, a.Also))}
+		s.renew()
 	case CarryOver:
-		return []shellLine{carriedOver(h.original(p), p, a.Lines)}
+		s.carryOver()
+	case Clone:
+		source := Line("-- %s", cmp.Or(s.Source.Address, s.Source.Node)+":"+p+"/")
+		s.do(shell.Cmd("rsync -as"+excluded(s.Lines), source, s.resolved(s.Host.Data)+"/"))
 	case Permit:
-		return []shellLine{one(Line("chmod -R u+rwX %s", p+"/"))}
+		s.do(shell.Cmd(Line("chmod -R u+rwX %s", p+"/")))
 	case Own:
-		if a.Recursive { // with the slash, also if the directory is a symbolic link
-			return []shellLine{one(Line("chown -R --reference=%s %s", a.From, p+"/"))}
+		if s.Recursive { // with the slash, also if the directory is a symbolic link
+			s.do(ownedLike(Quote(s.From), "-R ", Quote(p+"/")))
+		} else {
+			s.do(ownedLike(Quote(s.From), "", file))
 		}
-		return []shellLine{one(Line("chown --reference=%s %s", a.From, p))}
 	case CutLine:
-		return []shellLine{one(Line(edit+" %s %s", "/"+literally.Replace(a.Text)+"$/d", p))}
+		s.edit("", []string{Quote("/" + literally.Replace(s.Text) + "$/d")})
 	case Keep:
-		if a.Recursive {
-			return []shellLine{onlyShell(Line("cp -aH %s %s", p, p+Aside) + "-$(date +%s)")}
+		if s.Recursive {
+			s.do(shell.Cmd("cp -aH "+file, file+dated))
+		} else {
+			s.backups = []string{file}
 		}
-		return []shellLine{one(Line("cp -p --backup=numbered %s %s", p, p+Aside))}
 	case Remove:
-		return []shellLine{one(Line("rm -f %s", p))}
+		s.do(shell.Cmd("rm -f " + file))
 	case Rename:
-		return []shellLine{one(Line("mv -nT %s %s", p, path.Clean(a.To)))}
+		s.do(shell.Cmd("mv -nT "+file, s.at(s.To)))
 	case Edit:
-		files := []string{p}
-		if a.Also != "" {
-			files = append(files, path.Clean(a.Also))
-		}
-		return []shellLine{one(Line(edit+" %s ", editLines(a.Lines, a.Only)) + Words(files))}
+		s.edit("", s.sedScripts(editLines(s.Lines, s.Only)))
 	case EditList:
-		return []shellLine{one(Line(edit+" %s %s", editLists(a.Lists), p))}
+		s.editLists()
 	case Cut:
-		return []shellLine{one(Line("cp -p --backup=numbered %s %s", p, p+Aside)), one(Line("truncate -s %d %s", a.Size, p))}
+		s.backups = []string{file}
+		s.do(shell.Cmd(Line("truncate -s %d", s.Size), file))
 	case Write:
-		if len(a.Lines) == 0 {
-			return []shellLine{onlyShell(Line(": > %s", p)).and(h.owned(p))}
-		}
-		return []shellLine{onlyShell(printed(a.Lines) + Line(" > %s", p)).and(h.owned(p))}
+		s.do(printed(s.Lines).With("> "+file), s.owned(file))
 	case Configure:
-		return []shellLine{one(Line(edit+" -E %s %s", configured(a.Lines), p))}
+		s.edit(" -E", s.sedScripts(configured(s.Lines)))
 	}
-	return nil
 }
 
-// emptied is a line that moves what the mount point holds into a new directory
-// there, with the same owner: a state transfer reads every directory as the user of
-// the server.
-func (h *Host) emptied() string {
-	line := Line("d=$(mktemp -d -p %[2]s "+Aside+"-XXXX) && chown --reference=%[1]s \"$d\" && find %[1]s -mindepth 1 -maxdepth 1 ! -name '"+Aside+"*'", h.Mount, h.spared())
-	if h.Spared != "" {
-		line = Line("mkdir -p %s && ", h.spared()) + line + Line(" ! -name %s", h.Spared)
+// sedScripts quotes commands of sed. People get one on each line.
+func (s *step) sedScripts(commands []string) []string {
+	if s.isPasted {
+		return lists.Map(commands, Quote)
 	}
-	return line + ` -exec mv -t "$d" {} +`
+	return []string{Quote(strings.Join(commands, "; "))}
+}
+
+// edit backs up the files, and changes them with quoted scripts of sed.
+func (s *step) edit(options string, scripts []string) {
+	s.backups = lists.Map(s.changedFiles(), s.at)
+	if len(scripts) > 1 {
+		scripts = lists.Map(scripts, func(script string) string { return "-e " + script })
+	}
+	s.do(shell.Cmd("sed -i" + options).With(append(scripts, strings.Join(s.backups, " "))...))
+}
+
+// editLists replaces lists of a JSON file. People get a long list in a variable, with one element on each line.
+func (s *step) editLists() {
+	if !s.isPasted {
+		s.edit("", s.sedScripts(analyze.Gather(s.Lists, List.edits)))
+		return
+	}
+	var scripts []string
+	for i, l := range s.Lists {
+		word := Quote
+		if l.isLong() {
+			variable := "list" + prose.If(i > 0, "%d", i+1)
+			format := prose.Either(l.Joined, `'%s\n'`, `'"%s"\n'`)
+			s.set(variable, shell.Pipe(shell.Cmd("printf "+format).With(l.Elements...), shell.Cmd("paste -sd, -")))
+			content := prose.Either(l.Joined, strings.Join(l.Elements, ","), `"`+strings.Join(l.Elements, `","`)+`"`)
+			word = func(text string) string {
+				return strings.Join(lists.Map(strings.Split(text, content), Quote), `"$`+variable+`"`)
+			}
+		}
+		scripts = append(scripts, lists.Map(l.edits(), word)...)
+		s.checks = append(s.checks, s.test(Guard{before: "grep -qF " + word(l.entry())}))
+	}
+	s.edit("", scripts)
+}
+
+// isLong reports whether a list is better kept in a variable, and has nothing that the shell, sed or JSON would escape.
+func (l List) isLong() bool {
+	const maxInline = 30
+	needsEscapes := func(e string) bool { return Quote(e) != e || strings.Contains(e, "/") }
+	return len(strings.Join(l.Elements, ",")) > maxInline && !slices.ContainsFunc(l.Elements, needsEscapes)
 }
 
 // spared is the directory that has what was set aside of the mount point.
 func (h *Host) spared() string { return path.Join(h.Mount, h.Spared) }
 
 // printed is a command that prints lines.
-func printed(lines []string) string { return "printf '%s\\n' " + Words(lines) }
+func printed(lines []string) shell.Code {
+	if len(lines) == 0 {
+		return shell.Cmd("true")
+	}
+	return shell.Cmd(`printf '%s\n'`).With(lists.Map(lines, Quote)...)
+}
 
 // configured is a script for sed that changes the lines of options, in any of the
 // spellings that an option file allows.
-func configured(options []string) string {
+func configured(options []string) []string {
 	var off, set []string
 	for _, o := range options {
 		if name := optionPattern(o); strings.Contains(o, " = ") {
@@ -140,7 +157,7 @@ func configured(options []string) string {
 	if len(off) > 0 {
 		set = append(set, optionLine(strings.Join(off, "|"))+"#&/")
 	}
-	return strings.Join(set, "; ")
+	return set
 }
 
 // optionPattern matches the name of "name = value" with hyphens or underscores.
@@ -153,34 +170,9 @@ func optionLine(names string) string {
 	return "s/^[[:space:]]*(loose[-_])?(" + names + ")[[:space:]]*([=#].*)?$/"
 }
 
-// owned is a command that gives a path to the user of the server, "" if that needs none. In a volume only numbers are
-// known: those of the directory that was there, or of the one around it.
-func (h *Host) owned(p string) string { return h.ownedAs(p, Quote(p)) }
-
-// ownedAs is owned for a path that the shell knows as word.
-func (h *Host) ownedAs(p, word string) string {
-	switch {
-	case h.Mounted() && p == h.Mount: // like what was set aside
-		return Line("chown -R --reference=\"$(find %[2]s -mindepth 2 -maxdepth 2 -path '*/"+Aside+"-*' -print -quit)\" %[1]s", p, h.spared())
-	case h.environment().numbered():
-		like := Quote(path.Dir(p))
-		if p == path.Clean(h.Data) && !h.Mounted() {
-			like = word + Aside
-		}
-		return "chown -R --reference=" + like + " " + word
-	case h.Service.Owner == "":
-		return ""
-	}
-	owner := one(Line("chown -R %s ", h.Service.Owner) + word)
-	if h.Labels { // a copy brings the label of where it was made, and the server may not read that
-		owner = owner.and("restorecon -R " + word)
-	}
-	return owner.text
-}
-
 // editLines is a script for sed that replaces the lines of a file that have
 // the keys of the given ones, and deletes those beside the only one of its key.
-func editLines(lines []string, only string) string {
+func editLines(lines []string, only string) []string {
 	var script []string
 	for _, l := range lines {
 		key, _, _ := strings.Cut(l, ":")
@@ -189,32 +181,29 @@ func editLines(lines []string, only string) string {
 	if key, value, ok := strings.Cut(only, ": "); ok {
 		script = append(script, "/^"+key+":/{/"+value+"/!d}")
 	}
-	return strings.Join(script, "; ")
+	return script
 }
 
 // literally makes a regular expression of sed that matches a text alone.
 var literally = strings.NewReplacer(`\`, `\\`, `/`, `\/`, `.`, `\.`, `*`, `\*`, `[`, `\[`, `^`, `\^`, `$`, `\$`, "\n", `\n`)
 
-// editLists is a script for sed that replaces lists of strings in a JSON file.
+// edits are the commands of sed that replace the list in a JSON file.
 // No element that is there may have a closing bracket or a quotation mark, and
 // the list of an object is on a later line than the object's name.
-func editLists(all []List) string {
-	var script []string
-	for _, l := range all {
-		there := prose.Either(l.Joined, `"[^"]*"`, `\[[^]]*\]`)
-		entry := replacement.Replace(l.entry())
-		object := `"` + l.Object + `" *: *{`
-		upTo := func(key string) string { return prose.If(l.Object != "", `/%s/,/"%s"/`, object, key) }
-		if l.IsNew { // a second run replaces the list of the first
-			script = append(script, `s/`+object+`\("`+l.Name+`":`+there+`,\)*/"`+l.Object+`":{`+entry+",/")
-		} else {
-			script = append(script, upTo(l.Name)+`s/"`+l.Name+`" *: *`+there+"/"+entry+"/")
-		}
-		if l.Unsets != "" {
-			script = append(script, upTo(l.Unsets)+`s/"`+l.Unsets+`" *: *true/"`+l.Unsets+`":false/`)
-		}
+func (l List) edits() (script []string) {
+	there := prose.Either(l.Joined, `"[^"]*"`, `\[[^]]*\]`)
+	entry := replacement.Replace(l.entry())
+	object := `"` + l.Object + `" *: *{`
+	upTo := func(key string) string { return prose.If(l.Object != "", `/%s/,/"%s"/`, object, key) }
+	if l.IsNew { // a second run replaces the list of the first
+		script = append(script, `s/`+object+`\("`+l.Name+`":`+there+`,\)*/"`+l.Object+`":{`+entry+",/")
+	} else {
+		script = append(script, upTo(l.Name)+`s/"`+l.Name+`" *: *`+there+"/"+entry+"/")
 	}
-	return strings.Join(script, "; ")
+	if l.Unsets != "" {
+		script = append(script, upTo(l.Unsets)+`s/"`+l.Unsets+`" *: *true/"`+l.Unsets+`":false/`)
+	}
+	return script
 }
 
 // entry returns the key and the value that an edit writes.

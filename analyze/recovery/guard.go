@@ -1,23 +1,23 @@
 package recovery
 
-import "strings"
+import (
+	"slices"
+
+	"github.com/lastwrite/lastwrite/internal/shell"
+)
 
 // A refusal is a condition under which a command must not run.
 type refusal struct {
-	when    string // a line that a shell finds true then
-	show    string // a line that prints the details, "" for none
-	message string // the cause and the remedy
+	when    shell.Code // code that a shell finds true then
+	show    string     // a line that prints the details, "" for none
+	message string     // the cause and the remedy
 }
 
-// guarded is a line that runs a command unless one of the refusals applies, and fails with
+// guarded runs code unless one of the refusals applies, and fails with
 // its message otherwise. It is one compound command, so it can follow && as it is.
-func guarded(command string, refusals ...refusal) string {
-	if len(refusals) == 0 {
-		return command
+func guarded(code shell.Code, refusals ...refusal) shell.Code {
+	for _, r := range slices.Backward(refusals) {
+		code = shell.If(r.when, shell.Seq(shell.Cmd(r.show), fail(r.message)), code)
 	}
-	var branches []string
-	for _, r := range refusals {
-		branches = append(branches, "if "+r.when+"; then "+strings.TrimPrefix(r.show+"; ", "; ")+Line("echo %s; false; ", r.message))
-	}
-	return strings.Join(branches, "el") + "else " + command + "; fi"
+	return code
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // releaseHolds puts the release of each held node before the step that starts it. A node that is up
@@ -21,7 +22,8 @@ func releaseHolds(a *analyze.Answer, c *analyze.Cluster) {
 		if n.Observed.Holds()[0].Engine == "" {
 			lines = append(lines, "systemctl daemon-reload")
 		}
-		release := analyze.Command{Node: n.Name, Run: strings.Join(lines, " && "), Does: "release the hold on the service"}
+		code := shell.And(lists.Map(lines, func(line string) shell.Code { return shell.Cmd(line) })...)
+		release := withCode(analyze.Command{Node: n.Name, Does: "release the hold on the service"}, code)
 		starts := func(x analyze.Command) bool { return isStart(x) && x.On(n.Name) }
 		if at := slices.IndexFunc(a.Now, starts); at >= 0 {
 			release.Later = a.Now[at].Later

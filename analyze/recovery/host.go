@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // A Kind is how the servers of a host are run. The values are those of --host.
@@ -39,11 +40,11 @@ type environment interface {
 
 	// lines words an action: how a server is stopped, started and asked, and how
 	// its files are changed.
-	lines(h *Host, a Action, s *session) []string
+	lines(h *Host, a Action, s *session) []command
 
 	// ask words a line that prints what the server answers to a statement, and
 	// nothing else; "" where only a person can ask it.
-	ask(h *Host, sql string) string
+	ask(h *Host, sql string) shell.Code
 
 	// Answers to what plans ask: see the methods of Host that have their names.
 

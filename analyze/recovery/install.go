@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"path"
 	"slices"
 	"strings"
 
@@ -49,4 +50,55 @@ func anyName(names []string) (parts []string) {
 		parts[len(parts)-1] += ` \)`
 	}
 	return parts
+}
+
+func (s *step) withFileMode() shell.Code {
+	return shell.Cmd(Line("chmod %o ", s.Host.fileMode()) + s.at(s.Path))
+}
+
+// placeTree installs a repaired directory.
+func (s *step) placeTree() {
+	if s.isMountPoint() {
+		root := s.at(s.Path)
+		s.do(shell.Cmd("cp -a "+s.repaired()+"/.", root), s.Host.Sanitize(root), s.owned(root))
+		return
+	}
+	// The directory appears complete or not at all. The rename replaces an empty one,
+	// which a server may have made, and fails on any other.
+	dir := s.resolved(s.Path)
+	s.do(
+		shell.Cmd(`new=$(mktemp -d "$d.incoming-XXXXXX")`),
+		shell.Cmd("cp -aT "+s.repaired()+` "$new"`),
+		s.Host.sanitized(`find "$new"`),
+		shell.Cmd("sync"),
+		shell.Cmd(`mv -T "$new" `+dir),
+		s.owned(dir))
+}
+
+// ownedLike gives a file the user and group of a model. The assignment fails if stat does: chown would accept an empty owner.
+func ownedLike(model, options, file string) shell.Code {
+	return shell.And(shell.Cmd("owner=$(stat -Lc %u:%g "+model+")"), shell.Cmd("chown "+options+`"$owner"`, file))
+}
+
+// owned gives Path, which the shell knows as word, to the user of the server. In a volume only numbers are
+// known: those of the directory that was there, or of the one around it.
+func (s *step) owned(word string) shell.Code {
+	h, p := s.Host, path.Clean(s.Path)
+	like := func(file string) shell.Code { return ownedLike(file, "-R ", word) }
+	switch {
+	case s.isMountPoint(): // like what was set aside
+		return shell.And(shell.Capture("old", shell.Pipe(shell.Cmd(h.findOriginals()), shell.Cmd("head -n 1"))), like(`"$old"`))
+	case h.environment().numbered() && p == path.Clean(h.Data):
+		return like(word + Aside)
+	case h.environment().numbered():
+		return like(s.at(path.Dir(p)))
+	case h.Service.Owner == "" && s.Op == Place: // cp -a keeps the owner that the copy had
+		return like(s.at(path.Dir(p)))
+	case h.Service.Owner == "" && s.Op == PlaceTree:
+		return like(prose.Either(s.replaces, word+Aside, word+"/.."))
+	case h.Service.Owner == "":
+		return shell.Code{}
+	}
+	// A copy brings the SELinux label of where it was made, and the server may not read that.
+	return shell.And(shell.Cmd(Line("chown -R %s", h.Service.Owner), word), shell.Cmd(prose.If(h.Labels, "restorecon -R %s", word)))
 }

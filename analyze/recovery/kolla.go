@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // Hosts of these kinds are OpenStack controllers that kolla-ansible deployed: one
@@ -51,43 +52,46 @@ func (onKolla) own(h *Host) string {
 
 // login gives the client the password of root, which the container does not have. It
 // is that of state transfers too (ansible/roles/mariadb/templates/galera.cnf.j2).
-const login = `MYSQL_PWD=$(sed -n 's/^wsrep_sst_auth *=[^:]*://p' /` + KollaOptions + `) `
+const login = `MYSQL_PWD=$(sed -n 's/^wsrep_sst_auth *=[^:]*://p' /` + KollaOptions + `)`
 
 // statement runs SQL in the container, once login gave a password. option is the one
 // of the client that takes it.
-func (e onKolla) statement(h *Host, option, text string) string {
-	return e.program + " exec -e MYSQL_PWD mariadb " + h.Service.Client + Line(" -uroot "+option+" %s", text)
+func (e onKolla) statement(h *Host, option, text string) shell.Code {
+	return shell.Cmd(e.program+" exec -e MYSQL_PWD mariadb "+h.Service.Client+" -uroot "+option, Quote(text))
 }
 
-func (e onKolla) ask(h *Host, sql string) string { return login + e.statement(h, "-NBe", sql) }
+func (e onKolla) ask(h *Host, sql string) shell.Code {
+	return shell.Via(login, e.statement(h, "-NBe", sql))
+}
 
 // probe: the container is started by its name, so others may share its volume.
 func (e onKolla) probe(h *Host, p *analyze.Probe) {
-	p.Engine, p.Volume, p.Joinable = e.program, h.Object, guarded("true", e.joinGuards(h, "mariadb")...)
+	p.Engine, p.Volume, p.Joinable = e.program, h.Object, guarded(shell.Cmd("true"), e.joinGuards(h, "mariadb")...).Line()
 }
 
 // lines words an action. Hosts that were deployed before 2023 have no unit, and the same
 // lines have to work there: a stop of a pattern that matches no unit succeeds, and after a
 // start or disable that fails comes what the engine can do. The pattern must not match
 // kolla-mariadb_clustercheck-container, the health check of HAProxy.
-func (e onKolla) lines(h *Host, a Action, s *session) []string {
+func (e onKolla) lines(h *Host, a Action, s *session) []command {
 	run := e.program + " "
-	start := "systemctl start " + kollaUnit + " || " + run + "start mariadb"
+	start := shell.Or(shell.Cmd("systemctl start "+kollaUnit), shell.Cmd(run+"start mariadb"))
 	switch a.Op {
 	case Stop:
-		return []string{"systemctl stop '" + kollaUnit + ".*' && " + run + "stop mariadb"}
+		return simple("systemctl stop '" + kollaUnit + ".*' && " + run + "stop mariadb")
 	case Disable:
-		return []string{"systemctl disable --now " + kollaUnit + "; " + run + "update --restart=no mariadb && " + run + "stop mariadb"}
+		return only(shell.Seq(shell.Cmd("systemctl disable --now "+kollaUnit),
+			shell.And(shell.Cmd(run+"update --restart=no mariadb"), shell.Cmd(run+"stop mariadb"))))
 	case Bootstrap:
-		return []string{start}
+		return only(start)
 	case Start: // a recovery that failed leaves a container with BOOTSTRAP_ARGS=--wsrep-new-cluster
-		return []string{guarded(start, e.joinGuards(h, "mariadb")...)}
+		return only(guarded(start, e.joinGuards(h, "mariadb")...))
 	case Restart:
-		return []string{run + "restart mariadb"}
+		return simple(run + "restart mariadb")
 	case Query:
-		return []string{login + e.statement(h, "-e", a.Text)}
+		return only(shell.Via(login, e.statement(h, "-e", a.Text)))
 	case Check:
-		return []string{login + patiently(e.statement(h, "-e", a.Text), run+"logs mariadb")}
+		return only(shell.Via(login, patiently(e.statement(h, "-e", a.Text), run+"logs mariadb")))
 	}
 	return e.container.lines(h, a, s)
 }

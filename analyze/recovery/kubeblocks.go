@@ -3,6 +3,9 @@ package recovery
 import (
 	"slices"
 	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // keepers is the command that sets how many controllers KubeBlocks has.
@@ -22,34 +25,32 @@ func (h *Host) inBlocks() bool {
 }
 
 // blockLines words what starts and stops pods of KubeBlocks.
-func (h *Host) blockLines(op Op, s *session) []string {
+func (h *Host) blockLines(op Op, s *session) []command {
 	these, all := h.siblings(s.alike), h.siblings(s.all)
 	switch {
 	case op == Stop || op == Disable:
-		return []string{h.halt(these, s)}
+		return only(h.halt(these, s))
 	case op == Restart && len(s.halted) == 0, len(these) == len(all) && s.halted == nil:
-		return []string{h.gone(these)} // it makes them again
+		return only(h.gone(these)) // it makes them again
 	case s.halted == nil:
-		return append([]string{h.halt(all, s)}, h.blockLines(op, s)...)
+		return append(only(h.halt(all, s)), h.blockLines(op, s)...)
 	}
 	s.halted = slices.DeleteFunc(s.halted, func(pod string) bool { return slices.Contains(these, pod) })
 	if len(s.halted) == 0 {
-		return []string{keepers + "1"}
+		return simple(keepers + "1")
 	}
-	line := h.kubectl() + " replace --force"
-	for _, pod := range these {
-		line += Line(" -f %s", pod+".yaml")
-	}
-	return []string{line}
+	files := lists.Map(these, func(pod string) string { return Line("-f %s", pod+".yaml") })
+	return only(shell.Cmd(h.kubectl() + " replace --force").With(files...))
 }
 
 // halt keeps the definitions of pods and deletes them.
-func (h *Host) halt(pods []string, s *session) string {
+func (h *Host) halt(pods []string, s *session) shell.Code {
 	for _, pod := range pods {
 		if !slices.Contains(s.halted, pod) {
 			s.halted = append(s.halted, pod)
 		}
 	}
-	return keepers + "0 && { for p in " + Words(pods) + "; do " + h.kubectl() + " get pod $p -o yaml > $p.new && mv $p.new $p.yaml; done; " +
-		h.gone(pods) + "; }"
+	save := shell.Loop(shell.Cmd("for p in").With(lists.Map(pods, Quote)...),
+		shell.And(shell.Cmd(h.kubectl()+" get pod $p -o yaml > $p.new"), shell.Cmd("mv $p.new $p.yaml")))
+	return shell.And(shell.Cmd(keepers+"0"), shell.Seq(save, h.gone(pods)))
 }

@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"bytes"
 	"encoding/json"
 	"io/fs"
 	"path"
@@ -10,6 +11,8 @@ import (
 	"unicode"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // Kubernetes hosts are pods of stateful sets.
@@ -38,7 +41,7 @@ func (onKubernetes) locate(h *Host, below string) {
 	h.Data, h.Mount = path.Join(volumeRoot, below), volumeRoot
 }
 
-func (onKubernetes) lines(h *Host, a Action, s *session) []string { return h.podLines(a, s) }
+func (onKubernetes) lines(h *Host, a Action, s *session) []command { return h.podLines(a, s) }
 
 func (onKubernetes) bare(h *Host) bool {
 	return h.operator() == nil || !h.operator().recoversPosition()
@@ -68,11 +71,11 @@ func (h *Host) inServer(verb string) string {
 }
 
 // podStatement runs SQL in the server's container. option is the client's option that takes it.
-func (h *Host) podStatement(option, text string) string {
+func (h *Host) podStatement(option, text string) shell.Code {
 	if o := h.operator(); o != nil {
-		return h.inServer("exec") + " -- " + o.statement(h, option, text)
+		return shell.Via(h.inServer("exec")+" --", o.statement(h, option, text))
 	}
-	return h.inServer("exec") + " -- " + h.statement(option, text)
+	return shell.Via(h.inServer("exec")+" --", h.statement(option, text))
 }
 
 // InNamespace returns the value of analyze.Options.Host for pods in a namespace. "/CONTAINER" may
@@ -92,22 +95,22 @@ func (h *Host) kubectl() string {
 }
 
 // patch is a command that changes the specification of a resource.
-func (h *Host) patch(kind, name string, spec object) string {
-	return h.kubectl() + Line(" patch %s %s --type=merge -p %s", kind, name, object{"spec": spec}.String())
+func (h *Host) patch(kind, name string, spec object) shell.Code {
+	return shell.Via(h.kubectl()+Line(" patch %s %s --type=merge -p", kind, name), object{"spec": spec}.word())
 }
 
 // scale is a command that sets the number of pods of the host's stateful set.
-func (h *Host) scale(replicas int) string {
-	return h.kubectl() + Line(" scale sts %s --replicas=%d", h.claim().set, replicas)
+func (h *Host) scale(replicas int) shell.Code {
+	return shell.Cmd(h.kubectl() + Line(" scale sts %s --replicas=%d", h.claim().set, replicas))
 }
 
 // podLines words an action for a pod whose volume a node directory is.
-func (h *Host) podLines(a Action, s *session) []string {
+func (h *Host) podLines(a Action, s *session) []command {
 	c, running := h.claim(), s.running
 	if (a.Op == Start || a.Op == Bootstrap) && a.Text != "" {
 		note := analyze.Task("put ") + a.Text + Line(" into the configuration of %s, for this start only", c.pod)
 		a.Text = ""
-		return append([]string{printable(note)}, h.podLines(a, s)...)
+		return append(simple(printable(note)), h.podLines(a, s)...)
 	}
 	if h.inBlocks() && slices.Contains([]Op{Stop, Disable, Bootstrap, Start, Restart}, a.Op) {
 		if s.started == nil {
@@ -127,16 +130,16 @@ func (h *Host) podLines(a Action, s *session) []string {
 		if operator != nil {
 			pause = operator.pause(h)
 		}
-		return []string{h.retainsClaims() + pause + " && { " + h.gone(h.stoppedPods(s.alike)) + "; }"}
+		return only(h.retainingClaims(shell.And(pause, h.gone(h.stoppedPods(s.alike)))))
 	case Bootstrap:
 		if operator != nil {
 			return operator.bootstrap(h, s)
 		}
 		running[c.set] = pods{ordinal(c.pod), 1}
 		if ordinal(c.pod) > 0 { // alone, without those before it
-			return []string{h.retainsClaims() + h.patch("sts", c.set, object{"ordinals": object{"start": ordinal(c.pod)}, "replicas": 1})}
+			return only(h.retainingClaims(h.patch("sts", c.set, object{"ordinals": object{"start": ordinal(c.pod)}, "replicas": 1})))
 		}
-		return []string{h.retainsClaims() + h.scale(1)}
+		return only(h.retainingClaims(h.scale(1)))
 	case Start:
 		if operator != nil {
 			return nil // it starts all pods
@@ -147,13 +150,13 @@ func (h *Host) podLines(a Action, s *session) []string {
 		s.set = c.set
 		now := pods{0, max(stopped.from+stopped.count, h.replicas(s.alike))}
 		running[c.set] = now
-		s.started = []string{h.retainsClaims() + h.scale(now.count)}
+		s.started = only(h.retainingClaims(h.scale(now.count)))
 		if stopped.from > 0 {
-			s.started = []string{h.retainsClaims() + h.patch("sts", c.set, object{"ordinals": object{"start": 0}, "replicas": now.count})}
+			s.started = only(h.retainingClaims(h.patch("sts", c.set, object{"ordinals": object{"start": 0}, "replicas": now.count})))
 		}
 		return s.started
 	case Restart:
-		return []string{h.kubectl() + Line(" delete pod %s", c.pod)}
+		return simple(h.kubectl() + Line(" delete pod %s", c.pod))
 	case Settle:
 		if operator != nil {
 			return operator.settle(h)
@@ -162,13 +165,13 @@ func (h *Host) podLines(a Action, s *session) []string {
 	case Enable:
 		return nil
 	case Query, Check:
-		return []string{answered(a, h.podStatement("-e", a.Text), h.inServer("logs"))}
+		return only(answered(a, h.podStatement("-e", a.Text), h.inServer("logs")))
 	case Run:
-		return []string{a.Text}
+		return only(a.ownCode())
 	case Clone:
-		return []string{h.piped(a, a.Source.inClaim(s), h.inClaim(s))}
+		return only(piped(a, a.Source.inClaim(s), h.inClaim(s)))
 	}
-	return h.inVolume(a, h.inClaim(s))
+	return inVolume(a, h.inClaim(s))
 }
 
 // printable removes control characters from a text for a comment, which ends with its line.
@@ -188,17 +191,20 @@ func (onKubernetes) newVolume(h *Host) Action {
 	volume := c.volume()
 	return Action{
 		Op: Run, Host: h, Why: "the node starts with an empty volume and receives a full state transfer from a running member. The old volume is kept",
-		Text: k + " patch pv $(" + k + Line(" get pvc %s -o jsonpath='{.spec.volumeName}') -p %s", volume, object{"spec": object{"persistentVolumeReclaimPolicy": "Retain"}}.String()) +
-			" && " + k + Line(" delete pvc %s --wait=false", volume) + " && " + k + Line(" delete pod %s", c.pod),
+		Code: shell.And(
+			shell.Via(k+" patch pv $("+k+Line(" get pvc %s -o jsonpath='{.spec.volumeName}') -p", volume),
+				object{"spec": object{"persistentVolumeReclaimPolicy": "Retain"}}.word()),
+			shell.Cmd(k+Line(" delete pvc %s --wait=false", volume)),
+			shell.Cmd(k+Line(" delete pod %s", c.pod))),
 	}
 }
 
 // gone deletes pods and waits until they are gone. A pod of a machine that is off
 // stays until somebody says that it may go: kubernetes/website
 // docs/tasks/run-application/force-delete-stateful-set-pod.md.
-func (h *Host) gone(pods []string) string {
-	return h.kubectl() + " delete pod --ignore-not-found --timeout=15m " + Words(pods) +
-		" || { echo 'a pod still exists: if its machine is permanently off, add --force'; false; }"
+func (h *Host) gone(pods []string) shell.Code {
+	remove := shell.Cmd(h.kubectl() + " delete pod --ignore-not-found --timeout=15m").With(lists.Map(pods, Quote)...)
+	return shell.Or(remove, shell.Group(fail("a pod still exists: if its machine is permanently off, add --force")))
 }
 
 // siblings are the pods of the host's stateful set that actions are for.
@@ -213,10 +219,8 @@ func (h *Host) siblings(actions []Action) []string {
 	return out
 }
 
-// inClaim words a line that runs where the volume of the pod is mounted.
-func (h *Host) inClaim(s *session) func(shellLine) string {
-	return func(l shellLine) string { return s.inVolume(h.helper(), h.claim().volume(), l) }
-}
+// inClaim returns the start of a command that runs where the volume of the pod is mounted.
+func (h *Host) inClaim(s *session) string { return s.inVolume(h.helper(), h.claim().volume()) }
 
 // volume is for scripts, which look at the files before and after each command.
 func (onKubernetes) volume(h *Host) *analyze.Volume {
@@ -225,13 +229,13 @@ func (onKubernetes) volume(h *Host) *analyze.Volume {
 		kept = h.spared()
 	}
 	return &analyze.Volume{
-		Helper: h.helper(), Within: Line("in_volume %s", claim), Kept: path.Join(kept, Aside),
+		Helper: h.helper().Block(), Within: Line("in_volume %s", claim), Kept: path.Join(kept, Aside),
 		Server: h.kubectl() + Line(" get pvc %s -o name >/dev/null && ", claim) +
 			h.kubectl() + Line(` get pod %s --ignore-not-found -o 'jsonpath={.metadata.name} {.status.conditions[?(@.type=="Ready")].status}'`, pod),
 	}
 }
 
-func (onKubernetes) ask(h *Host, sql string) string { return h.podStatement("-NBe", sql) }
+func (onKubernetes) ask(h *Host, sql string) shell.Code { return h.podStatement("-NBe", sql) }
 
 // An object is one of JSON.
 type object map[string]any
@@ -245,4 +249,20 @@ func (o object) String() string {
 		return err.Error() // there is nothing in it that cannot be encoded
 	}
 	return strings.TrimSpace(b.String())
+}
+
+// indented returns the object as JSON, with one key on each line.
+func (o object) indented() string {
+	var b bytes.Buffer
+	_ = json.Indent(&b, []byte(o.String()), "  ", "  ") // it is valid
+	return b.String()
+}
+
+// word returns the object as one word of a shell.
+func (o object) word() shell.Code {
+	line := Quote(o.String())
+	if len(line) <= shell.Width {
+		return shell.Cmd(line)
+	}
+	return shell.Layouts(line, Quote(o.indented()))
 }

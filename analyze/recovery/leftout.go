@@ -4,8 +4,6 @@ import (
 	"path"
 	"slices"
 	"strings"
-
-	"github.com/lastwrite/lastwrite/analyze/lists"
 )
 
 // A Reason says why a file of a node is not copied into a repaired directory.
@@ -62,15 +60,6 @@ func matchesName(pattern, name string) bool {
 	}
 	rest, ok := strings.CutPrefix(name, prefix)
 	return ok && strings.HasSuffix(rest, suffix)
-}
-
-// carriedOver copies the files with one of these names (patterns of find) from the original
-// of a directory into the new one. There is no original if the directory turned out to be a
-// mount point: it still has the files then.
-func carriedOver(original, dir string, names []string) shellLine {
-	tests := lists.Map(names, func(name string) string { return Line("-name %s", name) })
-	return onlyShell("a=" + original + `; test ! -d "$a" || (cd "$a" && find . -maxdepth 2 ! -type d \( ` + strings.Join(tests, " -o ") + ` \)` +
-		Line(" -exec cp -a --parents -t %s {} +)", dir))
 }
 
 // IsSecret reports whether a file holds keys or passwords, by its name. Such a

@@ -27,9 +27,9 @@ func CountOnce(list []analyze.Loss, oneSide func(a, b string) bool) {
 	}
 }
 
-// losses sums up what a plan gives up. Nothing is lost only where everybody
+// LossesOf sums up what a plan gives up. Nothing is lost only where everybody
 // who could be ahead was read and the plan knows all that it leaves out.
-func losses(c *analyze.Cluster, p *analyze.Plan) analyze.Losses {
+func LossesOf(c *analyze.Cluster, p *analyze.Plan) analyze.Losses {
 	l := counted(c, p)
 	if p.Provided == "" || unproven(c, p) != "" {
 		return l

@@ -3,6 +3,8 @@ package recovery
 import (
 	"io/fs"
 	"regexp"
+
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // A machine is what environments have in common whose servers run on the host
@@ -23,4 +25,6 @@ func (machine) managed(*Host) bool                     { return false }
 func (machine) newVolume(*Host) Action                 { return Action{} }
 func (machine) numbered() bool                         { return false }
 
-func (machine) ask(h *Host, sql string) string { return Line(h.Service.Client+" -NBe %s", sql) }
+func (machine) ask(h *Host, sql string) shell.Code {
+	return shell.Cmd(h.Service.Client+" -NBe", Quote(sql))
+}

@@ -3,6 +3,8 @@ package recovery
 import (
 	"strconv"
 	"strings"
+
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // The names that the two Kubernetes deployments of OpenStack give to their claims.
@@ -25,31 +27,36 @@ const openStackData = "mysql"
 func (openStackOperator) title() string          { return "openstack-k8s-operators" }
 func (openStackOperator) container() string      { return "galera" }
 func (openStackOperator) recoversPosition() bool { return false } // it reports the seqno, and does not pass it to the server
-func (openStackOperator) settle(*Host) []string  { return nil }
+func (openStackOperator) settle(*Host) []command { return nil }
 
 // resize sets the number of pods in the control plane, which overwrites the Galera resource
 // (openstack-k8s-operators/openstack-operator pkg/openstack/galera.go), or in that resource
 // if it stands alone.
-func (openStackOperator) resize(h *Host, replicas int) string {
+func (openStackOperator) resize(h *Host, replicas int) shell.Code {
 	name := strings.TrimSuffix(h.claim().set, "-galera")
 	size := object{"replicas": replicas}
 	inPlane := object{"spec": object{"galera": object{"templates": object{name: size}}}}
-	return "if p=$(" + h.kubectl() + ` get openstackcontrolplane -o name) && [ -n "$p" ]; then ` +
-		h.kubectl() + Line(` patch "$p" --type=merge -p %s`, inPlane.String()) + "; else " + h.patch("galera", name, size) + "; fi"
+	hasPlane := shell.Cmd("p=$(" + h.kubectl() + ` get openstackcontrolplane -o name) && [ -n "$p" ]`)
+	return shell.If(hasPlane, shell.Via(h.kubectl()+` patch "$p" --type=merge -p`, inPlane.word()), h.patch("galera", name, size))
 }
 
-func (o openStackOperator) pause(h *Host) string { return o.resize(h, 0) + " && " + h.scaledToZero() }
+func (o openStackOperator) pause(h *Host) shell.Code {
+	return shell.And(o.resize(h, 0), h.scaledToZero())
+}
 
 // bootstrap starts an odd number of pods, as api/v1beta1/galera_webhook.go advises: two
 // volumes are those of a cluster of three.
-func (o openStackOperator) bootstrap(h *Host, s *session) []string {
-	return []string{h.retainsClaims() + o.resize(h, h.replicas(s.all)|1)}
+func (o openStackOperator) bootstrap(h *Host, s *session) []command {
+	return only(h.retainingClaims(o.resize(h, h.replicas(s.all)|1)))
 }
 
 // statement logs in as the probes do: templates/galera/bin/mysql_probe.sh.
-func (openStackOperator) statement(_ *Host, option, text string) string {
-	const login = `f=/var/lib/operator-scripts/mysql_root_auth.sh; if [ -f $f ]; then . $f >&2; else export MYSQL_PWD=$DB_ROOT_PASSWORD; fi; `
-	return Line("bash -c %s %s", login+"mysql -uroot "+option+` "$0"`, text)
+func (openStackOperator) statement(_ *Host, option, text string) shell.Code {
+	script := shell.Seq(
+		shell.Cmd("f=/var/lib/operator-scripts/mysql_root_auth.sh"),
+		shell.Cmd("if [ -f $f ]; then . $f >&2; else export MYSQL_PWD=$DB_ROOT_PASSWORD; fi"),
+		shell.Cmd("mysql -uroot "+option+` "$0"`))
+	return script.Between("bash -c '", "'").With(Quote(text))
 }
 
 // openStackHelm is the chart mariadb of openstack/openstack-helm. Left alone, its script
@@ -58,25 +65,26 @@ func (openStackOperator) statement(_ *Host, option, text string) string {
 // "reboot" it bootstraps the pod that its config map names, and the others wait for that one.
 type openStackHelm struct{}
 
-func (openStackHelm) title() string          { return "OpenStack-Helm" }
-func (openStackHelm) container() string      { return "mariadb" }
-func (openStackHelm) recoversPosition() bool { return true }
-func (openStackHelm) pause(h *Host) string   { return h.scale(0) }
-func (openStackHelm) settle(*Host) []string  { return nil } // the pods that join end the state
+func (openStackHelm) title() string            { return "OpenStack-Helm" }
+func (openStackHelm) container() string        { return "mariadb" }
+func (openStackHelm) recoversPosition() bool   { return true }
+func (openStackHelm) pause(h *Host) shell.Code { return h.scale(0) }
+func (openStackHelm) settle(*Host) []command   { return nil } // the pods that join end the state
 
-func (openStackHelm) bootstrap(h *Host, _ *session) []string {
+func (openStackHelm) bootstrap(h *Host, _ *session) []command {
 	const prefix = "openstackhelm.openstack.org/"
 	c := h.claim()
-	variable := func(name string) string { // of the server's container
+	variable := func(name string) shell.Code { // of the server's container
 		field := "{.spec.template.spec.containers[0].env[?(@.name==" + strconv.Quote(name) + ")].value}"
-		return `"$(` + h.kubectl() + Line(" get sts %s -o jsonpath=%s", c.set, field) + `)"`
+		return shell.Cmd(h.kubectl()+Line(" get sts %s", c.set), Line("-o jsonpath=%s", field)).Between(`"$(`, `)"`)
 	}
-	return []string{h.retainsClaims() + h.kubectl() + " annotate --overwrite configmap " + variable("STATE_CONFIGMAP") +
-		Line(" %s %s", prefix+"cluster.state=reboot", prefix+"reboot.node="+c.pod) +
-		" && " + h.kubectl() + Line(" scale sts %s --replicas=", c.set) + variable("MARIADB_REPLICAS")}
+	annotate := shell.Via(h.kubectl()+" annotate --overwrite configmap", variable("STATE_CONFIGMAP"))
+	return only(h.retainingClaims(shell.And(
+		annotate.With(prefix+"cluster.state=reboot", Quote(prefix+"reboot.node="+c.pod)),
+		shell.Via(h.kubectl()+Line(" scale sts %s", c.set), variable("MARIADB_REPLICAS").Between("--replicas=", "")))))
 }
 
 // statement logs in as the probes do: mariadb/templates/bin/_health.sh.tpl.
-func (openStackHelm) statement(h *Host, option, text string) string {
-	return Line(h.Service.Client+" --defaults-file=/etc/mysql/admin_user.cnf --host=localhost "+option+" %s", text)
+func (openStackHelm) statement(h *Host, option, text string) shell.Code {
+	return shell.Cmd(h.Service.Client+" --defaults-file=/etc/mysql/admin_user.cnf --host=localhost "+option, Quote(text))
 }

@@ -3,6 +3,8 @@ package recovery
 import (
 	"slices"
 	"strings"
+
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // An operator decides which pod of a Galera cluster bootstraps: a controller, or the
@@ -15,13 +17,13 @@ type operator interface {
 	// recoversPosition reports whether a pod asks InnoDB for its seqno before the server starts.
 	recoversPosition() bool
 	// pause is a line that makes the stateful set want no pods, and keeps it so.
-	pause(h *Host) string
+	pause(h *Host) shell.Code
 	// bootstrap starts all pods so that the pod of h forms the cluster.
-	bootstrap(h *Host, s *session) []string
+	bootstrap(h *Host, s *session) []command
 	// settle reverts what pause and bootstrap left in the resources.
-	settle(h *Host) []string
+	settle(h *Host) []command
 	// statement runs SQL in the server's container. option is the client's option that takes it.
-	statement(h *Host, option, text string) string
+	statement(h *Host, option, text string) shell.Code
 }
 
 // operator recognises the operator by the name of the claim. It is nil for a plain
@@ -51,26 +53,26 @@ func (mariadbOperator) title() string          { return "mariadb-operator" }
 func (mariadbOperator) container() string      { return "mariadb" }
 func (mariadbOperator) recoversPosition() bool { return false }
 
-func (mariadbOperator) pause(h *Host) string {
-	return h.patch("mariadb", h.claim().set, object{"suspend": true}) + " && " + h.scale(0)
+func (mariadbOperator) pause(h *Host) shell.Code {
+	return shell.And(h.patch("mariadb", h.claim().set, object{"suspend": true}), h.scale(0))
 }
 
-func (mariadbOperator) bootstrap(h *Host, _ *session) []string {
+func (mariadbOperator) bootstrap(h *Host, _ *session) []command {
 	c := h.claim()
-	return []string{h.patch("mariadb", c.set, object{"suspend": false, "galera": object{"recovery": object{"enabled": true, "forceClusterBootstrapInPod": c.pod}}})}
+	return only(h.patch("mariadb", c.set, object{"suspend": false, "galera": object{"recovery": object{"enabled": true, "forceClusterBootstrapInPod": c.pod}}}))
 }
 
-func (mariadbOperator) settle(h *Host) []string {
-	return []string{h.patch("mariadb", h.claim().set, object{"galera": object{"recovery": object{"forceClusterBootstrapInPod": nil}}})}
+func (mariadbOperator) settle(h *Host) []command {
+	return only(h.patch("mariadb", h.claim().set, object{"galera": object{"recovery": object{"forceClusterBootstrapInPod": nil}}}))
 }
 
-func (mariadbOperator) statement(h *Host, option, text string) string {
+func (mariadbOperator) statement(h *Host, option, text string) shell.Code {
 	return h.statement(option, text)
 }
 
 // scaledToZero is a line that waits until a controller has scaled the stateful set to 0.
-func (h *Host) scaledToZero() string {
-	return h.kubectl() + Line(" wait sts %s --for=jsonpath='{.spec.replicas}'=0 --timeout=10m", h.claim().set)
+func (h *Host) scaledToZero() shell.Code {
+	return shell.Cmd(h.kubectl() + Line(" wait sts %s --for=jsonpath='{.spec.replicas}'=0 --timeout=10m", h.claim().set))
 }
 
 // replicas is the size of a stateful set that has all pods that the actions are for.

@@ -4,6 +4,9 @@ import (
 	"io/fs"
 	"regexp"
 	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // Pacemaker hosts run the server through the galera agent of a cluster manager
@@ -52,25 +55,30 @@ func (onPacemaker) recognise(host fs.FS, data string) (object string, ok bool) {
 // container, so that a loop around the line finds one that starts later.
 func (onPacemaker) inBundle(h *Host) string {
 	if h.Object == bundle {
-		return "sh -c 'podman exec $(podman ps -qf name=" + bundle + `) "$@"' - `
+		return "sh -c 'podman exec $(podman ps -qf name=" + bundle + `) "$@"' -`
 	}
 	return ""
 }
 
-func (e onPacemaker) ask(h *Host, sql string) string { return e.inBundle(h) + e.machine.ask(h, sql) }
+func (e onPacemaker) ask(h *Host, sql string) shell.Code {
+	return shell.Via(e.inBundle(h), e.machine.ask(h, sql))
+}
 
 // stop stops the resource. It refuses if the agent has bootstrapped by itself since the
 // analysis, and does nothing where the manager is off (status 102: not connected). So the
 // state files can be corrected before the agent reads them.
-func (onPacemaker) stop(h *Host) string {
+func (onPacemaker) stop(h *Host) shell.Code {
 	// Where several hosts run pcs at once, all but one fail and print the entire CIB (measured with 0.12).
-	resource, disable := h.Object, Line("{ pcs resource disable %[1]s 2>/dev/null || crm resource stop %[1]s || pcs resource disable %[1]s; }", h.Object)
+	resource, pcs := h.Object, Line("pcs resource disable %s", h.Object)
+	disable := shell.Or(shell.Cmd(pcs+" 2>/dev/null"), shell.Cmd(Line("crm resource stop %s", h.Object)), shell.Cmd(pcs))
 	if h.Object == bundle { // its resource has the roles
-		resource, disable = "galera", "pcs resource disable "+bundle
+		resource, disable = "galera", shell.Cmd(pcs)
 	}
-	return Line("s=$(crm_resource --locate -r %s 2>&1); ", resource) + "case $?$s in 102*) ;; " +
-		`*Promoted*|*Master*) echo "$s"; echo 'Pacemaker has started the cluster again. Do not run these steps.'; false;; ` +
-		"*) " + disable + " && " + managerSettled + ";; esac"
+	refuse := shell.Seq(shell.Cmd(`echo "$s"`), fail("Pacemaker has started the cluster again. Do not run these steps."))
+	return shell.Seq(shell.Cmd(Line("s=$(crm_resource --locate -r %s 2>&1)", resource)), shell.Case("$?$s",
+		shell.Branch{Pattern: "102*"},
+		shell.Branch{Pattern: "*Promoted*|*Master*", Code: refuse},
+		shell.Branch{Pattern: "*", Code: shell.And(disable, shell.Cmd(managerSettled))}))
 }
 
 // managerSettled waits until the manager has nothing left to do.
@@ -79,46 +87,42 @@ const managerSettled = "crm_resource --wait -T 300s"
 // lines words an action. One host is enough for the manager's commands, but for the stop: the
 // manager may be off on some. Hosts of SUSE have another program than those of Red Hat: crmsh,
 // and not pcs.
-func (e onPacemaker) lines(h *Host, a Action, s *session) []string {
+func (e onPacemaker) lines(h *Host, a Action, s *session) []command {
 	if h.Object == "" {
 		h.Object = "galera"
 	}
-	manager := func(pcs, crm, otherwise string) []string {
+	manager := func(pcs, crm string, otherwise shell.Code) []command {
 		if len(s.alike) > 0 && s.alike[0].Host.Node != h.Node {
 			return nil
 		}
-		line := Line(pcs, h.Object)
-		if h.Object != bundle {
-			line += " || " + Line(crm, h.Object)
-		}
-		return []string{line + otherwise}
+		return only(shell.Or(shell.Cmd(Line(pcs, h.Object)), shell.Cmd(prose.If(h.Object != bundle, "%s", Line(crm, h.Object))), otherwise))
 	}
 	here := Line(` -r %s -N "$(crm_node -n)"`, h.Object)
 	switch a.Op {
 	case Stop, Disable:
 		if h.Alone {
-			return []string{"crm_resource --ban" + here + " && " + managerSettled}
+			return only(shell.And(shell.Cmd("crm_resource --ban"+here), shell.Cmd(managerSettled)))
 		}
-		return []string{e.stop(h)}
+		return only(e.stop(h))
 	case Bootstrap:
 		return manager("pcs resource enable %[1]s && pcs resource cleanup %[1]s", "{ crm resource start %[1]s && crm resource cleanup %[1]s; }",
-			" || { echo 'If Pacemaker is off, run systemctl start pacemaker on all nodes, then repeat this step.'; false; }")
+			shell.Group(fail("If Pacemaker is off, run systemctl start pacemaker on all nodes. Then repeat this step.")))
 	case Start:
 		if h.Alone {
-			return []string{"crm_resource --clear" + here + " && crm_resource --cleanup" + here}
+			return only(shell.And(shell.Cmd("crm_resource --clear"+here), shell.Cmd("crm_resource --cleanup"+here)))
 		}
 		return nil // the manager does it
 	case Enable, Settle:
 		return nil
 	case Restart:
-		return manager("pcs resource restart %s", "crm resource restart %s", "")
+		return manager("pcs resource restart %s", "crm resource restart %s", shell.Code{})
 	}
 	if slices.Contains([]Op{Query, Check}, a.Op) {
-		line := e.inBundle(h) + h.Service.Client + Line(" -e %s", a.Text)
+		line := shell.Cmd(e.inBundle(h), h.Service.Client+" -e", Quote(a.Text))
 		if a.Op == Check {
 			line = patiently(line, "pcs status")
 		}
-		return []string{line}
+		return only(line)
 	}
 	return h.onServer(a)
 }

@@ -4,6 +4,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // perconaOperator is percona/percona-xtradb-cluster-operator. Its pods start one after
@@ -23,38 +25,40 @@ func (perconaOperator) resource(h *Host) string { return strings.TrimSuffix(h.cl
 const autoRecoveryNote = "lastwrite-restores-auto-recovery"
 
 // field is a word of a shell with the value of a field of the cluster's resource.
-func (o perconaOperator) field(h *Host, name string) string {
-	return `"$(` + h.kubectl() + Line(" get pxc %s -o jsonpath=%s", o.resource(h), "{."+name+"}") + `)"`
+func (o perconaOperator) field(h *Host, name string) shell.Code {
+	return shell.Cmd(h.kubectl()+Line(" get pxc %s", o.resource(h)), Line("-o jsonpath=%s", "{."+name+"}")).Between(`"$(`, `)"`)
 }
 
 // pause also switches autoRecovery off. It would signal the pod with the highest seqno as
 // soon as all wait, whatever their histories are: pkg/controller/pxc/full_crash_recovery.go.
-func (o perconaOperator) pause(h *Host) string {
-	remember := "{ [ " + o.field(h, "spec.pxc.autoRecovery") + " = false ] || " + h.kubectl() + Line(" annotate --overwrite pxc %s %s; }", o.resource(h), autoRecoveryNote+"=yes")
-	return remember + " && " + h.patch("pxc", o.resource(h), object{"pause": true, "pxc": object{"autoRecovery": false}}) + " && " + h.scaledToZero()
+func (o perconaOperator) pause(h *Host) shell.Code {
+	remember := shell.Or(o.field(h, "spec.pxc.autoRecovery").Between("[ ", " = false ]"),
+		shell.Cmd(h.kubectl()+Line(" annotate --overwrite pxc %s %s", o.resource(h), autoRecoveryNote+"=yes")))
+	return shell.And(remember, h.patch("pxc", o.resource(h), object{"pause": true, "pxc": object{"autoRecovery": false}}), h.scaledToZero())
 }
 
 // bootstrap signals the pod once it waits. Pod 0 may have bootstrapped without a signal:
 // its entrypoint has become the server then.
-func (o perconaOperator) bootstrap(h *Host, s *session) []string {
+func (o perconaOperator) bootstrap(h *Host, s *session) []command {
 	signal := "test -e /tmp/recovery-case && kill -s USR1 1"
 	if h.Ordinal() == 0 {
 		signal = "grep -qx mysqld /proc/1/comm || { " + signal + "; }"
 	}
-	out := []string{patiently(h.inServer("exec")+Line(" -- sh -c %s", signal), h.inServer("logs"))}
+	out := only(patiently(shell.Cmd(h.inServer("exec")+" --", Line("sh -c %s", signal)), h.inServer("logs")))
 	if _, paused := s.running[h.claim().set]; paused {
-		return slices.Insert(out, 0, h.patch("pxc", o.resource(h), object{"pause": false}))
+		return append(only(h.patch("pxc", o.resource(h), object{"pause": false})), out...)
 	}
 	return out
 }
 
 // settle switches autoRecovery on again, if it was on.
-func (o perconaOperator) settle(h *Host) []string {
+func (o perconaOperator) settle(h *Host) []command {
 	patch := object{"metadata": object{"annotations": object{autoRecoveryNote: nil}}, "spec": object{"pxc": object{"autoRecovery": true}}}
-	return []string{"[ -z " + o.field(h, "metadata.annotations."+autoRecoveryNote) + " ] || " + h.kubectl() + Line(" patch pxc %s --type=merge -p %s", o.resource(h), patch.String())}
+	return only(shell.Or(o.field(h, "metadata.annotations."+autoRecoveryNote).Between("[ -z ", " ]"),
+		shell.Via(h.kubectl()+Line(" patch pxc %s --type=merge -p", o.resource(h)), patch.word())))
 }
 
-func (perconaOperator) statement(h *Host, option, text string) string {
+func (perconaOperator) statement(h *Host, option, text string) shell.Code {
 	return h.statement(option, text)
 }
 

@@ -12,22 +12,21 @@ func LacksMatch(file, pattern string) Guard {
 	return Guard{before: Line("! grep -qE %s ", pattern), file: file}
 }
 
-// hasLines holds while a file has each of the lines.
-func hasLines(file string, lines []string) Guard {
-	if len(lines) == 1 {
-		return Guard{before: Line("grep -qxFe %s ", lines[0]), file: file}
-	}
-	patterns := lists.Map(lines, func(line string) string { return Line("-e %s ", line) })
-	return Guard{"[ $(grep -cxF " + strings.Join(patterns, ""), file, Line(") -ge %d ]", len(lines))}
+// hasLines hold while a file has each of the lines.
+func hasLines(file string, lines []string) []Guard {
+	return lists.Map(lines, func(line string) Guard { return Guard{before: Line("grep -qxFe %s ", line), file: file} })
+}
+
+// LacksLine holds while a file is missing, or does not have a line.
+func LacksLine(file, line string) Guard {
+	return Guard{before: Line("! grep -qsxFe %s ", line), file: file}
 }
 
 // results returns the tests that an action has had its effect. sed, find and mv -n succeed without one.
 func (a Action) results() (tests []Guard) {
 	switch a.Op {
 	case Edit:
-		if len(a.Lines) > 0 {
-			tests = append(tests, hasLines(a.Path, a.Lines))
-		}
+		tests = hasLines(a.Path, a.Lines)
 		if a.Only != "" {
 			tests = append(tests, Guard{before: Line("grep -q %s ", "^"+a.Only), file: cmp.Or(a.Also, a.Path)})
 		}
@@ -35,9 +34,7 @@ func (a Action) results() (tests []Guard) {
 		tests = lists.Map(a.Lists, func(l List) Guard { return Guard{before: Line("grep -qF %s ", l.entry())} })
 	case Configure:
 		isSet := func(option string) bool { return strings.Contains(option, " = ") }
-		if set := lists.Where(a.Lines, isSet); len(set) > 0 {
-			tests = append(tests, hasLines(a.Path, set))
-		}
+		tests = hasLines(a.Path, lists.Where(a.Lines, isSet))
 		if off := lists.Where(a.Lines, func(option string) bool { return !isSet(option) }); len(off) > 0 {
 			tests = append(tests, LacksMatch(a.Path, `^\s*(loose.)?(`+strings.Join(lists.Map(off, optionPattern), "|")+`)([^-_a-z]|$)`))
 		}
@@ -46,7 +43,7 @@ func (a Action) results() (tests []Guard) {
 	case Rename:
 		tests = []Guard{IsMissing(a.Path)}
 	case PutBack:
-		tests = []Guard{{"[ -e ", a.Path, " ]"}}
+		tests = []Guard{Exists(a.Path)}
 	}
 	return append(tests, a.Results...)
 }

@@ -1,7 +1,6 @@
 package recovery
 
 import (
-	"cmp"
 	"path"
 	"slices"
 	"strconv"
@@ -13,22 +12,28 @@ import (
 
 // A Guard is a shell test that a file is still as it was analyzed. The file "" stands for
 // the Path of the action.
-type Guard struct{ before, file, after string }
+type Guard struct {
+	before, file, after string
+
+	key, value string // the line that it demands, if it is one
+	needsFile  bool   // it fails without the file
+	isLoose    bool   // the server may have rewritten the file since, perhaps with what an edit would write
+}
 
 // HasValue holds while a file has the line "key: value".
 func HasValue(file, key, value string) Guard {
-	return Guard{before: Line("grep -qw %s ", key+`:\s*`+literalPattern.Replace(value)), file: file}
+	return Guard{before: Line("grep -qw %s ", key+`:\s*`+literalPattern.Replace(value)), file: file, key: key, value: value, needsFile: true}
 }
 
 // HasNumber holds while a file has the line "key: N", with one of the numbers.
 func HasNumber(file, key string, numbers ...int64) Guard {
 	alternatives := lists.Map(numbers, func(n int64) string { return strconv.FormatInt(n, 10) })
-	return Guard{before: Line("grep -qwE %s ", key+`:\s*(`+strings.Join(alternatives, "|")+")"), file: file}
+	return Guard{before: Line("grep -qwE %s ", key+`:\s*(`+strings.Join(alternatives, "|")+")"), file: file, needsFile: true, isLoose: true}
 }
 
 // HasText holds while a file contains a text that starts and ends at word boundaries.
 func HasText(file, text string) Guard {
-	return Guard{before: Line("grep -qw %s ", literalPattern.Replace(text)), file: file}
+	return Guard{before: Line("grep -qw %s ", literalPattern.Replace(text)), file: file, needsFile: true}
 }
 
 // LacksNumber holds while a file has no line "key: NUMBER".
@@ -38,16 +43,16 @@ func LacksNumber(file, key string) Guard {
 
 // HasSize holds while a file has a size.
 func HasSize(file string, size int64) Guard {
-	return Guard{`[ "$(stat -c %s `, file, Line(`)" = %d ]`, size)}
+	return Guard{before: `[ "$(stat -c %s `, file: file, after: Line(`)" = %d ]`, size), needsFile: true}
 }
 
 // IsMissing holds while a file does not exist.
-func IsMissing(file string) Guard { return Guard{"[ ! -e ", file, " ]"} }
+func IsMissing(file string) Guard { return Guard{before: "[ ! -e ", file: file, after: " ]"} }
 
 // HasNoTermAfter holds while no metadata file of a Raft directory has a later term. The term is
 // the third of the four 64-bit numbers in each.
 func HasNoTermAfter(dir string, term uint64) Guard {
-	return Guard{"od -An -w32 -tu8 ", path.Join(dir, "metadata"), Line("? | awk '$3>%d{exit 1}'", term)}
+	return Guard{before: "od -An -w32 -tu8 ", file: path.Join(dir, "metadata"), after: Line("? | awk '{ term = $3 } term > %d { exit 1 }'", term)}
 }
 
 // hasOption holds while an option file sets one of the options, given as for Configure.
@@ -57,21 +62,6 @@ func hasOption(options []string) Guard {
 
 // literalPattern makes a basic regular expression that matches a text alone.
 var literalPattern = strings.NewReplacer(`\`, `\\`, `.`, `\.`, `*`, `\*`, `[`, `\[`, `^`, `\^`, `$`, `\$`, "\n", ".")
-
-// guarded returns a line that runs only if the action's guards hold, and then tests its results. Otherwise it fails
-// with a message: the tests themselves print nothing.
-func (a Action) guarded(l shellLine) shellLine {
-	test := func(g Guard) string { return g.before + Quote(path.Clean(cmp.Or(g.file, a.Path))) + g.after }
-	results := a.results()
-	if len(a.Guards)+len(results) == 0 {
-		return l
-	}
-	if strings.Contains(l.text, " || ") || a.Op == Run && strings.Contains(l.text, ";") { // a failed guard must skip all of it
-		l.text = "{ " + l.text + "; }"
-	}
-	parts := slices.Concat(lists.Map(a.Guards, test), []string{l.text}, lists.Map(results, test))
-	return onlyShell(strings.Join(parts, " && ") + " || ! echo STOP: analyze again")
-}
 
 // stateDependent are the operations that lose data, or pick the wrong node, once a server has
 // run since the analysis. The others only add files.
@@ -124,4 +114,6 @@ func (a Action) changedFiles() []string {
 func (h *Host) seesFiles() bool { return !h.Remote() && (!h.Bare() || h.Mount == "") }
 
 // Exists holds while a file or directory is there.
-func Exists(file string) Guard { return Guard{"[ -e ", file, " ]"} }
+func Exists(file string) Guard {
+	return Guard{before: "[ -e ", file: file, after: " ]", needsFile: true}
+}

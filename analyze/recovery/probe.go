@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // clusterStatus selects wsrep_cluster_size, wsrep_cluster_state_uuid, wsrep_cluster_status
@@ -27,17 +28,18 @@ func (h *Host) probe() *analyze.Probe {
 		h.probeGalera(&p)
 	case s.Unit == "manticore" && !h.Standalone && h.queryLine() != "":
 		p.Protocol, p.Query = analyze.ManticoreProtocol, h.queryLine()
-		p.Status = h.environment().ask(h, SQL("SHOW STATUS LIKE %s", "cluster_%_node_state"))
+		p.StatusCode = h.environment().ask(h, SQL("SHOW STATUS LIKE %s", "cluster_%_node_state"))
 	case (systemd || snap) && s.Unit == "incus.service":
 		p.Protocol, p.Query, p.Members = analyze.IncusProtocol, `incus admin sql global "$1"`, "incus cluster list"
-		p.Status = "incus admin waitready --timeout=300"
+		p.StatusCode = shell.Cmd("incus admin waitready --timeout=300")
 	case (systemd || snap) && s.Unit == "lxd.service":
 		p.Protocol, p.Query, p.Members = analyze.IncusProtocol, `lxd sql global "$1"`, "lxc cluster list"
-		p.Status = "lxd waitready --timeout=300"
+		p.StatusCode = shell.Cmd("lxd waitready --timeout=300")
 	}
 	if e, ok := h.environment().(interface{ probe(*Host, *analyze.Probe) }); ok && h.Object != "" {
 		e.probe(h, &p)
 	}
+	p.Status = p.StatusCode.Line()
 	if p == (analyze.Probe{}) {
 		return nil
 	}
@@ -47,7 +49,7 @@ func (h *Host) probe() *analyze.Probe {
 // queryLine returns the line that runs the statement "$1" on the host's server, "" if there is none.
 func (h *Host) queryLine() string {
 	const placeholder = "STATEMENT"
-	ask := h.environment().ask(h, placeholder)
+	ask := h.environment().ask(h, placeholder).Line()
 	at := strings.LastIndex(ask, placeholder) // the name of the node comes before it
 	if at < 0 {
 		return ""
@@ -60,19 +62,16 @@ func (h *Host) probeGalera(p *analyze.Probe) {
 	if h.queryLine() == "" {
 		return
 	}
-	line := func(a Action) string {
-		a.Host = h
-		return strings.Join(h.lines(a, &session{running: map[string]pods{}}), " && ")
-	}
 	p.Protocol, p.Query = analyze.GaleraProtocol, h.queryLine()
-	p.Status = line(Action{Op: Check, Text: clusterStatus})
+	p.StatusCode = h.code(Action{Op: Check, Text: clusterStatus})
+	p.BareStatus = h.environment().ask(h, clusterStatus)
 	if p.Units != "" || h.Kind == Pacemaker && h.Object != bundle {
 		p.Peers = "my_print_defaults mysqld server mariadb mariadbd galera"
 	}
 	if p.Units == "" {
 		return
 	}
-	p.Join = line(Action{Op: Start})
+	p.Join = h.code(Action{Op: Start}).Line()
 	if h.Service.Unit == "mariadb" { // what Debian's unit runs before every start: MariaDB/server scripts/galera_recovery.sh
 		p.Recover = "galera_recovery"
 	}

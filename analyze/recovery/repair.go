@@ -12,6 +12,11 @@ func Repair(node, plan string, dirs []string, out, why string) analyze.Command {
 	return analyze.Command{Node: node, Run: run + Words(dirs) + Line(" --out %s", out), Why: why, Repairs: true}
 }
 
+// WritePlan is the step that writes a plan to PLAN.json, for a repair on other machines.
+func WritePlan(p *analyze.Plan) analyze.Command {
+	return analyze.Command{Run: p.Export, Does: "write the repair plan to PLAN.json"}
+}
+
 // SendPlan asks for the plan to be on the hosts whose commands follow.
 func SendPlan() analyze.Command {
 	return analyze.Command{Run: analyze.Task("Copy PLAN.json to the hosts of the next steps.")}

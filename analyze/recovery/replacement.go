@@ -1,6 +1,11 @@
 package recovery
 
-import "slices"
+import (
+	"path"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/internal/shell"
+)
 
 // withReplacements makes each SetAside depend on the next file that its host takes from the output of repair before a start.
 // Otherwise a missing OUT would leave the node with neither its old files nor the new ones.
@@ -17,4 +22,14 @@ func withReplacements(actions []Action) []Action {
 		}
 	}
 	return out
+}
+
+// needsReplacement lets a SetAside fail without its replacement. OUT is where the operator's shell is, whatever the rest runs on.
+func (c command) needsReplacement(from string) command {
+	test := Line("test -e %s", path.Join("OUT", from))
+	c.code = shell.And(shell.Cmd(test), c.code)
+	if c.block != nil && c.block.Within != "" {
+		c.block.Within = test + " &&\n" + c.block.Within
+	}
+	return c
 }

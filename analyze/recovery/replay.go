@@ -7,6 +7,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // replayScript is what extract writes with --format script, followed by the client.
@@ -31,7 +32,7 @@ func (h *Host) ReplayAction(transactions uint64) Action {
 	line := replayScript + h.Service.Client
 	switch e := h.environment().(type) {
 	case onKolla:
-		line = login + replayScript + e.program + " exec -i -e MYSQL_PWD mariadb " + h.Service.Client + " -uroot"
+		line = login + " " + replayScript + e.program + " exec -i -e MYSQL_PWD mariadb " + h.Service.Client + " -uroot"
 	case interface{ client(*Host) string }:
 		line = replayScript + e.client(h)
 	}
@@ -78,13 +79,13 @@ func WithReplay(bootstrap, check Action, transactions uint64) []Action {
 	replay.endsReplay = false
 	return []Action{bootstrap, check, replay, {
 		Op: Run, Host: h, Later: true, Does: "bootstrap the cluster again, open to clients", Why: "only after the replay is complete", endsReplay: true,
-		Text: Line("systemctl unset-environment %s && systemctl stop %s && ", bootstrapOptions, h.Service.Unit) + h.Service.Bootstrap,
+		Code: shell.And(shell.Cmd("systemctl unset-environment "+bootstrapOptions), shell.Cmd("systemctl stop "+h.Service.Unit), shell.Cmd(h.Service.Bootstrap)),
 	}}
 }
 
 // client is a command that passes SQL from standard input to the server's container.
 func (e *container) client(h *Host) string {
-	return e.program + " exec -i " + e.containers(h, "-q") + " " + h.statement("-B", "--skip-force")
+	return e.program + " exec -i " + e.containers(h, "-q") + " " + h.statement("-B", "--skip-force").Line()
 }
 
 // offerReplays gives each plan that rolls forward its extract command.

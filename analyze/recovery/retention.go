@@ -1,14 +1,17 @@
 package recovery
 
-// retainsClaims starts a line that changes the size or the ordinals of the host's stateful set.
+import "github.com/lastwrite/lastwrite/internal/shell"
+
+// retainingClaims guards code that changes the size or the ordinals of the host's stateful set.
 // It fails unless the claim retention policy can be read and keeps the claims: with whenScaled:
 // Delete, Kubernetes deletes the claim of every pod that the set no longer has (kubernetes/website
 // docs/concepts/workloads/controllers/statefulset.md, "PersistentVolumeClaim retention").
-func (h *Host) retainsClaims() string {
+func (h *Host) retainingClaims(code shell.Code) shell.Code {
 	where := "kubectl edit sts"
 	if _, ok := h.operator().(mariadbOperator); ok {
 		where = "spec.storage.pvcRetentionPolicy"
 	}
-	return "r=$(" + h.kubectl() + Line(" get sts %s -o jsonpath=%s", h.claim().set, "{.spec.persistentVolumeClaimRetentionPolicy.whenScaled}") +
-		`) && { [ "$r" != Delete ] || ! ` + Line("echo %s; } && ", "STOP: scaling would delete the volumes. Set whenScaled to Retain first ("+where+")")
+	policy := shell.Cmd(h.kubectl()+Line(" get sts %s", h.claim().set), "-o jsonpath='{.spec.persistentVolumeClaimRetentionPolicy.whenScaled}'")
+	refuse := fail("STOP: scaling would delete the volumes. Set whenScaled to Retain first (" + where + ")")
+	return shell.And(shell.Capture("policy", policy), shell.If(shell.Cmd(`[ "$policy" = Delete ]`), refuse, shell.Code{}), code)
 }

@@ -3,6 +3,8 @@ package recovery
 import (
 	"fmt"
 	"strings"
+
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // Line builds a command line. The format is this program's own text; every
@@ -53,8 +55,9 @@ func Words(list []string) string {
 
 // patiently repeats a line until it succeeds, for five minutes at most. log is
 // the command that shows why it does not. Only the first error is printed.
-func patiently(line, log string) string {
-	return `timeout 5m sh -c '"$@" || until "$@" 2>/dev/null; do sleep 2; done' - ` + line + Line(" || { echo %s; false; }", "timed out after 5 minutes: check "+log+", then retry")
+func patiently(code shell.Code, log string) shell.Code {
+	const retry = `timeout 5m sh -c '"$@" || until "$@" 2>/dev/null; do sleep 2; done' -`
+	return shell.Or(shell.Via(retry, code), shell.Group(fail("timed out after 5 minutes. Check "+log+", then retry")))
 }
 
 // SQL builds a statement. Every value becomes a string literal that MySQL and

@@ -13,10 +13,10 @@ var snapHomes = []*regexp.Regexp{regexp.MustCompile(`(?:^|/)(?:var/)?snap/([^/]+
 
 func (onSnap) volumes() []*regexp.Regexp { return snapHomes }
 
-func (onSnap) lines(h *Host, a Action, _ *session) []string { return h.snapLines(a) }
+func (onSnap) lines(h *Host, a Action, _ *session) []command { return h.snapLines(a) }
 
 // snapLines words an action for a server from a snap.
-func (h *Host) snapLines(a Action) []string {
+func (h *Host) snapLines(a Action) []command {
 	s := h.Service
 	tool := func(verb string) string {
 		if s.Tool != "" {
@@ -26,15 +26,15 @@ func (h *Host) snapLines(a Action) []string {
 	}
 	switch a.Op {
 	case Stop:
-		return []string{tool("stop")}
+		return simple(tool("stop"))
 	case Disable:
-		return []string{"snap stop --disable " + s.Snap}
+		return simple("snap stop --disable " + s.Snap)
 	case Enable:
-		return []string{"snap start --enable " + s.Snap}
+		return simple("snap start --enable " + s.Snap)
 	case Bootstrap, Start:
-		return []string{tool("start")}
+		return simple(tool("start"))
 	case Restart:
-		return []string{tool("restart")}
+		return simple(tool("restart"))
 	case Settle:
 		return nil
 	}

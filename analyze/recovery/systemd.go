@@ -2,11 +2,10 @@ package recovery
 
 import (
 	"cmp"
-	"path"
+	"regexp"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/shell"
 )
@@ -20,7 +19,7 @@ func (onSystemd) kind() Kind { return Systemd }
 
 func (onSystemd) locate(h *Host, _ string) { h.Data = cmp.Or(h.Service.Home, h.Data) }
 
-func (onSystemd) lines(h *Host, a Action, _ *session) []string {
+func (onSystemd) lines(h *Host, a Action, _ *session) []command {
 	if h.Service.Unit == "" && h.Service.Snap != "" { // there is no package of it
 		return h.snapLines(a)
 	}
@@ -28,27 +27,27 @@ func (onSystemd) lines(h *Host, a Action, _ *session) []string {
 }
 
 // unitLines words an action for a server of a Debian or RPM package.
-func (h *Host) unitLines(a Action) []string {
+func (h *Host) unitLines(a Action) []command {
 	s := h.Service
 	if s.Start != "" {
 		switch a.Op {
 		case Stop, Disable:
-			return []string{s.Stop}
+			return simple(s.Stop)
 		case Bootstrap, Start:
-			return []string{strings.TrimSpace(s.Start + " " + a.Text)}
+			return only(shell.Cmd(byOption(strings.TrimSpace(s.Start + " " + a.Text))...))
 		case Restart:
-			return []string{s.Stop + " && " + s.Start}
+			return only(shell.And(shell.Cmd(s.Stop), shell.Cmd(s.Start)))
 		}
 	}
 	if s.Unit == "" { // nobody knows how this program is run
 		switch a.Op {
 		case Stop, Disable:
 			if h.Data == unknownDir {
-				return []string{analyze.Task("Use your application's own stop command. " + unknownDir + " in later steps stands for its data directory.")}
+				return simple(analyze.Task("Use your application's own stop command. " + unknownDir + " in later steps stands for its data directory."))
 			}
-			return []string{analyze.Task("stop the application that uses this database")}
+			return simple(analyze.Task("stop the application that uses this database"))
 		case Bootstrap, Start:
-			return []string{analyze.Task("start your application")}
+			return simple(analyze.Task("start your application"))
 		case Enable, Settle:
 			return nil
 		}
@@ -57,69 +56,89 @@ func (h *Host) unitLines(a Action) []string {
 	switch a.Op {
 	case Stop:
 		first, then := s.inStopOrder("stop")
-		return []string{s.stopLine(a, first) + then}
+		return only(shell.And(s.stopLine(a, first), shell.Cmd(then)))
 	case Disable:
 		first, then := s.inStopOrder("mask --now")
 		if a.Force {
-			first = s.forcedStop(first)
+			return only(shell.And(s.forcedStop(first), shell.Cmd(then)))
 		}
-		return []string{first + then}
+		return only(shell.And(shell.Cmd(first), shell.Cmd(then)))
 	case Enable:
-		return []string{units("unmask", strings.TrimSpace(s.Unit+" "+s.Sockets))}
+		return simple(units("unmask", strings.TrimSpace(s.Unit+" "+s.Sockets)))
 	case Bootstrap:
 		if s.Bootstrap != "" {
-			return []string{s.Bootstrap}
+			return simple(s.Bootstrap)
 		}
-		return []string{s.withOptions(a.Text, units("start", s.Unit))}
+		return only(s.withOptions(a.Text, units("start", s.Unit)))
 	case Start:
 		verb := "start"
 		if s.Waits {
 			verb = "start --no-block"
 		}
-		return []string{s.withOptions(a.Text, units(verb, s.Unit))}
+		return only(s.withOptions(a.Text, units(verb, s.Unit)))
 	case Restart:
-		return []string{units("restart", s.Unit)}
+		return simple(units("restart", s.Unit))
 	case Settle:
 		if s.Settle == "" {
 			return nil
 		}
-		return []string{s.Settle}
+		return simple(s.Settle)
 	}
 	return h.onServer(a)
 }
 
-// inStopOrder returns the command that stops the units, and the rest of its line. Incus and LXD lose their socket
+// inStopOrder returns the command that stops the units, and the one after it. Incus and LXD lose their socket
 // only once the daemon is down: incus-startup.service requires the socket, and its own stop asks a daemon that
 // still runs to shut down all instances.
 func (s Service) inStopOrder(verb string) (first, then string) {
 	if s.Waits {
-		return "systemctl " + verb + " " + s.Unit, " && systemctl " + verb + " " + s.Sockets
+		return "systemctl " + verb + " " + s.Unit, "systemctl " + verb + " " + s.Sockets
 	}
 	return "systemctl " + verb + " " + strings.TrimSpace(s.Unit+" "+s.Sockets), ""
 }
 
 // withOptions starts units with options that the next start does not have
 // (mysql/mysql-server scripts/systemd/mysqld.service.in).
-func (s Service) withOptions(options, start string) string {
+func (s Service) withOptions(options, start string) shell.Code {
 	if options == "" || s.Options == "" {
-		return start
+		return shell.Cmd(start)
 	}
-	return Line("systemctl set-environment %s", s.Options+"="+options) + " && " + start + "; systemctl unset-environment " + s.Options
+	set := shell.Cmd(Line("systemctl set-environment %s", s.Options+"="+options))
+	if len(set.Line()) > shell.Width {
+		var steps []shell.Code
+		for i, option := range byOption(options) {
+			steps = append(steps, shell.Cmd("o="+prose.If(i > 0, `"$o "`)+Quote(option)))
+		}
+		steps = append(steps, shell.Cmd("systemctl set-environment "+s.Options+`="$o"`))
+		set = shell.Layouts(set.Line(), shell.And(steps...).Block())
+	}
+	return shell.Seq(shell.And(set, shell.Cmd(start)), shell.Cmd("systemctl unset-environment "+s.Options))
 }
+
+// byOption splits a line before each long option that is outside of quotes.
+func byOption(line string) (parts []string) {
+	start := 0
+	for _, at := range quotedOrOption.FindAllStringIndex(line, -1) {
+		if line[at[0]] == ' ' {
+			parts = append(parts, line[start:at[0]])
+			start = at[0] + 1
+		}
+	}
+	return append(parts, line[start:])
+}
+
+var quotedOrOption = regexp.MustCompile(`'[^']*'|"[^"]*"|\\.| --`)
 
 // onServer words what is the same wherever a shell reaches the files and the
 // server.
-func (h *Host) onServer(a Action) []string {
+func (h *Host) onServer(a Action) []command {
 	switch a.Op {
 	case Query, Check:
-		return []string{Line(h.Service.Client+" -e %s", a.Text)}
+		return only(shell.Cmd(h.Service.Client+" -e", Quote(a.Text)))
 	case Run:
-		return []string{a.guarded(onlyShell(cmp.Or(a.Text, shell.Subshell(shell.And(shell.Cmd(prose.If(a.Dir != "", "cd %s", Quote(a.Dir))), a.Code)).Line()))).text}
-	case Clone:
-		source := cmp.Or(a.Source.Address, a.Source.Node)
-		return []string{"rsync -as" + excluded(a.Lines) + Line(" -- %s ", source+":"+path.Clean(a.Path)+"/") + h.directory(path.Clean(h.Data)) + "/"}
+		return []command{behindGuards(a, a.ownCode())}
 	}
-	return lists.Map(h.onFiles(a), func(l shellLine) string { return l.text })
+	return onFiles(a)
 }
 
 // excluded are options by which rsync and tar leave out files at the root of

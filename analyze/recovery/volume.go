@@ -4,62 +4,83 @@ import (
 	"path"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // A session is the shell that a list of commands is typed into.
 type session struct {
 	running map[string]pods // of each stateful set
 	all     []Action
-	alike   []Action // the current one, for all its hosts
-	started []string // the lines that did it for all of them
-	set     string   // whose pods these lines start; "" for all
-	halted  []string // pods that KubeBlocks must not start
-	once    []string // nodes whose server runs in a container for this start only
-	unnamed []string // nodes whose container has a placeholder that was explained
-	define  string   // a function that the next command needs
+	alike   []Action   // the current one, for all its hosts
+	started []command  // the lines that did it for all of them
+	set     string     // whose pods these lines start; "" for all
+	halted  []string   // pods that KubeBlocks must not start
+	once    []string   // nodes whose server runs in a container for this start only
+	unnamed []string   // nodes whose container has a placeholder that was explained
+	define  shell.Code // a function that the next command needs
 }
 
-// inVolume words a line that runs where the volume is mounted. helper defines
-// the function that does it for a volume.
-func (s *session) inVolume(helper, volume string, l shellLine) string {
+// inVolume returns the start of a command that runs where a volume is mounted. helper defines that function.
+func (s *session) inVolume(helper shell.Code, volume string) string {
 	s.define = helper
-	if l.shell {
-		return Line("in_volume %s sh -c %s", volume, l.text)
+	return Line("in_volume %s", volume)
+}
+
+// inShell is a command that runs code in a shell of its own.
+func inShell(code shell.Code) shell.Code {
+	return shell.Layouts(Line("sh -c %s", code.Line()), Line("sh -c %s", shell.Hang(shell.Hang(code.Block()))))
+}
+
+// within runs a command in a volume. input, which may be empty, runs in the operator's shell and feeds it.
+func (c command) within(volume string, input shell.Code) command {
+	c.code = shell.Pipe(input, shell.Via(volume, inShell(c.code)))
+	if c.block != nil {
+		c.block.Within = prose.If(!input.IsEmpty(), "%s |\n", input.Block()) + volume
 	}
-	return Line("in_volume %s ", volume) + l.text
+	return c
 }
 
-// inVolume words an operation on files that the shell does not see. in words a
-// line that runs where they are; what repair wrote and new lines are sent there.
-func (h *Host) inVolume(a Action, in func(shellLine) string) []string {
-	switch p := path.Clean(a.Path); {
-	case a.Op == Place || a.Op == PlaceTree:
-		return []string{h.sent(path.Clean(a.From), p, func(l shellLine) string { return in(a.guarded(l)) })}
-	case a.Op == Write && len(a.Lines) > 0:
-		return []string{printed(a.Lines) + " | " + in(a.guarded(onlyShell(Line("cat > %s", p)).and(h.owned(p))))}
+// inVolume words an operation on files that the shell does not see. What repair wrote is sent there.
+func inVolume(a Action, volume string) []command {
+	if a.Op != Place && a.Op != PlaceTree {
+		return lists.Map(onFiles(a), func(c command) command { return c.within(volume, shell.Code{}) })
 	}
-	return lists.Map(h.onFiles(a), in)
+	from := path.Join("OUT", a.From)
+	pack := Line("tar -C %s -cf - ./%s", path.Dir(from), path.Base(from))
+	if path.Clean(a.Path) == a.Host.Mount {
+		pack = Line("tar -C %s -cf - .", from)
+	}
+	return []command{worded(a, (*step).unpack).within(volume, shell.Cmd(pack))}
 }
 
-// piped copies a directory from one volume into another. from and to word lines that run
-// where these are mounted. What a pod prints before kubectl is attached is lost, so the
-// sender waits for a line.
-func (h *Host) piped(a Action, from, to func(shellLine) string) string {
-	pack := Line("read go && tar -C %s"+excluded(a.Lines)+" --transform='s,^\\./,/,;s,^/,./,' -cf - .", path.Clean(a.Path))
-	unpack := Line("mkdir -p %[1]s && tar -C %[1]s -xpf -", path.Clean(h.Data))
-	return "echo | " + from(onlyShell(pack)) + " | " + to(onlyShell(unpack))
-}
-
-// sent sends a file or directory into the volume. The root of the volume is
+// unpack installs the file or directory on standard input. The root of the volume is
 // there already and takes what is in the directory.
-func (h *Host) sent(from, to string, in func(shellLine) string) string {
-	if to == h.Mount {
-		return Line("tar -C OUT/%s -cf - . | ", from) + in(one(Line("tar -C %s -xpf -", to)).and(h.owned(to)))
+func (s *step) unpack() {
+	p := path.Clean(s.Path)
+	to, dir, name := s.at(p), path.Dir(p), path.Base(s.From)
+	if p == s.Host.Mount {
+		s.do(shell.Cmd("tar -C " + to + " -xpf -"))
+	} else {
+		s.do(shell.Cmd("mkdir -p "+s.at(dir)), shell.Cmd("tar -C "+s.at(dir)+" -xpf -"))
+		if name != path.Base(p) {
+			s.do(shell.Cmd("mv -T "+s.at(path.Join(dir, name)), to))
+		}
 	}
-	dir, name := path.Dir(to), path.Base(from)
-	unpack := onlyShell(Line("mkdir -p %[1]s && tar -C %[1]s -xpf -", dir))
-	if name != path.Base(to) {
-		unpack = unpack.and(Line("mv -T %s %s", path.Join(dir, name), to))
+	if s.Op == Place {
+		s.do(s.withFileMode(), s.owned(to))
+	} else {
+		s.do(s.Host.Sanitize(to), s.owned(to))
 	}
-	return Line("tar -C %s -cf - ./%s | ", path.Join("OUT", path.Dir(from)), name) + in(unpack.and(h.owned(to)))
+}
+
+// piped copies a directory from one volume into another. What a pod prints before kubectl is attached is lost, so the
+// sender waits for a line.
+func piped(a Action, from, to string) shell.Code {
+	pack := shell.Cmd(Line("tar -C %s", path.Clean(a.Path))+excluded(a.Lines), `--transform="s,^\./,/,;s,^/,./," -cf - .`)
+	data := Quote(path.Clean(a.Host.Data))
+	return shell.Pipe(
+		shell.Cmd("echo"),
+		shell.Via(from, inShell(shell.And(shell.Cmd("read go"), pack))),
+		shell.Via(to, inShell(shell.And(shell.Cmd("mkdir -p "+data), shell.Cmd("tar -C "+data+" -xpf -")))))
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // Said is what a server has to say to a question with one value, as SHOW
@@ -121,7 +122,7 @@ func (a Action) work() *analyze.Work {
 	case Stop, Disable:
 		w.Server = analyze.Stops
 		if _, snap := h.environment().(onSnap); a.Op == Disable && !snap && !h.Remote() { // a snap starts with that
-			w.Back = strings.Join(h.environment().lines(h, Action{Op: Enable, Host: h}, &session{running: map[string]pods{}}), " && ")
+			w.Back = h.code(Action{Op: Enable}).Line()
 		}
 	case Bootstrap:
 		w.Server = analyze.Forms
@@ -164,7 +165,7 @@ func (h *Host) says(a Said) []string {
 	if a.Query == "" {
 		return nil
 	}
-	ask := h.environment().ask(h, a.Query)
+	ask := h.environment().ask(h, a.Query).Line()
 	if ask == "" {
 		return nil
 	}
@@ -176,30 +177,41 @@ func (h *Host) says(a Said) []string {
 }
 
 // lines words an action for the host.
-func (h *Host) lines(a Action, s *session) []string {
+func (h *Host) lines(a Action, s *session) []command {
 	if a.Op == Join {
-		if line := h.joins(a.Expect, s); line != "" {
-			return []string{line}
+		if line := h.joins(a.Expect, s); !line.IsEmpty() {
+			return only(line)
 		}
 		a.Op = Check // a person starts it again
 	}
 	lines := h.environment().lines(h, a, s)
 	if a.Else != "" && len(lines) == 1 {
 		a.Text, a.Else = a.Else, ""
-		lines[0] += " || " + strings.Join(h.lines(a, s), " && ")
+		return only(shell.Or(lines[0].code, allOf(h.lines(a, s))))
+	}
+	if a.Op <= Restart && len(lines) > 0 && h.seesFiles() {
+		lines[0] = behindGuards(a, lines[0].code)
 	}
 	return lines
 }
 
 // joins is a line that waits until a server has joined its cluster, for five minutes
 // at most, and starts it again whenever it has given up. It prints the last answer.
-func (h *Host) joins(a Said, s *session) string {
+func (h *Host) joins(a Said, s *session) shell.Code {
 	ask, again := h.environment().ask(h, a.Query), h.environment().lines(h, Action{Op: Restart, Host: h}, s)
-	if ask == "" || len(again) != 1 {
-		return ""
+	if ask.IsEmpty() || len(again) != 1 {
+		return shell.Code{}
 	}
 	in, out := "*[!-]"+Quote(a.Value), "''|*"+Quote(a.Closed) // "non-primary" is not "primary"
-	return "for i in $(seq 60); do s=$(" + ask + `) && case "$s" in ` + in + ") break;; " + out + ") " + again[0] + `;; esac; sleep 5; done; echo "$s"`
+	react := shell.Case(`"$s"`, shell.Branch{Pattern: in, Code: shell.Cmd("break")}, shell.Branch{Pattern: out, Code: again[0].code})
+	attempt := shell.Seq(shell.And(shell.Capture("s", ask), react), shell.Cmd("sleep 5"))
+	return shell.Seq(shell.Loop(shell.Cmd("for i in $(seq 60)"), attempt), shell.Cmd(`echo "$s"`))
+}
+
+// code words an action that is in no list.
+func (h *Host) code(a Action) shell.Code {
+	a.Host = h
+	return allOf(h.lines(a, &session{running: map[string]pods{}}))
 }
 
 func (h *Host) site() analyze.Site {
@@ -208,7 +220,7 @@ func (h *Host) site() analyze.Site {
 	}
 	return analyze.Site{
 		Node: h.Node, Kind: string(h.Kind), Data: path.Clean(cmp.Or(h.Live, h.Data)), Below: cmp.Or(h.Below, "."),
-		Volume: h.volume(), Users: h.users(), Serves: h.serves(), Probe: h.probe(),
+		Volume: h.volume(), Users: h.users(), Serves: h.serves().Line(), ServesCode: h.serves(), Probe: h.probe(),
 	}
 }
 

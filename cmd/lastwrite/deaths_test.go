@@ -22,9 +22,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
 	"github.com/lastwrite/lastwrite/repair"
 	"github.com/lastwrite/lastwrite/report"
+	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
 var deaths = flag.Bool("deaths", false, "let clusters of real hosts die, and bring them back by the printed steps")
@@ -358,13 +360,19 @@ func (h hosts) lastwrite(args ...any) {
 // writeNotes writes commands as repair does beside its copies.
 func (h hosts) writeNotes(dir string, commands []analyze.Command) {
 	var b strings.Builder
-	b.WriteString("\nCOMMANDS\n")
-	for i, c := range commands {
+	b.WriteString("\nSTEPS\n")
+	var groups [][]analyze.Command
+	for _, s := range phrase.Sequence(commands) {
+		groups = append(groups, recovery.Blocks(s.Commands)...)
+	}
+	for i, group := range groups {
+		c := group[0]
+		c.Run = recovery.Pasted(group...)
 		if h.garbd != "" && !slices.Contains(h.names(), strings.Split(c.Node, ", ")[0]) {
 			c.Node = h.garbd
 			c.Run = strings.Replace(c.Run, "systemctl start", "systemctl --quiet start", 1) // after the other, follow waits for a database
 		}
-		fmt.Fprintf(&b, "%d. on %s: %s\n", i+1, c.Node, c.Run)
+		fmt.Fprintf(&b, "\n# Step %d on %s\n%s\n", i+1, c.Node, c.Run)
 	}
 	require.NoError(h, os.MkdirAll(filepath.Join(h.dir, dir), 0o755))
 	require.NoError(h, os.WriteFile(filepath.Join(h.dir, dir, "restore-notes.txt"), []byte(b.String()), 0o644))
@@ -400,9 +408,9 @@ func (h hosts) awaitUnits(dir string) {
 	name := filepath.Join(h.dir, dir, "restore-notes.txt")
 	notes, err := os.ReadFile(name)
 	require.NoError(h, err)
-	commands, owner, _ := strings.Cut(string(notes), "\nOWNER")
-	wait := fmt.Sprintf("\n99. on %s: timeout 90 sh -c 'until systemctl is-active -q %s; do sleep 1; done'\n", strings.Join(h.names(), ", "), unit)
-	require.NoError(h, os.WriteFile(name, []byte(commands+wait+"\nOWNER"+owner), 0o644))
+	steps := regexp.MustCompile(`\n(INSTEAD|COMMANDS) `).Split(string(notes), 2)[0]
+	wait := fmt.Sprintf("\n# Step 99 on %s\ntimeout 90 sh -c 'until systemctl is-active -q %s; do sleep 1; done'\n", strings.Join(h.names(), ", "), unit)
+	require.NoError(h, os.WriteFile(name, []byte(steps+wait), 0o644))
 }
 
 // came reads what the program says of hosts that were brought back.

@@ -33,23 +33,25 @@ func (c Code) IsEmpty() bool { return c.line == "" }
 
 // Cmd is one command. Each part is a group of words that belong together, such as an option
 // and its value. In a long command each part has a line of its own.
-func Cmd(parts ...string) Code {
-	parts = slices.DeleteFunc(slices.Clone(parts), func(part string) bool { return part == "" })
-	line := strings.Join(parts, " ")
-	if len(line) <= Width {
-		return Code{line: line, block: line}
+func Cmd(parts ...string) Code { return Code{}.With(parts...) }
+
+// With appends parts to a command, as for Cmd.
+func (c Code) With(parts ...string) Code {
+	list := []Code{c}
+	for _, part := range parts {
+		list = append(list, Code{line: part, block: part})
 	}
-	return Code{line: line, block: strings.Join(parts, " \\\n  ")}
+	return parted(list)
 }
 
-// With appends parts to the last command, as for Cmd.
-func (c Code) With(parts ...string) Code {
-	if c.line == c.block {
-		return Cmd(append([]string{c.line}, parts...)...)
-	}
-	for _, part := range parts {
-		c.line += " " + part
-		c.block += " \\\n  " + part
+// Via passes a command to one that runs it, such as kubectl exec.
+func Via(prefix string, c Code) Code { return parted([]Code{Cmd(prefix), c}) }
+
+func parted(list []Code) Code {
+	list = present(list)
+	c := join(list, " ", " \\\n  ")
+	if len(c.line) <= Width {
+		c.block = c.line
 	}
 	return c
 }
@@ -72,7 +74,7 @@ func And(list ...Code) Code {
 // Or runs commands until one succeeds. Only the first may be a list without a Group around it.
 func Or(list ...Code) Code {
 	c := chain(list, " ||")
-	c.isLoose = true
+	c.isLoose = c.isLoose || len(present(list)) > 1
 	return c
 }
 

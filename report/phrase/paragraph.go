@@ -1,8 +1,11 @@
 package phrase
 
 import (
+	"slices"
+
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 // IsUndecided reports whether the commands of an answer are alternatives, and not a sequence.
@@ -22,14 +25,34 @@ func (s *Step) Paragraphs() (all []Paragraph) {
 			text, commands = Instruction(first.Task())+prose.If(first.Why != "", " %s", a.Text), commands[1:]
 		}
 		all = append(all, Paragraph{Text: text})
-		for _, c := range commands {
-			if task := c.Task(); task != "" {
+		for _, group := range recovery.Blocks(commands) {
+			if task := group[0].Task(); task != "" {
 				all = append(all, Paragraph{Text: Instruction(task)})
 			} else {
 				last := &all[len(all)-1]
-				last.Commands = append(last.Commands, c.Run)
+				last.Commands = append(last.Commands, recovery.Pasted(group...))
 			}
 		}
 	}
 	return all
+}
+
+// A Shortcut is a lastwrite command that replaces the steps of a plan.
+type Shortcut struct{ Text, Run string }
+
+// Shortcuts returns the alternatives to the steps by hand.
+func Shortcuts(p *analyze.Plan) (all []Shortcut) {
+	if p.Repair != "" {
+		all = append(all, Shortcut{"To write repaired copies, and leave the originals as they are:", p.Repair})
+	}
+	if p.Script != "" {
+		all = append(all, Shortcut{"Run the steps below by hand, or generate a script (with undo) that runs them:", p.Script})
+	}
+	return all
+}
+
+// BlockAdvice explains the guarded blocks among commands, "" if there is none.
+func BlockAdvice(commands []analyze.Command) string {
+	isGuarded := func(c analyze.Command) bool { return c.Block != nil && len(c.Block.Guards) > 0 }
+	return prose.If(slices.ContainsFunc(commands, isGuarded), "Paste each ( block ) whole. Its first tests stop it if the node has run since.")
 }

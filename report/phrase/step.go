@@ -7,6 +7,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 // A Step is what is done on some hosts before anything is done on others. Every
@@ -80,25 +81,42 @@ type Action struct {
 	Commands []analyze.Command
 }
 
-// Actions splits a step into its instructions. A reason is stated once per step.
+// Actions splits a step into its instructions. Commands that are pasted as one block share theirs. A reason is stated once per step.
 func (s *Step) Actions() []Action {
 	var out []Action
-	stated := map[string]bool{}
-	for i, c := range s.Commands {
-		isNewReason := c.Why != "" && !stated[c.Why]
-		if i == 0 || c.Does != s.Commands[i-1].Does || c.Does == "" && isNewReason {
-			out = append(out, Action{Text: sentence(c.Does)})
+	stated := map[string]bool{"": true}
+	last := ""
+	for i, group := range recovery.Blocks(s.Commands) {
+		heading := headingOf(group)
+		if i == 0 || heading != last || heading == "" && !stated[group[0].Why] {
+			out = append(out, Action{Text: sentence(heading)})
 		}
+		last = heading
 		a := &out[len(out)-1]
-		if isNewReason {
-			a.Text, stated[c.Why] = strings.TrimSpace(a.Text+" "+sentence(c.Why)), true
+		for _, c := range group {
+			if !stated[c.Why] {
+				a.Text = strings.TrimSpace(a.Text + " " + sentence(c.Why))
+				stated[c.Why] = true
+			}
 		}
-		a.Commands = append(a.Commands, c)
+		a.Commands = append(a.Commands, group...)
 	}
 	if len(out) > 0 && out[0].Text == "" {
 		out[0].Text = prose.Either(s.Commands[0].Task() != "", "Do this by hand.", "Run this.")
 	}
 	return out
+}
+
+// Heading says in a few words what the action does, "" if only its reason does.
+func (a Action) Heading() string { return headingOf(recovery.Blocks(a.Commands)[0]) }
+
+// headingOf names what one block does. It counts several renames, whose files the block lists.
+func headingOf(group []analyze.Command) string {
+	isRename := func(c analyze.Command) bool { return c.Block != nil && len(c.Block.SetsAside) > 0 }
+	renames := len(lists.Where(group, isRename))
+	return strings.Join(lists.Distinct(group, func(c analyze.Command) string {
+		return prose.Either(renames > 1 && isRename(c), "rename "+prose.Count(renames, "file"), c.Does)
+	}), ", then ")
 }
 
 // summary joins the instructions of a step, for outputs that list them before all commands.

@@ -5,6 +5,7 @@ package script
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"encoding/base64"
 	"fmt"
@@ -292,7 +293,7 @@ func (r *Recovery) steps(b *bytes.Buffer, sites []analyze.Site) {
 // overview returns the heading of a step. If the step has several named actions, the heading
 // only lists them, and isItemized is true: each is then explained in front of its commands.
 func overview(s *phrase.Step, actions []phrase.Action) (heading string, isItemized bool) {
-	names := lists.Map(actions, func(a phrase.Action) string { return a.Commands[0].Does })
+	names := lists.Map(actions, phrase.Action.Heading)
 	if len(names) < 2 || slices.Contains(names, "") {
 		return s.What, false
 	}
@@ -307,11 +308,12 @@ func writeCommands(b *bytes.Buffer, commands []analyze.Command, check bool) {
 		if c.Work.IsHarmless {
 			b.WriteString("unasked\n")
 		}
+		code := cmp.Or(c.Work.Script, c.Run)
 		end := "END"
-		for slices.Contains(strings.Split(c.Run, "\n"), end) {
+		for slices.Contains(strings.Split(code, "\n"), end) {
 			end += "_"
 		}
-		fmt.Fprintf(b, "run %s <<'%s'\n%s\n%s\n", how(&c, check), end, c.Run, end)
+		fmt.Fprintf(b, "run %s <<'%s'\n%s\n%s\n", how(&c, check), end, code, end)
 	}
 }
 

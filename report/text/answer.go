@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/escape"
 	"github.com/lastwrite/lastwrite/report/phrase"
@@ -51,8 +52,8 @@ func (p *page) steps(list []phrase.Step) {
 			case a.Text != "":
 				p.para(stepCells, plain, a.Text)
 			}
-			for _, c := range a.Commands {
-				p.command(&c)
+			for _, group := range recovery.Blocks(a.Commands) {
+				p.command(group...)
 			}
 		}
 	}
@@ -78,12 +79,12 @@ func (p *page) heading(s *phrase.Step, what string) {
 }
 
 // command writes what to type, or what a person has to do, as a sentence.
-func (p *page) command(c *analyze.Command) {
-	if task := c.Task(); task != "" {
+func (p *page) command(group ...analyze.Command) {
+	if task := group[0].Task(); task != "" {
 		p.para(stepCells, bold, phrase.Instruction(task))
 		return
 	}
-	p.shell(c.Run)
+	p.shell(recovery.Pasted(group...))
 }
 
 // shell writes a command as it is typed.
@@ -103,10 +104,18 @@ func (p *page) way(c *analyze.Cluster) {
 	}
 	p.save(a)
 	steps := phrase.Sequence(list)
-	if len(c.Plans) > 0 && c.Plans[0].Script != "" && len(steps) > 1 {
+	if len(c.Plans) > 0 {
+		for _, shortcut := range phrase.Shortcuts(&c.Plans[0]) {
+			if shortcut.Run != c.Plans[0].Script || len(steps) > 1 {
+				p.blank()
+				p.para(0, bold, shortcut.Text)
+				p.shell(shortcut.Run)
+			}
+		}
+	}
+	if advice := phrase.BlockAdvice(list); advice != "" {
 		p.blank()
-		p.para(0, bold, "Run the steps below by hand, or generate a script (with undo) that runs them:")
-		p.shell(c.Plans[0].Script)
+		p.para(0, plain, advice)
 	}
 	for _, note := range analyze.Notes(list) {
 		p.blank()
@@ -131,7 +140,7 @@ func (p *page) offers(list []analyze.Command, several bool) {
 		if last = c; len(head) > 0 {
 			p.para(0, bold, prose.Sentence(strings.Join(head, ", "))+":")
 		}
-		p.command(&c)
+		p.command(c)
 	}
 }
 

@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"fmt"
-	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
@@ -15,11 +13,14 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/repaired"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/repair"
+	"github.com/lastwrite/lastwrite/report/escape"
 	"github.com/lastwrite/lastwrite/report/phrase"
+	"github.com/lastwrite/lastwrite/report/text"
 )
 
 // writeNotes adds the notes, the plan and a manifest to a repaired directory.
@@ -64,26 +65,29 @@ func notesText(f *repair.File, a *analysis, out string) []byte {
 		}
 		line("")
 	}
-	copies := "(first copy each host's directory to " + filepath.Join(out, "NODE") + " on that host: rsync -aS, or scp -rp)"
-	if !filepath.IsAbs(out) {
-		copies = "(first copy each host's directory to " + filepath.Join(out, "NODE") +
-			" on that host, relative to your working directory: rsync -aS, or scp -rp)"
-	}
-	line("COMMANDS, in this order: the steps that analyze prints")
+	copies := "(first copy each host's directory to " + written("OUT/NODE", out) + " on that host" +
+		prose.If(!path.IsAbs(written("OUT/", out)), ", relative to your working directory") + ": rsync -aS, or scp -rp)"
+	line("STEPS, in this order. Paste each block whole.")
 	if f.Plan.Placement == nil && len(f.Plan.Steps) > 0 {
 		line("  %s", copies)
 	}
+	noteBlocks(line, "Check", f.Prechecks, out)
+	noteBlocks(line, "Step", f.Plan.Commands, out)
+	if f.Plan.Placement != nil {
+		line("")
+		line("INSTEAD of those steps, you can replace the directories on the hosts with these copies")
+		line("  %s", copies)
+		noteBlocks(line, "Step", f.Plan.Placement, out)
+	}
+	line("")
+	line("COMMANDS of the steps, each on one line, for programs")
 	noteSteps(line, f.Plan.Commands, out)
 	if len(f.Plan.Steps) == 0 {
 		return b.Bytes() // no directories to care for
 	}
 	line("")
-	line("OWNER AND MODE as seen in the input; set them on the copies")
-	for _, d := range nodeDirs(f) {
-		for _, text := range ownership(a, d) {
-			line("  %s", text)
-		}
-	}
+	line("OWNER AND MODE are set by the steps. If you install a copy in another way, give it to")
+	line("  the server's user, with mode 0700 for directories and 0600 for files.")
 	line("")
 	line("KEYS AND OPTION FILES are never copied. Restore these from the original host:")
 	keys := keysOf(a, nodeDirs(f))
@@ -95,11 +99,32 @@ func notesText(f *repair.File, a *analysis, out string) []byte {
 	}
 	if f.Plan.Placement != nil {
 		line("")
-		line("ALTERNATIVE: replace the directories on the hosts with these copies")
-		line("  %s", copies)
+		line("ALTERNATIVE: replace the directories on the hosts with these copies, each command on one line")
 		noteSteps(line, f.Plan.Placement, out)
 	}
 	return b.Bytes()
+}
+
+// noteBlocks writes steps as reports do, with their instructions as comments.
+func noteBlocks(line func(string, ...any), label string, commands []analyze.Command, out string) {
+	const width = 98
+	for _, s := range phrase.Sequence(commands) {
+		line("")
+		line("# %s %d on %s", label, s.Number, s.Where)
+		for _, paragraph := range s.Paragraphs() {
+			for _, row := range text.Wrap(escape.Text(paragraph.Text), width) {
+				line("# %s", row)
+			}
+			for i, block := range paragraph.Commands {
+				if i > 0 {
+					line("# Then:")
+				}
+				for row := range strings.SplitSeq(written(block, out), "\n") {
+					line("%s", row)
+				}
+			}
+		}
+	}
 }
 
 // noteSteps lists commands under the steps that they belong to.
@@ -143,27 +168,6 @@ func (a *analysis) files(node string) (n *analyze.Node, list []source.ManifestFi
 		}
 	}
 	return n, list
-}
-
-// ownership describes who owned a node's directory and files.
-func ownership(a *analysis, node string) []string {
-	n, files := a.files(node)
-	if n == nil {
-		return nil
-	}
-	var out []string
-	add := func(name, label string) {
-		if info, err := fs.Stat(a.inputs[n.Input].FS(), name); err == nil {
-			out = append(out, fmt.Sprintf("%s/%s  mode %04o%s", node, label, info.Mode().Perm(), ownerOf(info)))
-		}
-	}
-	add(n.Dir, "")
-	for _, f := range files {
-		if slices.Contains([]string{"metadata1", "info.yaml", "local.db", "grastate.dat", "ibdata1"}, path.Base(f.Path)) {
-			add(f.Path, strings.TrimPrefix(f.Path, n.Dir+"/"))
-		}
-	}
-	return out
 }
 
 // keysOf lists the keys and passwords that lie beside the databases, by name

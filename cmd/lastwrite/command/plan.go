@@ -57,12 +57,17 @@ Next: review the file, then execute it with repair, or run the script.`,
 			return runPlan(cmd.Context(), env, args, o)
 		},
 	}
-	o.inputOptions.addFlags(cmd.Flags())
-	o.inputOptions.addMemberFlags(cmd.Flags())
+	o.addPlanFlags(cmd)
 	cmd.Flags().StringVarP(&o.Output, "output", "o", "", "write the plan to this new `FILE`")
-	cmd.Flags().StringVar(&o.Choose, "choose", "", "continue from this `NODE`, even if the report does not offer it")
 	cmd.Flags().StringArrayVar(&o.SSH, "ssh", nil, "in a script, reach `NODE=TARGET` with ssh")
 	return cmd
+}
+
+// addPlanFlags adds the flags of the commands that choose a plan.
+func (o *inputOptions) addPlanFlags(cmd *cobra.Command) {
+	o.addFlags(cmd.Flags())
+	o.addMemberFlags(cmd.Flags())
+	cmd.Flags().StringVar(&o.Choose, "choose", "", "continue from this `NODE`, even if the report does not offer it")
 }
 
 func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error {
@@ -100,13 +105,7 @@ func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error 
 	if err := writeNewMode(o.Output, b.Bytes(), mode); err != nil {
 		return err
 	}
-	if first := &c.Plans[0]; first.ID != p.ID && o.Choose == "" {
-		printFolded(env, "", escape.Text(fmt.Sprintf("The recommended plan is %s, but repair cannot write its result. This file has the plan %s instead.",
-			first.ID, p.ID)))
-		if first.See != "" {
-			fmt.Fprintf(env.Stdout, "To see the recommended steps:\n  %s\n\n", escape.Text(first.See))
-		}
-	}
+	printSubstitute(env, c, p, o.Choose)
 	printPlan(env, p, o.Output, a.repairs(p, args, o.Output, "NEW"))
 	if p.EmbedsDatabase {
 		printFolded(env, "", escape.Text(o.Output)+" contains the entire database, including any secrets. Do not attach it to tickets.")
@@ -183,12 +182,7 @@ func (a *analysis) identify(node, file string) (repair.Digest, error) {
 func printPlan(env Env, p *analyze.Plan, file string, repairs []analyze.Command) {
 	w := env.Stdout
 	printFolded(env, "", escape.Text(p.Title))
-	for _, l := range p.StatedLosses() {
-		printFolded(env, "  loses  ", escape.Text(lossText(l)))
-	}
-	for _, t := range p.Warnings {
-		printFolded(env, "  note   ", escape.Text(t))
-	}
+	printCosts(env, p)
 	if len(p.Steps) == 0 {
 		fmt.Fprintf(w, "\nwritten to %s; it creates no directories. To see the steps for the hosts:\n  %s\n", escape.Text(file), escape.Text(p.See))
 		return
@@ -208,4 +202,25 @@ func lossText(l analyze.Loss) string {
 		return text
 	}
 	return l.Node + ": " + text
+}
+
+// printCosts lists the losses and warnings of a plan.
+func printCosts(env Env, p *analyze.Plan) {
+	for _, l := range p.StatedLosses() {
+		printFolded(env, "  loses  ", escape.Text(lossText(l)))
+	}
+	for _, t := range p.Warnings {
+		printFolded(env, "  note   ", escape.Text(t))
+	}
+}
+
+// printSubstitute says so if a plan is neither the recommended one nor that of a chosen node.
+func printSubstitute(env Env, c *analyze.Cluster, p *analyze.Plan, chosen string) {
+	if first := &c.Plans[0]; first.ID != p.ID && chosen == "" {
+		printFolded(env, "", escape.Text(fmt.Sprintf("The recommended plan is %s, but repair cannot write its result. This is the plan %s instead.",
+			first.ID, p.ID)))
+		if first.See != "" {
+			fmt.Fprintf(env.Stdout, "To see the recommended steps:\n  %s\n\n", escape.Text(first.See))
+		}
+	}
 }

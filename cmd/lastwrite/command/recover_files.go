@@ -14,11 +14,13 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/dustin/go-humanize"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/repair"
 )
 
@@ -57,7 +59,7 @@ func (a *analysis) repaired(ctx context.Context, env Env, c *analyze.Cluster, p 
 	defer os.RemoveAll(temp)
 	out := filepath.Join(temp, "OUT")
 	err = repair.Execute(ctx, f, in, out, func(int64) {}, func(dir string) error {
-		_, err := keepsPromise(ctx, env, dir, f, &repairOptions{inputOptions: o.inputOptions})
+		_, err := keepsPromise(ctx, env, dir, f, &o.inputOptions)
 		return err
 	})
 	if err != nil {
@@ -132,14 +134,19 @@ func pack(from fs.FS, paths []string) ([]byte, error) {
 	return b.Bytes(), err
 }
 
+// packedTime is the time of all packed files. Neither it nor their modes come from this machine, so a plan always gives the same script.
+var packedTime = time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)
+
 func packOne(w *tar.Writer, from fs.FS, name string, e fs.DirEntry) error {
 	info, err := e.Info()
 	if err != nil {
 		return err
 	}
-	h := &tar.Header{Name: name, Mode: int64(info.Mode().Perm()), ModTime: info.ModTime(), Typeflag: tar.TypeDir}
+	h := &tar.Header{Name: name, Mode: recovery.DirectoryMode, ModTime: packedTime, Typeflag: tar.TypeDir}
 	if info.Mode().IsRegular() {
-		h.Typeflag, h.Size = tar.TypeReg, info.Size()
+		h.Typeflag = tar.TypeReg
+		h.Size = info.Size()
+		h.Mode = 0o600
 	}
 	if err := w.WriteHeader(h); err != nil || h.Typeflag == tar.TypeDir {
 		return err

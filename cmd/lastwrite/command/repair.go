@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/repaired"
 	"github.com/lastwrite/lastwrite/repair"
 	"github.com/lastwrite/lastwrite/report/escape"
@@ -27,15 +28,18 @@ type repairOptions struct {
 func newRepair(env Env) *cobra.Command {
 	o := &repairOptions{}
 	cmd := &cobra.Command{
-		Use:   "repair PLAN.json [NAME=]PATH... --out DIR",
-		Short: "Execute a plan on copies, and analyze the result",
-		Long: `repair executes a plan on the inputs that it was created from, and writes one
-repaired directory per node into a new directory. The inputs are never changed.
+		Use:   "repair [PLAN.json] [NAME=]PATH... --out DIR",
+		Short: "Write repaired copies of the data directories",
+		Long: `repair makes the recommended plan, says what it loses, and writes one repaired
+directory per node into a new directory. The inputs are never changed. After a
+split brain it asks for --plan or --choose. With a file from lastwrite plan, it
+executes that plan on the inputs that it was created from.
+
 The result is analyzed like any other input; if it does not match the plan,
 nothing is kept and the command fails.
 
-DIR also gets restore-notes.txt (owners, modes, keys to restore, and the
-commands in order), MANIFEST.txt (hashdeep) and plan.json.
+DIR also gets restore-notes.txt (the steps for the hosts, and the keys to
+restore), MANIFEST.txt (hashdeep) and plan.json.
 
 With --node, only that node's directory is written, typically on its own host.
 Pass the nodes that its files come from, which for most plans is only that node.
@@ -44,25 +48,62 @@ kernel otherwise.
 
 Next: follow restore-notes.txt. On the hosts, verify --manifest checks that all
 files have arrived.`,
-		Example: `  lastwrite repair PLAN.json n1 n2 n3 --out repaired
+		Example: `  lastwrite repair n1 n2 n3 --out repaired
+  lastwrite repair PLAN.json n1 n2 n3 --out repaired
   lastwrite repair PLAN.json --node n2 /var/lib/mysql --out /var/lib/mysql.new
   lastwrite verify repaired --manifest repaired/MANIFEST.txt`,
-		Args: atLeast(2, "a plan file or a path"),
+		Args: atLeast(1, "a path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if o.Out == "" {
 				return usage("--out DIR is missing\nusage: %s", cmd.UseLine())
 			}
-			return runRepair(cmd.Context(), env, args[0], args[1:], o)
+			if !isPlanFile(args[0]) {
+				return repairRecommended(cmd.Context(), env, args, o)
+			}
+			if len(args) == 1 {
+				return usage("a path is missing after the plan file\nusage: %s", cmd.UseLine())
+			}
+			if flag := lists.First(planningFlags, cmd.Flags().Changed); flag != "" {
+				return usage("--%s cannot change the plan in %s: omit one of them", flag, args[0])
+			}
+			return repairByFile(cmd.Context(), env, args[0], args[1:], o)
 		},
 	}
-	o.inputOptions.addFlags(cmd.Flags())
-	unlisted(cmd, "lost", "host")
+	o.addPlanFlags(cmd)
 	cmd.Flags().StringVar(&o.Out, "out", "", "write the directories below this new `DIR`")
 	cmd.Flags().StringVar(&o.Node, "node", "", "write only the directory of the node with this `NAME`")
 	return cmd
 }
 
-func runRepair(ctx context.Context, env Env, planFile string, args []string, o *repairOptions) error {
+// planningFlags make or choose a plan.
+var planningFlags = []string{"plan", "choose", "cluster", "namespace", "id", "address", "database", "until"}
+
+// isPlanFile reports whether the first argument is meant as a plan, even a missing or damaged one.
+func isPlanFile(name string) bool {
+	if strings.EqualFold(filepath.Ext(name), ".json") && !strings.HasSuffix(name, "manticore.json") {
+		return true
+	}
+	file, err := openRegular(name)
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+	return repair.IsPlan(file)
+}
+
+// part returns the part of a plan that --node asks for.
+func (o *repairOptions) part(f *repair.File) (*repair.File, error) {
+	if o.Node == "" {
+		return f, nil
+	}
+	part := f.Only(o.Node)
+	if len(part.Plan.Steps) == 0 {
+		return nil, usage("--node %s: the plan has no directory for it, only for %s", o.Node, oneOf(nodeDirs(f)))
+	}
+	return part, nil
+}
+
+func repairByFile(ctx context.Context, env Env, planFile string, args []string, o *repairOptions) error {
 	f, err := readPlan(planFile)
 	if err != nil {
 		return err
@@ -71,15 +112,13 @@ func runRepair(ctx context.Context, env Env, planFile string, args []string, o *
 		return err
 	}
 	paths := arguments(args)
-	if o.Node != "" {
-		all := nodeDirs(f)
-		if f = f.Only(o.Node); len(f.Plan.Steps) == 0 {
-			return usage("--node %s: the plan has no directory for it, only for %s", o.Node, oneOf(all))
-		}
-		if from := f.Sources(); len(paths) == 1 && paths[0].name == "" && len(from) == 1 {
-			paths[0].name = from[0] // on its host a directory is not called after the node
-		}
+	if f, err = o.part(f); err != nil {
+		return err
 	}
+	if from := f.Sources(); o.Node != "" && len(paths) == 1 && paths[0].name == "" && len(from) == 1 {
+		paths[0].name = from[0] // on its host a directory is not called after the node
+	}
+	o.printsSteps = false // they are in the file
 	a, err := analyse(ctx, env, paths, &o.inputOptions)
 	if err != nil {
 		return err
@@ -91,6 +130,11 @@ func runRepair(ctx context.Context, env Env, planFile string, args []string, o *
 	if err := a.sameInputs(f); err != nil {
 		return err
 	}
+	return a.writeCopies(ctx, env, f, o, escape.Text(f.Plan.Title)+"\n")
+}
+
+// writeCopies executes a plan into --out. heading precedes the report of its success.
+func (a *analysis) writeCopies(ctx context.Context, env Env, f *repair.File, o *repairOptions, heading string) error {
 	in, err := a.nodeFiles()
 	if err != nil {
 		return err
@@ -107,7 +151,7 @@ func runRepair(ctx context.Context, env Env, planFile string, args []string, o *
 		if err := writeNotes(ctx, dir, o.Out, f, a); err != nil {
 			return err
 		}
-		unforeseen, err = keepsPromise(ctx, env, dir, f, o)
+		unforeseen, err = keepsPromise(ctx, env, dir, f, &o.inputOptions)
 		return err
 	})
 	p.Done()
@@ -126,7 +170,7 @@ func runRepair(ctx context.Context, env Env, planFile string, args []string, o *
 	if len(f.Plan.Steps) == 0 {
 		written = fmt.Sprintf("written to %s: only notes, because this plan creates no directories", escape.Text(o.Out))
 	}
-	fmt.Fprintf(env.Stdout, "%s\n%s\nnext: read %s\n", escape.Text(f.Plan.Title), written, escape.Text(filepath.Join(o.Out, repaired.NotesName)))
+	fmt.Fprintf(env.Stdout, "%s%s\nnext: read %s\n", heading, written, escape.Text(filepath.Join(o.Out, repaired.NotesName)))
 	for _, in := range a.document.Inputs {
 		if !in.Unchanged {
 			return &exit{ExitIncomplete, fmt.Errorf("%s changed while it was read: %s\ntake a copy that nothing writes to, and start again with "+
@@ -192,6 +236,9 @@ func (a *analysis) nodeFiles() (repair.Inputs, error) {
 	in := repair.Inputs{}
 	for _, c := range slices.Concat(a.others, a.result.Clusters) {
 		for _, n := range c.Nodes {
+			if n.Dir == "" { // known from a text
+				continue
+			}
 			dir, err := fs.Sub(a.inputs[n.Input].FS(), n.Dir)
 			if err != nil {
 				return nil, err
@@ -204,7 +251,7 @@ func (a *analysis) nodeFiles() (repair.Inputs, error) {
 
 // keepsPromise analyses what was written and compares it with the plan. It returns
 // what keeps a server from starting that an early plan could not know.
-func keepsPromise(ctx context.Context, env Env, dir string, f *repair.File, o *repairOptions) (unforeseen []string, err error) {
+func keepsPromise(ctx context.Context, env Env, dir string, f *repair.File, o *inputOptions) (unforeseen []string, err error) {
 	var args []argument
 	for _, p := range f.Plan.Promise {
 		if a := (argument{p.Node, filepath.Join(dir, filepath.FromSlash(p.Node))}); !slices.Contains(args, a) {

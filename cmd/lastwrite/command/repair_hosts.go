@@ -55,8 +55,12 @@ func (a *analysis) onHosts(p *analyze.Plan) bool {
 // repairOnHosts puts the command lines of repairs into an answer that was made
 // from bundles, where repair has nothing to work on here.
 func (a *analysis) repairOnHosts(c *analyze.Cluster) {
-	for i := range c.Plans { // its script would need the files
-		if p := &c.Plans[i]; recovery.TakesCopies(p) && a.bundledWithoutData(a.scriptSteps(p)) != nil {
+	for i := range c.Plans { // its script and its copies would need the files
+		p := &c.Plans[i]
+		if a.bundledWithoutData(p.Steps) != nil || slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Observed.Running }) {
+			p.Repair = ""
+		}
+		if recovery.TakesCopies(p) && a.bundledWithoutData(a.scriptSteps(p)) != nil {
 			p.Script = ""
 		}
 	}
@@ -74,5 +78,5 @@ func (a *analysis) repairOnHosts(c *analyze.Cluster) {
 		commands = slices.Insert(commands, 0, recovery.SendPlan())
 		rest++ // OUT is made where it is needed
 	}
-	c.Answer.Now = slices.Concat(now[:i:i], commands, now[rest:])
+	c.Answer.Now = slices.Concat(now[:i:i], []analyze.Command{recovery.WritePlan(&c.Plans[0])}, commands, now[rest:])
 }

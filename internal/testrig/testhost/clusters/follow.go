@@ -26,7 +26,9 @@ const (
 
 var (
 	numberedCommand    = regexp.MustCompile(`^\s*\d+\. (?:on (?P<nodes>[^:]+): )?(?P<command>.+)`)
-	functionDefinition = regexp.MustCompile(`^\w+\(\) \{`)
+	functionDefinition = regexp.MustCompile(`^\w+\(\) [{(]`)
+	stepHeading        = regexp.MustCompile(`^# Step \d+ on (?:this machine|([^(\n]+))`)
+	comment            = regexp.MustCompile(`(?m)^#.*$`)
 )
 
 // A step is a printed command with the nodes on which it runs.
@@ -35,8 +37,31 @@ type step struct {
 	command string
 }
 
-// parseSteps returns the COMMANDS section of restore-notes.txt.
+// parseBlocks returns the STEPS section of restore-notes.txt, without the checks for a cluster that is up.
+func parseBlocks(section string) (steps []step) {
+	for _, paragraph := range strings.Split(section, "\n\n")[1:] {
+		if !strings.HasPrefix(paragraph, "#") {
+			break
+		}
+		m := stepHeading.FindStringSubmatch(paragraph)
+		for _, block := range comment.Split(paragraph, -1) {
+			if block = strings.TrimSpace(block); block != "" && m != nil {
+				steps = append(steps, step{nodeList(m[1]), block})
+			}
+		}
+	}
+	return steps
+}
+
+func nodeList(text string) []string {
+	return strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ' ' })
+}
+
+// parseSteps returns the blocks of restore-notes.txt, or the single lines of notes that have none.
 func parseSteps(notes string) (steps []step) {
+	if _, section, ok := strings.Cut(notes, "\nSTEPS"); ok {
+		return parseBlocks(section)
+	}
 	isInSection := false
 	for line := range strings.SplitSeq(notes, "\n") {
 		switch m := numberedCommand.FindStringSubmatch(line); {
@@ -45,7 +70,7 @@ func parseSteps(notes string) (steps []step) {
 		case strings.HasPrefix(line, "OWNER"):
 			isInSection = false
 		case isInSection && m != nil:
-			steps = append(steps, step{strings.FieldsFunc(m[1], func(r rune) bool { return r == ',' || r == ' ' }), m[2]})
+			steps = append(steps, step{nodeList(m[1]), m[2]})
 		}
 	}
 	return steps

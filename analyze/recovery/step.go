@@ -1,0 +1,203 @@
+package recovery
+
+import (
+	"cmp"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/shell"
+)
+
+// A command is what an environment makes of an action.
+type command struct {
+	code  shell.Code     // stands alone, for JSON and the script
+	block *analyze.Block // the same for people; nil if that is the layout of code
+}
+
+// only returns code as the only command of an action.
+func only(code shell.Code) []command { return []command{{code: code}} }
+
+// simple is only for a command that needs no layout.
+func simple(line string) []command { return only(shell.Cmd(line)) }
+
+// allOf runs commands until one fails.
+func allOf(commands []command) shell.Code {
+	return shell.And(lists.Map(commands, func(c command) shell.Code { return c.code })...)
+}
+
+// withCode returns c with code as its command line.
+func withCode(c analyze.Command, code shell.Code) analyze.Command {
+	c.Run, c.Block = code.Line(), nil
+	if code.Block() != c.Run {
+		c.Block = &analyze.Block{Actions: []string{code.Block()}}
+	}
+	return c
+}
+
+// A step is an action in the shell: its place, guards, actions and checks.
+type step struct {
+	Action
+	isPasted bool   // a person runs it, and no script that knows what is done already
+	dir      string // paths below it are relative; "" for none
+
+	variables, guards, actions, checks []shell.Code
+	backups, setsAside                 []string
+}
+
+const analyzeAgain = "analyze again"
+
+// worded makes both forms of an action. do adds what the action does.
+func worded(a Action, do func(*step)) command {
+	alone := &step{Action: a, dir: a.Dir}
+	pasted := &step{Action: a, dir: cmp.Or(a.Dir, a.workingDirectory()), isPasted: true}
+	for _, s := range []*step{alone, pasted} {
+		s.guards = lists.Map(a.Guards, s.test)
+		do(s)
+		if s.checks == nil {
+			s.checks = lists.Map(a.results(), s.test)
+		}
+	}
+	c := command{code: alone.code()}
+	if !strings.Contains(c.code.Line(), "\n") { // see shell.Code.Block
+		c.block = pasted.block()
+	}
+	return c
+}
+
+// behindGuards returns code that runs in the action's directory, between its guards and results.
+func behindGuards(a Action, code shell.Code) command {
+	if len(a.Guards)+len(a.Results) == 0 && a.Dir+a.Failure == "" || strings.HasPrefix(code.Line(), analyze.Task("")) {
+		return command{code: code}
+	}
+	return worded(a, func(s *step) { s.do(code) })
+}
+
+// ownCode returns the commands of a Run.
+func (a Action) ownCode() shell.Code {
+	switch {
+	case !a.Code.IsEmpty():
+		return a.Code
+	case strings.Contains(a.Text, " || "), strings.Contains(a.Text, ";"): // a failed guard must skip all of it
+		return shell.Seq(shell.Cmd(a.Text))
+	}
+	return shell.Cmd(a.Text)
+}
+
+// workingDirectory returns the directory that has the files and the guards of an action, "" if it is not about single files.
+func (a Action) workingDirectory() string {
+	onFile := []Op{SetAside, Place, CutLine, Keep, Rename, Edit, EditList, Cut, Write, Configure}
+	if !slices.Contains(onFile, a.Op) || a.Recursive || a.isReplaced || path.Clean(a.Path) == path.Clean(a.Host.Data) {
+		return ""
+	}
+	if a.Op == Place && !a.Host.seesFiles() { // it creates the directory
+		return ""
+	}
+	files := a.changedFiles()
+	for _, g := range slices.Concat(a.Guards, a.Results) {
+		files = append(files, path.Clean(cmp.Or(g.file, a.Path)))
+	}
+	if a.List != "" {
+		files = append(files, path.Join(a.Host.Data, path.Base(a.List)))
+	}
+	for dir := path.Dir(path.Clean(a.Path)); dir != "/" && dir != "."; dir = path.Dir(dir) {
+		if !slices.ContainsFunc(files, func(file string) bool { return !strings.HasPrefix(file, dir+"/") }) {
+			return dir
+		}
+	}
+	return ""
+}
+
+// at returns the word of the shell for a path.
+func (s *step) at(p string) string {
+	p = path.Clean(p)
+	below, isBelow := strings.CutPrefix(p, path.Clean(s.dir)+"/")
+	switch {
+	case s.dir != "" && p == path.Clean(s.dir):
+		return "."
+	case s.dir == "" || !isBelow:
+		return Quote(p)
+	case strings.HasPrefix(below, "-"):
+		return Quote("./" + below)
+	}
+	return Quote(below)
+}
+
+// repaired returns the word of the shell for From.
+func (s *step) repaired() string {
+	if s.dir == "" {
+		return Quote(path.Join("OUT", s.From))
+	}
+	s.set("out", shell.Cmd("realpath OUT/"))
+	return `"$out"/` + Quote(path.Clean(s.From))
+}
+
+// set assigns the output of a command to a variable, before all else.
+func (s *step) set(variable string, value shell.Code) {
+	if assignment := shell.Capture(variable, value); !slices.Contains(s.variables, assignment) {
+		s.variables = append(s.variables, assignment)
+	}
+}
+
+func (s *step) do(actions ...shell.Code) {
+	s.actions = append(s.actions, slices.DeleteFunc(actions, shell.Code.IsEmpty)...)
+}
+
+func (s *step) test(g Guard) shell.Code {
+	return shell.Cmd(strings.TrimSpace(g.before), s.at(cmp.Or(g.file, s.Path))+g.after)
+}
+
+func (s *step) failure() string {
+	return cmp.Or(s.Failure, prose.If(len(s.guards)+len(s.checks) > 0, analyzeAgain))
+}
+
+// code returns the step as a command that stands alone.
+func (s *step) code() shell.Code {
+	cd := shell.Cmd(prose.If(s.dir != "", "cd %s", Quote(s.dir)))
+	code := shell.And(slices.Concat(
+		s.variables, []shell.Code{cd}, s.guards, lists.Map(s.backups, backedUp), lists.Map(s.setsAside, setAside), s.actions, s.checks)...)
+	if s.dir != "" || !s.Code.IsEmpty() {
+		code = shell.Subshell(code)
+	}
+	return orStop(code, s.failure())
+}
+
+// block returns the step as data.
+func (s *step) block() *analyze.Block {
+	text := func(c shell.Code) string { return c.Operand().Block() }
+	pending := text(s.pending())
+	return &analyze.Block{
+		Variables: lists.Map(s.variables, text), Directory: prose.If(s.dir != "", "%s", Quote(s.dir)),
+		Guards: lists.Map(s.guards, text), Pending: pending,
+		Backups: s.backups, SetsAside: s.setsAside, Actions: lists.Map(s.actions, text), Checks: lists.Map(s.checks, text),
+		Failure: s.failure(), Merges: s.Op != Run && s.changes(),
+	}
+}
+
+// dated ends the name of an original. With the time in it, a later recovery does not replace that file.
+const dated = Aside + "-$(date +%s)"
+
+func backedUp(file string) shell.Code { return shell.Cmd("cp -p "+file, file+dated) }
+
+func setAside(file string) shell.Code { return shell.Cmd("mv -T "+file, file+dated) }
+
+// orStop prints a message, if there is one, when code fails: tests print nothing themselves.
+func orStop(code shell.Code, message string) shell.Code {
+	if message == "" {
+		return code
+	}
+	return shell.Or(code, shell.Group(fail("STOP: "+message)))
+}
+
+// fail prints a message, and fails. A long message is one word of echo for each sentence.
+func fail(message string) shell.Code {
+	echo := shell.Cmd(Line("echo %s", message))
+	if len(echo.Line()) > shell.Width {
+		sentences := lists.Map(strings.SplitAfter(message, ". "), func(s string) string { return Quote(strings.TrimSpace(s)) })
+		echo = shell.Cmd("echo " + sentences[0]).With(sentences[1:]...)
+	}
+	return shell.Seq(echo, shell.Cmd("false"))
+}

@@ -1,5 +1,0 @@
-package command
-
-import "io/fs"
-
-func ownerOf(fs.FileInfo) string { return "" }

@@ -1,0 +1,78 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/repair"
+	"github.com/lastwrite/lastwrite/report/escape"
+	"github.com/lastwrite/lastwrite/report/phrase"
+)
+
+// repairRecommended is repair without a plan file.
+func repairRecommended(ctx context.Context, env Env, args []string, o *repairOptions) error {
+	if err := checkOutput(o.Out, args); err != nil {
+		return err
+	}
+	a, err := analyse(ctx, env, arguments(args), &o.inputOptions)
+	if err != nil {
+		return err
+	}
+	defer a.close()
+	if nodes := a.nodes(); len(nodes) > 0 && !slices.ContainsFunc(nodes, func(n *analyze.Node) bool { return n.Dir != "" }) {
+		return &exit{ExitIncomplete, fmt.Errorf("no copies were written: repair needs whole data directories, and the input has only "+
+			"state files, listings or logs\nfor what they show, and the edits on the hosts: lastwrite analyze %s", a.commandLine())}
+	}
+	c, p, err := (&planOptions{inputOptions: o.inputOptions}).pick(a)
+	if err != nil {
+		return err
+	}
+	if err := o.refuseToDecide(a, c, p); err != nil {
+		return err
+	}
+	if len(p.Steps) == 0 {
+		return &exit{ExitFindings, fmt.Errorf("no copies were written: this plan has only steps for the hosts. %s\nto see them: %s",
+			p.Title, cmp.Or(p.See, "lastwrite analyze "+a.commandLine()))}
+	}
+	if err := a.openFiles(ctx, env, "repair", p.Steps); err != nil {
+		return err
+	}
+	f, err := repair.New("lastwrite "+Version(), *c, *p, a.identify)
+	if err != nil {
+		return &exit{ExitIncomplete, err}
+	}
+	if f, err = o.part(f); err != nil {
+		return err
+	}
+	printSubstitute(env, c, p, o.Choose)
+	printFolded(env, "", escape.Text(p.Title))
+	printFolded(env, "", escape.Text(phrase.Losses(&analyze.Answer{Loses: recovery.LossesOf(c, p)})))
+	printCosts(env, p)
+	for _, run := range p.Save {
+		fmt.Fprintf(env.Stdout, "  save   %s\n", escape.Text(run))
+	}
+	return a.writeCopies(ctx, env, f, o, "\n")
+}
+
+// refuseToDecide fails where only a person may choose the plan: without a plan file, nobody has reviewed it.
+func (o *repairOptions) refuseToDecide(a *analysis, c *analyze.Cluster, p *analyze.Plan) error {
+	first := &c.Plans[0]
+	switch {
+	case o.Plan+o.Choose != "":
+	case c.Answer.Kind == analyze.Choose:
+		offered := lists.Map(c.Answer.Choices, func(x analyze.Choice) string { return x.Plan })
+		return usage("no copies were written. %s\nselect a plan with --plan: %s", c.Answer.Headline, oneOf(offered))
+	case c.Verdict.Provisional:
+		return &exit{ExitIncomplete, fmt.Errorf("no copies were written. %s\nadd what is missing, or name each lost member with --lost; "+
+			"for details: lastwrite analyze %s", c.Answer.Headline, a.commandLine())}
+	case first.ID != p.ID && (recovery.LossesOf(c, p) != recovery.LossesOf(c, first) || first.Kind == analyze.Wait):
+		return usage("no copies were written: the recommended plan has only steps for the hosts. %s\n"+
+			"to write those of another plan (%s), add --plan %s", first.Title, recovery.LossesOf(c, p).Text, p.ID)
+	}
+	return nil
+}
