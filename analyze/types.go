@@ -176,6 +176,7 @@ type RowState struct {
 	MayDiverge bool // it was voted out, or wrote without replication
 	AreDamaged bool
 	NeedServer bool // only a server's recovery shows the committed rows
+	StopServer bool // its last start failed on one of them
 }
 
 // A NameKind says what a Name is the name of.

@@ -29,6 +29,9 @@ func Answer(c *analyze.Cluster, given []string, options string, several bool) an
 	}
 	if len(c.Plans) == 0 && !v.Provisional {
 		a.Kind, a.Headline = analyze.Restore, "No node can be repaired. Restore from a backup."
+		if len(c.Sources) > 0 {
+			a.Headline = "The database cannot be repaired from these files. Restore from a backup."
+		}
 		if !slices.ContainsFunc(c.Nodes, hasData) {
 			a.Headline = "The input contains no data. Find the data directories, or restore from a backup."
 			if slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Standalone }) {
@@ -274,7 +277,9 @@ func (r *rerun) follow(a *analyze.Answer, c *analyze.Cluster, p *analyze.Plan, g
 	changed := a.Kind != analyze.Fine && a.Kind != analyze.Begin
 	if last && loses && changed && !p.Sought {
 		other := "a backup or another member with more complete data"
-		if p.Restored {
+		if len(c.Sources) > 0 {
+			other = "a backup with more complete data"
+		} else if p.Restored {
 			other = "a member that still has its data"
 		}
 		a.Headline = "First look for " + other + ". If there is none, " + asClause(c, a.Headline)

@@ -58,7 +58,8 @@ func includes(actions []recovery.Action, fix recovery.Action) bool {
 }
 
 func hasSameTarget(a, b recovery.Action) bool {
-	return a.Op == b.Op && a.Host.Node == b.Host.Node && a.Path == b.Path && a.Text == b.Text
+	isSameCommand := a.Text == b.Text && a.Code.Line() == b.Code.Line()
+	return a.Op == b.Op && a.Host.Node == b.Host.Node && a.Path == b.Path && isSameCommand
 }
 
 func startsServer(a recovery.Action) bool {
