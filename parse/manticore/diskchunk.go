@@ -2,6 +2,7 @@ package manticore
 
 import (
 	"bufio"
+	"cmp"
 	"io"
 	"math/bits"
 	"slices"
@@ -19,6 +20,26 @@ type DiskChunk struct {
 	Rows     int64            `json:"rows"`      // deleted ones included
 	MinSizes map[string]int64 `json:"min_sizes"` // of the files without which the chunk is not loaded, by extension
 	Damage   *parse.Damage    `json:"damage"`
+
+	Columns int    `json:"columns,omitempty"` // fields and attributes; 0 in older bundles
+	Created string `json:"created,omitempty"` // as in TableMeta
+
+	format chunkFormat
+}
+
+// A chunkFormat is what decoding the other files takes. Bundles do not have it.
+type chunkFormat struct {
+	version       int64
+	rowBytes      int64 // 0 with columnar attributes
+	checkpoints   int64 // of the dictionary
+	skiplistBlock int64
+	hasKeywords   bool // dict=keywords
+	hasInlineHits bool // and no hitless words
+}
+
+var chunkKeys = []string{
+	"index_format_version", "meta_created_time_utc", "schema", "docinfo", "min_max_index", "dict_checkpoints_offset", "dict_checkpoints",
+	"index_settings", "dictionary_settings",
 }
 
 // CommonChunkFiles returns the extensions of the files that a disk chunk of any schema and version needs
@@ -31,8 +52,12 @@ func ReadDiskChunk(in io.Reader, file string, size int64) (*DiskChunk, error) {
 	if magic, _ := r.Peek(4); string(magic) == "SPHX" { // the next read reports an error
 		return &DiskChunk{}, nil
 	}
+	section := ""
 	root, damage, err := readJSON(r, file, func(depth int, key string) bool {
-		return depth > 1 || slices.Contains([]string{"index_format_version", "schema", "docinfo", "min_max_index", "dict_checkpoints_offset"}, key)
+		if depth == 1 {
+			section = key
+		}
+		return slices.Contains(chunkKeys, section) && (depth <= 2 || section == "schema") // embedded word lists can be huge
 	})
 	version, hasVersion := root.child("index_format_version").integer()
 	switch {
@@ -54,7 +79,39 @@ func ReadDiskChunk(in io.Reader, file string, size int64) (*DiskChunk, error) {
 		c.MinSizes[".spt"] = 1
 		c.addSchemaFiles(root.child("schema"), number("min_max_index")*4)
 	}
+	c.Columns = countColumns(root.child("schema"))
+	c.Created = creationTime(root)
+	c.format = readChunkFormat(root)
+	if c.Rows > 0 && !slices.ContainsFunc(root.child("schema").elements("attributes"), isColumnar) {
+		c.format.rowBytes = c.MinSizes[".spa"] / c.Rows
+	}
 	return c, nil
+}
+
+// readChunkFormat knows the defaults that searchd omits (src/indexsettings.cpp).
+func readChunkFormat(root *jsonValue) (f chunkFormat) {
+	settings := root.child("index_settings")
+	dictionary := root.child("dictionary_settings")
+	hitFormat, _ := settings.child("hit_format").integer()
+	block, _ := settings.child("skiplist_block_size").integer()
+	f.version, _ = root.child("index_format_version").integer()
+	f.checkpoints, _ = root.child("dict_checkpoints").integer()
+	f.skiplistBlock = cmp.Or(block, 32)
+	f.hasInlineHits = hitFormat == 1 && settings.child("hitless") == nil
+	kind := cmp.Or(dictionary.child("dict_format"), dictionary.child("word_dict"))
+	f.hasKeywords = kind == nil || kind.text == "keywords" || kind.text == "true"
+	return f
+}
+
+func countColumns(schema *jsonValue) int {
+	return len(schema.elements("fields")) + len(schema.elements("attributes"))
+}
+
+func creationTime(root *jsonValue) string {
+	if x := root.child("meta_created_time_utc"); x != nil && len(x.text) <= 64 {
+		return x.text
+	}
+	return ""
 }
 
 // Flags of fields and attributes (src/schema/columninfo.h).

@@ -1,9 +1,6 @@
 package manticore
 
 import (
-	"bufio"
-	"encoding/binary"
-	"errors"
 	"io"
 
 	"github.com/lastwrite/lastwrite/parse"
@@ -30,8 +27,8 @@ var ramLayouts = []ramLayout{
 func ReadRAMChunk(at io.ReaderAt, file string, size int64) (*RAMChunk, error) {
 	var columnar *RAMChunk
 	for _, layout := range ramLayouts {
-		w := &ramWalk{at: at, size: size, in: bufio.NewReader(io.NewSectionReader(at, 0, size))}
-		chunk := w.chunk(layout)
+		w := newFileWalk(at, size)
+		chunk := w.chunk(layout, func(ramSegment) {})
 		switch {
 		case w.err != nil:
 			return chunk, w.err
@@ -49,15 +46,10 @@ func ReadRAMChunk(at io.ReaderAt, file string, size int64) (*RAMChunk, error) {
 	return &RAMChunk{Damage: &parse.Damage{Span: span, Kind: parse.Mismatch, Want: "segments that end with the file", Got: "other lengths"}}, nil
 }
 
-type ramWalk struct {
-	at        io.ReaderAt
-	in        *bufio.Reader
-	pos, size int64
-	failed    bool
-	err       error
-}
+// A ramSegment locates the rows of one segment. Their dead row map follows them.
+type ramSegment struct{ rows, start, end int64 }
 
-func (w *ramWalk) chunk(layout ramLayout) *RAMChunk {
+func (w *fileWalk) chunk(layout ramLayout, visit func(ramSegment)) *RAMChunk {
 	c := &RAMChunk{}
 	w.skip(4)
 	for segments := w.dword(); segments > 0 && !w.failed; segments-- {
@@ -70,10 +62,12 @@ func (w *ramWalk) chunk(layout ramLayout) *RAMChunk {
 		if layout.keywords {
 			w.vector(1)
 		}
-		w.vector(16)                 // word checkpoints
-		w.vector(1)                  // document lists
-		w.vector(1)                  // hit lists
-		w.vector(4)                  // attributes
+		w.vector(16) // word checkpoints
+		w.vector(1)  // document lists
+		w.vector(1)  // hit lists
+		start := w.pos + 4
+		w.vector(4) // attributes
+		visit(ramSegment{rows, start, w.pos})
 		w.skip((rows + 31) / 32 * 4) // src/killlist.cpp DeadRowMap_Ram_c::Load
 		w.vector(1)                  // blobs
 		if layout.docstore {
@@ -94,51 +88,8 @@ func (w *ramWalk) chunk(layout ramLayout) *RAMChunk {
 }
 
 // docstore follows src/docstore.cpp DocstoreLoad_T.
-func (w *ramWalk) docstore() {
+func (w *fileWalk) docstore() {
 	for documents := w.varint(); documents > 0 && !w.failed; documents-- {
 		w.skip(w.varint())
 	}
-}
-
-func (w *ramWalk) vector(elementSize int64) { w.skip(w.dword() * elementSize) }
-
-func (w *ramWalk) skip(n int64) {
-	if w.failed = w.failed || n > w.size-w.pos; w.failed {
-		return
-	}
-	w.pos += n
-	if n <= int64(w.in.Buffered()) {
-		_, _ = w.in.Discard(int(n)) // they are in the buffer
-	} else {
-		w.in.Reset(io.NewSectionReader(w.at, w.pos, w.size-w.pos))
-	}
-}
-
-func (w *ramWalk) byte() byte {
-	if w.failed {
-		return 0
-	}
-	b, err := w.in.ReadByte()
-	w.pos++
-	w.failed = err != nil
-	if !errors.Is(err, io.EOF) {
-		w.err = err
-	}
-	return b
-}
-
-func (w *ramWalk) dword() int64 {
-	return int64(binary.LittleEndian.Uint32([]byte{w.byte(), w.byte(), w.byte(), w.byte()}))
-}
-
-func (w *ramWalk) varint() (n int64) {
-	for range 5 {
-		b := w.byte()
-		n = n<<7 | int64(b&0x7f)
-		if b < 0x80 {
-			return n
-		}
-	}
-	w.failed = true
-	return 0
 }

@@ -48,6 +48,11 @@ type TableMeta struct {
 	Chunks    []int64       `json:"chunks"`             // numbers of the disk chunks
 	Columnar  bool          `json:"columnar,omitempty"` // an attribute is
 	Damage    *parse.Damage `json:"damage"`
+
+	// Older bundles lack these.
+	Columns     int        `json:"columns,omitempty"` // fields and attributes
+	DocumentsAt parse.Span `json:"documents_at,omitzero"`
+	ChunksAt    parse.Span `json:"chunks_at,omitzero"`
 }
 
 // ReadTableMeta reads a table's .meta. The text is JSON since 5.0.0; of it
@@ -95,9 +100,6 @@ func (m *TableMeta) json(in io.Reader, size int64) error {
 		if depth > 2 { // in the schema
 			return key == "" || key == "flags"
 		}
-		if key == "fields" {
-			return false
-		}
 		if depth > 1 {
 			values++
 			return values <= maxChunks
@@ -121,10 +123,12 @@ func (m *TableMeta) json(in io.Reader, size int64) error {
 		return nil
 	}
 	m.Version, _ = root.child("meta_version").integer()
-	if x := root.child("meta_created_time_utc"); x != nil && len(x.text) <= 64 {
-		m.Created = x.text
+	m.Created = creationTime(root)
+	m.Columns = countColumns(root.child("schema"))
+	if x := root.child("total_documents"); x != nil {
+		m.Documents, _ = x.integer()
+		m.DocumentsAt = x.span(m.File, "total_documents")
 	}
-	m.Documents, _ = root.child("total_documents").integer()
 	m.Bytes, _ = root.child("total_bytes").integer()
 	m.Percolate = m.Percolate || root.child("index_format_version") != nil
 	if x := root.child("tid"); x != nil {
@@ -136,6 +140,7 @@ func (m *TableMeta) json(in io.Reader, size int64) error {
 		m.Damage = &parse.Damage{Span: parse.Span{File: m.File, Length: size, Field: "tid"}, Kind: parse.BadText, Want: "a member tid", Got: "none"}
 	}
 	if x := root.child("chunk_names"); x != nil {
+		m.ChunksAt = x.span(m.File, "chunk_names")
 		for _, e := range x.children {
 			if n, ok := e.integer(); ok {
 				m.Chunks = append(m.Chunks, n)
