@@ -1,6 +1,8 @@
 package manticore
 
 import (
+	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -43,4 +45,27 @@ func (m *member) mayHaveTransferredState() bool {
 		return strings.HasPrefix(l.Text, "WARNING: Failed to prepare for incremental state transfer")
 	})
 	return logged || m.joinedAt() > 0 || m.young()
+}
+
+// checkSupersededLogs reports transactions that an SST has taken from a running node.
+func checkSupersededLogs(k *ranking, m *member) (found check.Problems) {
+	h := m.Host
+	for _, name := range m.Tables {
+		for _, l := range h.supersededLogs(name) {
+			last := int64(l.Last)
+			received := h.Tables[name].Meta.TID
+			if last <= received {
+				continue
+			}
+			lost := fmt.Sprintf("%s of table %s", prose.Range("transaction", max(received+1, int64(l.First)), last), name)
+			p := check.New("LWM052", h.Name, h.file(l.file.Path, "last TID "+prose.Number(last)),
+				"An SST replaced the tables with older ones. The server no longer serves %s, which %s still has. Copy that file before you stop the server.",
+				lost, path.Base(l.file.Path))
+			if !slices.ContainsFunc(k.counted(), func(o *member) bool { return !runTogether(m.part, o.part) && o.Host.held(name) >= last }) {
+				p = p.With(check.MayBeAhead).LossUnknown(fmt.Sprintf("an SST removed %s from %s", lost, h.Name))
+			}
+			found = append(found, p)
+		}
+	}
+	return found
 }

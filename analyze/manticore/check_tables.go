@@ -2,8 +2,6 @@ package manticore
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -23,8 +21,8 @@ func checkTableFiles(_ *ranking, m *member) (found check.Problems) {
 
 // tablesToCheck returns the replicated tables, or all of a host without a cluster.
 func (m *member) tablesToCheck() []string {
-	if m.Host.inNone() {
-		return slices.Sorted(maps.Keys(m.Host.Tables))
+	if m.Host.inNone() || m.Entry == nil && m.Dir == "" {
+		return m.Host.tableNames()
 	}
 	return m.Tables
 }
@@ -48,9 +46,13 @@ func checkTables(_ *ranking, m *member) (found check.Problems) {
 				evidence = h.damage(t.Meta.Damage)
 			}
 			p := check.New("LWM017", h.Name, evidence,
-				"Table %s: %s. searchd starts without it%s.", name, t.Refused, prose.If(!h.inNone(), " and silently removes the table from the cluster on this node"))
+				"Table %s: %s. searchd starts without it%s.", name, t.Refused, prose.If(m.Entry != nil, " and silently removes the table from the cluster on this node"))
+			if t.canDropChunks() {
+				p.Detail += " The repair takes the chunk out of the table, and keeps the other documents."
+				p = p.With(incompleteTable)
+			}
 			found = append(found, p.With(unservedTable|replacedByTransfer))
-		case h.inNone():
+		case h.inNone(), m.Entry == nil && m.Dir == "":
 		case !t.Known || h.BinlogOff:
 			found = append(found, check.New("LWM018", h.Name, h.at(t.Meta.TIDAt, fmt.Sprintf("tid: %d", t.Meta.TID)),
 				"Table %s has no binlog on this node, so its TID does not count commits and does not show its position.", name))

@@ -18,6 +18,8 @@ var hostChecks = []check.Node[*ranking, *member]{
 	ifKnownFormat(ifStopped(checkUnlistedLogs)),
 	ifKnownFormat(checkTables),
 	ifKnownFormat(checkTableFiles),
+	ifKnownFormat(checkHiddenTransactions),
+	ifKnownFormat(checkRefusedTables),
 	ifKnownFormat(checkSharedMemory),
 	ifKnownFormat(checkAuthFile),
 }
@@ -29,6 +31,7 @@ var memberChecks = []check.Node[*ranking, *member]{
 	checkTableAccess,
 	ifStopped(checkPosition),
 	ifStopped(checkStaleLog),
+	checkSupersededLogs,
 }
 
 // clusterChecks run after the verdict.

@@ -14,7 +14,7 @@ const (
 	// if the plan compared the node's tables with those that it keeps.
 	replacedByTransfer
 	// rewritten: the fault is in a file that every plan writes anew: manticore.json,
-	// grastate.dat or binlog.meta.
+	// grastate.dat, binlog.meta or the .meta of a table.
 	rewritten
 	// incompleteTable: the files of a table lack documents. The node is never a donor while another one is complete.
 	incompleteTable

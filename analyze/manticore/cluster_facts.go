@@ -81,7 +81,7 @@ func (g *group) facts(m *member) *Facts {
 		if t := h.Tables[name]; t != nil && t.Meta != nil {
 			f.Tables = append(f.Tables, TableFacts{
 				Name: name, TID: t.Start, MetaTID: t.Meta.TID, OnDisk: t.Whole, Documents: t.Meta.Documents,
-				Chunks: len(t.Meta.Chunks), Served: t.Refused == "",
+				Chunks: len(t.Meta.Chunks), Served: t.Refused == "", AfterStart: h.servedDocuments(t), AfterRepair: h.recoverableDocuments(t),
 			})
 		}
 	}

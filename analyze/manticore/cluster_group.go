@@ -287,3 +287,13 @@ func (m *member) defectOf(name string) *tableDefect {
 	}
 	return m.tableDefect(m.Host.Tables[name])
 }
+
+// recoverable counts the documents that the member's tables have after a repair. Tables that cannot be counted are left out.
+func (m *member) recoverable() (documents int64) {
+	for _, name := range m.Tables {
+		if count := m.Host.recoverableDocuments(m.Host.Tables[name]); count != nil {
+			documents += *count
+		}
+	}
+	return documents
+}

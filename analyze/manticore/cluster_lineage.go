@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/parse/galera"
@@ -20,7 +22,10 @@ import (
 // write sets, or equal transactions of a table.
 func sharePast(a, b *member) bool {
 	return sharedWriteSets(a, b) > 0 || slices.ContainsFunc(union(a.Tables, b.Tables), func(name string) bool {
-		return compareLogs(a.Host, b.Host, name).Equal > 0
+		inherits := func(m, o *member) bool {
+			return slices.ContainsFunc(m.Host.supersededLogs(name), func(l tableLog) bool { return l.sharesRecordWith(o.Host) })
+		}
+		return compareLogs(a.Host, b.Host, name).Equal > 0 || inherits(a, b) || inherits(b, a)
 	})
 }
 
@@ -45,6 +50,9 @@ func (r *roster) since(m *member) (n int64, ok bool) {
 	if !known {
 		return 0, false
 	}
+	if r.isOfParentHistory(m) {
+		return 0, true
+	}
 	if _, exact := m.exact(false); exact {
 		return r.sinceByPosition(m, sum)
 	}
@@ -65,6 +73,26 @@ func (r *roster) since(m *member) (n int64, ok bool) {
 		}
 	}
 	return r.sinceByCache(m, sum)
+}
+
+// isOfParentHistory reports whether all other histories began on tables of the member's: their UUIDs are younger,
+// and each has a host that was in the member's last view.
+func (r *roster) isOfParentHistory(m *member) bool {
+	own, isDated := creationTime(m.UUID)
+	if !isDated || m.View == nil || m.Entry == nil {
+		return false
+	}
+	hosts := max(len(r.members), len(m.Entry.Nodes))
+	others := rank.By(lists.Where(r.counted(), func(o *member) bool { return o.UUID != m.UUID }), func(o *member) string { return o.UUID })
+	return len(others) > 0 && !slices.ContainsFunc(others, func(history []*member) bool {
+		created, isDated := creationTime(history[0].UUID)
+		return !isDated || !created.After(own) || len(m.View.Members)+len(history) <= hosts
+	})
+}
+
+func creationTime(uuid string) (time.Time, bool) {
+	id, _ := galera.ParseUUID(uuid)
+	return id.Time()
 }
 
 // sinceByPosition is since for a member that has an exact seqno.
@@ -102,8 +130,8 @@ func (r *roster) sinceByCache(m *member, sum int64) (n int64, ok bool) {
 		}
 		n++
 	}
-	if !begun && c.Last > n && !r.anyOld(m) { // it wrote over its own beginning
-		n = c.Last
+	if !begun && c.Last > n && !r.anyOld(m) { // they may be of either history, and the cache is not synced
+		return 0, false
 	}
 	logged := slices.ContainsFunc(m.Host.Logs, func(l *logFile) bool { return l.Transactions > 0 })
 	return n, n <= sum && (n > 0 || !logged)
@@ -192,6 +220,8 @@ func (c *comparison) directly(a, b *member) relation {
 	r := relation{}
 	newA, okA := c.since(a)
 	newB, okB := c.since(b)
+	sumA, _ := a.sum()
+	sumB, _ := b.sum()
 	holdsB, holdsA, proven := true, true, okA && okB
 	for _, name := range union(a.Tables, b.Tables) {
 		ta, knownA := a.tid(name)
@@ -208,14 +238,17 @@ func (c *comparison) directly(a, b *member) relation {
 				r.Why = append(r.Why, fmt.Sprintf("it is unknown where table %s diverged", name))
 				return r
 			}
-			holdsB = holdsB && newB == 0 && tb <= ta-newA
-			holdsA = holdsA && newA == 0 && ta <= tb-newB
+			holdsB = holdsB && newB == 0 && tb <= ta && sumB <= sumA-newA
+			holdsA = holdsA && newA == 0 && ta <= tb && sumA <= sumB-newB
 		}
 		if ta != tb {
 			r.Why = append(r.Why, fmt.Sprintf("table %s at TID %s versus %s", name, prose.Number(ta), prose.Number(tb)))
 		}
 	}
 	r.OK, r.Diverged = holdsA || holdsB, !holdsA && !holdsB
+	if r.Diverged && len(r.Why) == 0 {
+		r.Why = []string{"their TIDs are equal, but were reached under different state UUIDs"}
+	}
 	r.Order = rank.Int(holdsB) - rank.Int(holdsA)
 	return r
 }

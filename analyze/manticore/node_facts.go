@@ -78,6 +78,10 @@ type TableFacts struct {
 	Documents int64  `json:"documents"` // in the header, when it was saved
 	Chunks    int    `json:"disk_chunks"`
 	Served    bool   `json:"served"`
+
+	// The documents after a start, without and with the repairs; absent if they cannot be counted.
+	AfterStart  *int64 `json:"documents_after_start,omitempty"`
+	AfterRepair *int64 `json:"documents_after_repair,omitempty"`
 }
 
 // BinlogFacts is the transaction log.

@@ -49,9 +49,11 @@ type host struct {
 	Orphans     []*part        // directories of clusters that manticore.json does not name
 	Newer       []parse.Damage // versions of files that a release wrote which this program does not know
 	Replay      replay
+	LastReplay  map[string]loggedReplay // by table; nil if searchd.log does not have the last start
 	SkippedDups []manticore.Cluster
 }
 
+// A table is the forecast for one real-time or percolate table.
 type table struct {
 	Base    string // path of its files without their endings, below the host root; "" if outside
 	Meta    *manticore.TableMeta
@@ -62,6 +64,11 @@ type table struct {
 	Whole   int64  // TID with all valid records before damage, as a repair keeps them
 	Known   bool   // the TIDs mean something
 	Fresh   bool   // Whole comes from a log
+
+	Logs       []tableLog
+	DeadChunks []deadChunk
+	Census     *Census // nil after a clean shutdown, and if the IDs cannot be read
+	Rewind     *Rewind // nil if a start replays all that the chunks lack
 }
 
 // held is how many transactions of a table the files of the host hold, 0 if it
@@ -92,6 +99,8 @@ func (h *host) build() {
 	if !h.IsBackup {
 		h.findLogs()
 		h.findClusters()
+		h.assignLogs()
+		h.findLastReplay()
 	}
 	h.findAddresses()
 	h.findNewer()
@@ -261,7 +270,7 @@ func (h *host) refused(t *table) string {
 	case m.Damage != nil:
 		return "its .meta cannot be parsed"
 	}
-	return h.unloadableChunk(t)
+	return h.loadChunks(t)
 }
 
 func (h *host) at(span parse.Span, quote string) []analyze.Evidence {

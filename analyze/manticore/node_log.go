@@ -120,6 +120,8 @@ type logFile struct {
 	Listed  bool // binlog.meta names it
 	Missing bool // binlog.meta names it and it is not there
 	Path    string
+
+	Superseded map[string]bool // the tables that an SST has replaced in the running server since it replayed the log
 }
 
 func logName(n uint64, m *manticore.BinlogMeta) string {
@@ -134,7 +136,7 @@ func logName(n uint64, m *manticore.BinlogMeta) string {
 func (h *host) digests(name string) map[uint64]manticore.Digest {
 	out := map[uint64]manticore.Digest{}
 	for _, l := range h.Logs {
-		if l.Missing || l.Version < 15 {
+		if l.Missing || l.Version < 15 || l.Superseded[name] {
 			continue
 		}
 		for i := range l.Tables {
@@ -189,6 +191,6 @@ func (h *host) documents(name string, first, last int64) string {
 func (h *host) gains(l *logFile) bool {
 	return slices.ContainsFunc(l.Tables, func(x manticore.LogTable) bool {
 		t := h.Tables[x.Name]
-		return t != nil && x.Transactions > 0 && (t.Meta == nil || int64(x.Last) > t.Listed)
+		return t != nil && x.Transactions > 0 && (t.Meta == nil || int64(x.Last) > t.Listed || t.Rewind != nil && int64(x.Last) >= t.Rewind.First)
 	})
 }

@@ -23,8 +23,9 @@ type reading struct {
 	candidate analyze.Candidate
 	options   analyze.Options
 
-	mu    sync.Mutex
-	files Files
+	mu         sync.Mutex
+	files      Files
+	isRecalled bool // from a bundle, which has no content of files
 }
 
 func below(name, dir string) bool { return dir == "." || strings.HasPrefix(name, dir+"/") }
@@ -119,16 +120,28 @@ func (r *reading) Finish(ctx context.Context) (*analyze.Node, error) {
 		return nil, err
 	}
 	h := &host{Name: r.name, FS: r.dir, Data: r.candidate.Data, files: r.files, Tree: tree, IsBackup: r.candidate.Layout == layoutBackup}
+	h.build()
+	if !r.isRecalled && len(h.Newer) == 0 {
+		if err := h.scanTables(ctx, r.options.Deep); err != nil {
+			return nil, err
+		}
+	}
 	h.settle(r.options)
 	return h.node(r.candidate), nil
 }
 
-// settle makes of the evidence what the host is, and what its next start makes
-// of it.
+// settle forecasts the next start of a host that was built.
 func (h *host) settle(o analyze.Options) {
-	h.build()
 	if v, ok := parseVersion(o.Server); ok {
 		h.Server = server{Version: v, Exact: true, Why: "chosen with --server"}
+	}
+	for _, name := range h.tablesWhere(h.tableNames(), (*table).hasChunks) {
+		t := h.Tables[name]
+		if t.Census = h.files.at(t.Base + ".meta").Census; t.Census != nil {
+			t.Rewind = t.Census.Rewind
+		} else {
+			t.Rewind = h.uncountedRewind(name)
+		}
 	}
 	h.replay()
 }
@@ -166,6 +179,9 @@ type File struct {
 	DiskChunk *manticore.DiskChunk `json:"disk_chunk,omitempty"`
 	DeadRows  *int64               `json:"dead_rows,omitempty"`
 	Manifest  *Manifest            `json:"manifest,omitempty"`
+
+	Census      *Census `json:"census,omitempty"`       // with Table
+	DamagedFile string  `json:"damaged_file,omitempty"` // with DiskChunk: what a deep check found
 
 	// MemoryOf is the data_dir from which the name of a Memory file is derived. A pseudonym of the directory would give another name.
 	MemoryOf string `json:"memory_of,omitempty"`
@@ -234,5 +250,6 @@ func (r *reading) Recall(data []byte) error {
 		}
 	}
 	r.files = k.Files
+	r.isRecalled = true
 	return nil
 }

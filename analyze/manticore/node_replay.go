@@ -25,6 +25,7 @@ type replay struct {
 func (h *host) replay() {
 	h.Replay = replay{Outcome: analyze.Clean}
 	for _, t := range h.Tables {
+		t.Fresh = false
 		if t.Meta != nil && t.Meta.HasTID {
 			t.Start, t.Listed, t.Whole, t.Known = t.Meta.TID, t.Meta.TID, t.Meta.TID, t.Meta.TID >= 0
 		}
@@ -49,7 +50,7 @@ func (h *host) replay() {
 		return
 	}
 	for _, t := range h.Tables {
-		if t.Refused == "" && t.Start < t.Whole {
+		if t.Refused == "" && (t.Start < t.Whole || t.Rewind != nil) {
 			h.Replay.Outcome = analyze.Discards
 		}
 	}
@@ -100,7 +101,7 @@ func (h *host) replayLog(l *logFile) {
 	// its header than in the log.
 	for _, x := range l.Tables {
 		t := h.Tables[x.Name]
-		if t == nil || t.Meta == nil || !t.Known || x.Transactions == 0 {
+		if t == nil || t.Meta == nil || !t.Known || x.Transactions == 0 || l.Superseded[x.Name] {
 			continue
 		}
 		if int64(x.Last) > t.Whole {

@@ -28,9 +28,10 @@ type server struct {
 
 // Versions at which something changed that a start depends on.
 var (
-	checksPeers  = version{27, 0, 0} // bootstrap flags ask the peers first (searchdreplication.cpp CheckRemotesVersions)
-	keepsEntries = version{28, 3, 1} // a cluster whose start failed stays in manticore.json (PreserveFailedCluster)
-	takesClosed  = version{28, 4, 4} // a start takes the answer of a closed peer for a list of nodes (measured)
+	checksPeers   = version{27, 0, 0} // bootstrap flags ask the peers first (searchdreplication.cpp CheckRemotesVersions)
+	correctsCount = version{27, 1, 1} // a start corrects total_documents, which a crash can leave too high (sphinxrt.cpp Prealloc; read in 27.1.5)
+	keepsEntries  = version{28, 3, 1} // a cluster whose start failed stays in manticore.json (PreserveFailedCluster)
+	takesClosed   = version{28, 4, 4} // a start takes the answer of a closed peer for a list of nodes (measured)
 )
 
 func (s server) String() string {

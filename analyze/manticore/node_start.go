@@ -34,6 +34,9 @@ func (h *host) start(p *part) analyze.Start {
 			if t.Refused == "" && t.Whole > t.Start {
 				s.Discards.Entries += uint64(t.Whole - t.Start)
 			}
+			if t.Rewind != nil {
+				s.Discards.Entries += uint64(t.Rewind.Last - t.Rewind.First + 1)
+			}
 		}
 	}
 	s.Error = h.clusterStart(p, h.Server.Version)

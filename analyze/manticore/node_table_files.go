@@ -1,6 +1,7 @@
 package manticore
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"path"
@@ -11,107 +12,199 @@ import (
 	"github.com/lastwrite/lastwrite/parse/manticore"
 )
 
-// A tableDefect is a difference between the files of a table and its .meta that searchd need not notice.
+// A tableDefect is a file that contradicts the other files of its table.
 type tableDefect struct {
 	File   string
 	Clause string
 }
 
+// A deadChunk is a disk chunk with a missing or empty file, or without a readable header. searchd does not sync a new chunk
+// before its .meta names it (src/sphinxrt.cpp SaveDiskChunk).
+type deadChunk struct {
+	tableDefect
+	Number int64
+}
+
 func (t *table) chunkBase(number int64) string { return fmt.Sprintf("%s.%d", t.Base, number) }
 
-// unloadableChunk says why searchd fails to load a disk chunk of a table, "" if it loads all.
-func (h *host) unloadableChunk(t *table) string {
+func (h *host) chunkHeader(t *table, number int64) *manticore.DiskChunk {
+	return h.files.at(t.chunkBase(number) + ".sph").DiskChunk
+}
+
+// hasChunks reports whether a table is a real-time table whose list of disk chunks is known.
+func (t *table) hasChunks() bool {
+	return t.Meta != nil && t.Meta.Damage == nil && !t.Meta.Percolate && !t.Meta.Binary
+}
+
+func (t *table) liveChunks() []int64 {
+	isDead := map[int64]bool{}
+	for _, chunk := range t.DeadChunks {
+		isDead[chunk.Number] = true
+	}
+	return lists.Where(t.Meta.Chunks, func(n int64) bool { return !isDead[n] })
+}
+
+// chunkBases returns the paths of all live disk chunks, without extensions.
+func (h *host) chunkBases() (bases []string) {
+	for _, name := range h.tablesWhere(h.tableNames(), (*table).hasChunks) {
+		t := h.Tables[name]
+		bases = append(bases, lists.Map(t.liveChunks(), t.chunkBase)...)
+	}
+	return bases
+}
+
+// loadChunks finds the dead chunks of a table, and returns why searchd cannot use it; "" if it can (src/sphinxrt.cpp PreallocDiskChunks).
+func (h *host) loadChunks(t *table) string {
 	for _, n := range t.Meta.Chunks {
-		base := t.chunkBase(n)
-		needed := manticore.CommonChunkFiles()
-		switch header := h.files.at(base + ".sph").DiskChunk; {
-		case !h.Has(base + ".sph"):
-			return fmt.Sprintf("disk chunk %d is missing", n)
-		case header == nil:
-		case header.Damage != nil:
-			return fmt.Sprintf("the header of disk chunk %d cannot be parsed", n)
-		case header.Known:
-			needed = slices.Sorted(maps.Keys(header.MinSizes))
-		default:
-			needed = nil
-		}
-		if missing := slices.DeleteFunc(needed, func(extension string) bool { return h.Has(base + extension) }); len(missing) > 0 {
-			return fmt.Sprintf("disk chunk %d lacks its %s %s", n, prose.Join(missing), prose.Verb(len(missing), "file", "files"))
+		header := h.chunkHeader(t, n)
+		if defect := h.unloadableChunk(t.chunkBase(n)); defect != nil {
+			defect.Clause = fmt.Sprintf("disk chunk %d %s", n, defect.Clause)
+			t.DeadChunks = append(t.DeadChunks, deadChunk{*defect, n})
+		} else if header != nil && min(header.Columns, t.Meta.Columns) > 0 && header.Columns != t.Meta.Columns {
+			t.DeadChunks = nil // dropping them would not help
+			return fmt.Sprintf("disk chunk %d has other columns than the table, as after an interrupted ALTER", n)
 		}
 	}
+	if len(t.DeadChunks) > 0 {
+		return t.DeadChunks[0].Clause
+	}
 	return ""
+}
+
+// unloadableChunk returns why a disk chunk is dead, as a clause without its subject; nil if it is not.
+func (h *host) unloadableChunk(base string) *tableDefect {
+	needed := manticore.CommonChunkFiles()
+	header := h.files.at(base + ".sph").DiskChunk
+	switch {
+	case !h.Has(base + ".sph"):
+		return &tableDefect{base + ".sph", "is missing"}
+	case header == nil:
+	case header.Damage != nil:
+		return &tableDefect{base + ".sph", prose.Either(h.Sizes[base+".sph"] == 0, "has an empty header", "has a damaged header")}
+	default:
+		needed = slices.Sorted(maps.Keys(header.MinSizes))
+	}
+	if missing := lists.Where(needed, func(extension string) bool { return !h.Has(base + extension) }); len(missing) > 0 {
+		return &tableDefect{base + missing[0], fmt.Sprintf("lacks its %s %s", prose.Join(missing), prose.Verb(len(missing), "file", "files"))}
+	}
+	for _, extension := range needed {
+		if header != nil && header.MinSizes[extension] > 0 && h.Sizes[base+extension] == 0 {
+			return &tableDefect{base + extension, "has an empty " + extension + " file"}
+		}
+	}
+	return nil
 }
 
 // tableDefect compares the files of a loadable table with its .meta, and returns nil if they agree.
 // searchd loads a table without its RAM chunk silently (src/sphinxrt.cpp LoadRamChunk).
 func (p *part) tableDefect(t *table) *tableDefect {
 	h := p.Host
-	hasNoChunks := t == nil || t.Refused != "" || t.Meta.Percolate || t.Meta.Binary
-	if hasNoChunks || len(h.Newer) > 0 {
+	if t == nil || t.Refused != "" || !t.hasChunks() || len(h.Newer) > 0 {
 		return nil
 	}
 	if p.zeroed() { // a reset has set its RAM chunks aside, or a transfer is replacing the files
 		return nil
 	}
+	return cmp.Or(h.damagedTableFile(t), p.wrongCount(t), t.brokenSequence())
+}
+
+func (h *host) damagedTableFile(t *table) *tableDefect {
 	ram := t.Base + ".ram"
 	if chunk := h.files.at(ram).RAMChunk; chunk != nil && (chunk.Damage != nil || chunk.Columnar && !t.Meta.Columnar) {
 		return &tableDefect{ram, "its RAM chunk is damaged"}
 	}
-	if file := h.shortChunkFile(t); file != "" {
-		return &tableDefect{file, path.Base(file) + " is truncated"}
-	}
-	stored, ok := p.maxStoredDocuments(t)
-	switch {
-	case !ok || stored >= t.Meta.Documents:
+	return cmp.Or(lists.Map(t.liveChunks(), func(n int64) *tableDefect { return h.damagedChunkFile(t.chunkBase(n)) })...)
+}
+
+func (h *host) damagedChunkFile(base string) *tableDefect {
+	f := h.files.at(base + ".sph")
+	if f.DiskChunk == nil {
 		return nil
-	case t.RAM < 0:
-		return &tableDefect{ram, fmt.Sprintf("its RAM chunk is missing, with %s", prose.Count(t.Meta.Documents-stored, "document"))}
 	}
-	return &tableDefect{ram, fmt.Sprintf("its .meta counts %s, but its files hold %s", prose.Count(t.Meta.Documents, "document"), prose.Number(stored))}
-}
-
-func (h *host) shortChunkFile(t *table) string {
-	for _, n := range t.Meta.Chunks {
-		header := h.files.at(t.chunkBase(n) + ".sph").DiskChunk
-		if header == nil {
-			continue
-		}
-		for _, extension := range slices.Sorted(maps.Keys(header.MinSizes)) {
-			if file := t.chunkBase(n) + extension; h.Sizes[file] < header.MinSizes[extension] {
-				return file
-			}
+	for _, extension := range slices.Sorted(maps.Keys(f.DiskChunk.MinSizes)) {
+		if file := base + extension; h.Sizes[file] < f.DiskChunk.MinSizes[extension] {
+			return &tableDefect{file, path.Base(file) + " is truncated"}
 		}
 	}
-	return ""
+	if f.DamagedFile != "" {
+		return &tableDefect{f.DamagedFile, path.Base(f.DamagedFile) + " is damaged"}
+	}
+	return nil
 }
 
-// maxStoredDocuments returns how many documents the chunks of a table hold at most. ok is false if that cannot be compared with
-// the count in its .meta: a flush writes the RAM chunk first, and the .meta of a new disk chunk counts documents of later transactions.
-func (p *part) maxStoredDocuments(t *table) (documents int64, ok bool) {
+// brokenSequence finds binlogs that a start replays on top of each other, although an SST has replaced the table between them.
+func (t *table) brokenSequence() *tableDefect {
+	for i := 1; i < len(t.Logs); i++ {
+		earlier, l := t.Logs[i-1], t.Logs[i]
+		if l.file.Listed && l.First <= earlier.Last && int64(earlier.Last) > t.Meta.TID && !t.isUnlogged() {
+			return &tableDefect{earlier.file.Path, fmt.Sprintf("a start replays the outdated %s instead of later transactions", path.Base(earlier.file.Path))}
+		}
+	}
+	return nil
+}
+
+func (p *part) wrongCount(t *table) *tableDefect {
+	ram := t.Base + ".ram"
+	missing, ok := p.missingDocuments(t)
+	switch {
+	case !ok || missing == 0:
+		return nil
+	case missing < 0:
+		return &tableDefect{t.Meta.File, "its chunks still have " + prose.Count(-missing, "deleted or replaced document")}
+	case t.RAM < 0 && t.Rewind == nil:
+		return &tableDefect{ram, fmt.Sprintf("its RAM chunk is missing, with %s", prose.Count(missing, "document"))}
+	}
+	return &tableDefect{ram, fmt.Sprintf("its .meta counts %s, but its files hold %s", prose.Count(t.Meta.Documents, "document"), prose.Number(t.Meta.Documents-missing))}
+}
+
+// missingDocuments returns at least how many of the documents that a .meta counts are in no file. It is negative if the files have more.
+func (p *part) missingDocuments(t *table) (documents int64, ok bool) {
 	h := p.Host
-	if t.Fresh && (t.RAM >= 0 || len(t.Meta.Chunks) > 0) {
+	if t.Census != nil && h.Server.Version.atLeast(correctsCount) {
+		return t.Census.Missing - t.Census.Surplus, true
+	}
+	rows, dead, ok := h.storedDocuments(t)
+	if t.Rewind != nil || t.Fresh && (t.RAM >= 0 || len(t.Meta.Chunks) > 0) {
 		return 0, false
 	}
+	hasEmptyList := h.Meta != nil && h.Meta.Damage == nil && !t.isUnlogged()
+	switch {
+	case len(h.Logs) > 0:
+	case hasEmptyList && h.Server.Version.atLeast(correctsCount):
+		return t.Meta.Documents - (rows - dead), ok
+	case p.clean():
+		rows -= dead
+	}
+	return max(0, t.Meta.Documents-rows), ok
+}
+
+// storedDocuments counts the rows of the RAM chunk and of the live disk chunks, and how many of these are dead.
+func (h *host) storedDocuments(t *table) (rows, dead int64, ok bool) {
 	if t.RAM >= 0 {
 		chunk := h.files.at(t.Base + ".ram").RAMChunk
-		if chunk == nil || chunk.Columnar {
-			return 0, false
+		if chunk == nil || chunk.Columnar || chunk.Damage != nil {
+			return 0, 0, false
 		}
-		documents = chunk.Documents
+		rows = chunk.Documents
 	}
-	wasShutDown := p.clean() && len(h.Logs) == 0
-	for _, n := range t.Meta.Chunks {
-		header := h.files.at(t.chunkBase(n) + ".sph").DiskChunk
-		if header == nil || !header.Known {
-			return 0, false
+	for _, n := range t.liveChunks() {
+		header := h.chunkHeader(t, n)
+		deadRows := h.files.at(t.chunkBase(n) + ".spm").DeadRows
+		if header == nil || !header.Known || deadRows == nil {
+			return 0, 0, false
 		}
-		documents += header.Rows
-		// The map is written through mmap, so a crash can leave it newer than the .meta (src/sphinxrt.cpp RtIndex_c::Prealloc).
-		if dead := h.files.at(t.chunkBase(n) + ".spm").DeadRows; dead != nil && wasShutDown {
-			documents -= *dead
-		}
+		rows += header.Rows
+		dead += *deadRows
 	}
-	return documents, true
+	return rows, dead, true
+}
+
+// mayHideTransactions reports whether the files leave open that a start skips transactions which the chunks lack.
+func (t *table) mayHideTransactions() bool {
+	if t.Census != nil {
+		return t.Census.IsUncertain
+	}
+	return t.Rewind == nil && len(t.Meta.Chunks) > 0 && t.hasSkippedTransactions()
 }
 
 func (h *host) tableNames() []string { return slices.Sorted(maps.Keys(h.Tables)) }
@@ -133,3 +226,37 @@ func tooOld(tables []string) string {
 
 // isUnlogged reports whether a table has binlog='0'.
 func (t *table) isUnlogged() bool { return t.Meta.HasTID && t.Meta.TID < 0 }
+
+// canDropChunks reports whether a table loads once its dead chunks are taken out of its .meta.
+func (t *table) canDropChunks() bool {
+	return len(t.DeadChunks) > 0 && t.Meta.ChunksAt.Length > 0 && t.Meta.DocumentsAt.Length > 0
+}
+
+// recoverableDocuments returns the number of a table's documents after its repairs and a start, nil if that is unknown.
+func (h *host) recoverableDocuments(t *table) *int64 {
+	switch {
+	case t == nil, t.Refused != "" && !t.canDropChunks():
+		return new(int64)
+	case t.Census != nil:
+		return &t.Census.Recoverable
+	case !t.hasChunks() || len(t.Logs) > 0:
+		return nil
+	}
+	if rows, dead, ok := h.storedDocuments(t); ok {
+		return new(rows - dead)
+	}
+	return nil
+}
+
+// servedDocuments is recoverableDocuments without a repair of the table.
+func (h *host) servedDocuments(t *table) *int64 {
+	switch {
+	case t.Refused != "":
+		return new(int64)
+	case t.Start < t.Whole:
+		return nil
+	case t.Census != nil && t.Rewind != nil:
+		return &t.Census.Served
+	}
+	return h.recoverableDocuments(t)
+}

@@ -29,6 +29,11 @@ func (g *group) plans(all []*group) []analyze.Plan {
 	if wait, ok := askToWait(g); ok {
 		return plan.Build(wait)
 	}
+	for _, m := range g.maxima {
+		if kill, ok := askToKill(m.Host); ok && !slices.ContainsFunc(g.maxima, func(o *member) bool { return !o.Problems.Has(unservedTable) }) {
+			return plan.Build(kill)
+		}
+	}
 	var out []plan.Draft
 	offer := func(w *member) bool { // reports whether the plan is among out
 		if w == nil || !w.Counts || w.Entry == nil && !w.Host.broken() {
@@ -43,7 +48,9 @@ func (g *group) plans(all []*group) []analyze.Plan {
 	if g.verdict.Decided {
 		w := g.member(g.verdict.Recommended)
 		if w.Problems.Has(unservedTable) {
-			_ = slices.ContainsFunc(g.serving(), offer)
+			if !slices.ContainsFunc(g.serving(), offer) {
+				w = slices.MaxFunc(append([]*member{w}, g.counted()...), func(a, b *member) int { return cmp.Compare(a.recoverable(), b.recoverable()) })
+			}
 		}
 		// An incomplete table would replace the complete ones, so that takes --choose.
 		isWorthOffering := len(out) == 0 || !w.Problems.Has(incompleteTable)

@@ -46,6 +46,9 @@ func draftBootstrap(g *group, bases begin, neighbours []*group) (plan.Draft, boo
 	default:
 		d.Title = plan.Title{Before: []string{"stop all nodes"}, After: []string{"bootstrap " + clusters, "start the others"}}
 	}
+	if repaired := lists.Where(dirs, func(dir *directory) bool { return len(dir.repairs) > 0 }); len(repaired) > 0 {
+		d.Title.Before = append(d.Title.Before, "repair the tables of "+prose.Join(lists.Map(repaired, func(dir *directory) string { return dir.host.Name })))
+	}
 	if first := neighbours[0]; first != g && first.verdict.Decided && g.verdict.Decided {
 		d.Delegated = fmt.Sprintf("Follow the plan of cluster %s: it bootstraps %s too", first.name, g.name)
 	}

@@ -81,7 +81,7 @@ func (r *procedure) fileChanges() (edits, placement []recovery.Action) {
 				r.draft.Kind = analyze.Edit
 			}
 		}
-		if backups := d.keepUnprovenTables(on); len(backups) > 0 {
+		if backups := append(d.keepUnprovenTables(on), d.keepDamagedTables(on)...); len(backups) > 0 {
 			c.backups = append(c.backups, backups...)
 			if r.draft.Kind == analyze.Begin {
 				r.draft.Kind = analyze.Edit
@@ -137,7 +137,7 @@ func (r *procedure) forget(d *directory, on *recovery.Host) []recovery.Action {
 func (d *directory) replace(on *recovery.Host, name string) (out []recovery.Action) {
 	file := d.host.live(on, name)
 	if d.host.Has(name) {
-		out = append(out, recovery.Action{Op: recovery.SetAside, Host: on, Path: file, Why: "keep it as a backup"})
+		out = append(out, recovery.Action{Op: recovery.SetAside, Host: on, Path: file, Guards: d.tableGuards(on, name), Why: "keep it as a backup"})
 	}
 	return append(out, recovery.Action{Op: recovery.Place, Host: on, From: path.Join(d.host.Name, name), Path: file, Why: "OUT is the output of " +
 		"lastwrite repair"})

@@ -36,6 +36,8 @@ type directory struct {
 	asksAll    bool                         // it finds the node that begins only if no other one answers
 	baseRuns   bool                         // it joins running nodes
 	dropped    []recovery.Action            // remove files where they lie; their paths are those of the copy
+	repaired   map[string]*File             // the .meta files as they are written
+	repairs    []string                     // clauses for the title
 }
 
 // make fills the directory. It returns why none can be written, "" if one is.
@@ -48,6 +50,7 @@ func (d *directory) make() string {
 	if why := d.config(); why != "" {
 		return why
 	}
+	d.repairTables()
 	if !d.dropLogs() {
 		d.logs()
 	}
@@ -119,7 +122,7 @@ func leftOut(name string) string {
 	return ""
 }
 
-// An edit replaces bytes of manticore.json.
+// An edit replaces bytes of a JSON file.
 type edit struct {
 	at, length int64
 	insert     string
@@ -193,16 +196,19 @@ func (d *directory) config() string {
 		d.edits[name] = []recovery.Action{{Op: recovery.EditList, Lists: lists, Why: "the command reduces the list of peers to " +
 			prose.Either(d.baseRuns, "a running node", "the node that will bootstrap")}}
 	}
-	slices.SortStableFunc(edits, func(a, b edit) int { return int(a.at - b.at) })
-	s := analyze.Step{Op: analyze.Assemble, File: name, Because: because}
+	d.add(analyze.Step{Op: analyze.Assemble, File: name, Because: because, Parts: editedParts(from, src.File, edits)})
+	return ""
+}
+
+// editedParts returns the content of a node's file after some edits.
+func editedParts(node, file string, edits []edit) (parts []analyze.Part) {
+	slices.SortStableFunc(edits, func(a, b edit) int { return cmp.Compare(a.at, b.at) })
 	var at int64
 	for _, e := range edits {
-		s.Parts = append(s.Parts, analyze.Part{Node: from, File: src.File, Offset: at, Length: e.at - at}, analyze.Part{Data: []byte(e.insert)})
+		parts = append(parts, analyze.Part{Node: node, File: file, Offset: at, Length: e.at - at}, analyze.Part{Data: []byte(e.insert)})
 		at = e.at + e.length
 	}
-	s.Parts = append(s.Parts, analyze.Part{Node: from, File: src.File, Offset: at, Length: -1})
-	d.add(s)
-	return ""
+	return append(parts, analyze.Part{Node: node, File: file, Offset: at, Length: -1})
 }
 
 // editInPlace returns the edit that turns a cluster's entry into another one. ok is false if sed could not locate it.
@@ -244,7 +250,7 @@ func reaches(c *manticore.Cluster, m *member) bool {
 
 // editsNodeList reports whether the directory gets another manticore.json.
 func (d *directory) editsNodeList() bool {
-	return slices.ContainsFunc(d.steps, func(s analyze.Step) bool { return s.Op == analyze.Assemble })
+	return slices.ContainsFunc(d.steps, func(s analyze.Step) bool { return s.Op == analyze.Assemble && d.repaired[s.File] == nil })
 }
 
 // beginner is the member that begins the cluster of that name on this host.

@@ -3,6 +3,7 @@ package manticore
 import (
 	"bytes"
 	"fmt"
+	"maps"
 	"path"
 	"slices"
 
@@ -44,7 +45,13 @@ func (d *directory) forecast() *host {
 		}
 	}
 	out.files[d.configured.File] = &File{Config: d.configured}
+	maps.Copy(out.files, d.repaired)
+	out.build()
 	out.settle(d.groups[0].options)
+	for _, t := range out.Tables {
+		t.Rewind = nil // it was repaired, or a stop or a transfer replaces the table
+	}
+	out.replay()
 	out.Node = out.node(analyze.Candidate{Product: h.Node.Product, Data: h.Data})
 	return out
 }
@@ -155,26 +162,18 @@ func (d *directory) unfit() string {
 	return ""
 }
 
-// short lists what the directory of a member does not give, although the
-// member's own files hold it.
+// short lists what the directory of a member does not serve of its tables.
 func (d *directory) short(w *member) (out []analyze.Loss) {
+	var tables []string
 	for _, name := range w.Tables {
 		have, ok := w.tid(name)
 		t := d.result.Tables[name]
-		switch defect := w.defectOf(name); {
-		case t == nil, !ok && t.Refused == "" && defect == nil:
-		case !ok && t.Refused != "":
-			out = append(out, analyze.Loss{Node: w.name(), Unextractable: true, Text: fmt.Sprintf("table %s: %s, so searchd cannot load it, and its "+
-				"size is unknown", name, t.Refused)})
-		case t.Refused != "":
-			out = append(out, analyze.Loss{Node: w.name(), Entries: uint64(have), Select: analyze.SelectSalvage, Text: fmt.Sprintf("table %s, %s: "+
-				"%s, so searchd cannot load it", name, prose.Range("transaction", 1, have), t.Refused)})
-		case defect != nil:
-			out = append(out, analyze.Loss{Node: w.name(), Unextractable: true, Text: fmt.Sprintf("documents of table %s: %s", name, defect.Clause)})
-		case t.Start < have:
-			out = append(out, analyze.Loss{Node: w.name(), Entries: uint64(have - t.Start), Select: analyze.SelectSalvage, Text: fmt.Sprintf("%s of table %s, missing from every "+
-				"replayable binlog", prose.Range("transaction", t.Start+1, have), name)})
+		if text := d.tableLoss(w, name); text != "" {
+			tables = append(tables, text)
+		} else if ok && t != nil && t.Start < have {
+			text = fmt.Sprintf("%s of table %s, missing from every replayable binlog", prose.Range("transaction", t.Start+1, have), name)
+			out = append(out, analyze.Loss{Node: w.name(), Entries: uint64(have - t.Start), Select: analyze.SelectSalvage, Text: text})
 		}
 	}
-	return out
+	return append(documentLoss(w.name(), tables), out...)
 }

@@ -120,8 +120,7 @@ func TestTheOnlyNewestDoesNotServeItsTable(t *testing.T) {
 	require.Len(t, c.Plans, 2)
 	assert.Equal(t, "n2", c.Plans[1].Base)
 	require.NotEmpty(t, c.Plans[1].Loses)
-	assert.Equal(t, analyze.Loss{Node: "n2", Entries: 25, Select: analyze.SelectSalvage, Text: "table t1, transactions 1 to 25: its .meta has a different version: " +
-		"999, so searchd cannot load it"}, c.Plans[1].Loses[0])
+	assert.Equal(t, "table t1 with all its documents (its .meta has a different version: 999)", c.Plans[1].Loses[0].Text)
 	assert.Equal(t, "n1", c.Plans[0].Base)
 	assert.Equal(t, []analyze.Loss{{Node: "n2", Entries: 11, Text: "transactions 15 to 25 of table t1, documents 15 to 25"}}, c.Plans[0].Loses)
 	for _, p := range c.Plans {
@@ -171,8 +170,8 @@ func TestAnEqualBeginsInstead(t *testing.T) {
 	require.Len(t, c.Plans, 1)
 	p := c.Plans[0]
 	assert.Equal(t, "n2", p.Base)
-	assert.Equal(t, analyze.Loss{Node: "n2", Unextractable: true, Text: "table t1: it has no .meta, so searchd cannot load it, and its " +
-		"size is unknown"}, p.Loses[0])
+	assert.Equal(t, "table t1 with all its documents (it has no .meta)", p.Loses[0].Text)
+	assert.True(t, p.Loses[0].Unextractable)
 	kept(t, p, in)
 }
 

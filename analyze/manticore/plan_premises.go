@@ -53,8 +53,9 @@ func (m *member) filesPremise() analyze.Premise {
 	h := m.Host
 	claim := analyze.FilesComplete.Of(m.name())
 	old := h.tablesWhere(m.Tables, (*table).isTooOld)
+	uncertain := h.tablesWhere(m.Tables, (*table).mayHideTransactions)
 	uncounted := h.tablesWhere(m.Tables, func(t *table) bool {
-		_, ok := m.maxStoredDocuments(t)
+		_, ok := m.missingDocuments(t)
 		return !ok && !t.Meta.Percolate
 	})
 	switch {
@@ -62,6 +63,8 @@ func (m *member) filesPremise() analyze.Premise {
 		return claim.Standing("the running server of " + m.name() + " has its tables")
 	case len(old) > 0:
 		return claim.Unknown(tooOld(old), evidenceOf(m, old[0])...)
+	case len(uncertain) > 0:
+		return claim.Assumed(fmt.Sprintf("no merge has hidden changes of table %s on %s (LWM051)", prose.Join(uncertain), m.name()), evidenceOf(m, uncertain[0])...)
 	case len(uncounted) > 0:
 		return claim.Standing(fmt.Sprintf("the chunks of %s on %s have all their documents; they could not be counted", prose.Join(uncounted), m.name()))
 	case len(m.tables()) == 0:

@@ -22,7 +22,7 @@ func (d *directory) needsReset(g *group, m *member) bool {
 		return false
 	}
 	switch {
-	case m.Problems.Has(incompleteTable): // an IST would not bring its documents back
+	case m.Problems.Has(incompleteTable), base.Problems.Has(incompleteTable): // equal seqnos do not mean equal documents
 		return true
 	case m.diedAlone() && !sameView(m.part, base.part), d.mayKeepStaleRAM(g, m):
 		return true
@@ -69,7 +69,8 @@ func (d *directory) mayKeepStaleRAM(g *group, m *member) bool {
 // transferredTables returns the tables of a member that an SST replaces. A table that the base cannot load leaves
 // the cluster, and the member's files may be its only copy.
 func (d *directory) transferredTables(g *group, m *member) []string {
-	unserved := d.begin[g].Host.unserved(m.Tables)
+	base := d.begin[g].Host
+	unserved := lists.Where(base.unserved(m.Tables), func(name string) bool { return d.baseRuns || !base.Tables[name].canDropChunks() })
 	return lists.Where(m.Tables, func(name string) bool { return !slices.Contains(unserved, name) })
 }
 
@@ -79,7 +80,7 @@ func (d *directory) keepUnprovenTables(on *recovery.Host) (out []recovery.Action
 		m := g.memberOn(d.host)
 		base := d.begin[g]
 		isNoJoiner := m == nil || base == nil || m == base
-		if isNoJoiner || m.Member == "no" || compareWithBase(g, m, base).IsProven() {
+		if isNoJoiner || m.Member == "no" || compareWithBase(g, m, base).IsProven() && !base.Problems.Has(incompleteTable) {
 			continue
 		}
 		if r := g.relate(m, base); r.OK && r.Order == 0 && !d.needsReset(g, m) { // it needs no transfer
@@ -112,16 +113,21 @@ func (m *member) hasRAMChunk(t *table) bool {
 	return t.RAM >= 0 || isLoaded && t.Refused == ""
 }
 
+// discardedTables returns the tables that the host gets by SST after a reset.
+func (d *directory) discardedTables() (names []string) {
+	for _, g := range d.groups {
+		if m := g.memberOn(d.host); m != nil && m.Entry != nil && d.needsReset(g, m) {
+			names = append(names, d.transferredTables(g, m)...)
+		}
+	}
+	return names
+}
+
 // dropLogs sets the binary logs aside if all their transactions are discarded, and reports whether it did. After an
 // SST and another crash, searchd would replay those whose TIDs are above the donor's (src/binlog.cpp ReplayBinlog).
 func (d *directory) dropLogs() bool {
 	h := d.host
-	var discarded []string
-	for _, g := range d.groups {
-		if m := g.memberOn(h); m != nil && m.Entry != nil && d.needsReset(g, m) {
-			discarded = append(discarded, d.transferredTables(g, m)...)
-		}
-	}
+	discarded := d.discardedTables()
 	logs := lists.Where(h.Logs, func(l *logFile) bool { return !l.Missing })
 	isNeeded := slices.ContainsFunc(logs, func(l *logFile) bool {
 		return slices.ContainsFunc(l.Tables, func(t manticore.LogTable) bool { return t.Transactions > 0 && !slices.Contains(discarded, t.Name) })

@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse"
 )
@@ -32,11 +33,17 @@ func standaloneDraft(g *group) plan.Draft {
 	if len(h.Newer) > 0 {
 		return plan.AskForNewerProgram([]string{h.Name})
 	}
+	if ask, ok := askToKill(h); ok {
+		return ask
+	}
 	d := plan.Draft{
 		ID: "continue-from-" + h.Name, Base: h.Name, Kind: analyze.Begin, Server: g.options.Server, Problems: g.allProblems(),
 		Nodes: []plan.Node{{Name: h.Name, Fate: analyze.FateKept}}, Premises: standalonePremises(&m),
 	}
 	d.Strategy = "standalone"
+	if dead := h.tablesWhere(m.Tables, (*table).canDropChunks); h.Node.Observed.IsUp() && len(dead) > 0 && h.refusal(dead[0]) != "" {
+		return askToStopForRepair(h, "table "+prose.Join(dead))
+	}
 	if h.Node.Observed.IsUp() {
 		d.ID = "start"
 		d.Title.Lead = "The server on " + h.Name + " is running, and belongs to no cluster"
@@ -66,18 +73,18 @@ func addStandaloneActions(d *plan.Draft, dir *directory) {
 	r := procedure{draft: d, dirs: []*directory{dir}}
 	edits, placement := r.fileChanges()
 	on := r.hosts[0]
-	start := []recovery.Action{
-		{Op: recovery.Start, Host: on},
-		{Op: recovery.Check, Host: on, Text: "SHOW TABLES", Why: "confirm that the output lists the tables"},
-	}
+	start := []recovery.Action{{Op: recovery.Start, Host: on}}
 	if d.Kind == analyze.Begin {
 		d.ID = "start"
 		d.Title.After = []string{"start " + plan.NodeLabel(d.Base) + " normally; it belongs to no cluster"}
-		d.Actions = start[:1]
+		d.Actions = start
 		return
 	}
 	stop := []recovery.Action{{Op: recovery.Stop, Host: on, Why: "do this even after a crash, to prevent an automatic restart"}}
 	d.Title.Before = []string{"repair the files of " + plan.NodeLabel(d.Base)}
+	if n := len(dir.repairs); 0 < n && n <= 2 {
+		d.Title.Before[0] += " to " + prose.Join(dir.repairs)
+	}
 	d.Title.After = []string{"start it"}
 	d.Actions = slices.Concat(stop, edits, start)
 	d.Placement = slices.Concat(stop, placement, start)
@@ -122,4 +129,11 @@ func standaloneDurability(m *member) analyze.Premise {
 		return claim.Assumed(fmt.Sprintf("%s was shut down cleanly (table %s has no binlog)", h.Name, unlogged[0]), evidenceOf(m, unlogged[0])...)
 	}
 	return claim.Shown("binlog.meta lists no binlog, as after a clean shutdown", h.file(path.Join(h.BinlogDir, "binlog.meta"), "0 files"))
+}
+
+// askToStopForRepair is for a server that runs without tables which a repair brings back. It may serve others, so the operator stops it.
+func askToStopForRepair(h *host, missing string) plan.Draft {
+	title := fmt.Sprintf("The server on %s runs without %s. Move the clients away, stop it, and collect again for the repair", h.Name, missing)
+	stop := recovery.Action{Op: recovery.Run, Host: h.onHost(), Text: analyze.Task("Copy the binlog directory, then stop searchd.")}
+	return plan.Ask("stop-"+h.Name, title, h.Name+" is still running", stop)
 }

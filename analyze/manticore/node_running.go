@@ -1,0 +1,75 @@
+package manticore
+
+import (
+	"path"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+)
+
+// observeServers corrects the forecasts of the hosts whose servers run: what counts there is what they serve.
+func observeServers(hosts []*host) {
+	parts := analyze.Gather(hosts, func(h *host) []*part { return h.Parts })
+	for _, h := range lists.Where(hosts, func(h *host) bool { return h.Node.Observed.Running }) {
+		for name, t := range h.Tables {
+			if r := t.Rewind; r != nil && (r.FirstAbsent == 0 || r.FirstAbsent > h.LastReplay[name].from) {
+				t.Rewind = nil // the merge followed the start, so the documents are in memory
+			}
+		}
+		for _, p := range lists.Where(h.Parts, (*part).isUp) {
+			p.markSupersededLogs(parts)
+		}
+		h.replay()
+	}
+}
+
+// markSupersededLogs finds the binlogs from before an SST. A joiner keeps them until its next flush (measured with 29.2.2).
+func (p *part) markSupersededLogs(all []*part) {
+	h := p.Host
+	tookSST := p.Cache != nil && p.tookSST()
+	for _, name := range h.tablesWhere(p.Entry.Tables, func(t *table) bool { return len(t.Logs) > 0 }) {
+		t := h.Tables[name]
+		for _, l := range t.Logs {
+			wasReplayed := h.LastReplay[name].files[path.Base(l.file.Path)] == int64(l.Last)
+			if tookSST && wasReplayed || p.isFromEarlierHistory(l, all) {
+				if l.file.Superseded == nil {
+					l.file.Superseded = map[string]bool{}
+				}
+				l.file.Superseded[name] = true
+				t.Rewind = nil
+				t.Census = nil
+			}
+		}
+	}
+}
+
+// isFromEarlierHistory needs no searchd.log: a node with another state UUID has the same records, and a running peer has the same .meta.
+// That shows an SST, and the flush before it has deleted the binlogs of the donor.
+func (p *part) isFromEarlierHistory(l tableLog, all []*part) bool {
+	meta := p.Host.Tables[l.Name].Meta
+	hasSameMeta := func(o *part) bool {
+		t := o.Host.Tables[l.Name]
+		return o != p && runTogether(p, o) && t != nil && t.Meta != nil && t.Meta.TID == meta.TID && t.Meta.Created == meta.Created
+	}
+	hasSameRecords := func(o *part) bool { return o.Name == p.Name && o.uuid() != p.uuid() && l.sharesRecordWith(o.Host) }
+	return slices.ContainsFunc(all, hasSameMeta) && slices.ContainsFunc(all, hasSameRecords)
+}
+
+func (l tableLog) sharesRecordWith(other *host) bool {
+	digests := other.digests(l.Name)
+	for tid, digest := range l.Digests.All {
+		if digests[tid] == digest {
+			return true
+		}
+	}
+	return false
+}
+
+// supersededLogs returns the binlogs of a table that predate the SST of the running server.
+func (h *host) supersededLogs(name string) []tableLog {
+	if t := h.Tables[name]; t != nil {
+		return lists.Where(t.Logs, func(l tableLog) bool { return l.file.Superseded[name] })
+	}
+	return nil
+}

@@ -1,0 +1,134 @@
+package manticore
+
+import (
+	"path"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/lastwrite/lastwrite/parse/manticore"
+)
+
+// A tableLog is what one binlog holds of one table.
+type tableLog struct {
+	*manticore.LogTable
+	file *logFile
+}
+
+// assignLogs gives each table the binlogs with its transactions, in the order of their replay.
+func (h *host) assignLogs() {
+	hasList := h.Meta != nil && h.Meta.Damage == nil
+	for _, l := range h.Logs {
+		for i, x := range l.Tables {
+			t := h.Tables[x.Name]
+			if t != nil && t.Meta != nil && x.Transactions > 0 && (l.Listed || !hasList || int64(x.Last) > t.Meta.TID) {
+				t.Logs = append(t.Logs, tableLog{&l.Tables[i], l})
+			}
+		}
+	}
+}
+
+// hasSkippedTransactions reports whether a binlog has transactions that the .meta claims for the chunks.
+func (t *table) hasSkippedTransactions() bool {
+	return slices.ContainsFunc(t.Logs, func(l tableLog) bool { return int64(l.First) <= t.Meta.TID })
+}
+
+// A logOrigin says what else than a merge can explain the skipped transactions of a table. A flush, ALTER or TRUNCATE deletes
+// a binlog unless another table needs it (src/binlog.cpp SingleBinlog_c::NotifyIndexFlush). An SST leaves it in place.
+type logOrigin struct {
+	isOrdered      bool // the TIDs ascend
+	isShared       bool // with other tables: binlog_common, or a release before 7.0
+	isStandalone   bool
+	isSavedHere    bool // the .meta is newer than the last start, and so than an SST
+	mayFollowMerge bool // the .meta was written with a disk chunk
+}
+
+// isOwn reports whether the skipped transactions all follow the table's last flush, ALTER, TRUNCATE and SST.
+func (o logOrigin) isOwn() bool {
+	return o.isOrdered && !o.isShared && (o.isStandalone || o.isSavedHere)
+}
+
+func (h *host) logOrigin(name string) logOrigin {
+	t := h.Tables[name]
+	o := logOrigin{isOrdered: true, isStandalone: len(h.Parts)+len(h.Orphans) == 0}
+	o.isSavedHere = h.LastReplay != nil && h.LastReplay[name].last < t.Meta.TID
+	for i, l := range t.Logs {
+		o.isOrdered = o.isOrdered && l.Repeated == 0 && (i == 0 || l.First > t.Logs[i-1].Last)
+		o.isShared = o.isShared || len(l.file.Tables) > 1
+	}
+	o.mayFollowMerge = slices.ContainsFunc(t.Meta.Chunks, func(n int64) bool {
+		header := h.chunkHeader(t, n)
+		return header != nil && areWrittenTogether(header.Created, t.Meta.Created)
+	})
+	return o
+}
+
+func areWrittenTogether(chunkTime, metaTime string) bool {
+	const layout = "2006-01-02T15:04:05"
+	chunk, chunkErr := time.Parse(layout, chunkTime)
+	meta, metaErr := time.Parse(layout, metaTime)
+	return chunkErr != nil || metaErr != nil || meta.Sub(chunk) < 5*time.Second
+}
+
+// uncountedRewind is for a table without a Census, such as one with columnar attributes. The save of a disk chunk
+// also leaves skipped transactions, but no RAM chunk.
+func (h *host) uncountedRewind(name string) *Rewind {
+	t := h.Tables[name]
+	if !t.hasSkippedTransactions() || !h.logOrigin(name).isOwn() {
+		return nil
+	}
+	first := t.Logs[0].First
+	next := first
+	for _, l := range t.Logs {
+		if l.First != next || l.Missing > 0 || l.file.Version < 15 {
+			return nil
+		}
+		next = l.Last + 1
+	}
+	rows, _, isCounted := h.storedDocuments(t)
+	isShort := isCounted && rows < t.Meta.Documents
+	if int64(next) <= t.Meta.TID || len(t.Meta.Chunks) == 0 || t.RAM < 0 && !isShort {
+		return nil
+	}
+	return &Rewind{First: int64(first), Last: t.Meta.TID}
+}
+
+// A loggedReplay is what searchd.log says about the replay of one table (src/binlog.cpp ReplayBinlog).
+type loggedReplay struct {
+	from, last int64            // the TID of the .meta, and the highest one in a binlog
+	files      map[string]int64 // the last TID, by the name of the binlog
+}
+
+var replayLine = regexp.MustCompile(`^binlog: table (\S+): (?:recovered from|skipped at) tid (\d+) (?:to|and max binlog) tid (\d+)`)
+
+// findLastReplay sets LastReplay if searchd.log reaches back to the last start.
+func (h *host) findLastReplay() {
+	if h.Journal == nil {
+		return
+	}
+	file := ""
+	for _, l := range h.Journal.Lines {
+		match := replayLine.FindStringSubmatch(l.Text)
+		switch {
+		case strings.HasPrefix(l.Text, "starting daemon version"):
+			h.LastReplay = map[string]loggedReplay{}
+		case strings.HasPrefix(l.Text, "binlog: replaying log "):
+			file = path.Base(l.Text)
+		case match != nil && h.LastReplay != nil:
+			r, isKnown := h.LastReplay[match[1]]
+			if !isKnown {
+				r.from, _ = strconv.ParseInt(match[2], 10, 64)
+				r.files = map[string]int64{}
+			}
+			r.files[file], _ = strconv.ParseInt(match[3], 10, 64)
+			r.last = max(r.last, r.files[file])
+			h.LastReplay[match[1]] = r
+		}
+	}
+}
+
+func (h *host) tablesToRewind() []string {
+	return h.tablesWhere(h.tableNames(), func(t *table) bool { return t.Rewind != nil })
+}

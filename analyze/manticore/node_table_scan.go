@@ -1,0 +1,195 @@
+package manticore
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"io/fs"
+	"maps"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/parse/manticore"
+)
+
+// scanTables reads the table files whose meaning depends on other files, and adds the results to the evidence.
+// A table whose IDs cannot be read gets no Census, and the premises say so.
+func (h *host) scanTables(ctx context.Context, isDeep bool) error {
+	changes := h.readChanges(ctx)
+	for _, name := range h.tablesWhere(h.tableNames(), (*table).hasChunks) {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		t := h.Tables[name]
+		logged, isDecoded := changes[name]
+		if needsCensus := len(h.Logs) > 0 || len(t.DeadChunks) > 0; needsCensus && isDecoded {
+			if s := newSimulation(t.Meta, logged); h.readRows(t, s) == nil {
+				h.files[t.Meta.File].Census = s.census(h.logOrigin(name), len(t.DeadChunks) > 0)
+			}
+		}
+	}
+	if isDeep {
+		return h.checkChunks(ctx)
+	}
+	return nil
+}
+
+// readChanges returns the logged transactions of each table of which all could be decoded. It reads each binlog once.
+func (h *host) readChanges(ctx context.Context) map[string][]loggedChange {
+	changes := map[string][]loggedChange{}
+	wanted := map[*logFile]map[string]bool{}
+	for _, name := range h.tablesWhere(h.tableNames(), func(t *table) bool { return t.hasChunks() && !t.isUnlogged() }) {
+		changes[name] = nil
+		for _, l := range h.Tables[name].Logs {
+			if wanted[l.file] == nil {
+				wanted[l.file] = map[string]bool{}
+			}
+			wanted[l.file][name] = true
+		}
+	}
+	for _, l := range lists.Where(h.Logs, func(l *logFile) bool { return wanted[l] != nil }) {
+		add := func(x *manticore.Transaction) error {
+			if earlier, ok := changes[x.Table]; ok && wanted[l][x.Table] {
+				change, err := manticore.ParseChange(x.Payload)
+				changes[x.Table] = append(earlier, loggedChange{change, int64(x.TID)})
+				if err != nil {
+					delete(changes, x.Table)
+				}
+			}
+			return ctx.Err()
+		}
+		err := h.withFile(l.Path, func(file *io.SectionReader) error { return manticore.EachTransaction(file, l.Log, add) })
+		if err != nil || l.Version < 15 {
+			for name := range wanted[l] {
+				delete(changes, name)
+			}
+		}
+	}
+	return changes
+}
+
+func newSimulation(meta *manticore.TableMeta, changes []loggedChange) *simulation {
+	s := &simulation{meta: meta, rows: map[int64]storedRows{}}
+	tid := meta.TID
+	for _, change := range changes {
+		switch {
+		case change.tid > tid:
+			s.replayed = append(s.replayed, change)
+			tid = change.tid
+		case change.tid > meta.TID || change.tid < 1:
+		case len(s.skipped) > 0 && change.tid == s.skipped[len(s.skipped)-1].tid+1:
+			s.skipped = append(s.skipped, change)
+		default:
+			s.skipped = []loggedChange{change}
+		}
+		for _, id := range change.Killed {
+			s.rows[id] = storedRows{}
+		}
+	}
+	return s
+}
+
+// readRows looks the logged documents up in the chunks.
+func (h *host) readRows(t *table, s *simulation) error {
+	rows, dead, ok := h.storedDocuments(t)
+	if !ok {
+		return manticore.ErrUndecodable
+	}
+	s.alive = rows - dead
+	if t.RAM >= 0 {
+		s.aliveInRAM = h.files.at(t.Base + ".ram").RAMChunk.Documents
+	}
+	if len(s.rows) == 0 {
+		return nil
+	}
+	for _, n := range t.liveChunks() {
+		header := h.chunkHeader(t, n)
+		if header.Rows == 0 {
+			continue
+		}
+		deadMap, err := fs.ReadFile(h.FS, t.chunkBase(n)+".spm")
+		if err != nil {
+			return err
+		}
+		err = h.withFile(t.chunkBase(n)+".spt", func(file *io.SectionReader) error { return header.EachDocument(file, deadMap, s.rowVisitor(false)) })
+		if err != nil {
+			return err
+		}
+	}
+	if t.RAM < 0 {
+		return nil
+	}
+	return h.withFile(t.Base+".ram", func(file *io.SectionReader) error { return manticore.EachRAMDocument(file, s.rowVisitor(true)) })
+}
+
+func (s *simulation) rowVisitor(isRAM bool) manticore.DocumentVisitor {
+	return func(id int64, isAlive bool) {
+		rows, isLogged := s.rows[id]
+		switch {
+		case !isLogged:
+			return
+		case isAlive:
+			rows.alive++
+			rows.isInRAM = rows.isInRAM || isRAM
+		default:
+			rows.hasDead = true
+		}
+		s.rows[id] = rows
+	}
+}
+
+// checkChunks reads the files of all disk chunks that searchd would load.
+func (h *host) checkChunks(ctx context.Context) error {
+	for _, base := range h.chunkBases() {
+		f := h.files[base+".sph"]
+		if f == nil || f.DiskChunk == nil || !f.DiskChunk.Known || h.unloadableChunk(base) != nil {
+			continue
+		}
+		extension, err := h.findDamage(base, f.DiskChunk)
+		if errors.Is(err, fs.ErrNotExist) { // a running server has merged the chunk
+			continue
+		}
+		if err = cmp.Or(err, ctx.Err()); err != nil {
+			return err
+		}
+		if extension != "" {
+			f.DamagedFile = base + extension
+		}
+	}
+	return nil
+}
+
+func (h *host) findDamage(base string, header *manticore.DiskChunk) (extension string, err error) {
+	files := map[string]*io.SectionReader{}
+	for _, extension := range slices.Sorted(maps.Keys(header.MinSizes)) {
+		file, closer, err := h.open(base + extension)
+		if err != nil {
+			return "", err
+		}
+		defer closer.Close()
+		files[extension] = file
+	}
+	return header.FindDamage(files)
+}
+
+func (h *host) withFile(name string, read func(*io.SectionReader) error) error {
+	file, closer, err := h.open(name)
+	if err != nil {
+		return err
+	}
+	defer closer.Close()
+	return read(file)
+}
+
+func (h *host) open(name string) (*io.SectionReader, fs.File, error) {
+	file, err := h.FS.Open(name)
+	if err != nil {
+		return nil, nil, err
+	}
+	at, ok := file.(io.ReaderAt)
+	if !ok {
+		return nil, nil, errors.Join(&fs.PathError{Op: "seek", Path: name, Err: errors.ErrUnsupported}, file.Close())
+	}
+	return io.NewSectionReader(at, 0, h.Sizes[name]), file, nil
+}

@@ -1,0 +1,198 @@
+package manticore
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/plan"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+)
+
+// repairTables rewrites the .meta of each table that has dead chunks or hidden transactions.
+func (d *directory) repairTables() {
+	h := d.host
+	d.repaired = map[string]*File{}
+	discarded := d.discardedTables()
+	for _, name := range h.tablesWhere(h.tableNames(), (*table).hasChunks) {
+		t := h.Tables[name]
+		if h.Node.Observed.Running && t.Refused == "" { // its stop rewrites the .meta
+			continue
+		}
+		if t.Refused != "" && !d.isRecovered(name) {
+			d.warnings = append(d.warnings, fmt.Sprintf("%s does not load its local table %s: %s. See lastwrite explain LWM017.", h.Name, name, t.Refused))
+			continue
+		}
+		isKept := !slices.Contains(discarded, name)
+		if rewinds := t.Rewind != nil && isKept && !h.Node.Observed.Running; rewinds || t.canDropChunks() {
+			d.repairTable(name, rewinds, isKept)
+		}
+	}
+}
+
+// isRecovered reports whether the plan accounts for the loss of a table: a plan for a cluster covers the replicated ones.
+func (d *directory) isRecovered(name string) bool {
+	return slices.ContainsFunc(d.groups, func(g *group) bool {
+		m := g.memberOn(d.host)
+		return m != nil && slices.Contains(m.tablesToCheck(), name)
+	})
+}
+
+func (d *directory) repairTable(name string, rewinds, isKept bool) {
+	t := d.host.Tables[name]
+	meta := *t.Meta
+	var census *Census
+	if t.Census != nil {
+		census = new(*t.Census)
+		census.Rewind = nil
+	}
+	var edits []edit
+	var reasons []string
+	if rewinds {
+		meta.TID = t.Rewind.First - 1
+		edits = append(edits, edit{meta.TIDAt.Offset, meta.TIDAt.Length, fmt.Sprint(meta.TID)})
+		reasons = append(reasons, fmt.Sprintf("LWM051: tid %d", meta.TID))
+		d.repairs = append(d.repairs, "recover the skipped transactions of table "+name)
+	}
+	if t.canDropChunks() {
+		meta.Chunks = t.liveChunks()
+		meta.Documents, _ = d.host.remainingDocuments(t)
+		list, _ := json.Marshal(append([]int64{}, meta.Chunks...)) // numbers always have a text
+		edits = append(edits, edit{meta.ChunksAt.Offset, meta.ChunksAt.Length, string(list)},
+			edit{meta.DocumentsAt.Offset, meta.DocumentsAt.Length, fmt.Sprint(meta.Documents)})
+		reasons = append(reasons, "LWM017: "+t.Refused)
+		d.repairs = append(d.repairs, fmt.Sprintf("drop %s of table %s", prose.Count(len(t.DeadChunks), "dead disk chunk"), name))
+		if census != nil {
+			census.Missing = 0
+			census.Surplus = 0
+		}
+		if isKept {
+			d.warnings = append(d.warnings, fmt.Sprintf("Documents of table %s that were replaced or deleted shortly before the crash may return in their old version.", name))
+		}
+	}
+	if census != nil && isKept {
+		d.warnings = append(d.warnings, fmt.Sprintf("After the repair, table %s on %s has %s.", name, d.host.Name, prose.Count(census.Recoverable, "document")))
+	}
+	d.repaired[meta.File] = &File{Table: &meta, Census: census}
+	d.add(analyze.Step{Op: analyze.Assemble, File: meta.File, Because: strings.Join(reasons, "; "), Parts: editedParts(d.host.Name, meta.File, edits)})
+}
+
+// remainingDocuments counts the documents that a table has at the TID of its .meta without its dead chunks.
+func (h *host) remainingDocuments(t *table) (documents int64, ok bool) {
+	if t.Census != nil {
+		return t.Census.Flushed, true
+	}
+	rows, dead, ok := h.storedDocuments(t)
+	return rows - dead, ok
+}
+
+// tableGuards hold while the dead chunks of a .meta are dead on the host too, and not only in the copy.
+func (d *directory) tableGuards(on *recovery.Host, metaFile string) (guards []recovery.Guard) {
+	h := d.host
+	for _, name := range h.tablesWhere(h.tableNames(), func(t *table) bool { return t.Meta.File == metaFile }) {
+		for _, chunk := range h.Tables[name].DeadChunks {
+			guards = append(guards, h.sizeGuard(on, chunk.File))
+		}
+	}
+	return guards
+}
+
+func (h *host) sizeGuard(on *recovery.Host, file string) recovery.Guard {
+	if h.Has(file) {
+		return recovery.HasSize(h.live(on, file), h.Sizes[file])
+	}
+	return recovery.IsMissing(h.live(on, file))
+}
+
+// keepDamagedTables backs up what a start could destroy of a table that does not load: searchd uses the number of
+// a dropped chunk again, and deletes binlogs that no loaded table needs.
+func (d *directory) keepDamagedTables(on *recovery.Host) (out []recovery.Action) {
+	h := d.host
+	discarded := d.discardedTables()
+	damaged := lists.Where(h.unserved(h.tableNames()), func(name string) bool { return !slices.Contains(discarded, name) })
+	var files []string
+	for _, name := range damaged {
+		t := h.Tables[name]
+		for _, chunk := range t.DeadChunks {
+			for _, extension := range []string{".sph", ".spa", ".spb", ".spc", ".spds", ".spm"} { // the others are indexes
+				files = append(files, t.chunkBase(chunk.Number)+extension)
+			}
+		}
+		if !t.canDropChunks() {
+			files = append(files, lists.Map(t.Logs, func(l tableLog) string { return l.file.Path })...)
+		}
+	}
+	for _, file := range lists.Where(union(files, nil), func(file string) bool { return h.Sizes[file] > 0 && d.edits[file] == nil }) {
+		out = append(out, recovery.Action{Op: recovery.Keep, Host: on, Path: h.live(on, file), Why: "it holds data of a damaged table, and searchd may overwrite it"})
+	}
+	return out
+}
+
+// tableLoss describes the documents of a member's table that the directory does not serve, "" if it serves all.
+func (d *directory) tableLoss(m *member, name string) string {
+	h := d.host
+	t := h.Tables[name]
+	switch defect := m.defectOf(name); {
+	case t == nil:
+	case t.canDropChunks():
+		return h.droppedDocuments(name)
+	case t.Refused != "":
+		return h.wholeTable(name)
+	case defect != nil:
+		return fmt.Sprintf("documents of table %s: %s", name, defect.Clause)
+	case t.Rewind != nil && d.repaired[t.Meta.File] == nil:
+		return fmt.Sprintf("%s of table %s that its last start skipped", prose.Count(t.Rewind.Documents, "document"), name)
+	}
+	return ""
+}
+
+func (h *host) droppedDocuments(name string) string {
+	t := h.Tables[name]
+	remaining, ok := h.remainingDocuments(t)
+	if defect := h.damagedTableFile(t); defect != nil {
+		return fmt.Sprintf("documents of table %s (%s, and %s)", name, t.Refused, defect.Clause)
+	}
+	if !ok || remaining >= t.Meta.Documents {
+		return fmt.Sprintf("any documents of table %s that only a dead chunk had (%s)", name, t.Refused)
+	}
+	return fmt.Sprintf("about %s of the %s of table %s (%s)", prose.Number(t.Meta.Documents-remaining), prose.Count(t.Meta.Documents, "document"), name, t.Refused)
+}
+
+func (h *host) wholeTable(name string) string {
+	t := h.Tables[name]
+	if t.hasChunks() {
+		return fmt.Sprintf("table %s, with %s at its last flush (%s)", name, prose.Count(t.Meta.Documents, "document"), t.Refused)
+	}
+	return fmt.Sprintf("table %s with all its documents (%s)", name, t.Refused)
+}
+
+// documentLoss joins the losses of several tables, so that the first screen can name them.
+func documentLoss(node string, tables []string) []analyze.Loss {
+	const maxNamed = 3
+	if len(tables) == 0 {
+		return nil
+	}
+	brief := strings.Join(tables[:min(len(tables), maxNamed)], "; ")
+	if len(tables) > maxNamed {
+		brief += "; and documents of " + prose.Count(len(tables)-maxNamed, "more table")
+	}
+	return []analyze.Loss{{Node: node, Text: strings.Join(tables, "; "), Brief: brief, Unextractable: true}}
+}
+
+// askToKill is for a server that has skipped transactions at its start. Its binlog has them until it flushes the table.
+func askToKill(h *host) (plan.Draft, bool) {
+	tables := h.tablesToRewind()
+	if !h.Node.Observed.Running || len(tables) == 0 {
+		return plan.Draft{}, false
+	}
+	title := fmt.Sprintf("The server on %s runs without documents of table %s that its binlog still has. "+
+		"Move the clients away, end it with SIGKILL, and collect again", h.Name, prose.Join(tables))
+	kill := recovery.Action{Op: recovery.Run, Host: h.onHost(), Text: analyze.Task("Prevent an automatic restart, then end searchd with SIGKILL.")}
+	d := plan.Ask("kill-"+h.Name, title, h.Name+" is still running", kill)
+	d.Never = []analyze.Command{{Why: "stop " + h.Name + " normally, flush it, or let a node join it: that deletes the binlog"}}
+	return d, true
+}

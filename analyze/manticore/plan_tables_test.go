@@ -1,0 +1,117 @@
+package manticore_test
+
+import (
+	"testing"
+	"testing/fstest"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/manticore"
+)
+
+const tableA = data + "/a/a"
+
+// realTables loads a case whose document counts were measured with searchd; see its README.md.
+func realTables(t *testing.T, name string) map[string]fstest.MapFS {
+	nodes, _ := analyzetest.Case(t, "manticore-tables", name)
+	return nodes.Load(t)
+}
+
+func firstTable(t *testing.T, c analyze.Cluster, node string) manticore.TableFacts {
+	return analyzetest.NodeOf(t, c, node).Facts.(*manticore.Facts).Tables[0]
+}
+
+func withoutServerLogs(hosts map[string]fstest.MapFS) map[string]fstest.MapFS {
+	for _, files := range hosts {
+		delete(files, "var/log/manticore/searchd.log")
+	}
+	return hosts
+}
+
+func TestTablesAreRepairedBeforeTheStart(t *testing.T) {
+	for _, c := range []struct {
+		name, node, id   string
+		served, repaired int64
+		losses           int
+	}{
+		{"killed-after-a-merge", "search1", "LWM051", 1009, 1053, 0},
+		{"one-member-had-merged", "node1", "LWM051", 687, 748, 0},
+		{"newest-disk-chunk-is-empty", "search1", "LWM017", 0, 908, 1},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			for _, in := range []map[string]fstest.MapFS{realTables(t, c.name), withoutServerLogs(realTables(t, c.name))} {
+				before := one(t, in)
+				assert.True(t, hasFinding(before, c.id))
+				assert.Equal(t, &c.served, firstTable(t, before, c.node).AfterStart)
+				assert.Equal(t, &c.repaired, firstTable(t, before, c.node).AfterRepair)
+				assert.Len(t, before.Plans[0].Loses, c.losses)
+
+				after := one(t, analyzetest.CarryOut(t, before.Plans[0], analyzetest.Memory(in)))
+				assert.False(t, hasFinding(after, "LWM017", "LWM049", "LWM051"))
+				assert.Equal(t, &c.repaired, firstTable(t, after, c.node).AfterStart)
+			}
+		})
+	}
+}
+
+func TestARunningServerIsAccusedOnlyOfWhatItsStartSkipped(t *testing.T) {
+	in := realTables(t, "killed-after-a-merge")
+	running := analyze.Options{Running: []string{"search1"}}
+	assert.False(t, hasFinding(run(t, in, running)[0], "LWM049", "LWM051"))
+
+	log := in["search1"]["var/log/manticore/searchd.log"]
+	for _, line := range []string{"starting daemon version '29.2.2' ...", "binlog: table a: recovered from tid 29 to tid 38", "accepting connections"} {
+		log.Data = append(log.Data, "[Tue Dec 29 03:00:00.000 2026] [7] "+line+"\n"...)
+	}
+	assert.Equal(t, "kill-search1", run(t, in, running)[0].Plans[0].ID)
+}
+
+func TestABinlogFromBeforeAnSSTIsNotRanked(t *testing.T) {
+	const name = "only-complete-node-is-left-outside"
+	for _, in := range []map[string]fstest.MapFS{realTables(t, name), withoutServerLogs(realTables(t, name))} {
+		c := run(t, in, analyze.Options{Running: []string{"node1", "node3"}})[0]
+		assert.True(t, hasFinding(c, "LWM052"))
+		assert.Equal(t, []string{"node2"}, c.Verdict.MostRecent)
+		assert.Equal(t, "node2", c.Plans[0].Base)
+	}
+}
+
+func TestEqualNodesAfterABootAreNoSplitBrain(t *testing.T) {
+	for _, running := range [][]string{nil, {"node1", "node2", "node3"}} {
+		c := run(t, realTables(t, "equal-nodes-after-a-boot"), analyze.Options{Running: running})[0]
+		assert.Len(t, c.Verdict.MostRecent, 3)
+		assert.False(t, hasFinding(c, "LWM029", "LWM049", "LWM051"))
+	}
+}
+
+func TestDeepCheckFindsDamagedChunkFiles(t *testing.T) {
+	in := realTables(t, "killed-after-a-merge")
+	isAccused := func() bool { return hasFinding(run(t, in, analyze.Options{Deep: true})[0], "LWM049") }
+	require.False(t, isAccused())
+	for _, extension := range []string{"spa", "spb", "spd", "spds", "spe", "spi", "spp", "spt"} {
+		file := in["search1"][tableA+".4."+extension]
+		intact := file.Data
+		file.Data = intact[:min(len(intact)/2, 10000)] // most of a .spb is unused
+		assert.True(t, isAccused(), "truncated %s", extension)
+		file.Data = make([]byte, len(intact))
+		assert.True(t, isAccused(), "zeroed %s", extension)
+		file.Data = intact
+	}
+}
+
+func TestUncheckedTablesAreNotCertified(t *testing.T) {
+	for name, change := range map[string]func(fstest.MapFS){
+		"a binary .meta": func(m fstest.MapFS) { m[t1+".meta"].Data = append([]byte("SPRT\x12"), make([]byte, 40)...) },
+		"binlog='0'":     func(m fstest.MapFS) { replaced(t, m, t1+".meta", `"tid":0`, `"tid":-1`) },
+		"NOT SERVING": func(m fstest.MapFS) {
+			m["var/log/manticore/searchd.log"] = file("[Tue Dec 29 03:00:00.000 2026] [7] WARNING: table 't1': prealloc: no knn library - NOT SERVING\n")
+		},
+	} {
+		files := standalone(30)
+		change(files)
+		assert.NotEmpty(t, one(t, map[string]fstest.MapFS{"n1": files}).Plans[0].Unproven, name)
+	}
+}
