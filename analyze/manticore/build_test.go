@@ -256,3 +256,5 @@ func one(t testing.TB, hosts map[string]fstest.MapFS) analyze.Cluster {
 func three(a, b, c fstest.MapFS) map[string]fstest.MapFS {
 	return map[string]fstest.MapFS{"n1": a, "n2": b, "n3": c}
 }
+
+func file(text string) *fstest.MapFile { return &fstest.MapFile{Data: []byte(text), Mode: 0o600} }

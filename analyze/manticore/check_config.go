@@ -8,6 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
@@ -39,6 +40,9 @@ func checkServerConf(k *ranking, m *member) check.Problems {
 // clusters in it that searchd skips.
 func checkRegistry(_ *ranking, m *member) (found check.Problems) {
 	h := m.Host
+	if h.IsPlain {
+		return nil
+	}
 	name := path.Join(h.Data, "manticore.json")
 	other := ""
 	if h.Salvage != nil && h.Salvage != h.Config {
@@ -61,9 +65,20 @@ func checkRegistry(_ *ranking, m *member) (found check.Problems) {
 	case c.Empty:
 		found = append(found, check.New("LWM002", h.Name, append(h.file(name, "0 bytes"), left...),
 			"searchd treats an empty file as a node without tables or clusters, and starts without a warning.%s", other))
+	case h.broken():
+		found = append(found, check.New("LWM002", h.Name, append(h.file(name, "no table"), left...),
+			"The file lists no table, although the directory has %s. searchd saves it like this after a start on an empty file.%s",
+			prose.Count(len(h.TableDirs), "table"), other))
 	case len(left) > 0:
 		found = append(found, check.New("LWM002", h.Name, left,
 			"searchd was interrupted while saving manticore.json. The file is intact, but the last change may be only in the leftover file."))
+	}
+	if h.broken() && len(h.Tables) > 0 && !h.IsBackup && (h.Config == nil || len(h.Config.Damage) == 0) {
+		found[0] = found[0].With(rewritten).Forbids(recovery.Action{Op: recovery.Start, Within: "before the repair", Why: "searchd would serve no table"})
+	}
+	if unlisted := h.unlistedTables(); len(unlisted) > 0 {
+		found = append(found, check.New("LWM002", h.Name, h.file(path.Join(h.Data, unlisted[0], unlisted[0]+".meta"), "not listed"),
+			"The file does not list table %s, so searchd does not serve it. If it is needed, add it to \"indexes\" before the start.", prose.Join(unlisted)))
 	}
 	for _, c := range h.SkippedDups {
 		p := check.New("LWM003", h.Name, h.at(c.Span, c.Skipped),

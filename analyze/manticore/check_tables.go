@@ -1,8 +1,13 @@
 package manticore
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
+	"path"
+	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
@@ -14,6 +19,20 @@ func checkTableFiles(_ *ranking, m *member) (found check.Problems) {
 			p := check.New("LWM049", m.name(), m.Host.file(defect.File, defect.Clause),
 				"Table %s: %s. searchd may serve the table with documents missing, and copy it to every node that joins.", name, defect.Clause)
 			found = append(found, p.With(incompleteTable|unservedTable|replacedByTransfer))
+		}
+	}
+	return found
+}
+
+// checkPlainTables reports damaged tables that indexer has built.
+func checkPlainTables(_ *ranking, m *member) (found check.Problems) {
+	h := m.Host
+	for _, name := range slices.Sorted(maps.Keys(h.PlainTables)) {
+		base := h.PlainTables[name]
+		if defect := cmp.Or(h.unloadableChunk(base), h.damagedChunkFile(base)); defect != nil {
+			p := check.New("LWM049", h.Name, h.file(defect.File, defect.Clause),
+				"Plain table %s: %s is missing or damaged. Build the table again with indexer.", name, path.Base(defect.File))
+			found = append(found, p.Loses(analyze.Loss{Node: h.Name, Text: "plain table " + name + ", until indexer builds it again"}))
 		}
 	}
 	return found

@@ -18,6 +18,7 @@ var hostChecks = []check.Node[*ranking, *member]{
 	ifKnownFormat(ifStopped(checkUnlistedLogs)),
 	ifKnownFormat(checkTables),
 	ifKnownFormat(checkTableFiles),
+	ifStopped(checkPlainTables),
 	ifKnownFormat(checkHiddenTransactions),
 	ifKnownFormat(checkRefusedTables),
 	ifKnownFormat(checkSharedMemory),

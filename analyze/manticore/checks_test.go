@@ -68,7 +68,6 @@ func scenarios() []scenario {
 		edit(m)
 		return beside(m)
 	}
-	file := func(text string) *fstest.MapFile { return &fstest.MapFile{Data: []byte(text), Mode: 0o600} }
 	built := func(change func(*node)) map[string]fstest.MapFS { return beside(posts(2, 30, change)) }
 	return []scenario{
 		{want{ID: "LWM001", Node: "n2", File: config}, "cut", files(func(m fstest.MapFS) { m[config].Data = m[config].Data[:len(m[config].Data)/2] })},

@@ -78,7 +78,7 @@ func (h *host) aloneCluster() analyze.Cluster {
 	verdict := analyze.Verdict{Reason: fmt.Sprintf("%s belongs to no replication cluster", h.Name)}
 	var plans []analyze.Plan
 	switch {
-	case !h.IsBackup && len(h.Tables) > 0:
+	case !h.IsBackup && len(h.Tables)+len(h.PlainTables) > 0:
 		plans = plan.Build(standaloneDraft(g))
 		n.Standalone = true
 		verdict.Decided = true
@@ -109,6 +109,10 @@ func (j *judged) DataPremise() analyze.Premise {
 		return claim.Unknown(tooOld(old))
 	case len(unserved) > 0:
 		return claim.Contradicted(fmt.Sprintf("searchd cannot load table %s: %s", unserved[0], j.Tables[unserved[0]].Refused))
+	case len(j.Unlocated) > 0:
+		return claim.Contradicted("it has no files of table " + prose.Join(j.Unlocated))
+	case len(names) == 0 && len(j.PlainTables) > 0:
+		return claim.Shown("the header of each table was read", j.file(j.chunkBases()[0]+".sph", "a plain table"))
 	case len(names) == 0:
 		return claim.Contradicted("it has no table")
 	}

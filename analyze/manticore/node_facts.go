@@ -183,5 +183,11 @@ func (h *host) names() []analyze.Name {
 		out.Add(analyze.TableName, c.Tables...)
 	}
 	out.Add(analyze.TableName, slices.Sorted(maps.Keys(h.Tables))...)
+	out.Add(analyze.TableName, slices.Concat(h.TableDirs, h.unmatchedLogTables(), slices.Sorted(maps.Keys(h.PlainTables)))...)
+	if h.Conf != nil {
+		for _, t := range h.Conf.Tables {
+			out.Add(analyze.TableName, t.Name)
+		}
+	}
 	return out.List
 }

@@ -1,6 +1,7 @@
 package manticore
 
 import (
+	"cmp"
 	"io/fs"
 	"maps"
 	"path"
@@ -8,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/manticore"
 )
@@ -26,6 +28,11 @@ type host struct {
 
 	IsBackup bool     // see layoutBackup
 	LeftOut  []string // tables that the backup was made without
+
+	IsPlain     bool              // see layoutPlain
+	PlainTables map[string]string // those that indexer builds: the path of their files, by name
+	Unlocated   []string          // tables of manticore.conf whose files are not in the copy
+	TableDirs   []string          // the directories below data_dir that have a .meta of their name
 
 	Node      *analyze.Node
 	Config    *manticore.Config // the one that a start reads; nil if there is none
@@ -92,8 +99,9 @@ func (t *table) truncated() bool {
 
 // build resolves the paths of the configuration.
 func (h *host) build() {
-	h.findConfig()
 	h.findServerConf()
+	h.findTableDirs()
+	h.findConfig()
 	h.findMemory()
 	h.findTables()
 	if !h.IsBackup {
@@ -137,7 +145,7 @@ func (h *host) findConfig() {
 	h.Salvage = h.Config
 	if h.broken() {
 		for name, c := range each(h.files, func(f *File) *manticore.Config { return f.Config }) {
-			if path.Dir(name) != h.Data || !c.Whole {
+			if path.Dir(name) != h.Data || !h.isUsable(c) {
 				continue
 			}
 			if h.Salvage = c; strings.HasSuffix(name, ".new") { // the newest
@@ -148,10 +156,32 @@ func (h *host) findConfig() {
 }
 
 // broken reports whether a start finds no usable manticore.json.
-func (h *host) broken() bool { return h.Config == nil || len(h.Config.Damage) > 0 || h.Config.Empty }
+func (h *host) broken() bool { return !h.IsPlain && !h.isUsable(h.Config) }
+
+// isUsable reports whether a manticore.json is intact. A server that started on an empty one saves one without any table.
+func (h *host) isUsable(c *manticore.Config) bool {
+	return c != nil && c.Whole && (len(c.Tables)+len(c.Clusters) > 0 || len(h.TableDirs) == 0)
+}
+
+func (h *host) findTableDirs() {
+	for file := range each(h.files, func(f *File) *manticore.TableMeta { return f.Table }) {
+		if name := strings.TrimSuffix(path.Base(file), ".meta"); file == path.Join(h.Data, name, name+".meta") {
+			h.TableDirs = append(h.TableDirs, name)
+		}
+	}
+}
+
+// unlistedTables returns the table directories that manticore.json does not name.
+func (h *host) unlistedTables() []string {
+	isListed := map[string]bool{}
+	for _, t := range h.Tables {
+		isListed[path.Base(t.Base)] = true
+	}
+	return lists.Where(h.TableDirs, func(name string) bool { return !h.IsPlain && !isListed[name] })
+}
 
 func (h *host) findServerConf() {
-	h.DataDir = "/var/lib/manticore"
+	h.DataDir = packagedDataDir
 	for name, c := range each(h.files, func(f *File) *manticore.ServerConf { return f.Conf }) {
 		if c.Searchd && (h.Conf == nil || strings.Contains(name, "etc/manticoresearch")) {
 			h.Conf = c
@@ -168,8 +198,10 @@ func (h *host) findServerConf() {
 	if h.Conf == nil {
 		return
 	}
-	if h.Conf.DataDir.Set && h.Conf.DataDir.Value != "" {
-		h.DataDir = h.Conf.DataDir.Value
+	h.IsPlain = h.IsPlain || len(localTables(h.Conf)) > 0 && !h.Has(path.Join(h.Data, "manticore.json"))
+	h.DataDir = cmp.Or(h.Conf.DataDir.Value, h.DataDir)
+	if h.IsPlain {
+		h.DataDir = cmp.Or(plainDataDir(h.Conf), h.DataDir)
 	}
 	h.Addresses = h.Conf.Addresses()
 }
@@ -212,18 +244,23 @@ func (h *host) findMemory() {
 	}
 }
 
+func (h *host) addTable(name, base string) {
+	t := &table{Base: base, RAM: -1}
+	if base != "" {
+		t.Meta = h.files.at(base + ".meta").Table
+		if size, ok := h.Sizes[base+".ram"]; ok {
+			t.RAM = size
+		}
+	}
+	t.Refused = h.refused(t)
+	h.Tables[name] = t
+}
+
 func (h *host) findTables() {
 	h.Tables = map[string]*table{}
-	add := func(name, base string) {
-		t := &table{Base: base, RAM: -1}
-		if base != "" {
-			t.Meta = h.files.at(base + ".meta").Table
-			if size, ok := h.Sizes[base+".ram"]; ok {
-				t.RAM = size
-			}
-		}
-		t.Refused = h.refused(t)
-		h.Tables[name] = t
+	if h.IsPlain {
+		h.findPlainTables()
+		return
 	}
 	if h.Salvage != nil {
 		for _, x := range h.Salvage.Tables {
@@ -241,19 +278,14 @@ func (h *host) findTables() {
 			} else if p, ok := h.inData(path.Join(x.Path, x.Path)); ok && x.Path != "" {
 				base = p
 			}
-			add(x.Name, base)
+			h.addTable(x.Name, base)
 		}
 	}
 	if !h.broken() || h.Salvage != h.Config {
 		return
 	}
-	for name := range each(h.files, func(f *File) *manticore.TableMeta { return f.Table }) { // what the directories show
-		dir, file := path.Split(name)
-		base := strings.TrimSuffix(file, ".meta")
-		if path.Base(dir) != base || path.Dir(path.Clean(dir)) != h.Data || h.Tables[base] != nil {
-			continue
-		}
-		add(base, path.Join(dir, base))
+	for _, name := range lists.Where(h.TableDirs, func(name string) bool { return h.Tables[name] == nil }) {
+		h.addTable(name, path.Join(h.Data, name, name))
 	}
 }
 

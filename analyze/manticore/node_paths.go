@@ -19,7 +19,7 @@ const (
 func (h *host) onHost() *recovery.Host {
 	out := recovery.NewHost(h.Name, "manticore", path.Join(h.Node.Path, h.Data), h.Node.Host, h.Node.Identity.Address)
 	out.Below = h.Data
-	out.Standalone = len(h.Parts) == 0 && !h.broken()
+	out.Standalone = len(h.Parts) == 0 && (!h.broken() || len(h.Orphans) == 0)
 	out.SetData(h.DataDir)
 	return out
 }

@@ -39,6 +39,9 @@ func (h *host) start(p *part) analyze.Start {
 			}
 		}
 	}
+	if h.broken() && len(h.Tables) > 0 { // it serves none of them
+		s.Outcome = analyze.Discards
+	}
 	s.Error = h.clusterStart(p, h.Server.Version)
 	if !h.Server.Exact && !h.Server.Version.atLeast(checksPeers) {
 		if other := h.clusterStart(p, checksPeers); other != s.Error {

@@ -50,7 +50,7 @@ func (h *host) chunkBases() (bases []string) {
 		t := h.Tables[name]
 		bases = append(bases, lists.Map(t.liveChunks(), t.chunkBase)...)
 	}
-	return bases
+	return append(bases, slices.Sorted(maps.Values(h.PlainTables))...)
 }
 
 // loadChunks finds the dead chunks of a table, and returns why searchd cannot use it; "" if it can (src/sphinxrt.cpp PreallocDiskChunks).

@@ -108,6 +108,9 @@ func (g *group) basesWith(base *member, neighbours []*group) begin {
 
 // draftFrom keeps the transactions of a member. It bootstraps only if no running server has them.
 func draftFrom(g *group, base *member, neighbours []*group) (plan.Draft, bool) {
+	if rebuild, ok := draftRebuild(g, base); ok {
+		return rebuild, true
+	}
 	bases := g.basesWith(base, neighbours)
 	if running, ok := bases.running(neighbours); ok {
 		return draftJoin(g, running, neighbours, false)

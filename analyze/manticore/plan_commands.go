@@ -136,10 +136,13 @@ func (r *procedure) forget(d *directory, on *recovery.Host) []recovery.Action {
 // replace puts a file that repair wrote in the place of the old one.
 func (d *directory) replace(on *recovery.Host, name string) (out []recovery.Action) {
 	file := d.host.live(on, name)
-	if d.host.Has(name) {
+	var guards []recovery.Guard
+	if !d.host.Has(name) { // only the copy may lack it
+		guards = append(guards, recovery.IsMissing(file))
+	} else {
 		out = append(out, recovery.Action{Op: recovery.SetAside, Host: on, Path: file, Guards: d.tableGuards(on, name), Why: "keep it as a backup"})
 	}
-	return append(out, recovery.Action{Op: recovery.Place, Host: on, From: path.Join(d.host.Name, name), Path: file, Why: "OUT is the output of " +
+	return append(out, recovery.Action{Op: recovery.Place, Host: on, From: path.Join(d.host.Name, name), Path: file, Guards: guards, Why: "OUT is the output of " +
 		"lastwrite repair"})
 }
 

@@ -38,6 +38,8 @@ type directory struct {
 	dropped    []recovery.Action            // remove files where they lie; their paths are those of the copy
 	repaired   map[string]*File             // the .meta files as they are written
 	repairs    []string                     // clauses for the title
+
+	rebuildsRegistry bool // it gets a manticore.json without clusters, from its table directories
 }
 
 // make fills the directory. It returns why none can be written, "" if one is.
@@ -136,7 +138,13 @@ func (d *directory) config() string {
 	h := d.host
 	name := path.Join(h.Data, "manticore.json")
 	src, from, because := h.Salvage, h.Name, ""
-	if src == nil || !src.Whole {
+	switch {
+	case h.IsPlain:
+		return ""
+	case d.rebuildsRegistry:
+		d.rebuildRegistry()
+		return ""
+	case !h.isUsable(src):
 		src, from = d.borrowed()
 		if src == nil {
 			return "LWM001: its manticore.json is damaged, and no other node has the same tables"
@@ -321,6 +329,10 @@ func isNumeric(address string) bool {
 // state writes the grastate.dat of one cluster. Who begins it may; all others
 // may not, and have the position that their tables prove, or none.
 func (d *directory) state(g *group, m *member) {
+	if d.rebuildsRegistry {
+		d.dropClusterState(m)
+		return
+	}
 	w := d.begin[g]
 	if m.Dir == "" || w == nil {
 		return

@@ -44,7 +44,12 @@ func (d *directory) forecast() *host {
 			}
 		}
 	}
-	out.files[d.configured.File] = &File{Config: d.configured}
+	if d.configured != nil {
+		out.files[d.configured.File] = &File{Config: d.configured}
+	}
+	if out.IsPlain = h.IsPlain; h.IsPlain && h.Conf != nil {
+		out.files[h.Conf.File] = h.files[h.Conf.File]
+	}
 	maps.Copy(out.files, d.repaired)
 	out.build()
 	out.settle(d.groups[0].options)

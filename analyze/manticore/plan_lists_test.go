@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 )
 
 // TestNobodyHasLists: a power loss left an empty manticore.json on all hosts. Their tables
@@ -21,8 +22,13 @@ func TestNobodyHasLists(t *testing.T) {
 			}
 		}
 	}
-	plan := run(t, hosts, analyze.Options{})[0].Plans[0]
-	assert.Equal(t, analyze.Restore, plan.Kind)
-	assert.Contains(t, plan.Title, "The tables exist")
-	assert.Contains(t, plan.Title, "Restore the file of n1 and n2")
+	p := one(t, hosts).Plans[0]
+	assert.Equal(t, "n1", p.Base)
+	assert.Empty(t, p.Loses)
+	after := one(t, analyzetest.CarryOut(t, p, analyzetest.Memory(hosts)))
+	assert.True(t, after.Nodes[0].Standalone)
+	assert.True(t, firstTable(t, after, "n1").Served)
+
+	delete(hosts, "n2") // it may have the file
+	assert.Equal(t, analyze.Restore, one(t, hosts).Plans[0].Kind)
 }

@@ -63,6 +63,12 @@ func (m *member) filesPremise() analyze.Premise {
 		return claim.Standing("the running server of " + m.name() + " has its tables")
 	case len(old) > 0:
 		return claim.Unknown(tooOld(old), evidenceOf(m, old[0])...)
+	case len(h.Unlocated) > 0:
+		return claim.Unknown("the files of table " + prose.Join(h.Unlocated) + " are not in the copy")
+	case len(h.unmatchedLogTables()) > 0:
+		return claim.Unknown("only manticore.conf says which files belong to table " + prose.Join(h.unmatchedLogTables()))
+	case len(h.unlistedTables()) > 0 && h.inNone():
+		return claim.Assumed(fmt.Sprintf("table %s, which manticore.json does not list, is not needed", prose.Join(h.unlistedTables())))
 	case len(uncertain) > 0:
 		return claim.Assumed(fmt.Sprintf("no merge has hidden changes of table %s on %s (LWM051)", prose.Join(uncertain), m.name()), evidenceOf(m, uncertain[0])...)
 	case len(uncounted) > 0:

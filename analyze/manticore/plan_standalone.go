@@ -44,15 +44,15 @@ func standaloneDraft(g *group) plan.Draft {
 	if dead := h.tablesWhere(m.Tables, (*table).canDropChunks); h.Node.Observed.IsUp() && len(dead) > 0 && h.refusal(dead[0]) != "" {
 		return askToStopForRepair(h, "table "+prose.Join(dead))
 	}
+	if h.Node.Observed.IsUp() && h.broken() && h.Config != nil {
+		return askToStopForRepair(h, "its tables")
+	}
 	if h.Node.Observed.IsUp() {
 		d.ID = "start"
 		d.Title.Lead = "The server on " + h.Name + " is running, and belongs to no cluster"
 		return d
 	}
-	if h.broken() && (h.Salvage == nil || !h.Salvage.Whole) {
-		return askForOwnRegistry(h)
-	}
-	dir := &directory{host: h, groups: []*group{g}}
+	dir := &directory{host: h, groups: []*group{g}, rebuildsRegistry: h.broken() && !h.isUsable(h.Salvage)}
 	if why := dir.make(); why != "" {
 		return plan.Ask("fix-by-hand", "The tables of "+h.Name+" exist, but "+why+". Follow the advice below, then analyze again", why)
 	}
@@ -73,6 +73,7 @@ func addStandaloneActions(d *plan.Draft, dir *directory) {
 	r := procedure{draft: d, dirs: []*directory{dir}}
 	edits, placement := r.fileChanges()
 	on := r.hosts[0]
+	on.Standalone = true
 	start := []recovery.Action{{Op: recovery.Start, Host: on}}
 	if d.Kind == analyze.Begin {
 		d.ID = "start"
@@ -91,21 +92,12 @@ func addStandaloneActions(d *plan.Draft, dir *directory) {
 	d.Guards = r.unchanged
 }
 
-func askForOwnRegistry(h *host) plan.Draft {
-	title := "The tables of " + h.Name + " exist, but the manticore.json that lists them is gone. Restore that file from a backup, or start " +
-		"searchd on an empty data directory and attach copies of the tables with IMPORT TABLE"
-	d := plan.Ask("put-back-lists", title, h.Name+" has no usable manticore.json")
-	d.Kind = analyze.Restore
-	d.Base = h.Name
-	return d
-}
-
 func standalonePremises(m *member) []analyze.Premise {
 	h := m.Host
 	members := analyze.MembersPresent.Of("")
 	outside := analyze.NoOutsideWrites.Of("")
 	premises := []analyze.Premise{m.filesPremise(), standaloneDurability(m)}
-	if h.Salvage == nil || !h.Salvage.Whole {
+	if !h.isUsable(h.Salvage) {
 		return append(premises, members.Standing("a server without Galera's files is in no cluster"), outside.Standing("no table is replicated"))
 	}
 	evidence := h.at(parse.Span{File: h.Salvage.File, Field: "clusters"}, "no cluster")

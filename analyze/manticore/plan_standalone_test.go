@@ -26,11 +26,15 @@ func TestAServerWithoutAClusterIsRepaired(t *testing.T) {
 		kind       analyze.AnswerKind
 		isLossless bool
 	}{
-		"healthy":             {func(fstest.MapFS) {}, analyze.Begin, true},
-		"torn binlog":         {func(m fstest.MapFS) { m[firstLog].Data = m[firstLog].Data[:len(m[firstLog].Data)-3] }, analyze.Repair, false},
-		"missing binlog":      {func(m fstest.MapFS) { delete(m, firstLog) }, analyze.Repair, false},
-		"damaged binlog.meta": {func(m fstest.MapFS) { clear(m[data+"/binlog/binlog.meta"].Data) }, analyze.Repair, true},
-		"missing binlog.meta": {func(m fstest.MapFS) { delete(m, data+"/binlog/binlog.meta") }, analyze.Repair, true},
+		"healthy":                      {func(fstest.MapFS) {}, analyze.Begin, true},
+		"torn binlog":                  {func(m fstest.MapFS) { m[firstLog].Data = m[firstLog].Data[:len(m[firstLog].Data)-3] }, analyze.Repair, false},
+		"missing binlog":               {func(m fstest.MapFS) { delete(m, firstLog) }, analyze.Repair, false},
+		"damaged binlog.meta":          {func(m fstest.MapFS) { clear(m[data+"/binlog/binlog.meta"].Data) }, analyze.Repair, true},
+		"missing binlog.meta":          {func(m fstest.MapFS) { delete(m, data+"/binlog/binlog.meta") }, analyze.Repair, true},
+		"empty table list":             {func(m fstest.MapFS) { m[data+"/manticore.json"].Data = nil }, analyze.Edit, true},
+		"zeroed table list":            {func(m fstest.MapFS) { clear(m[data+"/manticore.json"].Data) }, analyze.Edit, true},
+		"missing table list":           {func(m fstest.MapFS) { delete(m, data+"/manticore.json") }, analyze.Edit, true},
+		"started without a table list": {func(m fstest.MapFS) { m[data+"/manticore.json"].Data = []byte(`{"clusters":{},"indexes":{}}`) }, analyze.Edit, true},
 		"interrupted save": {func(m fstest.MapFS) {
 			m[data+"/manticore.json.new"] = m[data+"/manticore.json"]
 			m[data+"/manticore.json"] = &fstest.MapFile{}
@@ -51,14 +55,6 @@ func TestAServerWithoutAClusterIsRepaired(t *testing.T) {
 			assert.Equal(t, analyze.Begin, after.Plans[0].Kind)
 		})
 	}
-}
-
-func TestAServerWithoutAClusterNeedsItsTableList(t *testing.T) {
-	files := standalone(30)
-	files[data+"/manticore.json"].Data = nil
-	p := one(t, map[string]fstest.MapFS{"n1": files}).Plans[0]
-	assert.Equal(t, "put-back-lists", p.ID)
-	assert.Empty(t, p.Commands)
 }
 
 func TestARunningServerWithoutAClusterIsLeftAlone(t *testing.T) {

@@ -1,6 +1,8 @@
 package manticore_test
 
 import (
+	"path"
+	"strings"
 	"testing"
 	"testing/fstest"
 
@@ -37,7 +39,7 @@ func TestTablesAreRepairedBeforeTheStart(t *testing.T) {
 		served, repaired int64
 		losses           int
 	}{
-		{"killed-after-a-merge", "search1", "LWM051", 1009, 1053, 0},
+		{"killed-after-a-merge", "search1", "LWM051", 1010, 1054, 0}, // one of them was logged, but not acknowledged
 		{"one-member-had-merged", "node1", "LWM051", 687, 748, 0},
 		{"newest-disk-chunk-is-empty", "search1", "LWM017", 0, 908, 1},
 	} {
@@ -113,5 +115,28 @@ func TestUncheckedTablesAreNotCertified(t *testing.T) {
 		files := standalone(30)
 		change(files)
 		assert.NotEmpty(t, one(t, map[string]fstest.MapFS{"n1": files}).Plans[0].Unproven, name)
+	}
+}
+
+func TestPlainModeIsAServerLikeAnyOther(t *testing.T) {
+	const conf = "etc/manticoresearch/manticore.conf"
+	for _, hasConf := range []bool{true, false} {
+		files := fstest.MapFS{}
+		for name, f := range realTables(t, "killed-after-a-merge")["search1"] {
+			if strings.HasPrefix(name, data) && path.Base(name) != "manticore.json" {
+				files[path.Join(data, path.Base(name))] = f
+			}
+		}
+		if hasConf {
+			files[conf] = file("table a {\n type = rt\n path = /var/lib/manticore/a\n}\nindex b : a\n{\n path = /var/lib/manticore/b\n}\n" +
+				"searchd {\n binlog_path = /var/lib/manticore\n}\n")
+		}
+		in := map[string]fstest.MapFS{"n1": files}
+		p := one(t, in).Plans[0]
+		assert.Equal(t, analyze.Repair, p.Kind)
+		assert.Empty(t, p.Unproven)
+		after := one(t, analyzetest.CarryOut(t, p, analyzetest.Memory(in)))
+		assert.Empty(t, after.Findings)
+		assert.Equal(t, new(int64(1054)), firstTable(t, after, "n1").AfterStart)
 	}
 }

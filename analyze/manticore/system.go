@@ -14,6 +14,7 @@
 package manticore
 
 import (
+	"cmp"
 	"io/fs"
 	"path"
 	"slices"
@@ -35,16 +36,27 @@ func (System) Units() analyze.Units { return analyze.Units{Entry: "transaction",
 // Find returns the data directories below the root of fsys.
 func (System) Find(fsys fs.FS) ([]analyze.Candidate, error) {
 	out := []analyze.Candidate{}
+	configured := map[string]bool{} // the directories of servers in plain mode
 	err := analyze.Directories(fsys, func(name string, l analyze.Listing) bool {
 		if dir := backupConfigDir(fsys, name, l); dir != "" {
 			out = append(out, analyze.Candidate{Dir: name, Data: dir, Product: "manticore", Layout: layoutBackup})
 			return false
 		}
-		if !isDataDir(fsys, name, l) {
+		if l.Dir("etc") {
+			if dir := plainDataDir(readConf(fsys, path.Join(name, packagedConf))); dir != "" {
+				configured[path.Join(name, dir)] = true
+			}
+		}
+		layout := "searchd"
+		switch {
+		case l.File("manticore.json"):
+		case configured[name], isPlainDir(fsys, name, l):
+			layout = layoutPlain
+		case !isDataDir(fsys, name, l):
 			return true
 		}
 		root, data := hostRoot(fsys, name)
-		out = append(out, analyze.Candidate{Dir: root, Data: data, Product: "manticore", Layout: "searchd"})
+		out = append(out, analyze.Candidate{Dir: root, Data: data, Product: "manticore", Layout: layout})
 		return false
 	})
 	analyze.Separate(out)
@@ -58,15 +70,44 @@ func isDataDir(fsys fs.FS, name string, l analyze.Listing) bool {
 	if l.File("manticore.json", "manticore.json.new", "manticore.json.old") {
 		return true
 	}
-	logged := l.File("binlog.meta") || slices.ContainsFunc([]string{"binlog", "data"}, func(dir string) bool {
-		return l.Dir(dir) && hasFile(fsys, path.Join(name, dir, "binlog.meta"))
-	})
-	if !logged {
+	if !hasBinlog(fsys, name, l) {
 		return false
 	}
 	return slices.ContainsFunc(l, func(e fs.DirEntry) bool {
 		return e.IsDir() && hasFile(fsys, path.Join(name, e.Name(), e.Name()+".meta"))
 	})
+}
+
+func hasBinlog(fsys fs.FS, name string, l analyze.Listing) bool {
+	return l.File("binlog.meta") || slices.ContainsFunc([]string{"binlog", "data"}, func(dir string) bool {
+		return l.Dir(dir) && hasFile(fsys, path.Join(name, dir, "binlog.meta"))
+	})
+}
+
+// isPlainDir reports whether a directory has a binlog or a configuration next to tables without directories of their own.
+func isPlainDir(fsys fs.FS, name string, l analyze.Listing) bool {
+	isHeader := func(e fs.DirEntry) bool {
+		kind := manticore.KindOf(e.Name())
+		return e.Name() != "data.meta" && (kind == manticore.TableMetaFile || kind == manticore.DiskChunkHeader)
+	}
+	if !hasBinlog(fsys, name, l) && !l.File("manticore.conf", "sphinx.conf") {
+		return false
+	}
+	return slices.ContainsFunc(l, isHeader) || l.Dir("data") && slices.ContainsFunc(analyze.List(fsys, path.Join(name, "data")), isHeader)
+}
+
+// readConf returns nil if the file cannot be read. The pass over the input reports that.
+func readConf(fsys fs.FS, name string) *manticore.ServerConf {
+	f, err := fsys.Open(name)
+	if err != nil {
+		return nil
+	}
+	defer f.Close()
+	conf, err := manticore.ReadServerConf(f, name)
+	if err != nil {
+		return nil
+	}
+	return conf
 }
 
 func hasFile(fsys fs.FS, name string) bool {
@@ -118,16 +159,11 @@ func (s System) Parts(machine fs.FS, data string) []string {
 
 // ConfiguredDirectory implements analyze.Configurable.
 func (System) ConfiguredDirectory(machine fs.FS) (dir, product string) {
-	f, err := machine.Open(packagedConf)
-	if err != nil {
+	conf := readConf(machine, packagedConf)
+	if conf == nil {
 		return "", ""
 	}
-	defer f.Close()
-	conf, err := manticore.ReadServerConf(f, packagedConf)
-	if err != nil {
-		return "", ""
-	}
-	return conf.DataDir.Value, "manticore"
+	return cmp.Or(conf.DataDir.Value, plainDataDir(conf)), "manticore"
 }
 
 // Servers returns the releases of searchd since which a start is another.

@@ -3,6 +3,7 @@ package manticore
 import (
 	"bytes"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/parse"
@@ -23,7 +24,7 @@ type Setting struct {
 	Value string `json:"value"`
 }
 
-// A ServerConf is what the searchd section of a manticore.conf says about
+// A ServerConf is what a manticore.conf says about
 // where things are. Nothing else of the file is kept: sources in it carry
 // passwords.
 type ServerConf struct {
@@ -41,6 +42,8 @@ type ServerConf struct {
 	Listen      []Setting `json:"listen"` // address:port[:protocol], in the order of the file
 
 	Refused *parse.Damage `json:"refused,omitempty"` // because of which the server ends
+
+	Tables []Table `json:"tables,omitempty"` // of plain mode; Path is that of the files without their extensions
 }
 
 // ReadServerConf reads a manticore.conf (src/sphinxutils.cpp
@@ -108,15 +111,18 @@ func (c *ServerConf) read(data []byte) {
 				if words := strings.Fields(head); len(words) > 0 {
 					section = words[0]
 					c.Searchd = c.Searchd || section == "searchd"
+					if isTableSection(section) {
+						c.addTable(strings.Join(words[1:], ""))
+					}
 				}
 				text = ""
 				if brace {
 					text = "{" + rest
 				}
 			default:
-				if section == "searchd" {
+				if section == "searchd" || isTableSection(section) {
 					value, rest, end := strings.Cut(text, "}")
-					c.set(value, at)
+					c.set(section, value, at)
 					text = ""
 					if end {
 						text = "}" + rest
@@ -131,14 +137,38 @@ func (c *ServerConf) read(data []byte) {
 	}
 }
 
-// set notes one line of the searchd section.
-func (c *ServerConf) set(line string, at int64) {
+func isTableSection(section string) bool { return section == "table" || section == "index" }
+
+// addTable starts the section "name", or "name:parent", which inherits the parent's settings.
+func (c *ServerConf) addTable(head string) {
+	name, parent, inherits := strings.Cut(head, ":")
+	t := Table{Type: "plain"}
+	if inherits {
+		if i := slices.IndexFunc(c.Tables, func(t Table) bool { return t.Name == parent }); i >= 0 {
+			t = c.Tables[i]
+		}
+	}
+	t.Name = name
+	c.Tables = append(c.Tables, t)
+}
+
+// set notes one line of a section.
+func (c *ServerConf) set(section, line string, at int64) {
 	key, value, ok := strings.Cut(line, "=")
 	if !ok {
 		return
 	}
 	key = strings.ToLower(strings.TrimSpace(key))
 	s := Setting{Span: parse.Span{File: c.File, Offset: at, Length: int64(len(line)), Field: key}, Set: true, Value: strings.TrimSpace(value)}
+	if isTableSection(section) {
+		switch t := &c.Tables[len(c.Tables)-1]; key {
+		case "type":
+			t.Type = s.Value
+		case "path":
+			t.Path = s.Value
+		}
+		return
+	}
 	if to := map[string]*Setting{
 		"data_dir": &c.DataDir, "binlog_path": &c.BinlogPath, "binlog_flush": &c.BinlogFlush, "binlog_common": &c.Binlog,
 		"node_address": &c.NodeAddress, "server_id": &c.ServerID, "log": &c.Log, "pid_file": &c.PIDFile,
