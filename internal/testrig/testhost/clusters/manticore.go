@@ -69,7 +69,7 @@ func (m *Manticore) address(h *testhost.Host) string {
 	return h.Address
 }
 
-func (m *Manticore) configuration(h *testhost.Host) string {
+func (m *Manticore) configuration(h *testhost.Host, settings []string) string {
 	lines := []string{
 		"listen = " + m.address(h) + ":9312", "listen = " + m.address(h) + ":9360-9370:replication", "listen = 127.0.0.1:9306:mysql",
 		"server_id = " + strings.TrimPrefix(h.Name, m.Prefix), "data_dir = /var/lib/manticore",
@@ -78,22 +78,35 @@ func (m *Manticore) configuration(h *testhost.Host) string {
 	if m.isChart {
 		lines = append(lines, "node_address = "+h.Name, "binlog_path = /var/lib/manticore")
 	}
-	return "searchd {\n    " + strings.Join(lines, "\n    ") + "\n}\n"
+	return "searchd {\n    " + strings.Join(append(lines, settings...), "\n    ") + "\n}\n"
 }
 
-func (m *Manticore) form(ctx context.Context, _ int, _ []string) error {
+// Reinstall deletes all data and forms the cluster again, with more lines in the searchd section.
+func (m *Manticore) Reinstall(ctx context.Context, settings ...string) error {
+	err := testhost.Each(m.Hosts(), func(h *testhost.Host) error {
+		return h.Run(ctx, "systemctl kill --signal=KILL manticore; systemctl stop manticore; systemctl reset-failed; "+
+			"rm -rf /var/lib/manticore* /var/log/manticore /dev/shm/mcrpl_*")
+	})
+	if err != nil {
+		return err
+	}
+	return m.form(ctx, len(m.Hosts()), settings)
+}
+
+// form leaves a single server without a cluster.
+func (m *Manticore) form(ctx context.Context, size int, settings []string) error {
 	err := testhost.Each(m.Hosts(), func(h *testhost.Host) error {
 		files := map[string]string{
-			"/etc/hosts": m.hostsFile(), "/etc/manticoresearch/manticore.conf": m.configuration(h),
+			"/etc/hosts": m.hostsFile(), "/etc/manticoresearch/manticore.conf": m.configuration(h, settings),
 			"/etc/systemd/system/manticore.service.d/crash.conf": "[Service]\nRestartPreventExitStatus=SIGKILL\n", // a killed server stays down
 		}
 		if err := h.WriteFiles(files); err != nil {
 			return err
 		}
-		return h.Run(ctx, "useradd --system --no-create-home manticore",
+		return h.Run(ctx, "id manticore || useradd --system --no-create-home manticore",
 			"install -d -o manticore -g manticore /var/lib/manticore /var/log/manticore", "systemctl daemon-reload && systemctl start manticore")
 	})
-	if err != nil {
+	if err != nil || size == 1 {
 		return err
 	}
 	statements := "CREATE TABLE writes (successor BIGINT, payload TEXT); CREATE CLUSTER posts " + smallCache + "; ALTER CLUSTER posts ADD writes"

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	family "github.com/lastwrite/lastwrite/analyze/manticore"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 )
@@ -43,6 +44,9 @@ func (tr *trial) lastwrite(arguments string) (string, int) {
 	tr.Helper()
 	out, status := tr.shell("lastwrite " + arguments)
 	want := []int{0, 1}
+	if tr.cluster.HasImages { // a service that has started at boot may have to be stopped
+		want = append(want, 4)
+	}
 	if tr.expectsStop {
 		want = []int{4}
 	}
@@ -59,8 +63,13 @@ func (tr *trial) collect(flags string) (string, int) {
 
 // A report is the part of the JSON report that the trials judge.
 type report struct {
-	Answer analyze.Answer
-	Plans  []analyze.Plan
+	Answer   analyze.Answer
+	Plans    []analyze.Plan
+	Findings []struct{ ID, Severity string }
+	Nodes    []struct {
+		Name  string
+		Facts struct{ Tables []family.TableFacts }
+	}
 }
 
 func (tr *trial) analyze(flags string) report {

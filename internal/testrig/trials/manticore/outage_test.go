@@ -58,7 +58,11 @@ func (tr *trial) end(how string, hosts ...*host) {
 		case kill:
 			return tr.cluster.Crash(ctx, []string{h.Name})
 		}
-		if err := h.PowerOff(); err != nil {
+		cut := h.PowerOff
+		if tr.cluster.HasImages {
+			cut = func() error { return testhost.CutPower(ctx, h) }
+		}
+		if err := cut(); err != nil {
 			return err
 		}
 		return h.Boot(ctx)

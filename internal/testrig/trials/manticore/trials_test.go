@@ -37,6 +37,14 @@ var (
 type host = testhost.Host
 
 func TestManticore(t *testing.T) {
+	runTrials(t, (*trial).round, func(tr *trial) {
+		tr.createHosts(min(*maxNodes, pick(tr.random, 2, 3, 3, 3, 3, 4)), tr.oneIn(4), false)
+		tr.query(tr.hosts[0], schema)
+		tr.awaitSynced(tr.hosts)
+	})
+}
+
+func runTrials(t *testing.T, round, setUp func(*trial)) {
 	switch {
 	case *count == 0:
 		t.Skip("trials on test hosts run only with -trials")
@@ -55,9 +63,12 @@ func TestManticore(t *testing.T) {
 	hasTime := func() bool { return *budget == 0 || time.Since(start) < *budget }
 	for seed := *firstSeed; seed < *firstSeed+uint64(*count) && hasTime(); seed++ {
 		t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) {
-			tr := newTrial(t, seed, totals)
-			for round := 0; round < *rounds && hasTime(); round++ {
-				tr.round()
+			tr := &trial{T: t, seed: seed, random: rand.New(rand.NewPCG(seed, 1)), totals: totals, dir: t.TempDir()}
+			setUp(tr)
+			for i := 0; i < *rounds && hasTime(); i++ {
+				require.NoError(t, os.RemoveAll(tr.dir))
+				require.NoError(t, os.Mkdir(tr.dir, 0o700))
+				round(tr)
 			}
 		})
 	}
@@ -82,30 +93,25 @@ type trial struct {
 	expectsStop bool // a node is primary without one of its tables
 }
 
-func newTrial(t *testing.T, seed uint64, totals map[string]int) *trial {
-	tr := &trial{T: t, seed: seed, random: rand.New(rand.NewPCG(seed, 1)), totals: totals, dir: t.TempDir()}
-	size, isChart := min(*maxNodes, pick(tr.random, 2, 3, 3, 3, 3, 4)), tr.oneIn(4)
+func (tr *trial) createHosts(size int, isChart, hasImages bool) {
+	t := tr.T
 	tr.notef("%d nodes, layout of the Helm chart: %t", size, isChart)
 	tr.cluster = clusters.NewManticore(isChart)
+	tr.cluster.HasImages = hasImages
 	tr.cluster.Relocate(filepath.Join(testhost.WorkDir(), fmt.Sprintf("manticore-trial-%d", *firstSeed)))
 	require.NoError(t, tr.cluster.Destroy(), "the hosts of an interrupted run")
 	t.Cleanup(func() {
 		defer func() { require.NoError(t, tr.cluster.Destroy()) }()
 		if t.Failed() {
-			tr.saveCase(seed)
+			tr.saveCase(tr.seed)
 		}
 	})
 	require.NoError(t, tr.cluster.Up(t.Context(), size))
 	tr.hosts = tr.cluster.Hosts()
-	tr.query(tr.hosts[0], schema)
-	tr.awaitSynced(tr.hosts)
-	totals["clusters"]++
-	return tr
+	tr.totals["clusters"]++
 }
 
 func (tr *trial) round() {
-	require.NoError(tr, os.RemoveAll(tr.dir))
-	require.NoError(tr, os.Mkdir(tr.dir, 0o700))
 	tr.commit(&side{hosts: tr.hosts}, 2+tr.random.IntN(10))
 	if tr.oneIn(5) {
 		tr.checkHealthy()
@@ -133,8 +139,8 @@ func (tr *trial) saveCase(seed uint64) {
 			require.NoError(tr, os.WriteFile(filepath.Join(saved, h.Name+".log"), log, 0o644))
 		}
 	}
-	tr.Logf("The case is in %s. To repeat: make trials-manticore TRIALS='-seed %d -trials 1 -outages %d -nodes %d -typed %d -only %q'",
-		saved, seed, *rounds, *maxNodes, *typed, *only)
+	tr.Logf("The case is in %s. To repeat: make trials-manticore TRIALS='-run %s -seed %d -trials 1 -outages %d -nodes %d -typed %d -only %q'",
+		saved, filepath.Dir(tr.Name()), seed, *rounds, *maxNodes, *typed, *only)
 }
 
 func (tr *trial) notef(format string, args ...any) {
@@ -172,5 +178,8 @@ func (tr *trial) query(h *host, statements string) string {
 
 func (tr *trial) awaitSynced(hosts []*host) {
 	tr.Helper()
+	if len(tr.hosts) == 1 {
+		return
+	}
 	require.NoError(tr, tr.cluster.AwaitSynced(tr.Context(), 90*time.Second, hosts))
 }
