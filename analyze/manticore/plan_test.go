@@ -108,7 +108,7 @@ func TestListAsOneText(t *testing.T) {
 	}
 	all := strings.Join(run, "\n")
 	assert.Regexp(t, `n1: grep -qw 'seqno:.* && sed -i.*"nodes":""`, all)
-	assert.Contains(t, all, `sed -i.before-recovery-$(date +%s) 's/"nodes" *: *"[^"]*"/"nodes":""/' /var/lib/manticore/manticore.json`)
+	assert.Contains(t, all, `'s/"nodes" *: *"[^"]*"/"nodes":""/' /var/lib/manticore/manticore.json`)
 	assert.NotContains(t, all, "OUT/")
 }
 

@@ -48,7 +48,7 @@ func TestFind(t *testing.T) {
 		{"Pacemaker's progress", "Dec 24 03:12:11 db1 galera(galera)[2213]: INFO: Last commit version found:  238", "Pacemaker reports a node's position"},
 		{"Pacemaker can't start it", "galera(galera)[2213]: ERROR: MySQL server failed to start (pid=2213) (rc=0), please check your installation", "Pacemaker could not start the server"},
 		{"a step of Incus", `time="2026-12-24T03:12:11Z" level=info msg="Connecting to global database"`, "The program starts or stops; this is normal"},
-		{"a table of a newer Manticore", "[Thu Dec 24 03:12:11.123 2026] [2211] WARNING: table 'goods': prealloc: /var/lib/manticore/goods/goods.meta is v.21, binary is v.19 - NOT SERVING", "A newer searchd wrote this table"},
+		{"a table of a newer Manticore", "[Thu Dec 24 03:12:11.123 2026] [2211] WARNING: table 'goods': prealloc: /var/lib/manticore/goods/goods.meta is v.21, binary is v.19 - NOT SERVING", "Another version of searchd wrote this table"},
 		{"another token of K3s", `k3s[1123]: time="2026-12-24T03:12:11Z" level=fatal msg="starting kubernetes: preparing server: bootstrap data already found and encrypted with different token"`, "K3s was started with the wrong token"},
 		{"of a web server", "nginx: [warn] conflicting server name \"example.org\" on 0.0.0.0:80, ignored", ""},
 		{"of another database", "FATAL:  the database system is starting up", ""},
