@@ -142,7 +142,7 @@ func (o *Observation) State() RunState {
 		return cmp.Or(o.Last, &LastRun{}).State
 	}
 	switch state := o.NodeState(); {
-	case state == nodestate.Serving:
+	case state.HasQuorum():
 		return StateServing
 	case state == nodestate.NoQuorum:
 		return StateNoQuorum

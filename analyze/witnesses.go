@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 	"github.com/lastwrite/lastwrite/parse"
 )
 
@@ -11,6 +12,12 @@ import (
 func (o *Observation) ServesAlone() bool {
 	e := o.evidence()
 	return e.ServesAlone()
+}
+
+// CommitBlocker returns what keeps a server that has a quorum from committing, or nil.
+func (o *Observation) CommitBlocker() *nodestate.Cause {
+	e := o.evidence()
+	return e.CommitBlocker()
 }
 
 // WitnessPremise returns the premise that a running node serves, according to its reply, its unit and its log.
@@ -22,6 +29,8 @@ func (n *Node) WitnessPremise() Premise {
 		evidence = Quote(n.Name, parse.Span{File: ".", Field: "server"}, strings.Join(said, "; "))
 	}
 	switch why := e.Disagreement(); {
+	case e.State() == nodestate.Stalled:
+		return claim.Contradicted(n.Name+" cannot commit: "+e.CommitBlocker().Clause, evidence...)
 	case why != "":
 		return claim.Contradicted(n.Name+" serves, but "+why, evidence...)
 	case n.Observed.State() != StateServing:
@@ -41,7 +50,7 @@ func (n *Node) ServesApart(nodes []*Node) bool {
 // reportDisagreements reports the servers that serve according to one witness, and not according to another.
 func (c *Cluster) reportDisagreements() {
 	for _, n := range c.Nodes {
-		if p := n.WitnessPremise(); p.Support == Contradicted {
+		if p := n.WitnessPremise(); p.Support == Contradicted && n.Observed.CommitBlocker() == nil { // the family reports that
 			c.addLead("LWX016", p.Text+".", "Collect again in a minute. If nothing has changed, read the journal of its unit.", p.Evidence)
 			c.Findings[len(c.Findings)-1].Impact.Harmless = "it concerns the server, not the data"
 		}

@@ -12,7 +12,7 @@ import (
 func checkUnusableAhead(g *group) (found check.Problems) {
 	usable := g.usable()
 	for _, m := range g.nodes {
-		if len(usable) == 0 || !m.hadOwnData() || slices.ContainsFunc(usable, func(o *model) bool { return g.hasAllWritesOf(o, m) }) {
+		if len(usable) == 0 || m.isPrimary() || !m.hadOwnData() || slices.ContainsFunc(usable, func(o *model) bool { return g.hasAllWritesOf(o, m) }) {
 			continue
 		}
 		found = append(found, check.New("LWG090", "", m.conditionEvidence(),

@@ -60,6 +60,7 @@ var nodeChecks = []check.Node[*comparison, *model]{
 
 // survivorChecks replace clusterChecks where the cluster continues from running servers.
 var survivorChecks = []check.Cluster[*group]{
+	checkStalled,
 	checkArbitrators,
 	checkNonMembers,
 	checkReplicatingMembers,
@@ -71,6 +72,7 @@ var survivorChecks = []check.Cluster[*group]{
 
 // clusterChecks run after the ranking, and may read the verdict.
 var clusterChecks = []check.Cluster[*group]{
+	checkStalled,
 	checkArbitrators,
 	checkNonMembers,
 	checkReplicatingMembers,

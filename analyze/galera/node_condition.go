@@ -161,7 +161,7 @@ func (m *model) condition() (condition, string) {
 	if lost, why := m.expelled(); lost {
 		return inconsistent, why
 	}
-	if e.Beyond != nil {
+	if e.Beyond != nil && !m.isUp() { // a running server writes past the end that was read
 		return backwards, fmt.Sprintf("the redo log is damaged, with %s after the damage; "+
 			"the server treats the damage as the end of the log", prose.Count(uint64(e.Beyond.Mtrs), "mini-transaction"))
 	}

@@ -14,12 +14,12 @@ import (
 var labels = map[State]string{
 	Serving: "serving", Running: "running", NoQuorum: "running without quorum", Disconnected: "running outside the cluster",
 	Receiving: "receiving a state transfer", Waiting: "waiting", Starting: "starting", Restarting: "restarting in a loop",
-	Stopped: "stopped",
+	Stopped: "stopped", Stalled: "running, but cannot commit",
 }
 
 // Trouble returns the state for a table, "" for a server that is up, simply stopped or unknown.
 func (s *Status) Trouble() string {
-	if s == nil || s.State.IsUp() || s.State == Stopped || s.State == Unknown {
+	if s == nil || s.State.IsUp() && s.State != Stalled || s.State == Stopped || s.State == Unknown {
 		return ""
 	}
 	return string(s.State)

@@ -1,6 +1,11 @@
 package nodestate
 
-import "time"
+import (
+	"cmp"
+	"time"
+
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
 
 // Facts are read on a server's host, and stored in bundles. A nil field is unknown.
 type Facts struct {
@@ -87,6 +92,7 @@ type Reply struct {
 	State   State             `json:"state,omitempty" redact:"keep"` // "" if the answer does not show it
 	Stalled bool              `json:"stalled,omitempty"`             // it took a query of the database, and failed or did not answer in time
 	Alone   bool              `json:"alone,omitempty"`               // a Galera server without replication
+	Frozen  bool              `json:"frozen,omitempty"`              // a Galera server had a backlog, and committed nothing for several seconds
 	Values  map[string]string `json:"values,omitempty"`
 }
 
@@ -114,6 +120,14 @@ type Storage struct {
 	FreeInodes   uint64 `json:"free_inodes,omitempty"`
 	Owner        string `json:"owner,omitempty"`
 	Mode         string `json:"mode,omitempty"`
+
+	SetAside []string `json:"set_aside,omitempty"` // directories that earlier recoveries have kept next to Path
+}
+
+// SpaceAdvice returns the sentences on how to free space.
+func (s *Storage) SpaceAdvice() string {
+	return "Free space on " + cmp.Or(s.MountPoint, s.Path) + ", without deleting files of the database." +
+		prose.If(len(s.SetAside) > 0, " An earlier recovery has kept %s there: move that to another disk.", prose.Join(s.SetAside))
 }
 
 // A Listener is a process that listens on a TCP port.

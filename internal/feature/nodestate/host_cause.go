@@ -99,7 +99,7 @@ func (e *Evidence) storageFault() *Cause {
 	case s.Bytes > 0 && s.FreeBytes < minFreeBytes:
 		return &Cause{
 			ID: diskFull, Node: e.Node, Test: "df -h", Clause: fmt.Sprintf("the disk is full: %s has %s free", where, prose.Size(s.FreeBytes)),
-			Fix: "Free space on " + where + ", without deleting files of the database.",
+			Fix: s.SpaceAdvice(),
 		}
 	}
 	return nil
@@ -178,6 +178,9 @@ func (e *Evidence) withHostDetails(c *Cause) *Cause {
 			c.Fix += fmt.Sprintf(" %s (PID %d) listens on port %d.", l.Program, l.PID, l.Port)
 		}
 	case c.ID == diskFull && s.Bytes > 0:
+		if len(s.SetAside) > 0 {
+			c.Fix = s.SpaceAdvice()
+		}
 		c.Fix += fmt.Sprintf(" The data directory has %s free now.", prose.Size(s.FreeBytes))
 	case c.ID == permissionDenied && s.Owner != "":
 		c.Fix += fmt.Sprintf(" The data directory has the owner %s and the mode %s.", s.Owner, s.Mode)

@@ -16,6 +16,7 @@ type State string
 const (
 	Unknown      State = "unknown" // a copy of a running server's files looks like that of a killed one
 	Serving      State = "serving"
+	Stalled      State = "stalled" // it is in a Primary Component, and cannot commit
 	Running      State = "running" // it has completed its start, and nothing shows whether it has a quorum
 	NoQuorum     State = "no_quorum"
 	Disconnected State = "disconnected" // it runs outside its cluster, and does not return without a restart
@@ -29,7 +30,10 @@ const (
 )
 
 // IsUp reports whether the server runs as a member of its cluster.
-func (s State) IsUp() bool { return s == Serving || s == Running || s == NoQuorum }
+func (s State) IsUp() bool { return s.HasQuorum() || s == Running || s == NoQuorum }
+
+// HasQuorum reports whether the server is known to be in a Primary Component, or to have a leader.
+func (s State) HasQuorum() bool { return s == Serving || s == Stalled }
 
 // IsStarting reports whether a start is in progress.
 func (s State) IsStarting() bool {
@@ -69,6 +73,8 @@ func (e *Evidence) manager() *Manager { return cmp.Or(e.facts().Manager, &Manage
 func (e *Evidence) State() State {
 	last, unit := e.Log.Last(), e.manager()
 	switch {
+	case e.CommitBlocker() != nil:
+		return Stalled
 	case e.Running:
 		return e.stateOfProcess()
 	case len(e.facts().Holds) > 0 && e.facts().Holds[0].Engine == "":

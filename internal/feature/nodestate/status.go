@@ -42,7 +42,7 @@ type Status struct {
 // Assess returns the status of each server of a cluster, nil where nothing is known. hasOthers says that members without evidence may be up.
 func Assess(nodes []*Evidence, hasOthers bool) []*Status {
 	c := &cluster{nodes: nodes, hasOthers: hasOthers}
-	c.serving = lists.Where(nodes, func(e *Evidence) bool { return e.State() == Serving || e.State() == Running && !e.IsStalled() })
+	c.serving = lists.Where(nodes, func(e *Evidence) bool { return e.State().HasQuorum() || e.State() == Running && !e.IsStalled() })
 	return lists.Map(nodes, c.assess)
 }
 

@@ -14,6 +14,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
@@ -42,11 +43,34 @@ func (r *reader) askServer(ctx context.Context, unixSockets []string, tcpSockets
 		switch connection := []string{"--protocol=socket", "--socket=" + socket}; {
 		case socket == "":
 		case r.protocol == galeraSQL:
-			r.query(ctx, galeraReply, "SHOW GLOBAL STATUS LIKE 'wsrep_%'", connection...)
+			r.askGalera(context.WithoutCancel(ctx), connection)
 		default:
 			r.query(ctx, wesqlReply, "SELECT 'leader', CURRENT_LEADER FROM information_schema.wesql_cluster_local", connection...)
 		}
 	}
+}
+
+// frozenSamples is how often a server with a backlog has to repeat its position before it counts as frozen.
+const frozenSamples = 5
+
+// askGalera watches a server that has a backlog until it commits.
+func (r *reader) askGalera(ctx context.Context, connection []string) {
+	ask := func() *nodestate.Reply {
+		ctx, cancel := context.WithTimeout(ctx, replyWait)
+		defer cancel()
+		return r.query(ctx, galeraReply, "SHOW GLOBAL STATUS LIKE 'wsrep_%'", connection...)
+	}
+	first := ask()
+	if first == nil || !first.HasBacklog() {
+		return
+	}
+	for range frozenSamples {
+		time.Sleep(sampleInterval)
+		if next := ask(); next == nil || !next.HasBacklog() || next.Values["wsrep_last_committed"] != first.Values["wsrep_last_committed"] {
+			return
+		}
+	}
+	r.facts.Reply.Frozen = true
 }
 
 func isManticoreOnLoopback(s tcpSocket) bool {
@@ -57,20 +81,26 @@ func isManticoreOnLoopback(s tcpSocket) bool {
 // plainValue matches a value that is worth keeping, and too plain to hide anything in.
 var plainValue = regexp.MustCompile(`^[\w ./:-]{0,64}$`)
 
-// query runs a statement that returns names and values. The client reads no option file, so it sends no password.
-func (r *reader) query(ctx context.Context, interpret func(map[string]string) *nodestate.Reply, statement string, connection ...string) {
+// query runs a statement that returns names and values, and records the reply; nil after a failure. The client reads no option file, so it sends no password.
+func (r *reader) query(ctx context.Context, interpret func(map[string]string) *nodestate.Reply, statement string, connection ...string) *nodestate.Reply {
 	args := slices.Concat([]string{"--no-defaults", "--batch", "--skip-column-names"}, connection, []string{"--execute=" + statement})
 	out, err := r.Run(ctx, append([]string{"mariadb"}, args...)...)
-	if errors.Is(err, exec.ErrNotFound) {
+	switch {
+	case errors.Is(err, exec.ErrNotFound):
 		out, err = r.Run(ctx, append([]string{"mysql"}, args...)...)
+	case err != nil && strings.Contains(err.Error(), "ERROR 2026"): // the client of MariaDB 11.8 demands TLS even on a local socket
+		out, err = r.Run(ctx, slices.Concat([]string{"mariadb"}, args, []string{"--skip-ssl"})...)
 	}
-	if !r.failed(statusFact, err) {
-		r.facts.Reply = interpret(parsePairs(string(out), "\t"))
-		maps.DeleteFunc(r.facts.Reply.Values, func(name, value string) bool { return !keptStatus.MatchString(name) || !plainValue.MatchString(value) })
+	if r.failed(statusFact, err) {
+		return nil
 	}
+	r.facts.Reply = interpret(parsePairs(string(out), "\t"))
+	maps.DeleteFunc(r.facts.Reply.Values, func(name, value string) bool { return !keptStatus.MatchString(name) || !plainValue.MatchString(value) })
+	return r.facts.Reply
 }
 
-var keptStatus = regexp.MustCompile(`^(?:wsrep_(?:cluster_(?:status|size|state_uuid)|local_state_comment|ready|last_committed)|` +
+var keptStatus = regexp.MustCompile(`^(?:wsrep_(?:cluster_(?:status|size|state_uuid)|local_state_comment|ready|last_committed|` +
+	`local_recv_queue|flow_control_(?:active|requested))|` +
 	`cluster_\w+_(?:status|node_state))$`)
 
 func galeraReply(values map[string]string) *nodestate.Reply {

@@ -14,6 +14,7 @@ func (r *reader) readStorage() {
 	storage, err := StatStorage("/" + Resolve(r.Root, r.Dir))
 	r.failed("free space", err)
 	r.facts.Storage, storage.ServerPath = storage, r.MovedTo
+	storage.SetAside = r.setAsideDirectories(storage.Path)
 	needed := cmp.Or(r.MovedTo, r.Dir)
 	if r.protocol == incusREST && path.Base(needed) != "global" { // no database was found below the daemon's directory
 		needed = path.Join(needed, "database")
@@ -35,4 +36,15 @@ func (r *reader) readStorage() {
 			storage.MissingMount = dir
 		}
 	}
+}
+
+// setAsideDirectories returns the former versions of a data directory that the steps of a recovery have renamed.
+func (r *reader) setAsideDirectories(dir string) (found []string) {
+	entries, _ := fs.ReadDir(r.Root, path.Join(".", path.Dir(dir))) // they are only a hint
+	for _, entry := range entries {
+		if entry.IsDir() && strings.HasPrefix(entry.Name(), path.Base(dir)+".before-recovery") {
+			found = append(found, path.Join(path.Dir(dir), entry.Name()))
+		}
+	}
+	return found
 }

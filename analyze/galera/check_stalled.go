@@ -1,0 +1,28 @@
+package galera
+
+import (
+	"fmt"
+
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+)
+
+// checkStalled reports the Primary nodes that cannot commit. Those that only wait for one of them are left out.
+func checkStalled(g *group) (found check.Problems) {
+	stalled := lists.Where(g.nodes, func(m *model) bool { return m.Node.Observed.CommitBlocker() != nil })
+	causes := lists.Where(stalled, func(m *model) bool { return m.Node.Observed.CommitBlocker().ID != nodestate.PausedByPeer })
+	if len(causes) == 0 {
+		causes = stalled[:min(len(stalled), 1)]
+	}
+	for _, m := range causes {
+		blocker := m.Node.Observed.CommitBlocker()
+		lead := fmt.Sprintf("%s cannot commit because %s.", m.name(), blocker.Clause)
+		p := check.New("LWG183", m.name(), m.serverEvidence(), "%s One such member stops the commits of all nodes. %s", lead, blocker.Fix).
+			Harmless("commits wait, and none is acknowledged")
+		p.Lead = lead
+		p.Remedy = blocker.Fix
+		found = append(found, p)
+	}
+	return found
+}
