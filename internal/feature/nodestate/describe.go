@@ -35,6 +35,8 @@ func (s *Status) Describe(nodes []string) string {
 	switch {
 	case s.Cause != nil:
 		sentences = append(sentences, s.describeFailure(nodes)+s.describeCause(s.Cause))
+	case s.earlierCause != nil && s.FailedStarts > 1:
+		sentences = append(sentences, fmt.Sprintf("Its previous %d starts failed", s.FailedStarts)+s.describeCause(s.earlierCause))
 	case s.earlierCause != nil:
 		sentences = append(sentences, "Its previous start failed"+s.describeCause(s.earlierCause))
 	}

@@ -2,6 +2,7 @@ package nodestate
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -109,7 +110,7 @@ func (c *cluster) explain(s *Status, e *Evidence) {
 	s.inTransfer = attempt.Reached >= startlog.Transferring && !attempt.WasUp
 	mayBeNetwork := s.State == Waiting || s.Cause.isAboutNetwork || s.Cause.Clause == ""
 	isExplained := s.Cause.Clause != "" && s.Cause.Quote != "" && !s.Cause.Probable
-	s.mayBeCutOff = attempt.Reached == startlog.Connecting && !isExplained && mayBeNetwork
+	s.mayBeCutOff = attempt.Reached == startlog.Connecting && !isExplained && mayBeNetwork && !c.hasMetPeers(attempt)
 	if e.outOfMemory(attempt) != nil {
 		s.EndedBy = startlog.Kernel
 	}
@@ -151,7 +152,31 @@ func (c *cluster) explainStart(s *Status, e *Evidence) {
 		if e.isRestarting() && !s.earlierCause.isAboutNetwork {
 			s.Cause, s.earlierCause = s.earlierCause, nil
 		}
+	} else if s.State == Receiving {
+		c.explainEarlierTransfers(s, e)
 	}
+}
+
+// explainEarlierTransfers adds the transfers that failed before the current one. That it has got further does not show that their cause is gone.
+func (c *cluster) explainEarlierTransfers(s *Status, e *Evidence) {
+	failed := lists.Where(e.Log.FailedStarts(), func(a *startlog.Attempt) bool { return a.Reached >= startlog.Transferring })
+	s.FailedStarts = len(failed)
+	for _, attempt := range slices.Backward(failed) {
+		cause := c.causeOfFailure(e, attempt)
+		if cause.Clause != "" {
+			s.earlierCause = cause
+			return
+		}
+		s.earlierCause = cmp.Or(s.earlierCause, cause)
+	}
+}
+
+// hasMetPeers reports whether a waiting Galera server has logged a component with all servers that run.
+func (c *cluster) hasMetPeers(a *startlog.Attempt) bool {
+	running := len(lists.Where(c.nodes, func(e *Evidence) bool { return e.Running }))
+	all := fmt.Sprint("memb_num = ", running)
+	return len(c.serving) == 0 && running > 1 && a.Mentions("memb_num = ") &&
+		slices.ContainsFunc(c.nodes, func(e *Evidence) bool { return !e.Log.Last().WasUp && e.Log.Last().Mentions(all) })
 }
 
 // hadPeersUp reports whether another member may have been serving at a time.
