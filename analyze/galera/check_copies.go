@@ -13,7 +13,7 @@ import (
 func checkCopies(g *group) (found check.Problems) {
 	for _, m := range g.nodes {
 		s := g.copyOf(m)
-		if last := m.wentOn(); s == nil && last > 0 {
+		if last := m.wentOn(); s == nil && last > 0 && !m.flushesLate() { // LWG024 explains that
 			found = append(found, check.New("LWG020", m.name(), append(m.positionEvidence(), m.eventEvidence(last)...),
 				"The data ends at %s, but %s had committed %s for a client that then sent another transaction. "+
 					"The data is therefore older than the gcache: a backup or snapshot was restored, or InnoDB flushes its log late "+

@@ -55,6 +55,9 @@ func (g *comparison) completeRelation(a, b *model) relation {
 		return r
 	case r.Diverge > 0, r.Overlap && !lower.Cache.tally(r.To+1, lower.Span.Last()).mayHold():
 		r.Ancestry = byWriteSets
+		if view, ok := g.viewBeforeOverlap(a, b, r); ok {
+			return r.separatedAt(view, view.Seqno, a, b)
+		}
 		return r
 	case sharesRun(a.savedProcesses(), b.savedProcesses()):
 		r.Ancestry = byComponent
@@ -64,14 +67,19 @@ func (g *comparison) completeRelation(a, b *model) relation {
 		return r
 	}
 	if view, ok := g.separatingView(lower, higher); ok && a.Span.Known && b.Span.Known {
-		r.Separated = view
-		r.Diverge = max(view.Seqno, r.To+1)
-		r.Open = !view.witness.isBootstrap(view.sighting)
-		r.A, r.AMay = a.committed(r.Diverge)
-		r.B, r.BMay = b.committed(r.Diverge)
-		return r
+		return r.separatedAt(view, max(view.Seqno, r.To+1), a, b)
 	}
 	r.Ancestry = g.ancestryByViews(lower, higher)
+	return r
+}
+
+// separatedAt returns the relation of two nodes that a view shows apart from a seqno on.
+func (r relation) separatedAt(view witnessedView, seqno uint64, a, b *model) relation {
+	r.Separated = view
+	r.Diverge = seqno
+	r.Open = !view.witness.isBootstrap(view.sighting)
+	r.A, r.AMay = a.committed(seqno)
+	r.B, r.BMay = b.committed(seqno)
 	return r
 }
 

@@ -49,9 +49,10 @@ func (g *comparison) beyond(best []*model) remainder {
 	if _, last := r.Holder.Cache.answered(); last > top {
 		r.Answered = last
 	}
+	areCommitsDurable := !slices.ContainsFunc(g.nodes, func(m *model) bool { return m.wentOn() > 0 && len(m.Layout.Options) == 0 })
 	for e := range r.Holder.Cache.Index.Range(int64(r.First), maxSeqno) {
 		u, known := r.Holder.Cache.Index.Source(e)
-		unanswered := uint64(e.Seqno) > r.Answered && known && g.toldNobody(u, uint64(e.Seqno), r.Holder.Cache)
+		unanswered := areCommitsDurable && uint64(e.Seqno) > r.Answered && known && g.toldNobody(u, uint64(e.Seqno), r.Holder.Cache)
 		if e.Type() != galera.WriteSetAction || e.Skipped() || unanswered && !r.Holder.Cache.isCreateSelect(e.Seqno) {
 			continue
 		}

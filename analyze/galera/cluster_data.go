@@ -3,6 +3,7 @@ package galera
 import (
 	"fmt"
 
+	"github.com/lastwrite/lastwrite/analyze/internal/bound"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
@@ -32,20 +33,33 @@ func (g *group) lacks(m *model) string {
 		return ""
 	}
 	t := g.itemise(w, m.Span.Lower+1, w.Span.Lower)
-	bound := prose.If(g.mayHoldMore(w), "at least ")
+	qualifier := prose.If(g.mayHoldMore(w), "at least ")
 	switch distance := w.Span.Lower - m.Span.Lower; {
+	case g.mayHoldMore(w) && (t.data() == 0 || t.Unknown > 0):
+		return "behind"
 	case t.Unknown > 0:
 		return ""
-	case g.mayHoldMore(w) && t.data() == 0:
-		return "behind"
 	case t.data() == 0:
 		return "same data (missed only membership changes)"
 	case t.data() < distance: // the rest are view changes, or failed certification
 		views, skipped := prose.Count(t.Views, "view change"), prose.Count(t.Skipped, "failed write set")
-		return fmt.Sprintf("%s%d behind (%s%s%s)", bound, distance, prose.Count(t.data(), "transaction"),
+		return fmt.Sprintf("%s%d behind (%s%s%s)", qualifier, distance, prose.Count(t.data(), "transaction"),
 			prose.If(t.Views > 0, ", %s", views), prose.If(t.Skipped > 0, ", %s", skipped))
 	}
-	return bound + prose.Count(t.data(), "transaction") + " behind"
+	return qualifier + prose.Count(t.data(), "transaction") + " behind"
+}
+
+// lead counts the transactions that a has and b lacks, for two nodes of one history.
+func (g *comparison) lead(a, b *model) bound.Count {
+	var least uint64
+	if end, isProven := b.Span.Ceiling.Index(); isProven {
+		least = g.itemise(a, end+1, g.reach[a].Lower).data()
+	}
+	if !g.reach[a].Ceiling.IsProven() || !b.Span.Known || least > 0 && g.mayHoldMore(a) {
+		return bound.Between(least, bound.Ceiling{})
+	}
+	all := g.itemise(a, b.Span.Lower+1, g.reach[a].Last())
+	return bound.Between(least, bound.At(all.data()+all.Unknown))
 }
 
 // mayHoldMore reports whether a node may have committed transactions after its lower bound.

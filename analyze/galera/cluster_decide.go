@@ -133,7 +133,7 @@ func (g *comparison) endsWithItsCache(m *model, seqno uint64) bool {
 
 // prefer orders equals: a server that can open the directory, one that lost
 // nothing below its position, one that no check demotes, a state file that tells the truth, a
-// safe_to_bootstrap that can be believed, a clean stop, the cache that reaches
+// safe_to_bootstrap that can be believed, a clean stop, the higher lower bound, the cache that reaches
 // back furthest.
 func (g *comparison) prefer(a, b *model) int {
 	return cmp.Or(
@@ -143,6 +143,7 @@ func (g *comparison) prefer(a, b *model) int {
 		cmp.Compare(rank.Int(a.Condition != sound), rank.Int(b.Condition != sound)),
 		cmp.Compare(rank.Int(!a.saysLast()), rank.Int(!b.saysLast())),
 		cmp.Compare(rank.Int(!a.clean()), rank.Int(!b.clean())),
+		cmp.Compare(g.reach[b].Lower, g.reach[a].Lower),
 		cmp.Compare(a.serves(a.Span.Lower), b.serves(b.Span.Lower)),
 		cmp.Compare(a.name(), b.name()),
 	)

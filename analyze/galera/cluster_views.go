@@ -147,6 +147,22 @@ func (g *comparison) separatingView(lower, higher *model) (witnessedView, bool) 
 	return found, found.sighting != nil
 }
 
+// viewBeforeOverlap returns the view in which two nodes separated, if their caches differ from the first seqno that both still hold.
+func (g *comparison) viewBeforeOverlap(a, b *model, r relation) (found witnessedView, ok bool) {
+	for _, pair := range [][2]*model{{a, b}, {b, a}} {
+		witness := pair[0]
+		view := witness.viewAt(r.Diverge)
+		if !r.Open || view == nil || !g.excludes(view, pair[1]) {
+			continue
+		}
+		if view = g.firstWithout(witness, pair[1], view); view.Seqno < r.Diverge && (!ok || view.Seqno < found.Seqno) {
+			found = witnessedView{view, witness}
+			ok = true
+		}
+	}
+	return found, ok
+}
+
 // viewWithout returns the view in which witness committed a seqno, if m was neither a member of it nor joined later.
 func (g *comparison) viewWithout(witness, m *model, seqno uint64) *sighting {
 	view := witness.viewAt(seqno)

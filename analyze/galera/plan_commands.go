@@ -251,7 +251,7 @@ func (g *group) traps(w *model) []analyze.Command {
 			continue
 		}
 		why := ""
-		switch lost := g.itemise(w, m.Span.Lower+1, g.reach[w].Lower); {
+		switch lost := g.lead(w, m); {
 		case m.isStandalone():
 			why = "it has never been a member, and an SST would replace the data of the others"
 		case m.Condition == fresh:
@@ -264,14 +264,10 @@ func (g *group) traps(w *model) []analyze.Command {
 			why = "its history differs from that of " + w.name()
 		case g.missesWritesOf(m, w):
 			why = "you would lose the data that " + w.name() + " " + w.Log.Unreplicated.wrote() + " without replication"
-		case m.Span.Exact() && g.mayHoldMore(w) && lost.data() > 0:
-			why = "you would lose at least " + prose.Count(lost.data(), "transaction") + g.holdersOfMissing(m, w)
-		case m.Span.Exact() && lost.Unknown == 0 && lost.data() > 0:
-			why = "you would lose " + prose.Count(lost.data(), "transaction") + g.holdersOfMissing(m, w)
-		case m.Span.Known && lost.data()+lost.Unknown == 1:
-			why = "you could lose 1 transaction" + g.holdersOfMissing(m, w)
-		case m.Span.Known && lost.data()+lost.Unknown > 0:
-			why = "you would lose up to " + prose.Count(lost.data()+lost.Unknown, "transaction") + g.holdersOfMissing(m, w)
+		case !lost.IsBounded():
+			why = "it may be behind " + w.name()
+		case !lost.IsZero():
+			why = prose.Either(lost.IsPositive(), "you would lose ", "you could lose ") + lost.Of("transaction") + g.holdersOfMissing(m, w)
 		default:
 			continue
 		}
@@ -303,7 +299,7 @@ func (g *group) holdersOfMissing(m, w *model) string {
 	hasOnlySome := func(name string) bool {
 		return name != w.name() && g.itemise(w, g.reach[g.node(name)].Lower+1, g.reach[w].Lower).mayHold()
 	}
-	if slices.ContainsFunc(ahead, hasOnlySome) {
+	if len(ahead) == 0 || slices.ContainsFunc(ahead, hasOnlySome) {
 		return " that " + w.name() + " has"
 	}
 	return recovery.Only(ahead)

@@ -30,6 +30,10 @@ func compareWithBase(g *group, m, base *model) plan.Comparison {
 	case g.conflict(m, base), r.Diverge > 0 && r.A.data()+r.AMay > 0:
 		c := g.lossFrom(m, base, plan.Forked, r.Diverge)
 		if r.Open {
+			for i := range c.Losses {
+				c.Losses[i].IsMinimum = true
+				c.Losses[i].Text = "at least " + c.Losses[i].Text
+			}
 			c.Premises = append(c.Premises, claim.Assumed("the nodes did not diverge before "+prose.Seqno(r.Diverge)))
 		}
 		return c
@@ -38,7 +42,13 @@ func compareWithBase(g *group, m, base *model) plan.Comparison {
 	case g.wasReadLater(m, base):
 		return plan.Ancestor(claim.Shown(m.name()+" joined again after the running node "+base.name()+" was read", m.positionEvidence()))
 	case m.Span.Known && m.Span.Lower > base.Span.Lower && g.itemise(m, base.Span.Lower+1, m.Span.Lower).mayHold():
-		return g.lossFrom(m, base, plan.Ahead, base.Span.Lower+1)
+		c := g.lossFrom(m, base, plan.Ahead, base.Span.Lower+1)
+		if g.mayHoldMore(base) && base.Engine.recoverable() { // its server may find them
+			doubt := fmt.Sprintf("%s may have %s that %s lacks", m.name(), g.lead(m, base).Of("transaction"), base.name())
+			c.Premises = []analyze.Premise{claim.Unknown(doubt, base.positionEvidence()...)}
+			c.Losses[0].Text = "perhaps " + c.Losses[0].Text
+		}
+		return c
 	}
 	premises := append(g.endPremises(m, base), g.sharedHistory(m, base))
 	if analyze.Basis(premises).Doubt() != "" {

@@ -187,6 +187,8 @@ func data(c *analyze.Cluster, n *analyze.Node) string {
 		return damaged
 	case n.Position.Index >= best.Position.Index && n.Position.Term < best.Position.Term:
 		return "last entries are from an older term"
+	case n.Position.Bound == analyze.Exact && best.Position.Bound == analyze.AtLeast && c.Units.Bootstrap:
+		return "may be ahead or behind"
 	case n.Position.Index >= best.Position.Index && n.Position.Bound == analyze.Exact:
 		return "incomplete files"
 	}
