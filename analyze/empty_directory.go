@@ -7,6 +7,9 @@ type emptyFinder interface {
 	FindEmpty(fsys fs.FS) (Candidate, bool)
 }
 
+// An arbitratorFinder is a System with a kind of member that needs no files.
+type arbitratorFinder interface{ Arbitrator() Candidate }
+
 // A serverDirectory is a Source that can tell whether it is the data directory of a server of this machine.
 type serverDirectory interface{ IsServerDirectory() bool }
 
@@ -15,6 +18,9 @@ type serverDirectory interface{ IsServerDirectory() bool }
 func findCandidates(sys System, src Source) ([]Candidate, error) {
 	if s, ok := src.(dataLessSource); ok {
 		if family, product := s.MissingData(); family == sys.Name() {
+			if finder, ok := sys.(arbitratorFinder); ok && finder.Arbitrator().Product == product {
+				return []Candidate{finder.Arbitrator()}, nil
+			}
 			return []Candidate{{Dir: ".", Data: ".", Product: product, Layout: layoutNoData}}, nil
 		}
 	}

@@ -54,7 +54,7 @@ func (g *comparison) absent() []peer {
 		return !p.isArbitrator() && !slices.ContainsFunc(all, func(m *model) bool { return m.is(p) }) &&
 			!slices.ContainsFunc(nodes, func(m *model) bool { return m.Node.Name == p.Name })
 	})
-	if len(out) <= len(unnamed) {
+	if len(out) <= len(unnamed) || g.areArbitrators(out, v) {
 		return nil
 	}
 	return out

@@ -3,7 +3,6 @@ package galera
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
@@ -92,17 +91,10 @@ func (g *group) absentFromServing() []string {
 	if len(g.missing) > 0 {
 		return peerNames(g.missing)
 	}
-	if others := g.up[0].configuredMembers() - len(g.all) - len(g.options.Lost); others > 0 {
+	if others := g.configuredDataNodes(g.up[0]) - len(g.nodes) - len(g.options.Lost); others > 0 {
 		return []string{prose.Verb(others, "the remaining member", "the remaining members")}
 	}
 	return nil
-}
-
-func (m *model) configuredMembers() int {
-	if settings := m.Node.Observed.Settings; settings != nil {
-		return len(strings.FieldsFunc(settings.Options["wsrep_cluster_address"], func(r rune) bool { return r == ',' }))
-	}
-	return 0
 }
 
 // mayHaveDonorFiles reports whether a failed SST may have replaced some files. InnoDB's position then says nothing about the tables.

@@ -38,6 +38,7 @@ func judgeAll(models []*model) {
 func (m *model) judge(others ...*model) {
 	if m.Arbitrator {
 		m.Condition, m.Why = arbitrator, "an arbitrator has no data"
+		m.Node.Observed.IsAuxiliary = true
 		return
 	}
 	m.UUID = m.history()

@@ -221,10 +221,7 @@ func (g *group) starting(w *model, actions []nodeAction, release []recovery.Acti
 			}
 		}
 	}
-	for _, name := range g.arbitratorNodes() {
-		out = append(out, recovery.Action{Op: recovery.Start, Host: recovery.NewHost(name, "garbd", "", w.Node.Host, ""), Later: true, Why: "start the " +
-			"arbitrator after the nodes. On some systems the unit is named garbd"})
-	}
+	out = append(out, g.startArbitrators(g.arbitratorNodes())...)
 	return append(out, recovery.Action{Op: recovery.Settle, Host: w.host(), Later: true, Why: settled})
 }
 
@@ -311,12 +308,4 @@ func (g *group) ahead(m, w *model) []string {
 		more := g.furthest(o, m) > 0 || g.reach[o].Lower > m.Span.Lower
 		return o != m && o.UUID == w.UUID && !g.conflict(o, w) && more
 	}))
-}
-
-func (g *group) arbitratorNodes() []string {
-	out := names(lists.Where(g.all, func(m *model) bool { return m.Arbitrator }))
-	if known, last := g.arbitrators(); len(out) == 0 && last {
-		out = known
-	}
-	return out
 }

@@ -154,7 +154,7 @@ func draftFates(g *group, base *model, actions []nodeAction) plan.Draft {
 }
 
 func arbitratorFates(g *group) []plan.Node {
-	return lists.Map(lists.Where(g.all, func(m *model) bool { return m.Arbitrator }), func(m *model) plan.Node {
+	return lists.Map(g.providedArbitrators(), func(m *model) plan.Node {
 		return plan.Node{Name: m.name(), Fate: analyze.FateUnused, Comparison: withoutData(m)}
 	})
 }

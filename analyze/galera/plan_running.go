@@ -138,7 +138,7 @@ func draftJoinSurvivors(g *group, force bool) plan.Draft {
 	if force {
 		p.Strategy = "force-primary"
 		p.ID = "force-primary-" + w.name()
-		promotion = forcePrimary(w.host())
+		promotion = g.forcePrimary(w)
 	}
 	down := lists.Where(all, func(a nodeAction) bool { return !slices.Contains(g.up, a.model) && !a.Idle })
 	for _, a := range down {
@@ -163,11 +163,26 @@ func draftJoinSurvivors(g *group, force bool) plan.Draft {
 		}
 		starts = append(starts, recovery.Action{Op: recovery.Start, Host: m.host(), Why: transfer})
 	}
-	p.Actions, p.Never = slices.Concat(kills, promotion, stops, edits, starts, flushJoiners(down, false)), []analyze.Command{neverDisturb(g.up)}
-	p.Title = g.survivorTitle(lists.Map(down, nodeAction.name), force)
+	arbitrators := g.stoppedArbitrators()
+	votes := g.startArbitrators(arbitrators)
+	if !force && w.Node.Observed.State() == analyze.StateNoQuorum { // the starts of the nodes block until the quorum is back
+		for i := range votes {
+			votes[i].Later = false
+			votes[i].Why = "the quorum needs the arbitrator"
+		}
+		starts = append(votes, starts...)
+		votes = nil
+	}
+	p.Actions = slices.Concat(kills, promotion, stops, edits, starts, flushJoiners(down, false), votes)
+	if !force && w.Node.Observed.State() == "" && len(g.missing) == 0 && len(p.Actions) > 0 {
+		p.Actions = slices.Insert(p.Actions, 0, checkPrimary(w.host(),
+			"Continue only if it prints Primary. If it prints non-Primary, analyze again with --plan force-primary-"+w.name()+", which uses pc.bootstrap"))
+	}
+	p.Never = []analyze.Command{neverDisturb(g.up)}
+	p.Title = g.survivorTitle(append(lists.Map(down, nodeAction.name), arbitrators...), force)
 	if g.verdict.Provisional {
 		p.Kind, p.Sought = analyze.Wait, true
-	} else if len(down) == 0 && !force {
+	} else if len(down)+len(arbitrators) == 0 && !force {
 		p.SetIdleTitle(nodesOf(g.up), g.absentFromServing())
 	}
 	return p
@@ -210,12 +225,16 @@ func pcBootstrap(h *recovery.Host, why string) recovery.Action {
 	return a
 }
 
-func forcePrimary(h *recovery.Host) []recovery.Action {
+// forcePrimary leaves the statement to a script only if that can watch every other node, and none of them may run.
+func (g *group) forcePrimary(w *model) []recovery.Action {
+	promotion := pcBootstrap(w.host(), "make this node Primary. Run this on one node only, and only while no other node is Primary")
+	promotion.Promotes = len(g.up) == 1 && len(g.absent()) == 0 && w.unitState() != ""
+	return []recovery.Action{promotion, checkPrimary(w.host(), "Continue only if it prints Primary")}
+}
+
+func checkPrimary(h *recovery.Host, why string) recovery.Action {
 	primary := recovery.Said{Query: recovery.SQL("SHOW STATUS LIKE %s", "wsrep_cluster_status"), Value: "Primary"}
-	return []recovery.Action{
-		pcBootstrap(h, "make this node Primary. Run this on one node only, and only while no other node is Primary"),
-		{Op: recovery.Check, Host: h, Text: primary.Query, Expect: primary, Why: "Continue only if it prints Primary"},
-	}
+	return recovery.Action{Op: recovery.Check, Host: h, Text: primary.Query, Expect: primary, Why: why}
 }
 
 func (g *group) survivorTitle(down []string, force bool) plan.Title {

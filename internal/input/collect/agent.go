@@ -150,6 +150,9 @@ func (a *agent) findDataDirs() (dirs []string, err error) {
 			seen, empty = append(seen, info), append(empty, dir)
 		}
 	}
+	if arbitrator := a.findArbitrator(dirs); arbitrator != "" {
+		return []string{arbitrator}, nil
+	}
 	if len(dirs) > 0 { // beside a node, an empty directory is the leftover of a package
 		return dirs, nil
 	}
@@ -161,6 +164,22 @@ func (a *agent) findDataDirs() (dirs []string, err error) {
 		}
 	}
 	return empty, nil
+}
+
+// findArbitrator returns the configuration file of garbd on a host that is no data node, or "". Such a host
+// often has the data directory of an unused server package.
+func (a *agent) findArbitrator(dirs []string) string {
+	machine := os.DirFS(a.root)
+	places := arbitratorPlaces(machine)
+	isMember := slices.ContainsFunc(configuredPlaces(machine), func(p Place) bool { return p.Family == "galera" })
+	isOtherNode := func(dir string) bool {
+		files := analyze.List(os.DirFS(dir), ".")
+		return len(a.Paths) > 0 || !files.File("ibdata1") || files.File("grastate.dat", "galera.cache", "master.info")
+	}
+	if len(places) == 0 || a.Container != nil || isMember || slices.ContainsFunc(dirs, isOtherNode) {
+		return ""
+	}
+	return filepath.Join(a.root, places[0].Dir)
 }
 
 // accessDenied names the way to read a directory that this user cannot.

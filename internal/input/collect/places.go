@@ -6,6 +6,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -46,10 +47,23 @@ func configuredPlaces(machine fs.FS) (places []Place) {
 	return places
 }
 
+// arbitratorNodes matches the setting without which the unit of garbd does not start (codership/galera garb/files/garb-systemd).
+var arbitratorNodes = regexp.MustCompile(`(?m)^[ \t]*(export +)?GALERA_NODES=["']?[^"'\s]`)
+
+// arbitratorPlaces returns the configuration file of a Galera arbitrator, which has no data directory.
+func arbitratorPlaces(machine fs.FS) []Place {
+	for _, name := range []string{"etc/default/garb", "etc/sysconfig/garb"} {
+		if text, err := fs.ReadFile(machine, name); err == nil && arbitratorNodes.Match(text) {
+			return []Place{{name, "galera", "garbd"}}
+		}
+	}
+	return nil
+}
+
 // IsServerPlace reports whether a directory is in a configured or usual place, by its name or behind links, and so is no copy.
 func IsServerPlace(machine fs.FS, dir string) bool {
 	target := hostfacts.Resolve(machine, dir)
-	return slices.ContainsFunc(slices.Concat(configuredPlaces(machine), usualPlaces), func(p Place) bool {
+	return slices.ContainsFunc(slices.Concat(configuredPlaces(machine), arbitratorPlaces(machine), usualPlaces), func(p Place) bool {
 		return strings.HasPrefix(dir+"/", p.Dir+"/") || strings.HasPrefix(target+"/", hostfacts.Resolve(machine, p.Dir)+"/")
 	})
 }
@@ -77,7 +91,7 @@ func WithoutData(root, dir string) (Place, bool) {
 		return err != nil || p.Family == ""
 	})
 	dir, err := filepath.Abs(dir)
-	for _, p := range append(configuredPlaces(machine), installed...) {
+	for _, p := range slices.Concat(configuredPlaces(machine), arbitratorPlaces(machine), installed) {
 		if err == nil && filepath.Join(root, p.Dir) == dir {
 			return p, !hasClusterNode(os.DirFS(dir), true) && !isEmptyMember(root, dir) && !hidesFiles(os.DirFS(dir))
 		}

@@ -32,6 +32,7 @@ var galera = product{
 
 var products = map[string]product{
 	"mariadb": galera, "percona-xtradb-cluster": galera, "mysql-wsrep": galera,
+	"garbd":     {units: []string{"garb.service", "garbd.service"}, programs: []string{"garbd"}, ports: []uint16{4567}},
 	"manticore": {units: []string{"manticore.service"}, programs: []string{"searchd"}, ports: []uint16{manticorePort, 9308, 9312}, protocol: manticoreSQL},
 	"wesql":     {units: []string{"mysqld.service"}, programs: []string{"mysqld"}, ports: []uint16{3306}, protocol: wesqlSQL},
 	"incus": {

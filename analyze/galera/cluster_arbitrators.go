@@ -1,0 +1,55 @@
+package galera
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+)
+
+func (g *roster) providedArbitrators() []*model {
+	return lists.Where(g.all, func(m *model) bool { return m.Arbitrator })
+}
+
+// unitState returns the ActiveState of the node's unit, "" if that was not seen.
+func (m *model) unitState() string {
+	if facts := m.Node.Observed.Facts; facts != nil && facts.Manager != nil && facts.Manager.Kind == nodestate.Systemd {
+		return facts.Manager.State
+	}
+	return ""
+}
+
+// configuredDataNodes counts the addresses in a node's wsrep_cluster_address that are not those of a provided arbitrator.
+func (g *roster) configuredDataNodes(m *model) int {
+	settings := cmp.Or(m.Node.Observed.Settings, &nodestate.Settings{})
+	list, _, _ := strings.Cut(strings.TrimPrefix(settings.Options["wsrep_cluster_address"], "gcomm://"), "?")
+	addresses := strings.FieldsFunc(list, func(r rune) bool { return r == ',' || r == ' ' })
+	listed := lists.Where(g.providedArbitrators(), func(a *model) bool {
+		return a.Node.Observed.Facts == nil || slices.ContainsFunc(addresses, a.hasAddress) // a copy shows no address
+	})
+	return max(0, len(addresses)-len(listed))
+}
+
+// hasAddress reports whether HOST or HOST:PORT names a collected host.
+func (m *model) hasAddress(address string) bool {
+	hasHost := func(host string) bool {
+		return strings.HasPrefix(address+":", host+":") || strings.HasPrefix(address, "["+host+"]")
+	}
+	return slices.ContainsFunc(m.Node.Observed.Facts.Addresses, hasHost) || hasHost(m.name()) || strings.HasPrefix(address, m.name()+".")
+}
+
+// areArbitrators reports whether the members of a view that no directory accounts for are the collected arbitrators. A packaged garbd
+// saves no identity, and a power cut can take its name from all caches and logs. Every configured data node must then have been provided.
+func (g *comparison) areArbitrators(unmatched []peer, view *sighting) bool {
+	anonymous := lists.Where(g.providedArbitrators(), func(m *model) bool { return len(m.processes()) == 0 })
+	if len(unmatched)+len(lists.Where(view.Members, peer.isArbitrator)) > len(anonymous) || len(g.options.Uncollected) > 0 {
+		return false
+	}
+	hasName := func(p peer) bool { return p.Name != "" }
+	mayListOthers := func(m *model) bool {
+		return g.configuredDataNodes(m) != len(g.nodes) || len(m.processes()) == 0 && !m.clean()
+	}
+	return !slices.ContainsFunc(unmatched, hasName) && !slices.ContainsFunc(g.nodes, mayListOthers)
+}
