@@ -17,6 +17,8 @@ const (
 type NodeFate struct {
 	Node string `json:"node"`
 	Fate Fate   `json:"fate" redact:"keep"`
+	// NeededBytes is the free space that a full copy to the node needs, 0 without one.
+	NeededBytes uint64 `json:"-"`
 }
 
 // IsReplaced reports whether a step has to discard the node's data before the node may start.

@@ -1,9 +1,7 @@
 package galera
 
 import (
-	"fmt"
-	"slices"
-	"strings"
+	"regexp"
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
@@ -69,33 +67,29 @@ func (m *model) joinAt(donor *model, position uint64) join {
 }
 
 // volume says how much a full state transfer copies.
-func (g *group) volume(donor *model) string {
-	var bytes int64
-	for name, size := range donor.Sizes {
-		if donor.inData(name) && donor.transferred(name) {
-			bytes += size
-		}
-	}
-	if bytes == 0 {
-		return ""
-	}
-	return fmt.Sprintf(" (about %d MiB)", max(1, bytes>>20))
-}
-
-// transferred reports whether a state transfer copies a file.
-func (m *model) transferred(name string) bool {
-	base := name[strings.LastIndexByte(name, '/')+1:]
-	list := []string{"galera.cache", "gcache.page.", "grastate.dat", "gvwstate.dat", "ib_logfile", "ibtmp1", "error.log", "tc.log"}
-	return !slices.ContainsFunc(list, func(own string) bool { return strings.HasPrefix(base, own) })
-}
+func (g *group) volume(donor *model) string { return aboutMiB(donor.sizeOf(isTransferred)) }
 
 // dataSize says how much space the data directory takes, "" if that is unknown.
-func (m *model) dataSize() string {
-	var bytes int64
+func (m *model) dataSize() string { return aboutMiB(m.sizeOf(func(string) bool { return true })) }
+
+func aboutMiB(bytes int64) string { return prose.If(bytes > 0, " (about %d MiB)", max(1, bytes>>20)) }
+
+// sizeOf sums the sizes of the selected files in the data directory.
+func (m *model) sizeOf(isSelected func(name string) bool) (bytes int64) {
 	for name, size := range m.Sizes {
-		if m.inData(name) {
+		if m.inData(name) && isSelected(name) {
 			bytes += size
 		}
 	}
-	return prose.If(bytes > 0, " (about %d MiB)", max(1, bytes>>20))
+	return bytes
+}
+
+// workFile matches the files that every server creates for itself, and localFile the others that no state transfer copies.
+var (
+	workFile  = regexp.MustCompile(`(^|/)(galera\.cache|ib_logfile\d+|ibtmp1)$`)
+	localFile = regexp.MustCompile(`(^|/)(lost\+found|\.sst)/|(state\.dat|\.log|\.err|\.\d{6}(\.idx)?)$`)
+)
+
+func isTransferred(name string) bool {
+	return !workFile.MatchString(name) && !localFile.MatchString(name)
 }

@@ -130,3 +130,9 @@ func (m *model) homes(h *recovery.Host) []home {
 	}
 	return out
 }
+
+// usesBackupSST reports whether the node's SST script also deletes Host.Spared (cpat in MariaDB/server scripts/wsrep_sst_mariabackup.sh).
+func (m *model) usesBackupSST() bool {
+	settings := m.Node.Observed.Settings
+	return settings != nil && strings.Contains(settings.Options["wsrep_sst_method"], "backup")
+}

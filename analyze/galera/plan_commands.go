@@ -78,10 +78,10 @@ func emptyDataDir(a nodeAction) []recovery.Action {
 	h := m.host()
 	why := "the node will need a full state transfer (SST). Keep the renamed directory until the recovery is confirmed"
 	if a.Unproven && m.dataSize() != "" {
-		why += ": it may have the only copy of some writes. It stays on the disk" + m.dataSize() + "; if the SST does not fit beside it, move it to another disk"
+		why += ": it may have the only copy of some writes. It stays on the disk" + m.dataSize()
 	}
 	var out []recovery.Action
-	if a.isResetInPlace() && a.Unproven { // no directory of this volume survives an SST
+	if a.Unproven && (a.isResetInPlace() || h.Mounted() && m.usesBackupSST()) { // no directory of this volume survives an SST
 		out = append(out, recovery.Action{Op: recovery.Run, Host: h, Why: "it may have the only copy of some writes, and the SST replaces all its files",
 			Text: analyze.Task("Take a snapshot or a copy of the volume of " + m.name() + m.dataSize() + ".")})
 	}
@@ -139,24 +139,6 @@ func (g *group) aloneView(w *model) []string {
 func (g *group) sawLast(w *model) bool {
 	v := w.View
 	return v != nil && v.Complete && v.Has(v.MyUUID) && !slices.ContainsFunc(g.all, func(m *model) bool { return m.View != nil && m.View.Seq > v.Seq })
-}
-
-// stopping ends every server of the cluster, and looks at disks that were full.
-func (g *group) stopping() []recovery.Action {
-	var hosts []*recovery.Host
-	var disks []recovery.Action
-	for _, m := range g.nodes {
-		if m.aside() != "" && len(g.besides(m)) > 0 || g.hasSuccessor(m) {
-			continue // of the same host
-		}
-		h := m.host()
-		hosts = append(hosts, h)
-		if m.Log.FullDisk != nil && !h.Remote() {
-			disks = append(disks, recovery.Action{Op: recovery.Run, Host: h, Text: recovery.Line("df -h %s", h.Data), Why: "check the free space. " +
-				"This disk was full: free up space before you start any server"})
-		}
-	}
-	return append(stopEverywhere(hosts), disks...)
 }
 
 // settled is when the first node may be started like the others.
@@ -264,7 +246,7 @@ func (g *group) traps(w *model) []analyze.Command {
 		case !lost.IsBounded():
 			why = "it may be behind " + w.name()
 		case !lost.IsZero():
-			why = prose.Either(lost.IsPositive(), "you would lose ", "you could lose ") + lost.Of("transaction") + g.holdersOfMissing(m, w)
+			why = "you would lose " + lost.Of("transaction") + g.holdersOfMissing(m, w)
 		default:
 			continue
 		}

@@ -120,7 +120,11 @@ func (a nodeAction) fixes(isBase bool) (setup, data []recovery.Action) {
 		problems = withDonor(problems, a.model)
 	}
 	inData := lists.Where(problems, func(p check.Problem) bool { return !p.Has(check.OutsideData) })
-	return plan.Fixes(problems.With(check.OutsideData), h), plan.Fixes(inData, h)
+	setup = plan.Fixes(problems.With(check.OutsideData), h)
+	if !isBase {
+		setup = append(setup, saveReplicationSettings(a.model)...)
+	}
+	return setup, plan.Fixes(inData, h)
 }
 
 // draftFates begins the draft of every strategy that continues from base. Its nodes are in
@@ -144,6 +148,7 @@ func draftFates(g *group, base *model, actions []nodeAction) plan.Draft {
 		}
 		n.Losses = append(n.Losses, a.replaced(base)...)
 		if !a.Kept {
+			n.NeededBytes = a.neededSpace(base)
 			d.Uncounted = append(d.Uncounted, uncountedWrites(g, a.model, base)...)
 		}
 		d.Nodes = append(d.Nodes, n)

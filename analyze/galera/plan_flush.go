@@ -15,7 +15,7 @@ func flushJoiners(actions []nodeAction, later bool) (out []recovery.Action) {
 			line = recovery.Line("sync -f %s", h.Data) + " || sync"
 		}
 		out = append(out, recovery.Action{
-			Op: recovery.Run, Host: h, Text: line, Later: later, Does: "flush the received files to disk",
+			Op: recovery.Run, Host: h, Text: line, Later: later, IsHarmless: true, Does: "flush the received files to disk",
 			Why: "do this once the node is Synced. Until then, a power failure can destroy them",
 		})
 	}

@@ -2,12 +2,15 @@ package galera
 
 import (
 	"fmt"
+	"path"
+	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 func nonMemberFates(g *group) []plan.Node {
@@ -26,4 +29,22 @@ func protectReplicas(g *group, d plan.Draft) plan.Draft {
 	d.Never = append(d.Never, recovery.Never(fmt.Sprintf(
 		"rebuild %s before you compare the tables: a replica may have the only copy of writes that the cluster lost", prose.Join(replicas))))
 	return d
+}
+
+// saveReplicationSettings copies the settings of a member that is also a replica out of its data directory. Any join
+// can become an SST, which deletes them (cpat in MariaDB/server scripts/wsrep_sst_mariabackup.sh).
+func saveReplicationSettings(m *model) []recovery.Action {
+	h := m.host()
+	files := m.replicationFiles()
+	if len(files) == 0 || h.Kind != recovery.Systemd || m.Backup != nil {
+		return nil
+	}
+	const title = "save the replication settings"
+	saved := path.Clean(h.Data) + ".replication"
+	return []recovery.Action{{
+		Op: recovery.Run, Host: h, Dir: h.Data, To: saved, Edits: title, Title: title, Why: "an SST can delete them",
+		Code: shell.And(
+			shell.Cmd(recovery.Line("mkdir -p -m 700 %s", saved)),
+			shell.Cmd(slices.Concat([]string{"cp -p"}, lists.Map(files, recovery.Quote), []string{recovery.Quote(saved)})...)),
+	}}
 }

@@ -17,25 +17,8 @@ func draftRestoreView(g *group) (plan.Draft, bool) {
 		return plan.Draft{}, false
 	}
 	base := g.node(g.verdict.Recommended)
-	var members, others []nodeAction
-	var edits []recovery.Action
-	for _, a := range nodeActions(g, base) {
-		if a.State = a.stateToWrite(false); !slices.Contains(view.Nodes, a.model) {
-			others = append(others, a)
-			continue
-		}
-		a = nodeAction{model: a.model, Kept: true, State: a.State}
-		members, edits = append(members, a), slices.Concat(edits, a.edits(false), recordServerPosition(a.model))
-	}
-	d := draftFates(g, base, slices.Concat(members, others))
-	for i, a := range members {
-		text := a.name() + " is in the saved view, whose members continue from the most advanced of them"
-		d.Nodes[i].Comparison = plan.Ancestor(analyze.InHistory.Of(a.name()).Shown(text, a.finalViewEvidence()))
-	}
-	d.Strategy = "restore-view"
-	d.ID, d.Losses, d.Conditions = "restore-primary-component", g.confirmed(base), []string{externalPathsCondition(members)}
-	d.Warnings = []string{"This works only if gvwstate.dat is in place on all of these members and every one of them comes up. " +
-		"Otherwise they hang; use the bootstrap plan in that case."}
+	d, members, others := draftViewFates(g, base, view)
+	edits := analyze.Gather(members, func(a nodeAction) []recovery.Action { return append(a.edits(false), recordServerPosition(a.model)...) })
 	if len(edits) > 0 {
 		d.Kind = analyze.Edit
 	}
@@ -48,26 +31,62 @@ func draftRestoreView(g *group) (plan.Draft, bool) {
 		Suffix: prose.If(len(joiners) > 0, ". Afterwards, start %s", prose.Join(lists.Map(joiners, nodeAction.name))) + ". Do not bootstrap",
 	}
 
-	start := recovery.Action{Op: recovery.Start, Why: "run the command on these nodes at the same time. It blocks until all of them are up"}
-	starts := recovery.Each(lists.Map(view.Nodes, (*model).host), start)
-	for _, a := range joiners {
-		changes, why := a.preparation(), "do this once the cluster is Primary. The node needs a full state transfer"+g.volume(base)
-		if a.Kept {
-			changes, why = postponed(append(changes, g.withoutOutdatedView(a.model)...)), "do this once the others show wsrep_cluster_status = Primary"
-		}
-		starts = append(append(starts, changes...), recovery.Action{Op: recovery.Start, Host: a.host(), Later: true, Why: why})
-	}
-	starts = append(starts, flushJoiners(joiners, true)...)
-	d.Actions = slices.Concat(g.stopping(), mounted(members), edits, starts)
+	stops := append(g.stopping(), g.stopArbitrators(g.arbitratorsOutside(view.Nodes))...)
+	starts := g.startViewAndJoiners(base, view, joiners, "run the command on these nodes at the same time. It blocks until all of them are up")
+	d.Actions = slices.Concat(stops, mounted(members), edits, starts)
 	if all := slices.Concat(members, others); externalPathsCondition(all) == "" {
 		d.Steps, d.Promise = repairStepsWithViews(g, base, members, others)
-		d.Placement = slices.Concat(g.stopping(), analyze.Gather(members, placeCopyWithPosition), starts)
+		d.Placement = slices.Concat(stops, analyze.Gather(members, placeCopyWithPosition), starts)
 	}
-	d.Guards, d.Never = g.guards(), g.traps(base)
+	return d, d.IsFeasible()
+}
+
+// draftViewFates begins a draft in which the members of a saved view keep their data, and elect the most advanced of them.
+func draftViewFates(g *group, base *model, view restore) (d plan.Draft, members, others []nodeAction) {
+	for _, a := range nodeActions(g, base) {
+		if a.State = a.stateToWrite(false); slices.Contains(view.Nodes, a.model) {
+			members = append(members, nodeAction{model: a.model, Kept: true, State: a.State})
+		} else {
+			others = append(others, a)
+		}
+	}
+	d = draftFates(g, base, slices.Concat(members, others))
+	for i, a := range members {
+		text := a.name() + " is in the saved view, whose members continue from the most advanced of them"
+		d.Nodes[i].Comparison = plan.Ancestor(analyze.InHistory.Of(a.name()).Shown(text, a.finalViewEvidence()))
+	}
+	d.Strategy = "restore-view"
+	d.ID = "restore-primary-component"
+	d.Losses = g.confirmed(base)
+	d.Conditions = []string{externalPathsCondition(members)}
+	d.Warnings = []string{"This works only if gvwstate.dat is in place on all of these members and every one of them comes up. " +
+		"Otherwise they hang; use the bootstrap plan in that case."}
+	d.Guards = g.guards()
+	d.Never = g.traps(base)
 	if len(d.Never) > 0 { // they name only the nodes that are behind, which would seem to allow the others
 		d.Never = append(d.Never, recovery.Never("bootstrap any other node during this plan"))
 	}
-	return d, d.IsFeasible()
+	return d, members, others
+}
+
+// startViewAndJoiners starts the members of a view together, and then the other nodes and the arbitrators.
+func (g *group) startViewAndJoiners(base *model, view restore, joiners []nodeAction, why string) []recovery.Action {
+	behind := lists.Where(view.Nodes, func(m *model) bool {
+		return m.Span.Exact() && base.Span.Exact() && m.joinAt(base, m.Span.Lower).How == sst
+	})
+	why += prose.If(len(behind) > 0, ". Expect a full state transfer%s to %s", g.volume(base), prose.Join(names(behind)))
+	starts := recovery.Each(lists.Map(view.Nodes, (*model).host), recovery.Action{Op: recovery.Start, Why: why})
+	for _, a := range joiners {
+		changes := a.preparation()
+		when := "do this once the cluster is Primary. The node needs a full state transfer" + g.volume(base)
+		if a.Kept {
+			changes = postponed(append(changes, g.withoutOutdatedView(a.model)...))
+			when = "do this once the others show wsrep_cluster_status = Primary"
+		}
+		starts = append(append(starts, changes...), recovery.Action{Op: recovery.Start, Host: a.host(), Later: true, Why: when})
+	}
+	receivers := append(lists.Map(behind, func(m *model) nodeAction { return nodeAction{model: m} }), joiners...)
+	return slices.Concat(starts, flushJoiners(receivers, true), g.startArbitrators(g.arbitratorsOutside(view.Nodes)))
 }
 
 // repairStepsWithViews are the copies for a bootstrap of base, in which the members keep their

@@ -31,7 +31,9 @@ func (g *group) drafts() []plan.Draft {
 	}
 	if g.verdict.Decided {
 		out = g.decidedPlans(out)
-		if p, ok := draftRestoreView(g); ok { // it needs no bootstrap, so it comes first where it is as safe
+		if p, ok := draftCompleteView(g); ok {
+			out = slices.Insert(out, min(len(out), rank.Int(g.options.Choose != "")), p)
+		} else if p, ok := draftRestoreView(g); ok { // it needs no bootstrap, so it comes first where it is as safe
 			second := g.options.Choose != "" || g.canElectOlderNode(g.node(g.verdict.Recommended))
 			out = slices.Insert(out, min(len(out), rank.Int(second)), p)
 		} else if p, ok := askForPositions(g); ok {
@@ -138,4 +140,4 @@ func (g *group) heads() []*model {
 }
 
 // completeDraft adds what all strategies need.
-func (g *group) completeDraft(d plan.Draft) plan.Draft { return protectReplicas(g, d) }
+func (g *group) completeDraft(d plan.Draft) plan.Draft { return requireSpace(g, protectReplicas(g, d)) }

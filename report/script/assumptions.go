@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/report/phrase"
 )
@@ -77,7 +78,8 @@ func (r *Recovery) assumptions(b *bytes.Buffer, members []analyze.Site, uses fea
 		return isGalera && o.isBystander() && o.observed.IsUp() && o.observed.State() == analyze.StateServing
 	})
 	list("start_only", " # they may run already", func(o role) bool { // Raft makes the order of their starts irrelevant
-		return r.Cluster.System == "cowsql" && o.isStarted && !o.isStopped && !o.isEdited
+		mayRun := r.Cluster.System == "cowsql" || isGalera && o.observed.AwaitsCluster()
+		return mayRun && o.isStarted && !o.isStopped && !o.isEdited
 	})
 	list("rewritten_by_stop", " # their shutdown may write files", func(o role) bool { // a joint start needs gvwstate.dat as it was
 		if isGalera || r.Cluster.System == "manticore" {
@@ -87,6 +89,7 @@ func (r *Recovery) assumptions(b *bytes.Buffer, members []analyze.Site, uses fea
 	})
 	list("rewritten_by_edit", " # a step runs the crash recovery of their server", func(o role) bool { return o.isRecovered })
 	list("lost_nodes", " # they may never return", func(o role) bool { return o.isLost })
+	r.spaceNeeds(b, members, uses)
 	if r.LostWarning != "" && uses["forms"] {
 		uses["most_members"] = true
 		fmt.Fprintf(b, "most_members=%d # one more would be a lost host\n", len(members))
@@ -99,5 +102,18 @@ func (r *Recovery) assumptions(b *bytes.Buffer, members []analyze.Site, uses fea
 		if uses[v[0]] = v[1] != ""; uses[v[0]] {
 			fmt.Fprintf(b, "%s=%s\n", v[0], recovery.Quote(v[1]))
 		}
+	}
+}
+
+// spaceNeeds writes the free space that each member needs before the first change.
+func (r *Recovery) spaceNeeds(b *bytes.Buffer, members []analyze.Site, uses features) {
+	var needs []string
+	for i, s := range members {
+		if fate := lists.First(r.Plan.Fates, func(f analyze.NodeFate) bool { return f.Node == s.Node }); fate.NeededBytes > 0 {
+			needs = append(needs, fmt.Sprintf("%d:%d", i+1, fate.NeededBytes>>20))
+		}
+	}
+	if uses["needed_space"] = len(needs) > 0 && uses["hosts"]; uses["needed_space"] {
+		fmt.Fprintf(b, "needed_space='%s' # NODE:MIB, for its state transfer\n", strings.Join(needs, " "))
 	}
 }

@@ -49,6 +49,7 @@ usage() {
 	say "  --node NAME       run as this node (required if it has no data directory)" #[hosts]
 	say "  --ssh NODE=TARGET run all steps on all hosts from here (repeat for each node)" #[hosts]
 	say "  --local           run only this host's steps, ignoring the preset ssh targets" #[hosts]
+	say "  --no-space-check  do not compare the free space with the size of a state transfer" #[needed_space]
 	say "  --no-peer-check   do not probe the Galera port of the other nodes before a start" #[galera_hosts]
 }
 
@@ -79,6 +80,7 @@ approve() {
 
 read_options() {
 	mode=go task='' yes=no only='' stage='' targets=$preset_targets given=0 checksums=no peer_check=yes again="sh $(word "$0")"
+	space_check=yes #[needed_space]
 	relay='' alone=no #[hosts kills|manual|together]
 	while [ $# -gt 0 ]; do
 		case $1 in
@@ -88,6 +90,7 @@ read_options() {
 		--yes) yes=yes ;;
 		--checksums) checksums=yes ;;
 		--no-peer-check) peer_check=no again="$again $1" ;;
+		--no-space-check) space_check=no again="$again $1" ;; #[needed_space]
 		--local) targets='' again="$again --local" ;;
 		# These, --stage and --password-stdin are how --ssh calls the script on a host. #[hosts]
 		--survey) mode=survey ;; #[hosts]

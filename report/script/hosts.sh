@@ -58,6 +58,18 @@ check_member() {
 		unchanged
 	fi
 	[ "$phase" != untouched ] || require_startable #[containers]
+	[ "$phase" != untouched ] || require_space #[needed_space]
+}
+
+# require_space stops if the state transfer to the located node would not fit.
+require_space() {
+	free=$(free_space "$data")
+	[ $space_check = yes ] && [ -n "$free" ] || return 0
+	for need in $needed_space; do
+		[ "${need%:*}" != "$which" ] || [ $((free / 1024)) -ge "${need#*:}" ] ||
+			stop 1 "$self needs ${need#*:} MiB free in $data for its state transfer, and has $((free / 1024)) MiB. It is unchanged.
+Free space there, without deleting files of the database. If the file system compresses data, add --no-space-check."
+	done
 }
 
 # may_run_already tells whether the plan allows a server that this script has not started.

@@ -21,7 +21,7 @@ import (
 
 var (
 	stepFeatures     = strings.Fields("repaired loses raft_log kills together turns checks stops disables forms edits directories manual bystanders")
-	optionalSettings = strings.Fields("donors start_only rewritten_by_stop rewritten_by_edit lost_nodes most_members decisions lost_warning")
+	optionalSettings = strings.Fields("donors start_only rewritten_by_stop rewritten_by_edit lost_nodes most_members needed_space decisions lost_warning")
 )
 
 func allSources(t *testing.T) (text string) {

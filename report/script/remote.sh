@@ -31,6 +31,7 @@ there() {
 	remote_node=$1 options=${MYSQL_PWD+--password-stdin}
 	shift
 	[ $peer_check = yes ] || options="$options --no-peer-check"
+	[ $space_check = yes ] || options="$options --no-space-check" #[needed_space]
 	(heartbeat 2>/dev/null &) | as_root "$remote_node" "exec sh $copy --keep $(word "$keep") --node $remote_node $options $*"
 }
 

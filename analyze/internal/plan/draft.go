@@ -45,6 +45,8 @@ type Node struct {
 	Comparison Comparison     // not needed for the base
 	Losses     []analyze.Loss // what the steps give up besides, such as unreplicated tables
 
+	NeededBytes uint64 // as in analyze.NodeFate
+
 	// These say which problems end with the strategy's own steps. A repair lets the node start and
 	// proves nothing about its data, so the declared loss stays in the plan.
 	Repairs   check.Effect    // problems with one of these effects

@@ -1,0 +1,66 @@
+package galera
+
+import (
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/plan"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+)
+
+// draftCompleteView leaves the members of the last view waiting. They restore their Primary Component once they see exactly its
+// members (see canRestoreView), so the plan only starts those that are down, and stops the other nodes that are in the way.
+func draftCompleteView(g *group) (plan.Draft, bool) {
+	view, _ := g.restorable()
+	base := g.node(g.verdict.Recommended)
+	if len(view.Missing) > 0 || !slices.Contains(view.Nodes, base) || !slices.ContainsFunc(view.Nodes, (*model).isWaiting) ||
+		slices.ContainsFunc(view.Nodes, func(m *model) bool { return !g.canRestoreUnchanged(m, base) }) {
+		return plan.Draft{}, false
+	}
+	d, _, others := draftViewFates(g, base, view)
+	joiners := lists.Where(others, func(a nodeAction) bool { return !a.Idle })
+	down := names(lists.Where(view.Nodes, func(m *model) bool { return !m.isWaiting() }))
+	arbitrators := g.arbitratorsOutside(view.Nodes)
+	inTheWay := lists.Where(arbitrators, func(name string) bool { return g.node(name).unitState() == nodestate.Active })
+	for _, a := range joiners {
+		if a.isUp() {
+			return plan.Draft{}, false
+		}
+		if a.Node.Observed.NeedsStop() {
+			inTheWay = append(inTheWay, a.name())
+		}
+		if len(a.preparation()) > 0 {
+			d.Kind = analyze.Edit
+		}
+		d.Actions = append(d.Actions, recovery.UnlessJoining(recovery.StopStuck(a.host()), &a.Node.Observed))
+	}
+	if len(down)+len(inTheWay) == 0 { // they wait for another reason
+		return plan.Draft{}, false
+	}
+	const why = "run the command on these nodes at the same time. On a server that is already starting, it only waits"
+	d.Actions = slices.Concat(d.Actions, g.stopArbitrators(arbitrators), g.startViewAndJoiners(base, view, joiners, why))
+	later := append(lists.Map(joiners, nodeAction.name), arbitrators...)
+	d.Title = plan.Title{
+		Before: []string{prose.If(len(inTheWay) > 0, "stop %s", prose.Join(inTheWay))},
+		After:  []string{prose.If(len(down) > 0, "start %s", prose.Join(down))},
+		Suffix: ". That lets " + prose.Join(names(view.Nodes)) + " restore the cluster" +
+			prose.If(len(later) > 0, ". Afterwards, start %s", prose.Join(later)) + ". Do not bootstrap",
+	}
+	return d, d.IsFeasible()
+}
+
+// canRestoreUnchanged reports whether a member of the last view needs no step before the joint start. Its unit must
+// pass the recovered position to the server, as that of Debian does: see nodeAction.numbered.
+func (g *group) canRestoreUnchanged(m, base *model) bool {
+	isDebian, _ := m.onDebian()
+	if !isDebian || m.Node.Product != mariaDB || m.unitState() == "" || m.host().Kind != recovery.Systemd {
+		return false
+	}
+	setup, data := nodeAction{model: m}.fixes(m == base && m.Span.Exact())
+	isIntact := m.Condition == sound && !m.gaps() && !m.Problems.Has(check.BlocksStart|check.NeedsFix|check.NeedsResync|check.NeedsStateFile)
+	return isIntact && len(setup)+len(data) == 0 && !g.isOlderCopy(m) && !m.lacksSpace(minFreeBytes) && (m.isWaiting() || !m.Node.Observed.NeedsStop())
+}

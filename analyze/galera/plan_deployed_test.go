@@ -1,0 +1,124 @@
+package galera
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+)
+
+func onDebianHost(m *model) {
+	options("")(m)
+	m.Node.Observed = analyze.Observation{Stopped: true, Facts: hostFacts(m.name(), "/var/lib/mysql")}
+}
+
+func waiting(m *model) {
+	m.Engine.Clean = true
+	m.Node.Observed.Running = true
+	m.Node.Observed.Stopped = false
+	m.Node.Observed.Facts.Manager.State = nodestate.Activating
+}
+
+// nodesWith returns the nodes of the commands that do something to a server, in order.
+func nodesWith(p analyze.Plan, work analyze.ServerWork) []string {
+	commands := lists.Where(p.Commands, func(c analyze.Command) bool { return c.Work != nil && c.Work.Server == work })
+	return analyze.Gather(commands, func(c analyze.Command) []string { return c.Nodes() })
+}
+
+// staleFirst returns n1, which crashed first, and the two members of the last view.
+func staleFirst(t *testing.T) []maker {
+	history := slices.Concat(members("n2", "n3", "n1"), writes("w", 9), members("n2", "n3"), writes("later", 9))
+	return []maker{
+		node(t, "n1", 1, history[:10]).crashed(10).in(3, 2, 3).with(onDebianHost),
+		node(t, "n2", 1, history).crashed(20).in(4, 0, 2).with(onDebianHost),
+		node(t, "n3", 1, history).crashed(20).in(4, 1, 2).with(onDebianHost),
+	}
+}
+
+func TestOnlyTheStaleWaitingNodeIsStopped(t *testing.T) {
+	plans := judged(t, analyze.Options{}, lists.Map(staleFirst(t), func(m maker) maker { return m.with(waiting) })...)[0].Plans
+	require.Len(t, plans, 2)
+	assert.Equal(t, []string{"n1"}, nodesWith(plans[0], analyze.Stops))
+	assert.Empty(t, nodesWith(plans[0], analyze.Forms))
+	assert.Equal(t, []string{"n2", "n1", "n3"}, nodesWith(plans[1], analyze.Stops), "without n1, the others would form a cluster")
+	assert.True(t, plans[1].Commands[0].Work.InTurn)
+}
+
+func TestTheAwaitedMemberIsOnlyStarted(t *testing.T) {
+	for file, needsBootstrap := range map[string]bool{"etc/mysql/my.cnf": false, "etc/my.cnf": true} { // Red Hat's unit passes no position
+		n := lists.Map(crashedTogether(t), func(m maker) maker { return m.with(onDebianHost) })
+		n[0].with(waiting).Layout.Options = []string{file}
+		n[1].with(waiting)
+		p := judged(t, analyze.Options{}, n...)[0].Plans[0]
+		assert.Equal(t, needsBootstrap, len(nodesWith(p, analyze.Forms)) > 0, file)
+		assert.Equal(t, needsBootstrap, len(p.Commands) > 1, file)
+	}
+}
+
+func collectedArbitrator(t *testing.T, unitState string) maker {
+	m := &model{Node: &analyze.Node{Name: "arb", Product: "garbd", System: "galera", Role: roleArbitrator}, Data: ".", Evidence: Evidence{Arbitrator: true}}
+	m.Node.Model = m
+	m.Node.Observed.Facts = hostFacts("10.0.0.3", "")
+	m.Node.Observed.Facts.Manager.State = unitState
+	return maker{t, m}
+}
+
+func TestUnnamedMemberIsTheCollectedArbitrator(t *testing.T) {
+	for addresses, isComplete := range map[string]bool{"n1,n2": true, "n1,n2,10.0.0.3:4567": true, "n1,n2,10.0.0.30": false} {
+		nodes := []maker{collectedArbitrator(t, nodestate.Active)}
+		for i, name := range []string{"n1", "n2"} {
+			m := node(t, name, 1, writes("w", 9)).crashed(9).in(3, i, 3)
+			m.Node.Observed.Settings = &nodestate.Settings{Options: map[string]string{"wsrep_cluster_address": "gcomm://" + addresses}}
+			nodes = append(nodes, m)
+		}
+		c := judged(t, analyze.Options{}, nodes...)[0]
+		assert.Equal(t, !isComplete, c.Verdict.Provisional, addresses)
+		assert.Equal(t, []string{"n1", "n2", "arb"}, nodesWith(c.Plans[0], analyze.Stops))
+		assert.Equal(t, []string{"n2", "arb"}, nodesWith(c.Plans[0], analyze.Starts))
+	}
+}
+
+func TestStoppedArbitratorIsStarted(t *testing.T) {
+	for state, isHealthy := range map[string]bool{nodestate.Active: true, nodestate.UnitFailed: false} {
+		p := judged(t, analyze.Options{}, append(servingTogether(t), collectedArbitrator(t, state))...)[0].Plans[0]
+		assert.Equal(t, isHealthy, p.Kind == analyze.Fine, state)
+		assert.Equal(t, !isHealthy, slices.Contains(nodesWith(p, analyze.Starts), "arb"), state)
+	}
+}
+
+func TestSurvivorOfUnknownStateIsAsked(t *testing.T) {
+	n := crashedTogether(t)
+	n[0].with(running(""))
+	first := judged(t, analyze.Options{}, n...)[0].Plans[0].Commands[0]
+	assert.True(t, first.Check && first.On("n1"))
+	assert.Contains(t, first.Why, "force-primary-n1")
+}
+
+func TestSpaceIsTestedBeforeTheFirstChange(t *testing.T) {
+	for free, isShort := range map[uint64]bool{75 << 20: true, 200 << 20: false} {
+		n := crashedTogether(t)
+		n[0].Sizes["t/a.ibd"] = 104 << 20
+		n[0].Sizes["binlog.000001"] = 1 << 30
+		n[2].with(withoutUndo).with(freeSpace(free))
+		p := judged(t, analyze.Options{}, n...)[0].Plans[0]
+		assert.Contains(t, p.Fates, analyze.NodeFate{Node: "n3", Fate: analyze.FateEmptied, NeededBytes: 124 << 20})
+		assert.Equal(t, isShort, p.Commands[0].Work.IsTest && p.Commands[0].On("n3"))
+		assert.Empty(t, recovery.NoScript(&p))
+	}
+}
+
+func TestReplicationSettingsAreSavedBeforeAJoin(t *testing.T) {
+	n := crashedTogether(t)
+	n[2].with(withSource)
+	for _, p := range judged(t, analyze.Options{}, n...)[0].Plans {
+		saves := slices.IndexFunc(p.Commands, func(c analyze.Command) bool { return slices.Contains(c.Work.Files, "/var/lib/mysql.replication") })
+		require.GreaterOrEqual(t, saves, 0, p.ID)
+		assert.Contains(t, nodesWith(analyze.Plan{Commands: p.Commands[saves:]}, analyze.Starts), "n3")
+	}
+}

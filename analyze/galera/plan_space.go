@@ -1,0 +1,86 @@
+package galera
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/plan"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/internal/shell"
+)
+
+const (
+	minFreeBytes = 64 << 20 // for any start; recover.sh has the same number
+	spareBytes   = 16 << 20 // beside a state transfer, for the temporary tablespace and the logs
+)
+
+// neededSpace returns the free bytes that the SST from donor needs. It reuses the space of the node's files, unless they are set aside.
+func (a nodeAction) neededSpace(donor *model) uint64 {
+	if a.Idle {
+		return 0
+	}
+	isCreated := func(name string) bool { return isTransferred(name) || workFile.MatchString(name) }
+	bytes := donor.sizeOf(isCreated) + spareBytes
+	if a.fate() != analyze.FateEmptied {
+		bytes -= a.sizeOf(isCreated)
+	}
+	return uint64(max(bytes, minFreeBytes))
+}
+
+// storage returns the file system of the data directory, nil if its size was not seen.
+func (m *model) storage() *nodestate.Storage {
+	if facts := m.Node.Observed.Facts; facts != nil && facts.Storage != nil && facts.Storage.Bytes > 0 {
+		return facts.Storage
+	}
+	return nil
+}
+
+func (m *model) lacksSpace(bytes uint64) bool {
+	return m.storage() != nil && m.storage().FreeBytes < bytes
+}
+
+// requireSpace begins a plan with a test of each disk that was seen too full for it, or that a log calls full.
+func requireSpace(g *group, d plan.Draft) plan.Draft {
+	var tests []recovery.Action
+	var shortages []string
+	for _, n := range d.Nodes {
+		m := g.node(n.Name)
+		if m == nil || n.Fate == analyze.FateUnused || n.Fate == analyze.FateKept && m.isUp() {
+			continue
+		}
+		needed := max(n.NeededBytes, minFreeBytes)
+		switch {
+		case m.lacksSpace(needed):
+			shortage := fmt.Sprintf("%s needs %d MiB of free space, and has %d MiB", m.name(), needed>>20, m.storage().FreeBytes>>20)
+			shortages = append(shortages, shortage)
+			tests = append(tests, spaceTest(m, needed, strings.TrimSuffix(m.storage().SpaceAdvice(), ".")))
+		case m.storage() == nil && m.Log.FullDisk != nil && !m.host().Remote():
+			tests = append(tests, spaceTest(m, needed, "This disk was full: free up space before you start any server"))
+		}
+	}
+	if len(shortages) > 0 {
+		d.Title.Lead = "Free disk space first: " + strings.Join(shortages, "; ") + prose.If(d.Title.Lead != "", ". %s", d.Title.Lead)
+	}
+	d.Actions = slices.Concat(tests, d.Actions)
+	if d.Placement != nil {
+		d.Placement = slices.Concat(tests, d.Placement)
+	}
+	return d
+}
+
+func spaceTest(m *model, needed uint64, advice string) recovery.Action {
+	h := m.host()
+	mib := needed >> 20
+	if h.Remote() || h.Bare() {
+		return recovery.Action{Op: recovery.Run, Host: h, Text: analyze.Task(fmt.Sprintf("Make sure that its volume has %d MiB free.", mib)), Why: advice}
+	}
+	return recovery.Action{
+		Op: recovery.Run, Host: h, Decides: true, IsTest: true, Why: fmt.Sprintf("check that %d MiB are free. %s", mib, advice),
+		Code:    shell.Pipe(shell.Cmd(recovery.Line("df -Pm %s", h.Data)), shell.Cmd(recovery.Line("awk '{ print; free = $4 } END { exit free < %d }'", mib))),
+		Failure: "not enough free space",
+	}
+}

@@ -1,0 +1,57 @@
+package galera
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+)
+
+// stopping ends every server of the cluster.
+func (g *group) stopping() []recovery.Action {
+	nodes := lists.Where(g.nodes, func(m *model) bool {
+		sharesHost := m.aside() != "" && len(g.besides(m)) > 0 || g.hasSuccessor(m)
+		return !sharesHost
+	})
+	if !slices.ContainsFunc(nodes, (*model).mayBeWaiting) {
+		return stopEverywhere(lists.Map(nodes, (*model).host))
+	}
+	stop := recovery.Action{Op: recovery.Stop, Force: true, Why: "a server that waits for the cluster ignores the stop, and is then killed"}
+	if slices.ContainsFunc(nodes, func(m *model) bool { return canRestoreView(m, nodes) && len(m.View.Members) < len(nodes) }) {
+		nodes = inStopOrder(nodes)
+		stop.InTurn = true
+		stop.Why = "do this on one node after another, in this order, or the others may form a cluster. " + prose.Sentence(stop.Why)
+	}
+	return recovery.Each(lists.Map(nodes, (*model).host), stop)
+}
+
+// mayBeWaiting reports whether a unit was seen waiting for the cluster, or may have been while its files were copied.
+func (m *model) mayBeWaiting() bool {
+	mayRun := !m.Node.Observed.Stopped && m.View != nil && (m.wasStartedAfterCrash() || m.Engine.encrypted() && m.hasShortCache())
+	return m.host().Kind == recovery.Systemd && (m.isWaiting() || mayRun)
+}
+
+// canRestoreView reports whether all members of the view that m has saved are waiting among these nodes. They become Primary
+// as soon as they see nobody else (codership/galera gcomm/src/pc_proto.cpp deliver_view).
+func canRestoreView(m *model, nodes []*model) bool {
+	waiting := savedViews(lists.Where(nodes, func(o *model) bool { return o.mayBeWaiting() && provider.IsSameView(o.View, m.View) }))
+	return m.View != nil && m.mayBeWaiting() && len(provider.AbsentMembers(m.View, waiting)) == 0
+}
+
+// inStopOrder first stops one member of each view that could be restored. A member of the largest view goes
+// first, so that the rest of that view stays in the way of the smaller ones.
+func inStopOrder(nodes []*model) (ordered []*model) {
+	rest := slices.Clone(nodes)
+	for {
+		ready := lists.Where(rest, func(m *model) bool { return canRestoreView(m, rest) })
+		if len(ready) == 0 {
+			return append(ordered, rest...)
+		}
+		next := slices.MaxFunc(ready, func(a, b *model) int { return cmp.Compare(len(a.View.Members), len(b.View.Members)) })
+		ordered = append(ordered, next)
+		rest = slices.DeleteFunc(rest, func(m *model) bool { return m == next })
+	}
+}
