@@ -12,8 +12,12 @@ import (
 )
 
 func (g *galera) kinds() []outageKind {
+	if g.hasArbitrator {
+		return g.arbitratorKinds()
+	}
 	schemaChange := outageKind{name: "during schema changes", run: g.cutDuringSchemaChanges}
 	return append(g.commonKinds(), schemaChange, schemaChange,
+		outageKind{name: "a full disk", run: g.fillDisk},
 		outageKind{name: "a fork whose caches do not overlap", run: g.forkByHand},
 		outageKind{name: "a member returns", run: g.memberReturns})
 }

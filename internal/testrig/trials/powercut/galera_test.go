@@ -50,12 +50,17 @@ var savedSeqno = regexp.MustCompile(`(?m)^seqno:\s*(\d+)`)
 // galera is MariaDB under Debian's unit.
 type galera struct {
 	*trial
-	hasBinaryLog bool
+	hasBinaryLog  bool
+	hasArbitrator bool // in the place of the third node
+	hasReplica    bool
+	replicaPID    string
 }
 
-// newGalera takes the static options from the remainders of the seed, so that any twelve consecutive seeds have all combinations.
+// newGalera takes the static options from the remainders of the seed, so that consecutive seeds have different combinations.
 func newGalera(tr *trial) family {
 	g := &galera{trial: tr, hasBinaryLog: tr.seed%3 == 0}
+	g.hasArbitrator = tr.seed%6 == 1
+	g.hasReplica = tr.seed%6 == 3
 	tr.isEncrypted = tr.seed%4 == 0
 	options := smallOptions
 	if g.hasBinaryLog {
@@ -67,13 +72,17 @@ func newGalera(tr *trial) family {
 	if tr.oneIn(2) {
 		options += "innodb_undo_tablespaces = 0\n"
 	}
+	usesBackup := tr.seed%5 == 0
+	if usesBackup {
+		options += "wsrep_sst_method = mariabackup\nwsrep_sst_auth = mysql:\n"
+	}
 	tr.cluster = clusters.NewGalera(*suite)
 	tr.cluster.Files = map[string]string{
 		optionFile:                options,
 		"/etc/trial-keys":         "1;" + strings.Repeat("5a", 32) + "\n",
 		"/etc/mysql/debian-start": "#!/bin/sh\n", // it would check all tables after each start
 	}
-	tr.notef("binary log: %t; encryption: %t", g.hasBinaryLog, g.isEncrypted)
+	tr.notef("binary log: %t; encryption: %t; mariabackup: %t", g.hasBinaryLog, g.isEncrypted, usesBackup)
 	return g
 }
 
@@ -83,9 +92,20 @@ func (g *galera) memberName(h *host) string { return h.Name }
 func (g *galera) startsInTurn() bool        { return true }
 
 func (g *galera) form() {
-	require.NoError(g, g.cluster.Up(g.ctx, clusterSize))
+	size := clusterSize
+	if g.hasArbitrator {
+		size--
+	}
+	require.NoError(g, g.cluster.Up(g.ctx, size))
 	g.hosts = g.cluster.Hosts()
 	require.NoError(g, g.exec(g.ctx, g.hosts[0], "CREATE TABLE filler (id INT PRIMARY KEY, content LONGBLOB)"))
+	if g.hasArbitrator {
+		g.addArbitrator()
+	}
+	if g.hasReplica {
+		g.addReplica()
+	}
+	g.collectUnderLoad()
 }
 
 // drawSettings leaves an option out for the server's default: 1 for innodb_flush_log_at_trx_commit, 0 for sync_binlog.
@@ -122,6 +142,9 @@ func (g *galera) drawSettings() (isDurable bool) {
 	}
 	if g.isEncrypted {
 		g.count("settings: encryption")
+	}
+	if g.useCopies = g.random.IntN(100) < *copyShare && !g.hasArbitrator; g.useCopies { // garbd has nothing to copy
+		g.count("outages analyzed from tar copies")
 	}
 	return isDurable
 }
@@ -225,7 +248,14 @@ func (g *galera) measurePosition(h *host) (position int64, isKnown bool) {
 
 func (g *galera) awaitService(hosts []*host) error {
 	const status = "SHOW GLOBAL STATUS WHERE Variable_name IN ('wsrep_local_state_comment', 'wsrep_cluster_size')"
-	want := fmt.Sprintf("wsrep_local_state_comment\tSynced wsrep_cluster_size\t%d", len(hosts))
+	size := len(hosts)
+	if g.hasArbitrator {
+		size++
+	}
+	if g.replicaPID != "" && g.replicaPID != g.unitProperty(g.auxiliary[0], "MainPID") {
+		return errors.New("the replica was stopped")
+	}
+	want := fmt.Sprintf("wsrep_local_state_comment\tSynced wsrep_cluster_size\t%d", size)
 	return testhost.Each(hosts, func(h *host) error {
 		return testhost.Retry(g.ctx, time.Minute, func(ctx context.Context) error {
 			return g.connect(ctx, h, func(conn *sql.Conn) error {

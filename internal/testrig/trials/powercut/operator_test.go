@@ -41,7 +41,7 @@ func (r report) plan() analyze.Plan { return r.Plans[0] }
 // installSSH gives the operator an ssh that reaches the running test hosts, and nothing else.
 func (tr *trial) installSSH() {
 	script := "#!/bin/sh\nwhile [ \"$1\" != -- ]; do shift || exit 255; done\ncase $2 in\n"
-	for _, h := range lists.Where(tr.hosts, (*host).IsOn) {
+	for _, h := range lists.Where(tr.allHosts(), (*host).IsOn) {
 		args := h.Command(tr.ctx, `eval "$0"`).Args
 		script += fmt.Sprintf("%s) exec env -i %s HOME=/root '%s' \"$3\" ;;\n", h.Name, testhost.SearchPath, strings.Join(args, "' '"))
 	}
@@ -61,14 +61,33 @@ func (tr *trial) shell(line string) (string, int) {
 	return string(out), cmd.ProcessState.ExitCode()
 }
 
-// collect makes a new collection, and returns its name.
+// collect makes a new collection, or new copies, and returns the arguments that name them.
 func (tr *trial) collect(hosts []*host) string {
 	tr.installSSH()
 	tr.collections++
 	name := fmt.Sprintf("incident-%d", tr.collections)
+	hosts = slices.Concat(hosts, tr.auxiliary)
+	if tr.useCopies {
+		return tr.copyWithTar(hosts, name)
+	}
 	out, _ := tr.shell("lastwrite collect --data --ssh " + strings.Join(names(hosts), ",") + " --out " + name)
 	require.DirExists(tr, filepath.Join(tr.dir, name), out)
 	return name
+}
+
+// copyWithTar copies the files of hosts, whatever their servers are doing, and names those that are up.
+func (tr *trial) copyWithTar(hosts []*host, dir string) (arguments string) {
+	require.NoError(tr, os.Mkdir(filepath.Join(tr.dir, dir), 0o700))
+	for _, h := range hosts {
+		file := dir + "/" + h.Name + ".tar"
+		out, status := tr.shell("ssh -- " + h.Name + " 'tar --create --sparse " + strings.Join(tr.family.files(), " ") + "' >" + file)
+		require.Contains(tr, []int{0, 1}, status, out) // 1: a file has changed
+		arguments += " " + file
+		if h.Run(tr.ctx, "systemctl --quiet is-active "+tr.family.unit()) == nil {
+			arguments += " --running " + h.Name
+		}
+	}
+	return strings.TrimSpace(arguments)
 }
 
 func (tr *trial) analyze(arguments string) report {
@@ -145,19 +164,29 @@ func mostAdvanced(outputs map[string]string) []string {
 // execute carries out the first plan of a report. Files that have to reach a host are left to the script.
 func (tr *trial) execute(r report, present []*host) {
 	p := r.plan()
+	present = slices.Concat(present, tr.auxiliary)
+	if len(p.Commands) == 0 {
+		tr.count("recoveries that needed no step")
+		tr.useScript = false
+		return
+	}
 	for _, line := range r.Answer.Save {
 		out, status := tr.shell(line)
 		require.Contains(tr, []int{0, 1}, status, out)
 	}
 	carriesFiles := p.Replay != nil || slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return strings.Contains(c.Run, "OUT/") })
-	tr.useScript = (tr.useScript || carriesFiles) && p.Script != ""
+	tr.useScript = (tr.useScript || tr.useCopies || carriesFiles) && p.Script != ""
 	if !tr.useScript {
 		tr.typeSteps(r.Answer, present)
 		tr.count("recoveries by typed steps")
 		return
 	}
 	name := fmt.Sprintf("recover-%d.sh", tr.collections)
-	out, _ := tr.shell("lastwrite plan " + r.arguments + " -o " + name)
+	targets := ""
+	if tr.useCopies {
+		targets = strings.Join(lists.Map(present, func(h *host) string { return " --ssh " + h.Name + "=" + h.Name }), "")
+	}
+	out, _ := tr.shell("lastwrite plan " + r.arguments + targets + " -o " + name)
 	require.FileExists(tr, filepath.Join(tr.dir, name), out)
 	out, status := tr.shell("exec sh " + name + " --yes")
 	require.Zero(tr, status, "recover.sh has stopped:\n%s", out)
@@ -175,7 +204,7 @@ func (tr *trial) typeSteps(a analyze.Answer, present []*host) map[string]string 
 		}
 		hosts := lists.Where(present, func(h *host) bool { return c.On(h.Name) })
 		together := max(len(hosts), 1)
-		if i >= len(a.Now) && tr.family.startsInTurn() {
+		if i >= len(a.Now) && tr.family.startsInTurn() || strings.Contains(c.Why, "one node after another") {
 			together = 1
 		}
 		for group := range slices.Chunk(hosts, together) {

@@ -106,6 +106,9 @@ func (tr *trial) recoverWithout(absent, present []*host) (onAbsent, onPresent []
 func (tr *trial) recoverAll(t truth) {
 	t.present = tr.hosts
 	t.positions = tr.powerOn(tr.hosts...)
+	if s, ok := tr.family.(selfStarter); ok && len(t.sides) == 0 && s.startAtBoot() {
+		t.positions = nil // the servers have chosen
+	}
 	tr.givenUp = append(tr.givenUp, tr.recover(t)...)
 }
 
@@ -195,7 +198,7 @@ func (tr *trial) boot(hosts ...*host) {
 		tr.countMarker(h)
 	}
 	// A host has a new MAC address after each boot.
-	for _, h := range lists.Where(tr.hosts, func(h *host) bool { return h.IsOn() && !slices.Contains(hosts, h) }) {
+	for _, h := range lists.Where(tr.allHosts(), func(h *host) bool { return h.IsOn() && !slices.Contains(hosts, h) }) {
 		tr.run(h, "ip neighbour flush all")
 	}
 }

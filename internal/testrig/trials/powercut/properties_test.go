@@ -48,6 +48,11 @@ func (tr *trial) recover(t truth) (missing []string) {
 	case len(t.sides) == 0:
 		tr.checkWinner(r, t.positions)
 	}
+	for _, h := range tr.auxiliary {
+		if fate := p.FateOf(h.Name); fate != analyze.FateUnused {
+			tr.violatef("a host taken for a data node", "%s is %q", h.Name, fate)
+		}
+	}
 	tr.execute(r, t.present)
 	members := lists.Where(t.present, func(h *host) bool {
 		return !slices.Contains(p.Fates, analyze.NodeFate{Node: h.Name, Fate: analyze.FateUnused})

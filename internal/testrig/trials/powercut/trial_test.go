@@ -54,6 +54,12 @@ type family interface {
 	tidy(hosts []*host)
 }
 
+// A selfStarter is a family whose units may be enabled.
+type selfStarter interface {
+	// startAtBoot may start the units of freshly booted hosts. It reports whether they have formed a cluster.
+	startAtBoot() (hasFormed bool)
+}
+
 // A trial is one cluster on its way from outage to outage. It ends after the first outage that violates a property.
 type trial struct {
 	*testing.T
@@ -64,6 +70,7 @@ type trial struct {
 	outages     int
 	cluster     *clusters.Cluster
 	hosts       []*host
+	auxiliary   []*host // an arbitrator or a replica: it is collected, and is no data node
 	isEncrypted bool
 	binDir      string // has the operator's ssh and lastwrite
 
@@ -73,6 +80,7 @@ type trial struct {
 	dir         string // the operator's working directory, which becomes the case of a failure
 	isDurable   bool
 	useScript   bool
+	useCopies   bool
 	collections int
 
 	givenUp []string // acknowledged writes that earlier recoveries have lost
@@ -95,7 +103,7 @@ func newTrial(t *testing.T, s *series, q *quota, seed uint64, outages int) *tria
 		}
 	})
 	tr.family.form()
-	for _, h := range tr.hosts {
+	for _, h := range tr.allHosts() {
 		tr.resetMarker(h)
 		tr.run(h, "sync")
 	}
@@ -157,8 +165,9 @@ func (tr *trial) saveCase() {
 	saved, err := os.MkdirTemp(*keep, fmt.Sprintf("%s-power-cut-%d-", tr.familyName, tr.seed))
 	require.NoError(tr, err)
 	require.NoError(tr, testhost.Copy(tr.ctx, tr.dir, saved))
-	tr.Logf("The case is in %s. To repeat: make trials-power-cuts CUTS='-galera 0 -incus 0 -%s %d -outages %[3]d -seed %d -script %d -suite %s -only %q'",
-		saved, tr.familyName, tr.outages, tr.seed, *scriptShare, *suite, *only)
+	tr.Logf("The case is in %s. To repeat: make trials-power-cuts CUTS='-galera 0 -incus 0 -%s %d -outages %[3]d -seed %d -script %d -suite %s -only %q "+
+		"-boot %d -copies %d'",
+		saved, tr.familyName, tr.outages, tr.seed, *scriptShare, *suite, *only, *bootShare, *copyShare)
 }
 
 // Errorf records every failure in the story, also those of require.
@@ -188,6 +197,8 @@ func (tr *trial) run(h *host, script string) {
 func (tr *trial) sleep(least, most time.Duration) {
 	time.Sleep(least + time.Duration(tr.random.Int64N(int64(most-least))))
 }
+
+func (tr *trial) allHosts() []*host { return slices.Concat(tr.hosts, tr.auxiliary) }
 
 func (tr *trial) oneIn(n int) bool { return tr.random.IntN(n) == 0 }
 

@@ -1,0 +1,118 @@
+package powercut
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
+)
+
+func (g *galera) addAuxiliary(files map[string]string) *host {
+	h, err := g.cluster.AddHost()
+	require.NoError(g, err)
+	require.NoError(g, h.Boot(g.ctx))
+	require.NoError(g, h.WriteFiles(files))
+	g.auxiliary = append(g.auxiliary, h)
+	return h
+}
+
+// addReplica adds a server without Galera that replicates from the first node, and never loses power.
+func (g *galera) addReplica() {
+	source := g.hosts[0]
+	h := g.addAuxiliary(map[string]string{settingsFile: "[mysqld]\nserver_id = 99\n"})
+	require.NoError(g, g.exec(g.ctx, source, "GRANT ALL ON *.* TO replica@'"+h.Address+"'"))
+	g.run(h, fmt.Sprintf(`systemctl start mariadb &&
+		mariadb -e "CHANGE MASTER TO MASTER_HOST = '%[1]s', MASTER_USER = 'replica', MASTER_SSL = 0" &&
+		mariadb-dump --host %[1]s --user replica --single-transaction --master-data --databases real_load | mariadb &&
+		mariadb -e 'START SLAVE'`, source.Address))
+	g.startLoad(g.hosts)()
+	require.NoError(g, testhost.Retry(g.ctx, time.Minute, func(ctx context.Context) error {
+		return g.connect(ctx, h, func(conn *sql.Conn) error { return conn.QueryRowContext(ctx, "SELECT id FROM writes").Scan(new(int64)) })
+	}), "the replica receives nothing")
+	g.replicaPID = g.unitProperty(h, "MainPID")
+	g.count("clusters with a replica")
+}
+
+func (g *galera) unitProperty(h *host, name string) string {
+	value, err := h.Output(g.ctx, "systemctl show --value --property "+name+" mariadb")
+	require.NoError(g, err)
+	return value
+}
+
+// startAtBoot returns when each server has been up, down or waiting for a while, as an operator would find them.
+func (g *galera) startAtBoot() (hasFormed bool) {
+	if g.random.IntN(100) >= *bootShare {
+		return false
+	}
+	g.count("outages after which the units started at boot")
+	for _, h := range g.hosts {
+		g.run(h, "systemctl start --no-block mariadb")
+	}
+	if g.hasArbitrator {
+		g.run(g.auxiliary[0], "systemctl start garb")
+	}
+	const steadyRounds = 4
+	var states []string
+	deadline := time.Now().Add(serviceTimeout)
+	for steady := 0; steady < steadyRounds && time.Now().Before(deadline); steady++ {
+		pause(g.ctx, 3*time.Second)
+		if states = lists.Map(g.hosts, g.startState); slices.Contains(states, "activating") {
+			steady = 0
+		}
+	}
+	g.notef("the units have started at boot: %v", states)
+	return slices.Contains(states, "active")
+}
+
+// startState returns the ActiveState of the unit, or "waiting" for a start that is in a non-Primary component.
+func (g *galera) startState(h *host) string {
+	state := g.unitProperty(h, "ActiveState")
+	const isWaiting = `journalctl --output cat _PID=$(systemctl show --value --property MainPID mariadb) \
+		_SYSTEMD_INVOCATION_ID=$(systemctl show --value --property InvocationID mariadb) | grep 'New COMPONENT' | tail -n 1 | grep -q 'primary = no'`
+	if state == "activating" && h.Run(g.ctx, isWaiting) == nil {
+		return "waiting"
+	}
+	return state
+}
+
+// survey analyzes a collection without data, which replaces the last one.
+func (g *galera) survey() report {
+	g.installSSH()
+	g.shell("rm -rf survey; lastwrite collect --ssh " + strings.Join(names(g.allHosts()), ",") + " --out survey")
+	return g.analyze("survey")
+}
+
+func (g *galera) collectUnderLoad() {
+	defer g.startLoad(g.hosts)()
+	for range *healthChecks {
+		r := g.survey()
+		g.count("collections of a healthy cluster under load")
+		if r.Answer.Kind != analyze.Fine || !r.Answer.Loses.Known || slices.ContainsFunc(r.Findings, func(f finding) bool { return f.Severity != "info" }) {
+			g.violatef("a false alarm", "%s %v", r.Answer.Headline, r.Findings)
+			g.FailNow()
+		}
+	}
+}
+
+// fillDisk fills one disk under load. The power fails just after the operator has freed it.
+func (g *galera) fillDisk() {
+	stop := g.startLoad(g.hosts)
+	h := pick(g.random, g.hosts...)
+	g.run(h, "fallocate --length $(($(df --output=avail / | tail -n 1) + 4096))K /filler")
+	g.sleep(2*time.Second, 4*time.Second)
+	if a := g.survey().Answer; a.Kind == analyze.Fine || !strings.Contains(a.Headline, h.Name) || !strings.Contains(a.Headline, "disk") {
+		g.violatef("a full disk went unnoticed", "%s", a.Headline)
+	}
+	g.run(h, "rm /filler && sync")
+	g.cut(g.hosts...)
+	stop()
+	g.recoverAll(truth{})
+}
