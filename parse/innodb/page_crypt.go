@@ -104,6 +104,9 @@ func (s *storage) decrypt(t *spaceFiles, number uint32, page []byte) bool {
 
 // decrypt returns ErrEncrypted if there is no key for the page.
 func (t *Tablespace) decrypt(number uint32, page []byte) error {
+	if t.snapshot == nil { // a Patch has neither files nor keys
+		return ErrEncrypted
+	}
 	t.findCipher.Do(func() {
 		firstPage := make([]byte, t.Physical)
 		_ = t.Read(0, firstPage) // a damaged page may still have the block, and a wrong key fits no page
