@@ -23,10 +23,11 @@ func TestEffectContract(t *testing.T) {
 	}
 	put(plain, "ib_logfile0", "")
 	plantest.AssertContract(t, plantest.Family{System: system, AddCheck: wesql.AddCheck, Equals: all, Cases: map[string]plantest.Case{
-		"restart":       all,
-		"single-member": of(analyzetest.Nodes{"n1": build(1, filled(1, 20))}, "10.0.0.2:13306", "10.0.0.3:13306"),
-		"rebuild":       of(analyzetest.Nodes{"l2": logger(2), "l3": logger(3), "store": store}, "10.0.0.1:13306"),
-		"rebuild-alone": of(analyzetest.Nodes{"l2": logger(2), "store": store}, "10.0.0.1:13306", "10.0.0.3:13306"),
-		"standalone":    of(analyzetest.Nodes{"n1": plain}),
+		"restart":           all,
+		"single-member":     of(analyzetest.Nodes{"n1": build(1, filled(1, 20))}, "10.0.0.2:13306", "10.0.0.3:13306"),
+		"rebuild":           of(analyzetest.Nodes{"l2": logger(2), "l3": logger(3), "store": store}, "10.0.0.1:13306"),
+		"rebuild-unchecked": of(analyzetest.Nodes{"l2": logger(2), "l3": logger(3)}, "10.0.0.1:13306"),
+		"rebuild-alone":     of(analyzetest.Nodes{"l2": logger(2), "store": store}, "10.0.0.1:13306", "10.0.0.3:13306"),
+		"standalone":        of(analyzetest.Nodes{"n1": plain}),
 	}})
 }

@@ -25,7 +25,47 @@ func (m *model) host() *recovery.Host {
 	case strings.HasPrefix(m.Data, "var/lib/"):
 		h.SetData("/" + m.Data)
 	}
+	switch socket := m.option("socket"); {
+	case h.Kind != recovery.Systemd:
+	case m.isInstalledByGuide():
+		startDirectly(h, m.connection())
+	case socket != "":
+		h.Service.Client += m.connection()
+	}
 	return h
+}
+
+// option returns the value of one of the used options, "" if it is not set.
+func (m *model) option(name string) string {
+	s, _ := m.settings.Last(name)
+	return s.Value
+}
+
+// isInstalledByGuide reports whether the option file is in the data directory that it names, outside the directories of packages.
+// The server reads it there only with --defaults-file.
+func (m *model) isInstalledByGuide() bool {
+	dir := m.Conf.DataDir.V
+	return m.Layout == layoutServer && m.ConfFile == m.in("my.cnf") && path.IsAbs(dir) && !strings.HasPrefix(dir, "/var/lib/")
+}
+
+// connection returns the options with which a client reaches the server.
+func (m *model) connection() string {
+	switch socket, port := m.option("socket"), m.option("port"); {
+	case path.IsAbs(socket):
+		return recovery.Line(" -S %s", socket)
+	case port != "":
+		return recovery.Line(" -h 127.0.0.1 -P %s", port)
+	}
+	return ""
+}
+
+// startDirectly makes a host run mysqld without a unit, as the user who types the steps.
+func startDirectly(h *recovery.Host, connection string) {
+	h.Service = recovery.Service{
+		Client: "mysql -uroot" + connection,
+		Start:  recovery.Line("mysqld --defaults-file=%s --daemonize", path.Join(h.Data, "my.cnf")),
+		Stop:   "mysqladmin -uroot" + connection + " shutdown || ! pidof mysqld",
+	}
 }
 
 // logHome is where the log lies on its host.

@@ -1,6 +1,7 @@
 package wesql_test
 
 import (
+	"fmt"
 	"regexp"
 	"testing"
 	"testing/fstest"
@@ -42,5 +43,23 @@ func TestScenarioRebuildDataNode(t *testing.T) {
 				assert.Empty(t, lists.Where(plans[0].Commands, func(x analyze.Command) bool { return x.On(old) }), "nothing runs on the lost host")
 			}
 		})
+	}
+}
+
+func TestRebuildOnHostsOfTheGuide(t *testing.T) {
+	logger := func(n int) fstest.MapFS {
+		return build(n, filled(n, 18), "raft_replication_log_type_node=ON", "port=3306", "sync_relay_log=1", "raft_replication_auto_leader_transfer=ON",
+			fmt.Sprintf("datadir=/u01/logger%d\nsocket=/u01/logger%[1]d_tmp/mysqld.sock", n))
+	}
+	p := run(t, analyzetest.Nodes{"l2": logger(2), "l3": logger(3)}, analyze.Options{Lost: []string{"10.0.0.1:13306"}})[0].Plans[0]
+	text := commands(p.Commands)
+	assert.NotRegexp(t, `systemctl|/etc/my.cnf|13306: .*/u01/logger`, text)
+	assert.Contains(t, text, "--defaults-file=/u01/logger3/my.cnf")
+	assert.Regexp(t, `-S /u01/logger2_tmp/mysqld.sock .*add_learner`, text)
+	last := p.Commands[len(p.Commands)-1]
+	assert.True(t, last.Check)
+	assert.Contains(t, last.Run, "-S /u01/mysql_data_leader_tmp/mysqld.sock")
+	for _, line := range []string{"datadir=/u01/mysql_data_leader", "socket=/u01/mysql_data_leader_tmp/mysqld.sock", "port=3306", "sync_relay_log=1"} {
+		assert.Contains(t, string(p.Steps[0].Parts[0].Data), line+"\n")
 	}
 }

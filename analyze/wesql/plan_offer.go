@@ -70,6 +70,9 @@ func (g *group) drafts() []plan.Draft {
 			return nil
 		}
 		// These are the loggers of a cluster whose data node is gone.
+		if p, ok := draftRebuildUnchecked(g); ok {
+			return []plan.Draft{p}
+		}
 		title := "Leave " + prose.Join(names(g.servers())) + " unchanged, and add a copy of the object store: a new data node gets its tables from there"
 		return []plan.Draft{plan.Ask("give-the-store", title, "loggers have no tables")}
 	}

@@ -27,12 +27,14 @@ func optionsOf(dir string) string { return path.Join(dir, "my.cnf") }
 
 // configure adds the option files of new nodes to a plan whose actions place them.
 func (g *group) configure(p *plan.Draft, address string) {
-	add := func(dir, because string, text func() string) {
-		if slices.ContainsFunc(p.Actions, func(a recovery.Action) bool { return a.Op == recovery.Place && a.From == optionsOf(dir) }) {
-			p.Steps = append(p.Steps, analyze.Step{Op: analyze.Write, Node: dir, File: "my.cnf", Because: because, Mode: 0o600, Parts: []analyze.Part{{Data: []byte(text())}}})
+	add := func(dir, because string, text func(*recovery.Host) string) {
+		placed := lists.Where(p.Actions, func(a recovery.Action) bool { return a.Op == recovery.Place && a.From == optionsOf(dir) })
+		if len(placed) > 0 {
+			parts := []analyze.Part{{Data: []byte(text(placed[0].Host))}}
+			p.Steps = append(p.Steps, analyze.Step{Op: analyze.Write, Node: dir, File: "my.cnf", Because: because, Mode: 0o600, Parts: parts})
 		}
 	}
-	add(rebuilt, "the values that must match the old node", func() string { return g.dataOptions(address) })
+	add(rebuilt, "the values that must match the old node", func(h *recovery.Host) string { return g.dataOptions(h, address) })
 	add(newLogger, "a node that stores the log but no tables", g.loggerOptions)
 }
 
@@ -66,10 +68,13 @@ func (g *group) known(get func(*model) string) string {
 
 // begin writes what all nodes of a cluster have, with the places that only the
 // operator knows in capitals.
-func (g *group) begin(f *optionFile) {
+func (g *group) begin(f *optionFile, h *recovery.Host) {
 	f.WriteString("[mysqld]\n")
-	f.set("datadir", "DATADIR")
-	f.set("server_id", "SERVER_ID")
+	g.hostOptions(f, h)
+	f.set("sync_binlog", "1")
+	for _, name := range []string{"sync_relay_log", "raft_replication_auto_leader_transfer"} {
+		f.set(name, g.known(func(m *model) string { return m.option(name) }))
+	}
 	f.set("log_bin", g.known(func(m *model) string { return m.Base }), "binlog")
 	f.set("raft_replication_cluster_id", g.clusterID())
 	f.set("serverless", "ON")
@@ -93,10 +98,10 @@ func (g *group) storeOptions(f *optionFile) {
 const credentials = "# credentials of the object store come from the environment: AWS_ACCESS_KEY_ID=KEY, AWS_SECRET_ACCESS_KEY=SECRET\n"
 
 // dataOptions is the option file of a rebuilt data node: the values that must be
-// the same as before, from the evidence; credentials and paths as placeholders.
-func (g *group) dataOptions(address string) string {
+// the same as before, from the evidence; credentials as placeholders.
+func (g *group) dataOptions(h *recovery.Host, address string) string {
 	var f optionFile
-	g.begin(&f)
+	g.begin(&f, h)
 	_, port, _ := strings.Cut(g.addressNow(address), ":")
 	fmt.Fprintf(&f, "# the raft port is %s, after the colon of %s\n", oneLine(cmp.Or(port, "PORT")), oneLine(g.addressNow(address)))
 	f.set("table_on_objectstore", "ON")
@@ -107,6 +112,8 @@ func (g *group) dataOptions(address string) string {
 				f.set("server_id_on_objectstore", name)
 			}
 		}
+	} else if g.known(func(m *model) string { return m.option("server_id_on_objectstore") }) != "" {
+		f.set("server_id_on_objectstore", "ID_OF_THE_LOST_NODE")
 	}
 	f.WriteString(credentials)
 	return f.String()
@@ -114,9 +121,9 @@ func (g *group) dataOptions(address string) string {
 
 // loggerOptions is the option file of a new logger (mysql-test/suite of wesql/wesql,
 // cluster_logger_rebuild). Its tables would be on its own disk; it has none.
-func (g *group) loggerOptions() string {
+func (g *group) loggerOptions(h *recovery.Host) string {
 	var f optionFile
-	g.begin(&f)
+	g.begin(&f, h)
 	f.set("raft_replication_log_type_node", "ON")
 	f.set("table_on_objectstore", "OFF")
 	g.storeOptions(&f)

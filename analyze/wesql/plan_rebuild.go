@@ -33,10 +33,9 @@ func draftRebuild(g *group) (plan.Draft, bool) {
 	if len(gone) > 0 {
 		address = gone[0]
 	}
-	movedTo := prose.If(g.addressNow(address) != address, " at %s", g.addressNow(address))
 	p = plan.Draft{
 		Strategy: "rebuild", ID: "rebuild-data-node", Kind: analyze.Repair, Base: holder.Name, Problems: g.allProblems(), Guards: g.guards(),
-		Title:    plan.Title{Before: []string{"rebuild the data node " + address + movedTo + " from " + objectStore}},
+		Title:    g.rebuildTitle(address),
 		Premises: g.premises(holder),
 		Restores: lacksQuorum, // the survivors are a majority, or they are fenced and the archive decides
 		Warnings: []string{"The directory of the new node must be empty: the server replaces its contents at startup."},
@@ -58,16 +57,11 @@ func draftRebuild(g *group) (plan.Draft, bool) {
 		p.Warnings = append(p.Warnings, "Slices that are not in the archive index are not fetched.")
 	}
 	alive := g.servers()
-	h := g.replacementHost(address)
+	h := g.withGuideLayout(g.replacementHost(address), guideDataDir)
 	keepsSurvivors := !ahead && len(alive) >= g.need() && top != nil
 	p.Nodes = lists.Map(g.nodes, func(m *model) plan.Node { return nodeAfterRebuild(g, m, top, keepsSurvivors) })
 	if keepsSurvivors {
-		starts := recovery.Each(hosts(alive), recovery.Action{Op: recovery.Start, Why: "skip this if it is running. The cluster needs a quorum"})
-		if g.moved() {
-			starts = g.restartsAtNewAddresses(alive)
-		}
-		find := recovery.Action{Op: recovery.Check, Host: top.host(), Text: leaderQuery, Why: "find the leader. Run the CALL statements below on that node"}
-		p.Actions = append(append(starts, find), g.rebuildNode(top.host(), h, address)...)
+		p.Actions = g.rebuildBesideSurvivors(top, h, address)
 		g.configure(&p, address)
 		return p, p.IsFeasible()
 	}
@@ -89,6 +83,51 @@ func draftRebuild(g *group) (plan.Draft, bool) {
 		serving(h))
 	g.configure(&p, address)
 	return p, p.IsFeasible()
+}
+
+// draftRebuildUnchecked is draftRebuild without a copy of the object store. It needs a quorum of loggers, which stay as they are.
+func draftRebuildUnchecked(g *group) (plan.Draft, bool) {
+	_, gone := g.unknown()
+	alive := lists.Where(g.servers(), func(m *model) bool { return m.log.HasEntries && m.sound() })
+	if len(gone) != 1 || len(g.stores()) > 0 || len(alive) < max(1, g.need()) || !g.verdict.Decided {
+		return plan.Draft{}, false
+	}
+	top := rank.Top(alive, order)
+	address := gone[0]
+	p := plan.Draft{
+		Strategy: "rebuild-unchecked", ID: "rebuild-data-node", Kind: analyze.Repair, Base: top.Name, Problems: g.allProblems(), Guards: g.guards(),
+		Title: g.rebuildTitle(address), Premises: g.premises(top), Restores: lacksQuorum,
+		Actions: g.rebuildBesideSurvivors(top, g.withGuideLayout(g.replacementHost(address), guideDataDir), address),
+	}
+	p.Title.Suffix = ". Not checked: that the bucket has an intact snapshot" +
+		prose.If(top.log.First > 1, ", and the log before entry %s", prose.Number(top.log.First)) + ". To check that, add a copy of it"
+	p.Nodes = lists.Map(g.nodes, func(m *model) plan.Node {
+		return plan.Node{Name: m.Name, Fate: analyze.FateKept, Comparison: compareLogs(g, m, top, top.log.Index)}
+	})
+	g.configure(&p, address)
+	return p, p.IsFeasible()
+}
+
+func (g *group) rebuildTitle(address string) plan.Title {
+	movedTo := prose.If(g.addressNow(address) != address, " at %s", g.addressNow(address))
+	return plan.Title{Before: []string{"rebuild the data node " + address + movedTo + " from " + objectStore}}
+}
+
+// rebuildBesideSurvivors starts the quorum that is left, and adds the new node h to it. top has the longest log.
+func (g *group) rebuildBesideSurvivors(top *model, h *recovery.Host, address string) []recovery.Action {
+	alive := g.servers()
+	starts := recovery.Each(hosts(alive), recovery.Action{Op: recovery.Start, Why: "skip this if it is running. The cluster needs a quorum"})
+	if g.moved() {
+		starts = g.restartsAtNewAddresses(alive)
+	}
+	find := recovery.Action{Op: recovery.Check, Host: top.host(), Text: leaderQuery, Why: "find the leader. Run the CALL statements below on that node"}
+	confirm := recovery.Action{Op: recovery.Check, Host: h, Text: leaderQuery, Expect: local("SERVER_READY_FOR_RW", "Yes"),
+		Why: "confirm that ROLE becomes Leader and SERVER_READY_FOR_RW becomes Yes. Until then, do not stop it or change a logger"}
+	if slices.ContainsFunc(alive, (*model).serves) {
+		confirm.Expect = recovery.Said{}
+		confirm.Why = "confirm that LAST_APPLY_INDEX reaches that of the leader"
+	}
+	return slices.Concat(starts, []recovery.Action{find}, g.rebuildNode(top.host(), h, address), []recovery.Action{confirm})
 }
 
 // nodeAfterRebuild returns the fate of a node when a data node is rebuilt from the object store.
@@ -180,8 +219,8 @@ func (g *group) emptied(h *recovery.Host) []recovery.Action {
 	if h.Together() { // one definition has the options of all
 		return out
 	}
-	return append(out, recovery.Action{Op: recovery.Place, Host: h, From: optionsOf(rebuilt), Path: "/etc/my.cnf", Why: "replace the " +
-		"placeholders in capitals"})
+	prepare, place := placeOptions(h, rebuilt)
+	return append(append(out, prepare...), place)
 }
 
 // rebuildNode replaces the member with that address in a cluster that is alive.

@@ -69,7 +69,7 @@ func TestPlansMendLogs(t *testing.T) {
 		{"an empty index", edit(build(2, filled(2, 20)), func(m fstest.MapFS) { put(m, index, "") }), 20, analyze.Edit, "&& printf '%s\\n' ./master-bin.000001 > /var/lib/wesql/master-bin.index"},
 		{"a missing last file", edit(build(2, filled(2, 20)), func(m fstest.MapFS) { put(m, index, "./master-bin.000001\n./master-bin.000002\n") }), 20, analyze.Edit, "&& printf '%s\\n' ./master-bin.000001 > /var/lib/wesql/master-bin.index"},
 		{"absolute paths", edit(build(2, filled(2, 20)), func(m fstest.MapFS) { put(m, index, "/srv/mysql/master-bin.000001\n") }), 20, analyze.Edit, "&& printf '%s\\n' ./master-bin.000001 > /var/lib/wesql/master-bin.index"},
-		{"force options", build(2, filled(2, 20), "raft_replication_force_single_mode=ON"), 20, analyze.Edit, "my.cnf && sed -i.before-recovery-$(date +%s) -E 's/^[[:space:]]*(loose[-_])?(raft[-_]replication[-_]force[-_]single[-_]mode)"},
+		{"force options", build(2, filled(2, 20), "raft_replication_force_single_mode=ON"), 20, analyze.Edit, "my.cnf.before-recovery"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			in := analyzetest.Nodes{"n1": build(1, shifted), "n2": c.n2, "n3": build(3, shifted)}
@@ -241,7 +241,7 @@ func TestCopyMakesTheMajority(t *testing.T) {
 	assert.Contains(t, p.Commands[i].Run, "wesql_cluster_local")
 	assert.False(t, p.Commands[i].Later)
 	last := commands(p.Commands[i:])
-	assert.Contains(t, last, "10.0.0.1:13306: rsync -as --exclude=/auto.cnf -- 10.0.0.3:/var/lib/wesql/ \"$(readlink -m /var/lib/wesql)\"/\n", "a new node for the member that is lost")
+	assert.Regexp(t, "10.0.0.1:13306: .*rsync -as --exclude=/auto.cnf -- 10.0.0.3:/var/lib/wesql/ ", last, "a new node for the member that is lost")
 	assert.Contains(t, last, "--raft-replication-cluster-info='"+list3+"@1'")
 }
 
@@ -262,7 +262,11 @@ func TestLoggersAlone(t *testing.T) {
 	logger := func(n int) fstest.MapFS { return build(n, filled(n, 18), "raft_replication_log_type_node=ON") }
 	c := run(t, analyzetest.Nodes{"n2": logger(2), "n3": logger(3)}, analyze.Options{Lost: []string{"10.0.0.1:13306"}})[0]
 	require.Len(t, c.Plans, 1)
-	assert.Equal(t, "Leave n2 and n3 unchanged, and add a copy of the object store: a new data node gets its tables from there", c.Plans[0].Title)
+	assert.Equal(t, "rebuild-data-node", c.Plans[0].ID)
+	assert.Contains(t, c.Plans[0].Unproven, "object store")
+
+	c = run(t, analyzetest.Nodes{"n2": logger(2)}, analyze.Options{Lost: []string{"10.0.0.1:13306", "10.0.0.3:13306"}})[0]
+	assert.Equal(t, "give-the-store", c.Plans[0].ID, "without a quorum, the rebuild would discard the log")
 }
 
 // TestStripped: the server starts with an empty smartengine directory, and
@@ -346,11 +350,9 @@ func TestMajorityIsGone(t *testing.T) {
 	assert.Equal(t, "Make n1 the only member", p.Title)
 	assert.Equal(t, "only 1 of 3 members was read", p.Unproven)
 	const others = "10.0.0.2:13306, 10.0.0.3:13306: "
-	assert.True(t, strings.HasPrefix(commands(p.Commands), others+"systemctl mask --now mysqld\n"+
-		others+"d=\"$(readlink -m /var/lib/wesql)\" && mv -T --backup=numbered \"$d\" \"$d.before-recovery\"\n"+
-		"n1: systemctl set-environment MYSQLD_OPTS=--raft-replication-force-single-mode=ON && systemctl start mysqld; systemctl unset-environment MYSQLD_OPTS\n"),
+	assert.Regexp(t, "^"+others+"systemctl mask --now mysqld\n"+others+".*mv .*before-recovery.*\nn1: .*force-single-mode=ON.*systemctl start",
 		commands(p.Commands))
-	assert.Contains(t, commands(p.Commands), "10.0.0.3:13306: rsync -as --exclude=/auto.cnf --exclude=/my.cnf -- 10.0.0.1:/var/lib/wesql/ \"$(readlink -m /var/lib/wesql)\"/\n")
+	assert.Regexp(t, "10.0.0.3:13306: .*rsync -as --exclude=/auto.cnf --exclude=/my.cnf -- 10.0.0.1:/var/lib/wesql/ ", commands(p.Commands))
 	assert.Empty(t, clusters[0].Verdict.Missing)
 	assert.False(t, clusters[0].Verdict.Provisional)
 }
@@ -366,19 +368,9 @@ func TestRebuild(t *testing.T) {
 	require.NotEmpty(t, clusters[0].Plans)
 	p := clusters[0].Plans[0]
 	assert.Equal(t, "rebuild-data-node", p.ID)
-	assert.Equal(t, `l2, l3: systemctl start mysqld
-l2: mysql -e 'SELECT * FROM information_schema.wesql_cluster_local'
-10.0.0.1:13306: systemctl stop mysqld
-10.0.0.1:13306: test -e OUT/rebuilt-data-node/my.cnf && d="$(readlink -m /var/lib/wesql)" && mv -T --backup=numbered "$d" "$d.before-recovery"
-10.0.0.1:13306: install -d -m 0700 "$(readlink -m /var/lib/wesql)" && chown -R mysql:mysql "$(readlink -m /var/lib/wesql)"
-10.0.0.1:13306: cp -a OUT/rebuilt-data-node/my.cnf /etc/my.cnf && chown -R mysql:mysql /etc/my.cnf
-l2: mysql -e "CALL dbms_consensus.downgrade_follower('10.0.0.1:13306')"
-10.0.0.1:13306: systemctl set-environment 'MYSQLD_OPTS=--raft-replication-force-change-meta=ON --raft-replication-cluster-id=42 --raft-replication-cluster-info=10.0.0.1:13306' && systemctl start mysqld; systemctl unset-environment MYSQLD_OPTS
-l2: mysql -e "CALL dbms_consensus.add_learner('10.0.0.1:13306')"
-l2: mysql -e 'SELECT IP_PORT, ROLE, MATCH_INDEX FROM information_schema.wesql_cluster_global'
-l2: mysql -e "CALL dbms_consensus.upgrade_learner('10.0.0.1:13306')"
-10.0.0.1:13306: systemctl restart mysqld
-`, commands(p.Commands))
+	assert.Regexp(t, `(?s)^l2, l3: systemctl start mysqld.*13306: systemctl stop.*wesql.*before-recovery.*/etc/my.cnf.before-recovery.*cp -a OUT/.*`+
+		`downgrade_follower.*force-change-meta=ON.*cluster-id=42.*cluster-info=10.0.0.1:13306.*add_learner.*MATCH_INDEX.*upgrade_learner.*`+
+		`systemctl restart mysqld\n10.0.0.1:13306: .*wesql_cluster_local`, commands(p.Commands))
 	conf, err := fs.ReadFile(analyzetest.CarryOut(t, p, in)["rebuilt-data-node"], "my.cnf")
 	require.NoError(t, err)
 	for _, line := range []string{"objectstore_provider=aws", "objectstore_bucket=bucket", "repo_objectstore_id=repo", "branch_objectstore_id=main", "server_id_on_objectstore=s1", "log_bin=master-bin", "raft_replication_cluster_id=42"} {

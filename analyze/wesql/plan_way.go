@@ -346,7 +346,7 @@ func (w *restart) replace(address string, h *recovery.Host, aside []recovery.Act
 	case w.base.onStore():
 		return w.logger(h, g.addressNow(address), address)
 	case g.source() != nil:
-		return g.rebuildNode(base, h, address)
+		return g.rebuildNode(base, g.withGuideLayout(h, guideDataDir), address)
 	}
 	return nil
 }
@@ -406,17 +406,15 @@ func (w *restart) addAgain(hosts []*recovery.Host) []recovery.Action {
 // logger makes a new logger and adds it to the cluster. replaced is as for join.
 func (w *restart) logger(h *recovery.Host, address, replaced string) []recovery.Action {
 	g, base := w.group, w.base.host()
+	h = g.withGuideLayout(h, "mysql_data_logger")
 	out := append(g.demote(base, replaced),
 		recovery.Action{Op: recovery.Enable, Host: h},
 		recovery.Action{Op: recovery.Empty, Host: h, Path: h.Data, Why: "the server fills it at startup"})
 	if h.Together() { // the pod has its options, and fills an empty volume by itself
 		return append(out, g.join(base, h, address, "")...)
 	}
-	out = append(out, recovery.Action{Op: recovery.Place, Host: h, From: optionsOf(newLogger), Path: "/etc/my.cnf", Why: "replace the " +
-		"placeholders in capitals"},
-		recovery.Action{Op: recovery.Run, Host: h, Why: "initialize an empty logger as a learner", Text: recovery.Line(
-			"mysqld --initialize-insecure --user=mysql --raft-replication-cluster-id=%s --raft-replication-start-index=1 --raft-replication-cluster-info=%s --raft-replication-learner-node=ON", g.clusterID(), address)},
-		recovery.Action{Op: recovery.Start, Host: h})
+	out = append(out, g.initializeLogger(h, address)...)
+	out = append(out, recovery.Action{Op: recovery.Start, Host: h})
 	return append(out, g.admit(base, address)...)
 }
 

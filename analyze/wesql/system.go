@@ -181,7 +181,7 @@ func (g *group) cluster() analyze.Cluster {
 	g.problems = check.RunCluster(clusterChecks, g)
 	c := analyze.Cluster{
 		System: "wesql", Product: "wesql", Verdict: g.verdict,
-		Histories: g.histories(), Findings: g.allProblems().Findings(), Plans: plan.Build(g.drafts()...), Timeline: g.timeline(),
+		Histories: g.histories(), Findings: g.allProblems().Findings(), Plans: plan.Build(lists.Map(g.drafts(), withLogin)...), Timeline: g.timeline(),
 	}
 	if id := g.clusterID(); id != noCluster {
 		c.Name = id

@@ -1,0 +1,119 @@
+package wesql
+
+import (
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/plan"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/shell"
+)
+
+// The paths of a new data node in WeSQL's manual, "Rebuild a WeSQL Cluster Data Node". The others extend the name of the data directory.
+const (
+	guideDataDir  = "mysql_data_leader"
+	guideSocket   = "_tmp/mysqld.sock"
+	guidePIDFile  = "_run/mysqld.pid"
+	guideErrorLog = "_log/mysqld.err"
+)
+
+func hasNoUnit(h *recovery.Host) bool { return h.Service.Start != "" }
+
+// withLogin prepares hosts without a unit. Their servers take the user and the environment of the shell, which a script does not know.
+func withLogin(d plan.Draft) plan.Draft {
+	starts := lists.Where(d.Actions, func(a recovery.Action) bool {
+		return hasNoUnit(a.Host) && (a.Op == recovery.Start || a.Op == recovery.Bootstrap)
+	})
+	login := recovery.Action{Op: recovery.Run, Text: analyze.Task("Log in as the user that runs mysqld, and export any credentials of the object store.")}
+	for _, c := range recovery.Commands(recovery.Each(lists.Map(starts, func(a recovery.Action) *recovery.Host { return a.Host }), login)) {
+		c.Work = nil
+		d.Preface = append(d.Preface, c)
+	}
+	return d
+}
+
+// withGuideLayout gives a new node without a unit a directory of its own, next to that of the node whose host it resembles.
+func (g *group) withGuideLayout(h *recovery.Host, name string) *recovery.Host {
+	if !hasNoUnit(h) || slices.Contains(names(g.servers()), h.Node) {
+		return h
+	}
+	dir := path.Join(path.Dir(h.Data), name)
+	for slices.ContainsFunc(hosts(g.servers()), func(o *recovery.Host) bool { return o.Data == dir && o.Address == h.Address }) {
+		dir += "_new"
+	}
+	h.SetData(dir)
+	startDirectly(h, recovery.Line(" -S %s", dir+guideSocket))
+	return h
+}
+
+// placeOptions installs the option file of a new node. output is its directory below OUT.
+func placeOptions(h *recovery.Host, output string) (prepare []recovery.Action, place recovery.Action) {
+	place = recovery.Action{Op: recovery.Place, Host: h, From: optionsOf(output), Path: "/etc/my.cnf", Why: "replace any placeholders in capitals"}
+	if hasNoUnit(h) { // an earlier option file was set aside with its directory
+		place.Path = path.Join(h.Data, "my.cnf")
+		dirs := lists.Map([]string{guideSocket, guidePIDFile, guideErrorLog}, func(file string) string { return path.Dir(h.Data + file) })
+		return []recovery.Action{{Op: recovery.Run, Host: h, Code: shell.Cmd("mkdir -p").With(lists.Map(dirs, recovery.Quote)...),
+			Does: "create the directories for the socket, the PID file and the error log"}}, place
+	}
+	if h.Bare() {
+		return nil, place
+	}
+	kept := place.Path + recovery.Aside
+	return []recovery.Action{{Op: recovery.Run, Host: h, To: kept, Edits: "back up the option file, if there is one",
+		Text: recovery.Line("[ ! -e %[1]s ] || cp -p %[1]s %[2]s-$(date +%%s)", place.Path, kept)}}, place
+}
+
+// initializeLogger fills the empty directory of a new logger.
+func (g *group) initializeLogger(h *recovery.Host, address string) []recovery.Action {
+	options := []string{
+		recovery.Line("--raft-replication-cluster-id=%s", g.clusterID()), "--raft-replication-start-index=1",
+		recovery.Line("--raft-replication-cluster-info=%s", address), "--raft-replication-learner-node=ON",
+	}
+	initialize := recovery.Action{Op: recovery.Run, Host: h, Why: "initialize an empty logger as a learner",
+		Code: shell.Cmd("mysqld --initialize-insecure --user=mysql").With(options...)}
+	prepare, place := placeOptions(h, newLogger)
+	if !hasNoUnit(h) {
+		return append(prepare, place, initialize)
+	}
+	// --initialize needs an empty directory, so the option file goes there afterwards.
+	initialize.Code = shell.Cmd(recovery.Line("mysqld --defaults-file=%s --initialize-insecure", path.Join("OUT", place.From))).With(options...)
+	initialize.Why += ". First replace any placeholders in the option file"
+	return append(prepare, initialize, place)
+}
+
+// hostOptions adds the port and the paths of a new node.
+func (g *group) hostOptions(f *optionFile, h *recovery.Host) {
+	f.set("datadir", prose.If(h.ServerPaths(), "%s", h.Data), "DATADIR")
+	f.set("port", g.known(func(m *model) string { return m.clientPortAt(h.Node) }))
+	if !hasNoUnit(h) {
+		f.set("server_id", "SERVER_ID")
+		f.set("socket", g.known(func(m *model) string { return m.option("socket") }))
+		return
+	}
+	if g.known(func(m *model) string { return m.option("server_id") }) != "" {
+		f.set("server_id", "SERVER_ID")
+	}
+	f.set("tmpdir", path.Dir(h.Data+guideSocket))
+	f.set("socket", h.Data+guideSocket)
+	f.set("pid_file", h.Data+guidePIDFile)
+	f.set("log_error", h.Data+guideErrorLog)
+}
+
+// clientPortAt returns the port that has the same distance from the Raft port of an address as on this node, "" if the node sets none.
+func (m *model) clientPortAt(address string) string {
+	portOf := func(address string) int {
+		port, _ := strconv.ParseUint(address[strings.LastIndex(address, ":")+1:], 10, 16) // 0 if it has none
+		return int(port)
+	}
+	client := portOf(m.option("port"))
+	port := client + portOf(address) - portOf(m.own())
+	if min(client, port, portOf(address), portOf(m.own())) <= 0 {
+		return m.option("port")
+	}
+	return strconv.Itoa(port)
+}
