@@ -126,18 +126,18 @@ func TestSalvage(t *testing.T) {
 	}
 	list := salvageActions(m)
 	require.Len(t, list, 3)
-	assert.Equal(t, "cp -aLT /var/lib/mysql /var/lib/mysql.salvage && cp -aLT /srv/fast /srv/fast.salvage && cp -aLT /disk3/shop /disk3/shop.salvage", list[0].Text)
+	assert.Equal(t, "cp -aLT /var/lib/mysql /var/lib/mysql.salvage && cp -aLT /srv/fast /srv/fast.salvage && cp -aLT /disk3/shop /disk3/shop.salvage", list[0].Code.Line())
 	for _, part := range []string{
 		"unshare -m sh -c 'mount --bind /disk3/shop.salvage /disk3/shop && exec mariadbd ", " --datadir=/var/lib/mysql.salvage ", " --innodb-data-home-dir=/var/lib/mysql.salvage ",
 		" --innodb-log-group-home-dir=/srv/fast.salvage ", " --innodb-undo-directory=/srv/fast.salvage ", " --aria-log-dir-path=/var/lib/mysql.salvage ", " --skip-log-bin ",
 	} {
-		assert.Contains(t, list[1].Text, part)
+		assert.Contains(t, list[1].Code.Line(), part)
 	}
 
 	m.Node.Host = "docker"
 	list = salvageActions(m)
 	require.Len(t, list, 1)
-	assert.Contains(t, list[0].Text, `--volumes-from "$c:ro"`)
+	assert.Contains(t, list[0].Code.Line(), `--volumes-from "$c:ro"`)
 }
 
 // TestNoRedoLogAtAll: that all killed servers lost it is less likely than that it

@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // A rescue starts a server on data that the ordinary one refuses. It runs on
@@ -56,33 +57,34 @@ func draftSalvage(g *group, m *model) (plan.Draft, bool) {
 func salvageActions(m *model) []recovery.Action {
 	const socket, lowest = "/tmp/salvage.sock", "if it does not start, increase innodb-force-recovery by one, up to 6"
 	h := m.host()
-	run := func(why, line string) recovery.Action {
-		return recovery.Action{Op: recovery.Run, Host: h, Text: line, Why: why}
+	run := func(why string, code shell.Code) recovery.Action {
+		return recovery.Action{Op: recovery.Run, Host: h, Code: code, Why: why}
 	}
 	admin := "mysqladmin"
 	if m.dumper() == "mariadb-dump" {
 		admin = "mariadb-admin"
 	}
-	dump := recovery.Line("%s --socket=%s --wait=60 ping", admin, socket)
+	ping := shell.Cmd(recovery.Line("%s --socket=%s --wait=60 ping", admin, socket))
 	if h.ReadOnly("") != "" { // what a container prints goes into the dump, and it has the paths of the server
-		dump += " >&2"
+		ping = ping.With(">&2")
 		h.Data = m.Layout.hostData()
 	}
-	dump += recovery.Line(" && %s --socket=%s --all-databases --routines --events", m.dumper(), socket)
+	dump := shell.Cmd(recovery.Line("%s --socket=%s --all-databases --routines --events", m.dumper(), socket))
 	copies, server := salvageCommands(m, h, socket)
-	to := recovery.Line(" > %s", m.name()+".sql")
-	if inside := h.ReadOnly(copies + " && { " + server + " & } && " + dump); inside != "" {
-		return []recovery.Action{run("start a server in a separate container, with the original mounted read-only; "+lowest, inside+to)}
+	to := recovery.Line("> %s", m.name()+".sql")
+	script := shell.And(copies, server.Between("{ ", " & }"), ping, dump)
+	if inside := h.ReadOnly(script.Line()); inside != "" {
+		return []recovery.Action{run("start a server in a separate container, with the original mounted read-only; "+lowest, shell.Layouts(inside, h.ReadOnly("\n"+script.Block())).With(to))}
 	}
 	var out []recovery.Action
 	if h.Remote() {
-		out = append(out, run("", analyze.Task("Start a pod with this server's image and a snapshot of its volume mounted at "+h.Mount+
-			", and run the remaining commands in it.")))
+		out = append(out, recovery.Action{Op: recovery.Run, Host: h, Text: analyze.Task("Start a pod with this server's image and a snapshot of its volume mounted at " + h.Mount +
+			", and run the remaining commands in it.")})
 	}
 	return append(out,
 		run("copy the entire data directory. Never work on the original", copies),
-		run("start a temporary server on the copy; "+lowest, server+" &"),
-		run("dump the data. If the dump fails, dump table by table", dump+to))
+		run("start a temporary server on the copy; "+lowest, server.Between("", " &")),
+		run("dump the data. If the dump fails, dump table by table", shell.And(ping, dump.With(to))))
 }
 
 // salvageCommands returns the line that copies all parts of a node, and the one that
@@ -93,34 +95,37 @@ func salvageActions(m *model) []recovery.Action {
 // with them: a rollback lost one that a client had seen confirmed. The redo log names tables outside of the data directory by their whole
 // paths: copies take the place of these, for this server alone. All of it was
 // measured with MariaDB 10.11.
-func salvageCommands(m *model, h *recovery.Host, socket string) (copies, server string) {
+func salvageCommands(m *model, h *recovery.Host, socket string) (copies, server shell.Code) {
 	const end = ".salvage"
-	data, bound := h.Data+end, ""
-	copies = recovery.Line("cp -aLT %s %s", h.Data, data)
+	data := h.Data + end
+	var mounts []shell.Code
+	copies = shell.Cmd("cp -aLT", recovery.Quote(h.Data), recovery.Quote(data))
 	dirs := map[string]string{}
 	for _, x := range m.homes(h)[1:] {
 		if x.Linked || len(x.Options) == 0 && m.tablesAt(x.Live) == 0 {
 			continue // of a link the copy has what it leads to, and binary logs are not needed
 		}
-		copies += recovery.Line(" && cp -aLT %s %s", x.Live, x.Live+end)
+		copies = shell.And(copies, shell.Cmd("cp -aLT", recovery.Quote(x.Live), recovery.Quote(x.Live+end)))
 		for _, option := range x.Options {
 			dirs[option] = x.Live + end
 		}
 		if len(x.Options) == 0 {
-			bound += recovery.Line("mount --bind %s %s && ", x.Live+end, x.Live)
+			mounts = append(mounts, shell.Cmd("mount --bind", recovery.Quote(x.Live+end), recovery.Quote(x.Live)))
 		}
 	}
 	program, places, more := "mariadbd", []string{"innodb-data-home-dir", "innodb-log-group-home-dir", "innodb-undo-directory", "aria-log-dir-path"}, " --tc-heuristic-recover=COMMIT"
 	if fromMySQL(m.Node.Product) {
 		program, places, more = "mysqld", append(places[:3], "innodb-doublewrite-dir"), ""
 	}
-	server = recovery.Line("%s --user=mysql --datadir=%s", program, data)
+	parts := []string{recovery.Line("%s --user=mysql --datadir=%s", program, data)}
 	for _, option := range places { // all of them: the host may have options that nobody gave
-		server += recovery.Line(" --%s=%s", option, cmp.Or(dirs[option], data))
+		parts = append(parts, recovery.Line("--%s=%s", option, cmp.Or(dirs[option], data)))
 	}
-	server += " --skip-log-bin --skip-slave-start" + more + recovery.Line(" --log-error=%s --wsrep-on=OFF --wsrep-provider=none --skip-networking --socket=%s --innodb-force-recovery=1", data+"/salvage.err", socket)
-	if bound != "" {
-		server = recovery.Line("unshare -m sh -c %s", bound+"exec "+server)
+	server = shell.Cmd(append(parts, "--skip-log-bin --skip-slave-start"+more, recovery.Line("--log-error=%s", data+"/salvage.err"),
+		"--wsrep-on=OFF --wsrep-provider=none --skip-networking", recovery.Line("--socket=%s", socket), "--innodb-force-recovery=1")...)
+	if len(mounts) > 0 {
+		inside := shell.And(append(mounts, server.Between("exec ", ""))...)
+		server = shell.Layouts(recovery.Line("unshare -m sh -c %s", inside.Line()), recovery.Line("unshare -m sh -c %s", inside.Block()))
 	}
 	return copies, server
 }
