@@ -9,6 +9,8 @@ type BackupSet struct {
 	Dump    *KeptDump    `json:"dump,omitempty"`    // instead of Backups
 	// IsSelection says that the input has other backups, which the analysis does not see.
 	IsSelection bool `json:"is_selection,omitempty"`
+	// HasTarget says that the user has asked for this point, and not for the newest.
+	HasTarget bool `json:"has_target,omitempty"`
 
 	Logs         []KeptFile `json:"logs,omitempty"`  // to replay, in order
 	Start        int64      `json:"start,omitempty"` // offset in the first of them

@@ -31,6 +31,7 @@ func TestEffectContract(t *testing.T) {
 			"restore-view":   of(crashedTogether(t)...),
 			"resync-all":     of(node(t, "n1", 1, log, schema("alter")).crashed(22).in(3, 0, 2).state(zero, -1, false), node(t, "n2", 1, log)),
 			"roll-forward":   of(node(t, "n1", 1, log), node(t, "n2", 1, log, rowChanges(3)).with(withoutTable)),
+			"restore-backup": of(node(t, "n1", 1, log).with(func(m *model) { m.Backup = &backup{Prepared: true} })),
 			"salvage":        of(node(t, "n1", 1, log).with(func(m *model) { m.Engine.Refusal = "damaged" })),
 			"rejoin":         of(node(t, "n1", 1, log).state(zero, -1, false).with(func(m *model) { m.SST = "sst_in_progress" })),
 			"join-survivors": withFirst(running(analyze.StateServing)),

@@ -135,8 +135,8 @@ func (s *source) commit(statements string) error {
 		return fmt.Errorf("%s: %w", statements, err)
 	}
 	now := state{time: time.Now(), isSchemaChange: !strings.HasPrefix(statements, "BEGIN")}
-	err = s.db.QueryRow("SELECT variable_value, @@gtid_binlog_pos FROM information_schema.global_status WHERE variable_name = 'wsrep_last_committed'").
-		Scan(&now.seqno, &now.gtid)
+	err = s.db.QueryRow("SELECT COALESCE(MAX(variable_value), 0), @@gtid_binlog_pos FROM information_schema.global_status "+
+		"WHERE variable_name = 'wsrep_last_committed'").Scan(&now.seqno, &now.gtid)
 	if err == nil {
 		now.checksums, err = checksums(s.db)
 	}

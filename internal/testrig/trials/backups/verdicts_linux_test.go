@@ -16,7 +16,7 @@ import (
 
 var (
 	trials   = flag.Int("trials", 0, "number of backups to verify")
-	chains   = flag.Int("chains", 0, "number of chains with binary logs to restore by the printed steps")
+	chains   = flag.Int("chains", 0, "number of chains with binary logs whose restorable point is checked")
 	seed     = flag.Uint64("seed", uint64(time.Now().Unix()), "of the load, the forms and the damage")
 	keepDir  = flag.String("keep", "", "copy the backups of failed trials into this directory")
 	duration = flag.Duration("duration", 24*time.Hour, "start no further trial after this time")

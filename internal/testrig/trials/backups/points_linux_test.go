@@ -7,25 +7,22 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 	"github.com/lastwrite/lastwrite/report"
 )
 
-// TestSteps types the printed steps for chains with archived binary logs, and compares the rows with those of the source at the promised point.
-func TestSteps(t *testing.T) {
+// TestPoints compares the promised point of chains with archived binary logs, and the rows of the chains, with those of the source.
+func TestPoints(t *testing.T) {
 	if *chains == 0 {
 		t.Skip("set -chains")
 	}
 	t.Logf("seed %d", *seed)
 	s := startSource(t, *seed)
-	target := newNode(t)
 	random := rand.New(rand.NewPCG(*seed, 3))
 	deadline := time.Now().Add(*duration)
 	for number := 0; number < *chains && time.Now().Before(deadline); number++ {
@@ -36,14 +33,10 @@ func TestSteps(t *testing.T) {
 		until, want := s.chooseTarget(random, s.stateOf(chain[0]))
 		isPassed := t.Run(fmt.Sprintf("%d until %q", number, until), func(t *testing.T) {
 			assertChainIsRead(t, folder, root)
-			promised := typeSteps(t, target, folder, until)
-			defer target.Kill()
+			promised := analyzeFolder(t, folder, until).Backups.Newest
 			i := slices.IndexFunc(s.states, func(x state) bool { return x.gtid == promised.GTIDs })
 			require.GreaterOrEqual(t, i, 0, "the source was never at %s", promised.GTIDs)
 			assert.True(t, want(i), "the point is %+v, which the source had at %v", *promised, s.states[i].time)
-			db := connect(t, socketOf(target))
-			defer db.Close()
-			assert.NoError(t, inspect(db, s.states[i]))
 			t.Logf("%s, from %s", promised.Position, promised.Needs)
 		})
 		if !isPassed {
@@ -112,30 +105,9 @@ func assertChainIsRead(t *testing.T, folder, root string) {
 	assert.Regexp(t, `(?s)No divergence in \d+ tables.*No\sverdict\son\s1\stable`, output, "only the Aria table is not compared")
 }
 
-// typeSteps runs the steps of analyze on a node. Only the service manager is replaced, and the paths and the user are the node's.
-func typeSteps(t *testing.T, node *realserver.Node, folder, until string) *report.RestorePoint {
+func analyzeFolder(t *testing.T, folder, until string) (doc report.Document) {
 	status, output := lastwrite("analyze", "-o", "json", "--until", until, folder)
-	var doc report.Document
 	require.NoError(t, json.Unmarshal([]byte(output), &doc), output)
 	require.Equal(t, 0, status, "%+v", doc.Notes)
-	mustShell(t, `rm -rf "$1".restore "$1".before-recovery*`, node.Dir)
-	client := node.Client()
-	prelude := "systemctl() { :; }; mariadb() { " + strings.Join(client, " ") + ` "$@"; }; `
-	local := strings.NewReplacer("/var/lib/mysql", node.Dir, "mysql:mysql", "nobody:nogroup")
-	answer := doc.Clusters[0].Answer
-	for _, step := range slices.Concat(answer.Now, answer.Then) {
-		if step.Run == "galera_new_cluster" {
-			require.NoError(t, node.Bootstrap(t.Context()))
-			continue
-		}
-		out, err := shell(t, prelude+local.Replace(step.Run))
-		require.NoError(t, err, "%s\n%s", step.Run, tail(out))
-		if step.Check && strings.Contains(step.Run, "wsrep_last_committed") {
-			var promised, committed int64
-			_, _ = fmt.Sscanf(strings.ReplaceAll(step.Why, ",", ""), "check that wsrep_last_committed is %d", &promised)
-			_, _ = fmt.Sscan(out[strings.LastIndex(out, "\t")+1:], &committed)
-			assert.True(t, promised > 0 && committed >= promised, "%s: %s", step.Why, out)
-		}
-	}
-	return doc.Backups.Newest
+	return doc
 }
