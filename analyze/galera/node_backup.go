@@ -7,12 +7,12 @@ import (
 	"io/fs"
 	"path"
 	"slices"
+	"strconv"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
 	"github.com/lastwrite/lastwrite/parse"
-	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
@@ -28,24 +28,52 @@ type backup struct {
 	RunID   string               `json:",omitempty"` // tells it from other backups between the same checkpoints
 	Partial bool                 `json:",omitempty"` // made with --databases or --tables
 	Defects []mariabackup.Defect `json:",omitempty"`
+
+	IsXtraBackup bool `json:",omitempty"`
+	UsesKeys     bool `json:",omitempty"`
+
+	record *mariabackup.Record // nil if a server has run on the directory, and in a bundle
+	dir    fs.FS
 }
 
 // inspectBackup compares a backup with its own record. It also recognizes a run that ended before it wrote one.
 func (m *model) inspectBackup(ctx context.Context) {
-	dir, err := fs.Sub(m.FS, m.Data)
-	hasProviderFiles := m.State != nil || m.View != nil || m.Cache != nil
-	if err != nil || hasProviderFiles || !mariabackup.Recognize(dir, ".", analyze.List(dir, ".")) {
+	b := m.Backup
+	if b == nil || b.record == nil {
 		return
 	}
-	record := mariabackup.ReadRecord(dir)
-	m.Backup = cmp.Or(m.Backup, &backup{File: m.Layout.data(mariabackup.RedoLog)})
-	m.Backup.Info = record.Info
-	m.Backup.RunID = record.RunID
-	m.Backup.Partial = record.Partial
-	m.Backup.Defects = record.Defects(ctx, dir)
-	if len(m.Backup.Defects) > 0 {
+	b.Info = b.record.Info
+	b.RunID = b.record.RunID
+	b.Partial = b.record.Partial
+	if b.Defects = b.record.Defects(ctx, b.dir); len(b.Defects) > 0 {
 		m.Obstacles = nil // no edit makes it start with all its data
 	}
+}
+
+// compareWithLastLSN compares the end of a backup's redo log with its record.
+func (m *model) compareWithLastLSN(ctx context.Context, r *innodb.Recovery) {
+	b := m.Backup
+	if b == nil || b.record == nil || len(b.Defects) > 0 {
+		return
+	}
+	if b.Defects = b.record.LogDefects(ctx, b.dir, r.Log.End); len(b.Defects) > 0 {
+		m.Obstacles = nil
+	}
+	if m.hasCopiedLog() && r.Log.End != b.record.LastLSN { // only the tool knows where its --prepare stops
+		r.Position = r.Stored
+		r.Bound = min(r.Bound, innodb.AtLeast)
+		r.Reasons = append(r.Reasons, innodb.Reason{Cause: innodb.LogNotApplied, At: parse.Span{File: innodb.CopiedLog}})
+	}
+}
+
+// hasCopiedLog reports whether the redo log is that of a backup that XtraBackup has not prepared.
+func (m *model) hasCopiedLog() bool {
+	return m.Backup != nil && m.Backup.IsXtraBackup && !m.Backup.Prepared
+}
+
+// needsNoLog reports whether XtraBackup has prepared the directory. MySQL then creates a redo log.
+func (m *model) needsNoLog() bool {
+	return m.Backup != nil && m.Backup.IsXtraBackup && m.Backup.Prepared
 }
 
 // isPartialBackup reports whether the tool's options left out tables that a server needs.
@@ -86,31 +114,30 @@ func (m *model) missingAfterPrepare(r *innodb.Recovery, engines map[string]byte)
 	return slices.Compact(slices.Sorted(slices.Values(files)))
 }
 
-// findBackup tells a backup from the directory of a node that received its data
-// from one: no server ever ran on it.
+// findBackup tells a backup from the directory of a node that received its data from one: no server ever ran on it.
 func (m *model) findBackup() {
-	if m.State != nil || m.View != nil || m.Cache != nil {
+	dir, err := fs.Sub(m.FS, m.Data)
+	hasStateElsewhere := m.State != nil && path.Dir(m.State.File) != m.Data
+	if err != nil || m.View != nil || m.Cache != nil || hasStateElsewhere {
 		return
 	}
-	for _, name := range m.in(m.Data) {
-		file := m.Layout.data(name)
-		kind := galera.ParseName(name).Kind
-		if kind != galera.KindBackupCheckpoints && kind != galera.KindBackupInfo {
-			continue
-		}
-		text, _, err := readSmall(m.FS, file)
-		if err != nil {
-			continue
-		}
-		m.Backup = cmp.Or(m.Backup, &backup{File: file})
-		info := galera.ParseBackupInfo(file, text)
-		if v := info.Get("server_version"); v != "" {
-			m.Backup.Version = v
-		}
-		if t := info.Get("backup_type"); t != "" {
-			m.Backup.File, m.Backup.Prepared = file, t == "log-applied" || t == "full-prepared"
-			m.Backup.ToLSN = info.Get("to_lsn")
-		}
+	isUntouched := mariabackup.Recognize(dir, ".", analyze.List(dir, "."))
+	if !isUntouched && m.State != nil {
+		return
+	}
+	r := mariabackup.ReadRecord(dir)
+	if !isUntouched && r.Checkpoints+r.Info == "" {
+		return
+	}
+	m.State = nil // a copy that a script has saved is of another moment
+	m.Backup = &backup{File: m.Layout.data(cmp.Or(r.Checkpoints, r.Info, r.LogName())), Version: r.Server, Prepared: r.IsPrepared(), UsesKeys: r.UsesKeys}
+	if r.ToLSN > 0 {
+		m.Backup.ToLSN = strconv.FormatUint(r.ToLSN, 10)
+	}
+	if isUntouched {
+		m.Backup.IsXtraBackup = r.IsXtraBackup
+		m.Backup.record = r
+		m.Backup.dir = dir
 	}
 }
 

@@ -20,6 +20,15 @@ func (m *model) caveats() (out []string) {
 		}
 	}
 	add("tables without data, because their tablespace is discarded", tablesOf(m.Tables.Discarded))
+	switch {
+	case m.Backup != nil && m.Backup.UsesKeys:
+		out = append(out, "the server has encryption keys, which the backup tool does not copy: a restore needs its key file or key service")
+	case m.Engine != nil && m.Engine.encrypted(), slices.ContainsFunc(m.Pages, func(t tablespace) bool { return t.Space.Encrypted }):
+		out = append(out, "encryption is configured: restoring encrypted tables needs the server's key file or key service")
+	}
+	if m.hasCopiedLog() {
+		out = append(out, "the redo log was not applied to the tables; only xtrabackup --prepare can do that")
+	}
 	if len(m.Pages) == 0 {
 		return out
 	}

@@ -49,6 +49,7 @@ func readEngine(ctx context.Context, m *model) (*engine, error) {
 	made, tell := m.watch(ends.pages()...)
 	o.Made, o.Stat = tell, m.statTablespace
 	o.HasFiles = m.hasTableFiles
+	o.IsPrepared = m.needsNoLog()
 	resolver := &resolver{model: m}
 	o.Resolve = resolver.resolve
 	r, err := innodb.Recover(ctx, f.Files, o)
@@ -83,6 +84,7 @@ func readEngine(ctx context.Context, m *model) (*engine, error) {
 			return &engine{Seqno: -1}, err
 		}
 	}
+	m.compareWithLastLSN(ctx, r)
 	e := newEngine(r, f)
 	e.Made = made
 	m.addFinalCreateSelects(e)
@@ -259,6 +261,10 @@ func (m *model) openEngine() (*engineFiles, error) {
 		if isDoublewrite(name) {
 			add(&f.Doublewrite, m.Layout.System, name)
 		}
+	}
+	if m.hasCopiedLog() {
+		add(&f.Log, m.Data, innodb.CopiedLog)
+		return f, errors.Join(errs...)
 	}
 	errs = append(errs, m.addRedo(f, path.Join(m.Layout.Redo, "#innodb_redo")))
 	for n := 0; len(f.Log) == n && m.Has(path.Join(m.Layout.Redo, "ib_logfile"+strconv.Itoa(n))); n++ {

@@ -49,6 +49,11 @@ func (m *model) start() analyze.Start {
 	case refusal != "":
 		s.Outcome, s.Error = outcome, words
 		return s
+	case m.Backup != nil && len(m.Backup.Defects) > 0:
+		s.Outcome = analyze.Unknown
+		s.Joins = false
+		s.Why = m.Backup.Defects[0].Text
+		return s
 	case m.mayFailAriaRecovery(), m.hasTruncatedPrivileges(), m.mayFailOnShortTablespace():
 		s.Outcome, s.Joins = analyze.Unknown, false
 		return s

@@ -90,7 +90,10 @@ func candidate(l analyze.Listing) (analyze.Candidate, bool) {
 	if mysql8 || l.File("wsrep_cert.pem") {
 		product = percona
 	}
+	isXtraBackup := l.File(innodb.CopiedLog) || l.File("xtrabackup_checkpoints") && l.File("mysql.ibd")
 	switch {
+	case l.File("ibdata1") && isXtraBackup && !l.File("auto.cnf", "aria_log_control"):
+		return analyze.Candidate{Product: percona, Layout: layoutServer}, true
 	case l.File("ibdata1") && server && !mysql8, state && (server || l.File("ibdata1")): // PXC always has a state file
 		return analyze.Candidate{Product: product, Layout: layoutServer}, true
 	case l.File("gvwstate.dat", "gvwstate.dat.tmp") && !l.File("grastate.dat", "galera.cache"), garbd(l):

@@ -10,6 +10,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
 	"github.com/lastwrite/lastwrite/parse/ddllog"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
@@ -120,6 +121,13 @@ func settledSeqno(ctx context.Context, files innodb.Files, o innodb.Options) (in
 
 // qualifyStorage adds what only the files beside InnoDB show.
 func (m *model) qualifyStorage(s *Storage) {
+	if m.Backup != nil {
+		for _, d := range m.Backup.Defects {
+			if d.Kind == mariabackup.Inconsistent {
+				s.Doubts = append(s.Doubts, d.Text)
+			}
+		}
+	}
 	if m.Condition == incomplete {
 		s.Doubts = append(s.Doubts, "tables may be missing or from different nodes: "+prose.Clause(m.Why))
 	}

@@ -53,6 +53,8 @@ type Options struct {
 	// Made, if not nil, is told of every page that the log makes again or frees:
 	// what a file holds there does not matter to a start.
 	Made func(space, number uint32)
+	// IsPrepared says that a backup tool has applied the redo log, so that none is needed.
+	IsPrepared bool
 }
 
 // A DataFile is one file of innodb_data_file_path.

@@ -20,7 +20,8 @@ type recovery struct {
 	window  []byte
 	store   *storage
 	player  *player
-	scan    scanner // at the end of the log
+	scan    scanner    // at the end of the log
+	collect func(*mtr) // if not nil, it sees the mini-transactions of a log that a Snapshot can apply
 
 	made      int64  // bytes of files that a server makes because they are not there
 	undoStart uint32 // id of the first undo tablespace that a server opens, 0: none
@@ -51,7 +52,7 @@ func (r *recovery) run(ctx context.Context) error {
 	if _, isPhysical := r.Log.version.records.(physical); isPhysical {
 		files.stat = r.options.Stat
 	}
-	if len(r.files.Dictionary) > 0 { // see missingFile
+	if len(r.files.Dictionary) > 0 || r.Log.File == CopiedLog { // see missingFile
 		files.exists = nil
 	}
 	r.player = &player{pages: pages, files: files, made: r.options.Made, past: new(past)}
@@ -105,6 +106,8 @@ func (r *recovery) openLog(ctx context.Context) (bool, error) {
 	}
 	at := parse.Span{File: l.File}
 	switch {
+	case l.Files == 0 && r.options.IsPrepared:
+		r.Log.Clean = true
 	case l.Files == 0:
 		r.reason(LogMissing, at)
 		if !r.options.makesLog() {
@@ -184,6 +187,9 @@ func (r *recovery) apply(ctx context.Context) error {
 func (r *recovery) play(m *mtr) {
 	before := r.player.files.operations
 	r.player.play(m)
+	if _, isPhysical := r.player.records.(physical); r.collect != nil && isPhysical && !r.player.opaque && r.player.malformed == 0 {
+		r.collect(m)
+	}
 	if r.player.files.operations != before {
 		seqno := r.stored().Seqno
 		r.LastFileOperation = &seqno

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/parse"
 )
@@ -160,7 +161,13 @@ func readLog(files []File) (l Log, g ring, problem *parse.Damage, message string
 		l.Creator = text(head[headerMaker:headerMakerN])
 		l.identify(head)
 	}
-	if f.Size < minPhysLog {
+	if f.Name == CopiedLog {
+		g, problem = l.copied(f, head)
+		return l, g, problem, "", nil
+	}
+	// The backup of an idle server before 10.8 has only a few blocks, and --prepare accepts that (measured with MariaDB 10.5).
+	isShortBackup := l.version.framing == grouped && strings.HasPrefix(l.Creator, "Backup ") && f.Size >= blockFirst+blockSize
+	if f.Size < minPhysLog && !isShortBackup {
 		message = fmt.Sprintf("InnoDB: File ./%s is too small", f.Name)
 		if l.Format == Format108 || len(head) < blockFirst {
 			return l, g, &parse.Damage{Span: parse.Span{File: f.Name, Length: f.Size, Field: "redo"}, Kind: parse.Truncated,

@@ -46,6 +46,8 @@ type Snapshot struct {
 // has applied the log, so that none is needed.
 func OpenSnapshot(ctx context.Context, files Files, o Options, isPrepared bool) (*Snapshot, error) {
 	r := &recovery{Recovery: &Recovery{Position: undefined(), Settled: undefined(), Stored: undefined(), LogSeqno: -1}, files: files, options: o}
+	collected := &Snapshot{redo: map[uint32]map[uint32]*pageRedo{}}
+	r.collect = collected.addRedo
 	if err := r.run(ctx); err != nil {
 		return nil, err
 	}
@@ -74,10 +76,7 @@ func OpenSnapshot(ctx context.Context, files Files, o Options, isPrepared bool) 
 			s.Doubts = append(s.Doubts, r.describeGap())
 		}
 		s.LacksUndo = slices.ContainsFunc(r.Reasons, func(x Reason) bool { return x.Cause == SpaceMissing })
-		s.redo = map[uint32]map[uint32]*pageRedo{}
-		if err := r.follow(ctx, s.addRedo); err != nil {
-			return nil, err
-		}
+		s.redo = collected.redo
 	}
 	if err := s.findCopies(r); err != nil {
 		return nil, err
@@ -207,6 +206,10 @@ func (s *Snapshot) redoOf(id pageID) *pageRedo {
 
 // apply applies the records after an LSN, and reports whether they fit the page.
 func (p *pageRedo) apply(id pageID, page []byte, after uint64) bool {
+	return p.applyWith(id, page, after, applyToIndex)
+}
+
+func (p *pageRedo) applyWith(id pageID, page []byte, after uint64, editIndex func(page, body []byte) bool) bool {
 	t := target{image: &image{id: id, bytes: page}}
 	var lsn uint64
 	for rest := p.records; len(rest) > 0; {
@@ -217,7 +220,7 @@ func (p *pageRedo) apply(id pageID, page []byte, after uint64) bool {
 		}
 		length, n := binary.Uvarint(rest)
 		r.body, rest = rest[n:][:length], rest[n:][length:]
-		if lsn > after && (!t.apply(r) || r.changesIndex() && !applyToIndex(page, r.body)) {
+		if lsn > after && (!t.apply(r) || r.changesIndex() && !editIndex(page, r.body)) {
 			return false
 		}
 	}

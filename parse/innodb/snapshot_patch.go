@@ -63,6 +63,25 @@ func (p *Patch) Apply(s Space, number uint32, page []byte) {
 	}
 }
 
+// ApplyToHeader is Apply for the first IndexHeaderSize bytes of a page that is neither compressed as a whole nor encrypted.
+func (p *Patch) ApplyToHeader(s Space, number uint32, header []byte) {
+	redo := p.records.redo[s.ID][number]
+	if redo == nil {
+		return
+	}
+	page := make([]byte, s.Physical)
+	if redo.isFresh {
+		p.Apply(s, number, page)
+	} else {
+		copy(page, header)
+		redo.applyToHeader(pageID{s.ID, number}, page)
+		if lsn := binary.BigEndian.Uint64(header[offLSN:]); lsn > 0 {
+			binary.BigEndian.PutUint64(page[offLSN:], max(lsn, redo.lastLSN()))
+		}
+	}
+	copy(header, page)
+}
+
 func (p *pageRedo) lastLSN() (lsn uint64) {
 	for rest := p.records; len(rest) > 0; {
 		isSame := rest[0]&recSame != 0

@@ -11,17 +11,18 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
-// examineRecovery applies the redo log to every page that it changes, as --prepare does. That fails on a file from another backup.
+// examineRecovery applies the redo log, as --prepare does, and checks that the pages of a chain fit together.
 func (e *examination) examineRecovery(ctx context.Context, n *analyze.Node) error {
-	isPacked := func(b *backups.Backup) bool { return b.Store.Access() != backups.InPlace }
+	isIncrement := e.Kind == backups.Incremental
 	switch access := e.Store.Access(); {
-	case e.Kind == backups.Incremental && slices.ContainsFunc(e.Chain(), isPacked): // the LSN of each of its pages is checked instead
-		return nil
-	case access == backups.OneRun:
+	case isIncrement:
+	case access == backups.OneRun, e.Record.IsXtraBackup:
 		return nil
 	case access == backups.ReadOnce:
 		e.node.Caveats = append(e.node.Caveats, "the redo log was not applied to the tables, because a pipe can be read only once")
@@ -32,18 +33,56 @@ func (e *examination) examineRecovery(ctx context.Context, n *analyze.Node) erro
 		return err
 	}
 	defer storage.Close()
-	if !storage.AppliesRedo {
-		return nil
+	files := lists.Where(slices.Sorted(maps.Keys(storage.Files)), func(name string) bool { return path.Ext(name) == ".ibd" && strings.Count(name, "/") == 1 })
+	if isIncrement {
+		e.examineIndexes(ctx, storage, files)
 	}
-	planned := map[string][]uint32{}
-	for _, name := range slices.Sorted(maps.Keys(storage.Files)) { // all files first, so that an archive is decompressed once more at most
-		if path.Ext(name) == ".ibd" && strings.Count(name, "/") == 1 {
-			e.withTablespace(storage, name, func(space *innodb.Tablespace) {
-				if pages := space.PlanRecovery(); len(pages) > 0 {
-					planned[name] = pages
-				}
-			})
+	isPacked := func(b *backups.Backup) bool { return b.Store.Access() != backups.InPlace }
+	if storage.AppliesRedo && (!isIncrement || !slices.ContainsFunc(e.Chain(), isPacked)) { // each increment would decompress its chain again
+		e.examineChangedPages(storage, files)
+	}
+	return ctx.Err()
+}
+
+// examineIndexes detects an increment of other files than its base: the tool copies from_lsn from the base without any check, and --prepare succeeds.
+func (e *examination) examineIndexes(ctx context.Context, storage *galera.Storage, files []string) {
+	if storage.Unrecovered != "" {
+		e.node.Caveats = append(e.node.Caveats, "its index pages were not compared with those of its base, because only a server can apply its redo log")
+		return
+	}
+	var unchecked int
+	var mismatch string
+	check := func(space *innodb.Tablespace) {
+		var err error
+		if mismatch, err = space.CheckIndexes(ctx); err != nil {
+			unchecked++
+		} else if mismatch != "" {
+			e.contradict(pagesAreIntact, fmt.Sprintf("it does not fit its base %s, so the restored tables are corrupt: in %s, %s. "+
+				"Take a full backup after an SST, or when the job moves to another node", e.Parent.Name, space.Name(), mismatch), space.Name())
 		}
+	}
+	for _, name := range files {
+		if mismatch == "" && !strings.HasPrefix(path.Base(name), "#sql") {
+			e.withTablespace(storage, name, check)
+		}
+	}
+	if mismatch == "" && storage.System() != nil {
+		check(storage.System())
+	}
+	if unchecked > 0 {
+		e.node.Caveats = append(e.node.Caveats, "the index pages of "+prose.Count(unchecked, "encrypted or unreadable file")+" were not compared with the base")
+	}
+}
+
+// examineChangedPages recovers every page that the redo log changes. That fails on a file from another backup.
+func (e *examination) examineChangedPages(storage *galera.Storage, files []string) {
+	planned := map[string][]uint32{}
+	for _, name := range files { // all files first, so that an archive is decompressed once more at most
+		e.withTablespace(storage, name, func(space *innodb.Tablespace) {
+			if pages := space.PlanRecovery(); len(pages) > 0 {
+				planned[name] = pages
+			}
+		})
 	}
 	for _, name := range slices.Sorted(maps.Keys(planned)) {
 		e.withTablespace(storage, name, func(space *innodb.Tablespace) {
@@ -54,7 +93,6 @@ func (e *examination) examineRecovery(ctx context.Context, n *analyze.Node) erro
 			}
 		})
 	}
-	return ctx.Err()
 }
 
 // withTablespace opens a file for use. It skips one without a page: the redo log creates it, or no table uses it.

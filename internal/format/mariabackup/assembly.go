@@ -11,6 +11,9 @@ import (
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
+// maxPath bounds the name in a .ren file.
+const maxPath = 1024
+
 // An Assembly is a backup as --prepare arranges it before it applies the redo log: tables that were dropped, renamed or
 // created during the run have their final names, and an increment's pages lie over those of its base.
 // All other files, the redo log included, are the backup's own.
@@ -31,12 +34,17 @@ func Assemble(ctx context.Context, fsys fs.FS, r *Record, base *Assembly) (*Asse
 	files := a.list()
 	stored := map[string]string{} // by final name: the file, or the stem of its .delta and .meta files
 	for _, name := range files {
-		stem := strings.TrimSuffix(strings.TrimSuffix(name, deltaSuffix), metaSuffix)
+		stem := stemOf(name)
 		if innodb.IsTablespace(stem) && (stem != name) == (base != nil) {
 			stored[stem] = stem
 		}
+		a.consumed[name] = stem != name || stored[name] != ""
 	}
-	a.applySchemaChanges(files, stored)
+	if r.IsXtraBackup {
+		a.applyTrackedChanges(files, stored)
+	} else {
+		a.applySchemaChanges(files, stored)
+	}
 	var patch *innodb.Patch
 	if base != nil {
 		var err error
@@ -61,7 +69,7 @@ func Assemble(ctx context.Context, fsys fs.FS, r *Record, base *Assembly) (*Asse
 		a.tablespaces[name] = t
 		a.link(name, t, base, parents)
 	}
-	if base != nil {
+	if base != nil && !r.IsXtraBackup {
 		a.findDuplicates(files, base)
 	}
 	return a, ctx.Err()
@@ -110,7 +118,6 @@ func (a *Assembly) applySchemaChanges(files []string, stored map[string]string) 
 	for _, name := range files {
 		extension := path.Ext(name)
 		table := strings.TrimSuffix(name, extension) + ".ibd"
-		a.consumed[name] = extension == deltaSuffix || extension == metaSuffix || stored[name] != ""
 		if !strings.Contains(name, "/") || extension != ".del" && extension != ".ren" {
 			continue
 		}
@@ -118,7 +125,6 @@ func (a *Assembly) applySchemaChanges(files []string, stored map[string]string) 
 		source := stored[table]
 		delete(stored, table)
 		if extension == ".ren" {
-			const maxPath = 512
 			target, _ := readHead(a.fsys, name, maxPath) // an unreadable file names nothing
 			if source == "" || !fs.ValidPath(string(target)) || strings.Count(string(target), "/") != 1 {
 				a.Defects = append(a.Defects, defect(Unpreparable, name, "%s is damaged, or the tablespace that it renames is missing", name)...)
@@ -129,7 +135,7 @@ func (a *Assembly) applySchemaChanges(files []string, stored map[string]string) 
 	}
 	maps.Copy(stored, renamed)
 	for _, name := range files {
-		stem := strings.TrimSuffix(strings.TrimSuffix(name, deltaSuffix), metaSuffix)
+		stem := stemOf(name)
 		if table, isNew := strings.CutSuffix(stem, ".new"); isNew && strings.Contains(name, "/") {
 			a.consumed[name] = true
 			stored[table+".ibd"] = stem
@@ -143,12 +149,12 @@ func (a *Assembly) readPatch(ctx context.Context) (*innodb.Patch, error) {
 	if a.record.IsPrepared() {
 		return &innodb.Patch{}, nil
 	}
-	f, err := openFile(a.fsys, RedoLog)
+	f, err := openFile(a.fsys, a.record.LogName())
 	if err != nil {
 		return nil, nil // a defect of the base
 	}
 	defer f.Close()
-	return innodb.ReadPatch(ctx, []innodb.File{{Name: RedoLog, At: f, Size: f.size}}, a.record.ToLSN)
+	return innodb.ReadPatch(ctx, []innodb.File{{Name: a.record.LogName(), At: f, Size: f.size}}, a.record.ToLSN)
 }
 
 // bySpace indexes the tables by tablespace ID, by which --prepare finds them after a RENAME (xb_delta_open_matching_space).
@@ -190,13 +196,17 @@ func (a *Assembly) link(name string, t *tablespace, base *Assembly, parents map[
 // CheckDeltas verifies every page in the .delta files, and returns the number of pages in each.
 func (a *Assembly) CheckDeltas(ctx context.Context) (pages map[string]uint64, found []Defect) {
 	pages = map[string]uint64{}
+	minLSN := a.record.FromLSN + 1
+	if a.record.IsXtraBackup { // release 8 also copies pages at from_lsn (write_filt.cc wf_incremental_process)
+		minLSN--
+	}
 	for _, name := range slices.Sorted(maps.Keys(a.tablespaces)) {
 		t := a.tablespaces[name]
 		if t.delta == nil || t.format.Physical == 0 {
 			continue
 		}
 		pages[t.file] = uint64(len(t.delta.numbers))
-		if err := t.delta.checkPages(ctx, a.fsys, t.format, t.first, a.record.FromLSN); err != nil {
+		if err := t.delta.checkPages(ctx, a.fsys, t.format, t.first, minLSN); err != nil {
 			found = append(found, defect(Unpreparable, t.file, "%s", err)...)
 		}
 	}

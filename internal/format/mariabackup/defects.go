@@ -13,7 +13,6 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse/galera"
-	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
 // A DefectKind says what a defect disproves.
@@ -38,7 +37,8 @@ func defect(kind DefectKind, file, format string, args ...any) []Defect {
 }
 
 // Defects compares the backup at the root of fsys with its record, and with what --prepare needs beside the tablespaces.
-func (r *Record) Defects(ctx context.Context, fsys fs.FS) []Defect {
+// It reads only small files and headers; see LogDefects.
+func (r *Record) Defects(_ context.Context, fsys fs.FS) []Defect {
 	if unfinished := r.unfinished(fsys); unfinished != nil {
 		return unfinished // anything else may be missing for that reason
 	}
@@ -47,8 +47,8 @@ func (r *Record) Defects(ctx context.Context, fsys fs.FS) []Defect {
 	}
 	found := r.contradictions()
 	if !r.IsPrepared() {
-		found = append(found, optionDefects(fsys)...)
-		found = append(found, r.redoDefects(ctx, fsys)...)
+		found = append(found, r.optionDefects(fsys)...)
+		found = append(found, r.logSizeDefects(fsys)...)
 	}
 	found = append(found, logTableDefects(fsys)...)
 	return append(found, ariaDefects(fsys)...)
@@ -118,7 +118,7 @@ var (
 )
 
 // optionDefects checks the options that --prepare starts InnoDB with.
-func optionDefects(fsys fs.FS) []Defect {
+func (r *Record) optionDefects(fsys fs.FS) []Defect {
 	text, err := readHead(fsys, OptionFile, galera.MaxText)
 	if err != nil {
 		return defect(Unpreparable, OptionFile, "%s cannot be read", OptionFile)
@@ -134,7 +134,7 @@ func optionDefects(fsys fs.FS) []Defect {
 		}
 	}
 	for _, key := range []string{"[mysqld]", "innodb_data_file_path", "innodb_page_size", "innodb_undo_tablespaces"} {
-		if _, ok := values[key]; !ok {
+		if _, ok := values[key]; !ok && (key != "innodb_undo_tablespaces" || !r.IsXtraBackup) {
 			return defect(Unpreparable, OptionFile, "%s lacks %s", OptionFile, key)
 		}
 	}
@@ -143,34 +143,6 @@ func optionDefects(fsys fs.FS) []Defect {
 		if name = path.Base(name); spec != "" && !exists(fsys, name) && !exists(fsys, name+deltaSuffix) {
 			return defect(Unpreparable, name, "%s, which %s lists, is missing", name, OptionFile)
 		}
-	}
-	return nil
-}
-
-// redoDefects compares the end of the log with last_lsn. --prepare accepts a log that ends earlier, and
-// the last transactions are then lost (measured with MariaDB 10.11).
-func (r *Record) redoDefects(ctx context.Context, fsys fs.FS) []Defect {
-	const blockSize = 512
-	switch {
-	case r.log.size < 0 && sizeOf(fsys, "xtrabackup_logfile") > 0:
-		return nil
-	case r.log.size <= 0:
-		return defect(Unpreparable, RedoLog, "the redo log (%s) is missing or empty", RedoLog)
-	case !r.log.isLinear && uint64(r.log.size)+blockSize < r.LastLSN-min(r.ToLSN, r.LastLSN):
-		return defect(Inconsistent, RedoLog, "the redo log (%s) is too short to reach last_lsn %d, so transactions are missing", RedoLog, r.LastLSN)
-	case !r.log.isLinear: // last_lsn may be inside a mini-transaction
-		return nil
-	}
-	end := r.log.firstLSN + uint64(max(r.log.size-linearLogStart, 0))
-	if f, err := openFile(fsys, RedoLog); err == nil {
-		defer f.Close()
-		log, _, _, err := innodb.ReadLog(ctx, []innodb.File{{Name: RedoLog, At: f, Size: f.size}}, func([]byte) {})
-		if err == nil && !log.Encrypted && log.End > 0 {
-			end = log.End
-		}
-	}
-	if end < r.LastLSN {
-		return defect(Inconsistent, RedoLog, "the redo log (%s) ends at LSN %d, before last_lsn %d, so transactions are missing", RedoLog, end, r.LastLSN)
 	}
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/innodb"
@@ -18,6 +19,11 @@ const (
 	deltaSuffix = ".delta"
 	metaSuffix  = ".meta"
 )
+
+// stemOf returns the tablespace that a .delta or .meta file belongs to, and any other name unchanged.
+func stemOf(name string) string {
+	return strings.TrimSuffix(strings.TrimSuffix(name, deltaSuffix), metaSuffix)
+}
 
 // A randomFile is a regular file that is read at any offset.
 type randomFile struct {
@@ -116,7 +122,7 @@ func (d *delta) offsetOf(number uint32) (offset int64, ok bool) {
 }
 
 // checkPages verifies the pages of a delta. first is the number in the tablespace of the file's first page.
-func (d *delta) checkPages(ctx context.Context, fsys fs.FS, s innodb.Space, first uint32, fromLSN uint64) error {
+func (d *delta) checkPages(ctx context.Context, fsys fs.FS, s innodb.Space, first uint32, minLSN uint64) error {
 	f, err := openFile(fsys, d.name)
 	if err != nil {
 		return fmt.Errorf("%s cannot be read", d.name)
@@ -132,7 +138,7 @@ func (d *delta) checkPages(ctx context.Context, fsys fs.FS, s innodb.Space, firs
 		if n, _ := f.ReadAt(page, offset); n < len(page) || ctx.Err() != nil {
 			return fmt.Errorf("%s cannot be read", d.name)
 		}
-		if v := s.Check(page, first+number); !v.Good() || v.Header.LSN <= fromLSN {
+		if v := s.Check(page, first+number); !v.Good() || v.Header.LSN < minLSN {
 			return fmt.Errorf("page %d in %s is damaged", number, d.name)
 		}
 	}

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/parse/galera"
+	"github.com/lastwrite/lastwrite/parse/innodb"
 	"github.com/lastwrite/lastwrite/parse/plain"
 )
 
@@ -42,8 +43,10 @@ type Record struct {
 	Partial  bool      // made with --databases, --tables or their like
 	Position LogPosition
 
-	HasDeltas bool
-	HasLSNs   bool // the checkpoints file has a known type and all three LSNs
+	IsXtraBackup bool
+	UsesKeys     bool // the server has keys for encryption at rest
+	HasDeltas    bool
+	HasLSNs      bool // the checkpoints file has a known type and all three LSNs
 
 	info *galera.BackupInfo
 	log  logHeader
@@ -62,40 +65,13 @@ func (r *Record) IsIncremental() bool { return r.Type == "incremental" || r.Type
 // IsPrepared reports whether --prepare has applied the redo log.
 func (r *Record) IsPrepared() bool { return r.Type == "log-applied" || r.Type == "full-prepared" }
 
-// Recognize reports whether a listing is of a directory that a backup tool wrote, completely or not, and that no server has run on.
-func Recognize(fsys fs.FS, dir string, entries []fs.DirEntry) bool {
-	var hasData, hasRecord, hasLog bool
-	for _, e := range entries {
-		switch name := e.Name(); name {
-		case "grastate.dat", "gvwstate.dat", "galera.cache", "sst_in_progress", "ibtmp1", "smartengine", "consensus_log.index":
-			return false
-		case "ibdata1.delta", "ibdata1.meta", "xtrabackup_logfile":
-			hasData = true
-			hasRecord = true
-		case "ibdata1", "aria_log_control":
-			hasData = true
-		case RedoLog:
-			hasData = true
-			hasLog = true
-		case OptionFile:
-			hasRecord = true
-		default:
-			hasRecord = hasRecord || galera.ParseName(name).Kind == galera.KindBackupCheckpoints
-		}
-	}
-	if !hasLog {
-		return hasData && hasRecord
-	}
-	sub, err := fs.Sub(fsys, dir)
-	if err != nil {
-		return false
-	}
-	log := readLogHeader(sub)
-	if log.isOfServer {
-		return false
-	}
-	return hasRecord || log.isOfBackup && !(log.isEmpty && ReadRecord(sub).Info != "") // --copy-back leaves the log and the info file
-}
+// Process identifies the server process that was backed up, "" if that is not known. It is the second half of RunID, which
+// a server draws once after its start (measured with MariaDB 10.11).
+func (r *Record) Process() string { return r.RunID[min(len(r.RunID), len("xxxxxxxx-xxxx-xxxx-")):] }
+
+// keyOption matches the lines of backup-my.cnf that only a server with keys has (measured with MariaDB 10.11;
+// percona/percona-xtrabackup backup_mysql.cc write_backup_config_file).
+var keyOption = regexp.MustCompile(`(?m)^(plugin_load=.*key_management|master_key_id=[1-9])`)
 
 // ReadRecord reads the record of the backup at the root of fsys. What cannot be read stays zero.
 func ReadRecord(fsys fs.FS) *Record {
@@ -112,6 +88,10 @@ func ReadRecord(fsys fs.FS) *Record {
 	r.Partial = r.info.Get("partial") == "Y"
 	r.End = endTime(r.info.Get("end_time"), r.RunID)
 	r.readPosition(fsys)
+	isMySQL := r.Server != "" && !strings.Contains(r.Server, "MariaDB") && !exists(fsys, "aria_log_control")
+	r.IsXtraBackup = !r.log.isOfBackup && (isMySQL || exists(fsys, innodb.CopiedLog))
+	options, _ := readHead(fsys, OptionFile, galera.MaxText) // Defects reports an unreadable file
+	r.UsesKeys = keyOption.Match(options)
 	r.HasDeltas = exists(fsys, "ibdata1.delta") || exists(fsys, "ibdata1.meta")
 	return r
 }
@@ -130,7 +110,7 @@ func (r *Record) readCheckpoints(c *galera.BackupInfo) {
 }
 
 var (
-	recordedPosition = regexp.MustCompile(`^filename '([^']+)', position '(\d+)'(?:, GTID of the last change '([^']*)')?`)
+	recordedPosition = regexp.MustCompile(`^filename '([^']+)', position '?(\d+)'?(?:, GTID of the last change '([^']*)')?`)
 	gtidList         = regexp.MustCompile(`^\d+-\d+-\d+(,\d+-\d+-\d+)*$`)
 )
 

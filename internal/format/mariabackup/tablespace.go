@@ -53,7 +53,7 @@ func (t *tablespace) measure() error {
 	page := make([]byte, pageSize)
 	t.format = innodb.Space{ID: t.delta.space, Physical: len(page), Logical: len(page), FullCRC32: true} // if the patch creates the file
 	for range 2 {                                                                                        // the patch needs the format, and may change the size
-		if err := f.pages.readPage(0, page); err != nil {
+		if err := f.pages.readPage(0, pageSize, page); err != nil {
 			return fmt.Errorf("%s cannot be read", t.file)
 		}
 		format, hasHeader := innodb.ReadSpace(page)
@@ -127,10 +127,18 @@ func (l *layer) ReadAt(p []byte, offset int64) (n int, err error) {
 		return l.stored.ReadAt(p, offset)
 	}
 	pageSize := int64(l.delta.pageSize)
+	isPlain := l.format.Physical != 0 && !l.format.PageCompressed && !l.format.Encrypted
+	if isPlain && offset > 0 && offset%pageSize+int64(len(p)) <= innodb.IndexHeaderSize {
+		header := make([]byte, innodb.IndexHeaderSize)
+		if err := l.readPage(uint32(offset/pageSize), pageSize, header); err != nil {
+			return 0, err
+		}
+		return copy(p, header[offset%pageSize:]), nil
+	}
 	page := make([]byte, pageSize)
 	for n < len(p) {
 		at := offset + int64(n)
-		if err := l.readPage(uint32(at/pageSize), page); err != nil {
+		if err := l.readPage(uint32(at/pageSize), pageSize, page); err != nil {
 			return n, err
 		}
 		n += copy(p[n:], page[at%pageSize:])
@@ -138,18 +146,22 @@ func (l *layer) ReadAt(p []byte, offset int64) (n int, err error) {
 	return n, nil
 }
 
-// readPage reads zeros where no layer has the page.
-func (l *layer) readPage(number uint32, page []byte) error {
+// readPage reads zeros where no layer has the page. page may be only the header, which an archive has without being decompressed again.
+func (l *layer) readPage(number uint32, pageSize int64, page []byte) error {
 	if l == nil {
 		clear(page)
 		return nil
 	}
-	offset := int64(number) * int64(len(page))
+	offset := int64(number) * pageSize
 	if l.delta != nil {
 		var isChanged bool
 		if offset, isChanged = l.delta.offsetOf(number); !isChanged {
-			err := l.next.readPage(number, page)
-			if err == nil && l.patch != nil && l.format.Physical == len(page) {
+			err := l.next.readPage(number, pageSize, page)
+			switch {
+			case err != nil || l.patch == nil || int64(l.format.Physical) != pageSize:
+			case len(page) == innodb.IndexHeaderSize:
+				l.patch.ApplyToHeader(l.format, l.first+number, page)
+			default:
 				l.patch.Apply(l.format, l.first+number, page)
 			}
 			return err
