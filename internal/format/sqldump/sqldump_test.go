@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"io"
 	"slices"
+	"strings"
 	"testing"
 	"testing/iotest"
 	"time"
@@ -53,15 +54,65 @@ func TestNoPrefixIsComplete(t *testing.T) {
 	assert.False(t, s.IsComplete)
 }
 
-func TestDamageBeforeTheClosingLine(t *testing.T) {
-	dump := sample(t)
-	closing := bytes.LastIndex(dump, []byte("-- Dump completed"))
-	line := int64(bytes.Count(dump[:closing], []byte("\n")) + 1)
-	insert := func(text string) *Summary {
-		return read(t, slices.Concat(dump[:closing], []byte(text), dump[closing:]))
+// edited returns a dump of the tables a and b, with the first occurrence of a text replaced.
+func edited(t *testing.T, old, replacement string) []byte {
+	const table = "CREATE TABLE `T` (\n  `id` int,\n  `note` text COMMENT 'it''s; (' \n) DEFAULT CHARSET=utf8mb4;\n-- Dumping data for table `T`\n" +
+		"/*!40000 ALTER TABLE `T` DISABLE KEYS */;\nINSERT INTO `T` VALUES\n(-1,'x\\'),(?'),\n(2,NULL);\n/*!40000 ALTER TABLE `T` ENABLE KEYS */;\n"
+	dump := "-- MariaDB dump 10.19\n-- Host: db1    Database: shop\n/*!40101 SET NAMES utf8mb4 */;\n/*!40101 SET @OLD_SQL_MODE=@@SQL_MODE */;\n" +
+		strings.ReplaceAll(table, "`T`", "`a`") + strings.ReplaceAll(table, "`T`", "`b`") +
+		"DELIMITER ;;\nCREATE PROCEDURE p()\nBEGIN -- it's\nINSERT INTO a SELECT /* ' */ 1, '\n;;';\nEND ;;\nDELIMITER ;\n-- Dump completed\n"
+	require.Contains(t, dump, old)
+	return []byte(strings.Replace(dump, old, replacement, 1))
+}
+
+func TestFlaws(t *testing.T) {
+	for name, tt := range map[string]struct {
+		old, replacement string
+		want             Flaw
+	}{
+		"none":                 {},
+		"wrapper":              {"", "SET autocommit=0;\n", Flaw{}},
+		"trailer":              {"completed\n", "completed\nCOMMIT;\n-- done\n", Flaw{}},
+		"verbose":              {"(2,", "-- Retrieving rows...\n(2,", Flaw{}},
+		"warning":              {"", "Warning: option is deprecated\n", Flaw{StrayText, 1}},
+		"prompt":               {"", "Enter password: ", Flaw{StrayText, 1}},
+		"error message":        {"DELIMITER", "mariadb-dump: Got error: 2013\nDELIMITER", Flaw{ErrorMessage, 25}},
+		"zeros":                {"NULL", "\x00\x00", Flaw{ZeroBytes, 13}},
+		"last row removed":     {"(2,NULL);\n", "", Flaw{BrokenStatement, 13}},
+		"value removed":        {",NULL", "", Flaw{BrokenStatement, 13}},
+		"open string":          {"?'),", "", Flaw{BrokenStatement, 12}},
+		"INSERT removed":       {"INSERT INTO `a` VALUES\n", "", Flaw{StrayText, 11}},
+		"open definition":      {") DEFAULT CHARSET=utf8mb4;\n", "", Flaw{BrokenStatement, 9}},
+		"routine's first line": {"CREATE PROCEDURE p()\n", "", Flaw{StrayText, 26}},
+		"skipped by --force":   {"/*!40000 ALTER TABLE `a` ENABLE KEYS */;\n", "", Flaw{SkippedRows, 9}},
+		"appended retry":       {"DELIMITER", "/*!40101 SET @OLD_SQL_MODE=1 */;\nDELIMITER", Flaw{SecondDump, 25}},
+	} {
+		dump := edited(t, tt.old, tt.replacement)
+		assert.True(t, Recognize(dump), name)
+		s, err := Read(iotest.OneByteReader(bytes.NewReader(dump)))
+		require.NoError(t, err)
+		assert.Equal(t, tt.want, s.Flaw, name)
+		if tt.want.Kind == "" {
+			assert.True(t, s.IsComplete, name)
+			assert.Equal(t, Contents{Tables: 2, Dumped: 2, Rows: 4}, s.Application, name)
+		}
 	}
-	assert.Equal(t, line, insert("mariadb-dump: Got error: 2013: Lost connection\n").ErrorLine)
-	assert.Equal(t, line, insert("\x00\x00\n").ZeroLine)
+}
+
+func TestContents(t *testing.T) {
+	whole := read(t, sample(t))
+	assert.Zero(t, whole.Flaw)
+	assert.Zero(t, whole.UndefinedLine)
+	assert.True(t, whole.IsGalera)
+	assert.EqualValues(t, len(sample(t)), whole.Size)
+
+	single := read(t, edited(t, "", ""))
+	assert.Equal(t, []string{"shop"}, single.DatabaseNames)
+	assert.Zero(t, single.Databases)
+	assert.Empty(t, single.LossyCharset)
+	assert.Equal(t, "utf8", read(t, edited(t, "NAMES utf8mb4", "NAMES utf8")).LossyCharset)
+	assert.EqualValues(t, 11, read(t, edited(t, "TABLE `a`", "TABLE `c`")).UndefinedLine)
+	assert.True(t, read(t, []byte("\xff\xfe-\x00-\x00")).IsUTF16)
 }
 
 func FuzzRead(f *testing.F) {
@@ -70,6 +121,6 @@ func FuzzRead(f *testing.F) {
 	f.Fuzz(func(t *testing.T, dump []byte) {
 		Recognize(dump)
 		s := read(t, dump)
-		assert.LessOrEqual(t, max(s.ErrorLine, s.ZeroLine), s.Lines)
+		assert.LessOrEqual(t, s.Flaw.Line, s.Lines+1)
 	})
 }
