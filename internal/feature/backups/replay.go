@@ -75,7 +75,7 @@ func follow(ctx context.Context, b *Backup, all []*Log, target *Target) *followe
 		previous = l
 		end = f.walk(ctx, l, l.number == number)
 	}
-	isTruncated := previous != nil && !end.isClosed && !end.isInUse
+	isTruncated := previous != nil && end.isTruncated && !end.isInUse // mariadb-binlog --raw clears that flag, and writes whole events
 	if f.gap == nil && !f.reached && isTruncated {
 		f.gap = &Gap{Log: previous.Name, Text: fmt.Sprintf("%s is truncated at byte %d", previous.Name, end.offset)}
 	}
