@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/internal/shell"
 	"github.com/lastwrite/lastwrite/parse"
 )
 
@@ -39,17 +40,17 @@ func checkBootstrapOptions(g *comparison, m *model) (found check.Problems) {
 	for _, b := range m.serviceBootstraps() {
 		text := b.File + " passes --wsrep-new-cluster at every start, so even an automatic start after a power failure bootstraps a second cluster. " +
 			"Remove the option, and bootstrap only by command."
-		line := recovery.Line("sed -i"+recovery.Aside+" -E 's/--wsrep[-_]new[-_]cluster(=[[:alnum:]]+)?//' %s", "/"+b.File)
+		code := shell.Cmd("sed -i"+recovery.Aside+" -E 's/--wsrep[-_]new[-_]cluster(=[[:alnum:]]+)?//'", recovery.Quote("/"+b.File))
 		results := []recovery.Guard{recovery.LacksMatch("/"+b.File, `^[^#]*--wsrep[-_]new[-_]cluster`)}
 		switch {
 		case b.File == enabledBootstrap:
 			results = nil
 			text = b.File + ": the bootstrap unit starts at boot, so the node would form a second cluster. Disable this unit and enable mysql.service."
-			line = "systemctl disable " + path.Base(enabledBootstrap)
+			code = shell.Cmd("systemctl disable " + path.Base(enabledBootstrap))
 		case strings.Contains(b.File, "/systemd/"):
-			line += " && systemctl daemon-reload"
+			code = shell.And(code, shell.Cmd("systemctl daemon-reload"))
 		}
-		add(b.Span, b.Quote, text, recovery.Action{Op: recovery.Run, Host: m.host(), Text: line, Results: results,
+		add(b.Span, b.Quote, text, recovery.Action{Op: recovery.Run, Host: m.host(), Code: code, Results: results,
 			Why: "remove the bootstrap setting from the service. It bootstraps at every start"})
 	}
 	if len(found) > 0 {
@@ -91,9 +92,9 @@ func (m *model) removePCBootstrap(at parse.Span) []recovery.Action {
 	if file == "" || h.Remote() || h.Sealed() && at.File != recovery.KollaOptions { // the shell does not see it
 		return nil
 	}
-	line := recovery.Line("sed -i"+recovery.Aside+"-$(date +%%s) -E %s %s", `s/pc\.bootstrap *= *[[:alnum:]]+ *;?//`, file)
+	code := shell.Cmd(recovery.Line("sed -i"+recovery.Aside+"-$(date +%%s) -E %s", `s/pc\.bootstrap *= *[[:alnum:]]+ *;?//`), recovery.Quote(file))
 	results := []recovery.Guard{recovery.LacksMatch(file, `^[^#]*pc\.bootstrap`)}
-	return []recovery.Action{{Op: recovery.Run, Host: h, To: file, Text: line, Results: results, Why: "remove pc.bootstrap from " + path.Base(file) +
+	return []recovery.Action{{Op: recovery.Run, Host: h, To: file, Code: code, Results: results, Why: "remove pc.bootstrap from " + path.Base(file) +
 		". It makes every start a bootstrap"}}
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // checkClusterName reports a node whose wsrep_cluster_name is not that of the other nodes
@@ -55,8 +56,8 @@ func checkWsrepOn(g *comparison, m *model) check.Problems {
 	fix := m.setOption(s.ClusterAddress.At, "wsrep_cluster_address", "add the line wsrep_on=ON next to it")
 	for i, a := range fix {
 		if a.Op == recovery.Configure {
-			line := recovery.Line("sed -i"+recovery.Aside+" -E '/^[[:space:]]*wsrep[-_]cluster[-_]address/a wsrep_on=ON' %s", a.Path)
-			fix[i] = recovery.Action{Op: recovery.Run, Host: a.Host, Text: line, To: a.Path, Title: "set wsrep_on=ON", Why: "add wsrep_on=ON to the option file"}
+			code := shell.Cmd("sed -i"+recovery.Aside+" -E '/^[[:space:]]*wsrep[-_]cluster[-_]address/a wsrep_on=ON'", recovery.Quote(a.Path))
+			fix[i] = recovery.Action{Op: recovery.Run, Host: a.Host, Code: code, To: a.Path, Title: "set wsrep_on=ON", Why: "add wsrep_on=ON to the option file"}
 			fix[i].Results = []recovery.Guard{recovery.HasText(a.Path, "wsrep_on=ON")}
 		}
 	}

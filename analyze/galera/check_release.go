@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/shell"
 	"github.com/lastwrite/lastwrite/parse"
 )
 
@@ -49,51 +50,53 @@ func (m *model) carriedOut(h *recovery.Host) []recovery.Action {
 	case was.short() == "10.2" || was.short() == "10.3" || was.short() == "10.4":
 		server = "mysqld" // mariadbd came with 10.5
 	}
-	var copies, mounts, owners string
+	var commands []shell.Code
+	recoverLog := shell.Cmd("docker run --rm -u 0 --entrypoint ''") // the entry point would change to a user who may not read the rest
+	chown := shell.Cmd(recovery.Line("chown -R %s", h.Service.Owner))
 	for _, x := range m.homes(h) {
-		copies += recovery.Line("cp -aT %s %s", x.Live, x.Live+recovery.Aside) + "-$(date +%s) && "
+		commands = append(commands, shell.Cmd(recovery.Line("cp -aT %s", x.Live), recovery.Quote(x.Live+recovery.Aside)+"-$(date +%s)"))
 		inside := x.Live
 		if x.Live == h.Data {
 			inside = m.Layout.hostData()
 		}
-		mounts += recovery.Line(" -v %s", x.Live+":"+inside)
-		owners += recovery.Line(" %s", x.Live)
+		recoverLog = recoverLog.With(recovery.Line("-v %s", x.Live+":"+inside))
+		chown = chown.With(recovery.Quote(x.Live))
 	}
-	if owners = recovery.Line(" && chown -R %s", h.Service.Owner) + owners; h.Bare() { // a container has the users of its image
-		owners = ""
+	recoverLog = recoverLog.With(recovery.Line("%s %s --user=root --wsrep-recover", image, server), recovery.Line("--datadir=%s", m.Layout.hostData()))
+	commands = append(commands, recoverLog.With(m.formats()...))
+	if !h.Bare() { // a container has the users of its image
+		commands = append(commands, chown)
 	}
-	// The entry point of the images would change to a user who may not read the rest.
-	line := copies + "docker run --rm -u 0 --entrypoint ''" + mounts + recovery.Line(" %s %s --user=root --wsrep-recover --datadir=%s", image, server, m.Layout.hostData()) + m.formats() + owners
-	return []recovery.Action{{Op: recovery.Run, Host: h, Text: line, Title: "apply the redo log with " + maker + " " + was.short(),
+	return []recovery.Action{{Op: recovery.Run, Host: h, Code: shell.And(commands...), Title: "apply the redo log with " + maker + " " + was.short(),
 		Why: "back up the data and apply the redo log with " + maker + " " + was.short() +
 			". The newer release cannot read this redo log, and can start only after this step"}}
 }
 
 // formats are the options without which a server does not find or open the files.
 // Without the binary log it refuses prepared transactions.
-func (m *model) formats() string {
-	out, s := "", m.Layout.Server
+func (m *model) formats() (out []string) {
+	s := m.Layout.Server
 	for _, o := range []struct{ name, dir string }{
 		{"innodb-data-home-dir", s.InnoDBDataHomeDir.V}, {"innodb-log-group-home-dir", s.LogGroupHomeDir.V}, {"innodb-undo-directory", s.UndoDirectory.V}, {"aria-log-dir-path", s.AriaLogDir.V},
 	} {
 		if o.dir != "" && path.Clean(o.dir) != m.Layout.hostData() {
-			out += recovery.Line(" --%s=%s", o.name, o.dir)
+			out = append(out, recovery.Line("--%s=%s", o.name, o.dir))
 		}
 	}
 	if s.PageSize.Set {
-		out += recovery.Line(" --innodb-page-size=%s", strconv.FormatInt(s.PageSize.V, 10))
+		out = append(out, recovery.Line("--innodb-page-size=%s", strconv.FormatInt(s.PageSize.V, 10)))
 	}
 	if files := m.Layout.dataFiles(); files != "" {
-		out += recovery.Line(" --innodb-data-file-path=%s", files)
+		out = append(out, recovery.Line("--innodb-data-file-path=%s", files))
 	}
 	switch index := m.binlogIndex(); {
 	case s.LogBin.V != "":
-		out += recovery.Line(" --log-bin=%s", s.LogBin.V)
+		out = append(out, recovery.Line("--log-bin=%s", s.LogBin.V))
 	case index != "":
-		out += recovery.Line(" --log-bin=%s", strings.TrimSuffix(path.Base(index), ".index"))
+		out = append(out, recovery.Line("--log-bin=%s", strings.TrimSuffix(path.Base(index), ".index")))
 	}
 	if s.LogBinIndex.V != "" {
-		out += recovery.Line(" --log-bin-index=%s", s.LogBinIndex.V)
+		out = append(out, recovery.Line("--log-bin-index=%s", s.LogBinIndex.V))
 	}
 	return out
 }

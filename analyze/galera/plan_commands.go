@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/shell"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
@@ -198,13 +199,18 @@ func (g *group) starting(w *model, actions []nodeAction, release []recovery.Acti
 	if len(inSchemaChange(actions)) > 0 && othersKept(w, actions) {
 		for _, a := range actions {
 			if a.Kept {
-				out = append(out, recovery.Action{Op: recovery.Run, Decides: true, Host: a.host(), Later: true, Text: a.dumper() + " --all-databases --no-data --skip-lock-tables --skip-comments | sed 's/ AUTO_INCREMENT=[0-9]*//' | sha256sum",
+				out = append(out, recovery.Action{Op: recovery.Run, Decides: true, Host: a.host(), Later: true, Code: a.schemaChecksum(),
 					Why: "before you allow writes, check that this schema checksum is the same on all nodes. If it is not, diff the dumps"})
 			}
 		}
 	}
 	out = append(out, g.startArbitrators(g.arbitratorNodes())...)
 	return append(out, recovery.Action{Op: recovery.Settle, Host: w.host(), Later: true, Why: settled})
+}
+
+func (m *model) schemaChecksum() shell.Code {
+	dump := shell.Cmd(m.dumper() + " --all-databases --no-data --skip-lock-tables --skip-comments")
+	return shell.Pipe(dump, shell.Cmd("sed 's/ AUTO_INCREMENT=[0-9]*//'"), shell.Cmd("sha256sum"))
 }
 
 func (m *model) dumper() string {

@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // askForExternalPaths asks for the directories without which nobody can tell who wrote
@@ -51,7 +52,7 @@ func askForRedoLog(g *group, list []*model) (plan.Draft, bool) {
 	title := fmt.Sprintf("Do not start anything yet: the copy of %s has no redo log, which determines the position. "+
 		"It may be on another disk", prose.Join(names(list)))
 	search := recovery.Each(lists.Map(list, (*model).host), recovery.Action{
-		Op: recovery.Run, Text: "grep -rsE '^[[:space:]]*innodb[-_]log[-_]group[-_]home[-_]dir' /etc/my.cnf /etc/my.cnf.d /etc/mysql",
+		Op: recovery.Run, Code: shell.Cmd("grep -rsE '^[[:space:]]*innodb[-_]log[-_]group[-_]home[-_]dir'", "/etc/my.cnf /etc/my.cnf.d /etc/mysql"),
 		Why: "find the redo log directory on each host. Add it and the option files to the copy, and analyze again. " +
 			"If there is no such setting and no ib_logfile0, -v shows the remaining options",
 	})
@@ -87,7 +88,7 @@ func mounted(kept []nodeAction) []recovery.Action {
 	var out []recovery.Action
 	for _, a := range kept {
 		if list := a.wanting(); len(list) > 0 && a.Kept && !a.host().Bare() { // the shell of a host does not see what a container does
-			out = append(out, recovery.Action{Op: recovery.Run, Decides: true, Host: a.host(), Text: "ls -ld " + recovery.Words(paths(list)),
+			out = append(out, recovery.Action{Op: recovery.Run, Decides: true, Host: a.host(), Code: shell.Cmd("ls -ld").With(lists.Map(paths(list), recovery.Quote)...),
 				Why: "part of the database is outside the data directory and was not analyzed. " +
 					"If this command reports an error, mount the missing disk before you continue"})
 		}

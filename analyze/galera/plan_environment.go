@@ -8,6 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // This file is what a plan does because of the unit, agent or operator that starts the servers.
@@ -71,7 +72,9 @@ func prepareEmptyDir(m *model, h *recovery.Host) []recovery.Action {
 	// mysql/mysql-server sql/sql_initialize.cc initialize_create_data_directory.
 	return slices.Insert(out, 0, recovery.Action{
 		Op: recovery.Run, Host: h, To: h.Data, Why: "initialize the directory while it is empty. The unit cannot do that later",
-		Text: recovery.Line("test -d %s || mysqld --initialize --user=mysql --tmpdir=/tmp --datadir=%s", path.Join(h.Data, "mysql"), h.Data),
+		Code: shell.Or(
+			shell.Cmd(recovery.Line("test -d %s", path.Join(h.Data, "mysql"))),
+			shell.Cmd("mysqld --initialize --user=mysql --tmpdir=/tmp", recovery.Line("--datadir=%s", h.Data))),
 	})
 }
 

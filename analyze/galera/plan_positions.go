@@ -8,11 +8,12 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // wsrepRecover runs crash recovery and prints the position. Newer packages of MariaDB have no program named mysqld.
 // The server would bind its socket, whose directory can be missing after a boot (measured with MariaDB 10.5 and 10.11).
-const wsrepRecover = "$(command -v mariadbd || echo mysqld) --user=mysql --wsrep-recover --skip-log-error --socket= 2>&1"
+var wsrepRecover = shell.Cmd("$(command -v mariadbd || echo mysqld)", "--user=mysql --wsrep-recover --skip-log-error --socket= 2>&1")
 
 // recordServerPosition lets the server recover a position that the files do not reveal, and writes it into
 // grastate.dat. A joint start needs it there: see nodeAction.numbered.
@@ -26,10 +27,12 @@ func recordServerPosition(m *model) []recovery.Action {
 	if m.State == nil || m.State.Seqno != -1 { // the preceding edit has written -1
 		guards = []recovery.Guard{recovery.HasValue(file, "seqno", "-1")}
 	}
-	read := "s=$(" + wsrepRecover + ` | sed -n 's/.*Recovered position: [^:]*:\([0-9]*\).*/\1/p') && [ -n "$s" ]`
+	read := shell.Capture("s", shell.Pipe(wsrepRecover, shell.Cmd(`sed -n 's/.*Recovered position: [^:]*:\([0-9]*\).*/\1/p'`)))
 	return []recovery.Action{{
 		Op: recovery.Run, Host: h, Path: file, To: file, Guards: guards, Recovers: true,
-		Text:  read + recovery.Line(` && sed -i "s/^seqno:.*/seqno:   $s/" %s && grep -qx "seqno:   $s" %s`, file, file),
+		Code: shell.And(read, shell.Cmd(`[ -n "$s" ]`),
+			shell.Cmd(`sed -i "s/^seqno:.*/seqno:   $s/"`, recovery.Quote(file)),
+			shell.Cmd(`grep -qx "seqno:   $s"`, recovery.Quote(file))),
 		Edits: "recover the position and record it in grastate.dat", Why: "only the server can read this node's position",
 	}}
 }
@@ -49,7 +52,7 @@ func askForPositions(g *group) (plan.Draft, bool) {
 	title := fmt.Sprintf("Do not bootstrap yet: InnoDB is encrypted on %s. Run --wsrep-recover to read the position, then continue from the highest seqno",
 		prose.Join(names(unread)))
 	read := recovery.Each(lists.Map(unread, (*model).host), recovery.Action{
-		Op: recovery.Run, Text: wsrepRecover + " | grep 'Recovered position'",
+		Op: recovery.Run, Code: shell.Pipe(wsrepRecover, shell.Cmd("grep 'Recovered position'")),
 		Why: "run this with the service stopped. Then analyze again with --plan continue-from-NODE, where NODE has the highest seqno",
 	})
 	return plan.Ask("read-positions", title, "the positions are encrypted", read...), true

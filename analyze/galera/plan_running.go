@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/internal/shell"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
@@ -198,10 +199,15 @@ func (m *model) killHungStart() []recovery.Action {
 	if !m.Node.Observed.Running || h.Kind != recovery.Systemd || unit == "" {
 		return nil
 	}
-	kill := recovery.Line("systemctl stop --no-block %s && systemctl kill -s KILL %s && sleep 20", unit, unit)
-	line := recovery.Line("case $(systemctl is-active %s) in *activating) ", unit) + kill + ";; active) ! echo STOP: analyze again;; esac"
+	kill := shell.And(
+		shell.Cmd(recovery.Line("systemctl stop --no-block %s", unit)),
+		shell.Cmd(recovery.Line("systemctl kill -s KILL %s", unit)),
+		shell.Cmd("sleep 20"))
+	code := shell.Case(recovery.Line("$(systemctl is-active %s)", unit),
+		shell.Branch{Pattern: "*activating", Code: kill},
+		shell.Branch{Pattern: "active", Code: shell.Cmd("! echo STOP: analyze again")})
 	return []recovery.Action{{
-		Op: recovery.Run, Host: h, Text: line,
+		Op: recovery.Run, Host: h, Code: code,
 		Why: "kill the server on this node only: it hangs in startup and ignores a normal stop. Then wait until the others have dropped it",
 	}}
 }

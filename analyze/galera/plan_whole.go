@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // replaced is what a full state transfer from w replaces in tables that only the node
@@ -48,9 +49,12 @@ func putBackFirst(w *model, actions []nodeAction) []recovery.Action {
 
 func askForTables(w *model) []recovery.Action {
 	h := w.host()
-	line := "ls -l"
+	quoted := func(name string) string { return recovery.Quote(w.on(h, w.Layout.data(name))) }
+	tests := []shell.Code{shell.Cmd("ls -l").With(lists.Map(w.Lost, quoted)...)}
 	for _, name := range w.Lost {
-		line += recovery.Line(" %s", w.on(h, w.Layout.data(name)))
+		if size, exists := w.Sizes[w.Layout.data(name)]; exists && size == 0 {
+			tests = append(tests, shell.Cmd("[ -s "+quoted(name)+" ]"))
+		}
 	}
 	why := "restore each missing file, or mount its disk. This command reports an error for each file that is still missing. " +
 		"If you bootstrap while a file is missing, all nodes lose that table"
@@ -58,7 +62,7 @@ func askForTables(w *model) []recovery.Action {
 		why = "restore the table files that match the rest of the data first. Continue only if their size and time are right; " +
 			"otherwise an SST would spread the loss"
 	}
-	return []recovery.Action{{Op: recovery.Run, Host: h, Text: line, Why: why}}
+	return []recovery.Action{{Op: recovery.Run, Host: h, Code: shell.And(tests...), Failure: prose.If(len(tests) > 1, "a file is missing or empty"), Why: why}}
 }
 
 // offerChoice leaves the decision to a person where the newest node has lost
