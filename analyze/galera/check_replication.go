@@ -11,7 +11,7 @@ import (
 func checkNonMembers(g *group) (found check.Problems) {
 	for _, m := range g.nonMembers {
 		kind := prose.Either(m.role() == roleReplica, "an asynchronous replica", "a standalone server")
-		found = append(found, check.New("LWG181", m.name(), m.roleEvidence(), "%s is %s without Galera. No step changes it.", m.name(), kind))
+		found = append(found, check.New("LWG181", m.name(), m.roleEvidence(), "It is %s without Galera. No step changes it.", kind))
 		if m.role() == roleReplica && slices.ContainsFunc(g.nodes, (*model).mayLoseBinlogs) {
 			found = append(found, check.New("LWG182", m.name(), m.roleEvidence(),
 				"If its source has crashed or gets an SST, replication to %s may fail with error 1236. Check SHOW SLAVE STATUS there after the recovery.",

@@ -18,7 +18,7 @@ func checkStalled(g *group) (found check.Problems) {
 	for _, m := range causes {
 		blocker := m.Node.Observed.CommitBlocker()
 		lead := fmt.Sprintf("%s cannot commit because %s.", m.name(), blocker.Clause)
-		p := check.New("LWG183", m.name(), m.serverEvidence(), "%s One such member stops the commits of all nodes. %s", lead, blocker.Fix).
+		p := check.New("LWG183", m.name(), m.serverEvidence(), "It cannot commit because %s. One such member stops all nodes.", blocker.Clause).
 			Harmless("commits wait, and none is acknowledged")
 		p.Lead = lead
 		p.Remedy = blocker.Fix

@@ -67,7 +67,7 @@ func StateOf(c *analyze.Cluster, n *analyze.Node) State {
 	case fate.IsReplaced():
 		s.Next = prose.If(len(n.Damage) > 0 && s.Data != damaged, damaged+", ") + "will be " + string(fate)
 	case isBase && n.Running, !isBase && n.Observed.IsUp():
-		s.Next = "running"
+		s.Next = cmp.Or(n.Status.Trouble(), "running")
 	case isBase && c.Units.Seqnos && bootstraps(&c.Answer, n.Name):
 		s.Next = "bootstrap node"
 	case isBase && startsFirst && outcome == analyze.Clean && !c.Units.Bootstrap:

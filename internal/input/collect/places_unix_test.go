@@ -44,3 +44,19 @@ func TestAgentFindsADirectoryWithoutData(t *testing.T) {
 		assert.Equal(t, []string{filepath.Join(a.root, "var/lib/incus")}, dirs)
 	}
 }
+
+func TestAgentFindsAnArbitrator(t *testing.T) {
+	for _, tt := range []struct{ setting, file, want string }{
+		{`GALERA_NODES="a b"`, "aria_log_control", "etc/default/garb"},
+		{`GALERA_NODES="a b"`, "grastate.dat", "var/lib/mysql"},
+		{`# GALERA_NODES="a b"`, "aria_log_control", "var/lib/mysql"},
+	} {
+		a := &agent{root: t.TempDir()}
+		require.NoError(t, os.CopyFS(a.root, fstest.MapFS{
+			"etc/default/garb": {Data: []byte(tt.setting)}, "var/lib/mysql/ibdata1": {}, "var/lib/mysql/" + tt.file: {},
+		}))
+		dirs, err := a.findDataDirs()
+		require.NoError(t, err)
+		assert.Equal(t, []string{filepath.Join(a.root, tt.want)}, dirs)
+	}
+}
