@@ -17,6 +17,9 @@ func (g *group) drafts() []plan.Draft {
 	if len(g.up) > 0 {
 		return g.survivorPlans()
 	}
+	if p, ok := draftLoneRestore(g); ok {
+		return []plan.Draft{p}
+	}
 	var out []plan.Draft
 	add := func(p plan.Draft, ok bool) {
 		if ok && !slices.ContainsFunc(out, func(q plan.Draft) bool { return samePlan(p, q) }) {
@@ -70,6 +73,9 @@ func (g *group) drafts() []plan.Draft {
 
 // draftContinue continues from a node with the least disruption.
 func draftContinue(g *group, base *model) (plan.Draft, bool) {
+	if base.needsRestore() {
+		return draftRestore(g, base)
+	}
 	if p, ok := draftServingSide(g, base); ok {
 		return p, true
 	}
