@@ -44,16 +44,17 @@ type Excerpt struct {
 	sent string    // the name of the file that State is from
 	stem string    // what the name of the only file tells, "" if it holds several nodes
 
-	dir           string // within the input
-	textFiles     int    // files of the directory that were read as texts
-	shortText     []byte // the last of them, unless it is longer than maxTicket
-	isHost        bool   // it was merged from the directories of one host
-	isNamedByFile bool   // Host comes from the name or the content of a log file
-	isWholeText   bool   // Log is a text in which nothing else was recognised
-	isAdopted     bool   // it is a log of a node whose directory was provided
-	diagnosis     *messages.Diagnosis
-	system        string           // the family that recognised it
-	facts         *nodestate.Facts // what the copy of a host shows
+	dir             string // within the input
+	textFiles       int    // files of the directory that were read as texts
+	shortText       []byte // the last of them, unless it is longer than maxTicket
+	isHost          bool   // it was merged from the directories of one host
+	isNamedByFile   bool   // Host comes from the name or the content of a log file
+	isWholeText     bool   // Log is a text in which nothing else was recognised
+	isAdopted       bool   // it is a log of a node whose directory was provided
+	isDataDirectory bool   // or it is below one: its files have rows and records, and only its logs are texts
+	diagnosis       *messages.Diagnosis
+	system          string           // the family that recognised it
+	facts           *nodestate.Facts // what the copy of a host shows
 }
 
 // Size returns the length of a listed file, -1 if the list doesn't tell it, and
@@ -141,6 +142,8 @@ func excerptsOf(ctx context.Context, src Source, input int) (out []*Excerpt, err
 		e := byDir[dir]
 		if e == nil {
 			e = &Excerpt{Path: path.Join(src.Path(), dir), Input: input, Listing: &listing.Directory{Path: dir}, dir: dir}
+			parent := byDir[path.Dir(dir)]
+			e.isDataDirectory = hasEngineFiles(List(src.FS(), dir)) || parent != nil && parent.isDataDirectory
 			byDir[dir] = e
 			out = append(out, e)
 		}
@@ -162,6 +165,16 @@ func excerptsOf(ctx context.Context, src Source, input int) (out []*Excerpt, err
 	}
 	return out, err
 }
+
+// hasEngineFiles reports whether a directory has the tables or the logs of a storage engine.
+func hasEngineFiles(l Listing) bool {
+	return l.File("ib_logfile0", "aria_log_control", "backup-my.cnf") || slices.ContainsFunc(l, func(e fs.DirEntry) bool {
+		return slices.Contains([]string{".frm", ".ibd", ".MAD", ".MYD", ".sph", ".ram"}, path.Ext(e.Name()))
+	})
+}
+
+// textName matches the logs of servers, rotated or not, and the texts that people save.
+var textName = regexp.MustCompile(`(?i)\.(log|err|txt|out)([-._][\w.-]*)?$`)
 
 // maxTextFiles is the most files of an input without a data directory, each of which is read as a text.
 const maxTextFiles = 100_000
@@ -209,7 +222,7 @@ func (e *Excerpt) read(ctx context.Context, fsys fs.FS, name string, text *bufio
 		}
 		return nil, err
 	}
-	if !plain.IsText(text) {
+	if e.isDataDirectory && !textName.MatchString(path.Base(name)) || !plain.IsText(text) {
 		return nil, context.Cause(ctx)
 	}
 	e.textFiles++

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -93,7 +94,7 @@ func Run(ctx context.Context, sources []Source, systems []System, o Options) (re
 	}
 	r.all, r.result.Aside = withoutAside(r.all, sources)
 	r.all = lists.Where(r.all, func(f *found) bool { return !r.isSuperseded(f) })
-	nameAll(r.all, sources)
+	nameAll(r.all, sources, slices.Concat(o.Names, o.Lost, o.Running, []string{o.Choose}, slices.Collect(maps.Keys(o.Members))))
 	if err := r.open(); err != nil {
 		return nil, err
 	}
@@ -120,7 +121,11 @@ func (r *run) failed(source int, dir string, err error) {
 // find asks all families for their directories in each source. A source in which
 // none has any may be a text that somebody pasted.
 func (r *run) find(ctx context.Context) error {
+	systems := lists.Where(r.systems, func(s System) bool { return r.options.System == "" || r.options.System == s.Name() })
 	for i, src := range r.sources {
+		if dumpOf(src) != nil {
+			continue
+		}
 		if stored, ok := src.(StoredSource); ok {
 			kept, problems := recallable(stored, i, r.systems, r.options)
 			r.all, r.result.Problems = append(r.all, kept...), append(r.result.Problems, problems...)
@@ -128,17 +133,14 @@ func (r *run) find(ctx context.Context) error {
 			continue
 		}
 		var dirs []string
-		for _, sys := range r.systems {
-			if r.options.System != "" && r.options.System != sys.Name() {
-				continue
-			}
-			candidates, err := findCandidates(sys, src)
-			if err != nil {
-				r.problem(src.Path(), err)
-			}
-			for _, c := range candidates {
-				r.all = append(r.all, &found{system: sys, source: i, candidate: c})
-				dirs = append(dirs, path.Join(c.Dir, c.Data))
+		chosen, err := directoriesOf(src, systems)
+		if err != nil {
+			r.problem(src.Path(), err)
+		}
+		for _, d := range chosen {
+			if sys := lists.First(systems, func(s System) bool { return s.Name() == d.System }); sys != nil {
+				r.all = append(r.all, &found{system: sys, source: i, candidate: d.Candidate, name: d.Name})
+				dirs = append(dirs, path.Join(d.Dir, d.Data))
 			}
 		}
 		if err := src.Found(dirs); err != nil {
@@ -255,7 +257,7 @@ func (r *run) judge(ctx context.Context) error {
 			})
 			r.observeLogOnlyNodes(&clusters[0])
 		}
-		r.result.Clusters = slices.Concat(r.result.Clusters, partial, clusters)
+		r.result.Clusters = slices.Concat(r.result.Clusters, partial, clusters, r.judgeDumps(sys))
 	}
 	r.addDataLessNodes()
 	unread := r.unreadPlaces()
@@ -265,6 +267,7 @@ func (r *run) judge(ctx context.Context) error {
 		c.withoutNewer()
 		c.withoutUnread(unread)
 		c.diagnoseStarts()
+		c.weighBackups(r.options.Omitted)
 		c.gate()
 		c.ID = fmt.Sprintf("%s-%d", c.System, i+1)
 		SortMoments(c.Timeline)
@@ -365,127 +368,10 @@ func takeFor(all []*found, source int) func(string) Take {
 	}
 }
 
-// nameAll gives every candidate a unique name: NAME= if the input holds one
-// candidate only, else the first element of its path that tells it from the
-// others. An input with one candidate is a host, and called like it: what every
-// host has below it names nobody.
-func nameAll(all []*found, sources []Source) {
-	siblings, differ := map[int][]*found{}, map[int][]bool{}
-	for _, f := range all {
-		siblings[f.source] = append(siblings[f.source], f)
-		f.path = strings.Split(path.Join(sources[f.source].Name(), f.candidate.Dir), "/")
-	}
-	var free []*found
-	for _, f := range all {
-		name, alone := sources[f.source].Name(), len(siblings[f.source]) == 1
-		switch {
-		case f.stored != nil && (name == "" || !alone):
-			f.name = f.stored.Name
-		case f.excerpt != nil && f.excerpt.Host != "" && (name == "" || !alone):
-			f.name = f.excerpt.Host
-		case name == "":
-			free = append(free, f)
-		case alone:
-			f.name = name
-		default:
-			if differ[f.source] == nil {
-				differ[f.source] = differing(siblings[f.source])
-			}
-			f.name = distinct(f, differ[f.source])
-		}
-	}
-	for _, f := range free {
-		p := trimArchive(path.Clean(strings.ReplaceAll(sources[f.source].Path(), "\\", "/")))
-		first, _, _ := strings.Cut(f.candidate.Dir, "/")
-		switch {
-		case len(siblings[f.source]) > 1 || p == ".":
-			p = path.Join(p, f.candidate.Dir)
-		case !slices.Contains(hostDirs, first):
-			p = path.Join(p, first)
-		}
-		if base := path.Base(p); base == "." || base == ".." { // what the directory itself is called
-			if named, ok := sources[f.source].(interface{ Base() string }); ok {
-				p = named.Base()
-			}
-		}
-		f.path = strings.Split(strings.TrimPrefix(path.Clean("/"+p), "/"), "/") // ../n1 is called n1
-	}
-	for len(free) > 0 && !slices.ContainsFunc(free, func(f *found) bool { return len(f.path) == 1 || f.path[0] != free[0].path[0] }) {
-		for _, f := range free {
-			f.path = f.path[1:]
-		}
-	}
-	for _, f := range free {
-		f.name = f.path[0]
-	}
-	count := map[string]int{}
-	for _, f := range all {
-		count[f.name]++
-	}
-	ambiguous := lists.Where(free, func(f *found) bool { return count[f.name] > 1 }) // they take the whole rest of the path
-	places := differing(ambiguous)
-	for _, f := range ambiguous {
-		f.name = distinct(f, places)
-	}
-	used := map[string]int{} // how often a name, or one made of it, was given
-	for _, f := range all {
-		used[f.name] += 0
-	}
-	for _, f := range all { // the same path twice, or NAME= twice
-		name := f.name
-		if used[name]++; used[name] == 1 {
-			continue
-		}
-		for n := used[name]; ; n++ {
-			f.name = fmt.Sprintf("%s#%d", name, n)
-			if _, taken := used[f.name]; !taken {
-				used[f.name], used[name] = 1, n
-				break
-			}
-		}
-	}
-}
-
-// hostDirs are directories in which hosts and volumes keep their databases.
-var hostDirs = []string{"var", "srv", "opt", "home", "snap", "lib", "mnt", "data", "database", "storage", "mysql", "global", "etc", "dev"}
-
-// trimArchive drops the ending of an archive's or a text's name.
-func trimArchive(p string) string { return archiveSuffix.ReplaceAllString(p, "$1") }
-
-// archiveSuffix matches the suffix of an archive or of its first part in any element of a path, and that of a text at its end.
-var archiveSuffix = regexp.MustCompile(`(?i:\.(?:(?:tar|(?:qp\.)?(?:xbc\.)?xbs|xb|[mx]bstream)(?:\.(?:gz|zst|xz|bz2|lz4))?|tgz|tzst|txz|tbz2?|zip)` +
-	`[._-]?(?:part)?[._-]?(?:a{2,}|0*[01])?)(/|$)|\.(?:txt|log)$`)
-
 // SortFindings orders findings by severity, ID, node and detail.
 func SortFindings(list []Finding) {
 	rank := map[Severity]int{Error: 0, Warning: 1, Info: 2}
 	slices.SortStableFunc(list, func(a, b Finding) int {
 		return cmp.Or(cmp.Compare(rank[a.Severity], rank[b.Severity]), cmp.Compare(a.ID, b.ID), cmp.Compare(a.Node, b.Node), cmp.Compare(a.Detail, b.Detail))
 	})
-}
-
-// differing tells for each place of the paths whether they differ there.
-func differing(all []*found) (out []bool) {
-	var first []string
-	for _, f := range all {
-		for i, e := range f.path {
-			if i == len(first) {
-				first, out = append(first, e), append(out, false)
-			}
-			out[i] = out[i] || first[i] != e
-		}
-	}
-	return out
-}
-
-// distinct is the path of f without the elements after the first that all
-// others have at the same place.
-func distinct(f *found, differ []bool) string {
-	out := f.path[:1:1]
-	for i, e := range f.path {
-		if i > 0 && differ[i] {
-			out = append(out, e)
-		}
-	}
-	return strings.Join(out, "/")
 }

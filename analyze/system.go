@@ -43,6 +43,12 @@ type Options struct {
 	// They count as missing where the files do not name the members.
 	Uncollected []string
 
+	// Names are further names by which the caller refers to nodes. Where a path allows several names, these are kept.
+	Names []string
+
+	// Omitted are the backups that were provided beside the nodes, the newest first.
+	Omitted []OmittedBackup
+
 	// Database is to replace the database of a cowsql or dqlite cluster; nil for none.
 	Database *DatabaseFile
 

@@ -35,14 +35,14 @@ const (
 type Backup struct {
 	Name     string    `json:"name"`
 	Path     string    `json:"path"`
-	Kind     string    `json:"kind" redact:"keep"` // full, incremental, dump, missing, encrypted
+	Kind     string    `json:"kind" redact:"keep"` // full, incremental, dump, copy, missing, encrypted, unread
 	Time     time.Time `json:"time,omitzero"`      // the end of the run, or else the last change of its files
 	Server   string    `json:"server"`             // version of its source
 	History  string    `json:"history"`            // Galera's cluster UUID
 	Position string    `json:"position"`
 	Parent   string    `json:"parent"`                // the base of an increment
 	Verdict  string    `json:"verdict" redact:"keep"` // good, bad, unchecked
-	Reason   string    `json:"reason"`                // why it is bad
+	Reason   string    `json:"reason"`                // why it is not good
 }
 
 // A LogRange is a run of archived binary logs with consecutive numbers.

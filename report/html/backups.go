@@ -51,7 +51,7 @@ func newTimeAxis(b *report.Backups) *timeAxis {
 	if a.from.IsZero() {
 		return nil
 	}
-	for _, kind := range []string{"full", "incremental", "dump", "missing", "encrypted"} {
+	for _, kind := range []string{"full", "incremental", "dump", "copy", "missing", "encrypted", "unread"} {
 		for _, e := range slices.Backward(b.Entries) {
 			if e.Kind == kind {
 				a.mark(kind, e.Time, e.Time, "backup-"+e.Verdict, e.Name+", "+backupTime(e.Time)+": "+cmp.Or(e.Reason, e.Verdict))

@@ -11,18 +11,22 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/systems"
+	"github.com/lastwrite/lastwrite/internal/feature/choice"
 	"github.com/lastwrite/lastwrite/internal/feature/handback"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/report"
 )
 
 // An analysis is one run over the inputs, with its report.
 type analysis struct {
-	inputs     []*input
+	args       []argument
+	list       *inventory.List
+	choice     *choice.Choice
+	inputs     []*inventory.Input
 	described  []report.Input // in the same order
 	result     *analyze.Result
 	document   *report.Document
 	incomplete bool
-	backups    *backupFolder
 	others     []analyze.Cluster // that were not chosen; a way out may need their files
 }
 
@@ -33,22 +37,12 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 	if o.Custody {
 		chain = custody(env)
 	}
-	a := &analysis{}
+	a := &analysis{args: args}
 	defer func() {
 		if err != nil {
 			a.close()
 		}
 	}()
-	if a.backups, err = newBackupFolder(env, o, len(args)); err != nil {
-		return nil, err
-	}
-	o.backups = a.backups
-	if a.inputs, err = openAll(ctx, env, args, o); err != nil {
-		return nil, err
-	}
-	if a.inputs, err = a.backups.finish(ctx, a.inputs); err != nil {
-		return nil, err
-	}
 	o.System = familyOf(o.System)
 	if o.System != "" && !slices.Contains(families(), o.System) {
 		return nil, usage("--system %s: must be one of %s", o.System, strings.Join(families(), ", "))
@@ -63,14 +57,22 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 		}
 		host = recovery.InNamespace(o.Namespace)
 	}
+	if err := a.openInputs(ctx, env, o); err != nil {
+		return nil, err
+	}
 	host = cmp.Or(host, a.collectedHostKind())
 	database, err := readDatabaseFile(o.Database)
 	if err != nil {
 		return nil, err
 	}
+	target, err := readTargetMembers(o.ClusterYAML)
+	if err != nil {
+		return nil, err
+	}
 	run := func() (*analyze.Result, error) {
-		return analyze.Run(ctx, lists.Map(a.inputs, (*input).source), systems.All(), analyze.Options{
+		return analyze.Run(ctx, lists.Map(a.inputs, (*inventory.Input).Source), systems.All(), analyze.Options{
 			System: o.System, Server: o.Server, Lost: o.Lost, Running: o.Running, Deep: o.Deep, Choose: o.Choose, Host: host,
+			Names: o.names, Omitted: a.choice.Omitted, Target: target,
 			Members: o.Members, Addresses: o.Addresses, Uncollected: a.failedTargets(), Database: database, ReadReplay: handback.Reader(ctx),
 		})
 	}
@@ -84,6 +86,9 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 	if database != nil && (len(result.Clusters) != 1 || result.Clusters[0].System != "cowsql") {
 		return nil, usage("--database needs the directories of exactly one cowsql or dqlite cluster")
 	}
+	if target != nil && (len(result.Clusters) != 1 || result.Clusters[0].System != "cowsql") {
+		return nil, usage("--cluster-yaml needs the directories of exactly one cowsql or dqlite cluster")
+	}
 	a.result = result
 	if o.printsSteps {
 		if err := a.refuseRepeatedNodes(args); err != nil {
@@ -95,17 +100,15 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 			return nil, a.unknownNode("--running", name)
 		}
 	}
-	a.settleBackups()
-	a.settleNested()
 	a.markCollectedData()
 	var listed []report.Input
 	for _, in := range a.inputs {
-		d, err := in.check(ctx)
+		d, err := in.Check(ctx)
 		if err != nil {
 			return nil, &exit{ExitIncomplete, err}
 		}
 		a.described = append(a.described, d)
-		if in.stored == nil || in.stored.number == 0 {
+		if in.Stored == nil || in.Stored.Number == 0 {
 			listed = append(listed, d)
 		}
 	}
@@ -132,7 +135,7 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 		a.fetchBeforeSaving(c)
 	}
 	a.describeIncidents(ctx, o)
-	n, incomplete := notes(a.inputs, result)
+	n, incomplete := a.inputNotes()
 	n = append(n, a.collectionNotes()...)
 	n = append(n, a.pseudonymNotes()...)
 	for _, in := range a.inputs {
@@ -153,17 +156,16 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 	}
 	a.incomplete, a.document = incomplete, report.New(reportTool(), listed, result.Clusters, n, catalog.Catalog{})
 	a.document.SetCustody(chain)
-	a.document.Backups = a.backups.summary
+	if v := a.choice.Verification; v != nil {
+		a.document.Backups = v.Backups
+	}
 	return a, nil
 }
 
 // close releases the inputs.
 func (a *analysis) close() {
-	for _, in := range a.inputs {
-		in.tree.Close()
-		if in.data != nil {
-			in.data.Close()
-		}
+	if a.list != nil {
+		a.list.Close()
 	}
 }
 

@@ -2,8 +2,8 @@ package command
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
-	"io/fs"
 	"path"
 	"slices"
 	"strings"
@@ -13,7 +13,9 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/feature/choice"
 	"github.com/lastwrite/lastwrite/internal/input/bundle"
+	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/escape"
 )
@@ -25,7 +27,7 @@ type bundleOptions struct {
 }
 
 func newBundle(env Env) *cobra.Command {
-	o := &bundleOptions{inputOptions: inputOptions{makesBundle: true, Texts: true}}
+	o := &bundleOptions{inputOptions: inputOptions{admitsMissingData: true, Texts: true}}
 	cmd := &cobra.Command{
 		Use:   "bundle [NAME=]PATH... -o FILE.tar.zst",
 		Short: "Write a small diagnostic bundle (metadata only, not a backup)",
@@ -65,6 +67,7 @@ the real names: do not share it. No plan can be made from a strict bundle.`,
 	}
 	f := cmd.Flags()
 	f.StringVar(&o.System, "system", "", "read only this `FAMILY`: "+strings.Join(families(), ", "))
+	o.addBackupFlag(f)
 	f.BoolVar(&o.LiveOK, "live-ok", false, "read directories even if a server is running on them")
 	f.BoolVar(&o.NoProgress, "no-progress", false, "hide the progress bar")
 	f.BoolVarP(&o.Quiet, "quiet", "q", false, "hide the progress bar and warnings about individual files")
@@ -89,15 +92,16 @@ func runBundle(ctx context.Context, env Env, args []string, o *bundleOptions) er
 	if err := outsideInputs(o.Output, args); err != nil {
 		return err
 	}
+	o.choose = choice.ForBundle
 	a, err := analyse(ctx, env, arguments(args), &o.inputOptions)
 	if err != nil {
 		return err
 	}
 	defer a.close()
 	if b := a.bundled(); b != nil {
-		return usage("%s is already a bundle", b.path)
+		return usage("%s is already a bundle", b.Path)
 	}
-	if len(a.result.Read) == 0 {
+	if len(a.result.Read) == 0 && a.document.Backups == nil {
 		a.complain(env.Stderr, o.Quiet)
 		return a.refuseEmptyBundle(o.Output)
 	}
@@ -111,6 +115,9 @@ func runBundle(ctx context.Context, env Env, args []string, o *bundleOptions) er
 	}
 	m := made.manifest
 	fmt.Fprintf(env.Stdout, "%s: %s, %s\n", escape.Text(o.Output), prose.Count(len(m.Nodes)+len(m.Excerpts), "node"), prose.Size(len(made.data)))
+	if folder := a.document.Backups; folder != nil {
+		fmt.Fprintf(env.Stdout, "  with the verdicts on %s, without --deep\n", prose.Count(len(folder.Entries), "backup"))
+	}
 	for _, text := range m.Missing {
 		fmt.Fprintf(env.Stdout, "  omitted to limit the size: %s\n", escape.Text(text))
 	}
@@ -119,6 +126,8 @@ func runBundle(ctx context.Context, env Env, args []string, o *bundleOptions) er
 			return err
 		}
 	}
+	a.choice.BackupNotes = nil // they are about a recovery, and the bundle has them
+	_, a.incomplete = a.inputNotes()
 	a.complain(env.Stderr, o.Quiet)
 	return a.status("never")
 }
@@ -131,15 +140,23 @@ func (a *analysis) bundle(redaction string, r *report.Redactor) (*bundle.Bundle,
 	}}
 	m := &b.Manifest
 	for i, in := range a.inputs {
-		kept, err := in.keep(a.described[i])
+		kept, err := in.Keep(a.described[i])
 		if err != nil {
 			return nil, err
 		}
 		m.Inputs = append(m.Inputs, kept)
 	}
 	for _, n := range a.document.Notes {
-		m.Notes = append(m.Notes, bundle.Note(n))
+		if slices.Contains(a.choice.BackupNotes, n) && a.choice.Verification != nil {
+			m.BackupNotes = append(m.BackupNotes, bundle.Note(n))
+		} else {
+			m.Notes = append(m.Notes, bundle.Note(n))
+		}
 	}
+	if len(m.Inputs) == 0 { // there are only verdicts
+		m.Inputs = []bundle.Input{{Path: a.args[0].path, Kind: string(source.Directory)}}
+	}
+	m.Omitted = a.choice.Omitted
 	for _, n := range a.result.Read {
 		for _, what := range n.Reading.Missing() {
 			m.Missing = append(m.Missing, n.Node.Name+": "+what)
@@ -152,7 +169,12 @@ func (a *analysis) bundle(redaction string, r *report.Redactor) (*bundle.Bundle,
 	}
 	m.Excerpts = lists.Map(a.result.Excerpts, (*analyze.Excerpt).Stored)
 	*m = r.Value(*m).(bundle.Manifest)
-	return b, nil
+	if a.choice.Verification == nil {
+		return b, nil
+	}
+	verdicts, err := json.Marshal(r.Value(*a.choice.Verification))
+	m.Verification = verdicts
+	return b, err
 }
 
 // keepHeads notes by what a host will know the data directory of a node. Without
@@ -169,31 +191,4 @@ func (a *analysis) keepHeads(files []bundle.File, n *analyze.ReadNode) {
 			files[i].Head = head.SHA256
 		}
 	}
-}
-
-// keep describes an input and its files.
-func (in *input) keep(described report.Input) (bundle.Input, error) {
-	out := bundle.Input{
-		Name: described.Node, Path: in.Path(), Kind: described.Kind, ManifestSHA256: described.ManifestSHA256, Changed: described.Changed,
-		Files: []bundle.File{}, Directories: []string{},
-	}
-	if in.manifest == nil { // it could not be listed, as a note says
-		return out, nil
-	}
-	holds := map[string]bool{}
-	for _, f := range in.manifest.Files {
-		out.Files = append(out.Files, bundle.File{
-			Path: f.Path, Size: f.Size, Mode: uint32(f.Mode.Perm()), Modified: f.ModTime, SHA256: f.Digest(), Unreadable: f.Unreadable,
-		})
-		for dir := path.Dir(f.Path); !holds[dir]; dir = path.Dir(dir) {
-			holds[dir] = true
-		}
-	}
-	err := fs.WalkDir(in.FS(), ".", func(name string, e fs.DirEntry, err error) error {
-		if err == nil && e.IsDir() && !holds[name] {
-			out.Directories = append(out.Directories, name)
-		}
-		return nil // what cannot be listed is among the notes
-	})
-	return out, err
 }

@@ -13,7 +13,9 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/feature/choice"
 	"github.com/lastwrite/lastwrite/internal/input/bundle"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -90,11 +92,11 @@ func analyseBundle(ctx context.Context, env Env, data []byte) (*analysis, error)
 	if err != nil || !ok {
 		return nil, cmp.Or(err, errors.New("it is not a bundle"))
 	}
-	inputs, err := bundleInputs(argument{}, b)
+	inputs, err := inventory.BundleInputs(inventory.Path{}, b)
 	if err != nil {
 		return nil, err
 	}
-	return analyse(ctx, env, nil, &inputOptions{Quiet: true, opened: inputs})
+	return analyse(ctx, env, nil, &inputOptions{Quiet: true, opened: inputs, choose: choice.ForRecovery})
 }
 
 // differenceOf describes the first difference between two answers, "" if there is none. rename maps the names of want to those of got.

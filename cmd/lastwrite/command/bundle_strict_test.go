@@ -26,7 +26,7 @@ func nodeArguments(c *fixtures.Case) []argument {
 // assertSameAnswer compares the directories with their bundle and their strict bundle: winner, loss, errors and kind of plan.
 func assertSameAnswer(t *testing.T, args []argument) {
 	t.Helper()
-	a, err := analyse(t.Context(), testEnv(t), args, &inputOptions{Quiet: true, LiveOK: true, Texts: true, makesBundle: true})
+	a, err := analyse(t.Context(), testEnv(t), args, &inputOptions{Quiet: true, LiveOK: true, Texts: true, admitsMissingData: true})
 	require.NoError(t, err)
 	defer a.close()
 	if len(a.result.Read) == 0 || a.bundled() != nil {

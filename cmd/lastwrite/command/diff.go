@@ -18,6 +18,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/systems"
+	"github.com/lastwrite/lastwrite/internal/feature/choice"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -112,8 +113,8 @@ type diffDocument struct {
 func diff(ctx context.Context, env Env, args []string, o *diffOptions) error {
 	o.Tables = o.Tables || o.Patterns != nil
 	o.noDigests = o.Tables
-	o.comparesPaths = true
-	o.wantedNodes = o.Nodes
+	o.choose = choice.NewestOfEachPath
+	o.names = o.Nodes
 	a, err := analyse(ctx, env, arguments(args), &o.inputOptions)
 	if err != nil {
 		return err
@@ -133,7 +134,7 @@ func diff(ctx context.Context, env Env, args []string, o *diffOptions) error {
 		return err
 	}
 	for _, in := range a.inputs {
-		if err := in.unchanged(ctx); err != nil {
+		if err := requireUnchanged(ctx, in); err != nil {
 			return err
 		}
 	}
@@ -222,7 +223,7 @@ func (a *analysis) diffSides(args, names []string) (sides [2]*analyze.Node, err 
 	}
 	for i := range sides {
 		_, where := splitName(args[i])
-		here := lists.Where(all, func(n *analyze.Node) bool { return a.inputs[n.Input].argument == i })
+		here := lists.Where(all, func(n *analyze.Node) bool { return a.inputs[n.Input].Argument == i })
 		switch len(here) {
 		case 0:
 			return sides, &exit{ExitIncomplete, fmt.Errorf("%s: no node was recognized", where)}

@@ -112,17 +112,23 @@ func dumpTables(ctx context.Context, env Env, args []string, o *dumpOptions) err
 	if err := in.selection.Unmatched(); err != nil {
 		return usage("%w\nto see the tables, use --list instead of --table", err)
 	}
+	if in.node != nil {
+		source.Header.Warnings = append(source.Header.Warnings, in.analysis.inputs[in.node.Input].Defects...)
+	}
 	isComplete := true
 	if o.List {
 		err = listTables(ctx, printer{env.Stdout}, source)
 	} else {
 		isComplete, err = in.write(ctx, source)
 	}
+	isIncomplete := in.isIncomplete()
+	if in.analysis != nil {
+		in.analysis.complain(env.Stderr, o.Quiet)
+	}
 	switch {
 	case err != nil:
 		return err
-	case in.isIncomplete():
-		in.analysis.complain(env.Stderr, o.Quiet)
+	case isIncomplete:
 		return &exit{ExitIncomplete, nil}
 	case !isComplete:
 		return &exit{ExitFindings, nil}

@@ -45,13 +45,16 @@ func (in *dumpInput) open(ctx context.Context, args []argument) (*dump.Source, e
 		return in.openTablespace(ctx, args)
 	}
 	o.noDigests = true
-	o.wantedNodes = []string{o.Node}
+	o.names = []string{o.Node}
 	a, err := analyse(ctx, in.env, args, &o.inputOptions)
 	if err != nil {
 		return nil, err
 	}
 	in.analysis, in.closers = a, append(in.closers, a.close)
-	candidates := lists.Where(a.nodes(), func(n *analyze.Node) bool { return n.Name == o.Node || o.Node == "" && a.inputs[n.Input].argument == 0 })
+	if err := a.requireInputs(in.env); err != nil {
+		return nil, err
+	}
+	candidates := lists.Where(a.nodes(), func(n *analyze.Node) bool { return n.Name == o.Node || o.Node == "" && a.inputs[n.Input].Argument == 0 })
 	switch names := strings.Join(lists.Map(a.nodes(), nodeName), ", "); {
 	case len(candidates) > 1:
 		return nil, usage("%s contains several nodes; choose one with --node: %s", args[0].path, names)
@@ -77,7 +80,7 @@ func (in *dumpInput) openInnoDB(ctx context.Context) (_ *dump.Source, err error)
 	if first := in.analysis.inputs[0]; in.node != nil {
 		c, err = in.catalogOf(ctx, in.node)
 	} else {
-		c, err = in.catalogBelow(ctx, cmp.Or(first.name, first.Base()), first.FS(), ".")
+		c, err = in.catalogBelow(ctx, cmp.Or(first.Name(), first.Base()), first.FS(), ".")
 	}
 	switch {
 	case err != nil:
@@ -202,13 +205,13 @@ func (in *dumpInput) isIncomplete() bool {
 	}
 	result := in.analysis.result
 	result.Empty = slices.DeleteFunc(result.Empty, func(p string) bool { return p == in.analysis.inputs[0].Path() })
-	_, isIncomplete := notes(in.analysis.inputs, result)
+	_, isIncomplete := in.analysis.inputNotes()
 	return isIncomplete
 }
 
 func (in *dumpInput) unchanged(ctx context.Context) (err error) {
 	for i := 0; in.analysis != nil && i < len(in.analysis.inputs) && err == nil; i++ {
-		err = in.analysis.inputs[i].unchanged(ctx)
+		err = requireUnchanged(ctx, in.analysis.inputs[i])
 	}
 	return err
 }

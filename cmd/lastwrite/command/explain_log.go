@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/docs/messages"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/parse/plain"
 	"github.com/lastwrite/lastwrite/report/escape"
 )
@@ -21,7 +22,7 @@ func openLog(ctx context.Context, env Env, args []string) (log io.ReadCloser, ok
 	if len(args) != 1 {
 		return nil, false, nil
 	}
-	if args[0] == standardInput && env.Stdin != nil {
+	if args[0] == inventory.StandardInput && env.Stdin != nil {
 		return io.NopCloser(plain.NewReader(env.Stdin)), true, nil
 	}
 	if strings.Contains(args[0], "\n") {

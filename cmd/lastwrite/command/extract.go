@@ -117,6 +117,7 @@ func extract(ctx context.Context, env Env, args []string, o *extractOptions) err
 	if err := cmp.Or(o.checkFormat(), checkOutput(o.Out, args)); err != nil {
 		return err
 	}
+	o.names = []string{o.Node, o.NotIn}
 	a, err := analyse(ctx, env, arguments(args), &o.inputOptions)
 	if err != nil {
 		return err
@@ -140,7 +141,7 @@ func extract(ctx context.Context, env Env, args []string, o *extractOptions) err
 	}
 	var m *extractManifest
 	err = repair.NewDir(o.Out, func(dir string) (err error) {
-		m, err = n.extract(ctx, dir, o)
+		m, err = n.extract(ctx, env, dir, o)
 		return err
 	})
 	var known *exit
@@ -165,14 +166,14 @@ func extract(ctx context.Context, env Env, args []string, o *extractOptions) err
 }
 
 // extract writes the databases and their manifest into dir.
-func (n *raftNode) extract(ctx context.Context, dir string, o *extractOptions) (*extractManifest, error) {
+func (n *raftNode) extract(ctx context.Context, env Env, dir string, o *extractOptions) (*extractManifest, error) {
 	index := o.At
 	if index == 0 {
 		if index = rebuild.End(n.view); index == 0 {
 			return nil, &exit{ExitIncomplete, fmt.Errorf("%s has neither a log entry nor a snapshot, so there is no database to extract", n.Name)}
 		}
 	}
-	progress := n.input.progress
+	progress := newProgress(env, "rebuilding", &o.inputOptions)
 	progress.Start(0)
 	defer progress.Done()
 	state, err := rebuild.At(ctx, n.view, index, dir, rebuild.Options{Salvage: o.Salvage, Read: progress.Add})
@@ -183,7 +184,7 @@ func (n *raftNode) extract(ctx context.Context, dir string, o *extractOptions) (
 	if err != nil {
 		return nil, err
 	}
-	if err := n.input.unchanged(ctx); err != nil {
+	if err := requireUnchanged(ctx, n.input); err != nil {
 		return nil, err
 	}
 	var text bytes.Buffer

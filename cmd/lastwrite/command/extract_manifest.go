@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/database"
 	"github.com/lastwrite/lastwrite/internal/feature/rebuild"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/escape"
 )
@@ -71,7 +72,7 @@ func newExtractManifest(ctx context.Context, n *raftNode, s *rebuild.State, dir 
 	for _, f := range s.Files {
 		used[path.Join(n.Dir, f)] = true
 	}
-	for _, f := range n.input.manifest.Files {
+	for _, f := range n.input.Manifest.Files {
 		if used[f.Path] {
 			m.Sources = append(m.Sources, sourceFile{f.Path, f.Size, f.Digest()})
 		}
@@ -82,7 +83,7 @@ func newExtractManifest(ctx context.Context, n *raftNode, s *rebuild.State, dir 
 		if err != nil {
 			return nil, &exit{ExitUsage, err}
 		}
-		sum, err := digest(f)
+		sum, err := inventory.Digest(f)
 		if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
 			return nil, &exit{ExitUsage, err}
 		}

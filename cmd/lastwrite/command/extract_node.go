@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/report/escape"
 )
 
@@ -16,7 +17,7 @@ import (
 type raftNode struct {
 	*analyze.Node
 	view  cowsql.View
-	input *input
+	input *inventory.Input
 }
 
 func isRaftNode(n *analyze.Node) bool {
@@ -40,9 +41,9 @@ func (a *analysis) raftNode(name string) (*raftNode, error) {
 		return found[0], nil
 	case len(all) == 0:
 		return nil, &exit{ExitIncomplete, fmt.Errorf("%s: no cowsql or dqlite node was recognized\nto see its contents: "+
-			"lastwrite analyze %s", a.inputs[0].Path(), a.commandLine())}
+			"lastwrite analyze %s", a.args[0].path, a.commandLine())}
 	case name == "":
-		return nil, usage("%s contains several nodes; choose one with --node: %s", a.inputs[0].Path(), strings.Join(names, ", "))
+		return nil, usage("%s contains several nodes; choose one with --node: %s", a.args[0].path, strings.Join(names, ", "))
 	default:
 		return nil, usage("--node %s: the available nodes are %s", name, strings.Join(names, ", "))
 	}
@@ -56,10 +57,11 @@ func (a *analysis) nothing() error {
 // complain prints what could not be read; if quiet, only what concerns an input
 // as a whole.
 func (a *analysis) complain(w io.Writer, quiet bool) {
-	found, _ := notes(a.inputs, a.result)
+	found, _ := a.inputNotes()
 	for _, n := range found {
-		whole := slices.ContainsFunc(a.inputs, func(in *input) bool { return in.Path() == n.Path })
-		if n.Severity == analyze.Error && (whole || !quiet) {
+		whole := slices.ContainsFunc(a.inputs, func(in *inventory.Input) bool { return in.Path() == n.Path })
+		isAboutChoice := slices.Contains(a.choice.BackupNotes, n)
+		if n.Severity == analyze.Error && (whole || isAboutChoice || !quiet) || isAboutChoice && !quiet {
 			fmt.Fprintf(w, "lastwrite: %s: %s\n", escape.Text(n.Path), escape.Text(n.Text))
 		}
 	}

@@ -107,7 +107,7 @@ func (a *analysis) writeExtracted(ctx context.Context, out string, fill func(dir
 		err := fill(dir)
 		for _, in := range a.inputs {
 			if err == nil {
-				err = in.unchanged(ctx)
+				err = requireUnchanged(ctx, in)
 			}
 		}
 		return err

@@ -79,6 +79,7 @@ func searchTransactions(ctx context.Context, env Env, args []string, o *extractO
 // analyseForSearch reads the inputs. Of a collection it reads the copied files: if the server was running,
 // they are newer than the evidence in the bundle.
 func analyseForSearch(ctx context.Context, env Env, args []string, o *extractOptions) (*analysis, error) {
+	o.names = []string{o.Node, o.NotIn}
 	a, err := analyse(ctx, env, arguments(args), &o.inputOptions)
 	if err != nil {
 		return nil, err
@@ -88,11 +89,11 @@ func analyseForSearch(ctx context.Context, env Env, args []string, o *extractOpt
 		return nil, a.openFiles(ctx, env, "extract", nil)
 	}
 	node, _, err := a.extractSides(o)
-	if err != nil || a.inputs[node.Input].origin() == nil {
+	if err != nil || a.inputs[node.Input].Origin() == nil {
 		return a, nil // searchRequest reports the error
 	}
 	defer a.close()
-	return analyse(ctx, env, []argument{{node.Name, a.inputs[node.Input].origin().dataFile()}}, &o.inputOptions)
+	return analyse(ctx, env, []argument{{node.Name, a.inputs[node.Input].Origin().DataFile()}}, &o.inputOptions)
 }
 
 // searchRequest selects a Galera node, or else the only galera.cache of the inputs.
@@ -106,13 +107,13 @@ func (a *analysis) searchRequest(o *extractOptions) (r handback.Request, err err
 			return r, usage("--list and --undo are for Galera; %s is a %s node", node.Name, node.System)
 		}
 	}
-	if len(a.nodes()) > 1 && err != nil {
+	if (len(a.nodes()) > 1 || len(a.inputs) == 0) && err != nil {
 		return r, err
 	}
 	in := a.inputs[0]
 	for _, pattern := range []string{"galera.cache", "*/galera.cache"} {
 		if caches, _ := fs.Glob(in.FS(), pattern); len(caches) == 1 && len(a.inputs) == 1 && (o.Node == "" || err == nil) {
-			if r.Node, err = handback.CacheSources(cmp.Or(in.name, in.Base()), in.FS(), path.Dir(caches[0])); err != nil {
+			if r.Node, err = handback.CacheSources(cmp.Or(in.Name(), in.Base()), in.FS(), path.Dir(caches[0])); err != nil {
 				return r, &exit{ExitIncomplete, err}
 			}
 			return r, nil

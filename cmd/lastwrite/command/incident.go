@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/internal/feature/incident"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
 )
 
 // describeIncidents gives each cluster its incident summary. With --previous, a collection is
@@ -35,7 +36,7 @@ func (a *analysis) describeIncidents(ctx context.Context, o *inputOptions) {
 func (a *analysis) lastWrites() func(*analyze.Node) time.Time {
 	times := map[string]time.Time{}
 	for _, n := range a.result.Read {
-		if m := a.inputs[n.Node.Input].manifest; m != nil && n.Node.Observed.Stopped {
+		if m := a.inputs[n.Node.Input].Manifest; m != nil && n.Node.Observed.Stopped {
 			times[n.Node.Name] = incident.LastWrite(m.Files, path.Join(n.Candidate.Dir, n.Candidate.Data))
 		}
 	}
@@ -46,10 +47,10 @@ func (a *analysis) lastWrites() func(*analyze.Node) time.Time {
 // compares only nodes of one run. outage may be nil.
 func (a *analysis) comparisonWith(ctx context.Context, outage *analysis) incident.Comparison {
 	none := func(string, string) *analyze.Section { return nil }
-	if outage == nil || slices.ContainsFunc(a.inputs, func(in *input) bool { return in.stored == nil }) {
+	if outage == nil || slices.ContainsFunc(a.inputs, func(in *inventory.Input) bool { return in.Stored == nil }) {
 		return none
 	}
-	joint, err := analyze.Run(ctx, lists.Map(slices.Concat(outage.inputs, a.inputs), (*input).source), systems.All(), analyze.Options{})
+	joint, err := analyze.Run(ctx, lists.Map(slices.Concat(outage.inputs, a.inputs), (*inventory.Input).Source), systems.All(), analyze.Options{})
 	if err != nil || len(joint.Read) != len(outage.result.Read)+len(a.result.Read) {
 		return none // the summary says that only positions were compared
 	}

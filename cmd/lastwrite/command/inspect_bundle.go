@@ -11,24 +11,25 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/input/bundle"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/escape"
 )
 
 // inspectBundle shows what a bundle reveals about a site: its names and its quoted lines.
-func inspectBundle(ctx context.Context, env Env, inputs []*input, o *inspectOptions) error {
-	from := inputs[0].stored.from
+func inspectBundle(ctx context.Context, env Env, inputs []*inventory.Input, o *inspectOptions) error {
+	from := inputs[0].Stored.From
 	if o.Hex {
-		return usage("--hex prints one file of a node, and %s is a bundle", from.path)
+		return usage("--hex prints one file of a node, and %s is a bundle", from.Path)
 	}
-	a, err := analyse(ctx, env, []argument{{path: from.path}}, &inputOptions{Quiet: true, opened: inputs})
+	a, err := analyse(ctx, env, []argument{{path: from.Path}}, &inputOptions{Quiet: true, opened: inputs})
 	if err != nil {
 		return err
 	}
 	defer a.close()
-	m := &from.bundle.Manifest
+	m := &from.Manifest
 	p := printer{env.Stdout}
-	p.line("%s: a bundle of %s, --redact %s", from.path, prose.Count(len(m.Nodes)+len(m.Excerpts), "node"), m.Redaction)
+	p.line("%s: a bundle of %s, --redact %s", from.Path, prose.Count(len(m.Nodes)+len(m.Excerpts), "node"), m.Redaction)
 	p.line("")
 	p.line("Names")
 	shown := map[string]bool{}
@@ -65,7 +66,7 @@ func inspectBundle(ctx context.Context, env Env, inputs []*input, o *inspectOpti
 			p.options(n.Name, n.Observed.Settings.Options)
 		}
 		observed, _ := json.Marshal(n.Observed) // it was read from JSON
-		p.quotedLines(n.Name, slices.Concat(quotesIn(from.bundle.Evidence[i]), quotesIn(observed)), o.Limit)
+		p.quotedLines(n.Name, slices.Concat(quotesIn(from.Evidence[i]), quotesIn(observed)), o.Limit)
 	}
 	for _, e := range m.Excerpts {
 		p.options(e.Name, e.Status)

@@ -162,7 +162,7 @@ func (a *analysis) files(node string) (n *analyze.Node, list []source.ManifestFi
 	if n = a.node(node); n == nil {
 		return nil, nil
 	}
-	for _, f := range a.inputs[n.Input].manifest.Files {
+	for _, f := range a.inputs[n.Input].Manifest.Files {
 		if n.Dir == "." || strings.HasPrefix(f.Path, n.Dir+"/") {
 			list = append(list, f)
 		}

@@ -80,8 +80,8 @@ func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error 
 	}
 	defer a.close()
 	from := a.bundled()
-	if from != nil && from.bundle.Manifest.Redaction == string(report.RedactStrict) {
-		return usage("%s was created with --redact strict: its node and file names are pseudonyms, so no plan can be made from it", from.path)
+	if from != nil && from.Manifest.Redaction == string(report.RedactStrict) {
+		return usage("%s was created with --redact strict: its node and file names are pseudonyms, so no plan can be made from it", from.Path)
 	}
 	c, p, err := o.pick(a)
 	if err != nil {
@@ -111,7 +111,7 @@ func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error 
 		printFolded(env, "", escape.Text(o.Output)+" contains the entire database, including any secrets. Do not attach it to tickets.")
 	}
 	if from = a.bundledWithoutData(p.Steps); from != nil {
-		printFolded(env, "", escape.Text(from.path)+" is a bundle: it is enough for the plan, but repair needs the data directories")
+		printFolded(env, "", escape.Text(from.Path)+" is a bundle: it is enough for the plan, but repair needs the data directories")
 	}
 	return a.status("never")
 }
@@ -162,14 +162,14 @@ func (o *planOptions) pick(a *analysis) (*analyze.Cluster, *analyze.Plan, error)
 
 // commandLine is the inputs as they were given, for a shell.
 func (a *analysis) commandLine() string {
-	return recovery.Words(lists.Map(a.document.Inputs, func(in report.Input) string { return argument{in.Node, in.Path}.String() }))
+	return recovery.Words(lists.Map(a.args, argument.String))
 }
 
 // identify describes a node's file from the manifest of the input that holds
 // it.
 func (a *analysis) identify(node, file string) (repair.Digest, error) {
 	if n := a.node(node); n != nil {
-		for _, f := range a.inputs[n.Input].manifest.Files {
+		for _, f := range a.inputs[n.Input].Manifest.Files {
 			if f.Path == path.Join(n.Dir, file) {
 				return repair.Digest{Node: node, File: file, Size: f.Size, SHA256: f.Digest(), Modified: f.ModTime.UTC().Format(time.RFC3339)}, nil
 			}

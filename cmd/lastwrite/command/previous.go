@@ -72,8 +72,8 @@ func (a *analysis) previousInputs() []previous.Input {
 	var out []previous.Input
 	for i, in := range a.inputs {
 		d := a.described[i]
-		if in.stored != nil {
-			kept := in.stored.from.bundle.Manifest.Inputs[in.stored.number]
+		if in.Stored != nil {
+			kept := in.Stored.From.Manifest.Inputs[in.Stored.Number]
 			d.Path, d.Kind, d.ManifestSHA256 = kept.Path, kept.Kind, kept.ManifestSHA256
 		}
 		out = append(out, previous.Input{Path: d.Path, Kind: d.Kind, ManifestSHA256: d.ManifestSHA256})

@@ -12,6 +12,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/systems"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/source"
 )
 
 // A count is a progress that only counts.
@@ -26,11 +28,11 @@ func TestTextsShowProgress(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "error.log")
 	line := "2026-11-21 23:51:00 0 [Note] WSREP: Shifting SYNCED -> OPEN\n"
 	require.NoError(t, os.WriteFile(file, []byte(strings.Repeat(line, 1000)), 0o600))
-	inputs, err := openAll(context.Background(), System(), arguments([]string{filepath.Dir(file)}), &inputOptions{})
-	require.NoError(t, err)
 	shown := &count{}
-	inputs[0].progress = shown
-	_, err = analyze.Run(context.Background(), []analyze.Source{inputs[0]}, systems.All(), analyze.Options{})
+	list, err := inventory.Open(t.Context(), []inventory.Path{{Path: filepath.Dir(file)}}, inventory.Options{Progress: func(int) source.Progress { return shown }})
+	require.NoError(t, err)
+	defer list.Close()
+	_, err = analyze.Run(context.Background(), []analyze.Source{list.Inputs[0]}, systems.All(), analyze.Options{})
 	require.NoError(t, err)
 	assert.Equal(t, int64(1000*len(line)), shown.read)
 	assert.Equal(t, shown.started, shown.ended)

@@ -34,12 +34,12 @@ func (a *analysis) repaired(ctx context.Context, env Env, c *analyze.Cluster, p 
 	plan := *p
 	plan.Steps = a.scriptSteps(p)
 	plan.Promise = lists.Where(p.Promise, func(x analyze.Promise) bool { return a.isBuiltForScript(p, x.Node) })
-	if from := a.bundledWithoutData(plan.Steps); from != nil && from.origin != nil {
+	if from := a.bundledWithoutData(plan.Steps); from != nil && from.Origin != nil {
 		return nil, &exit{ExitFindings, fmt.Errorf("no script was written: it needs repaired files, and %s lacks their data; to fetch it, run:\n%s\n"+
-			"or see the manual steps: %s", from.origin.dir, from.origin.recollectLine(plan.Steps), p.See)}
+			"or see the manual steps: %s", from.Origin.Dir, from.Origin.RecollectLine(plan.Steps), p.See)}
 	} else if from != nil {
 		return nil, &exit{ExitFindings, fmt.Errorf("no script was written: it needs repaired files, and %s is a bundle without data\n"+
-			"run plan on the data directories instead (for a lone survivor, on its host), or see the manual steps: %s", from.path, p.See)}
+			"run plan on the data directories instead (for a lone survivor, on its host), or see the manual steps: %s", from.Path, p.See)}
 	}
 	if err := a.openFiles(ctx, env, "plan", plan.Steps); err != nil {
 		return nil, err
@@ -85,7 +85,7 @@ func (a *analysis) repaired(ctx context.Context, env Env, c *analyze.Cluster, p 
 // script. That is skipped for a node that installs none of it, if its tables were not collected.
 func (a *analysis) isBuiltForScript(p *analyze.Plan, node string) bool {
 	n := a.node(node)
-	return n == nil || a.inputs[n.Input].origin() == nil || !a.inputs[n.Input].origin().node.WithoutTables || taken(p)[node] != nil
+	return n == nil || a.inputs[n.Input].Origin() == nil || !a.inputs[n.Input].Origin().Node.WithoutTables || taken(p)[node] != nil
 }
 
 // scriptSteps returns the steps of a plan that are executed for its script.

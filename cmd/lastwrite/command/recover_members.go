@@ -45,7 +45,7 @@ func (a *analysis) replan(r *script.Recovery, o *planOptions) script.Replan {
 	members := slices.Concat(script.Sites(r.Plan), r.Bystanders)
 	switch origins := a.origins(); {
 	case len(origins) > 0:
-		out.Collect, out.Source = origins[0].manifest.CollectLine(), filepath.Base(origins[0].dir)
+		out.Collect, out.Source = origins[0].Manifest.CollectLine(), filepath.Base(origins[0].Dir)
 		out.Directory = replanSuffix.ReplaceAllString(out.Source, "")
 	case len(r.SSH) > 0:
 		targets := lists.Map(slices.Sorted(maps.Keys(r.SSH)), func(node string) string { return node + "=" + r.SSH[node] })
@@ -80,7 +80,7 @@ func (a *analysis) requireStoppedFirst(c *analyze.Cluster, p *analyze.Plan) erro
 	}
 	again := "then make new copies, and plan again"
 	if origins := a.origins(); len(origins) > 0 {
-		again = "then collect again, and plan from the new collection:\n" + origins[0].recollectLine(p.Steps)
+		again = "then collect again, and plan from the new collection:\n" + origins[0].RecollectLine(p.Steps)
 	}
 	return &exit{ExitFindings, fmt.Errorf("no script was written: the plan needs the files of %s as a shutdown leaves them. Stop the server first, %s\n%s",
 		prose.Join(nodes), strings.Join(lines, "\n"), again)}

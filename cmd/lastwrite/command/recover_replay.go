@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/handback"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
 )
 
 // packedReplay extracts the transactions of a plan that rolls forward, and packs them for the host of its base.
@@ -19,8 +20,8 @@ func (a *analysis) packedReplay(ctx context.Context, env Env, p *analyze.Plan) (
 	refuse := func(format string, args ...any) error {
 		return &exit{ExitFindings, fmt.Errorf("no script was written: %s\nsee the steps to type: %s", fmt.Sprintf(format, args...), p.See)}
 	}
-	if in := lists.First(a.inputs, (*input).isBundleOnly); in != nil && in.stored.from.origin == nil {
-		return nil, refuse("it needs the transactions to replay, and %s is an evidence bundle without data", in.stored.from.path)
+	if in := lists.First(a.inputs, (*inventory.Input).IsBundleOnly); in != nil && in.Stored.From.Origin == nil {
+		return nil, refuse("it needs the transactions to replay, and %s is an evidence bundle without data", in.Stored.From.Path)
 	}
 	request, err := a.replayRequest(ctx, env, p)
 	if err != nil {
@@ -59,13 +60,13 @@ func (a *analysis) replayRequest(ctx context.Context, env Env, p *analyze.Plan) 
 	}
 	r, _ = handback.NewRequest(source, base, all) // only Galera has such plans
 	r.From.Seqno, r.To.Seqno = int64(p.Replay.First), int64(p.Replay.Last)
-	if a.inputs[source.Input].stored == nil {
+	if a.inputs[source.Input].Stored == nil {
 		return r, nil
 	}
 	if err := a.openFiles(ctx, env, "plan", []analyze.Step{{Parts: []analyze.Part{{Node: source.Name, File: r.Node.Cache}}}}); err != nil {
 		return r, err
 	}
 	r.Node.Pages, r.Node.Binlogs = nil, nil
-	r.Node.FS, err = fs.Sub(a.inputs[source.Input].collectedData(), source.Dir)
+	r.Node.FS, err = fs.Sub(a.inputs[source.Input].CollectedData(), source.Dir)
 	return r, err
 }

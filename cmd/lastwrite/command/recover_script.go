@@ -181,11 +181,11 @@ func (a *analysis) filesOf(s analyze.Site) ([]script.File, error) {
 	}
 	in := a.inputs[n.Input]
 	dir := path.Join(n.Dir, s.Below)
-	if in.stored == nil {
+	if in.Stored == nil {
 		return headsOf(in.FS(), dir)
 	}
 	var out []script.File
-	for _, f := range in.stored.from.bundle.Manifest.Inputs[in.stored.number].Files {
+	for _, f := range in.Stored.From.Manifest.Inputs[in.Stored.Number].Files {
 		sum := f.Head
 		if sum == "" && f.Size <= script.HeadBytes && tells(f.Path) { // older bundles have no others
 			sum = f.SHA256

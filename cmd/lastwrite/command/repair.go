@@ -14,7 +14,9 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/feature/choice"
 	"github.com/lastwrite/lastwrite/internal/feature/repaired"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/repair"
 	"github.com/lastwrite/lastwrite/report/escape"
 )
@@ -119,6 +121,8 @@ func repairByFile(ctx context.Context, env Env, planFile string, args []string, 
 		paths[0].name = from[0] // on its host a directory is not called after the node
 	}
 	o.printsSteps = false // they are in the file
+	o.choose = choice.Newest
+	o.names = f.Sources()
 	a, err := analyse(ctx, env, paths, &o.inputOptions)
 	if err != nil {
 		return err
@@ -228,7 +232,7 @@ func digestOf(dir fs.FS, name string) (string, error) {
 		return "", err
 	}
 	defer file.Close()
-	return digest(file)
+	return inventory.Digest(file)
 }
 
 // nodeFiles returns the files of each node by its name.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/repair"
 )
 
@@ -49,7 +50,7 @@ func takesFrom(c *analyze.Command, node string) bool {
 // bundle of its own.
 func (a *analysis) onHosts(p *analyze.Plan) bool {
 	first := a.bundledWithoutData(p.Steps)
-	return first != nil && slices.ContainsFunc(a.inputs, func(in *input) bool { return in.stored != nil && in.stored.from != first })
+	return first != nil && slices.ContainsFunc(a.inputs, func(in *inventory.Input) bool { return in.Stored != nil && in.Stored.From != first })
 }
 
 // repairOnHosts puts the command lines of repairs into an answer that was made

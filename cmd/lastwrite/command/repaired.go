@@ -9,8 +9,8 @@ import (
 func (a *analysis) knowRepaired() {
 	for i := range a.result.Clusters {
 		repaired.Recognize(&a.result.Clusters[i], func(n *analyze.Node) string {
-			if in := a.inputs[n.Input]; in.stored == nil {
-				return in.tree.Path()
+			if in := a.inputs[n.Input]; in.Stored == nil {
+				return in.Path()
 			}
 			return ""
 		})

@@ -76,7 +76,7 @@ func (a *analysis) refuseRepeatedNodes(args []argument) error {
 	for _, c := range a.result.Clusters {
 		reachedBy := map[string]int{} // the argument, by the location of the node
 		for _, n := range c.Nodes {
-			number := a.inputs[n.Input].argument
+			number := a.inputs[n.Input].Argument
 			location := a.locate(n)
 			if first, seen := reachedBy[location]; seen && first != number {
 				return usage("%s and %s lead to the same node directory\npass each node once, and check that none is missing",
@@ -91,8 +91,8 @@ func (a *analysis) refuseRepeatedNodes(args []argument) error {
 // locate returns a key for the place from which n was read, with symbolic links resolved.
 func (a *analysis) locate(n *analyze.Node) string {
 	in := a.inputs[n.Input]
-	if in.stored != nil { // bundles of different hosts record the same path
-		return filepath.Join(resolvePath(in.stored.from.path), n.Path)
+	if in.Stored != nil { // bundles of different hosts record the same path
+		return filepath.Join(resolvePath(in.Stored.From.Path), n.Path)
 	}
 	return resolvePath(n.Path)
 }

@@ -9,7 +9,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/input/bundle"
+	"github.com/lastwrite/lastwrite/internal/feature/choice"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -54,7 +55,7 @@ func (a *analysis) analyseRedacted(ctx context.Context, env Env, args []argument
 	if err != nil {
 		return nil, err
 	}
-	evidence, err := bundleInputs(argument{}, b)
+	twins, err := inventory.Redacted(a.inputs, b, r)
 	if err != nil {
 		return nil, err
 	}
@@ -62,35 +63,13 @@ func (a *analysis) analyseRedacted(ctx context.Context, env Env, args []argument
 	options.Custody = false
 	options.previous = nil
 	options.Database = ""
-	bundles := map[*bundled]*bundled{}
-	for i, in := range a.inputs {
-		twin := &input{env: env, name: r.Text(in.name), argument: in.argument, tree: evidence[i].tree, manifest: evidence[i].manifest, redacted: evidence[i].stored}
-		if at := slices.Index(a.inputs[:i], in.outer); at >= 0 {
-			twin.outer = options.opened[at]
-		}
-		if in.stored != nil {
-			if bundles[in.stored.from] == nil {
-				bundles[in.stored.from] = in.stored.from.redact(r)
-			}
-			twin.stored = &storedInput{twin, bundles[in.stored.from], in.stored.number}
-		}
-		options.opened = append(options.opened, twin)
+	options.opened = twins
+	options.choose = func(context.Context, *inventory.List, choice.Request) (*choice.Choice, error) {
+		return &choice.Choice{Inputs: twins, Omitted: b.Manifest.Omitted}, nil
 	}
 	env.Stderr = io.Discard // the original analysis has complained
 	return analyse(ctx, env, lists.Map(args, func(arg argument) argument { return argument{r.Text(arg.name), r.Text(arg.path)} }), &options)
 }
-
-// redact returns what command lines need of a bundle and its collection, under pseudonyms.
-func (b *bundled) redact(r *report.Redactor) *bundled {
-	inputs := lists.Map(b.bundle.Manifest.Inputs, func(in bundle.Input) bundle.Input { return bundle.Input{Name: r.Text(in.Name), Path: r.Text(in.Path)} })
-	out := &bundled{name: r.Text(b.name), path: r.Text(b.path), bundle: &bundle.Bundle{Manifest: bundle.Manifest{Inputs: inputs}}}
-	if c := b.origin; c != nil {
-		out.origin = &collected{r.Text(c.dir), redacted(r, c.manifest), redacted(r, c.target), redacted(r, c.node)}
-	}
-	return out
-}
-
-func redacted[T any](r *report.Redactor, v T) T { return r.Value(v).(T) }
 
 // outlineOf returns what two reports on the same inputs share if neither has lost a part.
 func outlineOf(d *report.Document) (outline []string) {
@@ -100,7 +79,7 @@ func outlineOf(d *report.Document) (outline []string) {
 			outline = append(outline, f.ID+" "+f.Node)
 		}
 		for _, p := range c.Plans {
-			isUncounted := slices.ContainsFunc(p.Loses, func(l analyze.Loss) bool { return strings.HasPrefix(l.Text, notInBundle) })
+			isUncounted := slices.ContainsFunc(p.Loses, func(l analyze.Loss) bool { return strings.HasPrefix(l.Text, inventory.NotInBundle) })
 			outline = append(outline, fmt.Sprintf("%s %d %d %t", p.ID, len(p.Commands), len(p.Loses), isUncounted))
 		}
 	}

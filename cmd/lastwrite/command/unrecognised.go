@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/repaired"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/parse/paste"
 	"github.com/lastwrite/lastwrite/parse/plain"
@@ -16,14 +17,14 @@ import (
 
 // unrecognised is what to do with an input in which no node directory was
 // recognised.
-func unrecognised(in *input) string {
+func unrecognised(in *inventory.Input) string {
 	const none = "no node directory was recognized; "
 	switch dir, foreign := foreignIn(in.FS()); {
 	case foreign.What != "":
 		return prose.Either(dir == ".", "this", source.Printable(dir)) + " is " + foreign.What + "; " + foreign.Advice
-	case in.tree.Kind() == source.File && isBinaryFile(in):
+	case in.Kind() == source.File && isBinaryFile(in):
 		return "this is a single binary file: pass the entire data directory, or decode the file with lastwrite inspect"
-	case in.tree.Kind() == source.File:
+	case in.Kind() == source.File:
 		return "this text contains no listing of a data directory and no state file" + promisingLine(in)
 	case repaired.RebuildPlan(in.FS()) != nil:
 		return none +
@@ -48,7 +49,7 @@ func foreignIn(fsys fs.FS) (dir string, found source.Foreign) {
 }
 
 // openOnlyFile opens an input that is a single file.
-func openOnlyFile(in *input) (fs.File, error) {
+func openOnlyFile(in *inventory.Input) (fs.File, error) {
 	entries, err := fs.ReadDir(in.FS(), ".")
 	if err != nil {
 		return nil, err
@@ -61,7 +62,7 @@ func openOnlyFile(in *input) (fs.File, error) {
 
 // isBinaryFile reports whether more than a tenth of the start of a file is control characters.
 // The sample is long, because galera.cache starts with a text.
-func isBinaryFile(in *input) bool {
+func isBinaryFile(in *inventory.Input) bool {
 	f, err := openOnlyFile(in)
 	if err != nil {
 		return false
@@ -79,7 +80,7 @@ func isBinaryFile(in *input) bool {
 
 // promisingLine quotes the first line of a text that looks like a part of what was looked
 // for, "" if there is none.
-func promisingLine(in *input) string {
+func promisingLine(in *inventory.Input) string {
 	f, err := openOnlyFile(in)
 	if err != nil {
 		return ""

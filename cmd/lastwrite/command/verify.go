@@ -1,12 +1,12 @@
 package command
 
 import (
-	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
 	"maps"
-	"os"
+	"path"
 	"slices"
 	"strings"
 
@@ -15,6 +15,8 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/feature/backups"
+	"github.com/lastwrite/lastwrite/internal/feature/choice"
 	"github.com/lastwrite/lastwrite/internal/feature/handback"
 	"github.com/lastwrite/lastwrite/internal/feature/verify"
 	"github.com/lastwrite/lastwrite/report"
@@ -58,7 +60,7 @@ system files and logs. A directory or a plain .tar is read in place.
 
 Exit status 0: everything can be restored with all its data; 1: something
 cannot, differs from the manifest, or fails --max-age or --until; 3: invalid
-command line or input; 4: some files were unreadable, or there is no data
+command line or input; 4: something was not checked, or there is no data
 directory; 130: interrupted.`,
 		Example: `  lastwrite verify /backup/today/n1
   lastwrite verify --deep --max-age 26h /backup || mail -s "bad backup" ops
@@ -76,7 +78,9 @@ directory; 130: interrupted.`,
 	o.offer(cmd.Flags(), "text", "json", "html")
 	o.addUntilFlag(cmd.Flags())
 	cmd.Flags().StringVar(&o.MaxAge, "max-age", "", "fail if the newest restorable point is older than this `DURATION`, such as 26h or 8d")
-	cmd.Flags().BoolVarP(&o.Verbose, "verbose", "v", false, "show the premises of each verdict on a backup, with their evidence")
+	cmd.Flags().BoolVar(&o.Latest, "latest", false, "check each series only back to its newest good backup, and list the older ones")
+	cmd.Flags().StringArrayVar(&o.Exclude, "exclude", nil, "ignore the entries whose name or path matches this `PATTERN` (repeatable)")
+	cmd.Flags().BoolVarP(&o.Verbose, "verbose", "v", false, "show the premises of each verdict, with their evidence")
 	cmd.Flags().BoolVar(&o.Deep, "deep", false, "check every page of every InnoDB tablespace")
 	cmd.Flags().StringVar(&o.Manifest, "manifest", "", "compare a single DIR with this hashdeep `FILE` (paths relative to DIR)")
 	cmd.Flags().StringVar(&o.Write, "write-manifest", "", "write a manifest of a single DIR to this new `FILE`")
@@ -96,7 +100,15 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 	if err != nil {
 		return err
 	}
-	o.verifiesBackups = true
+	for _, glob := range o.Exclude {
+		if _, err := path.Match(glob, ""); err != nil {
+			return usage("--exclude %s: %w", glob, err)
+		}
+	}
+	o.choose = choice.All
+	if maxAge > 0 && len(args) == 1 && o.Copies == backups.ByName { // only a backup has an age; further paths may be the nodes
+		o.Copies = backups.AsBackups
+	}
 	o.Digests = o.Manifest != "" || o.Write != ""
 	o.noDigests = !o.Digests
 	o.skipsPages = allTablespaces
@@ -110,40 +122,29 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 			return err
 		}
 	}
-	v := verify.Clusters(reportTool(), a.result.Clusters)
+	v := verify.Clusters(reportTool(), a.result.Clusters, func(n *analyze.Node) verify.Origin { return a.inputs[n.Input] })
 	if err := a.verifyRebuilds(ctx, v); err != nil {
 		return err
 	}
 	v.RollForward(a.result.Clusters, args, handback.Reader(ctx))
-	a.backups.addTo(v, a.result.Clusters)
+	v.Merge(a.choice.Verification)
+	if ignored := a.choice.Ignored; len(ignored) > 0 {
+		v.Notes = append(v.Notes, report.Note{Severity: analyze.Info, Path: shortList(ignored), Text: "no backup and no data directory"})
+	}
 	if maxAge > 0 {
 		v.RequireAge(maxAge, env.Now())
 	}
 	var unread []report.Note // of the inputs that are left
-	unread, a.incomplete = notes(a.inputs, a.result)
+	unread, a.incomplete = a.inputNotes()
 	report.SortNotes(unread)
 	v.Notes = append(v.Notes, lists.Where(unread, func(n report.Note) bool { // without a verdict, a warning may be the reason
 		return n.Severity == analyze.Error || n.Severity == analyze.Warning && len(v.Nodes) == 0
 	})...)
-	if o.Manifest != "" {
-		f, err := os.Open(o.Manifest)
-		if err != nil {
-			return &exit{ExitUsage, err}
-		}
-		defer f.Close()
-		if err := v.CompareManifest(f, a.inputs[0].manifest); err != nil {
-			return usage("%s: %w", o.Manifest, err)
-		}
+	if err := o.useManifests(ctx, a, v); err != nil {
+		return err
 	}
-	if o.Write != "" {
-		var b bytes.Buffer
-		if err := a.inputs[0].manifest.WriteHashdeep(&b); err != nil {
-			return err
-		}
-		if err := writeNew(o.Write, b.Bytes()); err != nil {
-			return err
-		}
-	}
+	a.incomplete = a.incomplete || v.HasUnchecked()
+	v.Restorable = v.Restorable && !a.incomplete
 	v = report.Complete(v)
 	if err := o.write(env, func(w io.Writer, format string) error { return o.render(env, w, format, v, args) }); err != nil {
 		return err
@@ -178,11 +179,13 @@ func (o *verifyOptions) render(env Env, w io.Writer, format string, v *verify.Re
 	return nil
 }
 
-func verdictWord(isGood bool) string { return prose.Either(isGood, "good", "BAD ") }
+func verdictWord(verdict string) string {
+	return cmp.Or(map[string]string{report.BackupGood: "good", report.BackupBad: "BAD "}[verdict], "not checked")
+}
 
 // printNode prints the verdict on a directory, and what is wrong with it.
 func (o *verifyOptions) printNode(env Env, w io.Writer, n verify.Node) {
-	fmt.Fprint(w, foldedFor(env, fmt.Sprintf("%s  %s  %s  ", verdictWord(n.Restorable), escape.Text(n.Name), escape.Text(n.Position)), escape.Text(n.How)))
+	fmt.Fprint(w, foldedFor(env, fmt.Sprintf("%s  %s  %s  ", verdictWord(n.Verdict), escape.Text(n.Name), escape.Text(n.Position)), escape.Text(n.How)))
 	printProblems(env, w, n)
 	pages(printer{w}, n.Checked)
 	printRollForward(env, w, n.RollForward)

@@ -46,10 +46,17 @@ func (o *verifyOptions) printFolder(env Env, w io.Writer, v *verify.Result, args
 		positionWidth = max(positionWidth, len(escape.Text(b.Position)))
 	}
 	const widestColumn = 28
-	for i, b := range folder.Entries {
-		n := v.Nodes[i]
+	nodes := v.Nodes // those of the verified entries come first, in the same order
+	for _, b := range folder.Entries {
+		n := verify.Node{Restorable: true}
+		word := "-   "
+		if len(nodes) > 0 && nodes[0].Name == b.Name {
+			n = nodes[0]
+			nodes = nodes[1:]
+			word = verdictWord(n.Verdict)
+		}
 		when := prose.Either(b.Time.IsZero(), "-", b.Time.Format("2006-01-02 15:04"))
-		line := fmt.Sprintf("%s  %-*s  %-16s  %-*s  %s", verdictWord(n.Restorable), min(nameWidth, widestColumn), escape.Text(b.Name), when,
+		line := fmt.Sprintf("%s  %-*s  %-16s  %-*s  %s", word, min(nameWidth, widestColumn), escape.Text(b.Name), when,
 			min(max(positionWidth, 1), widestColumn), escape.Text(cmp.Or(b.Position, "-")), b.Kind)
 		fmt.Fprintln(w, line)
 		if !n.Restorable {
@@ -59,26 +66,26 @@ func (o *verifyOptions) printFolder(env Env, w io.Writer, v *verify.Result, args
 		if !n.Restorable || o.Verbose {
 			pages(printer{w}, n.Checked)
 		}
-		if n.RollForward != nil && folder.Newest.Transactions == 0 || n.RollForward != nil && n.RollForward.Extract != "" {
+		if n.RollForward != nil && (folder.Newest == nil || folder.Newest.Transactions == 0 || n.RollForward.Extract != "") {
 			printRollForward(env, w, n.RollForward)
 		}
 		o.printBasis(env, w, n.Basis)
 	}
 	printLogs(env, w, folder)
-	return v.Nodes[len(folder.Entries):]
+	return nodes
 }
 
 func (o *verifyOptions) printNewest(env Env, w io.Writer, folder *report.Backups, args []string) {
 	p := folder.Newest
 	if p == nil {
-		fmt.Fprint(w, foldedFor(env, "", escape.Text("No backup can be restored"+prose.If(o.Until != "", " to %s", o.Until)+".")), "\n")
+		fmt.Fprint(w, foldedFor(env, "", escape.Text("No backup is known to be restorable"+prose.If(o.Until != "", " to %s", o.Until)+".")), "\n")
 		return
 	}
 	heading := prose.Either(o.Until == "", "Newest restorable point: ", "Restorable point: ")
 	fmt.Fprint(w, foldedFor(env, heading, escape.Text(backups.Clock(p.Time)+prose.If(p.Position != "", ", %s", p.Position))))
 	fmt.Fprint(w, foldedFor(env, "  from   ", escape.Text(p.Needs)))
-	if b := lists.First(folder.Entries, func(b report.Backup) bool { return b.Name == p.Backup }); b.History != "" {
-		fmt.Fprintln(w, "  steps  "+escape.Text("lastwrite analyze "+recovery.Words(args)+prose.If(o.Until != "", "%s", recovery.Line(" --until %s", o.Until))))
+	if b := lists.First(folder.Entries, func(b report.Backup) bool { return b.Name == p.Backup }); b.Kind != string(backups.Dump) {
+		fmt.Fprintln(w, "  steps  "+escape.Text("lastwrite analyze "+recovery.Words(args)+o.said()))
 	}
 	fmt.Fprintln(w)
 }
@@ -91,7 +98,7 @@ func printLogs(env Env, w io.Writer, folder *report.Backups) {
 	p := folder.Newest
 	for _, gap := range folder.Gaps {
 		text := "gap in the binary logs: " + gap.Text
-		if gap.EndsReplay {
+		if gap.EndsReplay && p != nil {
 			text += ". Nothing after " + cmp.Or(p.Position, p.Backup) + " can be replayed"
 		}
 		fmt.Fprint(w, foldedFor(env, prose.Either(gap.IsFault, "BAD   ", "note  "), escape.Text(text+".")))

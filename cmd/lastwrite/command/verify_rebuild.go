@@ -15,24 +15,23 @@ import (
 // says whether it is whole. Such a directory is no gap in the answer.
 func (a *analysis) verifyRebuilds(ctx context.Context, v *verify.Result) (err error) {
 	for _, in := range a.inputs {
-		if in.stored != nil || !slices.Contains(a.result.Empty, in.Path()) {
+		if in.Stored != nil || !slices.Contains(a.result.Empty, in.Path()) {
 			continue
 		}
 		plan := repaired.RebuildPlan(in.FS())
 		if plan == nil {
 			continue
 		}
-		if !in.hashed {
-			if in.manifest, err = in.tree.Sweep(ctx, nil, nil); err != nil {
-				return &exit{ExitIncomplete, err}
-			}
+		files, err := in.HashAll(ctx)
+		if err != nil {
+			return &exit{ExitIncomplete, err}
 		}
 		f, err := in.FS().Open(repaired.ManifestName)
 		if err != nil {
 			return &exit{ExitIncomplete, err}
 		}
 		v.Notes = append(v.Notes, report.Note{Severity: "info", Path: in.Path(), Text: "there is no data directory, as planned: " + plan.Plan.Title})
-		err = v.CompareManifest(f, in.manifest)
+		err = v.CompareManifest(f, files)
 		f.Close()
 		if err != nil {
 			return usage("%s: %w", path.Join(in.Path(), repaired.ManifestName), err)

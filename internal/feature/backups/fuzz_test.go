@@ -1,8 +1,8 @@
 package backups
 
 import (
-	"context"
 	"io/fs"
+	"os"
 	"testing"
 	"testing/fstest"
 	"time"
@@ -10,16 +10,11 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 )
-
-type memoryStore struct {
-	Store
-	files fstest.MapFS
-}
-
-func (s memoryStore) Files(context.Context) (fs.FS, error) { return s.files, nil }
 
 // FuzzFollow follows a real log, and one with any content after it, up to any target.
 func FuzzFollow(f *testing.F) {
@@ -38,11 +33,12 @@ func FuzzFollow(f *testing.F) {
 		if err != nil {
 			return
 		}
-		store := memoryStore{files: fstest.MapFS{"binlog.000002": {Data: first}, "binlog.000003": {Data: second}}}
-		var logs []*Log
-		for name := range store.files {
-			logs = append(logs, NewLog(t.Context(), store.files, Entry{Store: store, Member: name}))
-		}
+		dir := t.TempDir()
+		require.NoError(t, os.CopyFS(dir, fstest.MapFS{"binlog.000002": {Data: first}, "binlog.000003": {Data: second}}))
+		list, err := inventory.Open(t.Context(), []inventory.Path{{Path: dir}}, inventory.Options{})
+		require.NoError(t, err)
+		defer list.Close()
+		logs := lists.Map(list.Entries[1:], func(e *inventory.Entry) *Log { return newLog(t.Context(), e) })
 		position := mariabackup.LogPosition{File: "binlog.000002", Offset: 2787, GTIDs: "0-1-29"}
 		replay := follow(t.Context(), &Backup{Position: position, Verdict: &Verdict{Seqno: 29, HasSeqno: true}}, logs, &target).accepted
 		if !target.IsSet() {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/binary"
 	"io"
-	"io/fs"
 	"maps"
 	"math"
 	"path"
@@ -14,13 +13,14 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/binlog"
 )
 
 // A Log is an archived binary log.
 type Log struct {
-	Entry
+	*inventory.Entry
 	Name    string    // as the server called it
 	Created time.Time // zero if its first event is unreadable
 
@@ -46,16 +46,14 @@ func (s gtidState) isAt(gtids string) bool {
 
 var compressionSuffix = regexp.MustCompile(`\.(gz|zst|xz|bz2|lz4)$`)
 
-// NewLog reads the first events of a log. It returns nil for a relay log, or one that is not named like a binary log.
-func NewLog(ctx context.Context, fsys fs.FS, e Entry) *Log {
+// newLog reads the first events of a log. It returns nil for a relay log, or one that is not named like a binary log.
+func newLog(ctx context.Context, e *inventory.Entry) *Log {
 	l := &Log{Entry: e, Name: compressionSuffix.ReplaceAllString(path.Base(e.Member), "")}
 	if l.series, l.number = binlog.SplitName(l.Name); l.number < 0 || strings.Contains(l.series, "relay") {
 		return nil
 	}
-	if info, err := fs.Stat(fsys, e.Member); err == nil {
-		l.storedSize = info.Size()
-	}
-	_ = l.read(ctx, func(content io.Reader, compressions []string) error { // the error recurs if the log is needed
+	l.storedSize = e.Size
+	_ = read(ctx, l.Entry, func(content io.Reader, compressions []string) error { // the error recurs if the log is needed
 		const headSize = 1 << 20
 		l.compressions = compressions
 		events := binlog.NewReader(content, l.Name, headSize, binlog.Options{})
@@ -120,13 +118,13 @@ type ending struct {
 func (l *Log) walk(ctx context.Context, visit func(transaction) bool) (end ending, err error) {
 	size := l.storedSize
 	if len(l.compressions) > 0 {
-		_ = l.read(ctx, func(content io.Reader, _ []string) (err error) { // what precedes an error is read
+		_ = read(ctx, l.Entry, func(content io.Reader, _ []string) (err error) { // what precedes an error is read
 			size, err = io.Copy(io.Discard, io.LimitReader(content, math.MaxUint32))
 			end.isDamaged = err != nil
 			return nil
 		})
 	}
-	err = l.read(ctx, func(content io.Reader, _ []string) error {
+	err = read(ctx, l.Entry, func(content io.Reader, _ []string) error {
 		events := binlog.NewReader(content, l.Name, size, binlog.Options{})
 		var g grouper
 		for events.Next() {

@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/parse/binlog"
 )
 
@@ -22,26 +23,15 @@ type Point struct {
 	Reached bool // the user's target
 }
 
-// NewestPoint returns the last restorable point that is not after the target, nil if there is none. isGood verifies a
-// backup when it is first needed. A dump without the server's accounts counts only if no other backup is good.
-func NewestPoint(ctx context.Context, all []*Backup, logs []*Log, target *Target, isGood func(*Backup) bool) *Point {
-	all = slices.SortedFunc(slices.Values(all), func(a, b *Backup) int { return Compare(b, a) })
-	isWhole := func(b *Backup) bool { return b.Kind != Dump || isGood(b) && b.Summary.HasUsers }
-	if p := newestOf(ctx, lists.Where(all, isWhole), logs, target, isGood); p != nil {
-		return p
-	}
-	return newestOf(ctx, all, logs, target, isGood)
-}
-
 // newestOf takes the newest good backup, unless an older one has logs of another name that reach further.
-func newestOf(ctx context.Context, newestFirst []*Backup, logs []*Log, target *Target, isGood func(*Backup) bool) (best *Point) {
+func newestOf(ctx context.Context, newestFirst []*Backup, logs []*Log, target *Target) (best *Point) {
 	unfollowed := map[string]bool{}
 	for _, l := range logs {
 		unfollowed[l.series] = true
 	}
 	for _, b := range newestFirst {
 		series, _ := binlog.SplitName(b.Position.File)
-		if best != nil && (best.Reached || !unfollowed[series]) || !isGood(b) {
+		if best != nil && (best.Reached || !unfollowed[series]) || !b.IsGood() {
 			continue
 		}
 		order, ok := target.compareBackup(b)
@@ -81,6 +71,9 @@ func (p *Point) Position() string {
 func (b *Backup) Describe() string {
 	if b.Verdict != nil && b.Verdict.HasSeqno {
 		return prose.Seqno(b.Verdict.Seqno)
+	}
+	if b.Verdict != nil && b.Verdict.Reach != "" {
+		return b.Verdict.Reach
 	}
 	return describePosition(b.Position)
 }
@@ -124,25 +117,38 @@ func (p *Point) Caveat() string {
 
 // BackupSet returns what the steps for the point need to know.
 func (p *Point) BackupSet() *analyze.BackupSet {
-	r := &analyze.BackupSet{Start: p.Replay.Start, Stop: p.Replay.End.Offset, Transactions: p.Replay.Transactions, Reaches: p.String()}
-	for _, b := range p.Backup.Chain() {
-		kept := analyze.KeptBackup{
-			KeptFile: b.Store.Locate(b.Member), IsPrepared: b.Record.IsPrepared(),
-			Checkpoints: b.Record.Checkpoints, Info: b.Record.Info, RunID: b.Record.RunID,
+	r := &analyze.BackupSet{Start: p.Replay.Start, Stop: p.Replay.End.Offset, Transactions: p.Replay.Transactions, Reaches: p.String(), Seqno: p.Replay.Seqno}
+	r.Logs = lists.Map(p.Replay.Logs, func(l *Log) analyze.KeptFile { return locateFile(l.Entry, l.compressions) })
+	if b := p.Backup; b.Kind == Dump {
+		r.Dump = &analyze.KeptDump{
+			KeptFile: locateFile(b.Entry, b.compressions), Name: b.Name, Path: b.Path, Server: b.Server,
+			IsGalera: b.Summary.IsGalera, Size: b.Summary.Size, Completed: b.Summary.Completed,
 		}
-		if b.Record.HasLSNs {
-			kept.ToLSN = strconv.FormatUint(b.Record.ToLSN, 10)
-		}
-		r.Backups = append(r.Backups, kept)
+		return r
 	}
-	for _, l := range p.Replay.Logs {
-		kept := l.Store.Locate(l.Member)
-		if len(l.compressions) > 0 {
-			kept.Packings = append(kept.Packings, analyze.Packing{Compressions: l.compressions, Member: path.Base(l.Name)})
-		}
-		r.Logs = append(r.Logs, kept)
-	}
+	r.Backups = lists.Map(p.Backup.Chain(), (*Backup).kept)
 	return r
+}
+
+func (b *Backup) kept() analyze.KeptBackup {
+	file := b.In.Locate(b.DataDir())
+	if !b.IsPhysical() {
+		return analyze.KeptBackup{KeptFile: file, IsPrepared: true}
+	}
+	kept := analyze.KeptBackup{KeptFile: file, IsPrepared: b.Record.IsPrepared(), Checkpoints: b.Record.Checkpoints, Info: b.Record.Info, RunID: b.Record.RunID}
+	if b.Record.HasLSNs {
+		kept.ToLSN = strconv.FormatUint(b.Record.ToLSN, 10)
+	}
+	return kept
+}
+
+func locateFile(e *inventory.Entry, compressions []string) analyze.KeptFile {
+	kept := e.In.Locate(e.Member)
+	kept.IsPiped = kept.IsPiped || e.Path == inventory.PipedName
+	if len(compressions) > 0 {
+		kept.Packings = append(kept.Packings, analyze.Packing{Compressions: compressions, Member: compressionSuffix.ReplaceAllString(path.Base(e.Member), "")})
+	}
+	return kept
 }
 
 // A Stretch is a run of logs with consecutive numbers.

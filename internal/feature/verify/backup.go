@@ -3,7 +3,9 @@ package verify
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"path"
 	"slices"
@@ -12,92 +14,66 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/galera"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
-	"github.com/lastwrite/lastwrite/parse"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/parse/innodb"
+	"github.com/lastwrite/lastwrite/report"
 )
 
-// The premises of "good", in the order in which a reader needs them.
-const (
-	fileIsReadable analyze.PremiseID = "backup-readable"
-	runFinished    analyze.PremiseID = "backup-finished"
-	recordAgrees   analyze.PremiseID = "backup-agrees-with-record"
-	parentIsGood   analyze.PremiseID = "backup-parent-good"
-	canBePrepared  analyze.PremiseID = "backup-prepares"
-	serverStarts   analyze.PremiseID = "backup-starts"
-	pagesAreIntact analyze.PremiseID = "backup-pages-intact"
-)
-
-// A Verifier decides whether backups can be restored with all their data.
+// A Verifier decides whether the backups of a folder can be restored with all their data.
 type Verifier struct {
-	Options    analyze.Options
-	Assemblies map[*backups.Backup]*mariabackup.Assembly // valid while their stores are open
+	Options analyze.Options
 
-	nodes map[*backups.Backup]*Node
+	folder *backups.Folder
+	nodes  map[*backups.Backup]Node
 }
 
 // NewVerifier returns a verifier that analyzes each backup with these options.
-func NewVerifier(o analyze.Options) *Verifier {
-	return &Verifier{Options: o, Assemblies: map[*backups.Backup]*mariabackup.Assembly{}, nodes: map[*backups.Backup]*Node{}}
+func NewVerifier(f *backups.Folder, o analyze.Options) *Verifier {
+	return &Verifier{Options: o, folder: f, nodes: map[*backups.Backup]Node{}}
 }
 
-// An examination collects the premises of one backup.
+// An examination is the assessment of one backup.
 type examination struct {
 	*backups.Backup
-	node     Node
-	verdict  backups.Verdict
-	premises []analyze.Premise
+	assessment
 }
 
-func (e *examination) evidence(files ...string) (all []analyze.Evidence) {
-	for _, file := range lists.Where(files, func(file string) bool { return file != "" }) {
-		all = append(all, analyze.Evidence{Node: e.Name, Span: parse.Span{File: file}})
-	}
-	return all
-}
-
-func (e *examination) show(id analyze.PremiseID, text string, files ...string) {
-	e.premises = append(e.premises, id.Of("").Shown(text, e.evidence(files...)))
-}
-
-func (e *examination) contradict(id analyze.PremiseID, text string, files ...string) {
-	e.premises = append(e.premises, id.Of("").Contradicted(text, e.evidence(files...)...))
-}
-
-func (e *examination) leaveOpen(id analyze.PremiseID, reason string) {
-	e.premises = append(e.premises, id.Of("").Unknown(reason))
-}
-
-// Verify gives a backup its verdict unless it has one, and reports whether it is good. all are the possible parents.
-func (v *Verifier) Verify(ctx context.Context, b *backups.Backup, all []*backups.Backup) bool {
+// Verify gives a backup its verdict unless it has one, and reports whether it is good.
+func (v *Verifier) Verify(ctx context.Context, b *backups.Backup) bool {
 	if b.Verdict != nil {
 		return b.IsGood()
 	}
 	b.Verdict = &backups.Verdict{}
-	e := &examination{Backup: b, node: Node{Name: b.Name, Path: b.Path, System: "galera", Position: "-"}}
-	required := []analyze.PremiseID{fileIsReadable, runFinished}
-	switch b.Kind {
-	case backups.Missing, backups.Encrypted:
-		required = required[:1]
-		e.contradict(fileIsReadable, b.Fault, path.Base(b.Path))
-	case backups.Dump:
+	e := &examination{b, assessment{node: Node{Name: b.Name, Path: b.Path, System: b.System(), Position: "-"}}}
+	required := []analyze.PremiseID{fileIsReadable}
+	switch {
+	case b.Kind == backups.Dump:
+		required = append(required, runFinished)
+		v.folder.Release([]*backups.Backup{b})
 		b.ReadDump(ctx)
 		e.examineDump()
+	case b.Fault != nil && (b.Fault.IsLimit || !b.IsPhysical()):
+		e.addDefect(fileIsReadable, b.Fault, path.Base(b.Path))
+	case b.Kind == backups.Copy:
+		required = directoryPremises
+		v.folder.Release([]*backups.Backup{b})
+		if err := v.examineFiles(ctx, e); err != nil {
+			e.leaveOpen(fileIsReadable, err.Error())
+		}
 	default:
-		required = append(required, recordAgrees, parentIsGood, canBePrepared, serverStarts, pagesAreIntact)
-		b.Link(all, func(base *backups.Backup) bool { return v.Verify(ctx, base, all) })
-		v.examinePhysical(ctx, e, all)
+		required = append(required, runFinished, recordAgrees, parentIsGood, canBePrepared, serverStarts, analyze.DataPresent, pagesAreIntact)
+		v.folder.Link(ctx, b, func(base *backups.Backup) bool { return v.Verify(ctx, base) })
+		v.folder.Release([]*backups.Backup{b})
+		v.examinePhysical(ctx, e)
 	}
-	e.verdict.Basis = analyze.NewBasis(lists.Map(required, func(id analyze.PremiseID) analyze.Claim { return id.Of("") }), e.premises)
-	*b.Verdict = e.verdict
-	e.node.Basis = e.verdict.Basis
-	e.node.Restorable = b.IsGood()
-	if reasons := slices.Concat(e.node.Basis.Texts(analyze.Contradicted), e.node.Basis.Texts(analyze.Unsupported)); len(reasons) > 0 {
-		e.node.How = reasons[0]
-	}
-	b.Name = cmp.Or(b.Name, e.node.Name)
-	v.nodes[b] = &e.node
+	n := e.conclude(required...)
+	b.Name = n.Name
+	b.Verdict.Basis = n.Basis
+	b.Verdict.Reason = prose.If(!n.Restorable, "%s", n.How)
+	v.nodes[b] = n
 	return b.IsGood()
 }
 
@@ -106,8 +82,9 @@ func (e *examination) examineDump() {
 	file := path.Base(e.Path)
 	e.node.Position = cmp.Or(e.Describe(), "-")
 	switch {
-	case e.Fault != "":
-		e.contradict(fileIsReadable, "the SQL dump is incomplete: "+e.Fault, file)
+	case e.Fault != nil:
+		e.addDefect(fileIsReadable, e.Fault, file)
+		return
 	case s.ZeroLine > 0:
 		e.contradict(fileIsReadable, fmt.Sprintf("line %d of the SQL dump has zero bytes, which the dump program never writes", s.ZeroLine), file)
 	default:
@@ -119,7 +96,7 @@ func (e *examination) examineDump() {
 	case s.IsComplete:
 		e.show(runFinished, "the dump has its closing line", file)
 	case s.IsCompact:
-		e.leaveOpen(runFinished, "the SQL dump may be incomplete: with --compact, nothing marks its end")
+		e.leaveOpen(runFinished, "the SQL dump may be incomplete: with --compact, nothing marks its end; dump without that option")
 	default:
 		e.contradict(runFinished, fmt.Sprintf("the SQL dump is incomplete: it ends in line %d, without its closing line (\"Dump completed\")", s.Lines), file)
 	}
@@ -130,24 +107,28 @@ func (e *examination) examineDump() {
 	}
 }
 
-func (v *Verifier) examinePhysical(ctx context.Context, e *examination, all []*backups.Backup) {
-	e.examineParent(all)
+func (v *Verifier) examinePhysical(ctx context.Context, e *examination) {
+	e.examineParent(v.folder)
 	if e.Chain() == nil {
 		e.examineRecord(e.Defects, false)
 		return
 	}
-	assembly, err := e.Assemble(ctx, v.Assemblies)
+	assembly, err := v.folder.Assemble(ctx, e.Backup)
 	if err != nil {
 		e.leaveOpen(fileIsReadable, err.Error())
 		return
 	}
+	if unread := e.In.UnreadBelow(e.Member); unread != "" && e.Fault == nil { // it would be taken for a missing file
+		e.leaveOpen(fileIsReadable, unread)
+		return
+	}
 	e.examineRecord(slices.Concat(e.Defects, assembly.Defects), true)
-	if e.Fault != "" || len(assembly.Defects) > 0 || e.Parent != nil && !e.Parent.IsGood() {
+	if e.Fault != nil || len(assembly.Defects) > 0 || e.Parent != nil && !e.Parent.IsGood() {
 		return // the analysis would only list the consequences
 	}
 	if assembly.LacksBaseLog {
 		e.examineUnassembled()
-	} else if err := v.examineFiles(ctx, e, assembly); err != nil {
+	} else if err := v.examineFiles(ctx, e); err != nil {
 		e.leaveOpen(serverStarts, err.Error())
 	}
 	if v.Options.Deep && e.Kind == backups.Incremental {
@@ -158,13 +139,15 @@ func (v *Verifier) examinePhysical(ctx context.Context, e *examination, all []*b
 	}
 }
 
-func (e *examination) examineParent(all []*backups.Backup) {
+func (e *examination) examineParent(f *backups.Folder) {
 	switch {
 	case e.Kind != backups.Incremental:
 		e.show(parentIsGood, "a full backup needs no other", e.Record.Checkpoints)
 	case !e.Record.HasLSNs: // a defect says why
 	case e.Chain() == nil:
-		e.contradict(parentIsGood, e.WhyNoBase(all), e.Record.Checkpoints)
+		e.addDefect(parentIsGood, f.WhyNoBase(e.Backup), e.Record.Checkpoints)
+	case e.Parent.Outcome() == report.BackupUnchecked:
+		e.leaveOpen(parentIsGood, "its base "+e.Parent.Name+" was not checked")
 	case !e.Parent.IsGood():
 		e.contradict(parentIsGood, "its base "+e.Parent.Name+" cannot be restored", e.Record.Checkpoints)
 	default:
@@ -175,8 +158,8 @@ func (e *examination) examineParent(all []*backups.Backup) {
 // examineRecord settles the premises that the backup's own record and the needs of --prepare decide.
 func (e *examination) examineRecord(defects []mariabackup.Defect, isAssembled bool) {
 	r := e.Record
-	if e.Fault != "" {
-		e.contradict(fileIsReadable, e.Fault, path.Base(e.Path))
+	if e.Fault != nil {
+		e.addDefect(fileIsReadable, e.Fault, path.Base(e.Path))
 	}
 	premises := map[mariabackup.DefectKind]analyze.PremiseID{
 		mariabackup.Unfinished: runFinished, mariabackup.Inconsistent: recordAgrees, mariabackup.Unpreparable: canBePrepared,
@@ -208,71 +191,73 @@ func (e *examination) examineRecord(defects []mariabackup.Defect, isAssembled bo
 func (e *examination) examineUnassembled() {
 	const condition = "the increment fits its base; lastwrite cannot apply that redo log, which is encrypted or of MySQL"
 	e.show(fileIsReadable, "the record and the lists of pages were read", e.Record.Checkpoints)
+	e.show(analyze.DataPresent, "each list of changed pages has its tablespace in the base", "ibdata1.delta")
 	e.premises = append(e.premises, serverStarts.Of("").Standing(condition))
 	e.node.How = "can be restored: apply it to " + e.Parent.Name
 	e.node.Position = cmp.Or(e.Describe(), "-")
 	e.node.Caveats = append(e.node.Caveats, "tables were not compared with the dictionary: only a server can apply the redo log of the base")
 }
 
-// examineFiles analyzes the backup as the data directory that --prepare makes of it.
-func (v *Verifier) examineFiles(ctx context.Context, e *examination, assembly *mariabackup.Assembly) error {
-	files, err := e.Store.Files(ctx)
+// examineFiles analyzes the backup as a data directory: a physical one as --prepare arranges it.
+func (v *Verifier) examineFiles(ctx context.Context, e *examination) error {
+	in, err := v.folder.Open(ctx, e.Backup, prose.If(!v.folder.IsOnly(e.Backup), "%s", e.Name))
 	if err != nil {
 		return err
 	}
-	view := mariabackup.NewView(files, e.Surroundings())
-	if !assembly.IsUnchanged() {
-		view.Mount(e.Member, assembly)
+	if dirs, _ := in.Chosen(); len(dirs) == 0 { // an error leaves none
+		if _, err := fs.Stat(in.FS(), path.Join(e.Member, "ibdata1")); err != nil {
+			e.contradict(analyze.DataPresent, "the system tablespace (ibdata1) is missing", "ibdata1")
+			return nil
+		}
+		return errors.New("it is not a backup of MariaDB or of a Galera node; test it with a restore")
 	}
-	source := e.Store.Source(view, e.Backup)
-	result, err := analyze.Run(ctx, []analyze.Source{source}, []analyze.System{galera.System{}}, v.Options)
+	in.WithoutDigests()
+	result, err := analyze.Run(ctx, []analyze.Source{in}, systems.All(), v.Options)
 	if err != nil {
 		return err
 	}
-	if unread := source.Unread(); len(unread) > 0 {
-		e.leaveOpen(fileIsReadable, unread[0]+" cannot be read")
-	} else if len(result.Problems) > 0 {
-		e.leaveOpen(fileIsReadable, result.Problems[0].Err.Error())
-	} else {
-		e.show(fileIsReadable, "every file that was needed could be read", path.Base(e.Path))
+	if len(result.Problems) > 0 {
+		e.leaveOpen(fileIsReadable, cmp.Or(in.UnreadBelow("."), result.Problems[0].Err.Error()))
+		return nil
 	}
-	for i := range result.Clusters {
+	current := lists.First(result.Read, func(n analyze.ReadNode) bool { return path.Join(n.Candidate.Dir, n.Candidate.Data) == e.DataDir() })
+	for i := range result.Clusters { // a Manticore server may be in several
 		for _, n := range result.Clusters[i].Nodes {
-			if s, ok := galera.SourcesOf(n); ok && path.Join(n.Dir, s.Data) == e.Member {
-				return v.examineNode(ctx, e, &result.Clusters[i], n, s)
+			if current.Node != nil && n.Name == current.Node.Name && err == nil {
+				err = v.examineNode(ctx, e, &result.Clusters[i], n, in)
 			}
 		}
 	}
-	if _, err := view.Stat(path.Join(e.Member, "ibdata1")); err != nil {
-		e.contradict(serverStarts, "the system tablespace (ibdata1) is missing", "ibdata1")
-		return nil
-	}
-	e.leaveOpen(serverStarts, "it is not a backup of MariaDB or of a Galera node")
-	return nil
+	return err
 }
 
-func (v *Verifier) examineNode(ctx context.Context, e *examination, c *analyze.Cluster, n *analyze.Node, s *galera.Sources) error {
-	known := e.node.Problems
-	e.node = verifyNode(c, n)
-	if len(known) > 0 { // the other findings follow from these
-		e.node.Problems = known
+func (v *Verifier) examineNode(ctx context.Context, e *examination, c *analyze.Cluster, n *analyze.Node, in *inventory.Input) error {
+	if len(e.Defects) > 0 { // the other findings follow from these
+		e.describe(c, n)
 		return nil
 	}
-	if !s.History.IsZero() && s.HasPosition {
-		e.verdict = backups.Verdict{History: s.History.String(), Seqno: uint64(s.Lower), HasSeqno: n.Position.Bound == analyze.Exact}
-	}
-	if partial := lists.First(e.node.Problems, func(p Problem) bool { return p.ID == "LWG172" }); partial.ID != "" {
-		e.node.How = "only some tables were backed up"
+	if partial := lists.First(errorFindings(c, n), func(p Problem) bool { return p.ID == "LWG172" }); partial.ID != "" {
+		e.describe(c, n)
+		e.contradict(analyze.DataPresent, "only some tables were backed up")
 		e.node.Problems = []Problem{partial}
+		return nil
 	}
-	if !e.node.Restorable {
-		e.contradict(serverStarts, e.node.How)
+	isSound := e.assessDirectory(c, n, in)
+	e.Verdict.Position = n.Position
+	if s, ok := galera.SourcesOf(n); ok && !s.History.IsZero() && s.HasPosition {
+		e.Verdict.History = s.History.String()
+		e.Verdict.Seqno = uint64(s.Lower)
+		e.Verdict.HasSeqno = n.Position.Bound == analyze.Exact
+	} else if !c.Units.Seqnos && n.Position.Bound != analyze.None {
+		e.Verdict.Position.History = "" // its ID is valid in one analysis only
+		e.Verdict.Reach = "entry " + prose.Number(n.Position.Index)
+	}
+	if !isSound || !e.IsPhysical() {
 		return nil
 	}
 	if e.Record.Partial {
 		e.node.Caveats = append(e.node.Caveats, "the backup was limited to some databases or tables; no InnoDB table is missing, but others may be")
 	}
-	e.show(serverStarts, "crash recovery finds no obstacle, and the tables in the dictionary have their files", "ibdata1")
 	if !v.Options.Deep {
 		return nil
 	}

@@ -2,6 +2,7 @@ package verify
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"time"
@@ -12,22 +13,40 @@ import (
 	"github.com/lastwrite/lastwrite/report"
 )
 
-// A Folder is all backups and archived logs of the inputs.
-type Folder struct {
-	Backups []*backups.Backup
-	Logs    []*backups.Log
-	Ignored []string
-	Target  backups.Target
-	Point   *backups.Point // nil if nothing can be restored
+// Result returns the verdicts on the backups that were verified, and on the entries that hold none. It is nil if there is nothing to say.
+func (v *Verifier) Result(ctx context.Context) *Result {
+	f := v.folder
+	r := &Result{}
+	family := f.Family()
+	for _, b := range slices.Concat(f.NewestFirst(), f.Absent) {
+		if b.Fault != nil && !b.HasDataFiles() {
+			v.Verify(ctx, b)
+		}
+		n, isVerified := v.nodes[b]
+		n.System = cmp.Or(n.System, family)
+		if p := f.Point; p != nil && p.Backup == b && p.Replay.Transactions > 0 {
+			n.RollForward = &RollForward{
+				Last: p.Replay.Seqno, Transactions: p.Replay.Transactions, Complete: p.Gap == nil,
+				Text: fmt.Sprintf("can be rolled forward to %s with %s from archived binary logs", p.Position(), prose.Count(p.Replay.Transactions, "transaction")),
+			}
+		}
+		if isVerified {
+			r.Nodes = append(r.Nodes, n)
+		}
+	}
+	if text := f.UnmetTarget(); text != "" {
+		r.Unmet = append(r.Unmet, text)
+	}
+	if len(f.Backups) > 0 {
+		r.Backups = describeFolder(f)
+	} else if len(r.Nodes) == 0 {
+		return nil
+	}
+	return r
 }
 
-func (f *Folder) newestFirst() []*backups.Backup {
-	return slices.SortedFunc(slices.Values(f.Backups), func(a, b *backups.Backup) int { return backups.Compare(b, a) })
-}
-
-// Describe returns the folder as reports have it.
-func (v *Verifier) Describe(f *Folder) *report.Backups {
-	d := &report.Backups{Entries: lists.Map(f.newestFirst(), v.describeBackup), Ignored: f.Ignored}
+func describeFolder(f *backups.Folder) *report.Backups {
+	d := &report.Backups{Entries: lists.Map(f.NewestFirst(), describeBackup), Ignored: lists.Map(f.Ignored, f.RelativePath)}
 	stretches := backups.Stretches(f.Logs)
 	for i, s := range stretches {
 		logs := report.LogRange{First: s.First.Name, Last: s.Last.Name, Count: s.Count, From: s.First.Created, To: s.Last.Created}
@@ -54,53 +73,16 @@ func (v *Verifier) Describe(f *Folder) *report.Backups {
 	return report.Complete(d)
 }
 
-func (v *Verifier) describeBackup(b *backups.Backup) report.Backup {
-	d := report.Backup{Name: b.Name, Path: b.Path, Kind: string(b.Kind), Time: b.Time, Server: b.Server, Position: b.Describe(), Verdict: report.BackupUnchecked}
+func describeBackup(b *backups.Backup) report.Backup {
+	d := report.Backup{Name: b.Name, Path: b.Path, Kind: string(b.Kind), Time: b.Time, Server: b.Server, Position: b.Describe(), Verdict: b.Outcome()}
 	if b.Parent != nil {
 		d.Parent = b.Parent.Name
 	}
-	if n := v.nodes[b]; n != nil {
+	if b.Verdict != nil {
 		d.History = b.Verdict.History
-		d.Verdict = prose.Either(n.Restorable, report.BackupGood, report.BackupBad)
-		d.Reason = prose.If(!n.Restorable, "%s", n.How)
+		d.Reason = b.Verdict.Reason
 	}
 	return d
-}
-
-// UnmetTarget says why the point is not the one that the user chose, "" if it is.
-func (f *Folder) UnmetTarget() string {
-	switch {
-	case !f.Target.IsSet() || f.Point != nil && f.Point.Reached:
-		return ""
-	case f.Point == nil:
-		return "no good backup is known to be from before " + f.Target.Text
-	}
-	return fmt.Sprintf("the backups and binary logs do not reach %s. The last point before it is %s", f.Target.Text, f.Point)
-}
-
-// AddFolder puts the verdicts on backups before those on other directories. Of the backups that were also
-// compared with nodes, isCompared has the paths: their roll forward is kept.
-func (r *Result) AddFolder(v *Verifier, f *Folder, isCompared map[string]*backups.Backup) {
-	r.Nodes = slices.DeleteFunc(r.Nodes, func(n Node) bool {
-		b := isCompared[n.Path]
-		if b != nil && b.IsGood() {
-			v.nodes[b].RollForward = n.RollForward
-		}
-		return b != nil
-	})
-	if p := f.Point; p != nil && p.Replay.Transactions > 0 && v.nodes[p.Backup].RollForward == nil {
-		v.nodes[p.Backup].RollForward = &RollForward{
-			Last: p.Replay.Seqno, Transactions: p.Replay.Transactions, Complete: p.Gap == nil,
-			Text: fmt.Sprintf("can be rolled forward to %s with %s from archived binary logs", p.Position(), prose.Count(p.Replay.Transactions, "transaction")),
-		}
-	}
-	r.Nodes = append(lists.Map(f.newestFirst(), func(b *backups.Backup) Node { return *v.nodes[b] }), r.Nodes...)
-	r.Backups = v.Describe(f)
-	if text := f.UnmetTarget(); text != "" {
-		r.Unmet = append(r.Unmet, text)
-	}
-	r.Restorable = len(r.Unmet)+len(r.Files) == 0 && !slices.ContainsFunc(r.Nodes, func(n Node) bool { return !n.Restorable }) &&
-		!slices.ContainsFunc(r.Backups.Gaps, func(g report.LogGap) bool { return g.IsFault })
 }
 
 // IsFolder reports whether there is more to show than one backup.
@@ -112,9 +94,7 @@ func (r *Result) IsFolder() bool {
 func (r *Result) RequireAge(limit time.Duration, now time.Time) {
 	var text string
 	switch {
-	case r.Backups == nil:
-		text = "--max-age: a copy of a data directory does not state when it was made"
-	case r.Backups.Newest == nil:
+	case r.Backups == nil || r.Backups.Newest == nil:
 		text = "--max-age: there is no restorable point"
 	case r.Backups.Newest.Time.IsZero():
 		text = "--max-age: the newest good backup does not state when it was made"

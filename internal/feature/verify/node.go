@@ -1,11 +1,13 @@
 package verify
 
 import (
+	"path"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/report/phrase"
 )
@@ -14,9 +16,10 @@ import (
 type Node struct {
 	Name       string              `json:"name"`
 	Path       string              `json:"path"`
-	System     string              `json:"system"`
-	Product    string              `json:"product"`
+	System     string              `json:"system" redact:"keep"`
+	Product    string              `json:"product" redact:"keep"`
 	Restorable bool                `json:"restorable"`
+	Verdict    string              `json:"verdict" redact:"keep"` // good, bad, unchecked
 	Position   string              `json:"position"`
 	How        string              `json:"how"` // how to restore it, or why that is not possible
 	Problems   []Problem           `json:"problems"`
@@ -24,25 +27,106 @@ type Node struct {
 	Caveats    []string            `json:"caveats,omitempty"` // what the verdict does not cover
 	Live       bool                `json:"-"`                 // the server was not shut down
 
-	Basis analyze.Basis `json:"basis,omitempty"` // of a backup: the premises of the verdict
+	Basis analyze.Basis `json:"basis,omitempty"` // the premises of the verdict
 
 	RollForward *RollForward `json:"roll_forward,omitempty"`
+
+	isBackup bool // it was analyzed beside other nodes
 }
 
 // A Problem is a finding that prevents a complete restore.
 type Problem struct {
-	ID     string `json:"id"`
+	ID     string `json:"id" redact:"keep"`
 	Detail string `json:"detail"`
 }
 
 // tooNew is the finding about files of a later release.
 const tooNew = "LWX005"
 
-// verifyNode decides whether a directory can be restored with all its data: it
+// directoryPremises are those that assessDirectory settles.
+var directoryPremises = []analyze.PremiseID{fileIsReadable, serverStarts, analyze.DataPresent}
+
+// An Origin is the input that a directory was read from.
+type Origin interface {
+	Defect() *inventory.Defect
+	DescribeLink() string
+	Clutter(dir string) []string
+}
+
+func (a *assessment) describe(c *analyze.Cluster, n *analyze.Node) {
+	a.node = Node{
+		Name: n.Name, Path: n.Path, System: n.System, Product: n.Product, Position: phrase.Position(c, n),
+		Checked: n.Checked, Caveats: caveats(c, n), Live: n.Live, Problems: a.node.Problems,
+	}
+}
+
+// assessDirectory settles the premises that every data directory needs, whatever made it, and reports whether they hold.
+func (a *assessment) assessDirectory(c *analyze.Cluster, n *analyze.Node, origin Origin) bool {
+	a.describe(c, n)
+	if found := origin.Clutter(n.Dir); len(found) > 0 {
+		a.node.Caveats = append(a.node.Caveats, "files of a desktop, such as "+path.Base(found[0])+", were ignored; do not restore them")
+	}
+	first := len(a.premises)
+	how, starts := restores(c, n)
+	a.node.How = how
+	problems := errorFindings(c, n)
+	switch {
+	case origin.Defect() != nil:
+		a.addDefect(fileIsReadable, origin.Defect(), path.Base(n.Path))
+	case c.Unread != nil && !starts: // there are no plans then
+		a.leaveOpen(fileIsReadable, c.Unread.Summary+prose.If(c.Unread.Denied, " Run with sudo"))
+	case slices.ContainsFunc(problems, func(p Problem) bool { return p.ID == tooNew }):
+		a.leaveOpen(fileIsReadable, "cannot be checked: its files are from a newer release than lastwrite knows; upgrade lastwrite")
+	default:
+		data := dataPremise(c, n)
+		data.Text += prose.If(n.Model == nil, "%s", origin.DescribeLink())
+		a.assessStart(n, data, starts, len(problems) > 0)
+	}
+	holds := analyze.Basis(a.premises[first:]).Holds()
+	if !holds {
+		a.node.Problems = append(a.node.Problems, problems...)
+	}
+	return holds
+}
+
+func (a *assessment) assessStart(n *analyze.Node, data analyze.Premise, starts, hasErrors bool) {
+	hold := func(id analyze.PremiseID, text string) {
+		p := id.Of("").Shown(text, data.Evidence)
+		if data.Standing { // a role without data has no files to cite
+			p = id.Of("").Standing(text)
+		}
+		a.premises = append(a.premises, p)
+	}
+	a.premises = append(a.premises, data)
+	hasFault := hasErrors || n.Gaps || hasUnrepairedPages(n) || objectStore(n) != nil
+	switch {
+	case !data.Holds() && (n.Model == nil || !hasFault): // the forecast adds nothing
+	case !starts && n.Start.Outcome == analyze.Unknown && !hasFault:
+		a.leaveOpen(serverStarts, a.node.How+"; test it with a restore")
+	case !starts:
+		a.contradict(serverStarts, a.node.How)
+	case data.Holds():
+		hold(fileIsReadable, "every file that was needed could be read")
+		hold(serverStarts, "the forecast of its start finds no lasting obstacle")
+	}
+}
+
+// dataPremise says whether a directory has its data. One whose role has none needs a peer that does.
+func dataPremise(c *analyze.Cluster, n *analyze.Node) analyze.Premise {
+	p := n.DataPremise()
+	p.Subject = ""
+	hasData := func(peer *analyze.Node) bool { return peer.DataPremise().Support == analyze.Shown }
+	if p.Support == analyze.Assumed && !slices.ContainsFunc(c.Nodes, hasData) {
+		return analyze.DataPresent.Of("").Contradicted("neither it nor a provided peer has the database: "+p.Text, p.Evidence...)
+	}
+	return p
+}
+
+// restores decides whether a directory can be restored with all its data: it
 // starts as it is, a plan needs at most an edit, or it joins another provided
 // node that can be restored.
-func verifyNode(c *analyze.Cluster, n *analyze.Node) Node {
-	how, ok := restoresAlone(c, n)
+func restores(c *analyze.Cluster, n *analyze.Node) (how string, ok bool) {
+	how, ok = restoresAlone(c, n)
 	if isArbitrator(n) {
 		how, ok = "an arbitrator: it holds no data", true
 	} else if store := objectStore(n); store != nil {
@@ -60,21 +144,10 @@ func verifyNode(c *analyze.Cluster, n *analyze.Node) Node {
 	if ok && n.Gaps { // a plan that works without the files does not prove that the copy is good
 		how, ok = "files are missing; "+how, false
 	}
-	if slices.ContainsFunc(errorFindings(c, n), func(p Problem) bool { return p.ID == tooNew }) {
-		how = "cannot be checked: its files are from a newer release than lastwrite knows"
-		ok = false
-	}
 	if ok && n.Position.Bound == analyze.AtLeast {
 		how += " (the position is a lower bound)"
 	}
-	v := Node{
-		Name: n.Name, Path: n.Path, System: n.System, Product: n.Product, Position: phrase.Position(c, n),
-		Restorable: ok, How: how, Checked: n.Checked, Caveats: caveats(c, n), Live: n.Live,
-	}
-	if !ok {
-		v.Problems = errorFindings(c, n)
-	}
-	return v
+	return how, ok
 }
 
 // joinsAfterEdits reports whether edits remove all that keeps a node from joining. Only the

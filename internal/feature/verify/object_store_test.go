@@ -13,8 +13,10 @@ func TestObjectStoreIsJudgedByItsRebuild(t *testing.T) {
 	store := &wesql.StoreFacts{RebuildProblem: "data.lock is missing"}
 	n := &analyze.Node{Role: "objectstore", Facts: &wesql.Facts{ObjectStore: store}, Start: analyze.Start{Outcome: analyze.Unknown}}
 	c := &analyze.Cluster{Nodes: []*analyze.Node{n}}
-	assert.False(t, verifyNode(c, n).Restorable)
+	_, ok := restores(c, n)
+	assert.False(t, ok)
 	store.RebuildsTo = new(uint64)
-	assert.True(t, verifyNode(c, n).Restorable)
-	assert.NotEmpty(t, verifyNode(c, n).Caveats)
+	_, ok = restores(c, n)
+	assert.True(t, ok)
+	assert.NotEmpty(t, caveats(c, n))
 }

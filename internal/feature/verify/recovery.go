@@ -14,17 +14,18 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
 // examineRecovery applies the redo log, as --prepare does, and checks that the pages of a chain fit together.
 func (e *examination) examineRecovery(ctx context.Context, n *analyze.Node) error {
 	isIncrement := e.Kind == backups.Incremental
-	switch access := e.Store.Access(); {
+	switch access := e.In.Access(); {
 	case isIncrement:
-	case access == backups.OneRun, e.Record.IsXtraBackup:
+	case access == inventory.OneRun, e.Record.IsXtraBackup:
 		return nil
-	case access == backups.ReadOnce:
+	case access == inventory.ReadOnce:
 		e.node.Caveats = append(e.node.Caveats, "the redo log was not applied to the tables, because a pipe can be read only once")
 		return nil
 	}
@@ -37,7 +38,7 @@ func (e *examination) examineRecovery(ctx context.Context, n *analyze.Node) erro
 	if isIncrement {
 		e.examineIndexes(ctx, storage, files)
 	}
-	isPacked := func(b *backups.Backup) bool { return b.Store.Access() != backups.InPlace }
+	isPacked := func(b *backups.Backup) bool { return b.In.Access() != inventory.InPlace }
 	if storage.AppliesRedo && (!isIncrement || !slices.ContainsFunc(e.Chain(), isPacked)) { // each increment would decompress its chain again
 		e.examineChangedPages(storage, files)
 	}

@@ -2,6 +2,11 @@
 package verify
 
 import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/report"
 )
@@ -25,14 +30,72 @@ type Result struct {
 }
 
 // Clusters verifies every node of the clusters.
-func Clusters(tool report.Tool, clusters []analyze.Cluster) *Result {
-	r := &Result{Schema: Schema, Tool: tool, Restorable: true}
+func Clusters(tool report.Tool, clusters []analyze.Cluster, originOf func(*analyze.Node) Origin) *Result {
+	r := &Result{Schema: Schema, Tool: tool}
 	for i := range clusters {
 		for _, n := range clusters[i].Nodes {
-			node := verifyNode(&clusters[i], n)
-			r.Nodes = append(r.Nodes, node)
-			r.Restorable = r.Restorable && node.Restorable
+			var a assessment
+			a.assessDirectory(&clusters[i], n, originOf(n))
+			a.node.isBackup = n.BackupSet != nil
+			r.Nodes = append(r.Nodes, a.conclude(directoryPremises...))
 		}
 	}
+	r.settle()
 	return r
+}
+
+// settle derives Restorable.
+func (r *Result) settle() {
+	hasGap := r.Backups != nil && slices.ContainsFunc(r.Backups.Gaps, func(g report.LogGap) bool { return g.IsFault })
+	r.Restorable = len(r.Unmet)+len(r.Files) == 0 && !hasGap && !slices.ContainsFunc(r.Nodes, func(n Node) bool { return !n.Restorable })
+}
+
+// HasUnchecked reports whether a limit of this program or this machine has prevented a verdict.
+func (r *Result) HasUnchecked() bool {
+	return slices.ContainsFunc(r.Nodes, func(n Node) bool { return n.Verdict == report.BackupUnchecked })
+}
+
+// Decode reads the result that a bundle has stored.
+func Decode(data []byte) (*Result, error) {
+	r := &Result{}
+	if err := json.Unmarshal(data, r); err != nil {
+		return nil, fmt.Errorf("its verdicts on backups are damaged: %w", err)
+	}
+	return r, nil
+}
+
+// Merge puts the verdicts of a folder, which may be nil, before those of r, and returns r. A backup that was also
+// analyzed beside nodes keeps only its roll forward from that.
+func (r *Result) Merge(folder *Result) *Result {
+	if folder == nil {
+		return r
+	}
+	nodes := slices.Clone(folder.Nodes)
+	for _, n := range r.Nodes {
+		if !n.isBackup {
+			nodes = append(nodes, n)
+		} else if at := slices.IndexFunc(nodes, func(b Node) bool { return b.Path == n.Path && b.Restorable }); at >= 0 {
+			nodes[at].RollForward = cmp.Or(n.RollForward, nodes[at].RollForward)
+		}
+	}
+	r.Nodes = nodes
+	r.Notes = slices.Concat(folder.Notes, r.Notes)
+	r.Unmet = slices.Concat(folder.Unmet, r.Unmet)
+	r.Backups = mergeBackups(folder.Backups, r.Backups)
+	r.settle()
+	return r
+}
+
+func mergeBackups(a, b *report.Backups) *report.Backups {
+	if a == nil || b == nil {
+		return cmp.Or(a, b)
+	}
+	newest := cmp.Or(a.Newest, b.Newest)
+	if b.Newest != nil && b.Newest.Time.After(newest.Time) {
+		newest = b.Newest
+	}
+	return &report.Backups{
+		Newest: newest, Entries: slices.Concat(a.Entries, b.Entries), Logs: slices.Concat(a.Logs, b.Logs),
+		Gaps: slices.Concat(a.Gaps, b.Gaps), Ignored: slices.Concat(a.Ignored, b.Ignored),
+	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/feature/verify"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/report"
@@ -47,7 +48,7 @@ func TestRestorable(t *testing.T) {
 			"node is running"},
 		{name: "no peer to join", node: analyze.Node{Start: joins}, how: "does not start"},
 		{name: "arbitrator", node: analyze.Node{Role: "arbitrator"}, restorable: true, how: "an arbitrator: it holds no data"},
-		{name: "no forecast", node: analyze.Node{Start: analyze.Start{Outcome: analyze.Unknown, Joins: true}}, how: "may or may not start"},
+		{name: "no forecast", node: analyze.Node{Start: analyze.Start{Outcome: analyze.Unknown, Joins: true}}, how: "may or may not start; test it with a restore"},
 		{name: "missing files", node: analyze.Node{Start: clean, Gaps: true}, how: "files are missing; starts with all its data"},
 		{
 			name: "corrupt pages", how: "tables are damaged",
@@ -69,7 +70,7 @@ func TestRestorable(t *testing.T) {
 			if tt.healthyPeer {
 				c.Nodes = append(c.Nodes, &analyze.Node{Name: "n2", Start: clean})
 			}
-			r := verify.Clusters(report.Tool{}, []analyze.Cluster{c})
+			r := verifyWithData([]analyze.Cluster{c})
 			assert.Equal(t, tt.restorable, r.Restorable)
 			assert.Equal(t, tt.how, r.Nodes[0].How)
 			assert.Equal(t, problems, r.Nodes[0].Problems)
@@ -85,7 +86,7 @@ func TestAnErrorCountsAlikeOnEveryNode(t *testing.T) {
 				c.Nodes = append(c.Nodes, &analyze.Node{Name: name, System: "galera", Start: start})
 				c.Findings = append(c.Findings, analyze.Finding{Node: name, Severity: analyze.Error, Impact: impact})
 			}
-			for _, n := range verify.Clusters(report.Tool{}, []analyze.Cluster{c}).Nodes {
+			for _, n := range verifyWithData([]analyze.Cluster{c}).Nodes {
 				assert.Equal(t, restorable, n.Restorable, "%s, %+v, %s", n.Name, impact, start.Outcome)
 			}
 		}
@@ -98,7 +99,7 @@ func TestUncheckedPagesAreDisclosed(t *testing.T) {
 		for _, kind := range kinds {
 			n.Checked = append(n.Checked, analyze.FileCheck{Kinds: []analyze.PageCount{{Kind: kind, Pages: 3}}})
 		}
-		return verify.Clusters(report.Tool{}, []analyze.Cluster{{Nodes: []*analyze.Node{n}}}).Nodes[0].Caveats
+		return verifyWithData([]analyze.Cluster{{Nodes: []*analyze.Node{n}}}).Nodes[0].Caveats
 	}
 	assert.Empty(t, caveats("galera", "crc32"))
 	assert.Len(t, caveats("galera", "crc32", "encrypted"), 1)
@@ -116,7 +117,7 @@ func TestCompareManifest(t *testing.T) {
 		fmt.Fprintf(manifest, "3,%x,%s\n", sha256.Sum256([]byte("old")), name)
 	}
 	have := &source.Manifest{Files: []source.ManifestFile{file("MANIFEST.txt", ""), file("added", ""), file("changed", "new"), file("same", "old")}}
-	r := verify.Clusters(report.Tool{}, nil)
+	r := verifyWithData(nil)
 	require.NoError(t, r.CompareManifest(manifest, have))
 	assert.False(t, r.Restorable)
 	assert.Equal(t, 3, r.Compared)
@@ -126,4 +127,29 @@ func TestCompareManifest(t *testing.T) {
 		{Path: "added", Problem: "is not in the manifest"},
 	}, r.Files)
 	assert.Error(t, r.CompareManifest(strings.NewReader("no manifest"), have))
+}
+
+// A witness is the model of a node that has its data.
+type witness struct{}
+
+func (witness) DataPremise() analyze.Premise {
+	return analyze.DataPresent.Of("").Shown("it has tables", analyze.Quote("", parse.Span{File: "ibdata1"}, ""))
+}
+
+func intactOrigin(*analyze.Node) verify.Origin {
+	return inventory.FromTree(source.List("", nil, nil, nil))
+}
+
+func verifyWithData(clusters []analyze.Cluster) *verify.Result {
+	for _, c := range clusters {
+		for _, n := range c.Nodes {
+			n.Model = witness{}
+		}
+	}
+	return verify.Clusters(report.Tool{}, clusters, intactOrigin)
+}
+
+func TestCleanForecastIsNoEvidenceOfData(t *testing.T) {
+	c := analyze.Cluster{Nodes: []*analyze.Node{{Start: analyze.Start{Outcome: analyze.Clean}}}}
+	assert.Equal(t, report.BackupBad, verify.Clusters(report.Tool{}, []analyze.Cluster{c}, intactOrigin).Nodes[0].Verdict)
 }

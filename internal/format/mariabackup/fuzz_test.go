@@ -61,8 +61,7 @@ func FuzzChain(f *testing.F) {
 			require.NoError(t, err)
 		}
 		assembly.CheckDeltas(t.Context())
-		view := mariabackup.NewView(files, func(string, bool) bool { return false })
-		view.Mount("inc1", assembly)
+		view := mariabackup.NewView(files, "inc1", assembly)
 		if table, err := view.Open("inc1/shop/orders.ibd"); err == nil {
 			defer table.Close()
 			_, err := io.Copy(io.Discard, io.LimitReader(table, 1<<20))

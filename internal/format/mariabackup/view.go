@@ -8,26 +8,18 @@ import (
 	"strings"
 )
 
-// A View presents a tree with some entries hidden, and with assemblies in the place of their backups.
+// A View presents a tree with an assembly in the place of its backup.
 type View struct {
 	under    fs.FS
-	isHidden func(name string, isDir bool) bool
 	removed  map[string]bool
 	added    map[string]*tablespace
 	children map[string][]string // the added files of each directory
 	renamed  map[string]string   // name in the view of each stored file that is presented unchanged
 }
 
-// NewView returns a view of a tree. isHidden is asked about each entry of a directory that is listed.
-func NewView(under fs.FS, isHidden func(name string, isDir bool) bool) *View {
-	return &View{
-		under: under, isHidden: isHidden, removed: map[string]bool{}, added: map[string]*tablespace{},
-		children: map[string][]string{}, renamed: map[string]string{},
-	}
-}
-
-// Mount replaces the backup in a directory with its assembly.
-func (v *View) Mount(dir string, a *Assembly) {
+// NewView returns the view of a tree whose directory dir has the backup of an assembly.
+func NewView(under fs.FS, dir string, a *Assembly) *View {
+	v := &View{under: under, removed: map[string]bool{}, added: map[string]*tablespace{}, children: map[string][]string{}, renamed: map[string]string{}}
 	for name, isConsumed := range a.consumed {
 		v.removed[path.Join(dir, name)] = isConsumed
 	}
@@ -39,6 +31,7 @@ func (v *View) Mount(dir string, a *Assembly) {
 			v.renamed[path.Join(dir, t.file)] = name
 		}
 	}
+	return v
 }
 
 // NameOf returns the name under which the view presents a file of the tree, "" if it does not.
@@ -102,7 +95,7 @@ func (v *View) ReadDir(dir string) ([]fs.DirEntry, error) {
 	stored, err := fs.ReadDir(v.under, dir)
 	var entries []fs.DirEntry
 	for _, e := range stored {
-		if name := path.Join(dir, e.Name()); !v.removed[name] && v.added[name] == nil && !v.isHidden(name, e.IsDir()) {
+		if name := path.Join(dir, e.Name()); !v.removed[name] && v.added[name] == nil {
 			entries = append(entries, e)
 		}
 	}

@@ -4,13 +4,17 @@
 package bundle
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/input/source"
 )
 
 // Format is the format and version of what this package writes.
@@ -50,6 +54,12 @@ type Manifest struct {
 	Excerpts  []analyze.StoredExcerpt `json:"excerpts,omitempty"` // the nodes of which only texts were given
 	Notes     []Note                  `json:"notes"`              // about the inputs as such, and what the bundle leaves out
 	Missing   []string                `json:"missing"`
+
+	// Verification has the verdicts on the backups among the inputs, as verify prints them.
+	Verification json.RawMessage         `json:"verification,omitempty"`
+	Omitted      []analyze.OmittedBackup `json:"omitted,omitempty"`
+	// BackupNotes say which backup is a node, and why the others are not.
+	BackupNotes []Note `json:"backup_notes,omitempty"`
 }
 
 // A Tool is the program that wrote a bundle.
@@ -67,6 +77,8 @@ type Input struct {
 	Changed        []string `json:"changed"`                       // files that changed while they were read
 	Files          []File   `json:"files"`
 	Directories    []string `json:"directories"` // those without a file below them
+
+	BackupSet *analyze.BackupSet `json:"backup_set,omitempty"` // if its node is a backup
 }
 
 // A File is one regular file of an input.
@@ -115,6 +127,9 @@ func (m *Manifest) validate() error {
 	}
 	for i := range m.Inputs {
 		in := &m.Inputs[i]
+		if in.BackupSet != nil && !isValidBackupSet(in.BackupSet) {
+			return fmt.Errorf("manifest.json: the backup of %q is invalid", in.Path)
+		}
 		for _, f := range in.Files {
 			badSum := f.Unreadable == "" && f.SHA256 != "" && len(f.SHA256) != 64
 			if !valid(f.Path) || f.Size < 0 || badSum {
@@ -146,3 +161,15 @@ func (m *Manifest) validate() error {
 }
 
 func memberName(node int) string { return fmt.Sprintf("nodes/%d.json", node+1) }
+
+// isValidBackupSet reports whether restore steps can be made of a set. They run its compressions as programs.
+func isValidBackupSet(set *analyze.BackupSet) bool {
+	files := append(lists.Map(set.Backups, func(b analyze.KeptBackup) analyze.KeptFile { return b.KeptFile }), set.Logs...)
+	if set.Dump != nil {
+		files = append(files, set.Dump.KeptFile)
+	}
+	return (len(set.Backups) > 0) != (set.Dump != nil) && !slices.ContainsFunc(files, func(f analyze.KeptFile) bool {
+		programs := analyze.Gather(f.Packings, func(p analyze.Packing) []string { return p.Compressions })
+		return len(f.Paths) == 0 || slices.ContainsFunc(programs, func(name string) bool { return !source.IsCompression(name) })
+	})
+}

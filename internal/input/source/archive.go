@@ -191,7 +191,7 @@ func (a *archive) readCompressed(ctx context.Context, file io.Reader) error {
 	if dump := sqlDump(d.head); dump.What != "" {
 		return &NotArchiveError{Path: a.path, What: dump.What, Advice: dump.Advice}
 	}
-	return &NotArchiveError{Path: a.path, What: outer + "-compressed, but not a tar archive or a backup stream", Gzip: outer == "gzip"}
+	return &NotArchiveError{Path: a.path, What: outer + "-compressed, but not a tar archive or a backup stream", Gzip: outer == "gzip", IsCompressed: true}
 }
 
 // isTarHeader reports whether block has the magic of ustar, or the checksum of

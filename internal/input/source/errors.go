@@ -11,6 +11,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/klauspost/compress/zstd"
 	"github.com/mikelolasagasti/xz"
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -57,7 +58,7 @@ func (e *InputError) Error() string {
 		Irregular:  "is neither a directory nor a regular file" + give,
 		Escapes: "refused, because the member " + reason(e.Err) + " is an absolute path or points outside the archive; " +
 			"recreate the archive with relative names, or unpack it in a safe location and pass the directory",
-		DiskFull: "unpacking stopped, " + reason(e.Err) + "; choose a directory with more space, or unpack it yourself and pass the directory",
+		DiskFull: "unpacking stopped, " + reason(e.Err) + "; set TMPDIR to a directory with more space, or unpack it yourself and pass the directory",
 	}[e.Problem]
 }
 
@@ -98,6 +99,8 @@ type NotArchiveError struct {
 	What   string // what the content is, "" if it is not known
 	Advice string // the command that makes it readable, "" if there is none
 	Gzip   bool   // it is compressed by gzip, as rotated logs are
+
+	IsCompressed bool // its content was decompressed, and is not known
 }
 
 func (e *NotArchiveError) Error() string {
@@ -123,9 +126,19 @@ type IncompleteError struct {
 func (e *IncompleteError) Unwrap() error { return e.Err }
 
 // IsDamage is false if the archive may be intact, and exceeds a limit or uses a method that is not supported.
-func (e *IncompleteError) IsDamage() bool {
-	_, isLimit := errors.AsType[limitError](e.Err)
-	return !isLimit && !slices.ContainsFunc([]error{errEncrypted, zip.ErrAlgorithm, xz.ErrOptions}, func(known error) bool { return errors.Is(e.Err, known) })
+func (e *IncompleteError) IsDamage() bool { return !IsLimit(e.Err) }
+
+// IsLimit reports whether an error of decompressing or unpacking is due to a limit of this program or this machine.
+func IsLimit(err error) bool {
+	_, isLimit := errors.AsType[limitError](err)
+	unsupported := []error{errEncrypted, zip.ErrAlgorithm, xz.ErrOptions, xz.ErrMemlimit, zstd.ErrWindowSizeExceeded, zstd.ErrDecoderSizeExceeded}
+	return isLimit || IsDiskFull(err) || slices.ContainsFunc(unsupported, func(known error) bool { return errors.Is(err, known) })
+}
+
+// IsDiskFull reports whether unpacking stopped for lack of temporary space.
+func IsDiskFull(err error) bool {
+	input, ok := errors.AsType[*InputError](err)
+	return ok && input.Problem == DiskFull
 }
 
 // A limitError names a limit of this program that an archive exceeds.

@@ -2,9 +2,7 @@ package source
 
 import (
 	"bytes"
-	"context"
 	"io"
-	"io/fs"
 	"slices"
 	"strings"
 
@@ -87,52 +85,4 @@ func firstBlock(r io.ReaderAt) []byte {
 func isReadableArchive(x *extent) bool {
 	format := sniff(firstBlock(x))
 	return slices.Contains([]string{Tar, Zip, Stream}, format) || decompressors[format] != nil
-}
-
-// maxFirstBlock is more than any compression needs for the first block of its content.
-const maxFirstBlock = 8 << 20
-
-// IsStream reports whether a file is a backup stream by its content, compressed or not.
-// It leaves no trace in the tree: a file that cannot be read is no stream.
-func IsStream(fsys fs.FS, name string) bool {
-	r, release, err := openUnnoticed(fsys, name)
-	if err != nil {
-		return false
-	}
-	defer func() { _ = release() }() // of what was only read
-	format := sniff(firstBlock(r))
-	if decompressors[format] == nil {
-		return format == Stream
-	}
-	d, err := decompress(&source{ctx: context.Background(), r: io.NewSectionReader(r, 0, maxFirstBlock)})
-	defer d.close()
-	return err == nil && sniff(d.head) == Stream
-}
-
-// IsEncrypted reports whether a file begins like the output of an encryption program, and leaves no trace either.
-func IsEncrypted(fsys fs.FS, name string) bool {
-	r, release, err := openUnnoticed(fsys, name)
-	if err != nil {
-		return false
-	}
-	defer func() { _ = release() }() // of what was only read
-	return encryption(firstBlock(r)).What != ""
-}
-
-// openUnnoticed opens a file without adding it to a tree's opened files or strangers.
-func openUnnoticed(fsys fs.FS, name string) (io.ReaderAt, func() error, error) {
-	if v, ok := fsys.(view); ok {
-		x, err := v.tree.store.open(join(v.dir, name))
-		return x, x.close, err
-	}
-	f, err := fsys.Open(name)
-	if err != nil {
-		return nil, nil, err
-	}
-	at, ok := f.(io.ReaderAt)
-	if !ok {
-		f.Close()
-		return nil, nil, errNotRegular
-	}
-	return at, f.Close, nil
 }

@@ -13,12 +13,12 @@ func Decompress(r io.Reader) (content io.ReadCloser, compressions []string, err 
 	return decompressedFile{d}, d.compressions, nil
 }
 
-// IsCompressed reports whether a file that begins with head needs Decompress.
-func IsCompressed(head []byte) bool { return decompressors[sniff(head)] != nil }
-
 type decompressedFile struct{ *decompressed }
 
 func (f decompressedFile) Close() error {
 	f.close()
 	return nil
 }
+
+// IsCompression reports whether a name is one of those in Form.Compressions.
+func IsCompression(name string) bool { return decompressors[name] != nil }

@@ -77,9 +77,8 @@ func TestStreamInEveryCompression(t *testing.T) {
 		assert.Equal(t, want, filesOf(t, tree.FS()), tt.compressions)
 		assert.Equal(t, Form{Compressions: tt.compressions, Container: Stream}, tree.Form())
 		assert.NoError(t, fstest.TestFS(tree.FS(), "ibdata1", "db/new.MAD"))
-		assert.True(t, IsStream(os.DirFS(filepath.Dir(file)), "monday"))
+		assert.Equal(t, StreamContent, identify(t, file))
 	}
-	assert.False(t, IsStream(fstest.MapFS{"x": {Data: gzipOf(t, sampleTar(t))}}, "x"))
 }
 
 func TestStreamAgreesWithMbstream(t *testing.T) {

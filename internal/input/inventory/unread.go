@@ -1,17 +1,19 @@
-package command
+package inventory
 
 import (
+	"fmt"
 	"path"
 	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 )
 
 // UnreadFiles implements analyze.DiagnosingSource.
-func (in *input) UnreadFiles() (files []analyze.UnreadFile) {
+func (in *Input) UnreadFiles() (files []analyze.UnreadFile) {
 	if in.partial != nil {
 		files = append(files, analyze.UnreadFile{Path: ".", Cause: "the archive is incomplete"})
 	}
@@ -24,12 +26,12 @@ func (in *input) UnreadFiles() (files []analyze.UnreadFile) {
 }
 
 // UnreadFiles implements analyze.DiagnosingSource. A bundle has them among its notes.
-func (s *storedInput) UnreadFiles() (files []analyze.UnreadFile) {
+func (s *StoredInput) UnreadFiles() (files []analyze.UnreadFile) {
 	root := path.Clean(s.Path())
-	isDirectory := s.from.bundle.Manifest.Inputs[s.number].Kind == string(source.Directory)
-	for _, n := range s.from.bundle.Manifest.Notes {
+	isDirectory := s.From.Manifest.Inputs[s.Number].Kind == string(source.Directory)
+	for _, n := range s.From.Manifest.Notes {
 		name, below := strings.CutPrefix(path.Clean(n.Path), root+"/")
-		wasListed := len(s.manifest.Files) > 0 || isDirectory && !source.IsDenied(n.Text)
+		wasListed := len(s.Manifest.Files) > 0 || isDirectory && !source.IsDenied(n.Text)
 		switch {
 		case n.Severity != analyze.Error || source.IsLink(n.Text):
 		case path.Clean(n.Path) == root && wasListed && len(s.Stored()) == 0: // it was read, and held no node
@@ -53,4 +55,14 @@ func unreadFile(name, reason string) analyze.UnreadFile {
 		f.Cause = "permission denied"
 	}
 	return f
+}
+
+// UnreadBelow returns a clause about the first file in a directory that could not be read so far, "" if there is none.
+func (in *Input) UnreadBelow(dir string) string {
+	for _, f := range in.UnreadFiles() {
+		if IsWithin(f.Path, dir) && !f.Stray {
+			return fmt.Sprintf("%s cannot be read (%s); %s", f.Path, f.Cause, prose.Either(f.Denied, "run with sudo", "check the disk, and try again"))
+		}
+	}
+	return ""
 }

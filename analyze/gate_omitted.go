@@ -1,0 +1,45 @@
+package analyze
+
+import (
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+)
+
+// An OmittedBackup was provided, and is not among the analyzed nodes.
+type OmittedBackup struct {
+	Name     string   `json:"name"`
+	System   string   `json:"system" redact:"keep"` // "" if it was not read
+	Position Position `json:"position"`             // its History is "" for a raft log
+	// IsRecent says that it was made after the last change of the nodes' files, or that the times are unknown.
+	IsRecent bool `json:"is_recent"`
+}
+
+// mayBeAheadOf compares the positions where that is possible, and otherwise the times.
+func (b OmittedBackup) mayBeAheadOf(n *Node) bool {
+	if b.System != "" && b.System != n.System {
+		return false
+	}
+	isSameHistory := b.Position.History == "" || b.Position.History == n.Position.History
+	if b.Position.Bound != Exact || n.Position.Bound == None || !isSameHistory {
+		return b.IsRecent
+	}
+	return b.Position.Index > n.Position.Index
+}
+
+// weighBackups qualifies the loss of each plan whose base is a backup, or may be older than an omitted backup.
+func (c *Cluster) weighBackups(omitted []OmittedBackup) {
+	for i := range c.Plans {
+		p := &c.Plans[i]
+		base := lists.First(c.Nodes, func(n *Node) bool { return n.Name == p.Base })
+		if base == nil || len(p.Basis) == 0 || base.Observed.IsUp() {
+			continue
+		}
+		if base.BackupSet != nil && p.Replay == nil {
+			p.Basis = append(slices.Clip(p.Basis), LatestState.Of(base.Name).Unknown("the files do not show how much was written after the backup").InGeneral())
+		} else if at := slices.IndexFunc(omitted, func(b OmittedBackup) bool { return b.mayBeAheadOf(base) }); at >= 0 {
+			condition := "the backup " + omitted[at].Name + " has no newer data than " + base.Name
+			p.Basis = append(slices.Clip(p.Basis), LatestState.Of(base.Name).Assumed(condition))
+		}
+	}
+}

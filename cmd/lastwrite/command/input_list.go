@@ -1,0 +1,139 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/feature/backups"
+	"github.com/lastwrite/lastwrite/internal/feature/choice"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/source"
+	"github.com/lastwrite/lastwrite/report"
+)
+
+func (o *inputOptions) addUntilFlag(f *pflag.FlagSet) {
+	f.StringVar(&o.Until, "until", "", "restore backups and archived binary logs only up to this `POINT`: a time ('2026-03-14 09:30:00Z'), "+
+		"a seqno, a GTID, or LOG:OFFSET")
+}
+
+func (o *inputOptions) addBackupFlag(f *pflag.FlagSet) {
+	const help = "the copies of data directories are backups; with =false, they are the current state of their servers " +
+		"(default: backups if their paths differ in a date)"
+	f.BoolFunc("backup", help, func(value string) error {
+		areBackups, err := strconv.ParseBool(value)
+		o.Copies = backups.AsMembers
+		if areBackups {
+			o.Copies = backups.AsBackups
+		}
+		return err
+	})
+}
+
+// allTablespaces is inputOptions.skipsPages for a command that reads no rows.
+func allTablespaces(string) bool { return true }
+
+// listInputs lists the entries of the paths.
+func (o *inputOptions) listInputs(ctx context.Context, env Env, args []argument) (*inventory.List, error) {
+	if o.opened != nil {
+		return &inventory.List{Inputs: o.opened}, nil
+	}
+	isUsed := map[string]bool{}
+	for _, arg := range args {
+		if arg.path == "" {
+			return nil, usage("an argument has no path; use PATH or NAME=PATH")
+		} else if arg.name != "" && isUsed[arg.name] {
+			return nil, usage("the name %q is used twice; each node needs a unique name", arg.name)
+		}
+		isUsed[arg.name] = true
+	}
+	options := inventory.Options{
+		Source:   source.Options{TempDir: env.TempDir, LiveOK: o.LiveOK, Progress: newProgress(env, "unpacking", o), SkipPages: o.skipsPages},
+		Progress: func(number int) source.Progress { return newProgress(env, nth("reading", number+1, len(args)), o) },
+		Stdin:    env.Stdin, KeepsPipedPages: o.printsSteps, // comparing nodes may need their rows
+		Root: env.Root, AdmitsMissingData: o.admitsMissingData, OnHost: o.onHost, Container: o.container,
+	}
+	if o.Digests || o.Custody {
+		options.Digests = inventory.AllDigests
+		options.Source.SkipPages = nil
+	} else if o.noDigests {
+		options.Digests = inventory.NoDigests
+	}
+	return inventory.Open(ctx, lists.Map(args, func(a argument) inventory.Path { return inventory.Path{Name: a.name, Path: a.path} }), options)
+}
+
+// openInputs lists the paths, and applies the command's choice.
+func (a *analysis) openInputs(ctx context.Context, env Env, o *inputOptions) error {
+	target, err := backups.ParseTarget(o.Until, time.Local)
+	if err != nil {
+		return usage("--until %s: %w", o.Until, err)
+	}
+	request := choice.Request{
+		Options: backups.Options{System: o.System, Copies: o.Copies, Target: target, Exclude: o.Exclude},
+		Names:   lists.Where(append(slices.Clip(o.names), o.Choose), func(name string) bool { return name != "" }),
+		Texts:   o.Texts, Latest: o.Latest, Check: analyze.Options{Deep: o.Deep},
+	}
+	choose := o.choose
+	if choose == nil {
+		choose = choice.Newest
+	}
+	if a.list, err = o.listInputs(ctx, env, a.args); err == nil {
+		a.choice, err = choose(ctx, a.list, request)
+	}
+	switch {
+	case ctx.Err() != nil:
+		return context.Cause(ctx)
+	case source.IsDiskFull(err):
+		return &exit{ExitIncomplete, err}
+	case err != nil:
+		return &exit{ExitUsage, err}
+	}
+	a.inputs = a.choice.Inputs
+	return nil
+}
+
+// requireInputs fails if the paths hold only backups that cannot be read.
+func (a *analysis) requireInputs(env Env) error {
+	if len(a.inputs) > 0 {
+		return nil
+	}
+	a.complain(env.Stderr, false)
+	return a.nothing()
+}
+
+// inputNotes says what could not be read. incomplete is true if any of it may have held something that mattered.
+func (a *analysis) inputNotes() (notes []report.Note, incomplete bool) {
+	notes = append(a.choice.Notes(a.result, unrecognised), a.choice.BackupNotes...)
+	denied := slices.ContainsFunc(notes, func(n report.Note) bool { return source.IsDenied(n.Text) })
+	for _, p := range a.result.Problems {
+		if !denied || !errors.Is(p.Err, fs.ErrPermission) { // else the file has its note
+			notes = append(notes, report.Note{Severity: analyze.Error, Path: p.Path, Text: p.Err.Error()})
+		}
+	}
+	for _, p := range a.result.Aside {
+		notes = append(notes, report.Note{Severity: analyze.Warning, Path: p, Text: "this is a backup from an earlier recovery, so it was not read. " +
+			"If the current directory has no data, analyze this one separately"})
+	}
+	return notes, slices.ContainsFunc(notes, func(n report.Note) bool { return n.Severity == analyze.Error })
+}
+
+// requireUnchanged returns an error if an input changed while it was read.
+func requireUnchanged(ctx context.Context, in *inventory.Input) error {
+	d, err := in.Check(ctx)
+	if err == nil && !d.Unchanged {
+		err = fmt.Errorf("%s changed while it was read: %s", d.Path, strings.Join(d.Changed, ", "))
+	}
+	if err != nil {
+		return &exit{ExitIncomplete, err}
+	}
+	return nil
+}

@@ -1,0 +1,183 @@
+package backups
+
+import (
+	"cmp"
+	"context"
+	"path"
+	"path/filepath"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/source"
+)
+
+// A census knows which paths hold something, and what the names of those paths look like.
+type census struct {
+	occupied       map[string]bool
+	backupPatterns map[string]bool
+	memberPatterns map[string]bool
+	backupStems    map[string]bool
+}
+
+func cleanPath(e *inventory.Entry) string { return path.Clean(filepath.ToSlash(e.Path)) }
+
+// occupy records an entry and its parents. patterns may be nil.
+func (c *census) occupy(e *inventory.Entry, patterns map[string]bool) {
+	for name := cleanPath(e); !c.occupied[name]; name = path.Dir(name) {
+		c.occupied[name] = true
+		if patterns != nil {
+			patterns[pattern(name)] = true
+		}
+	}
+}
+
+func (f *Folder) takeCensus() *census {
+	c := &census{occupied: map[string]bool{}, backupPatterns: map[string]bool{}, memberPatterns: map[string]bool{}, backupStems: map[string]bool{}}
+	for _, b := range f.Backups {
+		c.occupy(b.Entry, c.backupPatterns)
+		c.backupStems[inventory.Stem(cleanPath(b.Entry))] = true
+	}
+	for _, m := range f.Members {
+		c.occupy(m, c.memberPatterns)
+	}
+	for _, l := range f.Logs {
+		c.occupy(l.Entry, nil)
+	}
+	for _, e := range f.List.Entries {
+		if e.Kind == inventory.BundleFile || e.Kind == inventory.DataDirectory || e.Kind == inventory.ToolBackup || e.Kind == inventory.Dump {
+			c.occupy(e, nil)
+		}
+	}
+	return c
+}
+
+// Account decides, after Walk, about each entry that holds nothing: it is a failed backup if it is named like one,
+// absent if it is named like a member or cannot be unpacked, and otherwise ignored.
+func (f *Folder) Account(ctx context.Context) {
+	f.adoptDamagedLogs(ctx)
+	c := f.takeCensus()
+	isSettled := map[string]bool{}
+	isIgnored := map[string]bool{}
+	for _, e := range f.excluded {
+		c.occupy(e, nil)
+		isIgnored[cleanPath(e)] = true
+		if !isIgnored[path.Dir(cleanPath(e))] {
+			f.Ignored = append(f.Ignored, e)
+		}
+	}
+	for _, e := range f.List.Entries { // a directory or archive precedes its content
+		name := cleanPath(e)
+		if isSettled[path.Dir(name)] || isSettled[name] || c.occupied[name] {
+			isSettled[name] = !c.occupied[name]
+			continue
+		}
+		switch {
+		case c.isMeantAsBackup(e):
+			isSettled[name] = true
+			f.add(f.failedBackup(e))
+		case c.isMeantAsMember(e), isUnreadArchive(e) && !c.isCompanion(e):
+			isSettled[name] = true
+			absent := f.failedBackup(e)
+			absent.Name = f.nameOf(e)
+			f.Absent = append(f.Absent, absent)
+		case e.IsDir && e.Member == ".": // its files are listed instead
+		default:
+			if !isIgnored[path.Dir(name)] || e.Defect != nil {
+				f.Ignored = append(f.Ignored, e)
+			}
+			isIgnored[name] = true
+		}
+	}
+	slices.SortStableFunc(f.Ignored, func(a, b *inventory.Entry) int { return cmp.Compare(a.Path, b.Path) })
+}
+
+func (c *census) isMeantAsBackup(e *inventory.Entry) bool {
+	name := cleanPath(e)
+	if c.isCompanion(e) {
+		return false
+	}
+	isStream := e.Signature == source.StreamContent || e.Signature == source.MixedStreamContent
+	isEmptyArchive := inventory.IsArchiveName(name) && e.Size <= inventory.MaxEmptySize && len(c.backupPatterns) > 0
+	if !e.IsDir && (isStream || isEmptyArchive || inventory.IsBackupName(name, e.Size)) {
+		return true
+	}
+	return len(c.backupPatterns) > 0 && c.backupPatterns[pattern(inventory.Decrypted(name))]
+}
+
+// isCompanion recognizes the records of a stream, the encrypted form of a backup, and a link to one.
+func (c *census) isCompanion(e *inventory.Entry) bool {
+	name := cleanPath(e)
+	if e.LinksTo != "" {
+		return c.occupied[path.Join(path.Dir(name), e.LinksTo)] || c.occupied[path.Join(path.Dir(name), path.Base(e.LinksTo))] || c.occupied[e.LinksTo]
+	}
+	return e.IsDir && c.backupStems[name] || c.occupied[inventory.Decrypted(name)]
+}
+
+func (c *census) isMeantAsMember(e *inventory.Entry) bool {
+	isWholePath := e.IsDir && e.IsArgument() // the analysis says what it holds
+	if len(c.occupied) == 0 || isWholePath || c.isCompanion(e) {
+		return false
+	}
+	return e.HasStateFile || c.memberPatterns[pattern(cleanPath(e))]
+}
+
+func (f *Folder) failedBackup(e *inventory.Entry) *Backup {
+	b := &Backup{Entry: e, Kind: Missing, Time: f.timeOf(e), Fault: faultOf(e)}
+	if e.Signature == source.EncryptedContent {
+		b.Kind = Encrypted
+	} else if b.Fault.IsLimit {
+		b.Kind = Unread
+	}
+	return b
+}
+
+// faultOf says why an entry holds no backup, or could not be read.
+func faultOf(e *inventory.Entry) *inventory.Defect {
+	var reason string
+	switch {
+	case e.Defect != nil && e.Defect.IsLimit:
+		return e.Defect
+	case e.Content != nil && e.Content.Defect() != nil:
+		return e.Content.Defect()
+	case e.IsDir:
+		reason = "the directory has no data files"
+	case e.Size == 0:
+		reason = "the file is empty"
+	case e.Size <= inventory.MaxEmptySize:
+		reason = "the file has only " + prose.Count(e.Size, "byte")
+	case e.Content != nil:
+		reason = "the archive (" + prose.Size(e.Size) + ") has no data directory" + e.Content.DescribeLink()
+	case e.Defect != nil && !e.MayBeText():
+		return e.Defect
+	default:
+		reason = "the file (" + prose.Size(e.Size) + ") is no archive, stream or SQL dump"
+	}
+	return &inventory.Defect{Text: "it holds no backup: " + reason}
+}
+
+// adoptDamagedLogs takes the files for logs that are named like those of a known series, although they do not begin like one.
+func (f *Folder) adoptDamagedLogs(ctx context.Context) {
+	isKnown := map[string]bool{}
+	for _, l := range f.Logs {
+		isKnown[l.series] = true
+	}
+	for _, b := range f.Backups {
+		isKnown[SeriesOf(b.Position.File)] = true
+	}
+	delete(isKnown, "")
+	for _, e := range f.List.Entries {
+		if e.Kind == inventory.Other && !e.IsDir && isKnown[SeriesOf(e.Path)] && !f.isExcluded(e) {
+			f.addLog(ctx, e)
+		}
+	}
+}
+
+// isUnreadArchive reports whether an archive or a dump is damaged or beyond a limit, so that it may have held anything.
+func isUnreadArchive(e *inventory.Entry) bool {
+	if e.Content != nil {
+		return e.Content.Defect() != nil
+	}
+	isArchive := e.Signature == source.TarContent || inventory.IsArchiveName(e.Path)
+	return e.Defect != nil && (isArchive || e.Defect.IsLimit && inventory.IsDumpName(e.Path))
+}

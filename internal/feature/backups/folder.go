@@ -1,0 +1,277 @@
+package backups
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"path"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
+)
+
+// A Folder sorts the entries of a list into backups, archived logs and the members of clusters.
+type Folder struct {
+	Options
+	List    *inventory.List
+	Backups []*Backup
+	Logs    []*Log
+	Members []*inventory.Entry // data directories that are the current state of their servers
+
+	// Account sets these.
+	Absent  []*Backup          // failed copies of members, and other archives that cannot be read
+	Ignored []*inventory.Entry // the outermost entries that are nothing of the above
+
+	// FindPoints sets these.
+	Series []*Series
+	Point  *Point // the newest of all series, nil if nothing can be restored
+
+	queue      []*item // the next one last
+	skipped    []*item
+	lookahead  []*item   // increments that were opened in the search for a base, before their turn
+	linking    []*Backup // the increments whose bases are being sought or verified
+	excluded   []*inventory.Entry
+	pinned     []*inventory.Input
+	runs       map[string]runs
+	isRecorded map[string]bool
+	names      map[string]bool
+	byToLSN    map[uint64][]*Backup
+	assemblies map[*Backup]*mariabackup.Assembly // valid while their inputs are open
+}
+
+// Options say what the user has stated about the entries.
+type Options struct {
+	System  string // only this family, "" for all
+	Copies  Role
+	Target  Target
+	Exclude []string // patterns of path.Match
+}
+
+// An item is an entry that may be or contain a backup, and costs time to open.
+type item struct {
+	*inventory.Entry
+	job    string
+	group  string    // those of one job whose names tell their order; "" if its name does not
+	date   time.Time // orders the work
+	isPart bool      // of an archive of the group, so it is read with that
+	isOpen bool
+	backup *Backup
+}
+
+// Limits on the archives that are open together.
+const (
+	maxLookahead      = 64
+	maxMemberArchives = 256
+)
+
+// NewFolder returns the folder of a list. Nothing is opened before Walk.
+func NewFolder(ctx context.Context, list *inventory.List, o Options) *Folder {
+	f := &Folder{
+		Options: o, List: list, runs: map[string]runs{}, isRecorded: map[string]bool{}, names: map[string]bool{},
+		byToLSN: map[uint64][]*Backup{}, assemblies: map[*Backup]*mariabackup.Assembly{},
+	}
+	f.admit(ctx, list.Entries, "")
+	return f
+}
+
+// admit sorts new entries, and queues those that have to be opened. group is that of the archive that they come from.
+func (f *Folder) admit(ctx context.Context, entries []*inventory.Entry, group string) (items []*item) {
+	for _, e := range entries {
+		if e.Kind != inventory.BinaryLog && (e.Kind != inventory.Other || e.IsDir || inventory.IsArchiveName(e.Path)) {
+			f.recordRuns(e.Path)
+		}
+	}
+	for _, e := range entries {
+		switch {
+		case f.isExcluded(e):
+			f.excluded = append(f.excluded, e)
+		case e.Kind == inventory.Other, f.System != "" && e.System() != "" && e.System() != f.System:
+		case e.Kind == inventory.BinaryLog:
+			f.addLog(ctx, e)
+		case e.Kind == inventory.DataDirectory && !f.isBackupCopy(e):
+			f.addMember(e)
+		default:
+			items = append(items, f.newItem(e, group))
+		}
+	}
+	slices.SortFunc(items, func(a, b *item) int { return cmp.Or(a.date.Compare(b.date), cmp.Compare(a.Path, b.Path)) })
+	f.queue = append(f.queue, items...)
+	return items
+}
+
+func (f *Folder) newItem(e *inventory.Entry, group string) *item {
+	it := &item{Entry: e, job: jobOf(e), group: group, date: f.timeOf(e), isPart: group != ""}
+	if name := relativeTo(f.List.Paths[e.Argument].Path, outerPath(e)); !it.isPart && !stampOf(name).time.IsZero() {
+		it.group = "#" + it.job + prose.If(!e.IsArgument(), "\x00%d", e.Argument)
+	}
+	return it
+}
+
+func (f *Folder) isExcluded(e *inventory.Entry) bool {
+	return slices.ContainsFunc(f.Exclude, func(glob string) bool {
+		for name := f.RelativePath(e); name != path.Dir(name); name = path.Dir(name) {
+			for _, form := range []string{name, path.Base(name), inventory.Stem(name)} {
+				if ok, _ := path.Match(glob, form); ok { // the caller has checked the syntax
+					return true
+				}
+			}
+		}
+		return false
+	})
+}
+
+// RelativePath returns the path of an entry below its path of the command line.
+func (f *Folder) RelativePath(e *inventory.Entry) string {
+	return relativeTo(f.List.Paths[e.Argument].Path, filepath.ToSlash(e.Path))
+}
+
+func (f *Folder) addMember(e *inventory.Entry) {
+	if e.In.Outer != nil && len(f.pinned) >= maxMemberArchives {
+		text := fmt.Sprintf("more than %d archives have nodes; if they are backups, add --backup", maxMemberArchives)
+		f.add(&Backup{Entry: e, Kind: Unread, Time: f.timeOf(e), Fault: &inventory.Defect{Text: text, IsLimit: true}})
+		return
+	}
+	f.Members = append(f.Members, e)
+	if e.In.Archive != nil && !slices.Contains(f.pinned, e.In) {
+		f.pinned = append(f.pinned, e.In)
+	}
+}
+
+func (f *Folder) addLog(ctx context.Context, e *inventory.Entry) {
+	if l := newLog(ctx, e); l != nil {
+		f.Logs = append(f.Logs, l)
+	}
+}
+
+// Walk opens the backups, the newest first, and shows each to visit. Once visit returns true, the backups of the same job that
+// have earlier dates in their names are only listed, unless isWanted selects them. Archives are released after their chain.
+func (f *Folder) Walk(ctx context.Context, isWanted func(e *inventory.Entry, name string) bool, visit func(*Backup) (isEnough bool)) {
+	settled := map[string]time.Time{}
+	for len(f.queue) > 0 && ctx.Err() == nil {
+		it := f.queue[len(f.queue)-1]
+		f.queue = f.queue[:len(f.queue)-1]
+		isSuperseded := it.date.Before(settled[it.group]) && !it.isPart
+		if isSuperseded && !isWanted(it.Entry, f.nameOf(it.Entry)) {
+			f.skipped = append(f.skipped, it)
+			continue
+		}
+		if it.Kind == inventory.Archive && !it.isOpen {
+			f.Release(nil, it.In)
+		}
+		f.open(ctx, it)
+		if it.backup != nil && visit(it.backup) && it.group != "" && it.date.After(settled[it.group]) {
+			settled[it.group] = it.date
+		}
+		f.lookahead = slices.DeleteFunc(f.lookahead, func(other *item) bool { return other == it })
+	}
+	for _, it := range f.skipped {
+		if !it.isOpen {
+			f.add(&Backup{Entry: it.Entry, Kind: Unread, Time: it.date})
+		}
+	}
+}
+
+// Release closes the archives that are needed neither for members, nor for some backups and their chains, nor for other inputs.
+func (f *Folder) Release(needed []*Backup, others ...*inventory.Input) {
+	kept := slices.Concat(f.pinned, others, lists.Map(f.lookahead, func(it *item) *inventory.Input { return it.In }))
+	for _, b := range slices.Concat(needed, f.linking) {
+		for ; b != nil; b = b.Parent {
+			kept = append(kept, b.In)
+		}
+	}
+	if f.List.Release(kept) {
+		clear(f.assemblies)
+	}
+}
+
+// open reads the record of a backup, or expands an archive. It returns the physical backups that this makes known.
+func (f *Folder) open(ctx context.Context, it *item) (physical []*item) {
+	if it.isOpen {
+		return nil
+	}
+	it.isOpen = true
+	if it.Kind == inventory.Archive {
+		for _, inner := range f.admit(ctx, f.List.Expand(ctx, it.Entry), it.group) {
+			if inner.isPart {
+				inner.date = it.date
+			}
+			if inner.Kind == inventory.ToolBackup {
+				physical = append(physical, f.open(ctx, inner)...)
+			}
+		}
+		return physical
+	}
+	b := &Backup{Entry: it.Entry, Time: f.timeOf(it.Entry), Fault: it.In.Defect()}
+	switch it.Kind {
+	case inventory.Dump:
+		b.Kind = Dump
+	case inventory.DataDirectory:
+		b.Kind = Copy
+		b.HasTime = !b.Time.IsZero()
+	default:
+		b.readRecord(ctx)
+		physical = append(physical, it)
+	}
+	it.backup = b
+	f.add(b)
+	return physical
+}
+
+// nameOf names an entry after its path: relative to its argument, and without suffixes.
+func (f *Folder) nameOf(e *inventory.Entry) string {
+	given := f.List.Paths[e.Argument]
+	if given.Name != "" && (e.IsArgument() || f.IsWholeArgument(e)) {
+		return given.Name
+	}
+	return path.Join(given.Name, inventory.Stem(relativeTo(given.Path, outerPath(e))))
+}
+
+// IsWholeArgument reports whether nothing else was recognized in the path of the command line that has an entry.
+func (f *Folder) IsWholeArgument(e *inventory.Entry) bool {
+	for ; e != nil && e.In != nil; e = e.In.Archive {
+		if !e.IsAlone() || e.Kind == inventory.Other {
+			return false
+		}
+	}
+	return true
+}
+
+func (f *Folder) add(b *Backup) {
+	where := outerPath(b.Entry)
+	names := []string{f.nameOf(b.Entry), relativeTo(f.List.Paths[b.Argument].Path, where), where}
+	if stem := inventory.Stem(where); stem != where && f.isRecorded[stem] && b.Fault != nil { // the directory beside it has that name
+		names = names[1:]
+	}
+	b.Name = cmp.Or(lists.First(names, func(name string) bool { return !f.names[name] }), b.Path)
+	b.job = jobOf(b.Entry)
+	f.names[b.Name] = true
+	f.Backups = append(f.Backups, b)
+	if b.IsPhysical() && b.Record.HasLSNs {
+		f.byToLSN[b.Record.ToLSN] = append(f.byToLSN[b.Record.ToLSN], b)
+	}
+}
+
+// IsOnly reports whether a backup is a directory or archive on its own, without logs and other backups. The analysis names it like any node.
+func (f *Folder) IsOnly(b *Backup) bool {
+	isPending := func(it *item) bool { return !it.isOpen }
+	isSingle := len(f.Backups) == 1 && len(f.Logs) == 0 && !slices.ContainsFunc(f.queue, isPending)
+	return isSingle && (b.Kind == Full || b.Kind == Copy) && f.IsWholeArgument(b.Entry) && !f.isOneOfRuns(b.Path)
+}
+
+// NewestFirst returns the backups in that order.
+func (f *Folder) NewestFirst() []*Backup {
+	return slices.SortedFunc(slices.Values(f.Backups), func(a, b *Backup) int { return Compare(b, a) })
+}
+
+// Family returns the family of the first entry that has one, for the entries that hold nothing. Streams and dumps are Galera's.
+func (f *Folder) Family() string {
+	if e := lists.First(f.List.Entries, func(e *inventory.Entry) bool { return e.System() != "" }); e != nil {
+		return e.System()
+	}
+	return "galera"
+}

@@ -1,0 +1,130 @@
+package backups
+
+import (
+	"path"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+	"unicode"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/source"
+)
+
+const (
+	calendarWords = `(mon|tues?|wed(nes)?|thu(rs)?|fri|sat(ur)?|sun)(day)?|jan(uary)?|feb(ruary)?|mar(ch)?|apr(il)?|may|june?|july?|` +
+		`aug(ust)?|sep(tember)?|oct(ober)?|nov(ember)?|dec(ember)?`
+	periodWords = `hourly|nightly|daily|weekly|week|monthly|yearly`
+)
+
+var (
+	// isoDate matches year, month and day, and optionally the time. Other orders are ambiguous.
+	isoDate  = regexp.MustCompile(`(?:^|\D)((20\d\d)[-_./]?(0[1-9]|1[0-2])[-_./]?([0-3]\d)(?:[-_T. ]{0,2}([0-2]\d)[-_:.h]?([0-5]\d)(?:[-_:.m]?([0-5]\d))?[msZ]?)?)(?:\D|$)`)
+	unixTime = regexp.MustCompile(`(?:^|[-_./])(1[6-9]\d{8})(?:[-_./]|$)`)
+	// rotation matches the other ways in which jobs tell their runs apart.
+	rotation = regexp.MustCompile(`(?i)\b(\d\d?[-.]\d\d?[-.]20\d\d([-.]\d\d[-.:h]?\d\d([-.:m]?\d\d)?)?|(\d+-)*(` + calendarWords + `)(-\d+)*|(` + periodWords + `)[-.]?\d+)\b`)
+
+	calendarOrNumber = regexp.MustCompile(`(?i)\b(` + calendarWords + `)\b|\d+`)
+	// runWord matches the words of a path that describe the run, and not the server.
+	runWord = regexp.MustCompile(`^(` + periodWords + `|latest|current|today|yesterday|full|base|inc|incr|incremental|diff|differential|backups?|dumps?)\d*$`)
+	// unfinishedSuffix is what scripts add to the name of a backup until its run has ended.
+	unfinishedSuffix = regexp.MustCompile(`\.(tmp|part|partial)$`)
+)
+
+// A stamp is the date in a path.
+type stamp struct {
+	time     time.Time // zero if there is none
+	hasClock bool
+}
+
+// cutDates returns a path with # in place of its dates, and the latest of them. A name has no zone, so it is that of this machine.
+func cutDates(name string) (masked string, latest stamp) {
+	for _, syntax := range []*regexp.Regexp{unixTime, isoDate} {
+		for at := syntax.FindStringSubmatchIndex(name); at != nil; at = syntax.FindStringSubmatchIndex(name) {
+			if found := parseStamp(syntax.FindStringSubmatch(name)[1:]); found.time.After(latest.time) {
+				latest = found
+			}
+			name = name[:at[2]] + "#" + name[at[3]:]
+		}
+	}
+	return name, latest
+}
+
+func parseStamp(fields []string) stamp {
+	n := lists.Map(fields, func(field string) int {
+		number, _ := strconv.Atoi(field) // 0 for a field that is absent
+		return number
+	})
+	if len(n) == 1 {
+		return stamp{time.Unix(int64(n[0]), 0).UTC(), true}
+	}
+	return stamp{time.Date(n[1], time.Month(n[2]), n[3], n[4], n[5], n[6], 0, time.Local).UTC(), fields[4] != ""}
+}
+
+// stampOf returns the date in the last element of a path that has one. The directories above it may be dated for other reasons.
+func stampOf(name string) stamp {
+	for start := len(name); start > 0; {
+		start = strings.LastIndexByte(name[:start], '/')
+		if _, found := cutDates(name[start+1:]); !found.time.IsZero() {
+			return found
+		}
+	}
+	return stamp{}
+}
+
+// withoutRun returns a path without suffixes, and with # in place of what a job changes from run to run.
+func withoutRun(name string) string {
+	masked, _ := cutDates(inventory.Stem(unfinishedSuffix.ReplaceAllString(name, "")))
+	return rotation.ReplaceAllString(strings.ReplaceAll(masked, "_", "-"), "#")
+}
+
+// pattern returns a path with # in place of all numbers, and of the names of days and months.
+func pattern(name string) string {
+	name = unfinishedSuffix.ReplaceAllString(path.Clean(name), "")
+	return calendarOrNumber.ReplaceAllString(strings.ReplaceAll(name, "_", "-"), "#")
+}
+
+// jobWords returns the words of a path that name the server or the database, in their order. Without a date, a number
+// at the end counts the runs.
+func jobWords(name string) []string {
+	masked := strings.ToLower(withoutRun(name))
+	words := strings.FieldsFunc(masked, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	if last := len(words) - 1; last >= 0 && !strings.Contains(masked, "#") && strings.Trim(words[last], "0123456789") == "" {
+		words = words[:last]
+	}
+	isSeen := map[string]bool{}
+	return lists.Where(words, func(word string) bool {
+		isNew := !isSeen[word] || unicode.IsDigit(rune(word[0])) // an address may repeat a number
+		isSeen[word] = true
+		return isNew && !runWord.MatchString(word)
+	})
+}
+
+// jobOf returns a key that the paths of one backup job share.
+func jobOf(e *inventory.Entry) string {
+	isDump := e.Kind == inventory.Dump || inventory.IsDumpName(unfinishedSuffix.ReplaceAllString(e.Path, ""))
+	return strings.Join(jobWords(outerPath(e)), " ") + prose.If(isDump, ".sql")
+}
+
+// outerPath returns the path of an entry, or that of its archive if that holds nothing else.
+func outerPath(e *inventory.Entry) string {
+	if e.Kind != inventory.Other && e.IsAlone() && e.In.Kind() == source.Archive {
+		return filepath.ToSlash(e.In.Path())
+	}
+	return filepath.ToSlash(e.Path)
+}
+
+// relativeTo returns a path below a directory relative to it, and the base name of the directory itself.
+func relativeTo(dir, name string) string {
+	dir = path.Clean(filepath.ToSlash(dir))
+	if rest, ok := strings.CutPrefix(name, strings.TrimSuffix(dir, "/")+"/"); ok && rest != "" {
+		return rest
+	} else if dir == "." {
+		return name
+	}
+	return path.Base(name)
+}

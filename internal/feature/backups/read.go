@@ -1,0 +1,98 @@
+package backups
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"io/fs"
+
+	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
+	"github.com/lastwrite/lastwrite/internal/format/sqldump"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/source"
+)
+
+func (b *Backup) files(ctx context.Context) (fs.FS, error) {
+	files, err := b.In.Files(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return fs.Sub(files, b.Member)
+}
+
+// readRecord reads what a physical backup says about itself, and compares that with its files.
+func (b *Backup) readRecord(ctx context.Context) {
+	dir, err := b.files(ctx)
+	if err != nil {
+		b.Kind = Unread
+		b.Fault = &inventory.Defect{Text: err.Error(), IsLimit: true}
+		return
+	}
+	r := mariabackup.ReadRecord(dir)
+	b.Record = r
+	b.Server = r.Server
+	b.Position = r.Position
+	b.Defects = r.Defects(ctx, dir)
+	b.HasTime = !r.End.IsZero()
+	b.Time = cmp.Or(r.End, b.Time)
+	if unread := b.In.UnreadBelow(b.Member); unread != "" && b.Fault == nil {
+		b.Fault = &inventory.Defect{Text: unread, IsLimit: true}
+	}
+	b.Kind = Full
+	if r.IsIncremental() {
+		b.Kind = Incremental
+	}
+}
+
+// read passes the decompressed content of a file to use.
+func read(ctx context.Context, e *inventory.Entry, use func(content io.Reader, compressions []string) error) error {
+	files, err := e.In.Files(ctx)
+	if err != nil {
+		return err
+	}
+	f, err := files.Open(e.Member)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	content, compressions, err := source.Decompress(cancellable{ctx, f})
+	if err != nil {
+		return err
+	}
+	defer content.Close()
+	return use(content, compressions)
+}
+
+type cancellable struct {
+	ctx context.Context
+	io.Reader
+}
+
+func (c cancellable) Read(p []byte) (int, error) {
+	if err := c.ctx.Err(); err != nil {
+		return 0, err
+	}
+	return c.Reader.Read(p)
+}
+
+// ReadDump reads an SQL dump to its end.
+func (b *Backup) ReadDump(ctx context.Context) {
+	b.Summary = &sqldump.Summary{}
+	err := read(ctx, b.Entry, func(content io.Reader, compressions []string) (err error) {
+		b.compressions = compressions
+		b.Summary, err = sqldump.Read(content)
+		return err
+	})
+	if _, isOfMachine := errors.AsType[*fs.PathError](err); isOfMachine || source.IsLimit(err) {
+		b.Fault = &inventory.Defect{Text: "the SQL dump cannot be read here (" + err.Error() + "); pass a readable, decompressed copy", IsLimit: true}
+	} else if err != nil {
+		b.Fault = &inventory.Defect{Text: "the SQL dump is incomplete: the file is truncated or damaged (" + err.Error() + ")"}
+	}
+	s := b.Summary
+	b.Server = s.Server
+	b.Position = mariabackup.LogPosition{File: s.LogFile, Offset: s.LogOffset, GTIDs: s.GTIDs}
+	if b.HasTime = !s.Completed.IsZero(); b.HasTime {
+		b.Time = s.Completed
+	}
+}

@@ -1,0 +1,71 @@
+package choice
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/feature/backups"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/source"
+	"github.com/lastwrite/lastwrite/report"
+)
+
+var errNoBackups = errors.New("--until applies to backups, and the paths have none; for a copy of a data directory, add --backup")
+
+// All gives every backup a verdict, and chooses the members, which get theirs from the analysis.
+func All(ctx context.Context, list *inventory.List, r Request) (*Choice, error) {
+	c := newChooser(ctx, list, r)
+	f := c.folder
+	c.verifyAll(ctx)
+	judged := slices.Concat(f.Members, entriesOf(f.Backups), entriesOf(f.Absent))
+	if err := c.rejectedPath(func(*inventory.Entry) bool { return len(judged) > 0 }); err != nil {
+		return nil, err
+	}
+	hasVerdict := holders(judged)
+	err := c.addMembers(ctx, func(in *inventory.Input) bool {
+		isUnrelatedFile := len(judged) > 0 && in.Kind() == source.File
+		return !hasVerdict[rootOf(in)] && !isUnrelatedFile
+	})
+	if err = cmp.Or(err, c.requireBackups(), c.recallBundles()); err != nil {
+		return nil, err
+	}
+	c.BackupNotes = nil // the verdicts say more
+	c.unused = nil
+	if len(f.Members) > 0 && len(f.Backups) == 0 { // else the folder lists them
+		c.Ignored = lists.Map(f.Ignored, f.RelativePath)
+	}
+	if f.Point != nil && f.Point.Backup.IsPhysical() && c.hasNodes() { // the nodes may roll it forward
+		in, err := c.addBackup(ctx, f.Point, f.Point.Backup.Name)
+		if err != nil {
+			return nil, err
+		}
+		in.IsVerified = true
+	}
+	return c.finish(ctx)
+}
+
+func (c *chooser) verifyAll(ctx context.Context) {
+	f := c.folder
+	f.Walk(ctx, c.isNamed, func(b *backups.Backup) bool { return c.verifier.Verify(ctx, b) && c.Latest && f.IsUsable(b) })
+	f.Account(ctx)
+	f.FindPoints(ctx, func(*backups.Backup) bool { return true })
+	c.Verification = c.verifier.Result(ctx)
+}
+
+// requireBackups reports a target or archived logs without any backup.
+func (c *chooser) requireBackups() error {
+	f := c.folder
+	switch {
+	case len(f.Backups) > 0:
+	case c.Target.IsSet():
+		return errNoBackups
+	case len(f.Logs) > 0 && !c.hasNodes():
+		const text = "archived binary logs need the backup that they continue; pass it too"
+		c.unread = append(c.unread, report.Note{Severity: analyze.Error, Path: f.Logs[0].Path, Text: text})
+	}
+	return nil
+}

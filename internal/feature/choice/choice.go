@@ -1,0 +1,141 @@
+// Package choice selects from the list of entries what a command analyzes. Each choice says what it left out, and why.
+package choice
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/feature/backups"
+	"github.com/lastwrite/lastwrite/internal/feature/verify"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/report"
+)
+
+// A Func is one way to choose: All, ForRecovery, ForBundle, Newest or NewestOfEachPath.
+type Func func(context.Context, *inventory.List, Request) (*Choice, error)
+
+// A Request is what the user has asked for.
+type Request struct {
+	backups.Options
+	Names  []string // of the nodes that the command line or a plan refers to
+	Texts  bool     // a single file may be a pasted text
+	Latest bool     // each job is verified only back to its newest good backup
+	Check  analyze.Options
+}
+
+// A Choice is the sources of one analysis.
+type Choice struct {
+	Inputs  []*inventory.Input
+	Omitted []analyze.OmittedBackup
+	// BackupNotes say which backups are nodes, and why others are not.
+	BackupNotes []report.Note
+	// Verification has the verdicts on the backups that were checked, nil if there are none.
+	Verification *verify.Result
+	// Ignored are the unrelated entries beside members.
+	Ignored []string
+
+	unread []report.Note      // about what could not be listed
+	unused []*inventory.Entry // archives that gave nothing
+	// explained are the inputs that need no note if the analysis finds no node in them.
+	explained map[*inventory.Input]bool
+}
+
+// A chooser builds a Choice.
+type chooser struct {
+	Choice
+	Request
+	folder   *backups.Folder
+	verifier *verify.Verifier
+}
+
+func newChooser(ctx context.Context, list *inventory.List, r Request) *chooser {
+	f := backups.NewFolder(ctx, list, r.Options)
+	return &chooser{Choice: Choice{explained: map[*inventory.Input]bool{}}, Request: r, folder: f, verifier: verify.NewVerifier(f, r.Check)}
+}
+
+// isNamed reports whether the request refers to an entry, or to something in it.
+func (c *chooser) isNamed(_ *inventory.Entry, name string) bool {
+	return slices.ContainsFunc(c.Names, func(wanted string) bool { return inventory.IsWithin(inventory.Stem(wanted), name) })
+}
+
+func (c *chooser) note(severity analyze.Severity, where, format string, args ...any) {
+	c.BackupNotes = append(c.BackupNotes, report.Note{Severity: severity, Path: where, Text: fmt.Sprintf(format, args...)})
+}
+
+// rejectedPath returns the error of the first file of the command line that cannot be opened, and that isAccepted does not select.
+func (c *chooser) rejectedPath(isAccepted func(*inventory.Entry) bool) error {
+	for _, e := range c.folder.List.Entries {
+		isDirectory := e.IsDir && e.Kind == inventory.Other
+		isText := c.Texts && e.MayBeText()
+		if e.IsArgument() && e.Defect != nil && !isDirectory && !isText && !isAccepted(e) {
+			return e.Defect.Err
+		}
+	}
+	return nil
+}
+
+// hasNodes reports whether anything but backups is analyzed.
+func (c *chooser) hasNodes() bool {
+	return len(c.folder.Members) > 0 || slices.ContainsFunc(c.folder.List.Inputs, func(in *inventory.Input) bool { return in.Stored != nil })
+}
+
+// addBackup makes the backup of a point a node. With an empty name, the analysis names it.
+func (c *chooser) addBackup(ctx context.Context, p *backups.Point, name string) (*inventory.Input, error) {
+	in, err := c.folder.Open(ctx, p.Backup, name)
+	if err != nil {
+		return nil, err
+	}
+	in.BackupSet = p.BackupSet()
+	in.BackupSet.IsSelection = name != ""
+	c.Inputs = append(c.Inputs, in)
+	return in, nil
+}
+
+// finish orders the inputs as their paths were given.
+func (c *chooser) finish(ctx context.Context) (*Choice, error) {
+	slices.SortStableFunc(c.Inputs, func(a, b *inventory.Input) int {
+		return cmp.Or(cmp.Compare(a.Argument, b.Argument), cmp.Compare(placeOf(a), placeOf(b)))
+	})
+	c.unread = append(c.unread, c.folder.List.Notes()...)
+	return &c.Choice, context.Cause(ctx)
+}
+
+func placeOf(in *inventory.Input) string {
+	switch {
+	case in.Outer == nil:
+		return ""
+	case in.Stored != nil:
+		return in.Stored.From.Path
+	}
+	return in.Path()
+}
+
+// Notes names what could not be read or recognized. describe says what an input without a node holds.
+func (c *Choice) Notes(result *analyze.Result, describe func(*inventory.Input) string) []report.Note {
+	notes := slices.Clone(c.unread)
+	for _, e := range c.unused {
+		notes = append(notes, report.Note{Severity: inventory.Severity(e.Path, result), Path: e.Path, Text: "not read: " + e.Defect.Text})
+	}
+	isEmpty := func(in *inventory.Input) bool { return in.Stored == nil && slices.Contains(result.Empty, in.Path()) }
+	isContainer := map[*inventory.Input]bool{}
+	for _, in := range c.Inputs {
+		notes = append(notes, in.Notes(len(result.Clusters) > 0)...)
+		for outer := in.Outer; outer != nil && !isEmpty(in); outer = outer.Outer {
+			isContainer[outer] = true
+		}
+	}
+	for _, in := range c.Inputs {
+		if !isEmpty(in) || isContainer[in] || c.explained[in] {
+			continue
+		}
+		note := report.Note{Severity: analyze.Error, Path: in.Path(), Text: describe(in)}
+		if in.Outer != nil && in.BackupSet == nil {
+			note.Severity = inventory.Severity(in.Path(), result)
+		}
+		notes = append(notes, note)
+	}
+	return notes
+}

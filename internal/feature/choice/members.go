@@ -1,0 +1,134 @@
+package choice
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"path"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/feature/backups"
+	"github.com/lastwrite/lastwrite/internal/feature/verify"
+	"github.com/lastwrite/lastwrite/internal/input/bundle"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/source"
+	"github.com/lastwrite/lastwrite/report"
+)
+
+// holders returns the inputs that have one of the entries, or are one, or contain an archive that does.
+func holders(entries []*inventory.Entry) map[*inventory.Input]bool {
+	holds := map[*inventory.Input]bool{}
+	for _, e := range entries {
+		for in := cmp.Or(e.Content, e.In); in != nil; in = in.Outer {
+			holds[in] = true
+		}
+	}
+	return holds
+}
+
+func entriesOf(list []*backups.Backup) []*inventory.Entry {
+	return lists.Map(list, func(b *backups.Backup) *inventory.Entry { return b.Entry })
+}
+
+func rootOf(in *inventory.Input) *inventory.Input {
+	for in.Outer != nil {
+		in = in.Outer
+	}
+	return in
+}
+
+// addMembers adds the bundles, the inputs with members, and those of the others that searchesTexts selects.
+// The analysis looks for logs and state files in these.
+func (c *chooser) addMembers(ctx context.Context, searchesTexts func(*inventory.Input) bool) error {
+	f := c.folder
+	hasBackups := holders(entriesOf(f.Backups))
+	hasMembers := map[*inventory.Input]bool{}
+	for _, e := range f.Members {
+		name := ""
+		if hasBackups[e.In] && e.In.Name() != "" {
+			name = path.Join(e.In.Name(), e.Member)
+		}
+		e.In.Choose(e, name)
+		hasMembers[e.In] = true
+	}
+	hasLogs := holders(lists.Map(f.Logs, func(l *backups.Log) *inventory.Entry { return l.Entry }))
+	for _, in := range f.List.Inputs {
+		isArchived := hasBackups[in] || hasLogs[in] && len(f.Backups) > 0
+		if in.Stored == nil && !hasMembers[in] && !searchesTexts(in) {
+			continue
+		}
+		if _, err := in.Files(ctx); err != nil {
+			return err
+		}
+		if isArchived && !hasMembers[in] {
+			in = in.Texts()
+		}
+		c.explained[in] = isArchived
+		c.Inputs = append(c.Inputs, in)
+	}
+	c.passNamesInward()
+	c.noteUnopened()
+	return nil
+}
+
+// outsideBackupFolders selects the inputs whose texts may be about members. Those beside backups are the logs of the backup job.
+func (c *chooser) outsideBackupFolders() func(*inventory.Input) bool {
+	f := c.folder
+	hasFiles := holders(entriesOf(lists.Where(f.Backups, (*backups.Backup).HasDataFiles)))
+	hasBackups := holders(entriesOf(f.Backups))
+	return func(in *inventory.Input) bool {
+		isBackupFile := hasBackups[in] && (in.Kind() == source.File || in.Outer != nil)
+		return !hasFiles[rootOf(in)] && !isBackupFile && !f.IsBesideMembers(in)
+	}
+}
+
+// passNamesInward gives the NAME= of a path to the only archive or bundle in it.
+func (c *chooser) passNamesInward() {
+	nested := map[int][]*inventory.Input{}
+	for _, in := range c.folder.List.Inputs {
+		if in.Outer != nil {
+			nested[in.Argument] = append(nested[in.Argument], in)
+		}
+	}
+	for argument, inputs := range nested {
+		if len(inputs) == 1 {
+			inputs[0].SetName(c.folder.List.Paths[argument].Name)
+		}
+	}
+}
+
+// noteUnopened records the other entries that could not be opened. The inputs of the analysis report their own files.
+func (c *chooser) noteUnopened() {
+	for _, e := range slices.Concat(c.folder.Ignored, entriesOf(c.folder.Absent)) {
+		switch {
+		case e.Defect == nil || e.LinksTo != "" || e.IsArgument():
+		case e.Kind == inventory.Archive:
+			c.unused = append(c.unused, e)
+		case e.IsDir && !slices.Contains(c.Inputs, e.In):
+			c.unread = append(c.unread, report.Note{Severity: analyze.Error, Path: e.Path, Text: e.Defect.Text})
+		}
+	}
+}
+
+// recallBundles adds what the bundles say about the backups that they were made from.
+func (c *chooser) recallBundles() error {
+	for _, in := range c.Inputs {
+		if in.Stored == nil || in.Stored.Number > 0 || len(in.Stored.From.Manifest.Verification) == 0 {
+			continue
+		}
+		from := in.Stored.From
+		if c.Target.IsSet() {
+			return fmt.Errorf("%s is a bundle, but --until needs the backups and binary logs", from.Path)
+		}
+		stored, err := verify.Decode(from.Manifest.Verification)
+		if err != nil {
+			return fmt.Errorf("%s: %w", from.Path, err)
+		}
+		c.Verification = stored.Merge(c.Verification)
+		c.Omitted = append(c.Omitted, from.Manifest.Omitted...)
+		c.BackupNotes = append(c.BackupNotes, lists.Map(from.Manifest.BackupNotes, func(n bundle.Note) report.Note { return report.Note(n) })...)
+	}
+	return nil
+}

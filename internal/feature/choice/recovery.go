@@ -1,0 +1,212 @@
+package choice
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/feature/backups"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/report"
+)
+
+// ForRecovery chooses the members, and the backups of the newest restorable point. It verifies each job only back to that point.
+func ForRecovery(ctx context.Context, list *inventory.List, r Request) (*Choice, error) {
+	c := newChooser(ctx, list, r)
+	f := c.folder
+	f.Walk(ctx, c.isNamed, func(b *backups.Backup) bool {
+		needsNoVerdict := c.isSelfExplanatory(b) || b.Kind == backups.Dump && len(c.membersOf(b.System())) > 0 && !c.isRequested(b)
+		return needsNoVerdict || c.verifier.Verify(ctx, b) && f.IsUsable(b)
+	})
+	f.Account(ctx)
+	if len(f.Backups) > 0 && !c.isSelfExplanatory(f.Backups[0]) {
+		if first := f.Backups[0]; first.HasDataFiles() { // it seemed to be the only one
+			c.verifier.Verify(ctx, first)
+		}
+		isChosen := func(b *backups.Backup) bool { return slices.Contains(c.Names, b.Name) }
+		hasChoice := slices.ContainsFunc(f.Backups, isChosen)
+		f.FindPoints(ctx, func(b *backups.Backup) bool { return !hasChoice || isChosen(b) })
+		c.Verification = c.verifier.Result(ctx)
+	}
+	return c.chooseForRecovery(ctx)
+}
+
+// ForBundle is ForRecovery with a verdict on every backup, so that the bundle also answers verify.
+func ForBundle(ctx context.Context, list *inventory.List, r Request) (*Choice, error) {
+	c := newChooser(ctx, list, r)
+	c.verifyAll(ctx)
+	return c.chooseForRecovery(ctx)
+}
+
+// isSelfExplanatory reports whether there is nothing to choose, so that the findings on a backup say all.
+func (c *chooser) isSelfExplanatory(b *backups.Backup) bool {
+	return c.folder.IsOnly(b) && !c.Target.IsSet()
+}
+
+func (c *chooser) isRequested(b *backups.Backup) bool {
+	return slices.Contains(c.Names, b.Name) || c.Target.IsSet()
+}
+
+func (c *chooser) chooseForRecovery(ctx context.Context) (*Choice, error) {
+	f := c.folder
+	isBackup := map[*inventory.Entry]bool{}
+	for _, b := range f.Backups {
+		isBackup[b.Entry] = b.Kind == backups.Dump || len(f.Backups) > 1
+	}
+	if err := c.rejectedPath(func(e *inventory.Entry) bool {
+		return isBackup[e] || e.Kind == inventory.BinaryLog && len(f.Backups) > 0
+	}); err != nil {
+		return nil, err
+	}
+	points := c.pointsToRestore()
+	chosen := lists.Map(points, func(p *backups.Point) *backups.Backup { return p.Backup })
+	f.Release(chosen)
+	if err := cmp.Or(c.addMembers(ctx, c.outsideBackupFolders()), c.requireBackups()); err != nil {
+		return nil, err
+	}
+	for _, p := range points {
+		if _, err := c.addBackup(ctx, p, prose.If(!c.isSelfExplanatory(p.Backup), "%s", p.Backup.Name)); err != nil {
+			return nil, err
+		}
+		c.notePoint(p)
+	}
+	c.noteOmitted(chosen)
+	if err := c.recallBundles(); err != nil {
+		return nil, err
+	}
+	return c.finish(ctx)
+}
+
+// pointsToRestore returns one point for Galera, whose other nodes receive its data, and one for each series of another family.
+func (c *chooser) pointsToRestore() (points []*backups.Point) {
+	f := c.folder
+	if len(f.Backups) > 0 && c.isSelfExplanatory(f.Backups[0]) {
+		return []*backups.Point{{Backup: f.Backups[0]}}
+	}
+	if p := f.NewestPoint(func(b *backups.Backup) bool { return b.System() == "galera" && c.isSource(b) }); p != nil {
+		points = append(points, p)
+	}
+	for _, s := range f.Series {
+		if p := s.Point; p != nil && p.Backup.System() != "galera" && c.isSource(p.Backup) {
+			points = append(points, p)
+		}
+	}
+	for _, b := range f.NewestFirst() {
+		isUsed := func(p *backups.Point) bool { return slices.Contains(p.Backup.Chain(), b) }
+		if !b.HasDataFiles() || b.Chain() == nil || slices.ContainsFunc(points, isUsed) {
+			continue
+		}
+		isNamedPath := b.Name == f.List.Paths[b.Argument].Name && b.Name != filepath.Base(f.List.Paths[b.Argument].Path)
+		isLastResort := len(points) == 0 && b.Parent == nil && !c.Target.IsSet() && !c.hasNodes() // its findings say what can be saved
+		if isNamedPath || isLastResort || slices.Contains(c.Names, b.Name) {
+			points = append(points, &backups.Point{Backup: b})
+		}
+	}
+	return points
+}
+
+// isSource reports whether a good backup becomes a node. Beside several members, a copy would be taken for one more of them.
+func (c *chooser) isSource(b *backups.Backup) bool {
+	members := len(c.membersOf(b.System()))
+	switch b.Kind {
+	case backups.Dump:
+		return b.IsOfWholeServer() && (members == 0 || c.isRequested(b))
+	case backups.Copy:
+		return members == 0 || c.isRequested(b) || members == 1 && installsCopies(b) && len(c.folder.Series) == 1
+	}
+	return true
+}
+
+// installsCopies reports whether the plans of a backup's family bring a copy to its host.
+func installsCopies(b *backups.Backup) bool { return b.System() == "galera" || b.System() == "cowsql" }
+
+func (c *chooser) notePoint(p *backups.Point) {
+	b := p.Backup
+	where := c.folder.List.Paths[b.Argument].Path
+	if b.Kind == backups.Copy && c.Copies == backups.ByName {
+		c.note(analyze.Warning, b.Path, "taken for a backup, by the names beside it. If the copies are different servers, add --backup=false")
+	}
+	if !installsCopies(b) {
+		c.note(analyze.Warning, b.Path, "before the steps, stop the server, set its data directory aside, and put this backup in its place")
+	}
+	if c.isSelfExplanatory(b) || b.Series.Point != p {
+		return
+	}
+	c.note(analyze.Warning, where, "%s %s, from %s. For all backups, run lastwrite verify; for an earlier point, add --until",
+		prose.Either(c.hasNodes(), "the backups reach", "the steps restore"), p, p.Needs())
+	if p.Gap != nil {
+		c.note(analyze.Warning, where, "the binary logs cannot be followed further: %s", p.Gap.Text)
+	}
+	if caveat := p.Caveat(); caveat != "" {
+		c.note(analyze.Warning, where, "%s", caveat)
+	}
+}
+
+// noteOmitted accounts for each series from its newest backup back to the first one that is chosen or may be good.
+func (c *chooser) noteOmitted(chosen []*backups.Backup) {
+	const maxNotes = 8
+	f := c.folder
+	var omitted []*backups.Backup
+	for _, s := range f.Series {
+		for _, b := range s.Backups {
+			if slices.Contains(chosen, b) {
+				break
+			}
+			isPassedOver := b.IsGood() && slices.ContainsFunc(chosen, func(other *backups.Backup) bool { return other.Series == s })
+			if !isPassedOver {
+				omitted = append(omitted, b)
+			}
+			if b.IsGood() || b.Verdict == nil {
+				break
+			}
+		}
+	}
+	for i, b := range omitted {
+		if b.Kind != backups.Missing {
+			c.Omitted = append(c.Omitted, c.omit(b))
+		}
+		severity := analyze.Warning
+		if isUnchecked := b.Verdict != nil && b.Outcome() == report.BackupUnchecked; !c.hasNodes() && (len(chosen) == 0 || isUnchecked) {
+			severity = analyze.Error
+		}
+		if i < maxNotes {
+			c.note(severity, b.Path, "%s", whyOmitted(b))
+		} else if i == maxNotes {
+			c.note(severity, b.Path, "not used, like %s; lastwrite verify lists them", prose.Count(len(omitted)-1, "other backup"))
+		}
+	}
+	if text := f.UnmetTarget(); text != "" {
+		c.note(analyze.Error, f.List.Paths[0].Path, "%s", text)
+	}
+}
+
+func whyOmitted(b *backups.Backup) string {
+	point := &backups.Point{Backup: b}
+	switch {
+	case b.Verdict == nil:
+		return "this backup was not read; check it with lastwrite verify"
+	case b.Outcome() == report.BackupBad:
+		return "this backup cannot be restored: " + b.Verdict.Reason
+	case !b.IsGood():
+		return "this backup was not checked: " + b.Verdict.Reason
+	case !b.IsOfWholeServer():
+		return fmt.Sprintf("this is a complete SQL dump of %s, not a data directory. Load it into a running server with its client", point)
+	}
+	return fmt.Sprintf("this backup of %s is not used; to restore it, add %s", point, recovery.Line("--choose %s", b.Name)) +
+		prose.If(b.Kind == backups.Copy, ". If it is another member, add --backup=false")
+}
+
+func (c *chooser) omit(b *backups.Backup) analyze.OmittedBackup {
+	isLater := func(m *inventory.Entry) bool { return !b.Time.IsZero() && m.Modified.After(b.Time) }
+	omitted := analyze.OmittedBackup{Name: b.Name, System: b.System(), IsRecent: !slices.ContainsFunc(c.folder.Members, isLater)}
+	if b.Verdict != nil {
+		omitted.Position = b.Verdict.Position
+	}
+	return omitted
+}

@@ -1,0 +1,103 @@
+package source
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"regexp"
+
+	"github.com/lastwrite/lastwrite/internal/format/sqldump"
+	"github.com/lastwrite/lastwrite/internal/format/xbstream"
+)
+
+// A Content is what the beginning of a file shows, below its compressions.
+type Content int
+
+// The contents.
+const (
+	OtherContent Content = iota
+	TarContent
+	ZipContent
+	StreamContent
+	MixedStreamContent // a stream among the messages of the backup tool
+	EncryptedContent
+	DumpContent
+	LogContent // a binary log
+)
+
+// maxFirstBlock is more than any compression needs for the first block of its content.
+const maxFirstBlock = 8 << 20
+
+// Identify reads the beginning of a file. It leaves no trace among the tree's opened files and strangers.
+func (t *Tree) Identify(name string) (Content, error) {
+	x, err := t.store.open(name)
+	if err != nil {
+		return OtherContent, inputError(name, err)
+	}
+	defer x.close()
+	head := make([]byte, min(x.size, sqldump.HeadSize))
+	n, err := x.ReadAt(head, 0)
+	if err != nil && err != io.EOF {
+		return OtherContent, inputError(name, err)
+	}
+	if head = head[:n]; decompressors[sniff(head)] == nil && !toolMessage.Match(head) {
+		return contentOf(head), nil
+	}
+	d, err := decompress(io.NewSectionReader(x, 0, min(x.size, maxFirstBlock)))
+	defer d.close()
+	if IsLimit(err) {
+		return OtherContent, fmt.Errorf("it cannot be decompressed here (%w); decompress it, and pass the result", err)
+	} else if err != nil {
+		return OtherContent, nil // opening it as an archive names the damage
+	}
+	head, _ = d.Peek(sqldump.HeadSize) // the part before an error is enough
+	if content := contentOf(head); content != OtherContent || !toolMessage.Match(head) {
+		return content, nil
+	}
+	if head, _ = d.Peek(inputBuffer); bytes.Contains(head, []byte(xbstream.Magic)) {
+		return MixedStreamContent, nil
+	}
+	return OtherContent, nil
+}
+
+// toolMessage matches the first lines that a backup tool writes to standard error.
+var toolMessage = regexp.MustCompile(`(?i)^[[:print:]\s]{0,600}(mariadb-backup|mariabackup|xtrabackup|Connecting to (MariaDB|MySQL) server)`)
+
+func contentOf(head []byte) Content {
+	switch format := sniff(head[:min(len(head), tarBlock)]); {
+	case format == Tar:
+		return TarContent
+	case format == Zip:
+		return ZipContent
+	case format == Stream:
+		return StreamContent
+	case bytes.HasPrefix(head, []byte("\xfebin")), bytes.HasPrefix(head, []byte("\xfdbin")):
+		return LogContent
+	case encryption(head).What != "":
+		return EncryptedContent
+	case len(head) >= len("-- MySQL dump 9") && sqldump.Recognize(head):
+		return DumpContent
+	}
+	return OtherContent
+}
+
+// LaterParts returns the other parts of a split archive in the tree, without unpacking it.
+func (t *Tree) LaterParts(first string) []string { return laterParts(first, t.store.open) }
+
+// LaterParts is Tree.LaterParts for a path of the machine.
+func LaterParts(first string) []string {
+	return laterParts(first, func(name string) (*extent, error) { return openExtent(name, nil) })
+}
+
+func laterParts(first string, open opener) []string {
+	x, err := open(first)
+	if err != nil {
+		return nil
+	}
+	a := &archive{index: &index{}, spool: &spool{}, box: x}
+	defer a.close()
+	if err := a.joinParts(first, open); err != nil || len(a.parts) == 0 { // opening the archive reports the error
+		return nil
+	}
+	return a.parts[1:]
+}
