@@ -20,7 +20,7 @@ func checkPlainMySQL(_ *membership, m *model) check.Problems {
 
 // checkPlainRedoLog reports a plain directory without the directory of its redo log.
 func checkPlainRedoLog(_ *membership, m *model) check.Problems {
-	if m.hasRedoDirectory() || m.hasFile("xtrabackup_checkpoints") { // --prepare creates it
+	if m.hasRedoDirectory() {
 		return nil
 	}
 	p := check.New("LWW060", m.Name, m.file(m.in("#innodb_redo"), "missing"), "#innodb_redo is missing, so the server refuses to start. "+

@@ -51,9 +51,7 @@ func (m *model) readRedo(ctx context.Context) error {
 	if len(files) == 0 {
 		var system redoState
 		m.flushed(&system)
-		isBackup := m.hasFile("xtrabackup_checkpoints") && !m.HasAuto // --prepare leaves an empty directory
-		hasCrashed := !isBackup && innodb.Running(m.FS, system.System)
-		r.Gone = err == nil && m.hasDir("#innodb_redo") && !m.hasGlob("ib_logfile") && hasCrashed
+		r.Gone = err == nil && m.hasDir("#innodb_redo") && !m.hasGlob("ib_logfile") && innodb.Running(m.FS, system.System)
 		return err
 	}
 	var replay *wesql.Replay

@@ -39,7 +39,8 @@ func layoutOf(fsys fs.FS, name string, l analyze.Listing) string {
 		return ""
 	}
 	mysql8 := l.File("mysql.ibd") && (l.Dir("mysql", "#innodb_redo") || l.File("auto.cnf", "ibdata1"))
-	plain := mysql8 && l.Dir("mysql", "#innodb_redo") && !l.Dir("#clone")
+	isBackup := l.File("xtrabackup_checkpoints", "xtrabackup_logfile") && !l.File("auto.cnf")
+	plain := mysql8 && !isBackup && l.Dir("mysql", "#innodb_redo") && !l.Dir("#clone")
 	switch {
 	case l.Dir("smartengine") && (mysql8 || l.File("auto.cnf", "ibdata1", "my.cnf")), logIndex(fsys, name, l) != "":
 		return layoutServer

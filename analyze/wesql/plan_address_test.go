@@ -11,7 +11,9 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/internal/plan/plantest"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/wesql"
 )
 
 var procedureCall = regexp.MustCompile(`dbms_consensus\.(\w+)\('([^']*)'`)
@@ -44,6 +46,17 @@ func TestScenarioRebuildDataNode(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestBackupIsInstalledFirst(t *testing.T) {
+	nodes := plantest.Read(t, wesql.System{}, three(build(2, filled(2, 20))), analyze.Options{}).Nodes
+	nodes[0].BackupSet = &analyze.BackupSet{}
+	clusters, err := wesql.System{}.Judge(t.Context(), nodes, analyze.Options{})
+	require.NoError(t, err)
+	p := clusters[0].Plans[0]
+	assert.NotEmpty(t, p.Commands[0].Task())
+	assert.True(t, p.Commands[0].On(nodes[0].Name))
+	assert.NotEmpty(t, p.Unproven)
 }
 
 func TestRebuildOnHostsOfTheGuide(t *testing.T) {

@@ -30,10 +30,7 @@ func withLogin(d plan.Draft) plan.Draft {
 		return hasNoUnit(a.Host) && (a.Op == recovery.Start || a.Op == recovery.Bootstrap)
 	})
 	login := recovery.Action{Op: recovery.Run, Text: analyze.Task("Log in as the user that runs mysqld, and export any credentials of the object store.")}
-	for _, c := range recovery.Commands(recovery.Each(lists.Map(starts, func(a recovery.Action) *recovery.Host { return a.Host }), login)) {
-		c.Work = nil
-		d.Preface = append(d.Preface, c)
-	}
+	d.Preface = append(d.Preface, byHand(recovery.Each(lists.Map(starts, func(a recovery.Action) *recovery.Host { return a.Host }), login))...)
 	return d
 }
 

@@ -19,7 +19,6 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
-	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 )
 
@@ -181,7 +180,7 @@ func (g *group) cluster() analyze.Cluster {
 	g.problems = check.RunCluster(clusterChecks, g)
 	c := analyze.Cluster{
 		System: "wesql", Product: "wesql", Verdict: g.verdict,
-		Histories: g.histories(), Findings: g.allProblems().Findings(), Plans: plan.Build(lists.Map(g.drafts(), withLogin)...), Timeline: g.timeline(),
+		Histories: g.histories(), Findings: g.allProblems().Findings(), Plans: g.plans(g.drafts()...), Timeline: g.timeline(),
 	}
 	if id := g.clusterID(); id != noCluster {
 		c.Name = id
@@ -203,7 +202,7 @@ func (m *model) plainCluster() analyze.Cluster {
 	m.Problems = g.examine(m)
 	m.Node.Start = m.Problems.Forecast(m.Node.Start)
 	return analyze.Cluster{
-		System: "wesql", Product: "mysql", Nodes: []*analyze.Node{m.Node}, Findings: g.allProblems().Findings(), Plans: plan.Build(draftStandalone(g, m)),
+		System: "wesql", Product: "mysql", Nodes: []*analyze.Node{m.Node}, Findings: g.allProblems().Findings(), Plans: g.plans(draftStandalone(g, m)),
 		Verdict: analyze.Verdict{
 			Decided: true, MostRecent: []string{m.Name}, MostRecentStartable: []string{m.Name}, Recommended: m.Name,
 			Reason: fmt.Sprintf("%s is a MySQL directory without a consensus log, smartengine or Raft tables: "+
