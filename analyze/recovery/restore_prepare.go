@@ -14,7 +14,7 @@ import (
 // What a failed block prints.
 const (
 	outOfOrder = "this step failed, ran before, or is not the next one"
-	startOver  = "fix the cause, delete the work directory, and analyze again"
+	startOver  = "fix the cause, delete all work directories, and start again"
 )
 
 // prepare turns the copies of a chain into the directory data.

@@ -14,12 +14,11 @@ const replayClientOptions = "--binary-mode --skip-force --skip-reconnect --max-a
 // the size of a transaction, and with wsrep_gtid_mode reject the server IDs of the log (measured with MariaDB 10.11).
 func (r *restoreRun) replayOptions() []string {
 	options := []string{"--skip-networking --skip-slave-start --event-scheduler=OFF", "--skip-log-bin --max-allowed-packet=1G"}
-	if !r.isMariaDB() {
-		return append(options, "--wsrep-provider=none")
+	if r.isMariaDB() {
+		options[1] += " --max-statement-time=0"
 	}
-	options[1] += " --max-statement-time=0"
 	if !r.Host.Standalone {
-		options = append(options, "--wsrep-on=OFF --wsrep-provider=none")
+		options = append(options, prose.If(r.isMariaDB(), "--wsrep-on=OFF ")+"--wsrep-provider=none")
 	}
 	return options
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 )
 
@@ -78,6 +79,9 @@ func (d *drill) run(random *rand.Rand) {
 	require.Len(t, doc.Clusters, 1)
 	steps := slices.Concat(doc.Clusters[0].Answer.Now, doc.Clusters[0].Answer.Then)
 	require.NotEmpty(t, steps)
+	if d.isRetried {
+		d.failReplay(steps, present)
+	}
 	for _, step := range steps {
 		d.typeStep(step, present)
 	}
@@ -179,7 +183,7 @@ func (d *drill) fail(random *rand.Rand) (present, late []*testhost.Host) {
 	return present, nil
 }
 
-func typed(step analyze.Command) string { return step.Run }
+func typed(step analyze.Command) string { return recovery.Pasted(step) }
 
 func (d *drill) typeStep(step analyze.Command, present []*testhost.Host) {
 	require.Empty(d.t, step.Task())
@@ -197,6 +201,23 @@ func (d *drill) typeStep(step analyze.Command, present []*testhost.Host) {
 	}
 }
 
+// failReplay makes a statement of the replay fail. No later step may succeed on the first node. It then does what the STOP line says.
+func (d *drill) failReplay(steps []analyze.Command, present []*testhost.Host) {
+	replay := slices.IndexFunc(steps, func(step analyze.Command) bool { return strings.Contains(step.Run, "--binary-mode") })
+	for _, step := range steps[:replay] {
+		d.typeStep(step, present)
+	}
+	mustRun(d.t, present[0], "sed -i '1a DROP TABLE no.such;' /var/lib/mysql.restore-*/replay.sql")
+	for _, step := range steps[replay:] {
+		if step.Node != "every other node" {
+			require.Error(d.t, present[0].Run(d.t.Context(), typed(step)), step.Run)
+		}
+	}
+	for _, h := range present {
+		mustRun(d.t, h, "rm -r /var/lib/mysql.restore-*")
+	}
+}
+
 // assertStepsRefuse pastes the steps that change data again, and looks at the modes and at the kept data.
 func (d *drill) assertStepsRefuse(steps []analyze.Command, h *testhost.Host) {
 	for _, step := range steps {
@@ -204,7 +225,7 @@ func (d *drill) assertStepsRefuse(steps []analyze.Command, h *testhost.Host) {
 			require.Error(d.t, h.Run(d.t.Context(), typed(step)), step.Run)
 		}
 	}
-	mustRun(d.t, h, `. /var/lib/mysql.restore-*/paths && test -e "$OLD/shop/orders.ibd" && ! find "$DATA" -name '._*' -o -perm -o=w | grep .`)
+	mustRun(d.t, h, `. /var/lib/mysql.restore-*/paths && ls "$DATA".before-recovery-*/shop/orders.ibd && ! find "$DATA" -name '._*' -o -perm -o=w | grep .`)
 }
 
 func (d *drill) assertRows(hosts []*testhost.Host, want state) {

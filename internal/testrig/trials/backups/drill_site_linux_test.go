@@ -40,14 +40,15 @@ var extras = []setting{
 
 // A scenario is what one drill draws.
 type scenario struct {
-	suite    string
-	nodes    int
-	isGalera bool
-	isDump   bool
-	others   string // running, crashed or late
-	until    string // newest, time, gtid or seqno
-	settings []string
-	options  string
+	suite     string
+	nodes     int
+	isGalera  bool
+	isDump    bool
+	isRetried bool   // the first replay fails
+	others    string // running, crashed or late
+	until     string // newest, time, gtid or seqno
+	settings  []string
+	options   string
 }
 
 func pick[T any](random *rand.Rand, choices ...T) T { return choices[random.IntN(len(choices))] }
@@ -70,13 +71,15 @@ func drawScenario(random *rand.Rand, suite string) scenario {
 	if !s.hasLogs() || s.until == "seqno" && !hasSeqnos {
 		s.until = "newest"
 	}
+	s.isRetried = s.hasLogs() && random.IntN(6) == 0
 	return s
 }
 
 func (s scenario) hasLogs() bool { return strings.Contains(s.options, "log_bin") }
 
 func (s scenario) String() string {
-	return fmt.Sprintf("%s nodes=%d galera=%t dump=%t %s until=%s %s", s.suite, s.nodes, s.isGalera, s.isDump, s.others, s.until, strings.Join(s.settings, ","))
+	return fmt.Sprintf("%s nodes=%d galera=%t dump=%t %s until=%s retried=%t %s",
+		s.suite, s.nodes, s.isGalera, s.isDump, s.others, s.until, s.isRetried, strings.Join(s.settings, ","))
 }
 
 func (s scenario) optionFile(number int, h *testhost.Host) string {

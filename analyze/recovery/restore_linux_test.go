@@ -1,0 +1,91 @@
+package recovery
+
+import (
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/fixtures"
+)
+
+// restoreSite is a standalone server with a backup. Its programs are imitated; the drill of the backup trial runs the real ones.
+const restoreSite = `mkdir -p bin live/shop undo logs "a backup/shop"
+for f in live/ibdata1 live/shop/t.ibd live/server.pem undo/undo001 logs/bin.000007 logs/error.log; do echo old > $f; done
+for f in ibdata1 undo001 shop/t.ibd shop/._t.ibd; do echo new > "a backup/$f"; done
+echo 'to_lsn = 5' > "a backup/xtrabackup_checkpoints"
+chmod -R 777 "a backup"
+printf '%s\n' '/*!1 SET @@session.gtid_seq_no=1*/' '# end_log_pos 9 ' > bin.000001
+printf '%s\n' --innodb-undo-directory=$PWD/undo --log_bin=$PWD/logs/bin.log > options
+program() { printf '#!/bin/sh\n%s\n' "$2" > bin/$1; chmod +x bin/$1; }
+program mariadbd 'echo Ver 10.11.9'
+program my_print_defaults "cat $PWD/options"
+program mariadb-backup 'touch data/is-prepared'
+program mariadb-binlog 'cat "$4"'
+program mariadb "echo $PWD/live"
+program systemctl "[ \$1 != stop ] || touch $PWD/stopped"
+`
+
+// pasteRestore pastes all steps, even after a failure. It returns the status of the last one, and a way to test the files.
+func pasteRestore(t *testing.T, shell []string, change string) (isConfirmed bool, holds func(string) bool) {
+	dir := t.TempDir()
+	holds = func(script string) bool {
+		cmd := exec.CommandContext(t.Context(), shell[0], shell[1:]...)
+		cmd.Args = append(cmd.Args, "-c", "DB_HOST=; PATH=$PWD/bin:$PATH; chown() { :; }; sync() { :; }\n"+script)
+		cmd.Dir = dir
+		out, err := cmd.CombinedOutput()
+		t.Logf("%s", out)
+		return err == nil
+	}
+	require.True(t, holds(restoreSite+change))
+	h := NewHost("db", "mariadb", "", "", "")
+	h.Data = dir + "/live"
+	h.Standalone = true
+	set := &analyze.BackupSet{
+		Backups: []analyze.KeptBackup{{KeptFile: analyze.KeptFile{Paths: []string{"a backup"}}, Checkpoints: "xtrabackup_checkpoints", ToLSN: "5"}},
+		Logs:    []analyze.KeptFile{{Paths: []string{"bin.000001"}}}, Stop: 9, Transactions: 1,
+	}
+	for _, c := range Commands(Restore{Set: set, Host: h, Release: [2]int{10, 11}}.Actions()) {
+		isConfirmed = holds(Pasted(c))
+	}
+	return isConfirmed, holds
+}
+
+func TestRestoreInstallsACleanCopy(t *testing.T) {
+	for _, shell := range fixtures.Shells() {
+		isConfirmed, holds := pasteRestore(t, strings.Fields(shell), "")
+		assert.True(t, isConfirmed, shell)
+		for _, test := range []string{
+			"grep new live/shop/t.ibd && grep new undo/undo001 && [ -e live/is-prepared ]",
+			"grep old live.before-recovery-*/shop/t.ibd && grep old live.before-recovery-*/*/undo001",
+			"[ -e live/server.pem ] && [ -e logs/error.log ] && [ ! -e logs/bin.000007 ]",
+			"[ ! -e live/shop/._t.ibd ] && [ $(stat -c %a live/shop) = 700 ]",
+			"[ ! -e 'a backup/is-prepared' ] && [ -e 'a backup/shop/._t.ibd' ]",
+		} {
+			assert.True(t, holds(test), "%s: %s", shell, test)
+		}
+	}
+}
+
+func TestRestoreFailsBeforeTheStop(t *testing.T) {
+	for name, change := range map[string]string{
+		"a newer backup":   "echo 'to_lsn = 50' > 'a backup/xtrabackup_checkpoints'",
+		"a shorter log":    "sed -i 2d bin.000001",
+		"a missing log":    "rm bin.000001",
+		"another release":  "program mariadbd 'echo Ver 11.8.9'",
+		"a failed prepare": "program mariadb-backup false",
+		"a full disk":      "program df 'echo; echo disk 9 9 0'",
+		"no key file":      "echo --file-key-management-filename=keys >> options",
+		"no key plugin":    "echo plugin_load=file_key_management > 'a backup/backup-my.cnf'",
+		"a Galera node":    "echo --wsrep_on=ON >> options",
+	} {
+		t.Run(name, func(t *testing.T) {
+			isConfirmed, holds := pasteRestore(t, []string{"sh"}, change)
+			assert.False(t, isConfirmed)
+			assert.True(t, holds("[ ! -e stopped ] && grep old live/ibdata1"))
+		})
+	}
+}
