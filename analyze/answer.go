@@ -38,10 +38,3 @@ type Choice struct {
 	Loses Losses `json:"loses"`
 	Run   string `json:"run"` // the command line that prints its steps
 }
-
-// Losses sum up what an answer gives up.
-type Losses struct {
-	Known   bool   `json:"known"` // proven: everybody who could be ahead was read
-	Entries uint64 `json:"entries"`
-	Text    string `json:"text"`
-}

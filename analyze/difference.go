@@ -85,6 +85,8 @@ type Only struct {
 type Count struct {
 	Noun string `json:"noun"` // singular; "byte" for a size
 	N    uint64 `json:"n"`
+	// IsOverhead means that the count alone proves no write of a client: view changes and their size.
+	IsOverhead bool `json:"-"`
 }
 
 // Counts returns the counts that are not 0.

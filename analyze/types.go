@@ -398,6 +398,8 @@ type Loss struct {
 	// Unextractable means that extract cannot save it: no file holds it, or only table files
 	// and entries without a position do. A plan names a command for every other loss.
 	Unextractable bool `json:"-"`
+	// LacksContent means that Text cannot say what the entries change: a bundle does not have them.
+	LacksContent bool `json:"-"`
 	// Unreplicated means that it is the rows of tables that the cluster does not replicate.
 	Unreplicated bool `json:"-"`
 	// IsMinimum means that Entries is a lower bound.

@@ -159,7 +159,7 @@ func TestEmptyPairOfTheCluster(t *testing.T) {
 // TestEmptyPairsAlone: nobody else knows a lone host by its certificate, so it gets a new one.
 func TestEmptyPairsAlone(t *testing.T) {
 	for path, c := range map[string]struct{ file, command string }{
-		"var/lib/incus/database/global/":                    {"var/lib/incus/server.crt", "mv -T --backup=numbered /var/lib/incus/server.crt "},
+		"var/lib/incus/database/global/":                    {"var/lib/incus/server.crt", "mv -T /var/lib/incus/server.crt "},
 		"var/snap/microk8s/current/var/kubernetes/backend/": {"var/snap/microk8s/current/var/kubernetes/backend/cluster.crt", "openssl req -x509 "},
 	} {
 		host := loaded(t, "single-node-past-last-snapshot", "n1", path)

@@ -34,6 +34,9 @@ func (m *member) draw() {
 		}
 		add(mark, s.First, s.last(), s.File)
 	}
+	if n := len(m.pairs); n > 0 && len(m.Log.Stretches) > 0 && m.Log.Stretches[0].First > m.pairs[n-1].Index+1 {
+		add(analyze.MarkGap, m.pairs[n-1].Index+1, m.Log.Stretches[0].First-1, "missing")
+	}
 	for _, h := range m.Log.Holes {
 		if h.File == "" {
 			add(analyze.MarkGap, h.First, h.Last, "missing")

@@ -22,6 +22,30 @@ import (
 // LXD kept its database up to 3.14, and the log of a daemon.
 func (System) Recognises(e *analyze.Excerpt) bool { return isListing(e) || e.HasLogOf("cowsql") }
 
+// HasOnlyNames reports whether all segment and snapshot files of a directory are empty. A crash can leave
+// one closed file so, but not several, and not the metadata with it.
+func (System) HasOnlyNames(entries analyze.Listing) bool {
+	numbered, hasMetadata := 0, false
+	for _, e := range entries {
+		isEmpty := func() bool {
+			info, err := e.Info()
+			return err == nil && info.Mode().IsRegular() && info.Size() == 0
+		}
+		switch kind := cowsql.ParseName(e.Name()).Kind; kind {
+		case cowsql.KindMetadata:
+			hasMetadata = hasMetadata || !isEmpty()
+		case cowsql.KindClosed, cowsql.KindSnapshotData, cowsql.KindOpen:
+			if !isEmpty() {
+				return false
+			}
+			if kind != cowsql.KindOpen {
+				numbered++
+			}
+		}
+	}
+	return numbered > 1 || numbered == 1 && !hasMetadata
+}
+
 func isListing(e *analyze.Excerpt) bool {
 	if e.Listing == nil || strings.HasSuffix(e.Listing.Path, ".bak") {
 		return false
@@ -260,6 +284,11 @@ func (l *listed) describe() {
 	l.node.Picture = lists.Map(l.closed, func(x *file) analyze.Stretch {
 		return analyze.Stretch{Mark: analyze.MarkStored, First: x.Name.First, Last: max(x.Name.First, x.Name.Last), Label: x.Name.File}
 	})
+	for _, h := range l.holes {
+		if l.proven() {
+			l.node.Picture = append(l.node.Picture, analyze.Stretch{Mark: analyze.MarkGap, First: h.First, Last: h.Last, Label: "not listed"})
+		}
+	}
 	if l.whole && !l.cut && !l.load.starts() {
 		l.node.Start = analyze.Start{Outcome: l.load.Outcome, Server: l.load.Implementation.describe(), Why: "based on the file names", Error: l.load.err()}
 	}
@@ -366,6 +395,9 @@ func (l *listed) leftovers() {
 func (l *listed) summary() string {
 	var s []string
 	say := func(format string, args ...any) { s = append(s, fmt.Sprintf(format, args...)) }
+	if !l.Pasted {
+		say("All its segment and snapshot files are empty, so this is from their names only. If they are empty on the host too, the node has no data.")
+	}
 	if l.first > 0 {
 		say("The closed segments cover indexes %s to %s.", prose.Number(l.first), prose.Number(l.last))
 	}
@@ -424,6 +456,9 @@ func judgeListed(nodes []*listed) analyze.Cluster {
 		title = stopped[0].advice()
 	case unread >= 0:
 		title = fmt.Sprintf("Copy the files before you start anything: part of the listing of %s cannot be parsed.", nodes[unread].Name)
+	}
+	if hollow := lists.Where(nodes, func(l *listed) bool { return !l.Pasted }); len(hollow) > 0 {
+		title += " This is from names only: the files of " + prose.Join(lists.Map(hollow, func(l *listed) string { return l.Name })) + " are empty."
 	}
 	var hosts []*recovery.Host
 	for _, l := range nodes {

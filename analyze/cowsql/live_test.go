@@ -42,7 +42,7 @@ func TestCommandsNameLiveDirectories(t *testing.T) {
 			}
 			require.NotEmpty(t, lines)
 			for _, line := range lines {
-				if strings.Contains(line, "$(readlink -m /"+dir+")") { // the whole directory, resolved once
+				if strings.Contains(line, "$(readlink -f /"+dir+")") { // the whole directory, resolved once
 					assert.Equal(t, 1, strings.Count(line, " /"+dir), line)
 					continue
 				}

@@ -29,7 +29,7 @@ func (g *group) keep(p *draft, m *member, dir *mending) {
 		} else if o, ok := m.Log.twice(); ok {
 			text = fmt.Sprintf("in %s, which has different entries for the same indexes", o.Left)
 		}
-		loss := analyze.Loss{Node: m.name(), Entries: dir.Lost, From: dir.LostAt.First, To: dir.LostAt.Last, Text: text}
+		loss := analyze.Loss{Node: m.name(), Entries: dir.Lost, From: dir.LostAt.First, To: dir.LostAt.Last, Text: text, LacksContent: m.Kept}
 		losses = append(losses, m.withSalvage(loss))
 	}
 	if n := m.floatingUpTo(dir.End); n > 0 {
@@ -164,7 +164,7 @@ func (g *group) lossOf(m, base *member, s span) []analyze.Loss {
 	} else if c, ok := g.commit(g.newest()); ok && m == g.newest() && s.First > c.Possible {
 		text += "; not on a majority, so no client received an acknowledgement"
 	}
-	loss := analyze.Loss{Node: m.name(), Entries: n, From: s.First, To: s.Last, Text: text, Uncommitted: stale}
+	loss := analyze.Loss{Node: m.name(), Entries: n, From: s.First, To: s.Last, Text: text, Uncommitted: stale, LacksContent: m.Kept}
 	if m == base { // the plan returns to an earlier state of the node
 		loss = m.withSalvage(loss)
 	}

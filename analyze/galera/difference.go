@@ -147,8 +147,10 @@ func (m *model) only(other *model, difference uint64) (out []analyze.Only) {
 		t := m.Cache.tally(first, last)
 		out = append(out, analyze.Only{
 			Interval: analyze.Interval{First: first, Last: last}, Why: why, Text: fmt.Sprintf(text, m.Node.Name, prose.Range("seqno", first, last), other.Node.Name),
-			Holds: analyze.Counts(analyze.Count{Noun: "transaction", N: t.Transactions}, analyze.Count{Noun: "schema change", N: t.Schema}, analyze.Count{Noun: "view change", N: t.Views},
-				analyze.Count{Noun: "skipped write set", N: t.Skipped}, analyze.Count{Noun: "uncached seqno", N: t.Unknown}, analyze.Count{Noun: "byte", N: t.Bytes}),
+			Holds: analyze.Counts(analyze.Count{Noun: "transaction", N: t.Transactions}, analyze.Count{Noun: "schema change", N: t.Schema},
+				analyze.Count{Noun: "view change", N: t.Views, IsOverhead: true},
+				analyze.Count{Noun: "skipped write set", N: t.Skipped}, analyze.Count{Noun: "uncached seqno", N: t.Unknown},
+				analyze.Count{Noun: "byte", N: t.Bytes, IsOverhead: true}),
 			More: m.sources(first, last, other),
 		})
 	}

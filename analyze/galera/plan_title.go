@@ -61,7 +61,7 @@ func editClauses(edits []recovery.Action, total int) (clauses []string) {
 	switch files := lists.Distinct(edits, fileOf); {
 	case len(files) == 0:
 		return clauses
-	case len(files) > mostNamed || files[0] == "other files":
+	case len(files) > mostNamed || edits[0].Path == "":
 		return append(clauses, "edit files"+on(edits))
 	default:
 		return append(clauses, "edit "+prose.Join(lists.Map(lists.Distinct(files, whereIs), func(where string) string {

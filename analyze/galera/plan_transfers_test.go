@@ -82,7 +82,7 @@ func TestTransfersBeginWithNothing(t *testing.T) {
 		started := slices.Index(runs, "systemctl start mariadb")
 		require.GreaterOrEqual(t, started, len(want), "%s: %q", p.ID, runs)
 		for i, dir := range want {
-			assert.Regexp(t, `readlink -m `+dir+`\).* "\$d.before-recovery" && install -d `, runs[started-len(want)+i], p.ID)
+			assert.Regexp(t, `readlink -f `+dir+`\).* "\$d".before-recovery && mkdir `, runs[started-len(want)+i], p.ID)
 		}
 		assert.Contains(t, runs[started-len(want)], `grep -qw 'seqno:\s*-1' /var/lib/mysql/grastate.dat && `, p.ID)
 		for _, s := range p.Steps {

@@ -96,12 +96,13 @@ func TestSmallestChange(t *testing.T) {
 	assert.Equal(t, "Edit grastate.dat on all 3 nodes, bootstrap node1, then start the others", p.Title)
 	const unchanged = `grep -qw 'seqno:\s*-1' /var/lib/mysql/grastate.dat && grep -qw 'b253-eafecd97094f 3' /var/lib/mysql/gvwstate.dat && `
 	const file = " /var/lib/mysql/grastate.dat"
-	const stop = " || ! echo STOP: analyze again"
+	const stop = " || { echo 'STOP: analyze again'; false; }"
+	const backup = "cp -p /var/lib/mysql/grastate.dat /var/lib/mysql/grastate.dat.before-recovery-$(date +%s) && "
 	assert.Equal(t, []string{
 		"node1, node2, node3: systemctl stop mariadb 'mariadb.socket*' 'mariadb-extra.socket*'",
-		"node1: " + unchanged + "sed -i.before-recovery-$(date +%s) 's/^seqno:.*/seqno:   949/; s/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/'" + file +
-			" && [ $(grep -cxF -e 'seqno:   949' -e 'safe_to_bootstrap: 1'" + file + ") -ge 2 ]" + stop,
-		"node2, node3: " + unchanged + "sed -i.before-recovery-$(date +%s) 's/^seqno:.*/seqno:   949/'" + file + " && grep -qxFe 'seqno:   949'" + file + stop,
+		"node1: " + unchanged + backup + "sed -i 's/^seqno:.*/seqno:   949/; s/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/'" + file +
+			" && grep -qxFe 'seqno:   949'" + file + " && grep -qxFe 'safe_to_bootstrap: 1'" + file + stop,
+		"node2, node3: " + unchanged + backup + "sed -i 's/^seqno:.*/seqno:   949/'" + file + " && grep -qxFe 'seqno:   949'" + file + stop,
 		"node1: galera_new_cluster",
 	}, changes)
 }

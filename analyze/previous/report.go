@@ -66,6 +66,9 @@ type Losses struct {
 	Known   bool   `json:"known"`
 	Entries number `json:"entries"`
 	Text    string `json:"text"`
+
+	Kind   analyze.LossKind `json:"kind"`
+	Amount string           `json:"amount"`
 }
 
 // A Plan is one recovery plan of the report.
@@ -82,6 +85,9 @@ type Loss struct {
 	From    number `json:"from_index"`
 	To      number `json:"to_index"`
 	Text    string `json:"text"`
+
+	Kind   analyze.LossKind `json:"kind"`
+	Amount string           `json:"amount"`
 }
 
 // ClusterOf returns the cluster of the report that shares most nodes with c, nil if none shares any.

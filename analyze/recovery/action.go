@@ -41,6 +41,7 @@ const (
 	Join                // wait until the server, which was started, has joined its cluster: it says what is in Expect
 	CarryOver           // the files named in Lines, from what Renew set aside into the new directory Path
 	Permit              // the owner may read and write Path and everything below it
+	Append              // Lines to the file Path
 )
 
 // An Action is one thing that is done on one host.

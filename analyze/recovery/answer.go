@@ -39,7 +39,7 @@ func Answer(c *analyze.Cluster, given []string, options string, several bool) an
 					"Otherwise, find the data directories of the cluster."
 			}
 		}
-		a.Loses = analyze.Losses{Text: "data loss is unknown: no node can be started"}
+		a.Loses = analyze.Losses{Kind: analyze.LossUnstated, Text: "data loss is unknown: no node can be started"}
 		a.Inspect = offerDump(c, "", given)
 		a.Headline, a.Now = lead(c)+a.Headline, lists.Map(c.StartFailures, causeFix)
 		return a
@@ -113,7 +113,7 @@ func (r *rerun) finishPlans(c *analyze.Cluster, given []string) {
 // askToReadAll answers for a cluster with unread files. analysis is the command line of this run.
 func askToReadAll(a *analyze.Answer, u *analyze.Unread, analysis string) {
 	a.Kind, a.Headline = analyze.Wait, u.Summary
-	a.Loses = analyze.Losses{Text: "data loss is unknown: some files could not be read"}
+	a.Loses = analyze.Losses{Kind: analyze.LossUnstated, Text: "data loss is unknown: some files could not be read"}
 	a.Never = append(a.Never, analyze.Command{Why: "start or bootstrap any node before every file has been read"})
 	switch {
 	case u.Denied && u.Bundled:
@@ -248,7 +248,8 @@ func untypable(name string) bool {
 // askToChoose answers with what a person has to decide.
 func (r *rerun) askToChoose(a *analyze.Answer, c *analyze.Cluster, ways []analyze.Plan) {
 	a.Kind = analyze.Choose
-	a.Headline, a.Loses = "Your decision: "+choices(c, ways), analyze.Losses{Text: "each choice loses the writes that only the other side has"}
+	a.Headline = "Your decision: " + choices(c, ways)
+	a.Loses = analyze.Losses{Kind: analyze.LossUnstated, Text: "each choice loses the writes that only the other side has"}
 	base := ways[0].Base
 	if i := slices.IndexFunc(ways, func(p analyze.Plan) bool { return p.Base != base && p.Base != "" }); i > 0 && base != "" {
 		a.Headline += " " + cmp.Or(ways[0].AskFirst, whichUsed(c.Parted))
@@ -269,7 +270,7 @@ func (r *rerun) follow(a *analyze.Answer, c *analyze.Cluster, p *analyze.Plan, g
 	}
 	a.Never, a.Save = append(slices.Clone(p.Never), a.Never...), p.Save
 	a.Inspect = append(offerDump(c, p.Base, given), offerTableDiffs(c, p, given)...)
-	if a.Kind == analyze.Begin && a.Loses == (analyze.Losses{Known: true, Text: a.Loses.Text}) && healthy(c) && !slices.ContainsFunc(c.Nodes, isRunning) {
+	if a.Kind == analyze.Begin && a.Loses.Known && a.Loses.Entries == 0 && healthy(c) && !slices.ContainsFunc(c.Nodes, isRunning) {
 		a.Kind, a.Headline = analyze.Fine, "The database is fine. "+p.Title
 	}
 	last := len(lists.Where(c.Nodes, hasData)) == 1 && p.Base != "" // nobody else here has the data

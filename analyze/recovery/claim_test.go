@@ -33,7 +33,7 @@ func TestClaimNames(t *testing.T) {
 		h := recovery.NewHost(test.node, "mariadb", test.dir, test.host, "")
 		got := recovery.Commands([]recovery.Action{{Op: recovery.Remove, Host: h, Path: h.Data + "/x"}, {Op: recovery.Query, Host: h, Text: "x"}})
 		require.Len(t, got, 3, test.dir)
-		assert.Equal(t, "in_volume "+test.file, got[1].Run, test.dir)
+		assert.Equal(t, "in_volume "+strings.Replace(test.file, " rm ", " sh -c 'rm ", 1)+"'", got[1].Run, test.dir)
 		assert.True(t, strings.HasPrefix(got[2].Run, test.exec), "%s: %s", test.dir, got[2].Run)
 	}
 }

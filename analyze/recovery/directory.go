@@ -109,7 +109,7 @@ func (s *step) renew() {
 		return
 	}
 	dir := s.resolved(s.Path)
-	rename := shell.And(rotated(dir), shell.Cmd("install -d -m 0700 "+dir), s.owned(dir))
+	rename := shell.And(rotated(dir), shell.Cmd("mkdir -m 0700 "+dir), s.owned(dir))
 	inPlace := s.Host.emptied(dir)
 	switch {
 	case s.Host.Spared == "" && s.Also == "":

@@ -81,7 +81,7 @@ func TestSameMeaningEverywhere(t *testing.T) {
 			edit := run(recovery.Action{Op: recovery.Edit, Path: h.Data + "/grastate.dat", Lines: []string{"seqno: 7"}})
 			assert.True(t, strings.HasPrefix(edit, want.within), "%s: %s", name, edit)
 			assert.Regexp(t, "sed -i.*seqno: 7.* "+regexp.QuoteMeta(want.data+"/grastate.dat")+" && grep", edit, name)
-			assert.Equal(t, want.within+"mv -T --backup=numbered "+want.data+" "+want.data+".before-recovery", run(recovery.Action{Op: recovery.SetAside, Path: h.Data}), name)
+			assert.Contains(t, run(recovery.Action{Op: recovery.SetAside, Path: h.Data}), "mv -T "+want.data+" "+want.data+".before-recovery", name)
 			assert.Contains(t, run(recovery.Action{Op: recovery.Stop}), want.stop, name)
 			assert.Contains(t, run(recovery.Action{Op: recovery.Start, Text: "--once"}), want.once, name)
 			assert.Contains(t, run(recovery.Action{Op: recovery.Check, Text: "SELECT 1"}), want.ask, name)
@@ -97,7 +97,7 @@ func TestContainerOfAnUnknownVolume(t *testing.T) {
 		h.SetData("/srv/db")
 		got := recovery.Commands([]recovery.Action{{Op: recovery.Remove, Host: h, Path: h.Data + "/tc.log"}})
 		assert.Contains(t, got[0].Run, "in_volume() { c=$1; shift; "+program+" run --rm -i -u 0 --volumes-from ")
-		assert.Equal(t, "in_volume db1 rm -f /srv/db/tc.log", got[1].Run)
+		assert.Equal(t, "in_volume db1 sh -c 'rm -f /srv/db/tc.log'", got[1].Run)
 	}
 }
 

@@ -42,7 +42,7 @@ func (s *step) changeFiles() {
 		s.putBack()
 	case Empty: // readlink fails if the parent is missing too
 		s.set("d", shell.Or(shell.Cmd("readlink -f "+file), shell.Cmd("echo "+file)))
-		s.do(shell.Cmd(`install -d -m 0700 "$d"`), s.owned(`"$d"`))
+		s.do(shell.Cmd(`mkdir -p -m 0700 "$d"`), s.owned(`"$d"`))
 	case Renew:
 		s.renew()
 	case CarryOver:
@@ -79,6 +79,8 @@ func (s *step) changeFiles() {
 		s.do(shell.Cmd(Line("truncate -s %d", s.Size), file))
 	case Write:
 		s.do(printed(s.Lines).With("> "+file), s.owned(file))
+	case Append:
+		s.do(printed(s.Lines).With(">> " + file))
 	case Configure:
 		s.edit(" -E", s.sedScripts(configured(s.Lines)))
 	}

@@ -36,15 +36,15 @@ func LossesOf(c *analyze.Cluster, p *analyze.Plan) analyze.Losses {
 	}
 	l.Known = false
 	risks := lists.Distinct(lists.Where(p.Basis, hasRisk), func(x analyze.Premise) string { return x.Risk })
-	if len(risks) == 0 {
-		l.Text += " if " + p.Provided
-		return l
+	l.Caveat = " if " + p.Provided
+	if len(risks) > 0 {
+		if l.Kind == analyze.LosesNothing {
+			l.Text = "nothing that reached a disk is lost"
+		}
+		others := slices.DeleteFunc(slices.Clone(p.Basis), hasRisk).Condition()
+		l.Caveat = prose.If(others != "", " if %s", others) + ". " + strings.Join(risks, ". ")
 	}
-	if len(p.Loses) == 0 {
-		l.Text = "nothing that reached a disk is lost"
-	}
-	others := slices.DeleteFunc(slices.Clone(p.Basis), hasRisk).Condition()
-	l.Text += prose.If(others != "", " if %s", others) + ". " + strings.Join(risks, ". ")
+	l.Text += l.Caveat
 	return l
 }
 
@@ -52,7 +52,7 @@ func hasRisk(p analyze.Premise) bool { return p.Risk != "" }
 
 // counted is losses without what has to be true for them to be all.
 func counted(c *analyze.Cluster, p *analyze.Plan) analyze.Losses {
-	var l analyze.Losses
+	l := analyze.Losses{Kind: analyze.LossUnstated}
 	for _, x := range p.Loses {
 		l.Entries += x.Entries - x.Uncounted
 	}
@@ -63,17 +63,21 @@ func counted(c *analyze.Cluster, p *analyze.Plan) analyze.Losses {
 	case len(p.Loses) == 0 && p.Provided == "" && p.Kind == analyze.Fine && c.System == "galera": // it may have recovered from an outage
 		l.Known = true
 		l.Text = "earlier outages were not checked for losses"
+		return l
 	case len(p.Loses) == 0:
-		l.Known, l.Text = true, "nothing is lost"
+		return analyze.Losses{Known: true, Kind: analyze.LosesNothing, Text: "nothing is lost"}
 	case len(p.Loses) == 1 && p.Loses[0].Brief != "":
-		l.Text = "loses " + p.Loses[0].Brief
+		l.Amount = p.Loses[0].Brief
 	case l.Entries > 0 && len(unmeasured(p)) > 0: // the number alone would make it look small
-		l.Text = "loses " + without(p, unmeasured(p)) + ", and " + lost(c, p, l.Entries)
+		l.Amount = without(p, unmeasured(p)) + ", and " + lost(c, p, l.Entries)
 	case l.Entries > 0:
-		l.Known, l.Text = true, "loses "+lost(c, p, l.Entries)
+		l.Known = true
+		l.Amount = lost(c, p, l.Entries)
 	default:
-		l.Text = "loses " + without(p, p.Loses)
+		l.Amount = without(p, p.Loses)
 	}
+	l.Kind = analyze.LosesData
+	l.Text = "loses " + l.Amount
 	return l
 }
 

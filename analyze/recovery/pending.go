@@ -31,6 +31,8 @@ func (s *step) pending() shell.Code {
 		}
 	case Write:
 		return shell.Pipe(printed(s.Lines), shell.Cmd("cmp -s - "+file)).Between("! ", "")
+	case Append:
+		return shell.Cmd("! grep -qsxFe", Quote(strings.Join(s.Lines, "\n")), file)
 	case Cut:
 		return negated(s.test(HasSize("", s.Size)))
 	case Renew:

@@ -17,11 +17,6 @@ func hasLines(file string, lines []string) []Guard {
 	return lists.Map(lines, func(line string) Guard { return Guard{before: Line("grep -qxFe %s ", line), file: file} })
 }
 
-// LacksLine holds while a file is missing, or does not have a line.
-func LacksLine(file, line string) Guard {
-	return Guard{before: Line("! grep -qsxFe %s ", line), file: file}
-}
-
 // results returns the tests that an action has had its effect. sed, find and mv -n succeed without one.
 func (a Action) results() (tests []Guard) {
 	switch a.Op {

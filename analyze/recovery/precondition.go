@@ -14,6 +14,7 @@ import (
 // the Path of the action.
 type Guard struct {
 	before, file, after string
+	filter              string // the command that judges the output, "" if the status tells
 
 	key, value string // the line that it demands, if it is one
 	needsFile  bool   // it fails without the file
@@ -52,7 +53,7 @@ func IsMissing(file string) Guard { return Guard{before: "[ ! -e ", file: file, 
 // HasNoTermAfter holds while no metadata file of a Raft directory has a later term. The term is
 // the third of the four 64-bit numbers in each.
 func HasNoTermAfter(dir string, term uint64) Guard {
-	return Guard{before: "od -An -w32 -tu8 ", file: path.Join(dir, "metadata"), after: Line("? | awk '{ term = $3 } term > %d { exit 1 }'", term)}
+	return Guard{before: "od -An -w32 -tu8 ", file: path.Join(dir, "metadata"), after: "?", filter: Line("awk '{ term = $3 } term > %d { exit 1 }'", term)}
 }
 
 // hasOption holds while an option file sets one of the options, given as for Configure.
@@ -65,7 +66,7 @@ var literalPattern = strings.NewReplacer(`\`, `\\`, `.`, `\.`, `*`, `\*`, `[`, `
 
 // stateDependent are the operations that lose data, or pick the wrong node, once a server has
 // run since the analysis. The others only add files.
-var stateDependent = []Op{SetAside, Place, Renew, CutLine, Rename, Edit, EditList, Cut, Write}
+var stateDependent = []Op{SetAside, Place, Renew, CutLine, Rename, Edit, EditList, Cut, Write, Append}
 
 // Guarded gives a guard to every edit that has none. unchanged returns the guards that hold on
 // a host until its server runs again. A guard ends where the actions themselves change its

@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -74,8 +75,9 @@ func TestNeighboursShareACommand(t *testing.T) {
 	))
 	assert.Equal(t, []analyze.Command{
 		{Node: "n1, n2", Run: "systemctl stop mariadb 'mariadb.socket*' 'mariadb-extra.socket*'", Why: "everywhere"},
-		{Node: "n2", Run: "sed -i.before-recovery-$(date +%s) 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' /var/lib/mysql/grastate.dat" +
-			" && grep -qxFe 'safe_to_bootstrap: 1' /var/lib/mysql/grastate.dat || ! echo STOP: analyze again", Changes: true},
+		{Node: "n2", Run: "cp -p /var/lib/mysql/grastate.dat /var/lib/mysql/grastate.dat.before-recovery-$(date +%s)" +
+			" && sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' /var/lib/mysql/grastate.dat" +
+			" && grep -qxFe 'safe_to_bootstrap: 1' /var/lib/mysql/grastate.dat || { echo 'STOP: analyze again'; false; }", Changes: true},
 		{Node: "n2", Run: "galera_new_cluster"},
 	}, typed(got))
 }
@@ -83,6 +85,7 @@ func TestNeighboursShareACommand(t *testing.T) {
 // typed leaves of commands what a person reads.
 func typed(list []analyze.Command) []analyze.Command {
 	for i := range list {
+		list[i].Block = nil
 		list[i].Does, list[i].Work, list[i].Run = "", nil, withoutRetentionGuard(list[i].Run)
 	}
 	return list
@@ -142,7 +145,7 @@ func TestAnswerIsTheFirstPlan(t *testing.T) {
 	a := recovery.Answer(cluster(p), []string{"n1", "n2"}, "", false)
 	assert.Equal(t, analyze.Edit, a.Kind)
 	assert.Equal(t, "Bootstrap n1", a.Headline)
-	assert.Equal(t, analyze.Losses{Known: true, Text: "nothing is lost"}, a.Loses)
+	assert.Equal(t, analyze.Losses{Known: true, Kind: analyze.LosesNothing, Text: "nothing is lost"}, a.Loses)
 	assert.Len(t, a.Now, 1)
 	assert.Len(t, a.Then, 1)
 }
@@ -152,12 +155,12 @@ func TestRepairIsAskedForOnce(t *testing.T) {
 	p := analyze.Plan{Title: "Install n1", Commands: []analyze.Command{{Run: "less /srv/OUT/restore-notes.txt"}}}
 	assert.Equal(t, p.Commands, recovery.Answer(cluster(p), []string{"OUT"}, "", false).Now)
 	p.Steps, p.Commands = []analyze.Step{{Op: analyze.Copy, Node: "n1"}}, []analyze.Command{{Run: "cp -a OUT/n1 /srv/n1", Work: &analyze.Work{Takes: "n1"}}}
-	assert.Len(t, recovery.Answer(cluster(p), []string{"n1"}, "", false).Now, 4)
+	assert.Len(t, recovery.Answer(cluster(p), []string{"n1"}, "", false).Now, 3)
 
 	p.ID = "continue-from-n1"
 	undecided := cluster(p)
 	undecided.Verdict.Decided = false
-	assert.Equal(t, "lastwrite plan n1 --plan continue-from-n1 -o PLAN.json", recovery.Answer(undecided, []string{"n1"}, "", false).Now[0].Run)
+	assert.Equal(t, "lastwrite repair n1 --plan continue-from-n1 --out OUT", recovery.Answer(undecided, []string{"n1"}, "", false).Now[0].Run)
 }
 
 func TestAnswerNeverClaimsWhatIsNotProven(t *testing.T) {
@@ -168,7 +171,7 @@ func TestAnswerNeverClaimsWhatIsNotProven(t *testing.T) {
 	a := recovery.Answer(c, []string{"n1", "n2"}, "", false)
 	assert.Equal(t, analyze.Wait, a.Kind)
 	assert.Equal(t, "Do not start anything yet: member n3 was not provided and may be ahead. Node n1 is the most advanced so far.", a.Headline)
-	assert.Equal(t, analyze.Losses{Text: "data loss is unknown: n3 was not provided"}, a.Loses)
+	assert.Equal(t, analyze.Losses{Kind: analyze.LossUnstated, Text: "data loss is unknown: n3 was not provided"}, a.Loses)
 	assert.Equal(t, []analyze.Command{{Run: "lastwrite analyze n1 n2 n3=DIRECTORY", Why: "once you have the missing data directories or " +
 		"bundles, run"}}, a.Now, "no command of the plan")
 
@@ -176,10 +179,12 @@ func TestAnswerNeverClaimsWhatIsNotProven(t *testing.T) {
 	assert.False(t, recovery.Answer(cluster(p), []string{"n1", "n2"}, "", false).Loses.Known)
 
 	p.Unproven, p.Loses = "", []analyze.Loss{{Node: "n2", Entries: 235}}
-	assert.Equal(t, analyze.Losses{Known: true, Entries: 235, Text: "loses 235 transactions that only n2 has"}, recovery.Answer(cluster(p), []string{"n1", "n2"}, "", false).Loses)
+	assert.Equal(t, analyze.Losses{Known: true, Entries: 235, Text: "loses 235 transactions that only n2 has",
+		Kind: analyze.LosesData, Amount: "235 transactions that only n2 has"}, recovery.Answer(cluster(p), []string{"n1", "n2"}, "", false).Loses)
 
 	p.Loses, p.Provided = nil, recovery.NoOthers
-	assert.Equal(t, analyze.Losses{Text: "nothing is lost if the cluster had no other members"}, recovery.Answer(cluster(p), []string{"n1", "n2"}, "", false).Loses)
+	assert.Equal(t, analyze.Losses{Text: "nothing is lost if the cluster had no other members",
+		Kind: analyze.LosesNothing, Caveat: " if the cluster had no other members"}, recovery.Answer(cluster(p), []string{"n1", "n2"}, "", false).Loses)
 }
 
 func TestLossesSayWhoseTheyAre(t *testing.T) {
@@ -227,18 +232,18 @@ func TestOptionsOfOneStart(t *testing.T) {
 		{Op: recovery.CutLine, Host: h, Path: "/x/index", Text: "log.000002"},
 	}) {
 		edit, _, _ := strings.Cut(strings.Replace(c.Run, " && ! grep", " && grep", 1), " && grep") // see TestEveryEditChecksItsResult
-		got = append(got, edit)
+		got = append(got, regexp.MustCompile(`^cp -p .*? && `).ReplaceAllString(edit, ""))
 	}
 	assert.Equal(t, []string{
-		`rsync -as --exclude=/auto.cnf -- 10.0.0.2:/var/lib/wesql/ "$(readlink -m /var/lib/wesql)"/`,
+		`d=$(readlink -f /var/lib/wesql) && rsync -as --exclude=/auto.cnf -- 10.0.0.2:/var/lib/wesql/ "$d"/`,
 		`systemctl set-environment "MYSQLD_OPTS=--a='b c'" && systemctl start mysqld; systemctl unset-environment MYSQLD_OPTS`,
 		`printf '%s\n' ./a ./b > /x/index && chown -R mysql:mysql /x/index`,
-		": > /x/1.manifest && chown -R mysql:mysql /x/1.manifest",
-		"sed -i.before-recovery-$(date +%s) -E 's/^[[:space:]]*(loose[-_])?(force[-_]x)[[:space:]]*([=#].*)?$/#&/' /etc/my.cnf",
-		`sed -i.before-recovery-$(date +%s) -E 's/^[[:space:]]*(loose[-_])?(all[-_]x)[[:space:]]*([=#].*)?$/all_x = a:\/\/b\&c/; ` +
+		"true > /x/1.manifest && chown -R mysql:mysql /x/1.manifest",
+		"sed -i -E 's/^[[:space:]]*(loose[-_])?(force[-_]x)[[:space:]]*([=#].*)?$/#&/' /etc/my.cnf",
+		`sed -i -E 's/^[[:space:]]*(loose[-_])?(all[-_]x)[[:space:]]*([=#].*)?$/all_x = a:\/\/b\&c/; ` +
 			`s/^[[:space:]]*(loose[-_])?(new[-_]x)[[:space:]]*([=#].*)?$/#&/' /etc/my.cnf`,
-		"chown --reference=/x/c '/x/a b'",
-		"sed -i.before-recovery-$(date +%s) '/log\\.000002$/d' /x/index",
+		`owner=$(stat -Lc %u:%g /x/c) && chown "$owner" '/x/a b'`,
+		"sed -i '/log\\.000002$/d' /x/index",
 	}, got)
 }
 

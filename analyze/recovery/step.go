@@ -89,7 +89,7 @@ func (a Action) ownCode() shell.Code {
 
 // workingDirectory returns the directory that has the files and the guards of an action, "" if it is not about single files.
 func (a Action) workingDirectory() string {
-	onFile := []Op{SetAside, Place, CutLine, Keep, Rename, Edit, EditList, Cut, Write, Configure}
+	onFile := []Op{SetAside, Place, CutLine, Keep, Rename, Edit, EditList, Cut, Write, Append, Configure}
 	if !slices.Contains(onFile, a.Op) || a.Recursive || a.isReplaced || path.Clean(a.Path) == path.Clean(a.Host.Data) {
 		return ""
 	}
@@ -147,7 +147,7 @@ func (s *step) do(actions ...shell.Code) {
 }
 
 func (s *step) test(g Guard) shell.Code {
-	return shell.Cmd(strings.TrimSpace(g.before), s.at(cmp.Or(g.file, s.Path))+g.after)
+	return shell.Pipe(shell.Cmd(strings.TrimSpace(g.before), s.at(cmp.Or(g.file, s.Path))+g.after), shell.Cmd(g.filter))
 }
 
 func (s *step) failure() string {

@@ -131,8 +131,10 @@ func TestCloneBetweenVolumes(t *testing.T) {
 func TestContainersOfAVolume(t *testing.T) {
 	assert.Equal(t, []string{
 		`docker ps -aq --filter volume=shop_db1 | xargs -r docker stop`,
-		`mv -T --backup=numbered /var/lib/docker/volumes/shop_db1/_data /var/lib/docker/volumes/shop_db1/_data.before-recovery`,
-		`install -d -m 0700 /var/lib/docker/volumes/shop_db1/_data && chown -R --reference=/var/lib/docker/volumes/shop_db1/_data.before-recovery /var/lib/docker/volumes/shop_db1/_data`,
+		`d=$(readlink -f /var/lib/docker/volumes/shop_db1/_data) && if [ -e "$d" ] && [ -e "$d".before-recovery ]; then ` +
+			`mv -T "$d".before-recovery "$d".before-recovery-$(date +%s); fi && mv -T "$d" "$d".before-recovery`,
+		`d=$(readlink -f /var/lib/docker/volumes/shop_db1/_data || echo /var/lib/docker/volumes/shop_db1/_data) && mkdir -p -m 0700 "$d" && ` +
+			`owner=$(stat -Lc %u:%g "$d".before-recovery) && chown -R "$owner" "$d"`,
 	}, lines("mariadb", "/var/lib/docker/volumes/shop_db1/_data",
 		recovery.Action{Op: recovery.Stop}, recovery.Action{Op: recovery.SetAside, Path: "/var/lib/docker/volumes/shop_db1/_data"},
 		recovery.Action{Op: recovery.Empty, Path: "/var/lib/docker/volumes/shop_db1/_data"}))
@@ -147,7 +149,7 @@ func TestFilesInAVolume(t *testing.T) {
 	}
 	file := run("db-1/log/binlog.000001", "/volume/log/binlog.000001")
 	assert.Contains(t, file, "tar -C OUT/db-1/log -cf - ./binlog.000001 | ")
-	assert.Contains(t, file, "mkdir -p /volume/log && tar -C /volume/log -xpf - && chown")
+	assert.Contains(t, file, "mkdir -p /volume/log && tar -C /volume/log -xpf - && chmod 660")
 	assert.Contains(t, run("db-1", "/volume/data"), "tar -C /volume -xpf - && mv -T /volume/db-1 /volume/data")
 	assert.Contains(t, run("db-1", "/volume"), "tar -C OUT/db-1 -cf - . | ")
 }
@@ -160,13 +162,14 @@ func TestSparedDirectory(t *testing.T) {
 	run := func(op recovery.Op, file, from string) string {
 		return recovery.Commands([]recovery.Action{{Op: op, Host: h, Path: file, From: from}})[0].Run
 	}
-	assert.Equal(t, "mkdir -p /var/lib/mysql/lost+found && d=$(mktemp -d -p /var/lib/mysql/lost+found .before-recovery-XXXX) && chown --reference=/var/lib/mysql \"$d\" && "+
-		"find /var/lib/mysql -mindepth 1 -maxdepth 1 ! -name '.before-recovery*' ! -name lost+found -exec mv -t \"$d\" {} +", run(recovery.SetAside, h.Data, ""))
-	assert.Contains(t, run(recovery.PlaceTree, h.Data, "n1"), "--reference=\"$(find /var/lib/mysql/lost+found -mindepth 2 ")
+	assert.Equal(t, "mkdir -p /var/lib/mysql/lost+found && old=$(mktemp -d /var/lib/mysql/lost+found/.before-recovery-XXXXXX) && "+
+		`owner=$(stat -Lc %u:%g /var/lib/mysql) && chown "$owner" "$old" && `+
+		"find /var/lib/mysql -mindepth 1 -maxdepth 1 ! -name '.before-recovery*' ! -name lost+found -exec mv -t \"$old\" {} +", run(recovery.SetAside, h.Data, ""))
+	assert.Contains(t, run(recovery.PlaceTree, h.Data, "n1"), "old=$(find /var/lib/mysql/lost+found -mindepth 2 ")
 	assert.Contains(t, run(recovery.PutBack, h.Data+"/server-key.pem", ""), "find /var/lib/mysql/lost+found -mindepth 2 ")
 }
 
 // withoutRetentionGuard removes the guard that TestScalingReadsRetentionPolicy runs.
 func withoutRetentionGuard(line string) string {
-	return regexp.MustCompile(`^r=\$\(.*?whenScaled.*?; } && `).ReplaceAllString(line, "")
+	return regexp.MustCompile(`^policy=\$\(.*?whenScaled.*?; fi && `).ReplaceAllString(line, "")
 }

@@ -28,7 +28,7 @@ var synced = Said{Query: SQL("SHOW STATUS LIKE %s", "wsrep_local_state_comment")
 // changes reports whether an action changes files of its host.
 func (a Action) changes() bool {
 	onFiles := SetAside <= a.Op && a.Op <= Clone || a.Op == Renew || a.Op == CarryOver
-	return onFiles || a.Op == Permit || a.Edits != ""
+	return onFiles || a.Op == Permit || a.Op == Append || a.Edits != ""
 }
 
 // does says what an action does in a few words, as a heading of its command.
@@ -93,6 +93,8 @@ func (a Action) does() string {
 		return "edit " + file
 	case Cut:
 		return "truncate " + file
+	case Append:
+		return "add to " + file
 	case Write:
 		return "write " + file
 	case Clone:

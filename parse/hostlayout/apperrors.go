@@ -113,7 +113,7 @@ func (a *Application) Blank() []string {
 // isBlank reports whether nothing but space was found in a YAML file.
 func (a *Application) isBlank(name string) bool {
 	return slices.ContainsFunc(a.Damage, func(d parse.Damage) bool {
-		return d.File == a.file(name) && d.Kind == parse.Truncated && d.Got == "nothing"
+		return d.File == a.file(name) && d.Kind == parse.Truncated && d.Got == noContent
 	})
 }
 
@@ -138,7 +138,7 @@ func (a *Application) daemonErrors() []AppError {
 	}
 	file := a.Daemon.At.File
 	for _, d := range a.Damage {
-		if d.File == file && (d.Got == syntaxError || d.Want == "a map" || d.Want == keyOnce) {
+		if d.File == file && (isNoMap(d) || d.Want == keyOnce) {
 			return []AppError{{"Failed to retrieve daemon configuration yaml: Failed to parse daemon config from yaml: ", false, file}}
 		}
 	}
@@ -155,12 +155,12 @@ func (a *Application) trustErrors() (out []AppError) {
 	for _, n := range a.TrustStore {
 		file := n.At.File
 		bad := slices.IndexFunc(a.Damage, func(d parse.Damage) bool {
-			notYAML := d.Got == syntaxError || d.Want == "a map" || d.Want == keyOnce
+			notYAML := isNoMap(d) || d.Want == keyOnce
 			return d.File == file && (notYAML || noRecord(d) || d.Want == aCertificate)
 		})
 		switch {
 		case bad < 0:
-		case a.Damage[bad].Got == "none" || noRecord(a.Damage[bad]):
+		case a.Damage[bad].Got == noCertificate || noRecord(a.Damage[bad]):
 			out = append(out, AppError{fmt.Sprintf("Failed to initialize trust store: Failed to parse local record %q. Found empty certificate", n.Name.V), true, file})
 		default:
 			out = append(out, AppError{fmt.Sprintf("Failed to initialize trust store: Unable to parse yaml for %q: ", path.Base(file)), false, file})
@@ -171,7 +171,7 @@ func (a *Application) trustErrors() (out []AppError) {
 
 // noRecord reports whether a YAML file says nothing.
 func noRecord(d parse.Damage) bool {
-	return d.Kind == parse.Truncated && d.Got == "nothing" || d.Got == "only comments"
+	return d.Kind == parse.Truncated && d.Got == noContent || d.Got == onlyComments
 }
 
 func (a *Application) file(name string) string {
@@ -232,7 +232,7 @@ func (a *Application) unmarshal(prefix, name, cowsql string) (message string, ba
 		return prefix + cowsql, true
 	}
 	for _, d := range a.Damage {
-		if d.File == a.file(name) && (d.Got == syntaxError || d.Want == "a map" || d.Want == "a list") {
+		if d.File == a.file(name) && (isNoMap(d) || d.Want == aList) {
 			return prefix, true
 		}
 	}
@@ -247,7 +247,7 @@ func (a *Application) k8sDqliteErrors() (out []AppError, final bool) {
 	}
 	address := func(file string, v Value[string]) {
 		for _, d := range a.Damage {
-			if d.File == a.file(file) && (d.Got == syntaxError || d.Want == "a map") {
+			if d.File == a.file(file) && isNoMap(d) {
 				fail(file, "failed to read "+file+": failed to parse as yaml: ", false)
 				return
 			}
@@ -291,7 +291,7 @@ func (a *Application) serverErrors() (out []AppError) {
 	damaged := func(file string) bool {
 		for _, d := range a.Damage {
 			// the server takes any byte for text
-			if d.File == file && d.Want != "printable text" {
+			if d.File == file && d.Want != printableText {
 				return true
 			}
 		}

@@ -34,7 +34,7 @@ func parseTrusted(file string, data []byte) (Node, []parse.Damage) {
 		text, ok = scalar(value)
 	}
 	if _, null := value.(*ast.NullNode); value == nil || null || ok && text == "" {
-		d.fail(at, parse.BadValue, aCertificate, "none")
+		d.fail(at, parse.BadValue, aCertificate, noCertificate)
 	} else if block, _ := pem.Decode([]byte(text)); block == nil {
 		d.fail(at, parse.BadText, aCertificate, "something else")
 	}
@@ -53,10 +53,10 @@ func openNamed(file string, data []byte) (*document, *record, Node) {
 	}
 	n := Node{Name: d.text(r, "name"), Address: d.text(r, "address"), At: r.at}
 	if !n.Address.Set && n.Address.At == n.At {
-		d.fail(n.At, parse.BadValue, "an address", "none")
+		d.fail(n.At, parse.BadValue, "an address", noCertificate)
 	}
 	if !n.Name.Set && n.Name.At == n.At {
-		d.fail(n.At, parse.BadValue, "a name", "none")
+		d.fail(n.At, parse.BadValue, "a name", noCertificate)
 	}
 	return d, &r, n
 }
@@ -96,7 +96,7 @@ func ParseInit(file string, data []byte) (Init, []parse.Damage) {
 			return
 		}
 		if !printable(s) {
-			d.fail(at, parse.BadText, "printable text", quote(s))
+			d.fail(at, parse.BadText, printableText, quote(s))
 		}
 		out.Cluster = append(out.Cluster, set(s, at))
 	})

@@ -69,7 +69,7 @@ func open(file string, data []byte) (*document, ast.Node) {
 		return d, nil
 	}
 	if len(bytes.TrimSpace(data)) == 0 {
-		d.fail(whole, parse.Truncated, "a YAML document", "nothing")
+		d.fail(whole, parse.Truncated, "a YAML document", noContent)
 		return d, nil
 	}
 	if at := refusedAt(data); at >= 0 {
@@ -102,7 +102,7 @@ func open(file string, data []byte) (*document, ast.Node) {
 		}
 	}
 	if top == nil {
-		d.fail(whole, parse.BadText, "a YAML document", "only comments")
+		d.fail(whole, parse.BadText, "a YAML document", onlyComments)
 	}
 	return d, top
 }
@@ -120,12 +120,6 @@ func encoded(data []byte) (text []byte, wide bool) {
 	}
 	return data, false
 }
-
-// keyOnce is what a map is to have, and some programs insist on.
-const keyOnce = "the key once"
-
-// syntaxError is what is there instead of YAML that a program reads.
-const syntaxError = "a syntax error"
 
 // refusedAt returns the place of the first character because of which go-yaml refuses a
 // file, -1 if there is none (go-yaml/yaml readerc.go yaml_parser_update_buffer). A letter
@@ -258,7 +252,7 @@ func (d *document) record(n ast.Node, field string) (r record, ok bool) {
 			r.at = d.at(v.Key, field)
 		}
 	default:
-		d.fail(r.at, parse.BadText, "a map", kindOf(n))
+		d.fail(r.at, parse.BadText, aMap, kindOf(n))
 		return r, false
 	}
 	seen := map[string]bool{}
@@ -290,7 +284,7 @@ func (d *document) list(n ast.Node, field string, f func(n ast.Node, field strin
 	}
 	seq, ok := n.(*ast.SequenceNode)
 	if !ok {
-		d.fail(d.at(n, field), parse.BadText, "a list", kindOf(n))
+		d.fail(d.at(n, field), parse.BadText, aList, kindOf(n))
 		return
 	}
 	for i, v := range seq.Values {
@@ -330,7 +324,7 @@ func (d *document) text(r record, key string) Value[string] {
 		return Value[string]{At: at}
 	}
 	if !printable(s) {
-		d.fail(at, parse.BadText, "printable text", quote(s))
+		d.fail(at, parse.BadText, printableText, quote(s))
 	}
 	return set(s, at)
 }
@@ -372,11 +366,11 @@ func scalar(n ast.Node) (string, bool) {
 func kindOf(n ast.Node) string {
 	switch n.(type) {
 	case *ast.MappingNode, *ast.MappingValueNode:
-		return "a map"
+		return aMap
 	case *ast.SequenceNode:
-		return "a list"
+		return aList
 	case *ast.NullNode:
-		return "nothing"
+		return noContent
 	}
 	if _, ok := scalar(n); ok {
 		return "a text"

@@ -18,7 +18,7 @@ func Losses(a *analyze.Answer) string {
 	if News(a) == Trap {
 		return ""
 	}
-	if strings.HasPrefix(a.Loses.Text, "loses ") { // in JSON and in lists it follows the plan's name
+	if a.Loses.Upgraded().Kind == analyze.LosesData { // in JSON and in lists it follows the plan's name
 		return sentence("this plan " + a.Loses.Text)
 	}
 	return sentence(a.Loses.Text)

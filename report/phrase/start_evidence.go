@@ -29,6 +29,9 @@ func StartEvidence(c *analyze.Cluster, all bool) (rows []EvidenceRow) {
 	for _, row := range shared {
 		rows = append(rows, EvidenceRow{row.Kind, strings.Join(nodes[row], ", ") + ": " + row.Text})
 	}
+	for _, text := range StartErrors(c) {
+		rows = append(rows, EvidenceRow{"start", text})
+	}
 	return rows
 }
 

@@ -77,6 +77,7 @@ func keys() []Key {
 		{'x', analyze.MarkDamage, "damage"},
 		{'Y', analyze.MarkForked, "diverged: content differs"},
 		{'A', analyze.MarkArtificial, "written by a recovery tool"},
+		{'-', givenUp, "given up by the plan"},
 	}
 }
 

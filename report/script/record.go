@@ -17,7 +17,10 @@ func (r *Recovery) recordHead() string {
 	add("plan", r.Plan.ID)
 	add("base", r.Plan.Base)
 	if r.losesData() {
-		add("loss", r.answer().Loses.Text)
+		loses := r.answer().Loses
+		add("loss", loses.Text)
+		add("loss-kind", string(loses.Kind))
+		add("loss-amount", loses.Amount)
 	}
 	for _, name := range r.Lost {
 		isStarted := func(n analyze.NodeFate) bool { return n.Node == name && n.Fate != analyze.FateUnused }

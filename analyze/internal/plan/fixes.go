@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/report/escape"
 )
 
 // Fixes returns the fixes of a node's problems, for a strategy that needs them at a certain place
@@ -88,7 +89,7 @@ func manualFix(p check.Problem, host *recovery.Host) recovery.Action {
 	}
 	return recovery.Action{
 		Op: recovery.Run, Host: host, Why: "the node does not start with this error, and lastwrite cannot repair it",
-		Text: analyze.Task(fmt.Sprintf("Fix the error %s%s. Run lastwrite explain %[1]s for instructions.", p.ID, file)),
+		Text: analyze.Task(fmt.Sprintf("Fix the error %s%s. %s", p.ID, file, escape.Text(p.Detail))),
 	}
 }
 

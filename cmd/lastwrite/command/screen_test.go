@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/phrase"
@@ -78,9 +79,11 @@ func rows(page string) int {
 func assertAnswer(t *testing.T, c *analyze.Cluster, page string, labels report.Labels) {
 	t.Helper()
 	assert.Contains(t, strings.Join(strings.Fields(page), " "), strings.Join(strings.Fields(labels.In(phrase.Headline(&c.Answer))), " "))
-	for _, step := range slices.Concat(c.Answer.Now, c.Answer.Then) {
-		if step.Task() == "" {
-			assert.Contains(t, page, step.Run)
+	for _, step := range phrase.AnswerSteps(&c.Answer) {
+		for _, group := range recovery.Blocks(step.Commands) {
+			if group[0].Task() == "" {
+				assert.Contains(t, page, recovery.Pasted(group...))
+			}
 		}
 	}
 	switch c.Answer.Kind {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -79,7 +78,7 @@ func outlineOf(d *report.Document) (outline []string) {
 			outline = append(outline, f.ID+" "+f.Node)
 		}
 		for _, p := range c.Plans {
-			isUncounted := slices.ContainsFunc(p.Loses, func(l analyze.Loss) bool { return strings.HasPrefix(l.Text, inventory.NotInBundle) })
+			isUncounted := slices.ContainsFunc(p.Loses, func(l analyze.Loss) bool { return l.LacksContent })
 			outline = append(outline, fmt.Sprintf("%s %d %d %t", p.ID, len(p.Commands), len(p.Loses), isUncounted))
 		}
 	}

@@ -53,7 +53,7 @@ func TestRollForwardPlan(t *testing.T) {
 	c := analyzed(t, nodes...)
 	require.Equal(t, "roll-forward-node1", c.Plans[0].ID)
 	assert.Equal(t, "node2", c.Plans[0].Replay.Node, "the first node by name only borrows that cache")
-	assert.Equal(t, analyze.Losses{Known: true, Text: "nothing is lost"}, c.Answer.Loses)
+	assert.Equal(t, analyze.Losses{Known: true, Kind: analyze.LosesNothing, Text: "nothing is lost"}, c.Answer.Loses)
 	runPrinted(t, c.Answer.Now[0].Run, filepath.Join(out, "OUT"))
 	assert.Equal(t, 256, strings.Count(read(t, out, "OUT", "replay.sql"), "\nUPDATE mysql.lastwrite_replay SET seqno = "))
 

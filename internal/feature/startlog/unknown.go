@@ -2,7 +2,6 @@ package startlog
 
 import (
 	"bytes"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/internal/feature/catalogue"
 )
@@ -39,5 +38,5 @@ func (l *Log) QuoteLastError() *Diagnosis {
 // isNormalLine reports whether healthy servers print a line, although it reads like an error.
 func isNormalLine(line string) bool {
 	found := catalogue.Find(line)
-	return len(found) > 0 && (found[0].Normal || strings.HasPrefix(found[0].Title, "A note"))
+	return len(found) > 0 && (found[0].Normal || found[0].ID == "unknown-note" || found[0].ID == "startup-note")
 }

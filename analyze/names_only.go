@@ -1,0 +1,30 @@
+package analyze
+
+import (
+	"io/fs"
+	"path"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/parse/listing"
+)
+
+// A nameReader is a family for which the names of files are evidence.
+type nameReader interface {
+	// HasOnlyNames reports whether a directory has the names of its data files, and none of their content.
+	HasOnlyNames(Listing) bool
+}
+
+// readAsListing makes an excerpt of a directory that has only names.
+func (f *found) readAsListing(src Source) {
+	family, ok := f.system.(nameReader)
+	if !ok || f.excerpt != nil || f.stored != nil {
+		return
+	}
+	dir := path.Join(f.candidate.Dir, f.candidate.Data)
+	entries := List(src.FS(), dir)
+	if !family.HasOnlyNames(entries) {
+		return
+	}
+	files := lists.Map(entries, func(e fs.DirEntry) listing.File { return listing.File{Name: e.Name(), Size: -1, IsDir: e.IsDir()} })
+	f.excerpt = &Excerpt{Path: path.Join(src.Path(), dir), Input: f.source, Listing: &listing.Directory{Path: dir, Files: files}, dir: dir}
+}
