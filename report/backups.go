@@ -1,6 +1,10 @@
 package report
 
-import "time"
+import (
+	"time"
+
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
 
 // Backups describes a folder of backups. Times are in UTC, and absent where nothing states them.
 type Backups struct {
@@ -9,6 +13,28 @@ type Backups struct {
 	Logs    []LogRange    `json:"logs"`
 	Gaps    []LogGap      `json:"gaps"`
 	Ignored []string      `json:"ignored"` // files and directories that are neither backups nor logs
+
+	Series  []Series       `json:"series,omitempty"`
+	Running []string       `json:"running,omitempty"` // backups that are still being written
+	Summary *BackupSummary `json:"summary,omitempty"` // of verify
+}
+
+// A BackupSummary is the verdict on all backups.
+type BackupSummary struct {
+	Verdict string `json:"verdict" redact:"keep"` // good, bad, unchecked
+	Text    string `json:"text"`
+}
+
+// A Series is the backups of one server or cluster, or the dumps of one job.
+type Series struct {
+	Name     string        `json:"name"`
+	Verdict  string        `json:"verdict" redact:"keep"`          // good, bad, unchecked
+	Reason   string        `json:"reason"`                         // why it is not good
+	Newest   *RestorePoint `json:"newest"`                         // nil if nothing can be restored
+	Size     int64         `json:"size"`                           // stored bytes of the backups that restore Newest
+	Period   string        `json:"period,omitempty" redact:"keep"` // weekly, monthly or yearly, if all its paths say so
+	Database string        `json:"database,omitempty"`             // of dumps that have only one
+	Warning  string        `json:"warning,omitempty"`
 }
 
 // A RestorePoint is the newest state that can be restored, or the newest that is not after --until.
@@ -43,6 +69,19 @@ type Backup struct {
 	Parent   string    `json:"parent"`                // the base of an increment
 	Verdict  string    `json:"verdict" redact:"keep"` // good, bad, unchecked
 	Reason   string    `json:"reason"`                // why it is not good
+
+	Series string `json:"series,omitempty"`
+	Size   int64  `json:"size,omitempty"`   // stored bytes
+	Tables int    `json:"tables,omitempty"` // of the application, in a dump
+	Rows   int64  `json:"rows,omitempty"`
+}
+
+// SizeText returns the size for people, "-" if there is none.
+func (b Backup) SizeText() string { return prose.Either(b.Size == 0, "-", prose.Size(b.Size)) }
+
+// KindText returns the kind, with the contents of a dump.
+func (b Backup) KindText() string {
+	return b.Kind + prose.If(b.Tables > 0, ", %s", prose.Count(b.Tables, "table")) + prose.If(b.Rows > 0, ", %s", prose.Count(b.Rows, "row"))
 }
 
 // A LogRange is a run of archived binary logs with consecutive numbers.
@@ -61,5 +100,5 @@ type LogGap struct {
 	From       time.Time `json:"from,omitzero"`
 	To         time.Time `json:"to,omitzero"`
 	EndsReplay bool      `json:"ends_replay"` // it is the first one after the backup of the newest point
-	IsFault    bool      `json:"is_fault"`    // it ends the replay, and encryption is not the cause
+	IsFault    bool      `json:"is_fault"`    // it ends the replay of a series, and encryption is not the cause
 }

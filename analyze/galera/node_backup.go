@@ -37,7 +37,7 @@ type backup struct {
 }
 
 // inspectBackup compares a backup with its own record. It also recognizes a run that ended before it wrote one.
-func (m *model) inspectBackup(ctx context.Context) {
+func (m *model) inspectBackup(_ context.Context) {
 	b := m.Backup
 	if b == nil || b.record == nil {
 		return
@@ -45,7 +45,7 @@ func (m *model) inspectBackup(ctx context.Context) {
 	b.Info = b.record.Info
 	b.RunID = b.record.RunID
 	b.Partial = b.record.Partial
-	if b.Defects = b.record.Defects(ctx, b.dir); len(b.Defects) > 0 {
+	if b.Defects = b.record.Defects(b.dir); len(b.Defects) > 0 {
 		m.Obstacles = nil // no edit makes it start with all its data
 	}
 }

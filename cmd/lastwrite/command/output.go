@@ -65,17 +65,22 @@ func (o *outputs) validate(args []string) error {
 				return usage("two formats cannot both go to standard output; write one to a file: --output %s=FILE", format)
 			}
 		}
+		out := output{format, file}
+		check := checkOutput
+		if out.replacesMetrics() {
+			check = outsideInputs
+		}
 		if named {
-			if err := checkOutput(file, args); err != nil {
+			if err := check(file, args); err != nil {
 				return err
 			}
 		}
-		o.parsed = append(o.parsed, output{format, file})
+		o.parsed = append(o.parsed, out)
 	}
 	return nil
 }
 
-// write renders every format that was asked for. A file must not exist yet.
+// write renders every format that was asked for. A file must not exist yet, unless it has earlier metrics.
 func (o *outputs) write(env Env, render func(w io.Writer, format string) error) error {
 	for _, out := range o.parsed {
 		if out.file == "" {
@@ -88,7 +93,11 @@ func (o *outputs) write(env Env, render func(w io.Writer, format string) error) 
 		if err := render(&b, out.format); err != nil {
 			return err
 		}
-		if err := writeNew(out.file, b.Bytes()); err != nil {
+		write := writeNew
+		if out.replacesMetrics() {
+			write = replaceFile
+		}
+		if err := write(out.file, b.Bytes()); err != nil {
 			return err
 		}
 	}

@@ -45,8 +45,9 @@ accepts copies of data directories, snapshots of running servers, backups by
 mariadb-backup (directories or streams, full or incremental), and SQL dumps.
 Other members are not needed.
 
-For a folder of backups it prints the newest restorable point, and one line for
-each backup. Archived binary logs in the folder extend that point.
+For a folder of backups it prints a verdict, the newest restorable point of each
+server or database, and one line for each backup. Archived binary logs in the
+folder extend those points.
 
 With the nodes of its cluster after it, verify also reports how far their caches
 and binary logs roll a Galera backup forward.
@@ -63,7 +64,7 @@ cannot, differs from the manifest, or fails --max-age or --until; 3: invalid
 command line or input; 4: something was not checked, or there is no data
 directory; 130: interrupted.`,
 		Example: `  lastwrite verify /backup/today/n1
-  lastwrite verify --deep --max-age 26h /backup || mail -s "bad backup" ops
+  lastwrite verify --deep --latest --max-age 26h /backup || mail -s "bad backup" ops
   lastwrite verify repaired --manifest repaired/MANIFEST.txt`,
 		Args: atLeast(1, "a directory"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -75,9 +76,9 @@ directory; 130: interrupted.`,
 	}
 	o.inputOptions.addFlags(cmd.Flags())
 	unlisted(cmd, "lost")
-	o.offer(cmd.Flags(), "text", "json", "html")
+	o.offer(cmd.Flags(), "text", "json", "html", metricsFormat)
 	o.addUntilFlag(cmd.Flags())
-	cmd.Flags().StringVar(&o.MaxAge, "max-age", "", "fail if the newest restorable point is older than this `DURATION`, such as 26h or 8d")
+	cmd.Flags().StringVar(&o.MaxAge, "max-age", "", "fail if the newest restorable point of a series is older than this `DURATION`, such as 26h or 8d")
 	cmd.Flags().BoolVar(&o.Latest, "latest", false, "check each series only back to its newest good backup, and list the older ones")
 	cmd.Flags().StringArrayVar(&o.Exclude, "exclude", nil, "ignore the entries whose name or path matches this `PATTERN` (repeatable)")
 	cmd.Flags().BoolVarP(&o.Verbose, "verbose", "v", false, "show the premises of each verdict, with their evidence")
@@ -145,6 +146,9 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 	}
 	a.incomplete = a.incomplete || v.HasUnchecked()
 	v.Restorable = v.Restorable && !a.incomplete
+	if v.Backups != nil {
+		v.Backups.Summary = v.Summary()
+	}
 	v = report.Complete(v)
 	if err := o.write(env, func(w io.Writer, format string) error { return o.render(env, w, format, v, args) }); err != nil {
 		return err
@@ -162,6 +166,8 @@ func (o *verifyOptions) render(env Env, w io.Writer, format string, v *verify.Re
 	switch format {
 	case "json":
 		return json.Render(w, v)
+	case metricsFormat:
+		return v.WriteMetrics(w)
 	case "html":
 		if v.Backups == nil {
 			return usage("-o html draws backups, and there is none; for data directories use lastwrite analyze")
@@ -169,6 +175,9 @@ func (o *verifyOptions) render(env Env, w io.Writer, format string, v *verify.Re
 		return html.Render(w, (&report.Document{Tool: v.Tool, Notes: v.Notes, Backups: v.Backups}).Redacted(report.RedactValues))
 	}
 	nodes := v.Nodes
+	if startsWithGood := len(nodes) > 0 && nodes[0].Restorable; v.IsFolder() || startsWithGood && !v.Restorable {
+		fmt.Fprintln(w, escape.Text(v.Summary().Text))
+	}
 	if v.IsFolder() {
 		nodes = o.printFolder(env, w, v, args)
 	}
@@ -211,8 +220,8 @@ func printRemarks(env Env, w io.Writer, v *verify.Result) {
 	for _, text := range v.Unmet {
 		fmt.Fprint(w, foldedFor(env, "BAD   ", escape.Text(text)))
 	}
-	if v.Backups != nil && len(v.Backups.Ignored) > 0 {
-		fmt.Fprint(w, foldedFor(env, "note  ", escape.Text("not backups: "+shortList(v.Backups.Ignored)+".")))
+	if v.Backups != nil {
+		printFolderRemarks(env, w, v.Backups)
 	}
 	printCaveats(env, w, v.Nodes)
 	live := lists.Where(v.Nodes, func(n verify.Node) bool { return n.Restorable && n.Live })

@@ -308,7 +308,7 @@ func TestStepsForFolderAndPipe(t *testing.T) {
 	}
 	assert.Regexp(t, `(?s)--prepare.*--incremental-dir.*--incremental-dir.*--start-position=2787 .*binlog.000003'? >.*systemctl stop.*--binary-mode`,
 		commands(nil, "--until", "35", f.dir))
-	assert.Regexp(t, `(?s)# write the same input to (\S+)\.stdin\n.*cat \S+\.stdin \| mbstream -x`, commands(f.stream("full"), "-"))
+	assert.Regexp(t, `(?s)# write the same input to \S+/stdin\n.*cat stdin \| mbstream -x`, commands(f.stream("full"), "-"))
 }
 
 func TestFormsThatAreNotReadAreNamed(t *testing.T) {

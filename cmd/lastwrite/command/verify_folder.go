@@ -6,6 +6,7 @@ import (
 	"io"
 	"strconv"
 	"strings"
+	"text/tabwriter"
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -39,13 +40,14 @@ func parseMaxAge(text string) (time.Duration, error) {
 func (o *verifyOptions) printFolder(env Env, w io.Writer, v *verify.Result, args []string) []verify.Node {
 	folder := v.Backups
 	o.printNewest(env, w, folder, args)
+	printSeries(w, folder.Series)
 	nameWidth := 0
 	positionWidth := 0
 	for _, b := range folder.Entries {
 		nameWidth = max(nameWidth, len(escape.Text(b.Name)))
 		positionWidth = max(positionWidth, len(escape.Text(b.Position)))
 	}
-	const widestColumn = 28
+	const widestColumn = 56
 	nodes := v.Nodes // those of the verified entries come first, in the same order
 	for _, b := range folder.Entries {
 		n := verify.Node{Restorable: true}
@@ -56,8 +58,8 @@ func (o *verifyOptions) printFolder(env Env, w io.Writer, v *verify.Result, args
 			word = verdictWord(n.Verdict)
 		}
 		when := prose.Either(b.Time.IsZero(), "-", b.Time.Format("2006-01-02 15:04"))
-		line := fmt.Sprintf("%s  %-*s  %-16s  %-*s  %s", word, min(nameWidth, widestColumn), escape.Text(b.Name), when,
-			min(max(positionWidth, 1), widestColumn), escape.Text(cmp.Or(b.Position, "-")), b.Kind)
+		line := fmt.Sprintf("%s  %-*s  %-16s  %-*s  %8s  %s", word, min(nameWidth, widestColumn), escape.Text(b.Name), when,
+			min(max(positionWidth, 1), widestColumn), escape.Text(cmp.Or(b.Position, "-")), b.SizeText(), b.KindText())
 		fmt.Fprintln(w, line)
 		if !n.Restorable {
 			fmt.Fprint(w, foldedFor(env, "      ", escape.Text(n.How)))
@@ -88,6 +90,39 @@ func (o *verifyOptions) printNewest(env Env, w io.Writer, folder *report.Backups
 		fmt.Fprintln(w, "  steps  "+escape.Text("lastwrite analyze "+recovery.Words(args)+o.said()))
 	}
 	fmt.Fprintln(w)
+}
+
+// printSeries prints the newest point of each series, if there are several.
+func printSeries(w io.Writer, all []report.Series) {
+	if len(all) < 2 {
+		return
+	}
+	words := map[string]string{report.BackupGood: "ok", report.BackupBad: "FAILED", report.BackupUnchecked: "unknown"}
+	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(table, "  series\tnewest point\tsize\tverdict")
+	for _, s := range all {
+		point := "none\t-"
+		if s.Newest != nil {
+			point = backups.Clock(s.Newest.Time) + "\t" + prose.Size(s.Size)
+		}
+		fmt.Fprintf(table, "  %s\t%s\t%s\n", escape.Text(s.Name), point, words[s.Verdict])
+	}
+	_ = table.Flush() // like the other lines of the screen
+	fmt.Fprintln(w)
+}
+
+func printFolderRemarks(env Env, w io.Writer, folder *report.Backups) {
+	for _, s := range folder.Series {
+		if s.Warning != "" {
+			fmt.Fprint(w, foldedFor(env, "warn  ", escape.Text(s.Warning+".")))
+		}
+	}
+	if len(folder.Running) > 0 {
+		fmt.Fprint(w, foldedFor(env, "note  ", escape.Text("still being written: "+shortList(folder.Running)+".")))
+	}
+	if len(folder.Ignored) > 0 {
+		fmt.Fprint(w, foldedFor(env, "note  ", escape.Text("not backups: "+shortList(folder.Ignored)+".")))
+	}
 }
 
 func printLogs(env Env, w io.Writer, folder *report.Backups) {

@@ -89,6 +89,10 @@ func (f *Folder) Account(ctx context.Context) {
 			isIgnored[name] = true
 		}
 	}
+	f.removeLeftovers()
+	f.Ignored = slices.DeleteFunc(f.Ignored, func(e *inventory.Entry) bool {
+		return len(f.Backups) > 0 && e.Defect == nil && checksumFile.MatchString(e.Path)
+	})
 	slices.SortStableFunc(f.Ignored, func(a, b *inventory.Entry) int { return cmp.Compare(a.Path, b.Path) })
 }
 

@@ -31,15 +31,16 @@ const (
 // A Backup is the result of one run of a backup tool.
 type Backup struct {
 	*inventory.Entry
-	Name     string
-	Kind     Kind
-	Time     time.Time // when the run ended; if it states none, when its files were last changed
-	HasTime  bool      // the backup states Time
-	Server   string    // version of its source
-	Position mariabackup.LogPosition
-	Fault    *inventory.Defect // why its file cannot be read to the end, or holds no backup
-	Parent   *Backup
-	Verdict  *Verdict // nil until it is verified
+	Name       string
+	Kind       Kind
+	Time       time.Time // when the run ended; if it states none, when its files were last changed
+	HasTime    bool      // the backup states Time
+	Server     string    // version of its source
+	Position   mariabackup.LogPosition
+	Fault      *inventory.Defect // why its file cannot be read to the end, or holds no backup
+	StoredSize int64             // of its file, or of the files in its directory; 0 if it was not measured
+	Parent     *Backup
+	Verdict    *Verdict // nil until it is verified
 
 	Record  *mariabackup.Record // of a physical backup
 	Defects []mariabackup.Defect

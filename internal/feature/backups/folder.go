@@ -7,6 +7,7 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -25,6 +26,7 @@ type Folder struct {
 
 	// Account sets these.
 	Absent  []*Backup          // failed copies of members, and other archives that cannot be read
+	Running []*inventory.Entry // backups that are still being written
 	Ignored []*inventory.Entry // the outermost entries that are nothing of the above
 
 	// FindPoints sets these.
@@ -40,6 +42,7 @@ type Folder struct {
 	runs       map[string]runs
 	isRecorded map[string]bool
 	names      map[string]bool
+	checksums  map[string]map[string]checksum // by directory and file
 	byToLSN    map[uint64][]*Backup
 	assemblies map[*Backup]*mariabackup.Assembly // valid while their inputs are open
 }
@@ -50,6 +53,9 @@ type Options struct {
 	Copies  Role
 	Target  Target
 	Exclude []string // patterns of path.Match
+	Latest  bool     // each job is verified only back to its newest good backup
+	// IsBeingWritten, if not nil, reports whether a job is still writing to a path.
+	IsBeingWritten func(path string) bool
 }
 
 // An item is an entry that may be or contain a backup, and costs time to open.
@@ -73,7 +79,7 @@ const (
 func NewFolder(ctx context.Context, list *inventory.List, o Options) *Folder {
 	f := &Folder{
 		Options: o, List: list, runs: map[string]runs{}, isRecorded: map[string]bool{}, names: map[string]bool{},
-		byToLSN: map[uint64][]*Backup{}, assemblies: map[*Backup]*mariabackup.Assembly{},
+		checksums: map[string]map[string]checksum{}, byToLSN: map[uint64][]*Backup{}, assemblies: map[*Backup]*mariabackup.Assembly{},
 	}
 	f.admit(ctx, list.Entries, "")
 	return f
@@ -106,7 +112,9 @@ func (f *Folder) admit(ctx context.Context, entries []*inventory.Entry, group st
 
 func (f *Folder) newItem(e *inventory.Entry, group string) *item {
 	it := &item{Entry: e, job: jobOf(e), group: group, date: f.timeOf(e), isPart: group != ""}
-	if name := relativeTo(f.List.Paths[e.Argument].Path, outerPath(e)); !it.isPart && !stampOf(name).time.IsZero() {
+	name := relativeTo(f.List.Paths[e.Argument].Path, outerPath(e))
+	isRotated := f.Latest && strings.Contains(withoutRun(name), "#") // by weekday or number, so only the files tell the order
+	if !it.isPart && (isRotated || !stampOf(name).time.IsZero()) {
 		it.group = "#" + it.job + prose.If(!e.IsArgument(), "\x00%d", e.Argument)
 	}
 	return it
@@ -249,6 +257,9 @@ func (f *Folder) add(b *Backup) {
 	}
 	b.Name = cmp.Or(lists.First(names, func(name string) bool { return !f.names[name] }), b.Path)
 	b.job = jobOf(b.Entry)
+	if b.Kind != Unread || !b.IsDir { // a directory that is only listed may have very many files
+		b.measure()
+	}
 	f.names[b.Name] = true
 	f.Backups = append(f.Backups, b)
 	if b.IsPhysical() && b.Record.HasLSNs {

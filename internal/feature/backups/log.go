@@ -48,7 +48,7 @@ var compressionSuffix = regexp.MustCompile(`\.(gz|zst|xz|bz2|lz4)$`)
 
 // newLog reads the first events of a log. It returns nil for a relay log, or one that is not named like a binary log.
 func newLog(ctx context.Context, e *inventory.Entry) *Log {
-	l := &Log{Entry: e, Name: compressionSuffix.ReplaceAllString(path.Base(e.Member), "")}
+	l := &Log{Entry: e, Name: serverName(e.Member)}
 	if l.series, l.number = binlog.SplitName(l.Name); l.number < 0 || strings.Contains(l.series, "relay") {
 		return nil
 	}
@@ -68,9 +68,16 @@ func newLog(ctx context.Context, e *inventory.Entry) *Log {
 	return l
 }
 
+var datePrefix = regexp.MustCompile(`^20\d\d-?\d\d-?\d\d[-_.T:\d]*[-_.]`)
+
+// serverName returns the name of a log without what an archiving job has added.
+func serverName(file string) string {
+	return datePrefix.ReplaceAllString(compressionSuffix.ReplaceAllString(path.Base(file), ""), "")
+}
+
 // SeriesOf returns the name of a binary log without its number, "" if the file is not named like one.
 func SeriesOf(file string) string {
-	series, number := binlog.SplitName(compressionSuffix.ReplaceAllString(path.Base(file), ""))
+	series, number := binlog.SplitName(serverName(file))
 	if number < 0 {
 		return ""
 	}

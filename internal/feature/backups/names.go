@@ -4,6 +4,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -32,7 +33,7 @@ var (
 	// runWord matches the words of a path that describe the run, and not the server.
 	runWord = regexp.MustCompile(`^(` + periodWords + `|latest|current|today|yesterday|full|base|inc|incr|incremental|diff|differential|backups?|dumps?)\d*$`)
 	// unfinishedSuffix is what scripts add to the name of a backup until its run has ended.
-	unfinishedSuffix = regexp.MustCompile(`\.(tmp|part|partial)$`)
+	unfinishedSuffix = regexp.MustCompile(`[._-](tmp|temp|part|partial|incomplete|in[-_]?progress)$`)
 )
 
 // A stamp is the date in a path.
@@ -88,11 +89,20 @@ func pattern(name string) string {
 	return calendarOrNumber.ReplaceAllString(strings.ReplaceAll(name, "_", "-"), "#")
 }
 
+func splitWords(text string) []string {
+	return strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+}
+
+// WordsWithout returns the words of a series' name that are not in the name of its database.
+func WordsWithout(series, database string) []string {
+	return lists.Where(splitWords(series), func(word string) bool { return !slices.Contains(splitWords(database), word) })
+}
+
 // jobWords returns the words of a path that name the server or the database, in their order. Without a date, a number
 // at the end counts the runs.
 func jobWords(name string) []string {
-	masked := strings.ToLower(withoutRun(name))
-	words := strings.FieldsFunc(masked, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	masked := withoutRun(name)
+	words := splitWords(masked)
 	if last := len(words) - 1; last >= 0 && !strings.Contains(masked, "#") && strings.Trim(words[last], "0123456789") == "" {
 		words = words[:last]
 	}
@@ -106,7 +116,7 @@ func jobWords(name string) []string {
 
 // jobOf returns a key that the paths of one backup job share.
 func jobOf(e *inventory.Entry) string {
-	isDump := e.Kind == inventory.Dump || inventory.IsDumpName(unfinishedSuffix.ReplaceAllString(e.Path, ""))
+	isDump := e.Kind == inventory.Dump && !e.IsDir || inventory.IsDumpName(unfinishedSuffix.ReplaceAllString(e.Path, ""))
 	return strings.Join(jobWords(outerPath(e)), " ") + prose.If(isDump, ".sql")
 }
 

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"io"
 	"io/fs"
+	"path"
+	"slices"
 
 	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
 	"github.com/lastwrite/lastwrite/internal/format/sqldump"
@@ -33,7 +35,7 @@ func (b *Backup) readRecord(ctx context.Context) {
 	b.Record = r
 	b.Server = r.Server
 	b.Position = r.Position
-	b.Defects = r.Defects(ctx, dir)
+	b.Defects = r.Defects(dir)
 	b.HasTime = !r.End.IsZero()
 	b.Time = cmp.Or(r.End, b.Time)
 	if unread := b.In.UnreadBelow(b.Member); unread != "" && b.Fault == nil {
@@ -43,6 +45,16 @@ func (b *Backup) readRecord(ctx context.Context) {
 	if r.IsIncremental() {
 		b.Kind = Incremental
 	}
+}
+
+// ReadLogDefects follows the redo log of a physical backup, for damage that its size does not show.
+func (b *Backup) ReadLogDefects(ctx context.Context) []mariabackup.Defect {
+	dir, err := b.files(ctx)
+	if err != nil || len(b.Defects) > 0 { // it has a fault already
+		return nil
+	}
+	b.Defects = b.Record.LogDefects(ctx, dir, 0)
+	return b.Defects
 }
 
 // read passes the decompressed content of a file to use.
@@ -79,17 +91,25 @@ func (c cancellable) Read(p []byte) (int, error) {
 // ReadDump reads an SQL dump to its end.
 func (b *Backup) ReadDump(ctx context.Context) {
 	b.Summary = &sqldump.Summary{}
-	err := read(ctx, b.Entry, func(content io.Reader, compressions []string) (err error) {
-		b.compressions = compressions
-		b.Summary, err = sqldump.Read(content)
-		return err
-	})
+	var err error
+	if b.IsDir {
+		err = b.readDumpDirectory(ctx)
+	} else {
+		err = read(ctx, b.Entry, func(content io.Reader, compressions []string) (err error) {
+			b.compressions = compressions
+			b.Summary, err = sqldump.Read(content)
+			return err
+		})
+	}
 	if _, isOfMachine := errors.AsType[*fs.PathError](err); isOfMachine || source.IsLimit(err) {
 		b.Fault = &inventory.Defect{Text: "the SQL dump cannot be read here (" + err.Error() + "); pass a readable, decompressed copy", IsLimit: true}
 	} else if err != nil {
 		b.Fault = &inventory.Defect{Text: "the SQL dump is incomplete: the file is truncated or damaged (" + err.Error() + ")"}
 	}
 	s := b.Summary
+	if base := path.Base(b.Name); slices.Equal(s.DatabaseNames, []string{base}) && len(jobWords(base)) < len(splitWords(base)) {
+		b.job = base + " " + b.job // in shop_2.sql, the number is part of the database's name and counts no runs
+	}
 	b.Server = s.Server
 	b.Position = mariabackup.LogPosition{File: s.LogFile, Offset: s.LogOffset, GTIDs: s.GTIDs}
 	if b.HasTime = !s.Completed.IsZero(); b.HasTime {

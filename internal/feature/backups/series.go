@@ -4,9 +4,12 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"path"
+	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
 // A Series is the backups of one server or cluster, or the dumps of one job.
@@ -43,21 +46,57 @@ func (f *Folder) groupSeries() (all []*Series) {
 	for _, b := range f.NewestFirst() {
 		root := rootOf("job " + b.job)
 		if byRoot[root] == nil {
-			byRoot[root] = &Series{Name: strings.ReplaceAll(withoutRun(b.Name), "#", "*")}
+			byRoot[root] = &Series{}
 			all = append(all, byRoot[root])
 		}
 		b.Series = byRoot[root]
 		b.Series.Backups = append(b.Series.Backups, b)
 	}
+	f.nameSeries(all)
 	return all
+}
+
+// nameSeries sorts the series by names that stay the same from run to run, as the labels of a monitor have to.
+func (f *Folder) nameSeries(all []*Series) {
+	nameOf := func(b *Backup) string {
+		words := jobWords(b.Name)
+		if len(words) == 0 {
+			words = splitWords(path.Base(withoutRun(f.List.Paths[b.Argument].Path)))
+		}
+		return cmp.Or(strings.Join(words, "-"), "backup") + prose.If(strings.HasSuffix(b.job, ".sql"), ".sql")
+	}
+	for _, s := range all {
+		s.Name = slices.Min(lists.Map(s.Backups, nameOf))
+	}
+	slices.SortFunc(all, func(a, b *Series) int {
+		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Backups[0].job, b.Backups[0].job))
+	})
+	uses := map[string]int{}
+	for _, s := range all {
+		uses[s.Name]++
+		s.Name += prose.If(uses[s.Name] > 1, "#%d", uses[s.Name])
+	}
+}
+
+// Period returns weekly, monthly or yearly if the names of all backups, or their folders, have that word, and otherwise "".
+func (f *Folder) Period(s *Series) string {
+	return lists.First([]string{"weekly", "monthly", "yearly"}, func(period string) bool {
+		return !slices.ContainsFunc(s.Backups, func(b *Backup) bool {
+			return !slices.Contains(splitWords(path.Base(f.List.Paths[b.Argument].Path)+"/"+b.Name), period)
+		})
+	})
 }
 
 // FindPoints groups the backups into series, and finds the newest restorable point of each among the good backups that isCandidate selects.
 func (f *Folder) FindPoints(ctx context.Context, isCandidate func(*Backup) bool) {
 	f.Series = f.groupSeries()
+	f.rejectEmptyDumps()
+	logs := f.assignLogs()
 	for _, s := range f.Series {
-		s.Point = newestOf(ctx, lists.Where(s.Backups, isCandidate), f.Logs, &f.Target)
+		candidates := lists.Where(s.Backups, func(b *Backup) bool { return isCandidate(b) && !b.IsSchemaOnly() })
+		s.Point = newestOf(ctx, candidates, logs[s], &f.Target)
 	}
+	dropForeignGaps(logs)
 	f.Point = f.NewestPoint(func(*Backup) bool { return true })
 }
 
@@ -68,13 +107,22 @@ func (f *Folder) NewestPoint(matches func(*Backup) bool) (best *Point) {
 		p := s.Point
 		switch {
 		case p == nil || !matches(p.Backup):
-		case best == nil, p.Backup.IsOfWholeServer() && !best.Backup.IsOfWholeServer():
-			best = p
-		case p.Backup.IsOfWholeServer() == best.Backup.IsOfWholeServer() && p.Time().After(best.Time()):
+		case best == nil, cmp.Or(p.Backup.coverage()-best.Backup.coverage(), p.Time().Compare(best.Time()), Compare(p.Backup, best.Backup)) > 0:
 			best = p
 		}
 	}
 	return best
+}
+
+// coverage ranks a backup: without rows of the application, of some databases, or of a whole server.
+func (b *Backup) coverage() int {
+	switch {
+	case b.lacksRows():
+		return 0
+	case !b.IsOfWholeServer():
+		return 1
+	}
+	return 2
 }
 
 // IsOfWholeServer is false for a dump without the accounts, or with nothing else.
@@ -82,9 +130,9 @@ func (b *Backup) IsOfWholeServer() bool {
 	return b.Kind != Dump || b.Summary != nil && b.Summary.HasUsers && b.Summary.Databases > 1
 }
 
-// IsUsable reports whether a backup is good, and not after the target.
+// IsUsable reports whether a backup is good, has rows, and is not after the target.
 func (f *Folder) IsUsable(b *Backup) bool {
-	if !b.IsGood() {
+	if !b.IsGood() || b.lacksRows() {
 		return false
 	}
 	order, ok := f.Target.compareBackup(b)

@@ -69,6 +69,9 @@ func (v *Verifier) Verify(ctx context.Context, b *backups.Backup) bool {
 		v.folder.Release([]*backups.Backup{b})
 		v.examinePhysical(ctx, e)
 	}
+	if b.Fault == nil {
+		v.examineChecksum(ctx, e)
+	}
 	n := e.conclude(required...)
 	b.Name = n.Name
 	b.Verdict.Basis = n.Basis
@@ -77,34 +80,28 @@ func (v *Verifier) Verify(ctx context.Context, b *backups.Backup) bool {
 	return b.IsGood()
 }
 
-func (e *examination) examineDump() {
-	s := e.Summary
-	file := path.Base(e.Path)
-	e.node.Position = cmp.Or(e.Describe(), "-")
-	switch {
-	case e.Fault != nil:
-		e.addDefect(fileIsReadable, e.Fault, file)
-		return
-	case s.ZeroLine > 0:
-		e.contradict(fileIsReadable, fmt.Sprintf("line %d of the SQL dump has zero bytes, which the dump program never writes", s.ZeroLine), file)
-	default:
-		e.show(fileIsReadable, "the dump was read to its end", file)
+// checksumMatches is a premise only where a checksum file is beside the backup.
+const checksumMatches analyze.PremiseID = "backup-checksum"
+
+func (v *Verifier) examineChecksum(ctx context.Context, e *examination) {
+	switch list, matches, err := v.folder.CompareChecksum(ctx, e.Backup); {
+	case err != nil:
+		e.leaveOpen(checksumMatches, "its checksum could not be computed: "+err.Error())
+	case matches:
+		e.show(checksumMatches, "the file has the checksum that "+list+" states", list)
+	case list != "":
+		e.contradict(checksumMatches, "the file does not have the checksum that "+list+" states", list)
 	}
-	switch {
-	case s.ErrorLine > 0:
-		e.contradict(runFinished, fmt.Sprintf("the SQL dump is incomplete: line %d is an error message of the dump program", s.ErrorLine), file)
-	case s.IsComplete:
-		e.show(runFinished, "the dump has its closing line", file)
-	case s.IsCompact:
-		e.leaveOpen(runFinished, "the SQL dump may be incomplete: with --compact, nothing marks its end; dump without that option")
-	default:
-		e.contradict(runFinished, fmt.Sprintf("the SQL dump is incomplete: it ends in line %d, without its closing line (\"Dump completed\")", s.Lines), file)
+}
+
+// examineLogEnd reads the redo log on its own, and reports whether it is damaged.
+func (e *examination) examineLogEnd(ctx context.Context) bool {
+	defects := e.ReadLogDefects(ctx)
+	if len(defects) > 0 {
+		e.premises = slices.DeleteFunc(e.premises, func(p analyze.Premise) bool { return p.ID == recordAgrees || p.ID == runFinished })
+		e.examineRecord(defects, true)
 	}
-	e.node.How = "a complete SQL dump" + prose.If(e.HasTime, " of %s", backups.Clock(e.Time))
-	e.node.Caveats = []string{"the statements in a dump were not checked"}
-	if !s.HasUsers {
-		e.node.Caveats = append(e.node.Caveats, "the dump lacks the database mysql, so it is not of the whole server")
-	}
+	return len(defects) > 0
 }
 
 func (v *Verifier) examinePhysical(ctx context.Context, e *examination) {
@@ -126,13 +123,17 @@ func (v *Verifier) examinePhysical(ctx context.Context, e *examination) {
 	if e.Fault != nil || len(assembly.Defects) > 0 || e.Parent != nil && !e.Parent.IsGood() {
 		return // the analysis would only list the consequences
 	}
+	if v.Options.Deep && e.Kind == backups.Incremental {
+		e.examineDeltas(ctx, assembly)
+	}
 	if assembly.LacksBaseLog {
 		e.examineUnassembled()
+		e.examineLogEnd(ctx)
 	} else if err := v.examineFiles(ctx, e); err != nil {
 		e.leaveOpen(serverStarts, err.Error())
 	}
-	if v.Options.Deep && e.Kind == backups.Incremental {
-		e.examineDeltas(ctx, assembly)
+	if e.Parent != nil && e.Record.Process() != e.Parent.Record.Process() {
+		e.addCaveat("the server was restarted or replaced since its base; if it received an SST or is another node, take a full backup")
 	}
 	if !v.Options.Deep {
 		e.premises = append(e.premises, pagesAreIntact.Of("").Standing("the pages of the tables are intact; --deep reads them"))
@@ -232,7 +233,11 @@ func (v *Verifier) examineFiles(ctx context.Context, e *examination) error {
 }
 
 func (v *Verifier) examineNode(ctx context.Context, e *examination, c *analyze.Cluster, n *analyze.Node, in *inventory.Input) error {
-	if len(e.Defects) > 0 { // the other findings follow from these
+	if e.Kind == backups.Incremental {
+		n.Checked = append(n.Checked, e.node.Checked...) // its .delta files
+	}
+	hasOwnDefect := e.IsPhysical() && slices.ContainsFunc(errorFindings(c, n), func(p Problem) bool { return p.ID == "LWG171" })
+	if len(e.Defects) > 0 || hasOwnDefect && e.examineLogEnd(ctx) { // the other findings follow from these
 		e.describe(c, n)
 		return nil
 	}
@@ -279,7 +284,6 @@ func (e *examination) examineDeltas(ctx context.Context, assembly *mariabackup.A
 		kinds := []analyze.PageCount{{Kind: "changed", Pages: pages[file]}}
 		e.node.Checked = append(e.node.Checked, analyze.FileCheck{File: file, Pages: pages[file], Kinds: kinds})
 	}
-	e.node.Caveats = slices.DeleteFunc(e.node.Caveats, func(caveat string) bool { return caveat == pagesNotChecked })
 	for _, d := range defects {
 		e.contradict(pagesAreIntact, d.Text, d.File)
 	}

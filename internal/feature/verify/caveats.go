@@ -8,8 +8,6 @@ import (
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
-const pagesNotChecked = "the pages of InnoDB tables were not checked; --deep reads them"
-
 // caveats returns what the verdict on a node does not cover.
 func caveats(c *analyze.Cluster, n *analyze.Node) []string {
 	out := slices.Clone(n.Caveats)
@@ -32,7 +30,7 @@ func caveats(c *analyze.Cluster, n *analyze.Node) []string {
 		out = append(out, "the files inside the snapshot, and the table data, were not checked")
 	case len(n.Checked) > 0 || isArbitrator(n):
 	case n.System == "galera" || n.System == "wesql":
-		out = append(out, pagesNotChecked)
+		out = append(out, "the pages of InnoDB tables were not checked; --deep reads them")
 	case n.System == "manticore":
 		out = append(out, "the documents and indexes inside the table files were not checked")
 	}

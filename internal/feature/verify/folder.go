@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -18,6 +17,7 @@ func (v *Verifier) Result(ctx context.Context) *Result {
 	f := v.folder
 	r := &Result{}
 	family := f.Family()
+	hasAccounts := slices.ContainsFunc(f.Backups, func(b *backups.Backup) bool { return b.IsGood() && (b.Summary == nil || b.Summary.HasUsers) })
 	for _, b := range slices.Concat(f.NewestFirst(), f.Absent) {
 		if b.Fault != nil && !b.HasDataFiles() {
 			v.Verify(ctx, b)
@@ -30,7 +30,14 @@ func (v *Verifier) Result(ctx context.Context) *Result {
 				Text: fmt.Sprintf("can be rolled forward to %s with %s from archived binary logs", p.Position(), prose.Count(p.Replay.Transactions, "transaction")),
 			}
 		}
-		if isVerified {
+		if b.Kind == backups.Dump && !hasAccounts {
+			n.Caveats = append(n.Caveats, "the dump lacks the database mysql, so it is not of the whole server")
+		}
+		if isVerified && !f.IsSuperseded(b) {
+			n.Basis = b.Verdict.Basis // its series may have refuted it since
+			n.Verdict = b.Outcome()
+			n.Restorable = b.IsGood()
+			n.How = cmp.Or(b.Verdict.Reason, n.How)
 			r.Nodes = append(r.Nodes, n)
 		}
 	}
@@ -46,7 +53,9 @@ func (v *Verifier) Result(ctx context.Context) *Result {
 }
 
 func describeFolder(f *backups.Folder) *report.Backups {
-	d := &report.Backups{Entries: lists.Map(f.NewestFirst(), describeBackup), Ignored: lists.Map(f.Ignored, f.RelativePath)}
+	d := &report.Backups{Ignored: lists.Map(f.Ignored, f.RelativePath), Running: lists.Map(f.Running, f.RelativePath)}
+	d.Series = lists.Map(f.Series, func(s *backups.Series) report.Series { return describeSeries(f, s) })
+	d.Entries = lists.Map(f.NewestFirst(), describeBackup)
 	stretches := backups.Stretches(f.Logs)
 	for i, s := range stretches {
 		logs := report.LogRange{First: s.First.Name, Last: s.Last.Name, Count: s.Count, From: s.First.Created, To: s.Last.Created}
@@ -59,15 +68,13 @@ func describeFolder(f *backups.Folder) *report.Backups {
 			d.Gaps = append(d.Gaps, report.LogGap{Log: name, Text: text, From: logs.To, To: stretches[i+1].First.Created})
 		}
 	}
-	if p := f.Point; p != nil {
-		end := cmp.Or(p.Replay.End, p.Backup.Position)
-		d.Newest = &report.RestorePoint{
-			Time: p.Time(), Position: p.Position(), Backup: p.Backup.Name, Needs: p.Needs(), Transactions: p.Replay.Transactions,
-			LogFile: end.File, LogOffset: end.Offset, GTIDs: end.GTIDs, Caveat: p.Caveat(),
-		}
-		if g := p.Gap; g != nil {
-			d.Gaps = slices.DeleteFunc(d.Gaps, func(other report.LogGap) bool { return other.Log == g.Log })
-			d.Gaps = append(d.Gaps, report.LogGap{Log: g.Log, Text: g.Text, From: p.Time(), To: g.Resumes, EndsReplay: true, IsFault: !g.IsEncrypted})
+	d.Newest = describePoint(f.Point)
+	for _, s := range f.Series {
+		if p := s.Point; p != nil && p.Gap != nil {
+			g := p.Gap
+			text := g.Text + prose.If(p != f.Point, ", after %s", p.Backup.Name)
+			d.Gaps = slices.DeleteFunc(d.Gaps, func(other report.LogGap) bool { return other.Log == g.Log && !other.IsFault })
+			d.Gaps = append(d.Gaps, report.LogGap{Log: g.Log, Text: text, From: p.Time(), To: g.Resumes, EndsReplay: p == f.Point, IsFault: !g.IsEncrypted})
 		}
 	}
 	return report.Complete(d)
@@ -75,6 +82,12 @@ func describeFolder(f *backups.Folder) *report.Backups {
 
 func describeBackup(b *backups.Backup) report.Backup {
 	d := report.Backup{Name: b.Name, Path: b.Path, Kind: string(b.Kind), Time: b.Time, Server: b.Server, Position: b.Describe(), Verdict: b.Outcome()}
+	d.Series = b.Series.Name
+	d.Size = b.StoredSize
+	if s := b.Summary; s != nil {
+		d.Tables = s.Application.Tables
+		d.Rows = s.Application.Rows
+	}
 	if b.Parent != nil {
 		d.Parent = b.Parent.Name
 	}
@@ -88,29 +101,4 @@ func describeBackup(b *backups.Backup) report.Backup {
 // IsFolder reports whether there is more to show than one backup.
 func (r *Result) IsFolder() bool {
 	return r.Backups != nil && len(r.Backups.Entries)+len(r.Backups.Logs) > 1
-}
-
-// RequireAge fails the result unless its newest restorable point is at most that old.
-func (r *Result) RequireAge(limit time.Duration, now time.Time) {
-	var text string
-	switch {
-	case r.Backups == nil || r.Backups.Newest == nil:
-		text = "--max-age: there is no restorable point"
-	case r.Backups.Newest.Time.IsZero():
-		text = "--max-age: the newest good backup does not state when it was made"
-	case now.Sub(r.Backups.Newest.Time) > limit:
-		text = fmt.Sprintf("the newest restorable point is %s old, and --max-age allows %s", age(now.Sub(r.Backups.Newest.Time)), age(limit))
-	default:
-		return
-	}
-	r.Unmet = append(r.Unmet, text)
-	r.Restorable = false
-}
-
-func age(d time.Duration) string {
-	if d < time.Minute {
-		return d.Round(time.Second).String()
-	}
-	minutes := int64(d / time.Minute)
-	return prose.If(minutes >= 60, "%dh", minutes/60) + prose.If(minutes%60 > 0, "%dm", minutes%60)
 }

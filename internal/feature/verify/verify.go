@@ -46,8 +46,11 @@ func Clusters(tool report.Tool, clusters []analyze.Cluster, originOf func(*analy
 
 // settle derives Restorable.
 func (r *Result) settle() {
-	hasGap := r.Backups != nil && slices.ContainsFunc(r.Backups.Gaps, func(g report.LogGap) bool { return g.IsFault })
-	r.Restorable = len(r.Unmet)+len(r.Files) == 0 && !hasGap && !slices.ContainsFunc(r.Nodes, func(n Node) bool { return !n.Restorable })
+	r.Restorable = len(r.Unmet)+len(r.Files) == 0 && !r.hasGap() && !slices.ContainsFunc(r.Nodes, func(n Node) bool { return !n.Restorable })
+}
+
+func (r *Result) hasGap() bool {
+	return r.Backups != nil && slices.ContainsFunc(r.Backups.Gaps, func(g report.LogGap) bool { return g.IsFault })
 }
 
 // HasUnchecked reports whether a limit of this program or this machine has prevented a verdict.
@@ -97,5 +100,6 @@ func mergeBackups(a, b *report.Backups) *report.Backups {
 	return &report.Backups{
 		Newest: newest, Entries: slices.Concat(a.Entries, b.Entries), Logs: slices.Concat(a.Logs, b.Logs),
 		Gaps: slices.Concat(a.Gaps, b.Gaps), Ignored: slices.Concat(a.Ignored, b.Ignored),
+		Series: slices.Concat(a.Series, b.Series), Running: slices.Concat(a.Running, b.Running),
 	}
 }

@@ -1,7 +1,6 @@
 package mariabackup
 
 import (
-	"context"
 	"encoding/binary"
 	"fmt"
 	"hash/crc32"
@@ -38,7 +37,7 @@ func defect(kind DefectKind, file, format string, args ...any) []Defect {
 
 // Defects compares the backup at the root of fsys with its record, and with what --prepare needs beside the tablespaces.
 // It reads only small files and headers; see LogDefects.
-func (r *Record) Defects(_ context.Context, fsys fs.FS) []Defect {
+func (r *Record) Defects(fsys fs.FS) []Defect {
 	if unfinished := r.unfinished(fsys); unfinished != nil {
 		return unfinished // anything else may be missing for that reason
 	}

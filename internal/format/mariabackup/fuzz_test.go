@@ -54,7 +54,7 @@ func FuzzChain(f *testing.F) {
 			backup, err := fs.Sub(files, dir)
 			require.NoError(t, err)
 			record := mariabackup.ReadRecord(backup)
-			for _, d := range record.Defects(t.Context(), backup) {
+			for _, d := range append(record.Defects(backup), record.LogDefects(t.Context(), backup, 0)...) {
 				assert.NotEmpty(t, d.Text)
 			}
 			assembly, err = mariabackup.Assemble(t.Context(), backup, record, assembly)

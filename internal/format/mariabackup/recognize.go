@@ -4,6 +4,7 @@ import (
 	"io/fs"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
@@ -27,8 +28,9 @@ func Recognize(fsys fs.FS, dir string, entries []fs.DirEntry) bool {
 	}
 	r := ReadRecord(sub)
 	switch {
-	case has("grastate.dat"): // a script has saved it; in a prepared backup, it is the last step of a restore
-		return r.HasLSNs && !r.IsPrepared() && !log.isOfServer && !has("ibtmp1")
+	case has("grastate.dat"): // a script may have saved that of the running server, which has no seqno; any other is part of a restore
+		state, _ := readHead(sub, "grastate.dat", galera.MaxText) // an unreadable one has none
+		return galera.ParseState("", state, int64(len(state))).Seqno < 0 && r.HasLSNs && !r.IsPrepared() && !log.isOfServer && !has("ibtmp1")
 	case r.IsXtraBackup && r.IsPrepared(): // --prepare leaves ibtmp1 and a redo log
 		return !has("auto.cnf")
 	case has("ibtmp1"):

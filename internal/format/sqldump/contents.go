@@ -11,7 +11,7 @@ import (
 )
 
 var (
-	host      = regexp.MustCompile(`^-- Host: (\S*)\s+Database: ?(.*)`)
+	host      = regexp.MustCompile(`^-- Host: \S*\s+Database: ?(.*)`)
 	server    = regexp.MustCompile(`^-- Server version\s+(\S+)`)
 	position  = regexp.MustCompile(`^(?:-- )?CHANGE (?:MASTER|REPLICATION SOURCE) TO \w+_LOG_FILE='([^']+)', \w+_LOG_POS=(\d+)`)
 	gtids     = regexp.MustCompile(`^(?:-- )?SET GLOBAL gtid_slave_pos='([\d,-]+)'`)
@@ -97,8 +97,7 @@ func (p *parser) noteComment(line []byte) {
 		p.IsCompact = false
 	} else if m := host.FindSubmatch(line); m != nil {
 		p.hasComments = true
-		p.Host = string(m[1])
-		p.enterDatabase(string(m[2]), false)
+		p.enterDatabase(string(m[1]), false)
 	} else if header.Match(line) {
 		p.IsComplete = false
 	}

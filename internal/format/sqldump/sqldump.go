@@ -33,7 +33,6 @@ func Recognize(head []byte) bool {
 
 // A Summary describes a dump.
 type Summary struct {
-	Host      string    // as the program was told to connect; "" if it is not stated
 	Server    string    // its version, "" if it is not stated
 	Completed time.Time // in UTC, from the local time of this machine: a dump states no zone. Zero if it is not stated
 	LogFile   string    // "" without --master-data
@@ -53,8 +52,6 @@ type Summary struct {
 	IsUTF16    bool
 	Size       int64 // of the text
 	Lines      int64
-
-	ErrorLine, ZeroLine int64 // the line of a Flaw of these kinds
 
 	Flaw          Flaw   // the first one
 	UndefinedLine int64  // of the first rows for a table that the dump does not create, 0 if there are none
@@ -104,10 +101,6 @@ func Read(r io.Reader) (*Summary, error) {
 	s.Lines = p.in.lines()
 	if p.in.zeroLine > 0 {
 		s.Flaw = Flaw{ZeroBytes, p.in.zeroLine}
-		s.ZeroLine = p.in.zeroLine
-	}
-	if s.Flaw.Kind == ErrorMessage {
-		s.ErrorLine = s.Flaw.Line
 	}
 	s.HasUsers = slices.Contains(s.DatabaseNames, "mysql")
 	if !errors.Is(p.in.err, io.EOF) {

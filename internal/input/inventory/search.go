@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/internal/clutter"
 	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
+	"github.com/lastwrite/lastwrite/internal/format/mydumper"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 )
 
@@ -58,7 +59,8 @@ func (s *search) addDataDirectories() {
 	byRoot := map[[2]string]*Entry{}
 	for _, d := range found {
 		data := path.Join(d.Dir, d.Data)
-		if !s.options.OnHost && mariabackup.Recognize(s.FS(), data, analyze.List(s.FS(), data)) {
+		listing := analyze.List(s.FS(), data)
+		if !s.options.OnHost && (mariabackup.Recognize(s.FS(), data, listing) || mydumper.Recognize(s.FS(), data, listing)) {
 			continue
 		}
 		key := [2]string{d.System, d.Dir}
@@ -104,6 +106,9 @@ func (s *search) visit(dir string, z zone) {
 		return
 	case mariabackup.Recognize(s.FS(), dir, listing):
 		s.addDirectory(ToolBackup, dir)
+		return
+	case mydumper.Recognize(s.FS(), dir, listing):
+		s.addDirectory(Dump, dir)
 		return
 	case z == outsideHosts, z == besideData && len(listing) == 0:
 		if e := s.addOtherDirectory(dir, listing, err); e.Defect != nil {

@@ -1,0 +1,169 @@
+package command_test
+
+import (
+	"bytes"
+	"crypto/md5"
+	"crypto/sha256"
+	"fmt"
+	"os"
+	"os/exec"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/input/source"
+)
+
+// Row counts of writeDump that leave out more.
+const (
+	schemaOnly = -1
+	noTables   = -2
+)
+
+// writeDump writes the dump of a database on a day of December 2026, below dir. The clock of run is on the 28th.
+func (f folder) writeDump(dir, database string, day, rows int) (name string) {
+	text := "-- MariaDB dump 10.19\n-- Host: localhost    Database: " + database + "\n-- Server version\t10.11.19\n"
+	if rows > noTables {
+		text += "CREATE TABLE `t` (a int);\n"
+	}
+	if rows > schemaOnly {
+		text += "-- Dumping data for table `t`\n" + strings.Repeat("INSERT INTO `t` VALUES (1);\n", rows)
+	}
+	name = fmt.Sprintf("%s/%s_2026-12-%02d.sql", dir, database, day)
+	f.write(name, fmt.Appendf(nil, "%s-- Dump completed on 2026-12-%02d  2:00:00\n", text, day))
+	return name
+}
+
+func (f folder) writeMydumper(metadata, rows string) {
+	f.write("export/"+metadata, []byte("Started dump at: 2026-12-28 02:00:00\nFinished dump at: 2026-12-28 02:00:01\n"))
+	f.write("export/shop.t-schema.sql", []byte("CREATE TABLE t (a int);\n"))
+	f.write("export/shop.t.sql.gz", f.gzipped([]byte(rows)))
+}
+
+func TestVerifyEveryNight(t *testing.T) {
+	const newest = "daily/shop_2026-12-28.sql"
+	mkdir := func(f folder, name string) { require.NoError(f.t, os.MkdirAll(f.path(name), 0o755)) }
+	for name, tt := range map[string]struct {
+		change func(folder)
+		status int
+		has    string
+	}{
+		"healthy":            {func(folder) {}, 0, "1 table, 50 rows"},
+		"stale database":     {func(f folder) { f.writeDump("daily", "crm", 23, 5) }, 1, "crm.sql: the newest restorable point is"},
+		"dropped database":   {func(f folder) { f.writeDump("daily", "crm", 2, 5) }, 0, "taken for dropped"},
+		"stale server":       {func(f folder) { f.writeDump("db2/daily", "crm", 2, 5) }, 1, "--exclude"},
+		"monthly extra":      {func(f folder) { f.writeDump("monthly", "mysql", 20, 5) }, 0, "mysql.sql"},
+		"only a monthly one": {func(f folder) { f.remove("daily"); f.writeDump("monthly", "shop", 20, 5) }, 1, "--max-age"},
+		"from the future":    {func(f folder) { f.writeDump("daily", "shop", 31, 50) }, 1, "future"},
+		"much smaller":       {func(f folder) { f.writeDump("daily", "shop", 28, 1) }, 0, "much smaller"},
+		"rows are gone":      {func(f folder) { f.writeDump("daily", "shop", 28, 0) }, 1, "no rows"},
+		"tables are gone":    {func(f folder) { f.writeDump("daily", "shop", 28, noTables) }, 1, "no table"},
+		"empty database":     {func(f folder) { f.writeDump("daily", "test", 28, noTables) }, 0, "test.sql"},
+		"schema beside rows": {func(f folder) { f.writeDump("schema", "shop", 28, schemaOnly) }, 0, "no restorable point"},
+		"schema alone":       {func(f folder) { f.writeDump("daily", "crm", 28, schemaOnly) }, 1, "--no-data"},
+		"old failure":        {func(f folder) { f.write("daily/shop_2026-12-08.sql", nil) }, 0, "shop_2026-12-08"},
+		"new failure":        {func(f folder) { f.write(newest, nil) }, 1, "empty"},
+		"temporary file":     {func(f folder) { f.write(newest+".tmp", f.read(newest)[:300]) }, 0, "not backups"},
+		"rsync's file":       {func(f folder) { f.write("daily/.shop_2026-12-29.sql.a8Bc0Z", f.read(newest)[:300]) }, 0, "not backups"},
+		"emptied directory":  {func(f folder) { f.writeDump("2026-12-28", "crm", 28, 5); mkdir(f, "2026-12-01") }, 0, "not backups"},
+		"empty weekday":      {func(f folder) { f.writeDump("Monday", "crm", 28, 5); mkdir(f, "Friday") }, 0, "not backups"},
+		"empty newest":       {func(f folder) { f.writeDump("2026-12-27", "crm", 28, 5); mkdir(f, "2026-12-29") }, 1, "2026-12-29"},
+		"right checksum":     {func(f folder) { f.write(newest+".sha256", fmt.Appendf(nil, "%X\r\n", sha256.Sum256(f.read(newest)))) }, 0, "has the checksum"},
+		"wrong checksum":     {func(f folder) { f.write("daily/MD5SUMS", fmt.Appendf(nil, "%x */backup/%s\n", md5.Sum(nil), newest)) }, 1, "MD5SUMS"},
+		"mydumper":           {func(f folder) { f.writeMydumper("metadata", "INSERT INTO t VALUES (1);\n") }, 0, "good export"},
+		"mydumper killed":    {func(f folder) { f.writeMydumper("metadata.partial", "") }, 1, "did not finish"},
+		"mydumper truncated": {func(f folder) { f.writeMydumper("metadata", "INSERT INTO t VALUES (1") }, 1, "shop.t.sql.gz"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := folder{t, t.TempDir()}
+			f.writeDump("daily", "shop", 25, 50)
+			f.writeDump("daily", "shop", 28, 50)
+			tt.change(f)
+			status, output := f.run(nil, "verify", "-v", "--latest", "--max-age", "26h", f.dir)
+			assert.Equal(t, tt.status, status, output)
+			assert.Regexp(t, []string{"^OK: ", "^FAILED: "}[tt.status], output)
+			assert.Contains(t, strings.Join(strings.Fields(output), " "), tt.has)
+		})
+	}
+}
+
+func TestVerifyForMonitors(t *testing.T) {
+	f := folder{t, t.TempDir()}
+	size := len(f.read(f.writeDump("backup", "shop", 28, 5)))
+	f.writeDump("backup", "crm", 23, 5)
+	verify := func(output string) (int, string) {
+		return f.run(nil, "verify", "--max-age", "26h", f.path("backup"), "-o", output)
+	}
+	for range 2 {
+		status, output := verify("prometheus=" + f.path("metrics"))
+		require.Equal(t, 1, status, output)
+	}
+	assert.Subset(t, strings.Split(string(f.read("metrics")), "\n"), []string{
+		"lastwrite_verify_ok 0", `lastwrite_backup_ok{series="crm.sql"} 0`, `lastwrite_backup_ok{series="shop.sql"} 1`,
+		fmt.Sprintf(`lastwrite_backup_size_bytes{series="shop.sql"} %d`, size),
+	})
+	f.write("other", []byte("# HELP node_load1 Of another program.\n"))
+	status, _ := verify("prometheus=" + f.path("other"))
+	assert.Equal(t, 3, status)
+	_, page := verify("html")
+	assert.Contains(t, page, "<h1>FAILED: crm.sql")
+
+	t.Run("promtool", func(t *testing.T) {
+		fixtures.Program(t, "promtool")
+		manual, err := os.ReadFile("../../../docs/backups.md")
+		require.NoError(t, err)
+		rules := regexp.MustCompile("(?m)^groups:[^`]*").Find(manual)
+		require.NotEmpty(t, rules)
+		f.write("rules.yml", rules)
+		for _, args := range [][]string{{"check", "metrics"}, {"check", "rules", f.path("rules.yml")}} {
+			cmd := exec.CommandContext(t.Context(), "promtool", args...)
+			cmd.Stdin = bytes.NewReader(f.read("metrics"))
+			output, err := cmd.CombinedOutput()
+			assert.NoError(t, err, string(output))
+		}
+	})
+}
+
+func TestVerifyIncrementAfterSST(t *testing.T) {
+	tree, err := source.Open(t.Context(), "../../../fixtures/sample/increment-after-sst.tar.zst", source.Options{})
+	require.NoError(t, err)
+	defer tree.Close()
+	f := folder{t, t.TempDir()}
+	require.NoError(t, os.CopyFS(f.dir, tree.FS()))
+	for _, packed := range []string{"", "backup/full", "backup/inc"} {
+		if packed != "" {
+			f.write(packed+".xb.gz", f.gzipped(f.stream(packed)))
+		}
+		status, output := f.run(nil, "verify", "--deep", f.path("backup"))
+		assert.Equal(t, 1, status)
+		assert.Regexp(t, `(?s)BAD +inc .*does not fit its base.*good +full `, output)
+	}
+}
+
+func TestVerifyUnusualBackups(t *testing.T) {
+	original := unpackFolder(t)
+	status, output := original.run(nil, "verify", "--deep", "../../../fixtures/sample/idle-backup-10.5.tar.zst")
+	assert.Zero(t, status, output)
+	for name, change := range map[string]func(folder){
+		"saved state file": func(f folder) {
+			f.write("full/grastate.dat", []byte("# GALERA saved state\nversion: 2.1\nseqno: -1\n"))
+		},
+		"log with a date": func(f folder) {
+			require.NoError(t, os.Rename(f.path("binlogs/binlog.000003"), f.path("binlogs/2026-12-28_binlog.000003")))
+		},
+		"server without logs": func(f folder) {
+			name := f.writeDump("db2", "crm", 28, 5)
+			f.write(name, append(f.read(name), "-- CHANGE MASTER TO MASTER_LOG_FILE='binlog.000002', MASTER_LOG_POS=999999;\n"...))
+		},
+	} {
+		f := original.link(t)
+		change(f)
+		status, output := f.run(nil, "verify", "--max-age", "26h", f.dir)
+		assert.Zero(t, status, "%s\n%s", name, output)
+		assert.Contains(t, output, "seqno 41", name)
+	}
+}

@@ -1,0 +1,112 @@
+package backups
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"path"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/format/mydumper"
+	"github.com/lastwrite/lastwrite/internal/format/sqldump"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
+)
+
+// readDumpDirectory sums up the files of mydumper. It counts no rows.
+func (b *Backup) readDumpDirectory(ctx context.Context) error {
+	files, err := b.In.Files(ctx)
+	if err != nil {
+		return err
+	}
+	d, err := mydumper.Read(files, b.Member)
+	if err != nil {
+		return err
+	}
+	s := b.Summary
+	*s = sqldump.Summary{Completed: d.Finished, IsComplete: !d.Finished.IsZero(), DatabaseNames: d.Databases, HasUsers: slices.Contains(d.Databases, "mysql")}
+	if !s.IsComplete {
+		return nil
+	}
+	for _, file := range d.Files {
+		contents := &s.Application
+		if sqldump.IsSystemDatabase(file.Database) {
+			contents = &s.System
+		}
+		switch {
+		case file.IsOrphan:
+			b.Fault = &inventory.Defect{Text: "the dump lacks the definition of the table in " + file.Name}
+		case file.IsTable:
+			contents.Tables++
+		case file.HasRows:
+			contents.Dumped++
+		}
+		err := read(ctx, &inventory.Entry{In: b.In, Member: path.Join(b.Member, file.Name)}, func(content io.Reader, _ []string) error {
+			isWhole, err := mydumper.EndsWithStatement(content)
+			if err == nil && !isWhole && (file.HasRows || file.IsTable) {
+				return errors.New("it ends inside a statement")
+			}
+			return err
+		})
+		if err != nil {
+			return fmt.Errorf("%s: %w", file.Name, err)
+		}
+	}
+	return nil
+}
+
+// lacksRows reports whether the backup is a dump without any row of the application.
+func (b *Backup) lacksRows() bool {
+	return b.Summary != nil && b.Summary.Application.Rows == 0 && (!b.IsDir || b.Summary.Application.Dumped == 0)
+}
+
+// IsSchemaOnly reports whether the backup is a dump that was made without rows, as by --no-data.
+func (b *Backup) IsSchemaOnly() bool {
+	return b.lacksRows() && b.Summary.Application.Tables > 0 && b.Summary.Application.Dumped == 0
+}
+
+// rejectEmptyDumps decides about the dumps without rows. Only the other backups show whether one is a failure, a deliberate
+// dump of the schema, or the dump of an empty database.
+func (f *Folder) rejectEmptyDumps() {
+	withData := lists.Where(f.Backups, func(b *Backup) bool { return b.IsGood() && !b.lacksRows() })
+	for _, s := range f.Series {
+		var withRows *Backup
+		for _, b := range slices.Backward(s.Backups) {
+			if b.IsGood() && !b.lacksRows() {
+				withRows = b
+			} else if b.IsGood() {
+				b.reject(b.whyUseless(withRows, withData))
+			}
+		}
+	}
+}
+
+// whyUseless returns "" for a dump that lacks rows for a good reason. earlier is one of its series that has some, or nil.
+func (b *Backup) whyUseless(earlier *Backup, withData []*Backup) string {
+	s := b.Summary
+	hasItsRows := func(other *Backup) bool {
+		isShared := func(name string) bool {
+			return !sqldump.IsSystemDatabase(name) && slices.Contains(s.DatabaseNames, name)
+		}
+		return other.IsPhysical() || other.Summary != nil && slices.ContainsFunc(other.Summary.DatabaseNames, isShared)
+	}
+	isBlank := s.Application.Tables+s.System.Tables == 0 && !s.HasObjects
+	switch {
+	case b.IsSchemaOnly() && (earlier != nil || !slices.ContainsFunc(withData, hasItsRows)):
+		return "the SQL dump has the definitions of the tables but no rows, as with --no-data"
+	case isBlank && (earlier != nil || len(s.DatabaseNames) == 0 || len(withData) == 0):
+		return "the SQL dump has no table; check the privileges of the account that makes it"
+	case earlier != nil:
+		return "the SQL dump has no rows of the application, although " + earlier.Name + " has"
+	}
+	return ""
+}
+
+func (b *Backup) reject(reason string) {
+	if reason != "" {
+		b.Verdict.Basis = append(b.Verdict.Basis, analyze.DataPresent.Of("").Contradicted(reason))
+		b.Verdict.Reason = reason
+	}
+}

@@ -1,0 +1,78 @@
+package backups
+
+import (
+	"io/fs"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+)
+
+var (
+	// rsyncTemporary matches the file that rsync writes before it renames it, and its usual directories for such files.
+	rsyncTemporary = regexp.MustCompile(`(^|/)(\.[^/]+\.[A-Za-z0-9]{6}$|\.rsync-partial/|\.~tmp~/)`)
+	calendarName   = regexp.MustCompile(`(?i)\b(` + calendarWords + `)\b`)
+)
+
+func (b *Backup) hasFailed() bool { return b.Fault != nil || b.Verdict != nil && !b.IsGood() }
+
+// removeLeftovers removes the entries that only look like failed backups. If there is nothing else, they keep their verdicts.
+func (f *Folder) removeLeftovers() {
+	lastRuns := map[string]time.Time{} // by each path that holds a backup, without its date
+	for _, b := range f.Backups {
+		if b.hasFailed() {
+			continue
+		}
+		when := f.timeOf(b.Entry)
+		for name := outerPath(b.Entry); name != path.Dir(name); name = path.Dir(name) {
+			if key := strings.Join(jobWords(name), " "); !when.Before(lastRuns[key]) {
+				lastRuns[key] = when
+			}
+		}
+	}
+	isLeftover := func(b *Backup) bool {
+		switch name := outerPath(b.Entry); {
+		case len(lastRuns) == 0 || !b.hasFailed():
+			return false
+		case unfinishedSuffix.MatchString(name), rsyncTemporary.MatchString(name), isVacant(b, lastRuns):
+			f.Ignored = append(f.Ignored, b.file())
+		case f.IsBeingWritten != nil && f.IsBeingWritten(name):
+			f.Running = append(f.Running, b.file())
+		default:
+			return false
+		}
+		return true
+	}
+	f.Backups = slices.DeleteFunc(f.Backups, isLeftover)
+	f.Absent = slices.DeleteFunc(f.Absent, isLeftover)
+}
+
+// isVacant reports whether a directory has no files because retention has deleted them, or because its weekday has not come yet.
+func isVacant(b *Backup, lastRuns map[string]time.Time) bool {
+	if b.Kind != Missing || !b.IsDir || b.In.Archive != nil {
+		return false
+	}
+	name := cleanPath(b.Entry)
+	date := stampOf(b.Member).time
+	isPast := !date.IsZero() && date.Add(24*time.Hour).Compare(lastRuns[strings.Join(jobWords(name), " ")]) <= 0
+	isSlot := date.IsZero() && calendarName.MatchString(strings.ReplaceAll(b.Member, "_", "-"))
+	return (isPast || isSlot) && hasNoFiles(b.In.FS(), b.Member)
+}
+
+func hasNoFiles(fsys fs.FS, dir string) bool {
+	return fs.WalkDir(fsys, dir, func(_ string, e fs.DirEntry, err error) error {
+		if err == nil && !e.IsDir() {
+			return fs.ErrExist
+		}
+		return err
+	}) == nil
+}
+
+// IsSuperseded reports whether --latest only lists a failed backup, because a later run of its series is good.
+func (f *Folder) IsSuperseded(b *Backup) bool {
+	if !f.Latest || !b.hasFailed() || b.Series == nil || b.Series.Point == nil {
+		return false
+	}
+	return strings.Contains(withoutRun(b.Name), "#") && f.timeOf(b.Entry).Before(f.timeOf(b.Series.Point.Backup.Entry))
+}

@@ -1,0 +1,64 @@
+package backups
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+)
+
+// assignLogs gives the logs of each directory to the series whose paths have most words in common with it. Servers often name their logs alike.
+func (f *Folder) assignLogs() map[*Series][]*Log {
+	assigned := map[*Series][]*Log{}
+	owners := map[string][]*Series{}
+	for _, l := range f.Logs {
+		key := path.Join(path.Dir(cleanPath(l.Entry)), l.series)
+		if _, isKnown := owners[key]; !isKnown {
+			owners[key] = f.nearestSeries(jobWords(path.Dir(key)), l.series)
+		}
+		for _, s := range owners[key] {
+			assigned[s] = append(assigned[s], l)
+		}
+	}
+	return assigned
+}
+
+func (f *Folder) nearestSeries(words []string, logName string) (nearest []*Series) {
+	most := 0
+	for _, s := range f.Series {
+		shared := -1
+		for _, b := range s.Backups {
+			if SeriesOf(b.Position.File) == logName {
+				own := strings.Fields(strings.TrimSuffix(b.job, ".sql"))
+				shared = max(shared, len(lists.Where(words, func(word string) bool { return slices.Contains(own, word) })))
+			}
+		}
+		if shared > most {
+			most = shared
+			nearest = nil
+		}
+		if shared == most {
+			nearest = append(nearest, s)
+		}
+	}
+	return nearest
+}
+
+// dropForeignGaps keeps a gap only if no other series follows the same logs to their end. They are then
+// another server's logs, or they were purged up to a later backup.
+func dropForeignGaps(logs map[*Series][]*Log) {
+	isFollowed := map[*Log]bool{}
+	for s, own := range logs {
+		if p := s.Point; p != nil && p.Gap == nil && !p.Reached {
+			for _, l := range own {
+				isFollowed[l] = isFollowed[l] || l.Name == p.Backup.Position.File
+			}
+		}
+	}
+	for s, own := range logs {
+		if s.Point != nil && slices.ContainsFunc(own, func(l *Log) bool { return isFollowed[l] }) {
+			s.Point.Gap = nil
+		}
+	}
+}

@@ -1,0 +1,117 @@
+// Package mydumper reads the directory that mydumper writes: a file for each definition and for each chunk of rows, and
+// "metadata", which is named "metadata.partial" until the run ends (measured with 0.10; later releases put "# " before its times).
+package mydumper
+
+import (
+	"bytes"
+	"io"
+	"io/fs"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+)
+
+var (
+	started  = regexp.MustCompile(`^(?:# )?Started dump at: `)
+	finished = regexp.MustCompile(`(?m)^(?:# )?Finished dump at: (\d{4}-\d\d-\d\d \d\d:\d\d:\d\d)`)
+	// sqlFile has the database, the table and the kind of definition.
+	sqlFile = regexp.MustCompile(`^([^.]+?)(?:\.(.+?))?(-schema(?:-[a-z]+)?)?(?:\.\d+)*\.sql(?:\.gz|\.zst)?$`)
+)
+
+// Recognize reports whether a listing is of a run of mydumper, finished or not.
+func Recognize(fsys fs.FS, dir string, entries []fs.DirEntry) bool {
+	return slices.ContainsFunc(entries, func(e fs.DirEntry) bool {
+		if e.Name() != "metadata" || !e.Type().IsRegular() {
+			return e.Name() == "metadata.partial" || strings.Contains(e.Name(), "-schema-create.sql")
+		}
+		f, err := fsys.Open(path.Join(dir, e.Name()))
+		if err != nil {
+			return false
+		}
+		defer f.Close()
+		head, _ := io.ReadAll(io.LimitReader(f, 64)) // the part before an error is enough
+		return started.Match(head)
+	})
+}
+
+// A Dump is what the metadata and the names of the files say.
+type Dump struct {
+	Finished  time.Time // in UTC, from the local time of this machine; zero if the run did not finish
+	Databases []string  // sorted
+	Files     []File    // with SQL
+}
+
+// A File has a definition or rows.
+type File struct {
+	Name     string
+	Database string
+	IsTable  bool // it has the definition of one
+	HasRows  bool
+	IsOrphan bool // it has rows, and the definition of their table is missing
+}
+
+// Read describes a directory.
+func Read(fsys fs.FS, dir string) (*Dump, error) {
+	entries, err := fs.ReadDir(fsys, dir)
+	if err != nil {
+		return nil, err
+	}
+	d := &Dump{}
+	var names [][]string
+	definitions := map[[3]string]bool{}
+	for _, e := range entries {
+		if m := sqlFile.FindStringSubmatch(e.Name()); m != nil {
+			names = append(names, m)
+			definitions[[3]string(m[1:])] = true
+		} else if e.Name() == "metadata" {
+			if d.Finished, err = readEndTime(fsys, path.Join(dir, e.Name())); err != nil {
+				return nil, err
+			}
+		}
+	}
+	for _, m := range names {
+		has := func(kind string) bool { return definitions[[3]string{m[1], m[2], kind}] }
+		f := File{Name: m[0], Database: m[1], IsTable: m[3] == "-schema" && !has("-schema-view"), HasRows: m[2] != "" && m[3] == ""}
+		f.IsOrphan = f.HasRows && !has("-schema") && !has("-schema-sequence")
+		d.Files = append(d.Files, f)
+		d.Databases = append(d.Databases, f.Database)
+	}
+	slices.Sort(d.Databases)
+	d.Databases = slices.Compact(d.Databases)
+	return d, nil
+}
+
+func readEndTime(fsys fs.FS, name string) (time.Time, error) {
+	f, err := fsys.Open(name)
+	if err != nil {
+		return time.Time{}, err
+	}
+	defer f.Close()
+	var end tail
+	_, err = io.Copy(&end, f)
+	m := finished.FindSubmatch(end)
+	if m == nil {
+		return time.Time{}, err
+	}
+	t, _ := time.ParseInLocation(time.DateTime, string(m[1]), time.Local) // an impossible time is none
+	return t.UTC(), err
+}
+
+// EndsWithStatement reads the text of a file, and reports whether its last statement is complete.
+func EndsWithStatement(r io.Reader) (bool, error) {
+	var end tail
+	_, err := io.Copy(&end, r)
+	return bytes.HasSuffix(bytes.TrimSpace(end), []byte(";")), err
+}
+
+// A tail keeps the last bytes that were written.
+type tail []byte
+
+func (t *tail) Write(p []byte) (int, error) {
+	const size = 1024
+	joined := append(*t, p[max(len(p)-size, 0):]...)
+	*t = joined[max(len(joined)-size, 0):]
+	return len(p), nil
+}

@@ -1,0 +1,28 @@
+package activity
+
+import (
+	"os"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func TestIsBeingWritten(t *testing.T) {
+	f, err := os.Create(t.TempDir() + "/backup")
+	require.NoError(t, err)
+	now := time.Now()
+	isWrittenAfter := func(pause time.Duration, start time.Time) bool {
+		require.NoError(t, os.Chtimes(f.Name(), now, now.Add(-pause)))
+		return IsBeingWritten(t.Context(), f.Name(), start)
+	}
+	assert.True(t, isWrittenAfter(time.Minute, now), "open")
+	assert.False(t, isWrittenAfter(2*time.Hour, now), "hung")
+	require.NoError(t, f.Close())
+	reader, err := os.Open(f.Name())
+	require.NoError(t, err)
+	defer reader.Close()
+	assert.False(t, isWrittenAfter(time.Minute, now), "ended")
+	assert.True(t, isWrittenAfter(time.Minute, now.Add(-2*time.Minute)), "changed during the check")
+}
