@@ -38,7 +38,8 @@ func (c *Cluster) withoutNewer() {
 		n.Start = Start{Outcome: Unknown, Server: n.Start.Server, Why: n.Start.Why}
 		n.Position, n.Picture, n.Lacks = Position{History: n.Position.History, Bound: None}, nil, ""
 		c.Findings = slices.DeleteFunc(c.Findings, func(f Finding) bool {
-			return slices.ContainsFunc(f.Evidence, func(e Evidence) bool {
+			// Other findings about the node can rest on what the unread files seemed to lack.
+			return f.Node == n.Name && !f.IsOfLog || slices.ContainsFunc(f.Evidence, func(e Evidence) bool {
 				return e.Node == n.Name && slices.ContainsFunc(newer, func(d parse.Damage) bool { return d.File == e.File })
 			})
 		})
@@ -50,6 +51,8 @@ func (c *Cluster) withoutNewer() {
 	ask := NeedsNewer(nodes)
 	ask.Title += fmt.Sprintf(". The format version of %s is %s (supported: %s)", path.Base(example.File), example.Got, example.Want)
 	c.Plans = []Plan{ask}
+	c.Sources = nil
+	c.ObjectLosses = nil
 	c.Verdict = Verdict{Reason: fmt.Sprintf("%s %s files from a release that is newer than this version "+
 		"of lastwrite", prose.Join(nodes), prose.Verb(len(nodes), "has", "have"))}
 	for i := range c.Histories {

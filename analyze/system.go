@@ -21,6 +21,8 @@ type Candidate struct {
 
 	// Beside is a database of the same program that no family reads: "etcd".
 	Beside string `json:"beside,omitempty" redact:"keep"`
+	// Siblings are the directories below Dir with other states of the same database, one in each line. A bundle has them in the evidence.
+	Siblings string `json:"-"`
 }
 
 // Options steer a run.

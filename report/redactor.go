@@ -74,7 +74,21 @@ func (r *Redactor) Document(d *Document) *Document {
 	if !r.secrets {
 		return d
 	}
-	return mapper{text: r.Text, own: r.withoutNames, redacts: true}.value(reflect.ValueOf(d)).Interface().(*Document)
+	return mapper{text: r.Text, own: r.withoutNames, redacts: true}.value(reflect.ValueOf(d.withoutRowValues())).Interface().(*Document)
+}
+
+// withoutRowValues returns a shallow copy of d that counts lost objects, and does not name them.
+func (d *Document) withoutRowValues() *Document {
+	out := *d
+	out.Clusters = slices.Clone(d.Clusters)
+	for i := range out.Clusters {
+		c := &out.Clusters[i]
+		c.ObjectLosses = slices.Clone(c.ObjectLosses)
+		for k := range c.ObjectLosses {
+			c.ObjectLosses[k].Names = nil
+		}
+	}
+	return &out
 }
 
 // Trust keeps the words of d from now on. d must have been made from nothing but the results of r.

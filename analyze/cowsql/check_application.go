@@ -17,9 +17,12 @@ const oldLog = "logs.db"
 
 // checkApplicationStart reports the files with which the application does not start or
 // never serves, whatever the state of the log.
-func checkApplicationStart(_ *parting, m *member) (found check.Problems) {
+func checkApplicationStart(g *parting, m *member) (found check.Problems) {
 	l := m.Layout
-	if l.Join {
+	if former, ok := g.formerEntry(m); ok {
+		found = append(found, check.New("LWC055", m.name(), m.whole("join", ""),
+			"It cannot join: the cluster still lists its address %s under the former ID %d.", former.Address, former.ID))
+	} else if l.Join {
 		found = append(found, check.New("LWC055", m.name(), m.whole("join", ""),
 			"The flag file \"join\" shows that this node never finished joining the cluster. Its log may be incomplete."))
 	}

@@ -22,8 +22,8 @@ func checkFailedStart(g *group, w *member) (found check.Problems) {
 		if last == nil || last.Error == "" || m.Node.Observed.IsUp() {
 			continue
 		}
-		isExplained := len(rows) > 0 || !m.Load.starts() || m.Problems.Has(needsRewrite)
-		if isExplained || !m.isStarted() {
+		isExplained := len(rows) > 0 || !m.Load.starts() || m.Problems.Has(needsRewrite) || m.hasBrokenSettings()
+		if isExplained || !m.isStarted() || !m.isInPlace() {
 			continue
 		}
 		hasRows := g.hasFinalRows(w) && !w.Kept
@@ -33,12 +33,16 @@ func checkFailedStart(g *group, w *member) (found check.Problems) {
 				continue
 			}
 		}
-		if last.Cause != nil || len(g.serving) > 0 { // the same rows work on the other members
+		isRowFailure := m.isIncusOrLXD() && rowFailure.MatchString(last.Error)
+		if last.Cause != nil && !isRowFailure || len(g.serving) > 0 { // the same rows work on the other members
 			continue
 		}
 		p := m.failedStartProblem("LWC093", "Its files load, but its last start failed. Unless the cause was removed since, the next start fails too.")
 		p.Lead = fmt.Sprintf("The last start of %s failed %s.", m.name(), m.quotedError())
-		p = p.Titled("Fix the cause").FixedBy(m.manualFix("Run lastwrite explain on " + path.Base(last.File) + " and follow its advice."))
+		p = p.Titled("Fix the cause").FixedBy(m.manualFix("Pass the quoted message to lastwrite explain, and follow its advice."))
+		if isRowFailure {
+			p = m.withRowInspection(p, w)
+		}
 		if hasRows {
 			p = m.withRejectedRows(p, w)
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
@@ -35,13 +36,14 @@ func TestFailedStart(t *testing.T) {
 		{"a warning", `time="2026-01-05T10:00:00Z" level=warning msg="AppArmor support has been disabled"` + "\n", "", "", "systemctl start"},
 		{"a NULL", update(`sql: Scan error on column index 5, name "description": converting NULL to string is unsupported`),
 			"LWC093", "1 row with NULL in description (id 7)", "UPDATE volumes SET description = '' WHERE description IS NULL;"},
-		{"a NULL in a number", update("NOT NULL constraint failed: volumes_new.size"), "LWC093", "NULL in size (id 7)", "# Write statements"},
+		{"a NULL in a number", update("NOT NULL constraint failed: volumes_new.size"), "LWC093", "NULL in size (id 7)", "the table volumes."},
 		{"a copy", update("Failed adding unique index to volumes_config: UNIQUE constraint failed: index 'x'"),
 			"LWC093", "of an earlier row (id 2)", "DELETE FROM volumes_config WHERE rowid IN (2);"},
 		{"rows that differ", update("UNIQUE constraint failed: volumes_new.name, volumes_new.pool"),
-			"LWC093", "same name and pool (id 7, 8)", "# Write statements"},
+			"LWC093", "same name and pool (id 7, 8)", "patch.global.sql"},
 		{"an orphan", update("FOREIGN KEY constraint failed"), "LWC093", "of deleted volumes (id 3)", "DELETE FROM volumes_config WHERE rowid IN (3);"},
-		{"another update", update("no such table: x"), "LWC093", "", "# Run lastwrite explain"},
+		{"another update", update("no such table: x"), "LWC093", "", "patch.global.sql"},
+		{"an index", update("UNIQUE constraint failed: index 'volumes_config_unique_key'"), "LWC093", "earlier row (id 2)", "DELETE FROM volumes_config"},
 		{"a patch needs a pool", string(fixtures.Log(t, "incus-pool-patch")),
 			"LWC094", "tank (dir, source /srv/disk/tank, 0 volumes)", "SET state = 0 WHERE id IN (42);"},
 		{"the images are on a pool", string(fixtures.Log(t, "incus-pool-images")), "LWC094", "tank (dir", "DELETE FROM config WHERE key = 'storage.images_volume';"},
@@ -56,7 +58,7 @@ func TestFailedStart(t *testing.T) {
 			faults := lists.Where(c.Findings, func(f analyze.Finding) bool { return f.Severity != analyze.Info })
 			assert.Equal(t, tt.id, strings.Join(lists.Map(faults, func(f analyze.Finding) string { return f.ID }), " "))
 			assert.Contains(t, strings.Join(lists.Map(faults, func(f analyze.Finding) string { return f.Lead }), " "), tt.says)
-			assert.Contains(t, c.Plans[0].Commands[min(1, len(faults))].Run, tt.step, "a stop comes first after a failed start")
+			assert.Contains(t, c.Plans[0].Commands[1+min(1, len(faults))].Run, tt.step, "a stop comes first after a failed start")
 		})
 	}
 }
@@ -65,5 +67,18 @@ func TestLogBesideDirectory(t *testing.T) {
 	server := withRows(t, standalone(t), startupRows)
 	c := judge(t, map[string]fstest.MapFS{"server1": server, "logs": {"journal.txt": file(fixtures.Log(t, "incus-pool-patch"))}})
 	assert.Len(t, c.Nodes, 1)
-	assert.Contains(t, c.Plans[0].Commands[1].Run, "UPDATE storage_pools", "after the stop")
+	assert.Contains(t, c.Plans[0].Commands[2].Run, "UPDATE storage_pools", "after the stop")
+}
+
+func TestRowFailureIsAnError(t *testing.T) {
+	for message, patch := range map[string]string{
+		`Failed applying patch "x": Error inserting volume "v" into database: Invalid option "size"`: "patch.global.sql",
+		"Error creating database: Missing updates: 40 to 42":                                         "patch.local.sql",
+	} {
+		host := withRows(t, standalone(t), startupRows)
+		host["incusd.log"] = file(fmt.Appendf(nil, `time="2026-01-05T10:00:00Z" level=error msg="Failed to start the daemon" err=%q`+"\n", message))
+		c := judge(t, map[string]fstest.MapFS{"server1": host})
+		analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWC093", Node: "server1", Severity: analyze.Error})
+		assert.Contains(t, allCommands(c.Plans[0]), patch)
+	}
 }

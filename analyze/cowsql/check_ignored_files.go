@@ -47,6 +47,11 @@ func checkIgnoredFiles(g *parting, m *member) (found check.Problems) {
 // what it is worth.
 func (g *parting) ignoredSegment(m *member, l leftover) (found check.Problems) {
 	id, where := "LWC019", "The segment "+l.File.Name.File+" was moved or renamed, so the server skips it."
+	if l.File.Borrowed {
+		p := m.raftDamage("LWC067", m.whole(l.File.Name.File, prose.Count(l.Entries, "readable entry")),
+			"The segment %s supplies %s for a gap in the log.", m.path(l.File.Name.File), prose.Count(l.Used, "entry"))
+		return check.Problems{p}
+	}
 	switch l.File.Name.Kind {
 	case cowsql.KindCorrupt:
 		id, where = "LWC027", "An earlier start quarantined "+l.File.Name.Of+" because of damage, and the server no longer reads it."

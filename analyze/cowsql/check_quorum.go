@@ -47,7 +47,7 @@ func checkMissingStandbys(g *group) check.Problems {
 
 // checkQuorum reports that the provided members cannot elect a leader.
 func checkQuorum(g *group) (found check.Problems) {
-	if g.reference == nil {
+	if g.reference == nil || g.rebuildsAllMembers() {
 		return nil
 	}
 	given := lists.Where(g.members, func(m *member) bool { return m.Server != nil && isVoter(*m.Server) && m.Copy == "" })

@@ -75,7 +75,7 @@ func (db globalTables) rejectedBy(line string) (found []rejectedRows) {
 	} else if m := notNullFailed.FindStringSubmatch(line); m != nil {
 		found = append(found, db.nullRows(copySuffix.ReplaceAllString(m[1], ""), m[2]))
 	} else if m := uniqueFailed.FindStringSubmatch(line); m != nil {
-		for _, table := range lists.Distinct(identifier.FindAllString(m[1], -1), func(word string) string { return copySuffix.ReplaceAllString(word, "") }) {
+		for _, table := range db.tablesIn(m[1]) {
 			found = append(found, db.duplicateRows(table, uniqueColumns(m[1], table))...)
 		}
 	} else if foreignKeyFailed.MatchString(line) {
@@ -175,8 +175,7 @@ func (m *member) withRejectedRows(p check.Problem, w *member) check.Problem {
 	p.Lead += " " + rows
 	statements := lists.Map(rejected, func(r rejectedRows) string { return r.statement })
 	if _, err := sqlite.Try(image, statements); err != nil || slices.Contains(statements, "") {
-		return p.Titled("Correct these rows").FixedBy(m.manualFix("Write statements that correct these rows into " + m.globalPatch() +
-			". To see the rows, run lastwrite extract on this copy."))
+		return p.Titled("Correct these rows")
 	}
 	return p.Titled("Patch these rows").FixedBy(m.patchActions(statements, triedPatch)...)
 }

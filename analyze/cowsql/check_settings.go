@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/shell"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
@@ -100,7 +101,8 @@ func (g *group) settingsActions(m *member) (out []recovery.Action) {
 	}
 	patch := path.Join(path.Dir(file), "patch.local.sql")
 	for _, statement := range moveDaemon(donor.Layout.LocalDB, m.Server.Address) {
-		out = append(out, recovery.Action{Op: recovery.Run, Host: h, Why: knows, To: patch, Text: recovery.Line("echo %s >> %s", statement+";", patch)})
+		code := shell.Cmd(recovery.Line("echo %s", statement+";"), recovery.Line(">> %s", patch))
+		out = append(out, recovery.Action{Op: recovery.Run, Host: h, Why: knows, To: patch, Code: code})
 	}
 	return out
 }

@@ -47,7 +47,7 @@ func TestStartupRows(t *testing.T) {
 				want = append(want, analyzetest.Want{ID: tt.id, Node: "server1", Says: tt.says})
 			}
 			analyzetest.AssertFindings(t, []analyze.Cluster{c}, want...)
-			assert.Contains(t, c.Plans[0].Commands[0].Run, tt.step)
+			assert.Contains(t, c.Plans[0].Commands[1].Run, tt.step)
 			assert.Empty(t, c.Plans[0].Unproven)
 		})
 	}

@@ -14,6 +14,7 @@ import (
 // nodeChecks run before the verdict, which reads their effects. A plan stops the
 // node and applies their fixes in this order.
 var nodeChecks = []check.Node[*parting, *member]{
+	checkLocation,
 	checkMetadata,
 	checkClosedSegments,
 	checkGaps,

@@ -114,6 +114,7 @@ func TestEveryFindingIsProvoked(t *testing.T) {
 	}
 	seen["LWC077"] = true                       // of listings
 	seen["LWC110"] = true                       // of logs
+	seen["LWC095"] = true                       // TestBestSource
 	seen["LWC090"] = true                       // TestNewerDump
 	seen["LWC093"], seen["LWC094"] = true, true // TestFailedStart
 	seen["LWC091"], seen["LWC092"] = true, true // TestStartupRows
@@ -428,7 +429,7 @@ func hostScenarios(t *testing.T) []scenario {
 		{sighting{"LWC086", "server1", "cluster.crt"}, "of an authority", certified(t, [3][]byte{bought, bought, bought})},
 		{sighting{"LWC087", "server2", "database/local.db"}, "after a power cut", unsettled(t)},
 		{sighting{"LWC088", "n1", ""}, "no records", trusting(t, nil, []int{1, 2, 3}, []int{1, 2, 3})},
-		{sighting{"LWC067", "server1#2", ""}, "beside global", host(func(d fstest.MapFS) {
+		{sighting{"LWC067", "server1", ""}, "beside global", host(func(d fstest.MapFS) {
 			for name, f := range server {
 				if rest, ok := strings.CutPrefix(name, "database/global/"); ok {
 					d["database/global.bak/"+rest] = f

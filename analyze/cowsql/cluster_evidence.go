@@ -2,10 +2,13 @@ package cowsql
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse"
+	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
 
 // at quotes a place in a file of the raft directory.
@@ -53,4 +56,29 @@ func (m *member) entryAt(index uint64) []analyze.Evidence {
 		return nil
 	})
 	return out
+}
+
+// logEvidence quotes the newest snapshot and the last entry that were read.
+func (m *member) logEvidence() []analyze.Evidence {
+	evidence := m.entryAt(m.Log.Last)
+	if s := m.newestState(); s != nil {
+		evidence = append(m.whole(s.Data.Name.File, "snapshot at index "+prose.Number(s.Index)), evidence...)
+	}
+	return evidence
+}
+
+// DataPremise implements analyze.DataWitness.
+func (m *model) DataPremise() analyze.Premise {
+	claim := analyze.DataPresent.Of(m.Node.Name)
+	switch {
+	case slices.ContainsFunc(m.Node.Damage, func(d parse.Damage) bool { return d.Kind == parse.NewVersion }):
+		return claim.Unknown("a newer release wrote its files")
+	case m.newestState() != nil || m.Log.commandsIn(1, m.Log.End) > 0:
+		return claim.Shown("its snapshots and log entries were decoded", (&member{model: m}).logEvidence())
+	case m.Layout.OldLog:
+		return claim.Unknown("lastwrite does not read the logs.db of LXD 3.14 and older")
+	case m.Node.Role == cowsql.Spare.String():
+		return claim.Standing("a spare holds no data")
+	}
+	return claim.Contradicted("it has no snapshot and no transaction")
 }

@@ -102,6 +102,8 @@ type group struct {
 	reported check.Problems // of all checks
 	verdict  analyze.Verdict
 	torn     *member // the best one, if nobody can say which of two of its segments counts
+
+	destination *member // of a single server that was copied from its host: where a backup is installed
 }
 
 // relation returns how two members compare; the diffs are symmetric.

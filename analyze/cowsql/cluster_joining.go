@@ -19,6 +19,16 @@ func (g *register) joining() []*member {
 	return lists.Where(g.members, func(m *member) bool { return m.waitsToJoin() && m.Server == nil })
 }
 
+// formerEntry returns the server that has the address of a joining member under another ID, as after a reinstallation.
+// The leader refuses the join until it is removed (canonical/dqlite src/raft/configuration.c configurationAdd).
+func (g *register) formerEntry(m *member) (cowsql.Server, bool) {
+	if g.reference == nil || !m.waitsToJoin() || m.Server != nil {
+		return cowsql.Server{}, false
+	}
+	s := lists.First(g.reference.Servers, func(s cowsql.Server) bool { return s.Address == m.Node.Identity.Address && g.owner(s) == nil })
+	return s, s.ID != 0
+}
+
 // doubtIdentity takes back an id that no configuration ever had, neither that of the
 // member's own log nor the newest one: an upgrade or a copied file changed it. So it does
 // with one that a daemon gave itself without its settings.

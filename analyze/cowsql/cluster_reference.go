@@ -46,6 +46,9 @@ func (g comparison) registered() register {
 	for _, m := range g.members {
 		out.seat(m)
 	}
+	if g.rebuildsAllMembers() {
+		return out
+	}
 	out.absent = lists.Where(out.reference.Servers, func(s cowsql.Server) bool { return out.isAbsent(s) && !out.isRemovedSpare(s) })
 	out.missing = lists.Where(out.absent, isVoter)
 	out.unnamed = min(len(out.unidentified()), len(out.missing))
@@ -57,6 +60,14 @@ func (g comparison) registered() register {
 	}
 	return out
 }
+
+// isRestore reports whether only backups were provided.
+func (g *comparison) isRestore() bool {
+	return !slices.ContainsFunc(g.members, func(m *member) bool { return !m.isBackup() })
+}
+
+// rebuildsAllMembers reports whether every member gets a new directory, so that the plan waits for none.
+func (g *comparison) rebuildsAllMembers() bool { return g.isRestore() || len(g.options.Target) > 0 }
 
 // votersHoldAllCommitted reports whether every majority of the voters includes one whose
 // log was provided intact. Otherwise only a standby, which receives every entry and is

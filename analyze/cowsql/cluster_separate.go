@@ -144,5 +144,6 @@ const termGap = 1000
 func (g *register) recoveryTerm() uint64 {
 	keepOldLogs := g.reference != nil &&
 		len(lists.Where(g.reference.Servers, func(s cowsql.Server) bool { return isVoter(s) && g.owner(s) == nil })) > g.reference.Voters()/2
+	keepOldLogs = keepOldLogs || g.isRestore() && !g.isSoleVoter() // the hosts have had elections since the backup
 	return g.highestTerm() + 1 + uint64(rank.Int(keepOldLogs)*(termGap-1))
 }

@@ -14,16 +14,29 @@ import (
 // Judge groups nodes into clusters and judges each.
 func (System) Judge(ctx context.Context, nodes []*analyze.Node, o analyze.Options) ([]analyze.Cluster, error) {
 	for _, n := range nodes {
-		if err := n.Model.(*model).crossCheck(ctx); err != nil {
-			return nil, err
+		m := n.Model.(*model)
+		m.shareHost()
+		for _, directory := range m.withSiblings() {
+			if err := directory.crossCheck(ctx); err != nil {
+				return nil, err
+			}
 		}
+		adoptRenamedLog(n)
 	}
+	nodes, backups := splitBackups(nodes)
 	var out []analyze.Cluster
 	for _, members := range clusters(nodes) {
 		if err := analyze.Comparable(lists.Map(members, func(m *member) *analyze.Node { return m.Node })); err != nil {
 			return nil, err
 		}
-		out = append(out, judge(members, o).cluster())
+		switch first := members[0]; {
+		case len(members) > 1 || !first.isSingleServer():
+			out = append(out, judgeCluster(members, o))
+		case first.isBackup():
+			out = append(out, judgeServer(first.model, nil, o))
+		default:
+			out = append(out, judgeServer(first.model, backups, o))
+		}
 	}
 	slices.SortStableFunc(out, func(a, b analyze.Cluster) int {
 		return cmp.Or(-cmp.Compare(len(a.Nodes), len(b.Nodes)), cmp.Compare(a.Nodes[0].Name, b.Nodes[0].Name))
@@ -32,6 +45,16 @@ func (System) Judge(ctx context.Context, nodes []*analyze.Node, o analyze.Option
 	planJoinsAgain(out)
 	joinStarts(out)
 	return out, nil
+}
+
+func judgeCluster(members []*member, o analyze.Options) analyze.Cluster {
+	g := judge(members, o)
+	c := g.cluster(g.drafts())
+	for _, m := range members {
+		c.Findings = append(c.Findings, lists.Map(m.Siblings, func(s *model) analyze.Finding { return unusedSibling(s, "") })...)
+	}
+	analyze.SortFindings(c.Findings)
+	return c
 }
 
 // judge takes the members of a cluster through its stages.
@@ -52,7 +75,7 @@ func judge(members []*member, o analyze.Options) *group {
 }
 
 // cluster makes the cluster of the report.
-func (g *group) cluster() analyze.Cluster {
+func (g *group) cluster(drafts []plan.Draft) analyze.Cluster {
 	c := analyze.Cluster{System: "cowsql", Verdict: g.verdict, Findings: g.reported.Findings()}
 	withoutSettings := g.withoutSettings()
 	for _, m := range g.members {
@@ -66,7 +89,7 @@ func (g *group) cluster() analyze.Cluster {
 	slices.Sort(products)
 	c.Product = strings.Join(products, ", ")
 	c.Histories = g.histories()
-	c.Plans = plan.Build(g.drafts()...)
+	c.Plans = plan.Build(drafts...)
 	g.addPeers(&c)
 	c.Timeline = g.timeline()
 	analyze.SortFindings(c.Findings)

@@ -1,8 +1,9 @@
 package cowsql
 
 import (
-	"encoding/binary"
 	"slices"
+
+	"github.com/lastwrite/lastwrite/parse/sqlite"
 )
 
 // mostMisplaced is how many segments outside of the log are looked at: each is
@@ -13,14 +14,27 @@ const mostMisplaced = 16
 // raises the number whenever it writes that page (sqlite/sqlite src/pager.c
 // pager_write_changecounter), so it tells which of two segments is the later one,
 // whatever their names say.
-type changes map[string]uint32
+type changes map[string]age
+
+// An age orders the states of a database. In WAL mode the change counter can stand still. Then the size decides: it only
+// falls with auto-vacuum, or by a VACUUM, which raises the schema cookie (sqlite/sqlite src/vacuum.c sqlite3RunVacuum).
+type age [3]uint32
+
+func ageOf(h sqlite.Header) age {
+	if h.LargestRoot != 0 {
+		return age{h.ChangeCounter}
+	}
+	return age{h.ChangeCounter, h.SchemaCookie, h.Pages}
+}
+
+func (a age) isAfter(b age) bool { return slices.Compare(a[:], b[:]) > 0 }
 
 // after reports whether every database that both know changed later.
 func (c changes) after(o changes) bool {
 	later := false
 	for name, n := range c {
 		if was, ok := o[name]; ok {
-			if n <= was {
+			if !n.isAfter(was) {
 				return false
 			}
 			later = true
@@ -32,7 +46,9 @@ func (c changes) after(o changes) bool {
 // raise takes over higher numbers.
 func (c changes) raise(o changes) {
 	for name, n := range o {
-		c[name] = max(c[name], n)
+		if was, ok := c[name]; !ok || n.isAfter(was) {
+			c[name] = n
+		}
 	}
 }
 
@@ -41,8 +57,9 @@ func (c changes) raise(o changes) {
 func (d *directory) changesIn(f *file) (first, last changes, err error) {
 	first, last = changes{}, changes{}
 	err = d.frames(f, func(database string, page uint64, content []byte) bool {
-		if page == 1 && len(content) >= 32 {
-			n := binary.BigEndian.Uint32(content[24:])
+		if page == 1 && len(content) >= sqlite.HeaderSize {
+			header, _ := sqlite.ReadHeader(content, "", 0) // only its counters matter
+			n := ageOf(header)
 			if _, ok := first[database]; !ok {
 				first[database] = n
 			}
@@ -66,7 +83,7 @@ func (d *directory) findMisplaced(newest *snapshot) error {
 	if newest != nil && newest.Data.Snapshot != nil {
 		for _, image := range newest.Data.Snapshot.Databases {
 			if image.WALSize <= walHeader { // else the log beside it may have a newer page 1
-				known[image.Name] = image.Header.ChangeCounter
+				known[image.Name] = ageOf(image.Header)
 			}
 		}
 	}

@@ -27,6 +27,10 @@ type model struct {
 	Node     *analyze.Node
 	Versions []Version      // of the members, as the newest state of the global database has them
 	Database *DatabaseState // nil for other products, and in older bundles
+
+	Summary     *SourceSummary
+	Siblings    []*model // other states of the database on the same host
+	Destination string   // of a sibling: the directory that the server opens
 }
 
 func newModel(d *directory, l *layout, dir string, o analyze.Options) *model {

@@ -200,7 +200,12 @@ const atEnd = math.MaxUint64
 // and the entries after it, as far as they reach. It is nil if there is none, or
 // if it is too large. reached is the index that it is of.
 func (m *model) image(to uint64) (out image, reached uint64, err error) {
-	const name = globalDatabase
+	return m.imageOf(globalDatabase, to)
+}
+
+// imageOf is image for any database.
+func (m *model) imageOf(name string, to uint64) (out image, reached uint64, err error) {
+	needed := uint64(0) // the index of a damaged snapshot, which an older one and the log have to reach
 	from := uint64(1)
 	view, states := View{m}, m.states()
 	for i, s := range slices.Backward(view.Snapshots()) {
@@ -208,7 +213,8 @@ func (m *model) image(to uint64) (out image, reached uint64, err error) {
 			continue
 		}
 		if !s.Sound || s.Data == nil {
-			return nil, 0, nil
+			needed = max(needed, s.Index)
+			continue
 		}
 		from = s.Index + 1
 		if err := out.load(view, s, name); err != nil {
@@ -217,16 +223,28 @@ func (m *model) image(to uint64) (out image, reached uint64, err error) {
 		break
 	}
 	reached = min(to, m.Log.contiguousFrom(from))
-	err = view.pages(from, reached, func(_ EntryView, c cowsql.CommandBody) error {
-		if c.Database != name || c.PageSize != serverPage {
-			return nil
-		}
-		for i, number := range c.Pages {
-			out.put(number, c.Content[i*serverPage:(i+1)*serverPage])
-		}
+	if reached < needed {
+		return nil, 0, nil
+	}
+	err = out.replay(view, name, from, reached)
+	return out, reached, err
+}
+
+// replay applies the readable entries of a range.
+func (i *image) replay(view View, name string, first, last uint64) error {
+	return view.pages(first, last, func(_ EntryView, c cowsql.CommandBody) error {
+		i.apply(name, c)
 		return nil
 	})
-	return out, reached, err
+}
+
+func (i *image) apply(name string, c cowsql.CommandBody) {
+	if c.Database != name || c.PageSize != serverPage {
+		return
+	}
+	for k, number := range c.Pages {
+		i.put(number, c.Content[k*serverPage:(k+1)*serverPage])
+	}
 }
 
 // load reads a database from a snapshot: its pages, and over them the frames of

@@ -36,6 +36,8 @@ type reading struct {
 	layout   *layout // once it is known
 	versions []Version
 	database *DatabaseState
+	summary  SourceSummary
+	siblings []*reading
 }
 
 // Take returns the consumer of a file of the raft directory, and of segments
@@ -43,6 +45,9 @@ type reading struct {
 func (r *reading) Take(name string) analyze.Take {
 	dir, base := path.Split(name)
 	dir = path.Clean(dir)
+	if s := lists.First(r.siblings, func(s *reading) bool { return s.candidate.Data == dir }); s != nil {
+		return s.Take(name)
+	}
 	n := cowsql.ParseName(base)
 	kind := n.Kind
 	if n.Of != "" {
@@ -160,7 +165,7 @@ func isLink(fsys fs.FS, dir string) bool {
 }
 
 // Finish lists the directory and builds the node.
-func (r *reading) Finish(context.Context) (*analyze.Node, error) {
+func (r *reading) Finish(ctx context.Context) (*analyze.Node, error) {
 	d := &directory{FS: r.dir, Data: r.candidate.Data}
 	entries, err := fs.ReadDir(r.dir, r.candidate.Data)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) && !isLink(r.dir, r.candidate.Data) {
@@ -211,7 +216,9 @@ func (r *reading) Finish(context.Context) (*analyze.Node, error) {
 		errs = append(errs, err)
 	}
 	m.Versions, m.Database = r.versions, r.database
+	m.Summary = &r.summary
 	node := m.node(r.name, r.candidate)
+	errs = append(errs, r.finishSiblings(ctx, m))
 	return node, errors.Join(errs...)
 }
 
@@ -230,6 +237,8 @@ type Evidence struct {
 	Versions []Version                `json:"versions,omitempty"`
 	Etcd     bool                     `json:"etcd,omitempty"`
 	Database *DatabaseState           `json:"database,omitempty"`
+	Summary  SourceSummary            `json:"summary,omitempty,omitzero"`
+	Siblings []SiblingEvidence        `json:"siblings,omitempty"`
 }
 
 // FileEvidence is what was parsed of a file.
@@ -244,8 +253,18 @@ const maxKeptPages = 1 << 19
 
 // Evidence implements analyze.Reading.
 func (r *reading) Evidence(text func(string) string) any {
-	k := Evidence{Schema: evidenceSchema, Files: map[string]*FileEvidence{}, Layout: r.layout.Application, Product: r.layout.Name, Stale: r.layout.Stale, Note: r.layout.Note, Versions: r.versions, Etcd: r.layout.Etcd}
+	k := Evidence{Schema: evidenceSchema, Layout: r.layout.Application, Product: r.layout.Name, Stale: r.layout.Stale, Note: r.layout.Note, Versions: r.versions, Etcd: r.layout.Etcd}
 	k.Database = r.database
+	k.Summary = r.summary
+	k.Files = r.fileEvidence(text)
+	for _, s := range r.siblings {
+		k.Siblings = append(k.Siblings, SiblingEvidence{s.candidate.Data, s.fileEvidence(text), s.layout.Application, s.versions, s.database, s.summary})
+	}
+	return k
+}
+
+func (r *reading) fileEvidence(text func(string) string) map[string]*FileEvidence {
+	files := map[string]*FileEvidence{}
 	thinned := r.thinned()
 	for _, name := range slices.Sorted(maps.Keys(r.files)) {
 		f := r.files[name]
@@ -263,9 +282,9 @@ func (r *reading) Evidence(text func(string) string) any {
 			x.Base64 = append(x.Base64, run.Pack())
 			run.Specials = renamed(run.Specials, text)
 		}
-		k.Files[name] = x
+		files[name] = x
 	}
-	return k
+	return files
 }
 
 // copySegment copies what a bundle changes.
@@ -350,11 +369,23 @@ func (r *reading) Recall(data []byte) error {
 	if err := analyze.DecodeOldEvidence(data, evidenceSchema, rearrange, &k); err != nil {
 		return err
 	}
+	r.siblings = nil
+	for _, s := range k.Siblings {
+		own := Evidence{Files: s.Files, Layout: s.Layout, Product: k.Product, Versions: s.Versions, Database: s.Database, Summary: s.Summary}
+		if err := r.addSibling(s.Data).restore(&own); err != nil {
+			return fmt.Errorf("%s: %w", s.Data, err)
+		}
+	}
+	return r.restore(&k)
+}
+
+func (r *reading) restore(k *Evidence) error {
 	if k.Layout == nil {
 		return errors.New("the host layout is missing")
 	}
 	r.layout = &layout{Application: k.Layout, Name: k.Product, Stale: k.Stale, Note: k.Note, Etcd: k.Etcd}
 	r.kept, r.versions, r.database = true, k.Versions, k.Database
+	r.summary = k.Summary
 	for _, name := range slices.Sorted(maps.Keys(k.Files)) {
 		x := k.Files[name]
 		if x == nil {

@@ -94,14 +94,16 @@ func withPort(address, old string) string {
 // program keeps addresses: the statements that it runs at its next start, and
 // the lists of microcluster.
 func (g *group) moveHost(m *member, nodes []hostlayout.Node, write func(file string, parts ...analyze.Part)) {
+	own := slices.IndexFunc(nodes, func(n hostlayout.Node) bool { return n.ID.V == m.ID })
+	isMoved := len(g.options.Addresses) > 0 || m.Original != nil
+	if isMoved && own >= 0 && m.Layout.LocalNode != nil {
+		write(m.Layout.LocalNode.File, analyze.Part{Data: hostlayout.EncodeCluster(nodes[own : own+1])})
+	}
 	if len(g.options.Addresses) == 0 || m.Data == "." {
 		return
 	}
 	if patch := hostlayout.EncodePatch(m.Layout.Product, nodes); patch != nil {
 		write(path.Join(path.Dir(m.Data), "patch.global.sql"), analyze.Part{Data: patch})
-	}
-	if own := slices.IndexFunc(nodes, func(n hostlayout.Node) bool { return n.ID.V == m.ID }); own >= 0 && m.Layout.LocalNode != nil {
-		write(m.Layout.LocalNode.File, analyze.Part{Data: hostlayout.EncodeCluster(nodes[own : own+1])})
 	}
 	lists := slices.Clone(m.Layout.TrustStore)
 	if m.Layout.Daemon != nil {
@@ -120,8 +122,8 @@ func (g *group) moveHost(m *member, nodes []hostlayout.Node, write func(file str
 		}
 		from := n.Address.At
 		write(from.File,
-			analyze.Part{Node: m.name(), File: from.File, Length: from.Offset},
+			analyze.Part{Node: m.inputName(), File: from.File, Length: from.Offset},
 			analyze.Part{Data: hostlayout.EncodeAddress(nodes[i].Address.V)},
-			analyze.Part{Node: m.name(), File: from.File, Offset: from.Offset + from.Length, Length: -1})
+			analyze.Part{Node: m.inputName(), File: from.File, Offset: from.Offset + from.Length, Length: -1})
 	}
 }

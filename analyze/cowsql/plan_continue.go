@@ -37,6 +37,7 @@ func distribute(g *group, p *draft, dir *repairedDirectory, term uint64) (plan.D
 	if len(targets) == 0 {
 		return plan.Draft{}, false
 	}
+	p.targets = len(targets)
 	names := lists.Map(targets, target.name)
 	others := lists.Where(names, func(n string) bool { return n != w.name() })
 	with := "with the new membership"
@@ -61,7 +62,7 @@ func distribute(g *group, p *draft, dir *repairedDirectory, term uint64) (plan.D
 	for _, t := range targets {
 		d := *dir
 		d.Steps = lists.Where(dir.Steps, func(s analyze.Step) bool { return s.Op != analyze.LeaveOut || t.member == w && s.File != entry.File })
-		if t.server.Role == cowsql.Spare {
+		if t.server.Role == cowsql.Spare && !g.rebuildsAllMembers() { // an empty directory with the first ID would bootstrap
 			d.Steps = nil
 		} else {
 			d.Steps = append(d.Steps, entry)
@@ -69,14 +70,11 @@ func distribute(g *group, p *draft, dir *repairedDirectory, term uint64) (plan.D
 		}
 		d.Steps = append(d.Steps, freshMetadata(term))
 		written := g.addDirectory(&p.Draft, t.member, &d, next)
-		if t.member.Original != nil {
-			t.member.readFromOriginal(p.Steps)
-		}
 		p.started[t.name()] = treatment{member: t.member, Rebuilt: true, Replaced: true, NewMembership: true, Rewritten: written}
 	}
 	slices.SortFunc(p.Promise, func(a, b analyze.Promise) int { return strings.Compare(a.Node, b.Node) })
 	for _, m := range g.members {
-		if !slices.Contains(names, m.name()) {
+		if !slices.Contains(names, m.name()) && !g.rebuildsAllMembers() {
 			p.Steps = append(p.Steps, analyze.Step{Op: analyze.LeaveOut, Node: m.name(), File: ".", Because: g.whyNoTarget(m)})
 		}
 	}
@@ -102,11 +100,21 @@ func distribute(g *group, p *draft, dir *repairedDirectory, term uint64) (plan.D
 			prose.Join(g.called(next.Removed)), prose.Verb(n, "is", "are"), w.name(), prose.Verb(n, "it", "them"), prose.Verb(n, "it", "they")))
 	}
 	leftOut := slices.Concat(next.Dropped, next.Removed, next.Moved)
-	p.Actions = g.placement(p, names)
+	switch {
+	case len(g.options.Target) > 0:
+		g.wordTarget(p, targets)
+	case g.isRestore():
+		g.wordRestore(p, targets)
+	default:
+		p.Actions = g.placement(p, names)
+		g.officialArchives(&p.Draft, w, next)
+	}
+	if _, isTarget := p.started[w.name()]; !isTarget && g.rebuildsAllMembers() { // its data starts under other names
+		p.started[w.name()] = treatment{member: w, Rebuilt: true, Replaced: true, NewMembership: true}
+	}
 	if masks := g.shutOut(leftOut); len(masks) > 0 {
 		p.Actions = slices.Concat(p.Actions, revokeCertificates(w, leftOut), masks)
 	}
-	g.officialArchives(&p.Draft, w, next)
 	g.protectAbsent(p)
 	return p.complete()
 }
@@ -210,6 +218,9 @@ func staysListed(product string) bool {
 // leader: servers that were not given stay members, but voters only if those
 // that were given are a majority. If no voter is left, the base becomes one.
 func (g *group) nextMembership(w *member, dir *repairedDirectory) *membership {
+	if len(g.options.Target) > 0 {
+		return g.targetMembership(w)
+	}
 	out := &membership{}
 	c := cmp.Or(w.OwnMembers, g.reference)
 	if c == nil || len(c.Servers) == 0 {
@@ -219,11 +230,14 @@ func (g *group) nextMembership(w *member, dir *repairedDirectory) *membership {
 	}
 	c, out.Removed = w.withoutRemoved(c)
 	owner := func(s cowsql.Server) *member {
+		if g.isRestore() && (w.ID == s.ID || !g.declaredLost(s)) {
+			return cmp.Or(g.owner(s), w).standIn(s, g.restoredName(s))
+		}
 		if w.ID == s.ID || w.ID == 0 && len(c.Servers) == 1 {
 			return w
 		}
 		if g.owner(s) == nil && g.isRestoredOnNewHost(w, s) {
-			return w.standIn(s, g.addressNow(s))
+			return w.standIn(s, directoryName.Replace(g.addressNow(s)))
 		}
 		return g.owner(s)
 	}
@@ -237,7 +251,7 @@ func (g *group) nextMembership(w *member, dir *repairedDirectory) *membership {
 			}
 			s.Role = cowsql.Spare
 		}
-		if m != nil && m.Original != nil && s.Address != g.addressNow(s) {
+		if m != nil && m.Original != nil && g.declaredLost(s) && s.Address != g.addressNow(s) {
 			out.Moved = append(out.Moved, s)
 		}
 		s.Address = g.addressNow(s)

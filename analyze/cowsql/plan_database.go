@@ -44,14 +44,14 @@ func draftFromSnapshot(g *group, id string, w *member, source string, data []byt
 	d := newDraft(g, id, w)
 	d.Strategy = "restore-database"
 	d.Restores = needsDump
+	d.EmbedsDatabase = true
 	p, ok := distribute(g, d, dir, term)
 	if !ok {
 		return p, errors.New("none of the directories belongs to a member")
 	}
-	p.EmbedsDatabase = true
 	p.Title = plan.Title{
 		Before: []string{"restore the database from " + source},
-		After:  []string{prose.Either(len(d.started) == 1, "start the node", startAll(len(d.started)))},
+		After:  []string{prose.Either(d.targets == 1, "start the node", startAll(d.targets))},
 	}
 	for i := range p.Nodes {
 		p.Nodes[i].Source = "it"
@@ -120,7 +120,7 @@ func withDump(g *group, others []plan.Draft, w *member) []plan.Draft {
 }
 
 func draftFromDump(g *group, w, m *member) (plan.Draft, error) {
-	source := "the db.bin file of " + m.name()
+	source := "the db.bin file of " + prose.Either(m.isInPlace(), m.name(), m.sourceName())
 	if m.Kept { // repair.New refuses a plan without its data
 		p, err := draftFromSnapshot(g, "restore-dump", w, source, nil)
 		p.Warnings = append(p.Warnings, "A bundle has no rows: to write this plan, give lastwrite plan the directories themselves.")

@@ -19,6 +19,7 @@ type draft struct {
 	base    *member
 	byNode  map[string]check.Problems // problems by the nodes that their effects apply to
 	started map[string]treatment      // the members that the plan starts
+	targets int                       // how many get a new membership
 }
 
 func newDraft(g *group, id string, base *member) *draft {
@@ -68,6 +69,7 @@ func (d *draft) complete() (plan.Draft, bool) {
 			}
 		}
 	}
+	d.relocateOutput()
 	return d.Draft, d.IsFeasible()
 }
 

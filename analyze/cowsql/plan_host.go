@@ -42,6 +42,9 @@ func (g *group) applicationFiles(p *plan.Draft, m *member, next *membership) (wr
 	if l.ServerInfo != nil {
 		files = append(files, l.ServerInfo.At.File)
 	}
+	if l.NodeID.Set && m.Original != nil {
+		files = append(files, l.NodeID.At.File)
+	}
 	if l.NodeStore != nil {
 		files = append(files, l.NodeStore.File)
 	}
@@ -80,7 +83,7 @@ func (g *group) raftNodes(p *plan.Draft, m *member, nodes []hostlayout.Node) []s
 
 // copyOf takes a file of the member as it is.
 func (m *member) copyOf(file string) analyze.Step {
-	return analyze.Step{Op: analyze.Copy, Node: m.name(), File: file, Parts: []analyze.Part{{Node: m.name(), File: file, Length: -1}}}
+	return analyze.Step{Op: analyze.Copy, Node: m.name(), File: file, Parts: []analyze.Part{{Node: m.inputName(), File: file, Length: -1}}}
 }
 
 // officialArchives adds the recovery tarball that LXD and microcluster members
@@ -160,16 +163,16 @@ func (g *group) inPlace(fixes []fix) (all []recovery.Action, out bool) {
 			continue
 		}
 		stop = append(stop, recovery.Action{Op: recovery.Stop, Host: h, Why: "the next steps change the data files"})
-		if !f.Whole {
+		actions, ok := f.actions(h, f.Edits)
+		if !f.Whole && ok {
 			change = append(change, f.putBack(h)...)
 		}
 		change = append(change, f.Fixes...)
 		for _, c := range f.Lists {
 			change = append(change, c.actions(f.member, h)...)
 		}
-		actions, ok := f.actions(h, f.Edits)
 		if f.Whole || !ok {
-			actions = f.replacement(h, f.Data, "OUT is the output of lastwrite repair")
+			actions = f.installDirectory(h)
 		}
 		change = append(change, actions...)
 		out = out || slices.ContainsFunc(actions, func(a recovery.Action) bool { return a.Op == recovery.Place || a.Op == recovery.PlaceTree })
@@ -240,15 +243,14 @@ func (g *group) shutOut(dropped []cowsql.Server) []recovery.Action {
 
 // replacement puts a file or directory that repair wrote in the place of the
 // one on the host, with the keys that no copy holds.
-func (m *member) replacement(h *recovery.Host, file, why string) []recovery.Action {
+func (m *member) replacement(h *recovery.Host, file, why string, isOnHost bool) []recovery.Action {
 	live := m.live(h, file)
 	var out []recovery.Action
-	isOnHost := m.Original == nil && m.has(file)
-	if isOnHost && (file != m.Data || m.has(m.home())) {
-		out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: live, From: path.Join(m.name(), file), Why: "keep it as a backup, and " +
+	if isOnHost && m.Original == nil {
+		out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: live, From: m.outputPath(file), Why: "keep it as a backup, and " +
 			"never start a server on it"})
 	}
-	place := recovery.Action{Op: recovery.Place, Host: h, Path: live, From: path.Join(m.name(), file), Why: why}
+	place := recovery.Action{Op: recovery.Place, Host: h, Path: live, From: m.outputPath(file), Why: why}
 	if file == m.Data {
 		place.Op = recovery.PlaceTree
 	}
@@ -270,9 +272,9 @@ func (g *group) placement(p *draft, names []string) []recovery.Action {
 		m := p.started[name].member
 		h := m.host()
 		stop = append(stop, recovery.Action{Op: recovery.Stop, Host: h, Why: "the next steps replace its data with the repaired copy"})
-		replace = append(replace, m.replacement(h, m.Data, "OUT is the output of lastwrite repair")...)
+		replace = append(replace, m.installDirectory(h)...)
 		for _, t := range m.Layout.Tarballs {
-			replace = append(replace, recovery.Action{Op: recovery.SetAside, Host: h, Path: m.live(h, t.File), From: path.Join(name, m.Data), Why: replacesDatabase})
+			replace = append(replace, recovery.Action{Op: recovery.SetAside, Host: h, Path: m.live(h, t.File), From: m.outputPath(m.Data), Why: replacesDatabase})
 		}
 		for _, a := range plan.Fixes(m.Problems.With(check.OutsideData), h) {
 			if !slices.ContainsFunc(replace, func(b recovery.Action) bool { return setsAside(b, h, a.Path) }) {
@@ -281,15 +283,15 @@ func (g *group) placement(p *draft, names []string) []recovery.Action {
 		}
 		for _, s := range p.Steps {
 			switch {
-			case s.Node != name || path.Dir(s.File) == path.Clean(m.Data):
+			case s.Node != name || m.isBackup() || path.Dir(s.File) == path.Clean(m.Data):
 			case s.Op == analyze.SQL:
 				for _, file := range localDB(m.Layout.LocalDB)[1:] {
-					replace = append(replace, recovery.Action{Op: recovery.SetAside, Host: h, Path: m.live(h, file), From: path.Join(name, s.File),
+					replace = append(replace, recovery.Action{Op: recovery.SetAside, Host: h, Path: m.live(h, file), From: m.outputPath(s.File),
 						Why: "it belongs to the original, and SQLite would apply it to the new file"})
 				}
-				replace = append(replace, m.replacement(h, s.File, "it contains the daemon's member list")...)
+				replace = append(replace, m.replacement(h, s.File, "it contains the daemon's member list", m.has(s.File))...)
 			case s.Op == analyze.Write || s.Op == analyze.Assemble:
-				replace = append(replace, m.replacement(h, s.File, "it contains the members' new addresses")...)
+				replace = append(replace, m.replacement(h, s.File, "it contains the members' new addresses", m.has(s.File))...)
 			}
 		}
 		start = append(start, recovery.Action{Op: recovery.Start, Host: h, Why: together(len(names))})

@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/shell"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
 
@@ -83,7 +84,7 @@ func (m *member) edits(dir *repairedDirectory) (out []edit, ok bool) {
 func (m *member) editFor(s analyze.Step) []edit {
 	p := s.Parts[0]
 	own := m.file(relative(m.Data, p.File))
-	if len(s.Parts) > 1 || p.Node != m.name() || own == nil {
+	if len(s.Parts) > 1 || p.Node != m.name() || own == nil || own.Borrowed {
 		place := edit{op: recovery.Place, file: s.File}
 		if m.file(s.File) != nil {
 			return []edit{{op: recovery.SetAside, file: s.File}, place}
@@ -155,20 +156,6 @@ func (m *member) after(edits []edit) *directory {
 	return out
 }
 
-// putBack gives a renamed raft directory its name again.
-func (m *member) putBack(h *recovery.Host) (out []recovery.Action) {
-	home := m.home()
-	if home == m.Data {
-		return nil
-	}
-	to := m.live(h, home)
-	if m.has(home) {
-		out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: to, Why: "it is empty"})
-	}
-	return append(out, recovery.Action{Op: recovery.Rename, Host: h, Path: path.Join(path.Dir(to), path.Base(m.Data)), To: to, Why: "the daemon expects " +
-		"it under this name"})
-}
-
 // actions turns edits into what is done on the host.
 func (m *member) actions(h *recovery.Host, edits []edit) (out []recovery.Action, ok bool) {
 	for _, e := range edits {
@@ -179,10 +166,13 @@ func (m *member) actions(h *recovery.Host, edits []edit) (out []recovery.Action,
 			a.Why = prose.Either(path.Base(e.to) == path.Base(e.file), "the server reads the file only there", "the server reads the file only under this name")
 		case cut:
 			to := m.live(h, m.path(e.to))
-			a.Text = recovery.Line("head -c %d %s > %s && chmod 600 %s", e.size, a.Path, to, to)
+			a.Dir = path.Dir(to)
+			a.Code = shell.And(
+				shell.Cmd(recovery.Line("head -c %d %s", e.size, relative(a.Dir, a.Path)), recovery.Line("> %s", path.Base(to))),
+				shell.Cmd(recovery.Line("chmod 600 %s", path.Base(to))))
 			a.To, a.Why = to, "copy the intact part of the damaged segment to a new file"
 		case recovery.Place:
-			a.From = path.Join(m.name(), m.path(e.file))
+			a.From = m.outputPath(m.path(e.file))
 			a.Why = "OUT is the output of lastwrite repair. All other files are unchanged"
 			if keys := m.keys(); len(keys) > 0 {
 				a.Why += ", including " + path.Base(keys[0])

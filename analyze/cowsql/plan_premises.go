@@ -15,12 +15,45 @@ func (g *group) premises(base *member) []analyze.Premise {
 	premises := []analyze.Premise{
 		g.membersPremise(base),
 		analyze.NoOutsideWrites.Of("").Standing("nothing changed a database except through the Raft log"),
-		analyze.FilesComplete.Of(base.name()).Shown("the segments and snapshots of "+base.name()+" were checked for gaps", base.itself(position(base.Node.Position))),
+		analyze.FilesComplete.Of(base.name()).Shown("the segments and snapshots of "+base.name()+" were checked for gaps", base.dataEvidence()),
 		// cowsql/raft src/replication.c replicationQuorum; src/uv_fs.c opens segments with O_DSYNC
 		analyze.CommitsDurable.Of("").Standing("a majority had synced each entry before it was acknowledged; no setting turns that off"),
 	}
 	if condition := g.rollbackCondition(base); condition != "" {
 		premises = append(premises, analyze.LatestState.Of("").Assumed(condition))
+	}
+	return append(premises, g.sourcePremises(base)...)
+}
+
+// dataEvidence quotes the log, or the dump of a member that has none.
+func (m *member) dataEvidence() []analyze.Evidence {
+	if evidence := m.logEvidence(); len(evidence) > 0 || m.file(globalDatabase) == nil {
+		return evidence
+	}
+	return m.whole(globalDatabase, "")
+}
+
+// sourcePremises says why the directory of the base may not be the last state of its server.
+func (g *group) sourcePremises(base *member) (premises []analyze.Premise) {
+	claim := analyze.LatestState.Of("")
+	switch {
+	case g.isRestore():
+		return []analyze.Premise{claim.Unknown("writes after the backup are not in it")}
+	case len(g.members) > 1 || base.isInPlace():
+	case base.isOldCopy():
+		premises = append(premises, claim.Unknown(base.sourceName()+" may be a copy that was made before an update"))
+	case base.Destination != "":
+		premises = append(premises, claim.Assumed(base.sourceName()+" is the original, and not an earlier copy"))
+	}
+	if g.isSoleVoter() || len(g.serving) > 0 {
+		return premises
+	}
+	for _, m := range g.members {
+		for _, s := range m.Siblings {
+			if !s.standsAlone() && (&member{model: s}).compare(base) > 0 {
+				premises = append(premises, claim.Unknown(s.sourceName()+" of "+m.name()+" has later entries"))
+			}
+		}
 	}
 	return premises
 }
@@ -30,12 +63,14 @@ func (g *group) membersPremise(base *member) analyze.Premise {
 	switch why := g.unseen(); {
 	case len(g.serving) > 0:
 		return claim.Shown("the cluster has a leader, which has every committed entry", base.itself("running"))
+	case why != "" && g.isRestore():
+		return claim.Unknown(why).InGeneral()
 	case why != "":
 		return claim.Unknown(why)
 	case g.reference == nil:
 		return claim.Assumed(recovery.NoOthers)
 	}
-	return claim.Shown("every majority of the voters includes one that was provided", g.refNode.itself(prose.Count(g.reference.Voters(), "voter")))
+	return claim.Shown("every majority of the voters includes one that was provided", g.referenceEvidence())
 }
 
 // ancestor is the comparison of a member whose log has no committed entry that the log of base lacks.
@@ -52,11 +87,10 @@ func (g *group) sharedHistory(m, base *member) analyze.Premise {
 		return claim.Shown(m.name()+" has no entries of its own", m.itself(position(m.Node.Position)))
 	case r.Equal > 0 || r.Shift != 0:
 		text := fmt.Sprintf("the logs of %s and %s were compared at %s", m.name(), base.name(), prose.Range("index", r.From, r.To))
-		return claim.Shown(text, append(m.itself(position(m.Node.Position)), base.itself(position(base.Node.Position))...))
+		return claim.Shown(text, append(m.logEvidence(), base.logEvidence()...))
 	case haveOneElectorate(m, base): // Raft's leader completeness
-		index, _ := m.configuration()
 		text := fmt.Sprintf("%s and %s have the same configuration, so every leader had the committed entries of both", m.name(), base.name())
-		return claim.Shown(text, m.itself("configuration at index "+prose.Number(index)))
+		return claim.Shown(text, append(m.logEvidence(), base.logEvidence()...))
 	case m.mayHaveRunAlone():
 		return claim.Assumed(fmt.Sprintf("%s never took writes apart from %s (their logs do not overlap)", m.name(), base.name()), m.itself(position(m.Node.Position))...)
 	}

@@ -3,7 +3,6 @@ package cowsql
 import (
 	"cmp"
 	"fmt"
-	"path"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -38,9 +37,6 @@ func draftRepairInPlace(g *group, w *member) (plan.Draft, bool) {
 	p := newDraft(g, "mend", w)
 	p.Strategy = "repair-in-place"
 	p.KeepsMembership = true
-	if len(g.members) == 1 && path.Base(w.Data) == "global.bak" {
-		p.Doubts = append(p.Doubts, "global.bak may be a copy that the daemon made before an update")
-	}
 	voters := 0
 	whole := 0 // voters that hold all that w has
 	var fixes []fix
@@ -128,6 +124,7 @@ func repairMember(g *group, p *draft, m *member) (f fix, dir *repairedDirectory,
 		f.Edits, ok = m.edits(dir)
 		f.Whole = !ok
 	}
+	f.Whole = f.Whole || m.isBackup()
 	written := g.addDirectory(&p.Draft, m, dir, nil)
 	written = append(written, lists.Map(f.Lists, func(c correction) string { return c.For })...)
 	p.started[m.name()] = treatment{member: m, Rebuilt: f.Whole || !needsNoData, Replaced: f.Whole, Rewritten: written}

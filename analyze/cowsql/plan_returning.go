@@ -5,6 +5,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/shell"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
@@ -19,10 +20,12 @@ func revokeCertificates(base *member, servers []cowsql.Server) []recovery.Action
 	}
 	addresses := lists.Map(servers, func(s cowsql.Server) string { return recovery.SQL("%s", s.Address) })
 	query := "SELECT fingerprint FROM certificates JOIN nodes USING (name) WHERE type = 2 AND address IN (" + strings.Join(addresses, ", ") + ")"
-	line := recovery.Line("incus admin waitready --timeout=300 && c=$(incus admin sql global %s)", query) +
-		` && echo "$c" | grep -oE '[0-9a-f]{64}' | xargs -rn1 incus config trust remove`
+	code := shell.And(
+		shell.Cmd("incus admin waitready --timeout=300"),
+		shell.Capture("c", shell.Cmd("incus admin sql global", recovery.Quote(query))),
+		shell.Pipe(shell.Cmd(`echo "$c"`), shell.Cmd("grep -oE '[0-9a-f]{64}'"), shell.Cmd("xargs -rn1 incus config trust remove")))
 	return []recovery.Action{{
-		Op: recovery.Run, Host: h, Text: line, Later: true, Does: "revoke the certificates of the lost members",
+		Op: recovery.Run, Host: h, Code: code, Later: true, Does: "revoke the certificates of the lost members",
 		Why: "keep their hosts off until this is done. Otherwise they can replace the recovered data with their own",
 	}}
 }

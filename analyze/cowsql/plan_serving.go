@@ -71,6 +71,13 @@ func addRejoinSteps(g *group, p *draft, fixes []fix) {
 	if repaired := lists.Where(fixes, func(f fix) bool { return f.needed() && f.From == nil }); len(repaired) > 0 {
 		p.Kind, p.Title.Before = analyze.Edit, []string{repairTitle(lists.Map(repaired, fix.name))}
 	}
+	if removals := g.removeFormerEntries(p.base); len(removals) > 0 {
+		for i := range removals {
+			removals[i].Later = false
+		}
+		p.Actions = append(removals, p.Actions...)
+		p.Title.Before = append(p.Title.Before, g.removalClause())
+	}
 	if takesCopies {
 		p.Kind = analyze.Repair
 	} else {

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
@@ -25,9 +26,15 @@ func (g *group) drafts() []plan.Draft {
 	}
 	add(askForLinkTargets(g))
 	if g.reference != nil {
+		if len(g.options.Addresses) > 0 && len(g.options.Target) == 0 {
+			g.options.Target = g.movedDemoMembers()
+		}
 		g.options.Addresses = g.movedHosts()
 	}
 	base := cmp.Or(g.member(g.verdict.Recommended), g.newest(), g.refNode)
+	if len(g.options.Target) > 0 && base != nil && !base.canStandForOthers() {
+		return append(out, refuseTarget(base))
+	}
 	if f := g.options.Database; f != nil && base != nil {
 		return append(out, draftFromOperator(g, base, f))
 	}
@@ -35,7 +42,7 @@ func (g *group) drafts() []plan.Draft {
 		out = draftSegmentChoices(g, g.torn)
 	}
 	if g.verdict.Decided {
-		if len(g.options.Addresses) == 0 { // members find each other where the log says
+		if len(g.options.Addresses) == 0 && !g.rebuildsAllMembers() { // members find each other where the log says
 			w := g.member(g.verdict.Recommended)
 			add(draftRepairInPlace(g, w))
 			if back, idle, ok := draftRollback(g, w); ok && len(out) == 1 {
@@ -110,7 +117,8 @@ func (g *group) addDirectory(p *plan.Draft, m *member, dir *repairedDirectory, n
 	}
 	written = g.applicationFiles(p, m, next)
 	for _, f := range m.hostFiles() {
-		if !slices.Contains(written, f) {
+		isCorrupt := m.hasBrokenSettings() && g.isStandaloneDaemon() && strings.HasPrefix(f, m.settingsFile()) // the daemon creates a new one
+		if !slices.Contains(written, f) && !isCorrupt {
 			p.Steps = append(p.Steps, m.copyOf(f))
 		}
 	}

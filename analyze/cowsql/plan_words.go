@@ -22,7 +22,10 @@ func (g *group) word(p *draft, fixes []fix) {
 	}
 	p.Title.Unchanged = ""
 	p.Title.Suffix = fmt.Sprintf(", then %s: %s", prose.Join(names(joining)), prose.Verb(len(joining), "it joins by itself", "they join by themselves"))
-	var start []recovery.Action
+	start := g.removeFormerEntries(p.base)
+	if len(start) > 0 {
+		p.Title.Suffix = ", " + g.removalClause() + ", then start " + prose.Join(names(joining))
+	}
 	for _, m := range joining {
 		start = append(start, recovery.Action{Op: recovery.Start, Host: m.host(), Later: true, Why: "do this once " + p.Base +
 			" is up. The node is empty and will receive all data from " + p.Base})
@@ -57,6 +60,7 @@ func (g *group) wordFixes(p *draft, fixes []fix) {
 		p.ID, p.Kind, p.Title.Unchanged = "start", analyze.Begin, prose.Verb(len(names), " as it is", " as they are")
 		if len(names) == 1 {
 			p.Title.After = []string{"start " + plan.NodeLabel(names[0])}
+			p.Actions = fixes[0].requireData(actions)
 		}
 		if slices.ContainsFunc(g.members, (*member).startsOnlyIfCowsql) {
 			p.Title.Lead, p.Title.Condition = "If your application uses dqlite, analyze again with --server dqlite", "If it uses cowsql"
@@ -102,12 +106,16 @@ func mendTitle(fixes []fix, names []string) (title string, refersToFiles bool) {
 		one := len(f.Edits)+len(f.Fixes) == 0 && len(names) == 1
 		rename, isOnlyRename := f.onlyRename()
 		switch {
+		case f.isBackup() && len(names) == 1:
+			return "Install the backup " + f.name(), false
+		case len(names) == 1 && f.home() != f.Data && (f.Whole || !one):
+			return fmt.Sprintf("Repair %s and install it as %s on %s", f.sourceName(), path.Base(f.home()), plan.NodeLabel(names[0])), true
 		case f.Whole:
 			return repairTitle(names), false
 		case one && len(f.Lists) > 0:
 			return "Fix " + path.Base(f.Lists[0].File) + " on " + plan.NodeLabel(names[0]), false
 		case one && f.home() != f.Data:
-			return fmt.Sprintf("Rename %s to %s on %s", path.Base(f.Data), path.Base(f.home()), plan.NodeLabel(names[0])), false
+			return fmt.Sprintf("Rename %s to %s on %s", f.sourceName(), path.Base(f.home()), plan.NodeLabel(names[0])), true
 		case len(names) == 1 && isOnlyRename:
 			return singleEditTitle(rename, plan.NodeLabel(names[0])), true
 		case isOnlyRename:

@@ -16,6 +16,7 @@ import (
 type file struct {
 	Name     cowsql.Name          `json:"-"`
 	Was      string               `json:"-"` // name before a simulated load renamed it
+	Borrowed bool                 `json:"-"` // a segment of a sibling directory, which has to stay there
 	Size     int64                `json:"size"`
 	Metadata cowsql.MetadataFile  `json:"metadata"`
 	Segment  *cowsql.Segment      `json:"segment,omitempty"`

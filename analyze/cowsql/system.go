@@ -12,6 +12,7 @@ package cowsql
 import (
 	"io/fs"
 	"path"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -31,12 +32,13 @@ func (System) Units() analyze.Units { return analyze.Units{Entry: "entry"} }
 func (System) Find(fsys fs.FS) ([]analyze.Candidate, error) {
 	found, err := hostlayout.Detect(fsys)
 	out := []analyze.Candidate{}
-	for _, f := range found {
+	for _, f := range hostlayout.Servers(fsys, found) {
 		if listedElsewhere(fsys, path.Join(f.Root, f.Raft)) {
 			continue
 		}
 		c := analyze.Candidate{
-			Dir: f.Root, Data: path.Clean(f.Raft), Product: product(f), Layout: f.Product, Stale: f.Stale, Note: f.Note,
+			Dir: f.Root, Data: path.Clean(f.Raft), Product: product(f.Found), Layout: f.Product, Stale: f.Stale, Note: f.Note,
+			Siblings: strings.Join(f.Siblings, "\n"),
 		}
 		if f.Etcd {
 			c.Beside = "etcd"
@@ -66,5 +68,9 @@ func (System) Servers() []string {
 
 // Open begins to read a node.
 func (System) Open(name string, dir fs.FS, c analyze.Candidate, o analyze.Options) (analyze.Reading, error) {
-	return &reading{name: name, dir: dir, candidate: c, options: o, files: map[string]*file{}}, nil
+	r := &reading{name: name, dir: dir, candidate: c, options: o, files: map[string]*file{}}
+	for line := range strings.Lines(c.Siblings) {
+		r.addSibling(strings.TrimSuffix(line, "\n"))
+	}
+	return r, nil
 }

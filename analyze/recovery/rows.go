@@ -18,8 +18,15 @@ func hasDamagedRows(n *analyze.Node) bool {
 	return n.Rows.AreDamaged || isLogged
 }
 
-// offerDump returns the command that saves the rows of a damaged base. Without a base, it does so if every copy is damaged.
+// offerDump returns the command that saves the rows of a base that are damaged, or that stop its server.
+// Without a base, it does so if every copy is damaged.
 func offerDump(c *analyze.Cluster, base string, given []string) []analyze.Command {
+	if n := lists.First(c.Nodes, func(n *analyze.Node) bool { return n.Name == base && n.Rows.StopServer }); n != nil {
+		return []analyze.Command{{
+			Run: "lastwrite extract " + stoppedInputs(c, given, n) + Line(" --node %s --out %s", n.Name, outputName(given, "rows-", n.Name)),
+			Why: "to get the database as an SQLite file for inspection, run",
+		}}
+	}
 	copies := lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Name == base || base == "" && (hasData(n) || hasDamagedRows(n)) })
 	if len(copies) == 0 || len(lists.Where(copies, hasDamagedRows)) < len(copies) {
 		return nil

@@ -101,7 +101,7 @@ func ReadApplication(root fs.FS, f Found) (*Application, error) {
 func home(product, raft string) string {
 	switch parent := path.Dir(raft); {
 	case product == Incus || product == LXD:
-		if path.Base(parent) == "database" {
+		if strings.Contains(path.Base(parent), "database") { // also a renamed one
 			return path.Dir(parent)
 		}
 		return parent

@@ -113,34 +113,46 @@ func inMemory(image []byte, use func(*sql.Conn) error) error {
 // readTable adds the rows of a table to out, in the order of its key. Those in
 // front of damage are kept.
 func readTable(c *sql.Conn, table string, out map[string][]Row) error {
-	quote := func(name string) string { return `"` + strings.ReplaceAll(name, `"`, `""`) + `"` }
 	// By its oldest name: the schema could define a view called sqlite_schema.
 	found, err := query(c, "SELECT +name AS name FROM sqlite_master WHERE type = 'table' AND rootpage > 1 AND name = ?", table)
 	if err != nil || len(found) == 0 {
 		return err
 	}
-	columns, err := query(c, "PRAGMA table_info("+quote(table)+")") // without generated columns
+	columns, err := storedColumns(c, table)
 	if err != nil {
 		return err
 	}
-	var list []string
-	for _, column := range columns {
-		name, _ := column["name"].(string)
-		list = append(list, "+"+quote(name)+" AS "+quote(name)) // the plus keeps the driver from converting values
-	}
-	out[table], err = query(c, fmt.Sprintf("SELECT %s FROM %s NOT INDEXED LIMIT %d", strings.Join(list, ", "), quote(table), MaxRows))
+	out[table], err = query(c, fmt.Sprintf("SELECT %s FROM %s NOT INDEXED LIMIT %d", columns, quoteName(table), MaxRows))
 	return err
 }
 
+func quoteName(name string) string { return `"` + strings.ReplaceAll(name, `"`, `""`) + `"` }
+
+// storedColumns returns the select list for the columns of a table that are not generated.
+func storedColumns(c *sql.Conn, table string) (string, error) {
+	columns, err := query(c, "PRAGMA table_info("+quoteName(table)+")")
+	var list []string
+	for _, column := range columns {
+		name, _ := column["name"].(string)
+		list = append(list, "+"+quoteName(name)+" AS "+quoteName(name)) // the plus keeps the driver from converting values
+	}
+	return strings.Join(list, ", "), err
+}
+
 func query(c *sql.Conn, text string, args ...any) (out []Row, err error) {
-	rows, err := c.QueryContext(context.Background(), text, args...)
+	err = eachRow(context.Background(), c, text, args, func(row Row) { out = append(out, row) })
+	return out, err
+}
+
+func eachRow(ctx context.Context, c *sql.Conn, text string, args []any, visit func(Row)) error {
+	rows, err := c.QueryContext(ctx, text, args...)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer rows.Close()
 	columns, err := rows.Columns()
 	if err != nil {
-		return nil, err
+		return err
 	}
 	values, into := make([]any, len(columns)), make([]any, len(columns))
 	for i := range values {
@@ -148,13 +160,13 @@ func query(c *sql.Conn, text string, args ...any) (out []Row, err error) {
 	}
 	for rows.Next() {
 		if err := rows.Scan(into...); err != nil {
-			return out, err
+			return err
 		}
 		row := Row{}
 		for i, name := range columns {
 			row[name] = values[i]
 		}
-		out = append(out, row)
+		visit(row)
 	}
-	return out, rows.Err()
+	return rows.Err()
 }

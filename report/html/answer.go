@@ -14,6 +14,7 @@ import (
 // title returns the situation in one line. It never abridges the instructions, which follow it in full.
 func title(c *analyze.Cluster) string {
 	a := &c.Answer
+	subject := prose.Either(len(c.Sources) > 0, "The server", "The cluster")
 	running := lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Running })
 	switch {
 	case c.Incident != nil && c.Incident.Recovery != nil:
@@ -33,10 +34,15 @@ func title(c *analyze.Cluster) string {
 	case a.Kind == analyze.Restore:
 		return "These files are not enough to recover"
 	case a.Kind == analyze.Repair:
-		return "The cluster needs a repair"
+		return subject + " needs a repair"
 	}
 	steps := len(numberedSteps(a))
-	return "The cluster can be restarted" + prose.If(steps > 0, " in %s", prose.Count(steps, "step"))
+	return subject + " can be restarted" + prose.If(steps > 0, " in %s", prose.Count(steps, "step"))
+}
+
+func sourceRows(c *analyze.Cluster) [][]string {
+	_, rows := phrase.SourceTable(c)
+	return rows
 }
 
 func numberedSteps(a *analyze.Answer) []phrase.Step {

@@ -20,6 +20,9 @@ const (
 func (p *page) cluster(c *analyze.Cluster, several bool) {
 	p.line("## " + text(phrase.Cluster(c, several)))
 	p.answer(&c.Answer)
+	for _, sentence := range phrase.ObjectLosses(c, true) {
+		p.item(0, text(sentence))
+	}
 	for _, row := range phrase.StartEvidence(c, true) {
 		p.item(0, "**"+row.Kind+"** "+text(p.labels.In(row.Text)))
 	}
@@ -133,7 +136,13 @@ func (p *page) fold(title string, write func()) {
 }
 
 func (p *page) ranking(c *analyze.Cluster) {
-	header, rows := phrase.Table(c, true)
+	p.escapedTable(phrase.Table(c, true))
+	if header, rows := phrase.SourceTable(c); len(rows) > 0 {
+		p.escapedTable(header, rows)
+	}
+}
+
+func (p *page) escapedTable(header []string, rows [][]string) {
 	for _, row := range rows {
 		for i := range row {
 			row[i] = cell(p.labels.In(row[i]))

@@ -22,6 +22,9 @@ func Cluster(c *analyze.Cluster, several bool) string {
 	}
 	nodes := lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Role != objectStore })
 	title += ", " + prose.Count(len(nodes), "node") + " analyzed" // the cluster may have more
+	if len(c.Sources) > 0 {
+		title = c.ProductName() + " server" + prose.If(len(c.Sources) > 1, ", %s analyzed", prose.Count(len(c.Sources), "source"))
+	}
 	if several {
 		title += " (--cluster " + c.ID + ")"
 	}

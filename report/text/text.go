@@ -73,10 +73,13 @@ func (p *page) overview(clusters []analyze.Cluster) {
 func (p *page) brief(c *analyze.Cluster) {
 	const end = screen - more
 	p.answer(&c.Answer)
+	p.objectLosses(c)
 	p.startEvidence(c)
 	p.errorTitles(c)
 	p.blank()
-	p.nodes(c)
+	if !p.sources(c) {
+		p.nodes(c)
+	}
 	p.way(c)
 	id, left := p.reasons(c, end)
 	if free := end - p.rows - 2; free > 1 {
@@ -100,6 +103,7 @@ func (p *page) incident(c *analyze.Cluster) {
 // full writes all that the report has on a cluster.
 func (p *page) full(c *analyze.Cluster) {
 	p.answer(&c.Answer)
+	p.objectLosses(c)
 	p.startEvidence(c)
 	p.way(c)
 	if c.Verdict.Reason != "" {
@@ -109,6 +113,7 @@ func (p *page) full(c *analyze.Cluster) {
 	p.basis(c)
 	p.blank()
 	p.ranking(c)
+	p.sources(c)
 	if len(c.Sides) > 0 {
 		p.blank()
 		p.sides(c, phrase.ManyTables)

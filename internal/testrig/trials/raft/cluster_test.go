@@ -54,15 +54,7 @@ func (tr *trial) formCluster() {
 		settings := map[string]string{"cluster.max_voters": strconv.Itoa(tr.voters), "cluster.max_standby": strconv.Itoa(tr.standbys)}
 		require.NoError(tr, tr.cluster.Request(tr.Context(), first, http.MethodPatch, "/1.0", map[string]any{"config": settings}, nil))
 	}
-	const batch = 50 // Incus commits each statement of a request separately
-	for done := 0; done < tr.age; done += batch {
-		statements := make([]string, batch)
-		for i := range statements {
-			statements[i] = fmt.Sprintf("UPDATE profiles SET description = '%d' WHERE name = 'default'", done+i)
-		}
-		query := map[string]string{"database": "global", "query": strings.Join(statements, ";")}
-		require.NoError(tr, tr.cluster.Request(tr.Context(), first, http.MethodPost, "/internal/sql", query, nil))
-	}
+	tr.writeEntries(tr.age)
 	for len(tr.members) < tr.size {
 		tr.join()
 	}
@@ -148,4 +140,17 @@ func names(hosts []*testhost.Host) (out []string) {
 
 func without(hosts []*testhost.Host, omitted ...*testhost.Host) []*testhost.Host {
 	return slices.DeleteFunc(slices.Clone(hosts), func(h *testhost.Host) bool { return slices.Contains(omitted, h) })
+}
+
+// writeEntries makes the log longer.
+func (tr *trial) writeEntries(count int) {
+	const batch = 50 // Incus commits each statement of a request separately
+	for done := 0; done < count; done += batch {
+		statements := make([]string, batch)
+		for i := range statements {
+			statements[i] = fmt.Sprintf("UPDATE profiles SET description = '%d' WHERE name = 'default'", done+i)
+		}
+		query := map[string]string{"database": "global", "query": strings.Join(statements, ";")}
+		require.NoError(tr, tr.cluster.Request(tr.Context(), tr.cluster.Host(1), http.MethodPost, "/internal/sql", query, nil))
+	}
 }

@@ -29,6 +29,7 @@ var (
 	snapshots = flag.Int("snapshots", 5, "snapshots of the suspended daemons before each outage")
 	damages   = flag.Int("damages", 5, "damaged copies after every other outage")
 	maxNodes  = flag.Int("nodes", 5, "largest cluster")
+	program   = flag.String("program", "", "absolute path of the lastwrite to try (default: build it)")
 	keep      = flag.String("keep", "", "directory for the cases of failures (default: a new temporary directory)")
 )
 
@@ -49,17 +50,25 @@ func (s *series) summary() string {
 	return b.String()
 }
 
+func newSeries(t *testing.T) *series {
+	if runtime.GOOS != "linux" || os.Geteuid() != 0 {
+		t.Skip("missing prerequisite: root on Linux")
+	}
+	s := &series{program: *program, totals: map[string]int{}}
+	if s.program == "" {
+		s.program = filepath.Join(t.TempDir(), "lastwrite")
+		out, err := exec.CommandContext(t.Context(), "go", "build", "-o", s.program, "../../../../cmd/lastwrite").CombinedOutput()
+		require.NoError(t, err, "%s", out)
+	}
+	s.start = time.Now()
+	return s
+}
+
 func TestIncus(t *testing.T) {
 	if *count == 0 {
 		t.Skip("trials on test hosts run only with -trials")
 	}
-	if runtime.GOOS != "linux" || os.Geteuid() != 0 {
-		t.Skip("missing prerequisite: root on Linux")
-	}
-	s := &series{program: filepath.Join(t.TempDir(), "lastwrite"), totals: map[string]int{}}
-	out, err := exec.CommandContext(t.Context(), "go", "build", "-o", s.program, "../../../../cmd/lastwrite").CombinedOutput()
-	require.NoError(t, err, "%s", out)
-	s.start = time.Now()
+	s := newSeries(t)
 	for seed := *firstSeed; seed < *firstSeed+uint64(*count) && s.hasTime(); seed++ {
 		t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) {
 			tr := newTrial(t, s, seed)

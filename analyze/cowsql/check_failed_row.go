@@ -1,0 +1,62 @@
+package cowsql
+
+import (
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+var (
+	// rowFailure matches the errors of a start that come from the content of a database.
+	rowFailure = regexp.MustCompile(`(?i)apply update \d+|constraint failed|Scan error on column|Missing updates|no such (?:table|column)|` +
+		`Failed applying patch.*(?:database|record|config|option|\brows?\b|invalid|not valid)`)
+	// localFailure marks those of local.db (lxc/incus cmd/incusd/daemon.go initializeDbObject).
+	localFailure = regexp.MustCompile(`Error creating database`)
+	schemaHole   = regexp.MustCompile(`Missing updates`)
+	schemaWords  = regexp.MustCompile(`(?i)ensure schema`)
+)
+
+// tablesIn returns the tables that an error names. The name of an index, or of a table's copy, starts with that of the table.
+func (db globalTables) tablesIn(line string) []string {
+	if schemaHole.MatchString(line) {
+		return []string{"schema"}
+	}
+	var named []string
+	for _, word := range identifier.FindAllString(schemaWords.ReplaceAllString(line, ""), -1) {
+		for word != "" {
+			if _, isTable := db.tables[word]; isTable {
+				named = append(named, word)
+				break
+			}
+			word = word[:max(0, strings.LastIndexByte(word, '_'))]
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(named)))
+}
+
+// withRowInspection gives a start that failed on a row the general remedy: inspect a copy of the database, and let the daemon run a patch.
+func (m *member) withRowInspection(p check.Problem, base *member) check.Problem {
+	line := m.Node.Observed.Last.Error
+	var db globalTables
+	database := "a copy of local.db"
+	patch := m.live(m.host(), path.Join(path.Dir(m.Data), "patch.local.sql"))
+	if !localFailure.MatchString(line) {
+		database = "the extracted db.bin"
+		patch = m.globalPatch()
+		base.Node.Rows.StopServer = true
+		if image, _, err := base.image(atEnd); err == nil {
+			db = readGlobalTables(image)
+		}
+	}
+	tables := db.tablesIn(line)
+	where := prose.If(len(tables) > 0, " The error points to the %s %s.", prose.Verb(len(tables), "table", "tables"), prose.Join(tables))
+	p.Severity = analyze.Error
+	p.Detail += where
+	return p.Titled("Correct the rows").FixedBy(m.manualFix("Open " + database + " with sqlite3, and find the rows that the error describes." + where +
+		" Write the statements that correct them into " + patch + ". The daemon runs that file once, before its updates."))
+}

@@ -1,0 +1,119 @@
+package cowsql
+
+import (
+	"path"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/shell"
+)
+
+// putBack moves a renamed raft directory to where the server opens it. If the directory database of Incus or LXD was
+// renamed, that moves first, with its local.db.
+func (m *member) putBack(h *recovery.Host) (actions []recovery.Action) {
+	home := m.home()
+	onHost := func(dir string) string { return path.Join(m.live(h, home), relative(home, dir+"/.")) }
+	move := func(from, to string, isTaken bool) {
+		if isTaken {
+			actions = append(actions, recovery.Action{
+				Op: recovery.SetAside, Host: h, Path: onHost(to), Guards: []recovery.Guard{recovery.Exists(onHost(from))}, Why: "it is kept as a backup",
+			})
+		}
+		actions = append(actions, recovery.Action{Op: recovery.Rename, Host: h, Path: onHost(from), To: onHost(to), Why: "the daemon expects it under this name"})
+	}
+	dir := m.Data
+	isTaken := m.has(home)
+	if m.hasRenamedParent() {
+		move(path.Dir(dir), path.Dir(home), m.has(path.Dir(home)))
+		isTaken = m.has(path.Join(path.Dir(dir), path.Base(home)))
+		dir = path.Join(path.Dir(home), path.Base(dir))
+	}
+	if dir != home {
+		move(dir, home, isTaken)
+	}
+	return actions
+}
+
+func (m *member) hasRenamedParent() bool {
+	return m.isIncusOrLXD() && path.Dir(m.Data) != path.Dir(m.home())
+}
+
+// installDirectory replaces the member's raft directory with the one that repair wrote.
+func (m *member) installDirectory(h *recovery.Host) []recovery.Action {
+	const why = "OUT is the output of lastwrite repair"
+	if m.isBackup() {
+		r := restoredHost{member: m, at: h, hasOwnBackup: true}
+		return append(r.preparations(true), r.installation()...)
+	}
+	var first []recovery.Action
+	if m.Original == nil && (m.hasRenamedParent() || len(m.keys()) > 0) { // its own settings and keys have to be in place
+		first = m.putBack(h)
+	}
+	return append(first, m.replacement(h, m.Data, why, len(first) > 0 || m.has(m.home()))...)
+}
+
+// outputDir is the path of the raft directory in what repair writes.
+func (m *member) outputDir() string {
+	if m.isBackup() && m.isIncusOrLXD() {
+		return "database/global"
+	}
+	return m.home()
+}
+
+// relocateOutput gives the files that repair writes the paths that the servers open.
+func (d *draft) relocateOutput() {
+	moved := func(node, file string) string {
+		if t, ok := d.started[node]; ok && t.outputDir() != t.Data {
+			return t.relocated(file, t.outputDir())
+		}
+		return file
+	}
+	for i, s := range d.Steps {
+		if s.Op != analyze.LeaveOut {
+			d.Steps[i].File = moved(s.Node, s.File)
+		}
+		for k, archived := range s.Members {
+			s.Members[k].File = moved(archived.Node, archived.File)
+		}
+	}
+}
+
+// outputPath returns where repair writes a file of the member, relative to its output directory.
+func (m *member) outputPath(file string) string {
+	return path.Join(m.name(), m.relocated(file, m.outputDir()))
+}
+
+// requireData puts a check before the start of a single server that was analyzed from a copy: without its data it would start empty.
+func (m *member) requireData(start []recovery.Action) []recovery.Action {
+	const assumption = "this plan assumes that the copy is in place. To install it, analyze again with --backup"
+	if seen := &m.Node.Observed; seen.Facts != nil || seen.Running || m.Layout.Link != "" {
+		return start
+	}
+	h := m.host()
+	test := recovery.Action{
+		Op: recovery.Run, Host: h, Dir: m.live(h, m.Data), Code: m.dataTest(), Decides: true,
+		Does: "check that the data is on this host", Why: assumption, Failure: "this host lacks the analyzed data",
+	}
+	if h.Service == (recovery.Service{}) || test.Code.IsEmpty() { // the operator starts it by hand
+		start[slices.IndexFunc(start, func(a recovery.Action) bool { return a.Op == recovery.Start })].Why = assumption
+		return start
+	}
+	return append([]recovery.Action{test}, start...)
+}
+
+// dataTest succeeds in a raft directory that has the end of the member's log.
+func (m *member) dataTest() shell.Code {
+	if n := len(m.closed); n > 0 && m.closed[n-1].Name.Last > 1 {
+		return shell.Cmd(recovery.Line("test -s %s", m.closed[n-1].Name.File))
+	}
+	if s := m.newestState(); s != nil {
+		return shell.Cmd(recovery.Line("test -s %s", s.Data.Name.File))
+	}
+	const entryHeader = 16 // precedes the data of a batch
+	// A new database has files with the same names, but zeros where this one has its last entry.
+	for _, last := range m.entryAt(m.Log.Last) {
+		return shell.Pipe(shell.Cmd(recovery.Line("od -An -j%d -N%d %s", last.Offset-entryHeader, last.Length+entryHeader, path.Base(last.File))), shell.Cmd("grep -q '[1-7]'"))
+	}
+	return shell.Code{}
+}

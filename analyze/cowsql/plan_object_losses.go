@@ -1,0 +1,121 @@
+package cowsql
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/plan"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/format/inventory"
+)
+
+// keptObjects returns the objects that a plan from m keeps, nil if they cannot be read.
+func (g *group) keptObjects(m *member, d *plan.Draft) *inventory.Inventory {
+	switch {
+	case len(d.Nodes) == 0, g.options.Database != nil, g.torn != nil:
+		return nil
+	case d.EmbedsDatabase:
+		return g.newerDump(m).dumpedObjects()
+	case d.ID == "take-back":
+		before, _ := m.beforeStart()
+		back, changed := g.withDirectory(m, before)
+		changed.Best, _ = back.mend(changed)
+		return changed.repairedObjects()
+	}
+	return m.repairedObjects()
+}
+
+// objectEffects collects what a plan does to the objects that it does not keep as they were last.
+type objectEffects map[inventory.Object]analyze.ObjectEffect
+
+func (e objectEffects) add(effect analyze.ObjectEffect, objects []inventory.Object) {
+	for _, o := range objects {
+		e[o] = effect
+	}
+}
+
+// objectLosses compares what each plan keeps with all later states that the files show. A bundle has the counts.
+func (server *singleServer) objectLosses(plans []analyze.Plan) (all []analyze.ObjectLoss) {
+	for _, s := range server.sources {
+		for i := range s.drafts {
+			d := &s.drafts[i]
+			p := lists.First(plans, func(p analyze.Plan) bool { return p.ID == d.ID })
+			if len(p.Loses) == 0 && p.Unproven == "" {
+				continue
+			}
+			if s.Kept {
+				all = append(all, lists.Where(s.Summary.Losses, func(l analyze.ObjectLoss) bool { return l.Plan == d.ID })...)
+				continue
+			}
+			for _, loss := range server.effectsOf(s, d).grouped(d.ID) {
+				all = append(all, loss)
+				loss.Names = nil
+				s.Summary.Losses = append(s.Summary.Losses, loss)
+			}
+		}
+	}
+	return all
+}
+
+func (server *singleServer) effectsOf(s *source, d *plan.Draft) objectEffects {
+	kept := s.objects
+	if kept == nil || d != &s.drafts[0] {
+		kept = s.group.keptObjects(s.member, d)
+	}
+	if kept == nil {
+		return nil
+	}
+	effects := objectEffects{}
+	compareWith := func(later *inventory.Inventory, isConsistent bool) {
+		if later == nil {
+			return
+		}
+		effects.add(analyze.ObjectDisappears, later.NotIn(kept))
+		if isConsistent && later.Origin == kept.Origin {
+			effects.add(analyze.ObjectReverts, later.ChangedIn(kept))
+		}
+	}
+	isAhead := func(other *inventory.Inventory) bool {
+		return other != nil && len(tablesAhead(other.LastIDs, kept.LastIDs)) > 0
+	}
+	if salvaged, isConsistent := s.salvagedObjects(); isAhead(salvaged) || !d.EmbedsDatabase && lostEntries(d) > 0 {
+		compareWith(salvaged, isConsistent)
+	}
+	if dumped := s.dumpedObjects(); isAhead(dumped) {
+		compareWith(dumped, true)
+		if len(tablesAhead(kept.LastIDs, dumped.LastIDs)) == 0 {
+			effects.add(analyze.ObjectReturns, kept.NotIn(dumped))
+		}
+	}
+	for _, other := range server.givenUp(s) {
+		if !s.supersedes(other) {
+			compareWith(other.objects, true)
+		}
+		if other.hasUnusableEntriesAfter(s) {
+			compareWith(other.salvagedObjects())
+		}
+	}
+	return effects
+}
+
+// grouped returns one loss for each effect and kind, the gravest first.
+func (e objectEffects) grouped(planID string) (losses []analyze.ObjectLoss) {
+	order := []analyze.ObjectEffect{analyze.ObjectDisappears, analyze.ObjectReverts, analyze.ObjectReturns}
+	byGroup := func(a, b inventory.Object) int {
+		return cmp.Or(slices.Index(order, e[a])-slices.Index(order, e[b]), inventory.CompareKinds(a.Kind, b.Kind), cmp.Compare(a.Table, b.Table))
+	}
+	objects := slices.SortedFunc(maps.Keys(e), func(a, b inventory.Object) int { return cmp.Or(byGroup(a, b), cmp.Compare(a.Name, b.Name)) })
+	for i, o := range objects {
+		if i == 0 || byGroup(objects[i-1], o) != 0 {
+			losses = append(losses, analyze.ObjectLoss{Plan: planID, Effect: e[o], Kind: o.Kind, Table: o.Table})
+		}
+		loss := &losses[len(losses)-1]
+		loss.Count++
+		if o.Kind != inventory.RowKind {
+			loss.Names = append(loss.Names, o.Name)
+		}
+	}
+	return losses
+}

@@ -1,0 +1,48 @@
+package cowsql
+
+import (
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/parse/cowsql"
+	"github.com/lastwrite/lastwrite/parse/hostlayout"
+)
+
+// reinstalled returns the joining members whose address the cluster still lists.
+func (g *group) reinstalled() []*member {
+	return lists.Where(g.joining(), func(m *member) bool {
+		_, isListed := g.formerEntry(m)
+		return isListed
+	})
+}
+
+func (g *group) removalClause() string {
+	members := names(g.reinstalled())
+	return "remove the old " + prose.Verb(len(members), "entry", "entries") + " of " + prose.Join(members)
+}
+
+// removeFormerEntries returns the actions on a serving member that let reinstalled members join.
+func (g *group) removeFormerEntries(base *member) []recovery.Action {
+	return lists.Map(g.reinstalled(), func(m *member) recovery.Action {
+		former, _ := g.formerEntry(m)
+		h := base.host()
+		a := recovery.Action{
+			Op: recovery.Run, Host: h, Later: true, Does: "remove the old entry of " + m.name(),
+			Why: "until then its join fails with \"server address already in use\"",
+		}
+		remove := recovery.Quote(".remove " + former.Address)
+		switch command := removal(base.Layout.Product, g.called([]cowsql.Server{former})[0]); {
+		case command != "":
+			a.Text = command
+		case base.Layout.Product == hostlayout.MicroK8s: // as delete_dqlite_node in the scripts of canonical/microk8s
+			a.Dir = base.live(h, base.Data)
+			a.Code = shell.Cmd("/snap/microk8s/current/bin/dqlite", `-s "file://$PWD/cluster.yaml"`, "-c cluster.crt -k cluster.key", "k8s "+remove)
+		default:
+			client := prose.Either(base.Default.Name == "cowsql", "cowsql", "dqlite")
+			a.Text = recovery.Line("%s -s %s db ", client, base.Node.Identity.Address) + remove
+			a.Why += ". With TLS, add -c CERTIFICATE -k KEY"
+		}
+		return a
+	})
+}

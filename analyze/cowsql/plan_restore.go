@@ -1,0 +1,138 @@
+package cowsql
+
+import (
+	"cmp"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/plan"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/format/inventory"
+	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/parse/cowsql"
+	"github.com/lastwrite/lastwrite/parse/hostlayout"
+)
+
+// A restoredHost is a server that gets the data of a backup. Nothing is known of its present files.
+type restoredHost struct {
+	*member
+	at           *recovery.Host
+	hasOwnBackup bool // its settings are not derived from those of another member
+}
+
+// restoredName is the name of a server in a restore. A backup's own name is a date, and no host.
+func (g *group) restoredName(s cowsql.Server) string {
+	switch {
+	case g.destination != nil:
+		return g.destination.name()
+	case g.reference == nil || len(g.reference.Servers) == 1:
+		return "server"
+	}
+	return directoryName.Replace(cmp.Or(g.nameInLists(s), s.Address))
+}
+
+// wordRestore gives a plan from backups its title and actions. All members get the same log, and all are stopped before the first starts.
+func (g *group) wordRestore(p *draft, targets []target) {
+	var holds []analyze.ObjectCount
+	objects := g.keptObjects(p.base, &p.Draft)
+	if objects != nil && !objects.HasEphemeral {
+		holds = p.base.countObjects(objects)
+	}
+	keepsMembers := len(g.options.Addresses)+len(g.options.Lost) == 0
+	var prepare, stop, install, start, confirm []recovery.Action
+	for _, t := range targets {
+		r := restoredHost{member: t.member, at: t.member.host(), hasOwnBackup: t.member.Original.ID == t.server.ID}
+		if g.destination != nil {
+			r.at = g.destination.host()
+		}
+		prepare = append(prepare, r.preparations(keepsMembers)...)
+		// A daemon that has lost its quorum does not react to a stop.
+		stop = append(stop, recovery.Action{Op: recovery.Stop, Host: r.at, Force: len(targets) > 1, Why: "the next steps replace its database"})
+		install = append(install, r.installation()...)
+		start = append(start, recovery.Action{Op: recovery.Start, Host: r.at, Why: together(len(targets))})
+		confirm = append(confirm, r.confirmation(holds)...)
+	}
+	p.Actions = slices.Concat(prepare, stop, install, start, confirm)
+	p.Guards = nil
+	p.Restored = true
+	p.Sought = len(targets) == 1 // there is no other member to look for
+	p.Title = plan.Title{Before: []string{"install the backup " + prose.Name(p.base.sourceName())}, After: []string{"start the server"}}
+	if len(targets) > 1 {
+		p.Title.Before[0] += " on " + prose.Join(lists.Map(targets, target.name))
+		p.Title.After = []string{startAll(len(targets))}
+		p.Never = append(p.Never, []analyze.Command{{Why: "run a member on its old directory, or one that joined after the backup"}}...)
+	}
+}
+
+// replacedDirectory returns what the restore replaces, in the output of repair and on the host. For Incus and LXD that
+// includes local.db, and any patch or archive that the next start would apply.
+func (r restoredHost) replacedDirectory() (from, onHost string) {
+	from = r.outputPath(r.Data)
+	onHost = cmp.Or(r.at.Live, r.at.Data)
+	if r.Layout.LocalDB != nil {
+		return path.Dir(from), path.Dir(onHost)
+	}
+	return from, onHost
+}
+
+// preparations complete the copy with what only the host has, and fail before any server is stopped.
+func (r restoredHost) preparations(keepsMembers bool) []recovery.Action {
+	from, onHost := r.replacedDirectory()
+	out := path.Join("OUT", from)
+	check := func(does, failure string, code shell.Code) recovery.Action {
+		return recovery.Action{Op: recovery.Run, Host: r.at, From: from, Decides: true, Does: does, Failure: failure, Code: code}
+	}
+	exists := func(file string) shell.Code { return shell.Cmd(recovery.Line("test -s %s", file)) }
+	take := func(file string) shell.Code {
+		return shell.Cmd(recovery.Line("cp -p %s", path.Join(onHost, file)), recovery.Quote(out+"/"))
+	}
+	actions := []recovery.Action{check("check that the restored files are here", "copy OUT to this directory", exists(path.Join("OUT", r.outputPath(r.path("metadata1")))))}
+	if r.isIncusOrLXD() && r.hasPeers() || hostlayout.OnMicrocluster(r.Layout.Product) {
+		actions = append(actions, check("check that the host has its keys", "restore the files cluster.* and server.* of this host",
+			shell.And(exists(path.Join(r.at.Data, "cluster.key")), exists(path.Join(r.at.Data, "server.key")))))
+	}
+	if r.Layout.LocalDB != nil && !r.hasOwnBackup && keepsMembers {
+		isMember := shell.Cmd(recovery.Line("grep -qs cluster.https_address %s", path.Join(onHost, "local.db")))
+		actions = append(actions, check("keep the host's own settings, if it still has them", "", shell.If(isMember, take("local.db"), shell.Code{})))
+	}
+	for _, key := range lists.Map(r.keys(), path.Base) {
+		certificate := strings.TrimSuffix(key, ".key") + ".crt"
+		fits := shell.Cmd(recovery.Line("cmp -s %s", path.Join(onHost, certificate)), recovery.Quote(path.Join(out, certificate)))
+		a := check("add "+key+" to the restored files", "copy "+key+" from the backup", shell.Or(exists(path.Join(out, key)), shell.Group(shell.And(fits, take(key)))))
+		a.Why = "lastwrite copies no keys. If the host no longer has this one, copy it from the backup into " + out
+		actions = append(actions, a)
+	}
+	return actions
+}
+
+// installation replaces the host's directory, whether or not that exists.
+func (r restoredHost) installation() []recovery.Action {
+	from, onHost := r.replacedDirectory()
+	return []recovery.Action{
+		{Op: recovery.Run, Host: r.at, Decides: true, Text: recovery.Line("mkdir -p %s", onHost), Does: "create the directory, if it is missing"},
+		{Op: recovery.SetAside, Host: r.at, Path: onHost, From: from, Why: "its present data is kept"},
+		{Op: recovery.PlaceTree, Host: r.at, Path: onHost, From: from, Does: "install the backup", Why: "OUT is the output of lastwrite repair"},
+	}
+}
+
+// confirmation checks that Incus or LXD serves the objects of the backup.
+func (r restoredHost) confirmation(holds []analyze.ObjectCount) []recovery.Action {
+	if !r.isIncusOrLXD() || len(holds) == 0 {
+		return nil
+	}
+	admin := prose.Either(r.Layout.Product == hostlayout.Incus, "incus admin", "lxd")
+	has := func(table string, rows int) shell.Code {
+		return shell.Pipe(shell.Cmd(admin+recovery.Line(" sql global %s", "SELECT count(*) FROM "+table)), shell.Cmd(recovery.Line("grep -w %d", rows)))
+	}
+	instances := countOf(holds, inventory.Instance)
+	profiles := countOf(holds, inventory.Profile)
+	return []recovery.Action{{
+		Op: recovery.Run, Host: r.at, Later: true, Decides: true, Failure: "the daemon does not serve the backup",
+		Does: "check that the database has " + prose.Count(instances, "instance") + " and " + prose.Count(profiles, "profile"),
+		Code: shell.And(shell.Cmd(admin+" waitready --timeout=300"), has("instances", instances), has("profiles", profiles)),
+	}}
+}

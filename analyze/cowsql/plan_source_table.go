@@ -1,0 +1,60 @@
+package cowsql
+
+import (
+	"path"
+	"slices"
+	"time"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// table describes the sources for the report. A db.bin is listed where its log needs a repair.
+func (server *singleServer) table() (rows []analyze.DataSource) {
+	stamp := func(t time.Time) string { return prose.If(t.Unix() > 0, "%s", t.Format(time.RFC3339)) }
+	for _, s := range server.sources {
+		log := analyze.DataSource{Name: s.sourceName(), Modified: stamp(s.lastWritten()), Index: s.end(), Holds: s.Summary.LogHolds, Note: server.note(s)}
+		file := s.file(globalDatabase)
+		isDamaged := !s.Load.starts() || s.Best == nil || s.Best.Lost > 0
+		if file == nil || !isDamaged && !s.usesDump() {
+			rows = append(rows, log)
+			continue
+		}
+		dump := analyze.DataSource{Name: path.Join(log.Name, globalDatabase), Modified: stamp(s.modified(file)), Holds: s.Summary.DumpHolds, Note: "not used"}
+		if !s.usesDump() {
+			rows = append(rows, log, dump)
+			continue
+		}
+		combined := log
+		combined.Name = "both combined"
+		combined.Holds = s.Summary.Holds
+		log.Note = "incomplete"
+		log.Index = 0
+		if s.Kept || slices.Equal(dump.Holds, combined.Holds) {
+			dump.Note = combined.Note
+			rows = append(rows, log, dump)
+		} else {
+			dump.Note = "fills the gap"
+			rows = append(rows, log, dump, combined)
+		}
+	}
+	return rows
+}
+
+func (s *source) usesDump() bool {
+	return s.Best != nil && s.Best.Dump != nil || len(s.drafts) > 0 && s.drafts[0].EmbedsDatabase && s.group.options.Database == nil
+}
+
+func (server *singleServer) note(s *source) string {
+	switch {
+	case !s.isUsable():
+		return prose.Either(s.hasWrites(), "not usable", "no data")
+	case s == server.best:
+		return "best"
+	case s.Summary.IsUnused && !server.best.Summary.IsUnused:
+		return "never used"
+	case server.best.supersedes(s):
+		return "older"
+	}
+	return "differs"
+}

@@ -1,0 +1,238 @@
+package cowsql
+
+import (
+	"slices"
+	"time"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/plan"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/format/inventory"
+)
+
+// A source is one state of a single server's database, analyzed as if there were no other.
+type source struct {
+	*member
+	group   *group
+	drafts  []plan.Draft
+	objects *inventory.Inventory // that the first draft keeps; nil if they were not read
+}
+
+// A singleServer has one destination, and the sources from which a plan can fill it.
+type singleServer struct {
+	sources []*source // the destination first, if it exists
+	best    *source
+}
+
+// retiredAfter is how much longer a server must have written to its database before another history counts as abandoned.
+const retiredAfter = 7 * 24 * time.Hour
+
+// newSingleServer compares the groups, each of one directory.
+func newSingleServer(groups []*group) *singleServer {
+	server := &singleServer{}
+	for _, g := range groups {
+		s := &source{member: g.members[0], group: g, drafts: g.drafts()}
+		if s.isUsable() && (s.isIncusOrLXD() || len(groups) > 1) {
+			s.objects = g.keptObjects(s.member, &s.drafts[0])
+		}
+		server.sources = append(server.sources, s)
+	}
+	for _, s := range server.sources {
+		s.summarize(server.sources)
+	}
+	server.best = server.sources[0]
+	for _, s := range server.sources[1:] {
+		if server.prefers(s, server.best) {
+			server.best = s
+		}
+	}
+	return server
+}
+
+func (s *source) isServing() bool { return len(s.group.serving) > 0 }
+
+// isUsable reports whether a plan starts the server on data of this source.
+func (s *source) isUsable() bool {
+	return s.isServing() || len(s.drafts) > 0 && len(s.drafts[0].Promise) > 0 && !s.hasPeers()
+}
+
+// end returns the last index that the source's log can keep.
+func (s *source) end() uint64 {
+	if s.Best == nil {
+		return 0
+	}
+	return s.Best.End
+}
+
+// summarize records what the rows show, unless a bundle has brought that along.
+func (s *source) summarize(all []*source) {
+	if s.Kept {
+		return
+	}
+	*s.Summary = SourceSummary{Holds: s.countObjects(s.objects), DumpHolds: s.countObjects(s.dumpedObjects())}
+	s.Summary.LogHolds = s.Summary.Holds
+	if s.usesDump() {
+		s.Summary.LogHolds = s.countObjects(s.loggedObjects())
+	}
+	if s.objects == nil {
+		return
+	}
+	s.Summary.IsUnused = s.objects.IsUnused()
+	for _, other := range all {
+		if other == s || other.objects == nil {
+			continue
+		}
+		if s.hasWritesOf(other) {
+			s.Summary.Supersedes = append(s.Summary.Supersedes, other.sourceName())
+		}
+		if len(other.objects.NotIn(s.objects)) == 0 {
+			s.Summary.HasObjectsOf = append(s.Summary.HasObjectsOf, other.sourceName())
+		}
+	}
+}
+
+// forkWith returns the first index at which the usable parts of two logs differ, 0 if there is none.
+func (s *source) forkWith(other *source) uint64 {
+	if r := compare(s.Log, other.Log); len(r.Diffs) > 0 && r.Diffs[0].First <= min(s.end(), other.end()) {
+		return r.Diffs[0].First
+	}
+	return 0
+}
+
+// hasWritesOf reports whether s has everything that users wrote to another source. Both have objects.
+func (s *source) hasWritesOf(other *source) bool {
+	own := s.objects
+	theirs := other.objects
+	switch fork := s.forkWith(other); {
+	case own.Origin != theirs.Origin:
+		return theirs.IsFresh()
+	case own.Origin == 0:
+		return s.continuesLogOf(other)
+	case fork == 0 && (s.isServing() || other.isServing()): // the files of a running server are a lower bound
+		return s.isServing()
+	case len(tablesAhead(theirs.LastIDs, own.LastIDs)) > 0:
+		return false
+	case fork > 0:
+		return other.idleSince(fork)
+	}
+	return len(tablesAhead(own.LastIDs, theirs.LastIDs)) > 0 || s.end() >= other.end()
+}
+
+// continuesLogOf compares two sources by their logs alone. Without common entries, only a known old copy counts as an ancestor.
+func (s *source) continuesLogOf(other *source) bool {
+	isSameHistory := compare(s.Log, other.Log).Commands > 0 || other.isOldCopy() || s.isInPlace() && s.Log.First > other.Log.End
+	return isSameHistory && s.forkWith(other) == 0 && s.end() >= other.end() && !other.isServing()
+}
+
+// supersedes reports whether nothing usable is lost with another source.
+func (s *source) supersedes(other *source) bool {
+	wereCompared := s.Kept == other.Kept && len(s.Summary.Holds) > 0 && len(other.Summary.Holds) > 0
+	switch {
+	case !other.isUsable():
+		return true
+	case wereCompared:
+		return slices.Contains(s.Summary.Supersedes, other.sourceName())
+	}
+	return s.continuesLogOf(other)
+}
+
+// isRetired reports whether the owner has evidently continued without a source.
+func (server *singleServer) isRetired(s *source) bool {
+	current := server.sources[0]
+	isInUse := current.isInPlace() && current.isUsable() && !current.Summary.IsUnused
+	if s == current || !isInUse || s.isUsable() && s.supersedes(current) {
+		return false
+	}
+	return current.isServing() || current.lastWritten().Sub(s.lastWritten()) > retiredAfter
+}
+
+// prefers reports whether a is the better source. Of two histories, that is the one with more instances, then with more objects.
+func (server *singleServer) prefers(a, b *source) bool {
+	switch {
+	case !a.isUsable() || !b.isUsable():
+		return a.isUsable() || !b.isUsable() && !b.hasWrites() && a.hasWrites()
+	case b.supersedes(a) || server.isRetired(a):
+		return false
+	}
+	return a.supersedes(b) || slices.Compare(a.weight(), b.weight()) > 0
+}
+
+func (s *source) weight() []int {
+	total := 0
+	for _, c := range s.Summary.Holds {
+		total += c.Count
+	}
+	return []int{countOf(s.Summary.Holds, inventory.Instance), total}
+}
+
+// isRival reports whether the owner has to choose between a source and the best one.
+func (server *singleServer) isRival(s *source) bool {
+	best := server.best
+	hasOwnObjects := !s.Summary.IsUnused && !slices.Contains(best.Summary.HasObjectsOf, s.sourceName())
+	return s != best && hasOwnObjects && !best.supersedes(s) && !server.isRetired(s)
+}
+
+// givenUp returns the other sources that count for the loss of a plan from s.
+func (server *singleServer) givenUp(s *source) []*source {
+	return lists.Where(server.sources, func(other *source) bool { return other != s && !server.isRetired(other) })
+}
+
+func (s *source) planID() string { return "use-" + directoryName.Replace(s.sourceName()) }
+
+// drafts returns all plans from the best source, and one from each other usable source.
+func (server *singleServer) drafts() []plan.Draft {
+	best := server.best
+	var others []plan.Draft
+	for _, s := range server.sources {
+		for i := range s.drafts {
+			server.accountForOthers(s, &s.drafts[i])
+		}
+		if s == best {
+			continue
+		}
+		if !s.isUsable() {
+			s.drafts = nil
+			continue
+		}
+		s.drafts = s.drafts[:1]
+		d := &s.drafts[0]
+		d.ID = s.planID()
+		d.Secondary = !server.isRival(s)
+		if server.isRival(s) {
+			d.Kind = analyze.Choose
+			best.drafts[0].Kind = analyze.Choose
+		} else if d.Kind == analyze.Choose {
+			d.Kind = analyze.Repair
+		}
+		others = append(others, *d)
+	}
+	return slices.Concat(best.drafts, others)
+}
+
+// accountForOthers adds to a draft from s what the other sources have beyond it.
+func (server *singleServer) accountForOthers(s *source, d *plan.Draft) {
+	if len(d.Nodes) == 0 {
+		return
+	}
+	for _, other := range server.givenUp(s) {
+		if !s.supersedes(other) {
+			text := "the changes that only " + other.sourceName() + " has"
+			d.Losses = append(d.Losses, analyze.Loss{Node: other.name(), Text: text, Brief: text, Unextractable: true})
+		}
+		if other.hasUnusableEntriesAfter(s) {
+			d.Doubts = append(d.Doubts, other.sourceName()+" has later entries that cannot be applied")
+		}
+	}
+	for _, other := range server.sources {
+		d.Superseded = slices.Concat(d.Superseded, other.group.reported)
+		if !slices.ContainsFunc(d.Nodes, func(n plan.Node) bool { return n.Name == other.name() }) {
+			compared := analyze.InHistory.Of(other.name()).Shown(other.sourceName()+" was compared with "+s.sourceName(), append(other.dataEvidence(), s.dataEvidence()...))
+			d.Nodes = append(d.Nodes, plan.Node{Name: other.name(), Fate: analyze.FateUnused, Comparison: plan.Ancestor(compared)})
+		}
+	}
+}
+
+func (s *source) hasUnusableEntriesAfter(kept *source) bool {
+	reach := s.Node.Position.Index + uint64(len(s.Log.Unplaced))
+	return reach > kept.Node.Position.Index && (reach > s.end() || !s.isUsable())
+}

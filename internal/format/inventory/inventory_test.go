@@ -1,0 +1,49 @@
+package inventory
+
+import (
+	"database/sql"
+	"errors"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+const kine = `CREATE TABLE kine (id INTEGER PRIMARY KEY AUTOINCREMENT, name TEXT, deleted INTEGER, value BLOB);
+CREATE TABLE pairs (k TEXT PRIMARY KEY) WITHOUT ROWID;
+INSERT INTO kine (name, deleted, value) VALUES ('/registry/pods/shop/web', 0, zeroblob(100000)), ('/registry/secrets/shop/key', 0, 'a');`
+
+func database(t testing.TB, statements string) []byte {
+	file := filepath.Join(t.TempDir(), "db")
+	db, err := sql.Open("sqlite", file+"?_pragma=synchronous(0)")
+	require.NoError(t, err)
+	_, err = db.ExecContext(t.Context(), statements)
+	require.NoError(t, errors.Join(err, db.Close()))
+	image, err := os.ReadFile(file)
+	require.NoError(t, err)
+	return image
+}
+
+func TestKubernetesObjectsAndRows(t *testing.T) {
+	before := New()
+	require.NoError(t, before.Add(database(t, kine), ""))
+	after := New()
+	require.NoError(t, after.Add(database(t, kine+`INSERT INTO pairs VALUES ('x');
+		INSERT INTO kine (name, deleted, value) VALUES ('/registry/pods/shop/web', 1, ''), ('/registry/secrets/shop/key', 0, 'b'),
+		('/registry/leases/a/b', 0, ''), ('/registry/example.com/orders/o', 0, ''), ('compact_rev_key', 0, '')`), ""))
+	assert.Equal(t, []Object{{Kind: "pod", Name: "shop/web"}}, before.NotIn(after))
+	assert.Equal(t, []Object{{Kind: "secret", Name: "shop/key"}}, after.ChangedIn(before))
+	assert.Equal(t, map[string]int{"secret": 1, "other object": 1, RowKind: 1}, after.Counts())
+}
+
+func FuzzInventory(f *testing.F) {
+	f.Add(database(f, kine))
+	f.Add(database(f, "CREATE TABLE instances (id, name); INSERT INTO instances VALUES ('x', NULL)"))
+	f.Fuzz(func(t *testing.T, image []byte) {
+		v := New()
+		_ = errors.Join(v.Add(image, ""), v.AddGlobal(image)) // damage is expected
+		assert.LessOrEqual(t, len(v.Objects), len(image))
+	})
+}

@@ -1,0 +1,149 @@
+package raft
+
+import (
+	"flag"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/testrig/testhost/clusters"
+)
+
+var servers = flag.Int("servers", 0, "number of single servers with a past, with consecutive seeds")
+
+// A past is a single server, with the instances that the real daemon listed for each of its intact sources.
+type past struct {
+	*site
+	sources map[string][]string
+}
+
+// TestSingleServer damages a server, makes one wrong attempt to repair it, and then follows the answer.
+func TestSingleServer(t *testing.T) {
+	runSites(t, *servers, func(uint64) int { return 1 }, func(s *site) {
+		p := &past{site: s, sources: map[string][]string{}}
+		p.live()
+		p.damage()
+		p.attemptRepair()
+		p.recoverServer()
+	})
+}
+
+func (p *past) draw(what string, options ...string) string {
+	option := pick(p.random, options...)
+	p.notef("%s: %s", what, option)
+	p.totals[what+": "+option]++
+	return option
+}
+
+func (p *past) stopCleanly() {
+	p.sources["db.bin"] = p.served(p.first)
+	p.run(stopUnits)
+}
+
+func (p *past) live() {
+	patchedAt := p.random.IntN(4) // 3 means never
+	for run := range 3 {
+		p.work()
+		p.stopCleanly()
+		if run == patchedAt { // the daemon makes global.bak before it runs a patch
+			p.run("echo 'SELECT 1;' > " + databaseDir + "/patch.global.sql")
+			p.sources["global.bak"] = slices.Clone(p.instances)
+			p.totals["with global.bak"]++
+		}
+		p.run(startAndWait)
+	}
+	p.work()
+	if p.draw("db.bin", "fresh", "old") == "fresh" {
+		p.stopCleanly()
+	} else {
+		p.run(killDaemon)
+	}
+	p.sources["log"] = p.instances
+}
+
+func (p *past) segments() []string {
+	files, err := filepath.Glob(p.first.Path(databaseDir + "/global/0*-0*"))
+	require.NoError(p, err)
+	return files
+}
+
+func (p *past) damage() {
+	segments := p.segments()
+	victim := segments[len(segments)-1-p.random.IntN(min(3, len(segments)-1))]
+	switch p.draw("damage", "none", "lost segment", "truncated segment") {
+	case "none":
+		return
+	case "lost segment":
+		require.NoError(p, os.Remove(victim))
+	default:
+		require.NoError(p, os.Truncate(victim, 5000))
+	}
+	delete(p.sources, "log")
+}
+
+func (p *past) attemptRepair() {
+	const inDatabase = "cd " + databaseDir + " && "
+	switch attempt := p.draw("attempt", "moved directory", "fresh start", "fresh database directory", "deleted segments", "deleted segments after a copy"); attempt {
+	case "moved directory":
+		p.run(inDatabase + "mv global global.old")
+	case "fresh start":
+		p.run(inDatabase+"mv global global.broken", startAndWait, stopUnits)
+	case "fresh database directory":
+		p.run("cd /var/lib/incus && mv database database.broken", startAndWait, stopUnits)
+	default:
+		if attempt == "deleted segments" {
+			delete(p.sources, "log")
+		} else {
+			p.run("cd /var/lib/incus && cp -a database database.bak")
+		}
+		segments := p.segments()
+		for _, file := range segments[len(segments)-pick(p.random, 1, 2, len(segments)):] {
+			require.NoError(p, os.Remove(file))
+		}
+		p.run(inDatabase + "rm -f global/open-*")
+	}
+}
+
+func missingInstances(c analyze.Cluster, plan string) []string {
+	return lists.First(c.ObjectLosses, func(l analyze.ObjectLoss) bool {
+		return l.Plan == plan && l.Effect == analyze.ObjectDisappears && l.Kind == "instance"
+	}).Names
+}
+
+func (p *past) recoverServer() {
+	p.archive("server1.tar")
+	c := p.answer("server1.tar")
+	require.Len(p, c.Nodes, 1)
+	if c.Answer.Kind == analyze.Choose {
+		p.totals["answers with a choice"]++
+		c = p.answer("server1.tar", "--plan", c.Answer.Choices[0].Plan)
+	}
+	require.NotEmpty(p, c.Plans, "db.bin is always a source")
+	require.NoError(p, p.follow(c.Answer))
+	served := p.served(p.first)
+	for name, instances := range p.sources {
+		assert.Subset(p, served, instances, "the instances of %s", name)
+	}
+	best := lists.First(c.Sources, func(s analyze.DataSource) bool { return s.Note == "best" })
+	assert.Contains(p, best.Holds, analyze.ObjectCount{Kind: "instance", Count: len(served)}, "the announced number")
+	missing := clusters.Missing(p.instances, served)
+	named := missingInstances(c, c.Plans[0].ID)
+	assert.Subset(p, missing, named, "the instances that were announced as missing")
+	if loss := c.Answer.Loses; loss.Known && loss.Entries == 0 && len(missing) > 0 {
+		p.totals["losses that were not announced"]++
+	}
+	p.totals["instances served"] += len(served)
+	p.totals["instances missing"] += len(missing)
+	p.totals["instances missing, and named"] += len(named)
+	p.notef("%d of %d instances; named as missing: %v", len(served), len(p.instances), named)
+
+	require.NoError(p, p.cluster.CreateProfile(p.Context(), p.first))
+	p.run(stopUnits, startAndWait)
+	assert.Equal(p, served, p.served(p.first), "after a write and a restart")
+}

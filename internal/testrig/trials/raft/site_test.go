@@ -1,0 +1,137 @@
+package raft
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
+	"github.com/lastwrite/lastwrite/internal/testrig/testhost/clusters"
+)
+
+const (
+	startAndWait = "systemctl reset-failed; systemctl start --no-block incus.service && incus admin waitready --timeout=120"
+	stopUnits    = "systemctl stop incus.service && systemctl stop incus.socket"
+	killDaemon   = "systemctl kill --signal=KILL incus.service; systemctl stop incus.service incus.socket"
+)
+
+// A site is a trial with instances, whose operator does only what the answer says.
+type site struct {
+	*trial
+	first     *testhost.Host
+	instances []string // all that were created
+}
+
+// runSites runs a trial for each of the first seeds, on as many new hosts as size returns.
+func runSites(t *testing.T, count int, size func(seed uint64) int, run func(*site)) {
+	if count == 0 {
+		t.Skip("trials on test hosts run only with -servers or -drills")
+	}
+	all := newSeries(t)
+	for seed := *firstSeed; seed < *firstSeed+uint64(count) && all.hasTime(); seed++ {
+		t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) {
+			tr := &trial{T: t, series: all, seed: seed, random: rand.New(rand.NewPCG(seed, 2)), cluster: clusters.NewIncus(), scratch: t.TempDir()}
+			tr.cluster.Relocate(filepath.Join(testhost.WorkDir(), "raft-trial"))
+			require.NoError(t, tr.cluster.Destroy(), "the hosts of an interrupted run")
+			t.Cleanup(func() {
+				assert.NoError(t, tr.cluster.Destroy())
+				if t.Failed() && *keep != "" {
+					assert.NoError(t, os.CopyFS(filepath.Join(*keep, t.Name()), os.DirFS(tr.scratch)))
+				}
+			})
+			require.NoError(t, tr.cluster.Up(t.Context(), size(seed), prose.If(size(seed) == 1, "standalone")))
+			s := &site{trial: tr, first: tr.cluster.Host(1)}
+			if size(seed) > 1 {
+				for _, h := range tr.cluster.Hosts() {
+					s.run("incus storage create pool dir --target " + h.Name)
+				}
+			}
+			s.run("incus storage create pool dir")
+			run(s)
+		})
+	}
+	t.Logf("totals:\n%s", all.summary())
+}
+
+func (s *site) run(scripts ...string) {
+	s.Helper()
+	require.NoError(s, s.first.Run(s.Context(), scripts...))
+}
+
+// work creates instances, and sometimes enough entries for a snapshot.
+func (s *site) work() {
+	for range 1 + s.random.IntN(2) {
+		name := fmt.Sprintf("c%02d", len(s.instances)+1)
+		s.run("incus create --empty --storage pool " + name + " </dev/null")
+		s.instances = append(s.instances, name)
+	}
+	s.writeEntries(pick(s.random, 0, 50, 600))
+}
+
+func (s *site) served(h *testhost.Host) []string {
+	var urls []string
+	require.NoError(s, testhost.Retry(s.Context(), time.Minute, func(ctx context.Context) error {
+		return s.cluster.Request(ctx, h, http.MethodGet, "/1.0/instances", nil, &urls)
+	}))
+	return slices.Sorted(slices.Values(lists.Map(urls, path.Base)))
+}
+
+// archive copies the database directories of the first host into a tarball on the operator's machine.
+func (s *site) archive(name string) {
+	s.run("cd / && { tar -cSf /root/copy.tar var/lib/incus/database* || [ $? = 1 ]; }") // 1: a file changed while it was read
+	target := filepath.Join(s.scratch, name)
+	require.NoError(s, os.MkdirAll(filepath.Dir(target), 0o755))
+	require.NoError(s, testhost.Copy(s.Context(), s.first.Path("/root/copy.tar"), target))
+}
+
+// answer analyzes the inputs, which have to be of one server or cluster.
+func (s *site) answer(args ...string) analyze.Cluster {
+	found := s.analyze(nil, append(args, "--redact", "none")...)
+	require.Len(s, found, 1)
+	s.notef("%s (%s)", found[0].Answer.Headline, found[0].Answer.Loses.Text)
+	return found[0]
+}
+
+// follow runs the printed steps, and returns the first failure.
+func (s *site) follow(a analyze.Answer) error {
+	ctx, cancel := context.WithTimeout(s.Context(), 3*time.Minute)
+	defer cancel()
+	all := s.cluster.Hosts()
+	for _, c := range slices.Concat(a.Now, a.Then) {
+		var err error
+		hosts := lists.Where(all, func(h *testhost.Host) bool { return len(all) == 1 || c.On(h.Name) })
+		switch {
+		case c.Node == "" && c.Task() != "":
+			err = testhost.Each(all, func(h *testhost.Host) error { return s.cluster.Deliver(ctx, filepath.Join(s.scratch, "OUT"), h) })
+		case c.Node == "":
+			cmd := exec.CommandContext(ctx, "sh", "-c", `lastwrite() { "$0" "$@"; }; `+c.Run, s.program)
+			cmd.Dir = s.scratch
+			if out, failure := cmd.CombinedOutput(); failure != nil {
+				err = fmt.Errorf("%w: %s", failure, out)
+			}
+		case c.Task() != "" || len(hosts) == 0:
+			err = errors.New("no host can run this step")
+		default:
+			err = testhost.Each(hosts, func(h *testhost.Host) error { return h.Run(ctx, c.Run) })
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %s: %w", c.Node, c.Run, err)
+		}
+	}
+	return nil
+}

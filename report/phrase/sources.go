@@ -1,0 +1,83 @@
+package phrase
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/format/inventory"
+)
+
+// SourceTable returns the sources of a single server, and no rows unless it has several.
+func SourceTable(c *analyze.Cluster) (header []string, rows [][]string) {
+	if len(c.Sources) < 2 {
+		return nil, nil
+	}
+	for _, s := range c.Sources {
+		holds := strings.Join(lists.Map(s.Holds[:min(len(s.Holds), 2)], func(n analyze.ObjectCount) string { return prose.Count(n.Count, n.Kind) }), ", ")
+		written := "-"
+		if at, err := time.Parse(time.RFC3339, s.Modified); err == nil {
+			written = at.Format("2006-01-02 15:04")
+		}
+		rows = append(rows, []string{s.Name, written, cmp.Or(holds, prose.If(s.Index > 0, "%s", prose.Count(s.Index, "entry")), "-"), s.Note})
+	}
+	return []string{"source", "written (UTC)", "holds", "state"}, rows
+}
+
+// ObjectLosses says in sentences what the answer, or each of its choices, does to the application's objects.
+func ObjectLosses(c *analyze.Cluster, isFull bool) (sentences []string) {
+	plans := lists.Map(c.Answer.Choices, func(choice analyze.Choice) string { return choice.Plan })
+	if len(plans) == 0 && len(c.Plans) > 0 {
+		plans = []string{c.Plans[0].ID}
+	}
+	shown := lists.Where(c.ObjectLosses, func(l analyze.ObjectLoss) bool { return slices.Contains(plans, l.Plan) })
+	headings := map[analyze.ObjectEffect]string{
+		analyze.ObjectDisappears: "missing afterwards", analyze.ObjectReverts: "back to an earlier state", analyze.ObjectReturns: "no longer deleted",
+	}
+	for _, plan := range plans {
+		own := lists.Where(shown, func(l analyze.ObjectLoss) bool { return l.Plan == plan })
+		for _, effect := range lists.Distinct(own, func(l analyze.ObjectLoss) analyze.ObjectEffect { return l.Effect }) {
+			losses := lists.Where(own, func(l analyze.ObjectLoss) bool { return l.Effect == effect })
+			sentences = append(sentences, sentence(prose.If(len(plans) > 1, "with --plan %s, ", plan)+headings[effect]+": at least "+objectList(losses, isFull)))
+		}
+	}
+	if slices.ContainsFunc(shown, func(l analyze.ObjectLoss) bool { return l.Table == "" && len(l.Names) == 0 }) {
+		sentences = append(sentences, "For the names, analyze the directories with --redact none.")
+	}
+	// lxc/incus and canonical/lxd doc/howto/disaster_recovery.md
+	if tool := map[string]string{"incus": "incus admin recover", "lxd": "lxd recover"}[c.Product]; tool != "" && mayMissStorageRecords(c, shown) {
+		sentences = append(sentences, "Once the daemon runs, \""+tool+"\" can import missing instances and volumes from their storage pools.")
+	}
+	return sentences
+}
+
+func mayMissStorageRecords(c *analyze.Cluster, losses []analyze.ObjectLoss) bool {
+	isUnknown := c.Answer.Kind == analyze.Restore || c.Answer.Kind != analyze.Wait && len(c.Plans) > 0 && c.Plans[0].Unproven != ""
+	return len(c.Sources) > 0 && isUnknown || slices.ContainsFunc(losses, func(l analyze.ObjectLoss) bool {
+		return l.Effect == analyze.ObjectDisappears && (l.Kind == inventory.Instance || l.Kind == inventory.Volume)
+	})
+}
+
+func objectList(losses []analyze.ObjectLoss, isFull bool) string {
+	const maxKinds, maxNames = 4, 6
+	var items []string
+	for i, l := range losses {
+		if i == maxKinds && !isFull {
+			return prose.Join(append(items, "more (add -v)"))
+		}
+		names := l.Names
+		switch {
+		case isFull || len(names) <= maxNames:
+		case i == 0:
+			names = append(slices.Clone(names[:maxNames]), "...")
+		default:
+			names = nil
+		}
+		items = append(items, prose.Count(l.Count, l.Kind)+prose.If(l.Table != "", " of %s", l.Table)+prose.If(len(names) > 0, " (%s)", strings.Join(names, ", ")))
+	}
+	return prose.Join(items)
+}
