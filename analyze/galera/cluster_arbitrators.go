@@ -53,3 +53,11 @@ func (g *comparison) areArbitrators(unmatched []peer, view *sighting) bool {
 	}
 	return !slices.ContainsFunc(unmatched, hasName) && !slices.ContainsFunc(g.nodes, mayListOthers)
 }
+
+// hasPresumedArbitrator reports whether a view is complete only by areArbitrators.
+func (g *comparison) hasPresumedArbitrator(view *sighting) bool {
+	unmatched := lists.Where(view.Members, func(p peer) bool {
+		return !p.isArbitrator() && !slices.ContainsFunc(g.all, func(m *model) bool { return m.is(p) })
+	})
+	return len(unmatched) > 0 && g.areArbitrators(unmatched, view)
+}

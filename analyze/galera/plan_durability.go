@@ -45,14 +45,15 @@ func (g *group) durabilityPremises(base *model) []analyze.Premise {
 // runningDurabilityPremise is for a cluster that is up. If it has come back from a crash of all members, that crash still counts.
 func (g *group) runningDurabilityPremise(base *model) analyze.Premise {
 	claim := analyze.CommitsDurable.Of("")
-	if g.hasRestartedAfterCrash(base) {
+	hasRestarted := g.hasRestartedAfterCrash(base)
+	if hasRestarted || base.Node.Observed.Last == nil { // only a log rules it out
 		if late := lists.Where(g.nodes, (*model).flushesLate); len(late) > 0 {
 			return afterRestart(lateFlushPremise(late))
 		}
 		if exposed := lists.Where(g.nodes, (*model).hasUnsyncedBinlog); len(exposed) > 0 {
 			return afterRestart(binlogPremise(exposed, "the last commits may have been rolled back"))
 		}
-		if len(base.Layout.Options) == 0 {
+		if hasRestarted && len(base.Layout.Options) == 0 {
 			return claim.Assumed("innodb_flush_log_at_trx_commit was 1 when the cluster crashed")
 		}
 	}
@@ -60,7 +61,7 @@ func (g *group) runningDurabilityPremise(base *model) analyze.Premise {
 }
 
 func afterRestart(p analyze.Premise) analyze.Premise {
-	p.Risk = "The cluster has restarted after a crash. " + p.Risk
+	p.Risk = "The cluster may have restarted after a crash. " + p.Risk
 	return p
 }
 
@@ -68,7 +69,8 @@ func afterRestart(p analyze.Premise) analyze.Premise {
 func (g *group) hasRestartedAfterCrash(base *model) bool {
 	return slices.ContainsFunc(g.nodes, func(m *model) bool {
 		if m.isUp() {
-			return m.Log.Restored || m.Node.Observed.HasRunSinceRestoredView()
+			isMarked := m.Node.Observed.Last == nil && m.View != nil && m.View.Bootstrap
+			return isMarked || m.Log.Restored || m.Node.Observed.HasRunSinceRestoredView()
 		}
 		return m.View != nil && base.View != nil && !sharesRun(m.savedProcesses(), base.savedProcesses())
 	})

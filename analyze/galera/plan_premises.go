@@ -33,6 +33,8 @@ func (g *group) membersPremises(base *model) []analyze.Premise {
 	switch why := g.unseen(); {
 	case why != "":
 		return append(premises, claim.Unknown(why))
+	case view != nil && g.hasPresumedArbitrator(view):
+		return append(premises, claim.Standing("the unnamed member of the newest view is the arbitrator: all other nodes of wsrep_cluster_address were provided"))
 	case view != nil:
 		return append(premises, claim.Shown("each data node of the newest view was provided",
 			analyze.Quote(g.holder(view), view.Source, "members: "+prose.Join(peerNames(view.Members)))))
