@@ -108,3 +108,8 @@ func TestHeaderAgreesWithCode(t *testing.T) {
 		}
 	}
 }
+
+// In a background job of the shell of macOS, "command PROGRAM" replaces the shell.
+func TestCommandRunsProgramsOnlyInASubshell(t *testing.T) {
+	assert.Empty(t, regexp.MustCompile(`.*[^(]command -p.*`).FindAllString(allSources(t), -1))
+}

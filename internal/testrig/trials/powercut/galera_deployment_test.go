@@ -116,3 +116,20 @@ func (g *galera) fillDisk() {
 	stop()
 	g.recoverAll(truth{})
 }
+
+// leaveNoRoom damages a node that is also a replica, on a disk that cannot hold a second copy. The script must stop before it changes anything.
+func (g *galera) leaveNoRoom() {
+	damaged, others := g.divide(1)
+	h := damaged[0]
+	require.NoError(g, g.exec(g.ctx, h, "CHANGE MASTER TO MASTER_HOST = '"+others[0].Address+"'"))
+	g.stop(h)
+	g.startLoad(others)()
+	g.run(h, "rm "+dataDir+"/real_load/writes.ibd && fallocate --length $(($(df --output=avail / | tail -n 1) - 40960))K /filler")
+	out, status := g.shell("lastwrite plan " + g.collect(g.hosts) + " --ssh " + h.Name + "=" + h.Name + " -o full.sh >/dev/null; sh full.sh --yes")
+	if status != 1 || !strings.Contains(out, "MiB free") || g.hasOriginal(h) {
+		g.violatef("an SST without room", "%s", out)
+	}
+	g.run(h, "rm /filler")
+	g.recover(truth{present: g.hosts})
+	g.run(h, "rm "+dataDir+".replication/master.info && rm -r "+dataDir+".replication")
+}

@@ -301,6 +301,6 @@ func (g *galera) hasOriginal(h *host) bool {
 
 func (g *galera) tidy(hosts []*host) {
 	for _, h := range hosts {
-		g.run(h, "rm -rf "+dataDir+".* "+dataDir+"/*.before-recovery*")
+		g.run(h, "rm -rf "+dataDir+".before-recovery* "+dataDir+"/*.before-recovery*")
 	}
 }
