@@ -150,6 +150,8 @@ func (c *Cluster) planRemovesCause(n *Node) bool {
 		return len(c.Plans) > 0
 	case cause.Clause != "":
 		return false
+	case c.isRepairedByPlan(c.relatedError(n)):
+		return true
 	case !c.hasServerUp() && isRefused: // the files say more than a line without a cause
 		return true
 	}
@@ -159,6 +161,11 @@ func (c *Cluster) planRemovesCause(n *Node) bool {
 		}
 	}
 	return isRefused && c.relatedError(n).Node == n.Name
+}
+
+// isRepairedByPlan reports whether a step of the first plan removes a finding.
+func (c *Cluster) isRepairedByPlan(f Finding) bool {
+	return len(c.Plans) > 0 && slices.ContainsFunc(c.Plans[0].Proof.Handled, func(h FindingRef) bool { return h.ID == f.ID && h.Node == f.Node })
 }
 
 // relatedError returns the error in a node's files that the page about its failed start refers to, or an empty finding.

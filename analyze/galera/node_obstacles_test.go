@@ -55,7 +55,7 @@ func TestObstacles(t *testing.T) {
 		assert.Contains(t, n.Node.Start.Error, tt.says, tt.file)
 		if tt.outcome != analyze.Clean && n.Obstacles[0].Without != nil {
 			require.NotEmpty(t, plans, tt.file)
-			assert.Contains(t, plans[0].Commands[1].Run, "mv -T --backup=numbered /var/lib/mysql/"+tt.file)
+			assert.Contains(t, plans[0].Commands[1].Run, "mv -T /var/lib/mysql/"+tt.file)
 		}
 	}
 }
@@ -78,7 +78,7 @@ func TestOwners(t *testing.T) {
 	c := run(root, root, 0o644)
 	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG061", Node: "node2", File: "grastate.dat"})
 	assert.True(t, slices.ContainsFunc(c.Plans[0].Commands, func(x analyze.Command) bool {
-		return x.Node == "node2" && x.Run == "chown -R --reference=/var/lib/mysql/ibdata1 /var/lib/mysql/"
+		return x.Node == "node2" && x.Run == `owner=$(stat -Lc %u:%g /var/lib/mysql/ibdata1) && chown -R "$owner" /var/lib/mysql/`
 	}))
 	for _, c := range []analyze.Cluster{run(server, root, 0o600), run(root, server, 0o660), run(root, root, 0o666)} {
 		assert.False(t, slices.ContainsFunc(c.Findings, func(f analyze.Finding) bool { return f.ID == "LWG061" }))
@@ -99,7 +99,7 @@ func TestRestoredAsRoot(t *testing.T) {
 	c := analyzetest.Memory(dirs).Run(t, []analyze.System{System{}}, analyze.Options{Choose: "node2"})[0]
 	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG061", Node: "node2"})
 	assert.True(t, slices.ContainsFunc(c.Plans[0].Commands, func(x analyze.Command) bool {
-		return x.Node == "node2" && x.Run == "chown -R --reference=/var/lib/mysql/galera.cache /var/lib/mysql/"
+		return x.Node == "node2" && x.Run == `owner=$(stat -Lc %u:%g /var/lib/mysql/galera.cache) && chown -R "$owner" /var/lib/mysql/`
 	}))
 }
 
@@ -112,8 +112,8 @@ func TestEmptyBinaryLog(t *testing.T) {
 	dirs["node1"]["binlog.000002"] = &fstest.MapFile{}
 	c := analyzetest.Memory(dirs).Run(t, []analyze.System{System{}}, analyze.Options{Choose: "node1"})[0]
 	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG054", Node: "node1", File: "binlog.000002", Says: "its line at the end of binlog.index"})
-	assert.Contains(t, c.Plans[0].Commands[1].Run, " && sed -i.before-recovery-$(date +%s) '/binlog\\.000002$/d' /var/lib/mysql/binlog.index && ! grep ")
-	assert.Contains(t, c.Plans[0].Commands[2].Run, " && mv -T --backup=numbered /var/lib/mysql/binlog.000002 /var/lib/mysql/binlog.000002.before-recovery || ")
+	assert.Contains(t, c.Plans[0].Commands[1].Run, " && sed -i '/binlog\\.000002$/d' /var/lib/mysql/binlog.index && ! grep ")
+	assert.Contains(t, c.Plans[0].Commands[2].Run, " && mv -T /var/lib/mysql/binlog.000002 /var/lib/mysql/binlog.000002.before-recovery-")
 }
 
 // TestFullDisk: the plan looks at the disk before a server starts.

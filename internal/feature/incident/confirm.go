@@ -55,7 +55,7 @@ func Confirm(c *analyze.Cluster, before *previous.Cluster, lost []string, compar
 		c.Answer.Loses = analyze.Losses{Text: "data loss unknown: nothing proves that the earlier data is in the cluster"}
 	}
 	if len(problems) > 0 {
-		x.Loss = sentence(prose.Sentence(withAcceptedLosses(k.runs, "")))
+		x.Loss = sentence(prose.Sentence(onlyAcceptedLosses(k.runs)))
 		x.Recovery = &analyze.RecoveryCheck{Text: "The recovery is NOT confirmed: " + sentence(strings.Join(problems, "; "))}
 		c.Answer.Headline = x.Recovery.Text + " " + c.Answer.Headline
 	} else {
@@ -77,11 +77,12 @@ func (k *confirmation) wasDecidedLater() bool {
 // actualLosses corrects the losses of the earlier plan by the records of the scripts that have run.
 func (k *confirmation) actualLosses(planned previous.Losses, kept keptHistory) previous.Losses {
 	if k.wasDecidedLater() && len(acceptedLosses(k.runs)) > 0 { // the script has the loss of the choice
-		return previous.Losses{Entries: planned.Entries, Text: withAcceptedLosses(k.runs, "")}
+		return previous.Losses{Entries: planned.Entries, Text: onlyAcceptedLosses(k.runs)}
 	}
-	if text := withAcceptedLosses(k.runs, planned.Text); text != planned.Text {
-		isLossless := strings.HasPrefix(planned.Text, "nothing ")
-		return previous.Losses{Entries: planned.Entries, Text: prose.Either(isLossless, withAcceptedLosses(k.runs, ""), text)}
+	stated := analyze.Losses{Text: planned.Text, Kind: planned.Kind, Amount: planned.Amount}.Upgraded()
+	if text := withAcceptedLosses(k.runs, stated).Text; text != planned.Text {
+		isLossless := stated.Kind == analyze.LosesNothing
+		return previous.Losses{Entries: planned.Entries, Text: prose.Either(isLossless, onlyAcceptedLosses(k.runs), text)}
 	}
 	if !kept.compared {
 		return previous.Losses{Entries: planned.Entries, Text: "if the plan was followed: " + planned.Text}
@@ -203,7 +204,7 @@ func hasCompared(s *analyze.Section, index uint64) bool {
 // hasLostData reports whether a difference concerns data. Galera's nodes also number view changes.
 func (k *confirmation) hasLostData(s *analyze.Section) bool {
 	return s.History != analyze.OneHistory || slices.ContainsFunc(s.OnlyA, func(o analyze.Only) bool {
-		return slices.ContainsFunc(o.Holds, func(c analyze.Count) bool { return c.Noun != "view change" && c.Noun != "byte" })
+		return slices.ContainsFunc(o.Holds, func(c analyze.Count) bool { return !c.IsOverhead })
 	})
 }
 

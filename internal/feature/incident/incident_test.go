@@ -112,7 +112,7 @@ func TestConfirm(t *testing.T) {
 		return func(before, _ string) *analyze.Section {
 			s := &analyze.Section{History: analyze.OneHistory, Common: &analyze.Interval{First: 1, Last: 100}, Equal: 80}
 			if before == "db1" {
-				s.First, s.History, s.OnlyA = first, history, []analyze.Only{{Holds: []analyze.Count{{Noun: holds, N: 1}}}}
+				s.First, s.History, s.OnlyA = first, history, []analyze.Only{{Holds: []analyze.Count{{Noun: holds, N: 1, IsOverhead: holds == "view change"}}}}
 			}
 			return s
 		}

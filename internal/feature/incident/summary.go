@@ -103,7 +103,7 @@ func leads(findings []analyze.Finding) string {
 func decision(c *analyze.Cluster) (text, loss string) {
 	headline := sentence(strings.TrimSpace(strings.TrimPrefix(c.Answer.Headline, leads(c.Findings))))
 	if !hasPlanToFollow(c.Answer.Kind) {
-		return "No plan is chosen yet. " + headline, sentence(prose.Sentence(withAcceptedLosses(analyze.CurrentRecoveries(c.Nodes), "")))
+		return "No plan is chosen yet. " + headline, sentence(prose.Sentence(onlyAcceptedLosses(analyze.CurrentRecoveries(c.Nodes))))
 	}
 	text, loss = "Plan: "+headline, sentence(prose.Sentence(c.Answer.Loses.Text))
 	if len(c.Plans) == 0 || len(c.Plans[0].Commands) == 0 {
@@ -111,9 +111,21 @@ func decision(c *analyze.Cluster) (text, loss string) {
 	}
 	p := &c.Plans[0]
 	if base := lists.First(c.Nodes, func(n *analyze.Node) bool { return n.Name == p.Base }); base != nil {
-		text = keptData(p.Base, prose.If(base.Position.Bound == analyze.Exact, " at %s", place(c, base.Position.Index))+" (plan "+p.ID+")")
+		text = keptData(p.Base, prose.If(base.Position.Bound == analyze.Exact, " at %s", place(c, continuesAt(p, base)))+" (plan "+p.ID+")")
 	}
 	return text, loss
+}
+
+// continuesAt returns the position of the base without the end of its history that the plan gives up.
+func continuesAt(p *analyze.Plan, base *analyze.Node) uint64 {
+	own := lists.Where(p.Loses, func(l analyze.Loss) bool { return l.Node == base.Name && l.From > 0 })
+	index := base.Position.Index
+	for _, l := range slices.SortedFunc(slices.Values(own), func(a, b analyze.Loss) int { return cmp.Compare(b.To, a.To) }) {
+		if l.To >= index {
+			index = min(index, l.From-1)
+		}
+	}
+	return index
 }
 
 // keptData words a plan as a decision. Its title is an order to the operator.

@@ -18,11 +18,23 @@ var perNodeOptions = []string{
 
 const (
 	providerOptions = "wsrep_provider_options"
+	versionKey      = "the version"
 	notSet          = "not set"
 )
 
+// A difference is a setting in which a node differs from its peers, or from its last good start.
+type difference struct {
+	name, value string
+	text        string
+
+	isSoftware bool // the version of a program or a package
+	isOpaque   bool // its value is hidden, or says nothing
+}
+
+func (d difference) String() string { return d.text }
+
 // differences lists the settings that all serving members share and a node does not. Options come last: most of them are harmless tuning.
-func (c *cluster) differences(e *Evidence) (found []string) {
+func (c *cluster) differences(e *Evidence) (found []difference) {
 	kinds := []func(*Evidence) map[string]string{
 		(*Evidence).version, (*Evidence).programs, (*Evidence).unitSettings, (*Evidence).directoryOwner, (*Evidence).options,
 	}
@@ -42,7 +54,11 @@ func (c *cluster) differences(e *Evidence) (found []string) {
 				return notSet
 			}
 			if theirs := lists.Distinct(peers, valueIn); len(theirs) == 1 && isDifference(name, valueIn(own), theirs[0]) {
-				found = append(found, fmt.Sprintf("%s is %s (theirs: %s)", name, valueIn(own), theirs[0]))
+				value, isSet := own[name]
+				found = append(found, difference{
+					name: name, value: value, text: fmt.Sprintf("%s is %s (theirs: %s)", name, valueIn(own), theirs[0]),
+					isSoftware: name == versionKey, isOpaque: isSet && value == "" || name == "DropInPaths",
+				})
 			}
 		}
 	}
@@ -62,7 +78,7 @@ func isDifference(name, own, theirs string) bool {
 
 func (e *Evidence) version() map[string]string {
 	if version := cmp.Or(e.Log.Last().Version, e.facts().Version); version != "" {
-		return map[string]string{"the version": version}
+		return map[string]string{versionKey: version}
 	}
 	return nil
 }

@@ -2,6 +2,7 @@ package nodestate
 
 import (
 	"cmp"
+	"path"
 	"slices"
 	"strings"
 
@@ -56,9 +57,9 @@ func (c *cluster) firstNewError(e *Evidence, a *startlog.Attempt) *startlog.Quot
 	return nil
 }
 
-// ranked puts the texts first whose name or value is quoted, and then the versions of programs. At most two are not minor,
+// ranked puts the differences first whose name or value is quoted, and then the versions of programs. At most two are not minor,
 // and beside a certain cause only those.
-func ranked(kind, node string, texts []string, quoted string, isExplained bool) (found []Observation) {
+func ranked(kind, node string, differences []difference, quoted string, isExplained bool) (found []Observation) {
 	const shown = 2
 	const (
 		isInLine = iota
@@ -66,48 +67,47 @@ func ranked(kind, node string, texts []string, quoted string, isExplained bool) 
 		hasValue
 		isOpaque
 	)
-	rank := func(text string) int {
+	rank := func(d difference) int {
 		switch {
-		case isQuoted(text, quoted):
+		case d.isQuoted(quoted):
 			return isInLine
-		case kind == "changed" && !strings.HasPrefix(text, "/"), strings.HasPrefix(text, "the version "):
+		case d.isSoftware:
 			return isSoftware
-		case strings.Contains(text, " is set "), strings.HasPrefix(text, "DropInPaths "):
+		case d.isOpaque:
 			return isOpaque
 		}
 		return hasValue
 	}
-	for i, text := range slices.SortedStableFunc(slices.Values(texts), func(a, b string) int { return rank(a) - rank(b) }) {
-		found = append(found, Observation{Kind: kind, Node: node, Text: text, Minor: i >= shown || isExplained && rank(text) > isSoftware})
+	for i, d := range slices.SortedStableFunc(slices.Values(differences), func(a, b difference) int { return rank(a) - rank(b) }) {
+		found = append(found, Observation{Kind: kind, Node: node, Text: d.text, Minor: i >= shown || isExplained && rank(d) > isSoftware})
 	}
 	return found
 }
 
-// isQuoted reports whether lines have the name or the value of "NAME is VALUE ...".
-func isQuoted(text, lines string) bool {
+// isQuoted reports whether lines have the name or the value.
+func (d difference) isQuoted(lines string) bool {
 	const shortest = 4 // "ON", "set" and small numbers occur by chance
 	canonical := func(s string) string { return strings.ToLower(strings.ReplaceAll(s, "-", "_")) }
-	name, rest, _ := strings.Cut(text, " ")
-	value, hasValue := strings.CutPrefix(rest, "is ")
-	value, _, _ = strings.Cut(value, " ")
+	value, _, _ := strings.Cut(d.value, " ")
 	occurs := func(word string) bool {
 		return len(word) >= shortest && strings.Contains(canonical(lines), canonical(word))
 	}
-	return occurs(name) || hasValue && occurs(value)
+	return occurs(d.name) || occurs(value)
 }
 
 // changes returns what has changed since the last good start began, the latest first.
-func (e *Evidence) changes(a *startlog.Attempt) (found []string) {
+func (e *Evidence) changes(a *startlog.Attempt) (found []difference) {
 	good := e.Log.Served()
 	if good == nil {
 		return nil
 	}
 	if good.Version != "" && a.Version != "" && good.Version != a.Version {
-		found = append(found, "the version, from "+good.Version+" to "+a.Version)
+		found = append(found, difference{text: "the version, from " + good.Version + " to " + a.Version, isSoftware: true})
 	}
 	recent := lists.Where(e.facts().Changes, func(c Change) bool { return good.Start.Year() > 1 && c.Time.After(good.Start) })
 	for _, c := range slices.Backward(recent) {
-		found = append(found, c.Name+prose.If(c.To != "", " (%s)", c.To)+" at "+formatTime(c.Time))
+		text := c.Name + prose.If(c.To != "", " (%s)", c.To) + " at " + formatTime(c.Time)
+		found = append(found, difference{name: c.Name, text: text, isSoftware: !path.IsAbs(c.Name)})
 	}
 	return found
 }

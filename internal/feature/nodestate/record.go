@@ -26,6 +26,9 @@ type Record struct {
 	Begun    time.Time `json:"begun"`
 	Finished time.Time `json:"finished,omitzero"`
 
+	LossKind   string `json:"loss_kind,omitempty"` // as in analyze.Losses; earlier releases wrote only Loss
+	LossAmount string `json:"loss_amount,omitempty"`
+
 	IsReplayPending bool `json:"replay_pending,omitempty"` // this host's server was started for the replay, which has not ended
 }
 
@@ -71,6 +74,10 @@ func (r *Record) set(key, value string) bool {
 		r.Data = value
 	case "loss":
 		r.Loss = value
+	case "loss-kind":
+		r.LossKind = value
+	case "loss-amount":
+		r.LossAmount = value
 	case "lost":
 		r.Lost = append(r.Lost, value)
 	case "aside":

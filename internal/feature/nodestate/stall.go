@@ -25,7 +25,7 @@ func (c *cluster) explainStall(s *Status, e *Evidence) {
 		s.Cause = cmp.Or(c.isolation(e), causeAmongErrors(e.Node, last))
 	}
 	if s.Cause == nil {
-		s.stalledFor, s.mayBeCutOff, s.Differences = stalledFor.Truncate(time.Second), last.Family == "cowsql", c.differences(e)
+		s.stalledFor, s.mayBeCutOff, s.Differences = stalledFor.Truncate(time.Second), last.Family == "cowsql", lists.Map(c.differences(e), difference.String)
 		s.Lines = lists.Map(last.Unusual, func(q startlog.Quote) string { return q.Message() })
 	}
 }

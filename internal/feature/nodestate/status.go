@@ -122,7 +122,7 @@ func (c *cluster) explain(s *Status, e *Evidence) {
 		}
 	}
 	if s.Cause.Clause == "" || s.Cause.Probable || len(s.Lines) > 0 {
-		s.Differences = c.differences(e)
+		s.Differences = lists.Map(c.differences(e), difference.String)
 	}
 }
 
