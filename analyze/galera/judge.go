@@ -55,6 +55,9 @@ func (g roster) judge(clusters int) *group {
 		m.Node.Rejoins = comesBack(m)
 	}
 	missing := c.notGiven()
+	if len(c.nodes) == 1 && c.nodes[0].Node.BackupSet != nil { // a restore replaces the data of all members
+		missing = nil
+	}
 	out := &group{comparison: c, clusters: clusters, histories: c.formHistories(), missing: missing, up: c.continuingSurvivors()}
 	if len(out.up) > 0 {
 		out.verdict = decideForSurvivors(out.up, missing)

@@ -53,7 +53,7 @@ func TestCarriedOut(t *testing.T) {
 	h := recovery.NewHost("n1", "mariadb", "/backup/n1/var/lib/mysql", "", "")
 	list := m.carriedOut(h)
 	if assert.Len(t, list, 1) {
-		line := list[0].Text
+		line := list[0].Code.Line()
 		assert.Contains(t, line, " -v /srv/redo:/srv/redo ")
 		assert.True(t, strings.HasPrefix(line, "cp -aT /var/lib/mysql /var/lib/mysql.before-recovery-$(date +%s) && cp -aT /srv/redo "), "on no original without a copy")
 		assert.Contains(t, line, " mariadb:10.4 mysqld --user=root --wsrep-recover --datadir=/var/lib/mysql --innodb-log-group-home-dir=/srv/redo --innodb-undo-directory=./undo --innodb-page-size=4096 && ")

@@ -33,6 +33,8 @@ func (g *group) membersPremises(base *model) []analyze.Premise {
 	switch why := g.unseen(); {
 	case why != "":
 		return append(premises, claim.Unknown(why))
+	case len(g.missing) == 0 && len(g.notGiven()) > 0:
+		return append(premises, claim.Assumed("no member has later writes than the backup"))
 	case view != nil && g.hasPresumedArbitrator(view):
 		return append(premises, claim.Standing("the unnamed member of the newest view is the arbitrator: all other nodes of wsrep_cluster_address were provided"))
 	case view != nil:
