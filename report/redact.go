@@ -21,11 +21,17 @@ const (
 // Redactions returns all of them, mildest first.
 func Redactions() []Redaction { return []Redaction{RedactNone, RedactValues, RedactStrict} }
 
-// SiteNames returns the names of hosts, clusters, databases and tables that the analysis has met.
+// SiteNames returns the names of hosts, clusters, backups, databases and tables that the analysis has met.
 func (d *Document) SiteNames() []analyze.Name {
 	var names analyze.Names
 	for _, in := range d.Inputs {
 		names.Add(analyze.HostName, in.Node)
+	}
+	if d.Backups != nil {
+		for _, b := range d.Backups.Entries {
+			names.Add(analyze.ClusterName, b.Name)
+		}
+		names.Add(analyze.ClusterName, d.Backups.Ignored...)
 	}
 	for i := range d.Clusters {
 		c := &d.Clusters[i]

@@ -34,6 +34,9 @@ func (d *Document) Redactor(r Redaction) *Redactor {
 func (d *Document) PrivateKey() []byte {
 	key := sha256.New()
 	_ = json.NewEncoder(key).Encode(d.Clusters) // they are JSON, and a hash takes it
+	if len(d.Clusters) == 0 {
+		_ = json.NewEncoder(key).Encode([]any{d.Backups, d.Inputs, d.Notes}) // likewise
+	}
 	return key.Sum(nil)
 }
 

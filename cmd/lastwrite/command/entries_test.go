@@ -6,6 +6,7 @@ import (
 	"flag"
 	"fmt"
 	"io/fs"
+	"maps"
 	"math/rand/v2"
 	"os"
 	"path"
@@ -132,6 +133,8 @@ func TestUnrelatedEntryChangesNothing(t *testing.T) {
 		f, hasFailure := drawFolder(t, random, nodes, random.IntN(2) == 0)
 		want := outcomeOf(t, f.dir)
 		require.Equal(t, hasFailure, want.status != 0, want)
+		failures := lists.Where(slices.Collect(maps.Values(want.verdicts)), func(verdict string) bool { return verdict != report.BackupGood })
+		require.LessOrEqual(t, len(failures), 1, want)
 		before := documentOf(t, f.dir)
 		f.addUnrelated(random)
 		assert.Equal(t, want, outcomeOf(t, f.dir))
@@ -280,4 +283,16 @@ func TestNodesAreNamedAsAPersonWould(t *testing.T) {
 		}
 		assert.ElementsMatch(t, strings.Fields(want), nodesOf(documentOf(t, lists.Map(strings.Fields(paths), f.path)...)), paths)
 	}
+}
+
+func TestStrictBundleHidesTheNamesOfBackups(t *testing.T) {
+	f := unpackFolder(t)
+	require.NoError(t, os.Rename(f.path("inc1"), f.path("production-bank")))
+	file := filepath.Join(t.TempDir(), "ticket.tar.zst")
+	status, output := f.run(nil, "bundle", "--redact", "strict", f.dir, "-o", file)
+	require.Zero(t, status, output)
+	status, output = f.run(nil, "verify", "-o", "json", file)
+	assert.Zero(t, status)
+	assert.Contains(t, output, "seqno 41")
+	assert.NotContains(t, output, "bank")
 }

@@ -119,7 +119,11 @@ func (c *Choice) Notes(result *analyze.Result, describe func(*inventory.Input) s
 	for _, e := range c.unused {
 		notes = append(notes, report.Note{Severity: inventory.Severity(e.Path, result), Path: e.Path, Text: "not read: " + e.Defect.Text})
 	}
-	isEmpty := func(in *inventory.Input) bool { return in.Stored == nil && slices.Contains(result.Empty, in.Path()) }
+	isEmpty := func(in *inventory.Input) bool {
+		dirs, _ := in.Chosen() // the analysis reports the error
+		hasNode := len(dirs) > 0 || in.Stored != nil || in.BackupSet != nil && in.BackupSet.Dump != nil
+		return !hasNode && slices.Contains(result.Empty, in.Path()) // the backups of a folder share its path
+	}
 	isContainer := map[*inventory.Input]bool{}
 	for _, in := range c.Inputs {
 		notes = append(notes, in.Notes(len(result.Clusters) > 0)...)

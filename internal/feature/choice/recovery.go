@@ -57,7 +57,7 @@ func (c *chooser) chooseForRecovery(ctx context.Context) (*Choice, error) {
 	f := c.folder
 	isBackup := map[*inventory.Entry]bool{}
 	for _, b := range f.Backups {
-		isBackup[b.Entry] = b.Kind == backups.Dump || len(f.Backups) > 1
+		isBackup[b.Entry] = b.Size > 0 && !c.hasNodes() || b.Kind == backups.Dump || len(f.Backups) > 1
 	}
 	if err := c.rejectedPath(func(e *inventory.Entry) bool {
 		return isBackup[e] || e.Kind == inventory.BinaryLog && len(f.Backups) > 0
