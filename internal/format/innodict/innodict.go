@@ -184,7 +184,7 @@ func (r *reader) readForeignKeys() (all []*ForeignKey, hasTables bool) {
 	r.read(keys.Name, keys.Root, keys.IndexID, 1, 3, func(v row) {
 		const id, child, parent, flags = 0, 1, 2, 3
 		actions := v[flags].Number() >> 24 // include/dict0mem.h dict_foreign_t
-		_, name, _ := strings.Cut(v.text(id), "/")
+		name := constraintName(v.text(id))
 		k := &ForeignKey{Name: name, Child: v.text(child), Parent: v.text(parent), OnDelete: action(actions, 1, 2, 16), OnUpdate: action(actions, 4, 8, 32)}
 		all = append(all, k)
 		byName[v.text(id)] = k
@@ -208,4 +208,14 @@ func action(flags, cascade, setNull, noAction uint64) string {
 		return "NO ACTION"
 	}
 	return ""
+}
+
+// constraintName returns the name in the ID of a foreign key: database/name, or since MariaDB 12 database/table,
+// the byte 0xff, and the name (MDEV-28933).
+func constraintName(id string) string {
+	if _, name, ok := strings.Cut(id, "\xff"); ok {
+		return name
+	}
+	_, name, _ := strings.Cut(id, "/")
+	return name
 }
