@@ -25,6 +25,10 @@ var rules = []rule{
 	{regexp.MustCompile(`(--(?:password|auth|encrypt-key)[ =]\s*)(?:` + quoted + `)`), "${1}" + Placeholder},
 	{regexp.MustCompile(`(?i)([a-z][a-z0-9+.-]*://[^\s/@:]*:)[^\s/@]+@`), "${1}" + Placeholder + "@"},
 	{regexp.MustCompile(`(?i)(\b(?:bearer|basic)\s+)[a-z0-9+/=._~-]{8,}`), "${1}" + Placeholder},
+	{regexp.MustCompile(`(?i)((?:[?&]|\bx-amz-)[\w-]*(?:token|signature|credential)\s*[=:]\s*)[^\s&"']+`), "${1}" + Placeholder},
+	{regexp.MustCompile(`(?i)(\b(?:api|secret|access) (?:key|token)(?: provided)?:\s*)\S*[^\s,;]`), "${1}" + Placeholder},
+	// Incus and LXD quote the value of a setting that they refuse.
+	{regexp.MustCompile(`(?i)((?:password|secret|token)[\w.]*["']\s+to\s+)(?:` + quoted + `)`), "${1}" + Placeholder},
 	{regexp.MustCompile(`\b(?:AKIA|ASIA)[0-9A-Z]{16}\b`), Placeholder},
 	{
 		regexp.MustCompile(`(?i)((?:[\w.-]*(?:passw(?:or)?d|passphrase|secret|sst_auth|sst-auth|api_?key|access_?key|private_?key|filekey|` +
