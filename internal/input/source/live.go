@@ -10,6 +10,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -243,11 +244,12 @@ var serverPrograms = []string{"maria", "mysql", "wesql", "garb", "searchd", "man
 	"wsrep_sst", "xtrabackup", "rsync", "socat", "stunnel"}
 
 // mayBeServer reports whether a process can have written a pid file in a data directory. The number in a
-// copied file belongs to whatever runs on this host. Where the system tells no names, any process counts.
+// copied file belongs to whatever runs on this host. Where the system tells no names, no process counts.
 func mayBeServer(pid int) bool {
 	name := processName(pid)
 	isServer := slices.ContainsFunc(serverPrograms, func(part string) bool { return strings.Contains(name, part) })
-	return name == "" || isServer || slices.ContainsFunc(processArguments(pid), func(arg string) bool { return strings.HasPrefix(arg, "--datadir") })
+	isHidden := name == "" && runtime.GOOS == "linux" // by the hidepid option of /proc
+	return isHidden || isServer || slices.ContainsFunc(processArguments(pid), func(arg string) bool { return strings.HasPrefix(arg, "--datadir") })
 }
 
 // servesAnotherDirectory reports whether a pid file was copied: the --datadir of its process, a
