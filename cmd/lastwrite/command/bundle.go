@@ -93,6 +93,7 @@ func runBundle(ctx context.Context, env Env, args []string, o *bundleOptions) er
 		return err
 	}
 	o.choose = choice.ForBundle
+	o.skipsPages = allTablespaces
 	a, err := analyse(ctx, env, arguments(args), &o.inputOptions)
 	if err != nil {
 		return err

@@ -101,10 +101,8 @@ func dumpTables(ctx context.Context, env Env, args []string, o *dumpOptions) err
 	}
 	in := &dumpInput{env: env, options: o, keys: keys, selection: tables.NewSelection(o.Tables)}
 	defer in.close()
-	if !o.List {
-		selected := tables.NewSelection(o.Tables) // in.selection records what its patterns have matched
-		o.skipsPages = func(tablespace string) bool { return !selected.HasFile(tablespace) }
-	}
+	selected := tables.NewSelection(o.Tables) // in.selection records what its patterns have matched
+	o.skipsPages = func(tablespace string) bool { return o.List || !selected.HasFile(tablespace) }
 	source, err := in.open(ctx, arguments(args))
 	if err != nil {
 		return err

@@ -52,6 +52,7 @@ func searchTransactions(ctx context.Context, env Env, args []string, o *extractO
 		return usage("--from %s is after --to %s", o.From, o.To)
 	}
 	o.LiveOK, o.noDigests = true, true
+	o.skipsPages = func(string) bool { return o.List }
 	a, err := analyseForSearch(ctx, env, args, o)
 	if err != nil {
 		return err

@@ -59,7 +59,7 @@ func (o *inputOptions) listInputs(ctx context.Context, env Env, args []argument)
 	options := inventory.Options{
 		Source:   source.Options{TempDir: env.TempDir, LiveOK: o.LiveOK, Progress: newProgress(env, "unpacking", o), SkipPages: o.skipsPages},
 		Progress: func(number int) source.Progress { return newProgress(env, nth("reading", number+1, len(args)), o) },
-		Stdin:    env.Stdin, KeepsPipedPages: o.printsSteps, // comparing nodes may need their rows
+		Stdin:    env.Stdin, KeepsPipedPages: o.printsSteps || o.Texts, // these commands compare nodes, which may need their rows
 		Root: env.Root, AdmitsMissingData: o.admitsMissingData, OnHost: o.onHost, Container: o.container,
 	}
 	if o.Digests || o.Custody {

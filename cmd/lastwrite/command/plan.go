@@ -74,6 +74,7 @@ func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error 
 	if err := checkOutput(o.Output, args); err != nil {
 		return err
 	}
+	o.skipsPages = allTablespaces
 	a, err := analyse(ctx, env, arguments(args), &o.inputOptions)
 	if err != nil {
 		return err

@@ -30,6 +30,7 @@ Next: analyze shows the reasons. The exit status is 0 regardless of findings, or
 		Args: atLeast(1, "a path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.noDigests = true
+			o.skipsPages = allTablespaces
 			a, err := analyse(cmd.Context(), env, arguments(args), &o.inputOptions)
 			if err != nil {
 				return err
