@@ -167,6 +167,7 @@ func (r *run) find(ctx context.Context) error {
 func (r *run) open() error {
 	var readable []*found
 	for _, f := range r.all {
+		f.readAsListing(r.sources[f.source])
 		if f.excerpt != nil {
 			f.excerpt.Name = f.name
 			f.excerpt.system = f.system.Name()

@@ -76,6 +76,11 @@ func Execute(ctx context.Context, f *File, in Inputs, out string, add func(n int
 		}
 		defer root.Close()
 		w := &writer{root: root, dir: dir, in: in, add: add}
+		if free, err := source.FreeSpace(dir); err == nil { // not every file system tells
+			if err := w.checkSpace(f.Plan.Steps, free); err != nil {
+				return err
+			}
+		}
 		for i, s := range f.Plan.Steps {
 			if err := ctx.Err(); err != nil {
 				return err
