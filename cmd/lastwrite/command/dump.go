@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -111,7 +112,11 @@ func dumpTables(ctx context.Context, env Env, args []string, o *dumpOptions) err
 		return usage("%w\nto see the tables, use --list instead of --table", err)
 	}
 	if in.node != nil {
-		source.Header.Warnings = append(source.Header.Warnings, in.analysis.inputs[in.node.Input].Defects...)
+		for _, defect := range in.analysis.inputs[in.node.Input].Defects {
+			if !slices.Contains(source.Header.Warnings, defect) { // the analysis knows those of the backup's own record
+				source.Header.Warnings = append(source.Header.Warnings, defect)
+			}
+		}
 	}
 	isComplete := true
 	if o.List {

@@ -16,6 +16,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/feature/choice"
+	"github.com/lastwrite/lastwrite/internal/input/activity"
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/report"
@@ -78,9 +79,12 @@ func (a *analysis) openInputs(ctx context.Context, env Env, o *inputOptions) err
 		return usage("--until %s: %w", o.Until, err)
 	}
 	request := choice.Request{
-		Options: backups.Options{System: o.System, Copies: o.Copies, Target: target, Exclude: o.Exclude},
+		Options: backups.Options{System: o.System, Copies: o.Copies, Target: target, Exclude: o.Exclude, Latest: o.Latest},
 		Names:   lists.Where(append(slices.Clip(o.names), o.Choose), func(name string) bool { return name != "" }),
-		Texts:   o.Texts, Latest: o.Latest, Check: analyze.Options{Deep: o.Deep},
+		Texts:   o.Texts, Check: analyze.Options{Deep: o.Deep},
+	}
+	if start := time.Now(); env.Root != "" {
+		request.IsBeingWritten = func(path string) bool { return activity.IsBeingWritten(ctx, path, start) }
 	}
 	choose := o.choose
 	if choose == nil {

@@ -20,10 +20,9 @@ type Func func(context.Context, *inventory.List, Request) (*Choice, error)
 // A Request is what the user has asked for.
 type Request struct {
 	backups.Options
-	Names  []string // of the nodes that the command line or a plan refers to
-	Texts  bool     // a single file may be a pasted text
-	Latest bool     // each job is verified only back to its newest good backup
-	Check  analyze.Options
+	Names []string // of the nodes that the command line or a plan refers to
+	Texts bool     // a single file may be a pasted text
+	Check analyze.Options
 }
 
 // A Choice is the sources of one analysis.
@@ -90,6 +89,7 @@ func (c *chooser) addBackup(ctx context.Context, p *backups.Point, name string) 
 	}
 	in.BackupSet = p.BackupSet()
 	in.BackupSet.IsSelection = name != ""
+	in.BackupSet.HasTarget = c.isRequested(p.Backup)
 	c.Inputs = append(c.Inputs, in)
 	return in, nil
 }

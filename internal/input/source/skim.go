@@ -8,8 +8,8 @@ import (
 )
 
 const (
-	// pageHeader is the part of each page that is kept: it has the LSN, which is compared with the redo log.
-	pageHeader = 38
+	// pageHeader is the part of each page that is kept: it has the LSN, which is compared with the redo log, and the page's place in its index.
+	pageHeader = innodb.IndexHeaderSize
 	// headerBuffer is how many bytes of headers are written at once.
 	headerBuffer = 32 << 10
 	// maxSkimming is how many files are checked at a time. A stream has as many open as its backup had threads.
