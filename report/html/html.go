@@ -19,6 +19,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/escape"
 	"github.com/lastwrite/lastwrite/report/phrase"
@@ -38,6 +39,8 @@ var script string
 func Render(w io.Writer, d *report.Document) error {
 	labels := report.LabelsOf(d)
 	t, err := template.New("page").Funcs(words()).Funcs(template.FuncMap{
+		"startErrors": phrase.StartErrors, "shortcuts": phrase.Shortcuts, "pasted": recovery.Pasted,
+
 		"show": func(s string) string { return escape.Text(labels.In(s)) },
 	}).Parse(page)
 	if err != nil {
@@ -55,6 +58,8 @@ func Render(w io.Writer, d *report.Document) error {
 // in the report: the template passes each through show, full or lines.
 func words() template.FuncMap {
 	return template.FuncMap{
+		"startErrors": phrase.StartErrors, "shortcuts": phrase.Shortcuts, "pasted": recovery.Pasted,
+
 		"policy": policy,
 		"style":  func() template.CSS { return template.CSS(style) },
 		"script": func() template.JS { return template.JS(script) },
@@ -144,7 +149,11 @@ func steps(p *analyze.Plan, node string) []string {
 
 // chart returns the histories of a cluster, nil if there is nothing to draw.
 func chart(c *analyze.Cluster) *picture.Chart {
-	if chart, ok := picture.Draw(report.Ranked(c), 1000); ok {
+	nodes := report.Ranked(c)
+	if len(c.Plans) > 0 && !phrase.IsUndecided(&c.Answer) {
+		nodes = picture.WithLosses(nodes, &c.Plans[0])
+	}
+	if chart, ok := picture.Draw(nodes, 1000); ok {
 		return &chart
 	}
 	return nil

@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/report/phrase"
 	"github.com/lastwrite/lastwrite/report/picture"
 )
@@ -42,6 +43,12 @@ func (p *page) cluster(c *analyze.Cluster, several bool) {
 		if len(c.Answer.Save) > 0 {
 			p.line(phrase.SaveBeforeSteps)
 			p.block("", "sh", c.Answer.Save)
+		}
+		if len(c.Plans) > 0 {
+			for _, shortcut := range phrase.Shortcuts(&c.Plans[0]) {
+				p.line(text(shortcut.Text))
+				p.command("", shortcut.Run)
+			}
 		}
 		p.steps(steps)
 	}
@@ -110,7 +117,7 @@ func (p *page) offers(list []analyze.Command) {
 		if task := c.Task(); task != "" {
 			p.line(text(p.labels.In(phrase.Instruction(task))))
 		} else {
-			p.command("", c.Run)
+			p.command("", recovery.Pasted(c))
 		}
 	}
 }
