@@ -47,12 +47,12 @@ func (p *past) stopCleanly() {
 }
 
 func (p *past) live() {
-	patchedAt := p.random.IntN(4) // 3 means never
-	for run := range 3 {
+	patchedAt := p.random.IntN(3) // 2 means never
+	for run := range 2 {
 		p.work()
 		p.stopCleanly()
 		if run == patchedAt { // the daemon makes global.bak before it runs a patch
-			p.run("echo 'SELECT 1;' > " + databaseDir + "/patch.global.sql")
+			p.run("echo 'DELETE FROM warnings;' > " + databaseDir + "/patch.global.sql")
 			p.sources["global.bak"] = slices.Clone(p.instances)
 			p.totals["with global.bak"]++
 		}

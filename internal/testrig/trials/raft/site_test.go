@@ -80,7 +80,7 @@ func (s *site) work() {
 		s.run("incus create --empty --storage pool " + name + " </dev/null")
 		s.instances = append(s.instances, name)
 	}
-	s.writeEntries(pick(s.random, 0, 50, 600))
+	s.writeEntries(pick(s.random, 0, 0, 0, 0, 0, 0, 50, 1050))
 }
 
 func (s *site) served(h *testhost.Host) []string {
