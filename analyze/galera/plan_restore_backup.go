@@ -42,8 +42,11 @@ func (m *model) restore() recovery.Restore {
 	set := m.backupSet()
 	last := set.Backups[len(set.Backups)-1]
 	r := recovery.Restore{
-		Set: set, Host: m.host(), Release: releaseOf(m.version()), Seqno: max(set.Seqno, m.Span.Lower),
+		Set: set, Host: m.host(), Release: m.release(), Seqno: max(set.Seqno, m.Span.Lower),
 		Point: fmt.Sprint(last.RunID, m.UUID, m.Span.Lower, m.Engine.End),
+	}
+	if m.Backup != nil {
+		r.Release = releaseOf(m.Backup.Version)
 	}
 	for _, size := range m.sizes() {
 		r.Bytes += size
@@ -146,9 +149,9 @@ func completeRestoreDraft(d *plan.Draft, r recovery.Restore, source string) {
 	d.Sought = r.Set.HasTarget // no newer member is wanted
 	d.Manual = true
 	d.Actions = r.Actions()
-	d.Title = plan.Title{Before: []string{"restore " + source + prose.If(r.Host.Node != firstNode && !r.Host.Standalone, " on %s", r.Host.Node)}}
+	d.Title = plan.Title{After: []string{"restore " + source + prose.If(r.Host.Node != firstNode && !r.Host.Standalone, " on %s", r.Host.Node)}}
 	if len(r.Set.Logs) > 0 {
-		d.Title.After = []string{"replay " + prose.Count(r.Set.Transactions, "transaction") + " from " + prose.Count(len(r.Set.Logs), "binary log")}
+		d.Title.After = append(d.Title.After, "replay "+prose.Count(r.Set.Transactions, "transaction")+" from "+prose.Count(len(r.Set.Logs), "binary log"))
 	}
 	d.Title.After = append(d.Title.After, prose.Either(r.Host.Standalone, "start the server", "bootstrap the restored node"))
 	d.Doubts = append(d.Doubts, "the files do not show how much was written after the backup")

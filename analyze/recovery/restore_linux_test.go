@@ -13,7 +13,7 @@ import (
 )
 
 // restoreSite is a standalone server with a backup. Its programs are imitated; the drill of the backup trial runs the real ones.
-const restoreSite = `mkdir -p bin live/shop undo logs "a backup/shop"
+const restoreSite = `mkdir -p bin live/shop undo logs "a backup/shop" "a backup/mysql"
 for f in live/ibdata1 live/shop/t.ibd live/server.pem undo/undo001 logs/bin.000007 logs/error.log; do echo old > $f; done
 for f in ibdata1 undo001 shop/t.ibd shop/._t.ibd; do echo new > "a backup/$f"; done
 echo 'to_lsn = 5' > "a backup/xtrabackup_checkpoints"

@@ -27,6 +27,7 @@ func (r *restoreRun) prepare() []Action {
 		code = append(code, r.prepareLink(i, b)...)
 	}
 	code = append(code,
+		shell.Cmd("[ -d data/mysql ]"),
 		shell.Cmd("rm -f data/grastate.dat data/gvwstate.dat data/galera.cache"))
 	why := prose.If(r.Set.Backups[0].ToLSN != "", "the grep lines fail if it is not the analyzed backup. Encrypted tables need their key file")
 	return []Action{restoreStep(r.Host, "prepare the copy", why, startOver, r.staging.stage(r.staging.Marker(), "prepared", code...))}
