@@ -73,16 +73,18 @@ func (g *group) durabilityPremise(base *model) analyze.Premise {
 		return claim.Shown("the servers were shut down, or still serve", base.positionEvidence())
 	}
 	var options []string
+	losesOnCrash := false
 	var evidence []analyze.Evidence
 	for _, m := range crashed {
 		for _, s := range m.lateSyncs() {
+			losesOnCrash = losesOnCrash || strings.HasSuffix(s.Name, "commit") && s.Value == "0"
 			options = append(options, s.Name+"="+s.Value)
 			evidence = append(evidence, m.at(s.Span, s.Name+"="+s.Value)...)
 		}
 	}
 	slices.Sort(options)
 	if listed := strings.Join(slices.Compact(options), ", "); listed != "" {
-		risk := prose.Either(strings.Contains(listed, "commit=0"), "The", "If the hosts lost power, the") + " last commits may be gone (" + listed + ")"
+		risk := prose.Either(losesOnCrash, "The", "If the hosts lost power, the") + " last commits may be gone (" + listed + ")"
 		return claim.Unsynced("the last commits reached a disk despite "+listed, risk, evidence...)
 	}
 	if slices.ContainsFunc(crashed, func(m *model) bool { return m.ConfFile == "" }) {
