@@ -19,7 +19,7 @@ type Series struct {
 	Point   *Point    // nil if nothing can be restored
 }
 
-// groupSeries joins the backups that share a job, a chain or a cluster UUID.
+// groupSeries joins the backups that share a job, a chain, a server process or a cluster UUID.
 func (f *Folder) groupSeries() (all []*Series) {
 	joined := map[string]string{}
 	rootOf := func(key string) string {
@@ -37,6 +37,9 @@ func (f *Folder) groupSeries() (all []*Series) {
 	for _, b := range f.Backups {
 		if b.Parent != nil {
 			join("job "+b.job, "job "+b.Parent.job)
+		}
+		if b.IsPhysical() && b.Record.Process() != "" {
+			join("job "+b.job, "process "+b.Record.Process())
 		}
 		if b.Verdict != nil && b.Verdict.History != "" {
 			join("job "+b.job, "cluster "+b.Verdict.History)
