@@ -13,7 +13,7 @@ func TestNoPlanStartsAFormerDirectory(t *testing.T) {
 	former := &Node{Name: "old"}
 	former.Observed.Facts = &nodestate.Facts{Storage: &nodestate.Storage{Path: "/var/lib/mysql", ServerPath: "/srv/mysql"}}
 	plan := func(base string, fate Fate) Plan {
-		return Plan{Base: base, Kind: Begin, Fates: []NodeFate{{"old", fate}}, Commands: []Command{{Run: "galera_new_cluster"}}}
+		return Plan{Base: base, Kind: Begin, Fates: []NodeFate{{Node: "old", Fate: fate}}, Commands: []Command{{Run: "galera_new_cluster"}}}
 	}
 	for name, tt := range map[string]struct {
 		plans []Plan

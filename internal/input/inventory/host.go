@@ -40,6 +40,21 @@ func (o Options) addParts(ctx context.Context, tree *source.Tree) error {
 	return nil
 }
 
+// daemonDirectory returns the directory of a daemon of this machine for the database in it, and any other path as it is.
+// Only the files around the database identify the product, and with it the unit and the logs.
+func (o Options) daemonDirectory(dir string) string {
+	root, below, ok := o.onMachine(dir)
+	if !ok || o.OnHost {
+		return dir
+	}
+	for _, home := range []string{"var/lib/incus", "var/lib/lxd", "var/snap/lxd/common/lxd", "var/lib/juju"} {
+		if below == home+"/database/global" || below == home+"/dqlite" {
+			return filepath.Join(root, filepath.FromSlash(home))
+		}
+	}
+	return dir
+}
+
 // onMachine returns the root of the machine, and a directory of it by its path
 // below that, without links.
 func (o Options) onMachine(dir string) (root, below string, ok bool) {

@@ -38,7 +38,7 @@ func (l *List) addPath(ctx context.Context, number int) (laterParts []string, er
 func (l *List) addDirectory(ctx context.Context, number int) error {
 	options := l.options.Source
 	options.KeepCompressed = true
-	name := l.Paths[number].Path
+	name := l.options.daemonDirectory(l.Paths[number].Path)
 	probe, err := source.Open(ctx, name, options)
 	if err != nil {
 		return err
