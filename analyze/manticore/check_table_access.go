@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
-	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
 // deniedTable returns a table that the server's last run was not permitted to open, and has therefore removed from
@@ -38,22 +37,13 @@ func checkTableAccess(_ *ranking, m *member) check.Problems {
 	return check.Problems{p.With(unservedTable | replacedByTransfer)}
 }
 
-// refusal returns the message with which the last start refused to serve a table, "" if it logged none.
-func (h *host) refusal(table string) (message string) {
-	isRefused := h.lastRunLogged(func(line string) bool {
-		message = strings.TrimPrefix(line, "WARNING: ")
-		return strings.HasPrefix(message, "table '"+table+"': ") && strings.HasSuffix(message, "NOT SERVING")
-	})
-	return prose.Either(isRefused, message, "")
-}
-
 // checkRefusedTables reports tables that the last start did not serve, for a reason that the files do not show.
 func checkRefusedTables(_ *ranking, m *member) (found check.Problems) {
 	h := m.Host
 	denied := m.deniedTable()
 	for _, name := range h.tablesWhere(m.tablesToCheck(), func(t *table) bool { return t.Refused == "" }) {
 		message := h.refusal(name)
-		if isReplaced := m.Cache != nil && m.tookSST(); message != "" && denied == "" && !isReplaced {
+		if message != "" && denied == "" && !m.tookSST() {
 			p := check.New("LWM017", h.Name, h.file(h.Journal.File, message), "At its last start, searchd logged: %s.", message)
 			found = append(found, p.With(check.Demoted|replacedByTransfer).LossUnknown(fmt.Sprintf("the last start of %s did not load table %s", h.Name, name)))
 		}

@@ -24,6 +24,42 @@ func checkTableFiles(_ *ranking, m *member) (found check.Problems) {
 	return found
 }
 
+// checkDocumentCounts reports a table with other documents than on a node with the same transactions. A start that
+// skipped transactions leaves no other trace once it has flushed the table.
+func checkDocumentCounts(k *ranking, m *member) (found check.Problems) {
+	isDoubted := len(k.doubtfulStarts(m)) > 0
+	for _, o := range k.counted() {
+		if o == m || !m.Counts || runTogether(m.part, o.part) || len(found) > 0 {
+			continue
+		}
+		if r := k.relate(m, o); !r.OK || r.Order != 0 || r.MayHaveForked || r.Truncate != "" || !sameTIDs(m, o) {
+			continue
+		}
+		isOtherDoubted := len(k.doubtfulStarts(o)) > 0
+		for _, name := range m.Tables {
+			own, other := m.intactDocuments(name), o.intactDocuments(name)
+			if own == nil || other == nil || *own == *other {
+				continue
+			}
+			if isDoubted && !isOtherDoubted || isDoubted == isOtherDoubted && *own < *other {
+				clause := fmt.Sprintf("table %s has %s on %s, but %s on %s", name, prose.Count(*own, "document"), m.name(), prose.Number(*other), o.name())
+				p := check.New("LWM049", m.name(), append(evidenceOf(m, name), evidenceOf(o, name)...), "After the same transactions, %s.", clause)
+				found = append(found, p.With(incompleteTable|replacedByTransfer|check.Demoted).LossUnknown(clause))
+			}
+		}
+	}
+	return found
+}
+
+// intactDocuments counts the documents of a table whose own files show no loss, and is nil for others.
+func (m *member) intactDocuments(name string) *int64 {
+	t := m.Host.Tables[name]
+	if t == nil || t.Refused != "" || !t.Known || m.Host.BinlogOff || m.Host.BinlogAway || m.tableDefect(t) != nil {
+		return nil
+	}
+	return m.Host.recoverableDocuments(t)
+}
+
 // checkPlainTables reports damaged tables that indexer has built.
 func checkPlainTables(_ *ranking, m *member) (found check.Problems) {
 	h := m.Host

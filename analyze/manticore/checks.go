@@ -33,6 +33,7 @@ var memberChecks = []check.Node[*ranking, *member]{
 	ifStopped(checkPosition),
 	ifStopped(checkStaleLog),
 	checkSupersededLogs,
+	ifKnownFormat(checkDocumentCounts),
 }
 
 // clusterChecks run after the verdict.

@@ -297,3 +297,8 @@ func (m *member) recoverable() (documents int64) {
 	}
 	return documents
 }
+
+// doubtfulStarts returns the members whose last start may have lost documents of m's tables: m itself, or its possible donors.
+func (r *roster) doubtfulStarts(m *member) []*member {
+	return lists.Where(r.members, func(o *member) bool { return (o == m || m.tookSST() && o.UUID == m.UUID) && o.unexplainedCount() != "" })
+}

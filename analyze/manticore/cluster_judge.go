@@ -176,7 +176,7 @@ func (k *ranking) recommended() *member {
 	return slices.MinFunc(k.maxima, func(a, b *member) int {
 		without := func(e check.Effect) int { return rank.Int(a.Problems.Has(e)) - rank.Int(b.Problems.Has(e)) }
 		return cmp.Or(
-			without(unservedTable),
+			without(unservedTable|incompleteTable),
 			rank.Int(!a.isUp())-rank.Int(!b.isUp()),
 			without(check.Demoted),
 			rank.Int(a.Start.Outcome != analyze.Clean)-rank.Int(b.Start.Outcome != analyze.Clean),

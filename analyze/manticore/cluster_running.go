@@ -41,6 +41,9 @@ func (g *group) runningWith(m *member) *member {
 		if slices.Contains(c.members, m) {
 			return m
 		}
+		if !m.Problems.Has(incompleteTable) && !slices.ContainsFunc(c.members, func(o *member) bool { return !o.Problems.Has(incompleteTable) }) {
+			continue
+		}
 		if o := lists.First(c.members, func(o *member) bool { r := g.relate(o, m); return r.OK && r.Order >= 0 }); o != nil {
 			return o
 		}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/manticore"
 )
@@ -41,7 +42,7 @@ func (p *part) tookSST() bool {
 	isOnly := p.Host.Salvage != nil && len(p.Host.Salvage.Clusters) == 1
 	return !p.zeroed() && p.Host.lastRunLogged(func(line string) bool {
 		isRequest := strings.HasPrefix(line, "WARNING: Failed to prepare for incremental state transfer")
-		return isRequest && (isOnly || strings.Contains(line, "("+p.Cache.UUID+")"))
+		return isRequest && (isOnly || p.Cache != nil && strings.Contains(line, "("+p.Cache.UUID+")"))
 	})
 }
 
@@ -144,4 +145,29 @@ func (p *part) readHistory(commands *manticore.WriteSets) {
 			c.WithoutTID = append(c.WithoutTID, e.Seqno)
 		}
 	}
+}
+
+// refusal returns the message with which the last start refused to serve a table, "" if it logged none.
+func (h *host) refusal(table string) (message string) {
+	isRefused := h.lastRunLogged(func(line string) bool {
+		message = strings.TrimPrefix(line, "WARNING: ")
+		return strings.HasPrefix(message, "table '"+table+"': ") && strings.HasSuffix(message, "NOT SERVING")
+	})
+	return prose.Either(isRefused, message, "")
+}
+
+// unexplainedCount returns the warning with which the last start corrected a document count, "" if it logged none. Deletions before
+// a crash cause it too. It is ignored while the tables are as that start found them, because their Census then tells more.
+func (p *part) unexplainedCount() (warning string) {
+	h := p.Host
+	isUnchanged := len(h.LastReplay) > 0
+	for name, replay := range h.LastReplay {
+		t := h.Tables[name]
+		isUnchanged = isUnchanged && t != nil && t.Census != nil && len(t.Logs) > 0 && t.Meta.TID == replay.from && t.Census.Missing+t.Census.Surplus == 0
+	}
+	isLogged := h.lastRunLogged(func(line string) bool {
+		warning = line
+		return strings.HasPrefix(line, "WARNING: Detected wrong count")
+	})
+	return prose.Either(isLogged && !isUnchanged && !p.tookSST(), warning, "")
 }

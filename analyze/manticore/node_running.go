@@ -27,7 +27,7 @@ func observeServers(hosts []*host) {
 // markSupersededLogs finds the binlogs from before an SST. A joiner keeps them until its next flush (measured with 29.2.2).
 func (p *part) markSupersededLogs(all []*part) {
 	h := p.Host
-	tookSST := p.Cache != nil && p.tookSST()
+	tookSST := p.tookSST()
 	for _, name := range h.tablesWhere(p.Entry.Tables, func(t *table) bool { return len(t.Logs) > 0 }) {
 		t := h.Tables[name]
 		for _, l := range t.Logs {

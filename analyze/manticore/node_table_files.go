@@ -18,12 +18,20 @@ type tableDefect struct {
 	Clause string
 }
 
-// A deadChunk is a disk chunk with a missing or empty file, or without a readable header. searchd does not sync a new chunk
+// A deadChunk is a chunk with a missing or empty file, or without a readable header. searchd does not sync a new chunk
 // before its .meta names it (src/sphinxrt.cpp SaveDiskChunk).
 type deadChunk struct {
 	tableDefect
-	Number int64
+	Number int64 // or ramChunkNumber
 }
+
+const ramChunkNumber = -1
+
+func (t *table) hasDeadRAM() bool {
+	return slices.ContainsFunc(t.DeadChunks, func(c deadChunk) bool { return c.Number == ramChunkNumber })
+}
+
+func (t *table) hasLiveRAM() bool { return t.RAM >= 0 && !t.hasDeadRAM() }
 
 func (t *table) chunkBase(number int64) string { return fmt.Sprintf("%s.%d", t.Base, number) }
 
@@ -53,7 +61,7 @@ func (h *host) chunkBases() (bases []string) {
 	return append(bases, slices.Sorted(maps.Values(h.PlainTables))...)
 }
 
-// loadChunks finds the dead chunks of a table, and returns why searchd cannot use it; "" if it can (src/sphinxrt.cpp PreallocDiskChunks).
+// loadChunks finds the dead chunks of a table, and returns why searchd cannot use it; "" if it can (src/sphinxrt.cpp PreallocDiskChunks, LoadRamChunk).
 func (h *host) loadChunks(t *table) string {
 	for _, n := range t.Meta.Chunks {
 		header := h.chunkHeader(t, n)
@@ -64,6 +72,11 @@ func (h *host) loadChunks(t *table) string {
 			t.DeadChunks = nil // dropping them would not help
 			return fmt.Sprintf("disk chunk %d has other columns than the table, as after an interrupted ALTER", n)
 		}
+	}
+	ram := t.Base + ".ram"
+	if chunk := h.files.at(ram).RAMChunk; t.hasChunks() && chunk != nil && chunk.Damage != nil && (t.RAM == 0 || h.refusal(path.Base(t.Base)) != "") {
+		defect := tableDefect{ram, "its RAM chunk is " + prose.Either(t.RAM == 0, "empty", "damaged")}
+		t.DeadChunks = append(t.DeadChunks, deadChunk{defect, ramChunkNumber})
 	}
 	if len(t.DeadChunks) > 0 {
 		return t.DeadChunks[0].Clause
@@ -110,8 +123,8 @@ func (p *part) tableDefect(t *table) *tableDefect {
 
 func (h *host) damagedTableFile(t *table) *tableDefect {
 	ram := t.Base + ".ram"
-	if chunk := h.files.at(ram).RAMChunk; chunk != nil && (chunk.Damage != nil || chunk.Columnar && !t.Meta.Columnar) {
-		return &tableDefect{ram, "its RAM chunk is damaged"}
+	if chunk := h.files.at(ram).RAMChunk; chunk != nil && t.hasLiveRAM() && (chunk.Damage != nil || chunk.Columnar && !t.Meta.Columnar) {
+		return &tableDefect{ram, "its RAM chunk is damaged, which can keep the table from loading"}
 	}
 	return cmp.Or(lists.Map(t.liveChunks(), func(n int64) *tableDefect { return h.damagedChunkFile(t.chunkBase(n)) })...)
 }
@@ -180,7 +193,7 @@ func (p *part) missingDocuments(t *table) (documents int64, ok bool) {
 
 // storedDocuments counts the rows of the RAM chunk and of the live disk chunks, and how many of these are dead.
 func (h *host) storedDocuments(t *table) (rows, dead int64, ok bool) {
-	if t.RAM >= 0 {
+	if t.hasLiveRAM() {
 		chunk := h.files.at(t.Base + ".ram").RAMChunk
 		if chunk == nil || chunk.Columnar || chunk.Damage != nil {
 			return 0, 0, false
@@ -239,7 +252,7 @@ func (h *host) recoverableDocuments(t *table) *int64 {
 		return new(int64)
 	case t.Census != nil:
 		return &t.Census.Recoverable
-	case !t.hasChunks() || len(t.Logs) > 0:
+	case !t.hasChunks() || slices.ContainsFunc(t.Logs, func(l tableLog) bool { return !l.file.Superseded[l.Name] }):
 		return nil
 	}
 	if rows, dead, ok := h.storedDocuments(t); ok {

@@ -97,7 +97,7 @@ func (h *host) readRows(t *table, s *simulation) error {
 		return manticore.ErrUndecodable
 	}
 	s.alive = rows - dead
-	if t.RAM >= 0 {
+	if t.hasLiveRAM() {
 		s.aliveInRAM = h.files.at(t.Base + ".ram").RAMChunk.Documents
 	}
 	if len(s.rows) == 0 {
@@ -117,7 +117,7 @@ func (h *host) readRows(t *table, s *simulation) error {
 			return err
 		}
 	}
-	if t.RAM < 0 {
+	if !t.hasLiveRAM() {
 		return nil
 	}
 	return h.withFile(t.Base+".ram", func(file *io.SectionReader) error { return manticore.EachRAMDocument(file, s.rowVisitor(true)) })

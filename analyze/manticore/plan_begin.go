@@ -30,7 +30,7 @@ func (g *group) plans(all []*group) []analyze.Plan {
 		return plan.Build(wait)
 	}
 	for _, m := range g.maxima {
-		if kill, ok := askToKill(m.Host); ok && !slices.ContainsFunc(g.maxima, func(o *member) bool { return !o.Problems.Has(unservedTable) }) {
+		if kill, ok := askToKill(m.Host); ok && !slices.ContainsFunc(g.maxima, func(o *member) bool { return !o.Problems.Has(unservedTable | incompleteTable) }) {
 			return plan.Build(kill)
 		}
 	}

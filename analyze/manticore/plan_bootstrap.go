@@ -46,12 +46,15 @@ func draftBootstrap(g *group, bases begin, neighbours []*group) (plan.Draft, boo
 	default:
 		d.Title = plan.Title{Before: []string{"stop all nodes"}, After: []string{"bootstrap " + clusters, "start the others"}}
 	}
+	if bases[g].Host.Node.BackupSet != nil {
+		d.Title.Before = append(d.Title.Before, "install the backup "+d.Base)
+	}
 	if repaired := lists.Where(dirs, func(dir *directory) bool { return len(dir.repairs) > 0 }); len(repaired) > 0 {
 		d.Title.Before = append(d.Title.Before, "repair the tables of "+prose.Join(lists.Map(repaired, func(dir *directory) string { return dir.host.Name })))
 	}
 	serving := lists.Where(g.members, func(m *member) bool { return g.componentOf(m).hasQuorum })
 	if g.verdict.Decided && len(serving) > 0 && g.runningWith(bases[g]) == nil {
-		d.Title.Lead = fmt.Sprintf("The running cluster lacks transactions of %s, so move the clients away and stop it", d.Base)
+		d.Title.Lead = fmt.Sprintf("The running cluster lacks data of %s, so move the clients away and stop it", d.Base)
 	}
 	if first := neighbours[0]; first != g && first.verdict.Decided && g.verdict.Decided {
 		d.Delegated = fmt.Sprintf("Follow the plan of cluster %s: it bootstraps %s too", first.name, g.name)

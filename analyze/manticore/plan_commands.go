@@ -81,7 +81,7 @@ func (r *procedure) fileChanges() (edits, placement []recovery.Action) {
 				r.draft.Kind = analyze.Edit
 			}
 		}
-		if backups := append(d.keepUnprovenTables(on), d.keepDamagedTables(on)...); len(backups) > 0 {
+		if backups := slices.Concat(d.host.installBackup(on), d.keepUnprovenTables(on), d.keepDamagedTables(on)); len(backups) > 0 {
 			c.backups = append(c.backups, backups...)
 			if r.draft.Kind == analyze.Begin {
 				r.draft.Kind = analyze.Edit

@@ -13,12 +13,25 @@ import (
 
 // premises returns what every plan that continues from base rests on, apart from the comparisons of the members.
 func (g *group) premises(base *member) []analyze.Premise {
-	return []analyze.Premise{
+	return append([]analyze.Premise{
 		g.membersPremise(base),
 		analyze.NoOutsideWrites.Of("").Standing("no member changed a replicated table while it was outside the cluster"),
 		base.filesPremise(),
 		g.durabilityPremise(base),
+	}, g.lastStartPremises(base)...)
+}
+
+// lastStartPremises covers a start that may already have lost documents: that of the base, or of its donor after a boot.
+func (g *group) lastStartPremises(base *member) []analyze.Premise {
+	isOneHistory := !slices.ContainsFunc(g.members, func(m *member) bool { return m.UUID != base.UUID })
+	if base.isUp() && base.Entry != nil && isOneHistory { // the plan does not choose between tables
+		return nil
 	}
+	return lists.Map(g.doubtfulStarts(base), func(m *member) analyze.Premise {
+		line := m.unexplainedCount()
+		reason := fmt.Sprintf("the last start of %s found a wrong document count, and may have skipped transactions (LWM051)", m.name())
+		return analyze.FilesComplete.Of(base.name()).Unknown(reason, m.Host.file(m.Host.Journal.File, line)...)
+	})
 }
 
 // positionEvidence quotes the TIDs of a member, or its seqno if it replicates no table.
@@ -86,6 +99,8 @@ func (g *group) durabilityPremise(base *member) analyze.Premise {
 	// Shared memory survives the server, but not its host.
 	exposed := lists.Where(g.counted(), func(m *member) bool { return !m.clean() && m.UUID == base.UUID && !g.remembers(m) })
 	switch {
+	case base.isUp() && len(base.Host.LastReplay) > 0 && slices.ContainsFunc(g.counted(), func(m *member) bool { return m.UUID != base.UUID }):
+		return flushPremise([]*member{base}) // it started by itself after the crash
 	case base.isUp():
 		return claim.Standing("the running server on " + base.name() + " has all that it acknowledged")
 	case len(exposed) == 0, base.clean() && provider.IsMarkedSafe(base.State):
@@ -126,6 +141,12 @@ func flushPremise(exposed []*member) analyze.Premise {
 		return claim.Unsynced("the hosts kept their power, or binlog_flush was 1", risk+" (unless binlog_flush was 1)")
 	case len(unconfigured) > 0:
 		return claim.Standing("the hosts kept their power, or binlog_flush was 1; no manticore.conf was provided")
+	}
+	// A flush of the RAM chunk deletes the binlog, but does not sync the attributes of disk chunks (src/sphinxrt.cpp ForceRamFlush).
+	wasFlushed := func(t *table) bool { return t.RAM >= 0 && len(t.Meta.Chunks) > 0 }
+	if slices.ContainsFunc(exposed, func(m *member) bool { return len(m.Host.tablesWhere(m.Tables, wasFlushed)) > 0 }) {
+		return claim.Unsynced("the hosts kept their power for 30 seconds after the last flush of a table",
+			"If the hosts lost power within 30 seconds of a table flush, UPDATEs before it may be gone")
 	}
 	return claim.Shown("binlog_flush is 1", analyze.Gather(exposed, func(m *member) []analyze.Evidence { return m.Host.flushEvidence() }))
 }

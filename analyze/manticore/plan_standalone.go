@@ -38,7 +38,7 @@ func standaloneDraft(g *group) plan.Draft {
 	}
 	d := plan.Draft{
 		ID: "continue-from-" + h.Name, Base: h.Name, Kind: analyze.Begin, Server: g.options.Server, Problems: g.allProblems(),
-		Nodes: []plan.Node{{Name: h.Name, Fate: analyze.FateKept}}, Premises: standalonePremises(&m),
+		Nodes: []plan.Node{{Name: h.Name, Fate: analyze.FateKept}}, Premises: standalonePremises(g, &m),
 	}
 	d.Strategy = "standalone"
 	if dead := h.tablesWhere(m.Tables, (*table).canDropChunks); h.Node.Observed.IsUp() && len(dead) > 0 && h.refusal(dead[0]) != "" {
@@ -86,17 +86,20 @@ func addStandaloneActions(d *plan.Draft, dir *directory) {
 	if n := len(dir.repairs); 0 < n && n <= 2 {
 		d.Title.Before[0] += " to " + prose.Join(dir.repairs)
 	}
+	if dir.host.Node.BackupSet != nil {
+		d.Title.Before = []string{"install the backup " + d.Base, prose.If(d.Kind == analyze.Repair, "repair its files")}
+	}
 	d.Title.After = []string{"start it"}
 	d.Actions = slices.Concat(stop, edits, start)
 	d.Placement = slices.Concat(stop, placement, start)
 	d.Guards = r.unchanged
 }
 
-func standalonePremises(m *member) []analyze.Premise {
+func standalonePremises(g *group, m *member) []analyze.Premise {
 	h := m.Host
 	members := analyze.MembersPresent.Of("")
 	outside := analyze.NoOutsideWrites.Of("")
-	premises := []analyze.Premise{m.filesPremise(), standaloneDurability(m)}
+	premises := append(g.lastStartPremises(g.members[0]), m.filesPremise(), standaloneDurability(m))
 	if !h.isUsable(h.Salvage) {
 		return append(premises, members.Standing("a server without Galera's files is in no cluster"), outside.Standing("no table is replicated"))
 	}

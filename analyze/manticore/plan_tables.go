@@ -47,8 +47,7 @@ func (d *directory) repairTable(name string, rewinds, isKept bool) {
 	meta := *t.Meta
 	var census *Census
 	if t.Census != nil {
-		census = new(*t.Census)
-		census.Rewind = nil
+		census = &Census{Served: t.Census.Recoverable, Recoverable: t.Census.Recoverable}
 	}
 	var edits []edit
 	var reasons []string
@@ -60,19 +59,21 @@ func (d *directory) repairTable(name string, rewinds, isKept bool) {
 	}
 	if t.canDropChunks() {
 		meta.Chunks = t.liveChunks()
-		meta.Documents, _ = d.host.remainingDocuments(t)
 		list, _ := json.Marshal(append([]int64{}, meta.Chunks...)) // numbers always have a text
-		edits = append(edits, edit{meta.ChunksAt.Offset, meta.ChunksAt.Length, string(list)},
-			edit{meta.DocumentsAt.Offset, meta.DocumentsAt.Length, fmt.Sprint(meta.Documents)})
+		edits = append(edits, edit{meta.ChunksAt.Offset, meta.ChunksAt.Length, string(list)})
 		reasons = append(reasons, "LWM017: "+t.Refused)
-		d.repairs = append(d.repairs, fmt.Sprintf("drop %s of table %s", prose.Count(len(t.DeadChunks), "dead disk chunk"), name))
-		if census != nil {
-			census.Missing = 0
-			census.Surplus = 0
+		d.repairs = append(d.repairs, fmt.Sprintf("drop %s of table %s", prose.Count(len(t.DeadChunks), "dead chunk"), name))
+		if t.hasDeadRAM() && isKept { // else the reset does that
+			d.drop(t.Base+".ram", recovery.Action{Op: recovery.SetAside, Why: "searchd does not load the table with it"})
 		}
 		if isKept {
 			d.warnings = append(d.warnings, fmt.Sprintf("Documents of table %s that were replaced or deleted shortly before the crash may return in their old version.", name))
 		}
+	}
+	// The replay adds its documents to the count, so that has to be the one of the chunks.
+	if rows, dead, ok := d.host.storedDocuments(t); ok && meta.DocumentsAt.Length > 0 {
+		meta.Documents = rows - dead
+		edits = append(edits, edit{meta.DocumentsAt.Offset, meta.DocumentsAt.Length, fmt.Sprint(meta.Documents)})
 	}
 	if census != nil && isKept {
 		d.warnings = append(d.warnings, fmt.Sprintf("After the repair, table %s on %s has %s.", name, d.host.Name, prose.Count(census.Recoverable, "document")))

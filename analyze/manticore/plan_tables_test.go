@@ -108,6 +108,9 @@ func TestUncheckedTablesAreNotCertified(t *testing.T) {
 	for name, change := range map[string]func(fstest.MapFS){
 		"a binary .meta": func(m fstest.MapFS) { m[t1+".meta"].Data = append([]byte("SPRT\x12"), make([]byte, 40)...) },
 		"binlog='0'":     func(m fstest.MapFS) { replaced(t, m, t1+".meta", `"tid":0`, `"tid":-1`) },
+		"a start has corrected the count": func(m fstest.MapFS) {
+			m["var/log/manticore/searchd.log"] = file("[Tue Dec 29 03:00:00.000 2026] [7] WARNING: Detected wrong count of indexed documents: 9 in meta vs 0 actually\n")
+		},
 		"NOT SERVING": func(m fstest.MapFS) {
 			m["var/log/manticore/searchd.log"] = file("[Tue Dec 29 03:00:00.000 2026] [7] WARNING: table 't1': prealloc: no knn library - NOT SERVING\n")
 		},

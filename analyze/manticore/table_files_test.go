@@ -42,7 +42,7 @@ func TestANodeWithIncompleteTableFilesIsNoDonor(t *testing.T) {
 	}{
 		{"no RAM chunk", "LWM049", func(m fstest.MapFS) { delete(m, t1+".ram") }},
 		{"an older RAM chunk", "LWM049", func(m fstest.MapFS) { m[t1+".ram"].Data = ramChunk(20) }},
-		{"an empty RAM chunk", "LWM049", func(m fstest.MapFS) { m[t1+".ram"].Data = nil }},
+		{"an empty RAM chunk", "LWM017", func(m fstest.MapFS) { m[t1+".ram"].Data = nil }},
 		{"a truncated RAM chunk", "LWM049", func(m fstest.MapFS) { m[t1+".ram"].Data = m[t1+".ram"].Data[:30] }},
 		{"a RAM chunk of zeros", "LWM049", func(m fstest.MapFS) { clear(m[t1+".ram"].Data) }},
 		{"truncated attributes", "LWM049", func(m fstest.MapFS) { m[t1+".0.spa"].Data = []byte("x") }},
@@ -87,4 +87,14 @@ func TestTheNewestNodeGetsTheConfigurationOfAPeer(t *testing.T) {
 		assert.Equal(t, "n2", c.Plans[0].Base)
 		assert.Empty(t, c.Plans[0].Loses)
 	}
+}
+
+func TestEqualTIDsWithFewerDocumentsAreNoDonor(t *testing.T) {
+	short := stoppedWithChunks(1, 30)
+	short[t1+".ram"].Data = ramChunk(15)
+	replaced(t, short, t1+".meta", `"total_documents":30`, `"total_documents":25`)
+	p := one(t, three(short, stoppedWithChunks(2, 30), stoppedWithChunks(3, 30))).Plans[0]
+	assert.Equal(t, "n2", p.Base)
+	assert.Equal(t, []string{"n1"}, p.Proof.Discarded)
+	assert.Empty(t, p.Unproven)
 }

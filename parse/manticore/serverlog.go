@@ -44,6 +44,7 @@ func told() []string {
 		"WARNING: can not start cluster", "WARNING: It may not be safe", "It may not be safe to bootstrap", "FATAL: replication", "replication binlog",
 		"WARNING: loading ", "WARNING: no wsrep provider", "WARNING: server_id conflict", "WARNING: Failed to prepare for incremental state transfer", "WARNING: moving position backwards",
 		"FATAL: failed to use JSON config", "failed to use JSON config", "WARNING: Unable to load header", "WARNING: table '",
+		"WARNING: Detected wrong count",
 	}
 }
 

@@ -85,7 +85,7 @@ func (m *Manticore) configuration(h *testhost.Host, settings []string) string {
 func (m *Manticore) Reinstall(ctx context.Context, settings ...string) error {
 	err := testhost.Each(m.Hosts(), func(h *testhost.Host) error {
 		return h.Run(ctx, "systemctl kill --signal=KILL manticore; systemctl stop manticore; systemctl reset-failed; "+
-			"rm -rf /var/lib/manticore* /var/log/manticore /dev/shm/mcrpl_*")
+			"rm -rf /var/lib/manticore* /var/lib/lastwrite /var/log/manticore /dev/shm/mcrpl_*")
 	})
 	if err != nil {
 		return err

@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 )
 
@@ -180,6 +181,10 @@ func (tr *trial) recoverTables() report {
 		case slices.ContainsFunc(p.Warnings, func(w string) bool { return strings.Contains(w, "still accepts writes") }):
 			tr.end(cleanStop, serving...)
 		case !slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return !c.Check }):
+			return r
+		case tr.random.IntN(100) < *typed && !recovery.TakesCopies(&p) && len(tr.hosts) > 1:
+			tr.typeSteps(p)
+			tr.totals["plans that were typed"]++
 			return r
 		default:
 			out, status := tr.runScript(p)
