@@ -48,6 +48,7 @@ type storedRows struct {
 // A simulation has the logged transactions of a table, and the rows of the documents that they change.
 type simulation struct {
 	meta       *manticore.TableMeta
+	counted    int64          // the documents that the .meta counted before the crash
 	skipped    []loggedChange // consecutive, up to the TID of the .meta at most
 	replayed   []loggedChange
 	rows       map[int64]storedRows
@@ -164,8 +165,8 @@ func (s *simulation) census(origin logOrigin, hasDeadChunks bool) *Census {
 	}
 	c.Recoverable = counts.final
 	c.Flushed = counts.flushed
-	c.Missing = max(0, s.meta.Documents-counts.most)
-	c.Surplus = max(0, counts.least-s.meta.Documents)
+	c.Missing = max(0, s.counted-counts.most)
+	c.Surplus = max(0, counts.least-s.counted)
 	return c
 }
 
@@ -180,15 +181,14 @@ func (s *simulation) findRewind(plain documentCounts, origin logOrigin, hasDeadC
 		r.First = s.skipped[0].tid
 	}
 	omitted := r.First - s.skipped[0].tid
-	counted := s.meta.Documents
 	switch {
 	case !origin.isOrdered, origin.isShared && hasDeadChunks:
 		return nil, isComplete
 	case isOwn && origin.isStandalone:
 		return &r, false
-	case s.replay(s.skipped[omitted:]).least > counted: // they are of an earlier table, or of another history
-		return nil, isOwn
-	case isOwn, counted > plain.mostAtTID, isComplete && counted < plain.least:
+	case s.replay(s.skipped[omitted:]).least > s.counted: // they are of an earlier table, or of another history
+		return nil, isOwn || isComplete && origin.mayBeRecounted
+	case isOwn, s.counted > plain.mostAtTID, isComplete && s.counted < plain.least:
 		return &r, s.mayChangeRAM(s.skipped[:omitted])
 	}
 	return nil, isComplete

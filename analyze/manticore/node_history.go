@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/manticore"
@@ -160,11 +161,19 @@ func (h *host) refusal(table string) (message string) {
 // a crash cause it too. It is ignored while the tables are as that start found them, because their Census then tells more.
 func (p *part) unexplainedCount() (warning string) {
 	h := p.Host
-	isUnchanged := len(h.LastReplay) > 0
-	for name, replay := range h.LastReplay {
+	isExplained := func(name string) bool {
 		t := h.Tables[name]
-		isUnchanged = isUnchanged && t != nil && t.Census != nil && len(t.Logs) > 0 && t.Meta.TID == replay.from && t.Census.Missing+t.Census.Surplus == 0
+		replay, wasReplayed := h.LastReplay[name]
+		switch c := t.Census; {
+		case c == nil, c.IsUncertain, c.Missing+c.Surplus > 0, c.Rewind != t.Rewind:
+			return false
+		case wasReplayed:
+			return len(t.Logs) > 0 && t.Meta.TID == replay.from
+		}
+		return t.Meta.TID == 0 || !h.hasBlankRAM(t)
 	}
+	tables := h.tablesWhere(h.tableNames(), (*table).hasChunks)
+	isUnchanged := len(h.LastReplay) > 0 && len(lists.Where(tables, isExplained)) == len(tables)
 	isLogged := h.lastRunLogged(func(line string) bool {
 		warning = line
 		return strings.HasPrefix(line, "WARNING: Detected wrong count")

@@ -91,5 +91,6 @@ func (h *host) unmatchedLogTables() (names []string) {
 			}
 		}
 	}
-	return union(names, nil)
+	slices.Sort(names)
+	return slices.Compact(names)
 }

@@ -167,7 +167,7 @@ func (p *part) wrongCount(t *table) *tableDefect {
 	case t.RAM < 0 && t.Rewind == nil:
 		return &tableDefect{ram, fmt.Sprintf("its RAM chunk is missing, with %s", prose.Count(missing, "document"))}
 	}
-	return &tableDefect{ram, fmt.Sprintf("its .meta counts %s, but its files hold %s", prose.Count(t.Meta.Documents, "document"), prose.Number(t.Meta.Documents-missing))}
+	return &tableDefect{ram, "its files lack at least " + prose.Count(missing, "document")}
 }
 
 // missingDocuments returns at least how many of the documents that a .meta counts are in no file. It is negative if the files have more.
@@ -215,7 +215,7 @@ func (h *host) storedDocuments(t *table) (rows, dead int64, ok bool) {
 // mayHideTransactions reports whether the files leave open that a start skips transactions which the chunks lack.
 func (t *table) mayHideTransactions() bool {
 	if t.Census != nil {
-		return t.Census.IsUncertain
+		return t.Census.IsUncertain && t.Refused == ""
 	}
 	return t.Rewind == nil && len(t.Meta.Chunks) > 0 && t.hasSkippedTransactions()
 }

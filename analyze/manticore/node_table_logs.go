@@ -1,6 +1,7 @@
 package manticore
 
 import (
+	"fmt"
 	"path"
 	"regexp"
 	"slices"
@@ -43,6 +44,7 @@ type logOrigin struct {
 	isStandalone   bool
 	isSavedHere    bool // the .meta is newer than the last start, and so than an SST
 	mayFollowMerge bool // the .meta was written with a disk chunk
+	mayBeRecounted bool // see hasBlankRAM
 }
 
 // isOwn reports whether the skipped transactions all follow the table's last flush, ALTER, TRUNCATE and SST.
@@ -54,6 +56,7 @@ func (h *host) logOrigin(name string) logOrigin {
 	t := h.Tables[name]
 	o := logOrigin{isOrdered: true, isStandalone: len(h.Parts)+len(h.Orphans) == 0}
 	o.isSavedHere = h.LastReplay != nil && h.LastReplay[name].last < t.Meta.TID
+	o.mayBeRecounted = h.hasBlankRAM(t)
 	for i, l := range t.Logs {
 		o.isOrdered = o.isOrdered && l.Repeated == 0 && (i == 0 || l.First > t.Logs[i-1].Last)
 		o.isShared = o.isShared || len(l.file.Tables) > 1
@@ -63,6 +66,33 @@ func (h *host) logOrigin(name string) logOrigin {
 		return header != nil && areWrittenTogether(header.Created, t.Meta.Created)
 	})
 	return o
+}
+
+// hasBlankRAM reports whether a table's RAM chunk has no document. A start that finds no RAM chunk saves such a one, and a .meta
+// with the count of the disk chunks (src/sphinxrt.cpp PostSetup).
+func (h *host) hasBlankRAM(t *table) bool {
+	chunk := h.files.at(t.Base + ".ram").RAMChunk
+	return chunk != nil && chunk.Damage == nil && chunk.Documents == 0
+}
+
+// countBeforeStart returns total_documents of a table's .meta, as it was before a start corrected it. The warning names no table.
+func (h *host) countBeforeStart(name string) int64 {
+	t := h.Tables[name]
+	replay, wasReplayed := h.LastReplay[name]
+	if !wasReplayed || replay.from != t.Meta.TID || !h.hasBlankRAM(t) || len(t.Meta.Chunks) == 0 {
+		return t.Meta.Documents
+	}
+	for _, l := range slices.Backward(h.Journal.Lines) {
+		if l.Text == "shutdown complete" || strings.HasPrefix(l.Text, "WARNING: Failed to prepare for incremental state transfer") {
+			break
+		}
+		var before, after int64
+		_, err := fmt.Sscanf(l.Text, "WARNING: Detected wrong count of indexed documents: %d in meta vs %d", &before, &after)
+		if err == nil && after == t.Meta.Documents {
+			return before
+		}
+	}
+	return t.Meta.Documents
 }
 
 func areWrittenTogether(chunkTime, metaTime string) bool {

@@ -25,6 +25,7 @@ func (h *host) scanTables(ctx context.Context, isDeep bool) error {
 		logged, isDecoded := changes[name]
 		if needsCensus := len(h.Logs) > 0 || len(t.DeadChunks) > 0; needsCensus && isDecoded {
 			if s := newSimulation(t.Meta, logged); h.readRows(t, s) == nil {
+				s.counted = h.countBeforeStart(name)
 				h.files[t.Meta.File].Census = s.census(h.logOrigin(name), len(t.DeadChunks) > 0)
 			}
 		}
@@ -70,7 +71,7 @@ func (h *host) readChanges(ctx context.Context) map[string][]loggedChange {
 }
 
 func newSimulation(meta *manticore.TableMeta, changes []loggedChange) *simulation {
-	s := &simulation{meta: meta, rows: map[int64]storedRows{}}
+	s := &simulation{meta: meta, counted: meta.Documents, rows: map[int64]storedRows{}}
 	tid := meta.TID
 	for _, change := range changes {
 		switch {

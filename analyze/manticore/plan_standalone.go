@@ -83,8 +83,8 @@ func addStandaloneActions(d *plan.Draft, dir *directory) {
 	}
 	stop := []recovery.Action{{Op: recovery.Stop, Host: on, Why: "do this even after a crash, to prevent an automatic restart"}}
 	d.Title.Before = []string{"repair the files of " + plan.NodeLabel(d.Base)}
-	if n := len(dir.repairs); 0 < n && n <= 2 {
-		d.Title.Before[0] += " to " + prose.Join(dir.repairs)
+	if len(dir.repairs) > 0 {
+		d.Title.Before[0] += " to " + prose.Join(union(dir.repairs, nil))
 	}
 	if dir.host.Node.BackupSet != nil {
 		d.Title.Before = []string{"install the backup " + d.Base, prose.If(d.Kind == analyze.Repair, "repair its files")}

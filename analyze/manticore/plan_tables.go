@@ -54,15 +54,15 @@ func (d *directory) repairTable(name string, rewinds, isKept bool) {
 	if rewinds {
 		meta.TID = t.Rewind.First - 1
 		edits = append(edits, edit{meta.TIDAt.Offset, meta.TIDAt.Length, fmt.Sprint(meta.TID)})
-		reasons = append(reasons, fmt.Sprintf("LWM051: tid %d", meta.TID))
-		d.repairs = append(d.repairs, "recover the skipped transactions of table "+name)
+		reasons = append(reasons, "LWM051: the replay starts at transaction "+prose.Number(t.Rewind.First))
+		d.repairs = append(d.repairs, "replay the transactions that a merge has hidden")
 	}
 	if t.canDropChunks() {
 		meta.Chunks = t.liveChunks()
 		list, _ := json.Marshal(append([]int64{}, meta.Chunks...)) // numbers always have a text
 		edits = append(edits, edit{meta.ChunksAt.Offset, meta.ChunksAt.Length, string(list)})
 		reasons = append(reasons, "LWM017: "+t.Refused)
-		d.repairs = append(d.repairs, fmt.Sprintf("drop %s of table %s", prose.Count(len(t.DeadChunks), "dead chunk"), name))
+		d.repairs = append(d.repairs, "drop the dead chunks")
 		if t.hasDeadRAM() && isKept { // else the reset does that
 			d.drop(t.Base+".ram", recovery.Action{Op: recovery.SetAside, Why: "searchd does not load the table with it"})
 		}
@@ -159,6 +159,9 @@ func (h *host) droppedDocuments(name string) string {
 	}
 	if !ok || remaining >= t.Meta.Documents {
 		return fmt.Sprintf("any documents of table %s that only a dead chunk had (%s)", name, t.Refused)
+	}
+	if remaining == 0 {
+		return fmt.Sprintf("all %s that table %s had at its last save (%s)", prose.Count(t.Meta.Documents, "document"), name, t.Refused)
 	}
 	return fmt.Sprintf("about %s of the %s of table %s (%s)", prose.Number(t.Meta.Documents-remaining), prose.Count(t.Meta.Documents, "document"), name, t.Refused)
 }

@@ -1,6 +1,7 @@
 package manticore_test
 
 import (
+	"fmt"
 	"path"
 	"strings"
 	"testing"
@@ -142,4 +143,20 @@ func TestPlainModeIsAServerLikeAnyOther(t *testing.T) {
 		assert.Empty(t, after.Findings)
 		assert.Equal(t, new(int64(1054)), firstTable(t, after, "n1").AfterStart)
 	}
+}
+
+func TestACountThatAStartHasCorrectedProvesNothing(t *testing.T) {
+	in := realTables(t, "one-member-had-merged")
+	files := in["node1"]
+	counted := firstTable(t, one(t, in), "node1").Documents
+	files[tableA+".ram"] = &fstest.MapFile{Data: ramChunk(0)}
+	replaced(t, files, tableA+".meta", fmt.Sprintf(`"total_documents":%d`, counted), `"total_documents":600`)
+	alone := withoutServerLogs(map[string]fstest.MapFS{"node1": files})
+	assert.Contains(t, fmt.Sprint(one(t, alone).Plans[0].Basis), "LWM051")
+
+	const at = "[Tue Dec 29 03:00:00.000 2026] [7] "
+	files["var/log/manticore/searchd.log"] = file(at + "starting daemon version '29.2.2' ...\n" +
+		at + fmt.Sprintf("WARNING: Detected wrong count of indexed documents: %d in meta vs 600 actually\n", counted) +
+		at + "binlog: table a: recovered from tid 56 to tid 99\n")
+	assert.True(t, hasFinding(one(t, alone), "LWM051"))
 }

@@ -96,7 +96,7 @@ func (tr *trial) typeSteps(p analyze.Plan) {
 		for _, h := range hosts {
 			tr.story = append(tr.story, h.Name+"# "+c.Run)
 			tr.run(h, c.Run)
-			if c.Check && (c.Later || h.Name == p.Base) {
+			if c.Check && len(tr.hosts) > 1 && (c.Later || h.Name == p.Base) {
 				tr.awaitPrimary(h)
 			}
 		}

@@ -3,6 +3,8 @@ package manticore
 import (
 	"fmt"
 	"maps"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -13,7 +15,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 )
 
@@ -182,7 +183,8 @@ func (tr *trial) recoverTables() report {
 			tr.end(cleanStop, serving...)
 		case !slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return !c.Check }):
 			return r
-		case tr.random.IntN(100) < *typed && !recovery.TakesCopies(&p) && len(tr.hosts) > 1:
+		case tr.random.IntN(100) < *typed:
+			tr.copyRepairs(p)
 			tr.typeSteps(p)
 			tr.totals["plans that were typed"]++
 			return r
@@ -193,6 +195,19 @@ func (tr *trial) recoverTables() report {
 			tr.totals["plans that recover.sh ran: "+string(r.Answer.Kind)]++
 			return r
 		}
+	}
+}
+
+// copyRepairs puts the output of repair on the hosts, if the steps need it.
+func (tr *trial) copyRepairs(p analyze.Plan) {
+	if !slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return strings.Contains(c.Run, "OUT/") }) {
+		return
+	}
+	out, status := tr.shell("lastwrite plan incident -o PLAN.json; lastwrite repair PLAN.json incident --out OUT")
+	require.Zero(tr, status, out)
+	for _, h := range tr.hosts {
+		tr.run(h, "rm -rf OUT")
+		require.NoError(tr, os.CopyFS(h.Path("/root/OUT"), os.DirFS(filepath.Join(tr.dir, "OUT"))))
 	}
 }
 
