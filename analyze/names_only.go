@@ -3,6 +3,7 @@ package analyze
 import (
 	"io/fs"
 	"path"
+	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/listing"
@@ -12,6 +13,12 @@ import (
 type nameReader interface {
 	// HasOnlyNames reports whether a directory has the names of its data files, and none of their content.
 	HasOnlyNames(Listing) bool
+}
+
+// HasOnlyNames reports whether the excerpt is a data directory whose files are empty, and not a text.
+func (e *Excerpt) HasOnlyNames() bool {
+	hasSize := func(f listing.File) bool { return f.Size >= 0 }
+	return !e.Pasted && e.Listing != nil && len(e.Listing.Files) > 0 && e.Log == nil && !slices.ContainsFunc(e.Listing.Files, hasSize)
 }
 
 // readAsListing makes an excerpt of a directory that has only names.

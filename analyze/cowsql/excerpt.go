@@ -395,7 +395,7 @@ func (l *listed) leftovers() {
 func (l *listed) summary() string {
 	var s []string
 	say := func(format string, args ...any) { s = append(s, fmt.Sprintf(format, args...)) }
-	if !l.Pasted {
+	if l.HasOnlyNames() {
 		say("All its segment and snapshot files are empty, so this is from their names only. If they are empty on the host too, the node has no data.")
 	}
 	if l.first > 0 {
@@ -457,7 +457,7 @@ func judgeListed(nodes []*listed) analyze.Cluster {
 	case unread >= 0:
 		title = fmt.Sprintf("Copy the files before you start anything: part of the listing of %s cannot be parsed.", nodes[unread].Name)
 	}
-	if hollow := lists.Where(nodes, func(l *listed) bool { return !l.Pasted }); len(hollow) > 0 {
+	if hollow := lists.Where(nodes, func(l *listed) bool { return l.HasOnlyNames() }); len(hollow) > 0 {
 		title += " This is from names only: the files of " + prose.Join(lists.Map(hollow, func(l *listed) string { return l.Name })) + " are empty."
 	}
 	var hosts []*recovery.Host

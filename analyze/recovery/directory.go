@@ -63,7 +63,7 @@ func (s *step) moveAside() {
 	case s.isMountPoint():
 		s.do(s.Host.emptied(file))
 	case s.keepsName() && s.isPasted: // nothing else tells the replacement from the original
-		exists := fail("This step has run before, or an earlier recovery left that " + Aside + ". In that case rename it, and retry.")
+		exists := fail("This step is done already, or an earlier recovery left that " + Aside + ". In that case rename it, and retry.")
 		s.guards = append(s.guards, shell.If(shell.Cmd("ls -d "+file+Aside+" 2>/dev/null"), exists, shell.Code{}))
 		s.do(shell.Cmd("mv -T "+file, file+Aside))
 	case s.keepsName():

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 var (
@@ -22,22 +24,22 @@ const maxTestedPeers = 8
 // names. ok is false if it names none.
 func TestPeers(log []byte) (step analyze.Command, ok bool) {
 	const searched = 1 << 20
-	lists := peerList.FindAllSubmatch(log[max(0, len(log)-searched):], -1)
-	if len(lists) == 0 {
+	matches := peerList.FindAllSubmatch(log[max(0, len(log)-searched):], -1)
+	if len(matches) == 0 {
 		return step, false
 	}
 	var peers []string
-	for address := range strings.SplitSeq(string(lists[len(lists)-1][1]), ",") {
+	for address := range strings.SplitSeq(string(matches[len(matches)-1][1]), ",") {
 		if m := peer.FindStringSubmatch(address); m != nil && len(peers) < maxTestedPeers {
 			peers = append(peers, m[1]+"/"+cmp.Or(m[2], "4567"))
 		}
 	}
 	// Minimal hosts and images have bash, but no nc.
-	return analyze.Command{
-		Run: "for p in " + Words(slices.Compact(peers)) + `; do timeout 3 bash -c ": </dev/tcp/$p" && echo "$p is open"; done`,
+	each := shell.Cmd("for p in").With(lists.Map(slices.Compact(peers), Quote)...)
+	return withCode(analyze.Command{
 		Why: `on the node that failed, test the connections to its peers. "Connection refused" means that the server there is down; ` +
 			"no output for a peer means a firewall or a wrong address",
-	}, len(peers) > 0
+	}, shell.Loop(each, shell.Cmd(`timeout 3 bash -c ": </dev/tcp/$p" && echo "$p is open"`))), len(peers) > 0
 }
 
 // OpenTransferPorts returns the step for joiners whose logs end in a state transfer. Neither side logs a

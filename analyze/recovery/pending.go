@@ -27,7 +27,8 @@ func (s *step) pending() shell.Code {
 		}
 	case Place:
 		if s.Host.seesFiles() {
-			return shell.Cmd("! cmp -s "+s.repaired(), file)
+			// The original may have the same content, but cp -a also gives the copy its time.
+			return shell.Or(shell.Cmd("! cmp -s "+s.repaired(), file), shell.Cmd("[ "+s.repaired(), "-nt "+file+" ]"))
 		}
 	case Write:
 		return shell.Pipe(printed(s.Lines), shell.Cmd("cmp -s - "+file)).Between("! ", "")

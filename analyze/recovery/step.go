@@ -131,8 +131,9 @@ func (s *step) repaired() string {
 	if s.dir == "" {
 		return Quote(path.Join("OUT", s.From))
 	}
-	s.set("out", shell.Cmd("realpath OUT/"))
-	return `"$out"/` + Quote(path.Clean(s.From))
+	node, file, _ := strings.Cut(path.Clean(s.From), "/")
+	s.set("out", shell.Cmd(Line("realpath %s", "OUT/"+node)))
+	return `"$out"` + prose.If(file != "", "/%s", Quote(file))
 }
 
 // set assigns the output of a command to a variable, before all else.

@@ -42,5 +42,5 @@ func startError(n *analyze.Node) string {
 	message, _, _ := strings.Cut(n.Start.Error, "\n")
 	message, _, _ = strings.Cut(message, ". ")
 	isBootstrap := n.System == "galera" && !n.Standalone // what its forecast is for
-	return prose.If(isBootstrap, "a bootstrap ") + `fails with "` + strings.TrimSpace(message) + `"`
+	return prose.Either(isBootstrap, "a bootstrap", "a start") + ` fails with "` + strings.TrimSpace(message) + `"`
 }

@@ -30,7 +30,7 @@ func StartEvidence(c *analyze.Cluster, all bool) (rows []EvidenceRow) {
 		rows = append(rows, EvidenceRow{row.Kind, strings.Join(nodes[row], ", ") + ": " + row.Text})
 	}
 	for _, text := range StartErrors(c) {
-		rows = append(rows, EvidenceRow{"start", text})
+		rows = append(rows, EvidenceRow{"as is", text})
 	}
 	return rows
 }

@@ -87,13 +87,17 @@ func (s *Step) Actions() []Action {
 	stated := map[string]bool{"": true}
 	last := ""
 	for i, group := range recovery.Blocks(s.Commands) {
-		heading := headingOf(group)
+		headings := headingsOf(group)
+		heading := headings[0]
 		if i == 0 || heading != last || heading == "" && !stated[group[0].Why] {
 			out = append(out, Action{Text: sentence(heading)})
 		}
-		last = heading
 		a := &out[len(out)-1]
-		for _, c := range group {
+		for k, c := range group {
+			if k > 0 && !slices.Contains(headings[:k], headings[k]) {
+				a.Text += " " + sentence("then "+headings[k])
+			}
+			last = headings[k]
 			if !stated[c.Why] {
 				a.Text = strings.TrimSpace(a.Text + " " + sentence(c.Why))
 				stated[c.Why] = true
@@ -108,15 +112,17 @@ func (s *Step) Actions() []Action {
 }
 
 // Heading says in a few words what the action does, "" if only its reason does.
-func (a Action) Heading() string { return headingOf(recovery.Blocks(a.Commands)[0]) }
+func (a Action) Heading() string {
+	return strings.Join(lists.Distinct(headingsOf(a.Commands), func(heading string) string { return heading }), "; ")
+}
 
-// headingOf names what one block does. It counts several renames, whose files the block lists.
-func headingOf(group []analyze.Command) string {
+// headingsOf names what each command of a block does. It counts several renames, whose files the block lists.
+func headingsOf(group []analyze.Command) []string {
 	isRename := func(c analyze.Command) bool { return c.Block != nil && len(c.Block.SetsAside) > 0 }
 	renames := len(lists.Where(group, isRename))
-	return strings.Join(lists.Distinct(group, func(c analyze.Command) string {
+	return lists.Map(group, func(c analyze.Command) string {
 		return prose.Either(renames > 1 && isRename(c), "rename "+prose.Count(renames, "file"), c.Does)
-	}), ", then ")
+	})
 }
 
 // summary joins the instructions of a step, for outputs that list them before all commands.

@@ -139,12 +139,15 @@ const maxPastedFile = 256 << 10
 func newPasteHost(t *testing.T, sh pasteShell, work string, n *analyze.Node, site analyze.Site) *pasteHost {
 	h := &pasteHost{T: t, sh: sh, work: work, root: t.TempDir()}
 	h.data = filepath.Join(h.root, site.Data)
-	from := filepath.Join(n.Path, site.Below)
+	from, into := filepath.Join(n.Path, site.Below), h.data
+	for from != filepath.Clean(n.Path) && filepath.Base(from) == filepath.Base(into) { // with the files around it, such as local.db
+		from, into = filepath.Dir(from), filepath.Dir(into)
+	}
 	h.walk(from, func(name string, size int64) {
 		if strings.HasSuffix(name, ".frm") || strings.HasPrefix(filepath.Ext(name), ".MA") { // hundreds, which no step names
 			return
 		}
-		to := filepath.Join(h.data, strings.TrimPrefix(name, from))
+		to := filepath.Join(into, strings.TrimPrefix(name, from))
 		require.NoError(t, os.MkdirAll(filepath.Dir(to), 0o700))
 		require.NoError(t, os.WriteFile(to, h.content(name, size), 0o600))
 		require.NoError(t, os.Truncate(to, size))
