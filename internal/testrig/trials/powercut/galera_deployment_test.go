@@ -28,7 +28,7 @@ func (g *galera) addAuxiliary(files map[string]string) *host {
 func (g *galera) addReplica() {
 	source := g.hosts[0]
 	h := g.addAuxiliary(map[string]string{settingsFile: "[mysqld]\nserver_id = 99\n"})
-	require.NoError(g, g.exec(g.ctx, source, "GRANT ALL ON *.* TO replica@'"+h.Address+"'"))
+	require.NoError(g, g.exec(g.ctx, source, "CREATE USER replica; GRANT ALL ON *.* TO replica"))
 	g.run(h, fmt.Sprintf(`systemctl start mariadb &&
 		mariadb -e "CHANGE MASTER TO MASTER_HOST = '%[1]s', MASTER_USER = 'replica', MASTER_SSL = 0" &&
 		mariadb-dump --host %[1]s --user replica --single-transaction --master-data --databases real_load | mariadb &&
@@ -53,7 +53,7 @@ func (g *galera) startAtBoot() (hasFormed bool) {
 		return false
 	}
 	g.count("outages after which the units started at boot")
-	for _, h := range g.hosts {
+	for _, h := range lists.Where(g.hosts, func(h *host) bool { return h != g.disabled }) {
 		g.run(h, "systemctl start --no-block mariadb")
 	}
 	if g.hasArbitrator {
@@ -132,4 +132,21 @@ func (g *galera) leaveNoRoom() {
 	g.run(h, "rm /filler")
 	g.recover(truth{present: g.hosts})
 	g.run(h, "rm "+dataDir+".replication/master.info && rm -r "+dataDir+".replication")
+}
+
+// cutAfterDrop lets the others continue without the first host. If all start at boot, its server keeps them from forming.
+func (g *galera) cutAfterDrop() {
+	stop := g.startLoad(g.hosts)
+	g.cut(g.hosts[0])
+	require.NoError(g, g.awaitService(g.hosts[1:]))
+	g.sleep(time.Second, 2*time.Second)
+	g.cut(g.hosts[1:]...)
+	stop()
+	g.recoverAll(truth{keepsPlainSentence: g.isDurable})
+}
+
+func (g *galera) cutWithDisabledUnit() {
+	g.disabled = pick(g.random, g.hosts...)
+	g.cutUnderLoad()
+	g.disabled = nil
 }

@@ -17,6 +17,8 @@ func (g *galera) kinds() []outageKind {
 	}
 	schemaChange := outageKind{name: "during schema changes", run: g.cutDuringSchemaChanges}
 	return append(g.commonKinds(), schemaChange, schemaChange,
+		outageKind{name: "a stale node", run: g.cutAfterDrop},
+		outageKind{name: "a disabled unit", run: g.cutWithDisabledUnit},
 		outageKind{name: "a full disk", run: g.fillDisk},
 		outageKind{name: "no room for an SST", run: g.leaveNoRoom},
 		outageKind{name: "a fork whose caches do not overlap", run: g.forkByHand},

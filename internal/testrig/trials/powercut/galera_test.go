@@ -53,6 +53,7 @@ type galera struct {
 	hasBinaryLog  bool
 	hasArbitrator bool // in the place of the third node
 	hasReplica    bool
+	disabled      *host // its unit does not start at boot
 	replicaPID    string
 }
 

@@ -31,7 +31,7 @@ var (
 	bootShare     = flag.Int("boot", 75, "percentage of Galera's outages after which the units start at boot")
 	copyShare     = flag.Int("copies", 33, "percentage of Galera's outages that are analyzed from tar copies instead of a collection")
 	healthChecks  = flag.Int("collections", 1, "collections of each new Galera cluster under load, which must raise no alarm")
-	only          = flag.String("only", "", "draw only the outages whose name contains this text")
+	only          = flag.String("only", "", "draw only the outages whose name matches this regular expression")
 	budget        = flag.Duration("budget", 0, "begin no outage after this time; 0 means no limit")
 	keep          = flag.String("keep", "", "directory for the cases of failures (default: the temporary directory)")
 	program       = flag.String("program", "", "the statically linked lastwrite to test (default: build it)")

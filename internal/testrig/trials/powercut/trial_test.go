@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -113,7 +114,7 @@ func newTrial(t *testing.T, s *series, q *quota, seed uint64, outages int) *tria
 
 // drawKinds deals the kinds of outages like cards, so that a short series has all of them. A final kind comes last.
 func (tr *trial) drawKinds() (drawn []outageKind) {
-	kinds := lists.Where(tr.family.kinds(), func(k outageKind) bool { return strings.Contains(k.name, *only) })
+	kinds := lists.Where(tr.family.kinds(), func(k outageKind) bool { return regexp.MustCompile(*only).MatchString(k.name) })
 	require.NotEmpty(tr, kinds, "no outage of %s matches -only", tr.familyName)
 	deck := shuffled(tr.random, lists.Where(kinds, func(k outageKind) bool { return !k.isFinal }))
 	final := lists.Where(kinds, func(k outageKind) bool { return k.isFinal })
