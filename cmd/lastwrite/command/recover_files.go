@@ -135,6 +135,7 @@ func pack(from fs.FS, paths []string) ([]byte, error) {
 }
 
 // packedTime is the time of all packed files. Neither it nor their modes come from this machine, so a plan always gives the same script.
+// The script does not restore it: a server would purge binary logs of that age.
 var packedTime = time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)
 
 func packOne(w *tar.Writer, from fs.FS, name string, e fs.DirEntry) error {
