@@ -51,8 +51,8 @@ type TableMeta struct {
 
 	// Older bundles lack these.
 	Columns     int        `json:"columns,omitempty"` // fields and attributes
-	DocumentsAt parse.Span `json:"documents_at,omitzero"`
-	ChunksAt    parse.Span `json:"chunks_at,omitzero"`
+	DocumentsAt parse.Span `json:"documents_at,omitempty"`
+	ChunksAt    parse.Span `json:"chunks_at,omitempty"`
 }
 
 // ReadTableMeta reads a table's .meta. The text is JSON since 5.0.0; of it
