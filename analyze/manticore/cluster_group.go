@@ -211,7 +211,11 @@ func members(parts []*part) []*member {
 		}
 		out = append(out, m)
 	}
-	for i, set := range rank.Group(out, func(a, b *member) bool { return a.UUID == b.UUID || sharePast(a, b) }) {
+	all := &roster{members: out}
+	hasCommonPast := func(a, b *member) bool {
+		return a.UUID == b.UUID || sharePast(a, b) || all.continues(a, b) || all.continues(b, a)
+	}
+	for i, set := range rank.Group(out, hasCommonPast) {
 		for _, m := range set {
 			m.past = i
 		}

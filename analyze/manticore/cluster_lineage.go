@@ -90,6 +90,14 @@ func (r *roster) isOfParentHistory(m *member) bool {
 	})
 }
 
+// continues reports whether a member's history began on the tables of a parent's. That needs no cache, which a
+// power cut can lose, and no binlog, which a clean stop deletes. A cluster that was created again starts with ALTER CLUSTER.
+func (r *roster) continues(m, parent *member) bool {
+	seqno, isExact := m.exact(false)
+	isRestarted := isExact && m.young() && (seqno == 0 || m.Cache != nil && m.Cache.First == 1)
+	return isRestarted && m.Entry != nil && r.isOfParentHistory(parent) && m.Entry.Epoch == parent.Entry.Epoch
+}
+
 func creationTime(uuid string) (time.Time, bool) {
 	id, _ := galera.ParseUUID(uuid)
 	return id.Time()

@@ -160,3 +160,13 @@ func TestACountThatAStartHasCorrectedProvesNothing(t *testing.T) {
 		at + "binlog: table a: recovered from tid 56 to tid 99\n")
 	assert.True(t, hasFinding(one(t, alone), "LWM051"))
 }
+
+func TestAHistoryAfterABootIsLinkedWithoutCachesAndBinlogs(t *testing.T) {
+	in := realTables(t, "only-complete-node-is-left-outside")
+	for _, files := range in {
+		delete(files, data+"/galera.cache")
+	}
+	in["node3"][data+"/binlog/binlog.0000"].Data = nil
+	in["node3"][data+"/binlog/binlog.0001"].Data = nil
+	assert.Equal(t, []string{"node2"}, one(t, in).Verdict.MostRecent)
+}

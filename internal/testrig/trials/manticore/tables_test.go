@@ -172,6 +172,7 @@ func (tr *trial) recoverTables() report {
 		for _, f := range r.Findings {
 			require.NotContains(tr, []string{"LWM029", "LWM030"}, f.ID, "an invented split brain:\n%s", screen)
 		}
+		require.NotContains(tr, r.Answer.Loses.Text, "each choice", "an invented split brain:\n%s", screen)
 		verb, node, _ := strings.Cut(p.ID, "-")
 		serving := lists.Where(tr.hosts, func(h *host) bool { return tr.cluster.Status(tr.Context(), h)["status"] == "primary" })
 		switch {
