@@ -102,7 +102,7 @@ func runBundle(ctx context.Context, env Env, args []string, o *bundleOptions) er
 	if b := a.bundled(); b != nil {
 		return usage("%s is already a bundle", b.Path)
 	}
-	if len(a.result.Read) == 0 && a.document.Backups == nil {
+	if len(a.result.Read) == 0 && a.document.Backups == nil && !slices.ContainsFunc(a.result.Excerpts, (*analyze.Excerpt).HasOnlyNames) {
 		a.complain(env.Stderr, o.Quiet)
 		return a.refuseEmptyBundle(o.Output)
 	}
