@@ -118,22 +118,21 @@ func (c *chooser) isSource(b *backups.Backup) bool {
 	case backups.Dump:
 		return b.IsOfWholeServer() && (members == 0 || c.isRequested(b))
 	case backups.Copy:
-		return members == 0 || c.isRequested(b) || members == 1 && installsCopies(b) && len(c.folder.Series) == 1
+		return members == 0 || c.isRequested(b) || members == 1 && isComparedWithServer(b) && len(c.folder.Series) == 1
 	}
 	return true
 }
 
-// installsCopies reports whether the plans of a backup's family bring a copy to its host.
-func installsCopies(b *backups.Backup) bool { return b.System() == "galera" || b.System() == "cowsql" }
+// isComparedWithServer reports whether a backup's family weighs a copy against the current data of its server.
+func isComparedWithServer(b *backups.Backup) bool {
+	return b.System() == "galera" || b.System() == "cowsql"
+}
 
 func (c *chooser) notePoint(p *backups.Point) {
 	b := p.Backup
 	where := c.folder.List.Paths[b.Argument].Path
 	if b.Kind == backups.Copy && c.Copies == backups.ByName {
 		c.note(analyze.Warning, b.Path, "taken for a backup, by the names beside it. If the copies are different servers, add --backup=false")
-	}
-	if !installsCopies(b) {
-		c.note(analyze.Warning, b.Path, "before the steps, stop the server, set its data directory aside, and put this backup in its place")
 	}
 	if c.isSelfExplanatory(b) || b.Series.Point != p {
 		return
