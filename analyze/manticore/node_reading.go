@@ -138,7 +138,7 @@ func (h *host) settle(o analyze.Options) {
 	}
 	for _, name := range h.tablesWhere(h.tableNames(), (*table).hasChunks) {
 		t := h.Tables[name]
-		if t.Census = h.files.at(t.Base + ".meta").Census; t.Census != nil {
+		if t.Census = h.files.at(t.Base + ".meta").Census; t.Census != nil && len(t.Logs) > 0 {
 			t.Rewind = t.Census.Rewind
 		} else {
 			t.Rewind = h.uncountedRewind(name)
@@ -182,7 +182,7 @@ type File struct {
 	Manifest  *Manifest            `json:"manifest,omitempty"`
 
 	Census      *Census `json:"census,omitempty"`       // with Table
-	DamagedFile string  `json:"damaged_file,omitempty"` // with DiskChunk: what a deep check found
+	DamagedFile string  `json:"damaged_file,omitempty"` // with DiskChunk: what a deep check found; with Table: its .settings
 
 	// MemoryOf is the data_dir from which the name of a Memory file is derived. A pseudonym of the directory would give another name.
 	MemoryOf string `json:"memory_of,omitempty"`

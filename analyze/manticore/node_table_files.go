@@ -126,6 +126,9 @@ func (h *host) damagedTableFile(t *table) *tableDefect {
 	if chunk := h.files.at(ram).RAMChunk; chunk != nil && t.hasLiveRAM() && (chunk.Damage != nil || chunk.Columnar && !t.Meta.Columnar) {
 		return &tableDefect{ram, "its RAM chunk is damaged, which can keep the table from loading"}
 	}
+	if file := h.files.at(t.Base + ".meta").DamagedFile; file != "" {
+		return &tableDefect{file, path.Base(file) + " is damaged, and the table does not load until you remove that file"}
+	}
 	return cmp.Or(lists.Map(t.liveChunks(), func(n int64) *tableDefect { return h.damagedChunkFile(t.chunkBase(n)) })...)
 }
 
@@ -181,11 +184,7 @@ func (p *part) missingDocuments(t *table) (documents int64, ok bool) {
 		return 0, false
 	}
 	hasEmptyList := h.Meta != nil && h.Meta.Damage == nil && !t.isUnlogged()
-	switch {
-	case len(h.Logs) > 0:
-	case hasEmptyList && h.Server.Version.atLeast(correctsCount):
-		return t.Meta.Documents - (rows - dead), ok
-	case p.clean():
+	if len(h.Logs) == 0 && (p.clean() || hasEmptyList && h.Server.Version.atLeast(correctsCount)) { // it was shut down
 		rows -= dead
 	}
 	return max(0, t.Meta.Documents-rows), ok

@@ -3,6 +3,7 @@ package manticore
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"io"
 	"io/fs"
@@ -22,6 +23,9 @@ func (h *host) scanTables(ctx context.Context, isDeep bool) error {
 			return err
 		}
 		t := h.Tables[name]
+		if settings := t.Base + ".settings"; h.Sizes[settings] > 0 && h.isInvalidJSON(settings) {
+			h.files[t.Meta.File].DamagedFile = settings
+		}
 		logged, isDecoded := changes[name]
 		if needsCensus := len(h.Logs) > 0 || len(t.DeadChunks) > 0; needsCensus && isDecoded {
 			if s := newSimulation(t.Meta, logged); h.readRows(t, s) == nil {
@@ -34,6 +38,15 @@ func (h *host) scanTables(ctx context.Context, isDeep bool) error {
 		return h.checkChunks(ctx)
 	}
 	return nil
+}
+
+// isInvalidJSON is for a .settings file, which may be empty or missing (src/indexsettings.cpp MutableIndexSettings_c::Load).
+func (h *host) isInvalidJSON(name string) bool {
+	const maxSize = 1 << 20
+	err := h.withFile(name, func(file *io.SectionReader) error {
+		return json.NewDecoder(io.LimitReader(file, maxSize)).Decode(new(any))
+	})
+	return errors.Is(err, io.ErrUnexpectedEOF) || errors.As(err, new(*json.SyntaxError))
 }
 
 // readChanges returns the logged transactions of each table of which all could be decoded. It reads each binlog once.

@@ -29,8 +29,13 @@ func (g *group) plans(all []*group) []analyze.Plan {
 	if wait, ok := askToWait(g); ok {
 		return plan.Build(wait)
 	}
-	for _, m := range g.maxima {
-		if kill, ok := askToKill(m.Host); ok && !slices.ContainsFunc(g.maxima, func(o *member) bool { return !o.Problems.Has(unservedTable | incompleteTable) }) {
+	hasCompleteNode := slices.ContainsFunc(g.maxima, func(m *member) bool { return !m.Problems.Has(unservedTable | incompleteTable) })
+	for _, m := range g.members {
+		isLocal := func(name string) bool {
+			return !slices.ContainsFunc(m.Host.Parts, func(p *part) bool { return slices.Contains(p.Entry.Tables, name) })
+		}
+		hasOnlyCopy := !hasCompleteNode && slices.Contains(g.maxima, m) || slices.ContainsFunc(m.Host.tablesToRewind(), isLocal)
+		if kill, ok := askToKill(m.Host); ok && hasOnlyCopy {
 			return plan.Build(kill)
 		}
 	}

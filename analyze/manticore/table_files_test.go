@@ -46,6 +46,7 @@ func TestANodeWithIncompleteTableFilesIsNoDonor(t *testing.T) {
 		{"a truncated RAM chunk", "LWM049", func(m fstest.MapFS) { m[t1+".ram"].Data = m[t1+".ram"].Data[:30] }},
 		{"a RAM chunk of zeros", "LWM049", func(m fstest.MapFS) { clear(m[t1+".ram"].Data) }},
 		{"truncated attributes", "LWM049", func(m fstest.MapFS) { m[t1+".0.spa"].Data = []byte("x") }},
+		{"truncated settings", "LWM049", func(m fstest.MapFS) { m[t1+".settings"] = file("{") }},
 		{"no header", "LWM017", func(m fstest.MapFS) { delete(m, t1+".0.sph") }},
 		{"a header of zeros", "LWM017", func(m fstest.MapFS) { clear(m[t1+".0.sph"].Data) }},
 		{"no document lists", "LWM017", func(m fstest.MapFS) { delete(m, t1+".0.spd") }},

@@ -14,6 +14,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/manticore"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 )
 
@@ -64,6 +65,10 @@ func TestStoredEvidence(t *testing.T) {
 			r = open()
 			require.NoError(t, r.Recall(data))
 			got := judged(r)
+			if facts, ok := want.Facts.(*manticore.Facts); ok { // the stored evidence has no census of the documents
+				facts.Tables[0].AfterStart = nil
+				facts.Tables[0].AfterRepair = nil
+			}
 			assert.Equal(t, want.Position, got.Position)
 			assert.Equal(t, want.Start, got.Start)
 			assert.Equal(t, want.Facts, got.Facts)
