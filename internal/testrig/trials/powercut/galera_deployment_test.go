@@ -55,6 +55,9 @@ func (g *galera) startAtBoot() (hasFormed bool) {
 	g.count("outages after which the units started at boot")
 	for _, h := range lists.Where(g.hosts, func(h *host) bool { return h != g.disabled }) {
 		g.run(h, "systemctl start --no-block mariadb")
+		if h == g.early {
+			require.Eventually(g, func() bool { return h.Run(g.ctx, "ss -ltn | grep -q :4567") == nil }, serviceTimeout, time.Second)
+		}
 	}
 	if g.hasArbitrator {
 		g.run(g.auxiliary[0], "systemctl start garb")
@@ -142,7 +145,9 @@ func (g *galera) cutAfterDrop() {
 	g.sleep(time.Second, 2*time.Second)
 	g.cut(g.hosts[1:]...)
 	stop()
+	g.early = g.hosts[0]
 	g.recoverAll(truth{keepsPlainSentence: g.isDurable})
+	g.early = nil
 }
 
 func (g *galera) cutWithDisabledUnit() {

@@ -54,6 +54,7 @@ type galera struct {
 	hasArbitrator bool // in the place of the third node
 	hasReplica    bool
 	disabled      *host // its unit does not start at boot
+	early         *host // its server waits before the others start
 	replicaPID    string
 }
 
