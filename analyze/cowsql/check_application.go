@@ -22,6 +22,10 @@ func checkApplicationStart(g *parting, m *member) (found check.Problems) {
 	if former, ok := g.formerEntry(m); ok {
 		found = append(found, check.New("LWC055", m.name(), m.whole("join", ""),
 			"It cannot join: the cluster still lists its address %s under the former ID %d.", former.Address, former.ID))
+	} else if l.Join && m.hasReceivedFormerLog() {
+		p := check.New("LWC055", m.name(), m.whole("join", ""),
+			"It cannot join: the cluster lists its address under the former ID %d, and has sent it the log of that member.", m.ID)
+		found = append(found, p.FixedBy(m.setAsideFile(m.path("join"), "it continues as the former member, and needs no join")))
 	} else if l.Join {
 		found = append(found, check.New("LWC055", m.name(), m.whole("join", ""),
 			"The flag file \"join\" shows that this node never finished joining the cluster. Its log may be incomplete."))

@@ -136,3 +136,24 @@ func TestDumpWithUpdatesOnly(t *testing.T) {
 		assert.Equal(t, isNewer, c.Plans[0].Kind != analyze.Begin, "%s: %s", statements, c.Plans[0].Title)
 	}
 }
+
+// The open segment writes only pages that the lost one before it wrote too.
+func TestDumpBetweenSegmentsWithTheSamePages(t *testing.T) {
+	server := standalone(t)
+	image, err := sqlite.Checkpointed(server[globalDir+"db.bin"].Data, server[globalDir+"db.bin-wal"].Data)
+	require.NoError(t, err)
+	const nextID = "UPDATE sqlite_sequence SET seq = seq + 1 WHERE name = 'profiles';"
+	dumped := executed(t, image, nextID+nextID+"UPDATE nodes SET description = 'lost'")
+	last := executed(t, dumped, nextID)
+	frames := raftlog.Frames{Database: "db.bin", PageSize: 4096}
+	for at := 4096; at < len(last); at += 4096 {
+		if page := last[at : at+4096]; !bytes.Equal(page, dumped[at:at+4096]) {
+			frames.Pages = append(frames.Pages, raftlog.Page{Number: uint64(at/4096 + 1), Data: page})
+		}
+	}
+	server[globalDir+"open-1"] = file(opened(raftlog.Entry{Term: 1, Type: raftlog.Command, Payload: frames.Encode()}))
+	server[globalDir+"db.bin"] = file(dumped)
+	delete(server, globalDir+"db.bin-wal")
+	c := judge(t, map[string]fstest.MapFS{"server1": server})
+	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWC024", Node: "server1", File: globalDir + "db.bin"})
+}

@@ -146,8 +146,33 @@ func (m *member) dumpedAt(log *history, hole hole, end uint64, dumped []uint32) 
 		return proven
 	case older && atStop && (newer || m.dumpCompletes(hole, len(dumped))):
 		return stopped
+	case len(log.Holes) == 0 && end > stopped && m.idsSkipDump(stopped):
+		return stopped
 	}
 	return 0
+}
+
+// idsSkipDump reports whether the ids are behind those of the dump at an index, and beyond them after their next change.
+// The dump is then of a state between two adjacent entries. The pages do not show that if both runs wrote the same ones.
+func (m *member) idsSkipDump(index uint64) bool {
+	const maxTried = 16 // each rebuilds the database; a start of the daemon soon records an operation
+	idsAt := func(index uint64) map[string]int64 {
+		tables, _, _ := m.tables(index, sequence) // without ids nothing is proven
+		return lastIDs(tables)
+	}
+	isAfter := func(a, b map[string]int64) bool {
+		return b != nil && len(tablesAhead(a, b)) > 0 && len(tablesAhead(b, a)) == 0
+	}
+	before := idsAt(index)
+	if m.Database == nil || !isAfter(m.Database.Dump, before) {
+		return false
+	}
+	for next := index + 1; next <= min(index+maxTried, m.Log.End); next++ {
+		if ids := idsAt(next); !maps.Equal(ids, before) {
+			return isAfter(ids, m.Database.Dump)
+		}
+	}
+	return false
 }
 
 // dumpHasLastIDs reports whether the dump has exactly the ids of the end of the log, of

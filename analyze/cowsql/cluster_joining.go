@@ -29,6 +29,11 @@ func (g *register) formerEntry(m *member) (cowsql.Server, bool) {
 	return s, s.ID != 0
 }
 
+// hasReceivedFormerLog reports whether a node has the log of the member at its address, and another ID in info.yaml.
+func (m *member) hasReceivedFormerLog() bool {
+	return m.Server != nil && m.Layout.Info != nil && m.Layout.Info.ID.V != m.ID && m.Node.Position.Index > 0
+}
+
 // doubtIdentity takes back an id that no configuration ever had, neither that of the
 // member's own log nor the newest one: an upgrade or a copied file changed it. So it does
 // with one that a daemon gave itself without its settings.

@@ -87,7 +87,9 @@ func distribute(g *group, p *draft, dir *repairedDirectory, term uint64) (plan.D
 		p.Warnings = append(p.Warnings, fmt.Sprintf("Entries that are missing on %s are taken from %s, where the surrounding "+
 			"entries match.", w.name(), prose.Join(dir.Donors)))
 	}
-	p.Warnings = append(p.Warnings, dir.Fence.warning())
+	if len(g.members) > 1 || w.hasPeers() {
+		p.Warnings = append(p.Warnings, dir.Fence.warning())
+	}
 	g.keep(p, w, &dir.mending)
 	for _, m := range g.members {
 		if m != w {

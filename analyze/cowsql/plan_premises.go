@@ -65,6 +65,8 @@ func (g *group) membersPremise(base *member) analyze.Premise {
 		return claim.Shown("the cluster has a leader, which has every committed entry", base.itself("running"))
 	case why != "" && g.isRestore():
 		return claim.Unknown(why).InGeneral()
+	case why != "" && g.isSoleVoter() && base.Node.Position.Index == 0:
+		return claim.Unknown("the log of " + base.name() + " is missing")
 	case why != "":
 		return claim.Unknown(why)
 	case g.reference == nil:

@@ -90,7 +90,8 @@ func (r restoredHost) preparations(keepsMembers bool) []recovery.Action {
 	take := func(file string) shell.Code {
 		return shell.Cmd(recovery.Line("cp -p %s", path.Join(onHost, file)), recovery.Quote(out+"/"))
 	}
-	actions := []recovery.Action{check("check that the restored files are here", "copy OUT to this directory", exists(path.Join("OUT", r.outputPath(r.path("metadata1")))))}
+	actions := []recovery.Action{check("check that OUT is here, and create the data directory if it is missing", "copy OUT to this directory",
+		shell.And(exists(path.Join("OUT", r.outputPath(r.path("metadata1")))), shell.Cmd(recovery.Line("mkdir -p %s", onHost))))}
 	if r.isIncusOrLXD() && r.hasPeers() || hostlayout.OnMicrocluster(r.Layout.Product) {
 		actions = append(actions, check("check that the host has its keys", "restore the files cluster.* and server.* of this host",
 			shell.And(exists(path.Join(r.at.Data, "cluster.key")), exists(path.Join(r.at.Data, "server.key")))))
@@ -109,11 +110,10 @@ func (r restoredHost) preparations(keepsMembers bool) []recovery.Action {
 	return actions
 }
 
-// installation replaces the host's directory, whether or not that exists.
+// installation replaces the host's directory.
 func (r restoredHost) installation() []recovery.Action {
 	from, onHost := r.replacedDirectory()
 	return []recovery.Action{
-		{Op: recovery.Run, Host: r.at, Decides: true, Text: recovery.Line("mkdir -p %s", onHost), Does: "create the directory, if it is missing"},
 		{Op: recovery.SetAside, Host: r.at, Path: onHost, From: from, Why: "its present data is kept"},
 		{Op: recovery.PlaceTree, Host: r.at, Path: onHost, From: from, Does: "install the backup", Why: "OUT is the output of lastwrite repair"},
 	}

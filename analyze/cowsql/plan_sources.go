@@ -1,6 +1,7 @@
 package cowsql
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -91,9 +92,17 @@ func (s *source) summarize(all []*source) {
 	}
 }
 
+// provenEnd is end without the open segments, if db.bin stands in for a lost segment before them: their indexes have shifted.
+func (s *source) provenEnd() uint64 {
+	if s.usesDump() && len(s.Log.Holes) == 0 {
+		return min(s.end(), s.Log.lastClosed())
+	}
+	return s.end()
+}
+
 // forkWith returns the first index at which the usable parts of two logs differ, 0 if there is none.
 func (s *source) forkWith(other *source) uint64 {
-	if r := compare(s.Log, other.Log); len(r.Diffs) > 0 && r.Diffs[0].First <= min(s.end(), other.end()) {
+	if r := compare(s.Log, other.Log); len(r.Diffs) > 0 && r.Diffs[0].First <= min(s.provenEnd(), other.provenEnd()) {
 		return r.Diffs[0].First
 	}
 	return 0
@@ -115,7 +124,8 @@ func (s *source) hasWritesOf(other *source) bool {
 	case fork > 0:
 		return other.idleSince(fork)
 	}
-	return len(tablesAhead(own.LastIDs, theirs.LastIDs)) > 0 || s.end() >= other.end()
+	hasSameContent := maps.Equal(own.Objects, theirs.Objects) && s.usesDump() // db.bin has no index to compare
+	return hasSameContent || len(tablesAhead(own.LastIDs, theirs.LastIDs)) > 0 || s.end() >= other.end()
 }
 
 // continuesLogOf compares two sources by their logs alone. Without common entries, only a known old copy counts as an ancestor.

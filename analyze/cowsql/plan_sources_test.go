@@ -12,6 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/cowsql"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/systems"
@@ -37,6 +38,7 @@ func withSibling(host, other fstest.MapFS, name string) fstest.MapFS {
 // withInstances returns a server whose database was created at a time, and has nothing but these instances.
 func withInstances(t *testing.T, created int, names ...string) fstest.MapFS {
 	statements := fmt.Sprintf("UPDATE schema SET updated_at = %d; DELETE FROM profiles WHERE id > 1; DELETE FROM profiles_config;", created)
+	statements += "DELETE FROM projects WHERE id > 1; DELETE FROM instances; DELETE FROM storage_volumes; DELETE FROM sqlite_sequence;"
 	for _, name := range names {
 		statements += "INSERT INTO instances (node_id, name, architecture, type, description, project_id) VALUES (1, '" + name + "', 1, 0, '', 1);"
 	}
@@ -57,7 +59,7 @@ func TestBestSource(t *testing.T) {
 		{"a fresh start", withInstances(t, 2), nil, "global.old", analyze.Edit, nil},
 		{"a fresh start that runs", withInstances(t, 2), []string{"n"}, "global.old", analyze.Edit, nil},
 		{"both were used", withInstances(t, 2, "new"), nil, "global.old", analyze.Choose, []string{"new"}},
-		{"the new one is in use", withInstances(t, 2, "new"), []string{"n"}, "global", analyze.Fine, nil},
+		{"the new one is in use", withInstances(t, 2, "new"), []string{"n"}, "global", analyze.Begin, nil},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
@@ -90,7 +92,7 @@ func TestSiblingFillsGap(t *testing.T) {
 
 	alone := judge(t, map[string]fstest.MapFS{"n": damaged})
 	require.NotEmpty(t, alone.ObjectLosses)
-	assert.Equal(t, "profile", alone.ObjectLosses[0].Kind)
+	assert.Equal(t, "project", alone.ObjectLosses[0].Kind)
 
 	in := analyzetest.Nodes{"n": withSibling(damaged, older, "global.bak")}
 	p := in.Run(t, systems.All(), analyze.Options{})[0].Plans[0]
@@ -140,8 +142,10 @@ func TestTargetMembership(t *testing.T) {
 	c := in.Run(t, systems.All(), analyze.Options{Target: target})[0]
 	assert.NotEmpty(t, c.Plans[0].Unproven, "two voters were not provided")
 	made := judge(t, analyzetest.CarryOut(t, c.Plans[0], in))
-	assert.Equal(t, []string{"voter", "standby"}, lists.Map(made.Nodes, func(n *analyze.Node) string { return n.Role }))
+	require.Len(t, made.Nodes, 2)
+	want := []cowsql.ServerFacts{{ID: "1", Address: "127.0.0.1:9101", Role: "voter"}, {ID: "2", Address: "127.0.0.1:9102", Role: "standby"}}
 	for _, n := range made.Nodes {
+		assert.Equal(t, want, n.Facts.(*cowsql.Facts).Configuration.Servers)
 		assert.Equal(t, n.Name, n.Identity.Address)
 	}
 }

@@ -45,7 +45,7 @@ func TestRestoreDrill(t *testing.T) {
 		}
 		c := s.answer(args...)
 		assert.False(s, c.Answer.Loses.Known)
-		require.NoError(s, s.follow(c.Answer))
+		s.carryOut(c, "--node server")
 		for _, h := range s.cluster.Hosts() {
 			assert.Equal(s, promised, s.served(h), h.Name)
 			require.NoError(s, testhost.Retry(s.Context(), time.Minute, func(ctx context.Context) error { return s.cluster.CreateProfile(ctx, h) }))

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -21,6 +22,8 @@ var servers = flag.Int("servers", 0, "number of single servers with a past, with
 type past struct {
 	*site
 	sources map[string][]string
+
+	hasLostOpenSegments bool // nothing may be left of the last run
 }
 
 // TestSingleServer damages a server, makes one wrong attempt to repair it, and then follows the answer.
@@ -99,6 +102,7 @@ func (p *past) attemptRepair() {
 	default:
 		if attempt == "deleted segments" {
 			delete(p.sources, "log")
+			p.hasLostOpenSegments = true
 		} else {
 			p.run("cd /var/lib/incus && cp -a database database.bak")
 		}
@@ -125,7 +129,7 @@ func (p *past) recoverServer() {
 		c = p.answer("server1.tar", "--plan", c.Answer.Choices[0].Plan)
 	}
 	require.NotEmpty(p, c.Plans, "db.bin is always a source")
-	require.NoError(p, p.follow(c.Answer))
+	p.carryOut(c, "")
 	served := p.served(p.first)
 	for name, instances := range p.sources {
 		assert.Subset(p, served, instances, "the instances of %s", name)
@@ -135,8 +139,9 @@ func (p *past) recoverServer() {
 	missing := clusters.Missing(p.instances, served)
 	named := missingInstances(c, c.Plans[0].ID)
 	assert.Subset(p, missing, named, "the instances that were announced as missing")
-	if loss := c.Answer.Loses; loss.Known && loss.Entries == 0 && len(missing) > 0 {
-		p.totals["losses that were not announced"]++
+	if strings.HasPrefix(c.Answer.Loses.Text, "nothing") && len(missing) > 0 {
+		assert.True(p, p.hasLostOpenSegments, "the answer says %q", c.Answer.Loses.Text)
+		p.totals["deleted open segments that no file showed"]++
 	}
 	p.totals["instances served"] += len(served)
 	p.totals["instances missing"] += len(missing)

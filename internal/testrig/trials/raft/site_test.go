@@ -11,6 +11,7 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -126,6 +127,10 @@ func (s *site) follow(a analyze.Answer) error {
 			}
 		case c.Task() != "" || len(hosts) == 0:
 			err = errors.New("no host can run this step")
+		case c.Check && strings.Contains(c.Run, "is-active"): // the steps continue only if the daemon is down
+			if hosts[0].Run(ctx, c.Run) == nil {
+				err = errors.New("the daemon is up")
+			}
 		default:
 			err = testhost.Each(hosts, func(h *testhost.Host) error { return h.Run(ctx, c.Run) })
 		}
@@ -134,4 +139,16 @@ func (s *site) follow(a analyze.Answer) error {
 		}
 	}
 	return nil
+}
+
+// carryOut follows the answer. For one seed in four, on a single host, it runs recover.sh instead.
+func (s *site) carryOut(c analyze.Cluster, scriptFlags string) {
+	if s.seed%4 != 3 {
+		require.NoError(s, s.follow(c.Answer))
+		return
+	}
+	s.totals["by recover.sh"]++
+	require.NoError(s, s.follow(analyze.Answer{Now: []analyze.Command{{Run: c.Plans[0].Script}}}))
+	require.NoError(s, testhost.Copy(s.Context(), filepath.Join(s.scratch, "recover.sh"), s.first.Path("/root/recover.sh")))
+	s.run("timeout 150 sh recover.sh --yes " + scriptFlags + " >&2")
 }
