@@ -37,7 +37,7 @@ type backup struct {
 }
 
 // inspectBackup compares a backup with its own record. It also recognizes a run that ended before it wrote one.
-func (m *model) inspectBackup(_ context.Context) {
+func (m *model) inspectBackup() {
 	b := m.Backup
 	if b == nil || b.record == nil {
 		return

@@ -95,7 +95,7 @@ func (r *reading) Finish(ctx context.Context) (*analyze.Node, error) {
 		m.findObstacles()
 		errs = append(errs, m.findFolding())
 		m.findBackup()
-		m.inspectBackup(ctx)
+		m.inspectBackup()
 		m.Certificate = m.readCertificate()
 		engine, err := readEngine(ctx, m)
 		m.Engine = engine
