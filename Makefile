@@ -106,7 +106,7 @@ trials-dump-crashes:
 # Verdicts on backups and their restore steps: docs/dev/trials-backups.md.
 .PHONY: trials-backups
 trials-backups:
-	LASTWRITE_TEST_FULL=1 go test -count=1 -timeout 6h -v $(if $(ROOT),-exec '$(CURDIR)/.ci/in-root $(ROOT)') ./internal/testrig/trials/backups -folders 100 -trials 300 -chains 20 $(TRIALS)
+	LASTWRITE_TEST_FULL=1 go test -count=1 -timeout 6h -v $(if $(ROOT),-exec '$(CURDIR)/.ci/in-root $(ROOT)') ./internal/testrig/trials/backups -folders 100 -trials 300 -chains 20 $(if $(ROOT),,-drills 24) $(TRIALS)
 
 trials-galera:
 	go test -count=1 -timeout 24h -v $(if $(ROOT),-exec '$(CURDIR)/.ci/in-root $(ROOT)') ./internal/testrig/trials -trials 30 $(TRIALS)

@@ -175,7 +175,7 @@ func (m *model) restoreInHistory() recovery.Restore {
 func restoreBackup(m *model, state galera.SavedState) []recovery.Action {
 	h := m.host()
 	file := path.Join(h.Data, "grastate.dat")
-	return append(m.restoreInHistory().Installation(h.Data), recovery.Action{Op: recovery.Write, Host: h, Path: file, Lines: provider.StateLines(state),
+	return m.restoreInHistory().Installation(recovery.Action{Op: recovery.Write, Host: h, Path: file, Lines: provider.StateLines(state),
 		Guards: []recovery.Guard{recovery.IsMissing(file)}, Why: "this preserves the cluster UUID, so that the other nodes still match"})
 }
 

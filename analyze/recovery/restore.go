@@ -55,15 +55,16 @@ func (r Restore) Preparation() []Action {
 	return slices.Concat(actions[:1], checks, actions[1:], work, []Action{run.checkFirstHost()}, lists.Map(r.Others, run.checkJoiner))
 }
 
-// Installation replaces the data of Host, whose server is stopped, with the backup. It writes no grastate.dat.
-// data is the directory in which later actions expect the files.
-func (r Restore) Installation(data string) []Action {
+// Installation replaces the data of Host, whose server is stopped, with the backup. It ends with writeState, which
+// expects the files in Host.Data.
+func (r Restore) Installation(writeState Action) []Action {
 	run := r.run()
 	if !run.isOnHost() {
-		return []Action{run.installByHand()}
+		return []Action{run.installByHand(), writeState}
 	}
-	isExpected := commandf(`[ "$DATA" -ef %s ]`, data)
-	return []Action{run.setAside(r.Host, isExpected), run.install(shell.Code{})}
+	isExpected := commandf(`[ "$DATA" -ef %s ]`, r.Host.Data)
+	writeState.Guards = append(writeState.Guards, Exists(run.staging.Dir+"/installed"))
+	return []Action{run.setAside(r.Host, isExpected), run.install(shell.Code{}), writeState}
 }
 
 // Actions returns all steps, up to the check of the restored point on every server.

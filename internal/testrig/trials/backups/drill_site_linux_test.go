@@ -54,7 +54,7 @@ type scenario struct {
 func pick[T any](random *rand.Rand, choices ...T) T { return choices[random.IntN(len(choices))] }
 
 func drawScenario(random *rand.Rand, suite string) scenario {
-	s := scenario{suite: suite, nodes: pick(random, 1, 3), others: pick(random, "running", "crashed", "late"), isDump: random.IntN(4) == 0}
+	s := scenario{suite: suite, nodes: pick(random, 1, 1, 3), others: pick(random, "running", "crashed", "late"), isDump: random.IntN(4) == 0}
 	s.isGalera = s.nodes > 1 || random.IntN(2) == 0
 	chosen := []setting{pick(random, profiles...)}
 	for _, extra := range extras {
