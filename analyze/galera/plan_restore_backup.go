@@ -106,7 +106,9 @@ func draftRestore(g *group, base *model) (plan.Draft, bool) {
 	completeRestoreDraft(&d, r, "the backup named "+base.name())
 	if base.Backup != nil && base.Condition.usable() && !r.Set.IsSelection { // repair copies stored files only
 		d.Steps, d.Promise = repairSteps(g, base, actions)
-		d.Placement = fromRepairedCopy(r, base).Actions()
+		if base.Backup.Prepared { // the copy lacks backup-my.cnf, which --prepare needs
+			d.Placement = fromRepairedCopy(r, base).Actions()
+		}
 	}
 	return d, d.IsFeasible()
 }
@@ -135,7 +137,7 @@ func takeBackupFixes(d *plan.Draft, base *model, h *recovery.Host) (fixes []reco
 
 func fromRepairedCopy(r recovery.Restore, base *model) recovery.Restore {
 	r.Set = &analyze.BackupSet{Reaches: r.Set.Reaches, Backups: []analyze.KeptBackup{{
-		KeptFile: analyze.KeptFile{Paths: []string{path.Join("OUT", base.name(), base.Data)}}, IsPrepared: base.Backup.Prepared,
+		KeptFile: analyze.KeptFile{Paths: []string{path.Join("OUT", base.name(), base.Data)}}, IsPrepared: true,
 	}}}
 	return r
 }
