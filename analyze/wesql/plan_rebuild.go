@@ -127,7 +127,9 @@ func (g *group) rebuildBesideSurvivors(top *model, h *recovery.Host, address str
 		confirm.Expect = recovery.Said{}
 		confirm.Why = "confirm that LAST_APPLY_INDEX reaches that of the leader"
 	}
-	return slices.Concat(starts, []recovery.Action{find}, g.rebuildNode(top.host(), h, address), []recovery.Action{confirm})
+	join := g.join(top.host(), h, g.addressNow(address), address)
+	restart := []recovery.Action{confirm, dropOptions(h), confirm} // not while it applies its log: see serving
+	return slices.Concat(starts, []recovery.Action{find}, g.emptied(h), join, restart)
 }
 
 // nodeAfterRebuild returns the fate of a node when a data node is rebuilt from the object store.
