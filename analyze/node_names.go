@@ -142,7 +142,8 @@ func preferLastElements(nodes []*found, lastElements, inUse []string) {
 	}
 	areDistinct := len(slices.Compact(slices.Sorted(slices.Values(lastElements)))) == len(nodes)
 	hasPlace := slices.ContainsFunc(names, func(name string) bool { return isPlace(name) || strings.Contains(name, "/") })
-	areBetter := areNumbered(lastElements) && !areNumbered(names) || hasPlace && (len(nodes) == 1 || !areNumbered(names))
+	areHostNames := len(nodes) > 1 && areNumbered(names)
+	areBetter := !areHostNames && (hasPlace || len(nodes) > 1 && areNumbered(lastElements))
 	if !areDistinct || !areBetter || slices.Contains(lastElements, "") {
 		return
 	}

@@ -61,7 +61,9 @@ func (a *analysis) complain(w io.Writer, quiet bool) {
 	for _, n := range found {
 		whole := slices.ContainsFunc(a.inputs, func(in *inventory.Input) bool { return in.Path() == n.Path })
 		isAboutChoice := slices.Contains(a.choice.BackupNotes, n)
-		if n.Severity == analyze.Error && (whole || isAboutChoice || !quiet) || isAboutChoice && !quiet {
+		isError := n.Severity == analyze.Error
+		isEssential := isError && (whole || isAboutChoice)
+		if isEssential || !quiet && (isError || isAboutChoice) {
 			fmt.Fprintf(w, "lastwrite: %s: %s\n", escape.Text(n.Path), escape.Text(n.Text))
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
+	"github.com/lastwrite/lastwrite/internal/feature/repaired"
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/report"
@@ -36,7 +37,8 @@ func All(ctx context.Context, list *inventory.List, r Request) (*Choice, error) 
 	c.BackupNotes = nil // the verdicts say more
 	c.unused = nil
 	if len(f.Members) > 0 && len(f.Backups) == 0 { // else the folder lists them
-		c.Ignored = lists.Map(f.Ignored, f.RelativePath)
+		ownFiles := []string{repaired.ManifestName, repaired.NotesName, repaired.PlanName}
+		c.Ignored = lists.Where(lists.Map(f.Ignored, f.RelativePath), func(name string) bool { return !slices.Contains(ownFiles, name) })
 	}
 	if f.Point != nil && f.Point.Backup.IsPhysical() && c.hasNodes() { // the nodes may roll it forward
 		in, err := c.addBackup(ctx, f.Point, f.Point.Backup.Name)

@@ -69,7 +69,8 @@ func (c *chooser) rejectedPath(isAccepted func(*inventory.Entry) bool) error {
 	for _, e := range c.folder.List.Entries {
 		isDirectory := e.IsDir && e.Kind == inventory.Other
 		isText := c.Texts && e.MayBeText()
-		if e.IsArgument() && e.Defect != nil && !isDirectory && !isText && !isAccepted(e) {
+		isRejected := e.IsArgument() && e.Defect != nil && !isDirectory
+		if isRejected && !isText && !isAccepted(e) {
 			return e.Defect.Err
 		}
 	}

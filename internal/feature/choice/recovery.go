@@ -118,7 +118,8 @@ func (c *chooser) isSource(b *backups.Backup) bool {
 	case backups.Dump:
 		return b.IsOfWholeServer() && (members == 0 || c.isRequested(b))
 	case backups.Copy:
-		return members == 0 || c.isRequested(b) || members == 1 && isComparedWithServer(b) && len(c.folder.Series) == 1
+		isOfOnlyServer := members == 1 && isComparedWithServer(b) && len(c.folder.Series) == 1
+		return members == 0 || c.isRequested(b) || isOfOnlyServer
 	}
 	return true
 }
@@ -171,7 +172,8 @@ func (c *chooser) noteOmitted(chosen []*backups.Backup) {
 			c.Omitted = append(c.Omitted, c.omit(b))
 		}
 		severity := analyze.Warning
-		if isUnchecked := b.Verdict != nil && b.Outcome() == report.BackupUnchecked; !c.hasNodes() && (len(chosen) == 0 || isUnchecked) {
+		isUnchecked := b.Verdict != nil && b.Outcome() == report.BackupUnchecked
+		if !c.hasNodes() && (len(chosen) == 0 || isUnchecked) {
 			severity = analyze.Error
 		}
 		if i < maxNotes {
