@@ -30,3 +30,8 @@ func TestStoredBundles(t *testing.T) {
 		})
 	}
 }
+
+func TestStoredVerdictsOnBackups(t *testing.T) {
+	lines := strings.Join(output(t, ".", "lastwrite verify testdata/stored/3f44c259/backups.tar.zst"), "\n")
+	assert.Regexp(t, `(?s)seqno 41.*good +\S*inc2.*good +\S*inc1.*good +\S*full`, lines)
+}
