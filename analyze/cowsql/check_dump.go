@@ -55,7 +55,8 @@ func (g *group) newerDump(w *member) *newerDump {
 		return nil
 	}
 	ahead := lists.Where(g.members, func(m *member) bool {
-		return m.isStarted() && m.hasDumpAheadOf(kept) && m.hasDumpAheadOf(m.Database.Log)
+		isEndUnusable := g.isSoleVoter() && m.Log.Floating != ""
+		return m.isStarted() && m.hasDumpAheadOf(kept) && (isEndUnusable || m.hasDumpAheadOf(m.Database.Log))
 	})
 	best := rank.Top(ahead, func(a, b *member) int {
 		return len(tablesAhead(a.Database.Dump, b.Database.Dump)) - len(tablesAhead(b.Database.Dump, a.Database.Dump))
@@ -65,7 +66,7 @@ func (g *group) newerDump(w *member) *newerDump {
 	}
 	// A clean stop writes db.bin and closes the open segments. So if w has none, and its
 	// own db.bin is ahead too, it has not run since its log was cut.
-	hasNotRunSince := w.Best != nil && w.Best.Lost == 0 && len(w.open) == 0 && slices.Contains(ahead, w)
+	hasNotRunSince := kept != nil && w.Best.Lost == 0 && len(w.open) == 0 && slices.Contains(ahead, w)
 	dumped := best.Database.Dump
 	othersHaveMore := slices.ContainsFunc(ahead, func(m *member) bool { return len(tablesAhead(m.Database.Dump, dumped)) > 0 })
 	return &newerDump{best, tablesAhead(dumped, kept), hasNotRunSince && !othersHaveMore && len(tablesAhead(kept, dumped)) == 0}
@@ -76,6 +77,13 @@ func (g *group) newerDump(w *member) *newerDump {
 func (g *group) lastIDsOf(w *member) (ids map[string]int64, known bool) {
 	if w.Best == nil {
 		return nil, g.newest() == nil
+	}
+	if g.isSoleVoter() && !w.hasData(w.Best) {
+		return nil, true
+	}
+	if g.isSoleVoter() && w.Log.Floating != "" && w.isIncusOrLXD() && !w.Kept {
+		tables, damage, err := w.tables(w.Best.End, sequence)
+		return lastIDs(tables), tables != nil && err == nil && len(damage) == 0
 	}
 	m := lists.First(g.members, func(m *member) bool {
 		reaches := m.Database != nil && m.Database.Log != nil && min(m.Database.Index, m.Node.Position.Index) == w.Best.End

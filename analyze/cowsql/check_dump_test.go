@@ -60,6 +60,8 @@ func TestNewerDump(t *testing.T) {
 	require.NotNil(t, dumped)
 	onlyDump := maps.Clone(whole)
 	maps.DeleteFunc(onlyDump, func(name string, _ *fstest.MapFile) bool { return strings.HasPrefix(name, globalDir+"0") })
+	onlyFirst := maps.Clone(onlyDump)
+	onlyFirst[globalDir+confSegment] = whole[globalDir+confSegment]
 	restarted := withoutEnd(t)
 	restarted[globalDir+"open-1"] = file(make([]byte, 4096))
 	for _, tt := range []struct {
@@ -70,6 +72,7 @@ func TestNewerDump(t *testing.T) {
 	}{
 		{"the last segment is deleted", withoutEnd(t), analyze.Repair, true},
 		{"all segments are deleted", onlyDump, analyze.Repair, false},
+		{"only the member list is left", onlyFirst, analyze.Repair, false},
 		{"it has run since", restarted, analyze.Choose, false},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

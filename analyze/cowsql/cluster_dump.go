@@ -18,7 +18,7 @@ func (g *comparison) dumpOf(m *member, log *history) *dump {
 	}
 	m.Dump = &dump{Log: log, Missing: true}
 	switch {
-	case len(g.members) > 1, m.Kept, m.Default.LZ4Only:
+	case g.hasOtherServers(m), m.Kept, m.Default.LZ4Only:
 		return m.Dump
 	case log.Floating != "", len(log.Stretches) == 0: // no entry has an index to compare with
 		return m.Dump
@@ -41,6 +41,11 @@ func (g *comparison) dumpOf(m *member, log *history) *dump {
 		}
 	}
 	return m.Dump
+}
+
+// hasOtherServers reports whether another directory is anything but a copy of the same single server.
+func (g *comparison) hasOtherServers(m *member) bool {
+	return slices.ContainsFunc(g.members, func(o *member) bool { return o != m && (!m.sameServer(o.model) || m.hasPeers()) })
 }
 
 // dumpCompletes reports whether the dump has everything that the log lacks: the log
