@@ -117,8 +117,9 @@ func isReadableDefinition(content []byte, extension string) bool {
 	if len(content) > frmVersionTag && bytes.HasPrefix(content, []byte(frmMagic)) && content[version] > 0 && content[version] < oldestParsed {
 		return true
 	}
-	_, err := frm.ParseDefinition(content)
-	return err == nil
+	const firstMariaDB10 = 100000
+	d, err := frm.ParseDefinition(content)
+	return err == nil && (d.Engine != "" || d.ServerVersion < firstMariaDB10) // "Unknown storage engine ''" (measured with MariaDB 10.11)
 }
 
 // isPartitionList checks a .par file: it begins with its length in words, whose XOR is zero (MariaDB/server

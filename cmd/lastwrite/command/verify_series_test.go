@@ -167,3 +167,11 @@ func TestVerifyUnusualBackups(t *testing.T) {
 		assert.Contains(t, output, "seqno 41", name)
 	}
 }
+
+func TestVerifyDefinitionWithoutEngine(t *testing.T) {
+	f := unpackFolder(t)
+	f.write("full/shop/orders.frm", bytes.Replace(f.read("full/shop/orders.frm"), []byte("\x06\x00InnoDB"), make([]byte, 8), 1))
+	status, output := f.run(nil, "verify", "--deep", f.path("full"))
+	assert.Equal(t, 1, status)
+	assert.Contains(t, output, "orders")
+}
