@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/shell"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
@@ -85,7 +86,8 @@ func (m *member) updateActions(all []update) (out []recovery.Action) {
 		file := m.globalPatch()
 		statement := recovery.SQL(
 			"UPDATE nodes SET schema = (SELECT max(schema) FROM nodes), api_extensions = (SELECT max(api_extensions) FROM nodes) WHERE name = %s;", u.Name)
-		out = append(out, recovery.Action{Op: recovery.Run, Host: h, Text: recovery.Line("echo %s >> %s", statement, file), Why: u.Name +
+		code := shell.Cmd("echo", recovery.Quote(statement), recovery.Line(">> %s", file))
+		out = append(out, recovery.Action{Op: recovery.Run, Host: h, Code: code, Why: u.Name +
 			" is permanently lost. Without this statement the daemons wait for its update"})
 	}
 	return out

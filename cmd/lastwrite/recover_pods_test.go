@@ -20,7 +20,7 @@ import (
 
 // kubectl stands for the program. Its volumes are directories, in which it runs what
 // helper pods do. A pod that is there is a file, and its server writes when it starts.
-const kubectl = "#!/bin/sh\n" + answersAsPrimary + `printf '%s\n' "$*" >>"$CLUSTER/calls"
+const kubectl = "#!/bin/sh\n" + answersAsPrimary + `printf '%s\n' "$*" | head -n 1 >>"$CLUSTER/calls"
 [ "$1" != -n ] || shift 2
 start() {
 	[ -z "$STARTS" ] || exit 1

@@ -43,7 +43,7 @@ func withFixes(actions []recovery.Action, problems check.Problems) []recovery.Ac
 			isStop := func(a recovery.Action) bool {
 				return (a.Op == recovery.Stop || a.Op == recovery.Disable) && a.Host.Node == fix.Host.Node
 			}
-			if fix.Path != "" && !p.Has(check.OutsideData) && !slices.ContainsFunc(before, isStop) {
+			if fix.Path != "" && fix.Op != recovery.Append && !p.Has(check.OutsideData) && !slices.ContainsFunc(before, isStop) {
 				before = append(before, recovery.Action{Op: recovery.Stop, Host: fix.Host, Why: "the next steps change the data files"})
 			}
 			before = append(before, fix)
