@@ -156,7 +156,7 @@ func (a *analysis) tellHosts(p *analyze.Plan) (map[string][]script.File, error) 
 		if err != nil {
 			return nil, err
 		}
-		if n := a.node(s.Node); n != nil && n.Observed.Running {
+		if n := a.node(s.Node); n != nil && mayRewriteCache(n) {
 			files = script.UnchangedByStop(files)
 		}
 		known[s.Node] = files
@@ -167,6 +167,12 @@ func (a *analysis) tellHosts(p *analyze.Plan) (map[string][]script.File, error) 
 		}
 	}
 	return known, nil
+}
+
+// mayRewriteCache reports whether a server may have galera.cache open. The copy of a crashed node can be that of a
+// server that waits for its cluster, and such a server writes to the cache whenever a peer leaves.
+func mayRewriteCache(n *analyze.Node) bool {
+	return n.Observed.Running || n.System == "galera" && n.Observed.LooksRunning && !n.Observed.Stopped
 }
 
 // knownFiles is by how many files a host knows a data directory.
