@@ -178,6 +178,7 @@ func (k *ranking) recommended() *member {
 		return cmp.Or(
 			without(unservedTable|incompleteTable),
 			rank.Int(!a.isUp())-rank.Int(!b.isUp()),
+			len(k.doubtfulStarts(a))-len(k.doubtfulStarts(b)),
 			without(check.Demoted),
 			rank.Int(a.Start.Outcome != analyze.Clean)-rank.Int(b.Start.Outcome != analyze.Clean),
 			rank.Int(!a.diedAlone())-rank.Int(!b.diedAlone()), // it would have to be reset

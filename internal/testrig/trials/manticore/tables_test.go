@@ -164,7 +164,7 @@ func (tr *trial) verifyCopy(h *host) (string, int) {
 // recoverTables follows the answers until the servers run, and returns the last report.
 func (tr *trial) recoverTables() report {
 	for attempt := 0; ; attempt++ {
-		screen, _ := tr.collect("--data")
+		screen, _ := tr.collect("--all-data")
 		r := tr.analyze("")
 		p := r.Plans[0]
 		tr.notef("%s: %s (%s)", p.ID, p.Title, r.Answer.Loses.Text)
