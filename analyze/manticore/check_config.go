@@ -73,7 +73,8 @@ func checkRegistry(_ *ranking, m *member) (found check.Problems) {
 		found = append(found, check.New("LWM002", h.Name, left,
 			"searchd was interrupted while saving manticore.json. The file is intact, but the last change may be only in the leftover file."))
 	}
-	if h.broken() && len(h.Tables) > 0 && !h.IsBackup && (h.Config == nil || len(h.Config.Damage) == 0) {
+	startsEmpty := h.broken() && (h.Config == nil || len(h.Config.Damage) == 0)
+	if startsEmpty && len(h.Tables) > 0 && !h.IsBackup {
 		found[0] = found[0].With(rewritten).Forbids(recovery.Action{Op: recovery.Start, Within: "before the repair", Why: "searchd would serve no table"})
 	}
 	if unlisted := h.unlistedTables(); len(unlisted) > 0 {

@@ -32,7 +32,9 @@ func checkDocumentCounts(k *ranking, m *member) (found check.Problems) {
 		if o == m || !m.Counts || runTogether(m.part, o.part) || len(found) > 0 {
 			continue
 		}
-		if r := k.relate(m, o); !r.OK || r.Order != 0 || r.MayHaveForked || r.Truncate != "" || !sameTIDs(m, o) {
+		r := k.relate(m, o)
+		isLevel := r.OK && r.Order == 0 && sameTIDs(m, o)
+		if !isLevel || r.MayHaveForked || r.Truncate != "" {
 			continue
 		}
 		isOtherDoubted := len(k.doubtfulStarts(o)) > 0
@@ -54,7 +56,8 @@ func checkDocumentCounts(k *ranking, m *member) (found check.Problems) {
 // intactDocuments counts the documents of a table whose own files show no loss, and is nil for others.
 func (m *member) intactDocuments(name string) *int64 {
 	t := m.Host.Tables[name]
-	if t == nil || t.Refused != "" || !t.Known || m.Host.BinlogOff || m.Host.BinlogAway || m.tableDefect(t) != nil {
+	isLoaded := t != nil && t.Refused == "" && t.Known
+	if !isLoaded || m.Host.BinlogOff || m.Host.BinlogAway || m.tableDefect(t) != nil {
 		return nil
 	}
 	return m.Host.recoverableDocuments(t)

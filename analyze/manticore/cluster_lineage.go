@@ -94,7 +94,8 @@ func (r *roster) isOfParentHistory(m *member) bool {
 // power cut can lose, and no binlog, which a clean stop deletes. A cluster that was created again starts with ALTER CLUSTER.
 func (r *roster) continues(m, parent *member) bool {
 	seqno, isExact := m.exact(false)
-	isRestarted := isExact && m.young() && (seqno == 0 || m.Cache != nil && m.Cache.First == 1)
+	isStartKnown := seqno == 0 || m.Cache != nil && m.Cache.First == 1
+	isRestarted := isExact && m.young() && isStartKnown
 	return isRestarted && m.Entry != nil && r.isOfParentHistory(parent) && m.Entry.Epoch == parent.Entry.Epoch
 }
 

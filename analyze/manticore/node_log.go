@@ -191,6 +191,9 @@ func (h *host) documents(name string, first, last int64) string {
 func (h *host) gains(l *logFile) bool {
 	return slices.ContainsFunc(l.Tables, func(x manticore.LogTable) bool {
 		t := h.Tables[x.Name]
-		return t != nil && x.Transactions > 0 && (t.Meta == nil || int64(x.Last) > t.Listed || t.Rewind != nil && int64(x.Last) >= t.Rewind.First)
+		if t == nil || x.Transactions == 0 {
+			return false
+		}
+		return t.Meta == nil || int64(x.Last) > t.Listed || t.Rewind != nil && int64(x.Last) >= t.Rewind.First
 	})
 }

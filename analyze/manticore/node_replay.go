@@ -101,7 +101,7 @@ func (h *host) replayLog(l *logFile) {
 	// its header than in the log.
 	for _, x := range l.Tables {
 		t := h.Tables[x.Name]
-		if t == nil || t.Meta == nil || !t.Known || x.Transactions == 0 || l.Superseded[x.Name] {
+		if t == nil || !t.Known || x.Transactions == 0 || l.Superseded[x.Name] {
 			continue
 		}
 		if int64(x.Last) > t.Whole {

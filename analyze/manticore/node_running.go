@@ -50,7 +50,8 @@ func (p *part) isFromEarlierHistory(l tableLog, all []*part) bool {
 	meta := p.Host.Tables[l.Name].Meta
 	hasSameMeta := func(o *part) bool {
 		t := o.Host.Tables[l.Name]
-		return o != p && runTogether(p, o) && t != nil && t.Meta != nil && t.Meta.TID == meta.TID && t.Meta.Created == meta.Created
+		isSame := t != nil && t.Meta != nil && t.Meta.TID == meta.TID && t.Meta.Created == meta.Created
+		return isSame && o != p && runTogether(p, o)
 	}
 	hasSameRecords := func(o *part) bool { return o.Name == p.Name && o.uuid() != p.uuid() && l.sharesRecordWith(o.Host) }
 	return slices.ContainsFunc(all, hasSameMeta) && slices.ContainsFunc(all, hasSameRecords)

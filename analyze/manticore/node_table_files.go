@@ -74,7 +74,8 @@ func (h *host) loadChunks(t *table) string {
 		}
 	}
 	ram := t.Base + ".ram"
-	if chunk := h.files.at(ram).RAMChunk; t.hasChunks() && chunk != nil && chunk.Damage != nil && (t.RAM == 0 || h.refusal(path.Base(t.Base)) != "") {
+	isUnloadable := t.RAM == 0 || h.refusal(path.Base(t.Base)) != ""
+	if chunk := h.files.at(ram).RAMChunk; t.hasChunks() && chunk != nil && chunk.Damage != nil && isUnloadable {
 		defect := tableDefect{ram, "its RAM chunk is " + prose.Either(t.RAM == 0, "empty", "damaged")}
 		t.DeadChunks = append(t.DeadChunks, deadChunk{defect, ramChunkNumber})
 	}
@@ -123,7 +124,9 @@ func (p *part) tableDefect(t *table) *tableDefect {
 
 func (h *host) damagedTableFile(t *table) *tableDefect {
 	ram := t.Base + ".ram"
-	if chunk := h.files.at(ram).RAMChunk; chunk != nil && t.hasLiveRAM() && (chunk.Damage != nil || chunk.Columnar && !t.Meta.Columnar) {
+	chunk := h.files.at(ram).RAMChunk
+	isDamaged := chunk != nil && (chunk.Damage != nil || chunk.Columnar && !t.Meta.Columnar)
+	if isDamaged && t.hasLiveRAM() {
 		return &tableDefect{ram, "its RAM chunk is damaged, which can keep the table from loading"}
 	}
 	if file := h.files.at(t.Base + ".meta").DamagedFile; file != "" {

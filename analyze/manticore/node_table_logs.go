@@ -24,7 +24,10 @@ func (h *host) assignLogs() {
 	for _, l := range h.Logs {
 		for i, x := range l.Tables {
 			t := h.Tables[x.Name]
-			if t != nil && t.Meta != nil && x.Transactions > 0 && (l.Listed || !hasList || int64(x.Last) > t.Meta.TID) {
+			if t == nil || t.Meta == nil || x.Transactions == 0 {
+				continue
+			}
+			if l.Listed || !hasList || int64(x.Last) > t.Meta.TID {
 				t.Logs = append(t.Logs, tableLog{&l.Tables[i], l})
 			}
 		}

@@ -44,7 +44,8 @@ func draftRebuild(g *group, base *member) (plan.Draft, bool) {
 	h := base.Host
 	isKnown := slices.ContainsFunc(g.members, func(m *member) bool { return m.Entry != nil || !m.Host.broken() })
 	hasAllMembers := len(g.members) > 1 && g.strangers(base) == 0 // else a member may serve, or have the file
-	if isKnown || !hasAllMembers || h.Config == nil || len(h.Orphans) != 1 || len(h.Tables) == 0 || h.Node.Observed.Running {
+	isRebuildable := h.Config != nil && len(h.Orphans) == 1 && len(h.Tables) > 0
+	if isKnown || !hasAllMembers || !isRebuildable || h.Node.Observed.Running {
 		return plan.Draft{}, false
 	}
 	dir := &directory{host: h, groups: []*group{g}, rebuildsRegistry: true}

@@ -28,7 +28,8 @@ func (d *directory) repairTables() {
 			continue
 		}
 		isKept := !slices.Contains(discarded, name)
-		if rewinds := t.Rewind != nil && isKept && !h.Node.Observed.Running; rewinds || t.canDropChunks() {
+		rewinds := t.Rewind != nil && isKept && !h.Node.Observed.Running
+		if rewinds || t.canDropChunks() {
 			d.repairTable(name, rewinds, isKept)
 		}
 	}
@@ -151,6 +152,7 @@ func (d *directory) tableLoss(m *member, name string) string {
 	return ""
 }
 
+// droppedDocuments gives a net number: old versions that return hide a part of the loss.
 func (h *host) droppedDocuments(name string) string {
 	t := h.Tables[name]
 	remaining, ok := h.remainingDocuments(t)
@@ -163,7 +165,7 @@ func (h *host) droppedDocuments(name string) string {
 	if remaining == 0 {
 		return fmt.Sprintf("all %s that table %s had at its last save (%s)", prose.Count(t.Meta.Documents, "document"), name, t.Refused)
 	}
-	return fmt.Sprintf("about %s of the %s of table %s (%s)", prose.Number(t.Meta.Documents-remaining), prose.Count(t.Meta.Documents, "document"), name, t.Refused)
+	return fmt.Sprintf("about %s or more of the %s of table %s (%s)", prose.Number(t.Meta.Documents-remaining), prose.Count(t.Meta.Documents, "document"), name, t.Refused)
 }
 
 func (h *host) wholeTable(name string) string {
