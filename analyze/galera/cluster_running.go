@@ -57,7 +57,8 @@ func (g *comparison) continuingSurvivors() []*model {
 func (g *comparison) hasStoppedSide(w *model) bool {
 	return slices.ContainsFunc(g.usable(), func(m *model) bool {
 		isForeign := m.UUID != w.UUID && m.hasUserTables()
-		return (!m.Node.Observed.Running || m.isWaiting()) && !m.mayHaveDonorFiles() && (isForeign || g.mayHaveForked(m, w))
+		isOutside := !m.Node.Observed.Running || m.isWaiting()
+		return isOutside && !m.mayHaveDonorFiles() && (isForeign || g.mayHaveForked(m, w))
 	})
 }
 

@@ -65,8 +65,3 @@ func (m *model) roleEvidence() []analyze.Evidence {
 	}
 	return m.conditionEvidence()
 }
-
-// Arbitrator returns the candidate for a host of garbd.
-func (System) Arbitrator() analyze.Candidate {
-	return analyze.Candidate{Dir: ".", Data: ".", Product: "garbd", Layout: layoutArbitrator}
-}

@@ -23,7 +23,8 @@ func (m *model) isWaiting() bool { return m.Node.Observed.AwaitsCluster() }
 // isWriterAlive reports whether the process that last committed to the directory still runs.
 func (m *model) isWriterAlive() bool {
 	o := &m.Node.Observed
-	return o.IsUp() || o.Running && (o.ServesAlone() || o.Last != nil && o.Last.WasUp)
+	hasServed := o.ServesAlone() || o.Last != nil && o.Last.WasUp
+	return o.IsUp() || o.Running && hasServed
 }
 
 // wasShutDown reports whether the node left no commit unflushed. A clean InnoDB alone does not show that: --wsrep-recover,

@@ -62,5 +62,6 @@ func (g *group) canRestoreUnchanged(m, base *model) bool {
 	}
 	setup, data := nodeAction{model: m}.fixes(m == base && m.Span.Exact())
 	isIntact := m.Condition == sound && !m.gaps() && !m.Problems.Has(check.BlocksStart|check.NeedsFix|check.NeedsResync|check.NeedsStateFile)
-	return isIntact && len(setup)+len(data) == 0 && !g.isOlderCopy(m) && !m.lacksSpace(minFreeBytes) && (m.isWaiting() || !m.Node.Observed.NeedsStop())
+	canStart := !m.lacksSpace(minFreeBytes) && (m.isWaiting() || !m.Node.Observed.NeedsStop())
+	return isIntact && len(setup)+len(data) == 0 && !g.isOlderCopy(m) && canStart
 }

@@ -19,7 +19,7 @@ var labels = map[State]string{
 
 // Trouble returns the state for a table, "" for a server that is up, simply stopped or unknown.
 func (s *Status) Trouble() string {
-	if s == nil || s.State.IsUp() && s.State != Stalled || s.State == Stopped || s.State == Unknown {
+	if s == nil || slices.Contains([]State{Serving, Running, NoQuorum, Stopped, Unknown}, s.State) {
 		return ""
 	}
 	return string(s.State)

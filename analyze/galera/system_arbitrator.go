@@ -1,0 +1,8 @@
+package galera
+
+import "github.com/lastwrite/lastwrite/analyze"
+
+// Arbitrator returns the candidate for a host of garbd.
+func (System) Arbitrator() analyze.Candidate {
+	return analyze.Candidate{Dir: ".", Data: ".", Product: "garbd", Layout: layoutArbitrator}
+}
