@@ -243,7 +243,7 @@ step_everywhere() {
 	those=$reachable
 	[ -n "$those" ] || return 0
 #[end]
-	if [ $yes.$asks = no.yes ]; then
+	if [ "$yes.$asks" = no.yes ]; then
 		ask "   [Enter] run it there   [q] quit:"
 		[ -z "$answer" ] || stop 5 "To continue, run the same command again. To release the held services instead, add: release"
 	fi
