@@ -175,7 +175,8 @@ func (o *verifyOptions) render(env Env, w io.Writer, format string, v *verify.Re
 		return html.Render(w, (&report.Document{Tool: v.Tool, Notes: v.Notes, Backups: v.Backups}).Redacted(report.RedactValues))
 	}
 	nodes := v.Nodes
-	if startsWithGood := len(nodes) > 0 && nodes[0].Restorable; v.IsFolder() || startsWithGood && !v.Restorable {
+	startsWithGood := len(nodes) > 0 && nodes[0].Restorable
+	if v.IsFolder() || startsWithGood && !v.Restorable {
 		fmt.Fprintln(w, escape.Text(v.Summary().Text))
 	}
 	if v.IsFolder() {

@@ -271,7 +271,8 @@ func (f *Folder) add(b *Backup) {
 func (f *Folder) IsOnly(b *Backup) bool {
 	isPending := func(it *item) bool { return !it.isOpen }
 	isSingle := len(f.Backups) == 1 && len(f.Logs) == 0 && !slices.ContainsFunc(f.queue, isPending)
-	return isSingle && (b.Kind == Full || b.Kind == Copy) && f.IsWholeArgument(b.Entry) && !f.isOneOfRuns(b.Path)
+	isSelfContained := b.Kind == Full || b.Kind == Copy
+	return isSingle && isSelfContained && f.IsWholeArgument(b.Entry) && !f.isOneOfRuns(b.Path)
 }
 
 // NewestFirst returns the backups in that order.

@@ -30,7 +30,8 @@ func Recognize(fsys fs.FS, dir string, entries []fs.DirEntry) bool {
 	switch {
 	case has("grastate.dat"): // a script may have saved that of the running server, which has no seqno; any other is part of a restore
 		state, _ := readHead(sub, "grastate.dat", galera.MaxText) // an unreadable one has none
-		return galera.ParseState("", state, int64(len(state))).Seqno < 0 && r.HasLSNs && !r.IsPrepared() && !log.isOfServer && !has("ibtmp1")
+		isAsWritten := r.HasLSNs && !r.IsPrepared() && !log.isOfServer && !has("ibtmp1")
+		return isAsWritten && galera.ParseState("", state, int64(len(state))).Seqno < 0
 	case r.IsXtraBackup && r.IsPrepared(): // --prepare leaves ibtmp1 and a redo log
 		return !has("auto.cnf")
 	case has("ibtmp1"):
