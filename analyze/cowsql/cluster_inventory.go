@@ -16,13 +16,16 @@ import (
 // maxInventoried is the number of databases up to which objects are listed: each costs a pass over the log.
 const maxInventoried = 8
 
+// maxInventoriedLog bounds the bytes of each pass.
+const maxInventoriedLog = 256 << 20
+
 // inventoryOf lists the objects in the images of all databases. It returns nil without rows, and a part of them with isComplete false.
 func (m *model) inventoryOf(imageOf func(database string) (image, error)) (objects *inventory.Inventory, isComplete bool) {
 	databases := lists.Map(m.Node.Facts.(*Facts).Databases, func(d DatabaseFacts) string { return d.Name })
 	if m.isIncusOrLXD() {
 		databases = []string{globalDatabase}
 	}
-	isTooLarge := len(databases) > maxInventoried || m.bytesBetween(0, m.Log.End) > maxCounted
+	isTooLarge := len(databases) > maxInventoried || m.bytesBetween(0, m.Log.End) > maxInventoriedLog
 	if m.Kept || isTooLarge || len(databases) == 0 {
 		return nil, false
 	}

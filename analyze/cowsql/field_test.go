@@ -24,7 +24,7 @@ type outcome struct {
 }
 
 // backupFirst is what a lone host is told that would lose something.
-const backupFirst = "First look for a backup or another member with more complete data. If there is none, "
+const backupFirst = "First look for a backup with more complete data. If there is none, "
 
 // outcomes are the answers to what people described in public.
 func outcomes() map[string]outcome {
@@ -37,7 +37,8 @@ func outcomes() map[string]outcome {
 		"global-directories-only":           {analyze.Fine, "The database is fine. Start all members as they are", 0, ""},
 		"gone-on-after-automatic-recovery": {analyze.Choose, `Your decision: either (1) start node "host" as it is, or (2) roll node "host" back ` +
 			"to the state before its last start. Option 1 loses 79 entries. Option 2 loses the last 33 entries.", 0, "LWC027"},
-		"incus-global-deleted-on-two": {analyze.Repair, backupFirst + "rebuild server1 and server3 from server2, then start all 3 nodes", 0, "LWC061"},
+		"incus-global-deleted-on-two": {analyze.Repair, "First look for a backup or another member with more complete data. If there is none, " +
+			"rebuild server1 and server3 from server2, then start all 3 nodes", 0, "LWC061"},
 		"incus-recovered-on-one": {analyze.Repair, "Rebuild server2 and server3 from server1, then start all 3 nodes with the " +
 			"new membership", 1, "LWC040"},
 		"incus-standalone-one-bit": {analyze.Repair, "Repair server1, then start it", 0, "LWC013"},

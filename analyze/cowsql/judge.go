@@ -16,6 +16,9 @@ func (System) Judge(ctx context.Context, nodes []*analyze.Node, o analyze.Option
 	for _, n := range nodes {
 		m := n.Model.(*model)
 		m.shareHost()
+		if err := m.fillGapsFromSiblings(); err != nil {
+			return nil, err
+		}
 		for _, directory := range m.withSiblings() {
 			if err := directory.crossCheck(ctx); err != nil {
 				return nil, err

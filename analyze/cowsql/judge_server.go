@@ -61,7 +61,10 @@ func (m *model) mayBeBackupOf(server *model) bool {
 			return true
 		}
 		current, _ := s.salvagedObjects()
-		return saved != nil && current != nil && (current.IsUnused() || current.Origin == saved.Origin && saved.Origin != 0)
+		if saved == nil || current == nil {
+			return false
+		}
+		return current.IsUnused() || current.Origin == saved.Origin && saved.Origin != 0
 	})
 }
 

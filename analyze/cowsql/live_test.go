@@ -64,7 +64,7 @@ func TestRenamedDirectoriesGetTheirNamesBack(t *testing.T) {
 			d := below(c.dir, node(1, 1, []raftlog.Entry{change(1, voters(1))}, transactions(1, 2, 4)))
 			d[path.Join(path.Dir(c.dir), "local.db")] = file(nil)
 			p := judge(t, map[string]fstest.MapFS{"n1": d}).Plans[0]
-			assert.Equal(t, fmt.Sprintf("Rename %s to %s on n1, then start it", path.Base(c.dir), c.home), p.Title)
+			assert.Equal(t, fmt.Sprintf("Rename %s to %s on n1, then start the node", path.Base(c.dir), c.home), p.Title)
 			assert.Contains(t, p.Commands[1].Run, fmt.Sprintf("mv -nT /%s /%s && ", c.dir, path.Join(path.Dir(c.dir), c.home)))
 		})
 	}

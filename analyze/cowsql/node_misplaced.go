@@ -87,13 +87,15 @@ func (d *directory) findMisplaced(newest *snapshot) error {
 			}
 		}
 	}
+	inLog := changes{}
 	for _, f := range log {
 		_, last, err := d.changesIn(f)
 		if err != nil {
 			return err
 		}
-		known.raise(last)
+		inLog.raise(last)
 	}
+	known.raise(inLog)
 	next := log[len(log)-1].Name.Last + 1
 	if newest != nil {
 		next = max(next, newest.Index+1)
@@ -107,7 +109,10 @@ func (d *directory) findMisplaced(newest *snapshot) error {
 			if err != nil {
 				return err
 			}
-			if !first.after(known) || f.content().TermAt(0) < term || slices.ContainsFunc(outside, func(o *file) bool { return o != f && f.isCopy(o) }) {
+			// A segment between the snapshot and a gap is rightly newer than the snapshot.
+			isNamedAfterSnapshot := newest != nil && f.Name.Last > newest.Index
+			isNewest := first.after(known) && (!isNamedAfterSnapshot || first.after(inLog))
+			if !isNewest || f.content().TermAt(0) < term || slices.ContainsFunc(outside, func(o *file) bool { return o != f && f.isCopy(o) }) {
 				continue
 			}
 			f.Begins = next

@@ -1,7 +1,6 @@
 package cowsql
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"io/fs"
@@ -43,7 +42,7 @@ func (r *reading) addSibling(data string) *reading {
 	return s
 }
 
-// finishSiblings gives a model its siblings, and lets them fill each other's gaps.
+// finishSiblings gives a model its siblings.
 func (r *reading) finishSiblings(ctx context.Context, m *model) error {
 	var errs []error
 	r.siblings = lists.Where(r.siblings, func(s *reading) bool {
@@ -57,50 +56,10 @@ func (r *reading) finishSiblings(ctx context.Context, m *model) error {
 		}
 		return n != nil
 	})
-	all := m.withSiblings()
-	for _, borrower := range all {
-		for _, lender := range all {
-			if borrower != lender {
-				errs = append(errs, borrower.borrowSegments(lender))
-			}
-		}
-	}
 	return errors.Join(errs...)
 }
 
 func (m *model) withSiblings() []*model { return append([]*model{m}, m.Siblings...) }
-
-// borrowSegments adds the intact closed segments of a sibling with the same history that fill gaps in the log.
-func (m *model) borrowSegments(lender *model) (err error) {
-	next := uint64(1)
-	if s := m.newestState(); s != nil {
-		next = s.Index + 1
-	}
-	gap := m.Log.contiguousFrom(next) + 1
-	if gap > m.Log.End {
-		return nil
-	}
-	if r := compare(m.Log, lender.Log); len(r.Diffs) > 0 || r.Commands < provenCommands {
-		return nil
-	}
-	for _, f := range lender.closed {
-		isIntact := f.Begins == 0 && f.Healed == nil && f.readToEnd() && uint64(f.content().Len()) == f.promised()
-		if !isIntact || f.Name.Last < gap || f.Name.First > m.Log.End || m.Log.contiguousFrom(f.Name.First) >= f.Name.Last {
-			continue
-		}
-		borrowed := *f
-		borrowed.Name = nameOf(relative(m.Data, lender.path(f.Name.File)))
-		borrowed.Borrowed = true
-		m.Moved = append(m.Moved, &borrowed)
-	}
-	slices.SortFunc(m.Moved, func(a, b *file) int { return cmp.Compare(a.Name.File, b.Name.File) })
-	m.readLog()
-	m.Node.Position = m.position()
-	if !m.Kept {
-		m.Versions, m.Database, err = m.readGlobalDatabase()
-	}
-	return err
-}
 
 // shareHost gives the nodes of the siblings what the run has observed of their host.
 func (m *model) shareHost() {

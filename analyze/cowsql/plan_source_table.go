@@ -42,7 +42,8 @@ func (server *singleServer) table() (rows []analyze.DataSource) {
 }
 
 func (s *source) usesDump() bool {
-	return s.Best != nil && s.Best.Dump != nil || len(s.drafts) > 0 && s.drafts[0].EmbedsDatabase && s.group.options.Database == nil
+	fillsGap := s.Best != nil && s.Best.Dump != nil
+	return fillsGap || len(s.drafts) > 0 && s.drafts[0].EmbedsDatabase && s.group.options.Database == nil
 }
 
 func (server *singleServer) note(s *source) string {

@@ -1,0 +1,53 @@
+package cowsql
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+)
+
+// fillGapsFromSiblings lets the directories of one host complete each other's logs.
+func (m *model) fillGapsFromSiblings() error {
+	all := m.withSiblings()
+	for _, borrower := range all {
+		for _, lender := range lists.Where(all, func(other *model) bool { return other != borrower }) {
+			if err := borrower.borrowSegments(lender); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// borrowSegments adds the intact closed segments of a sibling with the same history that fill gaps in the log.
+func (m *model) borrowSegments(lender *model) (err error) {
+	next := uint64(1)
+	if s := m.newestState(); s != nil {
+		next = s.Index + 1
+	}
+	gap := m.Log.contiguousFrom(next) + 1
+	if gap > m.Log.End {
+		return nil
+	}
+	if r := compare(m.Log, lender.Log); len(r.Diffs) > 0 || r.Commands < provenCommands {
+		return nil
+	}
+	for _, f := range lender.closed {
+		isIntact := f.Begins == 0 && f.Healed == nil && f.readToEnd() && uint64(f.content().Len()) == f.promised()
+		if !isIntact || f.Name.Last < gap || f.Name.First > m.Log.End || m.Log.contiguousFrom(f.Name.First) >= f.Name.Last {
+			continue
+		}
+		borrowed := *f
+		borrowed.Name = nameOf(relative(m.Data, lender.path(f.Name.File)))
+		borrowed.Borrowed = true
+		m.Moved = append(m.Moved, &borrowed)
+	}
+	slices.SortFunc(m.Moved, func(a, b *file) int { return cmp.Compare(a.Name.File, b.Name.File) })
+	m.readLog()
+	m.Node.Position = m.position()
+	if !m.Kept {
+		m.Versions, m.Database, err = m.readGlobalDatabase()
+	}
+	return err
+}
