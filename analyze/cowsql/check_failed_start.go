@@ -39,7 +39,7 @@ func checkFailedStart(g *group, w *member) (found check.Problems) {
 		}
 		p := m.failedStartProblem("LWC093", "Its files load, but its last start failed. Unless the cause was removed since, the next start fails too.")
 		p.Lead = fmt.Sprintf("The last start of %s failed %s.", m.name(), m.quotedError())
-		p = p.Titled("Fix the cause").FixedBy(m.manualFix("Pass the quoted message to lastwrite explain, and follow its advice."))
+		p = p.Titled("Fix the cause").FixedBy(m.manualFix("Remove the cause that the quoted message names."))
 		if isRowFailure {
 			p = m.withRowInspection(p, w)
 		}

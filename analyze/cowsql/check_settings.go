@@ -11,7 +11,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/internal/shell"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
@@ -101,8 +100,7 @@ func (g *group) settingsActions(m *member) (out []recovery.Action) {
 	}
 	patch := path.Join(path.Dir(file), "patch.local.sql")
 	for _, statement := range moveDaemon(donor.Layout.LocalDB, m.Server.Address) {
-		code := shell.Cmd(recovery.Line("echo %s", statement+";"), recovery.Line(">> %s", patch))
-		out = append(out, recovery.Action{Op: recovery.Run, Host: h, Why: knows, To: patch, Code: code})
+		out = append(out, recovery.Action{Op: recovery.Append, Host: h, Why: knows, Path: patch, Lines: []string{statement + ";"}})
 	}
 	return out
 }

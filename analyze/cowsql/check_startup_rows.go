@@ -10,7 +10,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/internal/shell"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/sqlite"
 )
@@ -152,8 +151,9 @@ const triedPatch = "the daemon runs it at the next start. lastwrite tested it on
 // patchActions add statements to patch.global.sql.
 func (m *member) patchActions(statements []string, why string) []recovery.Action {
 	return lists.Map(statements, func(statement string) recovery.Action {
-		code := shell.Cmd(`printf '%s\n'`, recovery.Quote(statement), recovery.Line(">> %s", m.globalPatch()))
-		return recovery.Action{Op: recovery.Run, Host: m.host(), Code: code, To: m.globalPatch(), Edits: "add a statement to patch.global.sql", Why: why}
+		return recovery.Action{
+			Op: recovery.Append, Host: m.host(), Path: m.globalPatch(), Lines: []string{statement}, Edits: "add a statement to patch.global.sql", Why: why,
+		}
 	})
 }
 

@@ -167,6 +167,7 @@ func (m *member) actions(h *recovery.Host, edits []edit) (out []recovery.Action,
 		case cut:
 			to := m.live(h, m.path(e.to))
 			a.Dir = path.Dir(to)
+			a.Pending = []recovery.Guard{recovery.IsMissing(to)}
 			a.Code = shell.And(
 				shell.Cmd(recovery.Line("head -c %d %s", e.size, relative(a.Dir, a.Path)), recovery.Line("> %s", path.Base(to))),
 				shell.Cmd(recovery.Line("chmod 600 %s", path.Base(to))))
@@ -178,7 +179,7 @@ func (m *member) actions(h *recovery.Host, edits []edit) (out []recovery.Action,
 				a.Why += ", including " + path.Base(keys[0])
 			}
 		case recovery.SetAside:
-			a.Why = "the server ignores the renamed file"
+			a.Why = "the server ignores renamed files"
 		}
 		if a.Path == "" {
 			return nil, false
