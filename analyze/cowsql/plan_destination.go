@@ -92,7 +92,7 @@ func (m *member) requireData(start []recovery.Action) []recovery.Action {
 	}
 	h := m.host()
 	test := recovery.Action{
-		Op: recovery.Run, Host: h, Dir: m.live(h, m.Data), Code: m.dataTest(), Decides: true,
+		Op: recovery.Run, Host: h, Dir: m.live(h, m.Data), Code: m.dataTest(), Decides: true, IsTest: true,
 		Does: "check that the data is on this host", Why: assumption, Failure: "this host lacks the analyzed data",
 	}
 	if h.Service == (recovery.Service{}) || test.Code.IsEmpty() { // the operator starts it by hand

@@ -84,7 +84,7 @@ func (r restoredHost) preparations(keepsMembers bool) []recovery.Action {
 	from, onHost := r.replacedDirectory()
 	out := path.Join("OUT", from)
 	check := func(does, failure string, code shell.Code) recovery.Action {
-		return recovery.Action{Op: recovery.Run, Host: r.at, From: from, Decides: true, Does: does, Failure: failure, Code: code}
+		return recovery.Action{Op: recovery.Run, Host: r.at, From: from, Decides: true, IsTest: true, Does: does, Failure: failure, Code: code}
 	}
 	exists := func(file string) shell.Code { return shell.Cmd(recovery.Line("test -s %s", file)) }
 	take := func(file string) shell.Code {
@@ -131,7 +131,7 @@ func (r restoredHost) confirmation(holds []analyze.ObjectCount) []recovery.Actio
 	instances := countOf(holds, inventory.Instance)
 	profiles := countOf(holds, inventory.Profile)
 	return []recovery.Action{{
-		Op: recovery.Run, Host: r.at, Later: true, Decides: true, Failure: "the daemon does not serve the backup",
+		Op: recovery.Run, Host: r.at, Later: true, Decides: true, IsTest: true, Failure: "the daemon does not serve the backup",
 		Does: "check that the database has " + prose.Count(instances, "instance") + " and " + prose.Count(profiles, "profile"),
 		Code: shell.And(shell.Cmd(admin+" waitready --timeout=300"), has("instances", instances), has("profiles", profiles)),
 	}}

@@ -36,6 +36,8 @@ const (
 	screen   = 23 // rows that an ordinary cluster may take: the prompt follows them
 	more     = 2  // rows at the end that say where the rest is
 	maxNodes = 8  // from here on nodes in the same state share a line
+
+	warningRows = 5 // a blank line, a title and a short detail
 )
 
 // Render writes d. Lines are at most o.Width cells wide, except for commands:
@@ -81,7 +83,11 @@ func (p *page) brief(c *analyze.Cluster) {
 		p.nodes(c)
 	}
 	p.way(c)
-	id, left := p.reasons(c, end)
+	lastRow := end
+	if len(c.Sources) > 0 && c.Answer.Kind == analyze.Begin { // the check before the start must not displace the first warning
+		lastRow = max(end, p.rows+warningRows)
+	}
+	id, left := p.reasons(c, lastRow)
 	if free := end - p.rows - 2; free > 1 {
 		p.timeline(c, min(free, 5))
 	}
