@@ -125,6 +125,7 @@ func comparable(t *testing.T, d *report.Document) map[string]any {
 		for _, p := range c.(map[string]any)["plans"].([]any) {
 			delete(p.(map[string]any), "see") // likewise
 			delete(p.(map[string]any), "script")
+			delete(p.(map[string]any), "repair")
 			delete(p.(map[string]any), "save")
 			basis, _ := p.(map[string]any)["basis"].([]any)
 			for _, l := range slices.Concat(p.(map[string]any)["loses"].([]any), basis) {

@@ -7,13 +7,15 @@ import (
 	"github.com/spf13/pflag"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/internal/feature/backups"
 )
 
 // TestSaidOptionsAreUnderstood: the command lines that an answer prints repeat
 // what was said about the nodes, and are read as it was.
 func TestSaidOptionsAreUnderstood(t *testing.T) {
 	want := inputOptions{
-		System: "cowsql", Server: "incus", Host: "snap", Lost: []string{"n3", "n4"},
+		System: "cowsql", Server: "incus", Host: "snap", Copies: backups.AsMembers, Lost: []string{"n3", "n4"},
 		Members: map[string]string{"n1": "2"}, Addresses: map[string]string{"n1": "10.0.0.9:8443", "n2": "db2"},
 	}
 	var got inputOptions
@@ -22,5 +24,6 @@ func TestSaidOptionsAreUnderstood(t *testing.T) {
 	got.addMemberFlags(flags)
 	require.NoError(t, flags.Parse(strings.Fields(want.said())), want.said())
 	want.printsSteps = true // set with the flags
+	got.choose = nil        // likewise
 	assert.Equal(t, want, got)
 }

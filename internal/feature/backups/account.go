@@ -81,7 +81,7 @@ func (f *Folder) Account(ctx context.Context) {
 			absent := f.failedBackup(e)
 			absent.Name = f.nameOf(e)
 			f.Absent = append(f.Absent, absent)
-		case e.IsDir && e.Member == ".": // its files are listed instead
+		case e.IsDir && e.Member == "." && !c.isCompanion(e): // its files are listed instead
 		default:
 			if !isIgnored[path.Dir(name)] || e.Defect != nil {
 				f.Ignored = append(f.Ignored, e)

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
 var (
@@ -54,9 +56,10 @@ func isVacant(b *Backup, lastRuns map[string]time.Time) bool {
 		return false
 	}
 	name := cleanPath(b.Entry)
-	date := stampOf(b.Member).time
+	ownName := prose.Either(b.IsArgument(), path.Base(name), b.Member)
+	date := stampOf(ownName).time
 	isPast := !date.IsZero() && date.Add(24*time.Hour).Compare(lastRuns[strings.Join(jobWords(name), " ")]) <= 0
-	isSlot := date.IsZero() && calendarName.MatchString(strings.ReplaceAll(b.Member, "_", "-"))
+	isSlot := date.IsZero() && calendarName.MatchString(strings.ReplaceAll(ownName, "_", "-"))
 	return (isPast || isSlot) && hasNoFiles(b.In.FS(), b.Member)
 }
 

@@ -26,7 +26,8 @@ func All(ctx context.Context, list *inventory.List, r Request) (*Choice, error) 
 	if err := c.rejectedPath(func(*inventory.Entry) bool { return len(judged) > 0 }); err != nil {
 		return nil, err
 	}
-	hasVerdict := holders(judged)
+	isLeftover := func(e *inventory.Entry) bool { return e.IsDir && e.IsArgument() } // no other such path is ignored
+	hasVerdict := holders(slices.Concat(judged, f.Running, lists.Where(f.Ignored, isLeftover)))
 	err := c.addMembers(ctx, func(in *inventory.Input) bool {
 		isUnrelatedFile := len(judged) > 0 && in.Kind() == source.File
 		return !hasVerdict[rootOf(in)] && !isUnrelatedFile

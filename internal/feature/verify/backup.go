@@ -224,7 +224,8 @@ func (v *Verifier) examineFiles(ctx context.Context, e *examination) error {
 	current := lists.First(result.Read, func(n analyze.ReadNode) bool { return path.Join(n.Candidate.Dir, n.Candidate.Data) == e.DataDir() })
 	for i := range result.Clusters { // a Manticore server may be in several
 		for _, n := range result.Clusters[i].Nodes {
-			if current.Node != nil && n.Name == current.Node.Name && err == nil {
+			isCurrent := current.Node == nil || n.Name == current.Node.Name // a directory of empty files is not read
+			if isCurrent && err == nil {
 				err = v.examineNode(ctx, e, &result.Clusters[i], n, in)
 			}
 		}
