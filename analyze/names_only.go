@@ -18,7 +18,8 @@ type nameReader interface {
 // HasOnlyNames reports whether the excerpt is a data directory whose files are empty, and not a text.
 func (e *Excerpt) HasOnlyNames() bool {
 	hasSize := func(f listing.File) bool { return f.Size >= 0 }
-	return !e.Pasted && e.Listing != nil && len(e.Listing.Files) > 0 && e.Log == nil && !slices.ContainsFunc(e.Listing.Files, hasSize)
+	isDirectory := !e.Pasted && e.Listing != nil && e.Log == nil
+	return isDirectory && len(e.Listing.Files) > 0 && !slices.ContainsFunc(e.Listing.Files, hasSize)
 }
 
 // readAsListing makes an excerpt of a directory that has only names.

@@ -103,7 +103,7 @@ func TestPerconaPodsAreHeld(t *testing.T) {
 			_, serving, _ := strings.Cut(running, "wsrep_last_committed")
 			for n := range 3 {
 				held := slices.Contains(test.held, n)
-				assert.Equal(t, held, strings.Contains(paused, pod(n)+" sh -c ': > /volume/sleep-forever"), "%s: %s", name, text)
+				assert.Equal(t, held, strings.Contains(paused, pod(n)+" sh -c 'true > /volume/sleep-forever"), "%s: %s", name, text)
 				assert.Equal(t, held, strings.Contains(serving, fmt.Sprintf("exec shop-pxc-%d -c pxc -- rm -f /var/lib/mysql/sleep-forever", n)), name)
 			}
 			assert.Regexp(t, `delete pod .* shop-pxc-0\b`, paused, name)

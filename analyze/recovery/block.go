@@ -31,7 +31,8 @@ func Blocks(commands []analyze.Command) (groups [][]analyze.Command) {
 }
 
 func continues(b, last *analyze.Block, variables map[string]string) bool {
-	if b == nil || last == nil || !b.Merges || !last.Merges || b.Within != last.Within || b.Directory != last.Directory {
+	bothMerge := b != nil && last != nil && b.Merges && last.Merges
+	if !bothMerge || b.Within != last.Within || b.Directory != last.Directory {
 		return false
 	}
 	return !slices.ContainsFunc(b.Variables, func(assignment string) bool {

@@ -46,7 +46,7 @@ func TestPodsOfAStatefulSet(t *testing.T) {
 		recovery.Action{Op: recovery.Bootstrap}, recovery.Action{Op: recovery.Start})
 	assert.Equal(t, []string{
 		`kubectl -n mysql scale sts shop-mariadb-galera --replicas=0 && ` + thenGone("kubectl -n mysql", "shop-mariadb-galera-1"),
-		"in_volume data-shop-mariadb-galera-1 rm -f /volume/data/tc.log",
+		"in_volume data-shop-mariadb-galera-1 sh -c 'rm -f /volume/data/tc.log'",
 		`kubectl -n mysql patch sts shop-mariadb-galera --type=merge -p '{"spec":{"ordinals":{"start":1},"replicas":1}}'`,
 		`kubectl -n mysql patch sts shop-mariadb-galera --type=merge -p '{"spec":{"ordinals":{"start":0},"replicas":2}}'`,
 	}, slices.Delete(got, 1, 2)) // TestHelperPod runs the function

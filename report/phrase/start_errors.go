@@ -34,7 +34,8 @@ func failsToStart(c *analyze.Cluster, n *analyze.Node) bool {
 	}
 	// Beside a node that runs or may bootstrap, it is normal that the others can only join.
 	canLead := func(o *analyze.Node) bool { return o.Running || o.Start.Outcome == analyze.Clean }
-	return !n.Start.Joins || !slices.ContainsFunc(c.Nodes, canLead)
+	isOnlyUnsafe := n.Start.Joins || strings.Contains(n.Start.Error, "may not be safe to bootstrap")
+	return !isOnlyUnsafe || !slices.ContainsFunc(c.Nodes, canLead)
 }
 
 // startError returns the first sentence of a server's message.
