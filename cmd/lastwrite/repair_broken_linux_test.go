@@ -119,7 +119,7 @@ func TestRepairWithoutRoom(t *testing.T) {
 		}
 		require.NoError(t, err)
 		defer func() { assert.NoError(t, syscall.Unmount(dir, 0)) }()
-		requireNothing(t, dir, "no space left on device", lastwrite(t, "repair", plan, node, "--out", filepath.Join(dir, "out")))
+		requireNothing(t, dir, "only 6.0 MiB is free", lastwrite(t, "repair", plan, node, "--out", filepath.Join(dir, "out")))
 	})
 	t.Run("limited files", func(t *testing.T) {
 		dir := t.TempDir()
