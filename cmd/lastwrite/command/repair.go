@@ -78,7 +78,7 @@ files have arrived.`,
 }
 
 // planningFlags make or choose a plan.
-var planningFlags = []string{"plan", "choose", "cluster", "namespace", "id", "address", "database", "until"}
+var planningFlags = []string{"plan", "choose", "cluster", "namespace", "id", "address", "cluster-yaml", "database", "until"}
 
 // isPlanFile reports whether the first argument is meant as a plan, even a missing or damaged one.
 func isPlanFile(name string) bool {
