@@ -40,7 +40,7 @@ func FuzzFollow(f *testing.F) {
 		defer list.Close()
 		logs := lists.Map(list.Entries[1:], func(e *inventory.Entry) *Log { return newLog(t.Context(), e) })
 		position := mariabackup.LogPosition{File: "binlog.000002", Offset: 2787, GTIDs: "0-1-29"}
-		replay := follow(t.Context(), &Backup{Position: position, Verdict: &Verdict{Seqno: 29, HasSeqno: true}}, logs, &target).accepted
+		replay := follow(t.Context(), &Backup{Entry: list.Entries[0], Position: position, Verdict: &Verdict{Seqno: 29, HasSeqno: true}}, logs, &target).accepted
 		if !target.IsSet() {
 			assert.GreaterOrEqual(t, replay.Transactions, uint64(4), "those of the first log")
 		}

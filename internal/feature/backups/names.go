@@ -24,10 +24,12 @@ const (
 
 var (
 	// isoDate matches year, month and day, and optionally the time. Other orders are ambiguous.
-	isoDate  = regexp.MustCompile(`(?:^|\D)((20\d\d)[-_./]?(0[1-9]|1[0-2])[-_./]?([0-3]\d)(?:[-_T. ]{0,2}([0-2]\d)[-_:.h]?([0-5]\d)(?:[-_:.m]?([0-5]\d))?[msZ]?)?)(?:\D|$)`)
+	isoDate = regexp.MustCompile(`(?:^|\D)((20\d\d)[-_./]?(0[1-9]|1[0-2])[-_./]?([0-3]\d)` +
+		`(?:[-_T. ]{0,2}([0-2]\d)[-_:.h]?([0-5]\d)(?:[-_:.m]?([0-5]\d))?[msZ]?)?)(?:\D|$)`)
 	unixTime = regexp.MustCompile(`(?:^|[-_./])(1[6-9]\d{8})(?:[-_./]|$)`)
 	// rotation matches the other ways in which jobs tell their runs apart.
-	rotation = regexp.MustCompile(`(?i)\b(\d\d?[-.]\d\d?[-.]20\d\d([-.]\d\d[-.:h]?\d\d([-.:m]?\d\d)?)?|(\d+-)*(` + calendarWords + `)(-\d+)*|(` + periodWords + `)[-.]?\d+)\b`)
+	rotation = regexp.MustCompile(`(?i)\b(\d\d?[-.]\d\d?[-.]20\d\d([-.]\d\d[-.:h]?\d\d([-.:m]?\d\d)?)?|` +
+		`(\d+-)*(` + calendarWords + `)(-\d+)*|(` + periodWords + `)[-.]?\d+)\b`)
 
 	calendarOrNumber = regexp.MustCompile(`(?i)\b(` + calendarWords + `)\b|\d+`)
 	// runWord matches the words of a path that describe the run, and not the server.
