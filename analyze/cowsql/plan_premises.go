@@ -62,7 +62,8 @@ func (g *group) membersPremise(base *member) analyze.Premise {
 	claim := analyze.MembersPresent.Of("")
 	switch why := g.unseen(); {
 	case len(g.serving) > 0:
-		return claim.Shown("the cluster has a leader, which has every committed entry", base.itself("running"))
+		witnesses := analyze.Gather(g.serving, func(m *member) []analyze.Evidence { return m.Node.WitnessPremise().Evidence })
+		return claim.Shown("the cluster has a leader, which has every committed entry", witnesses)
 	case why != "" && g.isRestore():
 		return claim.Unknown(why).InGeneral()
 	case why != "" && g.isSoleVoter() && base.Node.Position.Index == 0:
@@ -85,8 +86,10 @@ func (g *group) sharedHistory(m, base *member) analyze.Premise {
 	claim := analyze.InHistory.Of(m.name())
 	r := g.relation(m, base)
 	switch {
-	case m == base || m.Node.Position.Index == 0:
-		return claim.Shown(m.name()+" has no entries of its own", m.itself(position(m.Node.Position)))
+	case m.Node.Position.Index == 0: // only the listing can show an absence
+		return claim.Shown(m.name()+" has no entries of its own", m.itself("no entry, no snapshot"))
+	case m == base:
+		return claim.Shown(m.name()+" is the base", m.dataEvidence())
 	case r.Equal > 0 || r.Shift != 0:
 		text := fmt.Sprintf("the logs of %s and %s were compared at %s", m.name(), base.name(), prose.Range("index", r.From, r.To))
 		return claim.Shown(text, append(m.logEvidence(), base.logEvidence()...))
