@@ -63,6 +63,9 @@ func (g *group) membersPremise(base *member) analyze.Premise {
 	switch why := g.unseen(); {
 	case len(g.serving) > 0:
 		witnesses := analyze.Gather(g.serving, func(m *member) []analyze.Evidence { return m.Node.WitnessPremise().Evidence })
+		if len(witnesses) == 0 {
+			return claim.Standing("the running members have a leader, which has every committed entry")
+		}
 		return claim.Shown("the cluster has a leader, which has every committed entry", witnesses)
 	case why != "" && g.isRestore():
 		return claim.Unknown(why).InGeneral()

@@ -8,6 +8,8 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -29,9 +31,12 @@ type Result struct {
 	Unmet []string `json:"unmet,omitempty"`
 }
 
-// Clusters verifies every node of the clusters.
+// Clusters verifies every node of the clusters. originOf is nil if they were not read from a list of entries.
 func Clusters(tool report.Tool, clusters []analyze.Cluster, originOf func(*analyze.Node) Origin) *Result {
 	r := &Result{Schema: Schema, Tool: tool}
+	if originOf == nil {
+		originOf = func(n *analyze.Node) Origin { return inventory.FromTree(source.List(n.Path, nil, nil, nil)) }
+	}
 	for i := range clusters {
 		for _, n := range clusters[i].Nodes {
 			var a assessment

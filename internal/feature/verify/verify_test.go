@@ -12,7 +12,6 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/feature/verify"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/report"
@@ -136,20 +135,16 @@ func (witness) DataPremise() analyze.Premise {
 	return analyze.DataPresent.Of("").Shown("it has tables", analyze.Quote("", parse.Span{File: "ibdata1"}, ""))
 }
 
-func intactOrigin(*analyze.Node) verify.Origin {
-	return inventory.FromTree(source.List("", nil, nil, nil))
-}
-
 func verifyWithData(clusters []analyze.Cluster) *verify.Result {
 	for _, c := range clusters {
 		for _, n := range c.Nodes {
 			n.Model = witness{}
 		}
 	}
-	return verify.Clusters(report.Tool{}, clusters, intactOrigin)
+	return verify.Clusters(report.Tool{}, clusters, nil)
 }
 
 func TestCleanForecastIsNoEvidenceOfData(t *testing.T) {
 	c := analyze.Cluster{Nodes: []*analyze.Node{{Start: analyze.Start{Outcome: analyze.Clean}}}}
-	assert.Equal(t, report.BackupBad, verify.Clusters(report.Tool{}, []analyze.Cluster{c}, intactOrigin).Nodes[0].Verdict)
+	assert.Equal(t, report.BackupBad, verify.Clusters(report.Tool{}, []analyze.Cluster{c}, nil).Nodes[0].Verdict)
 }

@@ -91,7 +91,7 @@ func (tr *trial) checkDamagedCopies() {
 func (tr *trial) checkDamagedCopy(spare *realserver.Node, damage, intact string) {
 	tr.totals["damaged copies"]++
 	c := tr.analyze([]*realserver.Node{spare}, analyze.Options{Deep: true})
-	reported := len(accusations(c)) > 0 || !verify.Clusters(report.Tool{}, []analyze.Cluster{c}).Restorable
+	reported := len(accusations(c)) > 0 || !verify.Clusters(report.Tool{}, []analyze.Cluster{c}, nil).Restorable
 	if reported {
 		tr.totals["damaged copies, reported"]++
 		if tr.random.IntN(4) > 0 { // a start is expensive: check a sample of these forecasts

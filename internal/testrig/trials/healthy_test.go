@@ -67,7 +67,7 @@ func (tr *trial) checkHealthy(when string) {
 		}
 	}
 	alone := analyses[len(analyses)-1:]
-	if n := verify.Clusters(report.Tool{}, alone).Nodes[0]; !n.Restorable {
+	if n := verify.Clusters(report.Tool{}, alone, nil).Nodes[0]; !n.Restorable {
 		tr.violatef(homes(nodes...), "%s: verify rejects %s: %s", when, n.Name, n.How)
 	}
 }

@@ -63,7 +63,7 @@ func (c comparison) check() {
 	names := slices.Sorted(maps.Keys(c.Nodes))
 	deep := c.analyze(names, c.dataDir, analyze.Options{Deep: true})
 	withLogs := c.analyze(names, func(name string) string { return filepath.Dir(c.errorLog(name)) }, analyze.Options{})
-	verified := verify.Clusters(report.Tool{}, deep).Nodes
+	verified := verify.Clusters(report.Tool{}, deep, nil).Nodes
 	for _, name := range names {
 		verdict := lists.First(verified, func(n verify.Node) bool { return n.Name == name })
 		if truth := c.Nodes[name]; truth.Tables > 0 && len(truth.Complaints) == 0 {
