@@ -82,3 +82,9 @@ func (m *model) DataPremise() analyze.Premise {
 	}
 	return claim.Contradicted("it has no snapshot and no transaction")
 }
+
+// hasData reports whether a directory that is made from the member's files has more
+// than lists of members.
+func (m *member) hasData(dir *mending) bool {
+	return dir.Base != nil || len(dir.Donors) > 0 || m.Log.commandsIn(1, dir.End) > 0
+}

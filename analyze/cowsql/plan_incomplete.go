@@ -14,12 +14,6 @@ import (
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
 
-// hasData reports whether a directory that is made from the member's files has more
-// than lists of members.
-func (m *member) hasData(dir *mending) bool {
-	return dir.Base != nil || len(dir.Donors) > 0 || m.Log.commandsIn(1, dir.End) > 0
-}
-
 // whyStop is why a server is stopped before it is copied again.
 const whyStop = "a copy of a running server can miss files"
 

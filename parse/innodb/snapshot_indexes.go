@@ -12,10 +12,11 @@ import (
 // IndexHeaderSize is the beginning of a page that CheckIndexes reads: up to the ID of its index.
 const IndexHeaderSize = indexID + 8
 
+const typeInstantRoot PageType = 18 // MariaDB storage/innobase/include/fil0fil.h FIL_PAGE_TYPE_INSTANT
+
 const (
-	typeInstantRoot   PageType = 18 // MariaDB storage/innobase/include/fil0fil.h FIL_PAGE_TYPE_INSTANT
-	changeBufferIndex          = 0xffffffff00000000
-	clusteredRoot              = 3 // in the file of a table of MariaDB
+	changeBufferIndex = 0xffffffff00000000
+	clusteredRoot     = 3 // in the file of a table of MariaDB
 )
 
 // A treeLevel sums up the pages at one height of an index.

@@ -102,7 +102,8 @@ func (c *census) isMeantAsBackup(e *inventory.Entry) bool {
 		return false
 	}
 	isStream := e.Signature == source.StreamContent || e.Signature == source.MixedStreamContent
-	isEmptyArchive := inventory.IsArchiveName(name) && e.Size <= inventory.MaxEmptySize && len(c.backupPatterns) > 0
+	isAmongBackups := len(c.backupPatterns) > 0 && !c.memberPatterns[pattern(inventory.Stem(name))]
+	isEmptyArchive := inventory.IsArchiveName(name) && e.Size <= inventory.MaxEmptySize && isAmongBackups
 	if !e.IsDir && (isStream || isEmptyArchive || inventory.IsBackupName(name, e.Size)) {
 		return true
 	}
