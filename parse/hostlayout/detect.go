@@ -71,7 +71,10 @@ func Detect(fsys fs.FS) ([]Found, error) {
 		// People move single segments out of the way. A spare has no more than open
 		// segments either, and the record of who it is.
 		whole := d.whole || d.begins && (d.path == "." || !slices.Contains(w.order, w.dirs[path.Dir(d.path)]))
-		if d.raft && !whole && !d.yamlOnly && !d.files["info.yaml"] {
+		parent := w.dirs[path.Dir(d.path)]
+		isOfDaemon := path.Base(d.path) == "global" && parent != nil && parent.files["local.db"] && len(parent.dirs) == 1
+		hasIdentity := d.files["info.yaml"] || isOfDaemon
+		if d.raft && !whole && !d.yamlOnly && !hasIdentity {
 			moved = append(moved, d.path)
 		} else {
 			out = append(out, w.classify(d))
