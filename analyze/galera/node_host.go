@@ -29,7 +29,7 @@ func (m *model) host() *recovery.Host {
 		h.Mount = path.Clean(h.Data)
 	}
 	h.Below, h.Labels = m.Data, m.Labels
-	if m.Node.Product == mariaDB { // of all directories its scripts leave this one alone (measured with 10.11 and rsync)
+	if m.Node.Product == mariaDB { // no donor sends it, and rsync does not delete it
 		h.Spared = "lost+found"
 	}
 	if m.debianUnit() {
@@ -129,10 +129,4 @@ func (m *model) homes(h *recovery.Host) []home {
 		}
 	}
 	return out
-}
-
-// usesBackupSST reports whether the node's SST script also deletes Host.Spared (cpat in MariaDB/server scripts/wsrep_sst_mariabackup.sh).
-func (m *model) usesBackupSST() bool {
-	settings := m.Node.Observed.Settings
-	return settings != nil && strings.Contains(settings.Options["wsrep_sst_method"], "backup")
 }

@@ -82,7 +82,7 @@ func emptyDataDir(a nodeAction) []recovery.Action {
 		why += ": it may have the only copy of some writes. It stays on the disk" + m.dataSize()
 	}
 	var out []recovery.Action
-	if a.Unproven && (a.isResetInPlace() || h.Mounted() && m.usesBackupSST()) { // no directory of this volume survives an SST
+	if a.Unproven && a.isResetInPlace() { // no directory of this volume survives an SST
 		out = append(out, recovery.Action{Op: recovery.Run, Host: h, Why: "it may have the only copy of some writes, and the SST replaces all its files",
 			Text: analyze.Task("Take a snapshot or a copy of the volume of " + m.name() + m.dataSize() + ".")})
 	}

@@ -62,6 +62,9 @@ func (s *step) moveAside() {
 	switch {
 	case s.isMountPoint():
 		s.do(s.Host.emptied(file))
+		if spared := s.Host.Spared; spared != "" {
+			s.do(deletableBySST(file + "/" + Quote(spared) + " -maxdepth 0"))
+		}
 	case s.keepsName() && s.isPasted: // nothing else tells the replacement from the original
 		exists := fail("This step is done already, or an earlier recovery left that " + Aside + ". In that case rename it, and retry.")
 		s.guards = append(s.guards, shell.If(shell.Cmd("ls -d "+file+Aside+" 2>/dev/null"), exists, shell.Code{}))
@@ -95,6 +98,24 @@ func (h *Host) emptied(root string) shell.Code {
 			"! -name '"+Aside+"*'"+prose.If(h.Spared != "", " ! -name %s", Quote(h.Spared)), `-exec mv -t "$old" {} +`))
 }
 
+// emptiedForSST is emptied before a state transfer. No name survives both of MariaDB's methods, and a command line can override
+// the option files, so hard links give the old files two names. Each method deletes one: rsync keeps lost+found, and mariabackup
+// keeps *.sst (MariaDB/server scripts/wsrep_sst_rsync.sh FILTER, wsrep_sst_mariabackup.sh cpat; 10.5 to 11.8).
+// A donor's mariadb-backup does not look two levels deep, so it does not send them.
+func (h *Host) emptiedForSST(root string) shell.Code {
+	if h.Spared == "" {
+		return h.emptied(root)
+	}
+	spared := root + "/" + Quote(h.Spared)
+	return shell.And(h.emptied(root), deletableBySST(spared), shell.Cmd("cp -al "+spared, root+`/"${old##*/}.sst"`))
+}
+
+// deletableBySST gives the directories that find selects to $owner: an SST fails on one that it cannot delete.
+// A helper pod without root cannot do that, and has made its directories as the server's user.
+func deletableBySST(selection string) shell.Code {
+	return shell.Or(shell.Cmd("find "+selection+" -type d", `-exec chown -f "$owner" {} +`), shell.Cmd("true"))
+}
+
 // findOriginals is the start of a command that finds what emptied has moved.
 func (h *Host) findOriginals() string {
 	return Line("find %s -mindepth 2 -maxdepth 2 -path '*/"+Aside+"-*'", h.spared())
@@ -105,12 +126,12 @@ func (h *Host) findOriginals() string {
 // such a place, only the file Also does, so that the transfer replaces the rest.
 func (s *step) renew() {
 	if s.isMountPoint() {
-		s.do(s.Host.emptied(s.at(s.Path)))
+		s.do(s.Host.emptiedForSST(s.at(s.Path)))
 		return
 	}
 	dir := s.resolved(s.Path)
 	rename := shell.And(rotated(dir), shell.Cmd("mkdir -m 0700 "+dir), s.owned(dir))
-	inPlace := s.Host.emptied(dir)
+	inPlace := s.Host.emptiedForSST(dir)
 	switch {
 	case s.Host.Spared == "" && s.Also == "":
 		s.do(rename)

@@ -22,11 +22,16 @@ func Patterns() []string { return slices.Clone(patterns) }
 // Is reports whether a slash-separated path is clutter, or is inside it.
 func Is(name string) bool {
 	for element := range strings.SplitSeq(name, "/") {
-		if slices.ContainsFunc(patterns, func(pattern string) bool { return matches(pattern, element) }) {
+		if isLinkedLostAndFound(element) || slices.ContainsFunc(patterns, func(pattern string) bool { return matches(pattern, element) }) {
 			return true
 		}
 	}
 	return false
+}
+
+// isLinkedLostAndFound recognizes the hard-linked copy of lost+found that a recovery makes before an SST. Patterns omits it: no step may delete it.
+func isLinkedLostAndFound(name string) bool {
+	return strings.HasPrefix(name, ".before-recovery-") && strings.HasSuffix(name, ".sst")
 }
 
 // matches is path.Match for patterns with a star at one end at most. It runs for every file of an input.

@@ -9,7 +9,8 @@ import (
 )
 
 func TestIs(t *testing.T) {
-	for _, name := range []string{"._ibdata1", "shop/.DS_Store", "__MACOSX/n1/metadata1", "lost+found/#12", "grastate.dat:Zone.Identifier"} {
+	for _, name := range []string{"._ibdata1", "shop/.DS_Store", "__MACOSX/n1/metadata1", "lost+found/#12", ".before-recovery-x.sst/#12",
+		"grastate.dat:Zone.Identifier"} {
 		assert.True(t, clutter.Is(name), name)
 	}
 	for _, name := range []string{".", ".sst", "shop/a._b.ibd", "local.db", "#innodb_redo"} {

@@ -154,11 +154,12 @@ refill() {
 	recent "$1" "$saved.entries" >"$saved.recent" || return 1
 	while read -r entry; do
 		case $entry in
+		*/.before-recovery-*.sst) [ -d "$1/lost+found/$(basename "$entry" .sst)" ] && rm -rf "$entry" || return 1 ;; # hard links
 		*/.before-recovery-*) ;;
 		*) ls -d "$entry"/.before-recovery-* >/dev/null 2>&1 || rm -rf "$entry" ;;
 		esac
 	done <"$saved.recent"
-	grep -e '/\.before-recovery-[^/]*$' "$saved.recent" | while read -r aside; do
+	grep -e '/\.before-recovery-[^/.]*$' "$saved.recent" | while read -r aside; do
 		find "$aside" -mindepth 1 -maxdepth 1 -exec mv {} "$1" \; && rmdir "$aside" || exit 1
 	done || return 1
 	while read -r entry; do # a directory that was made for them
