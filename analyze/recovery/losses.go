@@ -13,6 +13,9 @@ import (
 // NoOthers is what has to be true where no file tells who the members were.
 const NoOthers = "the cluster had no other members"
 
+// PastLossesUnchecked is the loss statement of a healthy Galera cluster.
+const PastLossesUnchecked = "earlier outages were not checked for losses"
+
 // CountOnce notes which entries of a plan's losses an earlier one counts
 // already: nodes on one side of a fork hold the same ones.
 func CountOnce(list []analyze.Loss, oneSide func(a, b string) bool) {
@@ -61,8 +64,7 @@ func counted(c *analyze.Cluster, p *analyze.Plan) analyze.Losses {
 		l.Text = "data loss is unknown: " + why
 		return l
 	case len(p.Loses) == 0 && p.Provided == "" && p.Kind == analyze.Fine && c.System == "galera": // it may have recovered from an outage
-		l.Known = true
-		l.Text = "earlier outages were not checked for losses"
+		l.Text = PastLossesUnchecked
 		return l
 	case len(p.Loses) == 0:
 		return analyze.Losses{Known: true, Kind: analyze.LosesNothing, Text: "nothing is lost"}

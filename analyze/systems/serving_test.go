@@ -42,7 +42,8 @@ func TestReplacedHistoryIsALoss(t *testing.T) {
 		}
 		a := recovery.Answer(&nodes.Run(t, systems.All(), all)[0], nil, "", false)
 		assert.Equal(t, isHealthy, a.Kind == analyze.Fine, a.Headline)
-		assert.Equal(t, isHealthy, a.Loses.Known, local)
+		assert.Equal(t, isHealthy, a.Loses.Text == recovery.PastLossesUnchecked, local)
+		assert.False(t, a.Loses.Known, local)
 	}
 }
 

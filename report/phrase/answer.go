@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 // Headline returns what to do, as a sentence.
@@ -32,6 +33,8 @@ func News(a *analyze.Answer) Mood {
 	switch {
 	case a.Kind == analyze.Choose || a.Kind == analyze.Wait || a.Kind == analyze.Restore:
 		return Trap
+	case a.Kind == analyze.Fine && a.Loses.Text == recovery.PastLossesUnchecked:
+		return Good
 	case !a.Loses.Known || a.Loses.Entries > 0:
 		return Doubtful
 	}
