@@ -20,6 +20,7 @@ func TestEffectContract(t *testing.T) {
 		return of(nodes...)
 	}
 	log := slices.Concat(members("n1", "n2"), writes("w", 20))
+	stale := staleFirst(t)
 	plantest.AssertContract(t, plantest.Family{
 		System: System{},
 		AddCheck: func(t *testing.T, run func(string) check.Problems) {
@@ -29,6 +30,7 @@ func TestEffectContract(t *testing.T) {
 		Cases: map[string]plantest.Case{
 			"bootstrap":      of(node(t, "n1", 1, log), node(t, "n2", 1, log, writes("a", 2)), node(t, "n3", 1, log, writes("b", 1))),
 			"restore-view":   of(crashedTogether(t)...),
+			"complete-view":  of(stale[0].with(waiting), stale[1].with(waiting), stale[2]),
 			"resync-all":     of(node(t, "n1", 1, log, schema("alter")).crashed(22).in(3, 0, 2).state(zero, -1, false), node(t, "n2", 1, log)),
 			"roll-forward":   of(node(t, "n1", 1, log), node(t, "n2", 1, log, rowChanges(3)).with(withoutTable)),
 			"restore-backup": of(node(t, "n1", 1, log).with(func(m *model) { m.Backup = &backup{Prepared: true} })),

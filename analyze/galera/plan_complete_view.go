@@ -22,6 +22,7 @@ func draftCompleteView(g *group) (plan.Draft, bool) {
 		return plan.Draft{}, false
 	}
 	d, _, others := draftViewFates(g, base, view)
+	d.Strategy = "complete-view"
 	joiners := lists.Where(others, func(a nodeAction) bool { return !a.Idle })
 	down := names(lists.Where(view.Nodes, func(m *model) bool { return !m.isWaiting() }))
 	arbitrators := g.arbitratorsOutside(view.Nodes)

@@ -18,6 +18,7 @@ func draftRestoreView(g *group) (plan.Draft, bool) {
 	}
 	base := g.node(g.verdict.Recommended)
 	d, members, others := draftViewFates(g, base, view)
+	d.Strategy = "restore-view"
 	edits := analyze.Gather(members, func(a nodeAction) []recovery.Action { return append(a.edits(false), recordServerPosition(a.model)...) })
 	if len(edits) > 0 {
 		d.Kind = analyze.Edit
@@ -55,7 +56,6 @@ func draftViewFates(g *group, base *model, view restore) (d plan.Draft, members,
 		text := a.name() + " is in the saved view, whose members continue from the most advanced of them"
 		d.Nodes[i].Comparison = plan.Ancestor(analyze.InHistory.Of(a.name()).Shown(text, a.finalViewEvidence()))
 	}
-	d.Strategy = "restore-view"
 	d.ID = "restore-primary-component"
 	d.Losses = g.confirmed(base)
 	d.Conditions = []string{externalPathsCondition(members)}
