@@ -27,6 +27,8 @@ type Observation struct {
 	LooksRunning bool `json:"-"` // the files are those of a crashed or a running server
 	// IsAuxiliary says that the server is no data node of its cluster, so that its state says nothing about the cluster's.
 	IsAuxiliary bool `json:"-"`
+	// PeerChangesSchema says that a member of its cluster was seen executing a schema change, which explains a pause by flow control.
+	PeerChangesSchema bool `json:"-"`
 
 	history          *startlog.History
 	isDirectoryEmpty bool // in the copy of its host, so the node's position is from its log
@@ -76,6 +78,7 @@ func (o *Observation) evidence() nodestate.Evidence {
 		return nodestate.Evidence{Stopped: o.Stopped, Facts: &nodestate.Facts{Holds: o.Holds()}}
 	}
 	e := nodestate.Evidence{Running: o.Running, Opened: o.Opened, Preparing: o.Preparing, Stopped: o.Stopped, Facts: o.Facts, Settings: o.Settings, Log: o.history}
+	e.PeerChangesSchema = o.PeerChangesSchema
 	if e.Log == nil {
 		e.Log = o.Last.history("")
 	}
@@ -162,6 +165,7 @@ func (o *Observation) Stored(withoutNames bool) Observation {
 	stored := *o
 	stored.LooksRunning, stored.history = false, nil
 	stored.IsAuxiliary = false
+	stored.PeerChangesSchema = false
 	return stored
 }
 

@@ -34,15 +34,22 @@ func servingTogether(t *testing.T) []maker {
 
 func TestHealthyMeansThatAllCanCommit(t *testing.T) {
 	requested := map[string]string{"wsrep_flow_control_requested": "true"}
+	changingSchema := func(m *model) {
+		replying(true, requested)(m)
+		m.Node.Observed.Facts.Reply.ChangesSchema = true
+	}
 	for name, tt := range map[string]struct {
 		change func(n []maker)
 		cause  string
 	}{
-		"a short pause":      {func(n []maker) { n[1].with(replying(false, requested)) }, ""},
-		"a growing redo log": {func(n []maker) { n[1].Engine.Beyond = &innodb.Beyond{Mtrs: 23, Seqno: 30} }, ""},
-		"a full disk":        {func(n []maker) { n[1].Node.Observed.Facts.Storage.FreeBytes = 0 }, "n2"},
-		"no inodes":          {func(n []maker) { n[2].Node.Observed.Facts.Storage.Inodes = 99 }, "n3"},
-		"a blocked applier":  {func(n []maker) { n[0].with(replying(true, nil)); n[1].with(replying(true, requested)) }, "n2"},
+		"a short pause":                  {func(n []maker) { n[1].with(replying(false, requested)) }, ""},
+		"a growing redo log":             {func(n []maker) { n[1].Engine.Beyond = &innodb.Beyond{Mtrs: 23, Seqno: 30} }, ""},
+		"a full disk":                    {func(n []maker) { n[1].Node.Observed.Facts.Storage.FreeBytes = 0 }, "n2"},
+		"no inodes":                      {func(n []maker) { n[2].Node.Observed.Facts.Storage.Inodes = 99 }, "n3"},
+		"a schema change":                {func(n []maker) { n[0].with(replying(true, nil)); n[1].with(changingSchema) }, ""},
+		"a schema change fills the disk": {func(n []maker) { n[1].with(changingSchema).Node.Observed.Facts.Storage.FreeBytes = 0 }, "n2"},
+		"a lock beside a schema change":  {func(n []maker) { n[0].with(replying(true, requested)); n[1].with(changingSchema) }, "n1"},
+		"a blocked applier":              {func(n []maker) { n[0].with(replying(true, nil)); n[1].with(replying(true, requested)) }, "n2"},
 	} {
 		n := servingTogether(t)
 		tt.change(n)

@@ -70,7 +70,7 @@ func (g *group) restores(r restore) bool {
 // with all that it had. A running server would be stopped first, which deletes that view.
 func comesBack(m *model) bool {
 	intact := m.Condition == sound && !m.lacksLog()
-	return intact && !m.Node.Observed.Running && !m.Problems.Has(check.BlocksStart|check.NeedsFix|check.NeedsResync|check.NeedsStateFile)
+	return intact && m.isDown() && !m.Problems.Has(check.BlocksStart|check.NeedsFix|check.NeedsResync|check.NeedsStateFile)
 }
 
 // waitsFor are the arbitrators of the newest saved view, where nobody else is

@@ -57,8 +57,7 @@ func (g *comparison) continuingSurvivors() []*model {
 func (g *comparison) hasStoppedSide(w *model) bool {
 	return slices.ContainsFunc(g.usable(), func(m *model) bool {
 		isForeign := m.UUID != w.UUID && m.hasUserTables()
-		isOutside := !m.Node.Observed.Running || m.isWaiting()
-		return isOutside && !m.mayHaveDonorFiles() && (isForeign || g.mayHaveForked(m, w))
+		return m.isOutsideCluster() && !m.mayHaveDonorFiles() && (isForeign || g.mayHaveForked(m, w))
 	})
 }
 
@@ -115,4 +114,12 @@ func (g *comparison) wasReadLater(m, serving *model) bool {
 	}
 	view := serving.lastView()
 	return view != nil && !serving.isBootstrap(view) && m.Node.Observed.RanAfterReading(&serving.Node.Observed)
+}
+
+// shareSchemaChange records on all nodes that one is executing a schema change. Those that have finished it wait for the slowest.
+func (g *roster) shareSchemaChange() {
+	isInProgress := slices.ContainsFunc(g.nodes, (*model).isChangingSchema)
+	for _, m := range g.nodes {
+		m.Node.Observed.PeerChangesSchema = isInProgress
+	}
 }

@@ -97,7 +97,7 @@ func (g *roster) excludes(view *sighting, m *model) bool {
 // droppedFrom returns the view in which the component of a crashed node went on without it, for good.
 func (g *roster) droppedFrom(m *model) (first witnessedView, ok bool) {
 	own := m.savedProcesses()
-	if own == nil || m.Node.Observed.Running && !m.isWaiting() {
+	if own == nil || !m.isOutsideCluster() {
 		return first, false
 	}
 	for _, o := range g.nodes {

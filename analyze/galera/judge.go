@@ -43,6 +43,7 @@ func (System) Judge(ctx context.Context, nodes []*analyze.Node, o analyze.Option
 // clusters is how many were found.
 func (g roster) judge(clusters int) *group {
 	g.shareProduct()
+	g.shareSchemaChange()
 	c := g.compared()
 	for _, m := range c.nodes {
 		m.Problems = check.RunNode(nodeChecks, &c, m)
@@ -81,7 +82,7 @@ func (g *group) cluster() analyze.Cluster {
 		m.Node.Member = g.member(m)
 		m.Node.Lacks = g.lacks(m)
 		m.Node.Rows = g.rowState(m)
-		if len(g.up) > 0 && !m.Node.Observed.Running {
+		if len(g.up) > 0 && m.isDown() {
 			m.Node.Lacks = cmp.Or(m.Node.Lacks, "stopped")
 		}
 		m.draw(g)

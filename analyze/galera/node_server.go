@@ -20,11 +20,23 @@ func (m *model) isJoining() bool { return m.Node.Status.IsInProgress() && m.Node
 // Its data is still that of the run before.
 func (m *model) isWaiting() bool { return m.Node.Observed.AwaitsCluster() }
 
+// isDown reports whether no server was seen on the directory, not even a waiting one.
+func (m *model) isDown() bool { return !m.Node.Observed.Running }
+
+// isOutsideCluster reports whether the server is down or waiting, so that the files are those of its last run as a member.
+func (m *model) isOutsideCluster() bool { return m.isDown() || m.isWaiting() }
+
+// isChangingSchema reports whether the server was seen executing a schema change while commits waited.
+func (m *model) isChangingSchema() bool {
+	facts := m.Node.Observed.Facts
+	return facts != nil && facts.Reply != nil && facts.Reply.ChangesSchema
+}
+
 // isWriterAlive reports whether the process that last committed to the directory still runs.
 func (m *model) isWriterAlive() bool {
 	o := &m.Node.Observed
 	hasServed := o.ServesAlone() || o.Last != nil && o.Last.WasUp
-	return o.IsUp() || o.Running && hasServed
+	return o.IsUp() || !m.isDown() && hasServed
 }
 
 // wasShutDown reports whether the node left no commit unflushed. A clean InnoDB alone does not show that: --wsrep-recover,

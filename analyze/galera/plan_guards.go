@@ -31,7 +31,7 @@ func (m *model) stateGuards(h *recovery.Host) []recovery.Guard {
 	v := m.View
 	crashed := provider.LacksSeqno(m.State)
 	keepsView := v != nil && v.Complete && !slices.Contains(m.inTheWay(), v.File)
-	if !crashed || !keepsView || m.Node.Observed.Running { // the plan's own stop may delete gvwstate.dat
+	if !crashed || !keepsView || !m.isDown() { // the plan's own stop may delete gvwstate.dat
 		return guards
 	}
 	return append(guards, viewGuard(v, m.on(h, v.File)))

@@ -185,6 +185,10 @@ func draftJoinSurvivors(g *group, force bool) plan.Draft {
 		p.Kind, p.Sought = analyze.Wait, true
 	} else if len(down)+len(arbitrators) == 0 && !force {
 		p.SetIdleTitle(nodesOf(g.up), g.absentFromServing())
+		if busy := names(lists.Where(g.up, (*model).isChangingSchema)); len(busy) > 0 && p.Kind == analyze.Fine {
+			p.Title.Lead = "The cluster is up on " + prose.Join(names(g.up)) + ". Commits wait for a schema change on " + prose.Join(busy) +
+				": let it finish. There is nothing to recover"
+		}
 	}
 	return p
 }
@@ -196,7 +200,7 @@ func draftJoinSurvivors(g *group, force bool) plan.Draft {
 func (m *model) killHungStart() []recovery.Action {
 	h := m.host()
 	unit := h.Service.Unit
-	if !m.Node.Observed.Running || h.Kind != recovery.Systemd || unit == "" {
+	if m.isDown() || h.Kind != recovery.Systemd || unit == "" {
 		return nil
 	}
 	kill := shell.And(

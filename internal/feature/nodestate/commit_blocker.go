@@ -16,13 +16,15 @@ func (e *Evidence) CommitBlocker() *Cause {
 		return fault
 	}
 	switch {
-	case !reply.Frozen:
+	case !reply.Frozen, reply.ChangesSchema: // commits wait for a schema change by design
 		return nil
 	case reply.hasOwnBacklog():
 		return &Cause{
 			ID: "applier-blocked", Node: e.Node, Clause: "it has write sets in its queue, and applies none",
-			Fix: "Look for a full disk (df -h), and for a lock or a schema change (SHOW PROCESSLIST).",
+			Fix: "Look for a full disk (df -h), and for a lock (SHOW PROCESSLIST).",
 		}
+	case e.PeerChangesSchema:
+		return nil
 	}
 	return &Cause{
 		ID: PausedByPeer, Node: e.Node, Clause: "another member has paused the cluster by flow control",

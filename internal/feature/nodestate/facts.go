@@ -94,6 +94,8 @@ type Reply struct {
 	Alone   bool              `json:"alone,omitempty"`               // a Galera server without replication
 	Frozen  bool              `json:"frozen,omitempty"`              // a Galera server had a backlog, and committed nothing for several seconds
 	Values  map[string]string `json:"values,omitempty"`
+	// ChangesSchema says that a Galera server with a backlog was executing a schema change, which waited for nothing.
+	ChangesSchema bool `json:"changes_schema,omitempty"`
 }
 
 // A Transfer is the progress of the helpers that receive a state transfer.

@@ -55,6 +55,8 @@ type Evidence struct {
 	Backup    *startlog.Cause // why its backup for a joiner failed
 	// BackupError is the first error in the log of that backup, known or not. Its Text is "" if there is none.
 	BackupError startlog.Quote
+	// PeerChangesSchema says that a member of its cluster was seen executing a schema change.
+	PeerChangesSchema bool
 }
 
 func (e *Evidence) facts() *Facts { return cmp.Or(e.Facts, &Facts{}) }

@@ -64,13 +64,31 @@ func (r *reader) askGalera(ctx context.Context, connection []string) {
 	if first == nil || !first.HasBacklog() {
 		return
 	}
-	for range frozenSamples {
+	changesSchema := r.isChangingSchema(ctx, connection)
+	isFrozen := true
+	for i := 0; i < frozenSamples && isFrozen; i++ {
 		time.Sleep(sampleInterval)
-		if next := ask(); next == nil || !next.HasBacklog() || next.Values["wsrep_last_committed"] != first.Values["wsrep_last_committed"] {
-			return
-		}
+		changesSchema = changesSchema || r.isChangingSchema(ctx, connection)
+		next := ask()
+		isFrozen = next != nil && next.HasBacklog() && next.Values["wsrep_last_committed"] == first.Values["wsrep_last_committed"]
 	}
-	r.facts.Reply.Frozen = true
+	r.facts.Reply.Frozen = isFrozen
+	r.facts.Reply.ChangesSchema = changesSchema
+}
+
+// schemaChangeStates lists the states of the threads that have a schema change, of clients and appliers alike. The statements stay on the server.
+const schemaChangeStates = "SELECT ID, STATE FROM information_schema.PROCESSLIST " +
+	"WHERE INFO REGEXP '^([[:space:]]|/[*][^*]*[*]/)*(ALTER|CREATE|DROP|TRUNCATE|OPTIMIZE|REPAIR|ANALYZE)[[:space:]]'"
+
+// workingState matches the states in which a statement rebuilds or scans a table (MariaDB/server sql/mysqld.cc, the stage_ definitions).
+// A schema change that waits for a lock, or for its turn behind a blocked applier, has another one.
+var workingState = regexp.MustCompile(`(?i)alter(ing)? table|copy to tmp table|enabling keys|repair|recreating table|statistics`)
+
+func (r *reader) isChangingSchema(ctx context.Context, connection []string) bool {
+	ctx, cancel := context.WithTimeout(ctx, replyWait)
+	defer cancel()
+	out, err := r.runStatement(ctx, schemaChangeStates, connection)
+	return !r.failed("process list of the server", err) && workingState.Match(out)
 }
 
 func isManticoreOnLoopback(s tcpSocket) bool {
@@ -81,8 +99,8 @@ func isManticoreOnLoopback(s tcpSocket) bool {
 // plainValue matches a value that is worth keeping, and too plain to hide anything in.
 var plainValue = regexp.MustCompile(`^[\w ./:-]{0,64}$`)
 
-// query runs a statement that returns names and values, and records the reply; nil after a failure. The client reads no option file, so it sends no password.
-func (r *reader) query(ctx context.Context, interpret func(map[string]string) *nodestate.Reply, statement string, connection ...string) *nodestate.Reply {
+// runStatement returns the rows of a statement. The client reads no option file, so it sends no password.
+func (r *reader) runStatement(ctx context.Context, statement string, connection []string) ([]byte, error) {
 	args := slices.Concat([]string{"--no-defaults", "--batch", "--skip-column-names"}, connection, []string{"--execute=" + statement})
 	out, err := r.Run(ctx, append([]string{"mariadb"}, args...)...)
 	switch {
@@ -91,6 +109,12 @@ func (r *reader) query(ctx context.Context, interpret func(map[string]string) *n
 	case err != nil && strings.Contains(err.Error(), "ERROR 2026"): // the client of MariaDB 11.8 demands TLS even on a local socket
 		out, err = r.Run(ctx, slices.Concat([]string{"mariadb"}, args, []string{"--skip-ssl"})...)
 	}
+	return out, err
+}
+
+// query runs a statement that returns names and values, and records the reply; nil after a failure.
+func (r *reader) query(ctx context.Context, interpret func(map[string]string) *nodestate.Reply, statement string, connection ...string) *nodestate.Reply {
+	out, err := r.runStatement(ctx, statement, connection)
 	if r.failed(statusFact, err) {
 		return nil
 	}

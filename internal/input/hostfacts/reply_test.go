@@ -35,6 +35,23 @@ func TestOnlyABacklogWithoutProgressIsFrozen(t *testing.T) {
 	}
 }
 
+func TestOnlyAWorkingSchemaChangeExplainsABacklog(t *testing.T) {
+	for state, isWorking := range map[string]bool{
+		"copy to tmp table": true, "altering table": true, "Waiting for table metadata lock": false, "acquiring total order isolation": false,
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			r := &reader{Machine: Machine{Run: func(_ context.Context, argv ...string) ([]byte, error) {
+				if slices.Contains(argv, "--execute="+schemaChangeStates) {
+					return []byte("7\t" + state + "\n"), nil
+				}
+				return []byte("wsrep_local_state_comment\tSynced\nwsrep_local_recv_queue\t30\n"), nil
+			}}}
+			r.askGalera(t.Context(), nil)
+			assert.Equal(t, isWorking, r.facts.Reply.ChangesSchema, state)
+		})
+	}
+}
+
 func TestKeptDirectoriesAreNamed(t *testing.T) {
 	r := &reader{Machine: Machine{Root: fstest.MapFS{"db/mysql.before-recovery/ibdata1": {}, "db/mysql/ibdata1": {}}}}
 	assert.Equal(t, []string{"/db/mysql.before-recovery"}, r.setAsideDirectories("/db/mysql"))
