@@ -6,12 +6,15 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 )
 
@@ -96,12 +99,65 @@ func (g *galera) survey() report {
 func (g *galera) collectUnderLoad() {
 	defer g.startLoad(g.hosts)()
 	for range *healthChecks {
-		r := g.survey()
+		g.requireNoAlarm(g.survey())
 		g.count("collections of a healthy cluster under load")
-		if r.Answer.Kind != analyze.Fine || !r.Answer.Loses.Known || slices.ContainsFunc(r.Findings, func(f finding) bool { return f.Severity != "info" }) {
-			g.violatef("a false alarm", "%s %v", r.Answer.Headline, r.Findings)
-			g.FailNow()
-		}
+	}
+}
+
+func (g *galera) requireNoAlarm(r report) {
+	hasWarning := slices.ContainsFunc(r.Findings, func(f finding) bool { return f.Severity != "info" })
+	if r.Answer.Kind != analyze.Fine || r.Answer.Loses.Text != recovery.PastLossesUnchecked || hasWarning {
+		g.violatef("a false alarm", "%s %v", r.Answer.Headline, r.Findings)
+		g.FailNow()
+	}
+}
+
+// holdCommits collects while a long schema change holds all commits, which is no fault. The power fails afterwards.
+func (g *galera) holdCommits() {
+	origin := g.hosts[0]
+	require.NoError(g, g.exec(g.ctx, origin, "CREATE TABLE slow (id INT PRIMARY KEY); INSERT INTO slow SELECT seq FROM seq_1000_to_1300"))
+	stop := g.startLoad(slices.Repeat(g.hosts, 3))
+	var client sync.WaitGroup
+	client.Go(func() {
+		assert.NoError(g, g.exec(g.ctx, origin, "/* migration */ ALTER TABLE slow ADD digest TEXT DEFAULT (MD5(REPEAT(id, 3000000))), ALGORITHM = COPY"))
+	})
+	pause(g.ctx, time.Second)
+	r := g.survey()
+	client.Wait()
+	g.requireNoAlarm(r)
+	require.Contains(g, r.Answer.Headline, "schema change")
+	require.NoError(g, g.exec(g.ctx, origin, "DROP TABLE slow"))
+	g.cut(g.hosts...)
+	stop()
+	g.recoverAll(truth{})
+}
+
+// damageOnMountPoint damages a node whose data directory is a mount point. Its old files must survive the SST, and stay behind when it is the donor.
+func (g *galera) damageOnMountPoint() {
+	damaged, others := g.divide(1)
+	h := damaged[0]
+	g.stop(h)
+	g.startLoad(others)()
+	g.run(h, "mount --bind "+dataDir+" "+dataDir+" && cd "+dataDir+" && rm real_load/writes.ibd && cksum <ibdata1 >/run/original")
+	if g.oneIn(2) { // as on ext4; otherwise no copy shows the mount point
+		g.run(h, "mkdir -m 700 "+dataDir+"/lost+found")
+	}
+	g.recover(truth{present: g.hosts})
+	const originals = "$(find " + dataDir + " -path '*.before-recovery*' -name ibdata1)"
+	if err := h.Run(g.ctx, "cksum <"+originals+" | cmp - /run/original"); err != nil {
+		g.violatef("the SST has deleted the original", "%v", err)
+	}
+	g.run(h, "mariadb-dump --all-databases --no-data --skip-lock-tables >/dev/null")
+	g.stop(others...)
+	g.run(others[0], "rm "+dataDir+"/grastate.dat && systemctl start mariadb && [ -z \""+originals+"\" ]")
+	g.run(others[1], "systemctl start mariadb")
+	require.NoError(g, g.awaitService(g.hosts))
+	g.requireNoAlarm(g.survey())
+	g.run(h, "rm -rf "+dataDir+"/lost+found "+dataDir+"/.before-recovery-*")
+	g.stop(h)
+	g.run(h, "umount "+dataDir+" && systemctl start mariadb")
+	for _, h := range g.hosts {
+		g.run(h, "sync")
 	}
 }
 

@@ -21,6 +21,8 @@ func (g *galera) kinds() []outageKind {
 		outageKind{name: "a disabled unit", run: g.cutWithDisabledUnit},
 		outageKind{name: "a full disk", run: g.fillDisk},
 		outageKind{name: "no room for an SST", run: g.leaveNoRoom},
+		outageKind{name: "a mount point", run: g.damageOnMountPoint},
+		outageKind{name: "a long schema change", run: g.holdCommits},
 		outageKind{name: "a fork whose caches do not overlap", run: g.forkByHand},
 		outageKind{name: "a member returns", run: g.memberReturns})
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost/clusters"
 )
 
@@ -62,6 +63,9 @@ func (tr *trial) recover(t truth) (missing []string) {
 	missing = clusters.Missing(acknowledged, tr.checkTables(members))
 	tr.add(tr.familyName+": acknowledged writes looked up", len(acknowledged))
 	tr.notef("%d of %d acknowledged writes are missing", len(missing), len(acknowledged))
+	if r.Answer.Loses.Text == recovery.PastLossesUnchecked { // the servers have recovered by themselves
+		t.keepsPlainSentence = false
+	}
 	tr.checkStatement(r.Answer.Loses, len(missing), t)
 	if gone := len(kept.writes) - len(clusters.Missing(kept.writes, missing)); gone > 0 && tr.isDurable && slices.Contains(names(kept.hosts), p.Base) {
 		tr.violatef("the kept side has lost writes", "%d", gone)
