@@ -22,10 +22,10 @@ func checkCache(_ *comparison, m *model) (found check.Problems) {
 	case c.UUID != m.UUID:
 		found = append(found, check.New("LWG037", m.name(), m.whole(c.File, c.UUID.String()),
 			"galera.cache belongs to cluster UUID %s and the data to %s, so the gcache cannot be used.", c.UUID, m.UUID))
-	case m.Span.Exact() && c.Last < m.Span.Lower:
+	case m.Span.Exact() && m.Span.Floor.Exceeds(c.Last):
 		found = append(found, check.New("LWG037", m.name(), m.whole(c.File, fmt.Sprintf("write sets %s to %s", prose.Number(c.First), prose.Number(c.Last))),
 			"galera.cache ends at %s, before the node's position %s. The server discards it at startup, and joining nodes need an SST.",
-			prose.Number(c.Last), prose.Number(m.Span.Lower)))
+			prose.Number(c.Last), m.Span.number()))
 	}
 	return found
 }

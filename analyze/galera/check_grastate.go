@@ -78,7 +78,7 @@ func checkLostHistory(g *comparison, m *model) check.Problems {
 	case m.unnamed():
 		return check.Problems{check.New("LWG009", m.name(), append(m.stateEvidence(), m.positionEvidence()...),
 			"%s. The cluster has run under the zero UUID since then, and the nodes may differ in their earlier writes. "+
-				"Position %s is counted from that restart.", prose.Sentence(m.Why), prose.Number(m.Span.Lower)).
+				"The position, %s, is counted from that restart.", prose.Sentence(m.Why), m.Span.number()).
 			With(check.NeedsStateFile).
 			LossUnknown("the nodes were not compared when they last restored the Primary Component, so other nodes may have had more data")}
 	}

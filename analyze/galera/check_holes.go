@@ -25,7 +25,8 @@ func checkHoles(g *comparison, m *model) (found check.Problems) {
 		"After a start %s is at %s but is missing %s. InnoDB ends at %s, commits the prepared transactions that are in the binary log, and has lost the "+
 			"rest (innodb_flush_log_at_trx_commit is not 1). The server does not report this, and an IST starts at %s, so %s would permanently differ "+
 			"from the other nodes. %s",
-		m.name(), prose.Seqno(m.Span.Lower), prose.Places("seqno", holes), prose.Number(m.Engine.Settled), prose.Number(m.Span.Lower+1), m.name(), g.heldBy(m)).
+		m.name(), m.Span.seqno(), prose.Places("seqno", holes), prose.Number(m.Engine.Settled),
+		prose.Number(m.Span.Floor.FirstUnproven()), m.name(), g.heldBy(m)).
 		With(check.NeedsResync|check.ResyncsPeers|check.Demoted).Loses(m.holeLoss()).Warns("%s", g.holeWarning(m)))
 	return found
 }

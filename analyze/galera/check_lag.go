@@ -13,36 +13,36 @@ func checkLag(g *group) (found check.Problems) {
 		return found
 	}
 	w := g.node(g.verdict.Recommended)
-	best := g.reach[w].Lower
+	best := g.reach[w].Floor.LastProven()
 	for _, m := range g.nodes {
 		if m == w || m.UUID != w.UUID || !m.Condition.usable() {
 			continue
 		}
 		b := g.reach[m]
-		if b.Exact() && b.Lower < best {
-			t := g.itemise(w, b.Lower+1, best)
+		if b.Exact() && g.reach[w].Floor.IsAbove(b.Ceiling) {
+			t := g.itemise(w, b.Floor.FirstUnproven(), best)
 			switch {
 			case g.mayHoldMore(w):
 				found = append(found, check.New("LWG022", m.name(), m.positionEvidence(),
 					"%s is at %s, and %s is at %s. It is missing at least %s (%s).",
-					m.name(), prose.Number(b.Lower), w.name(), w.reach(), t, prose.Range("seqno", b.Lower+1, best)))
+					m.name(), b.number(), w.name(), w.reach(), t, prose.Range("seqno", b.Floor.FirstUnproven(), best)))
 			case g.apart(m, w): // LWG069 describes the difference
 			case t.Transactions+t.Schema+t.Unknown+t.Skipped == 0:
 				found = append(found, check.New("LWG023", m.name(), m.positionEvidence(),
 					"%s is at %s, and %s is at %s. They differ by %s and no transactions, so their rows are the same.",
-					m.name(), prose.Number(b.Lower), w.name(), prose.Number(best), t))
+					m.name(), b.number(), w.name(), g.reach[w].number(), t))
 			default:
 				found = append(found, check.New("LWG022", m.name(), m.positionEvidence(),
 					"%s is at %s, and %s is at %s. It is missing %s (%s).",
-					m.name(), prose.Number(b.Lower), w.name(), prose.Number(best), t, prose.Range("seqno", b.Lower+1, best)))
+					m.name(), b.number(), w.name(), g.reach[w].number(), t, prose.Range("seqno", b.Floor.FirstUnproven(), best)))
 			}
 		}
-		if m.Span.Known && g.reach[w].Ceiling.Below(m.Span.Lower) {
+		if m.Span.Known && m.Span.Floor.IsAbove(g.reach[w].Ceiling) {
 			found = append(found, check.New("LWG042", m.name(), m.positionEvidence(),
 				"%s is at %s, and %s is at %s, but the extra seqnos are only view changes. "+
 					"If the cluster continues from %s, this node fails to join with \"Reversing history: ... "+
 					"this member has applied %d more events than the primary component\". Let it join with an empty directory, so that it receives an SST.",
-				m.name(), prose.Seqno(m.Span.Lower), w.name(), prose.Number(best), w.name(), m.Span.Lower-best))
+				m.name(), m.Span.seqno(), w.name(), g.reach[w].number(), w.name(), m.Span.Floor.LastProven()-best))
 		}
 	}
 	for _, m := range g.nodes {

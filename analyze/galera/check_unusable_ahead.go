@@ -36,8 +36,8 @@ func (g *group) hasAllWritesOf(o, m *model) bool {
 	if !known { // only a later view without it shows that it was behind
 		_, name := m.self()
 		view := o.lastView()
-		return end <= o.Span.Lower && name != "" && view != nil && !slices.ContainsFunc(view.Members, m.is)
+		return o.Span.Floor.Reaches(end) && name != "" && view != nil && !slices.ContainsFunc(view.Members, m.is)
 	}
-	beyond := m.Cache.tally(o.Span.Lower+1, end)
+	beyond := m.Cache.tally(o.Span.Floor.FirstUnproven(), end)
 	return beyond.data()+beyond.Unknown <= rejected
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/bound"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
@@ -27,8 +28,8 @@ func (a ancestry) isShown() bool { return a >= byWriteSets }
 
 // byPosition returns two nodes, the one with the lower position first. Of two equals, the one that left the other comes first.
 func byPosition(a, b *model) (lower, higher *model) {
-	leftFirst := b.Span.Lower == a.Span.Lower && b.hasLeftOthers() && !a.hasLeftOthers()
-	if b.Span.Lower < a.Span.Lower || leftFirst {
+	leftFirst := bound.CompareProven(b.Span.Floor, a.Span.Floor) == 0 && b.hasLeftOthers() && !a.hasLeftOthers()
+	if a.Span.Floor.ProvesMoreThan(b.Span.Floor) || leftFirst {
 		return b, a
 	}
 	return a, b
@@ -84,7 +85,7 @@ func (r relation) separatedAt(view witnessedView, seqno uint64, a, b *model) rel
 }
 
 func (g *comparison) ancestryByViews(lower, higher *model) ancestry {
-	view := higher.viewAt(lower.Span.Lower)
+	view := higher.viewAt(lower.Span.Floor.LastProven())
 	switch {
 	case sharesRun(lower.finalProcesses(), higher.finalProcesses()):
 		return byComponent
@@ -105,7 +106,7 @@ func (m *model) hasLeftOthers() bool {
 
 // forkHint says what suggests that two nodes which cannot be compared went on separately, "" if nothing does.
 func (g *comparison) forkHint(lower, higher *model) string {
-	isBehind := higher.Cache.tally(lower.Span.Lower+1, higher.Span.Lower).mayHold()
+	isBehind := higher.Cache.tally(lower.Span.Floor.FirstUnproven(), higher.Span.Floor.LastProven()).mayHold()
 	switch a, b := lower, higher; {
 	case a.saysLast() && b.saysLast():
 		return fmt.Sprintf("%s and %s both record that they left the cluster last.", min(a.name(), b.name()), max(a.name(), b.name()))
@@ -133,10 +134,10 @@ func (g *comparison) link(a, b *model) *model {
 	return lists.First(g.nodes, func(o *model) bool {
 		x := g.relation(lower, o)
 		y := g.relation(o, higher)
-		forksLater := y.Diverge > lower.Span.Lower && !y.Open
+		forksLater := !lower.Span.Floor.Reaches(y.Diverge) && !y.Open
 		areShown := x.Ancestry.isShown() && y.Ancestry.isShown()
 		isLinked := areShown && x.Diverge == 0 && (y.Diverge == 0 || forksLater)
-		return isLinked && o.Span.Known && o.Span.Lower >= lower.Span.Lower
+		return isLinked && o.Span.Known && !lower.Span.Floor.ProvesMoreThan(o.Span.Floor)
 	})
 }
 
@@ -163,8 +164,8 @@ func (g *comparison) sharedHistory(m, base *model) analyze.Premise {
 		text := fmt.Sprintf("the last views of %s and %s are of one Primary Component", m.name(), base.name())
 		return claim.Shown(text, append(m.finalViewEvidence(), base.finalViewEvidence()...))
 	case r.Ancestry == byView:
-		text := fmt.Sprintf("%s was a member of the view in which %s committed %s", lower.name(), higher.name(), prose.Seqno(lower.Span.Lower))
-		return claim.Shown(text, witnessedView{higher.viewAt(lower.Span.Lower), higher}.evidence())
+		text := fmt.Sprintf("%s was a member of the view in which %s committed %s", lower.name(), higher.name(), prose.Seqno(lower.Span.Floor.LastProven()))
+		return claim.Shown(text, witnessedView{higher.viewAt(lower.Span.Floor.LastProven()), higher}.evidence())
 	}
 	if o := g.link(m, base); o != nil {
 		evidence := append(g.sharedHistory(m, o).Evidence, g.sharedHistory(o, base).Evidence...)
@@ -190,5 +191,5 @@ func (m *model) finalViewEvidence() []analyze.Evidence {
 	if m.View != nil {
 		return m.at(m.View.ViewIDField.Span, m.View.ViewIDField.Raw)
 	}
-	return witnessedView{m.viewAt(m.Span.Lower), m}.evidence()
+	return witnessedView{m.viewAt(m.Span.Floor.LastProven()), m}.evidence()
 }

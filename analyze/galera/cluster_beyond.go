@@ -126,7 +126,7 @@ func (g *comparison) unverified(w *model) []analyze.Loss {
 		return nil
 	}
 	sent := map[galera.UUID]uint64{}
-	for e := range w.Cache.Index.Range(int64(w.Span.Lower+1), int64(w.Span.Last())) {
+	for e := range w.Cache.Index.Range(int64(w.Span.Floor.FirstUnproven()), int64(w.Span.Last())) {
 		if u, known := w.Cache.Index.Source(e); known && e.Type() == galera.WriteSetAction && !e.Skipped() {
 			sent[u]++
 		}
@@ -141,8 +141,8 @@ func (g *comparison) unverified(w *model) []analyze.Loss {
 		return nil
 	}
 	text := fmt.Sprintf("up to %s from missing nodes that %s received but may not have committed", prose.Count(n, "transaction"), w.name())
-	return []analyze.Loss{{Node: w.name(), Entries: n, From: w.Span.Lower + 1, To: w.Span.Last(), Brief: text, Text: text, Unapplied: true,
-		Select: seqnoFlags(w.Span.Lower+1, w.Span.Last())}}
+	return []analyze.Loss{{Node: w.name(), Entries: n, From: w.Span.Floor.FirstUnproven(), To: w.Span.Last(), Brief: text, Text: text, Unapplied: true,
+		Select: seqnoFlags(w.Span.Floor.FirstUnproven(), w.Span.Last())}}
 }
 
 // confirmed is what every plan loses that begins with w: nobody has it but a cache.

@@ -61,8 +61,8 @@ func compare(a, b *model) relation {
 // committed counts what the node committed from a seqno on; may is what it
 // may have committed on top of that.
 func (m *model) committed(from uint64) (t tally, may uint64) {
-	if m.Span.Known && m.Span.Lower >= from {
-		t = m.Cache.tally(from, m.Span.Lower)
+	if m.Span.Known && m.Span.Floor.Reaches(from) {
+		t = m.Cache.tally(from, m.Span.Floor.LastProven())
 	}
 	may = t.Unknown // a seqno that the cache lacks may be a transaction
 	if !m.Span.Exact() {
@@ -70,7 +70,7 @@ func (m *model) committed(from uint64) (t tally, may uint64) {
 		if !m.Span.Ceiling.IsProven() && m.cacheFits() {
 			last = max(last, m.Cache.received())
 		}
-		beyond := m.Cache.tally(max(from, m.Span.Lower+1), last)
+		beyond := m.Cache.tally(max(from, m.Span.Floor.FirstUnproven()), last)
 		may += beyond.data() + beyond.Unknown
 	}
 	return t, may

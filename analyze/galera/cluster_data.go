@@ -27,14 +27,14 @@ func (g *group) lacks(m *model) string {
 		return ""
 	}
 	if !m.Span.Exact() && m.Span.Known && m.Span.Ceiling.IsProven() && m != w {
-		return fmt.Sprintf("somewhere between %s and %s", prose.Number(m.Span.Lower), prose.Number(m.Span.Last()))
+		return "somewhere " + m.Span.between()
 	}
-	if !m.Span.Exact() || m.Span.Lower >= w.Span.Lower {
+	if !m.Span.Exact() || !w.Span.Floor.IsAbove(m.Span.Ceiling) {
 		return ""
 	}
-	t := g.itemise(w, m.Span.Lower+1, w.Span.Lower)
+	t := g.itemise(w, m.Span.Floor.FirstUnproven(), w.Span.Floor.LastProven())
 	qualifier := prose.If(g.mayHoldMore(w), "at least ")
-	switch distance := w.Span.Lower - m.Span.Lower; {
+	switch distance := w.Span.Floor.LastProven() - m.Span.Last(); {
 	case g.mayHoldMore(w) && (t.data() == 0 || t.Unknown > 0):
 		return "behind"
 	case t.Unknown > 0:
@@ -53,18 +53,18 @@ func (g *group) lacks(m *model) string {
 func (g *comparison) lead(a, b *model) bound.Count {
 	var least uint64
 	if end, isProven := b.Span.Ceiling.Index(); isProven {
-		least = g.itemise(a, end+1, g.reach[a].Lower).data()
+		least = g.itemise(a, end+1, g.reach[a].Floor.LastProven()).data()
 	}
 	if !g.reach[a].Ceiling.IsProven() || !b.Span.Known || least > 0 && g.mayHoldMore(a) {
 		return bound.Between(least, bound.Ceiling{})
 	}
-	all := g.itemise(a, b.Span.Lower+1, g.reach[a].Last())
+	all := g.itemise(a, b.Span.Floor.FirstUnproven(), g.reach[a].Last())
 	return bound.Between(least, bound.At(all.data()+all.Unknown))
 }
 
 // mayHoldMore reports whether a node may have committed transactions after its lower bound.
 func (g *comparison) mayHoldMore(m *model) bool {
-	return !m.Span.Exact() && (!m.Span.Ceiling.IsProven() || g.itemise(m, m.Span.Lower+1, m.Span.Last()).mayHold())
+	return !m.Span.Exact() && (!m.Span.Ceiling.IsProven() || g.itemise(m, m.Span.Floor.FirstUnproven(), m.Span.Last()).mayHold())
 }
 
 // itemise counts what lies between two seqnos, from the cache of whoever

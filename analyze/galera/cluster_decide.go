@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/bound"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -54,7 +55,7 @@ func (g *comparison) newest(list []*model) (best []*model, why string) {
 		return nil, "Only bounds of the positions are known, and they overlap: " + g.boundsOf(list) + "."
 	}
 	for _, m := range g.nodes {
-		if m.Condition == backwards && m.Span.Known && m.Span.Lower > g.reach[best[0]].Lower {
+		if m.Condition == backwards && m.Span.Known && m.Span.Floor.ProvesMoreThan(g.reach[best[0]].Floor) {
 			return nil, fmt.Sprintf("%s is ahead of every healthy node, but its redo log is damaged, so its data cannot be trusted.", m.name())
 		}
 	}
@@ -100,7 +101,7 @@ func (g *comparison) undecidable(list []*model) string {
 // need not be known. nil if others of them may have gone on alone.
 func (g *comparison) together(list []*model) []*model {
 	newest := slices.DeleteFunc(slices.Clone(list), func(m *model) bool {
-		return slices.ContainsFunc(list, func(o *model) bool { return g.reach[o].Known && g.reach[m].Ceiling.Below(g.reach[o].Lower) })
+		return slices.ContainsFunc(list, func(o *model) bool { return g.reach[o].Known && g.reach[o].Floor.IsAbove(g.reach[m].Ceiling) })
 	})
 	for _, m := range newest {
 		sameView := provider.IsSameView(m.View, newest[0].View)
@@ -119,7 +120,7 @@ func (g *comparison) together(list []*model) []*model {
 func (g *comparison) certain(m *model, list []*model) bool {
 	b := g.reach[m]
 	return b.Known && !slices.ContainsFunc(list, func(o *model) bool {
-		return o != m && !g.reach[o].Ceiling.AtMost(b.Lower) && !g.endsWithItsCache(o, b.Lower)
+		return o != m && !b.Floor.Covers(g.reach[o].Ceiling) && !g.endsWithItsCache(o, b.Floor.LastProven())
 	})
 }
 
@@ -143,8 +144,8 @@ func (g *comparison) prefer(a, b *model) int {
 		cmp.Compare(rank.Int(a.Condition != sound), rank.Int(b.Condition != sound)),
 		cmp.Compare(rank.Int(!a.saysLast()), rank.Int(!b.saysLast())),
 		cmp.Compare(rank.Int(!a.clean()), rank.Int(!b.clean())),
-		cmp.Compare(g.reach[b].Lower, g.reach[a].Lower),
-		cmp.Compare(a.serves(a.Span.Lower), b.serves(b.Span.Lower)),
+		bound.CompareProven(g.reach[b].Floor, g.reach[a].Floor),
+		cmp.Compare(a.serves(a.Span.Floor.LastProven()), b.serves(b.Span.Floor.LastProven())),
 		cmp.Compare(a.name(), b.name()),
 	)
 }
@@ -206,7 +207,7 @@ func (g *comparison) reason(best, all []*model, v analyze.Verdict) string {
 	top := g.reach[best[0]]
 	if g.wroteAlone(best[0]) && top.Exact() && !g.certain(best[0], all) {
 		return fmt.Sprintf("%s %s without replication at %s, and the others are ahead by view changes only.",
-			best[0].name(), best[0].Log.Unreplicated.wrote(), at(top))
+			best[0].name(), best[0].Log.Unreplicated.wrote(), top.seqno())
 	}
 	if !top.Exact() && !g.certain(best[0], all) {
 		return fmt.Sprintf("%s crashed together, as the last members of cluster UUID %s. "+
@@ -214,28 +215,28 @@ func (g *comparison) reason(best, all []*model, v analyze.Verdict) string {
 			"the most advanced node is determined when all of them start.", prose.Join(v.MostRecent), best[0].UUID, g.boundsOf(best))
 	}
 	text := fmt.Sprintf("%s %s the most advanced in "+
-		"cluster UUID %s: %s", prose.Join(v.MostRecent), prose.Verb(len(best), "is", "are"), best[0].UUID, at(top))
+		"cluster UUID %s: %s", prose.Join(v.MostRecent), prose.Verb(len(best), "is", "are"), best[0].UUID, top.seqno())
 	switch {
 	case len(all) == 1 && len(g.nodes) > 1:
-		text = fmt.Sprintf("%s is the only complete database with a position: %s of %s", best[0].name(), at(top), best[0].UUID)
+		text = fmt.Sprintf("%s is the only complete database with a position: %s of %s", best[0].name(), top.seqno(), best[0].UUID)
 	case len(all) > len(best):
 		next := uint64(0)
 		for _, m := range all {
-			if !slices.Contains(best, m) && (len(m.holes()) == 0 || g.reach[m].Last() < top.Lower) {
+			if !slices.Contains(best, m) && (len(m.holes()) == 0 || top.Floor.Exceeds(g.reach[m].Last())) {
 				next = max(next, g.reach[m].Last())
 			}
 		}
 		switch {
 		case slices.ContainsFunc(all, func(m *model) bool { return !slices.Contains(best, m) && !g.reach[m].Ceiling.IsProven() }):
 			text += "; no file of another node shows more"
-		case next > 0 && next == top.Lower: // theirs is only known within bounds
+		case next > 0 && next == top.Floor.LastProven(): // theirs is only known within bounds
 			text += "; no other node can be ahead"
 		case next > 0:
 			text += fmt.Sprintf("; the others are at %s or below", prose.Number(next))
 		}
 	}
 	for _, m := range all {
-		if len(m.holes()) > 0 && g.reach[m].Last() >= top.Lower {
+		if len(m.holes()) > 0 && !top.Floor.Exceeds(g.reach[m].Last()) {
 			text += fmt.Sprintf("; %s is missing %s below its position", m.name(), prose.Places("seqno", m.holes()))
 		}
 	}
@@ -249,11 +250,4 @@ func (g *comparison) reason(best, all []*model, v analyze.Verdict) string {
 		text += ", among the analyzed nodes"
 	}
 	return text + "."
-}
-
-func at(b bounds) string {
-	if b.Exact() {
-		return prose.Seqno(b.Lower)
-	}
-	return fmt.Sprintf("at least %s", prose.Seqno(b.Lower))
 }

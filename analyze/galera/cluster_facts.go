@@ -34,7 +34,8 @@ func (g *group) facts(m *model) *Facts {
 		f.RecoveredFrom = m.Span.Because
 	}
 	if m.Span.Known {
-		f.LowerBound = &m.Span.Lower
+		seqno := m.Span.Floor.LastProven()
+		f.LowerBound = &seqno
 	}
 	if seqno, isProven := m.Span.Ceiling.Index(); isProven {
 		f.UpperBound = &seqno
@@ -62,13 +63,13 @@ func (m *model) draw(g *group) {
 	if m.Arbitrator {
 		return
 	}
-	if m.Span.Known && m.Span.Lower > 0 {
-		add(analyze.MarkCommitted, 1, m.Span.Lower, "committed: "+m.Span.Because)
+	if m.Span.Known && m.Span.Floor.Exceeds(0) {
+		add(analyze.MarkCommitted, 1, m.Span.Floor.LastProven(), "committed: "+m.Span.Because)
 	}
 	if c := m.Cache; c != nil && c.First > 0 && c.UUID == m.UUID {
 		if m.Span.Known {
-			add(analyze.MarkCache, c.First, min(c.Last, m.Span.Lower), c.File)
-			add(analyze.MarkReceived, max(c.First, m.Span.Lower+1), c.Last, "received, not committed here")
+			add(analyze.MarkCache, c.First, min(c.Last, m.Span.Floor.LastProven()), c.File)
+			add(analyze.MarkReceived, max(c.First, m.Span.Floor.FirstUnproven()), c.Last, "received, not committed here")
 		} else {
 			add(analyze.MarkCache, c.First, c.Last, c.File)
 		}
@@ -85,7 +86,7 @@ func (m *model) draw(g *group) {
 		}
 	}
 	if diverge > 0 {
-		add(analyze.MarkForked, diverge, m.Span.Lower, fmt.Sprintf("differs from %s on", prose.Seqno(diverge)))
+		add(analyze.MarkForked, diverge, m.Span.Floor.LastProven(), fmt.Sprintf("differs from %s on", prose.Seqno(diverge)))
 	}
 	m.Node.Picture = out
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze/internal/bound"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/parse/galera"
@@ -39,7 +40,7 @@ func (g *comparison) formHistories() (out []history) {
 // another one of it.
 func (g *comparison) branches(members []*model) [][]*model {
 	ordered := slices.Clone(members)
-	slices.SortStableFunc(ordered, func(a, b *model) int { return -cmp.Compare(g.reach[a].Lower, g.reach[b].Lower) })
+	slices.SortStableFunc(ordered, func(a, b *model) int { return -bound.CompareProven(g.reach[a].Floor, g.reach[b].Floor) })
 	var out [][]*model
 	for _, m := range ordered {
 		fits := false
@@ -80,7 +81,7 @@ func (g *comparison) conflict(a, b *model) bool {
 // common reports whether a is certainly an ancestor of b.
 func (g *comparison) common(a, b *model) bool {
 	r := g.relation(a, b)
-	return r.Ancestry.isShown() && r.Diverge == 0 && g.reach[a].Lower <= g.reach[b].Lower
+	return r.Ancestry.isShown() && r.Diverge == 0 && !g.reach[a].Floor.ProvesMoreThan(g.reach[b].Floor)
 }
 
 // furthest compares how far two nodes reach; positive if a is ahead. Where
@@ -88,7 +89,7 @@ func (g *comparison) common(a, b *model) bool {
 // received just before it died, it mostly committed.
 func (g *comparison) furthest(a, b *model) int {
 	x, y := g.reach[a], g.reach[b]
-	return cmp.Or(cmp.Compare(x.Last(), y.Last()), cmp.Compare(x.Lower, y.Lower), cmp.Compare(rank.Int(x.Exact()), rank.Int(y.Exact())))
+	return cmp.Or(cmp.Compare(x.Last(), y.Last()), bound.CompareProven(x.Floor, y.Floor), cmp.Compare(rank.Int(x.Exact()), rank.Int(y.Exact())))
 }
 
 func (g *comparison) ranking(h history) [][]string {

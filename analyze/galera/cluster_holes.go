@@ -28,7 +28,7 @@ func (g *comparison) holders(m *model) []*model {
 		switch {
 		case o == m, o.UUID != m.UUID, g.conflict(o, m):
 			return true
-		case len(holes) == 0, !o.Span.Known, o.Span.Lower < holes[len(holes)-1]: // it is not known to reach as far
+		case len(holes) == 0, !o.Span.Known, !o.Span.Floor.Reaches(holes[len(holes)-1]): // it is not known to reach as far
 			return true
 		}
 		return slices.ContainsFunc(o.holes(), func(s uint64) bool { return slices.Contains(holes, s) })

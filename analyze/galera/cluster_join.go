@@ -33,7 +33,7 @@ func (m *model) joinAsIs(donor *model) join {
 	if m.refusal() != "" {
 		return join{How: sst, Why: "the server cannot start on this directory, so it must join with an empty one"}
 	}
-	position := m.Span.Lower
+	position := m.Span.Floor.LastProven()
 	u, seqno, ok := m.claims()
 	switch {
 	case ok && u != donor.UUID, !ok && m.State.UUID != donor.UUID:
@@ -55,10 +55,10 @@ func (m *model) joinAsIs(donor *model) join {
 // The provider compares numbers only: after a split brain a node joins the
 // other side incrementally, and keeps its different rows.
 func (m *model) joinAt(donor *model, position uint64) join {
-	at := donor.Span.Lower
+	at := donor.Span.Floor.LastProven()
 	switch {
 	case position > at:
-		return join{How: sst, Why: "it is ahead of the donor", Ahead: position - at}
+		return join{How: sst, Why: "it " + prose.Either(donor.Span.Ceiling.Below(position), "is", "may be") + " ahead of the donor", Ahead: position - at}
 	case position+1 < donor.serves(at):
 		return join{How: sst, Why: "the donor's gcache does not reach back to its position"}
 	}

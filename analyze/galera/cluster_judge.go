@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/bound"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/rank"
@@ -221,9 +222,9 @@ func (g *comparison) reaches() map[*model]bounds {
 		for _, o := range g.nodes {
 			r := g.relation(m, o)
 			onlyOtherWrote := r.Diverge > 0 && r.A.data()+r.AMay == 0 && r.B.data() > 0
-			reaches := b.Known && b.Lower >= r.Diverge
+			reaches := b.Known && b.Floor.Reaches(r.Diverge)
 			if o != m && o.Condition.usable() && onlyOtherWrote && reaches {
-				b.Lower = min(b.Lower, r.Diverge-1)
+				b.Floor = bound.AtLeast(r.Diverge - 1)
 				b.Seen = min(b.Seen, r.Diverge-1)
 				if b.Ceiling.IsProven() {
 					b.Ceiling = b.Ceiling.Lowered(r.Diverge - 1)

@@ -123,7 +123,7 @@ func (g *comparison) savedView() *sighting {
 	if newest == nil {
 		return nil
 	}
-	s := &sighting{change: change{Primary: true}, UUID: newest.UUID, Seqno: newest.Span.Lower, Source: newest.View.ViewIDField.Span}
+	s := &sighting{change: change{Primary: true}, UUID: newest.UUID, Seqno: newest.Span.Floor.LastProven(), Source: newest.View.ViewIDField.Span}
 	for _, x := range newest.View.Members {
 		p := peer{UUID: x.UUID, Name: g.nameOf(x.UUID), Address: unknownAddress}
 		isKnownArbitrator := slices.ContainsFunc(g.everyMember(), func(q peer) bool { return q.isArbitrator() && q.UUID.SameProcess(x.UUID) })
@@ -196,7 +196,7 @@ func (g *comparison) outlived(a, b *model) *sighting {
 	seen := 0
 	for i := len(a.Sightings) - 1; i >= 0; i-- {
 		s := &a.Sightings[i]
-		if s.UUID != a.UUID || !s.Primary || s.Seqno <= end || s.Seqno > a.Span.Lower {
+		if s.UUID != a.UUID || !s.Primary || s.Seqno <= end || !a.Span.Floor.Reaches(s.Seqno) {
 			continue
 		}
 		for _, p := range s.Members {
@@ -240,7 +240,7 @@ func (g *group) goneOn(m *model) (first *sighting, witness *model) {
 		}
 		for i := range o.Sightings {
 			s := &o.Sightings[i]
-			since := m.Span.Lower < s.Seqno && s.Seqno <= o.Span.Lower
+			since := !m.Span.Floor.Reaches(s.Seqno) && o.Span.Floor.Reaches(s.Seqno)
 			if s.UUID != m.UUID || !s.Primary || !since || slices.ContainsFunc(s.Members, m.is) {
 				continue
 			}

@@ -53,7 +53,7 @@ func (g *comparison) suspectedCopies(w *model) []*model {
 	}
 	others := lists.Where(g.all, func(m *model) bool { return m != w })
 	farBehind := lists.Where(others, func(m *model) bool {
-		return m.Condition.usable() && m.UUID == w.UUID && m.Span.Ceiling.IsProven() && m.lastReceived()+inFlight < w.Span.Lower
+		return m.Condition.usable() && m.UUID == w.UUID && m.Span.Ceiling.IsProven() && w.Span.Floor.Exceeds(m.lastReceived()+inFlight)
 	})
 	view := w.lastView()
 	if view == nil && len(farBehind) < len(others) { // another directory accounts for the member
@@ -68,7 +68,7 @@ func (g *comparison) suspectedCopies(w *model) []*model {
 // a member. Had that server crashed at end, m would have logged a new component before its shutdown.
 func (m *model) leftBehind(crashed *model, end uint64) bool {
 	v := m.lastView()
-	leftLater := m.Log.LeftPrimary && m.clean() && m.Span.Lower > end
+	leftLater := m.Log.LeftPrimary && m.clean() && m.Span.Floor.Exceeds(end)
 	return leftLater && !crashed.clean() && v != nil && slices.ContainsFunc(v.Members, crashed.is)
 }
 

@@ -42,7 +42,7 @@ func (g *group) needsDataOf(m *model) bool {
 		return false
 	}
 	return !slices.ContainsFunc(g.usable(), func(o *model) bool {
-		mayReach := !o.Span.Exact() || int64(o.Span.Lower) >= m.Engine.Seqno
+		mayReach := !o.Span.Exact() || int64(o.Span.Floor.LastProven()) >= m.Engine.Seqno
 		return o.UUID == m.UUID && !o.stuck() && mayReach
 	})
 }

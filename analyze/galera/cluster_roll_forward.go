@@ -85,7 +85,7 @@ func (g *group) findRollForward() *rollForward {
 
 // rollForwardWith returns nil unless the files of source take base to the end of all members.
 func (g *group) rollForwardWith(base, source *model, members []*model) *rollForward {
-	first, ends := base.Span.Lower+1, map[*model]uint64{}
+	first, ends := base.Span.Floor.FirstUnproven(), map[*model]uint64{}
 	var intactEnd, end uint64
 	for _, m := range members {
 		seqno, known := g.lastShown(m)

@@ -41,7 +41,8 @@ func (g *comparison) continuingSurvivors() []*model {
 	}
 	w := up[0]
 	hasMore := func(m *model) bool {
-		ahead := !m.Span.Ceiling.IsProven() && !g.endsWithItsCache(m, w.Span.Lower) || g.itemise(m, w.Span.Lower+1, m.Span.Last()).mayHold()
+		ahead := !m.Span.Ceiling.IsProven() && !g.endsWithItsCache(m, w.Span.Floor.LastProven()) ||
+			g.itemise(m, w.Span.Floor.FirstUnproven(), m.Span.Last()).mayHold()
 		return !m.isUp() && (m.UUID != w.UUID || g.mayHaveForked(m, w) || ahead)
 	}
 	if !w.isPrimary() && slices.ContainsFunc(g.usable(), hasMore) {
@@ -65,7 +66,7 @@ func (g *comparison) hasStoppedSide(w *model) bool {
 func (g *comparison) isStaleBootstrap(up []*model) bool {
 	ahead := lists.Where(g.usable(), func(m *model) bool {
 		r := g.relation(m, up[0])
-		hasOwnWrites := r.Diverge > 0 && r.A.data() > 0 && m.Span.Lower > up[0].Span.Lower
+		hasOwnWrites := r.Diverge > 0 && r.A.data() > 0 && m.Span.Floor.ProvesMoreThan(up[0].Span.Floor)
 		return !m.isUp() && m.UUID == up[0].UUID && hasOwnWrites && !g.conflict(m, up[0])
 	})
 	return len(ahead) >= len(up)
@@ -106,10 +107,10 @@ func (m *model) mayHaveDonorFiles() bool {
 // bound. Then m continues the same write sets, or its log shows a start after that moment.
 func (g *comparison) wasReadLater(m, serving *model) bool {
 	r := g.relation(m, serving)
-	if !serving.isPrimary() || m.Span.Lower <= serving.Span.Lower || r.Diverge > 0 {
+	if !serving.isPrimary() || !m.Span.Floor.ProvesMoreThan(serving.Span.Floor) || r.Diverge > 0 {
 		return false
 	}
-	if r.Overlap && r.To >= serving.Span.Lower {
+	if r.Overlap && !serving.Span.Floor.Exceeds(r.To) {
 		return true
 	}
 	view := serving.lastView()

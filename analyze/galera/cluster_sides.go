@@ -25,13 +25,13 @@ func (g *group) sides() (out []analyze.ForkSide) {
 				first = min(cmp.Or(first, r.Diverge), r.Diverge)
 			}
 		}
-		if first == 0 || !top.Span.Exact() || top.Span.Lower < first || g.itemise(top, first, top.Span.Lower).Unknown > 0 {
+		if first == 0 || !top.Span.Exact() || !top.Span.Floor.Reaches(first) || g.itemise(top, first, top.Span.Last()).Unknown > 0 {
 			return nil
 		}
 		own := lists.Where(g.histories[i].Nodes, func(m *model) bool { // an ancestor is in several branches, and on no side
 			return m == top || len(lists.Where(g.histories, func(h history) bool { return slices.Contains(h.Nodes, m) })) == 1
 		})
-		side := analyze.ForkSide{Nodes: names(own), First: first, Last: top.Span.Lower, Transactions: g.itemise(top, first, top.Span.Lower).data()}
+		side := analyze.ForkSide{Nodes: names(own), First: first, Last: top.Span.Last(), Transactions: g.itemise(top, first, top.Span.Last()).data()}
 		top.Cache.describe(&side)
 		out = append(out, side)
 	}
@@ -47,7 +47,7 @@ const maxCompared = 256 << 20
 
 // countReplayable counts the transactions of the side of top that conflict with nothing on other.
 func (g *group) countReplayable(side *analyze.ForkSide, top, other *model) {
-	if max(top.Cache.tally(side.First, side.Last).Bytes, other.Cache.tally(side.First, other.Span.Lower).Bytes) > maxCompared {
+	if max(top.Cache.tally(side.First, side.Last).Bytes, other.Cache.tally(side.First, other.Span.Floor.LastProven()).Bytes) > maxCompared {
 		return
 	}
 	found, ok := g.readReplay(top, other, 0, 0)

@@ -1,12 +1,12 @@
 package galera
 
 import (
-	"cmp"
 	"maps"
 	"path"
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/internal/bound"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 )
 
@@ -122,7 +122,7 @@ func (g *comparison) sameSchema(a, b *model) bool {
 	if !bounded || g.conflict(a, b) {
 		return false
 	}
-	between := g.itemise(a, min(x.Lower, y.Lower)+1, max(x.Last(), y.Last()))
+	between := g.itemise(a, min(x.Floor.LastProven(), y.Floor.LastProven())+1, max(x.Last(), y.Last()))
 	return between.Schema+between.Unknown == 0
 }
 
@@ -151,20 +151,20 @@ func (g *comparison) whole(best []*model) []*model {
 		if m.hasLostData() || !m.Span.Exact() || m.stuck() {
 			return true
 		}
-		return m.Span.Lower < g.reach[top].Lower && g.itemise(top, m.Span.Lower+1, g.reach[top].Lower).mayHold()
+		return g.reach[top].Floor.IsAbove(m.Span.Ceiling) && g.itemise(top, m.Span.Floor.FirstUnproven(), g.reach[top].Floor.LastProven()).mayHold()
 	})
 	if len(out) == 0 {
 		return best
 	}
-	furthest := slices.MaxFunc(out, func(a, b *model) int { return cmp.Compare(a.Span.Lower, b.Span.Lower) }).Span.Lower
-	return slices.DeleteFunc(out, func(m *model) bool { return m.Span.Lower < furthest })
+	furthest := slices.MaxFunc(out, func(a, b *model) int { return bound.CompareProven(a.Span.Floor, b.Span.Floor) }).Span.Floor
+	return slices.DeleteFunc(out, func(m *model) bool { return furthest.IsAbove(m.Span.Ceiling) })
 }
 
 // differInSchemaChange reports whether an interrupted statement took effect on only one of two nodes with the same position.
 // No IST would repair that.
 func (g *comparison) differInSchemaChange(a, b *model) bool {
 	hasZeroUUID := func(m *model) bool { return m.State != nil && m.State.UUID.IsZero() }
-	if a.Span.Lower != b.Span.Lower || !hasZeroUUID(a) && !hasZeroUUID(b) {
+	if bound.CompareProven(a.Span.Floor, b.Span.Floor) != 0 || !hasZeroUUID(a) && !hasZeroUUID(b) {
 		return false
 	}
 	for file, size := range g.sizes[a] {

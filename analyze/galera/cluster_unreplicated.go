@@ -42,10 +42,10 @@ func (g *comparison) strayWrites(list []*model) string {
 	}
 	for _, m := range stray {
 		for _, o := range list {
-			if !g.missesWritesOf(o, m) || g.reach[o].Ceiling.AtMost(g.reach[m].Lower) {
+			if !g.missesWritesOf(o, m) || g.reach[m].Floor.Covers(g.reach[o].Ceiling) {
 				continue
 			}
-			if t := g.itemise(o, g.reach[m].Lower+1, max(g.reach[o].Last(), g.reach[m].Lower+1)); t.mayHold() {
+			if t := g.itemise(o, g.reach[m].Floor.FirstUnproven(), max(g.reach[o].Last(), g.reach[m].Floor.FirstUnproven())); t.mayHold() {
 				return fmt.Sprintf("%s %s without replication, and %s committed transactions that %s does not have. "+
 					"You must choose one.", m.name(), m.Log.Unreplicated.wrote(), o.name(), m.name())
 			}

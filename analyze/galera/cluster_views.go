@@ -66,7 +66,7 @@ func (m *model) finalProcesses() []galera.UUID {
 	if m.View != nil {
 		return m.savedProcesses()
 	}
-	if view := m.viewAt(m.Span.Lower); view != nil && m.clean() {
+	if view := m.viewAt(m.Span.Floor.LastProven()); view != nil && m.clean() {
 		return view.processes()
 	}
 	return nil
@@ -108,7 +108,7 @@ func (g *roster) droppedFrom(m *model) (first witnessedView, ok bool) {
 			continue
 		}
 		for _, view := range slices.Backward(o.primaryViews()) {
-			if view.Seqno <= m.Span.Lower || !g.excludes(view, m) {
+			if m.Span.Floor.Reaches(view.Seqno) || !g.excludes(view, m) {
 				break
 			}
 			if sharesRun(view.processes(), own) && (!ok || view.Seqno < first.Seqno) {
@@ -122,7 +122,7 @@ func (g *roster) droppedFrom(m *model) (first witnessedView, ok bool) {
 
 // boundByViews gives a crashed node without an exact position the ceiling that a peer's view proves.
 func (g *roster) boundByViews() {
-	for _, m := range lists.Where(g.nodes, func(m *model) bool { return !m.Span.Exact() && m.Span != bounds{} }) {
+	for _, m := range lists.Where(g.nodes, func(m *model) bool { return !m.Span.Exact() && m.Span.Because != "" }) {
 		if view, ok := g.droppedFrom(m); ok && view.Seqno > m.Span.Seen {
 			m.Span.Ceiling = m.Span.Ceiling.Lowered(view.Seqno - 1)
 		}
@@ -132,7 +132,7 @@ func (g *roster) boundByViews() {
 // separatingView returns the first view of a run in which one of two nodes committed, without the
 // other, a seqno that both have.
 func (g *comparison) separatingView(lower, higher *model) (witnessedView, bool) {
-	seqno := lower.Span.Lower
+	seqno := lower.Span.Floor.LastProven()
 	var found witnessedView
 	for _, pair := range [][2]*model{{lower, higher}, {higher, lower}} {
 		witness := pair[0]

@@ -55,7 +55,7 @@ func (System) Compare(_ context.Context, x, y *analyze.Node, limit int) (*analyz
 	}
 	if s.History != analyze.Foreign {
 		s.OnlyA, s.OnlyB = a.only(b, r.Diverge), b.only(a, r.Diverge)
-		sameEnd := a.Span.Exact() && b.Span.Exact() && a.Span.Lower == b.Span.Lower
+		sameEnd := a.Span.Exact() && b.Span.Exact() && a.Span.Ceiling == b.Span.Ceiling
 		sameContent := s.First == 0 && len(s.OnlyA)+len(s.OnlyB) == 0
 		s.Identical = s.History == analyze.OneHistory && sameEnd && sameContent
 	}
@@ -91,11 +91,11 @@ func (m *model) describePosition() string {
 	s := m.Span
 	switch {
 	case s.Exact():
-		return fmt.Sprintf("%s:%d", m.UUID, s.Lower)
+		return fmt.Sprintf("%s:%d", m.UUID, s.Last())
 	case s.Known && s.Ceiling.IsProven():
-		return fmt.Sprintf("%s, between %s and %s", m.UUID, prose.Number(s.Lower), prose.Number(s.Last()))
+		return fmt.Sprintf("%s, %s", m.UUID, s.between())
 	case s.Known:
-		return fmt.Sprintf("%s, at least %s", m.UUID, prose.Number(s.Lower))
+		return fmt.Sprintf("%s, %s", m.UUID, s.Floor)
 	}
 	return "no position"
 }
@@ -167,7 +167,7 @@ func (m *model) only(other *model, difference uint64) (out []analyze.Only) {
 		}
 		return m.Cache.received()
 	}
-	lower, upper := m.Span.Lower, m.Span.Last()
+	lower, upper := m.Span.Floor.LastProven(), m.Span.Last()
 	if !m.Span.Ceiling.IsProven() {
 		upper = max(upper, held(m))
 	}
@@ -181,12 +181,12 @@ func (m *model) only(other *model, difference uint64) (out []analyze.Only) {
 		perhaps(max(difference, lower+1), upper)
 		received(max(difference, upper+1), held(m))
 	case theirs.Ceiling.IsProven():
-		perhaps(theirs.Lower+1, min(lower, theirs.Last()))
+		perhaps(theirs.Floor.FirstUnproven(), min(lower, theirs.Last()))
 		committed(theirs.Last()+1, lower)
 		perhaps(max(lower, theirs.Last())+1, upper)
 		received(max(upper, theirs.Last(), held(other))+1, held(m))
 	default:
-		perhaps(theirs.Lower+1, upper)
+		perhaps(theirs.Floor.FirstUnproven(), upper)
 	}
 	return out
 }

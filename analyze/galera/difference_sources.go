@@ -74,7 +74,7 @@ func SourcesOf(n *analyze.Node) (*Sources, bool) {
 		}
 	}
 	if m.Span.Known {
-		s.Lower = int64(min(m.Span.Lower, maxSeqno))
+		s.Lower = int64(min(m.Span.Floor.LastProven(), maxSeqno))
 	}
 	s.Upper = max(s.Upper, int64(min(m.Span.Last(), maxSeqno)))
 	if m.Span.Known && m.Span.Ceiling.IsProven() {

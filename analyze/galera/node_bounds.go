@@ -10,19 +10,37 @@ import (
 
 // bounds are the seqnos between which a directory's data ends.
 type bounds struct {
-	Lower   uint64
-	Known   bool // Lower is proven
+	Floor   bound.Floor
+	Known   bool // Floor is proven
 	Ceiling bound.Ceiling
 	Seen    uint64 // the highest seqno in any of its files; after a power cut the node may have committed more
 	Because string
 }
 
 func exactly(seqno uint64, because string) bounds {
-	return bounds{Lower: seqno, Known: true, Ceiling: bound.At(seqno), Seen: seqno, Because: because}
+	return bounds{Floor: bound.AtLeast(seqno), Known: true, Ceiling: bound.At(seqno), Seen: seqno, Because: because}
 }
 
 // Exact reports whether the position is known exactly.
-func (b bounds) Exact() bool { return b.Known && b.Ceiling.AtMost(b.Lower) }
+func (b bounds) Exact() bool { return b.Known && b.Floor.Covers(b.Ceiling) }
+
+// number returns the position for a sentence, with "at least" unless it is exact.
+func (b bounds) number() string {
+	if b.Exact() {
+		return prose.Number(b.Last())
+	}
+	return b.Floor.String()
+}
+
+// seqno is number with its unit.
+func (b bounds) seqno() string {
+	return prose.If(!b.Exact(), "at least ") + prose.Seqno(b.Floor.LastProven())
+}
+
+// between returns both bounds for a sentence. The ceiling must be proven.
+func (b bounds) between() string {
+	return "between " + prose.Number(b.Floor.LastProven()) + " and " + prose.Number(b.Last())
+}
 
 // Last returns the ceiling, or without one the highest seqno that the files show. It counts and
 // orders, and proves no absence.
@@ -30,7 +48,7 @@ func (b bounds) Last() uint64 {
 	if seqno, isProven := b.Ceiling.Index(); isProven {
 		return seqno
 	}
-	return max(b.Lower, b.Seen)
+	return max(b.Floor.LastProven(), b.Seen)
 }
 
 // bounds says between which seqnos the data ends. InnoDB's own position is exact where it was
@@ -51,7 +69,7 @@ func (m *model) bounds() bounds {
 	}
 	b := m.lowerBound()
 	b.Ceiling = m.ceiling()
-	if b.Ceiling.Below(b.Lower) { // the cache is not of this state
+	if b.Floor.IsAbove(b.Ceiling) { // the cache is not of this state
 		b.Ceiling = bound.Ceiling{}
 	}
 	if u, seqno, ok := m.claims(); ok && u == m.UUID && e.Clean && b.Ceiling == bound.At(uint64(seqno)) {
@@ -77,10 +95,10 @@ func (m *model) lowerBound() bounds {
 	}
 	raise := func(seqno int64, from string) {
 		isBeyondCache := hasCache && uint64(seqno) > b.Seen
-		if seqno < 0 || isBeyondCache || b.Known && uint64(seqno) <= b.Lower {
+		if seqno < 0 || isBeyondCache || b.Known && b.Floor.Reaches(uint64(seqno)) {
 			return
 		}
-		b.Lower = uint64(seqno)
+		b.Floor = bound.AtLeast(uint64(seqno))
 		b.Known = true
 		b.Because = from
 	}
@@ -142,17 +160,17 @@ func (m *model) hasClosedCache() bool {
 // hasShortCache reports whether the cache of a crashed node ends before its position, which points to a power cut.
 // The next start empties such a cache (gcache/src/GCache_seqno.cpp seqno_reset).
 func (m *model) hasShortCache() bool {
-	return m.Span.Known && m.hasCrashed() && m.Cache != nil && m.Cache.received() < m.Span.Lower
+	return m.Span.Known && m.hasCrashed() && m.Cache != nil && m.Span.Floor.Exceeds(m.Cache.received())
 }
 
 func (m *model) reach() string {
 	switch b := m.Span; {
 	case b.Exact():
-		return prose.Seqno(b.Lower)
+		return b.seqno()
 	case b.Known && b.Ceiling.IsProven():
-		return "a seqno between " + prose.Number(b.Lower) + " and " + prose.Number(b.Last())
+		return "a seqno " + b.between()
 	case b.Known:
-		return "at least " + prose.Seqno(b.Lower)
+		return b.seqno()
 	case b.Ceiling.IsProven():
 		return "at most " + prose.Seqno(b.Last())
 	}

@@ -61,7 +61,7 @@ func (m *model) votedOutBy(others []*model) *model {
 		return nil
 	}
 	return lists.First(others, func(o *model) bool {
-		reachesAsFar := !o.Span.Ceiling.Below(m.Span.Lower)
+		reachesAsFar := !m.Span.Floor.IsAbove(o.Span.Ceiling)
 		return o.Condition == sound && o.UUID == m.UUID && reachesAsFar
 	})
 }
@@ -275,7 +275,7 @@ func (m *model) position() analyze.Position {
 	if m.Condition == backwards && p.Bound == analyze.Exact {
 		p.Bound = analyze.AtLeast
 	}
-	p.Index = m.Span.Lower
+	p.Index = m.Span.Floor.LastProven()
 	return p
 }
 
@@ -294,7 +294,7 @@ func (m *model) contradicted() bool {
 		return u != m.Engine.UUID || seqno != m.Engine.Seqno
 	}
 	hasCache := m.cacheFits() && m.Cache.Last > 0
-	return hasCache && uint64(seqno) > m.Span.Last() || m.Span.Known && uint64(seqno) < m.Span.Lower
+	return hasCache && uint64(seqno) > m.Span.Last() || m.Span.Known && m.Span.Floor.Exceeds(uint64(seqno))
 }
 
 // historyName returns the UUID of the node's history as its files have it.

@@ -63,8 +63,8 @@ func (m *model) start() analyze.Start {
 	case m.Condition == backwards || m.WithGap != nil || m.forgets():
 		s.Outcome = analyze.Discards // the damaged end of its log, or all of it
 		s.Discards = &analyze.Range{}
-		if m.Span.Known && m.Span.Last() > m.Span.Lower {
-			s.Discards = &analyze.Range{Entries: m.Span.Last() - m.Span.Lower, From: m.Span.Lower + 1, To: m.Span.Last()}
+		if m.Span.Known && !m.Span.Floor.Reaches(m.Span.Last()) {
+			s.Discards = &analyze.Range{Entries: m.Span.Last() - m.Span.Floor.LastProven(), From: m.Span.Floor.FirstUnproven(), To: m.Span.Last()}
 		}
 	}
 	s.Changes = m.changes()

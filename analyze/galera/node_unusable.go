@@ -15,7 +15,7 @@ func (m *model) hadOwnData() bool {
 func (m *model) lastShownSeqno() (seqno uint64, known bool) {
 	switch _, stated, ok := m.claims(); {
 	case m.Condition == inconsistent && m.Span.Exact():
-		return m.Span.Lower, true
+		return m.Span.Floor.LastProven(), true
 	case ok && m.View == nil:
 		return uint64(stated), true
 	case m.cacheFits() && m.Cache.received() > 0:

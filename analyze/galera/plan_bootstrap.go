@@ -145,7 +145,7 @@ func (g *group) only(w *model) bool { return g.options.Choose == w.name() || len
 
 // promise is what the analysis of the copy has to say.
 func promise(m *model, base bool) analyze.Promise {
-	p := analyze.Promise{Node: m.name(), Index: m.Span.Lower}
+	p := analyze.Promise{Node: m.name(), Index: m.Span.Floor.LastProven()}
 	if m.Engine.encrypted() && m.Span.Because == "cache" {
 		p.Index = 0 // the bound needs the node's own identity, and the copy has no gvwstate.dat
 	}
@@ -186,7 +186,8 @@ func (g *group) warnings(w *model, actions []nodeAction) []string {
 			"when it joins.", prose.Join(g.verdict.Missing), prose.Verb(len(g.verdict.Missing), "was", "were"))
 	}
 	out = append(out, g.environmentWarnings(w, actions)...)
-	behind := lists.Map(lists.Where(actions, func(x nodeAction) bool { return x.model != w && x.Kept && x.Span.Lower < w.Span.Lower }), nodeAction.name)
+	isBehind := func(x nodeAction) bool { return x.Kept && w.Span.Floor.IsAbove(x.Span.Ceiling) }
+	behind := lists.Map(lists.Where(actions, isBehind), nodeAction.name)
 	if len(behind) > 0 {
 		add("Start %s first. If %s %s bootstrapped instead, %s would fail to join with \"Reversing history\", and an SST would then destroy "+
 			"its newer data.", w.name(), prose.Join(behind), prose.Verb(len(behind), "was", "were"), w.name())

@@ -168,8 +168,8 @@ func committed(seqno uint64) recovery.Said {
 
 // starting forms the cluster with w and lets the others join. release is done once w serves.
 func (g *group) starting(w *model, actions []nodeAction, release []recovery.Action) []recovery.Action {
-	expected := committed(w.Span.Lower)
-	if !w.Span.Known || w.Span.Lower == 0 {
+	expected := committed(w.Span.Floor.LastProven())
+	if !w.Span.Known || !w.Span.Floor.Exceeds(0) {
 		expected = recovery.Said{Query: recovery.SQL("SHOW STATUS LIKE %s", "wsrep_cluster_state_uuid"), Value: w.UUID.String()}
 	}
 	out := append(bootstrapping(w.host(), expected), release...)
@@ -186,7 +186,7 @@ func (g *group) starting(w *model, actions []nodeAction, release []recovery.Acti
 	for _, a := range others {
 		why := "wait until wsrep_local_state_comment is Synced" + prose.If(len(others) > 1, " before you start the next node")
 		if a.Kept && a.Join.Events > 0 {
-			why += fmt.Sprintf(". Expect an IST of %s", prose.Count(a.Join.Events, "write set"))
+			why += ". Expect an IST" + prose.If(a.Span.Exact() && w.Span.Exact(), " of %s", prose.Count(a.Join.Events, "write set"))
 		} else if !a.Kept {
 			why += ". Expect a full state transfer" + g.volume(w)
 		}
@@ -282,7 +282,7 @@ func forbidBootstrap(m *model, why string) recovery.Action {
 func (g *group) holdersOfMissing(m, w *model) string {
 	ahead := g.ahead(m, w)
 	hasOnlySome := func(name string) bool {
-		return name != w.name() && g.itemise(w, g.reach[g.node(name)].Lower+1, g.reach[w].Lower).mayHold()
+		return name != w.name() && g.itemise(w, g.reach[g.node(name)].Floor.FirstUnproven(), g.reach[w].Floor.LastProven()).mayHold()
 	}
 	if len(ahead) == 0 || slices.ContainsFunc(ahead, hasOnlySome) {
 		return " that " + w.name() + " has"
@@ -293,7 +293,7 @@ func (g *group) holdersOfMissing(m, w *model) string {
 // ahead names the nodes on the side of w that hold more than m does for certain.
 func (g *group) ahead(m, w *model) []string {
 	return names(lists.Where(g.usable(), func(o *model) bool {
-		more := g.furthest(o, m) > 0 || g.reach[o].Lower > m.Span.Lower
+		more := g.furthest(o, m) > 0 || g.reach[o].Floor.ProvesMoreThan(m.Span.Floor)
 		return o != m && o.UUID == w.UUID && !g.conflict(o, w) && more
 	}))
 }

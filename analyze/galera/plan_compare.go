@@ -41,8 +41,8 @@ func compareWithBase(g *group, m, base *model) plan.Comparison {
 		return plan.Comparison{Relation: plan.NotCompared, Premises: []analyze.Premise{g.sharedHistory(m, base)}}
 	case g.wasReadLater(m, base):
 		return plan.Ancestor(claim.Shown(m.name()+" joined again after the running node "+base.name()+" was read", m.positionEvidence()))
-	case m.Span.Known && m.Span.Lower > base.Span.Lower && g.itemise(m, base.Span.Lower+1, m.Span.Lower).mayHold():
-		c := g.lossFrom(m, base, plan.Ahead, base.Span.Lower+1)
+	case m.Span.Known && m.Span.Floor.ProvesMoreThan(base.Span.Floor) && g.itemise(m, base.Span.Floor.FirstUnproven(), m.Span.Floor.LastProven()).mayHold():
+		c := g.lossFrom(m, base, plan.Ahead, base.Span.Floor.FirstUnproven())
 		if g.mayHoldMore(base) && base.Engine.recoverable() { // its server may find them
 			doubt := fmt.Sprintf("%s may have %s that %s lacks", m.name(), g.lead(m, base).Of("transaction"), base.name())
 			c.Premises = []analyze.Premise{claim.Unknown(doubt, base.positionEvidence()...)}
@@ -68,8 +68,8 @@ func (g *group) runsWith(m, base *model) analyze.Premise {
 // lossFrom returns the comparison of a node whose own writes begin at a seqno.
 func (g *group) lossFrom(m, base *model, relation plan.Relation, first uint64) plan.Comparison {
 	c := plan.Comparison{Relation: relation, Premises: g.endPremises(m, base)}
-	if first <= m.Span.Lower {
-		c.Losses = []analyze.Loss{g.loss(m, first, m.Span.Lower)}
+	if m.Span.Floor.Reaches(first) {
+		c.Losses = []analyze.Loss{g.loss(m, first, m.Span.Floor.LastProven())}
 	}
 	return c
 }
@@ -78,7 +78,7 @@ func (g *group) lossFrom(m, base *model, relation plan.Relation, first uint64) p
 func (g *group) endPremises(m, base *model) []analyze.Premise {
 	claim := analyze.InHistory.Of(m.name())
 	b := g.reach[m]
-	kept := g.reach[base].Lower
+	kept := g.reach[base].Floor.LastProven()
 	switch {
 	case b.Exact(), b.Ceiling.AtMost(kept), base.isPrimary() && slices.Contains(g.up, base):
 		return nil
@@ -93,7 +93,7 @@ func (g *group) endPremises(m, base *model) []analyze.Premise {
 
 // assumedEnd is the premise about a damaged node that has no ceiling. One seqno serves for all such nodes.
 func (g *group) assumedEnd(m, base *model) analyze.Premise {
-	last := g.reach[base].Lower
+	last := g.reach[base].Floor.LastProven()
 	for _, o := range lists.Where(g.nodes, func(o *model) bool { return o.UUID == base.UUID && o.Condition == backwards }) {
 		last = max(last, o.lastLoggedSeqno())
 	}
@@ -114,7 +114,7 @@ func compareUnusable(g *group, m, base *model) plan.Comparison {
 	if isJoiner && base.isPrimary() { // all that it has came from the cluster that still serves
 		return withoutData(m)
 	}
-	end, e := base.Span.Lower, m.Engine
+	end, e := base.Span.Floor.LastProven(), m.Engine
 	switch {
 	case e.UUID.IsZero() || e.Seqno <= 0:
 	case e.UUID != base.UUID, !isJoiner && g.relation(m, base).A.data() > 0 && g.relation(m, base).Diverge > 0:
@@ -145,9 +145,9 @@ func compareFormerMember(g *group, m, base *model) plan.Comparison {
 		return plan.Ancestor(analyze.InHistory.Of(m.name()).Shown(base.name()+" has the write sets of "+m.name(), m.positionEvidence()))
 	case g.hasAllWritesOf(base, m):
 		return plan.Ancestor(append(premises, g.sharedHistory(m, base))...)
-	case isLogged && end > base.Span.Lower:
-		loss := g.loss(m, base.Span.Lower+1, end)
-		loss.Unextractable = !m.cacheFits() || m.Cache.received() <= base.Span.Lower
+	case isLogged && !base.Span.Floor.Reaches(end):
+		loss := g.loss(m, base.Span.Floor.FirstUnproven(), end)
+		loss.Unextractable = !m.cacheFits() || base.Span.Floor.Reaches(m.Cache.received())
 		return plan.Comparison{Relation: plan.Ahead, Losses: []analyze.Loss{loss}, Premises: premises}
 	}
 	return plan.Comparison{Relation: plan.Ahead}

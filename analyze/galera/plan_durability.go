@@ -92,8 +92,8 @@ func (g *group) crashedLast(m, base *model) bool {
 		return false
 	}
 	view, isDropped := g.droppedFrom(m)
-	leftLast := base.clean() && base.saysLast() && base.Span.Lower >= m.Span.Last()
-	return m == base || !leftLast && (!isDropped || view.Seqno > base.Span.Lower)
+	leftLast := base.clean() && base.saysLast() && base.Span.Floor.Reaches(m.Span.Last())
+	return m == base || !leftLast && (!isDropped || !base.Span.Floor.Reaches(view.Seqno))
 }
 
 func (m *model) flushEvidence() []analyze.Evidence {
@@ -115,7 +115,7 @@ func lateFlushPremise(late []*model) analyze.Premise {
 // unsyncedBinlogPremise is for prepared transactions that a start rolls back although a client may have seen them committed.
 func (g *group) unsyncedBinlogPremise(crashed []*model, base *model) (analyze.Premise, bool) {
 	exposed := lists.Where(crashed, func(m *model) bool { return m.hasUnsyncedBinlog() && !m.hasKeptPageCache() })
-	seqnos := analyze.Gather(exposed, func(m *model) []int64 { return m.rolledBackAfter(base.Span.Lower) })
+	seqnos := analyze.Gather(exposed, func(m *model) []int64 { return m.rolledBackAfter(base.Span.Floor.LastProven()) })
 	switch {
 	case slices.ContainsFunc(exposed, (*model).wasStartedAfterCrash):
 		return binlogPremise(exposed, "the last commits may have been rolled back"), true

@@ -23,7 +23,7 @@ func askForExternalPaths(g *group) (plan.Draft, bool) {
 		if best == nil || m == best {
 			return m.awaits()
 		}
-		ahead := !g.reach[m].Ceiling.AtMost(g.reach[best].Lower) // perhaps
+		ahead := !g.reach[best].Floor.Covers(g.reach[m].Ceiling) // perhaps
 		return ahead && m.awaits()
 	})
 	if len(wanted) == 0 || g.node(g.options.Choose) != nil {

@@ -137,6 +137,6 @@ func (g *group) agentAgrees(w *model, actions []nodeAction) bool {
 			return true
 		}
 		elected := state.SafeToBootstrap && state.Seqno >= 0
-		return !a.Kept && !a.Lagging || elected && a.Span.Lower < w.Span.Lower
+		return !a.Kept && !a.Lagging || elected && w.Span.Floor.IsAbove(a.Span.Ceiling)
 	})
 }

@@ -41,7 +41,7 @@ func decideNode(g *group, m, base *model) nodeAction {
 	if problems := plan.NeedsResync(withDonor(m.Problems, base), base.Problems); len(problems) > 0 {
 		resync = problems[0].ID
 	}
-	switch transfer := m.joinAt(base, m.Span.Lower); {
+	switch transfer := m.joinAt(base, m.Span.Floor.LastProven()); {
 	case g.givesWay(m, base):
 		a.Idle, a.Reason = true, "LWG070"
 	case !m.Condition.usable():
@@ -60,7 +60,7 @@ func decideNode(g *group, m, base *model) nodeAction {
 		a.Reason = "LWG027"
 	case base.unnamed(): // equal positions do not mean equal data
 		a.Lagging, a.Reason = true, "LWG030"
-	case r.Diverge > 0 && m.Span.Lower >= r.Diverge, transfer.Ahead > 0:
+	case r.Diverge > 0 && m.Span.Floor.Reaches(r.Diverge), transfer.Ahead > 0:
 		a.Reason = "LWG042"
 	case transfer.How == sst:
 		a.Lagging, a.Reason = true, "LWG030"
@@ -178,7 +178,7 @@ func inSchemaChange(actions []nodeAction) []string {
 // findsItself reports whether a node whose position is known within bounds only
 // is behind w all the same, and its own server finds out where when it starts.
 func (m *model) findsItself(w *model) bool {
-	behind := m.Span.Known && m.Span.Ceiling.AtMost(w.Span.Lower)
+	behind := m.Span.Known && w.Span.Floor.Covers(m.Span.Ceiling)
 	recovers := m.Engine.recoverable() || m.awaits()
 	return behind && recovers && !m.host().Bare()
 }
@@ -188,7 +188,7 @@ func (m *model) findsItself(w *model) bool {
 func (m *model) stateToWrite(safe bool) galera.SavedState {
 	s := galera.SavedState{UUID: m.UUID, Seqno: -1, SafeToBootstrap: safe}
 	if m.Span.Exact() {
-		s.Seqno = int64(m.Span.Lower)
+		s.Seqno = int64(m.Span.Floor.LastProven())
 	}
 	return s
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze/internal/bound"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/galera"
@@ -48,6 +49,6 @@ func viewGuard(v *galera.ViewFile, file string) recovery.Guard {
 // older node would win.
 func (g *group) canElectOlderNode(w *model) bool {
 	r, ok := g.restorable()
-	differs := func(m *model) bool { return !m.Arbitrator && m.Span.Lower != w.Span.Lower }
+	differs := func(m *model) bool { return !m.Arbitrator && bound.CompareProven(m.Span.Floor, w.Span.Floor) != 0 }
 	return ok && slices.ContainsFunc(r.Nodes, unnumbered) && slices.ContainsFunc(r.Nodes, differs)
 }

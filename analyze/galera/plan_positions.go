@@ -61,5 +61,5 @@ func askForPositions(g *group) (plan.Draft, bool) {
 // mayBeNewest reports whether encrypted positions leave open that m is ahead of the others.
 func (g *group) mayBeNewest(m *model, list []*model) bool {
 	return slices.ContainsFunc(list, func(o *model) bool { return o.Engine.encrypted() && !o.Span.Exact() }) &&
-		!slices.ContainsFunc(list, func(o *model) bool { return g.reach[m].Ceiling.Below(g.reach[o].Lower) })
+		!slices.ContainsFunc(list, func(o *model) bool { return g.reach[o].Floor.IsAbove(g.reach[m].Ceiling) })
 }

@@ -42,8 +42,8 @@ func (m *model) restore() recovery.Restore {
 	set := m.backupSet()
 	last := set.Backups[len(set.Backups)-1]
 	r := recovery.Restore{
-		Set: set, Host: m.host(), Release: m.release(), Seqno: max(set.Seqno, m.Span.Lower),
-		Point: fmt.Sprint(last.RunID, m.UUID, m.Span.Lower, m.Engine.End),
+		Set: set, Host: m.host(), Release: m.release(), Seqno: max(set.Seqno, m.Span.Floor.LastProven()),
+		Point: fmt.Sprint(last.RunID, m.UUID, m.Span.Floor.LastProven(), m.Engine.End),
 	}
 	if m.Backup != nil {
 		r.Release = releaseOf(m.Backup.Version)

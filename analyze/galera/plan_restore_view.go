@@ -72,7 +72,7 @@ func draftViewFates(g *group, base *model, view restore) (d plan.Draft, members,
 // startViewAndJoiners starts the members of a view together, and then the other nodes and the arbitrators.
 func (g *group) startViewAndJoiners(base *model, view restore, joiners []nodeAction, why string) []recovery.Action {
 	behind := lists.Where(view.Nodes, func(m *model) bool {
-		return m.Span.Exact() && base.Span.Exact() && m.joinAt(base, m.Span.Lower).How == sst
+		return m.Span.Exact() && base.Span.Exact() && m.joinAt(base, m.Span.Floor.LastProven()).How == sst
 	})
 	why += prose.If(len(behind) > 0, ". Expect a full state transfer%s to %s", g.volume(base), prose.Join(names(behind)))
 	starts := recovery.Each(lists.Map(view.Nodes, (*model).host), recovery.Action{Op: recovery.Start, Why: why})
@@ -101,7 +101,7 @@ func repairStepsWithViews(g *group, base *model, members, others []nodeAction) (
 		if at := slices.IndexFunc(steps, func(s analyze.Step) bool { return s.Node == m.name() && s.File == m.View.File }); at >= 0 {
 			steps[at] = copyStep(m.model, m.View.File)
 		}
-		promises[slices.IndexFunc(promises, func(p analyze.Promise) bool { return p.Node == m.name() })].Index = m.Span.Lower
+		promises[slices.IndexFunc(promises, func(p analyze.Promise) bool { return p.Node == m.name() })].Index = m.Span.Floor.LastProven()
 	}
 	return steps, promises
 }

@@ -18,7 +18,7 @@ func uncountedWrites(g *group, m, base *model) []analyze.Loss {
 	case m.UUID != base.UUID && m.Cache.tally(1, end).data() > 0: // seqnos of two histories do not compare
 		return []analyze.Loss{{Node: m.name(), Select: "--from 1"}}
 	case m.UUID != base.UUID || !base.Span.Known:
-	case !m.Condition.usable(), !m.Span.Exact() && m.Cache.tally(base.Span.Lower+1, end).data() > 0:
+	case !m.Condition.usable(), !m.Span.Exact() && m.Cache.tally(base.Span.Floor.FirstUnproven(), end).data() > 0:
 		return []analyze.Loss{{Node: m.name()}}
 	}
 	return nil

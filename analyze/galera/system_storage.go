@@ -136,7 +136,7 @@ func (m *model) qualifyStorage(s *Storage) {
 	case len(e.Holes) > 0:
 		s.PositionDoubt = "its recovery rolls back " + prose.Places("seqno", e.Holes)
 	case e.UndoErased && m.Span.Exact():
-		s.Position.Seqno = int64(m.Span.Lower)
+		s.Position.Seqno = int64(m.Span.Floor.LastProven())
 	case e.UndoErased && m.Span.Known:
 		s.PositionDoubt = "a truncated undo tablespace may have held a later seqno"
 	}

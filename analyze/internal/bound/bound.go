@@ -1,5 +1,5 @@
-// Package bound has the upper bound of a position as a type of its own. After a crash most
-// evidence is only a lower bound, and code cannot read this one as a number without asking whether it exists.
+// Package bound has the bounds of a position as types of their own. After a crash most
+// evidence is only a lower bound, and code cannot read an upper one as a number without asking whether it exists.
 package bound
 
 // A Ceiling is a position that a node has provably not passed. The zero value is no bound at all.
