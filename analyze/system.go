@@ -51,6 +51,10 @@ type Options struct {
 	// Omitted are the backups that were provided beside the nodes, the newest first.
 	Omitted []OmittedBackup
 
+	// SkipsTable selects the tables of applications, by the path of one of their files, that need not be opened. Findings
+	// and plans are then incomplete: it is for callers that only read the rows of other tables. nil skips none.
+	SkipsTable func(file string) bool
+
 	// Database is to replace the database of a cowsql or dqlite cluster; nil for none.
 	Database *DatabaseFile
 

@@ -1,6 +1,7 @@
 package galera
 
 import (
+	"cmp"
 	"path"
 	"slices"
 	"strings"
@@ -23,38 +24,23 @@ type tableEnds struct {
 // fil_space_extend_must_retry), so that not even a loss of power leaves a short one.
 func (m *model) readEnds() (tableEnds, error) {
 	ends := tableEnds{blank: map[string]*innodb.BlankPage{}}
-	for _, name := range m.Below(m.Data) {
-		if path.Ext(name) != ".ibd" || m.Sizes[name] == 0 {
-			continue
-		}
-		s, ok, err := m.spaceIn(name)
-		if err != nil || !ok {
-			continue
-		}
-		table := strings.TrimPrefix(name, m.Data+"/")
-		if m.Sizes[name] < s.MinFileSize() {
-			ends.short = append(ends.short, table)
-			continue
-		}
-		page, err := m.blankEnd(name)
-		if err != nil {
-			return ends, err
-		}
-		if page != nil {
-			ends.blank[table] = page
+	tableOf := func(name string) string { return strings.TrimPrefix(name, m.Data+"/") }
+	names := lists.Where(m.Below(m.Data), func(name string) bool {
+		return path.Ext(name) == ".ibd" && m.Sizes[name] > 0 && !m.isSkipped(tableOf(name))
+	})
+	m.reads.tablespaces = make(map[string]tablespaceRead, len(names))
+	var err error
+	for i, read := range readInParallel(names, m.readTablespace) {
+		name := names[i]
+		m.reads.tablespaces[name] = read
+		err = cmp.Or(err, read.endErr)
+		if read.blank != nil {
+			ends.blank[tableOf(name)] = read.blank
+		} else if read.hasHeader && m.Sizes[name] < read.space.MinFileSize() {
+			ends.short = append(ends.short, tableOf(name))
 		}
 	}
-	return ends, nil
-}
-
-func (m *model) blankEnd(name string) (*innodb.BlankPage, error) {
-	f := engineFiles{paths: map[string]string{}}
-	defer f.close()
-	in, err := f.add(m.FS, name, name)
-	if err != nil {
-		return nil, err
-	}
-	return innodb.BlankEnd(in)
+	return ends, err
 }
 
 // pages are those that the redo log has to be asked about.

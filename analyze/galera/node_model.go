@@ -60,6 +60,7 @@ type model struct {
 	Pages  []tablespace      // that a deep run has checked, by path
 	Copies []innodb.PageCopy // in the doublewrite files of MySQL, of a deep run
 
+	reads    tableReads
 	hasPages bool // FS has the tablespaces, as that of a bundle does not
 	// WithGap is the engine as it was read, if Engine is its state at the gap of the redo log: see continueFromGap.
 	WithGap *engine

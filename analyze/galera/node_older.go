@@ -22,7 +22,7 @@ func (m *model) replaced(r *innodb.Recovery) (older, swapped []string, err error
 		if t.Remote || !holdsRows(t.Name) || m.Sizes[name] == 0 || m.behindLink(file) {
 			continue
 		}
-		if m.isReplacedByPrepare(t.Name) {
+		if m.isSkipped(file) || m.isReplacedByPrepare(t.Name) {
 			continue
 		}
 		s, ok, err := m.spaceIn(name)

@@ -97,6 +97,7 @@ func (r *reading) Finish(ctx context.Context) (*analyze.Node, error) {
 		m.findBackup()
 		m.inspectBackup()
 		m.Certificate = m.readCertificate()
+		m.reads.skips = r.options.SkipsTable
 		engine, err := readEngine(ctx, m)
 		m.Engine = engine
 		m.noted()

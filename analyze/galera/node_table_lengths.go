@@ -23,17 +23,26 @@ var withLengths = []string{".frm", ".par", ".MYI", ".MAI"}
 func (m *model) findTruncatedParts(clean bool) (map[string]byte, error) {
 	var errs []error
 	engines := map[string]byte{}
-	for file, size := range m.sizes() {
+	files := m.tableFilesWhere(func(file string) bool {
 		table := strings.TrimSuffix(file, path.Ext(file))
 		isNeeded := holdsRows(table) || slices.Contains(privilegeTables, table)
-		if strings.Count(file, "/") != 1 || size == 0 || !isNeeded || !slices.Contains(withLengths, path.Ext(file)) {
-			continue
-		}
-		head, err := readHead(m.FS, m.Layout.data(file), isam.HeadSize)
-		if err != nil {
+		return strings.Count(file, "/") == 1 && isNeeded && slices.Contains(withLengths, path.Ext(file))
+	})
+	type header struct {
+		bytes []byte
+		err   error
+	}
+	headers := readInParallel(files, func(file string) (h header) {
+		h.bytes, h.err = readHead(m.FS, m.Layout.data(file), isam.HeadSize)
+		return h
+	})
+	for i, file := range files {
+		if err := headers[i].err; err != nil {
 			errs = append(errs, err)
 			continue
 		}
+		head := headers[i].bytes
+		table := strings.TrimSuffix(file, path.Ext(file))
 		if path.Ext(file) == ".frm" && len(head) > frmEngine && strings.HasPrefix(string(head), frmMagic) { // a view is a text file
 			engines[table] = head[frmEngine]
 		}

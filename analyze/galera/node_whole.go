@@ -121,14 +121,6 @@ func isSystemDatabase(file string) bool {
 // fullText matches the tables of a full-text index, of MariaDB and of MySQL 8.
 var fullText = regexp.MustCompile(`^(FTS|fts)_([0-9a-f]{16})_`)
 
-// spaceIn reads which tablespace a file holds. A first page of zeros has the id 0.
-func (m *model) spaceIn(name string) (s innodb.Space, ok bool, err error) {
-	const enough = 256 // of page 0
-	head, err := readHead(m.FS, name, enough)
-	s, ok = innodb.ReadSpace(head)
-	return s, ok, err
-}
-
 func readHead(fsys fs.FS, name string, n int) ([]byte, error) {
 	in, err := fsys.Open(name)
 	if err != nil {

@@ -55,6 +55,7 @@ type inputOptions struct {
 	admitsMissingData bool // see inventory.Options
 
 	skipsPages func(tablespace string) bool // see source.Options.SkipPages
+	skipsTable func(file string) bool       // see analyze.Options.SkipsTable
 
 	noDigests bool               // the command neither prints nor stores digests of the files that it analyzes
 	onHost    bool               // the input is a data directory that collect found

@@ -21,10 +21,10 @@ var auxiliary = regexp.MustCompile(`(?i)(^|/)(fts_[0-9a-f]{16}_|#sql)|#i#\d+|#(t
 func (c *Catalog) addMariaDB(dictionary map[string]*innodict.Table) {
 	for _, name := range c.files(".frm") {
 		database, table := frm.TableOfFile(name)
-		switch text, _ := c.readSmall(name); { // Definition reports an error
+		switch {
 		case auxiliary.MatchString(name):
 			c.unfinished = append(c.unfinished, name)
-		case bytes.HasPrefix(text, []byte("TYPE=VIEW")):
+		case dictionary[strings.TrimSuffix(name, ".frm")] == nil && c.isView(name):
 			c.views = append(c.views, name)
 		default:
 			c.entry(database, table).definition = func() (*tabledef.Table, error) { return c.readFRM(name) }
@@ -41,6 +41,11 @@ func (c *Catalog) addMariaDB(dictionary map[string]*innodict.Table) {
 			e.places = append(e.places, place{file: name, isOrphan: dictionary != nil})
 		}
 	}
+}
+
+func (c *Catalog) isView(definition string) bool {
+	text, _ := c.readSmall(definition) // Definition reports an error
+	return bytes.HasPrefix(text, []byte("TYPE=VIEW"))
 }
 
 // missingPartitions returns the places of the partitions that only the definition names.
