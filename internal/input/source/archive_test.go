@@ -24,6 +24,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/report/escape"
 )
 
 // content returns all regular files of the tree.
@@ -346,7 +347,7 @@ func mostly(total int64) func(string) (uint64, error) {
 func TestUnpackingLeavesSpaceOnTheDisk(t *testing.T) {
 	plain := tarOf(t, regular("big", strings.Repeat("z", 3*spoolCheck)))
 	path := archiveFile(t, "x.tar.gz", gzipOf(t, plain))
-	for _, answers := range [][]uint64{{spoolLeave - 1}, {1 << 40, spoolLeave, spoolLeave - 1}} {
+	for _, answers := range [][]uint64{{spoolLeast - 1}, {1 << 40, spoolLeave, spoolLeave - 1}} {
 		tree, err := tryOpen(t, path, Options{faults: faults{free: func(string) (uint64, error) {
 			free := answers[0]
 			answers = answers[1:]
@@ -356,8 +357,11 @@ func TestUnpackingLeavesSpaceOnTheDisk(t *testing.T) {
 		var space *InputError
 		require.ErrorAs(t, err, &space)
 		require.Empty(t, answers)
-		require.Contains(t, err.Error(), "unpacking stopped, only 256 MiB are left in ")
+		require.Contains(t, err.Error(), " are left in ")
 	}
+	small := archiveFile(t, "y.tar.gz", gzipOf(t, sampleTar(t)))
+	_, err := tryOpen(t, small, Options{faults: faults{free: func(string) (uint64, error) { return 20 << 20, nil }}})
+	require.NoError(t, err, "a small archive fits on a disk that is nearly full")
 	free, err := freeSpace(t.TempDir())
 	require.NoError(t, err)
 	require.Positive(t, free)

@@ -14,7 +14,8 @@ import (
 const (
 	spoolBlock = 4096      // holes are made of whole blocks
 	spoolCheck = 64 << 20  // bytes between two looks at the free space
-	spoolLeave = 256 << 20 // bytes that unpacking leaves free
+	spoolLeave = 256 << 20 // bytes that unpacking leaves free, or a quarter of what was free if that is less
+	spoolLeast = 1 << 20   // the least that it leaves
 
 	drainBuffer = 256 << 10 // stays in the processor's cache between the checksums
 )
@@ -27,8 +28,9 @@ type spool struct {
 	options Options
 	dir     string
 	file    *os.File
-	end     int64 // where the next member begins
-	checked int64 // written since the free space was looked at
+	end     int64  // where the next member begins
+	checked int64  // written since the free space was looked at
+	reserve uint64 // see spoolLeave; 0 until the file is made
 	buffer  []byte
 	zeros   []byte
 }
@@ -90,7 +92,10 @@ func (s *spool) space(full error) error {
 	if full == nil && err != nil {
 		return s.failed(err)
 	}
-	if full != nil || free < spoolLeave {
+	if s.reserve == 0 {
+		s.reserve = max(spoolLeast, min(spoolLeave, free/4))
+	}
+	if full != nil || free < s.reserve {
 		return &InputError{s.archive, DiskFull, fmt.Errorf("only %s are left in %s", prose.Size(free), Printable(s.options.TempDir))}
 	}
 	return nil
@@ -179,7 +184,7 @@ func fill(r io.Reader, p []byte) (n int, err error) {
 
 // write appends p.
 func (s *spool) write(p []byte) error {
-	if s.checked += int64(len(p)); s.checked >= spoolCheck {
+	if s.checked += int64(len(p)); s.checked >= min(spoolCheck, int64(s.reserve/2)) {
 		s.checked = 0
 		if err := s.space(nil); err != nil {
 			return err
