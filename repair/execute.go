@@ -14,6 +14,7 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	_ "modernc.org/sqlite" // the SQL steps
@@ -104,8 +105,10 @@ type writer struct {
 	add  func(n int64)
 }
 
+func nativePath(name string) string { return filepath.FromSlash(source.NativeName(name)) }
+
 func (w *writer) step(ctx context.Context, s analyze.Step) error {
-	name := filepath.FromSlash(path.Join(s.Node, s.File))
+	name := nativePath(path.Join(s.Node, s.File))
 	switch s.Op {
 	case analyze.LeaveOut:
 		return nil
@@ -134,7 +137,9 @@ func (w *writer) step(ctx context.Context, s analyze.Step) error {
 // create writes a new file and syncs it.
 func (w *writer) create(name string, mode fs.FileMode, fill func(*os.File) error) error {
 	if dir := filepath.Dir(name); dir != "." {
-		if err := w.root.MkdirAll(dir, 0o700); err != nil {
+		if err := w.root.MkdirAll(dir, 0o700); err != nil && strings.Contains(dir, ":") {
+			return fmt.Errorf("%w\nFAT, exFAT and Windows shares allow no colon in a name: write to another disk", err)
+		} else if err != nil {
 			return err
 		}
 	}
@@ -216,7 +221,7 @@ func (w *writer) member(t *tar.Writer, m analyze.Member) error {
 	header := &tar.Header{Name: m.Name, Mode: 0o600, Size: int64(len(m.Data)), ModTime: time.Unix(0, 0), Typeflag: tar.TypeReg}
 	var r io.Reader = bytes.NewReader(m.Data)
 	if m.Data == nil {
-		f, err := w.root.Open(filepath.FromSlash(path.Join(m.Node, m.File)))
+		f, err := w.root.Open(nativePath(path.Join(m.Node, m.File)))
 		if err != nil {
 			return err
 		}

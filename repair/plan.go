@@ -107,7 +107,7 @@ func (f *File) Write(w io.Writer) error {
 
 // validate refuses steps that reach out of the output or the input.
 func (f *File) validate() error {
-	local := func(name string) bool { return filepath.IsLocal(filepath.FromSlash(name)) }
+	local := func(name string) bool { return filepath.IsLocal(nativePath(name)) }
 	var errs []error
 	for i, s := range f.Plan.Steps {
 		ok := local(s.File) && (s.Node == "" || local(s.Node))

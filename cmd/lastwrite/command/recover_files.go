@@ -21,6 +21,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/repair"
 )
 
@@ -65,10 +66,15 @@ func (a *analysis) repaired(ctx context.Context, env Env, c *analyze.Cluster, p 
 	if err != nil {
 		return nil, &exit{ExitUsage, fmt.Errorf("%w\nnothing was kept", err)}
 	}
+	written, err := source.Open(ctx, out, source.Options{LiveOK: true})
+	if err != nil {
+		return nil, err
+	}
+	defer written.Close()
 	packed, size := map[string][]byte{}, 0
 	paths := taken(p)
 	for _, node := range slices.Sorted(maps.Keys(paths)) {
-		if packed[node], err = pack(os.DirFS(out), paths[node]); err != nil {
+		if packed[node], err = pack(written.FS(), paths[node]); err != nil {
 			return nil, err
 		}
 		size += len(packed[node])

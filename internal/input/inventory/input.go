@@ -77,7 +77,7 @@ func (in *Input) Base() string {
 	if err != nil {
 		return in.Path()
 	}
-	return filepath.Base(whole)
+	return source.ServerName(filepath.Base(whole))
 }
 
 // FS implements analyze.Source.

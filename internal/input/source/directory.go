@@ -26,14 +26,16 @@ func openDirectory(path string, f faults) (store, error) {
 func (d *directory) close() error       { return d.root.Close() }
 func (d *directory) container() *extent { return nil }
 
-func (d *directory) list(name string) ([]entry, error) { return listDirectory(d.root, name) }
+func (d *directory) list(name string) ([]entry, error) {
+	return listDirectory(d.root, NativeName(name))
+}
 
-func (d *directory) lstat(name string) (fs.FileInfo, error) { return d.root.Lstat(name) }
+func (d *directory) lstat(name string) (fs.FileInfo, error) { return d.root.Lstat(NativeName(name)) }
 
-func (d *directory) readlink(name string) (string, error) { return d.root.Readlink(name) }
+func (d *directory) readlink(name string) (string, error) { return d.root.Readlink(NativeName(name)) }
 
 func (d *directory) open(name string) (*extent, error) {
-	info, err := d.root.Lstat(name)
+	info, err := d.root.Lstat(NativeName(name))
 	if err != nil {
 		return nil, err
 	}
@@ -45,7 +47,7 @@ func (d *directory) open(name string) (*extent, error) {
 			return nil, err
 		}
 	}
-	f, err := openQuietly(func(flag int) (*os.File, error) { return d.root.OpenFile(name, os.O_RDONLY|flag, 0) })
+	f, err := openQuietly(func(flag int) (*os.File, error) { return d.root.OpenFile(NativeName(name), os.O_RDONLY|flag, 0) })
 	if err != nil {
 		return nil, err
 	}
@@ -95,7 +97,7 @@ func (d *directory) walk(ctx context.Context, skip func(string) bool, visit func
 }
 
 func (d *directory) walkOne(ctx context.Context, name string, visit func(item)) (below []string, err error) {
-	dir, err := d.root.OpenRoot(name)
+	dir, err := d.root.OpenRoot(NativeName(name))
 	if err != nil {
 		return nil, err
 	}
@@ -107,7 +109,7 @@ func (d *directory) walkOne(ctx context.Context, name string, visit func(item)) 
 		}
 		it := item{name: join(name, e.name), mode: e.mode}
 		if e.mode.IsRegular() || e.mode.IsDir() {
-			it.info, it.err = dir.Lstat(e.name)
+			it.info, it.err = dir.Lstat(NativeName(e.name))
 			if it.err == nil {
 				it.mode = it.info.Mode().Type()
 			}

@@ -16,7 +16,7 @@ func readEntries(dir *os.File) ([]entry, error) {
 	names, err := dir.ReadDir(-1)
 	list := make([]entry, len(names))
 	for i, e := range names {
-		list[i] = entry{e.Name(), e.Type()}
+		list[i] = entry{ServerName(e.Name()), e.Type()}
 	}
 	return sortEntries(list), err
 }
