@@ -1,145 +1,106 @@
-// Package progress shows on a terminal how far long work is.
+// Package progress shows on a terminal that a command is at work, and how far it is.
 package progress
 
 import (
-	"fmt"
 	"io"
-	"os"
-	"strings"
 	"sync"
 	"time"
-
-	"golang.org/x/term"
-
-	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
 const (
-	patience = time.Second            // work that is done by then shows nothing
-	pause    = 100 * time.Millisecond // between two drawings
-	barWidth = 16
-	clear    = "\r\x1b[K" // to the first column, erase the line
+	delay     = time.Second            // after the start and after other output, in which nothing is drawn
+	interval  = 100 * time.Millisecond // between two drawings
+	eraseLine = "\r\x1b[K"
 )
 
-// A Meter counts bytes and draws one line that it erases in the end. Its
-// methods may be called from several goroutines.
+// A Meter is the one progress line of a command. A timer draws it, so it also covers work that counts no bytes.
+// Its methods may be called from several goroutines, and do nothing on a nil Meter.
 type Meter struct {
-	what  string    // in front of the line
-	out   io.Writer // nil if nothing is to be drawn
+	out   io.Writer
 	width func() int
-	now   func() time.Time
 
-	mu      sync.Mutex
-	total   int64
-	done    int64
-	started time.Time // zero if not running
-	drawn   time.Time // zero if the line is empty
+	mu         sync.Mutex
+	timer      *time.Timer // nil unless it runs
+	activity   string      // shown between phases
+	phases     []*Phase
+	started    time.Time
+	quietUntil time.Time
+	pauses     int
+	writeBegan time.Time // of the write to a pipe that is in progress, or zero
+	isMidLine  bool      // other output has left the cursor after its text
+	shown      string
 }
 
-// New returns a meter that draws on f what is being done, in a word or two. It draws nothing if f is no terminal
-// that can erase a line, or if off is set.
-func New(f *os.File, what string, off bool) *Meter {
-	m := &Meter{what: what, now: time.Now}
-	if off || !term.IsTerminal(int(f.Fd())) || os.Getenv("TERM") == "dumb" {
-		return m
-	}
-	m.out = f
-	m.width = func() int {
-		width, _, err := term.GetSize(int(f.Fd()))
-		if err != nil || width <= 0 {
-			return 80
-		}
-		return width
-	}
-	return m
-}
+// New returns a meter for a terminal that can erase a line.
+func New(out io.Writer, width func() int) *Meter { return &Meter{out: out, width: width} }
 
-// Start begins to count. totalBytes is what there is to read, 0 if that is not
-// known.
-func (m *Meter) Start(totalBytes int64) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.erase()
-	m.total, m.done, m.started = totalBytes, 0, m.now()
-}
-
-// Add counts n more bytes as read.
-func (m *Meter) Add(n int64) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.done += n
-	if m.out == nil || m.started.IsZero() {
+func (m *Meter) update(change func()) {
+	if m == nil {
 		return
 	}
-	now := m.now()
-	if now.Sub(m.started) < patience || !m.drawn.IsZero() && now.Sub(m.drawn) < pause {
-		return
-	}
-	m.drawn = now
-	m.write(clear + m.line(now.Sub(m.started)))
-}
-
-// Done erases the line. Nothing is drawn until the next Start.
-func (m *Meter) Done() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.erase()
-	m.started = time.Time{}
+	change()
 }
 
-func (m *Meter) erase() {
-	if !m.drawn.IsZero() {
-		m.write(clear)
-		m.drawn = time.Time{}
-	}
+// Start begins to draw. activity is shown while there is no phase.
+func (m *Meter) Start(activity string) {
+	m.update(func() {
+		m.activity = activity
+		m.started = time.Now()
+		m.timer = time.AfterFunc(delay, func() { m.update(m.tick) })
+	})
 }
 
-// write draws. What cannot be drawn is not worth a complaint.
-func (m *Meter) write(s string) { _, _ = io.WriteString(m.out, s) }
-
-// line returns what is to be seen after some time: as much as the terminal
-// has room for, without its last column, at which some of them wrap.
-func (m *Meter) line(elapsed time.Duration) string {
-	rate := float64(m.done) / elapsed.Seconds()
-	speed := prose.Size(int64(rate)) + "/s"
-	if m.total <= 0 || m.done > m.total { // not known, or the inputs grew
-		return fit(m.width()-1, m.what, prose.Size(m.done), speed)
-	}
-	part := float64(m.done) / float64(m.total)
-	filled := int(part * barWidth)
-	parts := []string{
-		m.what,
-		"[" + strings.Repeat("=", filled) + strings.Repeat(" ", barWidth-filled) + "]",
-		fmt.Sprintf("%3d%%", int(part*100)),
-		fmt.Sprintf("%s of %s", prose.Size(m.done), prose.Size(m.total)),
-		speed,
-	}
-	if rate > 0 {
-		left := time.Duration(float64(m.total-m.done) / rate * float64(time.Second))
-		parts = append(parts, remaining(left)+" left")
-	}
-	return fit(m.width()-1, parts...)
-}
-
-// fit joins parts while they fit into width.
-func fit(width int, parts ...string) string {
-	line := ""
-	for i, part := range parts {
-		if i > 0 {
-			part = "  " + part
+// Stop erases the line, and draws no other.
+func (m *Meter) Stop() {
+	m.update(func() {
+		m.draw("")
+		if m.timer != nil {
+			m.timer.Stop()
+			m.timer = nil
 		}
-		if len(line)+len(part) > width {
-			break
-		}
-		line += part
-	}
-	return line
+	})
 }
 
-// remaining rounds d to what a person waits for.
-func remaining(d time.Duration) string {
-	if d < time.Hour {
-		return d.Round(time.Second).String()
+// Pause erases the line until resume is called, for a prompt or for typed input.
+func (m *Meter) Pause() (resume func()) {
+	m.update(func() {
+		m.pauses++
+		m.draw("")
+	})
+	return sync.OnceFunc(func() {
+		m.update(func() {
+			m.pauses--
+			m.quietUntil = time.Now().Add(delay)
+		})
+	})
+}
+
+func (m *Meter) tick() {
+	if m.timer == nil {
+		return
 	}
-	return strings.TrimSuffix(d.Round(time.Minute).String(), "0s")
+	m.timer.Reset(interval)
+	isBlocked := !m.writeBegan.IsZero() && time.Since(m.writeBegan) > delay/2 // the reader may be a pager
+	if m.pauses == 0 && !m.isMidLine && !isBlocked && !time.Now().Before(m.quietUntil) {
+		m.draw(m.line())
+	}
+}
+
+func (m *Meter) line() string {
+	width := m.width() - 1 // some terminals wrap at their last column
+	clock := time.Since(m.started).Truncate(time.Second).String()
+	if len(m.phases) == 0 {
+		return fit(width, clock, m.activity)
+	}
+	p := m.phases[len(m.phases)-1]
+	return fit(width, clock, p.line(time.Since(p.started), width-len(clock)-2))
+}
+
+func (m *Meter) draw(line string) {
+	if line != m.shown {
+		m.shown = line
+		_, _ = io.WriteString(m.out, eraseLine+line) // a meter is not worth an error
+	}
 }

@@ -2,59 +2,113 @@ package progress
 
 import (
 	"bytes"
+	"fmt"
 	"io"
-	"os"
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 )
 
-// clock is a time that tests set forward.
-type clock struct{ t time.Time }
-
-func (c *clock) now() time.Time          { return c.t }
-func (c *clock) forward(d time.Duration) { c.t = c.t.Add(d) }
-
-func meter(width int) (*Meter, *bytes.Buffer, *clock) {
-	var b bytes.Buffer
-	c := &clock{t: time.Unix(1_700_000_000, 0)}
-	return &Meter{what: "reading", out: &b, now: c.now, width: func() int { return width }}, &b, c
+// onTerminal runs a test with a started meter and a fake clock. after waits, and returns what was drawn since its last call.
+func onTerminal(t *testing.T, test func(t *testing.T, m *Meter, after func(time.Duration) string)) {
+	t.Helper()
+	synctest.Test(t, func(t *testing.T) {
+		var screen bytes.Buffer
+		m := New(&screen, func() int { return 80 })
+		m.Start("analyze")
+		defer m.Stop()
+		test(t, m, func(d time.Duration) (drawn string) {
+			time.Sleep(d)
+			synctest.Wait()
+			m.update(func() { drawn = string(screen.Next(screen.Len())) })
+			return drawn
+		})
+	})
 }
 
 func TestShortWorkShowsNothing(t *testing.T) {
-	m, out, c := meter(80)
-	m.Start(100)
-	c.forward(999 * time.Millisecond)
-	m.Add(100)
-	m.Done()
-	assert.Empty(t, out.String())
+	onTerminal(t, func(t *testing.T, m *Meter, after func(time.Duration) string) {
+		assert.Empty(t, after(999*time.Millisecond))
+		m.Stop()
+		assert.Empty(t, after(time.Minute))
+	})
 }
 
-func TestLongWorkIsShownAndCleared(t *testing.T) {
-	m, out, c := meter(80)
-	m.Start(100 << 20)
-	c.forward(2 * time.Second)
-	m.Add(25 << 20)
-	assert.Equal(t, "\r\x1b[Kreading  [====            ]   25%  25 MiB of 100 MiB  13 MiB/s  6s left", out.String())
+func TestNoSecondIsSilent(t *testing.T) {
+	onTerminal(t, func(t *testing.T, m *Meter, after func(time.Duration) string) {
+		for range 3 {
+			assert.Contains(t, after(time.Second), "analyze", "work that counts no bytes")
+		}
+		for i := range 20 {
+			p := m.Phase(fmt.Sprint("table", i))
+			p.Start(100)
+			p.Add(25)
+			assert.Contains(t, after(interval), fmt.Sprintf("table%d  [====            ]   25%%", i), "a new phase has no delay")
+			p.Done()
+		}
+		m.Stop()
+		assert.Equal(t, eraseLine, after(time.Minute))
+	})
+}
 
-	out.Reset()
-	c.forward(50 * time.Millisecond)
-	m.Add(1 << 20)
-	assert.Empty(t, out.String(), "not drawn again so soon")
-	c.forward(50 * time.Millisecond)
-	m.Add(1 << 20)
-	assert.Contains(t, out.String(), " 27%")
+func TestOtherOutputIsNotOverwritten(t *testing.T) {
+	onTerminal(t, func(t *testing.T, m *Meter, after func(time.Duration) string) {
+		w := m.Writer(io.Discard, true)
+		after(time.Second)
+		fmt.Fprint(w, "half a line")
+		assert.Equal(t, eraseLine, after(time.Minute))
+		fmt.Fprintln(w)
+		assert.Empty(t, after(delay-interval))
+		assert.NotEmpty(t, after(interval))
 
-	out.Reset()
-	m.Done()
-	assert.Equal(t, clear, out.String())
-	m.Done()
-	m.Add(1)
-	assert.Equal(t, clear, out.String(), "nothing is drawn after the end")
+		resume := m.Pause()
+		assert.Equal(t, eraseLine, after(time.Minute))
+		resume()
+		assert.NotEmpty(t, after(delay))
+	})
+}
+
+func TestPipes(t *testing.T) {
+	onTerminal(t, func(t *testing.T, m *Meter, after func(time.Duration) string) {
+		pager, pipe := io.Pipe()
+		w := m.Writer(pipe, false)
+		go func() { _, _ = io.CopyN(io.Discard, pager, 30) }()
+		var drawn strings.Builder
+		for range 30 {
+			fmt.Fprint(w, "x")
+			drawn.WriteString(after(interval))
+		}
+		assert.Contains(t, drawn.String(), "2s", "a stream shows progress")
+		go fmt.Fprint(w, "x")
+		after(delay)
+		assert.Empty(t, after(time.Minute), "a pager has the terminal")
+		pager.Close()
+	})
+	onTerminal(t, func(t *testing.T, m *Meter, after func(time.Duration) string) {
+		stdin, ssh := io.Pipe()
+		defer ssh.Close()
+		go func() { _, _ = io.Copy(io.Discard, m.Reader(stdin, false)) }()
+		assert.Empty(t, after(time.Minute), "ssh asks for a password")
+		fmt.Fprint(ssh, "x")
+		assert.NotEmpty(t, after(2*delay))
+	})
+}
+
+func TestAddFromManyGoroutines(t *testing.T) {
+	onTerminal(t, func(t *testing.T, m *Meter, after func(time.Duration) string) {
+		p := m.Phase("reading")
+		p.Start(1000)
+		var wg sync.WaitGroup
+		for range 1000 {
+			wg.Go(func() { p.Add(1) })
+		}
+		wg.Wait()
+		assert.Contains(t, after(delay), "100%")
+	})
 }
 
 func TestLine(t *testing.T) {
@@ -75,9 +129,8 @@ func TestLine(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			m, _, _ := meter(test.width)
-			m.total, m.done = test.total, test.done
-			got := m.line(test.elapsed)
+			p := &Phase{what: "reading", total: test.total, done: test.done}
+			got := p.line(test.elapsed, test.width-1)
 			assert.Equal(t, test.want, got)
 			assert.Less(t, len(got), test.width)
 		})
@@ -91,37 +144,4 @@ func TestRemaining(t *testing.T) {
 	} {
 		assert.Equal(t, want, remaining(d))
 	}
-}
-
-func TestAddFromManyGoroutines(t *testing.T) {
-	m, out, c := meter(80)
-	m.Start(1000)
-	c.forward(2 * time.Second)
-	var wg sync.WaitGroup
-	for range 10 {
-		wg.Go(func() {
-			for range 100 {
-				m.Add(1)
-			}
-		})
-	}
-	wg.Wait()
-	assert.Equal(t, int64(1000), m.done)
-	assert.Equal(t, 1, strings.Count(out.String(), "\r"))
-}
-
-func TestNewIsSilentWithoutTerminal(t *testing.T) {
-	r, w, err := os.Pipe()
-	require.NoError(t, err)
-	for _, off := range []bool{false, true} {
-		m := New(w, "reading", off)
-		m.Start(10)
-		m.started = m.started.Add(-time.Hour)
-		m.Add(5)
-		m.Done()
-	}
-	require.NoError(t, w.Close())
-	text, err := io.ReadAll(r)
-	require.NoError(t, err)
-	assert.Empty(t, text)
 }

@@ -78,7 +78,8 @@ Exit status: that of analyze, or 4 if a target was not collected.`,
 	f.StringArrayVar(&o.Paths, "path", nil, "the data directory is this `DIR` on the hosts or in the containers (repeatable; default: search the usual places)")
 	f.BoolVar(&o.Data, "data", false, "also copy the files that a script with repaired files and extract need")
 	f.BoolVar(&o.AllData, "all-data", false, "also copy the entire data directories")
-	f.StringArrayVar(&o.Programs, "program", nil, "send this `FILE`, a lastwrite for Linux, to targets of its architecture (repeatable; default: this program)")
+	f.StringArrayVar(&o.Programs, "program", nil, "send this `FILE`, a lastwrite for Linux, to targets of its architecture "+
+		"(repeatable; default: this program; on macOS and Windows, lastwrite-linux-ARCH beside it)")
 	f.BoolVar(&o.Agent, "agent", false, "the part that runs on a target")
 	f.Lookup("agent").Hidden = true
 	return cmd
@@ -122,7 +123,9 @@ func runCollect(ctx context.Context, env Env, o *collectOptions) error {
 	if err != nil {
 		return err
 	}
+	resume := env.meter.Pause() // kubectl and the engines may ask for credentials
 	targets, err := o.targets(ctx)
+	resume()
 	if err != nil {
 		return err
 	}
@@ -131,7 +134,8 @@ func runCollect(ctx context.Context, env Env, o *collectOptions) error {
 		fmt.Fprintln(env.Stderr, "lastwrite: still cleaning up on the targets; this takes at most a minute")
 	})
 	manifest, err := collect.Run(ctx, o.Out, targets, collect.Options{
-		Data: o.Data, AllData: o.AllData, Paths: o.Paths, Programs: append(slices.Clone(o.Programs), self), Prompts: onTerminal,
+		Data: o.Data, AllData: o.AllData, Paths: o.Paths, Prompts: onTerminal, Meter: env.meter,
+		Programs: slices.Concat(o.Programs, collect.InstalledPrograms(self)), Named: o.Programs,
 		Done:    func(r collect.Record) { printCollected(env.Stderr, r) },
 		Waiting: func(names []string) { fmt.Fprintf(env.Stderr, "waiting for %s\n", escape.Text(listed(names))) },
 	})

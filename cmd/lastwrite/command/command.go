@@ -18,6 +18,7 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
+	"github.com/lastwrite/lastwrite/internal/progress"
 	"github.com/lastwrite/lastwrite/report/escape"
 )
 
@@ -40,6 +41,8 @@ type Env struct {
 	TempDir  string           // "" for the system's
 	Root     string           // of the machine, whose servers may have parts outside of their data directories; "" for none
 	Now      func() time.Time // only --custody and --max-age look at the clock
+
+	meter *progress.Meter // nil without a terminal
 }
 
 // System returns the environment of the process.
@@ -90,6 +93,8 @@ func firstWord(args []string) string {
 
 // Main runs a command line and returns the exit status.
 func Main(args []string, env Env) int {
+	env = env.withMeter()
+	defer env.meter.Stop()
 	// A signal that the caller has switched off, as nohup does, stays off.
 	endings := slices.DeleteFunc([]os.Signal{os.Interrupt, syscall.SIGTERM, syscall.SIGHUP}, signal.Ignored)
 	interrupted, stop := signal.NotifyContext(context.Background(), endings...)
@@ -111,7 +116,9 @@ func Main(args []string, env Env) int {
 	out := &stdout{gone: cancel}
 	if f, ok := env.Stdout.(*os.File); ok {
 		signal.Ignore(syscall.SIGPIPE) // so that a write to a closed pipe is an error, and not the end
-		out.file, env.Stdout = f, out
+		out.file = f
+		out.writer = env.meter.Writer(f, env.isTerminal(f))
+		env.Stdout = out
 	}
 	root := Root(env)
 	args = implied(root, args)
@@ -144,7 +151,7 @@ func implied(root *cobra.Command, args []string) []string {
 	first := slices.IndexFunc(args, func(arg string) bool {
 		_, file := splitName(arg)
 		_, err := os.Stat(file)
-		return err == nil
+		return err == nil || !shellExpandsWildcards && hasWildcard(file)
 	})
 	if first == 0 || first > 0 && strings.HasPrefix(args[0], "-") {
 		return append([]string{"analyze"}, args...)
@@ -192,9 +199,10 @@ Supported databases:
   sh recover.sh                       # after a backup of the data directories
   lastwrite n1 n2 n3                  # analyze copies of data directories
   lastwrite verify --deep /backup/db1`,
-		SilenceErrors: true,
-		SilenceUsage:  true,
-		Version:       Version(),
+		PersistentPreRun: env.startMeter,
+		SilenceErrors:    true,
+		SilenceUsage:     true,
+		Version:          Version(),
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 {
 				return commandMistake(cmd, args[0])
@@ -218,6 +226,9 @@ Supported databases:
 	root.AddCommand(newVersion(env), newMan(env))
 	for _, cmd := range root.Commands() {
 		acceptOutputAliases(cmd)
+		if !shellExpandsWildcards {
+			expandPathArguments(cmd)
+		}
 	}
 	root.SetUsageFunc(usageText(env, jobs))
 	root.SetHelpFunc(pagedHelp(env, root.HelpFunc()))

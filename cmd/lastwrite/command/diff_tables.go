@@ -22,7 +22,7 @@ func (a *analysis) compareTables(ctx context.Context, env Env, nodes [2]*analyze
 		return nil, err
 	}
 	r := tablediff.Request{Selection: tables.NewSelection(o.Patterns), TempDir: env.TempDir}
-	r.Progress = func(table string) tablediff.Progress { return newProgress(env, escape.Text(table), &o.inputOptions) }
+	r.Progress = func(table string) tablediff.Progress { return env.meter.Phase(escape.Text(table)) }
 	if o.Rows {
 		r.ShownRows = cmp.Or(o.Limit, math.MaxInt)
 	}

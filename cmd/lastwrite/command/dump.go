@@ -104,6 +104,9 @@ func dumpTables(ctx context.Context, env Env, args []string, o *dumpOptions) err
 	defer in.close()
 	selected := tables.NewSelection(o.Tables) // in.selection records what its patterns have matched
 	o.skipsPages = func(tablespace string) bool { return o.List || !selected.HasFile(tablespace) }
+	if len(o.Tables) > 0 {
+		o.skipsTable = func(file string) bool { return !selected.HasFile(file) }
+	}
 	source, err := in.open(ctx, arguments(args))
 	if err != nil {
 		return err
@@ -142,7 +145,7 @@ func dumpTables(ctx context.Context, env Env, args []string, o *dumpOptions) err
 func (in *dumpInput) write(ctx context.Context, source *dump.Source) (isComplete bool, err error) {
 	o := in.options
 	job := dump.Job{Source: source, Format: dump.Format(o.Format)}
-	job.Progress = func(table string) dump.Progress { return newProgress(in.env, escape.Text(table), &o.inputOptions) }
+	job.Progress = func(table string) dump.Progress { return in.env.meter.Phase(escape.Text(table)) }
 	var summary *dump.Summary
 	if o.Out == "" {
 		summary, err = job.WriteStream(ctx, in.env.Stdout)

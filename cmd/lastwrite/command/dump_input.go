@@ -183,7 +183,7 @@ func (in *dumpInput) openRaft(ctx context.Context) (*dump.Source, error) {
 		return nil, err
 	}
 	in.closers = append(in.closers, func() { os.RemoveAll(dir) })
-	progress := newProgress(in.env, "rebuilding", &in.options.inputOptions)
+	progress := in.env.meter.Phase("rebuilding")
 	progress.Start(0)
 	defer progress.Done()
 	state, err := rebuild.At(ctx, n.view, index, dir, rebuild.Options{Salvage: in.options.Unrecovered, Read: progress.Add})

@@ -173,7 +173,7 @@ func (n *raftNode) extract(ctx context.Context, env Env, dir string, o *extractO
 			return nil, &exit{ExitIncomplete, fmt.Errorf("%s has neither a log entry nor a snapshot, so there is no database to extract", n.Name)}
 		}
 	}
-	progress := newProgress(env, "rebuilding", &o.inputOptions)
+	progress := env.meter.Phase("rebuilding")
 	progress.Start(0)
 	defer progress.Done()
 	state, err := rebuild.At(ctx, n.view, index, dir, rebuild.Options{Salvage: o.Salvage, Read: progress.Add})

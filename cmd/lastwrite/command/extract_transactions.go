@@ -69,7 +69,7 @@ func (a *analysis) extractTransactions(ctx context.Context, env Env, o *extractO
 	if err := o.checkBounds(env, request.Node); err != nil {
 		return err
 	}
-	meter := newProgress(env, "extracting", &o.inputOptions)
+	meter := env.meter.Phase("extracting")
 	defer meter.Done()
 	request.Progress = meter
 	x, err := handback.Open(ctx, request)

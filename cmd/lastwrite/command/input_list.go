@@ -58,8 +58,8 @@ func (o *inputOptions) listInputs(ctx context.Context, env Env, args []argument)
 		isUsed[arg.name] = true
 	}
 	options := inventory.Options{
-		Source:   source.Options{TempDir: env.TempDir, LiveOK: o.LiveOK, Progress: newProgress(env, "unpacking", o), SkipPages: o.skipsPages},
-		Progress: func(number int) source.Progress { return newProgress(env, nth("reading", number+1, len(args)), o) },
+		Source:   source.Options{TempDir: env.TempDir, LiveOK: o.LiveOK, Progress: env.meter.Phase("unpacking"), SkipPages: o.skipsPages},
+		Progress: func(number int) source.Progress { return env.meter.Phase(nth("reading", number+1, len(args))) },
 		Stdin:    env.Stdin, KeepsPipedPages: o.printsSteps || o.Texts, // these commands compare nodes, which may need their rows
 		Root: env.Root, AdmitsMissingData: o.admitsMissingData, OnHost: o.onHost, Container: o.container,
 	}

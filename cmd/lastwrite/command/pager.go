@@ -24,6 +24,10 @@ func paged(env Env, write func(io.Writer) error) error {
 	}
 	cmd := exec.Command("sh", "-c", pager)
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = bytes.NewReader(text.Bytes()), out.file, env.Stderr
+	if terminal, isMetered := env.Stderr.(meteredFile); isMetered {
+		cmd.Stderr = terminal.file // more(1) reads keys from it
+	}
+	defer env.meter.Pause()()
 	if env.Getenv("LESS") == "" { // as git does: no pager for what fits, and colors
 		cmd.Env = append(os.Environ(), "LESS=FRX")
 	}

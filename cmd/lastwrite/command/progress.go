@@ -1,17 +1,54 @@
 package command
 
 import (
+	"cmp"
 	"fmt"
+	"io"
 	"os"
+
+	"github.com/spf13/cobra"
 
 	"github.com/lastwrite/lastwrite/internal/progress"
 )
 
-// newProgress returns what shows how far some work is: a line on standard
-// error if that is a terminal and nobody asked for quiet.
-func newProgress(env Env, what string, o *inputOptions) *progress.Meter {
-	f, ok := env.Stderr.(*os.File)
-	return progress.New(f, what, !ok || o.Quiet || o.NoProgress)
+// withMeter gives the command its progress line, if standard error is a terminal.
+func (env Env) withMeter() Env {
+	file, isFile := env.Stderr.(*os.File)
+	if !isFile || !env.isTerminal(file) || env.Getenv("TERM") == "dumb" {
+		return env
+	}
+	env.meter = progress.New(file, func() int {
+		width, _ := terminal(file)
+		return cmp.Or(width, 80)
+	})
+	env.Stderr = meteredFile{env.meter.Writer(file, true), file}
+	if in, isFile := env.Stdin.(*os.File); isFile {
+		env.Stdin = env.meter.Reader(in, env.isTerminal(in))
+	}
+	return env
+}
+
+func (env Env) isTerminal(w io.Writer) bool {
+	_, isTerminal := env.Terminal(w)
+	return isTerminal
+}
+
+// A meteredFile is the terminal on which the meter is drawn.
+type meteredFile struct {
+	io.Writer
+	file *os.File
+}
+
+// Fd lets Env.Terminal recognize it.
+func (f meteredFile) Fd() uintptr { return f.file.Fd() }
+
+// startMeter starts the progress line, unless a flag hides it.
+func (env Env) startMeter(cmd *cobra.Command, _ []string) {
+	isQuiet, _ := cmd.Flags().GetBool("quiet") // not every command has these flags
+	isHidden, _ := cmd.Flags().GetBool("no-progress")
+	if !isQuiet && !isHidden && !cmd.Hidden {
+		env.meter.Start(cmd.Name() + " is running")
+	}
 }
 
 // nth says which of several inputs is at work.

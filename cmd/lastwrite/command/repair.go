@@ -17,6 +17,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/feature/choice"
 	"github.com/lastwrite/lastwrite/internal/feature/repaired"
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/repair"
 	"github.com/lastwrite/lastwrite/report/escape"
 )
@@ -143,7 +144,7 @@ func (a *analysis) writeCopies(ctx context.Context, env Env, f *repair.File, o *
 	if err != nil {
 		return err
 	}
-	p := newProgress(env, "writing", &o.inputOptions)
+	p := env.meter.Phase("writing")
 	size := int64(0) // of a file that is cut, more than is copied
 	for _, d := range f.Inputs {
 		size += d.Size
@@ -169,6 +170,10 @@ func (a *analysis) writeCopies(ctx context.Context, env Env, f *repair.File, o *
 			fmt.Fprintf(env.Stderr, "warning: %s\n", escape.Text(refusal))
 		}
 		fmt.Fprintln(env.Stderr, "This plan was created by a version of lastwrite that did not detect that. Create a new plan before you use these copies.")
+	}
+	if slices.ContainsFunc(f.Plan.Steps, func(s analyze.Step) bool { return source.NativeName(s.Node+s.File) != s.Node+s.File }) {
+		fmt.Fprintln(env.Stderr, "warning: Windows allows no colon in a name, so the copies have U+F03A in its place.\n"+
+			"Transfer them with the scp or tar of Git Bash, which restore it. On the hosts, check the names with verify --manifest.")
 	}
 	written := fmt.Sprintf("written to %s and analyzed: %s", escape.Text(o.Out), result)
 	if len(f.Plan.Steps) == 0 {
@@ -258,14 +263,14 @@ func (a *analysis) nodeFiles() (repair.Inputs, error) {
 func keepsPromise(ctx context.Context, env Env, dir string, f *repair.File, o *inputOptions) (unforeseen []string, err error) {
 	var args []argument
 	for _, p := range f.Plan.Promise {
-		if a := (argument{p.Node, filepath.Join(dir, filepath.FromSlash(p.Node))}); !slices.Contains(args, a) {
+		if a := (argument{p.Node, filepath.Join(dir, source.NativeName(p.Node))}); !slices.Contains(args, a) {
 			args = append(args, a)
 		}
 	}
 	if len(args) == 0 {
 		return nil, nil
 	}
-	options := inputOptions{System: f.System, Server: cmp.Or(o.Server, f.Plan.Server), NoProgress: o.NoProgress, Quiet: o.Quiet, LiveOK: true}
+	options := inputOptions{System: f.System, Server: cmp.Or(o.Server, f.Plan.Server), Quiet: o.Quiet, LiveOK: true}
 	a, err := analyse(ctx, env, args, &options)
 	if err != nil {
 		return nil, fmt.Errorf("the result could not be analyzed: %w", err)

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"io"
 	"os"
 	"sync"
 )
@@ -9,8 +10,9 @@ import (
 // away, as head does, the rest is dropped silently: what a command
 // writes elsewhere and its exit status stay what they are.
 type stdout struct {
-	file *os.File
-	gone func() // called once, when nobody reads any more
+	file   *os.File
+	writer io.Writer // to the file, beside the progress line
+	gone   func()    // called once, when nobody reads any more
 
 	mu     sync.Mutex
 	closed bool
@@ -23,7 +25,7 @@ func (s *stdout) Write(p []byte) (int, error) {
 	if s.closed {
 		return len(p), nil
 	}
-	n, err := s.file.Write(p)
+	n, err := s.writer.Write(p)
 	switch {
 	case err == nil:
 	case closedPipe(err):

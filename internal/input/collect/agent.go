@@ -29,6 +29,7 @@ type request struct {
 	Host  string   `json:"-"`     // becomes Node.Host
 
 	Destination string `json:"destination"` // of ssh, "" for other transports
+	Program     string `json:"program"`     // the path of the agent on the collecting machine
 
 	Data      bool       `json:"data"`
 	AllData   bool       `json:"all_data"`
@@ -189,7 +190,7 @@ func (a *agent) accessDenied(dir string) error {
 			os.Getuid(), dir)
 	}
 	return fmt.Errorf("cannot read %s (permission denied). Log in as root, allow sudo without a password, or fetch a bundle and analyze that: %s",
-		dir, bundleByHand(a.Destination, a.Name, dir))
+		dir, bundleByHand(a.Program, a.Destination, a.Name, dir))
 }
 
 var unsafeInName = regexp.MustCompile(`[^A-Za-z0-9._-]+`)

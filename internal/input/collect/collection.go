@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/progress"
 )
 
 // Options apply to all targets of a run.
@@ -23,12 +24,14 @@ type Options struct {
 	AllData  bool     // copy all data files
 	Paths    []string // that the targets were made with, for the manifest
 	Programs []string // builds of this program; each target gets the first one for its architecture
+	Named    []string // those of them that --program has named, for the manifest
 	Prompts  bool     // there is a terminal on which a client can ask for a password
 
 	Done    func(Record)         // called when a target is finished
 	Waiting func(names []string) // called regularly with the targets that are not
+	Meter   *progress.Meter      // paused while a client may ask for a password
 
-	login *sync.Mutex // held during a login through a jump host, which may ask for a password
+	login *sync.Mutex // held during a login that may ask for a password
 }
 
 // A Target is a host, pod or container to collect from.
@@ -74,6 +77,7 @@ func Run(ctx context.Context, dir string, targets []Target, o Options) (*Manifes
 		return !slices.ContainsFunc(records, func(r Record) bool { return r.Name == old.Name })
 	})
 	manifest.Targets = append(manifest.Targets, records...)
+	manifest.Programs = lists.Distinct(slices.Concat(o.Named, manifest.Programs), func(p string) string { return p })
 	manifest.Paths = lists.Distinct(slices.Concat(manifest.Paths, o.Paths), func(p string) string { return p })
 	if len(manifest.Nodes()) == 0 {
 		return manifest, nil

@@ -49,7 +49,8 @@ type Manifest struct {
 	Schema  string   `json:"schema"`
 	Targets []Record `json:"targets"`
 
-	Paths []string `json:"paths,omitempty"` // the values of --path
+	Paths    []string `json:"paths,omitempty"`    // the values of --path
+	Programs []string `json:"programs,omitempty"` // the values of --program
 }
 
 // A Record is the outcome for one target.
@@ -149,6 +150,9 @@ func (m *Manifest) flags(targets []Record) []string {
 	flags := lists.Distinct(targets, Record.flag)
 	for _, p := range m.Paths {
 		flags = append(flags, recovery.Line("--path %s", p))
+	}
+	for _, p := range m.Programs {
+		flags = append(flags, recovery.Line("--program %s", p))
 	}
 	return flags
 }

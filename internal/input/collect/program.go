@@ -3,7 +3,10 @@ package collect
 import (
 	"debug/elf"
 	"fmt"
+	"maps"
 	"os"
+	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 )
@@ -24,6 +27,26 @@ var architectures = map[string]architecture{
 	"s390x":   {"s390x", elf.EM_S390},
 	"riscv64": {"riscv64", elf.EM_RISCV},
 }
+
+// InstalledPrograms returns the running program, and the builds for Linux that the archives for macOS and Windows have beside it.
+func InstalledPrograms(executable string) []string {
+	programs := []string{executable}
+	if runtime.GOOS == "linux" { // it may run from a directory that others can write to, such as /tmp
+		return programs
+	}
+	if target, err := filepath.EvalSymlinks(executable); err == nil {
+		executable = target
+	}
+	for _, machine := range slices.Sorted(maps.Keys(architectures)) {
+		name := filepath.Join(filepath.Dir(executable), linuxProgramPrefix+architectures[machine].goarch)
+		if _, err := os.Stat(name); err == nil {
+			programs = append(programs, name)
+		}
+	}
+	return programs
+}
+
+const linuxProgramPrefix = "lastwrite-linux-"
 
 // openProgram opens the first of the programs that runs on a platform, which is the output
 // of uname -s and uname -m.

@@ -78,9 +78,13 @@ func (t *Target) collect(ctx context.Context, dir string, o Options, prompts boo
 		return nil, err
 	}
 	loggedIn := func() {}
-	if o.Prompts && t.record.Transport == SSH && usesJumpHost(ctx, t.record.Address) {
+	if prompts || o.Prompts && t.record.Transport == SSH && usesJumpHost(ctx, t.record.Address) {
 		o.login.Lock()
-		loggedIn = sync.OnceFunc(o.login.Unlock)
+		resume := o.Meter.Pause()
+		loggedIn = sync.OnceFunc(func() {
+			resume()
+			o.login.Unlock()
+		})
 		defer loggedIn()
 	}
 	session, end := context.WithCancel(ctx)
@@ -149,6 +153,7 @@ func startAgent(w io.Writer, r *bufio.Reader, programs []string, req request) er
 		return err
 	}
 	defer program.Close()
+	req.Program = program.Name()
 	info, err := program.Stat()
 	if err != nil {
 		return err

@@ -47,10 +47,10 @@ func usesJumpHost(ctx context.Context, destination string) bool {
 }
 
 // bundleByHand returns the line that fetches the bundle of a host on which sudo asks for a password.
-func bundleByHand(destination, name, dir string) string {
+func bundleByHand(program, destination, name, dir string) string {
 	file := name + ".tar.zst"
-	remote := recovery.Line("sudo ./lastwrite bundle --live-ok %[1]s -o %[2]s; sudo chown --reference=lastwrite %[2]s", name+"="+dir, file)
-	return recovery.Line(`scp "$(command -v lastwrite)" %s && ssh -t %s %s && scp %s .`, destination+":lastwrite", destination, remote, destination+":"+file)
+	remote := recovery.Line("chmod +x lastwrite; sudo ./lastwrite bundle --live-ok %[1]s -o %[2]s; sudo chown --reference=lastwrite %[2]s", name+"="+dir, file)
+	return recovery.Line(`scp %s %s && ssh -t %s %s && scp %s .`, program, destination+":lastwrite", destination, remote, destination+":"+file)
 }
 
 // shortName returns the first label of a destination's host name, or its whole IP address.
