@@ -3,6 +3,7 @@ package report
 import (
 	"time"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
@@ -17,6 +18,8 @@ type Backups struct {
 	Series  []Series       `json:"series,omitempty"`
 	Running []string       `json:"running,omitempty"` // backups that are still being written
 	Summary *BackupSummary `json:"summary,omitempty"` // of verify
+
+	Names []analyze.Name `json:"-"` // of the databases, tables and hosts in the backups, for a strict redaction
 }
 
 // A BackupSummary is the verdict on all backups.

@@ -11,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/secret/vocabulary"
 )
 
 // Complete returns a deep copy of a part of a report in which no slice and no
@@ -41,7 +42,10 @@ func (m mapper) value(v reflect.Value) reflect.Value {
 	out.Set(v)
 	switch v.Kind() {
 	case reflect.String:
-		out.SetString(m.text(v.String()))
+		isKeyword := m.redacts && v.Type().PkgPath() != "" && vocabulary.IsReserved(v.String()) // also if a node is named like it
+		if !isKeyword {
+			out.SetString(m.text(v.String()))
+		}
 	case reflect.Pointer:
 		if !v.IsNil() {
 			out.Set(reflect.New(v.Type().Elem()))
@@ -90,7 +94,7 @@ func (m mapper) fields(s reflect.Value) {
 		case f.Tag.Get("report") == "-":
 			s.Field(i).SetZero()
 		case m.redacts && f.Tag.Get("redact") == "keep":
-		case f.IsExported() && (f.Tag.Get("json") != "-" || m.redacts && isText(f.Type)):
+		case f.IsExported() && (f.Tag.Get("json") != "-" || m.redacts && isRendered(f.Type)):
 			s.Field(i).Set(m.value(s.Field(i)))
 		case !f.IsExported() && f.Anonymous && f.Type.Kind() == reflect.Struct:
 			m.fields(s.Field(i))
@@ -108,8 +112,10 @@ func (m mapper) qualify(in, out reflect.Value) {
 	}
 }
 
-func isText(t reflect.Type) bool {
-	return t.Kind() == reflect.String || t.Kind() == reflect.Slice && t.Elem().Kind() == reflect.String
+// isRendered reports whether renderers may print the text of a field that JSON omits.
+func isRendered(t reflect.Type) bool {
+	isText := t.Kind() == reflect.String || t.Kind() == reflect.Slice && t.Elem().Kind() == reflect.String
+	return isText || t == reflect.TypeFor[*analyze.Work]()
 }
 
 // plain reports whether values of a type hold no text.

@@ -2,6 +2,7 @@ package report
 
 import (
 	"net/netip"
+	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -31,7 +32,13 @@ func (d *Document) SiteNames() []analyze.Name {
 		for _, b := range d.Backups.Entries {
 			names.Add(analyze.ClusterName, b.Name)
 		}
+		for _, s := range d.Backups.Series {
+			names.Add(analyze.DatabaseName, s.Database)
+		}
 		names.Add(analyze.ClusterName, d.Backups.Ignored...)
+		for _, name := range d.Backups.Names {
+			names.Add(name.Kind, name.Text)
+		}
 	}
 	for i := range d.Clusters {
 		c := &d.Clusters[i]
@@ -50,13 +57,14 @@ func (d *Document) SiteNames() []analyze.Name {
 // newPseudonyms returns a table that knows the names, so it also hides those that are ordinary words.
 func newPseudonyms(names []analyze.Name, key []byte) *pseudonym.Table {
 	table := pseudonym.NewTable(key)
+	hasDatabases := slices.ContainsFunc(names, func(n analyze.Name) bool { return n.Kind == analyze.DatabaseName }) // Manticore has none
 	for _, name := range names {
-		switch name.Kind {
-		case analyze.DatabaseName:
+		switch {
+		case name.Kind == analyze.DatabaseName:
 			table.AddDatabase(name.Text)
-		case analyze.TableName:
+		case name.Kind == analyze.TableName && hasDatabases:
 			table.AddTable(name.Text)
-		case analyze.HostName:
+		case name.Kind == analyze.HostName:
 			table.AddName(withoutPort(name.Text))
 		default:
 			table.AddName(name.Text)

@@ -49,6 +49,9 @@ func (d *Document) KeyedRedactor(r Redaction, key []byte) *Redactor {
 		for _, in := range d.Inputs {
 			out.pseudonyms.AddPath(in.Path)
 		}
+		for i := 0; d.Backups != nil && i < len(d.Backups.Entries); i++ {
+			out.pseudonyms.AddPath(d.Backups.Entries[i].Path)
+		}
 	}
 	return out
 }
@@ -58,13 +61,16 @@ func (r *Redactor) Text(s string) string {
 	if r.secrets {
 		s = secret.Redact(s)
 	}
-	return r.withoutNames(s)
+	if r.pseudonyms != nil {
+		s = r.pseudonyms.Text(s)
+	}
+	return validText(s)
 }
 
 // withoutNames is Text for a command or a step. That quotes no evidence, and what looks like a secret in it is its syntax: "imagePullSecrets":[].
 func (r *Redactor) withoutNames(s string) string {
 	if r.pseudonyms != nil {
-		s = r.pseudonyms.Text(s)
+		s = r.pseudonyms.Prose(s)
 	}
 	return validText(s)
 }
@@ -77,7 +83,31 @@ func (r *Redactor) Document(d *Document) *Document {
 	if !r.secrets {
 		return d
 	}
-	return mapper{text: r.Text, own: r.withoutNames, redacts: true}.value(reflect.ValueOf(d.withoutRowValues())).Interface().(*Document)
+	return r.Output(d.withoutRowValues()).(*Document)
+}
+
+// Output is Value for a result of this program, whose sentences may have names in them.
+func (r *Redactor) Output(v any) any {
+	if !r.secrets {
+		return v
+	}
+	text := func(s string) string { return r.withoutNames(secret.Redact(s)) }
+	return mapper{text: text, own: r.withoutNames, redacts: true}.value(reflect.ValueOf(v)).Interface()
+}
+
+// ReservedNames returns the words of the site's names that the analysis may look for, sorted. Their pseudonyms can change an answer.
+func (r *Redactor) ReservedNames() []string {
+	if r.pseudonyms == nil {
+		return nil
+	}
+	return r.pseudonyms.ReservedNames()
+}
+
+// Keep exempts some of ReservedNames from a strict redaction, before its first use.
+func (r *Redactor) Keep(words []string) {
+	if r.pseudonyms != nil {
+		r.pseudonyms.Keep(words)
+	}
 }
 
 // withoutRowValues returns a shallow copy of d that counts lost objects, and does not name them.

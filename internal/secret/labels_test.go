@@ -21,3 +21,10 @@ func TestLabelledSecrets(t *testing.T) {
 		assert.Equal(t, fmt.Sprintf(line, secret.Placeholder), secret.Redact(fmt.Sprintf(line, value)))
 	}
 }
+
+func TestColumnValueInAScanError(t *testing.T) {
+	for _, value := range []string{`"s3 cr3t"`, `\"s3 cr3t\"`} {
+		const line = "converting driver.Value type string (%s) to a int: invalid syntax"
+		assert.Equal(t, fmt.Sprintf(line, secret.Placeholder), secret.Redact(fmt.Sprintf(line, value)))
+	}
+}

@@ -29,6 +29,8 @@ var rules = []rule{
 	{regexp.MustCompile(`(?i)(\b(?:api|secret|access) (?:key|token)(?: provided)?:\s*)\S*[^\s,;]`), "${1}" + Placeholder},
 	// Incus and LXD quote the value of a setting that they refuse.
 	{regexp.MustCompile(`(?i)((?:password|secret|token)[\w.]*["']\s+to\s+)(?:` + quoted + `)`), "${1}" + Placeholder},
+	// Go's database/sql quotes the column value that it cannot convert (convert.go convertAssignRows).
+	{regexp.MustCompile(`((?:\bstring|\[\]uint8) \()\\?".*"\)`), "${1}" + Placeholder + ")"},
 	{regexp.MustCompile(`\b(?:AKIA|ASIA)[0-9A-Z]{16}\b`), Placeholder},
 	{
 		regexp.MustCompile(`(?i)((?:[\w.-]*(?:passw(?:or)?d|passphrase|secret|sst_auth|sst-auth|api_?key|access_?key|private_?key|filekey|` +

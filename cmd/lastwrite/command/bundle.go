@@ -46,11 +46,12 @@ With --redact strict, only numbers, UUIDs, checksums and the words of the
 servers stay; every other word and address gets a pseudonym, the same on every
 host. Whoever guesses a name can confirm it, unless you set the variable
 LASTWRITE_PSEUDONYM_KEY to one secret on all hosts. FILE.private-names.txt has
-the real names: do not share it. No plan can be made from a strict bundle.`,
+the real names: do not share it. No plan can be made from a strict bundle.
+PATH may also be a collection, or a bundle that is to be made strict.`,
 		Example: `  lastwrite bundle n1 n2 n3 -o ticket.tar.zst
   lastwrite inspect ticket.tar.zst
   lastwrite analyze ticket.tar.zst
-  lastwrite bundle n1 n2 n3 --redact strict -o ticket.tar.zst`,
+  lastwrite bundle incident --redact strict -o ticket.tar.zst`,
 		Args: atLeast(1, "a path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
@@ -99,8 +100,11 @@ func runBundle(ctx context.Context, env Env, args []string, o *bundleOptions) er
 		return err
 	}
 	defer a.close()
-	if b := a.bundled(); b != nil {
-		return usage("%s is already a bundle", b.Path)
+	if in := lists.First(a.inputs, isStrictBundle); in != nil {
+		return usage("%s is already a bundle with strict redaction", in.Stored.From.Path)
+	}
+	if b := a.bundled(); b != nil && b.Origin == nil && o.Redact != string(report.RedactStrict) {
+		return usage("%s is already a bundle; to hide its names, add --redact strict", b.Path)
 	}
 	if len(a.result.Read) == 0 && a.document.Backups == nil && !slices.ContainsFunc(a.result.Excerpts, (*analyze.Excerpt).HasOnlyNames) {
 		a.complain(env.Stderr, o.Quiet)
@@ -121,6 +125,9 @@ func runBundle(ctx context.Context, env Env, args []string, o *bundleOptions) er
 	}
 	for _, text := range m.Missing {
 		fmt.Fprintf(env.Stdout, "  omitted to limit the size: %s\n", escape.Text(text))
+	}
+	if len(made.keptNames) > 0 {
+		fmt.Fprintf(env.Stdout, "  names that stay, because the analysis needs these words: %s\n", escape.Text(strings.Join(made.keptNames, ", ")))
 	}
 	if o.Redact == string(report.RedactStrict) {
 		if err := writeKey(env, o.Output, made.redactor); err != nil {
@@ -158,6 +165,8 @@ func (a *analysis) bundle(redaction string, r *report.Redactor) (*bundle.Bundle,
 		m.Inputs = []bundle.Input{{Path: a.args[0].path, Kind: string(source.Directory)}}
 	}
 	m.Omitted = a.choice.Omitted
+	m.Host = a.collectedHostKind()
+	m.Uncollected = a.failedTargets()
 	for _, n := range a.result.Read {
 		for _, what := range n.Reading.Missing() {
 			m.Missing = append(m.Missing, n.Node.Name+": "+what)
@@ -169,11 +178,15 @@ func (a *analysis) bundle(redaction string, r *report.Redactor) (*bundle.Bundle,
 		}
 	}
 	m.Excerpts = lists.Map(a.result.Excerpts, (*analyze.Excerpt).Stored)
+	notes := r.Output(m.Notes).([]bundle.Note)
+	backupNotes := r.Output(m.BackupNotes).([]bundle.Note)
 	*m = r.Value(*m).(bundle.Manifest)
+	m.Notes = notes
+	m.BackupNotes = backupNotes
 	if a.choice.Verification == nil {
 		return b, nil
 	}
-	verdicts, err := json.Marshal(r.Value(*a.choice.Verification))
+	verdicts, err := json.Marshal(r.Output(*a.choice.Verification))
 	m.Verification = verdicts
 	return b, err
 }

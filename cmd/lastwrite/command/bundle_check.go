@@ -33,30 +33,11 @@ func (a *analysis) refuseEmptyBundle(output string) error {
 
 // A checkedBundle gives the answer of the inputs that it was made from.
 type checkedBundle struct {
-	manifest *bundle.Manifest
-	data     []byte
-	redactor *report.Redactor
-	clusters []analyze.Cluster // its analysis
-}
-
-// bestBundle returns a checked bundle. The order of names decides between equal nodes, so if pseudonyms change the answer or
-// only the recommended node, it tries others that sort as the names do.
-func (a *analysis) bestBundle(ctx context.Context, env Env, level report.Redaction, key []byte) (*checkedBundle, error) {
-	first, err := a.checkedBundle(ctx, env, level, a.document.KeyedRedactor(level, key))
-	if level != report.RedactStrict || len(a.nodes()) < 2 {
-		return first, err
-	}
-	if err == nil && slices.Equal(recommendedOf(a.result.Clusters, first.redactor.Text), recommendedOf(first.clusters, unchanged)) {
-		return first, nil
-	}
-	if second, err := a.checkedBundle(ctx, env, level, a.orderedRedactor(key)); err == nil {
-		return second, nil
-	}
-	return first, err
-}
-
-func recommendedOf(clusters []analyze.Cluster, rename func(string) string) []string {
-	return slices.Sorted(slices.Values(lists.Map(clusters, func(c analyze.Cluster) string { return rename(c.Verdict.Recommended) })))
+	manifest  *bundle.Manifest
+	data      []byte
+	redactor  *report.Redactor
+	clusters  []analyze.Cluster // its analysis
+	keptNames []string          // words of the site's names without which the answer changes
 }
 
 func unchanged(name string) string { return name }

@@ -27,12 +27,13 @@ func (a *analysis) pseudonymNotes() []report.Note {
 		"so members may seem to be missing. Create all bundles with --redact strict and the same " + keyVariable}}
 }
 
+func isStrictBundle(in *inventory.Input) bool {
+	return in.Stored != nil && in.Stored.From.Manifest.Redaction == string(report.RedactStrict)
+}
+
 // withdrawScripts takes back the offer of a script if a strict bundle is among the inputs: plan refuses that.
 func (a *analysis) withdrawScripts(c *analyze.Cluster) {
-	isStrict := func(in *inventory.Input) bool {
-		return in.Stored != nil && in.Stored.From.Manifest.Redaction == string(report.RedactStrict)
-	}
-	if !slices.ContainsFunc(a.inputs, isStrict) {
+	if !slices.ContainsFunc(a.inputs, isStrictBundle) {
 		return
 	}
 	for i := range c.Plans {

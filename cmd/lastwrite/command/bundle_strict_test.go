@@ -153,7 +153,8 @@ func TestStrictReportKeepsOurWords(t *testing.T) {
 			t.Parallel()
 			args := renamedGalera(t, name)
 			a := analyseTest(t, args)
-			d, r := a.strictReport(t.Context(), testEnv(t), args, &inputOptions{Quiet: true})
+			r := a.strictRedactor(t.Context(), testEnv(t), args, &inputOptions{Quiet: true})
+			d := r.Document(a.document)
 			var pairs []string
 			for _, line := range slices.Backward(slices.Collect(strings.Lines(r.Key()))) { // a name before its beginning
 				pairs = append(pairs, strings.Split(strings.TrimSpace(line), "\t")...)
@@ -205,4 +206,40 @@ func TestBundleCheckFindsAnotherAnswer(t *testing.T) {
 	b.Manifest.Inputs[2].Files = nil
 	_, err = a.checkBundle(t.Context(), testEnv(t), b, r)
 	assert.ErrorContains(t, err, "another answer")
+}
+
+// TestStrictOutputsHideReservedWords: a node, the cluster, a database and a table are named like a keyword of the analysis.
+func TestStrictOutputsHideReservedWords(t *testing.T) {
+	t.Parallel()
+	args := lists.Map(renamedGalera(t, "crm"), argument.String)
+	dir := t.TempDir()
+	write := func(name string, command ...string) string {
+		file := filepath.Join(dir, name)
+		require.NotEqual(t, ExitUsage, Main(append(command, "-o", file), testEnv(t)), command)
+		return file
+	}
+	plain := write("plain.tar.zst", append([]string{"bundle"}, args...)...)
+	assert.Regexp(t, `\bcrm\b`, unpacked(t, plain))
+	strict := write("strict.tar.zst", "bundle", plain, "--redact", "strict")
+	assert.NotRegexp(t, `["/ ]crm["/. ]`, unpacked(t, strict))
+	assert.Equal(t, ExitUsage, Main([]string{"bundle", strict, "--redact", "strict", "-o", strict + "2"}, testEnv(t)))
+	for _, command := range []string{"analyze", "verify"} {
+		for _, extension := range []string{".txt", ".json"} {
+			file := write(command+extension, append([]string{command, "-v", "--redact", "strict"}, args...)...)
+			text, err := os.ReadFile(file)
+			require.NoError(t, err)
+			assert.NotRegexp(t, `(?i)\b(crm|node1)\b`, string(text), file)
+			assert.FileExists(t, file+keySuffix)
+		}
+	}
+}
+
+func TestStrictBundleKeepsOnlyTheNamesThatItNeeds(t *testing.T) {
+	t.Parallel()
+	args := nodeArguments(fixtures.Open(t, "manticore", "clean-stop-staggered"))
+	args[0].name = "api"
+	args[1].name = "meta"
+	made, err := analyseTest(t, args).bestBundle(t.Context(), testEnv(t), report.RedactStrict, nil)
+	require.NoError(t, err)
+	assert.Equal(t, []string{"meta"}, made.keptNames)
 }

@@ -26,8 +26,7 @@ func (a *analysis) origins() (all []*inventory.Collected) {
 // collectedHostKind returns the value for --host that collect found on all targets, "" if
 // there is none or an input was not collected.
 func (a *analysis) collectedHostKind() string {
-	origins := a.origins()
-	if kinds := lists.Distinct(origins, func(c *inventory.Collected) string { return c.Node.Host }); len(kinds) == 1 && len(origins) == len(a.inputs) {
+	if kinds := lists.Distinct(a.inputs, (*inventory.Input).CollectedHostKind); len(kinds) == 1 {
 		return kinds[0]
 	}
 	return ""
@@ -46,8 +45,7 @@ func (a *analysis) collectedSSHTargets() map[string]string {
 
 // failedTargets returns the names of the targets that collect could not read.
 func (a *analysis) failedTargets() []string {
-	failed := analyze.Gather(a.origins(), func(c *inventory.Collected) []collect.Record { return c.Manifest.Failed() })
-	return lists.Distinct(failed, func(r collect.Record) string { return r.Name })
+	return lists.Distinct(analyze.Gather(a.inputs, (*inventory.Input).FailedTargets), unchanged)
 }
 
 // collectionNotes names the targets that collect could not read.

@@ -14,9 +14,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/report"
-	"github.com/lastwrite/lastwrite/report/escape"
 	"github.com/lastwrite/lastwrite/report/html"
 	"github.com/lastwrite/lastwrite/report/json"
 	"github.com/lastwrite/lastwrite/report/markdown"
@@ -115,14 +113,11 @@ func (o *outputs) writeEither(env Env, document any, text func(io.Writer)) error
 	})
 }
 
-const redactUsage = "hide `LEVEL`: none, values (passwords, keys, tokens), strict (every name and unknown word too)"
-
 // reportOptions are the flags of commands that print a report.
 type reportOptions struct {
-	outputs
+	redactedOutputs
 	Color   string
 	Verbose bool
-	Redact  string
 	Steps   bool
 	NoPager bool
 }
@@ -130,49 +125,22 @@ type reportOptions struct {
 func (o *reportOptions) addFlags(f *pflag.FlagSet) {
 	o.offer(f, "text", "json", "markdown", "html")
 	f.StringVar(&o.Color, "color", "auto", colorUsage)
-	f.StringVar(&o.Redact, "redact", "", redactUsage+" (default values; none for text on a terminal)")
+	o.addRedactFlag(f)
 	f.BoolVarP(&o.Verbose, "verbose", "v", false, "show all details")
 	f.BoolVar(&o.Steps, "steps", false, "print only the recovery steps")
 	f.BoolVar(&o.NoPager, "no-pager", false, "do not use a pager (PAGER, or less)")
 }
 
 func (o *reportOptions) validate(args []string) error {
-	if o.Redact != "" && !slices.Contains(report.Redactions(), report.Redaction(o.Redact)) {
-		return usage("--redact %s: must be one of none, values, strict", o.Redact)
-	}
-	return errors.Join(o.outputs.validate(args), checkColor(o.Color))
+	return errors.Join(o.redactedOutputs.validate(args), checkColor(o.Color))
 }
 
-// keySuffix ends the name of the file that gives redacted names back.
-const keySuffix = ".private-names.txt"
-
-// writeKey writes what stands for which name beside a file that is to be passed
-// on without names.
-func writeKey(env Env, file string, r *report.Redactor) error {
-	head := "# The real names for the pseudonyms in " + filepath.Base(file) + ". Keep this file private: do not attach it to a ticket.\n"
-	if err := writeNewMode(file+keySuffix, []byte(head+r.Key()), 0o600); err != nil {
-		return err
-	}
-	fmt.Fprintf(env.Stderr, "lastwrite: %s has the real names; keep it private, and share only the other file\n", escape.Text(file+keySuffix))
-	return nil
-}
-
-// writeReports writes the report in every format. With pseudonyms, the real names go beside the first file.
+// writeReports writes the report in every format.
 func (o *reportOptions) writeReports(ctx context.Context, env Env, a *analysis, args []argument, inputs *inputOptions) error {
-	if o.Redact != string(report.RedactStrict) {
-		return o.write(env, func(w io.Writer, format string) error {
-			_, isTerminal := env.Terminal(w)
-			return o.render(env, w, format, a.document.Redacted(o.redaction(format, isTerminal)))
-		})
-	}
-	d, r := a.strictReport(ctx, env, args, inputs)
-	if err := o.write(env, func(w io.Writer, format string) error { return o.render(env, w, format, d) }); err != nil {
-		return err
-	}
-	if file := lists.First(o.parsed, func(out output) bool { return out.file != "" }).file; file != "" {
-		return writeKey(env, file, r)
-	}
-	return nil
+	strict := func() *report.Redactor { return a.strictRedactor(ctx, env, args, inputs) }
+	return o.writeRedacted(env, strict, func(w io.Writer, format string, r *report.Redactor) error {
+		return o.render(env, w, format, r.Document(a.document))
+	})
 }
 
 func (o *reportOptions) render(env Env, w io.Writer, format string, d *report.Document) error {
@@ -193,18 +161,6 @@ func (o *reportOptions) render(env Env, w io.Writer, format string, d *report.Do
 		return paged(env, func(w io.Writer) error { return render(w, d, options) })
 	}
 	return render(w, d, options)
-}
-
-// redaction is what a format is rid of unless it is said otherwise: text on
-// a terminal stays with the operator, everything else is made to be passed on.
-func (o *reportOptions) redaction(format string, isTerminal bool) report.Redaction {
-	switch {
-	case o.Redact != "":
-		return report.Redaction(o.Redact)
-	case format == "text" && isTerminal:
-		return report.RedactNone
-	}
-	return report.RedactValues
 }
 
 // writeNew creates a file with content, whole or not at all: it is written

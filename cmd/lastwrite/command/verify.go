@@ -21,13 +21,11 @@ import (
 	"github.com/lastwrite/lastwrite/internal/feature/verify"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/escape"
-	"github.com/lastwrite/lastwrite/report/html"
-	"github.com/lastwrite/lastwrite/report/json"
 )
 
 type verifyOptions struct {
 	inputOptions
-	outputs
+	redactedOutputs
 	Manifest string
 	Write    string
 	MaxAge   string
@@ -77,6 +75,7 @@ directory; 130: interrupted.`,
 	o.inputOptions.addFlags(cmd.Flags())
 	unlisted(cmd, "lost")
 	o.offer(cmd.Flags(), "text", "json", "html", metricsFormat)
+	o.addRedactFlag(cmd.Flags())
 	o.addUntilFlag(cmd.Flags())
 	cmd.Flags().StringVar(&o.MaxAge, "max-age", "", "fail if the newest restorable point of a series is older than this `DURATION`, such as 26h or 8d")
 	cmd.Flags().BoolVar(&o.Latest, "latest", false, "check each series only back to its newest good backup, and list the older ones")
@@ -150,7 +149,7 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 		v.Backups.Summary = v.Summary()
 	}
 	v = report.Complete(v)
-	if err := o.write(env, func(w io.Writer, format string) error { return o.render(env, w, format, v, args) }); err != nil {
+	if err := o.writeResult(env, a, v, args); err != nil {
 		return err
 	}
 	if err := a.status("never"); err != nil {
@@ -159,33 +158,6 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 	if !v.Restorable {
 		return &exit{ExitFindings, nil}
 	}
-	return nil
-}
-
-func (o *verifyOptions) render(env Env, w io.Writer, format string, v *verify.Result, args []string) error {
-	switch format {
-	case "json":
-		return json.Render(w, v)
-	case metricsFormat:
-		return v.WriteMetrics(w)
-	case "html":
-		if v.Backups == nil {
-			return usage("-o html draws backups, and there is none; for data directories use lastwrite analyze")
-		}
-		return html.Render(w, (&report.Document{Tool: v.Tool, Notes: v.Notes, Backups: v.Backups}).Redacted(report.RedactValues))
-	}
-	nodes := v.Nodes
-	startsWithGood := len(nodes) > 0 && nodes[0].Restorable
-	if v.IsFolder() || startsWithGood && !v.Restorable {
-		fmt.Fprintln(w, escape.Text(v.Summary().Text))
-	}
-	if v.IsFolder() {
-		nodes = o.printFolder(env, w, v, args)
-	}
-	for _, n := range nodes {
-		o.printNode(env, w, n)
-	}
-	printRemarks(env, w, v)
 	return nil
 }
 

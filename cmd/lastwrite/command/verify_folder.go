@@ -37,9 +37,9 @@ func parseMaxAge(text string) (time.Duration, error) {
 }
 
 // printFolder prints the newest restorable point, and a line for each backup and each range of logs. It returns the other nodes.
-func (o *verifyOptions) printFolder(env Env, w io.Writer, v *verify.Result, args []string) []verify.Node {
+func (o *verifyOptions) printFolder(env Env, w io.Writer, v *verify.Result, request verifyRequest) []verify.Node {
 	folder := v.Backups
-	o.printNewest(env, w, folder, args)
+	printNewest(env, w, folder, request)
 	printSeries(w, folder.Series)
 	nameWidth := 0
 	positionWidth := 0
@@ -77,17 +77,17 @@ func (o *verifyOptions) printFolder(env Env, w io.Writer, v *verify.Result, args
 	return nodes
 }
 
-func (o *verifyOptions) printNewest(env Env, w io.Writer, folder *report.Backups, args []string) {
+func printNewest(env Env, w io.Writer, folder *report.Backups, request verifyRequest) {
 	p := folder.Newest
 	if p == nil {
-		fmt.Fprint(w, foldedFor(env, "", escape.Text("No backup is known to be restorable"+prose.If(o.Until != "", " to %s", o.Until)+".")), "\n")
+		fmt.Fprint(w, foldedFor(env, "", escape.Text("No backup is known to be restorable"+prose.If(request.Until != "", " to %s", request.Until)+".")), "\n")
 		return
 	}
-	heading := prose.Either(o.Until == "", "Newest restorable point: ", "Restorable point: ")
+	heading := prose.Either(request.Until == "", "Newest restorable point: ", "Restorable point: ")
 	fmt.Fprint(w, foldedFor(env, heading, escape.Text(backups.Clock(p.Time)+prose.If(p.Position != "", ", %s", p.Position))))
 	fmt.Fprint(w, foldedFor(env, "  from   ", escape.Text(p.Needs)))
 	if b := lists.First(folder.Entries, func(b report.Backup) bool { return b.Name == p.Backup }); b.Kind != string(backups.Dump) {
-		fmt.Fprintln(w, "  steps  "+escape.Text("lastwrite analyze "+recovery.Words(args)+o.said()))
+		fmt.Fprintln(w, "  steps  "+escape.Text("lastwrite analyze "+recovery.Words(request.Paths)+request.Flags))
 	}
 	fmt.Fprintln(w)
 }

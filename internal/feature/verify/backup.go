@@ -28,6 +28,7 @@ type Verifier struct {
 
 	folder *backups.Folder
 	nodes  map[*backups.Backup]Node
+	names  analyze.Names // see report.Backups
 }
 
 // NewVerifier returns a verifier that analyzes each backup with these options.
@@ -224,6 +225,9 @@ func (v *Verifier) examineFiles(ctx context.Context, e *examination) error {
 	current := lists.First(result.Read, func(n analyze.ReadNode) bool { return path.Join(n.Candidate.Dir, n.Candidate.Data) == e.DataDir() })
 	for i := range result.Clusters { // a Manticore server may be in several
 		for _, n := range result.Clusters[i].Nodes {
+			for _, name := range n.Names {
+				v.names.Add(name.Kind, name.Text)
+			}
 			isCurrent := current.Node == nil || n.Name == current.Node.Name // a directory of empty files is not read
 			if isCurrent && err == nil {
 				err = v.examineNode(ctx, e, &result.Clusters[i], n, in)

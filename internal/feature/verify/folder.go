@@ -46,6 +46,7 @@ func (v *Verifier) Result(ctx context.Context) *Result {
 	}
 	if len(f.Backups) > 0 {
 		r.Backups = describeFolder(f)
+		r.Backups.Names = v.names.List
 	} else if len(r.Nodes) == 0 {
 		return nil
 	}

@@ -18,7 +18,7 @@ const Schema = "lastwrite.verify/1"
 
 // A Result is the output of the verify command.
 type Result struct {
-	Schema     string        `json:"schema"`
+	Schema     string        `json:"schema" redact:"keep"`
 	Tool       report.Tool   `json:"tool"`
 	Restorable bool          `json:"restorable"` // every node is, and the files match the manifests
 	Nodes      []Node        `json:"nodes"`
@@ -105,6 +105,6 @@ func mergeBackups(a, b *report.Backups) *report.Backups {
 	return &report.Backups{
 		Newest: newest, Entries: slices.Concat(a.Entries, b.Entries), Logs: slices.Concat(a.Logs, b.Logs),
 		Gaps: slices.Concat(a.Gaps, b.Gaps), Ignored: slices.Concat(a.Ignored, b.Ignored),
-		Series: slices.Concat(a.Series, b.Series), Running: slices.Concat(a.Running, b.Running),
+		Series: slices.Concat(a.Series, b.Series), Running: slices.Concat(a.Running, b.Running), Names: slices.Concat(a.Names, b.Names),
 	}
 }

@@ -60,6 +60,10 @@ type Manifest struct {
 	Omitted      []analyze.OmittedBackup `json:"omitted,omitempty"`
 	// BackupNotes say which backup is a node, and why the others are not.
 	BackupNotes []Note `json:"backup_notes,omitempty"`
+
+	// Host and Uncollected are from the collection that the bundle was made of: see analyze.Options.
+	Host        string   `json:"host,omitempty"`
+	Uncollected []string `json:"uncollected,omitempty"`
 }
 
 // A Tool is the program that wrote a bundle.

@@ -31,6 +31,26 @@ func (in *Input) Origin() *Collected {
 	return in.Stored.From.Origin
 }
 
+// CollectedHostKind returns the value for --host that collect has found, "" if there is none.
+func (in *Input) CollectedHostKind() string {
+	if origin := in.Origin(); origin != nil {
+		return origin.Node.Host
+	} else if in.Stored != nil {
+		return in.Stored.From.Manifest.Host
+	}
+	return ""
+}
+
+// FailedTargets returns the targets of the input's collection that could not be read.
+func (in *Input) FailedTargets() []string {
+	if origin := in.Origin(); origin != nil {
+		return lists.Map(origin.Manifest.Failed(), func(r collect.Record) string { return r.Name })
+	} else if in.Stored != nil {
+		return in.Stored.From.Manifest.Uncollected
+	}
+	return nil
+}
+
 // openCollection opens the bundles of a directory that collect wrote. The inputs are nil for
 // any other path.
 func openCollection(ctx context.Context, dir string) (inputs []*Input, err error) {

@@ -13,6 +13,11 @@ import (
 
 // Keep describes an input and its files.
 func (in *Input) Keep(described report.Input) (bundle.Input, error) {
+	if in.Stored != nil {
+		kept := in.Stored.From.Manifest.Inputs[in.Stored.Number]
+		kept.Changed = nil // the notes have them by now
+		return kept, nil
+	}
 	out := bundle.Input{
 		Name: described.Node, Path: in.Path(), Kind: described.Kind, ManifestSHA256: described.ManifestSHA256, Changed: described.Changed,
 		Files: []bundle.File{}, Directories: []string{}, BackupSet: in.BackupSet,

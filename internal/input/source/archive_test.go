@@ -24,7 +24,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/fixtures"
-	"github.com/lastwrite/lastwrite/report/escape"
 )
 
 // content returns all regular files of the tree.

@@ -14,70 +14,30 @@ import (
 // A Table makes pseudonyms, and remembers them.
 type Table struct {
 	key       []byte
-	names     map[string]bool   // the tokens of the site's names, in lower case
-	folders   map[string]bool   // the same of the paths of the inputs
-	databases map[string]bool   // in lower case
-	tables    map[string]bool   // in lower case
-	own       map[string]bool   // the words of AddOwnWords in lower case, and whether they stay everywhere
-	real      map[string]string // by pseudonym
-	stems     map[string]string // the stem in lower case by the letters of its pseudonym
-	texts     map[string]string // results of Text
+	names     map[string]bool    // the tokens of the site's names, in lower case
+	titles    map[string]bool    // the whole names that sentences have without quotes
+	reserved  map[string]bool    // the tokens of those that are reserved words, and get a pseudonym all the same
+	phrases   map[phrase]bool    // in which this program uses a word that is also a name
+	folders   map[string]bool    // the tokens of the paths of the inputs
+	databases map[string]bool    // in lower case
+	tables    map[string]bool    // in lower case
+	own       map[string]bool    // the words of AddOwnWords in lower case, and whether they stay everywhere
+	real      map[string]string  // by pseudonym
+	stems     map[string]string  // the stem in lower case by the letters of its pseudonym
+	texts     map[request]string // results of Text and Prose
 }
 
 // NewTable returns an empty table. Whoever knows the key can test whether a pseudonym stands for a name that they guess.
 func NewTable(key []byte) *Table {
 	return &Table{
 		key: key, names: map[string]bool{}, folders: map[string]bool{}, databases: map[string]bool{}, tables: map[string]bool{},
-		own: map[string]bool{}, real: map[string]string{}, stems: map[string]string{}, texts: map[string]string{},
+		own: map[string]bool{}, real: map[string]string{}, stems: map[string]string{}, texts: map[request]string{},
+		titles: map[string]bool{}, reserved: map[string]bool{}, phrases: map[phrase]bool{},
 	}
 }
 
 // KeyID is the same for tables with the same key.
 func (t *Table) KeyID() string { return hex.EncodeToString(t.digest("key", "")[:4]) }
-
-// AddName declares a name of the site. That matters only if it is also a word of the vocabulary, like "orders":
-// it is then replaced in paths, in quotes and where it stands alone, but not in sentences. All names must be added before the first Text.
-func (t *Table) AddName(name string) {
-	name = strings.ToLower(name)
-	t.names[name] = true
-	for _, word := range strings.FieldsFunc(name, func(r rune) bool { return !isWordRune(r) }) {
-		t.names[word] = true
-	}
-}
-
-// AddPath declares the path of an input. Its words are replaced in paths only.
-func (t *Table) AddPath(path string) {
-	for _, word := range strings.FieldsFunc(strings.ToLower(path), func(r rune) bool { return !isWordRune(r) }) {
-		t.folders[word] = true
-	}
-}
-
-// AddDatabase is AddName for a database.
-func (t *Table) AddDatabase(name string) {
-	t.AddName(name)
-	t.databases[strings.ToLower(name)] = true
-}
-
-// AddTable is AddName for a table. After the name of a database, even a reserved word is a table.
-func (t *Table) AddTable(name string) {
-	t.AddName(name)
-	t.tables[strings.ToLower(name)] = true
-}
-
-// AddOwnWords declares that this program has written the texts, from redacted evidence alone. Their words stay from now on,
-// also if the vocabulary lacks them, unless they have got a pseudonym already. A name that they lack is then replaced in sentences too.
-func (t *Table) AddOwnWords(texts []string) {
-	isReplaced := map[string]bool{}
-	for _, token := range t.real {
-		isReplaced[strings.ToLower(token)] = true
-	}
-	for _, text := range texts {
-		for _, word := range strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return !isWordRune(r) }) {
-			t.own[word] = !isReplaced[word]
-		}
-	}
-	clear(t.texts)
-}
 
 // Names returns the real name for each pseudonym that was given out.
 func (t *Table) Names() map[string]string { return maps.Clone(t.real) }

@@ -49,7 +49,7 @@ func TestOrdinaryWordsAsNames(t *testing.T) {
 	for _, text := range []string{"app/service.ibd", "Table `app`.`service` is", "sessions", "table 'sessions'", "/home/expired/x"} {
 		assert.NotRegexp(t, "service|sessions|expired", table.Text(text))
 	}
-	assert.Equal(t, table.Text("app/service.ibd"), "app/"+table.TableOf("app", "service")+".ibd")
+	assert.Equal(t, table.Text("app/service.ibd"), table.Text("app")+"/"+table.TableOf("app", "service")+".ibd")
 }
 
 func TestRelationsSurvive(t *testing.T) {
@@ -82,4 +82,21 @@ func TestOwnWordsNeedNoVocabulary(t *testing.T) {
 	table.AddOwnWords([]string{"Quuxify the zanzibar"})
 	assert.Equal(t, "Quuxify the "+evidence, table.Text("Quuxify the host zanzibar"))
 	assert.NotContains(t, table.Text("Quuxify the timbuktu"), "timbuktu")
+}
+
+func TestReservedWordsAsNames(t *testing.T) {
+	table := NewTable(nil)
+	table.AddDatabase("crm")
+	table.AddName("api-node-1")
+	table.AddName("service")
+	table.AddName("info")
+	assert.Equal(t, []string{"api", "crm", "info", "service"}, table.ReservedNames())
+	table.Keep([]string{"info"})
+	assert.Equal(t, "info.yaml", table.Text("info.yaml"))
+	for _, text := range []string{"crm", "./crm/db.opt", "table crm.t is", "declaring api-node-1 stable", "--plan continue-from-api-node-1"} {
+		assert.NotRegexp(t, "crm|api", table.Text(text))
+	}
+	redacted := "Stop the service on " + table.Text("service") + ", then start " + table.Text("service")
+	table.AddOwnWords([]string{redacted})
+	assert.Equal(t, redacted, table.Prose("Stop the service on service, then start service"))
 }

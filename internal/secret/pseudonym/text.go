@@ -41,27 +41,41 @@ func startsWithWord(text string) bool {
 
 // Text returns a name, a path or a line with a pseudonym for every token that is not a word of the vocabulary, a number, a UUID or a checksum.
 // Punctuation stays, so the pseudonym of a path is the path of the pseudonyms.
-func (t *Table) Text(text string) string {
-	if known, ok := t.texts[text]; ok {
+func (t *Table) Text(text string) string { return t.replace(request{text, inSentence}) }
+
+// Prose is Text for what this program has written about the site. Unlike a line of evidence, which the analysis
+// still has to recognize, it loses a name in the middle of a sentence too.
+func (t *Table) Prose(text string) string { return t.replace(request{text, inProse}) }
+
+type request struct {
+	text  string
+	plain context // of the words without quotes or slashes
+}
+
+func (t *Table) replace(r request) string {
+	if known, ok := t.texts[r]; ok {
 		return known
 	}
+	text := r.text
 	var out strings.Builder
 	isWhole := !strings.Contains(text, " ") || t.names[strings.ToLower(text)]
-	for chunk := range strings.SplitAfterSeq(text, " ") {
+	chunks := strings.SplitAfter(text, " ")
+	for at, chunk := range chunks {
 		bare := strings.TrimRight(chunk, " .,:;!?")
 		isQuoted := strings.ContainsAny(bare, "/'\"`()@=.,") && !strings.HasSuffix(bare, "'s")
-		isCompoundName := strings.Contains(bare, "-") && t.names[strings.ToLower(bare)]
 		switch {
-		case isWhole, strings.Contains(bare, "/"):
+		case r.plain == inProse && len(t.phrases) > 0 && t.phrases[t.phraseAt(chunks, at)]:
+			t.chunk(&out, chunk, inSentence)
+		case isWhole, strings.Contains(bare, "/"), isQuoted && r.plain == inProse:
 			t.chunk(&out, chunk, inPath)
-		case isQuoted, isCompoundName:
+		case isQuoted, t.hasCompoundName(bare):
 			t.chunk(&out, chunk, inQuotes)
 		default:
-			t.chunk(&out, chunk, inSentence)
+			t.chunk(&out, chunk, r.plain)
 		}
 	}
-	t.texts[text] = out.String()
-	return t.texts[text]
+	t.texts[r] = out.String()
+	return t.texts[r]
 }
 
 // A context says how likely a word of the vocabulary is a name.
@@ -69,6 +83,7 @@ type context uint8
 
 const (
 	inSentence context = iota
+	inProse            // a sentence of this program
 	inQuotes
 	inPath // or alone
 )
@@ -119,7 +134,7 @@ func (t *Table) isTable(previous, token, after string) bool {
 	if token == "db" || !t.tables[strings.ToLower(token)] || !t.databases[strings.ToLower(frm.NameOfFile(previous))] { // every database has a db.opt
 		return false
 	}
-	return !vocabulary.IsReserved(previous) || token != "mysql" && tableEnd.MatchString(after)
+	return t.isName(strings.ToLower(previous), inPath) || !vocabulary.IsReserved(previous) || token != "mysql" && tableEnd.MatchString(after)
 }
 
 // structureAt returns the length and the replacement of the UUID, address or encoded file name with which a text begins, 0 if there is none.
@@ -154,14 +169,8 @@ func (t *Table) token(token string, in context, isTable bool) string {
 		return token
 	case isTable:
 		return t.word(token)
-	case vocabulary.IsReserved(lower):
-		return token
 	case vocabulary.Has(lower):
-		_, isOwn := t.own[lower]
-		mayBeWord := in == inSentence && (isOwn || len(t.own) == 0)
-		isName := t.names[lower] && !mayBeWord
-		isFolder := in == inPath && t.folders[lower]
-		if !isName && !isFolder {
+		if !t.isName(lower, in) {
 			return token
 		}
 	case !t.names[lower] && (t.own[lower] || isSafeShape(lower)):

@@ -8,6 +8,7 @@ package vocabulary
 
 import (
 	_ "embed"
+	"slices"
 	"strings"
 	"sync"
 )
@@ -40,5 +41,17 @@ func Has(word string) bool {
 }
 
 // IsReserved reports whether the analysis may look for a word: it is part of a fixed file name, a keyword or a pattern.
-// Such a word has to stay even if a node or a database is named like it.
+// If a node or a database is named like it, its pseudonym may change the answer.
 func IsReserved(word string) bool { return words()[strings.ToLower(word)] }
+
+// genericWords are the products, their standard directories and databases, and what any site calls its nodes and backups.
+var genericWords = strings.Fields(`
+	cowsql dqlite galera garb garbd incus juju k3s k8s k8sd lxd manticore manticoresearch mariadb microceph microcloud microk8s microovn
+	mysql mysqld percona pxc searchd wesql wsrep
+	bin binlog cache common data database db default etc global information_schema lib local localhost log logs performance_schema
+	snap state svc sys test tmp var
+	backup backups bak cluster copy dump full host incremental logger node server stdin
+	bz2 gz lz4 mbstream sql tar tgz txt xb xbstream xz zip zst`)
+
+// IsGeneric reports whether a word, in lower case, says nothing about a site that uses it in a name.
+func IsGeneric(word string) bool { return len(word) == 1 || slices.Contains(genericWords, word) }

@@ -1,0 +1,60 @@
+package command
+
+import (
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/feature/verify"
+	"github.com/lastwrite/lastwrite/report"
+	"github.com/lastwrite/lastwrite/report/escape"
+	"github.com/lastwrite/lastwrite/report/html"
+	"github.com/lastwrite/lastwrite/report/json"
+)
+
+func (o *verifyOptions) writeResult(env Env, a *analysis, v *verify.Result, args []string) error {
+	strict := func() *report.Redactor {
+		site := *a.document
+		site.Inputs = slices.Concat(site.Inputs, lists.Map(v.Nodes, func(n verify.Node) report.Input { return report.Input{Node: n.Name, Path: n.Path} }))
+		return site.Redactor(report.RedactStrict)
+	}
+	return o.writeRedacted(env, strict, func(w io.Writer, format string, r *report.Redactor) error {
+		request := verifyRequest{Until: o.Until, Paths: args, Flags: o.said()}
+		return o.render(env, w, format, r.Output(v).(*verify.Result), r.Output(request).(verifyRequest))
+	})
+}
+
+// A verifyRequest is what the screen repeats of the command line.
+type verifyRequest struct {
+	Until string
+	Paths []string
+	Flags string
+}
+
+func (o *verifyOptions) render(env Env, w io.Writer, format string, v *verify.Result, request verifyRequest) error {
+	switch format {
+	case "json":
+		return json.Render(w, v)
+	case metricsFormat:
+		return v.WriteMetrics(w)
+	case "html":
+		if v.Backups == nil {
+			return usage("-o html draws backups, and there is none; for data directories use lastwrite analyze")
+		}
+		return html.Render(w, &report.Document{Tool: v.Tool, Notes: v.Notes, Backups: v.Backups})
+	}
+	nodes := v.Nodes
+	startsWithGood := len(nodes) > 0 && nodes[0].Restorable
+	if v.IsFolder() || startsWithGood && !v.Restorable {
+		fmt.Fprintln(w, escape.Text(v.Summary().Text))
+	}
+	if v.IsFolder() {
+		nodes = o.printFolder(env, w, v, request)
+	}
+	for _, n := range nodes {
+		o.printNode(env, w, n)
+	}
+	printRemarks(env, w, v)
+	return nil
+}
