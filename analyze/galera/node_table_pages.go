@@ -102,8 +102,19 @@ func (c *fileChecker) definition(file string) error {
 		c.add(file, parse.BadValue, "a definition", "unreadable")
 	case path.Ext(file) == ".frm" && bytes.HasPrefix(content, []byte(frmMagic)) && !holdsRows(file):
 		c.systemTableParts(strings.TrimSuffix(file, ".frm"), content[frmEngine])
+	case path.Ext(file) == ".TRN":
+		c.triggerFile(path.Dir(file), string(content))
 	}
 	return err
+}
+
+// triggerFile looks for the .TRG file of the table that a .TRN file names. Without it the server starts, and the table has no triggers.
+func (c *fileChecker) triggerFile(database, pointer string) {
+	_, name, _ := strings.Cut(pointer, "\ntrigger_table=")
+	file := path.Join(database, frm.FileName(strings.TrimSuffix(name, "\n"))+".TRG")
+	if _, exists := c.files[file]; !exists && c.isDefined(file) && !c.killedInDDL() && !c.Tables.Unfinished {
+		c.add(file, parse.Truncated, "a file", "missing")
+	}
 }
 
 func isReadableDefinition(content []byte, extension string) bool {

@@ -336,3 +336,19 @@ func TestHTMLOfFolder(t *testing.T) {
 	assert.Equal(t, 1, strings.Count(page, `<rect class="backup-gap"`))
 	assert.NotContains(t, page, "No cluster found")
 }
+
+func TestVerifyFindsFilesThatDoNotBelongTogether(t *testing.T) {
+	f := unpackFolder(t)
+	verdict := func() int {
+		status, _ := f.run(nil, "verify", f.path("full"))
+		return status
+	}
+	f.write("full/shop/stale.TRN", []byte("TYPE=TRIGGERNAME\ntrigger_table=dropped\n"))
+	f.write("full/shop/audit.TRN", []byte("TYPE=TRIGGERNAME\ntrigger_table=orders\n"))
+	assert.Equal(t, command.ExitFindings, verdict(), "the triggers of a table are lost")
+	f.write("full/shop/orders.TRG", []byte("TYPE=TRIGGERS\n"))
+	assert.Equal(t, command.ExitOK, verdict())
+	f.write("full/ib_logfile0", f.read("inc2/ib_logfile0"))
+	_, output := f.run(nil, "verify", f.path("full"))
+	assert.Contains(t, output, "not of one backup")
+}
