@@ -226,12 +226,7 @@ func (m *model) distrust(e *engine, r *innodb.Recovery) {
 }
 
 // fileList names files, the first of them if there are many.
-func fileList(files []string) string {
-	if len(files) > maxNamed {
-		return fmt.Sprintf("%s and %d more", strings.Join(files[:maxNamed], ", "), len(files)-maxNamed)
-	}
-	return prose.Join(files)
-}
+func fileList(files []string) string { return prose.JoinFirst(files, maxNamed) }
 
 // maxNamed is how many tablespaces a finding names.
 const maxNamed = 8

@@ -159,3 +159,11 @@ var wordOrNumber = regexp.MustCompile(`^([a-z.]+|[0-9]+)$`)
 
 // Name returns the name of a node for use in a sentence, in quotes if it does not look like a name.
 func Name(name string) string { return Either(wordOrNumber.MatchString(name), `"`+name+`"`, name) }
+
+// JoinFirst is Join for a list that may be long: it names at most that many, and counts the rest.
+func JoinFirst(names []string, most int) string {
+	if len(names) > most {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
+	}
+	return Join(names)
+}

@@ -17,7 +17,9 @@ import (
 // only told where there is more than one.
 func Cluster(c *analyze.Cluster, several bool) string {
 	title := c.ProductName() + " cluster"
-	if c.Name != "" {
+	if c.System == "galera" && len(c.Nodes) == 1 && c.Nodes[0].Standalone {
+		title = "Standalone " + prose.Either(c.Product == "mariadb", "MariaDB", "MySQL") + " server"
+	} else if c.Name != "" {
 		title += ` "` + c.Name + `"`
 	}
 	nodes := lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Role != objectStore })

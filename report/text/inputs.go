@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/dustin/go-humanize"
 
@@ -45,7 +44,7 @@ func (p *page) inputs(d *report.Document) {
 	}
 	if len(changed) > 0 {
 		p.para(0, alarm, fmt.Sprintf("%s changed while %s read: %s",
-			prose.Count(len(changed), "file"), prose.Verb(len(changed), "it was", "they were"), strings.Join(changed, ", ")))
+			prose.Count(len(changed), "file"), prose.Verb(len(changed), "it was", "they were"), prose.JoinFirst(changed, 20)))
 	}
 	p.custody(d.Custody)
 }

@@ -98,7 +98,8 @@ func (in *dumpInput) openInnoDB(ctx context.Context) (_ *dump.Source, err error)
 		return nil, &exit{ExitIncomplete, fmt.Errorf("%s: %s\nupgrade lastwrite, or add --unrecovered to read the pages as they are, "+
 			"which is exact only after a clean shutdown", c.Node, c.Snapshot.Unrecovered)}
 	case c.Snapshot.Unrecovered != "":
-		return nil, &exit{ExitIncomplete, fmt.Errorf("%s: %s\nto read the pages as they are, with missing, outdated or uncommitted rows, add --unrecovered",
+		return nil, &exit{ExitIncomplete, fmt.Errorf("%s: %s\nfirst start a server of the same release on a copy: it may recover all rows\n"+
+			"to read the pages as they are, with missing, outdated or uncommitted rows, add --unrecovered",
 			c.Node, c.Snapshot.Unrecovered)}
 	}
 	if err := define(c, in.options.Definition); err != nil {

@@ -7,7 +7,6 @@ import (
 	"io/fs"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -134,7 +133,7 @@ func (a *analysis) inputNotes() (notes []report.Note, incomplete bool) {
 func requireUnchanged(ctx context.Context, in *inventory.Input) error {
 	d, err := in.Check(ctx)
 	if err == nil && !d.Unchanged {
-		err = fmt.Errorf("%s changed while it was read: %s", d.Path, strings.Join(d.Changed, ", "))
+		err = fmt.Errorf("%s changed while it was read: %s", d.Path, shortList(d.Changed))
 	}
 	if err != nil {
 		return &exit{ExitIncomplete, err}

@@ -183,7 +183,7 @@ func (a *analysis) writeCopies(ctx context.Context, env Env, f *repair.File, o *
 	for _, in := range a.document.Inputs {
 		if !in.Unchanged {
 			return &exit{ExitIncomplete, fmt.Errorf("%s changed while it was read: %s\ntake a copy that nothing writes to, and start again with "+
-				"lastwrite plan", in.Path, strings.Join(in.Changed, ", "))}
+				"lastwrite plan", in.Path, shortList(in.Changed))}
 		}
 	}
 	return nil

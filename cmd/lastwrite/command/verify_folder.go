@@ -159,10 +159,4 @@ func (o *verifyOptions) printBasis(env Env, w io.Writer, basis analyze.Basis) {
 }
 
 // shortList joins names, and counts those after the first few.
-func shortList(names []string) string {
-	const most = 5
-	if len(names) > most {
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:most-1], ", "), len(names)-most+1)
-	}
-	return prose.Join(names)
-}
+func shortList(names []string) string { return prose.JoinFirst(names, 5) }

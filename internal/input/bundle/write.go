@@ -44,11 +44,14 @@ func (b *Bundle) write(w io.Writer) error {
 		return err
 	}
 	manifest, err := json.MarshalIndent(b.Manifest, "", " ")
+	if len(manifest) >= maxMember { // the indentation is a quarter of it
+		manifest, err = json.Marshal(b.Manifest)
+	}
 	if err != nil {
 		return err
 	}
 	if err := bounded(manifest); err != nil {
-		return fmt.Errorf("%s: %w", manifestName, err)
+		return fmt.Errorf("the list of all files %w; create one bundle per node", err)
 	}
 	total := len(manifest)
 	t := tar.NewWriter(w)
@@ -74,10 +77,10 @@ func (b *Bundle) write(w io.Writer) error {
 // bounded refuses a member that a reader would refuse.
 func bounded(data []byte) error {
 	if len(data) > maxMember {
-		return fmt.Errorf("has %d MiB, but the limit per node is %d", len(data)>>20, maxMember>>20)
+		return fmt.Errorf("has %d MiB, but the limit is %d", len(data)>>20, maxMember>>20)
 	}
 	if n := bytes.Count(data, []byte{'{'}); n > maxObjects {
-		return fmt.Errorf("has %d objects, but the limit per node is %d", n, maxObjects)
+		return fmt.Errorf("has %d objects, but the limit is %d", n, maxObjects)
 	}
 	return nil
 }

@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"io/fs"
 	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/input/bundle"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/report"
@@ -184,7 +184,7 @@ func (b *Bundle) notes() (out []report.Note) {
 		}
 		if len(in.Changed) > 0 {
 			out = append(out, report.Note{Severity: severity, Path: in.Path, Text: "changed while the bundle was created: " +
-				strings.Join(in.Changed, ", ")})
+				prose.JoinFirst(in.Changed, 20)})
 		}
 	}
 	if b.Origin != nil { // all hosts have the same paths
