@@ -10,7 +10,7 @@ import (
 
 // TestStoredBundles opens bundles of earlier versions, as they lie in tickets:
 // testdata/stored has a directory for each commit of main that changed the format,
-// and docs/bundle.md lists them.
+// and docs/dev/formats.md lists them.
 func TestStoredBundles(t *testing.T) {
 	for bundle, want := range map[string]string{
 		"360590e/cowsql":    "n1 1^76, n2 1^76, n3 1^76",

@@ -1,5 +1,5 @@
 // Package bundle reads and writes evidence bundles: what an analysis took from
-// the directories of nodes, without the data in them. docs/bundle.md is the
+// the directories of nodes, without the data in them. docs/dev/formats.md is the
 // description of the format.
 package bundle
 
