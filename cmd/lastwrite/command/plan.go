@@ -65,6 +65,7 @@ Next: review the file, then execute it with repair, or run the script.`,
 
 // addPlanFlags adds the flags of the commands that choose a plan.
 func (o *inputOptions) addPlanFlags(cmd *cobra.Command) {
+	o.Texts = true // analyze prints these commands with its own paths
 	o.addFlags(cmd.Flags())
 	o.addMemberFlags(cmd.Flags())
 	cmd.Flags().StringVar(&o.Choose, "choose", "", "continue from this `NODE`, even if the report does not offer it")
