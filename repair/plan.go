@@ -60,7 +60,7 @@ type Digest struct {
 // Same reports whether a file is the one that a plan was made from.
 func (d Digest) Same(now Digest) bool {
 	if d.SHA256 != "" && now.SHA256 != "" {
-		return d.Size == now.Size && d.SHA256 == now.SHA256
+		return d.SHA256 == now.SHA256
 	}
 	return d.Size == now.Size && d.Modified == now.Modified
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 func shown(id analyze.PremiseID, subject string) analyze.Premise {
@@ -91,4 +92,51 @@ func TestRepairKeepsTheUnknownLoss(t *testing.T) {
 	assert.Equal(t, "why", Build(d)[0].Unproven)
 	d.Nodes[0].Restores = check.FamilyEffect
 	assert.Empty(t, Build(d)[0].Unproven)
+}
+
+func TestProofSeparatesKeptAndDiscardedNodes(t *testing.T) {
+	loss := analyze.Loss{Node: "n2", Entries: 3, From: 5, To: 7}
+	d := twoNodes(analyze.FateEmptied, Comparison{Relation: Ahead, Losses: []analyze.Loss{loss, loss}})
+	d.Kind = analyze.Repair
+	d.SameSide = func(string, string) bool { return true }
+	p := Build(d)[0]
+	assert.Equal(t, []string{"n1"}, p.Proof.Kept)
+	assert.Equal(t, []string{"n2"}, p.Proof.Discarded)
+	assert.Equal(t, analyze.Repair, p.Kind)
+	assert.EqualValues(t, 3, p.Loses[1].Uncounted, "the same entries count once")
+}
+
+func TestCommandsOfADraft(t *testing.T) {
+	edit := on("n1", recovery.Edit)
+	edit.Path = "/data/state"
+	edit.Lines = []string{"seqno: 7"}
+	d := twoNodes(analyze.FateKept, Comparison{Relation: Contained})
+	d.Actions = []recovery.Action{edit}
+	d.Placement = d.Actions
+	d.Guards = func(*recovery.Host) []recovery.Guard {
+		return []recovery.Guard{recovery.HasText("/data/view", "analyzed")}
+	}
+	p := Build(d)[0]
+	assert.Contains(t, p.Commands[0].Run, "analyzed")
+	assert.Len(t, p.Placement, 1)
+	d.Manual = true
+	assert.Nil(t, Build(d)[0].Commands[0].Work)
+	d.Delegated = "See the other cluster"
+	assert.Empty(t, Build(d)[0].Commands)
+}
+
+func TestFixOfTheDataMakesAnEdit(t *testing.T) {
+	fix := on("n1", recovery.Run)
+	editing := fix
+	editing.Edits = "/data/state"
+	for want, problems := range map[analyze.AnswerKind]check.Problems{
+		analyze.Begin: {fault("").FixedBy(fix).With(check.OutsideData)},
+		analyze.Edit:  {fault("").FixedBy(fix), fault("").FixedBy(editing).With(check.OutsideData)},
+	} {
+		for _, problem := range problems {
+			d := twoNodes(analyze.FateKept, Comparison{Relation: Contained})
+			d.Problems = check.Problems{problem}
+			assert.Equal(t, want, Build(d)[0].Kind)
+		}
+	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/format/frm"
+	"github.com/lastwrite/lastwrite/internal/input/collect"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -242,4 +243,22 @@ func TestStrictBundleKeepsOnlyTheNamesThatItNeeds(t *testing.T) {
 	made, err := analyseTest(t, args).bestBundle(t.Context(), testEnv(t), report.RedactStrict, nil)
 	require.NoError(t, err)
 	assert.Equal(t, []string{"meta"}, made.keptNames)
+}
+
+func TestStrictBundleOfACollection(t *testing.T) {
+	dir := t.TempDir()
+	node := fixtures.Open(t, "cowsql", "clean-stop").Nodes[0]
+	require.NotEqual(t, ExitUsage, Main([]string{"bundle", "paris=" + node.Path, "-o", filepath.Join(dir, "paris.tar.zst")}, testEnv(t)))
+	manifest := `{"schema": "lastwrite-collection/1", "programs": ["my linux/lastwrite"], "targets": [
+		{"name": "paris", "transport": "docker", "address": "paris", "nodes": [{"name": "paris", "host": "docker"}]},
+		{"name": "lima", "transport": "docker", "address": "lima", "error": "lima is gone"}]}`
+	require.NoError(t, os.WriteFile(filepath.Join(dir, collect.ManifestName), []byte(manifest), 0o600))
+	assert.Contains(t, analyseTest(t, []argument{{path: dir}}).origins()[0].RecollectLine(nil), "--program 'my linux/lastwrite'")
+
+	ticket := filepath.Join(t.TempDir(), "ticket.tar.zst")
+	require.Equal(t, ExitOK, Main([]string{"bundle", dir, "--redact", "strict", "-o", ticket}, testEnv(t)))
+	assert.NotRegexp(t, "paris|lima", unpacked(t, ticket))
+	a := analyseTest(t, []argument{{path: ticket}})
+	assert.Equal(t, "docker", a.collectedHostKind())
+	assert.Len(t, a.failedTargets(), 1)
 }

@@ -217,7 +217,7 @@ func (a *analysis) sameInputs(f *repair.File) error {
 		if err != nil {
 			return usage("the plan needs %s:%s, which is not in the inputs; pass the same paths and names as for the plan", d.Node, d.File)
 		}
-		if d.Modified == "" && d.Size == now.Size && now.SHA256 == "" { // plans of version 1 have the digests of all files
+		if d.Modified == "" && now.SHA256 == "" { // plans of version 1 have the digests of all files
 			if now.SHA256, err = digestOf(files[d.Node], d.File); err != nil {
 				return err
 			}

@@ -131,7 +131,7 @@ func restores(c *analyze.Cluster, n *analyze.Node) (how string, ok bool) {
 		how, ok = "an arbitrator: it holds no data", true
 	} else if store := objectStore(n); store != nil {
 		how, ok = rebuildsDataNode(store)
-	} else if !ok && (n.Start.Joins || joinsAfterEdits(c, n)) && hasRestorablePeer(c, n) {
+	} else if !ok && (n.Start.Joins || joinsAfterEdits(c, n)) && hasRestorableNode(c) {
 		how, ok = "joins the cluster once another node is running", !hasLastingError(c, n)
 		how += prose.If(ok && len(errorFindings(c, n)) > 0, ", after the steps that analyze prints")
 	}
@@ -164,10 +164,10 @@ func hasLastingError(c *analyze.Cluster, n *analyze.Node) bool {
 	})
 }
 
-func hasRestorablePeer(c *analyze.Cluster, n *analyze.Node) bool {
+func hasRestorableNode(c *analyze.Cluster) bool {
 	return slices.ContainsFunc(c.Nodes, func(peer *analyze.Node) bool {
 		_, ok := restoresAlone(c, peer)
-		return peer != n && ok
+		return ok
 	})
 }
 
