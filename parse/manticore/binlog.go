@@ -339,10 +339,13 @@ func (l *Log) record(r *recordReader) {
 	sum, end := r.crc, r.pos
 	stored := r.u32(AtCRC, "crc")
 	l.Broken.Reached = AtCRC
+	// searchd writes the closing record out before it takes the checksum, which is then 0 (src/binlog.cpp DoCacheWrite).
+	// Its replay only warns about that (measured with 29.2.2).
+	isClosing := l.Broken.Op == opCache && stored == 0 && r.pos == l.Size
 	if r.torn != "" {
 		l.Broken.Reached = r.reached
 		l.stop(TornRecord, parse.Truncated, at, l.Size-at, r.torn, "the rest of the record", "the end of the file")
-	} else if stored != sum {
+	} else if stored != sum && !isClosing {
 		l.stop(BadCRC, parse.BadChecksum, end, 4, "crc", fmt.Sprintf("%#08x", stored), fmt.Sprintf("%#08x", sum))
 	} else if s, field, want, got := judge(); s != EndOfFile {
 		l.stop(s, parse.BadValue, at, r.pos-at, field, want, got)
