@@ -27,7 +27,8 @@ func (a *Attempt) endingCause(clues []clue) (found *clue, probable bool) {
 	isStuck := a.Reached == Connecting && line.Time.Sub(a.lastAt[groupConnecting]) > usualSearch
 	hasOwnCause := found != nil && found.isCertainCause() && !probable
 	isConsequence := a.EndedBy == Manager && (isStuck || hasOwnCause)
-	if isConsequence || a.EndedBy == Signal && a.WasUp {
+	hadStarted := a.WasUp || a.seen[groupSkipped] && a.seen[clientsAccepted]
+	if isConsequence || a.EndedBy == Signal && hadStarted {
 		return found, probable
 	}
 	page := ending.page(a.Family)

@@ -96,7 +96,8 @@ var milestoneRules = []struct {
 	{transferRequested, milestoneLines.Rule(`requested state transfer from`)},
 	{transferCompleted, milestoneLines.Rule(`State transfer from .* complete`)},
 	{stopRequested, milestoneLines.Rule(`Normal shutdown|Received SHUTDOWN from|Received shutdown signal|caught SIGTERM, shutting|Starting shutdown sequence`)},
-	{stopCompleted, milestoneLines.Rule(`: Shutdown complete\b|\] shutdown complete|msg="Daemon stopped"|INFO: Exiting main loop`)},
+	{stopCompleted, milestoneLines.Rule(`: Shutdown complete\b|\] shutdown complete|WARNING: shutdown incomplete;|` +
+		`msg="Daemon stopped"|INFO: Exiting main loop`)},
 	{startAborted, milestoneLines.Rule(`\[ERROR\] Aborting|\[Server\] Aborting`)},
 	{daemonFailed, milestoneLines.Rule(`Failed to start the daemon|Failed to start daemon|Unable to start daemon`)},
 	{processFailed, milestoneLines.Rule(`State transfer cannot be completed|(?:mysqld|mariadbd|garbd): Terminated\.|got signal \d+ ;|mysqld got signal|` +

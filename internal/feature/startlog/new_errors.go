@@ -43,7 +43,7 @@ func (a *Attempt) findNewErrors(routine map[string]bool) {
 		case line.withoutWrapper().level() == Error && len(a.NewErrors) < maxNewErrors:
 			a.NewErrors = append(a.NewErrors, line.quote())
 			seen[shape] = true
-		case warnings == nil:
+		case warnings == nil && !isNormalLine(line.Text):
 			warnings = []Quote{line.quote()}
 		}
 	}
