@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io/fs"
 	"path"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/feature/verify"
 	"github.com/lastwrite/lastwrite/internal/input/bundle"
@@ -131,4 +133,29 @@ func (c *chooser) recallBundles() error {
 		c.BackupNotes = append(c.BackupNotes, lists.Map(from.Manifest.BackupNotes, func(n bundle.Note) report.Note { return report.Note(n) })...)
 	}
 	return nil
+}
+
+// omitUnusedServers leaves out freshly installed MariaDB servers on the hosts of another family, unless any other has data or a backup.
+func (c *chooser) omitUnusedServers(ctx context.Context) {
+	f := c.folder
+	isNeeded := func(e *inventory.Entry) bool {
+		isNeighbour := func(o *inventory.Entry) bool { return o.In == e.In && o.Member == e.Member && o.System() != e.System() }
+		if len(e.Directories) != 1 || !slices.ContainsFunc(f.Members, isNeighbour) {
+			return true
+		}
+		files, err := e.In.Files(ctx) // addMembers reports the error
+		if err == nil {
+			files, err = fs.Sub(files, e.Member)
+		}
+		return err != nil || !systems.IsUnused(files, e.Directories[0].Data)
+	}
+	isMariaDB := func(e *inventory.Entry) bool { return e.System() == "galera" }
+	servers := lists.Where(f.Members, isMariaDB)
+	if slices.ContainsFunc(entriesOf(f.Backups), isMariaDB) || slices.ContainsFunc(servers, isNeeded) {
+		return
+	}
+	for _, e := range servers {
+		c.note(analyze.Warning, path.Join(e.Path, e.Directories[0].Data), "not analyzed: this MariaDB has no user tables and no cluster")
+	}
+	f.Members = slices.DeleteFunc(slices.Clone(f.Members), isMariaDB)
 }

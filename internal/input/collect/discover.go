@@ -92,3 +92,15 @@ func (s shallowFS) ReadDir(name string) ([]fs.DirEntry, error) {
 	}
 	return fs.ReadDir(s.FS, name)
 }
+
+// withoutUnusedServers drops a freshly installed MariaDB that the search has found beside another server.
+func (a *agent) withoutUnusedServers(dirs []string) []string {
+	used := slices.DeleteFunc(slices.Clone(dirs), func(dir string) bool {
+		below, err := filepath.Rel(a.root, dir)
+		return err == nil && systems.IsUnused(os.DirFS(a.root), filepath.ToSlash(below))
+	})
+	if len(used) == 0 || len(a.Paths) > 0 {
+		return dirs
+	}
+	return used
+}
