@@ -90,7 +90,7 @@ func checkSafeToBootstrap(g *group) (found check.Problems) {
 
 // checkForcedBootstrap reports what --new-cluster-force does without shared memory.
 func checkForcedBootstrap(g *group) (found check.Problems) {
-	for _, m := range g.maxima {
+	for _, m := range g.members {
 		if m.name() != g.verdict.Recommended || !m.crashed() {
 			continue
 		}

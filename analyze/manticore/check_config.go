@@ -76,6 +76,10 @@ func checkRegistry(_ *ranking, m *member) (found check.Problems) {
 	startsEmpty := h.broken() && (h.Config == nil || len(h.Config.Damage) == 0)
 	if startsEmpty && len(h.Tables) > 0 && !h.IsBackup {
 		found[0] = found[0].With(rewritten).Forbids(recovery.Action{Op: recovery.Start, Within: "before the repair", Why: "searchd would serve no table"})
+		if len(h.Parts)+len(h.Orphans) == 0 && !h.isUsable(h.Salvage) { // no peer has the file
+			found[0].Severity = analyze.Error
+			found[0].Detail += " The repair rebuilds the file from the table directories."
+		}
 	}
 	if unlisted := h.unlistedTables(); len(unlisted) > 0 {
 		found = append(found, check.New("LWM002", h.Name, h.file(path.Join(h.Data, unlisted[0], unlisted[0]+".meta"), "not listed"),

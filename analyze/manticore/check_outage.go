@@ -48,6 +48,9 @@ func (g *group) beginWith() string {
 	if !g.verdict.Decided {
 		return "The most advanced node is undecided: do not bootstrap any of them yet."
 	}
+	if !slices.Contains(names(g.maxima), g.verdict.Recommended) {
+		return fmt.Sprintf("Bootstrap %s; the tables of the nodes with later transactions lack documents.", g.verdict.Recommended)
+	}
 	return fmt.Sprintf("Bootstrap %s; any other node would lose the latest transactions.", g.verdict.Recommended)
 }
 
@@ -83,7 +86,7 @@ func checkLag(g *group) (found check.Problems) {
 	if !g.verdict.Decided {
 		return found
 	}
-	w := g.maxima[0]
+	w := g.member(g.verdict.Recommended)
 	for _, m := range g.counted() {
 		r := g.relate(w, m)
 		if slices.Contains(g.maxima, m) || !r.OK || r.Order <= 0 || g.isInStep(m, w) {

@@ -105,6 +105,9 @@ func checkTables(_ *ranking, m *member) (found check.Problems) {
 			}
 			p := check.New("LWM017", h.Name, evidence,
 				"Table %s: %s. searchd starts without it%s.", name, t.Refused, prose.If(m.Entry != nil, " and silently removes the table from the cluster on this node"))
+			if m.isUp() {
+				p = p.LossUnknown(fmt.Sprintf("table %s of %s cannot be loaded", name, h.Name))
+			}
 			if t.canDropChunks() {
 				p.Detail += " The repair takes the chunk out of the table, and keeps the other documents."
 				p = p.With(incompleteTable)

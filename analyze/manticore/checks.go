@@ -11,6 +11,7 @@ var hostChecks = []check.Node[*ranking, *member]{
 	checkServerConf,
 	checkRegistry,
 	checkManifest,
+	checkLastError,
 	ifKnownFormat(checkLogVersion),
 	ifKnownFormat(checkLogOutsideCopy),
 	ifKnownFormat(ifStopped(checkMissingLogs)),

@@ -22,6 +22,9 @@ func (g *group) node(m *member) *analyze.Node {
 	if s, ok := g.surviving(); ok && s.member == m {
 		n.Lacks = "behind, but has " + prose.Count(s.count(), "extra transaction") + " in its gcache"
 	}
+	if g.verdict.Decided && m.lacksDocuments() && !slices.Contains(g.verdict.MostRecent, m.name()) {
+		n.Lacks = "its tables lack documents"
+	}
 	n.Start = m.Start
 	n.Facts = g.facts(m)
 	n.Names = h.names()
@@ -41,7 +44,7 @@ func (g *group) lagByTID(m *member) string {
 	if !g.verdict.Decided || slices.Contains(g.maxima, m) || !slices.Contains(g.counted(), m) {
 		return ""
 	}
-	best := g.maxima[0]
+	best := g.member(g.verdict.Recommended)
 	ahead, isAheadKnown := best.sum()
 	own, isOwnKnown := m.sum()
 	if !isAheadKnown || !isOwnKnown || own >= ahead || g.position(m).Index < g.position(best).Index {

@@ -292,16 +292,6 @@ func (m *member) defectOf(name string) *tableDefect {
 	return m.tableDefect(m.Host.Tables[name])
 }
 
-// recoverable counts the documents that the member's tables have after a repair. Tables that cannot be counted are left out.
-func (m *member) recoverable() (documents int64) {
-	for _, name := range m.Tables {
-		if count := m.Host.recoverableDocuments(m.Host.Tables[name]); count != nil {
-			documents += *count
-		}
-	}
-	return documents
-}
-
 // doubtfulStarts returns the members whose last start may have lost documents of m's tables: m itself, or its possible donors.
 func (r *roster) doubtfulStarts(m *member) []*member {
 	return lists.Where(r.members, func(o *member) bool { return (o == m || m.tookSST() && o.UUID == m.UUID) && o.unexplainedCount() != "" })

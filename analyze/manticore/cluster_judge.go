@@ -64,9 +64,10 @@ func (k *ranking) decide() analyze.Verdict {
 		return v
 	}
 	v.Decided = true
-	v.MostRecent = names(k.maxima)
-	v.Recommended = k.recommended().name()
-	v.Reason = k.reason()
+	donors := k.donors()
+	v.MostRecent = names(donors)
+	v.Recommended = k.recommended(donors).name()
+	v.Reason = k.reason(donors)
 	return v
 }
 
@@ -90,6 +91,8 @@ func (c *comparison) whyUndecided(a, b *member) string {
 		return fmt.Sprintf("%s and %s each have transactions that the other does not: %s", a.name(), b.name(), strings.Join(r.Why, "; "))
 	case r.MayHaveForked:
 		return fmt.Sprintf("%s and %s may have diverged: the cluster was split, and their caches and binlogs do not overlap", a.name(), b.name())
+	case a.UUID != b.UUID && len(r.Why) > 0:
+		return fmt.Sprintf("%s and %s have a common past, but different state UUIDs: %s", a.name(), b.name(), r.Why[len(r.Why)-1])
 	case r.Truncate != "":
 		return fmt.Sprintf("%s and %s have the same TIDs, but table %s was truncated on one of them, and it is unknown "+
 			"which is newer", a.name(), b.name(), r.Truncate)
@@ -122,10 +125,14 @@ func (k *ranking) openQuestion() string {
 
 func names(list []*member) []string { return lists.Map(list, (*member).name) }
 
-func (k *ranking) reason() string {
-	top := names(k.maxima)
-	what := k.holdings(k.maxima[0])
+func (k *ranking) reason(donors []*member) string {
+	top := names(donors)
+	what := k.holdings(donors[0])
+	incomplete := names(lists.Where(k.maxima, func(m *member) bool { return !slices.Contains(donors, m) }))
 	switch {
+	case len(incomplete) > 0:
+		return fmt.Sprintf("the tables of %s lack documents, so %s %s the best data: %s",
+			prose.Join(incomplete), prose.Join(top), prose.Verb(len(top), "has", "have"), what)
 	case len(k.counted()) == 1:
 		return fmt.Sprintf("%s is the only member that was provided: %s", top[0], what)
 	case len(k.maxima) == len(k.counted()):
@@ -172,8 +179,8 @@ func (c *comparison) startable() []string {
 // recommended chooses among equals: one that serves all its tables, is running, and is not demoted, then one
 // that starts, then one whose position the provider wrote down, then one that it
 // lets begin, then the first by name.
-func (k *ranking) recommended() *member {
-	return slices.MinFunc(k.maxima, func(a, b *member) int {
+func (k *ranking) recommended(donors []*member) *member {
+	return slices.MinFunc(donors, func(a, b *member) int {
 		without := func(e check.Effect) int { return rank.Int(a.Problems.Has(e)) - rank.Int(b.Problems.Has(e)) }
 		return cmp.Or(
 			without(unservedTable|incompleteTable),
@@ -204,7 +211,7 @@ func (c *comparison) histories() []analyze.History {
 		if len(all) == 0 {
 			return out
 		}
-		h := analyze.History{ID: all[0].UUID, Nodes: names(all), Ranking: c.ranks(counted)}
+		h := analyze.History{ID: all[0].UUID, Nodes: names(all), Ranking: lists.Map(c.ranks(counted), names)}
 		if best, _ := c.best(counted); len(best) > 0 {
 			h.ID = best[0].UUID
 		}
@@ -212,21 +219,6 @@ func (c *comparison) histories() []analyze.History {
 			h.ID = fmt.Sprintf("%s/%d", h.ID, seen[h.ID])
 		}
 		out = append(out, h)
-	}
-	return out
-}
-
-// ranks puts members into ranks of equals. There are none if the first of
-// them do not compare.
-func (c *comparison) ranks(left []*member) [][]string {
-	var out [][]string
-	for len(left) > 0 {
-		best, undecided := c.best(left)
-		if len(best) == 0 || undecided != nil && len(out) == 0 {
-			break
-		}
-		out = append(out, names(best))
-		left = slices.DeleteFunc(slices.Clone(left), func(m *member) bool { return slices.Contains(best, m) })
 	}
 	return out
 }

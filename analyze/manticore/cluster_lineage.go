@@ -72,7 +72,7 @@ func (r *roster) since(m *member) (n int64, ok bool) {
 			return sum - (all - n), true
 		}
 	}
-	return r.sinceByCache(m, sum)
+	return r.sinceAfterCrash(m, sum)
 }
 
 // isOfParentHistory reports whether all other histories began on tables of the member's: their UUIDs are younger,
@@ -119,54 +119,34 @@ func (r *roster) sinceByPosition(m *member, sum int64) (n int64, ok bool) {
 	return seqno, true
 }
 
-// sinceByCache is since for a member that crashed: by the write sets that its
-// cache has of the new history. The provider gives the cache the UUID of that,
-// and begins it again; what it does not write over stays there, with the numbers
-// of the old history (measured).
-func (r *roster) sinceByCache(m *member, sum int64) (n int64, ok bool) {
+// sinceAfterCrash is since for a history without an exact seqno. The cache is not synced, and keeps write sets of the
+// history before, so it counts only where the tables agree. The first SST flushes them: later transactions are new.
+func (r *roster) sinceAfterCrash(m *member, sum int64) (n int64, ok bool) {
 	c := m.Cache
 	if c == nil || c.UUID != m.UUID {
 		return 0, false
 	}
-	first, begun := c.Index.Find(1)
-	if begun && first.TOI() { // an ALTER CLUSTER added the tables: no history came before
-		return 0, true
+	var unflushed int64
+	for _, name := range m.Tables {
+		t := m.Host.Tables[name]
+		unflushed += t.Whole - t.Meta.TID
 	}
-	n = m.joinedAt()
-	for e := range c.Index.Range(n+1, c.Last) {
-		if e.Seqno != n+1 || r.isOld(m, e) {
-			break
-		}
-		n++
+	switch last := c.lastOwn(); {
+	case last == 0:
+		return 0, unflushed == 0 && !slices.ContainsFunc(r.members, func(o *member) bool { return o.UUID == m.UUID && o.startsWithWrite() })
+	case m.startsWithWrite():
+		return last, unflushed <= last && last <= sum
 	}
-	if !begun && c.Last > n && !r.anyOld(m) { // they may be of either history, and the cache is not synced
-		return 0, false
-	}
-	logged := slices.ContainsFunc(m.Host.Logs, func(l *logFile) bool { return l.Transactions > 0 })
-	return n, n <= sum && (n > 0 || !logged)
+	return 0, m.added(c.Last) && c.holding(sum) == c.Last
 }
 
-// anyOld reports whether the newest write sets of a cache are, or go on from,
-// those that a member of another history has.
-func (r *roster) anyOld(m *member) bool {
-	for e := range m.Cache.Index.Range(m.Cache.First, m.Cache.Last) {
-		if r.isOld(m, e) {
-			return true
-		}
+// startsWithWrite reports whether the first write set of the member's history changed tables that were there.
+func (m *member) startsWithWrite() bool {
+	if m.Cache == nil || m.Cache.UUID != m.UUID {
+		return false
 	}
-	return false
-}
-
-// isOld reports whether a member of another history has the same write set
-// under the same number.
-func (r *roster) isOld(m *member, e galera.Entry) bool {
-	return slices.ContainsFunc(r.members, func(o *member) bool {
-		if o.UUID == m.UUID || o.Cache == nil {
-			return false
-		}
-		f, ok := o.Cache.Index.Find(e.Seqno)
-		return ok && !e.Differs(f)
-	})
+	first, ok := m.Cache.Own.Find(1)
+	return ok && !first.TOI()
 }
 
 // added reports whether the member's history began without tables, whatever they

@@ -41,7 +41,8 @@ func (g *group) runningWith(m *member) *member {
 		if slices.Contains(c.members, m) {
 			return m
 		}
-		if !m.Problems.Has(incompleteTable) && !slices.ContainsFunc(c.members, func(o *member) bool { return !o.Problems.Has(incompleteTable) }) {
+		hasLess := func(o *member) bool { return o.Problems.Has(incompleteTable) && compareForecasts(o, m) > 0 }
+		if len(lists.Where(c.members, hasLess)) == len(c.members) {
 			continue
 		}
 		if o := lists.First(c.members, func(o *member) bool { r := g.relate(o, m); return r.OK && r.Order >= 0 }); o != nil {

@@ -26,6 +26,9 @@ func (g *group) plans(all []*group) []analyze.Plan {
 	if stop, ok := askToStop(g); ok {
 		return plan.Build(stop)
 	}
+	if stop, ok := askToStopForRebuild(g); ok {
+		return plan.Build(stop)
+	}
 	if wait, ok := askToWait(g); ok {
 		return plan.Build(wait)
 	}
@@ -53,14 +56,14 @@ func (g *group) plans(all []*group) []analyze.Plan {
 	if g.verdict.Decided {
 		w := g.member(g.verdict.Recommended)
 		if w.Problems.Has(unservedTable) {
-			if !slices.ContainsFunc(g.serving(), offer) {
-				w = slices.MaxFunc(append([]*member{w}, g.counted()...), func(a, b *member) int { return cmp.Compare(a.recoverable(), b.recoverable()) })
-			}
+			_ = slices.ContainsFunc(g.serving(), offer)
+		}
+		if !offer(w) && len(out) == 0 {
+			_ = slices.ContainsFunc(g.byRank(), offer)
 		}
 		// An incomplete table would replace the complete ones, so that takes --choose.
-		isWorthOffering := len(out) == 0 || !w.Problems.Has(incompleteTable)
-		if isWorthOffering && !offer(w) && !slices.ContainsFunc(g.maxima, offer) && len(out) == 0 {
-			_ = slices.ContainsFunc(g.byRank(), offer)
+		if newest := g.recommended(g.maxima); !w.lacksDocuments() && newest.lacksDocuments() && !newest.Problems.Has(incompleteTable) {
+			offer(newest) // it gives up a whole table for the latest transactions of the others
 		}
 		slices.SortStableFunc(out, bySmallerLoss)
 	} else {
@@ -140,11 +143,11 @@ func weight(p plan.Draft) (n uint64) {
 // serving returns the members whose tables a start all serves, in the order of
 // the ranking.
 func (g *group) serving() []*member {
-	return lists.Where(g.byRank(), func(m *member) bool { return !m.Problems.Has(unservedTable) })
+	return lists.Where(g.byRank(), func(m *member) bool { return !m.Problems.Has(unservedTable | incompleteTable) })
 }
 
 func (g *group) byRank() []*member {
-	return lists.Map(slices.Concat(g.ranks(g.counted())...), g.member)
+	return slices.Concat(g.ranks(g.counted())...)
 }
 
 // neighbours returns the clusters that are tied to this one by hosts, itself

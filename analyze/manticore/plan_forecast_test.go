@@ -77,7 +77,7 @@ func TestATableThatIsNotServedHasNoSeqno(t *testing.T) {
 		}
 		c := one(t, in)
 		require.True(t, c.Verdict.Decided, c.Verdict.Reason)
-		assert.Equal(t, []string{"n2", "n3"}, c.Verdict.MostRecent)
+		assert.Equal(t, []string{"n3"}, c.Verdict.MostRecent)
 		assert.Equal(t, "n3", c.Verdict.Recommended)
 		require.Len(t, c.Plans, 1)
 		p := c.Plans[0]
@@ -116,7 +116,7 @@ func TestTheOnlyNewestDoesNotServeItsTable(t *testing.T) {
 	in["n2"][header].Data = []byte(`{"meta_version":999,"tid":0,"total_documents":0}`)
 	c := one(t, in)
 	require.True(t, c.Verdict.Decided, c.Verdict.Reason)
-	require.Equal(t, "n2", c.Verdict.Recommended)
+	require.Equal(t, "n1", c.Verdict.Recommended)
 	require.Len(t, c.Plans, 2)
 	assert.Equal(t, "n2", c.Plans[1].Base)
 	require.NotEmpty(t, c.Plans[1].Loses)

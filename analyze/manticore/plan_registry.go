@@ -2,11 +2,14 @@ package manticore
 
 import (
 	"encoding/json"
+	"fmt"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
@@ -33,7 +36,7 @@ func (d *directory) rebuildRegistry() {
 func (d *directory) dropClusterState(m *member) {
 	for _, name := range []string{"grastate.dat", "gvwstate.dat", "galera.cache"} {
 		if file := path.Join(m.Dir, name); m.Dir != "" && d.host.Has(file) {
-			d.drop(file, recovery.Action{Op: recovery.SetAside, Why: "it belongs to the old cluster"})
+			d.drop(file, recovery.Action{Op: recovery.SetAside, Why: "the files of Galera belong to the old cluster"})
 		}
 	}
 }
@@ -42,10 +45,7 @@ func (d *directory) dropClusterState(m *member) {
 // the base serves its tables alone, and the operator creates the cluster again.
 func draftRebuild(g *group, base *member) (plan.Draft, bool) {
 	h := base.Host
-	isKnown := slices.ContainsFunc(g.members, func(m *member) bool { return m.Entry != nil || !m.Host.broken() })
-	hasAllMembers := len(g.members) > 1 && g.strangers(base) == 0 // else a member may serve, or have the file
-	isRebuildable := h.Config != nil && len(h.Orphans) == 1 && len(h.Tables) > 0
-	if isKnown || !hasAllMembers || !isRebuildable || h.Node.Observed.Running {
+	if !g.canRebuildFrom(base) || h.Node.Observed.Running {
 		return plan.Draft{}, false
 	}
 	dir := &directory{host: h, groups: []*group{g}, rebuildsRegistry: true}
@@ -61,6 +61,49 @@ func draftRebuild(g *group, base *member) (plan.Draft, bool) {
 	d.Warnings = dir.warnings
 	addStandaloneActions(&d, dir)
 	d.Title.Lead = "The tables exist, but no node has the manticore.json that defines the cluster"
-	d.Title.Suffix = ". Afterwards run CREATE CLUSTER and ALTER CLUSTER ADD there, and JOIN CLUSTER on the others with new, empty data directories"
+	d.Title.Suffix = ". Afterwards create the cluster again"
+	recreation := recreateCluster(g, base)
+	d.Actions = append(d.Actions, recreation...)
+	d.Placement = append(d.Placement, recreation...)
 	return d, d.IsFeasible()
+}
+
+// recreateCluster is left to the operator, who knows the name that clients use and the tables that were replicated.
+func recreateCluster(g *group, base *member) []recovery.Action {
+	name := prose.Either(identifier.MatchString(g.name), g.name, "NAME")
+	address := "HOST:PORT"
+	if own := lists.Where(base.Host.Addresses, func(a string) bool { return !isLoopback(a) }); len(own) > 0 {
+		address = own[0]
+	}
+	tables := lists.Where(base.Tables, func(name string) bool {
+		t := base.Host.Tables[name]
+		return t != nil && (t.Refused == "" || t.canDropChunks())
+	})
+	tables = lists.Map(tables, func(name string) string { return prose.Either(identifier.MatchString(name), name, "TABLE") })
+	create := fmt.Sprintf("Create the cluster under the name that its clients use, with the tables that were replicated: "+
+		`"CREATE CLUSTER %s; ALTER CLUSTER %[1]s ADD %s"`, name, strings.Join(tables, ", "))
+	join := fmt.Sprintf("Stop searchd. Move all files out of its data and binlog directories, and keep them: they may include local tables. "+
+		`Start it, and run "JOIN CLUSTER %s %s"`, name, recovery.SQL("AT %s", address))
+	out := []recovery.Action{{Op: recovery.Run, Host: base.Host.onHost(), Text: analyze.Task(create), Later: true}}
+	for _, m := range lists.Where(g.members, func(m *member) bool { return m != base }) {
+		out = append(out, recovery.Action{Op: recovery.Run, Host: m.Host.onHost(), Text: analyze.Task(join), Later: true})
+	}
+	return out
+}
+
+func (g *group) canRebuildFrom(base *member) bool {
+	h := base.Host
+	isKnown := slices.ContainsFunc(g.members, func(m *member) bool { return m.Entry != nil || !m.Host.broken() })
+	hasAllMembers := len(g.members) > 1 && g.strangers(base) == 0 // else a member may serve, or have the file
+	hasFiles := h.Config != nil && len(h.Orphans) == 1 && len(h.Tables) > 0
+	return !isKnown && hasAllMembers && hasFiles
+}
+
+// askToStopForRebuild is for servers that have started on their empty manticore.json.
+func askToStopForRebuild(g *group) (plan.Draft, bool) {
+	running := lists.Where(g.members, func(m *member) bool { return m.Host.Node.Observed.Running })
+	if len(running) == 0 || !slices.ContainsFunc(g.maxima, g.canRebuildFrom) {
+		return plan.Draft{}, false
+	}
+	return askToStopForRepair("its tables", lists.Map(running, func(m *member) *host { return m.Host })...), true
 }

@@ -42,10 +42,10 @@ func standaloneDraft(g *group) plan.Draft {
 	}
 	d.Strategy = "standalone"
 	if dead := h.tablesWhere(m.Tables, (*table).canDropChunks); h.Node.Observed.IsUp() && len(dead) > 0 && h.refusal(dead[0]) != "" {
-		return askToStopForRepair(h, "table "+prose.Join(dead))
+		return askToStopForRepair("table "+prose.Join(dead), h)
 	}
 	if h.Node.Observed.IsUp() && h.broken() && h.Config != nil {
-		return askToStopForRepair(h, "its tables")
+		return askToStopForRepair("its tables", h)
 	}
 	if h.Node.Observed.IsUp() {
 		d.ID = "start"
@@ -72,6 +72,9 @@ func standaloneDraft(g *group) plan.Draft {
 func addStandaloneActions(d *plan.Draft, dir *directory) {
 	r := procedure{draft: d, dirs: []*directory{dir}}
 	edits, placement := r.fileChanges()
+	if dir.rebuildsRegistry {
+		d.Kind = analyze.Repair
+	}
 	on := r.hosts[0]
 	on.Standalone = true
 	start := []recovery.Action{{Op: recovery.Start, Host: on}}
@@ -114,6 +117,8 @@ func standaloneDurability(m *member) analyze.Premise {
 	switch {
 	case h.Node.Observed.IsUp():
 		return claim.Standing("the running server on " + h.Name + " has all that it acknowledged")
+	case h.Journal != nil && h.Journal.Starts > 0 && !h.Journal.Clean && (h.BinlogOff || len(unlogged) > 0):
+		return flushPremise([]*member{m})
 	case h.BinlogOff:
 		return claim.Assumed(h.Name+" was shut down cleanly (it has no binlog)", h.at(h.Conf.BinlogPath.Span, "binlog_path is empty")...)
 	case len(h.Logs) > 0:
@@ -127,8 +132,9 @@ func standaloneDurability(m *member) analyze.Premise {
 }
 
 // askToStopForRepair is for a server that runs without tables which a repair brings back. It may serve others, so the operator stops it.
-func askToStopForRepair(h *host, missing string) plan.Draft {
-	title := fmt.Sprintf("The server on %s runs without %s. Move the clients away, stop it, and collect again for the repair", h.Name, missing)
-	stop := recovery.Action{Op: recovery.Run, Host: h.onHost(), Text: analyze.Task("Copy the binlog directory, then stop searchd.")}
-	return plan.Ask("stop-"+h.Name, title, h.Name+" is still running", stop)
+func askToStopForRepair(missing string, hosts ...*host) plan.Draft {
+	where := prose.If(len(hosts) > 1, "each of ") + prose.Join(lists.Map(hosts, func(h *host) string { return h.Name }))
+	title := fmt.Sprintf("The server on %s runs without %s. Move the clients away, stop it, and collect again for the repair", where, missing)
+	stop := recovery.Action{Op: recovery.Run, Text: analyze.Task("Copy the binlog directory, then stop searchd.")}
+	return plan.Ask("stop-"+hosts[0].Name, title, where+" is still running", recovery.Each(lists.Map(hosts, (*host).onHost), stop)...)
 }

@@ -31,10 +31,10 @@ func TestAServerWithoutAClusterIsRepaired(t *testing.T) {
 		"missing binlog":               {func(m fstest.MapFS) { delete(m, firstLog) }, analyze.Repair, false},
 		"damaged binlog.meta":          {func(m fstest.MapFS) { clear(m[data+"/binlog/binlog.meta"].Data) }, analyze.Repair, true},
 		"missing binlog.meta":          {func(m fstest.MapFS) { delete(m, data+"/binlog/binlog.meta") }, analyze.Repair, true},
-		"empty table list":             {func(m fstest.MapFS) { m[data+"/manticore.json"].Data = nil }, analyze.Edit, true},
-		"zeroed table list":            {func(m fstest.MapFS) { clear(m[data+"/manticore.json"].Data) }, analyze.Edit, true},
-		"missing table list":           {func(m fstest.MapFS) { delete(m, data+"/manticore.json") }, analyze.Edit, true},
-		"started without a table list": {func(m fstest.MapFS) { m[data+"/manticore.json"].Data = []byte(`{"clusters":{},"indexes":{}}`) }, analyze.Edit, true},
+		"empty table list":             {func(m fstest.MapFS) { m[data+"/manticore.json"].Data = nil }, analyze.Repair, true},
+		"zeroed table list":            {func(m fstest.MapFS) { clear(m[data+"/manticore.json"].Data) }, analyze.Repair, true},
+		"missing table list":           {func(m fstest.MapFS) { delete(m, data+"/manticore.json") }, analyze.Repair, true},
+		"started without a table list": {func(m fstest.MapFS) { m[data+"/manticore.json"].Data = []byte(`{"clusters":{},"indexes":{}}`) }, analyze.Repair, true},
 		"interrupted save": {func(m fstest.MapFS) {
 			m[data+"/manticore.json.new"] = m[data+"/manticore.json"]
 			m[data+"/manticore.json"] = &fstest.MapFile{}

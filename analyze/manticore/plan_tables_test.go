@@ -112,6 +112,12 @@ func TestUncheckedTablesAreNotCertified(t *testing.T) {
 		"a start has corrected the count": func(m fstest.MapFS) {
 			m["var/log/manticore/searchd.log"] = file("[Tue Dec 29 03:00:00.000 2026] [7] WARNING: Detected wrong count of indexed documents: 9 in meta vs 0 actually\n")
 		},
+		"binlog='0' on the only table": func(m fstest.MapFS) {
+			replaced(t, m, t1+".meta", `"tid":0`, `"tid":-1`)
+			delete(m, data+"/binlog/binlog.0000")
+			m[data+"/binlog/binlog.meta"] = file("SPLI\x10\x00\x00\x00\x04\x00")
+			m["var/log/manticore/searchd.log"] = file("[Tue Dec 29 03:00:00.000 2026] [7] starting daemon version '29.2.2' ...\n")
+		},
 		"NOT SERVING": func(m fstest.MapFS) {
 			m["var/log/manticore/searchd.log"] = file("[Tue Dec 29 03:00:00.000 2026] [7] WARNING: table 't1': prealloc: no knn library - NOT SERVING\n")
 		},
@@ -169,4 +175,25 @@ func TestAHistoryAfterABootIsLinkedWithoutCachesAndBinlogs(t *testing.T) {
 	in["node3"][data+"/binlog/binlog.0000"].Data = nil
 	in["node3"][data+"/binlog/binlog.0001"].Data = nil
 	assert.Equal(t, []string{"node2"}, one(t, in).Verdict.MostRecent)
+}
+
+func TestAClosingRecordNeedsNoChecksum(t *testing.T) {
+	const closing = "TXN!\x03\x01\x02t1\x01\x1e\x00"
+	for checksum, isDamaged := range map[string]bool{"\x00\x00\x00\x00": false, "\x01\x00\x00\x00": true, "\x00\x00\x00\x00TXN!": true} {
+		files := standalone(30)
+		log := files[data+"/binlog/binlog.0000"]
+		log.Data = append(log.Data, closing+checksum...)
+		assert.Equal(t, isDamaged, len(one(t, map[string]fstest.MapFS{"n1": files}).Findings) > 0, "%q", checksum)
+	}
+}
+
+func TestAClusterWithoutRegistriesIsCreatedAgain(t *testing.T) {
+	in := three(posts(1, 12, nil), posts(2, 30, nil), posts(3, 12, nil))
+	for _, files := range in {
+		files[data+"/manticore.json"].Data = nil
+	}
+	commands := fmt.Sprint(one(t, in).Plans[0].Commands)
+	assert.Contains(t, commands, "ALTER CLUSTER posts ADD t1")
+	assert.Contains(t, commands, "JOIN CLUSTER posts AT '10.0.0.2:9312'")
+	assert.Equal(t, "stop-n2", run(t, in, analyze.Options{Running: []string{"n2"}})[0].Plans[0].ID)
 }

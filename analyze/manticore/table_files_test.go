@@ -60,6 +60,8 @@ func TestANodeWithIncompleteTableFilesIsNoDonor(t *testing.T) {
 			assert.True(t, hasFinding(cluster, c.id))
 			require.NotEmpty(t, cluster.Plans)
 			assert.Equal(t, "n1", cluster.Plans[0].Base)
+			assert.Equal(t, "n1", cluster.Verdict.Recommended)
+			assert.Equal(t, [][]string{{"n1"}, {"n3"}, {"n2"}}, cluster.Histories[0].Ranking)
 			for _, p := range cluster.Plans {
 				assert.NotEmpty(t, p.StatedLosses(), p.ID)
 				assert.False(t, slices.ContainsFunc(p.Steps, func(s analyze.Step) bool {
@@ -98,4 +100,27 @@ func TestEqualTIDsWithFewerDocumentsAreNoDonor(t *testing.T) {
 	assert.Equal(t, "n2", p.Base)
 	assert.Equal(t, []string{"n1"}, p.Proof.Discarded)
 	assert.Empty(t, p.Unproven)
+}
+
+func TestDamagedNodesAreRankedByTheirDocuments(t *testing.T) {
+	in := three(stoppedWithChunks(1, 30), stoppedWithChunks(2, 31), stoppedWithChunks(3, 25))
+	delete(in["n1"], t1+".0.sph") // 20 documents remain
+	delete(in["n2"], t1+".ram")   // 10
+	delete(in["n3"], t1+".0.sph") // 15
+	c := one(t, in)
+	assert.Equal(t, [][]string{{"n1"}, {"n3"}, {"n2"}}, c.Histories[0].Ranking)
+	assert.Equal(t, "n1", c.Plans[0].Base)
+}
+
+func TestAStoppedNodeWithMoreDocumentsIsNotOverwritten(t *testing.T) {
+	in := three(stoppedWithChunks(1, 30), stoppedWithChunks(2, 30), stoppedWithChunks(3, 30))
+	for name, files := range in {
+		delete(files, t1+".0.sph")
+		if name != "n1" {
+			files[t1+".ram"].Data = ramChunk(5)
+			replaced(t, files, state, "seqno:   31", "seqno:   -1")
+		}
+	}
+	c := run(t, in, analyze.Options{Running: []string{"n2", "n3"}})[0]
+	assert.Equal(t, "continue-from-n1", c.Plans[0].ID)
 }

@@ -4,6 +4,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/lastwrite/lastwrite/internal/format/logline"
 	redaction "github.com/lastwrite/lastwrite/internal/secret"
@@ -32,6 +33,8 @@ type ServerLog struct {
 	Clean   bool      `json:"clean"`  // the last start ended with "shutdown complete"
 	Listen  []string  `json:"listen"` // addresses of the API since the last start, "host:port"
 	Lines   []LogLine `json:"lines"`  // of the newest ones
+
+	End string `json:"end,omitempty"` // the time of the last line, if a kept line reports a full disk or a lock
 }
 
 // told are the beginnings of the lines that are kept, beside the first of a start. Queries are in
@@ -68,14 +71,17 @@ func (l *ServerLog) line(line string, at, n int64, prefixes []string) {
 	if !ok {
 		return
 	}
-	time, rest, ok := strings.Cut(rest, "] ")
-	if !ok || len(time) > 40 {
+	stamp, rest, ok := strings.Cut(rest, "] ")
+	if !ok || len(stamp) > 40 {
 		return
 	}
 	if strings.HasPrefix(rest, "[") {
 		if _, rest, ok = strings.Cut(rest, "] "); !ok {
 			return
 		}
+	}
+	if l.End != "" || isHostError(rest) {
+		l.End = stamp
 	}
 	if at, ok := strings.CutPrefix(rest, "listening on "); ok {
 		address, protocol, _ := strings.Cut(at, " for ")
@@ -85,7 +91,12 @@ func (l *ServerLog) line(line string, at, n int64, prefixes []string) {
 		return
 	}
 	version, isStart := logline.SearchdVersion(rest)
-	if !isStart && !slices.ContainsFunc(prefixes, func(p string) bool { return strings.HasPrefix(rest, p) }) {
+	isTold := func(text string) bool {
+		return slices.ContainsFunc(prefixes, func(p string) bool { return strings.HasPrefix(text, p) })
+	}
+	if isHostError(rest) { // a flood of these must not displace the other lines
+		l.Lines = slices.DeleteFunc(l.Lines, func(old LogLine) bool { return isHostError(old.Text) && !isTold(old.Text) })
+	} else if !isStart && !isTold(rest) {
 		return
 	}
 	if isStart {
@@ -100,5 +111,27 @@ func (l *ServerLog) line(line string, at, n int64, prefixes []string) {
 	if len(l.Lines) == logMaxLines {
 		l.Lines = append(l.Lines[:0], l.Lines[1:]...)
 	}
-	l.Lines = append(l.Lines, LogLine{parse.Span{File: l.File, Offset: at, Length: n}, time, rest})
+	l.Lines = append(l.Lines, LogLine{parse.Span{File: l.File, Offset: at, Length: n}, stamp, rest})
+}
+
+// isHostError reports whether a message is about a full disk, or about the lock of another searchd.
+func isHostError(text string) bool {
+	isError := strings.HasPrefix(text, "WARNING: ") || strings.HasPrefix(text, "FATAL: ")
+	return isError && strings.Contains(text, "No space left on device") || strings.HasPrefix(text, "FATAL: failed to lock")
+}
+
+// FinalError returns the last line about a full disk or a lock, unless the server started after it or ran on for ten minutes.
+func (l *ServerLog) FinalError() (LogLine, bool) {
+	for _, line := range slices.Backward(l.Lines) {
+		if _, isStart := logline.SearchdVersion(line.Text); isStart {
+			break
+		}
+		if isHostError(line.Text) {
+			at, atErr := time.Parse(time.ANSIC, line.Time)
+			end, endErr := time.Parse(time.ANSIC, l.End)
+			isReleased := l.Clean && strings.Contains(line.Text, "failed to lock") && end.After(at)
+			return line, atErr == nil && endErr == nil && end.Sub(at) < 10*time.Minute && !isReleased
+		}
+	}
+	return LogLine{}, false
 }

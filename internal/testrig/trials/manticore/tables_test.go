@@ -5,6 +5,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -24,6 +25,14 @@ func TestStandaloneTables(t *testing.T) { runTrials(t, (*trial).tableOutage, hos
 
 func TestClusterTables(t *testing.T) { runTrials(t, (*trial).tableOutage, hostsWithImages(3)) }
 
+// TestLostRegistries empties manticore.json on all members after each outage.
+func TestLostRegistries(t *testing.T) {
+	runTrials(t, (*trial).tableOutage, func(tr *trial) {
+		tr.losesRegistry = true
+		hostsWithImages(3)(tr)
+	})
+}
+
 func hostsWithImages(count int) func(*trial) {
 	return func(tr *trial) {
 		if missing := testhost.MissingForImages(); missing != "" {
@@ -38,6 +47,9 @@ var churnedTables = []string{"items", "orders"}
 // installTables starts from empty directories. It reports whether the server runs in plain mode.
 func (tr *trial) installTables() (isPlain bool) {
 	settings := []string{"binlog_flush = " + pick(tr.random, "1", "1", "2"), "binlog_common = " + pick(tr.random, "0", "0", "0", "1")}
+	if tr.oneIn(4) {
+		settings = append(settings, "binlog_max_log_size = 16K")
+	}
 	isPlain = len(tr.hosts) == 1 && tr.oneIn(6)
 	tr.story = nil
 	tr.notef("%v, plain mode: %t", settings, isPlain)
@@ -141,9 +153,12 @@ func (tr *trial) tableOutage() {
 	if how == cleanStop {
 		out, status := tr.verifyCopy(last[0])
 		require.Zero(tr, status, "healthy tables are accused:\n%s", out)
-	} else if len(tr.hosts) == 1 && tr.oneIn(8) {
+	}
+	if tr.losesRegistry || how != cleanStop && len(tr.hosts) == 1 && tr.oneIn(8) {
 		tr.notef("manticore.json is emptied")
-		tr.run(last[0], "truncate --no-create --size=0 /var/lib/manticore/manticore.json")
+		for _, h := range tr.hosts {
+			tr.run(h, "truncate --no-create --size=0 /var/lib/manticore/manticore.json")
+		}
 	}
 	if how != cleanStop && tr.random.IntN(6) < len(tr.hosts) {
 		order, _ := tr.divide(len(tr.hosts))
@@ -183,6 +198,9 @@ func (tr *trial) recoverTables() report {
 		case slices.ContainsFunc(p.Warnings, func(w string) bool { return strings.Contains(w, "still accepts writes") }):
 			tr.end(cleanStop, serving...)
 		case !slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return !c.Check }):
+			return r
+		case strings.Contains(p.Title, "create the cluster again"):
+			tr.recreateCluster(p)
 			return r
 		case tr.random.IntN(100) < *typed:
 			tr.copyRepairs(p)
@@ -249,4 +267,27 @@ func differences(a, b documents) []string {
 	all := maps.Clone(a)
 	maps.Copy(all, b)
 	return lists.Where(slices.Sorted(maps.Keys(all)), func(key string) bool { return a[key] != b[key] })
+}
+
+var clusterStatement = regexp.MustCompile(`(CREATE|JOIN) CLUSTER [^"]*`)
+
+// recreateCluster types the steps of a rebuild, and does its manual tasks with the statements that they print.
+func (tr *trial) recreateCluster(p analyze.Plan) {
+	tr.copyRepairs(p)
+	for _, c := range p.Commands {
+		hosts, err := tr.cluster.Named(c.Nodes()...)
+		require.NoError(tr, err)
+		statement := clusterStatement.FindString(c.Run)
+		for _, h := range hosts {
+			if strings.HasPrefix(statement, "JOIN") {
+				tr.run(h, "systemctl stop manticore && mv /var/lib/manticore/* $(mktemp -d) && systemctl start manticore")
+			}
+			if statement == "" {
+				tr.run(h, c.Run)
+			} else {
+				tr.query(h, strings.ReplaceAll(statement, "NAME", "posts"))
+			}
+		}
+	}
+	tr.totals["clusters that were created again"]++
 }

@@ -90,7 +90,8 @@ type trial struct {
 	dir      string // the operator's working directory in this round
 	story    []string
 
-	expectsStop bool // a node is primary without one of its tables
+	losesRegistry bool // every outage empties manticore.json on all nodes
+	expectsStop   bool // a node is primary without one of its tables
 }
 
 func (tr *trial) createHosts(size int, isChart, hasImages bool) {
