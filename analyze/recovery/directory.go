@@ -95,19 +95,27 @@ func (h *Host) emptied(root string) shell.Code {
 		shell.Cmd("old=$(mktemp -d "+spared+"/"+Aside+"-XXXXXX)"),
 		ownedLike(root, "", `"$old"`),
 		shell.Cmd("find "+root+" -mindepth 1 -maxdepth 1",
-			"! -name '"+Aside+"*'"+prose.If(h.Spared != "", " ! -name %s", Quote(h.Spared)), `-exec mv -t "$old" {} +`))
+			"! -name '"+Aside+"*'"+prose.If(h.Spared != "", " ! -name %s", Quote(h.Spared)),
+			prose.If(h.Spared != "", "! -name 'before-recovery-*' ")+`-exec mv -t "$old" {} +`))
 }
 
 // emptiedForSST is emptied before a state transfer. No name survives both of MariaDB's methods, and a command line can override
 // the option files, so hard links give the old files two names. Each method deletes one: rsync keeps lost+found, and mariabackup
-// keeps *.sst (MariaDB/server scripts/wsrep_sst_rsync.sh FILTER, wsrep_sst_mariabackup.sh cpat; 10.5 to 11.8).
-// A donor's mariadb-backup does not look two levels deep, so it does not send them.
+// keeps *sst_in_progress (MariaDB/server scripts/wsrep_sst_rsync.sh FILTER, wsrep_sst_mariabackup.sh cpat; 10.5 to 11.8).
+// Most other names that it keeps have a dot, on which mariadb-dump --all-databases fails.
+// A donor's mariadb-backup does not look two levels deep, so it does not send them. The README is essential: for a directory
+// without files the donor sends a db.opt, which stays on the joiner and fails its next SST (measured with 11.8).
 func (h *Host) emptiedForSST(root string) shell.Code {
 	if h.Spared == "" {
 		return h.emptied(root)
 	}
 	spared := root + "/" + Quote(h.Spared)
-	return shell.And(h.emptied(root), deletableBySST(spared), shell.Cmd("cp -al "+spared, root+`/"${old##*/}.sst"`))
+	return shell.And(
+		h.emptied(root),
+		deletableBySST(spared),
+		shell.Cmd("links="+root+`/"${old##*.}-sst_in_progress"`),
+		shell.Cmd("cp -al "+spared, `"$links"`),
+		shell.Cmd("echo 'Old data (ls -A). An SST by mariabackup spares this name.'", `> "$links/README"`))
 }
 
 // deletableBySST gives the directories that find selects to $owner: an SST fails on one that it cannot delete.

@@ -196,7 +196,7 @@ func TestDirectoriesStayOnTheirDisk(t *testing.T) {
 	}{
 		"renewed":     {renew, "exit 1", "disk/db.before-recovery"},
 		"mount point": {renew, "exit 0", "disk/db/lost+found/.before-recovery-*"},
-		"hard links":  {renew, "exit 0", "disk/db/.before-recovery-*.sst/.before-recovery-*"},
+		"hard links":  {renew, "exit 0", "disk/db/before-recovery-*-sst_in_progress/.before-recovery-*"},
 		"emptied":     {[]recovery.Action{{Op: recovery.SetAside}, {Op: recovery.Empty}, key}, "exit 1", "disk/db.before-recovery"},
 		"replaced":    {[]recovery.Action{{Op: recovery.SetAside}, {Op: recovery.PlaceTree, From: "n1"}, key}, "exit 1", "disk/db.before-recovery"},
 	} {

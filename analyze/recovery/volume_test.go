@@ -164,7 +164,7 @@ func TestSparedDirectory(t *testing.T) {
 	}
 	assert.Equal(t, "mkdir -p /var/lib/mysql/lost+found && old=$(mktemp -d /var/lib/mysql/lost+found/.before-recovery-XXXXXX) && "+
 		`owner=$(stat -Lc %u:%g /var/lib/mysql) && chown "$owner" "$old" && `+
-		"find /var/lib/mysql -mindepth 1 -maxdepth 1 ! -name '.before-recovery*' ! -name lost+found -exec mv -t \"$old\" {} +"+
+		"find /var/lib/mysql -mindepth 1 -maxdepth 1 ! -name '.before-recovery*' ! -name lost+found ! -name 'before-recovery-*' -exec mv -t \"$old\" {} +"+
 		` && { find /var/lib/mysql/lost+found -maxdepth 0 -type d -exec chown -f "$owner" {} + || true; }`, run(recovery.SetAside, h.Data, ""))
 	assert.Contains(t, run(recovery.PlaceTree, h.Data, "n1"), "old=$(find /var/lib/mysql/lost+found -mindepth 2 ")
 	assert.Contains(t, run(recovery.PutBack, h.Data+"/server-key.pem", ""), "find /var/lib/mysql/lost+found -mindepth 2 ")

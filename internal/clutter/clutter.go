@@ -31,7 +31,7 @@ func Is(name string) bool {
 
 // isLinkedLostAndFound recognizes the hard-linked copy of lost+found that a recovery makes before an SST. Patterns omits it: no step may delete it.
 func isLinkedLostAndFound(name string) bool {
-	return strings.HasPrefix(name, ".before-recovery-") && strings.HasSuffix(name, ".sst")
+	return strings.HasPrefix(name, "before-recovery-") && strings.HasSuffix(name, "-sst_in_progress")
 }
 
 // matches is path.Match for patterns with a star at one end at most. It runs for every file of an input.

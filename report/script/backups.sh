@@ -91,7 +91,7 @@ with_inodes() { while read -r named_path; do say "$(inode "$named_path") $named_
 new_originals() {
 	{
 		asides "$path"
-		if [ -f "$1.entries" ]; then recent "$path" "$1.entries" | grep -e '/\.before-recovery-[^/]*$'; fi #[directories]
+		if [ -f "$1.entries" ]; then recent "$path" "$1.entries" | grep -e '/\.*before-recovery-[^/]*$' | grep -v -e -sst_in_progress/; fi #[directories]
 	} | with_inodes | while read -r number original; do
 		if ! grep -q "^$number " "$1.inodes"; then say "$number $original"; fi
 	done
@@ -154,12 +154,13 @@ refill() {
 	recent "$1" "$saved.entries" >"$saved.recent" || return 1
 	while read -r entry; do
 		case $entry in
-		*/.before-recovery-*.sst) [ -d "$1/lost+found/$(basename "$entry" .sst)" ] && rm -rf "$entry" || return 1 ;; # hard links
 		*/.before-recovery-*) ;;
+		*-sst_in_progress) [ ! -d "$1/lost+found/.$(basename "$entry" -sst_in_progress)" ] || rm -rf "$entry" ;; # hard links
 		*) ls -d "$entry"/.before-recovery-* >/dev/null 2>&1 || rm -rf "$entry" ;;
 		esac
 	done <"$saved.recent"
-	grep -e '/\.before-recovery-[^/.]*$' "$saved.recent" | while read -r aside; do
+	grep -e '/\.before-recovery-[^/]*$' "$saved.recent" | while read -r aside; do
+		[ -d "$aside" ] || continue
 		find "$aside" -mindepth 1 -maxdepth 1 -exec mv {} "$1" \; && rmdir "$aside" || exit 1
 	done || return 1
 	while read -r entry; do # a directory that was made for them

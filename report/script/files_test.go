@@ -34,7 +34,7 @@ func TestFilesComeBack(t *testing.T) {
 		"a mount point is emptied":              {inside},
 		"a mount point is emptied, and filled":  {inside, "edits .: mkdir shop && echo 1 > shop/table && echo 1 > more", "edits state: echo 2 > state"},
 		"where a transfer spares a directory":   {spared, "edits .: mkdir shop && echo 1 > shop/table"},
-		"the old files have hard links":         {spared + ` && cp -al lost+found "${d##*/}.sst"`},
+		"the old files have hard links":         {spared + ` && cp -al lost+found "${d##*.}-sst_in_progress"`},
 		"a mount point is emptied twice":        {spared, "edits .: echo 1 > state", spared},
 	} {
 		for _, shell := range fixtures.Shells() {

@@ -149,11 +149,15 @@ func (g *galera) damageOnMountPoint() {
 	}
 	g.run(h, "mariadb-dump --all-databases --no-data --skip-lock-tables >/dev/null")
 	g.stop(others...)
-	g.run(others[0], "rm "+dataDir+"/grastate.dat && systemctl start mariadb && [ -z \""+originals+"\" ]")
+	g.run(others[0], "rm "+dataDir+"/grastate.dat && systemctl start mariadb && ! ls -A "+dataDir+" | grep ^before-recovery")
 	g.run(others[1], "systemctl start mariadb")
 	require.NoError(g, g.awaitService(g.hosts))
 	g.requireNoAlarm(g.survey())
-	g.run(h, "rm -rf "+dataDir+"/lost+found "+dataDir+"/.before-recovery-*")
+	if g.useScript {
+		out, _ := g.shell("sh recover-1.sh cleanup --yes")
+		require.NoError(g, h.Run(g.ctx, "! find "+dataDir+" -type d | grep before-recovery"), out)
+	}
+	g.run(h, "rm -rf "+dataDir+"/lost+found "+dataDir+"/before-recovery-*")
 	g.stop(h)
 	g.run(h, "umount "+dataDir+" && systemctl start mariadb")
 	for _, h := range g.hosts {
