@@ -51,7 +51,7 @@ func joinDrafts(g *group, w *model) []plan.Draft {
 
 // draftServingSide keeps the side of a fork that serves, without a restart. Only the nodes of the other sides are stopped.
 func draftServingSide(g *group, head *model) (plan.Draft, bool) {
-	if !head.isPrimary() || head.hasUnfinishedReplay() { // such a server may be closed to clients
+	if !head.isPrimary() && !g.needsPrimaryCheck(head) || head.hasUnfinishedReplay() { // such a server may be closed to clients
 		return plan.Draft{}, false
 	}
 	others := lists.Where(g.nodes, func(m *model) bool { return m != head && m.isUp() })
@@ -66,6 +66,11 @@ func draftServingSide(g *group, head *model) (plan.Draft, bool) {
 		d.ID = "continue-from-" + head.name()
 	}
 	return d, d.IsFeasible()
+}
+
+// needsPrimaryCheck reports whether a server is only known to run, as with --running, so that a plan has to ask it for its quorum.
+func (g *group) needsPrimaryCheck(m *model) bool {
+	return m.isUp() && m.Node.Observed.State() == "" && len(g.missing) == 0
 }
 
 // askToWait changes nothing. Next to a Primary Component, a server that has not finished
@@ -175,9 +180,12 @@ func draftJoinSurvivors(g *group, force bool) plan.Draft {
 		votes = nil
 	}
 	p.Actions = slices.Concat(kills, promotion, stops, edits, starts, flushJoiners(down, false), votes)
-	if !force && w.Node.Observed.State() == "" && len(g.missing) == 0 && len(p.Actions) > 0 {
-		p.Actions = slices.Insert(p.Actions, 0, checkPrimary(w.host(),
-			"Continue only if it prints Primary. If it prints non-Primary, analyze again with --plan force-primary-"+w.name()+", which uses pc.bootstrap"))
+	if !force && g.needsPrimaryCheck(w) && len(p.Actions) > 0 {
+		otherwise := "analyze again with --plan force-primary-" + w.name() + ", which uses pc.bootstrap"
+		if len(g.continuingSurvivors()) == 0 { // a side of a fork has no such plan
+			otherwise = "use lastwrite collect, which sees the state of the servers"
+		}
+		p.Actions = slices.Insert(p.Actions, 0, checkPrimary(w.host(), "Continue only if it prints Primary. If it prints non-Primary, "+otherwise))
 	}
 	p.Never = []analyze.Command{neverDisturb(g.up)}
 	p.Title = g.survivorTitle(append(lists.Map(down, nodeAction.name), arbitrators...), force)

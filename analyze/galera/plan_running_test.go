@@ -224,3 +224,14 @@ func TestChoosingAServingSideTouchesOnlyTheOther(t *testing.T) {
 		})
 	}
 }
+
+func TestARunningSideOfUnknownStateIsAskedAndNotStopped(t *testing.T) {
+	common := slices.Concat(members("n1", "n2"), writes("common", 20))
+	c := judged(t, analyze.Options{Choose: "n1"}, node(t, "n1", 1, common, members("n1"), writes("a", 4)).crashed(26).with(running("")),
+		node(t, "n2", 1, common, writes("b", 2)).crashed(23))[0]
+	p := c.Plans[0]
+	assert.True(t, p.Commands[0].Check && p.Commands[0].On("n1"))
+	assert.False(t, stopsNode(p, "n1"))
+	assert.Equal(t, analyze.FateEmptied, p.FateOf("n2"))
+	assert.NotEmpty(t, p.Loses)
+}
