@@ -284,7 +284,8 @@ func (g *group) holdersOfMissing(m, w *model) string {
 	hasOnlySome := func(name string) bool {
 		return name != w.name() && g.itemise(w, g.reach[g.node(name)].Floor.FirstUnproven(), g.reach[w].Floor.LastProven()).mayHold()
 	}
-	if len(ahead) == 0 || slices.ContainsFunc(ahead, hasOnlySome) {
+	mayHaveThem := func(o *model) bool { return o != m && g.mayHoldMore(o) && !slices.Contains(ahead, o.name()) }
+	if len(ahead) == 0 || slices.ContainsFunc(ahead, hasOnlySome) || slices.ContainsFunc(g.usable(), mayHaveThem) {
 		return " that " + w.name() + " has"
 	}
 	return recovery.Only(ahead)
