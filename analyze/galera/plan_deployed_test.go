@@ -61,6 +61,18 @@ func TestTheAwaitedMemberIsOnlyStarted(t *testing.T) {
 	}
 }
 
+func TestUnitsThatRecoverTheirPositionNeedNoEdit(t *testing.T) {
+	for _, allRecover := range []bool{true, false} {
+		n := lists.Map(crashedTogether(t), func(m maker) maker { return m.with(onDebianHost) })
+		for i, m := range n {
+			m.Node.Observed.Facts.Manager.RecoversPosition = allRecover || i > 0
+		}
+		p := judged(t, analyze.Options{}, n...)[0].Plans[0]
+		assert.Equal(t, "restore-primary-component", p.ID)
+		assert.Equal(t, !allRecover, slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return len(c.Work.Files) > 0 }))
+	}
+}
+
 func collectedArbitrator(t *testing.T, unitState string) maker {
 	m := &model{Node: &analyze.Node{Name: "arb", Product: "garbd", System: "galera", Role: roleArbitrator}, Data: ".", Evidence: Evidence{Arbitrator: true}}
 	m.Node.Model = m

@@ -20,6 +20,9 @@ func draftRestoreView(g *group) (plan.Draft, bool) {
 	d, members, others := draftViewFates(g, base, view)
 	d.Strategy = "restore-view"
 	edits := analyze.Gather(members, func(a nodeAction) []recovery.Action { return append(a.edits(false), recordServerPosition(a.model)...) })
+	if !slices.ContainsFunc(view.Nodes, func(m *model) bool { return !m.unitRecoversPosition() || !g.canRestoreUnchanged(m, base) }) {
+		edits = nil
+	}
 	if len(edits) > 0 {
 		d.Kind = analyze.Edit
 	}
@@ -40,6 +43,12 @@ func draftRestoreView(g *group) (plan.Draft, bool) {
 		d.Placement = slices.Concat(stops, analyze.Gather(members, placeCopyWithPosition), starts)
 	}
 	return d, d.IsFeasible()
+}
+
+// unitRecoversPosition reports whether the unit was seen to pass InnoDB's position to the server, and grastate.dat needs no other edit.
+func (m *model) unitRecoversPosition() bool {
+	isOnlyUnnumbered := m.State != nil && m.State.UUID == m.UUID && m.State.Seqno == -1 && !m.State.SafeToBootstrap
+	return isOnlyUnnumbered && m.unitState() != "" && m.Node.Observed.Facts.Manager.RecoversPosition
 }
 
 // draftViewFates begins a draft in which the members of a saved view keep their data, and elect the most advanced of them.

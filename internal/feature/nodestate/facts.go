@@ -44,6 +44,8 @@ type Manager struct {
 	Error    string `json:"error,omitempty"`                   // why a container could not be started
 	// Settings are the limits and the sandbox of a unit, or the image, user and memory limit of a container.
 	Settings map[string]string `json:"settings,omitempty"`
+	// RecoversPosition says that the unit reads Galera's position from InnoDB before each start, and passes it to the server.
+	RecoversPosition bool `json:"recovers_position,omitempty"`
 
 	FailedCommand *Command `json:"failed_command,omitempty"`
 	FailedUnits   []string `json:"failed_units,omitempty"` // among those that it requires

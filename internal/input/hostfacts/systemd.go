@@ -26,17 +26,19 @@ func (r *reader) readUnit(ctx context.Context) (mainPID int) {
 	if len(r.units) == 0 {
 		return 0
 	}
-	properties := "--property=Id,LoadState,ActiveState,SubState,Result,NRestarts,MainPID," + strings.Join(unitSettings, ",")
+	properties := "--property=Id,LoadState,ActiveState,SubState,Result,NRestarts,MainPID,ExecStart,ExecStartPre," + strings.Join(unitSettings, ",")
 	out, err := r.showUnits(ctx, properties)
 	if r.failed("state of the unit", err) {
 		return 0
 	}
 	activity := []string{nodestate.Inactive, nodestate.UnitFailed, nodestate.Deactivating, nodestate.Activating, "reloading", nodestate.Active}
 	var unit map[string]string
+	recoversPosition := false
 	for block := range strings.SplitSeq(string(out), "\n\n") {
 		values := parsePairs(block, "=")
 		if values["LoadState"] != "not-found" && slices.Index(activity, values["ActiveState"]) > slices.Index(activity, unit["ActiveState"]) {
 			unit = values
+			recoversPosition = r.recoversPosition(block)
 		}
 	}
 	if unit == nil {
@@ -45,7 +47,7 @@ func (r *reader) readUnit(ctx context.Context) (mainPID int) {
 	}
 	m := &nodestate.Manager{
 		Kind: nodestate.Systemd, Name: unit["Id"], State: unit["ActiveState"], SubState: strings.TrimSuffix(unit["SubState"], "-queued"),
-		Result: unit["Result"], Settings: map[string]string{},
+		Result: unit["Result"], Settings: map[string]string{}, RecoversPosition: recoversPosition,
 	}
 	m.Restarts, _ = strconv.Atoi(unit["NRestarts"]) // old releases do not count them
 	for _, name := range unitSettings {
@@ -56,6 +58,16 @@ func (r *reader) readUnit(ctx context.Context) (mainPID int) {
 	r.facts.Manager = m
 	mainPID, _ = strconv.Atoi(unit["MainPID"]) // 0 is none
 	return mainPID
+}
+
+// passedPosition matches the two forms in which MariaDB's unit hands the output of galera_recovery to the server (support-files/mariadb.service.in).
+var passedPosition = regexp.MustCompile(`(?m)^ExecStart=.*(\$_WSREP_START_POSITION|galera_recovery.* \$VAR)\b`)
+
+// recoversPosition reads the effective properties of a unit. It skips the recovery silently if the script is not installed.
+func (r *reader) recoversPosition(properties string) bool {
+	const script = "usr/bin/galera_recovery"
+	_, err := fs.Stat(r.Root, script)
+	return err == nil && strings.Contains(properties, script) && passedPosition.MatchString(properties)
 }
 
 // showUnits returns a block of properties for each unit. If one is unknown, systemd 219 prints only the first unit, and fails.
