@@ -133,6 +133,12 @@ func TestCreateSelectDoesNotAdvanceThePosition(t *testing.T) {
 		stopped.Engine.Seqno, stopped.Cache.CreateSelects = stored, []int64{8}
 		stopped.addFinalCreateSelects(stopped.Engine)
 		assert.Equal(t, want, stopped.Engine.Seqno)
+
+		rows := &Storage{Snapshot: &innodb.Snapshot{}}
+		rows.Position.UUID = stopped.Engine.UUID
+		rows.Position.Seqno = stored
+		stopped.qualifyStorage(rows)
+		assert.Equal(t, want, rows.Position.Seqno, "the header of a dump")
 	}
 }
 

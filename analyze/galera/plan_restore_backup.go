@@ -158,7 +158,7 @@ func completeRestoreDraft(d *plan.Draft, r recovery.Restore, source string) {
 	d.Title.After = append(d.Title.After, prose.Either(r.Host.Standalone, "start the server", "bootstrap the restored node"))
 	d.Doubts = append(d.Doubts, "the files do not show how much was written after the backup")
 	d.Warnings = append(analyze.Notes(recovery.Commands(d.Actions)),
-		"The binary log starts anew, without the replayed transactions. Rebuild any asynchronous replica, and archive the new logs in another folder.")
+		"The binary log starts again, without the replayed transactions. Rebuild any asynchronous replica, and archive the new logs in another folder.")
 	if !r.Host.Standalone {
 		d.Actions[0].Why += prose.If(r.Host.Node == firstNode, ". Any member can be the first node")
 		d.Never = []analyze.Command{recovery.Never("leave another node running: it would keep serving the old data. " +

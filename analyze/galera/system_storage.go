@@ -139,6 +139,8 @@ func (m *model) qualifyStorage(s *Storage) {
 		s.Position.Seqno = int64(m.Span.Floor.LastProven())
 	case e.UndoErased && m.Span.Known:
 		s.PositionDoubt = "a truncated undo tablespace may have held a later seqno"
+	case e.Exact && e.Clean && e.UUID == s.Position.UUID: // see addFinalCreateSelects
+		s.Position.Seqno = max(s.Position.Seqno, e.Seqno)
 	}
 }
 
