@@ -33,6 +33,9 @@ func (g *group) membersPremises(base *model) []analyze.Premise {
 	switch why := g.unseen(); {
 	case why != "":
 		return append(premises, claim.Unknown(why))
+	case g.verdict.Provisional:
+		missing := g.verdict.Missing
+		return append(premises, claim.Unknown(prose.Join(missing)+prose.Verb(len(missing), " was", " were")+" not provided").InGeneral())
 	case len(g.missing) == 0 && len(g.notGiven()) > 0:
 		return append(premises, claim.Assumed("no member has later writes than the backup"))
 	case view != nil && g.hasPresumedArbitrator(view):

@@ -172,3 +172,9 @@ func TestOnlyABootLosesThePageCache(t *testing.T) {
 		assert.Equal(t, isUnsafe, slices.Contains(weakPremises(judged(t, analyze.Options{}, nodes...)[0].Plans[0]), analyze.CommitsDurable))
 	}
 }
+
+func TestMissingMembersAreNotShownAsProvided(t *testing.T) {
+	basis := judged(t, analyze.Options{}, crashedTogether(t)[0])[0].Plans[0].Basis
+	assert.Contains(t, basis.Doubt(), "not provided")
+	assert.NotContains(t, basis.Texts(analyze.Shown), "each data node of the newest view was provided")
+}
