@@ -29,7 +29,7 @@ func TestFailuresOfTheUnit(t *testing.T) {
 		switch {
 		case argv[0] != "systemctl":
 			return nil, exec.ErrNotFound
-		case strings.Contains(argv[2], "ExecStartPre"):
+		case strings.Contains(argv[2], "ExecStartPost"):
 			commands := execLine("ExecStartPre", "/bin/ignored", "yes", "1") + execLine("ExecStartPre", "/bin/good", "no", "0") +
 				execLine("ExecStartPre", "/opt/check", "no", "3")
 			return []byte(commands + `Requires=system.slice "srv-my\\x2ddb.mount"` + "\n"), nil
