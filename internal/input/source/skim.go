@@ -1,7 +1,9 @@
 package source
 
 import (
+	"encoding/binary"
 	"errors"
+	"math"
 	"sync/atomic"
 
 	"github.com/lastwrite/lastwrite/parse/innodb"
@@ -17,7 +19,7 @@ const (
 )
 
 // A skimmer checks the pages of a tablespace while it is unpacked, and keeps only what an analysis
-// reads later: the first page, the extent descriptors, the last page in use, and all page headers.
+// reads later: the first page, the extent descriptors, the upper levels of indexes, the last page in use, and all page headers.
 type skimmer struct {
 	*memberWriter
 	checker  *innodb.Checker // nil after abandon
@@ -61,7 +63,7 @@ func (s *skimmer) visit(page []byte, offset int64, inUse bool) {
 	s.headers = append(s.headers, page[:pageHeader]...)
 	size := s.file.pageSize
 	switch hasDescriptors := offset/size%size == 0; {
-	case hasDescriptors, offset < s.file.firstPage, isDefinitionPage(page):
+	case hasDescriptors, offset < s.file.firstPage, isDefinitionPage(page), inUse && isAboveOrFirstLeaf(page):
 		s.keep(s.content, page, offset)
 	case inUse:
 		s.lastUsed = page
@@ -75,6 +77,16 @@ func isDefinitionPage(page []byte) bool {
 	const index, blob, compressedBlob = 17853, 18, 19
 	h, _ := innodb.ParseHeader(page) // it is a whole page
 	return h.Type == index || h.Type == blob || h.Type == compressedBlob
+}
+
+// isAboveOrFirstLeaf reports whether opening an index reads a page, as dump --list does (MariaDB storage/innobase/include/fil0fil.h
+// FIL_PAGE_PREV, page0page.h PAGE_LEVEL). The level of an encrypted page is random.
+func isAboveOrFirstLeaf(page []byte) bool {
+	const offPrevious, offLevel, highestLevel = 8, 64, 16
+	h, _ := innodb.ParseHeader(page) // it is a whole page
+	level := binary.BigEndian.Uint16(page[offLevel:])
+	isFirst := binary.BigEndian.Uint32(page[offPrevious:]) == math.MaxUint32
+	return h.Type == innodb.TypeIndex && (isFirst || 0 < level && level <= highestLevel)
 }
 
 func (s *skimmer) keep(f *scattered, p []byte, offset int64) {

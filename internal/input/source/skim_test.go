@@ -18,7 +18,10 @@ import (
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
-const testPage = 16 << 10
+const (
+	testPage  = 16 << 10
+	innerPage = 33 // the only one above the leaves
+)
 
 // testTablespace returns a file of the format full_crc32 whose 192 pages are all in use.
 func testTablespace(id uint32) []byte {
@@ -35,7 +38,9 @@ func testTablespace(id uint32) []byte {
 		be.PutUint32(page[4:], number)
 		be.PutUint64(page[16:], uint64(1000+number))
 		be.PutUint16(page[24:], uint16(innodb.TypeIndex))
-		if number == 0 {
+		if number > 0 {
+			be.PutUint16(page[64:], map[uint32]uint16{innerPage: 1}[number])
+		} else {
 			be.PutUint16(page[24:], uint16(innodb.TypeFSPHeader))
 		}
 		be.PutUint32(page[34:], id)
@@ -187,4 +192,20 @@ func TestOpenPipe(t *testing.T) {
 		require.NoError(t, err)
 		assert.True(t, bytes.Equal(data, got))
 	}
+}
+
+func TestOnlyLeavesNeedMoreSpace(t *testing.T) {
+	archives, _ := skimmedArchives(t)
+	free := uint64(4 << 20)
+	o := skipping(&passes{})
+	o.free = func(string) (uint64, error) { return free, nil }
+	tree, err := tryOpen(t, archiveFile(t, "x", archives["tar"]), o)
+	require.NoError(t, err)
+	free = 0
+	table := openAt(t, tree, "db/b.ibd")
+	_, err = table.ReadAt(make([]byte, testPage), innerPage*testPage)
+	require.NoError(t, err)
+	_, err = table.ReadAt(make([]byte, testPage), (innerPage+1)*testPage)
+	require.Error(t, err)
+	require.Len(t, tree.Strangers(), 1, "the report says why")
 }

@@ -140,6 +140,8 @@ func (a *archive) fetch(ctx context.Context, files []*skimmed, scope fetchScope)
 		return nil
 	case err == nil:
 		return fmt.Errorf("%s changed while it was read", Printable(a.path))
+	case IsDiskFull(err): // a reader of pages may take the error for damage
+		a.report(Stranger{Path: ".", Reason: "archive whose tables do not fit into the temporary space; set TMPDIR to a larger disk", Unread: true})
 	}
 	return err
 }
