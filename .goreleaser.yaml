@@ -5,13 +5,16 @@ project_name: lastwrite
 before:
   hooks:
     - go mod verify
+    - .ci/copy-docs dist-extra/doc
     - go run ./cmd/lastwrite man --dir dist-extra/man
     - sh -c "mkdir -p dist-extra/completion && for s in bash zsh fish; do go run ./cmd/lastwrite completion $s > dist-extra/completion/lastwrite.$s; done"
 builds:
-  - main: ./cmd/lastwrite
+  - &program
+    id: linux
+    main: ./cmd/lastwrite
     binary: lastwrite
     env: [CGO_ENABLED=0]
-    goos: [linux, darwin, windows]
+    goos: [linux]
     goarch: [amd64, arm64]
     flags: [-trimpath, -buildvcs=false]
     ldflags:
@@ -19,26 +22,38 @@ builds:
       - -X github.com/lastwrite/lastwrite/cmd/lastwrite/command.version={{ .Version }}
       - -X github.com/lastwrite/lastwrite/cmd/lastwrite/command.commit={{ .FullCommit }}
     mod_timestamp: "{{ .CommitTimestamp }}"
+    hooks:
+      post: cp -p "{{ .Path }}" dist-extra/lastwrite-linux-{{ .Arch }}
+  - <<: *program
+    id: laptop
+    goos: [darwin, windows]
+    hooks: {}
 archives:
-  - formats: [tar.gz]
+  - &archive
+    id: linux
+    ids: [linux]
+    formats: [tar.gz]
     name_template: "{{ .ProjectName }}_{{ .Version }}_{{ .Os }}_{{ .Arch }}"
     format_overrides:
       - goos: windows
         formats: [zip]
     files:
-      - README.md
-      - CHANGELOG.md
-      # The pages, and what they link to.
-      - docs/**/*.md
-      - docs/report.*
-      - fixtures/**/README.md
-      - Dockerfile
+      - {src: dist-extra/doc, dst: .}
       - dist-extra/man/*
       - dist-extra/completion/*
     builds_info:
       mtime: "{{ .CommitDate }}"
+  - <<: *archive
+    id: laptop
+    ids: [laptop]
+    files:
+      - {src: dist-extra/doc, dst: .}
+      - dist-extra/man/*
+      - dist-extra/completion/*
+      - {src: dist-extra/lastwrite-linux-*, strip_parent: true} # collect sends these to the hosts
 nfpms:
   - id: packages
+    ids: [linux]
     package_name: lastwrite
     maintainer: lastwrite maintainers <maintainers@lastwrite.example>
     description: |
@@ -50,18 +65,9 @@ nfpms:
     formats: [deb, rpm]
     mtime: "{{ .CommitDate }}"
     contents:
-      - src: README.md
-        dst: /usr/share/doc/lastwrite/README.md
-      - src: CHANGELOG.md
-        dst: /usr/share/doc/lastwrite/CHANGELOG.md
-      - src: Dockerfile
-        dst: /usr/share/doc/lastwrite/Dockerfile
-      - src: docs/**/*.md
-        dst: /usr/share/doc/lastwrite/docs
-      - src: docs/report.*
-        dst: /usr/share/doc/lastwrite/docs
-      - src: fixtures/**/README.md
-        dst: /usr/share/doc/lastwrite/fixtures
+      - src: dist-extra/doc
+        dst: /usr/share/doc/lastwrite
+        type: tree
       - src: dist-extra/man/*.1
         dst: /usr/share/man/man1/
       - src: dist-extra/completion/lastwrite.bash

@@ -128,6 +128,14 @@ deaths:
 faults:
 	go test -count=1 -timeout 12h -v -run '^TestScript(Faults|Surprises)$$$(FAULTS)' ./cmd/lastwrite -deaths
 
+# The three uses with the program for Windows. Needs wine, wine64 and zstd of Debian 13: the Wine of Debian 12 lacks
+# bcryptprimitives.dll, which Go needs. With those packages in another root: make test-wine ROOT=DIR
+.PHONY: test-wine
+test-wine:
+	GOOS=windows GOARCH=amd64 go build -trimpath -o dist/lastwrite.exe ./cmd/lastwrite
+	$(if $(ROOT),.ci/in-root '$(ROOT)') env WINEDEBUG=-all LC_ALL=C.UTF-8 \
+		sh -c 'WINEPREFIX="$$PWD/dist/wine" .ci/three-uses fixtures wine "$$PWD/dist/lastwrite.exe"'
+
 # Rewrites the recorded outputs. Read the difference before it is committed.
 update:
 	go test ./report/text ./cmd/lastwrite ./internal/testrig/arch ./internal/testrig/schema -update
@@ -145,6 +153,7 @@ install: build man
 
 # Packages and archives for every system, in dist, from this checkout.
 packages:
+	rm -rf dist-extra
 	go run github.com/goreleaser/goreleaser/v2@v2.17.0 release --snapshot --clean --skip=publish,sbom
 
 clean:
