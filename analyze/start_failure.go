@@ -55,6 +55,7 @@ func (c *Cluster) diagnoseStarts() {
 	failed = lists.Where(failed, func(n *Node) bool { return !c.adoptsCauseOfCheck(n) })
 	for _, n := range lists.Where(failed, c.planRemovesCause) {
 		n.Status.Cause.Fix, n.Status.Cause.Finding = "", c.relatedError(n).ID
+		nodestate.DemoteIncidental(n.Status.Evidence)
 	}
 	for _, kind := range lists.Distinct(failed, failureKindOf) {
 		c.reportFailure(lists.Where(failed, func(n *Node) bool { return failureKindOf(n) == kind }))
@@ -123,6 +124,9 @@ func (c *Cluster) adoptsCauseOfCheck(n *Node) bool {
 	if at >= 0 {
 		cause.Finding = c.Findings[at].ID
 		n.Status.ReplaceSummary(c.Findings[at].Lead, quotesLog(c.Findings[at]))
+		if c.Findings[at].isError() { // a warning only reports the failure
+			nodestate.DemoteIncidental(n.Status.Evidence)
+		}
 		c.escalate(&c.Findings[at], n)
 	}
 	return at >= 0

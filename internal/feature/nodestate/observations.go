@@ -19,6 +19,8 @@ type Observation struct {
 	Test string `json:"test,omitempty" redact:"keep"` // a read-only command that shows it on that host
 	// Minor marks what the first screen omits: most differences and changes are noise.
 	Minor bool `json:"minor,omitempty"`
+
+	isIncidental bool // a setting that no line of the log names
 }
 
 // IsQuote reports whether Text is a line of a log.
@@ -40,9 +42,19 @@ func (c *cluster) observations(e *Evidence, a *startlog.Attempt, cause *Cause) (
 	for _, q := range a.Unusual {
 		quoted += " " + q.Message()
 	}
-	found = append(found, ranked("differs", e.Node, c.differences(e), quoted, cause.isCertain())...)
-	found = append(found, ranked("changed", e.Node, e.changes(a), quoted, cause.isCertain())...)
+	found = append(found, ranked("differs", e.Node, c.differences(e), quoted)...)
+	found = append(found, ranked("changed", e.Node, e.changes(a), quoted)...)
+	if cause.isCertain() {
+		DemoteIncidental(found)
+	}
 	return append(found, c.hostObservations(e, cause)...)
+}
+
+// DemoteIncidental makes the differences and changes minor that only matter while the cause is unknown.
+func DemoteIncidental(observations []Observation) {
+	for i, o := range observations {
+		observations[i].Minor = o.Minor || o.isIncidental
+	}
 }
 
 // firstNewError returns the first error that the last good start did not have, or else such a warning; nil if there is none.
@@ -57,9 +69,8 @@ func (c *cluster) firstNewError(e *Evidence, a *startlog.Attempt) *startlog.Quot
 	return nil
 }
 
-// ranked puts the differences first whose name or value is quoted, and then the versions of programs. At most two are not minor,
-// and beside a certain cause only those.
-func ranked(kind, node string, differences []difference, quoted string, isExplained bool) (found []Observation) {
+// ranked puts the differences first whose name or value is quoted, and then the versions of programs. At most two are not minor.
+func ranked(kind, node string, differences []difference, quoted string) (found []Observation) {
 	const shown = 2
 	const (
 		isInLine = iota
@@ -79,7 +90,7 @@ func ranked(kind, node string, differences []difference, quoted string, isExplai
 		return hasValue
 	}
 	for i, d := range slices.SortedStableFunc(slices.Values(differences), func(a, b difference) int { return rank(a) - rank(b) }) {
-		found = append(found, Observation{Kind: kind, Node: node, Text: d.text, Minor: i >= shown || isExplained && rank(d) > isSoftware})
+		found = append(found, Observation{Kind: kind, Node: node, Text: d.text, Minor: i >= shown, isIncidental: rank(d) > isSoftware})
 	}
 	return found
 }

@@ -167,3 +167,11 @@ func TestDaemonSaysWhatItWaitsFor(t *testing.T) {
 	assert.Equal(t, "member-versions-differ", s.Cause.ID)
 	assert.Contains(t, s.Summary, "upgrade their versions")
 }
+
+func TestEstablishedCauseHidesUnrelatedSettings(t *testing.T) {
+	found := ranked("changed", "n", []difference{{name: "tuning.cnf"}, {name: "tmpdir"}}, "cannot write to tmpdir")
+	isMinor := func(o Observation) bool { return o.Minor }
+	assert.Equal(t, []bool{false, false}, lists.Map(found, isMinor))
+	DemoteIncidental(found)
+	assert.Equal(t, []bool{false, true}, lists.Map(found, isMinor))
+}

@@ -2,6 +2,7 @@ package hostfacts
 
 import (
 	"context"
+	"io"
 	"io/fs"
 	"regexp"
 	"slices"
@@ -38,11 +39,7 @@ func (r *reader) readChanges(ctx context.Context) {
 			files = append(files, strings.TrimPrefix(name, "/"))
 		}
 	}
-	changes := r.readRPMChanges(ctx)
-	for _, name := range []string{"var/log/dpkg.log.1", "var/log/dpkg.log"} {
-		log, _ := fs.ReadFile(r.Root, name) // other systems have none
-		changes = append(changes, packageChanges(string(log))...)
-	}
+	changes := append(r.readRPMChanges(ctx), r.readDpkgChanges()...)
 	for _, name := range files {
 		if info, err := fs.Lstat(r.Root, name); err == nil {
 			at, _ := WallClock(info.ModTime())
@@ -51,6 +48,65 @@ func (r *reader) readChanges(ctx context.Context) {
 	}
 	slices.SortStableFunc(changes, func(a, b nodestate.Change) int { return a.Time.Compare(b.Time) })
 	r.facts.Changes = changes[max(0, len(changes)-kept):]
+}
+
+// readDpkgChanges returns the changes in the logs of dpkg. Their times are in the zone that the host had then, which
+// for an image is that of its builder. So the list of a package's files, which dpkg writes as it unpacks them, corrects them.
+func (r *reader) readDpkgChanges() (changes []nodestate.Change) {
+	const maxZoneDifference = 26 * time.Hour
+	for _, name := range []string{"var/log/dpkg.log.1", "var/log/dpkg.log"} {
+		changes = append(changes, packageChanges(packageLogTail(r.Root, name))...)
+	}
+	unpacked := r.readUnpackTimes()
+	hasLaterChange := map[string]bool{}
+	for i, c := range slices.Backward(changes) {
+		at, isKnown := unpacked[c.Name]
+		isNear := isKnown && at.Sub(c.Time).Abs() <= maxZoneDifference
+		if isNear && (!hasLaterChange[c.Name] || at.Before(c.Time)) {
+			changes[i].Time = at
+		}
+		hasLaterChange[c.Name] = true
+	}
+	return changes
+}
+
+// readUnpackTimes returns when dpkg last wrote PACKAGE.list or PACKAGE:ARCHITECTURE.list of the server's packages.
+func (r *reader) readUnpackTimes() map[string]time.Time {
+	times := map[string]time.Time{}
+	files, _ := fs.ReadDir(r.Root, "var/lib/dpkg/info") // other systems have none
+	for _, file := range files {
+		name, isList := strings.CutSuffix(file.Name(), ".list")
+		name, _, _ = strings.Cut(name, ":")
+		if !isList || !serverPackage.MatchString(name) {
+			continue
+		}
+		if info, err := file.Info(); err == nil {
+			times[name], _ = WallClock(info.ModTime())
+		}
+	}
+	return times
+}
+
+// maxPackageLog is how much of the end of a dpkg.log is read: about 100,000 lines.
+const maxPackageLog = 8 << 20
+
+// packageLogTail returns the end of a log, "" on a system that has none.
+func packageLogTail(root fs.FS, name string) string {
+	info, err := fs.Stat(root, name)
+	if err != nil || !info.Mode().IsRegular() {
+		return ""
+	}
+	f, err := root.Open(name)
+	if err != nil {
+		return ""
+	}
+	defer f.Close()
+	at, ok := f.(io.ReaderAt)
+	if !ok {
+		return ""
+	}
+	tail, _ := io.ReadAll(io.NewSectionReader(at, max(0, info.Size()-maxPackageLog), maxPackageLog)) // the lines before an error count
+	return string(tail)
 }
 
 // packageChanges reads the lines "DATE TIME ACTION PACKAGE INSTALLED-VERSION AVAILABLE-VERSION" of --log in dpkg(1).

@@ -3,12 +3,16 @@ package hostfacts
 import (
 	"context"
 	"os/exec"
+	"strings"
 	"testing"
 	"testing/fstest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 )
 
 const dpkgLog = "2026-03-01 04:00:00 upgrade galera-4:amd64 26.4.1 26.4.2\n2026-03-01 04:00:01 status installed galera-4:amd64 26.4.2\n" +
@@ -52,4 +56,21 @@ func TestChangesOnAHostWithRPM(t *testing.T) {
 	require.Len(t, facts.Changes, 2)
 	assert.Equal(t, "galera-4", facts.Changes[0].Name)
 	assert.Equal(t, "10.11.9-1.el9", facts.Changes[1].To)
+}
+
+func TestPackageChangesInAnotherTimeZone(t *testing.T) {
+	logged := time.Date(2026, 3, 1, 4, 0, 0, 0, time.UTC)
+	for shift, want := range map[time.Duration]time.Duration{-8 * time.Hour: -8 * time.Hour, 9 * time.Hour: 9 * time.Hour, 100 * time.Hour: 0} {
+		root := fstest.MapFS{"var/log/dpkg.log": {Data: []byte(dpkgLog)}, "var/lib/dpkg/info/galera-4:amd64.list": {ModTime: logged.Add(shift)}}
+		m := mockMachine("failed")
+		m.Root = root
+		facts, _ := m.Read(t.Context(), mockServer)
+		upgrade := lists.First(facts.Changes, func(c nodestate.Change) bool { return c.Name == "galera-4" })
+		assert.Equal(t, logged.Add(want), upgrade.Time, shift)
+	}
+}
+
+func TestOnlyTheEndOfAPackageLogIsRead(t *testing.T) {
+	root := fstest.MapFS{"dpkg.log": {Data: []byte(dpkgLog + strings.Repeat(" ", maxPackageLog) + "\n" + dpkgLog)}}
+	assert.Equal(t, packageChanges(dpkgLog), packageChanges(packageLogTail(root, "dpkg.log")))
 }
