@@ -1,6 +1,7 @@
 package cowsql
 
 import (
+	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
@@ -19,6 +21,8 @@ var (
 	localFailure = regexp.MustCompile(`Error creating database`)
 	schemaHole   = regexp.MustCompile(`Missing updates`)
 	schemaWords  = regexp.MustCompile(`(?i)ensure schema`)
+	// configWords matches prose such as "volume config", which does not mean the table config.
+	configWords = regexp.MustCompile(`(\w+) config\b`)
 )
 
 // tablesIn returns the tables that an error names. The name of an index, or of a table's copy, starts with that of the table.
@@ -27,6 +31,7 @@ func (db globalTables) tablesIn(line string) []string {
 		return []string{"schema"}
 	}
 	var named []string
+	line = configWords.ReplaceAllStringFunc(line, db.configTablesOf)
 	for _, word := range identifier.FindAllString(schemaWords.ReplaceAllString(line, ""), -1) {
 		for word != "" {
 			if _, isTable := db.tables[word]; isTable {
@@ -37,6 +42,18 @@ func (db globalTables) tablesIn(line string) []string {
 		}
 	}
 	return slices.Compact(slices.Sorted(slices.Values(named)))
+}
+
+// configTablesOf returns the tables for words such as "volume config", separated by spaces.
+func (db globalTables) configTablesOf(words string) string {
+	owner, _, _ := strings.Cut(strings.ToLower(words), " ")
+	if owner == "table" {
+		return words
+	}
+	isOfOwner := func(table string) bool {
+		return strings.HasSuffix("_"+table, "_"+strings.TrimSuffix(owner, "s")+"s_config")
+	}
+	return strings.Join(lists.Where(slices.Sorted(maps.Keys(db.tables)), isOfOwner), " ")
 }
 
 // withRowInspection gives a start that failed on a row the general remedy: inspect a copy of the database, and let the daemon run a patch.

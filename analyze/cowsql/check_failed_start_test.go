@@ -71,14 +71,25 @@ func TestLogBesideDirectory(t *testing.T) {
 }
 
 func TestRowFailureIsAnError(t *testing.T) {
-	for message, patch := range map[string]string{
+	for message, step := range map[string]string{
 		`Failed applying patch "x": Error inserting volume "v" into database: Invalid option "size"`: "patch.global.sql",
 		"Error creating database: Missing updates: 40 to 42":                                         "patch.local.sql",
+		`Failed applying patch "x": field "size" should not be stored in volume config`:              "tables storage_volumes_config and volumes_config.",
 	} {
-		host := withRows(t, standalone(t), startupRows)
-		host["incusd.log"] = file(fmt.Appendf(nil, `time="2026-01-05T10:00:00Z" level=error msg="Failed to start the daemon" err=%q`+"\n", message))
-		c := judge(t, map[string]fstest.MapFS{"server1": host})
+		c := judge(t, withFailedStart(withRows(t, standalone(t), startupRows), message))
 		analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWC093", Node: "server1", Severity: analyze.Error})
-		assert.Contains(t, allCommands(c.Plans[0]), patch)
+		assert.Contains(t, allCommands(c.Plans[0]), step)
 	}
+}
+
+func withFailedStart(host fstest.MapFS, message string) map[string]fstest.MapFS {
+	host["incusd.log"] = file(fmt.Appendf(nil, `time="2026-01-05T10:00:00Z" level=error msg="Failed to start the daemon" err=%q`+"\n", message))
+	return map[string]fstest.MapFS{"server1": host}
+}
+
+func TestComputedPatchNeedsNoSearchForTheCause(t *testing.T) {
+	host := withRows(t, standalone(t), "INSERT INTO schema (version, updated_at) SELECT max(version) - 3, 0 FROM schema")
+	c := judge(t, withFailedStart(host, "Failed to initialize global database: failed to ensure schema: Missing updates: 70 to 73"))
+	assert.Equal(t, "LWC092", c.Nodes[0].Status.Cause.Finding)
+	assert.Empty(t, c.StartFailures)
 }
