@@ -86,28 +86,34 @@ func (r restoredHost) preparations(keepsMembers bool) []recovery.Action {
 	check := func(does, failure string, code shell.Code) recovery.Action {
 		return recovery.Action{Op: recovery.Run, Host: r.at, From: from, Decides: true, IsTest: true, Does: does, Failure: failure, Code: code}
 	}
+	change := func(does string, code shell.Code) recovery.Action {
+		return recovery.Action{Op: recovery.Run, Host: r.at, From: from, IsHarmless: true, Does: does, Failure: "the restore could not be prepared", Code: code}
+	}
 	exists := func(file string) shell.Code { return shell.Cmd(recovery.Line("test -s %s", file)) }
 	take := func(file string) shell.Code {
 		return shell.Cmd(recovery.Line("cp -p %s", path.Join(onHost, file)), recovery.Quote(out+"/"))
 	}
-	actions := []recovery.Action{check("check that OUT is here, and create the data directory if it is missing", "copy OUT to this directory",
-		shell.And(exists(path.Join("OUT", r.outputPath(r.path("metadata1")))), shell.Cmd(recovery.Line("mkdir -p %s", onHost))))}
+	actions := []recovery.Action{check("check that OUT is here", "copy OUT to this directory", exists(path.Join("OUT", r.outputPath(r.path("metadata1")))))}
 	if r.isIncusOrLXD() && r.hasPeers() || hostlayout.OnMicrocluster(r.Layout.Product) {
 		actions = append(actions, check("check that the host has its keys", "restore the files cluster.* and server.* of this host",
 			shell.And(exists(path.Join(r.at.Data, "cluster.key")), exists(path.Join(r.at.Data, "server.key")))))
 	}
+	changes := []recovery.Action{change("create the data directory if it is missing", shell.Cmd(recovery.Line("mkdir -p %s", onHost)))}
 	if r.Layout.LocalDB != nil && !r.hasOwnBackup && keepsMembers {
 		isMember := shell.Cmd(recovery.Line("grep -qs cluster.https_address %s", path.Join(onHost, "local.db")))
-		actions = append(actions, check("keep the host's own settings, if it still has them", "", shell.If(isMember, take("local.db"), shell.Code{})))
+		changes = append(changes, change("keep the host's own settings, if it still has them", shell.If(isMember, take("local.db"), shell.Code{})))
 	}
 	for _, key := range lists.Map(r.keys(), path.Base) {
 		certificate := strings.TrimSuffix(key, ".key") + ".crt"
 		fits := shell.Cmd(recovery.Line("cmp -s %s", path.Join(onHost, certificate)), recovery.Quote(path.Join(out, certificate)))
-		a := check("add "+key+" to the restored files", "copy "+key+" from the backup", shell.Or(exists(path.Join(out, key)), shell.Group(shell.And(fits, take(key)))))
+		isAdded := exists(path.Join(out, key))
+		isOnHost := shell.Group(shell.And(fits, exists(path.Join(onHost, key))))
+		a := check("check that "+key+" is here", "copy "+key+" from the backup", shell.Or(isAdded, isOnHost))
 		a.Why = "lastwrite copies no keys. If the host no longer has this one, copy it from the backup into " + out
 		actions = append(actions, a)
+		changes = append(changes, change("add "+key+" to the restored files", shell.Or(isAdded, take(key))))
 	}
-	return actions
+	return append(actions, changes...)
 }
 
 // installation replaces the host's directory.
