@@ -9,6 +9,20 @@ type DataSource struct {
 	Note     string        `json:"note"`
 }
 
+// The notes of a source that can be started, and has another history than the best one.
+const (
+	SourceUnused  = "never used"
+	SourceDiffers = "differs"
+)
+
+// NoOpenSegmentDeleted is a condition that even the directory of a healthy single server has after a clean stop.
+const NoOpenSegmentDeleted = "no open-* file was deleted"
+
+// IsSourceOnly reports whether a node is a backup beside its single server, and so stands for no host.
+func (c *Cluster) IsSourceOnly(n *Node) bool {
+	return len(c.Sources) > 0 && len(c.Nodes) > 1 && n.BackupSet != nil
+}
+
 // An ObjectCount is the number of an application's objects of one kind.
 type ObjectCount struct {
 	Kind  string `json:"kind"` // a noun in the singular: "instance"

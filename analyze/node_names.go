@@ -76,6 +76,9 @@ func nameAll(all []*found, sources []Source, inUse []string) {
 		f.name = distinct(f, places)
 	}
 	preferLastElements(free, lastElements, inUse)
+	if len(all) == 1 && len(free) == 1 && isPlace(free[0].name) && !slices.Contains(inUse, free[0].name) {
+		free[0].name = "server"
+	}
 	used := map[string]int{} // how often a name, or one made of it, was given
 	for _, f := range all {
 		used[f.name] += 0

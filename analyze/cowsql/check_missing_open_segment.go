@@ -33,9 +33,7 @@ func checkMissingOpenSegment(g *group) (found check.Problems) {
 
 // missingOpenSegment returns the name of the used open segment if only blank ones are left, else "".
 func (m *member) missingOpenSegment() string {
-	isUsed := func(f *file) bool { return f.Segment == nil || !f.Segment.AllZero }
-	allBlank := len(m.open) > 0 && !slices.ContainsFunc(m.open, isUsed)
-	if !allBlank || m.isSpare() || m.open[0].Name.Counter <= 1 || m.closedForSnapshot() {
+	if len(m.open) == 0 || m.hasCurrentOpenSegment() || m.isSpare() || m.closedForSnapshot() {
 		return ""
 	}
 	return fmt.Sprintf("open-%d", m.open[0].Name.Counter-1)

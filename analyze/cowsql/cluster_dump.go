@@ -84,7 +84,7 @@ func (m *member) dumpedAt(log *history, hole hole, end uint64, dumped []uint32) 
 	now := &state{Databases: map[string][]uint32{}}
 	for _, s := range m.pairs {
 		// Without a hole the oldest one is taken: the entries after the newest may be too few to date the dump.
-		hasOlder := len(log.Holes) == 0 && now.Index > 0 && log.First <= now.Index+1
+		hasOlder := len(log.Holes) == 0 && now.Index > 0 && log.First <= now.Index+1 && !s.isImported()
 		if s.sound() && s.Data.Snapshot != nil && s.Index < hole.First && !hasOlder {
 			now = stateOf(s)
 		}
@@ -139,7 +139,10 @@ func (m *member) dumpedAt(log *history, hole hole, end uint64, dumped []uint32) 
 		}
 		return nil
 	})
-	newer := slices.Contains(slices.Collect(maps.Values(changed)), true) || len(unseen) > 0 && len(log.Holes) == 0 && m.dumpHasLastIDs(now.Index)
+	newer := slices.Contains(slices.Collect(maps.Values(changed)), true)
+	if !newer && len(unseen) > 0 && len(log.Holes) == 0 {
+		newer = m.dumpHasLastIDs(now.Index) || m.hasUnloggedPage(log, now.Index, dumped, unseen)
+	}
 	switch {
 	case err != nil:
 		return 0
@@ -155,6 +158,29 @@ func (m *member) dumpedAt(log *history, hole hole, end uint64, dumped []uint32) 
 		return stopped
 	}
 	return 0
+}
+
+// hasUnloggedPage reports whether one of the unseen pages of the dump is not in the entries up to a snapshot either.
+// If the log starts with the database, the dump then is of no state before that snapshot.
+func (m *member) hasUnloggedPage(log *history, snapshotIndex uint64, dumped []uint32, unseen map[int]bool) bool {
+	if log.First > 2 || snapshotIndex == 0 {
+		return false
+	}
+	unlogged := maps.Clone(unseen)
+	replayed := &state{Databases: map[string][]uint32{}}
+	err := View{m.model}.pages(1, snapshotIndex, func(_ EntryView, c cowsql.CommandBody) error {
+		if c.Database != globalDatabase {
+			return nil
+		}
+		replayed.lay(c)
+		for _, page := range c.Pages {
+			if i := int(page) - 1; unlogged[i] && at(replayed.Databases[globalDatabase], i) == dumped[i] {
+				delete(unlogged, i)
+			}
+		}
+		return nil
+	})
+	return err == nil && len(unlogged) > 0
 }
 
 // idsSkipDump reports whether the ids are behind those of the dump at an index, and beyond them after their next change.
@@ -204,7 +230,7 @@ func (g *parting) dumpBase(m *member, log *history) *snapshot {
 			term = s.at(min(s.last(), d.Index)).Term
 		}
 	}
-	return g.describe(m, &file{Name: cowsql.ParseName(cowsql.SnapshotName(term, d.Index, 1))})
+	return g.describe(m, &file{Name: cowsql.ParseName(cowsql.SnapshotName(term, d.Index, importTimestamp))})
 }
 
 // missSegment asks the pages of a lone member whether a closed segment is missing

@@ -142,7 +142,7 @@ func (m *model) crossCheck(ctx context.Context) error {
 	}
 	for i := 1; i < len(m.pairs); i++ {
 		older, newer := m.pairs[i-1], m.pairs[i]
-		if !older.readable() || !newer.readable() {
+		if !older.readable() || !newer.readable() || newer.isImported() {
 			continue
 		}
 		logBetween := newer.Index >= older.Index && m.Log.contiguousFrom(older.Index+1) >= newer.Index

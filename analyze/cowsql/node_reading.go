@@ -253,7 +253,10 @@ const maxKeptPages = 1 << 19
 
 // Evidence implements analyze.Reading.
 func (r *reading) Evidence(text func(string) string) any {
-	k := Evidence{Schema: evidenceSchema, Layout: r.layout.Application, Product: r.layout.Name, Stale: r.layout.Stale, Note: r.layout.Note, Versions: r.versions, Etcd: r.layout.Etcd}
+	k := Evidence{
+		Schema: evidenceSchema, Layout: r.layout.Application, Product: r.layout.Name, Stale: r.layout.Stale, Note: r.layout.Note,
+		Versions: r.versions, Etcd: r.layout.Etcd,
+	}
 	k.Database = r.database
 	k.Summary = r.summary
 	k.Files = r.fileEvidence(text)

@@ -16,3 +16,8 @@ func (m *model) hasTruncatedOpenSegment() bool {
 	}
 	return false
 }
+
+// hasCurrentOpenSegment reports whether the directory has the segment to which its last run appended: a used one, or the run's first.
+func (m *model) hasCurrentOpenSegment() bool {
+	return slices.ContainsFunc(m.open, func(f *file) bool { return f.Segment == nil || !f.Segment.AllZero || f.Name.Counter <= 1 })
+}

@@ -130,7 +130,9 @@ func (c correction) step(m *member) analyze.Step {
 		}
 		return s
 	}
-	s := analyze.Step{Op: analyze.Write, Node: m.name(), File: c.File, Because: "the application refuses to start with it", Parts: []analyze.Part{{Data: []byte(c.Text)}}}
+	s := analyze.Step{
+		Op: analyze.Write, Node: m.name(), File: c.File, Because: "the application refuses to start with it", Parts: []analyze.Part{{Data: []byte(c.Text)}},
+	}
 	if at := c.At; at.Length > 0 {
 		s.Op, s.Parts = analyze.Assemble, []analyze.Part{
 			{Node: m.name(), File: c.File, Length: at.Offset},

@@ -33,7 +33,7 @@ func draftFromSnapshot(g *group, id string, w *member, source string, data []byt
 	for _, m := range g.members {
 		index = max(index, m.Log.Last+1, m.Node.Position.Index+1)
 	}
-	base := g.describe(w, &file{Name: cowsql.ParseName(cowsql.SnapshotName(term, index, 1))})
+	base := g.describe(w, &file{Name: cowsql.ParseName(cowsql.SnapshotName(term, index, importTimestamp))})
 	if base == nil {
 		return plan.Draft{}, errors.New("no file lists the members of the cluster")
 	}

@@ -20,7 +20,9 @@ func (m *member) putBack(h *recovery.Host) (actions []recovery.Action) {
 				Op: recovery.SetAside, Host: h, Path: onHost(to), Guards: []recovery.Guard{recovery.Exists(onHost(from))}, Why: "it is kept as a backup",
 			})
 		}
-		actions = append(actions, recovery.Action{Op: recovery.Rename, Host: h, Path: onHost(from), To: onHost(to), Why: "the daemon expects it under this name"})
+		actions = append(actions, recovery.Action{
+			Op: recovery.Rename, Host: h, Path: onHost(from), To: onHost(to), Why: "the daemon expects it under this name",
+		})
 	}
 	dir := m.Data
 	isTaken := m.has(home)
@@ -113,7 +115,8 @@ func (m *member) dataTest() shell.Code {
 	const entryHeader = 16 // precedes the data of a batch
 	// A new database has files with the same names, but zeros where this one has its last entry.
 	for _, last := range m.entryAt(m.Log.Last) {
-		return shell.Pipe(shell.Cmd(recovery.Line("od -An -j%d -N%d %s", last.Offset-entryHeader, last.Length+entryHeader, path.Base(last.File))), shell.Cmd("grep -q '[1-7]'"))
+		read := shell.Cmd(recovery.Line("od -An -j%d -N%d %s", last.Offset-entryHeader, last.Length+entryHeader, path.Base(last.File)))
+		return shell.Pipe(read, shell.Cmd("grep -q '[1-7]'"))
 	}
 	return shell.Code{}
 }

@@ -75,7 +75,8 @@ func (g *group) raftNodes(p *plan.Draft, m *member, nodes []hostlayout.Node) []s
 		if i := slices.IndexFunc(db.Nodes, func(x hostlayout.Node) bool { return x.ID.V == n.ID.V }); i >= 0 {
 			name = db.Nodes[i].Name.V
 		}
-		statements = append(statements, fmt.Sprintf("INSERT INTO raft_nodes (id, address, role, name) VALUES (%d, %s, %d, %s)", n.ID.V, recovery.SQL("%s", n.Address.V), uint8(n.Role.V), recovery.SQL("%s", name)))
+		statements = append(statements, fmt.Sprintf("INSERT INTO raft_nodes (id, address, role, name) VALUES (%d, %s, %d, %s)",
+			n.ID.V, recovery.SQL("%s", n.Address.V), uint8(n.Role.V), recovery.SQL("%s", name)))
 	}
 	p.Steps = append(p.Steps, analyze.Step{Op: analyze.SQL, Node: m.name(), File: db.File, Because: "the members of the new configuration", SQL: statements})
 	return localDB(db)
@@ -274,7 +275,9 @@ func (g *group) placement(p *draft, names []string) []recovery.Action {
 		stop = append(stop, recovery.Action{Op: recovery.Stop, Host: h, Why: "the next steps replace its data with the repaired copy"})
 		replace = append(replace, m.installDirectory(h)...)
 		for _, t := range m.Layout.Tarballs {
-			replace = append(replace, recovery.Action{Op: recovery.SetAside, Host: h, Path: m.live(h, t.File), From: m.outputPath(m.Data), Why: replacesDatabase})
+			replace = append(replace, recovery.Action{
+				Op: recovery.SetAside, Host: h, Path: m.live(h, t.File), From: m.outputPath(m.Data), Why: replacesDatabase,
+			})
 		}
 		for _, a := range plan.Fixes(m.Problems.With(check.OutsideData), h) {
 			if !slices.ContainsFunc(replace, func(b recovery.Action) bool { return setsAside(b, h, a.Path) }) {
@@ -303,7 +306,8 @@ func (g *group) placement(p *draft, names []string) []recovery.Action {
 // the one that MicroK8s and Canonical Kubernetes always have there.
 func (m *member) keys() []string {
 	out := lists.Where(m.Layout.Keys, func(key string) bool { return path.Dir(key) == path.Clean(m.Data) })
-	if always := m.path("cluster.key"); slices.Contains([]string{hostlayout.MicroK8s, hostlayout.K8sDqlite}, m.Layout.Product) && !slices.Contains(out, always) {
+	always := m.path("cluster.key")
+	if slices.Contains([]string{hostlayout.MicroK8s, hostlayout.K8sDqlite}, m.Layout.Product) && !slices.Contains(out, always) {
 		out = append(out, always)
 	}
 	return out

@@ -105,7 +105,8 @@ func (m *member) editFor(s analyze.Step) []edit {
 		part.file += recovery.Aside
 		return []edit{{op: recovery.SetAside, file: own.Name.File}, part}
 	}
-	if to := cowsql.ParseName(s.File); own.Name.Kind == to.Kind && own.Name.First == to.First && own.Name.Last == to.Last { // the loader takes short names as well
+	to := cowsql.ParseName(s.File)
+	if own.Name.Kind == to.Kind && own.Name.First == to.First && own.Name.Last == to.Last { // the loader takes short names as well
 		if own.Name.File != s.File && m.file(s.File) != nil {
 			return []edit{{op: recovery.SetAside, file: s.File}}
 		}

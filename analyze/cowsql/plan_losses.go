@@ -38,7 +38,9 @@ func (g *group) keep(p *draft, m *member, dir *mending) {
 	if m != p.base {
 		losses = append(losses, m.unreadableLoss(p.base.Best.End)...)
 	} else if dir.Gone > 0 {
-		losses = append(losses, analyze.Loss{Node: m.name(), Entries: dir.Gone, From: dir.GoneAt.First, To: dir.GoneAt.Last, Text: lostAlready, Unextractable: true})
+		losses = append(losses, analyze.Loss{
+			Node: m.name(), Entries: dir.Gone, From: dir.GoneAt.First, To: dir.GoneAt.Last, Text: lostAlready, Unextractable: true,
+		})
 	}
 	if m.Conflict > 0 && !p.started[m.name()].NewMembership { // raft truncates this tail by itself
 		losses = append(losses, g.lossOf(m, p.base, span{m.Conflict, m.Log.End})...)

@@ -80,7 +80,7 @@ func (g *group) wordTarget(p *draft, targets []target) {
 	}
 	p.Actions = lists.Map(targets, func(t target) recovery.Action {
 		from := t.member.outputPath(t.member.Data)
-		task := fmt.Sprintf("Start your application on OUT/%s, at the address %s. For cowsql-demo, that is --dir OUT --db %[2]s.", from, t.server.Address)
+		task := fmt.Sprintf("Start your application on OUT/%s, at the address %s. For cowsql-demo, that is --dir OUT/ --db %[2]s.", from, t.server.Address)
 		return recovery.Action{Op: recovery.Run, Host: t.member.host(), From: from, Text: analyze.Task(task), Why: together(len(targets))}
 	})
 	p.Never = append(p.Never, []analyze.Command{{Why: "run a server on one of the old directories: stop them all first"}}...)

@@ -25,6 +25,16 @@ func (g *group) premises(base *member) []analyze.Premise {
 	return append(premises, g.sourcePremises(base)...)
 }
 
+// logEndPremises returns the condition under which the log of a single server has its last writes. Without its open
+// segments, the directory of a crashed server equals that of a clean stop, and no peer can show the difference.
+func (m *member) logEndPremises() []analyze.Premise {
+	isWitnessed := m.isInPlace() && (m.Node.Running || m.Node.Observed.WasStoppedCleanly())
+	if isWitnessed || m.hasCurrentOpenSegment() {
+		return nil
+	}
+	return []analyze.Premise{analyze.LatestState.Of("").Assumed(analyze.NoOpenSegmentDeleted, m.itself("no used open segment")...)}
+}
+
 // dataEvidence quotes the log, or the dump of a member that has none.
 func (m *member) dataEvidence() []analyze.Evidence {
 	if evidence := m.logEvidence(); len(evidence) > 0 || m.file(globalDatabase) == nil {
@@ -43,7 +53,7 @@ func (g *group) sourcePremises(base *member) (premises []analyze.Premise) {
 	case base.isOldCopy():
 		premises = append(premises, claim.Unknown(base.sourceName()+" may be a copy that was made before an update"))
 	case base.Destination != "":
-		premises = append(premises, claim.Assumed(base.sourceName()+" is the original, and not an earlier copy"))
+		premises = append(premises, claim.Assumed(base.sourceName()+" is not an earlier copy"))
 	}
 	if g.isSoleVoter() || len(g.serving) > 0 {
 		return premises
@@ -100,7 +110,8 @@ func (g *group) sharedHistory(m, base *member) analyze.Premise {
 		text := fmt.Sprintf("%s and %s have the same configuration, so every leader had the committed entries of both", m.name(), base.name())
 		return claim.Shown(text, append(m.logEvidence(), base.logEvidence()...))
 	case m.mayHaveRunAlone():
-		return claim.Assumed(fmt.Sprintf("%s never took writes apart from %s (their logs do not overlap)", m.name(), base.name()), m.itself(position(m.Node.Position))...)
+		condition := fmt.Sprintf("%s never took writes apart from %s (their logs do not overlap)", m.name(), base.name())
+		return claim.Assumed(condition, m.itself(position(m.Node.Position))...)
 	}
 	return claim.Standing(fmt.Sprintf("%s is an earlier state of the history of %s; their logs do not overlap", m.name(), base.name()))
 }

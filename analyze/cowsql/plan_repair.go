@@ -88,7 +88,8 @@ func draftRepairInPlace(g *group, w *member) (plan.Draft, bool) {
 		n := w.Best.End - c.Possible
 		p.Warnings = append(p.Warnings, fmt.Sprintf("Whether %s of %s survive%s depends on the election; no client received an acknowledgement for %s. "+
 			"The plan continue-from-%s keeps %s.",
-			prose.Range("index", c.Possible+1, w.Best.End), w.name(), prose.Verb(n, "s", ""), prose.Verb(n, "it", "them"), w.name(), prose.Verb(n, "it", "them")))
+			prose.Range("index", c.Possible+1, w.Best.End), w.name(),
+			prose.Verb(n, "s", ""), prose.Verb(n, "it", "them"), w.name(), prose.Verb(n, "it", "them")))
 	}
 	g.protectAbsent(p)
 	return p.complete()
@@ -158,7 +159,8 @@ func (g *group) traps(p *draft, fixes []fix) []analyze.Command {
 	if isBaseRepaired && g.reference != nil && len(others) > g.reference.Voters()/2 {
 		best := slices.MaxFunc(others, (*member).keepsMore)
 		for _, m := range others {
-			trap(m, "before "+w.name()+" is repaired", fmt.Sprintf("that node has up to %s more", prose.Count(w.Best.End-min(w.Best.End, best.Best.End), "entry")))
+			trap(m, "before "+w.name()+" is repaired",
+				fmt.Sprintf("that node has up to %s more", prose.Count(w.Best.End-min(w.Best.End, best.Best.End), "entry")))
 		}
 	}
 	for _, m := range g.members {

@@ -60,6 +60,9 @@ func draftRejoin(g *group, base *member) (plan.Draft, bool) {
 			prose.Join(leftOut), them, them, them)
 	default:
 		p.SetIdleTitle(lists.Map(g.serving, func(m *member) *analyze.Node { return m.Node }), g.called(g.absent))
+		if p.Kind == analyze.Fine && len(g.members) == 1 && g.members[0].standsAlone() {
+			p.Title.Lead = "The server is healthy: it is up on " + up + ". There is nothing to recover"
+		}
 	}
 	return p.complete()
 }

@@ -53,9 +53,9 @@ func (server *singleServer) note(s *source) string {
 	case s == server.best:
 		return "best"
 	case s.Summary.IsUnused && !server.best.Summary.IsUnused:
-		return "never used"
+		return analyze.SourceUnused
 	case server.best.supersedes(s):
 		return "older"
 	}
-	return "differs"
+	return analyze.SourceDiffers
 }

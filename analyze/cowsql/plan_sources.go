@@ -122,10 +122,19 @@ func (s *source) hasWritesOf(other *source) bool {
 	case len(tablesAhead(theirs.LastIDs, own.LastIDs)) > 0:
 		return false
 	case fork > 0:
-		return other.idleSince(fork)
+		return other.idleSince(fork) || s.hasImportedWritesOf(other, fork)
 	}
 	hasSameContent := maps.Equal(own.Objects, theirs.Objects) && s.usesDump() // db.bin has no index to compare
 	return hasSameContent || len(tablesAhead(own.LastIDs, theirs.LastIDs)) > 0 || s.end() >= other.end()
+}
+
+// hasImportedWritesOf reports whether two logs fork only because a repair has replaced entries of s with db.bin, and reused their indexes.
+func (s *source) hasImportedWritesOf(other *source, fork uint64) bool {
+	precedesFork := func(p *snapshot) bool { return p.isImported() && p.Index < fork }
+	if !slices.ContainsFunc(s.pairs, precedesFork) || slices.ContainsFunc(other.pairs, precedesFork) {
+		return false
+	}
+	return len(other.objects.NotIn(s.objects)) == 0 && len(other.objects.ChangedIn(s.objects)) == 0
 }
 
 // continuesLogOf compares two sources by their logs alone. Without common entries, only a known old copy counts as an ancestor.
@@ -195,7 +204,11 @@ func (server *singleServer) drafts() []plan.Draft {
 	var others []plan.Draft
 	for _, s := range server.sources {
 		for i := range s.drafts {
-			server.accountForOthers(s, &s.drafts[i])
+			d := &s.drafts[i]
+			server.accountForOthers(s, d)
+			if len(d.Nodes) > 0 && len(d.Losses) == 0 {
+				d.Premises = append(d.Premises, s.logEndPremises()...)
+			}
 		}
 		if s == best {
 			continue
@@ -236,7 +249,8 @@ func (server *singleServer) accountForOthers(s *source, d *plan.Draft) {
 	for _, other := range server.sources {
 		d.Superseded = slices.Concat(d.Superseded, other.group.reported)
 		if !slices.ContainsFunc(d.Nodes, func(n plan.Node) bool { return n.Name == other.name() }) {
-			compared := analyze.InHistory.Of(other.name()).Shown(other.sourceName()+" was compared with "+s.sourceName(), append(other.dataEvidence(), s.dataEvidence()...))
+			evidence := append(other.dataEvidence(), s.dataEvidence()...)
+			compared := analyze.InHistory.Of(other.name()).Shown(other.sourceName()+" was compared with "+s.sourceName(), evidence)
 			d.Nodes = append(d.Nodes, plan.Node{Name: other.name(), Fate: analyze.FateUnused, Comparison: plan.Ancestor(compared)})
 		}
 	}

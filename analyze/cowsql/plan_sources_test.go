@@ -3,6 +3,7 @@ package cowsql_test
 import (
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -96,7 +97,8 @@ func TestSiblingFillsGap(t *testing.T) {
 
 	in := analyzetest.Nodes{"n": withSibling(damaged, older, "global.bak")}
 	p := in.Run(t, systems.All(), analyze.Options{})[0].Plans[0]
-	assert.Empty(t, p.StatedLosses())
+	assert.Empty(t, p.Loses)
+	assert.Empty(t, p.Unproven)
 	assert.NotContains(t, allCommands(p), "global.bak", "the sibling stays as it is")
 	repaired := judge(t, analyzetest.CarryOut(t, p, in)).Nodes[0]
 	assert.Equal(t, analyze.Clean, repaired.Start.Outcome)
@@ -129,6 +131,9 @@ func TestBackupIsInstalled(t *testing.T) {
 		p := result.Clusters[0].Plans[0]
 		assert.Equal(t, tt.hosts > 0, recovery.TakesCopies(&p), name)
 		assert.Equal(t, tt.hosts > 0, p.Unproven != "", name)
+		for _, c := range lists.Where(slices.Concat(p.Commands, p.Placement), func(c analyze.Command) bool { return c.Check }) {
+			assert.NotRegexp(t, `\b(mkdir|cp) `, c.Run, "a check changes nothing")
+		}
 		if tt.hosts > 0 {
 			restored := judge(t, analyzetest.CarryOut(t, p, analyzetest.Nodes{"monday": tt.backup}))
 			assert.Len(t, restored.Verdict.MostRecentStartable, tt.hosts, name)
@@ -158,5 +163,32 @@ func TestReinstalledMember(t *testing.T) {
 		}
 		c := judge(t, map[string]fstest.MapFS{"n1": healthy(1), "n2": healthy(2), "new": joiner})
 		assert.Equal(t, isListed, strings.Contains(allCommands(c.Plans[0]), ".remove "+own))
+	}
+}
+
+func TestOpenSegmentsOfASingleServerMayHaveBeenDeleted(t *testing.T) {
+	line := func(text string) string { return `time="2026-01-05T10:00:00Z" level=info msg="` + text + `"` + "\n" }
+	served := line("Starting up") + line("Daemon started")
+	stopped := served + line("Starting shutdown sequence") + line("Daemon stopped")
+	crashed := withInstances(t, 1, "web")
+	closed := standalone(t)
+	delete(closed, dumpSegment) // it is damaged
+	delete(closed, globalDir+"db.bin")
+	for name, tt := range map[string]struct {
+		host     fstest.MapFS
+		log      string
+		isProven bool
+	}{
+		"without a log":        {closed, "", false},
+		"after a crash":        {closed, stopped + served, false},
+		"after a shutdown":     {closed, stopped, true},
+		"with an open segment": {crashed, "", true},
+	} {
+		host := maps.Clone(tt.host)
+		host["incusd.log"] = file([]byte(tt.log))
+		c := judge(t, map[string]fstest.MapFS{"n": host})
+		assert.Equal(t, tt.isProven, c.Plans[0].Basis.Holds(), name)
+		assert.Empty(t, c.Plans[0].Unproven, name)
+		analyzetest.AssertFindings(t, []analyze.Cluster{c})
 	}
 }

@@ -38,6 +38,12 @@ type snapshot struct {
 	Meta, Data             *file
 }
 
+// importTimestamp is in the name of a snapshot that repair makes of a database file. A server writes the milliseconds since its boot.
+const importTimestamp = 1
+
+// isImported reports whether repair made the snapshot of a database file, so that the entries before it do not lead to it.
+func (s *snapshot) isImported() bool { return s.Timestamp == importTimestamp }
+
 // A directory is a raft directory as found.
 type directory struct {
 	FS    fs.FS    // rooted at the host root of the node

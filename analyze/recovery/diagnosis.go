@@ -94,6 +94,8 @@ func askWhetherUp(a *analyze.Answer, c *analyze.Cluster) {
 	// Both sides of a split brain may serve. A Galera plan stops a Primary node only if another node has writes that it lacks.
 	serving := lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Running && n.Observed.State() == analyze.StateServing })
 	isSplit := len(c.Histories) > 1 && c.System != "galera" || c.System == "galera" && len(serving) > 0
+	// A single server starts without any error on a new database, so its being up is no sign of health.
+	opensOtherData := len(c.Sources) > 1 && (c.Sources[0].Note == analyze.SourceUnused || c.Sources[0].Note == analyze.SourceDiffers)
 	up := map[string]bool{}
 	for _, n := range c.Nodes {
 		cannotStart := !c.Units.Bootstrap && (n.Start.Outcome == analyze.Refuses || n.Start.Outcome == analyze.Crashes)
@@ -104,7 +106,7 @@ func askWhetherUp(a *analyze.Answer, c *analyze.Cluster) {
 	sparesRunning := c.System == "galera" && slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { // the title names such a server
 		return n.Running && !slices.ContainsFunc(stopped, func(s analyze.Site) bool { return s.Node == n.Name })
 	})
-	if warning := runningLead(c); warning != "" && len(stopped) > 0 && !isSplit && !sparesRunning {
+	if warning := runningLead(c); warning != "" && len(stopped) > 0 && !isSplit && !sparesRunning && !opensOtherData {
 		a.Headline = warning + asClause(c, a.Headline)
 	}
 	interrupted := lists.Where(serving, func(n *analyze.Node) bool {
@@ -130,7 +132,9 @@ func askWhetherUp(a *analyze.Answer, c *analyze.Cluster) {
 	if isSplit {
 		outcomes = "A node on which this check succeeds still accepts writes. Stop its clients, and analyze again if they have written since"
 	}
-	if len(c.Nodes) == 1 {
+	if opensOtherData {
+		outcomes = "If this check succeeds, it serves the database that the next steps replace. Analyze again if clients have written to it since"
+	} else if len(c.Nodes) == 1 || len(c.Sources) > 0 {
 		outcomes = "If this check succeeds, the server is up and needs no recovery: skip the remaining steps"
 	}
 	if c.System == "galera" && !isSplit {
@@ -163,7 +167,8 @@ func runningLead(c *analyze.Cluster) string {
 	case len(running) > 0 && len(named((*analyze.Observation).IsStalled)) == len(running):
 		return servers(running) + prose.Verb(len(running), " is", " are") + " running, but answered no query. If that persists, "
 	case len(running) > 0:
-		return servers(running) + prose.Verb(len(running), " is", " are") + " running. Only if the cluster is down, "
+		return servers(running) + prose.Verb(len(running), " is", " are") + " running. Only if " +
+			prose.Either(len(c.Sources) > 0, "it does not answer, ", "the cluster is down, ")
 	case len(withoutQuorum) > 0:
 		return servers(withoutQuorum) + " lost quorum and may still be running, so check that first. If all nodes are down, "
 	case len(serving) > 0 && failedToJoin:

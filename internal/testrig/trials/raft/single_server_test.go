@@ -92,7 +92,8 @@ func (p *past) damage() {
 
 func (p *past) attemptRepair() {
 	const inDatabase = "cd " + databaseDir + " && "
-	switch attempt := p.draw("attempt", "moved directory", "fresh start", "fresh database directory", "deleted segments", "deleted segments after a copy"); attempt {
+	attempt := p.draw("attempt", "moved directory", "fresh start", "fresh database directory", "deleted segments", "deleted segments after a copy")
+	switch attempt {
 	case "moved directory":
 		p.run(inDatabase + "mv global global.old")
 	case "fresh start":
@@ -107,7 +108,7 @@ func (p *past) attemptRepair() {
 			p.run("cd /var/lib/incus && cp -a database database.bak")
 		}
 		segments := p.segments()
-		for _, file := range segments[len(segments)-pick(p.random, 1, 2, len(segments)):] {
+		for _, file := range segments[len(segments)-pick(p.random, 0, 1, 2, len(segments)):] {
 			require.NoError(p, os.Remove(file))
 		}
 		p.run(inDatabase + "rm -f global/open-*")
@@ -141,7 +142,11 @@ func (p *past) recoverServer() {
 	assert.Subset(p, missing, named, "the instances that were announced as missing")
 	if strings.HasPrefix(c.Answer.Loses.Text, "nothing") && len(missing) > 0 {
 		assert.True(p, p.hasLostOpenSegments, "the answer says %q", c.Answer.Loses.Text)
-		p.totals["deleted open segments that no file showed"]++
+		assert.Contains(p, c.Plans[0].Provided, "open-*", "the condition that does not hold")
+		p.totals["deleted open segments that only the condition covered"]++
+	}
+	for _, loss := range c.Plans[0].Loses {
+		assert.NotContains(p, loss.Text, "only global.bak has", "the daemon continued from that copy")
 	}
 	p.totals["instances served"] += len(served)
 	p.totals["instances missing"] += len(missing)
@@ -151,4 +156,8 @@ func (p *past) recoverServer() {
 	require.NoError(p, p.cluster.CreateProfile(p.Context(), p.first))
 	p.run(stopUnits, startAndWait)
 	assert.Equal(p, served, p.served(p.first), "after a write and a restart")
+
+	p.run(pick(p.random, stopUnits, killDaemon))
+	p.archive("recovered.tar")
+	assert.Empty(p, errorFindings([]analyze.Cluster{p.answer("recovered.tar")}), "the recovered server is healthy")
 }
