@@ -151,6 +151,9 @@ func (f *Folder) Open(ctx context.Context, b *Backup, name string) (*inventory.I
 	if err != nil {
 		return nil, err
 	}
+	if f.IsOfServer(b) { // the analysis would give it the name of its server
+		name = b.Name
+	}
 	in, err := b.Isolate(ctx, name, assembly)
 	if err == nil && name == "" {
 		in.SetName(f.List.Paths[b.Argument].Name)

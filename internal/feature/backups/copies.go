@@ -2,6 +2,7 @@ package backups
 
 import (
 	"cmp"
+	"context"
 	"path"
 	"path/filepath"
 	"slices"
@@ -18,7 +19,7 @@ type Role int
 
 // The roles.
 const (
-	ByName    Role = iota // a backup if its path is one of several that differ in a date
+	ByName    Role = iota // a backup if its path is one of several that differ in a date, or if it is an archive of the only server
 	AsBackups             // each is an earlier state, and has to be installed
 	AsMembers             // each is the current state of its server
 )
@@ -60,7 +61,7 @@ func (f *Folder) isOneOfRuns(name string) bool {
 }
 
 // isBackupCopy decides whether a data directory is a backup or the current state of a server.
-func (f *Folder) isBackupCopy(e *inventory.Entry) bool {
+func (f *Folder) isBackupCopy(ctx context.Context, e *inventory.Entry) bool {
 	given := f.List.Paths[e.Argument]
 	isNamedHost := given.Name != "" && inventory.Stem(given.Name) != inventory.Stem(filepath.Base(given.Path)) && outerPath(e) == path.Clean(given.Path)
 	switch {
@@ -68,8 +69,13 @@ func (f *Folder) isBackupCopy(e *inventory.Entry) bool {
 		return false
 	case f.Copies != ByName:
 		return f.Copies == AsBackups
+	case !isNamedHost && f.isOneOfRuns(e.Path), f.IsBesideMembers(e.In):
+		return true
+	case !isNamedHost && f.isArchiveOfServer(ctx, e):
+		f.serverArchives = append(f.serverArchives, e)
+		return true
 	}
-	return !isNamedHost && f.isOneOfRuns(e.Path) || f.IsBesideMembers(e.In)
+	return false
 }
 
 // IsBesideMembers reports whether an archive lies beside unpacked nodes, and is not named like one more of them.

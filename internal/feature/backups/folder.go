@@ -45,6 +45,8 @@ type Folder struct {
 	checksums  map[string]map[string]checksum // by directory and file
 	byToLSN    map[uint64][]*Backup
 	assemblies map[*Backup]*mariabackup.Assembly // valid while their inputs are open
+
+	serverArchives []*inventory.Entry // see isArchiveOfServer
 }
 
 // Options say what the user has stated about the entries.
@@ -99,7 +101,7 @@ func (f *Folder) admit(ctx context.Context, entries []*inventory.Entry, group st
 		case e.Kind == inventory.Other, f.System != "" && e.System() != "" && e.System() != f.System:
 		case e.Kind == inventory.BinaryLog:
 			f.addLog(ctx, e)
-		case e.Kind == inventory.DataDirectory && !f.isBackupCopy(e):
+		case e.Kind == inventory.DataDirectory && !f.isBackupCopy(ctx, e):
 			f.addMember(e)
 		default:
 			items = append(items, f.newItem(e, group))
@@ -252,7 +254,9 @@ func (f *Folder) IsWholeArgument(e *inventory.Entry) bool {
 func (f *Folder) add(b *Backup) {
 	where := outerPath(b.Entry)
 	names := []string{f.nameOf(b.Entry), relativeTo(f.List.Paths[b.Argument].Path, where), where}
-	if stem := inventory.Stem(where); stem != where && f.isRecorded[stem] && b.Fault != nil { // the directory beside it has that name
+	stem := inventory.Stem(where)
+	isDamagedTwin := stem != where && f.isRecorded[stem] && b.Fault != nil
+	if isDamagedTwin || f.IsOfServer(b) { // the directory beside it may have that name
 		names = names[1:]
 	}
 	b.Name = cmp.Or(lists.First(names, func(name string) bool { return !f.names[name] }), b.Path)

@@ -119,7 +119,7 @@ func (c *chooser) isSource(b *backups.Backup) bool {
 		return b.IsOfWholeServer() && (members == 0 || c.isRequested(b))
 	case backups.Copy:
 		isOfOnlyServer := members == 1 && isComparedWithServer(b) && len(c.folder.Series) == 1
-		return members == 0 || c.isRequested(b) || isOfOnlyServer
+		return members == 0 || c.isRequested(b) || isOfOnlyServer || c.folder.IsOfServer(b)
 	}
 	return true
 }
@@ -133,9 +133,10 @@ func (c *chooser) notePoint(p *backups.Point) {
 	b := p.Backup
 	where := c.folder.List.Paths[b.Argument].Path
 	if b.Kind == backups.Copy && c.Copies == backups.ByName {
-		c.note(analyze.Warning, b.Path, "taken for a backup, by the names beside it. If the copies are different servers, add --backup=false")
+		c.note(analyze.Warning, b.Path, "taken for a backup%s. If the copies are different servers, add --backup=false",
+			prose.Either(c.folder.IsOfServer(b), " of the server", ", by the names beside it"))
 	}
-	if c.isSelfExplanatory(b) || b.Series.Point != p {
+	if c.isSelfExplanatory(b) || c.folder.IsOfServer(b) || b.Series.Point != p {
 		return
 	}
 	c.note(analyze.Warning, where, "%s %s, from %s. For all backups, run lastwrite verify; for an earlier point, add --until",

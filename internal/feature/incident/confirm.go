@@ -90,6 +90,14 @@ func (k *confirmation) actualLosses(planned previous.Losses, kept keptHistory) p
 	return planned
 }
 
+// wasServer reports whether a node of the earlier report stands for a host. A backup beside its single server has no outage.
+func (k *confirmation) wasServer(n previous.Node) bool {
+	if k.before.Incident == nil || len(k.now.Sources) == 0 {
+		return true
+	}
+	return slices.ContainsFunc(k.before.Incident.Outages, func(o analyze.Outage) bool { return o.Node == n.Name })
+}
+
 // serviceProblems returns the reasons why the cluster is not complete and serving.
 func (k *confirmation) serviceProblems() (problems []string) {
 	add := func(names []string, one, many string) {
@@ -98,7 +106,7 @@ func (k *confirmation) serviceProblems() (problems []string) {
 		}
 	}
 	missing := lists.Where(k.now.Verdict.Missing, func(name string) bool { return !slices.Contains(k.lost, name) })
-	for _, n := range k.before.Nodes {
+	for _, n := range lists.Where(k.before.Nodes, k.wasServer) {
 		present := slices.ContainsFunc(k.now.Nodes, func(x *analyze.Node) bool { return x.Name == n.Name })
 		if !present && len(k.now.Verdict.Missing) == 0 && !slices.Contains(k.lost, n.Name) && !slices.Contains(k.lost, n.Identity.Address) {
 			missing = append(missing, n.Name)

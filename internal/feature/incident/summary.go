@@ -30,6 +30,9 @@ func Describe(c *analyze.Cluster, lost []string, lastWrite func(*analyze.Node) t
 		moments[m.Node] = append(moments[m.Node], m)
 	}
 	for _, n := range c.Nodes {
+		if c.IsSourceOnly(n) {
+			continue
+		}
 		o := outageOf(n, lastWrite(n), moments[n.Name])
 		x.Outages = append(x.Outages, o.Outage)
 		if o.event != "" && !slices.ContainsFunc(moments[n.Name], o.isToldBy) {
@@ -159,6 +162,9 @@ func clusterLabel(c *analyze.Cluster, x *analyze.Incident) string {
 		return `Cluster "` + c.Name + `"`
 	}
 	nodes := slices.Sorted(slices.Values(lists.Map(x.Outages, func(o analyze.Outage) string { return o.Node })))
+	if len(c.Sources) > 0 {
+		return c.ProductName() + " server " + prose.Join(nodes)
+	}
 	return c.ProductName() + " cluster" + prose.If(len(nodes) > 0, " of %s", prose.Join(shortened(nodes)))
 }
 

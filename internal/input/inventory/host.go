@@ -138,6 +138,15 @@ func (in *Input) MissingData() (family, product string) {
 	return in.withoutData.Family, in.withoutData.Product
 }
 
+// HasLostDatabase reports whether the input is the directory of a product's server on this machine, and holds no database.
+func (in *Input) HasLostDatabase(product string) bool {
+	if in.Kind() != source.Directory || in.options.Root == "" {
+		return false
+	}
+	place, isEmpty := collect.WithoutData(in.options.Root, in.Path())
+	return isEmpty && place.Product == product
+}
+
 // missingData returns the server of this machine whose directory holds no database.
 func (o Options) missingData(dir string) (collect.Place, bool) {
 	if !o.AdmitsMissingData || o.Container != nil || o.Root == "" {

@@ -1,0 +1,69 @@
+package command_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/fixtures"
+)
+
+func sourceNames(c analyze.Cluster) []string {
+	return lists.Map(c.Sources, func(s analyze.DataSource) string { return s.Name })
+}
+
+func TestTarballIsASourceOfItsServer(t *testing.T) {
+	f := folder{t, t.TempDir()}
+	f.adopt(fixtures.Field(t, "cowsql", "incus-standalone-one-bit").Node(t, "server1").Path, "host1")
+	f.tarball("host1")
+	f.write("host2.tar.gz", f.read("host1.tar.gz"))
+	server := f.path("host1")
+	archive := f.path("host1.tar.gz")
+
+	found := documentOf(t, archive, server).Clusters
+	require.Len(t, found, 1)
+	assert.Subset(t, sourceNames(found[0]), []string{"global", "host1.tar.gz"})
+	assert.Equal(t, "host1", found[0].Plans[0].Base)
+
+	for _, args := range [][]string{{"--backup=false", archive}, {"other=" + archive}, {f.path("host2.tar.gz")}} {
+		assert.Empty(t, documentOf(t, append(args, server)...).Clusters[0].Sources, args)
+	}
+
+	f.remove("host1/database/global")
+	restore := documentOf(t, server, archive).Clusters
+	require.Len(t, restore, 1)
+	assert.Equal(t, "host1.tar.gz", restore[0].Plans[0].Base)
+	assert.NotEmpty(t, restore[0].Plans[0].Script)
+	assert.Len(t, restore[0].Incident.Outages, 1)
+}
+
+func TestTarballsOfOtherMembersStayMembers(t *testing.T) {
+	f := folder{t, t.TempDir()}
+	names := []string{"ash", "birch", "cedar"}
+	for i, n := range fixtures.Open(t, "cowsql", "clean-stop").Nodes {
+		f.adopt(n.Path, names[i])
+		f.tarball(names[i])
+	}
+	doc := documentOf(t, f.path("ash"), f.path("birch.tar.gz"), f.path("cedar.tar.gz"))
+	require.Len(t, doc.Clusters, 1)
+	assert.Equal(t, names, nodesOf(doc))
+	assert.True(t, doc.Clusters[0].Answer.Loses.Known)
+}
+
+// The archive has the database of Incus 6.0.4 after a kill. Its segment 1031-1095, which only updated rows, was deleted before global was renamed.
+func TestSegmentLostSoonAfterTheFirstSnapshot(t *testing.T) {
+	c := documentOf(t, "testdata/lost-segment-after-snapshot.tar.zst").Clusters[0]
+	assert.Contains(t, lists.Map(c.Findings, func(f analyze.Finding) string { return f.ID }), "LWC024")
+	assert.Contains(t, sourceNames(c), "global.old/db.bin")
+	assert.Regexp(t, "^nothing is lost", c.Answer.Loses.Text)
+}
+
+// The archive has such a server after that repair, a write and a restart. Its first snapshot and its log do not lead to the second.
+func TestRepairFromTheDumpIsNoDamage(t *testing.T) {
+	c := documentOf(t, "testdata/repaired-from-dump.tar.zst").Clusters[0]
+	assert.Equal(t, analyze.Fine, c.Answer.Kind)
+	assert.Regexp(t, "^nothing is lost", c.Answer.Loses.Text)
+}
