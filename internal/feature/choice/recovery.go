@@ -64,6 +64,7 @@ func (c *chooser) chooseForRecovery(ctx context.Context) (*Choice, error) {
 	}); err != nil {
 		return nil, err
 	}
+	c.omitUnusedServers(ctx)
 	points := c.pointsToRestore()
 	chosen := lists.Map(points, func(p *backups.Point) *backups.Backup { return p.Backup })
 	f.Release(chosen)
