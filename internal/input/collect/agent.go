@@ -155,7 +155,7 @@ func (a *agent) findDataDirs() (dirs []string, err error) {
 		return []string{arbitrator}, nil
 	}
 	if len(dirs) > 0 { // beside a node, an empty directory is the leftover of a package
-		return dirs, nil
+		return a.withoutUnusedServers(dirs), nil
 	}
 	if len(empty) == 0 && a.Container == nil {
 		for _, dir := range places {
