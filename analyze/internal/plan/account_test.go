@@ -12,6 +12,9 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/internal/feature/startlog"
+	"github.com/lastwrite/lastwrite/internal/shell"
 	"github.com/lastwrite/lastwrite/parse"
 )
 
@@ -87,6 +90,7 @@ func TestConsequencesOfAProblem(t *testing.T) {
 		"fix of one of its nodes":      {fault("").FixedBy(fix).On("n2"), emptied, "handled"},
 		"fix without a start":          {fault("n2").FixedBy(fix), notStarted, "disclosed warning"},
 		"no fix":                       {fault("n2").With(check.NeedsFix), asItIs, "task warning"},
+		"no fix and no evidence":       {check.Problem{Finding: analyze.Finding{Node: "n2", Severity: analyze.Error}, Effects: check.NeedsFix}, asItIs, "task"},
 		"no fix and no start":          {fault("n2").With(check.NeedsFix), notStarted, "warning"},
 		"advice in place of a fix":     {fault("n2").With(check.NeedsFix).Warns("do"), asItIs, "disclosed warning"},
 		"advice alone":                 {fault("n2").Warns("do"), asItIs, "warning warning"},
@@ -163,13 +167,20 @@ func TestFixesOfOneFileAreOneAction(t *testing.T) {
 	p := fault("n1").FixedBy(edit("a", "x"), edit("a", "y"), edit("a", "x"), edit("b", "x"), recovery.Action{Text: "one"}, recovery.Action{Text: "two"})
 	lines := lists.Map(Fixes(check.Problems{p}, &recovery.Host{}), func(a recovery.Action) []string { return a.Lines })
 	assert.Equal(t, [][]string{{"x", "y"}, {"x"}, nil, nil}, lines)
+
+	p.Fix = []recovery.Action{{Code: shell.Cmd("one")}, {Code: shell.Cmd("two")}}
+	assert.Len(t, Fixes(check.Problems{p}, &recovery.Host{}), 2)
 }
 
 func TestHealthyNeedsEveryCondition(t *testing.T) {
 	for name, change := range map[string]func(d *Draft, n *analyze.Node, absent *[]string){
-		"healthy":       func(*Draft, *analyze.Node, *[]string) {},
-		"no quorum":     func(_ *Draft, n *analyze.Node, _ *[]string) { n.Observed.Last.State = analyze.StateNoQuorum },
-		"no witness":    func(_ *Draft, n *analyze.Node, _ *[]string) { n.Observed.Last = nil },
+		"healthy":    func(*Draft, *analyze.Node, *[]string) {},
+		"no quorum":  func(_ *Draft, n *analyze.Node, _ *[]string) { n.Observed.Last.State = analyze.StateNoQuorum },
+		"no witness": func(_ *Draft, n *analyze.Node, _ *[]string) { n.Observed.Last = nil },
+		"replaced history": func(_ *Draft, n *analyze.Node, _ *[]string) {
+			n.Observed.Facts = &nodestate.Facts{Reply: &nodestate.Reply{State: nodestate.Serving}}
+			n.Observed.Log = &startlog.Excerpt{Replacement: &startlog.Replacement{OldSeqno: 9, NewSeqno: 1}}
+		},
 		"absent member": func(_ *Draft, _ *analyze.Node, absent *[]string) { *absent = []string{"n3"} },
 		"error":         func(d *Draft, _ *analyze.Node, _ *[]string) { d.Problems = check.Problems{fault("n1")} },
 		"fork":          func(d *Draft, _ *analyze.Node, _ *[]string) { d.Nodes[1].Comparison.Relation = Forked },

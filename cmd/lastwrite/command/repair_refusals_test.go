@@ -77,3 +77,18 @@ func TestRepairNeedsDataDirectories(t *testing.T) {
 	require.NoError(t, os.WriteFile(state, []byte(text), 0o600))
 	assert.Equal(t, ExitIncomplete, Main([]string{"repair", state, "--out", filepath.Join(t.TempDir(), "out")}, testEnv(t)))
 }
+
+// TestRepairByAPlanOfVersion1: it has the digests of files that are no longer hashed.
+func TestRepairByAPlanOfVersion1(t *testing.T) {
+	a := analyseTest(t, nodeArguments(fixtures.Open(t, "galera", "clean-stop-one-by-one"))[:1])
+	files, err := a.nodeFiles()
+	require.NoError(t, err)
+	d, err := a.identify("node1", "ibdata1")
+	require.NoError(t, err)
+	d.Modified = ""
+	d.SHA256, err = digestOf(files[d.Node], d.File)
+	require.NoError(t, err)
+	assert.NoError(t, a.sameInputs(&repair.File{Inputs: []repair.Digest{d}}))
+	d.SHA256 = "another"
+	assert.Error(t, a.sameInputs(&repair.File{Inputs: []repair.Digest{d}}))
+}

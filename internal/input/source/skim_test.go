@@ -120,7 +120,7 @@ func TestSkippedPagesAreCheckedAndNotStored(t *testing.T) {
 			assert.True(t, isOlder)
 		}
 		assert.Equal(t, first, p.count, "%s was read again", form)
-		assert.Less(t, tree.store.(*archive).spool.end, int64(3*4*testPage), form)
+		assert.Less(t, tree.store.(*archive).spool.end, int64(3*5*testPage), form) // first, inner and last page, and the headers
 	}
 }
 
