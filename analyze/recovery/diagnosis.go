@@ -96,6 +96,9 @@ func askWhetherUp(a *analyze.Answer, c *analyze.Cluster) {
 	isSplit := len(c.Histories) > 1 && c.System != "galera" || c.System == "galera" && len(serving) > 0
 	// A single server starts without any error on a new database, so its being up is no sign of health.
 	opensOtherData := len(c.Sources) > 1 && (c.Sources[0].Note == analyze.SourceUnused || c.Sources[0].Note == analyze.SourceDiffers)
+	if c.System == "manticore" && len(serving) > 0 && c.Verdict.Decided { // the plan stops them for the data of another node
+		isSplit = isSplit || !slices.ContainsFunc(serving, func(n *analyze.Node) bool { return slices.Contains(c.Verdict.MostRecent, n.Name) })
+	}
 	up := map[string]bool{}
 	for _, n := range c.Nodes {
 		cannotStart := !c.Units.Bootstrap && (n.Start.Outcome == analyze.Refuses || n.Start.Outcome == analyze.Crashes)
