@@ -142,7 +142,7 @@ func (p *past) recoverServer() {
 	assert.Subset(p, missing, named, "the instances that were announced as missing")
 	if strings.HasPrefix(c.Answer.Loses.Text, "nothing") && len(missing) > 0 {
 		assert.True(p, p.hasLostOpenSegments, "the answer says %q", c.Answer.Loses.Text)
-		assert.Contains(p, c.Plans[0].Provided, "open-*", "the condition that does not hold")
+		assert.Contains(p, c.Answer.Loses.Text, analyze.NoOpenSegmentDeleted, "the condition that does not hold")
 		p.totals["deleted open segments that only the condition covered"]++
 	}
 	for _, loss := range c.Plans[0].Loses {
