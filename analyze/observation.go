@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 	"github.com/lastwrite/lastwrite/internal/feature/startlog"
 )
@@ -134,6 +135,20 @@ func (o *Observation) HasUnfinishedTransfer() bool {
 	return slices.ContainsFunc(o.history.FailedStarts(), func(a *startlog.Attempt) bool {
 		return a.Reached == startlog.Transferring || a.Reached == startlog.Streaming
 	})
+}
+
+// FoundNoDonor reports whether a start asked in vain for a state transfer from a position, UUID:SEQNO or only the UUID, and no start since
+// the server last served got a donor. After an earlier, interrupted transfer, it would have asked with the zero UUID.
+func (o *Observation) FoundNoDonor(position string) bool {
+	if o.history == nil {
+		return false
+	}
+	starts := lists.Where(o.history.Attempts, func(a *startlog.Attempt) bool { return !a.WasUp })
+	askedInVain := func(a *startlog.Attempt) bool {
+		return a.Mentions("Local state: "+position) && a.Mentions("impossible to select State Transfer donor")
+	}
+	gotDonor := func(a *startlog.Attempt) bool { return a.Reached >= startlog.Transferring }
+	return slices.ContainsFunc(starts, askedInVain) && !slices.ContainsFunc(starts, gotDonor)
 }
 
 // Holds returns what keeps the server's unit from starting.

@@ -63,6 +63,8 @@ func checkLostHistory(g *comparison, m *model) check.Problems {
 		return check.Problems{m.schemaChangeProblem()}
 	case m.Condition != stateLost || m.Backup != nil:
 		return nil
+	case m.foundNoDonor():
+		return check.Problems{noDonorProblem(g, m)}
 	case m.State == nil:
 		return check.Problems{check.New("LWG010", m.name(), append(m.stateEvidence(), m.positionEvidence()...),
 			"grastate.dat is missing, and InnoDB is at %s of cluster UUID %s. The server treats such a directory as new: "+

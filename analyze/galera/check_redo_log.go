@@ -15,7 +15,7 @@ import (
 func checkRedoDamage(_ *comparison, m *model) check.Problems {
 	e := cmp.Or(m.WithGap, m.Engine)
 	b := e.Beyond
-	if b == nil {
+	if b == nil || m.isWritingRedo() {
 		return nil
 	}
 	text := fmt.Sprintf("The redo log has a bad checksum at LSN %d, followed by %s up to LSN %d. "+

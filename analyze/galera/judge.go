@@ -113,7 +113,9 @@ func addNonMember(c *analyze.Cluster, m *model) {
 	damage := lists.Where(m.Problems, func(p check.Problem) bool {
 		return p.Severity == analyze.Error && !p.Has(runningServer|check.OutsideData|check.NeedsStateFile|unreplicatedWrites)
 	})
-	c.Findings = append(c.Findings, check.Problems(damage).Findings()...)
+	if !m.isWriterAlive() { // the files of a running server are not of one point in time
+		c.Findings = append(c.Findings, check.Problems(damage).Findings()...)
+	}
 	n := m.Node
 	n.Role = m.role()
 	n.Member = "no"

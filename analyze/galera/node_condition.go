@@ -140,6 +140,9 @@ func (m *model) history() galera.UUID {
 // statement under total order isolation, and for good when it is inconsistent.
 func (m *model) condition() (condition, string) {
 	e := m.Engine
+	if m.foundNoDonor() {
+		return stateLost, "the node asked for a state transfer, and found no donor"
+	}
 	if m.SST != "" {
 		return incomplete, path.Base(m.SST) + " exists: the SST to this node did not finish, so the files are an incomplete copy"
 	}
@@ -162,7 +165,7 @@ func (m *model) condition() (condition, string) {
 	if lost, why := m.expelled(); lost {
 		return inconsistent, why
 	}
-	if e.Beyond != nil && !m.isUp() { // a running server writes past the end that was read
+	if e.Beyond != nil && !m.isWritingRedo() {
 		return backwards, fmt.Sprintf("the redo log is damaged, with %s after the damage; "+
 			"the server treats the damage as the end of the log", prose.Count(uint64(e.Beyond.Mtrs), "mini-transaction"))
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
 func withSource(m *model) { m.Sizes["master.info"] = 130 }
@@ -58,5 +59,19 @@ func TestStandaloneServerLacksTableFiles(t *testing.T) {
 		assert.Contains(t, findingIDs(c, "db"), "LWG063", name)
 		assert.True(t, c.Nodes[0].Gaps, name)
 		assert.Equal(t, analyze.Contradicted, c.Nodes[0].DataPremise().Support, name)
+	}
+}
+
+func TestGrowingRedoLogOfANonMemberIsNoDamage(t *testing.T) {
+	for _, isRunning := range []bool{true, false} {
+		for _, cluster := range [][]maker{nil, servingTogether(t)} {
+			replica := node(t, "r", 1, writes("w", 1)).with(neverJoined).with(withSource)
+			replica.Engine.Beyond = &innodb.Beyond{Mtrs: 69, Seqno: -1}
+			if isRunning {
+				replica.with(running(analyze.StateServing))
+			}
+			c := judged(t, analyze.Options{}, append(cluster, replica)...)[0]
+			assert.Equal(t, !isRunning, slices.Contains(findingIDs(c, "r"), "LWG026"))
+		}
 	}
 }

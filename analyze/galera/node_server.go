@@ -39,6 +39,9 @@ func (m *model) isWriterAlive() bool {
 	return o.IsUp() || !m.isDown() && hasServed
 }
 
+// isWritingRedo reports whether a server, member or not, may have written past the end of the redo log that was read.
+func (m *model) isWritingRedo() bool { return m.Node.Observed.IsUp() || m.servesAlone() }
+
 // wasShutDown reports whether the node left no commit unflushed. A clean InnoDB alone does not show that: --wsrep-recover,
 // which the units run before each start, also shuts it down cleanly after a crash, but leaves seqno -1 in grastate.dat.
 func (m *model) wasShutDown() bool {

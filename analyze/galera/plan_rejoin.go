@@ -21,6 +21,10 @@ func draftRejoin(g *group) (plan.Draft, bool) {
 			analyze.FilesComplete.Of("").Assumed(intactDonor), analyze.CommitsDurable.Of("").Assumed(intactDonor),
 		},
 	}
+	if len(g.nodes) > 1 && len(g.missing) == 0 && g.newestView() != nil {
+		d.Title.Lead = "No member of the last view can be a donor. Continue only if another data node serves. " +
+			"Otherwise run lastwrite collect: the logs may show that no transfer began"
+	}
 	var starts []recovery.Action
 	for _, m := range g.nodes {
 		wasJoining := m.SST != "" || m.halfCopy() != "" || m.isEmptiedJoiner()

@@ -78,11 +78,12 @@ func (g *galera) startAtBoot() (hasFormed bool) {
 	return slices.Contains(states, "active")
 }
 
-// startState returns the ActiveState of the unit, or "waiting" for a start that is in a non-Primary component.
+// startState returns the ActiveState of the unit, or "waiting" for a start that finds no Primary Component or no donor.
 func (g *galera) startState(h *host) string {
 	state := g.unitProperty(h, "ActiveState")
 	const isWaiting = `journalctl --output cat _PID=$(systemctl show --value --property MainPID mariadb) \
-		_SYSTEMD_INVOCATION_ID=$(systemctl show --value --property InvocationID mariadb) | grep 'New COMPONENT' | tail -n 1 | grep -q 'primary = no'`
+		_SYSTEMD_INVOCATION_ID=$(systemctl show --value --property InvocationID mariadb) |
+		grep -E 'New COMPONENT|impossible to select|-> JOINER' | tail -n 1 | grep -qE 'primary = no|impossible'`
 	if state == "activating" && h.Run(g.ctx, isWaiting) == nil {
 		return "waiting"
 	}
