@@ -11,7 +11,8 @@ import (
 // because its seqno is higher (measured with MariaDB 11.8).
 func (m *model) foundNoDonor() bool {
 	e := m.Engine
-	if m.State == nil || provider.HasHistory(m.State) && m.SST == "" || m.UUID.IsZero() || e.Missing {
+	mayHaveAsked := m.State != nil && (!provider.HasHistory(m.State) || m.SST != "")
+	if !mayHaveAsked || m.UUID.IsZero() || e.Missing {
 		return false
 	}
 	if e.Exact {

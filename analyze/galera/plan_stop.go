@@ -32,7 +32,8 @@ func (g *group) stopping() []recovery.Action {
 func (m *model) mayBeWaiting() bool {
 	mayHaveStarted := m.wasStartedAfterCrash() || m.Engine.encrypted() && m.hasShortCache()
 	mayRun := !m.Node.Observed.Stopped && m.View != nil && mayHaveStarted
-	return m.host().Kind == recovery.Systemd && (m.isWaiting() || mayRun || !m.isDown() && m.foundNoDonor())
+	awaitsDonor := !m.isDown() && m.foundNoDonor()
+	return m.host().Kind == recovery.Systemd && (m.isWaiting() || mayRun || awaitsDonor)
 }
 
 // canRestoreView reports whether all members of the view that m has saved are waiting among these nodes. They become Primary

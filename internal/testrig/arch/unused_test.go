@@ -55,7 +55,7 @@ func TestNothingIsUnused(t *testing.T) {
 		}
 		for _, f := range p.Syntax {
 			for _, d := range declared(f) {
-				if slices.Contains(measures, p.Name+"."+d.id.Name) {
+				if d.id.Name == "_" || slices.Contains(measures, p.Name+"."+d.id.Name) { // no code can read a blank field
 					continue
 				}
 				if o := p.TypesInfo.Defs[d.id]; o != nil && !u.read[p.Fset.Position(o.Pos())] && (!d.method || !u.interfaces[d.id.Name]) {
