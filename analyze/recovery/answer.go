@@ -270,9 +270,9 @@ func (r *rerun) follow(a *analyze.Answer, c *analyze.Cluster, p *analyze.Plan, g
 	}
 	a.Never, a.Save = append(slices.Clone(p.Never), a.Never...), p.Save
 	a.Inspect = append(offerDump(c, p.Base, given), offerTableDiffs(c, p, given)...)
-	isLossless := a.Loses.Known && a.Loses.Entries == 0
 	looksStopped := a.Loses.Kind == analyze.LosesNothing && p.Provided == analyze.NoOpenSegmentDeleted
-	if a.Kind == analyze.Begin && (isLossless || looksStopped) && healthy(c) && !slices.ContainsFunc(c.Nodes, isRunning) {
+	isLossless := a.Loses.Known && a.Loses.Entries == 0 || looksStopped
+	if a.Kind == analyze.Begin && isLossless && healthy(c) && !slices.ContainsFunc(c.Nodes, isRunning) {
 		a.Kind, a.Headline = analyze.Fine, "The database is fine. "+p.Title
 	}
 	last := len(lists.Where(c.Nodes, hasData)) == 1 && p.Base != "" // nobody else here has the data

@@ -109,7 +109,8 @@ func askWhetherUp(a *analyze.Answer, c *analyze.Cluster) {
 	sparesRunning := c.System == "galera" && slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { // the title names such a server
 		return n.Running && !slices.ContainsFunc(stopped, func(s analyze.Site) bool { return s.Node == n.Name })
 	})
-	if warning := runningLead(c); warning != "" && len(stopped) > 0 && !isSplit && !sparesRunning && !opensOtherData {
+	appliesWhileUp := isSplit || sparesRunning || opensOtherData
+	if warning := runningLead(c); warning != "" && len(stopped) > 0 && !appliesWhileUp {
 		a.Headline = warning + asClause(c, a.Headline)
 	}
 	interrupted := lists.Where(serving, func(n *analyze.Node) bool {
