@@ -119,7 +119,7 @@ func (p *part) tableDefect(t *table) *tableDefect {
 	if p.zeroed() { // a reset has set its RAM chunks aside, or a transfer is replacing the files
 		return nil
 	}
-	return cmp.Or(h.damagedTableFile(t), p.wrongCount(t), t.brokenSequence())
+	return cmp.Or(h.damagedTableFile(t), p.wrongCount(t), t.brokenSequence(), t.gapInLogs())
 }
 
 func (h *host) damagedTableFile(t *table) *tableDefect {
@@ -158,6 +158,19 @@ func (t *table) brokenSequence() *tableDefect {
 		if l.file.Listed && l.First <= earlier.Last && int64(earlier.Last) > t.Meta.TID && !t.isUnlogged() {
 			return &tableDefect{earlier.file.Path, fmt.Sprintf("a start replays the outdated %s instead of later transactions", path.Base(earlier.file.Path))}
 		}
+	}
+	return nil
+}
+
+// gapInLogs finds transactions that are missing before a later binlog. With binlog_flush = 2, searchd does not
+// sync a binlog when it starts the next one (src/binlog.cpp CheckDoRestart).
+func (t *table) gapInLogs() *tableDefect {
+	next := t.Meta.TID + 1
+	for _, l := range slices.SortedFunc(slices.Values(t.Logs), func(a, b tableLog) int { return cmp.Compare(a.First, b.First) }) {
+		if first := int64(l.First); first > next && t.Known && l.file.Version >= 15 {
+			return &tableDefect{l.file.Path, "its binlogs lack " + prose.Range("transaction", next, first-1)}
+		}
+		next = max(next, int64(l.Last)+1)
 	}
 	return nil
 }

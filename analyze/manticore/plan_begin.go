@@ -42,6 +42,9 @@ func (g *group) plans(all []*group) []analyze.Plan {
 			return plan.Build(kill)
 		}
 	}
+	if add, ok := askToAddTable(g); ok {
+		return plan.Build(add)
+	}
 	var out []plan.Draft
 	offer := func(w *member) bool { // reports whether the plan is among out
 		if w == nil || !w.Counts || w.Entry == nil && !w.Host.broken() {

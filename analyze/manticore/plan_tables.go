@@ -202,3 +202,27 @@ func askToKill(h *host) (plan.Draft, bool) {
 	d.Never = []analyze.Command{{Why: "stop " + h.Name + " normally, flush it, or let a node join it: that deletes the binlog"}}
 	return d, true
 }
+
+// askToAddTable is for a cluster that was started by a node which could not load a table. A joiner then keeps its own
+// copy as a local table, and no state transfer passes that on (measured with 29.2.2).
+func askToAddTable(g *group) (plan.Draft, bool) {
+	for _, founder := range lists.Where(g.counted(), (*member).isUp) {
+		for _, name := range founder.Host.unserved(founder.Tables) {
+			holder := lists.First(g.counted(), func(m *member) bool {
+				isLocal := !slices.Contains(m.Tables, name) && m.intactDocuments(name) != nil && m.Host.Tables[name].Rewind == nil
+				hasMore := func(o *member) bool { return o.intactDocuments(name) != nil && o.Host.held(name) > m.Host.held(name) }
+				return isLocal && g.isInStep(m, founder) && !slices.ContainsFunc(g.members, hasMore)
+			})
+			if holder == nil || founder.Host.refusal(name) == "" || !identifier.MatchString(g.name) || !identifier.MatchString(name) {
+				continue
+			}
+			title := fmt.Sprintf("Table %s left the cluster, because %s could not load it. %s still serves it as a local table. "+
+				"Add it to the cluster there, and collect again", name, founder.name(), holder.name())
+			task := fmt.Sprintf(`Copy the directory of table %s and the binlog on every node: this replaces the other copies. Then run "ALTER CLUSTER %s ADD %[1]s"`,
+				name, g.name)
+			add := recovery.Action{Op: recovery.Run, Host: holder.Host.onHost(), Text: analyze.Task(task)}
+			return plan.Ask("add-"+holder.name(), title, "table "+name+" is not replicated", add), true
+		}
+	}
+	return plan.Draft{}, false
+}

@@ -197,3 +197,23 @@ func TestAClusterWithoutRegistriesIsCreatedAgain(t *testing.T) {
 	assert.Contains(t, commands, "JOIN CLUSTER posts AT '10.0.0.2:9312'")
 	assert.Equal(t, "stop-n2", run(t, in, analyze.Options{Running: []string{"n2"}})[0].Plans[0].ID)
 }
+
+func TestAGapBetweenBinlogsIsALoss(t *testing.T) {
+	for flushed, hasGap := range map[int]bool{30: false, 33: true} {
+		files := standalone(30)
+		files[data+"/binlog/binlog.0001"] = &fstest.MapFile{Data: logOf("t1", table{tid: 40, flushed: flushed})}
+		files[data+"/binlog/binlog.meta"] = file("SPLI\x10\x00\x00\x00\x04\x02\x00\x01")
+		assert.Equal(t, hasGap, len(one(t, map[string]fstest.MapFS{"n1": files}).Plans[0].Loses) > 0)
+	}
+}
+
+func TestATableThatLeftTheClusterIsAddedFromItsIntactCopy(t *testing.T) {
+	in := map[string]fstest.MapFS{"n1": stoppedWithChunks(1, 30), "n2": stoppedWithChunks(2, 30)}
+	for _, files := range in {
+		replaced(t, files, state, "seqno:   31", "seqno:   -1")
+	}
+	replaced(t, in["n1"], data+"/manticore.json", `["t1"]`, `[]`)
+	in["n2"][t1+".0.sph"].Data = nil
+	in["n2"]["var/log/manticore/searchd.log"] = file("[Tue Dec 29 03:00:00.000 2026] [7] WARNING: table 't1': prealloc failed - NOT SERVING\n")
+	assert.Equal(t, "add-n1", run(t, in, analyze.Options{Running: []string{"n1", "n2"}})[0].Plans[0].ID)
+}

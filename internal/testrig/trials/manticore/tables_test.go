@@ -193,6 +193,8 @@ func (tr *trial) recoverTables() report {
 		switch {
 		case verb == "wait":
 			time.Sleep(3 * time.Second)
+		case verb == "add":
+			tr.query(lists.First(tr.hosts, func(h *host) bool { return h.Name == node }), clusterStatement.FindString(p.Commands[0].Run))
 		case verb == "kill" || verb == "stop":
 			tr.end(prose.Either(verb == "kill", kill, cleanStop), lists.First(tr.hosts, func(h *host) bool { return h.Name == node }))
 		case slices.ContainsFunc(p.Warnings, func(w string) bool { return strings.Contains(w, "still accepts writes") }):
@@ -269,7 +271,7 @@ func differences(a, b documents) []string {
 	return lists.Where(slices.Sorted(maps.Keys(all)), func(key string) bool { return a[key] != b[key] })
 }
 
-var clusterStatement = regexp.MustCompile(`(CREATE|JOIN) CLUSTER [^"]*`)
+var clusterStatement = regexp.MustCompile(`(CREATE|ALTER|JOIN) CLUSTER [^"]*`)
 
 // recreateCluster types the steps of a rebuild, and does its manual tasks with the statements that they print.
 func (tr *trial) recreateCluster(p analyze.Plan) {
