@@ -129,3 +129,13 @@ func TestCipherModeAfterShutdown(t *testing.T) {
 		assert.Equal(t, map[uint32][]innodb.PageLSN{9: {{Number: 3, LSN: n.checkpoint}}}, r.Written, "CTR: %v", isCTR)
 	}
 }
+
+func TestEncryptedLogMayCreateAnUnwrittenUndoPage(t *testing.T) {
+	n := newNode()
+	n.undo.PutSegment(rseg1, 15000, redolog.XID(groupA, 90), 5)
+	n.log.Nonce = []byte("12345678")
+	n.stopped()
+	assert.Contains(t, causes(n.recover(t, innodb.Options{})), innodb.PageUnreadable, "a clean log creates nothing")
+	n.log.Append(redolog.Init(1, 5))
+	assert.Equal(t, []innodb.Cause{innodb.LogEncrypted}, causes(n.recover(t, innodb.Options{})))
+}

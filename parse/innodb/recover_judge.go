@@ -85,6 +85,14 @@ func (r *recovery) stored() Position {
 	return best
 }
 
+// mayBeOnlyInLog reports whether a page of undo log was never written, and a redo log that cannot be applied here may create it.
+// The header of a rollback segment can reach the disk before the new page that it names (seen after a power cut of MariaDB 11.8).
+func (r *recovery) mayBeOnlyInLog(i *image) bool {
+	_, isDamaged := r.player.damage[i.id]
+	isUnapplied := func(x Reason) bool { return x.Cause == LogEncrypted || x.Cause == LogNotApplied }
+	return !i.slots && !isDamaged && slices.ContainsFunc(r.Reasons, isUnapplied)
+}
+
 // look notes how a page came about.
 func (r *recovery) look(i *image) {
 	span := parse.Span{File: i.file, Offset: i.at, Length: int64(len(i.bytes)), Field: pageField(i.id.number)}
@@ -99,6 +107,7 @@ func (r *recovery) look(i *image) {
 		r.refuse(name, "InnoDB: Failed to open the undo tablespace "+name)
 		r.lacksUndo(i.id.space)
 	case i.sealed && i.blind: // see logged
+	case i.blind && r.mayBeOnlyInLog(i):
 	case i.blind:
 		r.reason(PageUnreadable, span)
 		d, damaged := r.player.damage[i.id]
