@@ -161,7 +161,7 @@ func runCollect(ctx context.Context, env Env, o *collectOptions) error {
 		fmt.Fprintln(env.Stdout)
 	}
 	screen := &reportOptions{Color: "auto", NoPager: true}
-	if err := screen.render(env, env.Stdout, "text", a.document); err != nil {
+	if err := screen.render(env, env.Stdout, "text", a.document.Redacted(screen.redaction("text", env.isTerminal(env.Stdout)))); err != nil {
 		return err
 	}
 	var missing []string
