@@ -50,7 +50,7 @@ func (r *roster) since(m *member) (n int64, ok bool) {
 	if !known {
 		return 0, false
 	}
-	if r.isOfParentHistory(m) {
+	if slices.ContainsFunc(r.members, func(o *member) bool { return o.UUID == m.UUID && r.isOfParentHistory(o) }) {
 		return 0, true
 	}
 	if _, exact := m.exact(false); exact {
@@ -211,16 +211,28 @@ func (c *comparison) directly(a, b *member) relation {
 	newB, okB := c.since(b)
 	sumA, _ := a.sum()
 	sumB, _ := b.sum()
-	holdsB, holdsA, proven := true, true, okA && okB
+	onlyA, onlyB := a.droppedBy(b), b.droppedBy(a)
+	for _, name := range onlyA {
+		sumA -= a.Host.held(name)
+	}
+	for _, name := range onlyB {
+		sumB -= b.Host.held(name)
+	}
+	holdsB, holdsA, proven := len(onlyB) == 0, len(onlyA) == 0, okA && okB
 	for _, name := range union(a.Tables, b.Tables) {
 		ta, knownA := a.tid(name)
 		tb, knownB := b.tid(name)
+		if slices.Contains(onlyA, name) || slices.Contains(onlyB, name) {
+			r.Why = append(r.Why, fmt.Sprintf("table %s is replicated on only one of them", name))
+			continue
+		}
 		if !knownA || !knownB {
 			r.Why = append(r.Why, fmt.Sprintf("table %s has no TID on one of them", name))
 			return r
 		}
 		c := compareLogs(a.Host, b.Host, name)
-		if c.Equal > 0 && c.At == 0 && c.Last == uint64(min(ta, tb)) { // one is the beginning of the other
+		isUnwritten := ta == 0 && tb == 0
+		if isUnwritten || c.Equal > 0 && c.At == 0 && c.Last == uint64(min(ta, tb)) { // one is the beginning of the other
 			holdsB, holdsA = holdsB && tb <= ta, holdsA && ta <= tb
 		} else {
 			if !proven {
@@ -240,6 +252,18 @@ func (c *comparison) directly(a, b *member) relation {
 	}
 	r.Order = rank.Int(holdsB) - rank.Int(holdsA)
 	return r
+}
+
+// droppedBy returns the member's tables that left the cluster of o without an ALTER CLUSTER, because its first node could
+// not load them. A table whose local copy on o has more transactions is not among them.
+func (m *member) droppedBy(o *member) []string {
+	if m.Entry == nil || o.Entry == nil || m.Entry.Epoch == 0 || m.Entry.Epoch != o.Entry.Epoch {
+		return nil
+	}
+	return lists.Where(m.Tables, func(name string) bool {
+		tid, ok := m.tid(name)
+		return ok && !slices.Contains(o.Tables, name) && o.Host.held(name) <= tid
+	})
 }
 
 // within returns the seqno that a member holds of the newest member's history,

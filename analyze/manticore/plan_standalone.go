@@ -113,11 +113,12 @@ func standalonePremises(g *group, m *member) []analyze.Premise {
 func standaloneDurability(m *member) analyze.Premise {
 	h := m.Host
 	claim := analyze.CommitsDurable.Of("")
+	hasCrashed := h.Journal != nil && h.Journal.Starts > 0 && !h.Journal.Clean
 	unlogged := h.tablesWhere(m.Tables, (*table).isUnlogged)
 	switch {
 	case h.Node.Observed.IsUp():
 		return claim.Standing("the running server on " + h.Name + " has all that it acknowledged")
-	case h.Journal != nil && h.Journal.Starts > 0 && !h.Journal.Clean && (h.BinlogOff || len(unlogged) > 0):
+	case hasCrashed && (h.BinlogOff || len(unlogged) > 0):
 		return flushPremise([]*member{m})
 	case h.BinlogOff:
 		return claim.Assumed(h.Name+" was shut down cleanly (it has no binlog)", h.at(h.Conf.BinlogPath.Span, "binlog_path is empty")...)

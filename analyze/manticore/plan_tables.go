@@ -206,6 +206,9 @@ func askToKill(h *host) (plan.Draft, bool) {
 // askToAddTable is for a cluster that was started by a node which could not load a table. A joiner then keeps its own
 // copy as a local table, and no state transfer passes that on (measured with 29.2.2).
 func askToAddTable(g *group) (plan.Draft, bool) {
+	if best := g.member(g.verdict.Recommended); best != nil && !best.isUp() && !best.lacksDocuments() { // it has all tables
+		return plan.Draft{}, false
+	}
 	for _, founder := range lists.Where(g.counted(), (*member).isUp) {
 		for _, name := range founder.Host.unserved(founder.Tables) {
 			holder := lists.First(g.counted(), func(m *member) bool {

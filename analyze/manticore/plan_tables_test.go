@@ -3,6 +3,7 @@ package manticore_test
 import (
 	"fmt"
 	"path"
+	"regexp"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -216,4 +217,13 @@ func TestATableThatLeftTheClusterIsAddedFromItsIntactCopy(t *testing.T) {
 	in["n2"][t1+".0.sph"].Data = nil
 	in["n2"]["var/log/manticore/searchd.log"] = file("[Tue Dec 29 03:00:00.000 2026] [7] WARNING: table 't1': prealloc failed - NOT SERVING\n")
 	assert.Equal(t, "add-n1", run(t, in, analyze.Options{Running: []string{"n1", "n2"}})[0].Plans[0].ID)
+}
+
+func TestATableThatTheNewHistoryDroppedIsNoSplitBrain(t *testing.T) {
+	in := realTables(t, "equal-nodes-after-a-boot")
+	for _, node := range []string{"node1", "node2"} {
+		config := in[node][data+"/manticore.json"]
+		config.Data = regexp.MustCompile(`"b",\s*|,\s*"b"\s*(\])`).ReplaceAll(config.Data, []byte("$1"))
+	}
+	assert.Equal(t, []string{"node3"}, one(t, in).Verdict.MostRecent)
 }
