@@ -120,12 +120,23 @@ func (c *cluster) causeOfWait(e *Evidence, a *startlog.Attempt) *Cause {
 		return noCluster(e)
 	case c.isolation(e) != nil:
 		return c.isolation(e)
+	case a.Family == "galera" && a.HasFailed() && c.wasFormingAt(e, a.End):
+		return noCluster(e)
 	}
 	return &Cause{
 		ID: peersUnreachable, Node: e.Node, File: a.File, Probable: true, Clause: "it cannot reach the serving members, or they refuse it",
 		isAboutNetwork: true,
 		Fix:            "Check the addresses, firewalls and certificates between this node and the others, in both directions.",
 	}
+}
+
+// wasFormingAt reports whether all members that serve now were still in their starts at a time. After a boot of all hosts, they
+// restore their view only once a node outside it has given up.
+func (c *cluster) wasFormingAt(e *Evidence, at time.Time) bool {
+	return !slices.ContainsFunc(c.serving, func(peer *Evidence) bool {
+		run := peer.Log.Last()
+		return run.Start.IsZero() || e.onOwnClock(peer, run.Start).After(at) || !e.onOwnClock(peer, run.Changed).After(at)
+	})
 }
 
 // loggedCause returns the cause that a node's own log names, unless it only shows that the peers were off.
