@@ -49,6 +49,12 @@ func askForPositions(g *group) (plan.Draft, bool) {
 	if slices.ContainsFunc(unread, func(m *model) bool { return !m.Engine.encrypted() || m.host().Remote() }) {
 		return plan.Draft{}, false
 	}
+	if up := lists.Where(list, (*model).isUp); len(up) > 0 && up[0].Node.Observed.State() == "" { // --wsrep-recover would need their stop
+		d := plan.Ask("read-positions", "The positions in these copies are encrypted. Run lastwrite collect, which asks the running servers",
+			"the positions are encrypted")
+		d.Never = append(d.Never, neverDisturb(up))
+		return d, true
+	}
 	title := fmt.Sprintf("Do not bootstrap yet: InnoDB is encrypted on %s. Run --wsrep-recover to read the position, then continue from the highest seqno",
 		prose.Join(names(unread)))
 	read := recovery.Each(lists.Map(unread, (*model).host), recovery.Action{
