@@ -41,11 +41,11 @@ func (g *group) runningWith(m *member) *member {
 		if slices.Contains(c.members, m) {
 			return m
 		}
-		hasLess := func(o *member) bool { return o.Problems.Has(incompleteTable) && compareForecasts(o, m) > 0 }
-		if len(lists.Where(c.members, hasLess)) == len(c.members) {
-			continue
+		hasAll := func(o *member) bool {
+			r := g.relate(o, m)
+			return r.OK && r.Order >= 0 && compareForecasts(o, m) <= 0
 		}
-		if o := lists.First(c.members, func(o *member) bool { r := g.relate(o, m); return r.OK && r.Order >= 0 }); o != nil {
+		if o := lists.First(c.members, hasAll); o != nil {
 			return o
 		}
 	}
