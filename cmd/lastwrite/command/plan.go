@@ -16,6 +16,8 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/repair"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/escape"
@@ -71,6 +73,10 @@ func (o *inputOptions) addPlanFlags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&o.Choose, "choose", "", "continue from this `NODE`, even if the report does not offer it")
 }
 
+func isMoreThanAText(in *inventory.Input) bool {
+	return in.Kind() != source.File || in.BackupSet != nil
+}
+
 func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error {
 	if err := checkOutput(o.Output, args); err != nil {
 		return err
@@ -81,6 +87,9 @@ func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error 
 		return err
 	}
 	defer a.close()
+	if len(a.inputs) > 0 && !slices.ContainsFunc(a.inputs, isMoreThanAText) {
+		return usage("plan needs data directories or bundles, not only texts\nfor what these show: lastwrite analyze %s", a.commandLine())
+	}
 	from := a.bundled()
 	if from != nil && from.Manifest.Redaction == string(report.RedactStrict) {
 		return usage("%s was created with --redact strict: its node and file names are pseudonyms, so no plan can be made from it", from.Path)

@@ -48,7 +48,7 @@ func TestPastedText(t *testing.T) {
 	assert.Equal(t, command.ExitIncomplete, status, stderr)
 	_, stderr, status = pipe(t, "", "plan", file, "-o", filepath.Join(t.TempDir(), "plan.json"))
 	assert.Equal(t, command.ExitUsage, status)
-	assert.Contains(t, stderr, "the file is not a recognized archive or text file", "a plan needs the files")
+	assert.Contains(t, stderr, "plan needs data directories")
 }
 
 // TestFolderOfLogs: each log is of another node, unless it names the same one; of

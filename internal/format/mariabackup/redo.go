@@ -24,7 +24,8 @@ func (r *Record) logSizeDefects(fsys fs.FS) []Defect {
 	case size <= 0:
 		return defect(Unpreparable, name, "the redo log (%s) is missing or empty", name)
 	case r.log.isLinear && r.log.firstLSN > r.LastLSN:
-		return defect(Inconsistent, name, "the redo log (%s) begins at LSN %d, after last_lsn %d, so the files are not of one backup", name, r.log.firstLSN, r.LastLSN)
+		return defect(Inconsistent, name, "the redo log (%s) begins at LSN %d, after last_lsn %d, so the files are not of one backup",
+			name, r.log.firstLSN, r.LastLSN)
 	case r.log.isLinear:
 		return r.logEndDefects(r.log.firstLSN + uint64(max(size-linearLogStart, 0)))
 	case uint64(size)+blockSize < r.LastLSN-min(r.ToLSN, r.LastLSN):
