@@ -66,6 +66,16 @@ func TestJournalAndLogFileAreOneAttempt(t *testing.T) {
 	assert.Equal(t, "journal", h.Last().Cause.File)
 }
 
+func TestRestartWithinOneSecondIsNoFailedStart(t *testing.T) {
+	const at = "2026-03-01T06:00:00+0000 h systemd[1]: "
+	journal := at + "manticore.service: Deactivated successfully.\n" + at + "Stopped manticore.service - Manticore Search Engine.\n" +
+		at + "Starting manticore.service - Manticore Search Engine...\n" + at + "Started manticore.service - Manticore Search Engine.\n" +
+		"2026-03-01T06:00:09+0000 h systemd[1]: manticore.service: Main process exited, code=killed, status=9/KILL\n"
+	file := "[Sun Mar  1 06:00:00.761 2026] [146] starting daemon version '13.11.1' ...\n[Sun Mar  1 06:00:00.778 2026] [146] accepting connections\n"
+	h := NewHistory("manticore", MergeJournal(linesOf(t, "journal", journal), linesOf(t, "searchd.log", file)))
+	assert.Empty(t, h.FailedStarts())
+}
+
 func FuzzHistory(f *testing.F) {
 	f.Add(string(fixtures.Log(f, "sst-password-donor")))
 	f.Add("Mar  1 04:00:00 h systemd[1]: mariadb.service: start operation timed out\n[ERROR] Aborting\n\n[ERROR] Aborting\nLocal state: ")

@@ -43,6 +43,9 @@ func precedes(ofJournal, ofFile Line) bool {
 	if !ofJournal.Time.Equal(ofFile.Time) {
 		return ofJournal.Time.Before(ofFile.Time)
 	}
+	if ofJournal.milestone == unitStopped && ofFile.milestone == processStarted { // a restart
+		return true
+	}
 	return !slices.Contains([]milestone{unitStarted, unitReady, unitStopped, unitKilled, unitExited, unitFailed}, ofJournal.milestone)
 }
 
