@@ -60,7 +60,7 @@ func outcomes() map[string]outcome {
 		"rightly-renamed-segment": {analyze.Begin, "Start node \"host\" as it is", 0, "LWC019"},
 		"same-range-twice": {analyze.Choose, "Your decision: either (1) keep the file named 966400-966419 on node \"host\", " +
 			"or (2) keep the file named 0000000000966400-0000000000966419 on node \"host\". " +
-			"Each option loses 20 entries.", 0, "LWC016"},
+			"Each option loses 20 entries if no open-* file was deleted.", 0, "LWC016"},
 		"segment-moved-beside": {analyze.Edit, "Move the file 0000000000035834-0000000000035834 back into the data directory of node \"host\", then start the node", 0, "LWC019"},
 		"segment-moved-inside": {analyze.Edit, "Move the file 0000000000035834-0000000000035834 back into the data directory of node \"host\", then start the node", 0, "LWC019"},
 		"segment-moved-renamed": {analyze.Edit, "Rename the file 0000000000035834-0000000000035834.bak " +
