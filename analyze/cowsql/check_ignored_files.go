@@ -23,9 +23,11 @@ func checkIgnoredFiles(g *parting, m *member) (found check.Problems) {
 			if f.Name.First == 1 {
 				why = "A segment is named as the first of the log, but its entries are newer than the latest snapshot"
 			}
-			found = append(found, m.raftDamage("LWC019", m.whole(f.Name.File, prose.Count(n.Len(), "valid entry")),
+			p := m.raftDamage("LWC019", m.whole(f.Name.File, prose.Count(n.Len(), "valid entry")),
 				"%s. Old releases gave the last segment such a name (canonical/raft issue 199). The server skips the segment, although "+
-					"its %s %s at the end of the log.", why, prose.Count(n.Len(), "entry"), prose.Verb(n.Len(), "belongs", "belong")))
+					"its %s %s at the end of the log.", why, prose.Count(n.Len(), "entry"), prose.Verb(n.Len(), "belongs", "belong"))
+			p.Severity = analyze.Error
+			found = append(found, p)
 		}
 	}
 	if len(tmp) > 0 {
@@ -79,7 +81,10 @@ func (g *parting) ignoredSegment(m *member, l leftover) (found check.Problems) {
 		worth += fmt.Sprintf("%d cannot be restored: the preceding entries are missing, or their indexes are unknown.", l.Surplus)
 	}
 	found = append(found, m.raftDamage(id, m.whole(l.File.Name.File, prose.Count(l.Entries, "readable entry")), "%s%s", where, worth))
-	if l.Surplus == 0 && l.Used == 0 {
+	switch {
+	case l.Used > 0: // a start without the repair loses them
+		found[0].Severity = analyze.Error
+	case l.Surplus == 0:
 		found[0].Severity = analyze.Info
 	}
 	return found

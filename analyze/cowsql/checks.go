@@ -97,6 +97,21 @@ func (g *parting) examine(m *member) check.Problems {
 	})
 }
 
+// escalateCausesOfFailingStart gives a member that cannot start an error. Some faults of a raft directory are
+// only warnings by themselves, because other releases tolerate them.
+func (m *member) escalateCausesOfFailingStart() {
+	fails := m.Node.Start.Outcome == analyze.Refuses || m.Node.Start.Outcome == analyze.Crashes
+	hasError := slices.ContainsFunc(m.Problems, func(p check.Problem) bool { return p.Severity == analyze.Error })
+	if !fails || hasError || m.Node.Observed.Running {
+		return
+	}
+	for i, p := range m.Problems {
+		if p.ID != "" && p.Has(needsRebuild) {
+			m.Problems[i].Severity = analyze.Error
+		}
+	}
+}
+
 // runClusterChecks runs the checks that follow the verdict, and collects the findings.
 func (g *group) runClusterChecks() {
 	if len(g.serving) > 0 { // they are about the next election

@@ -127,7 +127,10 @@ func TestEveryFindingIsProvoked(t *testing.T) {
 
 func (s sighting) want() analyzetest.Want {
 	w := analyzetest.Want{ID: s.id, Node: s.node, File: s.file}
-	if s.id == "LWC030" { // no other snapshot leads up to the log
+	switch s.id {
+	case "LWC030": // no other snapshot leads up to the log
+		w.Severity = analyze.Error
+	case "LWC016", "LWC019", "LWC027": // the start fails, or skips entries
 		w.Severity = analyze.Error
 	}
 	return w

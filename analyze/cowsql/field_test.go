@@ -90,6 +90,7 @@ func TestAnswersOfTheField(t *testing.T) {
 			if want.finding != "" {
 				assert.True(t, slices.ContainsFunc(clusters[0].Findings, func(f analyze.Finding) bool { return f.ID == want.finding }), want.finding)
 			}
+			assertFailingStartsAreErrors(t, clusters[0])
 			analyzetest.AssertCommands(t, clusters)
 		})
 	}

@@ -66,6 +66,7 @@ func judge(members []*member, o analyze.Options) *group {
 	for _, m := range members {
 		m.Problems = g.examine(m)
 		m.Node.Start = m.Problems.Forecast(m.Node.Start)
+		m.escalateCausesOfFailingStart()
 		m.Node.Judged = g
 	}
 	g.verdict, g.torn = g.decide(g.candidates())

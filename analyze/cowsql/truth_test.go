@@ -48,6 +48,7 @@ func TestTruth(t *testing.T) {
 				require.Contains(t, nodes, name)
 				assertStart(t, nodes[name], truth)
 			}
+			assertFailingStartsAreErrors(t, cluster)
 			t.Run("dqlite", func(t *testing.T) {
 				nodes, _ := analysed(t, c, analyze.Options{Server: "dqlite"})
 				for name, truth := range c.Cowsql.Nodes {
@@ -61,6 +62,17 @@ func TestTruth(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+// assertFailingStartsAreErrors keeps the exit status from being 0 while a start fails or drops entries.
+func assertFailingStartsAreErrors(t *testing.T, c analyze.Cluster) {
+	t.Helper()
+	for _, n := range c.Nodes {
+		if slices.Contains([]analyze.Outcome{analyze.Refuses, analyze.Crashes, analyze.Discards}, n.Start.Outcome) {
+			isError := func(f analyze.Finding) bool { return f.Node == n.Name && f.Severity == analyze.Error }
+			assert.True(t, slices.ContainsFunc(c.Findings, isError), "%s %s", n.Name, n.Start.Outcome)
+		}
 	}
 }
 
