@@ -39,7 +39,11 @@ func All(ctx context.Context, list *inventory.List, r Request) (*Choice, error) 
 	c.unused = nil
 	if len(f.Members) > 0 && len(f.Backups) == 0 { // else the folder lists them
 		ownFiles := []string{repaired.ManifestName, repaired.NotesName, repaired.PlanName}
-		c.Ignored = lists.Where(lists.Map(f.Ignored, f.RelativePath), func(name string) bool { return !slices.Contains(ownFiles, name) })
+		others := lists.Where(f.Ignored, func(e *inventory.Entry) bool { return !slices.Contains(ownFiles, f.RelativePath(e)) })
+		c.Ignored = lists.Map(others, f.RelativePath)
+		if len(f.List.Paths) > 1 { // copies of several hosts have the same names
+			c.Ignored = lists.Map(others, func(e *inventory.Entry) string { return e.Path })
+		}
 	}
 	if f.Point != nil && f.Point.Backup.IsPhysical() && c.hasNodes() { // the nodes may roll it forward
 		in, err := c.addBackup(ctx, f.Point, f.Point.Backup.Name)
