@@ -129,6 +129,11 @@ func (tr *trial) decide(t truth, preferred []*host) (r report, hadChoice bool) {
 		if r.plan().Base != "" {
 			return r, hadChoice
 		}
+		if tr.useCopies && strings.Contains(r.Answer.Headline, "Run lastwrite collect") {
+			tr.useCopies = false
+			tr.count("recoveries in which copies did not suffice, and the answer asked for collect")
+			continue
+		}
 		require.NotEmpty(tr, r.Answer.Now, "the answer names no way on")
 		if printed := mostAdvanced(tr.typeSteps(r.Answer, t.present)); len(printed) > 0 {
 			newest = printed
