@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 // checkTableFiles reports tables whose files disagree with their .meta.
@@ -111,6 +112,10 @@ func checkTables(_ *ranking, m *member) (found check.Problems) {
 			if t.canDropChunks() {
 				p.Detail += " The repair takes the chunk out of the table, and keeps the other documents."
 				p = p.With(incompleteTable)
+			}
+			if t.canDropChunks() && len(t.Logs) > 0 && !h.Node.Observed.Running {
+				why := "searchd would not load table " + name + ", and would delete its binlog"
+				p = p.Forbids(recovery.Action{Op: recovery.Start, Within: "before the repair", Why: why})
 			}
 			found = append(found, p.With(unservedTable|replacedByTransfer))
 		case h.inNone(), m.Entry == nil && m.Dir == "":

@@ -8,6 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/manticore"
@@ -75,7 +76,9 @@ func (d *directory) transferredTables(g *group, m *member) []string {
 }
 
 // keepUnprovenTables backs up the tables that an SST may overwrite, unless the base is shown to have all their transactions.
-func (d *directory) keepUnprovenTables(on *recovery.Host) (out []recovery.Action) {
+func (d *directory) keepUnprovenTables(on *recovery.Host) []recovery.Action {
+	var dirs []string
+	var size int64
 	for _, g := range d.groups {
 		m := g.memberOn(d.host)
 		base := d.begin[g]
@@ -89,12 +92,16 @@ func (d *directory) keepUnprovenTables(on *recovery.Host) (out []recovery.Action
 		for _, name := range d.transferredTables(g, m) {
 			if t := d.host.Tables[name]; t != nil && t.Base != "" && d.host.Dirs[path.Dir(t.Base)] && path.Dir(t.Base) != d.host.Data {
 				dir := path.Dir(t.Base)
-				why := recovery.WhyKept("a state transfer will overwrite these files", d.host.sizeOf(dir))
-				out = append(out, recovery.Action{Op: recovery.Keep, Recursive: true, Host: on, Path: d.host.live(on, dir), Why: why})
+				dirs = append(dirs, dir)
+				size += d.host.sizeOf(dir)
 			}
 		}
 	}
-	return out
+	files := prose.Either(len(dirs) > 1, "the files of "+prose.Count(len(dirs), "table"), "these files")
+	why := recovery.WhyKept("a state transfer will overwrite "+files, size)
+	return lists.Map(dirs, func(dir string) recovery.Action {
+		return recovery.Action{Op: recovery.Keep, Recursive: true, Host: on, Path: d.host.live(on, dir), Why: why}
+	})
 }
 
 func (h *host) sizeOf(dir string) (bytes int64) {

@@ -165,7 +165,7 @@ func (h *host) droppedDocuments(name string) string {
 	if remaining == 0 {
 		return fmt.Sprintf("all %s that table %s had at its last save (%s)", prose.Count(t.Meta.Documents, "document"), name, t.Refused)
 	}
-	return fmt.Sprintf("about %s or more of the %s of table %s (%s)", prose.Number(t.Meta.Documents-remaining), prose.Count(t.Meta.Documents, "document"), name, t.Refused)
+	return fmt.Sprintf("an estimated %s or more of the %s of table %s (%s)", prose.Number(t.Meta.Documents-remaining), prose.Count(t.Meta.Documents, "document"), name, t.Refused)
 }
 
 func (h *host) wholeTable(name string) string {
