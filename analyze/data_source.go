@@ -18,6 +18,11 @@ const (
 // NoOpenSegmentDeleted is a condition that even the directory of a healthy single server has after a clean stop.
 const NoOpenSegmentDeleted = "no open-* file was deleted"
 
+// IsSingleServer reports whether the report is on one server that is in no cluster, so that there is nothing to rank.
+func (c *Cluster) IsSingleServer() bool {
+	return len(c.Sources) > 0 || len(c.Nodes) == 1 && c.Nodes[0].Standalone
+}
+
 // IsSourceOnly reports whether a node is a backup beside its single server, and so stands for no host.
 func (c *Cluster) IsSourceOnly(n *Node) bool {
 	return len(c.Sources) > 0 && len(c.Nodes) > 1 && n.BackupSet != nil

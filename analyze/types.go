@@ -153,6 +153,7 @@ type Node struct {
 	Rejoins    bool        `json:"-"` // a normal start joins members that still run, and risks nothing
 
 	Lacks   string      `json:"-"` // how much less data it has than the recommended node, "" where the positions tell
+	Holds   string      `json:"-"` // what a standalone server has, if its family can count that: "2 tables, 908 documents"
 	Empty   bool        `json:"-"` // it holds nothing of a cluster: a new disk, or one that is not mounted
 	Running bool        `json:"-"` // its server said where it is while it ran
 	Live    bool        `json:"-"` // the server was not shut down: a copy is whole only if all its files are of one moment

@@ -81,6 +81,7 @@ func (h *host) aloneCluster() analyze.Cluster {
 	case !h.IsBackup && len(h.Tables)+len(h.PlainTables) > 0:
 		plans = plan.Build(standaloneDraft(g))
 		n.Standalone = true
+		n.Holds = h.describeTables()
 		verdict.Decided = true
 		verdict.Recommended = h.Name
 		verdict.MostRecent = []string{h.Name}

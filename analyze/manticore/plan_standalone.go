@@ -69,6 +69,24 @@ func standaloneDraft(g *group) plan.Draft {
 	return d
 }
 
+// describeTables counts the tables of a server, and the documents that they have after its plan if all can be counted.
+func (h *host) describeTables() string {
+	tables := prose.Count(len(h.Tables)+len(h.PlainTables), "table")
+	isCountable := len(h.PlainTables) == 0 && !h.BinlogAway && !h.Node.Observed.Running
+	if !isCountable {
+		return tables
+	}
+	var documents int64
+	for _, t := range h.Tables {
+		count := h.recoverableDocuments(t)
+		if count == nil || t.isTooOld() || h.damagedTableFile(t) != nil {
+			return tables
+		}
+		documents += *count
+	}
+	return tables + ", " + prose.Count(documents, "readable document")
+}
+
 func addStandaloneActions(d *plan.Draft, dir *directory) {
 	r := procedure{draft: d, dirs: []*directory{dir}}
 	edits, placement := r.fileChanges()

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -52,6 +53,8 @@ func TestTablesAreRepairedBeforeTheStart(t *testing.T) {
 				assert.Equal(t, &c.served, firstTable(t, before, c.node).AfterStart)
 				assert.Equal(t, &c.repaired, firstTable(t, before, c.node).AfterRepair)
 				assert.Len(t, before.Plans[0].Loses, c.losses)
+				forbidsStart := func(x analyze.Command) bool { return x.On(c.node) && strings.Contains(x.Why, "table a") }
+				assert.True(t, slices.ContainsFunc(before.Plans[0].Never, forbidsStart), "a plain start deletes the binlog")
 
 				after := one(t, analyzetest.CarryOut(t, before.Plans[0], analyzetest.Memory(in)))
 				assert.False(t, hasFinding(after, "LWM017", "LWM049", "LWM051"))
@@ -59,6 +62,16 @@ func TestTablesAreRepairedBeforeTheStart(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAStandaloneServerCountsItsDocuments(t *testing.T) {
+	in := realTables(t, "newest-disk-chunk-is-empty")
+	c := one(t, in)
+	assert.True(t, c.IsSingleServer())
+	assert.Equal(t, "2 tables, 1053 readable documents", c.Nodes[0].Holds) // 908 and 145
+
+	running := run(t, in, analyze.Options{Running: []string{"search1"}})[0]
+	assert.Equal(t, "2 tables", running.Nodes[0].Holds)
 }
 
 func TestARunningServerIsAccusedOnlyOfWhatItsStartSkipped(t *testing.T) {

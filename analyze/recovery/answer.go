@@ -29,7 +29,7 @@ func Answer(c *analyze.Cluster, given []string, options string, several bool) an
 	}
 	if len(c.Plans) == 0 && !v.Provisional {
 		a.Kind, a.Headline = analyze.Restore, "No node can be repaired. Restore from a backup."
-		if len(c.Sources) > 0 {
+		if c.IsSingleServer() {
 			a.Headline = "The database cannot be repaired from these files. Restore from a backup."
 		}
 		if !slices.ContainsFunc(c.Nodes, hasData) {
@@ -280,7 +280,7 @@ func (r *rerun) follow(a *analyze.Answer, c *analyze.Cluster, p *analyze.Plan, g
 	changed := a.Kind != analyze.Fine && a.Kind != analyze.Begin
 	if last && loses && changed && !p.Sought {
 		other := "a backup or another member with more complete data"
-		if len(c.Sources) > 0 {
+		if c.IsSingleServer() {
 			other = "a backup with more complete data"
 		} else if p.Restored {
 			other = "a member that still has its data"
@@ -293,9 +293,10 @@ func (r *rerun) follow(a *analyze.Answer, c *analyze.Cluster, p *analyze.Plan, g
 			first := max(0, slices.IndexFunc(commands, func(x analyze.Command) bool { return !isStop(x) && !x.Preliminary }))
 			a.Now, commands = append(a.Now, commands[:first]...), commands[first:]
 		}
+		servers := prose.Either(c.IsSingleServer(), "the", "each") + " database server"
 		a.Now = append(a.Now,
 			analyze.Command{Run: r.line("repair") + planFlag(c, 0) + " --out OUT", Does: "write the repaired directories to ./OUT", Repairs: true},
-			analyze.Command{Run: analyze.Task("Copy ./OUT to each database server, into the directory where you will run the next steps.")})
+			analyze.Command{Run: analyze.Task("Copy ./OUT to " + servers + ", into the directory where you will run the next steps.")})
 	}
 	a.Now = append(a.Now, prepareReplay(c, p)...)
 	for _, command := range commands {

@@ -172,7 +172,7 @@ func runningLead(c *analyze.Cluster) string {
 		return servers(running) + prose.Verb(len(running), " is", " are") + " running, but answered no query. If that persists, "
 	case len(running) > 0:
 		return servers(running) + prose.Verb(len(running), " is", " are") + " running. Only if " +
-			prose.Either(len(c.Sources) > 0, "it does not answer, ", "the cluster is down, ")
+			prose.Either(c.IsSingleServer(), "it does not answer, ", "the cluster is down, ")
 	case len(withoutQuorum) > 0:
 		return servers(withoutQuorum) + " lost quorum and may still be running, so check that first. If all nodes are down, "
 	case len(serving) > 0 && failedToJoin:

@@ -201,6 +201,7 @@ func (m *model) plainCluster() analyze.Cluster {
 	g := &group{membership: &membership{roster: &roster{nodes: []*model{m}}}}
 	m.Problems = g.examine(m)
 	m.Node.Start = m.Problems.Forecast(m.Node.Start)
+	m.Node.Standalone = true
 	return analyze.Cluster{
 		System: "wesql", Product: "mysql", Nodes: []*analyze.Node{m.Node}, Findings: g.allProblems().Findings(), Plans: g.plans(draftStandalone(g, m)),
 		Verdict: analyze.Verdict{

@@ -8,6 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 )
 
 // A Mood is what a node is worth for the recovery. It is the consequence that
@@ -77,7 +78,7 @@ func StateOf(c *analyze.Cluster, n *analyze.Node) State {
 		isGivenUp := !slices.Contains([]analyze.AnswerKind{analyze.Wait, analyze.Edit, analyze.Begin}, c.Answer.Kind) && !leads(&c.Answer, n.Name)
 		s.Next = prose.If(outcome == analyze.Refuses && isGivenUp, "cannot be bootstrapped")
 	case isBase || !n.Start.Joins && !c.Units.Seqnos:
-		s.Next = startProblem(&n.Start, isRepair)
+		s.Next = startProblem(&n.Start, c.Units.Entry, isRepair)
 	}
 	if s.Next == "" && isRepair && !c.Units.Seqnos && isRepaired(&c.Answer, n.Name) { // else the headline would name a node that looks healthy
 		s.Next = "needs repair"
@@ -95,7 +96,7 @@ func fateOf(c *analyze.Cluster, n *analyze.Node) analyze.Fate {
 }
 
 // startProblem describes a start that fails or loses data. hasRepair tells that the steps prevent this.
-func startProblem(s *analyze.Start, hasRepair bool) string {
+func startProblem(s *analyze.Start, unit string, hasRepair bool) string {
 	problem := ShortOutcome(s)
 	switch {
 	case s.Outcome == analyze.Unknown:
@@ -103,7 +104,9 @@ func startProblem(s *analyze.Start, hasRepair bool) string {
 	case s.Outcome == analyze.Refuses:
 		return "cannot start" + prose.If(hasRepair, " until repaired")
 	case s.Outcome == analyze.Discards && s.Discards == nil:
-		problem = "drops entries"
+		problem = "drops data"
+	case s.Outcome == analyze.Discards:
+		problem = "drops " + prose.Count(s.Discards.Entries, unit)
 	}
 	return problem + prose.Either(hasRepair, " if not repaired", " if started now")
 }
@@ -146,6 +149,8 @@ func data(c *analyze.Cluster, n *analyze.Node) string {
 		return "object store, not a node"
 	case n.Role == "replica":
 		return "asynchronous replica, not a member"
+	case n.Holds != "":
+		return n.Holds
 	case n.Member == "no":
 		return prose.Either(n.Standalone, "has tables, and belongs to no cluster", "not a member")
 	case n.Role == "arbitrator":
@@ -156,6 +161,8 @@ func data(c *analyze.Cluster, n *analyze.Node) string {
 		return "empty: is its disk mounted?"
 	case n.Role == "spare":
 		return "spare (does not replicate)"
+	case !HasPosition(n) && c.System == "manticore" && len(c.Nodes) > 1 && slices.Contains(v.MostRecent, n.Name):
+		return "most advanced" + prose.If(v.Provisional, " so far") + " (by TID)"
 	case !HasPosition(n):
 		return cmp.Or(n.Lacks, "position unknown")
 	case !v.Decided && c.Units.Seqnos && n.Position.History != "" && hasOtherHistory(c, n): // the seqnos are no ranking
@@ -166,12 +173,8 @@ func data(c *analyze.Cluster, n *analyze.Node) string {
 	case !v.Decided:
 		isOnSide := func(s analyze.ForkSide) bool { return slices.Contains(s.Nodes, n.Name) }
 		return prose.If(len(c.Sides) > 0 && !slices.ContainsFunc(c.Sides, isOnSide), "on neither side")
-	case slices.Contains(v.MostRecent, n.Name) && v.Provisional:
-		return "most advanced so far"
-	case slices.Contains(v.MostRecent, n.Name) && hasHigherPosition(c, n):
-		return prose.Either(c.Units.Seqnos, "best data, despite its lower seqno", "most advanced usable node")
 	case slices.Contains(v.MostRecent, n.Name):
-		return "most advanced"
+		return firstRank(c, n)
 	}
 	best := lists.First(c.Nodes, func(n *analyze.Node) bool { return n.Name == v.Recommended })
 	switch {
@@ -193,6 +196,30 @@ func data(c *analyze.Cluster, n *analyze.Node) string {
 		return "incomplete files"
 	}
 	return "exact position unknown"
+}
+
+// firstRank describes a node that the verdict ranks first. The members of a running cluster share that rank, and so do
+// nodes whose bounds overlap, although their positions may differ.
+func firstRank(c *analyze.Cluster, n *analyze.Node) string {
+	peers := lists.Where(c.Nodes, func(o *analyze.Node) bool { return o != n && slices.Contains(c.Verdict.MostRecent, o.Name) })
+	furthest := n.Position.Index
+	for _, o := range peers {
+		furthest = max(furthest, o.Position.Index)
+	}
+	isStalled := n.Status != nil && n.Status.State == nodestate.Stalled
+	switch {
+	case c.IsSingleServer():
+		return ""
+	case isStalled && n.Position.Bound == analyze.Exact && furthest > n.Position.Index:
+		return lag(c, furthest-n.Position.Index)
+	case c.Verdict.Provisional:
+		return "most advanced so far"
+	case hasHigherPosition(c, n):
+		return prose.Either(c.Units.Seqnos, "best data, despite its lower seqno", "most advanced usable node")
+	case n.Position.Bound == analyze.AtLeast && len(peers) > 0 && !n.Observed.IsUp():
+		return "may be the most advanced"
+	}
+	return "most advanced"
 }
 
 // lag describes a distance between positions whose content is unknown. In Galera, any of these seqnos may be a view change.

@@ -16,16 +16,18 @@ import (
 // Cluster returns the title of a cluster: what it is, and how many of its nodes were analyzed. The ID is
 // only told where there is more than one.
 func Cluster(c *analyze.Cluster, several bool) string {
-	title := c.ProductName() + " cluster"
-	if c.System == "galera" && len(c.Nodes) == 1 && c.Nodes[0].Standalone {
-		title = "Standalone " + prose.Either(c.Product == "mariadb", "MariaDB", "MySQL") + " server"
-	} else if c.Name != "" {
-		title += ` "` + c.Name + `"`
-	}
-	nodes := lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Role != objectStore })
-	title += ", " + prose.Count(len(nodes), "node") + " analyzed" // the cluster may have more
-	if len(c.Sources) > 0 {
+	var title string
+	switch {
+	case len(c.Sources) > 0:
 		title = c.ProductName() + " server" + prose.If(len(c.Sources) > 1, ", %s analyzed", prose.Count(len(c.Sources), "source"))
+	case c.IsSingleServer() && c.System == "galera": // its product is named after the cluster software
+		title = "Standalone " + prose.Either(c.Product == "mariadb", "MariaDB", "MySQL") + " server"
+	case c.IsSingleServer():
+		title = "Standalone " + c.ProductName() + " server"
+	default:
+		nodes := lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Role != objectStore })
+		title = c.ProductName() + " cluster" + prose.If(c.Name != "", ` "%s"`, c.Name)
+		title += ", " + prose.Count(len(nodes), "node") + " analyzed" // the cluster may have more
 	}
 	if several {
 		title += " (--cluster " + c.ID + ")"

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/phrase"
 )
@@ -89,6 +90,39 @@ func TestStateOf(t *testing.T) {
 	c.Nodes[1].Member, c.Nodes[2].Role, c.Nodes[3].Position.Bound = "no", "arbitrator", analyze.None
 	for i, want := range []string{"not a member", "arbitrator, holds no data", "position unknown"} {
 		assert.Equal(t, want, phrase.StateOf(c, c.Nodes[i+1]).Data)
+	}
+}
+
+func TestTheFirstRankClaimsOnlyWhatThePositionsShow(t *testing.T) {
+	tied := func() *analyze.Cluster {
+		c := cluster(analyze.Verdict{Decided: true, MostRecent: []string{"n1", "n2"}, Recommended: "n1"}, 9, 6)
+		c.Units = analyze.Units{Entry: "transaction", Seqnos: true, Bootstrap: true}
+		return c
+	}
+	c := tied()
+	c.Nodes[1].Position.Bound = analyze.AtLeast
+	assert.Equal(t, "may be the most advanced", phrase.StateOf(c, c.Nodes[1]).Data)
+
+	c = tied()
+	c.Nodes[1].Status = &nodestate.Status{State: nodestate.Stalled}
+	assert.Equal(t, "up to 3 transactions behind", phrase.StateOf(c, c.Nodes[1]).Data)
+
+	c = tied()
+	c.System = "manticore"
+	c.Nodes[0].Position.Bound = analyze.None
+	assert.Equal(t, "most advanced (by TID)", phrase.StateOf(c, c.Nodes[0]).Data)
+}
+
+func TestASingleServerIsNotRanked(t *testing.T) {
+	c := cluster(analyze.Verdict{Decided: true, MostRecent: []string{"n1"}, Recommended: "n1"}, 9)
+	c.Sources = []analyze.DataSource{{Name: "global"}}
+	assert.Empty(t, phrase.StateOf(c, c.Nodes[0]).Data)
+
+	c.Sources = nil
+	c.Nodes[0].Standalone = true
+	for _, system := range []string{"galera", "manticore", "wesql"} {
+		c.System = system
+		assert.NotContains(t, phrase.Cluster(c, false), "cluster", system)
 	}
 }
 

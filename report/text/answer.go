@@ -174,7 +174,9 @@ func (p *page) nodes(c *analyze.Cluster) {
 		}
 		names = append(names, escape.Text(p.short(name)))
 		for i, text := range []string{names[len(names)-1], r.Reach, prose.If(r.Next != "", "%s", r.Data)} {
-			widths[i] = max(widths[i], displaywidth.String(text)+2)
+			if text != "" {
+				widths[i] = max(widths[i], displaywidth.String(text)+2)
+			}
 		}
 	}
 	for i, r := range rows {

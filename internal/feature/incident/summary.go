@@ -162,7 +162,7 @@ func clusterLabel(c *analyze.Cluster, x *analyze.Incident) string {
 		return `Cluster "` + c.Name + `"`
 	}
 	nodes := slices.Sorted(slices.Values(lists.Map(x.Outages, func(o analyze.Outage) string { return o.Node })))
-	if len(c.Sources) > 0 {
+	if c.IsSingleServer() {
 		return c.ProductName() + " server " + prose.Join(nodes)
 	}
 	return c.ProductName() + " cluster" + prose.If(len(nodes) > 0, " of %s", prose.Join(shortened(nodes)))
