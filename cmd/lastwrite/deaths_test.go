@@ -226,14 +226,11 @@ func (h hosts) names() []string {
 // pods tells whether they are pods, which have no shell of their own.
 func (h hosts) pods() bool { return filepath.Base(h.program[0]) == "dead-kubernetes" }
 
-// run has the program do something, and skips the test if it can't: what does not
-// boot or write says nothing about the answers.
+// run has the program do something. Once the hosts have booted, a failure ends the test: it may be the result of a step.
 func (h hosts) run(args ...string) string {
 	h.Helper()
 	out, err := h.try(h.program[0], append(slices.Clone(h.program[1:]), args...)...)
-	if err != nil {
-		h.Skipf("%s %s: %v\n%s", filepath.Base(h.program[0]), strings.Join(args, " "), err, out)
-	}
+	require.NoError(h, err, "%s %s\n%s", filepath.Base(h.program[0]), strings.Join(args, " "), out)
 	return out
 }
 
@@ -251,7 +248,9 @@ func (h hosts) boot(options []string) {
 	if out, err := h.try(h.program[0], slices.Concat(h.program[1:], up)...); err != nil {
 		h.Logf("the hosts did not boot, trying once more: %v\n%s", err, out)
 		_, _ = h.try(h.program[0], append(slices.Clone(h.program[1:]), "down")...) // the next boot reports what is left
-		h.run(up...)
+		if out, err = h.try(h.program[0], slices.Concat(h.program[1:], up)...); err != nil {
+			h.Skipf("missing prerequisite: test hosts that boot on this machine: %v\n%s", err, out)
+		}
 	}
 }
 
