@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
@@ -81,7 +82,8 @@ func (g *group) wordTarget(p *draft, targets []target) {
 	p.Actions = lists.Map(targets, func(t target) recovery.Action {
 		from := t.member.outputPath(t.member.Data)
 		task := fmt.Sprintf("Start your application on OUT/%s, at the address %s. For cowsql-demo, that is --dir OUT/ --db %[2]s.", from, t.server.Address)
-		return recovery.Action{Op: recovery.Run, Host: t.member.host(), From: from, Text: analyze.Task(task), Why: together(len(targets))}
+		task += prose.If(len(targets) > 1, " Start all new members within a few seconds.")
+		return recovery.Action{Op: recovery.Run, Host: t.member.host(), From: from, Text: analyze.Task(task)}
 	})
 	p.Never = append(p.Never, []analyze.Command{{Why: "run a server on one of the old directories: stop them all first"}}...)
 	for i, n := range p.Nodes {
