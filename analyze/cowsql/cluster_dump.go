@@ -58,16 +58,16 @@ func (m *member) dumpCompletes(hole hole, dumpedPages int) bool {
 }
 
 // compareDumpIDs compares the ids that SQLite gives once in a database. isStale reports
-// that the dump is older than the log before a hole, wentOn that what follows the hole
+// that the dump is older than the log before a hole, or than a snapshot in it; wentOn that what follows the hole
 // was written by a program that had lost what the dump has.
 func (m *member) compareDumpIDs(x hole) (isStale, wentOn bool) {
-	tablesBefore, _, err := m.tables(x.First-1, sequence)
+	tablesBefore, _, err := m.tables(x.Last, sequence)
 	tablesAfter, _, err2 := m.tables(atEnd, sequence)
 	if errors.Join(err, err2) != nil || m.Database == nil || m.Database.Dump == nil {
 		return false, false
 	}
 	dumped, before, now := m.Database.Dump, lastIDs(tablesBefore), lastIDs(tablesAfter)
-	if len(m.Log.Holes) == 0 && len(tablesAhead(before, dumped)) > 0 {
+	if len(tablesAhead(before, dumped)) > 0 {
 		return true, false
 	}
 	return false, !maps.Equal(now, before) && len(tablesAhead(dumped, now)) > 0

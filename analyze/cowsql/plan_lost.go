@@ -44,5 +44,10 @@ func (m *member) lostSegment() string {
 	if next.First <= first || there {
 		return ""
 	}
+	for _, x := range m.Log.Holes {
+		if x.First <= first && first <= x.Last && x.File == "" { // a snapshot has the first entries of the segment
+			first = x.First
+		}
+	}
 	return cowsql.ClosedName(first, next.First-1)
 }

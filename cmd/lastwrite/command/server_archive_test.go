@@ -1,6 +1,7 @@
 package command_test
 
 import (
+	"os"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -9,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/input/source"
 )
 
 func sourceNames(c analyze.Cluster) []string {
@@ -59,6 +61,34 @@ func TestSegmentLostSoonAfterTheFirstSnapshot(t *testing.T) {
 	assert.Contains(t, lists.Map(c.Findings, func(f analyze.Finding) string { return f.ID }), "LWC024")
 	assert.Contains(t, sourceNames(c), "global.old/db.bin")
 	assert.Regexp(t, "^nothing is lost", c.Answer.Loses.Text)
+}
+
+// The archive has the database of Incus 6.0.4 after a clean stop. Its snapshot is of index 1024, and segment 26-1025 was deleted.
+func TestLostSegmentContainsTheSnapshot(t *testing.T) {
+	const archive = "testdata/lost-segment-around-snapshot.tar.zst"
+	c := documentOf(t, archive).Clusters[0]
+	best := lists.First(c.Sources, func(s analyze.DataSource) bool { return s.Note == "best" })
+	assert.Contains(t, best.Holds, analyze.ObjectCount{Kind: "instance", Count: 5})
+	assert.Regexp(t, "^nothing is lost", c.Answer.Loses.Text)
+
+	tree, err := source.Open(t.Context(), archive, source.Options{})
+	require.NoError(t, err)
+	defer tree.Close()
+	f := folder{t, t.TempDir()}
+	require.NoError(t, os.CopyFS(f.path("host"), tree.FS()))
+	const dir = "host/var/lib/incus/database/global.old/"
+	f.remove(dir+"db.bin", dir+"db.bin-wal")
+	assert.Contains(t, documentOf(t, f.path("host")).Clusters[0].Answer.Headline, "0000000000000026-0000000000001025")
+
+	f.remove(dir+"0000000000001026-0000000000001091", dir+"0000000000001092-0000000000001110")
+	for _, segment := range []string{"0000000000000001-0000000000000001", "0000000000000002-0000000000000025"} {
+		require.NoError(t, os.Rename(f.path(dir+segment), f.path(dir+segment+".before-recovery-1798549709")))
+	}
+	ignored := lists.Where(documentOf(t, f.path("host")).Clusters[0].Findings, func(x analyze.Finding) bool { return x.ID == "LWC019" })
+	require.NotEmpty(t, ignored)
+	for _, x := range ignored {
+		assert.Equal(t, analyze.Info, x.Severity, "the snapshot has the entries of a segment that a recovery set aside")
+	}
 }
 
 // The archive has such a server after that repair, a write and a restart. Its first snapshot and its log do not lead to the second.
