@@ -23,11 +23,9 @@ func checkIgnoredFiles(g *parting, m *member) (found check.Problems) {
 			if f.Name.First == 1 {
 				why = "A segment is named as the first of the log, but its entries are newer than the latest snapshot"
 			}
-			p := m.raftDamage("LWC019", m.whole(f.Name.File, prose.Count(n.Len(), "valid entry")),
+			found = append(found, m.raftDamage("LWC019", m.whole(f.Name.File, prose.Count(n.Len(), "valid entry")),
 				"%s. Old releases gave the last segment such a name (canonical/raft issue 199). The server skips the segment, although "+
-					"its %s %s at the end of the log.", why, prose.Count(n.Len(), "entry"), prose.Verb(n.Len(), "belongs", "belong"))
-			p.Severity = analyze.Error
-			found = append(found, p)
+					"its %s %s at the end of the log.", why, prose.Count(n.Len(), "entry"), prose.Verb(n.Len(), "belongs", "belong")))
 		}
 	}
 	if len(tmp) > 0 {
@@ -66,9 +64,14 @@ func (g *parting) ignoredSegment(m *member, l leftover) (found check.Problems) {
 		}
 	}
 	worth := fmt.Sprintf(" Of its %s that can be read, ", prose.Count(l.Entries, "entry"))
+	snapshot := m.newestSnapshot()
+	isCovered := snapshot != nil && snapshot.sound() && l.File.Name.Last > 0 && l.File.Name.Last <= snapshot.Index
+	isObsolete := isCovered && l.Surplus == 0 && m.Node.Start.Outcome == analyze.Clean
 	switch {
 	case l.Entries == 0:
 		worth = " None of its entries is readable."
+	case isObsolete:
+		worth = " The latest snapshot covers its entries, so the file is not needed."
 	case l.Used > 0:
 		worth += fmt.Sprintf("%d %s missing from the log: the plan restores %s.", l.Used, prose.Verb(l.Used, "is", "are"), prose.Verb(l.Used, "it", "them"))
 	case l.Surplus == 0:
@@ -81,10 +84,7 @@ func (g *parting) ignoredSegment(m *member, l leftover) (found check.Problems) {
 		worth += fmt.Sprintf("%d cannot be restored: the preceding entries are missing, or their indexes are unknown.", l.Surplus)
 	}
 	found = append(found, m.raftDamage(id, m.whole(l.File.Name.File, prose.Count(l.Entries, "readable entry")), "%s%s", where, worth))
-	switch {
-	case l.Used > 0: // a start without the repair loses them
-		found[0].Severity = analyze.Error
-	case l.Surplus == 0:
+	if isObsolete || l.Surplus == 0 && l.Used == 0 {
 		found[0].Severity = analyze.Info
 	}
 	return found

@@ -97,16 +97,18 @@ func (g *parting) examine(m *member) check.Problems {
 	})
 }
 
-// escalateCausesOfFailingStart gives a member that cannot start an error. Some faults of a raft directory are
-// only warnings by themselves, because other releases tolerate them.
+// escalateCausesOfFailingStart gives an error to a member whose start would fail or drop entries. Some faults of a raft
+// directory are no errors by themselves: other releases tolerate them, or a snapshot has the entries of an ignored segment.
 func (m *member) escalateCausesOfFailingStart() {
-	fails := m.Node.Start.Outcome == analyze.Refuses || m.Node.Start.Outcome == analyze.Crashes
+	fails := slices.Contains([]analyze.Outcome{analyze.Refuses, analyze.Crashes, analyze.Discards}, m.Node.Start.Outcome)
 	hasError := slices.ContainsFunc(m.Problems, func(p check.Problem) bool { return p.Severity == analyze.Error })
 	if !fails || hasError || m.Node.Observed.Running {
 		return
 	}
+	isFault := func(p check.Problem) bool { return p.ID != "" && p.Has(needsRebuild) }
+	hasWarning := slices.ContainsFunc(m.Problems, func(p check.Problem) bool { return isFault(p) && p.Severity == analyze.Warning })
 	for i, p := range m.Problems {
-		if p.ID != "" && p.Has(needsRebuild) {
+		if isFault(p) && (p.Severity == analyze.Warning || !hasWarning) {
 			m.Problems[i].Severity = analyze.Error
 		}
 	}
