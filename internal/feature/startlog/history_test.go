@@ -68,12 +68,20 @@ func TestJournalAndLogFileAreOneAttempt(t *testing.T) {
 
 func TestRestartWithinOneSecondIsNoFailedStart(t *testing.T) {
 	const at = "2026-03-01T06:00:00+0000 h systemd[1]: "
-	journal := at + "manticore.service: Deactivated successfully.\n" + at + "Stopped manticore.service - Manticore Search Engine.\n" +
-		at + "Starting manticore.service - Manticore Search Engine...\n" + at + "Started manticore.service - Manticore Search Engine.\n" +
-		"2026-03-01T06:00:09+0000 h systemd[1]: manticore.service: Main process exited, code=killed, status=9/KILL\n"
-	file := "[Sun Mar  1 06:00:00.761 2026] [146] starting daemon version '13.11.1' ...\n[Sun Mar  1 06:00:00.778 2026] [146] accepting connections\n"
-	h := NewHistory("manticore", MergeJournal(linesOf(t, "journal", journal), linesOf(t, "searchd.log", file)))
-	assert.Empty(t, h.FailedStarts())
+	const killed = "manticore.service: Main process exited, code=killed, status=9/KILL\n"
+	const file = "[Sun Mar  1 06:00:00.761 2026] [146] starting daemon version '13.11.1' ...\n[Sun Mar  1 06:00:00.778 2026] [146] accepting connections\n"
+	for name, ending := range map[string]string{
+		"stop":  at + "manticore.service: Deactivated successfully.\n" + at + "Stopped manticore.service - Manticore Search Engine.\n",
+		"crash": at + killed + at + "manticore.service: Failed with result 'signal'.\n",
+	} {
+		for _, echo := range []string{"", "2026-03-01T06:00:00+0000 h searchd[146]: starting daemon version '13.11.1' ...\n"} {
+			journal := ending + at + "Starting manticore.service - Manticore Search Engine...\n" + echo +
+				at + "Started manticore.service - Manticore Search Engine.\n" + "2026-03-01T06:00:09+0000 h systemd[1]: " + killed
+			h := NewHistory("manticore", MergeJournal(linesOf(t, "journal", journal), linesOf(t, "searchd.log", file)))
+			assert.Empty(t, h.FailedStarts(), name)
+			assert.Equal(t, Crashed, h.Last().State, name)
+		}
+	}
 }
 
 func FuzzHistory(f *testing.F) {
