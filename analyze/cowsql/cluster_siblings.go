@@ -3,6 +3,7 @@ package cowsql
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 )
@@ -38,6 +39,9 @@ func (m *model) borrowSegments(lender *model) (err error) {
 		if !isIntact || f.Name.Last < gap || f.Name.First > m.Log.End || m.Log.contiguousFrom(f.Name.First) >= f.Name.Last {
 			continue
 		}
+		if m.mayBeOfLaterRun(lender, f) {
+			continue
+		}
 		borrowed := *f
 		borrowed.Name = nameOf(relative(m.Data, lender.path(f.Name.File)))
 		borrowed.Borrowed = true
@@ -50,4 +54,27 @@ func (m *model) borrowSegments(lender *model) (err error) {
 		m.Versions, m.Database, err = m.readGlobalDatabase()
 	}
 	return err
+}
+
+// copySpread is how far apart the times of files may be that one copy command wrote.
+const copySpread = time.Minute
+
+// mayBeOfLaterRun reports whether a sibling may have written a segment after the two directories parted. A single server
+// keeps its term, so a run on a shortened log reuses the indexes, and equal entries before the gap prove nothing.
+func (m *model) mayBeOfLaterRun(lender *model, segment *file) bool {
+	name := segment.Name
+	after := relation{From: name.Last + 1, To: min(m.Log.End, lender.Log.End)}
+	after.compare(m.Log, lender.Log)
+	if after.Commands >= provenCommands {
+		return false
+	}
+	hasOtherBounds := func(own *file) bool {
+		overlaps := own.Name.First <= name.Last && name.First <= own.Name.Last
+		return overlaps && (own.Name.First != name.First || own.Name.Last != name.Last)
+	}
+	isRepairOfLender := func(s *snapshot) bool {
+		return s.isImported() && s.Index < name.First && m.file(s.Data.Name.File) == nil
+	}
+	isNewer := lender.modified(segment).After(m.lastWritten().Add(copySpread))
+	return isNewer || slices.ContainsFunc(m.closed, hasOtherBounds) || slices.ContainsFunc(lender.pairs, isRepairOfLender)
 }

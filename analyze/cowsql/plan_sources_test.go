@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -103,6 +104,38 @@ func TestSiblingFillsGap(t *testing.T) {
 	repaired := judge(t, analyzetest.CarryOut(t, p, in)).Nodes[0]
 	assert.Equal(t, analyze.Clean, repaired.Start.Outcome)
 	assert.EqualValues(t, 1342, repaired.Position.Index)
+}
+
+func TestSiblingOfALaterRunFillsNoGap(t *testing.T) {
+	missing := globalDir + raftlog.ClosedName(980, 1026)
+	for name, c := range map[string]struct {
+		change  func(damaged, sibling fstest.MapFS)
+		isTaken bool
+	}{
+		"written later": {func(_, sibling fstest.MapFS) {
+			sibling[missing] = &fstest.MapFile{Data: sibling[missing].Data, ModTime: time.Now().Add(time.Hour)}
+			delete(sibling, dumpSegment)
+		}, false},
+		"copied later, with equal entries after the gap": {func(_, sibling fstest.MapFS) {
+			sibling[missing] = &fstest.MapFile{Data: sibling[missing].Data, ModTime: time.Now().Add(time.Hour)}
+		}, true},
+		"with other bounds": {func(damaged, sibling fstest.MapFS) {
+			damaged[globalDir+raftlog.ClosedName(980, 1000)] = file(sibling[missing].Data[:100])
+			delete(sibling, dumpSegment)
+		}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			damaged := standalone(t)
+			delete(damaged, globalDir+"db.bin")
+			sibling := maps.Clone(damaged)
+			delete(damaged, missing)
+			c.change(damaged, sibling)
+			found := judge(t, map[string]fstest.MapFS{"n": withSibling(damaged, sibling, "global.bak")})
+			isBorrowed := slices.ContainsFunc(found.Findings, func(f analyze.Finding) bool { return f.ID == "LWC067" && strings.Contains(f.Detail, "supplies") })
+			assert.Equal(t, c.isTaken, isBorrowed)
+		})
+	}
 }
 
 type backupSource struct{ analyzetest.Source }

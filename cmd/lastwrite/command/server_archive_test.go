@@ -91,7 +91,15 @@ func TestLostSegmentContainsTheSnapshot(t *testing.T) {
 	}
 }
 
-// The archive has such a server after that repair, a write and a restart. Its first snapshot and its log do not lead to the second.
+// The archive has a server that was repaired from db.bin and has run since. Its new segments end at the same index as the
+// truncated one in its earlier copy, database.bak.
+func TestRunAfterARepairDoesNotCompleteTheOldCopy(t *testing.T) {
+	c := documentOf(t, "testdata/repaired-beside-its-damaged-copy.tar.zst").Clusters[0]
+	assert.Equal(t, "global", lists.First(c.Sources, func(s analyze.DataSource) bool { return s.Note == "best" }).Name)
+	assert.Equal(t, analyze.Begin, c.Answer.Kind)
+}
+
+// The archive has a server after a repair from db.bin, a write and a restart. Its first snapshot and its log do not lead to the second.
 func TestRepairFromTheDumpIsNoDamage(t *testing.T) {
 	c := documentOf(t, "testdata/repaired-from-dump.tar.zst").Clusters[0]
 	assert.Equal(t, analyze.Fine, c.Answer.Kind)
