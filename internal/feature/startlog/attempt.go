@@ -287,5 +287,8 @@ func (a *Attempt) intervene(m milestone) {
 			a.WasUp = false
 		}
 	}
+	// searchd notifies systemd once it accepts connections (src/searchd.cpp, sd::ready), so the journal shows that without its log.
+	wasReady := a.Family == "manticore" && a.State == Starting && a.seen[unitStarting] && a.seen[unitStarted]
+	a.WasUp = a.WasUp || m == unitKilled && wasReady
 	a.fail()
 }

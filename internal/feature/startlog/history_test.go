@@ -84,6 +84,16 @@ func TestRestartWithinOneSecondIsNoFailedStart(t *testing.T) {
 	}
 }
 
+func TestKillAfterTheUnitOfSearchdHasStartedIsACrash(t *testing.T) {
+	const at = "2026-03-01T06:00:00+0000 h systemd[1]: "
+	const starting = at + "Starting manticore.service - Manticore Search Engine...\n" +
+		"2026-03-01T06:00:00+0000 h searchd[146]: starting daemon version '13.11.1' ...\n"
+	const started = at + "Started manticore.service - Manticore Search Engine.\n"
+	const killed = "2026-03-01T06:00:09+0000 h systemd[1]: manticore.service: Main process exited, code=killed, status=9/KILL\n"
+	assert.Empty(t, NewHistory("manticore", linesOf(t, "journal", starting+started+killed)).FailedStarts())
+	assert.Len(t, NewHistory("manticore", linesOf(t, "journal", starting+killed)).FailedStarts(), 1)
+}
+
 func FuzzHistory(f *testing.F) {
 	f.Add(string(fixtures.Log(f, "sst-password-donor")))
 	f.Add("Mar  1 04:00:00 h systemd[1]: mariadb.service: start operation timed out\n[ERROR] Aborting\n\n[ERROR] Aborting\nLocal state: ")
