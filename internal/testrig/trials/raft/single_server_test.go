@@ -92,7 +92,8 @@ func (p *past) damage() {
 
 func (p *past) attemptRepair() {
 	const inDatabase = "cd " + databaseDir + " && "
-	attempt := p.draw("attempt", "moved directory", "fresh start", "fresh database directory", "deleted segments", "deleted segments after a copy")
+	attempt := p.draw("attempt", "moved directory", "fresh start", "fresh database directory", "deleted segments",
+		"deleted segments after a copy", "deleted segments after a copy, and a start")
 	switch attempt {
 	case "moved directory":
 		p.run(inDatabase + "mv global global.old")
@@ -112,6 +113,10 @@ func (p *past) attemptRepair() {
 			require.NoError(p, os.Remove(file))
 		}
 		p.run(inDatabase + "rm -f global/open-*")
+		if strings.HasSuffix(attempt, "a start") { // it fails if a gap is left
+			p.run("systemctl reset-failed; systemctl start --no-block incus.service; incus admin waitready --timeout=15 || true")
+			p.run(killDaemon)
+		}
 	}
 }
 
