@@ -124,13 +124,14 @@ func flushPremise(exposed []*member) analyze.Premise {
 			return claim.Unknown(fmt.Sprintf("%s crashed, and table %s has no binlog", m.name(), unlogged[0]), evidenceOf(m, unlogged[0])...)
 		}
 	}
+	rotation := prose.If(slices.ContainsFunc(exposed, (*member).rotatesWithoutSync), ", and as much before a recent binlog rotation")
 	if m := flush("0"); m != nil {
-		return claim.Unsynced("the last commits reached a disk despite binlog_flush=0", "About "+lastSecond+" (binlog_flush=0)", m.Host.flushEvidence()...)
+		return claim.Unsynced("the last commits reached a disk despite binlog_flush=0", "About "+lastSecond+rotation+" (binlog_flush=0)", m.Host.flushEvidence()...)
 	}
 	const risk = "If the hosts lost power, about " + lastSecond
 	if m := cmp.Or(flush("2"), flush("3")); m != nil {
 		option := "binlog_flush=" + m.Host.binlogFlush()
-		return claim.Unsynced("the last commits reached a disk despite "+option, risk+" ("+option+")", m.Host.flushEvidence()...)
+		return claim.Unsynced("the last commits reached a disk despite "+option, risk+rotation+" ("+option+")", m.Host.flushEvidence()...)
 	}
 	unconfigured := lists.Where(exposed, func(m *member) bool { return m.Host.Conf == nil })
 	isTorn := func(m *member) bool {
@@ -149,6 +150,16 @@ func flushPremise(exposed []*member) analyze.Premise {
 			"If the hosts lost power within 30 seconds of a table flush, UPDATEs before it may be gone")
 	}
 	return claim.Shown("binlog_flush is 1", analyze.Gather(exposed, func(m *member) []analyze.Evidence { return m.Host.flushEvidence() }))
+}
+
+// rotatesWithoutSync reports whether a full binlog may have lost its end without a trace. Only binlog_flush = 3 syncs
+// it when the next one begins (src/binlog.cpp CheckDoRestart), and the default limit of 256 MiB is rarely reached.
+func (m *member) rotatesWithoutSync() bool {
+	h := m.Host
+	if h.Conf == nil || h.binlogFlush() == "1" || h.binlogFlush() == "3" {
+		return false
+	}
+	return h.Conf.SetsBinlogSize || slices.ContainsFunc(h.Logs, func(l *logFile) bool { return !l.Missing && l.Closed })
 }
 
 func (h *host) binlogFlush() string {

@@ -15,6 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/manticore"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 const tableA = data + "/a/a"
@@ -218,6 +219,21 @@ func TestAGapBetweenBinlogsIsALoss(t *testing.T) {
 		files[data+"/binlog/binlog.0001"] = &fstest.MapFile{Data: logOf("t1", table{tid: 40, flushed: flushed})}
 		files[data+"/binlog/binlog.meta"] = file("SPLI\x10\x00\x00\x00\x04\x02\x00\x01")
 		assert.Equal(t, hasGap, len(one(t, map[string]fstest.MapFS{"n1": files}).Plans[0].Loses) > 0)
+	}
+}
+
+func TestABinlogRotationIsARiskUnlessItSyncs(t *testing.T) {
+	for settings, isRisk := range map[string]bool{
+		"":                          false,
+		"binlog_max_log_size = 16K": true,
+		"binlog_max_log_size = 16K\nbinlog_flush = 0": true,
+		"binlog_max_log_size = 16K\nbinlog_flush = 3": false,
+	} {
+		files := standalone(30)
+		files["etc/manticoresearch/manticore.conf"] = file("searchd {\ndata_dir = /var/lib/manticore\n" + settings + "\n}\n")
+		c := one(t, map[string]fstest.MapFS{"n1": files})
+		text := recovery.LossesOf(&c, &c.Plans[0]).Text
+		assert.Equal(t, isRisk, strings.Contains(text, "rotation"), text)
 	}
 }
 

@@ -41,6 +41,8 @@ type ServerConf struct {
 	PIDFile     Setting   `json:"pid_file"`
 	Listen      []Setting `json:"listen"` // address:port[:protocol], in the order of the file
 
+	SetsBinlogSize bool `json:"sets_binlog_size,omitempty"` // it has binlog_max_log_size
+
 	Refused *parse.Damage `json:"refused,omitempty"` // because of which the server ends
 
 	Tables []Table `json:"tables,omitempty"` // of plain mode; Path is that of the files without their extensions
@@ -175,6 +177,7 @@ func (c *ServerConf) set(section, line string, at int64) {
 	}[key]; to != nil {
 		*to = s
 	}
+	c.SetsBinlogSize = c.SetsBinlogSize || key == "binlog_max_log_size"
 	if key == "listen" && len(c.Listen) < maxListen {
 		c.Listen = append(c.Listen, s)
 	}

@@ -168,7 +168,7 @@ func (tr *trial) tableOutage() {
 		}
 		tr.totals["outages after which the services started"]++
 	}
-	tr.checkDocuments(tr.recoverTables(), acknowledged)
+	tr.checkDocuments(tr.recoverTables(), acknowledged, how)
 }
 
 func (tr *trial) verifyCopy(h *host) (string, int) {
@@ -233,7 +233,7 @@ func (tr *trial) copyRepairs(p analyze.Plan) {
 }
 
 // checkDocuments compares the tables of all nodes with the statement and the counts of a report.
-func (tr *trial) checkDocuments(r report, acknowledged documents) {
+func (tr *trial) checkDocuments(r report, acknowledged documents, how string) {
 	tr.awaitSynced(tr.hosts)
 	p := r.Plans[0]
 	listed := strings.Fields(tr.query(tr.hosts[0], "SHOW TABLES"))
@@ -257,6 +257,8 @@ func (tr *trial) checkDocuments(r report, acknowledged documents) {
 	case text == "nothing is lost":
 		statement = text
 		require.Empty(tr, changed, text)
+	case strings.Contains(text, "binlog rotation") && how == powerCut: // the wait before the cut does not exclude this risk
+		statement = "nothing, except before a binlog rotation"
 	case strings.HasPrefix(text, "nothing"):
 		statement = "nothing, with a condition"
 		require.Empty(tr, lists.Where(changed, func(key string) bool { return served[key] == "" }), "documents are missing: %s", text)
