@@ -77,6 +77,9 @@ func (g *group) plans(all []*group) []analyze.Plan {
 				offered = append(offered, m)
 			}
 		}
+		for i := range out {
+			out[i].AskFirst = askAboutUnsharedTables(offered)
+		}
 		slices.SortStableFunc(out, bySmallerLoss)
 	}
 	for _, c := range g.components() { // keeping a serving side is a choice even if it is behind

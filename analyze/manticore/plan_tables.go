@@ -229,3 +229,17 @@ func askToAddTable(g *group) (plan.Draft, bool) {
 	}
 	return plan.Draft{}, false
 }
+
+// askAboutUnsharedTables words the question for a choice between members that replicate different tables, and is "" for others.
+func askAboutUnsharedTables(choices []*member) string {
+	for _, m := range choices {
+		isUnshared := func(name string) bool {
+			return slices.ContainsFunc(choices, func(o *member) bool { return o.Entry != nil && !slices.Contains(o.Tables, name) })
+		}
+		if tables := lists.Where(m.Tables, isUnshared); len(tables) > 0 {
+			return fmt.Sprintf("Not all nodes replicate table %s, which %s has: searchd drops a table from its cluster if it cannot load it. "+
+				"First find out whether you need that table, and where the application has written last.", prose.JoinFirst(tables, 3), m.name())
+		}
+	}
+	return ""
+}

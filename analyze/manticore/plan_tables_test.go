@@ -256,3 +256,16 @@ func TestATableThatTheNewHistoryDroppedIsNoSplitBrain(t *testing.T) {
 	}
 	assert.Equal(t, []string{"node3"}, one(t, in).Verdict.MostRecent)
 }
+
+func TestAChoiceNamesTheTableThatOnlyOneSideReplicates(t *testing.T) {
+	in := realTables(t, "equal-nodes-after-a-boot")
+	for _, node := range []string{"node1", "node2"} {
+		config := in[node][data+"/manticore.json"]
+		config.Data = regexp.MustCompile(`"b",\s*|,\s*"b"\s*(\])`).ReplaceAll(config.Data, []byte("$1"))
+		config.Data = regexp.MustCompile(`("cluster_epoch":\s*)`).ReplaceAll(config.Data, []byte("${1}1")) // after an ALTER CLUSTER
+	}
+	c := one(t, in)
+	answer := recovery.Answer(&c, nil, "", false)
+	assert.Equal(t, analyze.Choose, answer.Kind)
+	assert.Contains(t, answer.Headline, "table b, which node3 has")
+}
