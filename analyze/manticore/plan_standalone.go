@@ -79,7 +79,7 @@ func (h *host) describeTables() string {
 	var documents int64
 	for _, t := range h.Tables {
 		count := h.recoverableDocuments(t)
-		if count == nil || t.isTooOld() || h.damagedTableFile(t) != nil {
+		if count == nil || !t.hasChunks() || h.damagedTableFile(t) != nil {
 			return tables
 		}
 		documents += *count

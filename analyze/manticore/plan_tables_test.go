@@ -2,6 +2,7 @@ package manticore_test
 
 import (
 	"fmt"
+	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -73,6 +74,14 @@ func TestAStandaloneServerCountsItsDocuments(t *testing.T) {
 
 	running := run(t, in, analyze.Options{Running: []string{"search1"}})[0]
 	assert.Equal(t, "2 tables", running.Nodes[0].Holds)
+
+	for name := range in["search1"] {
+		if strings.HasPrefix(name, data+"/b/") {
+			files := maps.Clone(in["search1"])
+			delete(files, name)
+			assert.Contains(t, one(t, map[string]fstest.MapFS{"search1": files}).Nodes[0].Holds, "2 tables", name)
+		}
+	}
 }
 
 func TestARunningServerIsAccusedOnlyOfWhatItsStartSkipped(t *testing.T) {
