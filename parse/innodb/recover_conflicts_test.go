@@ -81,3 +81,18 @@ func TestDeferredTablespaces(t *testing.T) {
 		}
 	}
 }
+
+// A power cut after TRUNCATE can keep the deletion of the old file, and lose its record.
+func TestDisplacedTablespaceIsNotCreatedAgain(t *testing.T) {
+	const table, old = "./t/a.ibd", "./t/#sql-ib1.ibd"
+	for isOldFileThere, refuses := range map[bool]bool{true: false, false: true} {
+		n := newNode().crashed()
+		n.log.Append(redolog.FileCreate(8, table), redolog.Write(8, 3, 100, 1))
+		n.log.Append(redolog.FileRename(8, table, old), redolog.FileCreate(9, table), redolog.FileModify(8, old))
+		exists := func(name string, _ uint32) bool { return name == table || isOldFileThere }
+		r := n.recover(t, innodb.Options{Exists: exists, Stat: func(name string) innodb.TablespaceFile {
+			return innodb.TablespaceFile{Exists: exists(name, 0), Size: 64 << 10, Space: innodb.Space{Physical: 16 << 10}}
+		}})
+		assert.Equal(t, refuses, r.StartError != "", r.StartError)
+	}
+}

@@ -6,7 +6,8 @@ import "fmt"
 // file has no ID. Recovery defers such a file, and gives it to the last tablespace that the log knows under its
 // name. An earlier one loses its name, and ends the recovery unless a later record names or deletes it
 // (storage/innobase/log/log0recv.cc deferred_spaces.add, fil_name_process, recv_init_crash_recovery_spaces).
-// That takes a rename which is in the log and not in the directory, as after a power failure.
+// That takes a rename which is in the log and not in the directory, as after a power failure. If the later name has no
+// file either, the tablespace is missing although the log creates it (create_lsn; measured with 11.8 after a TRUNCATE).
 
 // openDeferred follows what recovery does with the file of a name in the log.
 func (t *fileRecords) openDeferred(n *named, space uint32, name string) {
@@ -28,6 +29,8 @@ func (t *fileRecords) openDeferred(n *named, space uint32, name string) {
 	if earlier := t.deferred[name]; earlier != nil {
 		earlier.deferredAs = ""
 		earlier.displacedFrom = name
+		earlier.wasDisplaced = true
+		earlier.found = false
 	}
 	t.deferred[name] = n
 	n.deferredAs = name

@@ -56,12 +56,14 @@ type named struct {
 	identified    bool   // a file with its ID was found
 	deferredAs    string // the file without an ID that recovery takes for it
 	displacedFrom string // that file, once another tablespace has taken it
+	wasDisplaced  bool   // recovery has forgotten its creation, and needs a file under a later name
 }
 
 // isMissing reports whether a file that the log names has to be there, and is not.
 func (t *fileRecords) isMissing(n *named) bool {
-	isRecreated := n.created && !t.needsCreated
-	return n.name != "" && !n.deleted && !n.found && !isRecreated
+	isRecreated := n.created && !t.needsCreated && !n.wasDisplaced
+	isNamed := n.name != "" && n.displacedFrom == ""
+	return isNamed && !n.deleted && !n.found && !isRecreated
 }
 
 // checkpointAt returns the LSN of a FILE_CHECKPOINT record.
