@@ -532,6 +532,7 @@ type Work struct {
 	InTurn     bool     // its hosts run it one after another
 	IsTest     bool     // its exit status decides whether to continue
 	IsHarmless bool     // it changes no data and no service
+	IsCompared bool     // it prints one line, which must be the same on all its hosts
 	Promotes   bool     // it makes a running server Primary
 	EndsReplay bool     // after it the replay of a roll-forward is complete, and clients can connect
 	Reaches    uint64   // the position that a check demands, 0 if it demands none

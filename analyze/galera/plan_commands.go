@@ -199,7 +199,7 @@ func (g *group) starting(w *model, actions []nodeAction, release []recovery.Acti
 	if len(inSchemaChange(actions)) > 0 && othersKept(w, actions) {
 		for _, a := range actions {
 			if a.Kept {
-				out = append(out, recovery.Action{Op: recovery.Run, Decides: true, Host: a.host(), Later: true, Code: a.schemaChecksum(),
+				out = append(out, recovery.Action{Op: recovery.Run, Decides: true, IsCompared: true, Host: a.host(), Later: true, Code: a.schemaChecksum(),
 					Why: "before you allow writes, check that this schema checksum is the same on all nodes. If it is not, diff the dumps"})
 			}
 		}

@@ -95,6 +95,8 @@ type Action struct {
 	InTurn bool
 	// IsTest marks a Run that changes nothing, and has to succeed before the plan continues. It needs Decides.
 	IsTest bool
+	// IsCompared marks a Run whose one line of output must be the same on all its hosts. It needs Decides.
+	IsCompared bool
 	// IsHarmless marks a Run that changes no data and no service, such as a flush.
 	IsHarmless bool
 	// Recovers marks a Run that lets the server recover from its crash, which rewrites data files but commits nothing.

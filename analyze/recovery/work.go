@@ -110,6 +110,7 @@ func (a Action) work() *analyze.Work {
 	w := &analyze.Work{Sites: []analyze.Site{h.site()}, Moves: a.Op == SetAside || a.Op == Renew || a.Op == Rename, Notes: h.notes()}
 	w.InTurn = a.InTurn
 	w.IsTest = a.IsTest
+	w.IsCompared = a.IsCompared
 	w.IsHarmless = a.IsHarmless || a.IsTest || a.Op == Check
 	if a.Op != Own { // whose From is a file of the host
 		w.Takes = a.From

@@ -5,6 +5,7 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -105,5 +106,31 @@ func TestPresetTargets(t *testing.T) {
 		}
 		assert.Contains(t, one.runBeside(4, "--yes"), "This is a new outage")
 		assert.Equal(t, strings.Repeat(stopped, 3)+"bootstrap\nstart\nstart\n", one.calls())
+	})
+}
+
+// After a crash in a schema change, the script compares the schemas itself, unless a dump fails.
+func TestSchemasAreCompared(t *testing.T) {
+	fixtures.FullTier(t)
+	t.Parallel()
+	directories := slices.Clone(fixtures.Open(t, "galera", "idle-power-loss-pc-recovery").Nodes)
+	for i, n := range directories {
+		directories[i].Path = fixtures.Copy(t, n.Path)
+		const state = "# GALERA saved state\nversion: 2.1\nuuid:    00000000-0000-0000-0000-000000000000\nseqno:   -1\nsafe_to_bootstrap: 0\n"
+		require.NoError(t, os.WriteFile(filepath.Join(directories[i].Path, "grastate.dat"), []byte(state), 0o600))
+		require.NoError(t, os.WriteFile(filepath.Join(directories[i].Path, "mysql", "#sql-alter-1-1.frm"), []byte("x"), 0o600))
+	}
+	text, nodes := scriptOfNodes(t, directories, sshTargets()...)
+	withScript(t, text, nodes, func(host func(string) *scriptHost) {
+		one := withSSH(host("node1"))
+		dumps := func(script string) {
+			require.NoError(t, os.WriteFile(filepath.Join(one.dir, "bin", "mariadb-dump"), []byte("#!/bin/sh\n"+script+"\n"), 0o700))
+		}
+		dumps(`echo "$HOST"`)
+		assert.Contains(t, one.runBeside(5, "--yes"), "DIFFERENT")
+		dumps("echo 'Access denied' >&2; exit 2")
+		assert.Contains(t, one.runBeside(5, "--yes"), "must be checked manually")
+		dumps("echo 'CREATE TABLE t'")
+		assert.Contains(t, one.runBeside(0, "--yes"), "All steps are done on all hosts")
 	})
 }

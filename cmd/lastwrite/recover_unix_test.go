@@ -61,8 +61,14 @@ func scriptOf(t *testing.T, name string, options ...string) (text string, nodes 
 	if known, ok := writtenScripts.Load(key); ok {
 		return known.(writtenScript).text, known.(writtenScript).nodes
 	}
+	text, nodes = scriptOfNodes(t, fixtures.Open(t, "galera", name).Nodes, options...)
+	writtenScripts.Store(key, writtenScript{text, nodes})
+	return text, nodes
+}
+
+func scriptOfNodes(t *testing.T, directories []fixtures.Node, options ...string) (text string, nodes []scriptNode) {
 	dir, args := t.TempDir(), append([]string{"plan"}, options...)
-	for _, n := range fixtures.Open(t, "galera", name).Nodes {
+	for _, n := range directories {
 		host := filepath.Join(dir, n.Name)
 		require.NoError(t, os.MkdirAll(filepath.Join(host, "etc/mysql"), 0o700))
 		require.NoError(t, os.CopyFS(filepath.Join(host, "var/lib/mysql"), os.DirFS(n.Path)))
@@ -74,7 +80,6 @@ func scriptOf(t *testing.T, name string, options ...string) (text string, nodes 
 	require.Equal(t, 0, status, "%s%s", out, errs)
 	written, err := os.ReadFile(file)
 	require.NoError(t, err)
-	writtenScripts.Store(key, writtenScript{string(written), nodes})
 	return string(written), nodes
 }
 

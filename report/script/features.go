@@ -66,6 +66,7 @@ func (r *Recovery) addStepFeatures(f features) {
 			f.add("forms", w.Server == analyze.Forms)
 			f.add("edits", len(w.Files) > 0)
 			f.add("directories", len(w.Files) > 0 && !w.EditsText) // or renames
+			f.add("compared", w.IsCompared)
 			f.add("manual", c.Task() != "" || s.Check && w.Until == "" && !w.IsTest)
 		}
 	}

@@ -248,6 +248,10 @@ step_everywhere() {
 		[ -z "$answer" ] || stop 5 "To continue, run the same command again. To release the held services instead, add: release"
 	fi
 	stage_on "$those" "Step $current is not done"
+#[if compared]
+	[ "$(grep "^To compare in step $current: " "$scratch/output" | sort -u | wc -l)" -le 1 ] ||
+		require_yes "The hosts printed DIFFERENT lines in step $current" "The hosts printed DIFFERENT lines. Continue anyway?"
+#[end]
 }
 
 show_step() { self=$(called "$those") me=${those%% *} mode=show stage=$current && steps; }

@@ -308,6 +308,9 @@ func writeCommands(b *bytes.Buffer, commands []analyze.Command, check bool) {
 		if c.Work.IsHarmless {
 			b.WriteString("unasked\n")
 		}
+		if c.Work.IsCompared {
+			b.WriteString("compared\n")
+		}
 		code := cmp.Or(c.Work.Script, c.Run)
 		end := "END"
 		for slices.Contains(strings.Split(code, "\n"), end) {

@@ -145,6 +145,12 @@ end_progress() {
 
 # await waits until a condition is true, for so many seconds at most.
 await() {
+#[if compared]
+	if [ "$is_compared" = yes ] && [ -n "$stage" ] && [ "$hosts" != "${hosts#* }" ] && [ "$(wc -l <"$run/output")" -eq 1 ]; then
+		say "To compare in step $at: $(cksum <"$run/output")"
+		return 0
+	fi
+#[end]
 	[ "$how.$1" != asks. ] || require_yes "This output must be checked manually: $what" "Does the output match step $at?" #[manual]
 	[ -n "$1" ] || return 0
 	start_waiting

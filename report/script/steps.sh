@@ -17,10 +17,16 @@ action() { instruction=$1; }
 # unasked marks the next command as one that changes nothing, and so needs no prompt.
 unasked() { next_asks=no; }
 
+#[if compared]
+# compared marks the next command as a check whose one line of output must be the same on all hosts of its step.
+compared() { next_is_compared=yes; }
+
+#[end]
 # run HOW [CONDITION or FILE...] has a command of the current step.
 run() {
 	count=$((count + 1)) command=$(cat) how=$1 asks=$next_asks
 	next_asks=yes
+	is_compared=${next_is_compared:-no} next_is_compared=no #[compared]
 	shift
 	case $how in starts | forms | asks | waits) serves=yes ;; esac #[hosts]
 	[ "$mine" = yes ] && [ "$mode" != order ] || return 0
@@ -50,6 +56,7 @@ run() {
 
 # reconcile compares the notes on a command with the host. It fails if the command has had its effect.
 reconcile() {
+	if [ "$is_compared" = yes ] && [ -n "$stage" ]; then return 0; fi #[compared]
 	if is_latest_start; then reconcile_start "$@"; return; fi #[hosts]
 	[ ! -f "$run/done" ]
 }
