@@ -148,6 +148,21 @@ func (p *part) readHistory(commands *manticore.WriteSets) {
 	}
 }
 
+// startedAfterCrash reports whether the last start found binlogs, which a clean stop deletes.
+func (h *host) startedAfterCrash() bool {
+	return h.lastRunLogged(func(line string) bool { return strings.HasPrefix(line, "binlog: replaying log") })
+}
+
+// replayGap returns the warning with which the last start skipped over missing transactions, "" if it logged none
+// (src/binlog.cpp ReplayTxn).
+func (h *host) replayGap() (warning string) {
+	isLogged := h.lastRunLogged(func(line string) bool {
+		warning = line
+		return strings.HasPrefix(line, "WARNING: binlog: ") && strings.Contains(line, ": unexpected tid (")
+	})
+	return prose.Either(isLogged, warning, "")
+}
+
 // refusal returns the message with which the last start refused to serve a table, "" if it logged none.
 func (h *host) refusal(table string) (message string) {
 	isRefused := h.lastRunLogged(func(line string) bool {

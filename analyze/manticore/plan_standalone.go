@@ -121,6 +121,10 @@ func standalonePremises(g *group, m *member) []analyze.Premise {
 	members := analyze.MembersPresent.Of("")
 	outside := analyze.NoOutsideWrites.Of("")
 	premises := append(g.lastStartPremises(g.members[0]), m.filesPremise(), standaloneDurability(m))
+	if line := h.replayGap(); line != "" {
+		reason := "the last start of " + h.Name + " found a gap in its binlogs"
+		premises = append(premises, analyze.FilesComplete.Of(h.Name).Unknown(reason, h.file(h.Journal.File, line)...))
+	}
 	if !h.isUsable(h.Salvage) {
 		return append(premises, members.Standing("a server without Galera's files is in no cluster"), outside.Standing("no table is replicated"))
 	}
@@ -134,6 +138,8 @@ func standaloneDurability(m *member) analyze.Premise {
 	hasCrashed := h.Journal != nil && h.Journal.Starts > 0 && !h.Journal.Clean
 	unlogged := h.tablesWhere(m.Tables, (*table).isUnlogged)
 	switch {
+	case h.Node.Observed.IsUp() && h.startedAfterCrash():
+		return flushPremise([]*member{m})
 	case h.Node.Observed.IsUp():
 		return claim.Standing("the running server on " + h.Name + " has all that it acknowledged")
 	case hasCrashed && (h.BinlogOff || len(unlogged) > 0):

@@ -86,3 +86,17 @@ func TestAReformattedNodeListIsInstalled(t *testing.T) {
 		}), node)
 	}
 }
+
+func TestAStartAfterACrashDoesNotEraseTheCrash(t *testing.T) {
+	const at = "[Tue Dec 29 14:11:46.693 2026] [52] "
+	const replay = at + "binlog: replaying log /var/lib/manticore/binlog/binlog.0000\n"
+	const gap = at + "WARNING: binlog: update: unexpected tid (table=t1, indextid=13, logtid=22, pos=29)\n"
+	for lines, want := range map[string]struct{ hasCondition, isUnknown bool }{"": {}, replay: {true, false}, replay + gap: {true, true}} {
+		files := standalone(30)
+		files["etc/manticoresearch/manticore.conf"] = file("searchd {\ndata_dir = /var/lib/manticore\nlog = /var/log/manticore/searchd.log\n}\n")
+		files["var/log/manticore/searchd.log"] = file(at + "starting daemon version '29.2.2' ...\n" + lines + at + "accepting connections\n")
+		p := run(t, map[string]fstest.MapFS{"n1": files}, analyze.Options{Running: []string{"n1"}})[0].Plans[0]
+		assert.Equal(t, want.hasCondition, p.Provided != "", lines)
+		assert.Equal(t, want.isUnknown, p.Unproven != "", lines)
+	}
+}
