@@ -186,6 +186,7 @@ func (k *ranking) recommended(donors []*member) *member {
 			without(unservedTable|incompleteTable),
 			rank.Int(!a.isUp())-rank.Int(!b.isUp()),
 			len(k.doubtfulStarts(a))-len(k.doubtfulStarts(b)),
+			len(a.uncertainTables())-len(b.uncertainTables()),
 			without(check.Demoted),
 			rank.Int(a.Start.Outcome != analyze.Clean)-rank.Int(b.Start.Outcome != analyze.Clean),
 			rank.Int(!a.diedAlone())-rank.Int(!b.diedAlone()), // it would have to be reset
@@ -298,4 +299,12 @@ func (k *ranking) mayBeBehind() bool {
 // nodes.
 func (r *roster) strangers(m *member) int {
 	return len(provider.AbsentMembers(m.View, lists.Map(r.members, func(o *member) *galera.ViewFile { return o.View })))
+}
+
+// uncertainTables returns the tables of a stopped member that may lack changes which its position includes.
+func (m *member) uncertainTables() []string {
+	if m.isUp() {
+		return nil
+	}
+	return m.Host.tablesWhere(m.Tables, (*table).mayHideTransactions)
 }

@@ -66,7 +66,7 @@ func (m *member) filesPremise() analyze.Premise {
 	h := m.Host
 	claim := analyze.FilesComplete.Of(m.name())
 	old := h.tablesWhere(m.Tables, (*table).isTooOld)
-	uncertain := h.tablesWhere(m.Tables, (*table).mayHideTransactions)
+	uncertain := m.uncertainTables()
 	uncounted := h.tablesWhere(m.Tables, func(t *table) bool {
 		_, ok := m.missingDocuments(t)
 		return !ok && !t.Meta.Percolate
@@ -98,9 +98,11 @@ func (g *group) durabilityPremise(base *member) analyze.Premise {
 	claim := analyze.CommitsDurable.Of("")
 	// Shared memory survives the server, but not its host.
 	exposed := lists.Where(g.counted(), func(m *member) bool { return !m.clean() && m.UUID == base.UUID && !g.remembers(m) })
+	hasNewHistory := slices.ContainsFunc(g.counted(), func(m *member) bool { return m.UUID != base.UUID })
+	haveAllCrashed := !slices.ContainsFunc(g.counted(), func(m *member) bool { return !m.Host.startedAfterCrash() })
 	switch {
-	case base.isUp() && len(base.Host.LastReplay) > 0 && slices.ContainsFunc(g.counted(), func(m *member) bool { return m.UUID != base.UUID }):
-		return flushPremise([]*member{base}) // it started by itself after the crash
+	case base.isUp() && base.Host.startedAfterCrash() && (hasNewHistory || haveAllCrashed):
+		return flushPremise([]*member{base})
 	case base.isUp():
 		return claim.Standing("the running server on " + base.name() + " has all that it acknowledged")
 	case len(exposed) == 0, base.clean() && provider.IsMarkedSafe(base.State):

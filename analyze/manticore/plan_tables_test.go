@@ -278,3 +278,9 @@ func TestAChoiceNamesTheTableThatOnlyOneSideReplicates(t *testing.T) {
 	assert.Equal(t, analyze.Choose, answer.Kind)
 	assert.Contains(t, answer.Headline, "table b, which node3 has")
 }
+
+func TestANodeThatMayHideChangesIsNotKeptBesideItsEqual(t *testing.T) {
+	p := one(t, realTables(t, "merge-may-hide-updates")).Plans[0]
+	assert.Equal(t, "node3", p.Base)
+	assert.Contains(t, p.Fates, analyze.NodeFate{Node: "node2", Fate: analyze.FateReset})
+}
