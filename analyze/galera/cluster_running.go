@@ -124,3 +124,14 @@ func (g *roster) shareSchemaChange() {
 		m.Node.Observed.PeerChangesSchema = isInProgress
 	}
 }
+
+// hasRestartedAfterCrash reports whether the running servers restored a crashed view, or have started since a node crashed that is still down.
+func (g *group) hasRestartedAfterCrash(base *model) bool {
+	return slices.ContainsFunc(g.nodes, func(m *model) bool {
+		if m.isUp() {
+			isMarked := m.Node.Observed.Last == nil && m.View != nil && m.View.Bootstrap
+			return isMarked || m.Log.Restored || m.Node.Observed.HasRunSinceRestoredView()
+		}
+		return m.View != nil && base.View != nil && !sharesRun(m.savedProcesses(), base.savedProcesses())
+	})
+}

@@ -158,7 +158,7 @@ func (t tally) String() string {
 		parts = append(parts, fmt.Sprintf("%d that failed certification", t.Skipped))
 	}
 	if t.Unknown > 0 {
-		parts = append(parts, fmt.Sprintf("%d no longer in any gcache", t.Unknown))
+		parts = append(parts, prose.Count(t.Unknown, "seqno")+" no longer in any gcache")
 	}
 	return cmp.Or(prose.Join(parts), "nothing")
 }

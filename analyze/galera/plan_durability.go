@@ -65,17 +65,6 @@ func afterRestart(p analyze.Premise) analyze.Premise {
 	return p
 }
 
-// hasRestartedAfterCrash reports whether the running servers restored a crashed view, or have started since a node crashed that is still down.
-func (g *group) hasRestartedAfterCrash(base *model) bool {
-	return slices.ContainsFunc(g.nodes, func(m *model) bool {
-		if m.isUp() {
-			isMarked := m.Node.Observed.Last == nil && m.View != nil && m.View.Bootstrap
-			return isMarked || m.Log.Restored || m.Node.Observed.HasRunSinceRestoredView()
-		}
-		return m.View != nil && base.View != nil && !sharesRun(m.savedProcesses(), base.savedProcesses())
-	})
-}
-
 // mayHaveLostRedo reports whether a crashed node may lack commits that it acknowledged. With the value 2, only a crash of the host loses them.
 func (m *model) mayHaveLostRedo() bool {
 	return m.flushesLate() && (m.Layout.Server.FlushLog.V == 0 || !m.hasKeptPageCache())

@@ -59,11 +59,12 @@ func counted(c *analyze.Cluster, p *analyze.Plan) analyze.Losses {
 	for _, x := range p.Loses {
 		l.Entries += x.Entries - x.Uncounted
 	}
+	isLeftRunning := p.Kind == analyze.Fine || len(p.Commands) == 0 && slices.ContainsFunc(c.Nodes, isRunning)
 	switch why := unproven(c, p); {
 	case why != "":
 		l.Text = "data loss is unknown: " + why
 		return l
-	case len(p.Loses) == 0 && p.Provided == "" && p.Kind == analyze.Fine && c.System == "galera": // it may have recovered from an outage
+	case len(p.Loses) == 0 && p.Provided == "" && isLeftRunning && c.System == "galera": // it may have recovered from an outage
 		l.Text = PastLossesUnchecked
 		return l
 	case len(p.Loses) == 0:

@@ -1,0 +1,48 @@
+package galera
+
+import (
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// checkRunningTables compares the tables of a cluster that came back from a crash by itself. A schema change that was
+// interrupted takes effect on only some nodes, and they join without noticing (measured with MariaDB 11.8).
+func checkRunningTables(g *group) (found check.Problems) {
+	members := lists.Where(g.up, func(m *model) bool { return !m.isJoining() && m.hasSystemFile(".frm") })
+	if len(members) < 2 || !g.hasRestartedAfterCrash(members[0]) {
+		return nil
+	}
+	for _, m := range members {
+		peer := lists.First(members, func(o *model) bool { return len(g.definitionsOnlyOn(o, m)) > 0 && !g.mayHaveChangedSchema(o, m) })
+		if peer == nil {
+			continue
+		}
+		files := g.definitionsOnlyOn(peer, m)
+		found = append(found, check.New("LWG185", m.name(), peer.whole(peer.Layout.data(files[0]), "not on "+m.name()),
+			"It lacks %s, which %s has. The cluster has restarted after a crash, and a schema change may have reached only some nodes. "+
+				"If no table was just created or dropped, compare the nodes before you write to %s.",
+			fileList(files), peer.name(), prose.Verb(len(files), "that table", "these tables")))
+	}
+	return found
+}
+
+// definitionsOnlyOn lists the .frm files of applications that m has and other lacks.
+func (g *comparison) definitionsOnlyOn(m, other *model) []string {
+	return lists.Where(slices.Sorted(maps.Keys(g.sizes[m])), func(file string) bool {
+		_, isShared := g.sizes[other][file]
+		isDefinition := path.Ext(file) == ".frm" && strings.Count(file, "/") == 1
+		return !isShared && isDefinition && holdsRows(file) && !other.behindLink(file)
+	})
+}
+
+// mayHaveChangedSchema reports whether a schema change is known between the moments at which two running nodes were read.
+func (g *comparison) mayHaveChangedSchema(a, b *model) bool {
+	first := min(a.Span.Floor.FirstUnproven(), b.Span.Floor.FirstUnproven())
+	return a.isChangingSchema() || b.isChangingSchema() || g.itemise(a, first, max(a.Span.Last(), b.Span.Last())).Schema > 0
+}

@@ -1,0 +1,49 @@
+package galera
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+)
+
+// restartedWithTableOn is a cluster that has restored its view after a crash. Only some nodes define one table.
+func restartedWithTableOn(t *testing.T, names ...string) []maker {
+	return lists.Map(servingTogether(t), func(m maker) maker {
+		return m.with(func(m *model) {
+			m.Log.Restored = true
+			m.Sizes[m.Layout.data("mysql/db.frm")] = 1000
+			if slices.Contains(names, m.name()) {
+				m.Sizes[m.Layout.data("shop/orders.frm")] = 1000
+			}
+		})
+	})
+}
+
+func TestRunningNodesAreComparedOnlyAfterACrash(t *testing.T) {
+	accused := func(nodes []maker) []string {
+		found := lists.Where(judged(t, analyze.Options{}, nodes...)[0].Findings, func(f analyze.Finding) bool { return f.ID == "LWG185" })
+		return lists.Map(found, func(f analyze.Finding) string { return f.Node })
+	}
+	assert.Equal(t, []string{"n3"}, accused(restartedWithTableOn(t, "n1", "n2")))
+	assert.Empty(t, accused(restartedWithTableOn(t, "n1", "n2", "n3")))
+
+	neverCrashed := restartedWithTableOn(t, "n1", "n2")
+	for _, m := range neverCrashed {
+		m.Log.Restored = false
+	}
+	assert.Empty(t, accused(neverCrashed))
+}
+
+func TestCopiesOfARunningClusterProveNothingAboutPastLosses(t *testing.T) {
+	nodes := lists.Map(crashedTogether(t), func(m maker) maker {
+		return m.with(running("")).with(func(m *model) { m.Node.Running = true })
+	})
+	c := judged(t, analyze.Options{}, nodes...)[0]
+	assert.Empty(t, c.Plans[0].Commands)
+	assert.False(t, recovery.LossesOf(&c, &c.Plans[0]).Known)
+}
