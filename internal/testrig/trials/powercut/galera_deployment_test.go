@@ -107,7 +107,8 @@ func (g *galera) collectUnderLoad() {
 
 func (g *galera) requireNoAlarm(r report) {
 	hasWarning := slices.ContainsFunc(r.Findings, func(f finding) bool { return f.Severity != "info" })
-	if r.Answer.Kind != analyze.Fine || r.Answer.Loses.Text != recovery.PastLossesUnchecked || hasWarning {
+	recallsCrash := g.number > 1 && strings.Contains(r.Answer.Loses.Text, "restarted after a crash") // in an earlier outage
+	if r.Answer.Kind != analyze.Fine || r.Answer.Loses.Text != recovery.PastLossesUnchecked && !recallsCrash || hasWarning {
 		g.violatef("a false alarm", "%s %v", r.Answer.Headline, r.Findings)
 		g.FailNow()
 	}
@@ -189,7 +190,7 @@ func (g *galera) leaveNoRoom() {
 	g.stop(h)
 	g.startLoad(others)()
 	g.run(h, "rm "+dataDir+"/real_load/writes.ibd && fallocate --length $(($(df --output=avail / | tail -n 1) - 40960))K /filler")
-	out, status := g.shell("lastwrite plan " + g.collect(g.hosts) + " --ssh " + h.Name + "=" + h.Name + " -o full.sh >/dev/null; sh full.sh --yes")
+	out, status := g.shell("lastwrite plan " + g.collect(g.hosts) + sshTargets(g.hosts) + " -o full.sh >/dev/null; sh full.sh --yes")
 	if status != 1 || !strings.Contains(out, "MiB free") || g.hasOriginal(h) {
 		g.violatef("an SST without room", "%s", out)
 	}

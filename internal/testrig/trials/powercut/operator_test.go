@@ -34,7 +34,7 @@ type report struct {
 	arguments string
 }
 
-type finding struct{ Severity, Node string }
+type finding struct{ ID, Severity, Node, Detail string }
 
 func (r report) plan() analyze.Plan { return r.Plans[0] }
 
@@ -113,11 +113,12 @@ func (tr *trial) decide(t truth, preferred []*host) (r report, hadChoice bool) {
 	var newest []string // as the servers have printed it
 	for range 4 {
 		collection := tr.collect(t.present)
-		r = tr.analyze(collection + lost)
-		if waits := r.Answer.WaitsFor; len(t.lost) > 0 && len(waits) == len(t.lost) { // after a cut, the files may know them only by a UUID
-			lost = " --lost " + strings.Join(waits, " --lost ")
-			r = tr.analyze(collection + lost)
+		if len(t.lost) > 0 {
+			if waits := tr.analyze(collection).Answer.WaitsFor; len(waits) == len(t.lost) { // after a cut, the files may know them only by a UUID
+				lost = " --lost " + strings.Join(waits, " --lost ")
+			}
 		}
+		r = tr.analyze(collection + lost)
 		if r.Answer.Kind == analyze.Choose {
 			hadChoice = true
 			r = tr.analyze(collection + lost + " --plan " + tr.choose(r, preferred))
@@ -189,13 +190,29 @@ func (tr *trial) execute(r report, present []*host) {
 	name := fmt.Sprintf("recover-%d.sh", tr.collections)
 	targets := ""
 	if tr.useCopies {
-		targets = strings.Join(lists.Map(present, func(h *host) string { return " --ssh " + h.Name + "=" + h.Name }), "")
+		targets = sshTargets(present)
 	}
 	out, _ := tr.shell("lastwrite plan " + r.arguments + targets + " -o " + name)
 	require.FileExists(tr, filepath.Join(tr.dir, name), out)
 	out, status := tr.shell("exec sh " + name + " --yes")
 	require.Zero(tr, status, "recover.sh has stopped:\n%s", out)
 	tr.count("recoveries by recover.sh")
+}
+
+var unsharedTable = regexp.MustCompile(`real_load/(\w+)\.frm`)
+
+// dropUnsharedTables follows the page of LWG185 for tables that the servers' own recovery left on only some nodes.
+func (tr *trial) dropUnsharedTables(r report, h *host) {
+	for _, f := range lists.Where(r.Findings, func(f finding) bool { return f.ID == "LWG185" }) {
+		for _, match := range unsharedTable.FindAllStringSubmatch(f.Detail, -1) {
+			tr.run(h, "mariadb -e 'DROP TABLE IF EXISTS real_load."+match[1]+"'")
+		}
+		tr.count("nodes that the servers left with other tables, and that were reported")
+	}
+}
+
+func sshTargets(hosts []*host) string {
+	return strings.Join(lists.Map(hosts, func(h *host) string { return " --ssh " + h.Name + "=" + h.Name }), "")
 }
 
 // typeSteps runs the printed commands verbatim on the hosts that are present, and returns what each host has printed.
