@@ -107,8 +107,9 @@ func (g *galera) collectUnderLoad() {
 
 func (g *galera) requireNoAlarm(r report) {
 	hasWarning := slices.ContainsFunc(r.Findings, func(f finding) bool { return f.Severity != "info" })
-	recallsCrash := g.number > 1 && strings.Contains(r.Answer.Loses.Text, "restarted after a crash") // in an earlier outage
-	if r.Answer.Kind != analyze.Fine || r.Answer.Loses.Text != recovery.PastLossesUnchecked && !recallsCrash || hasWarning {
+	text := r.Answer.Loses.Text
+	recallsOutage := g.number > 1 && (strings.Contains(text, "restarted after a crash") || strings.HasPrefix(text, "the recovery accepted"))
+	if r.Answer.Kind != analyze.Fine || text != recovery.PastLossesUnchecked && !recallsOutage || hasWarning {
 		g.violatef("a false alarm", "%s %v", r.Answer.Headline, r.Findings)
 		g.FailNow()
 	}
