@@ -61,6 +61,7 @@ var nodeChecks = []check.Node[*comparison, *model]{
 // survivorChecks replace clusterChecks where the cluster continues from running servers.
 var survivorChecks = []check.Cluster[*group]{
 	checkStalled,
+	checkRunningHistory,
 	checkRunningTables,
 	checkArbitrators,
 	checkNonMembers,

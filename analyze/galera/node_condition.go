@@ -70,8 +70,20 @@ func (m *model) votedOutBy(others []*model) *model {
 // while nobody knew a position: its members count from zero, under the zero UUID.
 func (m *model) unnamed() bool {
 	e := m.Engine
-	countsFromZero := e.Exact && e.UUID.IsZero() && e.Seqno >= 0
+	countsFromZero := e.UUID.IsZero() && e.Seqno >= 0
+	if !e.Exact {
+		countsFromZero = m.restoredWithoutHistory()
+	}
 	return countsFromZero && m.View != nil && m.View.Complete || m.stoppedUnnamed()
+}
+
+// restoredWithoutHistory reports whether the provider's own files show a restored view under the zero UUID.
+// A schema change zeroes only grastate.dat, and leaves the UUID of the gcache (measured with MariaDB 11.8).
+func (m *model) restoredWithoutHistory() bool {
+	if m.State == nil || m.Cache == nil || m.View == nil {
+		return false
+	}
+	return m.View.Bootstrap && m.State.UUID.IsZero() && m.Cache.UUID.IsZero()
 }
 
 // stoppedUnnamed reports whether a node has tables of applications, and was stopped under

@@ -49,10 +49,10 @@ func (d *Draft) SetIdleTitle(up []*analyze.Node, absent []string) {
 	case len(absent) > 0:
 		d.Title.Suffix = ". The data of " + prose.Join(absent) + " was not analyzed. A member that is down needs a normal start"
 	case slices.ContainsFunc(up, (*analyze.Node).HasLostHistory), len(witnesses.Texts(analyze.Contradicted)) > 0: // a finding leads the headline
-	case !witnesses.Holds():
-		d.Title.Suffix = ". If clients get answers, there is nothing to recover"
 	case slices.ContainsFunc(d.Problems, func(p check.Problem) bool { return p.Severity == analyze.Error }):
 		d.Title.Suffix = ". Fix the errors below before the next restart"
+	case !witnesses.Holds():
+		d.Title.Suffix = ". If clients get answers, there is nothing to recover"
 	case !d.isOneHistory():
 		d.Title.Suffix = ". The files do not show that all nodes are in one history: compare them with lastwrite diff"
 	default:

@@ -11,6 +11,19 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
+// checkRunningHistory reports a cluster that came back from a crash under the zero UUID. Its members took each other
+// for equal, so those that were behind got no state transfer (measured with MariaDB 11.8).
+func checkRunningHistory(g *group) (found check.Problems) {
+	members := lists.Where(g.up, func(m *model) bool { return !m.isJoining() && m.unnamed() })
+	for _, m := range members {
+		found = append(found, check.New("LWG009", m.name(), m.stateEvidence(),
+			"The cluster restored its Primary Component while no node knew its position, so the nodes may have different rows. "+
+				"Pause the applications, and compare the results of CHECKSUM TABLE.").
+			LossUnknown("the nodes were not compared when they restored the Primary Component"))
+	}
+	return found
+}
+
 // checkRunningTables compares the tables of a cluster that came back from a crash by itself. A schema change that was
 // interrupted takes effect on only some nodes, and they join without noticing (measured with MariaDB 11.8).
 func checkRunningTables(g *group) (found check.Problems) {

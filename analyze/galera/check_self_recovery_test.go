@@ -9,6 +9,8 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/parse/galera"
+	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
 // restartedWithTableOn is a cluster that has restored its view after a crash. Only some nodes define one table.
@@ -46,4 +48,23 @@ func TestCopiesOfARunningClusterProveNothingAboutPastLosses(t *testing.T) {
 	c := judged(t, analyze.Options{}, nodes...)[0]
 	assert.Empty(t, c.Plans[0].Commands)
 	assert.False(t, recovery.LossesOf(&c, &c.Plans[0]).Known)
+}
+
+func TestRunningUnderTheZeroUUID(t *testing.T) {
+	for _, isRestored := range []bool{true, false} { // a schema change also zeroes grastate.dat
+		nodes := lists.Map(servingTogether(t), func(m maker) maker {
+			return m.state(zero, -1, false).with(func(m *model) {
+				m.Engine.Exact = false
+				m.Engine.Doubts = []doubt{{Text: string(innodb.LogEncrypted)}}
+				m.View.Bootstrap = true
+				if isRestored {
+					m.Cache.UUID = galera.UUID{}
+				}
+			})
+		})
+		c := judged(t, analyze.Options{}, nodes...)[0]
+		assert.Equal(t, isRestored, slices.Contains(findingIDs(c, "n1"), "LWG009"))
+		assert.Equal(t, isRestored, c.Plans[0].Unproven != "")
+		assert.Equal(t, isRestored, c.Plans[0].Kind != analyze.Fine)
+	}
 }
