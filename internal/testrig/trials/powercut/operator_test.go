@@ -202,10 +202,18 @@ func (tr *trial) execute(r report, present []*host) {
 var unsharedTable = regexp.MustCompile(`real_load/(\w+)\.frm`)
 
 // dropUnsharedTables follows the page of LWG185 for tables that the servers' own recovery left on only some nodes.
-func (tr *trial) dropUnsharedTables(r report, h *host) {
+func (tr *trial) dropUnsharedTables(r report, members []*host) {
 	for _, f := range lists.Where(r.Findings, func(f finding) bool { return f.ID == "LWG185" }) {
 		for _, match := range unsharedTable.FindAllStringSubmatch(f.Detail, -1) {
-			tr.run(h, "mariadb -e 'DROP TABLE IF EXISTS real_load."+match[1]+"'")
+			drop := "DROP TABLE IF EXISTS real_load." + match[1]
+			err := members[0].Run(tr.ctx, "mariadb -e '"+drop+"'")
+			if err == nil {
+				continue
+			}
+			require.ErrorContains(tr, err, "ERROR 1932")
+			for _, h := range members {
+				tr.run(h, "mariadb -e 'SET SESSION wsrep_on=OFF; "+drop+"' && rm -f /var/lib/mysql/real_load/"+match[1]+".ibd")
+			}
 		}
 		tr.count("nodes that the servers left with other tables, and that were reported")
 	}

@@ -59,7 +59,7 @@ func (tr *trial) recover(t truth) (missing []string) {
 		return !slices.Contains(p.Fates, analyze.NodeFate{Node: h.Name, Fate: analyze.FateUnused})
 	})
 	require.NoError(tr, tr.family.awaitService(members), "the cluster does not serve after the plan")
-	tr.dropUnsharedTables(r, members[0])
+	tr.dropUnsharedTables(r, members)
 	acknowledged := clusters.Missing(tr.acknowledged(), tr.givenUp)
 	missing = clusters.Missing(acknowledged, tr.checkTables(members))
 	tr.add(tr.familyName+": acknowledged writes looked up", len(acknowledged))
