@@ -51,9 +51,9 @@ func (g *galera) unitProperty(h *host, name string) string {
 }
 
 // startAtBoot returns when each server has been up, down or waiting for a while, as an operator would find them.
-func (g *galera) startAtBoot() (hasFormed bool) {
+func (g *galera) startAtBoot() (hasStarted, hasFormed bool) {
 	if g.random.IntN(100) >= *bootShare {
-		return false
+		return false, false
 	}
 	g.count("outages after which the units started at boot")
 	for _, h := range lists.Where(g.hosts, func(h *host) bool { return h != g.disabled }) {
@@ -75,7 +75,7 @@ func (g *galera) startAtBoot() (hasFormed bool) {
 		}
 	}
 	g.notef("the units have started at boot: %v", states)
-	return slices.Contains(states, "active")
+	return true, slices.Contains(states, "active")
 }
 
 // startState returns the ActiveState of the unit, or "waiting" for a start that finds no Primary Component or no donor.

@@ -106,8 +106,14 @@ func (tr *trial) recoverWithout(absent, present []*host) (onAbsent, onPresent []
 func (tr *trial) recoverAll(t truth) {
 	t.present = tr.hosts
 	t.positions = tr.powerOn(tr.hosts...)
-	if s, ok := tr.family.(selfStarter); ok && len(t.sides) == 0 && s.startAtBoot() {
-		t.positions = nil // the servers have chosen
+	if s, ok := tr.family.(selfStarter); ok && len(t.sides) == 0 {
+		hasStarted, hasFormed := s.startAtBoot()
+		if hasFormed {
+			t.positions = nil // the servers have chosen
+		}
+		if hasStarted && tr.useCopies && !tr.isDurable {
+			t.keepsPlainSentence = false // a start erases the seqno of a clean stop, and copies have no journal
+		}
 	}
 	tr.givenUp = append(tr.givenUp, tr.recover(t)...)
 }

@@ -57,8 +57,8 @@ type family interface {
 
 // A selfStarter is a family whose units may be enabled.
 type selfStarter interface {
-	// startAtBoot may start the units of freshly booted hosts. It reports whether they have formed a cluster.
-	startAtBoot() (hasFormed bool)
+	// startAtBoot may start the units of freshly booted hosts. It reports whether it did, and whether they have formed a cluster.
+	startAtBoot() (hasStarted, hasFormed bool)
 }
 
 // A trial is one cluster on its way from outage to outage. It ends after the first outage that violates a property.
