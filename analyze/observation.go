@@ -3,6 +3,7 @@ package analyze
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -138,14 +139,21 @@ func (o *Observation) HasUnfinishedTransfer() bool {
 }
 
 // FoundNoDonor reports whether a start asked in vain for a state transfer from a position, UUID:SEQNO or only the UUID, and no start since
-// the server last served got a donor. After an earlier, interrupted transfer, it would have asked with the zero UUID.
+// the server last served got a donor. After an earlier, interrupted transfer, it would have asked with the zero UUID. So it does
+// after a start that aborted because it was ahead of the group, and that start names the seqno (gcs/src/gcs_group.cpp, group_post_state_exchange).
 func (o *Observation) FoundNoDonor(position string) bool {
 	if o.history == nil {
 		return false
 	}
 	starts := lists.Where(o.history.Attempts, func(a *startlog.Attempt) bool { return !a.WasUp })
+	abort := "Reversing history: "
+	if _, seqno, hasSeqno := strings.Cut(position, ":"); hasSeqno {
+		abort += seqno + " ->"
+	}
+	wasAhead := slices.ContainsFunc(starts, func(a *startlog.Attempt) bool { return a.Mentions(abort) })
 	askedInVain := func(a *startlog.Attempt) bool {
-		return a.Mentions("Local state: "+position) && a.Mentions("impossible to select State Transfer donor")
+		hadPosition := wasAhead || a.Mentions("Local state: "+position)
+		return hadPosition && a.Mentions("impossible to select State Transfer donor")
 	}
 	gotDonor := func(a *startlog.Attempt) bool { return a.Reached >= startlog.Transferring }
 	return slices.ContainsFunc(starts, askedInVain) && !slices.ContainsFunc(starts, gotDonor)
