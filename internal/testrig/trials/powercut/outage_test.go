@@ -111,8 +111,8 @@ func (tr *trial) recoverAll(t truth) {
 		if hasFormed {
 			t.positions = nil // the servers have chosen
 		}
-		if hasStarted && tr.useCopies && !tr.isDurable {
-			t.keepsPlainSentence = false // a start erases the seqno of a clean stop, and copies have no journal
+		if hasStarted && !tr.isDurable {
+			t.keepsPlainSentence = false // a start erases the seqno of a clean stop, and the cut has taken its lines from the journal
 		}
 	}
 	tr.givenUp = append(tr.givenUp, tr.recover(t)...)
