@@ -54,6 +54,8 @@ func (s staleTable) describe() string {
 		return fmt.Sprintf("InnoDB has dropped %s, but its files are still in the directory", tableOf(s.File))
 	case s.Change == tableRenamed:
 		return fmt.Sprintf("InnoDB has renamed %s to %s, but its definition still has the old name", tableOf(s.File), tableOf(s.Target))
+	case s.Change == tableRebuilt:
+		return fmt.Sprintf("InnoDB has rebuilt %s, but its new tablespace is still in %s", tableOf(s.Target), s.File)
 	case s.Target == "":
 		return fmt.Sprintf("An ALTER TABLE is complete, but its new definition is still in %s", s.File)
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/parse"
+	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
 func powerFailureProvocations(n func(name string) maker) []provocation {
@@ -82,6 +83,21 @@ func TestPowerCutInSchemaChange(t *testing.T) {
 	assert.True(t, c.Nodes[0].Gaps)
 	assert.NotContains(t, repairedFiles(c.Plans[0]), "app/t011_28r.ibd")
 	assert.Contains(t, repairedFiles(c.Plans[0]), "app/t011_28r.frm")
+}
+
+func TestRebuiltTableGetsItsTablespace(t *testing.T) {
+	common := slices.Concat(members("n1", "n2"), writes("w", 20))
+	for _, isInPlace := range []bool{true, false} {
+		stale := func() maker {
+			return node(t, "n1", 1, common).with(func(m *model) {
+				m.Tables.Stale = []staleTable{rebuiltTable(innodb.Unreplaced{Name: "t/b", Temporary: "t/#sql-alter-1", InPlace: isInPlace})}
+				assert.True(t, m.isOfStaleTable(m.Layout.data("t/#sql-alter-1.ibd")), "it is no leftover to drop")
+			})
+		}
+		assert.Equal(t, "n2", judged(t, analyze.Options{}, stale(), node(t, "n2", 1, common))[0].Plans[0].Base)
+		p := judged(t, analyze.Options{Choose: "n1"}, stale(), node(t, "n2", 1, common[:15]))[0].Plans[0]
+		assert.Equal(t, isInPlace, runs(p, "n1", "#sql-alter-1.ibd"))
+	}
 }
 
 func TestStaleTableChoosesTheBase(t *testing.T) {

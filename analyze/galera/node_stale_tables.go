@@ -20,6 +20,7 @@ const (
 	tableDropped = "dropped"
 	tableRenamed = "renamed"
 	tableAltered = "altered"
+	tableRebuilt = "rebuilt"
 )
 
 // A staleTable has the files from before a completed schema change. Paths are relative to the data directory.
@@ -65,9 +66,14 @@ func (m *model) findStaleTables(r *innodb.Recovery, ddlLog []byte) {
 			t.Stale = append(t.Stale, m.vacatedTable(v))
 		}
 	}
+	for _, u := range r.Unreplaced {
+		if !slices.ContainsFunc(t.Stale, func(s staleTable) bool { return s.Target == definitionOf(u.Name) }) {
+			t.Stale = append(t.Stale, rebuiltTable(u))
+		}
+	}
 	for _, s := range t.Stale {
 		for _, file := range []string{s.File, s.Target} {
-			if database, table := path.Split(strings.TrimSuffix(file, ".frm")); table != "" {
+			if database, table := path.Split(strings.TrimSuffix(file, path.Ext(file))); table != "" {
 				t.Changing = append(t.Changing, ddllog.Target{Database: path.Clean(database), Table: table, Encoded: true})
 			}
 		}
@@ -100,6 +106,16 @@ func (m *model) alteredTable(alter ddllog.Alter) staleTable {
 			s.SetAside = append(s.SetAside, target)
 		}
 		s.Renames = append(s.Renames, fileRename{database + name, target})
+	}
+	return s
+}
+
+// rebuiltTable gives the new tablespace its name. The next start then completes the statement from ddl_recovery.log.
+func rebuiltTable(u innodb.Unreplaced) staleTable {
+	s := staleTable{Change: tableRebuilt, File: u.Temporary + ".ibd", Target: definitionOf(u.Name)}
+	if u.InPlace && !subtable.MatchString(u.Name) {
+		s.SetAside = []string{u.Name + ".ibd"}
+		s.Renames = []fileRename{{s.File, u.Name + ".ibd"}}
 	}
 	return s
 }
@@ -148,6 +164,6 @@ func (m *model) completedName(name string) string {
 
 // isOfStaleTable reports whether a temporary file holds the result of a completed ALTER TABLE.
 func (m *model) isOfStaleTable(name string) bool {
-	definition := definitionOf(strings.TrimSuffix(name, path.Ext(name)))
-	return slices.ContainsFunc(m.Tables.Stale, func(s staleTable) bool { return m.Layout.data(s.File) == definition })
+	definition := func(file string) string { return definitionOf(strings.TrimSuffix(file, path.Ext(file))) }
+	return slices.ContainsFunc(m.Tables.Stale, func(s staleTable) bool { return definition(m.Layout.data(s.File)) == definition(name) })
 }

@@ -193,6 +193,8 @@ type Recovery struct {
 	Discarded []Table
 	// Vacated is sorted by name, and empty if the dictionary cannot be read.
 	Vacated []Vacated
+	// Unreplaced needs Options.Stat.
+	Unreplaced []Unreplaced
 	// LastFileOperation is the seqno of the pages when the log last creates, renames or deletes
 	// a file, nil if it does none of that.
 	LastFileOperation *int64

@@ -96,3 +96,33 @@ func TestDisplacedTablespaceIsNotCreatedAgain(t *testing.T) {
 		assert.Equal(t, refuses, r.StartError != "", r.StartError)
 	}
 }
+
+func TestRebuildWhoseRenamesWereLost(t *testing.T) {
+	const table, temporary, old, copied = "./t/a.ibd", "./t/#sql-alter-1.ibd", "./t/#sql-ib1.ibd", "./t/#sql-backup-1.ibd"
+	lost := innodb.Unreplaced{Name: "t/a", Temporary: "t/#sql-alter-1"}
+	inPlace := lost
+	inPlace.InPlace = true
+	for name, c := range map[string]struct {
+		oldName   string
+		isDeleted bool
+		files     map[string]uint32
+		want      []innodb.Unreplaced
+	}{
+		"power cut":             {old, true, map[string]uint32{table: 8, temporary: 0}, []innodb.Unreplaced{inPlace}},
+		"power cut in a copy":   {copied, true, map[string]uint32{table: 8, temporary: 9}, []innodb.Unreplaced{lost}},
+		"killed before renames": {old, false, map[string]uint32{table: 8, temporary: 0}, nil},
+		"killed before unlink":  {old, true, map[string]uint32{old: 8, table: 0}, nil},
+		"complete":              {old, true, map[string]uint32{table: 9}, nil},
+	} {
+		n := newNode().crashed()
+		n.log.Append(redolog.FileCreate(9, temporary), redolog.FileRename(8, table, c.oldName), redolog.FileRename(9, temporary, table))
+		if c.isDeleted {
+			n.log.Append(redolog.FileDelete(8, c.oldName))
+		}
+		r := n.recover(t, innodb.Options{Stat: func(name string) innodb.TablespaceFile {
+			id, exists := c.files[name]
+			return innodb.TablespaceFile{Exists: exists, Size: 64 << 10, Space: innodb.Space{ID: id, Physical: 16 << 10}}
+		}})
+		assert.Equal(t, c.want, r.Unreplaced, name)
+	}
+}

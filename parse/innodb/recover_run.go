@@ -78,6 +78,7 @@ func (r *recovery) run(ctx context.Context) error {
 		if err := r.findVacated(ctx); err != nil {
 			return err
 		}
+		r.Unreplaced = files.unreplaced()
 		r.Begun = files.begun()
 		r.refuseFor(r.missingFile())
 	}
