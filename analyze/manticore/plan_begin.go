@@ -91,6 +91,9 @@ func (g *group) plans(all []*group) []analyze.Plan {
 		offer(g.member(g.options.Choose))
 	}
 	for _, d := range out {
+		if kill, ok := askToKeepTablesInCluster(g.member(d.Base)); ok {
+			return plan.Build(kill)
+		}
 		bases, isRunning := g.basesWith(g.member(d.Base), neighbours).running(neighbours)
 		if !isRunning || !g.verdict.Decided || !g.mayBePartitioned(bases[g]) {
 			continue

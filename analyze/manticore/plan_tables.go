@@ -195,12 +195,31 @@ func askToKill(h *host) (plan.Draft, bool) {
 	if !h.Node.Observed.Running || len(tables) == 0 {
 		return plan.Draft{}, false
 	}
-	title := fmt.Sprintf("The server on %s runs without documents of table %s that its binlog still has. "+
-		"Move the clients away, end it with SIGKILL, and collect again", h.Name, prose.Join(tables))
+	state := fmt.Sprintf("runs without documents of table %s that its binlog still has", prose.Join(tables))
+	return draftKill(h, state, "stop "+h.Name+" normally, flush it, or let a node join it: that deletes the binlog"), true
+}
+
+// askToKeepTablesInCluster is for a base that runs outside its cluster, and could not load a table. It has dropped that table from
+// the cluster, and a normal stop saves this in manticore.json (src/searchd.cpp Shutdown, SaveConfigInt; measured with 29.2.2).
+func askToKeepTablesInCluster(base *member) (plan.Draft, bool) {
+	if base == nil || base.Entry == nil || !base.Host.Node.Observed.Running || base.isUp() {
+		return plan.Draft{}, false
+	}
+	h := base.Host
+	tables := lists.Where(base.Entry.Tables, func(name string) bool { return h.refusal(name) != "" })
+	if len(tables) == 0 {
+		return plan.Draft{}, false
+	}
+	named := prose.Verb(len(tables), "table ", "tables ") + prose.Join(tables)
+	return draftKill(h, "could not load "+named, "stop "+h.Name+" normally: that takes "+named+" out of the cluster"), true
+}
+
+func draftKill(h *host, state, never string) plan.Draft {
+	title := fmt.Sprintf("The server on %s %s. Move the clients away, end it with SIGKILL, and collect again", h.Name, state)
 	kill := recovery.Action{Op: recovery.Run, Host: h.onHost(), Text: analyze.Task("Prevent an automatic restart, then end searchd with SIGKILL.")}
 	d := plan.Ask("kill-"+h.Name, title, h.Name+" is still running", kill)
-	d.Never = []analyze.Command{{Why: "stop " + h.Name + " normally, flush it, or let a node join it: that deletes the binlog"}}
-	return d, true
+	d.Never = []analyze.Command{{Why: never}}
+	return d
 }
 
 // askToAddTable is for a cluster that was started by a node which could not load a table. A joiner then keeps its own

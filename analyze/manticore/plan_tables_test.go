@@ -284,3 +284,9 @@ func TestANodeThatMayHideChangesIsNotKeptBesideItsEqual(t *testing.T) {
 	assert.Equal(t, "node3", p.Base)
 	assert.Contains(t, p.Fates, analyze.NodeFate{Node: "node2", Fate: analyze.FateReset})
 }
+
+func TestABaseThatRunsWithoutATableIsNotStoppedNormally(t *testing.T) {
+	in := realTables(t, "base-runs-without-a-table")
+	assert.Equal(t, "kill-node2", run(t, in, analyze.Options{Running: []string{"node2"}})[0].Plans[0].ID)
+	assert.Equal(t, "node2", one(t, in).Plans[0].Base)
+}
