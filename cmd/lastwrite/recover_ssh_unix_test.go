@@ -121,7 +121,7 @@ func TestSchemasAreCompared(t *testing.T) {
 		require.NoError(t, os.WriteFile(filepath.Join(directories[i].Path, "mysql", "#sql-alter-1-1.frm"), []byte("x"), 0o600))
 	}
 	text, nodes := scriptOfNodes(t, directories, sshTargets()...)
-	withScript(t, text, nodes, func(host func(string) *scriptHost) {
+	withShells(t, []string{"sh"}, text, nodes, func(host func(string) *scriptHost) {
 		one := withSSH(host("node1"))
 		dumps := func(script string) {
 			require.NoError(t, os.WriteFile(filepath.Join(one.dir, "bin", "mariadb-dump"), []byte("#!/bin/sh\n"+script+"\n"), 0o700))
