@@ -148,11 +148,12 @@ func TestGateKeepsTheReasonOfARequest(t *testing.T) {
 func TestOmittedBackupMayBeAhead(t *testing.T) {
 	node := &Node{System: "galera", Position: Position{History: "a", Index: 7, Bound: Exact}}
 	for backup, want := range map[*OmittedBackup]bool{
-		{System: "cowsql", Position: exactAt(9)}:                                   false,
-		{System: "galera", Position: exactAt(9)}:                                   true,
-		{Position: Position{History: "a", Index: 9, Bound: Exact}}:                 true,
-		{Position: Position{History: "b", Index: 5, Bound: Exact}, IsRecent: true}: true,
-		{Position: Position{Index: 5, Bound: AtLeast}, IsRecent: true}:             true,
+		{System: "cowsql", Position: exactAt(9)}:                   false,
+		{System: "galera", Position: exactAt(9)}:                   true,
+		{Position: Position{History: "a", Index: 9, Bound: Exact}}: true,
+		{Position: Position{History: "b", Index: 5, Bound: Exact}}: true,
+		{Position: Position{Index: 5, Bound: AtLeast}}:             true,
+		{System: "galera"}: true,
 	} {
 		assert.Equal(t, want, backup.mayBeAheadOf(node), "%+v", backup)
 	}

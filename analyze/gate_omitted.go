@@ -11,18 +11,18 @@ type OmittedBackup struct {
 	Name     string   `json:"name"`
 	System   string   `json:"system" redact:"keep"` // "" if it was not read
 	Position Position `json:"position"`             // its History is "" for a raft log
-	// IsRecent says that it was made after the last change of the nodes' files, or that the times are unknown.
+	// IsRecent decides nothing. It is stored as true, so that an older release that reads the bundle keeps the condition too.
 	IsRecent bool `json:"is_recent"`
 }
 
-// mayBeAheadOf compares the positions where that is possible, and otherwise the times.
+// mayBeAheadOf is false only if the positions prove it. File times do not: a failed start or a copy renews them.
 func (b OmittedBackup) mayBeAheadOf(n *Node) bool {
 	if b.System != "" && b.System != n.System {
 		return false
 	}
 	isSameHistory := b.Position.History == "" || b.Position.History == n.Position.History
 	if b.Position.Bound != Exact || n.Position.Bound == None || !isSameHistory {
-		return b.IsRecent
+		return true
 	}
 	return b.Position.Index > n.Position.Index
 }

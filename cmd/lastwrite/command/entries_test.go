@@ -254,6 +254,17 @@ func TestOmittedBackupQualifiesTheLoss(t *testing.T) {
 	assert.Contains(t, documentOf(t, f.dir).Clusters[0].Answer.Loses.Text, "today")
 }
 
+func TestFileTimesDoNotShowThatADumpIsOlder(t *testing.T) {
+	f := folder{t, t.TempDir()}
+	for _, n := range fixtures.Open(t, "galera", "clean-stop-one-by-one").Nodes {
+		require.NoError(t, os.CopyFS(f.path(n.Name), os.DirFS(n.Path))) // with fresh times, as from scp -r
+	}
+	dump := f.path(f.writeDump("backups", "shop", 1, 5))
+	require.NoError(t, os.Chtimes(dump, time.Unix(1e9, 0), time.Unix(1e9, 0)))
+	require.NoError(t, os.Rename(dump, f.path("backups/shop.sql")))
+	assert.Contains(t, documentOf(t, f.dir).Clusters[0].Answer.Loses.Text, "shop has no newer data")
+}
+
 func TestDefectsOfABackupReachEveryCommand(t *testing.T) {
 	dir := copyRawBackup(t)
 	require.NoError(t, os.Truncate(filepath.Join(dir, "ib_logfile0"), 500_000))

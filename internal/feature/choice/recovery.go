@@ -171,7 +171,7 @@ func (c *chooser) noteOmitted(chosen []*backups.Backup) {
 	}
 	for i, b := range omitted {
 		if b.Kind != backups.Missing {
-			c.Omitted = append(c.Omitted, c.omit(b))
+			c.Omitted = append(c.Omitted, omit(b))
 		}
 		severity := analyze.Warning
 		isUnchecked := b.Verdict != nil && b.Outcome() == report.BackupUnchecked
@@ -205,9 +205,8 @@ func whyOmitted(b *backups.Backup) string {
 		prose.If(b.Kind == backups.Copy, ". If it is another member, add --backup=false")
 }
 
-func (c *chooser) omit(b *backups.Backup) analyze.OmittedBackup {
-	isLater := func(m *inventory.Entry) bool { return !b.Time.IsZero() && m.Modified.After(b.Time) }
-	omitted := analyze.OmittedBackup{Name: b.Name, System: b.System(), IsRecent: !slices.ContainsFunc(c.folder.Members, isLater)}
+func omit(b *backups.Backup) analyze.OmittedBackup {
+	omitted := analyze.OmittedBackup{Name: b.Name, System: b.System(), IsRecent: true}
 	if b.Verdict != nil {
 		omitted.Position = b.Verdict.Position
 	}
