@@ -4,22 +4,24 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze"
+	ledger "github.com/lastwrite/lastwrite/internal/testrig/testhost/clusters"
+	"github.com/lastwrite/lastwrite/internal/testrig/trials/oracle"
 )
 
 // The cases of TestScriptSurprises in which the history forks. They end without the writes of one branch.
 
 // forkByHand bootstraps the node that is behind, and clients write to it.
 func (s *surprised) forkByHand() {
-	status, out := s.runBesideBootstrap(func() { s.run("load", "2") })
-	s.acceptAnnouncedLoss(s.followScreens(status, out), "node3", "node1")
+	var newer []string
+	status, out := s.runBesideBootstrap(func() { newer = s.write() })
+	s.acceptAnnouncedLoss(s.followScreens(status, out), "node3", "node1", newer)
 }
 
 // lostHostReturnsLater recovers without the newest node. It returns after clients have written, and
@@ -30,7 +32,7 @@ func (s *surprised) lostHostReturnsLater() {
 	s.run("kill", lost)
 	s.plan("--lost " + lost)
 	assert.Contains(s, s.must(0, "sh recover.sh --yes"), "if it returns ("+lost+")")
-	s.run("load", "2")
+	newer := s.write()
 	s.wake(lost)
 	s.asRoot(lost, "systemctl disable mariadb", 0)
 	s.everywhere("ip neighbour flush all")
@@ -40,7 +42,7 @@ func (s *surprised) lostHostReturnsLater() {
 	enable := regexp.MustCompile(`systemctl enable .*`).FindString(s.must(0, "sh recover.sh --yes"))
 	require.NotEmpty(s, enable)
 	s.asRoot(lost, enable, 0)
-	s.acceptAnnouncedLoss(screen, "node1", lost)
+	s.acceptAnnouncedLoss(screen, "node1", lost, newer)
 }
 
 // splitBrain leaves two branches that are both down, so the operator has to choose one.
@@ -49,6 +51,7 @@ func (s *surprised) splitBrain() {
 	s.run("stop", discarded)
 	s.run("load", "2")
 	s.run("stop", "node1", kept)
+	older := s.acknowledged()
 	s.asRoot(discarded, "sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' /var/lib/mysql/grastate.dat && galera_new_cluster", 0)
 	s.run("load", "2")
 	s.run("stop", discarded)
@@ -56,26 +59,37 @@ func (s *surprised) splitBrain() {
 	screen := s.must(0, "lastwrite plan incident -o recover.sh --choose "+kept)
 	assert.Regexp(s, `Incident summary:\nCluster ".* data of `+kept+`.* min after the last node went down. Final state of `+kept+`.*:\d+\.`,
 		s.must(0, "sh recover.sh --yes"))
-	s.acceptAnnouncedLoss(screen, kept, discarded)
+	s.acceptAnnouncedLoss(screen, kept, discarded, older)
 }
 
-// acceptAnnouncedLoss checks that no more writes are lost than the screen of plan has announced, and that
-// the discarded node has kept its directory. Later checks no longer expect those writes.
-func (s *surprised) acceptAnnouncedLoss(screen, survivor, discarded string) {
+func ledgerOfForks() string { return filepath.Join(hostsFolder(), "trixie-galera/acknowledged") }
+
+func (s *surprised) acknowledged() []string {
+	text, err := os.ReadFile(ledgerOfForks())
+	require.NoError(s, err)
+	return strings.Fields(string(text))
+}
+
+// write runs the clients, and returns their acknowledged writes.
+func (s *surprised) write() []string {
+	before := s.acknowledged()
+	s.run("load", "2")
+	return ledger.Missing(s.acknowledged(), before)
+}
+
+// acceptAnnouncedLoss checks that the survivor has the writes of its own branch, that no more others are lost than the screen
+// of plan has announced, and that the discarded node has kept its directory. Later checks no longer expect the lost writes.
+func (s *surprised) acceptAnnouncedLoss(screen, survivor, discarded string, ofSurvivor []string) {
 	announced := regexp.MustCompile(`\n  loses .*?(\d+) transactions`).FindStringSubmatch(screen)
 	require.NotNil(s, announced, screen)
-	present := strings.Fields(s.run("on", survivor, "mariadb -NBe 'SELECT id FROM real_load.writes'"))
-	file := filepath.Join(hostsFolder(), "trixie-galera/acknowledged")
-	text, err := os.ReadFile(file)
+	limit, err := strconv.ParseUint(announced[1], 10, 64)
 	require.NoError(s, err)
-	acknowledged := strings.Fields(string(text))
-	kept := lists.Where(acknowledged, func(id string) bool { return slices.Contains(present, id) })
-	limit, err := strconv.Atoi(announced[1])
-	require.NoError(s, err)
-	s.Logf("%d acknowledged writes are lost, and %d transactions were announced", len(acknowledged)-len(kept), limit)
-	require.LessOrEqual(s, len(acknowledged)-len(kept), limit)
+	acknowledged := s.acknowledged()
+	missing := ledger.Missing(acknowledged, strings.Fields(s.run("on", survivor, "mariadb -NBe 'SELECT id FROM real_load.writes'")))
+	s.Logf("%d acknowledged writes are lost, and %d transactions were announced", len(missing), limit)
+	require.NoError(s, oracle.CheckLoss(analyze.Losses{Known: true, Entries: limit, Text: announced[0]}, missing, ofSurvivor))
 	s.asRoot(discarded, "ls /var/lib/mysql.before-recovery/ibdata1", 0)
-	require.NoError(s, os.WriteFile(file, []byte(strings.Join(kept, "\n")+"\n"), 0o600))
+	require.NoError(s, os.WriteFile(ledgerOfForks(), []byte(strings.Join(ledger.Missing(acknowledged, missing), "\n")+"\n"), 0o600))
 }
 
 // cutReplay cuts the power of a node that was started for a roll-forward. No client reaches it, and the same script continues.

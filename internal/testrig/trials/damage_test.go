@@ -84,11 +84,11 @@ func (tr *trial) checkDamagedCopies() {
 	require.True(tr, starts, "an undamaged copy of %s: %s", source.Name, intact)
 	for i := 0; i < tr.work.damages && tr.work.hasTime(); i++ {
 		restore()
-		tr.checkDamagedCopy(spare, tr.damage(spare.Dir), intact)
+		tr.checkDamagedCopy(spare, tr.damage(spare.Dir), intact, !slices.Contains(tr.shutDown, source))
 	}
 }
 
-func (tr *trial) checkDamagedCopy(spare *realserver.Node, damage, intact string) {
+func (tr *trial) checkDamagedCopy(spare *realserver.Node, damage, intact string, hasCrashed bool) {
 	tr.totals["damaged copies"]++
 	c := tr.analyze([]*realserver.Node{spare}, analyze.Options{Deep: true})
 	reported := len(accusations(c)) > 0 || !verify.Clusters(report.Tool{}, []analyze.Cluster{c}, nil).Restorable
@@ -102,7 +102,7 @@ func (tr *trial) checkDamagedCopy(spare *realserver.Node, damage, intact string)
 	defer os.RemoveAll(saved)
 	require.NoError(tr, realserver.CopyDir(tr.Context(), spare.Home, saved))
 	class, file, _ := strings.Cut(damage, ": ")
-	gap := tr.knownGap(class, c.Nodes[0].Live, isUnflushedTable(filepath.Join(spare.Dir, file)))
+	gap := tr.knownGap(class, hasCrashed, isUnflushedTable(filepath.Join(spare.Dir, file)))
 	content, starts := tr.examine(spare)
 	forecast := c.Nodes[0].Start.Outcome
 	switch {
@@ -119,13 +119,13 @@ func (tr *trial) checkDamagedCopy(spare *realserver.Node, damage, intact string)
 	if forecast == analyze.Unknown {
 		return
 	}
-	if class == "delete ib_logfile0" && !strings.ContainsAny(c.Nodes[0].Start.Server, "0123456789") {
+	isLostLog := class == "delete ib_logfile0" && strings.Contains(tr.version, " 10.5.")
+	if isLostLog && !strings.ContainsAny(c.Nodes[0].Start.Server, "0123456789") {
 		return // no file tells the release, and the forecast is that of the current ones
 	}
 	isCutIndex := class == "halve .ibd" && strings.Contains(damage, "/FTS_")
-	isLostLog := class == "delete ib_logfile0" && strings.Contains(tr.version, " 10.5.")
 	expected := forecast == analyze.Clean || forecast == analyze.Discards
-	failsInRecovery := c.Nodes[0].Live && !starts && strings.Contains(content, "InnoDB")
+	failsInRecovery := hasCrashed && !starts && strings.Contains(content, "InnoDB")
 	if reported && failsInRecovery && (isCutIndex && forecast == analyze.Clean || isLostLog && expected) {
 		tr.totals["start forecasts, wrong (known): "+class]++
 		return

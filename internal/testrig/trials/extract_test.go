@@ -36,7 +36,7 @@ func (tr *trial) checkExtraction() {
 	case !summary.Complete():
 		tr.totals["extractions with a gap"]++
 		return
-	case summary.Replayable == 0:
+	case summary.Replayable == 0 && older.Position.Index == newer.Position.Index:
 		return
 	}
 	defer tr.spare.Kill()
@@ -49,6 +49,10 @@ func (tr *trial) checkExtraction() {
 		}
 	}
 	tr.startCopy(older.Name)
+	if summary.Replayable == 0 {
+		compare("empty replay", nil)
+		return
+	}
 	skipped, err := tr.runReplay(script, tr.spare)
 	compare("SQL", err)
 	tr.totals["extractions replayed, transactions"] += int(summary.Replayable)

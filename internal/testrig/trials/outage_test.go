@@ -52,6 +52,7 @@ func (tr *trial) takeBackup() {
 
 // causeOutage ends all servers under load: some leave one by one, the rest are killed together.
 func (tr *trial) causeOutage(load *workload) {
+	tr.shutDown = nil
 	running := slices.Clone(tr.cluster.Nodes)
 	tr.random.Shuffle(len(running), func(i, j int) { running[i], running[j] = running[j], running[i] })
 	for len(running) > 0 && tr.random.IntN(5) < 3 {
@@ -74,6 +75,7 @@ func (tr *trial) causeOutage(load *workload) {
 			tr.sql(n, "SET GLOBAL wsrep_provider_options = 'gmcast.isolate=1'")
 		default:
 			tr.stop(n)
+			tr.shutDown = append(tr.shutDown, n)
 		}
 		load.retire[n]()
 		if len(running) > 0 {
@@ -91,8 +93,9 @@ func (tr *trial) causeOutage(load *workload) {
 
 // An operatorAction is what an operator did between the outage and the analysis.
 type operatorAction struct {
-	omitted *realserver.Node // is declared lost, and rejoins empty
-	damaged *realserver.Node // must not be chosen
+	omitted     *realserver.Node // is declared lost, and rejoins empty
+	damaged     *realserver.Node // must not be chosen
+	keepsWrites bool             // every acknowledged write is still on an intact node of one history
 }
 
 func (tr *trial) drawOperatorAction() (action operatorAction) {
@@ -113,6 +116,7 @@ func (tr *trial) drawOperatorAction() (action operatorAction) {
 	}
 	tr.notef("operator on %s: %s", n.Name, choice)
 	tr.totals["operator actions, "+choice]++
+	action.keepsWrites = choice == "nothing" || choice == "delete grastate.dat"
 	switch choice {
 	case "delete grastate.dat":
 		require.NoError(tr, os.Remove(filepath.Join(n.Dir, "grastate.dat")))

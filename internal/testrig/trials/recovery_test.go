@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
+	"github.com/lastwrite/lastwrite/internal/testrig/trials/oracle"
 )
 
 // recover carries out a plan, and holds its loss statement against the ledger.
@@ -42,7 +43,7 @@ func (tr *trial) recover(action operatorAction) (recovered bool) {
 		require.NoError(tr, n.Join(tr.Context()))
 	}
 	violations := tr.totals[violationsKey]
-	tr.checkLosses(plan, saved)
+	tr.checkLosses(plan, action, saved)
 	for _, n := range tr.cluster.Nodes { // the operator removes the originals once everything is checked
 		originals, err := filepath.Glob(n.Dir + ".*")
 		require.NoError(tr, err)
@@ -130,9 +131,9 @@ func (tr *trial) startAsUnit(nodes []*realserver.Node, args ...string) error {
 	return nil
 }
 
-// checkLosses holds two properties: "Nothing is lost" means that every node has every
-// acknowledged write, and a counted loss is not below the real one.
-func (tr *trial) checkLosses(plan analyze.Plan, saved []string) {
+// checkLosses compares the ledgers of the nodes with the acknowledged writes. A killed process loses no commit, so
+// only the operator can destroy one: by an action, or by choosing among encrypted nodes whose positions are unknown.
+func (tr *trial) checkLosses(plan analyze.Plan, action operatorAction, saved []string) {
 	stated, counted := 0, plan.Unproven == ""
 	replicated := lists.Where(plan.Loses, func(l analyze.Loss) bool { return !l.Unreplicated })
 	for _, l := range replicated {
@@ -158,11 +159,14 @@ func (tr *trial) checkLosses(plan analyze.Plan, saved []string) {
 	})
 	missing := tr.ledger.missingFrom(ledgers[0])
 	tr.totals["acknowledged writes looked up"] += len(tr.ledger.acknowledged)
-	switch {
-	case len(slices.Compact(ledgers)) > 1:
+	var protected []int64
+	if action.keepsWrites && !tr.options.Encrypted {
+		protected = tr.ledger.acknowledged
+	}
+	if len(slices.Compact(ledgers)) > 1 {
 		tr.violatef(saved, "after the plan the nodes have different rows")
-	case counted && len(missing) > stated:
-		tr.violatef(saved, "the plan states a loss of %d, and %d acknowledged writes are missing", stated, len(missing))
+	} else if err := oracle.CheckLoss(analyze.Losses{Known: counted, Entries: uint64(stated), Text: claim}, missing, protected); err != nil {
+		tr.violatef(saved, "%v", err)
 	}
 	tr.ledger.acknowledged = slices.DeleteFunc(tr.ledger.acknowledged, func(id int64) bool { return slices.Contains(missing, id) })
 }

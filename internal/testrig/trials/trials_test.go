@@ -78,16 +78,17 @@ func (y tally) String() string {
 type trial struct {
 	*testing.T
 	configuration
-	cluster *realserver.Cluster
-	version string // of the server
-	seed    uint64
-	random  *rand.Rand
-	work    size
-	totals  tally
-	ledger  ledger
-	spare   *realserver.Node // starts the damaged copies
-	backup  backup           // the last one that was taken
-	story   []string         // what was done, for the case of a failure
+	cluster  *realserver.Cluster
+	version  string // of the server
+	seed     uint64
+	random   *rand.Rand
+	work     size
+	totals   tally
+	ledger   ledger
+	spare    *realserver.Node   // starts the damaged copies
+	backup   backup             // the last one that was taken
+	shutDown []*realserver.Node // stopped cleanly in the last outage
+	story    []string           // what was done, for the case of a failure
 }
 
 func newTrial(t *testing.T, server *realserver.Server, seed uint64, work size, totals tally) *trial {

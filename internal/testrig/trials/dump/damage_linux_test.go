@@ -197,6 +197,38 @@ func dumpAsAdvised(t *testing.T, lastwrite, dataDir string) (script []byte, summ
 	return script, summary, status
 }
 
+// mayDiffer reports whether the damaged file can have changed a table, and the summary of the dump warns of that.
+// Any file of InnoDB can keep the redo log from being applied, which concerns all tables.
+func mayDiffer(table, damagedFile, summary string) bool {
+	isSystemFile := strings.HasPrefix(damagedFile, "ib") || strings.HasPrefix(damagedFile, "undo")
+	isOwnFile := strings.HasPrefix(damagedFile, strings.Replace(table, ".", "/", 1))
+	if strings.Contains(summary, "WARNING: ") && (isSystemFile || filepath.Ext(damagedFile) == ".ibd") {
+		return true
+	}
+	return (isSystemFile || isOwnFile) && strings.Contains(summary, " "+table+": ")
+}
+
+func TestMayDiffer(t *testing.T) {
+	const (
+		aboutAll   = "WARNING: the pages were read as they are"
+		aboutTable = "LOST in shop.orders: the rows after id=3"
+	)
+	for _, c := range []struct {
+		file, summary string
+		want          bool
+	}{
+		{"shop/orders.ibd", aboutTable, true},
+		{"ibdata1", aboutTable, true},
+		{"ib_logfile0", aboutAll, true},
+		{"shop/items.ibd", aboutAll, true},
+		{"shop/orders.ibd", "", false},
+		{"shop/items.ibd", aboutTable, false},
+		{"mysql/proc.MAD", aboutAll, false},
+	} {
+		assert.Equal(t, c.want, mayDiffer("shop.orders", c.file, c.summary), "%+v", c)
+	}
+}
+
 // TestDamagedFiles: every dump loads, no table has fewer rows than the server recovers, status 0 means that nothing is missing,
 // and a table is exact unless a warning concerns it.
 func TestDamagedFiles(t *testing.T) {
@@ -233,9 +265,10 @@ func TestDamagedFiles(t *testing.T) {
 			assert.Empty(t, rejection, description)
 			if status == 0 {
 				assert.Equal(t, want, target.shopState(t), "%s: %s", description, summary)
-			} else if !strings.Contains(summary, "WARNING: ") {
+			} else {
+				file, _, _ := strings.Cut(description, " ")
 				for i, checksum := range target.checksums(t) {
-					assert.True(t, checksum == want[i] || strings.Contains(summary, " "+checksum[0]+": "), "%s: %s: %s", description, checksum[0], summary)
+					assert.True(t, checksum == want[i] || mayDiffer(checksum[0], file, summary), "%s: %s: %s", description, checksum[0], summary)
 				}
 			}
 			var recovered map[string]int

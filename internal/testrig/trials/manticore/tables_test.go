@@ -2,7 +2,6 @@ package manticore
 
 import (
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -46,7 +45,9 @@ var churnedTables = []string{"items", "orders"}
 
 // installTables starts from empty directories. It reports whether the server runs in plain mode.
 func (tr *trial) installTables() (isPlain bool) {
-	settings := []string{"binlog_flush = " + pick(tr.random, "1", "1", "2"), "binlog_common = " + pick(tr.random, "0", "0", "0", "1")}
+	flush := pick(tr.random, "1", "1", "2")
+	tr.tables = tableTruth{syncsEachCommit: flush == "1"}
+	settings := []string{"binlog_flush = " + flush, "binlog_common = " + pick(tr.random, "0", "0", "0", "1")}
 	if tr.oneIn(4) {
 		settings = append(settings, "binlog_max_log_size = 16K")
 	}
@@ -61,7 +62,9 @@ func (tr *trial) installTables() (isPlain bool) {
 				`rt_field = title\nrt_attr_uint = qty\nrt_attr_string = tag\n}\n' >>%s`, table, configuration))
 			continue
 		}
-		tr.query(h, "CREATE TABLE "+table+" (title TEXT, qty INT, tag STRING) "+pick(tr.random, "", "", "rt_mem_limit='128K' optimize_cutoff='2'")+
+		options := pick(tr.random, "", "", "rt_mem_limit='128K' optimize_cutoff='2'")
+		tr.tables.mergesByItself = tr.tables.mergesByItself || options != ""
+		tr.query(h, "CREATE TABLE "+table+" (title TEXT, qty INT, tag STRING) "+options+
 			prose.If(len(tr.hosts) > 1, "; ALTER CLUSTER posts ADD %s", table))
 	}
 	if isPlain {
@@ -80,6 +83,7 @@ func (tr *trial) churn(hosts []*host, count int, maintenance ...string) {
 		statement := tr.drawWrite(prose.If(len(tr.hosts) > 1, "posts:") + table)
 		if len(maintenance) > 0 && tr.oneIn(4) {
 			statement = strings.NewReplacer("$table", table, "$n", fmt.Sprint(tr.lastID)).Replace(pick(tr.random, maintenance...))
+			tr.tables.hasRewrittenFiles = true
 		}
 		statements = append(statements, statement+";")
 		tr.story = append(tr.story, statement[:min(len(statement), 100)])
@@ -117,6 +121,8 @@ func (tr *trial) writeBack() {
 	for _, h := range tr.hosts {
 		tr.run(h, "sync")
 	}
+	tr.tables.writtenBack = tr.documents(tr.hosts[0], churnedTables...)
+	tr.tables.hasRewrittenFiles = false
 }
 
 func (tr *trial) tableOutage() {
@@ -144,7 +150,8 @@ func (tr *trial) tableOutage() {
 		tr.awaitSynced(last)
 	}
 	tr.churn(last, 1+tr.random.IntN(8))
-	acknowledged := tr.documents(last[0], churnedTables...)
+	tr.tables.acknowledged = tr.documents(last[0], churnedTables...)
+	tr.tables.isPowerCut = how == powerCut
 	if how == powerCut {
 		time.Sleep(2 * time.Second) // binlog_flush = 2 syncs every second
 	}
@@ -156,6 +163,7 @@ func (tr *trial) tableOutage() {
 	}
 	if tr.losesRegistry || how != cleanStop && len(tr.hosts) == 1 && tr.oneIn(8) {
 		tr.notef("manticore.json is emptied")
+		tr.tables.isRegistryEmptied = true
 		for _, h := range tr.hosts {
 			tr.run(h, "truncate --no-create --size=0 /var/lib/manticore/manticore.json")
 		}
@@ -163,12 +171,13 @@ func (tr *trial) tableOutage() {
 	if how != cleanStop && tr.random.IntN(6) < len(tr.hosts) {
 		order, _ := tr.divide(len(tr.hosts))
 		tr.notef("the services start: %v", names(order))
+		tr.tables.haveServicesStarted = true
 		for _, h := range order {
 			tr.run(h, "timeout 60 systemctl start manticore || systemctl stop manticore; systemctl reset-failed")
 		}
 		tr.totals["outages after which the services started"]++
 	}
-	tr.checkDocuments(tr.recoverTables(), acknowledged, how)
+	tr.checkDocuments(tr.recoverTables())
 }
 
 func (tr *trial) verifyCopy(h *host) (string, int) {
@@ -233,7 +242,7 @@ func (tr *trial) copyRepairs(p analyze.Plan) {
 }
 
 // checkDocuments compares the tables of all nodes with the statement and the counts of a report.
-func (tr *trial) checkDocuments(r report, acknowledged documents, how string) {
+func (tr *trial) checkDocuments(r report) {
 	tr.awaitSynced(tr.hosts)
 	p := r.Plans[0]
 	listed := strings.Fields(tr.query(tr.hosts[0], "SHOW TABLES"))
@@ -251,26 +260,10 @@ func (tr *trial) checkDocuments(r report, acknowledged documents, how string) {
 			}
 		}
 	}
-	changed := differences(acknowledged, served)
-	statement := "a loss, or unknown"
-	switch text := r.Answer.Loses.Text; {
-	case text == "nothing is lost":
-		statement = text
-		require.Empty(tr, changed, text)
-	case strings.Contains(text, "binlog rotation") && how == powerCut: // the wait before the cut does not exclude this risk
-		statement = "nothing, except before a binlog rotation"
-	case strings.HasPrefix(text, "nothing"):
-		statement = "nothing, with a condition"
-		require.Empty(tr, lists.Where(changed, func(key string) bool { return served[key] == "" }), "documents are missing: %s", text)
-	}
+	require.NoError(tr, tr.tables.check(r.Answer.Loses, served))
+	changed := differences(tr.tables.acknowledged, served)
 	tr.notef("%d documents differ", len(changed))
-	tr.totals[fmt.Sprintf("stated: %s; all documents as acknowledged: %t", statement, len(changed) == 0)]++
-}
-
-func differences(a, b documents) []string {
-	all := maps.Clone(a)
-	maps.Copy(all, b)
-	return lists.Where(slices.Sorted(maps.Keys(all)), func(key string) bool { return a[key] != b[key] })
+	tr.totals[fmt.Sprintf("stated: %s; all documents as acknowledged: %t", formOf(r.Answer.Loses), len(changed) == 0)]++
 }
 
 var clusterStatement = regexp.MustCompile(`(CREATE|ALTER|JOIN) CLUSTER [^"]*`)

@@ -89,6 +89,7 @@ type trial struct {
 	lastID   int
 	dir      string // the operator's working directory in this round
 	story    []string
+	tables   tableTruth // of the current outage
 
 	losesRegistry bool // every outage empties manticore.json on all nodes
 	expectsStop   bool // a node is primary without one of its tables

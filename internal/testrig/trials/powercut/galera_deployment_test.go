@@ -14,7 +14,6 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 )
 
@@ -106,10 +105,8 @@ func (g *galera) collectUnderLoad() {
 }
 
 func (g *galera) requireNoAlarm(r report) {
-	hasWarning := slices.ContainsFunc(r.Findings, func(f finding) bool { return f.Severity != "info" })
-	text := r.Answer.Loses.Text
-	recallsOutage := g.number > 1 && (strings.Contains(text, "restarted after a crash") || strings.HasPrefix(text, "the recovery accepted"))
-	if r.Answer.Kind != analyze.Fine || text != recovery.PastLossesUnchecked && !recallsOutage || hasWarning {
+	p := past{hasCrashedUnsynced: g.number > 1 && !g.isDurable, hasAcceptedLoss: g.number > 1 && g.hasAcceptedLoss}
+	if p.isFalseAlarm(r) {
 		g.violatef("a false alarm", "%s %v", r.Answer.Headline, r.Findings)
 		g.FailNow()
 	}
@@ -132,7 +129,7 @@ func (g *galera) holdCommits() {
 	require.NoError(g, g.exec(g.ctx, origin, "DROP TABLE slow"))
 	g.cut(g.hosts...)
 	stop()
-	g.recoverAll(truth{})
+	g.recoverAll(truth{mayHaveDamage: true})
 }
 
 // damageOnMountPoint damages a node whose data directory is a mount point. Its old files must survive the SST, and stay behind when it is the donor.
@@ -180,7 +177,7 @@ func (g *galera) fillDisk() {
 	g.run(h, "rm /filler && sync")
 	g.cut(g.hosts...)
 	stop()
-	g.recoverAll(truth{})
+	g.recoverAll(truth{mayHaveDamage: true})
 }
 
 // leaveNoRoom damages a node that is also a replica, on a disk that cannot hold a second copy. The script must stop before it changes anything.

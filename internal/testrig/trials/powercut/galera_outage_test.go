@@ -78,7 +78,7 @@ func (g *galera) cutDuringSchemaChanges() {
 	cancel()
 	client.Wait()
 	stop()
-	g.recoverAll(truth{})
+	g.recoverAll(truth{mayHaveDamage: true})
 }
 
 // forkByHand lets a node fall further behind than the caches reach. After the others have lost power, an operator bootstraps it.

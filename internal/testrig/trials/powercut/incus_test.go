@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost/clusters"
+	"github.com/lastwrite/lastwrite/internal/testrig/trials/oracle"
 )
 
 // incus is a cluster of three voters. Raft syncs every entry, so there are no settings to draw.
@@ -114,7 +115,7 @@ func (c *incus) majorityReturns() {
 	}
 	older = append(older, c.writesDuring(func() { c.startLoad(absent)() })...)
 	live := c.analyze(c.collect(c.hosts)).Answer
-	if kind, _ := judgeStatement(live.Loses, 0); live.Kind == analyze.Fine || kind == plainSentence {
+	if live.Kind == analyze.Fine || oracle.FormOf(live.Loses) == oracle.NothingLost {
 		c.violatef("a good verdict on two leaders", "%s (%s)", live.Headline, live.Loses.Text)
 	}
 	c.cut(c.hosts...)

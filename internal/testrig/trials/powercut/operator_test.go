@@ -19,6 +19,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
+	"github.com/lastwrite/lastwrite/internal/testrig/trials/oracle"
 )
 
 const scriptTimeout = 8 * time.Minute
@@ -196,26 +197,44 @@ func (tr *trial) execute(r report, present []*host) {
 	require.FileExists(tr, filepath.Join(tr.dir, name), out)
 	out, status := tr.shell("exec sh " + name + " --yes")
 	require.Zero(tr, status, "recover.sh has stopped:\n%s", out)
+	tr.hasAcceptedLoss = tr.hasAcceptedLoss || oracle.FormOf(r.Answer.Loses) != oracle.NothingLost
 	tr.count("recoveries by recover.sh")
 }
 
-var unsharedTable = regexp.MustCompile(`real_load/(\w+)\.frm`)
-
 // dropUnsharedTables follows the page of LWG185 for tables that the servers' own recovery left on only some nodes.
 func (tr *trial) dropUnsharedTables(r report, members []*host) {
-	for _, f := range lists.Where(r.Findings, func(f finding) bool { return f.ID == "LWG185" }) {
-		for _, match := range unsharedTable.FindAllStringSubmatch(f.Detail, -1) {
-			drop := "DROP TABLE IF EXISTS real_load." + match[1]
-			err := members[0].Run(tr.ctx, "mariadb -e '"+drop+"'")
-			if err == nil {
-				continue
-			}
-			require.ErrorContains(tr, err, "ERROR 1932")
-			for _, h := range members {
-				tr.run(h, "mariadb -e 'SET SESSION wsrep_on=OFF; "+drop+"' && rm -f /var/lib/mysql/real_load/"+match[1]+".ibd")
-			}
+	findings := lists.Where(r.Findings, func(f finding) bool { return f.ID == "LWG185" })
+	if len(findings) == 0 {
+		return
+	}
+	listed := map[string][]string{}
+	for _, h := range members {
+		out, err := h.Output(tr.ctx, "mariadb -NBe 'SHOW TABLES FROM real_load'")
+		require.NoError(tr, err)
+		listed[h.Name] = strings.Fields(out)
+	}
+	for _, f := range findings {
+		tables, err := confirmUnsharedTables(f, listed)
+		if err != nil {
+			tr.violatef("a false LWG185", "%s: %v", f.Detail, err)
+			continue
+		}
+		for _, table := range tables {
+			tr.dropTable(table, members)
 		}
 		tr.count("nodes that the servers left with other tables, and that were reported")
+	}
+}
+
+func (tr *trial) dropTable(table string, members []*host) {
+	drop := "DROP TABLE IF EXISTS real_load." + table
+	err := members[0].Run(tr.ctx, "mariadb -e '"+drop+"'")
+	if err == nil {
+		return
+	}
+	require.ErrorContains(tr, err, "ERROR 1932")
+	for _, h := range members {
+		tr.run(h, "mariadb -e 'SET SESSION wsrep_on=OFF; "+drop+"' && rm -f /var/lib/mysql/real_load/"+table+".ibd")
 	}
 }
 

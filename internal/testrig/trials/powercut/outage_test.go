@@ -74,7 +74,7 @@ func (tr *trial) cutAtRest() {
 		tr.stop(shuffled(tr.random, tr.hosts)...)
 	}
 	tr.cut(tr.hosts...)
-	tr.recoverAll(truth{keepsPlainSentence: tr.isDurable || isStopped})
+	tr.recoverAll(truth{keepsPlainSentence: tr.isDurable || isStopped, wasShutDown: isStopped})
 }
 
 // recoverWithout cuts the power of all hosts, and recovers the cluster without some of them. It then writes to it.
@@ -108,6 +108,7 @@ func (tr *trial) recoverAll(t truth) {
 	t.positions = tr.powerOn(tr.hosts...)
 	if s, ok := tr.family.(selfStarter); ok && len(t.sides) == 0 {
 		hasStarted, hasFormed := s.startAtBoot()
+		t.hasFormed = hasFormed
 		if hasFormed {
 			t.positions = nil // the servers have chosen
 		}
@@ -194,6 +195,7 @@ func (tr *trial) cut(hosts ...*host) {
 		tr.setMarker(h)
 	}
 	require.NoError(tr, testhost.CutPower(tr.ctx, hosts...))
+	tr.wasCut = true
 	tr.notef("%v lost power", names(hosts))
 }
 

@@ -12,8 +12,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost/clusters"
+	"github.com/lastwrite/lastwrite/internal/testrig/trials/oracle"
 )
 
 // A truth is what the trial knows about an outage, and the program does not.
@@ -23,6 +23,10 @@ type truth struct {
 	// sides has two entries after a fork. One entry is a cluster that serves while other members return.
 	sides              []side
 	keepsPlainSentence bool // nothing in this outage is a reason for a condition
+	wasShutDown        bool // the servers synced all commits before the cut, with any settings
+	mayLackCommits     bool // the power failed while acknowledged commits were not synced
+	mayHaveDamage      bool // the outage has interrupted a schema change, or filled a disk
+	hasFormed          bool // the units started at boot, and have formed a cluster by themselves
 }
 
 // A side is a set of hosts with the acknowledged writes that only they have.
@@ -33,6 +37,7 @@ type side struct {
 
 // recover brings the cluster back as the program says, checks all properties, and returns the acknowledged writes that are gone.
 func (tr *trial) recover(t truth) (missing []string) {
+	t.mayLackCommits = tr.wasCut && !tr.isDurable && !t.wasShutDown
 	kept := side{hosts: t.present}
 	if len(t.sides) > 0 {
 		kept = pick(tr.random, t.sides...)
@@ -47,7 +52,7 @@ func (tr *trial) recover(t truth) (missing []string) {
 	case len(t.sides) > 0 && !slices.Contains(names(kept.hosts), p.Base):
 		tr.violatef("a wrong winner", "the plan continues from %s, not from one of %v", p.Base, names(kept.hosts))
 	case len(t.sides) == 0:
-		tr.checkWinner(r, t.positions)
+		tr.checkWinner(r, t)
 	}
 	for _, h := range tr.auxiliary {
 		if fate := p.FateOf(h.Name); fate != analyze.FateUnused {
@@ -58,18 +63,19 @@ func (tr *trial) recover(t truth) (missing []string) {
 	members := lists.Where(t.present, func(h *host) bool {
 		return !slices.Contains(p.Fates, analyze.NodeFate{Node: h.Name, Fate: analyze.FateUnused})
 	})
+	if len(t.sides) == 0 && len(members) < len(t.present) {
+		tr.violatef("a member left out", "the plan brings back only %v", names(members))
+	}
 	require.NoError(tr, tr.family.awaitService(members), "the cluster does not serve after the plan")
 	tr.dropUnsharedTables(r, members)
 	acknowledged := clusters.Missing(tr.acknowledged(), tr.givenUp)
-	missing = clusters.Missing(acknowledged, tr.checkTables(members))
+	stored := tr.checkTables(members)
+	missing = clusters.Missing(acknowledged, stored)
 	tr.add(tr.familyName+": acknowledged writes looked up", len(acknowledged))
 	tr.notef("%d of %d acknowledged writes are missing", len(missing), len(acknowledged))
-	if r.Answer.Loses.Text == recovery.PastLossesUnchecked { // the servers have recovered by themselves
-		t.keepsPlainSentence = false
-	}
-	tr.checkStatement(r.Answer.Loses, len(missing), t)
-	if gone := len(kept.writes) - len(clusters.Missing(kept.writes, missing)); gone > 0 && tr.isDurable && slices.Contains(names(kept.hosts), p.Base) {
-		tr.violatef("the kept side has lost writes", "%d", gone)
+	tr.checkStatement(r.Answer.Loses, missing, t.protectedWrites(acknowledged, tr.confirmed, kept), t)
+	if len(t.lost) == 0 { // otherwise a returning member may start a fork
+		tr.confirmed = stored
 	}
 	if len(t.sides) > 1 {
 		tr.checkOriginals(t.sides, p.Base, members)
@@ -87,19 +93,18 @@ func (tr *trial) violatef(property, format string, args ...any) {
 	tr.Errorf("%s: %s", property, fmt.Sprintf(format, args...))
 }
 
-// checkWinner requires that no node recovers a higher position than the base. The exception is a node that the
-// report shows as damaged, if the plan replays its transactions or lists them as lost. In a joint start of encrypted
+// checkWinner requires that no node recovers a higher position than the base. The exception is an outage that can
+// damage a node, if the plan replays its transactions or lists them as lost. In a joint start of encrypted
 // nodes the base is only a name: the servers elect the most advanced of those that start together.
-func (tr *trial) checkWinner(r report, positions map[string]int64) {
+func (tr *trial) checkWinner(r report, t truth) {
 	p := r.plan()
+	positions := t.positions
 	if len(positions) > 0 {
 		tr.count("winners compared with the servers' positions")
 	}
 	for _, node := range nodesAhead(positions, p.Base) {
-		isDamaged := slices.ContainsFunc(r.Findings, func(f finding) bool { return f.Node == node && f.Severity == "error" })
-		isDisclosed := p.Replay != nil || slices.ContainsFunc(p.Loses, func(l analyze.Loss) bool { return l.Node == node })
 		switch {
-		case isDamaged && isDisclosed:
+		case t.mayBePassedOver(node, p):
 			tr.count("damaged nodes ahead of the base, replayed or listed as lost")
 		case tr.isEncrypted && p.FateOf(node) == analyze.FateKept && startsTogether(r.Answer, node, p.Base):
 			tr.count("encrypted nodes ahead of the base that started together with it")
@@ -147,37 +152,19 @@ func (tr *trial) checkTables(members []*host) (stored []string) {
 	return stored
 }
 
-// The kinds of loss statements.
-const (
-	plainSentence = "nothing is lost"
-	countedLoss   = "a counted loss"
-	otherLoss     = "a conditional or unknown loss"
-)
-
-// judgeStatement returns the kind of a loss statement, and whether it is true if so many acknowledged writes are missing.
-func judgeStatement(loses analyze.Losses, missing int) (kind string, isTrue bool) {
-	switch {
-	case !loses.Known:
-		return otherLoss, true
-	case loses.Entries == 0:
-		return plainSentence, missing == 0
+func (tr *trial) checkStatement(loses analyze.Losses, missing, protected []string, t truth) {
+	form := oracle.FormOf(loses)
+	tr.count("statements: " + form)
+	if len(missing) > 0 {
+		tr.count("statements: " + form + ", with acknowledged writes missing")
 	}
-	return countedLoss, uint64(missing) <= loses.Entries
-}
-
-func (tr *trial) checkStatement(loses analyze.Losses, missing int, t truth) {
-	kind, isTrue := judgeStatement(loses, missing)
-	tr.count("statements: " + kind)
-	if missing > 0 {
-		tr.count("statements: " + kind + ", with acknowledged writes missing")
+	if err := oracle.CheckLoss(loses, missing, protected); err != nil {
+		tr.violatef("lost writes", "%v", err)
 	}
-	if !isTrue {
-		tr.violatef("a loss above the statement", "the answer says %q, and %d acknowledged writes are missing", loses.Text, missing)
+	if tr.isDurable && t.isWhole() {
+		tr.count("with durable settings, all members and no fork: " + form)
 	}
-	if tr.isDurable && len(t.sides) == 0 && len(t.lost) == 0 {
-		tr.count("with durable settings, all members and no fork: " + kind)
-	}
-	if t.keepsPlainSentence && !tr.isEncrypted && kind != plainSentence { // encrypted files do not show the positions
+	if t.isNeedlessDoubt(loses) && !tr.isEncrypted { // encrypted files do not show the positions
 		tr.violatef("doubt without a reason", "the answer says %q", loses.Text)
 	}
 }
@@ -189,25 +176,6 @@ func (tr *trial) checkOriginals(sides []side, base string, members []*host) {
 		if !isSaved && !slices.Contains(names(s.hosts), base) {
 			tr.violatef("an overwritten side", "the data of %v was not set aside", names(s.hosts))
 		}
-	}
-}
-
-func TestJudgeStatement(t *testing.T) {
-	for _, c := range []struct {
-		loses   analyze.Losses
-		missing int
-		kind    string
-		isTrue  bool
-	}{
-		{analyze.Losses{Known: true}, 0, plainSentence, true},
-		{analyze.Losses{Known: true}, 1, plainSentence, false},
-		{analyze.Losses{Known: true, Entries: 5}, 5, countedLoss, true},
-		{analyze.Losses{Known: true, Entries: 5}, 6, countedLoss, false},
-		{analyze.Losses{}, 9, otherLoss, true},
-	} {
-		kind, isTrue := judgeStatement(c.loses, c.missing)
-		assert.Equal(t, c.kind, kind)
-		assert.Equal(t, c.isTrue, isTrue, "%+v", c)
 	}
 }
 

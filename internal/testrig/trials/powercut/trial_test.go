@@ -80,12 +80,15 @@ type trial struct {
 	random      *rand.Rand
 	dir         string // the operator's working directory, which becomes the case of a failure
 	isDurable   bool
+	wasCut      bool
 	useScript   bool
 	useCopies   bool
 	collections int
 
-	givenUp []string // acknowledged writes that earlier recoveries have lost
-	story   []string
+	givenUp         []string // acknowledged writes that earlier recoveries have lost
+	confirmed       []string // writes that all members served after the last recovery
+	hasAcceptedLoss bool     // a script has run that did not say "Nothing is lost"
+	story           []string
 }
 
 func newTrial(t *testing.T, s *series, q *quota, seed uint64, outages int) *trial {
@@ -134,6 +137,7 @@ func (tr *trial) runOutage(kind outageKind) bool {
 	tr.random = rand.New(rand.NewPCG(tr.seed, uint64(tr.number))) // the draws of an outage do not depend on earlier answers
 	tr.useScript = tr.random.IntN(100) < *scriptShare
 	tr.collections = 0
+	tr.wasCut = false
 	require.NoError(tr, os.RemoveAll(tr.dir))
 	require.NoError(tr, os.Mkdir(tr.dir, 0o700))
 	tr.notef("OUTAGE %d: %s", tr.number, kind.name)

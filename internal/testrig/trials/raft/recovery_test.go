@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost/clusters"
+	"github.com/lastwrite/lastwrite/internal/testrig/trials/oracle"
 )
 
 // recover executes a plan and holds its loss statement against the ledger. It reports whether the cluster is back.
@@ -46,7 +47,7 @@ func (tr *trial) recover(action operatorAction) bool {
 	}
 	tr.totals["plans executed"]++
 	tr.totals["plans executed, after the action: "+action.name]++
-	tr.checkLosses(c.Answer.Loses, stored, set)
+	tr.checkLosses(c.Answer.Loses, stored, set, action)
 	tr.forgetLostMembers()
 	if err := tr.confirmOnline(plan, action); err != nil {
 		tr.violatef(set.dirs, "after the plan: %v", err)
@@ -176,9 +177,9 @@ func (tr *trial) awaitService() (stored [][]string, err error) {
 	return stored, nil
 }
 
-// checkLosses holds two properties: "Nothing is lost" means that every member lists every
-// acknowledged write, and a counted loss is not below the real one. Each write is one log entry.
-func (tr *trial) checkLosses(stated analyze.Losses, stored [][]string, set copySet) {
+// checkLosses compares the writes that the members list with the ledger. Raft syncs every entry, so only the
+// operator's action can destroy one.
+func (tr *trial) checkLosses(stated analyze.Losses, stored [][]string, set copySet, action operatorAction) {
 	acknowledged, err := tr.cluster.Ledger.Read()
 	require.NoError(tr, err)
 	acknowledged = clusters.Missing(acknowledged, tr.lost)
@@ -188,15 +189,13 @@ func (tr *trial) checkLosses(stated analyze.Losses, stored [][]string, set copyS
 		missing = append(missing, clusters.Missing(clusters.Missing(acknowledged, profiles), missing)...)
 	}
 	tr.lost = append(tr.lost, missing...)
-	claim := "an unknown or conditional loss"
-	if stated.Known && stated.Entries == 0 {
-		claim = "nothing is lost"
-	} else if stated.Known {
-		claim = "a counted loss"
-	}
-	tr.totals["plans executed, "+claim]++
+	tr.totals["plans executed, "+oracle.FormOf(stated)]++
 	tr.notef("%d of %d acknowledged writes are missing", len(missing), len(acknowledged))
-	if stated.Known && uint64(len(missing)) > stated.Entries {
-		tr.violatef(set.dirs, "the answer says %q, and %d acknowledged writes are missing", stated.Text, len(missing))
+	var protected []string
+	if action.name == "none" {
+		protected = acknowledged
+	}
+	if err := oracle.CheckLoss(stated, missing, protected); err != nil {
+		tr.violatef(set.dirs, "%v", err)
 	}
 }
