@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 )
 
 const (
@@ -45,26 +46,49 @@ func (f *file) imports() []string {
 // names returns every regular file of the repository, slash separated.
 func names(t *testing.T) []string {
 	t.Helper()
-	var out []string
-	err := filepath.WalkDir(root, func(p string, e fs.DirEntry, err error) error {
-		if err != nil {
-			return err
-		}
-		rel, err := filepath.Rel(root, p)
-		switch rel = filepath.ToSlash(rel); {
-		case err != nil:
-			return err
-		case e.IsDir() && (rel == ".git" || rel == "dist"):
-			return fs.SkipDir
-		case e.Type().IsRegular():
-			out = append(out, rel)
-		}
-		return nil
-	})
+	out, err := ownFiles(os.DirFS(root))
 	if err != nil {
 		t.Fatal(err)
 	}
 	return out
+}
+
+// ownFiles lists a tree without the output of builds: the paths that its .gitignore anchors at the root.
+// It needs no git, which a source archive lacks.
+func ownFiles(tree fs.FS) (out []string, err error) {
+	ignoreFile, err := fs.ReadFile(tree, ".gitignore")
+	if err != nil {
+		return nil, err
+	}
+	isIgnored := map[string]bool{".git": true}
+	for pattern := range strings.FieldsSeq(string(ignoreFile)) {
+		if strings.HasPrefix(pattern, "/") {
+			isIgnored[strings.Trim(pattern, "/")] = true
+		}
+	}
+	err = fs.WalkDir(tree, ".", func(name string, e fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		case isIgnored[name] && e.IsDir():
+			return fs.SkipDir
+		case !isIgnored[name] && e.Type().IsRegular():
+			out = append(out, name)
+		}
+		return nil
+	})
+	return out, err
+}
+
+func TestOutputOfBuildsIsNotExamined(t *testing.T) {
+	tree := fstest.MapFS{".gitignore": {Data: []byte(read(t, ".gitignore"))}}
+	own := []string{".gitignore", "cmd/lastwrite/main.go", "docs/dist/page.md"}
+	for _, name := range slices.Concat(own[1:], []string{".git/HEAD", "lastwrite", "dist/linux/lastwrite", "dist-extra/lastwrite-linux-amd64"}) {
+		tree[name] = &fstest.MapFile{}
+	}
+	if got, err := ownFiles(tree); err != nil || !slices.Equal(got, own) {
+		t.Errorf("got %v (%v), want %v", got, err, own)
+	}
 }
 
 // files parses every Go file outside testdata.
