@@ -66,6 +66,17 @@ func TestTablesAreRepairedBeforeTheStart(t *testing.T) {
 	}
 }
 
+// Only the copy may have lost the content of a chunk. Dropping the chunk on the host would then lose its documents.
+func TestAChunkIsDroppedOnlyIfItIsDeadOnTheHostToo(t *testing.T) {
+	in := realTables(t, "newest-disk-chunk-is-empty")
+	commands := one(t, in).Plans[0].Commands
+	i := slices.IndexFunc(commands, func(c analyze.Command) bool { return c.Changes && strings.Contains(c.Run, "a.meta") })
+	require.GreaterOrEqual(t, i, 0, "no step replaces the list of chunks")
+	guard := regexp.MustCompile(`(?s)stat -c %s \S*?(a\.\d+\.sp\w+)\)" = 0 \].*\bmv\b`).FindStringSubmatch(commands[i].Run)
+	require.NotNil(t, guard, commands[i].Run)
+	assert.Empty(t, in["search1"][data+"/a/"+guard[1]].Data)
+}
+
 func TestAStandaloneServerCountsItsDocuments(t *testing.T) {
 	in := realTables(t, "newest-disk-chunk-is-empty")
 	c := one(t, in)
