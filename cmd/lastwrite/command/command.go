@@ -138,7 +138,7 @@ func Main(args []string, env Env) int {
 	case failed != nil: // commands need not look
 		err = usage("standard output: %w", failed)
 	}
-	return complain(env, err)
+	return complain(env, inputMistake(err))
 }
 
 // implied puts analyze in front of a command line that names paths and no

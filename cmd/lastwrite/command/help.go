@@ -2,6 +2,7 @@ package command
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -39,12 +40,25 @@ guide for a family or a product. help manual lists the other pages.`,
 			}
 			about, rest, err := cmd.Root().Find(args)
 			if err != nil || about == nil || len(rest) > 0 {
-				return usage("unknown command or topic %q; see: lastwrite help", strings.Join(args, " "))
+				return showTopic(env, strings.Join(args, " "))
 			}
 			about.InitDefaultHelpFlag() // so that it is listed
 			return about.Help()
 		},
 	}
+}
+
+// showTopic prints the page of the manual, or the guide of the family, that a word names.
+func showTopic(env Env, word string) error {
+	for _, name := range []string{word, word + "s", strings.TrimSuffix(word, "s")} {
+		if slices.Contains(docs.Names(), name) {
+			return showManual(env, name)
+		}
+	}
+	if slices.Contains(recovery.Families(), familyOf(word)) {
+		return showRecovery(env, []string{word})
+	}
+	return usage("unknown command or topic %q; see: lastwrite help", word)
 }
 
 // showRecovery prints the walk-through of a family.

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -14,6 +15,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/input/source"
 )
 
 // flagMistake is what the flag parser refuses, with what to do instead.
@@ -21,6 +24,8 @@ func flagMistake(cmd *cobra.Command, err error) error {
 	var unknown *pflag.NotExistError
 	var value *pflag.InvalidValueError
 	switch {
+	case !cmd.HasParent() && cmd.Flags().NArg() > 0: // the flag belongs to a word that is no command
+		return commandMistake(cmd, cmd.Flags().Arg(0))
 	case errors.As(err, &unknown) && unknown.GetSpecifiedShortnames() == "":
 		if hint := flagHint(cmd, unknown.GetSpecifiedName()); hint != "" {
 			return usage("%w. %s\nsee: %s --help", err, hint, cmd.CommandPath())
@@ -66,12 +71,19 @@ func flagHint(cmd *cobra.Command, name string) string {
 
 // commandsByIntent are the command lines for words that people try as commands.
 var commandsByIntent = map[string]string{
-	"recover": "help recovery", "recovery": "help recovery", "restore": "help recovery", "bootstrap": "help recovery", "fix": "help recovery",
+	"recover": "help recovery", "recovery": "help recovery", "bootstrap": "help recovery", "fix": "help recovery",
 	"status": "collect", "diagnose": "analyze", "check": "verify", "undo": "help extract", "manual": "help manual",
+	"backup": "help backups", "backups": "help backups",
 }
 
 // commandMistake is the answer to a word that is no command.
 func commandMistake(root *cobra.Command, word string) error {
+	if word == "restore" {
+		return usage("unknown command %q. For the steps that restore a backup, run: lastwrite analyze BACKUP\nsee: lastwrite help restore", word)
+	}
+	if _, file := splitName(word); remoteHint(file) != "" {
+		return usage("%s", remoteHint(file))
+	}
 	if line, ok := commandsByIntent[word]; ok {
 		return usage("unknown command %q. Did you mean %q?\nsee: lastwrite help", word, "lastwrite "+line)
 	}
@@ -79,6 +91,33 @@ func commandMistake(root *cobra.Command, word string) error {
 		return usage("unknown command %q. Did you mean %q?\nsee: lastwrite help", word, near)
 	}
 	return usage("unknown command %q, and no such file or directory; see: lastwrite help", word)
+}
+
+var (
+	urlPath    = regexp.MustCompile(`^[a-z][a-z0-9+]+://`)
+	remotePath = regexp.MustCompile(`^((?:[\w.-]+@)?\w[\w.-]+):(/.*)$`) // as for scp; one letter is a drive of Windows
+)
+
+// remoteHint says what to do about a path that names another machine, "" for any other path.
+func remoteHint(path string) string {
+	problem := source.Printable(path) + ": only local paths are read\n"
+	if urlPath.MatchString(path) {
+		return problem + "download it, or pipe one archive in and pass -"
+	}
+	m := remotePath.FindStringSubmatch(path)
+	if m == nil {
+		return ""
+	}
+	return problem + "for a backup, run lastwrite on its host. For a data directory, run:\n" +
+		recovery.Line("lastwrite collect --ssh %s --path %s --out incident", m[1], m[2])
+}
+
+// inputMistake replaces the error about a missing input that names another machine.
+func inputMistake(err error) error {
+	if input, ok := errors.AsType[*source.InputError](err); ok && input.Problem == source.Missing && remoteHint(input.Path) != "" {
+		return usage("%s", remoteHint(input.Path))
+	}
+	return err
 }
 
 // nearest returns the name that a word was meant to be, "" if it is like none.

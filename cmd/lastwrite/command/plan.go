@@ -61,7 +61,7 @@ Next: review the file, then execute it with repair, or run the script.`,
 	}
 	o.addPlanFlags(cmd)
 	cmd.Flags().StringVarP(&o.Output, "output", "o", "", "write the plan to this new `FILE`")
-	cmd.Flags().StringArrayVar(&o.SSH, "ssh", nil, "in a script, reach `NODE=TARGET` with ssh")
+	cmd.Flags().StringArrayVar(&o.SSH, "ssh", nil, "in a script, reach these `HOSTS` with ssh: [NODE=][USER@]HOST, separated by commas")
 	return cmd
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/incident"
+	"github.com/lastwrite/lastwrite/internal/input/collect"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/escape"
 	"github.com/lastwrite/lastwrite/report/script"
@@ -128,13 +129,13 @@ func (a *analysis) sshTargets(values []string, p *analyze.Plan, inPods bool) (ma
 	if !inPods {
 		targets = a.collectedSSHTargets()
 	}
-	for _, value := range values {
-		node, target, _ := strings.Cut(value, "=")
+	for _, value := range analyze.Gather(values, func(list string) []string { return strings.Split(list, ",") }) {
+		node, target := collect.SplitSSH(value)
 		if target == "" || target[0] == '-' || strings.ContainsFunc(target, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) }) {
-			return nil, usage("--ssh %q is not NODE=[USER@]HOST", value)
+			return nil, usage("--ssh %q is not [NODE=][USER@]HOST", value)
 		}
 		if a.node(node) == nil && !slices.ContainsFunc(script.Sites(p), func(s analyze.Site) bool { return s.Node == node }) {
-			return nil, usage("--ssh: unknown node %q", node)
+			return nil, usage("--ssh: unknown node %q; write NODE=HOST if a host is not named like its node", node)
 		}
 		targets[node] = target
 	}

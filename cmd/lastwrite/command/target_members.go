@@ -26,7 +26,7 @@ func readTargetMembers(path string) ([]analyze.TargetMember, error) {
 	}
 	nodes, damage := hostlayout.ParseCluster(path, data)
 	if len(damage) > 0 {
-		return nil, usage("--cluster-yaml: %s", damage[0].String())
+		return nil, usage("--cluster-yaml %s: %s", path, hostlayout.Describe(damage[0], data))
 	}
 	var members []analyze.TargetMember
 	for i, n := range nodes {

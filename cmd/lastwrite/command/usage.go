@@ -22,6 +22,7 @@ Learn more:
   lastwrite COMMAND --help
   lastwrite help recovery           the procedure, step by step
   lastwrite help recovery galera    the guide for a family or a product
+  lastwrite help backups            checking backups; see also help restore
   lastwrite help manual             all pages, such as limits and scripting
 `
 

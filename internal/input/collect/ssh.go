@@ -14,13 +14,18 @@ import (
 // ssh puts both parts into ProxyCommand and Match exec lines.
 var validDestination = regexp.MustCompile(`^(?:[A-Za-z0-9_][A-Za-z0-9_.@-]*@)?[A-Za-z0-9_:][A-Za-z0-9_.:-]*$`)
 
+// SplitSSH returns the parts of [NAME=][USER@]HOST. The default name is the first label of the host.
+func SplitSSH(spec string) (name, destination string) {
+	if name, destination, isNamed := strings.Cut(spec, "="); isNamed {
+		return name, destination
+	}
+	return shortName(spec), spec
+}
+
 // SSHTarget returns the target for [NAME=][USER@]HOST. paths are its data directories; with
 // none, the agent searches the usual places.
 func SSHTarget(spec string, paths []string) (Target, error) {
-	name, destination, named := strings.Cut(spec, "=")
-	if !named {
-		name, destination = shortName(spec), spec
-	}
+	name, destination := SplitSSH(spec)
 	if !validDestination.MatchString(destination) || !validName.MatchString(name) {
 		return Target{}, fmt.Errorf("--ssh %q is not [NAME=][USER@]HOST; ports and jump hosts belong in ~/.ssh/config", spec)
 	}
