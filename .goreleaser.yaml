@@ -2,6 +2,8 @@
 # builds it: no paths, no clock, no C.
 version: 2
 project_name: lastwrite
+snapshot:
+  version_template: "{{ .Env.VERSION }}" # from the Makefile: there are no tags
 before:
   hooks:
     - go mod verify

@@ -1,7 +1,7 @@
 # The targets that people use. CI runs .ci/run, which needs no make.
 
 PREFIX   ?= /usr/local
-VERSION  ?= $(shell git describe --tags --dirty 2>/dev/null || echo devel)
+VERSION  ?= $(shell cat cmd/lastwrite/command/VERSION)
 COMMIT   ?= $(shell git rev-parse HEAD 2>/dev/null)
 FUZZTIME ?= 60s
 DIFFERENTIAL ?=
@@ -154,7 +154,7 @@ install: build man
 # Packages and archives for every system, in dist, from this checkout.
 packages:
 	rm -rf dist-extra
-	go run github.com/goreleaser/goreleaser/v2@v2.17.0 release --snapshot --clean --skip=publish,sbom
+	VERSION=$(VERSION:v%=%) go run github.com/goreleaser/goreleaser/v2@v2.17.0 release --snapshot --clean --skip=publish,sbom
 
 clean:
 	rm -rf lastwrite dist dist-extra

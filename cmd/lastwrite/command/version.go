@@ -2,6 +2,7 @@ package command
 
 import (
 	"cmp"
+	_ "embed"
 	"fmt"
 	"regexp"
 	"runtime"
@@ -12,11 +13,16 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// version and commit are set by the linker when a release is built:
+// release is the one source of the version number. The Makefile reads the same file for the names of the packages.
 //
-//	-ldflags "-X github.com/lastwrite/lastwrite/cmd/lastwrite/command.version=0.1.0"
+//go:embed VERSION
+var release string
+
+// version and commit can be set by the linker, as for a distribution's own build:
 //
-// Without them the build information of the Go toolchain speaks.
+//	-ldflags "-X github.com/lastwrite/lastwrite/cmd/lastwrite/command.version=1.2.3-4"
+//
+// Without commit, the build information of the Go toolchain speaks.
 var version, commit string
 
 // A build is what is known of the program's own making.
@@ -42,7 +48,7 @@ func buildOf(info *debug.BuildInfo) build {
 	for _, s := range info.Settings {
 		noted[s.Key] = s.Value
 	}
-	b := build{version: cmp.Or(version, strings.TrimPrefix(info.Main.Version, "v")), commit: cmp.Or(commit, noted["vcs.revision"])}
+	b := build{version: cmp.Or(version, strings.TrimSpace(release)), commit: cmp.Or(commit, noted["vcs.revision"])}
 	if m := pseudoVersion.FindStringSubmatch(info.Main.Version); m != nil {
 		b.commit = cmp.Or(b.commit, m[1])
 	}
@@ -50,13 +56,10 @@ func buildOf(info *debug.BuildInfo) build {
 	if noted["vcs.modified"] == "true" && commit == "" {
 		b.commit += " with changes"
 	}
-	if b.version == "" || b.version == "(devel)" {
-		b.version = "devel"
-	}
 	return b
 }
 
-// Version is the version of the program, "devel" for a build that is none.
+// Version is the version number of the program.
 func Version() string { return thisBuild().version }
 
 func newVersion(env Env) *cobra.Command {
