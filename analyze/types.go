@@ -298,6 +298,15 @@ type Units struct {
 	Entry     string // what one entry of a history is called: "transaction"
 	Seqnos    bool   // entries have seqnos, and not the terms and indexes of a raft log
 	Bootstrap bool   // forecasts are about the start of the first node of a cluster
+
+	Recovery RecoveryTraits
+}
+
+// RecoveryTraits say how a family's clusters come back, as far as the answer depends on it.
+type RecoveryTraits struct {
+	SparesServing  bool // plans stop a serving node only if another node has writes that it lacks
+	StopsAll       bool // plans begin with a stop of all nodes, also of those that serve
+	MayBeAutomatic bool // a healthy cluster may have recovered by itself, with a loss that no file shows
 }
 
 // A Peer is a member that the files of a cluster name, given or not, under

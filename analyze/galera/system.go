@@ -27,7 +27,7 @@ func (System) Name() string { return "galera" }
 
 // Units returns how Galera counts.
 func (System) Units() analyze.Units {
-	return analyze.Units{Entry: "transaction", Seqnos: true, Bootstrap: true}
+	return analyze.Units{Entry: "transaction", Seqnos: true, Bootstrap: true, Recovery: analyze.RecoveryTraits{SparesServing: true, MayBeAutomatic: true}}
 }
 
 // Servers returns nil: the files tell the release.

@@ -31,7 +31,9 @@ type System struct{}
 func (System) Name() string { return "manticore" }
 
 // Units returns how the replication counts.
-func (System) Units() analyze.Units { return analyze.Units{Entry: "transaction", Seqnos: true} }
+func (System) Units() analyze.Units {
+	return analyze.Units{Entry: "transaction", Seqnos: true, Recovery: analyze.RecoveryTraits{StopsAll: true}}
+}
 
 // Find returns the data directories below the root of fsys.
 func (System) Find(fsys fs.FS) ([]analyze.Candidate, error) {

@@ -20,29 +20,37 @@ import (
 // made with Line, for the command lines that analyse them again; several says
 // that they hold more than one cluster.
 func Answer(c *analyze.Cluster, given []string, options string, several bool) analyze.Answer {
-	a := analyze.Answer{Now: []analyze.Command{}, Then: []analyze.Command{}, Never: append([]analyze.Command{}, c.Never...), WaitsFor: []string{}}
+	a := &draft{Answer: analyze.Answer{Now: []analyze.Command{}, Then: []analyze.Command{}, Never: append([]analyze.Command{}, c.Never...), WaitsFor: []string{}}}
+	a.headline.causes = lead(c)
+	decide(a, c, given, options, several)
+	a.Headline = a.headline.text(c)
+	a.Loses = withAcceptedLosses(analyze.CurrentRecoveries(c.Nodes), a.Loses) // a recovery with a loss must never look lossless
+	return a.Answer
+}
+
+// decide fills in an answer from the cluster's own verdict and plans.
+func decide(a *draft, c *analyze.Cluster, given []string, options string, several bool) {
 	v := &c.Verdict
 	if c.Unread != nil {
-		askToReadAll(&a, c.Unread, "lastwrite analyze "+Words(given)+options)
-		a.Headline = lead(c) + a.Headline
-		return a
+		askToReadAll(a, c.Unread, "lastwrite analyze "+Words(given)+options)
+		return
 	}
 	if len(c.Plans) == 0 && !v.Provisional {
-		a.Kind, a.Headline = analyze.Restore, "No node can be repaired. Restore from a backup."
+		a.Kind, a.headline.action = analyze.Restore, "No node can be repaired. Restore from a backup."
 		if c.IsSingleServer() {
-			a.Headline = "The database cannot be repaired from these files. Restore from a backup."
+			a.headline.action = "The database cannot be repaired from these files. Restore from a backup."
 		}
 		if !slices.ContainsFunc(c.Nodes, hasData) {
-			a.Headline = "The input contains no data. Find the data directories, or restore from a backup."
+			a.headline.action = "The input contains no data. Find the data directories, or restore from a backup."
 			if slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Standalone }) {
-				a.Headline = "The input has tables, but no cluster position. If it is a standalone server, start it as usual. " +
+				a.headline.action = "The input has tables, but no cluster position. If it is a standalone server, start it as usual. " +
 					"Otherwise, find the data directories of the cluster."
 			}
 		}
-		a.Loses = analyze.Losses{Kind: analyze.LossUnstated, Text: "data loss is unknown: no node can be started"}
+		a.Loses = unstated("data loss is unknown: no node can be started")
 		a.Inspect = offerDump(c, "", given)
-		a.Headline, a.Now = lead(c)+a.Headline, lists.Map(c.StartFailures, causeFix)
-		return a
+		a.Now = lists.Map(c.StartFailures, causeFix)
+		return
 	}
 	r := rerun{paths: Words(given), options: options}
 	if len(c.Plans) > 0 && c.Plans[0].Chosen {
@@ -56,7 +64,7 @@ func Answer(c *analyze.Cluster, given []string, options string, several bool) an
 	if len(c.Plans) > 0 {
 		p = &c.Plans[0]
 	}
-	a.Kind, a.Headline, a.Loses = cmp.Or(p.Kind, analyze.Repair), p.Title, LossesOf(c, p)
+	a.Kind, a.headline.action, a.Loses = cmp.Or(p.Kind, analyze.Repair), p.Title, LossesOf(c, p)
 	if v.Provisional {
 		a.Kind, a.WaitsFor = analyze.Wait, v.Missing
 	}
@@ -64,37 +72,35 @@ func Answer(c *analyze.Cluster, given []string, options string, several bool) an
 	ways := toChooseFrom(c, p)
 	switch {
 	case v.Provisional && !sought:
-		r.askForMissing(&a, c, given)
-		offerRejoin(&a, c)
+		r.askForMissing(a, c, given)
+		offerRejoin(a, c)
 	case len(ways) > 1:
-		r.askToChoose(&a, c, ways)
+		r.askToChoose(a, c, ways)
 	default:
-		r.follow(&a, c, p, given)
-		addManualSteps(&a, c)
+		r.follow(a, c, p, given)
+		addManualSteps(a, c)
 		if !slices.ContainsFunc(p.Commands, isStart) {
 			a.Now = append(lists.Map(c.StartFailures, causeFix), a.Now...)
 		}
-		if at := slices.IndexFunc(a.Now, isCauseFix); at >= 0 && lead(c) != "" && len(c.StartFailures) > 0 {
-			a.Headline = causeTask(c) + prose.Either(at == 0, " before any other step. ", " before the next start. ") + a.Headline
+		if at := slices.IndexFunc(a.Now, isCauseFix); at >= 0 && a.headline.causes != "" && len(c.StartFailures) > 0 {
+			a.headline.causeTask = causeTask(c) + prose.Either(at == 0, " before any other step. ", " before the next start. ")
 		}
-		offerConnectionTests(&a, c)
+		offerConnectionTests(&a.Answer, c)
 	}
-	a.Headline = lead(c) + a.Headline
-	return a
 }
 
 // addManualSteps adds what a person has to do, and a script does by itself.
-func addManualSteps(a *analyze.Answer, c *analyze.Cluster) {
+func addManualSteps(a *draft, c *analyze.Cluster) {
 	askWhetherUp(a, c)
-	releaseHolds(a, c)
-	awaitDonors(a, c)
-	resetStartLimits(a, c)
+	releaseHolds(&a.Answer, c)
+	awaitDonors(&a.Answer, c)
+	resetStartLimits(&a.Answer, c)
 }
 
 // ByHand completes the commands of a plan as an answer does. prechecks ask whether the cluster is down at all.
 func ByHand(c *analyze.Cluster, commands []analyze.Command) (prechecks, steps []analyze.Command) {
-	a := analyze.Answer{Now: slices.Clone(commands)}
-	addManualSteps(&a, c)
+	a := &draft{Answer: analyze.Answer{Now: slices.Clone(commands)}}
+	addManualSteps(a, c)
 	isPrecheck := func(x analyze.Command) bool { return x.Preliminary && x.Check && x.Work == nil }
 	prechecks = lists.Where(a.Now, isPrecheck)
 	return prechecks, slices.DeleteFunc(a.Now, isPrecheck)
@@ -111,27 +117,19 @@ func (r *rerun) finishPlans(c *analyze.Cluster, given []string) {
 }
 
 // askToReadAll answers for a cluster with unread files. analysis is the command line of this run.
-func askToReadAll(a *analyze.Answer, u *analyze.Unread, analysis string) {
-	a.Kind, a.Headline = analyze.Wait, u.Summary
-	a.Loses = analyze.Losses{Kind: analyze.LossUnstated, Text: "data loss is unknown: some files could not be read"}
+func askToReadAll(a *draft, u *analyze.Unread, analysis string) {
+	a.Kind, a.headline.action = analyze.Wait, u.Summary
+	a.Loses = unstated("data loss is unknown: some files could not be read")
 	a.Never = append(a.Never, analyze.Command{Why: "start or bootstrap any node before every file has been read"})
 	switch {
 	case u.Denied && u.Bundled:
-		a.Headline += " Create the bundle again, and run with sudo."
+		a.headline.action += " Create the bundle again, and run with sudo."
 	case u.Denied:
-		a.Headline += " Run with sudo."
+		a.headline.action += " Run with sudo."
 		a.Now = append(a.Now, analyze.Command{Run: "sudo " + analysis})
 	default:
-		a.Headline += " Make a complete copy, and analyze that."
+		a.headline.action += " Make a complete copy, and analyze that."
 	}
-}
-
-// asClause turns a headline into the continuation of a sentence. A node's name keeps its case.
-func asClause(c *analyze.Cluster, headline string) string {
-	if slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return strings.HasPrefix(headline, n.Name+" ") }) {
-		return headline
-	}
-	return prose.Clause(headline)
 }
 
 func isRunning(n *analyze.Node) bool { return n.Running }
@@ -192,18 +190,18 @@ func toChooseFrom(c *analyze.Cluster, first *analyze.Plan) []analyze.Plan {
 
 // askForMissing answers with what else has to be given. The commands of a plan that
 // may lose data are not the first thing to see.
-func (r *rerun) askForMissing(a *analyze.Answer, c *analyze.Cluster, given []string) {
+func (r *rerun) askForMissing(a *draft, c *analyze.Cluster, given []string) {
 	missing, best := c.Verdict.Missing, c.Verdict.Recommended
 	are := prose.Verb(len(missing), "is", "are")
 	members := prose.If(!slices.ContainsFunc(missing, untypable), "%s ", prose.Verb(len(missing), "member", "members"))
-	a.Headline = fmt.Sprintf("Do not start anything yet: %s%s %s not provided and may be ahead.",
+	a.headline.action = fmt.Sprintf("Do not start anything yet: %s%s %s not provided and may be ahead.",
 		members, prose.Join(lists.Map(missing, c.MemberLabel)), prose.Verb(len(missing), "was", "were"))
 	if len(missing) == 1 && len(c.Verdict.OneOf) > 0 {
-		a.Headline = "Do not start anything yet: one member was not provided and may be ahead. The files do not show which of " +
+		a.headline.action = "Do not start anything yet: one member was not provided and may be ahead. The files do not show which of " +
 			prose.Join(c.Verdict.OneOf) + " it is."
 	}
 	if best != "" && len(c.Nodes) > 1 {
-		a.Headline += " " + mostAdvancedSoFar(c)
+		a.headline.action += " " + mostAdvancedSoFar(c)
 	}
 	if slices.ContainsFunc(missing, untypable) {
 		a.Now = append(a.Now, analyze.Command{Run: "lastwrite analyze " + r.paths + r.options + " NAME=DIRECTORY", Why: "once you have the missing data " +
@@ -246,13 +244,13 @@ func untypable(name string) bool {
 }
 
 // askToChoose answers with what a person has to decide.
-func (r *rerun) askToChoose(a *analyze.Answer, c *analyze.Cluster, ways []analyze.Plan) {
+func (r *rerun) askToChoose(a *draft, c *analyze.Cluster, ways []analyze.Plan) {
 	a.Kind = analyze.Choose
-	a.Headline = "Your decision: " + choices(c, ways)
-	a.Loses = analyze.Losses{Kind: analyze.LossUnstated, Text: "each choice loses the writes that only the other side has"}
+	a.headline.action = "Your decision: " + choices(c, ways)
+	a.Loses = unstated("each choice loses the writes that only the other side has")
 	base := ways[0].Base
 	if i := slices.IndexFunc(ways, func(p analyze.Plan) bool { return p.Base != base && p.Base != "" }); i > 0 && base != "" {
-		a.Headline += " " + cmp.Or(ways[0].AskFirst, whichUsed(c.Parted))
+		a.headline.action += " " + cmp.Or(ways[0].AskFirst, whichUsed(c.Parted))
 		a.Now = append(a.Now, analyze.Command{Run: "lastwrite diff " + r.paths + Line(" --node %s --node %s", base, ways[i].Base),
 			Why: "to compare " + base + " and " + ways[i].Base + ", run"})
 	}
@@ -264,7 +262,7 @@ func (r *rerun) askToChoose(a *analyze.Answer, c *analyze.Cluster, ways []analyz
 }
 
 // follow answers with the steps of a plan.
-func (r *rerun) follow(a *analyze.Answer, c *analyze.Cluster, p *analyze.Plan, given []string) {
+func (r *rerun) follow(a *draft, c *analyze.Cluster, p *analyze.Plan, given []string) {
 	if a.Kind == analyze.Choose { // and a person chose this one
 		a.Kind = touched(p)
 	}
@@ -273,7 +271,7 @@ func (r *rerun) follow(a *analyze.Answer, c *analyze.Cluster, p *analyze.Plan, g
 	looksStopped := a.Loses.Kind == analyze.LosesNothing && p.Provided == analyze.NoOpenSegmentDeleted
 	isLossless := a.Loses.Known && a.Loses.Entries == 0 || looksStopped
 	if a.Kind == analyze.Begin && isLossless && healthy(c) && !slices.ContainsFunc(c.Nodes, isRunning) {
-		a.Kind, a.Headline = analyze.Fine, "The database is fine. "+p.Title
+		a.Kind, a.headline.action = analyze.Fine, "The database is fine. "+p.Title
 	}
 	last := len(lists.Where(c.Nodes, hasData)) == 1 && p.Base != "" // nobody else here has the data
 	loses := a.Loses.Entries > 0 || p.Unproven != ""
@@ -285,7 +283,7 @@ func (r *rerun) follow(a *analyze.Answer, c *analyze.Cluster, p *analyze.Plan, g
 		} else if p.Restored {
 			other = "a member that still has its data"
 		}
-		a.Headline = "First look for " + other + ". If there is none, " + asClause(c, a.Headline)
+		a.headline.ifNoOther = "First look for " + other + ". If there is none, "
 	}
 	commands := p.Commands
 	if len(p.Steps) > 0 && TakesCopies(p) {

@@ -90,13 +90,16 @@ func sitesOf(commands []analyze.Command) (sites []analyze.Site) {
 
 // askWhetherUp puts a read-only check before the first step that stops a server which may be
 // serving. A script does not need it, because it observes the servers itself.
-func askWhetherUp(a *analyze.Answer, c *analyze.Cluster) {
-	// Both sides of a split brain may serve. A Galera plan stops a Primary node only if another node has writes that it lacks.
+func askWhetherUp(a *draft, c *analyze.Cluster) {
+	traits := c.Units.Recovery
 	serving := lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Running && n.Observed.State() == analyze.StateServing })
-	isSplit := len(c.Histories) > 1 && c.System != "galera" || c.System == "galera" && len(serving) > 0
+	isSplit := len(c.Histories) > 1 // both sides may serve
+	if traits.SparesServing {
+		isSplit = len(serving) > 0
+	}
 	// A single server starts without any error on a new database, so its being up is no sign of health.
 	opensOtherData := len(c.Sources) > 1 && (c.Sources[0].Note == analyze.SourceUnused || c.Sources[0].Note == analyze.SourceDiffers)
-	if c.System == "manticore" && len(serving) > 0 && c.Verdict.Decided { // the plan stops them for the data of another node
+	if traits.StopsAll && len(serving) > 0 && c.Verdict.Decided { // the plan stops them for the data of another node
 		isSplit = isSplit || !slices.ContainsFunc(serving, func(n *analyze.Node) bool { return slices.Contains(c.Verdict.MostRecent, n.Name) })
 	}
 	up := map[string]bool{}
@@ -106,25 +109,25 @@ func askWhetherUp(a *analyze.Answer, c *analyze.Cluster) {
 		up[n.Name] = n.Observed.IsUp() || n.Observed.MayBeUp() && !explainsOutage
 	}
 	stopped := lists.Where(sitesOf(lists.Where(a.Now, isStop)), func(s analyze.Site) bool { return up[s.Node] })
-	sparesRunning := c.System == "galera" && slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { // the title names such a server
+	sparesRunning := traits.SparesServing && slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { // the title names such a server
 		return n.Running && !slices.ContainsFunc(stopped, func(s analyze.Site) bool { return s.Node == n.Name })
 	})
 	appliesWhileUp := isSplit || sparesRunning || opensOtherData
 	if warning := runningLead(c); warning != "" && len(stopped) > 0 && !appliesWhileUp {
-		a.Headline = warning + asClause(c, a.Headline)
+		a.headline.ifNotRunning = warning
 	}
 	interrupted := lists.Where(serving, func(n *analyze.Node) bool {
 		return slices.ContainsFunc(stopped, func(s analyze.Site) bool { return s.Node == n.Name })
 	})
-	if c.System == "galera" && len(interrupted) > 0 {
-		a.Headline = "Stop the clients of " + prose.Join(lists.Map(interrupted, func(n *analyze.Node) string { return n.Name })) + " first. " + a.Headline
+	if traits.SparesServing && len(interrupted) > 0 {
+		a.headline.stopClients = "Stop the clients of " + prose.Join(lists.Map(interrupted, func(n *analyze.Node) string { return n.Name })) + " first. "
 	}
 	sites := lists.Where(stopped, func(s analyze.Site) bool { return s.Serves != "" })
 	if len(sites) == 0 {
 		return
 	}
-	if c.System == "manticore" && len(c.Nodes) > 1 && runningLead(c) == "" && !isSplit { // its headline begins with a stop of all nodes
-		a.Headline = "If the cluster is down, " + asClause(c, a.Headline)
+	if traits.StopsAll && len(c.Nodes) > 1 && runningLead(c) == "" && !isSplit {
+		a.headline.ifDown = "If the cluster is down, "
 	}
 	at := slices.IndexFunc(a.Now, isStop)
 	names := lists.Map(sites, func(s analyze.Site) string { return s.Node })
@@ -141,7 +144,7 @@ func askWhetherUp(a *analyze.Answer, c *analyze.Cluster) {
 	} else if len(c.Nodes) == 1 || len(c.Sources) > 0 {
 		outcomes = "If this check succeeds, the server is up and needs no recovery: skip the remaining steps"
 	}
-	if c.System == "galera" && !isSplit {
+	if traits.SparesServing && !isSplit {
 		outcomes = "If this command connects" + prose.If(len(sites) > 1, " on any of them") + ", do not continue. Instead, rerun lastwrite with --running NODE"
 	}
 	ask.Why = prose.Verb(len(sites), "The server", "The servers") + " may still be running"
@@ -187,7 +190,7 @@ func servers(nodes []string) string {
 
 // offerRejoin adds the simple outcome to an answer that asks for missing members: they may
 // be missing because they still serve.
-func offerRejoin(a *analyze.Answer, c *analyze.Cluster) {
+func offerRejoin(a *draft, c *analyze.Cluster) {
 	if slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return !n.Rejoins || n.Observed.Running }) {
 		return
 	}
@@ -197,11 +200,11 @@ func offerRejoin(a *analyze.Answer, c *analyze.Cluster) {
 	rejoin := analyze.Command{Why: "if " + condition + ", the cluster needs no recovery"}
 	rejoin.Run = analyze.Task("Start " + nodes + " normally, without a bootstrap.")
 	if len(c.StartFailures) == 0 {
-		a.Headline += " First check whether " + condition + "."
+		a.headline.action += " First check whether " + condition + "."
 		a.Then = append(a.Then, rejoin)
 		return
 	}
-	a.Headline = fmt.Sprintf("The data of %s is intact. Do not bootstrap: %s may still be running.", nodes, prose.Join(missing))
+	a.headline.action = fmt.Sprintf("The data of %s is intact. Do not bootstrap: %s may still be running.", nodes, prose.Join(missing))
 	fixes := lists.Map(c.StartFailures, func(f analyze.StartFailure) string { return f.Fix + " " })
 	rejoin.Run = analyze.Task(strings.Join(fixes, "") + "Then start " + nodes + " normally.")
 	a.Now[0].Why = "if the whole cluster is down, add the other data directories or bundles"

@@ -51,6 +51,11 @@ func LossesOf(c *analyze.Cluster, p *analyze.Plan) analyze.Losses {
 	return l
 }
 
+// unstated is the statement of an answer that has no plan to sum up.
+func unstated(why string) analyze.Losses {
+	return analyze.Losses{Kind: analyze.LossUnstated, Text: why}
+}
+
 func hasRisk(p analyze.Premise) bool { return p.Risk != "" }
 
 // counted is losses without what has to be true for them to be all.
@@ -64,7 +69,7 @@ func counted(c *analyze.Cluster, p *analyze.Plan) analyze.Losses {
 	case why != "":
 		l.Text = "data loss is unknown: " + why
 		return l
-	case len(p.Loses) == 0 && p.Provided == "" && isLeftRunning && c.System == "galera": // it may have recovered from an outage
+	case len(p.Loses) == 0 && p.Provided == "" && isLeftRunning && c.Units.Recovery.MayBeAutomatic:
 		l.Text = PastLossesUnchecked
 		return l
 	case len(p.Loses) == 0:

@@ -136,6 +136,7 @@ func (r *Recovery) answer() *analyze.Answer {
 	c := *r.Cluster
 	c.Plans, c.Verdict.Decided = []analyze.Plan{*r.Plan}, true
 	a := recovery.Answer(&c, nil, "", false)
+	a.Loses = recovery.LossesOf(&c, r.Plan) // without those of earlier scripts, which have their own records
 	return &a
 }
 

@@ -3,6 +3,7 @@ package command
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"strings"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/internal/feature/choice"
+	"github.com/lastwrite/lastwrite/internal/feature/conclude"
 	"github.com/lastwrite/lastwrite/internal/feature/handback"
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/report"
@@ -100,7 +102,6 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 			return nil, a.unknownNode("--running", name)
 		}
 	}
-	a.markCollectedData()
 	var listed []report.Input
 	for _, in := range a.inputs {
 		d, err := in.Check(ctx)
@@ -112,29 +113,9 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 			listed = append(listed, d)
 		}
 	}
-	if o.previous != nil {
-		o.previous.Compare(result.Clusters, a.previousInputs(), o.Lost)
-	}
-	if o.Repaired && len(o.Lost) == 0 {
-		a.knowRepaired()
-	}
-	if err := a.narrow(o.Cluster, o.Plan); err != nil {
+	if err := a.conclude(ctx, o); err != nil {
 		return nil, err
 	}
-	if o.showsChoice && o.Choose != "" && o.Plan == "" {
-		if err := a.narrowToChoice(o.Choose); err != nil {
-			return nil, err
-		}
-	}
-	for i := range result.Clusters {
-		c := &result.Clusters[i]
-		a.forbidLostHosts(c, o.Lost)
-		c.Answer = recovery.Answer(c, lists.Map(args, argument.String), o.said(), len(result.Clusters)+len(a.others) > 1)
-		a.withdrawScripts(c)
-		a.repairOnHosts(c)
-		a.fetchBeforeSaving(c)
-	}
-	a.describeIncidents(ctx, o)
 	n, incomplete := a.inputNotes()
 	n = append(n, a.collectionNotes()...)
 	n = append(n, a.pseudonymNotes()...)
@@ -150,7 +131,7 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 		return nil, err
 	}
 	if chain != nil {
-		if err := conclude(ctx, env, chain, a.inputs); err != nil {
+		if err := finishCustody(ctx, env, chain, a.inputs); err != nil {
 			return nil, err
 		}
 	}
@@ -162,42 +143,57 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 	return a, nil
 }
 
+// subject returns the analysis as package conclude takes it.
+func (a *analysis) subject() *conclude.Analysis {
+	return &conclude.Analysis{Inputs: a.inputs, Result: a.result, Others: a.others}
+}
+
+// conclude turns the flags into the request that completes the answer.
+func (a *analysis) conclude(ctx context.Context, o *inputOptions) (err error) {
+	request := conclude.Request{
+		Arguments:          lists.Map(a.args, argument.String),
+		Directories:        a.directories,
+		Options:            o.said(),
+		Lost:               o.Lost,
+		Plan:               o.Plan,
+		RecognizesRepaired: o.Repaired && len(o.Lost) == 0,
+		Previous:           o.previous,
+	}
+	if o.Cluster != "" {
+		if request.Cluster, err = findCluster(a.result.Clusters, o.Cluster); err != nil {
+			return err
+		}
+	}
+	if o.showsChoice && o.Choose != "" && o.Plan == "" {
+		if a.node(o.Choose) == nil {
+			return a.unknownNode("--choose", o.Choose)
+		}
+		request.Base = o.Choose
+	}
+	if o.previous != nil {
+		request.PreviousInputs = a.previousInputs()
+	}
+	if o.outage != nil {
+		request.Outage = o.outage.subject()
+	}
+	subject := a.subject()
+	err = conclude.Run(ctx, subject, request)
+	a.others = subject.Others
+	missing, isMissing := errors.AsType[*conclude.NoPlanError](err)
+	switch {
+	case !isMissing:
+		return err
+	case o.Plan == "":
+		return usage("no plan continues from %q; available: %s", o.Choose, oneOf(missing.Available))
+	}
+	return usage("unknown plan %q; available: %s", o.Plan, oneOf(missing.Available))
+}
+
 // close releases the inputs.
 func (a *analysis) close() {
 	if a.list != nil {
 		a.list.Close()
 	}
-}
-
-// narrow leaves the cluster and the way out that a person chose, "" for all.
-func (a *analysis) narrow(cluster, plan string) error {
-	if cluster != "" {
-		id, err := findCluster(a.result.Clusters, cluster)
-		if err != nil {
-			return err
-		}
-		a.others = lists.Where(a.result.Clusters, func(c analyze.Cluster) bool { return c.ID != id })
-		a.result.Clusters = lists.Where(a.result.Clusters, func(c analyze.Cluster) bool { return c.ID == id })
-	}
-	if plan == "" {
-		return nil
-	}
-	var ids []string
-	found := false
-	for i := range a.result.Clusters {
-		c := &a.result.Clusters[i]
-		for _, p := range c.Plans {
-			ids = append(ids, p.ID)
-			if p.ID == plan {
-				p.Chosen = true
-				c.Plans, found = []analyze.Plan{p}, true
-			}
-		}
-	}
-	if !found {
-		return usage("unknown plan %q; available: %s", plan, oneOf(ids))
-	}
-	return nil
 }
 
 // answered is the exit status of commands that print the answer: a cluster of

@@ -1,8 +1,6 @@
 package command
 
 import (
-	"slices"
-
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -25,20 +23,6 @@ func (a *analysis) pseudonymNotes() []report.Note {
 	}
 	return []report.Note{{Severity: analyze.Warning, Path: strict.Stored.From.Path, Text: "its pseudonyms do not match the names in the other inputs, " +
 		"so members may seem to be missing. Create all bundles with --redact strict and the same " + keyVariable}}
-}
-
-func isStrictBundle(in *inventory.Input) bool {
-	return in.Stored != nil && in.Stored.From.Manifest.Redaction == string(report.RedactStrict)
-}
-
-// withdrawScripts takes back the offer of a script if a strict bundle is among the inputs: plan refuses that.
-func (a *analysis) withdrawScripts(c *analyze.Cluster) {
-	if !slices.ContainsFunc(a.inputs, isStrictBundle) {
-		return
-	}
-	for i := range c.Plans {
-		c.Plans[i].Script = ""
-	}
 }
 
 // bundled returns the first bundle among the inputs, nil if there is none.

@@ -7,21 +7,10 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/input/collect"
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/report"
 )
-
-// origins returns where the collected inputs come from.
-func (a *analysis) origins() (all []*inventory.Collected) {
-	for _, in := range a.inputs {
-		if origin := in.Origin(); origin != nil {
-			all = append(all, origin)
-		}
-	}
-	return all
-}
 
 // collectedHostKind returns the value for --host that collect found on all targets, "" if
 // there is none or an input was not collected.
@@ -51,7 +40,7 @@ func (a *analysis) failedTargets() []string {
 // collectionNotes names the targets that collect could not read.
 func (a *analysis) collectionNotes() (notes []report.Note) {
 	var seen []*collect.Manifest
-	for _, c := range a.origins() {
+	for _, c := range a.subject().Origins() {
 		if slices.Contains(seen, c.Manifest) {
 			continue
 		}
@@ -63,36 +52,10 @@ func (a *analysis) collectionNotes() (notes []report.Note) {
 	return notes
 }
 
-// markCollectedData records that extract can read the nodes whose files were collected.
-func (a *analysis) markCollectedData() {
-	for _, n := range a.nodes() {
-		n.Bundled = a.inputs[n.Input].IsBundleOnly()
-	}
-}
-
-// bundledWithoutData returns a bundle whose files are not at hand, or not those that the
-// steps read. It returns nil if there is none.
-func (a *analysis) bundledWithoutData(steps []analyze.Step) *inventory.Bundle {
-	if in := lists.First(a.inputs, (*inventory.Input).IsBundleOnly); in != nil {
-		return in.Stored.From
-	}
-	if a.bundled() == nil {
-		return nil
-	}
-	for _, part := range partsOf(steps) {
-		if n := a.node(part.Node); n != nil {
-			if in := a.inputs[n.Input]; in.Origin() != nil && !in.Origin().Node.HasFile(part.File) {
-				return in.Stored.From
-			}
-		}
-	}
-	return nil
-}
-
 // openFiles makes the content of all inputs readable for a command that runs steps. It opens
 // the archives of "collect --data", and refuses other bundles.
 func (a *analysis) openFiles(ctx context.Context, env Env, command string, steps []analyze.Step) (err error) {
-	if b := a.bundledWithoutData(steps); b != nil && b.Origin != nil {
+	if b := a.subject().BundleWithoutData(steps); b != nil && b.Origin != nil {
 		return usage("%s lacks the data files that %s needs; to fetch them, run:\n%s", b.Origin.Dir, command, b.Origin.RecollectLine(steps))
 	} else if b != nil {
 		return refuseBundle(b, command)
@@ -107,16 +70,4 @@ func (a *analysis) openFiles(ctx context.Context, env Env, command string, steps
 
 func partsOf(steps []analyze.Step) []analyze.Part {
 	return analyze.Gather(steps, func(s analyze.Step) []analyze.Part { return s.Parts })
-}
-
-// fetchBeforeSaving names the collection from which extract saves the discarded writes, if the
-// only input is a collection without data.
-func (a *analysis) fetchBeforeSaving(c *analyze.Cluster) {
-	origins := a.origins()
-	if len(origins) == 0 || slices.ContainsFunc(a.inputs, func(in *inventory.Input) bool { return in.Origin() == nil || in.Origin().Dir != origins[0].Dir }) {
-		return
-	}
-	if a.bundledWithoutData(nil) != nil {
-		recovery.SaveAfterFetch(c, origins[0].RecollectLine(nil), collect.DataDir(origins[0].Dir))
-	}
 }

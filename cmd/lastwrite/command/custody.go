@@ -22,8 +22,8 @@ func custody(env Env) *report.Custody {
 	return c
 }
 
-// conclude reads all inputs once more and ends the chain.
-func conclude(ctx context.Context, env Env, c *report.Custody, inputs []*inventory.Input) error {
+// finishCustody reads all inputs once more and ends the chain.
+func finishCustody(ctx context.Context, env Env, c *report.Custody, inputs []*inventory.Input) error {
 	for _, in := range inputs {
 		if in.Stored != nil && in.Stored.Number > 0 {
 			continue // another path of the same bundle

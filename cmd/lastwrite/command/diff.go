@@ -15,7 +15,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/galera"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/internal/feature/choice"
@@ -237,10 +236,7 @@ func (a *analysis) diffSides(args, names []string) (sides [2]*analyze.Node, err 
 }
 
 // nodes returns every node once, by name: one host may be in several clusters.
-func (a *analysis) nodes() []*analyze.Node {
-	all := analyze.Gather(a.result.Clusters, func(c analyze.Cluster) []*analyze.Node { return c.Nodes })
-	return lists.Map(rank.By(all, nodeName), func(same []*analyze.Node) *analyze.Node { return same[0] })
-}
+func (a *analysis) nodes() []*analyze.Node { return a.subject().Nodes() }
 
 // wrongWith returns the errors that were found in a node: that it has the same
 // history as another does not make it whole.

@@ -85,7 +85,7 @@ func analyseForSearch(ctx context.Context, env Env, args []string, o *extractOpt
 	if err != nil {
 		return nil, err
 	}
-	if a.bundledWithoutData(nil) != nil {
+	if a.subject().BundleWithoutData(nil) != nil {
 		defer a.close()
 		return nil, a.openFiles(ctx, env, "extract", nil)
 	}

@@ -12,9 +12,9 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/feature/conclude"
 	"github.com/lastwrite/lastwrite/internal/feature/repaired"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/repair"
@@ -90,7 +90,7 @@ func notesText(f *repair.File, a *analysis, out string) []byte {
 	line("  the server's user, with mode 0700 for directories and 0600 for files.")
 	line("")
 	line("KEYS AND OPTION FILES are never copied. Restore these from the original host:")
-	keys := keysOf(a, nodeDirs(f))
+	keys := keysOf(a, conclude.RepairedNodes(&f.Plan))
 	for _, k := range keys {
 		line("  %s", k)
 	}
@@ -150,12 +150,6 @@ func written(run, out string) string {
 
 // outWord matches the beginning of a path below what repair wrote.
 var outWord = regexp.MustCompile(`(^|[ '"])OUT/`)
-
-// nodeDirs lists the output directories of a plan in order.
-func nodeDirs(f *repair.File) []string {
-	made := lists.Where(f.Plan.Steps, func(s analyze.Step) bool { return s.Op != analyze.LeaveOut && s.Node != "" })
-	return lists.Distinct(made, func(s analyze.Step) string { return s.Node })
-}
 
 // files returns a node, nil if there is none, and the files below its directory.
 func (a *analysis) files(node string) (n *analyze.Node, list []source.ManifestFile) {

@@ -16,6 +16,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/feature/conclude"
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/repair"
@@ -117,11 +118,15 @@ func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error 
 		return err
 	}
 	printSubstitute(env, c, p, o.Choose)
-	printPlan(env, p, o.Output, a.repairs(p, args, o.Output, "NEW"))
+	from = a.subject().BundleWithoutData(p.Steps)
+	if from != nil {
+		args = a.directories()
+	}
+	printPlan(env, p, o.Output, a.subject().Repairs(p, args, o.Output, "NEW"))
 	if p.EmbedsDatabase {
 		printFolded(env, "", escape.Text(o.Output)+" contains the entire database, including any secrets. Do not attach it to tickets.")
 	}
-	if from = a.bundledWithoutData(p.Steps); from != nil {
+	if from != nil {
 		printFolded(env, "", escape.Text(from.Path)+" is a bundle: it is enough for the plan, but repair needs the data directories")
 	}
 	return a.status("never")
@@ -160,7 +165,7 @@ func (o *planOptions) pick(a *analysis) (*analyze.Cluster, *analyze.Plan, error)
 		switch {
 		case repaired && o.Plan+o.Choose == "" && !writes(*p) && slices.ContainsFunc(c.Plans, writes): // repair has something to do
 			continue
-		case o.Choose != "" && i != chosenPlan(c.Plans, o.Choose):
+		case o.Choose != "" && i != conclude.PlanFrom(c.Plans, o.Choose):
 			continue
 		case o.Plan+o.Choose == "" && !c.Verdict.Decided && p.Replay == nil: // a roll-forward keeps what each choice would lose
 			offered := lists.Map(c.Plans, func(p analyze.Plan) string { return p.ID })

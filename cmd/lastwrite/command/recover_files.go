@@ -11,7 +11,6 @@ import (
 	"io/fs"
 	"maps"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
 	"time"
@@ -21,6 +20,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/feature/conclude"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/repair"
 )
@@ -33,9 +33,9 @@ const maxPacked = 16 << 20
 // node put in place.
 func (a *analysis) repaired(ctx context.Context, env Env, c *analyze.Cluster, p *analyze.Plan, o *planOptions) (map[string][]byte, error) {
 	plan := *p
-	plan.Steps = a.scriptSteps(p)
-	plan.Promise = lists.Where(p.Promise, func(x analyze.Promise) bool { return a.isBuiltForScript(p, x.Node) })
-	if from := a.bundledWithoutData(plan.Steps); from != nil && from.Origin != nil {
+	plan.Steps = a.subject().ScriptSteps(p)
+	plan.Promise = lists.Where(p.Promise, func(x analyze.Promise) bool { return a.subject().IsBuiltForScript(p, x.Node) })
+	if from := a.subject().BundleWithoutData(plan.Steps); from != nil && from.Origin != nil {
 		return nil, &exit{ExitFindings, fmt.Errorf("no script was written: it needs repaired files, and %s lacks their data; to fetch it, run:\n%s\n"+
 			"or see the manual steps: %s", from.Origin.Dir, from.Origin.RecollectLine(plan.Steps), p.See)}
 	} else if from != nil {
@@ -72,7 +72,7 @@ func (a *analysis) repaired(ctx context.Context, env Env, c *analyze.Cluster, p 
 	}
 	defer written.Close()
 	packed, size := map[string][]byte{}, 0
-	paths := taken(p)
+	paths := conclude.InstalledPaths(p)
 	for _, node := range slices.Sorted(maps.Keys(paths)) {
 		if packed[node], err = pack(written.FS(), paths[node]); err != nil {
 			return nil, err
@@ -85,34 +85,6 @@ func (a *analysis) repaired(ctx context.Context, env Env, c *analyze.Cluster, p 
 			humanize.IBytes(uint64(size)), humanize.IBytes(maxPacked), p.See)}
 	}
 	return packed, nil
-}
-
-// isBuiltForScript reports whether the repaired directory of a node is built and checked for a
-// script. That is skipped for a node that installs none of it, if its tables were not collected.
-func (a *analysis) isBuiltForScript(p *analyze.Plan, node string) bool {
-	n := a.node(node)
-	return n == nil || a.inputs[n.Input].Origin() == nil || !a.inputs[n.Input].Origin().Node.WithoutTables || taken(p)[node] != nil
-}
-
-// scriptSteps returns the steps of a plan that are executed for its script.
-func (a *analysis) scriptSteps(p *analyze.Plan) []analyze.Step {
-	skipped := lists.Where(lists.Map(a.nodes(), nodeName), func(node string) bool { return !a.isBuiltForScript(p, node) })
-	return lists.Where(p.Steps, func(s analyze.Step) bool { return !slices.Contains(skipped, s.Node) })
-}
-
-// taken lists by node what its commands take from the repaired directories.
-func taken(p *analyze.Plan) map[string][]string {
-	out := map[string][]string{}
-	for _, c := range p.Commands {
-		if c.Work == nil || c.Work.Takes == "" {
-			continue
-		}
-		node := c.Work.Sites[0].Node
-		if name := path.Clean(c.Work.Takes); !slices.Contains(out[node], name) {
-			out[node] = append(out[node], name)
-		}
-	}
-	return out
 }
 
 // pack makes a compressed archive of files and directories.

@@ -43,7 +43,7 @@ func (a *analysis) replan(r *script.Recovery, o *planOptions) script.Replan {
 	}
 	out := script.Replan{Decisions: strings.Join(decisions, " ")}
 	members := slices.Concat(script.Sites(r.Plan), r.Bystanders)
-	switch origins := a.origins(); {
+	switch origins := a.subject().Origins(); {
 	case len(origins) > 0:
 		out.Collect, out.Source = origins[0].Manifest.CollectLine(), filepath.Base(origins[0].Dir)
 		out.Directory = replanSuffix.ReplaceAllString(out.Source, "")
@@ -79,7 +79,7 @@ func (a *analysis) requireStoppedFirst(c *analyze.Cluster, p *analyze.Plan) erro
 		return nil
 	}
 	again := "then make new copies, and plan again"
-	if origins := a.origins(); len(origins) > 0 {
+	if origins := a.subject().Origins(); len(origins) > 0 {
 		again = "then collect again, and plan from the new collection:\n" + origins[0].RecollectLine(p.Steps)
 	}
 	return &exit{ExitFindings, fmt.Errorf("no script was written: the plan needs the files of %s as a shutdown leaves them. Stop the server first, %s\n%s",

@@ -66,7 +66,7 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 	if err := a.requireNotServing(env, c, r); err != nil {
 		return err
 	}
-	if rule := a.lostHostRule(c, o.Lost); rule != "" {
+	if rule := a.subject().LostHostRule(c, o.Lost); rule != "" {
 		r.LostWarning = "NEVER " + rule + "."
 	}
 	if p.Replay != nil {

@@ -15,6 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/choice"
+	"github.com/lastwrite/lastwrite/internal/feature/conclude"
 	"github.com/lastwrite/lastwrite/internal/feature/repaired"
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/internal/input/source"
@@ -101,7 +102,7 @@ func (o *repairOptions) part(f *repair.File) (*repair.File, error) {
 	}
 	part := f.Only(o.Node)
 	if len(part.Plan.Steps) == 0 {
-		return nil, usage("--node %s: the plan has no directory for it, only for %s", o.Node, oneOf(nodeDirs(f)))
+		return nil, usage("--node %s: the plan has no directory for it, only for %s", o.Node, oneOf(conclude.RepairedNodes(&f.Plan)))
 	}
 	return part, nil
 }
@@ -280,13 +281,4 @@ func keepsPromise(ctx context.Context, env Env, dir string, f *repair.File, o *i
 }
 
 // node finds a node of the result by its name.
-func (a *analysis) node(name string) *analyze.Node {
-	for _, c := range slices.Concat(a.result.Clusters, a.others) {
-		for _, n := range c.Nodes {
-			if n.Name == name {
-				return n
-			}
-		}
-	}
-	return nil
-}
+func (a *analysis) node(name string) *analyze.Node { return a.subject().Node(name) }

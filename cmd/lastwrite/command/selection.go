@@ -2,7 +2,6 @@ package command
 
 import (
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -30,36 +29,6 @@ func findCluster(clusters []analyze.Cluster, name string) (string, error) {
 
 func listClusters(clusters []analyze.Cluster) string {
 	return listed(lists.Map(clusters, func(c analyze.Cluster) string { return c.ID + prose.If(c.Name != "", " (%s)", c.Name) }))
-}
-
-// chosenPlan returns the index of the plan that --choose node selects, -1 if the node is the base of none. Of several, the
-// plan continue-from-NODE is the one that the flag has always meant.
-func chosenPlan(plans []analyze.Plan, node string) int {
-	if at := slices.IndexFunc(plans, func(p analyze.Plan) bool { return p.Base == node && strings.HasPrefix(p.ID, "continue") }); at >= 0 {
-		return at
-	}
-	return slices.IndexFunc(plans, func(p analyze.Plan) bool { return p.Base == node })
-}
-
-// narrowToChoice leaves only the plan that continues from node, in each cluster that has one.
-func (a *analysis) narrowToChoice(node string) error {
-	if a.node(node) == nil {
-		return a.unknownNode("--choose", node)
-	}
-	var ids []string
-	found := false
-	for i := range a.result.Clusters {
-		c := &a.result.Clusters[i]
-		ids = append(ids, lists.Map(c.Plans, func(p analyze.Plan) string { return p.ID })...)
-		if at := chosenPlan(c.Plans, node); at >= 0 {
-			c.Plans, found = c.Plans[at:at+1], true
-			c.Plans[0].Chosen = true
-		}
-	}
-	if !found {
-		return usage("no plan continues from %q; available: %s", node, oneOf(ids))
-	}
-	return nil
 }
 
 // unknownNode returns the error for a flag whose value is not among the analyzed nodes.

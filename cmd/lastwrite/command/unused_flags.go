@@ -10,6 +10,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/feature/conclude"
 )
 
 // whyAddressIsUnused explains, by family, when --address has an effect.
@@ -51,7 +52,7 @@ func (o *inputOptions) unusedFlags(clusters []analyze.Cluster) (warnings []strin
 	}
 	for _, name := range slices.Sorted(maps.Keys(o.Addresses)) {
 		uses := func(c analyze.Cluster) bool {
-			return mentionsAddress(&c.Plans[max(0, chosenPlan(c.Plans, o.Choose))], o.Addresses[name])
+			return mentionsAddress(&c.Plans[max(0, conclude.PlanFrom(c.Plans, o.Choose))], o.Addresses[name])
 		}
 		if !slices.ContainsFunc(planned, uses) {
 			warnings = append(warnings, fmt.Sprintf("--address %s=%s has no effect: %s", name, o.Addresses[name], explainUnusedAddress(&planned[0], name)))

@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/previous"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 )
 
@@ -39,11 +40,12 @@ func Confirm(c *analyze.Cluster, before *previous.Cluster, lost []string, compar
 	}
 	k.runs = runsAfter(c, x.Outages)
 	k.lost = slices.Concat(lost, analyze.Gather(k.runs, func(r nodestate.Record) []string { return r.Lost }))
-	loses := before.Answer.Loses
+	planned := recovery.StoredLosses(before.Answer.Loses)
 	problems := k.serviceProblems()
 	plan, problem := k.followedPlan()
 	if plan != nil && k.wasDecidedLater() {
-		x.Decision, loses = keptData(plan.Base, ""), lossesOf(plan)
+		x.Decision = keptData(plan.Base, "")
+		planned = recovery.StoredPlanLosses(plan)
 	}
 	var kept keptHistory
 	if plan != nil {
@@ -52,17 +54,16 @@ func Confirm(c *analyze.Cluster, before *previous.Cluster, lost []string, compar
 	}
 	if problem != "" {
 		problems = append(problems, problem)
-		c.Answer.Loses = analyze.Losses{Text: "data loss unknown: nothing proves that the earlier data is in the cluster"}
+		c.Answer.Loses = recovery.UnconfirmedLosses()
 	}
 	if len(problems) > 0 {
-		x.Loss = sentence(prose.Sentence(onlyAcceptedLosses(k.runs)))
+		x.Loss = sentence(prose.Sentence(recovery.AcceptedLosses(k.runs)))
 		x.Recovery = &analyze.RecoveryCheck{Text: "The recovery is NOT confirmed: " + sentence(strings.Join(problems, "; "))}
 		c.Answer.Headline = x.Recovery.Text + " " + c.Answer.Headline
 	} else {
-		loses = k.actualLosses(loses, kept)
+		loses := recovery.Outcome{Planned: planned, Runs: k.runs, WasDecidedLater: k.wasDecidedLater(), WasCompared: kept.compared}.Losses()
 		x.Loss, x.Recovery = sentence(prose.Sentence(loses.Text)), &analyze.RecoveryCheck{Confirmed: true, Text: k.success(kept) + k.duration(x.Outages)}
-		c.Answer = analyze.Answer{Kind: analyze.Fine, Headline: x.Recovery.Text,
-			Loses: analyze.Losses{Known: loses.Known, Entries: uint64(loses.Entries), Text: loses.Text}}
+		c.Answer = analyze.Answer{Kind: analyze.Fine, Headline: x.Recovery.Text, Loses: loses}
 		c.Plans, c.Findings = nil, lists.Where(c.Findings, func(f analyze.Finding) bool { return f.ID != "LWX004" }) // the verdict has to change
 	}
 	x.Summary, c.Incident = summary(c, &x), &x
@@ -72,22 +73,6 @@ func Confirm(c *analyze.Cluster, before *previous.Cluster, lost []string, compar
 func (k *confirmation) wasDecidedLater() bool {
 	kind := k.before.Answer.Kind
 	return kind == analyze.Choose || kind == analyze.Wait && len(k.runs) > 0
-}
-
-// actualLosses corrects the losses of the earlier plan by the records of the scripts that have run.
-func (k *confirmation) actualLosses(planned previous.Losses, kept keptHistory) previous.Losses {
-	if k.wasDecidedLater() && len(acceptedLosses(k.runs)) > 0 { // the script has the loss of the choice
-		return previous.Losses{Entries: planned.Entries, Text: onlyAcceptedLosses(k.runs)}
-	}
-	stated := analyze.Losses{Text: planned.Text, Kind: planned.Kind, Amount: planned.Amount}.Upgraded()
-	if text := withAcceptedLosses(k.runs, stated).Text; text != planned.Text {
-		isLossless := stated.Kind == analyze.LosesNothing
-		return previous.Losses{Entries: planned.Entries, Text: prose.Either(isLossless, onlyAcceptedLosses(k.runs), text)}
-	}
-	if !kept.compared {
-		return previous.Losses{Entries: planned.Entries, Text: "if the plan was followed: " + planned.Text}
-	}
-	return planned
 }
 
 // wasServer reports whether a node of the earlier report stands for a host. A backup beside its single server has no outage.
@@ -157,15 +142,6 @@ func (k *confirmation) followedPlan() (plan *previous.Plan, problem string) {
 		return nil, "the earlier analysis has no plan to compare with"
 	}
 	return &plans[0], ""
-}
-
-func lossesOf(p *previous.Plan) (l previous.Losses) {
-	texts := lists.Map(p.Loses, func(x previous.Loss) string { return prose.If(x.Node != "", "%s: ", x.Node) + x.Text })
-	for _, x := range p.Loses {
-		l.Entries = max(l.Entries, x.Entries) // nodes of one side hold the same entries
-	}
-	l.Text = prose.Either(len(texts) == 0, "the plan lists no loss", "discarded on "+strings.Join(texts, "; "))
-	return l
 }
 
 // keptHistory is the result of looking for the data that a plan keeps.

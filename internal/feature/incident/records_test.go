@@ -8,6 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/previous"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 )
 
@@ -38,7 +39,8 @@ func recorded(name string, start time.Time, records ...nodestate.Record) *analyz
 }
 
 func described(nodes ...*analyze.Node) *analyze.Cluster {
-	c := &analyze.Cluster{Nodes: nodes, Answer: analyze.Answer{Kind: analyze.Fine, Loses: analyze.Losses{Known: true, Text: "nothing is lost"}}}
+	c := &analyze.Cluster{Nodes: nodes, Plans: []analyze.Plan{{Kind: analyze.Fine}}, Verdict: analyze.Verdict{Decided: true}}
+	c.Answer = recovery.Answer(c, nil, "", false)
 	Describe(c, nil, func(*analyze.Node) time.Time { return time.Time{} })
 	return c
 }
@@ -77,7 +79,7 @@ func TestOnlyRecordsOfThePresentIncidentCount(t *testing.T) {
 			c := described(tt.nodes...)
 			assert.Equal(t, tt.counts, len(analyze.DeclaredLost(c.Nodes)) == 1)
 			if !tt.counts {
-				assert.Equal(t, analyze.Losses{Known: true, Text: "nothing is lost"}, c.Answer.Loses)
+				assert.Equal(t, analyze.Losses{Known: true, Kind: analyze.LosesNothing, Text: "nothing is lost"}, c.Answer.Loses)
 				assert.NotContains(t, c.Incident.Summary, "/old")
 				return
 			}
@@ -110,15 +112,4 @@ func TestConfirmationStatesTheLossOfALaterScript(t *testing.T) {
 			assert.Equal(t, analyze.Losses{Text: "the recovery gave up 5 transactions"}, c.Answer.Loses)
 		})
 	}
-}
-
-func TestAcceptedLossIsComparedByItsAmount(t *testing.T) {
-	runs := []nodestate.Record{{Loss: "loses 5 transactions", LossKind: "data", LossAmount: "5 transactions"}}
-	plan := func(amount string) analyze.Losses {
-		return analyze.Losses{Kind: analyze.LosesData, Amount: amount, Text: "loses " + amount}
-	}
-	assert.Equal(t, plan("5 transactions"), withAcceptedLosses(runs, plan("5 transactions")))
-	both := withAcceptedLosses(runs, plan("15 transactions"))
-	assert.Equal(t, "the recovery gave up 5 transactions; this plan loses 15 transactions", both.Text)
-	assert.Equal(t, both, withAcceptedLosses(runs, both))
 }

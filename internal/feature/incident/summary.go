@@ -20,8 +20,8 @@ import (
 // A paragraph names at most this many outages, errors or nodes. The report has all.
 const maxNamed = 6
 
-// Describe sets the incident of a cluster that has its answer. It adds the outages to its timeline, and
-// the losses of earlier scripts to the answer. lastWrite returns when a node's data last changed, zero if its files may be
+// Describe sets the incident of a cluster that has its answer. It adds the outages to its timeline.
+// lastWrite returns when a node's data last changed, zero if its files may be
 // copies with later times. lost are the members that were declared lost.
 func Describe(c *analyze.Cluster, lost []string, lastWrite func(*analyze.Node) time.Time) {
 	x := &analyze.Incident{Cause: cause(c)}
@@ -44,7 +44,6 @@ func Describe(c *analyze.Cluster, lost []string, lastWrite func(*analyze.Node) t
 		return cmp.Or(cmp.Compare(rank.Int(a.Time == ""), rank.Int(b.Time == "")), cmp.Compare(a.Time, b.Time), cmp.Compare(a.Node, b.Node))
 	})
 	x.DownSince = downSince(c.Nodes, x.Outages)
-	addAcceptedLosses(c)
 	c.Incident = withDecision(*x, c, lost)
 }
 
@@ -53,7 +52,6 @@ func ForPlan(c *analyze.Cluster, p *analyze.Plan, lost []string) *analyze.Incide
 	chosen := *c
 	chosen.Plans, chosen.Verdict.Decided = []analyze.Plan{*p}, true
 	chosen.Answer = recovery.Answer(&chosen, nil, "", false)
-	addAcceptedLosses(&chosen)
 	return withDecision(*c.Incident, &chosen, lost)
 }
 
@@ -106,7 +104,7 @@ func leads(findings []analyze.Finding) string {
 func decision(c *analyze.Cluster) (text, loss string) {
 	headline := sentence(strings.TrimSpace(strings.TrimPrefix(c.Answer.Headline, leads(c.Findings))))
 	if !hasPlanToFollow(c.Answer.Kind) {
-		return "No plan is chosen yet. " + headline, sentence(prose.Sentence(onlyAcceptedLosses(analyze.CurrentRecoveries(c.Nodes))))
+		return "No plan is chosen yet. " + headline, sentence(prose.Sentence(recovery.AcceptedLosses(analyze.CurrentRecoveries(c.Nodes))))
 	}
 	text, loss = "Plan: "+headline, sentence(prose.Sentence(c.Answer.Loses.Text))
 	if len(c.Plans) == 0 || len(c.Plans[0].Commands) == 0 {

@@ -2,7 +2,6 @@ package arch_test
 
 import (
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"go/types"
 	"slices"
@@ -32,20 +31,9 @@ var measures = []string{
 // field that nothing reads is a missed finding or waste. What is deprecated is
 // there for programs that import it.
 func TestNothingIsUnused(t *testing.T) {
-	if testing.Short() {
-		t.Skip("-short: the module is not type-checked")
-	}
-	files(t, parser.PackageClauseOnly) // reads them all, so that a cached result ends with any change
-	all, err := packages.Load(&packages.Config{Mode: packages.LoadSyntax | packages.NeedModule, Dir: root}, "./...")
-	if err != nil {
-		t.Fatal(err)
-	}
+	all := productPackages(t)
 	// What packages errors and io look for by itself.
 	u := uses{read: map[token.Position]bool{}, interfaces: map[string]bool{"Unwrap": true, "Is": true, "As": true, "WriteTo": true}}
-	all = slices.DeleteFunc(all, func(p *packages.Package) bool {
-		dir := strings.TrimPrefix(p.PkgPath, module+"/")
-		return slices.ContainsFunc(testSupport, func(s string) bool { return below(dir, s) })
-	})
 	for _, p := range all {
 		u.collect(p)
 	}

@@ -1,4 +1,4 @@
-package command
+package conclude
 
 import (
 	"slices"
@@ -9,15 +9,15 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
-// lostHostRule returns what must not happen if a member that was declared lost returns, "" if
+// LostHostRule returns what must not happen if a member that was declared lost returns, "" if
 // there is none. Its server would start at the boot, and mix or replace the only copy of its last
 // writes. Plans of cowsql have a step for that instead.
-func (a *analysis) lostHostRule(c *analyze.Cluster, lost []string) string {
+func (a *Analysis) LostHostRule(c *analyze.Cluster, lost []string) string {
 	lost = lists.Where(lost, func(name string) bool {
 		if len(c.Plans) > 0 && c.Plans[0].FateOf(name) != "" && c.Plans[0].FateOf(name) != analyze.FateUnused {
 			return false // the steps start its copy, on whichever host
 		}
-		return len(a.result.Clusters) == 1 || slices.ContainsFunc(c.Peers, func(p analyze.Peer) bool { return slices.Contains(p, name) })
+		return len(a.Result.Clusters) == 1 || slices.ContainsFunc(c.Peers, func(p analyze.Peer) bool { return slices.Contains(p, name) })
 	})
 	if len(lost) == 0 || c.System == "cowsql" {
 		return ""
@@ -27,8 +27,10 @@ func (a *analysis) lostHostRule(c *analyze.Cluster, lost []string) string {
 }
 
 // forbidLostHosts adds that rule to the NEVER lines of a cluster, also for the members that a script has recorded as lost.
-func (a *analysis) forbidLostHosts(c *analyze.Cluster, lost []string) {
-	if rule := a.lostHostRule(c, distinct(lost, analyze.DeclaredLost(c.Nodes))); rule != "" {
+func (k *conclusion) forbidLostHosts(c *analyze.Cluster) {
+	named := lists.Where(slices.Concat(k.Lost, analyze.DeclaredLost(c.Nodes)), func(name string) bool { return name != "" })
+	lost := lists.Distinct(named, func(name string) string { return name })
+	if rule := k.LostHostRule(c, lost); rule != "" {
 		c.Never = append(c.Never, recovery.Never(rule))
 	}
 }

@@ -1,0 +1,45 @@
+package conclude
+
+import (
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/input/collect"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/report"
+)
+
+// IsStrictBundle reports whether the names in an input are pseudonyms.
+func IsStrictBundle(in *inventory.Input) bool {
+	return in.Stored != nil && in.Stored.From.Manifest.Redaction == string(report.RedactStrict)
+}
+
+// markBundledNodes records that extract can read only the nodes whose files are at hand.
+func (k *conclusion) markBundledNodes() {
+	for _, n := range k.Nodes() {
+		n.Bundled = k.Inputs[n.Input].IsBundleOnly()
+	}
+}
+
+// withdrawScripts takes back the offer of a script if a strict bundle is among the inputs: plan refuses that.
+func (k *conclusion) withdrawScripts(c *analyze.Cluster) {
+	if !slices.ContainsFunc(k.Inputs, IsStrictBundle) {
+		return
+	}
+	for i := range c.Plans {
+		c.Plans[i].Script = ""
+	}
+}
+
+// fetchBeforeSaving names the collection from which extract saves the discarded writes, if the
+// only input is a collection without data.
+func (k *conclusion) fetchBeforeSaving(c *analyze.Cluster) {
+	origins := k.Origins()
+	if len(origins) == 0 || slices.ContainsFunc(k.Inputs, func(in *inventory.Input) bool { return in.Origin() == nil || in.Origin().Dir != origins[0].Dir }) {
+		return
+	}
+	if k.BundleWithoutData(nil) != nil {
+		recovery.SaveAfterFetch(c, origins[0].RecollectLine(nil), collect.DataDir(origins[0].Dir))
+	}
+}

@@ -1,0 +1,86 @@
+// Package conclude completes the answer of an analysis. Whatever changes a cluster after
+// analyze.Run is one of its passes; commands and renderers only read the result.
+package conclude
+
+import (
+	"context"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/previous"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/feature/repaired"
+)
+
+// A Request has what the operator said about an analysis.
+type Request struct {
+	Arguments   []string        // the inputs as they were given
+	Directories func() []string // the same, with the paths from which bundles were made instead of the bundles
+	Options     string          // the flags that a command line needs to come to the same answer, for a shell
+	Lost        []string        // the members that were declared lost
+
+	Cluster string // the ID of the only cluster to keep, "" for all
+	Plan    string // the ID of the only plan to keep, "" for all
+	Base    string // keeps only the plan that continues from this node, unless Plan is set
+
+	RecognizesRepaired bool // directories that repair wrote are to be installed, not recovered again
+
+	Previous       *previous.Report // an earlier report, or nil
+	PreviousInputs []previous.Input // the present inputs, as that report would list them
+	Outage         *Analysis        // the analysis behind Previous, nil if only its report is at hand
+}
+
+// A conclusion is one run of the passes.
+type conclusion struct {
+	*Analysis
+	Request
+}
+
+// Run completes the clusters of an analysis, and moves those that were not selected to its Others.
+// It fails with a *NoPlanError if the request selects a plan that does not exist.
+func Run(ctx context.Context, a *Analysis, r Request) error {
+	k := &conclusion{Analysis: a, Request: r}
+
+	k.markBundledNodes()
+	k.compareWithPrevious()
+	k.eachCluster(k.recognizeRepaired)
+	k.selectCluster()
+	if err := k.selectPlan(); err != nil {
+		return err
+	}
+	k.eachCluster(k.forbidLostHosts)
+	k.eachCluster(k.answer)
+	k.eachCluster(k.withdrawScripts)
+	k.eachCluster(k.repairOnHosts)
+	k.eachCluster(k.fetchBeforeSaving)
+	k.describeIncidents()
+	k.confirmRecoveries(ctx)
+	return nil
+}
+
+func (k *conclusion) eachCluster(pass func(*analyze.Cluster)) {
+	for i := range k.Result.Clusters {
+		pass(&k.Result.Clusters[i])
+	}
+}
+
+func (k *conclusion) compareWithPrevious() {
+	if k.Previous != nil {
+		k.Previous.Compare(k.Result.Clusters, k.PreviousInputs, k.Lost)
+	}
+}
+
+func (k *conclusion) recognizeRepaired(c *analyze.Cluster) {
+	if !k.RecognizesRepaired {
+		return
+	}
+	repaired.Recognize(c, func(n *analyze.Node) string {
+		if in := k.Inputs[n.Input]; in.Stored == nil {
+			return in.Path()
+		}
+		return ""
+	})
+}
+
+func (k *conclusion) answer(c *analyze.Cluster) {
+	c.Answer = recovery.Answer(c, k.Arguments, k.Options, len(k.Result.Clusters)+len(k.Others) > 1)
+}
