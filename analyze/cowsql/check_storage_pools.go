@@ -21,7 +21,7 @@ import (
 // every unavailable pool (canonical/lxd issues 6009 and 6149).
 var (
 	poolError     = regexp.MustCompile(`(?i)storage pool|storage volume|volume group|no such pool`)
-	daemonStorage = regexp.MustCompile(`Failed to mount (images|backups|logs) storage`)
+	daemonStorage = regexp.MustCompile(`Failed (?:to mount|mounting) (images|backups|logs) storage`)
 	quotedName    = regexp.MustCompile(`["'\[]([\w./ -]+)`)
 )
 

@@ -112,7 +112,7 @@ func osErrorPage(from origin, line string, matches []candidate) *Page {
 		family = from.likely
 	}
 	page := *cmp.Or(loadIndex().byID[pageKey{family, e.pageID}], ByID(e.pageID))
-	page.Family, page.Stages = family, matched.Stages
+	page.Family, page.Stages, page.Persists = family, matched.Stages, matched.Persists
 	page.Meaning = fmt.Sprintf("The operating system reports error %d: %s. %s", e.number, e.text, page.Meaning)
 	return &page
 }

@@ -28,6 +28,7 @@ type Page struct {
 	Fix      string // one imperative sentence
 	Probable bool   // the line has other explanations than Cause
 	Stages   Stage
+	Persists bool // the server starts despite the error, which remains
 	IsFault  bool // without a Cause: Title names why a start fails, and not only how
 
 	file     string   // without its extension
@@ -138,7 +139,7 @@ func (p *Page) addParagraph(paragraph string) {
 	switch {
 	case strings.HasPrefix(paragraph, "    "):
 		for line := range strings.Lines(paragraph) {
-			p.patterns = append(p.patterns, newPattern(line))
+			p.patterns = append(p.patterns, newPattern(line).withRewording())
 		}
 	case label == "ID":
 		p.ID = value
@@ -155,6 +156,8 @@ func (p *Page) addParagraph(paragraph string) {
 	case label == "Kind":
 		p.IsFault = value == "fault"
 		p.Normal = value == "normal"
+	case label == "Persists":
+		p.Persists = true
 	case label == "Fix":
 		p.Fix = value
 	case label == "Stage":

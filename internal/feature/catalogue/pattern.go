@@ -12,6 +12,9 @@ type pattern struct {
 	literals []literal
 	length   int    // of all literals
 	keyword  string // the longest complete word
+
+	stemmed *pattern // matches after stemVerbs; nil if the pattern has no such verb
+	stem    string   // of its first verb
 }
 
 // A literal is the text between two asterisks. It matches complete words only, except where it touches an asterisk.
@@ -48,6 +51,9 @@ func (p *pattern) end(line string) int {
 		if offset = l.end(line, offset); offset < 0 {
 			break
 		}
+	}
+	if offset < 0 && p.stemmed != nil && strings.Contains(line, p.stem) {
+		return p.stemmed.end(stemVerbs(line))
 	}
 	return offset
 }
