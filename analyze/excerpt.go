@@ -18,7 +18,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/docs/messages"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
-	"github.com/lastwrite/lastwrite/internal/format/logline"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/listing"
 	"github.com/lastwrite/lastwrite/parse/paste"
@@ -230,7 +229,7 @@ func (e *Excerpt) read(ctx context.Context, fsys fs.FS, name string, text *bufio
 	if len(head) < text.Size() {
 		e.shortText = bytes.Clone(head)
 	}
-	nodes, err := paste.Read(logline.OldestFirst(text))
+	nodes, err := paste.Read(text)
 	if errors.Is(err, io.ErrUnexpectedEOF) {
 		err = nil // a compressed log that was cut
 	}

@@ -5,8 +5,10 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/docs/messages"
+	"github.com/lastwrite/lastwrite/internal/format/logline"
 )
 
 // Diagnosis returns what the excerpt's log shows about the server's last start.
@@ -76,6 +78,9 @@ func (e *Excerpt) serverName() string { return serverName(e.Log) }
 // are all that there is, each may be of another node: those are returned.
 func (e *Excerpt) takeLogs() (others []*Excerpt) {
 	slices.SortStableFunc(e.logs, func(a, b logFile) int { return bytes.Compare(logTime.Find(a.text), logTime.Find(b.text)) })
+	if slices.ContainsFunc(e.logs, func(l logFile) bool { return !logline.IsHelperLog(l.stem) }) { // a temporary server is no node
+		e.logs = slices.DeleteFunc(e.logs, func(l logFile) bool { return logline.IsHelperLog(l.stem) && !strings.HasSuffix(l.stem, ".backup") })
+	}
 	nameOfStem := map[string]string{} // a rotated log may start after the line with the name
 	for _, l := range e.logs {
 		nameOfStem[l.stem] = cmp.Or(serverName(l.text), nameOfStem[l.stem])

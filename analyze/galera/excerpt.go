@@ -44,6 +44,8 @@ type remnant struct {
 	log   journal
 	end   logEnd
 
+	history logHistory
+
 	uuid  galera.UUID // of the position
 	seqno int64       // -1 if nothing tells
 	from  string      // where the position is
@@ -76,7 +78,7 @@ func (System) JudgeExcerpts(list []*analyze.Excerpt, o analyze.Options) (out []a
 
 // judgeRemnants judges the nodes of one cluster.
 func judgeRemnants(nodes []*remnant, backups []*analyze.Excerpt) analyze.Cluster {
-	c := analyze.Cluster{System: "galera", Product: "mariadb"}
+	c := analyze.Cluster{System: "galera", Product: setProducts(nodes)}
 	var moments []analyze.Moment
 	for _, r := range nodes {
 		c.Nodes = append(c.Nodes, r.node)
@@ -118,10 +120,6 @@ func newRemnant(e *analyze.Excerpt) *remnant {
 		r.judgeNames()
 	}
 	return r
-}
-
-func (r *remnant) host() *recovery.Host {
-	return recovery.ExcerptHost(r.Excerpt, "mariadb", r.node.Host)
 }
 
 func (r *remnant) safe() bool {
@@ -295,6 +293,9 @@ func (r *remnant) summary() string {
 	}
 	if r.log.Name != "" && r.log.Name != r.Name {
 		say("Its wsrep_node_name is %s.", r.log.Name)
+	}
+	if text := r.unsyncedState(); text != "" {
+		say("%s", text)
 	}
 	if state := r.logState(); state != messages.UnknownState && state != messages.Stopped {
 		say("%s", r.Diagnosis().Run.Summary())

@@ -18,6 +18,7 @@ import (
 type logDiagnosis struct {
 	nodes    []*remnant
 	troubles []recovery.Trouble
+	remarks  string     // for the headline: what earlier starts and the status show
 	serving  []*remnant // their logs end in a Primary Component
 	waiting  []*remnant // their logs end without quorum
 	failed   []*remnant // their last start failed, or they aborted
@@ -31,12 +32,14 @@ func remnantNames(nodes []*remnant) string {
 // diagnoseLogs reads the logs of the nodes and of their donors' backups, and adds their failures as findings.
 func diagnoseLogs(c *analyze.Cluster, nodes []*remnant, backups []*analyze.Excerpt) *logDiagnosis {
 	d := &logDiagnosis{nodes: nodes}
+	d.remarks = strings.TrimSpace(reportHistory(c, nodes) + " " + strings.Join(lists.Map(nodes, (*remnant).unsyncedState), " "))
 	excerpts := append(lists.Map(nodes, func(r *remnant) *analyze.Excerpt { return r.Excerpt }), backups...)
 	all := recovery.Troubles(excerpts)
 	hasFailed := slices.ContainsFunc(all, func(t recovery.Trouble) bool { return t.IsOwn() && !t.Run.IsBackup })
 	for _, t := range all {
 		// A server that came up has survived its earlier errors.
-		if !t.IsOwn() && t.Cause == nil && t.Run.State != messages.UnknownState && t.Run.State != messages.NonPrimary {
+		hasSurvived := t.Run.State != messages.UnknownState && t.Run.State != messages.NonPrimary && !t.Quote.Answer.Persists
+		if !t.IsOwn() && t.Cause == nil && hasSurvived {
 			continue
 		}
 		// The joiner's own cause is more exact than what its peers saw of it.
@@ -100,16 +103,38 @@ func (d *logDiagnosis) withCause(p plan.Draft) plan.Draft {
 	} else if len(d.troubles) > 0 && d.troubles[0].Run.State == messages.Failed {
 		p.Title.Lead = d.cause() + " " + p.Title.Lead
 	}
+	d.addRemarks(&p)
 	return p
+}
+
+func (d *logDiagnosis) addRemarks(p *plan.Draft) {
+	if d.remarks != "" {
+		p.Title.Lead = strings.Join(strings.Fields(d.remarks+" "+p.Title.Lead), " ")
+	}
+}
+
+// showsNoOutage reports whether nothing but a log or a status was provided of each node, and none of them shows that its server is down.
+func (d *logDiagnosis) showsNoOutage() bool {
+	return !slices.ContainsFunc(d.nodes, func(r *remnant) bool {
+		hasFiles := r.State != nil || r.View != nil || r.Log == nil || r.Has("ibdata1")
+		isUndecided := r.logState() == messages.UnknownState || r.logState() == messages.Starting
+		return !r.runs() && (hasFiles || r.ended || !isUndecided)
+	})
 }
 
 // advise rewrites the plan that asks for files. Logs cannot tell a running server from a killed one,
 // so its first command is a read-only check, and the others are for its outcomes.
 func (d *logDiagnosis) advise(p *plan.Draft) {
-	if len(d.troubles)+len(d.serving)+len(d.waiting)+len(d.joining) == 0 {
+	defer d.addRemarks(p)
+	isInconclusive := len(d.troubles)+len(d.serving)+len(d.waiting)+len(d.joining) == 0
+	switch {
+	case !isInconclusive:
+		p.Title.Lead = strings.Join(strings.Fields(d.headline(p.Title.Lead)), " ")
+	case d.showsNoOutage():
+		p.Title.Lead = "The input shows no cause, and the cluster may be up. Do not bootstrap yet: check each node, and provide its log since the last start."
+	default:
 		return
 	}
-	p.Title.Lead = strings.Join(strings.Fields(d.headline(p.Title.Lead)), " ")
 	var steps []analyze.Command
 	if len(d.troubles) > 0 {
 		t := d.troubles[0]
@@ -130,7 +155,7 @@ func (d *logDiagnosis) advise(p *plan.Draft) {
 	check := recovery.Commands([]recovery.Action{{Op: recovery.Query, Host: host, Text: recovery.SQL("SHOW STATUS LIKE %s", "wsrep_cluster_status")}})
 	check[0].Node, check[0].Why = "", "on every node, check whether the server is running and Primary"
 	steps = append(steps, check[0])
-	if len(d.troubles) > 0 && d.troubles[0].IsUnexplained() && d.troubles[0].Run.Start.IsZero() {
+	if isInconclusive || len(d.troubles) > 0 && d.troubles[0].Quote.Answer.IsSymptom() && d.troubles[0].Run.Start.IsZero() {
 		steps = append(steps, recovery.CollectLog(host)...)
 	}
 	for _, r := range d.failed {
@@ -138,7 +163,7 @@ func (d *logDiagnosis) advise(p *plan.Draft) {
 		if r.logState() == messages.Disconnected || r.logState() == messages.Starting {
 			op = recovery.Restart
 		}
-		if r.mayRejoin() {
+		if r.mayRejoin() && !r.hasUnsharedWrites() {
 			steps = append(steps, recovery.Commands([]recovery.Action{{Op: op, Host: r.host(),
 				Why: "if another node is Primary, start the failed node so that it joins"}})...)
 		}
@@ -222,6 +247,10 @@ func logObjection(c *analyze.Cluster, nodes []*remnant, best *remnant) string {
 		c.Verdict.Reason = fmt.Sprintf("%s and %s were in different Primary Components at %s, so their seqnos are "+
 			"not comparable.", a.Name, b.Name, prose.Seqno(seqno))
 		return fmt.Sprintf("Do not bootstrap yet: the logs show a split brain between %s and %s from %s on.", a.Name, b.Name, prose.Seqno(seqno))
+	}
+	if ahead := lists.Where(nodes, func(r *remnant) bool { return r != best && r.hasUnsharedWrites() }); len(ahead) > 0 {
+		c.Verdict.Reason = remnantNames(ahead) + " may have transactions that " + best.Name + " does not have, although its seqno is not lower."
+		return "Do not bootstrap yet: analyze the data files to see the writes of each side."
 	}
 	if run := best.Diagnosis().Run; run.State == messages.Failed && run.Error != nil && !best.mayRejoin() && !isRefusedBootstrap(run.Error.Text) {
 		c.Verdict.Reason = best.Name + " is the most advanced, but its last start failed with an error that may be caused by its data."

@@ -40,6 +40,7 @@ func (r *remnant) readLog() {
 	for _, e := range log.All() {
 		r.end.follow(&e)
 		r.end.addMoment(&e)
+		r.history.follow(&e, &r.end)
 	}
 	if r.end.seqno >= 0 && !r.end.uuid.IsZero() {
 		r.uuid, r.seqno, r.from = r.end.uuid, r.end.seqno, "the log"

@@ -27,6 +27,18 @@ func (r *remnant) readStatus() {
 func (r *remnant) runs() bool    { return r.Status != nil }
 func (r *remnant) primary() bool { return r.Status["wsrep_cluster_status"] == "Primary" }
 
+// unsyncedState explains the state of a running server that is not Synced, "" if its status shows none.
+func (r *remnant) unsyncedState() string {
+	state := r.Status["wsrep_local_state_comment"]
+	meaning := map[string]string{
+		"Donor/Desynced": "it sends a state transfer, runs a backup, or has wsrep_desync=ON",
+		"Joining":        "it waits for a state transfer",
+		"Joined":         "it still applies the writes that it missed",
+		"Inconsistent":   "it has left the cluster, and needs an SST",
+	}[state]
+	return prose.If(meaning != "", "%s is %s: %s.", r.Name, state, meaning)
+}
+
 // decideRunning says what to do where servers run that nobody has to start. It
 // returns false if they don't tell enough.
 func decideRunning(c *analyze.Cluster, nodes []*remnant) (plan.Draft, bool) {

@@ -130,8 +130,8 @@ func DiagnoseLogs(c *analyze.Cluster, id string, list []*analyze.Excerpt) {
 		p.Title = "The last run shows no known error. " + list[0].Diagnosis().Run.Summary()
 		if list[0].Diagnosis().Run.State == messages.Starting {
 			p.Title += " It may still be replaying its log, or waiting for other nodes."
-			p.Commands = slices.Concat(askIfServing(host), CollectLog(host), p.Commands)
 		}
+		p.Commands = slices.Concat(askIfServing(host), CollectLog(host), p.Commands)
 	case len(troubles) == 0:
 	case troubles[0].Cause != nil || onlyLogs:
 		p.Title = troubles[0].Sentence()

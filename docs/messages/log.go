@@ -40,6 +40,8 @@ const (
 )
 
 // Harmless reports whether a line reports neither an error nor a loss.
+//
+// Deprecated: the words of an unknown line do not show that it is harmless. Use Find, and Answer.Normal.
 func Harmless(line string) bool { return startlog.Harmless(line) }
 
 // ReadLog reads a log of any size. The error is about reading, never about content.

@@ -14,7 +14,7 @@ import (
 // condenseLog shortens the log that fills a block and continues in r. It returns what follows that log, and nil if the block is something else.
 func (t *text) condenseLog(block []byte, r io.Reader) (after io.Reader, err error) {
 	start, ok := logStart(block)
-	if !ok || t.journal || t.records || t.named {
+	if !ok || t.named {
 		return nil, nil
 	}
 	log := io.MultiReader(bytes.NewReader(block[start:]), r)
@@ -35,9 +35,6 @@ func (t *text) condenseLog(block []byte, r io.Reader) (after io.Reader, err erro
 // logStart returns the offset of the first message, if the block is a log as it was written. Other lines may precede it:
 // tail -c and copytruncate cut a message, journalctl prints a heading, and a copy of a terminal has the command.
 func logStart(block []byte) (start int, ok bool) {
-	if bytes.HasPrefix(block, []byte("__CURSOR=")) {
-		return 0, false
-	}
 	const sampled = 1000
 	count, messages := 0, 0
 	for line := range (logline.Chunk{Text: block}).Lines(nil, nil) {

@@ -44,6 +44,11 @@ func (p *parser) toLog(line []byte) {
 	if n.Log == nil && position {
 		n.above, p.above = p.above, ""
 	}
+	p.appendToLog(line)
+}
+
+func (p *parser) appendToLog(line []byte) {
+	n := p.node()
 	n.Log = append(append(n.Log, bytes.TrimRight(line, "\r\n")...), '\n')
 	if len(n.Log) > maxLog {
 		n.shorten()

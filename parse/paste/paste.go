@@ -33,6 +33,8 @@ type Node struct {
 	dir     string         // what the path in it tells about the node
 	printed []printing     // by earlier commands
 	above   string         // the line before its state file or status
+
+	isFromSentence bool // the last line of State ends a sentence
 }
 
 // Parse returns the nodes of a text in the order in which they appear. A node
@@ -68,15 +70,15 @@ var (
 // maxLine is how many bytes of a line are looked at.
 const maxLine = 4096
 
-// add takes the next line.
-func (p *parser) add(line []byte) {
+// addFragment applies the rules for pasted fragments to a line.
+func (p *parser) addFragment(line []byte) {
 	if p.known(line) {
 		if !p.inLog {
 			p.list(string(line), false)
 		}
 		return
 	}
-	text := bytes.TrimRight(line[:min(len(line), maxLine)], "\r\n \t")
+	text := trimLine(line)
 	has := lines.Look(text)
 	if s := string(text); !p.line(line, s, has) {
 		p.list(s, total.In(has))
@@ -99,6 +101,7 @@ func (n *Node) tells() bool {
 
 // finish returns the nodes of which the text holds something.
 func (p *parser) finish() (out []*Node) {
+	p.closeGap(false)
 	p.nameLoop()
 	p.nameAbove()
 	for _, n := range p.nodes {
@@ -148,6 +151,7 @@ type parser struct {
 	told   bool   // a sentence follows the last line of a log
 	inLog  bool   // the last lines were of a log, and a block of it may go on
 
+	gap     gap
 	claimed []claim // sentences that tell a position
 }
 
@@ -189,7 +193,12 @@ func (p *parser) line(whole []byte, s string, has sieve.Found) bool {
 		return true
 	}
 	if m := counted.Groups(has); m != nil {
-		p.now = p.named(m[1] + m[3])
+		name := m[1] + m[3]
+		if n := p.now; n != nil && n.Name == "" && n.Log != nil && p.byName[name] == nil { // a pod prints this into its own log
+			n.Name, p.byName[name] = name, n
+			delete(p.byName, "")
+		}
+		p.now = p.named(name)
 		p.now.State = []byte("seqno: " + m[2] + m[4] + "\n")
 		return true
 	}
@@ -220,8 +229,7 @@ func (p *parser) line(whole []byte, s string, has sieve.Found) bool {
 	if daemonLine.In(has) {
 		p.toLog(whole)
 	}
-	if m := stateLine.Groups(has); m != nil {
-		p.state(m[1])
+	if m := stateLine.Groups(has); m != nil && p.stateAtEnd(s, m[1]) {
 		return true
 	}
 	if m := typedLine.Groups(has); m != nil {
@@ -240,14 +248,16 @@ func (p *parser) line(whole []byte, s string, has sieve.Found) bool {
 		p.node().View = append(p.now.View, text+"\n"...)
 		return true
 	}
-	if m := statusRow.Groups(has); m != nil {
-		p.status(m[1], m[2])
-		return true
+	for _, row := range []*sieve.Rule{statusRow, unsyncedRow} {
+		if m := row.Groups(has); m != nil {
+			p.status(m[1], m[2])
+			return true
+		}
 	}
 	if statusFrame.In(has) {
 		return true
 	}
-	if m := position.Groups(has); m != nil && !strings.Contains(s, "position=") {
+	if m := position.Groups(has); m != nil && !strings.Contains(s, "position=") && !positionSentence.In(has) {
 		p.now = p.named(m[1])
 		p.now.Log = append(p.now.Log, "WSREP: Recovered position: "+m[2]+":"+m[3]+"\n"...)
 		return true
@@ -260,6 +270,8 @@ func (p *parser) line(whole []byte, s string, has sieve.Found) bool {
 		return false // or the directory "mysql"
 	}
 	switch m := heading.Groups(has); {
+	case yamlKey.In(has):
+		p.head, p.sure = yamlKey.Groups(has)[1], false
 	case m != nil && !omitted.MatchString(m[1]):
 		p.head, p.sure = p.headed(m[1]+m[2]), m[1] != ""
 	case stateFile.In(has):
@@ -340,6 +352,24 @@ func nodeOf(file string) string {
 		return parts[i]
 	}
 	return ""
+}
+
+var (
+	// stateVersion is the only format of grastate.dat. Programs have versions too.
+	stateVersion = regexp.MustCompile(`(?:^|[^\pL\s])\s*version:\s*"?2\.\d"?$`)
+	// runningText is how a sentence precedes its last words.
+	runningText = regexp.MustCompile(`(?:^|\s)[\pL']+,? +[\pL']+,? +$`)
+)
+
+// stateAtEnd adds the end of a line to a state file, and reports whether it is a part of one. Of a sentence only a seqno counts.
+func (p *parser) stateAtEnd(line, end string) bool {
+	isSentence := end[0] != '#' && runningText.MatchString(strings.TrimSuffix(line, end))
+	if isSentence && !strings.HasPrefix(end, "seqno") || strings.HasPrefix(end, "version") && !stateVersion.MatchString(line) {
+		return false
+	}
+	p.state(end)
+	p.now.isFromSentence = isSentence
+	return true
 }
 
 // state adds a line of grastate.dat. A key that is there already begins the

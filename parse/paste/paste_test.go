@@ -94,7 +94,7 @@ func TestParse(t *testing.T) {
 		{"quoted", "> " + strings.ReplaceAll(one, "\n", "\n> "), ": seqno:672"},
 		{"both state files", one + view, ": seqno:672 view=6"},
 		{"a log that quotes the state", "2026-11-21 23:51:00 0 [Note] WSREP: Found saved state: x:-1, safe_to_bootstrap: 1\n", ": log=1"},
-		{"a log", "2026-11-21 23:51:00 0 [Note] WSREP: Recovered position: x\nplease help\n", ": log=1"},
+		{"a log", "2026-11-21 23:51:00 0 [Note] WSREP: Recovered position: x\n\nplease help\n", ": log=1"},
 		{"a listing", "root@db1:~# ls /var/lib/mysql\ngrastate.dat  ibdata1\nroot@db1:~# cat grastate.dat\n" + one, "db1: seqno:672 /var/lib/mysql=2"},
 		{"a sentence", "Hello, what does this mean?", ""},
 		{"empty", "", ""},

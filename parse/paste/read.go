@@ -3,10 +3,9 @@ package paste
 import (
 	"bytes"
 	"cmp"
-	"encoding/json"
 	"io"
-	"strings"
 
+	"github.com/lastwrite/lastwrite/internal/format/logline"
 	"github.com/lastwrite/lastwrite/parse/plain"
 )
 
@@ -33,6 +32,7 @@ func readBlock(r io.Reader, rest []byte) (block []byte, err error) {
 // reading; what was read until then is returned with it.
 func Read(r io.Reader) ([]*Node, error) {
 	t := text{}
+	r = logline.AsWritten(r)
 	var rest []byte // the beginning of a line
 	for {
 		block, err := readBlock(r, rest)
@@ -79,8 +79,6 @@ func Unpacked(r io.Reader) io.Reader { return plain.NewReader(r) }
 // A text is taken apart block by block.
 type text struct {
 	began   bool
-	journal bool     // as journalctl exports it
-	records bool     // lines are kept as JSON, by Docker or the journal
 	named   bool     // nearly every line names its host first
 	only    string   // the host that all lines of the journal or syslog were from so far
 	several bool     // they are from several hosts
@@ -94,9 +92,8 @@ func (t *text) add(block []byte) {
 	first := !t.began
 	if first {
 		t.began, t.parsers = true, map[string]*parser{}
-		t.journal, t.records = bytes.HasPrefix(block, []byte("__CURSOR=")), bytes.HasPrefix(block, []byte(`{"`))
 	}
-	if block = unfolded(t.unpacked(block)); dated(block) && stamp.Match(block[:min(len(block), maxLine)]) {
+	if block = unfolded(block); dated(block) && stamp.Match(block[:min(len(block), maxLine)]) {
 		block = unstamped(block) // before the indentation of its lines is taken for a wrapping
 	}
 	if changedOnTheWay(block) {
@@ -116,7 +113,9 @@ func (t *text) add(block []byte) {
 			p = &parser{}
 			t.parsers[t.host], t.hosts = p, append(t.hosts, t.host)
 		}
-		p.add(line)
+		for message := range bytes.Lines(logline.Message(line)) { // a record may have had a prefix
+			p.add(message)
+		}
 	}
 }
 
@@ -145,28 +144,6 @@ func (t *text) nodes() (out []*Node) {
 		}
 		claims = append(claims, t.parsers[host].claimed...)
 	}
+	out = withoutLooseLine(mergeMentions(out))
 	return append(out, unread(claims, out)...)
-}
-
-// unpacked takes the lines out of the records that Docker and the journal keep as
-// JSON, and out of those that journalctl exports.
-func (t *text) unpacked(block []byte) []byte {
-	if !t.journal && !t.records {
-		return block
-	}
-	var out []byte
-	for line := range bytes.Lines(block) {
-		var record struct{ Log, Message string }
-		message, ok := bytes.CutPrefix(line, []byte("MESSAGE="))
-		switch {
-		case t.journal && ok:
-			line = message
-		case t.journal:
-			continue
-		case json.Unmarshal(line, &record) == nil && record.Log+record.Message != "":
-			line = []byte(strings.TrimRight(record.Log+record.Message, "\n") + "\n")
-		}
-		out = append(out, line...)
-	}
-	return out
 }

@@ -9,6 +9,8 @@ import (
 // lines holds the rules that every line is asked for, all in one pass.
 var lines sieve.Set
 
+const traceForm = `^\++ (?:[A-Za-z_]\w*\+?=|'\[' |\[\[ |(?:exec|export|trap|set|id|install|test) )`
+
 // hosts holds how lines begin that name their host.
 var hosts sieve.Set
 
@@ -32,7 +34,18 @@ var (
 	// daemonLine is a line of a log of LXD, Incus, searchd, a backup, an SST's tools or a container's entrypoint.
 	daemonLine = lines.Rule(`^\W*(?:Error|FATAL|WARNING|panic): |\blvl=\w+ msg=|^(?:EROR|CRIT|WARN|INFO|DBUG|ERROR|WARNING) *\[\d|` +
 		`\[\w{3} \w{3} +\d+ [\d:.]+ \d{4}\] \[\d+\]|^\[\d\d\] \d{4}-|^\d{6} +\d+:\d\d:\d\d |(?:ERROR|WARN|INFO) +==> |\w\[\d+\]: |: Assertion |` +
-		`^rsync(?: error)?: | socat\[\d+\] E `)
+		`^rsync(?: error)?: | socat\[\d+\] E |^\S*[mx]bstream: `)
+	// traceLine is a command that only "set -x" prints after a plus sign.
+	traceLine = lines.Rule(traceForm)
+	plusLine  = lines.Rule(`^\++ `)
+	// fence surrounds a block of code in Markdown or Jira.
+	fence = lines.Rule("^\\s*(?:```|~~~|\\{code|\\{noformat)")
+	// fileName is in the listing of a data directory, and seldom alone in a log.
+	fileName = lines.Rule(`(?:^|\s)(?:\d{16}-\d{16}|metadata[12]|open-\d+|snapshot-\d+-\d+-\d+|ibdata1|aria_log_control|galera\.cache|manticore\.json)(?:\s|$)|^\.?/\S+$`)
+	// yamlKey is the name of a pod as the key of an object.
+	yamlKey = lines.Rule(`^\s+([A-Za-z][\w.-]*-\d+):[ {]*$`)
+	// positionSentence has a position between two ordinary words: "Assigning UUID:310 to".
+	positionSentence = lines.Rule(`^[\W_]*[A-Za-z]+ [0-9a-f-]{36}:-?\d+ [a-z]`)
 	// prompted has the end of a prompt: no line without it is a command line.
 	prompted = lines.Rule(`[$#%>](?: |$)`)
 	// looped begins a command over several hosts.

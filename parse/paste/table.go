@@ -116,7 +116,8 @@ func (h header) row(line string) (name, uuid, seqno, safe string) {
 // loose returns the values of a line that names them.
 func loose(line string) (name, uuid, seqno, safe string) {
 	m, uuids := toldSeqno.FindStringSubmatch(line), uuidText.FindAllString(line, 2)
-	if m == nil || len(uuids) != 1 || strings.Contains(line, "WSREP") || strings.Contains(line, "# GALERA") {
+	isPrinted := strings.Contains(line, "WSREP") || strings.Contains(line, "# GALERA") || levelled([]byte(line))
+	if m == nil || len(uuids) != 1 || isPrinted {
 		return "", "", "", ""
 	}
 	first := keyedName.FindStringSubmatch(line)

@@ -41,6 +41,7 @@ var (
 		wrappingOf(`^[ \t]*\d{1,7}(?:[ \t]*[:.)|\]][ \t]?|\t| {2})`),
 	}
 	printed = beginnings.Rule(`^[ \t]*` + printedForm)
+	traced  = beginnings.Rule(traceForm)
 	// bare is how a name alone begins. A number before it may be its size.
 	bare = regexp.MustCompile(`^[ \t]*(?:\d{16}-\d{16}|metadata[12]|open-\d+|snapshot-\d+-\d+-\d+|\.?/\S+)`)
 	// tag is what a page or a mail in HTML has around lines; the first kind ends one.
@@ -214,7 +215,7 @@ func each(text []byte, do func(line []byte)) {
 // is a program's own line has none.
 func wrapped(line []byte) (kind int, rest []byte) {
 	has := beginnings.Look(line)
-	if has.None() || own(line) {
+	if has.None() || own(line) || traced.In(has) {
 		return -1, nil
 	}
 	for i, w := range wrappings {

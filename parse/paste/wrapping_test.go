@@ -39,7 +39,7 @@ func TestPositionsOfSeveralNodes(t *testing.T) {
 	const uuid, line = "63162fcd-e604-11f1-b617-1e0bf65a9bc5", "2026-11-21 23:51:00 0 [Note] WSREP: Recovered position: %s:%d\n"
 	a, b := fmt.Sprintf(line, uuid, 31), fmt.Sprintf(line, uuid, 29)
 	assert.Equal(t, "db1: log=1\ndb2: log=1", show(paste.Parse([]byte("db1 shows position 31:\n"+a+"db2 shows position 29:\n"+b))))
-	assert.Equal(t, ": log=1\n: log=1", show(paste.Parse([]byte("The first says\n"+a+"and the other one\n"+b))))
+	assert.Equal(t, ": log=2\n: log=1", show(paste.Parse([]byte("The first says\n"+a+"and the other one\n"+b))))
 	pod := "      db-%d:\n        Seqno:  %d\n        Uuid:   " + uuid + "\n"
 	own := "      db-%d:\n        Safe To Bootstrap:  false\n        Seqno:              -1\n        Uuid:               " + uuid + "\n"
 	status := "    Recovered:\n" + fmt.Sprintf(pod, 0, 31) + fmt.Sprintf(pod, 1, 29) + "    State:\n" + fmt.Sprintf(own, 0) + fmt.Sprintf(own, 1)

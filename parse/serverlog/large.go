@@ -22,7 +22,7 @@ var (
 		"Recovered position", "Found saved state", "new group from scratch", "bootstrapping new group", "promote to primary",
 		"connected to cluster at", "New COMPONENT: ", "Synchronized with group", "-> CLOSED (TO: ",
 		"Running: 'wsrep_sst", ": SST received: ", "] SST received: ", "Installed new state", "SST succeeded for",
-		"Inconsistency detected", "is inconsistent with", "Node consistency comp",
+		"Reversing history", "Inconsistency detected", "is inconsistent with", "Node consistency comp",
 	}))
 )
 

@@ -77,6 +77,6 @@ func (g *reader) endServed() {
 // images start it for a moment to set up or to upgrade the system tables.
 func (r *run) port(line []byte) {
 	if r.served != nil && bytes.Contains(line, []byte("Version: '")) && bytes.Contains(append(bytes.TrimSpace(line), ' '), []byte("port: 0 ")) {
-		r.served = nil
+		r.served, r.began = nil, false // if an SST script ran it, the next lines are those of the joiner
 	}
 }

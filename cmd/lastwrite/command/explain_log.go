@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -48,11 +49,16 @@ func explainLog(r io.Reader) (string, error) {
 	if err != nil {
 		return "", &exit{ExitUsage, err}
 	}
-	if log.Cause == nil && len(log.Events) == 0 && log.Run.Family == "" && log.Run.Error == nil {
-		return "", usage("no page explains any of the %d lines; is it the log of a database server?", log.Lines)
+	d := log.Diagnose()
+	if d.Quote == nil && d.Past == nil && !log.Run.WasUp {
+		d = log.QuoteLastError()
+	}
+	if d.Quote == nil && len(log.Events) == 0 && log.Run.Family == "" {
+		return "", usage("no page explains any of the %d lines; pass the log of a database server since its last start", log.Lines)
 	}
 	var b strings.Builder
-	b.WriteString(logDiagnosis(log.Diagnose()))
+	b.WriteString(logDiagnosis(d))
+	b.WriteString(earlierLoss(log, d))
 	if log.Served {
 		b.WriteString("\nThe log ends while the server was up: it is still running, or it was killed (power failure, out of memory, `kill -9`).\n")
 	}
@@ -76,15 +82,29 @@ func explainLog(r io.Reader) (string, error) {
 	return b.String(), nil
 }
 
+// earlierLoss returns the last line at which the node was ahead of its cluster, unless that is the diagnosis; "" if there is none.
+func earlierLoss(log *messages.Log, d *messages.Diagnosis) string {
+	const page = "ahead-of-cluster"
+	for _, e := range slices.Backward(log.Events) {
+		if e.Answer != nil && e.Answer.ID == page && (d.Quote == nil || d.Quote.Answer.ID != page) {
+			return fmt.Sprintf("\n**Earlier:** at line %d the node had transactions that the cluster did not have. An SST overwrites them. "+
+				"`lastwrite analyze LOGFILE` shows how many, and whether that has happened.\n", e.Line)
+		}
+	}
+	return ""
+}
+
 // logDiagnosis returns the line that matters most, with its page.
 func logDiagnosis(d *messages.Diagnosis) string {
 	lead := "The first error of the last failure is"
 	switch {
 	case d.Past != nil:
 		return fmt.Sprintf("# The last run shows no known error\n\n"+
-			"%s An earlier run had an error (line %d: %s).\n", d.Run.Summary(), d.Past.Line, d.Past.Answer.Title)
+			"%s Before that, the log has an error (line %d: %s).\n\n%s", d.Run.Summary(), d.Past.Line, d.Past.Answer.Title, nextWithoutCause)
 	case d.Quote == nil:
-		return "# This log shows no known error\n"
+		return "# This log shows no known error\n\nThat does not show that the data is intact.\n\n" + nextWithoutCause
+	case d.Quote.Answer.Unknown && d.Run.Error == nil:
+		lead = "No page explains the error in"
 	case d.Cause != nil && d.Cause == d.Run.PeerCause:
 		lead = "A node could not join because " + d.Cause.Clause + ". The cause is in"
 	case d.Cause != nil:

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/catalog"
-	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/docs/findings"
 	"github.com/lastwrite/lastwrite/docs/messages"
 )
@@ -91,9 +90,10 @@ func unknownLine(line string) (markdown string, ok bool) {
 	} else if len(strings.Fields(line)) < lineWords {
 		return "", false
 	}
-	what := prose.Either(messages.Harmless(line),
-		"It reports no error and no risk to data", "No page explains it, so the state of your data is unknown")
-	return fmt.Sprintf("# lastwrite does not recognize this line\n\n%s. %s.\n\n**Next:** Pass the entire log: `lastwrite explain FILE`. "+
-		"The first error after a start is usually the cause. Copies of the data directories show more than any log: "+
-		"`lastwrite analyze node1 node2 node3`.\n", origin, what), true
+	return "# lastwrite does not recognize this line\n\n" + origin + ". No page explains it, so the state of your data is unknown.\n\n" + nextWithoutCause, true
 }
+
+// nextWithoutCause asks for the evidence that would show a cause.
+const nextWithoutCause = "**Next:** Check whether the servers still run before you stop or start anything. Then pass the entire log since the last start: " +
+	"`lastwrite explain FILE`, or `journalctl -b -u UNIT | lastwrite explain -`. Copies of the data directories show more than any log: " +
+	"`lastwrite analyze node1 node2 node3`.\n"

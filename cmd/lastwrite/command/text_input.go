@@ -55,11 +55,10 @@ func inLog(ctx context.Context, in *inventory.Input, clusters []analyze.Cluster)
 	return fmt.Sprintf("line %d: %s. %s", d.Line, d.Quote.Answer.Title, strings.ReplaceAll(d.Quote.Answer.Next, "`", ""))
 }
 
-// lastErrorOf returns the advice for a text that names no known server; "" if it has no error either.
+// lastErrorOf quotes the last error of a text that names no known server; "" if it has no error either.
 func lastErrorOf(d *messages.Diagnosis) string {
 	if d.Quote == nil {
 		return ""
 	}
-	return fmt.Sprintf("line %d has the last error, which lastwrite does not know: \"%s\". Check whether the server still runs before you stop or start "+
-		"anything. Then provide its complete log since the last start, or run lastwrite bundle on its data directory.", d.Line, d.Quote.Message())
+	return fmt.Sprintf("line %d has the last error, which lastwrite does not know: \"%s\"", d.Line, d.Quote.Message())
 }

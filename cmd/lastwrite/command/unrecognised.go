@@ -25,7 +25,7 @@ func unrecognised(in *inventory.Input) string {
 	case in.Kind() == source.File && isBinaryFile(in):
 		return "this is a single binary file: pass the entire data directory, or decode the file with lastwrite inspect"
 	case in.Kind() == source.File:
-		return "this text contains no listing of a data directory and no state file" + promisingLine(in)
+		return "this text contains no listing of a data directory and no state file" + promisingLine(in) + requestForLog
 	case repaired.RebuildPlan(in.FS()) != nil:
 		return none +
 			"lastwrite repair wrote it for servers that create their own data directories: follow restore-notes.txt, and check it with lastwrite verify"
@@ -34,6 +34,10 @@ func unrecognised(in *inventory.Input) string {
 	}
 	return none + "pass the complete data directory (see lastwrite help recovery), or list its contents with lastwrite inspect"
 }
+
+// requestForLog follows the refusal of a text.
+const requestForLog = ". Check whether the servers still run before you stop or start anything. Then provide the log of each since its last start " +
+	"(journalctl -b -u UNIT | lastwrite analyze -), or run lastwrite bundle on its data directory"
 
 // foreignIn returns the first directory near the root of a tree that is a backup in a form that is not read.
 func foreignIn(fsys fs.FS) (dir string, found source.Foreign) {

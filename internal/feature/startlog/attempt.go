@@ -121,6 +121,8 @@ func (a *Attempt) boundaryBefore(line Line) (carried int, isNew bool) {
 		return a.trailingLines(line.Time), !isUnitOpen && (a.seen[startAborted] || a.State == Stopped)
 	case daemonFailed:
 		return 0, !isUnitOpen && (a.seen[daemonFailed] || a.mayHaveServed())
+	case nodeSynced: // the joiner's, after the temporary server that Percona's SST script runs
+		return 0, a.seen[processStarted] && a.seen[stopCompleted] && !a.seen[groupConnecting]
 	case leaderAwaited:
 		return 0, !isUnitOpen && (a.hasEnded() || a.WasUp)
 	case noMilestone: // a later line of a silent daemon is the only sign of its good start

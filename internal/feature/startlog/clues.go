@@ -34,8 +34,14 @@ func (l Line) level() Level {
 	return levelOf(lines.Look([]byte(l.Text)))
 }
 
-// withoutWrapper returns the server's own first line, which galera_recovery appends to its report of a failure.
+// withoutWrapper returns the server's own first line, which galera_recovery appends to its report of a failure, and the error of a program that
+// Percona's server relays.
 func (l Line) withoutWrapper() Line {
+	if strings.Contains(l.Text, "[WSREP-SST] ") {
+		if relayed := relayedLine.FindStringSubmatch(l.Text); relayed != nil {
+			l.Text = relayed[1]
+		}
+	}
 	before, inner, _ := strings.Cut(l.Text, "WSREP: Failed to start mysqld for wsrep recovery: '")
 	if len(inner) > 1 {
 		l.Text, l.milestone = before+inner, noMilestone
@@ -99,6 +105,7 @@ func (a *Attempt) diagnose(cache *catalogue.Cache, routine map[string]bool) {
 	if a.Reached == Served || a.WasUp {
 		all = lastBurst(all)
 	}
+	demoteCleanup(all)
 	explained := slices.DeleteFunc(slices.Clone(all), func(c clue) bool { return c.Answer == nil || c.Answer.Unknown && c.level != Error })
 	switch {
 	case a.State == Running, a.State == UnknownState, a.WasUp && (a.State == Stopping || a.State == Stopped):
@@ -121,6 +128,7 @@ func (a *Attempt) diagnose(cache *catalogue.Cache, routine map[string]bool) {
 		a.witnesses = append(a.witnesses, found.Offset)
 		found, probable = behind, true
 	}
+	found = a.firstTransferError(found, all)
 	a.Error = found.redacted()
 	if found.Answer.Cause != "" {
 		a.Cause = found.cause(probable)

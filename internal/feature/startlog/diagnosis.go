@@ -2,6 +2,7 @@ package startlog
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/internal/feature/catalogue"
@@ -26,7 +27,11 @@ func (l *Log) Diagnose() *Diagnosis {
 	if run.PeerCause != nil && run.Cause == nil && (run.Error == nil || run.State == NonPrimary) {
 		d.Quote, d.Cause = &run.PeerCause.Quote, run.PeerCause
 	}
-	switch e := l.Cause; {
+	e := l.Cause
+	if e != nil && d.Quote == nil && l.isSuperseded(e) {
+		e = cmp.Or(l.persistingError(), e)
+	}
+	switch {
 	case d.Quote != nil:
 		d.Line = l.Lines - int64(bytes.Count(bytes.TrimSuffix(l.tail[d.Quote.Offset:], []byte("\n")), []byte("\n")))
 	case e == nil:
@@ -43,11 +48,24 @@ func (l *Log) Diagnose() *Diagnosis {
 	return d
 }
 
-// isSuperseded reports whether a later start or a success follows an event.
+// persistingError returns the last error of the last run that a successful start does not cure, or nil.
+func (l *Log) persistingError() *Event {
+	for i, e := range slices.Backward(l.Events) {
+		if e.isStart {
+			break
+		}
+		if e.Answer.Persists && e.Level != Note && !l.isSuperseded(&e) {
+			return &l.Events[i]
+		}
+	}
+	return nil
+}
+
+// isSuperseded reports whether a later start follows an event, or a success that cures it. Only an SST cures an error that persists.
 func (l *Log) isSuperseded(e *Event) bool {
 	at := bytes.LastIndex(l.tail, []byte(e.Text))
 	for line := range bytes.Lines(l.tail[max(at, 0):]) {
-		if m := milestoneOf(line); m.supersedesErrors() && !m.isStart() {
+		if m := milestoneOf(line); m == stateReceived || m.supersedesErrors() && !m.isStart() && !e.Answer.Persists {
 			return true
 		}
 	}

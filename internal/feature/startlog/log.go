@@ -75,7 +75,7 @@ var lines sieve.Set
 var (
 	// wrong is in lines that report an error, in the spellings of all servers.
 	wrong = lines.Rule(`(?i)error|eror|fatal|fail|panic|crit|abort|refus|corrupt|unrecoverable|not safe|may not be safe|` +
-		`killed|got signal|assertion|no space|denied|\] WARNING: |Handling signal|past last snapshot|non-primary|\bOFFLINE\b|wsrep_(ready|connected)\W+OFF`)
+		`killed|got signal|assertion|no space|denied|\] WARNING: |Handling signal|past last snapshot|socat\[\d+\] E |non-primary|\bOFFLINE\b|wsrep_(ready|connected)\W+OFF`)
 	// grave is in lines that may tell of a loss without calling it an error.
 	grave = regexp.MustCompile(`(?i)diverg|discard|dropp|los[st]|missing|mismatch|damag|invalid|inconsisten|unexpected|reject|` +
 		`unable|can ?no?t|can't|could not|not found|no such|time[d ]*out|stale|truncat`)
@@ -89,7 +89,7 @@ var (
 // content.
 func ReadLog(r io.Reader) (*Log, error) {
 	l := &Log{}
-	tail, err := inParts(logline.OldestFirst(r), l.follow)
+	tail, err := inParts(logline.AsWritten(r), l.follow)
 	l.tail = tail
 	l.findCause()
 	history, _ := Read(bytes.NewReader(l.tail), int64(len(l.tail))) // memory can be read

@@ -102,7 +102,7 @@ var milestoneRules = []struct {
 	{daemonFailed, milestoneLines.Rule(`Failed to start the daemon|Failed to start daemon|Unable to start daemon`)},
 	{processFailed, milestoneLines.Rule(`State transfer cannot be completed|(?:mysqld|mariadbd|garbd): Terminated\.|got signal \d+ ;|mysqld got signal|` +
 		`failed to open gcomm backend connection|may not be safe to bootstrap|is not safe to bootstrap|Will never receive state|` +
-		`Failed to start mysqld for wsrep|` +
+		`Failed to start mysqld for wsrep|mysql service has not been started automatically|` +
 		`=> LXD failed to start|Error: unknown flag|Handling signal \d|killed dirtily with signal|FATAL: CRASH DUMP`)},
 	{fatalError, milestoneLines.Rule(`\d\] FATAL: |level=fatal msg|Error: Failed to |Error: create node|Error: start node`)},
 	{backupStarted, milestoneLines.Rule(`Connecting to MariaDB server host|Connecting to MySQL server host`)},

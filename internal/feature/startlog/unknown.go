@@ -2,6 +2,7 @@ package startlog
 
 import (
 	"bytes"
+	"regexp"
 
 	"github.com/lastwrite/lastwrite/internal/feature/catalogue"
 )
@@ -17,6 +18,10 @@ func unknownError(family string) *catalogue.Page {
 	}
 }
 
+// programLine matches what a program printed, unlike a sentence: a time or a level near its beginning, or a short prefix in lower case.
+var programLine = regexp.MustCompile(`^.{0,40}(?:\d:\d\d:\d\d|\[(?i:error|fatal)\]|\bl(?:eve|v)l=)|^\W*(?:Error|ERROR|EROR|FATAL|CRIT\w*)\b[^:]{0,20}[:\[]|` +
+	`^\W*(?:[a-z/][^\s:]*(?: [^\s:]+){0,2}|Failed [^:]{1,80}): \S`)
+
 // QuoteLastError returns the diagnosis of a text in which no page explains any line: its last line that
 // reports an error. Quote is nil if there is none, or if a start or a success follows it.
 func (l *Log) QuoteLastError() *Diagnosis {
@@ -27,7 +32,7 @@ func (l *Log) QuoteLastError() *Diagnosis {
 		switch {
 		case milestoneOf(line).supersedesErrors():
 			d.Quote = nil
-		case levelOf(lines.Look(line)) == Error && !isListing(line) && !isNormalLine(string(line)):
+		case levelOf(lines.Look(line)) == Error && programLine.Match(line) && !isListing(line) && !isNormalLine(string(line)):
 			d.Quote, d.Line = clue{Quote: Quote{Text: string(line), Answer: unknownError(d.Family)}}.redacted(), number
 		}
 		number++

@@ -18,7 +18,7 @@ func TestOldestFirst(t *testing.T) {
 	log := fixtures.Log(t, "dns")
 	ticket := []byte("2026-03-01 04:00:09 db1\n2026-03-01 04:00:05 db2\n2026-03-01 04:00:01 db3\n")
 	for _, tt := range [][2][]byte{{log, log}, {reverseLines(log), log}, {ticket, ticket}} {
-		got, err := io.ReadAll(OldestFirst(bytes.NewReader(tt[0])))
+		got, err := io.ReadAll(AsWritten(bytes.NewReader(tt[0])))
 		require.NoError(t, err)
 		assert.True(t, bytes.Equal(tt[1], got))
 	}

@@ -13,8 +13,8 @@ const (
 	maxReversed = 16 << 20 // the newest bytes of a reversed log that are used
 )
 
-// OldestFirst returns a log in the order in which it was written. "journalctl -r" and Grafana list the newest line first.
-func OldestFirst(r io.Reader) io.Reader {
+// oldestFirst returns a log in the order in which it was written. "journalctl -r" and Grafana list the newest line first.
+func oldestFirst(r io.Reader) io.Reader {
 	in := bufio.NewReaderSize(r, orderSample)
 	head, err := in.Peek(orderSample)
 	var whole io.Reader = in
