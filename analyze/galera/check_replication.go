@@ -9,9 +9,12 @@ import (
 
 // checkNonMembers reports the servers that were provided with the cluster, and are no members of it.
 func checkNonMembers(g *group) (found check.Problems) {
+	const ifMember = " If it is a member that was reinstalled, provide it under the name that the cluster knows: NAME=DIRECTORY."
 	for _, m := range g.nonMembers {
 		kind := prose.Either(m.role() == roleReplica, "an asynchronous replica", "a standalone server")
-		found = append(found, check.New("LWG181", m.name(), m.roleEvidence(), "It is %s without Galera. No step changes it.", kind))
+		isUnknown := m.role() == roleStandalone && !m.isConfiguredWithoutGalera()
+		found = append(found, check.New("LWG181", m.name(), m.roleEvidence(),
+			"It is %s without Galera. No step changes it.%s", kind, prose.If(isUnknown, ifMember)))
 		if m.role() == roleReplica && slices.ContainsFunc(g.nodes, (*model).mayLoseBinlogs) {
 			found = append(found, check.New("LWG182", m.name(), m.roleEvidence(),
 				"If its source has crashed or gets an SST, replication to %s may fail with error 1236. Check SHOW SLAVE STATUS there after the recovery.",

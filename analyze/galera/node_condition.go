@@ -30,6 +30,7 @@ func judgeAll(models []*model) {
 	slices.SortFunc(stated, func(a, b *model) int { return cmp.Compare(a.name(), b.name()) })
 	for _, m := range silent {
 		m.judge(stated...)
+		m.IsNamedByMember = m.Condition == fresh && slices.ContainsFunc(models, func(o *model) bool { return o.namesPeer(path.Base(m.name())) })
 	}
 }
 

@@ -150,7 +150,7 @@ func TestCrashInFirstBootstrapIsNoSST(t *testing.T) {
 }
 
 func TestStandaloneServerIsNotEmpty(t *testing.T) {
-	history := append(members("n1"), writes("w", 3)...)
+	history := append(members("n1", "n2"), writes("w", 3)...)
 	standalone := node(t, "n2", 1, history).with(func(m *model) {
 		m.State, m.Cache, m.Engine.UUID, m.Engine.Seqno = nil, nil, galera.UUID{}, -1
 	})

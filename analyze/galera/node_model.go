@@ -73,6 +73,8 @@ type model struct {
 	Span      bounds
 	Forks     map[string]uint64 // by node: the seqno from which only views show a split brain with it
 	Problems  check.Problems    // of the node checks
+
+	IsNamedByMember bool // another node has its name in a view or in wsrep_cluster_address; set only for a node without a history
 }
 
 // A change is a change of the configuration: who is a member from here on.

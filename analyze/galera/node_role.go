@@ -3,6 +3,7 @@ package galera
 import (
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -17,7 +18,7 @@ const (
 	roleStandalone = "standalone" // any other server without Galera
 )
 
-// role returns what a server is beside a cluster. In doubt it is a member, so that its data is compared.
+// role returns what a server is beside a cluster. Plans stop and empty members, so membership needs evidence.
 func (m *model) role() string {
 	hasGaleraFiles := m.State != nil || m.Cache != nil
 	switch {
@@ -29,8 +30,28 @@ func (m *model) role() string {
 		return roleReplica
 	case m.isStandalone() && !hasGaleraFiles && m.isConfiguredWithoutGalera():
 		return roleStandalone
+	case m.Condition == fresh && !m.hasNoFiles() && !hasGaleraFiles && !m.showsMembership():
+		return roleStandalone
 	}
 	return roleMember
+}
+
+// showsMembership reports whether the options or the log of a server without Galera's files, or the files of a member, tie it to a cluster.
+func (m *model) showsMembership() bool {
+	settings := m.Node.Observed.Settings
+	loadsProvider := settings != nil && settings.Options["wsrep_provider"] != "" && settings.Options["wsrep_provider"] != "none"
+	hasJoined := m.Log.Name != "" || len(m.Log.Histories) > 0
+	return loadsProvider || hasJoined || m.Layout.Server.WsrepOn.V || m.IsNamedByMember
+}
+
+// namesPeer reports whether a view or the wsrep_cluster_address of the node has a member of that name.
+func (m *model) namesPeer(name string) bool {
+	isListed := func(address string) bool {
+		host, _, _ := strings.Cut(address, ":")
+		return host == name || strings.HasPrefix(host, name+".")
+	}
+	return m.seen(func(p peer) bool { return p.Name == name || isListed(p.Address) }).Name != "" ||
+		slices.ContainsFunc(m.Layout.Server.ClusterAddress.V.Members, isListed)
 }
 
 func (m *model) isNonMember() bool { return m.role() == roleReplica || m.role() == roleStandalone }

@@ -75,3 +75,30 @@ func TestGrowingRedoLogOfANonMemberIsNoDamage(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAShownMemberIsStoppedOrEmptied(t *testing.T) {
+	withoutTables := func(m *model) { delete(m.Sizes, "t/a.ibd") }
+	for name, cluster := range map[string]func(*testing.T) []maker{"serving": servingTogether, "down": crashedTogether} {
+		for _, content := range []func(*model){func(*model) {}, withoutTables} {
+			other := node(t, "wiki", 1, writes("w", 1)).with(neverJoined).with(content).with(running(analyze.StateServing))
+			c := judged(t, analyze.Options{}, append(cluster(t), other)...)[0]
+			assert.Equal(t, roleStandalone, other.Node.Role, name)
+			require.NotEmpty(t, c.Plans, name)
+			for _, p := range c.Plans {
+				assert.Equal(t, analyze.FateUnused, p.FateOf("wiki"), name)
+				assert.False(t, slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return c.On("wiki") }), name)
+			}
+		}
+	}
+}
+
+func TestReinstalledMemberIsRecognized(t *testing.T) {
+	for name, tt := range map[string]struct{ member, reinstalled maker }{
+		"by a view":          {node(t, "n1", 1, members("n1", "n2"), writes("w", 5)), node(t, "n2", 1, writes("w", 1))},
+		"by a peer's option": {node(t, "n1", 1, writes("w", 5)).with(options("wsrep_cluster_address = gcomm://n1,n2.example:4567\n")), node(t, "n2", 1, writes("w", 1))},
+		"by its own option":  {node(t, "n1", 1, writes("w", 5)), node(t, "n2", 1, writes("w", 1)).with(options("wsrep_on = ON\n"))},
+	} {
+		c := judged(t, analyze.Options{}, tt.member, tt.reinstalled.with(neverJoined))[0]
+		assert.Equal(t, analyze.FateEmptied, c.Plans[0].FateOf("n2"), name)
+	}
+}
