@@ -138,25 +138,35 @@ func (o *Observation) HasUnfinishedTransfer() bool {
 	})
 }
 
-// FoundNoDonor reports whether a start asked in vain for a state transfer from a position, UUID:SEQNO or only the UUID, and no start since
-// the server last served got a donor. After an earlier, interrupted transfer, it would have asked with the zero UUID. So it does
-// after a start that aborted because it was ahead of the group, and that start names the seqno (gcs/src/gcs_group.cpp, group_post_state_exchange).
-func (o *Observation) FoundNoDonor(position string) bool {
-	if o.history == nil {
-		return false
-	}
-	starts := lists.Where(o.history.Attempts, func(a *startlog.Attempt) bool { return !a.WasUp })
+// AbortedAhead reports whether a start since the server last served aborted because the node was ahead of its group, and no start
+// got a donor. position is UUID:SEQNO or only the UUID. The abort names the seqno (gcs/src/gcs_group.cpp, group_post_state_exchange).
+func (o *Observation) AbortedAhead(position string) bool {
 	abort := "Reversing history: "
 	if _, seqno, hasSeqno := strings.Cut(position, ":"); hasSeqno {
 		abort += seqno + " ->"
 	}
-	wasAhead := slices.ContainsFunc(starts, func(a *startlog.Attempt) bool { return a.Mentions(abort) })
-	askedInVain := func(a *startlog.Attempt) bool {
+	return o.startedWithoutDonor(func(a *startlog.Attempt) bool { return a.Mentions(abort) })
+}
+
+// startedWithoutDonor reports whether a start since the server last served matches, and none of them got a donor.
+func (o *Observation) startedWithoutDonor(matches func(*startlog.Attempt) bool) bool {
+	if o.history == nil {
+		return false
+	}
+	starts := lists.Where(o.history.Attempts, func(a *startlog.Attempt) bool { return !a.WasUp })
+	gotDonor := func(a *startlog.Attempt) bool { return a.Reached >= startlog.Transferring }
+	return slices.ContainsFunc(starts, matches) && !slices.ContainsFunc(starts, gotDonor)
+}
+
+// FoundNoDonor reports whether a start asked in vain for a state transfer from a position, UUID:SEQNO or only the UUID, and no start since
+// the server last served got a donor. After an earlier, interrupted transfer, it would have asked with the zero UUID. So it does
+// after a start that aborted because it was ahead of the group.
+func (o *Observation) FoundNoDonor(position string) bool {
+	wasAhead := o.AbortedAhead(position)
+	return o.startedWithoutDonor(func(a *startlog.Attempt) bool {
 		hadPosition := wasAhead || a.Mentions("Local state: "+position)
 		return hadPosition && a.Mentions("impossible to select State Transfer donor")
-	}
-	gotDonor := func(a *startlog.Attempt) bool { return a.Reached >= startlog.Transferring }
-	return slices.ContainsFunc(starts, askedInVain) && !slices.ContainsFunc(starts, gotDonor)
+	})
 }
 
 // Holds returns what keeps the server's unit from starting.

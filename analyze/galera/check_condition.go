@@ -78,7 +78,8 @@ func (m *model) evictionProblem() check.Problem {
 		state := prose.Either(m.State == nil, "grastate.dat was deleted", "grastate.dat has the zero UUID, as after a join that did not complete")
 		return check.New("LWG150", m.name(), evidence, "%s. %s", state, advice).With(check.NeedsResync)
 	case votePossible:
-		p := check.New("LWG007", m.name(), evidence, "%s. Only its log can tell a lost vote from a failed join or a manual reset. %s", prose.Sentence(m.Why), advice)
+		p := check.New("LWG007", m.name(), evidence, "%s. Only its log can tell a lost vote from a failed join or a manual reset. %s "+
+			"If you know that its data is good, --choose continues from it.", prose.Sentence(m.Why), advice)
 		p.Finding.Title = "This node may have been voted out as inconsistent"
 		return p.With(check.NeedsResync)
 	}
@@ -87,4 +88,25 @@ func (m *model) evictionProblem() check.Problem {
 			"Do not bootstrap it, and do not write its position into grastate.dat: "+
 			"with the zero UUID it requests the SST that it needs.", prose.Sentence(m.Why), m.reach()).
 		With(check.NeedsResync)
+}
+
+// reinstatedProblem describes the state file of a node that is a candidate although its position was invalidated.
+func (m *model) reinstatedProblem() check.Problem {
+	evidence := append(m.stateEvidence(), m.positionEvidence()...)
+	const danger = "A start next to a Primary Component would replace its data by an SST."
+	if m.abortedAhead() {
+		p := check.New("LWG150", m.name(), evidence,
+			"The node aborted with \"Reversing history\" because it was ahead of the cluster, and that reset grastate.dat. Its data is intact, at %s of %s. %s",
+			m.reach(), m.UUID, danger)
+		p.Lead = "A node that was behind has been bootstrapped, and newer ones aborted with \"Reversing history\". Do not restart them: an SST would erase their data."
+		return p.With(check.NeedsStateFile)
+	}
+	p := check.New("LWG150", m.name(), evidence,
+		"grastate.dat has no position, but InnoDB is at %s of %s. A node that is ahead leaves this state when it aborts with \"Reversing history\". %s%s",
+		m.reach(), m.UUID, prose.If(m.mayBeVotedOut(), "So does one that was voted out as inconsistent; only its log can tell. "), danger)
+	if m.mayBeVotedOut() { // an IST would keep the rows that differ
+		return p.With(check.NeedsStateFile | check.NeedsResync | check.ResyncsPeers | check.Demoted).
+			LossUnknown(m.name() + " may have been voted out as inconsistent, so its rows may differ from those of the other nodes")
+	}
+	return p.With(check.NeedsStateFile)
 }

@@ -26,8 +26,8 @@ func TestUnusableAhead(t *testing.T) {
 		"another history":       {node(t, "n2", 1, common).state(historyB, 5, false).with(withoutSystemTablespace), true},
 		"stopped earlier":       {node(t, "n2", 1, common[:10]).with(withoutSystemTablespace), false},
 		"ahead by a view":       {node(t, "n2", 1, common, members("n2")).with(withoutSystemTablespace), false},
-		"evicted for one write": {node(t, "n2", 1, common, writes("x", 1)).state(zero, -1, false), false},
-		"evicted and far ahead": {node(t, "n2", 1, common, writes("x", 9)).state(zero, -1, false), true},
+		"evicted for one write": {node(t, "n2", 1, common, writes("x", 1)).state(zero, -1, false).with(votedOut), false},
+		"evicted and far ahead": {node(t, "n2", 1, common, writes("x", 9)).state(zero, -1, false).with(votedOut), true},
 		"a joiner":              {node(t, "n2", 1, common, writes("x", 9)).with(func(m *model) { m.SST = "sst_in_progress" }), false},
 	} {
 		c := judged(t, analyze.Options{}, node(t, "n1", 1, common), tt.node)[0]

@@ -32,9 +32,10 @@ func (g *group) lacks(m *model) string {
 	if !m.Span.Exact() || !w.Span.Floor.IsAbove(m.Span.Ceiling) {
 		return ""
 	}
-	t := g.itemise(w, m.Span.Floor.FirstUnproven(), w.Span.Floor.LastProven())
+	shared := g.reachWithin(m, w)
+	t := g.itemise(w, shared.Floor.FirstUnproven(), w.Span.Floor.LastProven())
 	qualifier := prose.If(g.mayHoldMore(w), "at least ")
-	switch distance := w.Span.Floor.LastProven() - m.Span.Last(); {
+	switch distance := w.Span.Floor.LastProven() - shared.Last(); {
 	case g.mayHoldMore(w) && (t.data() == 0 || t.Unknown > 0):
 		return "behind"
 	case t.Unknown > 0:
@@ -49,16 +50,25 @@ func (g *group) lacks(m *model) string {
 	return qualifier + prose.Count(t.data(), "transaction") + " behind"
 }
 
+// reachWithin returns how far m reaches in the history of w. The view changes of a stale bootstrap take seqnos that are transactions there.
+func (g *comparison) reachWithin(m, w *model) bounds {
+	if g.relation(m, w).Diverge > 0 {
+		return g.reach[m]
+	}
+	return m.Span
+}
+
 // lead counts the transactions that a has and b lacks, for two nodes of one history.
 func (g *comparison) lead(a, b *model) bound.Count {
 	var least uint64
-	if end, isProven := b.Span.Ceiling.Index(); isProven {
+	shared := g.reachWithin(b, a)
+	if end, isProven := shared.Ceiling.Index(); isProven {
 		least = g.itemise(a, end+1, g.reach[a].Floor.LastProven()).data()
 	}
 	if !g.reach[a].Ceiling.IsProven() || !b.Span.Known || least > 0 && g.mayHoldMore(a) {
 		return bound.Between(least, bound.Ceiling{})
 	}
-	all := g.itemise(a, b.Span.Floor.FirstUnproven(), g.reach[a].Last())
+	all := g.itemise(a, shared.Floor.FirstUnproven(), g.reach[a].Last())
 	return bound.Between(least, bound.At(all.data()+all.Unknown))
 }
 

@@ -59,6 +59,10 @@ func (g *comparison) newest(list []*model) (best []*model, why string) {
 			return nil, fmt.Sprintf("%s is ahead of every healthy node, but its redo log is damaged, so its data cannot be trusted.", m.name())
 		}
 	}
+	isTrusted := func(m *model) bool { return !m.mayBeVotedOut() }
+	if !slices.ContainsFunc(best, isTrusted) && slices.ContainsFunc(list, isTrusted) {
+		return nil, fmt.Sprintf("%s is ahead of the nodes with a valid state, but it may have been voted out as inconsistent. You must choose.", best[0].name())
+	}
 	best = g.withOwnWrites(g.whole(best))
 	slices.SortStableFunc(best, g.prefer)
 	return best, ""

@@ -79,7 +79,7 @@ func TestVerdict(t *testing.T) {
 		},
 		{
 			"a node that was expelled does not count, however far it is",
-			[]maker{node(t, "n1", 1, common).crashed(20).in(3, 0, 3), node(t, "n2", 1, common).crashed(19).in(3, 1, 3), node(t, "n3", 1, common).state(zero, -1, false)},
+			[]maker{node(t, "n1", 1, common).crashed(20).in(3, 0, 3), node(t, "n2", 1, common).crashed(19).in(3, 1, 3), node(t, "n3", 1, common).state(zero, -1, false).with(votedOut)},
 			[]string{"n1"}, "n1", nil, "",
 		},
 		{

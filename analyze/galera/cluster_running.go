@@ -56,20 +56,10 @@ func (g *comparison) continuingSurvivors() []*model {
 
 // hasStoppedSide reports whether a stopped node is on another side of a fork than the running node w. That is the operator's decision.
 func (g *comparison) hasStoppedSide(w *model) bool {
-	return slices.ContainsFunc(g.usable(), func(m *model) bool {
+	return g.servesBehindMinority(w) || slices.ContainsFunc(g.usable(), func(m *model) bool {
 		isForeign := m.UUID != w.UUID && m.hasUserTables()
 		return m.isOutsideCluster() && !m.mayHaveDonorFiles() && (isForeign || g.mayHaveForked(m, w))
 	})
-}
-
-// isStaleBootstrap reports whether the running nodes were bootstrapped behind at least as many stopped ones, and have no writes of their own yet.
-func (g *comparison) isStaleBootstrap(up []*model) bool {
-	ahead := lists.Where(g.usable(), func(m *model) bool {
-		r := g.relation(m, up[0])
-		hasOwnWrites := r.Diverge > 0 && r.A.data() > 0 && m.Span.Floor.ProvesMoreThan(up[0].Span.Floor)
-		return !m.isUp() && m.UUID == up[0].UUID && hasOwnWrites && !g.conflict(m, up[0])
-	})
-	return len(ahead) >= len(up)
 }
 
 // decideForSurvivors is the verdict for a cluster that continues from running servers. The

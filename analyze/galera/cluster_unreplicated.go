@@ -76,5 +76,5 @@ func (m *model) strayLoss() analyze.Loss {
 
 // mayDiverge reports whether the rows of a node may differ from what its position says.
 func (g *comparison) mayDiverge(m *model) bool {
-	return m.Condition == inconsistent && m.voteEvidence() != voteRefuted || g.wroteAlone(m) || m.servesAlone()
+	return m.mayBeVotedOut() || g.wroteAlone(m) || m.servesAlone()
 }

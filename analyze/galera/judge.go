@@ -45,6 +45,9 @@ func (g roster) judge(clusters int) *group {
 	g.shareProduct()
 	g.shareSchemaChange()
 	c := g.compared()
+	if c.reinstateCandidates() {
+		c = g.compared()
+	}
 	for _, m := range c.nodes {
 		m.Problems = check.RunNode(nodeChecks, &c, m)
 		if m.isUp() || m.servesAlone() { // the files of a running server are not of one point in time

@@ -44,11 +44,15 @@ func (m *model) judge(others ...*model) {
 	}
 	m.UUID = m.history()
 	m.Condition, m.Why = m.condition()
+	m.IsReinstated = false
 	m.Span = m.bounds()
 	if o := m.votedOutBy(others); o != nil {
 		m.Condition = inconsistent
 		m.Why = fmt.Sprintf("it was shut down cleanly but has no grastate.dat, while %s has one and is at least as advanced: "+
 			"the server removes this file when a node is voted out, or it was deleted to force an SST", o.name())
+	}
+	if m.Condition == inconsistent && m.voteEvidence() != voteProven && m.abortedAhead() {
+		m.reinstate()
 	}
 }
 

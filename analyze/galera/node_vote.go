@@ -1,6 +1,8 @@
 package galera
 
 import (
+	"fmt"
+
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
@@ -26,10 +28,32 @@ func (m *model) voteEvidence() voteEvidence {
 	switch seen := &m.Node.Observed; {
 	case m.Log.Inconsistent != nil, seen.WasVotedOut():
 		return voteProven
+	case m.abortedAhead(): // it still had its position then
+		return voteRefuted
 	case seen.Last != nil && seen.Last.Served != nil && seen.Last.Served.Ending != analyze.OutageLeft:
 		return voteRefuted
 	}
 	return votePossible
+}
+
+// abortedAhead reports whether the log shows that the node met a cluster that was bootstrapped behind it, and still has the data of that moment.
+// The abort writes the zero UUID and removes gvwstate.dat, as a lost vote does (measured with MariaDB 10.11).
+func (m *model) abortedAhead() bool {
+	if e := m.Engine; e.Exact {
+		return m.Node.Observed.AbortedAhead(fmt.Sprintf("%s:%d", e.UUID, e.Seqno))
+	}
+	return m.Node.Observed.AbortedAhead(m.UUID.String())
+}
+
+// reinstate makes a node with an invalidated position a candidate. Its state file says nothing about its tables.
+func (m *model) reinstate() {
+	m.Condition = stateLost
+	m.IsReinstated = true
+}
+
+// mayBeVotedOut reports whether the rows of the node may differ from those of its peers at the same seqno.
+func (m *model) mayBeVotedOut() bool {
+	return (m.Condition == inconsistent || m.IsReinstated) && m.voteEvidence() != voteRefuted
 }
 
 // label is for the node's row.

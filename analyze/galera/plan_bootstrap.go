@@ -57,6 +57,8 @@ func draftBootstrapWith(g *group, base *model, actions []nodeAction) (plan.Draft
 	}
 	if slices.ContainsFunc(g.usable(), (*model).stoppedUnnamed) {
 		d.AskFirst = unnamedMayDiffer
+	} else if base.mayBeVotedOut() {
+		d.AskFirst = "Provide the error log of " + base.name() + " first: it shows whether the node aborted because it was ahead, or was voted out."
 	}
 
 	edits, copies, emptying := prepareNodes(g, base, actions)
@@ -205,7 +207,7 @@ func (g *group) warnings(w *model, actions []nodeAction) []string {
 			"Check the table (SHOW CREATE TABLE), and run the statement again if necessary. "+
 			"The others receive an SST from %s, so they will be identical.", prose.Join(changed), w.name())
 	}
-	if w.Condition == stateLost && w.State != nil {
+	if w.Condition == stateLost && w.State != nil && !w.abortedAhead() {
 		add("It is unknown why grastate.dat of %s lost its cluster UUID. Compare its tables with another node's before you allow writes.", w.name())
 	}
 	if !w.Span.Exact() {

@@ -71,7 +71,7 @@ func (g *group) outsideWritesPremises(base *model) []analyze.Premise {
 			premises = append(premises, claim.Unknown(m.name()+" may have written without replication: wsrep_on is off in its option file, "+
 				"and no error log was provided", m.at(m.Layout.Server.WsrepOn.At, "wsrep_on")...))
 		case m == base:
-		case m.Condition == inconsistent && m.voteEvidence() != voteRefuted:
+		case m.mayBeVotedOut():
 			premises = append(premises, claim.Assumed(fmt.Sprintf("%s has no rows that %s lacks (%s)", m.name(), base.name(), m.voteEvidence().clause()),
 				m.stateEvidence()...))
 		}

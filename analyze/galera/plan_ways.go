@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/rank"
@@ -103,7 +104,23 @@ func (g *group) decidedPlans(out []plan.Draft) []plan.Draft {
 			break
 		}
 	}
-	return offerChoice(w, out)
+	return g.offerServingSide(offerChoice(w, out))
+}
+
+// offerServingSide adds the plan that keeps a cluster running which lacks the writes of stopped nodes, and leaves the choice to a person.
+func (g *group) offerServingSide(plans []plan.Draft) []plan.Draft {
+	serving := lists.First(g.survivors(), g.servesBehindMinority)
+	if serving == nil || len(plans) == 0 || g.options.Choose != "" {
+		return plans
+	}
+	if p, ok := draftContinue(g, serving); ok && !slices.ContainsFunc(plans, func(q plan.Draft) bool { return samePlan(p, q) }) {
+		plans = append(plans, p)
+	}
+	for i := range plans {
+		plans[i].Kind = analyze.Choose
+		plans[i].AskFirst = "Can the running cluster be stopped?"
+	}
+	return plans
 }
 
 // bases returns the nodes to continue from in a decided cluster, the best
@@ -136,7 +153,11 @@ func (g *group) heads() []*model {
 			continue
 		}
 		slices.SortStableFunc(list, func(a, b *model) int { return cmp.Or(-g.furthest(a, b), g.prefer(a, b)) })
-		for _, m := range append(list[:1:1], lists.Where(list, func(m *model) bool { return g.wroteAlone(m) || g.mayBeNewest(m, list) || g.suspicion(m, list[0]) != "" })...) {
+		trusted := lists.First(list, func(m *model) bool { return !m.mayBeVotedOut() })
+		isHead := func(m *model) bool {
+			return m == trusted || g.wroteAlone(m) || g.mayBeNewest(m, list) || g.suspicion(m, list[0]) != ""
+		}
+		for _, m := range append(list[:1:1], lists.Where(list, isHead)...) {
 			if !slices.Contains(out, m) {
 				out = append(out, m)
 			}

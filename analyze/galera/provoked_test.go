@@ -57,7 +57,7 @@ func provocations(t *testing.T) []provocation {
 			node(t, "n1", 1, common, members("n1", "n2"), writes("w", 3)),
 			node(t, "n2", 1, common).with(func(m *model) { m.Log.Name, m.Log.UUID = "n2", uuid(t, "11111111-e604-11f1-8792-000000000001") }),
 		}},
-		{"LWG090", "", []maker{n("n1"), node(t, "n2", 1, common, writes("x", 9)).state(zero, -1, false)}},
+		{"LWG090", "", []maker{n("n1"), node(t, "n2", 1, common, writes("x", 9)).state(zero, -1, false).with(votedOut)}},
 		{"LWG091", "n3", []maker{n("n1").with(clusterNamed("a")), n("n2").with(clusterNamed("a")), n("n3").with(clusterNamed("b"))}},
 		{"LWG092", "n2", []maker{
 			n("n1").with(options(func(s *optionfile.Server) { s.WsrepOn.Set, s.WsrepOn.V = true, true })),
