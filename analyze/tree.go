@@ -16,12 +16,14 @@ type Tree struct {
 	Sizes map[string]int64 // of the regular files, by path
 	Modes map[string]fs.FileMode
 	Dirs  map[string]bool
+
+	Special map[string]bool // symbolic links, and other entries that are neither files nor directories
 }
 
 // NewTree lists a node. What cannot be read is left out: the pass over the
 // input reports it.
 func NewTree(ctx context.Context, fsys fs.FS) (Tree, error) {
-	t := Tree{map[string]int64{}, map[string]fs.FileMode{}, map[string]bool{}}
+	t := Tree{Sizes: map[string]int64{}, Modes: map[string]fs.FileMode{}, Dirs: map[string]bool{}, Special: map[string]bool{}}
 	return t, fs.WalkDir(fsys, ".", func(name string, e fs.DirEntry, err error) error {
 		switch {
 		case ctx.Err() != nil:
@@ -35,6 +37,8 @@ func NewTree(ctx context.Context, fsys fs.FS) (Tree, error) {
 			if info, err := e.Info(); err == nil {
 				t.Sizes[name], t.Modes[name] = info.Size(), info.Mode()
 			}
+		default:
+			t.Special[name] = true
 		}
 		return nil
 	})

@@ -31,7 +31,7 @@ func backupDefects(m *model) (found check.Problems) {
 		return nil
 	}
 	for _, d := range m.Backup.Defects {
-		evidence := m.whole(m.Layout.data(d.File), "")
+		evidence := m.whole(m.Layout.DataFile(d.File), "")
 		p := check.New("LWG171", m.name(), evidence, "This backup cannot be restored: %s.", d.Text)
 		if d.Kind == mariabackup.Unfinished {
 			p = check.New("LWG170", m.name(), evidence, "%s", prose.Sentence(d.Text)+".")

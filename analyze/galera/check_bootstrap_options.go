@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
@@ -43,10 +44,10 @@ func checkBootstrapOptions(g *comparison, m *model) (found check.Problems) {
 		code := shell.Cmd("sed -i"+recovery.Aside+" -E 's/--wsrep[-_]new[-_]cluster(=[[:alnum:]]+)?//'", recovery.Quote("/"+b.File))
 		results := []recovery.Guard{recovery.LacksMatch("/"+b.File, `^[^#]*--wsrep[-_]new[-_]cluster`)}
 		switch {
-		case b.File == enabledBootstrap:
+		case b.File == ondisk.EnabledBootstrap:
 			results = nil
 			text = b.File + ": the bootstrap unit starts at boot, so the node would form a second cluster. Disable this unit and enable mysql.service."
-			code = shell.Cmd("systemctl disable " + path.Base(enabledBootstrap))
+			code = shell.Cmd("systemctl disable " + path.Base(ondisk.EnabledBootstrap))
 		case strings.Contains(b.File, "/systemd/"):
 			code = shell.And(code, shell.Cmd("systemctl daemon-reload"))
 		}
@@ -74,11 +75,11 @@ func (g *comparison) bootstrapLead(m *model, setting analyze.Evidence) string {
 func isRefusedBootstrap(line string) bool { return strings.Contains(line, "safe to bootstrap") }
 
 // serviceBootstraps returns what makes every start of the service a bootstrap. A bundle has no unit files, but the facts of their host.
-func (m *model) serviceBootstraps() []statement {
+func (m *model) serviceBootstraps() []ondisk.LogLine {
 	all := slices.Clone(m.Layout.Boots)
 	for _, flag := range cmp.Or(m.Node.Observed.Facts, &nodestate.Facts{}).BootstrapFlags {
-		if !slices.ContainsFunc(all, func(s statement) bool { return s.File == flag.File }) {
-			all = append(all, bootstrapStatement(flag))
+		if !slices.ContainsFunc(all, func(s ondisk.LogLine) bool { return s.File == flag.File }) {
+			all = append(all, ondisk.BootstrapStatement(flag))
 		}
 	}
 	return all
@@ -133,8 +134,8 @@ func (g *comparison) addresses() []string {
 				}
 			}
 			switch {
-			case p.isArbitrator():
-			case host == unknownAddress || host == "AUTO":
+			case p.IsArbitrator():
+			case host == ondisk.UnknownAddress || host == "AUTO":
 				return nil
 			default:
 				out = append(out, host)

@@ -1,7 +1,6 @@
 package galera
 
 import (
-	"io/fs"
 	"slices"
 	"time"
 
@@ -39,8 +38,8 @@ func (g *comparison) lastActivity() (latest time.Time) {
 		if last := m.Node.Observed.Last; last != nil && last.End.After(latest) {
 			latest = last.End
 		}
-		if info, err := fs.Stat(m.FS, m.Layout.state("grastate.dat")); err == nil && info.ModTime().After(latest) {
-			latest = info.ModTime()
+		if m.StateModified.After(latest) {
+			latest = m.StateModified
 		}
 	}
 	return latest

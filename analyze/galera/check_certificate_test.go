@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
@@ -27,12 +28,12 @@ func withCertificate(t *testing.T, days int) func(*model) {
 	der, err := x509.CreateCertificate(nil, template, template, public, private)
 	require.NoError(t, err)
 	return func(m *model) {
-		m.FS = fstest.MapFS{
-			"grastate.dat":       {ModTime: written},
+		files := fstest.MapFS{
 			"etc/mysql/node.pem": {Data: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})},
 		}
+		m.StateModified = written
 		m.Layout.Server.Provider.SSLCert.V = "/etc/mysql/node.pem"
-		m.Certificate = m.readCertificate()
+		m.Certificate = ondisk.NewReader(m.Directory, files).ReadCertificate()
 	}
 }
 

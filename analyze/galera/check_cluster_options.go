@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -50,7 +51,7 @@ func checkClusterName(g *comparison, m *model) check.Problems {
 func checkWsrepOn(g *comparison, m *model) check.Problems {
 	s := m.Layout.Server
 	othersSetIt := slices.ContainsFunc(g.nodes, func(o *model) bool { return o.Layout.Server.WsrepOn.V })
-	if m.Node.Product != mariaDB || s.WsrepOn.Set || !s.ClusterAddress.Set || !othersSetIt {
+	if m.Node.Product != ondisk.MariaDB || s.WsrepOn.Set || !s.ClusterAddress.Set || !othersSetIt {
 		return nil
 	}
 	fix := m.setOption(s.ClusterAddress.At, "wsrep_cluster_address", "add the line wsrep_on=ON next to it")

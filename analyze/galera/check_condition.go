@@ -17,7 +17,7 @@ func checkCondition(_ *comparison, m *model) (found check.Problems) {
 				With(check.NeedsResync)}
 		}
 		if m.Engine.Missing && m.SST == "" {
-			found = append(found, check.New("LWG046", m.name(), m.whole(m.Layout.system("ibdata1"), "no such file"),
+			found = append(found, check.New("LWG046", m.name(), m.whole(m.Layout.SystemFile("ibdata1"), "no such file"),
 				"ibdata1 is missing, so the remaining files cannot be opened. "+
 					"The server refuses to start while ib_logfile0 or an undo tablespace exists. Without them it silently creates a new, empty database.").
 				With(check.NeedsResync))

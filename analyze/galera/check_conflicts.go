@@ -3,13 +3,14 @@ package galera
 import (
 	"path"
 
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 // checkTablespaceConflicts reports files that end crash recovery, because they have the name of another tablespace.
 func checkTablespaceConflicts(_ *comparison, m *model) (found check.Problems) {
-	for _, o := range m.obstacles(conflictingFile) {
+	for _, o := range m.obstacles(ondisk.ConflictingFile) {
 		h, file := m.host(), o.At.File
 		if o.Unrenamed {
 			found = append(found, m.unrenamedProblem(o))

@@ -3,6 +3,7 @@ package galera
 import (
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -19,14 +20,14 @@ func checkUnexplainedDefinitions(g *comparison, m *model) check.Problems {
 		if peer == m || peer.UUID != m.UUID || g.conflict(m, peer) {
 			continue
 		}
-		missing := lists.Where(g.hiddenSharedDefinitions(peer, m), func(file string) bool { return m.isMissing(file) && !slices.Contains(m.Lost, file) })
+		missing := lists.Where(g.hiddenSharedDefinitions(peer, m), func(file string) bool { return m.IsMissing(file) && !slices.Contains(m.Lost, file) })
 		if len(missing) == 0 {
 			continue
 		}
 		p := check.New("LWG095", m.name(), g.fileEvidence(peer, missing, "not on "+m.name()),
 			"%s has %s, and %s does not. InnoDB's dictionary cannot be read, so the files do not show whether a schema change explains that. "+
-				"If none does, copy %s from %[1]s before the start.", peer.name(), fileList(missing), m.name(), prose.Verb(len(missing), "it", "them"))
-		return check.Problems{p.With(check.NeedsResync).LossUnknown(fileList(missing) + " may be missing on " + m.name())}
+				"If none does, copy %s from %[1]s before the start.", peer.name(), ondisk.FileList(missing), m.name(), prose.Verb(len(missing), "it", "them"))
+		return check.Problems{p.With(check.NeedsResync).LossUnknown(ondisk.FileList(missing) + " may be missing on " + m.name())}
 	}
 	return nil
 }

@@ -2,10 +2,10 @@ package galera
 
 import (
 	"fmt"
-	"path"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -17,8 +17,8 @@ func checkExternalPaths(_ *comparison, m *model) (found check.Problems) {
 	if len(list) == 0 {
 		return found
 	}
-	shown := list[:min(len(list), maxNamed)]
-	text := strings.Join(lists.Map(shown, place.String), "; ")
+	shown := list[:min(len(list), ondisk.MaxNamed)]
+	text := strings.Join(lists.Map(shown, ondisk.Place.String), "; ")
 	if rest := len(list) - len(shown); rest > 0 {
 		text += fmt.Sprintf("; and %d more", rest)
 	}
@@ -30,19 +30,7 @@ func checkExternalPaths(_ *comparison, m *model) (found check.Problems) {
 	} else {
 		text += fmt.Sprintf(", so it is not a complete backup. The host is fine as long as %s %s there; check that the disk is mounted.", it, is)
 	}
-	found = append(found, check.New("LWG068", m.name(), analyze.Gather(shown, func(p place) []analyze.Evidence { return m.at(p.At, p.Quote) }),
+	found = append(found, check.New("LWG068", m.name(), analyze.Gather(shown, func(p ondisk.Place) []analyze.Evidence { return m.at(p.At, p.Quote) }),
 		"%s", text).With(externalPaths))
 	return found
-}
-
-// String says where a part lies, and why: "shop is a link to /disk2/mysql/shop".
-func (p place) String() string {
-	switch {
-	case p.Link == "":
-		verb := prose.Either(strings.HasSuffix(string(p.Holds), "s"), "are", "is")
-		return fmt.Sprintf("%s %s in %s, according to %s", p.Holds, verb, p.Path, path.Base(p.At.File))
-	case path.Ext(p.Link) == ".isl":
-		return fmt.Sprintf("the tablespace of %s is at %s", strings.TrimSuffix(p.Link, ".isl"), p.Path)
-	}
-	return fmt.Sprintf("%s is a symlink to %s", prose.Either(p.Link == ".", "the data directory", p.Link), p.Path)
 }

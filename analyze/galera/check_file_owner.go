@@ -3,6 +3,7 @@ package galera
 import (
 	"path"
 
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
@@ -10,11 +11,11 @@ import (
 // checkFileOwners reports files of another user. The fix covers the entire directory: a start
 // that meets one more such file halfway can leave the Aria log unusable.
 func checkFileOwners(_ *comparison, m *model) (found check.Problems) {
-	for _, o := range m.obstacles(wrongOwner) {
+	for _, o := range m.obstacles(ondisk.WrongOwner) {
 		h := m.host()
 		found = append(found, check.New("LWG061", m.name(), m.at(o.At, o.Quote),
 			"%s is not owned by the server's user (%s), so the server %s. Files were probably restored or edited as root. "+
-				"Change the owner of the entire data directory.", o.At.File, o.Quote, o.accessFailure()).
+				"Change the owner of the entire data directory.", o.At.File, o.Quote, accessFailure(o)).
 			Refuses(o.Error).
 			FixedBy(recovery.Action{
 				Op: recovery.Own, Host: h, Path: m.dataDirOn(h), From: m.on(h, o.Like), Recursive: true,
@@ -26,10 +27,10 @@ func checkFileOwners(_ *comparison, m *model) (found check.Problems) {
 
 // checkFileModes reports files that their owner, the server, may not write.
 func checkFileModes(_ *comparison, m *model) (found check.Problems) {
-	for _, o := range m.obstacles(wrongMode) {
+	for _, o := range m.obstacles(ondisk.WrongMode) {
 		h := m.host()
 		found = append(found, check.New("LWG143", m.name(), m.at(o.At, o.Quote),
-			"%s is not readable and writable by its owner (%s), so the server %s. The data is not affected.", o.At.File, o.Quote, o.accessFailure()).
+			"%s is not readable and writable by its owner (%s), so the server %s. The data is not affected.", o.At.File, o.Quote, accessFailure(o)).
 			Refuses(o.Error).
 			FixedBy(recovery.Action{
 				Op: recovery.Permit, Host: h, Path: m.dataDirOn(h), Recursive: true,
@@ -40,10 +41,10 @@ func checkFileModes(_ *comparison, m *model) (found check.Problems) {
 }
 
 func (m *model) dataDirOn(h *recovery.Host) string {
-	return path.Dir(m.on(h, m.Layout.data("ibdata1")))
+	return path.Dir(m.on(h, m.Layout.DataFile("ibdata1")))
 }
 
-func (o obstacle) accessFailure() string {
+func accessFailure(o ondisk.Obstacle) string {
 	if o.Error == "" {
 		return "cannot use all its tables"
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 )
 
@@ -13,11 +14,11 @@ func checkFullTextFiles(g *comparison, m *model) check.Problems {
 	if len(files) == 0 || !m.hasDatabase() {
 		return nil
 	}
-	tables := fileList(tablesOf(m.Tables.Indexed))
+	tables := ondisk.FileList(ondisk.TablesOf(m.Tables.Indexed))
 	loss := fmt.Sprintf("the full-text index of %s. Rebuild the index before clients connect, or a search can crash the server", tables)
 	return check.Problems{check.New("LWG076", m.name(), g.fileEvidence(m, files, "no data"),
 		"Files of the full-text index of %s are missing or empty: %s. The rows are intact, but the server can crash at the first search. %s",
-		tables, fileList(files), g.elsewhere(m, files)).
+		tables, ondisk.FileList(files), g.elsewhere(m, files)).
 		With(check.NeedsResync).
 		Loses(analyze.Loss{Node: m.name(), Text: loss, Brief: loss}).
 		Warns("Restore the FTS_ files of %s on %s, or copy the rows into a new table before applications connect.", tables, m.name())}

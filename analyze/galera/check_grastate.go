@@ -29,7 +29,7 @@ func checkStateFiles(g *comparison, m *model) (found check.Problems) {
 	if m.Condition == fresh || m.Condition == incomplete {
 		return found
 	}
-	_, seqno, ok := m.claims()
+	_, seqno, ok := m.SavedPosition()
 	switch {
 	case m.contradicted():
 		found = append(found, m.contradictionProblem())
@@ -118,7 +118,7 @@ func (m *model) pending() string {
 
 // contradictionProblem describes a grastate.dat that states another position than InnoDB.
 func (m *model) contradictionProblem() check.Problem {
-	u, seqno, ok := m.claims()
+	u, seqno, ok := m.SavedPosition()
 	var text string
 	switch {
 	case !ok:
@@ -175,7 +175,7 @@ func (m *model) unclean() string {
 		signs = append(signs, "the redo log is not clean")
 	}
 	for _, name := range []string{"tc.log", "ibtmp1", "ddl_recovery.log"} {
-		if m.Has(m.Layout.data(name)) {
+		if m.Has(m.Layout.DataFile(name)) {
 			signs = append(signs, name+" was left behind")
 		}
 	}
@@ -186,5 +186,5 @@ func (m *model) uncleanEvidence() []analyze.Evidence {
 	if m.View != nil {
 		return m.at(m.View.ViewIDField.Span, m.View.ViewIDField.Raw)
 	}
-	return m.whole(m.Layout.data("ib_logfile0"), "not clean")
+	return m.whole(m.Layout.DataFile("ib_logfile0"), "not clean")
 }

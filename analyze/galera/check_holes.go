@@ -18,7 +18,7 @@ func checkHoles(g *comparison, m *model) (found check.Problems) {
 	for _, p := range m.Engine.Prepared[:min(len(m.Engine.Prepared), 8)] {
 		evidence = append(evidence, m.at(p.At, fmt.Sprintf("%s prepared", prose.Seqno(p.Seqno)))...)
 	}
-	if index := m.binlogIndex(); index != "" {
+	if index := m.BinlogIndex(); index != "" {
 		evidence = append(evidence, m.whole(index, "the binary log that was in use")...)
 	}
 	found = append(found, check.New("LWG053", m.name(), evidence,

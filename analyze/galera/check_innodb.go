@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -28,7 +29,7 @@ func checkInnoDBRefusal(_ *comparison, m *model) (found check.Problems) {
 	if len(e.Absent) > 0 {
 		text += fmt.Sprintf(" %s %s missing: look for %s on the host, on other disks, and at the source of this copy. "+
 			"Do not start the server before that: "+
-			"it may create new, empty files.", fileList(e.Absent), prose.Verb(len(e.Absent), "is", "are"), prose.Verb(len(e.Absent), "it", "them"))
+			"it may create new, empty files.", ondisk.FileList(e.Absent), prose.Verb(len(e.Absent), "is", "are"), prose.Verb(len(e.Absent), "it", "them"))
 	}
 	if short := lists.First(e.Damage, func(d parse.Damage) bool { return d.Kind == parse.Truncated && d.Field == "file" }); short.File != "" &&
 		len(e.Absent) == 0 {
@@ -39,7 +40,7 @@ func checkInnoDBRefusal(_ *comparison, m *model) (found check.Problems) {
 	}
 	evidence := damageEvidence(m, e.Damage)
 	if len(evidence) == 0 { // a bundle of an older release does not tell the file: InnoDB opens this one first
-		evidence = m.whole(cmp.Or(e.Refused, m.Layout.system("ibdata1")), e.Refusal)
+		evidence = m.whole(cmp.Or(e.Refused, m.Layout.SystemFile("ibdata1")), e.Refusal)
 	}
 	effects := check.NeedsResync | check.BlocksStart
 	if e.NeedsTables {
@@ -54,13 +55,13 @@ func checkInnoDBRefusal(_ *comparison, m *model) (found check.Problems) {
 func checkPosition(_ *comparison, m *model) (found check.Problems) {
 	e := m.Engine
 	if m.Condition.usable() && !m.Span.Exact() && !m.positionMayLag() {
-		why := lists.Map(e.Doubts, func(d doubt) string { return d.Text })
+		why := lists.Map(e.Doubts, func(d ondisk.Doubt) string { return d.Text })
 		evidence := m.positionEvidence()
 		if len(e.Doubts) > 0 && e.Doubts[0].At.File != "" {
 			evidence = append(m.at(e.Doubts[0].At, e.Doubts[0].Text), evidence...)
 		}
 		text := ""
-		if m.archive() != "" {
+		if m.NewerLogFile() != "" {
 			text = " Its redo log is archived (innodb_log_archive), a format that this version of lastwrite does not read. Nothing is damaged: " +
 				"the server can read it."
 		}
@@ -79,7 +80,7 @@ func checkPosition(_ *comparison, m *model) (found check.Problems) {
 		}
 	}
 	if e.Mended > 0 {
-		found = append(found, check.New("LWG029", m.name(), m.whole(m.Layout.system("ibdata1"), "doublewrite buffer"),
+		found = append(found, check.New("LWG029", m.name(), m.whole(m.Layout.SystemFile("ibdata1"), "doublewrite buffer"),
 			"%s that the position depends on %s torn in the crash. The doublewrite buffer has intact copies, which the server restores at startup.",
 			prose.Count(e.Mended, "page"), prose.Verb(e.Mended, "was", "were")))
 	}

@@ -73,7 +73,7 @@ func checkUncommitted(g *group) (found check.Problems) {
 	if b.Told > 0 {
 		told = fmt.Sprintf("Only clients of %s may have received an acknowledgement.", prose.Join(b.By))
 	}
-	if by, _ := b.Holder.Cache.answered(); b.Answered > 0 && g.isAbsent(by) {
+	if by, _ := b.Holder.Cache.Answered(); b.Answered > 0 && g.isAbsent(by) {
 		told = fmt.Sprintf("Clients of %s received acknowledgements up to at least %s. "+
 			"%[1]s had committed those transactions, but the analyzed nodes had not applied them yet.",
 			g.nameOf(by), prose.Seqno(b.Answered))

@@ -12,7 +12,7 @@ import (
 // checkLeftovers reports files of earlier schema changes, state transfers and failed write sets.
 func checkLeftovers(_ *comparison, m *model) (found check.Problems) {
 	isUnused := func(name string) bool { return !m.isOfStaleTable(name) }
-	if tables := lists.Where(m.alterLeftovers(), isUnused); len(tables) > 0 {
+	if tables := lists.Where(m.AlterLeftovers(), isUnused); len(tables) > 0 {
 		found = append(found, check.New("LWG041", m.name(), m.whole(tables[0], ""),
 			"%s from an interrupted schema change %s left: %s. The server does not use them. "+
 				"Drop them once the cluster is running, and run the statement again.",

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse"
@@ -92,7 +93,7 @@ func checkProviderOptions(_ *comparison, m *model) (found check.Problems) {
 
 // checkRefusedOptions reports options that end every start.
 func checkRefusedOptions(_ *comparison, m *model) (found check.Problems) {
-	for _, o := range m.obstacles(wrongOption) {
+	for _, o := range m.obstacles(ondisk.WrongOption) {
 		name, value, sets := strings.Cut(o.Option, " = ")
 		text := "The server does not recognize it: it was removed from this release or is misspelled. Remove it."
 		if sets {

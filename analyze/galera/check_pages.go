@@ -2,14 +2,12 @@ package galera
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse"
-	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
 // checkPages reports the damaged pages that a deep run found.
@@ -22,15 +20,15 @@ func checkPages(_ *comparison, m *model) (found check.Problems) {
 		case t.Unknown:
 			damaged.add(t.File+" (not a valid tablespace)", t.Damage)
 		case broken > 0:
-			damaged.add(fmt.Sprintf("%s (%d of %d pages%s)", t.File, broken, t.Pages, prose.If(t.Zeroed == t.Damaged, ", all zeros")), t.damage(false))
+			damaged.add(fmt.Sprintf("%s (%d of %d pages%s)", t.File, broken, t.Pages, prose.If(t.Zeroed == t.Damaged, ", all zeros")), t.PageDamage(false))
 		case t.Damaged == 0 && len(t.Damage) > 0:
 			damaged.add(fmt.Sprintf("%s (%s)", t.File, whatElse(t.Damage[0])), t.Damage)
 		}
 		if t.Displaced > 0 {
-			displaced.add(fmt.Sprintf("%s (%s)", t.File, prose.Count(t.Displaced, "page")), t.damage(true))
+			displaced.add(fmt.Sprintf("%s (%s)", t.File, prose.Count(t.Displaced, "page")), t.PageDamage(true))
 		}
 		if t.Check.Mended > 0 {
-			mended.add(fmt.Sprintf("%s (%d)", t.File, t.Check.Mended), t.damage(false))
+			mended.add(fmt.Sprintf("%s (%d)", t.File, t.Check.Mended), t.PageDamage(false))
 		}
 		if end := m.Engine.End; end > 0 && len(t.Newest) > 0 && t.Newest[0].LSN > end {
 			p := t.Newest[0]
@@ -93,25 +91,17 @@ type pageList struct {
 
 func (l *pageList) add(file string, evidence []parse.Damage) {
 	l.files = append(l.files, file)
-	if len(l.evidence) < maxNamed {
+	if len(l.evidence) < ondisk.MaxNamed {
 		l.evidence = append(l.evidence, evidence[:min(len(evidence), 2)]...)
 	}
 }
 
 // String names the first tablespaces and counts the rest.
 func (l pageList) String() string {
-	if len(l.files) <= maxNamed {
+	if len(l.files) <= ondisk.MaxNamed {
 		return strings.Join(l.files, ", ")
 	}
-	return fmt.Sprintf("%s and %s", strings.Join(l.files[:maxNamed], ", "), prose.Count(len(l.files)-maxNamed, "other"))
-}
-
-// damage returns the damage of the file that is about displaced pages, or the
-// other.
-func (t *tablespace) damage(displaced bool) []parse.Damage {
-	return lists.Where(t.Damage, func(d parse.Damage) bool {
-		return displaced == slices.ContainsFunc(t.BadPages, func(p innodb.BadPage) bool { return p.Displaced() && p.Offset == d.Offset })
-	})
+	return fmt.Sprintf("%s and %s", strings.Join(l.files[:ondisk.MaxNamed], ", "), prose.Count(len(l.files)-ondisk.MaxNamed, "other"))
 }
 
 func whatElse(d parse.Damage) string {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path"
 
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -11,7 +12,7 @@ import (
 )
 
 // unrenamedProblem describes a new tablespace whose rename did not reach the directory.
-func (m *model) unrenamedProblem(o obstacle) check.Problem {
+func (m *model) unrenamedProblem(o ondisk.Obstacle) check.Problem {
 	h := m.host()
 	file := o.At.File
 	p := check.New("LWG160", m.name(), m.at(o.At, o.Quote),
@@ -34,45 +35,45 @@ func checkStaleTables(_ *comparison, m *model) (found check.Problems) {
 		return nil
 	}
 	for _, s := range m.Tables.Stale {
-		p := check.New("LWG161", m.name(), m.whole(m.Layout.data(s.File), "left by a completed schema change"),
+		p := check.New("LWG161", m.name(), m.whole(m.Layout.DataFile(s.File), "left by a completed schema change"),
 			"%s, as after a power failure. The table may be unreadable or have the wrong definition, and neither a start nor an IST repairs that.",
-			s.describe()).With(check.NeedsResync | check.Demoted | check.ResyncsPeers)
-		if s.isRepairable() {
+			describeStaleTable(s)).With(check.NeedsResync | check.Demoted | check.ResyncsPeers)
+		if s.IsRepairable() {
 			p = p.FixedBy(m.completeSchemaChange(s)...)
 		} else {
 			p = p.LossUnknown("the files of a table on "+m.name()+" do not match its last schema change").
-				Warns("%s on %s. Check that table before you start the other nodes.", s.describe(), m.name())
+				Warns("%s on %s. Check that table before you start the other nodes.", describeStaleTable(s), m.name())
 		}
 		found = append(found, p)
 	}
 	return found
 }
 
-func (s staleTable) describe() string {
+func describeStaleTable(s ondisk.StaleTable) string {
 	switch {
-	case s.Change == tableDropped:
-		return fmt.Sprintf("InnoDB has dropped %s, but its files are still in the directory", tableOf(s.File))
-	case s.Change == tableRenamed:
-		return fmt.Sprintf("InnoDB has renamed %s to %s, but its definition still has the old name", tableOf(s.File), tableOf(s.Target))
-	case s.Change == tableRebuilt:
-		return fmt.Sprintf("InnoDB has rebuilt %s, but its new tablespace is still in %s", tableOf(s.Target), s.File)
+	case s.Change == ondisk.TableDropped:
+		return fmt.Sprintf("InnoDB has dropped %s, but its files are still in the directory", ondisk.TableOf(s.File))
+	case s.Change == ondisk.TableRenamed:
+		return fmt.Sprintf("InnoDB has renamed %s to %s, but its definition still has the old name", ondisk.TableOf(s.File), ondisk.TableOf(s.Target))
+	case s.Change == ondisk.TableRebuilt:
+		return fmt.Sprintf("InnoDB has rebuilt %s, but its new tablespace is still in %s", ondisk.TableOf(s.Target), s.File)
 	case s.Target == "":
 		return fmt.Sprintf("An ALTER TABLE is complete, but its new definition is still in %s", s.File)
 	}
-	return fmt.Sprintf("An ALTER TABLE of %s is complete, but its new definition is still in %s", tableOf(s.Target), s.File)
+	return fmt.Sprintf("An ALTER TABLE of %s is complete, but its new definition is still in %s", ondisk.TableOf(s.Target), s.File)
 }
 
 // completeSchemaChange repeats the file operations that the directory has lost.
-func (m *model) completeSchemaChange(s staleTable) []recovery.Action {
+func (m *model) completeSchemaChange(s ondisk.StaleTable) []recovery.Action {
 	h := m.host()
 	const title = "complete the last schema change"
 	why := "the table was " + s.Change + ", but that did not reach the directory"
 	fix := lists.Map(s.SetAside, func(file string) recovery.Action {
-		return recovery.Action{Op: recovery.SetAside, Host: h, Path: m.on(h, m.Layout.data(file)), Title: title, Why: why}
+		return recovery.Action{Op: recovery.SetAside, Host: h, Path: m.on(h, m.Layout.DataFile(file)), Title: title, Why: why}
 	})
 	for _, rename := range s.Renames {
 		fix = append(fix, recovery.Action{
-			Op: recovery.Rename, Host: h, Path: m.on(h, m.Layout.data(rename.From)), To: m.on(h, m.Layout.data(rename.To)), Title: title, Why: why,
+			Op: recovery.Rename, Host: h, Path: m.on(h, m.Layout.DataFile(rename.From)), To: m.on(h, m.Layout.DataFile(rename.To)), Title: title, Why: why,
 		})
 	}
 	return fix
@@ -85,7 +86,7 @@ func checkUnflushedCopy(g *comparison, m *model) check.Problems {
 		return nil
 	}
 	zeroed := m.Tables.Zeroed
-	p := check.New("LWG162", m.name(), g.fileEvidence(m, zeroed[:min(len(zeroed), maxNamed)], "zeros instead of a definition"),
+	p := check.New("LWG162", m.name(), g.fileEvidence(m, zeroed[:min(len(zeroed), ondisk.MaxNamed)], "zeros instead of a definition"),
 		"%s contain zeros: they were copied here, as by an rsync SST, and had not reached the disk when the host went down. "+
 			"Any other file of that copy may be incomplete too, so the node needs another SST.",
 		prose.Count(len(zeroed), "table definition")).With(check.NeedsResync | check.Demoted)

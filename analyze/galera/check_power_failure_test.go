@@ -14,6 +14,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/parse"
@@ -23,7 +24,7 @@ import (
 func powerFailureProvocations(n func(name string) maker) []provocation {
 	return []provocation{
 		{"LWG160", "n1", []maker{n("n1").with(func(m *model) {
-			m.Obstacles = []obstacle{{Error: "refused", At: parse.Span{File: "t/a.ibd"}, Conflict: true, Unrenamed: true}}
+			m.Obstacles = []ondisk.Obstacle{{Error: "refused", At: parse.Span{File: "t/a.ibd"}, Conflict: true, Unrenamed: true}}
 		})}},
 		{"LWG161", "n1", []maker{n("n1").with(withDroppedTable)}},
 		{"LWG162", "n1", []maker{n("n1").crashed(21).with(func(m *model) { m.Tables.Zeroed = []string{"t/a.frm", "t/b.frm", "t/c.frm"} })}},
@@ -31,7 +32,7 @@ func powerFailureProvocations(n func(name string) maker) []provocation {
 }
 
 func withDroppedTable(m *model) {
-	m.Tables.Stale = []staleTable{{Change: tableDropped, File: "t/b.frm", SetAside: []string{"t/b.frm"}}}
+	m.Tables.Stale = []ondisk.StaleTable{{Change: ondisk.TableDropped, File: "t/b.frm", SetAside: []string{"t/b.frm"}}}
 }
 
 func errorsOf(c analyze.Cluster) []string {
@@ -90,8 +91,8 @@ func TestRebuiltTableGetsItsTablespace(t *testing.T) {
 	for _, isInPlace := range []bool{true, false} {
 		stale := func() maker {
 			return node(t, "n1", 1, common).with(func(m *model) {
-				m.Tables.Stale = []staleTable{rebuiltTable(innodb.Unreplaced{Name: "t/b", Temporary: "t/#sql-alter-1", InPlace: isInPlace})}
-				assert.True(t, m.isOfStaleTable(m.Layout.data("t/#sql-alter-1.ibd")), "it is no leftover to drop")
+				m.Tables.Stale = []ondisk.StaleTable{ondisk.RebuiltTable(innodb.Unreplaced{Name: "t/b", Temporary: "t/#sql-alter-1", InPlace: isInPlace})}
+				assert.True(t, m.isOfStaleTable(m.Layout.DataFile("t/#sql-alter-1.ibd")), "it is no leftover to drop")
 			})
 		}
 		assert.Equal(t, "n2", judged(t, analyze.Options{}, stale(), node(t, "n2", 1, common))[0].Plans[0].Base)
@@ -124,11 +125,6 @@ func TestTablespaceThatTheRedoLogCreates(t *testing.T) {
 	c := analysed(t, map[string]fstest.MapFS{"n1": files}, analyze.Options{})
 	assert.Equal(t, []string{"LWG008"}, errorsOf(c))
 	assert.Equal(t, uint64(1151), c.Nodes[0].Position.Index)
-
-	for version, recreates := range map[string]bool{"10.5.29": false, "10.11.15": false, "10.11.16": true, "11.7.2": false, "11.8.9": true, "12.3.1": true, "": false} {
-		m := node(t, "n1", 1, members("n1")).model
-		assert.Equal(t, recreates, m.recreatesTablespaces("MariaDB "+version), version)
-	}
 }
 
 func TestZeroedDefinitions(t *testing.T) {

@@ -1,7 +1,6 @@
 package galera
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/ddllog"
 	"github.com/lastwrite/lastwrite/parse/galera"
@@ -51,52 +51,6 @@ func TestUndoTruncation(t *testing.T) {
 	})
 }
 
-func TestRunsWithoutGalera(t *testing.T) {
-	line := func(format string, args ...any) string {
-		return "2026-01-05 10:00:00 0 [Note] " + fmt.Sprintf(format, args...) + "\n"
-	}
-	start := func(version string) string {
-		return line("Starting MariaDB %s-MariaDB source revision 0 as process 7", version)
-	}
-	member := func(version string) string {
-		return start(version) + line("WSREP: Server n1 connected to cluster at position %s:70 with ID %s", historyA, historyB)
-	}
-	alone := func(version string, ids int) string {
-		return start(version) + line("InnoDB: log sequence number 800; transaction id 100") + line("mariadbd: ready for connections.") +
-			line("Shutdown completed; log sequence number 900; transaction id %d", 100+ids)
-	}
-	transfer := func(received int) string {
-		return line("WSREP: State transfer required: \n\tGroup state: %s:70\n\tLocal state: %s:64", historyA, historyA) +
-			line("WSREP: SST received: %s:%d", historyA, received)
-	}
-	for name, tt := range map[string]struct {
-		log, upgradeInfo      string
-		unreplicated, upgrade bool
-	}{
-		"then an IST":              {log: member("10.11.9") + alone("10.11.9", 30) + member("10.11.9") + transfer(64), unreplicated: true},
-		"then an SST":              {log: member("10.11.9") + alone("10.11.9", 30) + member("10.11.9") + transfer(70)},
-		"upgrade":                  {log: member("10.11.9") + alone("11.8.2", 6), upgradeInfo: "11.8.2-MariaDB", upgrade: true},
-		"upgrade, then an IST":     {log: member("10.11.9") + alone("11.8.2", 6) + member("11.8.2") + transfer(64), upgradeInfo: "11.8.2-MariaDB", upgrade: true},
-		"upgrade with more writes": {log: member("10.11.9") + alone("11.8.2", 40), upgradeInfo: "11.8.2-MariaDB", unreplicated: true},
-		"new release, no upgrade":  {log: member("10.11.9") + alone("11.8.2", 6), upgradeInfo: "10.11.9-MariaDB", unreplicated: true},
-		"few writes, same release": {log: member("11.8.2") + alone("11.8.2", 6), upgradeInfo: "11.8.2-MariaDB", unreplicated: true},
-		"writes, then an upgrade": {
-			log: member("10.11.9") + alone("10.11.9", 4) + member("10.11.9") + alone("11.8.2", 6), upgradeInfo: "11.8.2-MariaDB", unreplicated: true,
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			m := node(t, "n1", 1, writes("w", 3))
-			m.FS = fstest.MapFS{"mariadb_upgrade_info": {Data: []byte(tt.upgradeInfo)}}
-			var err error
-			m.Log, err = readJournal(strings.NewReader(tt.log), "error.log")
-			require.NoError(t, err)
-			m.recognizeUpgrade()
-			assert.Equal(t, tt.unreplicated, m.Log.Unreplicated != nil)
-			assert.Equal(t, tt.upgrade, m.Log.Upgraded != nil)
-		})
-	}
-}
-
 func TestMissingTableFiles(t *testing.T) {
 	nodes, _ := analyzetest.Case(t, "galera", "clean-stop-one-by-one")
 	original := nodes.Load(t)["node3"]
@@ -110,11 +64,11 @@ func TestMissingTableFiles(t *testing.T) {
 		"half a definition": {add: fstest.MapFS{"t/a1.frm": {Data: original["t/a1.frm"].Data[:200]}}, missing: "truncated definition: t/a1.frm"},
 		"empty tablespace":  {add: fstest.MapFS{"t/a1.ibd": {}}, missing: "t/a1.ibd"},
 		"empty definition":  {add: fstest.MapFS{"t/shared.frm": {}}, missing: "t/shared.frm"},
-		"partition list":    {add: fstest.MapFS{"t/p.frm": definition(frmPartitioned)}, missing: "t/p.par"},
-		"Aria data":         {add: fstest.MapFS{"t/x.frm": definition(frmAria), "t/x.MAI": some}, missing: "t/x.MAD"},
-		"MyISAM, both":      {add: fstest.MapFS{"t/x.frm": definition(frmMyISAM)}, missing: "t/x.MYD and t/x.MYI"},
-		"one partition":     {add: fstest.MapFS{"t/p.frm": definition(frmPartitioned), "t/p.par": some, "t/p#P#a.MYI": some}, missing: "t/p#P#a.MYD"},
-		"an empty MyISAM":   {add: fstest.MapFS{"t/x.frm": definition(frmMyISAM), "t/x.MYI": some, "t/x.MYD": {}}},
+		"partition list":    {add: fstest.MapFS{"t/p.frm": definition(ondisk.FrmPartitioned)}, missing: "t/p.par"},
+		"Aria data":         {add: fstest.MapFS{"t/x.frm": definition(ondisk.FrmAria), "t/x.MAI": some}, missing: "t/x.MAD"},
+		"MyISAM, both":      {add: fstest.MapFS{"t/x.frm": definition(ondisk.FrmMyISAM)}, missing: "t/x.MYD and t/x.MYI"},
+		"one partition":     {add: fstest.MapFS{"t/p.frm": definition(ondisk.FrmPartitioned), "t/p.par": some, "t/p#P#a.MYI": some}, missing: "t/p#P#a.MYD"},
+		"an empty MyISAM":   {add: fstest.MapFS{"t/x.frm": definition(ondisk.FrmMyISAM), "t/x.MYI": some, "t/x.MYD": {}}},
 		"a view":            {add: fstest.MapFS{"t/v.frm": {Data: []byte("TYPE=VIEW\n")}}},
 		"a stray copy":      {add: fstest.MapFS{"t/old.MYD": some}},
 	} {
@@ -142,12 +96,12 @@ func TestAuxiliaryTablespaces(t *testing.T) {
 	const index = "t/FTS_000000000000001b_CONFIG"
 	m := node(t, "n1", 1, writes("w", 3))
 	m.Sizes["mysql/wsrep_cluster.ibd"], m.Sizes["t/a.frm"] = 1<<16, 0
-	m.FS = fstest.MapFS{"mysql/db.frm": {Data: []byte(frmMagic)}}
-	require.NoError(t, m.findTableFiles(&innodb.Recovery{
+	files := fstest.MapFS{"mysql/db.frm": {Data: []byte(ondisk.FrmMagic)}}
+	require.NoError(t, ondisk.NewReader(m.Directory, files).FindTableFiles(&innodb.Recovery{
 		Tables: []innodb.Table{{Name: "t/a", ID: 0x1b}, {Name: index}, {Name: "mysql/wsrep_cluster"}, {Name: "mysql/wsrep_streaming_log"}},
 		Shared: []innodb.Table{{Name: "b/current#P#p0"}, {Name: "b/dropped", Stale: true}, {Name: "SYS_FOREIGN"}},
 	}))
-	assert.Equal(t, tableFiles{
+	assert.Equal(t, ondisk.TableFiles{
 		Definitions: []string{"b/current.frm", "t/a.frm"}, FullText: []string{index + ".ibd"}, Indexed: []string{"t/a.frm"},
 		WsrepSchema: []string{"mysql/wsrep_streaming_log.ibd"}, Shared: []string{"b/current.frm", "b/dropped.frm"},
 		System: []string{"mysql/wsrep_cluster.frm", "mysql/wsrep_streaming_log.frm", "mysql/wsrep_streaming_log.ibd"},
@@ -158,27 +112,11 @@ func TestAuxiliaryTablespaces(t *testing.T) {
 	assert.Equal(t, []string{"n2"}, keptNodes(c.Plans[0]))
 }
 
-func TestEmptyWsrepTablespaceWithoutDictionary(t *testing.T) {
-	m := node(t, "n1", 1, writes("w", 3))
-	m.Sizes["mysql/wsrep_cluster.ibd"], m.Sizes["mysql/wsrep_cluster_members.ibd"], m.Sizes["mysql/wsrep_allowlist.ibd"] = 1<<16, 0, 0
-	m.FS = fstest.MapFS{"mysql/db.frm": {Data: []byte(frmMagic)}}
-	require.NoError(t, m.findTableFiles(&innodb.Recovery{Begun: []string{"mysql/wsrep_allowlist.ibd"}}))
-	assert.Equal(t, []string{"mysql/wsrep_cluster_members.ibd"}, m.Tables.WsrepSchema)
-}
-
 func TestTruncatedWsrepTablespace(t *testing.T) {
 	m := node(t, "n1", 1, writes("w", 3)).with(func(m *model) { m.Engine.Cut = []string{"mysql/wsrep_cluster.ibd"} })
 	c := judged(t, analyze.Options{}, m)[0]
 	assert.Contains(t, findingIDs(c, "n1"), "LWG078")
 	assert.Equal(t, analyze.Refuses, c.Nodes[0].Start.Outcome)
-}
-
-func TestMissingAfterRename(t *testing.T) {
-	m, gone := node(t, "n1", 1, writes("w", 3)), []string{"t/next.ibd"}
-	r := &innodb.Recovery{Tables: []innodb.Table{{Name: "t/next", Former: "t/last", Space: 98}}}
-	assert.Empty(t, m.missingAfterRename(r, gone), "the log has nothing to apply")
-	r.Tables[0].Modified = true
-	assert.Equal(t, "InnoDB: Tablespace 98 was not found at ./t/last.ibd.", m.missingAfterRename(r, gone))
 }
 
 func TestInterruptedSchemaChangeExplainsFiles(t *testing.T) {
@@ -190,7 +128,7 @@ func TestInterruptedSchemaChangeExplainsFiles(t *testing.T) {
 		"my@002dshop/@1Obung.frm": true, "scratch/any.frm": true, "t/p.par": true, "t/p#P#p1.ibd": true,
 		"my@002dshop/other.frm": false, "my@002dshop/@0zbung.frm": false, "t/q.frm": false,
 	} {
-		assert.Equal(t, want, m.isChanging(file), file)
+		assert.Equal(t, want, m.IsChanging(file), file)
 	}
 }
 
@@ -212,7 +150,7 @@ func TestStoppedUnderTheZeroUUID(t *testing.T) {
 
 func TestEncryptedPositions(t *testing.T) {
 	history := slices.Concat(members("n1", "n2"), writes("w", 20))
-	encrypted := func(m *model) { m.Engine.Doubts = []doubt{{Text: string(innodb.LogEncrypted)}} }
+	encrypted := func(m *model) { m.Engine.Doubts = []ondisk.Doubt{{Text: string(innodb.LogEncrypted)}} }
 
 	t.Run("no lower bound", func(t *testing.T) {
 		c := judged(t, analyze.Options{}, node(t, "n1", 1, history).within(-1).with(encrypted), node(t, "n2", 1, history[:10]))[0]

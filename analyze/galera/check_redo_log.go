@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse"
@@ -27,7 +28,7 @@ func checkRedoDamage(_ *comparison, m *model) check.Problems {
 	if b.Seqno > e.Seqno {
 		text += fmt.Sprintf(", although the node has committed up to %s or more", prose.Number(b.Seqno))
 	}
-	at := parse.Span{File: m.redo(), Field: "redo"}
+	at := parse.Span{File: m.RedoFile(), Field: "redo"}
 	for _, d := range e.Doubts {
 		if d.At.File != "" {
 			at = d.At
@@ -47,14 +48,14 @@ func checkRedoDamage(_ *comparison, m *model) check.Problems {
 }
 
 // describeGapScan says whether a server that stops at the gap has consistent tables.
-func describeGapScan(e *engine) string {
+func describeGapScan(e *ondisk.Engine) string {
 	const advice = " Do not continue from this directory; lastwrite dump saves its rows."
 	switch {
-	case e.isConsistentAtGap():
+	case e.IsConsistentAtGap():
 		return "No page is newer than the damage, so its tables are consistent at that position."
 	case e.GapScan != nil:
-		return fmt.Sprintf("Pages of %s are newer than that state, so tables and indexes may be inconsistent.", fileList(e.GapScan.Newer)) + advice
-	case e.hasOnlyGap():
+		return fmt.Sprintf("Pages of %s are newer than that state, so tables and indexes may be inconsistent.", ondisk.FileList(e.GapScan.Newer)) + advice
+	case e.HasOnlyGap():
 		return "Its pages were not compared with that state. If no other node is as advanced, analyze the directory itself, not a bundle of it."
 	}
 	return "Pages that were flushed later are newer than that state, so tables and indexes may be inconsistent." + advice
@@ -67,7 +68,7 @@ func checkRedoMismatch(_ *comparison, m *model) (found check.Problems) {
 	}
 	places := map[innodb.Cause]parse.Span{}
 	for _, d := range m.Engine.Doubts {
-		places[d.cause()] = d.At
+		places[d.Cause()] = d.At
 	}
 	add := func(cause innodb.Cause, quote, text string) {
 		evidence := append(m.at(places[cause], quote), m.positionEvidence()...)

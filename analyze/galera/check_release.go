@@ -17,20 +17,20 @@ func checkRelease(_ *comparison, m *model) (found check.Problems) {
 	if why == "" {
 		return found
 	}
-	maker, was := m.Engine.writer()
+	maker, was := m.Engine.Writer()
 	from, _, _ := m.eras()
-	alike := "Only " + was.short() + " is certain to work."
-	if e := eras[from]; e.Last != "" && e.First.short() != e.Last {
-		alike = "Only releases " + e.First.short() + " to " + e.Last + " can do this."
+	alike := "Only " + was.Short() + " is certain to work."
+	if e := eras[from]; e.Last != "" && e.First.Short() != e.Last {
+		alike = "Only releases " + e.First.Short() + " to " + e.Last + " can do this."
 	}
-	found = append(found, check.New("LWG055", m.name(), m.at(parse.Span{File: m.redo(), Field: "creator"}, m.Engine.Version),
+	found = append(found, check.New("LWG055", m.name(), m.at(parse.Span{File: m.RedoFile(), Field: "creator"}, m.Engine.Version),
 		"The server was killed while running %s, and %s was started afterwards, which fails with %q. "+
 			"Start %s %s once more on this directory and stop it cleanly; then the newer release can start. %s Never delete the redo log: "+
 			"it has the only copy of the latest transactions. The data is intact up to %s.",
-		m.Engine.Version, m.server(), why, maker, was.short(), alike, m.reach()).
+		m.Engine.Version, m.server(), why, maker, was.Short(), alike, m.reach()).
 		Refuses(why).FixedBy(m.carriedOut(m.host())...).
 		Warns("Only %s %s can apply the redo log of %s. Switch its image back to that release, start and stop it once, and only then return to the "+
-			"newer image.", maker, was.short(), m.name()))
+			"newer image.", maker, was.Short(), m.name()))
 	return found
 }
 
@@ -42,12 +42,12 @@ func (m *model) carriedOut(h *recovery.Host) []recovery.Action {
 	if m.outdated() == "" || h.Remote() {
 		return nil
 	}
-	maker, was := m.Engine.writer()
-	image, server := "mariadb:"+was.short(), "mariadbd"
+	maker, was := m.Engine.Writer()
+	image, server := "mariadb:"+was.Short(), "mariadbd"
 	switch {
 	case maker == "MySQL":
-		image, server = "percona/percona-xtradb-cluster:"+was.short(), "mysqld"
-	case was.short() == "10.2" || was.short() == "10.3" || was.short() == "10.4":
+		image, server = "percona/percona-xtradb-cluster:"+was.Short(), "mysqld"
+	case was.Short() == "10.2" || was.Short() == "10.3" || was.Short() == "10.4":
 		server = "mysqld" // mariadbd came with 10.5
 	}
 	var commands []shell.Code
@@ -57,18 +57,18 @@ func (m *model) carriedOut(h *recovery.Host) []recovery.Action {
 		commands = append(commands, shell.Cmd(recovery.Line("cp -aT %s", x.Live), recovery.Quote(x.Live+recovery.Aside)+"-$(date +%s)"))
 		inside := x.Live
 		if x.Live == h.Data {
-			inside = m.Layout.hostData()
+			inside = m.Layout.HostData()
 		}
 		recoverLog = recoverLog.With(recovery.Line("-v %s", x.Live+":"+inside))
 		chown = chown.With(recovery.Quote(x.Live))
 	}
-	recoverLog = recoverLog.With(recovery.Line("%s %s --user=root --wsrep-recover", image, server), recovery.Line("--datadir=%s", m.Layout.hostData()))
+	recoverLog = recoverLog.With(recovery.Line("%s %s --user=root --wsrep-recover", image, server), recovery.Line("--datadir=%s", m.Layout.HostData()))
 	commands = append(commands, recoverLog.With(m.formats()...))
 	if !h.Bare() { // a container has the users of its image
 		commands = append(commands, chown)
 	}
-	return []recovery.Action{{Op: recovery.Run, Host: h, Code: shell.And(commands...), Title: "apply the redo log with " + maker + " " + was.short(),
-		Why: "back up the data and apply the redo log with " + maker + " " + was.short() +
+	return []recovery.Action{{Op: recovery.Run, Host: h, Code: shell.And(commands...), Title: "apply the redo log with " + maker + " " + was.Short(),
+		Why: "back up the data and apply the redo log with " + maker + " " + was.Short() +
 			". The newer release cannot read this redo log, and can start only after this step"}}
 }
 
@@ -79,17 +79,17 @@ func (m *model) formats() (out []string) {
 	for _, o := range []struct{ name, dir string }{
 		{"innodb-data-home-dir", s.InnoDBDataHomeDir.V}, {"innodb-log-group-home-dir", s.LogGroupHomeDir.V}, {"innodb-undo-directory", s.UndoDirectory.V}, {"aria-log-dir-path", s.AriaLogDir.V},
 	} {
-		if o.dir != "" && path.Clean(o.dir) != m.Layout.hostData() {
+		if o.dir != "" && path.Clean(o.dir) != m.Layout.HostData() {
 			out = append(out, recovery.Line("--%s=%s", o.name, o.dir))
 		}
 	}
 	if s.PageSize.Set {
 		out = append(out, recovery.Line("--innodb-page-size=%s", strconv.FormatInt(s.PageSize.V, 10)))
 	}
-	if files := m.Layout.dataFiles(); files != "" {
+	if files := m.Layout.DataFiles(); files != "" {
 		out = append(out, recovery.Line("--innodb-data-file-path=%s", files))
 	}
-	switch index := m.binlogIndex(); {
+	switch index := m.BinlogIndex(); {
 	case s.LogBin.V != "":
 		out = append(out, recovery.Line("--log-bin=%s", s.LogBin.V))
 	case index != "":

@@ -16,7 +16,7 @@ func checkRenamedDatadir(g *comparison, m *model) (found check.Problems) {
 	if from == "" {
 		return found
 	}
-	home := m.Layout.hostData()
+	home := m.Layout.HostData()
 	text := "The server uses " + home + " and would not find it."
 	if others := names(lists.Where(g.besides(m), func(o *model) bool { return o.aside() == "" })); len(others) > 0 {
 		text = "The server uses " + home + ", which is " + prose.Join(others) + ". The host can run only one of them."

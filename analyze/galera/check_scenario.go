@@ -112,7 +112,7 @@ func (g *group) stoppedScenario(w *model, p past) scenario {
 	apart := uint64(0)
 	for _, m := range p.Older {
 		if g.reach[m].Exact() {
-			apart = max(apart, g.itemise(w, g.reach[m].Floor.FirstUnproven(), g.reach[w].Floor.LastProven()).data())
+			apart = max(apart, g.itemise(w, g.reach[m].Floor.FirstUnproven(), g.reach[w].Floor.LastProven()).Data())
 		}
 	}
 	if apart > 0 && w.safe() {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -27,7 +28,7 @@ func checkRunningHistory(g *group) (found check.Problems) {
 // checkRunningTables compares the tables of a cluster that came back from a crash by itself. A schema change that was
 // interrupted takes effect on only some nodes, and they join without noticing (measured with MariaDB 11.8).
 func checkRunningTables(g *group) (found check.Problems) {
-	members := lists.Where(g.up, func(m *model) bool { return !m.isJoining() && m.hasSystemFile(".frm") })
+	members := lists.Where(g.up, func(m *model) bool { return !m.isJoining() && m.HasSystemFile(".frm") })
 	if len(members) < 2 || !g.hasRestartedAfterCrash(members[0]) {
 		return nil
 	}
@@ -37,10 +38,10 @@ func checkRunningTables(g *group) (found check.Problems) {
 			continue
 		}
 		files := g.definitionsOnlyOn(peer, m)
-		found = append(found, check.New("LWG185", m.name(), peer.whole(peer.Layout.data(files[0]), "not on "+m.name()),
+		found = append(found, check.New("LWG185", m.name(), peer.whole(peer.Layout.DataFile(files[0]), "not on "+m.name()),
 			"It lacks %s, which %s has. The cluster has restarted after a crash, and a schema change may have reached only some nodes. "+
 				"If no table was just created or dropped, compare the nodes before you write to %s.",
-			fileList(files), peer.name(), prose.Verb(len(files), "that table", "these tables")))
+			ondisk.FileList(files), peer.name(), prose.Verb(len(files), "that table", "these tables")))
 	}
 	return found
 }
@@ -50,7 +51,7 @@ func (g *comparison) definitionsOnlyOn(m, other *model) []string {
 	return lists.Where(slices.Sorted(maps.Keys(g.sizes[m])), func(file string) bool {
 		_, isShared := g.sizes[other][file]
 		isDefinition := path.Ext(file) == ".frm" && strings.Count(file, "/") == 1
-		return !isShared && isDefinition && holdsRows(file) && !other.behindLink(file)
+		return !isShared && isDefinition && ondisk.HoldsRows(file) && !other.BehindLink(file)
 	})
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/galera"
@@ -18,9 +19,9 @@ func restartedWithTableOn(t *testing.T, names ...string) []maker {
 	return lists.Map(servingTogether(t), func(m maker) maker {
 		return m.with(func(m *model) {
 			m.Log.Restored = true
-			m.Sizes[m.Layout.data("mysql/db.frm")] = 1000
+			m.Sizes[m.Layout.DataFile("mysql/db.frm")] = 1000
 			if slices.Contains(names, m.name()) {
-				m.Sizes[m.Layout.data("shop/orders.frm")] = 1000
+				m.Sizes[m.Layout.DataFile("shop/orders.frm")] = 1000
 			}
 		})
 	})
@@ -55,7 +56,7 @@ func TestRunningUnderTheZeroUUID(t *testing.T) {
 		nodes := lists.Map(servingTogether(t), func(m maker) maker {
 			return m.state(zero, -1, false).with(func(m *model) {
 				m.Engine.Exact = false
-				m.Engine.Doubts = []doubt{{Text: string(innodb.LogEncrypted)}}
+				m.Engine.Doubts = []ondisk.Doubt{{Text: string(innodb.LogEncrypted)}}
 				m.View.Bootstrap = true
 				if isRestored {
 					m.Cache.UUID = galera.UUID{}

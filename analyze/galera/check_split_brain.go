@@ -28,7 +28,7 @@ func checkHistories(g *group) (found check.Problems) {
 		for _, b := range list[i+1:] {
 			switch r := g.relation(a, b); {
 			case r.fork() || r.mayFork():
-				key := fmt.Sprint(r.Diverge, r.fork(), r.A.data(), r.B.data())
+				key := fmt.Sprint(r.Diverge, r.fork(), r.A.Data(), r.B.Data())
 				if !told[key] {
 					told[key] = true
 					found = append(found, g.forkProblem(a, b, r))
@@ -49,7 +49,7 @@ func checkHistories(g *group) (found check.Problems) {
 func (g *group) side(a, b *model, r relation) []string {
 	return names(lists.Where(g.usable(), func(m *model) bool {
 		with := g.relation(m, b)
-		differsAsA := g.conflict(m, b) && with.Diverge == r.Diverge && with.A.data() == r.A.data()
+		differsAsA := g.conflict(m, b) && with.Diverge == r.Diverge && with.A.Data() == r.A.Data()
 		return m == a || !g.conflict(m, a) && differsAsA
 	}))
 }
@@ -102,7 +102,7 @@ func (g *group) forkProblem(a, b *model, r relation) check.Problem {
 	if r.Open {
 		since = fmt.Sprintf("all write sets that are still in both gcaches differ, from %s on; they may have diverged earlier", prose.Seqno(r.Diverge))
 	}
-	if view := r.Separated; view.sighting != nil {
+	if view := r.Separated; view.Sighting != nil {
 		evidence = view.evidence()
 		since = fmt.Sprintf("they were in separate views from %s on (that of %s had only %s)", prose.Seqno(r.Diverge), view.witness.name(),
 			prose.Join(peerNames(view.Members)))

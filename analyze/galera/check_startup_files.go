@@ -6,6 +6,7 @@ import (
 	"path"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
@@ -19,7 +20,7 @@ func checkStartupFiles(_ *comparison, m *model) (found check.Problems) {
 	if m.unflushedRefusal() != "" {
 		return nil // see checkUnflushedCopy
 	}
-	for _, o := range m.obstacles(startupFile) {
+	for _, o := range m.obstacles(ondisk.StartupFile) {
 		describe := m.damagedFileProblem
 		if o.Absent {
 			describe = m.missingFileProblem
@@ -30,7 +31,7 @@ func checkStartupFiles(_ *comparison, m *model) (found check.Problems) {
 		} else {
 			p = p.FixedBy(m.quarantine(o)...)
 		}
-		if o.ofBinlog() && !m.Span.Exact() {
+		if o.OfBinlog() && !m.Span.Exact() {
 			p = p.With(inexactPosition).LossUnknown("the missing binary log determines whether the last transactions were committed")
 		}
 		found = append(found, p)
@@ -43,14 +44,14 @@ func checkSystemDatabase(_ *comparison, m *model) check.Problems {
 	if m.hasPrivileges() || !m.hasDatabase() || m.isPartialBackup() {
 		return nil
 	}
-	p := check.New("LWG066", m.name(), m.whole(m.Layout.data("mysql"), "no privilege tables"),
+	p := check.New("LWG066", m.name(), m.whole(m.Layout.DataFile("mysql"), "no privilege tables"),
 		"The mysql database has no privilege tables, so the server %s. Application data is not affected. "+
 			"Restore that directory from another node or a backup.", ends(noPrivileges))
 	return check.Problems{p.With(check.BlocksStart | check.NeedsResync).Refuses(noPrivileges)}
 }
 
 // quarantine renames the files without which the server starts.
-func (m *model) quarantine(o obstacle) (fix []recovery.Action) {
+func (m *model) quarantine(o ondisk.Obstacle) (fix []recovery.Action) {
 	h := m.host()
 	if o.Index != "" {
 		fix = append(fix, recovery.Action{Op: recovery.CutLine, Host: h, Path: m.on(h, o.Index), Text: path.Base(o.At.File),
@@ -71,7 +72,7 @@ func (m *model) quarantine(o obstacle) (fix []recovery.Action) {
 	return fix
 }
 
-func (m *model) damagedFileProblem(o obstacle) check.Problem {
+func (m *model) damagedFileProblem(o ondisk.Obstacle) check.Problem {
 	text := fmt.Sprintf("%s is damaged (%s), so the server %s.", o.At.File, o.Quote, ends(o.Error))
 	switch {
 	case o.Index != "":
@@ -85,8 +86,8 @@ func (m *model) damagedFileProblem(o obstacle) check.Problem {
 	return check.New("LWG054", m.name(), m.at(o.At, o.Quote), "%s", text)
 }
 
-func (m *model) missingFileProblem(o obstacle) check.Problem {
-	if !o.ofBinlog() {
+func (m *model) missingFileProblem(o ondisk.Obstacle) check.Problem {
+	if !o.OfBinlog() {
 		return check.New("LWG066", m.name(), m.at(o.At, o.Quote),
 			"%s is missing, so the server %s. Application data is not affected. Restore all files of this table from another node or a backup.",
 			o.At.File, ends(o.Error))
@@ -105,7 +106,7 @@ func (m *model) missingFileProblem(o obstacle) check.Problem {
 
 func ends(refusal string) string {
 	switch refusal {
-	case hangs:
+	case ondisk.SilentHang:
 		return "hangs without a message"
 	case "":
 		return "creates a new one and loses the data that only this file has"

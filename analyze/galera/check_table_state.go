@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -16,8 +17,8 @@ func checkCrashedTables(g *comparison, m *model) check.Problems {
 	if len(files) == 0 || !m.hasDatabase() {
 		return nil
 	}
-	tables := tablesOf(files)
-	state := fileList(tables) + " on " + m.name() + prose.Verb(len(tables), " is", " are") + " marked as crashed"
+	tables := ondisk.TablesOf(files)
+	state := ondisk.FileList(tables) + " on " + m.name() + prose.Verb(len(tables), " is", " are") + " marked as crashed"
 	return check.Problems{check.New("LWG141", m.name(), g.fileEvidence(m, files, "marked as crashed"),
 		"%s: the server found damage, or a repair did not finish. Such a table is unreadable until it is repaired, and a repair drops damaged rows. "+
 			"Copy its files before the start, because the server may repair it at the first access.", state).
@@ -35,11 +36,11 @@ func checkDiscardedTables(g *comparison, m *model) check.Problems {
 	if len(files) == 0 || !m.hasDatabase() {
 		return nil
 	}
-	tables := fileList(tablesOf(files))
+	tables := ondisk.FileList(ondisk.TablesOf(files))
 	p := check.New("LWG142", m.name(), g.fileEvidence(m, files, "discarded"),
 		"The tablespace of %s is discarded. Queries fail until ALTER TABLE ... IMPORT TABLESPACE has run.", tables)
 	holders := lists.Where(g.usable(), func(peer *model) bool {
-		isImported := func(file string) bool { return peer.holds([]string{file}) && !peer.isUnused(file) }
+		isImported := func(file string) bool { return peer.holds([]string{file}) && !peer.IsUnused(file) }
 		return peer != m && peer.UUID == m.UUID && slices.ContainsFunc(files, isImported) && g.sameSchema(m, peer)
 	})
 	if len(holders) > 0 {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -25,7 +26,7 @@ func checkTableFiles(g *comparison, m *model) (found check.Problems) {
 			"%s %s older than the rest of the data: %s. Changes from before the last checkpoint are missing from %s, and the redo log does not replay "+
 				"them. %s The server starts and silently serves the old rows, and CHECK TABLE finds no error. "+
 				"The files were restored from an earlier backup, or copied before the others. Restore the files that match the rest of the data.",
-			prose.Count(len(older), "table file"), prose.Verb(len(older), "is", "are"), fileList(older), prose.Verb(len(older), "it", "them"),
+			prose.Count(len(older), "table file"), prose.Verb(len(older), "is", "are"), ondisk.FileList(older), prose.Verb(len(older), "it", "them"),
 			g.elsewhere(m, older)))
 	}
 	if cut := m.cutTables(); len(cut) > 0 && m.hasDatabase() {
@@ -35,7 +36,7 @@ func checkTableFiles(g *comparison, m *model) (found check.Problems) {
 		found = append(found, check.New("LWG073", m.name(), g.fileEvidence(m, swapped, "the tablespace of another table"),
 			"%s %s mislabeled: %s. The tablespace ID in the file differs from the ID in InnoDB's dictionary. "+
 				"%s The server starts, and reports the table as corrupted when it is read.",
-			prose.Count(len(swapped), "table file"), prose.Verb(len(swapped), "is", "are"), fileList(swapped), g.elsewhere(m, swapped)))
+			prose.Count(len(swapped), "table file"), prose.Verb(len(swapped), "is", "are"), ondisk.FileList(swapped), g.elsewhere(m, swapped)))
 	}
 	for i, p := range found {
 		if len(m.Lost) > 0 { // it is not computed for a directory that is unusable anyway
@@ -51,7 +52,7 @@ func (g *comparison) truncatedTablesProblem(m *model, cut []string) check.Proble
 		"%s %s truncated: %s. The size is less than the tablespace header states: "+
 			"a copy or an SST was interrupted or had not reached the disk, the disk was full, or an overwrite of %s was aborted. "+
 			"%s If the server starts, it reports the table as corrupted when a read reaches the missing part. Copy the files again from their source.",
-		prose.Count(len(cut), "table file"), prose.Verb(len(cut), "is", "are"), fileList(cut), prose.Verb(len(cut), "it", "them"), g.elsewhere(m, cut))
+		prose.Count(len(cut), "table file"), prose.Verb(len(cut), "is", "are"), ondisk.FileList(cut), prose.Verb(len(cut), "it", "them"), g.elsewhere(m, cut))
 }
 
 // missingTablesProblem describes tables without a data file or a definition.
@@ -68,17 +69,17 @@ func (g *comparison) missingTablesProblem(m *model, lost []string) check.Problem
 	if !slices.ContainsFunc(lost, func(name string) bool { return path.Ext(name) != ".frm" && path.Ext(name) != ".par" }) {
 		what = "definition"
 	}
-	tables := len(tablesOf(lost))
+	tables := len(ondisk.TablesOf(lost))
 	why := "A directory may have been deleted or moved, or its disk is not mounted."
-	if folded := m.inOtherLetters(lost[0]); folded != "" {
+	if folded := m.InOtherLetters(lost[0]); folded != "" {
 		why = fmt.Sprintf("%s exists: the files passed through a case-insensitive file system, as on Windows or macOS. "+
 			"Restore the original case of the names.", folded)
 	}
 	state, quote := "missing or empty", "no data"
-	if slices.ContainsFunc(lost, func(name string) bool { return m.Sizes[m.Layout.data(name)] > 0 }) {
+	if slices.ContainsFunc(lost, func(name string) bool { return m.Sizes[m.Layout.DataFile(name)] > 0 }) {
 		state, quote = "missing or truncated", "missing, or shorter than a header states"
 		why = "A copy may have been interrupted, or a disk was full."
-		if !slices.ContainsFunc(lost, func(name string) bool { return m.Sizes[m.Layout.data(name)] == 0 }) {
+		if !slices.ContainsFunc(lost, func(name string) bool { return m.Sizes[m.Layout.DataFile(name)] == 0 }) {
 			state, quote = "truncated", "shorter than a header states"
 		}
 	}
@@ -89,24 +90,24 @@ func (g *comparison) missingTablesProblem(m *model, lost []string) check.Problem
 	}
 	return check.New("LWG063", m.name(), g.fileEvidence(m, lost, quote),
 		"%s on %s %s a %s %s: %s. %s %s %s",
-		prose.Count(tables, "table"), m.name(), prose.Verb(tables, "has", "have"), state, what, fileList(lost), g.elsewhere(m, lost), why, then)
+		prose.Count(tables, "table"), m.name(), prose.Verb(tables, "has", "have"), state, what, ondisk.FileList(lost), g.elsewhere(m, lost), why, then)
 }
 
 // tableLoss is what a cluster that goes on from w gives up unless somebody puts
 // the files of its tables back.
 func tableLoss(w *model) analyze.Loss {
-	tables := tablesOf(w.Lost)
+	tables := ondisk.TablesOf(w.Lost)
 	n := len(tables)
 	if !slices.ContainsFunc(w.Lost, func(name string) bool { return !slices.Contains(w.Engine.Older, name) }) {
 		return analyze.Loss{Node: w.name(), Text: fmt.Sprintf("the latest writes to %s %s: %s out of date",
-			prose.Verb(n, "table", "tables"), fileList(tables), prose.Verb(n, "its file is", "their files are"))}
+			prose.Verb(n, "table", "tables"), ondisk.FileList(tables), prose.Verb(n, "its file is", "their files are"))}
 	}
 	return analyze.Loss{Node: w.name(), Text: fmt.Sprintf("the data of %s %s if %s cannot be restored",
-		prose.Verb(n, "table", "tables"), fileList(tables), prose.Verb(n, "its file", "their files"))}
+		prose.Verb(n, "table", "tables"), ondisk.FileList(tables), prose.Verb(n, "its file", "their files"))}
 }
 
 func (g *comparison) fileEvidence(m *model, files []string, quote string) []analyze.Evidence {
-	return analyze.Gather(files, func(name string) []analyze.Evidence { return m.whole(m.Layout.data(name), quote) })
+	return analyze.Gather(files, func(name string) []analyze.Evidence { return m.whole(m.Layout.DataFile(name), quote) })
 }
 
 // elsewhere says which other nodes have these tables.

@@ -12,7 +12,7 @@ import (
 // srv_undo_tablespaces_construct).
 func checkUndoTablespaces(_ *comparison, m *model) (found check.Problems) {
 	first, second := path.Join(m.Layout.Undo, "undo_001"), path.Join(m.Layout.Undo, "undo_002")
-	if m.Engine.Clean || !m.Has(m.Layout.data("mysql.ibd")) || m.Has(first) == m.Has(second) {
+	if m.Engine.Clean || !m.Has(m.Layout.DataFile("mysql.ibd")) || m.Has(first) == m.Has(second) {
 		return nil
 	}
 	found = append(found, check.New("LWG071", m.name(), m.whole(first, "one of two is missing"),

@@ -22,7 +22,7 @@ func checkUnreplicatedWrites(g *comparison, m *model) (found check.Problems) {
 		"On %s, %s %s without replication (wsrep_on=OFF, or no provider) and committed %s. "+
 			"%s No seqno counts them, so an IST would leave the nodes permanently different. "+
 			"Continue from %s, and give every other node a full state transfer (SST).",
-		u.Time.Format("2006-01-02 15:04"), m.name(), u.wrote(), u.amount(), text, m.name()).
+		u.Time.Format("2006-01-02 15:04"), m.name(), u.Wrote(), u.Amount(), text, m.name()).
 		With(check.NeedsFix|unreplicatedWrites))
 	return found
 }

@@ -29,7 +29,7 @@ func (g *group) hasAllWritesOf(o, m *model) bool {
 	if m.Condition == inconsistent {
 		rejected = 1 // the write set on which it lost the vote
 	}
-	if r := g.relation(m, o); m.UUID != o.UUID || r.A.data()+r.AMay > rejected {
+	if r := g.relation(m, o); m.UUID != o.UUID || r.A.Data()+r.AMay > rejected {
 		return false
 	}
 	end, known := m.lastShownSeqno()
@@ -38,6 +38,6 @@ func (g *group) hasAllWritesOf(o, m *model) bool {
 		view := o.lastView()
 		return o.Span.Floor.Reaches(end) && name != "" && view != nil && !slices.ContainsFunc(view.Members, m.is)
 	}
-	beyond := m.Cache.tally(o.Span.Floor.FirstUnproven(), end)
-	return beyond.data()+beyond.Unknown <= rejected
+	beyond := m.Cache.Tally(o.Span.Floor.FirstUnproven(), end)
+	return beyond.Data()+beyond.Unknown <= rejected
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 )
 
 func reports(c analyze.Cluster, id string) bool {
@@ -15,7 +16,7 @@ func reports(c analyze.Cluster, id string) bool {
 
 func TestUnusableAhead(t *testing.T) {
 	common := slices.Concat(members("n1", "n2"), writes("w", 20))
-	withoutSystemTablespace := func(m *model) { m.Engine = &engine{Seqno: -1, Missing: true} }
+	withoutSystemTablespace := func(m *model) { m.Engine = &ondisk.Engine{Seqno: -1, Missing: true} }
 	for name, tt := range map[string]struct {
 		node  maker
 		ahead bool

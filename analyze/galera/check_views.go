@@ -3,6 +3,7 @@ package galera
 import (
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -45,7 +46,7 @@ func (g *group) wasRestored(v *galera.ViewFile) bool {
 // leftNobody reports whether a view of several has every node that is known: nobody
 // was left out when it became primary.
 func (g *group) leftNobody(v *galera.ViewFile) bool {
-	if slices.ContainsFunc(g.missing, func(p peer) bool { return !v.Has(p.UUID) }) {
+	if slices.ContainsFunc(g.missing, func(p ondisk.Peer) bool { return !v.Has(p.UUID) }) {
 		return false
 	}
 	return len(v.Members) > 1 && !slices.ContainsFunc(g.all, func(m *model) bool {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 )
@@ -17,9 +18,9 @@ func checkWsrepSchema(g *comparison, m *model) check.Problems {
 	}
 	return check.Problems{check.New("LWG078", m.name(), g.fileEvidence(m, files, "no data"),
 		"Tablespaces of Galera's system tables are missing or truncated: %s. The server fails with %q. Application data is not affected.",
-		fileList(files), noWsrepSchema).
+		ondisk.FileList(files), ondisk.NoWsrepSchema).
 		With(check.NeedsFix|check.NeedsResync|check.Demoted).
-		Refuses(noWsrepSchema).
+		Refuses(ondisk.NoWsrepSchema).
 		Warns("%s does not start with Galera yet. Start it once with --wsrep-on=OFF --skip-networking, drop %s, and stop it. "+
-			"The next start creates the tables again.", m.name(), fileList(tablesOf(files)))}
+			"The next start creates the tables again.", m.name(), ondisk.FileList(ondisk.TablesOf(files)))}
 }

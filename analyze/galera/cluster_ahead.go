@@ -30,19 +30,19 @@ func (g *comparison) hasWritesBeyond(m, o *model) bool {
 	r := g.relation(m, o)
 	if r.Diverge == 0 {
 		isAbove := m.Span.Known && !o.isUp() && m.Span.Floor.IsAbove(o.Span.Ceiling)
-		return isAbove && m.Cache.tally(o.Span.Last()+1, m.Span.Floor.LastProven()).mayHold()
+		return isAbove && m.Cache.Tally(o.Span.Last()+1, m.Span.Floor.LastProven()).MayHold()
 	}
-	if e, ok := o.Cache.at(r.Diverge); ok && e.Type() == galera.WriteSetAction && m.mayBeVotedOut() {
-		return r.A.data() > 1
+	if e, ok := o.Cache.At(r.Diverge); ok && e.Type() == galera.WriteSetAction && m.mayBeVotedOut() {
+		return r.A.Data() > 1
 	}
-	return r.A.data() > 0
+	return r.A.Data() > 0
 }
 
 // stoppedAhead returns the stopped nodes that have writes which the running node w lacks, while w has none of its own.
 func (g *comparison) stoppedAhead(w *model) []*model {
 	return lists.Where(g.usable(), func(m *model) bool {
 		r := g.relation(m, w)
-		hasOwnWrites := r.Diverge > 0 && r.A.data() > 0
+		hasOwnWrites := r.Diverge > 0 && r.A.Data() > 0
 		return !m.isUp() && m.UUID == w.UUID && hasOwnWrites && !g.conflict(m, w)
 	})
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
@@ -24,7 +25,7 @@ func abortedByStaleBootstrap(t *testing.T, own int, hasLog bool) (stale, aborted
 	return stale, aborted
 }
 
-func votedOut(m *model) { m.Log.Inconsistent = &statement{Seqno: m.Engine.Seqno} }
+func votedOut(m *model) { m.Log.Inconsistent = &ondisk.LogLine{Seqno: m.Engine.Seqno} }
 
 func TestNodeThatAbortedAheadIsACandidate(t *testing.T) {
 	for name, tt := range map[string]struct {

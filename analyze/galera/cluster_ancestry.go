@@ -54,7 +54,7 @@ func (g *comparison) completeRelation(a, b *model) relation {
 	switch {
 	case a.UUID != b.UUID || a.UUID.IsZero():
 		return r
-	case r.Diverge > 0, r.Overlap && !lower.Cache.tally(r.To+1, lower.Span.Last()).mayHold():
+	case r.Diverge > 0, r.Overlap && !lower.Cache.Tally(r.To+1, lower.Span.Last()).MayHold():
 		r.Ancestry = byWriteSets
 		if view, ok := g.viewBeforeOverlap(a, b, r); ok {
 			return r.separatedAt(view, view.Seqno, a, b)
@@ -78,7 +78,7 @@ func (g *comparison) completeRelation(a, b *model) relation {
 func (r relation) separatedAt(view witnessedView, seqno uint64, a, b *model) relation {
 	r.Separated = view
 	r.Diverge = seqno
-	r.Open = !view.witness.isBootstrap(view.sighting)
+	r.Open = !view.witness.isBootstrap(view.Sighting)
 	r.A, r.AMay = a.committed(seqno)
 	r.B, r.BMay = b.committed(seqno)
 	return r
@@ -106,7 +106,7 @@ func (m *model) hasLeftOthers() bool {
 
 // forkHint says what suggests that two nodes which cannot be compared went on separately, "" if nothing does.
 func (g *comparison) forkHint(lower, higher *model) string {
-	isBehind := higher.Cache.tally(lower.Span.Floor.FirstUnproven(), higher.Span.Floor.LastProven()).mayHold()
+	isBehind := higher.Cache.Tally(lower.Span.Floor.FirstUnproven(), higher.Span.Floor.LastProven()).MayHold()
 	switch a, b := lower, higher; {
 	case a.saysLast() && b.saysLast():
 		return fmt.Sprintf("%s and %s both record that they left the cluster last.", min(a.name(), b.name()), max(a.name(), b.name()))
@@ -152,7 +152,7 @@ func (g *comparison) sharedHistory(m, base *model) analyze.Premise {
 	r := g.relation(m, base)
 	lower, higher := byPosition(m, base)
 	switch {
-	case r.Separated.sighting != nil:
+	case r.Separated.Sighting != nil:
 		return claim.Shown(fmt.Sprintf("%s and %s were in separate views from %s on", m.name(), base.name(), prose.Seqno(r.Diverge)), r.Separated.evidence())
 	case r.Ancestry == byWriteSets && r.Diverge > 0:
 		text := fmt.Sprintf("the gcaches of %s and %s differ only from %s on", m.name(), base.name(), prose.Seqno(r.Diverge))

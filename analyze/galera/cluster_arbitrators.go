@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 )
@@ -42,12 +43,12 @@ func (m *model) hasAddress(address string) bool {
 
 // areArbitrators reports whether the members of a view that no directory accounts for are the collected arbitrators. A packaged garbd
 // saves no identity, and a power cut can take its name from all caches and logs. Every configured data node must then have been provided.
-func (g *comparison) areArbitrators(unmatched []peer, view *sighting) bool {
+func (g *comparison) areArbitrators(unmatched []ondisk.Peer, view *ondisk.Sighting) bool {
 	anonymous := lists.Where(g.providedArbitrators(), func(m *model) bool { return len(m.processes()) == 0 })
-	if len(unmatched)+len(lists.Where(view.Members, peer.isArbitrator)) > len(anonymous) || len(g.options.Uncollected) > 0 {
+	if len(unmatched)+len(lists.Where(view.Members, ondisk.Peer.IsArbitrator)) > len(anonymous) || len(g.options.Uncollected) > 0 {
 		return false
 	}
-	hasName := func(p peer) bool { return p.Name != "" }
+	hasName := func(p ondisk.Peer) bool { return p.Name != "" }
 	mayListOthers := func(m *model) bool {
 		return g.configuredDataNodes(m) != len(g.nodes) || len(m.processes()) == 0 && !m.clean()
 	}
@@ -55,9 +56,9 @@ func (g *comparison) areArbitrators(unmatched []peer, view *sighting) bool {
 }
 
 // hasPresumedArbitrator reports whether a view is complete only by areArbitrators.
-func (g *comparison) hasPresumedArbitrator(view *sighting) bool {
-	unmatched := lists.Where(view.Members, func(p peer) bool {
-		return !p.isArbitrator() && !slices.ContainsFunc(g.all, func(m *model) bool { return m.is(p) })
+func (g *comparison) hasPresumedArbitrator(view *ondisk.Sighting) bool {
+	unmatched := lists.Where(view.Members, func(p ondisk.Peer) bool {
+		return !p.IsArbitrator() && !slices.ContainsFunc(g.all, func(m *model) bool { return m.is(p) })
 	})
 	return len(unmatched) > 0 && g.areArbitrators(unmatched, view)
 }

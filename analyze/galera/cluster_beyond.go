@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
@@ -14,7 +15,7 @@ import (
 type remainder struct {
 	Holder      *model // whose cache reaches furthest, nil if there is nothing
 	First, Last uint64
-	All         tally
+	All         ondisk.Tally
 	Told        uint64   // write sets of which a client may have been told that they are stored
 	By          []string // the nodes that these clients were connected to
 	Answered    uint64   // up to here clients were told for certain; 0 if nothing proves that
@@ -24,7 +25,7 @@ type remainder struct {
 func (g *comparison) beyond(best []*model) remainder {
 	top := uint64(0)
 	for _, m := range best {
-		if m.Span.Exact() || m.Engine.recoverable() {
+		if m.Span.Exact() || m.Engine.IsRecoverable() {
 			top = max(top, m.Span.Last())
 		}
 	}
@@ -43,17 +44,17 @@ func (g *comparison) beyond(best []*model) remainder {
 	if r.Holder == nil {
 		return remainder{}
 	}
-	if r.All = r.Holder.Cache.tally(r.First, r.Last); r.All.data() == 0 {
+	if r.All = r.Holder.Cache.Tally(r.First, r.Last); r.All.Data() == 0 {
 		return remainder{}
 	}
-	if _, last := r.Holder.Cache.answered(); last > top {
+	if _, last := r.Holder.Cache.Answered(); last > top {
 		r.Answered = last
 	}
 	areCommitsDurable := !slices.ContainsFunc(g.nodes, func(m *model) bool { return m.wentOn() > 0 && len(m.Layout.Options) == 0 })
-	for e := range r.Holder.Cache.Index.Range(int64(r.First), maxSeqno) {
+	for e := range r.Holder.Cache.Index.Range(int64(r.First), ondisk.MaxSeqno) {
 		u, known := r.Holder.Cache.Index.Source(e)
 		unanswered := areCommitsDurable && uint64(e.Seqno) > r.Answered && known && g.toldNobody(u, uint64(e.Seqno), r.Holder.Cache)
-		if e.Type() != galera.WriteSetAction || e.Skipped() || unanswered && !r.Holder.Cache.isCreateSelect(e.Seqno) {
+		if e.Type() != galera.WriteSetAction || e.Skipped() || unanswered && !r.Holder.Cache.IsCreateSelect(e.Seqno) {
 			continue
 		}
 		r.Told++
@@ -64,17 +65,6 @@ func (g *comparison) beyond(best []*model) remainder {
 	return r
 }
 
-// answered returns the last write set that a client knows to be stored, and the process
-// that told it. Everything before it was committed there too. No node can have lost that
-// in a crash, unless its options say that InnoDB may write its log later: else somebody
-// has put back older data.
-func (c *cache) answered() (by galera.UUID, seqno uint64) {
-	if n := len(c.Answers); n > 0 && c.Answers[n-1].Seqno > 0 {
-		return c.Answers[n-1].Source, uint64(c.Answers[n-1].Seqno)
-	}
-	return by, 0
-}
-
 // wentOn returns the last write set that the node itself had committed for a client, if
 // its directory ends before that; 0 if nothing shows that.
 func (m *model) wentOn() uint64 {
@@ -83,7 +73,7 @@ func (m *model) wentOn() uint64 {
 		return 0
 	}
 	for _, a := range m.Cache.Answers {
-		if own.SameProcess(a.Source) && a.Seqno > 0 && uint64(a.Seqno) > m.Span.Last() && !m.Cache.hasOnlyCreateSelects(int64(m.Span.Last())+1, a.Seqno) {
+		if own.SameProcess(a.Source) && a.Seqno > 0 && uint64(a.Seqno) > m.Span.Last() && !m.Cache.HasOnlyCreateSelects(int64(m.Span.Last())+1, a.Seqno) {
 			return uint64(a.Seqno)
 		}
 	}
@@ -93,7 +83,7 @@ func (m *model) wentOn() uint64 {
 // toldNobody reports whether the clients of a process can't have been told of success
 // for a write set that its directory lacks. Only the node that sends a write set tells anybody,
 // and after its own commit; that is on the disk by then, unless an option says later.
-func (g *comparison) toldNobody(process galera.UUID, seqno uint64, witness *cache) bool {
+func (g *comparison) toldNobody(process galera.UUID, seqno uint64, witness *ondisk.Cache) bool {
 	return slices.ContainsFunc(g.usable(), func(m *model) bool {
 		own, _ := m.self()
 		isSender := !own.IsZero() && own.SameProcess(process)
@@ -106,7 +96,7 @@ const inFlight = 16
 
 // predates reports whether the directory is a backup or snapshot from before its server sent a
 // write set: another cache shows later commits of this server, or it is far from receiving the seqno.
-func (m *model) predates(seqno uint64, witness *cache) bool {
+func (m *model) predates(seqno uint64, witness *ondisk.Cache) bool {
 	return m.answeredAfter(m.Span.Last(), witness) || m.cacheFits() && max(m.Span.Last(), m.Cache.Last)+inFlight < seqno
 }
 

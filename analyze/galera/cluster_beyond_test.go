@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/optionfile"
 )
@@ -54,14 +55,14 @@ func TestToldNobody(t *testing.T) {
 		return &comparison{roster: roster{nodes: []*model{m.model}}}
 	}
 	sender := process(t, 0)
-	assert.True(t, g(optionfile.Value[int64]{}).toldNobody(sender, 4, &cache{}))
-	assert.True(t, g(optionfile.Value[int64]{Set: true, V: 1}).toldNobody(sender, 4, &cache{}))
-	assert.False(t, g(optionfile.Value[int64]{Set: true, V: 2}).toldNobody(sender, 4, &cache{}))
-	assert.False(t, g(optionfile.Value[int64]{}).toldNobody(process(t, 1), 4, &cache{}))
+	assert.True(t, g(optionfile.Value[int64]{}).toldNobody(sender, 4, &ondisk.Cache{}))
+	assert.True(t, g(optionfile.Value[int64]{Set: true, V: 1}).toldNobody(sender, 4, &ondisk.Cache{}))
+	assert.False(t, g(optionfile.Value[int64]{Set: true, V: 2}).toldNobody(sender, 4, &ondisk.Cache{}))
+	assert.False(t, g(optionfile.Value[int64]{}).toldNobody(process(t, 1), 4, &ondisk.Cache{}))
 
 	restored := g(optionfile.Value[int64]{})
-	assert.False(t, restored.toldNobody(sender, 50, &cache{}), "the copy is from long before the write set")
-	assert.False(t, restored.toldNobody(sender, 6, &cache{Answers: []galera.Answer{{Source: sender, Seqno: 4}}}), "its server committed more")
+	assert.False(t, restored.toldNobody(sender, 50, &ondisk.Cache{}), "the copy is from long before the write set")
+	assert.False(t, restored.toldNobody(sender, 6, &ondisk.Cache{Answers: []galera.Answer{{Source: sender, Seqno: 4}}}), "its server committed more")
 }
 
 // TestRestoredMember: a member may have committed a write set that no peer has stored yet.

@@ -1,14 +1,16 @@
 package galera
 
+import "github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+
 // A relation is how the histories of two directories with one group UUID
 // compare.
 type relation struct {
-	Overlap    bool   // there are seqnos that both caches hold and both nodes committed
-	From, To   uint64 // those seqnos
-	Diverge    uint64 // first seqno with different content, 0 if none
-	Open       bool   // the caches differ from their first common seqno on, so the split may be older
-	A, B       tally  // what each side committed from Diverge on
-	AMay, BMay uint64 // write sets that each side may have committed beyond what is proven
+	Overlap    bool         // there are seqnos that both caches hold and both nodes committed
+	From, To   uint64       // those seqnos
+	Diverge    uint64       // first seqno with different content, 0 if none
+	Open       bool         // the caches differ from their first common seqno on, so the split may be older
+	A, B       ondisk.Tally // what each side committed from Diverge on
+	AMay, BMay uint64       // write sets that each side may have committed beyond what is proven
 
 	Ancestry  ancestry
 	Separated witnessedView // the proof of Diverge, where the caches have none
@@ -25,11 +27,11 @@ func (r relation) reversed() relation {
 }
 
 // fork reports whether both sides committed data of their own.
-func (r relation) fork() bool { return r.Diverge > 0 && r.A.data() > 0 && r.B.data() > 0 }
+func (r relation) fork() bool { return r.Diverge > 0 && r.A.Data() > 0 && r.B.Data() > 0 }
 
 // mayFork reports whether both sides may have, though it is not proven of one.
 func (r relation) mayFork() bool {
-	return r.Diverge > 0 && !r.fork() && r.A.data()+r.AMay > 0 && r.B.data()+r.BMay > 0
+	return r.Diverge > 0 && !r.fork() && r.A.Data()+r.AMay > 0 && r.B.Data()+r.BMay > 0
 }
 
 // compare finds the first seqno that means different things on two nodes. The
@@ -60,18 +62,18 @@ func compare(a, b *model) relation {
 
 // committed counts what the node committed from a seqno on; may is what it
 // may have committed on top of that.
-func (m *model) committed(from uint64) (t tally, may uint64) {
+func (m *model) committed(from uint64) (t ondisk.Tally, may uint64) {
 	if m.Span.Known && m.Span.Floor.Reaches(from) {
-		t = m.Cache.tally(from, m.Span.Floor.LastProven())
+		t = m.Cache.Tally(from, m.Span.Floor.LastProven())
 	}
 	may = t.Unknown // a seqno that the cache lacks may be a transaction
 	if !m.Span.Exact() {
 		last := m.Span.Last()
 		if !m.Span.Ceiling.IsProven() && m.cacheFits() {
-			last = max(last, m.Cache.received())
+			last = max(last, m.Cache.Received())
 		}
-		beyond := m.Cache.tally(max(from, m.Span.Floor.FirstUnproven()), last)
-		may += beyond.data() + beyond.Unknown
+		beyond := m.Cache.Tally(max(from, m.Span.Floor.FirstUnproven()), last)
+		may += beyond.Data() + beyond.Unknown
 	}
 	return t, may
 }

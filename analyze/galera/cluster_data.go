@@ -3,6 +3,7 @@ package galera
 import (
 	"fmt"
 
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/bound"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
@@ -36,18 +37,18 @@ func (g *group) lacks(m *model) string {
 	t := g.itemise(w, shared.Floor.FirstUnproven(), w.Span.Floor.LastProven())
 	qualifier := prose.If(g.mayHoldMore(w), "at least ")
 	switch distance := w.Span.Floor.LastProven() - shared.Last(); {
-	case g.mayHoldMore(w) && (t.data() == 0 || t.Unknown > 0):
+	case g.mayHoldMore(w) && (t.Data() == 0 || t.Unknown > 0):
 		return "behind"
 	case t.Unknown > 0:
 		return ""
-	case t.data() == 0:
+	case t.Data() == 0:
 		return "same data (missed only membership changes)"
-	case t.data() < distance: // the rest are view changes, or failed certification
+	case t.Data() < distance: // the rest are view changes, or failed certification
 		views, skipped := prose.Count(t.Views, "view change"), prose.Count(t.Skipped, "failed write set")
-		return fmt.Sprintf("%s%d behind (%s%s%s)", qualifier, distance, prose.Count(t.data(), "transaction"),
+		return fmt.Sprintf("%s%d behind (%s%s%s)", qualifier, distance, prose.Count(t.Data(), "transaction"),
 			prose.If(t.Views > 0, ", %s", views), prose.If(t.Skipped > 0, ", %s", skipped))
 	}
-	return qualifier + prose.Count(t.data(), "transaction") + " behind"
+	return qualifier + prose.Count(t.Data(), "transaction") + " behind"
 }
 
 // reachWithin returns how far m reaches in the history of w. The view changes of a stale bootstrap take seqnos that are transactions there.
@@ -63,29 +64,29 @@ func (g *comparison) lead(a, b *model) bound.Count {
 	var least uint64
 	shared := g.reachWithin(b, a)
 	if end, isProven := shared.Ceiling.Index(); isProven {
-		least = g.itemise(a, end+1, g.reach[a].Floor.LastProven()).data()
+		least = g.itemise(a, end+1, g.reach[a].Floor.LastProven()).Data()
 	}
 	if !g.reach[a].Ceiling.IsProven() || !b.Span.Known || least > 0 && g.mayHoldMore(a) {
 		return bound.Between(least, bound.Ceiling{})
 	}
 	all := g.itemise(a, shared.Floor.FirstUnproven(), g.reach[a].Last())
-	return bound.Between(least, bound.At(all.data()+all.Unknown))
+	return bound.Between(least, bound.At(all.Data()+all.Unknown))
 }
 
 // mayHoldMore reports whether a node may have committed transactions after its lower bound.
 func (g *comparison) mayHoldMore(m *model) bool {
-	return !m.Span.Exact() && (!m.Span.Ceiling.IsProven() || g.itemise(m, m.Span.Floor.FirstUnproven(), m.Span.Last()).mayHold())
+	return !m.Span.Exact() && (!m.Span.Ceiling.IsProven() || g.itemise(m, m.Span.Floor.FirstUnproven(), m.Span.Last()).MayHold())
 }
 
 // itemise counts what lies between two seqnos, from the cache of whoever
 // holds most of it.
-func (g *comparison) itemise(owner *model, first, last uint64) tally {
-	best := owner.Cache.tally(first, last)
+func (g *comparison) itemise(owner *model, first, last uint64) ondisk.Tally {
+	best := owner.Cache.Tally(first, last)
 	for _, m := range g.usable() {
 		if m.UUID != owner.UUID || !m.cacheFits() || g.conflict(m, owner) {
 			continue
 		}
-		if t := m.Cache.tally(first, last); t.Unknown < best.Unknown {
+		if t := m.Cache.Tally(first, last); t.Unknown < best.Unknown {
 			best = t
 		}
 	}

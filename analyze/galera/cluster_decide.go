@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/bound"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
@@ -18,7 +19,7 @@ import (
 
 // decide answers who wrote last. A number is compared with numbers of the
 // same history only, and a node is most recent if no other can be ahead.
-func (g *comparison) decide(missing []peer) analyze.Verdict {
+func (g *comparison) decide(missing []ondisk.Peer) analyze.Verdict {
 	v := analyze.Verdict{MostRecentStartable: g.startable()}
 	if len(missing) > 0 {
 		v.Missing, v.Provisional = peerNames(missing), true
@@ -85,7 +86,7 @@ func (g *comparison) undecidable(list []*model) string {
 			case r.fork():
 				return fmt.Sprintf("Split brain: %s and %s committed different write sets from %s on. You must choose a side; "+
 					"the other side loses its transactions.", a.name(), b.name(), prose.Seqno(r.Diverge))
-			case r.mayFork() && r.Separated.sighting != nil:
+			case r.mayFork() && r.Separated.Sighting != nil:
 				return fmt.Sprintf("%s and %s were in separate views from %s on, and both may have committed transactions there. You must choose a side.",
 					a.name(), b.name(), prose.Seqno(r.Diverge))
 			case r.mayFork():
@@ -109,8 +110,8 @@ func (g *comparison) together(list []*model) []*model {
 	})
 	for _, m := range newest {
 		sameView := provider.IsSameView(m.View, newest[0].View)
-		measured := g.reach[m].Known || m.Engine.encrypted()
-		if !sameView || !measured || !m.Engine.recoverable() || m.positionMayLag() {
+		measured := g.reach[m].Known || m.Engine.IsEncrypted()
+		if !sameView || !measured || !m.Engine.IsRecoverable() || m.positionMayLag() {
 			return nil
 		}
 	}
@@ -133,7 +134,7 @@ func (g *comparison) certain(m *model, list []*model) bool {
 func (g *comparison) endsWithItsCache(m *model, seqno uint64) bool {
 	b := g.reach[m]
 	hasCache := m.cacheFits() && m.Cache.Last > 0
-	return !b.Ceiling.IsProven() && !m.Engine.recoverable() && hasCache && b.Last() <= seqno
+	return !b.Ceiling.IsProven() && !m.Engine.IsRecoverable() && hasCache && b.Last() <= seqno
 }
 
 // prefer orders equals: a server that can open the directory, one that lost
@@ -194,7 +195,7 @@ func (g *comparison) startable() []string {
 		return (how == analyze.Clean || how == analyze.Discards) && !m.UUID.IsZero()
 	})
 	stated := func(m *model) int64 {
-		if _, seqno, ok := m.claims(); ok {
+		if _, seqno, ok := m.SavedPosition(); ok {
 			return seqno
 		}
 		return m.Engine.Seqno
@@ -211,7 +212,7 @@ func (g *comparison) reason(best, all []*model, v analyze.Verdict) string {
 	top := g.reach[best[0]]
 	if g.wroteAlone(best[0]) && top.Exact() && !g.certain(best[0], all) {
 		return fmt.Sprintf("%s %s without replication at %s, and the others are ahead by view changes only.",
-			best[0].name(), best[0].Log.Unreplicated.wrote(), top.seqno())
+			best[0].name(), best[0].Log.Unreplicated.Wrote(), top.seqno())
 	}
 	if !top.Exact() && !g.certain(best[0], all) {
 		return fmt.Sprintf("%s crashed together, as the last members of cluster UUID %s. "+
@@ -245,7 +246,7 @@ func (g *comparison) reason(best, all []*model, v analyze.Verdict) string {
 		}
 	}
 	if g.wroteAlone(best[0]) {
-		text += fmt.Sprintf("; %s also %s without replication, and the others do not have those writes", best[0].name(), best[0].Log.Unreplicated.wrote())
+		text += fmt.Sprintf("; %s also %s without replication, and the others do not have those writes", best[0].name(), best[0].Log.Unreplicated.Wrote())
 	}
 	if len(best) > 1 {
 		text += fmt.Sprintf("; of these, %s needs the least repair and is the fastest donor", best[0].name())

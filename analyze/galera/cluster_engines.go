@@ -3,17 +3,19 @@ package galera
 import (
 	"maps"
 	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 )
 
 // ownRows lists the tables without replication that have something on m, and not the same
 // on w.
 func (m *model) ownRows(w *model) []string {
 	var out []string
-	mine, theirs := m.sizes(), w.sizes()
-	left := int64(mostCompared)
+	mine, theirs := m.DataSizes(), w.DataSizes()
+	left := int64(ondisk.MaxDigested)
 	for _, name := range slices.Sorted(maps.Keys(mine)) {
 		size := mine[name]
-		if !ownTable(name, size) {
+		if !ondisk.IsUnreplicatedFile(name, size) {
 			continue
 		}
 		if size != theirs[name] || size > left {
@@ -21,8 +23,8 @@ func (m *model) ownRows(w *model) []string {
 			continue
 		}
 		left -= size
-		here, known := m.contentOf(name)
-		there, too := w.contentOf(name)
+		here, known := m.DigestOf(name)
+		there, too := w.DigestOf(name)
 		if !known || !too || here != there {
 			out = append(out, name)
 		}

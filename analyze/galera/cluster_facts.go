@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
@@ -45,8 +46,8 @@ func (g *group) facts(m *model) *Facts {
 			f.JoinsBy[donor.name()] = m.joinAsIs(donor).How
 		}
 	}
-	f.Views = lists.Map(m.Sightings[max(0, len(m.Sightings)-maxViews):], func(s sighting) ViewFacts {
-		return ViewFacts{s.Seqno, lists.Map(s.Members, func(p peer) string { return p.Name })}
+	f.Views = lists.Map(m.Sightings[max(0, len(m.Sightings)-maxViews):], func(s ondisk.Sighting) ViewFacts {
+		return ViewFacts{s.Seqno, lists.Map(s.Members, func(p ondisk.Peer) string { return p.Name })}
 	})
 	return f
 }

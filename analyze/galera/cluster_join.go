@@ -34,7 +34,7 @@ func (m *model) joinAsIs(donor *model) join {
 		return join{How: sst, Why: "the server cannot start on this directory, so it must join with an empty one"}
 	}
 	position := m.Span.Floor.LastProven()
-	u, seqno, ok := m.claims()
+	u, seqno, ok := m.SavedPosition()
 	switch {
 	case ok && u != donor.UUID, !ok && m.State.UUID != donor.UUID:
 		return join{How: sst, Why: "its cluster UUID is different"}
@@ -62,7 +62,7 @@ func (m *model) joinAt(donor *model, position uint64) join {
 	case position+1 < donor.serves(at):
 		return join{How: sst, Why: "the donor's gcache does not reach back to its position"}
 	}
-	t := donor.Cache.tally(position+1, at)
+	t := donor.Cache.Tally(position+1, at)
 	return join{How: ist, Events: at - position, Bytes: t.Bytes}
 }
 
@@ -77,7 +77,7 @@ func aboutMiB(bytes int64) string { return prose.If(bytes > 0, " (about %d MiB)"
 // sizeOf sums the sizes of the selected files in the data directory.
 func (m *model) sizeOf(isSelected func(name string) bool) (bytes int64) {
 	for name, size := range m.Sizes {
-		if m.inData(name) && isSelected(name) {
+		if m.InData(name) && isSelected(name) {
 			bytes += size
 		}
 	}

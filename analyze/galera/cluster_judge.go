@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/bound"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -45,7 +46,7 @@ type group struct {
 	clusters  int      // in the whole run
 	up        []*model // the running nodes, if the cluster continues from them
 	histories []history
-	missing   []peer
+	missing   []ondisk.Peer
 	verdict   analyze.Verdict
 
 	rollForward *rollForward // nil if none is needed or possible
@@ -141,8 +142,8 @@ func linked(a, b *model) bool {
 
 // knownHistories are the group UUIDs that a directory names anywhere.
 func (m *model) knownHistories() []galera.UUID {
-	out := append(lists.Map(m.Transfers, func(t transfer) galera.UUID { return t.UUID }), m.Log.Histories...)
-	out = append(out, m.UUID, cmp.Or(m.Engine, &engine{}).UUID, cmp.Or(m.State, &galera.StateFile{}).UUID, cmp.Or(m.Cache, &cache{}).UUID)
+	out := append(lists.Map(m.Transfers, func(t ondisk.Transfer) galera.UUID { return t.UUID }), m.Log.Histories...)
+	out = append(out, m.UUID, cmp.Or(m.Engine, &ondisk.Engine{}).UUID, cmp.Or(m.State, &galera.StateFile{}).UUID, cmp.Or(m.Cache, &ondisk.Cache{}).UUID)
 	return lists.Where(out, func(u galera.UUID) bool { return !u.IsZero() })
 }
 
@@ -166,8 +167,8 @@ func (m *model) sharesPeer(o *model) bool {
 	if v == nil || w == nil {
 		return false
 	}
-	return slices.ContainsFunc(v.Members, func(p peer) bool {
-		return p.Name != "" && p.Address != "" && slices.ContainsFunc(w.Members, func(q peer) bool { return p.Name == q.Name && p.Address == q.Address })
+	return slices.ContainsFunc(v.Members, func(p ondisk.Peer) bool {
+		return p.Name != "" && p.Address != "" && slices.ContainsFunc(w.Members, func(q ondisk.Peer) bool { return p.Name == q.Name && p.Address == q.Address })
 	})
 }
 
@@ -179,7 +180,7 @@ func (g roster) compared() comparison {
 	c.relateByViews()
 	c.reach = c.reaches()
 	for _, m := range c.nodes {
-		c.sizes[m] = m.sizes()
+		c.sizes[m] = m.DataSizes()
 		m.Forks = c.forksByViews(m)
 	}
 	for _, m := range lists.Where(c.nodes, (*model).hasDatabase) {
@@ -221,7 +222,7 @@ func (g *comparison) reaches() map[*model]bounds {
 		b := m.Span
 		for _, o := range g.nodes {
 			r := g.relation(m, o)
-			onlyOtherWrote := r.Diverge > 0 && r.A.data()+r.AMay == 0 && r.B.data() > 0
+			onlyOtherWrote := r.Diverge > 0 && r.A.Data()+r.AMay == 0 && r.B.Data() > 0
 			reaches := b.Known && b.Floor.Reaches(r.Diverge)
 			if o != m && o.Condition.usable() && onlyOtherWrote && reaches {
 				b.Floor = bound.AtLeast(r.Diverge - 1)

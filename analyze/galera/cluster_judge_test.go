@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
@@ -153,7 +154,7 @@ const zero = "00000000-0000-0000-0000-000000000000"
 
 func beyond(m *model) {
 	m.Engine.Exact, m.Engine.Beyond = false, &innodb.Beyond{First: 1000, Last: 5000, Mtrs: 40, Seqno: 21}
-	m.Engine.Doubts = []doubt{{Text: string(innodb.LogDamaged)}}
+	m.Engine.Doubts = []ondisk.Doubt{{Text: string(innodb.LogDamaged)}}
 }
 
 func refused(m *model) { m.Engine.Refusal = "InnoDB: Invalid log header checksum" }
@@ -311,13 +312,13 @@ func TestConditions(t *testing.T) {
 		{"no group UUID, nobody knows why", node(t, "n", 1, common).crashed(20).in(3, 0, 3).state(zero, -1, false), stateLost},
 		{"left the group with the zero UUID", node(t, "n", 1, common).state(zero, -1, false), inconsistent},
 		{"a failed write set where the data ends", node(t, "n", 1, common).crashed(20).in(3, 0, 3).state(zero, -1, false).with(func(m *model) {
-			m.Failed = []failedSet{{"GRA_2_20_v2.log", 20}}
+			m.Failed = []ondisk.FailedWriteSet{{"GRA_2_20_v2.log", 20}}
 		}), inconsistent},
 		{"an old failed write set proves nothing", node(t, "n", 1, common, schema("alter")).crashed(20).in(3, 0, 3).state(zero, -1, false).with(func(m *model) {
-			m.Failed = []failedSet{{"GRA_2_7_v2.log", 7}}
+			m.Failed = []ondisk.FailedWriteSet{{"GRA_2_7_v2.log", 7}}
 		}), schemaChange},
 		{"the error log says so", node(t, "n", 1, common).crashed(20).in(3, 0, 3).state(zero, -1, false).with(func(m *model) {
-			m.Log.Inconsistent = &statement{Seqno: 20}
+			m.Log.Inconsistent = &ondisk.LogLine{Seqno: 20}
 		}), inconsistent},
 		{"no grastate.dat", node(t, "n", 1, common).with(func(m *model) { m.State = nil }), stateLost},
 		{"an empty grastate.dat", node(t, "n", 1, common).with(func(m *model) { m.State = galera.ParseState("grastate.dat", nil, 0) }), stateLost},
@@ -337,5 +338,5 @@ func TestConditions(t *testing.T) {
 func alter(m *model) { m.Sizes["t/#sql-alter-6f-12.ibd"] = 1 << 20 }
 
 func empty(m *model) {
-	m.Engine, m.State, m.Cache, m.Sightings = &engine{Seqno: -1, Printed: zero + ":-1", Exact: true, Clean: true}, nil, nil, nil
+	m.Engine, m.State, m.Cache, m.Sightings = &ondisk.Engine{Seqno: -1, Printed: zero + ":-1", Exact: true, Clean: true}, nil, nil, nil
 }

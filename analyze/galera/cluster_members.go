@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
@@ -14,11 +15,11 @@ import (
 
 // notGiven lists the data nodes of the newest configuration that nobody
 // gave: they may hold what no given node holds. Who left before is behind.
-func (g *comparison) notGiven() []peer {
-	return lists.Where(g.absent(), func(p peer) bool { return !g.declaredLost(p) })
+func (g *comparison) notGiven() []ondisk.Peer {
+	return lists.Where(g.absent(), func(p ondisk.Peer) bool { return !g.declaredLost(p) })
 }
 
-func (g *comparison) declaredLost(p peer) bool {
+func (g *comparison) declaredLost(p ondisk.Peer) bool {
 	return slices.ContainsFunc([]string{p.Name, p.Address, p.UUID.String()}, func(name string) bool { return slices.Contains(g.options.Lost, name) })
 }
 
@@ -34,7 +35,7 @@ func (g *comparison) unseen() string {
 }
 
 // absent lists the data nodes of the newest configuration without a directory.
-func (g *comparison) absent() []peer {
+func (g *comparison) absent() []ondisk.Peer {
 	v := g.newestView()
 	if v == nil {
 		if slices.ContainsFunc(g.usable(), func(m *model) bool { return m.clean() && m.saysLast() }) {
@@ -50,8 +51,8 @@ func (g *comparison) absent() []peer {
 		u, name := m.self()
 		return u.IsZero() && name == ""
 	})
-	out := lists.Where(v.Members, func(p peer) bool {
-		return !p.isArbitrator() && !slices.ContainsFunc(all, func(m *model) bool { return m.is(p) }) &&
+	out := lists.Where(v.Members, func(p ondisk.Peer) bool {
+		return !p.IsArbitrator() && !slices.ContainsFunc(all, func(m *model) bool { return m.is(p) }) &&
 			!slices.ContainsFunc(nodes, func(m *model) bool { return m.Node.Name == p.Name })
 	})
 	if len(out) <= len(unnamed) || g.areArbitrators(out, v) {
@@ -63,13 +64,13 @@ func (g *comparison) absent() []peer {
 // presumedMembers lists the members without a directory where no view names them, as after a clean
 // stop with a cache that has wrapped. They are the hosts that could not be collected, and the pods
 // whose ordinal is below that of a provided one.
-func (g *comparison) presumedMembers() []peer {
+func (g *comparison) presumedMembers() []ondisk.Peer {
 	names := lists.Where(g.options.Uncollected, func(name string) bool {
 		return !slices.ContainsFunc(g.all, func(m *model) bool { return m.Node.Name == name })
 	})
 	names = append(names, recovery.SkippedPods(lists.Map(g.nodes, (*model).host))...)
 	names = lists.Distinct(names, func(name string) string { return name })
-	return lists.Map(names, func(name string) peer { return peer{Name: name, Address: unknownAddress} })
+	return lists.Map(names, func(name string) ondisk.Peer { return ondisk.Peer{Name: name, Address: ondisk.UnknownAddress} })
 }
 
 // addPeers adds all members of all configurations that any node saw.
@@ -86,19 +87,19 @@ func (g *group) addPeers(c *analyze.Cluster) {
 		if !p.UUID.IsZero() {
 			id = p.UUID.String()
 		}
-		c.AddPeer(p.Name, strings.TrimPrefix(p.Address, unknownAddress), id)
+		c.AddPeer(p.Name, strings.TrimPrefix(p.Address, ondisk.UnknownAddress), id)
 	}
 }
 
 // newestView returns the configuration with the highest seqno that a usable
 // node committed; after a split brain each side has its own, and the highest
 // of all is taken.
-func (g *comparison) newestView() *sighting {
-	seen := lists.Where(lists.Map(g.usable(), (*model).lastView), func(s *sighting) bool { return s != nil })
+func (g *comparison) newestView() *ondisk.Sighting {
+	seen := lists.Where(lists.Map(g.usable(), (*model).lastView), func(s *ondisk.Sighting) bool { return s != nil })
 	if len(seen) == 0 {
 		return g.savedView()
 	}
-	newest := rank.Top(seen, func(a, b *sighting) int { return cmp.Compare(a.Seqno, b.Seqno) })
+	newest := rank.Top(seen, func(a, b *ondisk.Sighting) int { return cmp.Compare(a.Seqno, b.Seqno) })
 	if saved := g.savedView(); saved != nil && saved.Seqno >= newest.Seqno && g.isUnrecorded(saved) {
 		return saved
 	}
@@ -107,26 +108,27 @@ func (g *comparison) newestView() *sighting {
 
 // isUnrecorded reports whether a saved view has a member that is in no other view. A power cut
 // then took that view from the caches.
-func (g *comparison) isUnrecorded(saved *sighting) bool {
+func (g *comparison) isUnrecorded(saved *ondisk.Sighting) bool {
 	known := g.everyMember()
-	return slices.ContainsFunc(saved.Members, func(p peer) bool {
-		return !slices.ContainsFunc(known, func(q peer) bool { return q.UUID == p.UUID })
+	return slices.ContainsFunc(saved.Members, func(p ondisk.Peer) bool {
+		return !slices.ContainsFunc(known, func(q ondisk.Peer) bool { return q.UUID == p.UUID })
 	})
 }
 
 // savedView is the newest gvwstate.dat of a usable node as a configuration, for
 // caches and logs that do not reach back to the last one. It has no names but
 // those that are known from elsewhere.
-func (g *comparison) savedView() *sighting {
+func (g *comparison) savedView() *ondisk.Sighting {
 	saved := lists.Where(g.usable(), func(m *model) bool { return m.View != nil && m.View.Read })
 	newest := rank.Top(saved, func(a, b *model) int { return a.View.View.Compare(&b.View.View) })
 	if newest == nil {
 		return nil
 	}
-	s := &sighting{change: change{Primary: true}, UUID: newest.UUID, Seqno: newest.Span.Floor.LastProven(), Source: newest.View.ViewIDField.Span}
+	s := &ondisk.Sighting{UUID: newest.UUID, Seqno: newest.Span.Floor.LastProven(), Source: newest.View.ViewIDField.Span}
+	s.Primary = true
 	for _, x := range newest.View.Members {
-		p := peer{UUID: x.UUID, Name: g.nameOf(x.UUID), Address: unknownAddress}
-		isKnownArbitrator := slices.ContainsFunc(g.everyMember(), func(q peer) bool { return q.isArbitrator() && q.UUID.SameProcess(x.UUID) })
+		p := ondisk.Peer{UUID: x.UUID, Name: g.nameOf(x.UUID), Address: ondisk.UnknownAddress}
+		isKnownArbitrator := slices.ContainsFunc(g.everyMember(), func(q ondisk.Peer) bool { return q.IsArbitrator() && q.UUID.SameProcess(x.UUID) })
 		if isKnownArbitrator || slices.ContainsFunc(g.all, func(m *model) bool { u, _ := m.self(); return m.Arbitrator && u.SameProcess(x.UUID) }) {
 			p.Address = ""
 		}
@@ -148,7 +150,7 @@ func (g *group) member(m *model) string {
 
 // copyOf returns the directory that m is an older copy of, or that proves m
 // to be one; nil if m stands for itself.
-func (g *comparison) copyOf(m *model) *sighting {
+func (g *comparison) copyOf(m *model) *ondisk.Sighting {
 	if !m.Condition.usable() {
 		return nil
 	}
@@ -163,24 +165,24 @@ func (g *comparison) copyOf(m *model) *sighting {
 // arbitrators returns the names of the arbitrators that any node saw, and
 // whether one was a member of the newest configuration.
 func (g *group) arbitrators() (names []string, last bool) {
-	names = lists.Distinct(lists.Where(g.everyMember(), peer.isArbitrator), func(p peer) string { return p.Name })
+	names = lists.Distinct(lists.Where(g.everyMember(), ondisk.Peer.IsArbitrator), func(p ondisk.Peer) string { return p.Name })
 	if v := g.newestView(); v != nil {
-		last = slices.ContainsFunc(v.Members, peer.isArbitrator)
+		last = slices.ContainsFunc(v.Members, ondisk.Peer.IsArbitrator)
 	}
 	slices.Sort(names)
 	return names, last
 }
 
 // everyMember are the members of all configurations that any node saw.
-func (g *comparison) everyMember() []peer {
-	seen := analyze.Gather(g.all, func(m *model) []sighting { return m.Sightings })
-	return analyze.Gather(seen, func(s sighting) []peer { return s.Members })
+func (g *comparison) everyMember() []ondisk.Peer {
+	seen := analyze.Gather(g.all, func(m *model) []ondisk.Sighting { return m.Sightings })
+	return analyze.Gather(seen, func(s ondisk.Sighting) []ondisk.Peer { return s.Members })
 }
 
 // outlived returns the last configuration of a's history that proves b's
 // directory to be an old copy: b, or another run of its node, is a member
 // after the end of that directory.
-func (g *comparison) outlived(a, b *model) *sighting {
+func (g *comparison) outlived(a, b *model) *ondisk.Sighting {
 	if a == b || a.UUID != b.UUID || g.conflict(a, b) {
 		return nil
 	}
@@ -189,10 +191,10 @@ func (g *comparison) outlived(a, b *model) *sighting {
 	}
 	end := b.Span.Last()
 	if b.Cache != nil && b.Cache.UUID == b.UUID {
-		end = max(end, b.Cache.received()) // if not applied
+		end = max(end, b.Cache.Received()) // if not applied
 	}
 	own, _ := b.self()
-	var found *sighting
+	var found *ondisk.Sighting
 	seen := 0
 	for i := len(a.Sightings) - 1; i >= 0; i-- {
 		s := &a.Sightings[i]
@@ -224,13 +226,13 @@ func sameProcess(a, b *model) bool {
 	return a.View != nil && b.View != nil && !x.IsZero() && x.SameProcess(y)
 }
 
-func peerNames(list []peer) []string {
-	return lists.Map(list, func(p peer) string { return cmp.Or(p.Name, p.UUID.String()) })
+func peerNames(list []ondisk.Peer) []string {
+	return lists.Map(list, func(p ondisk.Peer) string { return cmp.Or(p.Name, p.UUID.String()) })
 }
 
 // goneOn returns the first configuration after the end of a node's data that
 // does not have it, and who committed it; nil if there is none.
-func (g *group) goneOn(m *model) (first *sighting, witness *model) {
+func (g *group) goneOn(m *model) (first *ondisk.Sighting, witness *model) {
 	if !m.Span.Ceiling.IsProven() {
 		return nil, nil
 	}
@@ -252,7 +254,7 @@ func (g *group) goneOn(m *model) (first *sighting, witness *model) {
 	return first, witness
 }
 
-func (g *group) holder(s *sighting) string {
+func (g *group) holder(s *ondisk.Sighting) string {
 	for _, m := range g.all {
 		for i := range m.Sightings {
 			if &m.Sightings[i] == s {

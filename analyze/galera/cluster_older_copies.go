@@ -3,17 +3,18 @@ package galera
 import (
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
 // restoredMembers lists the members of the newest view whose directories are all from before their last commits.
-func (g *comparison) restoredMembers() []peer {
+func (g *comparison) restoredMembers() []ondisk.Peer {
 	v := g.newestView()
 	if v == nil {
 		return nil
 	}
-	return lists.Where(v.Members, func(p peer) bool {
+	return lists.Where(v.Members, func(p ondisk.Peer) bool {
 		dirs := lists.Where(g.nodes, func(m *model) bool { return m.is(p) })
 		return len(dirs) > 0 && !slices.ContainsFunc(dirs, func(m *model) bool { return !g.isOlderCopy(m) })
 	})
@@ -37,7 +38,7 @@ func (g *comparison) isOlderCopy(m *model) bool {
 // lastReceived is the highest seqno that a directory with a bounded position has, applied or not.
 func (m *model) lastReceived() uint64 {
 	if m.cacheFits() {
-		return max(m.Span.Last(), m.Cache.received())
+		return max(m.Span.Last(), m.Cache.Received())
 	}
 	return m.Span.Last()
 }
@@ -73,7 +74,7 @@ func (m *model) leftBehind(crashed *model, end uint64) bool {
 }
 
 // answeredAfter reports whether a cache shows that the server of a directory acknowledged a later seqno.
-func (m *model) answeredAfter(seqno uint64, witness *cache) bool {
+func (m *model) answeredAfter(seqno uint64, witness *ondisk.Cache) bool {
 	own, _ := m.self()
 	return !own.IsZero() && slices.ContainsFunc(witness.Answers, func(a galera.Answer) bool {
 		return own.SameProcess(a.Source) && a.Seqno > 0 && uint64(a.Seqno) > seqno

@@ -3,7 +3,6 @@ package galera
 import (
 	"cmp"
 	"context"
-	"math"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -25,10 +24,12 @@ func (g *group) admitRedoGap(ctx context.Context) (bool, error) {
 		candidates = lists.Where(candidates, isChosen)
 	}
 	for _, m := range candidates {
-		if err := m.scanGap(ctx, math.MaxInt64); err != nil {
-			return false, err
+		if m.Late != nil {
+			if err := m.Late.ScanGap(ctx); err != nil {
+				return false, err
+			}
 		}
-		if m.Engine.isConsistentAtGap() {
+		if m.Engine.IsConsistentAtGap() {
 			m.continueFromGap()
 			return true, nil
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/rank"
@@ -13,12 +14,12 @@ import (
 // A rollForward brings an intact node or backup up to the position of a damaged node, with
 // the transactions in a cache or in binary logs.
 type rollForward struct {
-	tally            // the seqnos that are replayed
-	base    *model   // continues the cluster
-	source  *model   // has the files with them
-	members []*model // the replay reaches the end of each
-	damaged []*model // have transactions that no intact node has
-	unsure  []*model // damaged nodes that may have committed more than their caches show
+	ondisk.Tally          // the seqnos that are replayed
+	base         *model   // continues the cluster
+	source       *model   // has the files with them
+	members      []*model // the replay reaches the end of each
+	damaged      []*model // have transactions that no intact node has
+	unsure       []*model // damaged nodes that may have committed more than their caches show
 	// unproven counts the write sets whose replay may fail: schema changes, which Galera
 	// replicates without their result, other statements, and fragments of streamed transactions.
 	unproven uint64
@@ -91,7 +92,7 @@ func (g *group) rollForwardWith(base, source *model, members []*model) *rollForw
 		seqno, known := g.lastShown(m)
 		r := g.relation(m, source)
 		switch {
-		case !known, r.Diverge > 0 && (r.Open || r.A.data()+r.AMay > 0), m != source && g.suspicion(m, source) != "":
+		case !known, r.Diverge > 0 && (r.Open || r.A.Data()+r.AMay > 0), m != source && g.suspicion(m, source) != "":
 			return nil
 		case r.Diverge > 0: // it went on alone, with view changes only
 			seqno = min(seqno, r.Diverge-1)
@@ -104,8 +105,8 @@ func (g *group) rollForwardWith(base, source *model, members []*model) *rollForw
 		}
 	}
 	r := &rollForward{base: base, source: source, members: members}
-	r.damaged = lists.Where(members, func(m *model) bool { return g.itemise(m, intactEnd+1, ends[m]).mayHold() })
-	if len(r.damaged) == 0 || !r.fromCache(first, end) && !g.fromAllFiles(r, first, end) || r.data() == 0 {
+	r.damaged = lists.Where(members, func(m *model) bool { return g.itemise(m, intactEnd+1, ends[m]).MayHold() })
+	if len(r.damaged) == 0 || !r.fromCache(first, end) && !g.fromAllFiles(r, first, end) || r.Data() == 0 {
 		return nil
 	}
 	r.unsure = lists.Where(members, func(m *model) bool { return !m.isIntact() && !m.hasProvenEnd() })
@@ -116,11 +117,11 @@ func (g *group) rollForwardWith(base, source *model, members []*model) *rollForw
 // includes write sets after end: the node had certified them, and clients may rely on them.
 func (r *rollForward) fromCache(first, end uint64) bool {
 	c := r.source.Cache
-	if !r.source.cacheFits() || c.intactUntil(first) < end {
+	if !r.source.cacheFits() || c.IntactUntil(first) < end {
 		return false
 	}
-	r.tally = c.tally(first, c.intactUntil(first))
-	r.unproven = r.data() - c.plainTransactions(r.First, r.Last)
+	r.Tally = c.Tally(first, c.IntactUntil(first))
+	r.unproven = r.Data() - c.PlainTransactions(r.First, r.Last)
 	return true
 }
 
@@ -128,7 +129,7 @@ func (r *rollForward) fromCache(first, end uint64) bool {
 // and the caches of other nodes.
 func (g *group) fromAllFiles(r *rollForward, first, end uint64) bool {
 	found, ok := g.readReplay(r.source, r.base, first, end)
-	r.tally, r.unproven = tally{First: first, Last: end, Transactions: found.Transactions}, found.Statements
+	r.Tally, r.unproven = ondisk.Tally{First: first, Last: end, Transactions: found.Transactions}, found.Statements
 	return ok && !found.Forked && found.First == first && found.Last == end
 }
 
@@ -137,31 +138,4 @@ func (g *group) readReplay(source, base *model, first, last uint64) (analyze.Rep
 		return analyze.Replayable{}, false
 	}
 	return g.options.ReadReplay(source.Node, base.Node, lists.Map(g.nodes, func(m *model) *analyze.Node { return m.Node }), first, last)
-}
-
-// intactUntil returns the end of the gapless range of undamaged seqnos that starts at first,
-// or the seqno before first.
-func (c *cache) intactUntil(first uint64) uint64 {
-	last := first - 1
-	for e := range c.Index.Range(int64(first), maxSeqno) {
-		if uint64(e.Seqno) != last+1 || e.Damaged() {
-			break
-		}
-		last++
-	}
-	return last
-}
-
-// plainTransactions counts the write sets in a range that are entire transactions of row
-// changes. Replayed on the state before them, these cannot fail.
-func (c *cache) plainTransactions(first, last uint64) (n uint64) {
-	if c.Activity == nil {
-		return 0
-	}
-	for i, rowsOnly := range c.Activity.RowsOnly(c.Index) {
-		if seqno := uint64(c.Index.At(i).Seqno); rowsOnly && first <= seqno && seqno <= last {
-			n++
-		}
-	}
-	return n
 }

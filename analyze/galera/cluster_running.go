@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -42,7 +43,7 @@ func (g *comparison) continuingSurvivors() []*model {
 	w := up[0]
 	hasMore := func(m *model) bool {
 		ahead := !m.Span.Ceiling.IsProven() && !g.endsWithItsCache(m, w.Span.Floor.LastProven()) ||
-			g.itemise(m, w.Span.Floor.FirstUnproven(), m.Span.Last()).mayHold()
+			g.itemise(m, w.Span.Floor.FirstUnproven(), m.Span.Last()).MayHold()
 		return !m.isUp() && (m.UUID != w.UUID || g.mayHaveForked(m, w) || ahead)
 	}
 	if !w.isPrimary() && slices.ContainsFunc(g.usable(), hasMore) {
@@ -64,7 +65,7 @@ func (g *comparison) hasStoppedSide(w *model) bool {
 
 // decideForSurvivors is the verdict for a cluster that continues from running servers. The
 // positions in their files are behind the servers themselves.
-func decideForSurvivors(up []*model, missing []peer) analyze.Verdict {
+func decideForSurvivors(up []*model, missing []ondisk.Peer) analyze.Verdict {
 	v := analyze.Verdict{Decided: true, Recommended: up[0].name(), MostRecent: names(up)}
 	v.Reason = prose.Join(v.MostRecent) + prose.Verb(len(up), " is", " are") + " running."
 	if len(missing) > 0 && up[0].Node.Observed.State() == analyze.StateNoQuorum {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 )
 
@@ -31,8 +32,8 @@ func (g *group) sides() (out []analyze.ForkSide) {
 		own := lists.Where(g.histories[i].Nodes, func(m *model) bool { // an ancestor is in several branches, and on no side
 			return m == top || len(lists.Where(g.histories, func(h history) bool { return slices.Contains(h.Nodes, m) })) == 1
 		})
-		side := analyze.ForkSide{Nodes: names(own), First: first, Last: top.Span.Last(), Transactions: g.itemise(top, first, top.Span.Last()).data()}
-		top.Cache.describe(&side)
+		side := analyze.ForkSide{Nodes: names(own), First: first, Last: top.Span.Last(), Transactions: g.itemise(top, first, top.Span.Last()).Data()}
+		describeSide(&side, top.Cache)
 		out = append(out, side)
 	}
 	if len(tops) == 2 && tops[0].cacheFits() && tops[1].cacheFits() {
@@ -47,15 +48,15 @@ const maxCompared = 256 << 20
 
 // countReplayable counts the transactions of the side of top that conflict with nothing on other.
 func (g *group) countReplayable(side *analyze.ForkSide, top, other *model) {
-	if max(top.Cache.tally(side.First, side.Last).Bytes, other.Cache.tally(side.First, other.Span.Floor.LastProven()).Bytes) > maxCompared {
+	if max(top.Cache.Tally(side.First, side.Last).Bytes, other.Cache.Tally(side.First, other.Span.Floor.LastProven()).Bytes) > maxCompared {
 		return
 	}
 	found, ok := g.readReplay(top, other, 0, 0)
 	side.Replayable, side.Compared = found.Transactions, ok && found.Obstacle == ""
 }
 
-// describe adds the tables and the times of a side's write sets. Bundles of earlier releases do not have them.
-func (c *cache) describe(side *analyze.ForkSide) {
+// describeSide adds the tables and the times of a side's write sets. Bundles of earlier releases do not have them.
+func describeSide(side *analyze.ForkSide, c *ondisk.Cache) {
 	if c == nil || c.Activity == nil {
 		return
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/bound"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 )
@@ -23,7 +24,7 @@ func (g *comparison) lostTables(m *model) []string {
 		if o == m || o.UUID != m.UUID {
 			continue
 		}
-		alike := fromMySQL(m.Node.Product) && g.sameSchema(m, o)
+		alike := ondisk.IsFromMySQL(m.Node.Product) && g.sameSchema(m, o)
 		samePartitions := m.Condition == sound && o.Condition == sound && g.sameSchema(m, o)
 		held, lost := 0, []string{}
 		for name, size := range g.sizes[o] {
@@ -36,14 +37,14 @@ func (g *comparison) lostTables(m *model) []string {
 			definition, _, isPartition := strings.Cut(table, "#P#")
 			_, defined := sizes[definition+".frm"]
 			defined = defined && (!isPartition || samePartitions)
-			defined = !m.Engine.Listed && (defined || alike && holdsRows(table)) // else Gone has it
+			defined = !m.Engine.Listed && (defined || alike && ondisk.HoldsRows(table)) // else Gone has it
 			switch {
 			case there && here != 0:
 				held++
-			case slices.Contains(m.Engine.Begun, name), m.isChanging(name): // it never had a row, or the next start restores it
-			case there && m.killedInDDL(): // MariaDB 10.5 creates a file before it logs that; Gone has those of committed tables
+			case slices.Contains(m.Engine.Begun, name), m.IsChanging(name): // it never had a row, or the next start restores it
+			case there && m.KilledInDDL(): // MariaDB 10.5 creates a file before it logs that; Gone has those of committed tables
 			case !m.Engine.Listed && m.mayBeRenamed(name):
-			case (there || defined) && !elsewhere && !m.behindLink(name):
+			case (there || defined) && !elsewhere && !m.BehindLink(name):
 				lost = append(lost, name)
 			}
 		}
@@ -54,7 +55,7 @@ func (g *comparison) lostTables(m *model) []string {
 	replaced := lists.Where(slices.Concat(m.Engine.Older, m.Engine.Swapped, m.cutTables()), func(name string) bool { return !slices.Contains(gone, name) })
 	withoutData := map[string]bool{}
 	for _, name := range gone {
-		withoutData[definitionOf(strings.TrimSuffix(name, ".ibd"))] = true
+		withoutData[ondisk.DefinitionOf(strings.TrimSuffix(name, ".ibd"))] = true
 	}
 	undefined := lists.Where(g.undefined(m), func(definition string) bool { return !withoutData[definition] })
 	return slices.Concat(gone, m.Tables.Parts, undefined, replaced)
@@ -79,11 +80,11 @@ func (g *comparison) undefined(m *model) []string {
 	for name, size := range g.sizes[m] {
 		extension := path.Ext(name)
 		table, holdsData := strings.TrimSuffix(name, extension), slices.Contains([]string{".ibd", ".MYI", ".MAI"}, extension)
-		if !holdsData || size == 0 || !strings.Contains(name, "/") || !holdsRows(table) {
+		if !holdsData || size == 0 || !strings.Contains(name, "/") || !ondisk.HoldsRows(table) {
 			continue
 		}
-		definition := definitionOf(table)
-		if here, there := g.sizes[m][definition]; here == 0 && (there || definedElsewhere(definition)) && !m.isChanging(definition) {
+		definition := ondisk.DefinitionOf(table)
+		if here, there := g.sizes[m][definition]; here == 0 && (there || definedElsewhere(definition)) && !m.IsChanging(definition) {
 			out = append(out, definition)
 		}
 	}
@@ -92,7 +93,7 @@ func (g *comparison) undefined(m *model) []string {
 	for _, o := range others {
 		if m.Condition == sound && needsPeers && g.sameSchema(m, o) {
 			shared := slices.Concat(o.Tables.Shared, g.hiddenSharedDefinitions(o, m))
-			out = append(out, lists.Where(shared, func(definition string) bool { return g.sizes[o][definition] > 0 && m.isMissing(definition) })...)
+			out = append(out, lists.Where(shared, func(definition string) bool { return g.sizes[o][definition] > 0 && m.IsMissing(definition) })...)
 		}
 	}
 	return slices.Compact(slices.Sorted(slices.Values(out)))
@@ -101,14 +102,14 @@ func (g *comparison) undefined(m *model) []string {
 // hiddenSharedDefinitions replaces Tables.Shared of a peer of m if neither dictionary can be
 // read, as under encryption. It returns the peer's .frm files that have no other file next to them.
 func (g *comparison) hiddenSharedDefinitions(peer, m *model) []string {
-	hasDefinitions := m.hasSystemFile(".frm") && m.hasUserTables() // else the copy was made without them
+	hasDefinitions := m.HasSystemFile(".frm") && m.hasUserTables() // else the copy was made without them
 	if peer.Engine.Listed || m.Engine.Listed || !hasDefinitions || peer.Condition != sound {
 		return nil
 	}
 	files := map[string]int{}
 	for name := range g.sizes[peer] {
-		if table := strings.TrimSuffix(name, path.Ext(name)); strings.Count(name, "/") == 1 && holdsRows(table) {
-			files[definitionOf(table)]++
+		if table := strings.TrimSuffix(name, path.Ext(name)); strings.Count(name, "/") == 1 && ondisk.HoldsRows(table) {
+			files[ondisk.DefinitionOf(table)]++
 		}
 	}
 	return lists.Where(slices.Sorted(maps.Keys(files)), func(definition string) bool { return files[definition] == 1 && g.sizes[peer][definition] > 0 })
@@ -128,7 +129,7 @@ func (g *comparison) sameSchema(a, b *model) bool {
 
 // holds reports whether a node has data files of all these tables, which are theirs.
 func (m *model) holds(tables []string) bool {
-	return !slices.ContainsFunc(tables, func(name string) bool { return m.Sizes[m.Layout.data(name)] == 0 || m.replacedFile(name) })
+	return !slices.ContainsFunc(tables, func(name string) bool { return m.Sizes[m.Layout.DataFile(name)] == 0 || m.replacedFile(name) })
 }
 
 // replacedFile reports whether the file of a table is there and does not hold what the
@@ -151,7 +152,7 @@ func (g *comparison) whole(best []*model) []*model {
 		if m.hasLostData() || !m.Span.Exact() || m.stuck() {
 			return true
 		}
-		return g.reach[top].Floor.IsAbove(m.Span.Ceiling) && g.itemise(top, m.Span.Floor.FirstUnproven(), g.reach[top].Floor.LastProven()).mayHold()
+		return g.reach[top].Floor.IsAbove(m.Span.Ceiling) && g.itemise(top, m.Span.Floor.FirstUnproven(), g.reach[top].Floor.LastProven()).MayHold()
 	})
 	if len(out) == 0 {
 		return best

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
@@ -27,7 +28,7 @@ func TestDatabaseGoneUnderMySQL(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			without, with := node(t, "n1", 1, common, tt.more), node(t, "n2", 1, common)
-			without.Node.Product, with.Node.Product = percona, percona
+			without.Node.Product, with.Node.Product = ondisk.Percona, ondisk.Percona
 			with.Sizes[file] = 1 << 20
 			c := judged(t, analyze.Options{}, without, with)[0]
 			assert.Equal(t, tt.lost, without.Lost)
@@ -42,7 +43,7 @@ func TestDatabaseGoneUnderMySQL(t *testing.T) {
 // encryptedWith hides a node's dictionary and position, and gives it tables in the system tablespace.
 func encryptedWith(definitions ...string) func(*model) {
 	return func(m *model) {
-		m.Engine.Doubts = []doubt{{Text: string(innodb.PageEncrypted)}}
+		m.Engine.Doubts = []ondisk.Doubt{{Text: string(innodb.PageEncrypted)}}
 		for _, name := range definitions {
 			m.Sizes[name] = 1000
 		}

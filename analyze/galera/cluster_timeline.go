@@ -7,7 +7,7 @@ import (
 )
 
 func (g *group) timeline() []analyze.Moment {
-	return merged(analyze.Gather(g.all, func(m *model) []analyze.Moment { return m.Log.momentsOf(m.name()) }))
+	return merged(analyze.Gather(g.all, func(m *model) []analyze.Moment { return m.Log.MomentsOf(m.name()) }))
 }
 
 // parted is when two histories of one group began to differ: the first of their
@@ -22,26 +22,13 @@ func (g *group) parted() string {
 				continue
 			}
 			for _, m := range []*model{a, b} {
-				if at := m.Log.viewAt(r.Diverge); at != "" && (first == "" || at < first) {
+				if at := m.Log.ViewTime(r.Diverge); at != "" && (first == "" || at < first) {
 					first = at
 				}
 			}
 		}
 	}
 	return first
-}
-
-// viewAt is when the server printed the configuration that has a seqno, "" if it
-// did not.
-func (j *journal) viewAt(seqno uint64) string {
-	for _, v := range j.Views {
-		for _, x := range j.Moments {
-			if v.Seqno == seqno && slices.ContainsFunc(x.Evidence, func(e analyze.Evidence) bool { return e.Span == v.Source }) {
-				return x.Time
-			}
-		}
-	}
-	return ""
 }
 
 // merged puts the moments of all nodes in order, oldest first. What several of

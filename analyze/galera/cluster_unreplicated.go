@@ -45,9 +45,9 @@ func (g *comparison) strayWrites(list []*model) string {
 			if !g.missesWritesOf(o, m) || g.reach[m].Floor.Covers(g.reach[o].Ceiling) {
 				continue
 			}
-			if t := g.itemise(o, g.reach[m].Floor.FirstUnproven(), max(g.reach[o].Last(), g.reach[m].Floor.FirstUnproven())); t.mayHold() {
+			if t := g.itemise(o, g.reach[m].Floor.FirstUnproven(), max(g.reach[o].Last(), g.reach[m].Floor.FirstUnproven())); t.MayHold() {
 				return fmt.Sprintf("%s %s without replication, and %s committed transactions that %s does not have. "+
-					"You must choose one.", m.name(), m.Log.Unreplicated.wrote(), o.name(), m.name())
+					"You must choose one.", m.name(), m.Log.Unreplicated.Wrote(), o.name(), m.name())
 			}
 		}
 	}
@@ -71,7 +71,7 @@ func (g *comparison) withOwnWrites(best []*model) []*model {
 
 // strayLoss is what is given up of m if the cluster goes on from another node.
 func (m *model) strayLoss() analyze.Loss {
-	return analyze.Loss{Node: m.name(), Text: "its writes without replication (" + m.Log.Unreplicated.amount() + "), which no other node has", Unextractable: true}
+	return analyze.Loss{Node: m.name(), Text: "its writes without replication (" + m.Log.Unreplicated.Amount() + "), which no other node has", Unextractable: true}
 }
 
 // mayDiverge reports whether the rows of a node may differ from what its position says.

@@ -10,19 +10,20 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 )
 
 // TestServedWithoutReplication: the positions are equal, and still one node has
 // rows that no other has.
 func TestServedWithoutReplication(t *testing.T) {
 	crash, at := time.Date(2026, 12, 23, 20, 0, 0, 0, time.UTC), time.Date(2026, 12, 23, 20, 50, 0, 0, time.UTC)
-	n := func(name string, i int, seqno int64, change func(*journal)) maker {
+	n := func(name string, i int, seqno int64, change func(*ondisk.ErrorLog)) maker {
 		return node(t, name, 1, writes("a", 20)).crashed(seqno).in(3, i, 3).with(func(m *model) { m.Log.Since = crash; change(&m.Log) })
 	}
-	quiet := func(*journal) {}
-	alone := func(j *journal) { j.Unreplicated = &unreplicated{Time: at, Used: 170} }
-	again := func(j *journal) { j.Unreplicated = &unreplicated{Time: at, Used: 170, Rejoined: true} }
-	copied := func(j *journal) { j.Copied = at.Add(time.Hour) }
+	quiet := func(*ondisk.ErrorLog) {}
+	alone := func(j *ondisk.ErrorLog) { j.Unreplicated = &ondisk.Unreplicated{Time: at, Used: 170} }
+	again := func(j *ondisk.ErrorLog) { j.Unreplicated = &ondisk.Unreplicated{Time: at, Used: 170, Rejoined: true} }
+	copied := func(j *ondisk.ErrorLog) { j.Copied = at.Add(time.Hour) }
 	for name, x := range map[string]struct {
 		nodes     []maker
 		recent    []string // nil: a person decides

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
@@ -13,13 +14,13 @@ import (
 
 // A witnessedView is a view with the node whose files show it.
 type witnessedView struct {
-	*sighting
+	*ondisk.Sighting
 	witness *model
 }
 
 // primaryViews returns the views of the node's own history, the oldest first.
-func (m *model) primaryViews() []*sighting {
-	var views []*sighting
+func (m *model) primaryViews() []*ondisk.Sighting {
+	var views []*ondisk.Sighting
 	for i := range m.Sightings {
 		if s := &m.Sightings[i]; s.Primary && s.UUID == m.UUID && len(s.Members) > 0 {
 			views = append(views, s)
@@ -30,23 +31,19 @@ func (m *model) primaryViews() []*sighting {
 
 // viewAt returns the view that ordered a seqno, nil if the node's files may have missed it. A cache that
 // a power cut has shortened lacks the latest views.
-func (m *model) viewAt(seqno uint64) *sighting {
+func (m *model) viewAt(seqno uint64) *ondisk.Sighting {
 	views := m.primaryViews()
-	earlier := lists.Where(views, func(s *sighting) bool { return s.Seqno <= seqno })
+	earlier := lists.Where(views, func(s *ondisk.Sighting) bool { return s.Seqno <= seqno })
 	if len(earlier) == 0 {
 		return nil
 	}
 	view := earlier[len(earlier)-1]
-	isInCache := m.cacheFits() && m.Cache.received() >= seqno
+	isInCache := m.cacheFits() && m.Cache.Received() >= seqno
 	isCovered := len(earlier) < len(views) || isInCache || m.clean() && m.Log.File != ""
-	if isCovered || m.View != nil && slices.Equal(sortedProcesses(m.savedProcesses()), sortedProcesses(view.processes())) {
+	if isCovered || m.View != nil && slices.Equal(sortedProcesses(m.savedProcesses()), sortedProcesses(view.Processes())) {
 		return view
 	}
 	return nil
-}
-
-func (s *sighting) processes() []galera.UUID {
-	return lists.Map(s.Members, func(p peer) galera.UUID { return p.UUID })
 }
 
 func sortedProcesses(list []galera.UUID) []string {
@@ -67,7 +64,7 @@ func (m *model) finalProcesses() []galera.UUID {
 		return m.savedProcesses()
 	}
 	if view := m.viewAt(m.Span.Floor.LastProven()); view != nil && m.clean() {
-		return view.processes()
+		return view.Processes()
 	}
 	return nil
 }
@@ -79,17 +76,17 @@ func sharesRun(a, b []galera.UUID) bool {
 }
 
 // isBootstrap reports whether the node's files show that a view did not continue the one before it.
-func (m *model) isBootstrap(view *sighting) bool {
+func (m *model) isBootstrap(view *ondisk.Sighting) bool {
 	views := m.primaryViews()
 	at := slices.Index(views, view)
-	return at > 0 && len(view.Members) == 1 && !sharesRun(views[at-1].processes(), view.processes())
+	return at > 0 && len(view.Members) == 1 && !sharesRun(views[at-1].Processes(), view.Processes())
 }
 
 // excludes reports whether a view provably does not contain m.
-func (g *roster) excludes(view *sighting, m *model) bool {
+func (g *roster) excludes(view *ondisk.Sighting, m *model) bool {
 	_, name := m.self()
-	couldBeIt := func(p peer) bool {
-		return name == "" && !p.isArbitrator() && !slices.ContainsFunc(g.nodes, func(o *model) bool { return o.is(p) })
+	couldBeIt := func(p ondisk.Peer) bool {
+		return name == "" && !p.IsArbitrator() && !slices.ContainsFunc(g.nodes, func(o *model) bool { return o.is(p) })
 	}
 	return !slices.ContainsFunc(view.Members, m.is) && !slices.ContainsFunc(view.Members, couldBeIt)
 }
@@ -111,7 +108,7 @@ func (g *roster) droppedFrom(m *model) (first witnessedView, ok bool) {
 			if m.Span.Floor.Reaches(view.Seqno) || !g.excludes(view, m) {
 				break
 			}
-			if sharesRun(view.processes(), own) && (!ok || view.Seqno < first.Seqno) {
+			if sharesRun(view.Processes(), own) && (!ok || view.Seqno < first.Seqno) {
 				first = witnessedView{view, o}
 				ok = true
 			}
@@ -140,11 +137,11 @@ func (g *comparison) separatingView(lower, higher *model) (witnessedView, bool) 
 		if view == nil || witness == lower && g.admittedOthersAfter(view) {
 			continue
 		}
-		if view = g.firstWithout(witness, pair[1], view); found.sighting == nil || view.Seqno < found.Seqno {
+		if view = g.firstWithout(witness, pair[1], view); found.Sighting == nil || view.Seqno < found.Seqno {
 			found = witnessedView{view, witness}
 		}
 	}
-	return found, found.sighting != nil
+	return found, found.Sighting != nil
 }
 
 // viewBeforeOverlap returns the view in which two nodes separated, if their caches differ from the first seqno that both still hold.
@@ -164,12 +161,12 @@ func (g *comparison) viewBeforeOverlap(a, b *model, r relation) (found witnessed
 }
 
 // viewWithout returns the view in which witness committed a seqno, if m was neither a member of it nor joined later.
-func (g *comparison) viewWithout(witness, m *model, seqno uint64) *sighting {
+func (g *comparison) viewWithout(witness, m *model, seqno uint64) *ondisk.Sighting {
 	view := witness.viewAt(seqno)
 	if view == nil || !g.excludes(view, m) || view.Seqno == seqno && !witness.isBootstrap(view) {
 		return nil
 	}
-	joinedLater := slices.ContainsFunc(witness.primaryViews(), func(s *sighting) bool { return s.Seqno > seqno && slices.ContainsFunc(s.Members, m.is) })
+	joinedLater := slices.ContainsFunc(witness.primaryViews(), func(s *ondisk.Sighting) bool { return s.Seqno > seqno && slices.ContainsFunc(s.Members, m.is) })
 	if joinedLater || witness.View != nil && g.inView(m, &witness.View.View) {
 		return nil
 	}
@@ -177,7 +174,7 @@ func (g *comparison) viewWithout(witness, m *model, seqno uint64) *sighting {
 }
 
 // firstWithout goes back from a view to the first of the consecutive ones without m, or to a bootstrap.
-func (g *comparison) firstWithout(witness, m *model, view *sighting) *sighting {
+func (g *comparison) firstWithout(witness, m *model, view *ondisk.Sighting) *ondisk.Sighting {
 	views := witness.primaryViews()
 	at := slices.Index(views, view)
 	for at > 0 && !witness.isBootstrap(views[at]) && g.excludes(views[at-1], m) {
@@ -187,10 +184,10 @@ func (g *comparison) firstWithout(witness, m *model, view *sighting) *sighting {
 }
 
 // admittedOthersAfter reports whether members of a view later shared one with another node.
-func (g *comparison) admittedOthersAfter(view *sighting) bool {
-	isOld := func(p peer) bool { return slices.Contains(peerNames(view.Members), p.Name) }
-	isNew := func(p peer) bool { return !isOld(p) && !p.isArbitrator() }
-	return slices.ContainsFunc(analyze.Gather(g.nodes, func(m *model) []sighting { return m.Sightings }), func(s sighting) bool {
+func (g *comparison) admittedOthersAfter(view *ondisk.Sighting) bool {
+	isOld := func(p ondisk.Peer) bool { return slices.Contains(peerNames(view.Members), p.Name) }
+	isNew := func(p ondisk.Peer) bool { return !isOld(p) && !p.IsArbitrator() }
+	return slices.ContainsFunc(analyze.Gather(g.nodes, func(m *model) []ondisk.Sighting { return m.Sightings }), func(s ondisk.Sighting) bool {
 		return s.UUID == view.UUID && s.Seqno > view.Seqno && slices.ContainsFunc(s.Members, isOld) && slices.ContainsFunc(s.Members, isNew)
 	})
 }
@@ -199,7 +196,7 @@ func (g *comparison) admittedOthersAfter(view *sighting) bool {
 func (g *comparison) forksByViews(m *model) map[string]uint64 {
 	forks := map[string]uint64{}
 	for _, o := range g.nodes {
-		if r := g.relation(m, o); r.Separated.sighting != nil {
+		if r := g.relation(m, o); r.Separated.Sighting != nil {
 			forks[o.name()] = r.Diverge
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan/plantest"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -33,7 +34,7 @@ func TestEffectContract(t *testing.T) {
 			"complete-view":  of(stale[0].with(waiting), stale[1].with(waiting), stale[2]),
 			"resync-all":     of(node(t, "n1", 1, log, schema("alter")).crashed(22).in(3, 0, 2).state(zero, -1, false), node(t, "n2", 1, log)),
 			"roll-forward":   of(node(t, "n1", 1, log), node(t, "n2", 1, log, rowChanges(3)).with(withoutTable)),
-			"restore-backup": of(node(t, "n1", 1, log).with(func(m *model) { m.Backup = &backup{Prepared: true} })),
+			"restore-backup": of(node(t, "n1", 1, log).with(func(m *model) { m.Backup = &ondisk.Backup{Prepared: true} })),
 			"salvage":        of(node(t, "n1", 1, log).with(func(m *model) { m.Engine.Refusal = "damaged" })),
 			"rejoin":         of(node(t, "n1", 1, log).state(zero, -1, false).with(func(m *model) { m.SST = "sst_in_progress" })),
 			"join-survivors": withFirst(running(analyze.StateServing)),

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse/galera"
@@ -72,7 +73,7 @@ func (m *model) side(other *model) analyze.Side {
 	s := analyze.Side{Name: m.Node.Name, Path: m.Node.Path}
 	s.Facts.Add("position", m.Node.Position.Bound, "%s", m.describePosition())
 	if c := m.Cache; c != nil && c.UUID == m.UUID && c.Index.Len() > 0 {
-		s.Facts.Add("cache", fmt.Sprintf("%d-%d", c.Index.At(0).Seqno, c.received()), "the gcache has %s", prose.Range("seqno", c.Index.At(0).Seqno, int64(c.received())))
+		s.Facts.Add("cache", fmt.Sprintf("%d-%d", c.Index.At(0).Seqno, c.Received()), "the gcache has %s", prose.Range("seqno", c.Index.At(0).Seqno, int64(c.Received())))
 	}
 	if m.View == nil {
 		s.Facts.Add("gvwstate", "", "no saved primary view (gvwstate.dat): it was shut down cleanly")
@@ -120,8 +121,8 @@ func differentWriteSets(a, b *model, r relation, limit int) (out []analyze.Pair)
 		limit = 1
 	}
 	for seqno := r.Diverge; seqno > 0 && seqno <= r.To && (limit == 0 || len(out) < limit); seqno++ {
-		e, inA := a.Cache.at(seqno)
-		f, inB := b.Cache.at(seqno)
+		e, inA := a.Cache.At(seqno)
+		f, inB := b.Cache.At(seqno)
 		if inA && inB && e.Differs(f) {
 			out = append(out, analyze.Pair{At: seqno, A: a.describeWriteSet(e, b), B: b.describeWriteSet(f, a)})
 		}
@@ -144,7 +145,7 @@ func (m *model) only(other *model, difference uint64) (out []analyze.Only) {
 		if first > last {
 			return
 		}
-		t := m.Cache.tally(first, last)
+		t := m.Cache.Tally(first, last)
 		out = append(out, analyze.Only{
 			Interval: analyze.Interval{First: first, Last: last}, Why: why, Text: fmt.Sprintf(text, m.Node.Name, prose.Range("seqno", first, last), other.Node.Name),
 			Holds: analyze.Counts(analyze.Count{Noun: "transaction", N: t.Transactions}, analyze.Count{Noun: "schema change", N: t.Schema},
@@ -165,7 +166,7 @@ func (m *model) only(other *model, difference uint64) (out []analyze.Only) {
 		if m.Cache == nil || m.Cache.UUID != m.UUID {
 			return 0
 		}
-		return m.Cache.received()
+		return m.Cache.Received()
 	}
 	lower, upper := m.Span.Floor.LastProven(), m.Span.Last()
 	if !m.Span.Ceiling.IsProven() {
@@ -193,7 +194,7 @@ func (m *model) only(other *model, difference uint64) (out []analyze.Only) {
 
 // sources says which nodes wrote a run of the cache, the busiest first.
 func (m *model) sources(first, last uint64, other *model) []string {
-	if m.Cache == nil || last > maxSeqno {
+	if m.Cache == nil || last > ondisk.MaxSeqno {
 		return nil
 	}
 	counts := map[string]int{}

@@ -5,10 +5,9 @@ import (
 	"context"
 	"io/fs"
 	"path"
-	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/parse/binlog"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
@@ -57,11 +56,12 @@ func SourcesOf(n *analyze.Node) (*Sources, bool) {
 	if !ok || m.Arbitrator {
 		return nil, false
 	}
+	files := ondisk.ReaderOf(m.Directory)
 	s := &Sources{
-		Name: n.Name, FS: m.FS, Data: m.Data, History: m.UUID, HasPosition: m.Span.Known, Index: &galera.Index{},
-		IsBackup: m.Backup != nil, IsVotedOut: m.Condition == inconsistent, IsMySQL: fromMySQL(n.Product),
-		Binlogs: m.binlogFiles(), Failed: map[int64]string{}, Processes: map[galera.UUID]string{},
-		ErrorLogs: m.Layout.Logs, Forks: m.Forks, ForeignKeys: m.readForeignKeys, OpenInnoDB: m.openInnoDB,
+		Name: n.Name, FS: files.FS, Data: m.Data, History: m.UUID, HasPosition: m.Span.Known, Index: &galera.Index{},
+		IsBackup: m.Backup != nil, IsVotedOut: m.Condition == inconsistent, IsMySQL: ondisk.IsFromMySQL(n.Product),
+		Binlogs: files.BinlogFiles(), Failed: map[int64]string{}, Processes: map[galera.UUID]string{},
+		ErrorLogs: m.Layout.Logs, Forks: m.Forks, ForeignKeys: m.readForeignKeys, OpenInnoDB: files.OpenInnoDB,
 	}
 	s.OpenStorage = func(ctx context.Context) (*Storage, error) { return m.openStorage(ctx, nil) }
 	if m.Cache != nil {
@@ -69,16 +69,16 @@ func SourcesOf(n *analyze.Node) (*Sources, bool) {
 			s.History = m.Cache.UUID
 		}
 		if m.Cache.UUID == s.History {
-			s.Index, s.Upper = m.Cache.Index, int64(m.Cache.received())
+			s.Index, s.Upper = m.Cache.Index, int64(m.Cache.Received())
 			s.RowsOnly = cmp.Or(m.Cache.Activity, &galera.Activity{}).RowsOnly(s.Index)
 		}
 	}
 	if m.Span.Known {
-		s.Lower = int64(min(m.Span.Floor.LastProven(), maxSeqno))
+		s.Lower = int64(min(m.Span.Floor.LastProven(), ondisk.MaxSeqno))
 	}
-	s.Upper = max(s.Upper, int64(min(m.Span.Last(), maxSeqno)))
+	s.Upper = max(s.Upper, int64(min(m.Span.Last(), ondisk.MaxSeqno)))
 	if m.Span.Known && m.Span.Ceiling.IsProven() {
-		s.Upper = int64(min(m.Span.Last(), maxSeqno))
+		s.Upper = int64(min(m.Span.Last(), ondisk.MaxSeqno))
 	}
 	if m.Engine != nil {
 		s.Holes, s.IsClean = m.Engine.Holes, m.Engine.Clean
@@ -86,7 +86,7 @@ func SourcesOf(n *analyze.Node) (*Sources, bool) {
 	if !m.Condition.usable() {
 		s.Defect = m.Why
 	}
-	for _, name := range m.in(path.Dir(m.Layout.Cache)) {
+	for _, name := range m.FilesIn(path.Dir(m.Layout.Cache)) {
 		if galera.ParseName(name).Kind == galera.KindPage {
 			s.Pages = append(s.Pages, path.Join(path.Dir(m.Layout.Cache), name))
 		}
@@ -104,31 +104,11 @@ func SourcesOf(n *analyze.Node) (*Sources, bool) {
 	return s, true
 }
 
-// binlogFiles returns the binary logs that the index lists and that are there.
-func (m *model) binlogFiles() (out []string) {
-	index := m.binlogIndex()
-	text, err := fs.ReadFile(m.FS, index)
-	if index == "" || err != nil { // the analysis reports an index that cannot be read
-		return nil
-	}
-	for _, e := range binlog.ParseIndex(index, text).Entries {
-		if name := path.Join(m.Layout.Binlog, e.Base()); m.Has(name) && !slices.Contains(out, name) {
-			out = append(out, name)
-		}
-	}
-	return out
-}
-
-func (m *model) openInnoDB() (files innodb.Files, release func()) {
-	f, _ := m.openEngine() // the caller sees which files are missing
-	return f.Files, f.close
-}
-
 // readForeignKeys serves Sources.ForeignKeys.
 //
 // Deprecated: as that field is.
 func (m *model) readForeignKeys(ctx context.Context) (keys []innodb.ForeignKey, isCurrent bool, err error) {
-	files, release := m.openInnoDB()
+	files, release := ondisk.ReaderOf(m.Directory).OpenInnoDB()
 	defer release()
 	return innodb.ReadForeignKeys(ctx, files)
 }

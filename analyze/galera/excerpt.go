@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -41,7 +42,7 @@ type remnant struct {
 	node  *analyze.Node
 	state *galera.StateFile // nil if it was not given
 	view  *galera.ViewFile  // nil if it was not given
-	log   journal
+	log   ondisk.ErrorLog
 	end   logEnd
 
 	history logHistory

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/docs/messages"
@@ -36,7 +37,7 @@ type logEnd struct {
 // readLog follows the positions that the server printed.
 func (r *remnant) readLog() {
 	log, _ := serverlog.Read(bytes.NewReader(r.Log), "log") // reading from memory does not fail
-	r.log, r.end = newJournal(log), logEnd{seqno: -1, leftAt: -1}
+	r.log, r.end = ondisk.NewErrorLog(log), logEnd{seqno: -1, leftAt: -1}
 	for _, e := range log.All() {
 		r.end.follow(&e)
 		r.end.addMoment(&e)
@@ -165,14 +166,14 @@ func (l *logEnd) addMoment(e *serverlog.Event) {
 
 // moments returns the node's part of the timeline, in the order of its log.
 func (r *remnant) moments(nodes []*remnant) []analyze.Moment {
-	j := journal{Moments: slices.Concat(r.log.Moments, r.end.moments[max(0, len(r.end.moments)-maxMoments):])}
+	j := ondisk.ErrorLog{Moments: slices.Concat(r.log.Moments, r.end.moments[max(0, len(r.end.moments)-ondisk.MaxMoments):])}
 	slices.SortStableFunc(j.Moments, func(a, b analyze.Moment) int { return cmp.Compare(a.Evidence[0].Offset, b.Evidence[0].Offset) })
 	for i, m := range j.Moments { // a log calls other nodes by their wsrep_node_name
 		if at := slices.IndexFunc(nodes, func(o *remnant) bool { return m.Node != "" && o.log.Name == m.Node }); at >= 0 {
 			j.Moments[i].Node = nodes[at].Name
 		}
 	}
-	return j.momentsOf(r.Name)
+	return j.MomentsOf(r.Name)
 }
 
 // logState returns the state of the server at the end of its log.
@@ -233,7 +234,7 @@ func (r *remnant) absentMembers(nodes []*remnant) []string {
 func divergedLogs(nodes []*remnant) (a, b *remnant, seqno int64) {
 	for _, a := range nodes {
 		for _, b := range nodes {
-			if a == b || a.uuid != b.uuid || len(b.end.views) == 0 || len(b.end.views) > maxMoments {
+			if a == b || a.uuid != b.uuid || len(b.end.views) == 0 || len(b.end.views) > ondisk.MaxMoments {
 				continue
 			}
 			for _, view := range a.end.views {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
@@ -21,14 +22,14 @@ func (r *remnant) loggedProduct() string {
 	const sampled = 64 << 10
 	end := r.Log[max(0, len(r.Log)-sampled):]
 	switch version := r.log.Version; {
-	case strings.Contains(version, "MariaDB"), releaseOf(version)[0] >= 10:
-		return mariaDB
+	case strings.Contains(version, "MariaDB"), ondisk.ReleaseOf(version)[0] >= 10:
+		return ondisk.MariaDB
 	case perconaName.Match(end):
-		return percona
+		return ondisk.Percona
 	case version != "":
-		return productOf(percona, version)
+		return ondisk.ProductOf(ondisk.Percona, version)
 	case mysqlHeader.Match(end):
-		return percona
+		return ondisk.Percona
 	}
 	return ""
 }
@@ -40,7 +41,7 @@ func setProducts(nodes []*remnant) string {
 		r.node.Product = r.loggedProduct()
 		common = cmp.Or(common, r.node.Product)
 	}
-	common = cmp.Or(common, mariaDB)
+	common = cmp.Or(common, ondisk.MariaDB)
 	for _, r := range nodes {
 		r.node.Product = cmp.Or(r.node.Product, common)
 	}
@@ -49,10 +50,10 @@ func setProducts(nodes []*remnant) string {
 
 func (r *remnant) host() *recovery.Host {
 	h := recovery.ExcerptHost(r.Excerpt, r.node.Product, r.node.Host)
-	switch release := releaseOf(r.log.Version); {
-	case r.node.Product == percona && release[0] == 5:
+	switch release := ondisk.ReleaseOf(r.log.Version); {
+	case r.node.Product == ondisk.Percona && release[0] == 5:
 		h.Service.UseInitScript(false)
-	case r.node.Product == mariaDB && release[0] > 0 && slices.Compare(release[:], []int{10, 5}) < 0:
+	case r.node.Product == ondisk.MariaDB && release[0] > 0 && slices.Compare(release[:], []int{10, 5}) < 0:
 		h.Service.Client = "mysql"
 	}
 	return h

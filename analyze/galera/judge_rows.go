@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
@@ -14,10 +15,10 @@ func (g *group) rowState(m *model) analyze.RowState {
 		return analyze.RowState{NeedServer: true}
 	}
 	isRefused := e.Refusal != "" && !e.NeedsTables && !m.Condition.usable()
-	hasOldLog := fromMySQL(m.Node.Product) || m.release() != [2]int{} && m.release()[0] <= 10 && m.release()[1] < 5
+	hasOldLog := ondisk.IsFromMySQL(m.Node.Product) || m.Release() != [2]int{} && m.Release()[0] <= 10 && m.Release()[1] < 5
 	return analyze.RowState{
 		MayDiverge: g.mayDiverge(m),
-		AreDamaged: isRefused || mixed(e) || m.Problems.Has(damagedTables) || len(m.cutTables()) > 0,
-		NeedServer: hasOldLog && !e.Clean || slices.ContainsFunc(e.Doubts, func(d doubt) bool { return d.cause() != innodb.PreparedUnknown }),
+		AreDamaged: isRefused || ondisk.HasMixedFiles(e) || m.Problems.Has(damagedTables) || len(m.cutTables()) > 0,
+		NeedServer: hasOldLog && !e.Clean || slices.ContainsFunc(e.Doubts, func(d ondisk.Doubt) bool { return d.Cause() != innodb.PreparedUnknown }),
 	}
 }

@@ -3,6 +3,7 @@ package galera
 import (
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/bound"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse/innodb"
@@ -72,7 +73,7 @@ func (m *model) bounds() bounds {
 	if b.Floor.IsAbove(b.Ceiling) { // the cache is not of this state
 		b.Ceiling = bound.Ceiling{}
 	}
-	if u, seqno, ok := m.claims(); ok && u == m.UUID && e.Clean && b.Ceiling == bound.At(uint64(seqno)) {
+	if u, seqno, ok := m.SavedPosition(); ok && u == m.UUID && e.Clean && b.Ceiling == bound.At(uint64(seqno)) {
 		return exactly(uint64(seqno), "grastate") // a clean end states its position
 	}
 	return b
@@ -105,7 +106,7 @@ func (m *model) lowerBound() bounds {
 	if e.UUID == m.UUID {
 		raise(e.Seqno, e.From)
 	}
-	if u, seqno, ok := m.claims(); ok && u == m.UUID {
+	if u, seqno, ok := m.SavedPosition(); ok && u == m.UUID {
 		raise(seqno, "grastate")
 	}
 	for _, t := range m.Transfers {
@@ -123,7 +124,7 @@ func (m *model) lowerBound() bounds {
 			raise(int64(s.Seqno), "log")
 		}
 	}
-	if !b.Known && e.encrypted() && m.cacheFits() && !m.flushesLate() {
+	if !b.Known && e.IsEncrypted() && m.cacheFits() && !m.flushesLate() {
 		raise(m.lastAcknowledged(), "cache")
 	}
 	return b
@@ -133,8 +134,8 @@ func (m *model) lowerBound() bounds {
 // received, but its cache shows all of that only if no power cut can have shortened it.
 func (m *model) ceiling() bound.Ceiling {
 	e := m.Engine
-	isUndecided := func(d doubt) bool { return d.cause() == innodb.PreparedUnknown }
-	if len(e.Doubts) > 0 && !slices.ContainsFunc(e.Doubts, func(d doubt) bool { return !isUndecided(d) }) && e.UUID == m.UUID {
+	isUndecided := func(d ondisk.Doubt) bool { return d.Cause() == innodb.PreparedUnknown }
+	if len(e.Doubts) > 0 && !slices.ContainsFunc(e.Doubts, func(d ondisk.Doubt) bool { return !isUndecided(d) }) && e.UUID == m.UUID {
 		last := max(e.Seqno, 0) // the redo log was read to its end
 		for _, p := range e.Prepared {
 			last = max(last, p.Seqno)
@@ -153,14 +154,14 @@ func (m *model) ceiling() bound.Ceiling {
 func (m *model) hasCompleteCache() bool { return m.isWriterAlive() || m.hasClosedCache() }
 
 func (m *model) hasClosedCache() bool {
-	_, _, hasSavedPosition := m.claims()
+	_, _, hasSavedPosition := m.SavedPosition()
 	return m.View == nil && (m.Engine.Clean || hasSavedPosition) && !m.logsStartAfterCrash()
 }
 
 // hasShortCache reports whether the cache of a crashed node ends before its position, which points to a power cut.
 // The next start empties such a cache (gcache/src/GCache_seqno.cpp seqno_reset).
 func (m *model) hasShortCache() bool {
-	return m.Span.Known && m.hasCrashed() && m.Cache != nil && m.Span.Floor.Exceeds(m.Cache.received())
+	return m.Span.Known && m.hasCrashed() && m.Cache != nil && m.Span.Floor.Exceeds(m.Cache.Received())
 }
 
 func (m *model) reach() string {

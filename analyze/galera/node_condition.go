@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -117,7 +117,7 @@ func (m *model) positionMayLag() bool {
 		return false
 	}
 	received := m.cacheFits() && m.Cache.Last > 0
-	if u, seqno, ok := m.claims(); ok && m.clean() {
+	if u, seqno, ok := m.SavedPosition(); ok && m.clean() {
 		return u == m.UUID && seqno > e.Seqno && (!received || uint64(seqno) == m.Cache.Last)
 	}
 	if !received {
@@ -148,8 +148,8 @@ func (m *model) history() galera.UUID {
 	if m.Engine.Exact {
 		return cmp.Or(m.Engine.UUID, state)
 	}
-	sent := lists.First(m.Transfers, func(t transfer) bool { return !t.UUID.IsZero() })
-	return cmp.Or(state, m.Engine.UUID, sent.UUID, cmp.Or(m.Cache, &cache{}).UUID)
+	sent := lists.First(m.Transfers, func(t ondisk.Transfer) bool { return !t.UUID.IsZero() })
+	return cmp.Or(state, m.Engine.UUID, sent.UUID, cmp.Or(m.Cache, &ondisk.Cache{}).UUID)
 }
 
 // condition follows galera/src/replicator_smm.cpp and replicator_str.cpp, which
@@ -227,7 +227,7 @@ func (m *model) expelled() (bool, string) {
 func (m *model) schemaChange() bool {
 	_, ok := m.nextSchemaChange()
 	isLogged := m.Tables.Unfinished || len(m.Tables.Changing) > 0
-	return ok || isLogged || len(m.alterLeftovers()) > 0 || m.endsInFileOperation()
+	return ok || isLogged || len(m.AlterLeftovers()) > 0 || m.endsInFileOperation()
 }
 
 // nextSchemaChange returns the first one after the position, as far as the cache
@@ -236,37 +236,23 @@ func (m *model) schemaChange() bool {
 func (m *model) nextSchemaChange() (galera.Entry, bool) {
 	const maxBacklog = 256 // write sets that flow control lets a node receive and not apply, generously
 	position := m.Engine.Seqno
-	if m.Cache != nil && m.View != nil && m.Engine.encrypted() {
-		position = max(position, int64(m.Cache.received())-maxBacklog, 0)
+	if m.Cache != nil && m.View != nil && m.Engine.IsEncrypted() {
+		position = max(position, int64(m.Cache.Received())-maxBacklog, 0)
 	}
 	if m.Cache != nil && position >= 0 {
-		for e := range m.Cache.Index.Range(position+1, maxSeqno) {
+		for e := range m.Cache.Index.Range(position+1, ondisk.MaxSeqno) {
 			if e.TOI() {
 				return e, true
 			}
 		}
 		for seqno := position; seqno >= max(position-maxOvertaking, 0) && m.View != nil; seqno-- {
-			if e, ok := m.Cache.at(uint64(seqno)); ok && e.TOI() {
+			if e, ok := m.Cache.At(uint64(seqno)); ok && e.TOI() {
 				return e, true
 			}
 		}
 	}
 	return galera.Entry{}, false
 }
-
-// alterLeftovers lists the temporary files that an interrupted ALTER TABLE left.
-// Those that begin with #sql-ib are something else: dropped tables that wait for a
-// purge.
-func (m *model) alterLeftovers() []string {
-	return lists.Where(m.Below(m.Data), func(name string) bool {
-		base := path.Base(name)
-		return strings.HasPrefix(base, "#sql-") && !strings.HasPrefix(base, "#sql-ib")
-	})
-}
-
-// inData reports whether a path below the node's root lies in the data
-// directory.
-func (m *model) inData(p string) bool { return m.Data == "." || strings.HasPrefix(p, m.Data+"/") }
 
 // lastAcknowledged returns the last seqno that the node itself confirmed to a client, -1
 // if its cache proves none.
@@ -302,7 +288,7 @@ func (m *model) position() analyze.Position {
 // contradicted reports whether grastate.dat states a position that InnoDB
 // does not have.
 func (m *model) contradicted() bool {
-	u, seqno, ok := m.claims()
+	u, seqno, ok := m.SavedPosition()
 	if m.Engine == nil {
 		return false
 	}
@@ -324,3 +310,6 @@ func (m *model) historyName() galera.UUID {
 	}
 	return m.UUID
 }
+
+// hasNoFiles reports whether the directory has neither InnoDB's files nor Galera's.
+func (m *model) hasNoFiles() bool { return m.Condition == fresh && m.Engine.Missing && m.State == nil }

@@ -3,6 +3,7 @@ package galera
 import (
 	"strconv"
 
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
@@ -23,7 +24,7 @@ func (m *model) syncBinlog() int64 {
 			return value
 		}
 	}
-	if fromMySQL(m.Node.Product) {
+	if ondisk.IsFromMySQL(m.Node.Product) {
 		return 1
 	}
 	return 0
@@ -32,7 +33,7 @@ func (m *model) syncBinlog() int64 {
 // hasUnsyncedBinlog reports whether a commit is acknowledged while the disk has it only as a prepared transaction.
 // If the binary log loses it in a power cut, the next start rolls it back (measured with MariaDB 11.8).
 func (m *model) hasUnsyncedBinlog() bool {
-	return (m.Layout.Server.LogBin.Set || m.binlogIndex() != "") && m.syncBinlog() != 1
+	return (m.Layout.Server.LogBin.Set || m.BinlogIndex() != "") && m.syncBinlog() != 1
 }
 
 // rolledBackAfter returns the seqnos of the prepared transactions after a position that a start does not commit.
@@ -40,3 +41,6 @@ func (m *model) rolledBackAfter(seqno uint64) []int64 {
 	lost := lists.Where(m.Engine.Prepared, func(p innodb.Prepared) bool { return !p.Committed && p.Seqno > 0 && uint64(p.Seqno) > seqno })
 	return lists.Map(lost, func(p innodb.Prepared) int64 { return p.Seqno })
 }
+
+// switchedOff reports whether the option file keeps the server out of the cluster.
+func (m *model) switchedOff() bool { return m.Layout.Server.WsrepOn.Set && !m.Layout.Server.WsrepOn.V }

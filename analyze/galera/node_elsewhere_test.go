@@ -11,6 +11,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 )
 
 // host puts data directories where hosts have them, beside an option file. move
@@ -118,11 +119,11 @@ func TestLinkedDatabase(t *testing.T) {
 // TestSalvage: a rescue copies every part, and names each copy to the server, also
 // where no option file was given: the host may have one.
 func TestSalvage(t *testing.T) {
-	m := &model{Node: &analyze.Node{Name: "n1", Product: "mariadb", Path: "n1"}, Data: "var/lib/mysql"}
+	m := &model{Directory: &ondisk.Directory{Node: &analyze.Node{Name: "n1", Product: "mariadb", Path: "n1"}, Data: "var/lib/mysql"}}
 	m.Layout.Data = m.Data
-	m.Layout.Places = []place{
-		{Holds: redoLog, Path: "/srv/fast"}, {Holds: undoLogs, Path: "/srv/fast"}, {Holds: binaryLogs, Path: "/srv/logs"},
-		{Holds: aDatabase, Path: "/disk2/shop", Link: "shop"}, {Holds: aTable, Path: "/disk3/shop/old.ibd", Link: "shop/old.isl"},
+	m.Layout.Places = []ondisk.Place{
+		{Holds: ondisk.RedoLog, Path: "/srv/fast"}, {Holds: ondisk.UndoLogs, Path: "/srv/fast"}, {Holds: ondisk.BinaryLogs, Path: "/srv/logs"},
+		{Holds: ondisk.OneDatabase, Path: "/disk2/shop", Link: "shop"}, {Holds: ondisk.OneTable, Path: "/disk3/shop/old.ibd", Link: "shop/old.isl"},
 	}
 	list := salvageActions(m)
 	require.Len(t, list, 3)

@@ -30,7 +30,7 @@ func (m *model) conditionEvidence() []analyze.Evidence {
 	case m.SST != "":
 		return m.whole(m.SST, "marker of an unfinished state transfer")
 	case m.Engine.Missing:
-		return append(m.stateEvidence(), m.whole(m.Layout.system("ibdata1"), "no such file")...)
+		return append(m.stateEvidence(), m.whole(m.Layout.SystemFile("ibdata1"), "no such file")...)
 	}
 	return append(m.stateEvidence(), m.positionEvidence()...)
 }
@@ -38,8 +38,8 @@ func (m *model) conditionEvidence() []analyze.Evidence {
 // endEvidence quotes the sources of lastShownSeqno.
 func (m *model) endEvidence() []analyze.Evidence {
 	evidence := m.conditionEvidence()
-	if m.cacheFits() && m.Cache.received() > 0 {
-		evidence = append(evidence, m.eventEvidence(m.Cache.received())...)
+	if m.cacheFits() && m.Cache.Received() > 0 {
+		evidence = append(evidence, m.eventEvidence(m.Cache.Received())...)
 	}
 	return evidence
 }
@@ -50,7 +50,7 @@ func (m *model) serverEvidence() []analyze.Evidence { return m.Node.WitnessPremi
 func (m *model) stateEvidence() []analyze.Evidence {
 	switch {
 	case m.State == nil:
-		return m.whole(m.Layout.state("grastate.dat"), "no such file")
+		return m.whole(m.Layout.StateFile("grastate.dat"), "no such file")
 	case m.State.Size == 0:
 		return m.whole(m.State.File, "0 bytes")
 	}
@@ -58,7 +58,7 @@ func (m *model) stateEvidence() []analyze.Evidence {
 }
 
 func (m *model) positionEvidence() []analyze.Evidence {
-	return m.at(parse.Span{File: m.Layout.system("ibdata1"), Field: "wsrep position"}, cmp.Or(m.Engine.Printed, m.reach()))
+	return m.at(parse.Span{File: m.Layout.SystemFile("ibdata1"), Field: "wsrep position"}, cmp.Or(m.Engine.Printed, m.reach()))
 }
 
 func damageEvidence(m *model, list []parse.Damage) []analyze.Evidence {
@@ -67,7 +67,7 @@ func damageEvidence(m *model, list []parse.Damage) []analyze.Evidence {
 
 // eventEvidence quotes the cache at a seqno.
 func (m *model) eventEvidence(seqno uint64) []analyze.Evidence {
-	e, ok := m.Cache.at(seqno)
+	e, ok := m.Cache.At(seqno)
 	if !ok {
 		return m.whole(m.Layout.Cache, "")
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/innodb"
@@ -111,9 +112,9 @@ func TestDiscardedTablespace(t *testing.T) {
 	history := append(members("n1", "n2"), writes("w", 3)...)
 	m := node(t, "n1", 1, history)
 	r := &innodb.Recovery{Discarded: []innodb.Table{{Name: "t/a", Space: 8}, {Name: "t/dropped", Space: 9}, {Name: "t/converted", Space: 10}}}
-	m.findUnusedTablespaces(r, map[string]byte{"t/a": frmInnoDB, "t/converted": frmAria})
+	ondisk.ReaderOf(m.Directory).FindUnusedTablespaces(r, map[string]byte{"t/a": ondisk.FrmInnoDB, "t/converted": ondisk.FrmAria})
 	assert.Equal(t, []string{"t/a.ibd"}, m.Tables.Discarded)
-	assert.Len(t, m.caveats(), 1)
+	assert.Len(t, m.Caveats(), 1)
 	assert.Equal(t, "n2", judged(t, analyze.Options{}, m, node(t, "n2", 1, history))[0].Verdict.Recommended, "it has imported the table")
 }
 
@@ -131,7 +132,7 @@ func TestCreateSelectDoesNotAdvanceThePosition(t *testing.T) {
 	for stored, want := range map[int64]int64{7: 8, 6: 6} {
 		stopped := node(t, "n1", 1, history)
 		stopped.Engine.Seqno, stopped.Cache.CreateSelects = stored, []int64{8}
-		stopped.addFinalCreateSelects(stopped.Engine)
+		stopped.AddFinalCreateSelects(stopped.Engine)
 		assert.Equal(t, want, stopped.Engine.Seqno)
 
 		rows := &Storage{Snapshot: &innodb.Snapshot{}}

@@ -32,19 +32,6 @@ func TestFolding(t *testing.T) {
 	}
 }
 
-// TestFoldingNeedsAllOptionFiles: an option that the copied files lack may be in another.
-func TestFoldingNeedsAllOptionFiles(t *testing.T) {
-	for want, host := range map[bool][]fstest.MapFS{
-		true:  {{"my.cnf": {Data: []byte("[mysqld]\n")}}},
-		false: {{"my.cnf": {Data: []byte("!includedir /etc/mysql/mysql.conf.d/\n")}}, {"etc/mysql/conf.d/mysqldump.cnf": {Data: []byte("[mysqldump]\n")}}},
-	} {
-		for _, files := range host {
-			_, complete := readOptions(files, ".", percona)
-			assert.Equal(t, want, complete, "%v", files)
-		}
-	}
-}
-
 // TestFoldedNames: files that went through a system without capital letters.
 func TestFoldedNames(t *testing.T) {
 	nodes, _ := analyzetest.Case(t, "galera", "clean-stop-one-by-one")

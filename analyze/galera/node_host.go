@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
@@ -29,7 +30,7 @@ func (m *model) host() *recovery.Host {
 		h.Mount = path.Clean(h.Data)
 	}
 	h.Below, h.Labels = m.Data, m.Labels
-	if m.Node.Product == mariaDB { // no donor sends it, and rsync does not delete it
+	if m.Node.Product == ondisk.MariaDB { // no donor sends it, and rsync does not delete it
 		h.Spared = "lost+found"
 	}
 	if m.debianUnit() {
@@ -46,10 +47,10 @@ func (m *model) host() *recovery.Host {
 
 // isPercona5 reports whether the server is Percona XtraDB Cluster 5.x, whose tables have .frm files.
 func (m *model) isPercona5() bool {
-	if m.Node.Product != percona || m.Engine == nil || m.Has(m.Layout.data("mysql.ibd")) {
+	if m.Node.Product != ondisk.Percona || m.Engine == nil || m.Has(m.Layout.DataFile("mysql.ibd")) {
 		return false
 	}
-	return releaseOf(m.version())[0] == 5 || m.Has(m.Layout.data("mysql/user.frm")) || m.Has(m.Layout.data("mysql/user.MYD"))
+	return ondisk.ReleaseOf(m.version())[0] == 5 || m.Has(m.Layout.DataFile("mysql/user.frm")) || m.Has(m.Layout.DataFile("mysql/user.MYD"))
 }
 
 // onDebian reports whether the server is from a package for Debian or Ubuntu, and whether the files tell.
@@ -64,10 +65,10 @@ func (m *model) onDebian() (debian, known bool) {
 // oldNames reports whether the server is a MariaDB whose programs may only have the
 // names of MySQL: mariadb, mariadb-dump and mariadbd came with 10.4.6 and 10.5.
 func (m *model) oldNames() bool {
-	if m.Engine == nil || m.Node.Product != mariaDB {
+	if m.Engine == nil || m.Node.Product != ondisk.MariaDB {
 		return false
 	}
-	r := releaseOf(m.version())
+	r := ondisk.ReleaseOf(m.version())
 	return r != [2]int{} && slices.Compare(r[:], []int{10, 5}) < 0
 }
 
@@ -80,7 +81,7 @@ func (m *model) parts(h *recovery.Host) []part {
 	l := &m.Layout
 	out := []part{{m.Data, h.Data}}
 	for _, dir := range []string{l.States, path.Dir(l.Cache), l.System, l.Redo, l.Undo, l.Binlog} {
-		outside := m.Data != "." && !strings.HasPrefix(dir, m.Data+"/") || l.Live[dir] != "" && !l.inside(l.Live[dir])
+		outside := m.Data != "." && !strings.HasPrefix(dir, m.Data+"/") || l.Live[dir] != "" && !l.Inside(l.Live[dir])
 		if dir != m.Data && outside && !slices.ContainsFunc(out, func(p part) bool { return p.below == dir }) {
 			out = append(out, part{dir, cmp.Or(l.Live[dir], "/"+dir)})
 		}
@@ -111,10 +112,10 @@ type home struct {
 // homes returns the data directory and all others, each once.
 func (m *model) homes(h *recovery.Host) []home {
 	out := []home{{Live: h.Data, Options: []string{"datadir"}}}
-	options := map[holding]string{systemFile: "innodb-data-home-dir", redoLog: "innodb-log-group-home-dir", undoLogs: "innodb-undo-directory", doubleWrite: "innodb-doublewrite-dir", ariaLog: "aria-log-dir-path"}
+	options := map[ondisk.Holding]string{ondisk.SystemTablespace: "innodb-data-home-dir", ondisk.RedoLog: "innodb-log-group-home-dir", ondisk.UndoLogs: "innodb-undo-directory", ondisk.DoubleWrite: "innodb-doublewrite-dir", ondisk.AriaLog: "aria-log-dir-path"}
 	for _, p := range m.Layout.Places {
 		dir := p.Path
-		if p.Link != "" && p.Holds != aDatabase && path.Base(p.Link) != "#innodb_redo" { // of a file
+		if p.Link != "" && p.Holds != ondisk.OneDatabase && path.Base(p.Link) != "#innodb_redo" { // of a file
 			dir = path.Dir(dir)
 		}
 		i := slices.IndexFunc(out, func(h home) bool { return h.Live == dir })

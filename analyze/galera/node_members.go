@@ -6,14 +6,15 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
 func (m *model) identity() analyze.Identity {
 	u, name := m.self()
-	seen := m.seen(func(p peer) bool { return name != "" && p.Name == name })
-	id := analyze.Identity{Name: name, Address: cmp.Or(m.Layout.Server.NodeAddress.V, strings.TrimPrefix(seen.Address, unknownAddress))}
+	seen := m.seen(func(p ondisk.Peer) bool { return name != "" && p.Name == name })
+	id := analyze.Identity{Name: name, Address: cmp.Or(m.Layout.Server.NodeAddress.V, strings.TrimPrefix(seen.Address, ondisk.UnknownAddress))}
 	if !u.IsZero() {
 		id.UUID = u.String()
 	}
@@ -27,13 +28,13 @@ func (m *model) identity() analyze.Identity {
 
 // seen returns a member as the newest configuration shows it that has one like
 // that, the zero value if none has.
-func (m *model) seen(like func(peer) bool) peer {
+func (m *model) seen(like func(ondisk.Peer) bool) ondisk.Peer {
 	for _, s := range slices.Backward(m.Sightings) {
 		if i := slices.IndexFunc(s.Members, like); i >= 0 {
 			return s.Members[i]
 		}
 	}
-	return peer{}
+	return ondisk.Peer{}
 }
 
 // self returns the process UUID and the name of a node in its last run, as
@@ -52,7 +53,7 @@ func (m *model) self() (u galera.UUID, name string) {
 	if name == "" {
 		name = m.named(u)
 	}
-	if name == "" && m.seen(func(p peer) bool { return p.Name == m.Node.Name && !p.isArbitrator() }).Name != "" {
+	if name == "" && m.seen(func(p ondisk.Peer) bool { return p.Name == m.Node.Name && !p.IsArbitrator() }).Name != "" {
 		name = m.Node.Name // directories are named after nodes more often than not
 	}
 	return u, name
@@ -60,12 +61,12 @@ func (m *model) self() (u galera.UUID, name string) {
 
 // named looks a process up in what the node saw.
 func (m *model) named(u galera.UUID) string {
-	return m.seen(func(p peer) bool { return p.Name != "" && !u.IsZero() && p.UUID.SameProcess(u) }).Name
+	return m.seen(func(p ondisk.Peer) bool { return p.Name != "" && !u.IsZero() && p.UUID.SameProcess(u) }).Name
 }
 
 // is reports whether a peer of a view is this node: its process, or another
 // run of the node of that name.
-func (m *model) is(p peer) bool {
+func (m *model) is(p ondisk.Peer) bool {
 	u, name := m.self()
 	if !u.IsZero() && u.SameProcess(p.UUID) {
 		return true
@@ -73,13 +74,9 @@ func (m *model) is(p peer) bool {
 	return name != "" && name == p.Name && !m.Arbitrator
 }
 
-// isArbitrator reports whether a peer is garbd: it serves no clients, so it
-// has no address for them (garb/garb_gcs.cpp).
-func (p peer) isArbitrator() bool { return p.Address == "" }
-
 // lastView returns the newest primary configuration that the node saw in its
 // history, nil if none.
-func (m *model) lastView() *sighting {
+func (m *model) lastView() *ondisk.Sighting {
 	for i := len(m.Sightings) - 1; i >= 0; i-- {
 		if s := &m.Sightings[i]; s.Primary && len(s.Members) > 0 && s.UUID == m.UUID {
 			return s

@@ -13,6 +13,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -46,9 +47,9 @@ func TestObstacles(t *testing.T) {
 		{"ib_buffer_pool", "xx", analyze.Clean, ""},
 	} {
 		n := node(t, "n1", 1, members("n1"), writes("w", 20)).state(historyA, 21, true).with(func(m *model) {
-			m.FS = fstest.MapFS{tt.file: {Data: []byte(tt.content)}}
+			files := fstest.MapFS{tt.file: {Data: []byte(tt.content)}}
 			m.Sizes[tt.file] = int64(len(tt.content))
-			m.findObstacles()
+			ondisk.NewReader(m.Directory, files).FindObstacles()
 		})
 		plans := judged(t, analyze.Options{}, n)[0].Plans
 		assert.Equal(t, tt.outcome, n.Node.Start.Outcome, "%s of %d bytes", tt.file, len(tt.content))

@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
@@ -12,18 +13,18 @@ import (
 // the way to bootstrap it are not.
 func TestWhoseMySQL(t *testing.T) {
 	for version, want := range map[string]string{
-		"8.0.35-27.1": percona, "5.7.22-22-29.26-log": percona, "5.7.44-48-57": percona, "": percona,
-		"5.7.27": codership, "5.7.35-log": codership, "8.0.36\n": codership,
+		"8.0.35-27.1": ondisk.Percona, "5.7.22-22-29.26-log": ondisk.Percona, "5.7.44-48-57": ondisk.Percona, "": ondisk.Percona,
+		"5.7.27": ondisk.Codership, "5.7.35-log": ondisk.Codership, "8.0.36\n": ondisk.Codership,
 	} {
-		assert.Equal(t, want, productOf(percona, version), "version %q", version)
+		assert.Equal(t, want, ondisk.ProductOf(ondisk.Percona, version), "version %q", version)
 	}
-	assert.Equal(t, mariaDB, productOf(mariaDB, "10.11.6-MariaDB-log"))
+	assert.Equal(t, ondisk.MariaDB, ondisk.ProductOf(ondisk.MariaDB, "10.11.6-MariaDB-log"))
 
 	told, silent := node(t, "node1", 1, writes("a", 3)), node(t, "node2", 1, writes("a", 2))
-	told.Node.Product, silent.Node.Product = productOf(percona, "8.0.36"), percona
+	told.Node.Product, silent.Node.Product = ondisk.ProductOf(ondisk.Percona, "8.0.36"), ondisk.Percona
 	g := &roster{all: []*model{told.model, silent.model}}
 	g.shareProduct()
-	assert.Equal(t, codership, silent.Node.Product, "a node without a log is what the others are")
+	assert.Equal(t, ondisk.Codership, silent.Node.Product, "a node without a log is what the others are")
 
 	commands := func() (out []string) {
 		for _, op := range []recovery.Op{recovery.Stop, recovery.Bootstrap, recovery.Start} {

@@ -3,7 +3,8 @@ package galera
 import (
 	"fmt"
 	"slices"
-	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 )
 
 // An era is a run of releases whose InnoDB applies each other's redo logs
@@ -12,34 +13,23 @@ import (
 // recv_sys_t::find_checkpoint, recv_log_recover_10_4, recv_log_recover_10_5;
 // mysql/mysql-server log0recv.cc recv_verify_log_is_clean_pre_8_0_30).
 type era struct {
-	Maker string // as the header of the log names it
-	First patch  // release
-	Last  string // release, "" for the newest era
+	Maker string       // as the header of the log names it
+	First ondisk.Patch // release
+	Last  string       // release, "" for the newest era
 }
 
 // eras are in the order of their releases.
 var eras = []era{
-	{"MariaDB", patch{10, 2, 2}, "10.4"},
-	{"MariaDB", patch{10, 5, 0}, "10.7"},
-	{"MariaDB", patch{10, 8, 0}, ""},
-	{"MySQL", patch{5, 7, 9}, "5.7"},
-	{"MySQL", patch{8, 0, 0}, "8.0.29"},
-	{"MySQL", patch{8, 0, 30}, ""},
+	{"MariaDB", ondisk.Patch{10, 2, 2}, "10.4"},
+	{"MariaDB", ondisk.Patch{10, 5, 0}, "10.7"},
+	{"MariaDB", ondisk.Patch{10, 8, 0}, ""},
+	{"MySQL", ondisk.Patch{5, 7, 9}, "5.7"},
+	{"MySQL", ondisk.Patch{8, 0, 0}, "8.0.29"},
+	{"MySQL", ondisk.Patch{8, 0, 30}, ""},
 }
-
-// A patch is a release such as 8.0.30.
-type patch [3]int
-
-func patchOf(version string) (p patch) {
-	_, _ = fmt.Sscanf(version, "%d.%d.%d", &p[0], &p[1], &p[2]) // what is missing stays 0
-	return p
-}
-
-// short is the release without its patch level, such as "10.4".
-func (p patch) short() string { return fmt.Sprintf("%d.%d", p[0], p[1]) }
 
 // eraOf returns the index of the era of a release, -1 if it is not known.
-func eraOf(maker string, p patch) int {
+func eraOf(maker string, p ondisk.Patch) int {
 	at := -1
 	for i, e := range eras {
 		if e.Maker == maker && slices.Compare(p[:], e.First[:]) >= 0 {
@@ -49,17 +39,11 @@ func eraOf(maker string, p patch) int {
 	return at
 }
 
-// writer is who wrote the redo log: "MariaDB" or "MySQL", and the release.
-func (e *engine) writer() (maker string, release patch) {
-	maker, version, _ := strings.Cut(e.Version, " ")
-	return maker, patchOf(version)
-}
-
 // writtenIn and startedIn are the eras of the redo log and of the server that was
 // started last; ok is false unless both are known.
 func (m *model) eras() (writtenIn, startedIn int, ok bool) {
-	maker, was := m.Engine.writer()
-	writtenIn, startedIn = eraOf(maker, was), eraOf(maker, patchOf(m.lastVersion()))
+	maker, was := m.Engine.Writer()
+	writtenIn, startedIn = eraOf(maker, was), eraOf(maker, ondisk.PatchOf(m.LastVersion()))
 	return writtenIn, startedIn, writtenIn >= 0 && startedIn >= 0
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
@@ -33,7 +34,7 @@ func TestOutdated(t *testing.T) {
 		{"", "10.11.19-MariaDB", crash, ""},
 		{"MariaDB 10.4.34", "", crash, ""},
 	} {
-		m := &model{FS: fstest.MapFS{}, Evidence: Evidence{Engine: &engine{Version: x.wrote, Clean: x.end != crash, Pending: x.end == idle}, Log: journal{Version: x.starts}}}
+		m := &model{Directory: &ondisk.Directory{Evidence: ondisk.Evidence{Engine: &ondisk.Engine{Version: x.wrote, Clean: x.end != crash, Pending: x.end == idle}, Log: ondisk.ErrorLog{Version: x.starts}}}}
 		if x.want == "" {
 			assert.Empty(t, m.outdated(), "%v", x)
 		} else {
@@ -45,10 +46,10 @@ func TestOutdated(t *testing.T) {
 // TestCarriedOut: the old release gets every directory of InnoDB, and is called by
 // the name that it has.
 func TestCarriedOut(t *testing.T) {
-	m := &model{Evidence: Evidence{Engine: &engine{Version: "MariaDB 10.4.34"}, Log: journal{Version: "10.6.23-MariaDB"}}}
+	m := &model{Directory: &ondisk.Directory{Evidence: ondisk.Evidence{Engine: &ondisk.Engine{Version: "MariaDB 10.4.34"}, Log: ondisk.ErrorLog{Version: "10.6.23-MariaDB"}}}}
 	m.Layout.Server.LogGroupHomeDir.V, m.Layout.Server.UndoDirectory.V = "/srv/redo", "./undo"
 	m.Layout.Server.LogGroupHomeDir.Set = true
-	m.Layout.optionPlaces(fstest.MapFS{})
+	m.Layout.OptionPlaces(fstest.MapFS{})
 	m.Layout.Server.PageSize.V, m.Layout.Server.PageSize.Set = 4096, true
 	h := recovery.NewHost("n1", "mariadb", "/backup/n1/var/lib/mysql", "", "")
 	list := m.carriedOut(h)
@@ -71,14 +72,14 @@ func TestOldNames(t *testing.T) {
 		"11.8.9-MariaDB":    {"mariadb", "mariadb-dump"},
 		"not a version yet": {"mariadb", "mariadb-dump"},
 	} {
-		m := &model{Node: &analyze.Node{Name: "n1", Product: "mariadb"}, Evidence: Evidence{Engine: &engine{}, Log: journal{Version: version}}, Data: "."}
+		m := &model{Directory: &ondisk.Directory{Node: &analyze.Node{Name: "n1", Product: "mariadb"}, Evidence: ondisk.Evidence{Engine: &ondisk.Engine{}, Log: ondisk.ErrorLog{Version: version}}, Data: "."}}
 		assert.Equal(t, want, [2]string{m.host().Service.Client, m.dumper()}, version)
 	}
 }
 
 // TestLabels: with SELinux a new directory gets the label of its place.
 func TestLabels(t *testing.T) {
-	m := &model{Node: &analyze.Node{Name: "n1", Product: "mariadb"}, Evidence: Evidence{Engine: &engine{}, Labels: true}, Data: "."}
+	m := &model{Directory: &ondisk.Directory{Node: &analyze.Node{Name: "n1", Product: "mariadb"}, Evidence: ondisk.Evidence{Engine: &ondisk.Engine{}, Labels: true}, Data: "."}}
 	renew := recovery.Action{Op: recovery.Renew, Host: m.host(), Path: "/var/lib/mysql"}
 	assert.Contains(t, recovery.Commands([]recovery.Action{renew})[0].Run, ` && restorecon -R "$d"`)
 	m.Labels = false

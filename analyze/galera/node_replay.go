@@ -6,7 +6,7 @@ const replayMarker = "lastwrite_replay_unfinished"
 // replayMarker returns a file of that table, "" if the node has none.
 func (m *model) replayMarker() string {
 	for _, ending := range []string{".frm", ".ibd"} {
-		if file := m.Layout.data("mysql/" + replayMarker + ending); m.Has(file) && m.Condition.usable() {
+		if file := m.Layout.DataFile("mysql/" + replayMarker + ending); m.Has(file) && m.Condition.usable() {
 			return file
 		}
 	}

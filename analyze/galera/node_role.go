@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
@@ -50,7 +51,7 @@ func (m *model) namesPeer(name string) bool {
 		host, _, _ := strings.Cut(address, ":")
 		return host == name || strings.HasPrefix(host, name+".")
 	}
-	return m.seen(func(p peer) bool { return p.Name == name || isListed(p.Address) }).Name != "" ||
+	return m.seen(func(p ondisk.Peer) bool { return p.Name == name || isListed(p.Address) }).Name != "" ||
 		slices.ContainsFunc(m.Layout.Server.ClusterAddress.V.Members, isListed)
 }
 
@@ -72,7 +73,9 @@ var (
 
 // replicationFiles returns the files that make the server an asynchronous replica, none if it has no source. They hold a password, and are not read.
 func (m *model) replicationFiles() []string {
-	files := lists.Where(m.in(m.Data), func(name string) bool { return replicationState.MatchString(name) && m.Sizes[m.Layout.data(name)] > 0 })
+	files := lists.Where(m.FilesIn(m.Data), func(name string) bool {
+		return replicationState.MatchString(name) && m.Sizes[m.Layout.DataFile(name)] > 0
+	})
 	if !slices.ContainsFunc(files, sourceSettings.MatchString) {
 		return nil
 	}
@@ -82,7 +85,7 @@ func (m *model) replicationFiles() []string {
 // roleEvidence quotes what shows the role of a replica or of a standalone server.
 func (m *model) roleEvidence() []analyze.Evidence {
 	if file := lists.First(m.replicationFiles(), sourceSettings.MatchString); file != "" {
-		return m.whole(m.Layout.data(file), "the settings of a replication source")
+		return m.whole(m.Layout.DataFile(file), "the settings of a replication source")
 	}
 	return m.conditionEvidence()
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
@@ -22,7 +23,7 @@ func withoutGaleraFiles(m *model) {
 
 func neverJoined(m *model) {
 	withoutGaleraFiles(m)
-	m.Engine = &engine{Seqno: -1, Exact: true, Listed: true}
+	m.Engine = &ondisk.Engine{Seqno: -1, Exact: true, Listed: true}
 }
 
 func TestReplicaIsLeftAlone(t *testing.T) {

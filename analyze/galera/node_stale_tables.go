@@ -5,157 +5,18 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/format/frm"
-	"github.com/lastwrite/lastwrite/parse/ddllog"
-	"github.com/lastwrite/lastwrite/parse/innodb"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 )
-
-// A schema change flushes InnoDB's redo log and ddl_recovery.log, but not the directory in which it
-// renames and deletes files. After a power failure both logs can call it complete while the files
-// are those from before. No start repairs that (measured with MariaDB 11.8 on ext4).
-
-// What a schema change did to a staleTable.
-const (
-	tableDropped = "dropped"
-	tableRenamed = "renamed"
-	tableAltered = "altered"
-	tableRebuilt = "rebuilt"
-)
-
-// A staleTable has the files from before a completed schema change. Paths are relative to the data directory.
-type staleTable struct {
-	Change string
-	File   string // the file that shows it
-	Target string `json:",omitempty"` // the definition that a renamed or altered table should have
-
-	// These complete the schema change, in this order. Both are empty if the files do not show how.
-	SetAside []string     `json:",omitempty"`
-	Renames  []fileRename `json:",omitempty"`
-}
-
-type fileRename struct{ From, To string }
-
-func (s staleTable) isRepairable() bool { return len(s.SetAside)+len(s.Renames) > 0 }
-
-// hasTableFiles implements innodb.Options.HasFiles.
-func (m *model) hasTableFiles(table string) bool {
-	if m.Backup != nil || strings.Count(table, "/") != 1 || !holdsRows(table) || !m.Has(m.Layout.data(definitionOf(table))) {
-		return false
-	}
-	return !subtable.MatchString(table) || m.Has(m.Layout.data(table+".ibd"))
-}
-
-// findStaleTables sets Tables.Stale, and adds these tables to Tables.Changing: their files are not lost.
-func (m *model) findStaleTables(r *innodb.Recovery, ddlLog []byte) {
-	if m.Backup != nil || len(ddlLog) == 0 && m.killedInDDL() { // without that log, the statement may be unfinished
-		return
-	}
-	t := &m.Tables
-	for _, alter := range ddllog.CompletedAlters(ddlLog) {
-		if file := alter.Temporary + ".frm"; m.Has(m.Layout.data(file)) && !m.isChanging(file) {
-			t.Stale = append(t.Stale, m.alteredTable(alter))
-		}
-	}
-	for _, v := range r.Vacated {
-		definition := definitionOf(v.Name)
-		head, _ := readHead(m.FS, m.Layout.data(definition), frmEngine+1) // findTruncatedParts reports the error
-		isInnoDB := len(head) > frmEngine && strings.HasPrefix(string(head), frmMagic) && (head[frmEngine] == frmInnoDB || subtable.MatchString(v.Name))
-		isKnown := slices.ContainsFunc(t.Stale, func(s staleTable) bool { return s.File == definition || s.Target == definition })
-		if isInnoDB && !isKnown && !m.isChanging(definition) {
-			t.Stale = append(t.Stale, m.vacatedTable(v))
-		}
-	}
-	for _, u := range r.Unreplaced {
-		if !slices.ContainsFunc(t.Stale, func(s staleTable) bool { return s.Target == definitionOf(u.Name) }) {
-			t.Stale = append(t.Stale, rebuiltTable(u))
-		}
-	}
-	for _, s := range t.Stale {
-		for _, file := range []string{s.File, s.Target} {
-			if database, table := path.Split(strings.TrimSuffix(file, path.Ext(file))); table != "" {
-				t.Changing = append(t.Changing, ddllog.Target{Database: path.Clean(database), Table: table, Encoded: true})
-			}
-		}
-	}
-}
-
-// alteredTable moves each temporary file of the statement into its place.
-func (m *model) alteredTable(alter ddllog.Alter) staleTable {
-	s := staleTable{Change: tableAltered, File: alter.Temporary + ".frm"}
-	database, temporary := path.Split(alter.Temporary)
-	names := m.in(m.Layout.data(database))
-	definitions := lists.Where(names, func(name string) bool {
-		table, isDefinition := strings.CutSuffix(name, ".frm")
-		return isDefinition && strings.EqualFold(frm.NameOfFile(table), alter.Table)
-	})
-	if len(definitions) != 1 {
-		return s
-	}
-	s.Target = database + definitions[0]
-	if !alter.IsPlain {
-		return s
-	}
-	for _, name := range names {
-		extension, isTemporary := strings.CutPrefix(name, temporary)
-		if !isTemporary || extension != path.Ext(name) {
-			continue
-		}
-		target := strings.TrimSuffix(s.Target, ".frm") + extension
-		if m.Has(m.Layout.data(target)) {
-			s.SetAside = append(s.SetAside, target)
-		}
-		s.Renames = append(s.Renames, fileRename{database + name, target})
-	}
-	return s
-}
-
-// rebuiltTable gives the new tablespace its name. The next start then completes the statement from ddl_recovery.log.
-func rebuiltTable(u innodb.Unreplaced) staleTable {
-	s := staleTable{Change: tableRebuilt, File: u.Temporary + ".ibd", Target: definitionOf(u.Name)}
-	if u.InPlace && !subtable.MatchString(u.Name) {
-		s.SetAside = []string{u.Name + ".ibd"}
-		s.Renames = []fileRename{{s.File, u.Name + ".ibd"}}
-	}
-	return s
-}
-
-// vacatedTable sets the files of a dropped table aside, and gives those of a renamed one their new name.
-func (m *model) vacatedTable(v innodb.Vacated) staleTable {
-	s := staleTable{Change: tableDropped, File: definitionOf(v.Name)}
-	if v.Successor != "" {
-		s.Change = tableRenamed
-		s.Target = definitionOf(v.Successor)
-	}
-	has := func(file string) bool { return m.Has(m.Layout.data(file)) }
-	hasOtherFiles := subtable.MatchString(v.Name) || has(v.Name+".TRG") || has(v.Name+".isl")
-	mayBeAltered := slices.ContainsFunc(m.alterLeftovers(), func(name string) bool { return path.Ext(name) == ".frm" })
-	if hasOtherFiles || s.Change == tableRenamed && (mayBeAltered || has(s.Target)) {
-		return s
-	}
-	complete := func(extension string, isKept bool) {
-		switch file := v.Name + extension; {
-		case !has(file):
-		case isKept:
-			s.Renames = append(s.Renames, fileRename{file, v.Successor + extension})
-		default:
-			s.SetAside = append(s.SetAside, file)
-		}
-	}
-	complete(".frm", s.Change == tableRenamed)
-	complete(".ibd", s.Change == tableRenamed && !v.Deleted && !has(v.Successor+".ibd"))
-	return s
-}
 
 // completedName returns the path of a file once the schema changes of Tables.Stale are complete, "" if it is set aside.
 func (m *model) completedName(name string) string {
 	for _, s := range m.Tables.Stale {
-		if slices.ContainsFunc(s.SetAside, func(file string) bool { return m.Layout.data(file) == name }) {
+		if slices.ContainsFunc(s.SetAside, func(file string) bool { return m.Layout.DataFile(file) == name }) {
 			return ""
 		}
 		for _, rename := range s.Renames {
-			if m.Layout.data(rename.From) == name {
-				return m.Layout.data(rename.To)
+			if m.Layout.DataFile(rename.From) == name {
+				return m.Layout.DataFile(rename.To)
 			}
 		}
 	}
@@ -164,6 +25,6 @@ func (m *model) completedName(name string) string {
 
 // isOfStaleTable reports whether a temporary file holds the result of a completed ALTER TABLE.
 func (m *model) isOfStaleTable(name string) bool {
-	definition := func(file string) string { return definitionOf(strings.TrimSuffix(file, path.Ext(file))) }
-	return slices.ContainsFunc(m.Tables.Stale, func(s staleTable) bool { return definition(m.Layout.data(s.File)) == definition(name) })
+	definition := func(file string) string { return ondisk.DefinitionOf(strings.TrimSuffix(file, path.Ext(file))) }
+	return slices.ContainsFunc(m.Tables.Stale, func(s ondisk.StaleTable) bool { return definition(m.Layout.DataFile(s.File)) == definition(name) })
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
@@ -28,9 +29,9 @@ func (m *model) start() analyze.Start {
 	}
 	s := analyze.Start{Outcome: analyze.Clean, Server: m.server(), Why: m.serverWhy()}
 	refusal, outcome := m.refusal(), analyze.Refuses
-	s.Joins = refusal == "" && !m.forgets() && !mixed(m.Engine)
+	s.Joins = refusal == "" && !m.forgets() && !ondisk.HasMixedFiles(m.Engine)
 	words := refusal
-	if refusal == hangs {
+	if refusal == ondisk.SilentHang {
 		outcome, words = analyze.Hangs, ""
 	}
 	switch {
@@ -57,7 +58,7 @@ func (m *model) start() analyze.Start {
 	case m.mayFailAriaRecovery(), m.hasTruncatedPrivileges(), m.mayFailOnShortTablespace():
 		s.Outcome, s.Joins = analyze.Unknown, false
 		return s
-	case m.awaits(), mixed(m.Engine):
+	case m.awaits(), ondisk.HasMixedFiles(m.Engine):
 		s.Outcome = analyze.Unknown
 		return s
 	case m.Condition == backwards || m.WithGap != nil || m.forgets():
@@ -75,13 +76,13 @@ func (m *model) start() analyze.Start {
 func (m *model) changes() []analyze.Change {
 	var out []analyze.Change
 	if m.State == nil {
-		out = append(out, analyze.Change{Op: "create", File: m.Layout.state("grastate.dat")})
+		out = append(out, analyze.Change{Op: "create", File: m.Layout.StateFile("grastate.dat")})
 	}
 	if m.Cache != nil && m.Cache.First > 0 && m.dropsCache() {
 		out = append(out, analyze.Change{Op: "truncate", File: m.Cache.File})
 	}
 	if m.View == nil {
-		out = append(out, analyze.Change{Op: "create", File: m.Layout.state("gvwstate.dat")})
+		out = append(out, analyze.Change{Op: "create", File: m.Layout.StateFile("gvwstate.dat")})
 	}
 	for _, name := range m.Below(m.Data) {
 		if strings.Contains(name, "gcache.page.") {
@@ -100,7 +101,7 @@ func (m *model) newHistory() bool {
 
 // startSeqno is the position that a bootstrap continues from.
 func (m *model) startSeqno() int64 {
-	switch _, seqno, ok := m.claims(); {
+	switch _, seqno, ok := m.SavedPosition(); {
 	case m.newHistory():
 		return 0
 	case ok:
@@ -117,15 +118,15 @@ func (m *model) dropsCache() bool {
 // hasPrivileges reports whether the system tables are there that the server
 // opens before it serves anybody.
 func (m *model) hasPrivileges() bool {
-	dir := m.Layout.data("mysql")
-	if m.behindLink("mysql") {
+	dir := m.Layout.DataFile("mysql")
+	if m.BehindLink("mysql") {
 		return true
 	}
 	if !m.Dirs[dir] {
 		return false
 	}
 	list := []string{"global_priv.frm", "user.frm", "db.frm", "db.MAD", "user.MYD", "db.MYD", "db.ibd", "user.ibd"}
-	return slices.ContainsFunc(list, func(name string) bool { return m.Has(dir + "/" + name) }) || m.Has(m.Layout.data("mysql.ibd"))
+	return slices.ContainsFunc(list, func(name string) bool { return m.Has(dir + "/" + name) }) || m.Has(m.Layout.DataFile("mysql.ibd"))
 }
 
 func (m *model) server() string {
@@ -133,7 +134,7 @@ func (m *model) server() string {
 }
 
 func (m *model) version() string {
-	backup := cmp.Or(m.Backup, &backup{}).Version
+	backup := cmp.Or(m.Backup, &ondisk.Backup{}).Version
 	v, _, _ := strings.Cut(cmp.Or(m.Log.Version, backup, strings.TrimPrefix(m.Engine.Version, "MariaDB ")), "-")
 	return v
 }

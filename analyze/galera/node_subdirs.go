@@ -1,42 +1,6 @@
 package galera
 
-import (
-	"path"
-	"slices"
-	"strings"
-
-	"github.com/lastwrite/lastwrite/parse/optionfile"
-)
-
-// Options that name a directory, and options that name a file in one. The server creates none
-// of these directories (measured for tmpdir with MariaDB 10.11).
-var (
-	directoryOptions = []string{
-		"tmpdir", "innodb_tmpdir", "slave_load_tmpdir", "replica_load_tmpdir", "secure_file_priv", "wsrep_data_home_dir", "aria_log_dir_path",
-		"innodb_data_home_dir", "innodb_log_group_home_dir", "innodb_undo_directory", "innodb_temp_tablespaces_dir",
-	}
-	fileOptions = []string{"log_bin", "log_bin_index", "relay_log", "log_error", "slow_query_log_file", "general_log_file", "pid_file", "socket"}
-)
-
-// findSubdirs notes the directories below the data directory that options name.
-func (l *layout) findSubdirs(settings optionfile.Settings) {
-	dirs := []string{l.Server.Provider.GCacheDir.V}
-	for _, name := range directoryOptions {
-		s, _ := settings.Last(name)
-		dirs = append(dirs, strings.Split(s.Value, ":")...) // tmpdir is a list
-	}
-	for _, name := range fileOptions {
-		s, _ := settings.Last(name)
-		dirs = append(dirs, path.Dir(s.Value))
-	}
-	for _, dir := range dirs {
-		if below, ok := strings.CutPrefix(l.onHost(dir), l.hostData()+"/"); ok {
-			l.Subdirs = append(l.Subdirs, below)
-		}
-	}
-	slices.Sort(l.Subdirs)
-	l.Subdirs = slices.Compact(l.Subdirs)
-}
+import "slices"
 
 // neededSubdirs are the directories that a new data directory of the node must have: those
 // that options name, and one for temporary files whose name no database has. An option may
@@ -45,7 +9,7 @@ func (l *layout) findSubdirs(settings optionfile.Settings) {
 func (m *model) neededSubdirs() []string {
 	dirs := slices.Clone(m.Layout.Subdirs)
 	for _, name := range []string{"#tmp", ".tmp"} {
-		if m.Dirs[m.Layout.data(name)] && !slices.Contains(dirs, name) {
+		if m.Dirs[m.Layout.DataFile(name)] && !slices.Contains(dirs, name) {
 			dirs = append(dirs, name)
 		}
 	}

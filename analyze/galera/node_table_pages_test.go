@@ -1,7 +1,6 @@
 package galera
 
 import (
-	"encoding/binary"
 	"io/fs"
 	"slices"
 	"strings"
@@ -14,8 +13,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/fixtures"
-	"github.com/lastwrite/lastwrite/parse"
-	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
 const ariaBlock = 8192
@@ -99,16 +96,6 @@ func TestAriaTableThatTheLogNamesMayBeShort(t *testing.T) {
 	assert.Empty(t, found)
 }
 
-func TestPartitionListChecksum(t *testing.T) {
-	var list []byte
-	for _, word := range []uint32{5, 5 ^ 1 ^ 12 ^ 3, 1, 12, 3} {
-		list = binary.LittleEndian.AppendUint32(list, word)
-	}
-	assert.True(t, isPartitionList(list))
-	assert.False(t, isPartitionList(list[:16]))
-	assert.False(t, isPartitionList(flipped(13)(list)))
-}
-
 func TestDeepFindsZerosInTheSystemTablespace(t *testing.T) {
 	nodes, change := stoppedNode(t)
 	change("ibdata1", zeroed(4*pageBytes, 5*pageBytes))
@@ -126,22 +113,4 @@ func TestDeepReadsTablespacesCreatedDuringABackup(t *testing.T) {
 	change("backup-my.cnf", func([]byte) []byte { return []byte("[mysqld]\n") })
 	found, _ = deep(t, nodes, "node3")
 	assert.Contains(t, found["LWG049"].Detail, "t/late.new (1 of 7 pages)")
-}
-
-func TestBlankPagesThatTheLogExplains(t *testing.T) {
-	for name, tt := range map[string]struct {
-		engine             engine
-		damaged, undecided int
-	}{
-		"the log has nothing":       {engine{}, 3, 0},
-		"it initializes one":        {engine{Made: map[pageID]bool{{7, 11}: true}}, 2, 0},
-		"it creates the tablespace": {engine{Made: map[pageID]bool{{7, 0}: true}}, 0, 0},
-		"it is encrypted":           {engine{Doubts: []doubt{{string(innodb.LogEncrypted), parse.Span{}}}}, 0, 1},
-	} {
-		result := innodb.Result{File: table, Space: innodb.Space{ID: 7, Physical: pageBytes}, Blank: []innodb.PageRun{{First: 10, Count: 3}}}
-		m := &model{Pages: []tablespace{newTablespace(result)}, Evidence: Evidence{Engine: &tt.engine}}
-		m.countBlank(&m.Pages[0])
-		assert.EqualValues(t, tt.damaged, m.Pages[0].Check.Damaged, name)
-		assert.Len(t, m.undecidedBlank(), tt.undecided, name)
-	}
 }

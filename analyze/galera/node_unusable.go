@@ -13,13 +13,13 @@ func (m *model) hadOwnData() bool {
 
 // lastShownSeqno returns the highest seqno that the files of an unusable node show, also after a gap in its redo log.
 func (m *model) lastShownSeqno() (seqno uint64, known bool) {
-	switch _, stated, ok := m.claims(); {
+	switch _, stated, ok := m.SavedPosition(); {
 	case m.Condition == inconsistent && m.Span.Exact():
 		return m.Span.Floor.LastProven(), true
 	case ok && m.View == nil:
 		return uint64(stated), true
-	case m.cacheFits() && m.Cache.received() > 0:
-		return max(m.Cache.received(), m.lastLoggedSeqno()), true
+	case m.cacheFits() && m.Cache.Received() > 0:
+		return max(m.Cache.Received(), m.lastLoggedSeqno()), true
 	}
 	return m.lastLoggedSeqno(), false
 }

@@ -150,17 +150,6 @@ func TestHalfCopy(t *testing.T) {
 	assert.Equal(t, "join-others", c.Plans[0].ID)
 }
 
-// TestUnfinishedTransfer: the log tells of a transfer until a later one ends.
-func TestUnfinishedTransfer(t *testing.T) {
-	const began = "2026-12-23 21:42:07 0 [Note] WSREP: Running: 'wsrep_sst_rsync --role 'joiner' --address '127.0.0.1:21521' --datadir '/var/lib/mysql/''\n"
-	const ended = "2026-12-23 21:42:30 2 [Note] WSREP: SST received: ab2d96f7-ff19-11f1-ae97-ba54f45b4192:81\n"
-	for text, unfinished := range map[string]bool{began: true, began + ended: false, began + ended + began: true, ended: false} {
-		j, err := readJournal(strings.NewReader(text), "error.log")
-		assert.NoError(t, err)
-		assert.Equal(t, unfinished, j.Unfinished != nil, text)
-	}
-}
-
 // TestAbsentBinaryLog: the server opens the newest binary log at every start.
 func TestAbsentBinaryLog(t *testing.T) {
 	nodes, _ := analyzetest.Case(t, "galera", "clean-stop-one-by-one")

@@ -41,7 +41,7 @@ func draftResyncAll(g *group, base *model) (plan.Draft, bool) {
 }
 
 func draftBootstrapWith(g *group, base *model, actions []nodeAction) (plan.Draft, bool) {
-	findsPosition := base.Span.Known || base.Engine.encrypted() || g.only(base)
+	findsPosition := base.Span.Known || base.Engine.IsEncrypted() || g.only(base)
 	if !base.Condition.usable() || !findsPosition {
 		return plan.Draft{}, false
 	}
@@ -124,11 +124,11 @@ func withSingleNodeView(g *group, w *model, actions []nodeAction, edits, copies 
 	slices.SortStableFunc(edits, func(a, b recovery.Action) int { // the first node last
 		return cmp.Compare(rank.Int(a.Host.Node == h.Node), rank.Int(b.Host.Node == h.Node))
 	})
-	alone := recovery.Action{Op: recovery.Write, Host: h, Path: w.on(h, w.Layout.state("gvwstate.dat")), Lines: g.aloneView(w),
+	alone := recovery.Action{Op: recovery.Write, Host: h, Path: w.on(h, w.Layout.StateFile("gvwstate.dat")), Lines: g.aloneView(w),
 		Why: "with a single-node view, a normal container start forms the Primary Component"}
 	copies = append(copies, alone)
 	if base := lists.First(actions, func(a nodeAction) bool { return a.model == w }); base.Kept { // as its own edit has left it
-		alone.Guards = []recovery.Guard{recovery.HasValue(w.on(h, w.Layout.state("grastate.dat")), "seqno", fmt.Sprint(base.State.Seqno))}
+		alone.Guards = []recovery.Guard{recovery.HasValue(w.on(h, w.Layout.StateFile("grastate.dat")), "seqno", fmt.Sprint(base.State.Seqno))}
 	}
 	if g.sawLast(w) { // its own view will do, without the others
 		u := w.View.MyUUID.String() // every start counts its fourth part up
@@ -148,7 +148,7 @@ func (g *group) only(w *model) bool { return g.options.Choose == w.name() || len
 // promise is what the analysis of the copy has to say.
 func promise(m *model, base bool) analyze.Promise {
 	p := analyze.Promise{Node: m.name(), Index: m.Span.Floor.LastProven()}
-	if m.Engine.encrypted() && m.Span.Because == "cache" {
+	if m.Engine.IsEncrypted() && m.Span.Because == "cache" {
 		p.Index = 0 // the bound needs the node's own identity, and the copy has no gvwstate.dat
 	}
 	if !base {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -40,7 +41,7 @@ func (a nodeAction) edits(base bool) []recovery.Action {
 // 10.11.
 func (a nodeAction) numbered(h *recovery.Host, base bool) []recovery.Action {
 	var out []recovery.Action
-	file, have, want := a.on(h, a.Layout.state("grastate.dat")), a.model.State, a.State
+	file, have, want := a.on(h, a.Layout.StateFile("grastate.dat")), a.model.State, a.State
 	text := provider.StateLines(want)
 	if !provider.IsEditable(have) {
 		if have != nil {
@@ -86,8 +87,8 @@ func emptyDataDir(a nodeAction) []recovery.Action {
 		out = append(out, recovery.Action{Op: recovery.Run, Host: h, Why: "it may have the only copy of some writes, and the SST replaces all its files",
 			Text: analyze.Task("Take a snapshot or a copy of the volume of " + m.name() + m.dataSize() + ".")})
 	}
-	if a.isResetInPlace() && m.Has(m.Layout.state("grastate.dat")) { // a state transfer deletes what lies in there, also what was set aside
-		return append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: m.on(h, m.Layout.state("grastate.dat")),
+	if a.isResetInPlace() && m.Has(m.Layout.StateFile("grastate.dat")) { // a state transfer deletes what lies in there, also what was set aside
+		return append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: m.on(h, m.Layout.StateFile("grastate.dat")),
 			Why: "without this file the node receives a full state transfer (SST), which replaces all its files" +
 				prose.If(!a.Unproven, ". Take a snapshot of the volume first")})
 	}
@@ -95,7 +96,7 @@ func emptyDataDir(a nodeAction) []recovery.Action {
 	for i, p := range m.parts(h) {
 		renew := recovery.Action{Op: recovery.Renew, Host: h, Path: p.live, Why: why}
 		// A mount point keeps its old files: without this one they are replaced.
-		first := []string{l.state("grastate.dat"), l.Cache, m.redo(), l.system("ibdata1"), l.Undo + "/undo001", l.Index}
+		first := []string{l.StateFile("grastate.dat"), l.Cache, m.RedoFile(), l.SystemFile("ibdata1"), l.Undo + "/undo001", l.Index}
 		if at := slices.IndexFunc(first, func(name string) bool { return i == 0 || path.Dir(name) == p.below }); at >= 0 {
 			renew.Also = m.on(h, first[at])
 		}
@@ -190,7 +191,7 @@ func (g *group) starting(w *model, actions []nodeAction, release []recovery.Acti
 		} else if !a.Kept {
 			why += ". Expect a full state transfer" + g.volume(w)
 		}
-		if a.host().Sealed() && a.Node.Product == percona {
+		if a.host().Sealed() && a.Node.Product == ondisk.Percona {
 			why += ". In Percona's image a container joins only with CLUSTER_JOIN: recreate it with that variable"
 		}
 		out = append(out, recovery.Action{Op: recovery.Start, Host: a.host(), Later: true, Why: why})
@@ -214,7 +215,7 @@ func (m *model) schemaChecksum() shell.Code {
 }
 
 func (m *model) dumper() string {
-	if m.Node.Product == mariaDB && !m.oldNames() {
+	if m.Node.Product == ondisk.MariaDB && !m.oldNames() {
 		return "mariadb-dump"
 	}
 	return "mysqldump"
@@ -248,7 +249,7 @@ func (g *group) traps(w *model) []analyze.Command {
 		case m.UUID != w.UUID || g.conflict(m, w):
 			why = "its history differs from that of " + w.name()
 		case g.missesWritesOf(m, w):
-			why = "you would lose the data that " + w.name() + " " + w.Log.Unreplicated.wrote() + " without replication"
+			why = "you would lose the data that " + w.name() + " " + w.Log.Unreplicated.Wrote() + " without replication"
 		case !lost.IsBounded():
 			why = "it may be behind " + w.name()
 		case !lost.IsZero():
@@ -282,7 +283,7 @@ func forbidBootstrap(m *model, why string) recovery.Action {
 func (g *group) holdersOfMissing(m, w *model) string {
 	ahead := g.ahead(m, w)
 	hasOnlySome := func(name string) bool {
-		return name != w.name() && g.itemise(w, g.reach[g.node(name)].Floor.FirstUnproven(), g.reach[w].Floor.LastProven()).mayHold()
+		return name != w.name() && g.itemise(w, g.reach[g.node(name)].Floor.FirstUnproven(), g.reach[w].Floor.LastProven()).MayHold()
 	}
 	mayHaveThem := func(o *model) bool { return o != m && g.mayHoldMore(o) && !slices.Contains(ahead, o.name()) }
 	if len(ahead) == 0 || slices.ContainsFunc(ahead, hasOnlySome) || slices.ContainsFunc(g.usable(), mayHaveThem) {

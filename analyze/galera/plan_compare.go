@@ -27,7 +27,7 @@ func compareWithBase(g *group, m, base *model) plan.Comparison {
 	case m.UUID != base.UUID: // no comparison extracts them: uncountedWrites saves what its cache holds
 		text := fmt.Sprintf("the writes in its own history %s that %s does not have", m.historyName(), base.name())
 		return plan.Comparison{Relation: plan.Forked, Losses: []analyze.Loss{{Node: m.name(), Text: text, Unextractable: true}}}
-	case g.conflict(m, base), r.Diverge > 0 && r.A.data()+r.AMay > 0:
+	case g.conflict(m, base), r.Diverge > 0 && r.A.Data()+r.AMay > 0:
 		c := g.lossFrom(m, base, plan.Forked, r.Diverge)
 		if r.Open {
 			for i := range c.Losses {
@@ -41,9 +41,9 @@ func compareWithBase(g *group, m, base *model) plan.Comparison {
 		return plan.Comparison{Relation: plan.NotCompared, Premises: []analyze.Premise{g.sharedHistory(m, base)}}
 	case g.wasReadLater(m, base):
 		return plan.Ancestor(claim.Shown(m.name()+" joined again after the running node "+base.name()+" was read", m.positionEvidence()))
-	case m.Span.Known && m.Span.Floor.ProvesMoreThan(base.Span.Floor) && g.itemise(m, base.Span.Floor.FirstUnproven(), m.Span.Floor.LastProven()).mayHold():
+	case m.Span.Known && m.Span.Floor.ProvesMoreThan(base.Span.Floor) && g.itemise(m, base.Span.Floor.FirstUnproven(), m.Span.Floor.LastProven()).MayHold():
 		c := g.lossFrom(m, base, plan.Ahead, base.Span.Floor.FirstUnproven())
-		if g.mayHoldMore(base) && base.Engine.recoverable() { // its server may find them
+		if g.mayHoldMore(base) && base.Engine.IsRecoverable() { // its server may find them
 			doubt := fmt.Sprintf("%s may have %s that %s lacks", m.name(), g.lead(m, base).Of("transaction"), base.name())
 			c.Premises = []analyze.Premise{claim.Unknown(doubt, base.positionEvidence()...)}
 			c.Losses[0].Text = "perhaps " + c.Losses[0].Text
@@ -117,15 +117,15 @@ func compareUnusable(g *group, m, base *model) plan.Comparison {
 	end, e := base.Span.Floor.LastProven(), m.Engine
 	switch {
 	case e.UUID.IsZero() || e.Seqno <= 0:
-	case e.UUID != base.UUID, !isJoiner && g.relation(m, base).A.data() > 0 && g.relation(m, base).Diverge > 0:
+	case e.UUID != base.UUID, !isJoiner && g.relation(m, base).A.Data() > 0 && g.relation(m, base).Diverge > 0:
 		return plan.Comparison{Relation: plan.Forked}
-	case uint64(e.Seqno) > end && g.itemise(m, end+1, uint64(e.Seqno)).mayHold():
+	case uint64(e.Seqno) > end && g.itemise(m, end+1, uint64(e.Seqno)).MayHold():
 		return plan.Comparison{Relation: plan.Ahead}
 	}
 	if isJoiner && base.cacheFits() { // a joiner commits nothing, and the base has received these too
-		end = max(end, base.Cache.received())
+		end = max(end, base.Cache.Received())
 	}
-	if m.Cache != nil && m.Cache.UUID == base.UUID && m.Cache.tally(end+1, m.Cache.received()).data() > 0 {
+	if m.Cache != nil && m.Cache.UUID == base.UUID && m.Cache.Tally(end+1, m.Cache.Received()).Data() > 0 {
 		return plan.Comparison{Relation: plan.Ahead}
 	}
 	return withoutData(m)
@@ -147,7 +147,7 @@ func compareFormerMember(g *group, m, base *model) plan.Comparison {
 		return plan.Ancestor(append(premises, g.sharedHistory(m, base))...)
 	case isLogged && !base.Span.Floor.Reaches(end):
 		loss := g.loss(m, base.Span.Floor.FirstUnproven(), end)
-		loss.Unextractable = !m.cacheFits() || base.Span.Floor.Reaches(m.Cache.received())
+		loss.Unextractable = !m.cacheFits() || base.Span.Floor.Reaches(m.Cache.Received())
 		return plan.Comparison{Relation: plan.Ahead, Losses: []analyze.Loss{loss}, Premises: premises}
 	}
 	return plan.Comparison{Relation: plan.Ahead}

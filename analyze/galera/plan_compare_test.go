@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan/plantest"
 )
@@ -52,7 +53,7 @@ func TestRestoredViewDisclosesTheProblemsOfEveryMember(t *testing.T) {
 func TestEmptyDirectoryDoesNotStandForItsMember(t *testing.T) {
 	nodes := crashedTogether(t)
 	nodes[2].with(func(m *model) {
-		m.Engine, m.State, m.View, m.Cache = &engine{Seqno: -1, Missing: true}, nil, nil, nil
+		m.Engine, m.State, m.View, m.Cache = &ondisk.Engine{Seqno: -1, Missing: true}, nil, nil, nil
 		m.Dirs, m.Sizes = map[string]bool{}, map[string]int64{}
 	})
 	assert.Equal(t, []string{"n3"}, judged(t, analyze.Options{}, nodes...)[0].Verdict.Missing)

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
@@ -74,7 +75,7 @@ func TestUnitsThatRecoverTheirPositionNeedNoEdit(t *testing.T) {
 }
 
 func collectedArbitrator(t *testing.T, unitState string) maker {
-	m := &model{Node: &analyze.Node{Name: "arb", Product: "garbd", System: "galera", Role: roleArbitrator}, Data: ".", Evidence: Evidence{Arbitrator: true}}
+	m := &model{Directory: &ondisk.Directory{Node: &analyze.Node{Name: "arb", Product: "garbd", System: "galera", Role: roleArbitrator}, Data: ".", Evidence: ondisk.Evidence{Arbitrator: true}}}
 	m.Node.Model = m
 	m.Node.Observed.Facts = hostFacts("10.0.0.3", "")
 	m.Node.Observed.Facts.Manager.State = unitState

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
@@ -15,10 +16,10 @@ import (
 // is, a new grastate.dat, and nothing that belongs to a process of the past.
 func directorySteps(m *model, state galera.SavedState, because string) []analyze.Step {
 	steps := []analyze.Step{{
-		Op: analyze.Write, Node: m.name(), File: m.Layout.state("grastate.dat"), Because: because, Mode: 0o660, Parts: []analyze.Part{{Data: state.Encode()}},
+		Op: analyze.Write, Node: m.name(), File: m.Layout.StateFile("grastate.dat"), Because: because, Mode: 0o660, Parts: []analyze.Part{{Data: state.Encode()}},
 	}}
 	for _, name := range m.Below(".") {
-		if !m.belongs(name) || name == m.Layout.state("grastate.dat") {
+		if !m.belongs(name) || name == m.Layout.StateFile("grastate.dat") {
 			continue
 		}
 		why := omitted(name)
@@ -36,16 +37,16 @@ func directorySteps(m *model, state galera.SavedState, because string) []analyze
 	}
 	for _, dir := range m.neededSubdirs() { // steps make files, and the directories around them
 		inside := func(s analyze.Step) bool {
-			return s.Op != analyze.LeaveOut && strings.HasPrefix(s.File, m.Layout.data(dir)+"/")
+			return s.Op != analyze.LeaveOut && strings.HasPrefix(s.File, m.Layout.DataFile(dir)+"/")
 		}
 		if !slices.ContainsFunc(steps, inside) {
 			steps = append(steps, analyze.Step{
-				Op: analyze.Write, Node: m.name(), File: m.Layout.data(dir + "/.keep"), Mode: 0o660, Because: "the server does not start without this directory",
+				Op: analyze.Write, Node: m.name(), File: m.Layout.DataFile(dir + "/.keep"), Mode: 0o660, Because: "the server does not start without this directory",
 				Parts: []analyze.Part{{Data: []byte("The server needs this directory. This file may be deleted.\n")}},
 			})
 		}
 	}
-	if text := m.Layout.paths(); text != "" {
+	if text := pathOptions(&m.Layout); text != "" {
 		steps = append(steps, analyze.Step{Op: analyze.Write, Node: m.name(), File: "etc/mysql/my.cnf", Because: "records the paths of this copy; " +
 			"it is not the node's own option file", Parts: []analyze.Part{{Data: []byte(text)}}})
 	}
@@ -53,18 +54,18 @@ func directorySteps(m *model, state galera.SavedState, because string) []analyze
 }
 
 func copyStep(m *model, name string) analyze.Step {
-	whole := analyze.Part{Node: m.name(), File: m.given(name), Length: -1}
+	whole := analyze.Part{Node: m.name(), File: m.GivenPath(name), Length: -1}
 	return analyze.Step{Op: analyze.Copy, Node: m.name(), File: m.putBack(m.completedName(name)), Mode: 0o660, Parts: []analyze.Part{whole}}
 }
 
 // belongs reports whether a file is a part of the node's database.
 func (m *model) belongs(name string) bool {
-	if slices.ContainsFunc(m.Layout.Places, func(p place) bool {
+	if slices.ContainsFunc(m.Layout.Places, func(p ondisk.Place) bool {
 		return p.Link != "" && p.Given != "" && (name == p.Given || strings.HasPrefix(name, p.Given+"/"))
 	}) {
 		return false // it is a part under the name of the link
 	}
-	if m.inData(name) {
+	if m.InData(name) {
 		return m.Data != "." || !strings.HasPrefix(name, "etc/") && !recovery.IsMarker(name)
 	}
 	list := []string{m.Layout.States, path.Dir(m.Layout.Cache), m.Layout.System, m.Layout.Redo, m.Layout.Undo, m.Layout.Binlog}
@@ -83,9 +84,9 @@ func omitted(name string) string {
 	return string(why)
 }
 
-// paths writes the options that say where the parts of a split layout lie, ""
+// pathOptions writes the options that say where the parts of a split layout lie, ""
 // if everything is in the data directory.
-func (l *layout) paths() string {
+func pathOptions(l *ondisk.Layout) string {
 	var b strings.Builder
 	line := func(name, dir string) {
 		if dir != l.Data {
@@ -102,7 +103,7 @@ func (l *layout) paths() string {
 	if dir := path.Dir(l.Cache); dir != l.States && dir != l.Data {
 		fmt.Fprintf(&b, "wsrep_provider_options = \"gcache.dir = /%s\"\n", dir)
 	}
-	if files := l.dataFiles(); files != "" {
+	if files := l.DataFiles(); files != "" {
 		fmt.Fprintf(&b, "innodb_data_file_path = %s\n", files)
 	}
 	if b.Len() == 0 {

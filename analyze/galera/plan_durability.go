@@ -120,6 +120,6 @@ func (g *group) unsyncedBinlogPremise(crashed []*model, base *model) (analyze.Pr
 func binlogPremise(exposed []*model, consequence string) analyze.Premise {
 	option := fmt.Sprintf("sync_binlog=%d", exposed[0].syncBinlog())
 	risk := fmt.Sprintf("If the hosts lost power, %s (%s)", consequence, option)
-	evidence := analyze.Gather(exposed, func(m *model) []analyze.Evidence { return m.whole(cmp.Or(m.binlogIndex(), m.Data), option) })
+	evidence := analyze.Gather(exposed, func(m *model) []analyze.Evidence { return m.whole(cmp.Or(m.BinlogIndex(), m.Data), option) })
 	return analyze.CommitsDurable.Of("").Unsynced("the last commits reached the binary log despite "+option, risk, evidence...)
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -29,7 +30,7 @@ func askForExternalPaths(g *group) (plan.Draft, bool) {
 	if len(wanted) == 0 || g.node(g.options.Choose) != nil {
 		return plan.Draft{}, false
 	}
-	deciding := func(m *model) []place { return lists.Where(m.wanting(), place.decides) }
+	deciding := func(m *model) []ondisk.Place { return lists.Where(m.wanting(), ondisk.Place.DecidesPosition) }
 	places := analyze.Gather(wanted, deciding)
 	title := fmt.Sprintf("Do not start anything yet: the copies do not include %s. Copy %s from %s, then analyze again",
 		places[0].Holds, pathList(places), prose.Join(names(wanted)))
@@ -63,7 +64,7 @@ func askForRedoLog(g *group, list []*model) (plan.Draft, bool) {
 var archive = regexp.MustCompile(`\.(tar|tgz|zip|zst|gz)(/|$)`)
 
 // fetchPath copies a place of the host into what was given, where it is found.
-func fetchPath(m *model, x place) recovery.Action {
+func fetchPath(m *model, x ondisk.Place) recovery.Action {
 	h := m.host()
 	line := recovery.Line("rsync -aR %s %s", cmp.Or(h.Address, m.name())+":"+x.Path, path.Clean(m.Node.Path)+"/")
 	if archive.MatchString(m.Node.Path) {
@@ -73,12 +74,12 @@ func fetchPath(m *model, x place) recovery.Action {
 }
 
 // pathList names places, each once.
-func pathList(places []place) string {
-	return fileList(paths(places))
+func pathList(places []ondisk.Place) string {
+	return ondisk.FileList(paths(places))
 }
 
-func paths(places []place) []string {
-	return lists.Distinct(places, func(x place) string { return x.Path })
+func paths(places []ondisk.Place) []string {
+	return lists.Distinct(places, func(x ondisk.Place) string { return x.Path })
 }
 
 // mounted lets a person look whether the places are there that belong to the nodes
@@ -102,7 +103,7 @@ func externalPathsCondition(actions []nodeAction) string {
 	if len(kept) == 0 {
 		return ""
 	}
-	places := analyze.Gather(kept, func(a nodeAction) []place { return a.wanting() })
+	places := analyze.Gather(kept, func(a nodeAction) []ondisk.Place { return a.wanting() })
 	return fmt.Sprintf("%s %s present on %s", pathList(places), prose.Verb(len(paths(places)), "is", "are"), prose.Join(lists.Map(kept, nodeAction.name)))
 }
 
@@ -110,7 +111,7 @@ func externalPathsCondition(actions []nodeAction) string {
 // is not there, "" if there is none. nodes are all such nodes.
 func lostBinlog(actions []nodeAction) (index string, nodes []string) {
 	for _, a := range actions {
-		if o := lists.First(a.Obstacles, func(o obstacle) bool { return o.Absent && o.ofBinlog() }); a.Kept && o.Absent {
+		if o := lists.First(a.Obstacles, func(o ondisk.Obstacle) bool { return o.Absent && o.OfBinlog() }); a.Kept && o.Absent {
 			index, nodes = cmp.Or(index, prose.Join(lists.Map(o.Without, path.Base))), append(nodes, a.name())
 		}
 	}

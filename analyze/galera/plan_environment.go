@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/shell"
@@ -64,7 +65,7 @@ func prepareEmptyDir(m *model, h *recovery.Host) []recovery.Action {
 		out = append(out, recovery.Action{Op: recovery.CarryOver, Host: h, Path: h.Data, Lines: names, Why: "the other nodes would reject new " +
 			"certificates"})
 	}
-	if len(out) == 0 || !fromMySQL(m.Node.Product) || h.Bare() || h.Remote() {
+	if len(out) == 0 || !ondisk.IsFromMySQL(m.Node.Product) || h.Bare() || h.Remote() {
 		return out
 	}
 	// The unit runs this command if there is no directory mysql, and it fails once the data
@@ -83,7 +84,7 @@ func prepareEmptyDir(m *model, h *recovery.Host) []recovery.Action {
 // told otherwise, so they count also if the copy left them out.
 func keyFiles(m *model) []string {
 	var names []string
-	if m.Node.Product == percona && m.Has(m.Layout.data("mysql.ibd")) {
+	if m.Node.Product == ondisk.Percona && m.Has(m.Layout.DataFile("mysql.ibd")) {
 		names = append(names, "*.pem")
 	}
 	for _, file := range lists.Where(m.Below(m.Data), m.belongs) {
@@ -113,7 +114,7 @@ func (g *group) environmentWarnings(w *model, actions []nodeAction) (out []strin
 			"Do not run these steps after that. They are for a Pacemaker that is waiting for a node.")
 	case h.Kind == recovery.Pacemaker:
 		out = append(out, "If Pacemaker is off, leave it off until the files are edited: its agent could bootstrap the wrong node, or fail to start one.")
-	case h.Sealed() && w.Node.Product == percona && len(actions) > 1:
+	case h.Sealed() && w.Node.Product == ondisk.Percona && len(actions) > 1:
 		// percona/percona-docker percona-xtradb-cluster-8.0/dockerdir/entrypoint.sh and etc/mysql/node.cnf;
 		// codership/galera gcomm/src/gmcast.cpp GMCast::connect_precheck.
 		out = append(out, "In Percona's image, a container without CLUSTER_JOIN bootstraps at every start, and one whose CLUSTER_JOIN lists only "+

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse"
@@ -36,8 +37,8 @@ func planFrom(t *testing.T, base, host string, nodes ...maker) analyze.Plan {
 	for _, n := range nodes {
 		n.Node.Host, n.Node.Path = host, n.name()
 		if n.name() == base { // its log shows that the others were members
-			peers := lists.Map(nodes, func(o maker) peer { return peer{Name: o.name(), Address: unknownAddress} })
-			n.Sightings = []sighting{{change: change{Primary: true, Members: peers}, UUID: n.Engine.UUID, Seqno: 1, Source: parse.Span{File: "error.log"}}}
+			peers := lists.Map(nodes, func(o maker) ondisk.Peer { return ondisk.Peer{Name: o.name(), Address: ondisk.UnknownAddress} })
+			n.Sightings = []ondisk.Sighting{{ViewChange: ondisk.ViewChange{Primary: true, Members: peers}, UUID: n.Engine.UUID, Seqno: 1, Source: parse.Span{File: "error.log"}}}
 			for _, o := range nodes {
 				o.Layout.Server.NodeName.V = o.name()
 			}
@@ -61,7 +62,7 @@ func options(text string) func(*model) {
 	return configured(map[string]*fstest.MapFile{"etc/mysql/my.cnf": {Data: []byte("[mysqld]\n" + text), Mode: 0o644}})
 }
 
-func asPercona(m *model) { m.Node.Product, m.Sizes["mysql.ibd"] = percona, 1<<20 }
+func asPercona(m *model) { m.Node.Product, m.Sizes["mysql.ibd"] = ondisk.Percona, 1<<20 }
 
 // TestFlagIsClearedOnOtherNodes holds in every environment, for IST and SST, in place and with copies.
 func TestFlagIsClearedOnOtherNodes(t *testing.T) {
@@ -150,7 +151,7 @@ func TestPercona5Bootstrap(t *testing.T) {
 		"etc/my.cnf":       "n1: systemctl start mysql@bootstrap.service\n",
 		"none":             "n1: if [ -x /etc/init.d/mysql ]; then /etc/init.d/mysql bootstrap-pxc; else systemctl start mysql@bootstrap.service; fi\n",
 	} {
-		n := killedAt(t, "n1", 30).with(func(m *model) { m.Node.Product, m.Sizes["mysql/user.frm"] = percona, 1 })
+		n := killedAt(t, "n1", 30).with(func(m *model) { m.Node.Product, m.Sizes["mysql/user.frm"] = ondisk.Percona, 1 })
 		n.with(configured(map[string]*fstest.MapFile{file: {Data: []byte("[mysqld]\n"), Mode: 0o644}}))
 		assert.Contains(t, transcript(planFrom(t, "n1", "", n).Commands), want)
 	}
@@ -175,7 +176,7 @@ func TestPerconaImageAdvice(t *testing.T) {
 // TestFailedKollaRecovery: it leaves pc.bootstrap in the option file on the host.
 func TestFailedKollaRecovery(t *testing.T) {
 	for kind, volumes := range map[recovery.Kind]string{recovery.Kolla: "var/lib/docker/volumes", recovery.KollaPodman: "var/lib/containers/storage/volumes"} {
-		data := volumes + kollaVolume
+		data := volumes + ondisk.KollaVolume
 		host := fstest.MapFS{
 			recovery.KollaOptions: {Data: []byte("[mysqld]\nwsrep_provider_options=pc.bootstrap=yes;gcache.size=1G\n"), Mode: 0o644},
 			"etc/mysql/my.cnf":    {Data: []byte("[client]\n"), Mode: 0o644},
@@ -190,7 +191,7 @@ func TestFailedKollaRecovery(t *testing.T) {
 		got, _ := recovery.Recognise(host, data)
 		assert.Equal(t, kind, got)
 		assert.Equal(t, []string{recovery.KollaOptions}, System{}.Parts(host, data))
-		l := readLayout(host, data, mariaDB)
+		l := ondisk.ReadLayout(host, data, ondisk.MariaDB)
 		assert.Len(t, l.Logs, 1)
 
 		other := killedAt(t, "n2", 20).with(func(m *model) { m.Layout.Server, m.Layout.Options, m.RunBy = l.Server, l.Options, string(kind) })
@@ -226,6 +227,6 @@ func TestOptionFilesBehindAlternatives(t *testing.T) {
 		"only included files": {"etc/mysql/percona-xtradb-cluster.conf.d/wsrep.cnf": named("shop")},
 	} {
 		host["etc/mysql/my.cnf"] = link("/etc/alternatives/my.cnf")
-		assert.Equal(t, "shop", readLayout(host, ".", percona).Server.ClusterName.V, name)
+		assert.Equal(t, "shop", ondisk.ReadLayout(host, ".", ondisk.Percona).Server.ClusterName.V, name)
 	}
 }

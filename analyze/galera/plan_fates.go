@@ -179,7 +179,7 @@ func inSchemaChange(actions []nodeAction) []string {
 // is behind w all the same, and its own server finds out where when it starts.
 func (m *model) findsItself(w *model) bool {
 	behind := m.Span.Known && w.Span.Floor.Covers(m.Span.Ceiling)
-	recovers := m.Engine.recoverable() || m.awaits()
+	recovers := m.Engine.IsRecoverable() || m.awaits()
 	return behind && recovers && !m.host().Bare()
 }
 

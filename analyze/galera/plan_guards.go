@@ -28,7 +28,7 @@ func (g *group) guards() func(*recovery.Host) []recovery.Guard {
 // stateGuards hold until a server runs on the node again. A clean shutdown then leaves
 // another seqno in grastate.dat. A second crash leaves -1 again, but in another view.
 func (m *model) stateGuards(h *recovery.Host) []recovery.Guard {
-	guards := provider.SeqnoGuard(m.State, m.on(h, m.Layout.state("grastate.dat")))
+	guards := provider.SeqnoGuard(m.State, m.on(h, m.Layout.StateFile("grastate.dat")))
 	v := m.View
 	crashed := provider.LacksSeqno(m.State)
 	keepsView := v != nil && v.Complete && !slices.Contains(m.inTheWay(), v.File)

@@ -22,7 +22,7 @@ func recordServerPosition(m *model) []recovery.Action {
 	if m.Span.Exact() || h.Remote() {
 		return nil
 	}
-	file := m.on(h, m.Layout.state("grastate.dat"))
+	file := m.on(h, m.Layout.StateFile("grastate.dat"))
 	guards := m.stateGuards(h)
 	if m.State == nil || m.State.Seqno != -1 { // the preceding edit has written -1
 		guards = []recovery.Guard{recovery.HasValue(file, "seqno", "-1")}
@@ -46,7 +46,7 @@ func askForPositions(g *group) (plan.Draft, bool) {
 	if len(list) < 2 || ranked || g.options.Choose != "" || g.undecidable(list)+g.strayWrites(list) != "" {
 		return plan.Draft{}, false
 	}
-	if slices.ContainsFunc(unread, func(m *model) bool { return !m.Engine.encrypted() || m.host().Remote() }) {
+	if slices.ContainsFunc(unread, func(m *model) bool { return !m.Engine.IsEncrypted() || m.host().Remote() }) {
 		return plan.Draft{}, false
 	}
 	if up := lists.Where(list, (*model).isUp); len(up) > 0 && up[0].Node.Observed.State() == "" { // --wsrep-recover would need their stop
@@ -66,6 +66,6 @@ func askForPositions(g *group) (plan.Draft, bool) {
 
 // mayBeNewest reports whether encrypted positions leave open that m is ahead of the others.
 func (g *group) mayBeNewest(m *model, list []*model) bool {
-	return slices.ContainsFunc(list, func(o *model) bool { return o.Engine.encrypted() && !o.Span.Exact() }) &&
+	return slices.ContainsFunc(list, func(o *model) bool { return o.Engine.IsEncrypted() && !o.Span.Exact() }) &&
 		!slices.ContainsFunc(list, func(o *model) bool { return g.reach[o].Floor.IsAbove(g.reach[m].Ceiling) })
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -50,7 +51,7 @@ func (g *group) membersPremises(base *model) []analyze.Premise {
 }
 
 // whyOutdated explains why the directories of members end before what their peers saw of them.
-func (g *group) whyOutdated(members []peer) string {
+func (g *group) whyOutdated(members []ondisk.Peer) string {
 	dirs := lists.Where(g.nodes, func(m *model) bool { return slices.ContainsFunc(members, m.is) })
 	switch {
 	case slices.ContainsFunc(dirs, (*model).isUp):
@@ -87,7 +88,7 @@ func (m *model) filesPremise() analyze.Premise {
 	case m.Engine.Listed && len(m.Lost) > 0:
 		return claim.Standing(m.name() + " has its tablespaces, except those that the findings name")
 	case m.Engine.Listed:
-		return claim.Shown(m.name()+" has the tablespaces that its dictionary lists", m.whole(m.Layout.system("ibdata1"), "data dictionary"))
+		return claim.Shown(m.name()+" has the tablespaces that its dictionary lists", m.whole(m.Layout.SystemFile("ibdata1"), "data dictionary"))
 	}
 	return claim.Standing(m.name() + " has all its tablespaces; its dictionary could not be read, so they were compared with its definitions and its peers")
 }

@@ -6,6 +6,7 @@ import (
 	"path"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -22,13 +23,13 @@ import (
 // draftSalvage reads out what a server can still open of a directory that it
 // refuses in the ordinary way.
 func draftSalvage(g *group, m *model) (plan.Draft, bool) {
-	if m.Engine.Refusal == "" && !mixed(m.Engine) {
+	if m.Engine.Refusal == "" && !ondisk.HasMixedFiles(m.Engine) {
 		return plan.Draft{}, false
 	}
 	title := fmt.Sprintf("Look for a backup first. If there is none, dump the readable data of %s and load it into a new cluster", m.name())
 	why := "The server cannot open any of the complete directories, so no repaired copy can be written."
 	lost := m.Engine.Refusal
-	if mixed(m.Engine) {
+	if ondisk.HasMixedFiles(m.Engine) {
 		title = fmt.Sprintf("Look for the original files or a backup first. If there are none, dump the readable data of %s and load it into "+
 			"a new cluster", m.name())
 		why = "The server may start on this directory, but the data files and the redo log are from different points in time, so its tables would be " +
@@ -38,7 +39,7 @@ func draftSalvage(g *group, m *model) (plan.Draft, bool) {
 	if absent := m.Engine.Absent; len(absent) > 0 {
 		title = fmt.Sprintf("The data directory of %s is missing %s. First look for %s or a backup. "+
 			"If you find neither, dump the readable data of %[1]s and load it into a new cluster",
-			m.name(), fileList(absent), prose.Verb(len(absent), "that file", "those files"))
+			m.name(), ondisk.FileList(absent), prose.Verb(len(absent), "that file", "those files"))
 	}
 	p := plan.Ask("salvage-"+m.name(), title, "only the dump will show how much is readable", salvageActions(m)...)
 	p.Strategy = "salvage"
@@ -67,7 +68,7 @@ func salvageActions(m *model) []recovery.Action {
 	ping := shell.Cmd(recovery.Line("%s --socket=%s --wait=60 ping", admin, socket))
 	if h.ReadOnly("") != "" { // what a container prints goes into the dump, and it has the paths of the server
 		ping = ping.With(">&2")
-		h.Data = m.Layout.hostData()
+		h.Data = m.Layout.HostData()
 	}
 	dump := shell.Cmd(recovery.Line("%s --socket=%s --all-databases --routines --events", m.dumper(), socket))
 	copies, server := salvageCommands(m, h, socket)
@@ -114,7 +115,7 @@ func salvageCommands(m *model, h *recovery.Host, socket string) (copies, server 
 		}
 	}
 	program, places, more := "mariadbd", []string{"innodb-data-home-dir", "innodb-log-group-home-dir", "innodb-undo-directory", "aria-log-dir-path"}, " --tc-heuristic-recover=COMMIT"
-	if fromMySQL(m.Node.Product) {
+	if ondisk.IsFromMySQL(m.Node.Product) {
 		program, places, more = "mysqld", append(places[:3], "innodb-doublewrite-dir"), ""
 	}
 	parts := []string{recovery.Line("%s --user=mysql --datadir=%s", program, data)}
@@ -132,5 +133,5 @@ func salvageCommands(m *model, h *recovery.Host, socket string) (copies, server 
 
 // tablesAt counts the tables that were created with a directory of their own.
 func (m *model) tablesAt(dir string) int {
-	return len(lists.Where(m.Layout.Places, func(p place) bool { return path.Ext(p.Link) == ".isl" && path.Dir(p.Path) == dir }))
+	return len(lists.Where(m.Layout.Places, func(p ondisk.Place) bool { return path.Ext(p.Link) == ".isl" && path.Dir(p.Path) == dir }))
 }

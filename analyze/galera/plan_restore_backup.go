@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
@@ -42,13 +43,13 @@ func (m *model) restore() recovery.Restore {
 	set := m.backupSet()
 	last := set.Backups[len(set.Backups)-1]
 	r := recovery.Restore{
-		Set: set, Host: m.host(), Release: m.release(), Seqno: max(set.Seqno, m.Span.Floor.LastProven()),
+		Set: set, Host: m.host(), Release: m.Release(), Seqno: max(set.Seqno, m.Span.Floor.LastProven()),
 		Point: fmt.Sprint(last.RunID, m.UUID, m.Span.Floor.LastProven(), m.Engine.End),
 	}
 	if m.Backup != nil {
-		r.Release = releaseOf(m.Backup.Version)
+		r.Release = ondisk.ReleaseOf(m.Backup.Version)
 	}
-	for _, size := range m.sizes() {
+	for _, size := range m.DataSizes() {
 		r.Bytes += size
 	}
 	return r
@@ -93,7 +94,7 @@ func draftRestore(g *group, base *model) (plan.Draft, bool) {
 			members = append(members, a.host())
 		}
 	}
-	hasGaleraTables := base.Has(base.Layout.data("mysql/wsrep_cluster.frm")) // encryption can hide the position
+	hasGaleraTables := base.Has(base.Layout.DataFile("mysql/wsrep_cluster.frm")) // encryption can hide the position
 	placeRestore(&r, base.Condition.usable() || hasGaleraTables || len(members) > 0, members)
 
 	d := draftFates(g, base, actions)

@@ -9,12 +9,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 )
 
 func TestRestoreEmptiesEveryMember(t *testing.T) {
 	log := slices.Concat(members("n1", "n2"), writes("w", 20))
-	old := node(t, "night", 1, log).with(func(m *model) { m.Backup = &backup{Prepared: true} })
+	old := node(t, "night", 1, log).with(func(m *model) { m.Backup = &ondisk.Backup{Prepared: true} })
 	nodes := []*analyze.Node{old.Node, node(t, "n1", 1, log).Node, node(t, "n2", 1, log, writes("a", 2)).Node}
 	clusters, err := System{}.Judge(t.Context(), nodes, analyze.Options{Choose: "night"})
 	require.NoError(t, err)

@@ -36,7 +36,7 @@ func (r *rollForward) explainManualReplay(plans []plan.Draft) []plan.Draft {
 		p := &plans[i]
 		if p.Base == r.base.name() {
 			p.Warnings = append(p.Warnings, fmt.Sprintf("%s. Run the extract command first, and its replay.sql once the cluster is up, "+
-				"before applications write. That restores %s.", noReplayPlan, prose.Count(r.data(), "transaction")))
+				"before applications write. That restores %s.", noReplayPlan, prose.Count(r.Data(), "transaction")))
 		}
 		if p.AskFirst != "" {
 			p.AskFirst += fmt.Sprintf(" %s; what %s lacks can be replayed afterwards (LWG130).", noReplayPlan, r.base.name())
@@ -64,7 +64,7 @@ func draftRollForward(g *group, r *rollForward) (plan.Draft, bool) {
 	d.Strategy = "roll-forward"
 	d.ID, d.Kind, d.Title = "roll-forward-"+w.name(), analyze.Edit, r.title(actions)
 	d.Steps, d.Promise, d.Placement = nil, nil, nil // repair cannot write the result
-	d.Replay = &analyze.Replay{Node: r.source.name(), First: r.First, Last: r.Last, Transactions: r.data()}
+	d.Replay = &analyze.Replay{Node: r.source.name(), First: r.First, Last: r.Last, Transactions: r.Data()}
 	d.Actions = r.withReplay(d.Actions)
 	d.Never = append(lists.Where(d.Never, func(c analyze.Command) bool { return c.Within }), r.traps(actions)...)
 	d.Warnings = append(r.warnings(), d.Warnings...)
@@ -99,7 +99,7 @@ func (r *rollForward) withReplay(actions []recovery.Action) []recovery.Action {
 			onOthers = append(onOthers, a)
 		}
 	}
-	replay := recovery.WithReplay(actions[bootstrap], actions[bootstrap+1], r.data()) // see bootstrapping
+	replay := recovery.WithReplay(actions[bootstrap], actions[bootstrap+1], r.Data()) // see bootstrapping
 	return slices.Concat(first, replay, postponed(onOthers), actions[bootstrap+2:])
 }
 
@@ -120,7 +120,7 @@ func (r *rollForward) title(actions []nodeAction) plan.Title {
 	return plan.Title{
 		Lead: fmt.Sprintf("%s %s ahead, but damaged%s", prose.Join(names(r.damaged)), prose.Verb(len(r.damaged), "is", "are"),
 			prose.If(finding != "", " (%s)", finding)),
-		Before: []string{start, fmt.Sprintf("replay %s from the files of %s", prose.Count(r.data(), "transaction"), r.source.name())},
+		Before: []string{start, fmt.Sprintf("replay %s from the files of %s", prose.Count(r.Data(), "transaction"), r.source.name())},
 		After:  []string{"start the other " + prose.Verb(others, "node", "nodes")},
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 )
@@ -25,7 +26,7 @@ func TestRollForward(t *testing.T) {
 	common := slices.Concat(members("n1", "n2"), writes("w", 20))
 	ahead := func(events ...[]action) maker { return node(t, "n2", 1, common, slices.Concat(events...)) }
 	behind := func(events ...[]action) maker { return node(t, "n1", 1, common, slices.Concat(events...)) }
-	withoutSystemTablespace := func(m *model) { m.Engine = &engine{Seqno: -1, Missing: true} }
+	withoutSystemTablespace := func(m *model) { m.Engine = &ondisk.Engine{Seqno: -1, Missing: true} }
 	const none, proven = "no plan", ""
 	for name, tt := range map[string]struct {
 		base, top maker

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
@@ -79,7 +80,7 @@ func TestHungJoinerIsKilledBeforePrimaryIsForced(t *testing.T) {
 
 func TestEmptiedJoinerAlone(t *testing.T) {
 	joiner := crashedTogether(t)[2].state(zero, -1, true).with(func(m *model) {
-		m.Engine, m.View, m.Dirs = &engine{Seqno: -1, Missing: true}, nil, map[string]bool{}
+		m.Engine, m.View, m.Dirs = &ondisk.Engine{Seqno: -1, Missing: true}, nil, map[string]bool{}
 	})
 	c := judged(t, analyze.Options{}, joiner)[0]
 	assert.Equal(t, []string{"join-others"}, planIDs(c))
@@ -132,7 +133,7 @@ func TestVoteNeedsEvidence(t *testing.T) {
 	assert.Equal(t, votePossible, m.voteEvidence())
 	m.Node.Observed.Last = &analyze.LastRun{Served: &analyze.ServedRun{Ending: analyze.OutageShutdown}}
 	assert.Equal(t, voteRefuted, m.voteEvidence())
-	m.Log.Inconsistent = &statement{}
+	m.Log.Inconsistent = &ondisk.LogLine{}
 	assert.Equal(t, voteProven, m.voteEvidence())
 }
 

@@ -13,12 +13,12 @@ func uncountedWrites(g *group, m, base *model) []analyze.Loss {
 	if !m.cacheFits() || !m.Condition.usable() && compareUnusable(g, m, base).Relation == plan.Contained {
 		return nil
 	}
-	switch end := m.Cache.received(); {
+	switch end := m.Cache.Received(); {
 	case m.UUID != base.UUID && slices.ContainsFunc(g.usable(), func(o *model) bool { return g.hasLongerCache(o, m) }):
-	case m.UUID != base.UUID && m.Cache.tally(1, end).data() > 0: // seqnos of two histories do not compare
+	case m.UUID != base.UUID && m.Cache.Tally(1, end).Data() > 0: // seqnos of two histories do not compare
 		return []analyze.Loss{{Node: m.name(), Select: "--from 1"}}
 	case m.UUID != base.UUID || !base.Span.Known:
-	case !m.Condition.usable(), !m.Span.Exact() && m.Cache.tally(base.Span.Floor.FirstUnproven(), end).data() > 0:
+	case !m.Condition.usable(), !m.Span.Exact() && m.Cache.Tally(base.Span.Floor.FirstUnproven(), end).Data() > 0:
 		return []analyze.Loss{{Node: m.name()}}
 	}
 	return nil
@@ -30,5 +30,5 @@ func (g *group) hasLongerCache(o, m *model) bool {
 	if o == m || o.UUID != m.UUID || !o.cacheFits() || g.relation(o, m).Diverge > 0 {
 		return false
 	}
-	return o.Cache.received() > m.Cache.received() || o.Cache.received() == m.Cache.received() && o.name() < m.name()
+	return o.Cache.Received() > m.Cache.Received() || o.Cache.Received() == m.Cache.Received() && o.name() < m.name()
 }

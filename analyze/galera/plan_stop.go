@@ -30,7 +30,7 @@ func (g *group) stopping() []recovery.Action {
 
 // mayBeWaiting reports whether a unit was seen waiting for the cluster, or may have been while its files were copied.
 func (m *model) mayBeWaiting() bool {
-	mayHaveStarted := m.wasStartedAfterCrash() || m.Engine.encrypted() && m.hasShortCache()
+	mayHaveStarted := m.wasStartedAfterCrash() || m.Engine.IsEncrypted() && m.hasShortCache()
 	mayRun := !m.Node.Observed.Stopped && m.View != nil && mayHaveStarted
 	awaitsDonor := !m.isDown() && m.foundNoDonor()
 	return m.host().Kind == recovery.Systemd && (m.isWaiting() || mayRun || awaitsDonor)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/fixtures"
@@ -36,7 +37,7 @@ func TestNoSecondCluster(t *testing.T) {
 		{"etc/mysql/my.cnf", options + "10.0.0.1,10.0.0.2,10.0.0.3\nwsrep-new-cluster\n", "(wsrep[-_]new[-_]cluster)"},
 		{"etc/default/mariadb", "# nothing else\nMYSQLD_OPTS=\"--wsrep-new-cluster\"\n", "/etc/default/mariadb"},
 		{"etc/systemd/system/mariadb.service.d/override.conf", "[Service]\nEnvironment='MYSQLD_OPTS=--wsrep_new_cluster'\n", "override.conf && systemctl daemon-reload"},
-		{enabledBootstrap, "", "systemctl disable mysql@bootstrap.service"},
+		{ondisk.EnabledBootstrap, "", "systemctl disable mysql@bootstrap.service"},
 	} {
 		t.Run(test.file, func(t *testing.T) {
 			nodes, _ := analyzetest.Case(t, "galera", "all-killed-under-load")

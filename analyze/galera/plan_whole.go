@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -23,12 +24,12 @@ func (a nodeAction) replaced(w *model) []analyze.Loss {
 		return nil
 	}
 	one := len(own) == 1
-	tables := prose.Either(one, tableOf(own[0]), prose.Count(len(own), "table"))
+	tables := prose.Either(one, ondisk.TableOf(own[0]), prose.Count(len(own), "table"))
 	return []analyze.Loss{{Node: a.name(), Unextractable: true, Unreplicated: true,
 		Brief: fmt.Sprintf("the rows that only %s has in %s, which Galera does not replicate", a.name(), tables),
 		Text: fmt.Sprintf("its rows in %s that %s does not have: Galera does not replicate MyISAM, Aria, CSV or Archive tables, and an SST replaces "+
 			"them. Dump them first if you need them",
-			fileList(lists.Map(own, tableOf)), w.name())}}
+			ondisk.FileList(lists.Map(own, ondisk.TableOf)), w.name())}}
 }
 
 // putBackFirst lets a person look whether the lost tables of the base are there
@@ -49,10 +50,10 @@ func putBackFirst(w *model, actions []nodeAction) []recovery.Action {
 
 func askForTables(w *model) []recovery.Action {
 	h := w.host()
-	quoted := func(name string) string { return recovery.Quote(w.on(h, w.Layout.data(name))) }
+	quoted := func(name string) string { return recovery.Quote(w.on(h, w.Layout.DataFile(name))) }
 	tests := []shell.Code{shell.Cmd("ls -l").With(lists.Map(w.Lost, quoted)...)}
 	for _, name := range w.Lost {
-		if size, exists := w.Sizes[w.Layout.data(name)]; exists && size == 0 {
+		if size, exists := w.Sizes[w.Layout.DataFile(name)]; exists && size == 0 {
 			tests = append(tests, shell.Cmd("[ -s "+quoted(name)+" ]"))
 		}
 	}

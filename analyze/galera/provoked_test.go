@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/galera"
@@ -72,7 +73,7 @@ func provocations(t *testing.T) []provocation {
 		{"LWG039", "n1", []maker{n("n1").with(func(m *model) {
 			m.Engine.Exact, m.Unread = false, galera.ParseTransferInfo("donor_galera_info", nil).Damage
 		})}},
-		{"LWG040", "n1", []maker{n("n1").with(func(m *model) { m.Failed = []failedSet{{"GRA_1_7.log", 7}} })}},
+		{"LWG040", "n1", []maker{n("n1").with(func(m *model) { m.Failed = []ondisk.FailedWriteSet{{"GRA_1_7.log", 7}} })}},
 		{"LWG041", "n1", []maker{n("n1").with(alter)}},
 		{"LWG042", "n1", []maker{node(t, "n1", 1, common, members("n1"), members("n1"), members("n1")), node(t, "n2", 1, common, writes("x", 2))}},
 		{"LWG044", "n1", []maker{n("n1").with(options(func(s *optionfile.Server) {
@@ -84,12 +85,12 @@ func provocations(t *testing.T) []provocation {
 		{"LWG046", "n2", []maker{n("n1"), n("n2").with(empty).state(historyA, 21, false).with(func(m *model) { m.Engine.Missing = true })}},
 		{"LWG047", "", []maker{n("shop/n1"), node(t, "blog/n1", 1, writes("x", 9)).with(func(m *model) { m.Engine.UUID = uuid(t, historyB) }).cache(historyB, 1, writes("x", 9)).state(historyB, 9, true)}},
 		{"LWG048", "n1", []maker{n("n1").crashed(21).in(3, 0, 3).with(func(m *model) {
-			m.Engine.Broken, m.Engine.Exact, m.Engine.Doubts = true, false, []doubt{{Text: string(innodb.PageUnreadable)}}
+			m.Engine.Broken, m.Engine.Exact, m.Engine.Doubts = true, false, []ondisk.Doubt{{Text: string(innodb.PageUnreadable)}}
 			m.Engine.Damage = []parse.Damage{{Span: parse.Span{File: "ibdata1", Offset: 16384}, Kind: parse.BadChecksum}}
 		})}},
 		{"LWG049", "n1", []maker{n("n1").with(pages(func(r *innodb.Result) { badPage(r, innodb.BadSum) }))}},
 		{"LWG180", "n1", []maker{n("n1").with(func(m *model) {
-			m.Pages = []tablespace{{Other: &damagedFile{Damage: parse.Damage{Span: parse.Span{File: "t/a.frm"}}, Summary: "zeros"}}}
+			m.Pages = []ondisk.Tablespace{{Other: &ondisk.DamagedFile{Damage: parse.Damage{Span: parse.Span{File: "t/a.frm"}}, Summary: "zeros"}}}
 		})}},
 		{"LWG050", "n1", []maker{n("n1").with(func(m *model) {
 			pages(func(r *innodb.Result) { badPage(r, innodb.Torn) })(m)
@@ -98,48 +99,49 @@ func provocations(t *testing.T) []provocation {
 		{"LWG051", "n1", []maker{n("n1").with(pages(func(r *innodb.Result) { badPage(r, innodb.Misplaced); r.Displaced = 1 }))}},
 		{"LWG053", "n1", []maker{n("n1").crashed(21).in(3, 0, 3).with(lacking(19, 20))}},
 		{"LWG054", "n1", []maker{n("n1").with(func(m *model) {
-			m.FS = fstest.MapFS{"tc.log": {}}
+			files := fstest.MapFS{"tc.log": {}}
 			m.Sizes["tc.log"] = 0
-			m.findObstacles()
+			ondisk.NewReader(m.Directory, files).FindObstacles()
 		})}},
 		{"LWG068", "n1", []maker{n("n1").with(func(m *model) {
-			m.Layout.Places = []place{{Holds: aDatabase, Path: "/disk2/shop", Link: "shop", At: parse.Span{File: "shop"}}}
+			m.Layout.Places = []ondisk.Place{{Holds: ondisk.OneDatabase, Path: "/disk2/shop", Link: "shop", At: parse.Span{File: "shop"}}}
 		})}},
 		{"LWG055", "n1", []maker{n("n1").crashed(21).in(3, 0, 3).with(func(m *model) { m.Engine.Version, m.Log.Version = "MariaDB 10.5.23", "11.8.9-MariaDB" })}},
-		{"LWG069", "n1", []maker{n("n1").crashed(21).in(3, 0, 3).with(func(m *model) { m.Log.Unreplicated = &unreplicated{Used: 9} }), n("n2").crashed(21).in(3, 1, 3)}},
+		{"LWG069", "n1", []maker{n("n1").crashed(21).in(3, 0, 3).with(func(m *model) { m.Log.Unreplicated = &ondisk.Unreplicated{Used: 9} }), n("n2").crashed(21).in(3, 1, 3)}},
 		{"LWG070", "n1", []maker{n("n1").with(func(m *model) { m.Node.Path = "n1/var/lib/mysql.old" })}},
 		{"LWG071", "n1", []maker{n("n1").crashed(21).in(3, 0, 3).with(func(m *model) { m.Sizes["mysql.ibd"], m.Sizes["undo_002"] = 1<<20, 1<<20 })}},
 		{"LWG056", "", []maker{n("n1").with(func(m *model) {
-			m.Log.Failures = []failedTransfer{{statement: statement{Span: parse.Span{File: "error.log"}}, Donor: "n1", Joiner: "n3"}}
+			m.Log.Failures = []ondisk.FailedTransfer{{LogLine: ondisk.LogLine{Span: parse.Span{File: "error.log"}}, Donor: "n1", Joiner: "n3"}}
 		})}},
 		{"LWG057", "n1", []maker{n("n1").with(func(m *model) {
-			m.State, m.Cache, m.FS = nil, nil, fstest.MapFS{"xtrabackup_checkpoints": {Data: []byte("backup_type = full-backuped\n")}}
+			m.State, m.Cache = nil, nil
+			files := fstest.MapFS{"xtrabackup_checkpoints": {Data: []byte("backup_type = full-backuped\n")}}
 			m.Sizes["xtrabackup_checkpoints"] = 28
-			m.findBackup()
+			ondisk.NewReader(m.Directory, files).FindBackup()
 		})}},
 		{"LWG170", "n1", []maker{n("n1").with(func(m *model) {
-			m.Backup = &backup{Defects: []mariabackup.Defect{{Kind: mariabackup.Unfinished, File: "xtrabackup_info", Text: "the backup did not finish"}}}
+			m.Backup = &ondisk.Backup{Defects: []mariabackup.Defect{{Kind: mariabackup.Unfinished, File: "xtrabackup_info", Text: "the backup did not finish"}}}
 		})}},
 		{"LWG171", "n1", []maker{n("n1").with(func(m *model) {
-			m.Backup = &backup{Defects: []mariabackup.Defect{{Kind: mariabackup.Inconsistent, File: "ib_logfile0", Text: "the redo log ends early"}}}
+			m.Backup = &ondisk.Backup{Defects: []mariabackup.Defect{{Kind: mariabackup.Inconsistent, File: "ib_logfile0", Text: "the redo log ends early"}}}
 		})}},
 		{"LWG172", "n1", []maker{n("n1").with(func(m *model) {
-			m.Backup = &backup{File: "xtrabackup_checkpoints", Partial: true}
+			m.Backup = &ondisk.Backup{File: "xtrabackup_checkpoints", Partial: true}
 			m.Engine.Gone = []string{"t/a.ibd"}
 		})}},
 		{"LWG061", "n1", []maker{n("n1").with(func(m *model) {
-			m.Obstacles = []obstacle{{Error: denied("grastate.dat"), At: parse.Span{File: "grastate.dat"}, Like: "ibdata1"}}
+			m.Obstacles = []ondisk.Obstacle{{Error: ondisk.DeniedMessage("grastate.dat"), At: parse.Span{File: "grastate.dat"}, Like: "ibdata1"}}
 		})}},
-		{"LWG140", "n1", []maker{n("n1").with(func(m *model) { m.addConflicts([]innodb.Conflict{{File: "./t/a.ibd", Error: "exists"}}) })}},
+		{"LWG140", "n1", []maker{n("n1").with(func(m *model) { m.AddConflicts([]innodb.Conflict{{File: "./t/a.ibd", Error: "exists"}}) })}},
 		{"LWG151", "n1", []maker{n("n1").with(servingAlone)}},
 		{"LWG150", "n1", []maker{n("n1").state(zero, -1, false).with(func(m *model) {
 			m.Node.Observed.Last = &analyze.LastRun{Served: &analyze.ServedRun{Ending: analyze.OutageShutdown}}
 		}), n("n2")}},
 		{"LWG141", "n1", []maker{n("n1").with(func(m *model) { m.Tables.Crashed = []string{"t/m.MYI"} })}},
 		{"LWG142", "n1", []maker{n("n1").with(func(m *model) { m.Tables.Discarded = []string{"t/b.ibd"} })}},
-		{"LWG143", "n1", []maker{n("n1").with(func(m *model) { m.Obstacles = []obstacle{{At: parse.Span{File: "t/a.ibd"}, ReadOnly: true}} })}},
+		{"LWG143", "n1", []maker{n("n1").with(func(m *model) { m.Obstacles = []ondisk.Obstacle{{At: parse.Span{File: "t/a.ibd"}, ReadOnly: true}} })}},
 		{"LWG064", "n1", []maker{n("n1").with(func(m *model) {
-			m.Obstacles = []obstacle{{Error: "not found", At: parse.Span{File: "ibdata1"}, From: "ibdata1.old"}}
+			m.Obstacles = []ondisk.Obstacle{{Error: "not found", At: parse.Span{File: "ibdata1"}, From: "ibdata1.old"}}
 		})}},
 		{"LWG063", "n2", []maker{n("n1").with(func(m *model) { m.Sizes["t/b.ibd"] = 1 << 20 }), n("n2").with(func(m *model) { m.Sizes["t/b.frm"] = 900 })}},
 		{"LWG072", "n1", []maker{n("n1").with(func(m *model) { m.Engine.Older = []string{"t/a.ibd"} })}},
@@ -150,7 +152,7 @@ func provocations(t *testing.T) []provocation {
 		{"LWG130", "", []maker{n("n1"), node(t, "n2", 1, common, writes("x", 3)).with(withoutTable)}},
 		{"LWG076", "n1", []maker{n("n1").with(func(m *model) { m.Tables.FullText, m.Tables.Indexed = []string{"t/FTS_1.ibd"}, []string{"t/a.frm"} })}},
 		{"LWG077", "n1", []maker{n("n1").with(func(m *model) {
-			m.Log.Upgraded = &unreplicated{statement: statement{Span: parse.Span{File: "error.log"}}, Used: 5, UpgradeTo: "11.8.9"}
+			m.Log.Upgraded = &ondisk.Unreplicated{LogLine: ondisk.LogLine{Span: parse.Span{File: "error.log"}}, Used: 5, UpgradeTo: "11.8.9"}
 		})}},
 		{"LWG095", "n2", []maker{
 			n("n1").with(encryptedWith("shop/o.frm")), node(t, "n2", 1, common, schema("DROP TABLE shop.o")).with(encryptedWith()),
@@ -158,15 +160,15 @@ func provocations(t *testing.T) []provocation {
 		{"LWG094", "n1", []maker{n("n1").with(func(m *model) { m.Tables.AriaLog = "aria_log.00000001" })}},
 		{"LWG078", "n1", []maker{n("n1").with(func(m *model) { m.Tables.WsrepSchema = []string{"mysql/wsrep_cluster.ibd"} })}},
 		{"LWG065", "n1", []maker{n("n1").with(func(m *model) {
-			m.Obstacles = []obstacle{absentBinlog(m, "binlog.000002", "./binlog.000002", "binlog.index")}
+			m.Obstacles = []ondisk.Obstacle{ondisk.AbsentBinlog(m.Directory, "binlog.000002", "./binlog.000002", "binlog.index")}
 		})}},
 		{"LWG066", "n1", []maker{n("n1").with(func(m *model) {
-			m.Obstacles = []obstacle{{Error: "not found", At: parse.Span{File: "mysql/db.MAD"}, Absent: true}}
+			m.Obstacles = []ondisk.Obstacle{{Error: "not found", At: parse.Span{File: "mysql/db.MAD"}, Absent: true}}
 		})}},
 		{"LWG067", "n1", []maker{n("n1").crashed(21).in(3, 0, 3).with(func(m *model) {
-			m.Engine.Exact, m.Engine.Doubts = false, []doubt{{Text: string(innodb.PageAhead), At: parse.Span{File: "ibdata1"}}}
+			m.Engine.Exact, m.Engine.Doubts = false, []ondisk.Doubt{{Text: string(innodb.PageAhead), At: parse.Span{File: "ibdata1"}}}
 		})}},
-		{"LWG062", "n1", []maker{n("n1").with(func(m *model) { m.Log.FullDisk = &statement{Span: parse.Span{File: "error.log"}} })}},
+		{"LWG062", "n1", []maker{n("n1").with(func(m *model) { m.Log.FullDisk = &ondisk.LogLine{Span: parse.Span{File: "error.log"}} })}},
 		{"LWG052", "n1", []maker{n("n1").with(pages(func(r *innodb.Result) { r.Newest = []innodb.PageLSN{{Number: 3, LSN: 2000}} }))}},
 	}...)
 }
@@ -176,7 +178,7 @@ func pages(change func(*innodb.Result)) func(*model) {
 	return func(m *model) {
 		r := innodb.Result{File: "t/a.ibd", Pages: 9, Space: innodb.Space{ID: 5, Physical: 16384}}
 		change(&r)
-		m.Pages = []tablespace{newTablespace(r)}
+		m.Pages = []ondisk.Tablespace{ondisk.NewTablespace(r)}
 		m.Engine.End = 1000
 	}
 }

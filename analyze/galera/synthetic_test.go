@@ -11,6 +11,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/fixtures/gcachering"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/innodb"
@@ -61,20 +62,21 @@ type maker struct {
 // which has seqno first.
 func node(t *testing.T, name string, first int64, events ...[]action) maker {
 	t.Helper()
-	m := &model{
+	m := &model{Directory: &ondisk.Directory{
 		Node: &analyze.Node{Name: name, Product: "mariadb", System: "galera", Role: "data"}, Data: ".",
-		Evidence: Evidence{Layout: layout{Data: ".", States: ".", Cache: "galera.cache", System: ".", Redo: ".", Undo: ".", Binlog: "."}},
-		FS:       fstest.MapFS{}, Tree: analyze.Tree{Sizes: map[string]int64{}, Dirs: map[string]bool{".": true, "mysql": true}},
-	}
+		Evidence: ondisk.Evidence{Layout: ondisk.Layout{Data: ".", States: ".", Cache: "galera.cache", System: ".", Redo: ".", Undo: ".", Binlog: "."}},
+		Tree:     analyze.Tree{Sizes: map[string]int64{}, Dirs: map[string]bool{".": true, "mysql": true}},
+	}}
 	for _, name := range []string{"ibdata1", "ib_logfile0", "galera.cache", "grastate.dat", "mysql/db.frm", "t/a.ibd"} {
 		m.Sizes[name] = 1 << 20
 	}
 	m.Node.Model = m
+	ondisk.NewReader(m.Directory, fstest.MapFS{})
 	out := maker{t, m}
 	list := slices.Concat(events...)
 	out.cache(historyA, first, list)
 	last := first + int64(len(list)) - 1
-	m.Engine = &engine{UUID: uuid(t, historyA), Seqno: last, Printed: fmt.Sprintf("%s:%d", historyA, last), From: "redo", Exact: true, Clean: true}
+	m.Engine = &ondisk.Engine{UUID: uuid(t, historyA), Seqno: last, Printed: fmt.Sprintf("%s:%d", historyA, last), From: "redo", Exact: true, Clean: true}
 	return out.state(historyA, last, false)
 }
 
@@ -96,10 +98,10 @@ func (m maker) cache(history string, first int64, list []action) maker {
 		ring.New = append(ring.New, b)
 	}
 	data := ring.Encode()
-	c, err := readCache(bytes.NewReader(data), "galera.cache", int64(len(data)))
+	c, err := ondisk.ReadCache(bytes.NewReader(data), "galera.cache", int64(len(data)))
 	require.NoError(m.t, err)
 	m.Cache, m.Sightings = c, nil
-	m.sight()
+	m.MergeViews()
 	return m
 }
 
@@ -121,7 +123,7 @@ func (m maker) crashed(seqno int64) maker {
 func (m maker) within(lower int64) maker {
 	m.crashed(lower)
 	m.Engine.Exact, m.Engine.Printed, m.Engine.From = false, "", "pages"
-	m.Engine.Doubts = []doubt{{Text: string(innodb.LogMissing)}}
+	m.Engine.Doubts = []ondisk.Doubt{{Text: string(innodb.LogMissing)}}
 	return m
 }
 

@@ -6,9 +6,9 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
 	"github.com/lastwrite/lastwrite/parse/ddllog"
@@ -31,8 +31,12 @@ type Storage struct {
 	// PositionDoubt says why the rows may not be exactly those of Position, "" if they are.
 	PositionDoubt string
 
-	engine *engineFiles
+	release func()
 }
+
+// KeyFiles are the contents of files of file_key_management that are not encrypted themselves.
+// They decrypt the redo log and pages, and go nowhere else.
+type KeyFiles [][]byte
 
 // OpenStorage opens the data directory of a node. The result is nil if it is no database node of this family.
 func OpenStorage(ctx context.Context, n *analyze.Node) (*Storage, error) {
@@ -57,66 +61,32 @@ func OpenDataDirectory(ctx context.Context, fsys fs.FS, data string) (*Storage, 
 
 // OpenDataDirectory is OpenStorage for a directory that shows no sign of Galera.
 func (k KeyFiles) OpenDataDirectory(ctx context.Context, fsys fs.FS, data string) (*Storage, error) {
-	tree, err := analyze.NewTree(ctx, fsys)
+	d, err := ondisk.ListDirectory(ctx, fsys, data)
 	if err != nil {
 		return nil, err
 	}
-	m := &model{FS: fsys, Data: data, Tree: tree}
-	m.Layout = readLayout(fsys, data, percona)
-	m.findBackup()
-	m.linkPlaces()
-	if _, err := m.readDDLLog(); err != nil {
-		return nil, err
-	}
+	m := &model{Directory: d}
 	return m.openStorage(ctx, k)
 }
 
 // Close closes the files.
-func (s *Storage) Close() { s.engine.close() }
+func (s *Storage) Close() { s.release() }
 
 func (m *model) openStorage(ctx context.Context, given KeyFiles) (*Storage, error) {
-	f, err := m.openEngine()
-	s := &Storage{FS: m.FS, Files: map[string]string{}, IsMySQL: len(f.Dictionary) > 0, Changing: m.Tables.Changing, IsChanging: m.isChanging, engine: f}
-	settled := int64(-1)
-	if m.Engine != nil {
-		settled, s.Stale = m.Engine.Settled, slices.Clone(m.Engine.Older)
-	}
-	o := innodb.Options{PageSize: int(m.Layout.Server.PageSize.V), Release: m.release(), Histories: m.namedHistories()}
-	o.KeyFiles = sync.OnceValue(func() [][]byte { return slices.Concat(given, m.keyFiles()) })
-	o.LogKeys = func() [][]byte { return KeyFiles(o.KeyFiles()).logKeys() }
-	o.Resolve = (&resolver{model: m, position: &settled}).resolve
-	hasNoLog := len(f.Log) == 0 || f.Log[0].Size == 0
-	isPrepared := hasNoLog && m.Backup != nil && m.Backup.Prepared
-	if hasNoLog && m.View != nil { // see emptiedLog
-		f.Log = nil
-	}
-	if err == nil && m.Engine != nil && m.Engine.encrypted() { // the analysis decrypts no pages
-		settled, err = settledSeqno(ctx, f.Files, o)
-	}
-	if err == nil {
-		s.Snapshot, err = innodb.OpenSnapshot(ctx, f.Files, o, isPrepared)
-	}
+	files := ondisk.ReaderOf(m.Directory)
+	opened, err := files.OpenSnapshot(ctx, given)
 	if err != nil {
-		s.Close()
 		return nil, err
 	}
-	if file := m.archive(); file != "" && s.Unrecovered != "" && s.System() != nil {
-		s.SetNewerFormat(path.Base(file))
+	s := &Storage{
+		Snapshot: opened.Snapshot, FS: files.FS, Files: map[string]string{}, IsMySQL: opened.IsMySQL,
+		Changing: m.Tables.Changing, IsChanging: m.IsChanging, release: opened.Close,
 	}
 	if m.listFiles(s); m.Engine != nil {
+		s.Stale = slices.Clone(m.Engine.Older)
 		m.qualifyStorage(s)
 	}
 	return s, nil
-}
-
-// settledSeqno returns the position of InnoDB without its prepared transactions.
-func settledSeqno(ctx context.Context, files innodb.Files, o innodb.Options) (int64, error) {
-	o.Resolve = nil
-	r, err := innodb.Recover(ctx, files, o)
-	if err != nil {
-		return -1, err
-	}
-	return r.Settled.Seqno, nil
 }
 
 // qualifyStorage adds what only the files beside InnoDB show.
@@ -145,18 +115,18 @@ func (m *model) qualifyStorage(s *Storage) {
 }
 
 func (m *model) listFiles(s *Storage) {
-	for name := range m.sizes() {
-		s.Files[name] = m.Layout.data(name)
+	for name := range m.DataSizes() {
+		s.Files[name] = m.Layout.DataFile(name)
 	}
 	for _, p := range m.Layout.Places {
 		switch {
-		case p.Holds == aTable && p.Given != "":
+		case p.Holds == ondisk.OneTable && p.Given != "":
 			s.Files[strings.Replace(p.Link, ".isl", ".ibd", 1)] = p.Given
-		case p.Holds != aDatabase:
+		case p.Holds != ondisk.OneDatabase:
 		case p.Given == "":
 			s.Absent = append(s.Absent, p.Link)
 		default:
-			for _, name := range m.in(p.Given) {
+			for _, name := range m.FilesIn(p.Given) {
 				s.Files[path.Join(p.Link, name)] = path.Join(p.Given, name)
 			}
 		}

@@ -1,0 +1,38 @@
+package ondisk
+
+import (
+	"fmt"
+	"path"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/parse"
+	"github.com/lastwrite/lastwrite/parse/innodb"
+)
+
+// statTablespace implements innodb.Options.Stat. The preparation of a backup renames files by rules of its own.
+func (m *Reader) statTablespace(name string) innodb.TablespaceFile {
+	file := m.Layout.DataFile(name)
+	if !strings.HasPrefix(name, "./") || m.Backup != nil || !m.Has(file) {
+		return innodb.TablespaceFile{}
+	}
+	found := innodb.TablespaceFile{Exists: true, Size: m.Sizes[file]}
+	if s, hasHeader, _ := m.spaceIn(file); hasHeader { // a read error is reported when the dictionary's tables are compared
+		found.Space = s
+	}
+	return found
+}
+
+// AddConflicts records the files that crash recovery fails on.
+func (m *Directory) AddConflicts(conflicts []innodb.Conflict) {
+	seen := map[string]bool{} // tablespaces can have one name in turn
+	for _, c := range conflicts {
+		file := m.Layout.DataFile(path.Clean(c.File))
+		if !seen[file] {
+			m.Obstacles = append(m.Obstacles, Obstacle{
+				Error: c.Error, At: parse.Span{File: file}, Quote: fmt.Sprintf("%d bytes", m.Sizes[file]), Without: []string{file},
+				Conflict: true, Discarded: c.Discarded, Unrenamed: c.Unrenamed,
+			})
+		}
+		seen[file] = true
+	}
+}

@@ -1,0 +1,338 @@
+package ondisk
+
+import (
+	"cmp"
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/parse"
+	"github.com/lastwrite/lastwrite/parse/innodb"
+	"github.com/lastwrite/lastwrite/parse/optionfile"
+	"github.com/lastwrite/lastwrite/parse/serverlog"
+)
+
+// KollaVolume is where kolla-ansible has the database, below the volumes of Docker or Podman.
+const KollaVolume = "/mariadb/_data"
+
+// A Layout says where the parts of a node lie, as paths below its root.
+type Layout struct {
+	Product string `json:"-"` // whose option files these are; only while the files are read
+	Server  optionfile.Server
+	Options []string      // option files that were read
+	Ignored []string      // of them, those that the server does not read because everybody may write to them
+	Refused *parse.Damage // because of which no server reads its options, or starts
+	Damage  []parse.Damage
+	Boots   []LogLine // beside the option files, what makes every start of the service a bootstrap
+
+	Data    string // datadir
+	States  string // wsrep_data_home_dir: grastate.dat, gvwstate.dat
+	Cache   string // galera.cache
+	System  string // innodb_data_home_dir: ibdata1
+	Redo    string // innodb_log_group_home_dir
+	Undo    string // innodb_undo_directory
+	Binlog  string // where the binary logs are
+	Index   string // the index of the binary log, "" if it is not known by name
+	Logs    []string
+	Remote  []string          // tablespaces elsewhere that link files name
+	Places  []Place           `json:",omitempty"` // what lies outside of the data directory
+	Subdirs []string          `json:",omitempty"` // directories that options name below the data directory, relative to it
+	Live    map[string]string // path on the host of each directory that an option names
+}
+
+// optionFiles are where a host keeps the first option file, below its root
+// (MariaDB/server and mysql/mysql-server mysys/my_default.c).
+//
+// On Debian and Ubuntu etc/mysql/my.cnf is a link through /etc/alternatives to the file of
+// the installed server (percona/percona-xtradb-cluster
+// build-ps/debian/percona-xtradb-cluster-server.postinst). A copy of etc/mysql lacks the second
+// link, so the product tells which file it is.
+func optionFiles(fsys fs.FS, data, product string) []string {
+	packaged := []string{"etc/mysql/mariadb.cnf"}
+	if IsFromMySQL(product) {
+		packaged = []string{"etc/mysql/mysql.cnf", "etc/mysql/percona-xtradb-cluster.cnf", "etc/mysql/mariadb.cnf"}
+	}
+	var first []string
+	if kind, _ := recovery.Recognise(fsys, data); kind == recovery.Kolla || kind == recovery.KollaPodman {
+		first = []string{recovery.KollaOptions}
+	}
+	return slices.Concat(first, []string{"etc/mysql/my.cnf", linkTarget(fsys, "etc/mysql/my.cnf"), "etc/my.cnf"}, packaged,
+		[]string{"etc/my.cnf.d/server.cnf", "my.cnf", "server.cnf", "mysqld.cnf", "mysql/my.cnf", path.Join(data, "my.cnf")})
+}
+
+// linkTarget follows symbolic links within the copy of a host, whose root absolute targets begin at.
+func linkTarget(fsys fs.FS, name string) string {
+	const maxLinks = 8
+	for range maxLinks {
+		to, err := fs.ReadLink(fsys, name)
+		if err != nil {
+			break
+		}
+		if !path.IsAbs(to) {
+			to = path.Join("/", path.Dir(name), to)
+		}
+		name = path.Clean(to)[1:]
+	}
+	return name
+}
+
+// optionDirs are where option files lie that no first file includes, as far as
+// was copied: of mariadb-operator the volume of a pod has "galera".
+var optionDirs = []string{
+	"galera", "conf.d", "mariadb.conf.d", "mysql.conf.d", "percona-xtradb-cluster.conf.d",
+	"etc/mysql/conf.d", "etc/mysql/mariadb.conf.d", "etc/mysql/mysql.conf.d", "etc/mysql/percona-xtradb-cluster.conf.d",
+	"etc/my.cnf.d", "etc/percona-xtradb-cluster.conf.d",
+}
+
+// readOptions reads the option files of a node. complete reports whether they are all that
+// the server reads: only then is an option that they lack not set.
+func readOptions(fsys fs.FS, data, product string) (out optionfile.Configuration, complete bool) {
+	read := func(name string) bool {
+		if info, err := fs.Stat(fsys, name); err != nil || !info.Mode().IsRegular() {
+			return false
+		}
+		c, err := optionfile.Read(fsys, name, optionfile.Below(fsys, "."))
+		if err != nil {
+			return false
+		}
+		out.Files, out.Settings = append(out.Files, c.Files...), append(out.Settings, c.Settings...)
+		out.Damage, out.Refused, out.Skipped = append(out.Damage, c.Damage...), c.Refused, c.Skipped
+		return true
+	}
+	if slices.ContainsFunc(optionFiles(fsys, data, product), read) {
+		return out, len(out.Skipped) == 0 // the others are included by it, or are those of another package
+	}
+	for _, dir := range optionDirs {
+		entries, _ := fs.ReadDir(fsys, dir)
+		for _, e := range entries {
+			if path.Ext(e.Name()) == ".cnf" {
+				read(path.Join(dir, e.Name()))
+			}
+		}
+	}
+	out.Refused = nil // an included file does not end a start
+	return out, false
+}
+
+// ReadLayout follows the option files of the node. Without one everything is
+// in the data directory.
+func ReadLayout(fsys fs.FS, data, product string) Layout {
+	l := Layout{Product: product, Data: data, States: data, Cache: path.Join(data, "galera.cache"), System: data, Redo: data, Undo: data, Binlog: data}
+	c, _ := readOptions(fsys, data, product)
+	for _, f := range c.Files {
+		if !slices.Contains(l.Options, f.Name) {
+			l.Options = append(l.Options, f.Name)
+			if f.WorldWritable {
+				l.Ignored = append(l.Ignored, f.Name)
+			}
+		}
+	}
+	l.Refused, l.Damage = c.Refused, c.Damage
+	var damage []parse.Damage
+	settings := c.Settings.In(optionfile.ServerGroups(flavor(product), ""))
+	l.Server, damage = optionfile.NewServer(settings)
+	l.Damage = append(l.Damage, damage...)
+	l.place(fsys)
+	l.findBoots(fsys)
+	l.findSubdirs(settings)
+	return l
+}
+
+// place turns the paths of the options into directories of the tree.
+func (l *Layout) place(fsys fs.FS) {
+	s := l.Server
+	l.Live = map[string]string{l.Data: cmp.Or(s.DataDir.V, "/var/lib/mysql")}
+	resolve := func(p, base string, dir bool) (string, bool) {
+		return locate(fsys, p, base, cmp.Or(s.DataDir.V, "/var/lib/mysql"), l.Data, dir)
+	}
+	move := func(to *string, v optionfile.Value[string], base string) {
+		if v.Set && v.V != "" {
+			if p, ok := resolve(v.V, base, true); ok {
+				*to = p
+				if path.IsAbs(v.V) {
+					l.Live[p] = path.Clean(v.V)
+				}
+			}
+		}
+	}
+	move(&l.States, s.WsrepDataHomeDir, l.Data)
+	move(&l.System, s.InnoDBDataHomeDir, l.Data)
+	l.Redo, l.Undo = l.Data, l.Data
+	move(&l.Redo, s.LogGroupHomeDir, l.Data)
+	move(&l.Undo, s.UndoDirectory, l.Data)
+	cache := l.States
+	move(&cache, s.Provider.BaseDir, l.Data)
+	move(&cache, s.Provider.GCacheDir, l.Data)
+	l.Cache = path.Join(cache, path.Base(cmp.Or(s.Provider.GCacheName.V, "galera.cache")))
+	if s.LogBin.Set && strings.Contains(s.LogBin.V, "/") {
+		dir := optionfile.Value[string]{Set: true, V: path.Dir(s.LogBin.V)}
+		move(&l.Binlog, dir, l.Data)
+	}
+	if s.LogBin.Set && s.LogBin.V != "" {
+		base := path.Base(s.LogBin.V)
+		l.Index = path.Join(l.Binlog, strings.TrimSuffix(base, path.Ext(base))+".index")
+	}
+	if s.LogBinIndex.V != "" {
+		if p, ok := resolve(s.LogBinIndex.V, l.Data, false); ok {
+			l.Index = p
+		}
+	}
+	l.OptionPlaces(fsys)
+	l.Logs = l.findLogs(fsys, resolve)
+}
+
+// locate finds what a path of an option means in the tree: below the data
+// directory, where the host had it, or with less and less of its beginning.
+func locate(fsys fs.FS, p, base, hostData, data string, dir bool) (string, bool) {
+	there := func(name string) bool {
+		info, err := fs.Stat(fsys, name)
+		if err != nil || !fs.ValidPath(name) {
+			return false
+		}
+		return dir && info.IsDir() || !dir && info.Mode().IsRegular()
+	}
+	if !path.IsAbs(p) {
+		name := path.Join(base, p)
+		return name, there(name)
+	}
+	p = path.Clean(p)
+	if rest, ok := strings.CutPrefix(p, path.Clean(hostData)); ok && (rest == "" || rest[0] == '/') {
+		name := path.Join(data, rest)
+		return name, there(name)
+	}
+	whole := strings.TrimPrefix(p, "/")
+	for rest := whole; rest != ""; _, rest, _ = strings.Cut(rest, "/") {
+		_, err := fs.Stat(fsys, rest+"/db.opt") // of a part of the path, the folder of a database is another one
+		if there(rest) && (rest == whole || err != nil) {
+			return rest, true
+		}
+	}
+	return "", false
+}
+
+// findLogs lists the error logs: what the options name, and what lies where
+// servers and packages put it.
+func (l *Layout) findLogs(fsys fs.FS, resolve func(p, base string, dir bool) (string, bool)) []string {
+	var out []string
+	add := func(name string) {
+		if !slices.Contains(out, name) {
+			out = append(out, name)
+		}
+	}
+	if e := l.Server.LogError; e.Set && e.V != "" {
+		if p, ok := resolve(e.V, l.Data, false); ok {
+			add(p)
+		}
+	}
+	dirs := []string{l.Data, ".", "log", "logs", "var/log", "var/log/mysql", "var/log/mariadb", "var/log/mysqld", "var/log/garbd"}
+	if volumes, ok := strings.CutSuffix(l.Data, KollaVolume); ok { // openstack/kolla-ansible ansible/roles/mariadb/tasks/recover_cluster.yml
+		dirs = append(dirs, volumes+"/kolla_logs/_data/mariadb")
+	}
+	for _, dir := range dirs {
+		entries, _ := fs.ReadDir(fsys, dir)
+		for _, e := range entries {
+			if e.Type().IsRegular() && serverlog.Named(e.Name()) {
+				add(path.Join(dir, e.Name()))
+			}
+		}
+	}
+	return out
+}
+
+// StateFile returns the path of one of the provider's files.
+func (l *Layout) StateFile(name string) string { return path.Join(l.States, name) }
+
+// DataFile returns the path of a file in the data directory.
+func (l *Layout) DataFile(name string) string { return path.Join(l.Data, name) }
+
+func (l *Layout) isRedo(name string) bool {
+	dir, base := path.Split(name)
+	switch path.Clean(dir) {
+	case l.Redo:
+		return strings.HasPrefix(base, "ib_logfile")
+	case path.Join(l.Redo, "#innodb_redo"):
+		return redoFile.MatchString(base)
+	}
+	return false
+}
+
+// EnabledBootstrap is the link by which a boot starts Percona's unit that
+// bootstraps.
+const EnabledBootstrap = "etc/systemd/system/multi-user.target.wants/mysql@bootstrap.service"
+
+// BootstrapStatement quotes a setting that makes a start bootstrap.
+func BootstrapStatement(f nodestate.BootstrapFlag) LogLine {
+	return LogLine{Span: parse.Span{File: f.File, Offset: f.Offset, Length: int64(len(f.Text))}, Quote: f.Text}
+}
+
+// findBoots looks for what makes every start of the service a bootstrap.
+func (l *Layout) findBoots(fsys fs.FS) {
+	for _, pattern := range nodestate.ServiceFiles {
+		names, _ := fs.Glob(fsys, pattern) // no pattern is malformed
+		for _, name := range names {
+			text, _, err := readSmall(fsys, name)
+			if flag, ok := nodestate.FindBootstrapFlag(name, text); err == nil && ok {
+				l.Boots = append(l.Boots, BootstrapStatement(flag))
+			}
+		}
+	}
+	entries, _ := fs.ReadDir(fsys, path.Dir(EnabledBootstrap))
+	for _, e := range entries {
+		if e.Name() == path.Base(EnabledBootstrap) {
+			l.Boots = append(l.Boots, LogLine{Span: parse.Span{File: EnabledBootstrap}, Quote: "enabled"})
+		}
+	}
+}
+
+// The layouts of candidates.
+const (
+	layoutServer     = "server"     // a data directory
+	LayoutArbitrator = "arbitrator" // the directory of garbd
+)
+
+// SystemFile returns the path of a file of the system tablespace.
+func (l *Layout) SystemFile(name string) string {
+	if l.System == "" || l.System == "." {
+		return name
+	}
+	return l.System + "/" + name
+}
+
+// holds reports whether a tablespace belongs to the node: its name is that of
+// one, and it lies where the server looks for it. Other copies may lie beside
+// the data directory.
+func (l *Layout) holds(name string) bool {
+	if !innodb.IsTablespace(name) {
+		return false
+	}
+	if l.Data == "." || strings.HasPrefix(name, l.Data+"/") {
+		return true
+	}
+	dir := path.Dir(name)
+	return dir == l.System || dir == l.Undo || slices.Contains(l.Remote, name)
+}
+
+// findRemote follows the link files of tables that were created with DATA
+// DIRECTORY (MariaDB storage/innobase/fsp/fsp0file.cc
+// RemoteDatafile::read_link_file).
+func (l *Layout) findRemote(fsys fs.FS) {
+	if l.Data == "." {
+		return // all there is belongs to the node
+	}
+	// What cannot be listed is passed over; the manifest reports it.
+	_ = fs.WalkDir(fsys, l.Data, func(name string, e fs.DirEntry, err error) error {
+		if err != nil || !e.Type().IsRegular() || path.Ext(name) != ".isl" {
+			return nil
+		}
+		if text, _, err := readSmall(fsys, name); err == nil {
+			host := cmp.Or(l.Server.DataDir.V, "/var/lib/mysql")
+			if p, ok := locate(fsys, strings.TrimSpace(string(text)), l.Data, host, l.Data, false); ok {
+				l.Remote = append(l.Remote, p)
+			}
+		}
+		return nil
+	})
+}

@@ -1,0 +1,330 @@
+package ondisk
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"path"
+	"slices"
+	"sync"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/clutter"
+	"github.com/lastwrite/lastwrite/parse"
+	"github.com/lastwrite/lastwrite/parse/galera"
+	"github.com/lastwrite/lastwrite/parse/innodb"
+)
+
+// A Reading is one node while it is read. Logs and the write-set cache are
+// taken from the pass over the input; the position needs a few pages and the
+// redo log, which are read at random when the pass is over.
+type Reading struct {
+	name      string
+	dir       fs.FS
+	candidate analyze.Candidate
+	options   analyze.Options
+	layout    Layout
+
+	mu     sync.Mutex
+	cache  *Cache
+	logs   map[string]ErrorLog
+	pages  []Tablespace      // with Options.Deep
+	copies []innodb.PageCopy // the same
+	model  *Reader           // what Finish made, or what comes from a bundle
+}
+
+// Take returns the consumer of the cache, of error logs, and in a deep run of
+// tablespaces, whose pages are to be checked.
+func (r *Reading) Take(name string) analyze.Take {
+	switch {
+	case clutter.Is(name):
+	case name == r.layout.Cache:
+		return func(_ io.Reader, at io.ReaderAt, size int64) error {
+			c, err := ReadCache(at, name, size)
+			r.mu.Lock()
+			r.cache = c
+			r.mu.Unlock()
+			return err
+		}
+	case slices.Contains(r.layout.Logs, name):
+		return func(in io.Reader, _ io.ReaderAt, _ int64) error {
+			j, err := ReadErrorLog(in, name)
+			r.mu.Lock()
+			r.logs[name] = j
+			r.mu.Unlock()
+			return err
+		}
+	case r.options.Deep && (r.layout.holds(name) || r.isNewTablespace(name)):
+		return r.checkPages(name)
+	case r.options.Deep && isDoublewrite(name):
+		return r.readCopies(name)
+	case r.options.Deep && r.layout.isRedo(name):
+		return func(io.Reader, io.ReaderAt, int64) error { return nil } // Finish reads it
+	}
+	return nil
+}
+
+// Finish reads what is small or has to be read at random, and returns the node.
+func (r *Reading) Finish(ctx context.Context) (*analyze.Node, error) {
+	if r.model != nil {
+		return r.recalled(ctx)
+	}
+	var errs []error
+	m := NewReader(&Directory{Data: r.candidate.Data, Pages: r.pages, Copies: r.copies, Evidence: Evidence{Layout: r.layout, Cache: r.cache, Arbitrator: r.candidate.Layout == LayoutArbitrator}}, r.dir)
+	m.Damage = append(m.Damage, r.layout.Damage...)
+	tree, err := analyze.NewTree(ctx, r.dir)
+	maps.DeleteFunc(tree.Sizes, func(name string, _ int64) bool { return clutter.Is(name) })
+	m.Tree, errs = tree, append(errs, err)
+	for _, name := range r.layout.Logs {
+		if j, ok := r.logs[name]; ok {
+			m.Log = m.Log.join(j)
+		}
+	}
+	errs = append(errs, m.states())
+	m.surroundings()
+	m.linkPlaces()
+	errs = append(errs, m.follow(ctx))
+	m.readHints()
+	if !m.Arbitrator {
+		m.recognizeUpgrade()
+		m.transfers()
+		m.FindObstacles()
+		errs = append(errs, m.findFolding())
+		m.FindBackup()
+		m.inspectBackup()
+		m.Certificate = m.ReadCertificate()
+		m.reads.skips = r.options.SkipsTable
+		engine, err := readEngine(ctx, m)
+		m.Engine = engine
+		m.noted()
+		m.Late = lateReader{m}
+		errs = append(errs, err, m.scanGap(ctx, maxEagerScan))
+		m.Damage = append(m.Damage, engine.Damage...)
+	}
+	m.Node = r.node(m)
+	if !m.Arbitrator {
+		m.ExcuseRemadePages()
+		if r.options.Deep || m.Backup != nil {
+			errs = append(errs, m.checkOtherFiles(ctx, r.options.Deep))
+		}
+		m.Node.Caveats = m.Caveats()
+	}
+	if m.Cache != nil {
+		m.Damage = append(m.Damage, m.Cache.Damage...)
+	}
+	m.MergeViews()
+	m.Node.Damage = m.Damage
+	r.model = m
+	return m.Node, errors.Join(errs...)
+}
+
+// Directory returns what Finish has read.
+func (r *Reading) Directory() *Directory { return r.model.Directory }
+
+func (r *Reading) node(m *Reader) *analyze.Node {
+	return &analyze.Node{Name: r.name, System: "galera", Product: ProductOf(r.candidate.Product, m.LastVersion()), Damage: m.Damage}
+}
+
+// readHints reads what a bundle has in its list of files, or only together with the data.
+func (m *Reader) readHints() {
+	m.UpgradedTo = m.readUpgradeInfo()
+	if info, err := fs.Stat(m.FS, m.Layout.StateFile("grastate.dat")); err == nil {
+		m.StateModified = info.ModTime()
+	}
+}
+
+func (m *Reader) states() error {
+	var errs []error
+	read := func(base string) (name string, buf []byte, size int64, ok bool) {
+		name = m.Layout.StateFile(base)
+		buf, size, err := readSmall(m.FS, name)
+		if !errors.Is(err, fs.ErrNotExist) {
+			errs = append(errs, err)
+		}
+		return name, buf, size, err == nil
+	}
+	if name, buf, size, ok := read("grastate.dat"); ok {
+		m.State = galera.ParseState(name, buf, size)
+		m.Damage = append(m.Damage, m.State.Damage...)
+	}
+	if name, buf, size, ok := read("gvwstate.dat"); ok {
+		m.View = galera.ParseView(name, buf, size)
+		m.Damage = append(m.Damage, m.View.Damage...)
+	}
+	if name, buf, size, ok := read("gvwstate.dat.tmp"); ok {
+		m.Damage = append(m.Damage, galera.ParseView(name, buf, size).Damage...)
+	}
+	return errors.Join(errs...)
+}
+
+func readSmall(fsys fs.FS, name string) ([]byte, int64, error) {
+	info, err := fs.Stat(fsys, name)
+	if err != nil {
+		return nil, 0, err
+	}
+	if !info.Mode().IsRegular() {
+		return nil, 0, fs.ErrNotExist
+	}
+	in, err := fsys.Open(name)
+	if err != nil {
+		return nil, 0, err
+	}
+	defer in.Close()
+	buf, err := io.ReadAll(io.LimitReader(in, galera.MaxText))
+	return buf, info.Size(), err
+}
+
+// MergeViews merges the configurations of the cache and of the log.
+func (m *Directory) MergeViews() {
+	seen := map[uint64]bool{}
+	address := map[string]string{}
+	if c := m.Cache; c != nil {
+		for _, ch := range c.Changes {
+			if ch.ConfID < 0 || len(ch.Members) == 0 || ch.Seqno <= 0 {
+				continue
+			}
+			at := Sighting{UUID: ch.Group, Seqno: uint64(ch.Seqno), Source: parse.Span{File: c.File, Field: "configuration change"}, ViewChange: ViewChange{Primary: true}}
+			if e, ok := c.At(at.Seqno); ok {
+				at.Source.Offset, at.Source.Length = e.Offset(), int64(e.Size)
+			}
+			for _, p := range ch.Members {
+				address[p.Name] = p.Incoming
+				at.Members = append(at.Members, Peer{p.UUID, p.Name, p.Incoming})
+			}
+			seen[at.Seqno] = true
+			m.Sightings = append(m.Sightings, at)
+		}
+	}
+	for _, s := range m.Log.Views {
+		if m.Cache != nil && s.UUID == m.Cache.UUID && seen[s.Seqno] || len(s.Members) == 0 {
+			continue
+		}
+		for i, p := range s.Members {
+			known, ok := address[p.Name]
+			switch {
+			case ok:
+				s.Members[i].Address = known
+			case p.Name == "garb":
+				s.Members[i].Address = ""
+			}
+		}
+		m.Sightings = append(m.Sightings, s)
+	}
+	slices.SortStableFunc(m.Sightings, func(a, b Sighting) int { return cmp.Compare(a.Seqno, b.Seqno) })
+}
+
+// join adds the next log of the same node. Where only one of both can count, it is the
+// later one.
+func (j ErrorLog) join(k ErrorLog) ErrorLog {
+	if j.File == "" {
+		return k
+	}
+	if silent := k.Name == "" && k.UUID.IsZero() && len(k.Histories) == 0; silent { // Galera wrote nothing into it
+		j.FullDisk = cmp.Or(k.FullDisk, j.FullDisk)
+		j.Unreplicated = cmp.Or(k.Unreplicated, j.Unreplicated)
+		return j
+	}
+	if k.Copied.IsZero() { // else a full state transfer has replaced the data since
+		k.Copied = j.Copied
+		if k.Unreplicated == nil && j.Unreplicated != nil {
+			k.Unreplicated = j.Unreplicated
+			k.Unreplicated.Rejoined = k.Unreplicated.Rejoined || !k.UUID.IsZero()
+		}
+	}
+	if !j.Since.IsZero() {
+		k.Since = j.Since
+	}
+	k.Histories = lists.Distinct(slices.Concat(k.Histories, j.Histories), func(u galera.UUID) galera.UUID { return u })
+	k.Bounds = append(slices.Clone(j.Bounds), k.Bounds...)
+	k.Views = append(slices.Clone(j.Views), k.Views...)
+	k.Failures = append(slices.Clone(j.Failures), k.Failures...)
+	k.Moments = append(slices.Clone(j.Moments), k.Moments...)
+	return k
+}
+
+// transfers looks for what state transfers and failed write sets left behind.
+func (m *Reader) transfers() {
+	for _, base := range m.FilesIn(m.Data) {
+		name := path.Join(m.Data, base)
+		switch n := galera.ParseName(base); n.Kind {
+		case galera.KindTransferRunning:
+			m.SST = name
+		case galera.KindTransferInfo:
+			if buf, _, err := readSmall(m.FS, name); err == nil {
+				t := galera.ParseTransferInfo(name, buf)
+				if t.Position.Present && !t.UUID.IsZero() {
+					m.Transfers = append(m.Transfers, Transfer{name, t.UUID, t.Seqno})
+				}
+				if !t.Position.Present {
+					m.Unread = append(m.Unread, t.Damage...)
+				}
+			}
+		case galera.KindFailedWriteSet:
+			if n.Seqno > 0 {
+				m.Failed = append(m.Failed, FailedWriteSet{name, uint64(n.Seqno)})
+			}
+		}
+	}
+}
+
+// maxKept is how many of the newest write sets of the cache a bundle holds.
+const maxKept = 1 << 18
+
+// Evidence implements analyze.Reading.
+func (r *Reading) Evidence(func(string) string) any {
+	r.model.digest()
+	out := r.model.Evidence
+	out.Schema = evidenceSchema
+	out.Engine = cmp.Or(r.model.WithGap, out.Engine)
+	if out.Cache != nil {
+		c := *out.Cache
+		if c.Index = c.Index.Newest(maxKept); c.Activity != nil && c.Index != out.Cache.Index {
+			c.Activity = c.Activity.Since(c.Index.At(0).Seqno)
+		}
+		out.Cache = &c
+	}
+	return out
+}
+
+// Missing implements analyze.Reading.
+func (r *Reading) Missing() []string {
+	if c := r.model.Cache; c != nil && c.Index.Len() > maxKept {
+		return []string{fmt.Sprintf("the oldest %d write sets of %s", c.Index.Len()-maxKept, c.File)}
+	}
+	return nil
+}
+
+// Recall implements analyze.Reading: it restores what Evidence stored in a bundle.
+func (r *Reading) Recall(data []byte) error {
+	m := NewReader(&Directory{}, r.dir)
+	if err := analyze.DecodeOldEvidence(data, evidenceSchema, nil, &m.Evidence); err != nil {
+		return err
+	}
+	if m.Engine == nil && !m.Arbitrator {
+		return errors.New("the InnoDB evidence is missing")
+	}
+	if m.Cache != nil && m.Cache.Index == nil {
+		return errors.New("the write sets of the gcache are missing")
+	}
+	r.model = m
+	return nil
+}
+
+// recalled completes a node that comes from a bundle.
+func (r *Reading) recalled(ctx context.Context) (_ *analyze.Node, err error) {
+	m := r.model
+	m.Data = r.candidate.Data
+	m.Tree, err = analyze.NewTree(ctx, m.FS)
+	maps.DeleteFunc(m.Sizes, func(name string, _ int64) bool { return clutter.Is(name) })
+	err = errors.Join(err, m.follow(ctx))
+	m.readHints()
+	m.MergeViews()
+	m.Node = r.node(m)
+	m.Node.Caveats = m.Caveats()
+	return m.Node, err
+}

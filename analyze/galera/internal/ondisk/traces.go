@@ -1,0 +1,76 @@
+package ondisk
+
+import (
+	"path"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/parse/optionfile"
+)
+
+// backupLogs are where the SST scripts let the donor's backup program log: INNOBACKUPLOG in
+// MariaDB/server scripts/wsrep_sst_mariabackup.sh, and Percona's wsrep_sst_xtrabackup-v2.sh.
+var backupLogs = []string{"mariabackup.backup.log", "mariadb-backup.backup.log", "innobackup.backup.log"}
+
+// Traces implements analyze.TracedReading.
+func (r *Reading) Traces() analyze.Traces {
+	m := r.model
+	if m.Arbitrator {
+		return analyze.Traces{}
+	}
+	notShutDown := !m.Engine.Clean && provider.HasHistory(m.State)
+	t := analyze.Traces{
+		Logs:         m.Layout.Logs,
+		BackupLogs:   lists.Where(lists.Map(backupLogs, m.Layout.DataFile), m.Has),
+		LooksRunning: m.Backup == nil && (m.View != nil || notShutDown),
+		Options:      m.effectiveOptions(),
+	}
+	options, _ := readOptions(m.FS, m.Data, m.Layout.Product)
+	t.OptionFiles = lists.Map(options.Files, func(f optionfile.File) string { return f.Name })
+	if file := m.Layout.Server.LogError.V; path.IsAbs(file) {
+		t.HostLogs = []string{file}
+	}
+	return t
+}
+
+// effectiveOptions returns the last value of each option that the server reads. The parser has dropped those that may be secrets.
+func (m *Reader) effectiveOptions() map[string]string {
+	files, isComplete := readOptions(m.FS, m.Data, m.Layout.Product)
+	if !isComplete {
+		return nil
+	}
+	flavor := optionfile.MySQL
+	if m.Layout.Product == "mariadb" {
+		flavor = optionfile.MariaDB
+	}
+	options := map[string]string{}
+	for _, s := range files.Settings.In(optionfile.ServerGroups(flavor, "")) {
+		if s.HasValue || strings.Contains(s.Name, "_") { // a word alone may be the second line of a password
+			options[s.Name] = s.Value
+		}
+		if s.Name == "wsrep_provider_options" && s.Redacted {
+			options[s.Name] = openProviderOptions(s.Options)
+		}
+	}
+	for _, s := range files.Settings.In(optionfile.Groups{Names: []string{"sst"}}) {
+		if s.HasValue {
+			options["sst."+s.Name] = s.Value
+		}
+	}
+	return options
+}
+
+// openProviderOptions writes a list of provider options without its secrets. An unknown name may be a piece of one.
+func openProviderOptions(all []optionfile.ProviderOption) string {
+	var open []string
+	for _, o := range all {
+		if !o.Redacted {
+			open = append(open, o.Key+"="+o.Value)
+		} else if strings.HasPrefix(o.Key, "socket.") {
+			open = append(open, o.Key)
+		}
+	}
+	return strings.Join(open, ";")
+}
