@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"testing"
 
 	"github.com/stretchr/testify/require"
 
@@ -37,13 +38,21 @@ func (tr *trial) recover(action operatorAction) bool {
 		tr.violatef(set.dirs, "the plan fails: %v", err)
 		return false
 	}
+	var dropped []string
 	if action.name != "none" {
-		tr.dropFormerMembers(c)
+		dropped = tr.dropFormerMembers(c)
 	}
 	stored, err := tr.awaitService()
 	if err != nil {
 		tr.violatef(set.dirs, "the cluster does not serve after the plan: %v", err)
 		return false
+	}
+	if len(dropped) > 0 {
+		listed, err := tr.cluster.Members(tr.Context(), tr.members[0])
+		require.NoError(tr, err)
+		if wrong := stillMembers(dropped, listed); len(wrong) > 0 {
+			tr.violatef(set.dirs, "the report calls %v no members, and the daemon lists them", wrong)
+		}
 	}
 	tr.totals["plans executed"]++
 	tr.totals["plans executed, after the action: "+action.name]++
@@ -84,14 +93,29 @@ func (tr *trial) formerMembers() []*testhost.Host {
 }
 
 // dropFormerMembers gives up the hosts that are no members in the kept log, which has lost the entry of their join.
-func (tr *trial) dropFormerMembers(c analyze.Cluster) {
+func (tr *trial) dropFormerMembers(c analyze.Cluster) (dropped []string) {
 	for _, h := range tr.members {
 		if slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Name == h.Name && n.Member == "no" }) && !tr.cluster.IsStarted(h) {
 			tr.notef("%s is no longer a member", h.Name)
 			tr.members = without(tr.members, h)
+			dropped = append(dropped, h.Name)
 			require.NoError(tr, h.PowerOff())
 		}
 	}
+	return dropped
+}
+
+// stillMembers returns the hosts that were given up on the word of the report, although the daemon lists them.
+func stillMembers(dropped []string, listed []clusters.Member) []string {
+	return lists.Where(dropped, func(name string) bool {
+		return slices.ContainsFunc(listed, func(m clusters.Member) bool { return m.Name == name })
+	})
+}
+
+func TestStillMembers(t *testing.T) {
+	listed := []clusters.Member{{Name: "server1"}, {Name: "server2"}}
+	require.Empty(t, stillMembers([]string{"server3"}, listed))
+	require.Equal(t, []string{"server2"}, stillMembers([]string{"server2", "server3"}, listed))
 }
 
 // choosePlan takes the first plan, or a random one if the answer asks for a choice.
