@@ -253,7 +253,7 @@ func TestStrictBundleOfACollection(t *testing.T) {
 		{"name": "paris", "transport": "docker", "address": "paris", "nodes": [{"name": "paris", "host": "docker"}]},
 		{"name": "lima", "transport": "docker", "address": "lima", "error": "lima is gone"}]}`
 	require.NoError(t, os.WriteFile(filepath.Join(dir, collect.ManifestName), []byte(manifest), 0o600))
-	assert.Contains(t, analyseTest(t, []argument{{path: dir}}).origins()[0].RecollectLine(nil), "--program 'my linux/lastwrite'")
+	assert.Contains(t, analyseTest(t, []argument{{path: dir}}).subject().Origins()[0].RecollectLine(nil), "--program 'my linux/lastwrite'")
 
 	ticket := filepath.Join(t.TempDir(), "ticket.tar.zst")
 	require.Equal(t, ExitOK, Main([]string{"bundle", dir, "--redact", "strict", "-o", ticket}, testEnv(t)))
