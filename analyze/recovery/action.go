@@ -107,6 +107,7 @@ type Action struct {
 	isReadLater bool // SetAside: a later action reads the renamed file
 	replaces    bool // PlaceTree: an earlier action has set Path aside
 	endsReplay  bool // Run: as in analyze.Work
+	usesHelper  bool // Run: it calls in_volume
 }
 
 // A List is a list of strings in a JSON file.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
@@ -167,6 +168,10 @@ func (h *Host) podLines(a Action, s *session) []command {
 	case Query, Check:
 		return only(answered(a, h.podStatement("-e", a.Text), h.inServer("logs")))
 	case Run:
+		if a.usesHelper {
+			s.define = h.helper()
+			return []command{behindGuards(a, a.Code)}
+		}
 		return only(a.ownCode())
 	case Clone:
 		return only(piped(a, a.Source.inClaim(s), h.inClaim(s)))
@@ -189,11 +194,13 @@ func printable(text string) string {
 func (onKubernetes) newVolume(h *Host) Action {
 	c, k := h.claim(), h.kubectl()
 	volume := c.volume()
+	deleteConfig := prose.If(h.hasBootstrapFiles(), "%s", k+Line(" delete pvc %s --ignore-not-found --wait=false", configTemplate+"-"+c.pod))
 	return Action{
 		Op: Run, Host: h, Why: "the node starts with an empty volume and receives a full state transfer from a running member. The old volume is kept",
 		Code: shell.And(
 			shell.Via(k+" patch pv $("+k+Line(" get pvc %s -o jsonpath='{.spec.volumeName}') -p", volume),
 				object{"spec": object{"persistentVolumeReclaimPolicy": "Retain"}}.word()),
+			shell.Cmd(deleteConfig), // see bootstrapFile
 			shell.Cmd(k+Line(" delete pvc %s --wait=false", volume)),
 			shell.Cmd(k+Line(" delete pod %s", c.pod))),
 	}

@@ -1,0 +1,67 @@
+package recovery
+
+import (
+	"path"
+	"regexp"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/internal/shell"
+)
+
+// mariadb-operator writes bootstrapFile for the pod that it picks, and removes it once all pods are ready. After a recovery that
+// failed, only grastate.dat keeps that pod from bootstrapping at its next start. The operator's own removal comes too late: it
+// needs a running pod (mariadb-operator/mariadb-operator pkg/controller/galera/recovery.go, disableBootstrapInPod).
+// The file is on the claim configTemplate-POD, or with reuseStorageVolume in that directory of the data's claim
+// (pkg/builder/container_builder.go). Every start writes the other file there again (cmd/init/galera.go).
+const (
+	bootstrapFile  = "1-bootstrap.cnf"
+	configTemplate = "galera"
+)
+
+func (h *Host) hasBootstrapFiles() bool {
+	_, ok := h.operator().(mariadbOperator)
+	return ok
+}
+
+// withoutBootstrapFiles adds the removal of these files to actions that stop all pods and then bootstrap one. It follows
+// the stop, or the plan's own edits of such a file, and so precedes the loss of any state file.
+func withoutBootstrapFiles(actions []Action) []Action {
+	bootstrap := slices.IndexFunc(actions, func(a Action) bool { return a.Op == Bootstrap && a.Host.hasBootstrapFiles() })
+	for i, a := range slices.Backward(actions[:max(0, bootstrap)]) {
+		if a.Op == Stop && a.Host.Remote() || path.Base(a.Path) == bootstrapFile {
+			return slices.Insert(slices.Clone(actions), i+1, actions[bootstrap].Host.removeBootstrapFiles())
+		}
+	}
+	return actions
+}
+
+// removeBootstrapFiles asks Kubernetes for the claims, so that it also reaches the pods that were not analyzed.
+func (h *Host) removeBootstrapFiles() Action {
+	c := h.claim()
+	named := func(template string) shell.Code {
+		return shell.Pipe(shell.Cmd(`echo "$all"`), shell.Cmd(Line("grep -E %s", "/"+template+"-"+regexp.QuoteMeta(c.set)+"-[0-9]+$")))
+	}
+	remove := shell.Cmd(`in_volume "${c#*/}" rm -f`, path.Join(volumeRoot, bootstrapFile), path.Join(volumeRoot, configTemplate, bootstrapFile))
+	code := shell.And(
+		shell.Capture("all", shell.Cmd(h.kubectl()+" get pvc -o name")),
+		shell.Or(shell.Capture("claims", named(configTemplate)), shell.Capture("claims", named(c.template))),
+		shell.Loop(shell.Cmd("for c in $claims"), shell.Or(remove, shell.Cmd("exit"))))
+	if h.Ordinal() > 0 {
+		code = shell.And(h.isKnownToOperator(), code)
+	}
+	return Action{
+		Op: Run, Host: h, Code: code, IsHarmless: true, usesHelper: true,
+		Does:    "remove " + bootstrapFile + " from the volumes of all pods",
+		Why:     "an unfinished recovery of the operator leaves it, and that pod would then overwrite the others",
+		Failure: "a pod may still bootstrap. Do not continue",
+	}
+}
+
+// isKnownToOperator fails if the resource was created anew. The operator then runs no recovery, and gives pod 0 a bootstrap file
+// if it has no grastate.dat (internal/controller/statefulset_galera_controller.go; cmd/init/galera.go, configureGaleraBootstrap).
+func (h *Host) isKnownToOperator() shell.Code {
+	conditions := shell.Cmd(h.kubectl()+Line(" get mariadb %s", h.claim().set), "-o jsonpath='{.status.conditions[*].type}'")
+	return shell.And(shell.Capture("status", conditions), shell.Case(`"$status"`,
+		shell.Branch{Pattern: "''|*GaleraConfigured*", Code: shell.Cmd("true")},
+		shell.Branch{Pattern: "*", Code: fail("The operator takes this for a new cluster, which starts from pod 0.")}))
+}
