@@ -105,9 +105,14 @@ type Action struct {
 	isReplaced  bool // SetAside: see withReplacedDirectories
 	isRewritten bool // SetAside, Rename: a later action makes another file at Path
 	isReadLater bool // SetAside: a later action reads the renamed file
-	replaces    bool // PlaceTree: an earlier action has set Path aside
 	endsReplay  bool // Run: as in analyze.Work
 	usesHelper  bool // Run: it calls in_volume
+
+	// See withStagedCopies.
+	phase         installPhase // PlaceTree
+	keys          []string     // PlaceTree: the files that the copy takes from the old directory
+	leadsSwitch   bool         // PlaceTree: the next action sets the old directory aside
+	hasStagedCopy bool         // SetAside
 }
 
 // A List is a list of strings in a JSON file.

@@ -12,7 +12,7 @@ import (
 // Commands words actions for the hosts that they are for, in order. Neighbours
 // that come to the same line are one command for several nodes.
 func Commands(actions []Action) []analyze.Command {
-	actions = withReplacements(withReplacedDirectories(withoutBootstrapFiles(actions)))
+	actions = withStagedCopies(withReplacements(withReplacedDirectories(withoutBootstrapFiles(actions))))
 	out := gathering{last: map[string]int{}, has: map[place]bool{}}
 	first := 0 // of the commands made by the current run of equal operations
 	terminal := session{running: map[string]pods{}, all: actions}
@@ -24,7 +24,7 @@ func Commands(actions []Action) []analyze.Command {
 			}
 		}
 		lines, remote := a.Host.lines(a, &terminal), a.Host.Remote()
-		if a.Op == SetAside && a.From != "" && len(lines) > 0 {
+		if (a.Op == SetAside || a.phase != copyAndInstall) && a.From != "" && len(lines) > 0 {
 			lines[0] = lines[0].needsReplacement(a.From)
 		}
 		if a.Unlock {

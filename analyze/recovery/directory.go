@@ -23,20 +23,17 @@ func (s *step) resolved(p string) string {
 // other one renames a link itself: the path has to be free afterwards.
 func withReplacedDirectories(actions []Action) []Action {
 	out := slices.Clone(actions)
-	created := map[[2]string]*Action{}
+	created := map[[2]string]bool{}
 	used := map[[2]string]bool{}
 	for i, a := range slices.Backward(out) {
 		at := [2]string{a.Host.Node, path.Clean(a.Path)}
 		switch a.Op {
 		case Clone:
-			created[[2]string{a.Host.Node, path.Clean(a.Host.Data)}] = &out[i]
+			created[[2]string{a.Host.Node, path.Clean(a.Host.Data)}] = true
 		case Empty, PlaceTree:
-			created[at] = &out[i]
+			created[at] = true
 		case SetAside:
-			if next := created[at]; next != nil {
-				out[i].isReplaced = true
-				next.replaces = true
-			}
+			out[i].isReplaced = created[at]
 			out[i].isReadLater = used[[2]string{at[0], at[1] + Aside}]
 		}
 		out[i].isRewritten = used[at]
@@ -59,18 +56,18 @@ func (s *step) moveAside() {
 	if s.isReplaced && !s.isMountPoint() {
 		file = s.resolved(s.Path)
 	}
+	if s.hasStagedCopy {
+		s.do(requireStaged(file + prose.If(s.isMountPoint(), "/") + staged))
+	}
 	switch {
 	case s.isMountPoint():
-		s.do(s.Host.emptied(file))
+		s.do(s.Host.emptied(file, s.hasStagedCopy))
 		if spared := s.Host.Spared; spared != "" {
 			s.do(deletableBySST(file + "/" + Quote(spared) + " -maxdepth 0"))
 		}
-	case s.keepsName() && s.isPasted: // nothing else tells the replacement from the original
-		exists := fail("This step is done already, or an earlier recovery left that " + Aside + ". In that case rename it, and retry.")
-		s.guards = append(s.guards, shell.If(shell.Cmd("ls -d "+file+Aside+" 2>/dev/null"), exists, shell.Code{}))
-		s.do(shell.Cmd("mv -T "+file, file+Aside))
 	case s.keepsName():
-		s.do(rotated(file))
+		s.requireFreeName(file)
+		s.do(s.renamedAside(file))
 	case s.List != "": // its paths begin in the data directory
 		data := path.Clean(s.Host.Data)
 		isThere := shell.Cmd("(cd " + s.at(data) + Line(` && test -e "$(tail -qn1 %s)")`, strings.TrimPrefix(path.Clean(s.List), data+"/")))
@@ -78,6 +75,22 @@ func (s *step) moveAside() {
 	default:
 		s.setsAside = []string{file}
 	}
+}
+
+// requireFreeName stops a pasted block if the name without a time is taken: nothing else tells a replacement from its original.
+func (s *step) requireFreeName(file string) {
+	if s.isPasted {
+		exists := fail("This step is done already, or an earlier recovery left that " + Aside + ". In that case rename it, and retry.")
+		s.guards = append(s.guards, shell.If(shell.Cmd("ls -d "+file+Aside+" 2>/dev/null"), exists, shell.Code{}))
+	}
+}
+
+// renamedAside gives a file the name without a time, after requireFreeName.
+func (s *step) renamedAside(file string) shell.Code {
+	if s.isPasted {
+		return shell.Cmd("mv -T "+file, file+Aside)
+	}
+	return rotated(file)
 }
 
 // rotated renames a file to the name without a time. What an earlier recovery left under that name gets one.
@@ -88,14 +101,14 @@ func rotated(file string) shell.Code {
 
 // emptied moves what a mount point holds into a new directory there, with the same owner: a state
 // transfer reads every directory as the user of the server.
-func (h *Host) emptied(root string) shell.Code {
+func (h *Host) emptied(root string, hasStagedCopy bool) shell.Code {
 	spared := root + prose.If(h.Spared != "", "/%s", Quote(h.Spared))
 	return shell.And(
 		shell.Cmd(prose.If(h.Spared != "", "mkdir -p %s", spared)),
 		shell.Cmd("old=$(mktemp -d "+spared+"/"+Aside+"-XXXXXX)"),
 		ownedLike(root, "", `"$old"`),
 		shell.Cmd("find "+root+" -mindepth 1 -maxdepth 1",
-			"! -name '"+Aside+"*'"+prose.If(h.Spared != "", " ! -name %s", Quote(h.Spared)),
+			"! -name '"+Aside+"*'"+prose.If(h.Spared != "", " ! -name %s", Quote(h.Spared))+prose.If(hasStagedCopy, " ! -name %s", staged),
 			prose.If(h.Spared != "", "! -name 'before-recovery-*' ")+`-exec mv -t "$old" {} +`))
 }
 
@@ -107,11 +120,11 @@ func (h *Host) emptied(root string) shell.Code {
 // without files the donor sends a db.opt, which stays on the joiner and fails its next SST (measured with 11.8).
 func (h *Host) emptiedForSST(root string) shell.Code {
 	if h.Spared == "" {
-		return h.emptied(root)
+		return h.emptied(root, false)
 	}
 	spared := root + "/" + Quote(h.Spared)
 	return shell.And(
-		h.emptied(root),
+		h.emptied(root, false),
 		deletableBySST(spared),
 		shell.Cmd("links="+root+`/"${old##*.}-sst_in_progress"`),
 		shell.Cmd("cp -al "+spared, `"$links"`),

@@ -37,7 +37,7 @@ func (s *step) changeFiles() {
 	case Place:
 		s.do(shell.Cmd("cp -a "+s.repaired(), file), s.withFileMode(), s.owned(file))
 	case PlaceTree:
-		s.placeTree()
+		s.placeTree(func() shell.Code { return shell.Cmd("cp -aT "+s.repaired(), `"$new"`) })
 	case PutBack:
 		s.putBack()
 	case Empty: // readlink fails if the parent is missing too

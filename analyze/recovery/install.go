@@ -56,25 +56,6 @@ func (s *step) withFileMode() shell.Code {
 	return shell.Cmd(Line("chmod %o ", s.Host.fileMode()) + s.at(s.Path))
 }
 
-// placeTree installs a repaired directory.
-func (s *step) placeTree() {
-	if s.isMountPoint() {
-		root := s.at(s.Path)
-		s.do(shell.Cmd("cp -a "+s.repaired()+"/.", root), s.Host.Sanitize(root), s.owned(root))
-		return
-	}
-	// The directory appears complete or not at all. The rename replaces an empty one,
-	// which a server may have made, and fails on any other.
-	dir := s.resolved(s.Path)
-	s.do(
-		shell.Cmd(`new=$(mktemp -d "$d.incoming-XXXXXX")`),
-		shell.Cmd("cp -aT "+s.repaired()+` "$new"`),
-		s.Host.sanitized(`find "$new"`),
-		shell.Cmd("sync"),
-		shell.Cmd(`mv -T "$new" `+dir),
-		s.owned(dir))
-}
-
 // ownedLike gives a file the user and group of a model. The assignment fails if stat does: chown would accept an empty owner.
 func ownedLike(model, options, file string) shell.Code {
 	return shell.And(shell.Cmd("owner=$(stat -Lc %u:%g "+model+")"), shell.Cmd("chown "+options+`"$owner"`, file))
@@ -94,8 +75,6 @@ func (s *step) owned(word string) shell.Code {
 		return like(s.at(path.Dir(p)))
 	case h.Service.Owner == "" && s.Op == Place: // cp -a keeps the owner that the copy had
 		return like(s.at(path.Dir(p)))
-	case h.Service.Owner == "" && s.Op == PlaceTree:
-		return like(prose.Either(s.replaces, word+Aside, word+"/.."))
 	case h.Service.Owner == "":
 		return shell.Code{}
 	}

@@ -76,7 +76,7 @@ func Guarded(actions []Action, unchanged func(*Host) []Guard) []Action {
 	guards, edited := map[string][]Guard{}, map[[2]string]bool{}
 	for i, a := range out {
 		node := a.Host.Node
-		if a.Op == Start || a.Op == Bootstrap || a.Op == Restart {
+		if a.startsServer() {
 			guards[node] = nil
 		}
 		if !a.changes() && a.To == "" || a.Recursive {

@@ -15,7 +15,7 @@ func withReplacements(actions []Action) []Action {
 		switch node := a.Host.Node; {
 		case a.Op == Place, a.Op == PlaceTree:
 			next[node] = a.From
-		case a.Op == Start, a.Op == Bootstrap, a.Op == Restart:
+		case a.startsServer():
 			delete(next, node)
 		case a.Op == SetAside && a.From == "":
 			out[i].From = next[node]

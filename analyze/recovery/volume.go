@@ -43,35 +43,27 @@ func (c command) within(volume string, input shell.Code) command {
 
 // inVolume words an operation on files that the shell does not see. What repair wrote is sent there.
 func inVolume(a Action, volume string) []command {
-	if a.Op != Place && a.Op != PlaceTree {
+	if a.Op != Place && a.Op != PlaceTree || a.phase == switchToStaged || a.phase == installStaged {
 		return lists.Map(onFiles(a), func(c command) command { return c.within(volume, shell.Code{}) })
 	}
 	from := path.Join("OUT", a.From)
-	pack := Line("tar -C %s -cf - ./%s", path.Dir(from), path.Base(from))
-	if path.Clean(a.Path) == a.Host.Mount {
-		pack = Line("tar -C %s -cf - .", from)
+	if a.Op == PlaceTree {
+		unpack := func(s *step) { s.placeTree(func() shell.Code { return shell.Cmd(`tar -C "$new" -xpf -`) }) }
+		return []command{worded(a, unpack).within(volume, shell.Cmd(Line("tar -C %s -cf - .", from)))}
 	}
+	pack := Line("tar -C %s -cf - ./%s", path.Dir(from), path.Base(from))
 	return []command{worded(a, (*step).unpack).within(volume, shell.Cmd(pack))}
 }
 
-// unpack installs the file or directory on standard input. The root of the volume is
-// there already and takes what is in the directory.
+// unpack installs the file on standard input.
 func (s *step) unpack() {
 	p := path.Clean(s.Path)
 	to, dir, name := s.at(p), path.Dir(p), path.Base(s.From)
-	if p == s.Host.Mount {
-		s.do(shell.Cmd("tar -C " + to + " -xpf -"))
-	} else {
-		s.do(shell.Cmd("mkdir -p "+s.at(dir)), shell.Cmd("tar -C "+s.at(dir)+" -xpf -"))
-		if name != path.Base(p) {
-			s.do(shell.Cmd("mv -T "+s.at(path.Join(dir, name)), to))
-		}
+	s.do(shell.Cmd("mkdir -p "+s.at(dir)), shell.Cmd("tar -C "+s.at(dir)+" -xpf -"))
+	if name != path.Base(p) {
+		s.do(shell.Cmd("mv -T "+s.at(path.Join(dir, name)), to))
 	}
-	if s.Op == Place {
-		s.do(s.withFileMode(), s.owned(to))
-	} else {
-		s.do(s.Host.Sanitize(to), s.owned(to))
-	}
+	s.do(s.withFileMode(), s.owned(to))
 }
 
 // piped copies a directory from one volume into another. What a pod prints before kubectl is attached is lost, so the

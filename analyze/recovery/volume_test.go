@@ -146,14 +146,14 @@ func TestContainersOfAVolume(t *testing.T) {
 // the volume or beside it.
 func TestFilesInAVolume(t *testing.T) {
 	h := recovery.NewHost("db-1", "wesql", "", "kubernetes", "")
-	run := func(from, to string) string {
-		return recovery.Commands([]recovery.Action{{Op: recovery.Place, Host: h, From: from, Path: to}})[1].Run // after in_volume() {…}
+	run := func(op recovery.Op, from, to string) string {
+		return recovery.Commands([]recovery.Action{{Op: op, Host: h, From: from, Path: to}})[1].Run // after in_volume() {…}
 	}
-	file := run("db-1/log/binlog.000001", "/volume/log/binlog.000001")
+	file := run(recovery.Place, "db-1/log/binlog.000001", "/volume/log/binlog.000001")
 	assert.Contains(t, file, "tar -C OUT/db-1/log -cf - ./binlog.000001 | ")
 	assert.Contains(t, file, "mkdir -p /volume/log && tar -C /volume/log -xpf - && chmod 660")
-	assert.Contains(t, run("db-1", "/volume/data"), "tar -C /volume -xpf - && mv -T /volume/db-1 /volume/data")
-	assert.Contains(t, run("db-1", "/volume"), "tar -C OUT/db-1 -cf - . | ")
+	assert.Contains(t, run(recovery.Place, "db-1/a", "/volume/b"), "tar -C /volume -xpf - && mv -T /volume/a /volume/b")
+	assert.Contains(t, run(recovery.PlaceTree, "db-1", "/volume"), "tar -C OUT/db-1 -cf - . | ")
 }
 
 // TestSparedDirectory: what is set aside of a mount point goes where a state transfer

@@ -33,6 +33,9 @@ func (a Action) changes() bool {
 
 // does says what an action does in a few words, as a heading of its command.
 func (a Action) does() string {
+	if a.Op == PlaceTree {
+		return a.installHeading()
+	}
 	if heading := cmp.Or(a.Does, a.Edits); heading != "" {
 		return heading
 	}
@@ -69,7 +72,7 @@ func (a Action) does() string {
 		return "restart the service"
 	case SetAside:
 		return "rename " + file
-	case Place, PlaceTree:
+	case Place:
 		return "install the repaired " + file
 	case PutBack:
 		return "restore the key " + file
@@ -140,6 +143,11 @@ func (a Action) work() *analyze.Work {
 		w.Reaches = a.Expect.AtLeast
 	case Clone:
 		w.Files, w.Reads = []string{path.Clean(h.Data)}, true
+	case PlaceTree:
+		w.Moves = a.phase == switchToStaged
+		if a.phase == stageCopy {
+			w.Files = []string{a.stagedPath()}
+		}
 	case Rename:
 		w.Files = []string{path.Clean(a.Path), path.Clean(a.To)}
 	case Keep:

@@ -47,6 +47,13 @@ preserve() {
 	for path; do # a command replaces the directory behind a symbolic link
 		if [ -L "$path" ] && [ ! -f "$path" ]; then set -- "$(readlink -f "$path")" "$@"; fi
 	done
+	case $how.$1 in
+	edits.*.recovery-staged) # the command makes this copy anew
+		case $1 in *[!/].recovery-staged) set -- "$(readlink -f "${1%.recovery-staged}").recovery-staged" ;; esac
+		rm -rf "$1"
+		;;
+	*) if [ -d "$1.recovery-staged" ]; then set -- "$1.recovery-staged" "$@"; fi ;; # it takes the place of $1
+	esac
 #[end]
 	i=0
 	for path; do
@@ -128,7 +135,7 @@ restore_files() {
 		moved) return_to "$path" ;; #[directories]
 		empty) if [ -d "$path" ] && [ "$(inode "$path")" = "$number" ]; then refill "$path"; else rm -rf "$path"; fi ;; #[directories]
 		esac || stop 1 "$path could not be restored. The original is in $run, or at $path.before-recovery"
-		rm -rf "$path".incoming-?????? # a copy that was never renamed #[directories]
+		rm -rf "${path%.recovery-staged}".incoming-?????? # a copy that was never renamed #[directories]
 		asides "$path" | while read -r aside; do # copies that the command made
 			if ! grep -qxF -e "$aside" "$saved.asides" && [ -f "$aside" ]; then rm -f "$aside"; fi
 		done

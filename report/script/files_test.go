@@ -22,6 +22,7 @@ import (
 func TestFilesComeBack(t *testing.T) {
 	fixtures.FullTier(t)
 	const empties = `moves .: d=$(mktemp -d -p %s .before-recovery-XXXX) && find . -mindepth 1 -maxdepth 1 ! -name '.before-recovery*' ! -name lost+found -exec mv -t "$d" {} +`
+	const stage = "edits shop.recovery-staged: mkdir shop.recovery-staged && echo 2 > shop.recovery-staged/table"
 	inside := strings.ReplaceAll(empties, "%s", ".")
 	spared := strings.ReplaceAll(strings.ReplaceAll(empties, "%s", "lost+found"), ": ", ": mkdir -p lost+found && ")
 	for name, commands := range map[string][]string{
@@ -31,6 +32,8 @@ func TestFilesComeBack(t *testing.T) {
 		"a file gets another name":              {"moves state other: mv state other"},
 		"a directory is renewed, and filled":    {"moves shop: mv -T shop shop.before-recovery && mkdir shop", "edits shop: echo 1 > shop/a", "edits shop/a: echo 2 > shop/a"},
 		"a file in a directory that goes later": {"edits shop/table: echo 1 > shop/table", "moves shop: mv -T shop shop.before-recovery"},
+		"a staged directory is switched":        {stage, "moves shop: mv -T shop shop.before-recovery && mv -T shop.recovery-staged shop"},
+		"a staged directory is installed later": {stage, "moves shop: mv -T shop shop.before-recovery", "edits shop: mv -T shop.recovery-staged shop"},
 		"a mount point is emptied":              {inside},
 		"a mount point is emptied, and filled":  {inside, "edits .: mkdir shop && echo 1 > shop/table && echo 1 > more", "edits state: echo 2 > state"},
 		"where a transfer spares a directory":   {spared, "edits .: mkdir shop && echo 1 > shop/table"},

@@ -1,0 +1,191 @@
+package recovery
+
+import (
+	"cmp"
+	"path"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/shell"
+)
+
+// A directory is replaced in two steps. All that can fail, as on a full disk, happens while the copy is staged next to
+// the data. The switch is only renames.
+
+// staged ends the name of a copy that is complete, and waits for the switch. In a mount point it is the whole name.
+const staged = ".recovery-staged"
+
+// An installPhase is the part of an installation that a PlaceTree does.
+type installPhase uint8
+
+const (
+	copyAndInstall installPhase = iota // nothing is in the way
+	stageCopy
+	switchToStaged // it sets the old directory aside too
+	installStaged  // an earlier SetAside has done that
+)
+
+// withStagedCopies puts the staging of each directory before the SetAside of the one that it replaces. That SetAside
+// becomes a part of the switch, unless the plan needs it earlier or it empties a mount point.
+func withStagedCopies(actions []Action) []Action {
+	out := slices.Clone(actions)
+	for at := 0; at < len(out); at++ {
+		aside := out[at]
+		if aside.Op != SetAside || !aside.isReplaced || aside.hasStagedCopy {
+			continue
+		}
+		usesPath := func(a Action) bool {
+			return a.Host.Node == aside.Host.Node && slices.Contains(a.changedFiles(), path.Clean(aside.Path))
+		}
+		place := at + 1 + slices.IndexFunc(out[at+1:], usesPath)
+		if out[place].Op != PlaceTree {
+			continue
+		}
+		stage := out[place]
+		stage.phase = stageCopy
+		stage.Does = ""
+		out, stage.keys = withoutKeysOf(out, place)
+		if len(stage.keys) > 0 {
+			stage.Why += ". It has no keys or option files, so the host's " + prose.Join(stage.keys) + prose.Verb(len(stage.keys), " is", " are") + " added"
+		}
+		out[place].Why = ""
+		switches := at
+		if aside.isMountPoint() || slices.ContainsFunc(out[at:place], Action.startsServer) {
+			out[place].phase = installStaged
+			out[at].hasStagedCopy = true
+		} else {
+			out[place].phase = switchToStaged
+			out[place].Guards = aside.Guards
+			out[place].Why = aside.Why
+			out = slices.Delete(out, at, at+1)
+			switches = place - 1
+			at-- // another action has moved there
+		}
+		first := firstSwitch(out, switches)
+		if first == switches && stage.Host.seesFiles() { // it is pasted as one block with the switch
+			stage.Guards = aside.Guards
+			stage.leadsSwitch = true
+		}
+		stage.Later = out[first].Later
+		out = slices.Insert(out, first, stage)
+	}
+	return out
+}
+
+func (a Action) startsServer() bool { return a.Op == Start || a.Op == Bootstrap || a.Op == Restart }
+
+// firstSwitch returns where the run of stagings and switches that ends at last begins on its host. A node with several
+// directories has all their copies before the first is switched.
+func firstSwitch(actions []Action, last int) int {
+	isPart := func(a Action) bool {
+		return a.Host.Node == actions[last].Host.Node && (a.hasStagedCopy || a.phase == stageCopy || a.phase == switchToStaged)
+	}
+	first := last
+	for first > 0 && isPart(actions[first-1]) {
+		first--
+	}
+	return first
+}
+
+// withoutKeysOf removes the PutBack actions that complete the directory of a PlaceTree, and returns the names of their files.
+func withoutKeysOf(actions []Action, place int) (rest []Action, keys []string) {
+	tree := actions[place]
+	rest = slices.Clone(actions[:place+1])
+	for i, a := range actions[place+1:] {
+		if a.Host.Node != tree.Host.Node || a.Op != PutBack && a.Op != PlaceTree {
+			return append(rest, actions[place+1+i:]...), keys
+		}
+		if a.Op == PutBack && path.Dir(a.Path) == path.Clean(tree.Path) {
+			keys = append(keys, path.Base(a.Path))
+		} else {
+			rest = append(rest, a)
+		}
+	}
+	return rest, keys
+}
+
+// installHeading is the heading of a PlaceTree.
+func (a Action) installHeading() string {
+	name := path.Base(path.Clean(a.Path))
+	heading := cmp.Or(a.Does, "install the repaired "+name)
+	switch a.phase {
+	case stageCopy:
+		return "prepare the new " + name + " next to the old data"
+	case switchToStaged:
+		return heading + ", and rename the old " + path.Clean(a.Path)
+	}
+	return heading
+}
+
+// stagedPath is where the copy waits, if Path is no symbolic link.
+func (a Action) stagedPath() string {
+	return path.Clean(a.Path) + prose.If(a.isMountPoint(), "/") + staged
+}
+
+// placeTree installs a repaired directory. fill writes its files into "$new".
+func (s *step) placeTree(fill func() shell.Code) {
+	if s.isMountPoint() {
+		s.fillMountPoint(fill)
+		return
+	}
+	dir := s.resolved(s.Path)
+	if s.leadsSwitch || s.phase == switchToStaged {
+		s.requireFreeName(dir)
+	}
+	relabel := shell.Cmd(prose.If(s.Host.Labels && s.Host.Service.Owner != "" && !s.Host.environment().numbered(), "restorecon -R %s", dir))
+	install := shell.Cmd("mv -T "+dir+staged, dir) // it replaces an empty directory, which a server may have made, and fails on any other
+	switch s.phase {
+	case copyAndInstall:
+		s.do(s.copyTo(dir, dir, fill()), relabel)
+	case stageCopy:
+		s.do(shell.Cmd("rm -rf "+dir+staged), s.copyTo(dir, dir+staged, fill()))
+	case switchToStaged:
+		const failure = `echo "Start no server. The old data is in $d or $d` + Aside + `."`
+		renames := shell.And(s.renamedAside(dir), install)
+		s.do(requireStaged(dir+staged), shell.Or(renames, shell.Cmd("! "+failure)), relabel)
+	case installStaged:
+		s.do(install, relabel)
+	}
+}
+
+// fillMountPoint stages the copy inside the mount point, and moves its content up once the old one is set aside.
+func (s *step) fillMountPoint(fill func() shell.Code) {
+	root := s.at(s.Path)
+	copied := root + "/" + staged
+	if s.phase != installStaged {
+		s.do(shell.Cmd("rm -rf "+copied), s.copyTo(root+"/", copied, fill()))
+	}
+	if s.phase != stageCopy {
+		moving := root + "/.incoming-switch" // a half-moved copy must not pass for a complete one
+		s.do(shell.Cmd("mv -T "+copied, moving), shell.Cmd("find "+moving+" -mindepth 1 -maxdepth 1", "-exec mv -t "+root+" {} +"), shell.Cmd("rmdir "+moving))
+		s.do(s.Host.Sanitize(root), s.owned(root))
+	}
+}
+
+// copyTo makes a directory that appears complete or not at all. Until then its name begins with prefix.
+func (s *step) copyTo(prefix, target string, fill shell.Code) shell.Code {
+	old := prose.Either(s.isMountPoint(), s.at(s.Path), prefix)
+	steps := []shell.Code{fill}
+	steps = append(steps, lists.Map(s.keys, func(name string) shell.Code { return shell.Cmd("cp -a "+old+"/"+Quote(name), `"$new"`) })...)
+	if !s.isMountPoint() {
+		steps = slices.Insert(steps, 1, s.Host.sanitized(`find "$new"`), s.ownedAsReplacement(old))
+	}
+	steps = append(steps, shell.Cmd("sync"), shell.Cmd(`mv -T "$new" `+target))
+	giveUp := shell.Seq(shell.Cmd(`rm -rf "$new"`), fail("The copy failed, and the data is unchanged. Correct the error, and repeat this step."))
+	return shell.And(shell.Cmd("new=$(mktemp -d "+prefix+".incoming-XXXXXX)"), shell.Or(shell.And(steps...), shell.Group(giveUp)))
+}
+
+// ownedAsReplacement gives "$new" to the user of the server. In a volume only numbers are known: those of the
+// directory that it replaces, or of the one around it.
+func (s *step) ownedAsReplacement(old string) shell.Code {
+	if owner := s.Host.Service.Owner; owner != "" && !s.Host.environment().numbered() {
+		return shell.Cmd(Line(`chown -R %s "$new"`, owner))
+	}
+	return ownedLike(prose.Either(s.phase == stageCopy, old, `"$new"/..`), "-R ", `"$new"`)
+}
+
+// requireStaged keeps a directory from being set aside without its replacement.
+func requireStaged(copied string) shell.Code {
+	return shell.Or(shell.Cmd("[ -d "+copied+" ]"), shell.Cmd("! echo 'Prepare the copy first.'"))
+}

@@ -1,0 +1,74 @@
+//go:build unix
+
+package recovery_test
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+)
+
+// TestAFailedCopyChangesNothing types all commands for a node with two directories, first on a full disk.
+func TestAFailedCopyChangesNothing(t *testing.T) {
+	forms := map[string]func([]analyze.Command) []string{
+		"run": func(all []analyze.Command) []string {
+			return lists.Map(all, func(c analyze.Command) string { return c.Run })
+		},
+		"pasted": func(all []analyze.Command) []string {
+			return lists.Map(recovery.Blocks(all), func(group []analyze.Command) string { return recovery.Pasted(group...) })
+		},
+	}
+	for form, typed := range forms {
+		for _, place := range []string{"directory", "mount point"} {
+			t.Run(form+" "+place, func(t *testing.T) {
+				h := newMockHost(t, map[string]string{"chown": "", "sync": "", "cp": `[ ! -e full ] || exit 1; PATH=${PATH#*:} exec cp "$@"`})
+				if _, gnu := h.run("cp --version | grep GNU"); !gnu {
+					t.Skip("missing prerequisite: GNU coreutils")
+				}
+				h.must("mkdir -p host/data/db host/log OUT/n1/data/db OUT/n1/log && touch full host/data/db/old host/data/ca.key host/log/old OUT/n1/data/db/new OUT/n1/log/new")
+				host := recovery.NewHost("n1", "mariadb", "n1", "", "")
+				host.Data = filepath.Join(h.dir, "host/data")
+				if place == "mount point" {
+					host.Mount = host.Data
+				}
+				log := filepath.Join(h.dir, "host/log")
+				lines := typed(recovery.Commands([]recovery.Action{
+					{Op: recovery.SetAside, Host: host, Path: host.Data}, {Op: recovery.SetAside, Host: host, Path: log},
+					{Op: recovery.PlaceTree, Host: host, Path: host.Data, From: "n1/data"}, {Op: recovery.PlaceTree, Host: host, Path: log, From: "n1/log"},
+					{Op: recovery.PutBack, Host: host, Path: host.Data + "/ca.key"},
+				}))
+				files := func(filter string) []string {
+					out, _ := h.run("cd host && find . -mindepth 2 " + filter + " | LC_ALL=C sort")
+					return strings.Fields(out)
+				}
+				before := files("")
+				for _, line := range lines {
+					out, ok := h.run(line)
+					assert.False(t, ok, line)
+					assert.NotEmpty(t, out, line)
+				}
+				assert.Equal(t, before, files(""))
+
+				h.must("rm full")
+				for _, line := range lines {
+					h.must(line)
+				}
+				assert.Equal(t, []string{"./data/ca.key", "./data/db/new", "./log/new"}, files("-type f ! -path '*.before-recovery*'"))
+				assert.Len(t, files("-name old"), 2)
+			})
+		}
+	}
+}
+
+// A node that would lead alone loses its directory before the others start, and gets the new one afterwards.
+func TestAnEarlyRenameStaysEarly(t *testing.T) {
+	got := lines("wesql", "n1", recovery.Action{Op: recovery.SetAside, Path: "/db"}, recovery.Action{Op: recovery.Start},
+		recovery.Action{Op: recovery.PlaceTree, Path: "/db", From: "n1"})
+	assert.Regexp(t, `^.*cp -aT .*\n.*mv -T "\$d" .*\nsystemctl start mysqld\n.*mv -T "\$d".recovery-staged "\$d"$`, strings.Join(got, "\n"))
+}
