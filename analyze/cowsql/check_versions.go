@@ -95,7 +95,7 @@ func (m *member) updateActions(all []update) (out []recovery.Action) {
 
 // updateCommand updates the program on a host, as far as a package tells how.
 func updateCommand(product string, kind recovery.Kind) string {
-	if product == hostlayout.LXD && kind == recovery.Snap {
+	if product == hostlayout.LXD && kind.UsesSnaps() {
 		return "snap refresh lxd"
 	}
 	return analyze.Task(recovery.Line("Update %s on this host to the version of the other members.", product))

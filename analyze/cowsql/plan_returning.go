@@ -15,7 +15,7 @@ import (
 // Raft connections only from members whose server certificate it trusts (lxc/incus internal/server/cluster/tls.go tlsCheckCert).
 func revokeCertificates(base *member, servers []cowsql.Server) []recovery.Action {
 	h := base.host()
-	if base.Layout.Product != hostlayout.Incus || h.Kind != recovery.Systemd {
+	if base.Layout.Product != hostlayout.Incus || !h.UsesSystemd() {
 		return nil
 	}
 	addresses := lists.Map(servers, func(s cowsql.Server) string { return recovery.SQL("%s", s.Address) })

@@ -8,7 +8,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 // The roles of a server, as analyze.Node has them.
@@ -61,7 +60,7 @@ func (m *model) isNonMember() bool { return m.role() == roleReplica || m.role() 
 // A container may get its options as arguments.
 func (m *model) isConfiguredWithoutGalera() bool {
 	settings := m.Node.Observed.Settings
-	return settings != nil && settings.Options["wsrep_provider"] == "" && m.host().Kind == recovery.Systemd
+	return settings != nil && settings.Options["wsrep_provider"] == "" && m.host().IsPackaged()
 }
 
 // sourceSettings matches the files in which a replica keeps its default connection and its named ones, and

@@ -46,7 +46,7 @@ func (g *group) arbitratorHost(name string) *recovery.Host {
 
 // stopArbitrators precedes the forming of a cluster. An arbitrator that outlived the nodes may be a Primary Component of its own.
 func (g *group) stopArbitrators(arbitrators []string) []recovery.Action {
-	hosts := lists.Where(lists.Map(arbitrators, g.arbitratorHost), func(h *recovery.Host) bool { return h.Kind == recovery.Systemd })
+	hosts := lists.Where(lists.Map(arbitrators, g.arbitratorHost), (*recovery.Host).IsPackaged)
 	return recovery.Each(hosts, recovery.Action{Op: recovery.Stop, Why: "the arbitrator must not run while the cluster forms"})
 }
 

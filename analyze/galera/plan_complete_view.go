@@ -59,7 +59,7 @@ func draftCompleteView(g *group) (plan.Draft, bool) {
 // pass the recovered position to the server, as that of Debian does: see nodeAction.numbered.
 func (g *group) canRestoreUnchanged(m, base *model) bool {
 	isDebian, _ := m.onDebian()
-	if !isDebian || m.Node.Product != ondisk.MariaDB || m.unitState() == "" || m.host().Kind != recovery.Systemd {
+	if !isDebian || m.Node.Product != ondisk.MariaDB || m.unitState() == "" || !m.host().UsesSystemd() {
 		return false
 	}
 	setup, data := nodeAction{model: m}.fixes(m == base && m.Span.Exact())

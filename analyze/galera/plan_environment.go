@@ -109,10 +109,10 @@ func (g *group) environmentWarnings(w *model, actions []nodeAction) (out []strin
 			"mariadb_recovery). Without the option it picks the highest seqno and does not compare cluster UUIDs.", own, w.name()))
 	}
 	switch {
-	case h.Kind == recovery.Pacemaker && g.agentAgrees(w, actions):
+	case h.Kind.HasAgent() && g.agentAgrees(w, actions):
 		out = append(out, "If Pacemaker is off and all nodes are available, starting it is enough: its agent bootstraps a node with the same data. "+
 			"Do not run these steps after that. They are for a Pacemaker that is waiting for a node.")
-	case h.Kind == recovery.Pacemaker:
+	case h.Kind.HasAgent():
 		out = append(out, "If Pacemaker is off, leave it off until the files are edited: its agent could bootstrap the wrong node, or fail to start one.")
 	case h.Sealed() && w.Node.Product == ondisk.Percona && len(actions) > 1:
 		// percona/percona-docker percona-xtradb-cluster-8.0/dockerdir/entrypoint.sh and etc/mysql/node.cnf;

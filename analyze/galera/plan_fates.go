@@ -96,7 +96,7 @@ func (a nodeAction) fate() analyze.Fate {
 // (MariaDB/server scripts/galera_recovery.sh). In a container they move there only if they may be needed again.
 func (a nodeAction) isResetInPlace() bool {
 	h := a.host()
-	return h.Mounted() && (h.Spared == "" || h.Kind != recovery.Systemd && !a.Unproven)
+	return h.Mounted() && (h.Spared == "" || !h.IsPackaged() && !a.Unproven)
 }
 
 // withDonor returns problems as they are in a cluster that continues from base. An SST does not

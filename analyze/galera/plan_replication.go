@@ -36,7 +36,7 @@ func protectReplicas(g *group, d plan.Draft) plan.Draft {
 func saveReplicationSettings(m *model) []recovery.Action {
 	h := m.host()
 	files := m.replicationFiles()
-	if len(files) == 0 || h.Kind != recovery.Systemd || m.Backup != nil {
+	if len(files) == 0 || !h.IsPackaged() || m.Backup != nil {
 		return nil
 	}
 	const title = "save the replication settings"

@@ -208,7 +208,7 @@ func draftJoinSurvivors(g *group, force bool) plan.Draft {
 func (m *model) killHungStart() []recovery.Action {
 	h := m.host()
 	unit := h.Service.Unit
-	if m.isDown() || h.Kind != recovery.Systemd || unit == "" {
+	if m.isDown() || !h.HasUnit() {
 		return nil
 	}
 	kill := shell.And(

@@ -33,7 +33,7 @@ func (m *model) mayBeWaiting() bool {
 	mayHaveStarted := m.wasStartedAfterCrash() || m.Engine.IsEncrypted() && m.hasShortCache()
 	mayRun := !m.Node.Observed.Stopped && m.View != nil && mayHaveStarted
 	awaitsDonor := !m.isDown() && m.foundNoDonor()
-	return m.host().Kind == recovery.Systemd && (m.isWaiting() || mayRun || awaitsDonor)
+	return m.host().UsesSystemd() && (m.isWaiting() || mayRun || awaitsDonor)
 }
 
 // canRestoreView reports whether all members of the view that m has saved are waiting among these nodes. They become Primary

@@ -55,7 +55,7 @@ func (e *container) bindMount(host fs.FS, data string) (file, source string) {
 
 func isInVolume(dir string) bool {
 	kind, _, _ := volumeOf(dir)
-	return kind == Docker || kind == Podman
+	return kind.environment().traits().startsByMount
 }
 
 // mountsOf returns the mounts in the description of a container, none if it does not parse.

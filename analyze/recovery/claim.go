@@ -128,7 +128,7 @@ func SkippedPods(hosts []*Host) (pods []string) {
 	first, present, highest := hosts[0].claim(), map[int]bool{}, 0
 	for _, h := range hosts {
 		c := h.claim()
-		if h.Kind != Kubernetes || c.set != first.set {
+		if !h.Kind.HasPods() || c.set != first.set {
 			return nil
 		}
 		present[ordinal(c.pod)], highest = true, max(highest, ordinal(c.pod))

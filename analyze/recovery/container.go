@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"io/fs"
 	"path"
 	"regexp"
 	"slices"
@@ -20,10 +21,27 @@ type container struct {
 	copies  []*regexp.Regexp // paths of copies of these
 
 	descriptions string // the files that describe its containers: see bindMount
+	note         string // for the operator, "" for none
 }
 
 func (e *container) kind() Kind                { return e.name }
 func (e *container) volumes() []*regexp.Regexp { return e.copies }
+
+func (e *container) traits() traits           { return traits{hasContainers: true, startsByMount: true} }
+func (e *container) hasPrograms(*Host) bool   { return false }
+func (e *container) derivedFrom(*Host) string { return "" }
+
+func (e *container) notes(*Host) []string {
+	if e.note == "" {
+		return nil
+	}
+	return []string{e.note}
+}
+
+func (e *container) markers(host fs.FS, data string) []string {
+	file, _ := e.bindMount(host, data)
+	return []string{file}
+}
 
 // collectedBindMount is where collect mounts a directory of the host in its helper container.
 var collectedBindMount = regexp.MustCompile(`(?:^|/)bind-mounts(/.+)/_data(?:/|$)`)
@@ -173,7 +191,7 @@ func (e *container) onlyContainer(h *Host) refusal {
 // joinGuards refuse to start a Galera container that bootstraps instead of joining. Only
 // entire arguments and values count: a script in the command may use the option on a condition.
 func (e *container) joinGuards(h *Host, name string) []refusal {
-	if h.Service.Joined != synced {
+	if !h.program().isGalera {
 		return nil
 	}
 	config := shell.Cmd(e.program + " inspect -f '{{json .Config}}' " + name)

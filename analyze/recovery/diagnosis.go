@@ -9,7 +9,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // lead returns the sentences that precede the headline: the causes of failed starts.
@@ -209,56 +208,4 @@ func offerRejoin(a *draft, c *analyze.Cluster) {
 	rejoin.Run = analyze.Task(strings.Join(fixes, "") + "Then start " + nodes + " normally.")
 	a.Now[0].Why = "if the whole cluster is down, add the other data directories or bundles"
 	a.Now = slices.Insert(a.Now, 0, rejoin)
-}
-
-// serves returns a read-only command line that succeeds if the host's server is up, if one is known.
-func (h *Host) serves() shell.Code {
-	ask := func(query string) shell.Code { return h.environment().ask(h, query) }
-	switch s := h.Service; {
-	case s.Joined == synced:
-		return ask(SQL("SHOW STATUS LIKE %s", "wsrep_cluster_status"))
-	case s.Unit == "manticore":
-		return grepped(ask(SQL("SHOW STATUS LIKE %s", "cluster_%_status")), "'[^-]primary'")
-	case s.Options != "": // WeSQL
-		return grepped(ask("SELECT CURRENT_LEADER FROM information_schema.wesql_cluster_local"), ":")
-	case h.Remote() || h.Bare():
-	// The clients of Incus and LXD start the daemon through its socket, so they run only if it does.
-	case s.Unit == "incus.service":
-		return shell.And(shell.Cmd("systemctl is-active -q incus.service"), shell.Cmd("timeout 20 incus admin sql global 'SELECT 1'"))
-	case s.Unit == "lxd.service":
-		return shell.And(shell.Cmd("systemctl is-active -q lxd.service snap.lxd.daemon.service"), shell.Cmd("timeout 20 lxd sql global 'SELECT 1'"))
-	case s.Tool == "microk8s":
-		return shell.Cmd("timeout 20 microk8s kubectl get nodes")
-	case s.Snap == "k8s":
-		return shell.Cmd("timeout 20 k8s kubectl get nodes")
-	case s.Unit == "k3s":
-		return shell.Cmd("timeout 20 k3s kubectl get nodes")
-	case strings.HasSuffix(s.Snap, ".daemon"):
-		return shell.Cmd(Line("timeout 20 %s cluster list", strings.TrimSuffix(s.Snap, ".daemon")))
-	case s.Unit == jujuUnit:
-		return shell.Cmd(analyze.Task("Run juju status -m controller on a client."))
-	case s == Service{}: // only the application knows its clients and their credentials
-		return shell.Cmd(analyze.Task("Check whether the application answers a query."))
-	}
-	return shell.Code{}
-}
-
-func grepped(code shell.Code, pattern string) shell.Code {
-	if code.IsEmpty() {
-		return code
-	}
-	return shell.Pipe(code, shell.Cmd("grep "+pattern))
-}
-
-// JournalUnits returns the systemd units under which the host's server logs, if its family has no other log to read.
-//
-// Deprecated: the journal is read for every product.
-func (h *Host) JournalUnits() []string {
-	switch s := h.Service; {
-	case s.Joined == synced:
-		return []string{"mariadb.service", "mysql.service", "mysqld.service", "mysql@bootstrap.service"}
-	case s.Unit == "manticore" || s.Options != "":
-		return []string{s.Unit + ".service"}
-	}
-	return nil
 }

@@ -7,6 +7,8 @@ const Docker Kind = "docker"
 
 var onDocker = &container{
 	name: Docker, program: "docker", root: "/var/lib/docker/volumes", descriptions: dockerContainers,
+	note: "If the Docker daemon is off, the first docker command starts it, and with it all containers that have a restart policy. " +
+		"recover.sh prevents that. With typed steps, stop the containers and analyze again.",
 	copies: []*regexp.Regexp{collectedBindMount,
 		regexp.MustCompile(`(?:^|/)docker/volumes/([^/]+)/_data(?:/|$)`),
 		regexp.MustCompile(`(?:^|/)([^/]+)/_data(?:/|$)`),

@@ -17,7 +17,7 @@ func StopStuck(h *Host) Action {
 // UnlessJoining makes the stop of a Galera unit fail if the server has joined, or receives a transfer, since it was observed.
 // The unit becomes active once the server has joined (MariaDB support-files/mariadb.service.in, Type=notify).
 func UnlessJoining(stop Action, seen *analyze.Observation) Action {
-	if stop.Host.Kind != Systemd || stop.Host.Service.Unit == "" {
+	if !stop.Host.HasUnit() {
 		return stop
 	}
 	facts := cmp.Or(seen.Facts, &nodestate.Facts{})

@@ -51,7 +51,7 @@ func isAboutHold(c *analyze.Cluster, f analyze.Finding) bool {
 // releaseLine does not take the path from the evidence, so that a bundle cannot name another file.
 func releaseLine(h nodestate.Hold) string {
 	switch {
-	case h.Engine == string(Docker), h.Engine == string(Podman):
+	case h.Engine == onDocker.program, h.Engine == onPodman.program:
 		return Line("%s update --restart=%s -- %s && rm -f %s", h.Engine, h.Policy, h.Unit, "/var/lib/lastwrite/restart-policies/"+path.Base(h.Unit))
 	case !h.Mask:
 		return Line("rm -f %s", "/etc/systemd/system/"+path.Base(h.Unit)+".d/zz-lastwrite-hold.conf")

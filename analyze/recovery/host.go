@@ -24,6 +24,7 @@ func environments() []environment {
 // environment is a type that answers all of this, and its name in the list above.
 type environment interface {
 	kind() Kind
+	traits() traits
 
 	// volumes are the paths by which copies of volumes are recognised. The first
 	// group is the name of the volume, what follows the match lies in it.
@@ -32,6 +33,9 @@ type environment interface {
 	// recognise tells by the files of a copied host whether it is of this kind, and
 	// the name that the server has there: see Recognise.
 	recognise(host fs.FS, data string) (object string, ok bool)
+
+	// markers are the files that recognise may have looked at.
+	markers(host fs.FS, data string) []string
 
 	// locate sets where the commands see the data directory, and where its volume
 	// is mounted. Data is the usual directory of the product so far, below the path
@@ -45,6 +49,15 @@ type environment interface {
 	// ask words a line that prints what the server answers to a statement, and
 	// nothing else; "" where only a person can ask it.
 	ask(h *Host, sql string) shell.Code
+
+	// derivedFrom names the software from whose source its commands were derived, "" if they were run on the real system.
+	derivedFrom(h *Host) string
+
+	// notes are what an operator has to know before the first command.
+	notes(h *Host) []string
+
+	// hasPrograms: the shell of the host has the server's files, options and programs.
+	hasPrograms(h *Host) bool
 
 	// Answers to what plans ask: see the methods of Host that have their names.
 
@@ -61,9 +74,11 @@ type environment interface {
 	numbered() bool
 }
 
-func (h *Host) environment() environment {
+func (h *Host) environment() environment { return h.Kind.environment() }
+
+func (k Kind) environment() environment {
 	all := environments()
-	return all[max(0, slices.IndexFunc(all, func(e environment) bool { return e.kind() == h.Kind }))]
+	return all[max(0, slices.IndexFunc(all, func(e environment) bool { return e.kind() == k }))]
 }
 
 // Kinds lists what --host takes.
@@ -159,7 +174,7 @@ func (h *Host) Managed() bool { return h.environment().managed(h) }
 // has safe_to_bootstrap: 1 with a seqno.
 func (h *Host) ElectsByFlag() bool {
 	_, byFlag := h.operator().(openStackOperator)
-	return byFlag || h.Kind == Pacemaker
+	return byFlag || h.Kind.HasAgent()
 }
 
 // NewVolume lets the server of a host start with an empty volume while others

@@ -31,6 +31,18 @@ var (
 	kollaPodmanHosts = onKolla{&container{name: KollaPodman, program: onPodman.program, root: onPodman.root}}
 )
 
+func (onKolla) traits() traits                 { return traits{hasContainers: true, optionFile: KollaOptions} }
+func (onKolla) derivedFrom(*Host) string       { return "kolla-ansible" }
+func (onKolla) markers(fs.FS, string) []string { return []string{KollaOptions} }
+
+// withEngine completes the kind that an operator named with the engine that the path of the volume shows.
+func (k Kind) withEngine(found Kind) Kind {
+	if k == Kolla && found == Podman {
+		return KollaPodman
+	}
+	return k
+}
+
 // recognise knows the engine by the path of the volume. Where the volume itself is the root
 // of the copy, NewHost does that.
 func (e onKolla) recognise(host fs.FS, data string) (object string, ok bool) {
@@ -62,6 +74,11 @@ func (e onKolla) statement(h *Host, option, text string) shell.Code {
 
 func (e onKolla) ask(h *Host, sql string) shell.Code {
 	return shell.Via(login, e.statement(h, "-NBe", sql))
+}
+
+// replay is the command that applies extracted transactions.
+func (e onKolla) replay(h *Host) string {
+	return login + " " + replayScript + e.program + " exec -i -e MYSQL_PWD mariadb " + h.Service.Client + " -uroot"
 }
 
 // probe: the container is started by its name, so others may share its volume.

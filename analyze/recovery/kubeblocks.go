@@ -21,7 +21,7 @@ const keepers = "kubectl -n kb-system scale deploy kubeblocks --replicas="
 // set of somebody's own.
 func (h *Host) inBlocks() bool {
 	c := h.claim()
-	return h.Kind == Kubernetes && h.product == "wesql" && !c.ownSet() && strings.Contains(c.set, "-")
+	return h.Kind.HasPods() && h.product == "wesql" && !c.ownSet() && strings.Contains(c.set, "-")
 }
 
 // blockLines words what starts and stops pods of KubeBlocks.

@@ -23,6 +23,27 @@ type onKubernetes struct{}
 
 func (onKubernetes) kind() Kind { return Kubernetes }
 
+func (onKubernetes) traits() traits                 { return traits{hasPods: true} }
+func (onKubernetes) hasPrograms(*Host) bool         { return false }
+func (onKubernetes) markers(fs.FS, string) []string { return nil }
+
+func (onKubernetes) derivedFrom(h *Host) string {
+	if o := h.operator(); o != nil {
+		return o.title()
+	}
+	return prose.If(h.inBlocks(), "KubeBlocks")
+}
+
+func (onKubernetes) notes(h *Host) (notes []string) {
+	if h.claim().namespace == "" {
+		notes = append(notes, "The namespace is not known, so kubectl uses that of your current context. To name it, add --namespace.")
+	}
+	if h.inBlocks() {
+		notes = append(notes, "To start a server under KubeBlocks, the commands delete and recreate pods. The volumes are kept.")
+	}
+	return notes
+}
+
 var podVolumes = []*regexp.Regexp{
 	regexp.MustCompile(`(?:^|/)([^/]*pvc-[0-9a-f]{8}[^/]*)(?:/mount)?(?:/|$)`),
 	regexp.MustCompile(`(?:^|/)pods/[0-9a-f-]{36}/volumes/[^/]+/([^/]+)(?:/mount)?(?:/|$)`),

@@ -14,6 +14,9 @@ type machine struct{}
 
 func (machine) volumes() []*regexp.Regexp              { return nil }
 func (machine) recognise(fs.FS, string) (string, bool) { return "", false }
+func (machine) markers(fs.FS, string) []string         { return nil }
+func (machine) derivedFrom(*Host) string               { return "" }
+func (machine) notes(*Host) []string                   { return nil }
 func (machine) own(*Host) string                       { return "" }
 func (machine) locate(*Host, string)                   {}
 func (machine) bare(*Host) bool                        { return false }

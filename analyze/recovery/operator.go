@@ -29,7 +29,7 @@ type operator interface {
 // operator recognises the operator by the name of the claim. It is nil for a plain
 // stateful set.
 func (h *Host) operator() operator {
-	if h.Kind != Kubernetes {
+	if !h.Kind.HasPods() {
 		return nil
 	}
 	switch c := h.claim(); {

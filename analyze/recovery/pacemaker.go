@@ -23,6 +23,16 @@ func (onPacemaker) kind() Kind     { return Pacemaker }
 func (onPacemaker) together() bool { return true }
 func (onPacemaker) numbered() bool { return true } // the host doesn't know the container's user
 
+func (onPacemaker) traits() traits { return traits{hasAgent: true} }
+
+func (onPacemaker) hasPrograms(h *Host) bool { return h.Object != bundle }
+
+func (onPacemaker) derivedFrom(h *Host) string { return prose.If(h.Object == bundle, "TripleO") }
+
+func (onPacemaker) markers(fs.FS, string) []string {
+	return []string{clusterSettings, tripleOSettings + "/etc/my.cnf.d/galera.cnf"}
+}
+
 // bundle is the resource of controllers that TripleO deployed, in containers.
 const bundle = "galera-bundle"
 

@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // clusterStatus selects wsrep_cluster_size, wsrep_cluster_state_uuid, wsrep_cluster_status
@@ -15,26 +14,14 @@ var clusterStatus = SQL("SHOW STATUS WHERE Variable_name RLIKE %s", "cluster_s|l
 func (h *Host) probe() *analyze.Probe {
 	var p analyze.Probe
 	s := h.Service
-	_, systemd := h.environment().(onSystemd)
-	_, snap := h.environment().(onSnap)
 	switch {
-	case systemd && s.Unit != "":
+	case h.HasUnit():
 		p.Units = strings.TrimSpace(s.Unit + " " + s.Sockets)
-	case (systemd || snap) && s.Snap != "":
+	case h.traits().hasSnaps && s.Snap != "":
 		p.Running = "snap services " + s.Snap
 	}
-	switch {
-	case s.Joined == synced:
-		h.probeGalera(&p)
-	case s.Unit == "manticore" && !h.Standalone && h.queryLine() != "":
-		p.Protocol, p.Query = analyze.ManticoreProtocol, h.queryLine()
-		p.StatusCode = h.environment().ask(h, SQL("SHOW STATUS LIKE %s", "cluster_%_node_state"))
-	case (systemd || snap) && s.Unit == "incus.service":
-		p.Protocol, p.Query, p.Members = analyze.IncusProtocol, `incus admin sql global "$1"`, "incus cluster list"
-		p.StatusCode = shell.Cmd("incus admin waitready --timeout=300")
-	case (systemd || snap) && s.Unit == "lxd.service":
-		p.Protocol, p.Query, p.Members = analyze.IncusProtocol, `lxd sql global "$1"`, "lxc cluster list"
-		p.StatusCode = shell.Cmd("lxd waitready --timeout=300")
+	if probe := h.program().probe; probe != nil {
+		probe(h, &p)
 	}
 	if e, ok := h.environment().(interface{ probe(*Host, *analyze.Probe) }); ok && h.Object != "" {
 		e.probe(h, &p)
@@ -65,7 +52,7 @@ func (h *Host) probeGalera(p *analyze.Probe) {
 	p.Protocol, p.Query = analyze.GaleraProtocol, h.queryLine()
 	p.StatusCode = h.code(Action{Op: Check, Text: clusterStatus})
 	p.BareStatus = h.environment().ask(h, clusterStatus)
-	if p.Units != "" || h.Kind == Pacemaker && h.Object != bundle {
+	if p.Units != "" || h.Kind.HasAgent() && h.environment().hasPrograms(h) {
 		p.Peers = "my_print_defaults mysqld server mariadb mariadbd galera"
 	}
 	if p.Units == "" {

@@ -24,20 +24,8 @@ func Recognise(host fs.FS, data string) (kind Kind, object string) {
 // Markers returns the files of a machine by which Recognise knows how the server of a data
 // directory is run there, for an analysis or a bundle of that directory alone.
 func Markers(host fs.FS, data string) []string {
-	var candidates []string
-	switch kind, _ := Recognise(host, data); kind {
-	case Pacemaker:
-		candidates = []string{clusterSettings, tripleOSettings + "/etc/my.cnf.d/galera.cnf"}
-	case Kolla, KollaPodman:
-		candidates = []string{KollaOptions}
-	case Docker:
-		file, _ := onDocker.bindMount(host, data)
-		candidates = []string{file}
-	case Podman:
-		file, _ := onPodman.bindMount(host, data)
-		candidates = []string{file}
-	}
-	return slices.DeleteFunc(candidates, func(name string) bool { return !exists(host, name) })
+	kind, _ := Recognise(host, data)
+	return slices.DeleteFunc(kind.environment().markers(host, data), func(name string) bool { return !exists(host, name) })
 }
 
 // IsMarker reports whether a file is one that Markers can return. It is no part of a database.

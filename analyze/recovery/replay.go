@@ -17,7 +17,7 @@ const replayScript = "sh OUT/replay.sh "
 // file of SQL before any other node starts.
 func (h *Host) CanReplay() bool {
 	startsWithOthers := h.Managed() || h.Together() || h.ElectsByFlag()
-	return !startsWithOthers && !h.Remote() && h.Service.Joined == synced
+	return !startsWithOthers && !h.Remote() && h.program().isGalera
 }
 
 // Replay returns the command of ReplayAction.
@@ -31,8 +31,8 @@ func (h *Host) Replay(transactions uint64) analyze.Command {
 func (h *Host) ReplayAction(transactions uint64) Action {
 	line := replayScript + h.Service.Client
 	switch e := h.environment().(type) {
-	case onKolla:
-		line = login + " " + replayScript + e.program + " exec -i -e MYSQL_PWD mariadb " + h.Service.Client + " -uroot"
+	case interface{ replay(*Host) string }:
+		line = e.replay(h)
 	case interface{ client(*Host) string }:
 		line = replayScript + e.client(h)
 	}
@@ -54,7 +54,7 @@ func (h *Host) CanKeepClientsOut() bool {
 	const maxSocketPath = 107 // sun_path in unix(7)
 	socket := h.privateSocket()
 	isUsable := Quote(socket) == socket && len(socket) <= maxSocketPath // the unit splits its options at spaces
-	return h.Kind == Systemd && h.Service.Bootstrap == "galera_new_cluster" && isUsable
+	return h.UsesSystemd() && h.Service.Bootstrap == "galera_new_cluster" && isUsable
 }
 
 func (h *Host) privateSocket() string { return path.Join(cmp.Or(h.Live, h.Data), privateSocket) }

@@ -75,7 +75,7 @@ func (r Restore) Actions() []Action {
 	}
 	all := append(slices.Clone(r.Others), r.Host)
 	stop := Action{Op: Stop, Why: "only if all steps so far have succeeded. Do this even after a crash" + prose.If(!r.Host.Standalone, ", and stop any arbitrator")}
-	if r.Host.Kind == Systemd {
+	if r.Host.IsPackaged() {
 		stop.Guards = []Guard{Exists(run.staging.Dir + "/ready"), IsMissing(run.staging.Dir + "/emptied")}
 	}
 	actions := append(r.Preparation(), Each(all, stop)...)
@@ -90,9 +90,7 @@ func (r Restore) Actions() []Action {
 }
 
 // isOnHost reports whether the shell of the host has the server's files, options and programs.
-func (r *restoreRun) isOnHost() bool {
-	return r.Host.Kind == Systemd || r.Host.Kind == Pacemaker && r.Host.Object != bundle
-}
+func (r *restoreRun) isOnHost() bool { return r.Host.environment().hasPrograms(r.Host) }
 
 func (r *restoreRun) isMariaDB() bool { return r.Host.product == "mariadb" }
 

@@ -90,7 +90,7 @@ func (r *restoreRun) checkHost(h *Host, after string, code ...shell.Code) Action
 }
 
 func (r *restoreRun) isStopped(h *Host) shell.Code {
-	if h.Kind != Systemd {
+	if !h.UsesSystemd() {
 		return shell.Cmd("! pidof mariadbd mysqld")
 	}
 	return shell.Cmd("! systemctl is-active " + h.Service.Unit + " | grep -E '^(de)?activ'")

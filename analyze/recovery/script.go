@@ -68,7 +68,7 @@ func hasControl(text string) bool { return strings.ContainsFunc(text, unicode.Is
 func noCommonScript(first *analyze.Site, sites []analyze.Site) string {
 	for _, s := range sites {
 		switch {
-		case slices.Contains([]Kind{Docker, Podman}, Kind(s.Kind)):
+		case Kind(s.Kind).environment().traits().startsByMount:
 			if s.Users == "" {
 				return "the volume of " + s.Node + " is not known. Give a directory below the volume's own path, as in docker/volumes/NAME/_data"
 			}

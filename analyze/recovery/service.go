@@ -1,54 +1,11 @@
 package recovery
 
 import (
+	"cmp"
 	"path"
 	"regexp"
 	"strings"
 )
-
-// Services are the products that a host can run, by the names of reports, with
-// the commands of their packages: MariaDB/server scripts/galera_new_cluster.sh,
-// Percona build-ps/ubuntu/percona-xtradb-cluster-server.mysql@.service,
-// codership/mysql-wsrep scripts/systemd/mysqld_bootstrap.in,
-// lxc/incus and canonical/lxd doc/, canonical/microk8s snap/snapcraft.yaml.
-func services(product string) (s Service, kind Kind, data string) {
-	switch product {
-	case "mariadb":
-		return Service{Unit: "mariadb", Sockets: mariadbSockets, Bootstrap: "galera_new_cluster", Owner: "mysql:mysql", Client: "mariadb", Joined: synced}, Systemd, "/var/lib/mysql"
-	case "percona-xtradb-cluster":
-		return Service{
-			Unit: "mysql", Bootstrap: "systemctl start mysql@bootstrap.service", Settle: "systemctl stop mysql@bootstrap.service && systemctl start mysql",
-			Sockets: "mysql@bootstrap.service", Owner: "mysql:mysql", Client: "mysql", Joined: synced,
-		}, Systemd, "/var/lib/mysql"
-	case "mysql-wsrep":
-		return Service{Unit: "mysqld", Bootstrap: "mysqld_bootstrap", Owner: "mysql:mysql", Client: "mysql", Joined: synced}, Systemd, "/var/lib/mysql"
-	case "garbd":
-		return Service{Unit: "garb"}, Systemd, ""
-	case "manticore":
-		return Service{Unit: "manticore", Owner: "manticore:manticore", Client: "mysql -h0 -P9306"}, Systemd, "/var/lib/manticore"
-	case "wesql":
-		return Service{Unit: "mysqld", Owner: "mysql:mysql", Client: "mysql", Options: "MYSQLD_OPTS"}, Systemd, "/var/lib/wesql"
-	case "incus":
-		return Service{Unit: "incus.service", Sockets: "incus.socket", Waits: true}, Systemd, "/var/lib/incus"
-	case "lxd":
-		return Service{Unit: "lxd.service", Sockets: "lxd.socket", Waits: true, Snap: "lxd", Home: "/var/lib/lxd"}, Snap, "/var/snap/lxd/common/lxd"
-	case "microk8s":
-		return Service{Snap: "microk8s", Tool: "microk8s"}, Snap, "/var/snap/microk8s/current/var/kubernetes/backend"
-	case "k8s-dqlite":
-		return Service{Snap: "k8s"}, Snap, "/var/snap/k8s/common/var/lib/k8s-dqlite"
-	case "k8sd":
-		return Service{Snap: "k8s"}, Snap, "/var/snap/k8s/common/var/lib/k8sd/state"
-	case "microcloud", "microceph", "microovn":
-		// The other services of these snaps are the storage and the network of the
-		// site, which go on without this database (snap/snapcraft.yaml of each).
-		return Service{Snap: product + ".daemon"}, Snap, "/var/snap/" + product + "/common/state"
-	case "juju":
-		return Service{Unit: jujuUnit}, Systemd, "/var/lib/juju"
-	case "k3s":
-		return Service{Unit: "k3s"}, Systemd, "/var/lib/rancher/k3s/server/db/state.dqlite"
-	}
-	return Service{}, Systemd, unknownDir
-}
 
 // mariadbSockets are the socket units of MariaDB. They are patterns because older packages
 // have none, and a stop fails for a name that is not there. A wider pattern would stop health
@@ -76,8 +33,8 @@ func NewHost(node, product, dir, kind, address string) *Host {
 	kind, namespace, _ := strings.Cut(kind, "/") // see InNamespace
 	namespace, container, _ := strings.Cut(namespace, "/")
 	h := &Host{Node: node, Kind: Kind(kind), product: product, namespace: namespace, container: container}
-	var usual Kind
-	h.Service, usual, h.Data = services(product)
+	h.Service = h.program().service
+	h.Data = h.program().data
 	found, object, below := volumeOf(dir)
 	mounted, inPod := strings.CutPrefix(dir+"/", volumeRoot+"/")
 	pod := podVolume(product, address)
@@ -97,15 +54,14 @@ func NewHost(node, product, dir, kind, address string) *Host {
 		h.Data = dir
 	}
 	switch {
-	case h.Kind == Kolla && found == Podman:
-		h.Kind = KollaPodman
 	case kind != "":
-	case found != Systemd:
+		h.Kind = h.Kind.withEngine(found)
+	case object != "":
 		h.Kind = found
 	case strings.Contains("/"+dir+"/", "/var/lib/"+product+"/"):
 		h.Kind = Systemd
 	default:
-		h.Kind = usual
+		h.Kind = cmp.Or(h.program().kind, Systemd)
 	}
 	h.environment().locate(h, below)
 	return h

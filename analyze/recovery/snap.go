@@ -9,6 +9,10 @@ type onSnap struct{ machine }
 
 func (onSnap) kind() Kind { return Snap }
 
+func (onSnap) traits() traits { return traits{hasSnaps: true, usesSnaps: true} }
+
+func (onSnap) hasPrograms(*Host) bool { return false } // they are inside the snap
+
 var snapHomes = []*regexp.Regexp{regexp.MustCompile(`(?:^|/)(?:var/)?snap/([^/]+)/(?:common|current|[0-9]+)/`)}
 
 func (onSnap) volumes() []*regexp.Regexp { return snapHomes }
@@ -43,4 +47,4 @@ func (h *Host) snapLines(a Action) []command {
 
 // stopsInstances reports whether a stop of the service also shuts down containers and virtual machines. The snap
 // of LXD does that if its daemon runs (canonical/lxd-pkg-snap snapcraft/commands/daemon.stop).
-func (h *Host) stopsInstances() bool { return h.Kind == Snap && h.Service.Snap == "lxd" }
+func (h *Host) stopsInstances() bool { return h.Kind.UsesSnaps() && h.Service.Snap == "lxd" }

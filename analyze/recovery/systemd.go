@@ -17,6 +17,10 @@ type onSystemd struct{ machine }
 
 func (onSystemd) kind() Kind { return Systemd }
 
+func (onSystemd) traits() traits { return traits{isPackaged: true, usesSystemd: true, hasSnaps: true} }
+
+func (onSystemd) hasPrograms(*Host) bool { return true }
+
 func (onSystemd) locate(h *Host, _ string) { h.Data = cmp.Or(h.Service.Home, h.Data) }
 
 func (onSystemd) lines(h *Host, a Action, _ *session) []command {

@@ -50,7 +50,7 @@ func (a Action) does() string {
 	if a.Op == Rename && path.Base(a.Path) == path.Base(a.To) {
 		return fmt.Sprintf("move %s to %s", file, path.Dir(a.To))
 	}
-	hasNoService := a.Host.Kind == Systemd && a.Host.Service == Service{}
+	hasNoService := a.Host.IsPackaged() && a.Host.Service == Service{}
 	if hasNoService && (a.Op == Start || a.Op == Bootstrap) { // the task itself names the action
 		return ""
 	}
@@ -127,7 +127,7 @@ func (a Action) work() *analyze.Work {
 	switch a.Op {
 	case Stop, Disable:
 		w.Server = analyze.Stops
-		if _, snap := h.environment().(onSnap); a.Op == Disable && !snap && !h.Remote() { // a snap starts with that
+		if a.Op == Disable && !h.Kind.UsesSnaps() && !h.Remote() { // a snap starts with that
 			w.Back = h.code(Action{Op: Enable}).Line()
 		}
 	case Bootstrap:

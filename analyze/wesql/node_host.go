@@ -26,7 +26,7 @@ func (m *model) host() *recovery.Host {
 		h.SetData("/" + m.Data)
 	}
 	switch socket := m.option("socket"); {
-	case h.Kind != recovery.Systemd:
+	case !h.IsPackaged():
 	case m.isInstalledByGuide():
 		startDirectly(h, m.connection())
 	case socket != "":

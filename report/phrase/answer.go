@@ -69,13 +69,10 @@ func Forbidden(c *analyze.Command) string {
 	return out + "."
 }
 
-// containerKinds are the values of Site.Kind whose servers a container engine starts.
-var containerKinds = []string{"docker", "podman", "kolla", "kolla-podman"}
-
 // isIndirectStart reports whether a start is better named than quoted: one kubectl command starts
 // all pods, and the start of a container is a compound command that checks it first.
 func isIndirectStart(c *analyze.Command) bool {
-	isContainer := func(s analyze.Site) bool { return slices.Contains(containerKinds, s.Kind) }
+	isContainer := func(s analyze.Site) bool { return recovery.Kind(s.Kind).HasContainers() }
 	return c.Task() == "" && server(*c) == analyze.Starts && (c.Remote || slices.ContainsFunc(c.Work.Sites, isContainer))
 }
 

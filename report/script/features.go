@@ -29,7 +29,7 @@ func environmentFeatures(members []analyze.Site) features {
 	onHosts := !inPods(members)
 	f := features{"pods": !onHosts, "hosts": onHosts, "local": onHosts, "remote": onHosts}
 	for _, s := range members {
-		f.add("pacemaker", s.Kind == string(recovery.Pacemaker))
+		f.add("pacemaker", recovery.Kind(s.Kind).HasAgent())
 		f.add("listed_users", s.Users != "" || s.Volume != nil)
 		f.add("unobserved", s.Probe == nil || s.Probe.Units == "") // the state of the server can be unknown
 		if p := s.Probe; p != nil {

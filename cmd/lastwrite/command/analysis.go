@@ -54,7 +54,7 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 	}
 	host := o.Host
 	if o.Namespace != "" {
-		if host != "" && host != string(recovery.Kubernetes) {
+		if host != "" && !recovery.Kind(host).HasPods() {
 			return nil, usage("--namespace is for pods, not for --host %s", host)
 		}
 		host = recovery.InNamespace(o.Namespace)

@@ -56,8 +56,8 @@ func optionFiles(fsys fs.FS, data, product string) []string {
 		packaged = []string{"etc/mysql/mysql.cnf", "etc/mysql/percona-xtradb-cluster.cnf", "etc/mysql/mariadb.cnf"}
 	}
 	var first []string
-	if kind, _ := recovery.Recognise(fsys, data); kind == recovery.Kolla || kind == recovery.KollaPodman {
-		first = []string{recovery.KollaOptions}
+	if kind, _ := recovery.Recognise(fsys, data); kind.OptionFile() != "" {
+		first = []string{kind.OptionFile()}
 	}
 	return slices.Concat(first, []string{"etc/mysql/my.cnf", linkTarget(fsys, "etc/mysql/my.cnf"), "etc/my.cnf"}, packaged,
 		[]string{"etc/my.cnf.d/server.cnf", "my.cnf", "server.cnf", "mysqld.cnf", "mysql/my.cnf", path.Join(data, "my.cnf")})
