@@ -89,3 +89,11 @@ func TestRestoreFailsBeforeTheStop(t *testing.T) {
 		})
 	}
 }
+
+func TestRestoreLeavesTheDataOfARunningServer(t *testing.T) {
+	for _, state := range []string{"active", "activating", "deactivating"} {
+		isConfirmed, holds := pasteRestore(t, []string{"sh"}, "program systemctl '[ $1 != is-active ] || echo "+state+"'")
+		assert.False(t, isConfirmed, state)
+		assert.True(t, holds("grep old live/ibdata1 && grep old undo/undo001"), state)
+	}
+}
