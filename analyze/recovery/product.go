@@ -45,12 +45,7 @@ func programs(product string) program {
 		return program{
 			service: Service{Unit: "mysqld", Owner: "mysql:mysql", Client: "mysql", Options: "MYSQLD_OPTS"}, data: "/var/lib/wesql", notRun: "WeSQL",
 			journal: []string{"mysqld.service"},
-			serves: func(h *Host) shell.Code {
-				if h.Service.Start != "" {
-					return shell.Code{}
-				}
-				return answers("SELECT CURRENT_LEADER FROM information_schema.wesql_cluster_local", ":")(h)
-			},
+			serves:  answers("SELECT CURRENT_LEADER FROM information_schema.wesql_cluster_local", ":"),
 		}
 	case "incus": // the clients of Incus and LXD start the daemon through its socket, so they run only if it does
 		return program{
