@@ -66,11 +66,13 @@ func (m *model) wasShutDown() bool {
 	return !m.log.InUse && m.Redo.Known && m.Redo.Clean && isEngineClean
 }
 
+// durabilityPremise says whether the servers may have acknowledged commits that no disk has. That one serves now proves
+// nothing: its files do not show whether it has started after a crash of all.
 func (g *group) durabilityPremise(base *model) analyze.Premise {
 	claim := analyze.CommitsDurable.Of("")
 	crashed := lists.Where(g.servers(), func(m *model) bool { return !m.wasShutDown() })
-	if len(crashed) == 0 || base.isServing() {
-		return claim.Shown("the servers were shut down, or still serve", base.positionEvidence())
+	if len(crashed) == 0 {
+		return claim.Shown("the servers were shut down", base.positionEvidence())
 	}
 	var options []string
 	losesOnCrash := false
@@ -85,7 +87,11 @@ func (g *group) durabilityPremise(base *model) analyze.Premise {
 	slices.Sort(options)
 	if listed := strings.Join(slices.Compact(options), ", "); listed != "" {
 		risk := prose.Either(losesOnCrash, "The", "If the hosts lost power, the") + " last commits may be gone (" + listed + ")"
+		risk = prose.If(base.isServing(), "The cluster may have restarted after a crash. ") + risk
 		return claim.Unsynced("the last commits reached a disk despite "+listed, risk, evidence...)
+	}
+	if base.isServing() {
+		return claim.Standing("no commit was lost before the running server on "+base.Name+" started", base.positionEvidence()...)
 	}
 	if slices.ContainsFunc(crashed, func(m *model) bool { return m.ConfFile == "" }) {
 		return claim.Standing(prose.Join(syncOptions) + " had their default of 1; no option file was provided")
