@@ -44,6 +44,8 @@ const (
 type RecoveryCheck struct {
 	Confirmed bool   `json:"confirmed"`
 	Text      string `json:"text"`
+	// PositionsOnly says that nothing contradicts the recovery, but that only positions could be compared.
+	PositionsOnly bool `json:"positions_only,omitempty"`
 }
 
 // A ServedRun is the end of the last run in which a server was up.

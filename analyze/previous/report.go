@@ -76,6 +76,8 @@ type Plan struct {
 	Title string `json:"title"`
 	Base  string `json:"base"`
 	Loses []Loss `json:"loses"`
+
+	Fates []analyze.NodeFate `json:"fates"`
 }
 
 // A Loss is what a plan discards on one node.

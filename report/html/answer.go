@@ -17,6 +17,8 @@ func title(c *analyze.Cluster) string {
 	subject := prose.Either(c.IsSingleServer(), "The server", "The cluster")
 	running := lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Running })
 	switch {
+	case c.Incident != nil && c.Incident.Recovery != nil && c.Incident.Recovery.PositionsOnly:
+		return "The service is back, but its data was not compared"
 	case c.Incident != nil && c.Incident.Recovery != nil:
 		return prose.Either(c.Incident.Recovery.Confirmed, "The recovery is confirmed", "The recovery is not confirmed")
 	case a.Kind == analyze.Choose:

@@ -61,8 +61,9 @@ func Confirm(c *analyze.Cluster, before *previous.Cluster, lost []string, compar
 		x.Recovery = &analyze.RecoveryCheck{Text: "The recovery is NOT confirmed: " + sentence(strings.Join(problems, "; "))}
 		c.Answer.Headline = x.Recovery.Text + " " + c.Answer.Headline
 	} else {
-		loses := recovery.Outcome{Planned: planned, Runs: k.runs, WasDecidedLater: k.wasDecidedLater(), WasCompared: kept.compared}.Losses()
-		x.Loss, x.Recovery = sentence(prose.Sentence(loses.Text)), &analyze.RecoveryCheck{Confirmed: true, Text: k.success(kept) + k.duration(x.Outages)}
+		loses := recovery.Outcome{Planned: planned, Runs: k.runs, WasDecidedLater: k.wasDecidedLater(), WasCompared: kept.isProven()}.Losses()
+		x.Loss = sentence(prose.Sentence(loses.Text))
+		x.Recovery = &analyze.RecoveryCheck{Confirmed: kept.isProven(), PositionsOnly: !kept.isProven(), Text: k.success(kept) + k.duration(x.Outages)}
 		c.Answer = analyze.Answer{Kind: analyze.Fine, Headline: x.Recovery.Text, Loses: loses}
 		c.Plans, c.Findings = nil, lists.Where(c.Findings, func(f analyze.Finding) bool { return f.ID != "LWX004" }) // the verdict has to change
 	}
@@ -150,7 +151,12 @@ type keptHistory struct {
 	index    uint64 // up to which the history of base has to be in the cluster
 	compared bool   // the entries themselves were found, not only the position
 	problem  string
+	// unproven are the nodes that kept their own data, and of which only the position is known. The steps may have written that.
+	unproven []string
 }
+
+// isProven reports whether evidence that no step writes shows the kept history.
+func (h keptHistory) isProven() bool { return h.compared && len(h.unproven) == 0 }
 
 func (k *confirmation) checkHistory(p *previous.Plan) keptHistory {
 	base := lists.First(k.before.Nodes, func(n previous.Node) bool { return n.Name == p.Base })
@@ -174,9 +180,17 @@ func (k *confirmation) checkHistory(p *previous.Plan) keptHistory {
 			kept.problem = fmt.Sprintf("%s is at %s, and %s was at %s", n.Name, k.place(n.Position.Index), p.Base, k.place(kept.index))
 		case s != nil && hasCompared(s, kept.index):
 			kept.compared = true
+		case k.now.Units.Seqnos && slices.Contains(p.Fates, analyze.NodeFate{Node: n.Name, Fate: analyze.FateKept}) && k.wasBehind(n.Name, kept.index):
+			kept.unproven = append(kept.unproven, n.Name)
 		}
 	}
 	return kept
+}
+
+// wasBehind reports whether a node had to receive entries to reach an index. It then has them in its cache, unless it was told
+// that it had reached it.
+func (k *confirmation) wasBehind(name string, index uint64) bool {
+	return slices.ContainsFunc(k.before.Nodes, func(n previous.Node) bool { return n.Name == name && uint64(n.Position.Index) < index })
 }
 
 // hasCompared reports whether both sides hold an index, and all that they share could be compared.
@@ -214,12 +228,14 @@ func (k *confirmation) place(index uint64) string { return place(k.now, index) }
 
 func (k *confirmation) success(kept keptHistory) string {
 	lowest := slices.Min(lists.Map(k.servers, func(n *analyze.Node) uint64 { return n.Position.Index }))
-	text := fmt.Sprintf("The recovery is confirmed: %s %s in one history, at %s or later.",
+	state := fmt.Sprintf("%s %s in one history, at %s or later",
 		prose.Join(shortened(lists.Map(k.servers, nameOf))), prose.Verb(len(k.servers), "serves", "serve"), k.place(lowest))
-	if kept.compared {
-		return fmt.Sprintf("%s It contains the history of %s up to %s.", text, kept.base, k.place(kept.index))
+	if kept.isProven() {
+		return fmt.Sprintf("The recovery is confirmed: %s. It contains the history of %s up to %s.", state, kept.base, k.place(kept.index))
 	}
-	return fmt.Sprintf("%s %s was at %s; only the positions could be compared.", text, kept.base, k.place(kept.index))
+	return fmt.Sprintf("The service is back, but its data was not compared: %s. %s was at %s; only the positions%s could be compared, "+
+		"and the steps can write those. To compare the data, copy a stopped node, and run: lastwrite diff%s OLD_COPY NEW_COPY.",
+		state, kept.base, k.place(kept.index), prose.If(kept.compared, " of %s", prose.Join(shortened(kept.unproven))), prose.If(k.now.System == "galera", " --tables"))
 }
 
 // duration returns a sentence on how long all nodes were down, "" if that is not known. The first

@@ -101,7 +101,7 @@ func outageReport(t *testing.T, kind analyze.AnswerKind) *previous.Cluster {
 	r, err := previous.Read(strings.NewReader(`{"schema": "` + previous.Schema + `", "clusters": [{
 		"answer": {"kind": "` + string(kind) + `", "headline": "Bootstrap db1", "loses": {"known": true, "text": "nothing is lost"}},
 		"nodes": [{"name": "db1", ` + position("100") + `, {"name": "db2", ` + position("90") + `, {"name": "db3", ` + position("90") + `],
-		"plans": [{"title": "Keep db1", "base": "db1"}, {"title": "Keep db2", "base": "db2", "loses": [{"node": "db1", "entries": 20, "text": "20 transactions"}]}]}]}`))
+		"plans": [{"title": "Keep db1", "base": "db1", "fates": [{"node": "db2", "fate": "kept"}, {"node": "db3", "fate": "resynced"}]}, {"title": "Keep db2", "base": "db2", "loses": [{"node": "db1", "entries": 20, "text": "20 transactions"}]}]}]}`))
 	require.NoError(t, err)
 	return &r.Clusters[0]
 }
@@ -159,10 +159,31 @@ func TestConfirm(t *testing.T) {
 				tt.change(c)
 			}
 			Confirm(c, outageReport(t, tt.kind), tt.lost, tt.compare)
-			assert.Equal(t, tt.confirmed, c.Incident.Recovery.Confirmed)
+			assert.Equal(t, tt.confirmed, c.Incident.Recovery.Confirmed || c.Incident.Recovery.PositionsOnly)
 			assert.Contains(t, c.Incident.Summary, tt.text)
 			assert.Contains(t, c.Answer.Headline, c.Incident.Recovery.Text)
 			assert.Equal(t, tt.confirmed, len(c.Plans) == 0)
 		})
+	}
+}
+
+// TestPositionsConfirmNothing: db2 was to catch up on its own data, and db3 by a full transfer, which leaves nothing to compare.
+func TestPositionsConfirmNothing(t *testing.T) {
+	for compared, isConfirmed := range map[string]bool{"": false, "db1 db3": false, "db1 db2": true} {
+		c := &analyze.Cluster{Units: analyze.Units{Seqnos: true}}
+		for _, node := range []string{"db1", "db2", "db3"} {
+			up := analyze.Observation{Running: true, Opened: true, Last: &analyze.LastRun{State: analyze.StateServing}}
+			c.Nodes = append(c.Nodes, &analyze.Node{Name: node, Observed: up, Position: analyze.Position{History: "u", Index: 120, Bound: analyze.Exact}})
+		}
+		Confirm(c, outageReport(t, analyze.Edit), nil, func(_, now string) *analyze.Section {
+			if !strings.Contains(compared, now) {
+				return nil
+			}
+			return &analyze.Section{History: analyze.OneHistory, Common: &analyze.Interval{First: 1, Last: 100}, Equal: 80}
+		})
+		assert.Equal(t, isConfirmed, c.Incident.Recovery.Confirmed, compared)
+		assert.Equal(t, !isConfirmed, c.Incident.Recovery.PositionsOnly, compared)
+		assert.Equal(t, isConfirmed, c.Answer.Loses.Known, compared)
+		assert.Equal(t, !isConfirmed, strings.Contains(c.Answer.Headline, "lastwrite diff"), compared)
 	}
 }

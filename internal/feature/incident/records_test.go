@@ -108,7 +108,7 @@ func TestConfirmationStatesTheLossOfALaterScript(t *testing.T) {
 			before.Nodes[0].Position.Bound = analyze.Exact
 			c := described(recorded("n1", tt.start, finished()))
 			Confirm(c, before, nil, func(string, string) *analyze.Section { return nil })
-			assert.True(t, c.Incident.Recovery.Confirmed, "the record declares n3 lost: %s", c.Incident.Recovery.Text)
+			assert.True(t, c.Incident.Recovery.PositionsOnly, "the record declares n3 lost: %s", c.Incident.Recovery.Text)
 			assert.Equal(t, analyze.Losses{Text: "the recovery gave up 5 transactions"}, c.Answer.Loses)
 		})
 	}
