@@ -1,8 +1,10 @@
 package cowsql
 
 import (
+	"io/fs"
 	"path"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
@@ -21,9 +23,36 @@ func (g *group) guards() func(*recovery.Host) []recovery.Guard {
 	}
 }
 
-// unchanged holds until the member takes part in a new term. After an outage no entry is
-// written before an election, and a member stores the term before it accepts an entry.
+// unchanged holds until the member's server has run again.
 func (m *member) unchanged(h *recovery.Host) []recovery.Guard {
+	return append(m.termGuards(h), m.segmentGuards(h)...)
+}
+
+// segmentGuards are for a single server, which leads without an election and so keeps its term. They are about the directory
+// that the server opens, also if the plan takes its data from another one.
+func (m *member) segmentGuards(h *recovery.Host) []recovery.Guard {
+	home := m.home()
+	dir := m.live(h, home)
+	isOnItsHost := dir != "" && !m.isBackup() && m.Original == nil
+	entries, err := fs.ReadDir(m.FS, home)
+	if !isOnItsHost || m.Node.Running || m.hasPeers() || err != nil {
+		return nil
+	}
+	files := lists.Map(entries, fs.DirEntry.Name)
+	inUse := lists.Where(files, func(name string) bool {
+		f := findFile(m.Files, name)
+		isEmpty := m.isInPlace() && f != nil && f.Segment != nil && f.Segment.Batches == 0
+		return cowsql.ParseName(name).Kind == cowsql.KindOpen && !isEmpty
+	})
+	if !m.isInPlace() { // these segments were not read, and a server writes to one at a time
+		inUse = inUse[:min(len(inUse), 1)]
+	}
+	return []recovery.Guard{recovery.HasSegments(dir, files, len(inUse))}
+}
+
+// termGuards hold until the member takes part in a new term. After an outage no entry is
+// written before an election, and a member stores the term before it accepts an entry.
+func (m *member) termGuards(h *recovery.Host) []recovery.Guard {
 	dir := m.live(h, m.Data)
 	if dir == "" || m.Node.Running || m.home() != m.Data {
 		return nil

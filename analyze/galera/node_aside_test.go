@@ -46,7 +46,7 @@ func TestMovedAside(t *testing.T) {
 			assert.Equal(t, c.base, p.Base)
 			starts := 0
 			for _, x := range p.Commands {
-				assert.NotContains(t, strings.TrimPrefix(x.Run, unchanged), "mysql.old/", "only the guard of the rename reads there")
+				assert.NotContains(t, strings.Replace(x.Run, unchanged, "", 1), "mysql.old/", "only the guard of the rename reads there")
 				starts += strings.Count(x.Run, "start mariadb") + strings.Count(x.Run, "galera_new_cluster")
 			}
 			assert.LessOrEqual(t, starts, 3, "the first node, the other one, and the first one again")

@@ -18,10 +18,15 @@ func (g *group) guards() func(*recovery.Host) []recovery.Guard {
 		nodes[m.name()] = m
 	}
 	return func(h *recovery.Host) []recovery.Guard {
-		if m := nodes[h.Node]; m != nil && !m.Node.Running && m.Backup == nil && m.aside() == "" {
-			return m.stateGuards(h)
+		m := nodes[h.Node]
+		if m == nil || m.Backup != nil || m.aside() != "" {
+			return nil
 		}
-		return nil
+		identity := provider.IdentityGuard(m.View, m.on(h, m.Layout.StateFile("gvwstate.dat")))
+		if m.Node.Running {
+			return []recovery.Guard{identity}
+		}
+		return append(m.stateGuards(h), identity)
 	}
 }
 

@@ -97,13 +97,17 @@ func TestSmallestChange(t *testing.T) {
 	assert.Equal(t, "Edit grastate.dat on all 3 nodes, bootstrap node1, then start the others", p.Title)
 	const unchanged = `grep -qw 'seqno:\s*-1' /var/lib/mysql/grastate.dat && grep -qw 'b253-eafecd97094f 3' /var/lib/mysql/gvwstate.dat && `
 	const file = " /var/lib/mysql/grastate.dat"
-	const stop = " || { echo 'STOP: analyze again'; false; }"
+	const stop = " || { echo 'STOP: analyze again, unless an error above says what to fix'; false; }"
+	onStopped := func(others, name string) string {
+		return `{ ! systemctl is-active mariadb | grep -E '^(de)?activ' || ! echo 'Stop the server.'; } && ` +
+			`{ ! grep -qsE 'my_uuid: *(` + others + `)' /var/lib/mysql/gvwstate.dat || ! echo 'This step is for ` + name + `.'; } && `
+	}
 	const backup = "cp -p /var/lib/mysql/grastate.dat /var/lib/mysql/grastate.dat.before-recovery-$(date +%s) && "
 	assert.Equal(t, []string{
 		"node1, node2, node3: systemctl stop mariadb 'mariadb.socket*' 'mariadb-extra.socket*'",
-		"node1: " + unchanged + backup + "sed -i 's/^seqno:.*/seqno:   949/; s/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/'" + file +
+		"node1: " + onStopped("859d5d6b|8935ebc9", "node1") + unchanged + backup + "sed -i 's/^seqno:.*/seqno:   949/; s/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/'" + file +
 			" && grep -qxFe 'seqno:   949'" + file + " && grep -qxFe 'safe_to_bootstrap: 1'" + file + stop,
-		"node2, node3: " + unchanged + backup + "sed -i 's/^seqno:.*/seqno:   949/'" + file + " && grep -qxFe 'seqno:   949'" + file + stop,
+		"node2, node3: " + onStopped("84738047", "other nodes") + unchanged + backup + "sed -i 's/^seqno:.*/seqno:   949/'" + file + " && grep -qxFe 'seqno:   949'" + file + stop,
 		"node1: galera_new_cluster",
 	}, changes)
 }
@@ -120,7 +124,7 @@ func TestContainersBeginWithOneEdit(t *testing.T) {
 		}
 	}
 	require.Len(t, edits, 3)
-	assert.True(t, strings.HasPrefix(edits[2], "in_volume node1 sh -c 'grep -qw "), edits[2])
+	assert.True(t, strings.HasPrefix(edits[2], "in_volume node1 sh -c '{ ! grep -qsE "), edits[2])
 	assert.Contains(t, edits[2], "s/^seqno:.*/seqno:   949/; s/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/; /^member:/{/84738047-e604-11f1-....-eafecd97094f/!d}")
 	assert.Contains(t, edits[2], " /var/lib/mysql/grastate.dat /var/lib/mysql/gvwstate.dat && ")
 }

@@ -1,6 +1,7 @@
 package manticore
 
 import (
+	"path"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
@@ -19,6 +20,7 @@ func (r *procedure) unchanged(on *recovery.Host) (guards []recovery.Guard) {
 	h := dir.host
 	if p := lists.First(h.Parts, func(p *part) bool { return p.State != nil && p.State.SeqnoField.Present }); p != nil {
 		guards = provider.SeqnoGuard(p.State, h.live(on, p.statePath()))
+		guards = append(guards, provider.IdentityGuard(p.View, h.live(on, path.Join(p.Dir, "gvwstate.dat"))))
 	}
 	if !r.begins(h) && len(guards) > 0 {
 		return guards

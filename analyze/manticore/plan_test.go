@@ -107,7 +107,7 @@ func TestListAsOneText(t *testing.T) {
 		run = append(run, x.Node+": "+x.Run)
 	}
 	all := strings.Join(run, "\n")
-	assert.Regexp(t, `n1: grep -qw 'seqno:.* && sed -i.*"nodes":""`, all)
+	assert.Regexp(t, `n1: .*grep -qw 'seqno:.* && sed -i.*"nodes":""`, all)
 	assert.Contains(t, all, `'s/"nodes" *: *"[^"]*"/"nodes":""/' /var/lib/manticore/manticore.json`)
 	assert.NotContains(t, all, "OUT/")
 }

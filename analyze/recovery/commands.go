@@ -12,7 +12,9 @@ import (
 // Commands words actions for the hosts that they are for, in order. Neighbours
 // that come to the same line are one command for several nodes.
 func Commands(actions []Action) []analyze.Command {
-	actions = withStagedCopies(withReplacements(withReplacedDirectories(withoutBootstrapFiles(actions))))
+	for _, pass := range []func([]Action) []Action{withoutBootstrapFiles, withReplacedDirectories, withReplacements, withStoppedServers, withStagedCopies} {
+		actions = pass(actions)
+	}
 	out := gathering{last: map[string]int{}, has: map[place]bool{}}
 	first := 0 // of the commands made by the current run of equal operations
 	terminal := session{running: map[string]pods{}, all: actions}

@@ -2,23 +2,30 @@ package recovery
 
 import (
 	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // A Guard is a shell test that a file is still as it was analyzed. The file "" stands for
 // the Path of the action.
 type Guard struct {
 	before, file, after string
-	filter              string // the command that judges the output, "" if the status tells
+	filter              shell.Code // judges the output; empty if the status tells
+	code                shell.Code // the entire test, if it is about no file
+	refusal             string     // what a failure prints: the remedy, if that is not a new analysis
 
 	key, value string // the line that it demands, if it is one
 	needsFile  bool   // it fails without the file
 	isLoose    bool   // the server may have rewritten the file since, perhaps with what an edit would write
+	isIdentity bool   // see HasIdentity
+	isLocal    bool   // it is only for the actions that change its file
 }
 
 // HasValue holds while a file has the line "key: value".
@@ -53,7 +60,25 @@ func IsMissing(file string) Guard { return Guard{before: "[ ! -e ", file: file, 
 // HasNoTermAfter holds while no metadata file of a Raft directory has a later term. The term is
 // the third of the four 64-bit numbers in each.
 func HasNoTermAfter(dir string, term uint64) Guard {
-	return Guard{before: "od -An -w32 -tu8 ", file: path.Join(dir, "metadata"), after: "?", filter: Line("awk '{ term = $3 } term > %d { exit 1 }'", term)}
+	isLater := shell.Cmd(Line("awk '{ term = $3 } term > %d { exit 1 }'", term))
+	return Guard{before: "od -An -w32 -tu8 ", file: path.Join(dir, "metadata"), after: "?", filter: isLater}
+}
+
+const closedSegment, openSegment = "[0-9]+-[0-9]+", "open-[0-9]+"
+
+// HasSegments holds while a Raft directory with these files has no segments of a later run. A start closes the open segments
+// that have entries and makes new ones, and a stop closes those. The analyzed server may still have run, so the plan's own
+// stop can close as many segments as had entries: inUse.
+func HasSegments(dir string, files []string, inUse int) Guard {
+	matching := func(pattern string) []string {
+		return lists.Where(files, regexp.MustCompile("^"+pattern+"$").MatchString)
+	}
+	list := shell.Cmd(Line("grep -xE %s", closedSegment+prose.If(len(matching(openSegment)) == 0, "|"+openSegment)))
+	isAnalyzed := shell.Cmd(Line("awk 'NR > %d { exit 1 }'", inUse))
+	if closed := matching(closedSegment); len(closed) > 0 {
+		isAnalyzed = shell.Pipe(shell.Cmd(Line("tail -n %d", inUse+1)), shell.Cmd(Line("grep -qx %s", slices.Max(closed))))
+	}
+	return Guard{before: "ls ", file: dir, after: "/", filter: shell.Pipe(list, isAnalyzed), isLocal: true}
 }
 
 // hasOption holds while an option file sets one of the options, given as for Configure.
@@ -85,18 +110,25 @@ func Guarded(actions []Action, unchanged func(*Host) []Guard) []Action {
 		if _, known := guards[node]; !known {
 			guards[node] = unchanged(a.Host)
 		}
+		onHost := lists.Where(guards[node], func(g Guard) bool { return !g.isIdentity && !g.isLocal })
 		switch {
 		case len(a.Guards) > 0, path.Base(a.Path) == holdFile: // a pod is held whatever its volume has
 		case a.Op == Configure && !edited[[2]string{node, a.Path}]:
 			out[i].Guards = []Guard{hasOption(a.Lines)}
 		case slices.Contains(stateDependent, a.Op), a.Op == Run && a.Host.seesFiles() && !strings.HasPrefix(a.Text, analyze.Task("")):
-			out[i].Guards = guards[node]
+			out[i].Guards = onHost
+		}
+		isChanged := func(g Guard) bool { return g.isLocal && slices.ContainsFunc(a.changedFiles(), g.isAffectedBy) }
+		out[i].Guards = slices.Concat(out[i].Guards, lists.Where(guards[node], isChanged))
+		if out[i].takesNodeGuards() {
+			out[i].Guards = slices.Concat(out[i].Guards, lists.Where(guards[node], isIdentity))
 		}
 		for _, file := range a.changedFiles() {
 			edited[[2]string{node, file}] = true
 			guards[node] = lists.Where(guards[node], func(g Guard) bool { return !g.isAffectedBy(file) })
 		}
 	}
+	bindToNodes(out, unchanged)
 	return out
 }
 

@@ -90,10 +90,10 @@ func (r *restoreRun) checkHost(h *Host, after string, code ...shell.Code) Action
 }
 
 func (r *restoreRun) isStopped(h *Host) shell.Code {
-	if !h.UsesSystemd() {
+	if !h.HasUnit() {
 		return shell.Cmd("! pidof mariadbd mysqld")
 	}
-	return shell.Cmd("! systemctl is-active " + h.Service.Unit + " | grep -E '^(de)?activ'")
+	return h.isStopped()
 }
 
 // setAside moves files and not directories, which may be mount points or hold other things. Old binary logs go too: they have the old GTID state.

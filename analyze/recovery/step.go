@@ -98,7 +98,7 @@ func (a Action) workingDirectory() string {
 	}
 	files := a.changedFiles()
 	for _, g := range slices.Concat(a.Guards, a.Results) {
-		files = append(files, path.Clean(cmp.Or(g.file, a.Path)))
+		files = append(files, path.Clean(cmp.Or(g.file, a.Path))+prose.If(g.isLocal, "/")) // it lists that directory
 	}
 	if a.List != "" {
 		files = append(files, path.Join(a.Host.Data, path.Base(a.List)))
@@ -148,11 +148,17 @@ func (s *step) do(actions ...shell.Code) {
 }
 
 func (s *step) test(g Guard) shell.Code {
-	return shell.Pipe(shell.Cmd(strings.TrimSpace(g.before), s.at(cmp.Or(g.file, s.Path))+g.after), shell.Cmd(g.filter))
+	test := g.code
+	if test.IsEmpty() {
+		test = shell.Pipe(shell.Cmd(strings.TrimSpace(g.before), s.at(cmp.Or(g.file, s.Path))+g.after), g.filter)
+	}
+	return shell.Or(test, shell.Cmd(prose.If(g.refusal != "", "! echo %s", Quote(g.refusal))))
 }
 
 func (s *step) failure() string {
-	return cmp.Or(s.Failure, prose.If(len(s.guards)+len(s.checks) > 0, analyzeAgain))
+	namesCause := s.Op == PlaceTree || slices.ContainsFunc(s.Guards, func(g Guard) bool { return g.refusal != "" })
+	advice := analyzeAgain + prose.If(namesCause, ", unless an error above says what to fix")
+	return cmp.Or(s.Failure, prose.If(len(s.guards)+len(s.checks) > 0, "%s", advice))
 }
 
 // code returns the step as a command that stands alone.

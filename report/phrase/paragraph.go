@@ -54,5 +54,5 @@ func Shortcuts(p *analyze.Plan) (all []Shortcut) {
 // BlockAdvice explains the guarded blocks among commands, "" if there is none.
 func BlockAdvice(commands []analyze.Command) string {
 	isGuarded := func(c analyze.Command) bool { return c.Block != nil && len(c.Block.Guards) > 0 }
-	return prose.If(slices.ContainsFunc(commands, isGuarded), "Paste each ( block ) whole. Its first tests stop it if the node has run since.")
+	return prose.If(slices.ContainsFunc(commands, isGuarded), "Paste each ( block ) whole, on its node. Never continue after a STOP.")
 }

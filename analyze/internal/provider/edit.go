@@ -37,3 +37,12 @@ func SeqnoGuard(s *galera.StateFile, file string) []recovery.Guard {
 	}
 	return []recovery.Guard{recovery.LacksNumber(file, "seqno")}
 }
+
+// IdentityGuard tells nodes apart by their gvwstate.dat. A start that restores the view changes only the fourth part of the UUID.
+func IdentityGuard(v *galera.ViewFile, file string) recovery.Guard {
+	id := ""
+	if v != nil && v.Complete && !v.MyUUID.IsZero() {
+		id, _, _ = strings.Cut(v.MyUUID.String(), "-")
+	}
+	return recovery.HasIdentity(file, "my_uuid", id)
+}

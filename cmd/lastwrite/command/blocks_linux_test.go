@@ -74,6 +74,8 @@ type pasteShell struct{ program, path string }
 func pasteShells(t *testing.T) []pasteShell {
 	stubs := t.TempDir() // the servers' users do not exist here
 	require.NoError(t, os.Symlink("/bin/true", filepath.Join(stubs, "chown")))
+	require.NoError(t, os.Symlink("/bin/true", filepath.Join(stubs, "systemctl"))) // nor do their services
+	require.NoError(t, os.Symlink("/bin/true", filepath.Join(stubs, "snap")))
 	usual := stubs + ":" + os.Getenv("PATH")
 	if !fixtures.IsFullTier() {
 		return []pasteShell{{"sh", usual}}
@@ -113,17 +115,24 @@ func pastePlan(t *testing.T, a *analysis, p *analyze.Plan, shells []pasteShell) 
 			for _, group := range edits {
 				out, err := h.paste(group)
 				require.NoError(t, err, "%s, %s, %s:\n%s", p.ID, n.Name, sh.program, out)
-				if len(group[0].Block.Guards) > 0 {
+				if testsFiles(group) {
 					h.assertRefuses(group, "pasted again")
 				}
 			}
-			if len(edits[0][0].Block.Guards) > 0 {
+			if testsFiles(edits[0]) {
 				h = newPasteHost(t, sh, work, n, site)
 				h.runServer()
 				h.assertRefuses(edits[0], "after a run of the server")
 			}
 		}
 	}
+}
+
+// testsNodeOnly matches the guards that a run of the server does not falsify.
+var testsNodeOnly = regexp.MustCompile(`is-active|snap services|my_uuid`)
+
+func testsFiles(group []analyze.Command) bool {
+	return slices.ContainsFunc(group[0].Block.Guards, func(guard string) bool { return !testsNodeOnly.MatchString(guard) })
 }
 
 // A pasteHost has the files of a node below a directory that stands for its root.
@@ -204,6 +213,8 @@ func (h *pasteHost) runServer() {
 	metadata := make([]byte, 32)
 	binary.LittleEndian.PutUint64(metadata[16:], 1000)
 	written := map[string][]byte{"grastate.dat": []byte("seqno:   7777777\nsafe_to_bootstrap: 0\n"), "metadata1": metadata, "metadata2": metadata}
+	written["9000000000000000-9000000000000001"] = nil
+	written["9000000000000002-9000000000000003"] = nil
 	h.walk(h.data, func(name string, size int64) {
 		require.NoError(h, os.Truncate(name, size+1))
 		if content, ok := written[filepath.Base(name)]; ok {

@@ -56,7 +56,7 @@ func (r result) hasGap() bool {
 }
 
 func (r result) assertFixedBeforeStart(t *testing.T) {
-	fix := slices.IndexFunc(r.plan.Commands, func(c analyze.Command) bool { return c.On(r.node) && c.Why == marker })
+	fix := slices.IndexFunc(r.plan.Commands, func(c analyze.Command) bool { return c.On(r.node) && strings.HasPrefix(c.Why, marker) })
 	assert.True(t, 0 <= fix && fix < r.startOf(r.node), "fix at %d, start at %d", fix, r.startOf(r.node))
 	assert.False(t, r.hasGap())
 }

@@ -1,0 +1,93 @@
+//go:build unix
+
+package recovery_test
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+)
+
+// editsOf returns the edits of a plan that stops the nodes, and writes a seqno on each. All have -1, and these identities.
+func editsOf(dir string, seqnos, identities map[string]string) []analyze.Command {
+	var stops, edits []recovery.Action
+	for _, node := range []string{"db1", "db2", "db3"} {
+		h := recovery.NewHost(node, "mariadb", node, "", "")
+		stops = append(stops, recovery.Action{Op: recovery.Stop, Host: h})
+		edits = append(edits, recovery.Action{Op: recovery.Edit, Host: h, Path: filepath.Join(dir, "state"), Lines: []string{"seqno: " + seqnos[node]}})
+	}
+	return recovery.Commands(recovery.Guarded(slices.Concat(stops, edits), func(h *recovery.Host) []recovery.Guard {
+		return []recovery.Guard{
+			recovery.HasIdentity(filepath.Join(dir, "view"), "my_uuid", identities[h.Node]), recovery.HasValue(filepath.Join(dir, "state"), "seqno", "-1"),
+		}
+	}))[1:]
+}
+
+func TestAnEditTestsItsNodeAndItsServer(t *testing.T) {
+	h := newMockHost(t, map[string]string{"systemctl": "cat unit"})
+	edits := editsOf(h.dir, map[string]string{"db1": "7", "db2": "5", "db3": "5"}, map[string]string{"db1": "aa", "db2": "bb", "db3": "cc"})
+	require.Equal(t, []string{"db1", "db2, db3"}, lists.Map(edits, func(c analyze.Command) string { return c.Node }))
+	for _, test := range []struct {
+		edit                int
+		view, unit, refusal string
+	}{
+		{0, "my_uuid: aa-1", "inactive", ""},
+		{0, "", "failed", ""},
+		{1, "my_uuid: cc-1", "inactive", ""},
+		{0, "my_uuid: bb-1", "inactive", "This step is for db1."},
+		{1, "my_uuid: aa-1", "inactive", "This step is for other nodes."},
+		{0, "my_uuid: aa-1", "active", "Stop the server."},
+		{0, "my_uuid: aa-1", "activating", "Stop the server."},
+	} {
+		for _, form := range []string{edits[test.edit].Run, recovery.Pasted(edits[test.edit])} {
+			h.must("echo 'seqno: -1' >state; echo " + test.unit + " >unit; rm -f view; [ -z '" + test.view + "' ] || echo " + test.view + " >view")
+			out, ok := h.run(form)
+			assert.Equal(t, test.refusal == "", ok, "%v: %s", test, out)
+			assert.Equal(t, test.refusal != "", h.read("state") == "seqno: -1\n", test)
+			assert.Contains(t, out, test.refusal)
+		}
+	}
+}
+
+func TestAnEditNamesTheNodesThatItCannotTellApart(t *testing.T) {
+	edits := editsOf("/db", map[string]string{"db1": "7", "db2": "6", "db3": "5"}, map[string]string{"db1": "aa", "db2": "bb"})
+	assert.Contains(t, edits[0].Why, "db3")
+	assert.NotContains(t, edits[0].Why, "db2")
+	assert.Empty(t, edits[2].Why)
+}
+
+// TestASingleServerThatHasRunIsNotReplaced: its term stays the same, but its segments do not.
+func TestASingleServerThatHasRunIsNotReplaced(t *testing.T) {
+	const old, last, next = "0000000000000001-0000000000000009", "0000000000000010-0000000000000030", "0000000000000031-0000000000000033"
+	for name, test := range map[string]struct {
+		analyzed, now []string
+		isUnchanged   bool
+	}{
+		"as it was stopped":         {[]string{old, last}, []string{old, last, "db.bin"}, true},
+		"as it crashed":             {[]string{last, "open-1"}, []string{last, "open-1"}, true},
+		"without a closed one":      {[]string{"open-1"}, []string{"open-1"}, true},
+		"started and stopped":       {[]string{last}, []string{last, next}, false},
+		"started and killed":        {[]string{last}, []string{last, "open-1"}, false},
+		"copied, then stopped":      {[]string{last, "open-1"}, []string{last, next}, true},
+		"run after a crash":         {[]string{old, "open-1"}, []string{old, last, next}, false},
+		"run after its first crash": {[]string{"open-1"}, []string{old, last}, false},
+		"it dropped one":            {[]string{old, last}, []string{old, "0000000000000010-0000000000000012"}, false},
+	} {
+		h := newMockHost(t, map[string]string{})
+		h.must("mkdir global && cd global && touch " + recovery.Words(test.now))
+		dir := filepath.Join(h.dir, "global")
+		aside := []recovery.Action{{Op: recovery.SetAside, Host: &recovery.Host{}, Path: dir}}
+		guard := recovery.HasSegments(dir, test.analyzed, strings.Count(recovery.Words(test.analyzed), "open"))
+		unchanged := func(*recovery.Host) []recovery.Guard { return []recovery.Guard{guard} }
+		out, ok := h.run(recovery.Commands(recovery.Guarded(aside, unchanged))[0].Run)
+		assert.Equal(t, test.isUnchanged, ok, "%s: %s", name, out)
+	}
+}
