@@ -107,12 +107,12 @@ func TestStaleTableChoosesTheBase(t *testing.T) {
 
 	p := judged(t, analyze.Options{}, stale(), node(t, "n2", 1, common))[0].Plans[0]
 	assert.Equal(t, "n2", p.Base, "an intact node at the same position")
-	assert.True(t, runs(p, "n1", "-m 0700"))
+	assert.True(t, runs(p, "n1", "mkdir -m "))
 
 	p = judged(t, analyze.Options{}, stale(), node(t, "n2", 1, common[:15]))[0].Plans[0]
 	assert.Equal(t, "n1", p.Base, "the only node with the last transactions")
 	assert.True(t, runs(p, "n1", "t/b.frm.before-recovery"))
-	assert.True(t, runs(p, "n2", "-m 0700"))
+	assert.True(t, runs(p, "n2", "mkdir -m "))
 	assert.Empty(t, p.Loses)
 }
 
@@ -141,7 +141,7 @@ func TestZeroedDefinitions(t *testing.T) {
 	}
 	c := zeroed(func(string) bool { return true })
 	assert.Equal(t, []string{"LWG162"}, errorsOf(c))
-	assert.True(t, runs(c.Plans[0], "node3", "-m 0700"))
+	assert.True(t, runs(c.Plans[0], "node3", "mkdir -m "))
 	assert.True(t, runs(c.Plans[0], "node3", "sync -f /var/lib/mysql"))
 	assert.False(t, runs(c.Plans[0], "node1", "sync"), "it keeps its files")
 

@@ -116,7 +116,7 @@ func TestLostEverywhere(t *testing.T) {
 	c := analysed(t, dirs, analyze.Options{})
 	assert.Equal(t, []string{"node3"}, c.Verdict.MostRecent)
 	assert.NotEmpty(t, c.Plans[0].Loses)
-	assert.False(t, runs(c.Plans[0], "node1", "-m 0700"))
+	assert.False(t, runs(c.Plans[0], "node1", "mkdir -m "))
 }
 
 // TestHalfCopy: a state transfer that broke off leaves a directory that opens,
@@ -142,7 +142,7 @@ func TestHalfCopy(t *testing.T) {
 	dirs["node3"][cut] = &file
 	c := analysed(t, dirs, analyze.Options{})
 	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG005", Node: "node3", Says: "truncated (" + cut + ")"})
-	assert.True(t, runs(c.Plans[0], "node3", "-m 0700"))
+	assert.True(t, runs(c.Plans[0], "node3", "mkdir -m "))
 
 	delete(dirs, "node1")
 	delete(dirs, "node2")

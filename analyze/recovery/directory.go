@@ -151,7 +151,7 @@ func (s *step) renew() {
 		return
 	}
 	dir := s.resolved(s.Path)
-	rename := shell.And(rotated(dir), shell.Cmd("mkdir -m 0700 "+dir), s.owned(dir))
+	rename := shell.And(rotated(dir), shell.Cmd("mkdir -m "+modeOf(dir+Aside), dir), s.owned(dir))
 	inPlace := s.Host.emptiedForSST(dir)
 	switch {
 	case s.Host.Spared == "" && s.Also == "":

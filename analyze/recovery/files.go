@@ -43,6 +43,9 @@ func (s *step) changeFiles() {
 	case Empty: // readlink fails if the parent is missing too
 		s.set("d", shell.Or(shell.Cmd("readlink -f "+file), shell.Cmd("echo "+file)))
 		s.do(shell.Cmd(`mkdir -p -m 0700 "$d"`), s.owned(`"$d"`))
+		if s.Host.environment().numbered() { // with the owner that it takes, the server needs the mode too
+			s.do(shell.Cmd("chmod "+modeOf(prose.Either(p == path.Clean(s.Host.Data), `"$d"`+Aside, `"$d"/..`)), `"$d"`))
+		}
 	case Renew:
 		s.renew()
 	case CarryOver:

@@ -56,6 +56,9 @@ func (s *step) withFileMode() shell.Code {
 	return shell.Cmd(Line("chmod %o ", s.Host.fileMode()) + s.at(s.Path))
 }
 
+// modeOf is a word of a shell with the mode of a directory. The server of an image may have only its group: Bitnami's is 1001:0.
+func modeOf(dir string) string { return `"$(stat -Lc %a ` + dir + `)"` }
+
 // ownedLike gives a file the user and group of a model. The assignment fails if stat does: chown would accept an empty owner.
 func ownedLike(model, options, file string) shell.Code {
 	return shell.And(shell.Cmd("owner=$(stat -Lc %u:%g "+model+")"), shell.Cmd("chown "+options+`"$owner"`, file))

@@ -182,7 +182,13 @@ func (s *step) ownedAsReplacement(old string) shell.Code {
 	if owner := s.Host.Service.Owner; owner != "" && !s.Host.environment().numbered() {
 		return shell.Cmd(Line(`chown -R %s "$new"`, owner))
 	}
-	return ownedLike(prose.Either(s.phase == stageCopy, old, `"$new"/..`), "-R ", `"$new"`)
+	model := prose.Either(s.phase == stageCopy, old, `"$new"/..`)
+	owned := ownedLike(model, "-R ", `"$new"`)
+	if !s.Host.environment().numbered() {
+		return owned
+	}
+	hasOwnUser := shell.Cmd(`[ -z "$(find ` + model + ` -maxdepth 0 -user 0 -perm -020)" ]`) // otherwise see modeOf
+	return shell.And(owned, shell.Or(hasOwnUser, shell.Cmd(`chmod -R g=u "$new"`)))
 }
 
 // requireStaged keeps a directory from being set aside without its replacement.

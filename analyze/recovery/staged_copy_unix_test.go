@@ -3,6 +3,7 @@
 package recovery_test
 
 import (
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -71,4 +72,27 @@ func TestAnEarlyRenameStaysEarly(t *testing.T) {
 	got := lines("wesql", "n1", recovery.Action{Op: recovery.SetAside, Path: "/db"}, recovery.Action{Op: recovery.Start},
 		recovery.Action{Op: recovery.PlaceTree, Path: "/db", From: "n1"})
 	assert.Regexp(t, `^.*cp -aT .*\n.*mv -T "\$d" .*\nsystemctl start mysqld\n.*mv -T "\$d".recovery-staged "\$d"$`, strings.Join(got, "\n"))
+}
+
+// TestTheGroupKeepsItsAccess: in Bitnami's image the directory belongs to root, and the server has only its group.
+func TestTheGroupKeepsItsAccess(t *testing.T) {
+	for name, ops := range map[string][]recovery.Op{
+		"renewed": {recovery.Renew}, "emptied": {recovery.SetAside, recovery.Empty}, "replaced": {recovery.SetAside, recovery.PlaceTree},
+	} {
+		h := newMockHost(t, map[string]string{"chown": "", "sync": "", "mountpoint": "exit 1"})
+		if _, gnu := h.run("cp --version | grep GNU"); !gnu || name == "replaced" && os.Getuid() != 0 {
+			continue
+		}
+		h.must("mkdir -p OUT/n1 && mkdir -m 775 data")
+		host := recovery.NewHost("n1", "mariadb", "volumes/db/_data", "", "")
+		host.Data = filepath.Join(h.dir, "data")
+		actions := lists.Map(ops, func(op recovery.Op) recovery.Action {
+			return recovery.Action{Op: op, Host: host, Path: host.Data, From: "n1"}
+		})
+		for _, c := range recovery.Commands(actions) {
+			h.must(c.Run)
+		}
+		out, _ := h.run("ls -ld data")
+		assert.Regexp(t, "^drwxrwx", out, name)
+	}
 }

@@ -136,7 +136,7 @@ func TestContainersOfAVolume(t *testing.T) {
 		`d=$(readlink -f /var/lib/docker/volumes/shop_db1/_data) && if [ -e "$d" ] && [ -e "$d".before-recovery ]; then ` +
 			`mv -T "$d".before-recovery "$d".before-recovery-$(date +%s); fi && mv -T "$d" "$d".before-recovery`,
 		`d=$(readlink -f /var/lib/docker/volumes/shop_db1/_data || echo /var/lib/docker/volumes/shop_db1/_data) && mkdir -p -m 0700 "$d" && ` +
-			`owner=$(stat -Lc %u:%g "$d".before-recovery) && chown -R "$owner" "$d"`,
+			`owner=$(stat -Lc %u:%g "$d".before-recovery) && chown -R "$owner" "$d" && chmod "$(stat -Lc %a "$d".before-recovery)" "$d"`,
 	}, lines("mariadb", "/var/lib/docker/volumes/shop_db1/_data",
 		recovery.Action{Op: recovery.Stop}, recovery.Action{Op: recovery.SetAside, Path: "/var/lib/docker/volumes/shop_db1/_data"},
 		recovery.Action{Op: recovery.Empty, Path: "/var/lib/docker/volumes/shop_db1/_data"}))
