@@ -276,6 +276,8 @@ type Cluster struct {
 	Findings  []Finding `json:"findings"`
 	Plans     []Plan    `json:"plans"` // the one to take first comes first; see also Plan.Kind
 
+	Caveats []Caveat `json:"caveats,omitempty"` // Run leaves it nil: they belong to the report
+
 	Sides []ForkSide `json:"sides,omitempty"` // of a split brain, where the family can count them
 
 	Sources      []DataSource `json:"sources,omitempty"`       // of a single cowsql or dqlite server; nil for a cluster
@@ -361,6 +363,8 @@ type Plan struct {
 
 	// Repair is the command line that writes repaired copies instead of editing the hosts, "" if there is no such alternative.
 	Repair string `json:"repair,omitempty"`
+	// Code selects the plan on the real files, as the value of --plan. Only a report with pseudonyms has it.
+	Code string `json:"code,omitempty"`
 	// Export is the command line that writes the plan to PLAN.json.
 	Export string `json:"-"`
 

@@ -73,6 +73,7 @@ func applyGate(c *analyze.Cluster, plans []analyze.Plan) {
 // words of the catalog. plans are those of the analysis, with all their parts.
 func finish(c *analyze.Cluster, plans []analyze.Plan, cat Catalog) {
 	applyGate(c, plans)
+	c.Caveats = environmentCaveats(&c.Answer)
 	for _, names := range [][]string{c.Verdict.MostRecent, c.Verdict.MostRecentStartable, c.Verdict.Missing} {
 		slices.SortFunc(names, natural)
 	}

@@ -17,6 +17,9 @@ type Document struct {
 	Notes    []Note            `json:"notes"`             // inputs without a node, unreadable files, strangers
 	Backups  *Backups          `json:"backups,omitempty"` // if the inputs have several backups, or archived binary logs
 	Custody  *Custody          `json:"custody,omitempty"`
+
+	// HasPseudonyms says that an input is a strict bundle. A Redactor then takes the commands out, as it does for its own pseudonyms.
+	HasPseudonyms bool `json:"-"`
 }
 
 // Tool names the program that made the report.

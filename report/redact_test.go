@@ -85,10 +85,13 @@ func TestStrictRedaction(t *testing.T) {
 	hide := d.Redactor(report.RedactStrict).Text
 	for _, want := range []string{
 		`"continue-from-` + hide("alpha"), `"name":"` + hide("acme"), `"history":"h"`, `"galera"`, `"severity":"error"`,
-		"rm /var/lib/mysql/" + hide("hr") + "/" + hide("payroll") + ".ibd", "no route to [2001:db8:",
+		"no route to [2001:db8:", `"kind":"pseudonyms"`, `"code":"ticket-`,
 	} {
 		assert.Contains(t, out, want)
 	}
+	assert.Equal(t, "/var/lib/mysql/"+hide("hr")+"/"+hide("payroll")+".ibd", hide("/var/lib/mysql/hr/payroll.ibd"))
+	assert.NotContains(t, out, "rm /var/lib/mysql", "a command with pseudonyms must not reach a host")
+	assert.Contains(t, encode(t, d), "rm /var/lib/mysql")
 	assert.Equal(t, out, encode(t, site(quote).Redacted(report.RedactStrict)))
 	assert.NotEqual(t, hide("acme"), site("another site").Redactor(report.RedactStrict).Text("acme"), "a guess cannot be tested")
 	assert.Contains(t, encode(t, d), "alpha", "the report itself stays as it is")

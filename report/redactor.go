@@ -80,10 +80,14 @@ func (d *Document) Redacted(r Redaction) *Document { return d.Redactor(r).Docume
 
 // Document returns a copy of d as it may be passed on.
 func (r *Redactor) Document(d *Document) *Document {
-	if !r.secrets {
-		return d
+	out := d
+	if r.secrets {
+		out = r.Output(d.withoutRowValues()).(*Document)
 	}
-	return r.Output(d.withoutRowValues()).(*Document)
+	if r.pseudonyms != nil || d.HasPseudonyms {
+		out = out.withoutCommands(d)
+	}
+	return out
 }
 
 // Output is Value for a result of this program, whose sentences may have names in them.

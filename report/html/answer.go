@@ -23,6 +23,8 @@ func title(c *analyze.Cluster) string {
 		return prose.Either(c.Incident.Recovery.Confirmed, "The recovery is confirmed", "The recovery is not confirmed")
 	case a.Kind == analyze.Choose:
 		return prose.Either(len(c.Sides) > 0, "Split brain: choose the side to keep", "The recovery needs your decision")
+	case len(c.Plans) > 0 && c.Plans[0].Restored && !phrase.IsUndecided(a):
+		return "Restore " + strings.ToLower(subject) + " from a backup"
 	case c.Unread != nil:
 		return "Some files could not be read"
 	case len(running) > 0:
@@ -37,6 +39,8 @@ func title(c *analyze.Cluster) string {
 		return "These files are not enough to recover"
 	case a.Kind == analyze.Repair:
 		return subject + " needs a repair"
+	case len(c.Plans) > 0 && slices.ContainsFunc(c.Plans[0].Fates, func(f analyze.NodeFate) bool { return f.Fate.IsReplaced() }):
+		return subject + " can be recovered by replacing the data of some nodes"
 	}
 	steps := len(numberedSteps(a))
 	return subject + " can be restarted" + prose.If(steps > 0, " in %s", prose.Count(steps, "step"))

@@ -20,7 +20,7 @@ const (
 
 func (p *page) cluster(c *analyze.Cluster, several bool) {
 	p.line("## " + text(phrase.Cluster(c, several)))
-	p.answer(&c.Answer)
+	p.answer(&c.Answer, c.Caveats)
 	for _, sentence := range phrase.ObjectLosses(c, true) {
 		p.item(0, text(sentence))
 	}
@@ -79,8 +79,11 @@ func (p *page) basis(c *analyze.Cluster) {
 }
 
 // answer writes what to do, what is lost, and what never to do.
-func (p *page) answer(a *analyze.Answer) {
+func (p *page) answer(a *analyze.Answer, caveats []analyze.Caveat) {
 	p.line("**" + text(p.labels.In(phrase.Headline(a))) + "** " + text(phrase.Losses(a)))
+	for _, caveat := range caveats {
+		p.item(0, "**Note** "+text(p.labels.In(caveat.Text)))
+	}
 	for _, c := range a.Never {
 		p.item(0, "**Never** "+text(phrase.Forbidden(&c)))
 	}
@@ -116,7 +119,7 @@ func (p *page) offers(list []analyze.Command) {
 		}
 		if task := c.Task(); task != "" {
 			p.line(text(p.labels.In(phrase.Instruction(task))))
-		} else {
+		} else if c.Run != "" {
 			p.command("", recovery.Pasted(c))
 		}
 	}

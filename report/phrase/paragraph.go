@@ -28,7 +28,7 @@ func (s *Step) Paragraphs() (all []Paragraph) {
 		for _, group := range recovery.Blocks(commands) {
 			if task := group[0].Task(); task != "" {
 				all = append(all, Paragraph{Text: Instruction(task)})
-			} else {
+			} else if group[0].Run != "" {
 				last := &all[len(all)-1]
 				last.Commands = append(last.Commands, recovery.Pasted(group...))
 			}
@@ -42,6 +42,9 @@ type Shortcut struct{ Text, Run string }
 
 // Shortcuts returns the alternatives to the steps by hand.
 func Shortcuts(p *analyze.Plan) (all []Shortcut) {
+	if p.Code != "" {
+		all = append(all, Shortcut{"To get the commands, run this on the real files, which must be unchanged:", p.See})
+	}
 	if p.Repair != "" {
 		all = append(all, Shortcut{"To write repaired copies, and leave the originals as they are:", p.Repair})
 	}

@@ -22,18 +22,26 @@ const (
 
 // answer writes what to do, what is lost, and what never to do: the words that no
 // page leaves out.
-func (p *page) answer(a *analyze.Answer) {
+func (p *page) answer(c *analyze.Cluster) {
+	a := &c.Answer
 	color := map[phrase.Mood]style{phrase.Good: advice, phrase.Doubtful: yellow, phrase.Trap: alarm}[phrase.News(a)]
 	p.para(body, color, phrase.Headline(a))
 	if losses := phrase.Losses(a); losses != "" {
 		p.para(body, color, losses)
 	}
+	p.caveats(c)
 	for i := range a.Never {
 		said := phrase.Forbidden(&a.Never[i])
 		if !slices.Contains(p.never, said) { // a host can be in several clusters
 			p.never = append(p.never, said)
 			p.entry(body, piece{alarm, "NEVER"}, len("NEVER")+2, red, said)
 		}
+	}
+}
+
+func (p *page) caveats(c *analyze.Cluster) {
+	for _, caveat := range c.Caveats {
+		p.entry(body, piece{yellow, "note"}, len("NEVER")+2, yellow, caveat.Text)
 	}
 }
 
@@ -107,9 +115,7 @@ func (p *page) way(c *analyze.Cluster) {
 	if len(c.Plans) > 0 {
 		for _, shortcut := range phrase.Shortcuts(&c.Plans[0]) {
 			if shortcut.Run != c.Plans[0].Script || len(steps) > 1 {
-				p.blank()
-				p.para(0, bold, shortcut.Text)
-				p.shell(shortcut.Run)
+				p.shortcut(shortcut)
 			}
 		}
 	}
@@ -117,11 +123,13 @@ func (p *page) way(c *analyze.Cluster) {
 		p.blank()
 		p.para(0, plain, advice)
 	}
-	for _, note := range analyze.Notes(list) {
-		p.blank()
-		p.para(0, yellow, note)
-	}
 	p.steps(steps)
+}
+
+func (p *page) shortcut(s phrase.Shortcut) {
+	p.blank()
+	p.para(0, bold, s.Text)
+	p.shell(s.Run)
 }
 
 // offers writes commands of which a person takes one, each under what it is for

@@ -74,7 +74,7 @@ func (p *page) overview(clusters []analyze.Cluster) {
 // the timeline fill what remains of the screen.
 func (p *page) brief(c *analyze.Cluster) {
 	const end = screen - more
-	p.answer(&c.Answer)
+	p.answer(c)
 	p.objectLosses(c)
 	p.startEvidence(c)
 	p.errorTitles(c)
@@ -108,7 +108,7 @@ func (p *page) incident(c *analyze.Cluster) {
 
 // full writes all that the report has on a cluster.
 func (p *page) full(c *analyze.Cluster) {
-	p.answer(&c.Answer)
+	p.answer(c)
 	p.objectLosses(c)
 	p.startEvidence(c)
 	p.way(c)
@@ -142,8 +142,11 @@ func Steps(w io.Writer, d *report.Document, o Options) error {
 			p.para(0, dim, phrase.Cluster(c, true))
 		}
 		steps := slices.Concat(c.Answer.Now, c.Answer.Then)
-		for _, note := range analyze.Notes(steps) {
-			p.para(0, yellow, note)
+		for _, caveat := range c.Caveats {
+			p.para(0, yellow, caveat.Text)
+		}
+		if len(c.Plans) > 0 && c.Plans[0].Code != "" && !phrase.IsUndecided(&c.Answer) {
+			p.shortcut(phrase.Shortcuts(&c.Plans[0])[0])
 		}
 		p.save(&c.Answer)
 		p.steps(phrase.Sequence(steps))

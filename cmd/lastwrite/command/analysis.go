@@ -137,6 +137,7 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 	}
 	a.incomplete, a.document = incomplete, report.New(reportTool(), listed, result.Clusters, n, catalog.Catalog{})
 	a.document.SetCustody(chain)
+	a.document.HasPseudonyms = slices.ContainsFunc(a.inputs, isStrictBundle)
 	if v := a.choice.Verification; v != nil {
 		a.document.Backups = v.Backups
 	}
@@ -185,6 +186,12 @@ func (a *analysis) conclude(ctx context.Context, o *inputOptions) (err error) {
 		return err
 	case o.Plan == "":
 		return usage("no plan continues from %q; available: %s", o.Choose, oneOf(missing.Available))
+	case missing.IsTied:
+		return usage("--plan %s fits several plans, whose nodes differ only in their names\n"+
+			"look up the report's node in the file that ends with %s, and select its plan: %s", o.Plan, keySuffix, oneOf(missing.Available))
+	case strings.HasPrefix(o.Plan, report.PlanCodePrefix):
+		return usage("--plan %s does not fit these inputs: a node has changed, or the report was made from other nodes or with other flags\n"+
+			"pass the same nodes and flags, with their real names, or send a new bundle", o.Plan)
 	}
 	return usage("unknown plan %q; available: %s", o.Plan, oneOf(missing.Available))
 }

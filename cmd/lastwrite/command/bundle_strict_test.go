@@ -193,7 +193,7 @@ func TestSeparateStrictBundles(t *testing.T) {
 			assert.Empty(t, differenceOf(direct.result.Clusters, together.result.Clusters, direct.document.KeyedRedactor(report.RedactStrict, nil).Text))
 			assert.Equal(t, direct.result.Clusters[0].Answer.Kind, together.result.Clusters[0].Answer.Kind)
 			assert.Empty(t, together.pseudonymNotes())
-			assert.Empty(t, together.result.Clusters[0].Plans[0].Script, "plan refuses strict bundles")
+			assert.Empty(t, together.document.Redacted(report.RedactNone).Clusters[0].Plans[0].Script, "plan refuses strict bundles")
 			assert.Len(t, analyseTest(t, []argument{bundles[0], {path: c.Nodes[1].Path}}).pseudonymNotes(), 1)
 		})
 	}

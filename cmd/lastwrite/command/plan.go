@@ -20,7 +20,6 @@ import (
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/repair"
-	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/escape"
 	"github.com/lastwrite/lastwrite/report/phrase"
 )
@@ -91,9 +90,9 @@ func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error 
 	if len(a.inputs) > 0 && !slices.ContainsFunc(a.inputs, isMoreThanAText) {
 		return usage("plan needs data directories or bundles, not only texts\nfor what these show: lastwrite analyze %s", a.commandLine())
 	}
-	from := a.bundled()
-	if from != nil && from.Manifest.Redaction == string(report.RedactStrict) {
-		return usage("%s was created with --redact strict: its node and file names are pseudonyms, so no plan can be made from it", from.Path)
+	if strict := lists.First(a.inputs, isStrictBundle); strict != nil {
+		return usage("%s was created with --redact strict: its node and file names are pseudonyms, so no plan can be made from it\n"+
+			"for a line that selects the plan on the real files, run: lastwrite analyze %s", strict.Stored.From.Path, a.commandLine())
 	}
 	c, p, err := o.pick(a)
 	if err != nil {
@@ -118,7 +117,7 @@ func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error 
 		return err
 	}
 	printSubstitute(env, c, p, o.Choose)
-	from = a.subject().BundleWithoutData(p.Steps)
+	from := a.subject().BundleWithoutData(p.Steps)
 	if from != nil {
 		args = a.directories()
 	}

@@ -7,28 +7,12 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/input/collect"
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
-	"github.com/lastwrite/lastwrite/report"
 )
-
-// IsStrictBundle reports whether the names in an input are pseudonyms.
-func IsStrictBundle(in *inventory.Input) bool {
-	return in.Stored != nil && in.Stored.From.Manifest.Redaction == string(report.RedactStrict)
-}
 
 // markBundledNodes records that extract can read only the nodes whose files are at hand.
 func (k *conclusion) markBundledNodes() {
 	for _, n := range k.Nodes() {
 		n.Bundled = k.Inputs[n.Input].IsBundleOnly()
-	}
-}
-
-// withdrawScripts takes back the offer of a script if a strict bundle is among the inputs: plan refuses that.
-func (k *conclusion) withdrawScripts(c *analyze.Cluster) {
-	if !slices.ContainsFunc(k.Inputs, IsStrictBundle) {
-		return
-	}
-	for i := range c.Plans {
-		c.Plans[i].Script = ""
 	}
 }
 

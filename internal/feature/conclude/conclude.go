@@ -49,7 +49,6 @@ func Run(ctx context.Context, a *Analysis, r Request) error {
 	}
 	k.eachCluster(k.forbidLostHosts)
 	k.eachCluster(k.answer)
-	k.eachCluster(k.withdrawScripts)
 	k.eachCluster(k.repairOnHosts)
 	k.eachCluster(k.fetchBeforeSaving)
 	k.describeIncidents()

@@ -6,11 +6,13 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/report"
 )
 
 // A NoPlanError says that no cluster has the plan that a request selects.
 type NoPlanError struct {
 	Available []string // the IDs of all plans
+	IsTied    bool     // the request has a code that several of them share
 }
 
 // Error implements error.
@@ -42,24 +44,33 @@ func (k *conclusion) selectPlan() error {
 		return nil
 	}
 	var ids []string
-	found := false
+	var found, isTied bool
 	k.eachCluster(func(c *analyze.Cluster) {
 		ids = append(ids, lists.Map(c.Plans, func(p analyze.Plan) string { return p.ID })...)
-		if at := k.requestedPlan(c); at >= 0 {
-			c.Plans = c.Plans[at : at+1]
+		matches := k.requestedPlans(c)
+		isTied = isTied || len(matches) > 1
+		if len(matches) == 1 {
+			c.Plans = matches
 			c.Plans[0].Chosen = true
 			found = true
 		}
 	})
 	if !found {
-		return &NoPlanError{Available: ids}
+		return &NoPlanError{Available: ids, IsTied: isTied}
 	}
 	return nil
 }
 
-func (k *conclusion) requestedPlan(c *analyze.Cluster) int {
-	if k.Plan == "" {
-		return PlanFrom(c.Plans, k.Base)
+func (k *conclusion) requestedPlans(c *analyze.Cluster) []analyze.Plan {
+	if strings.HasPrefix(k.Plan, report.PlanCodePrefix) {
+		return lists.Where(c.Plans, func(p analyze.Plan) bool { return report.PlanCode(c, &p) == k.Plan })
 	}
-	return slices.IndexFunc(c.Plans, func(p analyze.Plan) bool { return p.ID == k.Plan })
+	at := slices.IndexFunc(c.Plans, func(p analyze.Plan) bool { return p.ID == k.Plan })
+	if k.Plan == "" {
+		at = PlanFrom(c.Plans, k.Base)
+	}
+	if at < 0 {
+		return nil
+	}
+	return c.Plans[at : at+1]
 }

@@ -1,0 +1,35 @@
+package report
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+)
+
+// PlanCodePrefix begins every PlanCode, and no ID of a plan.
+const PlanCodePrefix = "ticket-"
+
+// PlanCode identifies a plan without any name: by its strategy, the size of its loss, and the position and the fate of each node.
+// A strict bundle and the files that it was made from therefore give the same code, until one of the nodes moves.
+func PlanCode(c *analyze.Cluster, p *analyze.Plan) string {
+	fates := map[string]analyze.Fate{}
+	for _, f := range p.Fates {
+		fates[f.Node] = f.Fate
+	}
+	nodes := lists.Map(c.Nodes, func(n *analyze.Node) string {
+		id, _ := strconv.ParseUint(n.Identity.ID, 10, 64) // 0 if it is a name
+		return fmt.Sprint(n.Position.Term, n.Position.Index, id, n.Identity.UUID, fates[n.Name], n.Name == p.Base)
+	})
+	slices.Sort(nodes)
+	var lost uint64
+	for _, l := range p.Loses {
+		lost += l.Entries
+	}
+	sum := sha256.Sum256(fmt.Appendln(nil, c.System, p.Proof.Strategy, lost, strings.Join(nodes, "\n")))
+	return fmt.Sprintf("%s%x", PlanCodePrefix, sum[:5])
+}
