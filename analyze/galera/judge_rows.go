@@ -14,7 +14,7 @@ func (g *group) rowState(m *model) analyze.RowState {
 	if m.Arbitrator || e == nil {
 		return analyze.RowState{NeedServer: true}
 	}
-	isRefused := e.Refusal != "" && !e.NeedsTables && !m.Condition.usable()
+	isRefused := e.Refusal != "" && !e.NeedsTables && (!m.Condition.usable() || len(e.Absent) > 0)
 	hasOldLog := ondisk.IsFromMySQL(m.Node.Product) || m.Release() != [2]int{} && m.Release()[0] <= 10 && m.Release()[1] < 5
 	return analyze.RowState{
 		MayDiverge: g.mayDiverge(m),

@@ -11,6 +11,9 @@ import (
 // An EvidenceRow is one kind of evidence about a server that does not serve.
 type EvidenceRow struct{ Kind, Text string }
 
+// AsIs is the Kind of the rows that say how a start fails if nothing is changed first.
+const AsIs = "as is"
+
 // StartEvidence returns the rows below the answer. Unless all are wanted, it omits minor ones, and lines that the headline quotes.
 // Nodes with the same evidence share a row.
 func StartEvidence(c *analyze.Cluster, all bool) (rows []EvidenceRow) {
@@ -30,7 +33,7 @@ func StartEvidence(c *analyze.Cluster, all bool) (rows []EvidenceRow) {
 		rows = append(rows, EvidenceRow{row.Kind, strings.Join(nodes[row], ", ") + ": " + row.Text})
 	}
 	for _, text := range StartErrors(c) {
-		rows = append(rows, EvidenceRow{"as is", text})
+		rows = append(rows, EvidenceRow{AsIs, text})
 	}
 	return rows
 }

@@ -24,6 +24,11 @@ type Options struct {
 	Width   int  // cells of a line, 0 for 80; narrower than 40 is not supported
 	Color   bool // use SGR sequences
 	Verbose bool // everything, not only what fits on a screen
+
+	// Summary gives each cluster one screen, with one line for each step instead of its commands. Verbose overrides it.
+	Summary bool
+	// Rerun is the command line to which the reader of a summary can add --steps and -v, "" for the one that was typed.
+	Rerun string
 }
 
 const (
@@ -43,18 +48,28 @@ const (
 // Render writes d. Lines are at most o.Width cells wide, except for commands:
 // these are broken only where the shell joins the lines again.
 func Render(w io.Writer, d *report.Document, o Options) error {
-	p := &page{width: max(cmp.Or(o.Width, defaultWidth), minWidth), color: o.Color, verbose: o.Verbose, labels: report.LabelsOf(d)}
+	p := &page{width: max(cmp.Or(o.Width, defaultWidth), minWidth), color: o.Color, verbose: o.Verbose, rerun: o.Rerun, labels: report.LabelsOf(d)}
 	p.notes(d, analyze.Error, analyze.Warning)
 	p.overview(d.Clusters)
+	isSummary := o.Summary && !o.Verbose
 	for i := range d.Clusters {
-		p.blank()
-		p.para(0, dim, phrase.Cluster(&d.Clusters[i], len(d.Clusters) > 1))
-		p.blank()
-		if !o.Verbose {
-			p.brief(&d.Clusters[i])
-		} else {
-			p.full(&d.Clusters[i])
+		c := &d.Clusters[i]
+		title := phrase.Cluster(c, len(d.Clusters) > 1)
+		if isSummary && (c.Incident == nil || c.Incident.Recovery == nil) { // --previous asks for the incident summary
+			p.summary(c, title)
+			continue
 		}
+		p.blank()
+		p.para(0, dim, title)
+		p.blank()
+		if o.Verbose {
+			p.full(c)
+		} else {
+			p.brief(c)
+		}
+	}
+	if isSummary { // only the last screen is in view
+		p.overview(d.Clusters)
 	}
 	p.inputs(d)
 	_, err := w.Write(append(bytes.TrimRight(p.buf.Bytes(), "\n"), '\n'))
@@ -157,7 +172,7 @@ func Steps(w io.Writer, d *report.Document, o Options) error {
 
 // try returns how many rows something takes.
 func (p *page) try(write func(*page)) int {
-	q := &page{width: p.width, labels: p.labels, never: p.never}
+	q := &page{width: p.width, labels: p.labels, rerun: p.rerun, never: slices.Clone(p.never)}
 	write(q)
 	return q.rows
 }

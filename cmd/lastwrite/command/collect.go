@@ -160,7 +160,7 @@ func runCollect(ctx context.Context, env Env, o *collectOptions) error {
 		printFolded(env, "", "These containers are running: "+listed(names)+". Check whether the cluster serves clients before you stop any.")
 		fmt.Fprintln(env.Stdout)
 	}
-	screen := &reportOptions{Color: "auto", NoPager: true}
+	screen := &reportOptions{Color: "auto", NoPager: true, rerun: recovery.Line("lastwrite analyze %s", o.Out)}
 	if err := screen.render(env, env.Stdout, "text", a.document.Redacted(screen.redaction("text", env.isTerminal(env.Stdout)))); err != nil {
 		return err
 	}

@@ -120,6 +120,9 @@ type reportOptions struct {
 	Verbose bool
 	Steps   bool
 	NoPager bool
+
+	rerun      string // see text.Options
+	readsStdin bool   // the input cannot be read again for --steps
 }
 
 func (o *reportOptions) addFlags(f *pflag.FlagSet) {
@@ -137,6 +140,7 @@ func (o *reportOptions) validate(args []string) error {
 
 // writeReports writes the report in every format.
 func (o *reportOptions) writeReports(ctx context.Context, env Env, a *analysis, args []argument, inputs *inputOptions) error {
+	o.readsStdin = slices.ContainsFunc(args, func(arg argument) bool { return arg.path == "-" })
 	strict := func() *report.Redactor { return a.strictRedactor(ctx, env, args, inputs) }
 	return o.writeRedacted(env, strict, func(w io.Writer, format string, r *report.Redactor) error {
 		return o.render(env, w, format, r.Document(a.document))
@@ -152,12 +156,14 @@ func (o *reportOptions) render(env Env, w io.Writer, format string, d *report.Do
 	case "html":
 		return html.Render(w, d)
 	}
-	width, _ := env.Terminal(w)
-	render, options := text.Render, text.Options{Width: min(width, 120), Color: colored(env, w, o.Color), Verbose: o.Verbose}
+	width, isTerminal := env.Terminal(w)
+	options := text.Options{Width: min(width, 120), Color: colored(env, w, o.Color), Verbose: o.Verbose, Rerun: o.rerun}
+	options.Summary = isTerminal && !o.Verbose && !o.Steps && !o.readsStdin
+	render := text.Render
 	if o.Steps {
 		render = text.Steps
 	}
-	if !o.NoPager && w == env.Stdout {
+	if !o.NoPager && !options.Summary && w == env.Stdout {
 		return paged(env, func(w io.Writer) error { return render(w, d, options) })
 	}
 	return render(w, d, options)

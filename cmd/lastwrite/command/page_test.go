@@ -1,0 +1,165 @@
+package command
+
+import (
+	"bytes"
+	"html"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/report"
+	"github.com/lastwrite/lastwrite/report/phrase"
+)
+
+// TestOneAnswerEverywhere analyzes each case once, and applies the properties of the outputs to the result.
+func TestOneAnswerEverywhere(t *testing.T) {
+	for _, family := range bundledFamilies {
+		for _, name := range fixtures.Sample(fixtures.Cases(family), 2) {
+			t.Run(family+"/"+name, func(t *testing.T) {
+				t.Parallel()
+				given := fixtures.Open(t, family, name)
+				a := analyseTest(t, nodeArguments(given))
+				assertSameInAllFormats(t, a.document.Redacted(report.RedactValues))
+				assertSameInAllFormats(t, a.document.Redacted(report.RedactStrict))
+				assertEndsInVerdict(t, a.document, given.Dir)
+				assertStrictRoundTrip(t, a)
+			})
+		}
+	}
+}
+
+func rendered(t *testing.T, d *report.Document, format string, isTerminal bool) string {
+	t.Helper()
+	var out bytes.Buffer
+	env := testEnv(t)
+	env.Terminal = func(io.Writer) (int, bool) { return 80, isTerminal }
+	require.NoError(t, (&reportOptions{Color: "never", NoPager: true}).render(env, &out, format, d))
+	return out.String()
+}
+
+var notWords = regexp.MustCompile(`<[^>]*>|[^\pL\pN]+`)
+
+// lettersOf makes the texts of all formats comparable: it drops tags, quoting and the breaks of lines.
+func lettersOf(text string) string { return notWords.ReplaceAllString(html.UnescapeString(text), "") }
+
+// verdictOf returns the sentences that no output may omit.
+func verdictOf(d *report.Document, c *analyze.Cluster) []string {
+	all := []string{phrase.Headline(&c.Answer), phrase.Losses(&c.Answer)}
+	all = append(all, lists.Map(c.Caveats, func(x analyze.Caveat) string { return x.Text })...)
+	return lists.Map(all, func(sentence string) string { return lettersOf(report.LabelsOf(d).In(sentence)) })
+}
+
+func assertSameInAllFormats(t *testing.T, d *report.Document) {
+	t.Helper()
+	for _, format := range []string{"text", "markdown", "html"} {
+		beforeDetails, _, _ := strings.Cut(rendered(t, d, format, false), "<details")
+		for _, sentence := range verdictOf(d, &d.Clusters[0]) {
+			assert.Contains(t, lettersOf(beforeDetails), sentence, format)
+		}
+	}
+}
+
+// assertEndsInVerdict looks at what is left on a terminal of 80 by 24 when the program has ended.
+func assertEndsInVerdict(t *testing.T, d *report.Document, dir string) {
+	t.Helper()
+	lines := slices.Collect(strings.Lines(strings.ReplaceAll(rendered(t, d, "text", true), dir+"/", "")))
+	for rows(strings.Join(lines, "")) > 23 {
+		lines = lines[1:]
+	}
+	visible := strings.Join(lines, "")
+	c := &d.Clusters[len(d.Clusters)-1]
+	for _, sentence := range verdictOf(d, c) {
+		assert.Contains(t, lettersOf(visible), sentence, visible)
+	}
+	steps := slices.Concat(c.Answer.Now, c.Answer.Then)
+	if slices.ContainsFunc(steps, func(x analyze.Command) bool { return x.Changes }) && !phrase.IsUndecided(&c.Answer) {
+		assert.Regexp(t, `(?m)^lastwrite (plan|analyze) `, visible)
+		assert.NotContains(t, visible, "before-recovery-$(")
+	}
+}
+
+// assertStrictRoundTrip: each plan of the report on a strict bundle has a code that fits the same plan of the real files, and no command.
+func assertStrictRoundTrip(t *testing.T, a *analysis) {
+	t.Helper()
+	made, err := a.bestBundle(t.Context(), testEnv(t), report.RedactStrict, nil)
+	require.NoError(t, err)
+	d := report.New(reportTool(), nil, made.clusters, nil, emptyCatalog{})
+	d.HasPseudonyms = true
+	var want, got []string
+	for _, c := range a.result.Clusters {
+		for _, p := range lists.Where(c.Plans, func(p analyze.Plan) bool { return len(p.Commands) > 0 }) {
+			want = append(want, report.PlanCode(&c, &p)+" "+made.redactor.Text(p.Base))
+		}
+	}
+	for _, c := range d.Redacted(report.RedactNone).Clusters {
+		for _, p := range lists.Where(c.Plans, func(p analyze.Plan) bool { return p.Code != "" }) {
+			got = append(got, p.Code+" "+p.Base)
+		}
+		for _, x := range slices.Concat(c.Answer.Now, c.Answer.Then) {
+			assert.False(t, x.Changes && x.Run != "" && x.Task() == "", x.Run)
+		}
+	}
+	assert.Subset(t, want, got)
+	assert.Equal(t, len(want) > 0, len(got) > 0)
+}
+
+type emptyCatalog struct{}
+
+func (emptyCatalog) Lookup(string) (title, severity, docs string, ok bool) { return "", "", "", false }
+
+func TestCodeOfAStrictReportSelectsThePlanUntilANodeChanges(t *testing.T) {
+	given := fixtures.Open(t, "galera", "split-brain-isolated-pc-bootstrap")
+	paths := lists.Map(given.Nodes, func(n fixtures.Node) string { return n.Path })
+	run := func(args ...string) (int, string) {
+		var out bytes.Buffer
+		env := testEnv(t)
+		env.Stdout = &out
+		env.Stderr = &out
+		status := Main(args, env)
+		return status, out.String()
+	}
+	ticket := filepath.Join(t.TempDir(), "ticket.tar.zst")
+	status, output := run(append([]string{"bundle", "--redact", "strict", "-o", ticket}, paths...)...)
+	require.Equal(t, ExitOK, status, output)
+	_, output = run("analyze", ticket)
+	assert.Contains(t, output, "pseudonyms")
+	codes := regexp.MustCompile(`--plan (ticket-\w+)`).FindAllStringSubmatch(output, -1)
+	require.Len(t, codes, 2, output)
+
+	var bases []string
+	for _, code := range codes {
+		a, err := analyse(t.Context(), testEnv(t), nodeArguments(given), &inputOptions{Quiet: true, Plan: code[1]})
+		require.NoError(t, err)
+		require.Len(t, a.result.Clusters[0].Plans, 1)
+		bases = append(bases, a.result.Clusters[0].Plans[0].Base)
+		a.close()
+	}
+	assert.Contains(t, bases, "node3")
+	assert.NotEqual(t, bases[0], bases[1])
+
+	require.NoError(t, os.RemoveAll(paths[1]))
+	require.NoError(t, os.Mkdir(paths[1], 0o700))
+	status, output = run(append([]string{"analyze", "--plan", codes[0][1]}, paths...)...)
+	assert.Equal(t, ExitUsage, status)
+	assert.Contains(t, output, "does not fit these inputs")
+}
+
+func TestReadmeShowsAWholePage(t *testing.T) {
+	given := fixtures.Open(t, "galera", "tassta-d-lion-stopped-then-power-loss")
+	page := rendered(t, analyseTest(t, nodeArguments(given)).document, "text", true)
+	page = strings.ReplaceAll(page, given.Dir+"/", "")
+	readme, err := os.ReadFile("../../../README.md")
+	require.NoError(t, err)
+	assert.Contains(t, string(readme), "```text\n"+page+"```")
+	assert.LessOrEqual(t, rows(page), 23)
+}

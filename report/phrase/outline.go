@@ -1,0 +1,120 @@
+package phrase
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// An OutlineRow says in a few words what one step does, or several steps in a row that do the same on different nodes.
+type OutlineRow struct {
+	First, Last int // the numbers of the steps
+	Nodes       []string
+	What        string
+	Brief       string // What, with the changes of files as one
+	IsCheck     bool
+
+	order string // what a start has to wait for: rows that differ in it stay apart
+}
+
+// Number returns the number of the step, or the range of the steps.
+func (r OutlineRow) Number() string {
+	return strconv.Itoa(r.First) + prose.If(r.Last > r.First, "-%d", r.Last)
+}
+
+// Outline returns the steps without their commands and reasons. A check between two steps belongs to the one before it.
+func Outline(steps []Step) (rows []OutlineRow) {
+	var single []OutlineRow
+	for i := range steps {
+		s := &steps[i]
+		isBetween := i > 0 && i < len(steps)-1 && !s.Commands[0].Preliminary
+		if s.Check && isBetween && !steps[i-1].Check && slices.Equal(s.Nodes, steps[i-1].Nodes) {
+			last := &single[len(single)-1]
+			last.Last = s.Number
+			last.What += ", and check"
+			last.Brief += ", and check"
+			continue
+		}
+		single = append(single, s.outline())
+	}
+	for _, row := range single {
+		last := len(rows) - 1
+		if last < 0 || rows[last].What != row.What || rows[last].order != row.order {
+			rows = append(rows, row)
+			continue
+		}
+		rows[last].Last = row.Last
+		rows[last].Nodes = distinct(slices.Concat(rows[last].Nodes, row.Nodes))
+	}
+	return rows
+}
+
+func distinct(texts []string) []string {
+	return lists.Distinct(texts, func(text string) string { return text })
+}
+
+func (s *Step) outline() OutlineRow {
+	row := OutlineRow{First: s.Number, Last: s.Number, IsCheck: s.Check}
+	row.Nodes = lists.Map(s.Nodes, func(node string) string { return cmp.Or(node, "here") })
+	switch first := &s.Commands[0]; {
+	case s.Check && first.Preliminary:
+		row.What = cmp.Or(first.Does, "check whether the server is up")
+	case s.Check:
+		row.What = cmp.Or(first.Does, "check the result")
+	case first.Repairs:
+		row.What = "write repaired copies, and bring them to the hosts"
+	}
+	if row.What != "" {
+		row.Brief = row.What
+		return row
+	}
+
+	var all, brief []string
+	changes := len(lists.Where(s.Commands, func(c analyze.Command) bool { return c.Changes && server(c) == analyze.Untouched }))
+	for _, a := range s.Actions() {
+		for i, heading := range headingsOf(a.Commands) {
+			c := a.Commands[i]
+			heading = cmp.Or(heading, prose.Clause(strings.TrimSuffix(Lead(sentence(cmp.Or(c.Task(), c.Why))), ".")))
+			if heading == "" {
+				continue
+			}
+			all = append(all, heading)
+			if changes > 1 && c.Changes && server(c) == analyze.Untouched {
+				heading = "make " + prose.Count(changes, "change") + " to the files"
+			}
+			brief = append(brief, heading)
+			if server(c) >= analyze.Starts {
+				row.order = Lead(c.Why)
+			}
+		}
+	}
+	row.What = strings.Join(distinct(all), "; ")
+	row.Brief = strings.Join(distinct(brief), "; ")
+	return row
+}
+
+// Condensed returns steps that only stop and start servers in fewer lines. A stop loses its reason, a start keeps the first
+// sentence of it, which has the order, and neighbours that then read the same become one step.
+func Condensed(steps []Step) (out []Step) {
+	isSame := func(a, b analyze.Command) bool { return a.Run == b.Run && a.Does == b.Does && a.Why == b.Why }
+	for _, s := range steps {
+		s.Commands = slices.Clone(s.Commands)
+		for i := range s.Commands {
+			if c := &s.Commands[i]; c.Does != "" && server(*c) != analyze.Untouched {
+				c.Why = prose.If(server(*c) != analyze.Stops, "%s", Lead(c.Why))
+			}
+		}
+		if last := len(out) - 1; last >= 0 && !s.Commands[0].Remote && slices.EqualFunc(out[last].Commands, s.Commands, isSame) {
+			out[last].Where += ", " + s.Where
+			continue
+		}
+		s.Number = len(out) + 1
+		out = append(out, s)
+	}
+	return out
+}
