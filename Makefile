@@ -35,6 +35,11 @@ test-full:
 ci:
 	bash .ci/run
 
+# What CI leaves out because of its duration. Run it before a release, after CI.
+.PHONY: release-check
+release-check:
+	.ci/release
+
 # The linter as in .ci/run, and known holes in what the program is built from:
 # govulncheck has to be installed, and asks vuln.go.dev.
 lint:
