@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -103,11 +104,17 @@ func (j *judged) DataPremise() analyze.Premise {
 	names := j.tableNames()
 	old := j.tablesWhere(names, (*table).isTooOld)
 	unserved := j.unserved(names)
+	undecoded := lists.Where(slices.Sorted(maps.Keys(j.PlainTables)), func(name string) bool {
+		header := j.files.at(j.PlainTables[name] + ".sph").DiskChunk
+		return header != nil && !header.Known && header.Damage == nil
+	})
 	switch {
 	case len(j.Newer) > 0:
 		return claim.Unknown("its files are from a newer release than lastwrite knows", j.damage(&j.Newer[0])...)
 	case len(old) > 0:
 		return claim.Unknown(tooOld(old))
+	case len(undecoded) > 0:
+		return claim.Unknown("table " + undecoded[0] + " has a format that lastwrite cannot check: of Sphinx, of Manticore before 5.0, or a newer one")
 	case len(unserved) > 0:
 		return claim.Contradicted(fmt.Sprintf("searchd cannot load table %s: %s", unserved[0], j.Tables[unserved[0]].Refused))
 	case len(j.Unlocated) > 0:

@@ -87,3 +87,15 @@ func TestFolderOfNightlyBackups(t *testing.T) {
 	_, page, _ := raftRun(t, nil, "verify", "-o", "html", folder)
 	assert.Equal(t, 3, strings.Count(page, `<rect class="backup-good"`))
 }
+
+func TestVerifyDoesNotCheckSphinx(t *testing.T) {
+	f := folder{t, t.TempDir()}
+	f.write("sphinx/sphinx.conf", []byte("searchd\n{\n\tlisten = 9312\n}\n"))
+	for _, extension := range []string{"sph", "spa", "spd", "spe", "spi", "spk", "spm", "spp", "sps"} {
+		f.write("sphinx/data/posts."+extension, []byte("SPHX\x2a\x00\x00\x00"))
+	}
+	status, v := verifyJSON(t, f.path("sphinx"))
+	assert.Equal(t, 4, status)
+	require.Len(t, v.Nodes, 1)
+	assert.Equal(t, report.BackupUnchecked, v.Nodes[0].Verdict)
+}
