@@ -19,6 +19,10 @@ type Backups struct {
 	Running []string       `json:"running,omitempty"` // backups that are still being written
 	Summary *BackupSummary `json:"summary,omitempty"` // of verify
 
+	// verify sets these for its pages.
+	Paths   []string `json:"-"` // that were checked
+	Remarks []Note   `json:"-"` // the failures, warnings and notes that the terminal prints below the backups
+
 	Names []analyze.Name `json:"-"` // of the databases, tables and hosts in the backups, for a strict redaction
 }
 
@@ -28,16 +32,19 @@ type BackupSummary struct {
 	Text    string `json:"text"`
 }
 
-// A Series is the backups of one server or cluster, or the dumps of one job.
+// A Series is the backups of one server or cluster, or the dumps of the same databases of one.
 type Series struct {
-	Name     string        `json:"name"`
-	Verdict  string        `json:"verdict" redact:"keep"`          // good, bad, unchecked
-	Reason   string        `json:"reason"`                         // why it is not good
-	Newest   *RestorePoint `json:"newest"`                         // nil if nothing can be restored
-	Size     int64         `json:"size"`                           // stored bytes of the backups that restore Newest
-	Period   string        `json:"period,omitempty" redact:"keep"` // weekly, monthly or yearly, if all its paths say so
-	Database string        `json:"database,omitempty"`             // of dumps that have only one
-	Warning  string        `json:"warning,omitempty"`
+	Name      string        `json:"name"`
+	Verdict   string        `json:"verdict" redact:"keep"`          // good, bad, unchecked
+	Reason    string        `json:"reason"`                         // why it is not good
+	Newest    *RestorePoint `json:"newest"`                         // nil if nothing can be restored
+	Size      int64         `json:"size"`                           // stored bytes of the backups that restore Newest, or of the encrypted file
+	Period    string        `json:"period,omitempty" redact:"keep"` // weekly, monthly or yearly, if all its paths say so
+	Database  string        `json:"database,omitempty"`             // of dumps that have only one
+	Warning   string        `json:"warning,omitempty"`
+	IsRetired bool          `json:"retired,omitempty"` // its database is taken for dropped; the warning about that fails no check
+	// Encrypted is the time of its newest file, if only the age and the size of that can be seen.
+	Encrypted time.Time `json:"encrypted,omitzero"`
 }
 
 // A RestorePoint is the newest state that can be restored, or the newest that is not after --until.

@@ -25,7 +25,10 @@ import (
 // Render writes d.
 func Render(w io.Writer, d *report.Document) error {
 	p := &page{labels: report.LabelsOf(d)}
-	p.notes(d)
+	p.notes(phrase.Notes(d.Notes))
+	if d.Backups != nil && d.Backups.Summary != nil && len(d.Clusters) == 0 {
+		p.backups(d.Backups)
+	}
 	for i := range d.Clusters {
 		p.cluster(&d.Clusters[i], len(d.Clusters) > 1)
 	}
@@ -121,8 +124,8 @@ func (p *page) table(header []string, rows [][]string) {
 	p.err = errors.Join(p.err, t.Render())
 }
 
-func (p *page) notes(d *report.Document) {
-	for _, n := range phrase.Notes(d.Notes) {
+func (p *page) notes(notes []report.Note) {
+	for _, n := range notes {
 		note := text(n.Text)
 		if n.Path != "" {
 			note = code(n.Path) + ": " + note

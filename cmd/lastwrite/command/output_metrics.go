@@ -5,8 +5,11 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/internal/feature/verify"
+	"github.com/lastwrite/lastwrite/report"
+	"github.com/lastwrite/lastwrite/report/escape"
 )
 
 const metricsFormat = "prometheus"
@@ -23,6 +26,32 @@ func (o output) replacesMetrics() bool {
 	defer f.Close()
 	head, err := io.ReadAll(io.LimitReader(f, int64(len(verify.MetricsPrefix))))
 	return err == nil && string(head) == verify.MetricsPrefix
+}
+
+func (o *verifyOptions) check(env Env, paths []string, status int) verify.Check {
+	return verify.Check{Paths: strings.Join(paths, " "), Name: o.CheckName, Status: status, Time: env.Now()}
+}
+
+// writeFailedMetrics replaces the metrics of an earlier run after one that has no result, so that a monitor does not stay green.
+func (o *verifyOptions) writeFailedMetrics(env Env, args []string, cause error) {
+	check := o.check(env, args, ExitUsage)
+	if known, ok := errors.AsType[*exit](cause); ok {
+		check.Status = known.status
+	}
+	if o.Redact == string(report.RedactStrict) {
+		check.Paths = ""
+	}
+	for _, text := range o.Outputs {
+		file, isMetrics := strings.CutPrefix(text, metricsFormat+"=")
+		if !isMetrics || outsideInputs(file, args) != nil {
+			continue
+		}
+		only := outputs{parsed: []output{{metricsFormat, file}}}
+		err := only.write(env, func(w io.Writer, _ string) error { return new(verify.Result).WriteMetrics(w, check) })
+		if err != nil && err.Error() != cause.Error() {
+			fmt.Fprintln(env.Stderr, "lastwrite:", escape.Text(err.Error()))
+		}
+	}
 }
 
 // replaceFile replaces a file atomically.

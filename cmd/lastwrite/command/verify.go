@@ -26,10 +26,15 @@ import (
 type verifyOptions struct {
 	inputOptions
 	redactedOutputs
-	Manifest string
-	Write    string
-	MaxAge   string
-	Verbose  bool
+	Manifest       string
+	Write          string
+	MaxAge         string
+	Verbose        bool
+	FailOn         string
+	CheckName      string
+	AllowEncrypted bool
+
+	hasMetrics bool // they were written
 }
 
 func newVerify(env Env) *cobra.Command {
@@ -45,7 +50,8 @@ Other members are not needed.
 
 For a folder of backups it prints a verdict, the newest restorable point of each
 server or database, and one line for each backup. Archived binary logs in the
-folder extend those points.
+folder extend those points. The newest run is compared with the one before: a
+missing database fails, and a missing table or lost rows are a warning.
 
 With the nodes of its cluster after it, verify also reports how far their caches
 and binary logs roll a Galera backup forward.
@@ -58,28 +64,35 @@ A compressed archive is unpacked into $TMPDIR, which needs room for its
 system files and logs. A directory or a plain .tar is read in place.
 
 Exit status 0: everything can be restored with all its data; 1: something
-cannot, differs from the manifest, or fails --max-age or --until; 3: invalid
-command line or input; 4: something was not checked, or there is no data
-directory; 130: interrupted.`,
+cannot, is missing, differs from the manifest, or fails --max-age or --until;
+3: invalid command line or input; 4: something was not checked, or there is no
+data directory; 130: interrupted.`,
 		Example: `  lastwrite verify /backup/today/n1
   lastwrite verify --deep --latest --max-age 26h /backup || mail -s backups ops
   lastwrite verify repaired --manifest repaired/MANIFEST.txt`,
 		Args: atLeast(1, "a directory"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := o.validate(args); err != nil {
-				return err
+			err := o.validate(args)
+			if err == nil {
+				err = runVerify(cmd.Context(), env, args, o)
 			}
-			return runVerify(cmd.Context(), env, args, o)
+			if err != nil && !o.hasMetrics {
+				o.writeFailedMetrics(env, args, err)
+			}
+			return err
 		},
 	}
 	o.inputOptions.addFlags(cmd.Flags())
 	unlisted(cmd, "lost")
-	o.offer(cmd.Flags(), "text", "json", "html", metricsFormat)
+	o.offer(cmd.Flags(), "text", "json", "markdown", "html", metricsFormat)
 	o.addRedactFlag(cmd.Flags())
 	o.addUntilFlag(cmd.Flags())
 	cmd.Flags().StringVar(&o.MaxAge, "max-age", "", "fail if the newest restorable point of a series is older than this `DURATION`, such as 26h or 8d")
-	cmd.Flags().BoolVar(&o.Latest, "latest", false, "check each series only back to its newest good backup, and list the older ones")
+	cmd.Flags().BoolVar(&o.Latest, "latest", false, "check each series only back to its newest good backup, or two dumps, and list the older ones")
 	cmd.Flags().StringArrayVar(&o.Exclude, "exclude", nil, "ignore the entries whose name or path matches this `PATTERN` (repeatable)")
+	cmd.Flags().StringVar(&o.FailOn, "fail-on", "error", "exit with status 1 for results of this `SEVERITY` or worse: error, warning, never")
+	cmd.Flags().BoolVar(&o.AllowEncrypted, "allow-encrypted", false, "let encrypted backups pass by their age and size")
+	cmd.Flags().StringVar(&o.CheckName, "check-name", "", "label all metrics with this `NAME`, if several checks write them")
 	cmd.Flags().BoolVarP(&o.Verbose, "verbose", "v", false, "show the premises of each verdict, with their evidence")
 	cmd.Flags().BoolVar(&o.Deep, "deep", false, "check every page of every InnoDB tablespace")
 	cmd.Flags().StringVar(&o.Manifest, "manifest", "", "compare a single DIR with this hashdeep `FILE` (paths relative to DIR)")
@@ -95,6 +108,9 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 		if err := checkOutput(o.Write, args); err != nil {
 			return err
 		}
+	}
+	if !slices.Contains([]string{"error", "warning", "never"}, o.FailOn) {
+		return usage("--fail-on %s: must be one of error, warning, never", o.FailOn)
 	}
 	maxAge, err := parseMaxAge(o.MaxAge)
 	if err != nil {
@@ -131,6 +147,9 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 	if ignored := a.choice.Ignored; len(ignored) > 0 {
 		v.Notes = append(v.Notes, report.Note{Severity: analyze.Info, Path: shortList(ignored), Text: "no backup and no data directory"})
 	}
+	if o.AllowEncrypted {
+		v.AllowEncrypted()
+	}
 	if maxAge > 0 {
 		v.RequireAge(maxAge, env.Now())
 	}
@@ -149,14 +168,18 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 		v.Backups.Summary = v.Summary()
 	}
 	v = report.Complete(v)
-	if err := o.writeResult(env, a, v, args); err != nil {
+	status := ExitOK
+	if a.incomplete {
+		status = ExitIncomplete
+	} else if o.FailOn != "never" && !v.Restorable || o.FailOn == "warning" && v.Warnings() > 0 {
+		status = ExitFindings
+	}
+	if err := o.writeResult(env, a, v, args, status); err != nil {
 		return err
 	}
-	if err := a.status("never"); err != nil {
-		return err
-	}
-	if !v.Restorable {
-		return &exit{ExitFindings, nil}
+	o.hasMetrics = true
+	if status != ExitOK {
+		return &exit{status, nil}
 	}
 	return nil
 }
@@ -190,19 +213,9 @@ func printRollForward(env Env, w io.Writer, r *verify.RollForward) {
 
 // printRemarks prints what follows the verdicts.
 func printRemarks(env Env, w io.Writer, v *verify.Result) {
-	for _, text := range v.Unmet {
-		fmt.Fprint(w, foldedFor(env, "BAD   ", escape.Text(text)))
-	}
-	if v.Backups != nil {
-		printFolderRemarks(env, w, v.Backups)
-	}
-	printCaveats(env, w, v.Nodes)
-	live := lists.Where(v.Nodes, func(n verify.Node) bool { return n.Restorable && n.Live })
-	if len(live) > 0 {
-		names := lists.Map(live, func(n verify.Node) string { return escape.Text(n.Name) })
-		fmt.Fprint(w, foldedFor(env, "note  ", prose.Join(names)+": not shut down cleanly. The copy is valid if all files are from the same point in "+
-			"time: from a host that is down, or from a snapshot. Files copied one by one from a running server are not a backup, even if no "+
-			"error is found."))
+	labels := map[analyze.Severity]string{analyze.Error: "BAD   ", analyze.Warning: "warn  ", analyze.Info: "note  "}
+	for _, n := range v.Remarks() {
+		fmt.Fprint(w, foldedFor(env, labels[n.Severity], escape.Text(n.Text)))
 	}
 	for _, n := range v.Notes {
 		fmt.Fprint(w, foldedFor(env, escape.Text(n.Path)+": ", escape.Text(n.Text)))
@@ -212,19 +225,6 @@ func printRemarks(env Env, w io.Writer, v *verify.Result) {
 	}
 	if v.Compared > 0 && len(v.Files) == 0 {
 		fmt.Fprintf(w, "good  all %d files match the manifest\n", v.Compared)
-	}
-}
-
-// printCaveats prints each limit of a "good" once, with the nodes that it applies to.
-func printCaveats(env Env, w io.Writer, nodes []verify.Node) {
-	names := map[string][]string{}
-	for _, n := range lists.Where(nodes, func(n verify.Node) bool { return n.Restorable }) {
-		for _, caveat := range n.Caveats {
-			names[caveat] = append(names[caveat], n.Name)
-		}
-	}
-	for _, caveat := range slices.Sorted(maps.Keys(names)) {
-		fmt.Fprint(w, foldedFor(env, "note  ", escape.Text(shortList(names[caveat])+": "+caveat+".")))
 	}
 }
 

@@ -102,27 +102,15 @@ func printSeries(w io.Writer, all []report.Series) {
 	fmt.Fprintln(table, "  series\tnewest point\tsize\tverdict")
 	for _, s := range all {
 		point := "none\t-"
-		if s.Newest != nil {
+		if !s.Encrypted.IsZero() {
+			point = backups.Clock(s.Encrypted) + ", encrypted\t" + prose.Size(s.Size)
+		} else if s.Newest != nil {
 			point = backups.Clock(s.Newest.Time) + "\t" + prose.Size(s.Size)
 		}
 		fmt.Fprintf(table, "  %s\t%s\t%s\n", escape.Text(s.Name), point, words[s.Verdict])
 	}
 	_ = table.Flush() // like the other lines of the screen
 	fmt.Fprintln(w)
-}
-
-func printFolderRemarks(env Env, w io.Writer, folder *report.Backups) {
-	for _, s := range folder.Series {
-		if s.Warning != "" {
-			fmt.Fprint(w, foldedFor(env, "warn  ", escape.Text(s.Warning+".")))
-		}
-	}
-	if len(folder.Running) > 0 {
-		fmt.Fprint(w, foldedFor(env, "note  ", escape.Text("still being written: "+shortList(folder.Running)+".")))
-	}
-	if len(folder.Ignored) > 0 {
-		fmt.Fprint(w, foldedFor(env, "note  ", escape.Text("not backups: "+shortList(folder.Ignored)+".")))
-	}
 }
 
 func printLogs(env Env, w io.Writer, folder *report.Backups) {
@@ -138,12 +126,8 @@ func printLogs(env Env, w io.Writer, folder *report.Backups) {
 		}
 		fmt.Fprint(w, foldedFor(env, prose.Either(gap.IsFault, "BAD   ", "note  "), escape.Text(text+".")))
 	}
-	switch {
-	case p == nil:
-	case p.Caveat != "":
+	if p != nil && p.Caveat != "" {
 		fmt.Fprint(w, foldedFor(env, "note  ", escape.Text(p.Caveat+".")))
-	case p.LogFile == "" && len(folder.Logs) > 0:
-		fmt.Fprint(w, foldedFor(env, "note  ", escape.Text(p.Backup+" records no position in the binary log, so no log can be applied to it.")))
 	}
 }
 

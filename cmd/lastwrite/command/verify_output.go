@@ -11,25 +11,27 @@ import (
 	"github.com/lastwrite/lastwrite/report/escape"
 	"github.com/lastwrite/lastwrite/report/html"
 	"github.com/lastwrite/lastwrite/report/json"
+	"github.com/lastwrite/lastwrite/report/markdown"
 )
 
-func (o *verifyOptions) writeResult(env Env, a *analysis, v *verify.Result, args []string) error {
+func (o *verifyOptions) writeResult(env Env, a *analysis, v *verify.Result, args []string, status int) error {
 	strict := func() *report.Redactor {
 		site := *a.document
 		site.Inputs = slices.Concat(site.Inputs, lists.Map(v.Nodes, func(n verify.Node) report.Input { return report.Input{Node: n.Name, Path: n.Path} }))
 		return site.Redactor(report.RedactStrict)
 	}
 	return o.writeRedacted(env, strict, func(w io.Writer, format string, r *report.Redactor) error {
-		request := verifyRequest{Until: o.Until, Paths: args, Flags: o.said()}
+		request := verifyRequest{Until: o.Until, Paths: args, Flags: o.said(), Status: status}
 		return o.render(env, w, format, r.Output(v).(*verify.Result), r.Output(request).(verifyRequest))
 	})
 }
 
 // A verifyRequest is what the screen repeats of the command line.
 type verifyRequest struct {
-	Until string
-	Paths []string
-	Flags string
+	Until  string
+	Paths  []string
+	Flags  string
+	Status int
 }
 
 func (o *verifyOptions) render(env Env, w io.Writer, format string, v *verify.Result, request verifyRequest) error {
@@ -37,12 +39,14 @@ func (o *verifyOptions) render(env Env, w io.Writer, format string, v *verify.Re
 	case "json":
 		return json.Render(w, v)
 	case metricsFormat:
-		return v.WriteMetrics(w)
-	case "html":
+		return v.WriteMetrics(w, o.check(env, request.Paths, request.Status))
+	case "html", "markdown":
 		if v.Backups == nil {
-			return usage("-o html draws backups, and there is none; for data directories use lastwrite analyze")
+			return usage("-o %s draws backups, and there is none; for data directories use lastwrite analyze", format)
+		} else if format == "markdown" {
+			return markdown.Render(w, v.Page(request.Paths))
 		}
-		return html.Render(w, &report.Document{Tool: v.Tool, Notes: v.Notes, Backups: v.Backups})
+		return html.Render(w, v.Page(request.Paths))
 	}
 	nodes := v.Nodes
 	startsWithGood := len(nodes) > 0 && nodes[0].Restorable

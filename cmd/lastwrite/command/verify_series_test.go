@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -112,6 +113,12 @@ func TestVerifyForMonitors(t *testing.T) {
 	_, page := verify("html")
 	assert.Contains(t, page, "<h1>FAILED: crm.sql")
 
+	for _, format := range []string{"html", "markdown"} {
+		_, page = verify(format)
+		assert.Contains(t, page, "so it is not of the whole server", format)
+		assert.Contains(t, page, filepath.Base(f.dir), format)
+	}
+
 	t.Run("promtool", func(t *testing.T) {
 		fixtures.Program(t, "promtool")
 		manual, err := os.ReadFile("../../../docs/backups.md")
@@ -126,6 +133,25 @@ func TestVerifyForMonitors(t *testing.T) {
 			assert.NoError(t, err, string(output))
 		}
 	})
+}
+
+func TestMetricsDoNotStayGreen(t *testing.T) {
+	f := folder{t, t.TempDir()}
+	f.writeDump("backup", "shop", 27, 500)
+	f.writeDump("backup", "shop", 28, 500)
+	samples := func(want int, args ...string) []string {
+		status, output := f.run(nil, append([]string{"verify", "-o", "prometheus=" + f.path("metrics"), "--check-name", "a"}, args...)...)
+		assert.Equal(t, want, status, output)
+		return strings.Split(string(f.read("metrics")), "\n")
+	}
+	passed := []string{`lastwrite_verify_ok{check="a"} 1`, `lastwrite_verify_status{check="a"} 0`, `lastwrite_backup_ok{check="a",series="shop.sql"} 1`}
+	for _, failure := range [][]string{{f.path("missing")}, {f.path("backup"), "--max-age", "soon"}} {
+		assert.Subset(t, samples(0, f.path("backup"), "--fail-on", "warning"), passed)
+		assert.Subset(t, samples(3, failure...), []string{`lastwrite_verify_ok{check="a"} 0`, `lastwrite_verify_status{check="a"} 3`})
+	}
+	f.writeDump("backup", "shop", 28, 5)
+	assert.Contains(t, samples(0, f.path("backup")), `lastwrite_verify_warnings{check="a"} 1`)
+	assert.Contains(t, samples(1, f.path("backup"), "--fail-on", "warning"), `lastwrite_verify_status{check="a"} 1`)
 }
 
 func TestVerifyIncrementAfterSST(t *testing.T) {

@@ -18,6 +18,7 @@ type census struct {
 	backupPatterns map[string]bool
 	memberPatterns map[string]bool
 	backupStems    map[string]bool
+	hasBareDumps   map[string]bool // the directories whose dumps have no suffix
 }
 
 func cleanPath(e *inventory.Entry) string { return path.Clean(filepath.ToSlash(e.Path)) }
@@ -33,10 +34,16 @@ func (c *census) occupy(e *inventory.Entry, patterns map[string]bool) {
 }
 
 func (f *Folder) takeCensus() *census {
-	c := &census{occupied: map[string]bool{}, backupPatterns: map[string]bool{}, memberPatterns: map[string]bool{}, backupStems: map[string]bool{}}
+	c := &census{
+		occupied: map[string]bool{}, backupPatterns: map[string]bool{}, memberPatterns: map[string]bool{},
+		backupStems: map[string]bool{}, hasBareDumps: map[string]bool{},
+	}
 	for _, b := range f.Backups {
 		c.occupy(b.Entry, c.backupPatterns)
 		c.backupStems[inventory.Stem(cleanPath(b.Entry))] = true
+		if b.Entry.Kind == inventory.Dump && !b.IsDir && path.Ext(b.Member) == "" {
+			c.hasBareDumps[path.Dir(cleanPath(b.Entry))] = true
+		}
 	}
 	for _, m := range f.Members {
 		c.occupy(m, c.memberPatterns)
@@ -73,7 +80,9 @@ func (f *Folder) Account(ctx context.Context) {
 			continue
 		}
 		switch {
-		case c.isMeantAsBackup(e):
+		case isIgnored[path.Dir(name)] && isUnremarkable(e): // most files, so they cost no more than this
+			isIgnored[name] = true
+		case c.isMeantAsBackup(e), f.isSealedBackup(e) && !c.isCompanion(e):
 			isSettled[name] = true
 			f.add(f.failedBackup(e))
 		case c.isMeantAsMember(e), isUnreadArchive(e) && !c.isCompanion(e):
@@ -96,10 +105,28 @@ func (f *Folder) Account(ctx context.Context) {
 	slices.SortStableFunc(f.Ignored, func(a, b *inventory.Entry) int { return cmp.Compare(a.Path, b.Path) })
 }
 
+// isUnremarkable reports whether neither the content nor the name of an entry suggests a backup or a member.
+func isUnremarkable(e *inventory.Entry) bool {
+	isPlain := e.Kind == inventory.Other && e.Signature == source.OtherContent && e.Defect == nil
+	return isPlain && !e.HasStateFile && !inventory.IsBackupName(e.Path, e.Size)
+}
+
+// isSealedBackup reports whether an encrypted archive is a backup, and not the copy of a member or a key.
+func (f *Folder) isSealedBackup(e *inventory.Entry) bool {
+	if !isSealed(e) || f.Copies == AsMembers {
+		return false
+	}
+	return f.isOneOfRuns(e.Path) || f.Copies == AsBackups && (inventory.IsArchiveName(e.Path) || f.hasDatedName(e))
+}
+
 func (c *census) isMeantAsBackup(e *inventory.Entry) bool {
 	name := cleanPath(e)
 	if c.isCompanion(e) {
 		return false
+	}
+	isEmptyBareDump := !e.IsDir && e.Size == 0 && c.hasBareDumps[path.Dir(name)] && path.Ext(name) == ""
+	if isEmptyBareDump || e.IsForeign && len(c.memberPatterns) == 0 && !e.IsArgument() {
+		return true
 	}
 	isStream := e.Signature == source.StreamContent || e.Signature == source.MixedStreamContent
 	isAmongBackups := len(c.backupPatterns) > 0 && !c.memberPatterns[pattern(inventory.Stem(name))]
@@ -127,9 +154,14 @@ func (c *census) isMeantAsMember(e *inventory.Entry) bool {
 	return e.HasStateFile || c.memberPatterns[pattern(cleanPath(e))]
 }
 
+// minSealedSize is less than the header of any dump needs, compressed and encrypted.
+const minSealedSize = 100
+
 func (f *Folder) failedBackup(e *inventory.Entry) *Backup {
 	b := &Backup{Entry: e, Kind: Missing, Time: f.timeOf(e), Fault: faultOf(e)}
-	if e.Signature == source.EncryptedContent {
+	if isSealed(e) && e.Size < minSealedSize {
+		b.Fault = &inventory.Defect{Text: "it holds no backup: the encrypted file has only " + prose.Count(e.Size, "byte")}
+	} else if e.Signature == source.EncryptedContent {
 		b.Kind = Encrypted
 	} else if b.Fault.IsLimit {
 		b.Kind = Unread
@@ -141,7 +173,7 @@ func (f *Folder) failedBackup(e *inventory.Entry) *Backup {
 func faultOf(e *inventory.Entry) *inventory.Defect {
 	var reason string
 	switch {
-	case e.Defect != nil && e.Defect.IsLimit:
+	case e.Defect != nil && (e.Defect.IsLimit || e.IsForeign):
 		return e.Defect
 	case e.Content != nil && e.Content.Defect() != nil:
 		return e.Content.Defect()
@@ -171,6 +203,9 @@ func (f *Folder) adoptDamagedLogs(ctx context.Context) {
 		isKnown[SeriesOf(b.Position.File)] = true
 	}
 	delete(isKnown, "")
+	if len(isKnown) == 0 {
+		return
+	}
 	for _, e := range f.List.Entries {
 		if e.Kind == inventory.Other && !e.IsDir && isKnown[SeriesOf(e.Path)] && !f.isExcluded(e) {
 			f.addLog(ctx, e)

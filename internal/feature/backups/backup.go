@@ -4,6 +4,7 @@ package backups
 
 import (
 	"cmp"
+	"path"
 	"slices"
 	"time"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
 	"github.com/lastwrite/lastwrite/internal/format/sqldump"
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -26,6 +28,17 @@ const (
 	Encrypted   Kind = "encrypted"
 	Copy        Kind = "copy"   // of a data directory
 	Unread      Kind = "unread" // it was not opened, or could not be
+)
+
+// A Layout is the way in which a dump is stored.
+type Layout int
+
+// The layouts.
+const (
+	SingleFile    Layout = iota
+	TabFiles             // mysqldump --tab
+	MydumperFiles        // without the numbers of rows in its metadata
+	CountedMydumperFiles
 )
 
 // A Backup is the result of one run of a backup tool.
@@ -46,8 +59,11 @@ type Backup struct {
 	Defects []mariabackup.Defect
 	Summary *sqldump.Summary // of a dump that was read
 	Series  *Series
+	Layout  Layout // of a dump that was read
 
-	job          string
+	job          string       // by its path
+	head         sqldump.Head // of a dump, read or not
+	catalog      *catalog     // nil if it was not read
 	isLinked     bool
 	compressions []string // of a dump that was read
 }
@@ -66,6 +82,14 @@ type Verdict struct {
 
 // IsGood reports whether the backup was verified, and every premise holds.
 func (b *Backup) IsGood() bool { return b.Verdict != nil && b.Verdict.Basis.Holds() }
+
+// IsSealed reports whether only the age and the size of the backup can be seen: it is encrypted, or an archive of 7-Zip.
+func (b *Backup) IsSealed() bool { return b.Fault != nil && b.Fault.IsLimit && isSealed(b.Entry) }
+
+func isSealed(e *inventory.Entry) bool {
+	is7z := e.Defect != nil && e.Defect.IsLimit && e.LinksTo == "" && path.Ext(e.Path) == ".7z"
+	return is7z || e.Signature == source.EncryptedContent
+}
 
 // IsPhysical reports whether the backup was written by mariadb-backup or XtraBackup.
 func (b *Backup) IsPhysical() bool { return b.Record != nil }

@@ -1,13 +1,13 @@
 package backups
 
 import (
-	"bufio"
 	"context"
 	"crypto/md5"
 	"crypto/sha1"
 	"crypto/sha256"
 	"crypto/sha512"
 	"encoding/hex"
+	"errors"
 	"hash"
 	"io"
 	"io/fs"
@@ -16,8 +16,11 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/parse/plain"
@@ -34,6 +37,38 @@ var (
 
 // A checksum is what a checksum file states about a file beside it.
 type checksum struct{ file, digest string }
+
+// checksumLists are the checksum files of one directory.
+type checksumLists struct {
+	sums   map[string]checksum // by file name
+	faults []listFault
+}
+
+// A listFault keeps a checksum file from proving what it should.
+type listFault struct {
+	list    string
+	subject string // the file that the list is named after, "" for a list of the directory
+	text    string
+}
+
+// ChecksumFaults names the checksum files beside checked backups that are empty or unreadable, or list a missing backup.
+func (f *Folder) ChecksumFaults() (texts []string) {
+	isReported := map[string]bool{}
+	for _, b := range f.NewestFirst() {
+		where, name := filepath.Split(b.file().Path)
+		if f.checksums[where] == nil || b.Verdict == nil || f.IsSuperseded(b) {
+			continue
+		}
+		for _, fault := range f.checksums[where].faults {
+			list := relativeTo(f.List.Paths[b.Argument].Path, filepath.ToSlash(where)+fault.list)
+			if text := "the checksum file " + list + " " + fault.text; !isReported[text] && (fault.subject == "" || fault.subject == name) {
+				isReported[text] = true
+				texts = append(texts, text)
+			}
+		}
+	}
+	return texts
+}
 
 // CompareChecksum compares the file of a backup with a checksum file beside it. list is the name of that, "" if there is none.
 func (f *Folder) CompareChecksum(ctx context.Context, b *Backup) (list string, matches bool, err error) {
@@ -52,9 +87,9 @@ func (f *Folder) CompareChecksum(ctx context.Context, b *Backup) (list string, m
 	}
 	where, name := filepath.Split(e.Path)
 	if f.checksums[where] == nil {
-		f.checksums[where] = readChecksums(dir)
+		f.checksums[where] = readChecksums(dir, !e.IsArgument())
 	}
-	stated, ok := f.checksums[where][name]
+	stated, ok := f.checksums[where].sums[name]
 	if !ok {
 		return "", false, nil
 	}
@@ -68,30 +103,74 @@ func (f *Folder) CompareChecksum(ctx context.Context, b *Backup) (list string, m
 	return stated.file, strings.EqualFold(hex.EncodeToString(sum.Sum(nil)), stated.digest), err
 }
 
-// readChecksums returns the checksums in a directory by file name. Of several for one name, the last counts: jobs append to their lists.
-func readChecksums(dir fs.FS) map[string]checksum {
-	const maxListSize = 16 << 20
-	sums := map[string]checksum{}
-	for _, e := range analyze.List(dir, ".") {
+// readChecksums reads the checksum files in a directory. Of several lines for one name, the last counts: jobs append to their lists.
+// Other files are missed only if the directory itself is checked.
+func readChecksums(dir fs.FS, isChecked bool) *checksumLists {
+	result := &checksumLists{sums: map[string]checksum{}}
+	listing := analyze.List(dir, ".")
+	present := map[string]bool{}
+	newest := map[string]time.Time{} // by name without its date
+	for _, e := range lists.Where(listing, func(e fs.DirEntry) bool { return !checksumFile.MatchString(e.Name()) }) {
+		present[inventory.Stem(e.Name())] = true
+		if when := stampOf(e.Name()).time; when.After(newest[withoutRun(e.Name())]) {
+			newest[withoutRun(e.Name())] = when
+		}
+	}
+	isMissed := func(name string) bool {
+		isBackup := inventory.IsDumpName(name) || inventory.IsArchiveName(name)
+		isExpired := stampOf(name).time.Before(newest[withoutRun(name)])
+		return isChecked && isBackup && !present[inventory.Stem(name)] && !isExpired
+	}
+	for _, e := range listing {
 		if !e.Type().IsRegular() || !checksumFile.MatchString(e.Name()) {
 			continue
 		}
-		list, err := dir.Open(e.Name())
-		if err != nil {
-			continue // it stays among the ignored files
+		names, err := result.read(dir, e.Name())
+		fault := listFault{list: e.Name()}
+		if subject := checksumFile.ReplaceAllString(e.Name(), ""); inventory.Stem(subject) != subject {
+			fault.subject = subject
 		}
-		for lines := bufio.NewScanner(plain.Decoded(io.LimitReader(list, maxListSize))); lines.Scan(); {
-			name, digest := parseChecksum(strings.TrimSpace(lines.Text()))
-			if name == "" || name == "-" || name == "stdin" {
-				name = checksumFile.ReplaceAllString(e.Name(), "")
-			}
-			if hashByDigits[len(digest)] != nil && !isInSubdirectory(dir, name) {
-				sums[path.Base(name)] = checksum{e.Name(), digest}
-			}
+		switch missing := lists.Where(names, isMissed); {
+		case err != nil:
+			fault.text = "cannot be read (" + err.Error() + ")"
+		case len(missing) > 0:
+			fault = listFault{list: e.Name(), text: "lists " + prose.JoinFirst(missing, maxListed) + ", which " + prose.Verb(len(missing), "is", "are") + " missing"}
+		default:
+			continue
 		}
-		list.Close()
+		result.faults = append(result.faults, fault)
 	}
-	return sums
+	return result
+}
+
+// read adds the lines of one checksum file, and returns the names of the files in its own directory that it lists.
+func (c *checksumLists) read(dir fs.FS, list string) (names []string, err error) {
+	const maxListSize = 16 << 20
+	f, err := dir.Open(list)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	text, err := io.ReadAll(plain.Decoded(io.LimitReader(f, maxListSize)))
+	if err != nil {
+		return nil, err
+	}
+	err = errors.New(prose.Either(len(text) == 0, "it is empty", "it has no line with an MD5 or SHA checksum"))
+	for line := range strings.FieldsFuncSeq(string(text), func(r rune) bool { return r == '\n' || r == '\r' }) {
+		name, digest := parseChecksum(strings.TrimSpace(line))
+		if hashByDigits[len(digest)] == nil {
+			continue
+		}
+		err = nil
+		if name == "" || name == "-" || name == "stdin" {
+			name = checksumFile.ReplaceAllString(list, "")
+		}
+		if !isInSubdirectory(dir, name) {
+			c.sums[path.Base(name)] = checksum{list, digest}
+			names = append(names, path.Base(name))
+		}
+	}
+	return names, err
 }
 
 // isInSubdirectory reports whether a line is about a namesake further down. Any other path is where the job saw the file.

@@ -27,6 +27,9 @@ const (
 // minInterval is the least time between two runs of a job. Copies that are closer may be of different hosts.
 const minInterval = 50 * time.Minute
 
+// oneNight is the time within which the jobs of different servers may run.
+const oneNight = 12 * time.Hour
+
 // runs are the paths that differ in their dates alone.
 type runs struct {
 	first      string

@@ -1,65 +1,16 @@
 package backups
 
 import (
-	"context"
-	"errors"
-	"fmt"
-	"io"
-	"path"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/format/mydumper"
 	"github.com/lastwrite/lastwrite/internal/format/sqldump"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
 )
-
-// readDumpDirectory sums up the files of mydumper. It counts no rows.
-func (b *Backup) readDumpDirectory(ctx context.Context) error {
-	files, err := b.In.Files(ctx)
-	if err != nil {
-		return err
-	}
-	d, err := mydumper.Read(files, b.Member)
-	if err != nil {
-		return err
-	}
-	s := b.Summary
-	*s = sqldump.Summary{Completed: d.Finished, IsComplete: !d.Finished.IsZero(), DatabaseNames: d.Databases, HasUsers: slices.Contains(d.Databases, "mysql")}
-	if !s.IsComplete {
-		return nil
-	}
-	for _, file := range d.Files {
-		contents := &s.Application
-		if sqldump.IsSystemDatabase(file.Database) {
-			contents = &s.System
-		}
-		switch {
-		case file.IsOrphan:
-			b.Fault = &inventory.Defect{Text: "the dump lacks the definition of the table in " + file.Name}
-		case file.IsTable:
-			contents.Tables++
-		case file.HasRows:
-			contents.Dumped++
-		}
-		err := read(ctx, &inventory.Entry{In: b.In, Member: path.Join(b.Member, file.Name)}, func(content io.Reader, _ []string) error {
-			isWhole, err := mydumper.EndsWithStatement(content)
-			if err == nil && !isWhole && (file.HasRows || file.IsTable) {
-				return errors.New("it ends inside a statement")
-			}
-			return err
-		})
-		if err != nil {
-			return fmt.Errorf("%s: %w", file.Name, err)
-		}
-	}
-	return nil
-}
 
 // lacksRows reports whether the backup is a dump without any row of the application.
 func (b *Backup) lacksRows() bool {
-	return b.Summary != nil && b.Summary.Application.Rows == 0 && (!b.IsDir || b.Summary.Application.Dumped == 0)
+	return b.Summary != nil && b.Summary.Application.Rows == 0
 }
 
 // IsSchemaOnly reports whether the backup is a dump that was made without rows, as by --no-data.

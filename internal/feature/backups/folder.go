@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
+	"github.com/lastwrite/lastwrite/internal/format/sqldump"
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
 )
 
@@ -42,7 +43,7 @@ type Folder struct {
 	runs       map[string]runs
 	isRecorded map[string]bool
 	names      map[string]bool
-	checksums  map[string]map[string]checksum // by directory and file
+	checksums  map[string]*checksumLists // by directory
 	byToLSN    map[uint64][]*Backup
 	assemblies map[*Backup]*mariabackup.Assembly // valid while their inputs are open
 
@@ -63,12 +64,14 @@ type Options struct {
 // An item is an entry that may be or contain a backup, and costs time to open.
 type item struct {
 	*inventory.Entry
-	job    string
-	group  string    // those of one job whose names tell their order; "" if its name does not
-	date   time.Time // orders the work
-	isPart bool      // of an archive of the group, so it is read with that
-	isOpen bool
-	backup *Backup
+	job     string
+	head    sqldump.Head // of a dump
+	group   string       // the runs of one job that can be ordered unopened; "" if there is no other
+	isDated bool         // by its name; otherwise date is the time of its file
+	date    time.Time    // orders the work
+	isPart  bool         // of an archive of the group, so it is read with that
+	isOpen  bool
+	backup  *Backup
 }
 
 // Limits on the archives that are open together.
@@ -81,7 +84,7 @@ const (
 func NewFolder(ctx context.Context, list *inventory.List, o Options) *Folder {
 	f := &Folder{
 		Options: o, List: list, runs: map[string]runs{}, isRecorded: map[string]bool{}, names: map[string]bool{},
-		checksums: map[string]map[string]checksum{}, byToLSN: map[uint64][]*Backup{}, assemblies: map[*Backup]*mariabackup.Assembly{},
+		checksums: map[string]*checksumLists{}, byToLSN: map[uint64][]*Backup{}, assemblies: map[*Backup]*mariabackup.Assembly{},
 	}
 	f.admit(ctx, list.Entries, "")
 	return f
@@ -104,22 +107,48 @@ func (f *Folder) admit(ctx context.Context, entries []*inventory.Entry, group st
 		case e.Kind == inventory.DataDirectory && !f.isBackupCopy(ctx, e):
 			f.addMember(e)
 		default:
-			items = append(items, f.newItem(e, group))
+			items = append(items, f.newItem(ctx, e, group))
 		}
 	}
 	slices.SortFunc(items, func(a, b *item) int { return cmp.Or(a.date.Compare(b.date), cmp.Compare(a.Path, b.Path)) })
+	if group == "" {
+		f.groupItems(items)
+	}
 	f.queue = append(f.queue, items...)
 	return items
 }
 
-func (f *Folder) newItem(e *inventory.Entry, group string) *item {
-	it := &item{Entry: e, job: jobOf(e), group: group, date: f.timeOf(e), isPart: group != ""}
-	name := relativeTo(f.List.Paths[e.Argument].Path, outerPath(e))
-	isRotated := f.Latest && strings.Contains(withoutRun(name), "#") // by weekday or number, so only the files tell the order
-	if !it.isPart && (isRotated || !stampOf(name).time.IsZero()) {
-		it.group = "#" + it.job + prose.If(!e.IsArgument(), "\x00%d", e.Argument)
+func (f *Folder) newItem(ctx context.Context, e *inventory.Entry, group string) *item {
+	it := &item{Entry: e, job: jobOf(e), group: group, date: f.timeOf(e), isPart: group != "", isDated: f.hasDatedName(e)}
+	if e.Kind == inventory.Dump {
+		it.head = readHead(ctx, e)
 	}
 	return it
+}
+
+func (f *Folder) hasDatedName(e *inventory.Entry) bool {
+	return !stampOf(relativeTo(f.List.Paths[e.Argument].Path, outerPath(e))).time.IsZero()
+}
+
+// groupItems finds the runs of each job. The times of files order them only with Latest.
+func (f *Folder) groupItems(items []*item) {
+	items = lists.Where(items, func(it *item) bool { return it.isDated || f.Latest })
+	all := lists.Map(items, func(it *item) *jobRun {
+		r := &jobRun{entry: it.Entry, time: it.date, content: dumpContent(it.head), name: it.job}
+		if r.content == "" { // then stats_daily may be another database than stats
+			r.name += strings.Join(lists.Where(pathWords(outerPath(it.Entry)), scheduleWord.MatchString), " ")
+		}
+		return r
+	})
+	f.assignJobs(all)
+	for i, it := range items {
+		it.group = all[i].job + prose.If(!it.IsArgument(), "\x00%d", it.Argument)
+	}
+	for _, same := range groupBy(items, func(it *item) string { return it.group }) {
+		if len(same) == 1 { // an archive may hold a whole folder
+			same[0].group = ""
+		}
+	}
 }
 
 func (f *Folder) isExcluded(e *inventory.Entry) bool {
@@ -158,14 +187,15 @@ func (f *Folder) addLog(ctx context.Context, e *inventory.Entry) {
 	}
 }
 
-// Walk opens the backups, the newest first, and shows each to visit. Once visit returns true, the backups of the same job that
-// have earlier dates in their names are only listed, unless isWanted selects them. Archives are released after their chain.
+// Walk opens the backups, the newest first, and shows each to visit. Once visit returns true, the earlier backups of the same job are
+// only listed, unless isWanted selects them. With Latest, that takes two runs of dumps, which are compared. Archives are released after their chain.
 func (f *Folder) Walk(ctx context.Context, isWanted func(e *inventory.Entry, name string) bool, visit func(*Backup) (isEnough bool)) {
 	settled := map[string]time.Time{}
+	newestGood := map[string]time.Time{}
 	for len(f.queue) > 0 && ctx.Err() == nil {
 		it := f.queue[len(f.queue)-1]
 		f.queue = f.queue[:len(f.queue)-1]
-		isSuperseded := it.date.Before(settled[it.group]) && !it.isPart
+		isSuperseded := it.precedes(settled[it.group]) && !it.isPart
 		if isSuperseded && !isWanted(it.Entry, f.nameOf(it.Entry)) {
 			f.skipped = append(f.skipped, it)
 			continue
@@ -174,16 +204,36 @@ func (f *Folder) Walk(ctx context.Context, isWanted func(e *inventory.Entry, nam
 			f.Release(nil, it.In)
 		}
 		f.open(ctx, it)
-		if it.backup != nil && visit(it.backup) && it.group != "" && it.date.After(settled[it.group]) {
-			settled[it.group] = it.date
+		if b := it.backup; b != nil && visit(b) && it.group != "" {
+			newestGood[it.group] = cmp.Or(newestGood[it.group], it.date)
+			needsPrevious := f.Latest && b.Kind == Dump && areConcurrent(newestGood[it.group], it.date)
+			if when := it.provenDate(); !needsPrevious && when.After(settled[it.group]) {
+				settled[it.group] = when
+			}
 		}
 		f.lookahead = slices.DeleteFunc(f.lookahead, func(other *item) bool { return other == it })
 	}
 	for _, it := range f.skipped {
 		if !it.isOpen {
-			f.add(&Backup{Entry: it.Entry, Kind: Unread, Time: it.date})
+			f.add(&Backup{Entry: it.Entry, Kind: Unread, Time: it.date, head: it.head})
 		}
 	}
+}
+
+// provenDate is the date of an opened item. A copy renews the time of a file, so the time that the backup states limits it.
+func (it *item) provenDate() time.Time {
+	if b := it.backup; !it.isDated && b.HasTime && b.Time.Before(it.date) {
+		return b.Time
+	}
+	return it.date
+}
+
+// precedes reports whether an item is an earlier run than one of that date. Undated files of one night may be of different servers.
+func (it *item) precedes(date time.Time) bool {
+	if it.isDated {
+		return it.date.Before(date)
+	}
+	return !it.date.IsZero() && it.date.Add(oneNight).Before(date)
 }
 
 // Release closes the archives that are needed neither for members, nor for some backups and their chains, nor for other inputs.
@@ -209,6 +259,7 @@ func (f *Folder) open(ctx context.Context, it *item) (physical []*item) {
 		for _, inner := range f.admit(ctx, f.List.Expand(ctx, it.Entry), it.group) {
 			if inner.isPart {
 				inner.date = it.date
+				inner.isDated = it.isDated
 			}
 			if inner.Kind == inventory.ToolBackup {
 				physical = append(physical, f.open(ctx, inner)...)
@@ -216,7 +267,7 @@ func (f *Folder) open(ctx context.Context, it *item) (physical []*item) {
 		}
 		return physical
 	}
-	b := &Backup{Entry: it.Entry, Time: f.timeOf(it.Entry), Fault: it.In.Defect()}
+	b := &Backup{Entry: it.Entry, Time: f.timeOf(it.Entry), Fault: it.In.Defect(), head: it.head}
 	switch it.Kind {
 	case inventory.Dump:
 		b.Kind = Dump

@@ -23,7 +23,7 @@ func (b *Backup) hasFailed() bool { return b.Fault != nil || b.Verdict != nil &&
 func (f *Folder) removeLeftovers() {
 	lastRuns := map[string]time.Time{} // by each path that holds a backup, without its date
 	for _, b := range f.Backups {
-		if b.hasFailed() {
+		if b.hasFailed() && !b.IsSealed() {
 			continue
 		}
 		when := f.timeOf(b.Entry)
@@ -72,10 +72,18 @@ func hasNoFiles(fsys fs.FS, dir string) bool {
 	}) == nil
 }
 
-// IsSuperseded reports whether --latest only lists a failed backup, because a later run of its series is good.
+// IsSuperseded reports whether --latest only lists a failed backup, because a later run of its series is good or encrypted.
 func (f *Folder) IsSuperseded(b *Backup) bool {
-	if !f.Latest || !b.hasFailed() || b.Series == nil || b.Series.Point == nil {
+	if !f.Latest || !b.hasFailed() || b.Series == nil {
 		return false
 	}
-	return strings.Contains(withoutRun(b.Name), "#") && f.timeOf(b.Entry).Before(f.timeOf(b.Series.Point.Backup.Entry))
+	later := b.Series.Sealed()
+	if later == nil && b.Series.Point == nil {
+		return false
+	} else if later == nil {
+		later = b.Series.Point.Backup
+	}
+	failed := &item{date: f.timeOf(b.Entry), isDated: f.hasDatedName(b.Entry)}
+	good := &item{date: f.timeOf(later.Entry), isDated: f.hasDatedName(later.Entry), backup: later}
+	return failed.precedes(good.provenDate())
 }

@@ -26,14 +26,21 @@ var (
 	// isoDate matches year, month and day, and optionally the time. Other orders are ambiguous.
 	isoDate = regexp.MustCompile(`(?:^|\D)((20\d\d)[-_./]?(0[1-9]|1[0-2])[-_./]?([0-3]\d)` +
 		`(?:[-_T. ]{0,2}([0-2]\d)[-_:.h]?([0-5]\d)(?:[-_:.m]?([0-5]\d))?[msZ]?)?)(?:\D|$)`)
+	// yearLast matches a date whose year and time would be taken for an isoDate, as in 14.03.2026_02.15.
+	yearLast = regexp.MustCompile(`(^|[^\d.])[0-3]\d[-._][0-3]\d[-._]20\d\d([-._]\d\d[-._:h]?\d\d([-._:m]?\d\d)?)?`)
 	unixTime = regexp.MustCompile(`(?:^|[-_./])(1[6-9]\d{8})(?:[-_./]|$)`)
 	// rotation matches the other ways in which jobs tell their runs apart.
 	rotation = regexp.MustCompile(`(?i)\b(\d\d?[-.]\d\d?[-.]20\d\d([-.]\d\d[-.:h]?\d\d([-.:m]?\d\d)?)?|` +
 		`(\d+-)*(` + calendarWords + `)(-\d+)*|(` + periodWords + `)[-.]?\d+)\b`)
 
 	calendarOrNumber = regexp.MustCompile(`(?i)\b(` + calendarWords + `)\b|\d+`)
-	// runWord matches the words of a path that describe the run, and not the server.
-	runWord = regexp.MustCompile(`^(` + periodWords + `|latest|current|today|yesterday|full|base|inc|incr|incremental|diff|differential|backups?|dumps?)\d*$`)
+	// scheduleWord and chainWord describe the run. No content states a schedule, and a stream has its kind at its end.
+	scheduleWord = regexp.MustCompile(`^(` + periodWords + `)\d*$`)
+	chainWord    = regexp.MustCompile(`^(full|base|inc|incr|incremental|diff|differential)\d*$`)
+	// randomWord matches hashes, the suffixes of pods and of mktemp, and dates with letters; not db1 or node03.
+	randomWord = regexp.MustCompile(`^[[:xdigit:]]{6,}$|\d\pL|\d{4}|\p{Ll}\p{Lu}.*\p{Lu}|^[bcdfghj-np-tv-z\d]{5}$`)
+	address    = regexp.MustCompile(`(^|\D)\d{1,3}(\.\d{1,3}){3}(\D|$)`)
+	port       = regexp.MustCompile(`^\pL*33\d\d$`)
 	// unfinishedSuffix is what scripts add to the name of a backup until its run has ended.
 	unfinishedSuffix = regexp.MustCompile(`[._-](tmp|temp|part|partial|incomplete|in[-_]?progress)$`)
 )
@@ -46,6 +53,7 @@ type stamp struct {
 
 // cutDates returns a path with # in place of its dates, and the latest of them. A name has no zone, so it is that of this machine.
 func cutDates(name string) (masked string, latest stamp) {
+	name = yearLast.ReplaceAllString(name, "${1}#")
 	for _, syntax := range []*regexp.Regexp{unixTime, isoDate} {
 		for at := syntax.FindStringSubmatchIndex(name); at != nil; at = syntax.FindStringSubmatchIndex(name) {
 			if found := parseStamp(syntax.FindStringSubmatch(name)[1:]); found.time.After(latest.time) {
@@ -91,36 +99,58 @@ func pattern(name string) string {
 	return calendarOrNumber.ReplaceAllString(strings.ReplaceAll(name, "_", "-"), "#")
 }
 
-func splitWords(text string) []string {
-	return strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
-}
+func isSeparator(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
+
+func splitWords(text string) []string { return strings.FieldsFunc(strings.ToLower(text), isSeparator) }
 
 // WordsWithout returns the words of a series' name that are not in the name of its database.
 func WordsWithout(series, database string) []string {
 	return lists.Where(splitWords(series), func(word string) bool { return !slices.Contains(splitWords(database), word) })
 }
 
-// jobWords returns the words of a path that name the server or the database, in their order. Without a date, a number
-// at the end counts the runs.
-func jobWords(name string) []string {
+// pathWords returns the words of a path that do not change from run to run, in their order. Without a date, its numbers count the runs.
+func pathWords(name string) (words []string) {
+	const shortestRandomWord, longestServerNumber = 5, 3
 	masked := withoutRun(name)
-	words := splitWords(masked)
-	if last := len(words) - 1; last >= 0 && !strings.Contains(masked, "#") && strings.Trim(words[last], "0123456789") == "" {
-		words = words[:last]
+	numbersNameServers := strings.Contains(masked, "#") || address.MatchString(masked)
+	for _, word := range strings.FieldsFunc(masked, isSeparator) {
+		isKept := len(word) < shortestRandomWord || !randomWord.MatchString(word)
+		if strings.Trim(word, "0123456789") == "" {
+			isKept = numbersNameServers && len(word) <= longestServerNumber
+		} else if slices.Contains(words, strings.ToLower(word)) {
+			continue
+		}
+		if isKept || port.MatchString(word) {
+			words = append(words, strings.ToLower(word))
+		}
 	}
-	isSeen := map[string]bool{}
-	return lists.Where(words, func(word string) bool {
-		isNew := !isSeen[word] || unicode.IsDigit(rune(word[0])) // an address may repeat a number
-		isSeen[word] = true
-		return isNew && !runWord.MatchString(word)
+	return words
+}
+
+// jobWords is pathWords without the schedule, and without the place in a chain.
+func jobWords(name string) []string {
+	isDump := isDumpPath(name)
+	return slices.DeleteFunc(pathWords(name), func(word string) bool {
+		return scheduleWord.MatchString(word) || !isDump && chainWord.MatchString(word)
 	})
 }
 
-// jobOf returns a key that the paths of one backup job share.
-func jobOf(e *inventory.Entry) string {
-	isDump := e.Kind == inventory.Dump && !e.IsDir || inventory.IsDumpName(unfinishedSuffix.ReplaceAllString(e.Path, ""))
-	return strings.Join(jobWords(outerPath(e)), " ") + prose.If(isDump, ".sql")
+func isDumpPath(name string) bool {
+	return inventory.IsDumpName(unfinishedSuffix.ReplaceAllString(name, ""))
 }
+
+// dumpSuffix tells the dumps of a job from its other backups.
+func dumpSuffix(e *inventory.Entry) string {
+	return prose.If(e.Kind == inventory.Dump && !e.IsDir || isDumpPath(e.Path), ".sql")
+}
+
+// jobOf returns a key that the paths of one backup job share, as far as names show that.
+func jobOf(e *inventory.Entry) string {
+	return strings.Join(jobWords(outerPath(e)), " ") + dumpSuffix(e)
+}
+
+// undatedPath returns a key that only paths share which differ in nothing but a date.
+func undatedPath(e *inventory.Entry) string { return withoutRun(outerPath(e)) + dumpSuffix(e) }
 
 // outerPath returns the path of an entry, or that of its archive if that holds nothing else.
 func outerPath(e *inventory.Entry) string {

@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/parse/binlog"
 )
 
@@ -142,10 +143,20 @@ func (b *Backup) kept() analyze.KeptBackup {
 	return kept
 }
 
+// IsSplitInArchive reports whether the backup is a dump whose parts are inside an archive. No step joins those.
+func (b *Backup) IsSplitInArchive() bool {
+	return len(b.LaterParts) > 0 && b.In.Kind() == source.Archive
+}
+
 func locateFile(e *inventory.Entry, compressions []string) analyze.KeptFile {
 	kept := e.In.Locate(e.Member)
 	kept.IsPiped = kept.IsPiped || e.Path == inventory.PipedName
-	if len(compressions) > 0 {
+	if len(e.LaterParts) > 0 && len(kept.Packings) == 0 {
+		for _, part := range e.LaterParts {
+			kept.Paths = append(kept.Paths, path.Join(path.Dir(kept.Paths[0]), path.Base(part)))
+		}
+	}
+	if len(compressions)+len(e.LaterParts) > 0 {
 		kept.Packings = append(kept.Packings, analyze.Packing{Compressions: compressions, Member: compressionSuffix.ReplaceAllString(path.Base(e.Member), "")})
 	}
 	return kept

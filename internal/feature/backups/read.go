@@ -6,8 +6,7 @@ import (
 	"errors"
 	"io"
 	"io/fs"
-	"path"
-	"slices"
+	"os"
 
 	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
 	"github.com/lastwrite/lastwrite/internal/format/sqldump"
@@ -33,6 +32,7 @@ func (b *Backup) readRecord(ctx context.Context) {
 	}
 	r := mariabackup.ReadRecord(dir)
 	b.Record = r
+	b.catalog = listTables(dir)
 	b.Server = r.Server
 	b.Position = r.Position
 	b.Defects = r.Defects(dir)
@@ -67,14 +67,42 @@ func read(ctx context.Context, e *inventory.Entry, use func(content io.Reader, c
 	if err != nil {
 		return err
 	}
-	defer f.Close()
-	content, compressions, err := source.Decompress(cancellable{ctx, f})
+	open := files.Open
+	if e.IsArgument() {
+		open = func(name string) (fs.File, error) { return os.Open(name) }
+	}
+	joined := &splitFile{current: f, later: e.LaterParts, open: open}
+	defer joined.close()
+	content, compressions, err := source.Decompress(cancellable{ctx, joined})
 	if err != nil {
 		return err
 	}
 	defer content.Close()
 	return use(content, compressions)
 }
+
+// A splitFile reads the parts of a file one after the other.
+type splitFile struct {
+	current fs.File
+	later   []string
+	open    func(name string) (fs.File, error)
+}
+
+func (s *splitFile) Read(p []byte) (int, error) {
+	n, err := s.current.Read(p)
+	if err != io.EOF || len(s.later) == 0 {
+		return n, err
+	}
+	next, err := s.open(s.later[0])
+	if err == nil {
+		s.close()
+		s.current = next
+		s.later = s.later[1:]
+	}
+	return n, err
+}
+
+func (s *splitFile) close() { s.current.Close() }
 
 type cancellable struct {
 	ctx context.Context
@@ -107,9 +135,7 @@ func (b *Backup) ReadDump(ctx context.Context) {
 		b.Fault = &inventory.Defect{Text: "the SQL dump is incomplete: the file is truncated or damaged (" + err.Error() + ")"}
 	}
 	s := b.Summary
-	if base := path.Base(b.Name); slices.Equal(s.DatabaseNames, []string{base}) && len(jobWords(base)) < len(splitWords(base)) {
-		b.job = base + " " + b.job // in shop_2.sql, the number is part of the database's name and counts no runs
-	}
+	b.catalog = &catalog{databases: s.DatabaseNames, rows: s.Rows}
 	b.Server = s.Server
 	b.Position = mariabackup.LogPosition{File: s.LogFile, Offset: s.LogOffset, GTIDs: s.GTIDs}
 	if b.HasTime = !s.Completed.IsZero(); b.HasTime {

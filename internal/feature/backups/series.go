@@ -5,49 +5,69 @@ import (
 	"context"
 	"fmt"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
 )
 
-// A Series is the backups of one server or cluster, or the dumps of one job.
+// A Series is the backups of one server or cluster, or the dumps of the same databases of one.
 type Series struct {
 	Name    string
 	Backups []*Backup // the newest first
 	Point   *Point    // nil if nothing can be restored
+	Changes Changes
+}
+
+// Sealed returns the newest backup of which only age and size can be seen, nil if there is none after the newest point.
+func (s *Series) Sealed() *Backup {
+	b := lists.First(s.Backups, (*Backup).IsSealed)
+	if b != nil && s.Point != nil && !b.Time.After(s.Point.Backup.Time) {
+		return nil
+	}
+	return b
+}
+
+// A partition is a set of disjoint sets of keys.
+type partition map[string]string
+
+func (p partition) rootOf(key string) string {
+	for p[key] != "" {
+		p[key] = cmp.Or(p[p[key]], p[key])
+		key = p[key]
+	}
+	return key
+}
+
+func (p partition) join(a, b string) {
+	if p.rootOf(a) != p.rootOf(b) {
+		p[p.rootOf(a)] = p.rootOf(b)
+	}
 }
 
 // groupSeries joins the backups that share a job, a chain, a server process or a cluster UUID.
 func (f *Folder) groupSeries() (all []*Series) {
-	joined := map[string]string{}
-	rootOf := func(key string) string {
-		for joined[key] != "" {
-			joined[key] = cmp.Or(joined[joined[key]], joined[key])
-			key = joined[key]
-		}
-		return key
-	}
-	join := func(a, b string) {
-		if rootOf(a) != rootOf(b) {
-			joined[rootOf(a)] = rootOf(b)
-		}
-	}
-	for _, b := range f.Backups {
+	newestFirst := f.NewestFirst()
+	jobs := f.jobsOf(newestFirst)
+	joined := partition{}
+	for _, b := range newestFirst {
 		if b.Parent != nil {
-			join("job "+b.job, "job "+b.Parent.job)
+			joined.join(jobs[b], jobs[b.Parent])
 		}
 		if b.IsPhysical() && b.Record.Process() != "" {
-			join("job "+b.job, "process "+b.Record.Process())
+			joined.join(jobs[b], "process "+b.Record.Process())
 		}
 		if b.Verdict != nil && b.Verdict.History != "" {
-			join("job "+b.job, "cluster "+b.Verdict.History)
+			joined.join(jobs[b], "cluster "+b.Verdict.History)
 		}
 	}
+	joinChangedJobs(joined, jobs, newestFirst)
 	byRoot := map[string]*Series{}
-	for _, b := range f.NewestFirst() {
-		root := rootOf("job " + b.job)
+	for _, b := range newestFirst {
+		root := joined.rootOf(jobs[b])
 		if byRoot[root] == nil {
 			byRoot[root] = &Series{}
 			all = append(all, byRoot[root])
@@ -59,26 +79,105 @@ func (f *Folder) groupSeries() (all []*Series) {
 	return all
 }
 
+// jobsOf returns the job of each backup. One that states nothing about its source belongs to the newest that has a path like its own.
+func (f *Folder) jobsOf(newestFirst []*Backup) map[*Backup]string {
+	all := lists.Map(newestFirst, func(b *Backup) *jobRun {
+		return &jobRun{entry: b.Entry, time: b.Time, content: b.content(), name: b.job}
+	})
+	f.assignJobs(all)
+	byPath := map[string]string{}
+	byName := map[string]string{}
+	for _, r := range lists.Where(all, func(r *jobRun) bool { return r.content != "" }) {
+		byName[r.name] = cmp.Or(byName[r.name], r.job)
+		for e := r.entry; e != nil; {
+			byPath[undatedPath(e)] = cmp.Or(byPath[undatedPath(e)], r.job)
+			if e.In == nil {
+				break
+			}
+			if e = e.In.Archive; e != nil {
+				byName[jobOf(e)] = cmp.Or(byName[jobOf(e)], r.job)
+			}
+		}
+	}
+	jobs := map[*Backup]string{}
+	for i, r := range all {
+		jobs[newestFirst[i]] = r.job
+		if r.content == "" {
+			jobs[newestFirst[i]] = cmp.Or(byPath[undatedPath(r.entry)], byName[r.name], r.job)
+		}
+	}
+	return jobs
+}
+
+// joinChangedJobs joins the runs of a job whose content has changed: it has lost or gained a database, or asks another node.
+// Their paths differ only in the run, and they share a database, unless one has none.
+func joinChangedJobs(joined partition, jobs map[*Backup]string, newestFirst []*Backup) {
+	identified := lists.Where(newestFirst, func(b *Backup) bool { return b.content() != "" })
+	keys := []func(*Backup) string{
+		func(b *Backup) string { return undatedPath(b.Entry) },
+		func(b *Backup) string { return b.job + "\x00" + b.head.Host },
+	}
+	for _, keyOf := range keys {
+		for _, same := range groupBy(identified, keyOf) {
+			for i, b := range same[1:] {
+				later := same[i]
+				isShared := func(name string) bool { return slices.Contains(later.databases(), name) }
+				isRelated := len(b.databases()) == 0 || len(later.databases()) == 0 || slices.ContainsFunc(b.databases(), isShared)
+				if isRelated && b.content() != later.content() && !areConcurrent(b.Time, later.Time) {
+					joined.join(jobs[b], jobs[later])
+				}
+			}
+		}
+	}
+}
+
+// genericWord matches the words that a label leaves out.
+var genericWord = regexp.MustCompile(`^(backup|dump)s?\d*$`)
+
 // nameSeries sorts the series by names that stay the same from run to run, as the labels of a monitor have to.
 func (f *Folder) nameSeries(all []*Series) {
-	nameOf := func(b *Backup) string {
-		words := jobWords(b.Name)
-		if len(words) == 0 {
-			words = splitWords(path.Base(withoutRun(f.List.Paths[b.Argument].Path)))
-		}
-		return cmp.Or(strings.Join(words, "-"), "backup") + prose.If(strings.HasSuffix(b.job, ".sql"), ".sql")
-	}
 	for _, s := range all {
-		s.Name = slices.Min(lists.Map(s.Backups, nameOf))
+		s.Name = f.label(s)
 	}
-	slices.SortFunc(all, func(a, b *Series) int {
-		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Backups[0].job, b.Backups[0].job))
+	for _, namesakes := range groupBy(all, func(s *Series) string { return s.Name }) {
+		byDatabase := groupBy(namesakes, func(s *Series) string { return s.Backups[0].head.Database })
+		for _, s := range namesakes {
+			if b := s.Backups[0]; len(byDatabase) > 1 && b.head.Database != "" {
+				s.Name = b.head.Database + dumpSuffix(b.Entry)
+			}
+		}
+	}
+	slices.SortStableFunc(all, func(a, b *Series) int {
+		first := a.Backups[0]
+		second := b.Backups[0]
+		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(first.job, second.job), cmp.Compare(undatedPath(first.Entry), undatedPath(second.Entry)))
 	})
 	uses := map[string]int{}
 	for _, s := range all {
 		uses[s.Name]++
 		s.Name += prose.If(uses[s.Name] > 1, "#%d", uses[s.Name])
 	}
+}
+
+// label returns the words that the names of all runs share, or else the database of the dumps, or the folder.
+func (f *Folder) label(s *Series) string {
+	named := lists.Where(s.Backups, func(b *Backup) bool { return b.Entry.Kind != inventory.Archive && b.Kind != Missing })
+	if len(named) == 0 {
+		named = s.Backups
+	}
+	newest := named[0]
+	suffix := dumpSuffix(newest.Entry)
+	words := slices.DeleteFunc(jobWords(newest.Name+suffix), genericWord.MatchString)
+	for _, b := range named[1:] {
+		other := jobWords(b.Name + suffix)
+		words = slices.DeleteFunc(words, func(word string) bool { return !slices.Contains(other, word) })
+	}
+	if len(words) == 0 && newest.head.Database != "" {
+		return newest.head.Database + suffix
+	} else if len(words) == 0 {
+		words = splitWords(path.Base(withoutRun(f.List.Paths[newest.Argument].Path)))
+	}
+	return cmp.Or(strings.Join(words, "-"), "backup") + suffix
 }
 
 // Period returns weekly, monthly or yearly if the names of all backups, or their folders, have that word, and otherwise "".
@@ -100,6 +199,7 @@ func (f *Folder) FindPoints(ctx context.Context, isCandidate func(*Backup) bool)
 		s.Point = newestOf(ctx, candidates, logs[s], &f.Target)
 	}
 	dropForeignGaps(logs)
+	f.findChanges(ctx)
 	f.Point = f.NewestPoint(func(*Backup) bool { return true })
 }
 

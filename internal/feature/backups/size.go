@@ -6,6 +6,7 @@ import (
 	"os"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -27,6 +28,9 @@ func (b *Backup) measure() {
 	switch {
 	case !e.IsDir:
 		b.StoredSize = e.Size
+		if e.In != nil && e.In.Archive != nil { // its path is not one of this machine
+			return
+		}
 		for _, part := range source.LaterParts(e.Path) {
 			if info, err := os.Stat(part); err == nil {
 				b.StoredSize += info.Size()
@@ -51,15 +55,23 @@ func sizeBelow(fsys fs.FS, dir string) (size int64) {
 	return size
 }
 
-// Shrinkage warns if the full backup or dump of the newest point has less than half the size of the one before; "" otherwise.
-func (s *Series) Shrinkage() string {
-	if s.Point == nil {
+// shrinkage warns if the newest encrypted file, or else the full backup or dump of the newest point, has less than half
+// the size of the one before; "" otherwise.
+func (s *Series) shrinkage() string {
+	newest := s.Sealed()
+	if newest == nil && s.Point == nil {
 		return ""
+	} else if newest == nil {
+		newest = s.Point.Backup.Chain()[0]
 	}
-	newest := s.Point.Backup.Chain()[0]
+	formOf := func(b *Backup) string {
+		name := path.Base(b.file().Path)
+		return strings.Join(lists.Where(splitWords(name), chainWord.MatchString), " ") + strings.TrimPrefix(name, inventory.Stem(name))
+	}
 	previous := lists.First(s.Backups[slices.Index(s.Backups, newest)+1:], func(b *Backup) bool {
-		isSameForm := pattern(path.Base(b.file().Path)) == pattern(path.Base(newest.file().Path))
-		return isSameForm && b.Kind != Incremental && !b.hasFailed()
+		mayBeIncrement := b.Kind == Unread && !b.IsSealed() && b.Entry.Kind != inventory.Dump && pattern(b.Name) != pattern(newest.Name)
+		hasSize := b.IsSealed() || !b.hasFailed()
+		return hasSize && formOf(b) == formOf(newest) && b.Kind != Incremental && !mayBeIncrement
 	})
 	if previous == nil {
 		return ""

@@ -117,7 +117,7 @@ func (c *chooser) isSource(b *backups.Backup) bool {
 	members := len(c.membersOf(b.System()))
 	switch b.Kind {
 	case backups.Dump:
-		return b.IsOfWholeServer() && (members == 0 || c.isRequested(b))
+		return b.IsOfWholeServer() && !b.IsSplitInArchive() && (members == 0 || c.isRequested(b))
 	case backups.Copy:
 		isOfOnlyServer := members == 1 && isComparedWithServer(b) && len(c.folder.Series) == 1
 		return members == 0 || c.isRequested(b) || isOfOnlyServer || c.folder.IsOfServer(b)
@@ -198,6 +198,8 @@ func whyOmitted(b *backups.Backup) string {
 		return "this backup cannot be restored: " + b.Verdict.Reason
 	case !b.IsGood():
 		return "this backup was not checked: " + b.Verdict.Reason
+	case b.IsSplitInArchive():
+		return "the parts of this SQL dump are inside an archive; unpack it, and pass the result"
 	case !b.IsOfWholeServer():
 		return fmt.Sprintf("this is a complete SQL dump of %s, not a data directory. Load it into a running server with its client", point)
 	}

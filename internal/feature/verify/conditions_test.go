@@ -117,7 +117,7 @@ func TestVerdictOnADirectory(t *testing.T) {
 }
 
 func TestVerdictOnADump(t *testing.T) {
-	compact := func(b *backups.Backup) { b.Summary = &sqldump.Summary{IsCompact: true} }
+	compact := func(b *backups.Backup) { b.Summary = &sqldump.Summary{Head: b.Summary.Head, LacksEndMark: true} }
 	for name, tt := range map[string]struct {
 		change func(*backups.Backup)
 		want   string
@@ -130,10 +130,13 @@ func TestVerdictOnADump(t *testing.T) {
 		"an error line":       {func(b *backups.Backup) { b.Summary.Flaw.Kind = "is an error message" }, bad},
 		"no closing line":     {func(b *backups.Backup) { b.Summary.IsComplete = false }, bad},
 		"undefined table":     {func(b *backups.Backup) { b.Summary.UndefinedLine = 1 }, bad},
+		"unknown program":     {func(b *backups.Backup) { b.Summary.Program = ""; b.Summary.IsComplete = false }, unchecked},
+		"another dialect":     {func(b *backups.Backup) { b.Summary.Program = ""; b.Summary.Flaw.Kind = sqldump.StrayText }, unchecked},
 		"compact and empty":   {compact, bad},
 		"compact":             {func(b *backups.Backup) { compact(b); b.Summary.Application.Tables = 1 }, unchecked},
 	} {
 		b := &backups.Backup{Entry: &inventory.Entry{Path: "a.sql"}, Summary: &sqldump.Summary{IsComplete: true}}
+		b.Summary.Program = sqldump.Mysqldump
 		b.Summary.Application.Tables = 1
 		tt.change(b)
 		e := &examination{Backup: b}
@@ -161,6 +164,7 @@ func TestCaveatsOfADump(t *testing.T) {
 		"no time":    func(b *backups.Backup) { b.HasTime = false },
 	} {
 		b := &backups.Backup{Entry: &inventory.Entry{}, HasTime: true, Summary: &sqldump.Summary{IsComplete: true}}
+		b.Summary.Program = sqldump.Mysqldump
 		b.Summary.Application.Tables = 1
 		b.Summary.Application.Dumped = 1
 		change(b)

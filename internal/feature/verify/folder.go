@@ -37,6 +37,7 @@ func (v *Verifier) Result(ctx context.Context) *Result {
 			n.Basis = b.Verdict.Basis // its series may have refuted it since
 			n.Verdict = b.Outcome()
 			n.Restorable = b.IsGood()
+			n.IsSealed = b.IsSealed() && b.Series != nil
 			n.How = cmp.Or(b.Verdict.Reason, n.How)
 			r.Nodes = append(r.Nodes, n)
 		}
@@ -44,6 +45,13 @@ func (v *Verifier) Result(ctx context.Context) *Result {
 	if text := f.UnmetTarget(); text != "" {
 		r.Unmet = append(r.Unmet, text)
 	}
+	for _, s := range f.Series {
+		r.Unmet = append(r.Unmet, s.Changes.Losses...)
+		for _, name := range s.Changes.Names.List {
+			v.names.Add(name.Kind, name.Text)
+		}
+	}
+	r.Unmet = append(r.Unmet, f.ChecksumFaults()...)
 	if len(f.Backups) > 0 {
 		r.Backups = describeFolder(f)
 		r.Backups.Names = v.names.List

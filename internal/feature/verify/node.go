@@ -23,9 +23,10 @@ type Node struct {
 	Position   string              `json:"position"`
 	How        string              `json:"how"` // how to restore it, or why that is not possible
 	Problems   []Problem           `json:"problems"`
-	Checked    []analyze.FileCheck `json:"checked"`           // with --deep
-	Caveats    []string            `json:"caveats,omitempty"` // what the verdict does not cover
-	Live       bool                `json:"-"`                 // the server was not shut down
+	Checked    []analyze.FileCheck `json:"checked"`             // with --deep
+	Caveats    []string            `json:"caveats,omitempty"`   // what the verdict does not cover
+	IsSealed   bool                `json:"encrypted,omitempty"` // only its age and size can be seen
+	Live       bool                `json:"-"`                   // the server was not shut down
 
 	Basis analyze.Basis `json:"basis,omitempty"` // the premises of the verdict
 

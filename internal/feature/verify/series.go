@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -23,7 +24,8 @@ const (
 var periods = map[string]time.Duration{"weekly": 7 * day, "monthly": 31 * day, "yearly": 366 * day}
 
 func describeSeries(f *backups.Folder, s *backups.Series) report.Series {
-	d := report.Series{Name: s.Name, Verdict: report.BackupGood, Newest: describePoint(s.Point), Period: f.Period(s), Warning: s.Shrinkage()}
+	d := report.Series{Name: s.Name, Verdict: report.BackupGood, Newest: describePoint(s.Point), Period: f.Period(s)}
+	d.Warning = strings.Join(s.Changes.Warnings, "; ")
 	for _, outcome := range []string{report.BackupUnchecked, report.BackupBad} {
 		if b := lists.First(s.Backups, func(b *backups.Backup) bool { return b.Verdict != nil && b.Outcome() == outcome && !f.IsSuperseded(b) }); b != nil {
 			d.Verdict = outcome
@@ -42,7 +44,51 @@ func describeSeries(f *backups.Folder, s *backups.Series) report.Series {
 			d.Reason = cmp.Or(d.Reason, p.Gap.Text)
 		}
 	}
+	if b := s.Sealed(); b != nil {
+		d.Encrypted = b.Time
+		d.Size = b.StoredSize
+	}
+	if len(s.Changes.Losses) > 0 {
+		d.Verdict = report.BackupBad
+		d.Reason = s.Changes.Losses[0]
+	}
 	return d
+}
+
+// newestTime returns the time by which the age of a series is measured. ok is false if it has no point and no encrypted file.
+func newestTime(s report.Series) (newest time.Time, ok bool) {
+	if s.Newest == nil || s.Encrypted.After(s.Newest.Time) {
+		return s.Encrypted, !s.Encrypted.IsZero()
+	}
+	return s.Newest.Time, true
+}
+
+// AllowEncrypted lets the backups pass of which only the age and the size can be seen. They stay listed, without a verdict.
+func (r *Result) AllowEncrypted() {
+	defer r.settle()
+	r.Nodes = slices.DeleteFunc(r.Nodes, func(n Node) bool { return n.IsSealed })
+	if r.Backups == nil {
+		return
+	}
+	r.AllowsEncrypted = true
+	for i := range r.Backups.Series {
+		s := &r.Backups.Series[i]
+		isOpen := func(b report.Backup) bool {
+			return b.Series == s.Name && slices.ContainsFunc(r.Nodes, func(n Node) bool { return n.Name == b.Name && !n.Restorable })
+		}
+		if s.Verdict == report.BackupUnchecked && !slices.ContainsFunc(r.Backups.Entries, isOpen) {
+			s.Verdict = report.BackupGood
+			s.Reason = ""
+		}
+	}
+}
+
+// encryptedSeries returns the names of the series whose newest backup is encrypted.
+func (r *Result) encryptedSeries() []string {
+	if r.Backups == nil {
+		return nil
+	}
+	return lists.Map(lists.Where(r.Backups.Series, func(s report.Series) bool { return !s.Encrypted.IsZero() }), func(s report.Series) string { return s.Name })
 }
 
 func describePoint(p *backups.Point) *report.RestorePoint {
@@ -60,27 +106,32 @@ func describePoint(p *backups.Point) *report.RestorePoint {
 // a series is current, a weekly or monthly extra has its period in addition, and the dumps of a dropped database retire.
 func (r *Result) RequireAge(limit time.Duration, now time.Time) {
 	defer r.settle()
-	if r.Backups == nil || r.Backups.Newest == nil {
+	if r.Backups == nil || r.Backups.Newest == nil && len(r.encryptedSeries()) == 0 {
 		r.Unmet = append(r.Unmet, "--max-age: there is no restorable point")
 		return
 	}
 	all := r.Backups.Series
-	current := lists.Where(all, func(s report.Series) bool { return s.Newest != nil && whyTooOld(s.Newest.Time, limit, now) == "" })
+	current := lists.Where(all, func(s report.Series) bool {
+		newest, ok := newestTime(s)
+		return ok && whyTooOld(s, newest, limit, now) == ""
+	})
 	for i := range all {
 		s := &all[i]
-		if s.Newest == nil { // its backups have failed already, or are dumps of the schema
+		newest, ok := newestTime(*s)
+		if !ok { // its backups have failed already, or are dumps of the schema
 			continue
 		}
 		allowed := limit
 		if slices.ContainsFunc(current, func(other report.Series) bool { return other.Period != s.Period }) {
 			allowed += periods[s.Period]
 		}
-		text := whyTooOld(s.Newest.Time, allowed, now)
-		isLongOverdue := !s.Newest.Time.IsZero() && now.Sub(s.Newest.Time)-retirement > allowed
+		text := whyTooOld(*s, newest, allowed, now)
+		isLongOverdue := !newest.IsZero() && now.Sub(newest)-retirement > allowed
 		switch {
 		case text == "":
 		case isLongOverdue && slices.ContainsFunc(current, func(other report.Series) bool { return isSameJob(*s, other) }):
-			s.Warning = fmt.Sprintf("%s has had no dump for %s, so its database is taken for dropped", s.Name, age(now.Sub(s.Newest.Time)))
+			s.Warning = fmt.Sprintf("%s has had no dump for %s, so its database is taken for dropped", s.Name, age(now.Sub(newest)))
+			s.IsRetired = true
 		default:
 			s.Verdict = report.BackupBad
 			s.Reason = cmp.Or(s.Reason, text)
@@ -94,14 +145,15 @@ func isSameJob(a, b report.Series) bool {
 	return a.Database != "" && b.Database != "" && slices.Equal(backups.WordsWithout(a.Name, a.Database), backups.WordsWithout(b.Name, b.Database))
 }
 
-func whyTooOld(made time.Time, limit time.Duration, now time.Time) string {
+func whyTooOld(s report.Series, made time.Time, limit time.Duration, now time.Time) string {
+	subject := "the newest " + prose.Either(s.Encrypted.IsZero(), "restorable point", "encrypted backup")
 	switch {
 	case made.IsZero():
 		return "--max-age: the newest good backup does not state when it was made"
 	case made.Sub(now) > maxZoneError:
-		return "the newest restorable point is dated " + backups.Clock(made) + ", in the future, so its age is unknown"
+		return subject + " is dated " + backups.Clock(made) + ", in the future, so its age is unknown"
 	case now.Sub(made) > limit:
-		return fmt.Sprintf("the newest restorable point is %s old, and --max-age allows %s", age(now.Sub(made)), age(limit))
+		return fmt.Sprintf("%s is %s old, and --max-age allows %s", subject, age(now.Sub(made)), age(limit))
 	}
 	return ""
 }

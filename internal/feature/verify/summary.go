@@ -1,8 +1,6 @@
 package verify
 
 import (
-	"fmt"
-	"io"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -10,75 +8,56 @@ import (
 	"github.com/lastwrite/lastwrite/report"
 )
 
-// Summary returns the verdict on all inputs in one line, for a monitor that shows no more.
-func (r *Result) Summary() *report.BackupSummary {
-	named := func(verdict string) []Node {
-		return lists.Where(r.Nodes, func(n Node) bool { return n.Verdict == verdict })
-	}
-	subject := func(nodes []Node) string {
-		return nodes[0].Name + prose.If(len(nodes) > 1, " and %d more", len(nodes)-1)
-	}
-	var faults []string
-	if bad := named(report.BackupBad); len(bad) > 0 {
-		faults = append(faults, subject(bad)+" cannot be restored")
+func (r *Result) withVerdict(verdict string) []Node {
+	return lists.Where(r.Nodes, func(n Node) bool { return n.Verdict == verdict })
+}
+
+func firstName(nodes []Node) string {
+	return nodes[0].Name + prose.If(len(nodes) > 1, " and %d more", len(nodes)-1)
+}
+
+func (r *Result) failures() (texts []string) {
+	if bad := r.withVerdict(report.BackupBad); len(bad) > 0 {
+		texts = append(texts, firstName(bad)+" cannot be restored")
 	}
 	if r.hasGap() {
-		faults = append(faults, "the binary logs have a gap")
+		texts = append(texts, "the binary logs have a gap")
 	}
 	if len(r.Files) > 0 {
-		faults = append(faults, "files differ from the manifest")
+		texts = append(texts, "files differ from the manifest")
 	}
 	if len(r.Unmet) > 0 {
 		first, _, _ := strings.Cut(r.Unmet[0], ";")
-		faults = append(faults, first)
+		texts = append(texts, first)
 	}
-	switch unchecked := named(report.BackupUnchecked); {
-	case len(faults) > 0:
-		return &report.BackupSummary{Verdict: report.BackupBad, Text: "FAILED: " + strings.Join(faults, "; ") + "."}
-	case len(unchecked) > 0:
-		return &report.BackupSummary{Verdict: report.BackupUnchecked, Text: "UNKNOWN: " + subject(unchecked) + " could not be checked."}
-	case !r.Restorable || len(r.Nodes) == 0:
-		return &report.BackupSummary{Verdict: report.BackupUnchecked, Text: "UNKNOWN: not everything could be read."}
-	}
-	text := "OK: " + prose.Count(len(r.Nodes), "backup") + " can be restored"
-	if r.Backups != nil {
-		warned := lists.Where(r.Backups.Series, func(s report.Series) bool { return s.Warning != "" })
-		text += prose.If(len(warned) > 0, ", with %s", prose.Count(len(warned), "warning"))
-	}
-	return &report.BackupSummary{Verdict: report.BackupGood, Text: text + "."}
+	return texts
 }
 
-// MetricsPrefix starts the output of WriteMetrics.
-const MetricsPrefix = "# HELP lastwrite_"
-
-var labelEscaper = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`)
-
-// WriteMetrics writes the result in the text format of Prometheus.
-func (r *Result) WriteMetrics(w io.Writer) error {
-	var out strings.Builder
-	declare := func(name, help string) {
-		fmt.Fprintf(&out, MetricsPrefix+"%s %s\n# TYPE lastwrite_%[1]s gauge\n", name, help)
+// Warnings counts the series with a warning that needs attention. That of a dropped database would never end, so it is not counted.
+func (r *Result) Warnings() int {
+	if r.Backups == nil {
+		return 0
 	}
-	isGood := map[string]int64{report.BackupGood: 1}
-	declare("verify_ok", "1 if everything that was checked can be restored and is recent enough.")
-	fmt.Fprintf(&out, "lastwrite_verify_ok %d\n", isGood[r.Summary().Verdict])
-	bySeries := func(name, help string, value func(report.Series) int64) {
-		if r.Backups == nil {
-			return
-		}
-		declare(name, help)
-		for _, s := range r.Backups.Series {
-			fmt.Fprintf(&out, "lastwrite_%s{series=\"%s\"} %d\n", name, labelEscaper.Replace(strings.ToValidUTF8(s.Name, "?")), value(s))
-		}
+	return len(lists.Where(r.Backups.Series, func(s report.Series) bool { return s.Warning != "" && !s.IsRetired }))
+}
+
+// Summary returns the verdict on all inputs in one line, for a monitor that shows no more.
+func (r *Result) Summary() *report.BackupSummary {
+	encrypted := len(r.encryptedSeries())
+	switch unchecked := r.withVerdict(report.BackupUnchecked); {
+	case len(r.failures()) > 0:
+		return &report.BackupSummary{Verdict: report.BackupBad, Text: "FAILED: " + strings.Join(r.failures(), "; ") + "."}
+	case len(unchecked) > 0:
+		return &report.BackupSummary{Verdict: report.BackupUnchecked, Text: "UNKNOWN: " + firstName(unchecked) + " could not be checked."}
+	case !r.Restorable || len(r.Nodes)+encrypted == 0:
+		return &report.BackupSummary{Verdict: report.BackupUnchecked, Text: "UNKNOWN: not everything could be read."}
 	}
-	bySeries("backup_ok", "1 if the checked backups of the series are good and recent enough.", func(s report.Series) int64 { return isGood[s.Verdict] })
-	bySeries("backup_timestamp_seconds", "Time of the newest restorable point, 0 if there is none.", func(s report.Series) int64 {
-		if s.Newest == nil {
-			return 0
-		}
-		return max(s.Newest.Time.Unix(), 0)
-	})
-	bySeries("backup_size_bytes", "Stored size of the backups that restore that point.", func(s report.Series) int64 { return s.Size })
-	_, err := io.WriteString(w, out.String())
-	return err
+	var parts []string
+	if len(r.Nodes) > 0 {
+		parts = append(parts, prose.Count(len(r.Nodes), "backup")+" can be restored"+prose.If(r.Warnings() > 0, ", with %s", prose.Count(r.Warnings(), "warning")))
+	}
+	if encrypted > 0 {
+		parts = append(parts, "only the age and size of "+prose.Count(encrypted, "encrypted backup")+" were checked")
+	}
+	return &report.BackupSummary{Verdict: report.BackupGood, Text: "OK: " + strings.Join(parts, "; ") + "."}
 }

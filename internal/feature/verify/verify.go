@@ -27,8 +27,10 @@ type Result struct {
 	Notes      []report.Note `json:"notes"`
 
 	Backups *report.Backups `json:"backups,omitempty"`
-	// Unmet says why the newest restorable point is too old, or does not reach the chosen one.
+	// Unmet says why the newest restorable point is too old or not the chosen one, and what the newest run or a checksum file lacks.
 	Unmet []string `json:"unmet,omitempty"`
+
+	AllowsEncrypted bool `json:"-"` // see AllowEncrypted
 }
 
 // Clusters verifies every node of the clusters. originOf is nil if they were not read from a list of entries.
@@ -58,9 +60,11 @@ func (r *Result) hasGap() bool {
 	return r.Backups != nil && slices.ContainsFunc(r.Backups.Gaps, func(g report.LogGap) bool { return g.IsFault })
 }
 
-// HasUnchecked reports whether a limit of this program or this machine has prevented a verdict.
+// HasUnchecked reports whether a limit of this program or this machine has prevented a verdict. Encrypted backups
+// are never checked, so they count only if nothing has failed: a stopped job must not look like a healthy one.
 func (r *Result) HasUnchecked() bool {
-	return slices.ContainsFunc(r.Nodes, func(n Node) bool { return n.Verdict == report.BackupUnchecked })
+	hasFailed := len(r.failures()) > 0
+	return slices.ContainsFunc(r.Nodes, func(n Node) bool { return n.Verdict == report.BackupUnchecked && (!n.IsSealed || !hasFailed) })
 }
 
 // Decode reads the result that a bundle has stored.

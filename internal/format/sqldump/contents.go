@@ -11,7 +11,6 @@ import (
 )
 
 var (
-	host      = regexp.MustCompile(`^-- Host: \S*\s+Database: ?(.*)`)
 	server    = regexp.MustCompile(`^-- Server version\s+(\S+)`)
 	position  = regexp.MustCompile(`^(?:-- )?CHANGE (?:MASTER|REPLICATION SOURCE) TO \w+_LOG_FILE='([^']+)', \w+_LOG_POS=(\d+)`)
 	gtids     = regexp.MustCompile(`^(?:-- )?SET GLOBAL gtid_slave_pos='([\d,-]+)'`)
@@ -20,14 +19,12 @@ var (
 	setNames  = regexp.MustCompile(`^(?:/\*!\d+ )?SET NAMES (\w+)`)
 	setMode   = regexp.MustCompile(`^/\*!\d+ SET sql_mode +=`)
 
-	createTable  = regexp.MustCompile(`^CREATE (?:OR REPLACE |TEMPORARY )?TABLE (?:IF NOT EXISTS )?(.+)`)
+	createTable  = regexp.MustCompile(`^(?i)CREATE (?:OR REPLACE |TEMPORARY )?TABLE +(?:IF NOT EXISTS +)?(.+)`)
 	createObject = regexp.MustCompile(`^(/\*M?!\d+ )?(CREATE|GRANT)\b`)
 )
 
 // maxNames bounds the memory for the names of tables and databases.
 const maxNames = 1 << 20
-
-type tableName struct{ database, table string }
 
 type table struct {
 	isCreated    bool
@@ -45,13 +42,13 @@ type dataSection struct {
 	isOpened, isClosed bool // by DISABLE KEYS and ENABLE KEYS
 }
 
-// firstName returns the name at the start of a text, without its quotes.
-func firstName(text []byte) string {
+// cutName returns the name at the start of a text, without its quotes, and the text after it.
+func cutName(text []byte) (name string, rest []byte) {
 	if len(text) == 0 || text[0] != '`' && text[0] != '"' {
 		if end := bytes.IndexAny(text, " ;("); end >= 0 {
-			text = text[:end]
+			return string(text[:end]), text[end:]
 		}
-		return string(text)
+		return string(text), nil
 	}
 	quote := string(text[:1])
 	end := 1
@@ -62,11 +59,16 @@ func firstName(text []byte) string {
 			break
 		}
 	}
-	return strings.ReplaceAll(string(text[1:end]), quote+quote, quote)
+	return strings.ReplaceAll(string(text[1:end]), quote+quote, quote), text[min(end+1, len(text)):]
 }
 
 func (p *parser) tableNamed(text []byte) *table {
-	name := tableName{p.database, firstName(text)}
+	first, rest := cutName(text)
+	name := TableName{p.database, first}
+	if hasPrefix(rest, ".") {
+		name.Database = first
+		name.Table, _ = cutName(rest[1:])
+	}
 	if p.tables[name] == nil {
 		if len(p.tables) == maxNames {
 			return &table{}
@@ -83,7 +85,25 @@ func (p *parser) enterDatabase(name string, isSelected bool) {
 	}
 }
 
+// isOtherProgram reports whether the closing line is that of the head, and not that of mysqldump.
+func (p *parser) isOtherProgram() bool { return p.Program != "" && p.Program != Mysqldump }
+
+// noteEnding looks for the closing line of another program than mysqldump.
+func (p *parser) noteEnding(line []byte) {
+	if p.ending == nil || !p.ending.Match(line) {
+		return
+	}
+	p.IsComplete = true
+	if t, err := time.Parse(time.DateTime, submatch(adminerTime, line)); err == nil {
+		p.Completed = t
+	}
+}
+
 func (p *parser) noteComment(line []byte) {
+	if p.isOtherProgram() {
+		p.noteEnding(line)
+		return
+	}
 	p.notePosition(line)
 	if name, ok := bytes.CutPrefix(line, []byte("-- Dumping data for table ")); ok {
 		p.startSection(p.tableNamed(name))
@@ -94,10 +114,10 @@ func (p *parser) noteComment(line []byte) {
 		}
 	} else if m := server.FindSubmatch(line); m != nil {
 		p.Server = string(m[1])
-		p.IsCompact = false
-	} else if m := host.FindSubmatch(line); m != nil {
+		p.LacksEndMark = p.Program == ""
+	} else if m := hostLine.FindSubmatch(line); m != nil {
 		p.hasComments = true
-		p.enterDatabase(string(m[1]), false)
+		p.enterDatabase(string(m[2]), false)
 	} else if header.Match(line) {
 		p.IsComplete = false
 	}
@@ -118,6 +138,7 @@ func (p *parser) noteStatement(line []byte) *table {
 	if m := createTable.FindSubmatch(line); m != nil {
 		t := p.tableNamed(m[1])
 		*t = table{isCreated: true}
+		p.IsComplete = p.IsComplete && !p.isOtherProgram()
 		return t
 	}
 	if m := setNames.FindSubmatch(line); m != nil {
@@ -126,7 +147,14 @@ func (p *parser) noteStatement(line []byte) *table {
 	const alterKeys = "/*!40000 ALTER TABLE "
 	switch {
 	case hasPrefix(line, "USE "):
-		p.enterDatabase(firstName(line[len("USE "):]), true)
+		name, _ := cutName(line[len("USE "):])
+		p.enterDatabase(name, true)
+	case hasPrefix(line, "LOAD DATA "):
+		p.LoadsFiles = true
+	case createObject.Match(line) && !hasPrefix(line, "CREATE DATABASE "):
+		p.HasObjects = true
+	case p.isOtherProgram():
+		p.noteEnding(line)
 	case hasPrefix(line, alterKeys):
 		p.noteBracket(p.tableNamed(line[len(alterKeys):]), bytes.Contains(line, []byte(" DISABLE KEYS */")))
 	case hasPrefix(line, "/*!40101 SET @OLD_SQL_MODE"):
@@ -135,8 +163,6 @@ func (p *parser) noteStatement(line []byte) *table {
 		p.endDump()
 	case setMode.Match(line):
 		p.lacksEscapes = bytes.Contains(line, []byte("NO_BACKSLASH_ESCAPES"))
-	case createObject.Match(line) && !hasPrefix(line, "CREATE DATABASE "):
-		p.HasObjects = true
 	}
 	return nil
 }
@@ -147,7 +173,7 @@ func (p *parser) startDump() {
 	}
 	p.isInDump = true
 	p.IsComplete = false
-	p.IsCompact = false
+	p.LacksEndMark = p.Program == ""
 }
 
 // endDump looks for tables that --force has skipped: the program announces the rows before it asks for them.
@@ -199,10 +225,14 @@ func (p *parser) summarize() {
 		}
 	}
 	slices.Sort(p.DatabaseNames)
-	p.IsGalera = p.tables[tableName{"mysql", "wsrep_cluster"}] != nil
+	p.IsGalera = p.tables[TableName{"mysql", "wsrep_cluster"}] != nil
+	p.Rows = map[TableName]int64{}
 	for name, t := range p.tables {
+		if !IsSystemDatabase(name.Database) {
+			p.Rows[name] = t.rows
+		}
 		contents := &p.Application
-		if IsSystemDatabase(name.database) {
+		if IsSystemDatabase(name.Database) {
 			contents = &p.System
 		} else if !t.isCreated && t.rows > 0 {
 			p.UndefinedLine = min(cmp.Or(p.UndefinedLine, t.firstRowLine), t.firstRowLine)
@@ -214,5 +244,8 @@ func (p *parser) summarize() {
 		if t.isDumped || t.rows > 0 {
 			contents.Dumped++
 		}
+	}
+	if p.Program != Mysqldump && p.Application.Rows > 0 { // the others write nothing for an empty table
+		p.Application.Dumped = p.Application.Tables
 	}
 }

@@ -1,6 +1,6 @@
-// Package sqldump reads the output of mariadb-dump and mysqldump: what was dumped, when, at which position of the
-// binary log, and whether it consists of whole statements up to the program's closing line (MariaDB/server
-// client/mysqldump.c write_header, write_footer, dump_table, do_show_master_status). It keeps no statement and no row.
+// Package sqldump reads SQL dumps of MariaDB and MySQL: what was dumped, when, at which position of the binary log, and whether
+// it consists of whole statements up to the program's closing line (MariaDB/server client/mysqldump.c write_header,
+// write_footer, dump_table, do_show_master_status; head.go has the other programs). It keeps no statement and no row.
 package sqldump
 
 import (
@@ -8,31 +8,15 @@ import (
 	"bytes"
 	"errors"
 	"io"
-	"regexp"
 	"slices"
 	"time"
 
 	"github.com/lastwrite/lastwrite/parse/plain"
 )
 
-// HeadSize is the number of bytes that Recognize needs.
-const HeadSize = 4096
-
-var (
-	header = regexp.MustCompile(`(?m)^(Enter password: )?(-- (MariaDB|MySQL) dump \d|/\*M?!999999\\- enable the sandbox mode|/\*!40101 SET @OLD_CHARACTER_SET_CLIENT)`)
-	// preamble is what may precede the header: comments, a wrapper's statements, and messages of a redirected standard error.
-	preamble = regexp.MustCompile(`^(?i:\s|(--|#|(set|use|create|drop|start|begin|mysqldump|mariadb-dump)\b|.*(warning|deprecated|password)).*\n)*$`)
-)
-
-// Recognize reports whether a file starts like a dump, whether or not a client can load it.
-func Recognize(head []byte) bool {
-	head, _ = io.ReadAll(plain.Decoded(bytes.NewReader(head))) // memory can be read
-	at := header.FindIndex(head)
-	return at != nil && preamble.Match(head[:at[0]])
-}
-
 // A Summary describes a dump.
 type Summary struct {
+	Head
 	Server    string    // its version, "" if it is not stated
 	Completed time.Time // in UTC, from the local time of this machine: a dump states no zone. Zero if it is not stated
 	LogFile   string    // "" without --master-data
@@ -46,17 +30,24 @@ type Summary struct {
 
 	Application, System Contents // System is the server's own databases
 	HasObjects          bool     // it creates views, routines, sequences or accounts
+	LoadsFiles          bool     // it has LOAD DATA, so its rows are in other files
 
-	IsComplete bool
-	IsCompact  bool // --compact writes nothing that marks the end
-	IsUTF16    bool
-	Size       int64 // of the text
-	Lines      int64
+	Rows map[TableName]int64 // of each table of the application
+
+	IsComplete   bool
+	LacksEndMark bool // the program writes no closing line, or none is known, as with --compact
+	IsTruncated  bool // it ends inside a statement
+	IsUTF16      bool
+	Size         int64 // of the text
+	Lines        int64
 
 	Flaw          Flaw   // the first one
 	UndefinedLine int64  // of the first rows for a table that the dump does not create, 0 if there are none
 	LossyCharset  string // the dump's character set, if a table has a larger one and its rows have question marks
 }
+
+// A TableName names a table. Database is "" if the dump does not state it.
+type TableName struct{ Database, Table string }
 
 // Contents counts what a dump restores.
 type Contents struct {
@@ -91,12 +82,20 @@ func IsSystemDatabase(name string) bool {
 
 // Read reads a dump to its end. With an error, the summary is of the part before it.
 func Read(r io.Reader) (*Summary, error) {
-	raw := bufio.NewReader(r)
-	mark, _ := raw.Peek(4) // an error comes again with the first read
-	s := &Summary{IsCompact: true, IsUTF16: bytes.HasPrefix(mark, []byte("\xff\xfe")) || bytes.HasPrefix(mark, []byte("\xfe\xff"))}
+	raw := bufio.NewReaderSize(r, HeadSize)
+	head, headErr := raw.Peek(HeadSize)
+	mark := head[:min(len(head), 4)]
+	s := &Summary{Head: ReadHead(head), LacksEndMark: true, IsUTF16: bytes.HasPrefix(mark, []byte("\xff\xfe")) || bytes.HasPrefix(mark, []byte("\xfe\xff"))}
 	s.IsUTF16 = s.IsUTF16 || bytes.Count(mark, []byte{0}) == 2
-	p := &parser{Summary: s, in: newScanner(plain.Decoded(raw)), delimiter: ";", selected: map[string]bool{}, tables: map[tableName]*table{}}
+	p := &parser{Summary: s, in: newScanner(plain.Decoded(raw)), delimiter: ";", selected: map[string]bool{}, tables: map[TableName]*table{}}
+	if p.isOtherProgram() {
+		s.LacksEndMark = s.ending == nil || s.isEndingOptional
+		p.enterDatabase(s.Database, false)
+	}
 	p.readAll()
+	if headErr != nil && !errors.Is(headErr, io.EOF) { // Peek has consumed it
+		p.in.err = headErr
+	}
 	s.Size = p.in.size
 	s.Lines = p.in.lines()
 	if p.in.zeroLine > 0 {

@@ -36,7 +36,7 @@ func TestRead(t *testing.T) {
 	} {
 		assert.True(t, Recognize(variant[:HeadSize]), name)
 		s := read(t, variant)
-		assert.True(t, s.IsComplete && s.HasUsers && !s.IsCompact, name)
+		assert.True(t, s.IsComplete && s.HasUsers && !s.LacksEndMark, name)
 		assert.Equal(t, []any{"binlog.000002", int64(2787), "0-1-29"}, []any{s.LogFile, s.LogOffset, s.GTIDs}, name)
 		assert.Equal(t, time.Date(2026, 12, 28, 4, 51, 24, 0, time.Local).UTC(), s.Completed, name)
 	}
@@ -118,6 +118,9 @@ func TestContents(t *testing.T) {
 func FuzzRead(f *testing.F) {
 	dump := sample(f)
 	f.Add(slices.Concat(dump[:1500], dump[len(dump)-500:]))
+	for _, other := range otherPrograms {
+		f.Add([]byte(other.head + otherBody + other.ending))
+	}
 	f.Fuzz(func(t *testing.T, dump []byte) {
 		Recognize(dump)
 		s := read(t, dump)

@@ -9,17 +9,20 @@ import (
 var (
 	failure = regexp.MustCompile(`^\S*(mariadb-dump|mysqldump)(\.exe)?: (Error|Got err|Couldn't)`)
 	// statementStart has the statements that the programs write, and those that scripts put around a dump.
-	statementStart = regexp.MustCompile(`^(?i)(/\*|(ALTER|ANALYZE|BEGIN|CALL|CHANGE|COMMIT|CREATE|DEALLOCATE|DELETE|DO|DROP|EXECUTE|FLUSH|GRANT|IF|INSERT|INSTALL|LOCK|` +
-		`OPTIMIZE|PREPARE|RENAME|REPLACE|RESET|REVOKE|SELECT|SET|START|STOP|TRUNCATE|UNINSTALL|UNLOCK|UPDATE|USE)\b)`)
+	statementStart = regexp.MustCompile(`^(?i)(/\*|(ALTER|ANALYZE|BEGIN|CALL|CHANGE|COMMIT|CREATE|DEALLOCATE|DELETE|DO|DROP|EXECUTE|FLUSH|GRANT|IF|INSERT|INSTALL|LOAD|LOCK|` +
+		`OPTIMIZE|PREPARE|RENAME|REPLACE|RESET|REVOKE|SELECT|SET|SHOW|START|STOP|TRUNCATE|UNINSTALL|UNLOCK|UPDATE|USE)\b)`)
 	// programStart has the statements after "DELIMITER ;;". Anything else is the body of a routine that has lost its first line.
 	programStart = regexp.MustCompile(`^(?i)(/\*|CREATE |ALTER |DROP )`)
 	// ownLine starts a statement or a dump, and never continues one outside a routine.
-	ownLine     = regexp.MustCompile(`^(INSERT INTO |DROP TABLE |CREATE TABLE |(UN)?LOCK TABLES|/\*!40\d+ (SET|ALTER) |-- (MariaDB|MySQL) dump \d)`)
+	ownLine = regexp.MustCompile(`^(INSERT INTO |DROP TABLE |CREATE TABLE |(UN)?LOCK TABLES|/\*!40\d+ (SET|ALTER) |-- (MariaDB|MySQL) dump \d)`)
+	// otherInsert has the table of an INSERT as other programs than mysqldump spell it.
+	otherInsert = regexp.MustCompile(`^(?i)(?:INSERT|REPLACE)(?: +(?:IGNORE|DELAYED))* +INTO +`)
 	wideCharset = regexp.MustCompile(`(?:CHARSET=|CHARACTER SET )(utf8mb4|utf8)`)
 
-	statementStops = setOf("'\"`()\n#-/;|$")
-	rowStops       = setOf("'\"`(),\n-/;\\")
-	valuesStops    = setOf("`\"V;\n")
+	statementStops  = setOf("'\"`()\n#-/;|$")
+	rowStops        = setOf("'\"`(),\n-/;\\")
+	valuesStops     = setOf("`\"Vv;\n")
+	expressionStops = setOf("'\"(),;")
 )
 
 // A parser splits a dump into statements by the client's rules for quotes, comments and DELIMITER.
@@ -34,7 +37,7 @@ type parser struct {
 	charset     string
 	database    string
 	selected    map[string]bool // by each named database: whether a USE selects it
-	tables      map[tableName]*table
+	tables      map[TableName]*table
 	section     dataSection
 	hasBrackets bool  // the program writes DISABLE KEYS and ENABLE KEYS around the rows of a table
 	bareLine    int64 // of the first data section without them
@@ -54,7 +57,7 @@ func (p *parser) readAll() {
 			continue
 		}
 		switch line := p.in.peekLine(); {
-		case hasPrefix(line, "INSERT "), hasPrefix(line, "REPLACE "):
+		case hasPrefix(line, "INSERT "), hasPrefix(line, "REPLACE "), p.Program != Mysqldump && otherInsert.Match(line):
 			p.check(p.readInsert(line))
 		case hasPrefix(line, "--"), hasPrefix(line, "#"):
 			p.noteComment(line)
@@ -70,7 +73,7 @@ func (p *parser) readAll() {
 			p.flag(ErrorMessage, p.in.line())
 			p.in.skipTo(lineEnd)
 		case !statementStart.Match(line), p.delimiter == ";;" && !programStart.Match(line):
-			if len(line) < len(p.in.peek(len(line)+1)) || p.IsComplete { // otherwise the dump is truncated
+			if len(line) < len(p.in.peek(len(line)+1)) || p.IsComplete || p.LacksEndMark { // otherwise the dump is truncated
 				p.flag(StrayText, p.in.line())
 			}
 			p.in.skipTo(lineEnd)
@@ -89,7 +92,8 @@ func (p *parser) check(isWhole bool) {
 	if failure.Match(p.in.peekLine()) {
 		p.flag(ErrorMessage, p.in.line())
 	}
-	if len(p.in.peek(1)) > 0 || p.IsCompact { // otherwise the missing closing line says more
+	p.IsTruncated = len(p.in.peek(1)) == 0
+	if !p.IsTruncated || p.LacksEndMark || p.IsComplete { // otherwise the missing closing line says more
 		p.flag(BrokenStatement, p.in.line())
 	}
 	p.in.skipTo(lineEnd)
@@ -133,6 +137,12 @@ func (p *parser) readStatement(created *table) (isWhole bool) {
 // readInsert counts the rows of a statement. All must have the same number of values.
 func (p *parser) readInsert(line []byte) (isWhole bool) {
 	_, target, _ := bytes.Cut(line, []byte(" INTO "))
+	readRow := p.readRow
+	if p.Program != Mysqldump {
+		target = line[len(otherInsert.Find(line)):]
+		readRow = p.readExpressions
+		p.IsComplete = p.IsComplete && !p.isOtherProgram()
+	}
 	if p.IsComplete && !bytes.Contains(target, []byte("VALUES")) { // a script has added it
 		return p.readStatement(nil)
 	}
@@ -143,10 +153,13 @@ func (p *parser) readInsert(line []byte) (isWhole bool) {
 	if !p.skipToValues() {
 		return false
 	}
+	if p.Program != Mysqldump { // each statement may name other columns
+		t.values = 0
+	}
 	p.in.hasQuestionMark = false
 	for {
 		p.skipFiller()
-		values := p.readRow()
+		values := readRow()
 		if values == 0 || t.values != 0 && values != t.values {
 			return false
 		}
@@ -159,6 +172,9 @@ func (p *parser) readInsert(line []byte) (isWhole bool) {
 	}
 	if p.in.hasQuestionMark && isNarrower(p.charset, t.charset) && !IsSystemDatabase(p.database) {
 		p.LossyCharset = p.charset
+	}
+	if p.Program != Mysqldump && p.in.startsWith("ON DUPLICATE KEY ") {
+		return p.readStatement(nil)
 	}
 	return p.in.accept(p.delimiter)
 }
@@ -176,9 +192,9 @@ func (p *parser) skipToValues() bool {
 		switch c, ok := p.in.skipTo(valuesStops); {
 		case !ok, c == ';':
 			return false
-		case p.in.accept("VALUES"):
+		case p.in.accept("VALUES"), p.Program != Mysqldump && p.in.accept("values"):
 			return true
-		case c == 'V', c == '\n':
+		case c == 'V', c == 'v', c == '\n':
 			p.in.at++
 		case !p.in.skipQuoted(c, true, false):
 			return false
@@ -186,7 +202,7 @@ func (p *parser) skipToValues() bool {
 	}
 }
 
-// readRow returns the number of values in a row, 0 if it is damaged. The programs write only literals, and escape their newlines.
+// readRow returns the number of values in a row, 0 if it is damaged. mysqldump writes only literals, and escapes their newlines.
 func (p *parser) readRow() (values int) {
 	if !p.in.accept("(") {
 		return 0
@@ -211,6 +227,34 @@ func (p *parser) readRow() (values int) {
 			return 0
 		}
 	}
+}
+
+// readExpressions is readRow for the other programs, which also write calls of functions, double quotes and newlines in strings.
+func (p *parser) readExpressions() (values int) {
+	if !p.in.accept("(") {
+		return 0
+	}
+	values = 1
+	for depth := 1; depth > 0; {
+		c, ok := p.in.skipTo(expressionStops)
+		switch {
+		case !ok, c == ';':
+			return 0
+		case c == '\'', c == '"':
+			if !p.in.skipQuoted(c, true, true) {
+				return 0
+			}
+			continue
+		case c == '(':
+			depth++
+		case c == ')':
+			depth--
+		case depth == 1:
+			values++
+		}
+		p.in.at++
+	}
+	return values
 }
 
 // isNarrower reports whether the server replaces some characters of a table when it converts them for a connection.

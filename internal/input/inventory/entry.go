@@ -35,17 +35,20 @@ type Entry struct {
 	In       *Input // nil for an archive that is such a path
 	Member   string // its path in In, "." for all of it
 
-	IsDir     bool
-	Size      int64          // of a file
-	Modified  time.Time      // of a directory: the latest of its files; zero if it is unknown
-	Signature source.Content // of a file
-	LinksTo   string         // of a symbolic link
-	Defect    *Defect        // why it cannot be opened as a directory or an archive
+	IsDir      bool
+	Size       int64          // of a file
+	Modified   time.Time      // of a directory: the latest of its files; zero if it is unknown
+	Signature  source.Content // of a file
+	LaterParts []string       // of a split dump: members of In, or paths of this machine if the dump is a path of the command line
+	LinksTo    string         // of a symbolic link
+	Defect     *Defect        // why it cannot be opened as a directory or an archive
 
 	Directories []analyze.ChosenDirectory // of a data directory
 	Content     *Input                    // of an archive that was expanded
 	// HasStateFile says that another directory has the state file of a node, and so is the remainder of a copy.
 	HasStateFile bool
+	// IsForeign says that a directory is a backup in a format that is not read. Defect names the format.
+	IsForeign bool
 }
 
 // A Defect keeps an entry from being read completely.
@@ -148,6 +151,10 @@ func (e *Entry) classify() {
 	switch e.Signature {
 	case source.DumpContent:
 		e.Kind = Dump
+	case source.OtherContent:
+		if mayBeDump(e.Path, e.Size) {
+			e.Kind = Dump
+		}
 	case source.LogContent:
 		e.Kind = BinaryLog
 	case source.MixedStreamContent:

@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"path"
 	"regexp"
 	"strings"
 )
@@ -19,6 +20,7 @@ var (
 	streamName    = regexp.MustCompile(`(?i)` + streamSuffix + `$`)
 	dumpName      = regexp.MustCompile(`(?i)\.sql` + compressionSuffix + `$`)
 	cipherName    = regexp.MustCompile(`(?i)` + cipherSuffix + `$`)
+	date          = regexp.MustCompile(`20\d\d[-_.]?[01]\d[-_.]?[0-3]\d`)
 	packingSuffix = regexp.MustCompile(`(?i)(?:` + streamSuffix + `|` + tarballSuffix + `|\.(qp|xbc|sql))(\.[^/]*)?(?P<end>/|$)`)
 
 	// serverArchive matches the archives that LXD and microcluster write during a recovery (see parse/hostlayout).
@@ -29,20 +31,58 @@ var (
 // MaxEmptySize is the size of the largest file that a compression program makes of no input.
 const MaxEmptySize = 64
 
-// IsBackupName reports whether a file can only be meant as a backup: a stream, an encrypted dump, or a dump that is too small to hold a statement.
+// Sizes from which a file with the name of a dump is read although no known program wrote it.
+const (
+	minDatedDump = 1 << 10  // if it is dated or compressed
+	minDump      = 16 << 10 // smaller ones are usually scripts
+)
+
+// IsBackupName reports whether a file can only be meant as a backup: a stream, or a dump that is encrypted, dated, or too small to hold a statement.
 func IsBackupName(name string, size int64) bool {
+	if !mayBePacked(name) {
+		return false
+	}
 	decrypted := Decrypted(name)
-	return streamName.MatchString(decrypted) || IsDumpName(name) && (size <= MaxEmptySize || decrypted != name)
+	isNoScript := size <= MaxEmptySize || decrypted != name || isDated(name)
+	return streamName.MatchString(decrypted) || IsDumpName(name) && isNoScript
+}
+
+// mayBeDump reports whether a file of unknown content is named like a dump, and is unlikely to be a script.
+func mayBeDump(name string, size int64) bool {
+	if size < minDatedDump || !IsDumpName(name) || Decrypted(name) != name {
+		return false
+	}
+	return size >= minDump || isDated(name) || !strings.EqualFold(path.Ext(name), ".sql")
+}
+
+func isDated(name string) bool { return date.MatchString(path.Base(name)) }
+
+// mayBePacked is a fast test for the suffixes of archives and dumps. It spares most files the regular expressions.
+func mayBePacked(name string) bool {
+	for _, suffix := range strings.Split(strings.ToLower(path.Base(name)), ".")[1:] {
+		for _, start := range [...]string{"sql", "xb", "mbs", "tar", "tgz", "tz", "txz", "tbz", "zip", "7z", "rar"} {
+			if strings.HasPrefix(suffix, start) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // IsDumpName reports whether a file is named like an SQL dump.
-func IsDumpName(name string) bool { return dumpName.MatchString(Decrypted(name)) }
+func IsDumpName(name string) bool { return mayBePacked(name) && dumpName.MatchString(Decrypted(name)) }
 
 // IsArchiveName reports whether a file is named like an archive or a stream, or its first part.
-func IsArchiveName(name string) bool { return archiveName.MatchString(name) }
+func IsArchiveName(name string) bool { return mayBePacked(name) && archiveName.MatchString(name) }
 
 // Decrypted returns a name without the suffix of an encryption program.
-func Decrypted(name string) string { return cipherName.ReplaceAllString(name, "") }
+func Decrypted(name string) string {
+	suffix := path.Ext(name)
+	if cipherName.MatchString(suffix) {
+		return strings.TrimSuffix(name, suffix)
+	}
+	return name
+}
 
 // Stem returns a path without the suffixes of archives and dumps.
 func Stem(name string) string { return packingSuffix.ReplaceAllString(name, "${end}") }

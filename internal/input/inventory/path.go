@@ -101,6 +101,9 @@ func (l *List) addSingleFile(file *source.Tree, e *Entry, rejection error) {
 	e.Kind = Other
 	e.Defect = defectOf(rejection, e.Path)
 	e.classify()
+	if e.Kind == Dump && e.Path != PipedName {
+		e.LaterParts = source.LaterParts(e.Path)
+	}
 	l.addEntry(e)
 }
 

@@ -1,8 +1,10 @@
 package inventory
 
 import (
+	"bytes"
 	"context"
 	"errors"
+	"io"
 	"io/fs"
 	"path"
 	"slices"
@@ -13,6 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/clutter"
 	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
 	"github.com/lastwrite/lastwrite/internal/format/mydumper"
+	"github.com/lastwrite/lastwrite/internal/format/sqldump"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 )
 
@@ -29,6 +32,7 @@ type search struct {
 	hostParts  map[string]bool // their directories that lead to the data
 	laterParts map[string]bool
 	others     int
+	siteDumps  []*Entry // see adoptSiteDumps
 }
 
 // A zone is the relation of a directory to the data directories.
@@ -50,6 +54,7 @@ func (l *List) search(ctx context.Context, in *Input) {
 	s.addDataDirectories()
 	if !l.options.OnHost {
 		s.visit(".", outsideHosts)
+		s.adoptSiteDumps()
 	}
 }
 
@@ -107,8 +112,14 @@ func (s *search) visit(dir string, z zone) {
 	case mariabackup.Recognize(s.FS(), dir, listing):
 		s.addDirectory(ToolBackup, dir)
 		return
-	case mydumper.Recognize(s.FS(), dir, listing):
+	case mydumper.Recognize(s.FS(), dir, listing), isTabDirectory(s.FS(), dir, listing):
 		s.addDirectory(Dump, dir)
+		return
+	case z != aboveData && s.isSite(dir, listing):
+		if z == outsideHosts {
+			s.addDirectory(Other, dir)
+		}
+		s.visitSite(dir, listing)
 		return
 	case z == outsideHosts, z == besideData && len(listing) == 0:
 		if e := s.addOtherDirectory(dir, listing, err); e.Defect != nil {
@@ -140,10 +151,56 @@ func (s *search) addOtherDirectory(dir string, listing analyze.Listing, err erro
 	e.HasStateFile = listing.File("grastate.dat")
 	if err != nil {
 		e.Defect = defectOf(&source.InputError{Path: e.Path, Problem: source.Unreadable, Err: err}, e.Path)
-	} else if foreign := source.ForeignDirectory(s.FS(), dir); foreign.What != "" {
-		e.Defect = limit(errors.New("it is " + foreign.What + "; " + foreign.Advice))
+	} else {
+		e.Defect = foreignDefect(s.FS(), dir, listing)
+		e.IsForeign = e.Defect != nil
 	}
 	return e
+}
+
+// foreignDefect returns nil unless a directory is a backup in a format that is not read.
+func foreignDefect(fsys fs.FS, dir string, listing analyze.Listing) *Defect {
+	if listing.File("@.json") && listing.File("@.sql") { // mysql/mysql-shell modules/util/dump/dumper.cc
+		if !listing.File("@.done.json") {
+			const text = "the dump of MySQL Shell did not finish: @.done.json, which it writes last, is missing"
+			return &Defect{Err: errors.New(text), Text: text}
+		}
+		return limit(errors.New("it is a dump of MySQL Shell, which lastwrite cannot check; test it with util.loadDump, and leave it out with --exclude"))
+	}
+	if foreign := source.ForeignDirectory(fsys, dir); foreign.What != "" {
+		return limit(errors.New("it is " + foreign.What + "; " + foreign.Advice))
+	}
+	return nil
+}
+
+// isTabDirectory recognizes the output of mysqldump --tab: for a table, TABLE.sql with its definition and TABLE.txt with its rows.
+func isTabDirectory(fsys fs.FS, dir string, listing analyze.Listing) bool {
+	const maxAttempts = 3
+	attempts := 0
+	for _, e := range listing {
+		table, suffix, isRows := strings.Cut(e.Name(), ".txt")
+		if !isRows || attempts == maxAttempts {
+			continue
+		}
+		if !listing.File(table + ".sql" + suffix) {
+			continue
+		}
+		f, err := fsys.Open(path.Join(dir, table+".sql"+suffix))
+		if err != nil {
+			continue
+		}
+		attempts++
+		var head []byte
+		if content, _, err := source.Decompress(f); err == nil {
+			head, _ = io.ReadAll(io.LimitReader(content, sqldump.HeadSize)) // the part before an error is enough
+			content.Close()
+		}
+		f.Close()
+		if sqldump.FirstTable(head) == table && !bytes.Contains(head, []byte("-- Dumping data for table")) {
+			return true
+		}
+	}
+	return false
 }
 
 // addFile lists a file, and reports whether it was recognized.
@@ -173,7 +230,14 @@ func (s *search) addFile(name string, file fs.DirEntry, z zone) bool {
 
 // isBackupFile reports whether a file is a backup wherever it is.
 func (e *Entry) isBackupFile() bool {
-	return e.Kind == Dump || e.Signature == source.StreamContent || e.Signature == source.MixedStreamContent || IsBackupName(e.Path, e.Size)
+	isStream := e.Signature == source.StreamContent || e.Signature == source.MixedStreamContent
+	if isStream || e.Signature == source.DumpContent {
+		return true
+	} else if e.Kind != Dump && !IsBackupName(e.Path, e.Size) {
+		return false
+	}
+	isPlainScript := strings.HasSuffix(e.Path, ".sql") // a server has such files too
+	return !isPlainScript || hasBackupHint(path.Join(path.Base(path.Dir(e.Member)), path.Base(e.Member)))
 }
 
 func (s *search) identify(e *Entry) {
@@ -183,11 +247,17 @@ func (s *search) identify(e *Entry) {
 	}
 	base := path.Base(e.Member)
 	isPacked := e.Signature == source.TarContent || e.Signature == source.StreamContent || e.Signature == source.EncryptedContent
-	if (isPacked || archiveName.MatchString(base)) && !serverArchive.MatchString(base) { // many other formats are zip files
+	if (isPacked || IsArchiveName(base)) && !serverArchive.MatchString(base) { // many other formats are zip files
 		e.Kind = Archive
-		for _, part := range s.tree.LaterParts(e.Member) {
-			s.laterParts[part] = true
-		}
 	}
 	e.classify()
+	if e.Kind != Archive && e.Kind != Dump {
+		return
+	}
+	for _, part := range s.tree.LaterParts(e.Member) {
+		s.laterParts[part] = true
+		if e.Kind == Dump {
+			e.LaterParts = append(e.LaterParts, part)
+		}
+	}
 }

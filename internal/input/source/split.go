@@ -6,6 +6,8 @@ import (
 	"io/fs"
 	"regexp"
 	"strconv"
+
+	"github.com/lastwrite/lastwrite/internal/format/sqldump"
 )
 
 // firstPart matches the suffix that split(1) and 7-Zip give the first part: aa, 00, 001.
@@ -23,7 +25,7 @@ func (t *Tree) Parts() []string {
 // joinParts replaces the first part of a split archive with the concatenation of all parts.
 // Names alone do not prove a split: backup.01 and backup.02 may both be complete archives.
 func (a *archive) joinParts(first string, open opener) error {
-	if !firstPart.MatchString(first) || !isReadableArchive(a.box) {
+	if !firstPart.MatchString(first) || !isFirstPart(a.box) {
 		return nil
 	}
 	names := []string{first}
@@ -39,7 +41,7 @@ func (a *archive) joinParts(first string, open opener) error {
 			return inputError(name, err)
 		}
 		a.joined = append(a.joined, x)
-		if len(names) == 1 && (x.size == 0 || isReadableArchive(x)) { // the next night's backup, complete or failed
+		if len(names) == 1 && (x.size == 0 || isFirstPart(x)) { // the next night's backup, complete or failed
 			break
 		}
 		names = append(names, name)
@@ -55,6 +57,9 @@ func (a *archive) joinParts(first string, open opener) error {
 	a.parts = names
 	return nil
 }
+
+// isFirstPart reports whether a file starts like an archive or an SQL dump.
+func isFirstPart(x *extent) bool { return isReadableArchive(x) || sqldump.Recognize(firstBlock(x)) }
 
 var numericSuffix = regexp.MustCompile(`[0-9]{1,9}$`)
 

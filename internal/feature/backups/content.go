@@ -1,0 +1,98 @@
+package backups
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"io/fs"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/format/mydumper"
+	"github.com/lastwrite/lastwrite/internal/format/sqldump"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
+)
+
+// A catalog is what a backup holds.
+type catalog struct {
+	databases []string                    // sorted
+	rows      map[sqldump.TableName]int64 // of each table of the application; 0 if they were not counted
+}
+
+func isApplicationDatabase(name string) bool { return !sqldump.IsSystemDatabase(name) }
+
+func sortedTables(rows map[sqldump.TableName]int64) []sqldump.TableName {
+	return slices.SortedFunc(maps.Keys(rows), func(a, b sqldump.TableName) int {
+		return cmp.Or(cmp.Compare(a.Database, b.Database), cmp.Compare(a.Table, b.Table))
+	})
+}
+
+// readHead returns what the first bytes of a dump, or the names of mydumper's files, state about its source.
+func readHead(ctx context.Context, e *inventory.Entry) (head sqldump.Head) {
+	if e.IsDir {
+		if d, err := mydumper.Read(e.In.FS(), e.Member); err == nil && !isTabDirectory(e.In.FS(), e.Member) {
+			head.Database = lists.First(d.Databases, isApplicationDatabase)
+		}
+		return head
+	}
+	_ = read(ctx, e, func(content io.Reader, _ []string) error { // the verdict reports an error
+		text, err := io.ReadAll(io.LimitReader(content, sqldump.HeadSize))
+		head = sqldump.ReadHead(text)
+		return err
+	})
+	return head
+}
+
+// dumpContent identifies the dumps of the same server and databases by one program. It is "" if the head names no database.
+func dumpContent(h sqldump.Head) string {
+	if h.Database == "" && !h.IsOfAll {
+		return ""
+	}
+	return strings.Join([]string{"dump", string(h.Program), h.Host, h.Database}, "\x00")
+}
+
+// content identifies the server and the databases of a backup, "" if it does not state them. Physical backups
+// of a cluster need none: they have its UUID.
+func (b *Backup) content() string {
+	if b.IsPhysical() && b.IsGood() && b.Verdict.History == "" {
+		return "physical\x00" + strings.Join(b.catalog.databases, "\x00")
+	}
+	return dumpContent(b.head)
+}
+
+// databases returns the databases of the application that are known to be in a backup.
+func (b *Backup) databases() []string {
+	if b.catalog != nil {
+		return lists.Where(b.catalog.databases, isApplicationDatabase)
+	}
+	return lists.Where([]string{b.head.Database}, func(name string) bool { return name != "" && isApplicationDatabase(name) })
+}
+
+// listTables returns the catalog of a physical backup, by the names of its files. An increment has a file for every table too.
+func listTables(backup fs.FS) *catalog {
+	c := &catalog{rows: map[sqldump.TableName]int64{}}
+	for _, dir := range analyze.List(backup, ".") {
+		if !dir.IsDir() || !isApplicationDatabase(dir.Name()) || strings.HasPrefix(dir.Name(), "#") {
+			continue
+		}
+		files := analyze.List(backup, dir.Name())
+		hasDefinitions := slices.ContainsFunc(files, func(file fs.DirEntry) bool { return path.Ext(file.Name()) == ".frm" })
+		isDatabase := files.File("db.opt")
+		for _, file := range files {
+			stem, suffix, _ := strings.Cut(file.Name(), ".")
+			table, _, _ := strings.Cut(stem, "#") // a partition follows it, and a temporary table starts with it
+			if table != "" && (suffix == "frm" || !hasDefinitions && strings.HasPrefix(suffix, "ibd")) {
+				c.rows[sqldump.TableName{Database: dir.Name(), Table: table}] = 0
+				isDatabase = true
+			}
+		}
+		if isDatabase {
+			c.databases = append(c.databases, dir.Name())
+		}
+	}
+	return c
+}

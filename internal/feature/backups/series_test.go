@@ -1,0 +1,134 @@
+package backups
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
+)
+
+// A testDump is a dump of one table with a row, which was made on a day of March 2026.
+type testDump struct {
+	name, host, database string
+	day, minute          int
+}
+
+// walkDumps writes a folder, and reads it as verify --latest does.
+func walkDumps(t *testing.T, dumps []testDump) *Folder {
+	t.Helper()
+	dir := t.TempDir()
+	for _, d := range dumps {
+		made := time.Date(2026, 3, d.day, 2, d.minute, 0, 0, time.Local)
+		name := filepath.Join(dir, d.name)
+		require.NoError(t, os.MkdirAll(filepath.Dir(name), 0o755))
+		require.NoError(t, os.WriteFile(name, fmt.Appendf(nil, "-- MariaDB dump 10.19\n-- Host: %s    Database: %s\nCREATE TABLE t (a int);\n"+
+			"INSERT INTO t VALUES (1);\n-- Dump completed on %s\n", d.host, d.database, made.Format(time.DateTime)), 0o600))
+		require.NoError(t, os.Chtimes(name, made, made))
+	}
+	list, err := inventory.Open(t.Context(), []inventory.Path{{Path: dir}}, inventory.Options{})
+	require.NoError(t, err)
+	t.Cleanup(list.Close)
+	f := NewFolder(t.Context(), list, Options{Latest: true})
+	f.Walk(t.Context(), func(*inventory.Entry, string) bool { return false }, func(b *Backup) bool {
+		b.ReadDump(t.Context())
+		b.Verdict = &Verdict{Basis: analyze.Basis{analyze.DataPresent.Of("").Standing("it was read")}}
+		return true
+	})
+	f.Account(t.Context())
+	f.FindPoints(t.Context(), func(*Backup) bool { return true })
+	return f
+}
+
+// nightly returns the dumps of a job. DAY in its name is replaced.
+func nightly(name, host, database string, minute int, days ...int) []testDump {
+	return lists.Map(days, func(day int) testDump {
+		return testDump{strings.ReplaceAll(name, "DAY", fmt.Sprintf("%02d", day)), host, database, day, minute}
+	})
+}
+
+func TestSeriesFollowTheContent(t *testing.T) {
+	const local = "localhost"
+	for name, tt := range map[string]struct {
+		dumps []testDump
+		want  map[string]int
+	}{
+		"a database named like a schedule": {
+			slices.Concat(nightly("stats_2026-03-DAY.sql", local, "stats", 1, 1, 2), nightly("stats_daily_2026-03-DAY.sql", local, "stats_daily", 0, 1, 2)),
+			map[string]int{"stats.sql": 2, "stats_daily.sql": 2},
+		},
+		"any names": {
+			[]testDump{{"oak.sql", local, "shop", 1, 0}, {"elm/x.sql", local, "shop", 2, 0}, {"fir.sql", local, "shop", 3, 0}}, map[string]int{"shop.sql": 3},
+		},
+		"the intervals of rsnapshot": {
+			slices.Concat(nightly("beta.DAY/shop.sql", local, "shop", 0, 1, 2), nightly("alpha.DAY/shop.sql", local, "shop", 0, 3, 4)), map[string]int{"shop.sql": 4},
+		},
+		"hosts in the header": {
+			[]testDump{{"a.sql", "10.0.0.1", "shop", 1, 0}, {"b.sql", "10.0.0.2", "shop", 5, 0}}, map[string]int{"a.sql": 1, "b.sql": 1},
+		},
+		"a stopped job of a numbered server": {
+			[]testDump{{"db1/shop.sql", local, "shop", 1, 0}, {"db2/shop.sql", local, "shop", 5, 0}}, map[string]int{"db1-shop.sql": 1, "db2-shop.sql": 1},
+		},
+		"a stopped job of another port": {
+			[]testDump{{"3306.sql", local, "shop", 1, 0}, {"3307.sql", local, "shop", 5, 0}}, map[string]int{"3306.sql": 1, "3307.sql": 1},
+		},
+		"servers that take turns": {
+			slices.Concat(nightly("east/DAY.sql", local, "shop", 0, 1, 2), nightly("west/DAY.sql", local, "shop", 180, 1, 2, 3)),
+			map[string]int{"east.sql": 2, "west.sql": 3},
+		},
+		"servers with one dump each": {
+			[]testDump{{"east.sql", local, "shop", 1, 0}, {"west.sql", local, "shop", 1, 180}}, map[string]int{"east.sql": 1, "west.sql": 1},
+		},
+		"a file for each table": {
+			[]testDump{{"orders.sql", local, "shop", 1, 0}, {"items.sql", local, "shop", 1, 1}}, map[string]int{"orders.sql": 1, "items.sql": 1},
+		},
+		"the job asks another node": {
+			slices.Concat(nightly("shop-2026-03-DAY.sql", "db1", "shop", 0, 1), nightly("shop-2026-03-DAY.sql", "db2", "shop", 0, 2)), map[string]int{"shop.sql": 2},
+		},
+	} {
+		got := map[string]int{}
+		for _, s := range walkDumps(t, tt.dumps).Series {
+			got[s.Name] = len(s.Backups)
+		}
+		assert.Equal(t, tt.want, got, name)
+	}
+}
+
+func TestLatestReadsTwoRunsOfEachSeries(t *testing.T) {
+	f := walkDumps(t, slices.Concat(nightly("xDAYy/a.sql", "db", "shop", 0, 1, 2, 3, 4), nightly("xDAYy/b.sql", "db", "crm", 5, 1, 2, 3, 4)))
+	require.Len(t, f.Series, 2)
+	for _, s := range f.Series {
+		assert.Equal(t, []Kind{Dump, Dump, Unread, Unread}, lists.Map(s.Backups, func(b *Backup) Kind { return b.Kind }), s.Name)
+	}
+}
+
+func TestMissingDumpOfTheNewestRun(t *testing.T) {
+	for name, tt := range map[string]struct {
+		days   []int
+		losses int
+	}{"current": {[]int{13, 14, 15}, 0}, "missing": {[]int{13, 14}, 1}, "missing since an earlier run": {[]int{12, 13}, 0}, "weekly": {[]int{7, 14}, 0}} {
+		f := walkDumps(t, slices.Concat(nightly("2026-03-DAY/shop.sql", "db", "shop", 0, 13, 14, 15), nightly("2026-03-DAY/crm.sql", "db", "crm", 5, tt.days...)))
+		require.Equal(t, []string{"crm.sql", "shop.sql"}, lists.Map(f.Series, func(s *Series) string { return s.Name }))
+		assert.Len(t, f.Series[0].Changes.Losses, tt.losses, name)
+		assert.Empty(t, f.Series[1].Changes.Losses, name)
+	}
+}
+
+func TestJobWords(t *testing.T) {
+	for name, want := range map[string]string{
+		"db1/daily/full-2026-03-14_0200.xb.gz": "db1", "260314-shop.sql.gz": "shop", "shop_14Mar2026.sql": "shop", "backup.0/shop": "backup shop",
+		"shop-2026-03-14-66a7c1d.sql": "shop", "job-29012345-x7k2p/shop.xb": "job shop", "10.0.0.1.xb": "10 0 0 1", "db-2-2026-03-14.xb": "db 2",
+		"full-2026-03-14.sql": "full", "mysql01/Monday.xb": "mysql01",
+	} {
+		assert.Equal(t, want, strings.Join(jobWords(name), " "), name)
+	}
+}
