@@ -32,6 +32,16 @@ var (
 		`dump -A --routines --events --master-data=2`, `dump shop`, `dump -B shop --skip-extended-insert --complete-insert --hex-blob`, `dump shop --skip-opt`,
 		`echo 'SET autocommit=0;'; dump shop; echo 'COMMIT;'`, `dump shop --replace --no-autocommit; echo '-- done'`,
 	}
+	// otherDumps put the statements of mariadb-dump between the first and last lines of other programs.
+	otherDumps = []string{
+		`printf -- '-- Adminer 4.8.1 MySQL dump\n\n'; bare; echo "-- $(date -u '+%F %T')"`,
+		`printf -- '-- phpMyAdmin SQL Dump\n-- Host: db\nSTART TRANSACTION;\n-- Database: \140shop\140\n'; bare; echo 'COMMIT;'`,
+		`printf -- '-- HeidiSQL Version: 12.8\n/*!40101 SET @OLD_CHARACTER_SET_CLIENT=@@CHARACTER_SET_CLIENT */;\n'; bare; ` +
+			`echo '/*!40101 SET CHARACTER_SET_CLIENT=@OLD_CHARACTER_SET_CLIENT */;'`,
+		`printf '/*\n Navicat Premium Data Transfer\n Source Schema : shop\n*/\nSET FOREIGN_KEY_CHECKS = 0;\n'; bare; echo 'SET FOREIGN_KEY_CHECKS = 1;'`,
+	}
+	// lostDumps are of the whole server, before and after it has lost a database.
+	lostDumps   = []string{`dump -A`, `dump -A --ignore-database=shop`}
 	brokenDumps = []string{
 		`echo 'Warning: World-writable config file is ignored'; dump shop`, `dump shop --no-data`, `dump shop --no-create-info`, `dump shop | head -c 90000`,
 		`dump shop | grep -v ENGINE=`, `dump shop | head -c 5000; dump shop`, `dump shop | iconv -t utf-16`, `dump nowhere 2>&1`, `true`,
@@ -103,8 +113,13 @@ func (p *pool) takeChain(s *source, name string) (chain []*run) {
 }
 
 func (p *pool) takeDumps(socket string) {
-	const define = `S=$1; dump() { mariadb-dump --no-defaults --user=root --socket="$S" --single-transaction "$@"; }; exec > "$2"; `
-	for kind, scripts := range map[string][]string{"sound": soundDumps, "broken": brokenDumps} {
+	const define = `S=$1; dump() { mariadb-dump --no-defaults --user=root --socket="$S" --single-transaction "$@"; }; ` +
+		`bare() { dump shop --compact --complete-insert | grep -v 'sandbox mode'; }; exec > "$2"; `
+	const client = `mariadb --no-defaults --user=root --socket="$1" -e "$2"`
+	mustShell(p.t, client, socket, "CREATE DATABASE wiki; CREATE TABLE wiki.pages (id INT PRIMARY KEY, body TEXT); "+
+		"INSERT INTO wiki.pages SELECT seq, MD5(seq) FROM wiki.seq_1_to_100")
+	defer mustShell(p.t, client, socket, "DROP DATABASE wiki")
+	for kind, scripts := range map[string][]string{"sound": soundDumps, "other": otherDumps, "lost": lostDumps, "broken": brokenDumps} {
 		for i, script := range scripts {
 			mustShell(p.t, define+script+"; true", socket, p.dumpFile(kind, i))
 		}

@@ -3,6 +3,7 @@ package backups
 import (
 	"flag"
 	"fmt"
+	"hash/crc32"
 	"maps"
 	"math/rand/v2"
 	"os"
@@ -31,7 +32,11 @@ func TestFolders(t *testing.T) {
 		root := p.dir + "/folder"
 		jobs := p.drawFolder(random, root)
 		expect := func(want int, what string) {
-			args := []string{"verify", "--deep", "--max-age", "26h", root, "--latest"}
+			failOn := "warning"
+			if slices.ContainsFunc(jobs, func(j *job) bool { return j.chain != nil }) { // the load drops tables between the runs
+				failOn = "error"
+			}
+			args := []string{"verify", "--deep", "--max-age", "26h", "--fail-on", failOn, root, "--latest"}
 			status, output := lastwrite(args[:len(args)-number%4/3]...)
 			counts[what]++
 			if !assert.Equal(t, want, status, "folder %d, %s\n%s", number, what, output) {
@@ -52,7 +57,7 @@ type job struct {
 	*pool
 	random *rand.Rand
 	layout string // of its paths, with DATE and KIND
-	dates  string
+	dates  string // a layout of time, with AGE and HASH
 	form   form
 	suffix string
 	chain  []*run // nil for dumps
@@ -61,7 +66,8 @@ type job struct {
 
 func (p *pool) drawFolder(random *rand.Rand, root string) (jobs []*job) {
 	layout := oneOf(random, "HOST/KIND-DATE", "HOST-KIND-DATE", "DATE/HOST", "HOST/DATE/KIND", "daily/HOST/HOST_DATE")
-	dates := oneOf(random, time.DateOnly, "20060102", "2006-01-02_15h04m", "2006-01-02.Monday")
+	dates := oneOf(random, time.DateOnly, "20060102", "2006-01-02_15h04m", "2006-01-02.Monday", "2006-01-02-HASH",
+		"060102", "02012006", "02-01-06", "02Jan2006", "02.01.2006_15.04", "run.AGE", "HASH")
 	for _, host := range random.Perm(4)[:1+random.IntN(3)] {
 		j := &job{pool: p, random: random, layout: root + "/" + strings.ReplaceAll(layout, "HOST", fmt.Sprintf("db%d", host)), dates: dates}
 		switch {
@@ -79,7 +85,9 @@ func (p *pool) drawFolder(random *rand.Rand, root string) (jobs []*job) {
 }
 
 func (j *job) path(kind string, daysAgo int) string {
-	name := strings.NewReplacer("KIND", kind, "DATE", time.Now().AddDate(0, 0, -daysAgo).Format(j.dates)).Replace(j.layout) + j.suffix
+	hash := fmt.Sprintf("%08x", crc32.ChecksumIEEE(fmt.Append(nil, *seed, j.layout, daysAgo)))
+	run := strings.NewReplacer("AGE", fmt.Sprint(daysAgo), "HASH", hash).Replace(time.Now().AddDate(0, 0, -daysAgo).Format(j.dates))
+	name := strings.NewReplacer("KIND", kind, "DATE", run).Replace(j.layout) + j.suffix
 	require.NoError(j.t, os.MkdirAll(filepath.Dir(name), 0o755))
 	return name
 }
@@ -114,22 +122,32 @@ func (j *job) linkAged(r *run, to string, daysAgo int) {
 	aged := &run{dir: fmt.Sprintf("%s-aged%d", r.dir, daysAgo)}
 	mustShell(j.t, `test -d "$2" || { cp -al "$1" "$2" && sed -i "s/_time = ....-..-../_time = $3/" "$2"/*_info; }`, r.dir, aged.dir, dayOf(daysAgo))
 	j.link(j.inForm(aged, j.form), to)
+	mustShell(j.t, `test -d "$1" || touch -d "$2 days ago" "$1"`, to, fmt.Sprint(daysAgo))
 }
 
 func (j *job) writeDumps() {
-	j.suffix = oneOf(j.random, ".sql", ".sql.gz")
-	file := j.dumpFile("sound", j.random.IntN(len(soundDumps)))
+	j.suffix = oneOf(j.random, ".sql", ".sql.gz", ".tar.gz")
+	file := oneOf(j.random, j.dumpFile("sound", j.random.IntN(len(soundDumps))), j.dumpFile("other", j.random.IntN(len(otherDumps))))
 	for _, daysAgo := range []int{3, 0} {
 		j.paths = append(j.paths, j.path("dump", daysAgo))
-		j.writeDump(file, daysAgo)
+		j.writeDump(file, j.newest(), daysAgo)
 	}
 }
 
 func (j *job) newest() string { return j.paths[len(j.paths)-1] }
 
-func (j *job) writeDump(file string, daysAgo int) {
-	const script = `LC_ALL=C sed "s/^-- Dump completed on ........../-- Dump completed on $3/" "$1" | case $2 in *.gz) gzip -1;; *) cat;; esac > "$2"`
-	mustShell(j.t, script, file, j.newest(), dayOf(daysAgo))
+// writeDump dates a dump, and stores it in the job's form. A tarball also has the files of a site.
+func (j *job) writeDump(file, to string, daysAgo int) {
+	const script = `dated() { LC_ALL=C sed -E "s/^(-- (Dump completed on )?)[0-9-]{10} /\1$3 /" "$1"; }
+case $2 in
+*.tar.gz)
+	d=$(mktemp -d); mkdir -p "$d/mysql" "$d/home/public_html/sql/updates"; dated "$@" > "$d/mysql/shop.sql"; cd "$d/home/public_html"
+	echo '<?php' > index.php; echo '# none' > sql/updates/3.9.0-2018-05-02.sql; echo damaged > sql/plugin.zip; head -c 3000 "$1" > sql/updates/install.sql
+	touch -d "$4 days ago" "$d/mysql/shop.sql"; tar -C "$d" -cf - . | gzip -1; rm -r "$d";;
+*.gz) dated "$@" | gzip -1;;
+*) dated "$@";;
+esac > "$2"; touch -d "$4 days ago" "$2"`
+	mustShell(j.t, script, file, to, dayOf(daysAgo), fmt.Sprint(daysAgo))
 }
 
 func (j *job) addLeftovers(root string) {
@@ -139,12 +157,20 @@ func (j *job) addLeftovers(root string) {
 		`test -d "$1" || sha256sum "$1" > "$1.sha256"`,
 		`test -d "$1" || head -c 9000 "$1" > "$1.tmp"`,
 		`test -d "$1" || head -c 9000 "$1" > "$(dirname "$1")/.$(basename "$1").Xa3kQz"`,
-		`test -f "$1" || mkdir -p "$3/shop"`, // retention has deleted its files
+		`test -f "$1" || test -z "$3" || mkdir -p "$3/shop"`, // retention has deleted its files
 	} {
 		if j.random.IntN(3) == 0 {
-			mustShell(j.t, script, j.newest(), root, j.path("full", 20))
+			mustShell(j.t, script, j.newest(), root, j.expiredPath())
 		}
 	}
+}
+
+// expiredPath returns the path of a run that retention has deleted, "" if its name would have no date.
+func (j *job) expiredPath() string {
+	if !strings.HasPrefix(j.dates, "2006") {
+		return ""
+	}
+	return j.path("full", 20)
 }
 
 // fail breaks or removes the newest backup, and names the fault.
@@ -175,7 +201,12 @@ func (j *job) fail() string {
 	default:
 		faults["job stopped"] = onNewest(`rm "$1"`)
 		for i := range brokenDumps {
-			faults[fmt.Sprintf("broken dump %d", i)] = func() { j.writeDump(j.dumpFile("broken", i), 0) }
+			faults[fmt.Sprintf("broken dump %d", i)] = func() { j.writeDump(j.dumpFile("broken", i), j.newest(), 0) }
+		}
+		if j.random.IntN(4) == 0 {
+			j.writeDump(j.dumpFile("lost", 0), j.paths[0], 3)
+			j.writeDump(j.dumpFile("lost", 1), j.newest(), 0)
+			return "lost database"
 		}
 	}
 	name := oneOf(j.random, slices.Sorted(maps.Keys(faults))...)
