@@ -117,7 +117,7 @@ func newRemnant(e *analyze.Excerpt) *remnant {
 		}
 		f.RecoveredPosition, f.RecoveredFrom = fmt.Sprintf("%s:%d", r.uuid, r.seqno), r.from
 	}
-	if e.Listing != nil {
+	if slices.ContainsFunc(dataDirectoryNames, e.Has) {
 		r.judgeNames()
 	}
 	return r
@@ -179,6 +179,12 @@ func (r *remnant) add(id, file, quote, format string, args ...any) {
 		file = path.Join(r.Listing.Path, file)
 	}
 	r.Add(id, r.Name, r.Quote(file, quote), format, args...)
+}
+
+// dataDirectoryNames tell the listing of a data directory from a folder of logs, and from words that only look like a listing.
+var dataDirectoryNames = []string{
+	"ibdata1", "ib_logfile0", "#innodb_redo", "aria_log_control", "performance_schema", "galera.cache", "grastate.dat", "gvwstate.dat",
+	"sst_in_progress", ".sst", "backup-my.cnf",
 }
 
 // judgeNames says what missing and empty files mean.

@@ -113,12 +113,11 @@ func (d *logDiagnosis) addRemarks(p *plan.Draft) {
 	}
 }
 
-// showsNoOutage reports whether nothing but a log or a status was provided of each node, and none of them shows that its server is down.
+// showsNoOutage reports whether nothing but a log or a status was provided of each node, and none of them shows a final position.
 func (d *logDiagnosis) showsNoOutage() bool {
 	return !slices.ContainsFunc(d.nodes, func(r *remnant) bool {
 		hasFiles := r.State != nil || r.View != nil || r.Log == nil || r.Has("ibdata1")
-		isUndecided := r.logState() == messages.UnknownState || r.logState() == messages.Starting
-		return !r.runs() && (hasFiles || r.ended || !isUndecided)
+		return !r.runs() && (hasFiles || r.ended)
 	})
 }
 

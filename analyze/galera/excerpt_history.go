@@ -102,7 +102,7 @@ func reportHistory(c *analyze.Cluster, nodes []*remnant) string {
 		f := analyze.Finding{ID: "LWG110", Node: r.Name, Detail: text, IsOfLog: true, Severity: analyze.Warning}
 		f.Impact.Harmless = "it concerns an earlier start, not data that a plan keeps"
 		if a := r.history.ahead; a != nil {
-			f.Evidence = analyze.Quote(r.Name, a.event.Span, fmt.Sprintf("own seqno %d, that of the group %d", a.own, a.group))
+			f.Evidence = analyze.Quote(r.Name, a.event.Span, fmt.Sprintf("the node at %s, the group at %s", prose.Seqno(a.own), prose.Seqno(a.group)))
 		}
 		c.Findings = append(c.Findings, f)
 		if len(sentences) < mostShown || r.hasUnsharedWrites() {

@@ -195,7 +195,7 @@ func (r *remnant) lastView() *serverlog.Event {
 // mayServe reports whether the log ends in a Primary Component that no other log contradicts. A
 // running member would have logged a new view when another member left theirs.
 func (r *remnant) mayServe(nodes []*remnant) bool {
-	if r.logState() != messages.Running || r.ended {
+	if r.logState() != messages.Running || r.ended || !r.HasGaleraLog() {
 		return false
 	}
 	view := r.lastView()

@@ -14,7 +14,7 @@ var (
 	// mysqlHeader is how MySQL 5.7 and 8 begin a message. MariaDB separates the date from the time by a blank, and has no message codes.
 	mysqlHeader = regexp.MustCompile(`\dT[\d:.]+(?:Z|[+-]\d\d:\d\d) \d+ \[(?:Note|Warning|ERROR|System)\] |\] \[MY-\d+\] \[`)
 	// perconaName is in the lines of Percona's server, SST script and unit.
-	perconaName = regexp.MustCompile(`Percona XtraDB Cluster|wsrep_sst_xtrabackup-v2|mysql-systemd\[`)
+	perconaName = regexp.MustCompile(`Percona XtraDB Cluster|FULL_PXC_CLUSTER_CRASH|wsrep_sst_xtrabackup-v2|mysql-systemd\[`)
 )
 
 // loggedProduct returns the product that wrote the log, or "".

@@ -52,13 +52,13 @@ func (p *parser) add(line []byte) {
 	if !isMessage && !permitted(line) {
 		text := trimLine(line)
 		has := lines.Look(text)
-		isTrace = traceLine.In(has) || p.gap.afterTrace && plusLine.In(has)
+		isTrace = traceLine.In(has) || p.isTraced && plusLine.In(has)
 		isMessage = (logLine.In(has) || daemonLine.In(has)) && !isSeparator(text, has) && !listing.Dated(string(text))
 	}
 	switch {
 	case isTrace: // the command is no evidence, and may have a password
 		p.closeGap(true)
-		p.gap.isOpen, p.gap.afterTrace = true, true
+		p.gap.isOpen, p.gap.afterTrace, p.isTraced = true, true, true
 	case isMessage:
 		p.closeGap(p.gap.afterTrace || !bytes.Contains(line, recoveredPosition)) // people collect those, with remarks between them
 		p.addFragment(line)

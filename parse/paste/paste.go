@@ -151,8 +151,9 @@ type parser struct {
 	told   bool   // a sentence follows the last line of a log
 	inLog  bool   // the last lines were of a log, and a block of it may go on
 
-	gap     gap
-	claimed []claim // sentences that tell a position
+	gap      gap
+	isTraced bool    // the text has the output of "set -x"
+	claimed  []claim // sentences that tell a position
 }
 
 // line looks at one line: at its text, and at the rules that match it. It returns

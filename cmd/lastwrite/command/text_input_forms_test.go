@@ -90,6 +90,16 @@ func TestProseAlone(t *testing.T) {
 	assert.Contains(t, screen, "journalctl")
 }
 
+func TestRotatedLogsAreNoDataDirectory(t *testing.T) {
+	files := map[string]string{}
+	for day := range 5 {
+		files[fmt.Sprintf("mysqld.log.%d", day)] = fmt.Sprintf("2026-03-0%d 08:00:01 0 [Note] WSREP: Synchronized with group\n", day+1)
+	}
+	screen, nodes := analyzeFiles(t, files)
+	assert.Equal(t, "ticket", nodes)
+	assert.NotContains(t, screen, "LWG046")
+}
+
 func TestStructureOfLogs(t *testing.T) {
 	const (
 		first  = "63162fcd-e604-11f1-b617-1e0bf65a9bc5"
@@ -127,6 +137,8 @@ func TestStructureOfLogs(t *testing.T) {
 		{"one Primary UUID", []string{serving(first, 90), serving(first, 93)}, "Primary Component", "split brain|UUID"},
 		{"a new UUID", []string{serving(first, 90) + serving(second, 1)}, "UUID of .* changed after seqno 90", "split brain"},
 		{"no error", []string{note + "the moon is full\n"}, "cluster may be up.*wsrep_cluster_status.*journalctl", "galera_new_cluster"},
+		{"a join without its first line", []string{strings.SplitAfterN(joiner, "\n", 2)[1]}, "has not completed", "was up at|ends in a Primary"},
+		{"a debug message", []string{"INFO[11-02|07:46:11] LXD 4.7 is starting in normal mode\nDBUG[11-02|07:46:11] failed to set an identifier\n"}, "journalctl", "shows an error"},
 		{"a donor's status", []string{"| wsrep_local_state_comment | Donor/Desynced |\n"}, "is Donor/Desynced: .*wsrep_cluster_status", "galera_new_cluster"},
 		{"a pod with a temporary server", []string{"+ exec mysqld\n" + record("mysqld-error", process) + record("mysqld.post.processing", process) +
 			record("mysqld.post.processing", "[System] [MY-010910] [Server] /usr/sbin/mysqld: Shutdown complete") +

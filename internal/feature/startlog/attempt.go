@@ -183,6 +183,9 @@ func (a *Attempt) followStart(m milestone) {
 		}
 	case groupConnecting:
 		a.Reached = max(a.Reached, Connecting)
+		if a.State == UnknownState && a.Family == "galera" { // an excerpt may begin after the first line
+			a.State = Starting
+		}
 	case leaderAwaited:
 		if !a.hasEnded() && !a.WasUp && a.EndedBy == "" {
 			a.State, a.Reached = Starting, Connecting

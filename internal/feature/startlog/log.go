@@ -80,7 +80,7 @@ var (
 	grave = regexp.MustCompile(`(?i)diverg|discard|dropp|los[st]|missing|mismatch|damag|invalid|inconsisten|unexpected|reject|` +
 		`unable|can ?no?t|can't|could not|not found|no such|time[d ]*out|stale|truncat`)
 	warned = lines.Aside(`(?i)\[warning\]|warning: |l(e?ve)?l=warn|\bwarn\b`)
-	told   = lines.Aside(`\[Note\]|\[System\]|l(e?ve)?l=(info|dbug|debug)|\[INFO\]|\bDEBUG\b|name lookup failed for `) // rsync continues without a name
+	told   = lines.Aside(`\[Note\]|\[System\]|l(e?ve)?l=(info|dbug|debug)|\[INFO\]|\bDEBUG\b|\b(INFO|DBUG) *\[\d|name lookup failed for `) // rsync continues without a name
 	// mayTurn selects the few lines of a large log whose milestone is looked up.
 	mayTurn = lines.Rule(logline.AnyStart + `|ready for connections|Shutdown complete|accepting connections|got signal`)
 )
