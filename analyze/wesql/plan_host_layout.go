@@ -75,12 +75,11 @@ func (g *group) initializeLogger(h *recovery.Host, address string) []recovery.Ac
 		Code: shell.Cmd("mysqld --initialize-insecure --user=mysql").With(options...)}
 	prepare, place := placeOptions(h, newLogger)
 	if !hasNoUnit(h) {
-		return append(prepare, place, initialize)
+		return append(prepare, place, rejectPlaceholders(h, place.Path), initialize)
 	}
 	// --initialize needs an empty directory, so the option file goes there afterwards.
 	initialize.Code = shell.Cmd(recovery.Line("mysqld --defaults-file=%s --initialize-insecure", path.Join("OUT", place.From))).With(options...)
-	initialize.Why += ". First replace any placeholders in the option file"
-	return append(prepare, initialize, place)
+	return append(prepare, rejectPlaceholders(h, path.Join("OUT", place.From)), initialize, place)
 }
 
 // hostOptions adds the port and the paths of a new node.

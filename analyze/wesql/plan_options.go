@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // The output directories of what new nodes need: an option file.
@@ -92,6 +93,19 @@ func (g *group) storeOptions(f *optionFile) {
 	f.set("objectstore_bucket", g.known(func(m *model) string { return m.Conf.WeSQL.StoreBucket.V }), s.Bucket, "BUCKET")
 	f.set("repo_objectstore_id", s.Repository, g.known(func(m *model) string { return m.Conf.WeSQL.Repository.V }), "REPOSITORY")
 	f.set("branch_objectstore_id", s.Branch, g.known(func(m *model) string { return m.Conf.WeSQL.Branch.V }), "BRANCH")
+}
+
+// placeholderLine matches a line of these option files whose value only the operator knows.
+const placeholderLine = "=(DATADIR|SERVER_ID|PROVIDER|REGION|BUCKET|REPOSITORY|BRANCH|ID_OF_THE_LOST_NODE)$"
+
+// rejectPlaceholders stops a plan before a server reads an option file that still has a placeholder.
+func rejectPlaceholders(h *recovery.Host, file string) recovery.Action {
+	return recovery.Action{
+		Op: recovery.Run, Host: h, Decides: true, IsTest: true,
+		Code:    shell.And(shell.Cmd(recovery.Line("test -r %s", file)), shell.Cmd(recovery.Line("! grep -E %s %s", placeholderLine, file))),
+		Does:    "check that the option file has no placeholder",
+		Failure: "replace the values in capitals in " + file + ", then continue",
+	}
 }
 
 // credentials end an option file.

@@ -116,7 +116,8 @@ func (g *group) rebuildTitle(address string) plan.Title {
 // rebuildBesideSurvivors starts the quorum that is left, and adds the new node h to it. top has the longest log.
 func (g *group) rebuildBesideSurvivors(top *model, h *recovery.Host, address string) []recovery.Action {
 	alive := g.servers()
-	starts := recovery.Each(hosts(alive), recovery.Action{Op: recovery.Start, Why: "skip this if it is running. The cluster needs a quorum"})
+	down := lists.Where(alive, func(m *model) bool { return !m.Node.Running })
+	starts := recovery.Each(hosts(down), recovery.Action{Op: recovery.Start, Why: "skip this if it is running. The cluster needs a quorum"})
 	if g.moved() {
 		starts = g.restartsAtNewAddresses(alive)
 	}
@@ -222,7 +223,7 @@ func (g *group) emptied(h *recovery.Host) []recovery.Action {
 		return out
 	}
 	prepare, place := placeOptions(h, rebuilt)
-	return append(append(out, prepare...), place)
+	return append(append(out, prepare...), place, rejectPlaceholders(h, place.Path))
 }
 
 // rebuildNode replaces the member with that address in a cluster that is alive.

@@ -3,6 +3,7 @@ package wesql_test
 import (
 	"fmt"
 	"io/fs"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -377,6 +378,17 @@ func TestRebuild(t *testing.T) {
 		assert.Contains(t, string(conf), line+"\n")
 	}
 	assert.True(t, slices.ContainsFunc(p.Warnings, func(w string) bool { return strings.Contains(w, "14 to 18") }))
+
+	check := regexp.MustCompile(`(?s)cp -a OUT/.*! grep -E '([^']*)' /etc/my.cnf.*force-change-meta`).FindStringSubmatch(commands(p.Commands))
+	require.NotNil(t, check, "the option file is checked between its installation and the start")
+	placeholders := regexp.MustCompile(`(?m)^\w+(=[A-Z_]{4,})$`).FindAllStringSubmatch(string(conf), -1)
+	require.NotEmpty(t, placeholders)
+	for _, placeholder := range placeholders {
+		assert.Regexp(t, check[1], placeholder[1])
+	}
+
+	running := run(t, in, analyze.Options{Lost: []string{"10.0.0.1:13306"}, Running: []string{"l2"}})[0].Plans[0]
+	assert.Regexp(t, `^l3: systemctl start mysqld`, commands(running.Commands))
 }
 
 // TestForecasts are the measured words of starts.
