@@ -384,5 +384,8 @@ func way(p *analyze.Plan, ways []analyze.Plan) string {
 	if slices.ContainsFunc(ways, func(q analyze.Plan) bool { return q.Base != p.Base }) {
 		return "continue from " + prose.Name(p.Base)
 	}
+	if p.Sought { // its title is a paragraph
+		return fmt.Sprintf("follow option %d", 1+slices.IndexFunc(ways, func(q analyze.Plan) bool { return q.ID == p.ID }))
+	}
 	return prose.Clause(p.Title)
 }
