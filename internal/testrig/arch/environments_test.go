@@ -5,6 +5,7 @@ import (
 	"go/parser"
 	"go/token"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -13,7 +14,7 @@ const recoveryPackage = "analyze/recovery"
 // environments are the declarations of the kinds of host.
 type environments struct {
 	files map[string]bool // that declare a constant of type Kind
-	names map[string]bool // of these constants, and of the types that these files declare
+	names map[string]bool // of these constants, and of the types of these environments, such as onSystemd
 	texts map[string]bool // the quoted values of the constants
 }
 
@@ -29,7 +30,9 @@ func findEnvironments(all []*file) environments {
 			case *ast.FuncDecl:
 				return false
 			case *ast.TypeSpec:
-				types = append(types, n.Name.Name)
+				if strings.HasPrefix(n.Name.Name, "on") {
+					types = append(types, n.Name.Name)
+				}
 			case *ast.ValueSpec:
 				if kind, ok := n.Type.(*ast.Ident); ok && kind.Name == "Kind" {
 					e.files[f.name] = true
