@@ -46,6 +46,9 @@ type Evidence struct {
 
 	Certificate *Certificate `json:"certificate,omitempty"`
 
+	// UpgradedTo is the version that mariadb-upgrade recorded, "" if there is none. Later releases may have run since.
+	UpgradedTo string `json:"upgraded_to,omitempty"`
+
 	// What else the copy of a host tells.
 	RunBy    string `json:"run_by,omitempty"`   // a value of --host
 	Resource string `json:"resource,omitempty"` // the name that the server has there
@@ -63,7 +66,6 @@ type Directory struct {
 	Copies []innodb.PageCopy // in the doublewrite files of MySQL, of a deep run
 
 	Sightings     []Sighting // every configuration that its cache and its log show, by seqno
-	UpgradedTo    string     // the version that mariadb-upgrade recorded, "" if there is none
 	StateModified time.Time  // of grastate.dat, zero if there is none
 	// WithGap is the engine as it was read, if the analysis has replaced Engine with its state at the gap of the redo log.
 	WithGap *Engine

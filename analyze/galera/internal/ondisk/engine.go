@@ -39,7 +39,7 @@ func readEngine(ctx context.Context, m *Reader) (*Engine, error) {
 	if err != nil {
 		return &Engine{Seqno: -1}, err
 	}
-	o := innodb.Options{PageSize: int(m.Layout.Server.PageSize.V), Release: m.Release(), Histories: m.namedHistories(), LogKeys: m.keys, Exists: m.tablespaceExists}
+	o := innodb.Options{PageSize: int(m.Layout.Server.PageSize.V), Release: m.releaseBeforeRecovery(), Histories: m.namedHistories(), LogKeys: m.keys, Exists: m.tablespaceExists}
 	for _, d := range m.Layout.Server.DataFilePath.V {
 		name := path.Base(d.Name)
 		there := slices.ContainsFunc(f.System, func(f innodb.File) bool { return f.Name == name })
@@ -143,18 +143,36 @@ func (m *Directory) Release() [2]int { return ReleaseOf(m.LastVersion()) }
 
 // LastVersion is that of the server that was started last, "" if nothing tells.
 func (m *Directory) LastVersion() string {
-	version := m.Log.Version
-	if version == "" {
-		return m.UpgradedTo
-	}
-	return version
+	return m.lastVersionWith(cmp.Or(m.Engine, &Engine{}).Version)
 }
+
+// lastVersionWith is LastVersion for the creator of a redo log. Without an error log, both it and UpgradedTo are lower bounds.
+func (m *Directory) lastVersionWith(creator string) string {
+	if m.Log.Version != "" || m.UpgradedTo == "" {
+		return cmp.Or(m.Log.Version, m.UpgradedTo)
+	}
+	_, created, _ := strings.Cut(creator, " ")
+	if a, b := PatchOf(created), PatchOf(m.UpgradedTo); slices.Compare(a[:], b[:]) > 0 {
+		return created
+	}
+	return m.UpgradedTo
+}
+
+// releaseBeforeRecovery is Release while the engine has not been read.
+func (m *Reader) releaseBeforeRecovery() [2]int {
+	const creatorStart, creatorEnd = 16, 48             // in the header of the log, as package innodb reads it
+	head, _ := readHead(m.FS, m.RedoFile(), creatorEnd) // the recovery reports the error
+	return ReleaseOf(m.lastVersionWith(string(head[min(len(head), creatorStart):])))
+}
+
+// versionPrefix matches the version in mysql_upgrade_info. A bundle gets nothing else of that file.
+var versionPrefix = regexp.MustCompile(`^\d{1,3}\.\d{1,3}(\.\d{1,3})?(-\d{1,3}|-MariaDB)?`)
 
 // readUpgradeInfo returns the version that mariadb-upgrade recorded, "" if there is none.
 func (m *Reader) readUpgradeInfo() string {
 	for _, name := range []string{"mariadb_upgrade_info", "mysql_upgrade_info"} {
 		if text, _, _ := readSmall(m.FS, m.Layout.DataFile(name)); len(text) > 0 {
-			return string(text)
+			return string(versionPrefix.Find(text))
 		}
 	}
 	return ""

@@ -130,9 +130,9 @@ func (r *Reading) node(m *Reader) *analyze.Node {
 	return &analyze.Node{Name: r.name, System: "galera", Product: ProductOf(r.candidate.Product, m.LastVersion()), Damage: m.Damage}
 }
 
-// readHints reads what a bundle has in its list of files, or only together with the data.
+// readHints reads what a bundle has in its list of files, or what one of an older release has only together with the data.
 func (m *Reader) readHints() {
-	m.UpgradedTo = m.readUpgradeInfo()
+	m.UpgradedTo = cmp.Or(m.UpgradedTo, m.readUpgradeInfo())
 	if info, err := fs.Stat(m.FS, m.Layout.StateFile("grastate.dat")); err == nil {
 		m.StateModified = info.ModTime()
 	}

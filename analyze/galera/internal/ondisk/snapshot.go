@@ -41,7 +41,7 @@ func (m *Reader) OpenSnapshot(ctx context.Context, keyFiles [][]byte) (snapshot,
 	if m.Engine != nil {
 		settled = m.Engine.Settled
 	}
-	o := innodb.Options{PageSize: int(m.Layout.Server.PageSize.V), Release: m.Release(), Histories: m.namedHistories()}
+	o := innodb.Options{PageSize: int(m.Layout.Server.PageSize.V), Release: m.releaseBeforeRecovery(), Histories: m.namedHistories()}
 	o.KeyFiles = sync.OnceValue(func() [][]byte { return slices.Concat(keyFiles, m.keyFiles()) })
 	o.LogKeys = func() [][]byte { return logKeys(o.KeyFiles()) }
 	o.Resolve = (&resolver{model: m, position: &settled}).resolve
