@@ -135,3 +135,19 @@ func TestReplicationSettingsAreSavedBeforeAJoin(t *testing.T) {
 		assert.Contains(t, nodesWith(analyze.Plan{Commands: p.Commands[saves:]}, analyze.Starts), "n3")
 	}
 }
+
+func TestOnlyIntactMembersRestoreTheViewUnchanged(t *testing.T) {
+	strategy := func(damage func(maker) maker) string {
+		n := staleFirst(t)
+		return judged(t, analyze.Options{}, n[0].with(waiting), n[1].with(waiting), damage(n[2]))[0].Plans[0].Proof.Strategy
+	}
+	assert.Equal(t, "complete-view", strategy(func(m maker) maker { return m }))
+	assert.NotEqual(t, "complete-view", strategy(func(m maker) maker { return m.state(zero, -1, false) }), "its start would not find its position")
+}
+
+func TestPositionRecoveryIsNoShutdown(t *testing.T) {
+	m := node(t, "n1", 1, writes("w", 3))
+	assert.True(t, m.wasShutDown())
+	m.crashed(3).Engine.Clean = true // as --wsrep-recover leaves it
+	assert.False(t, m.wasShutDown())
+}
