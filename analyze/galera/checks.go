@@ -8,6 +8,7 @@ import "github.com/lastwrite/lastwrite/analyze/internal/check"
 var nodeChecks = []check.Node[*comparison, *model]{
 	checkServesAlone,
 	checkCondition,
+	checkOverwritten,
 	checkUnflushedCopy,
 	checkRedoDamage,
 	checkInnoDBRefusal,

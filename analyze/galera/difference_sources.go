@@ -64,13 +64,13 @@ func SourcesOf(n *analyze.Node) (*Sources, bool) {
 		ErrorLogs: m.Layout.Logs, Forks: m.Forks, ForeignKeys: m.readForeignKeys, OpenInnoDB: files.OpenInnoDB,
 	}
 	s.OpenStorage = func(ctx context.Context) (*Storage, error) { return m.openStorage(ctx, nil) }
-	if m.Cache != nil {
-		if s.Cache = m.Cache.File; s.History.IsZero() {
-			s.History = m.Cache.UUID
+	if cache := cmp.Or(m.WholeCache, m.Cache); cache != nil {
+		if s.Cache = cache.File; s.History.IsZero() {
+			s.History = cache.UUID
 		}
-		if m.Cache.UUID == s.History {
-			s.Index, s.Upper = m.Cache.Index, int64(m.Cache.Received())
-			s.RowsOnly = cmp.Or(m.Cache.Activity, &galera.Activity{}).RowsOnly(s.Index)
+		if cache.UUID == s.History {
+			s.Index, s.Upper = cache.Index, int64(cache.Received())
+			s.RowsOnly = cmp.Or(cache.Activity, &galera.Activity{}).RowsOnly(s.Index)
 		}
 	}
 	if m.Span.Known {

@@ -45,6 +45,9 @@ func (g roster) judge(clusters int) *group {
 	g.shareProduct()
 	g.shareSchemaChange()
 	c := g.compared()
+	if c.findOverwrites() {
+		c = g.compared()
+	}
 	if c.reinstateCandidates() {
 		c = g.compared()
 	}

@@ -20,6 +20,8 @@ type model struct {
 	Forks     map[string]uint64 // by node: the seqno from which only views show a split brain with it
 	Problems  check.Problems    // of the node checks
 
+	Overwritten *overwrite // nil unless an SST has replaced write sets of its own
+
 	// IsReinstated says that the saved position was invalidated, and the node is a candidate all the same: see reinstate.
 	IsReinstated    bool
 	IsNamedByMember bool // another node has its name in a view or in wsrep_cluster_address; set only for a node without a history

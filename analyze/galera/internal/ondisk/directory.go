@@ -69,6 +69,8 @@ type Directory struct {
 	StateModified time.Time  // of grastate.dat, zero if there is none
 	// WithGap is the engine as it was read, if the analysis has replaced Engine with its state at the gap of the redo log.
 	WithGap *Engine
+	// WholeCache is the cache as it was read, if the analysis has removed from Cache the write sets that the tables no longer have.
+	WholeCache *Cache
 
 	Late LateReader // nil for a bundle and for an arbitrator
 
@@ -210,6 +212,8 @@ type ErrorLog struct {
 	Upgraded     *Unreplicated  `json:",omitempty"`          // a run without Galera that mariadb-upgrade explains
 	Since        time.Time      `json:",omitempty,omitzero"` // the first line with a time
 	Copied       time.Time      `json:",omitempty,omitzero"` // its last full state transfer
+	LastSST      *LogLine       `json:",omitempty"`          // the position that it received then
+	AbortedAhead *LogLine       `json:",omitempty"`          // its last abort with "Reversing history"; Seqno is its own
 	Option       *RefusedOption `json:",omitempty"`          // of which the last start died
 	Failures     []FailedTransfer
 	Moments      []analyze.Moment // without the node

@@ -68,6 +68,11 @@ func NewErrorLog(log *serverlog.Log) ErrorLog {
 	if e, ok := log.LastOf(serverlog.DiskFull); ok && e.Offset >= run {
 		j.FullDisk = newStatement(e, serverlog.Position{})
 	}
+	for _, e := range log.Of(serverlog.HistoryAhead) {
+		if e.First > 0 {
+			j.AbortedAhead = &LogLine{Span: e.Span, Seqno: e.First, Quote: string(e.Kind)}
+		}
+	}
 	j.quorum(log, run)
 	j.unfinished(log)
 	j.servedAlone(log)

@@ -236,6 +236,8 @@ func (j ErrorLog) join(k ErrorLog) ErrorLog {
 			k.Unreplicated.Rejoined = k.Unreplicated.Rejoined || !k.UUID.IsZero()
 		}
 	}
+	k.LastSST = cmp.Or(k.LastSST, j.LastSST)
+	k.AbortedAhead = cmp.Or(k.AbortedAhead, j.AbortedAhead)
 	if !j.Since.IsZero() {
 		k.Since = j.Since
 	}
@@ -281,6 +283,7 @@ func (r *Reading) Evidence(func(string) string) any {
 	out := r.model.Evidence
 	out.Schema = evidenceSchema
 	out.Engine = cmp.Or(r.model.WithGap, out.Engine)
+	out.Cache = cmp.Or(r.model.WholeCache, out.Cache)
 	if out.Cache != nil {
 		c := *out.Cache
 		if c.Index = c.Index.Newest(maxKept); c.Activity != nil && c.Index != out.Cache.Index {

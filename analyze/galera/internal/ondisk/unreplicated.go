@@ -64,6 +64,9 @@ func (j *ErrorLog) servedAlone(log *serverlog.Log) {
 			// The SST script also runs for an IST, and then reports the node's own position as received.
 			if incremental := e.Kind != serverlog.NewGroup && local.Set && local == e.Position; !incremental {
 				j.Unreplicated, j.Copied = nil, e.Time
+				if e.Kind != serverlog.NewGroup && e.Position.Set {
+					j.LastSST = newStatement(e, e.Position)
+				}
 			}
 		}
 	}

@@ -1,0 +1,49 @@
+package galera
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// checkOverwritten reports a node whose cache has write sets of a branch that an SST has erased from its tables.
+func checkOverwritten(g *comparison, m *model) check.Problems {
+	if m.Overwritten == nil {
+		return nil
+	}
+	cached := m.Overwritten.Cached
+	p := check.New("LWG186", m.name(), m.Overwritten.Evidence,
+		"An SST at %s replaced its tables with those of the side of %s. Its gcache still has %s of its former history (%s), which its tables lack.",
+		prose.Seqno(cached.Last), m.Overwritten.Donor.name(), cached, prose.Range("seqno", cached.First, cached.Last))
+	if m.isOutsideCluster() { // its cache could answer an IST with the wrong write sets
+		p = p.With(check.NeedsResync | check.ResyncsPeers | check.Demoted)
+	}
+	if g.keeperOfLostBranch(m) != nil || cached.Data() == 0 && m.formerEnd() <= cached.Last {
+		p.Severity = analyze.Warning
+		return check.Problems{p.With(check.OutsideData)}
+	}
+	victims := lists.Where(g.nodes, func(o *model) bool { return o.Overwritten != nil && o.Overwritten.Cached.First == cached.First })
+	longest := slices.MaxFunc(victims, func(a, b *model) int { return cmp.Compare(a.Overwritten.Cached.Last, b.Overwritten.Cached.Last) })
+	end := slices.Max(lists.Map(victims, (*model).formerEnd))
+	saved := longest.Overwritten.Cached
+	extent := "the newer data"
+	if end > 0 {
+		extent = fmt.Sprintf("up to %s (%s)", prose.Count(end-saved.First+1-saved.Views-saved.Skipped, "transaction"), prose.Range("seqno", saved.First, end))
+	}
+	p.Lead = fmt.Sprintf("An SST has overwritten %s, and erased %s. The gcache of %s still has %s; look for the rest in a backup or a replica.",
+		prose.Join(names(victims)), extent, longest.name(), prose.Count(saved.Data(), "transaction"))
+	if saved.Data() == 0 {
+		return check.Problems{p.With(check.OutsideData).LossUnknown("an SST has erased the newer data of " + prose.Join(names(victims)))}
+	}
+	loss := analyze.Loss{
+		Node: longest.name(), Entries: saved.Last - saved.First + 1, From: saved.First, To: saved.Last, Uncounted: saved.Views + saved.Skipped, IsMinimum: true,
+		Text: "at least " + prose.Count(saved.Data(), "transaction") + " that an SST has already erased", Select: seqnoFlags(saved.First, saved.Last),
+	}
+	loss.Brief = loss.Text
+	return check.Problems{p.With(check.OutsideData).Loses(loss)}
+}

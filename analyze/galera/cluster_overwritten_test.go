@@ -1,0 +1,53 @@
+package galera
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+)
+
+// overwrittenBySST returns a node that was bootstrapped at seqno 11, and one that had 20 more transactions until an SST at seqno 15.
+func overwrittenBySST(t *testing.T) []maker {
+	common := slices.Concat(members("n1", "n2"), writes("common", 10))
+	donor := node(t, "n1", 1, common, members("n1"), writes("stale", 2), members("n1", "n2"), members("n1"))
+	joiner := node(t, "n2", 1, common, members("n2"), writes("lost", 3))
+	joiner.Transfers = []ondisk.Transfer{{File: "xtrabackup_galera_info", UUID: joiner.Engine.UUID, Seqno: 15}}
+	joiner.Log.AbortedAhead = &ondisk.LogLine{Seqno: 32}
+	return []maker{donor, joiner}
+}
+
+func TestCacheOfAnOverwrittenNodeIsNoSide(t *testing.T) {
+	nodes := overwrittenBySST(t)
+	c := judged(t, analyze.Options{}, nodes...)[0]
+	assert.True(t, c.Verdict.Decided)
+	assert.Empty(t, c.Sides)
+	assert.Contains(t, lists.First(c.Findings, func(f analyze.Finding) bool { return f.ID == "LWG186" }).Lead, "up to 20 transactions")
+	p := c.Plans[0]
+	assert.Equal(t, "n1", p.Base)
+	assert.Equal(t, analyze.FateEmptied, p.FateOf("n2"))
+	require.Len(t, p.Loses, 1)
+	assert.Equal(t, "--from 12 --to 15", p.Loses[0].Select)
+	sources, _ := SourcesOf(nodes[1].Node)
+	assert.Equal(t, 15, sources.Index.Len(), "extract reads the lost write sets")
+}
+
+func TestSplitBrainIsNoOverwrite(t *testing.T) {
+	for name, seqno := range map[string]int64{"the SST was before the split": 5, "it was on the node's own side": 13} {
+		nodes := overwrittenBySST(t)
+		nodes[1].Transfers[0].Seqno = seqno
+		assert.Len(t, judged(t, analyze.Options{}, nodes...)[0].Sides, 2, name)
+	}
+}
+
+func TestOverwrittenBranchThatAnotherNodeHasIsNotLost(t *testing.T) {
+	keeper := node(t, "n3", 1, members("n1", "n2"), writes("common", 10), members("n2"), writes("lost", 20))
+	c := judged(t, analyze.Options{Choose: "n3"}, append(overwrittenBySST(t), keeper)...)[0]
+	assert.False(t, c.Verdict.Decided)
+	assert.Equal(t, analyze.Warning, lists.First(c.Findings, func(f analyze.Finding) bool { return f.ID == "LWG186" }).Severity)
+}
