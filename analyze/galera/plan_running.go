@@ -20,8 +20,11 @@ import (
 func (g *group) survivorPlans() []plan.Draft {
 	w := g.up[0]
 	wait, mustWait := askToWait(g)
-	if !mustWait || w.Node.Observed.State() == analyze.StateNoQuorum {
+	if !mustWait || g.startsOnlyOnFullDisks() || w.Node.Observed.State() == analyze.StateNoQuorum {
 		return joinDrafts(g, w)
+	}
+	if full := lists.Where(g.nodes, (*model).startsOnFullDisk); len(full) > 0 {
+		wait.Title.Lead = "The disk is full on " + prose.Join(names(full)) + ": free disk space there first. " + wait.Title.Lead
 	}
 	if slices.ContainsFunc(g.nodes, (*model).isJoining) {
 		return []plan.Draft{wait}

@@ -236,3 +236,13 @@ func TestARunningSideOfUnknownStateIsAskedAndNotStopped(t *testing.T) {
 	assert.Equal(t, analyze.FateEmptied, p.FateOf("n2"))
 	assert.NotEmpty(t, p.Loses)
 }
+
+func TestStartOnAFullDiskIsNotWaitedFor(t *testing.T) {
+	for free, id := range map[uint64]string{36 << 10: "join-n1", 1 << 30: "wait"} {
+		n := servingTogether(t)
+		n[2].with(running(analyze.StateStarting)).with(freeSpace(free))
+		p := judged(t, analyze.Options{}, n...)[0].Plans[0]
+		assert.Equal(t, id, p.ID)
+		assert.Equal(t, id != "wait", strings.HasPrefix(p.Title, "Free disk space first: n3"))
+	}
+}

@@ -14,8 +14,9 @@ import (
 )
 
 const (
-	minFreeBytes = 64 << 20 // for any start; recover.sh has the same number
-	spareBytes   = 16 << 20 // beside a state transfer, for the temporary tablespace and the logs
+	minFreeBytes  = 64 << 20 // for any start; recover.sh has the same number
+	spareBytes    = 16 << 20 // beside a state transfer, for the temporary tablespace and the logs
+	fullDiskBytes = 1 << 20  // with less, a start in progress is not waited for
 )
 
 // neededSpace returns the free bytes that the SST from donor needs. It reuses the space of the node's files, unless they are set aside.
@@ -41,6 +42,15 @@ func (m *model) storage() *nodestate.Storage {
 
 func (m *model) lacksSpace(bytes uint64) bool {
 	return m.storage() != nil && m.storage().FreeBytes < bytes
+}
+
+// startsOnFullDisk reports whether a start or a transfer is in progress that has no room to complete.
+func (m *model) startsOnFullDisk() bool {
+	return m.Node.Status.IsInProgress() && m.lacksSpace(fullDiskBytes)
+}
+
+func (g *group) startsOnlyOnFullDisks() bool {
+	return !slices.ContainsFunc(g.nodes, func(m *model) bool { return m.Node.Status.IsInProgress() && !m.startsOnFullDisk() })
 }
 
 // requireSpace begins a plan with a test of each disk that was seen too full for it, or that a log calls full.
