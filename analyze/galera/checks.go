@@ -61,6 +61,7 @@ var nodeChecks = []check.Node[*comparison, *model]{
 
 // survivorChecks replace clusterChecks where the cluster continues from running servers.
 var survivorChecks = []check.Cluster[*group]{
+	checkExchangedNames,
 	checkStalled,
 	checkRunningHistory,
 	checkRunningTables,
@@ -75,6 +76,7 @@ var survivorChecks = []check.Cluster[*group]{
 
 // clusterChecks run after the ranking, and may read the verdict.
 var clusterChecks = []check.Cluster[*group]{
+	checkExchangedNames,
 	checkStalled,
 	checkArbitrators,
 	checkNonMembers,

@@ -12,6 +12,9 @@ import (
 
 // drafts returns the recovery plans, the one to take first.
 func (g *group) drafts() []plan.Draft {
+	if p, ok := askForRightNames(g); ok {
+		return []plan.Draft{p}
+	}
 	if p, ok := askToFinishReplay(g); ok {
 		return []plan.Draft{p}
 	}

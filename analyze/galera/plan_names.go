@@ -1,0 +1,23 @@
+package galera
+
+import (
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/plan"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+)
+
+// askForRightNames withholds all steps from copies that have each other's names.
+func askForRightNames(g *group) (plan.Draft, bool) {
+	exchanged := g.exchangedCopies()
+	claims := lists.Map(exchanged, func(m *model) string {
+		_, name := m.self()
+		return m.name() + " is a copy of " + name
+	})
+	title := "The copies are mixed up: by wsrep_node_name, " + prose.Join(claims) + ". Rename them, or provide them as NAME=DIRECTORY, and analyze again"
+	d := plan.Ask("rename-copies", title, "the copies have each other's names")
+	d.Sought = true
+	d.Never = []analyze.Command{recovery.Never("edit, start or bootstrap any node by the names in this report")}
+	return d, len(exchanged) > 0
+}
