@@ -21,6 +21,9 @@ type Observation struct {
 	Last    *LastRun `json:"last_run,omitempty"`
 	Backup  *LastRun `json:"backup,omitempty"` // of a donor's backup program, if it failed
 
+	// HostPath is where a collection found the directory on its host, if that is neither a usual nor a configured place.
+	HostPath string `json:"host_path,omitempty"`
+
 	Preparing bool                `json:"preparing,omitempty"` // see Host.Starting
 	Facts     *nodestate.Facts    `json:"facts,omitempty"`
 	Settings  *nodestate.Settings `json:"settings,omitempty"`
@@ -232,6 +235,7 @@ type Host struct {
 	// Starting says that the running process only prepares a start. The logs are those of an earlier one.
 	Starting bool
 	Facts    *nodestate.Facts
+	Path     string // as Observation.HostPath
 }
 
 // An ObservingSource is an input on this machine.

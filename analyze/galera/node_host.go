@@ -22,6 +22,8 @@ func (m *model) host() *recovery.Host {
 	}
 	if dir := m.Layout.Server.DataDir.V; dir != "" {
 		h.SetData(dir)
+	} else if dir := m.Node.Observed.HostPath; dir != "" && h.IsPackaged() && !ondisk.AsideName.MatchString(path.Base(dir)) {
+		h.SetData(dir)
 	}
 	if !h.ServerPaths() && h.Mounted() && m.Data != "." && !strings.HasPrefix(m.Data, "var/lib/") {
 		h.Data = path.Join(h.Data, m.Data) // the volume has other things too

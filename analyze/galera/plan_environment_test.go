@@ -230,3 +230,11 @@ func TestOptionFilesBehindAlternatives(t *testing.T) {
 		assert.Equal(t, "shop", ondisk.ReadLayout(host, ".", ondisk.Percona).Server.ClusterName.V, name)
 	}
 }
+
+func TestStepsUseTheCollectedPath(t *testing.T) {
+	for collected, want := range map[string]string{"/srv/db": "/srv/db", "": "/var/lib/mysql", "/var/lib/mysql.before-recovery": "/var/lib/mysql"} {
+		m := killedAt(t, "n1", 30)
+		m.Node.Observed.HostPath = collected
+		assert.Contains(t, transcript(judged(t, analyze.Options{}, m)[0].Plans[0].Commands), want+"/grastate.dat", collected)
+	}
+}

@@ -97,6 +97,9 @@ func (in *Input) Observe(dir, product string, logs []string) (h analyze.Host) {
 	}
 	root, data, ok := in.options.belowRoot(filepath.Join(in.Path(), filepath.FromSlash(dir)))
 	if !ok || !in.tree.HasHostParts() && !collect.IsServerPlace(os.DirFS(root), data) {
+		if ok && in.options.OnHost {
+			h.Path = "/" + data
+		}
 		return h
 	}
 	h.Stopped, h.Logs = !h.Running, map[string][]byte{}
