@@ -105,7 +105,11 @@ func (g *group) cluster() analyze.Cluster {
 		return analyze.History{ID: h.ID, Nodes: names(h.Nodes), Ranking: g.ranking(h)}
 	})
 	c.Sides = g.sides()
-	c.Plans = plan.Build(lists.Map(withRollForward(g, g.drafts()), g.completeDraft)...)
+	drafts := lists.Map(withRollForward(g, g.drafts()), g.completeDraft)
+	if len(drafts) > 0 {
+		drafts[0].IsDefault = g.verdict.Decided && g.options.Choose == ""
+	}
+	c.Plans = plan.Build(drafts...)
 	g.addPeers(&c)
 	for _, m := range g.nonMembers {
 		addNonMember(&c, m)

@@ -138,6 +138,7 @@ func draftFates(g *group, base *model, actions []nodeAction) plan.Draft {
 		}
 		if a.model != base {
 			n.Comparison = compareWithBase(g, a.model, base)
+			n.CanBeBase = g.couldReplace(a.model, base)
 			n.Restores = check.NeedsStateFile | inexactPosition // it catches up when it joins
 			if len(n.Comparison.Losses) > 0 {
 				n.Restores |= unusableAhead
@@ -156,6 +157,14 @@ func draftFates(g *group, base *model, actions []nodeAction) plan.Draft {
 	d.Nodes = append(d.Nodes, arbitratorFates(g)...)
 	d.Nodes = append(d.Nodes, nonMemberFates(g)...)
 	return d
+}
+
+// couldReplace reports whether the cluster could continue from m instead of base. The files of a running base lag behind its server,
+// so a higher position on the same branch proves nothing.
+func (g *group) couldReplace(m, base *model) bool {
+	isIntact := m.Condition.usable() && !m.stuck() && !m.hasLostData()
+	isComparable := !base.isUp() || g.relation(m, base).Diverge > 0
+	return isIntact && isComparable && m.isOutsideCluster() && !m.mayHaveDonorFiles()
 }
 
 func arbitratorFates(g *group) []plan.Node {

@@ -14,6 +14,9 @@ func Build(drafts ...Draft) []analyze.Plan {
 	plans := []analyze.Plan{}
 	for i := range drafts {
 		if a := drafts[i].account(); !a.contradicted {
+			if ask, ok := drafts[i].askBeforeDiscarding(); ok {
+				plans = append(plans, ask.build(ask.account()))
+			}
 			plans = append(plans, drafts[i].build(a))
 		}
 	}
