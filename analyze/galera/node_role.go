@@ -30,10 +30,16 @@ func (m *model) role() string {
 		return roleReplica
 	case m.isStandalone() && !hasGaleraFiles && m.isConfiguredWithoutGalera():
 		return roleStandalone
-	case m.Condition == fresh && !m.hasNoFiles() && !hasGaleraFiles && !m.showsMembership():
+	case m.Condition == fresh && !m.isBlank() && !hasGaleraFiles && !m.showsMembership():
 		return roleStandalone
 	}
 	return roleMember
+}
+
+// isBlank reports whether a directory has no files, or is a stopped installation on a host without any table. A plan only starts it.
+func (m *model) isBlank() bool {
+	isUnused := !m.isStandalone() && m.Engine.Clean && m.isDown() && !m.isConfiguredWithoutGalera()
+	return m.hasNoFiles() || isUnused && m.host().IsPackaged()
 }
 
 // showsMembership reports whether the options or the log of a server without Galera's files, or the files of a member, tie it to a cluster.

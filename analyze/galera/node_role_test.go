@@ -103,3 +103,13 @@ func TestReinstalledMemberIsRecognized(t *testing.T) {
 		assert.Equal(t, analyze.FateEmptied, c.Plans[0].FateOf("n2"), name)
 	}
 }
+
+func TestUnusedInstallationJoinsOnlyOnAHost(t *testing.T) {
+	for kind, role := range map[string]string{"": roleMember, "docker": roleStandalone} {
+		blank := node(t, "new", 1, writes("w", 1)).with(empty)
+		delete(blank.Sizes, "t/a.ibd")
+		blank.Node.Host = kind
+		judged(t, analyze.Options{}, node(t, "n1", 1, members("n1"), writes("w", 5)), blank)
+		assert.Equal(t, role, blank.Node.Role, kind)
+	}
+}
