@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
@@ -91,14 +92,16 @@ func (m *model) evictionProblem() check.Problem {
 }
 
 // reinstatedProblem describes the state file of a node that is a candidate although its position was invalidated.
-func (m *model) reinstatedProblem() check.Problem {
+func reinstatedProblem(g *comparison, m *model) check.Problem {
 	evidence := append(m.stateEvidence(), m.positionEvidence()...)
 	const danger = "A start next to a Primary Component would replace its data by an SST."
 	if m.abortedAhead() {
 		p := check.New("LWG150", m.name(), evidence,
 			"The node aborted with \"Reversing history\" because it was ahead of the cluster, and that reset grastate.dat. Its data is intact, at %s of %s. %s",
 			m.reach(), m.UUID, danger)
-		p.Lead = "A node that was behind has been bootstrapped, and newer ones aborted with \"Reversing history\". Do not restart them: an SST would erase their data."
+		aborted := names(lists.Where(g.nodes, func(o *model) bool { return o.IsReinstated && o.abortedAhead() }))
+		p.Lead = fmt.Sprintf("%s %s ahead of the cluster, and aborted with \"Reversing history\". Do not simply restart %s: an SST would erase the newer data.",
+			prose.Join(aborted), prose.Verb(len(aborted), "was", "were"), prose.Verb(len(aborted), "it", "them"))
 		return p.With(check.NeedsStateFile)
 	}
 	p := check.New("LWG150", m.name(), evidence,

@@ -66,7 +66,7 @@ func checkLostHistory(g *comparison, m *model) check.Problems {
 	case m.foundNoDonor():
 		return check.Problems{noDonorProblem(g, m)}
 	case m.IsReinstated:
-		return check.Problems{m.reinstatedProblem()}
+		return check.Problems{reinstatedProblem(g, m)}
 	case m.State == nil:
 		return check.Problems{check.New("LWG010", m.name(), append(m.stateEvidence(), m.positionEvidence()...),
 			"grastate.dat is missing, and InnoDB is at %s of cluster UUID %s. The server treats such a directory as new: "+
