@@ -158,6 +158,9 @@ func judged(t *testing.T, o analyze.Options, list ...maker) []analyze.Cluster {
 	}
 	clusters, err := System{}.Judge(t.Context(), nodes, o)
 	require.NoError(t, err)
+	for i := range clusters {
+		clusters[i].Units = System{}.Units()
+	}
 	analyzetest.AssertProofs(t, clusters)
 	return clusters
 }
