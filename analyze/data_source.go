@@ -15,6 +15,9 @@ const (
 	SourceDiffers = "differs"
 )
 
+// SourceIncomplete is the note of a log that lacks writes which its db.bin has.
+const SourceIncomplete = "incomplete"
+
 // NoOpenSegmentDeleted is a condition that even the directory of a healthy single server has after a clean stop.
 const NoOpenSegmentDeleted = "no open-* file was deleted"
 

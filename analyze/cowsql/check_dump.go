@@ -51,7 +51,7 @@ func (g *group) newerDump(w *member) *newerDump {
 	kept, known := g.lastIDsOf(w)
 	_, since := w.beforeStart()
 	isOffered := w.Best != nil && (w.Best.Dump != nil || since > 0 && g.isSoleVoter()) // by the repair of a lone member
-	if !known || isOffered {
+	if !known || isOffered && len(g.serving) == 0 {
 		return nil
 	}
 	ahead := lists.Where(g.members, func(m *member) bool {

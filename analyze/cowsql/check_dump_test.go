@@ -77,7 +77,7 @@ func TestNewerDump(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			in, o := analyzetest.Nodes{"server1": tt.files}, analyze.Options{Server: "dqlite"}
+			in, o := analyzetest.Nodes{"server1": tt.files}, analyze.Options{Server: "dqlite-1.18.4"}
 			found := in.Run(t, systems.All(), o)
 			analyzetest.AssertFound(t, found, analyzetest.Want{ID: "LWC090", File: globalDir + "db.bin", Says: "profiles"})
 			p := found[0].Plans[0]

@@ -71,7 +71,7 @@ func (g *parting) elsewhere(m *member, first, last uint64) string {
 		return prose.Join(whole) + " " + prose.Verb(len(whole), "has", "have") + " " + prose.Verb(last-first+1, "it", "them")
 	case len(g.members) > 1:
 		return "no other analyzed node has all of the entries"
-	case m.Kept && (p == hostlayout.Incus || p == hostlayout.LXD): // it comes from a bundle
+	case m.Kept && len(m.Summary.Dumps) == 0 && (p == hostlayout.Incus || p == hostlayout.LXD): // older bundles have no evidence on db.bin
 		return "db.bin may have the data, but bundles do not include it, so analyze the directory itself"
 	}
 	return "no other directory was provided"

@@ -67,6 +67,12 @@ func (g *parting) ignoredSegment(m *member, l leftover) (found check.Problems) {
 	snapshot := m.newestSnapshot()
 	isCovered := snapshot != nil && snapshot.sound() && l.File.Name.Last > 0 && l.File.Name.Last <= snapshot.Index
 	isObsolete := isCovered && l.Surplus == 0 && m.Node.Start.Outcome == analyze.Clean
+	dropped := lists.First(m.droppedSegments(), func(d droppedSegment) bool { return d.File == l.File })
+	if dropped.Unreadable > 0 {
+		where = fmt.Sprintf("An earlier start quarantined the damaged segment %s, and so dropped %s.",
+			l.File.Name.Of, prose.Count(l.File.Name.Last-dropped.First+1, "entry"))
+		isObsolete = false
+	}
 	switch {
 	case l.Entries == 0:
 		worth = " None of its entries is readable."
@@ -84,7 +90,11 @@ func (g *parting) ignoredSegment(m *member, l leftover) (found check.Problems) {
 		worth += fmt.Sprintf("%d cannot be restored: the preceding entries are missing, or their indexes are unknown.", l.Surplus)
 	}
 	found = append(found, m.raftDamage(id, m.whole(l.File.Name.File, prose.Count(l.Entries, "readable entry")), "%s%s", where, worth))
-	if isObsolete || l.Surplus == 0 && l.Used == 0 {
+	switch {
+	case m.isUnreadableOpenSegment(l):
+		found[0] = found[0].LossUnknown("an earlier start quarantined " + l.File.Name.Of + ", and none of its entries can be read")
+		found[0].Effects = 0 // no rebuild brings them back
+	case dropped.Unreadable == 0 && (isObsolete || l.Surplus == 0 && l.Used == 0):
 		found[0].Severity = analyze.Info
 	}
 	return found

@@ -1,6 +1,7 @@
 package cowsql
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"math"
@@ -16,31 +17,72 @@ func (g *comparison) dumpOf(m *member, log *history) *dump {
 	if m.Dump != nil && m.Dump.Log == log {
 		return m.Dump
 	}
-	m.Dump = &dump{Log: log, Missing: true}
+	m.Dump = &dump{Log: log, Missing: true, DumpEvidence: DumpEvidence{LogEnd: log.End, IsBeforeStart: m.IsBeforeStart}}
+	isOfLog := func(e DumpEvidence) bool { return e.LogEnd == log.End && e.IsBeforeStart == m.IsBeforeStart }
 	switch {
-	case g.hasOtherServers(m), m.Kept, m.Default.LZ4Only:
-		return m.Dump
+	case g.hasOtherServers(m), m.HasLaterDump:
 	case log.Floating != "", len(log.Stretches) == 0: // no entry has an index to compare with
-		return m.Dump
 	case len(log.Holes) == 0 && m.Node.Position.Index > log.End: // the snapshot is newer than the log, and may be newer than the dump
-		return m.Dump
-	}
-	if err := m.Dump.read(m.FS, m.path(globalDatabase)); err == nil && !m.Dump.Missing {
-		end := log.End
-		for _, x := range log.gaps() {
-			if m.Dump.Index = m.dumpedAt(log, x, end, m.Dump.Pages); m.Dump.Index > 0 {
-				switch isStale, wentOn := m.compareDumpIDs(x); {
-				case isStale:
-					m.Dump.Index = 0
-				case wentOn:
-					m.Dump.Index, m.Dump.Since = 0, x.Last+1
-				}
-				break
-			}
-			end = x.First - 1
+	case m.Kept:
+		if at := slices.IndexFunc(m.Summary.Dumps, isOfLog); at >= 0 && len(log.Overlaps) == 0 {
+			m.Dump.DumpEvidence = m.Summary.Dumps[at]
 		}
+	case m.Dump.read(m.FS, m.path(globalDatabase)) == nil && !m.Dump.Missing:
+		m.dateDump(log)
+		m.Summary.Dumps = append(slices.DeleteFunc(m.Summary.Dumps, isOfLog), m.Dump.DumpEvidence)
+	}
+	if m.Default.NoWAL && m.Dump.WALSize > 0 { // it cannot be a snapshot as it is; checkNewerDump reports it
+		m.Dump.Index = 0
+		m.Dump.Since = 0
 	}
 	return m.Dump
+}
+
+// dateDump finds the place of db.bin in a log.
+func (m *member) dateDump(log *history) {
+	d := m.Dump
+	end := log.End
+	for _, x := range log.gaps() {
+		if d.Index = m.dumpedAt(log, x, end, d.Pages); d.Index > 0 {
+			switch isStale, wentOn := m.compareDumpIDs(x); {
+			case isStale:
+				d.Index = 0
+			case wentOn:
+				d.Index = 0
+				d.Since = x.Last + 1
+			}
+			break
+		}
+		end = x.First - 1
+	}
+	// Entries that were written in the place of a dropped segment must never be applied to the pages of the dump.
+	dropped, isReused := m.lastReusedSegment()
+	if isReused && len(log.Holes) == 0 && (d.Index > 0 || m.isDumpAheadOfLog()) {
+		d.Index = 0
+		d.Since = cmp.Or(d.Since, dropped.First)
+	}
+}
+
+// isDumpAheadOfLog reports whether db.bin has given out ids that the member's log has not.
+func (m *member) isDumpAheadOfLog() bool {
+	return m.Database != nil && m.Database.Log != nil && len(tablesAhead(m.Database.Dump, m.Database.Log)) > 0
+}
+
+// mayHaveDumpedSince reports whether db.bin may be of the run that wrote the log from an index on, and not of the run before it.
+func (m *member) mayHaveDumpedSince(index uint64) bool {
+	hasLaterSnapshot := slices.ContainsFunc(m.pairs, func(s *snapshot) bool { return s.Index >= index })
+	return m.Dump != nil && m.Dump.IsInLog || hasLaterSnapshot && !m.isDumpAheadOfLog()
+}
+
+// hasDumpAtRisk reports whether a running single server has continued without writes that are in its db.bin. Its next shutdown overwrites that.
+func (g *register) hasDumpAtRisk() bool {
+	m := g.members[0]
+	runsOnThisLog := m.Node.Observed.Running && m.isInPlace() && m.Load.starts()
+	if !g.isSoleVoter() || !runsOnThisLog || len(m.Log.Holes) > 0 {
+		return false
+	}
+	d := g.dumpOf(m, m.Log)
+	return d.Since > 0 || d.Index > 0 || m.isDumpAheadOfLog()
 }
 
 // hasOtherServers reports whether another directory is anything but a copy of the same single server.
@@ -139,6 +181,7 @@ func (m *member) dumpedAt(log *history, hole hole, end uint64, dumped []uint32) 
 		}
 		return nil
 	})
+	m.Dump.IsInLog = err == nil && len(unseen) == 0
 	newer := slices.Contains(slices.Collect(maps.Values(changed)), true)
 	if !newer && len(unseen) > 0 && len(log.Holes) == 0 {
 		newer = m.dumpHasLastIDs(now.Index) || m.hasUnloggedPage(log, now.Index, dumped, unseen)
@@ -239,14 +282,20 @@ func (g *parting) dumpBase(m *member, log *history) *snapshot {
 func (g *comparison) missSegment() {
 	m := g.members[0]
 	switch {
-	case len(g.members) > 1, m.Kept:
+	case len(g.members) > 1:
 		return
 	case m.Log.Floating != "", len(m.Log.Holes) > 0: // it is known already that something is missing
 		return
 	case !m.Log.openEntries(), g.dumpOf(m, m.Log).Index > 0:
 		return
 	}
-	if why, err := m.provesMissing(0, 0); err == nil && why != "" {
+	why := "the entries use pages that no entry wrote"
+	if !m.Kept {
+		var err error
+		why, err = m.provesMissing(0, 0)
+		m.Summary.IsSegmentMissing = err == nil && why != ""
+	}
+	if m.Summary.IsSegmentMissing {
 		m.Log.Floating = why + ": a closed segment is missing before the open ones"
 		m.Node.Position = m.position()
 	}
@@ -260,11 +309,16 @@ func (m *member) beforeStart() (d *directory, since uint64) {
 	i := slices.IndexFunc(m.Log.Leftovers, func(l leftover) bool {
 		return l.Conflict > 0 && l.File.Name.Kind == cowsql.KindCorrupt && l.File.Name.First > 0
 	})
-	switch {
+	quarantinedWith := func(f *file) []*file {
+		return lists.First(starts(m.leftovers()), func(start []*file) bool { return slices.Contains(start, f) })
+	}
+	switch dropped, isReused := m.lastReusedSegment(); {
 	case i >= 0:
-		first := m.Log.Leftovers[i]
-		since = first.Conflict
-		aside = lists.First(starts(m.leftovers()), func(start []*file) bool { return slices.Contains(start, first.File) })
+		since = m.Log.Leftovers[i].Conflict
+		aside = quarantinedWith(m.Log.Leftovers[i].File)
+	case isReused:
+		since = dropped.First
+		aside = quarantinedWith(dropped.File)
 	case m.Dump != nil && m.Dump.Since > 0:
 		since = m.Dump.Since
 	default:

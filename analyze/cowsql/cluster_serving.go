@@ -11,7 +11,8 @@ import (
 // servingMembers returns the running members of a cluster that has a leader: one of them answered a query, or a majority of the
 // voters runs. It returns nil if the operator has to choose a history, or asks for a recovery.
 func (g *parting) servingMembers() []*member {
-	asksForRecovery := g.options.Choose != "" || g.options.Database != nil || len(g.options.Addresses)+len(g.options.Target) > 0
+	asksForRecovery := g.options.Choose != "" || len(g.options.Addresses)+len(g.options.Target) > 0
+	asksForRecovery = asksForRecovery && !g.hasDumpAtRisk() || g.options.Database != nil // a recovery would begin with the stop
 	up := lists.Where(g.members, func(m *member) bool {
 		isPlausible := m.isInPlace() && (m.hasAnswered() || m.Load.starts()) // a daemon in a restart loop runs for a moment
 		return m.Node.Observed.IsUp() && m.takesPart() && m.Wrong == "" && isPlausible

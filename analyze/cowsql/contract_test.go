@@ -24,6 +24,6 @@ func TestEffectContract(t *testing.T) {
 		"take-back":        field("gone-on-after-automatic-recovery"),
 		"keep-segment":     field("same-range-twice"),
 		"own-identities":   field("one-backend-copied-to-all"),
-		"restore-database": plantest.Read(t, system, analyzetest.Nodes{"server1": withoutEnd(t)}, analyze.Options{Server: "dqlite"}),
+		"restore-database": plantest.Read(t, system, analyzetest.Nodes{"server1": withoutEnd(t)}, analyze.Options{Server: "dqlite-1.18.4"}),
 	}})
 }

@@ -15,39 +15,51 @@ import (
 // at every orderly stop (lxc/incus internal/server/cluster/gateway.go Sync). What
 // holes of the log hide is in it.
 type dump struct {
+	DumpEvidence
 	Log     *history // that Index is of
-	Index   uint64   // at which the database was like this, 0 if nothing proves one
 	Pages   []uint32 // checksums
-	Header  []byte   // what a snapshot has before the database
-	HasWAL  bool     // a write-ahead log lies beside it
 	Missing bool     // there is no dump, or it is damaged
-	Since   uint64   // first index from which the log went on without what the dump has, 0 if it didn't
+}
+
+// DumpEvidence is the result of comparing the pages of db.bin with a log. A bundle has it instead of the pages.
+type DumpEvidence struct {
+	LogEnd        uint64 `json:"log_end"`                // identifies the log
+	IsBeforeStart bool   `json:"before_start,omitempty"` // the log is the one that a start has replaced
+	Index         uint64 `json:"index,omitempty"`        // at which the database was like this, 0 if nothing proves one
+	Since         uint64 `json:"since,omitempty"`        // first index from which the log continued without the dump's writes, 0 if it did not
+	IsInLog       bool   `json:"in_log,omitempty"`       // the log or a snapshot has each of its pages
+	Size          int64  `json:"size"`
+	WALSize       int64  `json:"wal_size,omitempty"`
+}
+
+// header returns the bytes that a snapshot has before the database and its write-ahead log.
+func (d *dump) header() []byte {
+	word := binary.LittleEndian.AppendUint64
+	return word(word(snapshotPrefix(globalDatabase), uint64(d.Size)), uint64(d.WALSize))
 }
 
 func (d *dump) read(dir fs.FS, file string) error {
-	d.Header = snapshotPrefix(globalDatabase)
-	var content []io.Reader
-	size := int64(0)
-	for _, part := range []string{file, file + "-wal"} {
-		n := int64(0)
-		f, err := dir.Open(part)
-		switch {
-		case err == nil:
-			defer f.Close()
-			info, err := f.Stat()
-			if err != nil {
-				return err
-			}
-			n, d.HasWAL = info.Size(), part != file
-			content = append(content, f)
-		case part == file:
+	main, err := dir.Open(file)
+	if err != nil {
+		return err
+	}
+	defer main.Close()
+	info, err := main.Stat()
+	if err != nil {
+		return err
+	}
+	d.Size = info.Size()
+	content := io.Reader(main)
+	if wal, err := dir.Open(file + "-wal"); err == nil {
+		defer wal.Close()
+		if info, err = wal.Stat(); err != nil {
 			return err
 		}
-		d.Header = binary.LittleEndian.AppendUint64(d.Header, uint64(n))
-		size += n
+		d.WALSize = info.Size()
+		content = io.MultiReader(main, wal)
 	}
-	all := io.MultiReader(append([]io.Reader{bytes.NewReader(d.Header)}, content...)...)
-	s, err := cowsql.ReadSnapshot(all, file, int64(len(d.Header))+size)
+	header := d.header()
+	s, err := cowsql.ReadSnapshot(io.MultiReader(bytes.NewReader(header), content), file, int64(len(header))+d.Size+d.WALSize)
 	if err != nil {
 		return err
 	}

@@ -33,6 +33,10 @@ type SourceSummary struct {
 	Supersedes   []string              `json:"supersedes,omitempty"`  // the siblings whose writes it has
 	HasObjectsOf []string              `json:"has_objects,omitempty"` // those whose objects it has, perhaps with other content
 	Losses       []analyze.ObjectLoss  `json:"losses,omitempty"`      // of its plans, without names
+
+	Dumps            []DumpEvidence `json:"dumps,omitempty"`
+	IsSegmentMissing bool           `json:"segment_missing,omitempty"` // the pages show that, before the open segments
+	IdleSince        []uint64       `json:"idle_since,omitempty"`      // indexes from which the daemon wrote only its own state
 }
 
 func (r *reading) addSibling(data string) *reading {

@@ -52,12 +52,34 @@ func (w *repairedDirectory) writeMeta(s *snapshot, because string) {
 // writeDump writes db.bin as the snapshot that the log continues from.
 func (w *repairedDirectory) writeDump(m *member) {
 	because := fmt.Sprintf("db.bin is the database at index %s, as of the last clean shutdown", prose.Number(w.Dump.Index))
-	parts := []analyze.Part{{Data: w.Dump.Header}, {Node: m.name(), File: m.path(globalDatabase), Length: -1}}
-	if w.Dump.HasWAL {
-		parts = append(parts, analyze.Part{Node: m.name(), File: m.path(globalDatabase + "-wal"), Length: -1})
+	parts := []analyze.Part{{Data: w.Dump.header()}, {Node: m.name(), File: m.path(globalDatabase), Length: w.Dump.Size}}
+	if w.Dump.WALSize > 0 {
+		parts = append(parts, analyze.Part{Node: m.name(), File: m.path(globalDatabase + "-wal"), Length: w.Dump.WALSize})
+	}
+	if m.Default.LZ4Only {
+		parts = inLZ4Frame(parts)
 	}
 	w.Steps = append(w.Steps, analyze.Step{Op: analyze.Assemble, File: w.Base.Data.Name.File, Because: because, Parts: parts})
 	w.writeMeta(w.Base, because)
+}
+
+// inLZ4Frame wraps parts in an LZ4 frame of uncompressed blocks, so that the plan only refers to the files and holds no rows.
+func inLZ4Frame(parts []analyze.Part) []analyze.Part {
+	var blocks []analyze.Part
+	var size int64
+	for _, p := range parts {
+		size += int64(len(p.Data)) + p.Length
+		if len(p.Data) > 0 {
+			blocks = append(blocks, analyze.Part{Data: append(cowsql.LZ4StoredBlockHeader(int64(len(p.Data))), p.Data...)})
+		}
+		for offset := int64(0); offset < p.Length; offset += cowsql.LZ4MaxBlock {
+			length := min(p.Length-offset, cowsql.LZ4MaxBlock)
+			content := analyze.Part{Node: p.Node, File: p.File, Offset: offset, Length: length}
+			blocks = append(blocks, analyze.Part{Data: cowsql.LZ4StoredBlockHeader(length)}, content)
+		}
+	}
+	header, endMark := cowsql.LZ4FrameBounds(size)
+	return slices.Concat([]analyze.Part{{Data: header}}, blocks, []analyze.Part{{Data: endMark}})
 }
 
 // copyWhole adds the copy of a file of the raft directory.

@@ -35,6 +35,10 @@ func newDraft(g *group, id string, base *member) *draft {
 		d.Warnings = append(d.Warnings, "After they diverged, "+f.A.name()+" and "+f.B.name()+" exchanged entries. The database of the one that received them "+
 			"mixes pages of both sides, and may be corrupt. Prefer a side whose daemon does not crash, and check the database after the start.")
 	}
+	importsWAL := base.Best != nil && base.Best.Dump != nil && base.Best.Dump.WALSize > 0
+	if importsWAL && base.Default.LZ4Only && g.options.Server == "" {
+		d.Warnings = append(d.Warnings, "dqlite 1.18.3 and 1.18.4 cannot load the snapshot that is made of db.bin. For them, add --server dqlite-1.18.4.")
+	}
 	for _, p := range d.Problems {
 		for _, node := range affectedNodes(p) {
 			d.byNode[node] = append(d.byNode[node], p)

@@ -35,6 +35,9 @@ func (g *group) keep(p *draft, m *member, dir *mending) {
 	if n := m.floatingUpTo(dir.End); n > 0 {
 		losses = append(losses, m.withSalvage(analyze.Loss{Node: m.name(), Entries: n, Text: "in open segments whose indexes are not known"}))
 	}
+	if dir.Dump == nil {
+		losses = append(losses, m.droppedLosses()...)
+	}
 	if m != p.base {
 		losses = append(losses, m.unreadableLoss(p.base.Best.End)...)
 	} else if dir.Gone > 0 {
@@ -47,6 +50,17 @@ func (g *group) keep(p *draft, m *member, dir *mending) {
 	}
 	// The election picks the newest log among the members that keep theirs.
 	p.Nodes = append(p.Nodes, plan.Node{Name: m.name(), Fate: analyze.FateKept, Comparison: g.ancestor(m, p.base), Losses: losses})
+}
+
+// droppedLosses returns the unreadable entries of the segments that a sole voter has quarantined.
+func (m *member) droppedLosses() (losses []analyze.Loss) {
+	for _, d := range m.droppedSegments() {
+		if d.Unreadable > 0 {
+			text := "already lost: an earlier start quarantined the segment " + d.File.Name.Of + ", in which they cannot be read"
+			losses = append(losses, analyze.Loss{Node: m.name(), Entries: d.Unreadable, Text: text, Unextractable: true})
+		}
+	}
+	return losses
 }
 
 // withSalvage completes a loss of entries that no start of m applies. extract --salvage applies

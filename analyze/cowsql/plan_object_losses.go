@@ -16,12 +16,12 @@ func (g *group) keptObjects(m *member, d *plan.Draft) *inventory.Inventory {
 	switch {
 	case len(d.Nodes) == 0, g.options.Database != nil, g.torn != nil:
 		return nil
+	case len(g.serving) > 0 && m.Best.Dump != nil: // the server has loaded only the log
+		return m.loggedObjects()
 	case d.EmbedsDatabase:
 		return g.newerDump(m).dumpedObjects()
 	case d.ID == "take-back":
-		before, _ := m.beforeStart()
-		back, changed := g.withDirectory(m, before)
-		changed.Best, _ = back.mend(changed)
+		_, changed, _ := g.rolledBackMember(m)
 		return changed.repairedObjects()
 	}
 	return m.repairedObjects()
@@ -83,7 +83,7 @@ func (server *singleServer) effectsOf(s *source, d *plan.Draft) objectEffects {
 	if salvaged, isConsistent := s.salvagedObjects(); isAhead(salvaged) || !d.EmbedsDatabase && lostEntries(d) > 0 {
 		compareWith(salvaged, isConsistent)
 	}
-	if dumped := s.dumpedObjects(); isAhead(dumped) {
+	if dumped := s.dumpedObjects(); isAhead(dumped) || dumped != nil && s.hasBypassedDump() && d.ID != "take-back" {
 		compareWith(dumped, true)
 		if len(tablesAhead(kept.LastIDs, dumped.LastIDs)) == 0 {
 			effects.add(analyze.ObjectReturns, kept.NotIn(dumped))

@@ -52,6 +52,8 @@ func draftRejoin(g *group, base *member) (plan.Draft, bool) {
 	p.Never = append([]analyze.Command{{Why: "stop " + up + ", or run a quorum recovery on any member"}}, g.traps(p, nil)...)
 	p.Never = append(p.Never, g.forbidLeftOut()...)
 	switch leftOut := g.called(lists.Where(g.absent, g.isLeftOut)); {
+	case g.hasDumpAtRisk():
+		askToCopyBeforeStop(p)
 	case len(fixes) > 0:
 		addRejoinSteps(g, p, fixes)
 	case len(leftOut) > 0:
@@ -63,6 +65,7 @@ func draftRejoin(g *group, base *member) (plan.Draft, bool) {
 		if p.Kind == analyze.Fine && len(g.members) == 1 && g.members[0].standsAlone() {
 			p.Title.Lead = "The server is healthy: it is up on " + up + ". There is nothing to recover"
 		}
+		g.reportDroppedWhileServing(p)
 	}
 	return p.complete()
 }

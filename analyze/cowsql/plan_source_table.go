@@ -16,19 +16,22 @@ func (server *singleServer) table() (rows []analyze.DataSource) {
 		log := analyze.DataSource{Name: s.sourceName(), Modified: stamp(s.lastWritten()), Index: s.end(), Holds: s.Summary.LogHolds, Note: server.note(s)}
 		file := s.file(globalDatabase)
 		isDamaged := !s.Load.starts() || s.Best == nil || s.Best.Lost > 0
-		if file == nil || !isDamaged && !s.usesDump() {
+		if file == nil || !isDamaged && !s.usesDump() && !s.hasBypassedDump() {
 			rows = append(rows, log)
 			continue
 		}
 		dump := analyze.DataSource{Name: path.Join(log.Name, globalDatabase), Modified: stamp(s.modified(file)), Holds: s.Summary.DumpHolds, Note: "not used"}
 		if !s.usesDump() {
+			if s.hasBypassedDump() {
+				dump.Note = analyze.SourceDiffers
+			}
 			rows = append(rows, log, dump)
 			continue
 		}
 		combined := log
 		combined.Name = "both combined"
 		combined.Holds = s.Summary.Holds
-		log.Note = "incomplete"
+		log.Note = analyze.SourceIncomplete
 		log.Index = 0
 		if s.Kept || slices.Equal(dump.Holds, combined.Holds) {
 			dump.Note = combined.Note
@@ -43,7 +46,16 @@ func (server *singleServer) table() (rows []analyze.DataSource) {
 
 func (s *source) usesDump() bool {
 	fillsGap := s.Best != nil && s.Best.Dump != nil
-	return fillsGap || len(s.drafts) > 0 && s.drafts[0].EmbedsDatabase && s.group.options.Database == nil
+	if fillsGap || len(s.drafts) == 0 {
+		return fillsGap && !s.isServing()
+	}
+	first := &s.drafts[0]
+	return first.EmbedsDatabase && s.group.options.Database == nil || first.ID == "take-back" && s.hasBypassedDump()
+}
+
+// hasBypassedDump reports whether the server has continued without writes that are in db.bin.
+func (s *source) hasBypassedDump() bool {
+	return s.Dump != nil && s.Dump.Since > 0 || s.group.hasDumpAtRisk()
 }
 
 func (server *singleServer) note(s *source) string {

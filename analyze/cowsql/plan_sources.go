@@ -70,7 +70,9 @@ func (s *source) summarize(all []*source) {
 	if s.Kept {
 		return
 	}
-	*s.Summary = SourceSummary{Holds: s.countObjects(s.objects), DumpHolds: s.countObjects(s.dumpedObjects())}
+	*s.Summary = SourceSummary{Dumps: s.Summary.Dumps, IsSegmentMissing: s.Summary.IsSegmentMissing, IdleSince: s.Summary.IdleSince}
+	s.Summary.Holds = s.countObjects(s.objects)
+	s.Summary.DumpHolds = s.countObjects(s.dumpedObjects())
 	s.Summary.LogHolds = s.Summary.Holds
 	if s.usesDump() {
 		s.Summary.LogHolds = s.countObjects(s.loggedObjects())

@@ -8,7 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
-	"github.com/lastwrite/lastwrite/parse/hostlayout"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse/sqlite"
 )
 
@@ -21,19 +21,15 @@ func draftRollback(g *group, w *member) (p plan.Draft, idle, ok bool) {
 	if !g.isSoleVoter() {
 		return p, false, false
 	}
-	before, since := w.beforeStart()
-	if since == 0 {
-		return p, false, false
-	}
-	back, changed := g.withDirectory(w, before)
-	changed.Best, ok = back.mend(changed)
-	if !ok || changed.Log.commandsIn(since, changed.Best.End) == 0 && changed.Dump.Index == 0 {
+	back, changed, since := g.rolledBackMember(w)
+	if changed == nil {
 		return p, false, false
 	}
 	p, ok = draftRepairInPlace(back, changed)
 	p.Strategy = "take-back"
 	p.ID, p.Title = "take-back", plan.Title{Before: []string{"roll " + plan.NodeLabel(w.name()) + " back to the state before its last start"}}
 	if idle = w.idleSince(since); idle {
+		p.Title.Lead = w.droppedSentence()
 		p.Title.Before = []string{fmt.Sprintf("restore the entries that %s had before its last start", plan.NodeLabel(w.name()))}
 		p.Title.After = []string{startAll(1)}
 		p.Warnings = append(p.Warnings, "Since then the daemon has written only its own state.")
@@ -43,15 +39,36 @@ func draftRollback(g *group, w *member) (p plan.Draft, idle, ok bool) {
 	return p, idle, ok
 }
 
+// rolledBackMember returns a lone member as it was before the start that wrote from the index since on. changed is nil if that brings nothing back.
+func (g *group) rolledBackMember(w *member) (back *group, changed *member, since uint64) {
+	before, since := w.beforeStart()
+	if since == 0 {
+		return nil, nil, 0
+	}
+	back, changed = g.withDirectory(w, before)
+	changed.IsBeforeStart = true
+	changed.HasLaterDump = w.mayHaveDumpedSince(since)
+	best, ok := back.mend(changed)
+	if !ok || best.Dump == nil && changed.Log.commandsIn(since, best.End) == 0 {
+		return nil, nil, 0
+	}
+	changed.Best = best
+	return back, changed, since
+}
+
 // idleSince reports whether the daemon of Incus or LXD wrote nothing from an index
 // on but what it writes at every start.
 func (m *member) idleSince(index uint64) bool {
-	if p := m.Layout.Product; m.Kept || p != hostlayout.Incus && p != hostlayout.LXD {
-		return false
+	if isKnown := slices.Contains(m.Summary.IdleSince, index); isKnown || m.Kept || !m.isIncusOrLXD() {
+		return isKnown
 	}
 	before, ok := m.work(index - 1)
 	now, too := m.work(atEnd)
-	return ok && too && before == now
+	if !ok || !too || before != now {
+		return false
+	}
+	m.Summary.IdleSince = append(m.Summary.IdleSince, index)
+	return true
 }
 
 // work is what people keep in the global database, as of an index: all but the
@@ -87,6 +104,8 @@ func (m *member) chooseBack(stay, back plan.Draft, idle bool) []plan.Draft {
 	if dumped {
 		stay.Title.Suffix += ", without the writes that only db.bin has"
 		stay.Losses = append(stay.Losses, analyze.Loss{Node: m.name(), Text: "the writes that only db.bin has", Unextractable: true})
+	} else if dropped, ok := m.lastReusedSegment(); ok && dropped.Surplus > 0 && dropped.Unreadable > 0 {
+		stay.Title.Suffix += ", without the " + prose.Count(dropped.Surplus, "readable entry") + " of its quarantined segment"
 	}
 	switch {
 	case idle:

@@ -97,7 +97,7 @@ func askWhetherUp(a *draft, c *analyze.Cluster) {
 		isSplit = len(serving) > 0
 	}
 	// A single server starts without any error on a new database, so its being up is no sign of health.
-	opensOtherData := len(c.Sources) > 1 && (c.Sources[0].Note == analyze.SourceUnused || c.Sources[0].Note == analyze.SourceDiffers)
+	opensOtherData := len(c.Sources) > 1 && slices.Contains([]string{analyze.SourceUnused, analyze.SourceDiffers, analyze.SourceIncomplete}, c.Sources[0].Note)
 	if traits.StopsAll && len(serving) > 0 && c.Verdict.Decided { // the plan stops them for the data of another node
 		isSplit = isSplit || !slices.ContainsFunc(serving, func(n *analyze.Node) bool { return slices.Contains(c.Verdict.MostRecent, n.Name) })
 	}

@@ -38,6 +38,10 @@ func ObjectLosses(c *analyze.Cluster, isFull bool) (sentences []string) {
 	headings := map[analyze.ObjectEffect]string{
 		analyze.ObjectDisappears: "missing afterwards", analyze.ObjectReverts: "back to an earlier state", analyze.ObjectReturns: "no longer deleted",
 	}
+	isStillRunning := c.Answer.Kind == analyze.Wait && slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Running })
+	if isStillRunning { // the repair is yet to come
+		headings[analyze.ObjectDisappears] = "missing now"
+	}
 	for _, plan := range plans {
 		own := lists.Where(shown, func(l analyze.ObjectLoss) bool { return l.Plan == plan })
 		for _, effect := range lists.Distinct(own, func(l analyze.ObjectLoss) analyze.ObjectEffect { return l.Effect }) {
@@ -49,7 +53,7 @@ func ObjectLosses(c *analyze.Cluster, isFull bool) (sentences []string) {
 		sentences = append(sentences, "For the names, analyze the directories with --redact none.")
 	}
 	// lxc/incus and canonical/lxd doc/howto/disaster_recovery.md
-	if tool := map[string]string{"incus": "incus admin recover", "lxd": "lxd recover"}[c.Product]; tool != "" && mayMissStorageRecords(c, shown) {
+	if tool := map[string]string{"incus": "incus admin recover", "lxd": "lxd recover"}[c.Product]; tool != "" && !isStillRunning && mayMissStorageRecords(c, shown) {
 		sentences = append(sentences, "Once the daemon runs, \""+tool+"\" can import missing instances and volumes from their storage pools.")
 	}
 	return sentences

@@ -50,7 +50,7 @@ func NewNodeFiles(listing fs.FS, archive func() fs.FS) NodeFiles {
 
 var (
 	errNotCopied = errors.New("this file was not copied; collect again with --all-data")
-	errChanged   = errors.New("this file changed while it was collected; stop the server, and collect again")
+	errChanged   = errors.New("this file changed while it was collected; copy the directory before you stop the server, and collect again")
 )
 
 // Open implements fs.FS.

@@ -166,7 +166,8 @@ type LiveError struct {
 }
 
 func (e *LiveError) Error() string {
-	return fmt.Sprintf("%s: a running server seems to be using it (%s: %s); stop the server, read a copy, or override with --live-ok",
+	return fmt.Sprintf("%s: a running server seems to be using it (%s: %s); add --live-ok, or read a copy. "+
+		"Copy before you stop the server: a shutdown can overwrite files that a recovery needs",
 		Printable(e.Path), Printable(e.Signs[0].Path), e.Signs[0].Text)
 }
 

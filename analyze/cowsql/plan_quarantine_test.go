@@ -1,0 +1,130 @@
+package cowsql_test
+
+import (
+	"maps"
+	"slices"
+	"testing"
+	"testing/fstest"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/systems"
+	"github.com/lastwrite/lastwrite/fixtures/raftlog"
+	"github.com/lastwrite/lastwrite/parse/sqlite"
+)
+
+const quarantinePrefix = "corrupt-1797830004978598721-"
+
+// afterQuarantine returns an Incus server that has dropped the entries 3 to 6 with the instance vpn, and has written a heartbeat since.
+func afterQuarantine(t *testing.T, isDumpOverwritten bool) fstest.MapFS {
+	server := standalone(t)
+	const insert = "INSERT INTO instances (node_id, name, architecture, type, description, project_id) VALUES (1, 'vpn', 1, 0, '', 1)"
+	const heartbeat = "UPDATE nodes SET description = 'restarted'"
+	image, err := sqlite.Checkpointed(server[globalDir+"db.bin"].Data, server[globalDir+"db.bin-wal"].Data)
+	require.NoError(t, err)
+	files := withRows(t, server, "SELECT 1")
+	first := files[globalDir+"open-1"].Data
+	files[globalDir+raftlog.ClosedName(2, 2)] = file(first[:len(first)-64<<10])
+	files[globalDir+quarantinePrefix+raftlog.ClosedName(3, 6)] = file(slices.Concat(first[:64], make([]byte, 8192)))
+	files[globalDir+"open-1"] = withRows(t, server, heartbeat)[globalDir+"open-1"]
+	files[globalDir+"db.bin"] = file(executed(t, image, insert))
+	if isDumpOverwritten {
+		files[globalDir+"db.bin"] = file(executed(t, image, heartbeat))
+	}
+	return files
+}
+
+func TestQuarantinedEntriesThatNoFileHas(t *testing.T) {
+	in := analyzetest.Nodes{"n": afterQuarantine(t, true)}
+	for _, running := range [][]string{nil, {"n"}} {
+		found := in.Run(t, systems.All(), analyze.Options{Running: running})
+		ids := lists.Map(found[0].Plans, func(p analyze.Plan) string { return p.ID })
+		assert.NotContains(t, ids, "take-back", "db.bin of the later run repairs nothing")
+		p := found[0].Plans[0]
+		assert.Equal(t, analyze.Begin, p.Kind)
+		require.Len(t, p.Loses, 1)
+		assert.EqualValues(t, 4, p.Loses[0].Entries)
+		assert.Contains(t, p.Title, "incus admin recover")
+		analyzetest.AssertFindings(t, found, analyzetest.Want{ID: "LWC027", Node: "n"})
+	}
+}
+
+func TestQuarantinedEntriesThatTheDumpHas(t *testing.T) {
+	files := afterQuarantine(t, false)
+	in := analyzetest.Nodes{"n": files}
+	t.Run("stopped", func(t *testing.T) {
+		t.Parallel()
+		p := in.Run(t, systems.All(), analyze.Options{})[0].Plans[0]
+		assert.Equal(t, "take-back", p.ID)
+		assert.Empty(t, p.Loses)
+		repaired := analyzetest.CarryOut(t, p, in)["n"]
+		quarantined := globalDir + quarantinePrefix + raftlog.ClosedName(3, 6)
+		repaired[quarantined] = files[quarantined] // an edit in place leaves it
+		c := judge(t, map[string]fstest.MapFS{"n": repaired})
+		assert.Empty(t, c.Plans[0].Loses)
+		analyzetest.AssertFindings(t, []analyze.Cluster{c})
+	})
+	t.Run("running", func(t *testing.T) {
+		t.Parallel()
+		for _, choice := range []string{"", "n"} {
+			c := in.Run(t, systems.All(), analyze.Options{Running: []string{"n"}, Choose: choice})[0]
+			require.Len(t, c.Plans, 1)
+			p := c.Plans[0]
+			assert.Equal(t, analyze.Wait, p.Kind)
+			assert.NotEmpty(t, p.Never)
+			assert.Contains(t, p.Commands[0].Run, "global.before-stop")
+			assert.NotContains(t, allCommands(p), "systemctl stop")
+			assert.Equal(t, []string{"vpn"}, lists.First(c.ObjectLosses, func(l analyze.ObjectLoss) bool { return l.Kind == "instance" }).Names)
+		}
+	})
+	t.Run("copied, then stopped", func(t *testing.T) {
+		t.Parallel()
+		in := analyzetest.Nodes{"n": withSibling(afterQuarantine(t, true), files, "global.before-stop")}
+		p := in.Run(t, systems.All(), analyze.Options{})[0].Plans[0]
+		assert.NotEqual(t, analyze.Choose, p.Kind)
+		instances := func(c analyze.Cluster) int { return c.Sources[0].Holds[0].Count }
+		before := judge(t, map[string]fstest.MapFS{"n": afterQuarantine(t, true)})
+		assert.Equal(t, instances(before)+1, instances(judge(t, analyzetest.CarryOut(t, p, in))))
+	})
+}
+
+func TestQuarantineOfAnyApplication(t *testing.T) {
+	unreadable := file(slices.Concat(segment(transactions(1, 2, 1)...).Encode()[:20], make([]byte, 100)))
+	alone := node(1, 1, []raftlog.Entry{change(1, voters(1))}, transactions(1, 2, 4))
+	with := func(d fstest.MapFS, name string) fstest.MapFS {
+		d = maps.Clone(d)
+		d[quarantinePrefix+name] = unreadable
+		return d
+	}
+	closed := judge(t, map[string]fstest.MapFS{"n1": with(alone, raftlog.ClosedName(6, 8))}).Plans[0]
+	require.Len(t, closed.Loses, 1)
+	assert.EqualValues(t, 3, closed.Loses[0].Entries)
+	assert.NotEmpty(t, judge(t, map[string]fstest.MapFS{"n1": with(alone, "open-1")}).Plans[0].Unproven)
+
+	member := judge(t, map[string]fstest.MapFS{"n1": with(healthy(1), raftlog.ClosedName(2, 3)), "n2": healthy(2), "n3": healthy(3)})
+	assert.Empty(t, member.Plans[0].StatedLosses(), "the leader has sent the entries again")
+}
+
+func TestDumpFillsAGapForDqlite(t *testing.T) {
+	files := standalone(t)
+	delete(files, globalDir+raftlog.ClosedName(980, 1026))
+	in := analyzetest.Nodes{"n": files}
+	options := analyze.Options{Server: "dqlite"}
+	p := in.Run(t, systems.All(), options)[0].Plans[0]
+	assert.Equal(t, analyze.Repair, p.Kind)
+	assert.Empty(t, p.Loses)
+	assert.False(t, p.EmbedsDatabase)
+
+	repaired := analyzetest.CarryOut(t, p, in)["n"]
+	assert.Equal(t, analyze.Clean, analyzetest.Nodes{"n": repaired}.Run(t, systems.All(), options)[0].Nodes[0].Start.Outcome)
+	assert.Equal(t, []byte{0x04, 0x22, 0x4d, 0x18}, repaired[globalDir+"snapshot-1-1342-1"].Data[:4])
+	assert.NotNil(t, lastProfile(t, repaired), "another decoder reads the frame")
+
+	plans := in.Run(t, systems.All(), analyze.Options{Server: "dqlite-1.18.4"})[0].Plans
+	assert.Equal(t, "restore-dump", plans[0].ID, "these releases load no write-ahead log")
+	assert.Equal(t, analyze.Repair, plans[0].Kind, "the log before the gap has nothing that db.bin lacks")
+}
