@@ -52,7 +52,13 @@ func (System) Judge(ctx context.Context, nodes []*analyze.Node, o analyze.Option
 
 func judgeCluster(members []*member, o analyze.Options) analyze.Cluster {
 	g := judge(members, o)
-	c := g.cluster(g.drafts())
+	drafts := g.drafts()
+	for _, m := range members {
+		if len(drafts) > 0 && nameUnfinishedRecovery(&drafts[0], m.model, m.withSiblings()) {
+			break
+		}
+	}
+	c := g.cluster(drafts)
 	for _, m := range members {
 		c.Findings = append(c.Findings, lists.Map(m.Siblings, func(s *model) analyze.Finding { return unusedSibling(s, "") })...)
 	}

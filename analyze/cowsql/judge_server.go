@@ -7,6 +7,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
+	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
 
 // isSingleServer reports whether a directory belongs to a server without other members.
@@ -27,7 +28,7 @@ func adoptRenamedLog(n *analyze.Node) {
 	if hasOwnData || n.Observed.State() == analyze.StateServing {
 		return
 	}
-	renamed := lists.Where(m.Siblings, func(s *model) bool { return hasClusterLog(s) && !s.isOldCopy() })
+	renamed := lists.Where(m.Siblings, func(s *model) bool { return hasClusterLog(s) && !s.isOldCopy() && !s.isLeftover(hostlayout.Staged) })
 	if best := rank.Top(renamed, func(a, b *model) int { return (&member{model: a}).compare(&member{model: b}) }); best != nil {
 		best.represent(n)
 	}

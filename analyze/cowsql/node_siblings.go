@@ -30,6 +30,7 @@ type SourceSummary struct {
 	LogHolds     []analyze.ObjectCount `json:"log_holds,omitempty"` // without db.bin
 	DumpHolds    []analyze.ObjectCount `json:"dump_holds,omitempty"`
 	IsUnused     bool                  `json:"unused,omitempty"`
+	Origin       uint64                `json:"origin,omitempty"`      // as in inventory.Inventory
 	Supersedes   []string              `json:"supersedes,omitempty"`  // the siblings whose writes it has
 	HasObjectsOf []string              `json:"has_objects,omitempty"` // those whose objects it has, perhaps with other content
 	Losses       []analyze.ObjectLoss  `json:"losses,omitempty"`      // of its plans, without names
@@ -130,6 +131,12 @@ func (m *model) isInPlace() bool { return m.home() == m.Data && !m.isBackup() }
 func (m *model) isOldCopy() bool {
 	isRevision := m.Layout.Product == hostlayout.MicroK8s && path.Dir(m.Data) != path.Dir(m.home())
 	return m.isBackup() || isRevision || path.Base(m.Data) == "global.bak"
+}
+
+// isLeftover reports whether an earlier recovery has given the directory this role.
+func (m *model) isLeftover(role hostlayout.Leftover) bool {
+	actual, _ := hostlayout.LeftoverOf(m.Data)
+	return actual == role && !m.isBackup()
 }
 
 // sourceName tells the directory from the other sources of its server.

@@ -1,6 +1,7 @@
 package cowsql
 
 import (
+	"fmt"
 	"path"
 	"slices"
 
@@ -13,15 +14,17 @@ import (
 // renamed, that moves first, with its local.db.
 func (m *member) putBack(h *recovery.Host) (actions []recovery.Action) {
 	home := m.home()
-	onHost := func(dir string) string { return path.Join(m.live(h, home), relative(home, dir+"/.")) }
 	move := func(from, to string, isTaken bool) {
-		if isTaken {
+		if isTaken && from == to+recovery.Aside {
+			actions = append(actions, m.vacate(h, to))
+		} else if isTaken {
 			actions = append(actions, recovery.Action{
-				Op: recovery.SetAside, Host: h, Path: onHost(to), Guards: []recovery.Guard{recovery.Exists(onHost(from))}, Why: "it is kept as a backup",
+				Op: recovery.SetAside, Host: h, Path: m.onHost(h, to), Why: "it is kept as a backup",
+				Guards: []recovery.Guard{recovery.Exists(m.onHost(h, from))},
 			})
 		}
 		actions = append(actions, recovery.Action{
-			Op: recovery.Rename, Host: h, Path: onHost(from), To: onHost(to), Why: "the daemon expects it under this name",
+			Op: recovery.Rename, Host: h, Path: m.onHost(h, from), To: m.onHost(h, to), Why: "the daemon expects it under this name",
 		})
 	}
 	dir := m.Data
@@ -35,6 +38,21 @@ func (m *member) putBack(h *recovery.Host) (actions []recovery.Action) {
 		move(dir, home, isTaken)
 	}
 	return actions
+}
+
+// onHost returns the path of a directory next to or above the one that the server opens.
+func (m *member) onHost(h *recovery.Host, dir string) string {
+	return path.Join(m.live(h, m.home()), relative(m.home(), dir+"/."))
+}
+
+// vacate renames a directory whose usual backup name is taken by the original of an unfinished recovery.
+func (m *member) vacate(h *recovery.Host, dir string) recovery.Action {
+	number := 2
+	for m.has(fmt.Sprintf("%s%s-%d", dir, recovery.Aside, number)) {
+		number++
+	}
+	from := m.onHost(h, dir)
+	return recovery.Action{Op: recovery.Rename, Host: h, Path: from, To: fmt.Sprintf("%s%s-%d", from, recovery.Aside, number), Why: "it is kept as a backup"}
 }
 
 func (m *member) hasRenamedParent() bool {
@@ -51,6 +69,8 @@ func (m *member) installDirectory(h *recovery.Host) []recovery.Action {
 	var first []recovery.Action
 	if m.Original == nil && (m.hasRenamedParent() || len(m.keys()) > 0) { // its own settings and keys have to be in place
 		first = m.putBack(h)
+	} else if m.Original == nil && m.Data == m.home()+recovery.Aside && m.has(m.home()) {
+		return append([]recovery.Action{m.vacate(h, m.home())}, m.replacement(h, m.Data, why, false)...)
 	}
 	return append(first, m.replacement(h, m.Data, why, len(first) > 0 || m.has(m.home()))...)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
 
 // premises returns what every plan that continues from base rests on, apart from the comparisons of the members.
@@ -52,7 +53,9 @@ func (g *group) sourcePremises(base *member) (premises []analyze.Premise) {
 	case len(g.members) > 1 || base.isInPlace():
 	case base.isOldCopy():
 		premises = append(premises, claim.Unknown(base.sourceName()+" may be a copy that was made before an update"))
-	case base.Destination != "":
+	case base.isLeftover(hostlayout.Staged):
+		premises = append(premises, claim.Unknown("an earlier recovery may not have finished copying "+base.sourceName()))
+	case base.Destination != "" || base.isLeftover(hostlayout.SetAside):
 		premises = append(premises, claim.Assumed(base.sourceName()+" is not an earlier copy"))
 	}
 	if g.isSoleVoter() || len(g.serving) > 0 {

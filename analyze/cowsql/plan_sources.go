@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/format/inventory"
+	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
 
 // A source is one state of a single server's database, analyzed as if there were no other.
@@ -81,6 +82,7 @@ func (s *source) summarize(all []*source) {
 		return
 	}
 	s.Summary.IsUnused = s.objects.IsUnused()
+	s.Summary.Origin = s.objects.Origin
 	for _, other := range all {
 		if other == s || other.objects == nil {
 			continue
@@ -157,14 +159,27 @@ func (s *source) supersedes(other *source) bool {
 	return s.continuesLogOf(other)
 }
 
-// isRetired reports whether the owner has evidently continued without a source.
+// isRetired reports whether the owner seems to have continued without a source. That chooses the plan, and proves nothing about the loss.
 func (server *singleServer) isRetired(s *source) bool {
 	current := server.sources[0]
 	isInUse := current.isInPlace() && current.isUsable() && !current.Summary.IsUnused
-	if s == current || !isInUse || s.isUsable() && s.supersedes(current) {
+	switch {
+	case s == current || !isInUse:
+		return false
+	case s.isLeftover(hostlayout.SetAside) && s.isSameDatabaseAs(current): // the recovery has installed its replacement
+		return true
+	case s.isUsable() && s.supersedes(current):
 		return false
 	}
 	return current.isServing() || current.lastWritten().Sub(s.lastWritten()) > retiredAfter
+}
+
+// isSameDatabaseAs is false if one of two sources comes from a start on an empty directory.
+func (s *source) isSameDatabaseAs(other *source) bool {
+	if s.Summary.Origin != 0 && other.Summary.Origin != 0 {
+		return s.Summary.Origin == other.Summary.Origin
+	}
+	return compare(s.Log, other.Log).Commands > 0
 }
 
 // prefers reports whether a is the better source. Of two histories, that is the one with more instances, then with more objects.
@@ -231,6 +246,9 @@ func (server *singleServer) drafts() []plan.Draft {
 		}
 		others = append(others, *d)
 	}
+	if len(best.drafts) > 0 {
+		nameUnfinishedRecovery(&best.drafts[0], best.model, lists.Map(server.sources, func(s *source) *model { return s.model }))
+	}
 	return slices.Concat(best.drafts, others)
 }
 
@@ -239,8 +257,13 @@ func (server *singleServer) accountForOthers(s *source, d *plan.Draft) {
 	if len(d.Nodes) == 0 {
 		return
 	}
-	for _, other := range server.givenUp(s) {
-		if !s.supersedes(other) {
+	givenUp := server.givenUp(s)
+	for _, other := range givenUp {
+		isPartOfAnother := slices.ContainsFunc(givenUp, func(third *source) bool {
+			isAhead := third.isUsable() && third.supersedes(other) && !other.supersedes(third)
+			return third != other && isAhead && !s.supersedes(third)
+		})
+		if !s.supersedes(other) && !isPartOfAnother {
 			text := "the changes that only " + other.sourceName() + " has"
 			d.Losses = append(d.Losses, analyze.Loss{Node: other.name(), Text: text, Brief: text, Unextractable: true})
 		}
@@ -249,6 +272,9 @@ func (server *singleServer) accountForOthers(s *source, d *plan.Draft) {
 		}
 	}
 	for _, other := range server.sources {
+		if other != s && !slices.Contains(givenUp, other) && (!s.supersedes(other) || other.hasUnusableEntriesAfter(s)) {
+			d.Conditions = append(d.Conditions, other.sourceName()+" has no writes that you still need")
+		}
 		d.Superseded = slices.Concat(d.Superseded, other.group.reported)
 		if !slices.ContainsFunc(d.Nodes, func(n plan.Node) bool { return n.Name == other.name() }) {
 			evidence := append(other.dataEvidence(), s.dataEvidence()...)

@@ -60,20 +60,6 @@ func (w *walk) takeRenamed(found []Found) []Found {
 	return slices.DeleteFunc(found, func(f Found) bool { return taken[f.Path()] && f.Note != note })
 }
 
-// aside is what recovery commands add to the name of a directory that they
-// set aside.
-const aside = ".before-recovery"
-
-// dropLeftovers drops what earlier recoveries set aside, unless nothing else is
-// there.
-func dropLeftovers(found []Found) []Found {
-	left := func(f Found) bool { return strings.Contains(f.Path(), aside) }
-	if !slices.ContainsFunc(found, func(f Found) bool { return !left(f) }) {
-		return found
-	}
-	return slices.DeleteFunc(found, left)
-}
-
 // reach widens the root of the host that segments were moved away from, so that
 // it holds them too: of the hosts that share most of the path with dir. If
 // there are several of them nobody can tell.

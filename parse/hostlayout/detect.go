@@ -86,7 +86,7 @@ func Detect(fsys fs.FS) ([]Found, error) {
 		}
 		moved = nil
 	}
-	out = dropLeftovers(w.takeRenamed(out))
+	out = w.dropLeftovers(w.takeRenamed(out))
 	for _, p := range moved {
 		reach(out, p)
 	}

@@ -53,6 +53,8 @@ func destination(fsys fs.FS, f Found, all []Found) string {
 	dir := path.Dir(f.Path())
 	isDaemon := f.Product == Incus || f.Product == LXD
 	switch {
+	case leftoverDestination(f) != "":
+		return leftoverDestination(f)
 	case isDaemon && strings.Contains(path.Base(dir), "database") && isDaemonHome(fsys, path.Dir(dir)):
 		return path.Join(path.Dir(dir), "database/global")
 	case isDaemon && f.Stale:

@@ -1,0 +1,102 @@
+package cowsql_test
+
+import (
+	"maps"
+	"strings"
+	"testing"
+	"testing/fstest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/systems"
+	"github.com/lastwrite/lastwrite/fixtures/raftlog"
+)
+
+func bestSource(c analyze.Cluster) string {
+	return lists.First(c.Sources, func(s analyze.DataSource) bool { return s.Note == "best" }).Name
+}
+
+func withoutGlobal(host fstest.MapFS) fstest.MapFS {
+	host = maps.Clone(host)
+	maps.DeleteFunc(host, func(name string, _ *fstest.MapFile) bool { return strings.HasPrefix(name, globalDir) })
+	return host
+}
+
+func TestDirectoryThatARecoverySetAside(t *testing.T) {
+	const aside = "global.before-recovery"
+	original := withInstances(t, 1, "web", "mail")
+	older := withInstances(t, 1, "web")
+	for name, tt := range map[string]struct {
+		host         fstest.MapFS
+		best         string
+		isUnfinished bool
+		isPlain      bool // nothing is lost, without a condition
+	}{
+		"nothing took its place":        {withSibling(withoutGlobal(original), older, "global.bak"), aside, true, false},
+		"the copy is complete":          {withSibling(withoutGlobal(original), original, "global.recovery-staged"), aside, true, false},
+		"the daemon started empty":      {withInstances(t, 2), aside, true, false},
+		"the empty database was used":   {withInstances(t, 2, "new"), aside, true, false},
+		"its replacement is equal":      {original, "global", false, true},
+		"its replacement has less data": {older, "global", false, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c := judge(t, map[string]fstest.MapFS{"n": withSibling(tt.host, original, aside)})
+			p := c.Plans[0]
+			assert.Equal(t, tt.best, bestSource(c))
+			assert.Equal(t, tt.isUnfinished, strings.Contains(p.Title, "is unfinished"), p.Title)
+			assert.Equal(t, tt.isUnfinished, p.Kind != analyze.Begin)
+			assert.Equal(t, tt.isPlain, len(p.StatedLosses()) == 0, p.StatedLosses())
+			if _, isTaken := tt.host[globalDir+"metadata1"]; isTaken && tt.isUnfinished {
+				assert.Contains(t, allCommands(p), aside+"-2", "the present directory must not take the name of the original")
+			}
+		})
+	}
+}
+
+func TestMembersAfterARecovery(t *testing.T) {
+	hosts := map[string]fstest.MapFS{}
+	for _, name := range []string{"server1", "server2", "server3"} {
+		hosts[name] = loaded(t, "incus-layout", name, "")
+		for file, content := range maps.Clone(hosts[name]) {
+			if rest, ok := strings.CutPrefix(file, "database/"); ok {
+				hosts[name]["database.before-recovery/"+rest] = content
+			}
+		}
+	}
+	finished := judge(t, hosts)
+	assert.Len(t, finished.Nodes, 3)
+	assert.Empty(t, finished.Plans[0].StatedLosses())
+	assert.Equal(t, "start", finished.Plans[0].ID)
+	analyzetest.AssertFindings(t, []analyze.Cluster{finished})
+
+	maps.DeleteFunc(hosts["server2"], func(name string, _ *fstest.MapFile) bool { return strings.HasPrefix(name, "database/") })
+	unfinished := judge(t, hosts)
+	assert.Contains(t, unfinished.Plans[0].Title, "An earlier recovery of server2 is unfinished")
+	analyzetest.AssertFound(t, []analyze.Cluster{unfinished}, analyzetest.Want{ID: "LWC095", Node: "server2"})
+}
+
+func TestFileTimesRemoveNoDoubt(t *testing.T) {
+	current := withInstances(t, 2, "new")
+	current[globalDir+"open-1"].ModTime = time.Now()
+	c := judge(t, map[string]fstest.MapFS{"n": withSibling(current, withInstances(t, 1, "web", "mail"), "global.old")})
+	assert.Equal(t, "global", bestSource(c))
+	assert.Contains(t, c.Plans[0].Provided, "global.old")
+}
+
+func TestUnusableEntriesOfAnotherSourceMakeTheLossUnknown(t *testing.T) {
+	withGap := standalone(t)
+	delete(withGap, globalDir+"db.bin")
+	delete(withGap, globalDir+raftlog.ClosedName(980, 1026))
+	shortened := maps.Clone(withGap)
+	delete(shortened, dumpSegment)
+
+	found := analyzetest.Nodes{"n": withSibling(shortened, withGap, "global.old")}.Run(t, systems.All(), analyze.Options{})
+	require.Equal(t, "global", bestSource(found[0]))
+	assert.Contains(t, found[0].Plans[0].Unproven, "global.old has later entries")
+}

@@ -1,0 +1,30 @@
+package cowsql
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/plan"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/parse/hostlayout"
+)
+
+// nameUnfinishedRecovery begins the title of a draft with the trace of a recovery that stopped halfway on a host, and reports whether
+// there is one. used is the directory that the draft continues from, one of the host's directories.
+func nameUnfinishedRecovery(d *plan.Draft, used *model, directories []*model) bool {
+	staged := lists.First(directories, func(m *model) bool { return m.isLeftover(hostlayout.Staged) })
+	isDamagedSince := slices.ContainsFunc(directories, func(m *model) bool { return m.isInPlace() && m.hasWrites() && !m.Load.starts() })
+	var trace string
+	switch {
+	case used.isLeftover(hostlayout.SetAside) && !isDamagedSince:
+		trace = "the database is in " + used.sourceName()
+	case staged != nil && d.Kind != analyze.Begin && d.Kind != analyze.Fine:
+		trace = "it did not install " + staged.sourceName()
+	default:
+		return false
+	}
+	d.Title.Lead = fmt.Sprintf("An earlier recovery of %s is unfinished: %s", prose.Name(used.Node.Name), trace) + prose.If(d.Title.Lead != "", ". %s", d.Title.Lead)
+	return true
+}
