@@ -22,6 +22,8 @@ const (
 	inRaftDirectory
 	// needsOtherRelease: the files are intact, and the operator has to install a release that reads them.
 	needsOtherRelease
+	// needsRemoval: a server is only in the Raft configuration. Unless a plan writes a new one, its title ends with the problem's FixTitle.
+	needsRemoval
 )
 
 // raftDamage returns a problem in the member's raft directory.

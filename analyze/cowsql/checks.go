@@ -32,6 +32,7 @@ var nodeChecks = []check.Node[*parting, *member]{
 	checkLosingSide,
 	checkMembership,
 	checkStaleSoleVoter,
+	checkCopyName,
 }
 
 // baseChecks run after the verdict. They examine the cluster as it is if the data of
@@ -46,6 +47,7 @@ var baseChecks = []check.Node[*group, *member]{
 	checkTrustStore,
 	checkSettings,
 	checkMemberRows,
+	checkUnlistedMembers,
 	checkSchemaVersions,
 	checkFailedStart,
 	checkRolledBackVoters,

@@ -115,6 +115,8 @@ func TestEveryFindingIsProvoked(t *testing.T) {
 	seen["LWC077"] = true                       // of listings
 	seen["LWC110"] = true                       // of logs
 	seen["LWC095"] = true                       // TestBestSource
+	seen["LWC096"] = true                       // TestRaftMemberThatTheDaemonDoesNotList
+	seen["LWC097"] = true                       // TestCopiesUnderEachOthersNames
 	seen["LWC090"] = true                       // TestNewerDump
 	seen["LWC093"], seen["LWC094"] = true, true // TestFailedStart
 	seen["LWC091"], seen["LWC092"] = true, true // TestStartupRows

@@ -18,6 +18,7 @@ type Version struct {
 	Extensions int64  `json:"extensions"` // of the API
 
 	Certificate string `json:"certificate,omitempty"` // fingerprint of its server.crt, as the others know it
+	IsPending   bool   `json:"pending,omitempty"`     // its join has not finished, and the daemons do not list it
 }
 
 // globalDatabase is the database that Incus and LXD replicate.
@@ -30,6 +31,9 @@ const (
 	serverCertificate = 2
 	serverIdentity    = 3
 )
+
+// pendingState is the column state of a member that was accepted and has not joined (lxc/incus internal/server/db/node.go ClusterMemberStatePending).
+const pendingState = 1
 
 // versionsIn returns the rows of the table nodes, each with the certificate of its member.
 func versionsIn(tables map[string][]sqlite.Row) []Version {
@@ -50,6 +54,7 @@ func versionsIn(tables map[string][]sqlite.Row) []Version {
 		v.Address, _ = row["address"].(string)
 		v.Schema, _ = row["schema"].(int64)
 		v.Extensions, _ = row["api_extensions"].(int64)
+		v.IsPending = row["state"] == int64(pendingState)
 		v.Certificate = certificates[v.Name]
 		out = append(out, v)
 	}

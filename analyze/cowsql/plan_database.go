@@ -112,11 +112,30 @@ func withDump(g *group, others []plan.Draft, w *member) []plan.Draft {
 		p.Never = recovery.Commands([]recovery.Action{{Op: recovery.Start, Host: d.host(), Why: "its next shutdown would overwrite db.bin, the last copy"}})
 	case !d.IsComplete:
 		p.Doubts = append(p.Doubts, "writes after the last clean shutdown of "+d.name()+" are not in its db.bin")
-		if w.Best != nil && w.hasData(w.Best) && len(others) > 0 {
-			p.Kind, others[0].Kind = analyze.Choose, analyze.Choose
+		if w.Best != nil && w.hasData(w.Best) && len(others) > 0 && !g.endsBeforeDump(w, d.member) {
+			offerChoice(&p, &others[0])
 		}
 	}
 	return append([]plan.Draft{p}, others...)
+}
+
+// endsBeforeDump reports whether damage ends the usable log of w at a state that db.bin of m has passed. Keeping that log then gains nothing.
+func (g *group) endsBeforeDump(w, m *member) bool {
+	kept, _ := g.lastIDsOf(w)
+	isCutShort := w.Best.End < w.Node.Position.Index
+	return isCutShort && kept != nil && len(tablesAhead(kept, m.Database.Dump)) == 0
+}
+
+// offerChoice makes drafts the options of a decision. An option's title is one clause, so its advice becomes a warning.
+func offerChoice(options ...*plan.Draft) {
+	for _, d := range options {
+		d.Kind = analyze.Choose
+		if d.Title.Condition != "" {
+			d.Warnings = append(d.Warnings, d.Title.Lead+".")
+			d.Title.Lead = ""
+			d.Title.Condition = ""
+		}
+	}
 }
 
 func draftFromDump(g *group, w, m *member) (plan.Draft, error) {

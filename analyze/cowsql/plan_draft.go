@@ -8,6 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
@@ -72,6 +73,9 @@ func (d *draft) complete() (plan.Draft, bool) {
 				n.Rewrites = append(n.Rewrites, p.Evidence[0].File)
 			}
 		}
+	}
+	for _, p := range d.Problems.With(needsRemoval) {
+		d.Title.Suffix += prose.If(d.targets == 0, ". %s", p.FixTitle)
 	}
 	d.relocateOutput()
 	return d.Draft, d.IsFeasible()

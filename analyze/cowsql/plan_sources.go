@@ -239,8 +239,7 @@ func (server *singleServer) drafts() []plan.Draft {
 		d.ID = s.planID()
 		d.Secondary = !server.isRival(s)
 		if server.isRival(s) {
-			d.Kind = analyze.Choose
-			best.drafts[0].Kind = analyze.Choose
+			offerChoice(d, &best.drafts[0])
 		} else if d.Kind == analyze.Choose {
 			d.Kind = analyze.Repair
 		}

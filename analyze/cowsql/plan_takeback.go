@@ -111,7 +111,7 @@ func (m *member) chooseBack(stay, back plan.Draft, idle bool) []plan.Draft {
 	case idle:
 		return []plan.Draft{back, stay}
 	case dumped, lostEntries(&back) < lostEntries(&stay):
-		stay.Kind, back.Kind = analyze.Choose, analyze.Choose
+		offerChoice(&stay, &back)
 	}
 	return []plan.Draft{stay, back}
 }

@@ -18,6 +18,9 @@ func (g *group) drafts() []plan.Draft {
 	if len(g.serving) > 0 {
 		return servingDrafts(g)
 	}
+	if ask, ok := askForProperNames(g); ok {
+		return []plan.Draft{ask}
+	}
 	var out []plan.Draft
 	add := func(p plan.Draft, ok bool) {
 		if ok && !slices.ContainsFunc(out, func(q plan.Draft) bool { return q.ID == p.ID }) {

@@ -1,0 +1,47 @@
+package cowsql
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/parse/cowsql"
+)
+
+// checkCopyName reports a copy that has the name of one member and the identity of another. Its steps would go to the wrong host.
+func checkCopyName(g *parting, m *member) check.Problems {
+	own, ok := g.misnamedAs(m)
+	if !ok {
+		return nil
+	}
+	return check.Problems{check.New("LWC097", m.name(), m.itself("id "+m.Node.Identity.ID+", "+own.Address),
+		"This copy is named %s, but %s says that it is the member %s.", prose.Name(m.name()), m.Node.Identity.Source, g.properName(own))}
+}
+
+// misnamedAs returns the server that a copy belongs to, if the copy is named after another one. A directory that was read on its host, or
+// whose identity another directory has too, is really in the wrong place, and no new name helps.
+func (g *register) misnamedAs(m *member) (own cowsql.Server, isMisnamed bool) {
+	isReadOnHost := m.Node.Observed.Facts != nil || m.Node.Observed.Running
+	namesItself := m.Server != nil && m.Node.Identity.Source != "--id"
+	if g.reference == nil || !namesItself || m.isBackup() || isReadOnHost {
+		return own, false
+	}
+	isNamedAfter := func(s cowsql.Server) bool {
+		host := strings.Trim(s.Address[:max(0, strings.LastIndexByte(s.Address, ':'))], "[]")
+		return slices.Contains([]string{g.nameInLists(s), s.Address, host}, m.name())
+	}
+	if isNamedAfter(*m.Server) || !slices.ContainsFunc(g.reference.Servers, isNamedAfter) {
+		return own, false
+	}
+	return *m.Server, len(lists.Where(g.members, func(o *member) bool { return o.ID == m.ID })) == 1
+}
+
+// properName returns the name that the application has for a server, or else its address.
+func (g *register) properName(s cowsql.Server) string {
+	if name := g.nameInLists(s); name != "" {
+		return name
+	}
+	return s.Address
+}

@@ -1,0 +1,36 @@
+package cowsql
+
+import (
+	"fmt"
+
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/parse/hostlayout"
+)
+
+// checkUnlistedMembers compares the Raft configuration with the table nodes of Incus and LXD, both as of the end of the base's log.
+func checkUnlistedMembers(g *group, w *member) (found check.Problems) {
+	_, c := w.configuration()
+	isCurrent := w.Database != nil && w.Database.Index >= w.Node.Position.Index
+	hasNewestMembers := c != nil && g.reference != nil && c.Equal(*g.reference)
+	if !hasNewestMembers || len(w.Versions) == 0 || !isCurrent || g.rebuildsAllMembers() {
+		return nil
+	}
+	admin := prose.Either(w.Layout.Product == hostlayout.Incus, "incus admin", "lxd")
+	for _, s := range c.Servers {
+		row := lists.First(w.Versions, func(v Version) bool { return v.Address == s.Address })
+		isPendingVoter := row.IsPending && isVoter(s) && g.owner(s) == nil
+		if s.ID == w.ID || !isPendingVoter && !w.unknownToDaemon(s) {
+			continue
+		}
+		state := prose.Either(isPendingVoter, "its row in the table nodes is pending", "it has no row in the table nodes")
+		command := admin + recovery.Line(" cluster remove-raft-node %s", s.Address)
+		remedy := fmt.Sprintf("The daemons do not list the %s %s. If it has left the cluster, run this while the cluster is up: %s", s.Role, s.Address, command)
+		p := check.New("LWC096", "", g.referenceEvidence(), "%s is a %s in the Raft configuration, but %s.%s To remove it, run: %s",
+			s.Address, s.Role, state, prose.If(isVoter(s), " It still counts for the quorum."), command)
+		found = append(found, p.With(needsRemoval).Titled(remedy))
+	}
+	return found
+}

@@ -1,0 +1,75 @@
+package cowsql_test
+
+import (
+	"fmt"
+	"testing"
+	"testing/fstest"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/systems"
+	"github.com/lastwrite/lastwrite/fixtures/raftlog"
+)
+
+func TestRaftMemberThatTheDaemonDoesNotList(t *testing.T) {
+	server := standalone(t)
+	insert := func(member, state int) string {
+		return fmt.Sprintf("INSERT INTO nodes (name, description, address, schema, api_extensions, arch, state) "+
+			"SELECT 'n%d', '', '%s', schema, api_extensions, arch, %d FROM nodes WHERE id = 1;", member, address(member), state)
+	}
+	two := fmt.Sprintf("UPDATE nodes SET name = 'n1', address = '%s';", address(1)) + insert(2, 0)
+	for name, tt := range map[string]struct {
+		third      string
+		isReported bool
+	}{
+		"listed":  {insert(3, 0), false},
+		"deleted": {"", true},
+		"pending": {insert(3, 1), true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			files := withRows(t, server, two+tt.third)
+			files[globalDir+confSegment] = node(1, 1, []raftlog.Entry{change(1, voters(3))})[confSegment]
+			files["database/local.db"] = file(executed(t, files["database/local.db"].Data, fmt.Sprintf(
+				"DELETE FROM raft_nodes; INSERT INTO raft_nodes (id, address, role, name) VALUES (1, '%[1]s', 0, 'n1'), (2, '%[2]s', 0, 'n2');"+
+					"INSERT OR REPLACE INTO config (key, value) VALUES ('cluster.https_address', '%[1]s'), ('core.https_address', '%[1]s');",
+				address(1), address(2))))
+			found := analyzetest.Nodes{"n1": files}.Run(t, systems.All(), analyze.Options{})
+			var details string
+			for _, f := range found[0].Findings {
+				if f.ID == "LWC096" {
+					details += f.Detail
+				}
+			}
+			if !tt.isReported {
+				assert.Empty(t, details)
+				return
+			}
+			assert.Contains(t, details, "incus admin cluster remove-raft-node "+address(3))
+			assert.NotContains(t, details, address(2))
+		})
+	}
+}
+
+func TestCopiesUnderEachOthersNames(t *testing.T) {
+	incus := func(name string) fstest.MapFS { return loaded(t, "incus-layout", name, "") }
+	for name, copies := range map[string]map[string]fstest.MapFS{
+		"local.db":  {"server1": incus("server2"), "server2": incus("server1"), "server3": incus("server3")},
+		"info.yaml": {address(1): healthy(2), address(2): healthy(1), address(3): healthy(3)},
+	} {
+		c := judge(t, copies)
+		misnamed := 0
+		for _, f := range c.Findings {
+			if f.ID == "LWC097" {
+				misnamed++
+			}
+		}
+		assert.Equal(t, 2, misnamed, name)
+		assert.Len(t, c.Plans, 1, name)
+		assert.Empty(t, c.Plans[0].Commands, name)
+	}
+	c := judge(t, map[string]fstest.MapFS{"a": incus("server2"), "b": incus("server1"), "server3": incus("server3")})
+	analyzetest.AssertFindings(t, []analyze.Cluster{c})
+}

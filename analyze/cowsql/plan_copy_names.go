@@ -1,0 +1,20 @@
+package cowsql
+
+import (
+	"github.com/lastwrite/lastwrite/analyze/internal/plan"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// askForProperNames withholds all steps while copies are named after other members: each step names its host.
+func askForProperNames(g *group) (plan.Draft, bool) {
+	var facts []string
+	for _, m := range g.members {
+		if own, ok := g.misnamedAs(m); ok {
+			facts = append(facts, "the copy "+prose.Name(m.name())+" has the files of "+g.properName(own))
+		}
+	}
+	title := prose.Sentence(prose.Join(facts)) + ". Give each copy the name of its member, with NAME=PATH, and analyze again"
+	d := plan.Ask("name-the-copies", title, "the copies do not match their names")
+	d.Sought = true
+	return d, len(facts) > 0
+}
