@@ -105,3 +105,15 @@ func TestRepairFromTheDumpIsNoDamage(t *testing.T) {
 	assert.Equal(t, analyze.Fine, c.Answer.Kind)
 	assert.Regexp(t, "^nothing is lost", c.Answer.Loses.Text)
 }
+
+func TestDivergedCopiesAreADecisionUnderAnyName(t *testing.T) {
+	c := fixtures.Field(t, "cowsql", "copy-before-and-live-directory")
+	diverged := folder{t, t.TempDir()}
+	equal := folder{t, t.TempDir()}
+	for i, day := range []string{"monday", "friday"} {
+		diverged.adopt(c.Nodes[i].Path, day)
+		equal.adopt(c.Nodes[0].Path, day)
+	}
+	assert.Equal(t, analyze.Choose, documentOf(t, diverged.path("monday"), diverged.path("friday")).Clusters[0].Answer.Kind)
+	assert.Len(t, documentOf(t, equal.path("monday"), equal.path("friday")).Clusters[0].Nodes, 1, "a series of backups")
+}

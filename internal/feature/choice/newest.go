@@ -14,12 +14,12 @@ import (
 // Newest chooses for commands that read data: the members, the backups that the request names, and the newest intact
 // chain of each job. Nothing is verified, and a damaged backup counts if there is no other, because rows can be read from it.
 func Newest(ctx context.Context, list *inventory.List, r Request) (*Choice, error) {
-	return newChooser(ctx, list, r).chooseNewest(ctx, func(chain []*backups.Backup) int { return chain[0].Argument })
+	return newComparingChooser(ctx, list, r).chooseNewest(ctx, func(chain []*backups.Backup) int { return chain[0].Argument })
 }
 
 // NewestOfEachPath is Newest for a comparison: a backup stays a node although another path has an increment of it.
 func NewestOfEachPath(ctx context.Context, list *inventory.List, r Request) (*Choice, error) {
-	return newChooser(ctx, list, r).chooseNewest(ctx, func(chain []*backups.Backup) int { return chain[len(chain)-1].Argument })
+	return newComparingChooser(ctx, list, r).chooseNewest(ctx, func(chain []*backups.Backup) int { return chain[len(chain)-1].Argument })
 }
 
 // chooseNewest takes one chain for each job and path. argumentOf says to which path a chain belongs.

@@ -18,7 +18,7 @@ import (
 
 // ForRecovery chooses the members, and the backups of the newest restorable point. It verifies each job only back to that point.
 func ForRecovery(ctx context.Context, list *inventory.List, r Request) (*Choice, error) {
-	c := newChooser(ctx, list, r)
+	c := newComparingChooser(ctx, list, r)
 	f := c.folder
 	f.Walk(ctx, c.isNamed, func(b *backups.Backup) bool {
 		needsNoVerdict := c.isSelfExplanatory(b) || b.Kind == backups.Dump && len(c.membersOf(b.System())) > 0 && !c.isRequested(b)
@@ -39,7 +39,7 @@ func ForRecovery(ctx context.Context, list *inventory.List, r Request) (*Choice,
 
 // ForBundle is ForRecovery with a verdict on every backup, so that the bundle also answers verify.
 func ForBundle(ctx context.Context, list *inventory.List, r Request) (*Choice, error) {
-	c := newChooser(ctx, list, r)
+	c := newComparingChooser(ctx, list, r)
 	c.verifyAll(ctx)
 	return c.chooseForRecovery(ctx)
 }
