@@ -19,6 +19,8 @@ var (
 		`Failed applying patch.*(?:database|record|config|option|\brows?\b|invalid|not valid)`)
 	// localFailure marks those of local.db (lxc/incus cmd/incusd/daemon.go initializeDbObject).
 	localFailure = regexp.MustCompile(`Error creating database`)
+	// patchFailure marks a statement of the operator's own file (lxc/incus internal/server/db/schema/schema.go Ensure).
+	patchFailure = regexp.MustCompile(`(?i)failed to execute queries from \S*(patch\.(?:global|local)\.sql)`)
 	schemaHole   = regexp.MustCompile(`Missing updates`)
 	schemaWords  = regexp.MustCompile(`(?i)ensure schema`)
 	// configWords matches prose such as "volume config", which does not mean the table config.
@@ -76,4 +78,11 @@ func (m *member) withRowInspection(p check.Problem, base *member) check.Problem 
 	p.Detail += where
 	return p.Titled("Correct the rows").FixedBy(m.manualFix("Open " + database + " with sqlite3, and find the rows that the error describes." + where +
 		" Write the statements that correct them into " + patch + ". The daemon runs that file once, before its updates."))
+}
+
+// withPatchCorrection gives a start that failed in a patch file its remedy. The rows are not at fault.
+func (m *member) withPatchCorrection(p check.Problem, name string) check.Problem {
+	file := m.live(m.host(), path.Join(path.Dir(m.Data), name))
+	p.Severity = analyze.Error
+	return p.Titled("Correct " + name).FixedBy(m.manualFix("Correct the statement in " + file + " that the error describes, or move that file away."))
 }

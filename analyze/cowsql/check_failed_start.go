@@ -40,6 +40,10 @@ func checkFailedStart(g *group, w *member) (found check.Problems) {
 		p := m.failedStartProblem("LWC093", "Its files load, but its last start failed. Unless the cause was removed since, the next start fails too.")
 		p.Lead = fmt.Sprintf("The last start of %s failed %s.", m.name(), m.quotedError())
 		p = p.Titled("Fix the cause").FixedBy(m.manualFix("Remove the cause that the quoted message names."))
+		if patch := patchFailure.FindStringSubmatch(last.Error); patch != nil {
+			found = append(found, m.withPatchCorrection(p, patch[1]))
+			continue
+		}
 		if isRowFailure {
 			p = m.withRowInspection(p, w)
 		}

@@ -43,6 +43,8 @@ func TestFailedStart(t *testing.T) {
 			"LWC093", "same name and pool (id 7, 8)", "patch.global.sql"},
 		{"an orphan", update("FOREIGN KEY constraint failed"), "LWC093", "of deleted volumes (id 3)", "DELETE FROM volumes_config WHERE rowid IN (3);"},
 		{"another update", update("no such table: x"), "LWC093", "", "patch.global.sql"},
+		{"the operator's patch", failed("failed to ensure schema: failed to execute queries from /var/lib/incus/database/patch.global.sql: no such table: x"),
+			"LWC093", "", "Correct the statement in /var/lib/incus/database/patch.global.sql"},
 		{"an index", update("UNIQUE constraint failed: index 'volumes_config_unique_key'"), "LWC093", "earlier row (id 2)", "DELETE FROM volumes_config"},
 		{"a patch needs a pool", string(fixtures.Log(t, "incus-pool-patch")),
 			"LWC094", "tank (dir, source /srv/disk/tank, 0 volumes)", "SET state = 0 WHERE id IN (42);"},
