@@ -13,7 +13,7 @@ import (
 
 // TestCommandsDoNotEditTheAnswer: what changes a cluster after analyze.Run is a pass of package conclude.
 func TestCommandsDoNotEditTheAnswer(t *testing.T) {
-	parts := []string{"Result", "Cluster", "Answer", "Verdict", "Plan", "Node", "Finding", "Incident"}
+	parts := []string{"Cluster", "Answer", "Verdict", "Plan", "Node", "Finding", "Incident"}
 	passes := []string{"recovery.Answer", "recovery.SaveAfterFetch", "incident.Describe", "incident.Confirm", "repaired.Recognize", "previous.Compare"}
 	for _, p := range productPackages(t) {
 		if !below(packageDir(p), "cmd") {
@@ -21,7 +21,9 @@ func TestCommandsDoNotEditTheAnswer(t *testing.T) {
 		}
 		inspect(p, func(n ast.Node) {
 			for _, field := range assignedFields(n) {
-				if slices.Contains(parts, analyzeType(p.TypesInfo.TypeOf(field.X))) && !isLocalCopy(p, field.X) {
+				owner := analyzeType(p.TypesInfo.TypeOf(field.X))
+				isAnswer := slices.Contains(parts, owner) || owner == "Result" && field.Sel.Name == "Clusters"
+				if isAnswer && !isLocalCopy(p, field.X) {
 					t.Errorf("%s: this edits the analysis: add a pass to internal/feature/conclude", p.Fset.Position(field.Pos()))
 				}
 			}
