@@ -40,7 +40,7 @@ type Env struct {
 	Terminal func(w io.Writer) (width int, ok bool)
 	TempDir  string           // "" for the system's
 	Root     string           // of the machine, whose servers may have parts outside of their data directories; "" for none
-	Now      func() time.Time // only --custody and --max-age look at the clock
+	Now      func() time.Time // for --custody and verify; nil means time.Now
 
 	meter *progress.Meter // nil without a terminal
 }
@@ -180,6 +180,9 @@ func complain(env Env, err error) int {
 
 // Root returns the command tree.
 func Root(env Env) *cobra.Command {
+	if env.Now == nil {
+		env.Now = time.Now
+	}
 	root := &cobra.Command{
 		Use:   "lastwrite",
 		Short: "Offline recovery tool for failed database clusters",

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -24,7 +23,6 @@ import (
 func run(width int, args ...string) (stdout, stderr string, status int) {
 	var out, complaints bytes.Buffer
 	status = command.Main(args, command.Env{
-		Now:    time.Now,
 		Stdout: &out, Stderr: &complaints, Getenv: func(string) string { return "" },
 		Terminal: func(io.Writer) (int, bool) { return width, width > 0 },
 	})
