@@ -25,6 +25,10 @@ func (s *step) pending() shell.Code {
 		if !s.isRewritten && s.List == "" && !s.isMountPoint() {
 			return s.test(Exists(""))
 		}
+	case PlaceTree:
+		if s.phase == switchToStaged && !s.isMountPoint() && len(s.guards) > len(s.Guards) { // see step.requireFreeName
+			return s.guards[len(s.guards)-1]
+		}
 	case Place:
 		if s.Host.seesFiles() {
 			// The original may have the same content, but cp -a also gives the copy its time.
