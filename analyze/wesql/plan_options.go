@@ -96,13 +96,14 @@ func (g *group) storeOptions(f *optionFile) {
 }
 
 // placeholderLine matches a line of these option files whose value only the operator knows.
-const placeholderLine = "=(DATADIR|SERVER_ID|PROVIDER|REGION|BUCKET|REPOSITORY|BRANCH|ID_OF_THE_LOST_NODE)$"
+const placeholderLine = "=(DATADIR|SERVER_ID|PROVIDER|REGION|BUCKET|REPOSITORY|BRANCH|ID_OF_.*)$"
 
 // rejectPlaceholders stops a plan before a server reads an option file that still has a placeholder.
 func rejectPlaceholders(h *recovery.Host, file string) recovery.Action {
+	hasNone := shell.Cmd("! grep -E").With(recovery.Quote(placeholderLine), recovery.Quote(file))
 	return recovery.Action{
 		Op: recovery.Run, Host: h, Decides: true, IsTest: true,
-		Code:    shell.And(shell.Cmd(recovery.Line("test -r %s", file)), shell.Cmd(recovery.Line("! grep -E %s %s", placeholderLine, file))),
+		Code:    shell.And(shell.Cmd(recovery.Line("test -r %s", file)), hasNone),
 		Does:    "check that the option file has no placeholder",
 		Failure: "replace the values in capitals in " + file + ", then continue",
 	}
