@@ -44,7 +44,7 @@ type Series struct {
 	Warning   string        `json:"warning,omitempty"`
 	IsRetired bool          `json:"retired,omitempty"` // its database is taken for dropped; the warning about that fails no check
 	// Encrypted is the time of its newest file, if only the age and the size of that can be seen.
-	Encrypted time.Time `json:"encrypted,omitzero"`
+	Encrypted time.Time `json:"encrypted,omitempty,omitzero"`
 }
 
 // A RestorePoint is the newest state that can be restored, or the newest that is not after --until.
