@@ -312,10 +312,10 @@ func TestConditions(t *testing.T) {
 		{"no group UUID, nobody knows why", node(t, "n", 1, common).crashed(20).in(3, 0, 3).state(zero, -1, false), stateLost},
 		{"left the group with the zero UUID", node(t, "n", 1, common).state(zero, -1, false), inconsistent},
 		{"a failed write set where the data ends", node(t, "n", 1, common).crashed(20).in(3, 0, 3).state(zero, -1, false).with(func(m *model) {
-			m.Failed = []ondisk.FailedWriteSet{{"GRA_2_20_v2.log", 20}}
+			m.Failed = []ondisk.FailedWriteSet{{File: "GRA_2_20_v2.log", Seqno: 20}}
 		}), inconsistent},
 		{"an old failed write set proves nothing", node(t, "n", 1, common, schema("alter")).crashed(20).in(3, 0, 3).state(zero, -1, false).with(func(m *model) {
-			m.Failed = []ondisk.FailedWriteSet{{"GRA_2_7_v2.log", 7}}
+			m.Failed = []ondisk.FailedWriteSet{{File: "GRA_2_7_v2.log", Seqno: 7}}
 		}), schemaChange},
 		{"the error log says so", node(t, "n", 1, common).crashed(20).in(3, 0, 3).state(zero, -1, false).with(func(m *model) {
 			m.Log.Inconsistent = &ondisk.LogLine{Seqno: 20}

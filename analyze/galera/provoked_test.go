@@ -75,7 +75,7 @@ func provocations(t *testing.T) []provocation {
 		{"LWG039", "n1", []maker{n("n1").with(func(m *model) {
 			m.Engine.Exact, m.Unread = false, galera.ParseTransferInfo("donor_galera_info", nil).Damage
 		})}},
-		{"LWG040", "n1", []maker{n("n1").with(func(m *model) { m.Failed = []ondisk.FailedWriteSet{{"GRA_1_7.log", 7}} })}},
+		{"LWG040", "n1", []maker{n("n1").with(func(m *model) { m.Failed = []ondisk.FailedWriteSet{{File: "GRA_1_7.log", Seqno: 7}} })}},
 		{"LWG041", "n1", []maker{n("n1").with(alter)}},
 		{"LWG042", "n1", []maker{node(t, "n1", 1, common, members("n1"), members("n1"), members("n1")), node(t, "n2", 1, common, writes("x", 2))}},
 		{"LWG044", "n1", []maker{n("n1").with(options(func(s *optionfile.Server) {

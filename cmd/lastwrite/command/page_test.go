@@ -155,11 +155,10 @@ func TestCodeOfAStrictReportSelectsThePlanUntilANodeChanges(t *testing.T) {
 }
 
 func TestReadmeShowsAWholePage(t *testing.T) {
-	given := fixtures.Open(t, "galera", "tassta-d-lion-stopped-then-power-loss")
-	page := rendered(t, analyseTest(t, nodeArguments(given)).document, "text", true)
-	page = strings.ReplaceAll(page, given.Dir+"/", "")
 	readme, err := os.ReadFile("../../../README.md")
 	require.NoError(t, err)
+	t.Chdir(fixtures.Open(t, "galera", "tassta-d-lion-stopped-then-power-loss").Dir)
+	page := rendered(t, analyseTest(t, arguments([]string{"garbd", "node1", "node2"})).document, "text", true)
 	assert.Contains(t, string(readme), "```text\n"+page+"```")
 	assert.LessOrEqual(t, rows(page), 23)
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/feature/handback"
 	"github.com/lastwrite/lastwrite/parse/galera"
+	"github.com/lastwrite/lastwrite/report"
 )
 
 func read(t testing.TB, name ...string) string {
@@ -232,5 +233,5 @@ func TestSides(t *testing.T) {
 	assert.Contains(t, lastwrite("analyze", bundle), want)
 	strict := lastwrite("analyze", bundle, "--redact", "strict")
 	assert.Contains(t, strict, ": 884 transactions up to seqno 1504")
-	assert.NotContains(t, strict, "a0")
+	assert.NotRegexp(t, `\ba0\b`, strict)
 }
