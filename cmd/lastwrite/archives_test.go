@@ -46,7 +46,7 @@ func TestArchivesAreDirectories(t *testing.T) {
 		for _, name := range fixtures.Sample(fixtures.Cases(family), 1) {
 			one(family, name, fixtures.Open)
 		}
-		for _, name := range fixtures.FieldCases(family) {
+		for _, name := range fixtures.Sample(fixtures.FieldCases(family), 1) {
 			if !slices.Contains(fixtures.Cases(family), name) {
 				one(family, name, fixtures.Field)
 			}

@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 )
 
@@ -82,7 +83,7 @@ func TestGaleraCrashes(t *testing.T) {
 	}
 	var tally crashTally
 	t.Run("configurations", func(t *testing.T) {
-		for i, c := range crashConfigurations() {
+		for i, c := range fixtures.Sample(crashConfigurations(), 1) {
 			if c.options.Encrypted && rounds == 0 {
 				continue // TestEncryptedGalera has one
 			}

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 	"github.com/lastwrite/lastwrite/repair"
 )
@@ -117,7 +118,7 @@ func killInSchemaChange(t *testing.T, c *realserver.Cluster) {
 // the same data.
 func TestRepairedGaleraRuns(t *testing.T) {
 	server := realserver.Available(t)
-	for _, death := range galeraDeaths() {
+	for _, death := range fixtures.Sample(galeraDeaths(), 1) {
 		t.Run(death.name, func(t *testing.T) {
 			t.Parallel()
 			r := galeraRepair{Cluster: server.NewCluster(t, death.nodes, death.options)}

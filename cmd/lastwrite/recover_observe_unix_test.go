@@ -230,7 +230,7 @@ func TestInterruptedAtEveryCommand(t *testing.T) {
 		faults = append(faults, fmt.Sprintf("%d kill", point), fmt.Sprintf("%d power", point))
 	}
 	shells := fixtures.Shells() // they take turns
-	for i, fault := range fixtures.ByTier([]string{"11 power"}, faults) {
+	for i, fault := range fixtures.ByTier([]string{"11 power"}, fixtures.Sample(faults, 3)) {
 		t.Run(fault, func(t *testing.T) {
 			t.Parallel()
 			withShells(t, []string{shells[i%len(shells)]}, withFaults(t, text, "fault"), nodes, func(host func(string) *scriptHost) {

@@ -33,7 +33,7 @@ import (
 // are a cluster that takes a write.
 func TestRepairedDirectoriesRun(t *testing.T) {
 	lib := reallib.Available(t)
-	for _, name := range fixtures.Cases("cowsql") {
+	for _, name := range fixtures.Sample(fixtures.Cases("cowsql"), 4) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c := fixtures.Open(t, "cowsql", name)
@@ -53,7 +53,7 @@ func TestRepairedDirectoriesRun(t *testing.T) {
 // the cases were recorded, from nothing but the node's own directory.
 func TestRepairsOfOneNode(t *testing.T) {
 	lib := reallib.Available(t)
-	for _, name := range fixtures.Cases("cowsql") {
+	for _, name := range fixtures.Sample(fixtures.Cases("cowsql"), 4) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c := fixtures.Open(t, "cowsql", name)

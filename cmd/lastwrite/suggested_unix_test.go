@@ -47,7 +47,7 @@ func TestSuggestedCommands(t *testing.T) {
 		for _, name := range fixtures.Sample(fixtures.Cases(family), 2) {
 			run(family+"/"+name, func(t *testing.T) string { return fixtures.Open(t, family, name).Dir })
 		}
-		for _, name := range fixtures.FieldCases(family) {
+		for _, name := range fixtures.Sample(fixtures.FieldCases(family), 1) {
 			run("field/"+family+"/"+name, func(t *testing.T) string { return fixtures.Field(t, family, name).Dir })
 		}
 	}

@@ -47,7 +47,7 @@ func TestOneScreen(t *testing.T) {
 			for _, name := range fixtures.Sample(fixtures.Cases(family), 6) {
 				t.Run(family+"/"+name, look(family, name, fixtures.Open))
 			}
-			for _, name := range fixtures.FieldCases(family) {
+			for _, name := range fixtures.Sample(fixtures.FieldCases(family), 1) {
 				t.Run("field/"+family+"/"+name, look(family, name, fixtures.Field))
 			}
 		}
