@@ -17,7 +17,6 @@ import (
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/feature/handback"
 	"github.com/lastwrite/lastwrite/parse/galera"
-	"github.com/lastwrite/lastwrite/report"
 )
 
 func read(t testing.TB, name ...string) string {
