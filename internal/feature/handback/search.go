@@ -107,13 +107,6 @@ func (s *Search) hasStatement(st *ddl.Statement) bool {
 	return s.tables == nil || slices.ContainsFunc(slices.Concat(st.Tables, redefined(st, false)), s.tables.MayHave)
 }
 
-// outline returns the start of a statement without its values, which may be secrets.
-func outline(statement []byte) string {
-	const read, shown = 4096, 120
-	text := []rune(ddl.Outline(string(statement[:min(len(statement), read)])))
-	return string(text[:min(len(text), shown)]) + prose.If(len(text) > shown, " ...")
-}
-
 // List prints one line for each gap, and for each selected statement and transaction that changes at
 // least minRows rows of the selected tables. The caller escapes the lines.
 func (s *Search) List(ctx context.Context, minRows int64, printLine func(string)) (matches int, hasGaps bool, err error) {
@@ -146,11 +139,12 @@ func (s *Search) List(ctx context.Context, minRows int64, printLine func(string)
 // describe returns the row counts of a transaction and the statement that changed the most rows, "" if it is not selected.
 func (s *Search) describe(t *transaction, minRows int64) (string, error) {
 	if i := slices.IndexFunc(t.parsed, s.hasStatement); i >= 0 {
-		return "statement  " + outline(t.statements[i]), nil
+		return "statement  " + ddl.Brief(t.statements[i]) + ddl.Mark(t.statements[i], 0, 0), nil
 	}
 	counts := &Summary{tables: map[string]*Table{}}
 	var statement, largest []byte
 	var total, ofStatement, ofLargest int64
+	var changed [3]int64 // by operation
 	err := s.decoder.events(t, func(e *rowlog.Event, m *tableMap) error {
 		if text := e.Annotation(); text != nil {
 			statement, ofStatement = bytes.Clone(text), 0
@@ -162,6 +156,7 @@ func (s *Search) describe(t *transaction, minRows int64) (string, error) {
 		n := rows.Count(m.TableMap, &s.lost.change)
 		if counts.countRows(m, t.seqno, rows.Operation, n, ""); s.hasTable(m) {
 			total, ofStatement = total+max(n, 1), ofStatement+max(n, 1)
+			changed[rows.Operation] += n
 		}
 		if ofStatement > ofLargest {
 			largest, ofLargest = statement, ofStatement
@@ -178,7 +173,8 @@ func (s *Search) describe(t *transaction, minRows int64) (string, error) {
 			prose.If(c.Deleted > 0, " %d deleted", c.Deleted)
 		parts = append(parts, name+":"+strings.TrimSuffix(text, ","))
 	}
-	return strings.Join(parts, "; ") + "  " + cmp.Or(outline(largest), "(statement not logged)"), err
+	mark := ddl.Mark(largest, changed[rowlog.Update], changed[rowlog.Delete])
+	return strings.Join(parts, "; ") + "  " + cmp.Or(ddl.Brief(largest), "(statement not logged)") + mark, err
 }
 
 // isInFlight reports whether missing seqnos may be those that a running server wrote while its files were read.

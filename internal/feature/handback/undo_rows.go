@@ -54,7 +54,7 @@ func (u *undoer) reverse(t *transaction) error {
 	}
 	for i, st := range t.parsed {
 		if u.hasStatement(st) && !st.IsMaintenance() {
-			u.summary.cannotUndo(t.seqno, "no old rows or definitions are logged for "+outline(t.statements[i]))
+			u.summary.cannotUndo(t.seqno, "no old rows or definitions are logged for "+ddl.Brief(t.statements[i]))
 		}
 	}
 	isSelected := slices.ContainsFunc(events, func(e rowsEvent) bool { return u.hasTable(e.table) })

@@ -42,6 +42,7 @@ type SQL struct {
 	lookedUp  *Table // whose column names the session has
 
 	isResumable       bool
+	isStaged          bool // see NewStagedSQL
 	needsConfirmation bool
 }
 

@@ -66,9 +66,15 @@ func (s *SQL) Statement(st *rowlog.Statement) {
 	}
 	var set, reset []string
 	for _, v := range s.settings(&session) {
+		if s.isStaged && v.Name == foreignKeyChecks {
+			continue
+		}
 		if set = append(set, v.Name+" = "+v.Value); !strings.Contains(rowSession, v.Name) {
 			reset = append(reset, v.Name+" = DEFAULT")
 		}
+	}
+	if s.isStaged {
+		set = append(set, foreignKeyChecks+" = 0")
 	}
 	s.w.WriteString("SET SESSION " + strings.Join(set, ", ") + ";\n")
 	s.text(st.Text, sqltext.CharsetOf(session.ClientCollation))

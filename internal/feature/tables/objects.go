@@ -95,26 +95,8 @@ func (c *Catalog) readViews() (views []*objectdef.Object) {
 }
 
 // inOrderOfUse puts each view after those that it names.
-func inOrderOfUse(all []*objectdef.Object) (ordered []*objectdef.Object) {
-	byName := map[ddl.Name][]*objectdef.Object{}
-	for _, view := range all {
-		name := ddl.NewName(view.Database, view.Name)
-		byName[name] = append(byName[name], view)
-	}
-	isVisited := map[*objectdef.Object]bool{}
-	var visit func(views []*objectdef.Object)
-	visit = func(views []*objectdef.Object) {
-		for _, view := range views {
-			if isVisited[view] {
-				continue
-			}
-			isVisited[view] = true
-			for _, name := range ddl.Parse(view.Create, "").Mentions { // the server qualifies every table
-				visit(byName[name])
-			}
-			ordered = append(ordered, view)
-		}
-	}
-	visit(all)
-	return ordered
+func inOrderOfUse(all []*objectdef.Object) []*objectdef.Object {
+	return ddl.InOrderOfUse(all, func(view *objectdef.Object) (ddl.Name, []ddl.Name) {
+		return ddl.NewName(view.Database, view.Name), ddl.Parse(view.Create, "").Mentions // the server qualifies every table
+	})
 }

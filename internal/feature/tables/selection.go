@@ -98,6 +98,13 @@ func (s *Selection) Filter(entries []*Entry) []*Entry {
 	return slices.DeleteFunc(slices.Clone(entries), func(e *Entry) bool { return !s.Has(e.Database, e.Table) })
 }
 
+// Reset forgets what the patterns have matched.
+func (s *Selection) Reset() {
+	for _, p := range s.patterns {
+		p.hasMatched = false
+	}
+}
+
 // Unmatched returns an error for the first pattern that has selected nothing so far.
 func (s *Selection) Unmatched() error {
 	for _, p := range s.patterns {

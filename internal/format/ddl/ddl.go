@@ -43,7 +43,10 @@ type Statement struct {
 	Tables      []Name // the tables, views and sequences whose definitions or rows it changes
 	Mentions    []Name // every word that may be the name of an object
 	ForeignKeys []ForeignKey
+	Places      []Place // in the order of the text; those with the role Parent are in the order of ForeignKeys
 
+	Replaces      bool // OR REPLACE
+	IsTemporary   bool
 	IsConditional bool // IF EXISTS, IF NOT EXISTS or OR REPLACE
 	OnlyCreates   bool // it leaves an existing table or database as it is
 	KeepsRows     bool // it changes no row of an existing table
@@ -85,7 +88,7 @@ func Parse(text, database string) *Statement {
 	s := &Statement{HasComments: len(p.tokens) < len(all)}
 	for words := p; len(words.tokens) > 0; {
 		if words.tokens[0].isName() {
-			s.Mentions = append(s.Mentions, words.name())
+			s.Mentions = append(s.Mentions, words.place(Subject).Name())
 		} else {
 			words.next()
 		}
@@ -98,7 +101,9 @@ func Parse(text, database string) *Statement {
 		p.accept("TABLE")
 		s.Kind = "TABLE"
 	case "CREATE", "ALTER", "DROP", "RENAME":
-		s.IsConditional = p.accept("OR", "REPLACE")
+		s.Replaces = p.accept("OR", "REPLACE")
+		s.IsConditional = s.Replaces
+		s.IsTemporary = p.accept("TEMPORARY")
 		s.Kind = p.kind()
 		s.OnlyCreates = s.Verb == "CREATE" && !s.IsConditional && (s.IsAboutTables() || s.Kind == "DATABASE")
 	}
@@ -123,11 +128,7 @@ func altersNoRow(p *Phrase) bool {
 	if !p.Accept("ALTER", "TABLE") && !p.Accept("ALTER", "ONLINE", "TABLE") {
 		return false
 	}
-	p.Accept("IF", "EXISTS")
-	p.Next()
-	if p.Accept(".") {
-		p.Next()
-	}
+	p.skipTableName()
 	for clause := range p.Split(",") {
 		if !slices.ContainsFunc(rowlessClauses, func(start string) bool { return clause.Accept(strings.Fields(start)...) }) {
 			return false
@@ -168,15 +169,6 @@ func (p *parser) skipPast(keywords ...string) bool {
 	return false
 }
 
-func (p *parser) name() Name {
-	p.accept(".")
-	first := p.next().text
-	if p.accept(".") {
-		return NewName(first, p.next().text)
-	}
-	return NewName(p.database, first)
-}
-
 // kind skips modifiers such as DEFINER = user@host.
 func (p *parser) kind() string {
 	for len(p.tokens) > 0 {
@@ -198,18 +190,23 @@ func (p *parser) targets(s *Statement) {
 	isBody := s.Kind == "PACKAGE" && p.accept("BODY")
 	s.IsConditional = p.condition() || s.IsConditional || isBody
 	if s.Kind == "DATABASE" {
-		s.Targets = []Name{NewName(p.next().text, "")}
+		s.Places = []Place{p.databasePlace()}
+		s.Targets = []Name{s.Places[0].Name()}
 		return
 	}
-	s.Targets = []Name{p.name()}
+	s.Targets = []Name{p.locate(s, Subject)}
 	switch {
 	case s.Kind == "INDEX" || s.Kind == "TRIGGER":
-		if p.database = s.Targets[0].Database; p.skipPast("ON") {
-			s.Tables = []Name{p.name()}
+		if p.database = s.Places[0].Database; p.skipPast("ON") {
+			s.Tables = []Name{p.locate(s, Owner)}
 		}
 	case s.Verb == "DROP" || s.Verb == "RENAME":
 		for p.skipPast(",", "TO") {
-			s.Targets = append(s.Targets, p.name())
+			role := Subject
+			if s.Verb == "RENAME" && len(s.Targets)%2 == 1 {
+				role = Renamed
+			}
+			s.Targets = append(s.Targets, p.locate(s, role))
 		}
 	case s.Kind == "TABLE":
 		p.tableClauses(s)
@@ -224,21 +221,23 @@ func (p *parser) tableClauses(s *Statement) {
 	var columns []string // of the current clause
 	depth, startsClause := 0, true
 	if s.Verb == "CREATE" {
-		p.accept("(")
+		if p.accept("("); p.accept("LIKE") {
+			p.locate(s, Template)
+		}
 	}
 	for len(p.tokens) > 0 {
 		switch {
 		case p.accept("FOREIGN", "KEY"):
 			columns, startsClause = p.columns(), false
 		case p.accept("REFERENCES"):
-			s.ForeignKeys = append(s.ForeignKeys, p.reference(s.Targets[0], columns))
+			s.ForeignKeys = append(s.ForeignKeys, p.reference(s, columns))
 		case p.accept("RENAME"):
 			if !p.acceptAny("COLUMN", "INDEX", "KEY") {
 				p.acceptAny("TO", "AS", "=")
-				s.Targets = append(s.Targets, p.name())
+				s.Targets = append(s.Targets, p.locate(s, Renamed))
 			}
 		case p.accept("TABLE"): // EXCHANGE PARTITION, CONVERT
-			s.Targets = append(s.Targets, p.name())
+			s.Targets = append(s.Targets, p.locate(s, Partner))
 		case p.acceptAny("ADD", "COLUMN", "MODIFY") || p.condition():
 		case p.accept("("):
 			depth++
@@ -270,9 +269,9 @@ func (p *parser) columns() (names []string) {
 	return names
 }
 
-func (p *parser) reference(child Name, columns []string) ForeignKey {
-	inChild := parser{p.tokens, child.Database}
-	k := ForeignKey{Child: child, Parent: inChild.name(), Columns: columns, ParentColumns: columns}
+func (p *parser) reference(s *Statement, columns []string) ForeignKey {
+	inChild := parser{p.tokens, s.Places[0].Database}
+	k := ForeignKey{Child: s.Targets[0], Parent: inChild.locate(s, Parent), Columns: columns, ParentColumns: columns}
 	if p.tokens = inChild.tokens; inChild.accept("(") {
 		k.ParentColumns = p.columns()
 	}

@@ -1,7 +1,9 @@
 package ddl
 
 import (
+	"iter"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -45,23 +47,31 @@ func isWordByte(b byte) bool {
 }
 
 // tokenize splits a statement. The content of a versioned comment is SQL.
-func tokenize(text string) (tokens []token) {
-	for at := 0; at < len(text); {
-		rest := text[at:]
-		switch {
-		case rest[0] <= ' ':
-			at++
-		case rest[0] == '/' && versionedComment.MatchString(rest) && !strings.HasPrefix(rest, "/*M!999999"): // no server has that version
-			at += len(versionedComment.FindString(rest))
-		case strings.HasPrefix(rest, "*/") && !strings.HasPrefix(rest, "*/*"):
-			at += 2
-		default:
-			t, length := firstToken(rest)
-			t.start, t.end = at, at+length
-			tokens, at = append(tokens, t), t.end
+func tokenize(text string) []token { return slices.Collect(eachToken(text)) }
+
+// eachToken is tokenize in constant memory, for statements with rows.
+func eachToken(text string) iter.Seq[token] {
+	return func(yield func(token) bool) {
+		for at := 0; at < len(text); {
+			rest := text[at:]
+			switch {
+			case rest[0] <= ' ':
+				at++
+			case rest[0] == '/' && versionedComment.MatchString(rest) && !strings.HasPrefix(rest, "/*M!999999"): // no server has that version
+				at += len(versionedComment.FindString(rest))
+			case strings.HasPrefix(rest, "*/") && !strings.HasPrefix(rest, "*/*"):
+				at += 2
+			default:
+				t, length := firstToken(rest)
+				t.start = at
+				t.end = at + length
+				if !yield(t) {
+					return
+				}
+				at = t.end
+			}
 		}
 	}
-	return tokens
 }
 
 func firstToken(text string) (t token, length int) {
@@ -80,7 +90,7 @@ func firstToken(text string) (t token, length int) {
 	case strings.HasPrefix(text, "/*"):
 		_, rest, _ := strings.Cut(text[2:], "*/")
 		return token{kind: comment}, len(text) - len(rest)
-	case lineComment.MatchString(text):
+	case (text[0] == '#' || text[0] == '-') && lineComment.MatchString(text):
 		_, rest, _ := strings.Cut(text, "\n")
 		return token{kind: comment}, len(text) - len(rest)
 	}
@@ -122,4 +132,23 @@ func Outline(text string) string {
 		}
 	}
 	return out.String()
+}
+
+// Brief returns the start of the outline of a statement. It ends before a quote that follows a backslash: sql_mode
+// decides whether that closes a string, so the text after it could be a value.
+func Brief(statement []byte) string {
+	const read, shown = 4096, 120
+	start := string(statement[:min(len(statement), read)])
+	isCut := false
+	for _, ambiguous := range []string{`\'`, `\"`} {
+		if at := strings.Index(start, ambiguous); at >= 0 {
+			start = start[:at]
+			isCut = true
+		}
+	}
+	text := []rune(Outline(start))
+	if isCut || len(text) > shown {
+		return string(text[:min(len(text), shown)]) + " ..."
+	}
+	return string(text)
 }

@@ -62,24 +62,30 @@ func Parse(b []byte, hasChecksum bool) (Event, error) {
 		Time: binary.LittleEndian.Uint32(b), Type: binlog.Type(b[4]), ServerID: binary.LittleEndian.Uint32(b[5:]),
 		Flags: binary.LittleEndian.Uint16(b[17:]), Body: b[binlog.HeaderSize:],
 	}
+	err := e.Uncompress()
+	return e, err
+}
+
+// Uncompress expands a compressed event of MariaDB into its plain type.
+func (e *Event) Uncompress() error {
 	switch {
 	case e.Type == binlog.QueryCompressedType:
 		e.Type = binlog.QueryType
-		s, err := ParseStatement(&e)
+		s, err := ParseStatement(e)
 		if err != nil {
-			return e, err
+			return err
 		}
-		return e, e.expand(s.Text)
+		return e.expand(s.Text)
 	case e.Type >= firstCompressed && e.Type <= lastCompressed:
 		n := e.Type - firstCompressed
 		e.Type = [...]binlog.Type{writeRowsV1, writeRowsV2}[n/3] + n%3
-		r, err := ParseRows(&e)
+		r, err := ParseRows(e)
 		if err != nil {
-			return e, err
+			return err
 		}
-		return e, e.expand(r.Images)
+		return e.expand(r.Images)
 	}
-	return e, nil
+	return nil
 }
 
 // expand replaces tail, the end of the body, by its uncompressed form: a byte with

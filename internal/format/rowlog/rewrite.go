@@ -102,3 +102,19 @@ func (v Value) Uncompress(w io.Writer) error {
 	_, err := io.CopyN(w, flate.NewReader(bytes.NewReader(c.b)), int64(length))
 	return err
 }
+
+// InDatabase returns the table map e, which m was parsed from, for a table of the same name in another database.
+func (m *TableMap) InDatabase(e *Event, database string) Event {
+	const nameAt = 8
+	out := *e
+	out.Body = slices.Concat(e.Body[:nameAt], []byte{byte(len(database))}, []byte(database), e.Body[nameAt+1+len(m.Database):])
+	return out
+}
+
+// Clone returns a statement that outlives its event.
+func (s *Statement) Clone() *Statement {
+	out := *s
+	out.Text = bytes.Clone(s.Text)
+	out.status = bytes.Clone(s.status)
+	return &out
+}

@@ -20,6 +20,7 @@ const (
 const (
 	EndOfStatement     = 1 << 0
 	NoForeignKeyChecks = 1 << 1
+	NoUniqueChecks     = 1 << 2
 	NoCheckConstraints = 1 << 7
 )
 

@@ -19,14 +19,18 @@ type Statement struct {
 	status []byte
 }
 
-// ParseStatement reads a query event.
+// ParseStatement reads a query event, or the LOAD DATA that was logged as a statement.
 func ParseStatement(e *Event) (Statement, error) {
 	const suppressUse = 0x8 // LOG_EVENT_SUPPRESS_USE_F
 	c := cursor{b: e.Body}
 	c.take(8)
 	database := int(c.u8())
 	s := Statement{ErrorCode: c.u16(), time: e.Time}
-	s.status = c.take(int(c.u16()))
+	statusSize := int(c.u16())
+	if e.Type == binlog.ExecuteLoadQueryType {
+		c.take(13) // the file, its place in the text, and the handling of duplicates
+	}
+	s.status = c.take(statusSize)
 	if name := c.take(database); e.Flags&suppressUse == 0 {
 		s.Database = string(name)
 	}
@@ -69,6 +73,7 @@ type Session struct {
 	// It has recorded the variable only since it became a session variable.
 	ImplicitTimestamps bool
 	IsOracleMode       bool
+	LacksEscapes       bool   // NO_BACKSLASH_ESCAPES
 	User, Host         string // the account that ran it, "" if that is not recorded
 }
 
@@ -95,9 +100,10 @@ func (s *Statement) Session(mariaDB bool) (Session, error) {
 		case 0:
 			out.options(c.uint(4), mariaDB, set)
 		case 1:
-			const oracle = 1 << 9
+			const oracle, noBackslashEscapes = 1 << 9, 1 << 20
 			mode := c.uint(8)
 			out.IsOracleMode = mode&oracle != 0
+			out.LacksEscapes = mode&noBackslashEscapes != 0
 			set("sql_mode", mode)
 		case 3:
 			set("auto_increment_increment", c.uint(2))
