@@ -103,6 +103,10 @@ trials-replay:
 trials-dump:
 	go test -count=1 -timeout 6h -v ./internal/testrig/trials/dump -tables 400 $(if $(ROOT),-root '$(ROOT)') $(TRIALS)
 
+.PHONY: trials-until
+trials-until:
+	go test -count=1 -timeout 2h -v ./internal/testrig/trials/dump -run Until -points 100 $(TRIALS)
+
 .PHONY: trials-dump-crashes
 trials-dump-crashes:
 	LASTWRITE_TEST_FULL=1 go test -count=1 -timeout 6h -v $(if $(ROOT),-exec '$(CURDIR)/.ci/in-root $(ROOT)') ./internal/feature/dump \

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/dump"
+	"github.com/lastwrite/lastwrite/internal/feature/pointintime"
 	"github.com/lastwrite/lastwrite/internal/feature/tables"
 	"github.com/lastwrite/lastwrite/repair"
 	"github.com/lastwrite/lastwrite/report/escape"
@@ -27,6 +29,7 @@ type dumpOptions struct {
 	Tables      []string
 	Format      string
 	Out         string
+	Into        string
 	Definition  string
 	KeyFile     string
 	List        bool
@@ -43,7 +46,13 @@ func newDump(env Env) *cobra.Command {
 views, triggers, routines and events follow the rows.
 
 PATH is a data directory, a backup or an archive of MariaDB 10.5 to 11.8, of
-MySQL 8, or of a cowsql or dqlite node. It can also be one .ibd file.
+MySQL 8, or of a cowsql or dqlite node. It can also be one .ibd file, or an SQL
+dump, from which --table takes tables or databases.
+
+With --until, PATH has backups and archived binary logs, and the tables are
+written as of that point; extract --list finds it. What cannot be reproduced
+exactly is refused (status 4), with the latest point that is exact. Loading stops
+at a table that exists. With --into, the tables go into another database.
 
 The rows are those that the server would show after its recovery. For a crashed
 MariaDB node or an unprepared backup, dump applies the redo log in memory and
@@ -59,11 +68,13 @@ The summary goes to standard error. The exit status is 1 if a table or another
 object was skipped, or if rows are lost or in doubt.`,
 		Example: `  lastwrite dump db1 --list
   lastwrite dump backup.tar.zst --table shop.orders | mariadb
+  lastwrite dump /backup --table shop.orders --until bin.000042:1234 | mariadb
+  lastwrite dump all.sql.gz --table 'shop.*' --into shop_copy | mariadb
   lastwrite dump db1 db2 --table 'shop.*' --out tables
   lastwrite dump shop/orders.ibd --format jsonl`,
 		Args: atLeast(1, "a path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := o.check(args); err != nil {
+			if err := cmp.Or(o.check(args), o.checkStaged()); err != nil {
 				return err
 			}
 			return dumpTables(cmd.Context(), env, args, o)
@@ -73,6 +84,8 @@ object was skipped, or if rows are lost or in doubt.`,
 	unlisted(cmd, "lost", "server", "host", "running")
 	cmd.Flags().StringVar(&o.Node, "node", "", "dump the node with this `NAME`, if PATH contains several")
 	cmd.Flags().StringArrayVar(&o.Tables, "table", nil, "dump only this `DB.TABLE`; * and ? are wildcards (repeatable)")
+	o.addUntilFlag(cmd.Flags())
+	cmd.Flags().StringVar(&o.Into, "into", "", "put the tables into this `DATABASE`, without triggers, beside the live ones")
 	cmd.Flags().StringVar(&o.Format, "format", string(dump.SQL), "write the rows as `KIND`: sql or jsonl")
 	cmd.Flags().StringVar(&o.Out, "out", "", "write one file for each table into this new `DIR` (default: standard output)")
 	cmd.Flags().StringVar(&o.Definition, "definition", "", "take missing definitions from this schema or .frm `FILE`")
@@ -100,32 +113,22 @@ func dumpTables(ctx context.Context, env Env, args []string, o *dumpOptions) err
 	if err != nil {
 		return err
 	}
-	in := &dumpInput{env: env, options: o, keys: keys, selection: tables.NewSelection(o.Tables)}
-	defer in.close()
-	selected := tables.NewSelection(o.Tables) // in.selection records what its patterns have matched
-	o.skipsPages = func(tablespace string) bool { return o.List || !selected.HasFile(tablespace) }
-	if len(o.Tables) > 0 {
-		o.skipsTable = func(file string) bool { return !selected.HasFile(file) }
+	in := &dumpInput{env: env, options: o, keys: keys}
+	defer func() { in.close() }()
+	source, plan, err := in.prepare(ctx, args, nil)
+	if plan != nil && len(o.formerNames(plan)) > 0 && in.choice.Dump == nil { // an archive was unpacked without their pages
+		in.close()
+		in = &dumpInput{env: env, options: o, keys: keys}
+		source, plan, err = in.prepare(ctx, args, o.formerNames(plan))
 	}
-	source, err := in.open(ctx, arguments(args))
 	if err != nil {
 		return err
-	}
-	if err := in.selection.Unmatched(); err != nil {
-		return usage("%w\nto see the tables, use --list instead of --table", err)
-	}
-	if in.node != nil {
-		for _, defect := range in.analysis.inputs[in.node.Input].Defects {
-			if !slices.Contains(source.Header.Warnings, defect) { // the analysis knows those of the backup's own record
-				source.Header.Warnings = append(source.Header.Warnings, defect)
-			}
-		}
 	}
 	isComplete := true
 	if o.List {
 		err = listTables(ctx, printer{env.Stdout}, source)
 	} else {
-		isComplete, err = in.write(ctx, source)
+		isComplete, err = in.write(ctx, source, plan)
 	}
 	isIncomplete := in.isIncomplete()
 	if in.analysis != nil {
@@ -142,19 +145,67 @@ func dumpTables(ctx context.Context, env Env, args []string, o *dumpOptions) err
 	return nil
 }
 
-func (in *dumpInput) write(ctx context.Context, source *dump.Source) (isComplete bool, err error) {
+// prepare opens the source, with the pages of the selected tables and of others. The plan is nil unless the tables are staged.
+func (in *dumpInput) prepare(ctx context.Context, args, others []string) (*dump.Source, *pointintime.Plan, error) {
+	o := in.options
+	selected := tables.NewSelection(o.Tables) // in.selection records what its patterns have matched
+	if len(o.Tables) > 0 {
+		selected = tables.NewSelection(slices.Concat(o.Tables, others))
+		o.skipsTable = func(file string) bool { return !selected.HasFile(file) }
+	}
+	o.skipsPages = func(tablespace string) bool { return o.List || !selected.HasFile(tablespace) }
+	in.choice.Matches = tables.NewSelection(o.Tables).Has
+	if in.selection = tables.NewSelection(o.Tables); o.isStaged() { // any table may get a selected name, or cascade into one
+		in.selection = tables.NewSelection(nil)
+	}
+	source, err := in.open(ctx, arguments(args))
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := in.selection.Unmatched(); err != nil {
+		for _, warning := range source.Header.Warnings {
+			err = fmt.Errorf("%w\n%s", err, warning)
+		}
+		return nil, nil, unmatchedTable(err)
+	}
+	var defects []string
+	if in.node != nil {
+		defects = in.analysis.inputs[in.node.Input].Defects
+	} else if in.analysis != nil && len(in.analysis.inputs) > 0 {
+		defects = in.analysis.inputs[0].Defects
+	}
+	for _, defect := range defects {
+		if !slices.Contains(source.Header.Warnings, defect) { // the analysis knows those of the backup's own record
+			source.Header.Warnings = append(source.Header.Warnings, defect)
+		}
+	}
+	if !o.isStaged() {
+		return source, nil, nil
+	}
+	plan, err := in.trace(ctx, source)
+	return source, plan, err
+}
+
+func (in *dumpInput) write(ctx context.Context, source *dump.Source, plan *pointintime.Plan) (isComplete bool, err error) {
 	o := in.options
 	job := dump.Job{Source: source, Format: dump.Format(o.Format)}
 	job.Progress = func(table string) dump.Progress { return in.env.meter.Phase(escape.Text(table)) }
+	writeStream := job.WriteStream
+	writeFiles := job.WriteFiles
+	if plan != nil {
+		staged := dump.Staged{Job: job, Plan: plan, Into: o.Into}
+		writeStream = staged.WriteStream
+		writeFiles = staged.WriteFiles
+	}
 	var summary *dump.Summary
 	if o.Out == "" {
-		summary, err = job.WriteStream(ctx, in.env.Stdout)
+		summary, err = writeStream(ctx, in.env.Stdout)
 		if hasLostItsReader(in.env.Stdout) {
 			return false, &exit{ExitIncomplete, errors.New("the reader of standard output ended early, so the dump is incomplete")}
 		}
 	} else {
 		err = repair.NewDir(o.Out, func(dir string) (err error) {
-			if summary, err = job.WriteFiles(ctx, dir); err != nil {
+			if summary, err = writeFiles(ctx, dir); err != nil {
 				return fmt.Errorf("%s was not written: %w", o.Out, err)
 			}
 			var text strings.Builder
@@ -162,7 +213,9 @@ func (in *dumpInput) write(ctx context.Context, source *dump.Source) (isComplete
 			return writeNew(filepath.Join(dir, summaryFile), []byte(text.String()))
 		})
 	}
-	if err != nil {
+	if _, isInexact := errors.AsType[*dump.InexactError](err); isInexact {
+		return false, &exit{ExitIncomplete, fmt.Errorf("%w\nthe SQL restores no table; to read what is there, leave out --until and --into", err)}
+	} else if err != nil {
 		return false, err
 	}
 	if !o.Quiet || !summary.IsComplete() || summary.Header.IsUnverified {

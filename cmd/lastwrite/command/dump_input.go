@@ -17,6 +17,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/feature/choice"
 	"github.com/lastwrite/lastwrite/internal/feature/dump"
 	"github.com/lastwrite/lastwrite/internal/feature/rebuild"
 	"github.com/lastwrite/lastwrite/internal/feature/tables"
@@ -30,6 +31,7 @@ type dumpInput struct {
 	keys      galera.KeyFiles
 	analysis  *analysis // nil for a single file
 	node      *analyze.Node
+	choice    choice.Tables
 	closers   []func()
 }
 
@@ -42,15 +44,24 @@ func (in *dumpInput) close() {
 func (in *dumpInput) open(ctx context.Context, args []argument) (*dump.Source, error) {
 	o := in.options
 	if slices.ContainsFunc(args, func(a argument) bool { return filepath.Ext(a.path) == ".ibd" }) {
+		if o.Until != "" {
+			return nil, usage("--until needs an entire backup: an .ibd file states no position in the binary log")
+		}
 		return in.openTablespace(ctx, args)
 	}
 	o.noDigests = true
 	o.names = []string{o.Node}
+	o.choose = in.choice.Choose
 	a, err := analyse(ctx, in.env, args, &o.inputOptions)
 	if err != nil {
 		return nil, err
 	}
 	in.analysis, in.closers = a, append(in.closers, a.close)
+	if in.choice.Refusal != "" {
+		return nil, &exit{ExitIncomplete, errors.New(in.choice.Refusal)}
+	} else if in.choice.Dump != nil {
+		return in.openSQLDump(ctx)
+	}
 	if err := a.requireInputs(in.env); err != nil {
 		return nil, err
 	}
@@ -90,6 +101,8 @@ func (in *dumpInput) openInnoDB(ctx context.Context) (_ *dump.Source, err error)
 	case c == nil:
 		return nil, usage("%s has no InnoDB tablespace and no cowsql or dqlite log, which are what dump reads", in.node.Name)
 	case in.options.Unrecovered, in.options.List:
+	case in.options.Until != "" && c.Snapshot.Unrecovered != "" && !c.Snapshot.NeedsKey:
+		return nil, &exit{ExitIncomplete, fmt.Errorf("%s: %s\nprepare a copy of the backup, and pass that with the binary logs", c.Node, c.Snapshot.Unrecovered)}
 	case c.Snapshot.LacksUndo:
 		return nil, &exit{ExitIncomplete, fmt.Errorf("%s: an undo tablespace is missing\nto read the rows with uncommitted changes, add --unrecovered", c.Node)}
 	case c.Snapshot.NeedsKey:
@@ -201,7 +214,7 @@ func (in *dumpInput) openRaft(ctx context.Context) (*dump.Source, error) {
 
 // isIncomplete reports whether files of the inputs could not be read. That no node was recognized does not count.
 func (in *dumpInput) isIncomplete() bool {
-	if in.analysis == nil {
+	if in.analysis == nil || len(in.analysis.inputs) == 0 {
 		return false
 	}
 	result := in.analysis.result

@@ -52,9 +52,14 @@ and in conflicts.txt and .html, with both versions of each row. --from and --to
 take a seqno or a time in UTC, and also work without --not-in. The exit status
 is 1 if a committed transaction is missing or withheld.
 
---list prints the transactions in the cache of a Galera node. --undo writes
-undo.sql, which reverses those from --from to --to, such as a mistaken DELETE.
-Rows that were changed again are withheld (status 1). The server may be running.
+--list prints the transactions in the cache of a Galera node, or in binary logs:
+files, a backup folder, or the data directory of a standalone server. It marks
+DROP, TRUNCATE and large deletes. A line of a binary log starts with the --until
+that makes dump, analyze and plan stop just before it.
+
+--undo writes undo.sql, which reverses the cached transactions from --from to
+--to, such as a mistaken DELETE. Rows that were changed again are withheld
+(status 1). The server may be running.
 
 Of cowsql and dqlite it writes SQL for the rows that only A changed, of WeSQL
 the entries of the log as SQL, and of Manticore SQL for its lost documents.
@@ -72,6 +77,7 @@ Rows are written to DIR only, never to the terminal.`,
 		Example: `  lastwrite extract db1 db2 db3 --node db3 --not-in db1 --out lost
   lastwrite extract db3 --from '2026-03-01 21:14:00' --to 4711 --out since
   lastwrite extract /var/lib/mysql --list --table shop.orders --min-rows 100
+  lastwrite extract /backup --list --table shop.orders --from 2026-03-01
   lastwrite extract /var/lib/mysql --undo --from 4711 --to 4711 --out undo
   lastwrite extract n1 --out n1.databases
   lastwrite extract n1 --at 4711 --out before-the-accident`,
@@ -101,10 +107,10 @@ Rows are written to DIR only, never to the terminal.`,
 	cmd.Flags().StringVar(&o.Out, "out", "", "write the files into this new `DIR`")
 	cmd.Flags().StringVar(&o.Node, "node", "", "extract from the node with this `NAME`, if the paths contain several")
 	cmd.Flags().StringVar(&o.NotIn, "not-in", "", "extract only the writes that the node with this `NAME` does not have")
-	cmd.Flags().StringVar(&o.From, "from", "", "Galera: start at this `SEQNO` or time")
-	cmd.Flags().StringVar(&o.To, "to", "", "Galera: end with this `SEQNO` or time")
+	cmd.Flags().StringVar(&o.From, "from", "", "MariaDB: start at this `SEQNO` or time")
+	cmd.Flags().StringVar(&o.To, "to", "", "MariaDB: end with this `SEQNO` or time")
 	cmd.Flags().StringVar(&o.Format, "format", "", "Galera: write the replay as `KIND`: sql, binlog, or a resumable script (default: sql and binlog)")
-	cmd.Flags().BoolVar(&o.List, "list", false, "Galera: print the transactions, and write no files")
+	cmd.Flags().BoolVar(&o.List, "list", false, "print the transactions in a Galera cache or in binary logs, and write no files")
 	cmd.Flags().BoolVar(&o.Undo, "undo", false, "Galera: write SQL that reverses the transactions")
 	cmd.Flags().StringArrayVar(&o.Tables, "table", nil, "list or undo only this `DB.TABLE`; * and ? are wildcards (repeatable)")
 	cmd.Flags().Int64Var(&o.MinRows, "min-rows", 0, "list only transactions that change at least `N` rows")

@@ -12,6 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/feature/choice"
 	"github.com/lastwrite/lastwrite/internal/feature/handback"
 	"github.com/lastwrite/lastwrite/repair"
 	"github.com/lastwrite/lastwrite/report"
@@ -53,11 +54,19 @@ func searchTransactions(ctx context.Context, env Env, args []string, o *extractO
 	}
 	o.LiveOK, o.noDigests = true, true
 	o.skipsPages = func(string) bool { return o.List }
+	var logs choice.Logs
+	if o.List {
+		o.choose = logs.Choose
+	}
 	a, err := analyseForSearch(ctx, env, args, o)
 	if err != nil {
 		return err
 	}
 	defer a.close()
+	if len(logs.Found) > 0 {
+		a.complain(env.Stderr, o.Quiet)
+		return listLogs(ctx, printer{env.Stdout}, &logs, from, to, args, o)
+	}
 	request, err := a.searchRequest(o)
 	if err != nil {
 		return err
@@ -140,6 +149,7 @@ func listTransactions(ctx context.Context, p printer, s *handback.Search, args [
 	} else {
 		p.line("To write the SQL that reverses a transaction:")
 		p.line("lastwrite extract %s --undo --from SEQNO --to SEQNO --out undo", input)
+		p.line("For the --until of a restore, list the binary logs instead: pass their files or their folder.")
 	}
 	if hasGaps {
 		return &exit{ExitFindings, nil}

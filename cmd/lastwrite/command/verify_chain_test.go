@@ -320,7 +320,7 @@ func TestFormsThatAreNotReadAreNamed(t *testing.T) {
 	f.write("all.sql", dump)
 	f.write("all.sql.gz", f.gzipped(dump))
 	for _, tt := range [][3]string{
-		{"verify", "streams", "age -d"}, {"verify", "tarballs", "age -d"}, {"dump", "all.sql", "an SQL dump"}, {"rank", "all.sql.gz", "an SQL dump"},
+		{"verify", "streams", "age -d"}, {"verify", "tarballs", "age -d"}, {"rank", "all.sql", "an SQL dump"}, {"rank", "all.sql.gz", "an SQL dump"},
 	} {
 		status, output := f.run(nil, tt[0], f.path(tt[1]))
 		assert.NotZero(t, status, tt)

@@ -16,6 +16,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/internal/feature/pointintime"
 	"github.com/lastwrite/lastwrite/internal/feature/tables"
 	"github.com/lastwrite/lastwrite/internal/format/frm"
 	"github.com/lastwrite/lastwrite/report/escape"
@@ -38,6 +39,10 @@ type Source struct {
 	prologue, epilogue string // of each SQL file
 	objects            []object
 	copies, repairs    []string // commands for the tables of other engines
+
+	sandbox         string                       // the first line of each SQL file
+	collationOf     func(database string) string // as clauses, "" if it is not known
+	hasEntireServer bool                         // its input has all tables, views, triggers and routines
 }
 
 // A Header says which state of a node the rows are.
@@ -59,6 +64,14 @@ type Entry struct {
 
 	open        func(context.Context) (table, error) // the error is why it is skipped
 	rowsLeftOut string                               // why only its definition is written
+	describe    func() *pointintime.BackupTable      // nil for SQLite
+	constraints []definition                         // follow all tables
+}
+
+// A definition is a statement, and the function that returns the SQL which runs one like it under its settings.
+type definition struct {
+	statement string
+	script    func(statement string) string
 }
 
 // Name returns database.table.
@@ -211,6 +224,7 @@ func (j Job) begin(w io.Writer) *output {
 		Schema string `json:"schema"`
 		Header
 	}{"lastwrite.dump/1", j.Header}
+	out.sql("%s", j.sandbox)
 	out.record("header", header, append([]string{"lastwrite dump of " + j.Header.Title}, j.Header.lines()...)...)
 	out.sql("%s", j.prologue)
 	return out
@@ -227,6 +241,24 @@ type output struct {
 	*bufio.Writer
 	format Format
 	table  string // that is being written
+
+	// These are set while a table is written for a later point, into a database that is selected already.
+	relocate  func(statement string) string
+	omitsRows bool
+}
+
+// use selects the database of a table, unless the table is built elsewhere.
+func (o *output) use(statements string) {
+	if o.relocate == nil {
+		o.sql("\n%s", statements)
+	}
+}
+
+func (o *output) relocated(statement string) string {
+	if o.relocate == nil {
+		return statement
+	}
+	return o.relocate(statement)
 }
 
 func (o *output) writeChunk(chunk []byte) error {
@@ -253,7 +285,7 @@ func (o *output) record(key string, value any, comments ...string) {
 
 func (o *output) definition(create string) {
 	o.record("definition", map[string]string{"table": o.table, "sql": create})
-	o.sql("%s;\n", create)
+	o.sql("%s;\n", o.relocated(create))
 }
 
 // jsonPrefixes returns the start of a row's line, and the text before the value of each column. "}}" ends the line.

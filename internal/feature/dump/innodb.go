@@ -8,7 +8,9 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/feature/pointintime"
 	"github.com/lastwrite/lastwrite/internal/feature/tables"
+	"github.com/lastwrite/lastwrite/internal/format/ddl"
 	"github.com/lastwrite/lastwrite/internal/format/tabledef"
 )
 
@@ -18,6 +20,8 @@ const defaultPacketLimit = 16 << 20
 // FromInnoDB returns the selected tables and objects of a catalog. peers opens the other nodes, which are searched for lost rows.
 func FromInnoDB(c *tables.Catalog, selection *tables.Selection, withAccounts bool, peers func() ([]*tables.Catalog, error)) *Source {
 	s := &Source{Header: headerOf(c), prologue: tabledef.Session}
+	s.collationOf = func(database string) string { return ddl.Collation(c.CreateDatabase(database)) }
+	s.hasEntireServer = len(c.UnreadKinds()) == 0 && !c.IsMySQL57()
 	s.Header.Notes = append(s.Header.Notes, omissions(c, withAccounts)...)
 	if withAccounts { // they are the definers of the objects
 		s.addAccounts(c)
@@ -27,7 +31,7 @@ func FromInnoDB(c *tables.Catalog, selection *tables.Selection, withAccounts boo
 		if s.addOtherEngine(c, e) {
 			continue
 		}
-		s.Tables = append(s.Tables, Entry{Database: e.Database, Table: e.Table, open: func(ctx context.Context) (table, error) {
+		s.Tables = append(s.Tables, Entry{Database: e.Database, Table: e.Table, describe: describeEntry(e), open: func(ctx context.Context) (table, error) {
 			t, err := c.Open(ctx, e)
 			if err != nil {
 				return nil, err
@@ -41,6 +45,26 @@ func FromInnoDB(c *tables.Catalog, selection *tables.Selection, withAccounts boo
 		}})
 	}
 	return s
+}
+
+func describeEntry(e *tables.Entry) func() *pointintime.BackupTable {
+	return func() *pointintime.BackupTable {
+		t := &pointintime.BackupTable{Name: pointintime.Name{Database: e.Database, Object: e.Table}}
+		d, err := e.Definition()
+		create := ""
+		if err == nil {
+			create, err = d.CreateStatement()
+		}
+		if err != nil {
+			t.Fault = err.Error()
+			return t
+		}
+		t.Statements = []string{create}
+		t.IsSequence = d.IsSequence
+		t.Fits = d.Fits
+		t.Fault = prose.If(d.Engine != "InnoDB", "its engine is %s, whose rows are not read", d.Engine)
+		return t
+	}
 }
 
 // inLoadOrder puts sequences first, since a DEFAULT can refer to them, and system-versioned tables last, since older servers stop at them.
@@ -98,7 +122,7 @@ type innodbTable struct {
 func (t *innodbTable) size() Size { return Size{t.Bytes(), t.FileBytes()} }
 
 func (t *innodbTable) write(ctx context.Context, out *output, progress func(int64)) (*tables.Result, error) {
-	out.sql("\n%s", useDatabase(t.catalog, t.Database))
+	out.use(useDatabase(t.catalog, t.Database))
 	before, after := t.Definition.SessionSettings()
 	out.sql("%s", before)
 	out.definition(t.create)
@@ -121,6 +145,9 @@ func (t *innodbTable) write(ctx context.Context, out *output, progress func(int6
 
 // writeRows sets aside the rows that would stop the load.
 func (t *innodbTable) writeRows(ctx context.Context, out *output, progress func(int64)) (result *tables.Result, err error) {
+	if out.omitsRows {
+		return &tables.Result{}, nil
+	}
 	if t.IsInDoubt() {
 		if t.superseded, err = t.Superseded(ctx); err != nil {
 			return nil, err

@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/feature/pointintime"
 	"github.com/lastwrite/lastwrite/internal/feature/tables"
 	"github.com/lastwrite/lastwrite/internal/format/objectdef"
 	"github.com/lastwrite/lastwrite/internal/format/tabledef"
@@ -22,6 +23,8 @@ type object struct {
 	ObjectOutcome
 	table  string // that has to exist, "" for none
 	script string
+
+	described *pointintime.Object // nil for accounts and foreign keys
 }
 
 // An ObjectOutcome accounts for a view, a trigger, a routine, an event, or the accounts.
@@ -58,6 +61,14 @@ func (s *Source) addObjects(c *tables.Catalog, selection *tables.Selection) {
 		}
 		if o.Kind == objectdef.Trigger {
 			next.table = o.Database + "." + o.Table
+		}
+		next.described = &pointintime.Object{
+			Kind: next.Kind, Name: pointintime.Name{Database: o.Database, Object: o.Name}, Table: o.Table, Create: o.Create, Skipped: next.Skipped,
+			Script: func(create string) string {
+				changed := *o
+				changed.Create = create
+				return changed.Script()
+			},
 		}
 		s.objects = append(s.objects, next)
 	}

@@ -22,7 +22,7 @@ func (emptyTable) size() Size { return Size{} }
 func (emptyTable) Close() {}
 
 func (t emptyTable) write(_ context.Context, out *output, _ func(int64)) (*tables.Result, error) {
-	out.sql("\n%s", t.use)
+	out.use(t.use)
 	out.definition(t.create)
 	return &tables.Result{Notes: t.notes}, nil
 }
@@ -40,7 +40,7 @@ func (s *Source) addOtherEngine(c *tables.Catalog, e *tables.Entry) (isAdded boo
 	}
 	before, after := d.SessionSettings()
 	t := emptyTable{use: useDatabase(c, e.Database) + before, create: create + prose.If(after != "", ";\n%s", strings.TrimSuffix(after, ";\n"))}
-	entry := Entry{Database: e.Database, Table: e.Table}
+	entry := Entry{Database: e.Database, Table: e.Table, describe: describeEntry(e)}
 	if files == nil {
 		t.notes = []string{"its engine is MEMORY, which keeps no rows in files"}
 	} else {

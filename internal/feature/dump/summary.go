@@ -1,6 +1,7 @@
 package dump
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,6 +17,8 @@ type Summary struct {
 	Tables  []Outcome
 	Objects []ObjectOutcome
 	Steps   []string // that follow the load
+
+	verdict string // replaces the usual first sentence
 }
 
 // An Outcome says how much of a table was dumped.
@@ -36,11 +39,12 @@ type Outcome struct {
 
 // IsComplete reports whether the dump has exactly the committed rows of all selected tables, and all selected objects.
 func (s *Summary) IsComplete() bool {
-	isInexact := func(o Outcome) bool {
-		return o.Skipped != "" || len(o.Losses)+len(o.Partial)+len(o.Warnings) > 0 || o.Conflicts > 0
-	}
 	isMissing := func(o ObjectOutcome) bool { return o.Skipped+o.Warning != "" }
-	return len(s.Header.Warnings) == 0 && !slices.ContainsFunc(s.Tables, isInexact) && !slices.ContainsFunc(s.Objects, isMissing)
+	return len(s.Header.Warnings) == 0 && !slices.ContainsFunc(s.Tables, Outcome.isInexact) && !slices.ContainsFunc(s.Objects, isMissing)
+}
+
+func (o Outcome) isInexact() bool {
+	return o.Skipped != "" || len(o.Losses)+len(o.Partial)+len(o.Warnings) > 0 || o.Conflicts > 0
 }
 
 // objectCounts describes the objects by kind, such as "2 views, 1 trigger".
@@ -77,6 +81,7 @@ func (s *Summary) Lines(maxLosses int) []string {
 		lines = append(lines, "Also dumped: "+written+".")
 	}
 	verdict := fmt.Sprintf("Dumped %s in %s of %s.", prose.Count(rows, "row"), prose.Count(len(s.Tables)-skipped, "table"), s.Header.Title)
+	verdict = cmp.Or(s.verdict, verdict)
 	verdict += prose.If(partial > 0, " Values are missing in %s.", prose.Count(partial, "more row"))
 	verdict += prose.If(damaged > 0, " Rows are missing in %s.", prose.Count(damaged, "table"))
 	verdict += prose.If(skipped > 0, " Skipped %s.", prose.Count(skipped, "table"))

@@ -37,6 +37,10 @@ type scanner struct {
 	zeroLine int64 // of the first NUL byte
 
 	hasQuestionMark bool // in a string
+
+	isCapturing bool
+	captured    []byte // the text since startCapture that has left the buffer
+	captureAt   int    // where the rest of it starts
 }
 
 func newScanner(r io.Reader) *scanner { return &scanner{source: r, buffer: make([]byte, 0, 1<<16)} }
@@ -66,6 +70,10 @@ func (s *scanner) peek(n int) []byte {
 
 func (s *scanner) fill() {
 	line := s.line()
+	if s.isCapturing {
+		s.captured = append(s.captured, s.buffer[s.captureAt:s.at]...)
+		s.captureAt = 0
+	}
 	kept := copy(s.buffer, s.buffer[s.at:])
 	s.at = 0
 	s.counted = 0
@@ -79,6 +87,19 @@ func (s *scanner) fill() {
 	if i := bytes.IndexByte(s.buffer, 0); i >= 0 && s.zeroLine == 0 {
 		s.zeroLine = line + int64(bytes.Count(s.buffer[:i], newline))
 	}
+}
+
+func (s *scanner) startCapture() {
+	s.isCapturing = true
+	s.captured = s.captured[:0]
+	s.captureAt = s.at
+}
+
+// endCapture returns the text that was read since startCapture. It is valid until the next capture.
+func (s *scanner) endCapture() []byte {
+	s.isCapturing = false
+	s.captured = append(s.captured, s.buffer[s.captureAt:s.at]...)
+	return s.captured
 }
 
 // peekLine returns the beginning of the rest of the line.

@@ -1,6 +1,6 @@
 // Package sqldump reads SQL dumps of MariaDB and MySQL: what was dumped, when, at which position of the binary log, and whether
 // it consists of whole statements up to the program's closing line (MariaDB/server client/mysqldump.c write_header,
-// write_footer, dump_table, do_show_master_status; head.go has the other programs). It keeps no statement and no row.
+// write_footer, dump_table, do_show_master_status; head.go has the other programs). Read keeps no statement and no row.
 package sqldump
 
 import (
@@ -38,6 +38,7 @@ type Summary struct {
 	LacksEndMark bool // the program writes no closing line, or none is known, as with --compact
 	IsTruncated  bool // it ends inside a statement
 	IsUTF16      bool
+	IsSandboxed  bool  // its first line turns the commands of the client off
 	Size         int64 // of the text
 	Lines        int64
 
@@ -81,13 +82,16 @@ func IsSystemDatabase(name string) bool {
 }
 
 // Read reads a dump to its end. With an error, the summary is of the part before it.
-func Read(r io.Reader) (*Summary, error) {
+func Read(r io.Reader) (*Summary, error) { return readWith(r, nil) }
+
+func readWith(r io.Reader, splitter *splitter) (*Summary, error) {
 	raw := bufio.NewReaderSize(r, HeadSize)
 	head, headErr := raw.Peek(HeadSize)
 	mark := head[:min(len(head), 4)]
 	s := &Summary{Head: ReadHead(head), LacksEndMark: true, IsUTF16: bytes.HasPrefix(mark, []byte("\xff\xfe")) || bytes.HasPrefix(mark, []byte("\xfe\xff"))}
 	s.IsUTF16 = s.IsUTF16 || bytes.Count(mark, []byte{0}) == 2
 	p := &parser{Summary: s, in: newScanner(plain.Decoded(raw)), delimiter: ";", selected: map[string]bool{}, tables: map[TableName]*table{}}
+	p.splitter = splitter
 	if p.isOtherProgram() {
 		s.LacksEndMark = s.ending == nil || s.isEndingOptional
 		p.enterDatabase(s.Database, false)

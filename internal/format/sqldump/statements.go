@@ -35,12 +35,15 @@ type parser struct {
 	hasComments bool
 	isInDump    bool // after a header, and before its closing line
 	charset     string
+	rows        int64 // of all tables so far
 	database    string
 	selected    map[string]bool // by each named database: whether a USE selects it
 	tables      map[TableName]*table
 	section     dataSection
 	hasBrackets bool  // the program writes DISABLE KEYS and ENABLE KEYS around the rows of a table
 	bareLine    int64 // of the first data section without them
+
+	splitter *splitter // nil unless the statements are wanted
 }
 
 func (p *parser) flag(kind FlawKind, line int64) {
@@ -52,18 +55,19 @@ func (p *parser) flag(kind FlawKind, line int64) {
 func hasPrefix(line []byte, prefix string) bool { return bytes.HasPrefix(line, []byte(prefix)) }
 
 func (p *parser) readAll() {
-	for p.in.skipSpace() {
+	for !p.splitter.isDone() && p.in.skipSpace() {
 		if p.in.accept(p.delimiter) {
 			continue
 		}
 		switch line := p.in.peekLine(); {
 		case hasPrefix(line, "INSERT "), hasPrefix(line, "REPLACE "), p.Program != Mysqldump && otherInsert.Match(line):
-			p.check(p.readInsert(line))
+			p.read(true, func() bool { return p.readInsert(line) })
 		case hasPrefix(line, "--"), hasPrefix(line, "#"):
 			p.noteComment(line)
 			p.in.skipTo(lineEnd)
 		case hasPrefix(line, `/*M!999999\-`), hasPrefix(line, `/*!999999\-`):
 			p.IsComplete = false
+			p.IsSandboxed = true
 			p.in.skipTo(lineEnd)
 		case len(line) > len("DELIMITER ") && bytes.EqualFold(line[:len("DELIMITER ")], []byte("DELIMITER ")):
 			p.delimiter = strings.Fields(string(line) + " ;")[1]
@@ -78,7 +82,7 @@ func (p *parser) readAll() {
 			}
 			p.in.skipTo(lineEnd)
 		default:
-			p.check(p.readStatement(p.noteStatement(line)))
+			p.read(false, func() bool { return p.readStatement(p.noteStatement(line)) })
 		}
 	}
 	p.summarize()
@@ -165,6 +169,7 @@ func (p *parser) readInsert(line []byte) (isWhole bool) {
 		}
 		t.values = values
 		t.rows++
+		p.rows++
 		p.skipFiller()
 		if !p.in.accept(",") {
 			break

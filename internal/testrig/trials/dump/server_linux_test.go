@@ -40,7 +40,7 @@ func command(t *testing.T, mariaDBName, mySQLName string, args ...string) *exec.
 }
 
 // startServer initializes dataDir unless it exists, and starts a server on it.
-func startServer(t *testing.T, dataDir string) *server {
+func startServer(t *testing.T, dataDir string, settings ...string) *server {
 	t.Helper()
 	home := t.TempDir()
 	options := []string{"--datadir=" + dataDir, "--user=root", "--tmpdir=" + home, "--innodb-page-size=" + *pageSize, "--innodb-flush-log-at-trx-commit=0"}
@@ -54,6 +54,7 @@ func startServer(t *testing.T, dataDir string) *server {
 		out, err := command(t, "mariadb-install-db", "mysqld", slices.Concat(options, initialize)...).CombinedOutput()
 		require.NoError(t, err, "%s", out)
 	}
+	options = append(options, settings...)
 	s := &server{socket: home + "/socket", dataDir: dataDir}
 	cmd := command(t, "mariadbd", "mysqld", append(options, "--skip-networking", "--socket="+s.socket, "--pid-file="+home+"/pid",
 		"--log-error="+home+"/server.err", "--secure-file-priv="+home, "--max-allowed-packet=256M", "--default-time-zone=+03:00")...)
@@ -62,7 +63,7 @@ func startServer(t *testing.T, dataDir string) *server {
 	s.db, err = sql.Open("mysql", "root@unix("+s.socket+")/?character_set_results=NULL")
 	require.NoError(t, err)
 	s.process = cmd
-	for deadline := time.Now().Add(2 * time.Minute); s.db.PingContext(t.Context()) != nil; time.Sleep(200 * time.Millisecond) {
+	for deadline := time.Now().Add(5 * time.Minute); s.db.PingContext(t.Context()) != nil; time.Sleep(200 * time.Millisecond) {
 		log, _ := os.ReadFile(home + "/server.err")
 		require.True(t, time.Now().Before(deadline), "the server does not start:\n%s", log)
 	}

@@ -1,0 +1,116 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/feature/backups"
+	"github.com/lastwrite/lastwrite/internal/feature/dump"
+	"github.com/lastwrite/lastwrite/internal/feature/pointintime"
+	"github.com/lastwrite/lastwrite/internal/feature/tables"
+)
+
+// isStaged reports whether the tables are built in a database of their own, and then renamed.
+func (o *dumpOptions) isStaged() bool { return o.Until+o.Into != "" }
+
+func (o *dumpOptions) checkStaged() error {
+	switch {
+	case !o.isStaged():
+		return nil
+	case o.List || o.Format != string(dump.SQL):
+		return usage("--until and --into write SQL and cannot be combined with --list or --format")
+	case o.Accounts || o.Unrecovered:
+		return usage("--until and --into cannot be combined with --accounts or --unrecovered")
+	case o.Into == "":
+		return nil
+	}
+	if err := dump.CheckInto(o.Into); err != nil {
+		return usage("--into %s: %w", o.Into, err)
+	}
+	return nil
+}
+
+// openSQLDump opens the dump that was chosen instead of a data directory.
+func (in *dumpInput) openSQLDump(ctx context.Context) (*dump.Source, error) {
+	o := in.options
+	b := in.choice.Dump
+	if o.Format != string(dump.SQL) || o.Definition != "" || o.Accounts {
+		return nil, usage("%s is an SQL dump; --format, --definition and --accounts need a data directory or a physical backup", b.Path)
+	}
+	source, closeFile, err := dump.FromSQLDump(ctx, b, in.selection, o.Until != "")
+	if err != nil {
+		return nil, &exit{ExitIncomplete, fmt.Errorf("%s: %w", b.Path, err)}
+	}
+	in.closers = append(in.closers, closeFile)
+	return source, nil
+}
+
+// trace follows the selected tables from the source to the point of --until.
+func (in *dumpInput) trace(ctx context.Context, source *dump.Source) (*pointintime.Plan, error) {
+	o := in.options
+	if in.node != nil && isRaftNode(in.node) {
+		return nil, usage("--until and --into are for MariaDB and MySQL")
+	}
+	if warnings := source.Header.Warnings; len(warnings) > 0 {
+		return nil, &exit{ExitIncomplete, fmt.Errorf("%s: %s\nto read what is there, leave out --until and --into", source.Header.Node, strings.Join(warnings, "\n"))}
+	}
+	replay := &backups.Replay{}
+	backup := source.Backup()
+	if p := in.choice.Point; p != nil {
+		replay = &p.Replay
+		backup.Position = backups.Offset{Log: p.Backup.Position.File, Bytes: p.Backup.Position.Offset}
+		backup.IsComplete = backup.IsComplete && (!p.Backup.IsPhysical() || !p.Backup.Record.Partial)
+	}
+	progress := in.env.meter.Phase("reading the logs")
+	progress.Start(0)
+	defer progress.Done()
+	plan, err := pointintime.Trace(ctx, backup, replay, tables.NewSelection(o.Tables), in.choice.Shortfall)
+	if refusal, isRefusal := errors.AsType[*pointintime.Refusal](err); isRefusal {
+		return nil, o.refuse(refusal)
+	} else if err != nil {
+		return nil, &exit{ExitIncomplete, err}
+	}
+	if err := plan.CheckNames(o.Into); err != nil {
+		return nil, &exit{ExitIncomplete, err}
+	}
+	if p := in.choice.Point; p != nil && p.Caveat() != "" && !plan.HasOtherServers {
+		source.Header.Warnings = append(source.Header.Warnings, p.Caveat())
+	}
+	return plan, nil
+}
+
+func (o *dumpOptions) refuse(r *pointintime.Refusal) error {
+	const shown = 10
+	if r.IsUnknownTable {
+		return unmatchedTable(errors.New(r.Reasons[0]))
+	}
+	lines := r.Reasons[:min(len(r.Reasons), shown):min(len(r.Reasons), shown)]
+	if len(r.Reasons) > shown {
+		lines = append(lines, "and "+prose.Count(len(r.Reasons)-shown, "more table"))
+	}
+	switch {
+	case r.Latest.Log != "":
+		when := prose.Either(r.LatestTime.IsZero(), "the backup itself", backups.Clock(r.LatestTime))
+		lines = append(lines, fmt.Sprintf("nothing was written; the latest exact point is %s (%s)", recovery.Line("--until %s", r.Latest.String()), when))
+	case o.Until != "":
+		lines = append(lines, "nothing was written; for the tables as the backup has them, leave out --until")
+	}
+	return &exit{ExitIncomplete, errors.New(strings.Join(lines, "\n"))}
+}
+
+func unmatchedTable(err error) error {
+	return usage("%w\nto see the tables, use --list instead of --table; a database is 'NAME.*'", err)
+}
+
+// formerNames returns patterns for the tables that the backup has under other names than the selected ones.
+func (o *dumpOptions) formerNames(plan *pointintime.Plan) []string {
+	selected := tables.NewSelection(o.Tables)
+	names := slices.DeleteFunc(plan.Origins(), func(n pointintime.Name) bool { return selected.Has(n.Database, n.Object) })
+	return lists.Map(names, func(n pointintime.Name) string { return "`" + strings.ReplaceAll(n.String(), "`", "``") + "`" })
+}

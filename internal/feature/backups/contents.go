@@ -1,0 +1,142 @@
+package backups
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/internal/format/frm"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/source"
+)
+
+// ReadContent passes the text of an SQL dump to use.
+func (b *Backup) ReadContent(ctx context.Context, use func(io.Reader) error) error {
+	return read(ctx, b.Entry, func(content io.Reader, _ []string) error { return use(content) })
+}
+
+// HasTable reports whether a backup that was read has a table that matches.
+func (b *Backup) HasTable(matches func(database, table string) bool) bool {
+	if b.catalog == nil {
+		return false
+	}
+	for name := range b.catalog.rows {
+		if b.IsPhysical() {
+			name.Database = frm.NameOfFile(name.Database)
+			name.Table = frm.NameOfFile(name.Table)
+		}
+		if matches(name.Database, name.Table) {
+			return true
+		}
+	}
+	return false
+}
+
+// WasMadeWithoutLock reports whether transactions could commit while a physical backup noted its position.
+func (b *Backup) WasMadeWithoutLock(ctx context.Context) bool {
+	if !b.IsPhysical() {
+		return false
+	}
+	files, err := b.files(ctx)
+	if err != nil {
+		return false // it was read for its record
+	}
+	f, err := files.Open(b.Record.Info)
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+	info, _ := io.ReadAll(io.LimitReader(f, 1<<16)) // the part before an error has to do
+	return slices.Contains(strings.Fields(string(info)), "--no-lock")
+}
+
+// MissesSeqno reports whether the target is a seqno that the point does not end with. The logs do not number schema changes,
+// so nothing shows which of those around the target belong to it.
+func (p *Point) MissesSeqno(t *Target) bool {
+	return t.seqno > 0 && cmp.Or(p.Replay.Seqno, p.Backup.Verdict.Seqno) != t.seqno
+}
+
+// FindLogs opens the archives that may hold binary logs. Backup streams have none.
+func (f *Folder) FindLogs(ctx context.Context) {
+	f.queue = slices.DeleteFunc(f.queue, func(it *item) bool {
+		isStream := it.Kind == inventory.Archive && (it.Signature == source.StreamContent || it.IsDir)
+		return isStream && len(f.Logs) > 0
+	})
+	f.Walk(ctx, func(e *inventory.Entry, _ string) bool { return e.IsArgument() }, func(*Backup) bool { return true })
+	f.adoptDamagedLogs(ctx)
+}
+
+// LogsOfServer returns the binary logs in a data directory, or in the copy of its host.
+func LogsOfServer(ctx context.Context, e *inventory.Entry) (logs []*Log) {
+	const maxDepth = 3 // var/log/mysql
+	files, err := e.In.Files(ctx)
+	if err != nil {
+		return nil
+	}
+	_ = fs.WalkDir(files, e.Member, func(name string, file fs.DirEntry, err error) error { // the caller reports that there is no log
+		below := strings.TrimPrefix(name, e.Member+"/")
+		if err == nil && file.IsDir() && name != e.Member && strings.Count(below, "/") >= maxDepth {
+			return fs.SkipDir
+		}
+		if err != nil || !file.Type().IsRegular() || SeriesOf(name) == "" {
+			return ctx.Err()
+		}
+		entry := &inventory.Entry{Kind: inventory.BinaryLog, Path: path.Join(e.Path, below), Argument: e.Argument, In: e.In, Member: name}
+		if info, err := file.Info(); err == nil {
+			entry.Size = info.Size()
+		}
+		if l := newLog(ctx, entry); l != nil {
+			logs = append(logs, l)
+		}
+		return nil
+	})
+	isBinaryLog := map[string]bool{} // Aria's logs have such names too
+	for _, l := range logs {
+		isBinaryLog[l.series] = isBinaryLog[l.series] || !l.Created.IsZero()
+	}
+	return slices.DeleteFunc(logs, func(l *Log) bool { return !isBinaryLog[l.series] })
+}
+
+// Directory returns the folder of a log, for people.
+func (l *Log) Directory() string { return path.Dir(cleanPath(l.Entry)) }
+
+// InOrderOfWriting sorts the logs of each directory by number, and the directories by age. Of several copies in one directory it keeps a plain
+// one, or else the largest.
+func InOrderOfWriting(logs []*Log) []*Log {
+	key := func(l *Log) string { return path.Join(l.Directory(), l.series) }
+	oldest := map[string]*Log{}
+	for _, l := range logs {
+		if first := oldest[key(l)]; first == nil || l.number < first.number {
+			oldest[key(l)] = l
+		}
+	}
+	logs = slices.SortedFunc(slices.Values(logs), func(a, b *Log) int {
+		return cmp.Or(oldest[key(a)].Created.Compare(oldest[key(b)].Created), cmp.Compare(key(a), key(b)), cmp.Compare(a.number, b.number),
+			len(a.compressions)-len(b.compressions), cmp.Compare(b.storedSize, a.storedSize), cmp.Compare(a.Path, b.Path))
+	})
+	return slices.CompactFunc(logs, func(a, b *Log) bool { return key(a) == key(b) && a.number == b.number && a.Created.Equal(b.Created) })
+}
+
+// IsAfterTarget reports whether the logs show that a backup has transactions from after a target time. An SQL dump states no time zone,
+// so its own time may hide that.
+func (f *Folder) IsAfterTarget(ctx context.Context, p *Point) (isAfter bool) {
+	start := p.Backup.Position
+	for _, l := range f.Logs {
+		if l.Name != start.File || f.Target.time.IsZero() || p.Replay.Transactions > 0 {
+			continue
+		}
+		isAfter = isAfter || l.Created.After(f.Target.time) && p.Backup.Kind == Dump
+		_, _ = l.walk(ctx, func(x transaction) bool { // a gap reports the error
+			isAfter = isAfter || x.end <= start.Offset && x.time.After(f.Target.time)
+			return x.end < start.Offset
+		})
+	}
+	return isAfter
+}
+
+// Follows reports whether a log has the name of another, with a higher number.
+func (l *Log) Follows(other *Log) bool { return l.IsOfSeries(other) && l.number > other.number }

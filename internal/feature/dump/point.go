@@ -1,0 +1,153 @@
+package dump
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/feature/backups"
+	"github.com/lastwrite/lastwrite/internal/feature/pointintime"
+	"github.com/lastwrite/lastwrite/internal/format/sqltext"
+	"github.com/lastwrite/lastwrite/internal/format/tabledef"
+)
+
+// stagedFile is the only SQL file of tables that are built together.
+const stagedFile = "tables"
+
+// Backup describes a source that has all tables of its input, for pointintime.Trace.
+func (s *Source) Backup() *pointintime.Backup {
+	b := &pointintime.Backup{Name: s.Header.Node, CollationOf: s.collationOf, IsComplete: s.hasEntireServer}
+	for _, e := range s.Tables {
+		t := e.describe()
+		b.Tables = append(b.Tables, t)
+		b.IsComplete = b.IsComplete && t.Statements != nil
+	}
+	for _, o := range s.objects {
+		if o.described != nil {
+			b.Objects = append(b.Objects, o.described)
+			b.IsComplete = b.IsComplete && o.Skipped == ""
+		}
+	}
+	return b
+}
+
+// A Staged is the tables of a job as of a point, or for another database.
+type Staged struct {
+	Job
+	Plan *pointintime.Plan
+	Into string // the database for all tables, "" for their own
+}
+
+// An InexactError says that rows of the backup have turned out to be lost or in doubt.
+type InexactError struct{ Lines []string }
+
+func (e *InexactError) Error() string { return strings.Join(e.Lines, "\n") }
+
+// WriteFiles writes one file into dir.
+func (j Staged) WriteFiles(ctx context.Context, dir string) (*Summary, error) {
+	f, err := j.create(dir, stagedFile)
+	if err != nil {
+		return nil, err
+	}
+	summary, err := j.WriteStream(ctx, f)
+	return summary, cmp.Or(err, f.Sync(), f.Close())
+}
+
+// WriteStream writes the tables, and then the other objects.
+func (j Staged) WriteStream(ctx context.Context, w io.Writer) (*Summary, error) {
+	base := j.Header.Title
+	source := *j.Source
+	source.Header.Notes = nil // they are about the state of the backup, and about what was not asked for
+	point := j.Plan.Point.String() + prose.If(!j.Plan.Time.IsZero(), " (%s)", backups.Clock(j.Plan.Time))
+	if j.Plan.Point.Log != "" {
+		source.Header.Title += ", continued to " + point
+	}
+	j.Source = &source
+	entries := map[pointintime.Name]Entry{}
+	for _, e := range j.Tables {
+		entries[pointintime.Name{Database: e.Database, Object: e.Table}] = e
+	}
+	out := j.begin(w)
+	summary := &Summary{Header: j.Header}
+	counts, err := j.Plan.Write(ctx, out.Writer, j.Into, func(origin pointintime.Name, part pointintime.Part, relocate func(string) string) error {
+		out.relocate = relocate
+		out.omitsRows = part != pointintime.Contents
+		return j.load(ctx, out, entries[origin], part, summary)
+	})
+	if err != nil {
+		return nil, cmp.Or(out.Flush(), err)
+	}
+	out.objects(j.laterObjects(summary))
+	var rows int64
+	for _, o := range summary.Tables {
+		rows += o.Rows
+	}
+	names := prose.JoinFirst(lists.Map(j.Plan.Tables(), func(n pointintime.Name) string { return strings.TrimPrefix(n.String(), ".") }), 3)
+	summary.verdict = fmt.Sprintf("Dumped %s%s: %s of %s.", names, prose.If(j.Into != "", " for the database %s", j.Into), prose.Count(rows, "row"), base)
+	if j.Plan.Point.Log != "" {
+		summary.verdict += fmt.Sprintf(" Then %s and %s, up to %s.", prose.Count(counts.Rows, "row change"), prose.Count(counts.SchemaChanges, "schema change"), point)
+	}
+	if encoded := counts.LongestEvent/3*4 + 1<<16; encoded >= defaultPacketLimit {
+		summary.Header.Notes = append(summary.Header.Notes, fmt.Sprintf("To load it, client and server need a max_allowed_packet of %dM.", encoded>>20+2))
+	}
+	return summary, j.end(out)
+}
+
+func (j Staged) load(ctx context.Context, out *output, e Entry, part pointintime.Part, summary *Summary) error {
+	if part == pointintime.Constraints {
+		for _, c := range e.constraints {
+			out.sql("%s", c.script(out.relocated(c.statement)))
+		}
+		return nil
+	}
+	t, err := e.open(ctx)
+	if err != nil {
+		return &InexactError{[]string{e.Name() + ": " + err.Error()}}
+	}
+	defer t.Close()
+	outcome := Outcome{Table: e.Name()}
+	if err := j.writeTable(ctx, out, t, &outcome); err != nil {
+		return fmt.Errorf("%s: %w", e.Name(), err)
+	}
+	if outcome.isInexact() {
+		const shownLosses = 5
+		return &InexactError{outcome.Lines(shownLosses)}
+	}
+	summary.Tables = append(summary.Tables, outcome)
+	return nil
+}
+
+// laterObjects returns the objects that follow the tables. A copy in another database gets none: they would act on the original tables.
+func (j Staged) laterObjects(summary *Summary) (written []object) {
+	if j.Into != "" && len(j.Plan.Objects) > 0 {
+		names := lists.Map(j.Plan.Objects, func(o *pointintime.Object) string { return o.Kind + " " + o.Name.String() })
+		summary.Header.Notes = append(summary.Header.Notes, "Not included with --into: "+prose.JoinFirst(names, 5)+".")
+		return nil
+	}
+	for _, o := range j.Plan.Objects {
+		next := object{ObjectOutcome: ObjectOutcome{Kind: o.Kind, Name: o.Name.String(), Skipped: o.Skipped}}
+		if err := checkDatabase(o.Name.Database); err != nil {
+			next.Skipped = err.Error()
+		}
+		if summary.Objects = append(summary.Objects, next.ObjectOutcome); next.Skipped == "" {
+			next.script = fmt.Sprintf("%s;\nUSE %s;\n%s", tabledef.CreateDatabase(o.Name.Database, ""), tabledef.QuoteName(o.Name.Database), o.Script(o.Create))
+			written = append(written, next)
+		}
+	}
+	return written
+}
+
+// CheckInto returns an error unless a name can be that of the database for a copy.
+func CheckInto(name string) error {
+	const longest = 64
+	if _, isPlain := sqltext.Identifier(name); !isPlain || len([]rune(name)) > longest || slices.Contains([]string{"mysql", "sys"}, name) {
+		return errors.New("not a name for a database of the application")
+	}
+	return nil
+}

@@ -1,0 +1,133 @@
+package dump_test
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
+)
+
+const shop = "testdata/shop" // see shop.sql
+
+func copyOfShop(t *testing.T) string {
+	dir := filepath.Join(t.TempDir(), "shop")
+	require.NoError(t, os.CopyFS(dir, os.DirFS(shop)))
+	return dir
+}
+
+// pointBefore returns the value of --until in the line of a list that has a text.
+func pointBefore(t *testing.T, list, text string) string {
+	t.Helper()
+	m := regexp.MustCompile(`--until (\S+) .*` + regexp.QuoteMeta(text)).FindStringSubmatch(list)
+	require.NotNil(t, m, list)
+	return m[1]
+}
+
+func TestListOfArchivedLogs(t *testing.T) {
+	t.Parallel()
+	list, _ := run(t, 0, "extract", shop, "--list")
+	assert.Equal(t, 8, strings.Count(list, " UTC  "))
+	assert.Equal(t, []string{"<== LARGE DELETE", "<== TRUNCATE", "<== DROP"}, regexp.MustCompile(`<== .*`).FindAllString(list, -1))
+	assert.NotContains(t, list, "secret")
+	list, _ = run(t, 0, "extract", shop+"/bin.000003", shop+"/bin.000004", "--list", "--table", "shop.orders", "--to", "2026-03-01 11:00")
+	assert.Equal(t, 1, strings.Count(list, " UTC  "))
+	assert.Equal(t, "bin.000003:1257", pointBefore(t, list, "shop.orders: 3 updated"))
+	list, _ = run(t, 1, "extract", shop+"/bin.000002", shop+"/bin.000004", "--list")
+	assert.Contains(t, list, "GAP: bin.000003 is missing")
+}
+
+func TestUntilStopsBeforeTheListedTransaction(t *testing.T) {
+	t.Parallel()
+	list, _ := run(t, 0, "extract", shop, "--list")
+	sql, summary := run(t, 0, "dump", shop, "--table", "shop.audit", "--until", pointBefore(t, list, "LARGE DELETE"))
+	assert.Contains(t, summary, "151 row changes and 0 schema changes")
+	assert.NotRegexp(t, "DROP TABLE|orders", sql)
+
+	beforeDrop := pointBefore(t, list, "<== DROP")
+	sql, refusal := run(t, 4, "dump", shop, "--table", "shop.orders", "--until", beforeDrop)
+	assert.Empty(t, sql)
+	assert.Contains(t, refusal, "add shop.customers to --table")
+	assert.Contains(t, refusal, "--until bin.000003:1590")
+	sql, _ = run(t, 0, "dump", shop, "--table", "shop.orders,shop.customers", "--until", beforeDrop)
+	assert.Less(t, strings.Index(sql, "RENAME TABLE"), strings.Index(sql, "TRIGGER"))
+	run(t, 3, "dump", shop, "--table", "shop.typo", "--until", beforeDrop)
+}
+
+func TestUntilRefusesGapsAndDamage(t *testing.T) {
+	t.Parallel()
+	for reason, spoil := range map[string]func(log string) error{
+		"bin.000003 is missing":  os.Remove,
+		"bin.000003 ends early":  func(log string) error { return os.Truncate(log, 400) },
+		"bin.000003 is damaged ": func(log string) error { return os.WriteFile(log, []byte("not a log"), 0o600) },
+	} {
+		dir := copyOfShop(t)
+		require.NoError(t, spoil(filepath.Join(dir, "bin.000003")))
+		sql, refusal := run(t, 4, "dump", dir, "--table", "shop.audit", "--until", "bin.000004:654")
+		assert.Empty(t, sql)
+		assert.Contains(t, refusal, reason)
+		assert.Contains(t, refusal, "--until bin.000002:1733")
+	}
+}
+
+func TestTableOfAnSQLDump(t *testing.T) {
+	t.Parallel()
+	file := filepath.Join(copyOfShop(t), "all.sql")
+	sql, summary := run(t, 0, "dump", file, "--table", "shop.orders")
+	assert.Contains(t, summary, "2 rows in 1 table")
+	assert.Regexp(t, "(?s)USE `shop`.*CREATE TABLE `orders`.*\\(2,2,NULL\\);.*TRIGGER noted", sql)
+	assert.NotRegexp(t, "DROP |LOCK TABLES|CHANGE MASTER|Ann|blog", sql)
+	_, summary = run(t, 0, "dump", file, "--table", "shop.*")
+	assert.Regexp(t, "1 trigger, 1 view.*\n.* in 3 tables", summary)
+
+	text, err := os.ReadFile(file)
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(file, []byte("\ufeff"+strings.ReplaceAll(string(text), "\n", "\r\n")), 0o600))
+	saved, _ := run(t, 0, "dump", file, "--table", "shop.orders")
+	assert.Equal(t, sql, saved)
+	require.NoError(t, os.WriteFile(file, text[:strings.Index(string(text), "(2,2,NULL)")], 0o600))
+	sql, summary = run(t, 1, "dump", file, "--table", "shop.orders")
+	assert.Contains(t, summary, "the dump ends early")
+	assert.NotContains(t, sql, "INSERT")
+}
+
+// TestTablesAsOfASeqno takes what the trial of standalone servers does not: a Galera node, an archive, a sequence and a history.
+func TestTablesAsOfASeqno(t *testing.T) {
+	t.Parallel()
+	s := newServer(t, realserver.Options{Binlog: true})
+	if !realserver.Available(t).CanBackUp() {
+		t.Skip("needs mariadb-backup")
+	}
+	s.sql(`USE shop; CREATE SEQUENCE numbers INCREMENT BY 0 CACHE 2; CREATE TABLE invoices (id INT PRIMARY KEY DEFAULT NEXTVAL(numbers), n INT);
+		CREATE TABLE prices (id INT PRIMARY KEY, n INT) WITH SYSTEM VERSIONING; CREATE TABLE draft (id INT PRIMARY KEY, n INT);
+		CREATE TRIGGER doubled BEFORE INSERT ON draft FOR EACH ROW SET NEW.n = 2 * NEW.n;
+		INSERT INTO invoices (n) VALUES (1); INSERT INTO prices VALUES (1, 1); INSERT INTO draft VALUES (1, 1)`)
+	home := filepath.Join(s.node.Home, "backup")
+	require.NoError(t, s.node.Backup(t.Context(), home))
+	s.sql(`USE shop; INSERT INTO invoices (n) VALUES (2), (3), (4); UPDATE prices SET n = 2; RENAME TABLE draft TO orders; INSERT INTO orders VALUES (2, 2)`)
+	const state = "USE shop; SELECT * FROM invoices; SELECT *, row_start FROM prices FOR SYSTEM_TIME ALL ORDER BY n; SELECT * FROM orders; " +
+		"SELECT trigger_name, event_object_table FROM information_schema.triggers WHERE trigger_schema = 'shop'"
+	want := s.sql(state)
+	status, err := s.node.Status(t.Context())
+	require.NoError(t, err)
+	s.sql("DELETE FROM shop.orders; FLUSH BINARY LOGS")
+	require.NoError(t, s.node.Shell(t.Context(), "mkdir kept && tar -cf kept/full.tar -C backup data && cp data/binlog.0* kept"))
+	args := []string{"dump", filepath.Join(s.node.Home, "kept"), "--until", status["wsrep_last_committed"], "--table"}
+
+	orders, _ := run(t, 0, append(args, "shop.orders")...)
+	_, err = s.node.SQL(t.Context(), orders)
+	require.ErrorContains(t, err, "shop.orders exists")
+	orders, _ = run(t, 0, append(args, "shop.orders", "--into", "earlier")...)
+	assert.Equal(t, "1\t2\n2\t4\n", s.sql(orders+"SELECT * FROM earlier.orders; SELECT * FROM shop.orders"))
+
+	all, _ := run(t, 0, append(args, "shop.*")...)
+	s.load(all)
+	assert.Equal(t, want, s.sql(state))
+	assert.Equal(t, "1\n", s.sql("SELECT NEXTVAL(shop.numbers) > MAX(id) FROM shop.invoices"))
+	assert.Empty(t, s.sql("SHOW DATABASES LIKE 'lastwrite%'"))
+}

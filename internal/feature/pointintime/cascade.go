@@ -1,0 +1,91 @@
+package pointintime
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/format/ddl"
+	"github.com/lastwrite/lastwrite/internal/format/rowlog"
+)
+
+// InnoDB runs the cascades of foreign keys by itself, and no event has the rows that they change.
+// So a child is exact only if the server that loads it also replays the parents.
+
+func (k *foreignKey) action(operation rowlog.Operation) ddl.Action {
+	if operation == rowlog.Delete {
+		return k.OnDelete
+	}
+	return k.OnUpdate
+}
+
+// A cascadeStep is a foreign key that the server follows after an operation on its parent.
+type cascadeStep struct {
+	key       *foreignKey
+	parent    *table
+	operation rowlog.Operation
+}
+
+// cascade records that an operation on a table may have gone along some of the foreign keys that refer to it.
+func (s *schema) cascade(origin *table, keys []*foreignKey, operation rowlog.Operation) {
+	var steps []cascadeStep
+	for _, k := range keys {
+		steps = append(steps, cascadeStep{k, origin, operation})
+	}
+	cause := prose.Either(operation == rowlog.Delete, "a delete in ", "an update in ") + origin.name().String()
+	if operation == rowlog.Update && len(keys) > 0 && origin.keyUpdate == nil {
+		origin.keyUpdate = s.faultHere("an update of its key may have cascaded")
+		s.isChanged = true
+	}
+	s.follow(steps, func(step cascadeStep) {
+		for _, parent := range []*table{origin, step.parent} {
+			s.depend(step.key.child, parent, "a foreign key cascade, which has no row events, may have changed it after "+cause)
+		}
+	})
+	for _, name := range s.undescribed {
+		if !s.isDescribed(name) {
+			s.cascadeThrough(name, origin, cause)
+		}
+	}
+}
+
+// cascadeThrough is for a parent whose own foreign keys are not known, so that any table may cascade into it.
+func (s *schema) cascadeThrough(name ddl.Name, origin *table, cause string) {
+	var steps []cascadeStep
+	for _, k := range s.children[name] {
+		if name != origin.name().folded() && k.child != origin {
+			steps = append(steps, cascadeStep{key: k, operation: rowlog.Delete}, cascadeStep{key: k, operation: rowlog.Update})
+		}
+	}
+	s.follow(steps, func(step cascadeStep) {
+		s.breakRows(step.key.child, "the backup does not define its parent "+name.String()+", so a cascade may have reached it after "+cause)
+	})
+}
+
+// follow visits the steps that change their child, and those that follow from them.
+func (s *schema) follow(steps []cascadeStep, visit func(cascadeStep)) {
+	for i := 0; i < len(steps); i++ {
+		step := steps[i]
+		action := step.key.action(step.operation)
+		if action == ddl.Restrict {
+			continue
+		}
+		visit(step)
+		for _, k := range s.children[step.key.child.name().folded()] {
+			next := cascadeStep{k, step.key.child, rowlog.Update}
+			if step.operation == rowlog.Delete && action == ddl.Cascade {
+				next.operation = rowlog.Delete
+			}
+			isReached := next.operation == rowlog.Delete || step.key.Columns == nil || k.ParentColumns == nil || shareColumn(step.key.Columns, k.ParentColumns)
+			if isReached && !slices.Contains(steps, next) {
+				steps = append(steps, next)
+			}
+		}
+	}
+}
+
+func shareColumn(a, b []string) bool {
+	return slices.ContainsFunc(a, func(x string) bool {
+		return slices.ContainsFunc(b, func(y string) bool { return strings.EqualFold(x, y) })
+	})
+}

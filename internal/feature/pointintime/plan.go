@@ -1,0 +1,187 @@
+// Package pointintime finds a point in archived binary logs, and writes the SQL that takes tables from a backup to that point.
+//
+// Trace follows all tables through the logs, so that it knows which of them has a selected name at the point, and whether
+// anything has changed it that the logs do not hold. The SQL builds the tables in databases of its own, and gives them their
+// names with its last RENAME TABLE. So no client and no foreign key sees an earlier state, and no trigger fires.
+package pointintime
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/feature/backups"
+	"github.com/lastwrite/lastwrite/internal/feature/tables"
+	"github.com/lastwrite/lastwrite/internal/format/ddl"
+	"github.com/lastwrite/lastwrite/internal/format/rowlog"
+)
+
+// A Name is that of a table or another object, in its own case.
+type Name struct{ Database, Object string }
+
+func (n Name) String() string { return n.Database + "." + n.Object }
+
+func (n Name) folded() ddl.Name { return ddl.NewName(n.Database, n.Object) }
+
+func nameAt(p ddl.Place) Name { return Name{p.Database, p.Object} }
+
+// A Backup is what a backup defines.
+type Backup struct {
+	Name     string
+	Position backups.Offset // zero if no logs are applied
+	Tables   []*BackupTable
+	Objects  []*Object
+	// CollationOf returns the default of a database as clauses, "" if it is not known or the database does not exist.
+	CollationOf func(database string) string
+	// IsComplete means that it has all tables, views, triggers and routines of its server.
+	IsComplete bool
+}
+
+// A BackupTable is a table or a sequence in a backup.
+type BackupTable struct {
+	Name       Name
+	Statements []string // CREATE, and those that add its keys
+	IsSequence bool
+	Fault      string                      // why its rows cannot be read exactly, as a clause; "" if they can
+	Fits       func(*rowlog.TableMap) bool // nil if the types of its columns are not known
+}
+
+// An Object is a view, a trigger, a routine or an event.
+type Object struct {
+	Kind   string // in lower case
+	Name   Name
+	Table  string // of a trigger
+	Create string
+	// Script returns the SQL that runs a statement like Create in the current database, under the settings that the object had.
+	Script  func(create string) string
+	Skipped string // why it cannot be created
+}
+
+// A Plan has the selected tables as of a point.
+type Plan struct {
+	Point   backups.Offset
+	Time    time.Time // of the last transaction, zero if there is none
+	Objects []*Object // the selected ones
+	// HasOtherServers means that the logs have transactions of several servers, so log_slave_updates was on.
+	HasOtherServers bool
+
+	tables []*table
+	replay *backups.Replay
+	schema *schema
+}
+
+// A Refusal says why the selected tables cannot be reproduced exactly.
+type Refusal struct {
+	Reasons []string
+	// Latest is the last point before the requested one at which they can be, zero if there is none.
+	Latest     backups.Offset
+	LatestTime time.Time // zero for the position of the backup
+	// IsUnknownTable means that a pattern matches no table in the backup or the logs.
+	IsUnknownTable bool
+}
+
+func (r *Refusal) Error() string { return r.Reasons[0] }
+
+// Trace reads the logs. shortfall says why they end before the requested point, "" if they do not.
+// Unless reading fails, the error is a *Refusal.
+func Trace(ctx context.Context, backup *Backup, replay *backups.Replay, selection *tables.Selection, shortfall string) (*Plan, error) {
+	s := newSchema(backup, selection)
+	t := &tracer{schema: s, end: backup.Position, prepared: map[string]backups.Offset{}}
+	t.noteIfExact()
+	err := replay.ReadEvents(ctx, t)
+	if damage, isDamage := errors.AsType[*backups.LogError](err); isDamage {
+		shortfall = damage.Text
+	} else if err != nil {
+		return nil, err
+	}
+	reasons := s.whyInexact()
+	if shortfall != "" {
+		reasons = slices.Insert(reasons, 0, shortfall)
+	}
+	if len(reasons) > 0 {
+		isUnknown := s.unmatched() != nil && len(s.departed) == 0 && shortfall == ""
+		return nil, &Refusal{Reasons: reasons, Latest: t.latest, LatestTime: t.latestTime, IsUnknownTable: isUnknown}
+	}
+	for _, start := range t.prepared {
+		s.uncommitted[start] = true
+	}
+	slices.SortStableFunc(s.selected, func(a, b *table) int { return cmp.Compare(a.number, b.number) })
+	return &Plan{Point: t.end, Time: t.endTime, Objects: s.selectedObjects(), HasOtherServers: t.hasOtherServers, tables: s.selected, replay: replay, schema: s}, nil
+}
+
+// Tables returns the names of the tables at the point.
+func (p *Plan) Tables() []Name { return lists.Map(p.tables, func(t *table) Name { return t.name() }) }
+
+// Origins returns the names in the backup of the tables that are read from it.
+func (p *Plan) Origins() (names []Name) {
+	for _, t := range withTemplates(p.tables) {
+		if t.origin != nil {
+			names = append(names, t.origin.Name)
+		}
+	}
+	return names
+}
+
+func (s *schema) unmatched() error {
+	s.selection.Reset()
+	for _, t := range s.selected {
+		if s.selection.Has(t.name().Database, t.name().Object); s.selection.Unmatched() == nil {
+			return nil
+		}
+	}
+	return cmp.Or(s.selection.Unmatched(), errors.New("there is no table"))
+}
+
+// whyInexact returns a sentence for each selected table that cannot be reproduced as of now.
+func (s *schema) whyInexact() (reasons []string) {
+	if err := s.unmatched(); err != nil {
+		reasons = append(reasons, err.Error()+" at that point")
+		for _, gone := range s.departed[max(0, len(s.departed)-3):] {
+			reasons = append(reasons, gone.text)
+		}
+	}
+	for _, t := range s.selected {
+		if f := s.firstFault(t); f != nil {
+			reasons = append(reasons, fmt.Sprintf("%s: %s", t.name(), f.text))
+		}
+	}
+	return reasons
+}
+
+func (s *schema) firstFault(t *table) *fault {
+	first := t.fault
+	take := func(f *fault, advice string) {
+		if first == nil || f.event < first.event {
+			first = &fault{f.event, f.text + advice}
+		}
+	}
+	for _, d := range t.dependencies {
+		if !d.on.isSelected {
+			take(d.fault, d.on.advice())
+		}
+	}
+	reachesSelected := func(k *foreignKey) bool { return k.child.isSelected && k.OnUpdate != ddl.Restrict }
+	if t.keyUpdate == nil || !slices.ContainsFunc(s.children[t.name().folded()], reachesSelected) {
+		return first
+	}
+	// That event runs with foreign key checks, which would also look at parents that are not restored.
+	for _, other := range s.selected {
+		for _, k := range other.keys {
+			if parent := s.byFoldedName(k.Parent); parent == nil || !parent.isSelected {
+				take(t.keyUpdate, "; to replay that, add "+k.Parent.String()+" to --table")
+			}
+		}
+	}
+	return first
+}
+
+func (t *table) advice() string {
+	if t.isDropped || t.isMissing {
+		return ""
+	}
+	return "; to replay that, add " + t.name().String() + " to --table"
+}

@@ -1,0 +1,265 @@
+package dump
+
+import (
+	"bytes"
+	"cmp"
+	"database/sql"
+	"flag"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+var pointCount = flag.Int("points", 0, "how many workloads and points to draw for dump --until; 0 skips the trial")
+
+// A position is a place in the binary log, as the server reports it.
+type position struct {
+	file   string
+	offset int64
+}
+
+// A request is one run of dump --until.
+type request struct {
+	*history
+	folder string
+	tables string // for --table, without the database
+	until  string
+	at     position
+	isNext bool // it asks for the latest exact point of a refused request
+
+	stdout, stderr string
+	status         int
+	want           map[string]string
+}
+
+// An untilTrial has one source server, whose databases share its backups and logs.
+type untilTrial struct {
+	*testing.T
+	dir, program string
+	source       *server
+	session      *sql.Conn
+	requests     []*request
+}
+
+func (u *untilTrial) shell(script string, args ...string) string {
+	u.Helper()
+	cmd := exec.CommandContext(u.Context(), "bash", append([]string{"-c", "set -euo pipefail; " + script, "bash"}, args...)...)
+	cmd.Dir = u.dir
+	out, err := cmd.CombinedOutput()
+	require.NoError(u, err, "%s: %s", script, out)
+	return string(out)
+}
+
+// run ignores errors: the logs have what has happened.
+func (u *untilTrial) run(h *history, statements []string) {
+	for _, statement := range append([]string{"USE " + h.database}, statements...) {
+		_, _ = u.session.ExecContext(u.Context(), statement)
+	}
+}
+
+func (u *untilTrial) position() (p position, gtid string) {
+	var ignored string
+	require.NoError(u, u.session.QueryRowContext(u.Context(), "SHOW MASTER STATUS").Scan(&p.file, &p.offset, &ignored, &ignored))
+	require.NoError(u, u.session.QueryRowContext(u.Context(), "SELECT @@gtid_binlog_pos").Scan(&gtid))
+	return p, gtid
+}
+
+// work runs the workloads in turns, takes the backups, and notes the points.
+func (u *untilTrial) work() {
+	const backup = `mariadb-backup --no-defaults --backup --user=root --socket="$1" --datadir=source `
+	const steps, secondBackups, statementsFrom = 9, 2, 6
+	pointAfter := map[*request]int{}
+	for i := range *pointCount {
+		h := &history{Rand: rand.New(rand.NewPCG(*seed, uint64(i))), database: fmt.Sprint("w", i)}
+		r := &request{history: h, folder: h.oneOf("unprepared", "prepared", "chain", "sql"), tables: h.oneOf("t", "t", "t", "t", "t,parent", "*")}
+		if pointAfter[r] = h.IntN(steps); r.folder == "sql" {
+			pointAfter[r] = secondBackups + 1 + h.IntN(statementsFrom-secondBackups-1)
+		}
+		u.requests = append(u.requests, r)
+		u.run(h, h.setup())
+	}
+	u.shell(`mkdir unprepared chain sql; `+backup+`--target-dir=unprepared/full; cp -a unprepared prepared; cp -a unprepared/full chain/
+		mariadb-backup --no-defaults --prepare --target-dir=prepared/full`, u.source.socket)
+	for step := range steps {
+		for _, r := range u.requests {
+			if u.run(r.history, r.step(step >= statementsFrom)); step != pointAfter[r] {
+				continue
+			}
+			var gtid string
+			r.at, gtid = u.position()
+			if r.until = r.oneOf(fmt.Sprint(r.at.file, ":", r.at.offset), gtid, ""); r.until == "" { // extract --list has to find it
+				u.run(r.history, []string{"SET foreign_key_checks = 0", "DROP TABLE t", "SET foreign_key_checks = 1"})
+			}
+		}
+		u.source.pairs(u.T, fmt.Sprint("SET GLOBAL log_bin_compress = ", step%2))
+		if u.source.pairs(u.T, "FLUSH BINARY LOGS"); step == secondBackups {
+			u.shell(backup+`--target-dir=chain/increment --incremental-basedir=chain/full
+				mariadb-dump --no-defaults -uroot --socket="$1" --single-transaction --master-data=2 --databases "${@:2}" | gzip -1 > sql/all.sql.gz`,
+				append([]string{u.source.socket}, u.databases()...)...)
+		}
+	}
+	u.run(u.requests[0].history, []string{"INSERT INTO mysql.plain VALUES (2)", "FLUSH BINARY LOGS"})
+	u.shell(`mkdir logs; cp source/bin.0* logs; for f in unprepared prepared chain sql; do cp -a logs $f; done; gzip -1 chain/logs/*`)
+}
+
+func (u *untilTrial) databases() (names []string) {
+	for _, r := range u.requests {
+		names = append(names, r.database)
+	}
+	return names
+}
+
+func (u *untilTrial) dump(r *request) {
+	patterns := r.database + "." + strings.ReplaceAll(r.tables, ",", ","+r.database+".")
+	cmd := exec.CommandContext(u.Context(), u.program, "dump", r.folder, "--table", patterns, "--until", r.until)
+	var stdout, stderr bytes.Buffer
+	cmd.Dir, cmd.Stdout, cmd.Stderr = u.dir, &stdout, &stderr
+	_ = cmd.Run() // the status is checked
+	r.stdout, r.stderr, r.status = stdout.String(), stderr.String(), cmd.ProcessState.ExitCode()
+}
+
+var latestPoint = regexp.MustCompile(`latest exact point is --until (bin\.\d+):(\d+)`)
+
+// dumpAll adds a request for the point that each refusal offers.
+func (u *untilTrial) dumpAll() {
+	list := u.shell(`"$1" extract chain --list --table t --min-rows 1000`, u.program)
+	for _, r := range slices.Clone(u.requests) {
+		if r.until == "" {
+			m := regexp.MustCompile(`--until (\S+) .* in ` + r.database + "  DROP TABLE `t`.*<== DROP").FindStringSubmatch(list)
+			require.NotNil(u, m, "%s is not in:\n%s", r.database, list)
+			r.until = m[1]
+		}
+		u.dump(r)
+		if m := latestPoint.FindStringSubmatch(r.stderr); m != nil {
+			next := &request{history: r.history, folder: r.folder, tables: r.tables, until: m[1] + ":" + m[2], at: position{file: m[1]}, isNext: true}
+			_, err := fmt.Sscan(m[2], &next.at.offset)
+			require.NoError(u, err)
+			u.dump(next)
+			u.requests = append(u.requests, next)
+		}
+	}
+}
+
+// restore is the oracle: a server on the prepared backup, into which mariadb-binlog replays from one point to the next.
+func (u *untilTrial) restore() {
+	var done position
+	_, err := fmt.Sscan(u.shell(`cp -a prepared/full restored; cat unprepared/full/*_binlog_info`), &done.file, &done.offset)
+	require.NoError(u, err)
+	s := startServer(u.T, filepath.Join(u.dir, "restored"))
+	defer s.stop(u.T)
+	logs, err := filepath.Glob(u.dir + "/logs/bin.0*")
+	require.NoError(u, err)
+	byPosition := func(a, b *request) int {
+		return cmp.Or(cmp.Compare(a.at.file, b.at.file), cmp.Compare(a.at.offset, b.at.offset))
+	}
+	for _, r := range slices.SortedFunc(slices.Values(u.requests), byPosition) {
+		if r.at != done {
+			files := slices.DeleteFunc(slices.Clone(logs), func(name string) bool { return filepath.Base(name) < done.file || filepath.Base(name) > r.at.file })
+			u.shell(`mariadb-binlog --no-defaults --start-position="$2" --stop-position="$3" "${@:4}" | mariadb --no-defaults -uroot --comments --socket="$1"`,
+				append([]string{s.socket, fmt.Sprint(done.offset), fmt.Sprint(r.at.offset)}, files...)...)
+			done = r.at
+		}
+		r.want = s.contents(u.T, r.database, r.selects)
+	}
+}
+
+func (r *request) selects(table string) bool {
+	return r.tables == "*" || slices.Contains(strings.Split(r.tables, ","), table)
+}
+
+// contents returns the definition, the triggers and the rows of some tables. The counter of AUTO_INCREMENT is left out: it also counts
+// failed inserts, so two restores differ in it.
+func (s *server) contents(t *testing.T, database string, selects func(table string) bool) map[string]string {
+	t.Helper()
+	all := map[string]string{}
+	for _, table := range s.pairs(t, "SHOW FULL TABLES IN "+database) {
+		if !selects(table[0]) {
+			continue
+		}
+		name := database + "." + quote(table[0])
+		text := regexp.MustCompile(` AUTO_INCREMENT=\d+`).ReplaceAllString(s.pairs(t, "SHOW CREATE TABLE "+name)[0][1], "")
+		text += fmt.Sprintln(s.pairs(t, "SELECT trigger_name, CONCAT_WS(' ', action_timing, event_manipulation, action_order, action_statement, sql_mode) "+
+			"FROM information_schema.triggers WHERE event_object_schema = ? AND event_object_table = ? ORDER BY 1", database, table[0]))
+		var values []string
+		for _, c := range s.pairs(t, "SELECT column_name, '' FROM information_schema.columns WHERE table_schema = ? AND table_name = ? ORDER BY 1", database, table[0]) {
+			values = append(values, "IFNULL(IF(LENGTH("+quote(c[0])+") > 40, MD5("+quote(c[0])+"), HEX(CONCAT("+quote(c[0])+"))), 'NULL')")
+		}
+		for _, row := range s.pairs(t, "SELECT CONCAT_WS(' ', "+strings.Join(values, ", ")+"), '' FROM "+name+" ORDER BY 1") {
+			text += row[0] + "\n"
+		}
+		all[table[0]] = text
+	}
+	return all
+}
+
+// load loads a request into the source server, whose other tables are in a later state. It returns the outcome.
+func (u *untilTrial) load(r *request) string {
+	if r.status != 0 {
+		assert.Empty(u, r.stdout, r.database)
+		u.Logf("%s, %s, %s: %s", r.database, r.folder, r.tables, r.stderr)
+		return map[bool]string{true: "refused", false: failed}[assert.True(u, r.status == 4 && !r.isNext && latestPoint.MatchString(r.stderr), r.stderr)]
+	}
+	file := filepath.Join(u.dir, r.database+".sql")
+	require.NoError(u, os.WriteFile(file, []byte(r.stdout), 0o600))
+	s := u.source
+	isOther := func(table string) bool { _, isLoaded := r.want[table]; return !isLoaded }
+	live := s.contents(u.T, r.database, func(string) bool { return true })
+	others := maps.Clone(live)
+	if maps.DeleteFunc(others, func(table, _ string) bool { return !isOther(table) }); len(others) < len(live) {
+		_, message := s.load(u.T, []string{file})
+		assert.Contains(u, message, "exists; rename it", r.database)
+		assert.Equal(u, live, s.contents(u.T, r.database, func(string) bool { return true }), "a live table must stay")
+	}
+	for table := range r.want {
+		u.run(r.history, []string{"SET foreign_key_checks = 0", "DROP TABLE IF EXISTS " + quote(table), "SET foreign_key_checks = 1"})
+	}
+	others = s.contents(u.T, r.database, isOther)
+	_, message := s.load(u.T, []string{file})
+	isEqual := assert.Empty(u, message, "%s, %s, %s", r.database, r.folder, r.tables) &&
+		assert.Equal(u, r.want, s.contents(u.T, r.database, func(table string) bool { return !isOther(table) }), "%s, %s, %s", r.database, r.folder, r.tables) &&
+		assert.Equal(u, others, s.contents(u.T, r.database, isOther), "the other tables of %s", r.database)
+	return map[bool]string{true: equal, false: failed}[isEqual]
+}
+
+func TestUntil(t *testing.T) {
+	if *pointCount == 0 {
+		t.Skip("needs -points: make trials-until")
+	}
+	u := &untilTrial{T: t, dir: cmp.Or(*keepDir, t.TempDir()), program: programPath(t)}
+	require.NoError(t, os.MkdirAll(u.dir, 0o700))
+	u.source = startServer(t, u.dir+"/source", "--log-bin=bin", "--server-id=1", "--binlog-format=ROW", "--character-set-server=utf8mb4")
+	defer u.source.stop(t)
+	var err error
+	u.session, err = u.source.db.Conn(t.Context())
+	require.NoError(t, err)
+	defer u.session.Close()
+	u.source.pairs(t, "CREATE TABLE mysql.plain (n INT) ENGINE = MyISAM")
+	u.work()
+	u.dumpAll()
+	u.restore()
+	outcomes := map[string]int{}
+	for _, r := range u.requests {
+		outcome := u.load(r)
+		if outcomes[map[bool]string{true: "at the offered point: "}[r.isNext]+outcome]++; !r.isNext && outcome == equal {
+			outcomes["equal, from "+r.folder]++
+			outcomes["equal, with logged schema changes"] += len(regexp.MustCompile(` [1-9]\d* schema change`).FindStringIndex(r.stderr)) / 2
+			outcomes["equal, with foreign keys"] += min(1, strings.Count(r.want["t"], "FOREIGN KEY"))
+			outcomes["equal, with triggers"] += min(1, strings.Count(r.stderr, "trigger"))
+		}
+	}
+	assert.Empty(t, u.source.pairs(t, "SELECT schema_name, '' FROM information_schema.schemata WHERE schema_name LIKE 'lastwrite%'"))
+	for _, outcome := range slices.Sorted(maps.Keys(outcomes)) {
+		t.Logf("%5d %s", outcomes[outcome], outcome)
+	}
+	assert.GreaterOrEqual(t, 100*outcomes[equal], 80**pointCount)
+}
