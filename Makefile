@@ -79,6 +79,12 @@ trials: trials-suites trials-galera trials-raft trials-manticore trials-power-cu
 trials-power-cuts:
 	go test -count=1 -timeout 24h -v ./internal/testrig/trials/powercut -galera 60 -incus 20 $(CUTS)
 
+# Galera under Docker Compose, and with $KUBERNETES_BIN in pods. Needs root: docs/dev/trials-containers.md.
+.PHONY: trials-containers
+trials-containers:
+	CGO_ENABLED=0 go build -o /tmp/lastwrite-trial ./cmd/lastwrite
+	go test -count=1 -timeout 6h -v ./internal/testrig/trials/containers -program /tmp/lastwrite-trial -compose 12 -pods 3 $(TRIALS)
+
 # Snapshots of MariaDB's own test suites. Needs root and Debian's mariadb-test. For another draw:
 #   make trials-suites SUITES='-seed 7'
 trials-suites:

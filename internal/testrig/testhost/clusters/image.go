@@ -24,7 +24,7 @@ import (
 type image struct {
 	tag    string
 	root   testhost.RootFS
-	files  map[string]string // a second layer, by names relative to /
+	files  map[string]string // a second layer, by names relative to /; one that ends in / is a directory that group 0 may write to
 	config map[string]any    // the "config" object of the OCI image configuration
 }
 
@@ -98,7 +98,12 @@ func writeTar(w io.Writer, files map[string]string) error {
 	archive := tar.NewWriter(w)
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		content := files[name]
-		if err := archive.WriteHeader(&tar.Header{Name: name, Size: int64(len(content)), Mode: int64(testhost.FileMode(content))}); err != nil {
+		header := &tar.Header{Name: name, Size: int64(len(content)), Mode: int64(testhost.FileMode(content))}
+		if strings.HasSuffix(name, "/") {
+			header.Typeflag = tar.TypeDir
+			header.Mode = 0o775
+		}
+		if err := archive.WriteHeader(header); err != nil {
 			return err
 		}
 		if _, err := io.WriteString(archive, content); err != nil {
@@ -116,7 +121,8 @@ const (
 	containerClient = `sh -c 'exec mariadb --user=root --password="$MARIADB_ROOT_PASSWORD" "$@"' mariadb`
 
 	// mariadbEntrypoint has the behaviour of the official image that matters in a recovery: the server runs
-	// as user 999, root needs a password, an empty volume is initialized, and no position is recovered.
+	// as user 999, root needs a password, a volume without the directory mysql is initialized and gets a new
+	// password for the health check, and no position is recovered (MariaDB/mariadb-docker docker-entrypoint.sh).
 	mariadbEntrypoint = `#!/bin/sh -e
 case $1 in
 -*) set -- mariadbd "$@" ;;
@@ -130,9 +136,12 @@ if [ "$(id --user)" != 999 ]; then
 fi
 if [ ! -e /var/lib/mysql/mysql ]; then
 	mariadb-install-db --wsrep-on=OFF --skip-test-db --auth-root-authentication-method=normal >/dev/null
+	password=$(cat /proc/sys/kernel/random/uuid)
+	(umask 077 && printf '[mariadb-client]\nuser=healthcheck\npassword=%s\n' "$password" >/var/lib/mysql/.my-healthcheck.cnf)
 	mariadbd --bootstrap --wsrep-on=OFF <<-END
 		FLUSH PRIVILEGES;
 		SET PASSWORD FOR root@localhost = PASSWORD('$MARIADB_ROOT_PASSWORD');
+		CREATE USER healthcheck@localhost IDENTIFIED BY '$password';
 	END
 fi
 exec "$@"

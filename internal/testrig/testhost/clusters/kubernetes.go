@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"text/template"
 	"time"
@@ -32,7 +33,7 @@ var (
 type kubernetes struct{ mariadb }
 
 // NewKubernetes returns a Galera cluster in a Kubernetes of one host. The options of Up are the directory
-// with the programs of Kubernetes, etcd and CoreDNS, and optionally the set's podManagementPolicy.
+// with the programs of Kubernetes, etcd and CoreDNS, optionally the set's podManagementPolicy, and then "bitnami" for that image.
 func NewKubernetes(suite string) *Cluster {
 	c := newCluster(suite, "kubernetes", "host", "containerd", "containernetworking-plugins", "runc", "iptables", "openssl", "procps")
 	client := func(pod string) string {
@@ -76,7 +77,7 @@ func (k kubernetes) form(ctx context.Context, size int, options []string) error 
 	if err := k.recordNodes("db-%d", 0, size); err != nil {
 		return err
 	}
-	if err := k.install(ctx, append(options, "Parallel")[1]); err != nil {
+	if err := k.install(ctx, append(options, "Parallel")[1], slices.Contains(options, "bitnami")); err != nil {
 		return err
 	}
 	if err := k.wake(ctx, nil); err != nil {
@@ -97,9 +98,13 @@ func (k kubernetes) form(ctx context.Context, size int, options []string) error 
 }
 
 // install writes the configuration and the manifest, and loads the images.
-func (k kubernetes) install(ctx context.Context, policy string) error {
+func (k kubernetes) install(ctx context.Context, policy string, isBitnami bool) error {
+	server := mariadbImage(k.Root.Suite)
+	if isBitnami {
+		server = bitnamiImage(k.Root.Suite)
+	}
 	var manifest strings.Builder
-	values := map[string]any{"Pods": k.nodes(), "Policy": policy, "Image": mariadbTag, "Password": rootPassword}
+	values := map[string]any{"Pods": k.nodes(), "Policy": policy, "Image": server.tag, "Password": rootPassword, "IsBitnami": isBitnami}
 	if err := template.Must(template.New("database").Parse(databaseManifest)).Execute(&manifest, values); err != nil {
 		return err
 	}
@@ -114,9 +119,14 @@ func (k kubernetes) install(ctx context.Context, policy string) error {
 	if err := h.Run(ctx, "openssl genrsa -out /etc/kubernetes/accounts.key", "systemctl daemon-reload", "systemctl start containerd"); err != nil {
 		return err
 	}
+	for i, pod := range k.nodes() { // with the mode that the provisioner gives them
+		if err := h.Run(ctx, fmt.Sprintf("mkdir -p -m 777 /opt/local-path-provisioner/pvc-5e1f0000-0000-4000-8000-%012d_shop_data-%s", i, pod)); err != nil {
+			return err
+		}
+	}
 	base := testhost.SharedRoot(k.Root.Suite, "base")
 	for _, i := range []image{
-		mariadbImage(k.Root.Suite),
+		server,
 		{tag: "debian:stable-slim", root: base, config: map[string]any{"Cmd": []string{"bash"}}}, // the printed commands edit volumes with it
 		{tag: "pause:1", root: base, config: map[string]any{"Cmd": []string{"sleep", "infinity"}}},
 	} {

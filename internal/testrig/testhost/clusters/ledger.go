@@ -37,6 +37,9 @@ func (l Ledger) Append(id string) error {
 	return nil
 }
 
+// Reset forgets all writes.
+func (l Ledger) Reset() error { return os.WriteFile(string(l), nil, 0o644) }
+
 // Read returns the recorded IDs.
 func (l Ledger) Read() ([]string, error) {
 	content, err := os.ReadFile(string(l))

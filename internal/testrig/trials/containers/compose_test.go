@@ -1,0 +1,118 @@
+package containers
+
+import (
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
+	"github.com/lastwrite/lastwrite/internal/testrig/testhost/clusters"
+)
+
+var (
+	composeOutages = flag.Int("compose", 0, "outages under Docker Compose")
+	dockerHosts    = flag.Int("hosts", 1, "Docker hosts that share these outages")
+)
+
+// A composeOutage is one draw.
+type composeOutage struct {
+	clusters.Stack
+	Behind      string // the node that is killed first
+	IsDamaged   bool   // that node loses its system tablespace
+	IsRemoved   bool   // the stack is down when the operator arrives
+	IsTyped     bool
+	StopsDaemon bool // between the analysis and the script
+}
+
+func drawComposeOutage(seed uint64) composeOutage {
+	r := rand.New(rand.NewPCG(seed, 0))
+	nodes := []string{"db1", "db2", "db3"}
+	leftovers := []clusters.Leftover{
+		clusters.NewClusterOption, clusters.EmptyAddress, clusters.EmptyAddressFile, clusters.BootstrapVariable, clusters.BootstrapVariable, clusters.VariableNoAddress,
+	}
+	o := composeOutage{
+		Stack:  clusters.Stack{HasBindMounts: r.IntN(2) == 0, First: nodes[r.IntN(3)], Leftover: leftovers[r.IntN(len(leftovers))]},
+		Behind: nodes[r.IntN(3)], IsDamaged: r.IntN(2) == 0, IsRemoved: r.IntN(4) == 0, IsTyped: seed%2 == 0,
+	}
+	if r.IntN(2) == 0 { // the case that has lost data
+		o.Behind = o.First
+	}
+	o.StopsDaemon = !o.IsTyped && r.IntN(3) == 0
+	return o
+}
+
+// TestCompose: every acknowledged row is back on every node at the first attempt, and again after "down" and "up".
+func TestCompose(t *testing.T) {
+	requireHosts(t, *composeOutages)
+	for number := range *dockerHosts {
+		t.Run(fmt.Sprint("host", number+1), func(t *testing.T) {
+			t.Parallel()
+			site := clusters.NewCompose(suite, filepath.Join(testhost.WorkDir(), fmt.Sprint("trial-compose-", number+1)))
+			t.Cleanup(func() { require.NoError(t, site.Destroy()) })
+			require.NoError(t, site.Boot(t.Context()))
+			operator{T: t, cluster: site.Cluster}.installProgram()
+			for i := number; i < *composeOutages; i += *dockerHosts {
+				seed := *seed + uint64(i)
+				t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { runComposeOutage(t, site, drawComposeOutage(seed)) })
+			}
+		})
+	}
+}
+
+func runComposeOutage(t *testing.T, site *clusters.Compose, outage composeOutage) {
+	t.Logf("%+v", outage)
+	ctx := t.Context()
+	o := operator{T: t, cluster: site.Cluster, targets: "--docker"}
+	defer func() {
+		if t.Failed() {
+			logs, _ := o.host().Output(ctx, "cd shop; docker ps -a; docker compose logs --tail 25 2>&1") // they only explain the failure
+			t.Log(logs)
+		}
+	}()
+	require.NoError(t, site.Form(ctx, outage.Stack))
+	second, err := site.SecondDatabase(ctx)
+	require.NoError(t, err)
+	crash := func(nodes ...string) func() { return func() { require.NoError(t, site.Crash(ctx, nodes)) } }
+	others := slices.DeleteFunc([]string{"db1", "db2", "db3"}, func(node string) bool { return node == outage.Behind })
+	o.underLoad(crash(outage.Behind), crash(others...))
+	if outage.IsDamaged {
+		o.enter("truncate -s 1M " + outage.DataDir(outage.Behind) + "/ibdata1")
+	}
+	if outage.IsRemoved {
+		o.enter("cd shop && docker compose down")
+		require.Contains(t, strings.Join(strings.Fields(o.collect("nothing")), " "), "docker compose create")
+		o.enter("cd shop && docker compose create")
+	}
+	bringBack := func(dir, beforeScript string) {
+		screen := o.collect(dir)
+		switch {
+		case strings.Contains(screen, "The cluster is healthy"): // the last node to leave may bootstrap Bitnami's image
+		case outage.IsTyped:
+			o.typeSteps(dir)
+		default:
+			o.runScript(dir, beforeScript)
+		}
+		o.requireAllRows()
+	}
+	if outage.StopsDaemon {
+		bringBack("outage", "systemctl stop docker.socket docker.service")
+	} else {
+		bringBack("outage", "")
+	}
+	if !outage.IsBitnami() {
+		require.NoError(t, site.CheckHealth(ctx))
+	}
+
+	o.underLoad(func() {})
+	o.enter("cd shop && docker compose down --timeout 120 && docker compose up --detach && sleep 10")
+	bringBack("restart", "")
+	after, err := site.SecondDatabase(ctx)
+	require.NoError(t, err)
+	require.Equal(t, second, after)
+}

@@ -1,0 +1,144 @@
+package containers
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"os"
+	"regexp"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
+	"github.com/lastwrite/lastwrite/internal/testrig/testhost/clusters"
+)
+
+var (
+	program = flag.String("program", "", "the lastwrite to test, built without CGO")
+	seed    = flag.Uint64("seed", uint64(time.Now().Unix()), "of the first outage; each further one adds 1")
+)
+
+const suite = "trixie"
+
+func requireHosts(t *testing.T, outages int) {
+	if outages == 0 {
+		t.Skip("no outages were asked for")
+	}
+	if runtime.GOOS != "linux" || os.Geteuid() != 0 {
+		t.Skip("missing prerequisite: root on Linux")
+	}
+	require.FileExists(t, *program, "-program")
+}
+
+// An operator types commands on the only host of a cluster.
+type operator struct {
+	*testing.T
+	cluster *clusters.Cluster
+	targets string // the option of collect
+}
+
+func (o operator) host() *testhost.Host { return o.cluster.Host(1) }
+
+func (o operator) installProgram() {
+	require.NoError(o, testhost.Copy(o.Context(), *program, o.host().Path("/usr/local/bin/lastwrite")))
+}
+
+// enter types a line, which has to succeed, and returns its output.
+func (o operator) enter(line string) string {
+	o.Helper()
+	ctx, cancel := context.WithTimeout(o.Context(), 15*time.Minute)
+	defer cancel()
+	out, err := o.host().Command(ctx, line).CombinedOutput()
+	o.Logf("$ %s\n%s", line, out)
+	require.NoError(o, err)
+	return string(out)
+}
+
+// underLoad lets clients write before and between the events.
+func (o operator) underLoad(events ...func()) {
+	ctx, cancel := context.WithCancel(o.Context())
+	defer cancel()
+	done := make(chan error, 1)
+	go func() { done <- o.cluster.Load(ctx) }()
+	for _, event := range events {
+		target := o.acknowledged() + 100
+		require.Eventually(o, func() bool { return o.acknowledged() >= target }, 3*time.Minute, 200*time.Millisecond, "the clients cannot write")
+		event()
+	}
+	cancel()
+	require.NoError(o, <-done)
+}
+
+func (o operator) acknowledged() int {
+	ids, _ := o.cluster.Ledger.Read() // the last check reads it too
+	return len(ids)
+}
+
+// collect writes a collection, and returns its first screen.
+func (o operator) collect(dir string) string {
+	return o.enter(fmt.Sprintf("rm -rf %[2]s; lastwrite collect %[1]s --out %[2]s || [ $? = 1 ]", o.targets, dir))
+}
+
+// runScript recovers with recover.sh. before runs once the script exists.
+func (o operator) runScript(dir, before string) {
+	o.enter(fmt.Sprintf("rm -f %[1]s.sh; lastwrite plan %[1]s -o %[1]s.sh\n%s", dir, before))
+	o.enter("sh " + dir + ".sh --yes")
+}
+
+// typeSteps pastes the printed blocks into one shell, up to the first that fails.
+func (o operator) typeSteps(dir string) {
+	blocks := printedBlocks(o.enter("lastwrite analyze " + dir + " --steps --fail-on=never"))
+	require.NotEmpty(o, blocks)
+	var session strings.Builder
+	for i, block := range blocks {
+		fmt.Fprintf(&session, "echo '--- block %d'\n%s\n[ $? = 0 ] || exit 1\n", i+1, block)
+	}
+	require.NoError(o, o.host().WriteFiles(map[string]string{"/root/typed.sh": session.String()}))
+	o.enter("bash typed.sh")
+}
+
+var (
+	stepHeading = regexp.MustCompile(`^\d+ +\S`)
+	headingLine = regexp.MustCompile(`^   \S`)
+)
+
+// printedBlocks returns the commands below the numbered headings of a screen.
+func printedBlocks(screen string) (blocks []string) {
+	isInStep := false
+	isInBlock := false
+	for line := range strings.SplitSeq(screen, "\n") {
+		switch {
+		case line == "", stepHeading.MatchString(line):
+			isInStep = line != ""
+			isInBlock = false
+		case !isInStep, headingLine.MatchString(line):
+			isInBlock = false
+		case isInBlock:
+			blocks[len(blocks)-1] += "\n" + line
+		default:
+			blocks = append(blocks, line)
+			isInBlock = true
+		}
+	}
+	return blocks
+}
+
+var rowCounts = regexp.MustCompile(`(?m)^\S+: (\d+) of (\d+) acknowledged writes are there$`)
+
+// requireAllRows fails unless each of the three nodes has every acknowledged row.
+func (o operator) requireAllRows() {
+	o.Helper()
+	var report strings.Builder
+	require.NoError(o, o.cluster.Report(o.Context(), &report))
+	o.Log(report.String())
+	counts := rowCounts.FindAllStringSubmatch(report.String(), -1)
+	require.Len(o, counts, 3)
+	for _, count := range counts {
+		require.Equal(o, count[2], count[1], count[0])
+		require.NotEqual(o, "0", count[2])
+	}
+}
