@@ -540,17 +540,18 @@ type Work struct {
 	Argument string   // the SQL statement, or the options of one start, that it gives to the server
 	Sets     []string // the lines "key: value" that an edit writes
 
-	EditsText  bool     // Files are text files, and keep their names
-	Recovers   bool     // it runs the server's crash recovery, which also rewrites data files
-	InTurn     bool     // its hosts run it one after another
-	IsTest     bool     // its exit status decides whether to continue
-	IsHarmless bool     // it changes no data and no service
-	IsCompared bool     // it prints one line, which must be the same on all its hosts
-	Promotes   bool     // it makes a running server Primary
-	EndsReplay bool     // after it the replay of a roll-forward is complete, and clients can connect
-	Reaches    uint64   // the position that a check demands, 0 if it demands none
-	AlsoStarts []string // nodes that a cluster manager starts after this start, without a command of their own
-	Confirms   *Target  // set on the final check of a plan
+	EditsText   bool     // Files are text files, and keep their names
+	Recovers    bool     // it runs the server's crash recovery, which also rewrites data files
+	InTurn      bool     // its hosts run it one after another
+	ReplacesPod bool     // the start deletes pods, whether or not their servers run
+	IsTest      bool     // its exit status decides whether to continue
+	IsHarmless  bool     // it changes no data and no service
+	IsCompared  bool     // it prints one line, which must be the same on all its hosts
+	Promotes    bool     // it makes a running server Primary
+	EndsReplay  bool     // after it the replay of a roll-forward is complete, and clients can connect
+	Reaches     uint64   // the position that a check demands, 0 if it demands none
+	AlsoStarts  []string // nodes that a cluster manager starts after this start, without a command of their own
+	Confirms    *Target  // set on the final check of a plan
 }
 
 // Notes returns what an operator has to know about the environments in which commands stop

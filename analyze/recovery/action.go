@@ -135,8 +135,8 @@ func (a Action) reason() string {
 	if a.Within != "" {
 		return a.Within + ": " + a.Why
 	}
-	if (a.Op == Stop || a.Op == Disable) && a.Host.stopsInstances() {
-		return strings.TrimPrefix(a.Why+". If the daemon runs, this also shuts down all its instances", ". ")
+	if warning := a.Host.stopWarning(a.Op); warning != "" {
+		return strings.TrimPrefix(a.Why+". "+warning, ". ")
 	}
 	return a.Why
 }

@@ -107,7 +107,7 @@ func askWhetherUp(a *draft, c *analyze.Cluster) {
 		explainsOutage := cannotStart && len(c.Nodes) == 1
 		up[n.Name] = n.Observed.IsUp() || n.Observed.MayBeUp() && !explainsOutage
 	}
-	stopped := lists.Where(sitesOf(lists.Where(a.Now, isStop)), func(s analyze.Site) bool { return up[s.Node] })
+	stopped := lists.Where(sitesOf(lists.Where(a.Now, interrupts(c))), func(s analyze.Site) bool { return up[s.Node] })
 	sparesRunning := traits.SparesServing && slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { // the title names such a server
 		return n.Running && !slices.ContainsFunc(stopped, func(s analyze.Site) bool { return s.Node == n.Name })
 	})
@@ -128,7 +128,7 @@ func askWhetherUp(a *draft, c *analyze.Cluster) {
 	if traits.StopsAll && len(c.Nodes) > 1 && runningLead(c) == "" && !isSplit {
 		a.headline.ifDown = "If the cluster is down, "
 	}
-	at := slices.IndexFunc(a.Now, isStop)
+	at := slices.IndexFunc(a.Now, interrupts(c))
 	names := lists.Map(sites, func(s analyze.Site) string { return s.Node })
 	ask := withCode(analyze.Command{Node: strings.Join(names, ", "), Check: true, Preliminary: true, Remote: a.Now[at].Remote}, sites[0].ServesCode)
 	outcomes := "If this check succeeds, the cluster is up: do not continue. Rerun lastwrite with --running NODE for each node that runs"

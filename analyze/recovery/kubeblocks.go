@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/shell"
 )
@@ -22,6 +23,13 @@ const keepers = "kubectl -n kb-system scale deploy kubeblocks --replicas="
 func (h *Host) inBlocks() bool {
 	c := h.claim()
 	return h.Kind.HasPods() && h.product == "wesql" && !c.ownSet() && strings.Contains(c.set, "-")
+}
+
+// interrupts returns the test for a command that ends a server which nobody knows to run. Under KubeBlocks a start does, since it deletes pods.
+func interrupts(c *analyze.Cluster) func(analyze.Command) bool {
+	return func(command analyze.Command) bool {
+		return isStop(command) || command.Work != nil && command.Work.ReplacesPod && !slices.ContainsFunc(c.Nodes, isRunning)
+	}
 }
 
 // blockLines words what starts and stops pods of KubeBlocks.

@@ -15,8 +15,17 @@ const mariadbSockets = "'mariadb.socket*' 'mariadb-extra.socket*'"
 
 // jujuUnit finds the unit of the agent, whose name has the number of its machine. A pattern
 // would not do: it matches only loaded units, so it starts none that is stopped
-// (systemd/systemd src/systemctl/systemctl-start-unit.c).
-const jujuUnit = "$(systemctl list-unit-files --no-legend 'jujud-machine-*.service' | cut -d' ' -f1)"
+// (systemd/systemd src/systemctl/systemctl-start-unit.c). Newer sources name the agent jujuagentd.
+const jujuUnit = `$(systemctl list-unit-files | grep -oE '^(jujud|jujuagentd)-machine-\S+')`
+
+// holdVerbs returns the commands of systemctl that keep the units from starting, and that allow it again. Juju and
+// K3s write their units to /etc/systemd/system, where mask fails because the file exists.
+func (h *Host) holdVerbs() (hold, release string) {
+	if h.product == "juju" || h.product == "k3s" {
+		return "disable --now", "enable"
+	}
+	return "mask --now", "unmask"
+}
 
 // unknownDir is in commands for the data directory of a program that nobody
 // knows. The command that stops the program explains it.

@@ -45,6 +45,14 @@ func (h *Host) snapLines(a Action) []command {
 	return h.onServer(a)
 }
 
-// stopsInstances reports whether a stop of the service also shuts down containers and virtual machines. The snap
-// of LXD does that if its daemon runs (canonical/lxd-pkg-snap snapcraft/commands/daemon.stop).
-func (h *Host) stopsInstances() bool { return h.Kind.UsesSnaps() && h.Service.Snap == "lxd" }
+// stopWarning returns the sentence on what else an operation ends, "" if it stops only the database. The sources are
+// canonical/lxd-pkg-snap snapcraft/commands/daemon.stop, and canonical/microk8s microk8s-resources/wrappers/microk8s-stop.wrapper.
+func (h *Host) stopWarning(op Op) string {
+	switch {
+	case (op == Stop || op == Disable) && h.Kind.UsesSnaps() && h.Service.Snap == "lxd":
+		return "If the daemon runs, this also shuts down all its instances"
+	case op == Stop && h.Service.Tool == "microk8s" && h.traits().hasSnaps:
+		return "This also ends all containers of the node"
+	}
+	return ""
+}

@@ -57,18 +57,19 @@ func (h *Host) unitLines(a Action) []command {
 		}
 	}
 	units := func(verb, list string) string { return "systemctl " + verb + " " + list }
+	hold, release := h.holdVerbs()
 	switch a.Op {
 	case Stop:
 		first, then := s.inStopOrder("stop")
 		return only(shell.And(s.stopLine(a, first), shell.Cmd(then)))
 	case Disable:
-		first, then := s.inStopOrder("mask --now")
+		first, then := s.inStopOrder(hold)
 		if a.Force {
 			return only(shell.And(s.forcedStop(first), shell.Cmd(then)))
 		}
 		return only(shell.And(shell.Cmd(first), shell.Cmd(then)))
 	case Enable:
-		return simple(units("unmask", strings.TrimSpace(s.Unit+" "+s.Sockets)))
+		return simple(units(release, strings.TrimSpace(s.Unit+" "+s.Sockets)))
 	case Bootstrap:
 		if s.Bootstrap != "" {
 			return simple(s.Bootstrap)

@@ -112,6 +112,7 @@ func (a Action) work() *analyze.Work {
 	h := a.Host
 	w := &analyze.Work{Sites: []analyze.Site{h.site()}, Moves: a.Op == SetAside || a.Op == Renew || a.Op == Rename, Notes: h.notes()}
 	w.InTurn = a.InTurn
+	w.ReplacesPod = h.inBlocks() && a.startsServer()
 	w.IsTest = a.IsTest
 	w.IsCompared = a.IsCompared
 	w.IsHarmless = a.IsHarmless || a.IsTest || a.Op == Check

@@ -41,7 +41,7 @@ var used = []string{
 	"objectstore_provider", "objectstore_region", "objectstore_endpoint", "objectstore_bucket", "repo_objectstore_id", "branch_objectstore_id", "server_id_on_objectstore",
 	"smartengine_data_dir", "smartengine_wal_dir", innodb.Folding,
 	"sync_binlog", "innodb_flush_log_at_trx_commit", "smartengine_flush_log_at_trx_commit",
-	"port", "socket", "server_id", "sync_relay_log", "raft_replication_auto_leader_transfer",
+	"port", "socket", "server_id", "sync_relay_log", "raft_replication_auto_leader_transfer", "objectstore_use_https",
 }
 
 func (m *model) configure() {

@@ -62,6 +62,7 @@ func TestBackupIsInstalledFirst(t *testing.T) {
 func TestRebuildOnHostsOfTheGuide(t *testing.T) {
 	logger := func(n int) fstest.MapFS {
 		return build(n, filled(n, 18), "raft_replication_log_type_node=ON", "port=3306", "sync_relay_log=1", "raft_replication_auto_leader_transfer=ON",
+			"objectstore_use_https=ON", "lower_case_table_names=1",
 			fmt.Sprintf("datadir=/u01/logger%d\nsocket=/u01/logger%[1]d_tmp/mysqld.sock", n))
 	}
 	p := run(t, analyzetest.Nodes{"l2": logger(2), "l3": logger(3)}, analyze.Options{Lost: []string{"10.0.0.1:13306"}})[0].Plans[0]
@@ -72,7 +73,10 @@ func TestRebuildOnHostsOfTheGuide(t *testing.T) {
 	last := p.Commands[len(p.Commands)-1]
 	assert.True(t, last.Check)
 	assert.Contains(t, last.Run, "-S /u01/mysql_data_leader_tmp/mysqld.sock")
-	for _, line := range []string{"datadir=/u01/mysql_data_leader", "socket=/u01/mysql_data_leader_tmp/mysqld.sock", "port=3306", "sync_relay_log=1"} {
+	for _, line := range []string{
+		"datadir=/u01/mysql_data_leader", "socket=/u01/mysql_data_leader_tmp/mysqld.sock", "port=3306", "sync_relay_log=1",
+		"objectstore_use_https=ON", "lower_case_table_names=1",
+	} {
 		assert.Contains(t, string(p.Steps[0].Parts[0].Data), line+"\n")
 	}
 }

@@ -11,9 +11,11 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
 // The output directories of what new nodes need: an option file.
@@ -76,9 +78,18 @@ func (g *group) begin(f *optionFile, h *recovery.Host) {
 	for _, name := range []string{"sync_relay_log", "raft_replication_auto_leader_transfer"} {
 		f.set(name, g.known(func(m *model) string { return m.option(name) }))
 	}
+	f.set(innodb.Folding, g.known((*model).tableNameCase))
 	f.set("log_bin", g.known(func(m *model) string { return m.Base }), "binlog")
 	f.set("raft_replication_cluster_id", g.clusterID())
 	f.set("serverless", "ON")
+}
+
+// tableNameCase returns the lower_case_table_names that a server needs for the data, "" for the default.
+func (m *model) tableNameCase() string {
+	if m.Folding != nil {
+		return prose.If(*m.Folding != 0, "%d", *m.Folding)
+	}
+	return m.option(innodb.Folding)
 }
 
 // storeOptions say where the object store is.
@@ -90,6 +101,7 @@ func (g *group) storeOptions(f *optionFile) {
 	f.set("objectstore_provider", g.known(func(m *model) string { return m.Conf.WeSQL.StoreProvider.V }), "PROVIDER")
 	f.set("objectstore_region", g.known(func(m *model) string { return m.Conf.WeSQL.StoreRegion.V }), s.Region, "REGION")
 	f.set("objectstore_endpoint", g.known(func(m *model) string { return m.Conf.WeSQL.StoreEndpoint.V }))
+	f.set("objectstore_use_https", g.known(func(m *model) string { return m.option("objectstore_use_https") }))
 	f.set("objectstore_bucket", g.known(func(m *model) string { return m.Conf.WeSQL.StoreBucket.V }), s.Bucket, "BUCKET")
 	f.set("repo_objectstore_id", s.Repository, g.known(func(m *model) string { return m.Conf.WeSQL.Repository.V }), "REPOSITORY")
 	f.set("branch_objectstore_id", s.Branch, g.known(func(m *model) string { return m.Conf.WeSQL.Branch.V }), "BRANCH")

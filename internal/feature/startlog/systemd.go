@@ -11,7 +11,7 @@ import (
 
 // A syslog has the lines of other units too. Older releases of systemd name a job by the unit's description only.
 const (
-	serverUnit = `(?:mariadb|mysqld?|manticore|incus|lxd|k3s|jujud-machine-\d+|snap\.(?:lxd|microceph|microcloud|microovn)\.daemon|` +
+	serverUnit = `(?:mariadb|mysqld?|manticore|incus|lxd|k3s|juju(?:agent)?d-machine-\d+|snap\.(?:lxd|microceph|microcloud|microovn)\.daemon|` +
 		`snap\.microk8s\.daemon-k8s-dqlite|snap\.k8s\.k8s(?:d|-dqlite))(?:@[\w.-]+)?\.service`
 	serverDescription = `MariaDB [\d. ]*database server|Percona XtraDB|MySQL (?:Community )?Server|Incus - (?:Main d|D)aemon|` +
 		`Service for snap application (?:microk8s\.daemon-k8s-dqlite|lxd\.daemon)`

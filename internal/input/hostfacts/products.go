@@ -46,6 +46,6 @@ var products = map[string]product{
 	"microcloud": {units: []string{"snap.microcloud.daemon.service"}, programs: []string{"microcloudd"}},
 	"microceph":  {units: []string{"snap.microceph.daemon.service"}, programs: []string{"microcephd"}},
 	"microovn":   {units: []string{"snap.microovn.daemon.service"}, programs: []string{"microovnd"}},
-	"juju":       {units: []string{"jujud-machine-*.service"}, programs: []string{"jujud"}},
+	"juju":       {units: []string{"jujud-machine-*.service", "jujuagentd-machine-*.service"}, programs: []string{"jujud", "jujuagentd"}},
 	"k3s":        {units: []string{"k3s.service"}, programs: []string{"k3s-server", "k3s"}},
 }
