@@ -24,6 +24,8 @@ type Observation struct {
 	// HostPath is where a collection found the directory on its host, if that is neither a usual nor a configured place.
 	HostPath string `json:"host_path,omitempty"`
 
+	Start *nodestate.ContainerStart `json:"start,omitempty"` // nil unless the server's container or pod was seen
+
 	Preparing bool                `json:"preparing,omitempty"` // see Host.Starting
 	Facts     *nodestate.Facts    `json:"facts,omitempty"`
 	Settings  *nodestate.Settings `json:"settings,omitempty"`
@@ -235,6 +237,7 @@ type Host struct {
 	// Starting says that the running process only prepares a start. The logs are those of an earlier one.
 	Starting bool
 	Facts    *nodestate.Facts
+	Start    *nodestate.ContainerStart
 	Path     string // as Observation.HostPath
 }
 

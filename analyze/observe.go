@@ -68,6 +68,7 @@ func observeSource(src Source, family string, c Candidate, traces Traces) (o Obs
 		host := s.Observe(path.Join(c.Dir, c.Data), c.Product, traces.HostLogs)
 		o.Running, o.Opened, o.Stopped, o.Preparing, o.Facts = host.Running, host.Opened && !host.Starting, host.Stopped, host.Starting, host.Facts
 		o.HostPath = host.Path
+		o.Start = host.Start
 		for _, name := range slices.Sorted(maps.Keys(host.Logs)) {
 			if name == JournalLog {
 				journal = concealed(linesOfText(name, host.Logs[name]))

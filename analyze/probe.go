@@ -18,6 +18,8 @@ type Probe struct {
 	Recover  string // Galera: prints UUID:SEQNO as InnoDB of the stopped server has them
 	Join     string // Galera: starts the server without bootstrapping it
 
+	Log string // prints the last lines in the log of the server's container
+
 	Engine    string // the program that runs the server's container: docker or podman
 	Volume    string // the volume or bind mount by which Engine finds that container
 	Startable string // fails with the reason if a start of the server would be refused

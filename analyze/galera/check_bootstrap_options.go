@@ -20,6 +20,9 @@ import (
 // checkBootstrapOptions reports options and units that bootstrap at every start.
 func checkBootstrapOptions(g *comparison, m *model) (found check.Problems) {
 	add := func(at parse.Span, quote, text string, fix ...recovery.Action) {
+		if _, ok := m.startOption(at); ok { // see checkContainerBootstrap
+			return
+		}
 		found = append(found, check.New("LWG044", m.name(), m.at(at, quote), "%s", text).
 			With(alwaysBootstraps|check.OutsideData).FixedBy(fix...).
 			Warns("%s bootstraps a new cluster at every start (LWG044). Before the first step, list all nodes in its wsrep_cluster_address and remove "+

@@ -114,6 +114,9 @@ func (m *model) optionProblem(at parse.Span, quote, text string) check.Problem {
 // span, or comments out a name. If the file's path on the host is not known, the
 // operator is asked to find it.
 func (m *model) setOption(at parse.Span, option, why string) []recovery.Action {
+	if o, ok := m.startOption(at); ok {
+		return []recovery.Action{m.setStartOption(o, option, why)}
+	}
 	h := m.host()
 	switch file := m.optionFileOn(h, at); {
 	case file != "":

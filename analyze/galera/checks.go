@@ -16,6 +16,7 @@ var nodeChecks = []check.Node[*comparison, *model]{
 
 	checkOptionFiles,
 	checkBootstrapOptions,
+	checkContainerBootstrap,
 	checkClonedIdentity,
 	checkRecoveryOptions,
 	checkProviderOptions,

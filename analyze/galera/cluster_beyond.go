@@ -50,7 +50,7 @@ func (g *comparison) beyond(best []*model) remainder {
 	if _, last := r.Holder.Cache.Answered(); last > top {
 		r.Answered = last
 	}
-	areCommitsDurable := !slices.ContainsFunc(g.nodes, func(m *model) bool { return m.wentOn() > 0 && len(m.Layout.Options) == 0 })
+	areCommitsDurable := !slices.ContainsFunc(g.nodes, func(m *model) bool { return m.wentOn() > 0 && !m.hasOptions() })
 	for e := range r.Holder.Cache.Index.Range(int64(r.First), ondisk.MaxSeqno) {
 		u, known := r.Holder.Cache.Index.Source(e)
 		unanswered := areCommitsDurable && uint64(e.Seqno) > r.Answered && known && g.toldNobody(u, uint64(e.Seqno), r.Holder.Cache)

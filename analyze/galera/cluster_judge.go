@@ -75,7 +75,11 @@ func rosters(models []*model, o analyze.Options) []roster {
 	case len(out) == 0:
 		out = append(out, loose)
 	default:
-		out[0] = append(out[0], loose...)
+		for _, m := range loose {
+			isOwnProject := func(o *model) bool { return m.project() != "" && o.project() == m.project() }
+			at := max(0, slices.IndexFunc(out, func(cluster []*model) bool { return slices.ContainsFunc(cluster, isOwnProject) }))
+			out[at] = append(out[at], m)
+		}
 	}
 	return lists.Map(out, func(all []*model) roster {
 		slices.SortFunc(all, func(a, b *model) int { return cmp.Compare(a.name(), b.name()) })
@@ -108,7 +112,7 @@ func givenTogether(a, b []*model) bool {
 		return false
 	}
 	return slices.ContainsFunc(a, func(m *model) bool {
-		return slices.ContainsFunc(b, func(n *model) bool { return folder(m.name()) == folder(n.name()) })
+		return slices.ContainsFunc(b, func(n *model) bool { return folder(m.name()) == folder(n.name()) && !areOfDifferentProjects(m, n) })
 	})
 }
 
@@ -132,6 +136,9 @@ func linked(a, b *model) bool {
 	if slices.ContainsFunc(a.knownHistories(), func(u galera.UUID) bool { return slices.Contains(b.knownHistories(), u) }) ||
 		slices.ContainsFunc(a.processes(), func(u galera.UUID) bool { return slices.ContainsFunc(b.processes(), u.SameProcess) }) {
 		return true
+	}
+	if areOfDifferentProjects(a, b) { // each has its own names
+		return sharesAddress(a, b)
 	}
 	x, y := a.clusterName(), b.clusterName()
 	if x != "" && y != "" {

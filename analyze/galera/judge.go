@@ -18,7 +18,11 @@ func (System) Judge(ctx context.Context, nodes []*analyze.Node, o analyze.Option
 	for _, n := range nodes {
 		models = append(models, n.Model.(*model))
 	}
+	for _, m := range models {
+		m.applyContainerStart()
+	}
 	judgeAll(models)
+	markOtherProjects(models)
 	var clusters []analyze.Cluster
 	found := rosters(models, o)
 	for _, g := range found {

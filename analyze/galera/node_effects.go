@@ -18,6 +18,8 @@ const (
 	inexactPosition
 	// alwaysBootstraps: every start of the node forms a cluster of its own.
 	alwaysBootstraps
+	// inDefinition: the fix changes the definition of a container or pod, before any file of a node.
+	inDefinition
 	// damagedTables: pages of tables are unreadable, and lastwrite dump can save the other rows.
 	damagedTables
 	// runningServer: the problem is seen in a running server, and not in its files.

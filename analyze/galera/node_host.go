@@ -15,11 +15,15 @@ func (m *model) host() *recovery.Host {
 	if strings.HasPrefix(m.RunBy, kind) { // none was named, or the files are more exact: kolla-podman
 		kind = m.RunBy
 	}
+	if start := m.Node.Observed.Start; kind == "" && start != nil && start.Volume != "" {
+		kind = string(recovery.Docker)
+	}
 	h := recovery.NewHost(m.name(), m.Node.Product, m.Node.Path, kind, m.Node.Identity.Address)
 	h.Object = cmp.Or(h.Object, m.Resource)
 	if path.IsAbs(m.Resource) && kind == m.RunBy {
 		h.SetBindMount(m.Resource)
 	}
+	m.placeContainer(h)
 	if dir := m.Layout.Server.DataDir.V; dir != "" {
 		h.SetData(dir)
 	} else if dir := m.Node.Observed.HostPath; dir != "" && h.IsPackaged() && !ondisk.AsideName.MatchString(path.Base(dir)) {

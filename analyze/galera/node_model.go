@@ -23,8 +23,10 @@ type model struct {
 	Overwritten *overwrite // nil unless an SST has replaced write sets of its own
 
 	// IsReinstated says that the saved position was invalidated, and the node is a candidate all the same: see reinstate.
-	IsReinstated    bool
-	IsNamedByMember bool // another node has its name in a view or in wsrep_cluster_address; set only for a node without a history
+	IsReinstated bool
+	// IsOfOtherProject says that the server's container belongs to another Compose project or stateful set than all members.
+	IsOfOtherProject bool
+	IsNamedByMember  bool // another node has its name in a view or in wsrep_cluster_address; set only for a node without a history
 }
 
 // A condition says what a data directory is worth.

@@ -1,6 +1,7 @@
 package galera
 
 import (
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -8,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
 // The roles of a server, as analyze.Node has them.
@@ -24,6 +26,8 @@ func (m *model) role() string {
 	switch {
 	case m.Arbitrator:
 		return roleArbitrator
+	case m.IsOfOtherProject:
+		return prose.Either(len(m.replicationFiles()) > 0, roleReplica, roleStandalone)
 	case m.View != nil, m.SST != "", m.Layout.Server.ClusterAddress.Set:
 		return roleMember
 	case len(m.replicationFiles()) > 0 && (!hasGaleraFiles || m.isConfiguredWithoutGalera()): // it may have begun as a copy of a member
@@ -60,13 +64,35 @@ func (m *model) namesPeer(name string) bool {
 		slices.ContainsFunc(m.Layout.Server.ClusterAddress.V.Members, isListed)
 }
 
+// markOtherProjects finds the servers that are in no project of a member, and that nothing ties to one: those that
+// start without Galera, even on a copy of a member's files, and those without a history that know no member.
+func markOtherProjects(models []*model) {
+	members := lists.Where(models, func(m *model) bool { return m.project() != "" && !m.UUID.IsZero() && !m.startsWithoutGalera() })
+	for _, m := range models {
+		isTied := func(member *model) bool {
+			name, peer := path.Base(m.name()), path.Base(member.name())
+			knowEachOther := member.namesPeer(name) || m.namesPeer(peer) || sharesAddress(m, member)
+			return !areOfDifferentProjects(m, member) || knowEachOther && !m.startsWithoutGalera()
+		}
+		isCandidate := m.startsWithoutGalera() || m.UUID.IsZero() && m.View == nil
+		m.IsOfOtherProject = isCandidate && len(members) > 0 && !slices.ContainsFunc(members, isTied)
+	}
+}
+
+// sharesAddress reports whether the cluster addresses of two nodes list the same IP address or qualified name. A
+// plain name is that of a service, which each project resolves by itself.
+func sharesAddress(a, b *model) bool {
+	return slices.ContainsFunc(a.Layout.Server.ClusterAddress.V.Members, func(member string) bool {
+		return strings.Contains(member, ".") && slices.Contains(b.Layout.Server.ClusterAddress.V.Members, member)
+	})
+}
+
 func (m *model) isNonMember() bool { return m.role() == roleReplica || m.role() == roleStandalone }
 
-// isConfiguredWithoutGalera reports whether all option files of a host were read, and load no provider.
-// A container may get its options as arguments.
+// isConfiguredWithoutGalera reports whether all options of a host or a container were read, and load no provider.
 func (m *model) isConfiguredWithoutGalera() bool {
 	settings := m.Node.Observed.Settings
-	return settings != nil && settings.Options["wsrep_provider"] == "" && m.host().IsPackaged()
+	return m.startsWithoutGalera() || settings != nil && settings.Options["wsrep_provider"] == "" && m.host().IsPackaged()
 }
 
 // sourceSettings matches the files in which a replica keeps its default connection and its named ones, and

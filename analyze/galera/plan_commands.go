@@ -88,9 +88,10 @@ func emptyDataDir(a nodeAction) []recovery.Action {
 			Text: analyze.Task("Take a snapshot or a copy of the volume of " + m.name() + m.dataSize() + ".")})
 	}
 	if a.isResetInPlace() && m.Has(m.Layout.StateFile("grastate.dat")) { // a state transfer deletes what lies in there, also what was set aside
-		return append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: m.on(h, m.Layout.StateFile("grastate.dat")),
+		out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: m.on(h, m.Layout.StateFile("grastate.dat")),
 			Why: "without this file the node receives a full state transfer (SST), which replaces all its files" +
 				prose.If(!a.Unproven, ". Take a snapshot of the volume first")})
+		return append(out, forbidBootstrapByState(m, h)...)
 	}
 	l := &m.Layout
 	for i, p := range m.parts(h) {
@@ -102,7 +103,7 @@ func emptyDataDir(a nodeAction) []recovery.Action {
 		}
 		out = append(out, renew)
 	}
-	return append(out, prepareEmptyDir(m, h)...)
+	return slices.Concat(out, prepareEmptyDir(m, h), prepareEmptyVolume(m, h))
 }
 
 // placeCopy puts the copy that repair wrote in the place of a node's directories.
@@ -195,6 +196,7 @@ func (g *group) starting(w *model, actions []nodeAction, release []recovery.Acti
 			why += ". In Percona's image a container joins only with CLUSTER_JOIN: recreate it with that variable"
 		}
 		out = append(out, recovery.Action{Op: recovery.Start, Host: a.host(), Later: true, Why: why})
+		out = append(out, a.host().AwaitJoin()...)
 	}
 	out = append(out, flushJoiners(others, true)...)
 	if len(inSchemaChange(actions)) > 0 && othersKept(w, actions) {
@@ -227,7 +229,7 @@ func (g *group) traps(w *model) []analyze.Command {
 	var starts, bootstraps []recovery.Action
 	for _, m := range g.nodes {
 		if m.Problems.Has(alwaysBootstraps) && len(g.nodes) > 1 && !m.host().Managed() {
-			starts = append(starts, recovery.Action{Op: recovery.Start, Host: m.host(), Within: "before you edit its option file",
+			starts = append(starts, recovery.Action{Op: recovery.Start, Host: m.host(), Within: "before you edit " + prose.Either(m.Problems.Has(inDefinition), "its definition", "its option file"),
 				Why: "the server would bootstrap a new cluster"})
 		}
 		if m.aside() != "" && g.givesWay(m, w) || g.hasSuccessor(m) {

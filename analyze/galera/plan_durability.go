@@ -28,7 +28,7 @@ func (g *group) durabilityPremises(base *model) []analyze.Premise {
 	if p, ok := g.unsyncedBinlogPremise(crashed, base); ok {
 		premises = append(premises, p)
 	}
-	unconfigured := lists.Where(crashed, func(m *model) bool { return len(m.Layout.Options) == 0 })
+	unconfigured := lists.Where(crashed, func(m *model) bool { return !m.hasOptions() })
 	switch {
 	case len(unconfigured) > 0 && slices.ContainsFunc(crashed, (*model).hasShortCache):
 		return append(premises, claim.Unsynced("innodb_flush_log_at_trx_commit was 1", "The files point to a power cut, and no option file was provided: "+
@@ -53,7 +53,7 @@ func (g *group) runningDurabilityPremise(base *model) analyze.Premise {
 		if exposed := lists.Where(g.nodes, (*model).hasUnsyncedBinlog); len(exposed) > 0 {
 			return afterRestart(binlogPremise(exposed, "the last commits may have been rolled back"))
 		}
-		if hasRestarted && len(base.Layout.Options) == 0 {
+		if hasRestarted && !base.hasOptions() {
 			return claim.Assumed("innodb_flush_log_at_trx_commit was 1 when the cluster crashed")
 		}
 	}
@@ -88,6 +88,9 @@ func (g *group) crashedLast(m, base *model) bool {
 func (m *model) flushEvidence() []analyze.Evidence {
 	if flush := m.Layout.Server.FlushLog; flush.Set {
 		return m.at(flush.At, fmt.Sprintf("innodb_flush_log_at_trx_commit = %d", flush.V))
+	}
+	if len(m.Layout.Options) == 0 {
+		return m.whole("container command", "no innodb_flush_log_at_trx_commit")
 	}
 	return m.whole(m.Layout.Options[0], "no innodb_flush_log_at_trx_commit")
 }

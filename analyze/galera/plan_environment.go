@@ -60,10 +60,14 @@ func prepareEmptyDir(m *model, h *recovery.Host) []recovery.Action {
 		out = append(out, recovery.Action{Op: recovery.Empty, Host: h, Path: path.Join(h.Data, dir), Why: "the server needs this directory and does " +
 			"not create it"})
 	}
-	names := keyFiles(m)
+	names := append(keyFiles(m), m.entrypointFiles(h)...)
 	if len(names) > 0 {
 		out = append(out, recovery.Action{Op: recovery.CarryOver, Host: h, Path: h.Data, Lines: names, Why: "the other nodes would reject new " +
 			"certificates"})
+	}
+	if slices.Contains(names, recovery.HealthCheckFile) {
+		out[len(out)-1].Does = "copy the keys and the password of the health check into it"
+		out[len(out)-1].Why = ""
 	}
 	if len(out) == 0 || !ondisk.IsFromMySQL(m.Node.Product) || h.Bare() || h.Remote() {
 		return out

@@ -120,7 +120,7 @@ func (a nodeAction) fixes(isBase bool) (setup, data []recovery.Action) {
 		problems = withDonor(problems, a.model)
 	}
 	inData := lists.Where(problems, func(p check.Problem) bool { return !p.Has(check.OutsideData) })
-	setup = plan.Fixes(problems.With(check.OutsideData), h)
+	setup = plan.Fixes(lists.Where(problems.With(check.OutsideData), func(p check.Problem) bool { return !p.Has(inDefinition) }), h)
 	if !isBase {
 		setup = append(setup, saveReplicationSettings(a.model)...)
 	}

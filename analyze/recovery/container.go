@@ -133,6 +133,9 @@ func (e *container) commands(h *Host, a Action, s *session) []command {
 	case Settle:
 		return nil
 	case Query, Check:
+		if a.Op == Check && h.program().isGalera && h.Object != "" {
+			return only(e.awaitAnswer(h, a.Text))
+		}
 		return only(answered(a, shell.Via(run+"exec "+e.containers(h, "-q"), h.statement("-e", a.Text)), run+"logs"))
 	}
 	in := func(h *Host) string { return s.inVolume(e.beside(), containerName(h)) }
@@ -188,30 +191,13 @@ func (e *container) onlyContainer(h *Host) refusal {
 	}
 }
 
-// joinGuards refuse to start a Galera container that bootstraps instead of joining. Only
-// entire arguments and values count: a script in the command may use the option on a condition.
-func (e *container) joinGuards(h *Host, name string) []refusal {
-	if !h.program().isGalera {
-		return nil
-	}
-	config := shell.Cmd(e.program + " inspect -f '{{json .Config}}' " + name)
-	refusals := []refusal{{
-		when:    shell.Pipe(config, shell.Cmd(`grep -qE '[="]--wsrep.new.cluster"|=gcomm://"'`)),
-		message: "This container bootstraps at every start. Create it again without --wsrep-new-cluster, and with all members in its cluster address.",
-	}}
-	if h.product == "percona-xtradb-cluster" { // percona/percona-docker percona-xtradb-cluster-8.0/dockerdir/entrypoint.sh
-		refusals = append(refusals, refusal{
-			when:    shell.Pipe(config, shell.Cmd(`grep '"CLUSTER_NAME='`), shell.Cmd(`grep -qvE '"(CLUSTER_JOIN|DISCOVERY_SERVICE|PXC_SERVICE)=[^"]|gcomm://'`)),
-			message: "Without CLUSTER_JOIN this container bootstraps at every start. Create it again with all members in CLUSTER_JOIN.",
-		})
-	}
-	return refusals
-}
-
 // probe lets a script hold the node's containers, and check the guards of the start before its first step.
 func (e *container) probe(h *Host, p *analyze.Probe) {
 	p.Engine, p.Volume, p.Startable = e.program, h.Object, guarded(shell.Cmd("true"), e.onlyContainer(h)).Line()
-	if refusals := e.joinGuards(h, e.containers(h, "-aq")); len(refusals) > 0 {
+	p.Log = e.program + " logs --tail 15 " + e.containers(h, "-aq")
+	if len(h.Start.Bootstraps()) > 0 { // a step removes the setting
+		p.Startable = guarded(shell.Cmd("true"), append(h.requireComposeFiles(), e.onlyContainer(h))...).Line()
+	} else if refusals := e.joinGuards(h, e.containers(h, "-aq")); len(refusals) > 0 {
 		p.Joinable = guarded(shell.Cmd("true"), refusals...).Line()
 	}
 }

@@ -82,6 +82,9 @@ func (s *step) changeFiles() {
 		s.do(shell.Cmd(Line("truncate -s %d", s.Size), file))
 	case Write:
 		s.do(printed(s.Lines).With("> "+file), s.owned(file))
+		if s.Host.Kind.HasContainers() {
+			s.do(s.withFileMode())
+		}
 	case Append:
 		s.do(printed(s.Lines).With(">> " + file))
 	case Configure:

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
@@ -117,6 +118,9 @@ type Host struct {
 	Live    string // the same on the host, "" if it is Data
 	Labels  bool   // SELinux labels its files: new ones get those of their place
 	Alone   bool   // only this host is stopped and started: the others keep serving
+
+	Start     *nodestate.ContainerStart // of its container or pod, nil if that was not seen
+	ImageSign string                    // a name in a copy that points to a container, if nothing says which kind
 
 	product   string
 	namespace string // of its pod, if the operator named it

@@ -17,9 +17,9 @@ import (
 // DirectoryMode is the mode of the directories that steps install.
 const DirectoryMode = 0o700
 
-// fileMode is the mode of the files that steps install. In a pod, the server may have only their group.
+// fileMode is the mode of the files that steps install. In a container or pod, the server may have only their group.
 func (h *Host) fileMode() int {
-	if h.Remote() {
+	if h.environment().numbered() {
 		return 0o660
 	}
 	return 0o600

@@ -216,9 +216,14 @@ func (onKubernetes) newVolume(h *Host) Action {
 	c, k := h.claim(), h.kubectl()
 	volume := c.volume()
 	deleteConfig := prose.If(h.hasBootstrapFiles(), "%s", k+Line(" delete pvc %s --ignore-not-found --wait=false", configTemplate+"-"+c.pod))
+	var joins shell.Code
+	if h.program().isGalera && !h.Managed() { // on an empty volume nothing else prevents a bootstrap
+		joins = orStop(h.podsJoin(), podsBootstrap)
+	}
 	return Action{
 		Op: Run, Host: h, Why: "the node starts with an empty volume and receives a full state transfer from a running member. The old volume is kept",
 		Code: shell.And(
+			joins,
 			shell.Via(k+" patch pv $("+k+Line(" get pvc %s -o jsonpath='{.spec.volumeName}') -p", volume),
 				object{"spec": object{"persistentVolumeReclaimPolicy": "Retain"}}.word()),
 			shell.Cmd(deleteConfig), // see bootstrapFile
@@ -262,6 +267,8 @@ func (onKubernetes) volume(h *Host) *analyze.Volume {
 			h.kubectl() + Line(` get pod %s --ignore-not-found -o 'jsonpath={.metadata.name} {.status.conditions[?(@.type=="Ready")].status}'`, pod),
 	}
 }
+
+func (onKubernetes) probe(h *Host, p *analyze.Probe) { p.Log = h.inServer("logs") + " --tail=15" }
 
 func (onKubernetes) ask(h *Host, sql string) shell.Code { return h.podStatement("-NBe", sql) }
 

@@ -53,8 +53,19 @@ func (mariadbOperator) title() string          { return "mariadb-operator" }
 func (mariadbOperator) container() string      { return "mariadb" }
 func (mariadbOperator) recoversPosition() bool { return false }
 
+// pause outlasts a recovery that is running. suspend does not end it: it scales the set up again, and bootstraps a pod of its
+// own choice (pkg/controller/galera/recovery.go, recoverGaleraState and restartPods). So the set is kept at zero until the status
+// says Suspended, which only the next reconciliation writes (internal/controller/mariadb_controller_status.go).
 func (mariadbOperator) pause(h *Host) shell.Code {
-	return shell.And(h.patch("mariadb", h.claim().set, object{"suspend": true}), h.scale(0))
+	set := h.claim().set
+	reasons := shell.Cmd(h.kubectl()+Line(" get mariadb %s", set), "-o jsonpath='{.status.conditions[*].reason}'")
+	attempt := shell.Seq(
+		shell.Or(shell.And(shell.Capture("r", reasons), h.scale(0)), shell.Cmd("exit")),
+		shell.Cmd(`case $r in ''|*Suspended*) exit;; esac`),
+		shell.Cmd("sleep 2"))
+	giveUp := fail("STOP: the operator is not suspended yet. Check that it runs, and repeat this step")
+	return shell.And(h.patch("mariadb", set, object{"suspend": true}),
+		shell.Subshell(shell.Seq(shell.Loop(shell.Cmd("for i in $(seq 450)"), attempt), giveUp)))
 }
 
 func (mariadbOperator) bootstrap(h *Host, _ *session) []command {

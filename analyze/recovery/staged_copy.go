@@ -166,10 +166,10 @@ func (s *step) fillMountPoint(fill func() shell.Code) {
 // copyTo makes a directory that appears complete or not at all. Until then its name begins with prefix.
 func (s *step) copyTo(prefix, target string, fill shell.Code) shell.Code {
 	old := prose.Either(s.isMountPoint(), s.at(s.Path), prefix)
-	steps := []shell.Code{fill}
+	steps := []shell.Code{fill, s.keepHealthCheck(old)}
 	steps = append(steps, lists.Map(s.keys, func(name string) shell.Code { return shell.Cmd("cp -a "+old+"/"+Quote(name), `"$new"`) })...)
 	if !s.isMountPoint() {
-		steps = slices.Insert(steps, 1, s.Host.sanitized(`find "$new"`), s.ownedAsReplacement(old))
+		steps = slices.Insert(steps, 2, s.Host.sanitized(`find "$new"`), s.ownedAsReplacement(old))
 	}
 	steps = append(steps, shell.Cmd("sync"), shell.Cmd(`mv -T "$new" `+target))
 	giveUp := shell.Seq(shell.Cmd(`rm -rf "$new"`), fail("The copy failed, and the data is unchanged. Correct the error, and repeat this step."))

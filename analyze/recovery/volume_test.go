@@ -36,10 +36,9 @@ func TestOperatorsAreToldWhichPodIsFirst(t *testing.T) {
 	got := lines("mariadb", "storage-mariadb-galera-1/storage",
 		recovery.Action{Op: recovery.Stop}, recovery.Action{Op: recovery.Bootstrap}, recovery.Action{Op: recovery.Start}, recovery.Action{Op: recovery.Settle})
 	assert.Equal(t, []string{
-		`kubectl patch mariadb mariadb-galera --type=merge -p '{"spec":{"suspend":true}}' && kubectl scale sts mariadb-galera --replicas=0 && ` + thenGone("kubectl", "mariadb-galera-1"),
 		`kubectl patch mariadb mariadb-galera --type=merge -p '{"spec":{"galera":{"recovery":{"enabled":true,"forceClusterBootstrapInPod":"mariadb-galera-1"}},"suspend":false}}'`,
 		`kubectl patch mariadb mariadb-galera --type=merge -p '{"spec":{"galera":{"recovery":{"forceClusterBootstrapInPod":null}}}}'`,
-	}, slices.Delete(got, 1, 3)) // TestNoPodKeepsABootstrapFile runs these
+	}, got[3:]) // TestStopOutlastsTheOperatorsRecovery and TestNoPodKeepsABootstrapFile run the others
 }
 
 func TestPodsOfAStatefulSet(t *testing.T) {
@@ -107,8 +106,8 @@ func TestPodsOfAPlainSet(t *testing.T) {
 func TestVolumeOfOnePod(t *testing.T) {
 	h := recovery.NewHost("n", "mariadb", "shop_data-db-1/data", "kubernetes", "")
 	h.Object = "shop_data-db-1"
-	assert.Equal(t, `kubectl -n shop patch pv $(kubectl -n shop get pvc data-db-1 -o jsonpath='{.spec.volumeName}') -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}' && `+
-		"kubectl -n shop delete pvc data-db-1 --wait=false && kubectl -n shop delete pod db-1", recovery.Commands([]recovery.Action{h.NewVolume()})[0].Run)
+	assert.Contains(t, recovery.Commands([]recovery.Action{h.NewVolume()})[0].Run, `; } && kubectl -n shop patch pv $(kubectl -n shop get pvc data-db-1 -o jsonpath='{.spec.volumeName}') -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}' && `+
+		"kubectl -n shop delete pvc data-db-1 --wait=false && kubectl -n shop delete pod db-1")
 }
 
 // TestVolumesReadInHelperPods: the page about hosts has them at /volume, under

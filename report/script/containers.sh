@@ -23,7 +23,7 @@ record_policy() {
 hold_containers() {
 	[ -n "$engine" ] || return 0
 	if engine_is_off; then
-		[ -n "$(for member in $all_nodes; do locate "$member" && list_descriptions; done)" ] ||
+		has_descriptions ||
 			stop 1 "The Docker daemon is off, and $(docker_root)/containers has no container of the database. The daemon was not started.
 If the containers were removed, start it, create them without starting them, and run this script again.
 Otherwise they start with it: back up the data directories, start it, stop the containers, and collect again."
@@ -33,6 +33,7 @@ Otherwise they start with it: back up the data directories, start it, stop the c
 		systemctl start docker.service || stop 1 "The Docker daemon does not start. Fix the cause, then run this script again."
 	fi
 	for container in $(containers); do
+		say "$container" >>"$state/held-containers"
 		policy=$("$engine" inspect -f '{{.HostConfig.RestartPolicy.Name}}:{{.HostConfig.RestartPolicy.MaximumRetryCount}}' "$container")
 		if record_policy "$container" "$policy" && ! "$engine" update --restart=no "$container" >/dev/null 2>>"$state/log"; then
 			rm -f "$keep/restart-policies/$container"
@@ -58,6 +59,14 @@ list_descriptions() {
 	grep -lsF -e "\"Name\":\"$engine_volume\"" -e "\"Source\":\"$engine_volume\"" "$(docker_root)"/containers/*/config.v2.json
 }
 
+has_descriptions() { [ -n "$(for member in $all_nodes; do locate "$member" && list_descriptions; done)" ]; }
+
+# answer_from_descriptions replaces the client in this shell, so that the guards of a start do not wake the daemon.
+# shellcheck disable=SC2317,SC2329 # they call it
+answer_from_descriptions() {
+	docker() { if [ "$1" = ps ]; then list_descriptions; else cat "$4"; fi; }
+}
+
 # hold_offline changes the policy in the files that the daemon reads when it starts.
 hold_offline() {
 	list_descriptions | while read -r description; do
@@ -71,8 +80,16 @@ hold_offline() {
 
 holds_containers() { [ -n "$engine" ] && [ -n "$(ls -A "$keep/restart-policies" 2>/dev/null)" ]; }
 
+# forget_replaced_containers drops the records of containers that were created again, with the policy of their definition.
+forget_replaced_containers() {
+	[ -f "$state/held-containers" ] || return 0
+	existing=$(containers) || return 0
+	grep -vxF -e "$existing" "$state/held-containers" | while read -r container; do rm -f "$keep/restart-policies/$container"; done
+}
+
 release_containers() {
 	holds_containers || return 0
+	forget_replaced_containers
 	for container in $(containers); do
 		policy=$(cat "$keep/restart-policies/$container" 2>/dev/null) || continue
 		if "$engine" update --restart="$policy" "$container" >/dev/null; then
@@ -95,8 +112,10 @@ find_live_containers() {
 
 # require_startable stops before the first step if the node's start would be refused later.
 require_startable() {
-	[ "$started" = no ] && ! engine_is_off || return 0
-	refusal=$(eval "${ask_startable:-true}" 2>&1 && if [ "$which" != "$base" ]; then eval "${ask_joinable:-true}" 2>&1; fi) ||
+	[ "$started" = no ] || return 0
+	if engine_is_off && ! has_descriptions; then return 0; fi # hold_containers says why
+	refusal=$(if engine_is_off; then answer_from_descriptions; fi
+		eval "${ask_startable:-true}" 2>&1 && if [ "$which" != "$base" ]; then eval "${ask_joinable:-true}" 2>&1; fi) ||
 		stop 1 "$self would fail to start, so none of its steps was run:
 $refusal"
 }

@@ -15,7 +15,7 @@ import (
 
 // stoppedDaemon stands for the rest of a script, on a host whose Docker daemon is off.
 const stoppedDaemon = `
-keep=$PWD/keep all_nodes=1 engine=docker engine_volume=/srv/db1
+keep=$PWD/keep state=$PWD all_nodes=1 engine=docker engine_volume=/srv/db1
 say() { printf '%s\n' "$@"; }
 stop() { say "$2"; exit "$1"; }
 locate() { :; }
@@ -31,7 +31,6 @@ systemctl() {
 	start*) : >started ;;
 	esac
 }
-hold_containers
 `
 
 func TestStoppedDaemonStartsOnlyWithHeldContainers(t *testing.T) {
@@ -55,7 +54,7 @@ func TestStoppedDaemonStartsOnlyWithHeldContainers(t *testing.T) {
 				write(filepath.Join(test.root, "containers", id, "hostconfig.json"), always)
 			}
 			code := strings.NewReplacer("/etc/", host+"/etc/", "/var/lib/", host+"/var/lib/").Replace(source("containers"))
-			cmd := exec.CommandContext(t.Context(), "sh", "-c", code+stoppedDaemon)
+			cmd := exec.CommandContext(t.Context(), "sh", "-c", code+stoppedDaemon+"hold_containers")
 			cmd.Dir = host
 			out, err := cmd.CombinedOutput()
 			if test.root == "" {
@@ -75,5 +74,25 @@ func TestStoppedDaemonStartsOnlyWithHeldContainers(t *testing.T) {
 				assert.Contains(t, string(text), want, file)
 			}
 		})
+	}
+}
+
+// TestJoinerIsCheckedWithoutTheDaemon: the refusal comes before the first change, and no client wakes the daemon.
+func TestJoinerIsCheckedWithoutTheDaemon(t *testing.T) {
+	const check = `docker() { : >woken; }
+started=no which=1 base=2 self=db1
+ask_joinable='! docker inspect -f x $(docker ps -aq) | grep -q new-cluster'
+require_startable`
+	for command, passes := range map[string]bool{"--wsrep-new-cluster": false, "mariadbd": true} {
+		host := t.TempDir()
+		dir := filepath.Join(host, "docker/containers/1")
+		require.NoError(t, os.MkdirAll(dir, 0o700))
+		require.NoError(t, os.WriteFile(filepath.Join(dir, "config.v2.json"), []byte(`{"Source":"/srv/db1","Cmd":["`+command+`"]}`), 0o600))
+		code := strings.NewReplacer("/etc/", host+"/etc/", "/var/lib/", host+"/").Replace(source("containers"))
+		cmd := exec.CommandContext(t.Context(), "sh", "-c", code+stoppedDaemon+check)
+		cmd.Dir = host
+		out, err := cmd.CombinedOutput()
+		assert.Equal(t, passes, err == nil, "%s: %s", command, out)
+		assert.NoFileExists(t, filepath.Join(host, "woken"))
 	}
 }

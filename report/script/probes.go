@@ -26,12 +26,12 @@ func probes(b *bytes.Buffer, sites []analyze.Site) {
 	}
 	b.WriteString("\n# How the server of a node is observed.\n# shellcheck disable=SC2016,SC2209 # these are commands for later\nselect_probe() {\n" +
 		"protocol='' units='' ask_running='' ask_sql='' ask_members='' ask_peers=''\n" +
-		"engine='' engine_volume='' ask_startable='' ask_joinable=''\ncase $1 in\n")
+		"engine='' engine_volume='' ask_startable='' ask_joinable='' ask_log=''\ncase $1 in\n")
 	for _, p := range distinct {
 		b.WriteString(strings.Join(numbers[p], " | ") + ")\n")
 		for _, v := range [][2]string{
 			{"protocol", string(p.Protocol)}, {"units", p.Units}, {"ask_running", p.Running}, {"ask_sql", p.Query},
-			{"ask_members", p.Members}, {"ask_peers", p.Peers},
+			{"ask_members", p.Members}, {"ask_peers", p.Peers}, {"ask_log", p.Log},
 			{"engine", p.Engine}, {"engine_volume", p.Volume}, {"ask_startable", p.Startable}, {"ask_joinable", p.Joinable},
 		} {
 			if v[1] != "" {

@@ -97,11 +97,21 @@ describe_member() {
 # failure_details prints what may explain a failed start.
 failure_details() {
 	log_excerpt #[systemd]
+	ending=$(container_log | sed 's/^/    /' | grep .) && say "" "The last lines in the log of its container:" "$ending" #[containers|pods]
 	free=$(free_space "$data") && [ -n "$free" ] && say "" "The file system of $data has $((free / 1024)) MiB free." #[hosts]
 	say "" "Check: kubectl get events" #[pods]
 }
 
-latest_log_line() { true; } #[!systemd]
+latest_log_line() { true; } #[!systemd !containers !pods]
+#[if containers|pods]
+latest_log_line() { container_log | sed -n '$s/^/; last log line: /p'; } #[!systemd]
+
+# container_log prints the end of the log of the located node's container, without control characters.
+container_log() {
+	if engine_is_off; then return 0; fi #[containers]
+	[ -z "$ask_log" ] || limited 20 "$ask_log" 2>&1 | tr -d '\000-\011\013-\037\177' | cut -c 1-200
+}
+#[end]
 
 # tick waits for a second. The subshell is needed on macOS: in a background job, its "command" replaces the shell with the program.
 tick() { (command -p sleep 1); }

@@ -164,6 +164,10 @@ func runCollect(ctx context.Context, env Env, o *collectOptions) error {
 	if err := screen.render(env, env.Stdout, "text", a.document.Redacted(screen.redaction("text", env.isTerminal(env.Stdout)))); err != nil {
 		return err
 	}
+	if len(o.Docker) > 0 && !slices.ContainsFunc(a.nodes(), func(n *analyze.Node) bool { return n.Position.History != "" || n.System != "galera" }) {
+		fmt.Fprintln(env.Stdout)
+		printFolded(env, "", "None of these containers has been in a cluster. "+collect.AfterComposeDown+".")
+	}
 	var missing []string
 	for _, c := range a.result.Clusters {
 		missing = append(missing, lists.Where(c.Verdict.Missing, func(name string) bool { return a.node(name) == nil })...)

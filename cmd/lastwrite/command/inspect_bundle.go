@@ -65,6 +65,13 @@ func inspectBundle(ctx context.Context, env Env, inputs []*inventory.Input, o *i
 		if n.Observed.Settings != nil {
 			p.options(n.Name, n.Observed.Settings.Options)
 		}
+		if start := n.Observed.Start; start != nil {
+			options := map[string]string{}
+			for _, o := range start.Options {
+				options[o.Name] = o.Value
+			}
+			p.options("the container of "+n.Name, options)
+		}
 		observed, _ := json.Marshal(n.Observed) // it was read from JSON
 		p.quotedLines(n.Name, slices.Concat(quotesIn(from.Evidence[i]), quotesIn(observed)), o.Limit)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/docs/messages"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 	"github.com/lastwrite/lastwrite/internal/feature/startlog"
+	"github.com/lastwrite/lastwrite/internal/input/containerstart"
 	"github.com/lastwrite/lastwrite/internal/input/hostfacts"
 )
 
@@ -30,6 +31,8 @@ type Container struct {
 	Holds []nodestate.Hold `json:"holds"`
 	// HasImageZone says that nothing overrides the time zone of the image, which the agent has too.
 	HasImageZone bool `json:"has_image_zone"`
+
+	Definition *containerstart.Definition `json:"definition"`
 }
 
 // Only the server's last run is used, and it is at the end of the log.

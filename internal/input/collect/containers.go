@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/input/containerstart"
 	"github.com/lastwrite/lastwrite/internal/input/hostfacts"
 )
 
@@ -23,34 +24,37 @@ type container struct {
 	}
 	HostConfig   struct{ Memory int64 }
 	RestartCount int
-	Config       struct {
-		Image, User string
-		Env         []string
-		Timezone    string // of Podman
-	}
-	Mounts []containerMount
+	Config       containerstart.Config
+	Mounts       []containerMount
 }
 
 func (c container) hasImageZone() bool {
 	return c.Config.Timezone == "" && !slices.ContainsFunc(c.Config.Env, func(v string) bool { return strings.HasPrefix(v, "TZ=") })
 }
 
-type containerMount struct {
-	Type, Name, Source, Destination string
-	RW                              *bool
-}
-
-func (m containerMount) mayBeWritable() bool { return m.RW == nil || *m.RW }
+type containerMount = containerstart.EngineMount
 
 func (c container) settings() map[string]string {
 	return map[string]string{"Image": c.Config.Image, "User": c.Config.User, "MemoryMax": prose.If(c.HostConfig.Memory > 0, "%d", c.HostConfig.Memory)}
 }
 
-// isKollaConfig reports whether a mount has the configuration of a container of kolla-ansible
-// (openstack/kolla-ansible ansible/roles/mariadb/defaults/main.yml).
-func isKollaConfig(m containerMount) bool {
-	return path.Clean(m.Destination) == "/var/lib/kolla/config_files"
+// definition returns how the container starts. The helper has its image and its mounts, but not the files that were changed in it.
+func (c container) definition(ctx context.Context, engine Transport) *containerstart.Definition {
+	d := c.Config.Definition(c.Name, c.Mounts)
+	if engine != Docker { // the steps know only Docker's Compose
+		d.Compose = nil
+	}
+	changes, err := runClient(ctx, nil, string(engine), "diff", c.ID)
+	d.IsPartial = err != nil || slices.ContainsFunc(strings.Fields(string(changes)), func(file string) bool {
+		isMounted := slices.ContainsFunc(c.Mounts, func(m containerMount) bool { return path.Clean(m.Destination) == file })
+		return path.Ext(file) == ".cnf" && strings.HasPrefix(file, "/etc/") && !isMounted // Bitnami's entrypoint writes its own
+	})
+	return d
 }
+
+// AfterComposeDown is the advice for a host without the containers of a cluster.
+const AfterComposeDown = `After "docker compose down", run "docker compose create" in the project's directory, and collect again. ` +
+	`Do not use "up": it starts the servers`
 
 // volumeRoots are where the engines keep named volumes. The helper mounts a volume under
 // that path, by which the analysis knows the engine and the volume.
@@ -86,7 +90,7 @@ func ContainerTargets(ctx context.Context, engine Transport, names, paths []stri
 		c.Name = strings.TrimPrefix(c.Name, "/")
 		mounts := lists.Where(c.Mounts, func(m containerMount) bool { return holdsDataDir(m.Destination, paths) })
 		switch {
-		case len(mounts) > 0 && slices.ContainsFunc(c.Mounts, isKollaConfig):
+		case len(mounts) > 0 && slices.ContainsFunc(c.Mounts, containerMount.IsKollaConfig):
 			return nil, fmt.Errorf("container %s belongs to kolla-ansible, whose unit and options are on the host; collect all controllers with:\n"+
 				"lastwrite collect --ssh CONTROLLER,... --out DIR", c.Name)
 		case len(mounts) > 0 && validName.MatchString(c.Name):
@@ -96,7 +100,7 @@ func ContainerTargets(ctx context.Context, engine Transport, names, paths []stri
 		}
 	}
 	if len(targets) == 0 {
-		return nil, fmt.Errorf("no container of %s mounts a known data directory; name the mount point with --path DIR", engine)
+		return nil, fmt.Errorf("no container of %s mounts a known data directory. %s. For another mount point, add --path DIR", engine, AfterComposeDown)
 	}
 	slices.SortFunc(targets, func(a, b Target) int { return strings.Compare(a.record.Name, b.record.Name) })
 	return targets, nil
@@ -143,9 +147,9 @@ func containerTarget(engine Transport, c container, mounts []containerMount) Tar
 		inspect: func(ctx context.Context) *Container {
 			return &Container{
 				Running: c.State.Running, Restarting: c.State.Restarting, OOMKilled: c.State.OOMKilled, Restarts: c.RestartCount,
-				Error: c.State.Error, Settings: c.settings(), IsReadOnly: !slices.ContainsFunc(mounts, containerMount.mayBeWritable),
+				Error: c.State.Error, Settings: c.settings(), IsReadOnly: !slices.ContainsFunc(mounts, containerMount.MayBeWritable),
 				Holds: hostfacts.Local().ContainerHolds(string(engine), c.ID), HasImageZone: c.hasImageZone(),
-				Log: readLog(ctx, string(engine), "logs", "--tail="+logLines, "--", c.ID),
+				Log: readLog(ctx, string(engine), "logs", "--tail="+logLines, "--", c.ID), Definition: c.definition(ctx, engine),
 			}
 		},
 		connect: func(context.Context, bool) ([]string, func() error, error) { return argv, nil, nil },

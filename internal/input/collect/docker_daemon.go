@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"io/fs"
 	"net/url"
 	"os"
 	"path"
@@ -13,7 +14,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/input/containerstart"
 )
 
 // requireDockerDaemon fails if the daemon that the docker client would reach is stopped. The client must not be asked: its
@@ -25,14 +28,14 @@ func requireDockerDaemon(ctx context.Context) error {
 		return nil // the client rejects it too
 	}
 	systemctl := []string{"systemctl"}
-	volumes := path.Join(dockerDataRoot(), "volumes")
+	dataRoot := containerstart.DockerRoot(os.DirFS("/"))
 	switch {
 	case endpoint.Scheme == "ssh":
 		return requireRemoteDockerDaemon(ctx, endpoint)
 	case endpoint.Scheme == "unix" && strings.HasPrefix(endpoint.Path, "/run/user/"): // rootless
 		home, _ := os.UserHomeDir() // only the advice has it
 		systemctl = append(systemctl, "--user")
-		volumes = path.Join(home, ".local/share/docker/volumes")
+		dataRoot = path.Join("/", home, ".local/share/docker")
 	case endpoint.Scheme == "unix" && !slices.Contains([]string{"/run/docker.sock", "/var/run/docker.sock"}, endpoint.Path):
 		return nil // of Docker Desktop, Podman or a virtual machine
 	case endpoint.Scheme == "tcp" && !slices.Contains([]string{"localhost", "127.0.0.1", "::1"}, endpoint.Hostname()):
@@ -44,7 +47,16 @@ func requireDockerDaemon(ctx context.Context) error {
 	if isProcessRunning("dockerd") && unitProperty(ctx, systemctl, "docker.socket", "ActiveState") != "active" {
 		return nil // a snap, or a daemon that was started by hand
 	}
-	return errDaemonStopped("", recovery.Line("sudo lastwrite analyze %s", volumes))
+	return errDaemonStopped("", readWithoutDaemon(os.DirFS("/"), dataRoot))
+}
+
+// readWithoutDaemon returns the command line that analyzes the data directories of all database containers.
+func readWithoutDaemon(machine fs.FS, dataRoot string) string {
+	stored := lists.Distinct(containerstart.ReadStored(machine, dataRoot), func(s containerstart.Stored) string { return s.Definition.Name + "=" + s.DataDir })
+	if len(stored) == 0 {
+		return recovery.Line("sudo lastwrite analyze %s", path.Join(dataRoot, "volumes")) + "\nBind mounts are not there: name their directories too."
+	}
+	return "sudo lastwrite analyze " + recovery.Words(stored)
 }
 
 func requireRemoteDockerDaemon(ctx context.Context, endpoint *url.URL) error {
@@ -107,14 +119,6 @@ func dockerEndpoint() string {
 	}
 	readOptionalJSON(filepath.Join(dir, "contexts", "meta", fmt.Sprintf("%x", id), "meta.json"), &meta)
 	return cmp.Or(meta.Endpoints.Docker.Host, "unix:///var/run/docker.sock")
-}
-
-func dockerDataRoot() string {
-	var config struct {
-		DataRoot string `json:"data-root"`
-	}
-	readOptionalJSON("/etc/docker/daemon.json", &config)
-	return cmp.Or(config.DataRoot, "/var/lib/docker")
 }
 
 // readOptionalJSON leaves the defaults in place if the file is absent or invalid.

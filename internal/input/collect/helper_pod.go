@@ -15,6 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/helperpod"
+	"github.com/lastwrite/lastwrite/internal/input/containerstart"
 )
 
 const (
@@ -35,6 +36,7 @@ type helperPod struct {
 	exclusive bool         // a claim is ReadWriteOncePod
 	member    listedObject // zero if the member has no pod
 	model     *podSpec     // of a pod of the set, else of its template: OpenShift sets the user only in pods
+	start     *containerstart.Definition
 }
 
 // mountPoint returns a path below / from which the analysis reads the namespace and the claim.
@@ -169,12 +171,12 @@ func (h *helperPod) definition(name string, resources object) object {
 		"nodeSelector": spec.NodeSelector, "tolerations": spec.Tolerations,
 	}
 	ofContainer := object{"image": server.Image, "securityContext": server.SecurityContext, "resources": resources}
-	return helperpod.Pod{
+	return h.set.mountOptionFiles(helperpod.Pod{
 		Name: name, ReadOnly: true, Command: []string{"sleep", strconv.Itoa(helperpod.Lifetime)},
 		Mounts: lists.Map(h.claims, func(claim string) helperpod.Mount {
 			return helperpod.Mount{Claim: claim, Path: "/" + h.mountPoint(claim)}
 		}),
 		NodeName: h.member.Spec.NodeName, // most volumes attach to one machine only
 		FromPod:  func(field string) any { return ofPod[field] }, FromContainer: func(field string) any { return ofContainer[field] },
-	}.Definition()
+	}.Definition())
 }

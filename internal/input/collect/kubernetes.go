@@ -28,6 +28,7 @@ type podSpec struct {
 	ImagePullSecrets []any          `json:"imagePullSecrets"`
 	SecurityContext  object         `json:"securityContext"`
 	Containers       []podContainer `json:"containers"`
+	Volumes          []podVolume    `json:"volumes"`
 
 	ServiceAccountName string   `json:"serviceAccountName"`
 	AccessModes        []string `json:"accessModes"` // of a claim
@@ -38,18 +39,20 @@ type podContainer struct {
 	Image           string          `json:"image"`
 	SecurityContext object          `json:"securityContext"`
 	VolumeMounts    []podMount      `json:"volumeMounts"`
-	Env             []metadata      `json:"env"`
+	Command         []string        `json:"command"`
+	Args            []string        `json:"args"`
+	Env             []podVariable   `json:"env"`
 	EnvFrom         []any           `json:"envFrom"`
 	Resources       object          `json:"resources"`
 	ReadinessProbe  object          `json:"readinessProbe"`
 	Ports           []containerPort `json:"ports"`
 }
 
-type podMount struct{ Name, MountPath string }
+type podMount struct{ Name, MountPath, SubPath string }
 
 func (c podContainer) hasImageZone() bool {
 	mountsZone := slices.ContainsFunc(c.VolumeMounts, func(m podMount) bool { return m.MountPath == "/etc/localtime" })
-	return !mountsZone && len(c.EnvFrom) == 0 && !slices.Contains(c.Env, metadata{"TZ"})
+	return !mountsZone && len(c.EnvFrom) == 0 && !slices.ContainsFunc(c.Env, func(v podVariable) bool { return v.Name == "TZ" })
 }
 
 func (c podContainer) settings() map[string]string {
@@ -152,6 +155,7 @@ func KubernetesTargets(ctx context.Context, spec string) ([]Target, error) {
 	return lists.Map(ordinals, func(ordinal int) Target {
 		pod := fmt.Sprintf("%s-%d", name, ordinal)
 		h := &helperPod{namespace: namespace, set: &set, claims: claims[ordinal], exclusive: exclusive[ordinal], member: pods[pod], model: model}
+		h.start = set.definition(name, ordinal)
 		req := request{Paths: lists.Map(h.claims, h.mountPoint), Host: set.hostKind(namespace)}
 		return Target{record: Record{Name: pod, Transport: Kubernetes, Address: spec}, request: req, connect: h.connect, inspect: h.inspect}
 	}), nil
@@ -209,7 +213,7 @@ func (s *statefulSet) hostKind(namespace string) string {
 
 // inspect returns the state of the database container in the member's own pod.
 func (h *helperPod) inspect(ctx context.Context) *Container {
-	c, name := &Container{HasImageZone: h.set.server().hasImageZone()}, h.set.server().Name
+	c, name := &Container{HasImageZone: h.set.server().hasImageZone(), Definition: h.start}, h.set.server().Name
 	c.Settings = lists.First(h.member.Spec.Containers, func(p podContainer) bool { return p.Name == name }).settings()
 	for _, status := range h.member.Status.ContainerStatuses {
 		if status.Name != name {

@@ -8,9 +8,11 @@ import (
 	"path/filepath"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 	"github.com/lastwrite/lastwrite/internal/input/collect"
+	"github.com/lastwrite/lastwrite/internal/input/containerstart"
 	"github.com/lastwrite/lastwrite/internal/input/hostfacts"
 	"github.com/lastwrite/lastwrite/internal/input/hostlog"
 	"github.com/lastwrite/lastwrite/internal/input/source"
@@ -88,6 +90,9 @@ func (in *Input) Observe(dir, product string, logs []string) (h analyze.Host) {
 	h.Starting = h.Running && in.tree.IsRecoveringPosition(dir)
 	if in.options.Container != nil {
 		h = in.options.Container.Observe(h)
+		if d := in.options.Container.Definition; d != nil && in.options.Root != "" {
+			h.Start = d.Resolve(os.DirFS(in.options.Root))
+		}
 		h.Facts.Transfer = in.options.Container.SampleTransfer(os.DirFS(in.Path()))
 		if storage, err := hostfacts.StatStorage(filepath.Join(in.Path(), filepath.FromSlash(dir))); err == nil {
 			storage.ReadOnly = in.options.Container.IsReadOnly // the helper's own mount always is
@@ -96,6 +101,9 @@ func (in *Input) Observe(dir, product string, logs []string) (h analyze.Host) {
 		return h
 	}
 	root, data, ok := in.options.belowRoot(filepath.Join(in.Path(), filepath.FromSlash(dir)))
+	if ok && (!collect.IsServerPlace(os.DirFS(root), data) || recovery.IsBindMounted(os.DirFS(root), data)) { // else a container on it is a backup job
+		h.Start = containerstart.OnHost(os.DirFS(root), "/"+data)
+	}
 	if !ok || !in.tree.HasHostParts() && !collect.IsServerPlace(os.DirFS(root), data) {
 		if ok && in.options.OnHost {
 			h.Path = "/" + data
