@@ -270,6 +270,9 @@ func (r *run) judge(ctx context.Context) error {
 		c.diagnoseStarts()
 		c.weighBackups(r.options.Omitted)
 		c.gate()
+		if r.options.Choose == "" {
+			c.orderChoices()
+		}
 		c.ID = fmt.Sprintf("%s-%d", c.System, i+1)
 		SortMoments(c.Timeline)
 		c.Units = r.systems[slices.IndexFunc(r.systems, func(s System) bool { return s.Name() == c.System })].Units()

@@ -2,6 +2,7 @@ package command
 
 import (
 	"bytes"
+	"fmt"
 	"html"
 	"io"
 	"os"
@@ -16,6 +17,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/phrase"
@@ -161,4 +163,33 @@ func TestReadmeShowsAWholePage(t *testing.T) {
 	page := rendered(t, analyseTest(t, arguments([]string{"garbd", "node1", "node2"})).document, "text", true)
 	assert.Contains(t, string(readme), "```text\n"+page+"```")
 	assert.LessOrEqual(t, rows(page), 23)
+}
+
+// TestChoicesKeepTheirOrderUnderRenaming names the nodes of each fork in ascending and in descending order.
+func TestChoicesKeepTheirOrderUnderRenaming(t *testing.T) {
+	for _, fork := range [][2]string{
+		{"cowsql", "split-brain-two-recoveries"}, {"galera", "regenerated-uuid"}, {"galera", "split-brain-two-bootstraps-same-uuid"},
+		{"manticore", "split-brain-every-type"}, {"wesql", "split-brain-forced-single"},
+	} {
+		t.Run(fork[0]+"/"+fork[1], func(t *testing.T) {
+			t.Parallel()
+			given := fixtures.Open(t, fork[0], fork[1])
+			keptData := func(names ...string) (kept []string) {
+				var args []string
+				for i, n := range given.Nodes {
+					args = append(args, names[i]+"="+n.Path)
+				}
+				slices.Sort(args)
+				c := analyseTest(t, arguments(args)).result.Clusters[0]
+				for _, p := range lists.Where(c.Plans, func(p analyze.Plan) bool { return !p.Secondary }) {
+					base := lists.First(c.Nodes, func(n *analyze.Node) bool { return n.Name == p.Base })
+					loss := lists.Map(p.Loses, func(l analyze.Loss) uint64 { return l.Entries })
+					kept = append(kept, fmt.Sprint(base.Position.Index, loss, prose.If(c.System == "cowsql", "%s", base.Identity.ID)))
+				}
+				require.Greater(t, len(kept), 1)
+				return append(kept, lists.Map(c.Sides, func(s analyze.ForkSide) string { return fmt.Sprint(s.Last) })...)
+			}
+			assert.Equal(t, keptData("h1", "h2", "h3"), keptData("h3", "h2", "h1"))
+		})
+	}
 }
