@@ -533,7 +533,7 @@ type Work struct {
 	Waits  []string   // lines that a shell finds true once the command has had its effect, none if it has that when it ends
 	Until  string     // Waits in one line
 	Slow   bool       // Waits can take as long as a state transfer
-	Helps  bool       // it does nothing but to define a function for those after it: see Volume
+	Helps  bool       // it only prepares the shell for the commands after it, which a script does by itself: see Volume
 	Notes  []string   // what to know about the environment before the first command
 
 	Script   string   // Run with one action on each line, "" if it is the same
@@ -588,6 +588,8 @@ type Site struct {
 	Volume *Volume
 	// Probe is how a script observes the server, nil if it cannot.
 	Probe *Probe
+	// RunsAsLogin: the server has no unit, and gets the user and the environment of the shell that starts it.
+	RunsAsLogin bool
 }
 
 // A Volume has the data of a server that does not run on a host of its own, but in a

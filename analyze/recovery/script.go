@@ -72,6 +72,8 @@ func noCommonScript(first *analyze.Site, sites []analyze.Site) string {
 			if s.Users == "" {
 				return "the volume of " + s.Node + " is not known. Give a directory below the volume's own path, as in docker/volumes/NAME/_data"
 			}
+		case s.RunsAsLogin != first.RunsAsLogin:
+			return "some of its servers are started by a unit, and others by a user"
 		case (s.Volume == nil) != (first.Volume == nil):
 			return "some of its nodes are pods, and others are not"
 		case s.Volume != nil && s.Volume.Helper != first.Volume.Helper:

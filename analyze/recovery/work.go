@@ -233,6 +233,7 @@ func (h *Host) site() analyze.Site {
 	return analyze.Site{
 		Node: h.Node, Kind: string(h.Kind), Data: path.Clean(cmp.Or(h.Live, h.Data)), Below: cmp.Or(h.Below, "."),
 		Volume: h.volume(), Users: h.users(), Serves: h.serves().Line(), ServesCode: h.serves(), Probe: h.probe(),
+		RunsAsLogin: h.Service.Start != "",
 	}
 }
 

@@ -24,13 +24,17 @@ const (
 
 func hasNoUnit(h *recovery.Host) bool { return h.Service.Start != "" }
 
-// withLogin prepares hosts without a unit. Their servers take the user and the environment of the shell, which a script does not know.
+// withLogin prepares hosts without a unit. Their servers take the user and the environment of the shell. A script tests its own user instead.
 func withLogin(d plan.Draft) plan.Draft {
 	starts := lists.Where(d.Actions, func(a recovery.Action) bool {
 		return hasNoUnit(a.Host) && (a.Op == recovery.Start || a.Op == recovery.Bootstrap)
 	})
 	login := recovery.Action{Op: recovery.Run, Text: analyze.Task("Log in as the user that runs mysqld, and export any credentials of the object store.")}
-	d.Preface = append(d.Preface, byHand(recovery.Each(lists.Map(starts, func(a recovery.Action) *recovery.Host { return a.Host }), login))...)
+	logins := recovery.Commands(recovery.Each(lists.Map(starts, func(a recovery.Action) *recovery.Host { return a.Host }), login))
+	for i := range logins {
+		logins[i].Work.Helps = true
+	}
+	d.Preface = append(d.Preface, logins...)
 	return d
 }
 
@@ -112,4 +116,15 @@ func (m *model) clientPortAt(address string) string {
 		return m.option("port")
 	}
 	return strconv.Itoa(port)
+}
+
+// createNewDirectory creates the directory of a new node, which no server can have used yet.
+func createNewDirectory(h *recovery.Host) []recovery.Action {
+	isUnused := recovery.Action{
+		Op: recovery.Run, Host: h, Decides: true, IsTest: true,
+		Text:    recovery.Line(`[ -z "$(ls -A %s 2>/dev/null)" ]`, h.Data),
+		Does:    "check that the new data directory is unused",
+		Failure: h.Data + " has files. Stop any server that uses it, and rename it",
+	}
+	return []recovery.Action{isUnused, {Op: recovery.Empty, Host: h, Path: h.Data, Why: "the server fills it at startup"}}
 }

@@ -219,6 +219,9 @@ func (g *group) emptied(h *recovery.Host) []recovery.Action {
 			return out
 		}
 	}
+	if hasNoUnit(h) { // a stop would mistake the other servers of the host for its own
+		out = createNewDirectory(h)
+	}
 	if h.Together() { // one definition has the options of all
 		return out
 	}

@@ -29,6 +29,7 @@ func environmentFeatures(members []analyze.Site) features {
 	onHosts := !inPods(members)
 	f := features{"pods": !onHosts, "hosts": onHosts, "local": onHosts, "remote": onHosts}
 	for _, s := range members {
+		f.add("login", s.RunsAsLogin)
 		f.add("pacemaker", recovery.Kind(s.Kind).HasAgent())
 		f.add("listed_users", s.Users != "" || s.Volume != nil)
 		f.add("unobserved", s.Probe == nil || s.Probe.Units == "") // the state of the server can be unknown
@@ -49,6 +50,7 @@ func (r *Recovery) addStepFeatures(f features) {
 	f.add("repaired", len(r.Repaired) > 0)
 	f.add("replay", r.Plan.Replay != nil)
 	f.add("loses", r.losesData())
+	f.add("placeholders", r.Cluster.System == "wesql") // the operator replaces them in an installed option file
 	f.add("raft_log", f["hosts"] && r.Cluster.System == "cowsql")
 	for _, o := range r.roles() {
 		f.add("kills", f["systemd"] && o.isStopped && o.mayHang())
@@ -72,11 +74,16 @@ func (r *Recovery) addStepFeatures(f features) {
 	}
 }
 
+// loginKeep is the directory for the notes of a script that does not run as root, below the home directory of each host.
+const loginKeep = ".local/state/lastwrite"
+
 // listChanges writes the part of the header that names every kind of change besides the steps.
 func listChanges(b *bytes.Buffer, uses features) {
 	b.WriteString("#\n# Besides the commands of its steps, this script can make these changes:\n")
 	for _, change := range []struct{ condition, text string }{
-		{"hosts", "write its log, a record of the decision, backups and a copy of itself to /var/lib/lastwrite (--keep)"},
+		{"login", "write its log, a record of the decision, backups and a copy of itself to ~/" + loginKeep + " (--keep)"},
+		{"login", "start servers as its own user, with the environment of that user, which must have any credentials of the object store"},
+		{"hosts !login", "write its log, a record of the decision, backups and a copy of itself to /var/lib/lastwrite (--keep)"},
 		{"pods", "write its log to ~/.local/state/lastwrite (--keep), and backups to .before-recovery in the volumes"},
 		{"pods", "create and delete helper pods that mount the volumes"},
 		{"systemd stops", "hold each unit that it stops: with the drop-in zz-lastwrite-hold.conf, nothing else starts it, not even a boot"},

@@ -50,6 +50,7 @@ $(overwritten | sed 's/^/    /')"
 # overwritten lists the files that are no longer as this script left them.
 overwritten() {
 	for now in "$state"/*/*.now; do
+		if grep -qs '/my\.cnf$' "${now%.now}.path"; then continue; fi #[placeholders]
 		if grep -qs '^file ' "$now" && [ "$(shape "$(cat "${now%.now}.path")")" != "$(cat "$now")" ]; then cat "${now%.now}.path"; fi
 	done | sort -u
 }

@@ -9,8 +9,10 @@ enter_host() {
 		everywhere
 		exit
 	fi
+	[ "$keep" != .local/state/lastwrite ] || keep=$HOME/$keep #[login]
 	if [ "$mode" = release ]; then release_all; fi
 	identify
+	require_login_user #[login]
 	if [ "$mode" = survey ]; then survey; fi
 	[ -n "$stage" ] || say "$title" "This host is $self${data:+: its data is in $data}."
 }
@@ -20,7 +22,8 @@ is_wanted() { [ -z "$only" ] || [ "$only" = "$which" ] || [ "$only" = "$self" ];
 
 require_access() {
 	case $(id -u).$(LC_ALL=C ls "$data/." 2>&1 >/dev/null) in
-	[1-9]*denied*) stop 1 "Nothing was done: $(id -un) cannot read the data directory. Run this script as root:  sudo $again" ;;
+	[1-9]*denied*) stop 1 "Nothing was done: $(id -un) cannot read the data directory. Run this script as root:  sudo $again" ;; #[!login]
+	[1-9]*denied*) stop 1 "Nothing was done: $(id -un) cannot read the data directory. Run this script as its owner." ;; #[login]
 	esac
 }
 

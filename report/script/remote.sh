@@ -19,10 +19,12 @@ connect() {
 }
 
 # as_root runs a command line as root on the host of a node, through any login shell.
+# A server without a unit needs the user of the login instead, with its profile. #[login]
 # shellcheck disable=SC2016 # the host expands these
 as_root() {
 	if [ "$one_host" = yes ]; then sh -c "$2"; return; fi #[containers]
-	connect "$1" 'sh -c '\''[ "$(id -u)" = 0 ] || set -- sudo -n "$@"; exec "$@"'\'" sh sh -c $(word "$2")"
+	connect "$1" 'sh -c '\''[ "$(id -u)" = 0 ] || set -- sudo -n "$@"; exec "$@"'\'" sh sh -c $(word "$2")" #[!login]
+	connect "$1" "sh -lc $(word "cd && $2")" #[login]
 }
 
 # there runs this script on the host of a node. Standard input carries the password, which
@@ -86,7 +88,8 @@ distribute() {
 		0.*) everyone="$everyone $number" ;;
 		255.) replan "Nothing was done: $self cannot be reached as $(target "$self"). When it can, run this script again." ;;
 		255.*) failed="$failed $self" ;;
-		*) stop 1 "Nothing was done: cannot write to $keep on $self as root.$(without_sudo)" ;;
+		*) stop 1 "Nothing was done: cannot write to $keep on $self as root.$(without_sudo)" ;; #[!login]
+		*) stop 1 "Nothing was done: cannot write to $keep in the home directory on $self." ;; #[login]
 		esac
 	done
 }

@@ -98,6 +98,9 @@ func Write(w io.Writer, r *Recovery) error {
 	if inPods(sites) { // whoever may use kubectl need not be root
 		keep = `${XDG_STATE_HOME:-$HOME/.local/state}/lastwrite`
 	}
+	if uses["login"] { // enter_host completes it
+		keep = loginKeep
+	}
 	fmt.Fprintf(&b, "keep=%s\ntitle=%s\n", keep, recovery.Quote(r.title()))
 	fmt.Fprintf(&b, "preset_targets=%s\n", recovery.Quote(r.targets(members)))
 	summary, downSince := r.incidentSummary()
@@ -245,7 +248,7 @@ func (r *Recovery) nodes(b *bytes.Buffer, sites []analyze.Site) {
 	for i, s := range sites {
 		files := r.Files(s)
 		data := s.Data
-		if len(files) == 0 && s.Users == "" && s.Volume == nil { // an arbitrator has none
+		if len(files) == 0 && s.Users == "" && s.Volume == nil && !s.RunsAsLogin { // an arbitrator has none
 			data = ""
 		}
 		fmt.Fprintf(b, "node %d %s %s", i+1, recovery.Quote(r.text(s.Node)), recovery.Quote(data))
@@ -271,7 +274,7 @@ func (r *Recovery) steps(b *bytes.Buffer, sites []analyze.Site) {
 			b.WriteString("\n")
 		}
 		if !slices.ContainsFunc(s.Commands, func(c analyze.Command) bool { return !c.Work.Helps }) {
-			fmt.Fprintf(b, "# Step %d is the function above.\n", s.Number)
+			fmt.Fprintf(b, "# Step %d only prepares a shell for typed commands.\n", s.Number)
 			continue
 		}
 		if s.Commands[0].Work.Confirms != nil {

@@ -14,6 +14,7 @@ observe() {
 	seen=unknown reason='the state of the server is unknown' size=0 synced=yes history='' position=0 unit_seen=down
 	if is_managed; then seen=starting reason='the cluster manager runs the server'; fi #[pacemaker]
 	[ -z "$units" ] || observe_units #[systemd]
+	observe_processes #[login]
 	[ -z "$ask_running" ] || observe_snap #[snap]
 #[if listed_users]
 	if [ -n "$server" ] && listed=$(list_users 2>/dev/null); then

@@ -106,6 +106,8 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 	switch {
 	case inPods:
 		where, file = "and run it once, on a machine with kubectl", o.Output
+	case len(r.SSH) == 0 && script.Sites(p)[0].RunsAsLogin:
+		where = "copy it to " + strings.Join(nodes, ", ") + ", and run it on each as the user that runs the server"
 	case len(r.SSH) > 0:
 		where, file = "and run it here; it reaches the hosts with ssh", o.Output
 	case recovery.MayShareHost(script.Sites(p)):
