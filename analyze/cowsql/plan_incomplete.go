@@ -17,11 +17,12 @@ import (
 // whyStop is why a server is stopped before it is copied again.
 const whyStop = "a copy of a running server can miss files"
 
-// Advice for a missing segment: a copy of a running server can miss the files that it renames.
-const (
-	copyAgain       = "If the server was running while you copied its directory, stop it and copy the directory again"
-	lookOrCopyAgain = "Look for that file in the original data directory. " + copyAgain
-)
+// copyAgain is the advice for a missing segment: a copy of a running server can miss the files that it renames.
+const copyAgain = "If the server was running while you copied its directory, stop it and copy the directory again"
+
+func lookOrCopyAgain(file string) string {
+	return "Look for the file " + file + " in the original data directory. " + copyAgain
+}
 
 // askForFreshCopy asks for the files that a copy lacks: what is there would start as an
 // empty database. Programs write all the time, so that a log without any transaction
@@ -33,7 +34,7 @@ func askForFreshCopy(w *member, losses []analyze.Loss) plan.Draft {
 			"If there is none, lastwrite extract --salvage may recover rows"
 	}
 	if lost := w.Log.Lost; lost != "" {
-		title = "Segment " + lost + " is missing, and this copy is unusable without it. " + lookOrCopyAgain
+		title = "Part of the database's history is missing, and this copy is unusable without it. " + lookOrCopyAgain(lost)
 	}
 	h := w.host()
 	p := plan.Ask("copy-again", title, "the copy is missing its data files", recovery.Action{Op: recovery.Stop, Host: h, Why: whyStop})
@@ -49,8 +50,8 @@ func askForFirstSegment(g *group) (plan.Draft, bool) {
 	if len(g.members) > 1 || g.verdict.Provisional || w.Log.First <= 1 {
 		return plan.Draft{}, false
 	}
-	title := fmt.Sprintf("Segment %s is missing, and the log cannot be replayed without it. "+
-		"Look for that file or a snapshot in the original data directory. "+copyAgain, cowsql.ClosedName(1, w.Log.First-1))
+	title := fmt.Sprintf("The beginning of the database's history is missing, and the rest is unusable without it. "+
+		"Look for the file %s or a snapshot in the original data directory. "+copyAgain, cowsql.ClosedName(1, w.Log.First-1))
 	p := plan.Ask("copy-again", title, "the start of the log is missing from the copy", recovery.Action{Op: recovery.Stop, Host: w.host(), Why: whyStop})
 	p.Kind = analyze.Restore
 	return p, true

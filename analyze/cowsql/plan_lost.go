@@ -26,8 +26,8 @@ func withMissingSegment(g *group, p plan.Draft) plan.Draft {
 	}
 	if file != "" {
 		p.Sought = true
-		p.Title.Lead = fmt.Sprintf("Segment %s is missing from the copy of %s. %s", file, plan.NodeLabel(w.name()), lookOrCopyAgain)
-		p.Title.Condition = "If the segment is permanently lost"
+		p.Title.Lead = fmt.Sprintf("Part of the database's history is missing from the copy of %s. %s", plan.NodeLabel(w.name()), lookOrCopyAgain(file))
+		p.Title.Condition = "If the file is permanently lost"
 	}
 	return p
 }

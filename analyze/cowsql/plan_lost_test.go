@@ -34,7 +34,7 @@ func TestLostOpenSegment(t *testing.T) {
 			c := judge(t, map[string]fstest.MapFS{"n1": d})
 			require.NotEmpty(t, c.Plans)
 			p := c.Plans[0]
-			assert.Contains(t, p.Title, "Segment "+tt.lost+" is missing from the copy of n1")
+			assert.Contains(t, p.Title, "Look for the file "+tt.lost+" ")
 			assert.Equal(t, tt.end, p.Promise[0].Index)
 			lost := uint64(0)
 			for _, l := range p.Loses {
@@ -54,10 +54,10 @@ func TestLostClosedSegment(t *testing.T) {
 		return node(1, 1, []raftlog.Entry{change(1, voters(1))}, transactions(1, 2, 4), transactions(1, 6, 4), transactions(1, 10, 4))
 	}
 	for lost, headline := range map[string]string{
-		lastSegment: "Segment " + lastSegment + " is missing from the copy of n1. Look for that file in the original data directory. " + copyAgain +
-			". If the segment is permanently lost, rename the file 0000000000000010-0000000000000013 on n1 so that the server ignores it, then start the node",
-		confSegment + " " + middleSegment: "Segment 0000000000000001-0000000000000005 is missing, and the log cannot be replayed without it. " +
-			"Look for that file or a snapshot in the original data directory. " + copyAgain,
+		lastSegment: "Part of the database's history is missing from the copy of n1. Look for the file " + lastSegment + " in the original data directory. " +
+			copyAgain + ". If the file is permanently lost, rename a log file on n1 so that the server ignores it, then start the node",
+		confSegment + " " + middleSegment: "The beginning of the database's history is missing, and the rest is unusable without it. " +
+			"Look for the file 0000000000000001-0000000000000005 or a snapshot in the original data directory. " + copyAgain,
 	} {
 		t.Run(lost, func(t *testing.T) {
 			t.Parallel()

@@ -55,6 +55,6 @@ func TestTwoDatabasesWithOneStart(t *testing.T) {
 	assert.Contains(t, lines[1], "k8s-dqlite/"+lastSegment)
 	assert.Contains(t, lines[2], "k8sd/state/database/0000000000000002-0000000000000005")
 	assert.Equal(t, "h1/k8s-dqlite, h2/k8s-dqlite, h3/k8s-dqlite: snap start k8s", lines[3])
-	assert.Equal(t, "Rename the file 0000000000000006-0000000000000009 on h1/k8s-dqlite so that the server ignores it and rename the file 0000000000000002-0000000000000005 on h2/k8sd so that the server ignores it, then start all 3 nodes", clusters[0].Plans[0].Title, "what is done to both, and one start")
+	assert.Equal(t, "Rename a log file on h1/k8s-dqlite so that the server ignores it and rename a log file on h2/k8sd so that the server ignores it, then start all 3 nodes", clusters[0].Plans[0].Title, "what is done to both, and one start")
 	assert.Len(t, clusters[0].Plans[0].Promise, 6, "one plan file makes the directories of both")
 }

@@ -3,6 +3,7 @@ package cowsql
 import (
 	"fmt"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -119,7 +120,7 @@ func mendTitle(fixes []fix, names []string) (title string, refersToFiles bool) {
 		case len(names) == 1 && isOnlyRename:
 			return singleEditTitle(rename, plan.NodeLabel(names[0])), true
 		case isOnlyRename:
-			files = append(files, prose.Name(path.Base(rename.file)))
+			files = append(files, fileInTitle(rename.file))
 		case f.home() != f.Data:
 			ops[recovery.Rename]++
 		}
@@ -135,7 +136,7 @@ func mendTitle(fixes []fix, names []string) (title string, refersToFiles bool) {
 	case renamed > 0:
 		return fmt.Sprintf("Rename %s on %s", prose.Count(renamed, "file"), plan.NodeLabel(names...)), true
 	case aside > 0 && aside == len(files) && len(lists.Distinct(files, path.Base)) == 1:
-		return fmt.Sprintf("Rename the file %s on %s so that the server ignores it", files[0], plan.NodeLabel(names...)), true
+		return fmt.Sprintf("Rename %s on %s so that the server ignores it", files[0], plan.NodeLabel(names...)), true
 	case aside == len(files) && aside == len(names):
 		for i := range files {
 			files[i] += " on " + names[i]
@@ -162,11 +163,27 @@ func singleEditTitle(e edit, node string) string {
 	file := path.Base(e.file)
 	switch {
 	case e.op == recovery.SetAside:
-		return fmt.Sprintf("Rename the file %s on %s so that the server ignores it", prose.Name(file), node)
+		return fmt.Sprintf("Rename %s on %s so that the server ignores it", fileInTitle(file), node)
 	case path.Base(e.to) == file:
-		return fmt.Sprintf("Move the file %s back into the data directory of %s", file, node)
+		return fmt.Sprintf("Move %s back into the data directory of %s", fileInTitle(file), node)
+	case segmentFileName.MatchString(path.Base(e.to)):
+		return "Correct the name of a log file on " + node
 	}
-	return fmt.Sprintf("Rename the file %s to %s on %s", file, path.Base(e.to), node)
+	return fmt.Sprintf("Rename %s to %s on %s", fileInTitle(file), path.Base(e.to), node)
+}
+
+var segmentFileName = regexp.MustCompile(`^(\d+|open)-\d+$`)
+
+// fileInTitle names a file for someone who knows the product, and not Raft. The steps have the names of segments and snapshots.
+func fileInTitle(file string) string {
+	name := path.Base(file)
+	switch {
+	case segmentFileName.MatchString(name):
+		return "a log file"
+	case strings.HasPrefix(name, "snapshot-"):
+		return "a snapshot file"
+	}
+	return "the file " + prose.Name(name)
 }
 
 // askForSide names the members of each side of a fork; "" if no side has several.

@@ -36,7 +36,8 @@ func draftRestoreView(g *group) (plan.Draft, bool) {
 	}
 
 	stops := append(g.stopping(), g.stopArbitrators(g.arbitratorsOutside(view.Nodes))...)
-	starts := g.startViewAndJoiners(base, view, joiners, "run the command on these nodes at the same time. It blocks until all of them are up")
+	together := "start " + prose.Join(names(view.Nodes)) + " at the same time, each in its own terminal. Each waits until all of them are up"
+	starts := g.startViewAndJoiners(base, view, joiners, together)
 	d.Actions = slices.Concat(stops, mounted(members), edits, starts)
 	if all := slices.Concat(members, others); externalPathsCondition(all) == "" {
 		d.Steps, d.Promise = repairStepsWithViews(g, base, members, others)
@@ -73,7 +74,7 @@ func draftViewFates(g *group, base *model, view restore) (d plan.Draft, members,
 	d.Guards = g.guards()
 	d.Never = g.traps(base)
 	if len(d.Never) > 0 { // they name only the nodes that are behind, which would seem to allow the others
-		d.Never = append(d.Never, recovery.Never("bootstrap any other node during this plan"))
+		d.Never = append(d.Never, recovery.Never("bootstrap any node during this plan"))
 	}
 	return d, members, others
 }

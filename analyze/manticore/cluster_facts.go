@@ -50,7 +50,7 @@ func (g *group) lagByTID(m *member) string {
 	if !isAheadKnown || !isOwnKnown || own >= ahead || g.position(m).Index < g.position(best).Index {
 		return ""
 	}
-	return prose.Count(ahead-own, "transaction") + " behind (by TID)"
+	return prose.Count(ahead-own, "transaction") + " behind (by its tables)"
 }
 
 func (g *group) facts(m *member) *Facts {

@@ -250,12 +250,13 @@ func (r *rerun) askToChoose(a *draft, c *analyze.Cluster, ways []analyze.Plan) {
 	a.Loses = unstated("each choice loses the writes that only the other side has")
 	base := ways[0].Base
 	if i := slices.IndexFunc(ways, func(p analyze.Plan) bool { return p.Base != base && p.Base != "" }); i > 0 && base != "" {
-		a.headline.action += " " + cmp.Or(ways[0].AskFirst, whichUsed(c.Parted))
+		questions := lists.Map(ways, func(p analyze.Plan) string { return p.AskFirst })
+		a.headline.action += " " + cmp.Or(append(questions, whichUsed(c.Parted))...)
 		a.Now = append(a.Now, analyze.Command{Run: "lastwrite diff " + r.paths + Line(" --node %s --node %s", base, ways[i].Base),
 			Why: "to compare " + base + " and " + ways[i].Base + ", run"})
 	}
 	for _, p := range ways {
-		a.Now = append(a.Now, analyze.Command{Run: r.line("analyze") + Line(" --plan %s", p.ID), Why: "to see the steps to " + way(&p, ways) + ", run"})
+		a.Now = append(a.Now, analyze.Command{Run: r.line("analyze") + Line(" --plan %s", p.ID), Why: "to see the steps " + choiceLabel(&p, ways) + ", run"})
 		a.Choices = append(a.Choices, analyze.Choice{Plan: p.ID, Loses: LossesOf(c, &p), Run: a.Now[len(a.Now)-1].Run})
 	}
 	a.Never = append(a.Never, analyze.Command{Why: "start or bootstrap any node before you have decided"})
@@ -335,57 +336,4 @@ func healthy(c *analyze.Cluster) bool {
 			_, severity, _, _ := catalog.Catalog{}.Lookup(f.ID)
 			return cmp.Or(string(f.Severity), severity) != string(analyze.Info)
 		})
-}
-
-// choices names the nodes to continue from, or the ways to continue from the
-// same one, with what each of them loses.
-func choices(c *analyze.Cluster, ways []analyze.Plan) string {
-	var out, bases, amounts []string
-	costs := ""
-	one := !slices.ContainsFunc(ways, func(p analyze.Plan) bool { return p.Base != ways[0].Base })
-	provided := ways[0].Provided // said once if it is the same for all
-	if one || slices.ContainsFunc(ways, func(p analyze.Plan) bool { return p.Provided != provided }) {
-		provided = ""
-	}
-	for i := range ways {
-		p := &ways[i]
-		if p.Base == "" || !one && slices.Contains(bases, p.Base) {
-			continue
-		}
-		bases = append(bases, p.Base)
-		text, subject := prose.Name(p.Base), "Choosing "+prose.Name(p.Base)
-		if one {
-			text, subject = fmt.Sprintf("(%d) %s", len(bases), asClause(c, p.Title)), fmt.Sprintf("Option %d", len(bases))
-		}
-		if len(p.Loses) > 0 && unproven(c, p) == "" {
-			l := LossesOf(c, p)
-			if provided != "" {
-				l = counted(c, p)
-			}
-			costs, amounts = costs+" "+subject+" "+l.Text+".", append(amounts, l.Text)
-		}
-		out = append(out, text)
-	}
-	switch {
-	case len(out) < 2:
-		return ways[0].Title + "."
-	case one && len(slices.Compact(slices.Clone(amounts))) == 1 && len(amounts) == len(out):
-		return "either " + strings.Join(out, ", or ") + ". Each option " + amounts[0] + "."
-	case one:
-		return "either " + strings.Join(out, ", or ") + "." + costs
-	}
-	last := len(out) - 1
-	text := "continue from " + strings.Join(out[:last], ", from ") + " or from " + out[last] + "."
-	return text + costs + prose.If(provided != "", " These choices assume that %s.", provided)
-}
-
-// way says what one of several plans does, after "to".
-func way(p *analyze.Plan, ways []analyze.Plan) string {
-	if slices.ContainsFunc(ways, func(q analyze.Plan) bool { return q.Base != p.Base }) {
-		return "continue from " + prose.Name(p.Base)
-	}
-	if p.Sought { // its title is a paragraph
-		return fmt.Sprintf("follow option %d", 1+slices.IndexFunc(ways, func(q analyze.Plan) bool { return q.ID == p.ID }))
-	}
-	return prose.Clause(p.Title)
 }

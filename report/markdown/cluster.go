@@ -20,10 +20,7 @@ const (
 
 func (p *page) cluster(c *analyze.Cluster, several bool) {
 	p.line("## " + text(phrase.Cluster(c, several)))
-	p.answer(&c.Answer, c.Caveats)
-	for _, sentence := range phrase.ObjectLosses(c, true) {
-		p.item(0, text(sentence))
-	}
+	p.answer(c)
 	for _, row := range phrase.StartEvidence(c, true) {
 		p.item(0, "**"+row.Kind+"** "+text(p.labels.In(row.Text)))
 	}
@@ -79,13 +76,17 @@ func (p *page) basis(c *analyze.Cluster) {
 }
 
 // answer writes what to do, what is lost, and what never to do.
-func (p *page) answer(a *analyze.Answer, caveats []analyze.Caveat) {
+func (p *page) answer(c *analyze.Cluster) {
+	a := &c.Answer
 	p.line("**" + text(p.labels.In(phrase.Headline(a))) + "** " + text(phrase.Losses(a)))
-	for _, caveat := range caveats {
+	for _, sentence := range phrase.ObjectLosses(c, true) {
+		p.item(0, text(sentence))
+	}
+	for _, caveat := range c.Caveats {
 		p.item(0, "**Note** "+text(p.labels.In(caveat.Text)))
 	}
-	for _, c := range a.Never {
-		p.item(0, "**Never** "+text(phrase.Forbidden(&c)))
+	for _, never := range a.Never {
+		p.item(0, "**Never** "+text(phrase.Forbidden(&never)))
 	}
 }
 

@@ -67,6 +67,9 @@ func StateOf(c *analyze.Cluster, n *analyze.Node) State {
 		s.Next = "do not start it yet"
 	case fate.IsReplaced():
 		s.Next = prose.If(len(n.Damage) > 0 && s.Data != damaged, damaged+", ") + "will be " + string(fate)
+		if fate == analyze.FateReset {
+			s.Next = "will get new tables"
+		}
 	case isBase && n.Running, !isBase && n.Observed.IsUp():
 		s.Next = cmp.Or(n.Status.Trouble(), "running")
 	case isBase && c.Units.Seqnos && bootstraps(&c.Answer, n.Name):
@@ -162,7 +165,7 @@ func data(c *analyze.Cluster, n *analyze.Node) string {
 	case n.Role == "spare":
 		return "spare (does not replicate)"
 	case !HasPosition(n) && c.System == "manticore" && len(c.Nodes) > 1 && slices.Contains(v.MostRecent, n.Name):
-		return "most advanced" + prose.If(v.Provisional, " so far") + " (by TID)"
+		return "most advanced" + prose.If(v.Provisional, " so far") + " (by its tables)"
 	case !HasPosition(n):
 		return cmp.Or(n.Lacks, "position unknown")
 	case !v.Decided && c.Units.Seqnos && n.Position.History != "" && hasOtherHistory(c, n): // the seqnos are no ranking

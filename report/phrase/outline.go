@@ -32,7 +32,10 @@ func Outline(steps []Step) (rows []OutlineRow) {
 	var single []OutlineRow
 	for i := range steps {
 		s := &steps[i]
-		isBetween := i > 0 && i < len(steps)-1 && !s.Commands[0].Preliminary
+		if s.Commands[0].Work != nil && s.Commands[0].Work.Helps && len(s.Commands) == 1 { // only typed steps need it
+			continue
+		}
+		isBetween := len(single) > 0 && i < len(steps)-1 && !s.Commands[0].Preliminary
 		if s.Check && isBetween && !steps[i-1].Check && slices.Equal(s.Nodes, steps[i-1].Nodes) {
 			last := &single[len(single)-1]
 			last.Last = s.Number
@@ -40,7 +43,12 @@ func Outline(steps []Step) (rows []OutlineRow) {
 			last.Brief += ", and check"
 			continue
 		}
-		single = append(single, s.outline())
+		row := s.outline()
+		row.First = 1 // it includes the steps that were passed over
+		if len(single) > 0 {
+			row.First = single[len(single)-1].Last + 1
+		}
+		single = append(single, row)
 	}
 	for _, row := range single {
 		last := len(rows) - 1
@@ -51,7 +59,26 @@ func Outline(steps []Step) (rows []OutlineRow) {
 		rows[last].Last = row.Last
 		rows[last].Nodes = distinct(slices.Concat(rows[last].Nodes, row.Nodes))
 	}
-	return rows
+	return lists.Map(rows, OutlineRow.withStartOrder)
+}
+
+// WithoutChecks drops the rows that only check. The next row takes their numbers, so that no step seems to be missing.
+func WithoutChecks(rows []OutlineRow) (kept []OutlineRow) {
+	first := 0
+	for _, r := range rows {
+		first = cmp.Or(first, r.First)
+		if r.IsCheck {
+			continue
+		}
+		if first < r.First {
+			r.First = first
+			r.What = "check, then " + r.What
+			r.Brief = "check, then " + r.Brief
+		}
+		kept = append(kept, r)
+		first = 0
+	}
+	return kept
 }
 
 func distinct(texts []string) []string {
@@ -75,7 +102,7 @@ func (s *Step) outline() OutlineRow {
 	}
 
 	var all, brief []string
-	changes := len(lists.Where(s.Commands, func(c analyze.Command) bool { return c.Changes && server(c) == analyze.Untouched }))
+	changes := lists.Where(s.Commands, changesFiles)
 	for _, a := range s.Actions() {
 		for i, heading := range headingsOf(a.Commands) {
 			c := a.Commands[i]
@@ -83,9 +110,10 @@ func (s *Step) outline() OutlineRow {
 			if heading == "" {
 				continue
 			}
+			heading = withoutNumberedNames(heading)
 			all = append(all, heading)
-			if changes > 1 && c.Changes && server(c) == analyze.Untouched {
-				heading = "make " + prose.Count(changes, "change") + " to the files"
+			if len(changes) > 1 && changesFiles(c) {
+				heading = changeSummary(changes)
 			}
 			brief = append(brief, heading)
 			if server(c) >= analyze.Starts {
@@ -93,7 +121,7 @@ func (s *Step) outline() OutlineRow {
 			}
 		}
 	}
-	row.What = strings.Join(distinct(all), "; ")
+	row.What = joinHeadings(all)
 	row.Brief = strings.Join(distinct(brief), "; ")
 	return row
 }

@@ -110,7 +110,7 @@ func TestTheFirstRankClaimsOnlyWhatThePositionsShow(t *testing.T) {
 	c = tied()
 	c.System = "manticore"
 	c.Nodes[0].Position.Bound = analyze.None
-	assert.Equal(t, "most advanced (by TID)", phrase.StateOf(c, c.Nodes[0]).Data)
+	assert.Equal(t, "most advanced (by its tables)", phrase.StateOf(c, c.Nodes[0]).Data)
 }
 
 func TestASingleServerIsNotRanked(t *testing.T) {

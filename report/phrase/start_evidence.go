@@ -12,7 +12,7 @@ import (
 type EvidenceRow struct{ Kind, Text string }
 
 // AsIs is the Kind of the rows that say how a start fails if nothing is changed first.
-const AsIs = "as is"
+const AsIs = "now"
 
 // StartEvidence returns the rows below the answer. Unless all are wanted, it omits minor ones, and lines that the headline quotes.
 // Nodes with the same evidence share a row.

@@ -29,6 +29,7 @@ func (p *page) answer(c *analyze.Cluster) {
 	if losses := phrase.Losses(a); losses != "" {
 		p.para(body, color, losses)
 	}
+	p.objectLosses(c)
 	p.caveats(c)
 	for i := range a.Never {
 		said := phrase.Forbidden(&a.Never[i])

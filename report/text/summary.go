@@ -88,7 +88,6 @@ func (p *page) laidOut(c *analyze.Cluster, title string, l layout) {
 		p.para(0, dim, title)
 		p.blank()
 		p.answer(c)
-		p.objectLosses(c)
 	}
 	if !l.endsInVerdict {
 		verdict()
@@ -158,7 +157,9 @@ func (p *page) findingTitles(c *analyze.Cluster, d density) (omitted string) {
 func (p *page) outline(c *analyze.Cluster, d density) {
 	const mostHostCells = 24
 	rows := phrase.Outline(phrase.AnswerSteps(&c.Answer))
-	rows = lists.Where(rows, func(r phrase.OutlineRow) bool { return !r.IsCheck || d < withoutChecks })
+	if d >= withoutChecks {
+		rows = phrase.WithoutChecks(rows)
+	}
 	hosts := lists.Map(rows, func(r phrase.OutlineRow) string {
 		names := escape.Text(p.short(strings.Join(r.Nodes, ", ")))
 		isLeftOut := func(n *analyze.Node) bool { return !slices.Contains(r.Nodes, n.Name) }

@@ -90,7 +90,6 @@ func (p *page) overview(clusters []analyze.Cluster) {
 func (p *page) brief(c *analyze.Cluster) {
 	const end = screen - more
 	p.answer(c)
-	p.objectLosses(c)
 	p.startEvidence(c)
 	p.errorTitles(c)
 	p.blank()
@@ -124,7 +123,6 @@ func (p *page) incident(c *analyze.Cluster) {
 // full writes all that the report has on a cluster.
 func (p *page) full(c *analyze.Cluster) {
 	p.answer(c)
-	p.objectLosses(c)
 	p.startEvidence(c)
 	p.way(c)
 	if c.Verdict.Reason != "" {

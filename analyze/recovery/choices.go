@@ -1,0 +1,77 @@
+package recovery
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// choices words a decision: between nodes to continue from, or between plans for the same node.
+func choices(c *analyze.Cluster, plans []analyze.Plan) string {
+	if areOptions(plans) {
+		return options(c, plans)
+	}
+	var firsts []analyze.Plan // of each base
+	for _, p := range plans {
+		if p.Base != "" && !slices.ContainsFunc(firsts, func(q analyze.Plan) bool { return q.Base == p.Base }) {
+			firsts = append(firsts, p)
+		}
+	}
+	if len(firsts) < 2 {
+		return plans[0].Title + "."
+	}
+	provided := plans[0].Provided // said once if it is the same for all
+	if slices.ContainsFunc(plans, func(p analyze.Plan) bool { return p.Provided != provided }) {
+		provided = ""
+	}
+	names := lists.Map(firsts, func(p analyze.Plan) string { return prose.Name(p.Base) })
+	last := len(names) - 1
+	text := "continue from " + strings.Join(names[:last], ", from ") + " or from " + names[last] + "."
+	for i, p := range firsts {
+		if !hasKnownLoss(c, &p) {
+			continue
+		}
+		loss := LossesOf(c, &p)
+		if provided != "" {
+			loss = counted(c, &p)
+		}
+		text += " Choosing " + names[i] + " " + loss.Text + "."
+	}
+	return text + prose.If(provided != "", " These choices assume that %s.", provided)
+}
+
+// areOptions reports whether all plans continue from the same node, so that only numbers can tell them apart.
+func areOptions(plans []analyze.Plan) bool {
+	return plans[0].Base != "" && !slices.ContainsFunc(plans, func(p analyze.Plan) bool { return p.Base != plans[0].Base })
+}
+
+// options lists the titles of plans, which can be paragraphs, each with its loss.
+func options(c *analyze.Cluster, plans []analyze.Plan) string {
+	text := fmt.Sprintf("there are %d options.", len(plans))
+	for i, p := range plans {
+		text += fmt.Sprintf(" Option %d: %s.", i+1, strings.TrimSuffix(p.Title, "."))
+		if hasKnownLoss(c, &p) {
+			text += " This " + LossesOf(c, &p).Text + "."
+		}
+	}
+	return text
+}
+
+func hasKnownLoss(c *analyze.Cluster, p *analyze.Plan) bool {
+	return len(p.Loses) > 0 && unproven(c, p) == ""
+}
+
+// choiceLabel names one of several plans, after "the steps".
+func choiceLabel(p *analyze.Plan, plans []analyze.Plan) string {
+	switch {
+	case areOptions(plans):
+		return fmt.Sprintf("of option %d", 1+slices.IndexFunc(plans, func(q analyze.Plan) bool { return q.ID == p.ID }))
+	case p.Base != "":
+		return "to continue from " + prose.Name(p.Base)
+	}
+	return "of the plan " + p.ID
+}

@@ -1,0 +1,51 @@
+package phrase_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/report/phrase"
+)
+
+func outlineOf(actions ...recovery.Action) []phrase.OutlineRow {
+	return phrase.Outline(phrase.Sequence(recovery.Commands(actions)))
+}
+
+func TestOutlineNamesFilesByTheirKind(t *testing.T) {
+	h := recovery.NewHost("n1", "incus", "", "", "")
+	rows := outlineOf(
+		recovery.Action{Op: recovery.SetAside, Host: h, Path: h.Data + "/0000000000000002-0000000000000041"},
+		recovery.Action{Op: recovery.Cut, Host: h, Path: h.Data + "/open-3", Size: 8},
+		recovery.Action{Op: recovery.Remove, Host: h, Path: h.Data + "/snapshot-1-320-3583728.meta"},
+	)
+	require.Len(t, rows, 1)
+	assert.NotRegexp(t, `\d`, rows[0].What)
+	assert.Equal(t, "change the log and a snapshot", rows[0].Brief)
+}
+
+func TestOutlineKeepsTheOrderOfStarts(t *testing.T) {
+	hosts := lists.Map([]string{"n1", "n2"}, func(name string) *recovery.Host { return recovery.NewHost(name, "mariadb", "", "", "") })
+	for why, want := range map[string]string{
+		"start n1 and n2 at the same time":                       "start the service, all together",
+		"wait until it is Synced before you start the next node": "start the service, one at a time",
+		"it joins by itself":                                     "start the service",
+	} {
+		rows := outlineOf(recovery.Each(hosts, recovery.Action{Op: recovery.Start, Why: why})...)
+		require.Len(t, rows, 1)
+		assert.Equal(t, want, rows[0].What)
+	}
+}
+
+func TestOutlineWithoutChecksSkipsNoNumber(t *testing.T) {
+	rows := phrase.WithoutChecks(phrase.Outline(phrase.Sequence([]analyze.Command{
+		{Node: "n1", Run: "true", Check: true, Preliminary: true},
+		{Node: "n2", Run: "true", Does: "stop the service"},
+	})))
+	require.Len(t, rows, 1)
+	assert.Equal(t, "1-2", rows[0].Number())
+}

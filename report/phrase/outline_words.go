@@ -1,0 +1,112 @@
+package phrase
+
+import (
+	"cmp"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// The names of Raft's files and of Manticore's shared memory mean nothing to the reader of an outline. The commands have them.
+var (
+	segmentInHeading  = regexp.MustCompile(`log segment \S+( to (\d+|open)-\d+)?`)
+	snapshotInHeading = regexp.MustCompile(`snapshot-\d+-\d+-\d+\S*`)
+	segmentFile       = regexp.MustCompile(`^(\d+|open)-\d+$`)
+	sharedMemoryFile  = regexp.MustCompile(`mcrpl_\w+`)
+)
+
+const sharedMemory = "the shared memory"
+
+// withoutNumberedNames replaces such names in a heading by their kinds.
+func withoutNumberedNames(heading string) string {
+	heading = segmentInHeading.ReplaceAllString(heading, "a log file")
+	heading = snapshotInHeading.ReplaceAllString(heading, "a snapshot file")
+	heading = sharedMemoryFile.ReplaceAllString(heading, sharedMemory)
+	return strings.Replace(heading, "the repaired a ", "a repaired ", 1)
+}
+
+// joinHeadings joins the headings of a step. Neighbours that do the same to single files share their verb.
+func joinHeadings(headings []string) string {
+	type clause struct {
+		verb  string // "" if text is the entire heading
+		texts []string
+	}
+	var clauses []clause
+	for _, heading := range distinct(headings) {
+		next := clause{texts: []string{heading}}
+		for _, verb := range []string{"back up ", "edit ", "remove ", "rename ", "write "} {
+			if file, ok := strings.CutPrefix(heading, verb); ok && !strings.Contains(file, " ") {
+				next = clause{verb: verb, texts: []string{file}}
+			}
+		}
+		if last := len(clauses) - 1; last >= 0 && next.verb != "" && clauses[last].verb == next.verb {
+			clauses[last].texts = append(clauses[last].texts, next.texts...)
+			continue
+		}
+		clauses = append(clauses, next)
+	}
+	return strings.Join(lists.Map(clauses, func(c clause) string { return c.verb + prose.Join(c.texts) }), "; ")
+}
+
+func changesFiles(c analyze.Command) bool { return c.Changes && server(c) == analyze.Untouched }
+
+// changeSummary names several changes of files by what they change.
+func changeSummary(changes []analyze.Command) string {
+	const mostNames = 3
+	var names []string
+	for _, c := range lists.Where(changes, func(c analyze.Command) bool { return c.Work != nil }) {
+		for _, file := range c.Work.Files {
+			names = append(names, fileLabel(file, c.Work.Sites))
+		}
+	}
+	names = distinct(names)
+	switch {
+	case slices.Contains(names, dataDirectory):
+		return "replace " + dataDirectory
+	case len(names) == 0:
+		return "make " + prose.Count(len(changes), "change") + " to the files"
+	case len(names) > mostNames:
+		return "change " + prose.Count(len(names), "file") + ", such as " + cmp.Or(names...)
+	}
+	return "change " + prose.Join(names)
+}
+
+const dataDirectory = "the data directory"
+
+// fileLabel names a file that a command changes. A copy next to it counts as the file itself.
+func fileLabel(file string, sites []analyze.Site) string {
+	file, _, _ = strings.Cut(file, analyze.Aside)
+	file = strings.TrimSuffix(file, ".recovery-staged")
+	name := path.Base(file)
+	switch {
+	case slices.ContainsFunc(sites, func(s analyze.Site) bool { return s.Data == path.Clean(file) }):
+		return dataDirectory
+	case segmentFile.MatchString(name):
+		return "the log"
+	case snapshotInHeading.MatchString(name):
+		return "a snapshot"
+	case sharedMemoryFile.MatchString(name):
+		return sharedMemory
+	}
+	return name
+}
+
+// withStartOrder repeats in a few words how the reason of a step wants several servers to be started.
+func (r OutlineRow) withStartOrder() OutlineRow {
+	order := ""
+	switch {
+	case len(r.Nodes) < 2:
+	case strings.Contains(r.order, "before you start the next"):
+		order = ", one at a time"
+	case strings.Contains(r.order, "at the same time"), strings.Contains(r.order, "within a few seconds"):
+		order = ", all together"
+	}
+	r.What += order
+	r.Brief += order
+	return r
+}
