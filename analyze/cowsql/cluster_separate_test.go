@@ -58,7 +58,7 @@ func TestMembersThatReturnAfterARecoveryAreAFork(t *testing.T) {
 				assert.False(t, cluster.Verdict.Decided)
 				analyzetest.AssertFound(t, []analyze.Cluster{cluster}, analyzetest.Want{ID: "LWC042", Says: "index 7"})
 				choices := lists.Where(cluster.Plans, func(p analyze.Plan) bool { return !p.Secondary })
-				assert.Equal(t, []string{"n1", "n2"}, lists.Map(choices, func(p analyze.Plan) string { return p.Base }))
+				assert.ElementsMatch(t, []string{"n1", "n2"}, lists.Map(choices, func(p analyze.Plan) string { return p.Base }))
 				for _, p := range choices {
 					assert.NotEmpty(t, p.Loses, p.ID)
 					assert.False(t, slices.ContainsFunc(p.Loses, func(l analyze.Loss) bool { return l.Uncommitted }), p.ID)

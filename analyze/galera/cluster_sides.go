@@ -41,7 +41,7 @@ func (g *group) sides() (out []analyze.ForkSide) {
 		g.countReplayable(&out[1], tops[1], tops[0])
 	}
 	slices.SortStableFunc(out, func(a, b analyze.ForkSide) int { // not by name: a report with pseudonyms must have the same side A
-		return cmp.Or(cmp.Compare(b.Transactions, a.Transactions), cmp.Compare(b.Last, a.Last), cmp.Compare(a.Since, b.Since), cmp.Compare(a.Until, b.Until))
+		return cmp.Or(cmp.Compare(a.Last, b.Last), cmp.Compare(a.Transactions, b.Transactions), cmp.Compare(a.Since, b.Since), cmp.Compare(a.Until, b.Until))
 	})
 	return out
 }
