@@ -26,6 +26,10 @@ type Observation struct {
 
 	Start *nodestate.ContainerStart `json:"start,omitempty"` // nil unless the server's container or pod was seen
 
+	// Fingerprint is the SHA-256 of the first FingerprintBytes of FingerprintFile, which usually differ between the members.
+	Fingerprint     string `json:"fingerprint,omitempty" redact:"keep"`
+	FingerprintFile string `json:"fingerprint_file,omitempty"` // below the node's directory
+
 	Preparing bool                `json:"preparing,omitempty"` // see Host.Starting
 	Facts     *nodestate.Facts    `json:"facts,omitempty"`
 	Settings  *nodestate.Settings `json:"settings,omitempty"`
@@ -220,6 +224,7 @@ type Traces struct {
 	HostLogs     []string // where the server logs on its host, as absolute paths
 	BackupLogs   []string // of the program that sends a state transfer
 	OptionFiles  []string // that were read, below the node's directory; their secrets are removed from the logs
+	Distinctive  []string // files that usually differ between the members; the first with content gets the fingerprint
 	LooksRunning bool
 	Options      map[string]string // in effect; a value that may be a secret is ""
 }

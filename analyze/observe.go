@@ -78,6 +78,7 @@ func observeSource(src Source, family string, c Candidate, traces Traces) (o Obs
 		}
 	}
 	o.Log = excerptOfLogs(family, logs, journal)
+	o.FingerprintFile, o.Fingerprint = fingerprint(src.FS(), c.Dir, traces.Distinctive)
 	if len(traces.Options) > 0 {
 		o.Settings = &nodestate.Settings{Options: secrets.RemoveFromOptions(traces.Options)}
 	}

@@ -265,6 +265,7 @@ func (r *run) judge(ctx context.Context) error {
 	for i := range r.result.Clusters {
 		c := &r.result.Clusters[i]
 		c.withoutFormerDirectories()
+		c.withoutExchangedNames()
 		c.withoutNewer()
 		c.withoutUnread(unread)
 		c.diagnoseStarts()

@@ -1,6 +1,7 @@
 package analyzetest
 
 import (
+	"bytes"
 	"io/fs"
 	"os/exec"
 	"slices"
@@ -92,22 +93,28 @@ func AssertCommands(t testing.TB, clusters []analyze.Cluster) {
 // after a backslash, and quoted texts in which nothing is replaced: those in single
 // quotes, and those in double quotes without $, ` or a backslash.
 func Unquoted(line string) string {
-	var out strings.Builder
+	var out, open []byte // open has the double quotes and the parentheses that have not ended
 	for line != "" {
 		c, rest := line[0], line[1:]
 		line = rest
-		if c == '\\' {
+		isInQuotes := bytes.HasSuffix(open, []byte(`"`))
+		switch {
+		case c == '\\':
 			line = rest[min(1, len(rest)):]
 			continue
-		}
-		if c == '\'' || c == '"' {
+		case !isInQuotes && (c == '\'' || c == '"'):
 			text, after, closed := strings.Cut(rest, string(c))
 			if closed && (c == '\'' || !strings.ContainsAny(text, "$`\\")) {
 				line = after
 				continue
 			}
+			open = append(open, c)
+		case c == '(' && (!isInQuotes || bytes.HasSuffix(out, []byte("$"))):
+			open = append(open, c)
+		case c == '"', c == ')' && !isInQuotes && len(open) > 0:
+			open = open[:len(open)-1]
 		}
-		out.WriteByte(c)
+		out = append(out, c)
 	}
-	return out.String()
+	return string(out)
 }

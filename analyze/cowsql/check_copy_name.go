@@ -1,6 +1,7 @@
 package cowsql
 
 import (
+	"net/netip"
 	"slices"
 	"strings"
 
@@ -30,7 +31,12 @@ func (g *register) misnamedAs(m *member) (own cowsql.Server, isMisnamed bool) {
 	}
 	isNamedAfter := func(s cowsql.Server) bool {
 		host := strings.Trim(s.Address[:max(0, strings.LastIndexByte(s.Address, ':'))], "[]")
-		return slices.Contains([]string{g.nameInLists(s), s.Address, host}, m.name())
+		names := []string{g.nameInLists(s), s.Address, host}
+		if _, err := netip.ParseAddr(host); err != nil {
+			label, _, _ := strings.Cut(host, ".")
+			names = append(names, label)
+		}
+		return slices.Contains(names, m.name())
 	}
 	if isNamedAfter(*m.Server) || !slices.ContainsFunc(g.reference.Servers, isNamedAfter) {
 		return own, false

@@ -16,6 +16,7 @@ func (r *reading) Traces() analyze.Traces {
 	}
 	rest := analyze.List(r.dir, r.candidate.Data).From("open-")
 	t := analyze.Traces{LooksRunning: len(rest) > 0 && strings.HasPrefix(rest[0].Name(), "open-")}
+	t.Distinctive = []string{path.Join(r.candidate.Data, "metadata1")}
 	// Packages log below /var/log, and the snap next to its database (lxc/incus
 	// cmd/incusd/daemon_storage.go, canonical/lxd doc/faq.md). Debian's incus.service
 	// passes --logfile=/var/log/incus/incus.log.

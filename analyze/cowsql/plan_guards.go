@@ -3,6 +3,7 @@ package cowsql
 import (
 	"io/fs"
 	"path"
+	"strconv"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -17,10 +18,36 @@ func (g *group) guards() func(*recovery.Host) []recovery.Guard {
 	}
 	return func(h *recovery.Host) []recovery.Guard {
 		if m := members[h.Node]; m != nil {
-			return m.unchanged(h)
+			return append(m.unchanged(h), m.identities(h)...)
 		}
 		return nil
 	}
+}
+
+// identities tell the member from the others. A backup, or a member that is made from another one, is not on its host yet.
+func (m *member) identities(h *recovery.Host) (guards []recovery.Guard) {
+	if m.isBackup() || m.Original != nil {
+		return nil
+	}
+	add := func(file string, identity func(onHost string) recovery.Guard) {
+		if onHost := m.live(h, file); onHost != "" {
+			guards = append(guards, identity(onHost))
+		}
+	}
+	if info := m.Layout.Info; info != nil && info.ID.Set {
+		const digits = 8 // of a random number
+		id := strconv.FormatUint(info.ID.V, 10)
+		add(info.At.File, func(file string) recovery.Guard { return recovery.HasSetting(file, "ID: *", id[:min(len(id), digits)]) })
+	}
+	if db := m.Layout.LocalDB; db != nil && db.ClusterAddress.V != "" && !db.WAL && !db.Journal { // a record of SQLite has its values side by side
+		add(db.File, func(file string) recovery.Guard {
+			return recovery.HasSetting(file, "cluster.https_address", db.ClusterAddress.V)
+		})
+	}
+	if seen := &m.Node.Observed; seen.Fingerprint != "" && m.hasPeers() {
+		add(seen.FingerprintFile, func(file string) recovery.Guard { return recovery.HasFingerprint(file, seen) })
+	}
+	return guards
 }
 
 // unchanged holds until the member's server has run again.

@@ -28,13 +28,13 @@ func TestMovedAside(t *testing.T) {
 	nodes, _ := analyzetest.Case(t, "galera", "clean-stop-one-by-one")
 	dirs := nodes.Load(t)
 	fresh := fstest.MapFS{"ibdata1": dirs["node1"]["ibdata1"], "ib_logfile0": dirs["node1"]["ib_logfile0"]}
-	const unchanged = `grep -qw 'seqno:\s*674' /var/lib/mysql.old/grastate.dat && `
+	const unchanged = `grep -qw 'seqno:\s*674' /var/lib/mysql.old/grastate.dat `
 	for name, c := range map[string]struct {
 		host        map[string]fstest.MapFS
 		base        string
 		done, never []string // parts of commands for host3
 	}{
-		"nothing in its place": {map[string]fstest.MapFS{"var/lib/mysql.old": dirs["node3"]}, "host3", []string{unchanged + "mv -nT /var/lib/mysql.old /var/lib/mysql"}, []string{".before-recovery/"}},
+		"nothing in its place": {map[string]fstest.MapFS{"var/lib/mysql.old": dirs["node3"]}, "host3", []string{unchanged, "mv -nT /var/lib/mysql.old /var/lib/mysql"}, []string{".before-recovery/"}},
 		"a new one in its place": {map[string]fstest.MapFS{"var/lib/mysql-bak": dirs["node3"], "var/lib/mysql": fresh}, "host3/mysql-bak",
 			[]string{"/var/lib/mysql /var/lib/mysql.before-recovery", "/var/lib/mysql-bak /var/lib/mysql"}, nil},
 		"an old copy beside it": {map[string]fstest.MapFS{"var/lib/mysql": dirs["node3"], "var/lib/mysql_2024": dirs["node1"]}, "host3/mysql", nil, []string{"mysql_2024", "mysql.before-recovery"}},

@@ -112,8 +112,8 @@ func prepareNodes(g *group, base *model, actions []nodeAction) (edits, copies, e
 			view = g.withoutOutdatedView(a.model)
 		}
 		setup, _ := a.fixes(a.model == base) // no copy replaces the option files
-		edits, views = append(edits, a.edits(a.model == base)...), append(views, view...)
-		copies = append(append(copies, setup...), placeCopy(a.model)...)
+		edits, views = append(edits, g.withoutRecoveredSeqno(a, base).edits(a.model == base)...), append(views, view...)
+		copies = append(append(copies, setup...), a.installCopy()...)
 	}
 	return append(edits, views...), copies, emptying
 }
@@ -128,7 +128,7 @@ func withSingleNodeView(g *group, w *model, actions []nodeAction, edits, copies 
 		Why: "with a single-node view, a normal container start forms the Primary Component"}
 	copies = append(copies, alone)
 	if base := lists.First(actions, func(a nodeAction) bool { return a.model == w }); base.Kept { // as its own edit has left it
-		alone.Guards = []recovery.Guard{recovery.HasValue(w.on(h, w.Layout.StateFile("grastate.dat")), "seqno", fmt.Sprint(base.State.Seqno))}
+		alone.Guards = base.writtenGuards(h)
 	}
 	if g.sawLast(w) { // its own view will do, without the others
 		u := w.View.MyUUID.String() // every start counts its fourth part up

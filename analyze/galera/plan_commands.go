@@ -48,7 +48,7 @@ func (a nodeAction) numbered(h *recovery.Host, base bool) []recovery.Action {
 			out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: file, Why: "this keeps the old state file", Guards: a.stateGuards(h)})
 		}
 		return append(out, recovery.Action{Op: recovery.Write, Host: h, Path: file, Lines: text, Why: "the new file has the recovered position",
-			Guards: provider.SeqnoGuard(nil, file)})
+			Guards: provider.SeqnoGuard(nil, file), Leaves: a.writtenGuards(h)})
 	}
 	var lines []string
 	change := func(key string, differs bool) {
@@ -82,13 +82,14 @@ func emptyDataDir(a nodeAction) []recovery.Action {
 	if a.Unproven && m.dataSize() != "" {
 		why += ": it may have the only copy of some writes. It stays on the disk" + m.dataSize()
 	}
+	isEmptied := []recovery.Guard{recovery.IsEmptied(m.on(h, m.Layout.StateFile("grastate.dat")))}
 	var out []recovery.Action
 	if a.Unproven && a.isResetInPlace() { // no directory of this volume survives an SST
 		out = append(out, recovery.Action{Op: recovery.Run, Host: h, Why: "it may have the only copy of some writes, and the SST replaces all its files",
 			Text: analyze.Task("Take a snapshot or a copy of the volume of " + m.name() + m.dataSize() + ".")})
 	}
 	if a.isResetInPlace() && m.Has(m.Layout.StateFile("grastate.dat")) { // a state transfer deletes what lies in there, also what was set aside
-		out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: m.on(h, m.Layout.StateFile("grastate.dat")),
+		out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: m.on(h, m.Layout.StateFile("grastate.dat")), Leaves: isEmptied,
 			Why: "without this file the node receives a full state transfer (SST), which replaces all its files" +
 				prose.If(!a.Unproven, ". Take a snapshot of the volume first")})
 		return append(out, forbidBootstrapByState(m, h)...)
@@ -103,6 +104,7 @@ func emptyDataDir(a nodeAction) []recovery.Action {
 		}
 		out = append(out, renew)
 	}
+	out[len(out)-1].Leaves = isEmptied
 	return slices.Concat(out, prepareEmptyDir(m, h), prepareEmptyVolume(m, h))
 }
 

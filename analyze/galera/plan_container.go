@@ -36,7 +36,8 @@ func forbidBootstrapByState(m *model, h *recovery.Host) []recovery.Action {
 	file := m.on(h, m.Layout.StateFile("grastate.dat"))
 	return []recovery.Action{{
 		Op: recovery.Write, Host: h, Path: file, Lines: provider.StateLines(galera.SavedState{Seqno: -1}), Guards: provider.SeqnoGuard(nil, file),
-		Why: "with this file the node can join, but cannot bootstrap",
+		Why:    "with this file the node can join, but cannot bootstrap",
+		Leaves: []recovery.Guard{recovery.HasValue(file, "uuid", galera.UUID{}.String())},
 	}}
 }
 

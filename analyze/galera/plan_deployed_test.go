@@ -2,6 +2,7 @@ package galera
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -150,4 +151,17 @@ func TestPositionRecoveryIsNoShutdown(t *testing.T) {
 	assert.True(t, m.wasShutDown())
 	m.crashed(3).Engine.Clean = true // as --wsrep-recover leaves it
 	assert.False(t, m.wasShutDown())
+}
+
+func TestABootstrapWritesNoSeqnoThatTheUnitRecovers(t *testing.T) {
+	for _, recovers := range []bool{true, false} {
+		n := lists.Map(crashedTogether(t), func(m maker) maker { return m.with(onDebianHost) })
+		for _, m := range n {
+			m.Node.Observed.Facts.Manager.RecoversPosition = recovers
+		}
+		p := lists.First(judged(t, analyze.Options{}, n...)[0].Plans, func(p analyze.Plan) bool { return len(nodesWith(p, analyze.Forms)) > 0 })
+		written := strings.Join(analyze.Gather(p.Commands, func(c analyze.Command) []string { return c.Work.Sets }), "\n")
+		assert.Contains(t, written, "safe_to_bootstrap: 1")
+		assert.Equal(t, !recovers, strings.Contains(written, "seqno"), written)
+	}
 }

@@ -147,13 +147,13 @@ func TestPerconaIsInitializedBeforeItsCertificates(t *testing.T) {
 // TestPercona5Bootstrap: its packages for Debian have no unit that bootstraps.
 func TestPercona5Bootstrap(t *testing.T) {
 	for file, want := range map[string]string{
-		"etc/mysql/my.cnf": "n1: /etc/init.d/mysql bootstrap-pxc\n",
-		"etc/my.cnf":       "n1: systemctl start mysql@bootstrap.service\n",
-		"none":             "n1: if [ -x /etc/init.d/mysql ]; then /etc/init.d/mysql bootstrap-pxc; else systemctl start mysql@bootstrap.service; fi\n",
+		"etc/mysql/my.cnf": "/etc/init.d/mysql bootstrap-pxc",
+		"etc/my.cnf":       "systemctl start mysql@bootstrap.service",
+		"none":             "if [ -x /etc/init.d/mysql ]; then /etc/init.d/mysql bootstrap-pxc; else systemctl start mysql@bootstrap.service; fi",
 	} {
 		n := killedAt(t, "n1", 30).with(func(m *model) { m.Node.Product, m.Sizes["mysql/user.frm"] = ondisk.Percona, 1 })
 		n.with(configured(map[string]*fstest.MapFile{file: {Data: []byte("[mysqld]\n"), Mode: 0o644}}))
-		assert.Contains(t, transcript(planFrom(t, "n1", "", n).Commands), want)
+		assert.Contains(t, transcript(planFrom(t, "n1", "", n).Commands), "; "+want+" || die ")
 	}
 }
 

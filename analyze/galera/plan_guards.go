@@ -3,6 +3,7 @@ package galera
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/bound"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
@@ -22,12 +23,55 @@ func (g *group) guards() func(*recovery.Host) []recovery.Guard {
 		if m == nil || m.Backup != nil || m.aside() != "" {
 			return nil
 		}
-		identity := provider.IdentityGuard(m.View, m.on(h, m.Layout.StateFile("gvwstate.dat")))
 		if m.Node.Running {
-			return []recovery.Guard{identity}
+			return m.identities(h)
 		}
-		return append(m.stateGuards(h), identity)
+		return append(m.stateGuards(h), m.identities(h)...)
 	}
+}
+
+// identities tell the node from the others. The stop of a running server deletes gvwstate.dat, and writes the redo log.
+func (m *model) identities(h *recovery.Host) []recovery.Guard {
+	view := m.View
+	if m.Node.Running {
+		view = nil
+	}
+	guards := append([]recovery.Guard{provider.IdentityGuard(view, m.on(h, m.Layout.StateFile("gvwstate.dat")))}, m.fingerprint(h)...)
+	if name := m.Layout.Server.NodeName; name.V != "" && strings.HasPrefix(name.At.File, "etc/") && h.IsPackaged() {
+		guards = append(guards, recovery.HasSetting("/"+name.At.File, `^wsrep.node.name *= *"?`, name.V))
+	}
+	return guards
+}
+
+func (m *model) fingerprint(h *recovery.Host) []recovery.Guard {
+	seen := &m.Node.Observed
+	if seen.Fingerprint == "" || m.Node.Running {
+		return nil
+	}
+	return []recovery.Guard{recovery.HasFingerprint(m.on(h, seen.FingerprintFile), seen)}
+}
+
+// writtenGuards hold once the node has the grastate.dat of its plan.
+func (a nodeAction) writtenGuards(h *recovery.Host) []recovery.Guard {
+	return []recovery.Guard{recovery.HasValue(a.on(h, a.Layout.StateFile("grastate.dat")), "seqno", fmt.Sprint(a.State.Seqno))}
+}
+
+// withoutRecoveredSeqno leaves the seqno -1 where the unit recovers the position by itself. The server trusts a number
+// in grastate.dat over InnoDB, so one that is written on the wrong host would disable its own protection.
+func (g *group) withoutRecoveredSeqno(a nodeAction, base *model) nodeAction {
+	isOwnPosition := a.Span.Exact() && a.State.UUID == a.UUID && a.State.Seqno == int64(a.Span.Floor.LastProven())
+	if isOwnPosition && a.unitRecoversPosition() && g.canRestoreUnchanged(a.model, base) {
+		a.State.Seqno = -1
+	}
+	return a
+}
+
+// installCopy is placeCopy for a node whose start tests the result.
+func (a nodeAction) installCopy() []recovery.Action {
+	actions := placeCopy(a.model)
+	last := &actions[len(actions)-1]
+	last.Leaves = append(a.writtenGuards(last.Host), a.fingerprint(last.Host)...)
+	return actions
 }
 
 // stateGuards hold until a server runs on the node again. A clean shutdown then leaves

@@ -79,7 +79,7 @@ func TestTransfersBeginWithNothing(t *testing.T) {
 				runs = append(runs, c.Run)
 			}
 		}
-		started := slices.Index(runs, "systemctl start mariadb")
+		started := slices.IndexFunc(runs, func(run string) bool { return strings.Contains(run, "systemctl start mariadb") })
 		require.GreaterOrEqual(t, started, len(want), "%s: %q", p.ID, runs)
 		for i, dir := range want {
 			assert.Regexp(t, `readlink -f `+dir+`\).* "\$d".before-recovery && mkdir `, runs[started-len(want)+i], p.ID)

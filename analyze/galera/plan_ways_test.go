@@ -2,6 +2,7 @@ package galera
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -55,7 +56,7 @@ func TestNoSecondCluster(t *testing.T) {
 			plan := clusters[0].Plans[0]
 			assert.Regexp(t, "^Edit .*grastate.dat.* on all 3 nodes and .* on node2, bootstrap node1, then start the others$", plan.Title)
 			change := slices.IndexFunc(plan.Commands, func(c analyze.Command) bool { return c.Node == "node2" && strings.Contains(c.Run, test.change) })
-			start := slices.IndexFunc(plan.Commands, func(c analyze.Command) bool { return c.Run == "galera_new_cluster" })
+			start := slices.IndexFunc(plan.Commands, func(c analyze.Command) bool { return c.Work.Server == analyze.Forms })
 			assert.Greater(t, change, 0, "%v", plan.Commands)
 			assert.Less(t, change, start, "%v", plan.Commands)
 			require.Len(t, plan.Never, 1)
@@ -95,21 +96,17 @@ func TestSmallestChange(t *testing.T) {
 	}
 	require.Equal(t, analyze.Edit, p.Kind)
 	assert.Equal(t, "Edit grastate.dat on all 3 nodes, bootstrap node1, then start the others", p.Title)
-	const unchanged = `grep -qw 'seqno:\s*-1' /var/lib/mysql/grastate.dat && grep -qw 'b253-eafecd97094f 3' /var/lib/mysql/gvwstate.dat && `
-	const file = " /var/lib/mysql/grastate.dat"
-	const stop = " || { echo 'STOP: analyze again, unless an error above says what to fix'; false; }"
-	onStopped := func(others, name string) string {
-		return `{ ! systemctl is-active mariadb | grep -E '^(de)?activ' || ! echo 'Stop the server.'; } && ` +
-			`{ ! grep -qsE 'my_uuid: *(` + others + `)' /var/lib/mysql/gvwstate.dat || ! echo 'This step is for ` + name + `.'; } && `
+	const unchanged = `grep -qw 'seqno:\s*-1' /var/lib/mysql/grastate.dat && grep -qw 'b253-eafecd97094f 3' /var/lib/mysql/gvwstate.dat || die; `
+	const isStopped = "! systemctl is-active mariadb "
+	require.Len(t, changes, 4)
+	for i, parts := range [][]string{
+		{"node1, node2, node3: systemctl stop mariadb 'mariadb.socket*' 'mariadb-extra.socket*'"},
+		{"node1: ", "'my_uuid: *(859d5d6b|8935ebc9)'", unchanged, isStopped, "sed -i 's/^seqno:.*/seqno:   949/; s/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' "},
+		{"node2, node3: ", "'my_uuid: *84738047'", unchanged, isStopped, "sed -i 's/^seqno:.*/seqno:   949/' "},
+		{"node1: ", "'my_uuid: *(859d5d6b|8935ebc9)'", "grep -qxFe 'seqno:   949' ", isStopped, "; galera_new_cluster "},
+	} {
+		assert.Regexp(t, "^"+strings.Join(lists.Map(parts, regexp.QuoteMeta), ".*"), changes[i])
 	}
-	const backup = "cp -p /var/lib/mysql/grastate.dat /var/lib/mysql/grastate.dat.before-recovery-$(date +%s) && "
-	assert.Equal(t, []string{
-		"node1, node2, node3: systemctl stop mariadb 'mariadb.socket*' 'mariadb-extra.socket*'",
-		"node1: " + onStopped("859d5d6b|8935ebc9", "node1") + unchanged + backup + "sed -i 's/^seqno:.*/seqno:   949/; s/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/'" + file +
-			" && grep -qxFe 'seqno:   949'" + file + " && grep -qxFe 'safe_to_bootstrap: 1'" + file + stop,
-		"node2, node3: " + onStopped("84738047", "other nodes") + unchanged + backup + "sed -i 's/^seqno:.*/seqno:   949/'" + file + " && grep -qxFe 'seqno:   949'" + file + stop,
-		"node1: galera_new_cluster",
-	}, changes)
 }
 
 // TestContainersBeginWithOneEdit: the first node needs no switch for a bootstrap,
@@ -124,7 +121,7 @@ func TestContainersBeginWithOneEdit(t *testing.T) {
 		}
 	}
 	require.Len(t, edits, 3)
-	assert.True(t, strings.HasPrefix(edits[2], "in_volume node1 sh -c '{ ! grep -qsE "), edits[2])
+	assert.Regexp(t, `^\{ ! docker inspect .* node1 .* && in_volume node1 sh -c .* ! grep -qsE `, edits[2])
 	assert.Contains(t, edits[2], "s/^seqno:.*/seqno:   949/; s/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/; /^member:/{/84738047-e604-11f1-....-eafecd97094f/!d}")
 	assert.Contains(t, edits[2], " /var/lib/mysql/grastate.dat /var/lib/mysql/gvwstate.dat && ")
 }

@@ -18,6 +18,9 @@ func (r *reading) Traces() analyze.Traces {
 		if r.files.at(name).Conf != nil {
 			t.OptionFiles = append(t.OptionFiles, name)
 		}
+		if r.files.at(name).Cache != nil {
+			t.Distinctive = append(t.Distinctive, name)
+		}
 		t.LooksRunning = t.LooksRunning || r.files.at(name).View != nil
 	}
 	return t

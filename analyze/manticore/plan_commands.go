@@ -29,6 +29,7 @@ type procedure struct {
 // begin a cluster come last, and are started next.
 func (r *procedure) commands() {
 	edits, placement := r.fileChanges()
+	r.draft.Guards = r.unchanged
 	if r.draft.Kind == analyze.Begin {
 		r.draft.Actions = r.starts(false)
 		return
@@ -38,7 +39,6 @@ func (r *procedure) commands() {
 	start := r.starts(true)
 	r.draft.Actions = slices.Concat(stop, edits, start)
 	r.draft.Placement = slices.Concat(stop, placement, start)
-	r.draft.Guards = r.unchanged
 }
 
 // fileChanges returns both forms of the changes to files. It sets the hosts, and the kind of the draft.

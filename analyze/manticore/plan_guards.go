@@ -14,15 +14,22 @@ import (
 // bootstraps also checks its last binary log, which a start replays and deletes.
 func (r *procedure) unchanged(on *recovery.Host) (guards []recovery.Guard) {
 	dir := lists.First(r.dirs, func(d *directory) bool { return d.host.Name == on.Node })
-	if dir == nil || dir.host.Node.Observed.Running {
+	if dir == nil {
 		return nil
 	}
 	h := dir.host
+	if h.Node.Observed.Running { // its stop changes all of these files
+		return []recovery.Guard{provider.IdentityGuard(nil, h.live(on, path.Join(h.Data, "gvwstate.dat")))}
+	}
 	if p := lists.First(h.Parts, func(p *part) bool { return p.State != nil && p.State.SeqnoField.Present }); p != nil {
 		guards = provider.SeqnoGuard(p.State, h.live(on, p.statePath()))
 		guards = append(guards, provider.IdentityGuard(p.View, h.live(on, path.Join(p.Dir, "gvwstate.dat"))))
 	}
-	if !r.begins(h) && len(guards) > 0 {
+	hasState := len(guards) > 0
+	if seen := &h.Node.Observed; seen.Fingerprint != "" {
+		guards = append(guards, recovery.HasFingerprint(h.live(on, seen.FingerprintFile), seen))
+	}
+	if !r.begins(h) && hasState {
 		return guards
 	}
 	for _, l := range slices.Backward(h.Logs) {

@@ -82,9 +82,12 @@ type Action struct {
 	// "before n2 is up". At other times it is right.
 	Within string
 	Later  bool // to be done once the first node serves again
-	// Guards must all hold, or a command that changes files does nothing: a server may
-	// have run since the analysis.
+	// Guards are the assumptions of the action. All must hold, or its command does nothing. See Guarded.
 	Guards []Guard
+	// Leaves hold from the end of the action until the server runs. A start that has guards tests them.
+	Leaves []Guard
+	// Overwrites marks a Start after which a transfer replaces the data of the node.
+	Overwrites bool
 	// Pending hold before a Run and not after it, where its Guards would let a second paste through.
 	Pending []Guard
 	// Results must all hold after a Run, or it fails. The other operations know theirs.
@@ -108,11 +111,19 @@ type Action struct {
 	endsReplay  bool // Run: as in analyze.Work
 	usesHelper  bool // Run: it calls in_volume
 
-	// See withStagedCopies.
-	phase         installPhase // PlaceTree
+	// See Guarded.
+	isBound    bool    // it tests its node
+	awaitsStop bool    // it runs in a volume, whose server the plan has stopped
+	unguarded  *Action // Start, Bootstrap: the action before it got its guards
+
+	// See withStagedCopies and withStagedFiles.
+	phase         installPhase // PlaceTree, Place, Clone
 	keys          []string     // PlaceTree: the files that the copy takes from the old directory
 	leadsSwitch   bool         // PlaceTree: the next action sets the old directory aside
 	hasStagedCopy bool         // SetAside
+	awaitsCopy    bool         // SetAside: one of its guards is for a staged file
+	sourcePath    string       // Clone: the directory of Source. Path is then that of the host
+	isPathFree    bool         // Clone: an earlier action has set the old directory aside
 }
 
 // A List is a list of strings in a JSON file.

@@ -49,15 +49,10 @@ func Pasted(group ...analyze.Command) string {
 		return group[0].Run
 	}
 	blocks := lists.Map(group, func(c analyze.Command) *analyze.Block { return c.Block })
-	text := strings.Join(blockLines(blocks), " &&\n")
-	failure, hasState := "", first.Directory != ""
-	for _, b := range blocks {
-		failure = cmp.Or(failure, b.Failure)
-		hasState = hasState || len(b.Variables) > 0 || len(b.SetsAside) > 0
-	}
-	if hasState || failure != "" {
-		text = orStop(shell.Subshell(shell.Layouts("...", text)), failure).Block()
-	}
+	all := blockClauses(blocks)
+	hasState := first.Directory != "" || firstMessage(all) != "" ||
+		slices.ContainsFunc(blocks, func(b *analyze.Block) bool { return len(b.Variables) > 0 || len(b.SetsAside) > 0 })
+	text := untilFailure(all, hasState).Block()
 	if first.Within == "" {
 		return text
 	}
@@ -65,38 +60,57 @@ func Pasted(group ...analyze.Command) string {
 	return first.Within + " sh -c \"$(cat <<'END'\n" + text + "\nEND\n)\""
 }
 
-// blockLines returns the commands of neighbouring blocks, without repetitions.
-func blockLines(blocks []*analyze.Block) (lines []string) {
-	var aside []string // files whose renames are not in lines yet
-	add := func(texts ...string) {
-		if len(texts) > 0 {
-			lines = append(append(lines, renames(aside)...), texts...)
+// blockClauses returns the commands of neighbouring blocks, without repetitions.
+func blockClauses(blocks []*analyze.Block) []clause {
+	var variables []string
+	for _, b := range blocks {
+		variables = append(variables, b.Variables...)
+	}
+	variables = lists.Distinct(variables, func(assignment string) string { return assignment })
+	first := blocks[0]
+	all := entryClauses(lists.Map(variables, asCode), shell.Cmd(prose.If(first.Directory != "", "cd %s", first.Directory)), refusals(first))
+	var aside []string // files whose renames are not among the clauses yet
+	add := func(more ...clause) {
+		if len(more) > 0 {
+			all = slices.Concat(all, clauses("", lists.Map(renames(aside), asCode)...), more)
 			aside = nil
 		}
 	}
 	seen := map[string]bool{"": true}
-	addOnce := func(texts ...string) {
-		for _, text := range texts {
-			if !seen[text] {
-				seen[text] = true
-				add(text)
-			}
+	addOnce := func(text, message string, isTest bool) {
+		if !seen[text] {
+			seen[text] = true
+			add(clause{code: asCode(text), message: message, isTest: isTest})
 		}
 	}
-	for _, b := range blocks {
-		addOnce(b.Variables...)
-	}
-	addOnce(prose.If(blocks[0].Directory != "", "cd %s", blocks[0].Directory))
-	addOnce(blocks[0].Guards...)
-	addOnce(pendingTest(blocks))
-	for _, b := range blocks {
-		addOnce(b.Guards...)
-		addOnce(lists.Map(b.Backups, func(file string) string { return backedUp(file).Block() })...)
+	for i, b := range blocks {
+		for k, message := range refusals(b) {
+			addOnce(b.Guards[k], message, true)
+		}
+		if i == 0 {
+			addOnce(pendingTest(blocks), prose.If(len(b.Refusals) > 0, "this step is done already"), true)
+		}
+		for _, file := range b.Backups {
+			addOnce(backedUp(file).Block(), b.Failure, false)
+		}
 		aside = append(aside, b.SetsAside...)
-		add(b.Actions...)
-		add(b.Checks...)
+		add(clauses(b.Failure, lists.Map(slices.Concat(b.Actions, b.Checks), asCode)...)...)
+		for _, check := range b.Checks { // a later block may assume it
+			seen[check] = true
+		}
 	}
-	return append(lines, renames(aside)...)
+	return append(all, clauses(blocks[len(blocks)-1].Failure, lists.Map(renames(aside), asCode)...)...)
+}
+
+// asCode is for a text of a Block, which has its layout and can follow &&.
+func asCode(text string) shell.Code { return shell.Layouts(strings.ReplaceAll(text, "\n", " "), text) }
+
+// refusals returns the message of each guard of a block.
+func refusals(b *analyze.Block) []string {
+	if len(b.Refusals) == len(b.Guards) {
+		return b.Refusals
+	}
+	return slices.Repeat([]string{b.Failure}, len(b.Guards))
 }
 
 // pendingTest returns the test that makes a second paste of guarded blocks fail, "" if none is needed.

@@ -12,7 +12,9 @@ import (
 // Commands words actions for the hosts that they are for, in order. Neighbours
 // that come to the same line are one command for several nodes.
 func Commands(actions []Action) []analyze.Command {
-	for _, pass := range []func([]Action) []Action{withoutBootstrapFiles, withReplacedDirectories, withReplacements, withStoppedServers, withStagedCopies} {
+	for _, pass := range []func([]Action) []Action{
+		withoutBootstrapFiles, withReplacedDirectories, withReplacements, withStagedCopies, withStagedFiles, withHostAssumptions,
+	} {
 		actions = pass(actions)
 	}
 	out := gathering{last: map[string]int{}, has: map[place]bool{}}
@@ -29,12 +31,8 @@ func Commands(actions []Action) []analyze.Command {
 		if (a.Op == SetAside || a.phase != copyAndInstall) && a.From != "" && len(lines) > 0 {
 			lines[0] = lines[0].needsReplacement(a.From)
 		}
-		if a.Unlock {
-			enable := a
-			enable.Op = Enable
-			if lines = append(a.Host.environment().lines(a.Host, enable, &terminal), lines...); len(lines) == 2 {
-				lines = only(allOf(lines))
-			}
+		if last := len(lines) - 1; a.awaitsStop && last >= 0 {
+			lines[last] = lines[last].afterStop(a.Host)
 		}
 		if !terminal.define.IsEmpty() {
 			if !out.also(0, terminal.define.Line(), a) {

@@ -56,7 +56,7 @@ func withConfirmation(cluster *analyze.Cluster, commands []analyze.Command, base
 			target.History, target.Position = base.History, position
 			expected = append(expected, "state UUID "+base.History, fmt.Sprintf("a last_committed of at least %d", position))
 		}
-		check.Why = "confirm that the output shows " + prose.Join(expected)
+		check.Why = "confirm that the output shows " + prose.Join(expected) + prose.If(members > 1, ". A node that has just started may need a minute")
 		if probe.Units == "" && members > 1 { // only the start of a unit blocks until its node has joined
 			code = awaitMembers(probe.BareStatus, members)
 		}

@@ -50,14 +50,14 @@ func (a Action) keepsName() bool { return (a.isReplaced || a.isReadLater) && !a.
 // moveAside sets a file or a directory aside. Of a mount point the content is moved instead.
 func (s *step) moveAside() {
 	file := s.at(s.Path)
-	if s.From != "" && s.isPasted && s.Host.seesFiles() { // otherwise see needsReplacement
-		s.guards = append(s.guards, shell.Cmd("ls "+s.repaired()+" >/dev/null"))
+	if s.From != "" && s.isPasted && s.Host.seesFiles() && !s.awaitsCopy { // otherwise see needsReplacement
+		s.require(shell.Cmd("[ -e "+s.repaired()+" ]"), needsOutput)
 	}
 	if s.isReplaced && !s.isMountPoint() {
 		file = s.resolved(s.Path)
 	}
 	if s.hasStagedCopy {
-		s.do(requireStaged(file + prose.If(s.isMountPoint(), "/") + staged))
+		s.requireStaged(file + prose.If(s.isMountPoint(), "/") + staged)
 	}
 	switch {
 	case s.isMountPoint():
@@ -80,8 +80,7 @@ func (s *step) moveAside() {
 // requireFreeName stops a pasted block if the name without a time is taken: nothing else tells a replacement from its original.
 func (s *step) requireFreeName(file string) {
 	if s.isPasted {
-		exists := fail("This step is done already, or an earlier recovery left that " + Aside + ". In that case rename it, and retry.")
-		s.guards = append(s.guards, shell.If(shell.Cmd("ls -d "+file+Aside+" 2>/dev/null"), exists, shell.Code{}))
+		s.require(shell.Cmd("! ls -d "+file+Aside+" 2>/dev/null"), "this step is done already. If an earlier recovery left that directory, rename it")
 	}
 }
 
@@ -104,12 +103,10 @@ func rotated(file string) shell.Code {
 func (h *Host) emptied(root string, hasStagedCopy bool) shell.Code {
 	spared := root + prose.If(h.Spared != "", "/%s", Quote(h.Spared))
 	return shell.And(
-		shell.Cmd(prose.If(h.Spared != "", "mkdir -p %s", spared)),
-		shell.Cmd("old=$(mktemp -d "+spared+"/"+Aside+"-XXXXXX)"),
+		shell.AndFilled(shell.Cmd(prose.If(h.Spared != "", "mkdir -p %s", spared)), shell.Cmd("old=$(mktemp -d "+spared+"/"+Aside+"-XXXXXX)")),
 		ownedLike(root, "", `"$old"`),
-		shell.Cmd("find "+root+" -mindepth 1 -maxdepth 1",
-			"! -name '"+Aside+"*'"+prose.If(h.Spared != "", " ! -name %s", Quote(h.Spared))+prose.If(hasStagedCopy, " ! -name %s", staged),
-			prose.If(h.Spared != "", "! -name 'before-recovery-*' ")+`-exec mv -t "$old" {} +`))
+		shell.Cmd("find "+root+" -mindepth 1 -maxdepth 1 ! -name '"+Aside+"*'"+prose.If(h.Spared != "", " ! -name %s", Quote(h.Spared)),
+			prose.If(hasStagedCopy, "! -name %s ", staged)+prose.If(h.Spared != "", "! -name 'before-recovery-*' ")+`-exec mv -t "$old" {} +`))
 }
 
 // emptiedForSST is emptied before a state transfer. No name survives both of MariaDB's methods, and a command line can override
@@ -126,8 +123,7 @@ func (h *Host) emptiedForSST(root string) shell.Code {
 	return shell.And(
 		h.emptied(root, false),
 		deletableBySST(spared),
-		shell.Cmd("links="+root+`/"${old##*.}-sst_in_progress"`),
-		shell.Cmd("cp -al "+spared, `"$links"`),
+		shell.AndFilled(shell.Cmd("links="+root+`/"${old##*.}-sst_in_progress"`), shell.Cmd("cp -al "+spared, `"$links"`)),
 		shell.Cmd("echo 'Old data (ls -A). An SST by mariabackup spares this name.'", `> "$links/README"`))
 }
 
@@ -151,7 +147,7 @@ func (s *step) renew() {
 		return
 	}
 	dir := s.resolved(s.Path)
-	rename := shell.And(rotated(dir), shell.Cmd("mkdir -m "+modeOf(dir+Aside), dir), s.owned(dir))
+	rename := shell.And(rotated(dir), shell.AndFilled(shell.Cmd("mkdir -m "+modeOf(dir+Aside), dir), s.owned(dir)))
 	inPlace := s.Host.emptiedForSST(dir)
 	switch {
 	case s.Host.Spared == "" && s.Also == "":
@@ -182,6 +178,6 @@ func (s *step) carryOver() {
 		both := shell.Cmd("ls -dtc " + dir + Aside + " " + dir + "/" + Quote(path.Join(spared, Aside)) + "-* 2>/dev/null")
 		original = shell.Capture("old", shell.Pipe(both, shell.Cmd("head -n 1")))
 	}
-	find := shell.Cmd("find . -maxdepth 2 ! -type d").With(append(anyName(s.Lines), "-exec cp -a --parents -t "+dir+" {} +")...)
+	find := shell.Filled(slices.Concat([]string{"find . -maxdepth 2 ! -type d"}, anyName(s.Lines), []string{"-exec cp -a --parents -t " + dir + " {} +"})...)
 	s.do(original, shell.If(shell.Cmd(`[ -d "$old" ]`), shell.Subshell(shell.And(shell.Cmd(`cd "$old"`), find)), shell.Code{}))
 }

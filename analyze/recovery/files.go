@@ -1,7 +1,6 @@
 package recovery
 
 import (
-	"cmp"
 	"encoding/json"
 	"path"
 	"slices"
@@ -35,7 +34,7 @@ func (s *step) changeFiles() {
 	case SetAside:
 		s.moveAside()
 	case Place:
-		s.do(shell.Cmd("cp -a "+s.repaired(), file), s.withFileMode(), s.owned(file))
+		s.placeFile(func(to string) shell.Code { return shell.Cmd("cp -a "+s.repaired(), to) })
 	case PlaceTree:
 		s.placeTree(func() shell.Code { return shell.Cmd("cp -aT "+s.repaired(), `"$new"`) })
 	case PutBack:
@@ -51,8 +50,7 @@ func (s *step) changeFiles() {
 	case CarryOver:
 		s.carryOver()
 	case Clone:
-		source := Line("-- %s", cmp.Or(s.Source.Address, s.Source.Node)+":"+p+"/")
-		s.do(shell.Cmd("rsync -as"+excluded(s.Lines), source, s.resolved(s.Host.Data)+"/"))
+		s.clone()
 	case Permit:
 		s.do(shell.Cmd(Line("chmod -R u+rwX %s", p+"/")))
 	case Own:
@@ -83,7 +81,7 @@ func (s *step) changeFiles() {
 	case Write:
 		s.do(printed(s.Lines).With("> "+file), s.owned(file))
 		if s.Host.Kind.HasContainers() {
-			s.do(s.withFileMode())
+			s.do(s.withFileMode(file))
 		}
 	case Append:
 		s.do(printed(s.Lines).With(">> " + file))
@@ -106,7 +104,7 @@ func (s *step) edit(options string, scripts []string) {
 	if len(scripts) > 1 {
 		scripts = lists.Map(scripts, func(script string) string { return "-e " + script })
 	}
-	s.do(shell.Cmd("sed -i" + options).With(append(scripts, strings.Join(s.backups, " "))...))
+	s.do(shell.Filled(slices.Concat([]string{"sed -i" + options}, scripts, s.backups)...))
 }
 
 // editLists replaces lists of a JSON file. People get a long list in a variable, with one element on each line.

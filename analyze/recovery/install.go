@@ -3,7 +3,6 @@ package recovery
 import (
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -35,16 +34,14 @@ func (h *Host) Sanitize(dir string) shell.Code {
 func (h *Host) sanitized(find string) shell.Code {
 	names := lists.Where(clutter.Patterns(), func(name string) bool { return name != clutter.LostAndFound })
 	return shell.And(
-		shell.Cmd(find).With(append(anyName(names), "-prune -exec rm -r {} +")...),
+		shell.Filled(slices.Concat([]string{find}, anyName(names), []string{"-prune -exec rm -r {} +"})...),
 		shell.Cmd(find, Line("-type d -exec chmod %o {} +", DirectoryMode), Line("-o -type f -exec chmod %o {} +", h.fileMode())))
 }
 
 // anyName returns the parts of a test of find that matches any of the names.
 func anyName(names []string) (parts []string) {
-	const perLine = 3
-	for some := range slices.Chunk(names, perLine) {
-		tests := lists.Map(some, func(name string) string { return Line("-name %s", name) })
-		parts = append(parts, prose.Either(parts == nil, `\( `, "-o ")+strings.Join(tests, " -o "))
+	for _, name := range names {
+		parts = append(parts, prose.Either(parts == nil, `\( `, "-o ")+Line("-name %s", name))
 	}
 	if len(parts) > 0 {
 		parts[len(parts)-1] += ` \)`
@@ -52,8 +49,8 @@ func anyName(names []string) (parts []string) {
 	return parts
 }
 
-func (s *step) withFileMode() shell.Code {
-	return shell.Cmd(Line("chmod %o ", s.Host.fileMode()) + s.at(s.Path))
+func (s *step) withFileMode(word string) shell.Code {
+	return shell.Cmd(Line("chmod %o ", s.Host.fileMode()) + word)
 }
 
 // modeOf is a word of a shell with the mode of a directory. The server of an image may have only its group: Bitnami's is 1001:0.
@@ -61,7 +58,7 @@ func modeOf(dir string) string { return `"$(stat -Lc %a ` + dir + `)"` }
 
 // ownedLike gives a file the user and group of a model. The assignment fails if stat does: chown would accept an empty owner.
 func ownedLike(model, options, file string) shell.Code {
-	return shell.And(shell.Cmd("owner=$(stat -Lc %u:%g "+model+")"), shell.Cmd("chown "+options+`"$owner"`, file))
+	return shell.AndFilled(shell.Cmd("owner=$(stat -Lc %u:%g "+model+")"), shell.Cmd("chown "+options+`"$owner"`, file))
 }
 
 // owned gives Path, which the shell knows as word, to the user of the server. In a volume only numbers are

@@ -30,7 +30,7 @@ func (s *step) pending() shell.Code {
 			return s.guards[len(s.guards)-1]
 		}
 	case Place:
-		if s.Host.seesFiles() {
+		if s.Host.seesFiles() && s.phase <= stageCopy {
 			// The original may have the same content, but cp -a also gives the copy its time.
 			return shell.Or(shell.Cmd("! cmp -s "+s.repaired(), file), shell.Cmd("[ "+s.repaired(), "-nt "+file+" ]"))
 		}

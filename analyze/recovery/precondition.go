@@ -7,25 +7,29 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
-// A Guard is a shell test that a file is still as it was analyzed. The file "" stands for
-// the Path of the action.
+// A Guard is an assumption of an action, with its test in the shell. Most say that a file is still as it was analyzed.
+// The file "" stands for the Path of the action.
 type Guard struct {
+	about               subject
 	before, file, after string
 	filter              shell.Code // judges the output; empty if the status tells
 	code                shell.Code // the entire test, if it is about no file
+	allowsNoFile        bool       // only status 1 of the test is a failure
 	refusal             string     // what a failure prints: the remedy, if that is not a new analysis
 
 	key, value string // the line that it demands, if it is one
 	needsFile  bool   // it fails without the file
 	isLoose    bool   // the server may have rewritten the file since, perhaps with what an edit would write
-	isIdentity bool   // see HasIdentity
 	isLocal    bool   // it is only for the actions that change its file
+	isWritten  bool   // an earlier action has made it true
+	isForStart bool   // see Action.Leaves
+	isStable   bool   // see HasSetting
+	isDigest   bool   // see HasFingerprint
 }
 
 // HasValue holds while a file has the line "key: value".
@@ -56,6 +60,13 @@ func HasSize(file string, size int64) Guard {
 
 // IsMissing holds while a file does not exist.
 func IsMissing(file string) Guard { return Guard{before: "[ ! -e ", file: file, after: " ]"} }
+
+// IsEmptied is IsMissing for a file that a server creates when it starts on an emptied node.
+func IsEmptied(file string) Guard {
+	g := IsMissing(file)
+	g.refusal = notEmptied
+	return g
+}
 
 // HasNoTermAfter holds while no metadata file of a Raft directory has a later term. The term is
 // the third of the four 64-bit numbers in each.
@@ -88,49 +99,6 @@ func hasOption(options []string) Guard {
 
 // literalPattern makes a basic regular expression that matches a text alone.
 var literalPattern = strings.NewReplacer(`\`, `\\`, `.`, `\.`, `*`, `\*`, `[`, `\[`, `^`, `\^`, `$`, `\$`, "\n", ".")
-
-// stateDependent are the operations that lose data, or pick the wrong node, once a server has
-// run since the analysis. The others only add files.
-var stateDependent = []Op{SetAside, Place, Renew, CutLine, Rename, Edit, EditList, Cut, Write, Append}
-
-// Guarded gives a guard to every edit that has none. unchanged returns the guards that hold on
-// a host until its server runs again. A guard ends where the actions themselves change its
-// file, or start that server.
-func Guarded(actions []Action, unchanged func(*Host) []Guard) []Action {
-	out := slices.Clone(actions)
-	guards, edited := map[string][]Guard{}, map[[2]string]bool{}
-	for i, a := range out {
-		node := a.Host.Node
-		if a.startsServer() {
-			guards[node] = nil
-		}
-		if !a.changes() && a.To == "" || a.Recursive {
-			continue
-		}
-		if _, known := guards[node]; !known {
-			guards[node] = unchanged(a.Host)
-		}
-		onHost := lists.Where(guards[node], func(g Guard) bool { return !g.isIdentity && !g.isLocal })
-		switch {
-		case len(a.Guards) > 0, path.Base(a.Path) == holdFile: // a pod is held whatever its volume has
-		case a.Op == Configure && !edited[[2]string{node, a.Path}]:
-			out[i].Guards = []Guard{hasOption(a.Lines)}
-		case slices.Contains(stateDependent, a.Op), a.Op == Run && a.Host.seesFiles() && !strings.HasPrefix(a.Text, analyze.Task("")):
-			out[i].Guards = onHost
-		}
-		isChanged := func(g Guard) bool { return g.isLocal && slices.ContainsFunc(a.changedFiles(), g.isAffectedBy) }
-		out[i].Guards = slices.Concat(out[i].Guards, lists.Where(guards[node], isChanged))
-		if out[i].takesNodeGuards() {
-			out[i].Guards = slices.Concat(out[i].Guards, lists.Where(guards[node], isIdentity))
-		}
-		for _, file := range a.changedFiles() {
-			edited[[2]string{node, file}] = true
-			guards[node] = lists.Where(guards[node], func(g Guard) bool { return !g.isAffectedBy(file) })
-		}
-	}
-	bindToNodes(out, unchanged)
-	return out
-}
 
 // isAffectedBy reports whether a change of a file or directory can falsify the guard.
 func (g Guard) isAffectedBy(changed string) bool {

@@ -15,5 +15,6 @@ func TestNothingIsSetAsideWithoutItsReplacement(t *testing.T) {
 	place := recovery.Action{Op: recovery.Place, Path: "/db/c", From: "n/c"}
 	got := lines("incus", "n", aside("a"), recovery.Action{Op: recovery.Start}, aside("b"), aside("c"), place, aside("d"))
 	isGuarded := func(line string) bool { return strings.HasPrefix(line, "test -e OUT/n/c && ") }
-	assert.Equal(t, []bool{false, false, true, true, false, false}, lists.Map(got, isGuarded))
+	assert.Contains(t, got[2], "cp -a OUT/n/c ")
+	assert.Equal(t, []bool{false, false, true, true, true, false}, lists.Map(got, isGuarded))
 }

@@ -16,7 +16,7 @@ import (
 // staged ends the name of a copy that is complete, and waits for the switch. In a mount point it is the whole name.
 const staged = ".recovery-staged"
 
-// An installPhase is the part of an installation that a PlaceTree does.
+// An installPhase is the part of an installation that an action does.
 type installPhase uint8
 
 const (
@@ -29,7 +29,7 @@ const (
 // withStagedCopies puts the staging of each directory before the SetAside of the one that it replaces. That SetAside
 // becomes a part of the switch, unless the plan needs it earlier or it empties a mount point.
 func withStagedCopies(actions []Action) []Action {
-	out := slices.Clone(actions)
+	out := lists.Map(actions, Action.withTargetPath)
 	for at := 0; at < len(out); at++ {
 		aside := out[at]
 		if aside.Op != SetAside || !aside.isReplaced || aside.hasStagedCopy {
@@ -39,10 +39,18 @@ func withStagedCopies(actions []Action) []Action {
 			return a.Host.Node == aside.Host.Node && slices.Contains(a.changedFiles(), path.Clean(aside.Path))
 		}
 		place := at + 1 + slices.IndexFunc(out[at+1:], usesPath)
-		if out[place].Op != PlaceTree {
+		stage := out[place]
+		if stage.Op == Clone && slices.ContainsFunc(out[at:place], func(a Action) bool { return !a.changes() }) { // its source is not ready yet
+			out[place].isPathFree = !aside.isMountPoint()
 			continue
 		}
-		stage := out[place]
+		if stage.Op != PlaceTree && stage.Op != Clone {
+			continue
+		}
+		if stage.Op == Clone {
+			out[place].Op = PlaceTree
+			out[place].Does = "install the copy"
+		}
 		stage.phase = stageCopy
 		stage.Does = ""
 		out, stage.keys = withoutKeysOf(out, place)
@@ -57,16 +65,16 @@ func withStagedCopies(actions []Action) []Action {
 		} else {
 			out[place].phase = switchToStaged
 			out[place].Guards = aside.Guards
+			out[place].isBound = aside.isBound
 			out[place].Why = aside.Why
 			out = slices.Delete(out, at, at+1)
 			switches = place - 1
 			at-- // another action has moved there
 		}
 		first := firstSwitch(out, switches)
-		if first == switches && stage.Host.seesFiles() { // it is pasted as one block with the switch
-			stage.Guards = aside.Guards
-			stage.leadsSwitch = true
-		}
+		stage.Guards = out[first].guardsWithPaths() // they hold at that point
+		stage.isBound = out[first].isBound
+		stage.leadsSwitch = first == switches && stage.Host.seesFiles() // it is pasted as one block with the switch
 		stage.Later = out[first].Later
 		out = slices.Insert(out, first, stage)
 	}
@@ -93,7 +101,7 @@ func withoutKeysOf(actions []Action, place int) (rest []Action, keys []string) {
 	tree := actions[place]
 	rest = slices.Clone(actions[:place+1])
 	for i, a := range actions[place+1:] {
-		if a.Host.Node != tree.Host.Node || a.Op != PutBack && a.Op != PlaceTree {
+		if a.Host.Node != tree.Host.Node || a.Op != PutBack && a.Op != PlaceTree && a.Op != Clone {
 			return append(rest, actions[place+1+i:]...), keys
 		}
 		if a.Op == PutBack && path.Dir(a.Path) == path.Clean(tree.Path) {
@@ -105,15 +113,15 @@ func withoutKeysOf(actions []Action, place int) (rest []Action, keys []string) {
 	return rest, keys
 }
 
-// installHeading is the heading of a PlaceTree.
+// installHeading is the heading of a PlaceTree or a Place.
 func (a Action) installHeading() string {
-	name := path.Base(path.Clean(a.Path))
+	name := fileName(a.Path)
 	heading := cmp.Or(a.Does, "install the repaired "+name)
 	switch a.phase {
 	case stageCopy:
 		return "prepare the new " + name + " next to the old data"
 	case switchToStaged:
-		return heading + ", and rename the old " + path.Clean(a.Path)
+		return heading + ", and rename the old " + prose.Either(a.Op == Place, "one", path.Clean(a.Path))
 	}
 	return heading
 }
@@ -123,6 +131,30 @@ func (a Action) stagedPath() string {
 	return path.Clean(a.Path) + prose.If(a.isMountPoint(), "/") + staged
 }
 
+// withTargetPath gives a Clone the Path of the directory that it writes.
+func (a Action) withTargetPath() Action {
+	if a.Op == Clone {
+		a.sourcePath, a.Path = a.Path, a.Host.Data
+	}
+	return a
+}
+
+// fillsNewDirectory reports whether an action writes a directory that appears complete or not at all.
+func (a Action) fillsNewDirectory() bool {
+	return a.Op == PlaceTree || a.Op == Clone && (a.phase == stageCopy || a.isPathFree)
+}
+
+// clone copies the directory of another host. On a new host there is no data that it could replace.
+func (s *step) clone() {
+	source := Line("-- %s", cmp.Or(s.Source.Address, s.Source.Node)+":"+path.Clean(s.sourcePath)+"/")
+	rsync := func(to string) shell.Code { return shell.Cmd("rsync -as"+excluded(s.Lines), source, to+"/") }
+	if s.fillsNewDirectory() {
+		s.placeTree(func() shell.Code { return rsync(`"$new"`) })
+		return
+	}
+	s.do(rsync(s.resolved(s.Path)))
+}
+
 // placeTree installs a repaired directory. fill writes its files into "$new".
 func (s *step) placeTree(fill func() shell.Code) {
 	if s.isMountPoint() {
@@ -130,6 +162,9 @@ func (s *step) placeTree(fill func() shell.Code) {
 		return
 	}
 	dir := s.resolved(s.Path)
+	if s.phase == switchToStaged || s.phase == installStaged {
+		s.requireStaged(dir + staged)
+	}
 	if s.leadsSwitch || s.phase == switchToStaged {
 		s.requireFreeName(dir)
 	}
@@ -141,9 +176,7 @@ func (s *step) placeTree(fill func() shell.Code) {
 	case stageCopy:
 		s.do(shell.Cmd("rm -rf "+dir+staged), s.copyTo(dir, dir+staged, fill()))
 	case switchToStaged:
-		const failure = `echo "Start no server. The old data is in $d or $d` + Aside + `."`
-		renames := shell.And(s.renamedAside(dir), install)
-		s.do(requireStaged(dir+staged), shell.Or(renames, shell.Cmd("! "+failure)), relabel)
+		s.do(s.renamedAside(dir), install, relabel)
 	case installStaged:
 		s.do(install, relabel)
 	}
@@ -168,12 +201,12 @@ func (s *step) copyTo(prefix, target string, fill shell.Code) shell.Code {
 	old := prose.Either(s.isMountPoint(), s.at(s.Path), prefix)
 	steps := []shell.Code{fill, s.keepHealthCheck(old)}
 	steps = append(steps, lists.Map(s.keys, func(name string) shell.Code { return shell.Cmd("cp -a "+old+"/"+Quote(name), `"$new"`) })...)
-	if !s.isMountPoint() {
+	if !s.isMountPoint() && s.Op != Clone {
 		steps = slices.Insert(steps, 2, s.Host.sanitized(`find "$new"`), s.ownedAsReplacement(old))
 	}
-	steps = append(steps, shell.Cmd("sync"), shell.Cmd(`mv -T "$new" `+target))
-	giveUp := shell.Seq(shell.Cmd(`rm -rf "$new"`), fail("The copy failed, and the data is unchanged. Correct the error, and repeat this step."))
-	return shell.And(shell.Cmd("new=$(mktemp -d "+prefix+".incoming-XXXXXX)"), shell.Or(shell.And(steps...), shell.Group(giveUp)))
+	steps = append(steps, shell.AndFilled(shell.Cmd("sync"), shell.Cmd(`mv -T "$new" `+target)))
+	create := shell.AndFilled(shell.Cmd("new=$(mktemp -d "+prefix+".incoming-XXXXXX)"), shell.Cmd(`trap 'rm -rf "$new"' EXIT`))
+	return shell.And(create, shell.And(steps...))
 }
 
 // ownedAsReplacement gives "$new" to the user of the server. In a volume only numbers are known: those of the
@@ -192,6 +225,6 @@ func (s *step) ownedAsReplacement(old string) shell.Code {
 }
 
 // requireStaged keeps a directory from being set aside without its replacement.
-func requireStaged(copied string) shell.Code {
-	return shell.Or(shell.Cmd("[ -d "+copied+" ]"), shell.Cmd("! echo 'Prepare the copy first.'"))
+func (s *step) requireStaged(copied string) {
+	s.require(shell.Cmd("[ -e "+copied+" ]"), needsCopy)
 }

@@ -5,6 +5,7 @@ package recovery_test
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -15,16 +16,58 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
+// forms are the texts that an operator can type for some commands.
+var forms = map[string]func([]analyze.Command) []string{
+	"run": func(all []analyze.Command) []string {
+		return lists.Map(all, func(c analyze.Command) string { return c.Run })
+	},
+	"pasted": func(all []analyze.Command) []string {
+		return lists.Map(recovery.Blocks(all), func(group []analyze.Command) string { return recovery.Pasted(group...) })
+	},
+}
+
+// TestFilesAndClonesAreCopiedBeforeAnyRename types all commands of an installation, first on a disk that takes a part of each copy.
+func TestFilesAndClonesAreCopiedBeforeAnyRename(t *testing.T) {
+	const fillsDisk = `for to; do :; done; [ ! -e "${0%/*}/full" ] || { [ -d "$to" ] || echo part >"$to"; exit 1; }; `
+	for form, typed := range forms {
+		h := newMockHost(t, map[string]string{"chown": "", "sync": "", "cp": fillsDisk + `PATH=${PATH#*:} exec cp "$@"`, "rsync": fillsDisk + `echo new >"$to/log"`})
+		if _, gnu := h.run("cp --version | grep GNU"); !gnu {
+			t.Skip("missing prerequisite: GNU coreutils")
+		}
+		h.must("mkdir -p host/db host/clone OUT/n1 && echo new | tee OUT/n1/a OUT/n1/b && cd host && echo old | tee db/a db/a-wal db/b clone/log")
+		host := recovery.NewHost("n1", "wesql", "n1", "", "")
+		host.Data = filepath.Join(h.dir, "host/clone")
+		on := func(op recovery.Op, file, from string) recovery.Action {
+			return recovery.Action{Op: op, Host: host, Source: host, Path: filepath.Join(h.dir, "host", file), From: from}
+		}
+		lines := typed(slices.Concat(recovery.Commands([]recovery.Action{
+			on(recovery.SetAside, "db/a-wal", ""), on(recovery.SetAside, "db/a", ""), on(recovery.Place, "db/a", "n1/a"),
+			on(recovery.SetAside, "db/b", ""), on(recovery.Place, "db/b", "n1/b"),
+		}), recovery.Commands([]recovery.Action{on(recovery.SetAside, "clone", ""), on(recovery.Clone, "clone", "")})))
+		content := func(filter string) []string {
+			out, _ := h.run("cd host && grep -r . . | " + filter + " | LC_ALL=C sort")
+			return strings.Fields(out)
+		}
+		before := content("cat")
+		h.must(`touch "${PATH%%:*}/full"`)
+		for _, line := range lines {
+			out, ok := h.run(line)
+			assert.False(t, ok, line)
+			assert.Contains(t, out, "STOP: ", line)
+		}
+		assert.Equal(t, before, content("cat"), form)
+
+		h.must(`rm "${PATH%%:*}/full"`)
+		for _, line := range lines {
+			h.must(line)
+		}
+		assert.Equal(t, []string{"./clone/log:new", "./db/a:new", "./db/b:new"}, content("grep -v before-recovery"), form)
+		assert.Len(t, content("grep before-recovery.*:old"), len(before), form)
+	}
+}
+
 // TestAFailedCopyChangesNothing types all commands for a node with two directories, first on a full disk.
 func TestAFailedCopyChangesNothing(t *testing.T) {
-	forms := map[string]func([]analyze.Command) []string{
-		"run": func(all []analyze.Command) []string {
-			return lists.Map(all, func(c analyze.Command) string { return c.Run })
-		},
-		"pasted": func(all []analyze.Command) []string {
-			return lists.Map(recovery.Blocks(all), func(group []analyze.Command) string { return recovery.Pasted(group...) })
-		},
-	}
 	for form, typed := range forms {
 		for _, place := range []string{"directory", "mount point"} {
 			t.Run(form+" "+place, func(t *testing.T) {
@@ -71,7 +114,7 @@ func TestAFailedCopyChangesNothing(t *testing.T) {
 func TestAnEarlyRenameStaysEarly(t *testing.T) {
 	got := lines("wesql", "n1", recovery.Action{Op: recovery.SetAside, Path: "/db"}, recovery.Action{Op: recovery.Start},
 		recovery.Action{Op: recovery.PlaceTree, Path: "/db", From: "n1"})
-	assert.Regexp(t, `^.*cp -aT .*\n.*mv -T "\$d" .*\nsystemctl start mysqld\n.*mv -T "\$d".recovery-staged "\$d"$`, strings.Join(got, "\n"))
+	assert.Regexp(t, `^.*cp -aT .*\n.*mv -T "\$d" .*\nsystemctl start mysqld\n.*mv -T "\$d".recovery-staged "\$d" .*$`, strings.Join(got, "\n"))
 }
 
 // TestTheGroupKeepsItsAccess: in Bitnami's image the directory belongs to root, and the server has only its group.

@@ -45,17 +45,18 @@ type step struct {
 	dir      string // paths below it are relative; "" for none
 
 	variables, guards, actions, checks []shell.Code
+	refusals                           []string // of the guards
 	backups, setsAside                 []string
 }
-
-const analyzeAgain = "analyze again"
 
 // worded makes both forms of an action. do adds what the action does.
 func worded(a Action, do func(*step)) command {
 	alone := &step{Action: a, dir: a.Dir}
 	pasted := &step{Action: a, dir: cmp.Or(a.Dir, a.workingDirectory()), isPasted: true}
 	for _, s := range []*step{alone, pasted} {
-		s.guards = lists.Map(a.Guards, s.test)
+		for _, g := range a.Guards {
+			s.require(s.test(g), g.refusal)
+		}
 		do(s)
 		if s.checks == nil {
 			s.checks = lists.Map(a.results(), s.test)
@@ -89,15 +90,18 @@ func (a Action) ownCode() shell.Code {
 
 // workingDirectory returns the directory that has the files and the guards of an action, "" if it is not about single files.
 func (a Action) workingDirectory() string {
-	onFile := []Op{SetAside, Place, CutLine, Keep, Rename, Edit, EditList, Cut, Write, Append, Configure}
+	onFile := []Op{SetAside, Place, CutLine, Keep, Remove, Rename, Edit, EditList, Cut, Write, Append, Configure}
 	if !slices.Contains(onFile, a.Op) || a.Recursive || a.isReplaced || path.Clean(a.Path) == path.Clean(a.Host.Data) {
 		return ""
 	}
 	if a.Op == Place && !a.Host.seesFiles() { // it creates the directory
 		return ""
 	}
+	if a.Op == Remove && !strings.HasPrefix(a.Path, path.Clean(a.Host.Data)+"/") {
+		return prose.If(len(a.Guards) > 0, "%s", a.Host.Data)
+	}
 	files := a.changedFiles()
-	for _, g := range slices.Concat(a.Guards, a.Results) {
+	for _, g := range slices.Concat(a.fileGuards(), a.Results) {
 		files = append(files, path.Clean(cmp.Or(g.file, a.Path))+prose.If(g.isLocal, "/")) // it lists that directory
 	}
 	if a.List != "" {
@@ -147,41 +151,88 @@ func (s *step) do(actions ...shell.Code) {
 	s.actions = append(s.actions, slices.DeleteFunc(actions, shell.Code.IsEmpty)...)
 }
 
-func (s *step) test(g Guard) shell.Code {
-	test := g.code
-	if test.IsEmpty() {
-		test = shell.Pipe(shell.Cmd(strings.TrimSpace(g.before), s.at(cmp.Or(g.file, s.Path))+g.after), g.filter)
-	}
-	return shell.Or(test, shell.Cmd(prose.If(g.refusal != "", "! echo %s", Quote(g.refusal))))
+// require adds a test before the actions. refusal is "" for the usual message.
+func (s *step) require(test shell.Code, refusal string) {
+	s.guards = append(s.guards, test)
+	s.refusals = append(s.refusals, cmp.Or(refusal, s.Failure, analyzeAgain))
 }
 
+func (s *step) test(g Guard) shell.Code {
+	if !g.code.IsEmpty() {
+		return g.code
+	}
+	test := shell.Pipe(shell.Cmd(strings.TrimSpace(g.before), s.at(cmp.Or(g.file, s.Path))+g.after), g.filter)
+	if g.allowsNoFile {
+		return shell.Or(test, shell.Cmd("[ $? != 1 ]"))
+	}
+	return test
+}
+
+// failure returns what the step prints if one of its actions or checks fails.
 func (s *step) failure() string {
-	namesCause := s.Op == PlaceTree || slices.ContainsFunc(s.Guards, func(g Guard) bool { return g.refusal != "" })
-	advice := analyzeAgain + prose.If(namesCause, ", unless an error above says what to fix")
-	return cmp.Or(s.Failure, prose.If(len(s.guards)+len(s.checks) > 0, "%s", advice))
+	switch {
+	case s.Failure != "":
+		return s.Failure
+	case s.unguarded != nil:
+		return "the start failed: read the server log"
+	case s.phase == stageCopy, s.phase == copyAndInstall && (s.Op == Place || s.fillsNewDirectory()):
+		return "the copy failed, the data is unchanged: repeat this step"
+	case s.phase != copyAndInstall:
+		return "start no server: look for " + Aside
+	}
+	return prose.If(len(s.guards)+len(s.checks) > 0, analyzeAgain)
 }
 
 // code returns the step as a command that stands alone.
 func (s *step) code() shell.Code {
-	cd := shell.Cmd(prose.If(s.dir != "", "cd %s", Quote(s.dir)))
-	code := shell.And(slices.Concat(
-		s.variables, []shell.Code{cd}, s.guards, lists.Map(s.backups, backedUp), lists.Map(s.setsAside, setAside), s.actions, s.checks)...)
-	if s.dir != "" || !s.Code.IsEmpty() {
-		code = shell.Subshell(code)
+	all := entryClauses(s.variables, shell.Cmd(prose.If(s.dir != "", "cd %s", Quote(s.dir))), s.refusals)
+	for i, test := range s.guards {
+		all = append(all, clause{code: test, message: s.refusals[i], isTest: true})
 	}
-	return orStop(code, s.failure())
+	all = append(all, clauses(s.failure(), s.unlessDone())...)
+	all = append(all, clauses(s.failure(), slices.Concat(lists.Map(s.backups, backedUp), lists.Map(s.setsAside, setAside), s.actions, s.checks)...)...)
+	return untilFailure(all, s.dir != "" || !s.Code.IsEmpty() || s.fillsNewDirectory() || s.isBound)
 }
+
+// unlessDone ends a command whose result is there already. Unlike a pasted block it then succeeds: the file may have
+// had its new content from the start.
+func (s *step) unlessDone() shell.Code {
+	isRepeatable := slices.Contains([]Op{Edit, EditList, CutLine, Write, Append, Renew}, s.Op)
+	if !s.isBound || !isRepeatable || slices.ContainsFunc(s.Guards, s.falsifies) || s.pending().IsEmpty() {
+		return shell.Code{}
+	}
+	return shell.Or(s.pending(), shell.Cmd("{ echo 'Done already.'; exit 0; }"))
+}
+
+// entryClauses returns the assignments and the change of directory with which a step begins. They fail like its first guard.
+func entryClauses(variables []shell.Code, cd shell.Code, refusals []string) []clause {
+	all := clauses("", append(slices.Clone(variables), cd)...)
+	for i, c := range all {
+		all[i].isTest = true
+		if strings.HasPrefix(c.code.Line(), "out=") {
+			all[i].message = needsOutput
+		} else if len(refusals) > 0 {
+			all[i].message = refusals[0]
+		}
+	}
+	return all
+}
+
+const needsOutput = "the output of repair is not in this directory"
 
 // block returns the step as data.
 func (s *step) block() *analyze.Block {
 	text := func(c shell.Code) string { return c.Operand().Block() }
-	pending := text(s.pending())
-	return &analyze.Block{
+	b := &analyze.Block{
 		Variables: lists.Map(s.variables, text), Directory: prose.If(s.dir != "", "%s", Quote(s.dir)),
-		Guards: lists.Map(s.guards, text), Pending: pending,
+		Guards: lists.Map(s.guards, text), Pending: text(s.pending()),
 		Backups: s.backups, SetsAside: s.setsAside, Actions: lists.Map(s.actions, text), Checks: lists.Map(s.checks, text),
-		Failure: s.failure(), Merges: s.Op != Run && s.changes(),
+		Failure: s.failure(), Merges: s.Op != Run && s.changes() || s.Op == Bootstrap && s.isBound,
 	}
+	if slices.ContainsFunc(s.refusals, func(refusal string) bool { return refusal != b.Failure }) {
+		b.Refusals = s.refusals
+	}
+	return b
 }
 
 // dated ends the name of an original. With the time in it, a later recovery does not replace that file.
@@ -190,21 +241,3 @@ const dated = Aside + "-$(date +%s)"
 func backedUp(file string) shell.Code { return shell.Cmd("cp -p "+file, file+dated) }
 
 func setAside(file string) shell.Code { return shell.Cmd("mv -T "+file, file+dated) }
-
-// orStop prints a message, if there is one, when code fails: tests print nothing themselves.
-func orStop(code shell.Code, message string) shell.Code {
-	if message == "" {
-		return code
-	}
-	return shell.Or(code, shell.Group(fail("STOP: "+message)))
-}
-
-// fail prints a message, and fails. A long message is one word of echo for each sentence.
-func fail(message string) shell.Code {
-	echo := shell.Cmd(Line("echo %s", message))
-	if len(echo.Line()) > shell.Width {
-		sentences := lists.Map(strings.SplitAfter(message, ". "), func(s string) string { return Quote(strings.TrimSpace(s)) })
-		echo = shell.Cmd("echo " + sentences[0]).With(sentences[1:]...)
-	}
-	return shell.Seq(echo, shell.Cmd("false"))
-}

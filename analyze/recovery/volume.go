@@ -48,31 +48,31 @@ func inVolume(a Action, volume string) []command {
 	}
 	from := path.Join("OUT", a.From)
 	if a.Op == PlaceTree {
-		unpack := func(s *step) { s.placeTree(func() shell.Code { return shell.Cmd(`tar -C "$new" -xpf -`) }) }
-		return []command{worded(a, unpack).within(volume, shell.Cmd(Line("tar -C %s -cf - .", from)))}
+		return []command{worded(a, (*step).unpackTree).within(volume, shell.Cmd(Line("tar -C %s -cf - .", from)))}
 	}
 	pack := Line("tar -C %s -cf - ./%s", path.Dir(from), path.Base(from))
 	return []command{worded(a, (*step).unpack).within(volume, shell.Cmd(pack))}
 }
 
+// unpackTree installs the directory on standard input.
+func (s *step) unpackTree() {
+	s.placeTree(func() shell.Code { return shell.Cmd(`tar -C "$new" -xpf -`) })
+}
+
 // unpack installs the file on standard input.
 func (s *step) unpack() {
-	p := path.Clean(s.Path)
-	to, dir, name := s.at(p), path.Dir(p), path.Base(s.From)
-	s.do(shell.Cmd("mkdir -p "+s.at(dir)), shell.Cmd("tar -C "+s.at(dir)+" -xpf -"))
-	if name != path.Base(p) {
-		s.do(shell.Cmd("mv -T "+s.at(path.Join(dir, name)), to))
-	}
-	s.do(s.withFileMode(), s.owned(to))
+	s.do(shell.Cmd("mkdir -p " + s.at(path.Dir(s.Path))))
+	s.placeFile(func(to string) shell.Code { return shell.Cmd(Line("tar -xOf - ./%s", path.Base(s.From)), "> "+to) })
 }
 
 // piped copies a directory from one volume into another. What a pod prints before kubectl is attached is lost, so the
 // sender waits for a line.
 func piped(a Action, from, to string) shell.Code {
-	pack := shell.Cmd(Line("tar -C %s", path.Clean(a.Path))+excluded(a.Lines), `--transform="s,^\./,/,;s,^/,./," -cf - .`)
+	pack := shell.Cmd(Line("tar -C %s", path.Clean(a.sourcePath))+excluded(a.Lines), `--transform="s,^\./,/,;s,^/,./," -cf - .`)
 	data := Quote(path.Clean(a.Host.Data))
-	return shell.Pipe(
-		shell.Cmd("echo"),
-		shell.Via(from, inShell(shell.And(shell.Cmd("read go"), pack))),
-		shell.Via(to, inShell(shell.And(shell.Cmd("mkdir -p "+data), shell.Cmd("tar -C "+data+" -xpf -")))))
+	receive := shell.And(shell.Cmd("mkdir -p "+data), shell.Cmd("tar -C "+data+" -xpf -"))
+	if a.fillsNewDirectory() {
+		receive = worded(a, (*step).unpackTree).code
+	}
+	return shell.Pipe(shell.Cmd("echo"), shell.Via(from, inShell(shell.And(shell.Cmd("read go"), pack))), shell.Via(to, inShell(receive)))
 }

@@ -47,7 +47,8 @@ func TestPodsOfAStatefulSet(t *testing.T) {
 		recovery.Action{Op: recovery.Bootstrap}, recovery.Action{Op: recovery.Start})
 	assert.Equal(t, []string{
 		`kubectl -n mysql scale sts shop-mariadb-galera --replicas=0 && ` + thenGone("kubectl -n mysql", "shop-mariadb-galera-1"),
-		"in_volume data-shop-mariadb-galera-1 sh -c 'rm -f /volume/data/tc.log'",
+		"{ ! kubectl -n mysql get pod shop-mariadb-galera-1 --ignore-not-found -o name | grep . || ! echo 'STOP: the server is running: stop it'; } && " +
+			"in_volume data-shop-mariadb-galera-1 sh -c 'rm -f /volume/data/tc.log'",
 		`kubectl -n mysql patch sts shop-mariadb-galera --type=merge -p '{"spec":{"ordinals":{"start":1},"replicas":1}}'`,
 		`kubectl -n mysql patch sts shop-mariadb-galera --type=merge -p '{"spec":{"ordinals":{"start":0},"replicas":2}}'`,
 	}, slices.Delete(got, 1, 2)) // TestHelperPod runs the function
@@ -130,15 +131,13 @@ func TestCloneBetweenVolumes(t *testing.T) {
 }
 
 func TestContainersOfAVolume(t *testing.T) {
-	assert.Equal(t, []string{
-		`docker ps -aq --filter volume=shop_db1 | xargs -r docker stop`,
-		`d=$(readlink -f /var/lib/docker/volumes/shop_db1/_data) && if [ -e "$d" ] && [ -e "$d".before-recovery ]; then ` +
-			`mv -T "$d".before-recovery "$d".before-recovery-$(date +%s); fi && mv -T "$d" "$d".before-recovery`,
-		`d=$(readlink -f /var/lib/docker/volumes/shop_db1/_data || echo /var/lib/docker/volumes/shop_db1/_data) && mkdir -p -m 0700 "$d" && ` +
-			`owner=$(stat -Lc %u:%g "$d".before-recovery) && chown -R "$owner" "$d" && chmod "$(stat -Lc %a "$d".before-recovery)" "$d"`,
-	}, lines("mariadb", "/var/lib/docker/volumes/shop_db1/_data",
-		recovery.Action{Op: recovery.Stop}, recovery.Action{Op: recovery.SetAside, Path: "/var/lib/docker/volumes/shop_db1/_data"},
-		recovery.Action{Op: recovery.Empty, Path: "/var/lib/docker/volumes/shop_db1/_data"}))
+	const data = "/var/lib/docker/volumes/shop_db1/_data"
+	got := lines("mariadb", data, recovery.Action{Op: recovery.Stop}, recovery.Action{Op: recovery.SetAside, Path: data}, recovery.Action{Op: recovery.Empty, Path: data})
+	require.Len(t, got, 3)
+	assert.Equal(t, "docker ps -aq --filter volume=shop_db1 | xargs -r docker stop", got[0])
+	assert.Regexp(t, `d=\$\(readlink -f `+data+`\) .* ! docker ps --filter volume=shop_db1 .* mv -T "\$d" "\$d".before-recovery `, got[1])
+	assert.Equal(t, `d=$(readlink -f `+data+` || echo `+data+`) && mkdir -p -m 0700 "$d" && `+
+		`owner=$(stat -Lc %u:%g "$d".before-recovery) && chown -R "$owner" "$d" && chmod "$(stat -Lc %a "$d".before-recovery)" "$d"`, got[2])
 }
 
 // TestFilesInAVolume: a file goes to its place, a directory into the root of
@@ -150,8 +149,8 @@ func TestFilesInAVolume(t *testing.T) {
 	}
 	file := run(recovery.Place, "db-1/log/binlog.000001", "/volume/log/binlog.000001")
 	assert.Contains(t, file, "tar -C OUT/db-1/log -cf - ./binlog.000001 | ")
-	assert.Contains(t, file, "mkdir -p /volume/log && tar -C /volume/log -xpf - && chmod 660")
-	assert.Contains(t, run(recovery.Place, "db-1/a", "/volume/b"), "tar -C /volume -xpf - && mv -T /volume/a /volume/b")
+	assert.Contains(t, file, "mkdir -p /volume/log && { tar -xOf - ./binlog.000001 > /volume/log/.incoming ")
+	assert.Contains(t, run(recovery.Place, "db-1/a", "/volume/b"), "mv -T /volume/.incoming /volume/b ")
 	assert.Contains(t, run(recovery.PlaceTree, "db-1", "/volume"), "tar -C OUT/db-1 -cf - . | ")
 }
 

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
@@ -33,16 +34,13 @@ func (a Action) changes() bool {
 
 // does says what an action does in a few words, as a heading of its command.
 func (a Action) does() string {
-	if a.Op == PlaceTree {
+	if a.Op == PlaceTree || a.Op == Place {
 		return a.installHeading()
 	}
 	if heading := cmp.Or(a.Does, a.Edits); heading != "" {
 		return heading
 	}
-	file := path.Base(path.Clean(a.Path))
-	if segmentName.MatchString(file) {
-		file = "log segment " + file
-	}
+	file := fileName(a.Path)
 	isPlainWord := !strings.ContainsAny(file, ".-_ 0123456789") // such as "join", "global" or "mysql"
 	if a.Op == SetAside && (a.Path == a.Host.Data || isPlainWord) {
 		file = path.Clean(a.Path)
@@ -72,8 +70,6 @@ func (a Action) does() string {
 		return "restart the service"
 	case SetAside:
 		return "rename " + file
-	case Place:
-		return "install the repaired " + file
 	case PutBack:
 		return "restore the key " + file
 	case Empty:
@@ -101,9 +97,15 @@ func (a Action) does() string {
 	case Write:
 		return "write " + file
 	case Clone:
-		return "copy the data of " + a.Source.Node
+		return "copy the data of " + a.Source.Node + prose.If(a.phase == stageCopy, " next to the old data")
 	}
 	return ""
+}
+
+// fileName returns how a heading names a file.
+func fileName(file string) string {
+	name := path.Base(path.Clean(file))
+	return prose.If(segmentName.MatchString(name), "log segment ") + name
 }
 
 // work is an action for a program. A file that the shell does not see, and a
@@ -142,12 +144,16 @@ func (a Action) work() *analyze.Work {
 	case Check, Join:
 		w.Waits, w.Slow = h.says(a.Expect), a.Expect.Slow
 		w.Reaches = a.Expect.AtLeast
-	case Clone:
-		w.Files, w.Reads = []string{path.Clean(h.Data)}, true
-	case PlaceTree:
+	case PlaceTree, Place, Clone:
+		w.Reads = a.Op == Clone
 		w.Moves = a.phase == switchToStaged
-		if a.phase == stageCopy {
+		switch {
+		case a.phase == stageCopy:
 			w.Files = []string{a.stagedPath()}
+		case a.Op == Place && a.phase == switchToStaged: // in the order in which an undo puts them back
+			w.Files = []string{a.stagedPath(), path.Clean(a.Path)}
+		case a.Op == Place && a.phase == installStaged:
+			w.Files = []string{path.Clean(a.Path), a.stagedPath()}
 		}
 	case Rename:
 		w.Files = []string{path.Clean(a.Path), path.Clean(a.To)}
@@ -200,6 +206,13 @@ func (h *Host) lines(a Action, s *session) []command {
 	if a.Else != "" && len(lines) == 1 {
 		a.Text, a.Else = a.Else, ""
 		return only(shell.Or(lines[0].code, allOf(h.lines(a, s))))
+	}
+	if a.Unlock {
+		enable := a
+		enable.Op = Enable
+		if lines = append(h.environment().lines(h, enable, s), lines...); len(lines) == 2 {
+			lines = only(allOf(lines))
+		}
 	}
 	if a.Op <= Restart && len(lines) > 0 && h.seesFiles() {
 		lines[0] = behindGuards(a, lines[0].code)

@@ -18,5 +18,5 @@ func (r *reading) Traces() analyze.Traces {
 	logs := lists.Where(m.Below("."), func(name string) bool { return serverlog.Named(path.Base(name)) })
 	options, _ := optionfile.Read(m.FS, m.ConfFile, optionfile.Below(m.FS, ".")) // there may be none
 	files := lists.Map(options.Files, func(f optionfile.File) string { return f.Name })
-	return analyze.Traces{Logs: logs, OptionFiles: files, LooksRunning: m.log.InUse}
+	return analyze.Traces{Logs: logs, OptionFiles: files, Distinctive: lists.Where([]string{m.in("auto.cnf"), m.in("ibdata1")}, m.Has), LooksRunning: m.log.InUse}
 }

@@ -1,12 +1,13 @@
 package wesql
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
-// guards check that a node's last log file has its
+// guards know a node by the server_uuid in auto.cnf, and check that its last log file has its
 // analyzed size. Every new leader appends an entry, and a rotation appends an event.
 func (g *group) guards() func(*recovery.Host) []recovery.Guard {
 	nodes := map[string]*model{}
@@ -15,14 +16,16 @@ func (g *group) guards() func(*recovery.Host) []recovery.Guard {
 	}
 	return func(h *recovery.Host) []recovery.Guard {
 		m := nodes[h.Node]
-		if m == nil || m.Node.Running {
+		if m == nil {
 			return nil
 		}
+		seen := &m.Node.Observed
+		guards := []recovery.Guard{recovery.HasFingerprint(m.place(h, cmp.Or(seen.FingerprintFile, m.in("auto.cnf"))), seen)}
 		for _, l := range slices.Backward(m.Chain) {
-			if !l.Missing {
-				return []recovery.Guard{recovery.HasSize(m.place(h, l.Path), l.Size)}
+			if !l.Missing && !m.Node.Running {
+				return append(guards, recovery.HasSize(m.place(h, l.Path), l.Size))
 			}
 		}
-		return nil
+		return guards
 	}
 }

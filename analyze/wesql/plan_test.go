@@ -65,7 +65,7 @@ func TestPlansMendLogs(t *testing.T) {
 		kind analyze.AnswerKind
 		run  string
 	}{
-		{"a damaged entry", build(2, rotten), 20, analyze.Repair, "n2: cp -a OUT/n2/master-bin.000001 /var/lib/wesql/master-bin.000001"},
+		{"a damaged entry", build(2, rotten), 20, analyze.Repair, "cp -a OUT/n2/master-bin.000001 /var/lib/wesql/"},
 		{"a torn tail", build(2, torn), 19, analyze.Begin, "n1, n2, n3: systemctl start mysqld"},
 		{"an empty index", edit(build(2, filled(2, 20)), func(m fstest.MapFS) { put(m, index, "") }), 20, analyze.Edit, "&& printf '%s\\n' ./master-bin.000001 > /var/lib/wesql/master-bin.index"},
 		{"a missing last file", edit(build(2, filled(2, 20)), func(m fstest.MapFS) { put(m, index, "./master-bin.000001\n./master-bin.000002\n") }), 20, analyze.Edit, "&& printf '%s\\n' ./master-bin.000001 > /var/lib/wesql/master-bin.index"},
@@ -178,7 +178,7 @@ func TestNodeWithoutTables(t *testing.T) {
 	assert.Contains(t, p.Title, "Copy the consensus log of n2 to n1, ")
 	assert.Empty(t, p.Loses)
 	assert.EqualValues(t, 20, run(t, out, analyze.Options{})[0].Nodes[0].Position.Index)
-	assert.Contains(t, commands(p.Commands), "n1: cp -a OUT/n1/master-bin.000001 /var/lib/wesql/master-bin.000001")
+	assert.Contains(t, commands(p.Commands), "cp -a OUT/n1/master-bin.000001 /var/lib/wesql/")
 }
 
 // TestTitleWithBorrowedLogNamesRebuild: the base has no readable metadata row, so no copy of it can replace n2.
@@ -369,7 +369,7 @@ func TestRebuild(t *testing.T) {
 	require.NotEmpty(t, clusters[0].Plans)
 	p := clusters[0].Plans[0]
 	assert.Equal(t, "rebuild-data-node", p.ID)
-	assert.Regexp(t, `(?s)^l2, l3: systemctl start mysqld.*13306: systemctl stop.*wesql.*before-recovery.*/etc/my.cnf.before-recovery.*cp -a OUT/.*`+
+	assert.Regexp(t, `(?s)^l2, l3: systemctl start mysqld.*13306: systemctl stop.*wesql.*before-recovery.*cp -a OUT/.*/etc/my.cnf.before-recovery.*`+
 		`downgrade_follower.*force-change-meta=ON.*cluster-id=42.*cluster-info=10.0.0.1:13306.*add_learner.*MATCH_INDEX.*upgrade_learner.*`+
 		`systemctl restart mysqld\n10.0.0.1:13306: .*wesql_cluster_local`, commands(p.Commands))
 	conf, err := fs.ReadFile(analyzetest.CarryOut(t, p, in)["rebuilt-data-node"], "my.cnf")

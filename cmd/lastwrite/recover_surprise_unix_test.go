@@ -43,7 +43,7 @@ func TestSurpriseAtAPrompt(t *testing.T) {
 			withShells(t, []string{"sh"}, text, nodes, func(host func(string) *scriptHost) {
 				one, calls := withSSH(host("node1")), "the prompt never came"
 				status, out := one.converse(func(text string) {
-					if strings.Contains(text, "\n"+s.prompt) {
+					if strings.Contains(text, "\n"+s.prompt) || strings.Contains(text, "\n  "+s.prompt) {
 						host(s.node).do(s.change)
 						calls = one.calls()
 					}

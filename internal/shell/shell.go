@@ -35,6 +35,19 @@ func (c Code) IsEmpty() bool { return c.line == "" }
 // and its value. In a long command each part has a line of its own.
 func Cmd(parts ...string) Code { return Code{}.With(parts...) }
 
+// Filled is Cmd with as many parts on a line as fit.
+func Filled(parts ...string) Code {
+	var lines []string
+	for _, part := range parts {
+		if last := len(lines) - 1; last >= 0 && len(lines[last]+part) < Width {
+			lines[last] += " " + part
+		} else {
+			lines = append(lines, part)
+		}
+	}
+	return Cmd(lines...)
+}
+
 // With appends parts to a command, as for Cmd.
 func (c Code) With(parts ...string) Code {
 	list := []Code{c}
@@ -73,13 +86,32 @@ func And(list ...Code) Code {
 
 // Or runs commands until one succeeds. Only the first may be a list without a Group around it.
 func Or(list ...Code) Code {
-	c := chain(list, " ||")
+	c := chain(list, " ||", Width, indented)
 	c.isLoose = c.isLoose || len(present(list)) > 1
 	return c
 }
 
+// filledWidth is the length of a line that still fits in 100 columns with its indentation and the && after it.
+const filledWidth = 95
+
+// AndFilled is And with as many commands on a line as fit.
+func AndFilled(list ...Code) Code {
+	list = present(list)
+	for i := range list {
+		list[i] = list[i].Operand()
+	}
+	return chain(list, " &&", filledWidth, func(c Code) string { return "\n" + c.block })
+}
+
+// OrFilled is Or for a statement that is indented only once.
+func OrFilled(first, second Code) Code {
+	c := chain([]Code{first, second}, " ||", filledWidth+len(" &&"), indented)
+	c.isLoose = true
+	return c
+}
+
 // Pipe connects commands.
-func Pipe(list ...Code) Code { return chain(list, " |") }
+func Pipe(list ...Code) Code { return chain(list, " |", Width, indented) }
 
 // Seq runs all commands, whatever their status.
 func Seq(list ...Code) Code {
@@ -108,6 +140,15 @@ func Group(c Code) Code {
 // Subshell runs a list without changing the directory or the variables of the operator's shell.
 func Subshell(c Code) Code {
 	return Code{line: "( " + c.line + " )", block: "( " + Hang(c.block) + "\n)"}
+}
+
+// Compact is Subshell without a line for its end, if the last one has room.
+func Compact(c Code) Code {
+	sub := Subshell(c)
+	if lastLine := c.block[strings.LastIndexByte(c.block, '\n')+1:]; len(lastLine) <= filledWidth+1 {
+		sub.block = "( " + Hang(c.block) + " )"
+	}
+	return sub
 }
 
 // Capture assigns the output of a command to a variable.
@@ -165,7 +206,7 @@ func indented(c Code) string { return Hang("\n" + c.block) }
 func present(list []Code) []Code { return slices.DeleteFunc(slices.Clone(list), Code.IsEmpty) }
 
 // chain puts an operator between commands, and a line break after it where the next one does not fit.
-func chain(list []Code, operator string) (c Code) {
+func chain(list []Code, operator string, width int, onNextLine func(Code) string) (c Code) {
 	for i, next := range present(list) {
 		if i == 0 {
 			c = next
@@ -173,10 +214,10 @@ func chain(list []Code, operator string) (c Code) {
 		}
 		c.line += operator + " " + next.line
 		lastLine := c.block[strings.LastIndexByte(c.block, '\n')+1:]
-		if len(lastLine+operator+next.block) < Width {
+		if len(lastLine+operator+next.block) < width {
 			c.block += operator + " " + next.block
 		} else {
-			c.block += operator + indented(next)
+			c.block += operator + onNextLine(next)
 		}
 	}
 	return c

@@ -49,7 +49,8 @@ preserve() {
 	done
 	case $how.$1 in
 	edits.*.recovery-staged) # the command makes this copy anew
-		case $1 in *[!/].recovery-staged) set -- "$(readlink -f "${1%.recovery-staged}").recovery-staged" ;; esac
+		path=${1%.recovery-staged}
+		if [ -L "$path" ] && [ ! -f "$path" ]; then set -- "$(readlink -f "$path").recovery-staged"; fi
 		rm -rf "$1"
 		;;
 	*) if [ -d "$1.recovery-staged" ]; then set -- "$1.recovery-staged" "$@"; fi ;; # it takes the place of $1

@@ -25,7 +25,7 @@ import (
 
 // HeadBytes is how much of the beginning of a file its digest is about: the
 // pages that every start of a server writes.
-const HeadBytes = 16384
+const HeadBytes = analyze.FingerprintBytes
 
 // A File of a data directory, by which a host knows it.
 type File struct {
@@ -281,7 +281,7 @@ func (r *Recovery) steps(b *bytes.Buffer, sites []analyze.Site) {
 			fmt.Fprintf(b, "# Step %d is the confirmation. Every host ends with it: see the expected result above.\n", s.Number)
 			continue
 		}
-		actions := s.Actions()
+		actions := separateActions(s)
 		what, isItemized := overview(&s, actions)
 		fmt.Fprintf(b, "step %d %s %s%s\n", s.Number, nodeNumbers(s.Nodes, sites), recovery.Quote(r.text(what)), order(&s, r.Plan))
 		for _, a := range actions {
@@ -292,6 +292,17 @@ func (r *Recovery) steps(b *bytes.Buffer, sites []analyze.Site) {
 		}
 	}
 	b.WriteString("}\n")
+}
+
+// separateActions returns the actions of a step. A script asks before a start by itself, also if people paste it with an edit.
+func separateActions(s phrase.Step) []phrase.Action {
+	s.Commands = lists.Map(s.Commands, func(c analyze.Command) analyze.Command {
+		if c.Work.Server >= analyze.Starts {
+			c.Block = nil
+		}
+		return c
+	})
+	return s.Actions()
 }
 
 // overview returns the heading of a step. If the step has several named actions, the heading

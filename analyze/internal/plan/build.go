@@ -60,7 +60,7 @@ func (d *Draft) build(a *account) analyze.Plan {
 
 func (d *Draft) commands(actions []recovery.Action) []analyze.Command {
 	if d.Guards != nil {
-		actions = recovery.Guarded(actions, d.Guards)
+		actions = recovery.Guarded(d.withOverwrites(actions), d.Guards)
 	}
 	commands := slices.Concat(d.Preface, recovery.Commands(actions))
 	if d.Manual {

@@ -2,9 +2,12 @@ package command
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"hash/crc32"
+	"io"
 	"io/fs"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -25,7 +28,7 @@ import (
 	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
-// TestBlocks checks the width of all steps of every case, and pastes their edits into shells.
+// TestBlocks checks the width of all steps of every case, and pastes them into shells: where they belong, and by mistake.
 func TestBlocks(t *testing.T) {
 	shells := pasteShells(t)
 	for _, family := range bundledFamilies {
@@ -71,11 +74,19 @@ func assertNarrow(t *testing.T, commands []analyze.Command) {
 // A pasteShell is a shell with the programs that it finds.
 type pasteShell struct{ program, path string }
 
+// hostStubs stand for the programs that need users, services and a cluster. The file started counts as a change of the host.
+var hostStubs = map[string]string{
+	"chown": "", "sync": "", "snap": `[ ! -e "$ROOT/running" ] || echo active`, "galera_new_cluster": `echo >>"$ROOT/started"`,
+	"systemctl": `if [ -e "$ROOT/running" ]; then echo active; elif [ "$1" != is-active ]; then echo >>"$ROOT/started"; fi`,
+	"kubectl":   `[ ! -e "$ROOT/running" ] || echo pod/db`,
+	"docker":    `if [ -e "$ROOT/running" ]; then echo true; elif [ "$1" = start ]; then echo >>"$ROOT/started"; elif [ "$2" = -aq ]; then echo db; fi`,
+}
+
 func pasteShells(t *testing.T) []pasteShell {
-	stubs := t.TempDir() // the servers' users do not exist here
-	require.NoError(t, os.Symlink("/bin/true", filepath.Join(stubs, "chown")))
-	require.NoError(t, os.Symlink("/bin/true", filepath.Join(stubs, "systemctl"))) // nor do their services
-	require.NoError(t, os.Symlink("/bin/true", filepath.Join(stubs, "snap")))
+	stubs := t.TempDir()
+	for name, text := range hostStubs {
+		require.NoError(t, os.WriteFile(filepath.Join(stubs, name), []byte("#!/bin/sh\n"+text+"\n"), 0o700))
+	}
 	usual := stubs + ":" + os.Getenv("PATH")
 	if !fixtures.IsFullTier() {
 		return []pasteShell{{"sh", usual}}
@@ -92,47 +103,87 @@ func pastePlan(t *testing.T, a *analysis, p *analyze.Plan, shells []pasteShell) 
 		require.NoError(t, err)
 		require.NoError(t, repair.Execute(t.Context(), &repair.File{Plan: *p}, in, filepath.Join(work, "OUT"), func(int64) {}, func(string) error { return nil }))
 	}
-	for _, n := range a.nodes() {
-		var edits [][]analyze.Command
+	sites := map[string]analyze.Site{}
+	for _, c := range lists.Where(p.Commands, func(c analyze.Command) bool { return c.Work != nil }) {
+		for _, s := range c.Work.Sites {
+			sites[s.Node] = s
+		}
+	}
+	for i, sh := range shells {
+		hosts := map[string]*pasteHost{} // until their servers start
+		for _, n := range a.nodes() {
+			if site, ok := sites[n.Name]; ok && slices.ContainsFunc(p.Commands, isPasted) {
+				hosts[n.Name] = newPasteHost(t, sh, work, n, site)
+			}
+		}
 		for _, group := range pastedGroups(p.Commands) {
-			if c := group[0]; !c.On(n.Name) || c.Work == nil {
-				continue
-			}
-			needsServer := func(c analyze.Command) bool { return c.Work.Reads || c.Work.Server >= analyze.Starts }
-			if slices.ContainsFunc(group, needsServer) {
-				break
-			}
-			if b := group[0].Block; b != nil && b.Merges {
-				edits = append(edits, group)
-			}
-		}
-		if len(edits) == 0 {
-			continue
-		}
-		site := lists.First(edits[0][0].Work.Sites, func(s analyze.Site) bool { return s.Node == n.Name })
-		for _, sh := range shells {
-			h := newPasteHost(t, sh, work, n, site)
-			for _, group := range edits {
-				out, err := h.paste(group)
-				require.NoError(t, err, "%s, %s, %s:\n%s", p.ID, n.Name, sh.program, out)
-				if testsFiles(group) {
-					h.assertRefuses(group, "pasted again")
+			for _, name := range group[0].Nodes() {
+				if h := hosts[name]; h != nil && isPasted(group[0]) {
+					if i == 0 {
+						h.assertRefusesMistakes(p, group, hosts)
+					}
+					h.assertRunsOnce(p, group)
 				}
 			}
-			if testsFiles(edits[0]) {
-				h = newPasteHost(t, sh, work, n, site)
-				h.runServer()
-				h.assertRefuses(edits[0], "after a run of the server")
+			for _, c := range lists.Where(group, needsServer) {
+				maps.DeleteFunc(hosts, func(name string, _ *pasteHost) bool { return c.On(name) || c.Remote })
 			}
 		}
 	}
 }
 
-// testsNodeOnly matches the guards that a run of the server does not falsify.
-var testsNodeOnly = regexp.MustCompile(`is-active|snap services|my_uuid`)
+func needsServer(c analyze.Command) bool {
+	return c.Work != nil && (c.Work.Reads || c.Work.Recovers || c.Work.Server >= analyze.Starts)
+}
 
-func testsFiles(group []analyze.Command) bool {
-	return slices.ContainsFunc(group[0].Block.Guards, func(guard string) bool { return !testsNodeOnly.MatchString(guard) })
+// isPasted reports whether a command changes files without a server, or is a start that has tests.
+func isPasted(c analyze.Command) bool {
+	if c.Work == nil || c.Block == nil || c.Work.Reads || c.Work.Recovers {
+		return false
+	}
+	return c.Block.Merges || len(c.Block.Guards) > 0 && (len(c.Work.Files) > 0 || needsServer(c))
+}
+
+// onlyAdds reports whether commands make copies or directories, and leave all data as it is.
+func onlyAdds(group []analyze.Command) bool {
+	return len(group[0].Block.Guards) == 0 && !slices.ContainsFunc(group, func(c analyze.Command) bool { return c.Work.Moves || c.Work.EditsText })
+}
+
+// assertRefusesMistakes runs a group, as a block and as its first line of JSON, where it must change nothing.
+func (h *pasteHost) assertRefusesMistakes(p *analyze.Plan, group []analyze.Command, hosts map[string]*pasteHost) {
+	if onlyAdds(group) {
+		return
+	}
+	first := group[0]
+	text := recovery.Pasted(group...) + "\n" + first.Run
+	for name, other := range hosts {
+		doesTheSame := slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return c.On(name) && c.Run == first.Run })
+		if !doesTheSame && !first.Remote && !slices.Equal(h.analyzed, other.analyzed) { // a command for a pod names its volume
+			other.assertUnchangedBy(strings.ReplaceAll(text, h.node.Path, other.node.Path), p.ID+": the step of "+h.node.Name+" on "+name)
+		}
+	}
+	h.whileRunning(func() { h.assertUnchangedBy(text, p.ID+": while the server runs") })
+	if !strings.Contains(first.Why, "cannot test") {
+		later := h.clone()
+		later.runServer()
+		later.assertUnchangedBy(text, p.ID+": after a run of the server")
+	}
+}
+
+func (h *pasteHost) assertRunsOnce(p *analyze.Plan, group []analyze.Command) {
+	out, err := h.paste(group)
+	require.NoError(h, err, "%s, %s, %s:\n%s", p.ID, h.node.Name, h.sh.program, out)
+	switch {
+	case onlyAdds(group):
+	case slices.ContainsFunc(group, needsServer):
+		h.whileRunning(func() { h.assertUnchangedBy(recovery.Pasted(group...), p.ID+": started again") })
+	default:
+		again := recovery.Pasted(group...)
+		if group[0].Work.EditsText {
+			again += "\n" + group[0].Run
+		}
+		h.assertUnchangedBy(again, p.ID+": a second time")
+	}
 }
 
 // A pasteHost has the files of a node below a directory that stands for its root.
@@ -140,13 +191,15 @@ type pasteHost struct {
 	*testing.T
 	sh               pasteShell
 	work, root, data string
+	node             *analyze.Node
+	analyzed         []string // the state of its data directory before the first step
 }
 
-// maxPastedFile is the size above which a file keeps only that size.
+// maxPastedFile is the size above which a file keeps only that size and its start.
 const maxPastedFile = 256 << 10
 
 func newPasteHost(t *testing.T, sh pasteShell, work string, n *analyze.Node, site analyze.Site) *pasteHost {
-	h := &pasteHost{T: t, sh: sh, work: work, root: t.TempDir()}
+	h := &pasteHost{T: t, sh: sh, work: work, root: t.TempDir(), node: n}
 	h.data = filepath.Join(h.root, site.Data)
 	from, into := filepath.Join(n.Path, site.Below), h.data
 	for from != filepath.Clean(n.Path) && filepath.Base(from) == filepath.Base(into) { // with the files around it, such as local.db
@@ -161,7 +214,27 @@ func newPasteHost(t *testing.T, sh pasteShell, work string, n *analyze.Node, sit
 		require.NoError(t, os.WriteFile(to, h.content(name, size), 0o600))
 		require.NoError(t, os.Truncate(to, size))
 	})
+	h.analyzed = h.state(into)
 	return h
+}
+
+func (h *pasteHost) clone() *pasteHost {
+	other := *h
+	other.root = h.TempDir()
+	other.data = filepath.Join(other.root, strings.TrimPrefix(h.data, h.root))
+	require.NoError(h, exec.Command("cp", "-a", h.root+"/.", other.root).Run())
+	return &other
+}
+
+// whileRunning lets the service manager report the server, and has a file of the data directory open.
+func (h *pasteHost) whileRunning(test func()) {
+	require.NoError(h, os.WriteFile(filepath.Join(h.root, "running"), nil, 0o600))
+	defer os.Remove(filepath.Join(h.root, "running"))
+	if held, err := os.Create(filepath.Join(h.data, "held")); err == nil { // a step may have renamed the directory
+		defer os.Remove(held.Name())
+		defer held.Close()
+	}
+	test()
 }
 
 func (h *pasteHost) walk(dir string, visit func(name string, size int64)) {
@@ -169,43 +242,54 @@ func (h *pasteHost) walk(dir string, visit func(name string, size int64)) {
 		if err == nil && info.Mode().IsRegular() {
 			visit(name, info.Size())
 		}
+		if errors.Is(err, fs.ErrNotExist) {
+			return nil
+		}
 		return err
 	}))
 }
 
 func (h *pasteHost) content(name string, size int64) []byte {
 	if size > maxPastedFile {
-		return nil
+		size = analyze.FingerprintBytes
 	}
-	b, err := os.ReadFile(name)
+	f, err := os.Open(name)
+	require.NoError(h, err)
+	defer f.Close()
+	b := make([]byte, size)
+	_, err = io.ReadFull(f, b)
 	require.NoError(h, err)
 	return b
 }
 
-// hostPath matches the start of every path of a host but /dev.
-var hostPath = regexp.MustCompile(`([ =])(/[a-ce-z]|/da|DATA_DIR)`)
+// hostPath matches the start of every path of a host but /proc and /dev/null.
+var hostPath = regexp.MustCompile(`([ =])(/[a-ce-oq-z]|/da|/dev/shm|DATA_DIR)`)
 
 func (h *pasteHost) paste(group []analyze.Command) (string, error) {
-	block := hostPath.ReplaceAllString(recovery.Pasted(group...), "${1}"+h.root+"/${2}")
-	cmd := exec.Command(h.sh.program)
-	cmd.Dir = h.work
-	cmd.Env = []string{"PATH=" + h.sh.path}
-	cmd.Stdin = strings.NewReader("in_volume() { shift; \"$@\"; }\n" + block + "\n")
-	out, err := cmd.CombinedOutput()
-	return recovery.Pasted(group...) + "\n" + string(out), err
+	return h.run(recovery.Pasted(group...))
 }
 
-func (h *pasteHost) assertRefuses(group []analyze.Command, when string) {
-	state := func() (files []string) {
-		h.walk(h.root, func(name string, size int64) {
-			files = append(files, fmt.Sprint(name, size, crc32.ChecksumIEEE(h.content(name, size))))
-		})
-		return files
-	}
-	before := state()
-	out, err := h.paste(group)
-	require.Error(h, err, "%s, %s:\n%s", when, h.sh.program, out)
-	require.Equal(h, before, state(), "%s:\n%s", when, out)
+func (h *pasteHost) run(text string) (string, error) {
+	cmd := exec.Command(h.sh.program)
+	cmd.Dir = h.work
+	cmd.Env = []string{"PATH=" + h.sh.path, "ROOT=" + h.root}
+	cmd.Stdin = strings.NewReader("in_volume() { shift; \"$@\"; }\n" + hostPath.ReplaceAllString(text, "${1}"+h.root+"/${2}") + "\n")
+	out, err := cmd.CombinedOutput()
+	return text + "\n" + string(out), err
+}
+
+func (h *pasteHost) state(dir string) (files []string) {
+	h.walk(dir, func(name string, size int64) {
+		files = append(files, fmt.Sprint(strings.TrimPrefix(name, dir), size, crc32.ChecksumIEEE(h.content(name, size))))
+	})
+	return files
+}
+
+func (h *pasteHost) assertUnchangedBy(text, mistake string) {
+	before := h.state(h.root)
+	out, _ := h.run(text)
+	require.True(h, slices.Equal(before, h.state(h.root)), "%s, %s:\n%s", mistake, h.sh.program, out)
+	require.Contains(h, strings.TrimPrefix(out, text), "STOP: ", "%s, %s:\n%s", mistake, h.sh.program, text)
 }
 
 // runServer leaves what the servers of all families would: a later seqno, a later term, and longer logs.
@@ -213,6 +297,7 @@ func (h *pasteHost) runServer() {
 	metadata := make([]byte, 32)
 	binary.LittleEndian.PutUint64(metadata[16:], 1000)
 	written := map[string][]byte{"grastate.dat": []byte("seqno:   7777777\nsafe_to_bootstrap: 0\n"), "metadata1": metadata, "metadata2": metadata}
+	written["gvwstate.dat"] = []byte("my_uuid: 77777777-0000\n")
 	written["9000000000000000-9000000000000001"] = nil
 	written["9000000000000002-9000000000000003"] = nil
 	h.walk(h.data, func(name string, size int64) {
@@ -221,6 +306,7 @@ func (h *pasteHost) runServer() {
 			require.NoError(h, os.WriteFile(name, content, 0o600))
 		}
 	})
+	require.NoError(h, os.MkdirAll(h.data, 0o700))
 	for name, content := range written {
 		require.NoError(h, os.WriteFile(filepath.Join(h.data, name), content, 0o600))
 	}

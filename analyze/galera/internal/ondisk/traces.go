@@ -24,6 +24,7 @@ func (r *Reading) Traces() analyze.Traces {
 	t := analyze.Traces{
 		Logs:         m.Layout.Logs,
 		BackupLogs:   lists.Where(lists.Map(backupLogs, m.Layout.DataFile), m.Has),
+		Distinctive:  lists.Where([]string{m.RedoFile(), m.Layout.DataFile("auto.cnf"), m.Layout.Cache}, m.Has),
 		LooksRunning: m.Backup == nil && (m.View != nil || notShutDown),
 		Options:      m.effectiveOptions(),
 	}

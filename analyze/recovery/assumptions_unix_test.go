@@ -42,10 +42,10 @@ func TestAnEditTestsItsNodeAndItsServer(t *testing.T) {
 		{0, "my_uuid: aa-1", "inactive", ""},
 		{0, "", "failed", ""},
 		{1, "my_uuid: cc-1", "inactive", ""},
-		{0, "my_uuid: bb-1", "inactive", "This step is for db1."},
-		{1, "my_uuid: aa-1", "inactive", "This step is for other nodes."},
-		{0, "my_uuid: aa-1", "active", "Stop the server."},
-		{0, "my_uuid: aa-1", "activating", "Stop the server."},
+		{0, "my_uuid: bb-1", "inactive", "STOP: this is not db1"},
+		{1, "my_uuid: aa-1", "inactive", "STOP: this is not db2 or db3"},
+		{0, "my_uuid: aa-1", "active", "STOP: the server is running"},
+		{0, "my_uuid: aa-1", "activating", "STOP: the server is running"},
 	} {
 		for _, form := range []string{edits[test.edit].Run, recovery.Pasted(edits[test.edit])} {
 			h.must("echo 'seqno: -1' >state; echo " + test.unit + " >unit; rm -f view; [ -z '" + test.view + "' ] || echo " + test.view + " >view")
@@ -89,5 +89,71 @@ func TestASingleServerThatHasRunIsNotReplaced(t *testing.T) {
 		unchanged := func(*recovery.Host) []recovery.Guard { return []recovery.Guard{guard} }
 		out, ok := h.run(recovery.Commands(recovery.Guarded(aside, unchanged))[0].Run)
 		assert.Equal(t, test.isUnchanged, ok, "%s: %s", name, out)
+	}
+}
+
+// TestAStartTestsWhatTheEarlierStepsHaveLeft: a bootstrap needs its own node and its edit, and an emptied node its emptying.
+func TestAStartTestsWhatTheEarlierStepsHaveLeft(t *testing.T) {
+	h := newMockHost(t, map[string]string{"systemctl": "", "galera_new_cluster": "touch started"})
+	state, view := filepath.Join(h.dir, "state"), filepath.Join(h.dir, "view")
+	base, joiner := recovery.NewHost("db1", "mariadb", "db1", "", ""), recovery.NewHost("db2", "mariadb", "db2", "", "")
+	base.Data, joiner.Data = h.dir, h.dir
+	commands := recovery.Commands(recovery.Guarded([]recovery.Action{
+		{Op: recovery.Stop, Host: base}, {Op: recovery.Stop, Host: joiner},
+		{Op: recovery.Edit, Host: base, Path: state, Lines: []string{"seqno: 7"}},
+		{Op: recovery.SetAside, Host: joiner, Path: state, Leaves: []recovery.Guard{recovery.IsEmptied(state)}},
+		{Op: recovery.Bootstrap, Host: base},
+		{Op: recovery.Start, Host: joiner, Overwrites: true},
+	}, func(on *recovery.Host) []recovery.Guard {
+		return []recovery.Guard{recovery.HasIdentity(view, "my_uuid", on.Node), recovery.HasValue(state, "seqno", "-1")}
+	}))
+	bootstrap, start := commands[3], commands[4]
+	for _, test := range []struct {
+		command        analyze.Command
+		files, refusal string
+	}{
+		{bootstrap, "echo 'seqno: 7' >state; echo my_uuid: db1 >view", ""},
+		{bootstrap, "echo 'seqno: 7' >state; echo my_uuid: db2 >view", "this is not db1"},
+		{bootstrap, "echo 'seqno: -1' >state", "do the earlier steps"},
+		{start, "true", ""},
+		{start, "echo 'seqno: -1' >state", "not emptied"},
+	} {
+		for _, form := range []string{test.command.Run, recovery.Pasted(test.command), test.command.Work.Script} {
+			h.must("rm -f state view; " + test.files)
+			out, ok := h.run(form)
+			assert.Equal(t, test.refusal == "", ok, "%s: %s", test.files, out)
+			assert.Contains(t, out, test.refusal)
+		}
+	}
+}
+
+// Separate steps would wait for each other.
+func TestNodesThatStartTogetherShareTheirCommand(t *testing.T) {
+	hosts := []*recovery.Host{recovery.NewHost("db1", "mariadb", "db1", "", ""), recovery.NewHost("db2", "mariadb", "db2", "", "")}
+	actions := slices.Concat(recovery.Each(hosts, recovery.Action{Op: recovery.Stop}), recovery.Each(hosts, recovery.Action{Op: recovery.Start}))
+	actions[3].Overwrites = true
+	commands := recovery.Commands(recovery.Guarded(actions, func(*recovery.Host) []recovery.Guard {
+		return []recovery.Guard{recovery.HasValue("/state", "seqno", "-1")}
+	}))
+	assert.Equal(t, []string{"db1, db2", "db1, db2"}, lists.Map(commands, func(c analyze.Command) string { return c.Node }))
+}
+
+// The addresses of the other members of a large cluster do not fit on a line, so a step tests for its own.
+func TestAMemberOfALargeClusterIsKnownByItsSetting(t *testing.T) {
+	h := newMockHost(t, map[string]string{})
+	settings, segment := filepath.Join(h.dir, "local.db"), filepath.Join(h.dir, "open-1")
+	var actions []recovery.Action
+	for _, node := range strings.Fields("1 2 3 4 5 6 7 8 9") {
+		actions = append(actions, recovery.Action{Op: recovery.Rename, Host: &recovery.Host{Node: node}, Path: segment, To: segment + node})
+	}
+	first := recovery.Commands(recovery.Guarded(actions, func(on *recovery.Host) []recovery.Guard {
+		return []recovery.Guard{recovery.HasSetting(settings, "address", "10.0.0."+on.Node+":8443")}
+	}))[0]
+	assert.NotContains(t, first.Why, "would also run")
+	assert.Contains(t, first.Why, "cannot test")
+	for files, runs := range map[string]bool{"echo address10.0.0.1:8443 >local.db": true, "echo address10.0.0.9:8443 >local.db": false, "true": true} {
+		h.must("rm -f local.db open-11; touch open-1; " + files)
+		out, ok := h.run(first.Run)
+		assert.Equal(t, runs, ok, "%s: %s", files, out)
 	}
 }

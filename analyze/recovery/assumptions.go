@@ -1,0 +1,354 @@
+package recovery
+
+import (
+	"cmp"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/shell"
+)
+
+// The Guards of an action are its assumptions, in the order of their tests: the shell may write, this is the right node,
+// its files are the analyzed ones, and its server is stopped. Pasted blocks, Command.Run and recover.sh are all written from them.
+// The server comes last: "stop it" is the wrong advice on another node, and for a server that has changed its files.
+
+// A subject is what a Guard is about.
+type subject uint8
+
+const (
+	aboutFiles subject = iota
+	aboutAccess
+	aboutNode
+	aboutServer
+)
+
+// The messages of failed tests. For analyzeAgain see dieFunction.
+const (
+	analyzeAgain  = "analyze again"
+	needsRoot     = "run this as root"
+	needsStop     = "the server is running: stop it"
+	needsLastStep = "do the earlier steps, or analyze again"
+	needsCopy     = "prepare the copy first"
+	notEmptied    = "not emptied, or it has run since: analyze again"
+)
+
+// stateDependent are the operations that lose data, or pick the wrong node, once a server has
+// run since the analysis. The others only add files.
+var stateDependent = []Op{SetAside, Place, Renew, CutLine, Remove, Rename, Edit, EditList, Cut, Write, Append}
+
+// Guarded ties the edits, installations, bootstraps and overwriting starts of a plan to their nodes and files. unchanged
+// returns the identities of a host, and the guards that hold on it until its server runs again; nil if it was not analyzed.
+// A guard ends where the actions themselves change its file, or start that server.
+func Guarded(actions []Action, unchanged func(*Host) []Guard) []Action {
+	out := withReplacements(actions) // the installations of two nodes are not the same action
+	nodes := newNodeStates(out, unchanged)
+	for i, a := range out {
+		node := nodes.byName[a.Host.Node]
+		out[i] = node.bind(a)
+		node.apply(a)
+	}
+	nodes.reset()
+	bindToNodes(out, nodes)
+	return withoutSplitStarts(out)
+}
+
+// A nodeState has what is known to hold on a node at one point of a plan.
+type nodeState struct {
+	name     string
+	analyzed []Guard // before the first action
+	guards   []Guard
+	edited   map[string]bool // paths
+
+	isStopped   bool
+	hasStarted  bool
+	isUncertain bool // a command or a task may have changed any of its files
+	hasWarned   bool
+}
+
+// nodeStates are the nodes of a plan.
+type nodeStates struct {
+	all    []*nodeState
+	byName map[string]*nodeState
+}
+
+func newNodeStates(actions []Action, unchanged func(*Host) []Guard) *nodeStates {
+	nodes := &nodeStates{byName: map[string]*nodeState{}}
+	for _, a := range actions {
+		if nodes.byName[a.Host.Node] == nil {
+			n := &nodeState{name: a.Host.Node, analyzed: unchanged(a.Host)}
+			nodes.byName[n.name] = n
+			nodes.all = append(nodes.all, n)
+		}
+	}
+	nodes.reset()
+	return nodes
+}
+
+// reset returns to the point before the first action.
+func (nodes *nodeStates) reset() {
+	for _, n := range nodes.all {
+		*n = nodeState{name: n.name, analyzed: n.analyzed, guards: n.analyzed, edited: map[string]bool{}}
+	}
+}
+
+// bind returns the action with the guards and the identities that hold before it.
+func (n *nodeState) bind(a Action) Action {
+	if a.startsServer() {
+		return n.bindStart(a)
+	}
+	if !a.changes() && a.To == "" || a.Recursive || path.Base(a.Path) == holdFile { // a pod is held whatever its volume has
+		return a
+	}
+	isCommand := a.Op == Run && a.Host.seesFiles() && !a.isTask()
+	usesState := isCommand || slices.Contains(stateDependent, a.Op)
+	switch {
+	case len(a.Guards) > 0:
+	case a.Op == Configure && !n.edited[path.Clean(a.Path)]:
+		a.Guards = []Guard{hasOption(a.Lines)}
+	case usesState:
+		a.Guards = lists.Where(n.guards, func(g Guard) bool { return g.about == aboutFiles && !g.isLocal && !g.isForStart })
+	}
+	isChanged := func(g Guard) bool { return g.isLocal && slices.ContainsFunc(a.changedFiles(), g.isAffectedBy) }
+	a.Guards = slices.Concat(a.Guards, lists.Where(n.guards, isChanged))
+	if len(n.analyzed) == 0 || n.hasStarted || !usesState && a.Op != PlaceTree && a.Op != Clone {
+		return a
+	}
+	if len(a.Guards) == 0 && !n.isReplacing(a) {
+		a = n.withoutFileTest(a)
+	}
+	a.Guards = slices.Concat(a.Guards, lists.Where(n.guards, isIdentity))
+	a.isBound = true
+	return a
+}
+
+// isReplacing reports whether an action installs what an earlier one has set aside. Its staging takes the guards of that one.
+func (n *nodeState) isReplacing(a Action) bool {
+	return (a.Op == Place || a.Op == PlaceTree || a.Op == Clone) && n.edited[path.Clean(a.Path)]
+}
+
+// bindStart guards a bootstrap, and a start that lets a transfer overwrite the node. A command of a cluster manager or
+// of kubectl is typed on any host, and starts other nodes too.
+func (n *nodeState) bindStart(a Action) Action {
+	isRisky := a.Op == Bootstrap || a.Op == Start && a.Overwrites && n.isStopped
+	if !isRisky || len(n.analyzed) == 0 || n.hasStarted || !a.Host.seesFiles() || a.Host.Together() {
+		return a
+	}
+	guards := lists.Where(n.guards, func(g Guard) bool { return !g.isLocal && (isIdentity(g) || g.isWritten || !n.isUncertain) })
+	if len(guards) == 0 && a.Op == Start {
+		return a
+	}
+	unguarded := a
+	a.unguarded = &unguarded
+	if at := slices.IndexFunc(guards, func(g Guard) bool { return g.refusal == notEmptied }); at >= 0 { // no other node passes that
+		a.Guards = slices.Concat(a.Guards, guards[at:at+1])
+		return a
+	}
+	a = n.withoutFileTest(a)
+	a.Guards = slices.Concat(a.Guards, guards)
+	a.Dir = a.Host.Data
+	a.isBound = true
+	return a
+}
+
+// withoutFileTest lets the first step of a node say so if the evidence allows no test of its files, as for a running server.
+func (n *nodeState) withoutFileTest(a Action) Action {
+	if !n.hasWarned && !slices.ContainsFunc(n.analyzed, func(g Guard) bool { return g.about == aboutFiles }) {
+		n.hasWarned = true
+		a.Why = withSentence(a.Why, "this cannot test whether the data has changed since the analysis")
+	}
+	return a
+}
+
+func withSentence(why, clause string) string {
+	if why == "" {
+		return clause
+	}
+	return why + ". " + prose.Sentence(clause)
+}
+
+// apply ends the guards that an action falsifies, and adds those that it makes true.
+func (n *nodeState) apply(a Action) {
+	switch {
+	case a.Op == Stop, a.Op == Disable:
+		n.isStopped = true
+	case a.startsServer():
+		n.guards = nil
+		n.hasStarted = true
+	case a.hasUnknownEffect():
+		n.isUncertain = true
+		n.guards = lists.Where(n.guards, func(g Guard) bool { return !g.isWritten })
+	case (a.changes() || a.To != "") && !a.Recursive:
+		for _, file := range a.changedFiles() {
+			n.edited[file] = true
+		}
+		before := n.guards
+		n.guards = append(lists.Where(before, func(g Guard) bool { return !a.ends(g) }), a.leaves(before)...)
+	}
+}
+
+// ends reports whether a guard may fail after the action.
+func (a Action) ends(g Guard) bool {
+	switch {
+	case a.Recovers && g.isDigest:
+		return true
+	case a.Op == CarryOver:
+		return false
+	case a.Op == Edit && a.Only == "" && g.key != "" && g.about == aboutFiles && path.Clean(g.file) == path.Clean(a.Path):
+		return a.lineWith(g.key) != ""
+	}
+	return slices.ContainsFunc(a.changedFiles(), g.isAffectedBy)
+}
+
+// lineWith returns the line that an Edit writes for a key, "" if there is none.
+func (a Action) lineWith(key string) string {
+	return lists.First(a.Lines, func(line string) bool { return strings.HasPrefix(line, key+":") })
+}
+
+// leaves returns the guards that hold after the action. An edited file is known by the line that was written.
+func (a Action) leaves(before []Guard) []Guard {
+	guards := lists.Map(a.Leaves, func(g Guard) Guard {
+		g.isForStart = true
+		g.isWritten = true
+		if g.about == aboutFiles {
+			g.refusal = cmp.Or(g.refusal, needsLastStep)
+		}
+		return g
+	})
+	old := lists.First(before, func(g Guard) bool { return g.about == aboutFiles && path.Clean(g.file) == path.Clean(a.Path) })
+	if a.Op != Edit || len(a.Lines) == 0 || old.file != "" && !a.ends(old) {
+		return guards
+	}
+	written := hasLines(a.Path, []string{cmp.Or(a.lineWith(old.key), a.Lines[0])})[0]
+	written.refusal = needsLastStep
+	written.isWritten = true
+	return append(guards, written)
+}
+
+func (a Action) isTask() bool { return a.Op == Run && strings.HasPrefix(a.Text, analyze.Task("")) }
+
+// hasUnknownEffect reports whether an action may change any file, or start the server.
+func (a Action) hasUnknownEffect() bool {
+	return a.Op == Run && a.To == "" && !a.IsHarmless && !a.IsTest
+}
+
+// withoutSplitStarts removes the guards from starts that have to run at the same time, unless all have the same ones.
+// Otherwise they would become separate steps, and the first would wait for the others.
+func withoutSplitStarts(actions []Action) []Action {
+	for first, end := 0, 0; first < len(actions); first = end {
+		a := actions[first]
+		end = first + 1
+		for end < len(actions) && a.Op == Start && actions[end].Op == Start && !a.Later && !actions[end].Later {
+			end++
+		}
+		together := actions[first:end]
+		if !slices.ContainsFunc(together, func(b Action) bool { return !slices.Equal(a.Guards, b.Guards) || a.Why != b.Why }) {
+			continue
+		}
+		for i, b := range together {
+			if b.unguarded != nil {
+				together[i] = *b.unguarded
+			}
+		}
+	}
+	return actions
+}
+
+// withHostAssumptions adds the tests that need no evidence: of access, and of the server. A stop can be skipped, and a
+// socket can start a daemon again.
+func withHostAssumptions(actions []Action) []Action {
+	out := slices.Clone(actions)
+	isStopped := map[string]bool{}
+	for i, a := range out {
+		switch h := a.Host; {
+		case !h.seesFiles():
+			out[i].awaitsStop = isStopped[h.Node] && a.changes() && a.Op != Run
+		case a.isBound || isStopped[h.Node] && a.risksData():
+			out[i].Guards = slices.Concat([]Guard{a.accessGuard()}, a.Guards)
+			if isStopped[h.Node] && a.Op != Start { // a start does nothing to a running server, but a bootstrap may restart it
+				out[i].Guards = append(out[i].Guards, h.stoppedGuard(prose.Either(a.Op == Bootstrap, "the server is running already", needsStop)))
+			}
+		}
+		switch {
+		case a.Op == Stop, a.Op == Disable:
+			isStopped[a.Host.Node] = true
+		case a.startsServer() && a.Host.Together():
+			clear(isStopped)
+		case a.startsServer(), a.hasUnknownEffect() && !a.isTask():
+			isStopped[a.Host.Node] = false
+		}
+	}
+	return out
+}
+
+// risksData reports whether an action on a host that was not analyzed needs the tests of this file. With them a pasted
+// block also tests that it has not run before, which a directory always allows.
+func (a Action) risksData() bool {
+	movesData := a.Op == Renew || a.Op == SetAside && (a.isReplaced || a.Path == a.Host.Data)
+	return movesData || a.phase != copyAndInstall || slices.Contains(stateDependent, a.Op) && len(a.Guards) > 0
+}
+
+// accessGuard holds if the shell may change the directory in which the action works.
+func (a Action) accessGuard() Guard {
+	dir := cmp.Or(a.Dir, a.workingDirectory(), path.Dir(path.Clean(cmp.Or(a.Path, a.To))))
+	if a.isMountPoint() {
+		dir = a.Path
+	}
+	return Guard{about: aboutAccess, before: "[ -w ", file: dir, after: " ]", refusal: needsRoot}
+}
+
+// stoppedGuard holds if the server neither runs nor starts.
+func (h *Host) stoppedGuard(refusal string) Guard {
+	g := Guard{about: aboutServer, refusal: refusal}
+	switch {
+	case !h.isStopped().IsEmpty():
+		g.code = h.isStopped()
+	case h.users() != "":
+		g.code = shell.Pipe(shell.Cmd("! "+h.users()), shell.Cmd("grep ."))
+	case h.Remote():
+		g.code = shell.Pipe(shell.Cmd("! "+h.kubectl()+Line(" get pod %s", h.claim().pod), "--ignore-not-found -o name"), shell.Cmd("grep ."))
+	case h.engine() != "":
+		g.code = shell.Pipe(shell.Cmd("! "+h.engine()+Line(" inspect -f '{{.State.Running}}' %s", containerName(h))), shell.Cmd("grep -qx true"))
+	default:
+		g.before = `! ls -l /proc/*/fd 2>/dev/null | grep -qF "> $(readlink -f `
+		g.file = cmp.Or(h.Live, h.Data)
+		g.after = ` || echo -)/"`
+		g.refusal = "a process has the data open: stop the server"
+	}
+	return g
+}
+
+// isStopped is the test of the host's service manager, empty if it has none.
+func (h *Host) isStopped() shell.Code {
+	switch {
+	case h.HasUnit():
+		return shell.Pipe(shell.Cmd("! systemctl is-active "+h.Service.Unit), shell.Cmd("grep -qE '^(de)?activ'"))
+	case h.traits().hasSnaps && h.Service.Snap != "":
+		return shell.Cmd("! snap services " + h.Service.Snap + " | grep -qw active")
+	}
+	return shell.Code{}
+}
+
+// engine returns the program that runs the host's containers, "" if it has none.
+func (h *Host) engine() string {
+	if e, ok := h.environment().(interface{ engine() string }); ok {
+		return e.engine()
+	}
+	return ""
+}
+
+func (e *container) engine() string { return e.program }
+
+// afterStop lets a command that runs in a volume fail while the server runs. Only the operator's shell can tell that.
+func (c command) afterStop(h *Host) command {
+	g := h.stoppedGuard(needsStop)
+	test := shell.Or(g.code, shell.Cmd(Line("! echo %s", "STOP: "+g.refusal)))
+	c.code = shell.And(test, c.code)
+	if c.block != nil && c.block.Within != "" {
+		c.block.Within = test.Block() + " &&\n" + c.block.Within
+	}
+	return c
+}

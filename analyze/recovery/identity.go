@@ -1,0 +1,180 @@
+package recovery
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/shell"
+)
+
+// An identity is a Guard that says how a node can be told from the others. Guarded turns it into a test for the values
+// of the other nodes. So a node also passes if a stop has deleted the file, or a restart has changed it.
+
+// HasIdentity is the identity of a node whose file has the line "key: value...". value is "" if the evidence has none.
+func HasIdentity(file, key, value string) Guard {
+	return Guard{about: aboutNode, file: file, key: key + ": *", value: value}
+}
+
+// HasSetting is an identity that no run of the server changes: in a file, value follows an extended regular expression.
+func HasSetting(file, pattern, value string) Guard {
+	return Guard{about: aboutNode, file: file, key: pattern, value: value, isStable: true}
+}
+
+// HasFingerprint is the identity of a node by analyze.Observation.Fingerprint. file is the path of FingerprintFile on the host.
+func HasFingerprint(file string, seen *analyze.Observation) Guard {
+	const digits = 4
+	g := Guard{about: aboutNode, file: file, key: path.Base(file), isDigest: true}
+	if len(seen.Fingerprint) >= digits {
+		g.value = seen.Fingerprint[:digits]
+	}
+	return g
+}
+
+// isIdentity reports whether a guard has not become a test yet.
+func isIdentity(g Guard) bool { return g.about == aboutNode && g.refusal == "" }
+
+// A nodeTest refuses the nodes that an action is not for.
+type nodeTest struct {
+	guards     []Guard
+	lookalikes []string // the nodes that pass all tests
+}
+
+// bindToNodes replaces the identities among the guards of each action by tests that fail on the nodes that do not do the
+// same. Nodes that do the same get the same tests, and still share a step. Where another node passes, the step says so.
+func bindToNodes(actions []Action, nodes *nodeStates) {
+	doers := map[string][]*nodeState{}
+	for _, a := range actions {
+		if a.isBound {
+			doers[a.effect()] = append(doers[a.effect()], nodes.byName[a.Host.Node])
+		}
+	}
+	tests := map[string]nodeTest{}
+	for i, a := range actions {
+		identities := lists.Where(a.Guards, isIdentity)
+		actions[i].Guards = lists.Where(a.Guards, func(g Guard) bool { return !isIdentity(g) })
+		if a.isBound && !a.Host.Remote() { // a command for a pod names its volume
+			key := a.effect() + fmt.Sprint(lists.Map(identities, func(g Guard) string { return g.key + " " + g.file }))
+			test, isKnown := tests[key]
+			if !isKnown {
+				test = newNodeTest(identities, a.fileGuards(), doers[a.effect()], nodes.all)
+				tests[key] = test
+			}
+			actions[i].Guards = slices.Concat(test.guards, actions[i].Guards)
+			if len(test.lookalikes) > 0 && !nodes.byName[a.Host.Node].isReplacing(a) {
+				actions[i].Why = withSentence(a.Why, "check the host: this would also run on "+prose.JoinFirst(test.lookalikes, 4))
+			}
+		}
+		nodes.byName[a.Host.Node].apply(a)
+	}
+}
+
+// newNodeTest takes the identity that refuses the most of the other nodes, and more of them while any node would pass.
+func newNodeTest(identities, fileGuards []Guard, own, all []*nodeState) (test nodeTest) {
+	isOwn := map[*nodeState]bool{}
+	for _, n := range own {
+		isOwn[n] = true
+	}
+	own = lists.Where(all, func(n *nodeState) bool { return isOwn[n] })
+	others := lists.Where(all, func(n *nodeState) bool { return !isOwn[n] && len(n.analyzed) > 0 })
+	for len(others) > 0 {
+		var best Guard
+		passing := others
+		for _, identity := range identities {
+			g, refuses := identityTest(identity, own, others)
+			if rest := lists.Where(others, func(n *nodeState) bool { return !refuses(identityIn(n.guards, identity.key)) }); len(rest) < len(passing) {
+				best, passing = g, rest
+			}
+		}
+		others = lists.Where(passing, func(n *nodeState) bool { return n.mayPass(fileGuards) })
+		if best == (Guard{}) {
+			break
+		}
+		test.guards = append(test.guards, best)
+	}
+	test.lookalikes = lists.Map(others, func(n *nodeState) string { return n.name })
+	return test
+}
+
+// identityIn returns the value of the identity with a key among the guards, "" if there is none.
+func identityIn(guards []Guard, key string) string {
+	return lists.First(guards, func(g Guard) bool { return isIdentity(g) && g.key == key }).value
+}
+
+// mayPass reports whether the guards on files may hold on the node. Those with a filter accept a range of states.
+func (n *nodeState) mayPass(guards []Guard) bool {
+	return !slices.ContainsFunc(guards, func(g Guard) bool {
+		return g.filter.IsEmpty() && !slices.Contains(n.guards, g) && !slices.Contains(n.analyzed, g)
+	})
+}
+
+// identityTest returns the test by one identity, and which values it refuses. Values match as prefixes.
+func identityTest(identity Guard, own, others []*nodeState) (test Guard, refuses func(value string) bool) {
+	const maxPattern = 72 // it has to fit on a line
+	valueOf := func(n *nodeState) string { return identityIn(n.analyzed, identity.key) }
+	ownValues := lists.Distinct(lists.Map(own, valueOf), func(value string) string { return value })
+	knowsOwn := !slices.Contains(ownValues, "")
+	if identity.isDigest && !knowsOwn { // copies of one donor can be equal
+		return test, func(string) bool { return false }
+	}
+	pattern := func(values []string) string {
+		alternatives := strings.Join(lists.Map(values, regexp.QuoteMeta), "|")
+		return prose.Either(identity.isDigest, "^", identity.key) + prose.Either(len(values) > 1, "("+alternatives+")", alternatives)
+	}
+	var foreign []string
+	isComplete := true
+	for _, value := range lists.Map(others, valueOf) {
+		switch matchesOwn := slices.ContainsFunc(ownValues, func(v string) bool { return strings.HasPrefix(v, value) }); {
+		case matchesOwn, slices.Contains(foreign, value):
+		case isComplete && len(pattern(append(foreign, value))) <= maxPattern:
+			foreign = append(foreign, value)
+		default:
+			isComplete = false
+		}
+	}
+	test = Guard{about: aboutNode, file: identity.file, refusal: notThisNode(own)}
+	refuses = func(value string) bool { return slices.Contains(foreign, value) }
+	switch {
+	case identity.isDigest:
+		test.before = Line("! head -c %d ", analyze.FingerprintBytes)
+		test.filter = shell.Pipe(shell.Cmd("sha256sum"), shell.Cmd(Line("grep -qE %s", pattern(foreign))))
+	case !isComplete && identity.isStable && knowsOwn && len(pattern(ownValues)) <= maxPattern: // grep has status 2 without the file
+		test.before = Line("grep -qsE %s ", pattern(ownValues))
+		test.allowsNoFile = true
+		refuses = func(value string) bool {
+			return value != "" && !slices.ContainsFunc(ownValues, func(v string) bool { return strings.HasPrefix(value, v) })
+		}
+	default:
+		test.before = Line("! grep -qsE %s ", pattern(foreign))
+	}
+	return test, refuses
+}
+
+func notThisNode(own []*nodeState) string {
+	const maxNames = 60
+	names := printable(strings.Join(lists.Map(own, func(n *nodeState) string { return n.name }), " or "))
+	return prose.Either(len(names) <= maxNames, "this is not "+names, "this step is for another host")
+}
+
+// fileGuards returns the guards on the state of files, each with its path.
+func (a Action) fileGuards() []Guard {
+	return lists.Where(a.guardsWithPaths(), func(g Guard) bool { return g.about == aboutFiles })
+}
+
+func (a Action) guardsWithPaths() []Guard {
+	return lists.Map(a.Guards, func(g Guard) Guard {
+		g.file = cmp.Or(g.file, a.Path)
+		return g
+	})
+}
+
+// effect is equal for actions that do the same on their hosts.
+func (a Action) effect() string {
+	return fmt.Sprint(a.Op, []string{path.Clean(a.Path), a.To, a.From, a.Only, a.Also, a.Text, a.Code.Line()}, a.Lines, a.Lists, a.Size, a.fileGuards())
+}
