@@ -18,6 +18,37 @@ type BackupSet struct {
 	Transactions uint64     `json:"transactions,omitempty"`
 	Reaches      string     `json:"reaches,omitempty" redact:"keep"` // the time and position of the last one
 	Seqno        uint64     `json:"seqno,omitempty"`                 // of the last one that has a seqno, 0 if none has
+
+	// These are for the page of the restore. They name tables, so no bundle stores them.
+	Sources string `json:"-"` // the backups and logs that the point needs
+	LastIn  string `json:"-"` // the last transaction of the point, "" if no log has it
+	LeftOut string `json:"-"` // the first one after it, "" if no log has one
+	Names   []Name `json:"-"` // the databases and tables in these
+}
+
+// A RestoreSummary is what the page of a restore shows.
+type RestoreSummary struct {
+	Point     string   `json:"point,omitempty"` // its time and position
+	IsCluster bool     `json:"cluster"`
+	Hosts     []string `json:"hosts"` // the first receives the backup
+	From      string   `json:"from,omitempty"`
+	LastIn    string   `json:"last_in,omitempty"`
+	LeftOut   string   `json:"left_out,omitempty"`
+	Keeps     string   `json:"keeps,omitempty"`
+	// Advice says how to name the hosts, "" if they have names.
+	Advice string `json:"advice,omitempty"`
+}
+
+// RestoreWork is the part that a command has in a restore. Markers are files in the work directory.
+type RestoreWork struct {
+	ID         string // the digits with which the new cluster UUID starts
+	Directory  string // the work directory on the hosts of the command
+	Marker     string // exists once the command has succeeded, "" if it leaves none
+	LastMarker string // exists once the first host has the promised data
+
+	Send        string  // the command copies the backup from this machine: its code, which calls the function root
+	MoveOutside string  // moves the server's files outside its data directory, from below $1 to below $2
+	Confirms    *Target // as in Work
 }
 
 // A KeptDump is a complete SQL dump of all databases of a server, with its accounts.
@@ -70,4 +101,9 @@ type Packing struct {
 type BackupSource interface {
 	// BackupSetOf returns nil unless the directory is a backup.
 	BackupSetOf(dir string) *BackupSet
+}
+
+// IsLoneRestore reports whether the cluster is a backup that was provided alone, and has the steps to restore it.
+func (c *Cluster) IsLoneRestore() bool {
+	return len(c.Nodes) == 1 && len(c.Plans) > 0 && c.Plans[0].Restore != nil
 }

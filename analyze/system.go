@@ -48,6 +48,9 @@ type Options struct {
 	// Names are further names by which the caller refers to nodes. Where a path allows several names, these are kept.
 	Names []string
 
+	// Onto are the hosts that a backup is restored onto, if no member is provided; the first receives it. For containers each is [NODE=]VOLUME.
+	Onto []string
+
 	// Omitted are the backups that were provided beside the nodes, the newest first.
 	Omitted []OmittedBackup
 

@@ -376,6 +376,8 @@ type Plan struct {
 	Save []string `json:"save,omitempty"`
 	// Replay is nil unless the plan rolls its base forward.
 	Replay *Replay `json:"replay,omitempty"`
+	// Restore is nil unless the plan replaces the data of all servers with a backup of MariaDB or MySQL.
+	Restore *RestoreSummary `json:"restore,omitempty"`
 	// Uncounted are further transactions to save: those of discarded nodes that Loses cannot count.
 	Uncounted []Loss `json:"-"`
 
@@ -552,6 +554,8 @@ type Work struct {
 	Reaches     uint64   // the position that a check demands, 0 if it demands none
 	AlsoStarts  []string // nodes that a cluster manager starts after this start, without a command of their own
 	Confirms    *Target  // set on the final check of a plan
+
+	Restore *RestoreWork // nil unless it is a step that only the restore of a backup has
 }
 
 // Notes returns what an operator has to know about the environments in which commands stop

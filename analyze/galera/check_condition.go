@@ -10,6 +10,9 @@ import (
 
 // checkCondition reports a directory whose data cannot be continued from.
 func checkCondition(_ *comparison, m *model) (found check.Problems) {
+	if m.isPartlyRestored() {
+		return unfinishedRestoreProblem(m)
+	}
 	switch m.Condition {
 	case incomplete:
 		if m.isEmptiedJoiner() {

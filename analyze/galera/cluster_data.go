@@ -11,6 +11,9 @@ import (
 // lacks says how much of the data of the recommended node m has not: a seqno
 // can also be a change of members. It is "" where that is not known.
 func (g *group) lacks(m *model) string {
+	if m.isPartlyRestored() {
+		return "partly restored"
+	}
 	if m.Condition == inconsistent {
 		return m.voteEvidence().label()
 	}

@@ -2,6 +2,7 @@ package galera
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
@@ -11,23 +12,37 @@ import (
 
 var _ analyze.DumpRestorer = System{}
 
-// JudgeDump implements analyze.DumpRestorer, for dumps of MariaDB.
+// JudgeDump implements analyze.DumpRestorer, for dumps of MariaDB, MySQL and their Galera clusters.
 func (System) JudgeDump(set *analyze.BackupSet, o analyze.Options) analyze.Cluster {
 	dump := set.Dump
+	product := productOfDump(dump)
 	r := recovery.Restore{
-		Set: set, Host: recovery.NewHost(dump.Name, ondisk.MariaDB, "", o.Host, ""), Release: ondisk.ReleaseOf(dump.Server), Bytes: dump.Size, Seqno: set.Seqno,
+		Set: set, Host: recovery.NewHost(dump.Name, product, "", o.Host, ""), Release: ondisk.ReleaseOf(dump.Server), Bytes: dump.Size, Seqno: set.Seqno,
 		Point: fmt.Sprint(dump.Completed.Unix(), dump.Size),
 	}
-	placeRestore(&r, dump.IsGalera, nil)
+	place := restorePlace{product: product, kind: o.Host, isGalera: dump.IsGalera, onto: o.Onto}
+	place.assign(&r)
 	d := plan.Draft{Base: dump.Name, Nodes: []plan.Node{{Name: dump.Name, Fate: analyze.FateKept}}}
-	completeRestoreDraft(&d, r, "the dump named "+dump.Name)
+	completeRestoreDraft(&d, r, place, "the dump named "+dump.Name)
 	node := &analyze.Node{
-		Name: dump.Name, Path: dump.Path, System: "galera", Product: ondisk.MariaDB, Member: "unknown", Host: o.Host, BackupSet: set, Standalone: !dump.IsGalera,
-		Position: analyze.Position{Bound: analyze.None},
-		Start:    analyze.Start{Outcome: analyze.Unknown, Server: dump.Server, Why: "an SQL dump is not a data directory"},
+		Name: dump.Name, Path: dump.Path, System: "galera", Product: product, Member: "unknown", Host: o.Host, BackupSet: set, Standalone: !dump.IsGalera,
+		Position: analyze.Position{Bound: analyze.None}, Names: set.Names,
+		Start: analyze.Start{Outcome: analyze.Unknown, Server: dump.Server, Why: "an SQL dump is not a data directory"},
 	}
 	return analyze.Cluster{
-		System: "galera", Product: ondisk.MariaDB, Nodes: []*analyze.Node{node}, Plans: plan.Build(d),
+		System: "galera", Product: product, Nodes: []*analyze.Node{node}, Plans: plan.Build(d),
 		Verdict: analyze.Verdict{Decided: true, MostRecent: []string{dump.Name}, Recommended: dump.Name, Reason: dump.Name + " is the selected backup"},
 	}
+}
+
+// productOfDump goes by the version of the server. MySQL has no releases 10 to 13, and an option can remove the name of MariaDB.
+func productOfDump(dump *analyze.KeptDump) string {
+	release := ondisk.ReleaseOf(dump.Server)
+	switch {
+	case release == [2]int{} || release[0] >= 10 && release[0] <= 13 || strings.Contains(strings.ToLower(dump.Server), "mariadb"):
+		return ondisk.MariaDB
+	case !dump.IsGalera:
+		return plainMySQL
+	}
+	return ondisk.ProductOf(ondisk.Percona, dump.Server)
 }

@@ -17,13 +17,6 @@ import (
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
-// The names of servers of which nothing was provided.
-const (
-	firstNode        = "first node"
-	otherNodes       = "every other node"
-	standaloneServer = "the server"
-)
-
 // needsRestore reports whether the directory is in place on no host.
 func (m *model) needsRestore() bool { return m.Backup != nil || m.Node.BackupSet != nil }
 
@@ -55,21 +48,6 @@ func (m *model) restore() recovery.Restore {
 	return r
 }
 
-// placeRestore names the servers of a restore. members are the hosts that were provided.
-func placeRestore(r *recovery.Restore, isGalera bool, members []*recovery.Host) {
-	r.Host.Node = prose.Either(isGalera, firstNode, standaloneServer)
-	if len(members) > 0 {
-		r.Host = members[0]
-		r.Others = members[1:]
-	}
-	r.Host.Standalone = !isGalera
-	if isGalera {
-		unnamed := *r.Host
-		unnamed.Node = otherNodes
-		r.Others = append(r.Others, &unnamed)
-	}
-}
-
 // draftLoneRestore restores a backup that was provided without any node. It needs no position.
 func draftLoneRestore(g *group) (plan.Draft, bool) {
 	if len(g.nodes) != 1 || !g.nodes[0].needsRestore() {
@@ -95,7 +73,12 @@ func draftRestore(g *group, base *model) (plan.Draft, bool) {
 		}
 	}
 	hasGaleraTables := base.Has(base.Layout.DataFile("mysql/wsrep_cluster.frm")) // encryption can hide the position
-	placeRestore(&r, base.Condition.usable() || hasGaleraTables || len(members) > 0, members)
+	place := restorePlace{
+		product: base.Node.Product, kind: cmp.Or(base.Node.Host, string(r.Host.Kind)), onto: g.options.Onto, members: members, hasMissingMembers: len(g.missing) > 0,
+		isGalera: base.Condition.usable() || hasGaleraTables || len(members) > 0,
+	}
+	place.assign(&r)
+	base.Node.Names = append(base.Node.Names, r.Set.Names...)
 
 	d := draftFates(g, base, actions)
 	r.Fixes = takeBackupFixes(&d, base, r.Host)
@@ -104,11 +87,11 @@ func draftRestore(g *group, base *model) (plan.Draft, bool) {
 			d.Nodes[i].Comparison.Losses = nil
 		}
 	}
-	completeRestoreDraft(&d, r, "the backup named "+base.name())
+	completeRestoreDraft(&d, r, place, "the backup named "+base.name())
 	if base.Backup != nil && base.Condition.usable() && !r.Set.IsSelection { // repair copies stored files only
 		d.Steps, d.Promise = repairSteps(g, base, actions)
 		if base.Backup.Prepared { // the copy lacks backup-my.cnf, which --prepare needs
-			d.Placement = fromRepairedCopy(r, base).Actions()
+			d.Placement = append(place.preface(r), fromRepairedCopy(r, base).Actions()...)
 		}
 	}
 	return d, d.IsFeasible()
@@ -144,14 +127,16 @@ func fromRepairedCopy(r recovery.Restore, base *model) recovery.Restore {
 }
 
 // completeRestoreDraft adds what the restores of all sources share.
-func completeRestoreDraft(d *plan.Draft, r recovery.Restore, source string) {
+func completeRestoreDraft(d *plan.Draft, r recovery.Restore, place restorePlace, source string) {
 	d.Strategy = "restore-backup"
 	d.ID = "continue-from-" + d.Base
 	d.Kind = analyze.Edit
 	d.Restored = true
 	d.Sought = r.Set.HasTarget // no newer member is wanted
-	d.Manual = true
-	d.Actions = r.Actions()
+	d.Manual = !r.HasCommands() || place.lacksVolumes()
+	d.Actions = append(place.preface(r), r.Actions()...)
+	d.Restore = r.Summary()
+	d.Restore.Advice = place.advice()
 	d.Title = plan.Title{After: []string{"restore " + source + prose.If(r.Host.Node != firstNode && !r.Host.Standalone, " on %s", r.Host.Node)}}
 	if len(r.Set.Logs) > 0 {
 		d.Title.After = append(d.Title.After, "replay "+prose.Count(r.Set.Transactions, "transaction")+" from "+prose.Count(len(r.Set.Logs), "binary log"))
@@ -160,8 +145,8 @@ func completeRestoreDraft(d *plan.Draft, r recovery.Restore, source string) {
 	d.Doubts = append(d.Doubts, "the files do not show how much was written after the backup")
 	d.Warnings = append(analyze.Notes(recovery.Commands(d.Actions)),
 		"The binary log starts again, without the replayed transactions. Rebuild any asynchronous replica, and archive the new logs in another folder.")
+	d.Warnings = append(d.Warnings, place.warnings()...)
 	if !r.Host.Standalone {
-		d.Actions[0].Why += prose.If(r.Host.Node == firstNode, ". Any member can be the first node")
 		d.Never = []analyze.Command{recovery.Never("leave another node running: it would keep serving the old data. " +
 			"The steps stop and empty all other nodes, and each receives an SST")}
 	}

@@ -15,6 +15,9 @@ func (g *group) drafts() []plan.Draft {
 	if p, ok := askForRightNames(g); ok {
 		return []plan.Draft{p}
 	}
+	if p, ok := askToFinishRestore(g); ok {
+		return []plan.Draft{p}
+	}
 	if p, ok := askToFinishReplay(g); ok {
 		return []plan.Draft{p}
 	}

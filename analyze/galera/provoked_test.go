@@ -150,6 +150,7 @@ func provocations(t *testing.T) []provocation {
 		{"LWG073", "n1", []maker{n("n1").with(func(m *model) { m.Engine.Swapped = []string{"t/a.ibd"} })}},
 		{"LWG074", "n1", []maker{n("n1").with(func(m *model) { m.Engine.Cut = []string{"t/a.ibd"} })}},
 		{"LWG075", "n1", []maker{n("n1").with(func(m *model) { m.Engine.UndoErased, m.Engine.Seqno = true, 20 })}},
+		{"LWG195", "n1", []maker{n("n1").with(func(m *model) { m.Sizes["lastwrite-restore-unfinished"] = 0 })}},
 		{"LWG131", "n1", []maker{n("n1").with(func(m *model) { m.Sizes["mysql/lastwrite_replay_unfinished.frm"] = 1 })}},
 		{"LWG130", "", []maker{n("n1"), node(t, "n2", 1, common, writes("x", 3)).with(withoutTable)}},
 		{"LWG076", "n1", []maker{n("n1").with(func(m *model) { m.Tables.FullText, m.Tables.Indexed = []string{"t/FTS_1.ibd"}, []string{"t/a.frm"} })}},

@@ -3,6 +3,7 @@ package recovery
 import (
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
@@ -110,6 +111,8 @@ type Action struct {
 	isReadLater bool // SetAside: a later action reads the renamed file
 	endsReplay  bool // Run: as in analyze.Work
 	usesHelper  bool // Run: it calls in_volume
+
+	restore *analyze.RestoreWork // Run: its part in the restore of a backup
 
 	// See Guarded.
 	isBound    bool    // it tests its node

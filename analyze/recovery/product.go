@@ -33,6 +33,10 @@ func programs(product string) program {
 		})
 	case "mysql-wsrep":
 		return galeraProgram("MySQL with Galera", Service{Unit: "mysqld", Bootstrap: "mysqld_bootstrap", Client: "mysql"})
+	case "mysql": // without Galera. Its unit is mysql in Debian packages, and mysqld in RPMs (MySQL manual, "Managing MySQL Server with systemd")
+		p := galeraProgram("", Service{Unit: "mysql$([ -d /etc/dpkg ] || echo d)", Client: "mysql"})
+		p.isGalera = false
+		return p
 	case "garbd":
 		return program{service: Service{Unit: "garb"}}
 	case "manticore":
@@ -93,8 +97,13 @@ func galeraProgram(notRun string, s Service) program {
 	serves := func(h *Host) shell.Code {
 		return h.environment().ask(h, SQL("SHOW STATUS LIKE %s", "wsrep_cluster_status"))
 	}
+	probe := func(h *Host, p *analyze.Probe) {
+		if !h.Standalone {
+			h.probeGalera(p)
+		}
+	}
 	return program{
-		service: s, data: "/var/lib/mysql", notRun: notRun, isGalera: true, serves: serves, probe: (*Host).probeGalera,
+		service: s, data: "/var/lib/mysql", notRun: notRun, isGalera: true, serves: serves, probe: probe,
 		journal: []string{"mariadb.service", "mysql.service", "mysqld.service", "mysql@bootstrap.service"},
 	}
 }

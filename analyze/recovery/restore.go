@@ -1,8 +1,8 @@
 package recovery
 
 import (
-	"cmp"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -22,19 +22,41 @@ type Restore struct {
 	Bytes   int64   // of the data
 	Seqno   uint64  // at which the new cluster starts
 	Fixes   []Action
+
+	// Unanalyzed names the hosts of which no files were provided. The steps ask them for their data directories.
+	Unanalyzed []string
+	// HasUnnamedMembers says that the last of Others stands for any number of nodes.
+	HasUnnamedMembers bool
 }
 
 // A restoreRun is a Restore with the places of its files in the work directory.
 type restoreRun struct {
 	Restore
 	staging *Staging
+	first   restoreHost
+	joiners []restoreHost
 	backups []string // the full backup, then its increments
 	logs    []string
 	dump    string
+
+	keepsHistory bool // another plan takes the backup for one of its nodes
 }
+
+// A restoreHost is a host with its work directory. If only the host knows its data directory, Data is a symbolic link in there.
+type restoreHost struct {
+	*Host
+	work      string
+	usualData string // Data as the analysis assumes it
+}
+
+func (h restoreHost) isLinked() bool { return h.Data != h.usualData }
+
+func (h restoreHost) marker(name string) string { return path.Join(h.work, name) }
 
 func (r Restore) run() *restoreRun {
 	run := &restoreRun{Restore: r, staging: NewStaging(r.Host, fmt.Sprint(r.Point, r.Set.Transactions, r.Set.Stop))}
+	run.first = run.place(r.Host)
+	run.joiners = lists.Map(r.Others, run.place)
 	run.backups = lists.Map(r.Set.Backups, func(b analyze.KeptBackup) string { return run.staging.Add(b.KeptFile) })
 	if r.Set.Dump != nil {
 		run.dump = run.staging.Add(r.Set.Dump.KeptFile)
@@ -43,54 +65,70 @@ func (r Restore) run() *restoreRun {
 	return run
 }
 
-// Preparation returns the actions that need no stopped server.
+func (r *restoreRun) place(original *Host) restoreHost {
+	h := *original
+	placed := restoreHost{Host: &h, work: workDirectory(original, r.staging.id), usualData: h.Data}
+	if slices.Contains(r.Unanalyzed, h.Node) && h.hasPrograms() {
+		h.Data = placed.marker(dataLink)
+	}
+	if r.isMariaDB() || original == r.Host { // an SST by XtraBackup spares no name, and the first node receives none
+		h.Spared = "lost+found"
+	}
+	if h.Standalone {
+		h.Service.Joined = Said{}
+	}
+	return placed
+}
+
+// Preparation returns the actions that need no stopped server, for a backup that another plan installs with Installation.
 func (r Restore) Preparation() []Action {
 	run := r.run()
-	work := slices.Concat(run.prepare(), run.writeSQL()) // they name their programs
-	actions := run.staging.Actions(r.Bytes)
-	if !run.isOnHost() {
-		return append(actions, work...)
+	run.keepsHistory = true
+	return run.preparation()
+}
+
+func (r *restoreRun) preparation() []Action {
+	var actions []Action
+	if r.HasCommands() {
+		actions = lists.Map(r.hosts(), r.checkHost)
+	} else {
+		actions = []Action{r.step(r.first, "create a work directory", "", r.createWorkDirectory(r.first), markChecked)}
 	}
-	checks := lists.Map(append([]*Host{r.Host}, r.Others...), run.recordPaths)
-	return slices.Concat(actions[:1], checks, actions[1:], work, []Action{run.checkFirstHost()}, lists.Map(r.Others, run.checkJoiner))
+	send := r.staging.Actions(r.Bytes)
+	send[len(send)-1].restore = r.work(r.first, r.staging.Marker())
+	if w := send[len(send)-1].restore; w != nil {
+		w.Send = r.staging.send().Block()
+	}
+	return slices.Concat(actions, send, []Action{r.prepare()})
 }
 
 // Installation replaces the data of Host, whose server is stopped, with the backup. It ends with writeState, which
 // expects the files in Host.Data.
 func (r Restore) Installation(writeState Action) []Action {
 	run := r.run()
-	if !run.isOnHost() {
+	run.keepsHistory = true
+	if !r.HasCommands() {
 		return []Action{run.installByHand(), writeState}
 	}
-	isExpected := commandf(`[ "$DATA" -ef %s ]`, r.Host.Data)
-	writeState.Guards = append(writeState.Guards, Exists(run.staging.Dir+"/installed"))
-	return []Action{run.setAside(r.Host, isExpected), run.install(shell.Code{}), writeState}
+	writeState.Guards = append(writeState.Guards, Exists(run.first.marker(MarkerInstalled)))
+	return append(run.empty(run.hosts()), run.install(), writeState)
 }
 
 // Actions returns all steps, up to the check of the restored point on every server.
 func (r Restore) Actions() []Action {
 	run := r.run()
-	if !run.isOnHost() {
-		return append(r.Preparation(), run.finishByHand()...)
+	if !r.HasCommands() {
+		return append(run.preparation(), run.finishByHand()...)
 	}
-	all := append(slices.Clone(r.Others), r.Host)
-	stop := Action{Op: Stop, Why: "only if all steps so far have succeeded. Do this even after a crash" + prose.If(!r.Host.Standalone, ", and stop any arbitrator")}
-	if r.Host.IsPackaged() {
-		stop.Guards = []Guard{Exists(run.staging.Dir + "/ready"), IsMissing(run.staging.Dir + "/emptied")}
-	}
-	actions := append(r.Preparation(), Each(all, stop)...)
-	for _, h := range all {
-		actions = append(actions, run.setAside(h, shell.Code{}))
-	}
-	if r.Host.Standalone {
-		return slices.Concat(actions, []Action{run.install(shell.Code{})}, r.Fixes, run.replay(), run.startStandalone())
-	}
-	noBootstrap := run.writeState("00000000-0000-0000-0000-000000000000", "-1", "0")
-	return slices.Concat(actions, []Action{run.install(noBootstrap)}, r.Fixes, run.replay(), run.startCluster())
+	return slices.Concat(run.preparation(), run.stop(), run.empty(run.hosts()), []Action{run.install()}, r.Fixes, run.replay(), run.start())
 }
 
-// isOnHost reports whether the shell of the host has the server's files, options and programs.
-func (r *restoreRun) isOnHost() bool { return r.Host.environment().hasPrograms(r.Host) }
+// HasCommands reports whether every step is a command. That needs a shell that sees the server's files, and can run its programs.
+func (r Restore) HasCommands() bool { return r.Host.hasPrograms() || r.Host.imageEngine() != "" }
+
+func (h *Host) hasPrograms() bool { return h.environment().hasPrograms(h) }
+
+func (r *restoreRun) hosts() []restoreHost { return append([]restoreHost{r.first}, r.joiners...) }
 
 func (r *restoreRun) isMariaDB() bool { return r.Host.product == "mariadb" }
 
@@ -106,56 +144,123 @@ func (r *restoreRun) program(mariadb, mysql string) string {
 func (r *restoreRun) hasSQL() bool { return r.dump != "" || len(r.logs) > 0 }
 
 // lastMarker is the file that exists once the data directory has the promised point.
-func (r *restoreRun) lastMarker() string { return prose.Either(r.hasSQL(), "replayed", "installed") }
-
-func (r *restoreRun) promise() string { return cmp.Or(r.Set.Reaches, "the backup") }
-
-// writeState takes texts that are safe in double quotes.
-func (r *restoreRun) writeState(uuid, seqno, isSafe string) shell.Code {
-	return shell.And(
-		shell.Cmd(`printf '%s\n' 'version: 2.1' "uuid: `+uuid+`"`, `"seqno: `+seqno+`" "safe_to_bootstrap: `+isSafe+`" > "$STATE/grastate.dat"`),
-		commandf(`chown %s "$STATE/grastate.dat"`, r.Host.Service.Owner))
+func (r *restoreRun) lastMarker() string {
+	return prose.Either(r.hasSQL(), MarkerReplayed, MarkerInstalled)
 }
 
-// startCluster gives the restored data a new history, so that no old member can join by IST. The UUID starts with the ID of the
-// point, and is written only after the replay: a member that shows it has the promised data. Its rest is random, because the
-// same point may be restored twice.
-func (r *restoreRun) startCluster() []Action {
-	s := r.staging
-	actions := []Action{
-		restoreStep(r.Host, "give the cluster a new UUID", "a node that still has its old data then needs a full state transfer (SST)", outOfOrder,
-			s.stage(r.lastMarker(), "named", loadPaths, r.isStopped(r.Host),
-				shell.Cmd("uuid="+s.id+"$(cut -c 9- /proc/sys/kernel/random/uuid)"), r.writeState("$uuid", fmt.Sprint(r.Seqno), "1"))),
-		{Op: Bootstrap, Host: r.Host, Why: "do this once, and on this node only"},
+// work tells a script what a step leaves on a host. It is nil in the plans that have no script.
+func (r *restoreRun) work(h restoreHost, marker string) *analyze.RestoreWork {
+	if r.keepsHistory || !r.HasCommands() {
+		return nil
 	}
-	actions = append(actions, Each(r.Others, Action{Op: Start, Later: true, Why: "one node at a time: each receives an SST. Start any arbitrator last"})...)
-	actions = append(actions, Action{Op: Settle, Host: r.Host, Later: true, Why: "once the others are Synced, return to the normal start configuration"})
-	for _, h := range append([]*Host{r.Host}, r.Others...) {
-		actions = append(actions, r.confirm(h, "only a complete restore has this UUID",
-			shell.Cmd("status() { "+h.Service.Client+` -NBe "SHOW STATUS LIKE '$1'" | cut -f 2; }`),
-			commandf("status wsrep_local_state_uuid | grep %s", "^"+s.id),
-			shell.Cmd("status wsrep_cluster_status | grep -x Primary"),
-			commandf(`[ "$(status wsrep_last_committed)" -ge %d ]`, r.Seqno)))
+	return &analyze.RestoreWork{ID: r.staging.id, Directory: h.work, Marker: marker, LastMarker: r.lastMarker()}
+}
+
+// completeRestoreWork adapts the work of a step of a restore. A script reverts it by its markers, and keeps no copy of its files.
+func (a Action) completeRestoreWork(w *analyze.Work) {
+	if a.restore != nil {
+		w.Restore = a.restore
+		w.Confirms = a.restore.Confirms
+		w.Files = nil
+	}
+}
+
+// completesEmptying reports whether the action is pasted as one block with the rename of the data directory.
+func (a Action) completesEmptying() bool {
+	return a.restore != nil && a.restore.Marker == MarkerEmptied
+}
+
+// step is a block that ends at its first failure, and then prints stop.
+func (r *restoreRun) step(h restoreHost, does, stop string, code ...shell.Code) Action {
+	return Action{Op: Run, Host: h.Host, Does: does, Code: shell.And(code...), Failure: stop, restore: r.work(h, "")}
+}
+
+// stage is a step in the work directory. It runs after the one that leaves the marker after, and only until it has succeeded once.
+func (r *restoreRun) stage(h restoreHost, after, done, stop string, code ...shell.Code) Action {
+	enter := shell.AndFilled(commandf("cd %s", h.work), commandf("[ -e %s ] && [ ! -e %s ]", after, done), shell.Cmd(prose.If(r.HasCommands(), ". ./paths")))
+	last := len(code) - 1
+	a := r.step(h, "", stop, enter, shell.And(code[:last]...), shell.AndFilled(code[last], commandf("touch %s", done)))
+	a.restore = r.work(h, done)
+	return a
+}
+
+func (r *restoreRun) stop() []Action {
+	stop := Action{Op: Stop, Does: "stop the service: the outage begins", InTurn: true, Failure: outOfOrder,
+		Why: "only if all steps so far have succeeded" + prose.If(!r.Host.Standalone, ". Stop any arbitrator too")}
+	var actions []Action
+	for _, h := range append(slices.Clone(r.joiners), r.first) {
+		stop.Host = h.Host
+		stop.Guards = nil
+		if r.Host.IsPackaged() || r.Host.imageEngine() != "" {
+			stop.Guards = []Guard{Exists(h.marker(prose.Either(h == r.first, MarkerReady, markerChecked))), IsMissing(h.marker(MarkerEmptied))}
+		}
+		actions = append(actions, stop)
 	}
 	return actions
 }
 
-func (r *restoreRun) startStandalone() []Action {
-	isComplete := Exists(r.staging.Dir + "/" + r.lastMarker())
-	return []Action{
-		{Op: Start, Host: r.Host, Guards: []Guard{isComplete}},
-		r.confirm(r.Host, "only a complete restore leaves the file "+r.lastMarker(),
-			commandf("cd %s", r.staging.Dir), commandf("[ -e %s ]", r.lastMarker()), loadPaths,
-			shell.Cmd(`[ "$(`+r.Host.Service.Client+` -NBe 'SELECT @@datadir')" -ef "$DATA" ]`)),
+func (r *restoreRun) start() []Action {
+	first := Action{Op: Start, Host: r.first.Host, Guards: []Guard{Exists(r.first.marker(r.lastMarker()))}, Failure: outOfOrder}
+	if r.Host.Standalone {
+		return []Action{first, r.confirmStandalone()}
 	}
+	first.Op = Bootstrap
+	first.Why = "do this once, and on this node only"
+	actions := []Action{first}
+	if r.Host.Bare() { // its start does not wait
+		actions = append(actions, Action{Op: Check, Host: r.first.Host, Later: true, Text: synced.Query, Expect: synced, Why: "check that it prints Synced"})
+	}
+	for _, h := range r.joiners {
+		actions = append(actions, Action{Op: Start, Host: h.Host, Later: true, Why: "one node at a time: each receives an SST. Start any arbitrator last"})
+	}
+	actions = append(actions, Action{Op: Settle, Host: r.first.Host, Later: true, Why: "once the others are Synced, return to the normal start configuration"})
+	return append(actions, lists.Map(r.hosts(), r.confirmMember)...)
 }
 
-func (r *restoreRun) confirm(h *Host, proof string, tests ...shell.Code) Action {
-	why := "confirm that the server has the data of " + r.promise() + ": " + proof + ". Then take a full backup into a new folder, and delete the work directory"
-	a := restoreStep(h, "", why, "this server does not serve the restored data", append(tests, shell.Cmd("echo restored"))...)
+var memberStatus = SQL("SHOW STATUS LIKE %s", "wsrep%_sta%")
+
+func (r *restoreRun) confirmMember(h restoreHost) Action {
+	count := shell.Cmd(Line("grep -cE %s", `(local_state_uuid\s`+r.staging.id+`|\sPrimary|\sSynced)`))
+	a := r.confirm(h, "only a complete restore has a cluster UUID that starts with "+r.staging.id,
+		shell.Pipe(h.environment().ask(h.Host, memberStatus), count, shell.Cmd("grep -qx 3")))
+	a.restore.Confirms = &analyze.Target{Members: len(r.hosts())}
+	if r.HasUnnamedMembers {
+		a.restore.Confirms.Members--
+	}
+	return a
+}
+
+func (r *restoreRun) confirmStandalone() Action {
+	h := r.first
+	ask := h.environment().ask(h.Host, "SELECT @@datadir")
+	isUp := ask.Between(`[ "$(`, Line(`)" -ef %s ]`, h.Data))
+	if h.Bare() { // its start does not wait, and it has other paths
+		isUp = patiently(ask, h.imageEngine()+" logs")
+	}
+	a := r.confirm(h, "only a complete restore leaves the file "+r.lastMarker(), commandf("[ -e %s ]", h.marker(r.lastMarker())), isUp)
+	a.IsTest = true
+	return a
+}
+
+func (r *restoreRun) confirm(h restoreHost, proof string, tests ...shell.Code) Action {
+	a := r.step(h, "confirm the restored point", "this server does not serve the restored data, or not yet", append(tests, shell.Cmd("echo restored"))...)
+	a.Why = proof + ". Then take a full backup into a new folder"
 	a.Decides = true
 	a.Later = true
 	return a
+}
+
+// Summary returns what the page of the restore shows.
+func (r Restore) Summary() *analyze.RestoreSummary {
+	s := &analyze.RestoreSummary{
+		Point: r.Set.Reaches, IsCluster: !r.Host.Standalone, From: r.Set.Sources, LastIn: r.Set.LastIn, LeftOut: r.Set.LeftOut,
+		Hosts: lists.Map(append([]*Host{r.Host}, r.Others...), func(h *Host) string { return h.Node }),
+	}
+	if r.HasCommands() {
+		data := prose.Either(slices.Contains(r.Unanalyzed, r.Host.Node) || len(r.Others) > 0, "DATADIR", path.Clean(r.Host.Data))
+		s.Keeps = prose.Either(s.IsCluster, "each node's", "the") + " old data, as " + data + Aside
+	}
+	return s
 }
 
 func (r *restoreRun) task(text string) Action {
@@ -169,7 +274,7 @@ func (r *restoreRun) installByHand() Action {
 	return r.task("Keep the old volume. Copy the content of " + r.staging.Dir + "/data into an empty one, owned by the server's user.")
 }
 
-// finishByHand is for containers and pods: a backup names neither them nor their volumes.
+// finishByHand is for pods, snaps and containers that a deployment tool manages.
 func (r *restoreRun) finishByHand() []Action {
 	isCluster := !r.Host.Standalone
 	actions := []Action{

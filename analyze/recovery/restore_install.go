@@ -2,156 +2,177 @@ package recovery
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
-var loadPaths = shell.Cmd(". ./paths")
-
-// separableFiles are the files that options can put outside the data directory. A backup has them all in one directory.
-var separableFiles = []struct{ variable, option, names string }{
-	{"SYSTEM", "innodb.data.home.dir", "-name 'ibdata*' -type f"},
-	{"UNDO", "innodb.undo.directory", "-name 'undo*[0-9][0-9][0-9]' -type f"},
-	{"REDO", "innodb.log.group.home.dir", "'(' -name 'ib_logfile*' -o -name '#innodb_redo' ')'"},
-	{"ARIA", "aria.log.dir.path", "-name 'aria_log*' -type f"},
-}
-
-func (r *restoreRun) printOptions() string {
-	return "my_print_defaults " + prose.Either(r.isMariaDB(), "--mysqld", "mysqld server")
-}
-
-// recordPaths asks the host where its files are: a backup does not say, and another host may differ.
-func (r *restoreRun) recordPaths(h *Host) Action {
-	code := []shell.Code{commandf("work=%s", r.staging.Dir), shell.Cmd(`[ ! -e "$work/ready" ]`)}
-	release := fmt.Sprintf("%d.%d", r.Release[0], r.Release[1])
-	hasRelease := r.Release != [2]int{}
-	if hasRelease {
-		code = append(code, commandf("%s --version | grep -F %s", r.program("mariadbd", "mysqld"), "Ver "+release+"."))
+// keyNames match the keys, certificates and logins that a data directory may have, and no file of a table.
+func (r *restoreRun) keyNames() []string {
+	names := []string{"*.pem", "*.crt", "*.key", "*.enc", "key*[es]", "*key*.txt"}
+	if !r.isMariaDB() {
+		names = append(names, "*keyring", "*keyring_file", "component_keyring*", "mysqld.my")
 	}
-	code = append(code,
-		shell.Cmd("options=$("+r.printOptions()+")"),
-		shell.Cmd(`option() { echo "$options" | sed -n "s/^--\(loose.\)*$1=//p" | tail -n 1 | grep .; }`),
-		shell.Cmd(`absolute() { case $1 in /*) echo "$1";; *) echo "$PWD/$1";; esac; }`),
-		shell.Cmd(`record() { echo "$1='$(absolute "$(option "$2")")'" >> "$work/paths"; }`))
-	if r.Host.Standalone {
-		code = append(code, shell.Cmd("! option wsrep.on | grep -iE 'on|1|true'"))
+	if r.Host.Bare() { // the login of the image's health check
+		names = append(names, ".my-healthcheck.cnf")
 	}
-	code = append(code,
-		commandf("data=$(option datadir || echo %s)", h.Data),
-		shell.Cmd(`mkdir -p -m 700 "$work" "$data"`),
-		shell.Cmd(`cd -P "$data"`),
-		shell.Cmd(`echo "DATA='$PWD' OLD='$PWD`+Aside+`-$(date +%s)'" > "$work/paths"`))
-	for _, f := range separableFiles {
-		code = append(code, commandf("record %s %s", f.variable, f.option))
-	}
-	if !r.Host.Standalone {
-		code = append(code, shell.Cmd("record STATE wsrep.data.home.dir"))
-	}
-	code = append(code, shell.Cmd("record BINLOG log.bin"), shell.Cmd("record INDEX log.bin.index"), shell.Cmd(`cat "$work/paths"`))
-	return restoreStep(h, "record the directories of the server",
-		"the old data will move to OLD. To keep it elsewhere, edit $work/paths",
-		"needs a "+prose.If(r.Host.Standalone, "standalone ")+prose.If(hasRelease, "%s ", release)+"server, or ran before", code...)
+	return names
 }
 
-// checkSpace tests that $need KiB fit beside the old data. The content of a mount point moves to another disk instead: an SST by
-// mariadb-backup deletes all directories in it (MariaDB/server scripts/wsrep_sst_mariabackup.sh, cpat).
-func checkSpace() shell.Code {
-	return shell.And(
-		shell.Cmd(defineFree),
-		shell.Cmd(`mkdir -p -m 700 "$OLD"`),
-		shell.If(shell.Cmd(`[ "$(stat -Lc %d "$OLD")" = "$(stat -c %d "$DATA")" ]`),
-			shell.Cmd(`[ "$(free "$DATA")" -gt "$need" ]`),
-			shell.And(
-				shell.Cmd(`used=$(du -sk "$DATA" | cut -f 1)`),
-				shell.Cmd(`[ "$(free "$OLD")" -gt "$used" ]`),
-				shell.Cmd(`[ $(($(free "$DATA") + used)) -gt "$need" ]`))))
-}
-
-func (r *restoreRun) checkFirstHost() Action {
-	code := []shell.Code{loadPaths, shell.Cmd("need=" + prose.Either(r.hasSQL(), "$(du -k replay.sql | cut -f 1)", "0"))}
-	if r.dump == "" {
-		code = append(code,
-			shell.If(shell.Cmd("grep -qs key.management data/backup-my.cnf"), shell.Cmd(r.printOptions()+" | grep -q key.management"), shell.Code{}),
-			shell.If(shell.Cmd(`[ "$(stat -c %d data)" != "$(stat -c %d "$DATA")" ]`), shell.Cmd("need=$((need + $(du -sk data | cut -f 1)))"), shell.Code{}))
+// empty sets the old data of the hosts aside, as the plans for an outage do. Then it takes care of the files outside the data directory.
+func (r *restoreRun) empty(hosts []restoreHost) (actions []Action) {
+	if len(hosts) > 1 && r.Host.Bare() { // each has commands of its own
+		return analyze.Gather(hosts, func(h restoreHost) []Action { return r.empty([]restoreHost{h}) })
 	}
-	return r.checkHost(r.Host, prose.Either(r.hasSQL(), "decoded", "prepared"), code...)
-}
-
-func (r *restoreRun) checkJoiner(h *Host) Action {
-	return r.checkHost(h, "paths", loadPaths, commandf("need=%d", r.Bytes>>10))
-}
-
-func (r *restoreRun) checkHost(h *Host, after string, code ...shell.Code) Action {
-	hasKeyFile := shell.Pipe(shell.Cmd(r.printOptions()), shell.Cmd("sed -n 's/.*key.management.filename=//p'"), shell.Cmd(`(cd "$DATA" && xargs -r ls -L)`))
-	return restoreStep(h, "check the encryption keys and the free space", "", "keys, space or an earlier step are missing",
-		r.staging.stage(after, "ready", append(code, hasKeyFile, checkSpace())...))
-}
-
-func (r *restoreRun) isStopped(h *Host) shell.Code {
-	if !h.HasUnit() {
-		return shell.Cmd("! pidof mariadbd mysqld")
+	for _, h := range hosts {
+		actions = append(actions, Action{
+			Op: Renew, Host: h.Host, Path: h.Data, Also: h.Data + "/grastate.dat", Does: "move the old data aside", Failure: outOfOrder,
+			Guards: []Guard{Exists(h.marker(markerChecked)), IsMissing(h.marker("copy")), IsMissing(h.marker(MarkerEmptied))},
+		})
 	}
-	return h.isStopped()
+	actions = append(actions, lists.Map(hosts, func(h restoreHost) Action {
+		return Action{Op: CarryOver, Host: h.Host, Path: h.Data, Lines: r.keyNames(), Does: "keep the keys", Failure: outOfOrder}
+	})...)
+	actions = append(actions, lists.Map(hosts, r.clearOutside)...)
+	if r.isMariaDB() || !r.first.hasPrograms() {
+		return actions
+	}
+	for _, h := range hosts[1:] {
+		a := r.step(h, "", outOfOrder, commandf("cd %s", h.work), shell.Cmd("[ -e "+MarkerEmptied+" ] && . ./paths"),
+			shell.Or(shell.Cmd(`[ -d "$DATA/mysql" ]`), shell.Subshell(r.initializeMySQL(h))))
+		a.Why = "the unit cannot do that once the directory has a file"
+		actions = append(actions, r.editing(a, h, "initialize the empty directory"))
+	}
+	return actions
 }
 
-// setAside moves files and not directories, which may be mount points or hold other things. Old binary logs go too: they have the old GTID state.
-func (r *restoreRun) setAside(h *Host, guard shell.Code) Action {
-	user, group, _ := strings.Cut(h.Service.Owner, ":")
-	code := []shell.Code{loadPaths, guard, r.isStopped(h),
-		shell.Cmd(`keep() { [ ! -d "$1" ] || find -H "$@" -exec mv -t "$to" {} +; }`),
-		shell.Cmd("to=$OLD"),
-		shell.Cmd(`keep "$DATA" -mindepth 1 -maxdepth 1 ! -name lost+found`),
-		shell.Cmd("to=$OLD/other-directories"),
-		shell.Cmd(`mkdir -p "$to"`)}
-	dirs := ""
-	for _, f := range separableFiles {
-		code = append(code, shell.Cmd(`keep "$`+f.variable+`" -maxdepth 1 `+f.names))
-		dirs += ` "$` + f.variable + `"`
-	}
-	if !r.Host.Standalone {
-		code = append(code, shell.Cmd(`keep "$STATE" -maxdepth 1 '(' -name 'g??state.dat' -o -name galera.cache ')'`))
-		dirs += ` "$STATE"`
-	}
-	code = append(code,
-		shell.Cmd(`logs() { keep "${1%/*}" -maxdepth 1 -type f -name "$(basename "$1" | cut -d . -f 1).*"; }`),
-		shell.Cmd(`logs "$BINLOG"`),
-		shell.Cmd(`logs "$INDEX"`),
-		shell.Cmd(`rmdir --ignore-fail-on-non-empty "$to"`),
-		shell.Cmd(`(cd "$OLD" && find . -type f -regex '.*\(\.pem\|\.crt\|\.enc\|key[a-z]*\|keys*.txt\)'`, `-exec cp -p --parents -t "$DATA" {} +)`),
-		shell.Loop(shell.Cmd("for dir in"+dirs+` "${BINLOG%/*}"`), commandf(`[ -d "$dir" ] || install -d -m 700 -o %s -g %s "$dir"`, user, group)),
-		commandf(`chown %s "$DATA"`, h.Service.Owner))
-	a := restoreStep(h, "", "keep OLD until the restore is confirmed. Keys and certificates are copied back", outOfOrder, r.staging.stage("ready", "emptied", code...))
-	return r.editing(a, "move the old data to OLD, and leave empty directories")
-}
-
-func (r *restoreRun) editing(a Action, heading string) Action {
+func (r *restoreRun) editing(a Action, h restoreHost, heading string) Action {
 	a.Edits = heading
-	a.To = r.staging.Dir
+	a.To = h.work
 	return a
 }
 
-// install fills the empty directories, and runs first before it does.
-func (r *restoreRun) install(first shell.Code) Action {
-	code := []shell.Code{loadPaths, r.isStopped(r.Host), first}
-	if r.dump != "" {
-		user, _, _ := strings.Cut(r.Host.Service.Owner, ":")
-		code = append(code, shell.Cmd(Line(`%s --user=%s --datadir="$DATA"`, r.program("mariadb-install-db", "mysql_install_db"), user), "--skip-test-db --skip-log-bin"))
-	} else {
-		code = append(code, commandf("chown -R %s data", r.Host.Service.Owner),
-			shell.Cmd(`put() { to=$1 && shift && find data -mindepth 1 -maxdepth 1 "$@" -exec mv -t "$to" {} +; }`))
-		for _, f := range separableFiles {
-			code = append(code, shell.Cmd(`put "$`+f.variable+`" `+f.names))
-		}
-		if r.Set.Backups[0].Checkpoints == "" { // a plain copy may have the directories of keys, which exist already
-			code = append(code, shell.Loop(shell.Cmd("for dir in data/*"),
-				shell.Cmd(`[ ! -d "$DATA/${dir#*/}" ] || { cp -a "$dir" "$DATA" && rm -r "$dir"; } || exit`)))
-		}
-		code = append(code, shell.Cmd(`put "$DATA" ! -name lost+found ! '(' -type f -name '*backup[-_]*' ')'`))
+// requireStopped fails while a server runs.
+func (h restoreHost) requireStopped() shell.Code { return (&step{}).test(h.stoppedGuard("")) }
+
+// clearOutside completes the emptying. Old binary logs go too: they have the old GTID state.
+func (r *restoreRun) clearOutside(h restoreHost) Action {
+	var outside shell.Code
+	if h.hasPrograms() {
+		outside = moveOutsideFiles("$dir", "$OLD$dir")
 	}
-	code = append(code, shell.If(shell.Cmd("command -v restorecon"), shell.Cmd(`restorecon -R "$DATA" "$SYSTEM" "$UNDO" "$REDO" "$ARIA"`), shell.Code{}),
-		shell.Cmd(`sync -f "$DATA" "$SYSTEM" "$UNDO" "$REDO" "$ARIA"`))
-	a := restoreStep(r.Host, "", "", outOfOrder, r.staging.stage("emptied", "installed", code...))
-	return r.editing(a, prose.Either(r.dump == "", "install the prepared copy", "initialize an empty server"))
+	isEmptied := shell.Cmd(`{ [ ! -d "$DATA/mysql" ] || [ ! -e "$DATA/grastate.dat" ]; }`)
+	if h.Spared != "" {
+		isEmptied = shell.Cmd(`[ ! -d "$DATA/mysql" ]`)
+	}
+	a := r.stage(h, markerChecked, MarkerEmptied, outOfOrder, isEmptied, outside, shell.Cmd(`ls -A "$DATA" > kept`))
+	if a.restore != nil && h.hasPrograms() {
+		a.restore.MoveOutside = moveOutsideFiles("$1$dir", "$2$dir").Block()
+	}
+	return r.editing(a, h, prose.Either(h.hasPrograms(), "clear the other directories", "note what was kept"))
+}
+
+// moveOutsideFiles moves the server's files between the directories that from and to name for each $dir. It moves no other
+// file, because such a directory may be shared.
+func moveOutsideFiles(from, to string) shell.Code {
+	dirs := []string{`"$STATE"`, `"${BINLOG%/*}"`, `"${INDEX%/*}"`}
+	var names []string
+	for _, f := range separableFiles {
+		dirs = append(dirs, `"$`+f.variable+`"`)
+		names = append(names, "-o "+f.names)
+	}
+	find := shell.Filled(slices.Concat([]string{`find "` + from + `/" -mindepth 1 -maxdepth 1 \( -name galera.cache -o -name 'g??state.dat'`}, names,
+		[]string{`-o -type f -name "$(basename "$BINLOG" | cut -d . -f 1).*"`, `-o -name "${INDEX##*/}" \)`, `-exec mv -t "` + to + `" {} + || exit`})...)
+	return shell.Loop(shell.Cmd("for dir in "+strings.Join(dirs, " ")), shell.Seq(
+		shell.Cmd(`[ ! "$dir" -ef "$DATA" ] || continue`),
+		shell.Cmd(`[ -d "$dir" ] || { mkdir -p "$dir" && chown "$OWNER" "$dir"; }; mkdir -p "`+strings.Join(slices.DeleteFunc([]string{from, to}, isOwnDirectory), `" "`)+`"`),
+		find))
+}
+
+func isOwnDirectory(word string) bool { return word == "$dir" }
+
+// initializeMySQL creates the system tables. mysqld refuses a directory that has any file, so it gets a hidden one
+// (mysql/mysql-server sql/sql_initialize.cc initialize_create_data_directory). The host's own certificates stay.
+func (r *restoreRun) initializeMySQL(h restoreHost) shell.Code {
+	return shell.And(
+		shell.Cmd(`new=$DATA/.initial && rm -rf "$new"`),
+		shell.Cmd("mysqld --initialize-insecure "+h.serverArguments()+` --datadir="$new"`, "--skip-log-bin"+prose.If(!r.Host.Standalone, " --wsrep-provider=none")),
+		shell.Cmd(`for f in "$new"/*; do [ -e "$DATA/${f##*/}" ] || mv "$f" "$DATA" || exit; done`),
+		shell.Cmd(`rm -r "$new"`))
+}
+
+// install fills the empty directories. Until the end of the replay, a bootstrap fails.
+func (r *restoreRun) install() Action {
+	h := r.first
+	code := []shell.Code{h.requireStopped(), shell.Cmd("[ ! -e " + markerInstalling + " ] && touch " + markerInstalling + ` "$DATA/` + UnfinishedRestoreFile + `" && sync .`)}
+	if r.hasSQL() && r.startsNewCluster() {
+		code = append(code, shell.Cmd(`printf '%s\n' 'seqno: -1' 'safe_to_bootstrap: 0' > `+r.stateFile("grastate.dat")))
+	}
+	switch {
+	case r.dump == "":
+		code = append(code, r.moveCopy())
+	case r.isMariaDB():
+		code = append(code, h.asServer(shell.Cmd(r.program("mariadb-install-db", "mysql_install_db")+" "+h.serverArguments()+` --datadir="$DATA"`,
+			"--skip-test-db --skip-log-bin --wsrep-on=OFF")))
+	default:
+		code = append(code, h.asServer(r.initializeMySQL(h)))
+	}
+	if h.hasPrograms() {
+		code = append(code, shell.Cmd(`{ ! command -v restorecon || restorecon -R "$DATA/" "$SYSTEM" "$UNDO" "$REDO" "$ARIA"; }`))
+	}
+	end := shell.Cmd(`sync -f "$DATA"`)
+	if !r.hasSQL() {
+		end = r.finish()
+	}
+	a := r.stage(h, MarkerEmptied, MarkerInstalled, startOver, append(code, end)...)
+	a.Why = prose.If(!r.hasSQL() && r.startsNewCluster(), newHistory)
+	return r.editing(a, h, prose.Either(r.dump == "", "install the copy", "initialize an empty server"))
+}
+
+func (r *restoreRun) moveCopy() shell.Code {
+	code := []shell.Code{
+		shell.Cmd(`[ -e ` + MarkerReady + ` ] && chown -R "$OWNER" data`),
+		shell.Cmd(`put() { to=$1; shift; find data -mindepth 1 -maxdepth 1 \( "$@" \) -exec mv -t "$to" {} +; }`),
+	}
+	if r.first.hasPrograms() {
+		for pair := range slices.Chunk(separableFiles, 2) {
+			code = append(code, shell.Cmd(`put "$`+pair[0].variable+`" `+pair[0].names+` && put "$`+pair[1].variable+`" `+pair[1].names))
+		}
+	}
+	if r.Set.Backups[0].Checkpoints == "" { // a plain copy may have the directories of keys, which exist already
+		code = append(code, shell.Loop(shell.Cmd("for dir in data/*"),
+			shell.Cmd(`[ ! -d "$DATA/${dir#*/}" ] || { cp -a "$dir" "$DATA" && rm -r "$dir"; } || exit`)))
+	}
+	return shell.And(append(code, shell.Cmd(`put "$DATA" ! -name lost+found ! \( -type f -name '*backup[-_]*' \)`))...)
+}
+
+func (r *restoreRun) startsNewCluster() bool { return !r.Host.Standalone && !r.keepsHistory }
+
+func (r *restoreRun) stateFile(name string) string {
+	return `"$` + prose.Either(r.first.hasPrograms(), "STATE", "DATA") + "/" + name + `"`
+}
+
+const newHistory = "it ends with a new cluster UUID, so that a node with old data needs a full state transfer (SST)"
+
+// finish gives the restored data a new history, so that no old member can join by IST. The UUID starts with the ID of the
+// point, and is written only after the replay: a member that shows it has the promised data. Its rest is random, because the
+// same point may be restored twice. A container forms the cluster from a view with itself alone, as after an outage.
+func (r *restoreRun) finish() shell.Code {
+	var code []shell.Code
+	owned := `"$DATA/"`
+	if r.startsNewCluster() {
+		code = append(code, shell.Cmd("uuid="+r.staging.id+"$(cut -c 9- /proc/sys/kernel/random/uuid)"),
+			shell.Cmd(fmt.Sprintf(`printf '%%s\n' 'version: 2.1' "uuid: $uuid" 'seqno: %d' 'safe_to_bootstrap: 1'`, r.Seqno), "> "+r.stateFile("grastate.dat")))
+		owned += prose.If(r.first.hasPrograms(), " %s", r.stateFile("grastate.dat"))
+		if r.Host.Bare() {
+			code = append(code, shell.Cmd(`printf '%s\n' "my_uuid: $uuid" '#vwbeg' "view_id: 3 $uuid 1" 'bootstrap: 0'`,
+				`"member: $uuid 0" '#vwend' > `+r.stateFile("gvwstate.dat")))
+		}
+	}
+	flushed := `"$DATA"` + prose.If(r.first.hasPrograms(), ` "$SYSTEM" "$UNDO" "$REDO" "$ARIA"`)
+	return shell.AndFilled(append(code, shell.Cmd(`chown -R "$OWNER" `+owned), shell.Cmd("sync -f "+flushed), shell.Cmd(`rm "$DATA/`+UnfinishedRestoreFile+`"`))...)
 }

@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"os"
 	"os/exec"
 	"strings"
 	"testing"
@@ -13,7 +14,7 @@ import (
 )
 
 // restoreSite is a standalone server with a backup. Its programs are imitated; the drill of the backup trial runs the real ones.
-const restoreSite = `mkdir -p bin live/shop undo logs "a backup/shop" "a backup/mysql"
+const restoreSite = `mkdir -p bin live/mysql live/shop undo logs "a backup/shop" "a backup/mysql"
 for f in live/ibdata1 live/shop/t.ibd live/server.pem undo/undo001 logs/bin.000007 logs/error.log; do echo old > $f; done
 for f in ibdata1 undo001 shop/t.ibd shop/._t.ibd; do echo new > "a backup/$f"; done
 echo 'to_lsn = 5' > "a backup/xtrabackup_checkpoints"
@@ -21,20 +22,28 @@ chmod -R 777 "a backup"
 printf '%s\n' '/*!1 SET @@session.gtid_seq_no=1*/' '# end_log_pos 9 ' > bin.000001
 printf '%s\n' --innodb-undo-directory=$PWD/undo --log_bin=$PWD/logs/bin.log > options
 program() { printf '#!/bin/sh\n%s\n' "$2" > bin/$1; chmod +x bin/$1; }
-program mariadbd 'echo Ver 10.11.9'
+program mariadbd 'for o; do case $o in --socket=*) trap "exit 0" TERM; perl -MIO::Socket::UNIX -e "IO::Socket::UNIX->new(Local => shift, Listen => 1)" "${o#*=}"
+	while sleep 0.05; do :; done;; esac; done; echo Ver 10.11.9'
 program my_print_defaults "cat $PWD/options"
 program mariadb-backup 'touch data/is-prepared'
-program mariadb-binlog 'cat "$4"'
+program mariadb-binlog 'cat "$5"'
+program id 'echo 0'
+program chown true
+program sync true
+program sleep 'exec /bin/sleep 0.02'
 program mariadb "echo $PWD/live"
 program systemctl "[ \$1 != stop ] || touch $PWD/stopped"
 `
 
 // pasteRestore pastes all steps, even after a failure. It returns the status of the last one, and a way to test the files.
 func pasteRestore(t *testing.T, shell []string, change string) (isConfirmed bool, holds func(string) bool) {
-	dir := t.TempDir()
+	fixtures.Program(t, "perl") // it makes the socket
+	dir, err := os.MkdirTemp("", "lw")
+	require.NoError(t, err)
+	t.Cleanup(func() { os.RemoveAll(dir) })
 	holds = func(script string) bool {
 		cmd := exec.CommandContext(t.Context(), shell[0], shell[1:]...)
-		cmd.Args = append(cmd.Args, "-c", "DB_HOST=; PATH=$PWD/bin:$PATH; chown() { :; }; sync() { :; }\n"+script)
+		cmd.Args = append(cmd.Args, "-c", "DB_HOST=; PATH=$PWD/bin:$PATH\n"+script)
 		cmd.Dir = dir
 		out, err := cmd.CombinedOutput()
 		t.Logf("%s", out)
@@ -48,8 +57,8 @@ func pasteRestore(t *testing.T, shell []string, change string) (isConfirmed bool
 		Backups: []analyze.KeptBackup{{KeptFile: analyze.KeptFile{Paths: []string{"a backup"}}, Checkpoints: "xtrabackup_checkpoints", ToLSN: "5"}},
 		Logs:    []analyze.KeptFile{{Paths: []string{"bin.000001"}}}, Stop: 9, Transactions: 1,
 	}
-	for _, c := range Commands(Restore{Set: set, Host: h, Release: [2]int{10, 11}}.Actions()) {
-		isConfirmed = holds(Pasted(c))
+	for _, group := range Blocks(Commands(Restore{Set: set, Host: h, Release: [2]int{10, 11}, Unanalyzed: []string{"db"}}.Actions())) {
+		isConfirmed = holds(Pasted(group...))
 	}
 	return isConfirmed, holds
 }
@@ -60,9 +69,10 @@ func TestRestoreInstallsACleanCopy(t *testing.T) {
 		assert.True(t, isConfirmed, shell)
 		for _, test := range []string{
 			"grep new live/shop/t.ibd && grep new undo/undo001 && [ -e live/is-prepared ]",
-			"grep old live.before-recovery-*/shop/t.ibd && grep old live.before-recovery-*/*/undo001",
+			"grep old live.before-recovery/shop/t.ibd && grep old live.restore-*/old-*$PWD/undo/undo001",
 			"[ -e live/server.pem ] && [ -e logs/error.log ] && [ ! -e logs/bin.000007 ]",
 			"[ ! -e live/shop/._t.ibd ] && [ $(stat -c %a live/shop) = 700 ]",
+			"[ ! -e live/" + UnfinishedRestoreFile + " ]",
 			"[ ! -e 'a backup/is-prepared' ] && [ -e 'a backup/shop/._t.ibd' ]",
 		} {
 			assert.True(t, holds(test), "%s: %s", shell, test)
@@ -74,6 +84,7 @@ func TestRestoreFailsBeforeTheStop(t *testing.T) {
 	for name, change := range map[string]string{
 		"a newer backup":   "echo 'to_lsn = 50' > 'a backup/xtrabackup_checkpoints'",
 		"a shorter log":    "sed -i 2d bin.000001",
+		"no decoder":       "program mariadb-binlog false",
 		"a missing log":    "rm bin.000001",
 		"another release":  "program mariadbd 'echo Ver 11.8.9'",
 		"a failed prepare": "program mariadb-backup false",
@@ -96,4 +107,10 @@ func TestRestoreLeavesTheDataOfARunningServer(t *testing.T) {
 		assert.False(t, isConfirmed, state)
 		assert.True(t, holds("grep old live/ibdata1 && grep old undo/undo001"), state)
 	}
+}
+
+func TestFailedReplayIsNotConfirmed(t *testing.T) {
+	isConfirmed, holds := pasteRestore(t, []string{"sh"}, `program mariadb 'case "$*" in *--binary-mode*) false;; esac'`)
+	assert.False(t, isConfirmed)
+	assert.True(t, holds("[ -e live/"+UnfinishedRestoreFile+" ] && grep old live.before-recovery/ibdata1"))
 }

@@ -3,6 +3,8 @@ package recovery
 import (
 	"fmt"
 	"path"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -14,43 +16,69 @@ import (
 // What a failed block prints.
 const (
 	outOfOrder = "this step failed, ran before, or is not the next one"
-	startOver  = "fix the cause, delete all work directories, and start again"
+	startOver  = "fix any cause above, and repeat this node from step 1"
 )
 
-// prepare turns the copies of a chain into the directory data.
-func (r *restoreRun) prepare() []Action {
-	if len(r.backups) == 0 {
-		return nil
+// removeClutter makes find delete what file servers and desktops leave in every directory. A server would take it for a table or a database.
+const removeClutter = `\( -name '._*' -o -name @eaDir -o -name .AppleDouble \) -prune -exec rm -r {} +`
+
+// prepare turns the copies into the directory data and the file replay.sql.
+func (r *restoreRun) prepare() Action {
+	s := r.staging
+	var does []string
+	var code []shell.Code
+	if len(r.backups) > 0 {
+		does = append(does, "prepare the copy")
+		code = append(code, r.prepareChain())
 	}
-	code := []shell.Code{r.Host.Sanitize(".")}
+	if r.hasSQL() {
+		does = append(does, prose.Either(len(r.logs) > 0, "decode the logs", "check the dump"))
+		code = append(code, r.writeSQL())
+	}
+	programs := prose.If(len(s.programs) > 0, "type %s && ", strings.Join(s.programs, " "))
+	var inImage shell.Code
+	if s.usesImage {
+		inImage = r.first.defineInImage("")
+	}
+	a := r.stage(r.first, s.Marker(), MarkerReady, startOver,
+		shell.Cmd(programs+"umask 077 && rm -rf files data"), inImage, shell.And(s.unpacks...), shell.And(code...), shell.Cmd("rm -rf copy files "+markerCopied+" && sync -f ."))
+	a.Does = prose.Join(does)
+	a.Why = "the grep lines fail if it is not the analyzed backup"
+	return a
+}
+
+func (r *restoreRun) prepareChain() shell.Code {
+	code := []shell.Code{shell.Cmd("find copy"+prose.If(len(r.staging.unpacks) > 0, " files"), removeClutter)}
 	for i, b := range r.Set.Backups {
-		code = append(code, r.prepareLink(i, b)...)
+		code = append(code, shell.AndFilled(r.prepareLink(i, b)...))
 	}
-	code = append(code,
-		shell.Cmd("[ -d data/mysql ]"),
-		shell.Cmd("rm -f data/grastate.dat data/gvwstate.dat data/galera.cache"))
-	why := prose.If(r.Set.Backups[0].ToLSN != "", "the grep lines fail if it is not the analyzed backup. Encrypted tables need their key file")
-	return []Action{restoreStep(r.Host, "prepare the copy", why, startOver, r.staging.stage(r.staging.Marker(), "prepared", code...))}
+	return shell.And(append(code, shell.Cmd("[ -d data/mysql ] && chmod -R u=rwX,go= data && rm -f data/g??state.dat data/galera.cache"))...)
 }
 
 func (r *restoreRun) backupTool() string {
-	return r.staging.need(prose.Either(r.isMariaDB(), r.program("mariadb-backup", "mariabackup"), "xtrabackup"))
+	return r.staging.needTool(prose.Either(r.isMariaDB(), r.program("mariadb-backup", "mariabackup"), "xtrabackup"))
 }
 
 // prepareLink applies backup i of the chain. The full backup is renamed first, so that a failed run cannot be continued.
 func (r *restoreRun) prepareLink(i int, b analyze.KeptBackup) (code []shell.Code) {
 	dir := r.backups[i]
+	if i == 0 && slices.ContainsFunc(r.Set.Backups, func(b analyze.KeptBackup) bool { return len(b.Packings) == 0 }) { // the tool changes the copy itself
+		code = append(code, shell.Cmd("rm "+markerCopied))
+	}
 	if b.HasCompressedFiles {
 		code = append(code, shell.Cmd(r.backupTool()+" --decompress --remove-original", Line("--target-dir=%s", dir)))
 	}
 	if b.RunID != "" { // a nightly job may have replaced the backup
 		code = append(code, shell.Cmd(Line("grep -qwF %s", b.RunID), Quote(path.Join(dir, b.Info))))
 	}
-	if b.ToLSN != "" {
+	if b.ToLSN != "" && (i == 0 || b.RunID == "") { // somebody may have applied increments to it
 		code = append(code, shell.Cmd(Line("grep -qwF %s", "to_lsn = "+b.ToLSN), Quote(path.Join(dir, b.Checkpoints))))
 	}
 	if i == 0 {
 		code = append(code, shell.Cmd("mv -T", Quote(dir), "data"))
+		if r.first.hasPrograms() && b.Checkpoints != "" {
+			code = append(code, shell.Cmd("{ ! grep -s key.manag data/backup-my.cnf || "+r.printOptions()+" | grep -q key.manag; }"))
+		}
 	}
 	if i == 0 && b.IsPrepared {
 		return code
@@ -61,11 +89,8 @@ func (r *restoreRun) prepareLink(i int, b analyze.KeptBackup) (code []shell.Code
 }
 
 // writeSQL makes replay.sql of the dump and the logs. One session runs all of it, because it changes the accounts.
-func (r *restoreRun) writeSQL() []Action {
-	if !r.hasSQL() {
-		return nil
-	}
-	code := []shell.Code{shell.Cmd("echo 'SET sql_safe_updates = 0;' > replay.sql")}
+func (r *restoreRun) writeSQL() shell.Code {
+	code := []shell.Code{shell.Cmd("echo 'SET sql_safe_updates = 0;' > " + DecodedSQL)}
 	if d := r.Set.Dump; d != nil {
 		if d.Size > 0 {
 			code = append(code, commandf(`[ "$(wc -c < %s)" -eq %d ]`, r.dump, d.Size))
@@ -78,17 +103,21 @@ func (r *restoreRun) writeSQL() []Action {
 	if len(r.logs) > 0 {
 		code = append(code, r.decodeLogs()...)
 	}
-	after := prose.Either(r.dump == "", "prepared", r.staging.Marker())
-	return []Action{restoreStep(r.Host, "write the SQL to replay, and check that it is complete", "", startOver, r.staging.stage(after, "decoded", code...))}
+	return shell.And(code...)
 }
 
 // decodeLogs ignores option files, because the decoder rejects common options of [client]. It succeeds on a log that ends early.
+// Since MariaDB 10.8 it rejects GTIDs that are out of order, which one local statement on a replica causes (measured with 10.11).
 func (r *restoreRun) decodeLogs() []shell.Code {
-	decoder := r.staging.need(r.program("mariadb-binlog", "mysqlbinlog"))
-	parts := []string{Line("%s --no-defaults --start-position=%d --stop-position=%d", decoder, r.Set.Start, r.Set.Stop)}
+	decoder := r.staging.needTool(r.program("mariadb-binlog", "mysqlbinlog")) + " --no-defaults"
+	if r.isMariaDB() && !r.isBefore(10, 8) {
+		decoder += prose.Either(r.Release == [2]int{}, " --loose-skip-gtid-strict-mode", " --skip-gtid-strict-mode")
+	}
+	parts := []string{decoder, Line("--start-position=%d --stop-position=%d", r.Set.Start, r.Set.Stop)}
 	parts = append(parts, lists.Map(r.logs, Quote)...)
+	parts[len(parts)-1] += " >> replay.sql"
 	code := []shell.Code{
-		shell.Cmd(append(parts, ">> replay.sql")...),
+		shell.Cmd(parts...),
 		commandf("grep -aq %s replay.sql", fmt.Sprintf("^#.* end_log_pos %d ", r.Set.Stop)),
 	}
 	if r.isMariaDB() {

@@ -1,8 +1,6 @@
 package recovery
 
 import (
-	"strings"
-
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/shell"
 )
@@ -12,12 +10,16 @@ const replayClientOptions = "--binary-mode --skip-force --skip-reconnect --max-a
 
 // replayOptions start a server that nothing else writes to. All rows of a statement come in one packet. Galera would limit
 // the size of a transaction, and with wsrep_gtid_mode reject the server IDs of the log (measured with MariaDB 10.11).
+// The host of a replica may be read-only.
 func (r *restoreRun) replayOptions() []string {
-	options := []string{"--skip-networking --skip-slave-start --event-scheduler=OFF", "--skip-log-bin --max-allowed-packet=1G"}
+	skipsReplica := prose.Either(r.isMariaDB() || r.isBefore(8, 1), "--skip-slave-start", "--skip-replica-start")
+	options := []string{"--skip-networking " + skipsReplica + " --event-scheduler=OFF --skip-log-bin", "--max-allowed-packet=1G --read-only=OFF"}
 	if r.isMariaDB() {
 		options[1] += " --max-statement-time=0"
+	} else {
+		options = append(options, "--loose-super-read-only=OFF --loose-mysqlx=OFF")
 	}
-	if !r.Host.Standalone {
+	if !r.Host.Standalone || r.first.Bare() && r.isMariaDB() { // the options of a container are not checked
 		options = append(options, prose.If(r.isMariaDB(), "--wsrep-on=OFF ")+"--wsrep-provider=none")
 	}
 	return options
@@ -28,23 +30,7 @@ func (r *restoreRun) replay() []Action {
 	if !r.hasSQL() {
 		return nil
 	}
-	service := r.Host.Service
-	socket := "$DATA/" + privateSocket
-	options := []shell.Code{shell.Cmd(`options="--socket=` + socket + `"`)}
-	for _, part := range r.replayOptions() {
-		options = append(options, shell.Cmd(`options="$options `+part+`"`))
-	}
-	client := service.Client + ` -h localhost --protocol=socket -S "` + socket + `"`
-	start := shell.And(
-		shell.Cmd("trap 'systemctl unset-environment "+bootstrapOptions+"; systemctl stop "+service.Unit+"' EXIT"),
-		shell.Cmd("systemctl set-environment "+bootstrapOptions+`="$options"`),
-		shell.Cmd("systemctl start "+service.Unit))
-	stop := shell.Cmd("systemctl stop " + service.Unit)
-	if !r.isMariaDB() { // its units have no common variable for options
-		user, _, _ := strings.Cut(service.Owner, ":")
-		start = commandf("mysqld --user=%s --daemonize $options", user)
-		stop = shell.Cmd(`mysqladmin -S "` + socket + `" shutdown`)
-	}
+	h := r.first
 	var does []string
 	if r.dump != "" {
 		does = append(does, "load the dump")
@@ -52,12 +38,36 @@ func (r *restoreRun) replay() []Action {
 	if len(r.logs) > 0 {
 		does = append(does, "replay "+prose.Count(r.Set.Transactions, "transaction"))
 	}
-	return []Action{restoreStep(r.Host, prose.Join(does)+" on a server that is closed to clients",
-		"if the login fails, put the password from the time of the backup into ~/.my.cnf, and paste this again", startOver,
-		r.staging.stage("installed", "replayed", shell.Cmd("[ -e replay.sql ]"), loadPaths, r.isStopped(r.Host), shell.And(options...), start,
-			shell.Cmd("client() { "+client+` "$@"; }`),
-			shell.Cmd(`[ "$(client -NBe 'SELECT @@datadir')" -ef "$DATA" ]`),
-			shell.Cmd("mv replay.sql started.sql"),
-			shell.Cmd("client", replayClientOptions+" < started.sql"),
-			stop))}
+	a := r.stage(h, MarkerInstalled, MarkerReplayed, startOver, shell.AndFilled(shell.Cmd("[ -e "+DecodedSQL+" ]"), h.requireStopped()), h.asServer(r.runPrivateServer()), r.finish())
+	a.Why = "the server is closed to clients" + prose.If(r.startsNewCluster(), ". %s", prose.Sentence(newHistory)) +
+		prose.If(r.dump == "" && h.hasPrograms(), ". If the login fails, put the password from the time of the backup into ~/.my.cnf, and paste this again")
+	return []Action{r.editing(a, h, prose.Join(does))}
+}
+
+// runPrivateServer starts the server's program itself: no variable passes options through the units of all products and releases.
+// The server ends with the shell. SIGTERM is a clean shutdown.
+func (r *restoreRun) runPrivateServer() shell.Code {
+	h := r.first
+	server := shell.Cmd(r.program("mariadbd", "mysqld")+" "+h.serverArguments()+` --datadir="$DATA" --socket="$socket" --pid-file="$socket.pid"`).
+		With(r.replayOptions()...).Between("{ ", " > server.log 2>&1 & }")
+	login := shell.Code{}
+	client := h.Service.Client + ` -uroot -h localhost --protocol=socket -S "$socket"`
+	switch {
+	case r.dump != "": // the new root has no password
+		client = "env -u MYSQL_PWD " + h.Service.Client + ` --no-defaults -uroot -S "$socket"`
+	case h.hasPrograms():
+		client = h.Service.Client + ` -h localhost --protocol=socket -S "$socket"`
+	default:
+		login = shell.And(shell.Cmd(`files="$MARIADB_ROOT_PASSWORD_FILE $MYSQL_ROOT_PASSWORD_FILE"`),
+			shell.Cmd(`export MYSQL_PWD="${MARIADB_ROOT_PASSWORD-${MYSQL_ROOT_PASSWORD-$(cat $files)}}"`))
+	}
+	return shell.And(login,
+		shell.Cmd(`socket=$DATA/`+privateSocket+` && rm -f "$socket" && chown -R mysql "$DATA/"`),
+		server,
+		shell.Cmd(`pid=$! && trap "kill $pid; wait; tail server.log" EXIT && trap "exit 1" HUP INT TERM`),
+		shell.Cmd(`until [ -S "$socket" ]; do kill -0 $pid && sleep 1 || exit; done`),
+		shell.Cmd("client() { "+client+` "$@"; }`),
+		shell.Cmd(`client -e "DO 1" && mv `+DecodedSQL+" "+MarkerReplaying+" && sync ."),
+		shell.Cmd("client "+replayClientOptions+" < "+MarkerReplaying),
+		shell.Cmd("trap - EXIT && kill $pid && wait $pid"))
 }

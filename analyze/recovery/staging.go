@@ -4,7 +4,6 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,18 +15,24 @@ import (
 )
 
 // A Staging brings backups into a work directory on a host, and unpacks them there. It never changes the originals.
-// Each step leaves an empty file in that directory, which the next step requires.
 type Staging struct {
 	Host *Host
 	Dir  string
 
-	id       string            // eight hexadecimal digits
-	places   map[string]string // the copy of each original, and the directory of each unpacked archive
-	isTaken  map[string]bool
-	sends    []shell.Code
-	unpacks  []shell.Code
-	programs []string
-	hasPipe  bool
+	id        string            // eight hexadecimal digits
+	places    map[string]string // the directory of each unpacked archive
+	parcels   []*parcel
+	unpacks   []shell.Code
+	programs  []string // that the host needs
+	usesImage bool     // a program runs in the server's image
+	hasPipe   bool
+}
+
+// A parcel is the originals that are in one directory.
+type parcel struct {
+	dir    string
+	names  []string
+	number int
 }
 
 const pipedCopy = "stdin"
@@ -35,13 +40,12 @@ const pipedCopy = "stdin"
 // NewStaging returns an empty staging. point names what is restored: another point gets another work directory.
 func NewStaging(h *Host, point string) *Staging {
 	sum := sha256.Sum256([]byte(point))
-	s := &Staging{Host: h, id: fmt.Sprintf("%x", sum[:4]), places: map[string]string{}, isTaken: map[string]bool{}}
-	data := prose.Either(h.seesFiles(), path.Clean(h.Data), "/var/tmp/lastwrite")
-	s.Dir = data + ".restore-" + s.id
+	s := &Staging{Host: h, id: fmt.Sprintf("%x", sum[:4]), places: map[string]string{}}
+	s.Dir = workDirectory(h, s.id)
 	return s
 }
 
-// Add returns the path, relative to Dir, that a file or directory has after Actions.
+// Add returns the path, relative to Dir, that a file or directory has once it is copied and unpacked.
 func (s *Staging) Add(f analyze.KeptFile) string {
 	paths := []string{pipedCopy}
 	if f.IsPiped {
@@ -55,30 +59,29 @@ func (s *Staging) Add(f analyze.KeptFile) string {
 	return paths[0]
 }
 
-// unsafeInName matches what the remote shell of an old scp would interpret.
-var unsafeInName = regexp.MustCompile(`[^\w.-]|^\.`)
-
 func (s *Staging) copyOf(original string) string {
-	key := "original " + original
-	if s.places[key] != "" {
-		return s.places[key]
+	if !strings.HasPrefix(original, "/") { // it may be a path of Windows
+		original = strings.ReplaceAll(original, `\`, "/")
 	}
-	name := unsafeInName.ReplaceAllString(path.Base(strings.ReplaceAll(original, `\`, "/")), "_")
-	for s.isTaken[name] {
-		name = strconv.Itoa(len(s.sends)) + "-" + name
+	original = path.Clean(original)
+	dir, name := path.Dir(original), path.Base(original)
+	isWhole := name == "." || name == ".." || name == "/"
+	if isWhole {
+		dir, name = original, "."
 	}
-	s.isTaken[name] = true
-	s.places[key] = "copy/" + name
-	const driveLetter = 1
-	if first, _, _ := strings.Cut(original, "/"); strings.HasPrefix(first, "-") || strings.Index(first, ":") > driveLetter {
-		original = "./" + original // no option, and no host
+	p := lists.First(s.parcels, func(p *parcel) bool { return p.dir == dir && slices.Contains(p.names, ".") == isWhole })
+	if p == nil {
+		p = &parcel{dir: dir, number: len(s.parcels) + 1}
+		s.parcels = append(s.parcels, p)
 	}
-	s.sends = append(s.sends, shell.Cmd("send", Quote(original), `"$work/`+s.places[key]+`"`))
-	return s.places[key]
+	if !slices.Contains(p.names, name) {
+		p.names = append(p.names, name)
+	}
+	return path.Join("copy", strconv.Itoa(p.number), name)
 }
 
 func (s *Staging) unpacked(p analyze.Packing, parts []string) string {
-	key := "archive " + parts[0]
+	key := parts[0]
 	if s.places[key] != "" {
 		return s.places[key]
 	}
@@ -94,7 +97,7 @@ func (s *Staging) unpacked(p analyze.Packing, parts []string) string {
 		unpack = shell.Pipe(append(pipe, commandf("%s -xf - -C %s", s.need("tar"), to))...)
 	case "xbstream":
 		program := prose.Either(s.Host.product == "mariadb", "mbstream", "xbstream")
-		unpack = shell.Pipe(append(pipe, commandf("%s -x -C %s", s.need(program), to))...)
+		unpack = shell.Pipe(append(pipe, shell.Cmd(s.needTool(program)+Line(" -x -C %s", to)))...)
 	case "zip":
 		unpack = shell.And(shell.Pipe(pipe...).With(Line("> %s.zip", to)), commandf("%s -q %s.zip -d %s", s.need("unzip"), to, to))
 	default:
@@ -112,47 +115,48 @@ func (s *Staging) need(program string) string {
 	return program
 }
 
-// Actions create the work directory, copy what was added, and unpack it. bytes is the space that they need at least.
-func (s *Staging) Actions(bytes int64) []Action {
-	checks := lists.Map(s.programs, func(program string) shell.Code { return commandf("type %s", program) })
-	checks = append(checks, commandf("mkdir -p -m 700 %s", s.Dir), commandf("cd %s", s.Dir), shell.Cmd(defineFree), commandf(`[ "$(free .)" -gt %d ]`, bytes>>10))
-	actions := []Action{restoreStep(s.Host, "check the programs, and create a work directory",
-		"it needs at least "+prose.Size(bytes)+". To use another disk, make it a symbolic link first", "a program or free space is missing", checks...)}
+// needTool is need for a program of the database. It returns the start of a command.
+func (s *Staging) needTool(program string) string {
+	if s.Host.imageEngine() == "" {
+		return s.need(program)
+	}
+	s.usesImage = true
+	return s.Host.tool(program)
+}
+
+// Actions copy what was added into the work directory, which must exist. bytes is the size of the data. The last action is for this machine.
+func (s *Staging) Actions(bytes int64) (actions []Action) {
 	if s.hasPipe {
 		actions = append(actions, Action{Op: Run, Host: s.Host, Why: "lastwrite read the backup from a pipe, and has no copy",
 			Text: analyze.Task("write the same input to " + path.Join(s.Dir, pipedCopy))})
 	}
-	const onHost = `${DB_HOST:+ssh -n "$DB_HOST"} `
-	actions = append(actions, restoreStep(&Host{}, "copy the backup into the work directory",
-		"run this where the backup is. If that is another machine, set DB_HOST=root@ADDRESS first", "the copy failed, or was made before",
+	return append(actions, Action{
+		Op: Run, Host: &Host{}, Does: "copy the backup (" + prose.Size(bytes) + " of data)", Failure: "the copy failed, or is not the next step",
+		Why: "if the server is on another machine, set DB_HOST=USER@HOST first. That user needs sudo without a password",
+		Code: shell.And(
+			shell.Cmd(`on() { ${DB_HOST:+ssh "$DB_HOST"} "$@"; } && sudo=$(on id -u | sed '/^0$/d; s/.*/sudo/')`),
+			shell.Cmd(`root() { on $sudo "$@"; }`),
+			s.send()),
+	})
+}
+
+// send copies the originals with the function root, which runs a command on the host. A pipe would hide a failure of the sender.
+func (s *Staging) send() shell.Code {
+	transfer := shell.Pipe(shell.Cmd(`! { { tar -chf - -C "$@" || echo failed >&3; }`), shell.Cmd(`root tar -xof - -C "$to" || echo failed; } 3>&1 | grep .`))
+	code := []shell.Code{
 		commandf("work=%s", s.Dir),
-		shell.Cmd(`send() { if [ "$DB_HOST" ]; then scp -r "$1" "$DB_HOST:$2"; else cp -RL "$1" "$2"; fi; }`),
-		shell.Cmd(onHost+`test ! -e "$work/copied"`),
-		shell.Cmd(onHost+`rm -rf "$work/copy"`),
-		shell.Cmd(onHost+`mkdir "$work/copy"`),
-		shell.And(s.sends...),
-		shell.Cmd(onHost+`touch "$work/copied"`)))
-	if len(s.unpacks) > 0 {
-		actions = append(actions, restoreStep(s.Host, "unpack the archives", "", "unpacking failed, or was done before",
-			s.stage("copied", "unpacked", shell.Cmd("rm -rf files"), shell.And(s.unpacks...))))
+		shell.Cmd(`root test -e "$work/` + markerChecked + `" && root test ! -e "$work/` + MarkerReady + `"`),
+		shell.Cmd(`root rm -rf "$work/` + markerCopied + `" "$work/copy" && root mkdir -m 700 "$work/copy"`),
+		shell.Group(shell.And(shell.Cmd(`to=$work/copy/$1 && shift && root mkdir "$to"`), transfer)).Between("send() ", ""),
 	}
-	return actions
+	for _, p := range s.parcels {
+		words := lists.Map(append([]string{p.dir}, p.names...), func(name string) string { return Quote(prose.If(name[0] == '-', "./") + name) })
+		code = append(code, shell.Cmd(Line("send %d", p.number)).With(words...))
+	}
+	return shell.AndFilled(append(code, shell.Cmd(`root sync -f "$work" && root touch "$work/`+markerCopied+`"`))...)
 }
 
 // Marker returns the name of the file in Dir that exists once all Actions have succeeded.
-func (s *Staging) Marker() string { return prose.Either(len(s.unpacks) > 0, "unpacked", "copied") }
-
-// stage runs code in the work directory, after the step that leaves the file after, and only until it has succeeded once.
-func (s *Staging) stage(after, done string, code ...shell.Code) shell.Code {
-	return shell.And(commandf("cd %s", s.Dir), commandf("[ -e %s ] && [ ! -e %s ]", after, done), shell.And(code...), commandf("touch %s", done))
-}
-
-// restoreStep is a block that ends at its first failure, and then prints stop.
-func restoreStep(h *Host, does, why, stop string, code ...shell.Code) Action {
-	return Action{Op: Run, Host: h, Does: does, Why: why, Code: shell.And(code...), Failure: stop}
-}
+func (s *Staging) Marker() string { return markerCopied }
 
 func commandf(format string, values ...any) shell.Code { return shell.Cmd(Line(format, values...)) }
-
-// defineFree makes "free DIR" print the free KiB of a file system.
-const defineFree = `free() { df -Pk "$1" | awk 'NR == 2 { print $4 }'; }`

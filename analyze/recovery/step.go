@@ -227,7 +227,7 @@ func (s *step) block() *analyze.Block {
 		Variables: lists.Map(s.variables, text), Directory: prose.If(s.dir != "", "%s", Quote(s.dir)),
 		Guards: lists.Map(s.guards, text), Pending: text(s.pending()),
 		Backups: s.backups, SetsAside: s.setsAside, Actions: lists.Map(s.actions, text), Checks: lists.Map(s.checks, text),
-		Failure: s.failure(), Merges: s.Op != Run && s.changes() || s.Op == Bootstrap && s.isBound,
+		Failure: s.failure(), Merges: s.Op != Run && s.changes() || s.Op == Bootstrap && s.isBound || s.completesEmptying(),
 	}
 	if slices.ContainsFunc(s.refusals, func(refusal string) bool { return refusal != b.Failure }) {
 		b.Refusals = s.refusals

@@ -174,6 +174,7 @@ func (a Action) work() *analyze.Work {
 			w.Files = append(w.Files, path.Clean(a.Also))
 		}
 	}
+	a.completeRestoreWork(w)
 	return w
 }
 

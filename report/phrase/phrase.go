@@ -18,6 +18,8 @@ import (
 func Cluster(c *analyze.Cluster, several bool) string {
 	var title string
 	switch {
+	case restoreTitle(c) != "":
+		title = restoreTitle(c)
 	case len(c.Sources) > 0:
 		title = c.ProductName() + " server" + prose.If(len(c.Sources) > 1, ", %s analyzed", prose.Count(len(c.Sources), "source"))
 	case c.IsSingleServer() && c.System == "galera": // its product is named after the cluster software

@@ -35,6 +35,9 @@ func (r *Recovery) approval() (lines []string) {
 	if losses := phrase.Losses(answer); losses != "" {
 		paragraph(losses)
 	}
+	for _, row := range restoreRows(r.Plan) {
+		paragraph(row)
+	}
 	for i := range answer.Never {
 		paragraph("NEVER " + phrase.Forbidden(&answer.Never[i]))
 	}
@@ -84,7 +87,7 @@ func effectOf(s *phrase.Step, commands []analyze.Command) string {
 }
 
 func (r *Recovery) row(s *phrase.Step, undo, effect string) (lines []string) {
-	hosts := text.Wrap(r.text(strings.Join(s.Nodes, ", ")), hostsWidth)
+	hosts := text.Wrap(r.text(strings.Join(r.stepNodes(s), ", ")), hostsWidth)
 	effects := text.Wrap(r.text(effect), tableWidth-rowIndent)
 	cell := func(column []string, i int) string {
 		if i < len(column) {

@@ -19,6 +19,7 @@ stop() {
 # replan ends the script because an assumption of the plan has failed.
 replan() {
 	if [ -n "$stage" ] || [ "$mode" = survey ]; then stop 4 "$1"; fi # the caller adds the rest
+	[ -z "$restore_id" ] || stop 4 "$(say "$1" && state_left && restore_advice)" #[restore]
 	stop 4 "$1
 $(state_left)
 $(replan_lines)"
@@ -165,6 +166,7 @@ main() {
 			[ -f "$state/finished" ] || approve
 		fi
 		begin_run
+		resume_restore #[restore]
 		;;
 	show) say "" "$approval" ;;
 	esac

@@ -93,6 +93,7 @@ func listChanges(b *bytes.Buffer, uses features) {
 		{"containers stops", "if the Docker daemon is off: set that policy in the containers' hostconfig.json, and start the daemon"},
 		{"containers", "restore the restart policies that this and earlier scripts changed"},
 		{"edits", "restore the files of a step that failed or was interrupted; with undo, those of all steps"},
+		{"restore", "delete a restored copy whose replay did not end; with cleanup, delete the work directory"},
 		{"edits", "with cleanup, delete the backups and the renamed originals"},
 	} {
 		if uses.satisfy(change.condition) {

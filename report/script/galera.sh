@@ -88,6 +88,7 @@ verify_history() {
 		replan "The server of $self has left the Primary Component: $reason."
 	fi
 	[ "$seen" = serving ] || return 0
+	verify_restored_history #[restore]
 	if [ "$phase" = started ]; then : >"$state/served-$which"; fi
 #[if most_members]
 	if [ "$size" -gt "$most_members" ]; then

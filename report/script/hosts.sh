@@ -11,6 +11,7 @@ enter_host() {
 	fi
 	[ "$keep" != .local/state/lastwrite ] || keep=$HOME/$keep #[login]
 	if [ "$mode" = release ]; then release_all; fi
+	[ "$all_nodes" != 1 ] || only=${only:-1} #[restore]
 	identify
 	require_login_user #[login]
 	if [ "$mode" = survey ]; then survey; fi
@@ -50,6 +51,7 @@ check_members() {
 check_member() {
 	if is_in "$me" "$lost_nodes"; then return 0; fi #[lost_nodes]
 	check_server
+	check_old_server #[restore]
 	if [ "$seen" = down ] && is_replay_pending; then return 0; fi #[replay]
 	if [ "$phase.$seen" = started.down ] && [ -n "$units$server$ask_running" ] && has_run; then
 		replan "The server of $self went down after this script started it: $reason.$(failure_details)"
@@ -77,6 +79,7 @@ Free space there, without deleting files of the database. If the file system com
 
 # may_run_already tells whether the plan allows a server that this script has not started.
 may_run_already() {
+	if keeps_old_server; then return 0; fi #[restore]
 	if is_managed && [ "$phase" = stopped ]; then return 0; fi #[pacemaker]
 	is_in "$me" "$start_only" && ! is_in "$seen" 'down unknown' && { [ -z "$units" ] || [ $unit_seen != down ]; } && return 0 #[start_only]
 	is_in "$me" "$bystanders"
@@ -89,6 +92,7 @@ has_run() { [ -n "$(changed_files)$(overwritten)" ] || [ "$(data_shape)" != "$(c
 
 # require_not_serving stops unless it is safe to stop the observed server.
 require_not_serving() {
+	if keeps_old_server; then return 0; fi #[restore]
 	if [ $started = yes ] || [ "$order" = whenever ]; then return 0; fi
 	case $seen in
 	serving) replan "$(foreign_start)" ;;

@@ -37,6 +37,7 @@ is_here() {
 
 # reject_host ends the script with the reason why no data directory is as it was analyzed.
 reject_host() {
+	[ -n "$places" ] || name_restore_hosts #[restore]
 	for member in $all_nodes; do
 		locate "$member"
 		require_access

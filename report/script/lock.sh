@@ -51,6 +51,7 @@ await_orphans() {
 execute() {
 	case $how.$# in
 	stops.* | edits.[1-9]* | moves.[1-9]*) ;;
+	edits.0) ;; #[restore]
 	*) exec 9<&- ;;
 	esac
 	cd "$state" && umask "$mask" && eval "$command"

@@ -68,6 +68,7 @@ func TestEnginesAreComplete(t *testing.T) {
 				for _, name := range slices.Concat(stepFeatures, optionalSettings) {
 					uses[name] = round == 1 || round > 1 && random.IntN(2) == 0
 				}
+				uses["restore"] = uses["hosts"] && round%2 == 1 // pods have no script for it
 				engine := assemble(uses)
 				assertValidShell(t, engine, uses)
 				words := slices.Compact(slices.Sorted(slices.Values(identifier.FindAllString(comment.ReplaceAllString(engine, ""), -1))))

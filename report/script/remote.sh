@@ -200,6 +200,7 @@ everywhere() {
 	fi
 	say "$title"
 	[ $yes = yes ] || require_assumptions "$everyone" # before the first prompt
+	show_survey #[restore]
 	approve
 	for current in $(say "$all" | cut -d ' ' -f 1); do step_everywhere; done
 	say "" "Confirming the result."
@@ -250,6 +251,7 @@ step_everywhere() {
 		ask "   [Enter] run it there   [q] quit:"
 		[ -z "$answer" ] || stop 5 "To continue, run the same command again. To release the held services instead, add: release"
 	fi
+	[ "$when" != sends ] || deliver_backup #[restore]
 	stage_on "$those" "Step $current is not done"
 #[if compared]
 	[ "$(grep "^To compare in step $current: " "$scratch/output" | sort -u | wc -l)" -le 1 ] ||

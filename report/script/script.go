@@ -61,6 +61,8 @@ type Recovery struct {
 	LostWarning string
 	// Incident is the summary for this plan, nil for that of the cluster.
 	Incident *analyze.Incident
+	// Directory is where the relative paths of a backup start.
+	Directory string
 }
 
 // Replan is what a script prints when an assumption of its plan has failed.
@@ -85,6 +87,7 @@ func Write(w io.Writer, r *Recovery) error {
 	uses := environmentFeatures(members)
 	r.addStepFeatures(uses)
 	r.assumptions(&plan, members, uses)
+	r.restore(&plan, sites, uses)
 	engine := assemble(uses)
 	r.steps(&plan, sites)
 	var b bytes.Buffer
@@ -185,7 +188,7 @@ func Sites(p *analyze.Plan) []analyze.Site {
 	var out []analyze.Site
 	for _, c := range p.Commands {
 		for _, s := range c.Work.Sites {
-			if !slices.ContainsFunc(out, func(o analyze.Site) bool { return o.Node == s.Node }) {
+			if !sendsBackup(&c) && !slices.ContainsFunc(out, func(o analyze.Site) bool { return o.Node == s.Node }) {
 				out = append(out, s)
 			}
 		}
@@ -229,6 +232,8 @@ func (r *Recovery) introduction(b *bytes.Buffer, sites []analyze.Site) {
 	line("")
 	if inPods(sites) {
 		line("It stops the pods, then checks that the volumes are as analyzed. The steps")
+	} else if r.Plan.Restore != nil {
+		line("It copies the backup from the machine that runs it, and keeps the old data. The steps")
 	} else {
 		line("It identifies its host by the files in the data directory. The steps")
 	}
@@ -248,7 +253,7 @@ func (r *Recovery) nodes(b *bytes.Buffer, sites []analyze.Site) {
 	for i, s := range sites {
 		files := r.Files(s)
 		data := s.Data
-		if len(files) == 0 && s.Users == "" && s.Volume == nil && !s.RunsAsLogin { // an arbitrator has none
+		if len(files) == 0 && s.Users == "" && s.Volume == nil && !s.RunsAsLogin && r.Plan.Restore == nil { // an arbitrator has none
 			data = ""
 		}
 		fmt.Fprintf(b, "node %d %s %s", i+1, recovery.Quote(r.text(s.Node)), recovery.Quote(data))
@@ -283,7 +288,7 @@ func (r *Recovery) steps(b *bytes.Buffer, sites []analyze.Site) {
 		}
 		actions := separateActions(s)
 		what, isItemized := overview(&s, actions)
-		fmt.Fprintf(b, "step %d %s %s%s\n", s.Number, nodeNumbers(s.Nodes, sites), recovery.Quote(r.text(what)), order(&s, r.Plan))
+		fmt.Fprintf(b, "step %d %s %s%s\n", s.Number, nodeNumbers(r.stepNodes(&s), sites), recovery.Quote(r.text(what)), order(&s, r.Plan))
 		for _, a := range actions {
 			if isItemized {
 				fmt.Fprintf(b, "action %s\n", recovery.Quote(r.text(a.Text)))
@@ -326,7 +331,7 @@ func writeCommands(b *bytes.Buffer, commands []analyze.Command, check bool) {
 		if c.Work.IsCompared {
 			b.WriteString("compared\n")
 		}
-		code := cmp.Or(c.Work.Script, c.Run)
+		code := restoreCode(b, &c, cmp.Or(c.Work.Script, c.Run))
 		end := "END"
 		for slices.Contains(strings.Split(code, "\n"), end) {
 			end += "_"
@@ -357,6 +362,8 @@ func order(s *phrase.Step, p *analyze.Plan) string {
 	switch {
 	case c.Work.Sites[0].Volume != nil: // one shell does all
 		return ""
+	case sendsBackup(&c):
+		return " sends"
 	case isForLostMembers(s, p):
 		return " whenever"
 	case c.Work.InTurn:

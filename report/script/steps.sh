@@ -57,6 +57,7 @@ run() {
 # reconcile compares the notes on a command with the host. It fails if the command has had its effect.
 reconcile() {
 	if [ "$is_compared" = yes ] && [ -n "$stage" ]; then return 0; fi #[compared]
+	if [ "$marked" = "$count" ]; then is_stage_pending; return; fi #[restore]
 	if is_latest_start; then reconcile_start "$@"; return; fi #[hosts]
 	[ ! -f "$run/done" ]
 }

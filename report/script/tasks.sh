@@ -5,13 +5,15 @@ undo() {
 	if [ ! -d "$state" ] || is_in "$me" "$bystanders"; then finish "Nothing was done on this host, so there is nothing to undo."; fi
 	[ ! -f "$state/cleaned" ] || stop 4 "Nothing was restored: cleanup has deleted the originals."
 	me=$(sort -u "$state/edited" 2>/dev/null | paste -s -d ' ' -) #[pods]
+	require_restore_stopped #[restore]
 	require_unused
 	for one in $me; do
 		locate "$one"
 		observe
 		[ "$seen" != serving ] || stop 1 "Nothing was restored: the server of $self is up ($reason). Do not stop it."
 	done
-	files undoable
+	files undoable #[!restore]
+	undo_restore #[restore]
 	files put_back #[edits]
 #[if disables]
 	for number in $(backwards); do
@@ -52,6 +54,7 @@ cleanup() {
 #[end]
 	: >"$state/cleaned"
 	files delete_originals #[edits]
+	remove_work_directory #[restore]
 	rm -rf "$state/OUT" #[repaired]
 	[ -n "$only" ] || rm -f "$keep/recover-$id.sh" # other nodes of this host may still need it
 	write_record #[hosts]

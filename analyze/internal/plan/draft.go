@@ -95,8 +95,9 @@ type Draft struct {
 	Actions   []recovery.Action                     // Build adds the fixes that the strategy has not placed
 	Placement []recovery.Action                     // the same with the copies that repair writes
 	Guards    func(*recovery.Host) []recovery.Guard // hold while a host is as it was analyzed
-	Manual    bool                                  // a script could not recognize its hosts
-	Delegated string                                // the title, if the plan of another cluster has the commands
+	Restore   *analyze.RestoreSummary
+	Manual    bool   // a script could not recognize its hosts
+	Delegated string // the title, if the plan of another cluster has the commands
 
 	// These are as in analyze.Plan.
 	Server         string

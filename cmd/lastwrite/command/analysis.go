@@ -52,6 +52,9 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 	if o.Host != "" && !slices.Contains(recovery.Kinds(), o.Host) {
 		return nil, usage("--host %s: must be one of %s", o.Host, strings.Join(recovery.Kinds(), ", "))
 	}
+	if err := o.checkRestoreTargets(); err != nil {
+		return nil, err
+	}
 	host := o.Host
 	if o.Namespace != "" {
 		if host != "" && !recovery.Kind(host).HasPods() {
@@ -74,7 +77,7 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 	run := func() (*analyze.Result, error) {
 		return analyze.Run(ctx, lists.Map(a.inputs, (*inventory.Input).Source), systems.All(), analyze.Options{
 			System: o.System, Server: o.Server, Lost: o.Lost, Running: o.Running, Deep: o.Deep, Choose: o.Choose, Host: host,
-			Names: o.names, Omitted: a.choice.Omitted, Target: target, SkipsTable: o.skipsTable,
+			Names: o.names, Omitted: a.choice.Omitted, Target: target, SkipsTable: o.skipsTable, Onto: o.restoreTargets(),
 			Members: o.Members, Addresses: o.Addresses, Uncollected: a.failedTargets(), Database: database, ReadReplay: handback.Reader(ctx),
 		})
 	}
@@ -159,6 +162,7 @@ func (a *analysis) conclude(ctx context.Context, o *inputOptions) (err error) {
 		Plan:               o.Plan,
 		RecognizesRepaired: o.Repaired && len(o.Lost) == 0,
 		Previous:           o.previous,
+		LoneArchive:        a.choice.LoneArchive,
 	}
 	if o.Cluster != "" {
 		if request.Cluster, err = findCluster(a.result.Clusters, o.Cluster); err != nil {

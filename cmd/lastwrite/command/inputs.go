@@ -34,6 +34,7 @@ type inputOptions struct {
 	Addresses  map[string]string // new ones of members whose hosts moved
 	Database   string            // path of an SQLite file that is to become the database
 	Until      string            // the last moment to restore from backups
+	Onto       []string          // the hosts or volumes that a backup is restored onto
 	LiveOK     bool
 	Texts      bool // pasted listings, state files and logs are inputs too
 	Repaired   bool // of copies that repair wrote, say that they are that
@@ -48,6 +49,8 @@ type inputOptions struct {
 
 	choose choice.Func // nil for choice.Newest
 	names  []string    // of the nodes that other flags or a plan refer to
+
+	sshNodes []string // of plan --ssh; they stand for Onto
 
 	printsSteps bool // the flags about members are checked against the plans
 	showsChoice bool // Choose also selects the plan of the answer
@@ -96,6 +99,7 @@ func (o *inputOptions) said() string {
 	add("cluster-yaml", o.ClusterYAML)
 	add("choose", o.Choose)
 	add("until", o.Until)
+	add("onto", strings.Join(o.Onto, ","))
 	out += map[backups.Role]string{backups.AsBackups: " --backup", backups.AsMembers: " --backup=false"}[o.Copies]
 	for _, name := range o.Lost {
 		add("lost", name)
@@ -117,6 +121,7 @@ func (o *inputOptions) addMemberFlags(f *pflag.FlagSet) {
 	o.printsSteps = true
 	o.choose = choice.ForRecovery
 	o.addUntilFlag(f)
+	f.StringSliceVar(&o.Onto, "onto", nil, "restore a backup onto these `HOSTS`, the first receiving it; with --host docker, onto these volumes")
 	f.StringVar(&o.Plan, "plan", "", "use the recovery plan with this `ID`, as listed by analyze -v (default: the first)")
 	f.StringVar(&o.Cluster, "cluster", "", "only the cluster with this `ID`, name or product, if there are several")
 	f.StringVar(&o.Namespace, "namespace", "", "the nodes are pods in the Kubernetes namespace `NAME` (default: detected from the paths)")

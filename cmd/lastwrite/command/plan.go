@@ -42,10 +42,12 @@ every input file that it uses; repair refuses to work on different files.
 If the file name ends with .sh, plan writes a shell script instead. Run it on
 each host: it identifies the node, executes that node's steps, verifies them,
 and stops at the first failed check. Its undo command reverts the changes. The
-hosts need nothing else.
+hosts need nothing else. For a backup, the script restores it onto the hosts of
+--ssh, the first of which receives it.
 
 Next: review the file, then execute it with repair, or run the script.`,
 		Example: `  lastwrite plan n1 n2 n3 -o recover.sh
+  lastwrite plan /backup --ssh db1,db2,db3 -o recover.sh
   lastwrite plan n1 n2 n3 -o PLAN.json
   lastwrite plan n1 n2 n3 --plan continue-from-n2 -o PLAN.json`,
 		Args: atLeast(1, "a path"),
@@ -82,6 +84,7 @@ func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error 
 		return err
 	}
 	o.skipsPages = allTablespaces
+	o.sshNodes = nodesOfSSH(o.SSH)
 	a, err := analyse(ctx, env, arguments(args), &o.inputOptions)
 	if err != nil {
 		return err
@@ -166,7 +169,7 @@ func (o *planOptions) pick(a *analysis) (*analyze.Cluster, *analyze.Plan, error)
 			continue
 		case o.Choose != "" && i != conclude.PlanFrom(c.Plans, o.Choose):
 			continue
-		case o.Plan+o.Choose == "" && !c.Verdict.Decided && p.Replay == nil: // a roll-forward keeps what each choice would lose
+		case o.Plan+o.Choose == "" && !c.Verdict.Decided && !c.IsLoneRestore() && p.Replay == nil: // a roll-forward keeps what each choice would lose
 			offered := lists.Map(c.Plans, func(p analyze.Plan) string { return p.ID })
 			return nil, nil, usage("the files do not show which node to continue from: %s\nselect a plan with --plan: %s", c.Verdict.Reason, oneOf(offered))
 		}

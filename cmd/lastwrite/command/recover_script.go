@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"os"
 	"path"
 	"slices"
 	"strings"
@@ -15,11 +16,13 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/incident"
 	"github.com/lastwrite/lastwrite/internal/input/collect"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/escape"
+	"github.com/lastwrite/lastwrite/report/phrase"
 	"github.com/lastwrite/lastwrite/report/script"
 )
 
@@ -48,7 +51,7 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 	}
 	r := &script.Recovery{Tool: "lastwrite " + Version(), Cluster: &a.document.Clusters[0], Plan: p, Files: func(s analyze.Site) []script.File { return known[s.Node] }}
 	for _, s := range script.Sites(p) {
-		if n := a.node(s.Node); n != nil && needsFiles(n, s) && len(known[s.Node]) == 0 {
+		if n := a.node(s.Node); n != nil && !isRestoredBackup(p, s) && needsFiles(n, s) && len(known[s.Node]) == 0 {
 			return &exit{ExitFindings, fmt.Errorf("no script was written: the copy of %s has nothing that identifies its host\n"+
 				"see the manual steps: %s", s.Node, p.See)}
 		}
@@ -62,6 +65,12 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 	}
 	r.Bystanders, r.Incident = bystanders(c, p, o.Lost), incident.ForPlan(c, p, o.Lost)
 	r.Lost = o.Lost
+	if p.Restore != nil { // it has a step for every host
+		r.Bystanders = nil
+		if r.Directory, err = os.Getwd(); err != nil {
+			return err
+		}
+	}
 	r.Replan = a.replan(r, o)
 	if err := a.requireNotServing(env, c, r); err != nil {
 		return err
@@ -87,6 +96,11 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 	}
 	nodes := lists.Map(script.Sites(p), func(s analyze.Site) string { return s.Node })
 	printFolded(env, "", escape.Text(r.Labels.In(p.Title)))
+	for _, row := range phrase.RestoreRows(p) {
+		if row.Kind != phrase.OntoRow {
+			printFolded(env, fmt.Sprintf("  %-10s", row.Kind), escape.Text(row.Text))
+		}
+	}
 	for _, l := range p.StatedLosses() {
 		printFolded(env, "  loses  ", escape.Text(r.Labels.In(lossText(l))))
 	}
@@ -110,11 +124,20 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 		where = "copy it to " + strings.Join(nodes, ", ") + ", and run it on each as the user that runs the server"
 	case len(r.SSH) > 0:
 		where, file = "and run it here; it reaches the hosts with ssh", o.Output
+	case p.Restore != nil && (len(nodes) == 1 || recovery.MayShareHost(script.Sites(p))):
+		where = "and run it as root on the database host, which needs the backup under the same path. For another host, plan with --ssh"
+	case p.Restore != nil:
+		where += ". " + prose.Sentence(p.Restore.Hosts[0]) + " needs the backup under the same path. To run all steps from here, plan with --ssh HOST,HOST,..."
 	case recovery.MayShareHost(script.Sites(p)):
 		where = "copy it to the host of the containers (to each, if there are several), and run it there as root"
 	}
 	fmt.Fprintf(env.Stdout, "\nwritten to %s; nothing has changed yet. Read it, %s:\n  sh %s\n", escape.Text(o.Output), escape.Text(where), escape.Text(recovery.Quote(file)))
 	return a.status("never")
+}
+
+// isRestoredBackup reports whether a site only has the name of the backup that it receives.
+func isRestoredBackup(p *analyze.Plan, s analyze.Site) bool {
+	return p.Restore != nil && s.Node == p.Base
 }
 
 // needsFiles reports whether a script must recognize a node by its files. The others are named with --node.
@@ -150,6 +173,9 @@ func (a *analysis) sshTargets(values []string, p *analyze.Plan, inPods bool) (ma
 func (a *analysis) tellHosts(p *analyze.Plan) (map[string][]script.File, error) {
 	known := map[string][]script.File{}
 	for _, s := range script.Sites(p) {
+		if isRestoredBackup(p, s) {
+			continue
+		}
 		files, err := a.filesOf(s)
 		around := s
 		for err == nil && len(files) == 0 && around.Below != "." {

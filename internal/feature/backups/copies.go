@@ -5,6 +5,7 @@ import (
 	"context"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -113,4 +114,12 @@ func (f *Folder) timeOf(e *inventory.Entry) time.Time {
 		}
 	}
 	return named.time
+}
+
+var backupWord = regexp.MustCompile(`(?i)backup|(^|[^a-z])(bak|bkp|cold|snap(shot)?s?|nightly|daily|weekly|monthly)([^a-z]|$)`)
+
+// IsNamedLikeBackup reports whether a file has a date in its name, or it or its directory is called a backup.
+func IsNamedLikeBackup(file string) bool {
+	name := path.Base(file)
+	return !stampOf(name).time.IsZero() || backupWord.MatchString(name) || backupWord.MatchString(path.Base(path.Dir(file)))
 }

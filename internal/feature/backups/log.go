@@ -122,7 +122,12 @@ type ending struct {
 }
 
 // walk shows the complete transactions of a log to visit, until that returns false.
-func (l *Log) walk(ctx context.Context, visit func(transaction) bool) (end ending, err error) {
+func (l *Log) walk(ctx context.Context, visit func(transaction) bool) (ending, error) {
+	return l.walkEvents(ctx, func(*binlog.Event) {}, visit)
+}
+
+// walkEvents is walk, and shows each event to see first.
+func (l *Log) walkEvents(ctx context.Context, see func(*binlog.Event), visit func(transaction) bool) (end ending, err error) {
 	size := l.storedSize
 	if len(l.compressions) > 0 {
 		_ = read(ctx, l.Entry, func(content io.Reader, _ []string) (err error) { // what precedes an error is read
@@ -138,6 +143,7 @@ func (l *Log) walk(ctx context.Context, visit func(transaction) bool) (end endin
 			e := &events.Event
 			end.lastEvent = time.Unix(int64(e.Time), 0).UTC()
 			end.isClosed = e.Type == binlog.RotateType || e.Type == binlog.StopType
+			see(e)
 			if g.add(e) && !visit(g.current) {
 				break
 			}

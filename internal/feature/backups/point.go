@@ -119,6 +119,7 @@ func (p *Point) Caveat() string {
 // BackupSet returns what the steps for the point need to know.
 func (p *Point) BackupSet() *analyze.BackupSet {
 	r := &analyze.BackupSet{Start: p.Replay.Start, Stop: p.Replay.End.Offset, Transactions: p.Replay.Transactions, Reaches: p.String(), Seqno: p.Replay.Seqno}
+	r.Sources = p.Needs()
 	r.Logs = lists.Map(p.Replay.Logs, func(l *Log) analyze.KeptFile { return locateFile(l.Entry, l.compressions) })
 	if b := p.Backup; b.Kind == Dump {
 		r.Dump = &analyze.KeptDump{

@@ -54,11 +54,7 @@ func follow(ctx context.Context, b *Backup, all []*Log, target *Target) *followe
 	}
 	f.accepted = f.seen
 	series, number := binlog.SplitName(b.Position.File)
-	logs := lists.Where(all, func(l *Log) bool { return l.series == series && l.number >= number })
-	slices.SortStableFunc(logs, func(x, y *Log) int { // of several copies, the nearest and longest first
-		nearness := cmp.Compare(sharedPrefix(y.Path, b.Path), sharedPrefix(x.Path, b.Path))
-		return cmp.Or(cmp.Compare(x.number, y.number), nearness, cmp.Compare(y.storedSize, x.storedSize))
-	})
+	logs := sortedCopies(lists.Where(all, func(l *Log) bool { return l.series == series && l.number >= number }), b)
 	var previous *Log
 	var end ending
 	for len(logs) > 0 && !f.reached && f.gap == nil {
@@ -84,6 +80,15 @@ func follow(ctx context.Context, b *Backup, all []*Log, target *Target) *followe
 	}
 	f.reached = f.reached || f.gap == nil && !target.time.IsZero() && end.lastEvent.After(target.time)
 	return f
+}
+
+// sortedCopies orders logs by number. Of several copies, the nearest to the backup and the longest is first.
+func sortedCopies(logs []*Log, b *Backup) []*Log {
+	slices.SortStableFunc(logs, func(x, y *Log) int {
+		nearness := cmp.Compare(sharedPrefix(y.Path, b.Path), sharedPrefix(x.Path, b.Path))
+		return cmp.Or(cmp.Compare(x.number, y.number), nearness, cmp.Compare(y.storedSize, x.storedSize))
+	})
+	return logs
 }
 
 // maxCopies is how many logs of one name are tried.

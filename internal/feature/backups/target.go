@@ -91,6 +91,9 @@ func (t *Target) compareBackup(b *Backup) (order int, ok bool) {
 	case t.gtid != nil:
 		for text := range strings.SplitSeq(b.Position.GTIDs, ",") {
 			if g, ok := parseGTID(text); ok && g.Domain == t.gtid.Domain {
+				if g.Server != t.gtid.Server && g.Sequence == t.gtid.Sequence { // see compareTransaction
+					return -1, true
+				}
 				return cmp.Compare(g.Sequence, t.gtid.Sequence), true
 			}
 		}
@@ -109,8 +112,9 @@ func (t *Target) compareTransaction(l *Log, x transaction) (order int, ok bool) 
 		return t.compareTime(x.time), true
 	case t.seqno > 0:
 		return cmp.Compare(x.xid, t.seqno), x.xid > 0
-	case t.gtid != nil:
-		return cmp.Compare(x.gtid.Sequence, t.gtid.Sequence), x.hasGTID && x.gtid.Domain == t.gtid.Domain
+	case t.gtid != nil: // a local statement on a replica takes a number that its source uses later
+		isComparable := x.gtid.Server == t.gtid.Server || x.gtid.Sequence < t.gtid.Sequence
+		return cmp.Compare(x.gtid.Sequence, t.gtid.Sequence), x.hasGTID && x.gtid.Domain == t.gtid.Domain && isComparable
 	}
 	return t.comparePosition(l.number, x.end), true
 }

@@ -35,6 +35,8 @@ type Choice struct {
 	Verification *verify.Result
 	// Ignored are the unrelated entries beside members.
 	Ignored []string
+	// LoneArchive is the path of the only member if it may as well be a backup.
+	LoneArchive string
 
 	unread []report.Note      // about what could not be listed
 	unused []*inventory.Entry // archives that gave nothing

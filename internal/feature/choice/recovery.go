@@ -72,12 +72,15 @@ func (c *chooser) chooseForRecovery(ctx context.Context) (*Choice, error) {
 		return nil, err
 	}
 	for _, p := range points {
-		if _, err := c.addBackup(ctx, p, prose.If(!c.isSelfExplanatory(p.Backup), "%s", p.Backup.Name)); err != nil {
+		in, err := c.addBackup(ctx, p, prose.If(!c.isSelfExplanatory(p.Backup), "%s", p.Backup.Name))
+		if err != nil {
 			return nil, err
 		}
+		f.DescribeBoundary(ctx, p, in.BackupSet)
 		c.notePoint(p)
 	}
 	c.noteOmitted(chosen)
+	c.LoneArchive = c.loneArchive()
 	if err := c.recallBundles(); err != nil {
 		return nil, err
 	}
@@ -140,8 +143,12 @@ func (c *chooser) notePoint(p *backups.Point) {
 	if c.isSelfExplanatory(b) || c.folder.IsOfServer(b) || b.Series.Point != p {
 		return
 	}
-	c.note(analyze.Warning, where, "%s %s, from %s. For all backups, run lastwrite verify; for an earlier point, add --until",
-		prose.Either(c.hasNodes(), "the backups reach", "the steps restore"), p, p.Needs())
+	if c.hasNodes() || b.System() != "galera" {
+		c.note(analyze.Warning, where, "%s %s, from %s. For all backups, run lastwrite verify; for an earlier point, add --until",
+			prose.Either(c.hasNodes(), "the backups reach", "the steps restore"), p, p.Needs())
+	} else { // the page of the restore has the point
+		c.note(analyze.Warning, where, "for all backups, run lastwrite verify; for another point, use --until")
+	}
 	if p.Gap != nil {
 		c.note(analyze.Warning, where, "the binary logs cannot be followed further: %s", p.Gap.Text)
 	}

@@ -22,6 +22,8 @@ type Request struct {
 	Plan    string // the ID of the only plan to keep, "" for all
 	Base    string // keeps only the plan that continues from this node, unless Plan is set
 
+	LoneArchive string // the only input, if it may be a backup as well as the last state of a server
+
 	RecognizesRepaired bool // directories that repair wrote are to be installed, not recovered again
 
 	Previous       *previous.Report // an earlier report, or nil
@@ -49,6 +51,7 @@ func Run(ctx context.Context, a *Analysis, r Request) error {
 	}
 	k.eachCluster(k.forbidLostHosts)
 	k.eachCluster(k.answer)
+	k.eachCluster(k.askAboutLoneArchive)
 	k.eachCluster(k.repairOnHosts)
 	k.eachCluster(k.fetchBeforeSaving)
 	k.describeIncidents()

@@ -22,7 +22,8 @@ var AsideName = regexp.MustCompile(`^(mysql|mariadb)[._-]?(old|orig|bak|back|sav
 // its server a member of a cluster.
 func ConfiguredMember(fsys fs.FS, data string) (analyze.Candidate, bool) {
 	entries, err := fs.ReadDir(fsys, data)
-	if err != nil || slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return !e.IsDir() }) {
+	hasFiles := slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return !e.IsDir() })
+	if err != nil || hasFiles && !isEmptiedByRestore(fsys, data, entries) {
 		return analyze.Candidate{}, false
 	}
 	c, server := analyze.Candidate{Product: MariaDB, Layout: layoutServer, Dir: ".", Data: "."}, ReadLayout(fsys, data, MariaDB).Server
@@ -188,7 +189,7 @@ func Parts(host fs.FS, data string) []string {
 		return nil
 	})
 	m.linkPlaces()
-	out := slices.Concat(m.Layout.Options, markers)
+	out := slices.Concat(m.Layout.Options, markers, restoreMarkers(host, data))
 	if file := m.Layout.certificateFile(host); strings.HasPrefix(file, "etc/") {
 		out = append(out, file)
 	}

@@ -40,27 +40,58 @@ var extras = []setting{
 
 // A scenario is what one drill draws.
 type scenario struct {
-	suite     string
-	nodes     int
-	isGalera  bool
-	isDump    bool
-	isRetried bool   // the first replay fails
-	others    string // running, crashed or late
-	until     string // newest, time, gtid or seqno
-	settings  []string
-	options   string
+	suite    string
+	nodes    int
+	isGalera bool
+	isDump   bool
+	variant
+	others   string // running, crashed or late
+	until    string // newest, time, gtid or seqno
+	settings []string
+	options  string
+}
+
+// A variant is the part of a scenario that the number of a drill decides, so that every run of 14 has them all.
+type variant struct {
+	isTyped      bool // without the script. If it has logs, the first replay fails
+	isReplica    bool // the backups are those of an asynchronous replica with local statements
+	isCompose    bool
+	isUndone     bool   // the script is undone after its end, and run again
+	interruption string // of the first run of the script
+}
+
+// The interruptions.
+const (
+	powerInReplay    = "power-cut-in-replay"
+	terminalInReplay = "terminal-lost-in-replay"
+	powerInPrepare   = "power-cut-in-prepare"
+)
+
+var variants = [14]variant{
+	0: {isUndone: true}, 1: {interruption: powerInReplay}, 3: {isReplica: true}, 4: {isCompose: true}, 5: {interruption: terminalInReplay},
+	6: {isTyped: true}, 9: {interruption: powerInPrepare}, 13: {isTyped: true},
 }
 
 func pick[T any](random *rand.Rand, choices ...T) T { return choices[random.IntN(len(choices))] }
 
-func drawScenario(random *rand.Rand, suite string) scenario {
-	s := scenario{suite: suite, nodes: pick(random, 1, 1, 3), others: pick(random, "running", "crashed", "late"), isDump: random.IntN(4) == 0}
+func drawScenario(random *rand.Rand, suite string, v variant) scenario {
+	s := scenario{variant: v, suite: suite, nodes: pick(random, 1, 1, 3), others: pick(random, "running", "crashed", "late"), isDump: random.IntN(4) == 0}
 	s.isGalera = s.nodes > 1 || random.IntN(2) == 0
 	chosen := []setting{pick(random, profiles...)}
 	for _, extra := range extras {
 		if random.IntN(3) == 0 {
 			chosen = append(chosen, extra)
 		}
+	}
+	switch {
+	case v.isReplica:
+		s.nodes, s.isGalera, s.others = 2, false, "running"
+		chosen = []setting{{"replica", "log_bin = mysql-bin\nlog_slave_updates\nserver_id = NUMBER\n"}}
+	case v.isCompose:
+		s.nodes, s.isGalera, s.others = 2, true, "running"
+		chosen = []setting{{"compose", "log_bin"}}
+	case v.interruption != "" && !slices.Contains(chosen, extras[0]):
+		chosen = append(chosen, extras[0])
 	}
 	for _, c := range chosen {
 		s.settings = append(s.settings, c.name)
@@ -71,15 +102,17 @@ func drawScenario(random *rand.Rand, suite string) scenario {
 	if !s.hasLogs() || s.until == "seqno" && !hasSeqnos {
 		s.until = "newest"
 	}
-	s.isRetried = s.hasLogs() && random.IntN(6) == 0
+	if v.isReplica {
+		s.until = "gtid"
+	}
 	return s
 }
 
 func (s scenario) hasLogs() bool { return strings.Contains(s.options, "log_bin") }
 
 func (s scenario) String() string {
-	return fmt.Sprintf("%s nodes=%d galera=%t dump=%t %s until=%s retried=%t %s",
-		s.suite, s.nodes, s.isGalera, s.isDump, s.others, s.until, s.isRetried, strings.Join(s.settings, ","))
+	return fmt.Sprintf("%s nodes=%d galera=%t dump=%t %s until=%s typed=%t undone=%t %s %s",
+		s.suite, s.nodes, s.isGalera, s.isDump, s.others, s.until, s.isTyped, s.isUndone, s.interruption, strings.Join(s.settings, ","))
 }
 
 func (s scenario) optionFile(number int, h *testhost.Host) string {
@@ -91,14 +124,16 @@ func (s scenario) optionFile(number int, h *testhost.Host) string {
 	return text + strings.ReplaceAll(s.options, "NUMBER", fmt.Sprint(number))
 }
 
-// install returns new hosts. Only the server of the first one runs.
-func (s scenario) install(t *testing.T) []*testhost.Host {
+// install returns new hosts, and one more for the operator. Only the server of the first one runs.
+func (s scenario) install(t *testing.T) (hosts []*testhost.Host, desk *testhost.Host) {
 	network := clusters.NewGalera(s.suite).Network
+	network.Root.Packages = append(network.Root.Packages, "openssh-server", "sudo")
 	network.Dir = filepath.Join(testhost.WorkDir(), "restore-drill")
 	require.NoError(t, network.Destroy())
 	t.Cleanup(func() { require.NoError(t, network.Destroy()) })
-	require.NoError(t, network.Create(t.Context(), s.nodes))
-	hosts := network.Hosts()
+	require.NoError(t, network.Create(t.Context(), s.nodes+1))
+	hosts, desk = network.Hosts()[:s.nodes], network.Host(s.nodes+1)
+	addOperator(t, desk, hosts)
 	for i, h := range hosts {
 		require.NoError(t, h.WriteFiles(map[string]string{
 			"/etc/mysql/mariadb.conf.d/70-drill.cnf": s.optionFile(i+1, h),
@@ -112,7 +147,23 @@ func (s scenario) install(t *testing.T) []*testhost.Host {
 	} else {
 		mustRun(t, hosts[0], "systemctl start mariadb")
 	}
-	return hosts
+	return hosts, desk
+}
+
+const startSSH = "systemctl start systemd-user-sessions ssh"
+
+// addOperator gives each host the user ops, who has sudo and can log in from the desk. root cannot.
+func addOperator(t *testing.T, desk *testhost.Host, hosts []*testhost.Host) {
+	const add = `useradd -m -s /bin/bash -p '*' ops && install -d -o ops -m 700 ~ops/.ssh && echo 127.0.1.1 $(uname -n) >> /etc/hosts`
+	mustRun(t, desk, add+` && runuser -u ops -- ssh-keygen -q -t ed25519 -N "" -f ~ops/.ssh/id_ed25519`)
+	key, err := desk.Output(t.Context(), "cat ~ops/.ssh/id_ed25519.pub")
+	require.NoError(t, err)
+	config := "StrictHostKeyChecking no\nUserKnownHostsFile /dev/null\nLogLevel ERROR\nBatchMode yes\n"
+	for _, h := range hosts {
+		config += fmt.Sprintf("Host %s\nHostName %s\n", h.Name, h.Address)
+		mustRun(t, h, add+" && echo 'ops ALL=(ALL) NOPASSWD: ALL' > /etc/sudoers.d/ops && echo '"+key+"' > ~ops/.ssh/authorized_keys && "+startSSH)
+	}
+	require.NoError(t, desk.WriteFiles(map[string]string{"/home/ops/.ssh/config": config}))
 }
 
 func mustRun(t *testing.T, h *testhost.Host, script string) {

@@ -1,0 +1,87 @@
+package galera
+
+import (
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+)
+
+// A restoreStage is how far the steps of a restore have come on a host.
+type restoreStage int
+
+const (
+	noRestore restoreStage = iota // or one that is complete
+	restoreEmptied
+	restoreInstalled // the backup, but not the logs
+	restoreInReplay
+)
+
+// A restoreTrace is what the steps of a restore have left on a host.
+type restoreTrace struct {
+	stage restoreStage
+	file  string // the marker that shows the stage
+	id    string // "" if the copy lacks the work directory
+}
+
+// restoreTrace reads the markers of a restore. Work directories outlast their restores, so they count only while
+// the data directory of the host has no history of its own.
+func (m *model) restoreTrace() (t restoreTrace) {
+	live := m.Data
+	if ondisk.AsideName.MatchString(path.Base(live)) {
+		live = path.Join(path.Dir(live), path.Base(m.Layout.HostData()))
+	}
+	if file := path.Join(live, recovery.UnfinishedRestoreFile); m.Has(file) {
+		t = restoreTrace{stage: restoreInstalled, file: file}
+	}
+	hasState := m.Has(path.Join(live, "grastate.dat"))
+	hasTables := m.Dirs[path.Join(live, "mysql")]
+	isTakenOver := live == m.Data && provider.HasHistory(m.State) || live != m.Data && hasState // its own node says what is in there
+	for _, work := range m.workDirectories() {
+		has := func(marker string) bool { return m.Has(path.Join(work, marker)) }
+		hasSQL := has(recovery.DecodedSQL) || has(recovery.MarkerReplaying)
+		isComplete := !hasState && hasTables && (has(recovery.MarkerReplayed) || has(recovery.MarkerInstalled) && !hasSQL)
+		if t.stage == noRestore && (isTakenOver || isComplete) {
+			continue
+		}
+		at := func(stage restoreStage, marker string) {
+			if stage >= t.stage {
+				t = restoreTrace{stage, path.Join(work, marker), recovery.RestoreID(work)}
+			}
+		}
+		switch {
+		case has(recovery.MarkerReplaying) && !has(recovery.MarkerReplayed):
+			at(restoreInReplay, recovery.MarkerReplaying)
+		case has(recovery.MarkerInstalled):
+			at(restoreInstalled, recovery.MarkerInstalled)
+		case !hasTables || has(recovery.MarkerReady) && m.Dirs[path.Join(work, "data")], m.Condition == fresh:
+			at(restoreEmptied, recovery.MarkerEmptied)
+		}
+	}
+	return t
+}
+
+// workDirectories returns those in which a restore has set the old data aside.
+func (m *model) workDirectories() []string {
+	isEmptied := func(dir string) bool {
+		return strings.Contains(dir, ".restore-") && recovery.RestoreID(dir) != "" && m.Has(path.Join(dir, recovery.MarkerEmptied))
+	}
+	return slices.Sorted(slices.Values(lists.Where(slices.Collect(maps.Keys(m.Dirs)), isEmptied)))
+}
+
+// isRestored reports whether the node has the cluster UUID that a restore on its host has written at its end.
+func (m *model) isRestored() bool {
+	return provider.HasHistory(m.State) && slices.ContainsFunc(m.workDirectories(), func(dir string) bool {
+		return strings.HasPrefix(m.State.UUID.String(), recovery.RestoreID(dir))
+	})
+}
+
+// isPartlyRestored reports whether this directory is the one that an unfinished restore is filling.
+func (m *model) isPartlyRestored() bool {
+	return !ondisk.AsideName.MatchString(path.Base(m.Data)) && m.restoreTrace().stage >= restoreInstalled
+}

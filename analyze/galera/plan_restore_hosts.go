@@ -1,0 +1,133 @@
+package galera
+
+import (
+	"cmp"
+	"path"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+)
+
+// The names of servers of which nothing was provided.
+const (
+	firstNode        = "first node"
+	otherNodes       = "every other node"
+	standaloneServer = "the server"
+)
+
+// The names of their volumes.
+const (
+	firstVolume = "VOLUME"
+	otherVolume = "OTHER_VOLUME"
+)
+
+// plainMySQL is the product of a server without Galera that has the programs of MySQL, as Percona Server does.
+const plainMySQL = "mysql"
+
+// A restorePlace is what is known of the servers that receive a backup.
+type restorePlace struct {
+	product, kind string
+	isGalera      bool
+	onto          []string         // as in analyze.Options
+	members       []*recovery.Host // the hosts that were provided
+
+	hasMissingMembers bool
+}
+
+func (p restorePlace) isNamed() bool { return len(p.members)+len(p.onto) > 0 }
+
+func (p restorePlace) hasVolumes() bool { return recovery.FindsContainerByVolume(p.kind) }
+
+// needsOtherNodes reports whether one name has to stand for an unknown number of members.
+func (p restorePlace) needsOtherNodes() bool {
+	return p.isGalera && (!p.isNamed() || len(p.members) > 0 && p.hasMissingMembers)
+}
+
+func (p restorePlace) lacksVolumes() bool {
+	return p.hasVolumes() && (!p.isNamed() || p.needsOtherNodes())
+}
+
+// assign gives a restore its hosts. Its Host is that of the backup so far.
+func (p restorePlace) assign(r *recovery.Restore) {
+	source := r.Host
+	hosts := p.members
+	addUnanalyzed := func(node, volume string) {
+		hosts = append(hosts, p.newHost(source, node, volume))
+		r.Unanalyzed = append(r.Unanalyzed, node)
+	}
+	if !p.isNamed() {
+		addUnanalyzed(prose.Either(p.isGalera, firstNode, standaloneServer), firstVolume)
+	}
+	for _, target := range p.usedTargets() {
+		node, volume, hasNode := strings.Cut(target, "=")
+		addUnanalyzed(prose.Either(hasNode, node, path.Base(target)), cmp.Or(volume, target))
+	}
+	if r.HasUnnamedMembers = p.needsOtherNodes(); r.HasUnnamedMembers {
+		addUnanalyzed(otherNodes, otherVolume)
+	}
+	r.Host = hosts[0]
+	r.Others = hosts[1:]
+	r.Host.Standalone = !p.isGalera
+}
+
+func (p restorePlace) usedTargets() []string {
+	switch {
+	case len(p.members) > 0:
+		return nil
+	case !p.isGalera:
+		return p.onto[:min(len(p.onto), 1)]
+	}
+	return p.onto
+}
+
+// newHost takes the programs from the backup, and all else from the kind of host.
+func (p restorePlace) newHost(source *recovery.Host, node, volume string) *recovery.Host {
+	product := prose.Either(!p.isGalera && ondisk.IsFromMySQL(p.product), plainMySQL, p.product)
+	h := recovery.NewHost(node, product, "", p.kind, "")
+	if p.hasVolumes() {
+		h = recovery.NewVolumeHost(node, product, p.kind, volume)
+	}
+	if product == p.product {
+		h.Service = source.Service
+	}
+	if product == ondisk.Codership { // its packages name the unit as those of MySQL do
+		h.Service.Unit = recovery.NewHost("", plainMySQL, "", "", "").Service.Unit
+	}
+	return h
+}
+
+// preface explains the placeholders of volumes.
+func (p restorePlace) preface(r recovery.Restore) []recovery.Action {
+	if !p.lacksVolumes() {
+		return nil
+	}
+	names := lists.Where([]string{prose.If(!p.isNamed(), firstVolume), prose.If(p.isGalera, otherVolume)}, func(name string) bool { return name != "" })
+	task := "Replace " + prose.Join(names) + " below with the volume of each node" + prose.If(!p.isNamed(), ", or add --onto VOLUME,...")
+	return []recovery.Action{{Op: recovery.Run, Host: r.Host, Text: analyze.Task(task)}}
+}
+
+func (p restorePlace) advice() string {
+	switch {
+	case p.isNamed():
+		return ""
+	case p.hasVolumes():
+		return "name the " + prose.Either(p.isGalera, "volumes with --onto VOLUME,...", "volume with --onto VOLUME")
+	case p.isGalera:
+		return "any member can be the first node. Name them all with plan --ssh HOST,... For containers, add --host docker"
+	}
+	return "to reach it with ssh, add --ssh HOST to plan. For a container, add --host docker"
+}
+
+func (p restorePlace) warnings() (texts []string) {
+	if unused := p.onto[len(p.usedTargets()):]; len(unused) > 0 && len(p.members) == 0 {
+		texts = append(texts, "The backup is of a standalone server, so no step is for "+prose.Join(unused)+".")
+	}
+	if p.isGalera && ondisk.IsFromMySQL(p.product) {
+		texts = append(texts, "If the data directory of a joining node is a mount point, its SST replaces the old data. Take a snapshot of it first.")
+	}
+	return texts
+}

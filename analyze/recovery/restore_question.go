@@ -1,0 +1,24 @@
+package recovery
+
+import (
+	"path"
+
+	"github.com/lastwrite/lastwrite/analyze"
+)
+
+// AskWhetherBackup replaces the answer for an archive that may be an earlier state of its server. analysis is the command line of this run.
+// Steps for the last state would not unpack it, and a bootstrap of an earlier one forks the history of its cluster.
+func AskWhetherBackup(a *analyze.Answer, archive, analysis string) {
+	restore := analyze.Command{Run: analysis + " --backup", Why: "if it is a backup, and you want to restore it, run"}
+	if a.Kind == analyze.Wait {
+		a.Then = append(a.Then, restore)
+		return
+	}
+	*a = analyze.Answer{
+		Kind: analyze.Wait, WaitsFor: []string{}, Then: []analyze.Command{},
+		Headline: "Is " + printable(path.Base(archive)) + " a backup, or the last state of its server? The files do not show what was written after it.",
+		Loses:    unstated("data loss is unknown: the archive may be an earlier state"),
+		Now:      []analyze.Command{restore, {Run: analysis + " --backup=false", Why: "if the server has not run since the archive was made, run"}},
+		Never:    []analyze.Command{{Why: "unpack a backup and start it by hand: it would continue the old history from an earlier point"}},
+	}
+}

@@ -1,0 +1,167 @@
+package backups
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/format/ddl"
+	"github.com/lastwrite/lastwrite/internal/format/rowlog"
+	"github.com/lastwrite/lastwrite/parse/binlog"
+)
+
+// DescribeBoundary adds the transactions on both sides of a point to its set. It reads the log of the point, and further
+// ones only up to the first that has a transaction.
+func (f *Folder) DescribeBoundary(ctx context.Context, p *Point, set *analyze.BackupSet) {
+	end := p.Backup.Position
+	if p.Replay.Transactions > 0 {
+		end = p.Replay.End
+	}
+	series, first := binlog.SplitName(end.File)
+	logs := sortedCopies(lists.Where(f.Logs, func(l *Log) bool { return l.series == series && l.number >= first }), p.Backup)
+	if n := len(p.Replay.Logs); n > 0 { // the copy that is replayed
+		logs = slices.Insert(logs, 0, p.Replay.Logs[n-1])
+	}
+	logs = slices.CompactFunc(logs, func(a, b *Log) bool { return a.number == b.number })
+	var names analyze.Names
+	var later uint64
+	for i, l := range logs {
+		if l.number != first+int64(i) || i > 0 && !p.Reached {
+			break
+		}
+		var d digest
+		_, _ = l.walkEvents(ctx, func(e *binlog.Event) { // the walk to the point has reported what cannot be read
+			if set.LeftOut == "" {
+				d.add(e)
+			}
+		}, func(x transaction) bool {
+			switch {
+			case i == 0 && x.end == end.Offset:
+				set.LastIn = d.describe(x, &names)
+			case i == 0 && x.end < end.Offset:
+			case !p.Reached: // no later transaction can be replayed
+				return false
+			case set.LeftOut == "":
+				set.LeftOut = d.describe(x, &names)
+			default:
+				later++
+			}
+			return true
+		})
+		if set.LeftOut != "" {
+			set.LeftOut += describeRest(later, len(logs)-i-1)
+			break
+		}
+	}
+	set.Names = names.List
+}
+
+func describeRest(transactions uint64, logs int) string {
+	after := "the " + prose.Either(transactions == 1, "transaction", prose.Count(transactions, "transaction")) + " after it"
+	switch {
+	case logs == 0:
+		return prose.If(transactions > 0, ", and %s", after)
+	case transactions == 0:
+		return ", and " + prose.Count(logs, "later log")
+	}
+	return ", " + after + ", and " + prose.Count(logs, "later log")
+}
+
+// A change is what a transaction does to one object. It has no values: they may be passwords or rows.
+type change struct{ verb, database, object string }
+
+// A digest collects the changes of the current transaction.
+type digest struct {
+	changes []change
+	hasMore bool
+	tables  map[string]binlog.TableMap // by their IDs
+}
+
+const maxChanges = 2
+
+// rowVerbs has the types of rows events (MariaDB/server sql/log_event.h Log_event_type; 39 is MySQL's partial update).
+var rowVerbs = map[binlog.Type]string{
+	23: "INSERT INTO", 30: "INSERT INTO", 166: "INSERT INTO", 169: "INSERT INTO",
+	24: "UPDATE", 31: "UPDATE", 39: "UPDATE", 167: "UPDATE", 170: "UPDATE",
+	25: "DELETE FROM", 32: "DELETE FROM", 168: "DELETE FROM", 171: "DELETE FROM",
+}
+
+func (d *digest) add(e *binlog.Event) {
+	const idSize = 6
+	id := string(e.Body[:min(len(e.Body), idSize)])
+	switch e.Type {
+	case binlog.GTIDType, binlog.MySQLGTIDType, binlog.AnonymousGTIDType, binlog.TaggedGTIDType:
+		*d = digest{}
+	case binlog.TableMapType:
+		if table, ok := binlog.ParseTableMap(e); ok && !d.hasMore {
+			if d.tables == nil {
+				d.tables = map[string]binlog.TableMap{}
+			}
+			d.tables[id] = table
+		}
+	case binlog.QueryType:
+		d.addStatement(e)
+	default:
+		if verb := rowVerbs[e.Type]; verb != "" {
+			d.record(change{verb, d.tables[id].Database, d.tables[id].Table})
+		}
+	}
+}
+
+func (d *digest) addStatement(e *binlog.Event) {
+	q, ok := binlog.ParseQuery(e)
+	s, err := rowlog.ParseStatement(&rowlog.Event{Type: e.Type, Flags: e.Flags, Body: e.Body})
+	if !ok || err != nil || s.IsBoundary() || s.IsSavepoint() || q.Class == binlog.OtherClass {
+		return
+	}
+	if c, ok := rowStatement(string(s.Text), s.Database); ok {
+		d.record(c)
+		return
+	}
+	parsed := ddl.Parse(string(s.Text), s.Database)
+	if len(parsed.Targets) == 0 || parsed.IsAboutAccounts() {
+		d.record(change{verb: string(q.Class)})
+		return
+	}
+	for _, name := range parsed.Targets {
+		d.record(change{string(q.Class), name.Database, name.Object})
+	}
+}
+
+// rowStatement returns the first table of a statement that changes rows.
+func rowStatement(text, database string) (change, bool) {
+	p := ddl.NewPhrase(text)
+	verb := map[string]string{"INSERT": "INSERT INTO", "REPLACE": "REPLACE INTO", "UPDATE": "UPDATE", "DELETE": "DELETE FROM"}[strings.ToUpper(p.Next())]
+	for p.StartsWithAny("LOW_PRIORITY", "HIGH_PRIORITY", "DELAYED", "QUICK", "IGNORE", "INTO", "FROM") {
+		p.Skip()
+	}
+	table := p.Next()
+	if p.Accept(".") {
+		database, table = table, p.Next()
+	}
+	return change{verb, database, table}, verb != ""
+}
+
+func (d *digest) record(c change) {
+	switch {
+	case slices.Contains(d.changes, c):
+	case len(d.changes) < maxChanges:
+		d.changes = append(d.changes, c)
+	default:
+		d.hasMore = true
+	}
+}
+
+// describe words the transaction that has just ended, and adds its names.
+func (d *digest) describe(x transaction, names *analyze.Names) string {
+	texts := lists.Map(d.changes, func(c change) string {
+		names.Add(analyze.DatabaseName, c.database)
+		names.Add(analyze.TableName, c.object)
+		return strings.TrimSpace(c.verb + " " + strings.Trim(c.database+"."+c.object, "."))
+	})
+	what := prose.Either(len(texts) == 0, "a transaction", strings.Join(texts, "; ")) + prose.If(d.hasMore, "; ...")
+	return strings.TrimSuffix(Clock(x.time), " UTC") + "  " + what + prose.If(x.hasGTID, " (GTID %s)", x.gtid)
+}

@@ -1,0 +1,21 @@
+package choice
+
+import (
+	"path"
+	"path/filepath"
+
+	"github.com/lastwrite/lastwrite/internal/feature/backups"
+)
+
+// loneArchive returns the path of the only member if that is an archive which is named or kept like a backup, and otherwise "".
+// Nothing in it tells the last state of a server from that of some night.
+func (c *chooser) loneArchive() string {
+	f := c.folder
+	if c.Copies != backups.ByName || len(f.Members) != 1 || len(f.Backups) > 0 || f.Members[0].System() != "galera" || f.Members[0].In.Archive == nil {
+		return ""
+	}
+	if name := path.Clean(filepath.ToSlash(f.Members[0].In.Path())); backups.IsNamedLikeBackup(name) {
+		return name
+	}
+	return ""
+}
