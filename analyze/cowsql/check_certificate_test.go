@@ -137,7 +137,7 @@ func TestEmptyPairOfTheCluster(t *testing.T) {
 	}{
 		"two": {[]string{"server1", "server2"}, "Replace the cluster certificate of server1 and server2 with that of server3, then " +
 			"start all 3 nodes", nil},
-		"all": {[]string{"server1", "server2", "server3"}, "Replace cluster.key of server1, server2 and server3, then start all 3 nodes", []string{"&& openssl req -x509 ", "server2, server3 # Copy the new cluster.crt and cluster.key of server1"}},
+		"all": {[]string{"server1", "server2", "server3"}, "Replace cluster.key of server1, server2 and server3, then start all 3 nodes", []string{" openssl req -x509 ", "server2, server3 # Copy the new cluster.crt and cluster.key of server1"}},
 		"most": {[]string{"server1", "server3"}, "Replace the cluster certificate of server1 and server3 with that of server2, then " +
 			"start all 3 nodes", nil},
 	} {

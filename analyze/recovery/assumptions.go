@@ -37,8 +37,8 @@ const (
 )
 
 // stateDependent are the operations that lose data, or pick the wrong node, once a server has
-// run since the analysis. The others only add files.
-var stateDependent = []Op{SetAside, Place, Renew, CutLine, Remove, Rename, Edit, EditList, Cut, Write, Append}
+// run since the analysis, and the backup that precedes them. The others only add files.
+var stateDependent = []Op{SetAside, Place, Renew, CutLine, Keep, Remove, Rename, Edit, EditList, Cut, Write, Append}
 
 // Guarded ties the edits, installations, bootstraps and overwriting starts of a plan to their nodes and files. unchanged
 // returns the identities of a host, and the guards that hold on it until its server runs again; nil if it was not analyzed.
@@ -114,7 +114,7 @@ func (n *nodeState) bind(a Action) Action {
 	}
 	isChanged := func(g Guard) bool { return g.isLocal && slices.ContainsFunc(a.changedFiles(), g.isAffectedBy) }
 	a.Guards = slices.Concat(a.Guards, lists.Where(n.guards, isChanged))
-	if len(n.analyzed) == 0 || n.hasStarted || !usesState && a.Op != PlaceTree && a.Op != Clone {
+	if !n.isKnown() || !usesState && a.Op != PlaceTree && a.Op != Clone {
 		return a
 	}
 	if len(a.Guards) == 0 && !n.isReplacing(a) {
@@ -125,6 +125,9 @@ func (n *nodeState) bind(a Action) Action {
 	return a
 }
 
+// isKnown reports whether the evidence says anything about the node at this point.
+func (n *nodeState) isKnown() bool { return len(n.analyzed) > 0 && !n.hasStarted }
+
 // isReplacing reports whether an action installs what an earlier one has set aside. Its staging takes the guards of that one.
 func (n *nodeState) isReplacing(a Action) bool {
 	return (a.Op == Place || a.Op == PlaceTree || a.Op == Clone) && n.edited[path.Clean(a.Path)]
@@ -134,7 +137,7 @@ func (n *nodeState) isReplacing(a Action) bool {
 // of kubectl is typed on any host, and starts other nodes too.
 func (n *nodeState) bindStart(a Action) Action {
 	isRisky := a.Op == Bootstrap || a.Op == Start && a.Overwrites && n.isStopped
-	if !isRisky || len(n.analyzed) == 0 || n.hasStarted || !a.Host.seesFiles() || a.Host.Together() {
+	if !isRisky || !n.isKnown() || !a.Host.seesFiles() || a.Host.Together() {
 		return a
 	}
 	guards := lists.Where(n.guards, func(g Guard) bool { return !g.isLocal && (isIdentity(g) || g.isWritten || !n.isUncertain) })
@@ -192,12 +195,13 @@ func (n *nodeState) apply(a Action) {
 
 // ends reports whether a guard may fail after the action.
 func (a Action) ends(g Guard) bool {
+	demandsLine := g.key != "" && g.about == aboutFiles
 	switch {
 	case a.Recovers && g.isDigest:
 		return true
-	case a.Op == CarryOver:
+	case a.Op == CarryOver, a.Op == Keep:
 		return false
-	case a.Op == Edit && a.Only == "" && g.key != "" && g.about == aboutFiles && path.Clean(g.file) == path.Clean(a.Path):
+	case a.Op == Edit && a.Only == "" && demandsLine && path.Clean(g.file) == path.Clean(a.Path):
 		return a.lineWith(g.key) != ""
 	}
 	return slices.ContainsFunc(a.changedFiles(), g.isAffectedBy)
@@ -238,10 +242,11 @@ func (a Action) hasUnknownEffect() bool {
 // withoutSplitStarts removes the guards from starts that have to run at the same time, unless all have the same ones.
 // Otherwise they would become separate steps, and the first would wait for the others.
 func withoutSplitStarts(actions []Action) []Action {
+	startsNow := func(a Action) bool { return a.Op == Start && !a.Later }
 	for first, end := 0, 0; first < len(actions); first = end {
 		a := actions[first]
 		end = first + 1
-		for end < len(actions) && a.Op == Start && actions[end].Op == Start && !a.Later && !actions[end].Later {
+		for end < len(actions) && startsNow(a) && startsNow(actions[end]) {
 			end++
 		}
 		together := actions[first:end]
@@ -269,7 +274,7 @@ func withHostAssumptions(actions []Action) []Action {
 		case a.isBound || isStopped[h.Node] && a.risksData():
 			out[i].Guards = slices.Concat([]Guard{a.accessGuard()}, a.Guards)
 			if isStopped[h.Node] && a.Op != Start { // a start does nothing to a running server, but a bootstrap may restart it
-				out[i].Guards = append(out[i].Guards, h.stoppedGuard(prose.Either(a.Op == Bootstrap, "the server is running already", needsStop)))
+				out[i].Guards = append(out[i].Guards, h.stoppedGuard(a.whileRunning()))
 			}
 		}
 		switch {
@@ -282,6 +287,17 @@ func withHostAssumptions(actions []Action) []Action {
 		}
 	}
 	return out
+}
+
+// whileRunning returns the message for a running server. It advises no stop once the plan may have started one.
+func (a Action) whileRunning() string {
+	switch {
+	case a.Op == Bootstrap:
+		return "the server is running already"
+	case a.Later:
+		return "the server is running: check the host"
+	}
+	return needsStop
 }
 
 // risksData reports whether an action on a host that was not analyzed needs the tests of this file. With them a pasted

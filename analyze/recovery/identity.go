@@ -88,7 +88,8 @@ func newNodeTest(identities, fileGuards []Guard, own, all []*nodeState) (test no
 		passing := others
 		for _, identity := range identities {
 			g, refuses := identityTest(identity, own, others)
-			if rest := lists.Where(others, func(n *nodeState) bool { return !refuses(identityIn(n.guards, identity.key)) }); len(rest) < len(passing) {
+			rest := lists.Where(others, func(n *nodeState) bool { return !refuses(n.identity(identity.key)) })
+			if len(rest) < len(passing) {
 				best, passing = g, rest
 			}
 		}
@@ -102,6 +103,14 @@ func newNodeTest(identities, fileGuards []Guard, own, all []*nodeState) (test no
 	return test
 }
 
+// identity returns the value that the node has now for a key. That of a started server is probably the analyzed one.
+func (n *nodeState) identity(key string) string {
+	if n.hasStarted {
+		return identityIn(n.analyzed, key)
+	}
+	return identityIn(n.guards, key)
+}
+
 // identityIn returns the value of the identity with a key among the guards, "" if there is none.
 func identityIn(guards []Guard, key string) string {
 	return lists.First(guards, func(g Guard) bool { return isIdentity(g) && g.key == key }).value
@@ -109,9 +118,7 @@ func identityIn(guards []Guard, key string) string {
 
 // mayPass reports whether the guards on files may hold on the node. Those with a filter accept a range of states.
 func (n *nodeState) mayPass(guards []Guard) bool {
-	return !slices.ContainsFunc(guards, func(g Guard) bool {
-		return g.filter.IsEmpty() && !slices.Contains(n.guards, g) && !slices.Contains(n.analyzed, g)
-	})
+	return !n.hasStarted && !slices.ContainsFunc(guards, func(g Guard) bool { return g.filter.IsEmpty() && !slices.Contains(n.guards, g) })
 }
 
 // identityTest returns the test by one identity, and which values it refuses. Values match as prefixes.

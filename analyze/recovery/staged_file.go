@@ -53,7 +53,8 @@ func withStagedFiles(actions []Action) []Action {
 
 // canAwait reports whether an action is a part of the switch on the host of a Place, and leaves its directory where it is.
 func (a Action) canAwait(place Action) bool {
-	isSwitch := slices.Contains([]Op{SetAside, Rename, PlaceTree}, a.Op) || a.Op == Place && a.phase != stageCopy || a.Op == Run && a.To != ""
+	makesFile := a.Op == Place && a.phase != stageCopy || a.Op == Run && a.To != ""
+	isSwitch := makesFile || slices.Contains([]Op{SetAside, Rename, PlaceTree}, a.Op)
 	isAbove := func(file string) bool { return strings.HasPrefix(path.Clean(place.Path), file+"/") }
 	return isSwitch && a.Host.Node == place.Host.Node && !slices.ContainsFunc(a.changedFiles(), isAbove)
 }

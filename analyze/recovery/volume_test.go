@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -132,7 +133,8 @@ func TestCloneBetweenVolumes(t *testing.T) {
 
 func TestContainersOfAVolume(t *testing.T) {
 	const data = "/var/lib/docker/volumes/shop_db1/_data"
-	got := lines("mariadb", data, recovery.Action{Op: recovery.Stop}, recovery.Action{Op: recovery.SetAside, Path: data}, recovery.Action{Op: recovery.Empty, Path: data})
+	got := lines("mariadb", data, recovery.Action{Op: recovery.Stop},
+		recovery.Action{Op: recovery.SetAside, Path: data}, recovery.Action{Op: recovery.Empty, Path: data})
 	require.Len(t, got, 3)
 	assert.Equal(t, "docker ps -aq --filter volume=shop_db1 | xargs -r docker stop", got[0])
 	assert.Regexp(t, `d=\$\(readlink -f `+data+`\) .* ! docker ps --filter volume=shop_db1 .* mv -T "\$d" "\$d".before-recovery `, got[1])
