@@ -45,7 +45,7 @@ func TestFilesAndClonesAreCopiedBeforeAnyRename(t *testing.T) {
 			on(recovery.SetAside, "db/b", ""), on(recovery.Place, "db/b", "n1/b"),
 		}), recovery.Commands([]recovery.Action{on(recovery.SetAside, "clone", ""), on(recovery.Clone, "clone", "")})))
 		content := func(filter string) []string {
-			out, _ := h.run("cd host && grep -r . . | " + filter + " | LC_ALL=C sort")
+			out, _ := h.run("cd host && grep -r --exclude=calls . . | " + filter + " | LC_ALL=C sort")
 			return strings.Fields(out)
 		}
 		before := content("cat")
