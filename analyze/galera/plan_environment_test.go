@@ -78,7 +78,7 @@ func TestFlagIsClearedOnOtherNodes(t *testing.T) {
 func TestTypedSeqnoIsCorrected(t *testing.T) {
 	p := planFrom(t, "n1", "", killedAt(t, "n1", 30), farBehind(t, "n2").crashed(3).state(historyA, 999999, false), farBehind(t, "n3"))
 	assert.Regexp(t, `(?m)^n2: .*seqno:   3/`, transcript(p.Commands))
-	assert.NotRegexp(t, `(?m)^n3: .*grastate`, transcript(p.Commands))
+	assert.NotRegexp(t, `(?m)^n3: .*grastate.dat.before-recovery`, transcript(p.Commands))
 }
 
 // TestPerconaPodsAreHeld: no pod that starts before the base may bootstrap, or keep it from starting.

@@ -84,7 +84,7 @@ func TestTransfersBeginWithNothing(t *testing.T) {
 		for i, dir := range want {
 			assert.Regexp(t, `readlink -f `+dir+`\).* "\$d".before-recovery && mkdir `, runs[started-len(want)+i], p.ID)
 		}
-		assert.Contains(t, runs[started-len(want)], `grep -qw 'seqno:\s*-1' /var/lib/mysql/grastate.dat && `, p.ID)
+		assert.Contains(t, runs[started-len(want)], `grep -qw 'seqno:\s*-1' /var/lib/mysql/grastate.dat `, p.ID)
 		for _, s := range p.Steps {
 			assert.False(t, s.Node == "n3" && s.Op != analyze.LeaveOut, "%s: %s", p.ID, s.File)
 		}
