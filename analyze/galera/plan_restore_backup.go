@@ -137,18 +137,15 @@ func completeRestoreDraft(d *plan.Draft, r recovery.Restore, place restorePlace,
 	d.Actions = append(place.preface(r), r.Actions()...)
 	d.Restore = r.Summary()
 	d.Restore.Advice = place.advice()
-	d.Title = plan.Title{After: []string{"restore " + source + prose.If(r.Host.Node != firstNode && !r.Host.Standalone, " on %s", r.Host.Node)}}
-	if len(r.Set.Logs) > 0 {
-		d.Title.After = append(d.Title.After, "replay "+prose.Count(r.Set.Transactions, "transaction")+" from "+prose.Count(len(r.Set.Logs), "binary log"))
-	}
+	source += prose.If(len(r.Set.Logs) > 0, " and its logs") + prose.If(len(place.members) > 0, " on %s", r.Host.Node)
+	d.Title = plan.Title{After: []string{"restore " + source}}
 	d.Title.After = append(d.Title.After, prose.Either(r.Host.Standalone, "start the server", "bootstrap the restored node"))
 	d.Doubts = append(d.Doubts, "the files do not show how much was written after the backup")
 	d.Warnings = append(analyze.Notes(recovery.Commands(d.Actions)),
 		"The binary log starts again, without the replayed transactions. Rebuild any asynchronous replica, and archive the new logs in another folder.")
 	d.Warnings = append(d.Warnings, place.warnings()...)
 	if !r.Host.Standalone {
-		d.Never = []analyze.Command{recovery.Never("leave another node running: it would keep serving the old data. " +
-			"The steps stop and empty all other nodes, and each receives an SST")}
+		d.Never = []analyze.Command{recovery.Never("leave another node running: it would keep serving the old data")}
 	}
 }
 

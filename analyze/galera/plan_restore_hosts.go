@@ -117,9 +117,9 @@ func (p restorePlace) advice() string {
 	case p.hasVolumes():
 		return "name the " + prose.Either(p.isGalera, "volumes with --onto VOLUME,...", "volume with --onto VOLUME")
 	case p.isGalera:
-		return "any member can be the first node. Name them all with plan --ssh HOST,... For containers, add --host docker"
+		return "name all members with plan --ssh HOST,..., or add --host docker"
 	}
-	return "to reach it with ssh, add --ssh HOST to plan. For a container, add --host docker"
+	return "name another host with plan --ssh HOST, or add --host docker"
 }
 
 func (p restorePlace) warnings() (texts []string) {

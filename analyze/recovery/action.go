@@ -112,7 +112,8 @@ type Action struct {
 	endsReplay  bool // Run: as in analyze.Work
 	usesHelper  bool // Run: it calls in_volume
 
-	restore *analyze.RestoreWork // Run: its part in the restore of a backup
+	restore   *analyze.RestoreWork // Run: its part in the restore of a backup
+	hasMarker bool                 // Renew: a guard tells whether it has run, so a new attempt may repeat it on an empty directory
 
 	// See Guarded.
 	isBound    bool    // it tests its node

@@ -41,7 +41,7 @@ func (s *step) pending() shell.Code {
 	case Cut:
 		return negated(s.test(HasSize("", s.Size)))
 	case Renew:
-		if !s.isMountPoint() {
+		if !s.isMountPoint() && !s.hasMarker {
 			hasFiles := shell.Cmd(`ls "$d" | grep -qvxF lost+found`)
 			return shell.Or(hasFiles, shell.Cmd(`[ ! -e "$d`+Aside+`" ]`))
 		}

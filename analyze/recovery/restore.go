@@ -205,6 +205,7 @@ func (r *restoreRun) start() []Action {
 		return []Action{first, r.confirmStandalone()}
 	}
 	first.Op = Bootstrap
+	first.Does = "bootstrap"
 	first.Why = "do this once, and on this node only"
 	actions := []Action{first}
 	if r.Host.Bare() { // its start does not wait

@@ -45,8 +45,8 @@ func (r *restoreRun) checkHost(h restoreHost) Action {
 	} else {
 		code = shell.And(isRelease(shell.Cmd(server)), r.createWorkDirectory(h), r.recordPaths(h))
 	}
-	needs := prose.If(r.Host.Standalone, "standalone ") + "server" + prose.If(r.Release != [2]int{}, " %s", release)
-	a := r.step(h, "check the host", "needs root, a "+needs+", keys, "+prose.Size(r.Bytes)+" free",
+	needs := prose.If(r.Release != [2]int{}, "release %s, ", release) + prose.If(r.Host.Standalone, "no Galera, ")
+	a := r.step(h, "check the host", "needs root, "+needs+"keys, "+prose.Size(r.Bytes)+" free",
 		code, commandf(`[ "$(df -Pk "$DATA" | awk 'NR == 2 { print $4 }')" -gt %d ]`, r.Bytes>>10), markChecked)
 	a.Why = "the old servers keep running"
 	a.IsHarmless = true

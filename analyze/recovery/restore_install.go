@@ -30,7 +30,7 @@ func (r *restoreRun) empty(hosts []restoreHost) (actions []Action) {
 	}
 	for _, h := range hosts {
 		actions = append(actions, Action{
-			Op: Renew, Host: h.Host, Path: h.Data, Also: h.Data + "/grastate.dat", Does: "move the old data aside", Failure: outOfOrder,
+			Op: Renew, Host: h.Host, Path: h.Data, Also: h.Data + "/grastate.dat", Does: "move the old data aside", Failure: outOfOrder, hasMarker: true,
 			Guards: []Guard{Exists(h.marker(markerChecked)), IsMissing(h.marker("copy")), IsMissing(h.marker(MarkerEmptied))},
 		})
 	}
@@ -130,7 +130,7 @@ func (r *restoreRun) install() Action {
 	}
 	a := r.stage(h, MarkerEmptied, MarkerInstalled, startOver, append(code, end)...)
 	a.Why = prose.If(!r.hasSQL() && r.startsNewCluster(), newHistory)
-	return r.editing(a, h, prose.Either(r.dump == "", "install the copy", "initialize an empty server"))
+	return r.editing(a, h, prose.Either(r.dump == "", "install the copy", "initialize"))
 }
 
 func (r *restoreRun) moveCopy() shell.Code {

@@ -117,7 +117,7 @@ func (r *restoreRun) decodeLogs() []shell.Code {
 	parts = append(parts, lists.Map(r.logs, Quote)...)
 	parts[len(parts)-1] += " >> replay.sql"
 	code := []shell.Code{
-		shell.Cmd(parts...),
+		shell.Filled(parts...),
 		commandf("grep -aq %s replay.sql", fmt.Sprintf("^#.* end_log_pos %d ", r.Set.Stop)),
 	}
 	if r.isMariaDB() {

@@ -36,12 +36,14 @@ func (r *restoreRun) replay() []Action {
 		does = append(does, "load the dump")
 	}
 	if len(r.logs) > 0 {
-		does = append(does, "replay "+prose.Count(r.Set.Transactions, "transaction"))
+		does = append(does, "replay "+prose.Either(r.dump == "", prose.Count(r.Set.Transactions, "transaction"), "the logs"))
 	}
 	a := r.stage(h, MarkerInstalled, MarkerReplayed, startOver, shell.AndFilled(shell.Cmd("[ -e "+DecodedSQL+" ]"), h.requireStopped()), h.asServer(r.runPrivateServer()), r.finish())
 	a.Why = "the server is closed to clients" + prose.If(r.startsNewCluster(), ". %s", prose.Sentence(newHistory)) +
 		prose.If(r.dump == "" && h.hasPrograms(), ". If the login fails, put the password from the time of the backup into ~/.my.cnf, and paste this again")
-	return []Action{r.editing(a, h, prose.Join(does))}
+	a.Does = prose.Join(does)
+	a.To = h.work
+	return []Action{a}
 }
 
 // runPrivateServer starts the server's program itself: no variable passes options through the units of all products and releases.

@@ -82,6 +82,9 @@ func (p *page) answer(c *analyze.Cluster) {
 	for _, sentence := range phrase.ObjectLosses(c, true) {
 		p.item(0, text(sentence))
 	}
+	for _, row := range phrase.AnswerRestoreRows(c) {
+		p.item(0, "**"+row.Kind+"** "+text(row.Text))
+	}
 	for _, caveat := range c.Caveats {
 		p.item(0, "**Note** "+text(p.labels.In(caveat.Text)))
 	}

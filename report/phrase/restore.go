@@ -28,6 +28,14 @@ func restoreTitle(c *analyze.Cluster) string {
 	return "Restore the " + what + " to " + when + prose.If(position != "", " (%s)", position)
 }
 
+// AnswerRestoreRows are the RestoreRows of the plan that the answer follows.
+func AnswerRestoreRows(c *analyze.Cluster) []EvidenceRow {
+	if len(c.Plans) == 0 || IsUndecided(&c.Answer) {
+		return nil
+	}
+	return RestoreRows(&c.Plans[0])
+}
+
 // RestoreRows say what a plan restores, and what it leaves out. A plan of another kind has none.
 func RestoreRows(p *analyze.Plan) []EvidenceRow {
 	r := p.Restore

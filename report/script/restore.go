@@ -50,7 +50,7 @@ func (r *Recovery) restore(b *bytes.Buffer, sites []analyze.Site, uses features)
 	b.WriteString("esac\n}\n")
 	fmt.Fprintf(b, "\ncopy_backup() {\n%s\n}\n", all.Send)
 	fmt.Fprintf(b, "\n# move_outside_files FROM TO takes prefixes of the directories that options name.\n"+
-		"# shellcheck disable=SC2154 # the first step writes these variables into a file\nmove_outside_files() {\n%s\n}\n", cmp.Or(all.MoveOutside, "true"))
+		"# shellcheck disable=SC2153,SC2154,SC3013 # the first step writes these variables; all shells have -ef\nmove_outside_files() {\n%s\n}\n", cmp.Or(all.MoveOutside, "true"))
 }
 
 // stepNodes returns the nodes that run a step. The first node of a restore takes the copy of the backup.

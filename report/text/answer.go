@@ -30,10 +30,8 @@ func (p *page) answer(c *analyze.Cluster) {
 		p.para(body, color, losses)
 	}
 	p.objectLosses(c)
-	if len(c.Plans) > 0 && !phrase.IsUndecided(a) {
-		for _, row := range phrase.RestoreRows(&c.Plans[0]) {
-			p.entry(body, piece{bold, row.Kind}, len("left out")+2, plain, row.Text)
-		}
+	for _, row := range phrase.AnswerRestoreRows(c) {
+		p.entry(body, piece{bold, row.Kind}, len("left out")+2, plain, row.Text)
 	}
 	p.caveats(c)
 	for i := range a.Never {

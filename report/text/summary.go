@@ -164,6 +164,9 @@ func (p *page) outline(c *analyze.Cluster, d density) {
 		names := escape.Text(p.short(strings.Join(r.Nodes, ", ")))
 		isLeftOut := func(n *analyze.Node) bool { return !slices.Contains(r.Nodes, n.Name) }
 		isAll := len(r.Nodes) > 1 && len(r.Nodes) == len(c.Nodes) && !slices.ContainsFunc(c.Nodes, isLeftOut)
+		if restore := c.Plans[0].Restore; restore != nil {
+			isAll = len(r.Nodes) > 1 && len(r.Nodes) == len(restore.Hosts)
+		}
 		return prose.Either(isAll, "all", names)
 	})
 	numberCells, hostCells := 0, 0

@@ -147,7 +147,11 @@ func (c *chooser) notePoint(p *backups.Point) {
 		c.note(analyze.Warning, where, "%s %s, from %s. For all backups, run lastwrite verify; for an earlier point, add --until",
 			prose.Either(c.hasNodes(), "the backups reach", "the steps restore"), p, p.Needs())
 	} else { // the page of the restore has the point
-		c.note(analyze.Warning, where, "for all backups, run lastwrite verify; for another point, use --until")
+		severity := analyze.Warning
+		if c.Target.IsSet() {
+			severity = analyze.Info
+		}
+		c.note(severity, where, "for all backups, run lastwrite verify; for an earlier point, use --until")
 	}
 	if p.Gap != nil {
 		c.note(analyze.Warning, where, "the binary logs cannot be followed further: %s", p.Gap.Text)
