@@ -31,8 +31,8 @@ var profiles = []setting{
 
 var extras = []setting{
 	{"strict-logs", "log_bin = /srv/log/mysql-bin\nlog_slave_updates\ngtid_strict_mode = ON\n"},
-	{"undo", "innodb_undo_directory = /srv/undo\ninnodb_undo_tablespaces = 2\n"},
-	{"redo", backupSST + "innodb-log-group-home-dir = /srv/redo\n"}, // with rsync, the cluster itself does not form (MariaDB 10.11)
+	{"undo", backupSST + "innodb_undo_directory = /srv/undo\ninnodb_undo_tablespaces = 2\n"}, // as for redo (MariaDB 11.8)
+	{"redo", backupSST + "innodb-log-group-home-dir = /srv/redo\n"},                          // with rsync, the cluster itself does not form (MariaDB 10.11)
 	{"datadir", "datadir = /srv/data\n"},
 	{"encrypted", "plugin_load_add = file_key_management\nfile_key_management_filename = /etc/mysql/keys\ninnodb_encrypt_tables = ON\ninnodb_encrypt_log = ON\n"},
 	{"client", "[client]\ndefault-character-set = utf8mb4\n[mysql]\nforce\n[mysqld]\n"},
