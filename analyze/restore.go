@@ -19,11 +19,11 @@ type BackupSet struct {
 	Reaches      string     `json:"reaches,omitempty" redact:"keep"` // the time and position of the last one
 	Seqno        uint64     `json:"seqno,omitempty"`                 // of the last one that has a seqno, 0 if none has
 
-	// These are for the page of the restore. They name tables, so no bundle stores them.
-	Sources string `json:"-"` // the backups and logs that the point needs
-	LastIn  string `json:"-"` // the last transaction of the point, "" if no log has it
-	LeftOut string `json:"-"` // the first one after it, "" if no log has one
-	Names   []Name `json:"-"` // the databases and tables in these
+	// These are for the page of the restore. They name tables, and have no values.
+	Sources string `json:"sources,omitempty"`  // the backups and logs that the point needs
+	LastIn  string `json:"last_in,omitempty"`  // the last transaction of the point, "" if no log has it
+	LeftOut string `json:"left_out,omitempty"` // the first one after it, "" if no log has one
+	Names   []Name `json:"-"`                  // the databases and tables in these
 }
 
 // A RestoreSummary is what the page of a restore shows.
