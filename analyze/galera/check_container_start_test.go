@@ -141,3 +141,13 @@ func TestCopiesOfContainersPointToHost(t *testing.T) {
 	}
 	assert.Empty(t, analyze.Notes(judged(t, analyze.Options{}, crashedTogether(t)...)[0].Plans[0].Commands))
 }
+
+func TestJoinerOfAServingClusterLosesItsBootstrapFirst(t *testing.T) {
+	nodes := composeCluster(t)
+	nodes[0].with(running(analyze.StateServing))
+	nodes[1].with(running(analyze.StateServing))
+	nodes[2].with(withoutUndo).with(inProject("shop", append(slices.Clone(joinerOptions), bootstrapVariable)...))
+	p := judged(t, analyze.Options{}, nodes...)[0].Plans[0]
+	assert.Equal(t, 1, indexOfCommand(p, "compose.yaml"))
+	assert.Equal(t, indexOfCommand(p, "docker start")+1, indexOfCommand(p, "docker logs"))
+}

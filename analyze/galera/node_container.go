@@ -90,10 +90,7 @@ func areOfDifferentProjects(a, b *model) bool {
 
 // placeContainer completes a host with what the definition of its container shows.
 func (m *model) placeContainer(h *recovery.Host) {
-	h.Start = m.Node.Observed.Start
-	if h.Start != nil && h.Start.Volume != "" && h.Kind.HasContainers() {
-		h.Object, h.Data, h.Mount = h.Start.Volume, h.Start.DataDir, ""
-	}
+	h.SetStart(m.Node.Observed.Start)
 	if m.Node.Host == "" && m.Node.Observed.Facts == nil {
 		h.ImageSign = m.imageSign()
 	}

@@ -198,7 +198,7 @@ func (g *group) starting(w *model, actions []nodeAction, release []recovery.Acti
 			why += ". In Percona's image a container joins only with CLUSTER_JOIN: recreate it with that variable"
 		}
 		out = append(out, recovery.Action{Op: recovery.Start, Host: a.host(), Later: true, Why: why})
-		out = append(out, a.host().AwaitJoin()...)
+		out = append(out, a.host().AwaitJoin(true)...)
 	}
 	out = append(out, flushJoiners(others, true)...)
 	if len(inSchemaChange(actions)) > 0 && othersKept(w, actions) {

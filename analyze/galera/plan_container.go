@@ -27,6 +27,15 @@ func withDefinitionChanges(stops []recovery.Action, base *model, actions []nodeA
 	return append(stops, changes...)
 }
 
+// containerChanges returns the change of a joiner's definition next to members that serve. That of a pod needs no
+// stop, which would reach all pods, so the builder adds it.
+func (a nodeAction) containerChanges() []recovery.Action {
+	if h := a.host(); !h.Together() {
+		return plan.Fixes(a.Problems.With(inDefinition), h)
+	}
+	return nil
+}
+
 // forbidBootstrapByState gives a container that awaits an SST a state file without a position. Galera bootstraps a node
 // that has no such file, whatever makes it try (codership/galera galera/src/replicator_smm.cpp, ReplicatorSMM::connect).
 func forbidBootstrapByState(m *model, h *recovery.Host) []recovery.Action {

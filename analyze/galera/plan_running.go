@@ -171,6 +171,9 @@ func draftJoinSurvivors(g *group, force bool) plan.Draft {
 			transfer = "run the command on these nodes at the same time. It blocks until all of them are up"
 		}
 		starts = append(starts, recovery.Action{Op: recovery.Start, Host: m.host(), Why: transfer})
+		if force || w.isPrimary() {
+			starts = append(starts, m.host().AwaitJoin(false)...)
+		}
 	}
 	arbitrators := g.stoppedArbitrators()
 	votes := g.startArbitrators(arbitrators)
@@ -230,10 +233,10 @@ func (m *model) killHungStart() []recovery.Action {
 // preparation is what a stopped node needs before it joins.
 func (a nodeAction) preparation() []recovery.Action {
 	if a.Kept {
-		return a.edits(false)
+		return append(a.containerChanges(), a.edits(false)...)
 	}
 	edits, emptying := a.beforeSST()
-	return append(edits, emptying...)
+	return slices.Concat(a.containerChanges(), edits, emptying)
 }
 
 // pcBootstrap makes a running node Primary. With its wsrep-provider plugin loaded, MariaDB refuses

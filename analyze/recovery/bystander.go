@@ -13,6 +13,7 @@ func SiteLike(n *analyze.Node, like analyze.Site) (analyze.Site, bool) {
 	if h.Object == "" && like.Users != "" {
 		h.SetBindMount(n.Path)
 	}
+	h.SetStart(n.Observed.Start)
 	s := h.site()
 	if like.Users == "" && like.Volume == nil && n.Role != "arbitrator" {
 		s.Probe = like.Probe // the family knows the names of the unit and of the client

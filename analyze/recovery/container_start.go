@@ -27,6 +27,14 @@ func (s *step) keepHealthCheck(old string) shell.Code {
 	return shell.Or(shell.Cmd("[ ! -e "+file+" ]"), shell.Cmd("cp -a "+file, `"$new"`))
 }
 
+// SetStart notes how the host's container or pod starts. start may be nil.
+func (h *Host) SetStart(start *nodestate.ContainerStart) {
+	h.Start = start
+	if start != nil && start.Volume != "" && h.Kind.HasContainers() {
+		h.Object, h.Data, h.Mount = start.Volume, start.DataDir, ""
+	}
+}
+
 // A BootstrapRemoval is the change of definitions after which their servers join a cluster.
 type BootstrapRemoval struct {
 	Options []nodestate.StartOption // that make a server of the project bootstrap; not those in option files
@@ -222,11 +230,12 @@ func (h *Host) TestPodsJoin() []Action {
 }
 
 // AwaitJoin returns the wait for a joiner whose start command returns at once, and that a person starts before the next one.
-func (h *Host) AwaitJoin() []Action {
+// later is that of the start.
+func (h *Host) AwaitJoin(later bool) []Action {
 	if !h.traits().startsByMount || h.Object == "" {
 		return nil
 	}
-	return []Action{{Op: Check, Host: h, Later: true, Text: synced.Query, Expect: synced, Why: "repeat this check until it prints Synced"}}
+	return []Action{{Op: Check, Host: h, Later: later, Text: synced.Query, Expect: synced, Why: "repeat this check until it prints Synced"}}
 }
 
 // awaitAnswer runs a query as soon as the server of the node's container accepts connections. If it never does, it shows the log.

@@ -2,6 +2,7 @@ package collect
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -54,16 +55,14 @@ func (s *statefulSet) definition(name string, ordinal int) *containerstart.Defin
 func (s *statefulSet) mountOptionFiles(pod object) object {
 	spec := pod["spec"].(object)
 	container := spec["containers"].([]object)[0]
-	for _, m := range s.optionMounts() {
+	for i, m := range s.optionMounts() {
 		source := s.configMap(m)
 		if source == nil {
 			continue
 		}
-		name := "options-" + m.Name
-		volumes := spec["volumes"].([]object)
-		if !slices.ContainsFunc(volumes, func(v object) bool { return v["name"] == name }) {
-			spec["volumes"] = append(volumes, object{"name": name, "configMap": object{"name": source["name"], "items": source["items"], "optional": true}})
-		}
+		name := "options" + strconv.Itoa(i)
+		volume := object{"name": name, "configMap": object{"name": source["name"], "items": source["items"], "optional": true}}
+		spec["volumes"] = append(spec["volumes"].([]object), volume)
 		mount := object{"name": name, "mountPath": m.MountPath, "subPath": m.SubPath, "readOnly": true}
 		container["volumeMounts"] = append(container["volumeMounts"].([]object), mount)
 	}

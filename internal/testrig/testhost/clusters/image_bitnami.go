@@ -43,7 +43,7 @@ if [ $bootstraps = yes ] && [ -e $data/mysql ]; then
 elif [ $bootstraps = yes ]; then
 	rm -rf $data/*
 	mariadb-install-db --defaults-file=$conf/my.cnf --wsrep-on=OFF --skip-test-db --auth-root-authentication-method=normal >/dev/null
-	echo "FLUSH PRIVILEGES; SET PASSWORD FOR root@localhost = PASSWORD('$MARIADB_ROOT_PASSWORD');" |
+	printf '%s\n' 'FLUSH PRIVILEGES;' "SET PASSWORD FOR root@localhost = PASSWORD('$MARIADB_ROOT_PASSWORD');" |
 		mariadbd --defaults-file=$conf/my.cnf --bootstrap --wsrep-on=OFF
 fi
 touch $volume/.bootstrap/done
