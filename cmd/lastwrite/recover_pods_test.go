@@ -144,7 +144,7 @@ func (c *podCluster) changes() string {
 	require.NoError(c, err)
 	var out []string
 	for line := range strings.Lines(string(text)) {
-		if words := strings.Fields(line); words[0] != "get" && words[0] != "run" && words[0] != "exec" {
+		if words := strings.Fields(line); words[0] != "get" && words[0] != "run" && words[0] != "exec" && words[0] != "logs" {
 			out = append(out, strings.Join(words, " "))
 		}
 	}

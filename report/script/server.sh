@@ -110,7 +110,8 @@ latest_log_line() { container_log | sed -n '$s/^/; last log line: /p'; } #[!syst
 # container_log prints the end of the log of the located node's container, without control characters.
 container_log() {
 	if engine_is_off; then return 0; fi #[containers]
-	[ -z "$ask_log" ] || limited 20 "$ask_log" 2>&1 | tr -d '\000-\011\013-\037\177' | cut -c 1-200
+	[ -n "$ask_log" ] && logged=$(limited 20 "$ask_log" 2>&1) && [ -n "$logged" ] || return 0
+	say "$logged" | tr -d '\000-\011\013-\037\177' | cut -c 1-200
 }
 #[end]
 

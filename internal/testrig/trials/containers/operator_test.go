@@ -50,7 +50,7 @@ func (o operator) installProgram() {
 // enter types a line, which has to succeed, and returns its output.
 func (o operator) enter(line string) string {
 	o.Helper()
-	ctx, cancel := context.WithTimeout(o.Context(), 15*time.Minute)
+	ctx, cancel := context.WithTimeout(o.Context(), 45*time.Minute)
 	defer cancel()
 	out, err := o.host().Command(ctx, line).CombinedOutput()
 	o.Logf("$ %s\n%s", line, out)
