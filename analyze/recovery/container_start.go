@@ -105,7 +105,7 @@ func BootstrapRemedy(o nodestate.StartOption) string {
 }
 
 func (h *Host) isDefinedByCompose() bool {
-	return h.Start != nil && h.Start.Compose != nil && h.Kind == Docker && h.Object != ""
+	return h.Start != nil && h.Start.Compose != nil && h.traits().startsByMount && h.Object != ""
 }
 
 // ChangeStart asks a person for a change of the definition of a container or pod, which must not start yet.
@@ -226,7 +226,9 @@ func (h *Host) TestPodsJoin() []Action {
 	if !h.Remote() || h.Managed() {
 		return nil
 	}
-	return []Action{{Op: Run, Host: h, IsTest: true, Decides: true, Code: h.podsJoin(), Does: "check that no pod bootstraps at every start", Failure: podsBootstrap}}
+	return []Action{{
+		Op: Run, Host: h, IsTest: true, Decides: true, Code: h.podsJoin(), Does: "check that no pod bootstraps at every start", Failure: podsBootstrap,
+	}}
 }
 
 // AwaitJoin returns the wait for a joiner whose start command returns at once, and that a person starts before the next one.
