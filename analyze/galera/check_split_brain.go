@@ -116,6 +116,15 @@ func (g *group) forkProblem(a, b *model, r relation) check.Problem {
 			}
 		}
 		x, y := g.side(a, b, r), g.side(b, a, relation{Diverge: r.Diverge, A: r.B})
+		if shared := g.sharedAfterFork(a, b); shared > 0 {
+			p := check.New("LWG015", "", evidence,
+				"%s and %s committed different write sets from %s on, and then %s together. Apart from those, %s committed %s, and %s committed %s. "+
+					"Galera compares only seqnos, so they joined without an error, and their rows differ. You must choose a side.",
+				a.name(), b.name(), prose.Seqno(r.Diverge), prose.Count(shared, "transaction"),
+				a.name(), a.withoutShared(r.A, b), b.name(), b.withoutShared(r.B, a))
+			p.Lead = "The nodes ran in one cluster with different rows."
+			return p.With(check.Diverges)
+		}
 		return check.New("LWG015", "", evidence,
 			"%s on one side and %s on the other have the same cluster UUID, but %s. Since then %s committed %s, and %s committed %s. "+
 				"Seqnos cannot decide this: you must choose a side. "+

@@ -71,6 +71,7 @@ var survivorChecks = []check.Cluster[*group]{
 	checkReplicatingMembers,
 	checkHistories,
 	checkUnusableAhead,
+	checkErased,
 	checkFailedTransfers,
 	checkOtherClusters,
 }
@@ -84,6 +85,7 @@ var clusterChecks = []check.Cluster[*group]{
 	checkReplicatingMembers,
 	checkHistories,
 	checkUnusableAhead,
+	checkErased,
 	checkRollForward,
 	checkSafeToBootstrap,
 	checkQuorum,

@@ -3,6 +3,7 @@ package galera
 import (
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/galera"
@@ -27,20 +28,36 @@ func (g *comparison) findOverwrites() bool {
 // overwriteOf returns nil unless m received an SST as a member of another node's view, and its cache has something else at that view's seqno.
 func (g *comparison) overwriteOf(m *model) *overwrite {
 	seqno, evidence := m.lastSST()
-	if seqno == 0 || !m.Span.Floor.Reaches(seqno) {
+	for _, o := range g.nodes {
+		if found := g.overwriteAt(m, o, seqno, evidence); found != nil {
+			return found
+		}
+	}
+	if m.Log.File != "" {
 		return nil
 	}
-	for _, o := range g.nodes {
-		first := g.relation(m, o).Diverge
-		view := o.viewAt(seqno)
-		if first == 0 || view == nil || view.Seqno < first || !slices.ContainsFunc(view.Members, m.is) {
-			continue
+	for _, o := range g.nodes { // an IST begins before the view in which the node joins, and an SST in it
+		seqno := lastDifference(m, o, g.relation(m, o))
+		if view := o.viewAt(seqno); view != nil && o.cacheFits() && view.Source.File == o.Cache.File {
+			if found := g.overwriteAt(m, o, seqno, m.eventEvidence(seqno)); found != nil {
+				return found
+			}
 		}
-		own, isCached := m.Cache.At(view.Seqno)
-		other, isShared := o.Cache.At(view.Seqno)
-		if isCached && (own.Type() == galera.WriteSetAction || isShared && own.Digest != other.Digest) {
-			return &overwrite{Cached: m.Cache.Tally(first, seqno), Donor: o, Evidence: append(evidence, witnessedView{view, o}.evidence()...)}
-		}
+	}
+	return nil
+}
+
+// overwriteAt returns what an SST at a seqno has taken from m, nil unless o is a witness of it.
+func (g *comparison) overwriteAt(m, o *model, seqno uint64, evidence []analyze.Evidence) *overwrite {
+	first := g.relation(m, o).Diverge
+	view := o.viewAt(seqno)
+	if first == 0 || !m.Span.Floor.Reaches(seqno) || view == nil || view.Seqno < first || !slices.ContainsFunc(view.Members, m.is) {
+		return nil
+	}
+	own, isCached := m.Cache.At(view.Seqno)
+	other, isShared := o.Cache.At(view.Seqno)
+	if isCached && (own.Type() == galera.WriteSetAction || isShared && own.Digest != other.Digest) {
+		return &overwrite{Cached: m.Cache.Tally(first, seqno), Donor: o, Evidence: append(evidence, witnessedView{view, o}.evidence()...)}
 	}
 	return nil
 }

@@ -27,6 +27,8 @@ func compareWithBase(g *group, m, base *model) plan.Comparison {
 	case m.UUID != base.UUID: // no comparison extracts them: uncountedWrites saves what its cache holds
 		text := fmt.Sprintf("the writes in its own history %s that %s does not have", m.historyName(), base.name())
 		return plan.Comparison{Relation: plan.Forked, Losses: []analyze.Loss{{Node: m.name(), Text: text, Unextractable: true}}}
+	case g.conflict(m, base) && g.sharedAfterFork(m, base) > 0 && m.withoutShared(r.A, base).Data()+r.AMay == 0 && !r.Open:
+		return plan.Ancestor(g.sharedHistory(m, base)) // it only lacks write sets below its position
 	case g.conflict(m, base), r.Diverge > 0 && r.A.Data()+r.AMay > 0:
 		c := g.lossFrom(m, base, plan.Forked, r.Diverge)
 		if r.Open {
@@ -69,7 +71,7 @@ func (g *group) runsWith(m, base *model) analyze.Premise {
 func (g *group) lossFrom(m, base *model, relation plan.Relation, first uint64) plan.Comparison {
 	c := plan.Comparison{Relation: relation, Premises: g.endPremises(m, base)}
 	if m.Span.Floor.Reaches(first) {
-		c.Losses = []analyze.Loss{g.loss(m, first, m.Span.Floor.LastProven())}
+		c.Losses = []analyze.Loss{g.loss(m, base, first, m.Span.Floor.LastProven())}
 	}
 	return c
 }
@@ -146,7 +148,7 @@ func compareFormerMember(g *group, m, base *model) plan.Comparison {
 	case g.hasAllWritesOf(base, m):
 		return plan.Ancestor(append(premises, g.sharedHistory(m, base))...)
 	case isLogged && !base.Span.Floor.Reaches(end):
-		loss := g.loss(m, base.Span.Floor.FirstUnproven(), end)
+		loss := g.loss(m, base, base.Span.Floor.FirstUnproven(), end)
 		loss.Unextractable = !m.cacheFits() || base.Span.Floor.Reaches(m.Cache.Received())
 		return plan.Comparison{Relation: plan.Ahead, Losses: []analyze.Loss{loss}, Premises: premises}
 	}
@@ -160,9 +162,27 @@ func (g *group) oneSide(a, b string) bool {
 	return m.UUID == o.UUID && !g.conflict(m, o)
 }
 
-// loss itemises seqnos that only m holds.
-func (g *group) loss(m *model, first, last uint64) analyze.Loss {
-	t := g.itemise(m, first, last)
-	return analyze.Loss{Node: m.name(), Entries: last - first + 1, From: first, To: last, Text: t.String() +
-		" that no node of the new cluster has", Uncounted: t.Views + t.Skipped}
+// loss itemises what m holds between two seqnos, and base lacks.
+func (g *group) loss(m, base *model, first, last uint64) analyze.Loss {
+	t := m.withoutShared(g.itemise(m, first, last), base)
+	entries := last - first + 1
+	return analyze.Loss{
+		Node: m.name(), Entries: entries, From: first, To: last, Uncounted: entries - t.Data() - t.Unknown,
+		Text: t.String() + " that no node of the new cluster has",
+	}
+}
+
+// countOnce leaves each write set in the loss of the first node that has it. Two nodes on one side can end at different seqnos.
+func (g *group) countOnce(nodes []plan.Node, base *model) {
+	holders := []*model{base}
+	for _, n := range nodes {
+		if len(n.Comparison.Losses) == 0 || n.Comparison.Losses[0].From == 0 {
+			continue
+		}
+		m := g.node(n.Name)
+		loss := &n.Comparison.Losses[0]
+		t := m.withoutShared(g.itemise(m, loss.From, loss.To), holders...)
+		loss.Uncounted = loss.Entries - t.Data() - t.Unknown
+		holders = append(holders, m)
+	}
 }

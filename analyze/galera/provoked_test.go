@@ -35,6 +35,7 @@ func provocations(t *testing.T) []provocation {
 	return append(powerFailureProvocations(n), []provocation{
 		{"LWG001", "n1", []maker{n("n1").crashed(21).in(3, 0, 3)}},
 		{"LWG186", "n2", overwrittenBySST(t)},
+		{"LWG200", "", erasedBySST(t)},
 		{"LWG187", "n1", []maker{n("n1").with(nodeNamed("n2")), n("n2").with(nodeNamed("n1"))}},
 		{"LWG181", "r", []maker{n("n1"), n("r").with(neverJoined).with(withSource)}},
 		{"LWG182", "n2", []maker{n("n1"), n("n2").with(withSource)}},

@@ -1,0 +1,193 @@
+package galera
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/parse"
+	"github.com/lastwrite/lastwrite/parse/galera"
+)
+
+// An SST to a position beyond the joiner's own empties its gcache (gcache/src/GCache_seqno.cpp seqno_reset). What it has erased then
+// shows only in the joiner's log, and in the views of the other nodes.
+
+// erasureNotice is how long an SST counts as a part of the present incident.
+const erasureNotice = 7 * 24 * time.Hour
+
+// An erasure is a sign that a node was ahead before an SST replaced its data.
+type erasure struct {
+	victim   *model
+	sign     string
+	evidence []analyze.Evidence
+}
+
+// checkErased reports the nodes that an SST may have overwritten, if no gcache has their former write sets.
+func checkErased(g *group) check.Problems {
+	signs := []func(*model) (erasure, bool){g.abortBeforeSST}
+	if len(g.up) == 0 { // the answer for a running cluster says that earlier outages were not checked
+		signs = append(signs, g.viewBeforeSST, g.historyBeforeSST, g.failedJoinAfterBootstrap)
+	}
+	var found []erasure
+	for _, m := range lists.Where(g.usable(), func(m *model) bool { return m.Overwritten == nil && m.Backup == nil }) {
+		for _, sign := range signs {
+			if e, ok := sign(m); ok {
+				found = append(found, e)
+				break
+			}
+		}
+	}
+	if len(found) == 0 {
+		return nil
+	}
+	victims := prose.Join(lists.Map(found, func(e erasure) string { return e.victim.name() }))
+	p := check.New("LWG200", "", analyze.Gather(found, func(e erasure) []analyze.Evidence { return e.evidence }),
+		"%s. No analyzed node has what they held before. Look for it in a backup, a replica, or a directory that was set aside.",
+		strings.Join(lists.Map(found, func(e erasure) string { return e.victim.name() + " " + e.sign }), "; "))
+	return check.Problems{p.LossUnknown("an SST may have erased newer data of " + victims)}
+}
+
+// hasRecentSST reports whether the node's log shows an SST into its present history, not long before its end.
+func (m *model) hasRecentSST() bool {
+	return m.Log.LastSST != nil && m.Log.LastSST.UUID == m.UUID && m.isRecent(m.Log.Copied)
+}
+
+func (m *model) isRecent(at time.Time) bool {
+	last := m.Node.Observed.Last
+	return at.IsZero() || last == nil || last.End.Sub(at) < erasureNotice
+}
+
+// mayPrecede reports whether a line of a log is before another one, or in another file.
+func mayPrecede(a, b parse.Span) bool { return a.File != b.File || a.Offset < b.Offset }
+
+// formerView returns the last view that the node logged before it met the servers that gave it its last SST, nil if there is none.
+func (m *model) formerView() *ondisk.Sighting {
+	sst := m.Log.LastSST
+	var joined []galera.UUID
+	for _, view := range m.Log.Views {
+		if view.UUID == m.UUID && view.Source.File == sst.File && view.Source.Offset > sst.Offset {
+			joined = view.Processes()
+			break
+		}
+	}
+	for i, view := range slices.Backward(m.Log.Views) {
+		if mayPrecede(view.Source, sst.Span) && !sharesRun(view.Processes(), joined) && view.Seqno != uint64(sst.Seqno) {
+			return &m.Log.Views[i]
+		}
+	}
+	return nil
+}
+
+// hasOtherBranchWithout reports whether a usable node is on another branch than m is now, and has all that m had there.
+// end is the former position of m, 0 if it is unknown.
+func (g *comparison) hasOtherBranchWithout(m *model, end uint64) bool {
+	return slices.ContainsFunc(g.usable(), func(o *model) bool {
+		view := o.lastView()
+		hasAll := end > 0 && o.Span.Floor.Reaches(end) || view != nil && g.excludes(view, m)
+		return o.UUID == m.UUID && g.relation(o, m).Diverge > 0 && hasAll
+	})
+}
+
+func (g *comparison) abortBeforeSST(m *model) (erasure, bool) {
+	abort := m.Log.AbortedAhead
+	if abort == nil || !m.hasRecentSST() || !mayPrecede(abort.Span, m.Log.LastSST.Span) || g.hasOtherBranchWithout(m, uint64(abort.Seqno)) {
+		return erasure{}, false
+	}
+	if view := m.formerView(); view != nil && !mayPrecede(view.Source, abort.Span) { // it has been a member since
+		return erasure{}, false
+	}
+	sign := fmt.Sprintf(`aborted with "Reversing history" at %s, and then received an SST`, prose.Seqno(abort.Seqno))
+	return erasure{m, sign, append(m.at(abort.Span, abort.Quote), m.at(m.Log.LastSST.Span, m.Log.LastSST.Quote)...)}, true
+}
+
+func (g *comparison) viewBeforeSST(m *model) (erasure, bool) {
+	if !m.hasRecentSST() || g.hasOtherBranchWithout(m, 0) {
+		return erasure{}, false
+	}
+	view := m.formerView()
+	if view == nil || view.UUID != m.UUID {
+		return erasure{}, false
+	}
+	isElsewhere := func(o *model) bool {
+		own := o.viewAt(view.Seqno)
+		return o != m && o.UUID == m.UUID && g.relation(o, m).Diverge == 0 && own != nil && !sharesRun(own.Processes(), view.Processes())
+	}
+	sign := fmt.Sprintf("was in a view at %s that is not in the present history, and then received an SST", prose.Seqno(view.Seqno))
+	return erasure{m, sign, witnessedView{view, m}.evidence()}, slices.ContainsFunc(g.usable(), isElsewhere)
+}
+
+// historyBeforeSST finds a node that joined a new history without a position. With one, LWX012 reports it.
+func (g *comparison) historyBeforeSST(m *model) (erasure, bool) {
+	created, _ := m.UUID.Time()
+	if !m.hasRecentSST() || !m.isRecent(created) || m.Node.HasLostHistory() {
+		return erasure{}, false
+	}
+	view := m.formerView()
+	if view == nil || view.UUID == m.UUID || slices.ContainsFunc(g.usable(), func(o *model) bool { return o.UUID == view.UUID }) {
+		return erasure{}, false
+	}
+	sign := fmt.Sprintf("had cluster UUID %s, and then received an SST from a cluster with a new one", view.UUID)
+	return erasure{m, sign, witnessedView{view, m}.evidence()}, true
+}
+
+// failedJoinAfterBootstrap is for a node without a log. To the others, its abort is a view with it that one without it follows.
+func (g *comparison) failedJoinAfterBootstrap(m *model) (erasure, bool) {
+	if m.Log.File != "" || g.hasOtherBranchWithout(m, 0) {
+		return erasure{}, false
+	}
+	for _, o := range lists.Where(g.usable(), func(o *model) bool { return o != m && o.UUID == m.UUID && g.relation(o, m).Diverge == 0 }) {
+		view := o.failedFirstJoin(m)
+		if view == nil || !m.Span.Floor.Exceeds(view.Seqno) || !o.isRecentSeqno(view.Seqno) {
+			continue
+		}
+		if _, hasJoinedByIST := m.Cache.At(view.Seqno - 1); !hasJoinedByIST {
+			sign := fmt.Sprintf("failed to join at %s, after a node was bootstrapped that had not left the cluster last, and joined later. "+
+				"Its error log would show whether it was ahead", prose.Seqno(view.Seqno))
+			return erasure{m, sign, witnessedView{view, o}.evidence()}, true
+		}
+	}
+	return erasure{}, false
+}
+
+// failedFirstJoin returns the latest view that a joiner entered first after a forced bootstrap, and left before any write; nil if there is none.
+func (m *model) failedFirstJoin(joiner *model) (failed *ondisk.Sighting) {
+	views := m.primaryViews()
+	isAwaited := false
+	for i, view := range views {
+		hasJoiner := slices.ContainsFunc(view.Members, joiner.is)
+		if m.isBootstrap(view) {
+			isAwaited = !hasJoiner && (isAwaited || len(views[i-1].Members) > 1)
+		}
+		if !isAwaited || !hasJoiner {
+			continue
+		}
+		isAwaited = false
+		for next := i + 1; next < len(views) && views[next].Seqno == views[next-1].Seqno+1 && !m.isBootstrap(views[next]); next++ {
+			if !slices.ContainsFunc(views[next].Members, joiner.is) {
+				failed = view
+			}
+		}
+	}
+	return failed
+}
+
+// isRecentSeqno reports whether the write sets after a seqno span less than erasureNotice.
+func (m *model) isRecentSeqno(first uint64) bool {
+	var since, until int64
+	if m.Cache != nil && m.Cache.Activity != nil {
+		m.Cache.Activity.Each(func(seqno, at int64, _ []uint64) {
+			if uint64(seqno) > first && at > 0 {
+				since = min(cmp.Or(since, at), at)
+				until = max(until, at)
+			}
+		})
+	}
+	return time.Duration(until-since)*time.Second < erasureNotice
+}

@@ -1,0 +1,75 @@
+package galera
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/parse"
+)
+
+func lossesByBase(c analyze.Cluster) map[string]uint64 {
+	losses := map[string]uint64{}
+	for _, p := range c.Plans {
+		if stated := recovery.LossesOf(&c, &p); stated.Kind != analyze.LossUnstated {
+			losses[p.Base] = stated.Entries
+		}
+	}
+	return losses
+}
+
+func TestWritesAfterASilentISTAreNotLost(t *testing.T) {
+	common := slices.Concat(members("n1", "n2"), writes("common", 10))
+	bootstrapped := slices.Concat(members("n1"), writes("later", 20), members("n1", "n2"), writes("together", 5))
+	for ahead, want := range map[int]map[string]uint64{1: {"n1": 1, "n2": 0}, 4: {"n1": 4, "n2": 3}} {
+		c := judged(t, analyze.Options{}, node(t, "n1", 1, common, bootstrapped), node(t, "n2", 1, common, writes("own", ahead), bootstrapped[ahead:]))[0]
+		assert.False(t, c.Verdict.Decided)
+		assert.Equal(t, want, lossesByBase(c))
+		assert.NotContains(t, findingIDs(c, "n2"), "LWG186")
+		for _, p := range c.Plans {
+			assert.Len(t, lists.Where(p.Fates, func(f analyze.NodeFate) bool { return f.Fate == analyze.FateKept }), 1, "their rows differ")
+		}
+	}
+}
+
+func TestViewsOfALongerNodeOnTheSameSideAreNoLoss(t *testing.T) {
+	common := slices.Concat(members("n1", "n2", "n3"), writes("common", 10))
+	side := slices.Concat(common, members("n2", "n3"), writes("side", 7))
+	c := judged(t, analyze.Options{},
+		node(t, "n1", 1, common, members("n1"), writes("stale", 2)), node(t, "n2", 1, side), node(t, "n3", 1, side, members("n3")))[0]
+	assert.Equal(t, uint64(7), lossesByBase(c)["n1"])
+}
+
+func TestSSTIsRecognizedWithoutALog(t *testing.T) {
+	common := slices.Concat(members("n1", "n2"), writes("common", 10))
+	after := writes("together", 5)
+	donor := node(t, "n1", 1, common, members("n1"), writes("stale", 2), members("n1", "n2"), after)
+	joiner := node(t, "n2", 1, common, members("n2"), writes("lost", 3), after).with(nodeNamed("n2"))
+	c := judged(t, analyze.Options{}, donor, joiner)[0]
+	assert.True(t, c.Verdict.Decided)
+	assert.Contains(t, findingIDs(c, "n2"), "LWG186")
+}
+
+// erasedBySST returns a node that was bootstrapped at seqno 11, and one that aborted at seqno 15, and received an SST at seqno 23.
+func erasedBySST(t *testing.T) []maker {
+	after := slices.Concat(members("n1", "n2"), writes("together", 5))
+	donor := node(t, "n1", 1, members("n1", "n2"), writes("common", 10), members("n1"), writes("stale", 10), after)
+	joiner := node(t, "n2", 23, after)
+	joiner.Log.File = "error.log"
+	joiner.Log.AbortedAhead = &ondisk.LogLine{Span: parse.Span{File: "error.log", Offset: 100}, Seqno: 15}
+	joiner.Log.LastSST = &ondisk.LogLine{Span: parse.Span{File: "error.log", Offset: 900}, UUID: joiner.Engine.UUID, Seqno: 23}
+	return []maker{donor, joiner}
+}
+
+func TestSSTAfterAnAbortMakesTheLossUnknown(t *testing.T) {
+	assert.Contains(t, judged(t, analyze.Options{}, erasedBySST(t)...)[0].Plans[0].Unproven, "n2")
+
+	nodes := erasedBySST(t)
+	nodes[1].Log.AbortedAhead = nil
+	assert.NotContains(t, findingIDs(judged(t, analyze.Options{}, nodes...)[0], ""), "LWG200", "an ordinary SST")
+}
