@@ -85,8 +85,7 @@ func TestFileTimesRemoveNoDoubt(t *testing.T) {
 	current := withInstances(t, 2, "new")
 	current[globalDir+"open-1"].ModTime = time.Now()
 	c := judge(t, map[string]fstest.MapFS{"n": withSibling(current, withInstances(t, 1, "web", "mail"), "global.old")})
-	assert.Equal(t, "global", bestSource(c))
-	assert.Contains(t, c.Plans[0].Provided, "global.old")
+	assert.Equal(t, []analyze.AnswerKind{analyze.Choose, analyze.Choose}, []analyze.AnswerKind{c.Plans[0].Kind, c.Plans[len(c.Plans)-1].Kind})
 }
 
 func TestUnusableEntriesOfAnotherSourceMakeTheLossUnknown(t *testing.T) {

@@ -3,7 +3,6 @@ package cowsql
 import (
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
@@ -17,6 +16,7 @@ type source struct {
 	*member
 	group   *group
 	drafts  []plan.Draft
+	keptLog *history             // that the first draft continues
 	objects *inventory.Inventory // that the first draft keeps; nil if they were not read
 }
 
@@ -26,14 +26,15 @@ type singleServer struct {
 	best    *source
 }
 
-// retiredAfter is how much longer a server must have written to its database before another history counts as abandoned.
-const retiredAfter = 7 * 24 * time.Hour
-
 // newSingleServer compares the groups, each of one directory.
 func newSingleServer(groups []*group) *singleServer {
 	server := &singleServer{}
 	for _, g := range groups {
-		s := &source{member: g.members[0], group: g, drafts: g.drafts()}
+		s := &source{member: g.members[0], group: g, drafts: g.drafts(), keptLog: g.members[0].Log}
+		if len(s.drafts) > 0 && s.drafts[0].ID == "take-back" {
+			_, before, _ := g.rolledBackMember(s.member)
+			s.keptLog = before.Log
+		}
 		if s.isUsable() && (s.isIncusOrLXD() || len(groups) > 1) {
 			s.objects = g.keptObjects(s.member, &s.drafts[0])
 		}
@@ -106,10 +107,22 @@ func (s *source) provenEnd() uint64 {
 
 // forkWith returns the first index at which the usable parts of two logs differ, 0 if there is none.
 func (s *source) forkWith(other *source) uint64 {
-	if r := compare(s.Log, other.Log); len(r.Diffs) > 0 && r.Diffs[0].First <= min(s.provenEnd(), other.provenEnd()) {
-		return r.Diffs[0].First
+	r := compare(s.keptLog, other.keptLog)
+	isDamage := func(d span) bool { // a repair takes a damaged entry as it is, if later ones overwrite its pages
+		return d.First == d.Last && d.Last < r.To && (s.hasQuarantined(d.First) || other.hasQuarantined(d.First))
+	}
+	if diffs := slices.DeleteFunc(r.Diffs, isDamage); len(diffs) > 0 && diffs[0].First <= min(s.provenEnd(), other.provenEnd()) {
+		return diffs[0].First
 	}
 	return 0
+}
+
+// hasQuarantined reports whether a start has renamed a damaged segment with this index, and the log has its readable entries again.
+func (s *source) hasQuarantined(index uint64) bool {
+	return slices.ContainsFunc(s.quarantinedByOnlyVoter(), func(l leftover) bool {
+		isRestored := s.hasRestored(l) || s.keptLog != s.Log
+		return isRestored && l.File.Name.First <= index && index <= l.File.Name.Last
+	})
 }
 
 // hasWritesOf reports whether s has everything that users wrote to another source. Both have objects.
@@ -147,6 +160,13 @@ func (s *source) continuesLogOf(other *source) bool {
 	return isSameHistory && s.forkWith(other) == 0 && s.end() >= other.end() && !other.isServing()
 }
 
+// isLaterByName reports whether only the name of another source shows that s has continued from it.
+func (s *source) isLaterByName(other *source) bool {
+	wereRowsCompared := s.Summary.Origin != 0 && other.Summary.Origin != 0
+	hasOutgrownIt := s.isInPlace() && s.Log.First > other.Log.End
+	return other.isOldCopy() && other.isUsable() && other.hasWrites() && !wereRowsCompared && !hasOutgrownIt && compare(s.Log, other.Log).Commands == 0
+}
+
 // supersedes reports whether nothing usable is lost with another source.
 func (s *source) supersedes(other *source) bool {
 	wereCompared := s.Kept == other.Kept && len(s.Summary.Holds) > 0 && len(other.Summary.Holds) > 0
@@ -159,7 +179,7 @@ func (s *source) supersedes(other *source) bool {
 	return s.continuesLogOf(other)
 }
 
-// isRetired reports whether the owner seems to have continued without a source. That chooses the plan, and proves nothing about the loss.
+// isRetired reports whether the server runs without a source, or a recovery has replaced it. That chooses the plan, and proves nothing about the loss.
 func (server *singleServer) isRetired(s *source) bool {
 	current := server.sources[0]
 	isInUse := current.isInPlace() && current.isUsable() && !current.Summary.IsUnused
@@ -171,7 +191,7 @@ func (server *singleServer) isRetired(s *source) bool {
 	case s.isUsable() && s.supersedes(current):
 		return false
 	}
-	return current.isServing() || current.lastWritten().Sub(s.lastWritten()) > retiredAfter
+	return current.isServing()
 }
 
 // isSameDatabaseAs is false if one of two sources comes from a start on an empty directory.
@@ -265,6 +285,9 @@ func (server *singleServer) accountForOthers(s *source, d *plan.Draft) {
 		if !s.supersedes(other) && !isPartOfAnother {
 			text := "the changes that only " + other.sourceName() + " has"
 			d.Losses = append(d.Losses, analyze.Loss{Node: other.name(), Text: text, Brief: text, Unextractable: true})
+		}
+		if s.supersedes(other) && s.isLaterByName(other) {
+			d.Conditions = append(d.Conditions, other.sourceName()+" is an earlier state of "+s.sourceName())
 		}
 		if other.hasUnusableEntriesAfter(s) {
 			d.Doubts = append(d.Doubts, other.sourceName()+" has later entries that cannot be applied")

@@ -72,7 +72,11 @@ func (g *group) outsideWritesPremises(base *model) []analyze.Premise {
 			premises = append(premises, claim.Unknown(m.name()+" may have written without replication: wsrep_on is off in its option file, "+
 				"and no error log was provided", m.at(m.Layout.Server.WsrepOn.At, "wsrep_on")...))
 		case m == base:
-		case m.mayBeVotedOut():
+		case m.Log.Upgraded != nil && m.Condition.usable(): // mysql_upgrade_info shows an upgrade, and not that nothing else wrote
+			premises = append(premises, claim.Assumed("no application wrote to "+m.name()+" while it was upgraded without Galera",
+				m.at(m.Log.Upgraded.Span, m.Log.Upgraded.Quote)...))
+		}
+		if m != base && m.mayBeVotedOut() {
 			premises = append(premises, claim.Assumed(fmt.Sprintf("%s has no rows that %s lacks (%s)", m.name(), base.name(), m.voteEvidence().clause()),
 				m.stateEvidence()...))
 		}
