@@ -77,7 +77,7 @@ func checkTableLists(g *group) (found check.Problems) {
 	counted := g.counted()
 	listed := lists.Where(counted, func(m *member) bool { return m.Entry != nil })
 	shape := func(m *member) string {
-		text := "tables " + prose.Join(slices.Sorted(slices.Values(m.Tables)))
+		text := "tables " + prose.Join(slices.Sorted(slices.Values(m.Entry.Tables)))
 		if m.Entry.Epoch > 0 {
 			text += fmt.Sprintf(" at cluster_epoch %d", m.Entry.Epoch)
 		}

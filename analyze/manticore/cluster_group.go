@@ -165,7 +165,7 @@ func rosters(hosts []*host, o analyze.Options) (out []*roster, alone []*host) {
 			}
 		}
 		slices.SortFunc(parts, func(a, b *part) int { return cmp.Compare(a.Host.Name, b.Host.Name) })
-		out = append(out, &roster{name: name, options: o, members: members(parts)})
+		out = append(out, &roster{name: name, options: o, members: members(parts, o.Choose)})
 	}
 	slices.SortStableFunc(out, func(a, b *roster) int {
 		return cmp.Or(cmp.Compare(a.name, b.name), cmp.Compare(a.members[0].name(), b.members[0].name()))
@@ -188,13 +188,16 @@ func lostName(s []*part) string {
 	return ""
 }
 
-// members makes the members of a cluster of its parts.
-func members(parts []*part) []*member {
+// members makes the members of a cluster of its parts. The tables of the chosen host count whatever its grastate.dat says.
+func members(parts []*part, chosen string) []*member {
 	named := slices.ContainsFunc(parts, func(p *part) bool { return p.Entry != nil })
 	var counted []*part
 	standings := map[*part]standing{}
 	for _, p := range parts {
 		standings[p] = p.standing(named)
+		if p.Host.Name == chosen && p.Entry != nil {
+			standings[p] = standing{Member: "yes", Counts: true}
+		}
 		if standings[p].Counts {
 			counted = append(counted, p)
 		}
@@ -204,7 +207,7 @@ func members(parts []*part) []*member {
 	for _, p := range parts {
 		m := &member{part: p, standing: standings[p], Tables: tables, UUID: p.uuid(), Start: p.Host.start(p)}
 		if p.Entry != nil {
-			m.Tables = p.Entry.Tables
+			m.Tables = slices.Concat(p.Entry.Tables, p.droppedTables(parts))
 		}
 		if m.UUID == "" && m.Counts {
 			m.UUID = history

@@ -160,6 +160,12 @@ func (d *directory) config() string {
 	for i := range src.Clusters {
 		c, to := &src.Clusters[i], &written.Clusters[i]
 		w, known := d.beginner(c.Name)
+		if tables := d.tablesOf(c); known && len(tables) > len(c.Tables) {
+			to.Tables = tables
+			edits = append(edits, setMember(c, "indexes", c.TablesAt, tables))
+			because = cmp.Or(because, "LWM031: puts a table back into the cluster")
+			whole = true
+		}
 		ofItself := c.SelfBootstrap && len(c.Nodes) == 1 && h.Server.Version.atLeast(keepsEntries)
 		switch {
 		case !known, w.Host == h && (len(c.Nodes) == 0 || ofItself):
@@ -187,12 +193,7 @@ func (d *directory) config() string {
 		if c.NodesJoined {
 			value = strings.Join(to.Nodes, ",")
 		}
-		text, _ := json.Marshal(value) // strings always have a text
-		if at := c.NodesAt; at.Length > 0 {
-			edits = append(edits, edit{at.Offset, at.Length, string(text)})
-		} else {
-			edits = append(edits, edit{c.Span.Offset + 1, 0, `"nodes":` + string(text) + ","})
-		}
+		edits = append(edits, setMember(c, "nodes", c.NodesAt, value))
 		list, ok := editInPlace(src, c, to)
 		lists, whole = append(lists, list), whole || !ok
 	}
@@ -206,17 +207,6 @@ func (d *directory) config() string {
 	}
 	d.add(analyze.Step{Op: analyze.Assemble, File: name, Because: because, Parts: editedParts(from, src.File, edits)})
 	return ""
-}
-
-// editedParts returns the content of a node's file after some edits.
-func editedParts(node, file string, edits []edit) (parts []analyze.Part) {
-	slices.SortStableFunc(edits, func(a, b edit) int { return cmp.Compare(a.at, b.at) })
-	var at int64
-	for _, e := range edits {
-		parts = append(parts, analyze.Part{Node: node, File: file, Offset: at, Length: e.at - at}, analyze.Part{Data: []byte(e.insert)})
-		at = e.at + e.length
-	}
-	return append(parts, analyze.Part{Node: node, File: file, Offset: at, Length: -1})
 }
 
 // editInPlace returns the edit that turns a cluster's entry into another one. ok is false if sed could not locate it.

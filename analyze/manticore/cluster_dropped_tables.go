@@ -1,0 +1,27 @@
+package manticore
+
+import (
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+)
+
+// droppedTables returns the tables that a stopped host has taken out of its cluster because it could not load them. A normal stop saves
+// that in manticore.json, and leaves cluster_epoch as it is (measured with 29.2.2). The files of such a table have had no write since,
+// so they still count for the host's position.
+func (p *part) droppedTables(peers []*part) (dropped []string) {
+	h := p.Host
+	if p.Entry == nil || p.Entry.Epoch == 0 || h.Node.Observed.Running {
+		return nil
+	}
+	isDropped := func(name string) bool {
+		t := h.Tables[name]
+		return t != nil && (t.Refused != "" || h.refusal(name) != "") && !slices.Contains(p.Entry.Tables, name)
+	}
+	for _, o := range peers {
+		if o.Entry != nil && o.Entry.Epoch == p.Entry.Epoch {
+			dropped = union(dropped, lists.Where(o.Entry.Tables, isDropped))
+		}
+	}
+	return dropped
+}
