@@ -23,6 +23,9 @@ func checkRolledBackVoters(g *group, w *member) check.Problems {
 			"If started unchanged, %s can elect a leader, which erases the entries on %s too.",
 		old, prose.Verb(len(o.Old), "is missing", "are missing"), prose.Count(n, "entry"), w.name(), prose.Range("index", o.First, w.Node.Position.Index),
 		prose.Sentence(o.Why), old, w.name())
+	if g.rolledBack(w) == "" && w.hasCurrentOpenSegment() { // heartbeats add entries every few seconds
+		p.Detail += " Copies of running members that were made one after another look the same. If the cluster runs, use lastwrite collect instead."
+	}
 	start := recovery.Action{Op: recovery.Start, Within: "before the rebuild from " + w.name(), Why: "a node with stale data could win " +
 		"the election"}
 	return check.Problems{p.With(check.NeedsResync).On(names(o.Old)...).Forbids(start)}

@@ -5,9 +5,11 @@ import (
 	"net/netip"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
@@ -37,6 +39,9 @@ func (g *group) movedHosts() map[string]string {
 			out[m.Server.Address] = now
 		}
 	}
+	for _, m := range g.halfMoved() {
+		maps.Copy(out, g.unfinishedMoves(m))
+	}
 	for _, s := range g.reference.Servers {
 		if slices.ContainsFunc(slices.Collect(maps.Keys(g.options.Addresses)), func(name string) bool { return g.isCalled(s, name) }) {
 			delete(out, s.Address)
@@ -44,6 +49,36 @@ func (g *group) movedHosts() map[string]string {
 	}
 	maps.Copy(out, g.options.Addresses)
 	return out
+}
+
+// unfinishedMoves returns the new addresses, by the IDs of the servers, that an earlier recovery has installed on a member which has not run since.
+func (g *group) unfinishedMoves(m *member) map[string]string {
+	original := lists.First(m.Siblings, func(s *model) bool { return s.isLeftover(hostlayout.SetAside) })
+	entry := lists.First(g.recoveryEntries(m), func(a artificial) bool { return a.Last })
+	if original == nil || !entry.Last {
+		return nil
+	}
+	_, before := original.configuration()
+	installed := lists.First(m.Log.configurations(), func(c configurationAt) bool { return c.Index == entry.Index })
+	moves := map[string]string{}
+	for _, now := range installed.Configuration.Servers {
+		hasMoved := func(old cowsql.Server) bool { return old.ID == now.ID && old.Address != now.Address }
+		if before != nil && slices.ContainsFunc(before.Servers, hasMoved) {
+			moves[strconv.FormatUint(now.ID, 10)] = now.Address
+		}
+	}
+	return moves
+}
+
+// halfMoved returns the members with unfinishedMoves if another one lacks that recovery entry, and the operator has named no address.
+func (g *group) halfMoved() []*member {
+	lacksEntry := func(m *member) bool {
+		return m.takesPart() && !m.isSpare() && !slices.ContainsFunc(g.recoveryEntries(m), func(a artificial) bool { return a.Last })
+	}
+	if len(g.options.Addresses) > 0 || !slices.ContainsFunc(g.members, lacksEntry) {
+		return nil
+	}
+	return lists.Where(g.members, func(m *member) bool { return len(g.unfinishedMoves(m)) > 0 })
 }
 
 // placedByOthers reports whether another member's application has the member at the
@@ -105,11 +140,11 @@ func (g *group) moveHost(m *member, nodes []hostlayout.Node, write func(file str
 	if patch := hostlayout.EncodePatch(m.Layout.Product, nodes); patch != nil {
 		write(path.Join(path.Dir(m.Data), "patch.global.sql"), analyze.Part{Data: patch})
 	}
-	lists := slices.Clone(m.Layout.TrustStore)
+	records := slices.Clone(m.Layout.TrustStore)
 	if m.Layout.Daemon != nil {
-		lists = append(lists, *m.Layout.Daemon)
+		records = append(records, *m.Layout.Daemon)
 	}
-	for _, n := range lists {
+	for _, n := range records {
 		i := slices.IndexFunc(nodes, func(x hostlayout.Node) bool { return x.Name.V == n.Name.V })
 		if i < 0 || !n.Address.Set || nodes[i].Address.V == n.Address.V {
 			continue

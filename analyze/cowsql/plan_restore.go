@@ -94,6 +94,12 @@ func (r restoredHost) preparations(keepsMembers bool) []recovery.Action {
 		return shell.Cmd(recovery.Line("cp -p %s", path.Join(onHost, file)), recovery.Quote(out+"/"))
 	}
 	actions := []recovery.Action{check("check that OUT is here", "copy OUT to this directory", exists(path.Join("OUT", r.outputPath(r.path("metadata1")))))}
+	if r.Layout.Product == hostlayout.LXD && r.at.Kind.UsesSnaps() { // the steps would create the snap's directory on any host
+		const remedy = "for the package of a distribution, analyze again with --host systemd"
+		a := check("check that LXD is a snap", remedy, shell.Cmd(recovery.Line("test -d %s", path.Dir(r.at.Data))))
+		a.Why = remedy
+		actions = append(actions, a)
+	}
 	if r.isIncusOrLXD() && r.hasPeers() || hostlayout.OnMicrocluster(r.Layout.Product) {
 		actions = append(actions, check("check that the host has its keys", "restore the files cluster.* and server.* of this host",
 			shell.And(exists(path.Join(r.at.Data, "cluster.key")), exists(path.Join(r.at.Data, "server.key")))))

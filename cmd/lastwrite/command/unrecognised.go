@@ -8,6 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/feature/catalogue"
 	"github.com/lastwrite/lastwrite/internal/feature/repaired"
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/internal/input/source"
@@ -24,6 +25,8 @@ func unrecognised(in *inventory.Input) string {
 		return prose.Either(dir == ".", "this", source.Printable(dir)) + " is " + foreign.What + "; " + foreign.Advice
 	case in.Kind() == source.File && isBinaryFile(in):
 		return "this is a single binary file: pass the entire data directory, or decode the file with lastwrite inspect"
+	case in.Kind() == source.File && knownMessage(in) != nil:
+		return fmt.Sprintf("this is one message without its log: %q. For its meaning, run lastwrite explain 'MESSAGE'", knownMessage(in).Title) + requestForLog
 	case in.Kind() == source.File:
 		return "this text contains no listing of a data directory and no state file" + promisingLine(in) + requestForLog
 	case repaired.RebuildPlan(in.FS()) != nil:
@@ -103,6 +106,25 @@ func promisingLine(in *inventory.Input) string {
 	}
 	return fmt.Sprintf(" that can be parsed. Line %d looks like part of one: %q. Send the files themselves, or paste them unchanged, each after the "+
 		"name of its node", number, line)
+}
+
+// knownMessage returns the page of a text that is one message of a server, nil for other texts.
+func knownMessage(in *inventory.Input) *catalogue.Page {
+	const maxBytes = 4096
+	f, err := openOnlyFile(in)
+	if err != nil {
+		return nil
+	}
+	defer f.Close()
+	text, err := io.ReadAll(io.LimitReader(f, maxBytes))
+	line := strings.TrimSpace(string(text))
+	if err != nil || strings.Contains(line, "\n") || len(strings.Fields(line)) < 3 {
+		return nil
+	}
+	if pages := catalogue.Find(line); len(pages) > 0 && !pages[0].Unknown {
+		return pages[0]
+	}
+	return nil
 }
 
 // linkIn says where the first link leads in a tree without any file, "" if there is
