@@ -99,7 +99,7 @@ func (g *group) cluster(drafts []plan.Draft) analyze.Cluster {
 	slices.Sort(products)
 	c.Product = strings.Join(products, ", ")
 	c.Histories = g.histories()
-	c.Plans = plan.Build(drafts...)
+	c.Plans = g.subject().Build(drafts...)
 	g.addPeers(&c)
 	c.Timeline = g.timeline()
 	analyze.SortFindings(c.Findings)

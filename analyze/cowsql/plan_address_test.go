@@ -95,3 +95,21 @@ func TestMovedHostsOfMicrocluster(t *testing.T) {
 	assert.Contains(t, text("m3", "patch.global.sql"), `UPDATE core_cluster_members SET address = "10.9.0.1:9000" WHERE name = "m1";`)
 	assert.Contains(t, text("m3", "database/cluster.yaml"), "[fd00::2]:9000")
 }
+
+func TestUnfinishedAddressChangeIsContinued(t *testing.T) {
+	nodes, _ := analyzetest.Case(t, "cowsql", "incus-layout")
+	moved := nodes.Run(t, systems.All(), analyze.Options{Addresses: map[string]string{"server1": "10.9.0.1", "server2": "10.9.0.2"}})[0].Plans[0]
+	moved.Steps = slices.DeleteFunc(moved.Steps, func(s analyze.Step) bool { return s.Node != "server1" || !strings.HasPrefix(s.File, globalDir) })
+	hosts := nodes.Load(t)
+	halfway := analyzetest.CarryOut(t, moved, nodes)["server1"]
+	for name, content := range hosts["server1"] {
+		halfway[strings.Replace(name, "global/", "global.before-recovery/", 1)] = content
+	}
+	hosts["server1"] = halfway
+
+	p := judge(t, hosts).Plans[0]
+	assert.Contains(t, p.Title, "the new addresses")
+	patch := slices.IndexFunc(p.Steps, func(s analyze.Step) bool { return s.Node == "server3" && s.File == "database/patch.global.sql" })
+	require.GreaterOrEqual(t, patch, 0)
+	assert.Contains(t, string(p.Steps[patch].Parts[0].Data), "10.9.0.2:")
+}

@@ -225,3 +225,15 @@ func TestOpenSegmentsOfASingleServerMayHaveBeenDeleted(t *testing.T) {
 		analyzetest.AssertFindings(t, []analyze.Cluster{c})
 	}
 }
+
+func TestRestoreIntoTheSnapChecksThatThereIsOne(t *testing.T) {
+	saved := withInstances(t, 1, "web")
+	saved["logs/lxd.log"] = file(nil)
+	for host, isChecked := range map[string]bool{"": true, "systemd": false} {
+		sources := []analyze.Source{backupSource{analyzetest.Source{Node: "monday", Dir: below("lxd", saved)}}}
+		result, err := analyze.Run(t.Context(), sources, systems.All(), analyze.Options{Host: host})
+		require.NoError(t, err)
+		require.Equal(t, "lxd", result.Clusters[0].Product)
+		assert.Equal(t, isChecked, strings.Contains(allCommands(result.Clusters[0].Plans[0]), "test -d /var/snap/lxd/common"), host)
+	}
+}

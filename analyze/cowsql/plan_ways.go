@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
 // drafts returns the recovery plans, the one to take first.
@@ -28,7 +29,9 @@ func (g *group) drafts() []plan.Draft {
 		}
 	}
 	add(askForLinkTargets(g))
+	var moved []*member
 	if g.reference != nil {
+		moved = g.halfMoved()
 		if len(g.options.Addresses) > 0 && len(g.options.Target) == 0 {
 			g.options.Target = g.movedDemoMembers()
 		}
@@ -92,6 +95,10 @@ func (g *group) drafts() []plan.Draft {
 				"no member of this cluster has that name.", name, g.options.Members[name]))
 		}
 	}
+	if len(moved) > 0 && len(out) > 0 {
+		lead := "An earlier recovery has installed new addresses on " + prose.Join(names(moved)) + ". These steps continue it"
+		out[0].Title.Lead = lead + prose.If(out[0].Title.Lead != "", ". %s", out[0].Title.Lead)
+	}
 	if len(out) > 0 {
 		out[0].AskFirst = g.askForSide()
 	}
@@ -101,6 +108,24 @@ func (g *group) drafts() []plan.Draft {
 		}
 	}
 	return out
+}
+
+// subject returns the proofs without which no plan discards a node. A directory that is not in the newest configuration counts
+// as a former member: its log or its lists tie it to this cluster, and no plan gives it other data.
+func (g *group) subject() plan.Subject {
+	canReplace := func(node, base string) bool {
+		m := g.member(node)
+		if m == nil || m.Best == nil || g.member(base) == nil || m.compare(g.member(base)) <= 0 { // Raft never committed the later entries of an older term
+			return false
+		}
+		d, ok := draftContinue(g, m)
+		return ok && d.KeepsAllOfBase()
+	}
+	members := names(g.members)
+	if g.destination != nil { // it has the history of the backup, or none of its own
+		members = append(members, g.destination.name())
+	}
+	return plan.Subject{Members: members, IsUndecided: !g.verdict.Decided, IsChosen: g.options.Choose != "", CanReplace: canReplace}
 }
 
 // server is the implementation that the nodes of the cluster run: what the

@@ -8,7 +8,6 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
-	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 )
 
@@ -109,11 +108,7 @@ func (g *group) cluster() analyze.Cluster {
 		return analyze.History{ID: h.ID, Nodes: names(h.Nodes), Ranking: g.ranking(h)}
 	})
 	c.Sides = g.sides()
-	drafts := lists.Map(withRollForward(g, g.drafts()), g.completeDraft)
-	if len(drafts) > 0 {
-		drafts[0].IsDefault = g.verdict.Decided && g.options.Choose == ""
-	}
-	c.Plans = plan.Build(drafts...)
+	c.Plans = g.subject().Build(lists.Map(withRollForward(g, g.drafts()), g.completeDraft)...)
 	g.addPeers(&c)
 	for _, m := range g.nonMembers {
 		addNonMember(&c, m)

@@ -138,7 +138,6 @@ func draftFates(g *group, base *model, actions []nodeAction) plan.Draft {
 		}
 		if a.model != base {
 			n.Comparison = compareWithBase(g, a.model, base)
-			n.CanBeBase = g.couldReplace(a.model, base)
 			n.Restores = check.NeedsStateFile | inexactPosition // it catches up when it joins
 			if len(n.Comparison.Losses) > 0 {
 				n.Restores |= unusableAhead
@@ -154,9 +153,18 @@ func draftFates(g *group, base *model, actions []nodeAction) plan.Draft {
 		}
 		d.Nodes = append(d.Nodes, n)
 	}
+	g.countOnce(d.Nodes, base)
 	d.Nodes = append(d.Nodes, arbitratorFates(g)...)
 	d.Nodes = append(d.Nodes, nonMemberFates(g)...)
 	return d
+}
+
+// subject returns the proofs without which no plan discards a node.
+func (g *group) subject() plan.Subject {
+	return plan.Subject{
+		Members: names(g.all), IsUndecided: !g.verdict.Decided, IsChosen: g.options.Choose != "",
+		CanReplace: func(node, base string) bool { return g.couldReplace(g.node(node), g.node(base)) },
+	}
 }
 
 // couldReplace reports whether the cluster could continue from m instead of base. The files of a running base lag behind its server,
@@ -164,7 +172,7 @@ func draftFates(g *group, base *model, actions []nodeAction) plan.Draft {
 func (g *group) couldReplace(m, base *model) bool {
 	isIntact := m.Condition.usable() && !m.stuck() && !m.hasLostData()
 	isComparable := !base.isUp() || g.relation(m, base).Diverge > 0
-	return isIntact && isComparable && m.isOutsideCluster() && !m.mayHaveDonorFiles()
+	return isIntact && isComparable && m.isOutsideCluster() && !m.mayHaveDonorFiles() && !g.givesWay(m, base)
 }
 
 func arbitratorFates(g *group) []plan.Node {

@@ -76,6 +76,9 @@ func checkStateFile(_ *ranking, m *member) (found check.Problems) {
 		p := check.New("LWM043", h.Name, m.state("uuid"),
 			"Galera marks its state as unsafe during a schema change, and as inconsistent when a write set cannot be applied. "+
 				"The node needs an SST when it joins, and is not ranked.")
+		if m.Counts { // it was chosen
+			p = p.With(rewritten)
+		}
 		found = append(found, p.With(replacedByTransfer))
 	}
 	return found

@@ -112,15 +112,22 @@ func (k *ranking) openQuestion() string {
 			continue
 		case m.Counts && m.Problems.Has(blocksVerdict) && len(k.counted()) > 1:
 			return m.Problems.With(blocksVerdict)[0].Impact.LossUnknown
-		case !m.Counts && len(m.Tables) > 0 && (m.UUID == k.maxima[0].UUID || m.zeroed()):
-			o := *m
-			o.UUID = k.maxima[0].UUID
-			if r := k.compare(&o, k.maxima[0]); r.Diverged || r.OK && r.Order > 0 {
-				return fmt.Sprintf("%s has transactions that no member has, and %s", m.name(), m.Why)
-			}
+		case k.hasUncountedLead(m):
+			return fmt.Sprintf("%s has transactions that no member has, and %s", m.name(), m.Why)
 		}
 	}
 	return ""
+}
+
+// hasUncountedLead reports whether a member that is not ranked has transactions which the ranked ones lack.
+func (k *ranking) hasUncountedLead(m *member) bool {
+	if m.Counts || len(m.Tables) == 0 || m.UUID != k.maxima[0].UUID && !m.zeroed() {
+		return false
+	}
+	ranked := *m
+	ranked.UUID = k.maxima[0].UUID
+	r := k.compare(&ranked, k.maxima[0])
+	return r.Diverged || r.OK && r.Order > 0
 }
 
 func names(list []*member) []string { return lists.Map(list, (*member).name) }

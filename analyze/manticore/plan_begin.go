@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -47,7 +48,7 @@ func (g *group) plans(all []*group) []analyze.Plan {
 	}
 	var out []plan.Draft
 	offer := func(w *member) bool { // reports whether the plan is among out
-		if w == nil || !w.Counts || w.Entry == nil && !w.Host.broken() {
+		if w == nil || !w.canBeBase() {
 			return false
 		}
 		p, ok := draftFrom(g, w, neighbours)
@@ -109,8 +110,27 @@ func (g *group) plans(all []*group) []analyze.Plan {
 	if p, ok := askWhetherDeleted(g); ok && len(out) == 0 {
 		out = append(out, p)
 	}
-	return plan.Build(out...)
+	return g.subject(neighbours).Build(out...)
 }
+
+// subject returns the proofs without which no plan discards a node. Each of the members has the state directory of this cluster, or lists it.
+func (g *group) subject(neighbours []*group) plan.Subject {
+	canReplace := func(node, _ string) bool {
+		m := g.member(node)
+		switch {
+		case m.Problems.Has(unservedTable | incompleteTable | check.BlocksStart):
+			return false
+		case !m.canBeBase(): // --choose ranks a member with an invalidated state. One that a plan has reset has no cache
+			return m.Entry != nil && m.Cache != nil && len(g.maxima) > 0 && g.hasUncountedLead(m)
+		}
+		d, ok := draftFrom(g, m, neighbours)
+		return ok && d.KeepsAllOfBase()
+	}
+	return plan.Subject{Members: names(g.members), IsUndecided: !g.verdict.Decided, IsChosen: g.options.Choose != "", CanReplace: canReplace}
+}
+
+// canBeBase reports whether a member has a valid state, and a manticore.json that lists the cluster or that a plan writes again.
+func (m *member) canBeBase() bool { return m.Counts && (m.Entry != nil || m.Host.broken()) }
 
 // basesWith continues this cluster from a member, and its neighbours from their most advanced ones.
 func (g *group) basesWith(base *member, neighbours []*group) begin {

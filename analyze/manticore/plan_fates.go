@@ -15,6 +15,9 @@ import (
 // directories that the plan writes, running the hosts that it leaves alone.
 func draftFates(g *group, base *member, dirs []*directory, running []*host) plan.Draft {
 	d := plan.Draft{Base: base.name(), Problems: g.allProblems(), Restores: rewritten, Premises: g.premises(base)}
+	if base.zeroed() {
+		d.Doubts = append(d.Doubts, base.name()+" may have been inconsistent, or in the middle of a schema change")
+	}
 	cached, isCached := g.surviving()
 	if isCached = isCached && cached.member != base; isCached {
 		d.Losses = []analyze.Loss{{

@@ -43,7 +43,7 @@ type group struct {
 
 // rosters parts nodes into clusters: nodes belong together if their logs share
 // entries or one names the other as a member. A node of which nothing is known
-// joins the only cluster there is.
+// joins the only cluster there is, unless it has tables that may be those of another server.
 func rosters(all []*model, o analyze.Options) []*roster {
 	rows := map[[2]*model]*relation{}
 	for i, b := range all {
@@ -65,8 +65,9 @@ func rosters(all []*model, o analyze.Options) []*roster {
 			blank = append(blank, r)
 		}
 	}
+	clusters := out
 	for _, r := range blank {
-		if len(out) == 1 {
+		if len(clusters) == 1 && clusters[0].canClaim(r.nodes[0]) {
 			out[0].nodes = append(out[0].nodes, r.nodes...)
 		} else {
 			out = append(out, r)
@@ -142,3 +143,9 @@ func (r *roster) named(name string) *model {
 }
 
 func names(list []*model) []string { return lists.Map(list, func(m *model) string { return m.Name }) }
+
+// canClaim reports whether a directory has the log or the member list of a cluster, is known to an object store of this one, or has no tables to lose.
+func (r *roster) canClaim(m *model) bool {
+	hasTables := m.Layout == layoutServer && (m.Engine != nil || m.tablespaces())
+	return m.hasCluster() || !hasTables || r.identity(m).Address != ""
+}

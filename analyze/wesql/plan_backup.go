@@ -12,7 +12,7 @@ import (
 
 // plans builds the drafts, with the steps that their hosts need first.
 func (g *group) plans(drafts ...plan.Draft) []analyze.Plan {
-	return plan.Build(lists.Map(drafts, func(d plan.Draft) plan.Draft { return g.withBackupsInPlace(withLogin(d)) })...)
+	return g.subject().Build(lists.Map(drafts, func(d plan.Draft) plan.Draft { return g.withBackupsInPlace(withLogin(d)) })...)
 }
 
 // withBackupsInPlace begins a plan by installing the directories that are backups: its other steps expect them on their hosts.

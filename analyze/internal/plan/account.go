@@ -52,7 +52,7 @@ func (d *Draft) account() *account {
 // addCluster accounts for the nodes and problems of one cluster, and returns its proof.
 func (a *account) addCluster(d *Draft) analyze.Proof {
 	proof := analyze.Proof{Strategy: d.Strategy, Kept: slices.Clone(d.Uncopied)}
-	a.contradicted = a.contradicted || d.overwritesUnproven() || d.touchesOutsider()
+	a.contradicted = a.contradicted || d.overwritesUnproven()
 	c := cluster{Draft: d, byName: map[string]*Node{}}
 	var losses []analyze.Loss
 	for i, n := range d.Nodes {

@@ -124,7 +124,7 @@ func TestOnlyEvidenceProvesAComparison(t *testing.T) {
 
 	d := twoNodes(analyze.FateKept, Comparison{Relation: Contained})
 	d.Nodes[1].Comparison = Ancestor()
-	assert.NotEmpty(t, Build(d)[0].Unproven)
+	assert.NotEmpty(t, chosen.Build(d)[0].Unproven)
 }
 
 func TestServerStopsBeforeItsFilesAreFixed(t *testing.T) {

@@ -9,16 +9,25 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
+// Build makes the plans of drafts that only ask for something, or that concern a single server.
+func Build(drafts ...Draft) []analyze.Plan { return Subject{}.Build(drafts...) }
+
 // Build makes the plans of the feasible drafts, in order.
-func Build(drafts ...Draft) []analyze.Plan {
+func (s Subject) Build(drafts ...Draft) []analyze.Plan {
 	plans := []analyze.Plan{}
+	var feasible []*Draft
 	for i := range drafts {
-		if a := drafts[i].account(); !a.contradicted {
-			if ask, ok := drafts[i].askBeforeDiscarding(); ok {
-				plans = append(plans, ask.build(ask.account()))
-			}
-			plans = append(plans, drafts[i].build(a))
+		d := &drafts[i]
+		if a := d.account(); !a.contradicted && !s.touchesOutsider(d) {
+			feasible = append(feasible, d)
+			plans = append(plans, d.build(a))
 		}
+	}
+	if len(feasible) == 0 || s.leavesChoice(feasible) {
+		return plans
+	}
+	if ask, ok := s.askBeforeDiscarding(feasible[0]); ok {
+		plans = slices.Insert(plans, 0, ask.build(ask.account()))
 	}
 	return plans
 }

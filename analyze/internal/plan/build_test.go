@@ -11,6 +11,9 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
+// chosen is the cluster of twoNodes, after the operator has named the base.
+var chosen = Subject{Members: []string{"n1", "n2"}, IsChosen: true}
+
 func shown(id analyze.PremiseID, subject string) analyze.Premise {
 	return id.Of(subject).Shown("it holds", []analyze.Evidence{{Node: "n1"}})
 }
@@ -19,11 +22,11 @@ func TestOpenClaimMakesTheLossUnknown(t *testing.T) {
 	for i := range 4 {
 		d := twoNodes(analyze.FateKept, Comparison{Relation: Contained})
 		d.Premises = slices.Delete(d.Premises, i, i+1)
-		assert.NotEmpty(t, Build(d)[0].Unproven)
+		assert.NotEmpty(t, chosen.Build(d)[0].Unproven)
 	}
 	d := twoNodes(analyze.FateKept, Comparison{Relation: Contained})
 	d.Nodes[1].Comparison = Ancestor(analyze.InHistory.Of("n2").Shown("it is behind", nil))
-	assert.NotEmpty(t, Build(d)[0].Unproven, "no evidence")
+	assert.NotEmpty(t, chosen.Build(d)[0].Unproven, "no evidence")
 }
 
 func twoNodes(fate analyze.Fate, c Comparison) Draft {
@@ -42,17 +45,17 @@ func twoNodes(fate analyze.Fate, c Comparison) Draft {
 func TestOnlyAContainedNodeIsLossless(t *testing.T) {
 	loss := []analyze.Loss{{Node: "n2", Entries: 20}}
 	for _, fate := range []analyze.Fate{analyze.FateKept, analyze.FateResynced, analyze.FateEmptied, analyze.FateUnused} {
-		assert.Empty(t, Build(twoNodes(fate, Comparison{Relation: Contained}))[0].StatedLosses())
+		assert.Empty(t, chosen.Build(twoNodes(fate, Comparison{Relation: Contained}))[0].StatedLosses())
 		for _, relation := range []Relation{NotCompared, Ahead, Forked} {
 			d := twoNodes(fate, Comparison{Relation: relation})
 			if fate == analyze.FateResynced {
-				assert.Empty(t, Build(d), "a transfer would overwrite its writes")
+				assert.Empty(t, chosen.Build(d), "a transfer would overwrite its writes")
 				continue
 			}
 			d.Nodes[1].Losses = loss // another loss does not count its lead
-			assert.Contains(t, Build(d)[0].Unproven, "n2")
+			assert.Contains(t, chosen.Build(d)[0].Unproven, "n2")
 
-			counted := Build(twoNodes(fate, Comparison{Relation: relation, Losses: loss}))[0]
+			counted := chosen.Build(twoNodes(fate, Comparison{Relation: relation, Losses: loss}))[0]
 			assert.Equal(t, loss, counted.Loses)
 			assert.Equal(t, relation == NotCompared, counted.Unproven != "")
 		}
@@ -67,7 +70,7 @@ func TestFirstScreenFollowsFromTheFates(t *testing.T) {
 		analyze.FateReset:    "Reset n2, bootstrap n1, then start n2",
 		analyze.FateRebuilt:  "Rebuild n2 from n1, bootstrap n1, then start n2",
 	} {
-		p := Build(twoNodes(fate, Comparison{Relation: Contained}))[0]
+		p := chosen.Build(twoNodes(fate, Comparison{Relation: Contained}))[0]
 		assert.Equal(t, title, p.Title)
 		assert.Equal(t, fate.IsReplaced(), p.Kind == analyze.Edit)
 		assert.Equal(t, fate.IsReplaced(), len(p.Never) == 1 && p.Never[0].On("n2"))
@@ -80,7 +83,7 @@ func TestDivergenceEndsIfOneSideIsKept(t *testing.T) {
 		for _, fate := range []analyze.Fate{analyze.FateKept, analyze.FateEmptied} {
 			d := twoNodes(fate, Comparison{Relation: Forked})
 			d.Problems = check.Problems{problem}
-			assert.Equal(t, fate == analyze.FateEmptied, slices.Contains(Build(d)[0].Proof.Handled, refOf(fork)))
+			assert.Equal(t, fate == analyze.FateEmptied, slices.Contains(chosen.Build(d)[0].Proof.Handled, refOf(fork)))
 		}
 	}
 }
@@ -89,9 +92,9 @@ func TestRepairKeepsTheUnknownLoss(t *testing.T) {
 	d := twoNodes(analyze.FateKept, Comparison{Relation: Contained})
 	d.Problems = check.Problems{check.New("LWG057", "n1", nil, "fault").With(check.FamilyEffect).LossUnknown("why")}
 	d.Nodes[0].Repairs = check.FamilyEffect
-	assert.Equal(t, "why", Build(d)[0].Unproven)
+	assert.Equal(t, "why", chosen.Build(d)[0].Unproven)
 	d.Nodes[0].Restores = check.FamilyEffect
-	assert.Empty(t, Build(d)[0].Unproven)
+	assert.Empty(t, chosen.Build(d)[0].Unproven)
 }
 
 func TestProofSeparatesKeptAndDiscardedNodes(t *testing.T) {
@@ -99,7 +102,7 @@ func TestProofSeparatesKeptAndDiscardedNodes(t *testing.T) {
 	d := twoNodes(analyze.FateEmptied, Comparison{Relation: Ahead, Losses: []analyze.Loss{loss, loss}})
 	d.Kind = analyze.Repair
 	d.SameSide = func(string, string) bool { return true }
-	p := Build(d)[0]
+	p := chosen.Build(d)[0]
 	assert.Equal(t, []string{"n1"}, p.Proof.Kept)
 	assert.Equal(t, []string{"n2"}, p.Proof.Discarded)
 	assert.Equal(t, analyze.Repair, p.Kind)
@@ -116,13 +119,13 @@ func TestCommandsOfADraft(t *testing.T) {
 	d.Guards = func(*recovery.Host) []recovery.Guard {
 		return []recovery.Guard{recovery.HasText("/data/view", "analyzed")}
 	}
-	p := Build(d)[0]
+	p := chosen.Build(d)[0]
 	assert.Contains(t, p.Commands[0].Run, "analyzed")
 	assert.Len(t, p.Placement, 1)
 	d.Manual = true
-	assert.Nil(t, Build(d)[0].Commands[0].Work)
+	assert.Nil(t, chosen.Build(d)[0].Commands[0].Work)
 	d.Delegated = "See the other cluster"
-	assert.Empty(t, Build(d)[0].Commands)
+	assert.Empty(t, chosen.Build(d)[0].Commands)
 }
 
 func TestFixOfTheDataMakesAnEdit(t *testing.T) {
@@ -136,7 +139,7 @@ func TestFixOfTheDataMakesAnEdit(t *testing.T) {
 		for _, problem := range problems {
 			d := twoNodes(analyze.FateKept, Comparison{Relation: Contained})
 			d.Problems = check.Problems{problem}
-			assert.Equal(t, want, Build(d)[0].Kind)
+			assert.Equal(t, want, chosen.Build(d)[0].Kind)
 		}
 	}
 }

@@ -47,9 +47,6 @@ type Node struct {
 
 	NeededBytes uint64 // as in analyze.NodeFate
 
-	IsOutsider bool // it was not shown to be a member, so no step may touch it
-	CanBeBase  bool // its data is usable, and its comparison does not rest on a moment at which the base was read
-
 	// These say which problems end with the strategy's own steps. A repair lets the node start and
 	// proves nothing about its data, so the declared loss stays in the plan.
 	Repairs   check.Effect    // problems with one of these effects
@@ -89,7 +86,6 @@ type Draft struct {
 	Never      []analyze.Command
 
 	KeepsMembership bool // as in analyze.Plan
-	IsDefault       bool // the operator gets its steps without having made a choice
 
 	Preface   []analyze.Command                     // precede the actions
 	Actions   []recovery.Action                     // Build adds the fixes that the strategy has not placed
