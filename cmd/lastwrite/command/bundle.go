@@ -39,8 +39,8 @@ option file can remain: lastwrite inspect FILE shows what you are about to send.
 
 analyze, rank, plan, diff and verify accept a bundle instead of the directories,
 alone or together with others. Details that need the data itself are marked "not
-in bundle". bundle analyzes its result, and writes nothing if the most recent
-node, the loss or the errors differ from those of the directories.
+in bundle". bundle analyzes its result. If the most recent node, the loss or the
+errors differ from those of the directories, every answer from it says so.
 
 With --redact strict, only numbers, UUIDs, checksums and the words of the
 servers stay; every other word and address gets a pseudonym, the same on every
@@ -125,6 +125,9 @@ func runBundle(ctx context.Context, env Env, args []string, o *bundleOptions) er
 	}
 	for _, text := range m.Missing {
 		fmt.Fprintf(env.Stdout, "  omitted to limit the size: %s\n", escape.Text(text))
+	}
+	if made.difference != "" {
+		fmt.Fprintf(env.Stdout, "  %s Send a report too: lastwrite analyze PATH -v -o report.html\n", needsData)
 	}
 	if len(made.keptNames) > 0 {
 		fmt.Fprintf(env.Stdout, "  names that stay, because the analysis needs these words: %s\n", escape.Text(strings.Join(made.keptNames, ", ")))

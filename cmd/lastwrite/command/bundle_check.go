@@ -31,13 +31,15 @@ func (a *analysis) refuseEmptyBundle(output string) error {
 		"send a report on them instead: lastwrite analyze PATH -v -o report.md", output)
 }
 
-// A checkedBundle gives the answer of the inputs that it was made from.
+// A checkedBundle was compared with the inputs that it was made from.
 type checkedBundle struct {
 	manifest  *bundle.Manifest
 	data      []byte
 	redactor  *report.Redactor
 	clusters  []analyze.Cluster // its analysis
 	keptNames []string          // words of the site's names without which the answer changes
+
+	difference string // as differenceOf
 }
 
 func unchanged(name string) string { return name }
@@ -53,6 +55,60 @@ func (a *analysis) checkedBundle(ctx context.Context, env Env, level report.Reda
 
 // checkBundle is checkedBundle for a bundle that r has redacted.
 func (a *analysis) checkBundle(ctx context.Context, env Env, b *bundle.Bundle, r *report.Redactor) (*checkedBundle, error) {
+	made, err := a.compareBundle(ctx, env, b, r)
+	if err == nil && made.difference != "" {
+		const remedy = "send a report instead: lastwrite analyze PATH -v --redact strict -o report.html"
+		return nil, fmt.Errorf("it would give another answer\n%s\n%s", made.difference, remedy)
+	}
+	return made, err
+}
+
+// completeBundle returns a bundle that gives the answer of a, or that has a warning which says what it needs for that.
+func (a *analysis) completeBundle(ctx context.Context, env Env, level report.Redaction) (*checkedBundle, error) {
+	r := a.document.Redactor(level)
+	b, err := a.bundle(string(level), r)
+	if err != nil {
+		return nil, err
+	}
+	return a.annotateBundle(ctx, env, b, r)
+}
+
+// collectedBundle is completeBundle for collect. It also returns a bundle that cannot be analyzed by itself: the analysis of the collection reports why.
+func (a *analysis) collectedBundle(ctx context.Context, env Env) ([]byte, error) {
+	r := a.document.Redactor(report.RedactValues)
+	b, err := a.bundle(string(report.RedactValues), r)
+	if err != nil {
+		return nil, err
+	}
+	if made, err := a.annotateBundle(ctx, env, b, r); err == nil {
+		return made.data, nil
+	}
+	var data bytes.Buffer
+	err = b.Write(&data)
+	return data.Bytes(), err
+}
+
+// annotateBundle is completeBundle for a bundle that r has redacted.
+func (a *analysis) annotateBundle(ctx context.Context, env Env, b *bundle.Bundle, r *report.Redactor) (*checkedBundle, error) {
+	made, err := a.compareBundle(ctx, env, b, r)
+	if err != nil || made.difference == "" {
+		return made, err
+	}
+	onDirectories, _, _ := strings.Cut(strings.TrimPrefix(made.difference, "directories: "), "\n")
+	b.Manifest.Notes = append(b.Manifest.Notes, bundle.Note{Severity: analyze.Warning, Path: b.Manifest.Inputs[0].Path, Text: needsData +
+		" With them it has: " + onDirectories + ". Before you act, analyze the directories themselves, or run collect with --data"})
+	var data bytes.Buffer
+	if err := b.Write(&data); err != nil {
+		return nil, err
+	}
+	made.data = data.Bytes()
+	return made, nil
+}
+
+const needsData = "the answer differs without the data files."
+
+// compareBundle writes a bundle into memory, and compares its answer with that of a.
+func (a *analysis) compareBundle(ctx context.Context, env Env, b *bundle.Bundle, r *report.Redactor) (*checkedBundle, error) {
 	var data bytes.Buffer
 	if err := b.Write(&data); err != nil {
 		return nil, err
@@ -62,10 +118,10 @@ func (a *analysis) checkBundle(ctx context.Context, env Env, b *bundle.Bundle, r
 		return nil, fmt.Errorf("it cannot be analyzed: %w", err)
 	}
 	defer again.close()
-	if difference := differenceOf(a.result.Clusters, again.result.Clusters, r.Text); difference != "" {
-		return nil, fmt.Errorf("it would give another answer\n%s\nsend a report instead: lastwrite analyze PATH -v -o report.html", difference)
-	}
-	return &checkedBundle{manifest: &b.Manifest, data: data.Bytes(), redactor: r, clusters: again.result.Clusters}, nil
+	return &checkedBundle{
+		manifest: &b.Manifest, data: data.Bytes(), redactor: r, clusters: again.result.Clusters,
+		difference: differenceOf(a.result.Clusters, again.result.Clusters, r.Text),
+	}, nil
 }
 
 func analyseBundle(ctx context.Context, env Env, data []byte) (*analysis, error) {
@@ -113,6 +169,7 @@ func conclusionsOf(clusters []analyze.Cluster, rename func(string) string) [][]s
 			"most recent that starts: " + list(lists.Map(c.Verdict.MostRecentStartable, rename)),
 			"errors: " + list(lists.Map(failures, func(f analyze.Finding) string { return f.ID })),
 			fmt.Sprintf("entries lost: %d (%s)", c.Answer.Loses.Entries, prose.Either(c.Answer.Loses.Known, "proven", "not proven")),
+			"needs a decision: " + strconv.FormatBool(c.Answer.Kind == analyze.Choose),
 			"the recommended node is among them: " + strconv.FormatBool(slices.Contains(c.Verdict.MostRecentStartable, c.Verdict.Recommended)),
 		}
 	})

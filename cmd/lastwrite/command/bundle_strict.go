@@ -14,7 +14,7 @@ import (
 // only the recommended node, it tries others that sort as the names do.
 func (a *analysis) bestBundle(ctx context.Context, env Env, level report.Redaction, key []byte) (*checkedBundle, error) {
 	if level != report.RedactStrict {
-		return a.checkedBundle(ctx, env, level, a.document.Redactor(level))
+		return a.completeBundle(ctx, env, level)
 	}
 	first, err := a.strictBundle(ctx, env, key)
 	if len(a.nodes()) < 2 {

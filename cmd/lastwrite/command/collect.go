@@ -1,7 +1,6 @@
 package command
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -18,7 +17,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 	"github.com/lastwrite/lastwrite/internal/input/collect"
-	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/escape"
 )
 
@@ -214,11 +212,7 @@ func (env Env) readOnHost(ctx context.Context, name, dir string, container *coll
 	if err != nil {
 		return nil, err
 	}
-	var data bytes.Buffer
-	b, err := a.bundle(string(report.RedactValues), a.document.Redactor(report.RedactValues))
-	if err == nil {
-		err = b.Write(&data)
-	}
+	data, err := a.collectedBundle(ctx, env)
 	if err != nil {
 		a.close()
 		return nil, err
@@ -226,5 +220,5 @@ func (env Env) readOnHost(ctx context.Context, name, dir string, container *coll
 	running := slices.ContainsFunc(a.result.Read, func(n analyze.ReadNode) bool { return n.Node.Observed.Running })
 	isUp := slices.ContainsFunc(a.nodes(), func(n *analyze.Node) bool { return n.Observed.IsUp() || n.Observed.NodeState() == nodestate.Receiving })
 	unsettled := !a.described[0].Unchanged && (a.incomplete || !isUp)
-	return &collect.Evidence{Bundle: data.Bytes(), Running: running, Unsettled: unsettled, Clusters: a.result.Clusters, Files: a.inputs[0].FS(), Close: a.close}, nil
+	return &collect.Evidence{Bundle: data, Running: running, Unsettled: unsettled, Clusters: a.result.Clusters, Files: a.inputs[0].FS(), Close: a.close}, nil
 }
