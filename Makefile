@@ -123,6 +123,11 @@ trials-dump-crashes:
 trials-backups:
 	LASTWRITE_TEST_FULL=1 go test -count=1 -timeout 6h -v $(if $(ROOT),-exec '$(CURDIR)/.ci/in-root $(ROOT)') ./internal/testrig/trials/backups -folders 100 -trials 300 -chains 20 $(if $(ROOT),,-drills 24) $(TRIALS)
 
+# Outages that an operator has already tried to repair: docs/dev/trials.md.
+.PHONY: trials-attempts
+trials-attempts:
+	LASTWRITE_TEST_FULL=1 go test -count=1 -timeout 24h -v ./internal/testrig/trials -run EarlierAttempts -attempts 10 -outages 3 $(TRIALS)
+
 trials-galera:
 	go test -count=1 -timeout 24h -v $(if $(ROOT),-exec '$(CURDIR)/.ci/in-root $(ROOT)') ./internal/testrig/trials -trials 30 $(TRIALS)
 

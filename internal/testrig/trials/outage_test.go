@@ -51,11 +51,13 @@ func (tr *trial) takeBackup() {
 }
 
 // causeOutage ends all servers under load: some leave one by one, the rest are killed together.
-func (tr *trial) causeOutage(load *workload) {
+// It returns the nodes in the order in which they left. At least minLeavers leave by themselves.
+func (tr *trial) causeOutage(load *workload, minLeavers int) []*realserver.Node {
 	tr.shutDown = nil
 	running := slices.Clone(tr.cluster.Nodes)
 	tr.random.Shuffle(len(running), func(i, j int) { running[i], running[j] = running[j], running[i] })
-	for len(running) > 0 && tr.random.IntN(5) < 3 {
+	order := running
+	for len(running) > 0 && (len(order)-len(running) < minLeavers || tr.random.IntN(5) < 3) {
 		n, how := running[0], "clean stop"
 		if running = running[1:]; len(running) > 1 { // the others keep the quorum
 			how = pick(tr.random, "clean stop", "kill", "partition")
@@ -89,6 +91,7 @@ func (tr *trial) causeOutage(load *workload) {
 		tr.totals["outages, kill of all remaining nodes"]++
 	}
 	tr.cluster.Kill()
+	return order
 }
 
 // An operatorAction is what an operator did between the outage and the analysis.

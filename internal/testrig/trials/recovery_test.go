@@ -44,15 +44,20 @@ func (tr *trial) recover(action operatorAction) (recovered bool) {
 	}
 	violations := tr.totals[violationsKey]
 	tr.checkLosses(plan, action, saved)
-	for _, n := range tr.cluster.Nodes { // the operator removes the originals once everything is checked
-		originals, err := filepath.Glob(n.Dir + ".*")
-		require.NoError(tr, err)
-		for _, dir := range originals {
-			require.NoError(tr, os.RemoveAll(dir))
-		}
+	for _, n := range tr.cluster.Nodes {
+		tr.removeOriginals(n)
 		tr.sql(n, "SET GLOBAL wsrep_provider_options = 'evs.suspect_timeout=PT5M'")
 	}
 	return tr.totals[violationsKey] == violations
+}
+
+// removeOriginals removes what the steps have set aside, as the operator does once everything is checked.
+func (tr *trial) removeOriginals(n *realserver.Node) {
+	originals, err := filepath.Glob(n.Dir + ".*")
+	require.NoError(tr, err)
+	for _, dir := range originals {
+		require.NoError(tr, os.RemoveAll(dir))
+	}
 }
 
 // choosePlan decides as an operator does: the first plan, unless the report asks for a
@@ -107,19 +112,22 @@ func (tr *trial) carryOut(plan analyze.Plan) error {
 	return nil
 }
 
-// startAsUnit starts nodes together as their unit does, and waits until they are
-// synced. The recovered position matters only if grastate.dat has no seqno.
+// launchAsUnit starts a node as its unit does. The recovered position matters only if grastate.dat has no seqno.
+func (tr *trial) launchAsUnit(n *realserver.Node, args ...string) error {
+	if state, err := realserver.ReadState(n.Dir); err == nil && state.Seqno < 0 && !tr.redHatUnit {
+		position, _, err := n.Recover(tr.Context(), n.Dir)
+		if err != nil {
+			return err
+		}
+		args = append(slices.Clone(args), "--wsrep-start-position="+position.String())
+	}
+	return n.Launch(args...)
+}
+
+// startAsUnit starts nodes together, and waits until they are synced.
 func (tr *trial) startAsUnit(nodes []*realserver.Node, args ...string) error {
 	for _, n := range nodes {
-		args := slices.Clone(args)
-		if state, err := realserver.ReadState(n.Dir); err == nil && state.Seqno < 0 && !tr.redHatUnit {
-			position, _, err := n.Recover(tr.Context(), n.Dir)
-			if err != nil {
-				return err
-			}
-			args = append(args, "--wsrep-start-position="+position.String())
-		}
-		if err := n.Launch(args...); err != nil {
+		if err := tr.launchAsUnit(n, args...); err != nil {
 			return err
 		}
 	}

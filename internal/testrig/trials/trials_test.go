@@ -49,7 +49,7 @@ func TestGalera(t *testing.T) {
 	totals := tally{}
 	for seed := *firstSeed; seed < *firstSeed+uint64(max(*count, 1)) && work.hasTime(); seed++ {
 		t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) {
-			tr := newTrial(t, server, seed, work, totals)
+			tr := newTrial(t, server, seed, work, totals, drawConfiguration)
 			for round := 0; round < work.outages && work.hasTime(); round++ {
 				if !tr.round(round%2 == 0) {
 					break
@@ -89,11 +89,13 @@ type trial struct {
 	backup   backup             // the last one that was taken
 	shutDown []*realserver.Node // stopped cleanly in the last outage
 	story    []string           // what was done, for the case of a failure
+	repeat   string             // the command that draws the same again
 }
 
-func newTrial(t *testing.T, server *realserver.Server, seed uint64, work size, totals tally) *trial {
+func newTrial(t *testing.T, server *realserver.Server, seed uint64, work size, totals tally, draw func(*rand.Rand, int, bool) configuration) *trial {
 	tr := &trial{T: t, version: server.Version, seed: seed, random: rand.New(rand.NewPCG(seed, 0)), work: work, totals: totals}
-	tr.configuration = drawConfiguration(tr.random, work.maxNodes, server.CanBackUp())
+	tr.repeat = fmt.Sprintf("make trials TRIALS='-seed %d -trials 1 %s'", seed, work.flags())
+	tr.configuration = draw(tr.random, work.maxNodes, server.CanBackUp())
 	tr.notef("%s", tr.configuration)
 	tr.cluster = server.NewCluster(t, tr.nodes, tr.options)
 	require.NoError(t, tr.cluster.Nodes[0].Bootstrap(t.Context()))
@@ -121,7 +123,7 @@ func (tr *trial) round(withDamage bool) bool {
 			}
 		}))
 	}
-	tr.causeOutage(load)
+	tr.causeOutage(load, 0)
 	load.stop()
 	tr.checkHealthy("after an outage")
 	if withDamage {
@@ -161,5 +163,5 @@ func (tr *trial) violatef(dirs []string, format string, args ...any) {
 	}
 	text := fmt.Sprintf(format, args...)
 	require.NoError(tr, os.WriteFile(filepath.Join(saved, "story.txt"), []byte(strings.Join(append(tr.story, text, ""), "\n")), 0o644))
-	tr.Errorf("%s\nThe case is in %s. To repeat: make trials TRIALS='-seed %d -trials 1 %s'", text, saved, tr.seed, tr.work.flags())
+	tr.Errorf("%s\nThe case is in %s. To repeat: %s", text, saved, tr.repeat)
 }

@@ -124,6 +124,9 @@ func (w *workload) stop() {
 
 // operate runs one transaction or one schema change. Conflicts are part of the workload.
 func (tr *trial) operate(s *realserver.Session, random *rand.Rand) error {
+	if len(tr.schema) == 0 {
+		return tr.ledger.write(s)
+	}
 	f := pick(random, tr.schema...)
 	table := pick(random, slices.Sorted(maps.Keys(f.tables))...)
 	insert := func(table string, rows int) string {

@@ -16,7 +16,10 @@ import (
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost/clusters"
 )
 
-var servers = flag.Int("servers", 0, "number of single servers with a past, with consecutive seeds")
+var (
+	servers = flag.Int("servers", 0, "number of single servers with a past, with consecutive seeds")
+	isMet   = flag.Bool("met", false, "with -servers: the daemon has been started on a damaged segment")
+)
 
 // A past is a single server, with the instances that the real daemon listed for each of its intact sources.
 type past struct {
@@ -31,8 +34,12 @@ func TestSingleServer(t *testing.T) {
 	runSites(t, *servers, func(uint64) int { return 1 }, func(s *site) {
 		p := &past{site: s, sources: map[string][]string{}}
 		p.live()
-		p.damage()
-		p.attemptRepair()
+		if *isMet {
+			p.meetDamage()
+		} else {
+			p.damage()
+			p.attemptRepair()
+		}
 		p.recoverServer()
 	})
 }
@@ -71,7 +78,7 @@ func (p *past) live() {
 }
 
 func (p *past) segments() []string {
-	files, err := filepath.Glob(p.first.Path(databaseDir + "/global/0*-0*"))
+	files, err := filepath.Glob(p.first.Path(p.cluster.DatabaseDir() + "/global/0*-0*"))
 	require.NoError(p, err)
 	return files
 }
@@ -164,5 +171,9 @@ func (p *past) recoverServer() {
 
 	p.run(pick(p.random, stopUnits, killDaemon))
 	p.archive("recovered.tar")
-	assert.Empty(p, errorFindings([]analyze.Cluster{p.answer("recovered.tar")}), "the recovered server is healthy")
+	after := p.answer("recovered.tar")
+	assert.Empty(p, errorFindings([]analyze.Cluster{after}), "the recovered server is healthy")
+	if c.Answer.Loses.Kind == analyze.LosesNothing {
+		assert.NotEqual(p, analyze.LosesData, after.Answer.Loses.Kind, "a recovery without a loss leaves none")
+	}
 }

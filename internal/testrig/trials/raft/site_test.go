@@ -3,6 +3,7 @@ package raft
 import (
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"math/rand/v2"
 	"net/http"
@@ -31,6 +32,11 @@ const (
 	killDaemon   = "systemctl kill --signal=KILL incus.service; systemctl stop incus.service incus.socket"
 )
 
+var isLXD = flag.Bool("lxd", false, "run -servers and -drills with Debian's LXD instead of Incus")
+
+// inLXD translates the commands of a site, which are written for Incus.
+var inLXD = strings.NewReplacer("incus admin", "lxd", "incus create", "lxc init", "incus storage", "lxc storage", "incus", "lxd")
+
 // A site is a trial with instances, whose operator does only what the answer says.
 type site struct {
 	*trial
@@ -47,7 +53,10 @@ func runSites(t *testing.T, count int, size func(seed uint64) int, run func(*sit
 	for seed := *firstSeed; seed < *firstSeed+uint64(count) && all.hasTime(); seed++ {
 		t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) {
 			tr := &trial{T: t, series: all, seed: seed, random: rand.New(rand.NewPCG(seed, 2)), cluster: clusters.NewIncus(), scratch: t.TempDir()}
-			tr.cluster.Relocate(filepath.Join(testhost.WorkDir(), "raft-trial"))
+			if *isLXD {
+				tr.cluster = clusters.NewLXD()
+			}
+			tr.cluster.Relocate(filepath.Join(testhost.WorkDir(), "raft-trial"+prose.If(*isLXD, "-lxd")))
 			require.NoError(t, tr.cluster.Destroy(), "the hosts of an interrupted run")
 			t.Cleanup(func() {
 				assert.NoError(t, tr.cluster.Destroy())
@@ -71,6 +80,9 @@ func runSites(t *testing.T, count int, size func(seed uint64) int, run func(*sit
 
 func (s *site) run(scripts ...string) {
 	s.Helper()
+	if *isLXD {
+		scripts = lists.Map(scripts, inLXD.Replace)
+	}
 	require.NoError(s, s.first.Run(s.Context(), scripts...))
 }
 
