@@ -50,7 +50,7 @@ type newerDump struct {
 func (g *group) newerDump(w *member) *newerDump {
 	kept, known := g.lastIDsOf(w)
 	_, since := w.beforeStart()
-	isOffered := w.Best != nil && (w.Best.Dump != nil || since > 0 && g.isSoleVoter()) // by the repair of a lone member
+	isOffered := w.Best != nil && (w.Best.Dump != nil || since > 0 && g.isSoleVoter() && !g.rollbackLacksDump(w)) // by the repair of a lone member
 	if !known || isOffered && len(g.serving) == 0 {
 		return nil
 	}
@@ -70,6 +70,19 @@ func (g *group) newerDump(w *member) *newerDump {
 	dumped := best.Database.Dump
 	othersHaveMore := slices.ContainsFunc(ahead, func(m *member) bool { return len(tablesAhead(m.Database.Dump, dumped)) > 0 })
 	return &newerDump{best, tablesAhead(dumped, kept), hasNotRunSince && !othersHaveMore && len(tablesAhead(kept, dumped)) == 0}
+}
+
+// rollbackLacksDump reports whether the state before the last start ends before db.bin, whose place in the log could not be proven.
+func (g *group) rollbackLacksDump(w *member) bool {
+	if !w.isDumpAheadOfLog() {
+		return false
+	}
+	_, before, _ := g.rolledBackMember(w)
+	if before == nil || before.Best.Dump != nil || before.Best.Lost == 0 {
+		return false
+	}
+	tables, damage, err := before.tables(before.Best.End, sequence)
+	return err == nil && len(damage) == 0 && len(tablesAhead(w.Database.Dump, lastIDs(tables))) > 0
 }
 
 // lastIDsOf returns the last ids in the database of the directory made from w. known is

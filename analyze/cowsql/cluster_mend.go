@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
+	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
 
 // A mending is a raft directory made of the good parts of a node's own files
@@ -338,7 +339,9 @@ func (g *register) setAside(m *member) (n uint64) {
 		byStart := l.File.Name.Kind == cowsql.KindCorrupt
 		replaced := l.Conflict > 0 && !(byStart && alone) // by a leader: no majority had it
 		chosen := l.File.Name.Kind == cowsql.KindIgnored  // a person took the other
-		if l.Surplus == 0 || replaced || chosen {
+		role, _ := hostlayout.LeftoverOf(l.File.Name.File)
+		isRolledBack := role == hostlayout.SetAside && slices.ContainsFunc(m.quarantinedByOnlyVoter(), m.hasRestored) // by a finished recovery
+		if l.Surplus == 0 || replaced || chosen || isRolledBack {
 			continue
 		}
 		nowhere := uint64(0)

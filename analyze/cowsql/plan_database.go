@@ -112,7 +112,8 @@ func withDump(g *group, others []plan.Draft, w *member) []plan.Draft {
 		p.Never = recovery.Commands([]recovery.Action{{Op: recovery.Start, Host: d.host(), Why: "its next shutdown would overwrite db.bin, the last copy"}})
 	case !d.IsComplete:
 		p.Doubts = append(p.Doubts, "writes after the last clean shutdown of "+d.name()+" are not in its db.bin")
-		if w.Best != nil && w.hasData(w.Best) && len(others) > 0 && !g.endsBeforeDump(w, d.member) {
+		hasWritesOfItsOwn := w.Best != nil && w.hasData(w.Best) && len(others) > 0 && others[0].ID != "take-back"
+		if hasWritesOfItsOwn && !g.endsBeforeDump(w, d.member) {
 			offerChoice(&p, &others[0])
 		}
 	}
