@@ -68,7 +68,11 @@ func searchTransactions(ctx context.Context, env Env, args []string, o *extractO
 		return listLogs(ctx, printer{env.Stdout}, &logs, from, to, args, o)
 	}
 	request, err := a.searchRequest(o)
-	if err != nil {
+	if o.List && (err == nil && request.Node.Cache == "" && len(a.nodes()) == 1 || err != nil && len(a.nodes()) == 0) {
+		a.complain(env.Stderr, false)
+		return &exit{ExitIncomplete, errors.New("the paths have no galera.cache and no binary log\n" +
+			"pass the archived logs, or the directory of log_bin; on a server, SELECT @@log_bin_basename shows it")}
+	} else if err != nil {
 		return err
 	}
 	if err := o.checkBounds(env, request.Node); err != nil {

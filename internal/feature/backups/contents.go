@@ -5,6 +5,7 @@ import (
 	"context"
 	"io"
 	"io/fs"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -58,6 +59,17 @@ func (b *Backup) WasMadeWithoutLock(ctx context.Context) bool {
 // so nothing shows which of those around the target belong to it.
 func (p *Point) MissesSeqno(t *Target) bool {
 	return t.seqno > 0 && cmp.Or(p.Replay.Seqno, p.Backup.Verdict.Seqno) != t.seqno
+}
+
+// NamesakesOfTarget returns the different logs that have the name in a target position. Copies of one log count once.
+func (f *Folder) NamesakesOfTarget() (logs []*Log) {
+	for _, l := range f.Logs {
+		isCopy := func(other *Log) bool { return other.Created.Equal(l.Created) && maps.Equal(other.before, l.before) }
+		if l.series == f.Target.series && l.number == f.Target.number && !l.Created.IsZero() && !slices.ContainsFunc(logs, isCopy) {
+			logs = append(logs, l)
+		}
+	}
+	return logs
 }
 
 // FindLogs opens the archives that may hold binary logs. Backup streams have none.

@@ -105,6 +105,11 @@ func (t *Tables) chooseAtPoint(ctx context.Context, c *chooser) (*Choice, error)
 	if len(c.Names) > 0 && !hasChoice {
 		return nil, fmt.Errorf("--node %s: the available backups are %s", c.Names[0], namesOf(f.NewestFirst()))
 	}
+	if logs := f.NamesakesOfTarget(); len(logs) > 1 && !hasChoice {
+		t.Refusal = fmt.Sprintf("%s and %s are different logs, so that position is ambiguous\npass only the backups and logs of its server, "+
+			"or choose a backup of it with --node", logs[0].Path, logs[1].Path)
+		return c.finish(ctx)
+	}
 	f.FindPoints(ctx, func(b *backups.Backup) bool {
 		return (!hasChoice || c.isChosen(b)) && !isAfterTarget[b] && isReadable(b)
 	})

@@ -40,6 +40,8 @@ func TestListOfArchivedLogs(t *testing.T) {
 	assert.Equal(t, "bin.000003:1257", pointBefore(t, list, "shop.orders: 3 updated"))
 	list, _ = run(t, 1, "extract", shop+"/bin.000002", shop+"/bin.000004", "--list")
 	assert.Contains(t, list, "GAP: bin.000003 is missing")
+	_, refusal := run(t, 4, "extract", "../../../fixtures/sample/raw-backup.tar.zst", "--list")
+	assert.Contains(t, refusal, "no binary log")
 }
 
 func TestUntilStopsBeforeTheListedTransaction(t *testing.T) {
@@ -73,6 +75,15 @@ func TestUntilRefusesGapsAndDamage(t *testing.T) {
 		assert.Contains(t, refusal, reason)
 		assert.Contains(t, refusal, "--until bin.000002:1733")
 	}
+}
+
+func TestAPositionInTwoDifferentLogsIsAmbiguous(t *testing.T) {
+	t.Parallel()
+	dir := copyOfShop(t)
+	require.NoError(t, os.Mkdir(dir+"/db2", 0o700))
+	require.NoError(t, os.Rename(dir+"/bin.000004", dir+"/db2/bin.000003"))
+	_, refusal := run(t, 4, "dump", dir, "--table", "shop.audit", "--until", "bin.000003:336")
+	assert.Contains(t, refusal, "different logs")
 }
 
 func TestTableOfAnSQLDump(t *testing.T) {

@@ -73,6 +73,7 @@ func (f *sqlFile) doubts(err error) (doubts []string) {
 	}
 	add(err != nil, "the file is truncated or damaged after line %d (%v), so rows, keys or triggers may be missing", f.Lines, err)
 	add(err == nil && !f.IsComplete && (!f.LacksEndMark || f.IsTruncated), "the dump ends early, in line %d, so rows, keys or triggers may be missing", f.Lines)
+	add(f.Lines == 1 && len(f.Tables) == 0, "all of it is one line; if its lines end with CR alone, convert them to LF")
 	add(f.Flaw.Kind != "", "line %d %s; rows may be missing", f.Flaw.Line, f.Flaw.Kind)
 	add(f.UndefinedLine > 0, "line %d has rows of a table that the dump does not create; they are left out", f.UndefinedLine)
 	add(f.LoadsFiles, "its LOAD DATA statements are left out, with the rows in their files")

@@ -113,7 +113,7 @@ func (u *untilTrial) work() {
 }
 
 func (u *untilTrial) databases() (names []string) {
-	for _, r := range u.requests {
+	for _, r := range u.requests[:*pointCount] {
 		names = append(names, r.database)
 	}
 	return names
@@ -150,19 +150,47 @@ func (u *untilTrial) dumpAll() {
 	}
 }
 
-// restore is the oracle: a server on the prepared backup, into which mariadb-binlog replays from one point to the next.
-func (u *untilTrial) restore() {
-	var done position
-	_, err := fmt.Sscan(u.shell(`cp -a prepared/full restored; cat unprepared/full/*_binlog_info`), &done.file, &done.offset)
+func (p position) compare(other position) int {
+	return cmp.Or(cmp.Compare(p.file, other.file), cmp.Compare(p.offset, other.offset))
+}
+
+func (u *untilTrial) positionIn(script string) (p position) {
+	_, err := fmt.Sscan(u.shell(script), &p.file, &p.offset)
 	require.NoError(u, err)
-	s := startServer(u.T, filepath.Join(u.dir, "restored"))
-	defer s.stop(u.T)
+	return p
+}
+
+// restore is the oracle. For each request it restores the newest backup of its folder: a replay from an older one would draw other UUIDs.
+func (u *untilTrial) restore() {
+	increment := u.positionIn(`cat chain/increment/*_binlog_info`)
+	baseOf := func(r *request) string {
+		if r.folder == "sql" || r.folder == "chain" && r.at.compare(increment) >= 0 {
+			return r.folder
+		}
+		return "full"
+	}
+	for _, base := range []string{"full", "chain", "sql"} {
+		start := u.positionIn(`rm -rf restored; cp -a prepared/full restored; cat unprepared/full/*_binlog_info`)
+		if base == "chain" {
+			u.shell(`cp -a chain/increment applied; mariadb-backup --no-defaults --prepare --target-dir=restored --incremental-dir=applied`)
+			start = increment
+		}
+		s := startServer(u.T, filepath.Join(u.dir, "restored"))
+		if base == "sql" {
+			u.shell(`{ printf 'DROP DATABASE %s;\n' "${@:2}"; zcat sql/all.sql.gz; } | mariadb --no-defaults -uroot --comments --socket="$1"`,
+				append([]string{s.socket}, u.databases()...)...)
+			start = u.positionIn(`zcat sql/all.sql.gz | sed -nE "s/^-- CHANGE MASTER.*'(.*)'.*=([0-9]+);/\1 \2/p"`)
+		}
+		u.replay(s, start, slices.DeleteFunc(slices.Clone(u.requests), func(r *request) bool { return baseOf(r) != base }))
+		s.stop(u.T)
+	}
+}
+
+// replay runs mariadb-binlog from one point to the next.
+func (u *untilTrial) replay(s *server, done position, requests []*request) {
 	logs, err := filepath.Glob(u.dir + "/logs/bin.0*")
 	require.NoError(u, err)
-	byPosition := func(a, b *request) int {
-		return cmp.Or(cmp.Compare(a.at.file, b.at.file), cmp.Compare(a.at.offset, b.at.offset))
-	}
-	for _, r := range slices.SortedFunc(slices.Values(u.requests), byPosition) {
+	for _, r := range slices.SortedFunc(slices.Values(requests), func(a, b *request) int { return a.at.compare(b.at) }) {
 		if r.at != done {
 			files := slices.DeleteFunc(slices.Clone(logs), func(name string) bool { return filepath.Base(name) < done.file || filepath.Base(name) > r.at.file })
 			u.shell(`mariadb-binlog --no-defaults --start-position="$2" --stop-position="$3" "${@:4}" | mariadb --no-defaults -uroot --comments --socket="$1"`,
