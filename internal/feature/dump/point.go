@@ -91,7 +91,8 @@ func (j Staged) WriteStream(ctx context.Context, w io.Writer) (*Summary, error) 
 	names := prose.JoinFirst(lists.Map(j.Plan.Tables(), func(n pointintime.Name) string { return strings.TrimPrefix(n.String(), ".") }), 3)
 	summary.verdict = fmt.Sprintf("Dumped %s%s: %s of %s.", names, prose.If(j.Into != "", " for the database %s", j.Into), prose.Count(rows, "row"), base)
 	if j.Plan.Point.Log != "" {
-		summary.verdict += fmt.Sprintf(" Then %s and %s, up to %s.", prose.Count(counts.Rows, "row change"), prose.Count(counts.SchemaChanges, "schema change"), point)
+		changes := prose.Count(counts.Rows, "row change") + " and " + prose.Count(counts.SchemaChanges, "schema change")
+		summary.verdict += " Then " + changes + ", up to " + point + "."
 	}
 	if encoded := counts.LongestEvent/3*4 + 1<<16; encoded >= defaultPacketLimit {
 		summary.Header.Notes = append(summary.Header.Notes, fmt.Sprintf("To load it, client and server need a max_allowed_packet of %dM.", encoded>>20+2))

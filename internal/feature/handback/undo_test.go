@@ -181,7 +181,8 @@ func TestUndoUnderLoad(t *testing.T) {
 	awaitWrites()
 
 	list := extract(t, 0, s.node.Dir, "--list", "--table", "shop.orders", "--min-rows", "100")
-	found := regexp.MustCompile(`seqno (\d+) .* ` + cluster.Nodes[0].Name + `  shop.orders: \d+ deleted  DELETE FROM shop.orders  <== LARGE DELETE\n`).FindStringSubmatch(list)
+	const change = `  shop.orders: \d+ deleted  DELETE FROM shop.orders  <== LARGE DELETE\n`
+	found := regexp.MustCompile(`seqno (\d+) .* ` + cluster.Nodes[0].Name + change).FindStringSubmatch(list)
 	require.NotNil(t, found, list)
 	r := undo(t, 1, s.node.Dir, found[1], found[1])
 	assert.Equal(t, int64(1), r.WithheldRows)

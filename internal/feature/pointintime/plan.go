@@ -110,7 +110,9 @@ func Trace(ctx context.Context, backup *Backup, replay *backups.Replay, selectio
 		s.uncommitted[start] = true
 	}
 	slices.SortStableFunc(s.selected, func(a, b *table) int { return cmp.Compare(a.number, b.number) })
-	return &Plan{Point: t.end, Time: t.endTime, Objects: s.selectedObjects(), HasOtherServers: t.hasOtherServers, tables: s.selected, replay: replay, schema: s}, nil
+	return &Plan{
+		Point: t.end, Time: t.endTime, Objects: s.selectedObjects(), HasOtherServers: t.hasOtherServers, tables: s.selected, replay: replay, schema: s,
+	}, nil
 }
 
 // Tables returns the names of the tables at the point.

@@ -205,8 +205,8 @@ func (s *stage) publish() {
 	s.w.WriteString("\n" + tabledef.Session)
 	for _, d := range lists.Distinct(s.built, func(t *table) *database { return t.database }) {
 		create := tabledef.CreateDatabase(cmp.Or(s.into, d.name), "") + " COLLATE "
-		fmt.Fprintf(s.w, "SELECT CONCAT(%s, CONVERT(default_collation_name USING utf8mb4)) INTO @statement\n  FROM information_schema.schemata WHERE schema_name = '%s';\n",
-			literal(create), s.nameOf(d))
+		fmt.Fprintf(s.w, "SELECT CONCAT(%s, CONVERT(default_collation_name USING utf8mb4)) INTO @statement\n", literal(create))
+		fmt.Fprintf(s.w, "  FROM information_schema.schemata WHERE schema_name = '%s';\n", s.nameOf(d))
 		s.w.WriteString("PREPARE statement FROM @statement;\nEXECUTE statement;\n")
 	}
 	pairs := lists.Map(s.built, func(t *table) string { return s.staged(t.location) + " TO " + quoted(s.target(t.name())) })

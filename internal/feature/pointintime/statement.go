@@ -22,6 +22,9 @@ type logged struct {
 	unsafe string
 }
 
+// rowlessVerbs start the other logged statements that change no InnoDB table of an application. SET is SET PASSWORD or SET DEFAULT ROLE.
+var rowlessVerbs = []string{"REPAIR", "SET", "INSTALL", "UNINSTALL"}
+
 func (s *schema) statement(st *rowlog.Statement, e *rowlog.Event) {
 	text := string(st.Text)
 	session, err := st.Session(s.format.IsMariaDB())
@@ -46,7 +49,7 @@ func (s *schema) statement(st *rowlog.Statement, e *rowlog.Event) {
 		l.unsafe = "may concern a temporary table of the same name"
 	}
 	switch {
-	case p.IsTemporary && !ddl.CopiesRows(text), p.IsMaintenance(), p.IsAboutAccounts(), slices.Contains([]string{"REPAIR", "SET", "INSTALL", "UNINSTALL"}, p.Verb):
+	case p.IsTemporary && !ddl.CopiesRows(text), p.IsMaintenance(), p.IsAboutAccounts(), slices.Contains(rowlessVerbs, p.Verb):
 		return
 	case p.Kind == "" || p.IsTemporary:
 		s.write(ddl.ParseWrite(text, st.Database), hasUnclearQuotes, charset)

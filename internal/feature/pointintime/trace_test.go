@@ -50,8 +50,9 @@ func events(text string) []rowlog.Event {
 	if isUpdate {
 		rows = id + width + "\xff\xff\x00" + before + "\x00" + after
 	}
+	names := "\x01d\x00" + string(rune(len(table))) + table + "\x00"
 	return []rowlog.Event{
-		{Type: binlog.TableMapType, Body: []byte(id + "\x01d\x00" + string(rune(len(table))) + table + "\x00" + width + strings.Repeat("\x01", len(before)) + "\x00\x00")},
+		{Type: binlog.TableMapType, Body: []byte(id + names + width + strings.Repeat("\x01", len(before)) + "\x00\x00")},
 		{Type: map[string]binlog.Type{"insert": 23, "update": 24, "delete": 25}[operation], Body: []byte(rows)},
 	}
 }

@@ -47,7 +47,7 @@ func serverTime(b *testing.B, node *realserver.Node) (ns int64) {
 // BenchmarkTable gets a table of a hundredth of mebibytes() from a backup of that size and logs of a tenth of it.
 // A tenth of the transactions change that table. Each updates ten rows.
 func BenchmarkTable(b *testing.B) {
-	const rowsPerMiB, transactionsPerMiB, wideRowsPerMiB = 3900, 190, 128
+	const rowsPerMiB, transactionsPerMiB, wideRowsPerMiB = 3900, 212, 128
 	for _, name := range []string{"/usr/bin/time", "mariadb-backup", "mariadb-binlog", "mariadb-dump"} {
 		fixtures.Program(b, name)
 	}
