@@ -63,6 +63,9 @@ func (g *group) wordFixes(p *draft, fixes []fix) {
 			p.Title.After = []string{"start " + plan.NodeLabel(names[0])}
 			p.Actions = fixes[0].requireData(actions)
 		}
+		if len(p.Steps) > 0 && len(g.serving) == 0 { // for other hosts
+			p.Placement = g.placement(p, names)
+		}
 		if slices.ContainsFunc(g.members, (*member).startsOnlyIfCowsql) {
 			p.Title.Lead, p.Title.Condition = "If your application uses dqlite, analyze again with --server dqlite", "If it uses cowsql"
 		}

@@ -30,15 +30,14 @@ type procedure struct {
 func (r *procedure) commands() {
 	edits, placement := r.fileChanges()
 	r.draft.Guards = r.unchanged
-	if r.draft.Kind == analyze.Begin {
-		r.draft.Actions = r.starts(false)
-		return
-	}
 	stop := recovery.Each(r.hosts, recovery.Action{Op: recovery.Disable, Why: "finish this step on each of these nodes first. " +
 		"Otherwise a rebooted node could bootstrap its own cluster"})
 	start := r.starts(true)
 	r.draft.Actions = slices.Concat(stop, edits, start)
 	r.draft.Placement = slices.Concat(stop, placement, start)
+	if r.draft.Kind == analyze.Begin {
+		r.draft.Actions = r.starts(false)
+	}
 }
 
 // fileChanges returns both forms of the changes to files. It sets the hosts, and the kind of the draft.

@@ -20,6 +20,7 @@ type Guard struct {
 	filter              shell.Code // judges the output; empty if the status tells
 	code                shell.Code // the entire test, if it is about no file
 	allowsNoFile        bool       // only status 1 of the test is a failure
+	unlessEmpty         string     // a directory without whose data the test passes, see ForAnyHost
 	refusal             string     // what a failure prints: the remedy, if that is not a new analysis
 
 	key, value string // the line that it demands, if it is one

@@ -22,6 +22,12 @@ func SendPlan() analyze.Command {
 	return analyze.Command{Run: analyze.Task("Copy PLAN.json to the hosts of the next steps.")}
 }
 
+// SendCopy is a command line that copies the repaired directory of a node into a directory of its host that only root may write to.
+func SendCopy(out, node, target string) string {
+	unpack := Line("sudo mkdir -p %s && sudo tar -C %s -xf -", target, target)
+	return Line("tar -C %s -cf - -- %s | ssh -- %s %s", out, node, node, unpack)
+}
+
 // ReadNotes shows what repair wrote about the copies beside the file.
 func ReadNotes(file string) analyze.Command {
 	return analyze.Command{Run: Line("less %s", file), Why: "read the commands for each host, in order"}

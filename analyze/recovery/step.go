@@ -162,6 +162,9 @@ func (s *step) test(g Guard) shell.Code {
 		return g.code
 	}
 	test := shell.Pipe(shell.Cmd(strings.TrimSpace(g.before), s.at(cmp.Or(g.file, s.Path))+g.after), g.filter)
+	if g.unlessEmpty != "" {
+		return shell.Or(hasNoData(s.at(g.unlessEmpty)), test)
+	}
 	if g.allowsNoFile {
 		return shell.Or(test, shell.Cmd("[ $? != 1 ]"))
 	}

@@ -53,7 +53,7 @@ func draftRestart(g *group, base *model) (plan.Draft, bool) {
 		}
 	}
 	d.Actions, d.Never = w.actions(false), recovery.Commands(w.never())
-	if slices.ContainsFunc(w.dirs, func(dir *directory) bool { return !dir.lost && len(dir.edits) > 0 }) {
+	if slices.ContainsFunc(w.dirs, func(dir *directory) bool { return !dir.lost && dir.isInstalled() }) {
 		d.Placement = w.actions(true)
 	}
 	d.Kind, d.Title = w.title()
@@ -188,3 +188,6 @@ func (w *restart) replacedMembers() []string {
 		return !w.alone() && len(w.replace(address, w.group.newHost(address), nil)) > 0
 	})
 }
+
+// isInstalled reports whether the steps for repaired copies replace the directory. They leave a running server alone if it needs no change.
+func (d *directory) isInstalled() bool { return len(d.edits) > 0 || !d.model.Node.Running }

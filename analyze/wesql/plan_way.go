@@ -559,7 +559,7 @@ func (d *directory) keepTail() []recovery.Action {
 // bring makes the directory of a node what the plan starts.
 func (d *directory) bring(written bool) []recovery.Action {
 	switch {
-	case written && len(d.edits) > 0:
+	case written && d.isInstalled():
 		return append(d.setAside(), d.place()...)
 	case len(d.edits) > 0:
 		return append([]recovery.Action{d.stop()}, d.edits...)

@@ -407,7 +407,7 @@ func (h hosts) awaitUnits(dir string) {
 	name := filepath.Join(h.dir, dir, "restore-notes.txt")
 	notes, err := os.ReadFile(name)
 	require.NoError(h, err)
-	steps := regexp.MustCompile(`\n(INSTEAD|COMMANDS) `).Split(string(notes), 2)[0]
+	steps, _, _ := strings.Cut(string(notes), "\nOWNER AND MODE ")
 	wait := fmt.Sprintf("\n# Step 99 on %s\ntimeout 90 sh -c 'until systemctl is-active -q %s; do sleep 1; done'\n", strings.Join(h.names(), ", "), unit)
 	require.NoError(h, os.WriteFile(name, []byte(steps+wait), 0o644))
 }

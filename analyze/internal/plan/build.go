@@ -60,16 +60,19 @@ func (d *Draft) build(a *account) analyze.Plan {
 	p.Title, p.Does, p.Start = d.Title.compose(a.fixTitles(), replaced)
 	p.Never = slices.Concat(d.Never, recovery.Commands(a.forbidden), forbidEarlyStarts(replaced, a.forbidden))
 	fixes := slices.Concat(a.fixes, a.manualFixes)
-	p.Commands = d.commands(withFixes(d.Actions, fixes))
+	p.Commands = d.commands(withFixes(d.Actions, fixes), false)
 	if d.Placement != nil { // repair rejects a copy that still has a fault in its data
-		p.Placement = d.commands(withFixes(d.Placement, slices.Concat(a.fixes.With(check.OutsideData), a.manualFixes)))
+		p.Placement = d.commands(withFixes(d.Placement, slices.Concat(a.fixes.With(check.OutsideData), a.manualFixes)), true)
 	}
 	return p
 }
 
-func (d *Draft) commands(actions []recovery.Action) []analyze.Command {
+func (d *Draft) commands(actions []recovery.Action, installsCopies bool) []analyze.Command {
 	if d.Guards != nil {
 		actions = recovery.Guarded(d.withOverwrites(actions), d.Guards)
+		if installsCopies {
+			actions = recovery.ForAnyHost(actions, d.Steps, d.Guards)
+		}
 	}
 	commands := slices.Concat(d.Preface, recovery.Commands(actions))
 	if d.Manual {

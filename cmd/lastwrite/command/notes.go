@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/conclude"
 	"github.com/lastwrite/lastwrite/internal/feature/repaired"
@@ -65,23 +65,18 @@ func notesText(f *repair.File, a *analysis, out string) []byte {
 		}
 		line("")
 	}
-	copies := "(first copy each host's directory to " + written("OUT/NODE", out) + " on that host" +
-		prose.If(!path.IsAbs(written("OUT/", out)), ", relative to your working directory") + ": rsync -aS, or scp -rp)"
-	line("STEPS, in this order. Paste each block whole.")
-	if f.Plan.Placement == nil && len(f.Plan.Steps) > 0 {
-		line("  %s", copies)
+	commands := f.Plan.Placement
+	if commands == nil {
+		commands = f.Plan.Commands
 	}
-	noteBlocks(line, "Check", f.Prechecks, out)
-	noteBlocks(line, "Step", f.Plan.Commands, out)
+	out = noteDelivery(line, conclude.RepairedNodes(&f.Plan), commands, out, a.isOnOwnHost(f))
 	if f.Plan.Placement != nil {
+		line("ON A NEW HOST, first install the server, restore the keys and option files, and empty its data directory.")
 		line("")
-		line("INSTEAD of those steps, you can replace the directories on the hosts with these copies")
-		line("  %s", copies)
-		noteBlocks(line, "Step", f.Plan.Placement, out)
 	}
-	line("")
-	line("COMMANDS of the steps, each on one line, for programs")
-	noteSteps(line, f.Plan.Commands, out)
+	line("STEPS, in this order, as root. Paste each block whole.")
+	noteBlocks(line, "Check", f.Prechecks, out)
+	noteBlocks(line, "Step", commands, out)
 	if len(f.Plan.Steps) == 0 {
 		return b.Bytes() // no directories to care for
 	}
@@ -96,11 +91,6 @@ func notesText(f *repair.File, a *analysis, out string) []byte {
 	}
 	if len(keys) == 0 {
 		line("  none were found in the input")
-	}
-	if f.Plan.Placement != nil {
-		line("")
-		line("ALTERNATIVE: replace the directories on the hosts with these copies, each command on one line")
-		noteSteps(line, f.Plan.Placement, out)
 	}
 	return b.Bytes()
 }
@@ -127,16 +117,39 @@ func noteBlocks(line func(string, ...any), label string, commands []analyze.Comm
 	}
 }
 
-// noteSteps lists commands under the steps that they belong to.
-func noteSteps(line func(string, ...any), commands []analyze.Command, out string) {
-	number := 0
-	for _, s := range phrase.Sequence(commands) {
-		line("  %s: %s", s.Where, s.What)
-		for _, c := range s.Commands {
-			number++
-			line("  %2d. on %s: %s", number, c.Node, written(c.Run, out))
-		}
+// hostOutput is where the steps expect the copies on a host. Other users cannot put files there.
+const hostOutput = "/root/OUT"
+
+// noteDelivery says how the copies get to the hosts, and returns the absolute path under which the steps find them.
+func noteDelivery(line func(string, ...any), nodes []string, commands []analyze.Command, out string, isOnOwnHost bool) string {
+	changes := lists.Where(commands, func(c analyze.Command) bool { return c.Changes })
+	if len(nodes) == 0 || len(changes) == 0 {
+		return out
 	}
+	if absolute, err := filepath.Abs(out); err == nil {
+		out = filepath.ToSlash(absolute)
+	}
+	if changes[0].Remote || isOnOwnHost {
+		if recovery.Quote(out) != out {
+			line("OUT in the steps stands for %s", escape.Text(out))
+			line("")
+		}
+		return out
+	}
+	line("FIRST send each host its own directory, as %s/NODE. If that disk is too small, make %[1]s a link.", hostOutput)
+	for _, node := range nodes {
+		line("  %s", escape.Text(recovery.SendCopy(out, node, hostOutput)))
+	}
+	line("")
+	return hostOutput
+}
+
+// isOnOwnHost reports whether the copies of a plan are made from the directories of this machine's servers.
+func (a *analysis) isOnOwnHost(f *repair.File) bool {
+	return !slices.ContainsFunc(conclude.RepairedNodes(&f.Plan), func(name string) bool {
+		n := a.node(name)
+		return n == nil || n.Bundled || !n.Observed.Stopped && !n.Observed.Running
+	})
 }
 
 // written puts the real path in the place of OUT in a command. A path that

@@ -4,11 +4,13 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/feature/repaired"
 )
 
@@ -29,4 +31,18 @@ func TestCommandsNameTheRealPath(t *testing.T) {
 	assert.Equal(t, "cp -a /srv/new/n1 /var/lib/mysql", written("cp -a OUT/n1 /var/lib/mysql", "/srv/new"))
 	assert.Equal(t, "cp -a 'new/a b' /var/lib/mysqlOUT/x", written("cp -a 'OUT/a b' /var/lib/mysqlOUT/x", "new"))
 	assert.Equal(t, "cp -a 'OUT/a b' /x", written("cp -a 'OUT/a b' /x", "it's new"))
+}
+
+func TestNotesHaveTheStepsOnce(t *testing.T) {
+	env := testEnv(t)
+	out := filepath.Join(t.TempDir(), "repaired")
+	require.Equal(t, ExitOK, Main([]string{"repair", fixtures.Open(t, "cowsql", "incus-layout").Dir, "--out", out}, env))
+	text, err := os.ReadFile(filepath.Join(out, repaired.NotesName))
+	require.NoError(t, err)
+	delivery, steps, _ := strings.Cut(string(text), "\nSTEPS")
+	assert.Contains(t, delivery, "sudo tar -C /root/OUT")
+	assert.Equal(t, 1, strings.Count(steps, "cp -aT /root/OUT/server1/"))
+	assert.Equal(t, 1, strings.Count(steps, "systemctl start"))
+	assert.NotContains(t, steps, " OUT/")
+	assert.NotContains(t, steps, filepath.ToSlash(out))
 }
