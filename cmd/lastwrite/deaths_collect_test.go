@@ -168,7 +168,8 @@ func (d *desk) recoverFrom(o collectedOutage, dir string) {
 	d.enter("lastwrite collect " + d.targets + " --out after-" + dir)
 	status, out = d.enter("lastwrite analyze after-" + dir + " --previous " + dir + lost)
 	assert.Equal(d, 0, status)
-	assert.Contains(d, strings.Join(strings.Fields(out), " "), "The recovery is confirmed")
+	// After an SST, or without caches, only the positions can be compared. The acknowledged writes are counted below.
+	assert.Regexp(d, "The recovery is confirmed|The service is back, but its data was not compared", strings.Join(strings.Fields(out), " "))
 	counts := writesThere.FindAllStringSubmatch(d.run("report"), -1)
 	members := 3
 	if o.losesNode {

@@ -59,7 +59,7 @@ func TestIncusSurvivor(t *testing.T) {
 	assert.Contains(t, h.runBeside(1, "--yes"), "Step 2 is not done on server1")
 	h.env = nil
 	said := h.runBeside(0, "--yes")
-	assert.Contains(t, said, "Confirmed on server1: its database has a leader")
+	assert.Contains(t, said, "Serving on server1: its database has a leader")
 	assert.Regexp(t, `\nIncus cluster of server1: .* Final state of server1: .* entry [1-9]\d* or later\.\n`, said)
 	assert.Contains(t, said, "NOT done on server2, server3")
 	revoked, err := os.ReadFile(filepath.Join(h.root(), "revoked"))

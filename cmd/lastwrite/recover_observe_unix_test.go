@@ -168,7 +168,7 @@ func TestScriptAfterItsEnd(t *testing.T) {
 
 		two.env = []string{"SIZE=3"}
 		out = two.run(0, "--yes")
-		assert.Contains(t, out, "Confirmed on node2")
+		assert.Contains(t, out, "Serving on node2")
 		assert.NotContains(t, out, "on the other hosts")
 		two.run(0, "cleanup", "--yes")
 		kept, err := filepath.Glob(filepath.Join(two.data, "*.before-recovery*"))

@@ -93,7 +93,7 @@ func TestPresetTargets(t *testing.T) {
 		out := one.runBeside(0, "--yes", "--checksums")
 		assert.Contains(t, out, "The table checksums are equal.\n\nAll steps are done on all hosts")
 		assert.Contains(t, out, "\nIncident summary:\n")
-		assert.Equal(t, 3, strings.Count(out, "Confirmed on"))
+		assert.Equal(t, 3, strings.Count(out, "Serving on"))
 		assert.NotContains(t, out, "secret")
 		assert.FileExists(t, filepath.Join(host("node2").root(), "sudo"))
 		assert.NoFileExists(t, filepath.Join(one.root(), "sudo"))

@@ -207,7 +207,7 @@ func TestScriptBringsClusterBack(t *testing.T) {
 		two.run(0, "--yes", "--after", "2")
 		assert.Contains(t, two.files()[two.data+"/grastate.dat"], "safe_to_bootstrap: 1")
 		one.run(0, "--yes", "--after", "4")
-		assert.Contains(t, three.run(0, "--yes", "--after", "5"), "Confirmed on node3: Primary, Synced, cluster size 3")
+		assert.Contains(t, three.run(0, "--yes", "--after", "5"), "Serving on node3: Primary, Synced, cluster size 3")
 		all := strings.Repeat(stopped, 3) + "bootstrap\nstart\nstart\n"
 		assert.Equal(t, all, one.calls())
 

@@ -211,8 +211,8 @@ everywhere() {
 	compare_checksums #[galera_hosts]
 	say "" "All steps are done on all hosts."
 	remind_of_holds "$unwatched" #[bystanders]
-	confirmed=$(grep -F "Confirmed on $(called "$base"): " "$scratch/output" || grep '^Confirmed on ' "$scratch/output" | tail -n 1)
-	show_incident "${confirmed#Confirmed on }"
+	confirmed=$(grep -F "Serving on $(called "$base"): " "$scratch/output" || grep '^Serving on ' "$scratch/output" | tail -n 1)
+	show_incident "${confirmed#Serving on }"
 	say "" "$lost_warning" #[lost_warning]
 #[if lost_nodes]
 	[ -z "$unreached" ] || say "NOT done on $(called "$unreached"), which had no target. If such a host comes back, run this there first:" \

@@ -206,7 +206,7 @@ If a state transfer is still running, run this script again to keep waiting."
 	done
 	reason=$reason$(raft_position) #[raft_log]
 	[ -z "${cluster_tables:-}" ] || reason="$reason; $expected_cluster is at seqno $position" #[manticore]
-	say "" "Confirmed on $self: $reason."
-	note "confirmed on $self: $reason"
+	say "" "Serving on $self: $reason."
+	note "serving on $self: $reason"
 	show_content #[manticore]
 }
