@@ -299,6 +299,11 @@ func (d *directory) nodesFor(c *manticore.Cluster, w *member) []string {
 			return w.Host.Addresses[i : i+1]
 		}
 	}
+	others := slices.DeleteFunc(slices.Clone(all), func(a string) bool { return slices.Contains(d.host.Addresses, a) })
+	isOnOneMachine := len(all) > 0 && isLoopback(all[0]) && len(w.Host.Addresses) > 0 && !slices.Contains(d.host.Addresses, w.Host.Addresses[0])
+	if len(others) == 0 && isOnOneMachine { // an unfinished recovery has reduced the lists to this host
+		return w.Host.Addresses[:1]
+	}
 	d.asksAll = true
 	if moving {
 		d.warnings = append(d.warnings, fmt.Sprintf("Containers get new addresses in the order in which they start, so %s contacts all nodes of %s. "+
@@ -307,7 +312,7 @@ func (d *directory) nodesFor(c *manticore.Cluster, w *member) []string {
 	}
 	d.warnings = append(d.warnings, fmt.Sprintf("The address of %s is unknown, so %s contacts all nodes of %s. "+
 		"Start it only after the previous node is synced.", w.name(), d.host.Name, c.Name))
-	return slices.DeleteFunc(slices.Clone(all), func(a string) bool { return slices.Contains(d.host.Addresses, a) })
+	return others
 }
 
 // isNumeric reports whether an address has a number and no name.
