@@ -61,8 +61,8 @@ type galera struct {
 // newGalera takes the static options from the remainders of the seed, so that consecutive seeds have different combinations.
 func newGalera(tr *trial) family {
 	g := &galera{trial: tr, hasBinaryLog: tr.seed%3 == 0}
-	g.hasArbitrator = tr.seed%6 == 1
-	g.hasReplica = tr.seed%6 == 3
+	g.hasArbitrator = tr.seed%6 == 1 && !*hasMistakes
+	g.hasReplica = tr.seed%6 == 3 && !*hasMistakes
 	tr.isEncrypted = tr.seed%4 == 0
 	options := smallOptions
 	if g.hasBinaryLog {
@@ -299,6 +299,10 @@ func (g *galera) read(h *host) (ids []string, tables map[string]string, err erro
 func (g *galera) hasOriginal(h *host) bool {
 	found, _ := filepath.Glob(h.Path(dataDir + ".*/ibdata1"))
 	return len(found) > 0
+}
+
+func (g *galera) damages() []string {
+	return []string{"true", "true", "rm " + dataDir + "/grastate.dat", "rm " + dataDir + "/real_load/writes.ibd"}
 }
 
 func (g *galera) tidy(hosts []*host) {

@@ -36,8 +36,14 @@ func (c *incus) startsInTurn() bool        { return false }
 func (c *incus) drawSettings() bool        { return true }
 func (c *incus) tidy(hosts []*host) {
 	for _, h := range hosts {
-		c.run(h, "rm -rf "+c.daemons.DatabaseDir()+"/*.before-recovery*")
+		c.run(h, "cd "+c.daemons.DatabaseDir()+" && rm -rf *.before-recovery* *.recovery-staged global/*.before-recovery*")
 	}
+}
+
+func (c *incus) damages() []string {
+	cd := "cd " + c.daemons.DatabaseDir() + "/global && "
+	const segments = "{ ls -d 0* 2>/dev/null || echo metadata1; }" // a member that has joined need not have a closed one
+	return []string{cd + "truncate -s -100 $(" + segments + " | tail -n 1)", cd + "truncate -s 5 metadata1", cd + "rm $(" + segments + " | head -n 1)"}
 }
 
 // measurePosition has no answer: a daemon prints none. A wrong winner shows as a missing write.
@@ -47,7 +53,7 @@ func (c *incus) measurePosition(*host) (int64, bool) { return 0, false }
 func (c *incus) form() {
 	require.NoError(c, c.cluster.Up(c.ctx, clusterSize))
 	c.hosts = c.cluster.Hosts()
-	if !c.oneIn(2) {
+	if !c.oneIn(2) || *hasMistakes {
 		return
 	}
 	for i := range 700 {

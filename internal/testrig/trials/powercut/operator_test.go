@@ -112,7 +112,8 @@ func (tr *trial) decide(t truth, preferred []*host) (r report, hadChoice bool) {
 		lost += " --lost " + tr.family.memberName(h)
 	}
 	var newest []string // as the servers have printed it
-	for range 4 {
+	deadline := time.Now().Add(serviceTimeout)
+	for rounds := 0; rounds < 4; rounds++ {
 		collection := tr.collect(t.present)
 		if len(t.lost) > 0 {
 			if waits := tr.analyze(collection).Answer.WaitsFor; len(waits) == len(t.lost) { // after a cut, the files may know them only by a UUID
@@ -125,6 +126,11 @@ func (tr *trial) decide(t truth, preferred []*host) (r report, hadChoice bool) {
 			r = tr.analyze(collection + lost + " --plan " + tr.choose(r, preferred))
 		} else if i := slices.IndexFunc(r.Plans, func(p analyze.Plan) bool { return slices.Contains(newest, p.Base) }); i > 0 {
 			r = tr.analyze(collection + lost + " --plan " + r.Plans[i].ID)
+		}
+		if *hasMistakes && r.Answer.Kind == analyze.Wait && len(r.Answer.Now) == 0 && time.Now().Before(deadline) { // an abandoned start goes on
+			pause(tr.ctx, 10*time.Second)
+			rounds--
+			continue
 		}
 		require.NotEmpty(tr, r.Plans, "there is no plan")
 		require.NotEqual(tr, analyze.Restore, r.Answer.Kind, "the answer is to restore a backup")
@@ -195,7 +201,11 @@ func (tr *trial) execute(r report, present []*host) {
 	}
 	out, _ := tr.shell("lastwrite plan " + r.arguments + targets + " -o " + name)
 	require.FileExists(tr, filepath.Join(tr.dir, name), out)
-	out, status := tr.shell("exec sh " + name + " --yes")
+	line := "exec sh " + name + " --yes"
+	if *hasMistakes && slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return c.Task() != "" }) {
+		line = "yes yes | sh " + name // a kill can hit a restart, and the answer then asks to remove the cause of that failed start
+	}
+	out, status := tr.shell(line)
 	require.Zero(tr, status, "recover.sh has stopped:\n%s", out)
 	tr.hasAcceptedLoss = tr.hasAcceptedLoss || oracle.FormOf(r.Answer.Loses) != oracle.NothingLost
 	tr.count("recoveries by recover.sh")

@@ -31,6 +31,7 @@ var (
 	bootShare     = flag.Int("boot", 75, "percentage of Galera's outages after which the units start at boot")
 	copyShare     = flag.Int("copies", 33, "percentage of Galera's outages that are analyzed from tar copies instead of a collection")
 	healthChecks  = flag.Int("collections", 1, "collections of each new Galera cluster under load, which must raise no alarm")
+	hasMistakes   = flag.Bool("mistakes", false, "kill the servers instead of cutting the power, and let the operator make one mistake in each recovery")
 	only          = flag.String("only", "", "draw only the outages whose name matches this regular expression")
 	budget        = flag.Duration("budget", 0, "begin no outage after this time; 0 means no limit")
 	keep          = flag.String("keep", "", "directory for the cases of failures (default: the temporary directory)")
@@ -68,7 +69,7 @@ func TestPowerCuts(t *testing.T) {
 	ctx, stop := signal.NotifyContext(t.Context(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	s := &series{ctx: ctx, program: buildProgram(t), start: time.Now(), totals: map[string]int{}}
-	if !t.Run("the cut loses unsynced writes", s.checkCut) {
+	if !*hasMistakes && !t.Run("the cut loses unsynced writes", s.checkCut) {
 		return
 	}
 	quotas := []*quota{

@@ -51,6 +51,8 @@ type family interface {
 	read(h *host) (ids []string, tables map[string]string, err error)
 	// hasOriginal reports whether a recovery has set the data of a host aside.
 	hasOriginal(h *host) bool
+	// damages returns command lines that damage the files of a stopped server, or change nothing.
+	damages() []string
 	// tidy removes the originals and whatever else would make the next outage more expensive.
 	tidy(hosts []*host)
 }
@@ -88,6 +90,7 @@ type trial struct {
 	givenUp         []string // acknowledged writes that earlier recoveries have lost
 	confirmed       []string // writes that all members served after the last recovery
 	hasAcceptedLoss bool     // a script has run that did not say "Nothing is lost"
+	lastPastes      []paste  // the blocks of the last analysis
 	story           []string
 }
 
@@ -117,7 +120,11 @@ func newTrial(t *testing.T, s *series, q *quota, seed uint64, outages int) *tria
 
 // drawKinds deals the kinds of outages like cards, so that a short series has all of them. A final kind comes last.
 func (tr *trial) drawKinds() (drawn []outageKind) {
-	kinds := lists.Where(tr.family.kinds(), func(k outageKind) bool { return regexp.MustCompile(*only).MatchString(k.name) })
+	kinds := tr.family.kinds()
+	if *hasMistakes {
+		kinds = tr.mistakeKinds()
+	}
+	kinds = lists.Where(kinds, func(k outageKind) bool { return regexp.MustCompile(*only).MatchString(k.name) })
 	require.NotEmpty(tr, kinds, "no outage of %s matches -only", tr.familyName)
 	deck := shuffled(tr.random, lists.Where(kinds, func(k outageKind) bool { return !k.isFinal }))
 	final := lists.Where(kinds, func(k outageKind) bool { return k.isFinal })
@@ -143,7 +150,7 @@ func (tr *trial) runOutage(kind outageKind) bool {
 	tr.notef("OUTAGE %d: %s", tr.number, kind.name)
 	tr.count("outages")
 	tr.count("outages: " + kind.name)
-	tr.isDurable = tr.family.drawSettings()
+	tr.isDurable = *hasMistakes || tr.family.drawSettings()
 	kind.run()
 	if tr.Failed() {
 		return false
@@ -171,8 +178,8 @@ func (tr *trial) saveCase() {
 	require.NoError(tr, err)
 	require.NoError(tr, testhost.Copy(tr.ctx, tr.dir, saved))
 	tr.Logf("The case is in %s. To repeat: make trials-power-cuts CUTS='-galera 0 -incus 0 -%s %d -outages %[3]d -seed %d -script %d -suite %s -only %q "+
-		"-boot %d -copies %d'",
-		saved, tr.familyName, tr.outages, tr.seed, *scriptShare, *suite, *only, *bootShare, *copyShare)
+		"-boot %d -copies %d -mistakes=%t'",
+		saved, tr.familyName, tr.outages, tr.seed, *scriptShare, *suite, *only, *bootShare, *copyShare, *hasMistakes)
 }
 
 // Errorf records every failure in the story, also those of require.
