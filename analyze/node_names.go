@@ -43,7 +43,7 @@ func nameAll(all []*found, sources []Source, inUse []string) {
 	}
 	for _, f := range free {
 		p := trimArchive(path.Clean(strings.ReplaceAll(sources[f.source].Path(), "\\", "/")))
-		first, _, _ := strings.Cut(f.candidate.Dir, "/")
+		first, _, _ := strings.Cut(strings.TrimSuffix(f.candidate.Dir, Aside), "/")
 		switch {
 		case len(siblings[f.source]) > 1 || p == ".":
 			p = path.Join(p, f.candidate.Dir)

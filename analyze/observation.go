@@ -30,6 +30,8 @@ type Observation struct {
 	Fingerprint     string `json:"fingerprint,omitempty" redact:"keep"`
 	FingerprintFile string `json:"fingerprint_file,omitempty"` // below the node's directory
 
+	Leftovers *Leftovers `json:"leftovers,omitempty"`
+
 	Preparing bool                `json:"preparing,omitempty"` // see Host.Starting
 	Facts     *nodestate.Facts    `json:"facts,omitempty"`
 	Settings  *nodestate.Settings `json:"settings,omitempty"`
@@ -244,6 +246,8 @@ type Host struct {
 	Facts    *nodestate.Facts
 	Start    *nodestate.ContainerStart
 	Path     string // as Observation.HostPath
+
+	Leftovers *Leftovers // as far as their names show them
 }
 
 // An ObservingSource is an input on this machine.

@@ -69,6 +69,7 @@ func observeSource(src Source, family string, c Candidate, traces Traces) (o Obs
 		o.Running, o.Opened, o.Stopped, o.Preparing, o.Facts = host.Running, host.Opened && !host.Starting, host.Stopped, host.Starting, host.Facts
 		o.HostPath = host.Path
 		o.Start = host.Start
+		o.Leftovers = host.Leftovers
 		for _, name := range slices.Sorted(maps.Keys(host.Logs)) {
 			if name == JournalLog {
 				journal = concealed(linesOfText(name, host.Logs[name]))

@@ -8,7 +8,6 @@ import (
 	"io/fs"
 	"maps"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -41,7 +40,7 @@ type Result struct {
 	Clusters []Cluster
 	Problems []Problem // an input without nodes, files that could not be read
 	Empty    []string  // inputs in which no node directory was recognised
-	Aside    []string  // directories that an earlier recovery set aside, passed over
+	Aside    []string  // directories that an earlier recovery left, and that are no nodes
 	Read     []ReadNode
 	Excerpts []*Excerpt // the nodes without data files
 }
@@ -56,6 +55,7 @@ type found struct {
 	reading   Reading
 	stored    *StoredNode
 	excerpt   *Excerpt // there are no data files
+	leftovers []*found // of earlier recoveries on its host
 }
 
 // A run is the state of one call of Run.
@@ -92,7 +92,7 @@ func Run(ctx context.Context, sources []Source, systems []System, o Options) (re
 	if err := o.checkServer(r.all); err != nil {
 		return nil, err
 	}
-	r.all, r.result.Aside = withoutAside(r.all, sources)
+	r.groupLeftovers()
 	r.all = lists.Where(r.all, func(f *found) bool { return !r.isSuperseded(f) })
 	nameAll(r.all, sources, slices.Concat(o.Names, o.Lost, o.Running, []string{o.Choose}, slices.Collect(maps.Keys(o.Members))))
 	if err := r.open(); err != nil {
@@ -175,13 +175,10 @@ func (r *run) open() error {
 			r.excerpts[f.system.Name()] = append(r.excerpts[f.system.Name()], f.excerpt)
 			continue
 		}
-		dir, err := fs.Sub(r.sources[f.source].FS(), f.candidate.Dir)
-		if err != nil {
-			return err
-		}
+		var err error
 		if f.hasNoData() {
 			f.reading = dataLessReading{f}
-		} else if f.reading, err = f.system.Open(f.name, dir, f.candidate, r.options.of(f.system)); err != nil {
+		} else if f.reading, err = r.openReading(f); err != nil {
 			return err
 		}
 		if err := f.recall(); err != nil {
@@ -198,11 +195,15 @@ func (r *run) open() error {
 // read passes over each source once, for all directories in it, and makes nodes of
 // them.
 func (r *run) read(ctx context.Context) error {
+	leftovers, err := r.openLeftovers()
+	if err != nil {
+		return err
+	}
 	for i, src := range r.sources {
 		if isStored(src) {
 			continue
 		}
-		err := src.Sweep(ctx, takeFor(r.all, i))
+		err := src.Sweep(ctx, takeFor(slices.Concat(leftovers, r.all), i))
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
@@ -215,13 +216,14 @@ func (r *run) read(ctx context.Context) error {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		where := path.Join(r.sources[f.source].Path(), f.candidate.Dir)
 		if err != nil {
 			r.failed(f.source, f.candidate.Dir, err)
 		}
 		if n != nil {
+			f, n = r.chooseDirectory(ctx, f, n)
+			where := path.Join(r.sources[f.source].Path(), f.candidate.Dir)
 			n.Input, n.Path, n.Dir, n.Host = f.source, where, f.candidate.Dir, r.options.Host
-			n.Observed, n.Bundled = r.observe(f), f.stored != nil
+			n.Bundled = f.stored != nil
 			n.Running = n.Observed.IsUp()
 			if backups, ok := r.sources[f.source].(BackupSource); ok {
 				n.BackupSet = backups.BackupSetOf(path.Join(f.candidate.Dir, f.candidate.Data))
@@ -270,6 +272,7 @@ func (r *run) judge(ctx context.Context) error {
 		c.withoutUnread(unread)
 		c.diagnoseStarts()
 		c.weighBackups(r.options.Omitted)
+		c.weighLeftovers()
 		c.gate()
 		if r.options.Choose == "" {
 			c.orderChoices()
@@ -279,35 +282,6 @@ func (r *run) judge(ctx context.Context) error {
 		c.Units = r.systems[slices.IndexFunc(r.systems, func(s System) bool { return s.Name() == c.System })].Units()
 	}
 	return nil
-}
-
-// Aside is what recovery commands add to the name of a directory or file that
-// they set aside. By it a second recovery knows the leftovers of the first; they
-// are numbered and never overwritten.
-const Aside = ".before-recovery"
-
-// aside matches it with what mv adds to an earlier one, and the directory that the
-// commands make within a mounted volume.
-var aside = regexp.MustCompile(`/?` + regexp.QuoteMeta(Aside) + `(-\w+|\.~\d+~)?`)
-
-// withoutAside drops the directories that an earlier recovery set aside, where
-// the ones in their place were given too: they are no nodes of their own.
-func withoutAside(all []*found, sources []Source) (kept []*found, dropped []string) {
-	where := func(f *found) string {
-		return path.Join(sources[f.source].Path(), f.candidate.Dir, f.candidate.Data)
-	}
-	there := map[string]bool{}
-	for _, f := range all {
-		there[where(f)] = true
-	}
-	for _, f := range all {
-		if now := aside.ReplaceAllString(where(f), ""); now != where(f) && there[now] {
-			dropped = append(dropped, where(f))
-		} else {
-			kept = append(kept, f)
-		}
-	}
-	return kept, dropped
 }
 
 // ErrEvidence says that the evidence in a bundle contradicts itself.

@@ -15,6 +15,7 @@ func (m *member) host() *recovery.Host {
 		dir = path.Join(dir, m.home())
 	}
 	h := recovery.NewHost(m.name(), m.Layout.Product, dir, m.Node.Host, "")
+	h.SetLeftovers(m.leftoverDirectories())
 	h.Below = m.home()
 	h.Live = m.live(h, m.Data)
 	return h

@@ -58,6 +58,9 @@ func judgeCluster(members []*member, o analyze.Options) analyze.Cluster {
 			break
 		}
 	}
+	for i := range drafts {
+		doubtOriginals(&drafts[i], members)
+	}
 	c := g.cluster(drafts)
 	for _, m := range members {
 		c.Findings = append(c.Findings, lists.Map(m.Siblings, func(s *model) analyze.Finding { return unusedSibling(s, "") })...)

@@ -36,7 +36,7 @@ func TestCommandsNameLiveDirectories(t *testing.T) {
 			require.NotEmpty(t, c.Plans)
 			var lines []string
 			for _, x := range append(c.Plans[0].Commands, c.Plans[0].Placement...) {
-				if strings.Contains(x.Run, "mv ") {
+				if x.Run = strings.ReplaceAll(x.Run, "! ls /"+dir+" |", ""); strings.Contains(x.Run, "mv ") {
 					lines = append(lines, strings.Replace(x.Run, "/"+dir+"/metadata?", "", 1)) // without its guard
 				}
 			}

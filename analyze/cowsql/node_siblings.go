@@ -107,6 +107,8 @@ func (m *model) home() string {
 		return path.Join(parent, "global")
 	case m.Layout.Product == hostlayout.MicroK8s && m.Data != ".":
 		return path.Join(parent, "backend")
+	case m.Data != "." && hostlayout.HasNamedDatabase(m.Layout.Product):
+		return analyze.OriginalPath(m.Data)
 	}
 	return m.Data
 }
@@ -137,6 +139,18 @@ func (m *model) isOldCopy() bool {
 func (m *model) isLeftover(role hostlayout.Leftover) bool {
 	actual, _ := hostlayout.LeftoverOf(m.Data)
 	return actual == role && !m.isBackup()
+}
+
+// leftoverDirectories returns what earlier recoveries have left next to the directory that the server opens.
+func (m *model) leftoverDirectories() *analyze.Leftovers {
+	if m.Data == "." {
+		return m.Node.Observed.Leftovers
+	}
+	isOriginal := func(s *model) bool {
+		return s.isLeftover(hostlayout.SetAside) && path.Dir(s.Data) == path.Dir(m.home())
+	}
+	name := func(s *model) analyze.Leftover { return analyze.Leftover{Name: path.Base(s.Data)} }
+	return &analyze.Leftovers{Others: lists.Map(lists.Where(m.Siblings, isOriginal), name)}
 }
 
 // sourceName tells the directory from the other sources of its server.

@@ -28,3 +28,20 @@ func nameUnfinishedRecovery(d *plan.Draft, used *model, directories []*model) bo
 	d.Title.Lead = fmt.Sprintf("An earlier recovery of %s is unfinished: %s", prose.Name(used.Node.Name), trace) + prose.If(d.Title.Lead != "", ". %s", d.Title.Lead)
 	return true
 }
+
+// doubtOriginals makes the loss of a cluster's draft conditional if a recovery has set aside a log with entries that the base lacks.
+func doubtOriginals(d *plan.Draft, members []*member) {
+	base := lists.First(members, func(m *member) bool { return m.name() == d.Base })
+	if base == nil || len(d.Nodes) == 0 || base.Node.Observed.IsUp() {
+		return
+	}
+	hasOwnEntries := func(s *model) bool {
+		return s.isLeftover(hostlayout.SetAside) && (s.Log.End > base.Log.End || len(compare(base.Log, s.Log).Diffs) > 0)
+	}
+	for _, m := range members {
+		if original := lists.First(m.Siblings, hasOwnEntries); original != nil {
+			d.Conditions = append(d.Conditions, original.sourceName()+" on "+m.name()+" has no writes that you still need")
+			return
+		}
+	}
+}

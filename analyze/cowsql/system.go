@@ -48,6 +48,9 @@ func (System) Find(fsys fs.FS) ([]analyze.Candidate, error) {
 	return out, err
 }
 
+// ReadsLeftovers reports whether what a recovery leaves next to the raft directory is inside the node, and so among its siblings.
+func (System) ReadsLeftovers(c analyze.Candidate) bool { return c.Data != "." }
+
 // product is the name for the report: the application, or the library for
 // programs that have no name.
 func product(f hostlayout.Found) string {

@@ -35,6 +35,7 @@ func (m *model) host() *recovery.Host {
 	if m.OwnDisk && h.ServerPaths() {
 		h.Mount = path.Clean(h.Data)
 	}
+	h.SetLeftovers(m.Node.Observed.Leftovers)
 	h.Below, h.Labels = m.Data, m.Labels
 	if m.Node.Product == ondisk.MariaDB { // no donor sends it, and rsync does not delete it
 		h.Spared = "lost+found"

@@ -21,6 +21,7 @@ func (h *host) onHost() *recovery.Host {
 	out.Below = h.Data
 	out.Standalone = len(h.Parts) == 0 && (!h.broken() || len(h.Orphans) == 0)
 	out.SetData(h.DataDir)
+	out.SetLeftovers(h.Node.Observed.Leftovers)
 	return out
 }
 

@@ -152,7 +152,7 @@ func hostRoot(fsys fs.FS, name string) (root, data string) {
 // the shared memory file with the position of a server that crashed.
 func (s System) Parts(machine fs.FS, data string) []string {
 	dir, _ := s.ConfiguredDirectory(machine)
-	if path.Clean(dir) != "/"+data {
+	if path.Clean(dir) != "/"+strings.TrimSuffix(data, analyze.Aside) {
 		return nil // a copy, or the directory of another server
 	}
 	parts := []string{packagedConf, packagedLog, "dev/shm/" + manticore.SharedMemoryName(dir)}

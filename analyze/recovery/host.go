@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 	"github.com/lastwrite/lastwrite/internal/shell"
@@ -125,6 +126,8 @@ type Host struct {
 	product   string
 	namespace string // of its pod, if the operator named it
 	container string // of the database in its pod, if collect found another one first
+
+	leftovers *analyze.Leftovers // see SetLeftovers
 
 	public *Host // the same host as it usually runs, if this one is closed to clients
 }

@@ -25,6 +25,7 @@ func (m *model) host() *recovery.Host {
 	case strings.HasPrefix(m.Data, "var/lib/"):
 		h.SetData("/" + m.Data)
 	}
+	h.SetLeftovers(m.Node.Observed.Leftovers)
 	switch socket := m.option("socket"); {
 	case !h.IsPackaged():
 	case m.isInstalledByGuide():

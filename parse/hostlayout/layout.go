@@ -61,7 +61,7 @@ func (w *walk) classify(d *directory) Found {
 	// the most specific row first
 	switch {
 	case l.global(), l.microcluster(), l.juju(), l.microk8s(), l.k8sDqlite():
-	case l.base() == stateDqlite:
+	case l.originalBase() == stateDqlite:
 		l.found.Product = K3s
 	case d.has("info.yaml", "cluster.yaml"):
 		l.found.Product = GoApp
@@ -129,7 +129,7 @@ func (l *layout) global() bool {
 // microcluster recognises <state>/database with the trust store beside it.
 func (l *layout) microcluster() bool {
 	base := l.base()
-	if l.parent == nil || base != "database" && base != "recovery_db" {
+	if l.parent == nil || l.originalBase() != "database" && base != "recovery_db" {
 		return false
 	}
 	certificates := l.parent.dirs["certificates"] || l.parent.has("server.crt") && l.parent.has("cluster.crt")
@@ -166,10 +166,10 @@ func (l *layout) besideEtcd() bool {
 
 // juju recognises <agent data>/dqlite beside agents/.
 func (l *layout) juju() bool {
-	if l.parent == nil || l.base() != "dqlite" || !l.parent.dirs["agents"] && !l.within("juju") {
+	if l.parent == nil || l.originalBase() != "dqlite" || !l.parent.dirs["agents"] && !l.within("juju") {
 		return false
 	}
-	l.found.Root, l.found.Raft, l.found.Product = l.parent.path, "dqlite", Juju
+	l.found.Root, l.found.Raft, l.found.Product = l.parent.path, l.base(), Juju
 	return true
 }
 
@@ -194,7 +194,7 @@ func (l *layout) microk8s() bool {
 }
 
 func (l *layout) k8sDqlite() bool {
-	own := l.dir.has("k8s-dqlite.sock") || l.within(K8sDqlite)
+	own := l.dir.has("k8s-dqlite.sock") || l.within(K8sDqlite) || l.originalBase() == K8sDqlite
 	if !l.dir.has("failure-domain", "tuning.yaml", "cluster.crt", "cluster.key") && !own {
 		return false
 	}

@@ -37,6 +37,15 @@ func LeftoverOf(raftDir string) (role Leftover, original string) {
 	return role, strings.Join(elements, "/")
 }
 
+// HasNamedDatabase reports whether a product other than Incus and LXD keeps its raft directory under a fixed name, next to its other state.
+func HasNamedDatabase(product string) bool { return OnMicrocluster(product) || product == Juju }
+
+// originalBase returns the name of the raft directory before a recovery renamed it.
+func (l *layout) originalBase() string {
+	_, original := LeftoverOf(l.base())
+	return original
+}
+
 // leftoverDestination returns the directory that the application opens instead of a leftover, "" if f is none or has no known place.
 func leftoverDestination(f Found) string {
 	role, original := LeftoverOf(f.Path())
@@ -45,7 +54,7 @@ func leftoverDestination(f Found) string {
 		return ""
 	case f.Product == Incus || f.Product == LXD:
 		return path.Join(path.Dir(original), "global")
-	case f.Product == MicroK8s && path.Base(original) == "backend":
+	case f.Product == MicroK8s && path.Base(original) == "backend", HasNamedDatabase(f.Product):
 		return original
 	}
 	return ""
@@ -57,5 +66,9 @@ func (w *walk) dropLeftovers(found []Found) []Found {
 	if !slices.ContainsFunc(found, func(f Found) bool { return !isSetAside(f) }) {
 		return found
 	}
-	return slices.DeleteFunc(found, func(f Found) bool { return isSetAside(f) && (leftoverDestination(f) == "" || !w.dirs[f.Path()].raft) })
+	return slices.DeleteFunc(found, func(f Found) bool {
+		role, _ := LeftoverOf(path.Base(f.Path()))
+		isSource := leftoverDestination(f) != "" || f.Raft == "." && role == SetAside
+		return isSetAside(f) && (!isSource || !w.dirs[f.Path()].raft)
+	})
 }

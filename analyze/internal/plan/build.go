@@ -74,7 +74,7 @@ func (d *Draft) commands(actions []recovery.Action, installsCopies bool) []analy
 			actions = recovery.ForAnyHost(actions, d.Steps, d.Guards)
 		}
 	}
-	commands := slices.Concat(d.Preface, recovery.Commands(actions))
+	commands := slices.Concat(d.Preface, recovery.Commands(recovery.ContinuingUnfinished(actions)))
 	if d.Manual {
 		for i := range commands {
 			commands[i].Work = nil

@@ -95,6 +95,10 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 		return nil, usage("--cluster-yaml needs the directories of exactly one cowsql or dqlite cluster")
 	}
 	a.result = result
+	if again := a.optionsForVacantNodes(env, o); again != nil {
+		a.close()
+		return analyse(ctx, env, args, again)
+	}
 	if o.printsSteps {
 		if err := a.refuseRepeatedNodes(args); err != nil {
 			return nil, err

@@ -68,7 +68,9 @@ func (o *inputOptions) listInputs(ctx context.Context, env Env, args []argument)
 	} else if o.noDigests {
 		options.Digests = inventory.NoDigests
 	}
-	return inventory.Open(ctx, lists.Map(args, func(a argument) inventory.Path { return inventory.Path{Name: a.name, Path: a.path} }), options)
+	paths := lists.Map(args, func(a argument) inventory.Path { return inventory.Path{Name: a.name, Path: a.path} })
+	options.StandIns = o.substituteSetAsideData(env, paths)
+	return inventory.Open(ctx, paths, options)
 }
 
 // openInputs lists the paths, and applies the command's choice.
@@ -123,8 +125,8 @@ func (a *analysis) inputNotes() (notes []report.Note, incomplete bool) {
 		}
 	}
 	for _, p := range a.result.Aside {
-		notes = append(notes, report.Note{Severity: analyze.Warning, Path: p, Text: "this is a backup from an earlier recovery, so it was not read. " +
-			"If the current directory has no data, analyze this one separately"})
+		notes = append(notes, report.Note{Severity: analyze.Warning, Path: p, Text: "an earlier recovery left this directory, so it is not taken for a node. " +
+			"To use its data, analyze it in place of the current one"})
 	}
 	return notes, slices.ContainsFunc(notes, func(n report.Note) bool { return n.Severity == analyze.Error })
 }

@@ -55,7 +55,8 @@ type inputOptions struct {
 	printsSteps bool // the flags about members are checked against the plans
 	showsChoice bool // Choose also selects the plan of the answer
 
-	admitsMissingData bool // see inventory.Options
+	admitsMissingData bool     // see inventory.Options
+	vacant            []string // server directories in which a first analysis has found files, but no data
 
 	skipsPages func(tablespace string) bool // see source.Options.SkipPages
 	skipsTable func(file string) bool       // see analyze.Options.SkipsTable

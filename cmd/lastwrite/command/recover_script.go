@@ -142,7 +142,7 @@ func isRestoredBackup(p *analyze.Plan, s analyze.Site) bool {
 
 // needsFiles reports whether a script must recognize a node by its files. The others are named with --node.
 func needsFiles(n *analyze.Node, s analyze.Site) bool {
-	return !n.Empty && (n.Role != "arbitrator" || s.Volume != nil)
+	return !n.Empty && !n.Observed.Leftovers.HasData() && (n.Role != "arbitrator" || s.Volume != nil)
 }
 
 // sshTargets parses the values of --ssh into targets by node. They override those of a collection.
@@ -211,7 +211,7 @@ const knownFiles = 40
 // server writes to, by which its host knows it. A node that was not given has none.
 func (a *analysis) filesOf(s analyze.Site) ([]script.File, error) {
 	n := a.node(s.Node)
-	if n == nil {
+	if n == nil || n.Observed.Leftovers.HasData() {
 		return nil, nil
 	}
 	in := a.inputs[n.Input]

@@ -144,6 +144,9 @@ func (a *agent) findDataDirs() (dirs []string, err error) {
 			return nil, a.accessDenied(dir)
 		case err != nil && !errors.Is(err, fs.ErrNotExist):
 			return nil, err
+		case slices.Contains(dirs, dir):
+		case isSetAside(a.root, dir):
+			dirs = append(dirs, dir)
 		case err != nil || slices.ContainsFunc(seen, func(other fs.FileInfo) bool { return os.SameFile(info, other) }):
 		case hasClusterNode(os.DirFS(dir), len(a.Paths) > 0):
 			seen, dirs = append(seen, info), append(dirs, dir)

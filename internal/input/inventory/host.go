@@ -6,8 +6,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
@@ -98,19 +101,29 @@ func (in *Input) Observe(dir, product string, logs []string) (h analyze.Host) {
 			storage.ReadOnly = in.options.Container.IsReadOnly // the helper's own mount always is
 			h.Facts.Storage = storage
 		}
+		h.Leftovers = in.leftovers(dir)
 		return h
 	}
 	root, data, ok := in.options.belowRoot(filepath.Join(in.Path(), filepath.FromSlash(dir)))
 	if ok && (!collect.IsServerPlace(os.DirFS(root), data) || recovery.IsBindMounted(os.DirFS(root), data)) { // else a container on it is a backup job
 		h.Start = containerstart.OnHost(os.DirFS(root), "/"+data)
 	}
-	if !ok || !in.tree.HasHostParts() && !collect.IsServerPlace(os.DirFS(root), data) {
+	isStandIn := slices.Contains(in.options.StandIns, in.Path())
+	if isCopy := strings.HasSuffix(data, analyze.Aside) && !isStandIn; isCopy { // its server may run on another directory
+		return h
+	}
+	if !ok || !isStandIn && !in.tree.HasHostParts() && !collect.IsServerPlace(os.DirFS(root), data) {
 		if ok && in.options.OnHost {
 			h.Path = "/" + data
 		}
 		return h
 	}
 	h.Stopped, h.Logs = !h.Running, map[string][]byte{}
+	h.Leftovers = in.leftovers(dir)
+	if home := strings.TrimSuffix(data, analyze.Aside); isStandIn {
+		h.Leftovers.Home = "/" + home
+		h.Leftovers.IsHomeOccupied = len(analyze.List(os.DirFS(root), home)) > 0
+	}
 	if root == "/" {
 		server := hostfacts.Server{Product: product, Dir: "/" + data}
 		if h.Running {
@@ -130,6 +143,14 @@ func (in *Input) Observe(dir, product string, logs []string) (h analyze.Host) {
 		}
 	}
 	return h
+}
+
+// leftovers names the directories that recoveries have left around a data directory. They are not read.
+func (in *Input) leftovers(dir string) *analyze.Leftovers {
+	names := collect.LeftoverNames(filepath.Join(in.Path(), filepath.FromSlash(dir)))
+	return &analyze.Leftovers{Others: lists.Map(names, func(name string) analyze.Leftover {
+		return analyze.Leftover{Name: name, Position: analyze.Position{Bound: analyze.None}}
+	})}
 }
 
 // belowRoot is like onMachine, but keeps the links in the path, so the directory need not exist.

@@ -49,6 +49,8 @@ type Options struct {
 	// OnHost says that each path is the directory of a server, so all its files belong to that server.
 	OnHost    bool
 	Container *collect.Container // with OnHost: of the server, nil on a host
+	// StandIns are the paths that were set aside by a recovery, and are read in place of their servers' directories.
+	StandIns []string
 }
 
 // A List has the entries of all paths. It grows when an archive is expanded.

@@ -179,7 +179,7 @@ func Parts(host fs.FS, data string) []string {
 	if slices.Contains(markers, recovery.KollaOptions) && strings.HasSuffix(data, KollaVolume) || recovery.IsBindMounted(host, data) {
 		return markers // its options name paths in the container
 	}
-	if home != "/"+data {
+	if home != "/"+strings.TrimSuffix(data, analyze.Aside) {
 		return nil // a copy, or the directory of another server
 	}
 	_ = fs.WalkDir(host, data, func(name string, e fs.DirEntry, err error) error { // what cannot be listed is reported later

@@ -1,0 +1,66 @@
+package analyze
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/parse"
+)
+
+// weighLeftovers names the recoveries that stopped halfway, and keeps the loss of each plan from ignoring a directory that one has left.
+func (c *Cluster) weighLeftovers() {
+	for _, n := range lists.Where(c.Nodes, func(n *Node) bool { return n.Observed.Leftovers != nil }) {
+		c.reportUnfinishedRecovery(n)
+		for i := range c.Plans {
+			p := &c.Plans[i]
+			base := lists.First(c.Nodes, func(n *Node) bool { return n.Name == p.Base })
+			if base == nil || len(p.Basis) == 0 {
+				continue
+			}
+			if n.Observed.Leftovers.HasData() && p.Kind == Begin {
+				p.Kind = Edit
+			}
+			p.Basis = append(slices.Clip(p.Basis), leftoverPremises(n, base)...)
+		}
+	}
+}
+
+func (c *Cluster) reportUnfinishedRecovery(n *Node) {
+	leftovers := n.Observed.Leftovers
+	isStaged := func(other Leftover) bool { return strings.HasSuffix(other.Name, stagedSuffix) }
+	var trace string
+	switch staged := lists.First(leftovers.Others, isStaged).Name; {
+	case leftovers.HasData():
+		trace = "its data directory was renamed to *" + leftovers.Suffix
+		if leftovers.Suffix == stagedSuffix {
+			trace = "its data is in *" + stagedSuffix
+		}
+	case staged != "" && !n.Observed.IsUp():
+		trace = "it did not install " + staged
+	default:
+		return
+	}
+	sentence := fmt.Sprintf("An earlier recovery of %s is unfinished: %s.", n.Name, trace)
+	c.addLead("LWX017", sentence, "The plan continues from there.", Quote(n.Name, parse.Span{File: "."}, path.Base(n.Path)))
+}
+
+// leftoverPremises returns the condition that a leftover of a node has no data that the base lacks. A cluster that serves has
+// accepted the loss of its leftovers, unless one is still further than it, or its node has not received new data.
+func leftoverPremises(n, base *Node) []Premise {
+	for _, other := range n.Observed.Leftovers.Others {
+		isSameHistory := other.Position.History == base.Position.History
+		// In a log with terms, the discarded side of a fork can end before the kept one.
+		isOvertaken := isSameHistory && other.Position.Term == 0 && !(OmittedBackup{Position: other.Position}).mayBeAheadOf(base)
+		switch subject := other.Name + " on " + n.Name; {
+		case other.IsRedundant, isOvertaken:
+		case n.HoldsNoData() && other.Position.Bound == None:
+			return []Premise{LatestState.Of(n.Name).Unknown(subject + " was not compared")}
+		case !base.Observed.IsUp() || isSameHistory && other.Position.Index > base.Position.Index:
+			return []Premise{LatestState.Of(n.Name).Assumed(subject + " has no writes that you still need")}
+		}
+	}
+	return nil
+}

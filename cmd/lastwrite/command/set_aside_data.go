@@ -1,0 +1,46 @@
+package command
+
+import (
+	"slices"
+
+	"github.com/lastwrite/lastwrite/internal/input/collect"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
+)
+
+// plansRecovery reports whether a command plans a recovery, or gathers the evidence for one.
+func (o *inputOptions) plansRecovery() bool { return o.printsSteps || o.admitsMissingData }
+
+// substituteSetAsideData replaces each directory of a server of this machine that has no data by the one that a recovery
+// has set aside. It returns the new paths.
+func (o *inputOptions) substituteSetAsideData(env Env, paths []inventory.Path) (standIns []string) {
+	for i, p := range paths {
+		original, hasFiles := collect.SetAsideData(env.Root, p.Path)
+		if o.plansRecovery() && original != "" && (!hasFiles || slices.Contains(o.vacant, p.Path)) {
+			paths[i].Path = original
+			standIns = append(standIns, original)
+		}
+	}
+	return standIns
+}
+
+// optionsForVacantNodes returns the options of a second analysis if a stopped server has started without the data that
+// a recovery set aside, and has received none. Otherwise it returns nil.
+func (a *analysis) optionsForVacantNodes(env Env, o *inputOptions) *inputOptions {
+	again := *o
+	again.vacant = nil
+	for _, n := range a.nodes() {
+		if !n.HoldsNoData() || n.Bundled || !n.Observed.Stopped || n.Dir != "." {
+			continue
+		}
+		given := a.args[a.inputs[n.Input].Argument].path
+		if original, _ := collect.SetAsideData(env.Root, given); original != "" {
+			again.vacant = append(again.vacant, given)
+		}
+	}
+	if !o.plansRecovery() || o.vacant != nil || again.vacant == nil || slices.ContainsFunc(a.args, isStandardInput) {
+		return nil
+	}
+	return &again
+}
+
+func isStandardInput(arg argument) bool { return arg.path == inventory.StandardInput }

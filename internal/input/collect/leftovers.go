@@ -1,0 +1,67 @@
+package collect
+
+import (
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/input/hostfacts"
+)
+
+// SetAsideData returns the directory to which the last recovery renamed the data directory of a server of this machine, "" if there is none.
+// hasFiles reports whether anything but directories has taken its place.
+func SetAsideData(root, dir string) (original string, hasFiles bool) {
+	dir, err := filepath.Abs(dir)
+	if err != nil || root == "" {
+		return "", false
+	}
+	below, err := filepath.Rel(root, dir)
+	if err != nil || !filepath.IsLocal(below) {
+		return "", false
+	}
+	machine := os.DirFS(root)
+	home := hostfacts.Resolve(machine, filepath.ToSlash(below))
+	if analyze.IsSetAsideByRestore(machine, home+analyze.Aside) {
+		return "", false
+	}
+	if len(analyze.List(machine, home+analyze.Aside)) == 0 || !IsServerPlace(machine, home) || IsServerPlace(machine, path.Dir(home)) {
+		return "", false
+	}
+	hasDatabase := hasClusterNode(os.DirFS(dir), false)
+	hasFiles = hasDatabase || slices.ContainsFunc(analyze.List(machine, home), func(e fs.DirEntry) bool { return !e.IsDir() })
+	return filepath.Join(root, filepath.FromSlash(home)+analyze.Aside), hasFiles
+}
+
+// isSetAside reports whether a recovery has renamed the data directory of a server, and nothing has taken its place.
+func isSetAside(root, dir string) bool {
+	original, hasFiles := SetAsideData(root, dir)
+	return original != "" && !hasFiles
+}
+
+// LeftoverNames returns the directories that recoveries have left next to a data directory, or inside it if that is a mount point.
+func LeftoverNames(dir string) (names []string) {
+	if resolved, err := filepath.EvalSymlinks(dir); err == nil {
+		dir = resolved
+	}
+	own := filepath.Base(dir)
+	home := analyze.OriginalPath(own)
+	parent := os.DirFS(filepath.Dir(dir))
+	add := func(within, name string) {
+		for _, e := range analyze.List(parent, within) {
+			isOfDirectory := e.IsDir() && e.Name() != name && analyze.OriginalPath(e.Name()) == name && e.Name() != own
+			isPartial := strings.Contains(e.Name(), ".incoming-")
+			isOfScript := e.Name() == analyze.Aside // its backups of single files in a volume
+			if isOfDirectory && !isPartial && !isOfScript && len(analyze.List(parent, path.Join(within, e.Name()))) > 0 {
+				names = append(names, path.Join(within, e.Name()))
+			}
+		}
+	}
+	add(".", home)
+	add(own, "")
+	add(path.Join(own, "lost+found"), "")
+	return names
+}
