@@ -36,6 +36,9 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 		return &exit{ExitIncomplete, fmt.Errorf("no script was written: %s\nsee the options: lastwrite analyze %s", strings.Join(c.Verdict.Missing, ", ")+
 			" may be ahead, and was not provided", a.commandLine())}
 	}
+	if a.choice.LoneArchive != "" && c.Answer.Kind == analyze.Wait && len(p.Commands) > 0 {
+		return usage("no script was written: %s may be a backup\nto restore it, add --backup; if its server has not run since, add --backup=false", a.choice.LoneArchive)
+	}
 	if len(p.Commands) == 0 {
 		return &exit{ExitFindings, fmt.Errorf("no script was written: the plan has no commands (%s)", p.Title)}
 	}

@@ -75,4 +75,7 @@ func TestLoneArchiveIsAskedAbout(t *testing.T) {
 	assert.NotContains(t, offers(), "galera_new_cluster")
 	assert.Contains(t, offers("--backup"), "gzip -dc | tar -xf")
 	assert.NotContains(t, offers("--backup=false"), " --backup\n")
+
+	status, output := f.run(nil, "bundle", archive, "-o", filepath.Join(t.TempDir(), "bundle.tar.zst"))
+	assert.Zero(t, status, output)
 }

@@ -34,6 +34,7 @@ func ForRecovery(ctx context.Context, list *inventory.List, r Request) (*Choice,
 		f.FindPoints(ctx, func(b *backups.Backup) bool { return !hasChoice || isChosen(b) })
 		c.Verification = c.verifier.Result(ctx)
 	}
+	c.LoneArchive = c.loneArchive() // not for a bundle, which has no archive to restore
 	return c.chooseForRecovery(ctx)
 }
 
@@ -80,7 +81,6 @@ func (c *chooser) chooseForRecovery(ctx context.Context) (*Choice, error) {
 		c.notePoint(p)
 	}
 	c.noteOmitted(chosen)
-	c.LoneArchive = c.loneArchive()
 	if err := c.recallBundles(); err != nil {
 		return nil, err
 	}
