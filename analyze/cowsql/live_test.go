@@ -36,18 +36,17 @@ func TestCommandsNameLiveDirectories(t *testing.T) {
 			require.NotEmpty(t, c.Plans)
 			var lines []string
 			for _, x := range append(c.Plans[0].Commands, c.Plans[0].Placement...) {
-				if x.Run = strings.ReplaceAll(x.Run, "! ls /"+dir+" |", ""); strings.Contains(x.Run, "mv ") {
-					lines = append(lines, strings.Replace(x.Run, "/"+dir+"/metadata?", "", 1)) // without its guard
+				if strings.Contains(x.Run, "mv ") {
+					lines = append(lines, x.Run)
 				}
 			}
 			require.NotEmpty(t, lines)
 			for _, line := range lines {
-				if strings.Contains(line, "$(readlink -f /"+dir+")") { // the whole directory, resolved once
-					assert.Equal(t, 1, strings.Count(line, " /"+dir), line)
-					continue
+				assert.Contains(t, line, " /"+dir)
+				for _, word := range strings.Fields(line) {
+					isAround := word == "/"+path.Dir(dir) // the test of access
+					assert.True(t, !strings.HasPrefix(word, "/var/") || isAround || strings.HasPrefix(word, "/"+dir), "%s in %s", word, line)
 				}
-				assert.Regexp(t, " /"+dir+"(/"+middleSegment+")?(.before-recovery)? ", line+" ")
-				assert.Equal(t, 2, strings.Count(line, "/"+dir), line)
 			}
 		})
 	}
