@@ -159,14 +159,14 @@ func (h *pasteHost) assertRefusesMistakes(p *analyze.Plan, group []analyze.Comma
 	for name, other := range hosts {
 		doesTheSame := slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return c.On(name) && c.Run == first.Run })
 		if !doesTheSame && !first.Remote && !slices.Equal(h.analyzed, other.analyzed) { // a command for a pod names its volume
-			other.assertUnchangedBy(strings.ReplaceAll(text, h.node.Path, other.node.Path), p.ID+": the step of "+h.node.Name+" on "+name)
+			other.assertRefuses(strings.ReplaceAll(text, h.node.Path, other.node.Path), p.ID+": the step of "+h.node.Name+" on "+name)
 		}
 	}
-	h.whileRunning(func() { h.assertUnchangedBy(text, p.ID+": while the server runs") })
+	h.whileRunning(func() { h.assertRefuses(text, p.ID+": while the server runs") })
 	if !strings.Contains(first.Why, "cannot test") {
 		later := h.clone()
 		later.runServer()
-		later.assertUnchangedBy(text, p.ID+": after a run of the server")
+		later.assertRefuses(text, p.ID+": after a run of the server")
 	}
 }
 
@@ -176,13 +176,13 @@ func (h *pasteHost) assertRunsOnce(p *analyze.Plan, group []analyze.Command) {
 	switch {
 	case onlyAdds(group):
 	case slices.ContainsFunc(group, needsServer):
-		h.whileRunning(func() { h.assertUnchangedBy(recovery.Pasted(group...), p.ID+": started again") })
+		h.whileRunning(func() { h.assertRefuses(recovery.Pasted(group...), p.ID+": started again") })
 	default:
 		again := recovery.Pasted(group...)
 		if group[0].Work.EditsText {
 			again += "\n" + group[0].Run
 		}
-		h.assertUnchangedBy(again, p.ID+": a second time")
+		h.assertUnchangedBy(again, p.ID+": a second time") // a removal succeeds again
 	}
 }
 
@@ -285,11 +285,16 @@ func (h *pasteHost) state(dir string) (files []string) {
 	return files
 }
 
-func (h *pasteHost) assertUnchangedBy(text, mistake string) {
+// assertUnchangedBy returns what the text printed.
+func (h *pasteHost) assertUnchangedBy(text, mistake string) string {
 	before := h.state(h.root)
 	out, _ := h.run(text)
 	require.True(h, slices.Equal(before, h.state(h.root)), "%s, %s:\n%s", mistake, h.sh.program, out)
-	require.Contains(h, strings.TrimPrefix(out, text), "STOP: ", "%s, %s:\n%s", mistake, h.sh.program, text)
+	return strings.TrimPrefix(out, text)
+}
+
+func (h *pasteHost) assertRefuses(text, mistake string) {
+	require.Contains(h, h.assertUnchangedBy(text, mistake), "STOP: ", "%s, %s:\n%s", mistake, h.sh.program, text)
 }
 
 // runServer leaves what the servers of all families would: a later seqno, a later term, and longer logs.
