@@ -50,7 +50,8 @@ type newerDump struct {
 func (g *group) newerDump(w *member) *newerDump {
 	kept, known := g.lastIDsOf(w)
 	_, since := w.beforeStart()
-	isOffered := w.Best != nil && (w.Best.Dump != nil || since > 0 && g.isSoleVoter() && !g.rollbackLacksDump(w)) // by the repair of a lone member
+	canRollBack := since > 0 && g.isSoleVoter()
+	isOffered := w.Best != nil && (w.Best.Dump != nil || canRollBack && !g.rollbackLacksDump(w)) // by the repair of a lone member
 	if !known || isOffered && len(g.serving) == 0 {
 		return nil
 	}

@@ -164,7 +164,8 @@ func (s *source) continuesLogOf(other *source) bool {
 func (s *source) isLaterByName(other *source) bool {
 	wereRowsCompared := s.Summary.Origin != 0 && other.Summary.Origin != 0
 	hasOutgrownIt := s.isInPlace() && s.Log.First > other.Log.End
-	return other.isOldCopy() && other.isUsable() && other.hasWrites() && !wereRowsCompared && !hasOutgrownIt && compare(s.Log, other.Log).Commands == 0
+	isNamedOld := other.isOldCopy() && other.isUsable() && other.hasWrites()
+	return isNamedOld && !wereRowsCompared && !hasOutgrownIt && compare(s.Log, other.Log).Commands == 0
 }
 
 // supersedes reports whether nothing usable is lost with another source.

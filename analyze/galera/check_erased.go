@@ -117,7 +117,8 @@ func (g *comparison) viewBeforeSST(m *model) (erasure, bool) {
 	}
 	isElsewhere := func(o *model) bool {
 		own := o.viewAt(view.Seqno)
-		return o != m && o.UUID == m.UUID && g.relation(o, m).Diverge == 0 && own != nil && !sharesRun(own.Processes(), view.Processes())
+		isOnItsBranch := o != m && o.UUID == m.UUID && g.relation(o, m).Diverge == 0
+		return isOnItsBranch && own != nil && !sharesRun(own.Processes(), view.Processes())
 	}
 	sign := fmt.Sprintf("was in a view at %s that is not in the present history, and then received an SST", prose.Seqno(view.Seqno))
 	return erasure{m, sign, witnessedView{view, m}.evidence()}, slices.ContainsFunc(g.usable(), isElsewhere)

@@ -51,7 +51,8 @@ func (g *comparison) overwriteOf(m *model) *overwrite {
 func (g *comparison) overwriteAt(m, o *model, seqno uint64, evidence []analyze.Evidence) *overwrite {
 	first := g.relation(m, o).Diverge
 	view := o.viewAt(seqno)
-	if first == 0 || !m.Span.Floor.Reaches(seqno) || view == nil || view.Seqno < first || !slices.ContainsFunc(view.Members, m.is) {
+	isAfterFork := first > 0 && view != nil && view.Seqno >= first
+	if !isAfterFork || !m.Span.Floor.Reaches(seqno) || !slices.ContainsFunc(view.Members, m.is) {
 		return nil
 	}
 	own, isCached := m.Cache.At(view.Seqno)

@@ -16,7 +16,8 @@ func (m *model) hasCommitted(e galera.Entry) bool {
 		return false
 	}
 	own, ok := m.Cache.At(uint64(e.Seqno))
-	return ok && !own.Skipped() && !own.Damaged() && !e.Damaged() && !own.Differs(e)
+	isApplied := ok && !own.Skipped() && !own.Damaged()
+	return isApplied && !e.Damaged() && !own.Differs(e)
 }
 
 // withoutShared removes the write sets that one of the others has committed too from a tally of the node's cache.

@@ -172,7 +172,8 @@ func (g *group) subject() plan.Subject {
 func (g *group) couldReplace(m, base *model) bool {
 	isIntact := m.Condition.usable() && !m.stuck() && !m.hasLostData()
 	isComparable := !base.isUp() || g.relation(m, base).Diverge > 0
-	return isIntact && isComparable && m.isOutsideCluster() && !m.mayHaveDonorFiles() && !g.givesWay(m, base)
+	hasOwnData := m.isOutsideCluster() && !m.mayHaveDonorFiles()
+	return isIntact && isComparable && hasOwnData && !g.givesWay(m, base)
 }
 
 func arbitratorFates(g *group) []plan.Node {
