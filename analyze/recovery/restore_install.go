@@ -139,9 +139,8 @@ func (r *restoreRun) moveCopy() shell.Code {
 		shell.Cmd(`put() { to=$1; shift; find data -mindepth 1 -maxdepth 1 \( "$@" \) -exec mv -t "$to" {} +; }`),
 	}
 	if r.first.hasPrograms() {
-		for pair := range slices.Chunk(separableFiles, 2) {
-			code = append(code, shell.Cmd(`put "$`+pair[0].variable+`" `+pair[0].names+` && put "$`+pair[1].variable+`" `+pair[1].names))
-		}
+		puts := lists.Map(separableFiles, func(f separableFile) shell.Code { return shell.Cmd(`put "$` + f.variable + `" ` + f.names) })
+		code = append(code, shell.AndFilled(puts...))
 	}
 	if r.Set.Backups[0].Checkpoints == "" { // a plain copy may have the directories of keys, which exist already
 		code = append(code, shell.Loop(shell.Cmd("for dir in data/*"),
