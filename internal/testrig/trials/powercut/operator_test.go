@@ -203,7 +203,7 @@ func (tr *trial) execute(r report, present []*host) {
 	require.FileExists(tr, filepath.Join(tr.dir, name), out)
 	line := "exec sh " + name + " --yes"
 	if *hasMistakes && slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return c.Task() != "" }) {
-		line = "yes yes | sh " + name // a kill can hit a restart, and the answer then asks to remove the cause of that failed start
+		line = "yes '' | sh " + name // a kill can hit a restart, and the answer then asks to remove the cause of that failed start
 	}
 	out, status := tr.shell(line)
 	require.Zero(tr, status, "recover.sh has stopped:\n%s", out)
