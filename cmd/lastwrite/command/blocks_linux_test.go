@@ -158,11 +158,13 @@ func (h *pasteHost) assertRefusesMistakes(p *analyze.Plan, group []analyze.Comma
 	text := recovery.Pasted(group...) + "\n" + first.Run
 	for name, other := range hosts {
 		doesTheSame := slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return c.On(name) && c.Run == first.Run })
-		if !doesTheSame && !first.Remote && !slices.Equal(h.analyzed, other.analyzed) { // a command for a pod names its volume
-			other.assertRefuses(strings.ReplaceAll(text, h.node.Path, other.node.Path), p.ID+": the step of "+h.node.Name+" on "+name)
+		fate := p.FateOf(name)
+		isOverwrittenToo := first.Work.Server == analyze.Starts && (fate == analyze.FateResynced || fate.IsReplaced())
+		if !doesTheSame && !isOverwrittenToo && !first.Remote && !slices.Equal(h.analyzed, other.analyzed) { // a command for a pod names its volume
+			other.assertUnchangedBy(strings.ReplaceAll(text, h.node.Path, other.node.Path), p.ID+": the step of "+h.node.Name+" on "+name)
 		}
 	}
-	h.whileRunning(func() { h.assertRefuses(text, p.ID+": while the server runs") })
+	h.whileRunning(func() { h.assertUnchangedBy(text, p.ID+": while the server runs") }) // a start then does nothing
 	if !strings.Contains(first.Why, "cannot test") {
 		later := h.clone()
 		later.runServer()
@@ -176,7 +178,7 @@ func (h *pasteHost) assertRunsOnce(p *analyze.Plan, group []analyze.Command) {
 	switch {
 	case onlyAdds(group):
 	case slices.ContainsFunc(group, needsServer):
-		h.whileRunning(func() { h.assertRefuses(recovery.Pasted(group...), p.ID+": started again") })
+		h.whileRunning(func() { h.assertUnchangedBy(recovery.Pasted(group...), p.ID+": started again") })
 	default:
 		again := recovery.Pasted(group...)
 		if group[0].Work.EditsText {
