@@ -27,7 +27,8 @@ func (c *Cluster) withoutExchangedNames() {
 	}
 	facts := lists.Map(exchanged, func(n *Node) string { return prose.Name(n.Name) + " has the files of " + n.Identity.Address })
 	title := "The copies are mixed up: " + prose.Join(facts) + ". Rename them, or provide them as NAME=DIRECTORY, and analyze again"
-	ask := request(&Plan{ID: "rename-copies"}, title, "the copies have each other's names")
+	ask := request(&Plan{}, title, "the copies have each other's names")
+	ask.ID = "rename-copies"
 	ask.Never = []Command{{Why: "edit, start or bootstrap any node by the names in this report"}}
 	c.Plans = []Plan{ask}
 }

@@ -79,3 +79,20 @@ func (g *comparison) undecidedTwice(m *member) (o overlap, ok bool) {
 		return x != m && has
 	})
 }
+
+// rolledBackMember returns a lone member as it was before the start that wrote from the index since on. changed is nil if that brings nothing back.
+func (g *group) rolledBackMember(w *member) (back *group, changed *member, since uint64) {
+	before, since := w.beforeStart()
+	if since == 0 {
+		return nil, nil, 0
+	}
+	back, changed = g.withDirectory(w, before)
+	changed.IsBeforeStart = true
+	changed.HasLaterDump = w.mayHaveDumpedSince(since)
+	best, ok := back.mend(changed)
+	if !ok || best.Dump == nil && changed.Log.commandsIn(since, best.End) == 0 {
+		return nil, nil, 0
+	}
+	changed.Best = best
+	return back, changed, since
+}

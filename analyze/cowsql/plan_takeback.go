@@ -39,23 +39,6 @@ func draftRollback(g *group, w *member) (p plan.Draft, idle, ok bool) {
 	return p, idle, ok
 }
 
-// rolledBackMember returns a lone member as it was before the start that wrote from the index since on. changed is nil if that brings nothing back.
-func (g *group) rolledBackMember(w *member) (back *group, changed *member, since uint64) {
-	before, since := w.beforeStart()
-	if since == 0 {
-		return nil, nil, 0
-	}
-	back, changed = g.withDirectory(w, before)
-	changed.IsBeforeStart = true
-	changed.HasLaterDump = w.mayHaveDumpedSince(since)
-	best, ok := back.mend(changed)
-	if !ok || best.Dump == nil && changed.Log.commandsIn(since, best.End) == 0 {
-		return nil, nil, 0
-	}
-	changed.Best = best
-	return back, changed, since
-}
-
 // idleSince reports whether the daemon of Incus or LXD wrote nothing from an index
 // on but what it writes at every start.
 func (m *member) idleSince(index uint64) bool {

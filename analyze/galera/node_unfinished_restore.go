@@ -26,7 +26,6 @@ const (
 type restoreTrace struct {
 	stage restoreStage
 	file  string // the marker that shows the stage
-	id    string // "" if the copy lacks the work directory
 }
 
 // restoreTrace reads the markers of a restore. Work directories outlast their restores, so they count only while
@@ -45,13 +44,14 @@ func (m *model) restoreTrace() (t restoreTrace) {
 	for _, work := range m.workDirectories() {
 		has := func(marker string) bool { return m.Has(path.Join(work, marker)) }
 		hasSQL := has(recovery.DecodedSQL) || has(recovery.MarkerReplaying)
-		isComplete := !hasState && hasTables && (has(recovery.MarkerReplayed) || has(recovery.MarkerInstalled) && !hasSQL)
+		hasAllData := has(recovery.MarkerReplayed) || has(recovery.MarkerInstalled) && !hasSQL
+		isComplete := !hasState && hasTables && hasAllData
 		if t.stage == noRestore && (isTakenOver || isComplete) {
 			continue
 		}
 		at := func(stage restoreStage, marker string) {
 			if stage >= t.stage {
-				t = restoreTrace{stage, path.Join(work, marker), recovery.RestoreID(work)}
+				t = restoreTrace{stage, path.Join(work, marker)}
 			}
 		}
 		switch {

@@ -57,7 +57,8 @@ func NoScript(p *analyze.Plan) string {
 // command stopped, and puts back the files that the command changed. A check has
 // changed nothing.
 func canUndo(c *analyze.Command) bool {
-	return c.Work.Server != analyze.Untouched || len(c.Work.Files) > 0 || c.Check || c.Work.IsHarmless || c.Work.Restore != nil
+	changesNothing := c.Check || c.Work.IsHarmless
+	return c.Work.Server != analyze.Untouched || len(c.Work.Files) > 0 || changesNothing || c.Work.Restore != nil
 }
 
 // hasControl reports whether a text has control characters.

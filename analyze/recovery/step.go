@@ -226,11 +226,12 @@ const needsOutput = "the output of repair is not in this directory"
 // block returns the step as data.
 func (s *step) block() *analyze.Block {
 	text := func(c shell.Code) string { return c.Operand().Block() }
+	isFileOperation := s.Op != Run && s.changes()
 	b := &analyze.Block{
 		Variables: lists.Map(s.variables, text), Directory: prose.If(s.dir != "", "%s", Quote(s.dir)),
 		Guards: lists.Map(s.guards, text), Pending: text(s.pending()),
 		Backups: s.backups, SetsAside: s.setsAside, Actions: lists.Map(s.actions, text), Checks: lists.Map(s.checks, text),
-		Failure: s.failure(), Merges: s.Op != Run && s.changes() || s.Op == Bootstrap && s.isBound || s.completesEmptying(),
+		Failure: s.failure(), Merges: isFileOperation || s.Op == Bootstrap && s.isBound || s.completesEmptying(),
 	}
 	if slices.ContainsFunc(s.refusals, func(refusal string) bool { return refusal != b.Failure }) {
 		b.Refusals = s.refusals

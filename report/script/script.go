@@ -253,7 +253,8 @@ func (r *Recovery) nodes(b *bytes.Buffer, sites []analyze.Site) {
 	for i, s := range sites {
 		files := r.Files(s)
 		data := s.Data
-		if len(files) == 0 && s.Users == "" && s.Volume == nil && !s.RunsAsLogin && r.Plan.Restore == nil { // an arbitrator has none
+		getsNewData := s.RunsAsLogin || r.Plan.Restore != nil
+		if len(files) == 0 && s.Users == "" && s.Volume == nil && !getsNewData { // an arbitrator has none
 			data = ""
 		}
 		fmt.Fprintf(b, "node %d %s %s", i+1, recovery.Quote(r.text(s.Node)), recovery.Quote(data))

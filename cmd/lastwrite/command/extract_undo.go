@@ -68,7 +68,8 @@ func searchTransactions(ctx context.Context, env Env, args []string, o *extractO
 		return listLogs(ctx, printer{env.Stdout}, &logs, from, to, args, o)
 	}
 	request, err := a.searchRequest(o)
-	if o.List && (err == nil && request.Node.Cache == "" && len(a.nodes()) == 1 || err != nil && len(a.nodes()) == 0) {
+	isLoneNodeWithoutCache := err == nil && request.Node.Cache == "" && len(a.nodes()) == 1
+	if o.List && (isLoneNodeWithoutCache || err != nil && len(a.nodes()) == 0) {
 		a.complain(env.Stderr, false)
 		return &exit{ExitIncomplete, errors.New("the paths have no galera.cache and no binary log\n" +
 			"pass the archived logs, or the directory of log_bin; on a server, SELECT @@log_bin_basename shows it")}

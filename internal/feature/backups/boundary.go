@@ -114,7 +114,10 @@ func (d *digest) add(e *binlog.Event) {
 func (d *digest) addStatement(e *binlog.Event) {
 	q, ok := binlog.ParseQuery(e)
 	s, err := rowlog.ParseStatement(&rowlog.Event{Type: e.Type, Flags: e.Flags, Body: e.Body})
-	if !ok || err != nil || s.IsBoundary() || s.IsSavepoint() || q.Class == binlog.OtherClass {
+	if !ok || err != nil {
+		return
+	}
+	if s.IsBoundary() || s.IsSavepoint() || q.Class == binlog.OtherClass {
 		return
 	}
 	if c, ok := rowStatement(string(s.Text), s.Database); ok {

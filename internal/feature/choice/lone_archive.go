@@ -11,7 +11,10 @@ import (
 // Nothing in it tells the last state of a server from that of some night.
 func (c *chooser) loneArchive() string {
 	f := c.folder
-	if c.Copies != backups.ByName || len(f.Members) != 1 || len(f.Backups) > 0 || f.Members[0].System() != "galera" || f.Members[0].In.Archive == nil {
+	if c.Copies != backups.ByName || len(f.Members) != 1 || len(f.Backups) > 0 {
+		return ""
+	}
+	if f.Members[0].System() != "galera" || f.Members[0].In.Archive == nil {
 		return ""
 	}
 	if name := path.Clean(filepath.ToSlash(f.Members[0].In.Path())); backups.IsNamedLikeBackup(name) {

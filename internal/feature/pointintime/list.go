@@ -50,7 +50,8 @@ func List(ctx context.Context, logs []*backups.Log, filter Filter, printLine fun
 		if i == 0 || log.Directory() != previous.Directory() {
 			printLine("In " + log.Directory() + ":")
 		}
-		if i > 0 && log.Follows(previous) && isAbsent(previous, log) && (l.To.IsZero() || !previous.Created.After(l.To)) && !log.Created.Before(l.From) {
+		isInRange := (l.To.IsZero() || !previous.Created.After(l.To)) && !log.Created.Before(l.From)
+		if i > 0 && log.Follows(previous) && isAbsent(previous, log) && isInRange {
 			_, text := previous.MissingUntil(log)
 			l.gap(text)
 		}
@@ -164,7 +165,10 @@ func (l *lister) addStatement(e *rowlog.Event) {
 		}
 		return
 	}
-	if err != nil || st.IsBoundary() || st.IsSavepoint() || c.mark != "" || !l.namesTable(text, st.Database) {
+	if err != nil || st.IsBoundary() || st.IsSavepoint() {
+		return
+	}
+	if c.mark != "" || !l.namesTable(text, st.Database) {
 		return
 	}
 	if mark := ddl.Mark(st.Text, 0, 0); c.statement == "" || mark != "" {

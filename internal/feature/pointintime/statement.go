@@ -130,8 +130,9 @@ func (s *schema) changeDatabase(l *logged) {
 	if p.Verb == "DROP" || p.Replaces {
 		s.dropDatabase(d)
 	}
+	isKnownToBeAbsent := d.isDropped || !d.exists && s.backup.IsComplete
 	switch {
-	case p.Verb == "CREATE" && (!p.IsConditional || d.isDropped || !d.exists && s.backup.IsComplete):
+	case p.Verb == "CREATE" && (!p.IsConditional || isKnownToBeAbsent):
 		s.count++
 		d = &database{number: s.count, name: name, hasCollation: l.unsafe == "", isLogged: l.unsafe == "", exists: true}
 		s.databases[name] = d

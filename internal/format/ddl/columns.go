@@ -32,7 +32,8 @@ func (p *Phrase) skipTableName() {
 // isColumn reports whether an item of CREATE TABLE, or what ADD or DROP names, is a column.
 func isColumn(p Phrase) bool {
 	isOther := p.StartsWithAny("INDEX", "KEY", "PRIMARY", "UNIQUE", "FULLTEXT", "SPATIAL", "CONSTRAINT", "FOREIGN", "CHECK", "PARTITION")
-	return !isOther && !p.Accept("PERIOD", "FOR") && !p.Accept("SYSTEM", "VERSIONING") && !p.Accept("VECTOR", "INDEX") && !p.Accept("VECTOR", "KEY")
+	isVectorIndex := p.Accept("VECTOR", "INDEX") || p.Accept("VECTOR", "KEY")
+	return !isOther && !isVectorIndex && !p.Accept("PERIOD", "FOR") && !p.Accept("SYSTEM", "VERSIONING")
 }
 
 func (p *Phrase) column() string { return strings.ToLower(p.Next()) }

@@ -59,7 +59,7 @@ func (s *Statement) WhyNotRepeatable(text string) string {
 		return "gives it the engine " + engine
 	case slices.ContainsFunc(s.Places, func(p Place) bool { return p.Role == Partner }):
 		return "moves rows between two tables"
-	case p.Has("NEXTVAL") || p.Has("NEXT", "VALUE") || p.Has("LASTVAL") || p.Has("CURRVAL") || p.Has("PREVIOUS", "VALUE") || p.Has("SETVAL"):
+	case p.Has("NEXTVAL"), p.Has("NEXT", "VALUE"), p.Has("LASTVAL"), p.Has("CURRVAL"), p.Has("PREVIOUS", "VALUE"), p.Has("SETVAL"):
 		return "uses a sequence"
 	case s.Kind != "TABLE":
 		return ""
