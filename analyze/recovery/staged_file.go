@@ -65,7 +65,7 @@ func (s *step) placeFile(fill func(to string) shell.Code) {
 	if s.phase == switchToStaged || s.phase == installStaged {
 		s.requireStaged(copied)
 		if s.phase == switchToStaged {
-			s.do(setAside(file))
+			s.setsAside = []string{file}
 		}
 		s.do(shell.Cmd("mv -T "+copied, file))
 		return

@@ -118,7 +118,9 @@ func (a Action) Heading() string {
 
 // headingsOf names what each command of a block does. It counts several renames, whose files the block lists.
 func headingsOf(group []analyze.Command) []string {
-	isRename := func(c analyze.Command) bool { return c.Block != nil && len(c.Block.SetsAside) > 0 }
+	isRename := func(c analyze.Command) bool {
+		return c.Block != nil && len(c.Block.SetsAside) > 0 && len(c.Block.Actions) == 0
+	}
 	renames := len(lists.Where(group, isRename))
 	return lists.Map(group, func(c analyze.Command) string {
 		return prose.Either(renames > 1 && isRename(c), "rename "+prose.Count(renames, "file"), c.Does)
