@@ -90,7 +90,7 @@ func (m *member) addressProblem(w *member, row Version, address, expected string
 		row.Address, expected)
 	update := recovery.SQL("UPDATE nodes SET address = %s WHERE address = %s;", address, row.Address)
 	return m.withPatch(p, w, "Set the address of "+m.name()+
-		" in the nodes table to "+address, []string{update}, "nodes", func(tables map[string][]sqlite.Row) bool {
+		" in the nodes table to "+address+" instead of "+row.Address, []string{update}, "nodes", func(tables map[string][]sqlite.Row) bool {
 		return hasAddress(versionsIn(tables), address)
 	})
 }
