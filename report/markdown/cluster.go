@@ -22,7 +22,7 @@ func (p *page) cluster(c *analyze.Cluster, several bool) {
 	p.line("## " + text(phrase.Cluster(c, several)))
 	p.answer(c)
 	for _, row := range phrase.StartEvidence(c, true) {
-		p.item(0, "**"+row.Kind+"** "+text(p.labels.In(row.Text)))
+		p.item(0, "**"+row.Label()+"** "+text(p.labels.In(row.Text)))
 	}
 	if c.Verdict.Reason != "" {
 		p.line(text(p.labels.In(c.Verdict.Reason)))

@@ -12,7 +12,10 @@ import (
 type EvidenceRow struct{ Kind, Text string }
 
 // AsIs is the Kind of the rows that say how a start fails if nothing is changed first.
-const AsIs = "now"
+const AsIs = "as is"
+
+// Label returns the word in front of a row.
+func (r EvidenceRow) Label() string { return prose.Either(r.Kind == AsIs, "now", r.Kind) }
 
 // StartEvidence returns the rows below the answer. Unless all are wanted, it omits minor ones, and lines that the headline quotes.
 // Nodes with the same evidence share a row.

@@ -94,7 +94,7 @@ func (p *page) laidOut(c *analyze.Cluster, title string, l layout) {
 	}
 	for _, row := range phrase.StartEvidence(c, false) {
 		if l.density < withoutForecasts || l.density < withoutEvidence && row.Kind != phrase.AsIs {
-			p.entry(body, piece{bold, row.Kind}, severityCells, plain, row.Text)
+			p.entry(body, piece{bold, row.Label()}, severityCells, plain, row.Text)
 		}
 	}
 	omitted := p.findingTitles(c, l.density)
