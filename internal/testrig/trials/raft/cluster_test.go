@@ -151,6 +151,18 @@ func (tr *trial) writeEntries(count int) {
 			statements[i] = fmt.Sprintf("UPDATE profiles SET description = '%d' WHERE name = 'default'", done+i)
 		}
 		query := map[string]string{"database": "global", "query": strings.Join(statements, ";")}
-		require.NoError(tr, tr.cluster.Request(tr.Context(), tr.cluster.Host(1), http.MethodPost, "/internal/sql", query, nil))
+		require.NoError(tr, tr.executeWhenUnlocked(query))
 	}
+}
+
+// executeWhenUnlocked repeats a request that has met a transaction of the daemon itself, which /internal/sql does not wait for.
+func (tr *trial) executeWhenUnlocked(query map[string]string) (err error) {
+	for range 30 {
+		err = tr.cluster.Request(tr.Context(), tr.cluster.Host(1), http.MethodPost, "/internal/sql", query, nil)
+		if err == nil || !strings.Contains(err.Error(), "database is locked") {
+			break
+		}
+		time.Sleep(time.Second)
+	}
+	return err
 }
