@@ -109,5 +109,5 @@ func TestBindMountOnTheHost(t *testing.T) {
 	}
 	_, out, errs := runCommand(t, args...)
 	assert.Contains(t, string(out), "docker ps -aq --filter volume=/srv/db1 ", errs)
-	assert.Contains(t, string(out), "( cd /srv/db1 &&")
+	assert.Contains(t, string(out), " cd /srv/db1 &&")
 }

@@ -164,7 +164,10 @@ func (h *pasteHost) assertRefusesMistakes(p *analyze.Plan, group []analyze.Comma
 			other.assertUnchangedBy(strings.ReplaceAll(text, h.node.Path, other.node.Path), p.ID+": the step of "+h.node.Name+" on "+name)
 		}
 	}
-	h.whileRunning(func() { h.assertUnchangedBy(text, p.ID+": while the server runs") }) // a start then does nothing
+	onlyBacksUp := len(group) == 1 && strings.HasPrefix(first.Does, "back up ") // the plan need not stop the server for that
+	if !onlyBacksUp {
+		h.whileRunning(func() { h.assertUnchangedBy(text, p.ID+": while the server runs") }) // a start then does nothing
+	}
 	if !strings.Contains(first.Why, "cannot test") {
 		later := h.clone()
 		later.runServer()

@@ -73,7 +73,7 @@ func TestFolderOfLogs(t *testing.T) {
 	stdout, stderr, _ := pipe(t, "", "analyze", "--no-progress", dir)
 	assert.Contains(t, stdout, "Set safe_to_bootstrap: 1 on db1, then bootstrap it", stderr)
 	assert.Contains(t, stdout, "db2  seqno 650")
-	assert.Contains(t, stdout, `grep -qwE 'seqno:\s*(700|-1)' grastate.dat &&`)
+	assert.Contains(t, stdout, `grep -qwE 'seqno:\s*(700|-1)' grastate.dat || die`)
 }
 
 func TestExplainLog(t *testing.T) {

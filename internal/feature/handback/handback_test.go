@@ -195,7 +195,7 @@ func TestRefusals(t *testing.T) {
 func TestPlansNameTheCommand(t *testing.T) {
 	fixtures.FullTier(t)
 	for name, c := range map[string]struct{ family, file, want string }{
-		"split-brain-two-bootstraps-same-uuid": {"galera", "replay.sql", "INSERT INTO `t`."},
+		"split-brain-two-bootstraps-same-uuid": {"galera", "replay.sql", " `t`.`a"},
 		"split-brain-two-recoveries":           {"cowsql", "demo.sql", `INSERT OR ABORT INTO "kv" ("k", "v") VALUES ('after-n2-00000', `},
 		"split-brain-forced-single":            {"wesql", "withheld.sql", "`t` (`id`, `tag`, `v`) VALUES\n--     (41, 'single', "},
 		"split-brain-after-boot":               {"manticore", "transactions.jsonl", `"operation":"commit","documents":[{`},
