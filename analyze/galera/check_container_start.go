@@ -27,7 +27,7 @@ func checkContainerBootstrap(g *comparison, m *model) check.Problems {
 		"The other nodes may then receive its data by SST.", settings).
 		With(alwaysBootstraps|inDefinition|check.OutsideData).
 		Warns("%s bootstraps a new cluster at every start (LWG044). Before its container starts again, %s.", m.name(), remedy)
-	if len(g.nodes) == 1 { // it has nobody to join
+	if len(g.nodes) == 1 { // it has no peer to join
 		return check.Problems{p}
 	}
 	alike := lists.Where(g.nodes, func(o *model) bool { return len(o.bootstrapOptions()) > 0 })

@@ -25,7 +25,7 @@ func (h *Host) inBlocks() bool {
 	return h.Kind.HasPods() && h.product == "wesql" && !c.ownSet() && strings.Contains(c.set, "-")
 }
 
-// interrupts returns the test for a command that ends a server which nobody knows to run. Under KubeBlocks a start does, since it deletes pods.
+// interrupts returns the test for a command that ends a server that was not seen running. Under KubeBlocks a start does, since it deletes pods.
 func interrupts(c *analyze.Cluster) func(analyze.Command) bool {
 	return func(command analyze.Command) bool {
 		return isStop(command) || command.Work != nil && command.Work.ReplacesPod && !slices.ContainsFunc(c.Nodes, isRunning)

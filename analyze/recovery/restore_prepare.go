@@ -71,7 +71,7 @@ func (r *restoreRun) prepareLink(i int, b analyze.KeptBackup) (code []shell.Code
 	if b.RunID != "" { // a nightly job may have replaced the backup
 		code = append(code, shell.Cmd(Line("grep -qwF %s", b.RunID), Quote(path.Join(dir, b.Info))))
 	}
-	if b.ToLSN != "" && (i == 0 || b.RunID == "") { // somebody may have applied increments to it
+	if b.ToLSN != "" && (i == 0 || b.RunID == "") { // increments may have been applied to it
 		code = append(code, shell.Cmd(Line("grep -qwF %s", "to_lsn = "+b.ToLSN), Quote(path.Join(dir, b.Checkpoints))))
 	}
 	if i == 0 {

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// A Leftover is a setting with which a node has formed its cluster, and that nobody has removed.
+// A Leftover is a setting with which a node has formed its cluster, and that is still in place.
 type Leftover string
 
 // The settings. The first three are for the official image, and the others for Bitnami's.
