@@ -109,8 +109,8 @@ func (n *Node) leader(ctx context.Context) (address string, err error) {
 	return conn.Leader()
 }
 
-// Database connects to the leader and opens a database there.
-func (c *Cluster) Database(ctx context.Context, name string) (*Conn, error) {
+// open connects to the leader and opens a database there. Callers go through OnLeader, because any leader may step down.
+func (c *Cluster) open(ctx context.Context, name string) (*Conn, error) {
 	leader, err := c.Leader(ctx)
 	if err != nil {
 		return nil, err
@@ -133,7 +133,7 @@ func (c *Cluster) OnLeader(ctx context.Context, database string, do func(*Conn) 
 	tick := time.NewTicker(pollInterval)
 	defer tick.Stop()
 	for {
-		conn, err := c.Database(ctx, database)
+		conn, err := c.open(ctx, database)
 		if err == nil {
 			err = errors.Join(do(conn), conn.Close())
 		}

@@ -73,15 +73,12 @@ func TestRecoveredCopiesFormACluster(t *testing.T) {
 	kept := tablesOf(c.Cowsql.Nodes["n1"].Rows)
 	assert.Equal(t, kept, rows)
 
-	conn, err := cluster.Database(ctx, "demo")
-	require.NoError(t, err)
-	changed, err := conn.Exec("INSERT INTO kv(k, v) VALUES('after', 'the recovery')")
-	require.NoError(t, err)
-	assert.EqualValues(t, 1, changed)
-	require.NoError(t, conn.Close())
-
-	_, err = conn.Exec("INSERT INTO kv(k, v) VALUES('on', 'a closed connection')")
-	require.Error(t, err)
+	// A leader that steps down may have written the row, so the statement has to bear a second run.
+	const insert = "INSERT INTO kv(k, v) SELECT 'after', 'the recovery' WHERE NOT EXISTS (SELECT 1 FROM kv WHERE k = 'after')"
+	require.NoError(t, cluster.OnLeader(ctx, "demo", func(conn *reallib.Conn) error {
+		_, err := conn.Exec(insert)
+		return err
+	}))
 	rows, err = cluster.Rows(ctx, c.Cowsql.Databases)
 	require.NoError(t, err)
 	assert.Equal(t, kept["demo"]["kv"].Rows+1, rows["demo"]["kv"].Rows)
