@@ -33,7 +33,7 @@ type erasure struct {
 func checkErased(g *group) check.Problems {
 	signs := []func(*model) (erasure, bool){g.abortBeforeSST}
 	if len(g.up) == 0 { // the answer for a running cluster says that earlier outages were not checked
-		signs = append(signs, g.viewBeforeSST, g.historyBeforeSST, g.failedJoinAfterBootstrap)
+		signs = append(signs, g.viewBeforeSST, g.historyBeforeSST, g.failedJoinAfterBootstrap, g.tablesBeforeHistory)
 	}
 	var found []erasure
 	for _, m := range lists.Where(g.usable(), func(m *model) bool { return m.Overwritten == nil && m.Backup == nil }) {
@@ -47,11 +47,14 @@ func checkErased(g *group) check.Problems {
 	if len(found) == 0 {
 		return nil
 	}
-	victims := prose.Join(lists.Map(found, func(e erasure) string { return e.victim.name() }))
+	victims := func(list []erasure) string { return prose.Join(lists.Map(list, func(e erasure) string { return e.victim.name() })) }
+	clauses := lists.Map(lists.Distinct(found, func(e erasure) string { return e.sign }), func(sign string) string {
+		return victims(lists.Where(found, func(e erasure) bool { return e.sign == sign })) + " " + sign
+	})
 	p := check.New("LWG200", "", analyze.Gather(found, func(e erasure) []analyze.Evidence { return e.evidence }),
 		"%s. No analyzed node has what they held before. Look for it in a backup, a replica, or a directory that was set aside.",
-		strings.Join(lists.Map(found, func(e erasure) string { return e.victim.name() + " " + e.sign }), "; "))
-	return check.Problems{p.LossUnknown("an SST may have erased newer data of " + victims)}
+		strings.Join(clauses, "; "))
+	return check.Problems{p.LossUnknown("an SST may have erased newer data of " + victims(found))}
 }
 
 // hasRecentSST reports whether the node's log shows an SST into its present history, not long before its end.
@@ -138,6 +141,44 @@ func (g *comparison) historyBeforeSST(m *model) (erasure, bool) {
 	return erasure{m, sign, witnessedView{view, m}.evidence()}, true
 }
 
+// tablesBeforeHistory is historyBeforeSST for a node whose log lacks that SST. A node that is bootstrapped without its position
+// starts a new history on old tables, and each joiner loses its own data and its gcache. All nodes must show such tables:
+// that includes the one whose clock made the UUID.
+func (g *comparison) tablesBeforeHistory(m *model) (erasure, bool) {
+	created, isDated := m.UUID.Time()
+	peers := lists.Where(g.usable(), func(o *model) bool { return o.UUID == m.UUID })
+	isYounger := func(o *model) bool { return o.Tables.Oldest == nil || !o.Tables.Oldest.Written.Before(created) }
+	if !isDated || len(peers) < 2 || slices.ContainsFunc(peers, isYounger) {
+		return erasure{}, false
+	}
+	isLogged := m.Log.LastSST != nil && m.Log.LastSST.UUID == m.UUID
+	if isLogged || slices.ContainsFunc(peers, m.foundedHistoryOf) || slices.ContainsFunc(peers, (*model).hasLongHistory) {
+		return erasure{}, false
+	}
+	sign := fmt.Sprintf("may have been overwritten when the cluster got a new UUID at %s: the tables are older than that. "+
+		"The error logs of that time would show whether any node was ahead", created.Format(time.DateTime+" UTC"))
+	oldest := m.Tables.Oldest
+	return erasure{m, sign, m.whole(m.Layout.DataFile(oldest.File), "written "+oldest.Written.Format(time.DateTime+" UTC"))}, true
+}
+
+// foundedHistoryOf reports whether the first view of a witness's history has only m.
+func (m *model) foundedHistoryOf(witness *model) bool {
+	views := witness.primaryViews()
+	return len(views) > 0 && views[0].Seqno <= 1 && len(views[0].Members) == 1 && m.is(views[0].Members[0])
+}
+
+// hasLongHistory reports whether a write set or a start of a member lies more than erasureNotice after the cluster's UUID.
+func (m *model) hasLongHistory() bool {
+	created, _ := m.UUID.Time()
+	_, latest := m.writeTimesAfter(0)
+	isLateStart := func(process galera.UUID) bool {
+		started, _ := process.Time()
+		return started.Sub(created) >= erasureNotice
+	}
+	processes := append(analyze.Gather(m.primaryViews(), (*ondisk.Sighting).Processes), m.savedProcesses()...)
+	return !m.isRecent(created) || time.Unix(latest, 0).Sub(created) >= erasureNotice || slices.ContainsFunc(processes, isLateStart)
+}
+
 // failedJoinAfterBootstrap is for a node without a log. To the others, its abort is a view with it that one without it follows.
 func (g *comparison) failedJoinAfterBootstrap(m *model) (erasure, bool) {
 	if m.Log.File != "" || g.hasOtherBranchWithout(m, 0) {
@@ -181,7 +222,12 @@ func (m *model) failedFirstJoin(joiner *model) (failed *ondisk.Sighting) {
 
 // isRecentSeqno reports whether the write sets after a seqno span less than erasureNotice.
 func (m *model) isRecentSeqno(first uint64) bool {
-	var since, until int64
+	since, until := m.writeTimesAfter(first)
+	return time.Duration(until-since)*time.Second < erasureNotice
+}
+
+// writeTimesAfter returns the Unix times of the first and the last cached write set after a seqno, or zeros.
+func (m *model) writeTimesAfter(first uint64) (since, until int64) {
 	if m.Cache != nil && m.Cache.Activity != nil {
 		m.Cache.Activity.Each(func(seqno, at int64, _ []uint64) {
 			if uint64(seqno) > first && at > 0 {
@@ -190,5 +236,5 @@ func (m *model) isRecentSeqno(first uint64) bool {
 			}
 		})
 	}
-	return time.Duration(until-since)*time.Second < erasureNotice
+	return since, until
 }

@@ -3,6 +3,7 @@ package galera
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 
@@ -72,4 +73,30 @@ func TestSSTAfterAnAbortMakesTheLossUnknown(t *testing.T) {
 	nodes := erasedBySST(t)
 	nodes[1].Log.AbortedAhead = nil
 	assert.NotContains(t, findingIDs(judged(t, analyze.Options{}, nodes...)[0], ""), "LWG200", "an ordinary SST")
+}
+
+func TestNewUUIDOnOlderTablesMakesTheLossUnknown(t *testing.T) {
+	created, _ := uuid(t, historyA).Time()
+	analyzed := func(tableAges ...time.Duration) []maker {
+		joined := slices.Concat(members("n1", "n2"), writes("together", 5))
+		nodes := []maker{node(t, "n1", 1, members("n1"), joined).with(nodeNamed("n1")), node(t, "n2", 2, joined).with(nodeNamed("n2"))}
+		for i, age := range tableAges {
+			nodes[i].Tables.Oldest = &ondisk.DatedDefinition{File: "t/a.frm", Written: created.Add(-age)}
+		}
+		return nodes
+	}
+	doubt := func(nodes []maker) string { return judged(t, analyze.Options{}, nodes...)[0].Plans[0].Unproven }
+
+	assert.Contains(t, doubt(analyzed(time.Hour, time.Hour)), "n2")
+	assert.NotContains(t, doubt(analyzed(time.Hour, time.Hour)), "n1", "it was bootstrapped")
+	assert.Empty(t, doubt(analyzed(-time.Hour, -time.Hour)), "the tables were created in this history")
+	assert.Empty(t, doubt(analyzed(-time.Second, time.Second)), "the clock of n2 is behind")
+
+	logged := analyzed(time.Hour, time.Hour)
+	logged[1].Log.LastSST = &ondisk.LogLine{Span: parse.Span{File: "error.log"}, UUID: logged[1].Engine.UUID, Seqno: 2}
+	assert.Empty(t, doubt(logged), "the log shows that n2 had no history")
+
+	old := analyzed(time.Hour, time.Hour)
+	old[0].Node.Observed.Last = &analyze.LastRun{End: created.Add(erasureNotice)}
+	assert.Empty(t, doubt(old), "that bootstrap is no part of this incident")
 }

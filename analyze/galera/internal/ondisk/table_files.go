@@ -45,6 +45,8 @@ type TableFiles struct {
 
 	Stale  []StaleTable `json:",omitempty"`
 	Zeroed []string     `json:",omitempty"` // .frm files that begin with zeros, also those of the server's own tables
+
+	Oldest *DatedDefinition `json:",omitempty"` // among the tables of applications; nil for MySQL
 }
 
 // maxDDLLog is how much of ddl_recovery.log is read: 16,384 entries.

@@ -46,6 +46,9 @@ func (m *Reader) findTruncatedParts(clean bool) (map[string]byte, error) {
 		if path.Ext(file) == ".frm" && len(head) > frmEngine && strings.HasPrefix(string(head), FrmMagic) { // a view is a text file
 			engines[table] = head[frmEngine]
 		}
+		if path.Ext(file) == ".frm" && HoldsRows(table) {
+			m.Tables.keepOldest(file, head)
+		}
 		if m.IsChanging(file) {
 			continue
 		}
