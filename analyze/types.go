@@ -480,10 +480,22 @@ type Command struct {
 	Preliminary bool `json:"-"`
 	// Repairs says that it is lastwrite repair.
 	Repairs bool `json:"-"`
+	// Order says how a start relates to those of the other nodes.
+	Order StartOrder `json:"-"`
 	// Work is the same for a program that carries it out, nil where only a
 	// person can.
 	Work *Work `json:"-"`
 }
+
+// A StartOrder says how several servers have to be started.
+type StartOrder uint8
+
+// The orders of starts.
+const (
+	InAnyOrder  StartOrder = iota
+	OneAtATime             // each has joined before the next one starts
+	AllTogether            // each waits for the others
+)
 
 // Nodes are the names in Node.
 func (c *Command) Nodes() []string { return strings.Split(c.Node, ", ") }

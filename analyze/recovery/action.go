@@ -83,6 +83,8 @@ type Action struct {
 	// "before n2 is up". At other times it is right.
 	Within string
 	Later  bool // to be done once the first node serves again
+	// Order says how a Start relates to those of the other nodes. Why explains it.
+	Order analyze.StartOrder
 	// Guards are the assumptions of the action. All must hold, or its command does nothing. See Guarded.
 	Guards []Guard
 	// Leaves hold from the end of the action until the server runs. A start that has guards tests them.
@@ -124,6 +126,7 @@ type Action struct {
 	phase         installPhase // PlaceTree, Place, Clone
 	keys          []string     // PlaceTree: the files that the copy takes from the old directory
 	leadsSwitch   bool         // PlaceTree: the next action sets the old directory aside
+	followsSwitch bool         // SetAside, Rename, Place: see joinDirectorySwitch
 	hasStagedCopy bool         // SetAside
 	awaitsCopy    bool         // SetAside: one of its guards is for a staged file
 	sourcePath    string       // Clone: the directory of Source. Path is then that of the host

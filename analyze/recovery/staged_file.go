@@ -46,9 +46,20 @@ func withStagedFiles(actions []Action) []Action {
 			out[i].Guards = append(slices.Clip(out[i].Guards), isStaged)
 			out[i].awaitsCopy = true
 		}
+		joinDirectorySwitch(out[first : at+1])
 		out = slices.Insert(out, first, stage)
 	}
 	return out
+}
+
+// joinDirectorySwitch lets the actions after the switch of a directory be pasted in one block with it. That switch ends
+// the guards on the analyzed files, so a later block could not tell that the server has run in between.
+func joinDirectorySwitch(actions []Action) {
+	hasSwitched := false
+	for i, a := range actions {
+		actions[i].followsSwitch = a.followsSwitch || hasSwitched
+		hasSwitched = hasSwitched || a.Op == PlaceTree && a.phase != stageCopy
+	}
 }
 
 // canAwait reports whether an action is a part of the switch on the host of a Place, and leaves its directory where it is.

@@ -94,7 +94,7 @@ func (a Action) workingDirectory() string {
 	if !slices.Contains(onFile, a.Op) || a.Recursive || a.isReplaced || path.Clean(a.Path) == path.Clean(a.Host.Data) {
 		return ""
 	}
-	if a.Op == Place && !a.Host.seesFiles() { // it creates the directory
+	if a.followsSwitch || a.Op == Place && !a.Host.seesFiles() { // that Place creates the directory
 		return ""
 	}
 	if a.Op == Remove && !strings.HasPrefix(a.Path, path.Clean(a.Host.Data)+"/") {

@@ -29,10 +29,16 @@ import (
 )
 
 // TestBlocks checks the width of all steps of every case, and pastes them into shells: where they belong, and by mistake.
+// The second tier takes every case; outside the sample it uses one shell.
 func TestBlocks(t *testing.T) {
-	shells := pasteShells(t)
+	allShells := pasteShells(t)
 	for _, family := range bundledFamilies {
-		for _, name := range fixtures.Sample(fixtures.Cases(family), 1) {
+		sample := fixtures.Sample(fixtures.Cases(family), 1)
+		for _, name := range fixtures.ByTier(sample, fixtures.Cases(family)) {
+			shells := allShells
+			if !slices.Contains(sample, name) {
+				shells = allShells[:1]
+			}
 			t.Run(family+"/"+name, func(t *testing.T) {
 				t.Parallel()
 				var args []argument
