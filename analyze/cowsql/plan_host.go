@@ -142,12 +142,10 @@ func (next *membership) knownToDaemons() []hostlayout.Node {
 	return nodes
 }
 
-// together is why all members start at once; a lone one needs no reason.
-func together(members int) string {
-	if members < 2 {
-		return ""
-	}
-	return "do this on all of these nodes within a few seconds"
+// startTogether starts one of so many members that wait for each other. A lone one needs no reason.
+func startTogether(h *recovery.Host, members int) recovery.Action {
+	why := prose.If(members > 1, "do this on all of these nodes within a few seconds")
+	return recovery.Action{Op: recovery.Start, Host: h, Order: analyze.AllTogether, Why: why}
 }
 
 // inPlace are the commands that change no more on the hosts than is needed. out
@@ -156,7 +154,7 @@ func (g *group) inPlace(fixes []fix) (all []recovery.Action, out bool) {
 	var stop, change, start []recovery.Action
 	for _, f := range fixes {
 		h := f.host()
-		start = append(start, recovery.Action{Op: recovery.Start, Host: h, Why: together(len(fixes))})
+		start = append(start, startTogether(h, len(fixes)))
 		if !f.needed() {
 			if g.needsRestart(f.member) {
 				stop = append(stop, recovery.Action{Op: recovery.Stop, Host: h, Why: "a start does nothing while the unit still waits for the last one"})
@@ -297,7 +295,7 @@ func (g *group) placement(p *draft, names []string) []recovery.Action {
 				replace = append(replace, m.replacement(h, s.File, "it contains the members' new addresses", m.has(s.File))...)
 			}
 		}
-		start = append(start, recovery.Action{Op: recovery.Start, Host: h, Why: together(len(names))})
+		start = append(start, startTogether(h, len(names)))
 	}
 	return slices.Concat(stop, replace, start, g.startRest())
 }

@@ -88,7 +88,7 @@ func draftOwnIdentities(g *group, p *draft, fixes []fix) (plan.Draft, bool) {
 	var stop, write, start []recovery.Action
 	for _, f := range fixes {
 		stop = append(stop, recovery.Action{Op: recovery.Stop, Host: f.host(), Why: "the next steps change the data files"})
-		start = append(start, recovery.Action{Op: recovery.Start, Host: f.host(), Why: together(len(fixes))})
+		start = append(start, startTogether(f.host(), len(fixes)))
 	}
 	m := fixes[0]
 	name := ""

@@ -53,7 +53,7 @@ func (g *group) wordRestore(p *draft, targets []target) {
 		// A daemon that has lost its quorum does not react to a stop.
 		stop = append(stop, recovery.Action{Op: recovery.Stop, Host: r.at, Force: len(targets) > 1, Why: "the next steps replace its database"})
 		install = append(install, r.installation()...)
-		start = append(start, recovery.Action{Op: recovery.Start, Host: r.at, Why: together(len(targets))})
+		start = append(start, startTogether(r.at, len(targets)))
 		confirm = append(confirm, r.confirmation(holds)...)
 	}
 	p.Actions = slices.Concat(prepare, stop, install, start, confirm)

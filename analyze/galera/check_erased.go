@@ -47,7 +47,9 @@ func checkErased(g *group) check.Problems {
 	if len(found) == 0 {
 		return nil
 	}
-	victims := func(list []erasure) string { return prose.Join(lists.Map(list, func(e erasure) string { return e.victim.name() })) }
+	victims := func(list []erasure) string {
+		return prose.Join(lists.Map(list, func(e erasure) string { return e.victim.name() }))
+	}
 	clauses := lists.Map(lists.Distinct(found, func(e erasure) string { return e.sign }), func(sign string) string {
 		return victims(lists.Where(found, func(e erasure) bool { return e.sign == sign })) + " " + sign
 	})

@@ -70,7 +70,8 @@ func draftBootstrapWith(g *group, base *model, actions []nodeAction) (plan.Draft
 		edits, copies = withSingleNodeView(g, base, actions, edits, copies)
 	}
 	hold, release := holds(base, actions)
-	stop := slices.Concat(withDefinitionChanges(g.stopping(), base, actions), g.stopArbitrators(g.arbitratorNodes()), hold, g.broughtBack(actions), mounted(actions), putBackFirst(base, actions))
+	stop := slices.Concat(withDefinitionChanges(g.stopping(), base, actions), g.stopArbitrators(g.arbitratorNodes()),
+		hold, g.broughtBack(actions), mounted(actions), putBackFirst(base, actions))
 	start := withAbandonedReplay(base, g.starting(base, actions, release))
 	d.Actions, d.Placement = slices.Concat(stop, edits, emptying, start), slices.Concat(stop, copies, emptying, start)
 	d.Guards, d.Never = g.guards(), g.traps(base)

@@ -197,7 +197,7 @@ func (g *group) starting(w *model, actions []nodeAction, release []recovery.Acti
 		if a.host().Sealed() && a.Node.Product == ondisk.Percona {
 			why += ". In Percona's image a container joins only with CLUSTER_JOIN: recreate it with that variable"
 		}
-		out = append(out, recovery.Action{Op: recovery.Start, Host: a.host(), Later: true, Why: why})
+		out = append(out, recovery.Action{Op: recovery.Start, Host: a.host(), Later: true, Order: analyze.OneAtATime, Why: why})
 		out = append(out, a.host().AwaitJoin(true)...)
 	}
 	out = append(out, flushJoiners(others, true)...)
@@ -231,8 +231,9 @@ func (g *group) traps(w *model) []analyze.Command {
 	var starts, bootstraps []recovery.Action
 	for _, m := range g.nodes {
 		if m.Problems.Has(alwaysBootstraps) && len(g.nodes) > 1 && !m.host().Managed() {
-			starts = append(starts, recovery.Action{Op: recovery.Start, Host: m.host(), Within: "before you edit " + prose.Either(m.Problems.Has(inDefinition), "its definition", "its option file"),
-				Why: "the server would bootstrap a new cluster"})
+			starts = append(starts, recovery.Action{Op: recovery.Start, Host: m.host(),
+				Within: "before you edit " + prose.Either(m.Problems.Has(inDefinition), "its definition", "its option file"),
+				Why:    "the server would bootstrap a new cluster"})
 		}
 		if m.aside() != "" && g.givesWay(m, w) || g.hasSuccessor(m) {
 			continue // no start takes it

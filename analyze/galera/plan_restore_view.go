@@ -85,7 +85,7 @@ func (g *group) startViewAndJoiners(base *model, view restore, joiners []nodeAct
 		return m.Span.Exact() && base.Span.Exact() && m.joinAt(base, m.Span.Floor.LastProven()).How == sst
 	})
 	why += prose.If(len(behind) > 0, ". Expect a full state transfer%s to %s", g.volume(base), prose.Join(names(behind)))
-	starts := recovery.Each(lists.Map(view.Nodes, (*model).host), recovery.Action{Op: recovery.Start, Why: why})
+	starts := recovery.Each(lists.Map(view.Nodes, (*model).host), recovery.Action{Op: recovery.Start, Order: analyze.AllTogether, Why: why})
 	for _, a := range joiners {
 		changes := a.preparation()
 		when := "do this once the cluster is Primary. The node needs a full state transfer" + g.volume(base)

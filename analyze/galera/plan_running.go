@@ -167,10 +167,12 @@ func draftJoinSurvivors(g *group, force bool) plan.Draft {
 			stops, edits = append(stops, stopBeforeJoin(g, m)), append(edits, changes...)
 		}
 		transfer := prose.Either(a.Kept, "it needs an IST", "it needs an SST"+g.volume(w))
+		order := analyze.InAnyOrder
 		if !force && !w.isPrimary() && len(down) > 1 { // a restored Primary Component needs all its members
+			order = analyze.AllTogether
 			transfer = "run the command on these nodes at the same time. It blocks until all of them are up"
 		}
-		starts = append(starts, recovery.Action{Op: recovery.Start, Host: m.host(), Why: transfer})
+		starts = append(starts, recovery.Action{Op: recovery.Start, Host: m.host(), Order: order, Why: transfer})
 		if force || w.isPrimary() {
 			starts = append(starts, m.host().AwaitJoin(false)...)
 		}

@@ -222,7 +222,7 @@ func (r *procedure) starts(disabled bool) (out []recovery.Action) {
 		why = "start one node at a time. Two that start together can bootstrap another cluster"
 	}
 	for _, h := range others {
-		out = append(out, recovery.Action{Op: recovery.Start, Host: h, Unlock: disabled, Later: true, Why: why})
+		out = append(out, recovery.Action{Op: recovery.Start, Host: h, Unlock: disabled, Later: true, Order: analyze.OneAtATime, Why: why})
 		out = append(out, r.join(begun, h)...)
 	}
 	out = append(out, r.joined(begun, others, func(h *recovery.Host) bool { return !slices.Contains(again, h) })...)

@@ -181,7 +181,8 @@ func (r *joinProcedure) forcePrimary(g *group) (out []recovery.Action) {
 // joins starts the stopped nodes, and waits for those that run in another component.
 func (r *joinProcedure) joins() (out []recovery.Action) {
 	for _, h := range r.hosts {
-		out = append(out, recovery.Action{Op: recovery.Start, Host: h, Why: prose.If(len(r.hosts) > 1, "start one node at a time. ") + "It syncs from a running node"})
+		why := prose.If(len(r.hosts) > 1, "start one node at a time. ") + "It syncs from a running node"
+		out = append(out, recovery.Action{Op: recovery.Start, Host: h, Order: analyze.OneAtATime, Why: why})
 		out = append(out, r.join(r.groups, h)...)
 	}
 	for _, g := range r.groups {

@@ -65,7 +65,7 @@ func Commands(actions []Action) []analyze.Command {
 // command describes one of the commands of an action.
 func (a Action) command(line command) analyze.Command {
 	c := withCode(analyze.Command{
-		Node: a.Host.Node, Why: a.reason(), Within: a.Within != "", Does: a.does(), Later: a.Later,
+		Node: a.Host.Node, Why: a.reason(), Within: a.Within != "", Does: a.does(), Later: a.Later, Order: a.Order,
 		Check: a.Op == Check || a.Op == Join || a.Decides, Remote: a.Host.Remote(), Changes: a.changes(), Work: a.work(),
 	}, line.code)
 	c.Block = cmp.Or(line.block, c.Block)

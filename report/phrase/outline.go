@@ -19,7 +19,8 @@ type OutlineRow struct {
 	Brief       string // What, with the changes of files as one
 	IsCheck     bool
 
-	order string // what a start has to wait for: rows that differ in it stay apart
+	order analyze.StartOrder // rows that differ in it stay apart
+	waits string             // likewise: what a start has to wait for
 }
 
 // Number returns the number of the step, or the range of the steps.
@@ -52,7 +53,7 @@ func Outline(steps []Step) (rows []OutlineRow) {
 	}
 	for _, row := range single {
 		last := len(rows) - 1
-		if last < 0 || rows[last].What != row.What || rows[last].order != row.order {
+		if last < 0 || rows[last].What != row.What || rows[last].order != row.order || rows[last].waits != row.waits {
 			rows = append(rows, row)
 			continue
 		}
@@ -117,7 +118,8 @@ func (s *Step) outline() OutlineRow {
 			}
 			brief = append(brief, heading)
 			if server(c) >= analyze.Starts {
-				row.order = Lead(c.Why)
+				row.order = c.Order
+				row.waits = Lead(c.Why)
 			}
 		}
 	}

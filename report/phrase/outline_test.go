@@ -30,12 +30,12 @@ func TestOutlineNamesFilesByTheirKind(t *testing.T) {
 
 func TestOutlineKeepsTheOrderOfStarts(t *testing.T) {
 	hosts := lists.Map([]string{"n1", "n2"}, func(name string) *recovery.Host { return recovery.NewHost(name, "mariadb", "", "", "") })
-	for why, want := range map[string]string{
-		"start n1 and n2 at the same time":                       "start the service, all together",
-		"wait until it is Synced before you start the next node": "start the service, one at a time",
-		"it joins by itself":                                     "start the service",
+	for order, want := range map[analyze.StartOrder]string{
+		analyze.AllTogether: "start the service, all together",
+		analyze.OneAtATime:  "start the service, one at a time",
+		analyze.InAnyOrder:  "start the service",
 	} {
-		rows := outlineOf(recovery.Each(hosts, recovery.Action{Op: recovery.Start, Why: why})...)
+		rows := outlineOf(recovery.Each(hosts, recovery.Action{Op: recovery.Start, Order: order})...)
 		require.Len(t, rows, 1)
 		assert.Equal(t, want, rows[0].What)
 	}

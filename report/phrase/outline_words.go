@@ -96,14 +96,14 @@ func fileLabel(file string, sites []analyze.Site) string {
 	return name
 }
 
-// withStartOrder repeats in a few words how the reason of a step wants several servers to be started.
+// withStartOrder says in a few words how several servers have to be started.
 func (r OutlineRow) withStartOrder() OutlineRow {
 	order := ""
 	switch {
 	case len(r.Nodes) < 2:
-	case strings.Contains(r.order, "before you start the next"):
+	case r.order == analyze.OneAtATime:
 		order = ", one at a time"
-	case strings.Contains(r.order, "at the same time"), strings.Contains(r.order, "within a few seconds"):
+	case r.order == analyze.AllTogether:
 		order = ", all together"
 	}
 	r.What += order

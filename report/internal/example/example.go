@@ -88,7 +88,9 @@ func Clean() *report.Document {
 func start(nodes string) []analyze.Plan {
 	return []analyze.Plan{{
 		ID: "start", Kind: analyze.Begin, Title: "Start the nodes normally",
-		Commands: []analyze.Command{{Node: nodes, Run: "systemctl start incus.socket incus.service", Why: "within a few seconds of each other"}},
+		Commands: []analyze.Command{
+			{Node: nodes, Run: "systemctl start incus.socket incus.service", Order: analyze.AllTogether, Why: "within a few seconds of each other"},
+		},
 	}}
 }
 
