@@ -62,6 +62,7 @@ func judgeCluster(members []*member, o analyze.Options) analyze.Cluster {
 		doubtOriginals(&drafts[i], members)
 	}
 	c := g.cluster(drafts)
+	c.ObjectLosses = g.objectLosses(c.Plans)
 	for _, m := range members {
 		c.Findings = append(c.Findings, lists.Map(m.Siblings, func(s *model) analyze.Finding { return unusedSibling(s, "") })...)
 	}

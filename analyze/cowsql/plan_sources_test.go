@@ -3,6 +3,7 @@ package cowsql_test
 import (
 	"fmt"
 	"maps"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -18,6 +19,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/systems"
+	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/fixtures/raftlog"
 	"github.com/lastwrite/lastwrite/report"
 )
@@ -236,4 +238,17 @@ func TestRestoreIntoTheSnapChecksThatThereIsOne(t *testing.T) {
 		require.Equal(t, "lxd", result.Clusters[0].Product)
 		assert.Equal(t, isChecked, strings.Contains(allCommands(result.Clusters[0].Plans[0]), "test -d /var/snap/lxd/common"), host)
 	}
+}
+
+func TestSidesOfAForkNameTheirRows(t *testing.T) {
+	var sources []analyze.Source
+	for _, n := range fixtures.Open(t, "cowsql", "split-brain-two-recoveries").Nodes {
+		sources = append(sources, analyzetest.Source{Node: n.Name, Dir: os.DirFS(n.Path)})
+	}
+	result, err := analyze.Run(t.Context(), sources, systems.All(), analyze.Options{})
+	require.NoError(t, err)
+	assert.Subset(t, result.Clusters[0].ObjectLosses, []analyze.ObjectLoss{
+		{Plan: "continue-from-n1", Effect: analyze.ObjectDisappears, Kind: "row", Table: "kv", Count: 6},
+		{Plan: "continue-from-n2", Effect: analyze.ObjectDisappears, Kind: "row", Table: "kv", Count: 6},
+	})
 }

@@ -166,6 +166,7 @@ func (f *forkTrial) replay() string {
 func (f *forkTrial) merge() (discarded, replayed int) {
 	f.reset()
 	common, lost, kept := f.objects("common"), f.runSide("lost"), f.runSide("kept")
+	f.checkNamedLosses(common, lost, kept)
 	withheld, merged := f.replay(), f.objects("merged")
 	assert.Empty(f, merged["violations"])
 	all := map[string]string{}

@@ -1,0 +1,99 @@
+package cowsql
+
+import (
+	"cmp"
+	"errors"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/format/inventory"
+)
+
+// objectLosses says what the plans of a cluster cost in the application's objects. Bundles have no rows, and give none.
+func (g *group) objectLosses(plans []analyze.Plan) (all []analyze.ObjectLoss) {
+	states := objectStates{}
+	for _, p := range plans {
+		base := g.member(p.Base)
+		losses := lists.Where(p.Loses, func(l analyze.Loss) bool { return l.From > 0 && !l.Uncommitted && !l.Unextractable })
+		if base == nil || len(losses) == 0 || g.options.Database != nil || g.torn != nil {
+			continue
+		}
+		kept := base.repairedObjects()
+		if kept == nil {
+			continue
+		}
+		effects := objectEffects{}
+		for _, m := range g.members {
+			switch lost := lostSpan(losses, m); {
+			case lost.First == 0:
+			case m == base:
+				later, isConsistent := m.salvagedObjects()
+				effects.addChanges(kept, later, kept, isConsistent)
+			default:
+				effects.addChanges(states.at(m, lost.First-1), states.at(m, lost.Last), kept, true)
+			}
+		}
+		all = append(all, effects.grouped(p.ID)...)
+	}
+	return all
+}
+
+// lostSpan returns the range that covers all losses of a member. Equal entries can lie between those of a fork.
+func lostSpan(losses []analyze.Loss, m *member) (lost span) {
+	for _, l := range lists.Where(losses, func(l analyze.Loss) bool { return l.Node == m.name() }) {
+		lost.First = min(cmp.Or(lost.First, l.From), l.From)
+		lost.Last = max(lost.Last, l.To)
+	}
+	return lost
+}
+
+// addChanges adds what the entries between two states did, unless the kept state has the same result. A comparison with
+// the kept state alone would also count what the other side of a fork did. Unless isConsistent, after only proves that its objects existed.
+func (e objectEffects) addChanges(before, after, kept *inventory.Inventory, isConsistent bool) {
+	if before == nil || after == nil {
+		return
+	}
+	for o, content := range after.Objects {
+		earlier, existed := before.Objects[o]
+		keptContent, isKept := kept.Objects[o]
+		switch {
+		case existed && (earlier == content || !isConsistent), isKept && (keptContent == content || !isConsistent):
+		case !isKept, !existed && o.Kind == inventory.RowKind: // each side has given that rowid to another row
+			e[o] = analyze.ObjectDisappears
+		default:
+			e[o] = analyze.ObjectReverts
+		}
+	}
+	if isConsistent {
+		isKept := func(o inventory.Object) bool {
+			_, ok := kept.Objects[o]
+			return ok
+		}
+		e.add(analyze.ObjectReturns, lists.Where(before.NotIn(after), isKept))
+	}
+}
+
+// objectStates keeps the states that several plans compare: each costs a pass over a log.
+type objectStates map[logPosition]*inventory.Inventory
+
+type logPosition struct {
+	member *member
+	index  uint64
+}
+
+var errUnreachable = errors.New("no snapshot and log lead to that entry")
+
+// at returns the objects of a member after an entry, nil if they cannot be read.
+func (states objectStates) at(m *member, index uint64) *inventory.Inventory {
+	position := logPosition{m, index}
+	if _, isKnown := states[position]; !isKnown {
+		states[position] = ifComplete(m.inventoryOf(func(name string) (image, error) {
+			pages, reached, err := m.imageOf(name, index)
+			if err == nil && reached != index {
+				err = errUnreachable
+			}
+			return pages, err
+		}))
+	}
+	return states[position]
+}
