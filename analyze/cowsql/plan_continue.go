@@ -79,6 +79,9 @@ func distribute(g *group, p *draft, dir *repairedDirectory, term uint64) (plan.D
 		}
 	}
 	p.Warnings = append(p.Warnings, w.partings(next.Dropped)...)
+	if w.Node.Member == "no" {
+		p.Warnings = append(p.Warnings, w.name()+" was removed from the cluster. This plan makes it a member again, and undoes every later change of the membership.")
+	}
 	if g.verdict.Provisional {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("%s %s not provided. A member that is ahead loses its extra writes "+
 			"with this plan.", prose.Join(g.verdict.Missing), prose.Verb(len(g.verdict.Missing), "was", "were")))
@@ -225,6 +228,9 @@ func (g *group) nextMembership(w *member, dir *repairedDirectory) *membership {
 	}
 	out := &membership{}
 	c := cmp.Or(w.OwnMembers, g.reference)
+	if w.Node.Member == "no" { // only --choose gets here: the cluster returns to the time before the removal
+		_, c = w.configuration()
+	}
 	if c == nil || len(c.Servers) == 0 {
 		if c = dir.Config; c == nil {
 			return out

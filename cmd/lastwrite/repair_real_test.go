@@ -49,6 +49,18 @@ func TestRepairedDirectoriesRun(t *testing.T) {
 	}
 }
 
+// TestChosenFormerMemberRuns continues from a node that had been removed, as --choose allows for every node that starts.
+func TestChosenFormerMemberRuns(t *testing.T) {
+	lib := reallib.Available(t)
+	c := fixtures.Open(t, "cowsql", "removed-node-directory")
+	r := &repairTest{lib: lib, c: c, input: c.Dir}
+	r.remember(t)
+	w := r.carryOut(t, r.report(t).Clusters[0], analyze.Plan{ID: "continue-from-n4", Base: "n4", Chosen: true})
+	assert.NotEmpty(t, w.file.Plan.Loses)
+	assert.Equal(t, []string{"n1", "n2", "n3", "n4"}, w.written())
+	w.together(t)
+}
+
 // TestRepairsOfOneNode repeats the repairs that the real library accepted when
 // the cases were recorded, from nothing but the node's own directory.
 func TestRepairsOfOneNode(t *testing.T) {
@@ -135,7 +147,7 @@ func (r *repairTest) carryOut(t *testing.T, cluster analyze.Cluster, p analyze.P
 	dir := t.TempDir()
 	file, out := filepath.Join(dir, "PLAN.json"), filepath.Join(dir, "out")
 	args := []string{"plan", r.input, "--cluster", cluster.ID, "--plan", p.ID, "-o", file}
-	if !cluster.Verdict.Decided {
+	if !cluster.Verdict.Decided || p.Chosen {
 		args = append(args, "--choose", p.Base)
 	}
 	r.run(t, args...)

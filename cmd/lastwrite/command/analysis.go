@@ -193,7 +193,7 @@ func (a *analysis) conclude(ctx context.Context, o *inputOptions) (err error) {
 	case !isMissing:
 		return err
 	case o.Plan == "":
-		return usage("no plan continues from %q; available: %s", o.Choose, oneOf(missing.Available))
+		return a.noPlanFrom(o.Choose, missing.Available)
 	case missing.IsTied:
 		return usage("--plan %s fits several plans, whose nodes differ only in their names\n"+
 			"look up the report's node in the file that ends with %s, and select its plan: %s", o.Plan, keySuffix, oneOf(missing.Available))

@@ -15,6 +15,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/conclude"
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
@@ -175,7 +176,15 @@ func (o *planOptions) pick(a *analysis) (*analyze.Cluster, *analyze.Plan, error)
 		}
 		return c, p, nil
 	}
-	return nil, nil, usage("no plan continues from %q; available: %s", o.Choose, oneOf(ids))
+	return nil, nil, a.noPlanFrom(o.Choose, ids)
+}
+
+// noPlanFrom refuses --choose, with the gravest finding about that node as the reason.
+func (a *analysis) noPlanFrom(node string, available []string) error {
+	findings := analyze.Gather(a.result.Clusters, func(c analyze.Cluster) []analyze.Finding { return c.Findings })
+	gravest := lists.First(findings, func(f analyze.Finding) bool { return f.Node == node && f.Severity != analyze.Info })
+	reason := prose.If(gravest.ID != "", "\n%s: %s (lastwrite explain %s)", node, gravest.Title, gravest.ID)
+	return usage("no plan continues from %q; available: %s%s", node, oneOf(available), reason)
 }
 
 // commandLine is the inputs as they were given, for a shell.
