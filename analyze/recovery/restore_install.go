@@ -89,7 +89,8 @@ func moveOutsideFiles(from, to string) shell.Code {
 		[]string{`-o -type f -name "$(basename "$BINLOG" | cut -d . -f 1).*"`, `-o -name "${INDEX##*/}" \)`, `-exec mv -t "` + to + `" {} + || exit`})...)
 	return shell.Loop(shell.Cmd("for dir in "+strings.Join(dirs, " ")), shell.Seq(
 		shell.Cmd(`[ ! "$dir" -ef "$DATA" ] || continue`),
-		shell.Cmd(`[ -d "$dir" ] || { mkdir -p "$dir" && chown "$OWNER" "$dir"; }; mkdir -p "`+strings.Join(slices.DeleteFunc([]string{from, to}, isOwnDirectory), `" "`)+`"`),
+		shell.Cmd(`[ -d "$dir" ] || { mkdir -p "$dir" && chown "$OWNER" "$dir"; }; mkdir -p "`+
+			strings.Join(slices.DeleteFunc([]string{from, to}, isOwnDirectory), `" "`)+`"`),
 		find))
 }
 
@@ -105,10 +106,13 @@ func (r *restoreRun) initializeMySQL(h restoreHost) shell.Code {
 		shell.Cmd(`rm -r "$new"`))
 }
 
+// unfinishedWord is the path of UnfinishedRestoreFile for the shell.
+const unfinishedWord = `"$DATA/` + UnfinishedRestoreFile + `"`
+
 // install fills the empty directories. Until the end of the replay, a bootstrap fails.
 func (r *restoreRun) install() Action {
 	h := r.first
-	code := []shell.Code{h.requireStopped(), shell.Cmd("[ ! -e " + markerInstalling + " ] && touch " + markerInstalling + ` "$DATA/` + UnfinishedRestoreFile + `" && sync .`)}
+	code := []shell.Code{h.requireStopped(), shell.Cmd("[ ! -e " + markerInstalling + " ] && touch " + markerInstalling + " " + unfinishedWord + " && sync .")}
 	if r.hasSQL() && r.startsNewCluster() {
 		code = append(code, shell.Cmd(`printf '%s\n' 'seqno: -1' 'safe_to_bootstrap: 0' > `+r.stateFile("grastate.dat")))
 	}
@@ -173,5 +177,5 @@ func (r *restoreRun) finish() shell.Code {
 		}
 	}
 	flushed := `"$DATA"` + prose.If(r.first.hasPrograms(), ` "$SYSTEM" "$UNDO" "$REDO" "$ARIA"`)
-	return shell.AndFilled(append(code, shell.Cmd(`chown -R "$OWNER" `+owned), shell.Cmd("sync -f "+flushed), shell.Cmd(`rm "$DATA/`+UnfinishedRestoreFile+`"`))...)
+	return shell.AndFilled(append(code, shell.Cmd(`chown -R "$OWNER" `+owned), shell.Cmd("sync -f "+flushed), shell.Cmd("rm "+unfinishedWord))...)
 }

@@ -41,7 +41,8 @@ func (r *restoreRun) prepare() Action {
 		inImage = r.first.defineInImage("")
 	}
 	a := r.stage(r.first, s.Marker(), MarkerReady, startOver,
-		shell.Cmd(programs+"umask 077 && rm -rf files data"), inImage, shell.And(s.unpacks...), shell.And(code...), shell.Cmd("rm -rf copy files "+markerCopied+" && sync -f ."))
+		shell.Cmd(programs+"umask 077 && rm -rf files data"), inImage, shell.And(s.unpacks...), shell.And(code...),
+		shell.Cmd("rm -rf copy files "+markerCopied+" && sync -f ."))
 	a.Does = prose.Join(does)
 	a.Why = "the grep lines fail if it is not the analyzed backup"
 	return a

@@ -38,7 +38,8 @@ func (r *restoreRun) replay() []Action {
 	if len(r.logs) > 0 {
 		does = append(does, "replay "+prose.Either(r.dump == "", prose.Count(r.Set.Transactions, "transaction"), "the logs"))
 	}
-	a := r.stage(h, MarkerInstalled, MarkerReplayed, startOver, shell.AndFilled(shell.Cmd("[ -e "+DecodedSQL+" ]"), h.requireStopped()), h.asServer(r.runPrivateServer()), r.finish())
+	isReady := shell.AndFilled(shell.Cmd("[ -e "+DecodedSQL+" ]"), h.requireStopped())
+	a := r.stage(h, MarkerInstalled, MarkerReplayed, startOver, isReady, h.asServer(r.runPrivateServer()), r.finish())
 	a.Why = "the server is closed to clients" + prose.If(r.startsNewCluster(), ". %s", prose.Sentence(newHistory)) +
 		prose.If(r.dump == "" && h.hasPrograms(), ". If the login fails, put the password from the time of the backup into ~/.my.cnf, and paste this again")
 	a.Does = prose.Join(does)

@@ -41,7 +41,8 @@ func (r *Recovery) restore(b *bytes.Buffer, sites []analyze.Site, uses features)
 		members = fmt.Sprint(len(sites))
 	}
 	b.WriteString("\n# The restore: the node that receives the backup, and the start of the new cluster UUID.\n")
-	fmt.Fprintf(b, "base=%s restore_id=%s restore_members='%s' last_marker=%s marked=0\n", nodeNumbers(r.Plan.Restore.Hosts[:1], sites), all.ID, members, all.LastMarker)
+	fmt.Fprintf(b, "base=%s restore_id=%s restore_members='%s' last_marker=%s marked=0\n",
+		nodeNumbers(r.Plan.Restore.Hosts[:1], sites), all.ID, members, all.LastMarker)
 	fmt.Fprintf(b, "backup_directory=%s first_directory=$PWD\n", recovery.Quote(cmp.Or(r.Directory, ".")))
 	b.WriteString("\n# leaves names the marker of the next command.\nleaves() { marker=$1 marked=$((count + 1)); }\n\nselect_work() {\ncase $1 in\n")
 	for i, dir := range directories {
@@ -50,7 +51,8 @@ func (r *Recovery) restore(b *bytes.Buffer, sites []analyze.Site, uses features)
 	b.WriteString("esac\n}\n")
 	fmt.Fprintf(b, "\ncopy_backup() {\n%s\n}\n", all.Send)
 	fmt.Fprintf(b, "\n# move_outside_files FROM TO takes prefixes of the directories that options name.\n"+
-		"# shellcheck disable=SC2153,SC2154,SC3013 # the first step writes these variables; all shells have -ef\nmove_outside_files() {\n%s\n}\n", cmp.Or(all.MoveOutside, "true"))
+		"# shellcheck disable=SC2153,SC2154,SC3013 # the first step writes these variables; all shells have -ef\n"+
+		"move_outside_files() {\n%s\n}\n", cmp.Or(all.MoveOutside, "true"))
 }
 
 // stepNodes returns the nodes that run a step. The first node of a restore takes the copy of the backup.
