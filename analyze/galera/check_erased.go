@@ -33,7 +33,7 @@ type erasure struct {
 func checkErased(g *group) check.Problems {
 	signs := []func(*model) (erasure, bool){g.abortBeforeSST}
 	if len(g.up) == 0 { // the answer for a running cluster says that earlier outages were not checked
-		signs = append(signs, g.viewBeforeSST, g.historyBeforeSST, g.failedJoinAfterBootstrap, g.tablesBeforeHistory)
+		signs = append(signs, g.viewBeforeSST, g.historyBeforeSST, g.sstAfterBootstrap, g.tablesBeforeHistory)
 	}
 	var found []erasure
 	for _, m := range lists.Where(g.usable(), func(m *model) bool { return m.Overwritten == nil && m.Backup == nil }) {
@@ -181,45 +181,35 @@ func (m *model) hasLongHistory() bool {
 	return !m.isRecent(created) || time.Unix(latest, 0).Sub(created) >= erasureNotice || slices.ContainsFunc(processes, isLateStart)
 }
 
-// failedJoinAfterBootstrap is for a node without a log. To the others, its abort is a view with it that one without it follows.
-func (g *comparison) failedJoinAfterBootstrap(m *model) (erasure, bool) {
+// sstAfterBootstrap is for a node without a log. Another node was bootstrapped although this one was in its last view, and so
+// may have been ahead. An IST would have left the write sets before that bootstrap in its gcache.
+func (g *comparison) sstAfterBootstrap(m *model) (erasure, bool) {
 	if m.Log.File != "" || g.hasOtherBranchWithout(m, 0) {
 		return erasure{}, false
 	}
 	for _, o := range lists.Where(g.usable(), func(o *model) bool { return o != m && o.UUID == m.UUID && g.relation(o, m).Diverge == 0 }) {
-		view := o.failedFirstJoin(m)
-		if view == nil || !m.Span.Floor.Exceeds(view.Seqno) || !o.isRecentSeqno(view.Seqno) {
-			continue
-		}
-		if _, hasJoinedByIST := m.Cache.At(view.Seqno - 1); !hasJoinedByIST {
-			sign := fmt.Sprintf("failed to join at %s, after a node was bootstrapped that had not left the cluster last, and joined later. "+
-				"Its error log would show whether it was ahead", prose.Seqno(view.Seqno))
-			return erasure{m, sign, witnessedView{view, o}.evidence()}, true
+		for _, view := range g.bootstrapsWithout(m, o) {
+			_, hasJoinedByIST := m.Cache.At(view.Seqno - 1)
+			if m.Span.Floor.Exceeds(view.Seqno) && !hasJoinedByIST && o.isRecentSeqno(view.Seqno) {
+				sign := fmt.Sprintf("may have received an SST after a node was bootstrapped at %s that had not left the cluster last. "+
+					"The error logs of that time would show whether any node was ahead", prose.Seqno(view.Seqno))
+				return erasure{m, sign, witnessedView{view, o}.evidence()}, true
+			}
 		}
 	}
 	return erasure{}, false
 }
 
-// failedFirstJoin returns the latest view that a joiner entered first after a forced bootstrap, and left before any write; nil if there is none.
-func (m *model) failedFirstJoin(joiner *model) (failed *ondisk.Sighting) {
-	views := m.primaryViews()
-	isAwaited := false
-	for i, view := range views {
-		hasJoiner := slices.ContainsFunc(view.Members, joiner.is)
-		if m.isBootstrap(view) {
-			isAwaited = !hasJoiner && (isAwaited || len(views[i-1].Members) > 1)
-		}
-		if !isAwaited || !hasJoiner {
-			continue
-		}
-		isAwaited = false
-		for next := i + 1; next < len(views) && views[next].Seqno == views[next-1].Seqno+1 && !m.isBootstrap(views[next]); next++ {
-			if !slices.ContainsFunc(views[next].Members, joiner.is) {
-				failed = view
-			}
+// bootstrapsWithout returns the bootstraps of other nodes in a witness's history, if m may have been in the view before them.
+func (g *comparison) bootstrapsWithout(m, witness *model) (bootstraps []*ondisk.Sighting) {
+	views := witness.primaryViews()
+	for i := 1; i < len(views); i++ {
+		mayBeLeftOut := len(views[i-1].Members) > 1 && !g.excludes(views[i-1], m) && !slices.ContainsFunc(views[i].Members, m.is)
+		if mayBeLeftOut && witness.isBootstrap(views[i]) {
+			bootstraps = append(bootstraps, views[i])
 		}
 	}
-	return failed
+	return bootstraps
 }
 
 // isRecentSeqno reports whether the write sets after a seqno span less than erasureNotice.

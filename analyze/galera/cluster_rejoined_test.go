@@ -100,3 +100,21 @@ func TestNewUUIDOnOlderTablesMakesTheLossUnknown(t *testing.T) {
 	old[0].Node.Observed.Last = &analyze.LastRun{End: created.Add(erasureNotice)}
 	assert.Empty(t, doubt(old), "that bootstrap is no part of this incident")
 }
+
+func TestSSTAfterAForcedBootstrapMakesTheLossUnknown(t *testing.T) {
+	joined := slices.Concat(members("n1", "n2"), writes("together", 5))
+	doubt := func(lastView []action, joinsByIST bool) string {
+		history := slices.Concat(members("n1", "n2"), writes("common", 10), lastView, members("n1"), writes("later", 6), joined)
+		bootstrapped := node(t, "n1", 1, history).with(nodeNamed("n1"))
+		bootstrapped.Sightings[2].Members[0].UUID = uuid(t, historyB) // a new process
+		joiner := node(t, "n2", 20, joined)
+		if joinsByIST {
+			joiner = node(t, "n2", 1, history)
+			joiner.Sightings[2].Members[0].UUID = uuid(t, historyB)
+		}
+		return judged(t, analyze.Options{}, bootstrapped, joiner.with(nodeNamed("n2")))[0].Plans[0].Unproven
+	}
+	assert.Contains(t, doubt(members("n1", "n2"), false), "n2")
+	assert.Empty(t, doubt(members("n1", "n2"), true), "the gcache of n2 has the whole history")
+	assert.Empty(t, doubt(members("n1"), false), "n1 had left the cluster last")
+}

@@ -94,7 +94,8 @@ func (tr *trial) carryOut(plan analyze.Plan) error {
 			err = replay(nodes[0])
 		case c.Changes:
 			for i := 0; i < len(nodes) && err == nil; i++ {
-				err = nodes[i].Shell(tr.Context(), hostFunctions+strings.ReplaceAll(c.Run, "/var/lib/mysql", nodes[i].Dir))
+				paths := strings.NewReplacer("/var/lib/mysql", nodes[i].Dir, " /var/lib ", " "+filepath.Dir(nodes[i].Dir)+" ")
+				err = nodes[i].Shell(tr.Context(), hostFunctions+paths.Replace(c.Run))
 			}
 		case work.Server == analyze.Forms:
 			err = tr.startAsUnit(nodes, "--wsrep-new-cluster")
