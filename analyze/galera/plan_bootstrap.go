@@ -116,7 +116,24 @@ func prepareNodes(g *group, base *model, actions []nodeAction) (edits, copies, e
 		edits, views = append(edits, g.withoutRecoveredSeqno(a, base).edits(a.model == base)...), append(views, view...)
 		copies = append(append(copies, setup...), a.installCopy()...)
 	}
-	return append(edits, views...), copies, emptying
+	return append(withSharedCommandFirst(edits), views...), copies, emptying
+}
+
+// withSharedCommandFirst moves a command to the front if the changes of several nodes begin with it. Those nodes then share
+// that step, and also equal edits after it.
+func withSharedCommandFirst(edits []recovery.Action) []recovery.Action {
+	var shared, rest []recovery.Action
+	hasBegun := map[string]bool{}
+	for _, a := range edits {
+		isCommand := a.Op == recovery.Run && a.To == "" && !a.Code.IsEmpty()
+		if isCommand && !hasBegun[a.Host.Node] && a.Code.Line() == edits[0].Code.Line() {
+			shared = append(shared, a)
+		} else {
+			rest = append(rest, a)
+		}
+		hasBegun[a.Host.Node] = true
+	}
+	return append(shared, rest...)
 }
 
 // withSingleNodeView adds the gvwstate.dat with which a container of w forms the cluster.
