@@ -43,6 +43,7 @@ func (j *ErrorLog) servedAlone(log *serverlog.Log) {
 	}
 	var version, memberVersion string // of the current run, and of the last one in a cluster
 	var local serverlog.Position      // before the current state transfer
+	isIncremental := false            // the current state transfer is an IST
 	kinds := []serverlog.Kind{
 		serverlog.Start, serverlog.Connected, serverlog.ServedAlone, serverlog.NewGroup,
 		serverlog.TransferRequired, serverlog.SSTInstalled, serverlog.SSTReceived,
@@ -51,6 +52,7 @@ func (j *ErrorLog) servedAlone(log *serverlog.Log) {
 		switch e.Kind {
 		case serverlog.Start:
 			version, local = e.Text, serverlog.Position{}
+			isIncremental = false
 		case serverlog.Connected:
 			memberVersion = version
 			if j.Unreplicated != nil {
@@ -60,9 +62,12 @@ func (j *ErrorLog) servedAlone(log *serverlog.Log) {
 			j.addUnreplicated(e, prose.If(memberVersion != "" && ReleaseOf(version) != ReleaseOf(memberVersion), "%s", version))
 		case serverlog.TransferRequired:
 			local = e.Position
+			isIncremental = false
 		default:
 			// The SST script also runs for an IST, and then reports the node's own position as received.
-			if incremental := e.Kind != serverlog.NewGroup && local.Set && local == e.Position; !incremental {
+			// The later line "SST succeeded" can already have a position of that IST (measured with MariaDB 10.11).
+			isIncremental = e.Kind != serverlog.NewGroup && (isIncremental || local.Set && local == e.Position)
+			if !isIncremental {
 				j.Unreplicated, j.Copied = nil, e.Time
 				if e.Kind != serverlog.NewGroup && e.Position.Set {
 					j.LastSST = newStatement(e, e.Position)

@@ -38,6 +38,10 @@ func TestRunsWithoutGalera(t *testing.T) {
 		"upgrade with more writes": {log: member("10.11.9") + alone("11.8.2", 40), upgradeInfo: "11.8.2-MariaDB", unreplicated: true},
 		"new release, no upgrade":  {log: member("10.11.9") + alone("11.8.2", 6), upgradeInfo: "10.11.9-MariaDB", unreplicated: true},
 		"few writes, same release": {log: member("11.8.2") + alone("11.8.2", 6), upgradeInfo: "11.8.2-MariaDB", unreplicated: true},
+		"then an IST that overtakes a line": {
+			log:          alone("10.11.9", 30) + member("10.11.9") + transfer(64) + line("WSREP: SST succeeded for position %s:65", historyA),
+			unreplicated: true,
+		},
 		"writes, then an upgrade": {
 			log: member("10.11.9") + alone("10.11.9", 4) + member("10.11.9") + alone("11.8.2", 6), upgradeInfo: "11.8.2-MariaDB", unreplicated: true,
 		},
