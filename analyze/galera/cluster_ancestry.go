@@ -51,9 +51,12 @@ func (g *comparison) relateByViews() {
 func (g *comparison) completeRelation(a, b *model) relation {
 	r := g.relation(a, b)
 	lower, higher := byPosition(a, b)
+	logged, hasRejoined := g.loggedFork(a, b, r)
 	switch {
 	case a.UUID != b.UUID || a.UUID.IsZero():
 		return r
+	case hasRejoined:
+		return relation{Diverge: logged.Seqno, Separated: logged, HasRejoined: true, AMay: 1, BMay: 1}
 	case r.Diverge > 0, r.Overlap && !lower.Cache.Tally(r.To+1, lower.Span.Last()).MayHold():
 		r.Ancestry = byWriteSets
 		if view, ok := g.viewBeforeOverlap(a, b, r); ok {

@@ -14,6 +14,8 @@ type relation struct {
 
 	Ancestry  ancestry
 	Separated witnessedView // the proof of Diverge, where the caches have none
+	// HasRejoined says that both went on together after Diverge, and no cache shows from when. Their own writes cannot be counted.
+	HasRejoined bool
 }
 
 // reversed returns the relation with its sides exchanged.

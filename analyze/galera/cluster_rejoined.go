@@ -4,7 +4,10 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/galera"
+	"github.com/lastwrite/lastwrite/parse/serverlog"
 )
 
 // A node that is ahead of a bootstrap joins by IST once the new cluster has passed its seqno. It keeps its own write sets, skips
@@ -60,4 +63,50 @@ func lastDifference(a, b *model, r relation) uint64 {
 		}
 	}
 	return beforeEqual
+}
+
+// loggedFork returns the view in which one of two stopped nodes committed apart from the other before it joined by IST.
+// It is for caches that begin after that view, and so are equal.
+func (g *comparison) loggedFork(a, b *model, r relation) (witnessedView, bool) {
+	if r.Diverge > 0 || a.UUID != b.UUID || a.isUp() || b.isUp() {
+		return witnessedView{}, false
+	}
+	for _, pair := range [][2]*model{{a, b}, {b, a}} {
+		m := pair[0]
+		rivals := map[uint64]*ondisk.Sighting{}
+		for _, view := range pair[1].viewsSinceSST() {
+			rivals[view.Seqno] = view
+		}
+		for _, view := range m.viewsSinceSST() {
+			rival := rivals[view.Seqno]
+			isCompared := r.Overlap && r.From <= view.Seqno
+			if !isCompared && rival != nil && !sharesRun(rival.Processes(), view.Processes()) && m.hasLoggedWritesIn(view) {
+				return witnessedView{view, m}, true
+			}
+		}
+	}
+	return witnessedView{}, false
+}
+
+// viewsSinceSST returns the views that the node's tables have gone through. That takes a log which reaches its last view.
+func (m *model) viewsSinceSST() []*ondisk.Sighting {
+	last := m.lastView()
+	if last == nil || !slices.ContainsFunc(m.Log.Views, func(s ondisk.Sighting) bool { return s.Seqno == last.Seqno }) {
+		return nil
+	}
+	sst := m.Log.LastSST
+	return lists.Where(m.primaryViews(), func(s *ondisk.Sighting) bool {
+		return sst == nil || s.Source.File == sst.File && s.Source.Offset > sst.Offset
+	})
+}
+
+// hasLoggedWritesIn reports whether the log states a position after a view, and before any later view.
+func (m *model) hasLoggedWritesIn(view *ondisk.Sighting) bool {
+	isAfter := func(at parse.Span) bool { return at.File == view.Source.File && at.Offset > view.Source.Offset }
+	next := lists.First(m.Log.Views, func(s ondisk.Sighting) bool { return s.Primary && s.Seqno > view.Seqno && isAfter(s.Source) })
+	return slices.ContainsFunc(m.Log.Bounds, func(b ondisk.LogLine) bool {
+		isInView := isAfter(b.Span) && b.Offset < next.Source.Offset && uint64(b.Seqno) < next.Seqno
+		mayIncludeIST := b.Field == string(serverlog.SSTInstalled) || b.Field == string(serverlog.ISTReceived)
+		return isInView && !mayIncludeIST && b.UUID == view.UUID && uint64(b.Seqno) > view.Seqno
+	})
 }

@@ -118,3 +118,36 @@ func TestSSTAfterAForcedBootstrapMakesTheLossUnknown(t *testing.T) {
 	assert.Empty(t, doubt(members("n1", "n2"), true), "the gcache of n2 has the whole history")
 	assert.Empty(t, doubt(members("n1"), false), "n1 had left the cluster last")
 }
+
+func TestLogsShowASilentISTThatTheCachesHaveLost(t *testing.T) {
+	at := func(offset int64) parse.Span { return parse.Span{File: "error.log", Offset: offset} }
+	both := []ondisk.Peer{{UUID: uuid(t, historyA), Name: "n1"}, {UUID: uuid(t, historyB), Name: "n2"}}
+	// Each node was alone from seqno 10 on. They met at seqno 30, where their caches begin.
+	analyzed := func(change func(n2 maker)) analyze.Cluster {
+		nodes := lists.Map(both, func(p ondisk.Peer) maker {
+			m := node(t, p.Name, 31, writes("together", 5)).with(nodeNamed(p.Name))
+			view := func(seqno uint64, members ...ondisk.Peer) ondisk.Sighting {
+				change := ondisk.ViewChange{Primary: true, Members: members}
+				return ondisk.Sighting{UUID: m.Engine.UUID, Seqno: seqno, Source: at(int64(seqno)), ViewChange: change}
+			}
+			m.Log.File = "error.log"
+			m.Log.Views = []ondisk.Sighting{view(5, both...), view(10, p), view(30, both...)}
+			m.MergeViews()
+			return m
+		})
+		nodes[1].Log.Bounds = []ondisk.LogLine{{Span: at(20), UUID: nodes[1].Engine.UUID, Seqno: 14}}
+		change(nodes[1])
+		return judged(t, analyze.Options{}, nodes...)[0]
+	}
+	forked := analyzed(func(maker) {})
+	assert.False(t, forked.Verdict.Decided)
+	assert.Contains(t, findingIDs(forked, ""), "LWG015")
+	for _, p := range forked.Plans {
+		assert.Equal(t, analyze.LosesData, recovery.LossesOf(&forked, &p).Kind)
+		assert.Zero(t, recovery.LossesOf(&forked, &p).Entries, "no file counts them")
+	}
+
+	assert.True(t, analyzed(func(n2 maker) { n2.Log.Bounds[0].Seqno = 10 }).Verdict.Decided, "n2 committed nothing of its own")
+	overwrite := func(n2 maker) { n2.Log.LastSST = &ondisk.LogLine{Span: at(25), UUID: n2.Engine.UUID, Seqno: 30} }
+	assert.True(t, analyzed(overwrite).Verdict.Decided, "an SST has made them equal")
+}

@@ -27,6 +27,9 @@ func compareWithBase(g *group, m, base *model) plan.Comparison {
 	case m.UUID != base.UUID: // no comparison extracts them: uncountedWrites saves what its cache holds
 		text := fmt.Sprintf("the writes in its own history %s that %s does not have", m.historyName(), base.name())
 		return plan.Comparison{Relation: plan.Forked, Losses: []analyze.Loss{{Node: m.name(), Text: text, Unextractable: true}}}
+	case r.HasRejoined:
+		text := fmt.Sprintf("the writes from %s on that %s does not have; no gcache holds them", prose.Seqno(r.Diverge), base.name())
+		return plan.Comparison{Relation: plan.Forked, Losses: []analyze.Loss{{Node: m.name(), Text: text, Unextractable: true}}}
 	case g.conflict(m, base) && g.sharedAfterFork(m, base) > 0 && m.withoutShared(r.A, base).Data()+r.AMay == 0 && !r.Open:
 		return plan.Ancestor(g.sharedHistory(m, base)) // it only lacks write sets below its position
 	case g.conflict(m, base), r.Diverge > 0 && r.A.Data()+r.AMay > 0:
