@@ -189,6 +189,20 @@ func TestOnlyTheHelpersOfADonorExplainATransfer(t *testing.T) {
 	}
 }
 
+func TestStopDuringAStartIsNoFailure(t *testing.T) {
+	const (
+		cancelled = "systemd[1]: incus.service: Control process exited, code=killed, status=15/TERM"
+		failed    = "systemd[1]: incus.service: Failed with result 'signal'."
+		stopped   = "systemd[1]: Stopped incus.service - Incus - Main daemon."
+		timedOut  = "systemd[1]: incus.service: start-post operation timed out. Terminating."
+	)
+	after := func(lines ...string) *Status {
+		return assessNextTo(servingPeer(), Evidence{Facts: &Facts{Manager: unit(UnitFailed, 0)}, Log: journal(lines...)})
+	}
+	assert.Nil(t, after(incusStart, cancelled, failed, stopped).Cause)
+	assert.Equal(t, Failed, after(incusStart, timedOut, cancelled, failed).State, "systemd sends the same signal after a timeout")
+}
+
 func TestNoPrimaryComponentBesideServingMembers(t *testing.T) {
 	const gaveUp = "mariadbd[7]: [ERROR] WSREP: failed to open gcomm backend connection: 110: failed to reach primary view"
 	s := assessNextTo(servingPeer(), Evidence{Log: journal(goodRun, begin, connecting, gaveUp, unitFailed)})

@@ -277,6 +277,8 @@ func (a *Attempt) followUnit(m milestone) {
 		if a.EndedBy == "" || a.EndedBy == Signal && a.End.Sub(a.lastAt[unitKilled]) <= warningGap { // the kill completed this stop
 			a.EndedBy = Operator
 		}
+	case unitCommandCancelled: // a stop during the start goes straight to SIGTERM, without "Stopping" (systemd src/core/service.c service_stop)
+		a.EndedBy = cmp.Or(a.EndedBy, Operator)
 	case unitExited, unitFailed:
 		a.fail()
 	default:

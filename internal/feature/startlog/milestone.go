@@ -47,6 +47,7 @@ const (
 	unitStopped
 	unitTimedOut
 	unitCommandFailed
+	unitCommandCancelled
 	unitSetupFailed
 	unitDependencyFailed
 	unitOutOfMemory

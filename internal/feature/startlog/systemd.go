@@ -37,6 +37,7 @@ var unitMessages = []struct {
 	{unitOutOfMemory, regexp.MustCompile(`killed by the oom killer|^failed with result 'oom-kill'`)},
 	{unitSetupFailed, regexp.MustCompile(`^failed at step |^failed to load environment files|^failed to (?:spawn|run) 'start`)},
 	{unitCommandFailed, regexp.MustCompile(`^control process exited, code=exited,? status=[1-9]`)},
+	{unitCommandCancelled, regexp.MustCompile(`^control process exited, code=killed,? status=15\b`)},
 	{unitKilled, regexp.MustCompile(`^main process exited, code=killed, status=9/`)},
 	{unitExited, regexp.MustCompile(`^main process exited, code=(?:killed|dumped|exited, status=[1-9])`)},
 	{unitFailed, regexp.MustCompile(`^failed with result|^entered failed state`)},

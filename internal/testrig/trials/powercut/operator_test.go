@@ -201,11 +201,7 @@ func (tr *trial) execute(r report, present []*host) {
 	}
 	out, _ := tr.shell("lastwrite plan " + r.arguments + targets + " -o " + name)
 	require.FileExists(tr, filepath.Join(tr.dir, name), out)
-	line := "exec sh " + name + " --yes"
-	if *hasMistakes && slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return c.Task() != "" }) {
-		line = "yes '' | sh " + name // a kill can hit a restart, and the answer then asks to remove the cause of that failed start
-	}
-	out, status := tr.shell(line)
+	out, status := tr.shell("exec sh " + name + " --yes")
 	require.Zero(tr, status, "recover.sh has stopped:\n%s", out)
 	tr.hasAcceptedLoss = tr.hasAcceptedLoss || oracle.FormOf(r.Answer.Loses) != oracle.NothingLost
 	tr.count("recoveries by recover.sh")
