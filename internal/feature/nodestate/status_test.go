@@ -199,7 +199,8 @@ func TestStopDuringAStartIsNoFailure(t *testing.T) {
 	after := func(lines ...string) *Status {
 		return assessNextTo(servingPeer(), Evidence{Facts: &Facts{Manager: unit(UnitFailed, 0)}, Log: journal(lines...)})
 	}
-	assert.Nil(t, after(incusStart, cancelled, failed, stopped).Cause)
+	assert.Equal(t, Stopped, after(incusStart, cancelled, failed, stopped).State)
+	assert.Nil(t, journal(incusStart, cancelled, failed, stopped).Last().Error)
 	assert.Equal(t, Failed, after(incusStart, timedOut, cancelled, failed).State, "systemd sends the same signal after a timeout")
 }
 

@@ -278,9 +278,14 @@ func (a *Attempt) followUnit(m milestone) {
 			a.EndedBy = Operator
 		}
 	case unitCommandCancelled: // a stop during the start goes straight to SIGTERM, without "Stopping" (systemd src/core/service.c service_stop)
-		a.EndedBy = cmp.Or(a.EndedBy, Operator)
+		if a.EndedBy == "" {
+			a.stop(Stopping)
+			a.EndedBy = Operator
+		}
 	case unitExited, unitFailed:
-		a.fail()
+		if isCancelled := a.seen[unitCommandCancelled] && a.EndedBy == Operator; !isCancelled {
+			a.fail()
+		}
 	default:
 		a.intervene(m)
 	}
