@@ -149,7 +149,12 @@ func pause(ctx context.Context, d time.Duration) {
 
 // Stop shuts the server of a host down cleanly.
 func (c *Cluster) Stop(ctx context.Context, h *testhost.Host) error {
-	return h.Run(ctx, "systemctl stop "+c.units)
+	return h.Run(ctx, c.stopCommand())
+}
+
+// stopCommand tries twice: a client that reaches the socket during the stop starts the service, which cancels the job.
+func (c *Cluster) stopCommand() string {
+	return "systemctl stop " + c.units + " || systemctl stop " + c.units
 }
 
 // Crash kills the servers of these nodes, or of all, and leaves the hosts running.
@@ -165,7 +170,7 @@ func (c *Cluster) Crash(ctx context.Context, nodes []string) error {
 		return err
 	}
 	return testhost.Each(hosts, func(h *testhost.Host) error {
-		return h.Run(ctx, "systemctl kill --signal=KILL "+c.serverUnit(), "systemctl stop "+c.units)
+		return h.Run(ctx, "systemctl kill --signal=KILL "+c.serverUnit(), c.stopCommand())
 	})
 }
 
