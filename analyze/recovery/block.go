@@ -119,9 +119,12 @@ func pendingTest(blocks []*analyze.Block) string {
 		return ""
 	}
 	var tests []string
+	hasRenamed := false
 	for i, b := range blocks {
+		needsRename := hasRenamed && slices.Contains(b.Guards, b.Pending) // it does not hold at the start of the block
+		hasRenamed = hasRenamed || len(b.SetsAside) > 0
 		switch {
-		case b.Pending == "":
+		case b.Pending == "", needsRename && !slices.Contains(blocks[0].Guards, b.Pending):
 		case len(b.SetsAside) > 0 && i == 0: // the rename itself fails
 			return ""
 		case len(b.SetsAside) > 0, slices.Contains(blocks[0].Guards, b.Pending):
