@@ -122,8 +122,9 @@ func related(a, b *part) bool {
 	if a.Entry == nil || b.Entry == nil {
 		return false
 	}
+	isOnOneMachine := len(lists.Where(a.Entry.Nodes, isLoopback)) > 1 || len(lists.Where(b.Entry.Nodes, isLoopback)) > 1 // a plan reduces a list to one
 	for _, n := range a.Entry.Nodes {
-		if slices.Contains(b.Entry.Nodes, n) && (!isLoopback(n) || len(a.Entry.Nodes) > 1 && len(b.Entry.Nodes) > 1) {
+		if slices.Contains(b.Entry.Nodes, n) && (!isLoopback(n) || isOnOneMachine || len(a.Entry.Nodes) > 1 && len(b.Entry.Nodes) > 1) {
 			return true
 		}
 	}

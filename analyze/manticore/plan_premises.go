@@ -3,7 +3,10 @@ package manticore
 import (
 	"cmp"
 	"fmt"
+	"maps"
+	"path"
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
@@ -18,7 +21,23 @@ func (g *group) premises(base *member) []analyze.Premise {
 		analyze.NoOutsideWrites.Of("").Standing("no member changed a replicated table while it was outside the cluster"),
 		base.filesPremise(),
 		g.durabilityPremise(base),
-	}, g.lastStartPremises(base)...)
+	}, append(g.lastStartPremises(base), g.setAsidePremises(base)...)...)
+}
+
+// setAsidePremises covers the members that an unfinished recovery has reset. Their latest writes are in the binlogs and
+// RAM chunks that it renamed, so their tables no longer show what they had.
+func (g *group) setAsidePremises(base *member) (premises []analyze.Premise) {
+	for _, m := range lists.Where(g.members, func(m *member) bool { return m != base && m.zeroed() && !m.isUp() }) {
+		file := lists.First(slices.Sorted(maps.Keys(m.Host.Sizes)), func(name string) bool {
+			original := analyze.OriginalPath(path.Base(name))
+			return original != path.Base(name) && (path.Ext(original) == ".ram" || strings.HasPrefix(original, "binlog."))
+		})
+		if file != "" {
+			premises = append(premises, analyze.LatestState.Of(m.name()).Assumed(
+				"the files that a recovery has set aside on "+m.name()+" have no writes that you still need", m.Host.file(file, "set aside")...))
+		}
+	}
+	return premises
 }
 
 // lastStartPremises covers a start that may already have lost documents: that of the base, or of its donor after a boot.

@@ -161,10 +161,11 @@ func (d *directory) reset(g *group, m *member) {
 	s := galera.SavedState{Version: galera.StateVersion, Seqno: -1}
 	d.add(analyze.Step{Op: analyze.Write, File: m.statePath(), Because: "no position, so that it joins by SST", Parts: []analyze.Part{{Data: s.Encode()}}})
 	if provider.IsEditable(m.State) {
-		d.edits[m.statePath()] = []recovery.Action{{
-			Op: recovery.Edit, Lines: provider.StateLines(s, "uuid", "seqno", "safe_to_bootstrap"), Guards: m.stateGuards(),
-			Why: "reset the position, so that the node gets a full copy",
-		}}
+		edit := recovery.Action{Op: recovery.Edit, Guards: m.stateGuards(), Why: "reset the position, so that the node gets a full copy"}
+		if m.State.SavedState != s || m.isUp() { // an interrupted recovery may have done it
+			edit.Lines = provider.StateLines(s, "uuid", "seqno", "safe_to_bootstrap")
+		}
+		d.edits[m.statePath()] = []recovery.Action{edit}
 	}
 	if m.Cache != nil {
 		d.drop(m.Cache.File, recovery.Action{Op: recovery.SetAside, Why: "the write sets in it may not belong to the history that the node joins"})

@@ -30,24 +30,13 @@ import (
 func TestCutPlans(t *testing.T) {
 	fixtures.FullTier(t)
 	for _, family := range bundledFamilies {
-		for _, name := range cutCases(family) {
+		for _, name := range fixtures.Cases(family) {
 			t.Run(family+"/"+name, func(t *testing.T) {
 				t.Parallel()
 				cutPlan(t, fixtures.Open(t, family, name))
 			})
 		}
 	}
-}
-
-// cutCases returns all cases of a family, or a short one whose plan changes files if the tests take samples.
-func cutCases(family string) []string {
-	if os.Getenv(fixtures.SampleVariable) == "" {
-		return fixtures.Cases(family)
-	}
-	return map[string][]string{
-		"cowsql": {"closed-segment-checksum-middle"}, "galera": {"minority-pc-bootstrap"},
-		"manticore": {"all-killed-one-behind"}, "wesql-synthetic": {"bit-rot-and-missing-file"},
-	}[family]
 }
 
 var installedCases = map[string]string{
@@ -303,7 +292,7 @@ func (h *cutHosts) plan(earlier *cutRecovery, installsCopies bool) *cutRecovery 
 	c := &a.result.Clusters[0]
 	require.NotEmpty(h, c.Plans, c.Answer.Headline)
 	at := 0
-	if earlier != nil && c.Answer.Kind == analyze.Choose {
+	if earlier != nil && (c.Answer.Kind == analyze.Choose || c.Plans[0].ID == "decide") {
 		at = max(0, slices.IndexFunc(c.Plans, func(p analyze.Plan) bool { return p.Base == earlier.Base }))
 	}
 	r := &cutRecovery{Plan: c.Plans[at], cluster: c, hosts: h.dir, work: h.TempDir()}
@@ -374,7 +363,9 @@ func (h *cutHosts) continueTo(whole *cutHosts, original *cutRecovery, story stri
 	if h.state(false) == whole.state(false) {
 		return
 	}
-	want, got := whole.outcome(), h.outcome()
+	bootstraps := slices.ContainsFunc(next.Commands, func(c analyze.Command) bool { return c.Work != nil && c.Work.Server == analyze.Forms })
+	want := whole.outcome(bootstraps)
+	got := h.outcome(bootstraps)
 	assert.Equal(h, want.history, got.history, "after %s", story)
 	assert.GreaterOrEqual(h, got.index, want.index, "after %s", story)
 	kept := lists.Where(got.failing, func(node string) bool { return !next.FateOf(node).IsReplaced() }) // the others get their data from a server
@@ -388,7 +379,8 @@ type cutOutcome struct {
 	failing []string // nodes
 }
 
-func (h *cutHosts) outcome() (o cutOutcome) {
+// outcome ignores a refused bootstrap unless the plan has one: that is the first forecast for a Galera node.
+func (h *cutHosts) outcome(bootstraps bool) (o cutOutcome) {
 	a := h.analyse()
 	defer a.close()
 	c := a.result.Clusters[0]
@@ -397,7 +389,8 @@ func (h *cutHosts) outcome() (o cutOutcome) {
 			o.index = n.Position.Index
 			o.history = n.Position.History
 		}
-		if slices.Contains([]analyze.Outcome{analyze.Refuses, analyze.Crashes}, n.Start.Outcome) && !n.Observed.Leftovers.HasData() {
+		isIrrelevant := !bootstraps && strings.Contains(n.Start.Error, "safe to bootstrap")
+		if slices.Contains([]analyze.Outcome{analyze.Refuses, analyze.Crashes}, n.Start.Outcome) && !isIrrelevant && !n.Observed.Leftovers.HasData() {
 			o.failing = append(o.failing, n.Name)
 		}
 	}
