@@ -123,8 +123,9 @@ func related(a, b *part) bool {
 		return false
 	}
 	isOnOneMachine := len(lists.Where(a.Entry.Nodes, isLoopback)) > 1 || len(lists.Where(b.Entry.Nodes, isLoopback)) > 1 // a plan reduces a list to one
+	trustsLoopback := isOnOneMachine || len(a.Entry.Nodes) > 1 && len(b.Entry.Nodes) > 1
 	for _, n := range a.Entry.Nodes {
-		if slices.Contains(b.Entry.Nodes, n) && (!isLoopback(n) || isOnOneMachine || len(a.Entry.Nodes) > 1 && len(b.Entry.Nodes) > 1) {
+		if slices.Contains(b.Entry.Nodes, n) && (!isLoopback(n) || trustsLoopback) {
 			return true
 		}
 	}
