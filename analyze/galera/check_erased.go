@@ -33,7 +33,7 @@ type erasure struct {
 func checkErased(g *group) check.Problems {
 	signs := []func(*model) (erasure, bool){g.abortBeforeSST}
 	if len(g.up) == 0 { // the answer for a running cluster says that earlier outages were not checked
-		signs = append(signs, g.viewBeforeSST, g.historyBeforeSST, g.sstAfterBootstrap, g.tablesBeforeHistory)
+		signs = append(signs, g.viewBeforeSST, g.historyBeforeSST, g.sstAfterBootstrap, g.endsWhereItJoined, g.tablesBeforeHistory)
 	}
 	var found []erasure
 	for _, m := range lists.Where(g.usable(), func(m *model) bool { return m.Overwritten == nil && m.Backup == nil }) {
@@ -210,6 +210,26 @@ func (g *comparison) bootstrapsWithout(m, witness *model) (bootstraps []*ondisk.
 		}
 	}
 	return bootstraps
+}
+
+// endsWhereItJoined is for a node without a log that looks like a side of a fork. A valid state at the very view in which it met
+// the other side is what an SST and a failed IST leave. An abort at that seqno and an edit of grastate.dat leave the same.
+func (g *comparison) endsWhereItJoined(m *model) (erasure, bool) {
+	if m.Log.File != "" || m.State == nil || m.State.UUID != m.UUID {
+		return erasure{}, false
+	}
+	end := m.Span.Floor.LastProven()
+	for _, o := range g.usable() {
+		fork := g.relation(m, o).Diverge
+		view := o.viewAt(end)
+		isAtJoin := view != nil && view.Seqno == end && len(view.Members) > 1 && !g.excludes(view, m)
+		if isAtJoin && fork > 0 && fork <= end {
+			sign := fmt.Sprintf("may have received an SST at %s, although the gcache still shows another history. "+
+				"The error logs or diff --tables would show that", prose.Seqno(end))
+			return erasure{m, sign, witnessedView{view, o}.evidence()}, true
+		}
+	}
+	return erasure{}, false
 }
 
 // isRecentSeqno reports whether the write sets after a seqno span less than erasureNotice.

@@ -51,3 +51,14 @@ func TestOverwrittenBranchThatAnotherNodeHasIsNotLost(t *testing.T) {
 	assert.False(t, c.Verdict.Decided)
 	assert.Equal(t, analyze.Warning, lists.First(c.Findings, func(f analyze.Finding) bool { return f.ID == "LWG186" }).Severity)
 }
+
+func TestSideThatEndsWhereItJoinedHasAnUnknownLoss(t *testing.T) {
+	nodes := overwrittenBySST(t)
+	nodes[1].Transfers = nil
+	nodes[1].Log.AbortedAhead = nil
+	c := judged(t, analyze.Options{}, nodes...)[0]
+	assert.False(t, c.Verdict.Decided, "without a log the SST is not proven")
+	for _, p := range c.Plans {
+		assert.Contains(t, p.Unproven, "n2", p.ID)
+	}
+}
