@@ -71,6 +71,9 @@ func (g *comparison) loggedFork(a, b *model, r relation) (witnessedView, bool) {
 	if r.Diverge > 0 || a.UUID != b.UUID || a.isUp() || b.isUp() {
 		return witnessedView{}, false
 	}
+	if x, y := a.lastView(), b.lastView(); x == nil || y == nil || !sharesRun(x.Processes(), y.Processes()) { // they are still apart
+		return witnessedView{}, false
+	}
 	for _, pair := range [][2]*model{{a, b}, {b, a}} {
 		m := pair[0]
 		rivals := map[uint64]*ondisk.Sighting{}
