@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/catalog"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -183,7 +184,8 @@ func (o *planOptions) pick(a *analysis) (*analyze.Cluster, *analyze.Plan, error)
 func (a *analysis) noPlanFrom(node string, available []string) error {
 	findings := analyze.Gather(a.result.Clusters, func(c analyze.Cluster) []analyze.Finding { return c.Findings })
 	gravest := lists.First(findings, func(f analyze.Finding) bool { return f.Node == node && f.Severity != analyze.Info })
-	reason := prose.If(gravest.ID != "", "\n%s: %s (lastwrite explain %s)", node, gravest.Title, gravest.ID)
+	page, isKnown := catalog.Get(gravest.ID)
+	reason := prose.If(isKnown, "\n%s: %s (lastwrite explain %s)", node, page.Title, gravest.ID)
 	return usage("no plan continues from %q; available: %s%s", node, oneOf(available), reason)
 }
 
