@@ -43,7 +43,7 @@ func content(t testing.TB, tree *Tree) map[string]string {
 
 func TestArchiveMembersThatLeadOutAreRefused(t *testing.T) {
 	for _, name := range []string{
-		"../x", "a/../../x", "a/..", "..", "/etc/passwd", "//x", `..\x`, `a\..\..\x`, `\x`, `C:\x`, "c:/x", "./../x", "a/../b",
+		"../x", "a/../../x", "a/..", "..", "/../x", "/a/../x", `..\x`, `a\..\..\x`, `C:\..\x`, "./../x", "a/../b",
 	} {
 		for _, link := range []bool{false, true} {
 			bad := regular(name, "evil")

@@ -56,8 +56,8 @@ func (e *InputError) Error() string {
 		Socket:     "is a socket, which is never opened" + give,
 		LinkLoop:   "is a symlink loop" + give,
 		Irregular:  "is neither a directory nor a regular file" + give,
-		Escapes: "refused, because the member " + reason(e.Err) + " is an absolute path or points outside the archive; " +
-			"recreate the archive with relative names, or unpack it in a safe location and pass the directory",
+		Escapes: "refused, because the member " + reason(e.Err) + " points outside the archive; " +
+			"recreate the archive without .. in its names, or unpack it in a safe location and pass the directory",
 		DiskFull: "unpacking stopped, " + reason(e.Err) + "; set TMPDIR to a directory with more space, or unpack it yourself and pass the directory",
 	}[e.Problem]
 }

@@ -57,7 +57,7 @@ func (x *index) clean(name string) (clean string, ok bool, err error) {
 	if escapes(name) {
 		return "", false, &InputError{x.path, Escapes, errors.New(strconv.Quote(name))}
 	}
-	clean = path.Clean(name)
+	clean = relativeName(name)
 	switch {
 	case name == "" || strings.IndexByte(name, 0) >= 0 || !fs.ValidPath(clean):
 		x.refuse(name, "archive member whose name is not valid UTF-8, refused")
@@ -69,15 +69,18 @@ func (x *index) clean(name string) (clean string, ok bool, err error) {
 	return "", false, nil
 }
 
-// escapes reports whether a member's name is absolute or has a part "..",
-// on any system.
+// relativeName returns a member's path below the root of the archive. Like tar, it drops the
+// leading separators and the drive letter of an absolute name.
+func relativeName(name string) string {
+	hasDriveLetter := len(name) >= 3 && name[1] == ':' && (name[2] == '/' || name[2] == '\\')
+	if hasDriveLetter {
+		name = name[2:]
+	}
+	return path.Clean(strings.TrimLeft(name, `/\`))
+}
+
+// escapes reports whether a member's name has a part "..", on any system.
 func escapes(name string) bool {
-	if strings.HasPrefix(name, "/") || strings.HasPrefix(name, `\`) {
-		return true
-	}
-	if len(name) >= 3 && name[1] == ':' && (name[2] == '/' || name[2] == '\\') {
-		return true // drive letter
-	}
 	for part := range strings.FieldsFuncSeq(name, func(r rune) bool { return r == '/' || r == '\\' }) {
 		if part == ".." {
 			return true
@@ -168,7 +171,7 @@ func (x *index) link(name string, mode fs.FileMode) {
 // are after them.
 func (x *index) resolve() {
 	for _, l := range x.links {
-		n := x.nodes[path.Clean(l.target)]
+		n := x.nodes[relativeName(l.target)]
 		switch {
 		case !x.free(l.name):
 		case n != nil && n.mode.IsRegular() && !escapes(l.target):

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"path"
 	"slices"
 	"strings"
 
@@ -74,7 +73,7 @@ func (x *extraction) run() (lost string, err error) {
 			return x.firstOpen(), errSource{err}
 		}
 		if err := x.apply(c); err != nil {
-			return path.Clean(c.Path), err
+			return relativeName(c.Path), err
 		}
 	}
 	return "", errSource{limitError(fmt.Sprintf("it has more than %d chunks", maxChunks))}
@@ -90,10 +89,10 @@ func (x *extraction) firstOpen() string {
 func (x *extraction) apply(c xbstream.Chunk) error {
 	switch c.Kind {
 	case xbstream.Remove:
-		delete(x.complete, path.Clean(c.Path))
+		delete(x.complete, relativeName(c.Path))
 		return nil
 	case xbstream.Rename:
-		return x.rename(path.Clean(c.Path), c.NewPath)
+		return x.rename(relativeName(c.Path), c.NewPath)
 	}
 	f, err := x.file(c)
 	if err != nil {

@@ -155,7 +155,7 @@ func TestDamagedStreams(t *testing.T) {
 }
 
 func TestStreamCannotEscape(t *testing.T) {
-	for _, stream := range [][]byte{chunk.File("../up", nil), chunk.File("/etc/x", nil), slices.Concat(chunk.File("x", nil), chunk.Rename("x", "../x"))} {
+	for _, stream := range [][]byte{chunk.File("../up", nil), chunk.File("/../x", nil), slices.Concat(chunk.File("x", nil), chunk.Rename("x", "../x"))} {
 		_, err := tryOpen(t, archiveFile(t, "x", stream), Options{})
 		var refusal *InputError
 		require.ErrorAs(t, err, &refusal)
