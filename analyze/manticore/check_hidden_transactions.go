@@ -23,7 +23,8 @@ func checkHiddenTransactions(_ *ranking, m *member) (found check.Problems) {
 		evidence := append(h.at(t.Meta.TIDAt, fmt.Sprintf("tid: %d", t.Meta.TID)), h.file(t.Logs[0].file.Path, skipped)...)
 		p := check.New("LWM051", h.Name, evidence,
 			"Table %s: a start skips %s and silently loses %s. The next flush or clean stop deletes the binlog. "+
-				"The repair sets tid to %d in %s, so that they are replayed.", name, skipped, cost, r.First-1, path.Base(t.Meta.File))
+				"Unless the node gets a full copy from a peer, the repair sets tid to %d in %s, "+
+				"so that they are replayed.", name, skipped, cost, r.First-1, path.Base(t.Meta.File))
 		if h.Node.Observed.Running {
 			p = p.With(incompleteTable | unservedTable | replacedByTransfer)
 		} else {
@@ -33,4 +34,9 @@ func checkHiddenTransactions(_ *ranking, m *member) (found check.Problems) {
 		found = append(found, p)
 	}
 	return found
+}
+
+// hasHiddenTransactions reports whether a start of the member skips transactions of a replicated table.
+func (m *member) hasHiddenTransactions() bool {
+	return len(m.Host.tablesWhere(m.Tables, func(t *table) bool { return t.Rewind != nil })) > 0
 }

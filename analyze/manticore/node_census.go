@@ -170,25 +170,40 @@ func (s *simulation) census(origin logOrigin, hasDeadChunks bool) *Census {
 	return c
 }
 
-func (s *simulation) findRewind(plain documentCounts, origin logOrigin, hasDeadChunks bool) (_ *Rewind, isUncertain bool) {
+// findRewind returns the skipped transactions that a merge has hidden. Without evidence of a merge it returns none:
+// a replay onto the table of another node, or across a schema change, writes garbage into the documents.
+func (s *simulation) findRewind(
+	plain documentCounts, origin logOrigin, hasDeadChunks bool,
+) (_ *Rewind, isUncertain bool) {
 	r := s.discrepancies()
 	isComplete := r.Last == s.meta.TID
 	isOwn := isComplete && origin.isOwn()
-	if r.Documents == 0 && !(isOwn && s.mayChangeRAM(s.skipped)) {
-		return nil, isComplete && origin.mayFollowMerge && s.mayChangeRAM(s.skipped)
+	followsMerge := isOwn && origin.mayFollowMerge
+
+	// The IDs agree, so only updates and replacements in the RAM chunk can be hidden.
+	if r.Documents == 0 && !(followsMerge && s.mayChangeRAM(s.skipped)) {
+		return nil, (isOwn || isComplete && origin.mayFollowMerge) && s.mayChangeRAM(s.skipped)
 	}
-	if !origin.isShared { // else only the first contradicted transaction is known to follow the last ALTER, which saves the RAM chunk
+	if !origin.isOrdered || origin.isShared && hasDeadChunks {
+		return nil, isComplete
+	}
+
+	// In other binlogs, only the first contradicted transaction is known to follow the last ALTER or transfer.
+	if origin.isOwn() {
 		r.First = s.skipped[0].tid
 	}
-	omitted := r.First - s.skipped[0].tid
-	switch {
-	case !origin.isOrdered, origin.isShared && hasDeadChunks:
-		return nil, isComplete
-	case isOwn && origin.isStandalone:
+	if followsMerge {
 		return &r, false
-	case s.replay(s.skipped[omitted:]).least > s.counted: // they are of an earlier table, or of another history
-		return nil, isOwn || isComplete && origin.mayBeRecounted
-	case isOwn, s.counted > plain.mostAtTID, isComplete && s.counted < plain.least:
+	}
+
+	// Transactions that add more documents than the .meta counts are of an earlier table, or of another history.
+	omitted := r.First - s.skipped[0].tid
+	if s.replay(s.skipped[omitted:]).least > s.counted {
+		return nil, isOwn || isComplete && (origin.mayBeRecounted || origin.isSavedSinceStart)
+	}
+
+	// A flush, an ALTER and a transfer leave a .meta that agrees with the chunks. A merge does not.
+	if s.counted > plain.mostAtTID || isComplete && s.counted < plain.least {
 		return &r, s.mayChangeRAM(s.skipped[:omitted])
 	}
 	return nil, isComplete

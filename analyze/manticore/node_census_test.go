@@ -16,7 +16,9 @@ func write(tid int64, ids ...int64) loggedChange {
 
 // Each case has a .meta at TID 3, and 100 documents that the binlog does not touch.
 func TestWhichSkippedTransactionsAreReplayed(t *testing.T) {
-	own := logOrigin{isOrdered: true, isStandalone: true}
+	own := logOrigin{isOrdered: true, isStandalone: true, mayFollowMerge: true}
+	unmerged := logOrigin{isOrdered: true, isStandalone: true}
+	receiver := logOrigin{isOrdered: true, isSavedSinceStart: true, mayFollowMerge: true}
 	shared := logOrigin{isOrdered: true, isStandalone: true, isShared: true}
 	joiner := logOrigin{isOrdered: true}
 	inserts := []loggedChange{write(1, 1), write(2, 2), write(3, 3)}
@@ -37,6 +39,11 @@ func TestWhichSkippedTransactionsAreReplayed(t *testing.T) {
 		{"an ALTER, then a merge", shared, inserts, nil, []int64{1, 2}, 103, 999, 3, 0},
 		{"a TRUNCATE, then a merge", shared, inserts, []int64{2}, nil, 102, 20, 3, 0},
 		{"a merge on a member", joiner, inserts, nil, nil, 103, 999, 1, 0},
+		{"ALTER CLUSTER ADD", receiver, inserts, nil, []int64{1, 2, 3}, 103, 999, 0, 0},
+		{"ALTER CLUSTER ADD of a rebuilt table", receiver, inserts, nil, []int64{1, 2}, 102, 999, 0, 0},
+		{"ALTER CLUSTER ADD, then a merge", receiver, inserts, nil, []int64{1, 2}, 103, 999, 3, 0},
+		{"a former member without disk chunks", unmerged, inserts, nil, []int64{1, 2, 3}, 103, 999, 0, 0},
+		{"the last disk chunk was dropped", unmerged, inserts, nil, nil, 103, 999, 1, 0},
 		{"an SST of the same history", joiner, inserts, nil, []int64{1, 2, 3}, 103, 999, 0, 0},
 		{"an SST with a later deletion", joiner, inserts[:2], nil, []int64{2}, 101, 999, 0, 0},
 		{"an SST of another history", joiner, inserts, nil, nil, 100, 999, 0, 0},

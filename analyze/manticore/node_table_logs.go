@@ -39,34 +39,38 @@ func (t *table) hasSkippedTransactions() bool {
 	return slices.ContainsFunc(t.Logs, func(l tableLog) bool { return int64(l.First) <= t.Meta.TID })
 }
 
-// A logOrigin says what else than a merge can explain the skipped transactions of a table. A flush, ALTER or TRUNCATE deletes
-// a binlog unless another table needs it (src/binlog.cpp SingleBinlog_c::NotifyIndexFlush). An SST leaves it in place.
+// A logOrigin says what else than a merge can explain the skipped transactions of a table. A flush, ALTER or TRUNCATE
+// deletes a binlog unless another table needs it (src/binlog.cpp SingleBinlog_c::NotifyIndexFlush). A member that
+// receives a table, by SST or by ALTER CLUSTER ADD, keeps its binlog. It logs nothing about the latter (measured with
+// 29.2.2).
 type logOrigin struct {
-	isOrdered      bool // the TIDs ascend
-	isShared       bool // with other tables: binlog_common, or a release before 7.0
-	isStandalone   bool
-	isSavedHere    bool // the .meta is newer than the last start, and so than an SST
-	mayFollowMerge bool // the .meta was written with a disk chunk
-	mayBeRecounted bool // see hasBlankRAM
+	isOrdered         bool // the TIDs ascend
+	isShared          bool // with other tables: binlog_common, or a release before 7.0
+	isStandalone      bool
+	isSavedSinceStart bool // the .meta was written or received after the last start
+	mayFollowMerge    bool // the table has disk chunks, and its .meta was written with one or since the last start
+	mayBeRecounted    bool // see hasBlankRAM
 }
 
-// isOwn reports whether the skipped transactions all follow the table's last flush, ALTER, TRUNCATE and SST.
+// isOwn reports whether the skipped transactions all follow the table's last flush, ALTER, TRUNCATE and transfer.
 func (o logOrigin) isOwn() bool {
-	return o.isOrdered && !o.isShared && (o.isStandalone || o.isSavedHere)
+	return o.isOrdered && !o.isShared && o.isStandalone
 }
 
 func (h *host) logOrigin(name string) logOrigin {
 	t := h.Tables[name]
 	o := logOrigin{isOrdered: true, isStandalone: len(h.Parts)+len(h.Orphans) == 0}
-	o.isSavedHere = h.LastReplay != nil && h.LastReplay[name].last < t.Meta.TID
+	o.isSavedSinceStart = h.LastReplay != nil && h.LastReplay[name].last < t.Meta.TID
 	o.mayBeRecounted = h.hasBlankRAM(t)
+
 	for i, l := range t.Logs {
 		o.isOrdered = o.isOrdered && l.Repeated == 0 && (i == 0 || l.First > t.Logs[i-1].Last)
 		o.isShared = o.isShared || len(l.file.Tables) > 1
 	}
+
 	o.mayFollowMerge = slices.ContainsFunc(t.Meta.Chunks, func(n int64) bool {
 		header := h.chunkHeader(t, n)
-		return header != nil && areWrittenTogether(header.Created, t.Meta.Created)
+		return o.isSavedSinceStart || header != nil && areWrittenTogether(header.Created, t.Meta.Created)
 	})
 	return o
 }
@@ -105,13 +109,14 @@ func areWrittenTogether(chunkTime, metaTime string) bool {
 	return chunkErr != nil || metaErr != nil || meta.Sub(chunk) < 5*time.Second
 }
 
-// uncountedRewind is for a table without a Census, such as one with columnar attributes. The save of a disk chunk
-// also leaves skipped transactions, but no RAM chunk.
+// uncountedRewind is for a table without a Census, such as one with columnar attributes.
 func (h *host) uncountedRewind(name string) *Rewind {
 	t := h.Tables[name]
-	if !t.hasSkippedTransactions() || !h.logOrigin(name).isOwn() {
+	if !t.hasSkippedTransactions() || !h.showsMerge(name) {
 		return nil
 	}
+
+	// The replay needs every transaction up to the TID of the .meta.
 	first := t.Logs[0].First
 	next := first
 	for _, l := range t.Logs {
@@ -120,12 +125,28 @@ func (h *host) uncountedRewind(name string) *Rewind {
 		}
 		next = l.Last + 1
 	}
-	rows, _, isCounted := h.storedDocuments(t)
-	isShort := isCounted && rows < t.Meta.Documents
-	if int64(next) <= t.Meta.TID || len(t.Meta.Chunks) == 0 || t.RAM < 0 && !isShort {
+	if int64(next) <= t.Meta.TID {
 		return nil
 	}
 	return &Rewind{First: int64(first), Last: t.Meta.TID}
+}
+
+// showsMerge reports whether a merge wrote the .meta of a table with skipped transactions, without its document IDs.
+func (h *host) showsMerge(name string) bool {
+	t := h.Tables[name]
+	origin := h.logOrigin(name)
+	if !origin.isOrdered || origin.isShared || len(t.Meta.Chunks) == 0 {
+		return false
+	}
+
+	// Only a merge leaves a .meta that counts more documents than the chunks have.
+	rows, _, isCounted := h.storedDocuments(t)
+	if isCounted && rows < t.Meta.Documents {
+		return origin.isStandalone || origin.isSavedSinceStart
+	}
+
+	// The save of a disk chunk also leaves skipped transactions, but no RAM chunk.
+	return origin.isOwn() && origin.mayFollowMerge && t.RAM >= 0
 }
 
 // A loggedReplay is what searchd.log says about the replay of one table (src/binlog.cpp ReplayBinlog).

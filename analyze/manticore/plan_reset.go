@@ -27,6 +27,8 @@ func (d *directory) needsReset(g *group, m *member) bool {
 		return true
 	case len(m.uncertainTables()) > 0, len(base.uncertainTables()) > 0: // nor here (measured with 29.2.2: hidden UPDATEs)
 		return true
+	case m.hasHiddenTransactions(): // a transfer is safer than a replay from a lower TID
+		return true
 	case m.diedAlone() && !sameView(m.part, base.part), d.mayKeepStaleRAM(g, m):
 		return true
 	case m.UUID != base.UUID: // it gets a full copy in any case, but its cache could pass for one of the new history

@@ -45,7 +45,6 @@ func TestTablesAreRepairedBeforeTheStart(t *testing.T) {
 		losses           int
 	}{
 		{"killed-after-a-merge", "search1", "LWM051", 1010, 1054, 0}, // one of them was logged, but not acknowledged
-		{"one-member-had-merged", "node1", "LWM051", 687, 748, 0},
 		{"newest-disk-chunk-is-empty", "search1", "LWM017", 0, 908, 1},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -63,6 +62,39 @@ func TestTablesAreRepairedBeforeTheStart(t *testing.T) {
 				assert.Equal(t, &c.repaired, firstTable(t, after, c.node).AfterStart)
 			}
 		})
+	}
+}
+
+func lowersTID(p analyze.Plan) bool {
+	return slices.ContainsFunc(p.Steps, func(s analyze.Step) bool { return strings.Contains(s.Because, "LWM051") })
+}
+
+func TestAMemberWithAnIntactPeerGetsAFullCopy(t *testing.T) {
+	in := realTables(t, "one-member-had-merged")
+	c := one(t, in)
+	assert.True(t, hasFinding(c, "LWM051"))
+	assert.NotEqual(t, "node1", c.Plans[0].Base)
+	assert.False(t, lowersTID(c.Plans[0]))
+	assert.Contains(t, c.Plans[0].Title, "reset node1")
+	assert.Empty(t, c.Plans[0].Loses)
+
+	// Without a peer, only its binlog has the documents.
+	alone := map[string]fstest.MapFS{"node1": in["node1"]}
+	repair := run(t, alone, analyze.Options{Choose: "node1"})[0].Plans
+	i := slices.IndexFunc(repair, lowersTID)
+	require.GreaterOrEqual(t, i, 0)
+	after := one(t, analyzetest.CarryOut(t, repair[i], analyzetest.Memory(alone)))
+	assert.Equal(t, new(int64(748)), firstTable(t, after, "node1").AfterStart)
+}
+
+// The binlogs of node2 and node3 have rows of the old schema.
+func TestAReceivedTableKeepsItsTID(t *testing.T) {
+	in := realTables(t, "column-added-before-a-crash")
+	for _, base := range []string{"", "node2"} {
+		c := run(t, in, analyze.Options{Choose: base})[0]
+		assert.False(t, hasFinding(c, "LWM051"))
+		assert.False(t, slices.ContainsFunc(c.Plans, lowersTID))
+		assert.Empty(t, c.Plans[0].Unproven)
 	}
 }
 
