@@ -7,9 +7,12 @@ import (
 	"os"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/internal/crash"
 )
 
 func main() {
+	defer crash.Exit()
+
 	env := command.System()
 	command.LimitMemory(env)
 	os.Exit(command.Main(os.Args[1:], env))

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/internal/crash"
 	"github.com/lastwrite/lastwrite/internal/sieve"
 	"github.com/lastwrite/lastwrite/parse/serverlog"
 )
@@ -61,7 +62,10 @@ func (n *Node) shorten() {
 	n.settle()
 	text, done := n.Log, make(chan []byte, 1)
 	n.events, n.Log = done, make([]byte, 0, len(text))
-	go func() { done <- serverlog.Essence(text) }()
+	go func() {
+		defer crash.Exit()
+		done <- serverlog.Essence(text)
+	}()
 }
 
 // settle puts the events of a long log before what was read since.

@@ -22,7 +22,7 @@ import (
 	"github.com/lastwrite/lastwrite/report/escape"
 )
 
-// The exit statuses. 2 is left to Go's own crash.
+// The exit statuses. 2 is crash.Status.
 const (
 	ExitOK          = 0
 	ExitFindings    = 1

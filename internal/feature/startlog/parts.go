@@ -6,6 +6,7 @@ import (
 	"runtime"
 	"sync"
 
+	"github.com/lastwrite/lastwrite/internal/crash"
 	"github.com/lastwrite/lastwrite/internal/feature/catalogue"
 	"github.com/lastwrite/lastwrite/internal/format/logline"
 )
@@ -22,6 +23,7 @@ func inParts(r io.Reader, next func(*part)) (tail []byte, err error) {
 	parts := make(chan chan *part, runtime.GOMAXPROCS(0))
 	go func() {
 		defer close(parts)
+		defer crash.Exit()
 		err = logline.Forward(r, func(c logline.Chunk) {
 			if !c.IsTail && len(tail) > logline.HeadSize {
 				tail = append(tail[:0], tail[len(tail)-logline.TailSize:]...)
@@ -29,7 +31,10 @@ func inParts(r io.Reader, next func(*part)) (tail []byte, err error) {
 			tail, c.Text = append(tail, c.Text...), bytes.Clone(c.Text)
 			done := make(chan *part, 1)
 			parts <- done // waits while enough parts are being read
-			go func() { done <- readPart(c) }()
+			go func() {
+				defer crash.Exit()
+				done <- readPart(c)
+			}()
 		})
 	}()
 	for p := range parts {

@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/lastwrite/lastwrite/internal/crash"
 	"github.com/lastwrite/lastwrite/internal/format/btree"
 )
 
@@ -65,10 +66,12 @@ func (s Scan) runPartition(ctx context.Context, t *Table, p *partition, result *
 	group.Go(func() error {
 		defer close(pending)
 		defer close(ordered)
+		defer crash.Exit()
 		return p.eachBatch(func(b *batch) bool { return send(ctx, pending, b) && send(ctx, ordered, b) })
 	})
 	for range workers {
 		group.Go(func() error {
+			defer crash.Exit()
 			w := &worker{encode: s.Encode, reader: p.index.NewReader(), row: Row{table: t, positions: p.positions}, buffers: buffers}
 			w.setsPartialRowsAside = s.SetsPartialRowsAside
 			w.partition = RowID(p.number) << 48
@@ -79,6 +82,7 @@ func (s Scan) runPartition(ctx context.Context, t *Table, p *partition, result *
 		})
 	}
 	group.Go(func() error {
+		defer crash.Exit()
 		for b := range ordered {
 			for chunk := range b.chunks {
 				if err := s.Write(*chunk); err != nil {

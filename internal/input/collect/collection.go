@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/crash"
 	"github.com/lastwrite/lastwrite/internal/progress"
 )
 
@@ -148,7 +149,11 @@ func collectAll(ctx context.Context, staging string, targets []Target, o Options
 		var g errgroup.Group
 		g.SetLimit(maxParallel)
 		for i := range targets {
-			g.Go(func() error { run(i, false); return nil })
+			g.Go(func() error {
+				defer crash.Exit()
+				run(i, false)
+				return nil
+			})
 		}
 		_ = g.Wait() // errors are in the records
 	}()

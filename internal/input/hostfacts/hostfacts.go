@@ -16,6 +16,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/lastwrite/lastwrite/internal/crash"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 )
 
@@ -59,9 +60,18 @@ func (m Machine) Read(ctx context.Context, s Server) (facts *nodestate.Facts, jo
 	short, cancel := context.WithTimeout(ctx, factWait)
 	defer cancel()
 	var all sync.WaitGroup
-	all.Go(func() { journal = r.readJournal(ctx) })
-	all.Go(func() { r.readKernelLog(short) })
-	all.Go(func() { r.readVersion(short) })
+	all.Go(func() {
+		defer crash.Exit()
+		journal = r.readJournal(ctx)
+	})
+	all.Go(func() {
+		defer crash.Exit()
+		r.readKernelLog(short)
+	})
+	all.Go(func() {
+		defer crash.Exit()
+		r.readVersion(short)
+	})
 	r.readBootTime()
 	r.readStorage()
 	r.readAddresses()

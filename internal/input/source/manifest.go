@@ -21,6 +21,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/crash"
 )
 
 // A Manifest lists the regular files of a tree as they were when they were
@@ -255,6 +256,7 @@ func (t *Tree) Check(ctx context.Context, m *Manifest) (changed []string, err er
 			continue
 		}
 		group.Go(func() error {
+			defer crash.Exit()
 			same := false
 			if ok && f.Digest() != "" && f.Unreadable == "" && f.Size == info.Size() {
 				var err error

@@ -13,6 +13,8 @@ import (
 	"sync/atomic"
 
 	"golang.org/x/sync/errgroup"
+
+	"github.com/lastwrite/lastwrite/internal/crash"
 )
 
 // A Consumer gets the bytes of one file in their order; Sweep hashes them at
@@ -105,6 +107,7 @@ func (t *Tree) sweep(ctx context.Context, skip func(dir string) bool, take func(
 	var taken atomic.Int64 // a goroutine per file would grow a new stack for each
 	for range min(runtime.GOMAXPROCS(0), len(jobs)) {
 		workers.Go(func() error {
+			defer crash.Exit()
 			p := newPass(ctx, largest, add)
 			for n := taken.Add(1); n <= int64(len(jobs)); n = taken.Add(1) {
 				if err := context.Cause(ctx); err != nil {

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/lastwrite/lastwrite/internal/crash"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
@@ -50,6 +51,7 @@ func readInParallel[T any](names []string, read func(name string) T) []T {
 	var workers sync.WaitGroup
 	for range min(runtime.GOMAXPROCS(0), len(names)) {
 		workers.Go(func() {
+			defer crash.Exit()
 			for n := taken.Add(1); n <= int64(len(names)); n = taken.Add(1) {
 				results[n-1] = read(names[n-1])
 			}
