@@ -12,6 +12,14 @@ func Repair(node, plan string, dirs []string, out, why string) analyze.Command {
 	return analyze.Command{Node: node, Run: run + Words(dirs) + Line(" --out %s", out), Why: why, Repairs: true}
 }
 
+// RepairNewNode returns the command that writes the directory of a new member on this machine. The plan file has
+// all of its content.
+func RepairNewNode(node, plan string, paths []string, out string) analyze.Command {
+	c := Repair(node, plan, paths, out, "then copy "+out+" to the host of "+node)
+	c.Node = ""
+	return c
+}
+
 // WritePlan is the step that writes a plan to PLAN.json, for a repair on other machines.
 func WritePlan(p *analyze.Plan) analyze.Command {
 	return analyze.Command{Run: p.Export, Does: "write the repair plan to PLAN.json"}

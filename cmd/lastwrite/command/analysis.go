@@ -144,7 +144,7 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 	}
 	a.incomplete, a.document = incomplete, report.New(reportTool(), listed, result.Clusters, n, catalog.Catalog{})
 	a.document.SetCustody(chain)
-	a.document.HasPseudonyms = slices.ContainsFunc(a.inputs, isStrictBundle)
+	a.document.HasPseudonyms = slices.ContainsFunc(a.inputs, conclude.IsStrictBundle)
 	if v := a.choice.Verification; v != nil {
 		a.document.Backups = v.Backups
 	}

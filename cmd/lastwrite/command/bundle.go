@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/choice"
+	"github.com/lastwrite/lastwrite/internal/feature/conclude"
 	"github.com/lastwrite/lastwrite/internal/input/bundle"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/report"
@@ -100,7 +101,7 @@ func runBundle(ctx context.Context, env Env, args []string, o *bundleOptions) er
 		return err
 	}
 	defer a.close()
-	if in := lists.First(a.inputs, isStrictBundle); in != nil {
+	if in := lists.First(a.inputs, conclude.IsStrictBundle); in != nil {
 		return usage("%s is already a bundle with strict redaction", in.Stored.From.Path)
 	}
 	if b := a.bundled(); b != nil && b.Origin == nil && o.Redact != string(report.RedactStrict) {

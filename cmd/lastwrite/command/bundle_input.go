@@ -25,10 +25,6 @@ func (a *analysis) pseudonymNotes() []report.Note {
 		"so members may seem to be missing. Create all bundles with --redact strict and the same " + keyVariable}}
 }
 
-func isStrictBundle(in *inventory.Input) bool {
-	return in.Stored != nil && in.Stored.From.Manifest.Redaction == string(report.RedactStrict)
-}
-
 // bundled returns the first bundle among the inputs, nil if there is none.
 func (a *analysis) bundled() *inventory.Bundle {
 	if in := lists.First(a.inputs, func(in *inventory.Input) bool { return in.Stored != nil }); in != nil {

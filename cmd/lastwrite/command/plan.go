@@ -95,7 +95,7 @@ func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error 
 	if len(a.inputs) > 0 && !slices.ContainsFunc(a.inputs, isMoreThanAText) {
 		return usage("plan needs data directories or bundles, not only texts\nfor what these show: lastwrite analyze %s", a.commandLine())
 	}
-	if strict := lists.First(a.inputs, isStrictBundle); strict != nil {
+	if strict := lists.First(a.inputs, conclude.IsStrictBundle); strict != nil {
 		return usage("%s was created with --redact strict: its node and file names are pseudonyms, so no plan can be made from it\n"+
 			"for a line that selects the plan on the real files, run: lastwrite analyze %s", strict.Stored.From.Path, a.commandLine())
 	}
@@ -123,10 +123,7 @@ func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error 
 	}
 	printSubstitute(env, c, p, o.Choose)
 	from := a.subject().BundleWithoutData(p.Steps)
-	if from != nil {
-		args = a.directories()
-	}
-	printPlan(env, p, o.Output, a.subject().Repairs(p, args, o.Output, "NEW"))
+	printPlan(env, p, o.Output, a.subject().Repairs(p, args, a.directories(), o.Output, "NEW"))
 	if p.EmbedsDatabase {
 		printFolded(env, "", escape.Text(o.Output)+" contains the entire database, including any secrets. Do not attach it to tickets.")
 	}

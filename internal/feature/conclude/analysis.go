@@ -8,6 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/report"
 )
 
 // An Analysis is the result of analyze.Run with its inputs. It tells which files are at hand, and so which commands can run here.
@@ -49,13 +50,20 @@ func (a *Analysis) Origins() (all []*inventory.Collected) {
 // BundleWithoutData returns a bundle whose files are not at hand, or not those that the
 // steps read. It returns nil if there is none.
 func (a *Analysis) BundleWithoutData(steps []analyze.Step) *inventory.Bundle {
+	// Steps that only generate files need no data, but from a strict bundle they would write pseudonyms.
+	parts := analyze.Gather(steps, func(s analyze.Step) []analyze.Part { return s.Parts })
+	onlyGenerates := len(parts) > 0 && !slices.ContainsFunc(parts, func(p analyze.Part) bool { return p.Node != "" })
+	if onlyGenerates && !slices.ContainsFunc(a.Inputs, IsStrictBundle) {
+		return nil
+	}
+
 	if in := lists.First(a.Inputs, (*inventory.Input).IsBundleOnly); in != nil {
 		return in.Stored.From
 	}
 	if !slices.ContainsFunc(a.Inputs, isStored) {
 		return nil
 	}
-	for _, part := range analyze.Gather(steps, func(s analyze.Step) []analyze.Part { return s.Parts }) {
+	for _, part := range parts {
 		if n := a.Node(part.Node); n != nil {
 			if in := a.Inputs[n.Input]; in.Origin() != nil && !in.Origin().Node.HasFile(part.File) {
 				return in.Stored.From
@@ -66,6 +74,11 @@ func (a *Analysis) BundleWithoutData(steps []analyze.Step) *inventory.Bundle {
 }
 
 func isStored(in *inventory.Input) bool { return in.Stored != nil }
+
+// IsStrictBundle reports whether an input has pseudonyms instead of names.
+func IsStrictBundle(in *inventory.Input) bool {
+	return in.Stored != nil && in.Stored.From.Manifest.Redaction == string(report.RedactStrict)
+}
 
 // IsBuiltForScript reports whether the repaired directory of a node is built and checked for a
 // script. That is skipped for a node that installs none of it, if its tables were not collected.

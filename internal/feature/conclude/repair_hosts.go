@@ -11,32 +11,36 @@ import (
 	"github.com/lastwrite/lastwrite/repair"
 )
 
-// Repairs are the command lines that carry a plan out: one, or one for each host
-// where the directories stayed on them and only bundles came here. args are the
-// paths that hold the data.
-func (a *Analysis) Repairs(p *analyze.Plan, args []string, file, out string) []analyze.Command {
-	if !a.onHosts(p) {
-		return []analyze.Command{recovery.Repair("", file, args, out, "it creates a new directory for each node")}
+// Repairs returns the command lines that execute a plan file: one, or one for each host if the directories stayed
+// there and only bundles came here. args are the inputs, and directories the paths that hold their data.
+func (a *Analysis) Repairs(p *analyze.Plan, args, directories []string, file, out string) []analyze.Command {
+	const createsAll = "it creates a new directory for each node"
+	switch {
+	case a.BundleWithoutData(p.Steps) == nil:
+		return []analyze.Command{recovery.Repair("", file, args, out, createsAll)}
+	case !a.onHosts(p):
+		return []analyze.Command{recovery.Repair("", file, directories, out, createsAll)}
 	}
-	var commands []analyze.Command
-	f := &repair.File{Plan: *p}
-	for _, node := range RepairedNodes(p) {
-		from := f.Only(node).Sources()
-		if len(from) == 0 {
-			from = append(from, node)
+
+	return lists.Map(RepairedNodes(p), func(node string) analyze.Command {
+		sources := (&repair.File{Plan: *p}).Only(node).Sources()
+		if len(sources) == 0 && a.Node(node) == nil { // a new member has no directory to pass on its host
+			return recovery.RepairNewNode(node, file, args, out)
 		}
-		why := "it creates a new directory next to the old one"
-		var dirs []string
-		for _, name := range from {
-			dir := a.Node(name).Path
-			if len(from) > 1 || name != node {
-				dir, why = name+"="+dir, "it also needs files from other nodes: copy their directories here first"
-			}
-			dirs = append(dirs, dir)
-		}
-		commands = append(commands, recovery.Repair(node, file, dirs, out, why))
+		return a.repairOnHost(node, sources, file, out)
+	})
+}
+
+// repairOnHost returns the command line that repairs a node on its own host, from the files of the nodes in sources.
+func (a *Analysis) repairOnHost(node string, sources []string, file, out string) analyze.Command {
+	if len(sources) == 0 || slices.Equal(sources, []string{node}) {
+		const why = "it creates a new directory next to the old one"
+		return recovery.Repair(node, file, []string{a.Node(node).Path}, out, why)
 	}
-	return commands
+
+	const why = "it also needs files from other nodes: copy their directories here first"
+	dirs := lists.Map(sources, func(name string) string { return name + "=" + a.Node(name).Path })
+	return recovery.Repair(node, file, dirs, out, why)
 }
 
 // RepairedNodes returns the nodes for which a plan writes a directory.
@@ -50,11 +54,22 @@ func takesFrom(c *analyze.Command, node string) bool {
 	return c.Work != nil && strings.HasPrefix(c.Work.Takes+"/", node+"/")
 }
 
-// onHosts reports whether the directories lie on several hosts: each sent a
-// bundle of its own.
+// onHosts reports whether the directories that a plan reads are on the nodes' own hosts.
 func (a *Analysis) onHosts(p *analyze.Plan) bool {
 	first := a.BundleWithoutData(p.Steps)
-	return first != nil && slices.ContainsFunc(a.Inputs, func(in *inventory.Input) bool { return in.Stored != nil && in.Stored.From != first })
+	if first == nil {
+		return false
+	}
+
+	// Each host has sent a bundle of its own.
+	isOtherBundle := func(in *inventory.Input) bool { return in.Stored != nil && in.Stored.From != first }
+	if slices.ContainsFunc(a.Inputs, isOtherBundle) {
+		return true
+	}
+
+	// A single bundle may have been made from copies. Only on a host can it record whether the server runs.
+	nodes := a.Nodes()
+	return len(nodes) == 1 && (first.Origin != nil || nodes[0].Observed.Stopped || nodes[0].Observed.Running)
 }
 
 // repairOnHosts puts the command lines of repairs into an answer that was made
@@ -74,13 +89,14 @@ func (k *conclusion) repairOnHosts(c *analyze.Cluster) {
 	if i < 0 || k.BundleWithoutData(c.Plans[0].Steps) == nil {
 		return
 	}
-	commands := k.Repairs(&c.Plans[0], k.Directories(), "PLAN.json", "OUT")
+	commands := k.Repairs(&c.Plans[0], k.Arguments, k.Directories(), "PLAN.json", "OUT")
 	rest := i + 1
 	if k.onHosts(&c.Plans[0]) {
-		commands = slices.DeleteFunc(commands, func(r analyze.Command) bool { // all that changes there are lines
-			return !slices.ContainsFunc(now, func(c analyze.Command) bool { return takesFrom(&c, r.Node) })
+		here := lists.Where(commands, func(r analyze.Command) bool { return r.Node == "" })
+		remote := lists.Where(commands, func(r analyze.Command) bool { // on the other hosts, the steps only edit lines
+			return r.Node != "" && slices.ContainsFunc(now, func(c analyze.Command) bool { return takesFrom(&c, r.Node) })
 		})
-		commands = slices.Insert(commands, 0, recovery.SendPlan())
+		commands = slices.Concat(here, []analyze.Command{recovery.SendPlan()}, remote)
 		rest++ // OUT is made where it is needed
 	}
 	c.Answer.Now = slices.Concat(now[:i:i], []analyze.Command{recovery.WritePlan(&c.Plans[0])}, commands, now[rest:])
