@@ -123,8 +123,10 @@ func (s *stage) nameOf(d *database) string { return fmt.Sprint(s.prefix, d.numbe
 func (s *stage) staged(l location) string { return quoted(Name{s.nameOf(l.database), l.table}) }
 
 // refuseExisting stops the load before it does anything. The server prints the text up to its first comma.
+// The existing table must keep its name: its triggers and the foreign keys of its children would follow a rename.
 func (s *stage) refuseExisting(name Name) {
-	message := strings.ReplaceAll("lastwrite: "+name.String()+" exists; rename it or dump again with --into DATABASE", ",", " ")
+	const advice = "leave it in place and dump again with --into NEW_DATABASE"
+	message := strings.ReplaceAll("lastwrite: "+name.String()+" exists; "+advice, ",", " ")
 	fmt.Fprintf(s.w, "SELECT COUNT(*) INTO @found FROM information_schema.tables WHERE table_schema = %s AND table_name = %s;\n",
 		literal(name.Database), literal(name.Object))
 	fmt.Fprintf(s.w, "SET SESSION sql_mode = IF(@found = 0, @@SESSION.sql_mode, %s);\n", literal(message))

@@ -246,7 +246,7 @@ func (u *untilTrial) load(r *request) string {
 	others := maps.Clone(live)
 	if maps.DeleteFunc(others, func(table, _ string) bool { return !isOther(table) }); len(others) < len(live) {
 		_, message := s.load(u.T, []string{file})
-		assert.Contains(u, message, "exists; rename it", r.database)
+		assert.Contains(u, message, "exists; leave it in place", r.database)
 		assert.Equal(u, live, s.contents(u.T, r.database, func(string) bool { return true }), "a live table must stay")
 	}
 	for table := range r.want {
