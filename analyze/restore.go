@@ -18,6 +18,8 @@ type BackupSet struct {
 	Transactions uint64     `json:"transactions,omitempty"`
 	Reaches      string     `json:"reaches,omitempty" redact:"keep"` // the time and position of the last one
 	Seqno        uint64     `json:"seqno,omitempty"`                 // of the last one that has a seqno, 0 if none has
+	// Shortfall says why the set ends before the requested point, or before its logs do. It is "" if it does not.
+	Shortfall string `json:"shortfall,omitempty"`
 
 	// These are for the page of the restore. They name tables, and have no values.
 	Sources string `json:"sources,omitempty"`  // the backups and logs that the point needs

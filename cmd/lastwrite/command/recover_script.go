@@ -44,7 +44,11 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 		return &exit{ExitFindings, fmt.Errorf("no script was written: the plan has no commands (%s)", p.Title)}
 	}
 	if why := recovery.NoScriptFor(c, p); why != "" {
-		return &exit{ExitFindings, fmt.Errorf("no script was written: %s\nsee the manual steps: %s", why, p.See)}
+		status := ExitFindings
+		if a.incomplete {
+			status = ExitIncomplete
+		}
+		return &exit{status, fmt.Errorf("no script was written: %s\nsee the manual steps: %s", why, p.See)}
 	}
 	if err := a.requireStoppedFirst(c, p); err != nil {
 		return err

@@ -93,6 +93,7 @@ func (c *chooser) addBackup(ctx context.Context, p *backups.Point, name string) 
 	in.BackupSet = p.BackupSet()
 	in.BackupSet.IsSelection = name != ""
 	in.BackupSet.HasTarget = c.isRequested(p.Backup)
+	in.BackupSet.Shortfall = restoreShortfall(p, &c.Target)
 	c.Inputs = append(c.Inputs, in)
 	return in, nil
 }
