@@ -19,15 +19,19 @@ func TestExcerpts(t *testing.T) {
 	n2 := &analyze.Excerpt{Name: "n2", Path: "n2/var/lib/manticore", State: state("44")}
 	require.True(t, System{}.Recognises(n1))
 	c := System{}.JudgeExcerpts([]*analyze.Excerpt{n1, n2}, analyze.Options{})[0]
-	assert.Equal(t, "Stop all nodes. Start n2 first, then the others: it stopped last, at seqno 44.", c.Plans[0].Title)
+	assert.Regexp(t, `^Only if these 2 are all nodes of the cluster, bootstrap n2\.`, c.Plans[0].Title)
+	n2.State = bytes.Replace(n2.State, []byte("bootstrap: 0"), []byte("bootstrap: 1"), 1)
+	c = System{}.JudgeExcerpts([]*analyze.Excerpt{n1, n2}, analyze.Options{})[0]
+	assert.Regexp(t, `^n2 stopped last, at seqno 44: bootstrap`, c.Plans[0].Title)
+	assert.Equal(t, []string{"n2"}, c.Verdict.MostRecent)
 	n2.State = bytes.Replace(state("44"), []byte("d39fb555"), []byte("0368e650"), 1)
 	c = System{}.JudgeExcerpts([]*analyze.Excerpt{n1, n2}, analyze.Options{})[0]
-	assert.Contains(t, c.Plans[0].Title, "copy the data directories of all nodes first", "seqnos of two histories don't compare")
+	assert.Contains(t, c.Plans[0].Title, "Do not start searchd yet", "seqnos of two histories don't compare")
 	assert.True(t, System{}.Recognises(&analyze.Excerpt{Path: "paste.txt", Origin: "/var/lib/manticore/grastate", State: state("41")}))
 	assert.True(t, System{}.Recognises(&analyze.Excerpt{Path: "paste.txt", State: []byte("# saved replication state\nversion: 2.1\n")}))
 	n2.State = state("-1")
 	c = System{}.JudgeExcerpts([]*analyze.Excerpt{n1, n2}, analyze.Options{})[0]
-	assert.Contains(t, c.Plans[0].Title, "copy the data directories of all nodes first", "a crashed node may be ahead")
+	assert.Contains(t, c.Plans[0].Title, "Do not start searchd yet", "a crashed node may be ahead")
 
 	n1.State, n2.State = []byte("seqno: 41\n"), []byte("seqno: 44\n")
 	c = System{}.JudgeExcerpts([]*analyze.Excerpt{n1, n2}, analyze.Options{})[0]
