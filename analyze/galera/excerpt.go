@@ -9,11 +9,9 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
-	"github.com/lastwrite/lastwrite/analyze/internal/plan"
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/analyze/rank"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/docs/messages"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
@@ -51,7 +49,6 @@ type remnant struct {
 	seqno int64       // -1 if nothing tells
 	from  string      // where the position is
 	ended bool        // nothing can have been written after it
-	fresh bool        // the node never joined a cluster
 	torn  string      // the line of the state file that can't be read for certain
 }
 
@@ -123,11 +120,9 @@ func newRemnant(e *analyze.Excerpt) *remnant {
 	return r
 }
 
+// safe reports whether grastate.dat marks the node as the only member of its last Primary Component.
 func (r *remnant) safe() bool {
-	if r.state == nil {
-		return r.ended && r.end.isStopped && r.end.wasLast
-	}
-	return r.state.SafeField.Present && r.state.SafeToBootstrap && r.state.Unclear("safe_to_bootstrap") == ""
+	return provider.IsMarkedSafe(r.state) && r.state.Unclear("safe_to_bootstrap") == ""
 }
 
 // crashed reports whether the node didn't stop cleanly, or still runs.
@@ -159,10 +154,6 @@ func (r *remnant) readState(f *Facts) {
 	case r.partial():
 	case len(r.State) == 0, !s.UUIDField.Present:
 		r.add("LWG013", "grastate.dat", "", "grastate.dat is missing, empty or damaged. The node's position must be recovered from InnoDB.")
-	case s.UUID.IsZero() && s.SafeToBootstrap:
-		r.fresh = true
-		r.add("LWG006", "grastate.dat", s.String(), "The state UUID is zero: this node never joined a cluster. Although it has safe_to_bootstrap: "+
-			"1, do not bootstrap it while another node has data.")
 	case s.UUID.IsZero():
 		r.add("LWG009", "grastate.dat", s.String(), "The state UUID is zero. The node is either new and empty, or it was killed during a schema change "+
 			"and has all its data. InnoDB's position shows which.")
@@ -215,62 +206,6 @@ func (r *remnant) judgeNames() {
 	}
 }
 
-// decideRemnants says who is most recent, if the positions tell.
-func decideRemnants(c *analyze.Cluster, nodes []*remnant, logs *logDiagnosis) {
-	var known, unknown []*remnant
-	histories := map[galera.UUID][]string{}
-	for _, r := range nodes {
-		switch {
-		case r.ended && r.seqno >= 0:
-			known = append(known, r)
-			histories[r.uuid] = append(histories[r.uuid], r.Name)
-		case !r.fresh:
-			unknown = append(unknown, r)
-		}
-	}
-	slices.SortStableFunc(known, func(a, b *remnant) int { return cmp.Compare(b.seqno, a.seqno) })
-	decided := len(histories) == 1 && len(unknown) == 0 && (len(known) > 1 || known[0].safe())
-	title := ""
-	if len(histories) == 1 && len(unknown) == 0 {
-		title = logObjection(c, nodes, known[0])
-		decided = decided && title == ""
-	}
-	for _, r := range nodes {
-		f := analyze.Finding{ID: "LWG060", Node: r.Name, Detail: r.summary()}
-		if !decided && len(logs.troubles) == 0 { // then it is all that there is
-			f.Severity = analyze.Warning
-		}
-		c.Findings = append(c.Findings, f)
-	}
-	if d, ok := decideRunning(c, nodes); ok {
-		c.Plans = plan.Build(withRemnants(logs.withCause(d), nodes))
-		return
-	}
-	if decided {
-		c.Plans = plan.Build(withRemnants(logs.withCause(rankRemnants(c, known)), nodes))
-		return
-	}
-	switch {
-	case title != "":
-	case len(histories) > 1:
-		title = splitRemnants(c, histories)
-	case len(unknown) > 0:
-		title = unreadRemnants(c, known, unknown)
-	case len(known) == 1 && known[0].state != nil && !known[0].state.SafeField.Present:
-		c.Verdict.Reason = "The safe_to_bootstrap line of " + known[0].Name + " is missing, so it is unknown whether another node is ahead."
-		title = "Do not bootstrap " + known[0].Name + " yet: another node may be ahead. Compare all nodes."
-	case len(known) == 1:
-		c.Verdict.Reason = known[0].Name + " was not the last to leave the cluster, so another node is ahead."
-		title = "Do not bootstrap " + known[0].Name + " yet: others left the cluster later. Compare all nodes."
-	default:
-		c.Verdict.Reason = "No node has a position in a cluster."
-		title = "Do not bootstrap yet: these nodes never joined a cluster. Find the nodes that have the data."
-	}
-	d := plan.AskForFiles(title, lists.Map(nodes, (*remnant).host))
-	logs.advise(&d)
-	c.Plans = plan.Build(d)
-}
-
 func (r *remnant) summary() string {
 	var s []string
 	say := func(format string, args ...any) { s = append(s, fmt.Sprintf(format, args...)) }
@@ -289,9 +224,7 @@ func (r *remnant) summary() string {
 		say("%q in grastate.dat is ambiguous, so the position is unknown. This node may be the most advanced.", r.torn)
 	case r.partial():
 		say("seqno is %s, but the uuid line is missing. Seqnos are comparable only within one cluster UUID.", prose.Number(r.state.Seqno))
-	case r.fresh:
-		say("It has no position in any cluster.")
-	case r.state != nil && !r.state.UUIDField.Present:
+	case r.state != nil && !provider.HasHistory(r.state):
 		say("grastate.dat does not show its position.")
 	case r.state != nil:
 		say("seqno is -1: the node was running or crashed. Its position is in InnoDB, not in this file.")
@@ -318,7 +251,7 @@ func (r *remnant) summary() string {
 		say("%s", text)
 	}
 	if r.safe() && r.seqno >= 0 {
-		say("It was the last to leave the cluster (safe_to_bootstrap: 1).")
+		say("It is marked as the last to leave the cluster (safe_to_bootstrap: 1).")
 	}
 	if r.view != nil {
 		cluster := "a cluster"
@@ -328,93 +261,4 @@ func (r *remnant) summary() string {
 		say("gvwstate.dat exists, so it went down as a member of %s.", cluster)
 	}
 	return strings.Join(s, " ")
-}
-
-// splitRemnants: seqnos of different histories don't compare.
-func splitRemnants(c *analyze.Cluster, histories map[galera.UUID][]string) (title string) {
-	var sides []string
-	for u, names := range histories {
-		c.Histories = append(c.Histories, analyze.History{ID: u.String(), Nodes: names, Ranking: [][]string{}})
-		sides = append(sides, prose.Join(names)+" have "+u.String())
-	}
-	slices.SortFunc(c.Histories, func(a, b analyze.History) int { return cmp.Compare(a.ID, b.ID) })
-	slices.Sort(sides)
-	c.Verdict.Reason = "The nodes have different histories, so their seqnos are not comparable."
-	c.Findings = append(c.Findings, analyze.Finding{ID: "LWG014", Detail: "The state UUIDs differ: " + strings.Join(sides, "; ") + ". Two clusters were bootstrapped at different times, or a directory belongs to another cluster."})
-	return "Do not bootstrap yet: the nodes have different histories. Analyze the data files to see the writes of each side."
-}
-
-// unreadRemnants: some positions aren't in what was given.
-func unreadRemnants(c *analyze.Cluster, known, unknown []*remnant) (title string) {
-	names := lists.Map(unknown, func(r *remnant) string { return r.Name })
-	if torn := lists.Where(unknown, func(r *remnant) bool { return r.torn != "" }); len(torn) > 0 {
-		c.Verdict.Reason = fmt.Sprintf("%q of %s is ambiguous.", torn[0].torn, torn[0].Name)
-		if len(known) > 0 {
-			c.Verdict.Reason += fmt.Sprintf(" %s may be ahead of %s (%s).", torn[0].Name, known[0].Name, prose.Seqno(known[0].seqno))
-		}
-		names := lists.Map(torn, func(r *remnant) string { return r.Name })
-		return fmt.Sprintf("Do not bootstrap yet: send grastate.dat of %s again, as a file. The text %q is ambiguous.", prose.Join(names), torn[0].torn)
-	}
-	if !slices.ContainsFunc(unknown, func(r *remnant) bool { return !r.partial() }) {
-		c.Verdict.Reason = "Only part of grastate.dat was pasted."
-		return "Do not bootstrap yet: a seqno is meaningless without its uuid. Send the complete files."
-	}
-	c.Verdict.Reason = fmt.Sprintf("The inputs do not show the position of %s.", prose.Join(names))
-	if len(known) > 0 {
-		c.Verdict.Reason += fmt.Sprintf(" %s may be ahead of %s (%s).", prose.Sentence(prose.Verb(len(names), "it", "they")), known[0].Name, prose.Seqno(known[0].seqno))
-	}
-	if !slices.ContainsFunc(unknown, (*remnant).crashed) {
-		return "Do not bootstrap yet: these files do not show each node's position. Read the positions on every node."
-	}
-	return "Do not bootstrap yet: the positions of the crashed nodes are in InnoDB. Read them on every node."
-}
-
-// rankRemnants: every position is known, in one history.
-func rankRemnants(c *analyze.Cluster, known []*remnant) plan.Draft {
-	best := known[0]
-	for _, r := range known { // among equals the one that may be bootstrapped
-		if r.seqno == best.seqno && r.safe() && !best.safe() {
-			best = r
-		}
-	}
-	name := func(r *remnant) string { return r.Name }
-	ranks := rank.Ranks(known, func(a, b *remnant) int { return cmp.Compare(a.seqno, b.seqno) })
-	h := analyze.History{ID: best.uuid.String(), Nodes: lists.Map(known, name), Ranking: lists.Map(ranks, func(equals []*remnant) []string { return lists.Map(equals, name) })}
-	c.Histories, c.Verdict.MostRecent = []analyze.History{h}, h.Ranking[0]
-	for _, r := range known {
-		if r.safe() && r.seqno < best.seqno {
-			c.Findings = append(c.Findings, analyze.Finding{ID: "LWG018", Node: r.Name, Detail: fmt.Sprintf("It has safe_to_bootstrap: "+
-				"1, but %s is %s ahead. A bootstrap from this node loses them.", best.Name, prose.Count(best.seqno-r.seqno, "transaction"))})
-		}
-	}
-	c.Verdict.Decided, c.Verdict.Recommended = true, best.Name
-	c.Verdict.Reason = fmt.Sprintf("%s stopped at %s, the highest seqno of this cluster UUID.", best.Name, prose.Seqno(best.seqno)) + departures(known)
-
-	safe := best.safe()
-	if safe && best.state != nil {
-		best.node.Start = analyze.Start{Outcome: analyze.Clean, Why: "safe_to_bootstrap is 1 in grastate.dat"}
-	}
-	rest := prose.If(len(known) > 1, " Start the others afterwards.")
-	p := plan.Draft{ID: "continue-from-" + best.Name, Base: best.Name, Kind: analyze.Begin, Title: plan.Title{Lead: "Bootstrap " + best.Name + "." + rest}}
-	actions := stopEverywhere(lists.Map(known, (*remnant).host))
-	for _, r := range lists.Where(known, func(r *remnant) bool { return r != best && r.safe() }) {
-		actions = append(actions, recovery.Action{Op: recovery.Run, Host: r.host(), Text: analyze.Task("Copy the data directory to a safe place."),
-			Why: "this node is marked as the last member, so it may have writes of its own, and a state transfer overwrites them"})
-	}
-	if !safe {
-		p.Kind, p.Title.Lead = analyze.Edit, "Set safe_to_bootstrap: 1 on "+best.Name+", then bootstrap it."+rest
-		actions = append(actions, best.setBootstrapFlag("1", "the command sets safe_to_bootstrap: 1. A backup of the file is kept"))
-	}
-	for _, r := range lists.Where(known, func(r *remnant) bool { return r != best && r.safe() }) {
-		p.Kind = analyze.Edit
-		actions = append(actions, r.setBootstrapFlag("0", "only one node may have safe_to_bootstrap: 1"))
-	}
-	actions = append(actions, bootstrapping(best.host(), committed(uint64(max(best.seqno, 0))))...)
-	for _, r := range lists.Where(known, func(r *remnant) bool { return r != best }) {
-		actions = append(actions, recovery.Action{Op: recovery.Start, Host: r.host(), Later: true,
-			Why: "start one node at a time, and wait until wsrep_local_state_comment is Synced"})
-	}
-	actions = append(actions, recovery.Action{Op: recovery.Settle, Host: best.host(), Later: true, Why: settled})
-	p.Actions, p.Manual = actions, true // a script recognizes its node by the data files
-	return p
 }

@@ -1,7 +1,6 @@
 package galera
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -113,69 +112,78 @@ func (d *logDiagnosis) addRemarks(p *plan.Draft) {
 	}
 }
 
-// showsNoOutage reports whether nothing but a log or a status was provided of each node, and none of them shows a final position.
-func (d *logDiagnosis) showsNoOutage() bool {
+// hasOnlyRunEvidence reports whether nothing but a log or a status was provided of each node.
+func (d *logDiagnosis) hasOnlyRunEvidence() bool {
 	return !slices.ContainsFunc(d.nodes, func(r *remnant) bool {
-		hasFiles := r.State != nil || r.View != nil || r.Log == nil || r.Has("ibdata1")
-		return !r.runs() && (hasFiles || r.ended)
+		return !r.runs() && (r.State != nil || r.View != nil || r.Log == nil || r.Has("ibdata1"))
 	})
 }
 
-// advise rewrites the plan that asks for files. Logs cannot tell a running server from a killed one,
-// so its first command is a read-only check, and the others are for its outcomes.
+// advise rewrites the plan that asks for files, if a server may be running. Text cannot tell a running server
+// from a killed one, so the commands only check and collect: none starts, restarts or promotes a server.
 func (d *logDiagnosis) advise(p *plan.Draft) {
 	defer d.addRemarks(p)
+
+	hasStatus := slices.ContainsFunc(d.nodes, (*remnant).runs)
 	isInconclusive := len(d.troubles)+len(d.serving)+len(d.waiting)+len(d.joining) == 0
+	needsLog := len(d.troubles) > 0 && d.troubles[0].Quote.Answer.IsSymptom() && d.troubles[0].Run.Start.IsZero()
 	switch {
+	case hasStatus:
+		p.Title.Lead = strings.TrimSpace(d.cause() + " " + p.Title.Lead)
 	case !isInconclusive:
 		p.Title.Lead = strings.Join(strings.Fields(d.headline(p.Title.Lead)), " ")
-	case d.showsNoOutage():
-		p.Title.Lead = "The input shows no cause, and the cluster may be up. Do not bootstrap yet: check each node, and provide its log since the last start."
-	default:
+	case !d.hasOnlyRunEvidence():
 		return
+	case !slices.ContainsFunc(d.nodes, (*remnant).hasExactPosition):
+		p.Title.Lead = "The input shows no cause, and the cluster may be up. " +
+			"Do not bootstrap yet: check each node, and provide its log since the last start."
+		needsLog = true
 	}
-	var steps []analyze.Command
-	if len(d.troubles) > 0 {
-		t := d.troubles[0]
-		steps = append(steps, t.Remedy())
-		if t.Cause == nil && t.Quote.Answer.HasStage("connect") { // the rest of the page's advice is what follows
-			steps[0].Run = analyze.Task("Check wsrep_cluster_address, and that this host can reach the others on port 4567. " +
-				"Their logs may show the reason.")
-		}
-		steps = append(steps, d.networkTest(t)...)
-	}
-	if len(d.joining) > 0 && len(d.troubles) == 0 {
-		steps = append(steps, recovery.OpenTransferPorts(remnantNames(d.joining)))
-	}
+
 	host := d.nodes[0].host()
 	if others := slices.Concat(d.serving, d.waiting); len(others) > 0 {
 		host = others[0].host()
 	}
-	check := recovery.Commands([]recovery.Action{{Op: recovery.Query, Host: host, Text: recovery.SQL("SHOW STATUS LIKE %s", "wsrep_cluster_status")}})
-	check[0].Node, check[0].Why = "", "on every node, check whether the server is running and Primary"
-	steps = append(steps, check[0])
-	if isInconclusive || len(d.troubles) > 0 && d.troubles[0].Quote.Answer.IsSymptom() && d.troubles[0].Run.Start.IsZero() {
+
+	steps := append(d.remedies(), checkEveryStatus(host))
+	if needsLog {
 		steps = append(steps, recovery.CollectLog(host)...)
 	}
-	for _, r := range d.failed {
-		op := recovery.Start
-		if r.logState() == messages.Disconnected || r.logState() == messages.Starting {
-			op = recovery.Restart
-		}
-		if r.mayRejoin() && !r.hasUnsharedWrites() {
-			steps = append(steps, recovery.Commands([]recovery.Action{{Op: op, Host: r.host(),
-				Why: "if another node is Primary, start the failed node so that it joins"}})...)
-		}
+	if len(d.waiting) > 0 || slices.ContainsFunc(d.nodes, (*remnant).lacksQuorum) {
+		steps = append(steps, analyze.Command{
+			Why: "if no running node is Primary",
+			Run: analyze.Task("Start the stopped nodes, or restore the network between the nodes. " +
+				"Quorum then returns automatically."),
+		})
 	}
-	if len(d.waiting) > 0 {
-		steps = append(steps, d.restoreQuorum()...)
-	}
-	steps = slices.CompactFunc(steps, func(a, b analyze.Command) bool { return len(d.failed) > 1 && a.Run == b.Run })
-	if last := &steps[len(steps)-1]; len(d.failed) > 1 && len(d.waiting) == 0 && last.Node != "" {
-		last.Node, last.Why = "", "if a node is Primary, start the others one at a time"
-	}
-	p.Preface = append(steps, recovery.BundleEveryNode(host))
+
+	p.Preface = append(steps, recovery.CollectEveryNode(host))
 	p.Never = append(p.Never, recovery.NeverDisturbPrimary())
+}
+
+// remedies returns the steps that remove or narrow down the cause of a failure.
+func (d *logDiagnosis) remedies() []analyze.Command {
+	if len(d.troubles) == 0 && len(d.joining) > 0 {
+		return []analyze.Command{recovery.OpenTransferPorts(remnantNames(d.joining))}
+	}
+	if len(d.troubles) == 0 {
+		return nil
+	}
+
+	t := d.troubles[0]
+	remedy := t.Remedy()
+	if t.Cause == nil && t.Quote.Answer.HasStage("connect") { // the rest of the page's advice is what follows
+		remedy.Run = analyze.Task("Check wsrep_cluster_address, and that this host can reach the others on " +
+			"port 4567. Their logs may show the reason.")
+	}
+	return append([]analyze.Command{remedy}, d.networkTest(t)...)
+}
+
+func checkEveryStatus(host *recovery.Host) analyze.Command {
+	query := recovery.SQL("SHOW STATUS LIKE %s", "wsrep_cluster_status")
+	check := recovery.Commands([]recovery.Action{{Op: recovery.Query, Host: host, Text: query}})[0]
+	check.Node, check.Why = "", "on every node, check whether the server is running and Primary"
+	return check
 }
 
 // networkTest returns the test of the connections of a node that reached no peer for an unknown reason.
@@ -190,8 +198,7 @@ func (d *logDiagnosis) networkTest(t recovery.Trouble) []analyze.Command {
 	return nil
 }
 
-// mayRejoin reports whether a plain start is the next step once the cause is gone. Other errors have the
-// advice of their page: a node that is ahead of the cluster must not simply join it.
+// mayRejoin reports whether the error of the last start lies outside of the data.
 func (r *remnant) mayRejoin() bool {
 	run := r.Diagnosis().Run
 	return run.Cause != nil || run.Error.Answer.HasStage("connect") || run.Error.Answer.HasStage("transfer")
@@ -225,22 +232,7 @@ func (d *logDiagnosis) quorumLoss() string {
 	return "Quorum is lost: " + remnantNames(d.waiting) + prose.Verb(len(d.waiting), " is", " are") + " non-Primary."
 }
 
-// restoreQuorum returns the two ways back to a Primary Component for nodes that run without one.
-func (d *logDiagnosis) restoreQuorum() []analyze.Command {
-	best := slices.MaxFunc(d.waiting, func(a, b *remnant) int { return cmp.Compare(a.seqno, b.seqno) })
-	steps := []analyze.Command{{
-		Run: analyze.Task("Start the stopped nodes, or restore the network between the nodes. " +
-			"Quorum then returns automatically."), Why: "if no running node is Primary",
-	}}
-	if best.seqno < 0 || len(d.serving) > 0 || slices.ContainsFunc(d.nodes, func(r *remnant) bool { return r.seqno > best.seqno || r.uuid != best.uuid }) {
-		return steps // another node is ahead, or may be
-	}
-	return append(steps, recovery.Commands([]recovery.Action{
-		pcBootstrap(best.host(), "only if the other nodes are permanently down and have no newer writes, make "+best.Name+" Primary"),
-	})...)
-}
-
-// logObjection returns why the positions of logs alone do not justify a bootstrap, as a headline; "" if they do.
+// logObjection returns what the logs show against a bootstrap of best, as a headline; "" if nothing.
 func logObjection(c *analyze.Cluster, nodes []*remnant, best *remnant) string {
 	if a, b, seqno := divergedLogs(nodes); a != nil {
 		c.Verdict.Reason = fmt.Sprintf("%s and %s were in different Primary Components at %s, so their seqnos are "+
@@ -252,22 +244,12 @@ func logObjection(c *analyze.Cluster, nodes []*remnant, best *remnant) string {
 		return "Do not bootstrap yet: analyze the data files to see the writes of each side."
 	}
 	if run := best.Diagnosis().Run; run.State == messages.Failed && run.Error != nil && !best.mayRejoin() && !isRefusedBootstrap(run.Error.Text) {
-		c.Verdict.Reason = best.Name + " is the most advanced, but its last start failed with an error that may be caused by its data."
-		return fmt.Sprintf("Do not bootstrap yet: %s is the most advanced, but does not start.", best.Name)
+		c.Verdict.Reason = "The last start of " + best.Name + " failed with an error that may be caused by its data."
+		return fmt.Sprintf("Do not bootstrap yet: the data of %s may be damaged.", best.Name)
 	}
 	if absent := best.absentMembers(nodes); len(absent) > 0 && !best.safe() {
-		c.Verdict.Reason = fmt.Sprintf("%s stayed in the cluster when %s left it.", prose.Join(absent), best.Name)
+		c.Verdict.Reason = fmt.Sprintf("The last primary view of %s also had %s.", best.Name, prose.Join(absent))
 		return fmt.Sprintf("Do not bootstrap yet: %s may be ahead of %s, or still running.", prose.Join(absent), best.Name)
 	}
 	return ""
-}
-
-// departures returns the order in which the nodes stopped, "" unless logs show it for several.
-func departures(known []*remnant) string {
-	stopped := lists.Where(known, func(r *remnant) bool { return r.end.isStopped })
-	if len(stopped) < 2 {
-		return ""
-	}
-	slices.Reverse(stopped)
-	return " Order of departure: " + strings.Join(lists.Map(stopped, func(r *remnant) string { return fmt.Sprintf("%s (%d)", r.Name, r.seqno) }), ", ") + "."
 }

@@ -23,11 +23,13 @@ type logEnd struct {
 	seqno     int64 // -1 if no line tells
 	isExact   bool  // nothing was written after seqno
 	isStopped bool  // the position is that of a clean stop
-	wasLast   bool  // it was the last to leave the Primary Component
 	leftAt    int64 // the seqno at which it left the group, -1 while it is a member
 	isMember  bool  // it has joined a Primary Component in this run
 	isSynced  bool  // since it last joined
 	isJoiner  bool  // it waits for a state transfer
+
+	// isRecovered means that the log ends with the result of --wsrep-recover, and no start follows.
+	isRecovered bool
 
 	// views are the primary views since it last joined.
 	views   []serverlog.Event
@@ -62,25 +64,33 @@ func (r *remnant) readLog() {
 func (l *logEnd) follow(e *serverlog.Event) {
 	uuid, _ := galera.ParseUUID(e.Position.UUID)
 	hasPosition := e.Position.Set && !uuid.IsZero() && e.Position.Seqno >= 0
+
+	switch e.Kind {
+	case serverlog.RecoveredPosition:
+		l.isRecovered = hasPosition
+	case serverlog.Start, serverlog.StartPosition, serverlog.SavedState, serverlog.Shift:
+		l.isRecovered = false
+	}
+
 	switch e.Kind {
 	case serverlog.Start:
 		l.isMember, l.isSynced, l.isJoiner, l.leftAt = false, false, false, -1
 	case serverlog.SavedState:
 		if hasPosition {
-			l.uuid, l.seqno, l.isExact, l.isStopped, l.wasLast = uuid, e.Position.Seqno, true, true, e.First == 1 && l.wasLast
+			l.uuid, l.seqno, l.isExact, l.isStopped = uuid, e.Position.Seqno, true, true
 		}
 	case serverlog.RecoveredPosition, serverlog.StartPosition: // the start script passes the first as the second
 		isSameStop := l.isStopped && l.uuid == uuid // InnoDB may trail grastate.dat by view changes
 		switch {
 		case l.isMember && e.Flag: // an IST may follow
 		case hasPosition && !(isSameStop && e.Position.Seqno <= l.seqno):
-			l.uuid, l.seqno, l.isExact, l.isStopped, l.wasLast = uuid, e.Position.Seqno, true, false, false
+			l.uuid, l.seqno, l.isExact, l.isStopped = uuid, e.Position.Seqno, true, false
 		case e.Kind == serverlog.RecoveredPosition && !hasPosition && !l.isStopped:
 			l.isExact = false
 		}
 	case serverlog.Component:
 		if e.Flag {
-			l.isMember, l.isExact, l.isStopped, l.wasLast, l.leftAt = true, false, false, e.Last == 1, -1
+			l.isMember, l.isExact, l.isStopped, l.leftAt = true, false, false, -1
 		}
 	case serverlog.Connected:
 		l.isExact, l.isStopped, l.views = false, false, nil

@@ -9,22 +9,19 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
-// withRemnants gives a draft that was made from logs and state files its premises. Such evidence
+// withRemnants gives a draft that was made from state files and recovered positions its premises. Such evidence
 // shows positions, but not that a stopped node still holds its data.
 func withRemnants(d plan.Draft, nodes []*remnant) plan.Draft {
 	d.Uncopied = lists.Map(nodes, func(r *remnant) string { return r.Name })
 	base := lists.First(nodes, func(r *remnant) bool { return r.Name == d.Base })
-	if base == nil {
-		return d
-	}
+
 	members := analyze.MembersPresent.Of("").Assumed(recovery.NoOthers)
-	if base.primary() || !base.runs() && base.safe() {
-		members = analyze.MembersPresent.Of("").Shown(base.Name+" is Primary, or left the cluster last", base.stated())
+	if base.isLastMember(nodes) {
+		text := base.Name + " left the cluster last, or all members of its last view were provided"
+		members = analyze.MembersPresent.Of("").Shown(text, base.stated())
 	}
+
 	files := analyze.FilesComplete.Of(base.Name).Assumed("the data files of " + base.Name + " (not checked) are intact")
-	if base.runs() {
-		files = analyze.FilesComplete.Of(base.Name).Standing("the running server of " + base.Name + " has its table files")
-	}
 	d.Premises = []analyze.Premise{
 		members, files, base.durability(),
 		analyze.NoOutsideWrites.Of("").Standing("no session or server wrote with wsrep_on=OFF"),
@@ -39,23 +36,15 @@ func (r *remnant) stated() []analyze.Evidence { return r.Quote(cmp.Or(r.from, ".
 
 func (r *remnant) durability() analyze.Premise {
 	claim := analyze.CommitsDurable.Of("")
-	if r.runs() || r.from == "grastate.dat" || r.end.isStopped {
-		return claim.Shown(r.Name+" is running, or was shut down", r.stated())
+	if r.from == "grastate.dat" || r.end.isStopped {
+		return claim.Shown(r.Name+" was shut down", r.stated())
 	}
 	return claim.Standing("innodb_flush_log_at_trx_commit had its default of 1; no option file was provided")
 }
 
 func (r *remnant) sharedHistory(base *remnant) analyze.Premise {
 	claim := analyze.InHistory.Of(r.Name)
-	isForeign := !r.uuid.IsZero() && !base.uuid.IsZero() && r.uuid != base.uuid
-	switch {
-	case r.fresh:
-		return claim.Shown(r.Name+" never joined a cluster", r.stated())
-	case r.primary():
-		return claim.Shown(r.Name+" is in the Primary Component", r.stated())
-	case isForeign:
-		return claim.Unknown(r.Name+" has another cluster UUID than "+base.Name, r.stated()...)
-	case !r.runs() && (r.safe() || !r.ended):
+	if r.safe() {
 		return claim.AssumedOfSubject("never took writes apart from "+base.Name, r.stated()...)
 	}
 	return claim.Standing(base.Name+" continued the history that "+r.Name+" left", r.stated()...)

@@ -51,7 +51,7 @@ func TestPastedStateFiles(t *testing.T) {
 		recommended string
 		has         []string // in the findings
 	}{
-		{"stopped one after the other", stateOf("db1", shop, 672, 0) + stateOf("db2", shop, 674, 1), analyze.Begin, "db2", []string{"LWG060 db2 It was stopped cleanly at seqno 674. It was the last to leave the cluster"}},
+		{"stopped one after the other", stateOf("db1", shop, 672, 0) + stateOf("db2", shop, 674, 1), analyze.Begin, "db2", []string{"LWG060 db2 It was stopped cleanly at seqno 674. It is marked as the last to leave the cluster"}},
 		{"nobody was last", stateOf("db1", shop, 672, 0) + stateOf("db2", shop, 674, 0), analyze.Edit, "db2", nil},
 		{"the flag is on the wrong node", stateOf("db1", shop, 672, 1) + stateOf("db2", shop, 674, 0), analyze.Edit, "db2", []string{"LWG018 db1 It has safe_to_bootstrap: 1, but db2 is 2 transactions ahead"}},
 		{"one node that left early", stateOf("db1", shop, 672, 0), analyze.Wait, "", nil},
@@ -61,11 +61,11 @@ func TestPastedStateFiles(t *testing.T) {
 		{"one crashed", stateOf("db1", shop, 672, 0) + stateOf("db2", shop, -1, 0), analyze.Wait, "", []string{"LWG060 db2 seqno is -1: the node was running or crashed"}},
 		{"both crashed, and the logs tell", stateOf("db1", shop, -1, 0) + fmt.Sprintf(recovered, 700) + stateOf("db2", shop, -1, 0) + fmt.Sprintf(recovered, 711), analyze.Edit, "db2", []string{"LWG060 db1 According to the log, InnoDB's position is seqno 700"}},
 		{"the log goes on after the position", stateOf("db1", shop, 672, 0) + stateOf("db2", shop, -1, 0) + fmt.Sprintf(recovered, 600) + "2026-11-21 23:52:00 0 [Note] WSREP: Synchronized with group, ready for connections\n", analyze.Wait, "", []string{"LWG060 db2 According to the log, it reached seqno 600 and continued after that"}},
-		{"servers without a primary component", statusOf("db1", 671, "non-Primary") + statusOf("db2", 674, "non-Primary"), analyze.Begin, "db2", []string{"LWG060 db2 The running server reports seqno 674."}},
-		{"one is still primary", statusOf("db1", 674, "Primary") + statusOf("db2", 671, "non-Primary"), analyze.Begin, "db1", nil},
+		{"servers without a primary component", statusOf("db1", 671, "non-Primary") + statusOf("db2", 674, "non-Primary"), analyze.Wait, "", []string{"LWG060 db2 The running server reports seqno 674."}},
+		{"one is still primary", statusOf("db1", 674, "Primary") + statusOf("db2", 671, "non-Primary"), analyze.Wait, "", nil},
 		{"two that are primary, each alone", statusOf("db1", 674, "Primary") + statusOf("db2", 671, "Primary"), analyze.Wait, "", []string{"LWG060 db2 The running server"}},
 		{"two histories", stateOf("db1", shop, 672, 0) + stateOf("db2", other, 12, 1), analyze.Wait, "", []string{"LWG014  The state UUIDs differ"}},
-		{"an empty node that claims to be safe", stateOf("db1", shop, 672, 0) + stateOf("db3", shop, 670, 0) + stateOf("db2", zero, -1, 1), analyze.Edit, "db1", []string{"LWG006 db2 The state UUID is zero"}},
+		{"a zero UUID that is marked as safe", stateOf("db1", shop, 672, 0) + stateOf("db3", shop, 670, 0) + stateOf("db2", zero, -1, 1), analyze.Wait, "", []string{"LWG009 db2 The state UUID is zero"}},
 		{"killed during a schema change", stateOf("db1", shop, 672, 0) + stateOf("db2", zero, -1, 0), analyze.Wait, "", []string{"LWG009 db2 The state UUID is zero"}},
 		{"a number that a scan changed", stateOf("db1", shop, 237, 0) + strings.ReplaceAll(stateOf("db2", shop, 238, 0), "238", "23B"), analyze.Wait, "", []string{`LWG013 db2 "seqno: 23B" is ambiguous`}},
 		{"a letter where a number begins", stateOf("db1", shop, 237, 0) + strings.ReplaceAll(stateOf("db2", shop, 238, 0), "238", "Z38"), analyze.Wait, "", []string{`LWG060 db2 "seqno: Z38" in grastate.dat is ambiguous`}},
@@ -79,7 +79,7 @@ func TestPastedStateFiles(t *testing.T) {
 		{"Percona's form of a log", "db1:\n2026-11-21T23:51:00.123456Z 0 [Note] [MY-000000] [WSREP] Recovered position: " + shop + ":672\ndb2:\n2026-11-21T23:51:00.123456Z 0 [Note] [MY-000000] [WSREP] Recovered position: " + shop + ":674\n", analyze.Edit, "db2", nil},
 		{"names after a crash", "root@db1:~# ls /var/lib/mysql\naria_log_control\ngalera.cache\ngrastate.dat\nib_logfile0\nibdata1\nibtmp1\nmysql\n", analyze.Wait, "", []string{"It crashed or is still running"}},
 		{"names after a clean stop", "root@db1:~# ls /var/lib/mysql\naria_log_control\ngalera.cache\ngrastate.dat\nib_logfile0\nibdata1\nmysql\n", analyze.Wait, "", []string{"The listing suggests a clean shutdown"}},
-		{"only an empty node", stateOf("db1", zero, -1, 1), analyze.Wait, "", []string{"LWG006 db1"}},
+		{"only an empty node", stateOf("db1", zero, -1, 1), analyze.Wait, "", []string{"LWG009 db1"}},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

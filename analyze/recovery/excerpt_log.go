@@ -172,7 +172,19 @@ func CollectLog(h *Host) []analyze.Command {
 	}}
 }
 
-// BundleEveryNode returns the last resort of an answer from logs.
+// CollectEveryNode returns the command that collects what text does not show. Unlike a bundle
+// of a directory, it also works while the servers run.
+func CollectEveryNode(h *Host) analyze.Command {
+	targets := prose.Either(h.Remote(), "--kubernetes NAMESPACE/STATEFULSET", "--ssh HOST,...")
+	return analyze.Command{
+		Run: "lastwrite collect " + targets + " --out incident",
+		Why: "for a recovery plan, collect from all nodes. This stops and changes nothing",
+	}
+}
+
+// BundleEveryNode returns the command that collects the evidence of a stopped server.
+//
+// Deprecated: use CollectEveryNode.
 func BundleEveryNode(h *Host) analyze.Command {
 	return analyze.Command{
 		Run: Line("lastwrite bundle %s -o NODE.tar.zst", h.Data),

@@ -52,6 +52,12 @@ func inLog(ctx context.Context, in *inventory.Input, clusters []analyze.Cluster)
 	if d.Quote == nil || d.Run.WasUp && d.Run.Error == nil {
 		return ""
 	}
+
+	// The report has the status of each server. The page's advice would claim more than the row shows.
+	if len(clusters) > 0 && strings.Contains(d.Quote.Text, "wsrep_cluster_status") {
+		return ""
+	}
+
 	return fmt.Sprintf("line %d: %s. %s", d.Line, d.Quote.Answer.Title, strings.ReplaceAll(d.Quote.Answer.Next, "`", ""))
 }
 

@@ -61,15 +61,14 @@ func TestLogsAlone(t *testing.T) {
 		has, lacks string // expressions
 	}{
 		{"clean stops", map[string]string{"a.log": stoppedLog("node1"), "b.log": stoppedLog("node2"), "c.log": stoppedLog("node3")},
-			"node1 node2 node3", `Bootstrap node3\. Start the others afterwards\. Nothing is lost if the data files of node3 .* ` +
-				`node3 seqno 674 .* node2 seqno 673 .* node1 seqno 672 `,
-			`database is fine|Nothing is lost\.`},
+			"node1 node2 node3", `Do not bootstrap yet: a log .* node1 seqno 672 node2 seqno 673 node3 seqno 674 .* lastwrite collect`,
+			`most advanced|Nothing is lost|galera_new_cluster`},
 		{"the last to leave is missing", map[string]string{"a.log": stoppedLog("node1"), "b.log": stoppedLog("node2")},
 			"node1 node2", "node3 may be ahead of node2", "galera_new_cluster"},
 		{"the most advanced does not start", map[string]string{"a.log": stoppedLog("node2"), "b.log": stoppedLog("node3") +
 			"2026-11-22  4:00:00 0 [Note] Starting MariaDB 10.11.19-MariaDB source revision 1 as process 1\n" +
 			"2026-11-22  4:00:02 0 [ERROR] InnoDB: Invalid log header checksum\n2026-11-22  4:00:02 0 [ERROR] Aborting\n"},
-			"node2 node3", "node3 is the most advanced, but does not start", "galera_new_cluster"},
+			"node2 node3", "The last start of node3 failed", "galera_new_cluster"},
 		{"one cannot join", map[string]string{"a.log": log("port-4567-member"), "b.log": log("port-4567-joiner")},
 			"db1 db3", "db3 failed, probably because .* 4567.* may still be up.* NEVER bootstrap .* Keep every Primary node running", "galera_new_cluster|systemctl stop"},
 		{"an IST hangs", map[string]string{"b.log": log("port-4568-hanging")}, "ticket", "has not completed: .* ports 4568", "galera_new_cluster|systemctl"},
@@ -86,7 +85,7 @@ func TestLogsAlone(t *testing.T) {
 			"db1 db3", "join of db3 failed because the donor rejects.*Access denied for user 'sst'", "galera_new_cluster"},
 		{"or in that of its backup", map[string]string{"mariabackup.backup.log": log("backup-stray-directory"), "b.log": log("sst-password-joiner")},
 			"db3", `join of db3 failed because .*Can't open dir \./exports`, "galera_new_cluster"},
-		{"without quorum", map[string]string{"db1.log": log("no-quorum")}, "ticket", `Quorum is lost.* Only if .*pc\.bootstrap`, "galera_new_cluster|systemctl"},
+		{"without quorum", map[string]string{"db1.log": log("no-quorum")}, "ticket", `Quorum is lost.* lastwrite collect`, "galera_new_cluster|systemctl|pc.bootstrap"},
 		{"a note is the cause", map[string]string{"db3.log": log("expired-certificate")}, "ticket", "certificate .* has expired.* Renew", "firewall"},
 		{"sosreports", map[string]string{
 			"sosreport-x-1/hostname": "ctl1.example.org\n", "sosreport-x-1/var/lib/mysql/grastate.dat": crashed, "sosreport-x-1/var/log/mariadb/mariadb.log": log("port-4567-member"),

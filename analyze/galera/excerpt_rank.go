@@ -1,0 +1,129 @@
+package galera
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/plan"
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/rank"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/parse/galera"
+)
+
+// rankRemnants decides between nodes with exact positions in one history, the highest first.
+func rankRemnants(c *analyze.Cluster, known []*remnant) plan.Draft {
+	best := known[0]
+	for _, r := range known { // among equals the one that may be bootstrapped
+		if r.seqno == best.seqno && r.safe() && !best.safe() {
+			best = r
+		}
+	}
+
+	name := func(r *remnant) string { return r.Name }
+	h := analyze.History{ID: best.uuid.String(), Nodes: lists.Map(known, name)}
+	for _, equals := range rank.Ranks(known, func(a, b *remnant) int { return cmp.Compare(a.seqno, b.seqno) }) {
+		h.Ranking = append(h.Ranking, lists.Map(equals, name))
+	}
+
+	c.Histories, c.Verdict.MostRecent = []analyze.History{h}, h.Ranking[0]
+	c.Verdict.Decided, c.Verdict.Recommended = true, best.Name
+	c.Verdict.Reason = fmt.Sprintf("%s stopped at %s, the highest seqno among the provided nodes.",
+		best.Name, prose.Seqno(best.seqno))
+
+	for _, r := range known {
+		if r.safe() && r.seqno < best.seqno {
+			detail := fmt.Sprintf("It has safe_to_bootstrap: 1, but %s is %s ahead. A bootstrap from this node "+
+				"loses them.", best.Name, prose.Count(best.seqno-r.seqno, "transaction"))
+			c.Findings = append(c.Findings, analyze.Finding{ID: "LWG018", Node: r.Name, Detail: detail})
+		}
+	}
+	if best.safe() {
+		best.node.Start = analyze.Start{Outcome: analyze.Clean, Why: "safe_to_bootstrap is 1 in grastate.dat"}
+	}
+
+	return draftExcerptBootstrap(best, known)
+}
+
+// isLastMember reports whether the files show that no node outside of the input went on after this one. Either it
+// was alone at the end, or all members of its last Primary Component were provided, and ended in that component.
+func (r *remnant) isLastMember(nodes []*remnant) bool {
+	if r.safe() {
+		return true
+	}
+	if r.view == nil || !r.view.Complete || len(r.view.Members) == 0 {
+		return false
+	}
+
+	views := lists.Map(nodes, func(o *remnant) *galera.ViewFile { return o.view })
+	same := lists.Where(views, func(v *galera.ViewFile) bool { return provider.IsSameView(v, r.view) })
+	return len(provider.AbsentMembers(r.view, same)) == 0
+}
+
+// bootstrapHeadline returns an order only if no other node can be ahead. Otherwise it begins with the condition.
+func bootstrapHeadline(best *remnant, nodes []*remnant) string {
+	rest := prose.If(len(nodes) > 1, " Start the others afterwards.")
+	switch {
+	case best.safe():
+		return "Bootstrap " + best.Name + "." + rest
+	case best.isLastMember(nodes):
+		return "Set safe_to_bootstrap: 1 on " + best.Name + ", then bootstrap it." + rest
+	}
+
+	doubt := "It is not marked as the last to leave"
+	if best.view != nil && len(best.view.Members) > len(nodes) {
+		doubt = "Its last view had " + prose.Count(len(best.view.Members), "member")
+	}
+	return fmt.Sprintf("Only if these %d are all nodes of the cluster, bootstrap %s. %s, so any other node may be "+
+		"ahead, or still running.", len(nodes), best.Name, doubt)
+}
+
+func draftExcerptBootstrap(best *remnant, nodes []*remnant) plan.Draft {
+	p := plan.Draft{ID: "continue-from-" + best.Name, Base: best.Name, Kind: analyze.Begin}
+	p.Title.Lead = bootstrapHeadline(best, nodes)
+	p.Manual = true // a script recognizes its node by the data files
+
+	// The steps are also printed without the headline.
+	if !best.isLastMember(nodes) {
+		p.Preface = []analyze.Command{{
+			Node: best.Name, Does: "check the members", Why: "they are listed in wsrep_cluster_address",
+			Run: analyze.Task("If there is a database node besides " + remnantNames(nodes) +
+				", do not continue: analyze its state file too."),
+		}}
+	}
+
+	others := lists.Where(nodes, func(r *remnant) bool { return r != best })
+	marked := lists.Where(others, (*remnant).safe)
+	p.Actions = stopEverywhere(lists.Map(nodes, (*remnant).host))
+	for _, r := range marked {
+		p.Actions = append(p.Actions, recovery.Action{
+			Op: recovery.Run, Host: r.host(), Text: analyze.Task("Copy the data directory to a safe place."),
+			Why: "this node is marked as the last member, so it may have writes of its own, " +
+				"and a state transfer overwrites them",
+		})
+	}
+
+	if !best.safe() {
+		const why = "the command sets safe_to_bootstrap: 1. A backup of the file is kept"
+		p.Actions = append(p.Actions, best.setBootstrapFlag("1", why))
+	}
+	for _, r := range marked {
+		p.Actions = append(p.Actions, r.setBootstrapFlag("0", "only one node may have safe_to_bootstrap: 1"))
+	}
+	if !best.safe() || len(marked) > 0 {
+		p.Kind = analyze.Edit
+	}
+
+	p.Actions = slices.Concat(p.Actions, bootstrapping(best.host(), committed(uint64(best.seqno))))
+	for _, r := range others {
+		p.Actions = append(p.Actions, recovery.Action{Op: recovery.Start, Host: r.host(), Later: true,
+			Why: "start one node at a time, and wait until wsrep_local_state_comment is Synced"})
+	}
+	p.Actions = append(p.Actions, recovery.Action{Op: recovery.Settle, Host: best.host(), Later: true, Why: settled})
+
+	return p
+}
