@@ -85,7 +85,7 @@ func (g *register) votersHoldAllCommitted() bool {
 // log, and elsewhere it is lost, and whoever is in these lists can have data.
 func (g *comparison) newestConfiguration() (newest *cowsql.Configuration, at uint64, of *member) {
 	for _, m := range g.members {
-		index, c := m.trueConfiguration(func(c configurationAt) bool { return m.settled(c) && !g.wentOn(m, c) })
+		index, c := g.intendedMembers(m)
 		if c != nil && (newest == nil || cmp.Or(m.compare(of), cmp.Compare(index, at)) > 0) {
 			newest, at, of = c, index, m
 		}

@@ -30,6 +30,10 @@ func (m *member) removedInLog(s cowsql.Server) bool {
 	has := func(c cowsql.Configuration) bool {
 		return slices.ContainsFunc(c.Servers, func(x cowsql.Server) bool { return x.ID == s.ID })
 	}
+	if _, last := m.configuration(); last != nil && has(*last) { // a recovery has added it
+		return false
+	}
+
 	_, now := m.trueConfiguration(func(configurationAt) bool { return false })
 	return now != nil && !has(*now) && slices.ContainsFunc(m.everyConfiguration(), has)
 }
@@ -40,6 +44,13 @@ func (m *member) unknownToDaemon(s cowsql.Server) bool {
 	known := m.knownToDaemon()
 	lists := func(address, name string) bool {
 		return slices.ContainsFunc(known, func(v Version) bool { return v.Address == address || v.Name == name && name != "" })
+	}
+
+	// The daemon's list gets a new address only at its next start.
+	if r := m.pendingReconfiguration(); r != nil {
+		if old, wasMember := serverOf(r.before, s.ID); wasMember && lists(old.Address, "") {
+			return false
+		}
 	}
 	return m.Server != nil && lists(m.Server.Address, m.nameOf(m.ID)) && !lists(s.Address, m.nameOf(s.ID))
 }

@@ -51,31 +51,30 @@ func (g *group) movedHosts() map[string]string {
 	return out
 }
 
-// unfinishedMoves returns the new addresses, by the IDs of the servers, that an earlier recovery has installed on a member which has not run since.
+// unfinishedMoves returns the new addresses, by the IDs of the servers, that a recovery has written into the log of a
+// member which has not run since.
 func (g *group) unfinishedMoves(m *member) map[string]string {
-	original := lists.First(m.Siblings, func(s *model) bool { return s.isLeftover(hostlayout.SetAside) })
-	entry := lists.First(g.recoveryEntries(m), func(a artificial) bool { return a.Last })
-	if original == nil || !entry.Last {
+	r := g.intendedReconfiguration(m)
+
+	// An interrupted plan may have installed the log, and not yet the application's files.
+	if slices.ContainsFunc(m.Siblings, func(s *model) bool { return s.isLeftover(hostlayout.SetAside) }) {
+		r = m.pendingReconfiguration()
+	}
+	if r == nil || !m.takesPart() {
 		return nil
 	}
-	_, before := original.configuration()
-	installed := lists.First(m.Log.configurations(), func(c configurationAt) bool { return c.Index == entry.Index })
+
 	moves := map[string]string{}
-	for _, now := range installed.Configuration.Servers {
-		hasMoved := func(old cowsql.Server) bool { return old.ID == now.ID && old.Address != now.Address }
-		if before != nil && slices.ContainsFunc(before.Servers, hasMoved) {
-			moves[strconv.FormatUint(now.ID, 10)] = now.Address
-		}
+	for _, s := range r.moved() {
+		moves[strconv.FormatUint(s.ID, 10)] = s.Address
 	}
 	return moves
 }
 
-// halfMoved returns the members with unfinishedMoves if another one lacks that recovery entry, and the operator has named no address.
+// halfMoved returns the members with unfinishedMoves if the logs do not agree on them, and the operator has named no
+// address.
 func (g *group) halfMoved() []*member {
-	lacksEntry := func(m *member) bool {
-		return m.takesPart() && !m.isSpare() && !slices.ContainsFunc(g.recoveryEntries(m), func(a artificial) bool { return a.Last })
-	}
-	if len(g.options.Addresses) > 0 || !slices.ContainsFunc(g.members, lacksEntry) {
+	if len(g.options.Addresses) > 0 || g.isEquallyReconfigured() {
 		return nil
 	}
 	return lists.Where(g.members, func(m *member) bool { return len(g.unfinishedMoves(m)) > 0 })

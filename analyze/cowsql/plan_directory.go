@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
@@ -16,6 +17,8 @@ type repairedDirectory struct {
 	mending
 	Steps []analyze.Step
 	Meta  bool // metadata had to be written again
+
+	Reconfiguration *reconfiguration // that follows the end of the mending, nil if none is kept
 }
 
 // repairDirectory returns the steps that write the directory of mendInTerm.
@@ -42,6 +45,36 @@ func (g *parting) repairDirectory(m *member, term uint64) (*repairedDirectory, b
 	w.writeSegments(m, w.Chunks)
 	w.leaveOut(m)
 	return w, true
+}
+
+// repairKeepingMembers is repairDirectory for a plan that writes no configuration. It keeps the recovery entries
+// that give the cluster its members.
+func (g *parting) repairKeepingMembers(m *member) (*repairedDirectory, bool) {
+	w, ok := g.repairDirectory(m, 0)
+	r := m.pendingReconfiguration()
+	if !ok || r == nil || g.referenceReconfiguration() == nil {
+		return w, ok
+	}
+
+	// The entries must stay at their indexes.
+	if w.End != m.Log.End {
+		return nil, false
+	}
+
+	w.Reconfiguration = r
+	for _, entry := range lists.Where(m.Log.Artificial, func(a artificial) bool { return a.Index > w.End }) {
+		w.Steps = slices.DeleteFunc(w.Steps, func(s analyze.Step) bool { return s.File == entry.File })
+		w.copyWhole(m, entry.File, "")
+	}
+	return w, true
+}
+
+// lastEntry returns the position at which a server finds the end of the log.
+func (w *repairedDirectory) lastEntry() (term, index uint64) {
+	if r := w.Reconfiguration; r != nil {
+		return r.Term, r.Index
+	}
+	return w.EndTerm, w.End
 }
 
 // writeMeta writes the .meta file of a snapshot.

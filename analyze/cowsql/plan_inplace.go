@@ -55,7 +55,8 @@ func (m *member) edits(dir *repairedDirectory) (out []edit, ok bool) {
 		if dir.Base != nil && m.after(slices.Concat(leave, out, byLoader)).closedEndBefore(dir.Base.Index) {
 			return false // it would start once, but the next start would number the new open segment from their end
 		}
-		sameEnd := l.LastIndex == dir.End && (l.LastTerm == dir.EndTerm || l.LastTerm == 0)
+		term, index := dir.lastEntry()
+		sameEnd := l.LastIndex == index && (l.LastTerm == term || l.LastTerm == 0)
 		soundBase := l.Snapshot == nil || l.Snapshot.sound() // the server checks no page of it
 		return l.Outcome == analyze.Clean && !l.Bootstraps && sameEnd && soundBase
 	}

@@ -6,8 +6,10 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
 
@@ -88,8 +90,22 @@ func (g *group) membersPremise(base *member) analyze.Premise {
 		return claim.Unknown(why)
 	case g.reference == nil:
 		return claim.Assumed(recovery.NoOthers)
+	case len(g.replacedMembers()) > 0:
+		condition := "the former members " + prose.Join(g.replacedMembers()) + " had no later entries"
+		return claim.Assumed(condition, g.referenceEvidence()...)
 	}
 	return claim.Shown("every majority of the voters includes one that was provided", g.referenceEvidence())
+}
+
+// replacedMembers returns the addresses of the voters that a pending reconfiguration leaves out, and that were
+// neither provided nor declared lost.
+func (g *group) replacedMembers() []string {
+	r := g.referenceReconfiguration()
+	if r == nil {
+		return nil
+	}
+	unseen := lists.Where(r.leftOut(), func(s cowsql.Server) bool { return isVoter(s) && g.isAbsent(s) })
+	return lists.Map(unseen, func(s cowsql.Server) string { return s.Address })
 }
 
 // ancestor is the comparison of a member whose log has no committed entry that the log of base lacks.

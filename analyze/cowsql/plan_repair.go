@@ -34,6 +34,12 @@ func draftRepairInPlace(g *group, w *member) (plan.Draft, bool) {
 	if w.leftOthers(g.members) {
 		return plan.Draft{}, false
 	}
+
+	// Logs agree again only without their recovery entries, and that would undo the operator's configuration.
+	if g.referenceReconfiguration() != nil && !g.isEquallyReconfigured() {
+		return plan.Draft{}, false
+	}
+
 	p := newDraft(g, "mend", w)
 	p.Strategy = "repair-in-place"
 	p.KeepsMembership = true
@@ -100,7 +106,7 @@ func draftRepairInPlace(g *group, w *member) (plan.Draft, bool) {
 func repairMember(g *group, p *draft, m *member) (f fix, dir *repairedDirectory, ok bool) {
 	w := p.base
 	f = fix{member: m, Fixes: plan.Fixes(m.Problems, m.host()), Lists: g.corrections(m)}
-	dir, ok = g.repairDirectory(m, 0)
+	dir, ok = g.repairKeepingMembers(m)
 	falls := ok && (dir.End < m.Node.Position.Index || g.setAside(m) > 0 && dir.End < w.Best.End) // short of what it had
 	needsCopy := len(plan.NeedsResync(p.byNode[m.name()], w.Problems)) > 0
 	unfit := !ok || falls || needsCopy
@@ -110,7 +116,7 @@ func repairMember(g *group, p *draft, m *member) (f fix, dir *repairedDirectory,
 	unfit = unfit || mayElect
 	needsNoData := m.isSpare() && !mayElect || m.isEmptyStandby()
 	if m != w && !needsNoData && unfit {
-		if dir, ok = g.repairDirectory(w, 0); !ok {
+		if dir, ok = g.repairKeepingMembers(w); !ok {
 			return f, nil, false
 		}
 		f.From, f.Whole = w, true
@@ -127,6 +133,11 @@ func repairMember(g *group, p *draft, m *member) (f fix, dir *repairedDirectory,
 	}
 	f.Whole = f.Whole || m.isBackup()
 	written := g.addDirectory(&p.Draft, m, dir, nil)
+	if g.referenceReconfiguration() != nil { // the daemon updates the addresses in its database from these
+		for _, patch := range m.Layout.Patches {
+			p.Steps = append(p.Steps, m.copyOf(patch.File))
+		}
+	}
 	written = append(written, lists.Map(f.Lists, func(c correction) string { return c.For })...)
 	p.started[m.name()] = treatment{member: m, Rebuilt: f.Whole || !needsNoData, Replaced: f.Whole, Rewritten: written}
 	if f.From != nil {

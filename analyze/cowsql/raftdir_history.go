@@ -400,10 +400,23 @@ func (h *history) judgeArtificial(c configurationAt, before *cowsql.Configuratio
 	case serversChanged(*before, c.Configuration) > 1:
 		a.Sure = true
 		a.Why = fmt.Sprintf("it changes %d servers at once, which Raft itself never does", serversChanged(*before, c.Configuration))
+	case len(movedServers(*before, c.Configuration)) > 0:
+		a.Sure = true
+		a.Why = "it changes the address of a server, which a leader never does"
 	default:
 		a.Why = "it is the only entry in its segment, although a restarted follower can leave the same"
 	}
 	return a, true
+}
+
+// movedServers returns the servers of b that have another address in a. A leader only adds a server, removes one or
+// assigns a role (canonical/raft src/client.c). The "1" of a server that has never had a peer is no address.
+func movedServers(a, b cowsql.Configuration) []cowsql.Server {
+	return lists.Where(b.Servers, func(s cowsql.Server) bool {
+		return slices.ContainsFunc(a.Servers, func(old cowsql.Server) bool {
+			return old.ID == s.ID && old.Address != s.Address && old.Address != "1"
+		})
+	})
 }
 
 // serversChanged counts the servers that differ between two configurations.

@@ -1,0 +1,133 @@
+package cowsql
+
+import (
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/parse/cowsql"
+	"github.com/lastwrite/lastwrite/parse/hostlayout"
+)
+
+// A reconfiguration is a recovery entry at the end of a log that changes members, addresses or roles. It is no part
+// of the node's position, because it has no data. But it may state the members that the operator intends.
+type reconfiguration struct {
+	configurationAt
+	before *cowsql.Configuration // the last one with which the server has run
+}
+
+// pendingReconfiguration returns the reconfiguration with which the server has not run yet, nil if there is none.
+func (m *model) pendingReconfiguration() *reconfiguration {
+	all := m.Log.configurations()
+	if len(all) == 0 {
+		return nil
+	}
+	last := all[len(all)-1]
+	if last.Index <= m.Log.End || last.Damage != nil {
+		return nil
+	}
+
+	_, before := m.lastRunConfiguration()
+	if before == nil || serversChanged(*before, last.Configuration) == 0 {
+		return nil
+	}
+	return &reconfiguration{last, before}
+}
+
+// lastRunConfiguration returns the newest configuration before the recovery entries at the end of the log.
+func (m *model) lastRunConfiguration() (uint64, *cowsql.Configuration) {
+	hasRun := func(c configurationAt, _ *cowsql.Configuration) bool { return c.Index <= m.Log.End }
+	return m.latest(m.newestSnapshot(), hasRun)
+}
+
+// moved returns the servers that keep their IDs, with their new addresses.
+func (r *reconfiguration) moved() []cowsql.Server { return movedServers(*r.before, r.Configuration) }
+
+// leftOut returns the servers whose IDs it drops.
+func (r *reconfiguration) leftOut() []cowsql.Server {
+	return lists.Where(r.before.Servers, func(s cowsql.Server) bool {
+		_, isKept := serverOf(&r.Configuration, s.ID)
+		return !isKept
+	})
+}
+
+// isOnlyRemoval reports whether every server that it lists was a member at that address before.
+func (r *reconfiguration) isOnlyRemoval() bool {
+	return len(r.moved()) == 0 && r.before.HasAll(r.Configuration)
+}
+
+// hasOldAddress reports whether the application's own files still have the address that r takes from the node.
+func (m *model) hasOldAddress(r *reconfiguration) bool {
+	id, own := m.Layout.identity()
+	old, _ := serverOf(r.before, id)
+	isMoved := slices.ContainsFunc(r.moved(), func(s cowsql.Server) bool { return s.ID == id })
+	return isMoved && own.Address == old.Address
+}
+
+// isPreparedFor reports whether the application's own files have the node's ID and address as c does, and list no
+// address outside c.
+func (m *model) isPreparedFor(c *cowsql.Configuration) bool {
+	id, own := m.Layout.identity()
+	s, isListed := serverOf(c, id)
+	if !isListed || s.Address != own.Address {
+		return false
+	}
+	return !slices.ContainsFunc(m.Layout.listed(), func(n hostlayout.Node) bool {
+		return !slices.ContainsFunc(c.Servers, func(s cowsql.Server) bool { return s.Address == n.Address.V })
+	})
+}
+
+// intendedReconfiguration returns the member's pending reconfiguration if a plan has to keep it, and otherwise nil.
+func (g *comparison) intendedReconfiguration(m *member) *reconfiguration {
+	r := m.pendingReconfiguration()
+	switch {
+	case r == nil, m.hasOldAddress(r): // the server would not start with the new address
+		return nil
+	case len(r.leftOut()) == 0:
+		return r
+	case r.isOnlyRemoval(): // the search for the newest node leaves the same entry, and the others may be ahead
+		return nil
+	case !m.isPreparedFor(&r.Configuration), g.wentOn(m, r.configurationAt):
+		return nil
+	}
+	return r
+}
+
+// intendedMembers returns the configuration that a plan from the member's log has to keep, and its index.
+func (g *comparison) intendedMembers(m *member) (uint64, *cowsql.Configuration) {
+	if r := g.intendedReconfiguration(m); r != nil {
+		return r.Index, &r.Configuration
+	}
+	if r := m.pendingReconfiguration(); r != nil && m.hasOldAddress(r) {
+		return m.lastRunConfiguration()
+	}
+	return m.trueConfiguration(func(c configurationAt) bool { return m.settled(c) && !g.wentOn(m, c) })
+}
+
+// referenceReconfiguration returns the pending reconfiguration that gives the cluster its members, nil if none does.
+func (g *register) referenceReconfiguration() *reconfiguration {
+	if g.refNode == nil {
+		return nil
+	}
+	return g.intendedReconfiguration(g.refNode)
+}
+
+// isEquallyReconfigured reports whether all logs end with the same intended reconfiguration at the same index. Only
+// then can they keep it: Raft takes it for any entry of the same term that a longer log has at that index.
+func (g *register) isEquallyReconfigured() bool {
+	r := g.referenceReconfiguration()
+	if r == nil || slices.ContainsFunc(g.absent, func(s cowsql.Server) bool { return s.Role != cowsql.Spare }) {
+		return false
+	}
+
+	return !slices.ContainsFunc(g.members, func(m *member) bool {
+		if !m.takesPart() {
+			return false
+		}
+		if m.isSpare() && m.Node.Position.Index == 0 { // it gets no entries
+			return m.hasOldAddress(r)
+		}
+		own := g.intendedReconfiguration(m)
+		hasEntry := own != nil && own.Index == r.Index && own.Term == r.Term && own.Configuration.Equal(r.Configuration)
+		return !hasEntry || m.compare(g.refNode) != 0
+	})
+}
