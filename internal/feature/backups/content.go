@@ -69,7 +69,9 @@ func (b *Backup) databases() []string {
 	if b.catalog != nil {
 		return lists.Where(b.catalog.databases, isApplicationDatabase)
 	}
-	return lists.Where([]string{b.head.Database}, func(name string) bool { return name != "" && isApplicationDatabase(name) })
+	return lists.Where([]string{cmp.Or(b.head.Database, b.head.FirstOfAll)}, func(name string) bool {
+		return name != "" && isApplicationDatabase(name)
+	})
 }
 
 // listTables returns the catalog of a physical backup, by the names of its files. An increment has a file for every table too.

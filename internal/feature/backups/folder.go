@@ -142,7 +142,9 @@ func (f *Folder) groupItems(items []*item) {
 	})
 	f.assignJobs(all)
 	for i, it := range items {
-		it.group = all[i].job + prose.If(!it.IsArgument(), "\x00%d", it.Argument)
+		// Dumps that start with different databases may be of different servers. Only reading one of each shows that.
+		it.group = all[i].job + prose.If(it.head.FirstOfAll != "", "\x00%s", it.head.FirstOfAll)
+		it.group += prose.If(!it.IsArgument(), "\x00%d", it.Argument)
 	}
 	for _, same := range groupBy(items, func(it *item) string { return it.group }) {
 		if len(same) == 1 { // an archive may hold a whole folder

@@ -52,6 +52,7 @@ func (p partition) join(a, b string) {
 func (f *Folder) groupSeries() (all []*Series) {
 	newestFirst := f.NewestFirst()
 	jobs := f.jobsOf(newestFirst)
+	separateDisjointDatabases(jobs, newestFirst)
 	joined := partition{}
 	for _, b := range newestFirst {
 		if b.Parent != nil {
@@ -107,6 +108,34 @@ func (f *Folder) jobsOf(newestFirst []*Backup) map[*Backup]string {
 		}
 	}
 	return jobs
+}
+
+// separateDisjointDatabases splits the jobs whose dumps share no database of an application: they are of different
+// servers, whatever their names. A dump that shows none stays with the next newer one, or else the next older.
+func separateDisjointDatabases(jobs map[*Backup]string, newestFirst []*Backup) {
+	for _, runs := range groupBy(newestFirst, func(b *Backup) string { return jobs[b] }) {
+		isWitness := func(b *Backup) bool { return b.head.IsOfAll && len(b.databases()) > 0 }
+		witnesses := lists.Where(runs, isWitness)
+		if len(witnesses) == 0 {
+			continue
+		}
+
+		servers := partition{}
+		for _, b := range witnesses {
+			names := b.databases()
+			for _, name := range names[1:] {
+				servers.join(name, names[0])
+			}
+		}
+
+		witness := witnesses[0]
+		for _, b := range runs {
+			if isWitness(b) {
+				witness = b
+			}
+			jobs[b] += "\x00" + servers.rootOf(witness.databases()[0])
+		}
+	}
 }
 
 // joinChangedJobs joins the runs of a job whose content has changed: it has lost or gained a database, or asks another node.

@@ -23,6 +23,20 @@ type testDump struct {
 	day, minute          int
 }
 
+// text returns the dump. A database of the form "all:a,b" stands for --all-databases.
+func (d testDump) text(made time.Time) []byte {
+	const table = "CREATE TABLE t (a int);\nINSERT INTO t VALUES (1);\n"
+	named, body := d.database, table
+	if list, isOfAll := strings.CutPrefix(d.database, "all:"); isOfAll {
+		named, body = "", ""
+		for name := range strings.SplitSeq(list, ",") {
+			body += fmt.Sprintf("CREATE DATABASE `%s`;\nUSE `%[1]s`;\n%s", name, table)
+		}
+	}
+	return fmt.Appendf(nil, "-- MariaDB dump 10.19\n-- Host: %s    Database: %s\n%s-- Dump completed on %s\n",
+		d.host, named, body, made.Format(time.DateTime))
+}
+
 // walkDumps writes a folder, and reads it as verify --latest does.
 func walkDumps(t *testing.T, dumps []testDump) *Folder {
 	t.Helper()
@@ -31,8 +45,7 @@ func walkDumps(t *testing.T, dumps []testDump) *Folder {
 		made := time.Date(2026, 3, d.day, 2, d.minute, 0, 0, time.Local)
 		name := filepath.Join(dir, d.name)
 		require.NoError(t, os.MkdirAll(filepath.Dir(name), 0o755))
-		require.NoError(t, os.WriteFile(name, fmt.Appendf(nil, "-- MariaDB dump 10.19\n-- Host: %s    Database: %s\nCREATE TABLE t (a int);\n"+
-			"INSERT INTO t VALUES (1);\n-- Dump completed on %s\n", d.host, d.database, made.Format(time.DateTime)), 0o600))
+		require.NoError(t, os.WriteFile(name, d.text(made), 0o600))
 		require.NoError(t, os.Chtimes(name, made, made))
 	}
 	list, err := inventory.Open(t.Context(), []inventory.Path{{Path: dir}}, inventory.Options{})
@@ -67,7 +80,7 @@ func TestSeriesFollowTheContent(t *testing.T) {
 			map[string]int{"stats.sql": 2, "stats_daily.sql": 2},
 		},
 		"any names": {
-			[]testDump{{"oak.sql", local, "shop", 1, 0}, {"elm/x.sql", local, "shop", 2, 0}, {"fir.sql", local, "shop", 3, 0}}, map[string]int{"shop.sql": 3},
+			[]testDump{{"oak.sql", local, "shop", 1, 0}, {"elm.sql", local, "shop", 2, 0}, {"fir.sql", local, "shop", 3, 0}}, map[string]int{"shop.sql": 3},
 		},
 		"the intervals of rsnapshot": {
 			slices.Concat(nightly("beta.DAY/shop.sql", local, "shop", 0, 1, 2), nightly("alpha.DAY/shop.sql", local, "shop", 0, 3, 4)), map[string]int{"shop.sql": 4},
@@ -100,6 +113,40 @@ func TestSeriesFollowTheContent(t *testing.T) {
 			got[s.Name] = len(s.Backups)
 		}
 		assert.Equal(t, tt.want, got, name)
+	}
+}
+
+// The first job ran on earlier days than the second, so their times do not tell them apart.
+func TestAStoppedJobIsNotThePastOfAnother(t *testing.T) {
+	const dated = "-2026-03-DAY.sql"
+	for _, tt := range []struct {
+		earlier, later         string
+		databases, laterOnes   string
+		earlierRuns, wantCount int
+	}{
+		{"east/all" + dated, "west/all" + dated, "shop", "shop", 3, 2},
+		{"east/all" + dated, "west/all" + dated, "shop", "shop", 1, 2},
+		{"east" + dated, "west" + dated, "shop", "shop", 3, 2},
+		{"east" + dated, "west" + dated, "shop", "shop", 1, 2},
+		{"east/all.sql", "west/all" + dated, "shop", "shop", 1, 2},
+		{"all" + dated, "all" + dated, "shop", "wiki", 3, 2},
+		{"all.sql", "all" + dated, "shop", "wiki", 1, 2},
+
+		// These are one job.
+		{"all" + dated, "all" + dated, "shop", "crm,shop", 3, 1},
+		{"all" + dated, "all" + dated, "crm,shop", "shop", 3, 1},
+		{"archive/all" + dated, "current/all" + dated, "shop", "shop", 3, 1},
+		{"before-the-upgrade.sql", "all" + dated, "shop", "shop", 1, 1},
+		{"manual/all" + dated, "daily/all" + dated, "shop", "shop", 1, 1},
+		{"all-oak" + dated, "all" + dated, "shop", "shop", 1, 1},
+	} {
+		earlier := nightly(tt.earlier, "localhost", "all:"+tt.databases, 0, []int{1, 2, 3}[:tt.earlierRuns]...)
+		later := nightly(tt.later, "localhost", "all:"+tt.laterOnes, 0, 20, 21, 22, 23)
+		series := walkDumps(t, slices.Concat(earlier, later)).Series
+		assert.Len(t, series, tt.wantCount, "%+v", tt)
+		for _, s := range series {
+			assert.NotNil(t, s.Point, "%+v", tt)
+		}
 	}
 }
 

@@ -30,6 +30,8 @@ type Head struct {
 	Database string  // the first one
 	IsOfAll  bool    // made with --all-databases
 
+	FirstOfAll string // the database that such a dump starts with, "" if the first bytes do not show it
+
 	ending           *regexp.Regexp // of another program than mysqldump; nil if it writes none
 	isEndingOptional bool
 }
@@ -77,7 +79,11 @@ func ReadHead(text []byte) Head {
 		return Head{}
 	}
 	if m := hostLine.FindSubmatch(text); m != nil {
-		return Head{Program: Mysqldump, Host: string(m[1]), Database: string(m[2]), IsOfAll: len(m[2]) == 0}
+		h := Head{Program: Mysqldump, Host: string(m[1]), Database: string(m[2]), IsOfAll: len(m[2]) == 0}
+		if h.IsOfAll {
+			h.FirstOfAll = submatch(firstUse, text)
+		}
+		return h
 	}
 	return Head{Program: Mysqldump, Database: submatch(firstUse, text)}
 }
