@@ -26,7 +26,7 @@ func findCandidates(sys System, src Source) ([]Candidate, error) {
 	}
 	candidates, err := sys.Find(src.FS())
 	if err != nil || len(candidates) > 0 {
-		return candidates, err
+		return dataDirectories(sys, src, candidates), err
 	}
 	finder, canFind := sys.(emptyFinder)
 	if own, canTell := src.(serverDirectory); canFind && canTell && own.IsServerDirectory() {

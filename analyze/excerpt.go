@@ -33,6 +33,9 @@ type Excerpt struct {
 	Origin string // path of the state file, as a text names it
 	Pasted bool   // it comes from a text, which may be a part of what was there
 
+	// ClusterDir is where Manticore keeps State below its data directory; "" if in that directory itself.
+	ClusterDir string
+
 	Listing *listing.Directory // names and sizes, nil if there are none
 	State   []byte             // grastate.dat, nil if it was not given
 	View    []byte             // gvwstate.dat, nil if it was not given
@@ -84,10 +87,12 @@ func (e *Excerpt) Lacks(name string) bool {
 	return slices.ContainsFunc(e.Listing.Files, func(f listing.File) bool { return f.Name > name })
 }
 
-// OfManticore reports whether a path or the state file names Manticore Search,
+// OfManticore reports whether a path, the state file or the user names Manticore Search,
 // which has the files of the Galera library too.
 func (e *Excerpt) OfManticore() bool {
-	return strings.Contains(e.Path+"/"+e.Origin, "/manticore/") || e.Has("manticore.json") || bytes.Contains(e.State, []byte("# saved replication state"))
+	isInItsDirectory := strings.Contains(e.Path+"/"+e.Origin, "/manticore/") || e.Has("manticore.json")
+	hasItsHeader := bytes.Contains(e.State, []byte("# saved replication state"))
+	return isInItsDirectory || hasItsHeader || e.ClusterDir != "" || e.system == "manticore"
 }
 
 // Incomplete says why a list doesn't tell what is missing; "" if nothing is known
@@ -162,7 +167,7 @@ func excerptsOf(ctx context.Context, src Source, input int) (out []*Excerpt, err
 	for _, e := range out {
 		out = append(out, e.takeLogs()...)
 	}
-	return out, err
+	return placeClusterStates(out, byDir), err
 }
 
 // hasEngineFiles reports whether a directory has the tables or the logs of a storage engine.
@@ -327,6 +332,17 @@ func (e *Excerpt) pasted(nodes []*paste.Node, file string) (out []*Excerpt) {
 // excerpts tell of another history. Who may be ahead follows from the
 // directories, but one that certainly is has to be waited for.
 func (c *Cluster) join(partial *Cluster, lost []string) bool {
+	// Arbitrators have no data, so the answer is that of the excerpts.
+	hasServer := slices.ContainsFunc(c.Nodes, func(n *Node) bool { return n.Role != "arbitrator" })
+	if !hasServer && len(partial.Nodes) > 0 {
+		for _, n := range c.Nodes {
+			n.isOutsider = true
+		}
+		partial.Nodes = append(partial.Nodes, c.Nodes...)
+		*c = *partial
+		return true
+	}
+
 	i := slices.IndexFunc(c.Nodes, func(n *Node) bool { return n.Name == c.Verdict.Recommended })
 	if i < 0 {
 		return false
@@ -359,6 +375,9 @@ func recognised(ctx context.Context, src Source, number int, systems []System, o
 	for n, e := range append(list, wholeText(list)...) {
 		if n >= len(list) && len(out) > 0 {
 			break
+		}
+		if e.State != nil { // two families have this file
+			e.system = o.System
 		}
 		i := slices.IndexFunc(systems, func(s System) bool { return (o.System == "" || o.System == s.Name()) && s.Recognises(e) })
 		if i < 0 {

@@ -93,6 +93,7 @@ func mergeExcerpts(src Source, root string, parts []*Excerpt) *Excerpt {
 	for _, e := range parts {
 		if e.State != nil || e.View != nil {
 			merged.State, merged.View, merged.Origin = e.State, e.View, cmp.Or(e.Origin, e.Path+"/")
+			merged.ClusterDir = e.ClusterDir
 		}
 		if e.Status != nil {
 			merged.Status = e.Status

@@ -18,9 +18,17 @@ import (
 	pasted "github.com/lastwrite/lastwrite/parse/listing"
 )
 
-// Recognises takes the listing of a raft directory, the directory in which
+// Recognises takes the listing of a raft directory, its member files, the directory in which
 // LXD kept its database up to 3.14, and the log of a daemon.
-func (System) Recognises(e *analyze.Excerpt) bool { return isListing(e) || e.HasLogOf("cowsql") }
+func (System) Recognises(e *analyze.Excerpt) bool {
+	return isListing(e) || hasOnlyMemberFiles(e) || e.HasLogOf("cowsql")
+}
+
+// hasOnlyMemberFiles reports whether a folder has go-dqlite's two files about members, and no text that lists more.
+func hasOnlyMemberFiles(e *analyze.Excerpt) bool {
+	isText := func(f pasted.File) bool { return path.Ext(f.Name) == ".out" || path.Ext(f.Name) == ".txt" }
+	return !e.Pasted && e.Has("cluster.yaml") && e.Has("info.yaml") && !slices.ContainsFunc(e.Listing.Files, isText)
+}
 
 // HasOnlyNames reports whether all segment and snapshot files of a directory are empty. A crash can leave
 // one closed file so, but not several, and not the metadata with it.

@@ -18,9 +18,11 @@ func judgeWithLogs(nodes []*listed, logs []*analyze.Excerpt, o analyze.Options) 
 	if len(nodes) > 0 {
 		c = judgeListed(nodes)
 	} else {
-		c = analyze.Cluster{System: "cowsql", Product: productOfLog(logs[0].Log), Verdict: analyze.Verdict{Reason: "Logs do not show which node is most advanced."}}
+		c = analyze.Cluster{System: "cowsql", Product: productOfLog(logs[0].Log)}
+		c.Verdict.Reason = "Without the Raft files, nothing shows which node is most advanced."
 		hosts := lists.Map(logs, func(e *analyze.Excerpt) *recovery.Host { return recovery.ExcerptHost(e, c.Product, o.Host) })
-		c.Plans = plan.Build(plan.AskForFiles("Copy the directories before you change anything.", hosts))
+		const title = "The Raft files were not provided. Copy the directories before you change anything."
+		c.Plans = plan.Build(plan.AskForFiles(title, hosts))
 	}
 	for _, e := range logs {
 		n := e.Node("cowsql", c.Product)

@@ -18,7 +18,8 @@ import (
 // that names searchd.
 func (System) Recognises(e *analyze.Excerpt) bool {
 	isNamed := (e.State != nil || e.Log != nil) && e.OfManticore()
-	return e.Has("manticore.json") || isNamed || e.HasLogOf("manticore")
+	hasConfiguration := e.Has("manticore.json") || e.Has("manticore.json.new") || e.Has("manticore.json.old")
+	return hasConfiguration || isNamed || e.HasLogOf("manticore")
 }
 
 // An excerptNode is a node of which no table was provided.
@@ -29,7 +30,17 @@ type excerptNode struct {
 
 // JudgeExcerpts says what names, sizes and grastate.dat prove.
 func (System) JudgeExcerpts(list []*analyze.Excerpt, o analyze.Options) []analyze.Cluster {
-	return []analyze.Cluster{judgeExcerpts(list, o)}
+	// A server without a state file may be a member of any cluster, and ahead in it.
+	if slices.ContainsFunc(list, func(e *analyze.Excerpt) bool { return e.State == nil }) {
+		return []analyze.Cluster{judgeExcerpts(list, o)}
+	}
+
+	var clusters []analyze.Cluster
+	for _, dir := range lists.Distinct(list, func(e *analyze.Excerpt) string { return e.ClusterDir }) {
+		members := lists.Where(list, func(e *analyze.Excerpt) bool { return e.ClusterDir == dir })
+		clusters = append(clusters, judgeExcerpts(members, o))
+	}
+	return clusters
 }
 
 func judgeExcerpts(list []*analyze.Excerpt, o analyze.Options) analyze.Cluster {
