@@ -18,6 +18,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/secret"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/escape"
 	"github.com/lastwrite/lastwrite/report/phrase"
@@ -63,6 +64,8 @@ type Recovery struct {
 	Incident *analyze.Incident
 	// Directory is where the relative paths of a backup start.
 	Directory string
+	// Problems are the errors and warnings about the inputs of the analysis.
+	Problems []report.Note
 }
 
 // Replan is what a script prints when an assumption of its plan has failed.
@@ -204,6 +207,13 @@ func (r *Recovery) introduction(b *bytes.Buffer, sites []analyze.Site) {
 	}
 	line("%s", r.title())
 	line("")
+	if len(r.Problems) > 0 {
+		line("About the inputs of this plan:")
+		for _, n := range phrase.Notes(r.Problems) {
+			line("  %s: %s: %s", phrase.Severity(n.Severity), n.Path, secret.Redact(n.Text))
+		}
+		line("")
+	}
 	for _, row := range r.approval() { // they are escaped already
 		b.WriteString(strings.TrimRight("# "+row, " ") + "\n")
 	}

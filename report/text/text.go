@@ -148,6 +148,9 @@ func (p *page) full(c *analyze.Cluster) {
 // Steps writes what is to be typed, and nothing else.
 func Steps(w io.Writer, d *report.Document, o Options) error {
 	p := &page{width: max(cmp.Or(o.Width, defaultWidth), minWidth), color: o.Color, labels: report.LabelsOf(d)}
+	p.notes(d, analyze.Error, analyze.Warning)
+	p.blank()
+
 	for i := range d.Clusters {
 		c := &d.Clusters[i]
 		if len(d.Clusters) > 1 {

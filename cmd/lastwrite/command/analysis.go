@@ -22,6 +22,7 @@ import (
 // An analysis is one run over the inputs, with its report.
 type analysis struct {
 	args       []argument
+	options    *inputOptions
 	list       *inventory.List
 	choice     *choice.Choice
 	inputs     []*inventory.Input
@@ -39,7 +40,7 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 	if o.Custody {
 		chain = custody(env)
 	}
-	a := &analysis{args: args}
+	a := &analysis{args: args, options: o}
 	defer func() {
 		if err != nil {
 			a.close()
@@ -124,8 +125,6 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 		return nil, err
 	}
 	n, incomplete := a.inputNotes()
-	n = append(n, a.collectionNotes()...)
-	n = append(n, a.pseudonymNotes()...)
 	for _, in := range a.inputs {
 		if text := inLog(ctx, in, result.Clusters); text != "" {
 			n = append(n, report.Note{Severity: analyze.Warning, Path: in.Path(), Text: text})

@@ -101,6 +101,7 @@ func runBundle(ctx context.Context, env Env, args []string, o *bundleOptions) er
 		return err
 	}
 	defer a.close()
+	defer a.logProblems(env)
 	if in := lists.First(a.inputs, conclude.IsStrictBundle); in != nil {
 		return usage("%s is already a bundle with strict redaction", in.Stored.From.Path)
 	}
@@ -108,7 +109,6 @@ func runBundle(ctx context.Context, env Env, args []string, o *bundleOptions) er
 		return usage("%s is already a bundle; to hide its names, add --redact strict", b.Path)
 	}
 	if len(a.result.Read) == 0 && a.document.Backups == nil && !slices.ContainsFunc(a.result.Excerpts, (*analyze.Excerpt).HasOnlyNames) {
-		a.complain(env.Stderr, o.Quiet)
 		return a.refuseEmptyBundle(o.Output)
 	}
 	key := []byte(env.Getenv(keyVariable))
@@ -140,7 +140,6 @@ func runBundle(ctx context.Context, env Env, args []string, o *bundleOptions) er
 	}
 	a.choice.BackupNotes = nil // they are about a recovery, and the bundle has them
 	_, a.incomplete = a.inputNotes()
-	a.complain(env.Stderr, o.Quiet)
 	return a.status("never")
 }
 

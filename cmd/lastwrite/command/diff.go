@@ -119,6 +119,7 @@ func diff(ctx context.Context, env Env, args []string, o *diffOptions) error {
 		return err
 	}
 	defer a.close()
+	defer a.logProblems(env)
 	if o.Rows || o.Tables {
 		if err := a.wantFiles(prose.Either(o.Tables, "diff --tables", "diff --rows")); err != nil {
 			return err
@@ -142,7 +143,6 @@ func diff(ctx context.Context, env Env, args []string, o *diffOptions) error {
 	}
 	switch {
 	case a.incomplete:
-		a.complain(env.Stderr, o.Quiet)
 		return &exit{ExitIncomplete, nil}
 	case !d.Equal:
 		return &exit{ExitFindings, nil}

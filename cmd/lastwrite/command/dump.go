@@ -114,7 +114,13 @@ func dumpTables(ctx context.Context, env Env, args []string, o *dumpOptions) err
 		return err
 	}
 	in := &dumpInput{env: env, options: o, keys: keys}
-	defer func() { in.close() }()
+	defer func() {
+		if in.analysis != nil {
+			in.analysis.logProblems(env)
+		}
+		in.close()
+	}()
+
 	source, plan, err := in.prepare(ctx, args, nil)
 	if plan != nil && len(o.formerNames(plan)) > 0 && in.choice.Dump == nil { // an archive was unpacked without their pages
 		in.close()
@@ -130,14 +136,10 @@ func dumpTables(ctx context.Context, env Env, args []string, o *dumpOptions) err
 	} else {
 		isComplete, err = in.write(ctx, source, plan)
 	}
-	isIncomplete := in.isIncomplete()
-	if in.analysis != nil {
-		in.analysis.complain(env.Stderr, o.Quiet)
-	}
 	switch {
 	case err != nil:
 		return err
-	case isIncomplete:
+	case in.isIncomplete():
 		return &exit{ExitIncomplete, nil}
 	case !isComplete:
 		return &exit{ExitFindings, nil}
@@ -161,6 +163,9 @@ func (in *dumpInput) prepare(ctx context.Context, args, others []string) (*dump.
 	source, err := in.open(ctx, arguments(args))
 	if err != nil {
 		return nil, nil, err
+	}
+	if in.analysis != nil {
+		in.analysis.acceptPartialInput()
 	}
 	if err := in.selection.Unmatched(); err != nil {
 		for _, warning := range source.Header.Warnings {

@@ -62,8 +62,8 @@ func (in *dumpInput) open(ctx context.Context, args []argument) (*dump.Source, e
 	} else if in.choice.Dump != nil {
 		return in.openSQLDump(ctx)
 	}
-	if err := a.requireInputs(in.env); err != nil {
-		return nil, err
+	if len(a.inputs) == 0 { // there are only backups that cannot be read
+		return nil, a.nothing()
 	}
 	candidates := lists.Where(a.nodes(), func(n *analyze.Node) bool { return n.Name == o.Node || o.Node == "" && a.inputs[n.Input].Argument == 0 })
 	switch names := strings.Join(lists.Map(a.nodes(), nodeName), ", "); {
@@ -212,13 +212,11 @@ func (in *dumpInput) openRaft(ctx context.Context) (*dump.Source, error) {
 	return s, nil
 }
 
-// isIncomplete reports whether files of the inputs could not be read. That no node was recognized does not count.
+// isIncomplete reports whether files of the inputs could not be read.
 func (in *dumpInput) isIncomplete() bool {
 	if in.analysis == nil || len(in.analysis.inputs) == 0 {
 		return false
 	}
-	result := in.analysis.result
-	result.Empty = slices.DeleteFunc(result.Empty, func(p string) bool { return p == in.analysis.inputs[0].Path() })
 	_, isIncomplete := in.analysis.inputNotes()
 	return isIncomplete
 }

@@ -129,6 +129,7 @@ func extract(ctx context.Context, env Env, args []string, o *extractOptions) err
 		return err
 	}
 	defer a.close()
+	defer a.logProblems(env)
 	if err := a.openFiles(ctx, env, "extract", nil); err != nil {
 		return err
 	}
@@ -163,7 +164,6 @@ func extract(ctx context.Context, env Env, args []string, o *extractOptions) err
 	}
 	switch {
 	case a.incomplete:
-		a.complain(env.Stderr, o.Quiet)
 		return &exit{ExitIncomplete, nil}
 	case !m.sound():
 		return &exit{ExitFindings, nil}

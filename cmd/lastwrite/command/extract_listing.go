@@ -45,5 +45,5 @@ func (a *analysis) extractListing(ctx context.Context, env Env, o *extractOption
 	}
 	_, _ = summary.WriteTo(env.Stdout) // Main checks standard output
 	printer{env.Stdout}.line("written to %s", filepath.Clean(o.Out))
-	return a.extracted(env, o, l.Complete)
+	return a.extracted(l.Complete)
 }

@@ -2,15 +2,12 @@ package command
 
 import (
 	"fmt"
-	"io"
-	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
-	"github.com/lastwrite/lastwrite/report/escape"
 )
 
 // A raftNode is a cowsql or dqlite node of the inputs.
@@ -51,20 +48,9 @@ func (a *analysis) raftNode(name string) (*raftNode, error) {
 
 // nothing is the error for inputs in which no node directory was recognised.
 func (a *analysis) nothing() error {
-	return &exit{ExitIncomplete, fmt.Errorf("no node directory was recognized\nto see the contents: lastwrite analyze %s", a.commandLine())}
-}
-
-// complain prints what could not be read; if quiet, only what concerns an input
-// as a whole.
-func (a *analysis) complain(w io.Writer, quiet bool) {
-	found, _ := a.inputNotes()
-	for _, n := range found {
-		whole := slices.ContainsFunc(a.inputs, func(in *inventory.Input) bool { return in.Path() == n.Path })
-		isAboutChoice := slices.Contains(a.choice.BackupNotes, n)
-		isError := n.Severity == analyze.Error
-		isEssential := isError && (whole || isAboutChoice)
-		if isEssential || !quiet && (isError || isAboutChoice) {
-			fmt.Fprintf(w, "lastwrite: %s: %s\n", escape.Text(n.Path), escape.Text(n.Text))
-		}
+	reason := "no node directory was recognized"
+	if len(a.choice.BackupNotes) > 0 { // the problems say why
+		reason += ", and no backup can be used"
 	}
+	return &exit{ExitIncomplete, fmt.Errorf("%s\nto see the contents: lastwrite analyze %s", reason, a.commandLine())}
 }

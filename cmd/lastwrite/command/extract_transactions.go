@@ -92,7 +92,7 @@ func (a *analysis) extractTransactions(ctx context.Context, env Env, o *extractO
 	}
 	meter.Done()
 	printTransactions(printer{env.Stdout}, s, format, filepath.Clean(o.Out), shownLines)
-	return a.extracted(env, o, s.Complete())
+	return a.extracted(s.Complete())
 }
 
 func writeSummary(dir string, manifest any, summary []byte) error {
@@ -119,10 +119,9 @@ func (a *analysis) writeExtracted(ctx context.Context, out string, fill func(dir
 }
 
 // extracted returns the exit status of extract.
-func (a *analysis) extracted(env Env, o *extractOptions, complete bool) error {
+func (a *analysis) extracted(complete bool) error {
 	switch {
 	case a.incomplete:
-		a.complain(env.Stderr, o.Quiet)
 		return &exit{ExitIncomplete, nil}
 	case !complete:
 		return &exit{ExitFindings, nil}

@@ -63,19 +63,19 @@ func searchTransactions(ctx context.Context, env Env, args []string, o *extractO
 		return err
 	}
 	defer a.close()
+	defer a.logProblems(env)
 	if len(logs.Found) > 0 {
-		a.complain(env.Stderr, o.Quiet)
 		return listLogs(ctx, printer{env.Stdout}, &logs, from, to, args, o)
 	}
 	request, err := a.searchRequest(o)
 	isLoneNodeWithoutCache := err == nil && request.Node.Cache == "" && len(a.nodes()) == 1
 	if o.List && (isLoneNodeWithoutCache || err != nil && len(a.nodes()) == 0) {
-		a.complain(env.Stderr, false)
 		return &exit{ExitIncomplete, errors.New("the paths have no galera.cache and no binary log\n" +
 			"pass the archived logs, or the directory of log_bin; on a server, SELECT @@log_bin_basename shows it")}
 	} else if err != nil {
 		return err
 	}
+	a.acceptPartialInput()
 	if err := o.checkBounds(env, request.Node); err != nil {
 		return err
 	}

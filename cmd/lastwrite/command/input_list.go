@@ -2,9 +2,7 @@ package command
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io/fs"
 	"slices"
 	"strconv"
 	"time"
@@ -18,7 +16,6 @@ import (
 	"github.com/lastwrite/lastwrite/internal/input/activity"
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/internal/input/source"
-	"github.com/lastwrite/lastwrite/report"
 )
 
 func (o *inputOptions) addUntilFlag(f *pflag.FlagSet) {
@@ -104,31 +101,6 @@ func (a *analysis) openInputs(ctx context.Context, env Env, o *inputOptions) err
 	}
 	a.inputs = a.choice.Inputs
 	return nil
-}
-
-// requireInputs fails if the paths hold only backups that cannot be read.
-func (a *analysis) requireInputs(env Env) error {
-	if len(a.inputs) > 0 {
-		return nil
-	}
-	a.complain(env.Stderr, false)
-	return a.nothing()
-}
-
-// inputNotes says what could not be read. incomplete is true if any of it may have held something that mattered.
-func (a *analysis) inputNotes() (notes []report.Note, incomplete bool) {
-	notes = append(a.choice.Notes(a.result, unrecognised), a.choice.BackupNotes...)
-	denied := slices.ContainsFunc(notes, func(n report.Note) bool { return source.IsDenied(n.Text) })
-	for _, p := range a.result.Problems {
-		if !denied || !errors.Is(p.Err, fs.ErrPermission) { // else the file has its note
-			notes = append(notes, report.Note{Severity: analyze.Error, Path: p.Path, Text: p.Err.Error()})
-		}
-	}
-	for _, p := range a.result.Aside {
-		notes = append(notes, report.Note{Severity: analyze.Warning, Path: p, Text: "an earlier recovery left this directory, so it is not taken for a node. " +
-			"To use its data, analyze it in place of the current one"})
-	}
-	return notes, slices.ContainsFunc(notes, func(n report.Note) bool { return n.Severity == analyze.Error })
 }
 
 // requireUnchanged returns an error if an input changed while it was read.

@@ -92,6 +92,8 @@ func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error 
 		return err
 	}
 	defer a.close()
+	a.printProblems(env)
+
 	if len(a.inputs) > 0 && !slices.ContainsFunc(a.inputs, isMoreThanAText) {
 		return usage("plan needs data directories or bundles, not only texts\nfor what these show: lastwrite analyze %s", a.commandLine())
 	}

@@ -36,11 +36,11 @@ Next: analyze shows the reasons. The exit status is 0 regardless of findings, or
 				return err
 			}
 			defer a.close()
+	defer a.logProblems(env)
 			if err := text.Rank(env.Stdout, a.document); err != nil {
 				return err
 			}
 			noteLowerBounds(env.Stderr, a.document.Clusters)
-			a.complain(env.Stderr, o.Quiet)
 			return a.answered("never")
 		},
 	}

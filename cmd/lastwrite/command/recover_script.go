@@ -73,6 +73,7 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 	}
 	r.Bystanders, r.Incident = bystanders(c, p, o.Lost), incident.ForPlan(c, p, o.Lost)
 	r.Lost = o.Lost
+	r.Problems = a.problems()
 	if p.Restore != nil { // it has a step for every host
 		r.Bystanders = nil
 		if r.Directory, err = os.Getwd(); err != nil {

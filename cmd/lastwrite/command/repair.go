@@ -130,6 +130,8 @@ func repairByFile(ctx context.Context, env Env, planFile string, args []string, 
 		return err
 	}
 	defer a.close()
+	a.printProblems(env)
+
 	if err := a.openFiles(ctx, env, "repair", f.Plan.Steps); err != nil {
 		return err
 	}

@@ -24,6 +24,8 @@ func repairRecommended(ctx context.Context, env Env, args []string, o *repairOpt
 		return err
 	}
 	defer a.close()
+	a.printProblems(env)
+
 	if nodes := a.nodes(); len(nodes) > 0 && !slices.ContainsFunc(nodes, func(n *analyze.Node) bool { return n.Dir != "" }) {
 		return &exit{ExitIncomplete, fmt.Errorf("no copies were written: repair needs whole data directories, and the input has only "+
 			"state files, listings or logs\nfor what they show, and the edits on the hosts: lastwrite analyze %s", a.commandLine())}

@@ -13,7 +13,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/feature/choice"
@@ -153,12 +152,8 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 	if maxAge > 0 {
 		v.RequireAge(maxAge, env.Now())
 	}
-	var unread []report.Note // of the inputs that are left
-	unread, a.incomplete = a.inputNotes()
-	report.SortNotes(unread)
-	v.Notes = append(v.Notes, lists.Where(unread, func(n report.Note) bool { // without a verdict, a warning may be the reason
-		return n.Severity == analyze.Error || n.Severity == analyze.Warning && len(v.Nodes) == 0
-	})...)
+	_, a.incomplete = a.inputNotes() // of the inputs that are left
+	v.Notes = append(v.Notes, a.problems()...)
 	if err := o.useManifests(ctx, a, v); err != nil {
 		return err
 	}

@@ -1,0 +1,81 @@
+package command
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/source"
+	"github.com/lastwrite/lastwrite/report"
+	"github.com/lastwrite/lastwrite/report/escape"
+	"github.com/lastwrite/lastwrite/report/phrase"
+)
+
+// inputNotes returns all notes about the inputs: unread files, unused backups and hosts that were not collected.
+// incomplete is true if any of these may have held something that mattered.
+func (a *analysis) inputNotes() (notes []report.Note, incomplete bool) {
+	notes = append(a.choice.Notes(a.result, unrecognised), a.choice.BackupNotes...)
+
+	denied := slices.ContainsFunc(notes, func(n report.Note) bool { return source.IsDenied(n.Text) })
+	for _, p := range a.result.Problems {
+		if !denied || !errors.Is(p.Err, fs.ErrPermission) { // else the file has its note
+			notes = append(notes, report.Note{Severity: analyze.Error, Path: p.Path, Text: p.Err.Error()})
+		}
+	}
+
+	const setAside = "an earlier recovery left this directory, so it is not taken for a node. " +
+		"To use its data, analyze it in place of the current one"
+	for _, p := range a.result.Aside {
+		notes = append(notes, report.Note{Severity: analyze.Warning, Path: p, Text: setAside})
+	}
+
+	notes = slices.Concat(notes, a.collectionNotes(), a.pseudonymNotes())
+	return notes, slices.ContainsFunc(notes, func(n report.Note) bool { return n.Severity == analyze.Error })
+}
+
+// problems returns the errors and warnings among the notes. A report has them at its top, and every other
+// command prints them, whether it succeeds or not.
+func (a *analysis) problems() []report.Note {
+	notes, _ := a.inputNotes()
+	report.SortNotes(notes)
+	return lists.Where(notes, func(n report.Note) bool { return n.Severity != analyze.Info })
+}
+
+// shownProblems applies --quiet, which keeps only the errors about an entire input or backup.
+func (a *analysis) shownProblems() []report.Note {
+	return phrase.Notes(lists.Where(a.problems(), func(n report.Note) bool {
+		isOfInput := slices.ContainsFunc(a.inputs, func(in *inventory.Input) bool { return in.Path() == n.Path })
+		isOfBackup := slices.Contains(a.choice.BackupNotes, n)
+		isEssential := n.Severity == analyze.Error && (isOfInput || isOfBackup || len(a.result.Clusters) == 0)
+		return isEssential || !a.options.Quiet
+	}))
+}
+
+// printProblems starts a screen for people with the problems, as a report does.
+func (a *analysis) printProblems(env Env) {
+	problems := a.shownProblems()
+	for _, n := range problems {
+		printFolded(env, fmt.Sprintf("%-9s", phrase.Severity(n.Severity)), escape.Text(n.Path+": "+n.Text))
+	}
+	if len(problems) > 0 {
+		fmt.Fprintln(env.Stdout)
+	}
+}
+
+// logProblems prints the problems on standard error, for a command whose output may go to a program.
+func (a *analysis) logProblems(env Env) {
+	for _, n := range a.shownProblems() {
+		fmt.Fprintf(env.Stderr, "lastwrite: %s: %s\n", escape.Text(n.Path), escape.Text(n.Text))
+	}
+}
+
+// acceptPartialInput withdraws the error that the first input has no node, for a command that has found its files there.
+func (a *analysis) acceptPartialInput() {
+	if len(a.inputs) > 0 {
+		a.result.Empty = slices.DeleteFunc(a.result.Empty, func(p string) bool { return p == a.inputs[0].Path() })
+	}
+}
