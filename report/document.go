@@ -20,6 +20,8 @@ type Document struct {
 
 	// HasPseudonyms says that an input is a strict bundle. A Redactor then takes the commands out, as it does for its own pseudonyms.
 	HasPseudonyms bool `json:"-"`
+	// TicketFlags are the flags that the owner of the files needs besides a PlanCode, each after a space.
+	TicketFlags string `json:"-"`
 }
 
 // Tool names the program that made the report.

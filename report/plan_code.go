@@ -14,8 +14,9 @@ import (
 // PlanCodePrefix begins every PlanCode, and no ID of a plan.
 const PlanCodePrefix = "ticket-"
 
-// PlanCode identifies a plan without any name: by its strategy, the size of its loss, and the position and the fate of each node.
-// A strict bundle and the files that it was made from therefore give the same code, until one of the nodes moves.
+// PlanCode identifies a plan without any name: by its strategy, the size of its loss, the position and the fate of
+// each node, and the point of a restore. A strict bundle and the files that it was made from therefore give the same
+// code, until one of the nodes moves.
 func PlanCode(c *analyze.Cluster, p *analyze.Plan) string {
 	fates := map[string]analyze.Fate{}
 	for _, f := range p.Fates {
@@ -30,6 +31,13 @@ func PlanCode(c *analyze.Cluster, p *analyze.Plan) string {
 	for _, l := range p.Loses {
 		lost += l.Entries
 	}
-	sum := sha256.Sum256(fmt.Appendln(nil, c.System, p.Proof.Strategy, lost, strings.Join(nodes, "\n")))
+	text := fmt.Appendln(nil, c.System, p.Proof.Strategy, lost, strings.Join(nodes, "\n"))
+
+	// The position of a backup is the same wherever the replay of its logs stops.
+	if p.Restore != nil {
+		text = fmt.Appendln(text, p.Restore.Point)
+	}
+
+	sum := sha256.Sum256(text)
 	return fmt.Sprintf("%s%x", PlanCodePrefix, sum[:5])
 }

@@ -12,12 +12,12 @@ func (d *Document) withoutCommands(original *Document) *Document {
 	out := *d
 	out.Clusters = slices.Clone(d.Clusters)
 	for i := range out.Clusters {
-		withholdCommands(&out.Clusters[i], &original.Clusters[i])
+		withholdCommands(&out.Clusters[i], &original.Clusters[i], d.TicketFlags)
 	}
 	return &out
 }
 
-func withholdCommands(c, original *analyze.Cluster) {
+func withholdCommands(c, original *analyze.Cluster, flags string) {
 	c.Plans = slices.Clone(c.Plans)
 	selectors := map[string]string{} // by the ID of the plan
 	for i := range c.Plans {
@@ -26,7 +26,7 @@ func withholdCommands(c, original *analyze.Cluster) {
 			continue
 		}
 		p.Code = PlanCode(original, &original.Plans[i])
-		p.See = "lastwrite analyze PATH... --plan " + p.Code
+		p.See = "lastwrite analyze PATH..." + flags + " --plan " + p.Code
 		p.Script = ""
 		p.Repair = ""
 		p.Commands = withoutCode(p.Commands)
