@@ -20,19 +20,24 @@ import (
 // made with Line, for the command lines that analyse them again; several says
 // that they hold more than one cluster.
 func Answer(c *analyze.Cluster, given []string, options string, several bool) analyze.Answer {
+	return AnswerRequest(c, Request{Paths: given, PlanFlags: options}, several)
+}
+
+// AnswerRequest is Answer for a caller that knows which commands take which of its flags.
+func AnswerRequest(c *analyze.Cluster, given Request, several bool) analyze.Answer {
 	a := &draft{Answer: analyze.Answer{Now: []analyze.Command{}, Then: []analyze.Command{}, Never: append([]analyze.Command{}, c.Never...), WaitsFor: []string{}}}
 	a.headline.causes = lead(c)
-	decide(a, c, given, options, several)
+	decide(a, c, given, several)
 	a.Headline = a.headline.text(c)
 	a.Loses = withAcceptedLosses(analyze.CurrentRecoveries(c.Nodes), a.Loses) // a recovery with a loss must never look lossless
 	return a.Answer
 }
 
 // decide fills in an answer from the cluster's own verdict and plans.
-func decide(a *draft, c *analyze.Cluster, given []string, options string, several bool) {
+func decide(a *draft, c *analyze.Cluster, given Request, several bool) {
 	v := &c.Verdict
 	if c.Unread != nil {
-		askToReadAll(a, c.Unread, "lastwrite analyze "+Words(given)+options)
+		askToReadAll(a, c.Unread, given.Line("analyze"))
 		return
 	}
 	if len(c.Plans) == 0 && !v.Provisional {
@@ -52,14 +57,14 @@ func decide(a *draft, c *analyze.Cluster, given []string, options string, severa
 		a.Now = lists.Map(c.StartFailures, causeFix)
 		return
 	}
-	r := rerun{paths: Words(given), options: options}
+	r := rerun{Request: given}
 	if len(c.Plans) > 0 && c.Plans[0].Chosen {
-		r.options += Line(" --plan %s", c.Plans[0].ID)
+		r.PlanFlags += Line(" --plan %s", c.Plans[0].ID)
 	}
 	if several {
 		r.cluster = Line(" --cluster %s", c.ID)
 	}
-	r.finishPlans(c, given)
+	r.finishPlans(c)
 	p := &analyze.Plan{} // with what was given nothing can be started
 	if len(c.Plans) > 0 {
 		p = &c.Plans[0]
@@ -72,12 +77,12 @@ func decide(a *draft, c *analyze.Cluster, given []string, options string, severa
 	ways := toChooseFrom(c, p)
 	switch {
 	case v.Provisional && !sought:
-		r.askForMissing(a, c, given)
+		r.askForMissing(a, c)
 		offerRejoin(a, c)
 	case len(ways) > 1:
 		r.askToChoose(a, c, ways)
 	default:
-		r.follow(a, c, p, given)
+		r.follow(a, c, p)
 		addManualSteps(a, c)
 		if !slices.ContainsFunc(p.Commands, isStart) {
 			a.Now = append(lists.Map(c.StartFailures, causeFix), a.Now...)
@@ -107,13 +112,13 @@ func ByHand(c *analyze.Cluster, commands []analyze.Command) (prechecks, steps []
 }
 
 // finishPlans adds what every plan needs and no family knows. It changes no fate, loss, proof or title.
-func (r *rerun) finishPlans(c *analyze.Cluster, given []string) {
+func (r *rerun) finishPlans(c *analyze.Cluster) {
 	addCauseFixes(c)
 	addConfirmations(c)
 	r.offerSteps(c)
 	addNotes(c)
-	offerSaves(c, given)
-	offerReplays(c, given)
+	offerSaves(c, r.Request)
+	offerReplays(c, r.Request)
 }
 
 // askToReadAll answers for a cluster with unread files. analysis is the command line of this run.
@@ -138,13 +143,12 @@ func hasData(n *analyze.Node) bool { return n.Position.Index > 0 }
 
 // A rerun is the end of a command line that analyses the same again.
 type rerun struct {
-	paths   string
-	options string
+	Request
 	cluster string // chooses one of several clusters, "" for the only one
 }
 
 func (r *rerun) line(command string) string {
-	return "lastwrite " + command + " " + r.paths + r.options + r.cluster
+	return r.Line(command) + r.cluster
 }
 
 // planFlag selects a plan on a command line. A chosen plan needs none, nor does the first of a decided verdict.
@@ -191,7 +195,7 @@ func toChooseFrom(c *analyze.Cluster, first *analyze.Plan) []analyze.Plan {
 
 // askForMissing answers with what else has to be given. The commands of a plan that
 // may lose data are not the first thing to see.
-func (r *rerun) askForMissing(a *draft, c *analyze.Cluster, given []string) {
+func (r *rerun) askForMissing(a *draft, c *analyze.Cluster) {
 	missing, best := c.Verdict.Missing, c.Verdict.Recommended
 	are := prose.Verb(len(missing), "is", "are")
 	members := prose.If(!slices.ContainsFunc(missing, untypable), "%s ", prose.Verb(len(missing), "member", "members"))
@@ -205,16 +209,16 @@ func (r *rerun) askForMissing(a *draft, c *analyze.Cluster, given []string) {
 		a.headline.action += " " + mostAdvancedSoFar(c)
 	}
 	if slices.ContainsFunc(missing, untypable) {
-		a.Now = append(a.Now, analyze.Command{Run: "lastwrite analyze " + r.paths + r.options + " NAME=DIRECTORY", Why: "once you have the missing data " +
+		a.Now = append(a.Now, analyze.Command{Run: r.Line("analyze") + " NAME=DIRECTORY", Why: "once you have the missing data " +
 			"directory or a bundle of it, run"})
 		return
 	}
-	data := slices.DeleteFunc(slices.Clone(given), func(arg string) bool { // a text about it is not enough
+	data := slices.DeleteFunc(slices.Clone(r.Paths), func(arg string) bool { // a text about it is not enough
 		name, _, _ := strings.Cut(arg, "=")
 		return slices.Contains(missing, name)
 	})
-	whole := "lastwrite analyze " + Words(data) + r.options
-	without := "lastwrite analyze " + r.paths + r.options
+	whole := r.withPaths(data).Line("analyze")
+	without := r.Line("analyze")
 	for _, m := range missing {
 		whole += Line(" %s=DIRECTORY", m)
 		without += Line(" --lost %s", m)
@@ -253,7 +257,7 @@ func (r *rerun) askToChoose(a *draft, c *analyze.Cluster, ways []analyze.Plan) {
 	if i := slices.IndexFunc(ways, func(p analyze.Plan) bool { return p.Base != base && p.Base != "" }); i > 0 && base != "" {
 		questions := lists.Map(ways, func(p analyze.Plan) string { return p.AskFirst })
 		a.headline.action += " " + cmp.Or(append(questions, whichUsed(c.Parted))...)
-		a.Now = append(a.Now, analyze.Command{Run: "lastwrite diff " + r.paths + Line(" --node %s --node %s", base, ways[i].Base),
+		a.Now = append(a.Now, analyze.Command{Run: r.Line("diff") + Line(" --node %s --node %s", base, ways[i].Base),
 			Why: "to compare " + base + " and " + ways[i].Base + ", run"})
 	}
 	for _, p := range ways {
@@ -264,12 +268,12 @@ func (r *rerun) askToChoose(a *draft, c *analyze.Cluster, ways []analyze.Plan) {
 }
 
 // follow answers with the steps of a plan.
-func (r *rerun) follow(a *draft, c *analyze.Cluster, p *analyze.Plan, given []string) {
+func (r *rerun) follow(a *draft, c *analyze.Cluster, p *analyze.Plan) {
 	if a.Kind == analyze.Choose { // and a person chose this one
 		a.Kind = touched(p)
 	}
 	a.Never, a.Save = append(slices.Clone(p.Never), a.Never...), p.Save
-	a.Inspect = append(offerDump(c, p.Base, given), offerTableDiffs(c, p, given)...)
+	a.Inspect = append(offerDump(c, p.Base, r.Request), offerTableDiffs(c, p, r.Request)...)
 	looksStopped := a.Loses.Kind == analyze.LosesNothing && p.Provided == analyze.NoOpenSegmentDeleted
 	isLossless := a.Loses.Known && a.Loses.Entries == 0 || looksStopped
 	if a.Kind == analyze.Begin && isLossless && healthy(c) && !slices.ContainsFunc(c.Nodes, isRunning) {

@@ -89,7 +89,7 @@ func (e *container) client(h *Host) string {
 }
 
 // offerReplays gives each plan that rolls forward its extract command.
-func offerReplays(c *analyze.Cluster, given []string) {
+func offerReplays(c *analyze.Cluster, given Request) {
 	for _, p := range c.Plans {
 		r := p.Replay
 		if r == nil {
@@ -99,9 +99,9 @@ func offerReplays(c *analyze.Cluster, given []string) {
 		case source.Bundled: // the files are still where the bundle was made
 			r.Extract = ExtractReplay([]string{source.Path}, "", "", r.First, r.Last)
 		case r.Node == p.Base || nodeNamed(c, p.Base).Bundled:
-			r.Extract = ExtractReplay(given, r.Node, "", r.First, r.Last)
+			r.Extract = given.extractReplay(r.Node, "", r.First, r.Last)
 		default:
-			r.Extract = ExtractReplay(given, r.Node, p.Base, r.First, r.Last)
+			r.Extract = given.extractReplay(r.Node, p.Base, r.First, r.Last)
 		}
 	}
 }
@@ -109,8 +109,12 @@ func offerReplays(c *analyze.Cluster, given []string) {
 // ExtractReplay words the command that writes a range of seqnos as a resumable script. The
 // table definitions of base name the columns. Either node may be "".
 func ExtractReplay(paths []string, source, base string, first, last uint64) string {
+	return Request{Paths: paths}.extractReplay(source, base, first, last)
+}
+
+func (r Request) extractReplay(source, base string, first, last uint64) string {
 	nodes := prose.If(source != "", "%s", Line(" --node %s", source)) + prose.If(base != "", "%s", Line(" --not-in %s", base))
-	return "lastwrite extract " + Words(paths) + nodes + Line(" --from %d --to %d --format script --out OUT", first, last)
+	return r.Line("extract") + nodes + Line(" --from %d --to %d --format script --out OUT", first, last)
 }
 
 func nodeNamed(c *analyze.Cluster, name string) *analyze.Node {

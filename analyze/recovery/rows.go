@@ -20,10 +20,10 @@ func hasDamagedRows(n *analyze.Node) bool {
 
 // offerDump returns the command that saves the rows of a base that are damaged, or that stop its server.
 // Without a base, it does so if every copy is damaged.
-func offerDump(c *analyze.Cluster, base string, given []string) []analyze.Command {
+func offerDump(c *analyze.Cluster, base string, given Request) []analyze.Command {
 	if n := lists.First(c.Nodes, func(n *analyze.Node) bool { return n.Name == base && n.Rows.StopServer }); n != nil {
 		return []analyze.Command{{
-			Run: "lastwrite extract " + stoppedInputs(c, given, n) + Line(" --node %s --out %s", n.Name, outputName(given, "rows-", n.Name)),
+			Run: stoppedInputs(c, given, n).Line("extract") + Line(" --node %s --out %s", n.Name, outputName(given.Paths, "rows-", n.Name)),
 			Why: "to get the database as an SQLite file for inspection, run",
 		}}
 	}
@@ -32,15 +32,15 @@ func offerDump(c *analyze.Cluster, base string, given []string) []analyze.Comman
 		return nil
 	}
 	n := slices.MaxFunc(copies, func(a, b *analyze.Node) int { return cmp.Compare(a.Position.Index, b.Position.Index) })
-	flags := Line(" --node %s --out %s", n.Name, outputName(given, "rows-", n.Name)) + prose.If(n.Rows.NeedServer, " --unrecovered")
+	flags := Line(" --node %s --out %s", n.Name, outputName(given.Paths, "rows-", n.Name)) + prose.If(n.Rows.NeedServer, " --unrecovered")
 	return []analyze.Command{{
-		Run: "lastwrite dump " + stoppedInputs(c, given, n) + flags,
+		Run: stoppedInputs(c, given, n).Line("dump") + flags,
 		Why: fmt.Sprintf("to save the readable rows of %s without a server, run", prose.Name(n.Name)),
 	}}
 }
 
 // offerTableDiffs returns the commands that compare the base with the nodes that a plan overwrites, if their rows may differ at the same position.
-func offerTableDiffs(c *analyze.Cluster, p *analyze.Plan, given []string) (commands []analyze.Command) {
+func offerTableDiffs(c *analyze.Cluster, p *analyze.Plan, given Request) (commands []analyze.Command) {
 	base := lists.First(c.Nodes, func(n *analyze.Node) bool { return n.Name == p.Base })
 	if base == nil {
 		return nil
@@ -58,7 +58,7 @@ func offerTableDiffs(c *analyze.Cluster, p *analyze.Plan, given []string) (comma
 	for i := 0; i < len(compared) && (isServing || !base.Rows.NeedServer); i++ {
 		n := compared[i]
 		commands = append(commands, analyze.Command{
-			Run: "lastwrite diff " + stoppedInputs(c, given, base, n) + Line(" --node %s --node %s --tables", base.Name, n.Name),
+			Run: stoppedInputs(c, given, base, n).Line("diff") + Line(" --node %s --node %s --tables", base.Name, n.Name),
 			Why: fmt.Sprintf("to see which rows differ before %s is overwritten, run%s", prose.Name(n.Name),
 				prose.If(isServing, " this with a backup of %s", prose.Name(base.Name))),
 		})
@@ -67,9 +67,9 @@ func offerTableDiffs(c *analyze.Cluster, p *analyze.Plan, given []string) (comma
 }
 
 // stoppedInputs returns the paths of this run, or placeholders if they lack the table files of stopped servers.
-func stoppedInputs(c *analyze.Cluster, given []string, nodes ...*analyze.Node) string {
+func stoppedInputs(c *analyze.Cluster, given Request, nodes ...*analyze.Node) Request {
 	if !slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Bundled || n.Model == nil || n.Running || n.Observed.Running }) {
-		return Words(given)
+		return given
 	}
-	return Words(lists.Map(nodes, func(n *analyze.Node) string { return n.Name + "=DIRECTORY" }))
+	return Request{Paths: lists.Map(nodes, func(n *analyze.Node) string { return n.Name + "=DIRECTORY" })}
 }

@@ -11,14 +11,14 @@ import (
 
 // offerSaves gives each plan the extract commands that save the writes which it discards.
 // They run where the copies are, so they are no steps of a script for the hosts.
-func offerSaves(c *analyze.Cluster, given []string) {
-	addSaves(c, given, func(node, base string) string { return extractInputs(c, given, node, base) })
+func offerSaves(c *analyze.Cluster, given Request) {
+	addSaves(c, given.Paths, func(node, base string) Request { return extractInputs(c, given, node, base) })
 }
 
 // SaveAfterFetch rewrites the commands that save discarded writes, for an answer from inputs
 // without data. fetch is the command line that collects the data into dir.
 func SaveAfterFetch(c *analyze.Cluster, fetch, dir string) {
-	addSaves(c, nil, func(_, _ string) string { return Quote(dir) })
+	addSaves(c, nil, func(_, _ string) Request { return Request{Paths: []string{dir}} })
 	for i := range c.Plans {
 		if p := &c.Plans[i]; len(p.Save) > 0 {
 			p.Save = slices.Insert(p.Save, 0, fetch)
@@ -29,7 +29,7 @@ func SaveAfterFetch(c *analyze.Cluster, fetch, dir string) {
 	}
 }
 
-func addSaves(c *analyze.Cluster, given []string, inputs func(node, base string) string) {
+func addSaves(c *analyze.Cluster, given []string, inputs func(node, base string) Request) {
 	for i := range c.Plans {
 		p := &c.Plans[i]
 		p.Save = nil
@@ -47,7 +47,7 @@ func addSaves(c *analyze.Cluster, given []string, inputs func(node, base string)
 			default:
 				continue
 			}
-			run := "lastwrite extract " + inputs(l.Node, other) + Line(" --node %s", l.Node) + selection + Line(" --out %s", out)
+			run := inputs(l.Node, other).Line("extract") + Line(" --node %s", l.Node) + selection + Line(" --out %s", out)
 			if !slices.Contains(p.Save, run) {
 				p.Save = append(p.Save, run)
 			}
@@ -65,15 +65,15 @@ func outputName(given []string, prefix, node string) string {
 
 // extractInputs returns the paths for extract. A bundle holds no transactions, so the
 // operator has to name the directories of the two nodes instead.
-func extractInputs(c *analyze.Cluster, given []string, node, base string) string {
+func extractInputs(c *analyze.Cluster, given Request, node, base string) Request {
 	isBundled := func(n *analyze.Node) bool { return n.Bundled && (n.Name == node || n.Name == base) }
 	switch {
 	case !slices.ContainsFunc(c.Nodes, isBundled):
-		return Words(given)
+		return given
 	case node == base:
-		return Line("%s=DIRECTORY", node)
+		return Request{Paths: []string{node + "=DIRECTORY"}}
 	}
-	return Line("%s=DIRECTORY %s=DIRECTORY", node, base)
+	return Request{Paths: []string{node + "=DIRECTORY", base + "=DIRECTORY"}}
 }
 
 // hasFiles reports whether a node was read from its files: pasted text has no transactions.

@@ -144,6 +144,7 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 	a.incomplete, a.document = incomplete, report.New(reportTool(), listed, result.Clusters, n, catalog.Catalog{})
 	a.document.SetCustody(chain)
 	a.document.HasPseudonyms = slices.ContainsFunc(a.inputs, conclude.IsStrictBundle)
+	a.document.TicketFlags = o.ticketFlags()
 	if v := a.choice.Verification; v != nil {
 		a.document.Backups = v.Backups
 	}
@@ -158,9 +159,8 @@ func (a *analysis) subject() *conclude.Analysis {
 // conclude turns the flags into the request that completes the answer.
 func (a *analysis) conclude(ctx context.Context, o *inputOptions) (err error) {
 	request := conclude.Request{
-		Arguments:          lists.Map(a.args, argument.String),
+		CommandLine:        a.request(),
 		Directories:        a.directories,
-		Options:            o.said(),
 		Lost:               o.Lost,
 		Plan:               o.Plan,
 		RecognizesRepaired: o.Repaired && len(o.Lost) == 0,

@@ -55,6 +55,7 @@ confirm the recovery; 3: invalid command line or input; 4: incomplete analysis;
 			}
 			o.Digests = o.previous.HasDigests()
 			o.skipsPages = allTablespaces
+			o.redactFlag = o.Redact
 			a, err := analyse(cmd.Context(), env, arguments(args), &o.inputOptions)
 			if err != nil {
 				return err

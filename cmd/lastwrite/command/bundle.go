@@ -96,6 +96,9 @@ func runBundle(ctx context.Context, env Env, args []string, o *bundleOptions) er
 	}
 	o.choose = choice.ForBundle
 	o.skipsPages = allTablespaces
+	if o.Redact != string(report.RedactValues) { // the default of a report too
+		o.redactFlag = o.Redact
+	}
 	a, err := analyse(ctx, env, arguments(args), &o.inputOptions)
 	if err != nil {
 		return err
@@ -128,7 +131,7 @@ func runBundle(ctx context.Context, env Env, args []string, o *bundleOptions) er
 		fmt.Fprintf(env.Stdout, "  omitted to limit the size: %s\n", escape.Text(text))
 	}
 	if made.difference != "" {
-		fmt.Fprintf(env.Stdout, "  %s Send a report too: lastwrite analyze PATH -v -o report.html\n", needsData)
+		fmt.Fprintf(env.Stdout, "  %s Send a report too: %s -v -o report.html\n", needsData, escape.Text(a.analyzeLine()))
 	}
 	if len(made.keptNames) > 0 {
 		fmt.Fprintf(env.Stdout, "  names that stay, because the analysis needs these words: %s\n", escape.Text(strings.Join(made.keptNames, ", ")))

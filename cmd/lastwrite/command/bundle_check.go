@@ -28,7 +28,7 @@ func (a *analysis) refuseEmptyBundle(output string) error {
 		return usage("%s was not written: the inputs contain no node", output)
 	}
 	return usage("%s was not written: the inputs contain no node's data directory, only texts\n"+
-		"send a report on them instead: lastwrite analyze PATH -v -o report.md", output)
+		"send a report on them instead: %s -v -o report.md", output, a.analyzeLine())
 }
 
 // A checkedBundle was compared with the inputs that it was made from.
@@ -57,7 +57,7 @@ func (a *analysis) checkedBundle(ctx context.Context, env Env, level report.Reda
 func (a *analysis) checkBundle(ctx context.Context, env Env, b *bundle.Bundle, r *report.Redactor) (*checkedBundle, error) {
 	made, err := a.compareBundle(ctx, env, b, r)
 	if err == nil && made.difference != "" {
-		const remedy = "send a report instead: lastwrite analyze PATH -v --redact strict -o report.html"
+		remedy := "send a report instead: " + a.analyzeLine() + " -v -o report.html"
 		return nil, fmt.Errorf("it would give another answer\n%s\n%s", made.difference, remedy)
 	}
 	return made, err

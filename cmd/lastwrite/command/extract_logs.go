@@ -60,6 +60,7 @@ func printRestoreCommands(p printer, logs *choice.Logs, args []string, o *extrac
 	} else if !logs.HasBackups {
 		input = "BACKUP " + input
 	}
+	input += o.inputFlags()
 	table := " --table DB.TABLE"
 	if len(o.Tables) > 0 {
 		table = ""

@@ -37,8 +37,8 @@ func (a *analysis) raftNode(name string) (*raftNode, error) {
 	case len(found) == 1:
 		return found[0], nil
 	case len(all) == 0:
-		return nil, &exit{ExitIncomplete, fmt.Errorf("%s: no cowsql or dqlite node was recognized\nto see its contents: "+
-			"lastwrite analyze %s", a.args[0].path, a.commandLine())}
+		return nil, &exit{ExitIncomplete, fmt.Errorf("%s: no cowsql or dqlite node was recognized\nto see its contents: %s",
+			a.args[0].path, a.analyzeLine())}
 	case name == "":
 		return nil, usage("%s contains several nodes; choose one with --node: %s", a.args[0].path, strings.Join(names, ", "))
 	default:
@@ -52,5 +52,5 @@ func (a *analysis) nothing() error {
 	if len(a.choice.BackupNotes) > 0 { // the problems say why
 		reason += ", and no backup can be used"
 	}
-	return &exit{ExitIncomplete, fmt.Errorf("%s\nto see the contents: lastwrite analyze %s", reason, a.commandLine())}
+	return &exit{ExitIncomplete, fmt.Errorf("%s\nto see the contents: %s", reason, a.analyzeLine())}
 }

@@ -145,7 +145,7 @@ func listTransactions(ctx context.Context, p printer, s *handback.Search, args [
 	if err := s.Unmatched(); err != nil {
 		return &exit{ExitUsage, err}
 	}
-	input := recovery.Words(args)
+	input := recovery.Words(args) + o.inputFlags()
 	if o.Node != "" {
 		input += recovery.Line(" --node %s", o.Node)
 	}

@@ -1,9 +1,7 @@
 package command
 
 import (
-	"maps"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/spf13/pflag"
@@ -50,7 +48,8 @@ type inputOptions struct {
 	choose choice.Func // nil for choice.Newest
 	names  []string    // of the nodes that other flags or a plan refer to
 
-	sshNodes []string // of plan --ssh; they stand for Onto
+	sshNodes   []string // of plan --ssh; they stand for Onto
+	redactFlag string   // --redact of the command, "" for the default
 
 	printsSteps bool // the flags about members are checked against the plans
 	showsChoice bool // Choose also selects the plan of the answer
@@ -81,40 +80,6 @@ func (o *inputOptions) addFlags(f *pflag.FlagSet) {
 	f.BoolVar(&o.LiveOK, "live-ok", false, "read directories even if a server is running on them")
 	f.BoolVar(&o.NoProgress, "no-progress", false, "hide the progress bar")
 	f.BoolVarP(&o.Quiet, "quiet", "q", false, "hide the progress bar and warnings about individual files")
-}
-
-// said is what the options say about the nodes, for a command line that has to
-// come to the same answer.
-func (o *inputOptions) said() string {
-	out := ""
-	add := func(option, value string) {
-		if value != "" {
-			out += recovery.Line(" --%s %s", option, value)
-		}
-	}
-	add("system", o.System)
-	add("server", o.Server)
-	add("host", o.Host)
-	add("namespace", o.Namespace)
-	add("database", o.Database)
-	add("cluster-yaml", o.ClusterYAML)
-	add("choose", o.Choose)
-	add("until", o.Until)
-	add("onto", strings.Join(o.Onto, ","))
-	out += map[backups.Role]string{backups.AsBackups: " --backup", backups.AsMembers: " --backup=false"}[o.Copies]
-	for _, name := range o.Lost {
-		add("lost", name)
-	}
-	for _, name := range o.Running {
-		add("running", name)
-	}
-	for _, name := range slices.Sorted(maps.Keys(o.Members)) {
-		add("id", name+"="+o.Members[name])
-	}
-	for _, name := range slices.Sorted(maps.Keys(o.Addresses)) {
-		add("address", name+"="+o.Addresses[name])
-	}
-	return out
 }
 
 // addMemberFlags adds the flags of commands that offer ways out.

@@ -17,7 +17,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/catalog"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/conclude"
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/internal/input/source"
@@ -95,11 +94,11 @@ func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error 
 	a.printProblems(env)
 
 	if len(a.inputs) > 0 && !slices.ContainsFunc(a.inputs, isMoreThanAText) {
-		return usage("plan needs data directories or bundles, not only texts\nfor what these show: lastwrite analyze %s", a.commandLine())
+		return usage("plan needs data directories or bundles, not only texts\nfor what these show: %s", a.analyzeLine())
 	}
 	if strict := lists.First(a.inputs, conclude.IsStrictBundle); strict != nil {
 		return usage("%s was created with --redact strict: its node and file names are pseudonyms, so no plan can be made from it\n"+
-			"for a line that selects the plan on the real files, run: lastwrite analyze %s", strict.Stored.From.Path, a.commandLine())
+			"for a line that selects the plan on the real files, run: %s", strict.Stored.From.Path, a.analyzeLine())
 	}
 	c, p, err := o.pick(a)
 	if err != nil {
@@ -125,7 +124,7 @@ func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error 
 	}
 	printSubstitute(env, c, p, o.Choose)
 	from := a.subject().BundleWithoutData(p.Steps)
-	printPlan(env, p, o.Output, a.subject().Repairs(p, args, a.directories(), o.Output, "NEW"))
+	printPlan(env, p, o.Output, a.subject().Repairs(p, o.request(args), a.directories(), o.Output, "NEW"))
 	if p.EmbedsDatabase {
 		printFolded(env, "", escape.Text(o.Output)+" contains the entire database, including any secrets. Do not attach it to tickets.")
 	}
@@ -149,8 +148,8 @@ func (o *planOptions) pick(a *analysis) (*analyze.Cluster, *analyze.Plan, error)
 	case len(found) == 0 && len(a.result.Clusters) == 0:
 		return nil, nil, a.nothing()
 	case len(found) == 0:
-		return nil, nil, &exit{ExitFindings, fmt.Errorf("no recovery plan applies\nto see the findings: lastwrite analyze %s\nfor advice on each: "+
-			"lastwrite explain ID", a.commandLine())}
+		return nil, nil, &exit{ExitFindings, fmt.Errorf("no recovery plan applies\nto see the findings: %s\nfor advice on each: "+
+			"lastwrite explain ID", a.analyzeLine())}
 	case len(found) > 1:
 		ids := lists.Map(found, func(c analyze.Cluster) string { return c.ID })
 		return nil, nil, usage("there are plans for several clusters (%s): choose one with --cluster", strings.Join(ids, ", "))
@@ -186,11 +185,6 @@ func (a *analysis) noPlanFrom(node string, available []string) error {
 	page, isKnown := catalog.Get(gravest.ID)
 	reason := prose.If(isKnown, "\n%s: %s (lastwrite explain %s)", node, page.Title, gravest.ID)
 	return usage("no plan continues from %q; available: %s%s", node, oneOf(available), reason)
-}
-
-// commandLine is the inputs as they were given, for a shell.
-func (a *analysis) commandLine() string {
-	return recovery.Words(lists.Map(a.args, argument.String))
 }
 
 // identify describes a node's file from the manifest of the input that holds

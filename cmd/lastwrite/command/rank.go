@@ -36,7 +36,7 @@ Next: analyze shows the reasons. The exit status is 0 regardless of findings, or
 				return err
 			}
 			defer a.close()
-	defer a.logProblems(env)
+			defer a.logProblems(env)
 			if err := text.Rank(env.Stdout, a.document); err != nil {
 				return err
 			}

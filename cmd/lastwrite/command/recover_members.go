@@ -36,12 +36,12 @@ var replanSuffix = regexp.MustCompile(`(-[2-9]|-data|-stopped)+$`)
 
 // replan returns how to collect the members of a script again.
 func (a *analysis) replan(r *script.Recovery, o *planOptions) script.Replan {
-	decisions := lists.Map(o.Lost, func(name string) string { return recovery.Line("--lost %s", name) })
+	decisions := o.decisionFlags()
 	isSideChosen := o.Plan != "" && !r.Cluster.Verdict.Decided && r.Plan.Replay == nil // the ID of its plan can change with a stop
 	if o.Choose != "" || isSideChosen {
-		decisions = append(decisions, recovery.Line("--choose %s", r.Plan.Base))
+		decisions = append(decisions, givenFlag{"choose", r.Plan.Base})
 	}
-	out := script.Replan{Decisions: strings.Join(decisions, " ")}
+	out := script.Replan{Decisions: strings.TrimSpace(flagText(decisions))}
 	members := slices.Concat(script.Sites(r.Plan), r.Bystanders)
 	switch origins := a.subject().Origins(); {
 	case len(origins) > 0:

@@ -33,8 +33,8 @@ func wantsScript(file string) bool { return path.Ext(file) == ".sh" }
 // none and what to do instead.
 func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster, p *analyze.Plan, o *planOptions) error {
 	if c.Verdict.Provisional {
-		return &exit{ExitIncomplete, fmt.Errorf("no script was written: %s\nsee the options: lastwrite analyze %s", strings.Join(c.Verdict.Missing, ", ")+
-			" may be ahead, and was not provided", a.commandLine())}
+		return &exit{ExitIncomplete, fmt.Errorf("no script was written: %s\nsee the options: %s", strings.Join(c.Verdict.Missing, ", ")+
+			" may be ahead, and was not provided", a.analyzeLine())}
 	}
 	if a.choice.LoneArchive != "" && c.Answer.Kind == analyze.Wait && len(p.Commands) > 0 {
 		return usage("no script was written: %s may be a backup\n"+

@@ -28,7 +28,7 @@ func repairRecommended(ctx context.Context, env Env, args []string, o *repairOpt
 
 	if nodes := a.nodes(); len(nodes) > 0 && !slices.ContainsFunc(nodes, func(n *analyze.Node) bool { return n.Dir != "" }) {
 		return &exit{ExitIncomplete, fmt.Errorf("no copies were written: repair needs whole data directories, and the input has only "+
-			"state files, listings or logs\nfor what they show, and the edits on the hosts: lastwrite analyze %s", a.commandLine())}
+			"state files, listings or logs\nfor what they show, and the edits on the hosts: %s", a.analyzeLine())}
 	}
 	c, p, err := (&planOptions{inputOptions: o.inputOptions}).pick(a)
 	if err != nil {
@@ -39,7 +39,7 @@ func repairRecommended(ctx context.Context, env Env, args []string, o *repairOpt
 	}
 	if len(p.Steps) == 0 {
 		return &exit{ExitFindings, fmt.Errorf("no copies were written: this plan has only steps for the hosts. %s\nto see them: %s",
-			p.Title, cmp.Or(p.See, "lastwrite analyze "+a.commandLine()))}
+			p.Title, cmp.Or(p.See, a.analyzeLine()))}
 	}
 	if err := a.openFiles(ctx, env, "repair", p.Steps); err != nil {
 		return err
@@ -71,7 +71,7 @@ func (o *repairOptions) refuseToDecide(a *analysis, c *analyze.Cluster, p *analy
 		return usage("no copies were written. %s\nselect a plan with --plan: %s", c.Answer.Headline, oneOf(offered))
 	case c.Verdict.Provisional:
 		return &exit{ExitIncomplete, fmt.Errorf("no copies were written. %s\nadd what is missing, or name each lost member with --lost; "+
-			"for details: lastwrite analyze %s", c.Answer.Headline, a.commandLine())}
+			"for details: %s", c.Answer.Headline, a.analyzeLine())}
 	case first.ID != p.ID && (recovery.LossesOf(c, p) != recovery.LossesOf(c, first) || first.Kind == analyze.Wait):
 		return usage("no copies were written: the recommended plan has only steps for the hosts. %s\n"+
 			"to write those of another plan (%s), add --plan %s", first.Title, recovery.LossesOf(c, p).Text, p.ID)

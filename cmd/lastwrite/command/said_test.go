@@ -16,13 +16,15 @@ import (
 func TestSaidOptionsAreUnderstood(t *testing.T) {
 	want := inputOptions{
 		System: "cowsql", Server: "incus", Host: "snap", Copies: backups.AsMembers, Lost: []string{"n3", "n4"},
+		Until: "0-1-3", Onto: []string{"db1", "db2"}, LiveOK: true,
 		Members: map[string]string{"n1": "2"}, Addresses: map[string]string{"n1": "10.0.0.9:8443", "n2": "db2"},
 	}
 	var got inputOptions
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	got.addFlags(flags)
 	got.addMemberFlags(flags)
-	require.NoError(t, flags.Parse(strings.Fields(want.said())), want.said())
+	line := want.request(nil).Line("analyze")
+	require.NoError(t, flags.Parse(strings.Fields(line)), line)
 	want.printsSteps = true // set with the flags
 	got.choose = nil        // likewise
 	assert.Equal(t, want, got)

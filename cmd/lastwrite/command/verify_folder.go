@@ -12,7 +12,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/feature/verify"
 	"github.com/lastwrite/lastwrite/report"
@@ -87,7 +86,7 @@ func printNewest(env Env, w io.Writer, folder *report.Backups, request verifyReq
 	fmt.Fprint(w, foldedFor(env, heading, escape.Text(backups.Clock(p.Time)+prose.If(p.Position != "", ", %s", p.Position))))
 	fmt.Fprint(w, foldedFor(env, "  from   ", escape.Text(p.Needs)))
 	if b := lists.First(folder.Entries, func(b report.Backup) bool { return b.Name == p.Backup }); b.Kind != string(backups.Dump) {
-		fmt.Fprintln(w, "  steps  "+escape.Text("lastwrite analyze "+recovery.Words(request.Paths)+request.Flags))
+		fmt.Fprintln(w, "  steps  "+escape.Text(request.Steps))
 	}
 	fmt.Fprintln(w)
 }

@@ -20,8 +20,9 @@ func (o *verifyOptions) writeResult(env Env, a *analysis, v *verify.Result, args
 		site.Inputs = slices.Concat(site.Inputs, lists.Map(v.Nodes, func(n verify.Node) report.Input { return report.Input{Node: n.Name, Path: n.Path} }))
 		return site.Redactor(report.RedactStrict)
 	}
+	o.redactFlag = o.Redact
 	return o.writeRedacted(env, strict, func(w io.Writer, format string, r *report.Redactor) error {
-		request := verifyRequest{Until: o.Until, Paths: args, Flags: o.said(), Status: status}
+		request := verifyRequest{Until: o.Until, Paths: args, Steps: o.request(args).Line("analyze"), Status: status}
 		return o.render(env, w, format, r.Output(v).(*verify.Result), r.Output(request).(verifyRequest))
 	})
 }
@@ -30,7 +31,7 @@ func (o *verifyOptions) writeResult(env Env, a *analysis, v *verify.Result, args
 type verifyRequest struct {
 	Until  string
 	Paths  []string
-	Flags  string
+	Steps  string // the command line that prints those of the restore
 	Status int
 }
 

@@ -13,9 +13,8 @@ import (
 
 // A Request has what the operator said about an analysis.
 type Request struct {
-	Arguments   []string        // the inputs as they were given
-	Directories func() []string // the same, with the paths from which bundles were made instead of the bundles
-	Options     string          // the flags that a command line needs to come to the same answer, for a shell
+	CommandLine recovery.Request
+	Directories func() []string // its paths, with those from which bundles were made instead of the bundles
 	Lost        []string        // the members that were declared lost
 
 	Cluster string // the ID of the only cluster to keep, "" for all
@@ -84,5 +83,5 @@ func (k *conclusion) recognizeRepaired(c *analyze.Cluster) {
 }
 
 func (k *conclusion) answer(c *analyze.Cluster) {
-	c.Answer = recovery.Answer(c, k.Arguments, k.Options, len(k.Result.Clusters)+len(k.Others) > 1)
+	c.Answer = recovery.AnswerRequest(c, k.CommandLine, len(k.Result.Clusters)+len(k.Others) > 1)
 }

@@ -14,5 +14,5 @@ func (k *conclusion) askAboutLoneArchive(c *analyze.Cluster) {
 	if len(c.Plans) == 0 || c.Nodes[0].Running || c.Unread != nil {
 		return
 	}
-	recovery.AskWhetherBackup(&c.Answer, k.LoneArchive, "lastwrite analyze "+recovery.Words(k.Arguments)+k.Options)
+	recovery.AskWhetherBackup(&c.Answer, k.LoneArchive, k.CommandLine.Line("analyze"))
 }

@@ -12,20 +12,21 @@ import (
 )
 
 // Repairs returns the command lines that execute a plan file: one, or one for each host if the directories stayed
-// there and only bundles came here. args are the inputs, and directories the paths that hold their data.
-func (a *Analysis) Repairs(p *analyze.Plan, args, directories []string, file, out string) []analyze.Command {
-	const createsAll = "it creates a new directory for each node"
-	switch {
-	case a.BundleWithoutData(p.Steps) == nil:
-		return []analyze.Command{recovery.Repair("", file, args, out, createsAll)}
-	case !a.onHosts(p):
-		return []analyze.Command{recovery.Repair("", file, directories, out, createsAll)}
+// there and only bundles came here. dirs are the paths that hold the data of the inputs.
+func (a *Analysis) Repairs(p *analyze.Plan, given recovery.Request, dirs []string, file, out string) []analyze.Command {
+	if !a.onHosts(p) {
+		if a.BundleWithoutData(p.Steps) == nil {
+			dirs = given.Paths
+		}
+		all := recovery.Repair("", file, dirs, out, "it creates a new directory for each node")
+		all.Run += given.InputFlags
+		return []analyze.Command{all}
 	}
 
 	return lists.Map(RepairedNodes(p), func(node string) analyze.Command {
 		sources := (&repair.File{Plan: *p}).Only(node).Sources()
 		if len(sources) == 0 && a.Node(node) == nil { // a new member has no directory to pass on its host
-			return recovery.RepairNewNode(node, file, args, out)
+			return recovery.RepairNewNode(node, file, given.Paths, out)
 		}
 		return a.repairOnHost(node, sources, file, out)
 	})
@@ -89,7 +90,7 @@ func (k *conclusion) repairOnHosts(c *analyze.Cluster) {
 	if i < 0 || k.BundleWithoutData(c.Plans[0].Steps) == nil {
 		return
 	}
-	commands := k.Repairs(&c.Plans[0], k.Arguments, k.Directories(), "PLAN.json", "OUT")
+	commands := k.Repairs(&c.Plans[0], k.CommandLine, k.Directories(), "PLAN.json", "OUT")
 	rest := i + 1
 	if k.onHosts(&c.Plans[0]) {
 		here := lists.Where(commands, func(r analyze.Command) bool { return r.Node == "" })

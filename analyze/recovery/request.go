@@ -1,0 +1,35 @@
+package recovery
+
+// A Request is the command line of an analysis. Suggested commands repeat it, so that they reach the same answer.
+// The flags are made with Line, each with a space before it.
+type Request struct {
+	Paths      []string // as arguments
+	InputFlags string   // decide which directories are nodes; all commands take them
+	PlanFlags  string   // decide the plans; analyze, plan and repair take them
+	LiveOK     bool
+	Redact     string // "" for the default
+}
+
+// Line returns a command line for the same inputs, with the flags that the command takes.
+func (r Request) Line(command string) string {
+	line := "lastwrite " + command + " " + Words(r.Paths) + r.InputFlags
+	if command == "analyze" || command == "plan" || command == "repair" {
+		line += r.PlanFlags
+	}
+
+	// repair must keep refusing a directory in use: its copy would replace later writes.
+	if r.LiveOK && command != "repair" {
+		line += " --live-ok"
+	}
+
+	if r.Redact != "" && command == "analyze" {
+		line += Line(" --redact %s", r.Redact)
+	}
+	return line
+}
+
+// withPaths returns the request for other inputs.
+func (r Request) withPaths(paths []string) Request {
+	r.Paths = paths
+	return r
+}
