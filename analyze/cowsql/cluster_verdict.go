@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/tiebreak"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
@@ -112,13 +113,19 @@ func (g *comparison) startable() []string {
 func recommend(winners []*member) *member { return slices.MinFunc(winners, preference) }
 
 // preference orders a voter before a standby, a directory that starts as it is before
-// one that must be repaired, then by the longer log and the name.
+// one that must be repaired, then by the longer log and the member's identity.
 func preference(a, b *member) int {
 	voter := func(m *member) int { return rank.Int(m.Server == nil || m.Server.Role == cowsql.Voter) }
 	ready := func(m *member) int {
 		return rank.Int(m.Node.Start.Outcome == analyze.Clean && !m.Problems.Has(check.Demoted))
 	}
-	return cmp.Or(voter(b)-voter(a), ready(b)-ready(a), cmp.Compare(a.Log.First, b.Log.First), cmp.Compare(a.name(), b.name()))
+	key := func(m *member) tiebreak.Key { return tiebreak.KeyOf(m.Node.Identity, m.host()) }
+	return cmp.Or(
+		voter(b)-voter(a),
+		ready(b)-ready(a),
+		cmp.Compare(a.Log.First, b.Log.First),
+		tiebreak.Compare(key(a), key(b)),
+	)
 }
 
 // donor returns a member that holds the entry at index in the history of m.

@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/bound"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
+	"github.com/lastwrite/lastwrite/analyze/internal/tiebreak"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
@@ -140,7 +141,7 @@ func (g *comparison) endsWithItsCache(m *model, seqno uint64) bool {
 // prefer orders equals: a server that can open the directory, one that lost
 // nothing below its position, one that no check demotes, a state file that tells the truth, a
 // safe_to_bootstrap that can be believed, a clean stop, the higher lower bound, the cache that reaches
-// back furthest.
+// back furthest, the member's identity.
 func (g *comparison) prefer(a, b *model) int {
 	return cmp.Or(
 		cmp.Compare(rank.Int(a.stuck()), rank.Int(b.stuck())),
@@ -151,9 +152,11 @@ func (g *comparison) prefer(a, b *model) int {
 		cmp.Compare(rank.Int(!a.clean()), rank.Int(!b.clean())),
 		bound.CompareProven(g.reach[b].Floor, g.reach[a].Floor),
 		cmp.Compare(a.serves(a.Span.Floor.LastProven()), b.serves(b.Span.Floor.LastProven())),
-		cmp.Compare(a.name(), b.name()),
+		tiebreak.Compare(a.tieKey(), b.tieKey()),
 	)
 }
+
+func (m *model) tieKey() tiebreak.Key { return tiebreak.KeyOf(m.Node.Identity, m.host()) }
 
 // saysLast reports whether a state file that can be believed says that the node
 // left the cluster last.

@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
+	"github.com/lastwrite/lastwrite/analyze/internal/tiebreak"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
@@ -185,7 +186,7 @@ func (c *comparison) startable() []string {
 
 // recommended chooses among equals: one that serves all its tables, is running, and is not demoted, then one
 // that starts, then one whose position the provider wrote down, then one that it
-// lets begin, then the first by name.
+// lets begin, then the first by identity.
 func (k *ranking) recommended(donors []*member) *member {
 	return slices.MinFunc(donors, func(a, b *member) int {
 		without := func(e check.Effect) int { return rank.Int(a.Problems.Has(e)) - rank.Int(b.Problems.Has(e)) }
@@ -199,8 +200,13 @@ func (k *ranking) recommended(donors []*member) *member {
 			rank.Int(!a.diedAlone())-rank.Int(!b.diedAlone()), // it would have to be reset
 			rank.Int(!a.clean())-rank.Int(!b.clean()),
 			rank.Int(!a.safe())-rank.Int(!b.safe()),
-			cmp.Compare(a.name(), b.name()))
+			compareIdentities(a, b))
 	})
+}
+
+func compareIdentities(a, b *member) int {
+	key := func(m *member) tiebreak.Key { return tiebreak.KeyOf(m.Host.identity(m.View), m.Host.onHost()) }
+	return tiebreak.Compare(key(a), key(b))
 }
 
 // histories lists the branches of what the members hold. Its newest member

@@ -72,7 +72,7 @@ func (g *group) plans(all []*group) []analyze.Plan {
 		slices.SortStableFunc(out, bySmallerLoss)
 	} else {
 		var offered []*member
-		for _, m := range g.maxima {
+		for _, m := range slices.SortedFunc(slices.Values(g.maxima), compareIdentities) {
 			equal := func(o *member) bool { r := g.relate(o, m); return r.OK && r.Order == 0 }
 			if !slices.ContainsFunc(offered, equal) && offer(m) {
 				offered = append(offered, m)
@@ -85,7 +85,7 @@ func (g *group) plans(all []*group) []analyze.Plan {
 	}
 	for _, c := range g.components() { // keeping a serving side is a choice even if it is behind
 		if c.hasQuorum && !slices.ContainsFunc(out, func(d plan.Draft) bool { return slices.Contains(names(c.members), d.Base) }) {
-			offer(c.members[0])
+			offer(slices.MinFunc(c.members, compareIdentities))
 		}
 	}
 	if g.options.Choose != "" {

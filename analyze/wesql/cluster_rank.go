@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/tiebreak"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
@@ -144,7 +145,7 @@ func (c *membership) startable() []string {
 }
 
 // recommended chooses among equals: one whose engine is whole or can be made so, that
-// starts, that is a member with tables, the longest log, the first by name.
+// starts, that is a member with tables, the longest log, the first by identity.
 func recommended(best []*model) *model {
 	return slices.MinFunc(best, func(a, b *model) int {
 		without := func(e check.Effect) int { return rank.Int(a.Problems.Has(e)) - rank.Int(b.Problems.Has(e)) }
@@ -156,8 +157,12 @@ func recommended(best []*model) *model {
 			rank.Int(a.Node.Role != roleData)-rank.Int(b.Node.Role != roleData),
 			cmp.Compare(a.log.First, b.log.First),
 			rank.Int(!a.log.InUse)-rank.Int(!b.log.InUse),
-			cmp.Compare(a.Name, b.Name))
+			compareIdentities(a, b))
 	})
+}
+
+func compareIdentities(a, b *model) int {
+	return tiebreak.Compare(tiebreak.KeyOf(a.Node.Identity, a.host()), tiebreak.KeyOf(b.Node.Identity, b.host()))
 }
 
 func (c *membership) reason(top *model, best []*model) string {

@@ -1,6 +1,7 @@
 package wesql
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
@@ -43,7 +45,7 @@ func (g *group) drafts() []plan.Draft {
 			offer(g.top())
 		}
 		rest := slices.Clone(g.servers()) // equals, if no directory can be made of that one, then the next best
-		slices.SortStableFunc(rest, func(a, b *model) int { return order(b, a) })
+		slices.SortStableFunc(rest, func(a, b *model) int { return cmp.Or(order(b, a), compareIdentities(a, b)) })
 		for _, m := range rest {
 			if len(out) == 0 && m.serves() && g.top().Layout == layoutServer {
 				offer(m)
@@ -51,7 +53,7 @@ func (g *group) drafts() []plan.Draft {
 		}
 	} else {
 		for _, b := range g.branches {
-			offer(slices.MaxFunc(b, order))
+			offer(slices.MinFunc(rank.Best(b, order), compareIdentities))
 		}
 	}
 	for _, m := range g.nodes {

@@ -153,7 +153,7 @@ func differenceOf(want, got []analyze.Cluster, rename func(string) string) strin
 	return ""
 }
 
-// conclusionsOf returns for each cluster what a bundle has to preserve. Nothing depends on how names sort, as the choice between equal nodes does.
+// conclusionsOf returns for each cluster what a bundle has to preserve. The choice between equal nodes is no part of it.
 func conclusionsOf(clusters []analyze.Cluster, rename func(string) string) [][]string {
 	list := func(names []string) string {
 		if len(names) == 0 {

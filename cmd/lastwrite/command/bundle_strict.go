@@ -10,23 +10,12 @@ import (
 	"github.com/lastwrite/lastwrite/report"
 )
 
-// bestBundle returns a checked bundle. The order of names decides between equal nodes, so if pseudonyms change the answer or
-// only the recommended node, it tries others that sort as the names do.
+// bestBundle returns a bundle that was checked against the inputs. key is for the pseudonyms.
 func (a *analysis) bestBundle(ctx context.Context, env Env, level report.Redaction, key []byte) (*checkedBundle, error) {
-	if level != report.RedactStrict {
-		return a.completeBundle(ctx, env, level)
+	if level == report.RedactStrict {
+		return a.strictBundle(ctx, env, key)
 	}
-	first, err := a.strictBundle(ctx, env, key)
-	if len(a.nodes()) < 2 {
-		return first, err
-	}
-	if err == nil && slices.Equal(recommendedOf(a.result.Clusters, first.redactor.Text), recommendedOf(first.clusters, unchanged)) {
-		return first, nil
-	}
-	if second, err := a.strictBundle(ctx, env, a.orderedKey(key)); err == nil {
-		return second, nil
-	}
-	return first, err
+	return a.completeBundle(ctx, env, level)
 }
 
 // strictBundle also hides the names that are words which the analysis looks for, except those whose pseudonym changes its result.
@@ -68,23 +57,4 @@ func outlineOf(clusters []analyze.Cluster) (outline []string) {
 	}
 	slices.Sort(outline)
 	return outline
-}
-
-func recommendedOf(clusters []analyze.Cluster, rename func(string) string) []string {
-	return slices.Sorted(slices.Values(lists.Map(clusters, func(c analyze.Cluster) string { return rename(c.Verdict.Recommended) })))
-}
-
-// orderedKey returns a key under whose pseudonyms the names of the nodes sort as before, because that order decides between
-// equal nodes. It is derived from key, and is key itself if none is found.
-func (a *analysis) orderedKey(key []byte) []byte {
-	const tries = 500 // enough for five names that have nothing in common
-	names := slices.Sorted(slices.Values(lists.Map(a.nodes(), func(n *analyze.Node) string { return n.Name })))
-	nodes := &report.Document{Inputs: lists.Map(names, func(name string) report.Input { return report.Input{Node: name} })}
-	for try := range tries {
-		derived := fmt.Appendf(slices.Clone(key), "\x00%d", try)
-		if slices.IsSorted(lists.Map(names, nodes.KeyedRedactor(report.RedactStrict, derived).Text)) {
-			return derived
-		}
-	}
-	return key
 }

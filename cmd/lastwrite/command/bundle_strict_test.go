@@ -40,7 +40,7 @@ func assertSameAnswer(t *testing.T, args []argument) {
 		made, err := a.bestBundle(t.Context(), testEnv(t), level, nil)
 		require.NoError(t, err, level)
 		assert.Equal(t, kindsOf(a.result.Clusters), kindsOf(made.clusters), level)
-		assert.Equal(t, recommendedOf(a.result.Clusters, made.redactor.Text), recommendedOf(made.clusters, unchanged), level)
+		assert.ElementsMatch(t, planCodes(a.result.Clusters), planCodes(made.clusters), level)
 	}
 }
 

@@ -100,12 +100,12 @@ func assertStrictRoundTrip(t *testing.T, a *analysis) {
 	var want, got []string
 	for _, c := range a.result.Clusters {
 		for _, p := range lists.Where(c.Plans, func(p analyze.Plan) bool { return len(p.Commands) > 0 }) {
-			want = append(want, report.PlanCode(&c, &p)+" "+made.redactor.Text(p.Base))
+			want = append(want, report.PlanCode(&c, &p))
 		}
 	}
 	for _, c := range d.Redacted(report.RedactNone).Clusters {
 		for _, p := range lists.Where(c.Plans, func(p analyze.Plan) bool { return p.Code != "" }) {
-			got = append(got, p.Code+" "+p.Base)
+			got = append(got, p.Code)
 		}
 		for _, x := range slices.Concat(c.Answer.Now, c.Answer.Then) {
 			assert.False(t, x.Changes && x.Run != "" && x.Task() == "", x.Run)
@@ -160,7 +160,10 @@ func TestReadmeShowsAWholePage(t *testing.T) {
 	readme, err := os.ReadFile("../../../README.md")
 	require.NoError(t, err)
 	t.Chdir(fixtures.Open(t, "galera", "tassta-d-lion-stopped-then-power-loss").Dir)
-	page := rendered(t, analyseTest(t, arguments([]string{"garbd", "node1", "node2"})).document, "text", true)
+	a, err := analyse(t.Context(), testEnv(t), arguments([]string{"garbd", "node1", "node2"}), &inputOptions{})
+	require.NoError(t, err)
+	defer a.close()
+	page := rendered(t, a.document, "text", true)
 	assert.Contains(t, string(readme), "```text\n"+page+"```")
 	assert.LessOrEqual(t, rows(page), 23)
 }

@@ -63,7 +63,7 @@ func (k *conclusion) selectPlan() error {
 
 func (k *conclusion) requestedPlans(c *analyze.Cluster) []analyze.Plan {
 	if strings.HasPrefix(k.Plan, report.PlanCodePrefix) {
-		return lists.Where(c.Plans, func(p analyze.Plan) bool { return report.PlanCode(c, &p) == k.Plan })
+		return plansWithCode(c, k.Plan)
 	}
 	at := slices.IndexFunc(c.Plans, func(p analyze.Plan) bool { return p.ID == k.Plan })
 	if k.Plan == "" {

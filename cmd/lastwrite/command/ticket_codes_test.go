@@ -1,0 +1,77 @@
+package command
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/report"
+)
+
+// planCodes returns the codes of the plans that have steps.
+func planCodes(clusters []analyze.Cluster) (codes []string) {
+	for _, c := range clusters {
+		for _, p := range c.Plans {
+			if len(p.Commands) > 0 {
+				codes = append(codes, report.PlanCode(&c, &p))
+			}
+		}
+	}
+	return codes
+}
+
+// renamed gives the nodes of a case names that sort as its directories do, or in reverse.
+func renamed(c *fixtures.Case, isReversed bool) []argument {
+	args := nodeArguments(c)
+	if isReversed {
+		slices.Reverse(args)
+	}
+	for i := range args {
+		args[i].name = fmt.Sprintf("host%c", 'a'+i)
+	}
+	return args
+}
+
+func TestNamesDoNotChangeTheCodes(t *testing.T) {
+	t.Parallel()
+	cases := [][2]string{{"manticore", "split-brain-every-type"}, {"wesql", "split-brain-forced-single"}}
+	for _, family := range bundledFamilies {
+		for _, name := range fixtures.Sample(fixtures.Cases(family), 2) {
+			cases = append(cases, [2]string{family, name})
+		}
+	}
+
+	for _, c := range cases {
+		t.Run(c[0]+"/"+c[1], func(t *testing.T) {
+			t.Parallel()
+			given := fixtures.Open(t, c[0], c[1])
+			forward := analyseTest(t, renamed(given, false)).result.Clusters
+			backward := analyseTest(t, renamed(given, true)).result.Clusters
+			assert.ElementsMatch(t, planCodes(forward), planCodes(backward))
+		})
+	}
+}
+
+func TestCodeFromAnEqualPeerSelectsItsSide(t *testing.T) {
+	t.Parallel()
+	args := nodeArguments(fixtures.Open(t, "manticore", "split-brain-every-type"))
+	selected := func(o inputOptions) (*analyze.Cluster, *analyze.Plan) {
+		a, err := analyse(t.Context(), testEnv(t), args, &o)
+		require.NoError(t, err)
+		t.Cleanup(a.close)
+		return &a.result.Clusters[0], &a.result.Clusters[0].Plans[0]
+	}
+
+	for _, side := range analyseTest(t, args).result.Clusters[0].Histories {
+		for _, node := range side.Nodes {
+			code := report.PlanCode(selected(inputOptions{Choose: node, showsChoice: true}))
+			_, plan := selected(inputOptions{Plan: code})
+			assert.Contains(t, side.Nodes, plan.Base)
+		}
+	}
+}

@@ -1,0 +1,59 @@
+package conclude
+
+import (
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/report"
+)
+
+// plansWithCode returns the plans that the code of a ticket selects.
+func plansWithCode(c *analyze.Cluster, code string) []analyze.Plan {
+	exact := lists.Where(c.Plans, func(p analyze.Plan) bool { return report.PlanCode(c, &p) == code })
+	if len(exact) > 0 {
+		return exact
+	}
+
+	// Version 0.12.0 chose among equal nodes by name. Its codes can have a peer of the plan's base as their base.
+	return lists.Where(c.Plans, func(p analyze.Plan) bool {
+		return slices.ContainsFunc(equalPeers(c, p.Base), func(peer string) bool {
+			return report.PlanCode(c, withBase(p, peer)) == code
+		})
+	})
+}
+
+// equalPeers returns the nodes that have the position of a node, in the same history.
+func equalPeers(c *analyze.Cluster, name string) (peers []string) {
+	node := lists.First(c.Nodes, func(n *analyze.Node) bool { return n.Name == name })
+	if node == nil {
+		return nil
+	}
+
+	for _, n := range c.Nodes {
+		// The sides of a split brain can have the same position, and different data.
+		isTogether := slices.ContainsFunc(c.Histories, func(h analyze.History) bool {
+			return slices.Contains(h.Nodes, name) && slices.Contains(h.Nodes, n.Name)
+		})
+		isEqual := n.Position.Term == node.Position.Term && n.Position.Index == node.Position.Index
+		if n != node && isTogether && isEqual {
+			peers = append(peers, n.Name)
+		}
+	}
+	return peers
+}
+
+// withBase returns a copy of p in which its base and peer have changed roles.
+func withBase(p analyze.Plan, peer string) *analyze.Plan {
+	p.Fates = slices.Clone(p.Fates)
+	for i, f := range p.Fates {
+		switch f.Node {
+		case p.Base:
+			p.Fates[i].Node = peer
+		case peer:
+			p.Fates[i].Node = p.Base
+		}
+	}
+	p.Base = peer
+	return &p
+}
