@@ -13,6 +13,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/internal/crash"
 )
 
 const repositoryRoot = "../../.."
@@ -61,7 +63,7 @@ func TestExitStatusesAreListedOnce(t *testing.T) {
 		require.NoError(t, err)
 		listed = append(listed, status)
 	}
-	assert.Equal(t, []int{ExitOK, ExitFindings, ExitUsage, ExitIncomplete, ExitInterrupted}, listed)
+	assert.Equal(t, []int{ExitOK, ExitFindings, crash.Status, ExitUsage, ExitIncomplete, ExitInterrupted}, listed)
 	for _, name := range manualPages(t) {
 		assert.Equal(t, name == "docs/scripting.md", strings.Contains(readPage(t, name), "\n| 130 |"), name)
 	}

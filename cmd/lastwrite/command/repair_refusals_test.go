@@ -31,7 +31,7 @@ func TestRepairDecidesNothingForTheOperator(t *testing.T) {
 		o := &repairOptions{}
 		c := &analyze.Cluster{Plans: []analyze.Plan{{ID: "a"}, {ID: "b"}}}
 		tt.change(o, c)
-		assert.Equal(t, tt.isRefused, o.refuseToDecide(&analysis{}, c, &c.Plans[1]) != nil, name)
+		assert.Equal(t, tt.isRefused, o.refuseToDecide(&analysis{options: &o.inputOptions, result: &analyze.Result{}}, c, &c.Plans[1]) != nil, name)
 	}
 }
 
