@@ -7,6 +7,7 @@ type CaveatKind string
 const (
 	CaveatPseudonyms  CaveatKind = "pseudonyms"  // the names are invented
 	CaveatEnvironment CaveatKind = "environment" // the steps assume something about the hosts, or were derived from source code
+	CaveatBundle      CaveatKind = "bundle"      // the data files may give a better plan
 )
 
 // A Caveat is something that a reader must not miss beside the answer. Every output prints all of them there.

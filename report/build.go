@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse"
 )
 
@@ -73,7 +74,8 @@ func applyGate(c *analyze.Cluster, plans []analyze.Plan) {
 // words of the catalog. plans are those of the analysis, with all their parts.
 func finish(c *analyze.Cluster, plans []analyze.Plan, cat Catalog) {
 	applyGate(c, plans)
-	c.Caveats = environmentCaveats(&c.Answer)
+	ofAnalysis := lists.Where(c.Caveats, func(x analyze.Caveat) bool { return x.Kind == analyze.CaveatBundle })
+	c.Caveats = slices.Concat(ofAnalysis, environmentCaveats(&c.Answer))
 	for _, names := range [][]string{c.Verdict.MostRecent, c.Verdict.MostRecentStartable, c.Verdict.Missing} {
 		slices.SortFunc(names, natural)
 	}

@@ -290,7 +290,7 @@ func (d *directory) logFile(l *link) string {
 	for _, b := range l.Ledger.Bad {
 		donor, mended := d.group.mend(m, b)
 		if donor == nil && slices.ContainsFunc(d.group.nodes, func(o *model) bool { return o != m && o.stored != nil }) {
-			return fmt.Sprintf("LWW002: the bundle does not show whether another node has an intact copy of entry %s", prose.Number(b.Index))
+			return entryNotInBundle + prose.Number(b.Index)
 		}
 		if donor == nil {
 			return fmt.Sprintf("LWW002: no other node has an intact copy of entry %s", prose.Number(b.Index))

@@ -182,6 +182,7 @@ func (g *group) cluster() analyze.Cluster {
 		System: "wesql", Product: "wesql", Verdict: g.verdict,
 		Histories: g.histories(), Findings: g.allProblems().Findings(), Plans: g.plans(g.drafts()...), Timeline: g.timeline(),
 	}
+	c.Caveats = bundleCaveats(c.Plans)
 	if id := g.clusterID(); id != noCluster {
 		c.Name = id
 	}
