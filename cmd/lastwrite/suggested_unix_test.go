@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"flag"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -23,9 +24,8 @@ import (
 var suggestedCases = flag.String("suggested-cases", "", "run TestSuggestedCommands on the unpacked cases in this directory instead")
 
 // TestSuggestedCommands types every lastwrite command that an answer suggests, and those of
-// the answers that they lead to. None may be rejected as invalid.
+// the answers that they lead to, for the directories and for one bundle of each. None may be rejected as invalid.
 func TestSuggestedCommands(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	run := func(name string, dir func(*testing.T) string) {
 		t.Run(name, func(t *testing.T) {
@@ -33,6 +33,9 @@ func TestSuggestedCommands(t *testing.T) {
 			nodes, err := filepath.Glob(filepath.Join(dir(t), "*"))
 			require.NoError(t, err)
 			followAnswers(t, "lastwrite analyze "+recovery.Words(nodes), map[string]bool{})
+			if bundles := bundleEach(t, nodes); bundles != nil {
+				followAnswers(t, "lastwrite analyze "+recovery.Words(bundles), map[string]bool{})
+			}
 		})
 	}
 	if *suggestedCases != "" {
@@ -51,9 +54,26 @@ func TestSuggestedCommands(t *testing.T) {
 			run("field/"+family+"/"+name, func(t *testing.T) string { return fixtures.Field(t, family, name).Dir })
 		}
 	}
+	run("a new member", func(t *testing.T) string {
+		return fixtures.Open(t, "wesql-synthetic", "data-node-lost").Dir
+	})
 	run("a pod that is known only by its ordinal", func(t *testing.T) string {
 		return fixtures.Field(t, "galera", "percona-operator-first-pod-empty").Dir
 	})
+}
+
+// bundleEach returns one bundle for each path, or nil if a path holds no node.
+func bundleEach(t *testing.T, paths []string) (bundles []string) {
+	dir := t.TempDir()
+	for _, p := range paths {
+		file := filepath.Join(dir, filepath.Base(p)+".tar.zst")
+		_ = exec.CommandContext(t.Context(), "lastwrite", "bundle", p, "-o", file).Run() // it also fails with a bundle
+		if _, err := os.Stat(file); err != nil {
+			return nil
+		}
+		bundles = append(bundles, file)
+	}
+	return bundles
 }
 
 func followAnswers(t *testing.T, analysis string, seen map[string]bool) {
@@ -72,7 +92,7 @@ func followAnswers(t *testing.T, analysis string, seen map[string]bool) {
 			}
 		}
 		if len(c.Plans) > 0 {
-			lines = append(lines, c.Plans[0].Script)
+			lines = append(lines, c.Plans[0].Script, c.Plans[0].Repair)
 		}
 		dir := t.TempDir()
 		for _, line := range lines {

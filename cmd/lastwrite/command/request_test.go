@@ -84,7 +84,6 @@ func TestEveryCommandPrintsTheProblemsOfItsInputs(t *testing.T) {
 	nodes := f.path("nodes")
 	require.NoError(t, os.CopyFS(nodes, os.DirFS(fixtures.Open(t, "cowsql", "clean-stop").Dir)))
 	require.NoError(t, os.CopyFS(f.path("nodes/n1.before-recovery"), os.DirFS(f.path("nodes/n1"))))
-	require.NoError(t, os.WriteFile(f.path("nodes/n4.tar.gz"), []byte("\x1f\x8b\x08"), 0o600))
 
 	for _, line := range []string{
 		"analyze", "analyze --steps", "rank", "verify", "plan -o OUT/plan.json", "plan -o OUT/recover.sh",
@@ -94,12 +93,12 @@ func TestEveryCommandPrintsTheProblemsOfItsInputs(t *testing.T) {
 	} {
 		args := strings.Fields(strings.ReplaceAll(line, "OUT", f.dir))
 		_, output := f.run(nil, append(args, nodes)...)
-		assert.Contains(t, strings.Join(strings.Fields(output), ""), "n4.tar.gz:", line)
+		assert.Contains(t, strings.Join(strings.Fields(output), ""), "n1.before-recovery:", line)
 	}
 
 	script, err := os.ReadFile(f.path("recover.sh"))
 	require.NoError(t, err)
-	assert.Regexp(t, `(?m)^#   \w+: .*n4\.tar\.gz: `, string(script))
+	assert.Regexp(t, `(?m)^#   warning: .*n1\.before-recovery: `, string(script))
 }
 
 func TestNewMemberIsWrittenFromBundles(t *testing.T) {
