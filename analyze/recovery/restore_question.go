@@ -9,7 +9,17 @@ import (
 // AskWhetherBackup replaces the answer for an archive that may be an earlier state of its server. analysis is the command line of this run.
 // Steps for the last state would not unpack it, and a bootstrap of an earlier one forks the history of its cluster.
 func AskWhetherBackup(a *analyze.Answer, archive, analysis string) {
-	restore := analyze.Command{Run: analysis + " --backup", Why: "if it is a backup, and you want to restore it, run"}
+	askWhetherBackup(a, archive, analysis, analysis)
+}
+
+// AskWhetherBundleIsOfBackup is AskWhetherBackup for a bundle of the archive. A restore needs the archive itself.
+func AskWhetherBundleIsOfBackup(a *analyze.Answer, archive string, given Request) {
+	given.InputFlags = "" // a --backup among them could not be applied to the bundle
+	askWhetherBackup(a, archive, given.Line("analyze"), given.withPaths([]string{archive}).Line("analyze"))
+}
+
+func askWhetherBackup(a *analyze.Answer, archive, analysis, analysisOfArchive string) {
+	restore := analyze.Command{Run: analysisOfArchive + " --backup", Why: "if it is a backup, and you want to restore it, run"}
 	if a.Kind == analyze.Wait {
 		a.Then = append(a.Then, restore)
 		return

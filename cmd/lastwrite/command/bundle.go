@@ -171,6 +171,7 @@ func (a *analysis) bundle(redaction string, r *report.Redactor) (*bundle.Bundle,
 		m.Inputs = []bundle.Input{{Path: a.args[0].path, Kind: string(source.Directory)}}
 	}
 	m.Omitted = a.choice.Omitted
+	m.LoneArchive = a.choice.LoneArchive
 	m.Host = a.collectedHostKind()
 	m.Uncollected = a.failedTargets()
 	for _, n := range a.result.Read {

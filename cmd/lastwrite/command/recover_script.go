@@ -38,7 +38,7 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 	}
 	if a.choice.LoneArchive != "" && c.Answer.Kind == analyze.Wait && len(p.Commands) > 0 {
 		return usage("no script was written: %s may be a backup\n"+
-			"to restore it, add --backup; if its server has not run since, add --backup=false", a.choice.LoneArchive)
+			"to restore it, pass it with --backup; if its server has not run since, add --backup=false", a.choice.LoneArchive)
 	}
 	if len(p.Commands) == 0 {
 		return &exit{ExitFindings, fmt.Errorf("no script was written: the plan has no commands (%s)", p.Title)}

@@ -64,8 +64,9 @@ func TestLoneArchiveIsAskedAbout(t *testing.T) {
 	require.NoError(t, os.CopyFS(f.path("db3-2026-03-14"), os.DirFS(fixtures.Open(t, "galera", "clean-stop-one-by-one").Nodes[0].Path)))
 	f.tarball("db3-2026-03-14")
 	archive := f.path("db3-2026-03-14.tar.gz")
+	input := archive
 	offers := func(options ...string) (lines string) {
-		a := f.onlyCluster(append(options, archive)...).Answer
+		a := f.onlyCluster(append(options, input)...).Answer
 		for _, c := range append(a.Now, a.Then...) {
 			lines += c.Run + "\n"
 		}
@@ -76,6 +77,10 @@ func TestLoneArchiveIsAskedAbout(t *testing.T) {
 	assert.Contains(t, offers("--backup"), "gzip -dc | tar -xf")
 	assert.NotContains(t, offers("--backup=false"), " --backup\n")
 
-	status, output := f.run(nil, "bundle", archive, "-o", filepath.Join(t.TempDir(), "bundle.tar.zst"))
+	input = filepath.Join(t.TempDir(), "bundle.tar.zst")
+	status, output := f.run(nil, "bundle", archive, "-o", input)
 	assert.Zero(t, status, output)
+	assert.Contains(t, offers(), "db3-2026-03-14.tar.gz --backup\n")
+	assert.Contains(t, offers("--backup"), "db3-2026-03-14.tar.gz --backup\n")
+	assert.NotContains(t, offers("--backup=false"), "tar.gz --backup\n")
 }

@@ -22,3 +22,12 @@ func (c *chooser) loneArchive() string {
 	}
 	return ""
 }
+
+// bundledLoneArchive is loneArchive for a bundle of such an archive. --backup does not settle it: the restore needs
+// the archive itself.
+func (c *chooser) bundledLoneArchive() string {
+	if c.Copies == backups.AsMembers || len(c.Inputs) != 1 || c.Inputs[0].Stored == nil {
+		return ""
+	}
+	return c.Inputs[0].Stored.From.Manifest.LoneArchive
+}

@@ -34,7 +34,6 @@ func ForRecovery(ctx context.Context, list *inventory.List, r Request) (*Choice,
 		f.FindPoints(ctx, func(b *backups.Backup) bool { return !hasChoice || isChosen(b) })
 		c.Verification = c.verifier.Result(ctx)
 	}
-	c.LoneArchive = c.loneArchive() // not for a bundle, which has no archive to restore
 	return c.chooseForRecovery(ctx)
 }
 
@@ -56,6 +55,7 @@ func (c *chooser) isRequested(b *backups.Backup) bool {
 
 func (c *chooser) chooseForRecovery(ctx context.Context) (*Choice, error) {
 	f := c.folder
+	c.LoneArchive = c.loneArchive()
 	isBackup := map[*inventory.Entry]bool{}
 	for _, b := range f.Backups {
 		isBackup[b.Entry] = b.Size > 0 && !c.hasNodes() || b.Kind == backups.Dump || len(f.Backups) > 1
@@ -84,6 +84,7 @@ func (c *chooser) chooseForRecovery(ctx context.Context) (*Choice, error) {
 	if err := c.recallBundles(); err != nil {
 		return nil, err
 	}
+	c.LoneArchive = cmp.Or(c.LoneArchive, c.bundledLoneArchive())
 	return c.finish(ctx)
 }
 

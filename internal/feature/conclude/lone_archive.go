@@ -14,5 +14,10 @@ func (k *conclusion) askAboutLoneArchive(c *analyze.Cluster) {
 	if len(c.Plans) == 0 || c.Nodes[0].Running || c.Unread != nil {
 		return
 	}
+
+	if c.Nodes[0].Bundled {
+		recovery.AskWhetherBundleIsOfBackup(&c.Answer, k.LoneArchive, k.CommandLine)
+		return
+	}
 	recovery.AskWhetherBackup(&c.Answer, k.LoneArchive, k.CommandLine.Line("analyze"))
 }
