@@ -191,9 +191,9 @@ func TestStaleBootstrapDoesNotOverwriteTheOthers(t *testing.T) {
 			node(t, "n3", 1, common, members("n3")).crashed(22).with(running(analyze.StateServing)),
 		}
 	}
-	for _, o := range []analyze.Options{{}, {Choose: "n1"}} {
-		p := judged(t, o, nodes()...)[0].Plans[0]
-		assert.Equal(t, "n1", p.Base)
+	for chosen, base := range map[string]string{"": "n2", "n1": "n1"} { // n2 has the lower UUID
+		p := judged(t, analyze.Options{Choose: chosen}, nodes()...)[0].Plans[0]
+		assert.Equal(t, base, p.Base)
 		assert.True(t, stopsNode(p, "n3"))
 		assert.Empty(t, p.Loses)
 		assert.Empty(t, p.Unproven)
