@@ -3,11 +3,12 @@ package plain
 import (
 	"bufio"
 	"bytes"
-	"compress/gzip"
 	"io"
 	"strings"
 
 	"golang.org/x/text/encoding/unicode"
+
+	"github.com/lastwrite/lastwrite/internal/format/compression"
 )
 
 // looked is how much of the beginning tells an encoding.
@@ -17,10 +18,8 @@ const looked = 64
 // carry, as Decoded does.
 func NewReader(r io.Reader) io.Reader {
 	in := bufio.NewReader(r)
-	if head, _ := in.Peek(2); string(head) == "\x1f\x8b" {
-		if unpacked, err := gzip.NewReader(in); err == nil {
-			return unmailed(Decoded(unpacked))
-		}
+	if unpacked, err := compression.Remove(in); err == nil {
+		return unmailed(Decoded(unpacked))
 	}
 	return unmailed(Decoded(in))
 }

@@ -2,19 +2,12 @@ package source
 
 import (
 	"bufio"
-	"compress/bzip2"
 	"io"
 
-	"github.com/klauspost/compress/gzip"
-	"github.com/klauspost/compress/zstd"
-	"github.com/mikelolasagasti/xz"
-	"github.com/pierrec/lz4/v4"
-
-	"github.com/lastwrite/lastwrite/internal/format/qpress"
+	"github.com/lastwrite/lastwrite/internal/format/compression"
 )
 
-// maxWindow is the largest zstd window or xz dictionary that is decoded: "zstd --long=27", and twice that of "xz -9".
-const maxWindow = 128 << 20
+const maxWindow = compression.MaxWindow
 
 // maxCompressions is how often a file may be compressed. A web server or a second script adds one.
 const maxCompressions = 2
@@ -22,21 +15,8 @@ const maxCompressions = 2
 // inputBuffer is the buffer in front of a decompressor.
 const inputBuffer = 64 << 10
 
-// decompressors are the compressions by the names that sniff gives them. A reader that is an io.Closer must be closed.
-var decompressors = map[string]func(io.Reader) (io.Reader, error){
-	"gzip":   func(r io.Reader) (io.Reader, error) { return gzip.NewReader(r) },
-	"bzip2":  func(r io.Reader) (io.Reader, error) { return bzip2.NewReader(r), nil },
-	"xz":     func(r io.Reader) (io.Reader, error) { return xz.NewReader(r, maxWindow) },
-	"lz4":    func(r io.Reader) (io.Reader, error) { return lz4.NewReader(r), nil },
-	"qpress": func(r io.Reader) (io.Reader, error) { return qpress.NewReader(r) },
-	"zstd": func(r io.Reader) (io.Reader, error) {
-		d, err := zstd.NewReader(r, zstd.WithDecoderMaxWindow(maxWindow), zstd.WithDecoderLowmem(true))
-		if err != nil {
-			return nil, err
-		}
-		return d.IOReadCloser(), nil
-	},
-}
+// decompressors are the compressions by the names that sniff gives them.
+var decompressors = compression.Readers
 
 // A decompressed reader has the content of a file below its compressions.
 type decompressed struct {

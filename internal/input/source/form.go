@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/internal/format/qpress"
+	"github.com/lastwrite/lastwrite/internal/format/compression"
 	"github.com/lastwrite/lastwrite/internal/format/xbstream"
 )
 
@@ -47,15 +47,9 @@ func sniff(head []byte) string {
 	}
 	for _, known := range []struct{ magic, format string }{
 		{xbstream.Magic, Stream},
-		{"\x1f\x8b", "gzip"},
-		{"\x28\xb5\x2f\xfd", "zstd"},
 		{"PK\x03\x04", Zip},
 		{"PK\x05\x06", Zip}, // without members
 		{"PK\x07\x08", "the first part of a split zip archive, which is not read"},
-		{"\xfd7zXZ\x00", "xz"},
-		{"BZh", "bzip2"},
-		{"\x04\x22\x4d\x18", "lz4"},
-		{qpress.Magic, "qpress"},
 		{"7z\xbc\xaf\x27\x1c", "a 7-Zip archive, which is not read"},
 		{"Rar!\x1a\x07", "a RAR archive, which is not read"},
 		{"SQLite format 3\x00", "a SQLite database"},
@@ -64,9 +58,8 @@ func sniff(head []byte) string {
 			return known.format
 		}
 	}
-	// A skippable frame in front (pzstd) has magic 0x184D2A50 to 0x184D2A5F.
-	if len(head) >= 4 && head[0]&0xf0 == 0x50 && string(head[1:4]) == "\x2a\x4d\x18" {
-		return "zstd"
+	if name := compression.Of(head); name != "" {
+		return name
 	}
 	if isTarHeader(head) {
 		return Tar

@@ -84,6 +84,11 @@ var rules = []rule{
 	}},
 	{dir: "internal/sieve", forbidden: outside},
 	{dir: "internal/secret", forbidden: outside},
+	{dir: "internal/format/compression", forbidden: outside, theirs: []string{
+		"github.com/klauspost/compress", "github.com/mikelolasagasti/xz", "github.com/pierrec/lz4/v4",
+	}},
+	{dir: "internal/format/journal", theirs: []string{"github.com/pierrec/lz4/v4"}, forbidden: outside},
+	{dir: "internal/format/loghistory", forbidden: outside},
 	{dir: "internal/format/logline", forbidden: outside},
 	{dir: "internal/format/sqltext", forbidden: outside},
 	{dir: "internal/input/source", theirs: []string{
