@@ -59,7 +59,7 @@ func (e *Excerpt) usedLines() (used []string) {
 		isUsed[strings.TrimSpace(string(line))] = true
 	}
 	isQuoted := map[int64]bool{}
-	if excerpt := excerptOfLogs(e.system, [][]startlog.Line{linesOfText("", e.Log)}, nil); excerpt != nil {
+	if excerpt := excerptOfText(e.system, "", e.Log); excerpt != nil {
 		for _, line := range excerpt.Lines {
 			isQuoted[line.Offset] = line.Text != ""
 		}

@@ -83,19 +83,40 @@ func visitBelow(fsys fs.FS, dir string, l Listing, depth int, visit func(string,
 
 // Separate takes back the root of a host that several candidates would share:
 // each then has its own directory alone, so that no file counts for two nodes.
+// What a recovery has set aside is no node, and leaves the options and logs to its server's directory.
 func Separate(all []Candidate) {
-	below := map[string]int{} // candidates whose database lies in or below a directory
+	isLeftover := func(c Candidate) bool { return OriginalPath(c.Data) != c.Data }
+	below := map[string]int{}      // candidates whose database lies in or below a directory
+	nodesBelow := map[string]int{} // the same without leftovers
 	for _, c := range all {
 		for dir := path.Join(c.Dir, c.Data); ; dir = path.Dir(dir) {
 			below[dir]++
+			if !isLeftover(c) {
+				nodesBelow[dir]++
+			}
 			if dir == "." || dir == "/" {
 				break
 			}
 		}
 	}
+
 	for i := range all {
-		if a := &all[i]; a.Data != "." && below[path.Clean(a.Dir)] > 1 {
+		a := &all[i]
+		sharing := nodesBelow[path.Clean(a.Dir)]
+		if isLeftover(*a) {
+			sharing = below[path.Clean(a.Dir)]
+		}
+		if a.Data != "." && sharing > 1 {
 			a.Dir, a.Data = path.Join(a.Dir, a.Data), "."
 		}
 	}
+}
+
+// AllDirectories returns the paths of the directories that Directories visits.
+func AllDirectories(fsys fs.FS) (dirs []string) {
+	_ = Directories(fsys, func(dir string, _ Listing) bool { // whoever reads the root reports its error
+		dirs = append(dirs, dir)
+		return true
+	})
+	return dirs
 }

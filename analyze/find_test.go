@@ -3,6 +3,7 @@ package analyze_test
 import (
 	"errors"
 	"io/fs"
+	"slices"
 	"testing"
 	"testing/fstest"
 
@@ -48,4 +49,21 @@ func TestSeparate(t *testing.T) {
 	list := []analyze.Candidate{{Dir: ".", Data: "var/lib/mysql"}, {Dir: "backup/n2", Data: "."}, {Dir: "h", Data: "a"}, {Dir: "h", Data: "b"}, {Dir: "alone", Data: "data"}}
 	analyze.Separate(list)
 	assert.Equal(t, []analyze.Candidate{{Dir: "var/lib/mysql", Data: "."}, {Dir: "backup/n2", Data: "."}, {Dir: "h/a", Data: "."}, {Dir: "h/b", Data: "."}, {Dir: "alone", Data: "data"}}, list)
+}
+
+func TestLeftoverDoesNotTakeItsHostFromANode(t *testing.T) {
+	list := []analyze.Candidate{{Dir: "db1", Data: "var/lib/mysql"}, {Dir: "db1", Data: "var/lib/mysql.before-recovery"}}
+	analyze.Separate(list)
+	assert.Equal(t, []analyze.Candidate{{Dir: "db1", Data: "var/lib/mysql"}, {Dir: "db1/var/lib/mysql.before-recovery", Data: "."}}, list)
+}
+
+func TestLeftoversIn(t *testing.T) {
+	beside, inside := []string{"mysql.before-recovery", "mysql.recovery-staged"}, []string{"mysql/.before-recovery-aB3dEf"}
+	others := []string{"mysql.incoming-aB3dEf", "mysql/.before-recovery", "mysql2.before-recovery", "mysql.old"}
+	files := fstest.MapFS{}
+	for _, dir := range slices.Concat(beside, inside, others) {
+		files[dir+"/ibdata1"] = &fstest.MapFile{}
+	}
+	assert.Equal(t, beside, analyze.LeftoversIn(files, ".", "mysql"))
+	assert.Equal(t, inside, analyze.LeftoversIn(files, "mysql", ""))
 }

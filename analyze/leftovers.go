@@ -58,7 +58,7 @@ type Leftovers struct {
 // A Leftover is a directory that an earlier recovery has left, and that is no node.
 type Leftover struct {
 	Name     string   `json:"name"`
-	Position Position `json:"position"` // known if it was among the inputs
+	Position Position `json:"position"` // known if it could be read
 	// IsRedundant says that it has no data, or ends where its node does.
 	IsRedundant bool `json:"redundant,omitempty"`
 }
@@ -159,10 +159,27 @@ func (r *run) chooseDirectory(ctx context.Context, f *found, n *Node) (*found, *
 	} else {
 		leftovers.Suffix = r.standInSuffix(f)
 	}
+
+	var unlisted []unlistedLeftover
+	if !f.readsLeftovers() {
+		unlisted = r.unlistedLeftovers(ctx, f, leftovers.Others)
+	}
 	own := &Node{}
-	if len(f.leftovers) > 0 {
+	if len(f.leftovers)+len(unlisted) > 0 {
 		own = r.judgeAlone(ctx, f)
 	}
+	leftovers.Others = nil
+	add := func(name string, alone *Node) {
+		isRedundant := alone.HoldsNoData() || alone.Position.Bound == Exact && alone.Position == own.Position
+		leftovers.Others = append(leftovers.Others, Leftover{Name: name, Position: alone.Position, IsRedundant: isRedundant})
+	}
+
+	for _, other := range unlisted {
+		if alone := r.judgeUnlisted(ctx, f, other); alone != nil {
+			add(other.name, alone)
+		}
+	}
+
 	isVacant := !leftovers.HasData() && !n.Observed.Running && own.HoldsNoData()
 	for _, other := range f.leftovers {
 		node, err := other.reading.Finish(ctx)
@@ -173,15 +190,13 @@ func (r *run) chooseDirectory(ctx context.Context, f *found, n *Node) (*found, *
 		}
 		switch {
 		case isVacant && isRead && r.standInSuffix(other) == Aside && !alone.HoldsNoData():
+			other.logs = f.logs
 			f, n = other, node
 			n.Observed = r.observe(f)
 			leftovers.Suffix = Aside
 			leftovers.IsHomeOccupied = true
 		default:
-			name := path.Base(r.pathOf(other))
-			leftovers.Others = slices.DeleteFunc(leftovers.Others, func(unread Leftover) bool { return unread.Name == name })
-			isRedundant := alone.HoldsNoData() || alone.Position.Bound == Exact && alone.Position == own.Position
-			leftovers.Others = append(leftovers.Others, Leftover{Name: name, Position: alone.Position, IsRedundant: isRedundant})
+			add(path.Base(r.pathOf(other)), alone)
 			r.result.Aside = append(r.result.Aside, r.pathOf(other))
 		}
 	}
@@ -207,9 +222,13 @@ func (r *run) judgeAlone(ctx context.Context, f *found) *Node {
 	if err != nil {
 		return unknown
 	}
-	clusters, err := f.system.Judge(ctx, []*Node{n}, Options{})
+	return judgeOne(ctx, f.system, n)
+}
+
+func judgeOne(ctx context.Context, family System, n *Node) *Node {
+	clusters, err := family.Judge(ctx, []*Node{n}, Options{})
 	if err != nil || len(clusters) != 1 || len(clusters[0].Nodes) != 1 { // a host in several clusters has several positions
-		return unknown
+		return &Node{Position: Position{Bound: None}}
 	}
 	return clusters[0].Nodes[0]
 }

@@ -222,8 +222,10 @@ func (o *Observation) MayBeUp() bool {
 
 // Traces are the signs of its server that a family finds for a node.
 type Traces struct {
-	Logs         []string // of the server, below the node's directory
-	HostLogs     []string // where the server logs on its host, as absolute paths
+	// Logs and HostLogs are for the Systems of other programs, which cannot say where to search for logs.
+	Logs     []string // of the server, below the node's directory
+	HostLogs []string // passed to ObservingSource.Observe
+
 	BackupLogs   []string // of the program that sends a state transfer
 	OptionFiles  []string // that were read, below the node's directory; their secrets are removed from the logs
 	Distinctive  []string // files that usually differ between the members; the first with content gets the fingerprint
@@ -240,7 +242,7 @@ type TracedReading interface {
 // A Host is what a source sees of the machine that a directory is on.
 type Host struct {
 	Running, Opened, Stopped bool              // as in Observation
-	Logs                     map[string][]byte // the ends of logs outside the directory, the journal included
+	Logs                     map[string][]byte // the ends of the journal and of a container's log
 	// Starting says that the running process only prepares a start. The logs are those of an earlier one.
 	Starting bool
 	Facts    *nodestate.Facts

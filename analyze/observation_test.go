@@ -6,6 +6,8 @@ import (
 	"testing/fstest"
 
 	"github.com/stretchr/testify/assert"
+
+	"github.com/lastwrite/lastwrite/internal/format/loghistory"
 )
 
 type observedHost struct {
@@ -23,7 +25,7 @@ func TestOldLogBesideAStartingProcess(t *testing.T) {
 		"2026-12-26 19:53:27 0 [Note] /usr/sbin/mariadbd: ready for connections.\n"
 	for name, logs := range map[string]map[string][]byte{"with a log": {"journal": []byte(synced)}, "without a log": nil} {
 		for _, starting := range []bool{false, true} {
-			o := observeSource(observedHost{host: Host{Running: true, Opened: true, Logs: logs, Starting: starting}}, "galera", Candidate{}, Traces{})
+			o := observeSource(observedHost{host: Host{Running: true, Opened: true, Logs: logs, Starting: starting}}, "galera", Candidate{}, Traces{}, &loghistory.History{})
 			o.analyzeLog("galera")
 			assert.True(t, o.Running, name)
 			assert.Equal(t, !starting, o.IsUp(), name)

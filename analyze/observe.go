@@ -1,16 +1,14 @@
 package analyze
 
 import (
-	"bytes"
-	"io"
 	"io/fs"
 	"maps"
 	"path"
 	"slices"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 	"github.com/lastwrite/lastwrite/internal/feature/startlog"
+	"github.com/lastwrite/lastwrite/internal/format/loghistory"
 	"github.com/lastwrite/lastwrite/internal/secret"
 )
 
@@ -26,7 +24,7 @@ func (r *run) observe(f *found) (o Observation) {
 	if f.stored != nil {
 		o = f.stored.Observed
 	} else {
-		o = observeSource(r.sources[f.source], f.system.Name(), f.candidate, traces)
+		o = observeSource(r.sources[f.source], f.system.Name(), f.candidate, traces, f.logs)
 	}
 	o.analyzeLog(f.system.Name())
 	if slices.Contains(r.options.Running, f.name) {
@@ -52,33 +50,30 @@ func (o *Observation) isInTransfer() bool {
 	return last.State == startlog.Starting && last.Reached >= startlog.Transferring
 }
 
-func observeSource(src Source, family string, c Candidate, traces Traces) (o Observation) {
+func observeSource(src Source, family string, c Candidate, traces Traces, logs *loghistory.History) (o Observation) {
 	secrets := &secret.Set{}
 	addSecrets(secrets, src.FS(), c.Dir, traces.OptionFiles...)
-	concealed := func(lines []startlog.Line) []startlog.Line {
-		startlog.Conceal(lines, secrets)
-		return lines
+	named := func(files ...string) *loghistory.History {
+		return loghistory.Find(loghistory.Node{FS: src.FS(), Dir: c.Dir}, loghistory.Places{Files: files})
 	}
-	logs := lists.Map(traces.Logs, func(name string) []startlog.Line { return concealed(linesOfFile(src.FS(), c.Dir, name)) })
+
 	for _, name := range traces.BackupLogs {
-		o.Backup = laterRun(o.Backup, failedBackup(startlog.NewHistory(family, concealed(linesOfFile(src.FS(), c.Dir, name)))))
+		o.Backup = laterRun(o.Backup, failedBackup(startlog.NewHistory(family, startlog.ReadLatest(named(name), secrets))))
 	}
-	var journal []startlog.Line
+	logs.Logs = append(logs.Logs, named(traces.Logs...).Logs...)
+
 	if s, ok := src.(ObservingSource); ok {
 		host := s.Observe(path.Join(c.Dir, c.Data), c.Product, traces.HostLogs)
 		o.Running, o.Opened, o.Stopped, o.Preparing, o.Facts = host.Running, host.Opened && !host.Starting, host.Stopped, host.Starting, host.Facts
 		o.HostPath = host.Path
 		o.Start = host.Start
 		o.Leftovers = host.Leftovers
-		for _, name := range slices.Sorted(maps.Keys(host.Logs)) {
-			if name == JournalLog {
-				journal = concealed(linesOfText(name, host.Logs[name]))
-			} else {
-				logs = append(logs, concealed(linesOfText(name, host.Logs[name])))
-			}
+		for _, name := range slices.Sorted(maps.Keys(host.Logs)) { // as of the same moment as the facts
+			logs.Set(loghistory.InMemory(name, host.Logs[name]), name == JournalLog)
 		}
 	}
-	o.Log = excerptOfLogs(family, logs, journal)
+
+	o.Log = excerptOfLogs(family, logs, secrets)
 	o.FingerprintFile, o.Fingerprint = fingerprint(src.FS(), c.Dir, traces.Distinctive)
 	if len(traces.Options) > 0 {
 		o.Settings = &nodestate.Settings{Options: secrets.RemoveFromOptions(traces.Options)}
@@ -86,44 +81,24 @@ func observeSource(src Source, family string, c Candidate, traces Traces) (o Obs
 	return o
 }
 
-// excerptOfLogs returns the evidence in the journal and in the latest log that shows a state, nil if there are no lines.
-func excerptOfLogs(family string, logs [][]startlog.Line, journal []startlog.Line) *startlog.Excerpt {
-	logs = lists.Where(logs, func(lines []startlog.Line) bool { return len(lines) > 0 })
-	slices.SortStableFunc(logs, func(a, b []startlog.Line) int { return b[len(b)-1].Time.Compare(a[len(a)-1].Time) })
-	var latest []startlog.Line
-	if len(logs) > 0 {
-		latest = logs[max(0, slices.IndexFunc(logs, startlog.HasMilestone))]
-	}
-	if len(latest)+len(journal) == 0 {
+// excerptOfLogs returns the evidence of the last starts in a history, nil if there are no lines.
+func excerptOfLogs(family string, logs *loghistory.History, secrets *secret.Set) *startlog.Excerpt {
+	lines := startlog.ReadLatest(logs, secrets)
+	if len(lines) == 0 {
 		return nil
 	}
-	return startlog.NewHistory(family, startlog.MergeJournal(journal, latest)).Excerpt()
+	return startlog.NewHistory(family, lines).Excerpt()
 }
 
-// linesOfFile returns nil for a file that cannot be read: the source reports that.
-func linesOfFile(fsys fs.FS, dir, name string) []startlog.Line {
-	f, err := fsys.Open(path.Join(dir, name))
-	if err != nil {
-		return nil
-	}
-	defer f.Close()
-	info, err := f.Stat()
-	at, ok := f.(io.ReaderAt)
-	if err != nil || !ok {
-		return nil
-	}
-	lines, _ := startlog.ReadLines(name, at, info.Size())
-	return lines
-}
-
-func linesOfText(name string, text []byte) []startlog.Line {
-	lines, _ := startlog.ReadLines(name, bytes.NewReader(text), int64(len(text))) // memory can be read
-	return lines
+func excerptOfText(family, name string, text []byte) *startlog.Excerpt {
+	var logs loghistory.History
+	logs.Set(loghistory.InMemory(name, text), false)
+	return excerptOfLogs(family, &logs, &secret.Set{})
 }
 
 // adoptLog takes a log that was provided apart from the data directory, unless the node has a later one.
 func (o *Observation) adoptLog(family, name string, text []byte) {
-	other := Observation{Log: excerptOfLogs(family, [][]startlog.Line{linesOfText(name, text)}, nil)}
+	other := Observation{Log: excerptOfText(family, name, text)}
 	if other.analyzeLog(family); laterRun(o.Last, other.Last) != o.Last {
 		o.Log, o.Last, o.history = other.Log, other.Last, other.history
 	}

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/format/loghistory"
 )
 
 // A Source is one opened input.
@@ -41,8 +42,10 @@ type Result struct {
 	Problems []Problem // an input without nodes, files that could not be read
 	Empty    []string  // inputs in which no node directory was recognised
 	Aside    []string  // directories that an earlier recovery left, and that are no nodes
-	Read     []ReadNode
-	Excerpts []*Excerpt // the nodes without data files
+	// UnreadLogs could not be read to their end. The analysis knows that it has nothing of that time.
+	UnreadLogs []Problem
+	Read       []ReadNode
+	Excerpts   []*Excerpt // the nodes without data files
 }
 
 // found is a candidate on its way to become a node.
@@ -54,8 +57,10 @@ type found struct {
 	path      []string // what may name it
 	reading   Reading
 	stored    *StoredNode
-	excerpt   *Excerpt // there are no data files
-	leftovers []*found // of earlier recoveries on its host
+	excerpt   *Excerpt            // there are no data files
+	logs      *loghistory.History // nil for a stored node
+	logInputs []loghistory.File   // its logs among the other inputs
+	leftovers []*found            // of earlier recoveries on its host
 }
 
 // A run is the state of one call of Run.
@@ -94,6 +99,7 @@ func Run(ctx context.Context, sources []Source, systems []System, o Options) (re
 	}
 	r.groupLeftovers()
 	r.all = lists.Where(r.all, func(f *found) bool { return !r.isSuperseded(f) })
+	r.attachLogInputs()
 	nameAll(r.all, sources, slices.Concat(o.Names, o.Lost, o.Running, []string{o.Choose}, slices.Collect(maps.Keys(o.Members))))
 	if err := r.open(); err != nil {
 		return nil, err
@@ -212,6 +218,7 @@ func (r *run) read(ctx context.Context) error {
 		}
 	}
 	for _, f := range r.all {
+		r.readLogs(ctx, f)
 		n, err := f.reading.Finish(ctx)
 		if ctx.Err() != nil {
 			return ctx.Err()
@@ -221,6 +228,7 @@ func (r *run) read(ctx context.Context) error {
 		}
 		if n != nil {
 			f, n = r.chooseDirectory(ctx, f, n)
+			r.reportUnreadLogs(f)
 			where := path.Join(r.sources[f.source].Path(), f.candidate.Dir)
 			n.Input, n.Path, n.Dir, n.Host = f.source, where, f.candidate.Dir, r.options.Host
 			n.Bundled = f.stored != nil

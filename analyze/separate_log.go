@@ -10,8 +10,8 @@ import (
 	"github.com/lastwrite/lastwrite/docs/messages"
 )
 
-// adoptSeparateLogs treats a log that was provided beside a data directory like one inside it. Galera's
-// logs hold positions, and remain nodes of their own.
+// adoptSeparateLogs takes the last start from a log that attachLogInputs could not place: its node is in a bundle, or
+// only the node's files tell whose it is. Galera's logs hold positions, and remain nodes of their own.
 func adoptSeparateLogs(nodes []*Node, excerpts []*Excerpt) {
 	for _, e := range excerpts {
 		if !e.isOnlyLog() || e.HasGaleraLog() || e.IsBackupLog() {

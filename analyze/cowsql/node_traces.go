@@ -2,10 +2,11 @@ package cowsql
 
 import (
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/format/loghistory"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
 
@@ -17,17 +18,31 @@ func (r *reading) Traces() analyze.Traces {
 	rest := analyze.List(r.dir, r.candidate.Data).From("open-")
 	t := analyze.Traces{LooksRunning: len(rest) > 0 && strings.HasPrefix(rest[0].Name(), "open-")}
 	t.Distinctive = []string{path.Join(r.candidate.Data, "metadata1")}
-	// Packages log below /var/log, and the snap next to its database (lxc/incus
-	// cmd/incusd/daemon_storage.go, canonical/lxd doc/faq.md). Debian's incus.service
-	// passes --logfile=/var/log/incus/incus.log.
+	return t
+}
+
+// LogPlaces says where the daemon logs. Packages log below /var/log, and the snap next to its database (lxc/incus
+// cmd/incusd/daemon_storage.go, canonical/lxd doc/faq.md). Debian's incus.service passes
+// --logfile=/var/log/incus/incus.log.
+func (r *reading) LogPlaces() loghistory.Places {
+	if r.candidate.Stale {
+		return loghistory.Places{}
+	}
+
+	places := loghistory.Places{Dirs: []string{".", "logs"}}
+	var names []string
 	switch r.candidate.Layout {
 	case hostlayout.Incus:
-		t.Logs, t.HostLogs = []string{"incusd.log", "incus.log", "logs/incusd.log"}, []string{"/var/log/incus/incusd.log", "/var/log/incus/incus.log"}
+		names = []string{"incusd.log", "incus.log"}
+		places.Dirs = append(places.Dirs, "/var/log/incus")
 	case hostlayout.LXD:
-		t.Logs, t.HostLogs = []string{"lxd.log", "logs/lxd.log"}, []string{"/var/log/lxd/lxd.log"}
+		names = []string{"lxd.log"}
+		places.Dirs = append(places.Dirs, "/var/log/lxd")
 	}
-	if path.Base(path.Dir(r.candidate.Dir)) == "lib" { // a copy of /var
-		t.Logs = append(t.Logs, lists.Map(t.HostLogs, func(log string) string { return "../.." + strings.TrimPrefix(log, "/var") })...)
+	if path.Base(path.Dir(r.candidate.Dir)) == "lib" { // a copy of /var under any name
+		places.Dirs = append(places.Dirs, "../../log/"+path.Base(r.candidate.Dir))
 	}
-	return t
+
+	places.IsLog = func(name string) bool { return slices.Contains(names, name) }
+	return places
 }

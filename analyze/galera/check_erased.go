@@ -12,7 +12,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
@@ -69,21 +68,18 @@ func (m *model) isRecent(at time.Time) bool {
 	return at.IsZero() || last == nil || last.End.Sub(at) < erasureNotice
 }
 
-// mayPrecede reports whether a line of a log is before another one, or in another file.
-func mayPrecede(a, b parse.Span) bool { return a.File != b.File || a.Offset < b.Offset }
-
 // formerView returns the last view that the node logged before it met the servers that gave it its last SST, nil if there is none.
 func (m *model) formerView() *ondisk.Sighting {
 	sst := m.Log.LastSST
 	var joined []galera.UUID
 	for _, view := range m.Log.Views {
-		if view.UUID == m.UUID && view.Source.File == sst.File && view.Source.Offset > sst.Offset {
+		if view.UUID == m.UUID && m.Log.Precedes(sst.Span, view.Source) {
 			joined = view.Processes()
 			break
 		}
 	}
 	for i, view := range slices.Backward(m.Log.Views) {
-		if mayPrecede(view.Source, sst.Span) && !sharesRun(view.Processes(), joined) && view.Seqno != uint64(sst.Seqno) {
+		if m.Log.MayPrecede(view.Source, sst.Span) && !sharesRun(view.Processes(), joined) && view.Seqno != uint64(sst.Seqno) {
 			return &m.Log.Views[i]
 		}
 	}
@@ -102,10 +98,10 @@ func (g *comparison) hasOtherBranchWithout(m *model, end uint64) bool {
 
 func (g *comparison) abortBeforeSST(m *model) (erasure, bool) {
 	abort := m.Log.AbortedAhead
-	if abort == nil || !m.hasRecentSST() || !mayPrecede(abort.Span, m.Log.LastSST.Span) || g.hasOtherBranchWithout(m, uint64(abort.Seqno)) {
+	if abort == nil || !m.hasRecentSST() || !m.Log.MayPrecede(abort.Span, m.Log.LastSST.Span) || g.hasOtherBranchWithout(m, uint64(abort.Seqno)) {
 		return erasure{}, false
 	}
-	if view := m.formerView(); view != nil && !mayPrecede(view.Source, abort.Span) { // it has been a member since
+	if view := m.formerView(); view != nil && !m.Log.MayPrecede(view.Source, abort.Span) { // it has been a member since
 		return erasure{}, false
 	}
 	sign := fmt.Sprintf(`aborted with "Reversing history" at %s, and then received an SST`, prose.Seqno(abort.Seqno))
@@ -181,16 +177,17 @@ func (m *model) hasLongHistory() bool {
 	return !m.isRecent(created) || time.Unix(latest, 0).Sub(created) >= erasureNotice || slices.ContainsFunc(processes, isLateStart)
 }
 
-// sstAfterBootstrap is for a node without a log. Another node was bootstrapped although this one was in its last view, and so
+// sstAfterBootstrap is for a node whose logs do not cover a bootstrap. Another node was bootstrapped although this one was in its last view, and so
 // may have been ahead. An IST would have left the write sets before that bootstrap in its gcache.
 func (g *comparison) sstAfterBootstrap(m *model) (erasure, bool) {
-	if m.Log.File != "" || g.hasOtherBranchWithout(m, 0) {
+	if g.hasOtherBranchWithout(m, 0) {
 		return erasure{}, false
 	}
 	for _, o := range lists.Where(g.usable(), func(o *model) bool { return o != m && o.UUID == m.UUID && g.relation(o, m).Diverge == 0 }) {
 		for _, view := range g.bootstrapsWithout(m, o) {
 			_, hasJoinedByIST := m.Cache.At(view.Seqno - 1)
-			if m.Span.Floor.Exceeds(view.Seqno) && !hasJoinedByIST && o.isRecentSeqno(view.Seqno) {
+			isLogged := m.Log.Covers(m.UUID, view.Seqno)
+			if m.Span.Floor.Exceeds(view.Seqno) && !hasJoinedByIST && !isLogged && o.isRecentSeqno(view.Seqno) {
 				sign := fmt.Sprintf("may have received an SST after a node was bootstrapped at %s that had not left the cluster last. "+
 					"The error logs of that time would show whether any node was ahead", prose.Seqno(view.Seqno))
 				return erasure{m, sign, witnessedView{view, o}.evidence()}, true
@@ -212,13 +209,14 @@ func (g *comparison) bootstrapsWithout(m, witness *model) (bootstraps []*ondisk.
 	return bootstraps
 }
 
-// endsWhereItJoined is for a node without a log that looks like a side of a fork. A valid state at the very view in which it met
+// endsWhereItJoined is for a node that looks like a side of a fork, and whose logs do not cover its end.
+// A valid state at the very view in which it met
 // the other side is what an SST and a failed IST leave. An abort at that seqno and an edit of grastate.dat leave the same.
 func (g *comparison) endsWhereItJoined(m *model) (erasure, bool) {
-	if m.Log.File != "" || m.State == nil || m.State.UUID != m.UUID {
+	end := m.Span.Floor.LastProven()
+	if m.Log.Covers(m.UUID, end) || m.State == nil || m.State.UUID != m.UUID {
 		return erasure{}, false
 	}
-	end := m.Span.Floor.LastProven()
 	for _, o := range g.usable() {
 		fork := g.relation(m, o).Diverge
 		view := o.viewAt(end)

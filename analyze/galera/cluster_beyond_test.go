@@ -113,7 +113,9 @@ func TestMemberMayOutliveItsCopy(t *testing.T) {
 		"behind by writes in flight": {node(t, "n1", 1, history), crashedAt(55), false},
 		"n1 left last":               {viewOverwritten().state(historyA, 61, true), crashedAt(10), false},
 		"n2 had been evicted":        {node(t, "n1", 1, history, members("n1")), crashedAt(10), false},
-		"n1 logged a loss of quorum": {node(t, "n1", 1, history).with(func(m *model) { m.Log.File = "error.log" }), crashedAt(10), false},
+		"n1 logged a loss of quorum": {node(t, "n1", 1, history).with(logged(1, 61)), crashedAt(10), false},
+		"its log begins later":       {node(t, "n1", 1, history).with(logged(61, 61)), crashedAt(10), true},
+		"its log ends earlier":       {node(t, "n1", 1, history).with(logged(1, 40)), crashedAt(10), true},
 	} {
 		unproven := judged(t, analyze.Options{}, tt.stopped, tt.crashed)[0].Plans[0].Unproven
 		assert.Equal(t, tt.suspected, strings.Contains(unproven, "the directory of n2 may be an older backup"), "%s: %s", name, unproven)

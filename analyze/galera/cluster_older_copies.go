@@ -45,11 +45,11 @@ func (m *model) lastReceived() uint64 {
 
 // suspectedCopies returns the crashed directories that end long before w, although their node may
 // have been the member that w left behind. safe_to_bootstrap is 0 after a shutdown if the last Primary
-// Component had other members (galera galera/src/replicator_smm.cpp process_prim_conf_change). Without w's error
-// log, an older copy of such a member cannot be told from a member that lost its last writes in a power cut.
+// Component had other members (galera galera/src/replicator_smm.cpp process_prim_conf_change). Unless w's error
+// log has that shutdown, an older copy of such a member cannot be told from a member that lost its last writes in a power cut.
 func (g *comparison) suspectedCopies(w *model) []*model {
 	leftOthers := w.clean() && w.State != nil && w.State.SafeField.Present && !w.State.SafeToBootstrap
-	if !leftOthers || w.Log.File != "" {
+	if !leftOthers || w.hasLoggedItsEnd() {
 		return nil
 	}
 	others := lists.Where(g.all, func(m *model) bool { return m != w })

@@ -33,11 +33,15 @@ func (g *comparison) overwriteOf(m *model) *overwrite {
 			return found
 		}
 	}
-	if m.Log.File != "" {
-		return nil
-	}
-	for _, o := range g.nodes { // an IST begins before the view in which the node joins, and an SST in it
+
+	// An IST begins before the view in which the node joins, and an SST in it. The position that an SST logs can be
+	// later: that of the view in which a second node joins.
+	for _, o := range g.nodes {
+		logged := seqno
 		seqno := lastDifference(m, o, g.relation(m, o))
+		if m.Log.Covers(m.UUID, seqno) && logged < seqno { // the log would show that SST
+			continue
+		}
 		if view := o.viewAt(seqno); view != nil && o.cacheFits() && view.Source.File == o.Cache.File {
 			if found := g.overwriteAt(m, o, seqno, m.eventEvidence(seqno)); found != nil {
 				return found

@@ -99,16 +99,16 @@ func (m *model) viewsSinceSST() []*ondisk.Sighting {
 	}
 	sst := m.Log.LastSST
 	return lists.Where(m.primaryViews(), func(s *ondisk.Sighting) bool {
-		return sst == nil || s.Source.File == sst.File && s.Source.Offset > sst.Offset
+		return sst == nil || m.Log.Precedes(sst.Span, s.Source)
 	})
 }
 
 // hasLoggedWritesIn reports whether the log states a position after a view, and before any later view.
 func (m *model) hasLoggedWritesIn(view *ondisk.Sighting) bool {
-	isAfter := func(at parse.Span) bool { return at.File == view.Source.File && at.Offset > view.Source.Offset }
+	isAfter := func(at parse.Span) bool { return m.Log.Precedes(view.Source, at) }
 	next := lists.First(m.Log.Views, func(s ondisk.Sighting) bool { return s.Primary && s.Seqno > view.Seqno && isAfter(s.Source) })
 	return slices.ContainsFunc(m.Log.Bounds, func(b ondisk.LogLine) bool {
-		isInView := isAfter(b.Span) && b.Offset < next.Source.Offset && uint64(b.Seqno) < next.Seqno
+		isInView := isAfter(b.Span) && m.Log.Precedes(b.Span, next.Source) && uint64(b.Seqno) < next.Seqno
 		mayIncludeIST := b.Field == string(serverlog.SSTInstalled) || b.Field == string(serverlog.ISTReceived)
 		return isInView && !mayIncludeIST && b.UUID == view.UUID && uint64(b.Seqno) > view.Seqno
 	})

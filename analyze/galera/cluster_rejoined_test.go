@@ -61,7 +61,7 @@ func erasedBySST(t *testing.T) []maker {
 	after := slices.Concat(members("n1", "n2"), writes("together", 5))
 	donor := node(t, "n1", 1, members("n1", "n2"), writes("common", 10), members("n1"), writes("stale", 10), after)
 	joiner := node(t, "n2", 23, after)
-	joiner.Log.File = "error.log"
+	joiner.with(logged(1, 28))
 	joiner.Log.AbortedAhead = &ondisk.LogLine{Span: parse.Span{File: "error.log", Offset: 100}, Seqno: 15}
 	joiner.Log.LastSST = &ondisk.LogLine{Span: parse.Span{File: "error.log", Offset: 900}, UUID: joiner.Engine.UUID, Seqno: 23}
 	return []maker{donor, joiner}
@@ -92,9 +92,9 @@ func TestNewUUIDOnOlderTablesMakesTheLossUnknown(t *testing.T) {
 	assert.Empty(t, doubt(analyzed(-time.Hour, -time.Hour)), "the tables were created in this history")
 	assert.Empty(t, doubt(analyzed(-time.Second, time.Second)), "the clock of n2 is behind")
 
-	logged := analyzed(time.Hour, time.Hour)
-	logged[1].Log.LastSST = &ondisk.LogLine{Span: parse.Span{File: "error.log"}, UUID: logged[1].Engine.UUID, Seqno: 2}
-	assert.Empty(t, doubt(logged), "the log shows that n2 had no history")
+	withSST := analyzed(time.Hour, time.Hour)
+	withSST[1].Log.LastSST = &ondisk.LogLine{Span: parse.Span{File: "error.log"}, UUID: withSST[1].Engine.UUID, Seqno: 2}
+	assert.Empty(t, doubt(withSST), "the log shows that n2 had no history")
 
 	old := analyzed(time.Hour, time.Hour)
 	old[0].Node.Observed.Last = &analyze.LastRun{End: created.Add(erasureNotice)}
@@ -103,7 +103,7 @@ func TestNewUUIDOnOlderTablesMakesTheLossUnknown(t *testing.T) {
 
 func TestSSTAfterAForcedBootstrapMakesTheLossUnknown(t *testing.T) {
 	joined := slices.Concat(members("n1", "n2"), writes("together", 5))
-	doubt := func(lastView []action, joinsByIST bool) string {
+	doubt := func(lastView []action, joinsByIST bool, logs ...func(*model)) string {
 		history := slices.Concat(members("n1", "n2"), writes("common", 10), lastView, members("n1"), writes("later", 6), joined)
 		bootstrapped := node(t, "n1", 1, history).with(nodeNamed("n1"))
 		bootstrapped.Sightings[2].Members[0].UUID = uuid(t, historyB) // a new process
@@ -112,11 +112,18 @@ func TestSSTAfterAForcedBootstrapMakesTheLossUnknown(t *testing.T) {
 			joiner = node(t, "n2", 1, history)
 			joiner.Sightings[2].Members[0].UUID = uuid(t, historyB)
 		}
+		for _, log := range logs {
+			joiner.with(log)
+		}
 		return judged(t, analyze.Options{}, bootstrapped, joiner.with(nodeNamed("n2")))[0].Plans[0].Unproven
 	}
 	assert.Contains(t, doubt(members("n1", "n2"), false), "n2")
 	assert.Empty(t, doubt(members("n1", "n2"), true), "the gcache of n2 has the whole history")
 	assert.Empty(t, doubt(members("n1"), false), "n1 had left the cluster last")
+
+	assert.Empty(t, doubt(members("n1", "n2"), false, logged(1, 25)), "its log would show that it was ahead")
+	assert.Contains(t, doubt(members("n1", "n2"), false, logged(20, 25)), "n2", "its log begins after the bootstrap")
+	assert.Contains(t, doubt(members("n1", "n2"), false, logged(1, 8)), "n2", "its log ends before the bootstrap")
 }
 
 func TestLogsShowASilentISTThatTheCachesHaveLost(t *testing.T) {
@@ -130,7 +137,7 @@ func TestLogsShowASilentISTThatTheCachesHaveLost(t *testing.T) {
 				change := ondisk.ViewChange{Primary: true, Members: members}
 				return ondisk.Sighting{UUID: m.Engine.UUID, Seqno: seqno, Source: at(int64(seqno)), ViewChange: change}
 			}
-			m.Log.File = "error.log"
+			m.with(logged(5, 35))
 			m.Log.Views = []ondisk.Sighting{view(5, both...), view(10, p), view(30, both...)}
 			m.MergeViews()
 			return m
@@ -150,4 +157,14 @@ func TestLogsShowASilentISTThatTheCachesHaveLost(t *testing.T) {
 	assert.True(t, analyzed(func(n2 maker) { n2.Log.Bounds[0].Seqno = 10 }).Verdict.Decided, "n2 committed nothing of its own")
 	overwrite := func(n2 maker) { n2.Log.LastSST = &ondisk.LogLine{Span: at(25), UUID: n2.Engine.UUID, Seqno: 30} }
 	assert.True(t, analyzed(overwrite).Verdict.Decided, "an SST has made them equal")
+}
+
+// logged gives a node an error log without events, which covers its history between two seqnos. With -1 it has none.
+func logged(first, last int64) func(*model) {
+	return func(m *model) {
+		if first >= 0 {
+			m.Log.File = "error.log"
+			m.Log.Coverage = &ondisk.Coverage{Stretches: []ondisk.Stretch{{UUID: m.Engine.UUID, First: first, Last: last}}}
+		}
+	}
 }

@@ -75,18 +75,19 @@ func TestServedWithoutReplication(t *testing.T) {
 	}
 }
 
-// TestSwitchedOff: without an error log nobody knows whether the node served like
+// TestSwitchedOff: without an error log of that time nobody knows whether the node served like
 // this, so nothing is promised, and the option is changed first.
 func TestSwitchedOff(t *testing.T) {
 	off := func(m *model) { m.Layout.Server.WsrepOn.Set = true }
-	for _, file := range []string{"", "error.log"} {
+	const never = -1
+	for _, loggedSince := range []int64{never, 5, 25} {
 		c := judged(t, analyze.Options{},
-			node(t, "n1", 1, writes("a", 20)).crashed(20).in(3, 0, 2).with(off).with(func(m *model) { m.Log.File = file }),
+			node(t, "n1", 1, writes("a", 20)).crashed(20).in(3, 0, 2).with(off).with(logged(loggedSince, loggedSince)),
 			node(t, "n2", 1, writes("a", 20)).crashed(20).in(3, 1, 2))[0]
 		require.NotEmpty(t, c.Plans)
 		p := c.Plans[0]
 		assert.NotEqual(t, "restore-primary-component", p.ID, "n1 would start alone")
-		assert.Equal(t, file == "", p.Unproven != "", p.Unproven)
+		assert.Equal(t, loggedSince != 5, p.Unproven != "", p.Unproven)
 		assert.True(t, slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return c.Node == "n1" && strings.Contains(c.Run, "wsrep[-_]on") }))
 	}
 }

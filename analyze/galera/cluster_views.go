@@ -39,7 +39,8 @@ func (m *model) viewAt(seqno uint64) *ondisk.Sighting {
 	}
 	view := earlier[len(earlier)-1]
 	isInCache := m.cacheFits() && m.Cache.Received() >= seqno
-	isCovered := len(earlier) < len(views) || isInCache || m.clean() && m.Log.File != ""
+	isInLog := m.clean() && m.hasLoggedSince(view.Seqno)
+	isCovered := len(earlier) < len(views) || isInCache || isInLog
 	if isCovered || m.View != nil && slices.Equal(sortedProcesses(m.savedProcesses()), sortedProcesses(view.Processes())) {
 		return view
 	}

@@ -2,7 +2,6 @@ package galera
 
 import (
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -11,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/internal/format/loghistory"
 )
 
 // TestFailedTransfer: the donor's log says why, the joiner's only that.
@@ -18,9 +18,9 @@ func TestFailedTransfer(t *testing.T) {
 	const failed = "2026-12-17 15:43:04 0 [Warning] WSREP: 0.0 (n1): State transfer to 2.0 (n3) failed: No message of desired type\n"
 	log := func(text string) func(*model) {
 		return func(m *model) {
-			j, err := ondisk.ReadErrorLog(strings.NewReader(text), "error.log")
-			require.NoError(t, err)
-			m.Log = j
+			var history loghistory.History
+			history.Set(loghistory.InMemory("error.log", []byte(text)), false)
+			m.Log = ondisk.ReadErrorLogs(&history)
 		}
 	}
 	common := slices.Concat(members("n1", "n2"), writes("w", 20))

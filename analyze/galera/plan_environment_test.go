@@ -15,6 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/format/loghistory"
 	"github.com/lastwrite/lastwrite/parse"
 )
 
@@ -180,7 +181,7 @@ func TestFailedKollaRecovery(t *testing.T) {
 		host := fstest.MapFS{
 			recovery.KollaOptions: {Data: []byte("[mysqld]\nwsrep_provider_options=pc.bootstrap=yes;gcache.size=1G\n"), Mode: 0o644},
 			"etc/mysql/my.cnf":    {Data: []byte("[client]\n"), Mode: 0o644},
-			volumes + "/kolla_logs/_data/mariadb/mariadb.log": {},
+			volumes + "/kolla_logs/_data/mariadb/mariadb.log": {Data: []byte("a line\n")},
 			data + "/grastate.dat":                            {},
 			data + "/ibdata1":                                 {},
 		}
@@ -192,7 +193,8 @@ func TestFailedKollaRecovery(t *testing.T) {
 		assert.Equal(t, kind, got)
 		assert.Equal(t, []string{recovery.KollaOptions}, System{}.Parts(host, data))
 		l := ondisk.ReadLayout(host, data, ondisk.MariaDB)
-		assert.Len(t, l.Logs, 1)
+		places := ondisk.NewReading("n1", host, found[0], analyze.Options{}).LogPlaces()
+		assert.Len(t, loghistory.Find(loghistory.Node{FS: host, Dir: "."}, places).Logs, 1)
 
 		other := killedAt(t, "n2", 20).with(func(m *model) { m.Layout.Server, m.Layout.Options, m.RunBy = l.Server, l.Options, string(kind) })
 		p := planFrom(t, "n1", "kolla", killedAt(t, "n1", 30), other)

@@ -68,9 +68,9 @@ func (g *group) outsideWritesPremises(base *model) []analyze.Premise {
 	for _, m := range g.nodes {
 		claim := analyze.NoOutsideWrites.Of(m.name())
 		switch {
-		case m.Condition.usable() && m.switchedOff() && m.Log.File == "" && !m.isUp():
+		case m.Condition.usable() && m.switchedOff() && !m.hasLoggedRunsWithoutGalera() && !m.isUp():
 			premises = append(premises, claim.Unknown(m.name()+" may have written without replication: wsrep_on is off in its option file, "+
-				"and no error log was provided", m.at(m.Layout.Server.WsrepOn.At, "wsrep_on")...))
+				"and no error log covers that time", m.at(m.Layout.Server.WsrepOn.At, "wsrep_on")...))
 		case m == base:
 		case m.Log.Upgraded != nil && m.Condition.usable(): // mysql_upgrade_info shows an upgrade, and not that nothing else wrote
 			premises = append(premises, claim.Assumed("no application wrote to "+m.name()+" while it was upgraded without Galera",

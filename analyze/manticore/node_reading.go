@@ -13,6 +13,7 @@ import (
 	"sync"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/format/loghistory"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/manticore"
 )
@@ -23,9 +24,10 @@ type reading struct {
 	candidate analyze.Candidate
 	options   analyze.Options
 
-	mu         sync.Mutex
-	files      Files
-	isRecalled bool // from a bundle, which has no content of files
+	mu          sync.Mutex
+	files       Files
+	hasReadLogs bool
+	isRecalled  bool // from a bundle, which has no content of files
 }
 
 func below(name, dir string) bool { return dir == "." || strings.HasPrefix(name, dir+"/") }
@@ -49,7 +51,7 @@ func (r *reading) Take(name string) analyze.Take {
 		if !inData {
 			return nil
 		}
-	case manticore.BinlogMetaFile, manticore.LogFile, manticore.SharedMemoryFile, manticore.ServerConfFile, manticore.ServerLogFile:
+	case manticore.BinlogMetaFile, manticore.LogFile, manticore.SharedMemoryFile, manticore.ServerConfFile:
 	default:
 		return nil
 	}
@@ -94,8 +96,6 @@ func parseFile(kind manticore.Kind, name string, in io.Reader, at io.ReaderAt, s
 		*f.DeadRows, err = manticore.CountDeadRows(in)
 	case manticore.ServerConfFile:
 		f.Conf, err = manticore.ReadServerConf(in, name)
-	case manticore.ServerLogFile:
-		f.Journal, err = manticore.ReadServerLog(in, name)
 	case manticore.GaleraCacheFile:
 		if f.Cache, err = galera.ReadCache(at, name, size); err == nil {
 			f.WriteSets, err = manticore.ReadWriteSets(at, f.Cache)
@@ -119,6 +119,10 @@ func (r *reading) Finish(ctx context.Context) (*analyze.Node, error) {
 	if err != nil {
 		return nil, err
 	}
+	if !r.isRecalled && !r.hasReadLogs { // the caller knows only the directory
+		r.ReadLogs(loghistory.Within(r.dir, r.LogPlaces()))
+	}
+
 	h := &host{Name: r.name, FS: r.dir, Data: r.candidate.Data, files: r.files, Tree: tree, IsBackup: r.candidate.Layout == layoutBackup}
 	h.IsPlain = r.candidate.Layout == layoutPlain
 	h.build()

@@ -6,15 +6,14 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/format/loghistory"
+	"github.com/lastwrite/lastwrite/parse/manticore"
 )
 
 // Traces implements analyze.TracedReading. Galera removes gvwstate.dat at a clean shutdown.
 func (r *reading) Traces() analyze.Traces {
-	t := analyze.Traces{HostLogs: []string{"/var/log/manticore/searchd.log"}}
+	var t analyze.Traces
 	for _, name := range slices.Sorted(maps.Keys(r.files)) {
-		if r.files.at(name).Journal != nil && path.Ext(name) == ".log" {
-			t.Logs = append(t.Logs, name)
-		}
 		if r.files.at(name).Conf != nil {
 			t.OptionFiles = append(t.OptionFiles, name)
 		}
@@ -24,4 +23,26 @@ func (r *reading) Traces() analyze.Traces {
 		t.LooksRunning = t.LooksRunning || r.files.at(name).View != nil
 	}
 	return t
+}
+
+// LogPlaces says where searchd logs: where its configuration and its packages say, and anywhere in the node's directory.
+func (r *reading) LogPlaces() loghistory.Places {
+	places := loghistory.Places{
+		Dirs:  append(analyze.AllDirectories(r.dir), path.Dir("/"+packagedLog)),
+		IsLog: func(name string) bool { return manticore.KindOf(name) == manticore.ServerLogFile },
+	}
+	for _, conf := range each(r.files, func(f *File) *manticore.ServerConf { return f.Conf }) {
+		if path.IsAbs(conf.Log.Value) {
+			places.Files = append(places.Files, conf.Log.Value)
+		}
+	}
+	return places
+}
+
+// ReadLogs takes the starts, and the messages about tables and clusters, from the server's log history.
+func (r *reading) ReadLogs(history *loghistory.History) {
+	r.hasReadLogs = true
+	if log := manticore.ReadServerHistory(history); log != nil {
+		r.files[log.File] = &File{Journal: log}
+	}
 }

@@ -148,14 +148,14 @@ func hostRoot(fsys fs.FS, name string) (root, data string) {
 	return name, "."
 }
 
-// Parts implements analyze.Scattered: the configuration and the log of the packages, and
+// Parts implements analyze.Scattered: the configuration of the packages, and
 // the shared memory file with the position of a server that crashed.
 func (s System) Parts(machine fs.FS, data string) []string {
 	dir, _ := s.ConfiguredDirectory(machine)
 	if path.Clean(dir) != "/"+strings.TrimSuffix(data, analyze.Aside) {
 		return nil // a copy, or the directory of another server
 	}
-	parts := []string{packagedConf, packagedLog, "dev/shm/" + manticore.SharedMemoryName(dir)}
+	parts := []string{packagedConf, "dev/shm/" + manticore.SharedMemoryName(dir)}
 	return slices.DeleteFunc(parts, func(name string) bool { return !hasFile(machine, name) })
 }
 

@@ -12,11 +12,11 @@ import (
 	"sync"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/format/loghistory"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/binlog"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 	"github.com/lastwrite/lastwrite/parse/optionfile"
-	"github.com/lastwrite/lastwrite/parse/serverlog"
 	"github.com/lastwrite/lastwrite/parse/wesql"
 )
 
@@ -26,6 +26,8 @@ import (
 type reading struct {
 	m       *model
 	options analyze.Options
+
+	hasReadLogs bool
 
 	mu       sync.Mutex
 	diagnose func(*engine) // records the faults of an engine whose files were read
@@ -123,14 +125,6 @@ func (r *reading) Take(name string) analyze.Take {
 			m.Rows = x
 			return err
 		}
-	case server && serverlog.Named(file):
-		return func(in io.Reader, _ io.ReaderAt, _ int64) error {
-			l, err := serverlog.Read(in, name)
-			r.mu.Lock()
-			defer r.mu.Unlock()
-			m.Told = append(m.Told, m.moments(l)...)
-			return err
-		}
 	case archived && path.Base(dir) == "binlog" && m.Layout != layoutPlain:
 		return r.takeLog(name, slice.End)
 	}
@@ -164,6 +158,9 @@ func (r *reading) Finish(ctx context.Context) (*analyze.Node, error) {
 		return nil, err
 	}
 	m.Tree = tree
+	if m.stored == nil && !r.hasReadLogs { // the caller knows only the directory
+		r.ReadLogs(loghistory.Within(m.FS, r.LogPlaces()))
+	}
 	if m.stored == nil {
 		errs = m.small(ctx, r.options.Deep)
 		if m.Engine != nil {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/lastwrite/lastwrite/internal/format/loghistory"
 	"github.com/lastwrite/lastwrite/internal/format/logline"
 	redaction "github.com/lastwrite/lastwrite/internal/secret"
 	"github.com/lastwrite/lastwrite/parse"
@@ -54,15 +55,53 @@ func told() []string {
 // ReadServerLog reads a searchd.log as a stream. The error is for reading.
 func ReadServerLog(in io.Reader, file string) (*ServerLog, error) {
 	l := &ServerLog{File: file}
+	err := l.readFile(in, file)
+	l.redact()
+	return l, err
+}
+
+// ReadServerHistory reads the logs of a server, and returns the one whose last kept line is the latest. It is nil
+// if none has such a line. The history records the errors.
+func ReadServerHistory(history *loghistory.History) (latest *ServerLog) {
+	var logs []*ServerLog
+	history.Read(func(text loghistory.Text) error {
+		if text.IsFirst {
+			logs = append(logs, &ServerLog{})
+		}
+		return logs[len(logs)-1].readFile(text, text.Name)
+	})
+
+	for _, l := range logs {
+		if len(l.Lines) > 0 && (latest == nil || !l.lastTime().Before(latest.lastTime())) {
+			latest = l
+		}
+	}
+	if latest != nil {
+		latest.File = latest.Lines[len(latest.Lines)-1].File
+		latest.redact()
+	}
+	return latest
+}
+
+func (l *ServerLog) lastTime() time.Time {
+	at, _ := time.Parse(time.ANSIC, l.Lines[len(l.Lines)-1].Time) // a log without times is the oldest
+	return at
+}
+
+func (l *ServerLog) readFile(in io.Reader, file string) error {
+	l.File = file
 	prefixes := told()
 	lines := parse.NewLines(in, logMaxLine)
 	for text, at, size, ok := lines.Next(); ok; text, at, size, ok = lines.Next() {
 		l.line(strings.TrimRight(string(text), "\r"), at, size, prefixes)
 	}
+	return lines.Err
+}
+
+func (l *ServerLog) redact() {
 	for i := range l.Lines {
 		l.Lines[i].Text = redaction.RedactLine(l.Lines[i].Text)
 	}
-	return l, lines.Err
 }
 
 // line notes one line: "[time] [thread] text".

@@ -148,7 +148,7 @@ type Option struct{ Key, Value string }
 // Kind says which fields are set.
 type Event struct {
 	parse.Span           // Field is the kind
-	Line       int64     // counted from 1
+	Line       int64     // counted from 1, through all files of the log
 	Kind       Kind      //
 	Time       time.Time // zero if the line has none; what the clock on the wall showed if it has no zone
 	Incomplete bool      // the block ends before it is complete
@@ -167,7 +167,8 @@ type Event struct {
 
 // A Log is what a log tells.
 type Log struct {
-	File    string
+	File    string   // the last one
+	Files   []string // all, the oldest first
 	Lines   int64
 	Matched int64            // lines that begin an event
 	NULs    int64            // NUL bytes, as a file system leaves them where data was not written before a crash
@@ -180,7 +181,9 @@ func (l *Log) Of(kinds ...Kind) (out []Event) {
 	for _, k := range kinds {
 		out = append(out, l.Kinds[k]...)
 	}
-	slices.SortFunc(out, func(a, b Event) int { return cmp.Or(cmp.Compare(a.Offset, b.Offset), cmp.Compare(a.Kind, b.Kind)) })
+	slices.SortFunc(out, func(a, b Event) int {
+		return cmp.Or(cmp.Compare(a.Line, b.Line), cmp.Compare(a.Offset, b.Offset), cmp.Compare(a.Kind, b.Kind))
+	})
 	return out
 }
 
@@ -194,4 +197,12 @@ func (l *Log) LastOf(kinds ...Kind) (Event, bool) {
 		return Event{}, false
 	}
 	return all[len(all)-1], true
+}
+
+// CompleteFrom returns the line from which all events of a kind were kept.
+func (l *Log) CompleteFrom(kind Kind) int64 {
+	if events := l.Kinds[kind]; len(events) >= 2*most {
+		return events[len(events)-most].Line
+	}
+	return 0
 }

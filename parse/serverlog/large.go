@@ -21,6 +21,7 @@ var (
 		": Normal shutdown", "Received SHUTDOWN", ": Shutdown complete", "mysqld got signal", "mariadbd got signal", "[ERROR] Aborting", "No space left on",
 		"Recovered position", "Found saved state", "new group from scratch", "bootstrapping new group", "promote to primary",
 		"connected to cluster at", "New COMPONENT: ", "Synchronized with group", "-> CLOSED (TO: ",
+		"WSREP: ======", "] ======", "State transfer required:",
 		"Running: 'wsrep_sst", ": SST received: ", "] SST received: ", "Installed new state", "SST succeeded for",
 		"Reversing history", "Inconsistency detected", "is inconsistent with", "Node consistency comp",
 	}))
@@ -32,8 +33,8 @@ func (g *reader) chunk(c logline.Chunk, keep func(line []byte)) {
 	g.noteZeros(c)
 	skip := func(rest []byte) int {
 		// Any line of Galera shows that a run has a provider.
-		onlyLasting := g.parsed > lineBudget && (g.run.provider || !g.run.began)
-		if c.IsMiddle() && g.block == nil && (onlyLasting || len(rest) == len(c.Text)) {
+		onlyLasting := (g.isOld || g.parsed > lineBudget) && (g.run.provider || !g.run.began)
+		if (g.isOld || c.IsMiddle()) && g.block == nil && (onlyLasting || len(rest) == len(c.Text)) {
 			if n := lasting.Skip(rest); onlyLasting || n == len(rest) {
 				return n
 			}

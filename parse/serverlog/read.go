@@ -6,6 +6,7 @@ import (
 	"io"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/internal/format/loghistory"
 	"github.com/lastwrite/lastwrite/internal/format/logline"
 	"github.com/lastwrite/lastwrite/parse"
 )
@@ -21,7 +22,41 @@ const maxRuns = 20
 // then is returned with it.
 func Read(r io.Reader, file string) (*Log, error) {
 	g := newReader(file)
-	err := logline.Forward(r, func(c logline.Chunk) { g.chunk(c, nil) })
+	err := g.readFile(r, file, false)
+	return g.finish(), err
+}
+
+// ReadHistory reads all logs of a server that have lines, each from its oldest file to its current one. The history
+// records the errors.
+func ReadHistory(history *loghistory.History) (logs []*Log) {
+	var readers []*reader
+	history.Read(func(text loghistory.Text) error {
+		if text.IsFirst {
+			readers = append(readers, newReader(text.Name))
+		}
+		return readers[len(readers)-1].readFile(text, text.Name, text.IsOld)
+	})
+
+	for _, g := range readers {
+		if log := g.finish(); log.Lines > 0 {
+			logs = append(logs, log)
+		}
+	}
+	return logs
+}
+
+// readFile reads the next file of a log. Of an old file it parses only the lines with a lasting effect.
+func (g *reader) readFile(in io.Reader, file string, isOld bool) error {
+	if g.isOld && !isOld { // the budget is for the recent files
+		g.parsed = 0
+	}
+	g.isOld = isOld
+	g.log.File = file
+	g.log.Files = append(g.log.Files, file)
+	return logline.Forward(in, func(c logline.Chunk) { g.chunk(c, nil) })
+}
+
+func (g *reader) finish() *Log {
 	g.endBlock()
 	g.endServed()
 	for kind, list := range g.log.Kinds {
@@ -30,7 +65,7 @@ func Read(r io.Reader, file string) (*Log, error) {
 	for i := range g.log.Damage {
 		g.log.Damage[i].Got = fmt.Sprintf("%d NUL bytes", g.log.Damage[i].Length)
 	}
-	return g.log, err
+	return g.log
 }
 
 func newReader(file string) *reader {
@@ -45,6 +80,7 @@ type reader struct {
 	event      Event // of the block
 	blockLines int
 	parsed     int   // lines
+	isOld      bool  // the current file
 	holes      int64 // offset after the last NUL byte
 	run        run
 	capture    capture // of the rule that matched last
@@ -86,7 +122,7 @@ func (g *reader) inBlock(h logline.Header, message []byte, end int64) bool {
 		return true
 	}
 	mine, done := g.block(&g.event, text)
-	if mine {
+	if mine && g.event.File == g.log.File {
 		g.event.Length = end - g.event.Offset
 	}
 	if done {

@@ -149,11 +149,25 @@ func TestLeftoverThatMayBeAheadIsNotAbsent(t *testing.T) {
 	}
 }
 
-func TestOlderLeftoverInACopyRaisesNoDoubt(t *testing.T) {
-	c := newSetAsideCase(t, "galera", "clean-stop-one-by-one", "node3", "var/lib/mysql", "var/lib/mysql")
-	before := c.answers("var/lib/mysql")["copied"].Answer
-	require.NoError(t, os.CopyFS(c.data+analyze.Aside, os.DirFS(c.peers[0].path)))
-	after := c.answers("var/lib/mysql")["copied"].Answer
-	assert.Equal(t, before.Headline, after.Headline)
-	assert.Equal(t, before.Loses, after.Loses)
+func TestLeftoversAreReadOnAHostAsInItsCopy(t *testing.T) {
+	const inVolume = "/.before-recovery-aB3dEf"
+	for place, leftover := range map[string]string{"beside": analyze.Aside, "volume": inVolume, "mount point": "/lost+found" + inVolume} {
+		t.Run(place, func(t *testing.T) {
+			t.Parallel()
+			c := newSetAsideCase(t, "galera", "clean-stop-one-by-one", "node3", "var/lib/mysql", "var/lib/mysql")
+			c.write(filepath.Join(c.env.Root, "etc/my.cnf"), memberOptions)
+			before := c.answers("var/lib/mysql")
+
+			require.NoError(t, os.CopyFS(c.data+leftover, os.DirFS(c.peers[0].path)))
+			for way, after := range c.answers("var/lib/mysql") {
+				assert.Equal(t, before[way].Answer.Headline, after.Answer.Headline, way)
+				assert.Equal(t, before[way].Answer.Loses, after.Answer.Loses, way)
+
+				node := lists.First(after.Nodes, func(n *analyze.Node) bool { return n.Name == c.node })
+				require.NotNil(t, node.Observed.Leftovers, way)
+				require.Len(t, node.Observed.Leftovers.Others, 1, way)
+				assert.Equal(t, analyze.Exact, node.Observed.Leftovers.Others[0].Position.Bound, way)
+			}
+		})
+	}
 }

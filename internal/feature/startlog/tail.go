@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/lastwrite/lastwrite/internal/format/loghistory"
 	"github.com/lastwrite/lastwrite/internal/format/logline"
 )
 
@@ -24,38 +25,116 @@ func HasMilestone(lines []Line) bool {
 	return slices.ContainsFunc(lines, func(l Line) bool { return l.milestone != noMilestone })
 }
 
+// Limits of the search for the last start that served.
+const (
+	maxFailedBytes = 8 << 20 // of failed starts: several hundred
+	// maxDecodedBytes ends it in compressed files, which would be decoded a second time. A server can run for years.
+	maxDecodedBytes = 16 << 20
+	// maxDecodedLines is how many milestones of one such file are held, from its end.
+	maxDecodedLines = 20_000
+)
+
 // ReadLines returns the lines at the end of a log, oldest first, back to the last start that served. Before the tail it keeps only the
 // latest milestone of each kind in each attempt.
 func ReadLines(file string, r io.ReaderAt, size int64) ([]Line, error) {
-	const maxFailedBytes = 8 << 20 // of failed starts: several hundred
-	var kept []Line
-	var seen [milestoneCount]bool
-	hasStart, hasServed := false, false
-	visit := func(line []byte, offset int64) bool {
-		m, inTail := milestoneOf(line), size-offset <= logline.TailSize
-		if inTail || m != noMilestone && !seen[m] {
-			kept = append(kept, Line{File: file, Offset: offset, Text: string(line), milestone: m})
+	var t tail
+	err := t.readAtRandom(file, r, size)
+	return t.lines(), err
+}
+
+// ReadEnd is ReadLines for a log of several parts. The history records those that cannot be read.
+func ReadEnd(history *loghistory.History, log loghistory.Log) []Line {
+	var t tail
+	for _, part := range slices.Backward(log.Parts) {
+		isRead := history.ReadPart(part,
+			func(r io.ReaderAt, size int64) error { return t.readAtRandom(part.Name, r, size) },
+			func(r io.Reader) error { return t.readInOrder(part.Name, r) })
+		if !isRead || t.isComplete || t.decoded > maxDecodedBytes {
+			break
 		}
-		seen[m], hasServed = true, hasServed || m == nodeSynced || m == unitReady
-		if m.isStart() {
-			hasServed = hasServed || seen[clientsAccepted] && !seen[groupConnecting]
-			seen, hasStart = [milestoneCount]bool{}, true
-		}
-		return inTail || !hasServed && (!hasStart || size-offset < maxFailedBytes)
 	}
+	return t.lines()
+}
+
+// A tail collects the lines of a log from its end.
+type tail struct {
+	kept                []Line // the last first
+	seen                [milestoneCount]bool
+	hasStart, hasServed bool
+	isComplete          bool
+
+	following int64 // bytes in the parts that were read
+	decoded   int64 // of those, the ones that had to be read in order
+}
+
+func (t *tail) lines() []Line {
+	slices.Reverse(t.kept)
+	setTimes(t.kept)
+	return t.kept
+}
+
+// prepend takes the line before those that it has, and reports whether it needs more. size is that of the line's file.
+func (t *tail) prepend(file string, line logline.Line, size int64) bool {
+	text := line.Text[:min(len(line.Text), maxEvent)]
+	distance := t.following + size - line.Offset
+	m, inTail := milestoneOf(text), distance <= logline.TailSize
+	if inTail || m != noMilestone && !t.seen[m] {
+		t.kept = append(t.kept, Line{File: file, Offset: line.Offset, Text: string(text), milestone: m})
+	}
+
+	t.seen[m] = true
+	t.hasServed = t.hasServed || m == nodeSynced || m == unitReady
+	if m.isStart() {
+		t.hasServed = t.hasServed || t.seen[clientsAccepted] && !t.seen[groupConnecting]
+		t.seen, t.hasStart = [milestoneCount]bool{}, true
+	}
+
+	t.isComplete = !inTail && (t.hasServed || t.hasStart && distance >= maxFailedBytes)
+	return !t.isComplete
+}
+
+// candidates returns the lines of a chunk that prepend may keep.
+func (t *tail) candidates(c logline.Chunk) []logline.Line {
+	skip := milestoneLines.Skip
+	if c.IsTail && t.following < logline.TailSize {
+		skip = nil
+	}
+	return slices.DeleteFunc(slices.Collect(c.Lines(nil, skip)), func(line logline.Line) bool { return len(line.Text) == 0 })
+}
+
+func (t *tail) readAtRandom(file string, r io.ReaderAt, size int64) error {
 	err := logline.Backward(r, size, func(c logline.Chunk) bool {
-		skip := milestoneLines.Skip
-		if c.IsTail {
-			skip = nil
-		}
-		for _, line := range slices.Backward(slices.Collect(c.Lines(nil, skip))) {
-			if len(line.Text) > 0 && !visit(line.Text[:min(len(line.Text), maxEvent)], line.Offset) {
+		for _, line := range slices.Backward(t.candidates(c)) {
+			if !t.prepend(file, line, size) {
 				return false
 			}
 		}
 		return true
 	})
-	slices.Reverse(kept)
-	setTimes(kept)
-	return kept, err
+	t.following += size
+	return err
+}
+
+func (t *tail) readInOrder(file string, r io.Reader) error {
+	var lines []logline.Line
+	var size int64
+	err := logline.Forward(r, func(c logline.Chunk) {
+		if !c.IsTail && len(lines) > 2*maxDecodedLines {
+			lines = slices.Delete(lines, 0, len(lines)-maxDecodedLines)
+		}
+		for _, line := range t.candidates(c) {
+			line.Text = slices.Clone(line.Text[:min(len(line.Text), maxEvent)])
+			lines = append(lines, line)
+		}
+		size = c.Offset + int64(len(c.Text))
+	})
+
+	for _, line := range slices.Backward(lines) {
+		if !t.prepend(file, line, size) {
+			break
+		}
+	}
+	t.following += size
+	t.decoded += size
+	return err
 }

@@ -35,7 +35,10 @@ type Container struct {
 	Definition *containerstart.Definition `json:"definition"`
 }
 
-// Only the server's last run is used, and it is at the end of the log.
+// ContainerLog is the name of a container's log in evidence.
+const ContainerLog = "container log"
+
+// Limits of a container's log, of which the end is read.
 const (
 	logLines = "20000"
 	maxLog   = 4 << 20
@@ -48,7 +51,7 @@ func (c *Container) Observe(h analyze.Host) analyze.Host {
 	if run, err := messages.LastRun(bytes.NewReader(c.Log), int64(len(c.Log))); err == nil && run.State != messages.UnknownState {
 		h.Running = h.Running || c.Running && !c.Restarting
 	}
-	h.Stopped, h.Logs = !h.Running && !c.Running, map[string][]byte{"container log": c.Log}
+	h.Stopped, h.Logs = !h.Running && !c.Running, map[string][]byte{ContainerLog: c.Log}
 	h.Facts = &nodestate.Facts{Manager: c.manager(), Unknown: []string{"processes, sockets and status of the server: they are in another container"}}
 	h.Facts.Holds = c.Holds
 	if c.HasImageZone {

@@ -6,7 +6,6 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/input/hostfacts"
@@ -40,28 +39,4 @@ func SetAsideData(root, dir string) (original string, hasFiles bool) {
 func isSetAside(root, dir string) bool {
 	original, hasFiles := SetAsideData(root, dir)
 	return original != "" && !hasFiles
-}
-
-// LeftoverNames returns the directories that recoveries have left next to a data directory, or inside it if that is a mount point.
-func LeftoverNames(dir string) (names []string) {
-	if resolved, err := filepath.EvalSymlinks(dir); err == nil {
-		dir = resolved
-	}
-	own := filepath.Base(dir)
-	home := analyze.OriginalPath(own)
-	parent := os.DirFS(filepath.Dir(dir))
-	add := func(within, name string) {
-		for _, e := range analyze.List(parent, within) {
-			isOfDirectory := e.IsDir() && e.Name() != name && analyze.OriginalPath(e.Name()) == name && e.Name() != own
-			isPartial := strings.Contains(e.Name(), ".incoming-")
-			isOfScript := e.Name() == analyze.Aside // its backups of single files in a volume
-			if isOfDirectory && !isPartial && !isOfScript && len(analyze.List(parent, path.Join(within, e.Name()))) > 0 {
-				names = append(names, path.Join(within, e.Name()))
-			}
-		}
-	}
-	add(".", home)
-	add(own, "")
-	add(path.Join(own, "lost+found"), "")
-	return names
 }

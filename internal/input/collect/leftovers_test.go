@@ -27,14 +27,3 @@ func TestOriginalOfARestoreStandsForNoNode(t *testing.T) {
 	require.NoError(t, os.CopyFS(root, fstest.MapFS{"var/lib/mysql.restore-0123abcd/emptied": {}}))
 	assert.False(t, isSetAside(root, data))
 }
-
-func TestLeftoverNames(t *testing.T) {
-	root := t.TempDir()
-	want := []string{"mysql.before-recovery", "mysql.recovery-staged", "mysql/.before-recovery-aB3dEf", "mysql/lost+found/.before-recovery-aB3dEf"}
-	files := fstest.MapFS{}
-	for _, dir := range append([]string{"mysql.incoming-aB3dEf", "mysql/.before-recovery", "mysql2.before-recovery", "mysql.old"}, want...) {
-		files[dir+"/ibdata1"] = &fstest.MapFile{}
-	}
-	require.NoError(t, os.CopyFS(root, files))
-	assert.Equal(t, want, LeftoverNames(filepath.Join(root, "mysql")))
-}

@@ -91,6 +91,8 @@ type Stored struct {
 	Definition *Definition
 	Volume     string // its name, or the source of the bind mount
 	DataDir    string // on the host
+
+	dir string // of the daemon's files about it, below the root of the host
 }
 
 // ReadStored returns the database containers below a data-root, by name. It needs no daemon (moby/moby container/container.go, config.v2.json).
@@ -113,7 +115,7 @@ func ReadStored(machine fs.FS, dockerRoot string) (all []Stored) {
 			if !holdsData || !m.MayBeWritable() || slices.ContainsFunc(mounts, EngineMount.IsKollaConfig) {
 				continue
 			}
-			s := Stored{c.Config.Definition(strings.TrimPrefix(c.Name, "/"), mounts), m.Source, path.Join(m.Source, below)}
+			s := Stored{c.Config.Definition(strings.TrimPrefix(c.Name, "/"), mounts), m.Source, path.Join(m.Source, below), path.Join(dir, e.Name())}
 			if m.Type == "volume" {
 				s.Volume = m.Name
 				s.DataDir = path.Join(dockerRoot, "volumes", m.Name, "_data", below)
@@ -127,7 +129,7 @@ func ReadStored(machine fs.FS, dockerRoot string) (all []Stored) {
 
 // OnHost returns the start of the only Docker container that writes to a data directory of a machine, nil if there is none.
 func OnHost(machine fs.FS, dataDir string) *nodestate.ContainerStart {
-	users := lists.Where(ReadStored(machine, DockerRoot(machine)), func(s Stored) bool { return s.DataDir == dataDir })
+	users := usersOf(machine, dataDir)
 	if len(users) != 1 {
 		return nil
 	}
@@ -135,4 +137,16 @@ func OnHost(machine fs.FS, dataDir string) *nodestate.ContainerStart {
 	start.Volume = users[0].Volume
 	start.DataDir = dataDir
 	return start
+}
+
+// DirectoryOf returns where Docker keeps the files of that container below the root of the machine, "" if there is none.
+func DirectoryOf(machine fs.FS, dataDir string) string {
+	if users := usersOf(machine, dataDir); len(users) == 1 {
+		return users[0].dir
+	}
+	return ""
+}
+
+func usersOf(machine fs.FS, dataDir string) []Stored {
+	return lists.Where(ReadStored(machine, DockerRoot(machine)), func(s Stored) bool { return s.DataDir == dataDir })
 }

@@ -120,21 +120,13 @@ func (r *reader) addHold(unit, file string, isMask bool) {
 	}
 }
 
-func (r *reader) journalctl(ctx context.Context, args ...string) ([]byte, error) {
-	return r.Run(ctx, append([]string{"journalctl", "--no-pager", "--quiet", "--all", "--output=short-iso"}, args...)...)
-}
-
 func (r *reader) readJournal(ctx context.Context) []byte {
 	if len(r.units) == 0 {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, journalWait)
 	defer cancel()
-	args := []string{"--lines=20000"}
-	for _, unit := range r.units {
-		args = append(args, "--unit="+unit)
-	}
-	text, err := r.journalctl(ctx, args...)
+	text, err := r.unitJournal(ctx, r.units, stateLines)
 	if err == nil && len(text) == 0 {
 		err = errors.New("it has no lines of the unit that this user may read")
 	}

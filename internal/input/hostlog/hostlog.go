@@ -1,41 +1,53 @@
-// Package hostlog reads the end of a server's log file on this machine.
+// Package hostlog opens the logs of a server that are outside its data directory: the files of this machine, and the
+// binary journal in the copy of a host.
 package hostlog
 
 import (
 	"errors"
-	"io"
 	"io/fs"
 	"os"
 	"path"
 	"strings"
 )
 
-const (
-	maxBytes = 16 << 20 // the last attempts are at the end
-	maxLinks = 40
-)
+const maxLinks = 40
 
-// Tail returns the end of a regular file below the root of a machine.
-func Tail(root, name string) ([]byte, error) {
-	machine, err := os.OpenRoot(root)
+// A Machine is the files below the root of a machine, whose path it is. It opens only directories and regular files.
+type Machine string
+
+// Open implements fs.FS.
+func (m Machine) Open(name string) (fs.File, error) {
+	root, err := os.OpenRoot(string(m))
 	if err != nil {
 		return nil, err
 	}
-	defer machine.Close()
-	if name, err = resolveLinks(machine, name); err != nil {
+	defer root.Close()
+
+	if name, err = resolveLinks(root, name); err != nil {
 		return nil, err
 	}
-	info, err := machine.Stat(name)
-	if err != nil || !info.Mode().IsRegular() { // such as /dev/stderr
-		return nil, err
-	}
-	f, err := machine.Open(name)
+	info, err := root.Stat(name)
 	if err != nil {
 		return nil, err
 	}
-	defer f.Close()
-	start := max(0, info.Size()-maxBytes)
-	return io.ReadAll(io.NewSectionReader(f, start, info.Size()-start))
+	if !info.Mode().IsRegular() && !info.IsDir() { // opening a pipe would block
+		return nil, fs.ErrNotExist
+	}
+	return root.Open(name)
+}
+
+// Stat implements fs.StatFS. It also describes a file that this user may not open.
+func (m Machine) Stat(name string) (fs.FileInfo, error) {
+	root, err := os.OpenRoot(string(m))
+	if err != nil {
+		return nil, err
+	}
+	defer root.Close()
+
+	if name, err = resolveLinks(root, name); err != nil {
+		return nil, err
+	}
+	return root.Stat(name)
 }
 
 // resolveLinks follows symbolic links as the machine itself does. os.Root refuses absolute ones, such as /var/log/kolla.

@@ -3,6 +3,7 @@
 package hostlog
 
 import (
+	"io/fs"
 	"os"
 	"testing"
 
@@ -10,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestTailFollowsLinksWithinTheMachine(t *testing.T) {
+func TestMachineFollowsLinksWithinTheMachine(t *testing.T) {
 	root := t.TempDir()
 	require.NoError(t, os.Mkdir(root+"/volume", 0o700))
 	require.NoError(t, os.WriteFile(root+"/volume/error.log", []byte("text"), 0o600))
@@ -18,10 +19,10 @@ func TestTailFollowsLinksWithinTheMachine(t *testing.T) {
 		require.NoError(t, os.Symlink(target, root+"/"+link))
 	}
 	for _, dir := range []string{"/absolute", "/upward"} {
-		text, err := Tail(root, dir+"/error.log")
+		text, err := fs.ReadFile(Machine(root), dir[1:]+"/error.log")
 		require.NoError(t, err)
 		assert.Equal(t, "text", string(text))
 	}
-	_, err := Tail(root, "/loop/error.log")
+	_, err := fs.ReadFile(Machine(root), "loop/error.log")
 	assert.Error(t, err)
 }

@@ -2,7 +2,6 @@ package inventory
 
 import (
 	"context"
-	"errors"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -17,7 +16,6 @@ import (
 	"github.com/lastwrite/lastwrite/internal/input/collect"
 	"github.com/lastwrite/lastwrite/internal/input/containerstart"
 	"github.com/lastwrite/lastwrite/internal/input/hostfacts"
-	"github.com/lastwrite/lastwrite/internal/input/hostlog"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 )
 
@@ -85,8 +83,8 @@ func (in *Input) IsServerDirectory() bool { return in.tree.HasHostParts() }
 
 // Observe implements analyze.ObservingSource. The logs of the machine belong to a directory
 // only if it is the server's own, and not a copy.
-func (in *Input) Observe(dir, product string, logs []string) (h analyze.Host) {
-	if in.isolated != nil || in.Kind() != source.Directory && in.withoutData.Family == "" {
+func (in *Input) Observe(dir, product string, _ []string) (h analyze.Host) {
+	if !in.mayBeOnMachine() {
 		return h
 	}
 	h.Running, h.Opened = in.tree.HeldByServer(dir)
@@ -108,16 +106,13 @@ func (in *Input) Observe(dir, product string, logs []string) (h analyze.Host) {
 	if ok && (!collect.IsServerPlace(os.DirFS(root), data) || recovery.IsBindMounted(os.DirFS(root), data)) { // else a container on it is a backup job
 		h.Start = containerstart.OnHost(os.DirFS(root), "/"+data)
 	}
-	isStandIn := slices.Contains(in.options.StandIns, in.Path())
-	if isCopy := strings.HasSuffix(data, analyze.Aside) && !isStandIn; isCopy { // its server may run on another directory
-		return h
-	}
-	if !ok || !isStandIn && !in.tree.HasHostParts() && !collect.IsServerPlace(os.DirFS(root), data) {
-		if ok && in.options.OnHost {
+	if _, _, isOwn := in.serverPlace(dir); !isOwn {
+		if ok && in.options.OnHost && !strings.HasSuffix(data, analyze.Aside) {
 			h.Path = "/" + data
 		}
 		return h
 	}
+	isStandIn := slices.Contains(in.options.StandIns, in.Path())
 	h.Stopped, h.Logs = !h.Running, map[string][]byte{}
 	h.Leftovers = in.leftovers(dir)
 	if home := strings.TrimSuffix(data, analyze.Aside); isStandIn {
@@ -136,21 +131,63 @@ func (in *Input) Observe(dir, product string, logs []string) (h analyze.Host) {
 			h.Stopped = false // it runs on another directory
 		}
 	}
-	for _, name := range logs {
-		var err error
-		if h.Logs[name], err = hostlog.Tail(root, name); err != nil && !errors.Is(err, fs.ErrNotExist) && h.Facts != nil {
-			h.Facts.Unknown = append(h.Facts.Unknown, name+": "+err.Error())
-		}
-	}
 	return h
 }
 
-// leftovers names the directories that recoveries have left around a data directory. They are not read.
+func (in *Input) mayBeOnMachine() bool {
+	return in.isolated == nil && (in.Kind() == source.Directory || in.withoutData.Family != "")
+}
+
+// serverPlace returns the root of this machine and the path of a data directory below it, "" if it is not there.
+// isOwn says that the directory is not a copy, but the one of a server, or the original that is read in its place.
+func (in *Input) serverPlace(dir string) (root, data string, isOwn bool) {
+	root, data, ok := in.options.belowRoot(filepath.Join(in.Path(), filepath.FromSlash(dir)))
+	switch {
+	case !ok || !in.mayBeOnMachine():
+		return "", "", false
+	case slices.Contains(in.options.StandIns, in.Path()):
+		return root, data, true
+	case strings.HasSuffix(data, analyze.Aside): // its server may run on another directory
+		return root, data, false
+	}
+	return root, data, in.tree.HasHostParts() || collect.IsServerPlace(os.DirFS(root), data)
+}
+
+// leftovers names the directories that recoveries have left next to a data directory. The analysis reads them through Parent.
 func (in *Input) leftovers(dir string) *analyze.Leftovers {
-	names := collect.LeftoverNames(filepath.Join(in.Path(), filepath.FromSlash(dir)))
-	return &analyze.Leftovers{Others: lists.Map(names, func(name string) analyze.Leftover {
-		return analyze.Leftover{Name: name, Position: analyze.Position{Bound: analyze.None}}
-	})}
+	parent, own := filepath.Split(in.resolved(dir))
+	names := analyze.LeftoversIn(os.DirFS(filepath.Clean(parent)), ".", analyze.OriginalPath(own))
+
+	var leftovers analyze.Leftovers
+	for _, name := range lists.Where(names, func(name string) bool { return name != own }) {
+		leftovers.Others = append(leftovers.Others, analyze.Leftover{Name: name, Position: analyze.Position{Bound: analyze.None}})
+	}
+	return &leftovers
+}
+
+// Parent returns the directory of this machine that has a data directory and its leftovers, nil if it cannot be opened.
+func (in *Input) Parent(ctx context.Context, dir string) fs.FS {
+	tree, err := source.Open(ctx, filepath.Dir(in.resolved(dir)), source.Options{})
+	if err != nil {
+		return nil
+	}
+	in.parents = append(in.parents, tree)
+	return tree.FS()
+}
+
+// LostAndFound returns the content of lost+found in a directory of the input.
+func (in *Input) LostAndFound(dir string) fs.FS { return in.tree.LostAndFound(dir) }
+
+// resolved returns the absolute path of a directory of the input, behind any link.
+func (in *Input) resolved(dir string) string {
+	name := filepath.Join(in.Path(), filepath.FromSlash(dir))
+	if absolute, err := filepath.Abs(name); err == nil {
+		name = absolute
+	}
+	if target, err := filepath.EvalSymlinks(name); err == nil {
+		name = target
+	}
+	return name
 }
 
 // belowRoot is like onMachine, but keeps the links in the path, so the directory need not exist.

@@ -51,6 +51,7 @@ type Input struct {
 	assembled   *mariabackup.View // nil if the files are read as they are stored
 	withoutData collect.Place     // see Options.AdmitsMissingData
 	data        *source.Tree      // the files of a collected bundle, once they were opened
+	parents     []*source.Tree    // see Parent
 	redacted    *StoredInput      // its evidence under pseudonyms, which is analyzed in its place
 }
 
@@ -110,6 +111,9 @@ func (in *Input) close() {
 	}
 	if in.data != nil {
 		in.data.Close()
+	}
+	for _, parent := range in.parents {
+		parent.Close()
 	}
 	if in.Archive != nil {
 		in.tree = nil // its index is large

@@ -1,6 +1,8 @@
 package bench
 
 import (
+	"compress/gzip"
+	"bytes"
 	"bufio"
 	"fmt"
 	"os"
@@ -72,6 +74,38 @@ func BenchmarkLog(b *testing.B) {
 		measureCommand(b, kind.name+"-grep", "\n", "grep", "-c", "ERROR", f.Name())
 		measureCommand(b, kind.name, "Galera", builtProgram(b), "analyze", "--no-progress", f.Name())
 		require.NoError(b, os.Remove(f.Name()))
+	}
+}
+
+// BenchmarkRotatedLogs analyzes a node with a year of compressed logs, a MiB for each day, and has zcat decompress them.
+func BenchmarkRotatedLogs(b *testing.B) {
+	const (
+		days, daySize = 365, 1 << 20
+		aborted       = "2026-12-24 %02d:%02d:%02d %d [Warning] Aborted connection %[4]d to db: 'shop' user: 'app' host: '10.0.0.%d' " +
+			"(Got an error reading communication packets)\n"
+	)
+	node := fixtures.Open(b, "galera", "clean-stop-one-by-one").Node(b, "node3").Path
+	realLog, err := os.ReadFile(filepath.Join(node, "error.log"))
+	require.NoError(b, err)
+
+	for _, kind := range []string{"daily-restart", "restart-loop"} {
+		var day bytes.Buffer
+		w := gzip.NewWriter(&day)
+		for n, written, text := 0, 0, realLog; written < daySize; n, written = n+1, written+len(text) {
+			if n > 0 && kind == "daily-restart" {
+				text = fmt.Appendf(nil, aborted, n/300%24, n/5%60, n*12%60, n*7, n%200)
+			}
+			_, _ = w.Write(text) // Close returns the error
+		}
+		require.NoError(b, w.Close())
+
+		dir := filepath.Join(b.TempDir(), "node3")
+		require.NoError(b, os.CopyFS(dir, os.DirFS(node)))
+		for n := 1; n <= days; n++ {
+			require.NoError(b, os.WriteFile(filepath.Join(dir, fmt.Sprintf("error.log.%d.gz", n)), day.Bytes(), 0o644))
+		}
+		measureCommand(b, kind+"-zcat", "done", "sh", "-c", `zcat "$0"/error.log.*.gz >/dev/null && echo done`, dir)
+		measureCommand(b, kind, "Galera", builtProgram(b), "analyze", "--no-progress", dir)
 	}
 }
 

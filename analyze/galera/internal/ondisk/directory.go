@@ -192,8 +192,9 @@ type FailedWriteSet struct {
 // A ErrorLog is what the error log says of the last run, and which histories
 // it has seen.
 type ErrorLog struct {
-	File         string
-	Version      string // of the server
+	File         string    // the latest, for quotations. Ask Covers what the log proves.
+	Coverage     *Coverage `json:",omitempty"` // nil without a log
+	Version      string    // of the server
 	ClusterName  string
 	Name         string // wsrep_node_name
 	UUID         galera.UUID

@@ -3,7 +3,6 @@ package ondisk
 import (
 	"cmp"
 	"fmt"
-	"io"
 	"slices"
 	"time"
 
@@ -14,20 +13,11 @@ import (
 	"github.com/lastwrite/lastwrite/parse/serverlog"
 )
 
-// ReadErrorLog takes from an error log what the judgement asks for.
-func ReadErrorLog(in io.Reader, name string) (ErrorLog, error) {
-	log, err := serverlog.Read(in, name)
-	if log == nil {
-		return ErrorLog{File: name}, err
-	}
-	return NewErrorLog(log), err
-}
-
 // NewErrorLog collects what an error log says of its node. What tells in which state
 // the node was left (expelled, without a quorum, with a full disk) counts only if
 // the last run says it; names, positions and views count from every run.
 func NewErrorLog(log *serverlog.Log) ErrorLog {
-	j := ErrorLog{File: log.File}
+	j := ErrorLog{File: log.File, Coverage: coverageOf(log)}
 	run := lastRun(log)
 	for _, e := range log.Of(serverlog.Version, serverlog.Start) {
 		j.Version = cmp.Or(e.Text, j.Version)
@@ -54,18 +44,18 @@ func NewErrorLog(log *serverlog.Log) ErrorLog {
 	j.positions(log)
 	j.views(log)
 	for _, e := range log.Of(serverlog.Inconsistent, serverlog.InconsistencyOther, serverlog.MarkedCorrupt) {
-		if e.Offset >= run && (j.Inconsistent == nil || e.Position.Set) { // the line that names the write set, if one does
+		if e.Line >= run && (j.Inconsistent == nil || e.Position.Set) { // the line that names the write set, if one does
 			j.Inconsistent = newStatement(e, e.Position)
 		}
 	}
 	for _, e := range log.Of(serverlog.VoteInitiated, serverlog.VoteResponded) {
-		if e.Offset >= run {
+		if e.Line >= run {
 			s := newStatement(e, e.Position)
 			s.Quote = fmt.Sprintf("%s votes %s on %s %s", e.Member.Name, e.Code, prose.Seqno(e.Position.Seqno), e.Text)
 			j.Votes = append(j.Votes, *s)
 		}
 	}
-	if e, ok := log.LastOf(serverlog.DiskFull); ok && e.Offset >= run {
+	if e, ok := log.LastOf(serverlog.DiskFull); ok && e.Line >= run {
 		j.FullDisk = newStatement(e, serverlog.Position{})
 	}
 	for _, e := range log.Of(serverlog.HistoryAhead) {
@@ -95,16 +85,16 @@ func (j *ErrorLog) unfinished(log *serverlog.Log) {
 	}
 }
 
-// lastRun returns the offset at which the last run of the server begins.
+// lastRun returns the line at which the last run of the server begins.
 // Position recoveries are runs of their own that never connect.
 func lastRun(log *serverlog.Log) int64 {
 	var at int64
 	connected, ok := log.LastOf(serverlog.Connected, serverlog.Component)
 	for _, e := range log.Of(serverlog.Start, serverlog.SavedState) {
-		if ok && e.Offset > connected.Offset {
+		if ok && e.Line > connected.Line {
 			break
 		}
-		at = e.Offset
+		at = e.Line
 	}
 	return at
 }
@@ -113,14 +103,14 @@ func lastRun(log *serverlog.Log) int64 {
 // group by itself: a stop prints a non-primary component too.
 func (j *ErrorLog) quorum(log *serverlog.Log, run int64) {
 	stop, shutsDown := int64(1)<<62, false
-	if e, ok := log.LastOf(serverlog.ShutdownBegin); ok && e.Offset >= run {
-		stop, shutsDown = e.Offset, true
+	if e, ok := log.LastOf(serverlog.ShutdownBegin); ok && e.Line >= run {
+		stop, shutsDown = e.Line, true
 	}
 	if j.Inconsistent != nil {
-		stop = min(stop, j.Inconsistent.Offset)
+		stop = min(stop, lineOf(log, j.Inconsistent))
 	}
 	for _, e := range log.Of(serverlog.Component) {
-		if e.Offset < run || e.Offset > stop {
+		if e.Line < run || e.Line > stop {
 			continue
 		}
 		s := newStatement(e, serverlog.Position{})
@@ -130,7 +120,7 @@ func (j *ErrorLog) quorum(log *serverlog.Log, run int64) {
 			j.LostQuorum = s
 		}
 		if e.Flag && e.Bootstrap {
-			j.Bootstrapped, j.Restored = s, promoted(log, e.Offset)
+			j.Bootstrapped, j.Restored = s, promoted(log, e.Line)
 			if j.Restored {
 				j.Bootstrapped = nil
 			}
@@ -138,12 +128,18 @@ func (j *ErrorLog) quorum(log *serverlog.Log, run int64) {
 	}
 }
 
+// lineOf returns the number of the line that a statement quotes.
+func lineOf(log *serverlog.Log, statement *LogLine) int64 {
+	events := log.Kinds[serverlog.Kind(statement.Field)]
+	return lists.First(events, func(e serverlog.Event) bool { return e.Span == statement.Span }).Line
+}
+
 // promoted reports whether a primary component came about by itself, because every
 // member of the saved view was there again: it is marked like one that was made by
 // hand, but each member says so before (galera gcomm/src/pc_proto.cpp).
 func promoted(log *serverlog.Log, component int64) bool {
 	before := lists.Where(log.Of(serverlog.PCPromoted, serverlog.Component), func(e serverlog.Event) bool {
-		return e.Offset < component && (e.Kind == serverlog.PCPromoted || e.Flag)
+		return e.Line < component && (e.Kind == serverlog.PCPromoted || e.Flag)
 	})
 	return len(before) > 0 && before[len(before)-1].Kind == serverlog.PCPromoted
 }

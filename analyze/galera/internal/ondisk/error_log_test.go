@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/format/loghistory"
 )
 
 // blanks is a line that does not end.
@@ -28,8 +29,7 @@ func TestJournalWithoutLines(t *testing.T) {
 	const view = "2026-11-21 23:50:00 0 [Note] WSREP: Server status change initialized -> joined\n" +
 		"2026-11-21 23:50:00 0 [Note] WSREP: New COMPONENT: primary = no, bootstrap = no, my_idx = 0, memb_num = 1\n"
 	in := io.MultiReader(strings.NewReader("2026-11-21 23:50:00 0 [Note] WSREP: "), io.LimitReader(blanks{}, 1<<30), strings.NewReader("\n"+view))
-	j, err := ReadErrorLog(in, "error.log")
-	require.NoError(t, err)
+	j := readLog(t, in)
 	assert.Equal(t, "error.log", j.File)
 	assert.NotNil(t, j.LostQuorum)
 }
@@ -39,8 +39,15 @@ func TestUnfinishedTransfer(t *testing.T) {
 	const began = "2026-12-23 21:42:07 0 [Note] WSREP: Running: 'wsrep_sst_rsync --role 'joiner' --address '127.0.0.1:21521' --datadir '/var/lib/mysql/''\n"
 	const ended = "2026-12-23 21:42:30 2 [Note] WSREP: SST received: ab2d96f7-ff19-11f1-ae97-ba54f45b4192:81\n"
 	for text, unfinished := range map[string]bool{began: true, began + ended: false, began + ended + began: true, ended: false} {
-		j, err := ReadErrorLog(strings.NewReader(text), "error.log")
-		assert.NoError(t, err)
+		j := readLog(t, strings.NewReader(text))
 		assert.Equal(t, unfinished, j.Unfinished != nil, text)
 	}
+}
+
+func readLog(t *testing.T, in io.Reader) ErrorLog {
+	part := loghistory.Part{Name: "error.log", Open: func() (io.ReadCloser, error) { return io.NopCloser(in), nil }}
+	history := &loghistory.History{Logs: []loghistory.Log{{Parts: []loghistory.Part{part}}}}
+	log := ReadErrorLogs(history)
+	require.Empty(t, history.Failures)
+	return log
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/format/loghistory"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
@@ -106,7 +107,7 @@ func garbd(l analyze.Listing) bool {
 		if !strings.HasPrefix(name, "garb") {
 			break
 		}
-		if e.Type().IsRegular() && strings.HasSuffix(name, ".log") {
+		if e.Type().IsRegular() && strings.HasSuffix(loghistory.Stem(name), ".log") {
 			return !l.File("grastate.dat", "galera.cache", "ibdata1")
 		}
 	}
@@ -149,7 +150,7 @@ func hostRoot(fsys fs.FS, name string) (root, data string) {
 
 // NewReading begins to read a node.
 func NewReading(name string, dir fs.FS, c analyze.Candidate, o analyze.Options) *Reading {
-	r := &Reading{name: name, dir: dir, candidate: c, options: o, layout: ReadLayout(dir, c.Data, c.Product), logs: map[string]ErrorLog{}}
+	r := &Reading{name: name, dir: dir, candidate: c, options: o, layout: ReadLayout(dir, c.Data, c.Product)}
 	if o.Deep {
 		r.layout.findRemote(dir)
 	}

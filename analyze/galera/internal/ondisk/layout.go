@@ -12,7 +12,6 @@ import (
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 	"github.com/lastwrite/lastwrite/parse/optionfile"
-	"github.com/lastwrite/lastwrite/parse/serverlog"
 )
 
 // KollaVolume is where kolla-ansible has the database, below the volumes of Docker or Podman.
@@ -181,7 +180,6 @@ func (l *Layout) place(fsys fs.FS) {
 		}
 	}
 	l.OptionPlaces(fsys)
-	l.Logs = l.findLogs(fsys, resolve)
 }
 
 // locate finds what a path of an option means in the tree: below the data
@@ -211,35 +209,6 @@ func locate(fsys fs.FS, p, base, hostData, data string, dir bool) (string, bool)
 		}
 	}
 	return "", false
-}
-
-// findLogs lists the error logs: what the options name, and what lies where
-// servers and packages put it.
-func (l *Layout) findLogs(fsys fs.FS, resolve func(p, base string, dir bool) (string, bool)) []string {
-	var out []string
-	add := func(name string) {
-		if !slices.Contains(out, name) {
-			out = append(out, name)
-		}
-	}
-	if e := l.Server.LogError; e.Set && e.V != "" {
-		if p, ok := resolve(e.V, l.Data, false); ok {
-			add(p)
-		}
-	}
-	dirs := []string{l.Data, ".", "log", "logs", "var/log", "var/log/mysql", "var/log/mariadb", "var/log/mysqld", "var/log/garbd"}
-	if volumes, ok := strings.CutSuffix(l.Data, KollaVolume); ok { // openstack/kolla-ansible ansible/roles/mariadb/tasks/recover_cluster.yml
-		dirs = append(dirs, volumes+"/kolla_logs/_data/mariadb")
-	}
-	for _, dir := range dirs {
-		entries, _ := fs.ReadDir(fsys, dir)
-		for _, e := range entries {
-			if e.Type().IsRegular() && serverlog.Named(e.Name()) {
-				add(path.Join(dir, e.Name()))
-			}
-		}
-	}
-	return out
 }
 
 // StateFile returns the path of one of the provider's files.

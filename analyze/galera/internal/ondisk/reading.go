@@ -13,14 +13,14 @@ import (
 	"sync"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/clutter"
+	"github.com/lastwrite/lastwrite/internal/format/loghistory"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
-// A Reading is one node while it is read. Logs and the write-set cache are
+// A Reading is one node while it is read. The write-set cache is
 // taken from the pass over the input; the position needs a few pages and the
 // redo log, which are read at random when the pass is over.
 type Reading struct {
@@ -32,13 +32,13 @@ type Reading struct {
 
 	mu     sync.Mutex
 	cache  *Cache
-	logs   map[string]ErrorLog
+	log    *ErrorLog         // nil until ReadLogs
 	pages  []Tablespace      // with Options.Deep
 	copies []innodb.PageCopy // the same
 	model  *Reader           // what Finish made, or what comes from a bundle
 }
 
-// Take returns the consumer of the cache, of error logs, and in a deep run of
+// Take returns the consumer of the cache, and in a deep run of
 // tablespaces, whose pages are to be checked.
 func (r *Reading) Take(name string) analyze.Take {
 	switch {
@@ -48,14 +48,6 @@ func (r *Reading) Take(name string) analyze.Take {
 			c, err := ReadCache(at, name, size)
 			r.mu.Lock()
 			r.cache = c
-			r.mu.Unlock()
-			return err
-		}
-	case slices.Contains(r.layout.Logs, name):
-		return func(in io.Reader, _ io.ReaderAt, _ int64) error {
-			j, err := ReadErrorLog(in, name)
-			r.mu.Lock()
-			r.logs[name] = j
 			r.mu.Unlock()
 			return err
 		}
@@ -74,17 +66,17 @@ func (r *Reading) Finish(ctx context.Context) (*analyze.Node, error) {
 	if r.model != nil {
 		return r.recalled(ctx)
 	}
+	if r.log == nil { // the caller knows only the directory
+		r.ReadLogs(loghistory.Within(r.dir, r.LogPlaces()))
+	}
+
 	var errs []error
 	m := NewReader(&Directory{Data: r.candidate.Data, Pages: r.pages, Copies: r.copies, Evidence: Evidence{Layout: r.layout, Cache: r.cache, Arbitrator: r.candidate.Layout == LayoutArbitrator}}, r.dir)
 	m.Damage = append(m.Damage, r.layout.Damage...)
 	tree, err := analyze.NewTree(ctx, r.dir)
 	maps.DeleteFunc(tree.Sizes, func(name string, _ int64) bool { return clutter.Is(name) })
 	m.Tree, errs = tree, append(errs, err)
-	for _, name := range r.layout.Logs {
-		if j, ok := r.logs[name]; ok {
-			m.Log = m.Log.join(j)
-		}
-	}
+	m.Log = *r.log
 	errs = append(errs, m.states())
 	m.surroundings()
 	m.linkPlaces()
@@ -218,37 +210,6 @@ func (m *Directory) MergeViews() {
 	slices.SortStableFunc(m.Sightings, func(a, b Sighting) int { return cmp.Compare(a.Seqno, b.Seqno) })
 }
 
-// join adds the next log of the same node. Where only one of both can count, it is the
-// later one.
-func (j ErrorLog) join(k ErrorLog) ErrorLog {
-	if j.File == "" {
-		return k
-	}
-	if silent := k.Name == "" && k.UUID.IsZero() && len(k.Histories) == 0; silent { // Galera wrote nothing into it
-		j.FullDisk = cmp.Or(k.FullDisk, j.FullDisk)
-		j.Unreplicated = cmp.Or(k.Unreplicated, j.Unreplicated)
-		return j
-	}
-	if k.Copied.IsZero() { // else a full state transfer has replaced the data since
-		k.Copied = j.Copied
-		if k.Unreplicated == nil && j.Unreplicated != nil {
-			k.Unreplicated = j.Unreplicated
-			k.Unreplicated.Rejoined = k.Unreplicated.Rejoined || !k.UUID.IsZero()
-		}
-	}
-	k.LastSST = cmp.Or(k.LastSST, j.LastSST)
-	k.AbortedAhead = cmp.Or(k.AbortedAhead, j.AbortedAhead)
-	if !j.Since.IsZero() {
-		k.Since = j.Since
-	}
-	k.Histories = lists.Distinct(slices.Concat(k.Histories, j.Histories), func(u galera.UUID) galera.UUID { return u })
-	k.Bounds = append(slices.Clone(j.Bounds), k.Bounds...)
-	k.Views = append(slices.Clone(j.Views), k.Views...)
-	k.Failures = append(slices.Clone(j.Failures), k.Failures...)
-	k.Moments = append(slices.Clone(j.Moments), k.Moments...)
-	return k
-}
-
 // transfers looks for what state transfers and failed write sets left behind.
 func (m *Reader) transfers() {
 	for _, base := range m.FilesIn(m.Data) {
@@ -314,6 +275,7 @@ func (r *Reading) Recall(data []byte) error {
 	if m.Cache != nil && m.Cache.Index == nil {
 		return errors.New("the write sets of the gcache are missing")
 	}
+	m.Log.assumeCoverage()
 	r.model = m
 	return nil
 }

@@ -1,7 +1,6 @@
 package ondisk
 
 import (
-	"path"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -22,7 +21,6 @@ func (r *Reading) Traces() analyze.Traces {
 	}
 	notShutDown := !m.Engine.Clean && provider.HasHistory(m.State)
 	t := analyze.Traces{
-		Logs:         m.Layout.Logs,
 		BackupLogs:   lists.Where(lists.Map(backupLogs, m.Layout.DataFile), m.Has),
 		Distinctive:  lists.Where([]string{m.RedoFile(), m.Layout.DataFile("auto.cnf"), m.Layout.Cache}, m.Has),
 		LooksRunning: m.Backup == nil && (m.View != nil || notShutDown),
@@ -30,9 +28,6 @@ func (r *Reading) Traces() analyze.Traces {
 	}
 	options, _ := readOptions(m.FS, m.Data, m.Layout.Product)
 	t.OptionFiles = lists.Map(options.Files, func(f optionfile.File) string { return f.Name })
-	if file := m.Layout.Server.LogError.V; path.IsAbs(file) {
-		t.HostLogs = []string{file}
-	}
 	return t
 }
 

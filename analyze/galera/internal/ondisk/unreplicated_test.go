@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 )
 
 func TestRunsWithoutGalera(t *testing.T) {
@@ -49,9 +48,7 @@ func TestRunsWithoutGalera(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			m := stoppedMember()
 			m.UpgradedTo = tt.upgradeInfo
-			var err error
-			m.Log, err = ReadErrorLog(strings.NewReader(tt.log), "error.log")
-			require.NoError(t, err)
+			m.Log = readLog(t, strings.NewReader(tt.log))
 			m.recognizeUpgrade()
 			assert.Equal(t, tt.unreplicated, m.Log.Unreplicated != nil)
 			assert.Equal(t, tt.upgrade, m.Log.Upgraded != nil)

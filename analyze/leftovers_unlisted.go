@@ -1,0 +1,145 @@
+package analyze
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"io"
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/clutter"
+)
+
+// The search of an input does not find all leftovers. Those next to a server's own directory are outside of it, and
+// those in a mounted volume are inside a data directory. They are read here, by the readers of their family.
+
+// A surroundedSource can show the places of leftovers that its FS does not.
+type surroundedSource interface {
+	// Parent returns the parent of a server's directory on its host, nil if it cannot be opened.
+	Parent(ctx context.Context, dir string) fs.FS
+	// LostAndFound returns the content of lost+found in a directory.
+	LostAndFound(dir string) fs.FS
+}
+
+// LeftoversIn returns the directories in dir that recoveries have made of the one called original. That is "" for the
+// directories that they make within a mounted volume.
+func LeftoversIn(fsys fs.FS, dir, original string) (names []string) {
+	for _, e := range List(fsys, dir) {
+		name := e.Name()
+		if !e.IsDir() || name == original || OriginalPath(name) != original {
+			continue
+		}
+		isPartial := strings.Contains(name, ".incoming-")
+		isOfScript := name == Aside // its backups of single files in a volume
+		if !isPartial && !isOfScript && len(List(fsys, path.Join(dir, name))) > 0 {
+			names = append(names, path.Join(dir, name))
+		}
+	}
+	return names
+}
+
+// An unlistedLeftover is a leftover that is not among the directories that were found.
+type unlistedLeftover struct {
+	name string
+	fsys fs.FS // nil if it cannot be opened
+	dir  string
+}
+
+// unlistedLeftovers returns those of a node. beside are the ones that its host has named.
+func (r *run) unlistedLeftovers(ctx context.Context, f *found, beside []Leftover) (all []unlistedLeftover) {
+	src := r.sources[f.source]
+	data := path.Join(f.candidate.Dir, f.candidate.Data)
+
+	own := path.Base(r.pathOf(f))
+	for _, dir := range LeftoversIn(src.FS(), data, "") {
+		all = append(all, unlistedLeftover{path.Join(own, path.Base(dir)), src.FS(), dir})
+	}
+
+	var parent fs.FS
+	if host, ok := src.(surroundedSource); ok {
+		lost := host.LostAndFound(data)
+		for _, dir := range LeftoversIn(lost, ".", "") {
+			all = append(all, unlistedLeftover{path.Join(own, clutter.LostAndFound, dir), lost, dir})
+		}
+		if len(beside) > 0 {
+			parent = host.Parent(ctx, data)
+		}
+	}
+	for _, other := range beside {
+		all = append(all, unlistedLeftover{other.Name, parent, other.Name})
+	}
+
+	return lists.Where(all, func(l unlistedLeftover) bool {
+		return !slices.ContainsFunc(f.leftovers, func(listed *found) bool { return path.Base(r.pathOf(listed)) == path.Base(l.name) })
+	})
+}
+
+// judgeUnlisted returns a node with the position of a leftover, as judgeAlone does. It is nil if the family finds no
+// database there.
+func (r *run) judgeUnlisted(ctx context.Context, owner *found, l unlistedLeftover) *Node {
+	unknown := &Node{Position: Position{Bound: None}}
+	if l.fsys == nil {
+		return unknown
+	}
+	dir, err := fs.Sub(l.fsys, l.dir)
+	if err != nil {
+		return unknown
+	}
+
+	candidates, err := owner.system.Find(dir)
+	switch {
+	case err != nil || len(candidates) > 1:
+		return unknown
+	case len(candidates) == 0:
+		return nil
+	}
+
+	c := candidates[0]
+	if dir, err = fs.Sub(dir, c.Dir); err != nil {
+		return unknown
+	}
+	options := r.options.of(owner.system)
+	options.Deep = false // only its position counts
+	reading, err := owner.system.Open(owner.name, dir, c, options)
+	if err != nil || feed(ctx, reading, dir) != nil {
+		return unknown
+	}
+
+	n, err := reading.Finish(ctx)
+	if err != nil || n == nil {
+		return unknown
+	}
+	return judgeOne(ctx, owner.system, n)
+}
+
+// feed passes the files of a directory to a reading, as Source.Sweep does.
+func feed(ctx context.Context, reading Reading, dir fs.FS) error {
+	return fs.WalkDir(dir, ".", func(name string, e fs.DirEntry, err error) error {
+		if err != nil || !e.Type().IsRegular() {
+			return err
+		}
+		take := reading.Take(name)
+		if take == nil {
+			return ctx.Err()
+		}
+
+		f, err := dir.Open(name)
+		if err != nil {
+			return err
+		}
+		defer f.Close()
+		info, err := f.Stat()
+		if err != nil {
+			return err
+		}
+		at, ok := f.(io.ReaderAt)
+		if !ok {
+			return errors.ErrUnsupported
+		}
+		return take(bufio.NewReader(f), at, info.Size())
+	})
+}

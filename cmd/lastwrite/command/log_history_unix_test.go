@@ -1,0 +1,106 @@
+//go:build unix
+
+package command
+
+import (
+	"bytes"
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/fixtures"
+)
+
+// runWithoutGalera is what a server logs that commits some transactions with wsrep_on=OFF.
+const runWithoutGalera = `2030-01-01 10:00:00 0 [Note] Starting MariaDB 10.11.19-MariaDB source revision 0 as process 7
+2030-01-01 10:00:00 0 [Note] InnoDB: log sequence number 90000; transaction id 900
+2030-01-01 10:00:00 0 [Note] /usr/sbin/mariadbd: ready for connections.
+2030-01-01 10:05:00 0 [Note] InnoDB: Shutdown completed; log sequence number 99000; transaction id 950
+2030-01-01 10:05:00 0 [Note] /usr/sbin/mariadbd: Shutdown complete
+`
+
+// takeLog removes the error log from a data directory, and returns it with a run without Galera at its end.
+func takeLog(t *testing.T, dir string) string {
+	name := filepath.Join(dir, "error.log")
+	text, err := os.ReadFile(name)
+	require.NoError(t, err)
+	require.NoError(t, os.Remove(name))
+	return string(text) + runWithoutGalera
+}
+
+func ranWithoutGalera(c analyze.Cluster, node string) bool {
+	return slices.ContainsFunc(c.Findings, func(f analyze.Finding) bool { return f.ID == "LWG069" && f.Node == node })
+}
+
+func TestLogsOfAHostCountAsThoseOfItsCopy(t *testing.T) {
+	for log, option := range map[string]string{
+		"var/log/mysql/error.log.1":   "",
+		"srv/logs/db.txt-20300102":    "log_error=/srv/logs/db.txt\n",
+		"var/lib/mysql/container.log": "",
+	} {
+		t.Run(log, func(t *testing.T) {
+			t.Parallel()
+			c := newSetAsideCase(t, "galera", "clean-stop-one-by-one", "node1", "var/lib/mysql", "var/lib/mysql")
+			c.write(filepath.Join(c.env.Root, "etc/my.cnf"), memberOptions+option)
+			c.write(filepath.Join(c.env.Root, log), takeLog(t, c.data))
+			for way, after := range c.answers("var/lib/mysql") {
+				assert.True(t, ranWithoutGalera(after, "node1"), way)
+			}
+		})
+	}
+}
+
+func TestDockersLogBelongsToItsVolume(t *testing.T) {
+	const volume, container = "var/lib/docker/volumes/db/_data", "var/lib/docker/containers/0123"
+	c := newSetAsideCase(t, "galera", "clean-stop-one-by-one", "node1", volume, volume)
+	c.write(filepath.Join(c.env.Root, container, "config.v2.json"),
+		`{"Name":"/db","MountPoints":{"/var/lib/mysql":{"Type":"volume","Name":"db","Destination":"/var/lib/mysql","RW":true}}}`)
+
+	var records []byte
+	for line := range bytes.Lines([]byte(takeLog(t, c.data))) {
+		record, err := json.Marshal(map[string]string{"log": string(line)})
+		require.NoError(t, err)
+		records = append(append(records, record...), '\n')
+	}
+	c.write(filepath.Join(c.env.Root, container, "0123-json.log.1"), string(records))
+
+	for way, after := range c.answers(volume) {
+		assert.True(t, ranWithoutGalera(after, "node1"), way)
+	}
+}
+
+func TestLogThatIsCalledAfterItsNode(t *testing.T) {
+	c := fixtures.Open(t, "galera", "clean-stop-one-by-one")
+	log := filepath.Join(c.Dir, "node1-error.log.1")
+	require.NoError(t, os.WriteFile(log, []byte(takeLog(t, c.Node(t, "node1").Path)), 0o600))
+	directories := lists.Map(c.Nodes, func(n fixtures.Node) argument { return argument{path: n.Path} })
+
+	for way, args := range map[string][]argument{"in one folder": {{path: c.Dir}}, "as a path": append(directories, argument{path: log})} {
+		a, err := analyse(t.Context(), testEnv(t), args, &inputOptions{Quiet: true, Texts: true})
+		require.NoError(t, err)
+		defer a.close()
+
+		require.Len(t, a.result.Clusters, 1, way)
+		assert.Len(t, a.nodes(), 3, way)
+		assert.True(t, ranWithoutGalera(a.result.Clusters[0], "node1"), way)
+	}
+}
+
+func TestDamagedLogIsReported(t *testing.T) {
+	c := fixtures.Open(t, "galera", "clean-stop-one-by-one")
+	log := filepath.Join(c.Node(t, "node1").Path, "error.log.1.gz")
+	require.NoError(t, os.WriteFile(log, []byte("\x1f\x8b\x08\x00 cut"), 0o600))
+
+	a := analyseTest(t, []argument{{path: c.Dir}})
+	require.Len(t, a.document.Notes, 1)
+	assert.Equal(t, log, a.document.Notes[0].Path)
+	assert.Equal(t, analyze.Warning, a.document.Notes[0].Severity)
+	assert.True(t, a.result.Clusters[0].Answer.Loses.Known, "the current log covers the outage")
+}

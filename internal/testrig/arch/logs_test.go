@@ -1,0 +1,31 @@
+package arch_test
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"strings"
+	"testing"
+)
+
+// TestNoJudgeAsksWhetherALogExists: a log that was rotated or emptied exists too. Judges ask what it covers.
+func TestNoJudgeAsksWhetherALogExists(t *testing.T) {
+	for _, f := range files(t, parser.SkipObjectResolution) {
+		if f.isTest() || f.dir() != "analyze/galera" {
+			continue
+		}
+		ast.Inspect(f.syntax, func(n ast.Node) bool {
+			comparison, ok := n.(*ast.BinaryExpr)
+			if !ok || comparison.Op != token.EQL && comparison.Op != token.NEQ {
+				return true
+			}
+			for _, side := range []ast.Expr{comparison.X, comparison.Y} {
+				if name := types.ExprString(side); strings.HasSuffix(name, ".Log.File") || strings.HasSuffix(name, ".Log.Coverage") {
+					t.Errorf("%s: ask ErrorLog.Covers in place of %s", f.set.Position(n.Pos()), name)
+				}
+			}
+			return true
+		})
+	}
+}
