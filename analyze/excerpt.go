@@ -123,7 +123,7 @@ func (e *Excerpt) Quote(file, quote string) []Evidence {
 
 // excerptsOf reads an input that holds no data directory: for each directory the
 // names, the small state files and the logs, and what was pasted into texts.
-func excerptsOf(ctx context.Context, src Source, input int) (out []*Excerpt, err error) {
+func excerptsOf(ctx context.Context, src Source, input int, logs *longLogs) (out []*Excerpt, err error) {
 	if hasMoreFiles(src.FS(), maxTextFiles) {
 		return nil, fmt.Errorf("it has no node directory, and more than %s to search for logs; pass the logs themselves", prose.Count(maxTextFiles, "file"))
 	}
@@ -149,6 +149,7 @@ func excerptsOf(ctx context.Context, src Source, input int) (out []*Excerpt, err
 			parent := byDir[path.Dir(dir)]
 			e.isDataDirectory = hasEngineFiles(List(src.FS(), dir)) || parent != nil && parent.isDataDirectory
 			byDir[dir] = e
+			logs.search(dir)
 			out = append(out, e)
 		}
 		if !d.Type().IsRegular() {
@@ -160,7 +161,10 @@ func excerptsOf(ctx context.Context, src Source, input int) (out []*Excerpt, err
 			return err
 		}
 		e.Listing.Files = append(e.Listing.Files, listing.File{Name: d.Name(), Size: info.Size()})
-		found, err := e.read(ctx, src.FS(), name, buffer, progress)
+		if logs.isOlder[name] {
+			return nil
+		}
+		found, err := e.read(ctx, logs, name, buffer, progress)
 		out = append(out, found...)
 		return err
 	})
@@ -370,8 +374,12 @@ func (c *Cluster) join(partial *Cluster, lost []string) bool {
 func unnamed(i int) string { return fmt.Sprintf("unnamed-%d", i+1) }
 
 // recognised returns the excerpts in an input that some family knows.
-func recognised(ctx context.Context, src Source, number int, systems []System, o Options) (out []*found, err error) {
-	list, err := excerptsOf(ctx, src, number)
+func (r *run) recognised(ctx context.Context, number int) (out []*found, err error) {
+	src, systems, o := r.sources[number], r.systems, r.options
+	logs := newLongLogs(src.FS())
+	list, err := excerptsOf(ctx, src, number, logs)
+	r.result.UnreadLogs = append(r.result.UnreadLogs, logs.failures(src.Path())...)
+
 	for n, e := range append(list, wholeText(list)...) {
 		if n >= len(list) && len(out) > 0 {
 			break

@@ -59,7 +59,8 @@ func (r *run) attachLogInputs() {
 		}
 
 		files := List(src.FS(), ".")
-		owners := lists.Map(files, func(e fs.DirEntry) *found { return r.ownerOfLog(e, directories, content, len(files) == 1) })
+		isOneLog := len(lists.Distinct(files, func(e fs.DirEntry) string { return loghistory.Stem(e.Name()) })) == 1
+		owners := lists.Map(files, func(e fs.DirEntry) *found { return r.ownerOfLog(e, directories, content, isOneLog) })
 		if len(owners) == 0 || slices.Contains(owners, nil) { // the others may be of a node without a directory
 			continue
 		}
@@ -75,12 +76,12 @@ func (r *run) attachLogInputs() {
 
 // ownerOfLog returns the one directory that a file is called after, or that its lines name. content is what was
 // recognized in the file's input.
-func (r *run) ownerOfLog(file fs.DirEntry, directories, content []*found, isOnlyFile bool) *found {
-	if !file.Type().IsRegular() || isOnlyFile && len(content) > 1 { // a text with the logs of several nodes
+func (r *run) ownerOfLog(file fs.DirEntry, directories, content []*found, isOneLog bool) *found {
+	if !file.Type().IsRegular() || isOneLog && len(content) > 1 { // a text with the logs of several nodes
 		return nil
 	}
 	loggedName := ""
-	if isOnlyFile && len(content) == 1 {
+	if isOneLog && len(content) == 1 {
 		loggedName = content[0].excerpt.serverName()
 	}
 

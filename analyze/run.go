@@ -155,7 +155,7 @@ func (r *run) find(ctx context.Context) error {
 		if len(dirs) > 0 {
 			continue
 		}
-		excerpts, err := recognised(ctx, src, i, r.systems, r.options)
+		excerpts, err := r.recognised(ctx, i)
 		if err != nil {
 			r.problem(src.Path(), err)
 		}

@@ -5,9 +5,11 @@ package command
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -103,4 +105,29 @@ func TestDamagedLogIsReported(t *testing.T) {
 	assert.Equal(t, log, a.document.Notes[0].Path)
 	assert.Equal(t, analyze.Warning, a.document.Notes[0].Severity)
 	assert.True(t, a.result.Clusters[0].Answer.Loses.Known, "the current log covers the outage")
+}
+
+func TestRotatedLogWithoutItsDirectoryIsOneNode(t *testing.T) {
+	log := takeLog(t, fixtures.Open(t, "galera", "clean-stop-one-by-one").Node(t, "node1").Path)
+	const aborted = "2030-01-02 10:00:00 7 [Warning] Aborted connection 7 to db: 'shop' (Got timeout reading communication packets)\n"
+
+	for size, lines := range map[string]int{"short": 10, "long": 25_000} {
+		dir := t.TempDir()
+		noise := strings.Repeat(aborted, lines)
+		var files []argument
+		for i, text := range []string{noise, noise, log} {
+			name := filepath.Join(dir, strings.TrimSuffix(fmt.Sprint("error.log.", i), ".0"))
+			require.NoError(t, os.WriteFile(name, []byte(text), 0o600))
+			files = append(files, argument{path: name})
+		}
+
+		for way, args := range map[string][]argument{"folder": {{path: dir}}, "wildcard": files} {
+			a, err := analyse(t.Context(), testEnv(t), args, &inputOptions{Quiet: true, Texts: true})
+			require.NoError(t, err)
+			defer a.close()
+
+			require.Len(t, a.nodes(), 1, "%s, %s", size, way)
+			assert.True(t, ranWithoutGalera(a.result.Clusters[0], a.nodes()[0].Name), "%s, %s", size, way)
+		}
+	}
 }

@@ -27,6 +27,11 @@ func (a *analysis) inputNotes() (notes []report.Note, incomplete bool) {
 		}
 	}
 
+	for _, p := range a.result.UnreadLogs {
+		text := "this log could not be read to its end (" + p.Err.Error() + "), so that time is judged without it"
+		notes = append(notes, report.Note{Severity: analyze.Warning, Path: p.Path, Text: text})
+	}
+
 	const setAside = "an earlier recovery left this directory, so it is not taken for a node. " +
 		"To use its data, analyze it in place of the current one"
 	for _, p := range a.result.Aside {

@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/format/ddl"
 	"github.com/lastwrite/lastwrite/internal/format/frm"
+	"github.com/lastwrite/lastwrite/internal/format/loghistory"
 )
 
 // Galera replicates a schema change before it runs, so the cache also has those that failed. Where other
@@ -73,7 +74,12 @@ func (f *failureFinder) readErrorLog(fsys fs.FS, name string) {
 		return
 	}
 	defer file.Close()
-	for lines := bufio.NewScanner(file); lines.Scan(); {
+
+	text, err := loghistory.Decode(file)
+	if err != nil {
+		return
+	}
+	for lines := bufio.NewScanner(text); lines.Scan(); {
 		if !bytes.Contains(lines.Bytes(), []byte(" on query. ")) {
 			continue
 		}

@@ -32,6 +32,16 @@ type Log struct {
 	IsInUTC bool
 }
 
+// IsLong reports whether several MiB follow the oldest part.
+func (l Log) IsLong() bool { return Log{Parts: l.Parts[1:]}.size() >= logline.HeadSize }
+
+func (l Log) size() (sum int64) {
+	for _, part := range l.Parts {
+		sum += part.Size
+	}
+	return sum
+}
+
 // A Part is one file of a log, or the output of a program.
 type Part struct {
 	Name string
@@ -85,12 +95,7 @@ func (h *History) Set(part Part, isJournal bool) {
 // failure, and the log has a gap there.
 func (h *History) Read(read func(Text) error) {
 	for _, log := range h.Logs {
-		var following int64
-		for _, part := range log.Parts {
-			following += part.Size
-		}
-
-		isFirst := true
+		following, isFirst := log.size(), true
 		for _, part := range log.Parts {
 			following -= part.Size
 			isRead := h.ReadPart(part, nil, func(in io.Reader) error {

@@ -35,6 +35,12 @@ var (
 // Stem returns the name of a log file without what rotation and compression have added.
 func Stem(name string) string { return rotationOf(name).stem }
 
+// logName matches the names of servers' logs, and of the texts that people save.
+var logName = regexp.MustCompile(`(?i)\.(?:log|err|txt|out)$|^(?:syslog|messages)$`)
+
+// IsLogName reports whether a name without rotation can be that of any log.
+func IsLogName(stem string) bool { return logName.MatchString(stem) }
+
 func rotationOf(name string) rotation {
 	r := rotation{stem: compressedSuffix.ReplaceAllString(name, ""), scheme: current}
 	r.isCompressed = r.stem != name

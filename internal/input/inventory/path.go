@@ -13,7 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/input/source"
 )
 
-// addPath lists one path of the command line. If it is a split archive, it returns the other parts.
+// addPath lists one path of the command line. If it is a split archive or a rotated log, it returns the other parts.
 func (l *List) addPath(ctx context.Context, number int) (laterParts []string, err error) {
 	name := l.Paths[number].Path
 	if name == StandardInput {
@@ -26,7 +26,8 @@ func (l *List) addPath(ctx context.Context, number int) (laterParts []string, er
 		return nil, nil
 	}
 	if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() {
-		return source.LaterParts(name), l.addFile(ctx, number, info)
+		err := l.addFile(ctx, number, info)
+		return append(source.LaterParts(name), l.joinRotatedLogs(number)...), err
 	}
 	if stored, err := openCollection(ctx, name); err != nil || len(stored) > 0 {
 		l.addStored(stored, number, nil)

@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 )
 
 // OpenFile opens a regular file as a tree that holds nothing else. The error is
@@ -23,8 +24,19 @@ func OpenFile(path, name string, o Options) (*Tree, error) {
 		return nil, err
 	}
 	t := newTree(name, o)
-	t.kind, t.store = File, &single{directory: dir.(*directory), name: filepath.Base(path)}
+	t.kind, t.store = File, &single{directory: dir.(*directory), names: []string{filepath.Base(path)}}
 	return t, nil
+}
+
+// AddNeighbour shows a further file of the same directory in a tree from OpenFile.
+func (t *Tree) AddNeighbour(name string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if s, ok := t.store.(*single); ok && !slices.Contains(s.names, name) {
+		s.names = append(s.names, name)
+		slices.Sort(s.names)
+		clear(t.listings)
+	}
 }
 
 // StreamName is the name of the single file in a tree from OpenReader.
@@ -74,11 +86,11 @@ func keep(r io.Reader, file string) error {
 	return errors.Join(err, f.Close())
 }
 
-// single is the store of one file: its directory without its neighbours.
+// single is the store of one file, or of the files of a rotated log: their directory without the others.
 type single struct {
 	*directory
-	name      string
-	temporary string // directory to remove at the end, "" for none
+	names     []string // sorted
+	temporary string   // directory to remove at the end, "" for none
 }
 
 func (s *single) close() error {
@@ -93,32 +105,33 @@ func (s *single) list(name string) ([]entry, error) {
 	if name != "." {
 		return nil, fs.ErrNotExist
 	}
-	info, err := s.directory.lstat(s.name)
-	if err != nil {
-		return nil, err
-	}
-	return []entry{{s.name, info.Mode().Type()}}, nil
+
+	var entries []entry
+	err := s.walk(context.Background(), nil, func(it item) { entries = append(entries, entry{it.name, it.mode}) })
+	return entries, err
 }
 
 func (s *single) lstat(name string) (fs.FileInfo, error) {
-	if name != "." && name != s.name {
+	if name != "." && !slices.Contains(s.names, name) {
 		return nil, fs.ErrNotExist
 	}
 	return s.directory.lstat(name)
 }
 
 func (s *single) open(name string) (*extent, error) {
-	if name != s.name {
+	if !slices.Contains(s.names, name) {
 		return nil, fs.ErrNotExist
 	}
 	return s.directory.open(name)
 }
 
 func (s *single) walk(_ context.Context, _ func(string) bool, visit func(item)) error {
-	info, err := s.directory.lstat(s.name)
-	if err != nil {
-		return err
+	for _, name := range s.names {
+		info, err := s.directory.lstat(name)
+		if err != nil {
+			return err
+		}
+		visit(item{name: name, mode: info.Mode().Type(), info: info})
 	}
-	visit(item{name: s.name, mode: info.Mode().Type(), info: info})
 	return nil
 }
