@@ -276,11 +276,13 @@ func (r *run) judge(ctx context.Context) error {
 		c := &r.result.Clusters[i]
 		c.withoutFormerDirectories()
 		c.withoutExchangedNames()
+		r.withoutNestedCopies(c)
 		c.withoutNewer()
 		c.withoutUnread(unread)
 		c.diagnoseStarts()
 		c.weighBackups(r.options.Omitted)
 		c.weighLeftovers()
+		r.doubtDuplicates(ctx, c)
 		c.gate()
 		if r.options.Choose == "" {
 			c.orderChoices()

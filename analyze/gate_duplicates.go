@@ -1,0 +1,133 @@
+package analyze
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"io/fs"
+	"maps"
+	"path"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/parse"
+)
+
+// maxComparedFiles limits the files whose first bytes are compared. Members differ in the first few.
+const maxComparedFiles = 500
+
+// doubtDuplicates makes the loss statement conditional if two nodes may be copies of one host. One of them then stands
+// for a member that was never seen. The plan stays, because a directory that was cloned to other hosts looks the same.
+func (r *run) doubtDuplicates(ctx context.Context, c *Cluster) {
+	// A family that has recognized a copy does not count it as a member.
+	isCounted := func(n ReadNode) bool {
+		isUsed := func(p Plan) bool { return p.FateOf(n.Node.Name) != "" && p.FateOf(n.Node.Name) != FateUnused }
+		hasData := n.Node.Position.Index > 0 && !n.Node.Empty
+		return hasData && !n.Node.Observed.Running && slices.ContainsFunc(c.Plans, isUsed)
+	}
+
+	nodes := lists.Where(r.readNodesOf(c), isCounted)
+	for len(nodes) > 1 {
+		first := nodes[0]
+		twins := lists.Where(nodes[1:], func(n ReadNode) bool { return r.mayBeOneHost(ctx, first, n) })
+		nodes = lists.Where(nodes[1:], func(n ReadNode) bool {
+			return !slices.ContainsFunc(twins, func(twin ReadNode) bool { return twin.Node == n.Node })
+		})
+		if len(twins) > 0 {
+			c.reportDuplicates(append([]ReadNode{first}, twins...))
+		}
+	}
+}
+
+// readNodesOf compares names, because a Manticore host has a Node of its own in each cluster.
+func (r *run) readNodesOf(c *Cluster) (nodes []ReadNode) {
+	for _, n := range c.Nodes {
+		read := lists.First(r.result.Read, func(read ReadNode) bool { return read.Node.Name == n.Name })
+		if read.Node != nil && read.System == c.System {
+			read.Node = n
+			nodes = append(nodes, read)
+		}
+	}
+	return nodes
+}
+
+func (c *Cluster) reportDuplicates(nodes []ReadNode) {
+	names := prose.Join(lists.Map(nodes, func(n ReadNode) string { return n.Node.Name }))
+	evidence := Gather(nodes, func(n ReadNode) []Evidence {
+		return Quote(n.Node.Name, parse.Span{File: n.Candidate.Data}, "the files of the same server")
+	})
+	sentence := names + " have the files of the same server. " +
+		"If you copied one host more than once, copy the others and analyze again."
+	c.addLead("LWX018", sentence, "", evidence)
+
+	premise := MembersPresent.Of("").Assumed(names+" were copied from different hosts", evidence...)
+	for i := range c.Plans {
+		if p := &c.Plans[i]; len(p.Basis) > 0 {
+			p.Basis = append(slices.Clip(p.Basis), premise)
+		}
+	}
+}
+
+// mayBeOneHost reports whether one server wrote both directories, and nothing shows that they are on different hosts.
+func (r *run) mayBeOneHost(ctx context.Context, a, b ReadNode) bool {
+	x, y := a.Node, b.Node
+	if x.Observed.Facts != nil && y.Observed.Facts != nil {
+		if !slices.Equal(x.Observed.Facts.Addresses, y.Observed.Facts.Addresses) {
+			return false
+		}
+	}
+
+	// A clone that has run as a member of its own may keep the UUID, but has another address.
+	haveOtherAddresses := x.Identity.Address != "" && y.Identity.Address != "" && x.Identity.Address != y.Identity.Address
+	if x.Identity.UUID != "" && x.Identity.UUID == y.Identity.UUID && !haveOtherAddresses {
+		return true
+	}
+
+	// Members that hold the same data still differ in the files that each writes for itself.
+	isLevel := x.Position.History == y.Position.History && x.Position.Index == y.Position.Index
+	return isLevel && x.Observed.Fingerprint == y.Observed.Fingerprint && r.haveSameFiles(ctx, a, b)
+}
+
+// haveSameFiles compares the names and sizes in two data directories, and then their content as far as it is known.
+func (r *run) haveSameFiles(ctx context.Context, a, b ReadNode) bool {
+	first, firstSizes := r.listData(ctx, a)
+	second, secondSizes := r.listData(ctx, b)
+	if len(firstSizes) == 0 || !maps.Equal(firstSizes, secondSizes) {
+		return false
+	}
+	if a.Node.Bundled || b.Node.Bundled {
+		return haveSameEvidence(a.Reading, b.Reading)
+	}
+
+	// The files that identify a server are at the top, and may sort after thousands of tables.
+	names := slices.Sorted(maps.Keys(firstSizes))
+	isAtTop := func(name string) bool { return path.Dir(name) == "." }
+	names = append(lists.Where(names, isAtTop), lists.Where(names, func(name string) bool { return !isAtTop(name) })...)
+
+	return !slices.ContainsFunc(names[:min(len(names), maxComparedFiles)], func(name string) bool {
+		_, x := fingerprint(first, ".", []string{name})
+		_, y := fingerprint(second, ".", []string{name})
+		return x != y
+	})
+}
+
+// listData returns a node's data directory and the sizes of its files, none if it cannot be listed.
+func (r *run) listData(ctx context.Context, n ReadNode) (fs.FS, map[string]int64) {
+	dir, err := fs.Sub(r.sources[n.Node.Input].FS(), path.Join(n.Candidate.Dir, n.Candidate.Data))
+	if err != nil {
+		return nil, nil
+	}
+	tree, err := NewTree(ctx, dir)
+	if err != nil {
+		return nil, nil
+	}
+	return dir, tree.Sizes
+}
+
+func haveSameEvidence(a, b Reading) bool {
+	unchanged := func(text string) string { return text }
+	x, firstErr := json.Marshal(a.Evidence(unchanged))
+	y, secondErr := json.Marshal(b.Evidence(unchanged))
+	return firstErr == nil && secondErr == nil && bytes.Equal(x, y)
+}
