@@ -88,11 +88,3 @@ func (g *parting) infoDifference(m *member, c *cowsql.Configuration) check.Probl
 	}
 	return nil
 }
-
-func serverOf(c *cowsql.Configuration, id uint64) (cowsql.Server, bool) {
-	i := slices.IndexFunc(c.Servers, func(s cowsql.Server) bool { return s.ID == id })
-	if i < 0 {
-		return cowsql.Server{}, false
-	}
-	return c.Servers[i], true
-}

@@ -131,3 +131,11 @@ func (g *register) isEquallyReconfigured() bool {
 		return !hasEntry || m.compare(g.refNode) != 0
 	})
 }
+
+func serverOf(c *cowsql.Configuration, id uint64) (cowsql.Server, bool) {
+	i := slices.IndexFunc(c.Servers, func(s cowsql.Server) bool { return s.ID == id })
+	if i < 0 {
+		return cowsql.Server{}, false
+	}
+	return c.Servers[i], true
+}
