@@ -142,7 +142,8 @@ func (h *host) settle(o analyze.Options) {
 	}
 	for _, name := range h.tablesWhere(h.tableNames(), (*table).hasChunks) {
 		t := h.Tables[name]
-		if t.Census = h.files.at(t.Base + ".meta").Census; t.Census != nil && len(t.Logs) > 0 {
+		t.Census = h.storedCensus(name)
+		if t.Census != nil && len(t.Logs) > 0 {
 			t.Rewind = t.Census.Rewind
 		} else {
 			t.Rewind = h.uncountedRewind(name)
