@@ -119,11 +119,13 @@ func preference(a, b *member) int {
 	ready := func(m *member) int {
 		return rank.Int(m.Node.Start.Outcome == analyze.Clean && !m.Problems.Has(check.Demoted))
 	}
+	founder := func(m *member) int { return rank.Int(m.ID == bootstrapID) } // it is the first member, like ID 1
 	key := func(m *member) tiebreak.Key { return tiebreak.KeyOf(m.Node.Identity, m.host()) }
 	return cmp.Or(
 		voter(b)-voter(a),
 		ready(b)-ready(a),
 		cmp.Compare(a.Log.First, b.Log.First),
+		founder(b)-founder(a),
 		tiebreak.Compare(key(a), key(b)),
 	)
 }
