@@ -98,7 +98,7 @@ func earlierLoss(log *messages.Log, d *messages.Diagnosis) string {
 func logDiagnosis(d *messages.Diagnosis) string {
 	lead := "The first error of the last failure is"
 	switch {
-	case d.Past != nil:
+	case d.Past != nil && !d.Past.Answer.Normal:
 		return fmt.Sprintf("# The last run shows no known error\n\n"+
 			"%s Before that, the log has an error (line %d: %s).\n\n%s", d.Run.Summary(), d.Past.Line, d.Past.Answer.Title, nextWithoutCause)
 	case d.Quote == nil:
