@@ -457,6 +457,7 @@ func judgeListed(nodes []*listed) analyze.Cluster {
 	}
 	analyze.SortFindings(c.Findings)
 	c.Verdict.Reason = reach(nodes)
+	markHighestIndex(nodes)
 	title := "Do not start anything yet: file names alone do not show whether a start is safe. Back up the directories, then collect bundles."
 	unread := slices.IndexFunc(nodes, func(l *listed) bool { return l.Listing.Unread > 0 })
 	switch {
@@ -489,6 +490,24 @@ func (l *listed) advice() string {
 		return fmt.Sprintf("Stop %s and move %s out of its directory: the file has no entries, and the node crashes on it.", l.Name, l.hollow[0])
 	}
 	return fmt.Sprintf("Copy the directory of %s before you change anything: the node does not start.", l.Name)
+}
+
+// markHighestIndex marks the nodes whose file names reach furthest. That is no verdict: names
+// have no terms, and show nothing of the open segments.
+func markHighestIndex(nodes []*listed) {
+	var highest uint64
+	for _, l := range nodes {
+		highest = max(highest, l.node.Position.Index)
+	}
+	if len(nodes) < 2 || highest == 0 {
+		return
+	}
+
+	for _, l := range nodes {
+		if l.node.Position.Index == highest {
+			l.node.Holds = "highest index by file names"
+		}
+	}
 }
 
 // reach says which node goes furthest, as far as names tell.
