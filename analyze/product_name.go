@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
 // productNames are the names that their makers give to products.
@@ -17,6 +18,19 @@ var productNames = map[string]string{
 
 // ProductName returns the name of the product that a cluster runs.
 func (c *Cluster) ProductName() string {
+	if c.ShownProduct != "" {
+		return c.ShownProduct
+	}
+
 	kinds := strings.Split(cmp.Or(c.Product, c.System), ", ")
 	return strings.Join(lists.Map(kinds, func(kind string) string { return cmp.Or(productNames[kind], kind) }), ", ")
+}
+
+// ProductName returns the name of the product that a node runs. A server outside of any cluster is not
+// named after the cluster software whose family reads it.
+func (n *Node) ProductName() string {
+	if n.Standalone && n.System == "galera" {
+		return prose.Either(n.Product == "mariadb", "MariaDB", "MySQL")
+	}
+	return cmp.Or(productNames[n.Product], n.Product, n.System)
 }

@@ -153,7 +153,7 @@ type Node struct {
 	Rejoins    bool        `json:"-"` // a normal start joins members that still run, and risks nothing
 
 	Lacks   string      `json:"-"` // how much less data it has than the recommended node, "" where the positions tell
-	Holds   string      `json:"-"` // what a standalone server has, if its family can count that: "2 tables, 908 documents"
+	Holds   string      `json:"-"` // what it has, where no verdict says that: "2 tables, 908 documents"
 	Empty   bool        `json:"-"` // it holds nothing of a cluster: a new disk, or one that is not mounted
 	Running bool        `json:"-"` // its server said where it is while it ran
 	Live    bool        `json:"-"` // the server was not shut down: a copy is whole only if all its files are of one moment
@@ -284,6 +284,11 @@ type Cluster struct {
 	ObjectLosses []ObjectLoss `json:"object_losses,omitempty"` // of all plans
 
 	Incident *Incident `json:"incident,omitempty"` // Run leaves it nil
+
+	// ShownProduct replaces the name of Product for people, where the evidence shows less than that name says.
+	ShownProduct string `json:"-"`
+	// ShowsNoCluster means that nothing shows replication. System then only names the family that reads the files.
+	ShowsNoCluster bool `json:"-"`
 
 	Units Units `json:"-"` // those of the family
 	// Parted is when the sides of a split brain began to differ, as in Moment.Time;

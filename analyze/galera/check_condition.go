@@ -21,11 +21,7 @@ func checkCondition(_ *comparison, m *model) (found check.Problems) {
 				With(check.NeedsResync)}
 		}
 		if m.Engine.Missing && m.SST == "" {
-			found = append(found, check.New("LWG046", m.name(), m.whole(m.Layout.SystemFile("ibdata1"), "no such file"),
-				"ibdata1 is missing, so the remaining files cannot be opened. "+
-					"The server refuses to start while ib_logfile0 or an undo tablespace exists. Without them it silently creates a new, empty database.").
-				With(check.NeedsResync))
-			return found
+			return check.Problems{missingSystemTablespace(m)}
 		}
 		evidence := m.stateEvidence()
 		if m.SST != "" {
@@ -39,6 +35,9 @@ func checkCondition(_ *comparison, m *model) (found check.Problems) {
 			"%s. Never bootstrap it: %s. Empty the directory so that the node receives an SST.", prose.Sentence(m.Why), starts).
 			With(check.NeedsResync))
 	case fresh:
+		if m.isStandalone() && m.Engine.Missing {
+			return check.Problems{missingSystemTablespace(m)}
+		}
 		if m.isStandalone() {
 			return check.Problems{check.New("LWG006", m.name(), append(m.stateEvidence(), m.positionEvidence()...),
 				"%s, but the directory has tables: the server ran without Galera. A bootstrap makes them the data of a new cluster, "+
@@ -52,6 +51,13 @@ func checkCondition(_ *comparison, m *model) (found check.Problems) {
 		found = append(found, m.evictionProblem())
 	}
 	return found
+}
+
+func missingSystemTablespace(m *model) check.Problem {
+	return check.New("LWG046", m.name(), m.whole(m.Layout.SystemFile("ibdata1"), "no such file"),
+		"ibdata1 is missing, so the remaining files cannot be opened. The server refuses to start while "+
+			"ib_logfile0 or an undo tablespace exists. Without them it silently creates a new, empty database.").
+		With(check.NeedsResync)
 }
 
 // isEmptiedJoiner reports whether a directory has a write-set cache, but neither tables nor a history.

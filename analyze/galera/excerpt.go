@@ -27,7 +27,7 @@ func (System) Recognises(e *analyze.Excerpt) bool {
 		return true
 	}
 	if e.Has("ibdata1") || e.Has("ib_logfile0") || e.Has("mysql") {
-		return e.Has("grastate.dat") || e.Has("galera.cache") || e.Has("gvwstate.dat") || e.Has("aria_log_control")
+		return slices.ContainsFunc(slices.Concat(galeraFileNames, mariaDBFileNames, mySQLFileNames), e.Has)
 	}
 	hasLog := e.HasGaleraLog() || e.HasLogOf("galera")
 	return e.State != nil || e.View != nil || e.Status != nil || hasLog
@@ -76,9 +76,16 @@ func (System) JudgeExcerpts(list []*analyze.Excerpt, o analyze.Options) (out []a
 
 // judgeRemnants judges the nodes of one cluster.
 func judgeRemnants(nodes []*remnant, backups []*analyze.Excerpt) analyze.Cluster {
-	c := analyze.Cluster{System: "galera", Product: setProducts(nodes)}
+	if !slices.ContainsFunc(nodes, (*remnant).showsGalera) && len(backups) == 0 {
+		return judgePlainRemnants(nodes)
+	}
+
+	c := analyze.Cluster{System: "galera"}
+	setProducts(&c, nodes)
+
 	var moments []analyze.Moment
 	for _, r := range nodes {
+		r.reportUnreplicatedRun()
 		c.Nodes = append(c.Nodes, r.node)
 		c.Name = cmp.Or(c.Name, r.log.ClusterName)
 		c.Findings = append(c.Findings, r.Found...)

@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
@@ -96,12 +97,7 @@ func offerPositionRecovery(nodes []*remnant) []analyze.Command {
 		return nil
 	}
 
-	return []analyze.Command{{
-		Later: true,
-		Why:   "or, without bundles, let the server of " + remnantNames(crashed) + " recover its position",
-		Run: analyze.Task("While it is down, run mariadbd or mysqld with --wsrep-recover, which changes the " +
-			"data files. Provide its \"Recovered position\" line together with the node's grastate.dat."),
-	}}
+	return []analyze.Command{recovery.RecoverPositions(remnantNames(crashed))}
 }
 
 // splitRemnants: seqnos of different histories don't compare.

@@ -115,7 +115,8 @@ func (d *logDiagnosis) addRemarks(p *plan.Draft) {
 // hasOnlyRunEvidence reports whether nothing but a log or a status was provided of each node.
 func (d *logDiagnosis) hasOnlyRunEvidence() bool {
 	return !slices.ContainsFunc(d.nodes, func(r *remnant) bool {
-		return !r.runs() && (r.State != nil || r.View != nil || r.Log == nil || r.Has("ibdata1"))
+		hasFiles := r.State != nil || r.View != nil || r.Log == nil || r.Has("ibdata1")
+		return hasFiles && !r.runs()
 	})
 }
 
@@ -150,11 +151,7 @@ func (d *logDiagnosis) advise(p *plan.Draft) {
 		steps = append(steps, recovery.CollectLog(host)...)
 	}
 	if len(d.waiting) > 0 || slices.ContainsFunc(d.nodes, (*remnant).lacksQuorum) {
-		steps = append(steps, analyze.Command{
-			Why: "if no running node is Primary",
-			Run: analyze.Task("Start the stopped nodes, or restore the network between the nodes. " +
-				"Quorum then returns automatically."),
-		})
+		steps = append(steps, recovery.AwaitQuorum())
 	}
 
 	p.Preface = append(steps, recovery.CollectEveryNode(host))

@@ -56,6 +56,10 @@ func (r *remnant) readLog() {
 	if s := r.log.Inconsistent; s != nil {
 		r.Add("LWG007", r.Name, analyze.Quote(r.Name, s.Span, s.Quote), "It left the cluster as inconsistent. Do not bootstrap it; it needs an SST.")
 	}
+}
+
+// reportUnreplicatedRun reports a run without Galera, which is a fault only in a member of a cluster.
+func (r *remnant) reportUnreplicatedRun() {
 	if u := r.log.Unreplicated; u != nil {
 		r.Add("LWG069", r.Name, analyze.Quote(r.Name, u.Span, u.Quote), "It accepted clients without Galera, so it may have writes that no seqno counts.")
 	}

@@ -89,11 +89,7 @@ func draftExcerptBootstrap(best *remnant, nodes []*remnant) plan.Draft {
 
 	// The steps are also printed without the headline.
 	if !best.isLastMember(nodes) {
-		p.Preface = []analyze.Command{{
-			Node: best.Name, Does: "check the members", Why: "they are listed in wsrep_cluster_address",
-			Run: analyze.Task("If there is a database node besides " + remnantNames(nodes) +
-				", do not continue: analyze its state file too."),
-		}}
+		p.Preface = []analyze.Command{recovery.CheckMembers(best.Name, remnantNames(nodes))}
 	}
 
 	others := lists.Where(nodes, func(r *remnant) bool { return r != best })

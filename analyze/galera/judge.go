@@ -34,7 +34,9 @@ func (System) Judge(ctx context.Context, nodes []*analyze.Node, o analyze.Option
 		} else if changed {
 			judged = g.judge(len(found))
 		}
-		clusters = append(clusters, judged.cluster())
+		c := judged.cluster()
+		judged.namePlainServers(&c)
+		clusters = append(clusters, c)
 	}
 	slices.SortStableFunc(clusters, func(a, b analyze.Cluster) int {
 		return cmp.Or(-cmp.Compare(len(a.Nodes), len(b.Nodes)), cmp.Compare(a.Nodes[0].Name, b.Nodes[0].Name))

@@ -49,6 +49,12 @@ func (k KeyFiles) OpenStorage(ctx context.Context, n *analyze.Node) (*Storage, e
 	if !ok || m.Arbitrator {
 		return nil, nil
 	}
+
+	// Without a system tablespace or Galera, the directory is only a collection of table files.
+	if m.Engine.Missing && !m.showsGalera() && m.isStandalone() {
+		return nil, nil
+	}
+
 	return m.openStorage(ctx, k)
 }
 

@@ -51,6 +51,11 @@ func decide(a *draft, c *analyze.Cluster, given Request, several bool) {
 				a.headline.action = "The input has tables, but no cluster position. If it is a standalone server, start it as usual. " +
 					"Otherwise, find the data directories of the cluster."
 			}
+			// A start without InnoDB's files may create a new, empty database.
+			if !slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return !n.Standalone || !n.Rows.AreDamaged }) {
+				a.headline.action = "Files of the database are missing or damaged. " +
+					"Find intact ones before any start, or restore from a backup."
+			}
 		}
 		a.Loses = unstated("data loss is unknown: no node can be started")
 		a.Inspect = offerDump(c, "", given)

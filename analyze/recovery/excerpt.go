@@ -36,3 +36,21 @@ func AskForFiles(title string, hosts []*Host) analyze.Plan {
 	}
 	return p
 }
+
+// CheckMembers returns the step on a Galera node that confirms that the provided nodes are all.
+func CheckMembers(node, provided string) analyze.Command {
+	return analyze.Command{
+		Node: node, Does: "check the members", Why: "they are listed in wsrep_cluster_address",
+		Run: analyze.Task("If there is a database node besides " + provided +
+			", do not continue: analyze its state file too."),
+	}
+}
+
+// RecoverPositions names the server's own way to the position of crashed Galera nodes.
+func RecoverPositions(crashed string) analyze.Command {
+	return analyze.Command{
+		Later: true, Why: "or, without bundles, let the server of " + crashed + " recover its position",
+		Run: analyze.Task("While it is down, run mariadbd or mysqld with --wsrep-recover, which changes the " +
+			"data files. Provide its \"Recovered position\" line together with the node's grastate.dat."),
+	}
+}

@@ -118,6 +118,7 @@ func IsLogFinding(f analyze.Finding) bool { return f.IsOfLog }
 // id is the family's finding for them.
 func DiagnoseLogs(c *analyze.Cluster, id string, list []*analyze.Excerpt) {
 	host := ExcerptHost(list[0], c.Product, c.Nodes[0].Host)
+	host.Standalone = c.ShowsNoCluster
 	troubles := Troubles(list)
 	for _, t := range troubles {
 		c.Findings = append(c.Findings, t.Findings(id, list)...)
@@ -129,7 +130,7 @@ func DiagnoseLogs(c *analyze.Cluster, id string, list []*analyze.Excerpt) {
 	case len(troubles) == 0 && onlyLogs:
 		p.Title = "The last run shows no known error. " + list[0].Diagnosis().Run.Summary()
 		if list[0].Diagnosis().Run.State == messages.Starting {
-			p.Title += " It may still be replaying its log, or waiting for other nodes."
+			p.Title += " It may still be replaying its log" + prose.If(!host.Standalone, ", or waiting for other nodes") + "."
 		}
 		p.Commands = slices.Concat(askIfServing(host), CollectLog(host), p.Commands)
 	case len(troubles) == 0:
@@ -150,10 +151,15 @@ func DiagnoseLogs(c *analyze.Cluster, id string, list []*analyze.Excerpt) {
 
 // askIfServing returns the read-only check whether a server runs, if one is known.
 func askIfServing(h *Host) []analyze.Command {
-	if h.serves().IsEmpty() {
+	query := h.serves()
+	if h.Standalone { // it has no status of a cluster
+		query = h.environment().ask(h, "SELECT 1")
+	}
+	if query.IsEmpty() {
 		return nil
 	}
-	return []analyze.Command{withCode(analyze.Command{Why: "check whether the server runs. If this shows a result, do not stop it"}, h.serves())}
+
+	return []analyze.Command{withCode(analyze.Command{Why: "check whether the server runs. If this shows a result, do not stop it"}, query)}
 }
 
 // CollectLog returns the step that analyzes the complete log of a server on its host, if its unit is known.
@@ -189,6 +195,15 @@ func BundleEveryNode(h *Host) analyze.Command {
 	return analyze.Command{
 		Run: Line("lastwrite bundle %s -o NODE.tar.zst", h.Data),
 		Why: "if no server is running, collect a diagnostic bundle on every node and analyze them together",
+	}
+}
+
+// AwaitQuorum returns the way back to a Primary Component that promotes no node.
+func AwaitQuorum() analyze.Command {
+	return analyze.Command{
+		Why: "if no running node is Primary",
+		Run: analyze.Task("Start the stopped nodes, or restore the network between the nodes. " +
+			"Quorum then returns automatically."),
 	}
 }
 

@@ -18,6 +18,16 @@ func checkPlainMySQL(_ *membership, m *model) check.Problems {
 			"--raft-replication-cluster-info=ip:port@1.", m.Name)}
 }
 
+// checkPlainSystemFiles reports a plain directory without its data dictionary or its system tablespace.
+func checkPlainSystemFiles(_ *membership, m *model) (found check.Problems) {
+	for _, name := range m.missingSystemFiles() {
+		p := check.New("LWW060", m.Name, m.file(m.in(name), "missing"),
+			"%s is missing, so no server can open the tables. Look for it on the host, and in the option files.", name)
+		found = append(found, p.With(check.BlocksStart|noTables).Because("%s is missing", name))
+	}
+	return found
+}
+
 // checkPlainRedoLog reports a plain directory without the directory of its redo log.
 func checkPlainRedoLog(_ *membership, m *model) check.Problems {
 	if m.hasRedoDirectory() {

@@ -12,11 +12,10 @@ import (
 	"github.com/lastwrite/lastwrite/parse/binlog"
 )
 
-// Recognises takes the listing of a data directory.
+// Recognises takes a listing with WeSQL's storage engine, and a log with its messages. The names
+// of its Raft log are no evidence: they are those of any binary log.
 func (System) Recognises(e *analyze.Excerpt) bool {
-	ofGalera := e.Has("grastate.dat") || e.Has("galera.cache")
-	hasRaftLog := len(logNumbers(e)) > 0 && e.Has("ibdata1") && !ofGalera
-	return e.Has("smartengine") || hasRaftLog || e.HasLogOf("wesql")
+	return e.Has("smartengine") || e.HasLogOf("wesql")
 }
 
 // logNumbers returns the numbers of the listed log files, sorted.

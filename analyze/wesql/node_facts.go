@@ -255,6 +255,7 @@ func (m *model) node() {
 	switch m.Layout {
 	case layoutPlain:
 		n.Product, n.Member = "mysql", "no"
+		n.Rows.AreDamaged = len(m.missingSystemFiles()) > 0 // only dump can read them
 		n.Start = analyze.Start{Outcome: analyze.Unknown, Server: "MySQL", Why: "the directory has no Raft files"}
 		n.Position = analyze.Position{Bound: analyze.None}
 	case layoutStore:

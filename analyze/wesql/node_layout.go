@@ -40,7 +40,8 @@ func layoutOf(fsys fs.FS, name string, l analyze.Listing) string {
 	}
 	mysql8 := l.File("mysql.ibd") && (l.Dir("mysql", "#innodb_redo") || l.File("auto.cnf", "ibdata1"))
 	isBackup := l.File("xtrabackup_checkpoints", "xtrabackup_logfile") && !l.File("auto.cnf")
-	plain := mysql8 && !isBackup && l.Dir("mysql", "#innodb_redo") && !l.Dir("#clone")
+	isMySQL := mysql8 || hasMySQL8Schema(fsys, name, l)
+	plain := isMySQL && !isBackup && l.Dir("mysql", "#innodb_redo") && !l.Dir("#clone")
 	switch {
 	case l.Dir("smartengine") && (mysql8 || l.File("auto.cnf", "ibdata1", "my.cnf")), logIndex(fsys, name, l) != "":
 		return layoutServer
@@ -48,6 +49,18 @@ func layoutOf(fsys fs.FS, name string, l analyze.Listing) string {
 		return layoutPlain
 	}
 	return ""
+}
+
+// hasMySQL8Schema recognizes a directory of MySQL 8 without its data dictionary. Only that release
+// describes the tables of the mysql schema in .sdi files.
+func hasMySQL8Schema(fsys fs.FS, name string, l analyze.Listing) bool {
+	if !l.File("auto.cnf") || !l.Dir("mysql") {
+		return false
+	}
+
+	isDefinition := func(e fs.DirEntry) bool { return path.Ext(e.Name()) == ".sdi" }
+	hasOwnDirectory := l.Dir("#innodb_redo", "#innodb_temp")
+	return hasOwnDirectory || slices.ContainsFunc(analyze.List(fsys, path.Join(name, "mysql")), isDefinition)
 }
 
 // mayReplicate reports whether a MySQL server without raft parts has a relay log, or a log whose

@@ -14,7 +14,7 @@ import (
 // title returns the situation in one line. It never abridges the instructions, which follow it in full.
 func title(c *analyze.Cluster) string {
 	a := &c.Answer
-	subject := prose.Either(c.IsSingleServer(), "The server", "The cluster")
+	subject := prose.Either(c.IsSingleServer() || c.ShowsNoCluster, "The server", "The cluster")
 	running := lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Running })
 	switch {
 	case c.Incident != nil && c.Incident.Recovery != nil && c.Incident.Recovery.PositionsOnly:

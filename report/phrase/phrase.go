@@ -22,10 +22,10 @@ func Cluster(c *analyze.Cluster, several bool) string {
 		title = restoreTitle(c)
 	case len(c.Sources) > 0:
 		title = c.ProductName() + " server" + prose.If(len(c.Sources) > 1, ", %s analyzed", prose.Count(len(c.Sources), "source"))
-	case c.IsSingleServer() && c.System == "galera": // its product is named after the cluster software
-		title = "Standalone " + prose.Either(c.Product == "mariadb", "MariaDB", "MySQL") + " server"
 	case c.IsSingleServer():
-		title = "Standalone " + c.ProductName() + " server"
+		title = "Standalone " + c.Nodes[0].ProductName() + " server"
+	case c.ShowsNoCluster:
+		title = c.ProductName() + " server" + prose.If(len(c.Nodes) > 1, "s, %d analyzed", len(c.Nodes))
 	default:
 		nodes := lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Role != objectStore })
 		title = c.ProductName() + " cluster" + prose.If(c.Name != "", ` "%s"`, c.Name)

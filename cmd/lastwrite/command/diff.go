@@ -155,7 +155,7 @@ func diff(ctx context.Context, env Env, args []string, o *diffOptions) error {
 func (a *analysis) compare(ctx context.Context, env Env, nodes [2]*analyze.Node, o *diffOptions) (*diffDocument, error) {
 	x, y := nodes[0], nodes[1]
 	if x.System != y.System {
-		return nil, usage("%s is a %s node and %s is a %s node: they cannot be compared", x.Name, x.System, y.Name, y.System)
+		return nil, usage("%s and %s: they cannot be compared", describeProduct(x), describeProduct(y))
 	}
 	if n := lists.First(nodes[:], func(n *analyze.Node) bool { return n.Model == nil }); n != nil {
 		return nil, usage("%s has no data to compare", n.Name)
@@ -167,7 +167,7 @@ func (a *analysis) compare(ctx context.Context, env Env, nodes [2]*analyze.Node,
 		return nil, usage("--table is for Galera; of cowsql and dqlite nodes, diff compares all tables")
 	}
 	if o.Rows && !rebuilds && x.System != (galera.System{}).Name() {
-		return nil, usage("--rows supports only cowsql, dqlite and Galera; these are %s nodes", x.System)
+		return nil, usage("--rows supports only cowsql, dqlite and Galera; %s", describeProduct(x))
 	}
 	family := lists.First(systems.All(), func(s analyze.System) bool { return s.Name() == x.System })
 	found, err := family.Compare(ctx, x, y, o.Limit)

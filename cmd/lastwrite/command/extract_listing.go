@@ -24,7 +24,7 @@ type listingManifest struct {
 
 func (a *analysis) extractListing(ctx context.Context, env Env, o *extractOptions, node, notIn *analyze.Node) error {
 	if o.From+o.To != "" {
-		return usage("--from and --to are for Galera; %s is a %s node", node.Name, node.System)
+		return usage("--from and --to are for Galera; %s", describeProduct(node))
 	}
 	var l *handback.Listing
 	var summary bytes.Buffer

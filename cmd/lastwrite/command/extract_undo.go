@@ -69,7 +69,8 @@ func searchTransactions(ctx context.Context, env Env, args []string, o *extractO
 	}
 	request, err := a.searchRequest(o)
 	isLoneNodeWithoutCache := err == nil && request.Node.Cache == "" && len(a.nodes()) == 1
-	if o.List && (isLoneNodeWithoutCache || err != nil && len(a.nodes()) == 0) {
+	isLoneMySQL := len(a.nodes()) == 1 && a.nodes()[0].Product == "mysql"
+	if o.List && (isLoneNodeWithoutCache || isLoneMySQL || err != nil && len(a.nodes()) == 0) {
 		return &exit{ExitIncomplete, errors.New("the paths have no galera.cache and no binary log\n" +
 			"pass the archived logs, or the directory of log_bin; on a server, SELECT @@log_bin_basename shows it")}
 	} else if err != nil {
@@ -119,7 +120,7 @@ func (a *analysis) searchRequest(o *extractOptions) (r handback.Request, err err
 			return r, nil
 		}
 		if node.System != "galera" {
-			return r, usage("--list and --undo are for Galera; %s is a %s node", node.Name, node.System)
+			return r, usage("--list is for Galera and binary logs, and --undo for Galera; %s", describeProduct(node))
 		}
 	}
 	if (len(a.nodes()) > 1 || len(a.inputs) == 0) && err != nil {

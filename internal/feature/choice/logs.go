@@ -26,7 +26,7 @@ func (l *Logs) Choose(ctx context.Context, list *inventory.List, r Request) (*Ch
 	isStream := func(e *inventory.Entry) bool { return e.Signature == source.StreamContent }
 	f.FindLogs(ctx)
 	*l = Logs{HasBackups: len(f.Backups) > 0 || slices.ContainsFunc(list.Entries, isStream)}
-	servers := c.membersOf("galera")
+	servers := slices.Concat(c.membersOf("galera"), lists.Where(c.membersOf("wesql"), isPlainMySQL))
 	if newest := lists.First(f.NewestFirst(), func(b *backups.Backup) bool { return b.Kind == backups.Copy }); newest != nil && len(f.Logs)+len(servers) == 0 {
 		servers = append(servers, newest.Entry)
 	}
@@ -44,6 +44,9 @@ func (l *Logs) Choose(ctx context.Context, list *inventory.List, r Request) (*Ch
 	}
 	return c.chooseNewest(ctx, func(chain []*backups.Backup) int { return chain[0].Argument })
 }
+
+// isPlainMySQL reports whether a directory that WeSQL's family reads has ordinary binary logs, and no Raft log.
+func isPlainMySQL(e *inventory.Entry) bool { return e.Directories[0].Product == "mysql" }
 
 // hasWriteSetCache also looks beside the data directory, where gcache.dir may have put it.
 func hasWriteSetCache(ctx context.Context, e *inventory.Entry) bool {

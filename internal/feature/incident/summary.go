@@ -160,7 +160,7 @@ func clusterLabel(c *analyze.Cluster, x *analyze.Incident) string {
 		return `Cluster "` + c.Name + `"`
 	}
 	nodes := slices.Sorted(slices.Values(lists.Map(x.Outages, func(o analyze.Outage) string { return o.Node })))
-	if c.IsSingleServer() {
+	if c.IsSingleServer() || c.ShowsNoCluster {
 		return c.ProductName() + " server " + prose.Join(nodes)
 	}
 	return c.ProductName() + " cluster" + prose.If(len(nodes) > 0, " of %s", prose.Join(shortened(nodes)))

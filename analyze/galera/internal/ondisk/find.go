@@ -47,6 +47,9 @@ func Find(fsys fs.FS) ([]analyze.Candidate, error) {
 		if !ok && l.File("ibdata1") && l.File("mysql.ibd") && innodb.InGroup(fsys, path.Join(name, "ibdata1")) {
 			c, ok = analyze.Candidate{Product: Percona, Layout: layoutServer}, true // its state files are gone
 		}
+		if !ok {
+			c, ok = plainServer(fsys, name, l)
+		}
 		if !ok && isEmptiedJoiner(fsys, name, l) {
 			c, ok = analyze.Candidate{Product: MariaDB, Layout: layoutServer}, true
 		}
@@ -58,6 +61,23 @@ func Find(fsys fs.FS) ([]analyze.Candidate, error) {
 	})
 	analyze.Separate(out)
 	return out, err
+}
+
+// plainServer recognizes the data directory of MariaDB, or of MySQL before 8.0, by its system tables.
+// It needs neither Galera's files nor InnoDB's, which may be what is missing.
+func plainServer(fsys fs.FS, dir string, l analyze.Listing) (analyze.Candidate, bool) {
+	isBackup := l.File("backup-my.cnf", "xtrabackup_checkpoints", "mariadb_backup_checkpoints")
+	if isBackup || !l.Dir("mysql") || l.File("mysql.ibd") {
+		return analyze.Candidate{}, false
+	}
+
+	switch {
+	case l.File("aria_log_control"):
+		return analyze.Candidate{Product: MariaDB, Layout: layoutServer}, true
+	case l.File("auto.cnf") && analyze.List(fsys, path.Join(dir, "mysql")).File("user.frm", "db.frm"):
+		return analyze.Candidate{Product: Percona, Layout: layoutServer}, true
+	}
+	return analyze.Candidate{}, false
 }
 
 // isEmptiedJoiner reports whether a server started on an empty directory and received no SST.
