@@ -118,3 +118,11 @@ func TestCutColumns(t *testing.T) {
 	assert.NotContains(t, details(c), "LWC011")
 	assert.Contains(t, details(c), "its last line has fewer columns than the others")
 }
+
+func TestHighestListedIndexIsMarked(t *testing.T) {
+	c := pasted(t, text{"n1", first + meta}, text{"n2", first + next + meta})
+
+	assert.Empty(t, c.Nodes[0].Holds)
+	assert.Equal(t, "highest index by file names", c.Nodes[1].Holds)
+	assert.False(t, c.Verdict.Decided)
+}
