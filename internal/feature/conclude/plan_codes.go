@@ -1,6 +1,7 @@
 package conclude
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -18,7 +19,7 @@ func plansWithCode(c *analyze.Cluster, code string) []analyze.Plan {
 	// Version 0.12.0 chose among equal nodes by name. Its codes can have a peer of the plan's base as their base.
 	return lists.Where(c.Plans, func(p analyze.Plan) bool {
 		return slices.ContainsFunc(equalPeers(c, p.Base), func(peer string) bool {
-			return report.PlanCode(c, withBase(p, peer)) == code
+			return report.PlanCode(withSwappedNames(c, p.Base, peer), &p) == code
 		})
 	})
 }
@@ -43,17 +44,14 @@ func equalPeers(c *analyze.Cluster, name string) (peers []string) {
 	return peers
 }
 
-// withBase returns a copy of p in which its base and peer have changed roles.
-func withBase(p analyze.Plan, peer string) *analyze.Plan {
-	p.Fates = slices.Clone(p.Fates)
-	for i, f := range p.Fates {
-		switch f.Node {
-		case p.Base:
-			p.Fates[i].Node = peer
-		case peer:
-			p.Fates[i].Node = p.Base
-		}
-	}
-	p.Base = peer
-	return &p
+// withSwappedNames returns a copy of c in which two nodes have each other's names, and so each other's part in a plan.
+func withSwappedNames(c *analyze.Cluster, a, b string) *analyze.Cluster {
+	otherName := map[string]string{a: b, b: a}
+	swapped := *c
+	swapped.Nodes = lists.Map(c.Nodes, func(n *analyze.Node) *analyze.Node {
+		renamed := *n
+		renamed.Name = cmp.Or(otherName[n.Name], n.Name)
+		return &renamed
+	})
+	return &swapped
 }
