@@ -82,23 +82,24 @@ func TestHintsRepeatTheRequest(t *testing.T) {
 func TestEveryCommandPrintsTheProblemsOfItsInputs(t *testing.T) {
 	f := folder{t, t.TempDir()}
 	nodes := f.path("nodes")
-	require.NoError(t, os.CopyFS(nodes, os.DirFS(fixtures.Open(t, "cowsql", "clean-stop").Dir)))
-	require.NoError(t, os.CopyFS(f.path("nodes/n1.before-recovery"), os.DirFS(f.path("nodes/n1"))))
+	require.NoError(t, os.CopyFS(nodes, os.DirFS(fixtures.Open(t, "cowsql", "incus-layout").Dir)))
+	stray := f.path("stray")
+	require.NoError(t, os.Mkdir(stray, 0o700))
 
 	for _, line := range []string{
 		"analyze", "analyze --steps", "rank", "verify", "plan -o OUT/plan.json", "plan -o OUT/recover.sh",
-		"repair --out OUT/repaired", "bundle -o OUT/bundle.tar.zst", "diff --node n1 --node n2",
-		"extract --node n1 --out OUT/rows", "extract --list --node n1", "dump --node n1 --list",
-		"dump --node unknown", "diff --node n1 --node unknown",
+		"repair --out OUT/repaired", "bundle -o OUT/bundle.tar.zst", "diff --node server1 --node server2",
+		"extract --node server1 --out OUT/rows", "extract --list --node server1", "dump --node server1 --list",
+		"dump --node unknown", "diff --node server1 --node unknown",
 	} {
 		args := strings.Fields(strings.ReplaceAll(line, "OUT", f.dir))
-		_, output := f.run(nil, append(args, nodes)...)
-		assert.Contains(t, strings.Join(strings.Fields(output), ""), "n1.before-recovery:", line)
+		_, output := f.run(nil, append(args, nodes, stray)...)
+		assert.Contains(t, strings.Join(strings.Fields(output), ""), "stray:nonodedirectory", line)
 	}
 
 	script, err := os.ReadFile(f.path("recover.sh"))
 	require.NoError(t, err)
-	assert.Regexp(t, `(?m)^#   warning: .*n1\.before-recovery: `, string(script))
+	assert.Regexp(t, `(?m)^#   error: .*stray: `, string(script))
 }
 
 func TestNewMemberIsWrittenFromBundles(t *testing.T) {
