@@ -36,7 +36,7 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 		return &exit{ExitIncomplete, fmt.Errorf("no script was written: %s\nsee the options: %s", strings.Join(c.Verdict.Missing, ", ")+
 			" may be ahead, and was not provided", a.analyzeLine())}
 	}
-	if a.choice.LoneArchive != "" && c.Answer.Kind == analyze.Wait && len(p.Commands) > 0 {
+	if a.choice.LoneArchive != "" && len(c.Nodes) == 1 && c.Answer.Kind == analyze.Wait && len(p.Commands) > 0 {
 		return usage("no script was written: %s may be a backup\n"+
 			"to restore it, pass it with --backup; if its server has not run since, add --backup=false", a.choice.LoneArchive)
 	}

@@ -77,8 +77,9 @@ func TestLoneArchiveIsAskedAbout(t *testing.T) {
 	assert.Contains(t, offers("--backup"), "gzip -dc | tar -xf")
 	assert.NotContains(t, offers("--backup=false"), " --backup\n")
 
+	require.NoError(t, os.RemoveAll(f.path("db3-2026-03-14")))
 	input = filepath.Join(t.TempDir(), "bundle.tar.zst")
-	status, output := f.run(nil, "bundle", archive, "-o", input)
+	status, output := f.run(nil, "bundle", f.dir, "-o", input)
 	assert.Zero(t, status, output)
 	assert.Contains(t, offers(), "db3-2026-03-14.tar.gz --backup\n")
 	assert.Contains(t, offers("--backup"), "db3-2026-03-14.tar.gz --backup\n")

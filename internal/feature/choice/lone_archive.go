@@ -4,7 +4,9 @@ import (
 	"path"
 	"path/filepath"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
 )
 
 // loneArchive returns the path of the only member if that is an archive which is named or kept like a backup, and otherwise "".
@@ -26,8 +28,9 @@ func (c *chooser) loneArchive() string {
 // bundledLoneArchive is loneArchive for a bundle of such an archive. --backup does not settle it: the restore needs
 // the archive itself.
 func (c *chooser) bundledLoneArchive() string {
-	if c.Copies == backups.AsMembers || len(c.Inputs) != 1 || c.Inputs[0].Stored == nil {
+	bundled := lists.First(c.Inputs, func(in *inventory.Input) bool { return in.Stored != nil })
+	if c.Copies == backups.AsMembers || bundled == nil {
 		return ""
 	}
-	return c.Inputs[0].Stored.From.Manifest.LoneArchive
+	return bundled.Stored.From.Manifest.LoneArchive
 }
