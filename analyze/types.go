@@ -276,7 +276,7 @@ type Cluster struct {
 	Findings  []Finding `json:"findings"`
 	Plans     []Plan    `json:"plans"` // the one to take first comes first; see also Plan.Kind
 
-	Caveats []Caveat `json:"caveats,omitempty"` // Run leaves it nil: they belong to the report
+	Caveats []Caveat `json:"caveats,omitempty"` // Run sets only CaveatBundle; the report adds the others
 
 	Sides []ForkSide `json:"sides,omitempty"` // of a split brain, where the family can count them
 
