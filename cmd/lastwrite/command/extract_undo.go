@@ -70,7 +70,8 @@ func searchTransactions(ctx context.Context, env Env, args []string, o *extractO
 	request, err := a.searchRequest(o)
 	isLoneNodeWithoutCache := err == nil && request.Node.Cache == "" && len(a.nodes()) == 1
 	isLoneMySQL := len(a.nodes()) == 1 && a.nodes()[0].Product == "mysql"
-	if o.List && (isLoneNodeWithoutCache || isLoneMySQL || err != nil && len(a.nodes()) == 0) {
+	hasNoNode := err != nil && len(a.nodes()) == 0
+	if o.List && (isLoneNodeWithoutCache || isLoneMySQL || hasNoNode) {
 		return &exit{ExitIncomplete, errors.New("the paths have no galera.cache and no binary log\n" +
 			"pass the archived logs, or the directory of log_bin; on a server, SELECT @@log_bin_basename shows it")}
 	} else if err != nil {
