@@ -340,3 +340,12 @@ func alter(m *model) { m.Sizes["t/#sql-alter-6f-12.ibd"] = 1 << 20 }
 func empty(m *model) {
 	m.Engine, m.State, m.Cache, m.Sightings = &ondisk.Engine{Seqno: -1, Printed: zero + ":-1", Exact: true, Clean: true}, nil, nil, nil
 }
+
+// TestStoppedNodeIsNoMemberOfALaterView: no cache has a view, so no file names a node.
+func TestStoppedNodeIsNoMemberOfALaterView(t *testing.T) {
+	verdict := func(other maker) analyze.Verdict {
+		return judged(t, analyze.Options{}, node(t, "n3", 41, writes("w", 20)).crashed(60).in(4, 0, 2), other)[0].Verdict
+	}
+	assert.True(t, verdict(node(t, "n2", 11, writes("w", 10))).Provisional, "it was shut down at seqno 20")
+	assert.False(t, verdict(node(t, "n2", 41, writes("w", 20))).Provisional, "it was shut down as n3 crashed")
+}

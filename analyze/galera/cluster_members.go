@@ -49,7 +49,7 @@ func (g *comparison) absent() []ondisk.Peer {
 	all, nodes := lists.Where(g.all, showsMember), lists.Where(g.nodes, showsMember)
 	unnamed := lists.Where(nodes, func(m *model) bool { // directories that may be any member
 		u, name := m.self()
-		return u.IsZero() && name == ""
+		return u.IsZero() && name == "" && !m.leftBefore(v)
 	})
 	out := lists.Where(v.Members, func(p ondisk.Peer) bool {
 		return !p.IsArbitrator() && !slices.ContainsFunc(all, func(m *model) bool { return m.is(p) }) &&
@@ -59,6 +59,13 @@ func (g *comparison) absent() []ondisk.Peer {
 		return nil
 	}
 	return out
+}
+
+// leftBefore reports whether a node was shut down before a view. Its peers order nothing after its last seqno until
+// they have a view without it, so its directory cannot be that of a member.
+func (m *model) leftBefore(view *ondisk.Sighting) bool {
+	hasExactEnd := m.clean() && m.Span.Ceiling.IsProven()
+	return hasExactEnd && m.UUID == view.UUID && m.Span.Last() < view.Seqno
 }
 
 // presumedMembers lists the members without a directory where no view names them, as after a clean
