@@ -101,3 +101,23 @@ func (r *run) reportUnreadLogs(f *found) {
 		r.result.UnreadLogs = append(r.result.UnreadLogs, Problem{name, failure.Err})
 	}
 }
+
+// logMatcher returns what recognizes the current logs from which a node's family takes evidence, nil if it takes none.
+func (f *found) logMatcher() func(name string) bool {
+	reading, isLogged := f.reading.(loggedReading)
+	if _, readsLogs := f.reading.(logReader); !isLogged || !readsLogs {
+		return nil
+	}
+	return reading.LogPlaces().IsLog
+}
+
+// passOverLog makes the pass over an input read a log, so that plans and bundles have its digest, as they have that of
+// all evidence. A large file gets none.
+func passOverLog(in io.Reader, _ io.ReaderAt, size int64) error {
+	const maxHashed = 64 << 20
+	if size > maxHashed {
+		return nil
+	}
+	_, err := io.Copy(io.Discard, in)
+	return err
+}

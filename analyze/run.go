@@ -333,8 +333,10 @@ func (f *found) recall() error {
 // they lie.
 func takeFor(all []*found, source int) func(string) Take {
 	byDir := map[string][]int{}
+	isLog := map[int]func(string) bool{}
 	for i, f := range all {
 		if f.source == source {
+			isLog[i] = f.logMatcher()
 			byDir[f.candidate.Dir] = append(byDir[f.candidate.Dir], i)
 		}
 	}
@@ -351,6 +353,9 @@ func takeFor(all []*found, source int) func(string) Take {
 			}
 			if take := all[i].reading.Take(rel); take != nil {
 				return take
+			}
+			if isLog[i] != nil && isLog[i](path.Base(rel)) {
+				return passOverLog
 			}
 		}
 		return nil

@@ -34,7 +34,8 @@ func (g *reader) chunk(c logline.Chunk, keep func(line []byte)) {
 	skip := func(rest []byte) int {
 		// Any line of Galera shows that a run has a provider.
 		onlyLasting := (g.isOld || g.parsed > lineBudget) && (g.run.provider || !g.run.began)
-		if (g.isOld || c.IsMiddle()) && g.block == nil && (onlyLasting || len(rest) == len(c.Text)) {
+		isSkimmed := g.isOld || c.IsMiddle()
+		if isSkimmed && g.block == nil && (onlyLasting || len(rest) == len(c.Text)) {
 			if n := lasting.Skip(rest); onlyLasting || n == len(rest) {
 				return n
 			}
