@@ -86,6 +86,12 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 	if err == nil && o.addPorts(result.Clusters) { // only the files have the ports
 		result, err = run()
 	}
+	if err == nil && o.Choose == "" {
+		o.Choose = conclude.BaseOfUnofferedPlan(result.Clusters, o.Plan)
+		if o.Choose != "" {
+			result, err = run()
+		}
+	}
 	if err != nil {
 		return nil, &exit{ExitUsage, err}
 	}

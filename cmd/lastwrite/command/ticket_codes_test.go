@@ -75,3 +75,16 @@ func TestCodeFromAnEqualPeerSelectsItsSide(t *testing.T) {
 		}
 	}
 }
+
+func TestPlanIDOfAnEqualNodeSelectsIt(t *testing.T) {
+	c := fixtures.Open(t, "galera", "all-killed-under-load")
+	for _, n := range c.Nodes {
+		options := &inputOptions{Quiet: true, Plan: "continue-from-" + n.Name}
+		a, err := analyse(t.Context(), testEnv(t), []argument{{path: c.Dir}}, options)
+		require.NoError(t, err, n.Name)
+		defer a.close()
+
+		require.Len(t, a.result.Clusters[0].Plans, 1)
+		assert.Equal(t, n.Name, a.result.Clusters[0].Plans[0].Base)
+	}
+}

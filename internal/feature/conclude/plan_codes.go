@@ -1,6 +1,7 @@
 package conclude
 
 import (
+	"strings"
 	"cmp"
 	"slices"
 
@@ -22,6 +23,25 @@ func plansWithCode(c *analyze.Cluster, code string) []analyze.Plan {
 			return report.PlanCode(withSwappedNames(c, p.Base, peer), &p) == code
 		})
 	})
+}
+
+// BaseOfUnofferedPlan returns the node in a plan's ID if the same plan is offered only for a node that equals it, and
+// otherwise "". Programs may have stored that ID while another of the equal nodes was preferred.
+func BaseOfUnofferedPlan(clusters []analyze.Cluster, id string) string {
+	base := ""
+	for i := range clusters {
+		for _, p := range clusters[i].Plans {
+			if p.ID == id {
+				return ""
+			}
+			prefix, endsWithBase := strings.CutSuffix(p.ID, p.Base)
+			node, hasPrefix := strings.CutPrefix(id, prefix)
+			if endsWithBase && hasPrefix && slices.Contains(equalPeers(&clusters[i], p.Base), node) {
+				base = node
+			}
+		}
+	}
+	return base
 }
 
 // equalPeers returns the nodes that have the position of a node, in the same history.
