@@ -85,7 +85,7 @@ func Run(ctx context.Context, sources []Source, systems []System, o Options) (re
 		// than the families look for.
 		defer func() {
 			if p := recover(); p != nil {
-				result, err = nil, fmt.Errorf("%w: %v", ErrEvidence, p)
+				result, err = nil, fmt.Errorf("%w: %v\nIf the bundle was not edited, this is a bug in lastwrite. Please report it", ErrEvidence, p)
 			}
 		}()
 	}
