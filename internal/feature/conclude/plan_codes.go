@@ -1,9 +1,9 @@
 package conclude
 
 import (
-	"strings"
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"

@@ -1,9 +1,9 @@
 package bench
 
 import (
-	"compress/gzip"
-	"bytes"
 	"bufio"
+	"bytes"
+	"compress/gzip"
 	"fmt"
 	"os"
 	"os/exec"
