@@ -15,9 +15,12 @@ func (r *reading) Traces() analyze.Traces {
 	if r.candidate.Stale {
 		return analyze.Traces{}
 	}
-	rest := analyze.List(r.dir, r.candidate.Data).From("open-")
+	files := analyze.List(r.dir, r.candidate.Data)
+	rest := files.From("open-")
 	t := analyze.Traces{LooksRunning: len(rest) > 0 && strings.HasPrefix(rest[0].Name(), "open-")}
-	t.Distinctive = []string{path.Join(r.candidate.Data, "metadata1")}
+	if files.File("metadata1") { // behind a link that was not copied, opening it would count as a read error
+		t.Distinctive = []string{path.Join(r.candidate.Data, "metadata1")}
+	}
 	return t
 }
 
