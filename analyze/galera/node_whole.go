@@ -44,7 +44,7 @@ func (m *model) halfCopy() string {
 		return ""
 	}
 	var signs []string
-	if s := m.Log.Unfinished; s != nil {
+	if s := m.Log.Unfinished; s != nil && !m.hasAppliedAfter(s) {
 		signs = append(signs, "the error log shows that an SST to this node started but never finished")
 	}
 	uncopied := lists.Where(m.Engine.Gone, func(file string) bool { return !slices.Contains(m.Engine.Unwritten, file) })
@@ -59,6 +59,22 @@ func (m *model) halfCopy() string {
 		signs = append(signs, fmt.Sprintf("rsync left %s partially written", ondisk.FileList(parts)))
 	}
 	return prose.Join(signs)
+}
+
+// hasAppliedAfter reports whether the node failed on a write set that followed a logged SST, and still has the data of
+// that moment. The SST has finished then, and the rest of the log is missing.
+func (m *model) hasAppliedAfter(sst *ondisk.LogLine) bool {
+	if !m.Engine.Exact || sst.Seqno < 0 || sst.UUID != m.Engine.UUID {
+		return false
+	}
+
+	for _, f := range m.Failed {
+		failed := int64(f.Seqno)
+		if failed > sst.Seqno && max(m.Engine.Seqno-failed, failed-m.Engine.Seqno) <= 1 {
+			return true
+		}
+	}
+	return false
 }
 
 // crashedInFirstBootstrap reports whether the node founded its history alone, and died before InnoDB

@@ -74,12 +74,15 @@ func NewErrorLog(log *serverlog.Log) ErrorLog {
 // unfinished looks for a state transfer to this node that began and did not
 // end well, in whatever run: what it left is there until another one succeeds.
 func (j *ErrorLog) unfinished(log *serverlog.Log) {
-	for _, e := range log.Of(serverlog.SSTScript, serverlog.SSTReceived, serverlog.SSTInstalled, serverlog.Synced) {
+	var group serverlog.Position
+	for _, e := range log.Of(serverlog.TransferRequired, serverlog.SSTScript, serverlog.SSTReceived, serverlog.SSTInstalled, serverlog.Synced) {
 		switch {
+		case e.Kind == serverlog.TransferRequired:
+			group = e.Other
 		case e.Kind != serverlog.SSTScript:
 			j.Unfinished = nil
 		case e.From == "joiner":
-			j.Unfinished = newStatement(e, serverlog.Position{})
+			j.Unfinished = newStatement(e, group)
 			j.Unfinished.Quote = "wsrep_sst_" + e.Text + " --role joiner"
 		}
 	}
