@@ -76,7 +76,7 @@ func TestLogsAlone(t *testing.T) {
 			"node1 node2", "join of node2 failed because .* port 4444", "galera_new_cluster"},
 		{"no peer was reached", map[string]string{"b.log": log("cluster-name-joiner")}, "ticket", `for p in \S+/4567 .*/dev/tcp`, "galera_new_cluster|size of at least"},
 		{"an unknown error ends the start", map[string]string{"t.txt": "2026-03-02 08:00:01 0 [ERROR] out of sprockets\n2026-03-02 08:00:01 0 [ERROR] Aborting\n"},
-			"ticket", `reports "out of sprockets":.*wsrep_cluster_status.* journalctl -b -u mariadb`, "galera_new_cluster|systemctl start"},
+			"ticket", `reports "out of sprockets":.*SELECT 1.* journalctl -b -u mariadb`, "galera_new_cluster|systemctl start"},
 		{"no page knows any line", map[string]string{"t.txt": "# lxd --debug\nmount failed: password=x1y2z3 is wrong\n"},
 			"ticket", `^LXD .* reports "mount failed.* lxd sql global.* journalctl .* lastwrite bundle`, "x1y2z3"},
 		{"the start has not completed", map[string]string{"t.txt": "[Sun Aug 24 13:32:00.231 2025] [25] starting daemon version '7.0.1' ...\n"},
