@@ -7,7 +7,9 @@ import (
 	"path"
 	"regexp"
 	"slices"
+	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/format/loghistory"
 )
 
@@ -19,9 +21,17 @@ type logReader interface{ ReadLogs(*loghistory.History) }
 
 // A hostLogSource has logs that are no text files of the input.
 type hostLogSource interface {
-	// HostLogs returns the journal and the container's log of the server of a data directory. copiedRoot is as in
-	// loghistory.Node, and so is machine.
-	HostLogs(ctx context.Context, dir, copiedRoot, product string) (machine fs.FS, logs []loghistory.Log)
+	// HostLogs returns the journal and the container's log of the server of a data directory. machine is as in
+	// loghistory.Node.
+	HostLogs(ctx context.Context, dir, product string, copied CopiedHost) (machine fs.FS, logs []loghistory.Log)
+}
+
+// A CopiedHost is the host that a node was copied with.
+type CopiedHost struct {
+	Root string // in the input, "" if there is none
+	// LogsNode says that the host's log files and journal are those of the node. They are not for a container's
+	// volume, for one of several servers, or for a directory that was moved out of the way.
+	LogsNode bool
 }
 
 // belowHostRoot matches the path of a server's directory in the copy of a host.
@@ -30,31 +40,34 @@ var belowHostRoot = regexp.MustCompile(`^(?:(.*?)/)??var/(?:lib|snap)/`)
 // formerCopy matches what people call a data directory that they moved out of the way, or copied.
 var formerCopy = regexp.MustCompile(`(?i)[._-](?:old|orig|bak|back|save|broken|corrupt|crash|bad|copy|prev|aside|20\d\d)[^/]*(?:/|$)`)
 
-// copiedRoot returns the root of the host that a node was copied with, "" if there is none. The logs of a host do not
-// describe a directory that its server no longer uses.
-func copiedRoot(c Candidate) string {
+func copiedHost(c Candidate) CopiedHost {
+	// A family names the parts of a host only if no other node shares them.
+	hasSurroundings := c.Data != "." && !c.Stale
+
 	dir := path.Join(c.Dir, c.Data)
 	match := belowHostRoot.FindStringSubmatch(dir)
-	switch {
-	case c.Stale:
-		return ""
-	case match != nil && !formerCopy.MatchString(dir[len(match[0]):]):
-		return path.Clean(match[1])
-	case match == nil && c.Data != ".":
-		return c.Dir
+	if match == nil {
+		return CopiedHost{Root: prose.If(hasSurroundings, "%s", c.Dir), LogsNode: hasSurroundings}
 	}
-	return ""
+
+	isOfSnap := strings.HasSuffix(match[0], "/snap/") && !c.Stale
+	isFormer := formerCopy.MatchString(dir[len(match[0]):])
+	isInVolume := strings.Contains(c.Dir+"/", "/_data/")
+	return CopiedHost{Root: path.Clean(match[1]), LogsNode: (hasSurroundings || isOfSnap) && !isFormer && !isInVolume}
 }
 
 // findLogs returns the log history of a node. It is the only way in which its logs are found, for a copy as on its host.
 func (r *run) findLogs(ctx context.Context, f *found, places loghistory.Places) *loghistory.History {
 	src := r.sources[f.source]
-	node := loghistory.Node{FS: src.FS(), Dir: f.candidate.Dir, CopiedRoot: copiedRoot(f.candidate)}
+	node, copied := loghistory.Node{FS: src.FS(), Dir: f.candidate.Dir}, copiedHost(f.candidate)
+	if copied.LogsNode {
+		node.CopiedRoot = copied.Root
+	}
 	node.Others = slices.Concat(f.logInputs, logsBeside(node))
 
 	var others []loghistory.Log
 	if host, ok := src.(hostLogSource); ok {
-		node.Machine, others = host.HostLogs(ctx, path.Join(f.candidate.Dir, f.candidate.Data), node.CopiedRoot, f.candidate.Product)
+		node.Machine, others = host.HostLogs(ctx, path.Join(f.candidate.Dir, f.candidate.Data), f.candidate.Product, copied)
 	}
 	for _, log := range others {
 		for i, part := range log.Parts {

@@ -131,3 +131,39 @@ func TestRotatedLogWithoutItsDirectoryIsOneNode(t *testing.T) {
 		}
 	}
 }
+
+func TestLogsOfAHostAreNotThoseOfAnotherDirectory(t *testing.T) {
+	for name, tt := range map[string]struct{ dir, options string }{
+		"a volume":          {"var/lib/docker/volumes/db/_data", ""},
+		"datadir has moved": {"var/lib/mysql", memberOptions + "datadir=/srv/mysql\n"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c := newSetAsideCase(t, "galera", "clean-stop-one-by-one", "node1", tt.dir, tt.dir)
+			c.write(filepath.Join(c.env.Root, "var/log/mysql/error.log"), takeLog(t, c.data))
+			if tt.options != "" {
+				c.write(filepath.Join(c.env.Root, "etc/my.cnf"), tt.options)
+				require.NoError(t, os.CopyFS(filepath.Join(c.env.Root, "srv/mysql"), os.DirFS(c.peers[0].path)))
+			}
+
+			evidence, err := c.env.readOnHost(t.Context(), c.node, c.data, nil)
+			require.NoError(t, err)
+			defer evidence.Close()
+
+			for _, cluster := range slices.Concat(evidence.Clusters, analyseTest(t, []argument{{path: c.env.Root}}).result.Clusters) {
+				assert.NotContains(t, lists.Map(cluster.Findings, func(f analyze.Finding) string { return f.ID }), "LWG069")
+			}
+		})
+	}
+}
+
+func TestBinaryJournalOfACopiedHost(t *testing.T) {
+	c := newSetAsideCase(t, "galera", "clean-stop-one-by-one", "node1", "var/lib/mysql", "var/lib/mysql")
+	takeLog(t, c.data)
+	journal := fixtures.Gunzip(t, "../../../internal/format/journal/testdata/compact-zstd.journal.gz")
+	c.write(filepath.Join(c.env.Root, "var/log/journal/0123/system.journal"), string(journal))
+
+	log := analyseTest(t, []argument{{path: c.env.Root}}).nodes()[0].Observed.Log
+	require.NotNil(t, log)
+	assert.Equal(t, "var/log/journal/0123/system.journal", log.Lines[0].File)
+}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"io"
 	"io/fs"
+	"os"
 	"path"
 	"strings"
 
@@ -18,26 +19,31 @@ import (
 
 // HostLogs returns the journal and the container's log of the server of a data directory, from the copy of its host
 // or from this machine. machine is nil unless the directory is the own one of a server of this machine.
-func (in *Input) HostLogs(ctx context.Context, dir, copiedRoot, product string) (machine fs.FS, logs []loghistory.Log) {
+func (in *Input) HostLogs(ctx context.Context, dir, product string, copied analyze.CopiedHost) (machine fs.FS, logs []loghistory.Log) {
 	if c := in.options.Container; c != nil {
 		return nil, []loghistory.Log{{Parts: []loghistory.Part{loghistory.InMemory(collect.ContainerLog, c.Log)}}}
 	}
 
-	if root, data, isOwn := in.serverPlace(dir); isOwn {
+	root, data, isOwn := in.serverPlace(dir)
+	switch {
+	case isOwn && !in.tree.HasHostParts() && collect.MovedTo(os.DirFS(root), data, product) != "":
+		return nil, nil // the server has logged the history of another directory
+	case isOwn:
 		if root == "/" {
 			logs = append(logs, localJournal(ctx, product))
 		}
 		return hostlog.Machine(root), append(logs, dockerLogs(hostlog.Machine(root), data, "/")...)
-	} else if data != "" && in.options.OnHost { // such as a volume
+	case data != "" && in.options.OnHost: // such as a volume
 		return nil, dockerLogs(hostlog.Machine(root), data, "/")
-	}
-
-	if copiedRoot == "" {
+	case copied.Root == "":
 		return nil, nil
 	}
-	logs = hostlog.CopiedJournal(in.FS(), copiedRoot, hostfacts.Units(product))
-	if host, err := fs.Sub(in.FS(), copiedRoot); err == nil {
-		logs = append(logs, dockerLogs(host, loghistory.Relative(copiedRoot, dir), copiedRoot)...)
+
+	if copied.LogsNode {
+		logs = hostlog.CopiedJournal(in.FS(), copied.Root, hostfacts.Units(product))
+	}
+	if host, err := fs.Sub(in.FS(), copied.Root); err == nil {
+		logs = append(logs, dockerLogs(host, loghistory.Relative(copied.Root, dir), copied.Root)...)
 	}
 	return nil, logs
 }
