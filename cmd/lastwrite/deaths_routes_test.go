@@ -82,15 +82,15 @@ func (d *desk) onAll(command string) {
 	}
 }
 
-func (site *desk) compareRoutes(o routeOutage, log, files string) {
+func (d *desk) compareRoutes(o routeOutage, log, files string) {
 	const (
 		logToFile = `[ ! -d /etc/mysql ] || { install -d -o mysql /var/log/mysql &&
 			printf '[mysqld]\nlog_error = /var/log/mysql/error.log\n' >/etc/mysql/mariadb.conf.d/75-log.cnf; }`
 		rotate = `for log in /var/log/mysql/error.log /var/log/incus/incus*.log; do [ ! -s $log ] ||
 			{ gzip <$log >$log.2.gz && : >$log.1 && : >$log; }; done`
 	)
-	site.Run(o.name+", "+log, func(t *testing.T) {
-		d := *site
+	d.Run(o.name+", "+log, func(t *testing.T) {
+		d := *d
 		d.T = t
 		defer d.logJournalsOnFailure()
 		d.run("back")

@@ -42,8 +42,6 @@ const (
 
 // Offsets in objects. All begin with their type, flags and size.
 const (
-	objectHeaderSize = 16
-
 	atNextField    = 24 // of a field, in its chain of the hash table
 	atFirstValue   = 32
 	atFieldName    = 40
