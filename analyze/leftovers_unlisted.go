@@ -1,10 +1,7 @@
 package analyze
 
 import (
-	"bufio"
 	"context"
-	"errors"
-	"io"
 	"io/fs"
 	"path"
 	"slices"
@@ -105,7 +102,7 @@ func (r *run) judgeUnlisted(ctx context.Context, owner *found, l unlistedLeftove
 	options := r.options.of(owner.system)
 	options.Deep = false // only its position counts
 	reading, err := owner.system.Open(owner.name, dir, c, options)
-	if err != nil || feed(ctx, reading, dir) != nil {
+	if err != nil || (Folder{Dir: dir}).Sweep(ctx, reading.Take) != nil {
 		return unknown
 	}
 
@@ -114,32 +111,4 @@ func (r *run) judgeUnlisted(ctx context.Context, owner *found, l unlistedLeftove
 		return unknown
 	}
 	return judgeOne(ctx, owner.system, n)
-}
-
-// feed passes the files of a directory to a reading, as Source.Sweep does.
-func feed(ctx context.Context, reading Reading, dir fs.FS) error {
-	return fs.WalkDir(dir, ".", func(name string, e fs.DirEntry, err error) error {
-		if err != nil || !e.Type().IsRegular() {
-			return err
-		}
-		take := reading.Take(name)
-		if take == nil {
-			return ctx.Err()
-		}
-
-		f, err := dir.Open(name)
-		if err != nil {
-			return err
-		}
-		defer f.Close()
-		info, err := f.Stat()
-		if err != nil {
-			return err
-		}
-		at, ok := f.(io.ReaderAt)
-		if !ok {
-			return errors.ErrUnsupported
-		}
-		return take(bufio.NewReader(f), at, info.Size())
-	})
 }
