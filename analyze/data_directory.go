@@ -25,7 +25,7 @@ type hostSource interface{ IsOnHost() bool }
 
 // dataDirectories returns the candidates of a family that are more than an excerpt.
 func dataDirectories(sys System, src Source, candidates []Candidate) []Candidate {
-	// Nobody has selected the files of a server's own directory.
+	// A server's own directory is never an excerpt.
 	if host, ok := src.(hostSource); ok && host.IsOnHost() {
 		return candidates
 	}

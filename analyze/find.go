@@ -86,7 +86,7 @@ func visitBelow(fsys fs.FS, dir string, l Listing, depth int, visit func(string,
 // What a recovery has set aside is no node, and leaves the options and logs to its server's directory.
 func Separate(all []Candidate) {
 	isLeftover := func(c Candidate) bool { return OriginalPath(c.Data) != c.Data }
-	below := map[string]int{}      // candidates whose database lies in or below a directory
+	below := map[string]int{}      // candidates whose database is in or below a directory
 	nodesBelow := map[string]int{} // the same without leftovers
 	for _, c := range all {
 		for dir := path.Join(c.Dir, c.Data); ; dir = path.Dir(dir) {

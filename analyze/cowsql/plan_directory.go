@@ -18,7 +18,7 @@ type repairedDirectory struct {
 	Steps []analyze.Step
 	Meta  bool // metadata had to be written again
 
-	Reconfiguration *reconfiguration // that follows the end of the mending, nil if none is kept
+	Reconfiguration *reconfiguration // that follows the end of the repair, nil if none is kept
 }
 
 // repairDirectory returns the steps that write the directory of mendInTerm.

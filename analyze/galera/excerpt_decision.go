@@ -110,7 +110,9 @@ func splitRemnants(c *analyze.Cluster, histories map[galera.UUID][]string) (titl
 	slices.SortFunc(c.Histories, func(a, b analyze.History) int { return cmp.Compare(a.ID, b.ID) })
 	slices.Sort(sides)
 	c.Verdict.Reason = "The nodes have different histories, so their seqnos are not comparable."
-	c.Findings = append(c.Findings, analyze.Finding{ID: "LWG014", Detail: "The state UUIDs differ: " + strings.Join(sides, "; ") + ". Two clusters were bootstrapped at different times, or a directory belongs to another cluster."})
+	detail := "The state UUIDs differ: " + strings.Join(sides, "; ") +
+		". Two clusters were bootstrapped at different times, or a directory belongs to another cluster."
+	c.Findings = append(c.Findings, analyze.Finding{ID: "LWG014", Detail: detail})
 	return "Do not bootstrap yet: the nodes have different histories. Analyze the data files to see the writes of each side."
 }
 
@@ -131,7 +133,8 @@ func unreadRemnants(c *analyze.Cluster, known, unknown []*remnant) (title string
 	}
 	c.Verdict.Reason = fmt.Sprintf("The inputs do not show the position of %s.", prose.Join(names))
 	if len(known) > 0 {
-		c.Verdict.Reason += fmt.Sprintf(" %s may be ahead of %s (%s).", prose.Sentence(prose.Verb(len(names), "it", "they")), known[0].Name, prose.Seqno(known[0].seqno))
+		subject := prose.Sentence(prose.Verb(len(names), "it", "they"))
+		c.Verdict.Reason += fmt.Sprintf(" %s may be ahead of %s (%s).", subject, known[0].Name, prose.Seqno(known[0].seqno))
 	}
 	if !slices.ContainsFunc(unknown, (*remnant).crashed) {
 		return "Do not bootstrap yet: these files do not show each node's position. Read the positions on every node."
