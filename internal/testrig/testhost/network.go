@@ -87,13 +87,7 @@ func (n *Network) Create(ctx context.Context, count int) error {
 	if err := n.Root.Ensure(ctx); err != nil {
 		return err
 	}
-	if err := os.Mkdir(n.Dir, 0o755); err != nil {
-		return fmt.Errorf("cannot create the hosts (remove earlier ones first): %w", err)
-	}
-	if err := startSwitch(n.switchProcess()); err != nil {
-		return fmt.Errorf("starting the switch: %w", err)
-	}
-	if err := n.configureSwitch(ctx, "link add "+mainBridge+" up type bridge", "link add "+islandBridge+" up type bridge"); err != nil {
+	if err := n.createSwitch(ctx); err != nil {
 		return err
 	}
 	for range count {
@@ -102,6 +96,42 @@ func (n *Network) Create(ctx context.Context, count int) error {
 		}
 	}
 	return Each(n.Hosts(), func(h *Host) error { return h.Boot(ctx) })
+}
+
+func (n *Network) createSwitch(ctx context.Context) error {
+	if err := os.Mkdir(n.Dir, 0o755); err != nil {
+		return fmt.Errorf("cannot create the hosts (remove earlier ones first): %w", err)
+	}
+	if err := startSwitch(n.switchProcess()); err != nil {
+		return fmt.Errorf("starting the switch: %w", err)
+	}
+	return n.configureSwitch(ctx, "link add "+mainBridge+" up type bridge", "link add "+islandBridge+" up type bridge")
+}
+
+// Clone copies the disks of all hosts, as they are at one moment, to hosts with the same names and addresses on a switch of their own.
+// The clones are powered off. The caller destroys them, also after an error.
+func (n *Network) Clone(ctx context.Context, dir string) (*Network, error) {
+	clone := &Network{Dir: dir, Root: n.Root, Prefix: n.Prefix, Files: n.Files}
+	if n.HasImages || len(n.EngineDirs) > 0 {
+		return clone, errors.New("hosts with images or a container engine cannot be cloned")
+	}
+	if err := clone.createSwitch(ctx); err != nil {
+		return clone, err
+	}
+
+	running := slices.DeleteFunc(n.Hosts(), func(h *Host) bool { return !h.IsOn() })
+	return clone, Suspend(ctx, running, func() error {
+		for i, h := range n.Hosts() {
+			copied := clone.Host(i + 1)
+			if err := os.MkdirAll(copied.diskDir(), 0o755); err != nil {
+				return err
+			}
+			if err := Copy(ctx, h.upperDir(), copied.upperDir()); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
 }
 
 // AddHost creates one more host, which is powered off.

@@ -1,0 +1,170 @@
+package life
+
+import (
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
+	"github.com/lastwrite/lastwrite/internal/testrig/trials/operator"
+	"github.com/lastwrite/lastwrite/internal/testrig/trials/oracle"
+)
+
+// errNotTried is the outcome of a plan that differs from the executed one while servers are up: a clone has none of their memory.
+var errNotTried = errors.New("its plan differs from the executed one, and could not be tried")
+
+// An answer is the report of one route.
+type answer struct {
+	route string
+	operator.Report
+}
+
+// An expectation is what the trial knows about an outage without lastwrite.
+type expectation struct {
+	acknowledged []string
+	control      oracle.Contents
+}
+
+// hasPlan reports whether the answer can be followed without a decision or more evidence.
+func (a answer) hasPlan() bool {
+	return len(a.Plans) > 0 && a.Plans[0].Base != "" && !slices.Contains([]analyze.AnswerKind{analyze.Choose, analyze.Wait, analyze.Restore}, a.Answer.Kind)
+}
+
+// effect is equal for plans that do the same to the data of each node.
+func (a answer) effect() string {
+	p := a.Plans[0]
+	return fmt.Sprint(p.ID, p.Base, p.Fates, len(p.Steps) > 0)
+}
+
+// gradeAnswers asks on every route. The routes take turns in recovering the cluster; the plan of another route is tried on a clone if it differs.
+func (l *life) gradeAnswers() {
+	require.NoError(l, l.desk.Connect(l.ctx, l.members))
+	var answers []answer
+	for i := range routes {
+		r := routes[(l.number+i)%len(routes)]
+		answers = append(answers, answer{r.name, l.analyze(r.gather(l, fmt.Sprint("evidence-", i+1)))})
+	}
+	expected := expectation{acknowledged: l.acknowledged(), control: l.runControl()}
+	require.Empty(l, expected.control.Lacks(expected.acknowledged), "the control lacks acknowledged writes, so this is no ordinary outage")
+
+	outcomes := l.tryPlans(lists.Where(answers, answer.hasPlan), expected)
+	isAllPlain := true
+	for _, a := range answers {
+		var outcome error
+		if a.hasPlan() {
+			outcome = outcomes[a.effect()]
+		}
+		grade, reason := gradeOf(a, outcome)
+		l.count(gradeKey(l.familyName, a.route, grade))
+		l.notef("%s: %s: %s", a.route, grade, reason)
+		assert.NotEqual(l, oracle.Wrong, grade, "outage %d, %s: %s", l.number, a.route, reason)
+		isAllPlain = isAllPlain && grade == oracle.Plain
+	}
+	if !isAllPlain && !l.Failed() {
+		l.keepEvidence()
+	}
+}
+
+func gradeOf(a answer, outcome error) (grade oracle.Grade, reason string) {
+	switch doubt := oracle.Doubt(a.Answer); {
+	case errors.Is(outcome, errNotTried):
+		return oracle.Doubtful, outcome.Error()
+	case outcome != nil:
+		return oracle.Wrong, outcome.Error()
+	case doubt != "":
+		return oracle.Doubtful, doubt
+	case !a.hasPlan():
+		return oracle.Doubtful, "no plan: " + a.Answer.Headline
+	}
+	return oracle.Plain, a.Answer.Headline
+}
+
+// tryPlans returns the outcome of each distinct plan. The first one recovers the cluster itself, after the others have had their clones.
+func (l *life) tryPlans(answers []answer, expected expectation) map[string]error {
+	if len(answers) == 0 {
+		l.notef("no answer has a plan, so the guide recovers the cluster")
+		l.powerOff(l.members...)
+		l.boot(l.members...)
+		require.NoError(l, l.family.recoverByGuide(l.members))
+		require.NoError(l, l.family.awaitService(l.members))
+		return nil
+	}
+
+	first := answers[0]
+	outcomes := map[string]error{first.effect(): nil}
+	hasRunningServers := len(l.runningMembers()) > 0
+	for _, a := range answers[1:] {
+		if _, isTried := outcomes[a.effect()]; isTried {
+			continue
+		}
+		outcomes[a.effect()] = errNotTried
+		if !hasRunningServers {
+			l.withClones(func(clones []*host) { outcomes[a.effect()] = l.follow(a, clones, expected) })
+		}
+	}
+	outcomes[first.effect()] = l.follow(first, l.members, expected)
+	return outcomes
+}
+
+// follow executes an answer on hosts, and returns an error if they end worse than the control.
+func (l *life) follow(a answer, hosts []*host, expected expectation) error {
+	l.count(l.familyName + ": executed plans")
+	require.NoError(l, l.desk.Connect(l.ctx, hosts))
+	if err := l.desk.Follow(l.ctx, a.Report, l.random.IntN(2) == 0); err != nil {
+		return err
+	}
+	contents, err := l.readAll(hosts)
+	if err != nil {
+		return err
+	}
+	return contents.CheckAgainst(expected.control, expected.acknowledged)
+}
+
+func (l *life) runControl() (contents oracle.Contents) {
+	l.withClones(func(clones []*host) {
+		require.NoError(l, l.family.recoverByGuide(clones), "the control")
+		var err error
+		contents, err = l.readAll(clones)
+		require.NoError(l, err, "the control")
+	})
+	return contents
+}
+
+// readAll waits until all hosts serve, and returns their contents, which must be equal.
+func (l *life) readAll(hosts []*host) (oracle.Contents, error) {
+	if err := l.family.awaitService(hosts); err != nil {
+		return oracle.Contents{}, err
+	}
+	first, err := l.family.read(hosts[0])
+	if err != nil {
+		return first, err
+	}
+	for _, h := range hosts[1:] {
+		other, err := l.family.read(h)
+		if err != nil {
+			return first, err
+		}
+		if err := first.CheckEqual(other); err != nil {
+			return first, fmt.Errorf("%s and %s: %w", hosts[0].Name, h.Name, err)
+		}
+	}
+	return first, nil
+}
+
+// withClones runs a function with freshly booted clones of the members.
+func (l *life) withClones(use func(clones []*host)) {
+	network, err := l.cluster.Clone(l.ctx, filepath.Join(l.dir, "clones"))
+	defer func() { assert.NoError(l, network.Destroy()) }()
+	require.NoError(l, err)
+
+	clones, err := network.Named(names(l.members)...)
+	require.NoError(l, err)
+	require.NoError(l, testhost.Each(clones, func(h *host) error { return h.Boot(l.ctx) }))
+	use(clones)
+}

@@ -1,0 +1,191 @@
+// Package operator plays the person who runs lastwrite and follows its answers on test hosts.
+package operator
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
+)
+
+const (
+	scriptTimeout  = 8 * time.Minute
+	commandTimeout = 3 * time.Minute
+)
+
+// A Desk is a working directory with lastwrite, and an ssh that reaches some test hosts and nothing else.
+type Desk struct {
+	Dir    string
+	Record func(text string) // gets every command and its output
+	hosts  []*testhost.Host
+}
+
+// A Report is the part of a cluster's JSON report that trials judge, with the arguments that gave it.
+type Report struct {
+	Answer    analyze.Answer
+	Plans     []analyze.Plan
+	Findings  []analyze.Finding
+	Arguments string `json:"-"`
+}
+
+// Build compiles a statically linked lastwrite into a directory: collect runs it on the hosts.
+func Build(ctx context.Context, dir string) (program string, err error) {
+	program = filepath.Join(dir, "lastwrite")
+	cmd := exec.CommandContext(ctx, "go", "build", "-ldflags=-s -w", "-o", program, "github.com/lastwrite/lastwrite/cmd/lastwrite")
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return "", fmt.Errorf("building lastwrite: %w\n%s", err, out)
+	}
+	return program, nil
+}
+
+// NewDesk creates the directory of a desk.
+func NewDesk(dir, program string, record func(text string)) (*Desk, error) {
+	d := &Desk{Dir: dir, Record: record}
+	if err := os.MkdirAll(d.binDir(), 0o700); err != nil {
+		return nil, err
+	}
+	return d, os.Symlink(program, filepath.Join(d.binDir(), "lastwrite"))
+}
+
+func (d *Desk) binDir() string { return filepath.Join(d.Dir, ".bin") }
+
+// Connect lets ssh and typed steps reach these hosts. It has to be repeated after a boot.
+func (d *Desk) Connect(ctx context.Context, hosts []*testhost.Host) error {
+	d.hosts = hosts
+	script := "#!/bin/sh\nwhile [ \"$1\" != -- ]; do shift || exit 255; done\ncase $2 in\n"
+	for _, h := range lists.Where(hosts, (*testhost.Host).IsOn) {
+		args := h.Command(ctx, `eval "$0"`).Args
+		script += fmt.Sprintf("%s) exec env -i %s HOME=/root '%s' \"$3\" ;;\n", h.Name, testhost.SearchPath, strings.Join(args, "' '"))
+	}
+	return os.WriteFile(filepath.Join(d.binDir(), "ssh"), []byte(script+"esac\nexit 255\n"), 0o755)
+}
+
+// Shell runs a command line, and returns its output and exit status.
+func (d *Desk) Shell(ctx context.Context, line string) (output string, status int) {
+	ctx, cancel := context.WithTimeout(ctx, scriptTimeout)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, "sh", "-c", line)
+	cmd.Dir = d.Dir
+	cmd.Env = append(os.Environ(), "PATH="+d.binDir()+":"+os.Getenv("PATH"))
+	cmd.WaitDelay = 5 * time.Second
+	out, _ := cmd.CombinedOutput() // the status tells
+	d.Record("$ " + line + "\n" + string(out))
+	return string(out), cmd.ProcessState.ExitCode()
+}
+
+// Run runs a command line of lastwrite or tar. Their status 1 only reports findings, or a file that has changed.
+func (d *Desk) Run(ctx context.Context, line string) error {
+	if out, status := d.Shell(ctx, line); status != 0 && status != 1 {
+		return fmt.Errorf("%s: status %d\n%s", line, status, out)
+	}
+	return nil
+}
+
+// Analyze returns the report on the only cluster that the arguments name.
+func (d *Desk) Analyze(ctx context.Context, arguments string) (Report, error) {
+	out, _ := d.Shell(ctx, "lastwrite analyze "+arguments+" -o json >report.json")
+	text, err := os.ReadFile(filepath.Join(d.Dir, "report.json"))
+	if err != nil {
+		return Report{}, err
+	}
+
+	var document struct{ Clusters []Report }
+	if err := json.Unmarshal(text, &document); err != nil {
+		return Report{}, fmt.Errorf("analyze %s: %w\n%s", arguments, err, out)
+	}
+	if len(document.Clusters) != 1 {
+		return Report{}, fmt.Errorf("analyze %s: %d clusters", arguments, len(document.Clusters))
+	}
+	r := document.Clusters[0]
+	r.Arguments = arguments
+	return r, nil
+}
+
+// Follow carries out the first plan of a report: by recover.sh if that is preferred or files have to reach a host, else by typing the steps.
+func (d *Desk) Follow(ctx context.Context, r Report, prefersScript bool) error {
+	if len(r.Plans) == 0 {
+		return errors.New("there is no plan")
+	}
+	for _, line := range r.Answer.Save {
+		if err := d.Run(ctx, line); err != nil {
+			return err
+		}
+	}
+
+	p := r.Plans[0]
+	carriesFiles := p.Replay != nil || slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return strings.Contains(c.Run, "OUT/") })
+	if p.Script != "" && (prefersScript || carriesFiles) {
+		return d.runScript(ctx, r)
+	}
+	return d.TypeSteps(ctx, slices.Concat(r.Answer.Now, r.Answer.Then))
+}
+
+func (d *Desk) runScript(ctx context.Context, r Report) error {
+	name := fmt.Sprintf("recover-%d.sh", time.Now().UnixNano())
+	targets := ""
+	for _, h := range d.hosts {
+		if r.Plans[0].FateOf(h.Name) != "" {
+			targets += " --ssh " + h.Name + "=" + h.Name
+		}
+	}
+	if err := d.Run(ctx, "lastwrite plan "+r.Arguments+targets+" -o "+name); err != nil {
+		return err
+	}
+	if out, status := d.Shell(ctx, "exec sh "+name+" --yes"); status != 0 {
+		return fmt.Errorf("recover.sh has stopped:\n%s", out)
+	}
+	return nil
+}
+
+// TypeSteps runs printed commands verbatim. The hosts of one step run it at the same time, unless the step says otherwise.
+func (d *Desk) TypeSteps(ctx context.Context, commands []analyze.Command) error {
+	for _, c := range commands {
+		if c.Node == "" {
+			if err := d.Run(ctx, c.Run); err != nil {
+				return err
+			}
+			continue
+		}
+
+		hosts := lists.Where(d.hosts, func(h *testhost.Host) bool { return c.On(h.Name) })
+		if len(hosts) != len(c.Nodes()) {
+			return fmt.Errorf("a step is for %s, which names no host: %s", c.Node, c.Run)
+		}
+		together := len(hosts)
+		if strings.Contains(c.Why, "one node after another") {
+			together = 1
+		}
+		for group := range slices.Chunk(hosts, together) {
+			if err := testhost.Each(group, func(h *testhost.Host) error { return d.typeCommand(ctx, h, c) }); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// typeCommand runs one command. An operator repeats a check that fails while the server is still starting.
+func (d *Desk) typeCommand(ctx context.Context, h *testhost.Host, c analyze.Command) error {
+	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
+	defer cancel()
+	attempt := func(ctx context.Context) error {
+		out, err := h.Output(ctx, c.Run)
+		d.Record(h.Name + "# " + c.Run + "\n" + out)
+		return err
+	}
+	if c.Check {
+		return testhost.Retry(ctx, commandTimeout, attempt)
+	}
+	return attempt(ctx)
+}
