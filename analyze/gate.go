@@ -16,6 +16,14 @@ type Impact struct {
 	LossUnknown string // why the plan cannot state its loss, as a clause
 	Harmless    string // why the finding costs no data
 	Editable    bool   // an edit of the node's own files removes the fault, and costs no data
+	IsEarlier   bool   // the loss happened before any step
+}
+
+// Doubt returns the premise that LossUnknown leaves open for a plan that keeps the data of a node.
+func (f Finding) Doubt(node string) Premise {
+	p := FilesComplete.Of(node).Unknown(f.Impact.LossUnknown, f.Evidence...)
+	p.IsEarlier = f.Impact.IsEarlier
+	return p
 }
 
 // A Proof is the evidence that a plan offers for its list of losses. The gate
@@ -63,12 +71,32 @@ func (c *Cluster) gate() {
 			premises = append(premises, LatestState.Of("").Assumed(prose.Join(up)+prose.Verb(len(up), " has", " have")+" committed nothing since"))
 		}
 		p.Basis = NewBasis(nil, premises)
-		p.Unproven = p.Basis.Doubt()
-		if p.Unproven == "" && len(p.Loses) == 0 {
-			p.Unproven = prose.Join(Basis(lists.Where(p.Basis, func(x Premise) bool { return x.ID != WitnessesAgree })).Texts(Contradicted))
-		}
-		p.Provided = p.Basis.Condition()
+		p.sumUpBasis()
 	}
+}
+
+func (p *Plan) sumUpBasis() {
+	p.Unproven = p.Basis.Doubt()
+	if p.Unproven == "" && len(p.Loses) == 0 {
+		p.Unproven = prose.Join(Basis(lists.Where(p.Basis, func(x Premise) bool { return x.ID != WitnessesAgree })).Texts(Contradicted))
+	}
+	p.Provided = p.Basis.Condition()
+}
+
+// Divided returns the plan twice: with only the losses and premises of its own steps, and with only those of the past.
+// past is nil if it has none.
+func (p *Plan) Divided() (own, past *Plan) {
+	part := func(isEarlier bool) *Plan {
+		q := *p
+		q.Basis = lists.Where(p.Basis, func(x Premise) bool { return x.IsEarlier == isEarlier })
+		q.Loses = lists.Where(p.Loses, func(l Loss) bool { return l.IsEarlier == isEarlier })
+		q.sumUpBasis()
+		return &q
+	}
+	if past = part(true); len(past.Loses) == 0 && past.Unproven == "" && past.Provided == "" {
+		return p, nil
+	}
+	return part(false), past
 }
 
 // unknownLosses returns the reason of a plan that only asks for something, and those of the findings on kept data.
@@ -77,8 +105,8 @@ func (c *Cluster) unknownLosses(p *Plan) (premises []Premise) {
 		premises = append(premises, StepsKeepData.Of("").Unknown(p.Unproven))
 	}
 	for _, f := range c.Findings {
-		if why := f.Impact.LossUnknown; why != "" && p.Affects(f) && !p.handles(f) {
-			premises = append(premises, FilesComplete.Of(f.Node).Unknown(why, f.Evidence...))
+		if f.Impact.LossUnknown != "" && p.Affects(f) && !p.handles(f) {
+			premises = append(premises, f.Doubt(f.Node))
 		}
 	}
 	return premises

@@ -21,6 +21,10 @@ type Losses struct {
 	Kind   LossKind `json:"kind,omitempty" redact:"keep"`
 	Amount string   `json:"amount,omitempty"` // LosesData: what is lost, as in "5 transactions"
 	Caveat string   `json:"caveat,omitempty"` // the end of Text: its conditions and risks
+
+	// Discards and Earlier divide the statement if something was, or may have been, lost before the plan. Both are sentences.
+	Discards string `json:"discards,omitempty"`
+	Earlier  string `json:"earlier,omitempty"`
 }
 
 // Upgraded returns losses with the fields that reports and records of earlier releases lack. Those have only a text.

@@ -52,6 +52,8 @@ type Premise struct {
 	Evidence []Evidence `json:"evidence"`
 	// Risk is a sentence on what is gone if an assumption about durability is false. Text then names no cost.
 	Risk string `json:"risk,omitempty"`
+	// IsEarlier says that it is about data that was gone before any step: no plan discards that, or brings it back.
+	IsEarlier bool `json:"earlier,omitempty"`
 
 	isGeneral   bool
 	isPredicate bool // Text is Subject and words that also fit several subjects
@@ -117,6 +119,12 @@ func (c Claim) Unknown(reason string, evidence ...Evidence) Premise {
 // InGeneral marks the reason of an unknown premise as one that any more specific reason replaces on the first screen.
 func (p Premise) InGeneral() Premise {
 	p.isGeneral = true
+	return p
+}
+
+// Earlier marks a premise as one about the past, which the page states apart from what the plan discards.
+func (p Premise) Earlier() Premise {
+	p.IsEarlier = true
 	return p
 }
 

@@ -52,7 +52,7 @@ func (c *Cluster) reportReplacedHistories() {
 		}), "%s No analyzed node has the earlier history.", sentence)
 		if f := &found.Found[0]; slices.ContainsFunc(nodes, (*Node).HasLostHistory) {
 			f.Lead = sentence + " If that was not intended, stop all writes and restore a backup."
-			f.Impact.LossUnknown = "the data of the earlier history was overwritten"
+			f.Impact = Impact{LossUnknown: "the data of the earlier history was overwritten", IsEarlier: true}
 		} else {
 			f.Severity = Info
 		}

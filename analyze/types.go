@@ -425,6 +425,8 @@ type Loss struct {
 	Unreplicated bool `json:"-"`
 	// IsMinimum means that Entries is a lower bound.
 	IsMinimum bool `json:"-"`
+	// IsEarlier means that the tables had lost it before any step.
+	IsEarlier bool `json:"-"`
 
 	Uncounted   uint64 `json:"uncounted,omitempty" report:"-"`   // of Entries: those without data, and those that another loss of the plan has too
 	Uncommitted bool   `json:"uncommitted,omitempty" report:"-"` // nobody was told that they were stored

@@ -55,7 +55,7 @@ func checkErased(g *group) check.Problems {
 	p := check.New("LWG200", "", analyze.Gather(found, func(e erasure) []analyze.Evidence { return e.evidence }),
 		"%s. No analyzed node has what they held before. Look for it in a backup, a replica, or a directory that was set aside.",
 		strings.Join(clauses, "; "))
-	return check.Problems{p.LossUnknown("an SST may have erased newer data of " + victims(found))}
+	return check.Problems{p.LossUnknown("an SST may have erased newer data of " + victims(found)).Earlier()}
 }
 
 // hasRecentSST reports whether the node's log shows an SST into its present history, not long before its end.

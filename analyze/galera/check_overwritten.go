@@ -38,12 +38,12 @@ func checkOverwritten(g *comparison, m *model) check.Problems {
 	p.Lead = fmt.Sprintf("An SST has overwritten %s, and erased %s. The gcache of %s still has %s; look for the rest in a backup or a replica.",
 		prose.Join(names(victims)), extent, longest.name(), prose.Count(saved.Data(), "transaction"))
 	if saved.Data() == 0 {
-		return check.Problems{p.With(check.OutsideData).LossUnknown("an SST has erased the newer data of " + prose.Join(names(victims)))}
+		return check.Problems{p.With(check.OutsideData).LossUnknown("an SST has erased the newer data of " + prose.Join(names(victims))).Earlier()}
 	}
 	loss := analyze.Loss{
 		Node: longest.name(), Entries: saved.Last - saved.First + 1, From: saved.First, To: saved.Last, Uncounted: saved.Views + saved.Skipped, IsMinimum: true,
 		Text: "at least " + prose.Count(saved.Data(), "transaction") + " that an SST has already erased", Select: seqnoFlags(saved.First, saved.Last),
 	}
 	loss.Brief = loss.Text
-	return check.Problems{p.With(check.OutsideData).Loses(loss)}
+	return check.Problems{p.With(check.OutsideData).Loses(loss).Earlier()}
 }

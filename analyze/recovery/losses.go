@@ -33,6 +33,39 @@ func CountOnce(list []analyze.Loss, oneSide func(a, b string) bool) {
 // LossesOf sums up what a plan gives up. Nothing is lost only where everybody
 // who could be ahead was read and the plan knows all that it leaves out.
 func LossesOf(c *analyze.Cluster, p *analyze.Plan) analyze.Losses {
+	l := wholeLoss(c, p)
+	if own, past := p.Divided(); past != nil {
+		if discards := discarded(wholeLoss(c, own)); discards != "" {
+			l.Discards, l.Earlier = discards, lostEarlier(c, past)
+		}
+	}
+	return l
+}
+
+// discarded words the statement about a plan's own steps, "" if that is unknown too.
+func discarded(own analyze.Losses) string {
+	switch own.Kind {
+	case analyze.LosesNothing:
+		return "This plan discards nothing" + own.Caveat + "."
+	case analyze.LosesData:
+		return "This plan discards " + own.Amount + own.Caveat + "."
+	}
+	return ""
+}
+
+// lostEarlier words the part of a plan that is about the past.
+func lostEarlier(c *analyze.Cluster, past *analyze.Plan) string {
+	switch {
+	case past.Unproven != "":
+		return "Earlier data loss is unknown: " + past.Unproven + "."
+	case len(past.Loses) > 0:
+		return "Lost earlier: " + counted(c, past).Amount + prose.If(past.Provided != "", " if %s", past.Provided) + "."
+	}
+	return "Nothing was lost earlier if " + past.Provided + "."
+}
+
+// wholeLoss is the one statement about the steps and the past together.
+func wholeLoss(c *analyze.Cluster, p *analyze.Plan) analyze.Losses {
 	l := counted(c, p)
 	if p.Provided == "" || unproven(c, p) != "" {
 		return l

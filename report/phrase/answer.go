@@ -19,6 +19,9 @@ func Losses(a *analyze.Answer) string {
 	if News(a) == Trap {
 		return ""
 	}
+	if a.Loses.Earlier != "" {
+		return a.Loses.Discards + " " + a.Loses.Earlier
+	}
 	if a.Loses.Upgraded().Kind == analyze.LosesData { // in JSON and in lists it follows the plan's name
 		return sentence("this plan " + a.Loses.Text)
 	}

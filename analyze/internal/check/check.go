@@ -129,6 +129,18 @@ func (p Problem) LossUnknown(reason string) Problem {
 	return p
 }
 
+// Earlier declares that the loss of LossUnknown or Loses, which precede it, happened before any step. The page
+// states it apart from what the plan discards.
+func (p Problem) Earlier() Problem {
+	p.Impact.IsEarlier = true
+	if p.Loss != nil {
+		loss := *p.Loss
+		loss.IsEarlier = true
+		p.Loss = &loss
+	}
+	return p
+}
+
 // Harmless declares why an error costs no data in a plan that keeps the node.
 func (p Problem) Harmless(reason string) Problem {
 	p.Impact.Harmless = reason

@@ -108,7 +108,7 @@ func (a *account) apply(c cluster, n *Node, p check.Problem) outcome {
 		a.addLoss(p)
 	}
 	if !isRestored && p.Impact.LossUnknown != "" {
-		a.premises = append(a.premises, analyze.FilesComplete.Of(n.Name).Unknown(p.Impact.LossUnknown, p.Evidence...))
+		a.premises = append(a.premises, p.Doubt(n.Name))
 	}
 	if isRestored || p.Has(n.Repairs) {
 		return resolved
@@ -130,7 +130,9 @@ func (a *account) addLoss(p check.Problem) {
 	isSame := func(l analyze.Loss) bool { return l == *p.Loss || l.Entries == 0 && l.Text == p.Loss.Text }
 	if !slices.ContainsFunc(a.losses, isSame) {
 		a.losses = append(a.losses, *p.Loss)
-		a.premises = append(a.premises, analyze.FilesComplete.Of(p.Loss.Node).Contradicted(p.Loss.Text, p.Evidence...))
+		premise := analyze.FilesComplete.Of(p.Loss.Node).Contradicted(p.Loss.Text, p.Evidence...)
+		premise.IsEarlier = p.Loss.IsEarlier
+		a.premises = append(a.premises, premise)
 	}
 }
 
