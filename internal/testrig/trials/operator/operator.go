@@ -151,6 +151,9 @@ func (d *Desk) runScript(ctx context.Context, r Report) error {
 // TypeSteps runs printed commands verbatim. The hosts of one step run it at the same time, unless the step says otherwise.
 func (d *Desk) TypeSteps(ctx context.Context, commands []analyze.Command) error {
 	for _, c := range commands {
+		if c.Check && strings.Contains(c.Why, "may still be running") { // the caller has named the servers that are up
+			continue
+		}
 		if c.Node == "" {
 			if err := d.Run(ctx, c.Run); err != nil {
 				return err
