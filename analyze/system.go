@@ -66,6 +66,9 @@ type Options struct {
 
 	// ReadReplay lets the analysis read Galera transactions; with nil it knows the indexes of caches only.
 	ReadReplay ReplayReader
+
+	// Rows lets the analysis read the tables of Galera nodes; without it, it knows their other files only.
+	Rows RowReader
 }
 
 // A DatabaseFile is an SQLite file that the operator provides.

@@ -141,7 +141,7 @@ func (g *comparison) historyBeforeSST(m *model) (erasure, bool) {
 
 // tablesBeforeHistory is historyBeforeSST for a node whose log lacks that SST. A node that is bootstrapped without its position
 // starts a new history on old tables, and each joiner loses its own data and its gcache. All nodes must show such tables:
-// that includes the one whose clock made the UUID.
+// that includes the one whose clock made the UUID. Those of a converted standalone server do not count: they are older than Galera's own.
 func (g *comparison) tablesBeforeHistory(m *model) (erasure, bool) {
 	created, isDated := m.UUID.Time()
 	peers := lists.Where(g.usable(), func(o *model) bool { return o.UUID == m.UUID })
@@ -153,7 +153,7 @@ func (g *comparison) tablesBeforeHistory(m *model) (erasure, bool) {
 	if isLogged || slices.ContainsFunc(peers, m.foundedHistoryOf) || slices.ContainsFunc(peers, (*model).hasLongHistory) {
 		return erasure{}, false
 	}
-	sign := fmt.Sprintf("may have been overwritten when the cluster got a new UUID at %s: the tables are older than that. "+
+	sign := fmt.Sprintf("may have been overwritten when the cluster got a new UUID at %s: a table is from an earlier cluster. "+
 		"The error logs of that time would show whether any node was ahead", created.Format(time.DateTime+" UTC"))
 	oldest := m.Tables.Oldest
 	return erasure{m, sign, m.whole(m.Layout.DataFile(oldest.File), "written "+oldest.Written.Format(time.DateTime+" UTC"))}, true
@@ -221,7 +221,8 @@ func (g *comparison) endsWhereItJoined(m *model) (erasure, bool) {
 		fork := g.relation(m, o).Diverge
 		view := o.viewAt(end)
 		isAtJoin := view != nil && view.Seqno == end && len(view.Members) > 1 && !g.excludes(view, m)
-		if isAtJoin && fork > 0 && fork <= end {
+		areRowsKnown := g.areRowsCompared && m.Digests != nil && o.Digests != nil // they have not found the two equal
+		if isAtJoin && fork > 0 && fork <= end && !areRowsKnown {
 			sign := fmt.Sprintf("may have received an SST at %s, although the gcache still shows another history. "+
 				"The error logs or diff --tables would show that", prose.Seqno(end))
 			return erasure{m, sign, witnessedView{view, o}.evidence()}, true

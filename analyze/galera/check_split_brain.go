@@ -29,6 +29,9 @@ func checkHistories(g *group) (found check.Problems) {
 			switch r := g.relation(a, b); {
 			case r.fork() || r.mayFork():
 				key := fmt.Sprint(r.Diverge, r.fork(), r.A.Data(), r.B.Data())
+				if len(r.Tables) > 0 {
+					key = fmt.Sprint(r.Tables)
+				}
 				if !told[key] {
 					told[key] = true
 					found = append(found, g.forkProblem(a, b, r))
@@ -97,6 +100,9 @@ func began(u galera.UUID) string {
 }
 
 func (g *group) forkProblem(a, b *model, r relation) check.Problem {
+	if len(r.Tables) > 0 {
+		return differentRowsProblem(a, b, r.Tables)
+	}
 	evidence := append(a.eventEvidence(r.Diverge), b.eventEvidence(r.Diverge)...)
 	since := fmt.Sprintf("their write sets match only up to %s and differ from %s on", prose.Seqno(r.Diverge-1), prose.Number(r.Diverge))
 	if r.Open {

@@ -155,6 +155,8 @@ func (g *comparison) sharedHistory(m, base *model) analyze.Premise {
 	r := g.relation(m, base)
 	lower, higher := byPosition(m, base)
 	switch {
+	case g.areLevel(m, base) && g.haveSameData(m, base):
+		return sameDataPremise(m, base)
 	case r.Separated.Sighting != nil:
 		return claim.Shown(fmt.Sprintf("%s and %s were in separate views from %s on", m.name(), base.name(), prose.Seqno(r.Diverge)), r.Separated.evidence())
 	case r.Ancestry == byWriteSets && r.Diverge > 0:

@@ -16,6 +16,8 @@ type relation struct {
 	Separated witnessedView // the proof of Diverge, where the caches have none
 	// HasRejoined says that both went on together after Diverge, and no cache shows from when. Their own writes cannot be counted.
 	HasRejoined bool
+	// Tables are the tablespaces whose rows differ, if only they show the divergence. Diverge is then the position of both, not where it began.
+	Tables []string
 }
 
 // reversed returns the relation with its sides exchanged.

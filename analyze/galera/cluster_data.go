@@ -23,6 +23,9 @@ func (g *group) lacks(m *model) string {
 	if m.Condition == incomplete && !m.Span.Known {
 		return "incomplete data"
 	}
+	if m.Twin != nil {
+		return "same data as " + m.Twin.name()
+	}
 	w := g.node(g.verdict.Recommended)
 	if w != nil && g.missesWritesOf(m, w) {
 		return "missing the unreplicated writes of " + w.name()
@@ -44,8 +47,10 @@ func (g *group) lacks(m *model) string {
 		return "behind"
 	case t.Unknown > 0:
 		return ""
-	case t.Data() == 0:
+	case t.Data() == 0 && g.haveSameRows(m, w):
 		return "same data (missed only membership changes)"
+	case t.Data() == 0:
+		return "same position (diff --tables compares the rows)"
 	case t.Data() < distance: // the rest are view changes, or failed certification
 		views, skipped := prose.Count(t.Views, "view change"), prose.Count(t.Skipped, "failed write set")
 		return fmt.Sprintf("%s%d behind (%s%s%s)", qualifier, distance, prose.Count(t.Data(), "transaction"),

@@ -87,6 +87,8 @@ func (g *comparison) undecidable(list []*model) string {
 			case r.fork():
 				return fmt.Sprintf("Split brain: %s and %s committed different write sets from %s on. You must choose a side; "+
 					"the other side loses its transactions.", a.name(), b.name(), prose.Seqno(r.Diverge))
+			case len(r.Tables) > 0:
+				return fmt.Sprintf("%s and %s have different rows at the same position. You must choose a side.", a.name(), b.name())
 			case r.mayFork() && r.Separated.Sighting != nil:
 				return fmt.Sprintf("%s and %s were in separate views from %s on, and both may have committed transactions there. You must choose a side.",
 					a.name(), b.name(), prose.Seqno(r.Diverge))

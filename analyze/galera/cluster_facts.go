@@ -81,7 +81,7 @@ func (m *model) draw(g *group) {
 	diverge := uint64(0)
 	for _, o := range g.nodes {
 		r := g.relation(m, o)
-		forks := r.fork() || r.mayFork()
+		forks := (r.fork() || r.mayFork()) && len(r.Tables) == 0 // rows do not show where
 		if o != m && forks && (diverge == 0 || r.Diverge < diverge) {
 			diverge = r.Diverge
 		}

@@ -21,7 +21,7 @@ type history struct {
 // formHistories sorts the nodes by group UUID, and by branches where two of
 // them committed different things.
 func (g *comparison) formHistories() (out []history) {
-	whole := lists.Where(g.nodes, func(m *model) bool { return !m.UUID.IsZero() && m.Condition != incomplete })
+	whole := lists.Where(g.nodes, func(m *model) bool { return !m.UUID.IsZero() && m.Condition != incomplete && m.Twin == nil })
 	for _, u := range lists.Distinct(whole, func(m *model) galera.UUID { return m.UUID }) {
 		members := lists.Where(whole, func(m *model) bool { return m.UUID == u })
 		branches := g.branches(members)

@@ -38,6 +38,8 @@ type comparison struct {
 	relations map[[2]*model]relation
 	reach     map[*model]bounds           // of the data, without view changes of its own
 	sizes     map[*model]map[string]int64 // of the files in the data directory
+
+	areRowsCompared bool
 }
 
 // A group is a cluster that was judged.
@@ -185,6 +187,7 @@ func (g roster) compared() comparison {
 	g.boundByViews()
 	c := comparison{roster: g, relations: relate(g.nodes), sizes: map[*model]map[string]int64{}}
 	c.relateByViews()
+	c.relateByRows()
 	c.reach = c.reaches()
 	for _, m := range c.nodes {
 		c.sizes[m] = m.DataSizes()
@@ -248,9 +251,9 @@ func (g *comparison) node(name string) *model {
 	return lists.First(g.all, func(m *model) bool { return m.name() == name })
 }
 
-// usable returns the nodes whose data may be continued from.
+// usable returns the nodes whose data may be continued from, without those that give way to a twin.
 func (g *comparison) usable() []*model {
-	return slices.DeleteFunc(slices.Clone(g.nodes), func(m *model) bool { return !m.Condition.usable() })
+	return lists.Where(g.nodes, func(m *model) bool { return m.Condition.usable() && m.Twin == nil })
 }
 
 func (g *comparison) name() string { return cmp.Or(lists.Map(g.all, (*model).clusterName)...) }

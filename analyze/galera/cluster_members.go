@@ -43,13 +43,18 @@ func (g *comparison) absent() []ondisk.Peer {
 		}
 		return g.presumedMembers()
 	}
+	return g.absentFrom(v)
+}
+
+// absentFrom lists the data nodes of a view without a directory.
+func (g *comparison) absentFrom(v *ondisk.Sighting) []ondisk.Peer {
 	// An empty directory does not show how far its member got: its disk may not be mounted.
 	isServing := slices.ContainsFunc(g.nodes, (*model).isPrimary)
 	showsMember := func(m *model) bool { return isServing || !m.hasNoFiles() }
 	all, nodes := lists.Where(g.all, showsMember), lists.Where(g.nodes, showsMember)
-	unnamed := lists.Where(nodes, func(m *model) bool { // directories that may be any member
+	unnamed := lists.Where(nodes, func(m *model) bool {
 		u, name := m.self()
-		return u.IsZero() && name == "" && !m.leftBefore(v)
+		return u.IsZero() && name == "" && m.endedIn(v)
 	})
 	out := lists.Where(v.Members, func(p ondisk.Peer) bool {
 		return !p.IsArbitrator() && !slices.ContainsFunc(all, func(m *model) bool { return m.is(p) }) &&
@@ -61,11 +66,29 @@ func (g *comparison) absent() []ondisk.Peer {
 	return out
 }
 
-// leftBefore reports whether a node was shut down before a view. Its peers order nothing after its last seqno until
-// they have a view without it, so its directory cannot be that of a member.
-func (m *model) leftBefore(view *ondisk.Sighting) bool {
+// endedIn reports whether a directory without a name is that of some member of a view: its own last view is that one.
+// Only where its files have no view, as with Galera 3 or encryption, is a position within the view taken for that.
+func (m *model) endedIn(view *ondisk.Sighting) bool {
+	if !m.Condition.usable() || m.UUID != view.UUID {
+		return false
+	}
+	if own := m.viewAt(m.Span.Floor.LastProven()); own != nil {
+		return slices.Equal(sortedProcesses(own.Processes()), sortedProcesses(view.Processes()))
+	}
+	// After a shutdown, its peers order nothing until they have a view without it.
 	hasExactEnd := m.clean() && m.Span.Ceiling.IsProven()
-	return hasExactEnd && m.UUID == view.UUID && m.Span.Last() < view.Seqno
+	return !hasExactEnd || m.Span.Last() >= view.Seqno
+}
+
+// readNamesOfMissing reads the tables that readTables has spared, if a missing member has no name. It reports whether they had any.
+func (g *group) readNamesOfMissing() (isFound bool) {
+	if !slices.ContainsFunc(g.missing, func(p ondisk.Peer) bool { return p.Name == "" }) {
+		return false
+	}
+	for _, m := range g.nodes {
+		isFound = m.readRecordedView(g.options.Rows) || isFound
+	}
+	return isFound
 }
 
 // presumedMembers lists the members without a directory where no view names them, as after a clean
@@ -182,7 +205,7 @@ func (g *group) arbitrators() (names []string, last bool) {
 
 // everyMember are the members of all configurations that any node saw.
 func (g *comparison) everyMember() []ondisk.Peer {
-	seen := analyze.Gather(g.all, func(m *model) []ondisk.Sighting { return m.Sightings })
+	seen := analyze.Gather(g.all, (*model).knownViews)
 	return analyze.Gather(seen, func(s ondisk.Sighting) []ondisk.Peer { return s.Members })
 }
 
@@ -263,6 +286,9 @@ func (g *group) goneOn(m *model) (first *ondisk.Sighting, witness *model) {
 
 func (g *group) holder(s *ondisk.Sighting) string {
 	for _, m := range g.all {
+		if m.Recorded == s {
+			return m.name()
+		}
 		for i := range m.Sightings {
 			if &m.Sightings[i] == s {
 				return m.name()

@@ -22,7 +22,7 @@ func (g *group) sides() (out []analyze.ForkSide) {
 	for i, top := range tops {
 		var first uint64
 		for _, other := range tops {
-			if g.sharedAfterFork(top, other) > 0 { // they have not stayed apart
+			if g.relation(top, other).HasRejoined || g.sharedAfterFork(top, other) > 0 { // they have not stayed apart
 				return nil
 			}
 			if r := g.relation(top, other); r.Diverge > 0 {

@@ -16,6 +16,9 @@ func (g *comparison) missesWritesOf(o, m *model) bool {
 	if u == nil || o == m || !o.Condition.usable() || o.UUID != m.UUID {
 		return false
 	}
+	if g.haveSameData(o, m) { // they were reverted, or an SST that no log covers has brought them
+		return false
+	}
 	return !u.Rejoined || !o.Log.Since.IsZero() && o.Log.Since.Before(u.Time) && o.Log.Copied.Before(u.Time)
 }
 
@@ -76,5 +79,6 @@ func (m *model) strayLoss() analyze.Loss {
 
 // mayDiverge reports whether the rows of a node may differ from what its position says.
 func (g *comparison) mayDiverge(m *model) bool {
-	return m.mayBeVotedOut() || g.wroteAlone(m) || m.servesAlone()
+	hasOtherRows := slices.ContainsFunc(g.nodes, func(o *model) bool { return len(g.relation(m, o).Tables) > 0 })
+	return m.mayBeVotedOut() || g.wroteAlone(m) || m.servesAlone() || hasOtherRows
 }

@@ -32,6 +32,17 @@ func (m *model) primaryViews() []*ondisk.Sighting {
 // viewAt returns the view that ordered a seqno, nil if the node's files may have missed it. A cache that
 // a power cut has shortened lacks the latest views.
 func (m *model) viewAt(seqno uint64) *ondisk.Sighting {
+	if view := m.sightingAt(seqno); view != nil {
+		return view
+	}
+	if view := m.recorded(); view != nil && view.Seqno <= seqno && m.Span.Floor.Reaches(seqno) {
+		return view
+	}
+	return nil
+}
+
+// sightingAt is viewAt for the cache and the log.
+func (m *model) sightingAt(seqno uint64) *ondisk.Sighting {
 	views := m.primaryViews()
 	earlier := lists.Where(views, func(s *ondisk.Sighting) bool { return s.Seqno <= seqno })
 	if len(earlier) == 0 {
@@ -135,7 +146,8 @@ func (g *comparison) separatingView(lower, higher *model) (witnessedView, bool) 
 	for _, pair := range [][2]*model{{lower, higher}, {higher, lower}} {
 		witness := pair[0]
 		view := g.viewWithout(witness, pair[1], seqno)
-		if view == nil || witness == lower && g.admittedOthersAfter(view) {
+		// The views that followed a recorded one may be in no file, and may have admitted the higher node.
+		if view == nil || witness == lower && (view == lower.Recorded || g.admittedOthersAfter(view)) {
 			continue
 		}
 		if view = g.firstWithout(witness, pair[1], view); found.Sighting == nil || view.Seqno < found.Seqno {
@@ -178,6 +190,9 @@ func (g *comparison) viewWithout(witness, m *model, seqno uint64) *ondisk.Sighti
 func (g *comparison) firstWithout(witness, m *model, view *ondisk.Sighting) *ondisk.Sighting {
 	views := witness.primaryViews()
 	at := slices.Index(views, view)
+	if at < 0 { // the recorded view has no known predecessor
+		return view
+	}
 	for at > 0 && !witness.isBootstrap(views[at]) && g.excludes(views[at-1], m) {
 		at--
 	}

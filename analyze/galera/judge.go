@@ -21,6 +21,7 @@ func (System) Judge(ctx context.Context, nodes []*analyze.Node, o analyze.Option
 		m.applyContainerStart()
 	}
 	judgeAll(models)
+	readTables(models, o.Rows)
 	markOtherProjects(models)
 	var clusters []analyze.Cluster
 	found := rosters(models, o)
@@ -29,6 +30,9 @@ func (System) Judge(ctx context.Context, nodes []*analyze.Node, o analyze.Option
 			return nil, err
 		}
 		judged := g.judge(len(found))
+		if judged.readNamesOfMissing() {
+			judged = g.judge(len(found))
+		}
 		if changed, err := judged.admitRedoGap(ctx); err != nil {
 			return nil, err
 		} else if changed {
@@ -44,9 +48,25 @@ func (System) Judge(ctx context.Context, nodes []*analyze.Node, o analyze.Option
 	return clusters, nil
 }
 
+// readTables reads what the tables of each node say by themselves. A command that compares no rows is spared a second pass over the
+// redo log of a crashed node: its gvwstate.dat has the members, though not their names.
+func readTables(models []*model, rows analyze.RowReader) {
+	for _, m := range models {
+		if rows.Digests != nil || m.View == nil {
+			m.readRecordedView(rows)
+		}
+		if rows.IsForBundle {
+			m.readDigests(rows)
+		}
+	}
+}
+
 // judge takes a cluster through its stages: compare the nodes, check each, decide.
 // clusters is how many were found.
 func (g roster) judge(clusters int) *group {
+	for _, m := range g.nodes {
+		m.Twin = nil
+	}
 	g.shareProduct()
 	g.shareSchemaChange()
 	c := g.compared()
@@ -62,6 +82,7 @@ func (g roster) judge(clusters int) *group {
 			m.Problems = m.Problems.With(check.OutsideData | runningServer)
 		}
 	}
+	c.findTwins()
 	for _, m := range c.all {
 		m.Node.Start = m.start()
 		m.Node.Rejoins = comesBack(m)

@@ -1,6 +1,7 @@
 package galera
 
 import (
+	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -92,7 +93,7 @@ func (c condition) String() string {
 // databases and tables that the report may show.
 func (m *model) names() []analyze.Name {
 	var out analyze.Names
-	for _, s := range m.Sightings {
+	for _, s := range m.knownViews() {
 		for _, p := range s.Members {
 			out.Add(analyze.HostName, p.Name, p.Address)
 		}
@@ -112,6 +113,9 @@ func (m *model) names() []analyze.Name {
 		said += " " + m.Engine.Refusal
 		files = append(files, m.Engine.Gone...) // of a folder that is gone too
 		files = slices.Concat(files, m.Lost, m.Tables.Definitions, m.Tables.Indexed)
+	}
+	if m.Digests != nil {
+		files = append(files, slices.Sorted(maps.Keys(m.Digests.Tables))...)
 	}
 	for _, p := range m.Layout.Places {
 		if p.Link != "" { // the database may be known by its link alone

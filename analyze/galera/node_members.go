@@ -29,7 +29,7 @@ func (m *model) identity() analyze.Identity {
 // seen returns a member as the newest configuration shows it that has one like
 // that, the zero value if none has.
 func (m *model) seen(like func(ondisk.Peer) bool) ondisk.Peer {
-	for _, s := range slices.Backward(m.Sightings) {
+	for _, s := range slices.Backward(m.knownViews()) {
 		if i := slices.IndexFunc(s.Members, like); i >= 0 {
 			return s.Members[i]
 		}
@@ -77,10 +77,9 @@ func (m *model) is(p ondisk.Peer) bool {
 // lastView returns the newest primary configuration that the node saw in its
 // history, nil if none.
 func (m *model) lastView() *ondisk.Sighting {
-	for i := len(m.Sightings) - 1; i >= 0; i-- {
-		if s := &m.Sightings[i]; s.Primary && len(s.Members) > 0 && s.UUID == m.UUID {
-			return s
-		}
+	last := m.recorded()
+	if views := m.primaryViews(); len(views) > 0 && (last == nil || views[len(views)-1].Seqno >= last.Seqno) {
+		return views[len(views)-1]
 	}
-	return nil
+	return last
 }

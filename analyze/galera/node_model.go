@@ -21,6 +21,9 @@ type model struct {
 	Problems  check.Problems    // of the node checks
 
 	Overwritten *overwrite // nil unless an SST has replaced write sets of its own
+	Twin        *model     // a node of another history with the same data, to which this one gives way
+
+	hasTriedDigests bool
 
 	// IsReinstated says that the saved position was invalidated, and the node is a candidate all the same: see reinstate.
 	IsReinstated bool

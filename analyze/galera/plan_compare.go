@@ -22,8 +22,15 @@ func compareWithBase(g *group, m, base *model) plan.Comparison {
 	switch {
 	case slices.Contains(g.up, m): // its files are behind its server
 		return plan.Ancestor(g.runsWith(m, base))
+	case g.haveSameData(m, base):
+		return plan.Ancestor(sameDataPremise(m, base))
+	case m.Twin != nil && compareWithBase(g, m.Twin, base).IsProven():
+		return plan.Ancestor(append(compareWithBase(g, m.Twin, base).Premises, sameDataPremise(m, m.Twin))...)
 	case !m.Condition.usable():
 		return compareUnusable(g, m, base)
+	case len(r.Tables) > 0:
+		text := fmt.Sprintf("the rows that differ from those of %s in %s", base.name(), prose.Count(len(r.Tables), "table"))
+		return plan.Comparison{Relation: plan.Forked, Losses: []analyze.Loss{{Node: m.name(), Text: text, Unextractable: true}}}
 	case m.UUID != base.UUID: // no comparison extracts them: uncountedWrites saves what its cache holds
 		text := fmt.Sprintf("the writes in its own history %s that %s does not have", m.historyName(), base.name())
 		return plan.Comparison{Relation: plan.Forked, Losses: []analyze.Loss{{Node: m.name(), Text: text, Unextractable: true}}}

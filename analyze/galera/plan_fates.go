@@ -46,10 +46,12 @@ func decideNode(g *group, m, base *model) nodeAction {
 		a.Idle, a.Reason = true, "LWG070"
 	case !m.Condition.usable():
 		a.Reason = resync
+	case m.Twin != nil:
+		a.Reason = "LWG201"
 	case m.UUID != base.UUID:
 		a.Reason = prose.Either(m.stoppedUnnamed() || base.stoppedUnnamed(), "LWG009", "LWG014")
 	case g.mayHaveForked(m, base):
-		a.Reason = prose.Either(r.fork(), "LWG015", "LWG016")
+		a.Reason = prose.Either(r.fork() || r.HasRejoined, "LWG015", "LWG016")
 	case g.apart(m, base):
 		a.Reason = "LWG069"
 	case resync != "":

@@ -67,6 +67,11 @@ func (g *group) outsideWritesPremises(base *model) []analyze.Premise {
 	premises := []analyze.Premise{analyze.NoOutsideWrites.Of("").Standing("no session or server wrote with wsrep_on=OFF, unless a log shows it")}
 	for _, m := range g.nodes {
 		claim := analyze.NoOutsideWrites.Of(m.name())
+		peer := lists.First(g.nodes, func(o *model) bool { return g.haveSameData(m, o) && (m == base || o == base) })
+		if peer != nil {
+			premises = append(premises, claim.Shown(m.name()+" has the same rows as "+peer.name(), m.rowsEvidence()))
+			continue
+		}
 		switch {
 		case m.Condition.usable() && m.switchedOff() && !m.hasLoggedRunsWithoutGalera() && !m.isUp():
 			premises = append(premises, claim.Unknown(m.name()+" may have written without replication: wsrep_on is off in its option file, "+

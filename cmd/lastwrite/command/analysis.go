@@ -80,6 +80,7 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 			System: o.System, Server: o.Server, Lost: o.Lost, Running: o.Running, Deep: o.Deep, Choose: o.Choose, Host: host,
 			Names: o.names, Omitted: a.choice.Omitted, Target: target, SkipsTable: o.skipsTable, Onto: o.restoreTargets(),
 			Members: o.Members, Addresses: o.Addresses, Uncollected: a.failedTargets(), Database: database, ReadReplay: handback.Reader(ctx),
+			Rows: o.rows.reader(ctx),
 		})
 	}
 	result, err := run()

@@ -95,6 +95,7 @@ func runBundle(ctx context.Context, env Env, args []string, o *bundleOptions) er
 		return err
 	}
 	o.choose = choice.ForBundle
+	o.rows = bundledRows
 	o.skipsPages = allTablespaces
 	if o.Redact != string(report.RedactValues) { // the default of a report too
 		o.redactFlag = o.Redact

@@ -208,7 +208,7 @@ func printCollected(w io.Writer, r collect.Record) {
 
 // readOnHost is a collect.Reader. It does what "bundle --live-ok NAME=DIR" does.
 func (env Env) readOnHost(ctx context.Context, name, dir string, container *collect.Container) (*collect.Evidence, error) {
-	a, err := analyse(ctx, env, []argument{{name, dir}}, &inputOptions{LiveOK: true, Quiet: true, onHost: true, admitsMissingData: true, container: container})
+	a, err := analyse(ctx, env, []argument{{name, dir}}, &inputOptions{LiveOK: true, Quiet: true, onHost: true, admitsMissingData: true, container: container, rows: bundledRows})
 	if err != nil {
 		return nil, err
 	}

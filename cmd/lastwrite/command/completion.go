@@ -147,6 +147,7 @@ func completeFromNodes(env Env, names func(*analyze.Result) []cobra.Completion) 
 		o.Lost, _ = cmd.Flags().GetStringArray("lost") // the plans depend on these flags, which not every command has
 		o.Running, _ = cmd.Flags().GetStringArray("running")
 		o.Cluster, _ = cmd.Flags().GetString("cluster")
+		o.rows = memberRows
 		a, err := analyse(ctx, env, paths, o)
 		if err != nil {
 			return nil, cobra.ShellCompDirectiveNoFileComp

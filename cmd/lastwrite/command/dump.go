@@ -155,6 +155,7 @@ func (in *dumpInput) prepare(ctx context.Context, args, others []string) (*dump.
 		selected = tables.NewSelection(slices.Concat(o.Tables, others))
 		o.skipsTable = func(file string) bool { return !selected.HasFile(file) }
 	}
+	o.rows = noRows
 	o.skipsPages = func(tablespace string) bool { return o.List || !selected.HasFile(tablespace) }
 	in.choice.Matches = tables.NewSelection(o.Tables).Has
 	if in.selection = tables.NewSelection(o.Tables); o.isStaged() { // any table may get a selected name, or cascade into one

@@ -53,6 +53,7 @@ func searchTransactions(ctx context.Context, env Env, args []string, o *extractO
 		return usage("--from %s is after --to %s", o.From, o.To)
 	}
 	o.LiveOK, o.noDigests = true, true
+	o.rows = noRows
 	o.skipsPages = func(string) bool { return o.List }
 	var logs choice.Logs
 	if o.List {

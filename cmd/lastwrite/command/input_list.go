@@ -59,6 +59,9 @@ func (o *inputOptions) listInputs(ctx context.Context, env Env, args []argument)
 		Stdin:    env.Stdin, KeepsPipedPages: o.printsSteps || o.Texts, // these commands compare nodes, which may need their rows
 		Root: env.Root, AdmitsMissingData: o.admitsMissingData, OnHost: o.onHost, Container: o.container,
 	}
+	if o.rows == comparedRows || o.rows == bundledRows {
+		options.Source.SpareBytes = analyze.MaxComparedBytes
+	}
 	if o.Digests || o.Custody {
 		options.Digests = inventory.AllDigests
 		options.Source.SkipPages = nil

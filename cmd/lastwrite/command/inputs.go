@@ -59,6 +59,7 @@ type inputOptions struct {
 
 	skipsPages func(tablespace string) bool // see source.Options.SkipPages
 	skipsTable func(file string) bool       // see analyze.Options.SkipsTable
+	rows       rowUse
 
 	noDigests bool               // the command neither prints nor stores digests of the files that it analyzes
 	onHost    bool               // the input is a data directory that collect found

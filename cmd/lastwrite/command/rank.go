@@ -19,7 +19,7 @@ func newRank(env Env) *cobra.Command {
 		Long: `rank prints one line per node, with tab-separated columns: rank (1 is the most
 advanced; - if the node cannot be ranked), node, position and start forecast.
 With several clusters, a fifth column names the cluster. Nodes with equal ranks
-have the same data. A question mark (1?) means that a member that may be ahead
+have the same position. A question mark (1?) means that a member that may be ahead
 was not provided. The forecast is clean, discards, refuses, crashes, hangs or
 unknown.
 
@@ -30,6 +30,7 @@ Next: analyze shows the reasons. The exit status is 0 regardless of findings, or
 		Args: atLeast(1, "a path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.noDigests = true
+			o.rows = memberRows
 			o.skipsPages = allTablespaces
 			a, err := analyse(cmd.Context(), env, arguments(args), &o.inputOptions)
 			if err != nil {

@@ -126,6 +126,7 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 	}
 	o.Digests = o.Manifest != "" || o.Write != ""
 	o.noDigests = !o.Digests
+	o.rows = noRows
 	o.skipsPages = allTablespaces
 	a, err := analyse(ctx, env, arguments(args), &o.inputOptions)
 	if err != nil {
@@ -140,6 +141,11 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 	v := verify.Clusters(reportTool(), a.result.Clusters, func(n *analyze.Node) verify.Origin { return a.inputs[n.Input] })
 	if err := a.verifyRebuilds(ctx, v); err != nil {
 		return err
+	}
+	if o.Deep {
+		if err := a.verifyRows(ctx, env, v); err != nil {
+			return err
+		}
 	}
 	v.RollForward(a.result.Clusters, args, handback.Reader(ctx))
 	v.Merge(a.choice.Verification)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -148,4 +149,17 @@ func (c *Catalog) addEngineFiles() {
 			e.engineFiles = append(e.engineFiles, name)
 		}
 	}
+}
+
+// passwordTime is the time in the JSON of mysql.global_priv.
+var passwordTime = regexp.MustCompile(`"password_last_changed":\s*\d+`)
+
+// TimelessRows returns the rows as text without the times of their changes, which each member of a cluster takes from its own clock.
+func (t *SystemTable) TimelessRows() (rows []string) {
+	for i := range t.rows {
+		texts := t.texts(i)
+		delete(texts, "Timestamp")
+		rows = append(rows, passwordTime.ReplaceAllString(fmt.Sprint(texts), ""))
+	}
+	return rows
 }

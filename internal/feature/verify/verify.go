@@ -27,7 +27,7 @@ type Result struct {
 	Notes      []report.Note `json:"notes"`
 
 	Backups *report.Backups `json:"backups,omitempty"`
-	// Unmet says why the newest restorable point is too old or not the chosen one, and what the newest run or a checksum file lacks.
+	// Unmet says why the newest restorable point is too old or not the chosen one, what the newest run or a checksum file lacks, and which members differ.
 	Unmet []string `json:"unmet,omitempty"`
 
 	AllowsEncrypted bool `json:"-"` // see AllowEncrypted
@@ -111,4 +111,10 @@ func mergeBackups(a, b *report.Backups) *report.Backups {
 		Gaps: slices.Concat(a.Gaps, b.Gaps), Ignored: slices.Concat(a.Ignored, b.Ignored),
 		Series: slices.Concat(a.Series, b.Series), Running: slices.Concat(a.Running, b.Running), Names: slices.Concat(a.Names, b.Names),
 	}
+}
+
+// AddUnmet fails the verification for a reason that is about no single directory.
+func (r *Result) AddUnmet(reason string) {
+	r.Unmet = append(r.Unmet, reason)
+	r.settle()
 }

@@ -47,6 +47,7 @@ type archive struct {
 
 	written  int              // members that were unpacked
 	skimming int              // of them, those that are being skimmed
+	spared   int64            // see Options.SpareBytes
 	skimmed  []*skimmed       // and those that were
 	missing  map[int]*skimmed // by number, in a later pass that fetches them; nil in the first
 	scope    fetchScope       // of that pass

@@ -49,6 +49,8 @@ type Options struct {
 	// SkipPages, if not nil, selects the tablespaces of applications' tables whose pages are checked
 	// while an archive is unpacked, and not stored. They can still be read, but slowly; see Fetch.
 	SkipPages func(name string) bool
+	// SpareBytes is how much of those tablespaces is stored all the same, for a caller that reads the rows of small databases.
+	SpareBytes int64
 	// KeepCompressed opens the directory of a --compress backup as it is.
 	KeepCompressed bool
 	// Progress, if not nil, is told how much of an archive was read.

@@ -82,7 +82,7 @@ func (w *memberWriter) finish() (x extent, err error) {
 // unpack stores a member that is read from r, with the errors of spool.put.
 func (a *archive) unpack(name string, r io.Reader, size int64) (extent, error) {
 	w := a.newWriter(name)
-	if size != unknownSize && a.missing == nil && !w.maySkim() {
+	if size != unknownSize && a.missing == nil && (!w.maySkim() || a.spare(size)) {
 		return a.spool.put(r, size)
 	}
 	n, err := a.spool.drain(r, w.write)
@@ -93,6 +93,15 @@ func (a *archive) unpack(name string, r io.Reader, size int64) (extent, error) {
 		return extent{}, err
 	}
 	return w.finish()
+}
+
+// spare reports whether a tablespace of this size still fits into Options.SpareBytes, and counts it.
+func (a *archive) spare(size int64) bool {
+	if size > a.spool.options.SpareBytes-a.spared {
+		return false
+	}
+	a.spared += size
+	return true
 }
 
 // fetchOnDemand completes a file whose pages are read after all. The second time, it completes every

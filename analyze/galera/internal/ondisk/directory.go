@@ -44,6 +44,10 @@ type Evidence struct {
 	// data directory.
 	Contents map[string]uint64 `json:"contents,omitempty"`
 
+	// Recorded is the last view in the server's own tables, and Digests stand for its rows. The analysis reads them where it needs them.
+	Recorded *Sighting           `json:"recorded_view,omitempty"`
+	Digests  *analyze.RowDigests `json:"row_digests,omitempty"`
+
 	Certificate *Certificate `json:"certificate,omitempty"`
 
 	// UpgradedTo is the version that mariadb-upgrade recorded, "" if there is none. Later releases may have run since.

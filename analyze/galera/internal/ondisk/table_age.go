@@ -1,10 +1,13 @@
 package ondisk
 
 import (
+	"slices"
 	"strings"
 	"time"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/galera"
+	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
 // A DatedDefinition is a .frm file with the time of the CREATE or ALTER that wrote it. A copy or an SST keeps that time.
@@ -23,9 +26,30 @@ func definitionTime(head []byte) (time.Time, bool) {
 	return version.Time()
 }
 
-// keepOldest records a definition if it is older than all before it.
-func (t *TableFiles) keepOldest(file string, head []byte) {
-	if written, ok := definitionTime(head); ok && (t.Oldest == nil || written.Before(t.Oldest.Written)) {
-		t.Oldest = &DatedDefinition{File: file, Written: written}
+// oldestUnderGalera returns the oldest definition of a table that was created after the first start with Galera, nil if there is none.
+// That start creates mysql.wsrep_cluster (MariaDB/server sql/wsrep_schema.cc Wsrep_schema::init), and InnoDB numbers its tables in the order
+// of their creation. Without that table, as with Galera 3 or an unreadable dictionary, every definition counts.
+func oldestUnderGalera(dated []DatedDefinition, listed []innodb.Table) *DatedDefinition {
+	if first := lists.First(listed, func(t innodb.Table) bool { return t.Name == "mysql/wsrep_cluster" }).ID; first > 0 {
+		ids := map[string]uint64{}
+		for _, t := range listed {
+			ids[DefinitionOf(t.Name)] = t.ID
+		}
+
+		// TRUNCATE gives a table a new number, and keeps its .frm file. One that was defined along with the older tables is one of them.
+		const sameDeployment = time.Hour
+		var standalone time.Time
+		for _, d := range dated {
+			if id := ids[d.File]; 0 < id && id < first && d.Written.Add(sameDeployment).After(standalone) {
+				standalone = d.Written.Add(sameDeployment)
+			}
+		}
+		dated = lists.Where(dated, func(d DatedDefinition) bool { return ids[d.File] > first && d.Written.After(standalone) })
 	}
+
+	if len(dated) == 0 {
+		return nil
+	}
+	oldest := slices.MinFunc(dated, func(a, b DatedDefinition) int { return a.Written.Compare(b.Written) })
+	return &oldest
 }

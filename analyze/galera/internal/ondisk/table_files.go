@@ -46,7 +46,7 @@ type TableFiles struct {
 	Stale  []StaleTable `json:",omitempty"`
 	Zeroed []string     `json:",omitempty"` // .frm files that begin with zeros, also those of the server's own tables
 
-	Oldest *DatedDefinition `json:",omitempty"` // among the tables of applications; nil for MySQL
+	Oldest *DatedDefinition `json:",omitempty"` // among the tables that applications made under Galera; nil for MySQL
 }
 
 // maxDDLLog is how much of ddl_recovery.log is read: 16,384 entries.
@@ -84,7 +84,7 @@ func (m *Reader) FindTableFiles(r *innodb.Recovery) error {
 	t.Definitions = lists.Where(definitionsOf(defined), m.isStillMissing)
 	t.Shared = definitionsOf(r.Shared)
 	t.System = m.missingSystemFiles(r)
-	engines, err := m.findTruncatedParts(clean)
+	engines, err := m.findTruncatedParts(r, clean)
 	m.findZeroedSystemDefinitions(!r.Log.Clean)
 	m.findMissingParts(engines)
 	m.FindUnusedTablespaces(r, engines)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/internal/isam"
 	"github.com/lastwrite/lastwrite/parse"
+	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
 // privilegeTables are the system tables without which no client can connect.
@@ -20,8 +21,9 @@ var withLengths = []string{".frm", ".par", ".MYI", ".MAI"}
 // findTruncatedParts looks for definitions, partition lists and files of MyISAM and Aria
 // that are shorter than a header states, or marked as crashed. clean is set after a complete shutdown.
 // It returns the storage engine of each table, which is in the same header.
-func (m *Reader) findTruncatedParts(clean bool) (map[string]byte, error) {
+func (m *Reader) findTruncatedParts(r *innodb.Recovery, clean bool) (map[string]byte, error) {
 	var errs []error
+	var dated []DatedDefinition
 	engines := map[string]byte{}
 	files := m.tableFilesWhere(func(file string) bool {
 		table := strings.TrimSuffix(file, path.Ext(file))
@@ -46,8 +48,8 @@ func (m *Reader) findTruncatedParts(clean bool) (map[string]byte, error) {
 		if path.Ext(file) == ".frm" && len(head) > frmEngine && strings.HasPrefix(string(head), FrmMagic) { // a view is a text file
 			engines[table] = head[frmEngine]
 		}
-		if path.Ext(file) == ".frm" && HoldsRows(table) {
-			m.Tables.keepOldest(file, head)
+		if written, isDated := definitionTime(head); isDated && path.Ext(file) == ".frm" && HoldsRows(table) {
+			dated = append(dated, DatedDefinition{File: file, Written: written})
 		}
 		if m.IsChanging(file) {
 			continue
@@ -66,6 +68,7 @@ func (m *Reader) findTruncatedParts(clean bool) (map[string]byte, error) {
 		}
 	}
 	slices.Sort(m.Tables.Crashed)
+	m.Tables.Oldest = oldestUnderGalera(dated, slices.Concat(r.Tables, r.Shared))
 	return engines, errors.Join(errs...)
 }
 

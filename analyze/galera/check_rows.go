@@ -1,0 +1,39 @@
+package galera
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// twinProblem describes a node whose history differs from that of another node, and whose data does not.
+func twinProblem(m *model) check.Problem {
+	return check.New("LWG201", m.name(), append(m.positionEvidence(), m.rowsEvidence()...),
+		"Its history differs from that of %s, but their rows, definitions and accounts are equal, so there is nothing to choose. "+
+			"It joins by SST, because an IST needs one history.", m.Twin.name()).With(check.NeedsResync)
+}
+
+// differentRowsProblem describes two nodes that differ although they have committed the same seqnos.
+func differentRowsProblem(a, b *model, files []string) check.Problem {
+	const mostNamed = 3
+	named := files[:min(len(files), mostNamed)]
+	tables := lists.Map(named, func(file string) string {
+		return fmt.Sprintf("%s (%s on %s, %s on %s)", strings.Replace(strings.TrimSuffix(file, ".ibd"), "/", ".", 1),
+			prose.Count(a.Digests.Tables[file].Rows, "row"), a.name(), prose.Number(b.Digests.Tables[file].Rows), b.name())
+	})
+	if more := len(files) - len(named); more > 0 {
+		tables = append(tables, prose.Count(more, "more table"))
+	}
+
+	evidence := append(a.whole(a.Layout.DataFile(files[0]), "its committed rows"), b.whole(b.Layout.DataFile(files[0]), "its committed rows")...)
+	p := check.New("LWG015", "", evidence,
+		"%s and %s have committed the same seqnos, but their rows differ in %s. A write without replication leaves that, or an IST after the "+
+			"bootstrap of a node that was behind. Galera does not notice it. diff --tables --rows shows the rows. You must choose a side.",
+		a.name(), b.name(), prose.Join(tables))
+	p.Title = "The nodes have different rows at the same position"
+	p.Lead = "The nodes ran in one cluster with different rows; diff --tables shows them."
+	return p.With(check.Diverges)
+}

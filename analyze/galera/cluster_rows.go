@@ -1,0 +1,164 @@
+package galera
+
+import (
+	"cmp"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+)
+
+// readDigests reads the rows of a node once, if they are within the limit.
+func (m *model) readDigests(rows analyze.RowReader) {
+	if m.hasTriedDigests || rows.Digests == nil || !m.hasReadableRows() {
+		return
+	}
+	m.hasTriedDigests = true
+
+	var size int64
+	for name, bytes := range m.DataSizes() {
+		if path.Ext(name) == ".ibd" || len(m.Tables.Shared) > 0 && strings.HasPrefix(name, "ibdata") {
+			size += bytes
+		}
+	}
+	if size <= analyze.MaxComparedBytes {
+		m.Digests = rows.Digests(m.Node)
+	}
+}
+
+// relateByRows reads the rows of the nodes whose comparison can change the answer, and records the pairs that differ at one position.
+// The files of a running server are not of one moment, and its peers continue from it, so nothing is compared then.
+func (g *comparison) relateByRows() {
+	if g.options.Rows.Digests == nil || slices.ContainsFunc(g.nodes, (*model).isUp) {
+		return
+	}
+	g.areRowsCompared = true
+
+	candidates := lists.Where(g.nodes, func(m *model) bool { return m.Condition.usable() || m.Condition == inconsistent })
+	completed := maps.Clone(g.relations) // each pair is judged by the other files alone, whatever the order
+	for i, a := range candidates {
+		for _, b := range candidates[i+1:] {
+			isLevel := g.areLevel(a, b)
+			if !isLevel && !g.areRivals(a, b) {
+				continue
+			}
+			a.readDigests(g.options.Rows)
+			b.readDigests(g.options.Rows)
+			if tables := differentTables(a, b); isLevel && len(tables) > 0 && !g.explainsDifference(a, b) {
+				r := relation{Diverge: max(1, min(a.Span.Last(), b.Span.Last())), HasRejoined: true, AMay: 1, BMay: 1, Tables: tables}
+				completed[[2]*model{a, b}] = r
+				completed[[2]*model{b, a}] = r
+			}
+		}
+	}
+	g.relations = completed
+}
+
+// areLevel reports whether two nodes have committed the same transactions, as far as seqnos and caches tell.
+func (g *comparison) areLevel(a, b *model) bool {
+	lower, higher := byPosition(a, b)
+	if a.UUID != b.UUID || !a.Span.Exact() || !b.Span.Exact() || g.relation(a, b).Diverge > 0 {
+		return false
+	}
+	return lower.Span.Last() == higher.Span.Last() || !g.itemise(higher, lower.Span.Last()+1, higher.Span.Last()).MayHold()
+}
+
+// areRivals reports whether the other files leave a choice between two nodes.
+func (g *comparison) areRivals(a, b *model) bool { return a.UUID != b.UUID || g.mayHaveForked(a, b) }
+
+// explainsDifference reports whether another finding accounts for different rows, and says which node to keep.
+func (g *comparison) explainsDifference(a, b *model) bool {
+	isSuspect := func(m *model) bool {
+		hasOwnStory := m.Condition == inconsistent || m.IsReinstated || m.Node.AwaitsReplay()
+		return hasOwnStory || m.Condition == schemaChange || m.KilledInDDL() || m.unnamed()
+	}
+	return isSuspect(a) || isSuspect(b) || g.apart(a, b)
+}
+
+// differentTables returns the tablespaces that were read on both nodes with the same columns, and have other rows.
+// Other columns are no divergence: a rolling schema upgrade changes one node after another.
+func differentTables(a, b *model) (files []string) {
+	if a.Digests == nil || b.Digests == nil {
+		return nil
+	}
+	for _, file := range slices.Sorted(maps.Keys(a.Digests.Tables)) {
+		own := a.Digests.Tables[file]
+		if other, isRead := b.Digests.Tables[file]; isRead && own.Columns == other.Columns && own != other {
+			files = append(files, file)
+		}
+	}
+	return files
+}
+
+// haveSameRows reports whether every InnoDB table of two nodes was compared, and has equal rows.
+func (g *comparison) haveSameRows(a, b *model) bool {
+	if !g.areRowsCompared || a == b || a.Digests == nil || b.Digests == nil {
+		return false
+	}
+	return a.Digests.IsComplete && b.Digests.IsComplete && maps.Equal(a.Digests.Tables, b.Digests.Tables)
+}
+
+// haveSameData is haveSameRows with equal definitions, stored programs and accounts, which are replicated too.
+func (g *comparison) haveSameData(a, b *model) bool {
+	return g.haveSameRows(a, b) && a.Digests.Definitions != 0 && a.Digests.Definitions == b.Digests.Definitions
+}
+
+// findTwins ends a choice in which one side has only data that the other has too. The smaller side gives way, since each of its nodes needs an SST.
+// It runs after the node checks: a twin must be able to replace the node.
+func (g *comparison) findTwins() {
+	sideOf := func(m *model) []*model {
+		return lists.Where(g.usable(), func(o *model) bool { return o == m || !g.areRivals(m, o) })
+	}
+	ordered := g.usable()
+	slices.SortStableFunc(ordered, func(a, b *model) int { return cmp.Or(cmp.Compare(len(sideOf(a)), len(sideOf(b))), g.prefer(b, a)) })
+
+	for _, m := range ordered {
+		if m.Twin != nil {
+			continue
+		}
+		side := sideOf(m)
+		others := lists.Where(g.usable(), func(o *model) bool { return !slices.Contains(side, o) && o.canStandInFor() })
+		twins := lists.Map(side, func(own *model) *model {
+			return lists.First(others, func(o *model) bool { return g.haveSameData(own, o) })
+		})
+		if slices.Contains(twins, nil) || slices.ContainsFunc(side, g.mustStayCandidate) {
+			continue
+		}
+		for i, own := range side {
+			own.Twin = twins[i]
+			own.Problems = append(own.Problems, twinProblem(own))
+		}
+	}
+}
+
+// canStandInFor reports whether a plan can keep the node's data instead of an equal copy.
+func (m *model) canStandInFor() bool {
+	isInDoubt := func(p check.Problem) bool { return p.Impact.LossUnknown != "" || p.Has(check.NeedsResync) }
+	return !m.stuck() && !m.hasLostData() && !slices.ContainsFunc(m.Problems, isInDoubt)
+}
+
+// mustStayCandidate reports whether a node is needed although another has its data: the operator has chosen it, another node
+// gives way to it, or a member of its last view was not provided and may have more.
+func (g *comparison) mustStayCandidate(m *model) bool {
+	if m.name() == g.options.Choose || slices.ContainsFunc(g.nodes, func(o *model) bool { return o.Twin == m }) {
+		return true
+	}
+	if m.clean() && m.saysLast() {
+		return false
+	}
+	view := m.viewAt(m.Span.Floor.LastProven())
+	return view == nil || len(g.absentFrom(view)) > 0
+}
+
+// sameDataPremise is the proof that base has all data of m.
+func sameDataPremise(m, base *model) analyze.Premise {
+	return analyze.InHistory.Of(m.name()).Shown(m.name()+" and "+base.name()+" have equal rows, definitions and accounts", m.rowsEvidence())
+}
+
+func (m *model) rowsEvidence() []analyze.Evidence {
+	return m.whole(m.Layout.SystemFile("ibdata1"), "the committed rows of all InnoDB tables")
+}

@@ -1,0 +1,34 @@
+package analyze
+
+// MaxComparedBytes is the size of a Galera node's tablespaces up to which the analysis compares their rows. That takes a second or two.
+const MaxComparedBytes = 256 << 20
+
+// A RowReader reads the committed rows of a Galera node, which takes a recovery of InnoDB in memory. The zero value reads none.
+type RowReader struct {
+	// SystemRows returns the rows of InnoDB tables in the database mysql, in the order of their names. It returns nil unless all are read exactly.
+	SystemRows func(n *Node, tables ...string) [][]Row
+	// Digests returns nil if the rows of the node are not known. It is nil itself for commands that compare no rows.
+	Digests func(n *Node) *RowDigests
+	// IsForBundle says that the nodes will be compared without their files, so all that a comparison may need is read.
+	IsForBundle bool
+}
+
+// A Row has the values that are not NULL, as text, by the names of their columns.
+type Row map[string]string
+
+// RowDigests stand for the data of a node, apart from the server's own databases.
+type RowDigests struct {
+	// Tables has the InnoDB tables that were read exactly, by the usual name of their tablespace.
+	Tables map[string]TableDigest `json:"tables"`
+	// Definitions is a digest of all tables' definitions, the stored programs, views and accounts. It is 0 if one could not be read.
+	Definitions uint64 `json:"definitions"`
+	// IsComplete says that Tables has every InnoDB table.
+	IsComplete bool `json:"complete"`
+}
+
+// A TableDigest does not depend on the order of the rows, or on their format.
+type TableDigest struct {
+	Columns uint64 `json:"columns"` // their names and types
+	Rows    int64  `json:"rows"`
+	Sum     uint64 `json:"sum"`
+}

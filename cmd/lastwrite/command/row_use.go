@@ -1,0 +1,32 @@
+package command
+
+import (
+	"context"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/feature/tablediff"
+)
+
+// A rowUse says what the analysis of a command reads of the tables of Galera nodes.
+type rowUse uint8
+
+const (
+	comparedRows rowUse = iota // the members, and the rows of those nodes whose comparison can change the answer
+	bundledRows                // the members and all rows, for a later comparison
+	memberRows                 // only the members
+	noRows                     // the command has no use for the answer, or reads the rows itself
+)
+
+func (u rowUse) reader(ctx context.Context) analyze.RowReader {
+	reader := tablediff.Reader(ctx)
+	switch u {
+	case comparedRows:
+	case bundledRows:
+		reader.IsForBundle = true
+	case memberRows:
+		reader.Digests = nil
+	case noRows:
+		return analyze.RowReader{}
+	}
+	return reader
+}
