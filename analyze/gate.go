@@ -21,7 +21,7 @@ type Impact struct {
 
 // Doubt returns the premise that LossUnknown leaves open for a plan that keeps the data of a node.
 func (f Finding) Doubt(node string) Premise {
-	p := FilesComplete.Of(node).Unknown(f.Impact.LossUnknown, f.Evidence...)
+	p := FilesComplete.Of(node).Unknown(f.Impact.LossUnknown, f.Evidence...).EndedBy("do what lastwrite explain " + f.ID + " says")
 	p.IsEarlier = f.Impact.IsEarlier
 	return p
 }
@@ -68,9 +68,11 @@ func (c *Cluster) gate() {
 			premises = append(premises, StepsKeepData.Of("").Unknown(gap).InGeneral())
 		}
 		if up := c.stoppedWhileUp(p); len(up) > 0 { // their files are older than their data
-			premises = append(premises, LatestState.Of("").Assumed(prose.Join(up)+prose.Verb(len(up), " has", " have")+" committed nothing since"))
+			condition := prose.Join(up) + prose.Verb(len(up), " has", " have") + " committed nothing since"
+			premises = append(premises, LatestState.Of("").Assumed(condition).EndedBy("stop the clients, then copy or collect again"))
 		}
 		p.Basis = NewBasis(nil, premises)
+		p.addRemedies()
 		p.sumUpBasis()
 	}
 }

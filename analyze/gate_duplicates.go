@@ -61,7 +61,7 @@ func (c *Cluster) reportDuplicates(nodes []ReadNode) {
 		"If you copied one host more than once, copy the others and analyze again."
 	c.addLead("LWX018", sentence, "", evidence)
 
-	premise := MembersPresent.Of("").Assumed(names+" were copied from different hosts", evidence...)
+	premise := MembersPresent.Of("").Assumed(names+" were copied from different hosts", evidence...).EndedBy("copy each host again, or use lastwrite collect")
 	for i := range c.Plans {
 		if p := &c.Plans[i]; len(p.Basis) > 0 {
 			p.Basis = append(slices.Clip(p.Basis), premise)

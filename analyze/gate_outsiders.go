@@ -31,15 +31,16 @@ func (c *Cluster) admitOutsiders(p *Plan) (premises []Premise) {
 func relateOutsider(n, base *Node) Premise {
 	claim := InHistory.Of(n.Name)
 	_, isAhead := leadOf(n, base)
+	remedy := "provide the whole data directory of " + n.Name
 	switch {
 	case n.Empty, n.Role == "arbitrator":
 		return claim.Shown("the input for "+n.Name+" holds no database", Quote(n.Name, parse.Span{File: "."}, "no database"))
 	case n.Position.Bound == Exact && isAhead:
 		return claim.Shown("the position of "+n.Name+" is exact", statedPosition(n))
 	case n.Position.Bound == Exact, base.Observed.State() == StateServing && base.Running && !isAhead:
-		return claim.AssumedOfSubject("never took writes apart from "+base.Name+" (no data files were provided to check that)", statedPosition(n)...)
+		return claim.AssumedOfSubject("never took writes apart from "+base.Name+" (no data files were provided to check that)", statedPosition(n)...).EndedBy(remedy)
 	}
-	return claim.Unknown(n.Name+" may be ahead, and its data files were not provided", statedPosition(n)...)
+	return claim.Unknown(n.Name+" may be ahead, and its data files were not provided", statedPosition(n)...).EndedBy(remedy)
 }
 
 // leadOf returns the entries by which a node's position is beyond that of the base.

@@ -52,6 +52,8 @@ type Premise struct {
 	Evidence []Evidence `json:"evidence"`
 	// Risk is a sentence on what is gone if an assumption about durability is false. Text then names no cost.
 	Risk string `json:"risk,omitempty"`
+	// Remedy is the way to end a doubt or a condition, as an imperative clause. The gate adds the usual one where it is missing.
+	Remedy string `json:"remedy,omitempty"`
 	// IsEarlier says that it is about data that was gone before any step: no plan discards that, or brings it back.
 	IsEarlier bool `json:"earlier,omitempty"`
 
@@ -119,6 +121,12 @@ func (c Claim) Unknown(reason string, evidence ...Evidence) Premise {
 // InGeneral marks the reason of an unknown premise as one that any more specific reason replaces on the first screen.
 func (p Premise) InGeneral() Premise {
 	p.isGeneral = true
+	return p
+}
+
+// EndedBy names the way to end a doubt or a condition, as an imperative clause.
+func (p Premise) EndedBy(remedy string) Premise {
+	p.Remedy = remedy
 	return p
 }
 

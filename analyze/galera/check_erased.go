@@ -221,8 +221,7 @@ func (g *comparison) endsWhereItJoined(m *model) (erasure, bool) {
 		fork := g.relation(m, o).Diverge
 		view := o.viewAt(end)
 		isAtJoin := view != nil && view.Seqno == end && len(view.Members) > 1 && !g.excludes(view, m)
-		areRowsKnown := g.areRowsCompared && m.Digests != nil && o.Digests != nil // they have not found the two equal
-		if isAtJoin && fork > 0 && fork <= end && !areRowsKnown {
+		if isAtJoin && fork > 0 && fork <= end && len(g.relation(m, o).Tables) == 0 { // different rows rule an SST out
 			sign := fmt.Sprintf("may have received an SST at %s, although the gcache still shows another history. "+
 				"The error logs or diff --tables would show that", prose.Seqno(end))
 			return erasure{m, sign, witnessedView{view, o}.evidence()}, true

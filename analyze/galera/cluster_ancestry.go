@@ -178,14 +178,16 @@ func (g *comparison) sharedHistory(m, base *model) analyze.Premise {
 	}
 	switch r.Ancestry {
 	case suspected:
-		return claim.Unknown(fmt.Sprintf("%s and %s may have committed different transactions", m.name(), base.name()), m.positionEvidence()...)
+		doubt := fmt.Sprintf("%s and %s may have committed different transactions", m.name(), base.name())
+		return claim.Unknown(doubt, m.positionEvidence()...).EndedBy(compareRows)
 	case isCopy:
 		return claim.Standing(fmt.Sprintf("%s is an earlier state of the history of %s", lower.name(), higher.name()), lower.positionEvidence()...)
 	case leftOthers:
 		text := fmt.Sprintf("%s continued the history that %s left while other members were running", higher.name(), lower.name())
 		return claim.Standing(text, lower.at(lower.State.SafeField.Span, "safe_to_bootstrap: 0")...)
 	}
-	return claim.AssumedOfSubject("never took writes apart from "+base.name()+" (no gcache or view links them)", m.positionEvidence()...)
+	return claim.AssumedOfSubject("never took writes apart from "+base.name()+" (no gcache or view links them)", m.positionEvidence()...).
+		EndedBy("provide the error logs since " + m.name() + " left")
 }
 
 func (v witnessedView) evidence() []analyze.Evidence {

@@ -39,7 +39,7 @@ type comparison struct {
 	reach     map[*model]bounds           // of the data, without view changes of its own
 	sizes     map[*model]map[string]int64 // of the files in the data directory
 
-	areRowsCompared bool
+	hasDigests map[[2]*model]bool // the pairs whose rows were compared
 }
 
 // A group is a cluster that was judged.

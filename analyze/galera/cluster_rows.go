@@ -17,6 +17,9 @@ func (m *model) readDigests(rows analyze.RowReader) {
 	if m.hasTriedDigests || rows.Digests == nil || !m.hasReadableRows() {
 		return
 	}
+	if !m.Span.Exact() && !m.clean() { // its server may recover more rows
+		return
+	}
 	m.hasTriedDigests = true
 
 	var size int64
@@ -36,18 +39,25 @@ func (g *comparison) relateByRows() {
 	if g.options.Rows.Digests == nil || slices.ContainsFunc(g.nodes, (*model).isUp) {
 		return
 	}
-	g.areRowsCompared = true
+	g.hasDigests = map[[2]*model]bool{}
 
 	candidates := lists.Where(g.nodes, func(m *model) bool { return m.Condition.usable() || m.Condition == inconsistent })
 	completed := maps.Clone(g.relations) // each pair is judged by the other files alone, whatever the order
 	for i, a := range candidates {
 		for _, b := range candidates[i+1:] {
 			isLevel := g.areLevel(a, b)
-			if !isLevel && !g.areRivals(a, b) {
+			isKnownAncestor := g.relation(a, b).Ancestry.isShown() && !g.areRivals(a, b)
+			if isKnownAncestor && !isLevel { // their rows differ by the write sets between them
 				continue
 			}
 			a.readDigests(g.options.Rows)
 			b.readDigests(g.options.Rows)
+			if a.Digests == nil || b.Digests == nil {
+				continue
+			}
+
+			g.hasDigests[[2]*model{a, b}] = true
+			g.hasDigests[[2]*model{b, a}] = true
 			if tables := differentTables(a, b); isLevel && len(tables) > 0 && !g.explainsDifference(a, b) {
 				r := relation{Diverge: max(1, min(a.Span.Last(), b.Span.Last())), HasRejoined: true, AMay: 1, BMay: 1, Tables: tables}
 				completed[[2]*model{a, b}] = r
@@ -82,9 +92,6 @@ func (g *comparison) explainsDifference(a, b *model) bool {
 // differentTables returns the tablespaces that were read on both nodes with the same columns, and have other rows.
 // Other columns are no divergence: a rolling schema upgrade changes one node after another.
 func differentTables(a, b *model) (files []string) {
-	if a.Digests == nil || b.Digests == nil {
-		return nil
-	}
 	for _, file := range slices.Sorted(maps.Keys(a.Digests.Tables)) {
 		own := a.Digests.Tables[file]
 		if other, isRead := b.Digests.Tables[file]; isRead && own.Columns == other.Columns && own != other {
@@ -96,10 +103,7 @@ func differentTables(a, b *model) (files []string) {
 
 // haveSameRows reports whether every InnoDB table of two nodes was compared, and has equal rows.
 func (g *comparison) haveSameRows(a, b *model) bool {
-	if !g.areRowsCompared || a == b || a.Digests == nil || b.Digests == nil {
-		return false
-	}
-	return a.Digests.IsComplete && b.Digests.IsComplete && maps.Equal(a.Digests.Tables, b.Digests.Tables)
+	return g.hasDigests[[2]*model{a, b}] && a.Digests.IsComplete && b.Digests.IsComplete && maps.Equal(a.Digests.Tables, b.Digests.Tables)
 }
 
 // haveSameData is haveSameRows with equal definitions, stored programs and accounts, which are replicated too.

@@ -10,6 +10,14 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
+// compareRows ends a doubt about rows that no seqno counts.
+const compareRows = "compare the rows with lastwrite diff --tables"
+
+// recoverPosition ends a doubt about the end of a node whose files show only bounds.
+func recoverPosition(m *model) string {
+	return "run the server with --wsrep-recover on a copy of " + m.name() + ", and analyze that copy"
+}
+
 // withoutData returns the comparison of a directory that has no writes of its own.
 func withoutData(m *model) plan.Comparison {
 	return plan.Ancestor(analyze.InHistory.Of(m.name()).Shown(m.name()+" has no writes of its own: "+m.Why, m.conditionEvidence()))
@@ -46,7 +54,7 @@ func compareWithBase(g *group, m, base *model) plan.Comparison {
 				c.Losses[i].IsMinimum = true
 				c.Losses[i].Text = "at least " + c.Losses[i].Text
 			}
-			c.Premises = append(c.Premises, claim.Assumed("the nodes did not diverge before "+prose.Seqno(r.Diverge)))
+			c.Premises = append(c.Premises, claim.Assumed("the nodes did not diverge before "+prose.Seqno(r.Diverge)).EndedBy(compareRows))
 		}
 		return c
 	case g.suspicion(m, base) != "":
@@ -57,7 +65,7 @@ func compareWithBase(g *group, m, base *model) plan.Comparison {
 		c := g.lossFrom(m, base, plan.Ahead, base.Span.Floor.FirstUnproven())
 		if g.mayHoldMore(base) && base.Engine.IsRecoverable() { // its server may find them
 			doubt := fmt.Sprintf("%s may have %s that %s lacks", m.name(), g.lead(m, base).Of("transaction"), base.name())
-			c.Premises = []analyze.Premise{claim.Unknown(doubt, base.positionEvidence()...)}
+			c.Premises = []analyze.Premise{claim.Unknown(doubt, base.positionEvidence()...).EndedBy(recoverPosition(base))}
 			c.Losses[0].Text = "perhaps " + c.Losses[0].Text
 		}
 		return c
@@ -98,9 +106,9 @@ func (g *group) endPremises(m, base *model) []analyze.Premise {
 		return []analyze.Premise{g.assumedEnd(m, base)}
 	case b.Ceiling.IsProven():
 		doubt := fmt.Sprintf("%s may have up to %s more", m.name(), prose.Count(b.Last()-kept, "transaction"))
-		return []analyze.Premise{claim.Unknown(doubt, m.positionEvidence()...)}
+		return []analyze.Premise{claim.Unknown(doubt, m.positionEvidence()...).EndedBy(recoverPosition(m))}
 	}
-	return []analyze.Premise{claim.Unknown(m.name()+" may be ahead", m.positionEvidence()...)}
+	return []analyze.Premise{claim.Unknown(m.name()+" may be ahead", m.positionEvidence()...).EndedBy(recoverPosition(m))}
 }
 
 // assumedEnd is the premise about a damaged node that has no ceiling. One seqno serves for all such nodes.
@@ -110,7 +118,7 @@ func (g *group) assumedEnd(m, base *model) analyze.Premise {
 		last = max(last, o.lastLoggedSeqno())
 	}
 	predicate := fmt.Sprintf("committed nothing after %s (the damaged files show nothing later)", prose.Seqno(last))
-	return analyze.InHistory.Of(m.name()).AssumedOfSubject(predicate, m.positionEvidence()...)
+	return analyze.InHistory.Of(m.name()).AssumedOfSubject(predicate, m.positionEvidence()...).EndedBy(analyze.LookUpLastWrites)
 }
 
 // compareUnusable compares a directory that no plan continues from. It may have been taken for an

@@ -11,6 +11,8 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
+const provideOptions = "provide the option files with each directory"
+
 // durabilityPremises say whether the nodes that ran last may have acknowledged commits that no disk has.
 func (g *group) durabilityPremises(base *model) []analyze.Premise {
 	claim := analyze.CommitsDurable.Of("")
@@ -32,7 +34,7 @@ func (g *group) durabilityPremises(base *model) []analyze.Premise {
 	switch {
 	case len(unconfigured) > 0 && slices.ContainsFunc(crashed, (*model).hasShortCache):
 		return append(premises, claim.Unsynced("innodb_flush_log_at_trx_commit was 1", "The files point to a power cut, and no option file was provided: "+
-			"unless innodb_flush_log_at_trx_commit was 1, about the last second of commits may be gone"))
+			"unless innodb_flush_log_at_trx_commit was 1, about the last second of commits may be gone").EndedBy(provideOptions))
 	case len(unconfigured) > 0:
 		return append(premises, claim.Standing("innodb_flush_log_at_trx_commit had its default of 1; no option file was provided"))
 	case slices.ContainsFunc(crashed, (*model).flushesLate):
@@ -54,7 +56,7 @@ func (g *group) runningDurabilityPremise(base *model) analyze.Premise {
 			return afterRestart(binlogPremise(exposed, "the last commits may have been rolled back"))
 		}
 		if hasRestarted && !base.hasOptions() {
-			return claim.Assumed("innodb_flush_log_at_trx_commit was 1 when the cluster crashed")
+			return claim.Assumed("innodb_flush_log_at_trx_commit was 1 when the cluster crashed").EndedBy(provideOptions)
 		}
 	}
 	return claim.Standing("no commit was lost before the running server on "+base.name()+" started", base.serverEvidence()...)

@@ -12,6 +12,8 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
+const copyAgain = "provide the present directory of each member, copied after its server has stopped"
+
 // premises returns what every plan that continues from base rests on, apart from the comparisons of the nodes.
 func (g *group) premises(base *model) []analyze.Premise {
 	return slices.Concat(g.membersPremises(base), g.outsideWritesPremises(base), g.durabilityPremises(base), []analyze.Premise{base.filesPremise()})
@@ -25,15 +27,16 @@ func (g *group) membersPremises(base *model) []analyze.Premise {
 	}
 	var premises []analyze.Premise
 	if restored := g.restoredMembers(); len(restored) > 0 && len(g.up) == 0 {
-		premises = append(premises, analyze.LatestState.Of("").Unknown(prose.Join(peerNames(restored))+" may have been ahead; "+g.whyOutdated(restored)))
+		doubt := prose.Join(peerNames(restored)) + " may have been ahead; " + g.whyOutdated(restored)
+		premises = append(premises, analyze.LatestState.Of("").Unknown(doubt).EndedBy(copyAgain))
 	} else if suspects := g.suspectedCopies(base); len(suspects) > 0 && len(g.up) == 0 {
 		premises = append(premises, analyze.LatestState.Of("").Unknown(fmt.Sprintf(
-			"%s did not leave the cluster last, and the directory of %s may be an older backup", base.name(), strings.Join(names(suspects), " or "))))
+			"%s did not leave the cluster last, and the directory of %s may be an older backup", base.name(), strings.Join(names(suspects), " or "))).EndedBy(copyAgain))
 	}
 	view := g.newestView()
 	switch why := g.unseen(); {
 	case why != "":
-		return append(premises, claim.Unknown(why))
+		return append(premises, claim.Unknown(why).EndedBy(analyze.LookUpLastWrites))
 	case g.verdict.Provisional:
 		missing := g.verdict.Missing
 		return append(premises, claim.Unknown(prose.Join(missing)+prose.Verb(len(missing), " was", " were")+" not provided").InGeneral())
@@ -47,7 +50,7 @@ func (g *group) membersPremises(base *model) []analyze.Premise {
 	case base.clean() && base.State != nil && base.State.SafeToBootstrap:
 		return append(premises, claim.Shown(base.name()+" left the cluster last", base.at(base.State.SafeField.Span, "safe_to_bootstrap: 1")))
 	}
-	return append(premises, claim.Assumed(recovery.NoOthers))
+	return append(premises, claim.Assumed(recovery.NoOthers).EndedBy("provide the other members, or an error log that names them"))
 }
 
 // whyOutdated explains why the directories of members end before what their peers saw of them.
@@ -75,15 +78,15 @@ func (g *group) outsideWritesPremises(base *model) []analyze.Premise {
 		switch {
 		case m.Condition.usable() && m.switchedOff() && !m.hasLoggedRunsWithoutGalera() && !m.isUp():
 			premises = append(premises, claim.Unknown(m.name()+" may have written without replication: wsrep_on is off in its option file, "+
-				"and no error log covers that time", m.at(m.Layout.Server.WsrepOn.At, "wsrep_on")...))
+				"and no error log covers that time", m.at(m.Layout.Server.WsrepOn.At, "wsrep_on")...).EndedBy(compareRows))
 		case m == base:
 		case m.Log.Upgraded != nil && m.Condition.usable(): // mysql_upgrade_info shows an upgrade, and not that nothing else wrote
 			premises = append(premises, claim.Assumed("no application wrote to "+m.name()+" while it was upgraded without Galera",
-				m.at(m.Log.Upgraded.Span, m.Log.Upgraded.Quote)...))
+				m.at(m.Log.Upgraded.Span, m.Log.Upgraded.Quote)...).EndedBy(compareRows))
 		}
 		if m != base && m.mayBeVotedOut() {
 			premises = append(premises, claim.Assumed(fmt.Sprintf("%s has no rows that %s lacks (%s)", m.name(), base.name(), m.voteEvidence().clause()),
-				m.stateEvidence()...))
+				m.stateEvidence()...).EndedBy(compareRows))
 		}
 	}
 	return premises

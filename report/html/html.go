@@ -80,7 +80,7 @@ func words() template.FuncMap {
 		"chart": chart, "axis": axis, "meaning": meaning, "characters": characters,
 		"tally": phrase.Tally, "topics": phrase.Topics, "severity": phrase.Severity, "place": phrase.Place,
 		"loss": phrase.Loss, "works": phrase.Steps, "steps": steps, "answered": phrase.IsAnswered,
-		"basis": phrase.Basis, "basisTitle": func() string { return phrase.BasisTitle }, "premise": phrase.Premise,
+		"basis": phrase.Basis, "basisTitle": func() string { return phrase.BasisTitle }, "premise": phrase.Premise, "remedy": phrase.Remedy,
 		"extracts": phrase.Extracts, "hasDigests": hasDigests,
 		"server": phrase.Server, "start": phrase.Start, "because": phrase.Because, "outcome": phrase.Outcome,
 		"changes": phrase.Changes, "others": phrase.Others, "facts": newFacts,

@@ -78,7 +78,7 @@ func (p *page) basis(c *analyze.Cluster) {
 // answer writes what to do, what is lost, and what never to do.
 func (p *page) answer(c *analyze.Cluster) {
 	a := &c.Answer
-	p.line("**" + text(p.labels.In(phrase.Headline(a))) + "** " + text(phrase.Losses(a)))
+	p.line("**" + text(p.labels.In(phrase.Headline(a))) + "** " + text(strings.TrimSpace(phrase.Losses(a)+" "+phrase.Remedy(c))))
 	for _, sentence := range phrase.ObjectLosses(c, true) {
 		p.item(0, text(sentence))
 	}

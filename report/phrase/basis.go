@@ -25,7 +25,16 @@ func Premise(p analyze.Premise) string {
 	if p.Support == analyze.Contradicted && p.Subject != "" && !strings.HasPrefix(text, p.Subject+" ") {
 		text = p.Subject + ": " + text
 	}
-	return text + prose.If(p.Risk != "", ". %s", p.Risk)
+	return text + prose.If(p.Risk != "", ". %s", p.Risk) + prose.If(p.Remedy != "", ". To settle it, %s", p.Remedy)
+}
+
+// Remedy returns the sentence on how to end the doubt or the condition of an answer, "" if it has none or the headline is about that.
+func Remedy(c *analyze.Cluster) string {
+	remedy := Basis(c).Remedy()
+	if remedy == "" || News(&c.Answer) != Doubtful {
+		return ""
+	}
+	return "To settle it, " + remedy + "."
 }
 
 // PremisePlaces names the files that a premise rests on, each once.

@@ -21,8 +21,8 @@ const (
 )
 
 // answer writes what to do, what is lost, and what never to do: the words that no
-// page leaves out.
-func (p *page) answer(c *analyze.Cluster) {
+// page leaves out. With room, it adds the way to end a doubt.
+func (p *page) answer(c *analyze.Cluster, hasRoom bool) {
 	a := &c.Answer
 	color := map[phrase.Mood]style{phrase.Good: advice, phrase.Doubtful: yellow, phrase.Trap: alarm}[phrase.News(a)]
 	p.para(body, color, phrase.Headline(a))
@@ -30,6 +30,9 @@ func (p *page) answer(c *analyze.Cluster) {
 		p.para(body, color, losses)
 	}
 	p.objectLosses(c)
+	if remedy := phrase.Remedy(c); remedy != "" && hasRoom {
+		p.para(body, plain, remedy)
+	}
 	for _, row := range phrase.AnswerRestoreRows(c) {
 		p.entry(body, piece{bold, row.Kind}, len("left out")+2, plain, row.Text)
 	}

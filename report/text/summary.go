@@ -20,6 +20,7 @@ const (
 	withEverything density = iota
 	withoutWarnings
 	withoutForecasts // what a start fails with if nothing is done
+	withoutRemedy
 	withoutRepairOffer
 	withFewBlankLines
 	withoutBlankLines
@@ -87,7 +88,7 @@ func (p *page) laidOut(c *analyze.Cluster, title string, l layout) {
 	verdict := func() {
 		p.para(0, dim, title)
 		p.blank()
-		p.answer(c)
+		p.answer(c, l.density < withoutRemedy)
 	}
 	if !l.endsInVerdict {
 		verdict()

@@ -89,7 +89,7 @@ func (p *page) overview(clusters []analyze.Cluster) {
 // the timeline fill what remains of the screen.
 func (p *page) brief(c *analyze.Cluster) {
 	const end = screen - more
-	p.answer(c)
+	p.answer(c, true)
 	p.startEvidence(c)
 	p.errorTitles(c)
 	p.blank()
@@ -122,7 +122,7 @@ func (p *page) incident(c *analyze.Cluster) {
 
 // full writes all that the report has on a cluster.
 func (p *page) full(c *analyze.Cluster) {
-	p.answer(c)
+	p.answer(c, true)
 	p.startEvidence(c)
 	p.way(c)
 	if c.Verdict.Reason != "" {

@@ -100,7 +100,7 @@ func (a *account) apply(c cluster, n *Node, p check.Problem) outcome {
 			return resolved
 		}
 		doubt := cmp.Or(p.Impact.LossUnknown, n.Name+" may have been ahead")
-		a.premises = append(a.premises, analyze.InHistory.Of(n.Name).Unknown(doubt, p.Evidence...))
+		a.premises = append(a.premises, analyze.InHistory.Of(n.Name).Unknown(doubt, p.Evidence...).EndedBy(p.Doubt(n.Name).Remedy))
 		return disclosed
 	}
 	catchesUp := n.Name != c.Base && (isRestored || p.Impact.Harmless != "")

@@ -1,0 +1,177 @@
+package galera
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+)
+
+// comparing are the options of a command that compares rows. The nodes of these tests have their digests already, as in a bundle.
+var comparing = analyze.Options{Rows: analyze.RowReader{Digests: func(*analyze.Node) *analyze.RowDigests { return nil }}}
+
+func rowsOf(sum uint64) func(*model) {
+	return func(m *model) {
+		m.Digests = &analyze.RowDigests{Tables: map[string]analyze.TableDigest{"t/a.ibd": {Columns: 1, Rows: 5, Sum: sum}}, Definitions: 1, IsComplete: true}
+	}
+}
+
+// stoppedInTurn returns two nodes that differ by one view change.
+func stoppedInTurn(t *testing.T) []maker {
+	common := slices.Concat(members("n1", "n2"), writes("common", 10))
+	return []maker{node(t, "n1", 1, common).with(nodeNamed("n1")), node(t, "n2", 1, common, members("n2")).state(historyA, 12, true).with(nodeNamed("n2"))}
+}
+
+func TestRowsAtOnePosition(t *testing.T) {
+	judge := func(changes ...func(*model)) analyze.Cluster {
+		nodes := stoppedInTurn(t)
+		if len(changes) > 0 {
+			rowsOf(7)(nodes[0].model)
+		}
+		for _, change := range changes {
+			change(nodes[1].model)
+		}
+		return judged(t, comparing, nodes...)[0]
+	}
+
+	unread := judge()
+	assert.True(t, unread.Verdict.Decided)
+	assert.Contains(t, unread.Nodes[0].Lacks, "same position")
+	assert.Contains(t, unread.Nodes[0].Lacks, "diff --tables")
+
+	equal := judge(rowsOf(7))
+	assert.True(t, equal.Verdict.Decided)
+	assert.Contains(t, equal.Nodes[0].Lacks, "same data")
+	assert.Equal(t, analyze.FateKept, equal.Plans[0].FateOf("n1"))
+
+	different := judge(rowsOf(8))
+	assert.False(t, different.Verdict.Decided)
+	assert.Contains(t, findingIDs(different, ""), "LWG015")
+	require.GreaterOrEqual(t, len(different.Plans), 2)
+	for _, p := range different.Plans {
+		assert.NotEmpty(t, p.Loses, p.ID)
+		assert.Len(t, p.Proof.Kept, 1, "no node joins by IST")
+	}
+
+	rolling := judge(rowsOf(8), func(m *model) { m.Digests.Tables["t/a.ibd"] = analyze.TableDigest{Columns: 2, Rows: 5, Sum: 8} })
+	assert.True(t, rolling.Verdict.Decided, "other columns are a rolling schema upgrade")
+	assert.NotContains(t, rolling.Nodes[0].Lacks, "same data")
+
+	partial := judge(rowsOf(7), func(m *model) { m.Digests.IsComplete = false })
+	assert.NotContains(t, partial.Nodes[0].Lacks, "same data")
+}
+
+func TestRowsOfANodeThatIsBehindAccuseNoOne(t *testing.T) {
+	common := slices.Concat(members("n1", "n2"), writes("common", 10))
+	behind := node(t, "n1", 1, common).with(nodeNamed("n1")).with(rowsOf(7))
+	ahead := node(t, "n2", 1, common, members("n2"), writes("later", 3)).with(nodeNamed("n2")).with(rowsOf(8))
+
+	assert.Equal(t, "n2", judged(t, comparing, behind, ahead)[0].Verdict.Recommended)
+}
+
+func TestEqualDataEndsTheChoiceBetweenTwoUUIDs(t *testing.T) {
+	judge := func(o analyze.Options, changes ...func(*model)) analyze.Cluster {
+		renewed := node(t, "n3", 1, members("n3")).cache(historyB, 1, members("n3")).state(historyB, 1, true).with(nodeNamed("n3")).with(rowsOf(7))
+		renewed.Engine.UUID = uuid(t, historyB)
+		for _, change := range changes {
+			change(renewed.model)
+		}
+		nodes := stoppedInTurn(t)
+		return judged(t, o, nodes[0].with(rowsOf(7)), nodes[1].with(rowsOf(7)), renewed)[0]
+	}
+
+	c := judge(comparing)
+	require.Equal(t, "n2", c.Verdict.Recommended, "the larger side stays")
+	assert.Contains(t, findingIDs(c, "n3"), "LWG201")
+	assert.Equal(t, analyze.FateEmptied, c.Plans[0].FateOf("n3"))
+	assert.True(t, recovery.LossesOf(&c, &c.Plans[0]).Known)
+	assert.Empty(t, c.Plans[0].Loses)
+
+	chosen := comparing
+	chosen.Choose = "n3"
+	c = judge(chosen)
+	assert.Equal(t, "n3", c.Plans[0].Base)
+	assert.Empty(t, c.Plans[0].Loses)
+
+	for name, change := range map[string]func(*model){
+		"other rows":          rowsOf(8),
+		"other accounts":      func(m *model) { m.Digests.Definitions = 2 },
+		"an unread table":     func(m *model) { m.Digests.IsComplete = false },
+		"no digests":          func(m *model) { m.Digests = nil },
+		"unknown definitions": func(m *model) { m.Digests.Definitions = 0 },
+	} {
+		assert.False(t, judge(comparing, change).Verdict.Decided, name)
+	}
+	assert.False(t, judge(analyze.Options{}).Verdict.Decided, "a command that compares no rows")
+}
+
+func TestATwinWithAMissingPeerDoesNotGiveWay(t *testing.T) {
+	old := node(t, "n1", 1, members("n1", "n9"), writes("common", 10)).with(nodeNamed("n1")).with(rowsOf(7))
+	renewed := node(t, "n2", 1, members("n2")).cache(historyB, 1, members("n2")).state(historyB, 1, true).with(nodeNamed("n2")).with(rowsOf(7))
+	renewed.Engine.UUID = uuid(t, historyB)
+
+	assert.Equal(t, []string{"n9"}, judged(t, comparing, old, renewed)[0].Verdict.Missing)
+}
+
+// wrapped returns a stopped node without a name, whose cache has no view left, and whose tables have this one.
+func wrapped(t *testing.T, name string, end int64, seqno uint64, view ...string) maker {
+	source := node(t, "source", int64(seqno), members(view...))
+	m := node(t, name, end-2, writes("last", 3))
+	m.Recorded = &source.Sightings[0]
+	return m
+}
+
+func TestMembersComeFromTheTables(t *testing.T) {
+	missing := func(nodes ...maker) []string { return judged(t, analyze.Options{}, nodes...)[0].Verdict.Missing }
+
+	assert.Equal(t, []string{"db2", "db3"}, missing(wrapped(t, "db1", 90, 40, "db1", "db2", "db3")))
+	assert.Empty(t, missing(wrapped(t, "a", 90, 40, "db1", "db2"), wrapped(t, "b", 90, 40, "db1", "db2")), "both directories ended in that view")
+
+	earlier := wrapped(t, "a", 50, 30, "db1", "db2", "db3").crashed(50)
+	assert.Equal(t, []string{"db3"}, missing(earlier, wrapped(t, "db2", 90, 51, "db2", "db3")), "a directory of an earlier view is no member of this one")
+
+	foreign := wrapped(t, "db1", 90, 40, "db1", "db2")
+	foreign.Recorded.UUID = uuid(t, historyB)
+	assert.Empty(t, missing(foreign), "the view of another history")
+}
+
+func TestARecordedViewProvesNoForkWithALaterMember(t *testing.T) {
+	stopped := wrapped(t, "db1", 50, 30, "db1", "db2")
+	joinedLater := wrapped(t, "db3", 900, 800, "db3").state(historyA, 900, true)
+
+	assert.Equal(t, "db3", judged(t, analyze.Options{}, stopped, joinedLater)[0].Verdict.Recommended)
+}
+
+func TestRecordedView(t *testing.T) {
+	cluster := analyze.Row{"cluster_uuid": historyA, "view_seqno": "40"}
+	member := analyze.Row{"cluster_uuid": historyA, "node_uuid": historyB, "node_name": "db1", "node_incoming_address": "AUTO"}
+
+	view := recordedView(cluster, []analyze.Row{member}, "file")
+	require.NotNil(t, view)
+	assert.EqualValues(t, 40, view.Seqno)
+	assert.Equal(t, []ondisk.Peer{{UUID: uuid(t, historyB), Name: "db1", Address: "AUTO"}}, view.Members)
+
+	assert.Nil(t, recordedView(cluster, nil, "file"))
+	assert.Nil(t, recordedView(analyze.Row{"cluster_uuid": historyA, "view_seqno": "-1"}, []analyze.Row{member}, "file"))
+	assert.Nil(t, recordedView(analyze.Row{"cluster_uuid": historyB, "view_seqno": "40"}, []analyze.Row{member}, "file"))
+}
+
+func TestAnEarlierLossIsStatedApart(t *testing.T) {
+	c := judged(t, analyze.Options{}, erasedBySST(t)...)[0]
+	loses := recovery.LossesOf(&c, &c.Plans[0])
+
+	assert.False(t, loses.Known, "the older keys cover the past too")
+	assert.Equal(t, analyze.LossUnstated, loses.Kind)
+	assert.Contains(t, loses.Discards, "nothing")
+	assert.Contains(t, loses.Earlier, "n2")
+	assert.Contains(t, c.Plans[0].Basis.Remedy(), "LWG200")
+
+	plain := judged(t, analyze.Options{}, stoppedInTurn(t)...)[0]
+	assert.Equal(t, analyze.Losses{Known: true, Kind: analyze.LosesNothing, Text: "nothing is lost"}, recovery.LossesOf(&plain, &plain.Plans[0]))
+	assert.Empty(t, plain.Plans[0].Basis.Remedy())
+}
