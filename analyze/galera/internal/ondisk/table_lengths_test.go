@@ -55,7 +55,7 @@ func TestTruncatedParts(t *testing.T) {
 				dir[file], m.Sizes[file] = &fstest.MapFile{Data: data}, int64(len(data))
 			}
 			m.FS = dir
-			_, err := m.findTruncatedParts(!tt.crashed)
+			_, err := m.findTruncatedParts(&innodb.Recovery{}, !tt.crashed)
 			require.NoError(t, err)
 			if tt.want == "" {
 				assert.Empty(t, m.Tables.Parts)
