@@ -95,7 +95,7 @@ func checkLag(g *group) (found check.Problems) {
 		by := ""
 		a, okA := w.sum()
 		b, okB := m.sum()
-		if okA && okB && a > b {
+		if okA && okB && a > b && !hasReplacedTable(m, w) {
 			by = fmt.Sprintf(" %s is missing %s.", m.name(), prose.Count(a-b, "transaction"))
 		}
 		found = append(found, check.New("LWM027", m.name(), append(m.tables(), w.tables()...),

@@ -83,7 +83,7 @@ func (g *group) behind() (last *member, lacks int64) {
 	}
 	most, _ := g.maxima[0].sum()
 	for _, m := range g.asking() {
-		if have, ok := m.sum(); ok && m.Counts && most-have > lacks {
+		if have, ok := m.sum(); ok && m.Counts && !hasReplacedTable(m, g.maxima[0]) && most-have > lacks {
 			last, lacks = m, most-have
 		}
 	}

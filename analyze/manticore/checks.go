@@ -19,6 +19,7 @@ var hostChecks = []check.Node[*ranking, *member]{
 	ifKnownFormat(ifStopped(checkUnlistedLogs)),
 	ifKnownFormat(checkTables),
 	ifKnownFormat(checkTableFiles),
+	ifKnownFormat(checkUnlistedChunks),
 	ifStopped(checkPlainTables),
 	ifKnownFormat(checkHiddenTransactions),
 	ifKnownFormat(checkRefusedTables),

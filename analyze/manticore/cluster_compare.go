@@ -85,6 +85,7 @@ func (c *comparison) compare(a, b *member) relation {
 		ta, okA := a.tid(name)
 		tb, okB := b.tid(name)
 		switch {
+		case okA && okB && mayBeReplaced(a, b, name):
 		case okA && okB && ta != tb:
 			note(cmp.Compare(ta, tb), "table %s at TID %s versus %s", name, prose.Number(ta), prose.Number(tb))
 		case okA && okB:
@@ -103,10 +104,12 @@ func (c *comparison) compare(a, b *member) relation {
 		r.Diverged = true
 	case up || down:
 		r.Order, r.OK = rank.Int(up)-rank.Int(down), true
-		if o, ok := seqnoOrder(a, b, true); ok && o == -r.Order {
-			// Two clean stops, and the seqnos say the opposite of the tables.
+		// Shared memory can be ahead of the tables, but not of an ALTER CLUSTER.
+		x, okA := a.exact(!epochs)
+		y, okB := b.exact(!epochs)
+		if okA && okB && cmp.Compare(x, y) == -r.Order {
 			r.Order, r.OK, r.Diverged = 0, false, true
-			r.Why = append(r.Why, fmt.Sprintf("%s versus %s indicates the opposite", prose.Seqno(a.State.Seqno), prose.Seqno(b.State.Seqno)))
+			r.Why = append(r.Why, fmt.Sprintf("%s versus %s indicates the opposite", prose.Seqno(x), prose.Seqno(y)))
 		}
 	default:
 		order, ok := seqnoOrder(a, b, !unknown && r.Truncate == "")

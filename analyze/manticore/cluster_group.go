@@ -209,7 +209,7 @@ func members(parts []*part, chosen string) []*member {
 	for _, p := range parts {
 		m := &member{part: p, standing: standings[p], Tables: tables, UUID: p.uuid(), Start: p.Host.start(p)}
 		if p.Entry != nil {
-			m.Tables = slices.Concat(p.Entry.Tables, p.droppedTables(parts))
+			m.Tables = slices.Concat(p.Stored, p.droppedTables(parts))
 		}
 		if m.UUID == "" && m.Counts {
 			m.UUID = history
@@ -254,9 +254,7 @@ func allTables(parts []*part, named bool) []string {
 	hosts := map[string]int{}
 	var out []string
 	for _, p := range parts {
-		if p.Entry != nil {
-			out = union(out, p.Entry.Tables)
-		}
+		out = union(out, p.Stored)
 		for name := range p.Host.Tables {
 			hosts[name]++
 		}

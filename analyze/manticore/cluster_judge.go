@@ -288,7 +288,11 @@ func (k *ranking) absent(counts func(address string) bool) []string {
 	case nameless == 0:
 		return lists
 	default: // some of them are given, and no file tells which
-		return append([]string{"one of " + prose.Join(lists)}, slices.Repeat([]string{"another one"}, n-1)...)
+		out := []string{"one of " + prose.Join(lists), "a second one", "a third one"}
+		for len(out) < n {
+			out = append(out, fmt.Sprintf("number %d", len(out)+1))
+		}
+		return out[:n]
 	}
 }
 

@@ -1,6 +1,7 @@
 package manticore
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -9,24 +10,39 @@ import (
 
 // A component is the running members whose last Primary Component is the same.
 //
-// searchd does not log that it has lost quorum. But the provider rewrites gvwstate.dat for each new
+// searchd does not log that it has lost quorum, so a collection asks it. Without that reply: the provider rewrites gvwstate.dat for each new
 // Primary Component, so a file that still lists a stopped majority shows that none has formed.
 type component struct {
 	members   []*member
-	hasQuorum bool // unless the network separates the members, which no file shows
+	hasQuorum bool // by the files: unless the network separates the members
 }
 
 // components returns the components of the running members, those with a quorum first.
 func (g *group) components() (out []component) {
 	up := lists.Where(g.counted(), (*member).isUp)
-	together := func(a, b *member) bool { return a == b || runTogether(a.part, b.part) }
+	together := func(a, b *member) bool { return a == b || runTogether(a.part, b.part) && !replyApart(a, b) }
 	for _, members := range rank.Group(up, together) {
 		view := members[0].View
 		notProvided := min(g.strangers(members[0]), len(g.verdict.Missing))
-		out = append(out, component{members, view == nil || 2*(len(members)+notProvided) > len(view.Members)})
+		c := component{members, view == nil || 2*(len(members)+notProvided) > len(view.Members)}
+		if status := c.status(); status != "" {
+			c.hasQuorum = status == statusPrimary
+		}
+		out = append(out, c)
 	}
 	slices.SortStableFunc(out, func(a, b component) int { return rank.Int(b.hasQuorum) - rank.Int(a.hasQuorum) })
 	return out
+}
+
+// replyApart reports whether two running servers answer that they are in different components.
+func replyApart(a, b *member) bool {
+	x, y := a.replied("status"), b.replied("status")
+	return x != "" && y != "" && (x != y || x == statusNonPrimary && a.replied("nodes_view") != b.replied("nodes_view"))
+}
+
+// status returns what the servers of a component answered, "" if none was asked.
+func (c component) status() string {
+	return cmp.Or(lists.Map(c.members, func(m *member) string { return m.replied("status") })...)
 }
 
 // componentOf returns the component of a member. It has no members if the node is not running.
@@ -57,5 +73,5 @@ func (r *roster) isRunning() bool { return slices.ContainsFunc(r.counted(), (*me
 
 // isInStep reports whether two members replicate to each other, so that their copies differ only by when they were read.
 func (g *group) isInStep(a, b *member) bool {
-	return runTogether(a.part, b.part) && g.relate(a, b).Fork == nil && g.componentOf(a).hasQuorum
+	return runTogether(a.part, b.part) && !replyApart(a, b) && g.relate(a, b).Fork == nil && g.componentOf(a).hasQuorum
 }

@@ -9,9 +9,6 @@ import (
 	"github.com/lastwrite/lastwrite/parse/manticore"
 )
 
-// logTime is how searchd writes the time of a line, in the zone of its host.
-const logTime = "Mon Jan _2 15:04:05.000 2006"
-
 // A told is a line of searchd.log, by its beginning, and what it tells.
 type told struct{ line, event, text string }
 

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/manticore"
@@ -110,6 +109,12 @@ func (p *part) isUp() bool {
 	if p.Dir == "" && len(p.Host.Parts) == 0 { // the server has no cluster
 		return p.Host.Node.Observed.IsUp()
 	}
+	switch p.replied("status") {
+	case statusPrimary, statusNonPrimary:
+		return p.Host.Node.Observed.IsUp()
+	case statusClosed:
+		return false
+	}
 	isOpen := p.View != nil || p.crashed() // with pc.recovery off there is no gvwstate.dat
 	return p.Host.Node.Observed.IsUp() && p.Entry != nil && isOpen && !p.failedToJoin()
 }
@@ -170,28 +175,4 @@ func (h *host) refusal(table string) (message string) {
 		return strings.HasPrefix(message, "table '"+table+"': ") && strings.HasSuffix(message, "NOT SERVING")
 	})
 	return prose.Either(isRefused, message, "")
-}
-
-// unexplainedCount returns the warning with which the last start corrected a document count, "" if it logged none. Deletions before
-// a crash cause it too. It is ignored while the tables are as that start found them, because their Census then tells more.
-func (p *part) unexplainedCount() (warning string) {
-	h := p.Host
-	isExplained := func(name string) bool {
-		t := h.Tables[name]
-		replay, wasReplayed := h.LastReplay[name]
-		switch c := t.Census; {
-		case c == nil, c.IsUncertain, c.Missing+c.Surplus > 0, c.Rewind != t.Rewind:
-			return false
-		case wasReplayed:
-			return len(t.Logs) > 0 && t.Meta.TID == replay.from
-		}
-		return t.Meta.TID == 0 || !h.hasBlankRAM(t)
-	}
-	tables := h.tablesWhere(h.tableNames(), (*table).hasChunks)
-	isUnchanged := len(h.LastReplay) > 0 && len(lists.Where(tables, isExplained)) == len(tables)
-	isLogged := h.lastRunLogged(func(line string) bool {
-		warning = line
-		return strings.HasPrefix(line, "WARNING: Detected wrong count")
-	})
-	return prose.Either(isLogged && !isUnchanged && !p.tookSST(), warning, "")
 }

@@ -58,6 +58,8 @@ type host struct {
 	Replay      replay
 	LastReplay  map[string]loggedReplay // by table; nil if searchd.log does not have the last start
 	SkippedDups []manticore.Cluster
+
+	SkippedAtStart int64 // logged transactions that the last start did not replay
 }
 
 // A table is the forecast for one real-time or percolate table.
@@ -256,6 +258,11 @@ func (h *host) addTable(name, base string) {
 	h.Tables[name] = t
 }
 
+// hasNoFiles reports whether manticore.json has all there is of a table.
+func hasNoFiles(t manticore.Table) bool {
+	return t.Type == "distributed" || t.Type == "template" || t.Type == "shard"
+}
+
 func (h *host) findTables() {
 	h.Tables = map[string]*table{}
 	if h.IsPlain {
@@ -264,7 +271,7 @@ func (h *host) findTables() {
 	}
 	if h.Salvage != nil {
 		for _, x := range h.Salvage.Tables {
-			if _, twice := h.Tables[x.Name]; twice || x.Type == "distributed" || x.Type == "template" || x.Type == "shard" {
+			if _, twice := h.Tables[x.Name]; twice || hasNoFiles(x) {
 				continue
 			}
 			base := ""

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/manticore"
 )
@@ -16,8 +17,9 @@ type part struct {
 	Host    *host
 	Entry   *manticore.Cluster // nil for an orphan
 	Name    string
-	Dir     string // of grastate.dat, below the host root; "" if it is outside or missing
-	Outside bool   // the path leads out of the copy
+	Stored  []string // the tables of Entry, without those that have no files
+	Dir     string   // of grastate.dat, below the host root; "" if it is outside or missing
+	Outside bool     // the path leads out of the copy
 	State   *galera.StateFile
 	View    *galera.ViewFile
 	Cache   *cache
@@ -76,7 +78,7 @@ func (h *host) findClusters() {
 				h.SkippedDups = append(h.SkippedDups, *c)
 				continue
 			}
-			p := &part{Host: h, Entry: c, Name: c.Name}
+			p := &part{Host: h, Entry: c, Name: c.Name, Stored: h.storedTables(c)}
 			p.Dir, p.Outside = h.clusterDir(c.Path)
 			h.fill(p)
 			used[p.Dir] = true
@@ -96,6 +98,15 @@ func (h *host) findClusters() {
 		h.fill(p)
 		h.Orphans = append(h.Orphans, p)
 	}
+}
+
+// storedTables leaves out the distributed tables of a cluster, which have neither documents nor a TID.
+func (h *host) storedTables(c *manticore.Cluster) []string {
+	stored := slices.Clone(c.Tables)
+	for _, t := range lists.Where(h.Salvage.Tables, hasNoFiles) {
+		stored = slices.DeleteFunc(stored, func(name string) bool { return name == t.Name })
+	}
+	return stored
 }
 
 // clusterDir is the directory of a cluster: data_dir and the path of its entry

@@ -3,9 +3,12 @@ package manticore
 import (
 	"path"
 	"slices"
+	"strings"
+	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/parse/manticore"
 )
 
 // observeServers corrects the forecasts of the hosts whose servers run: what counts there is what they serve.
@@ -74,3 +77,36 @@ func (h *host) supersededLogs(name string) []tableLog {
 	}
 	return nil
 }
+
+// The values of a cluster's status variable.
+const (
+	statusPrimary    = "primary"
+	statusNonPrimary = "non-primary"
+	statusClosed     = "recovery-required"
+)
+
+// replied returns what the running server answered for a status variable of the cluster, "" if it was not asked.
+func (p *part) replied(variable string) string {
+	seen := &p.Host.Node.Observed
+	if !seen.Running || seen.Facts == nil || seen.Facts.Reply == nil || p.Entry == nil {
+		return ""
+	}
+	return seen.Facts.Reply.Values["cluster_"+p.Name+"_"+variable]
+}
+
+// keptPower reports whether the host has not been rebooted since before the server's previous run.
+func (h *host) keptPower() bool {
+	facts := h.Node.Observed.Facts
+	if facts == nil || facts.Booted.IsZero() || h.Journal == nil {
+		return false
+	}
+	starts := lists.Where(h.Journal.Lines, func(l manticore.LogLine) bool { return strings.HasPrefix(l.Text, "starting daemon version") })
+	if len(starts) < 2 {
+		return false
+	}
+	previous, err := time.Parse(logTime, starts[len(starts)-2].Time)
+	return err == nil && previous.After(facts.Booted)
+}
+
+// logTime is how searchd writes the time of a line, in the zone of its host.
+const logTime = "Mon Jan _2 15:04:05.000 2006"

@@ -186,15 +186,22 @@ func (h *host) findLastReplay() {
 		switch {
 		case strings.HasPrefix(l.Text, "starting daemon version"):
 			h.LastReplay = map[string]loggedReplay{}
+			h.SkippedAtStart = 0
+		case strings.HasPrefix(l.Text, "binlog: replay stats: "): // it counts the skipped commits too
+			var commits int64
+			_, _ = fmt.Sscanf(l.Text, "binlog: replay stats: %d", &commits)
+			h.SkippedAtStart += commits
 		case strings.HasPrefix(l.Text, "binlog: replaying log "):
 			file = path.Base(l.Text)
 		case match != nil && h.LastReplay != nil:
 			r, isKnown := h.LastReplay[match[1]]
+			from, _ := strconv.ParseInt(match[2], 10, 64)
 			if !isKnown {
-				r.from, _ = strconv.ParseInt(match[2], 10, 64)
+				r.from = from
 				r.files = map[string]int64{}
 			}
 			r.files[file], _ = strconv.ParseInt(match[3], 10, 64)
+			h.SkippedAtStart -= max(0, r.files[file]-from)
 			r.last = max(r.last, r.files[file])
 			h.LastReplay[match[1]] = r
 		}

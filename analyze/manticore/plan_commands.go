@@ -246,7 +246,7 @@ func (r *procedure) join(begun []*group, h *recovery.Host) (out []recovery.Actio
 	for _, g := range begun {
 		if slices.Contains(r.joining(g), h) {
 			in := primary(g)
-			in.Closed = "recovery-required"
+			in.Closed = statusClosed
 			out = append(out, recovery.Action{
 				Op: recovery.Join, Host: h, Text: askStatus(g), Expect: in, Later: true,
 				Why: "continue when this command prints primary. The loop restarts searchd if the join timed out",

@@ -108,10 +108,26 @@ func draftJoin(g *group, bases begin, neighbours []*group, force bool) (plan.Dra
 	kept := prose.Join(names(g.componentOf(bases[g]).members))
 	d.Never = []analyze.Command{{Why: fmt.Sprintf("stop or restart %s, or start any node with --new-cluster", kept)}}
 	d.Warnings = append(d.Warnings, stopWarnings(g, dirs)...)
+	if r.isIdle() {
+		d.Actions = nil
+		d.Title.Suffix = ""
+		d.SetIdleTitle(lists.Map(g.componentOf(bases[g]).members, func(m *member) *analyze.Node { return m.Host.Node }), g.verdict.Missing)
+		return d, d.IsFeasible()
+	}
 	if first := neighbours[0]; first != g && first.verdict.Decided && g.verdict.Decided {
 		d.Delegated = fmt.Sprintf("Follow the plan of cluster %s: it covers %s too", first.name, g.name)
 	}
 	return d, d.IsFeasible()
+}
+
+// isIdle reports whether each member of each cluster has answered that it is Primary together with the base, and has its tables.
+func (r *joinProcedure) isIdle() bool {
+	return !slices.ContainsFunc(r.groups, func(g *group) bool {
+		return slices.ContainsFunc(g.members, func(m *member) bool {
+			serves := m.replied("status") == statusPrimary && m.deniedTable() == ""
+			return m.Member != "no" && (!serves || m != r.begin[g] && !g.isInStep(m, r.begin[g]))
+		})
+	})
 }
 
 // stopWarnings names the serving nodes that a plan has to stop.
@@ -156,7 +172,8 @@ func (r *joinProcedure) checkPrimary(g *group) recovery.Action {
 
 // mayBePartitioned reports whether a component that has a quorum by its files may have lost it to the network.
 func (g *group) mayBePartitioned(m *member) bool {
-	return g.componentOf(m).hasQuorum && (m.View == nil || len(m.View.Members) > 1) && len(g.verdict.Missing) == 0
+	c := g.componentOf(m)
+	return c.hasQuorum && c.status() == "" && (m.View == nil || len(m.View.Members) > 1) && len(g.verdict.Missing) == 0
 }
 
 // forcePrimary follows the Manticore manual (Cluster recovery). The provider ignores pc.bootstrap on a Primary node.
@@ -187,10 +204,11 @@ func (r *joinProcedure) joins() (out []recovery.Action) {
 	}
 	for _, g := range r.groups {
 		for _, m := range r.cutOff(g) {
-			out = append(out, recovery.Action{
-				Op: recovery.Check, Host: r.on(m.Host), Text: askStatus(g), Expect: primary(g),
-				Why: "repair the network between this node and " + r.begin[g].name() + ". The node then rejoins by itself, and this command prints primary",
-			})
+			why := "repair the network between this node and " + r.begin[g].name() + ". The node then rejoins by itself, and this command prints primary"
+			if m.mayHaveFailedToJoin() {
+				why = "if this command prints " + statusClosed + " or nothing, restart searchd. If it prints non-primary, " + why
+			}
+			out = append(out, recovery.Action{Op: recovery.Check, Host: r.on(m.Host), Text: askStatus(g), Expect: primary(g), Why: why})
 		}
 	}
 	isShortened := func(g *group) bool {
@@ -207,6 +225,11 @@ func (r *joinProcedure) joins() (out []recovery.Action) {
 func (r *joinProcedure) cutOff(g *group) []*member {
 	joined := g.componentOf(r.begin[g]).members
 	return lists.Where(g.counted(), func(m *member) bool { return slices.Contains(r.running, m.Host) && !slices.Contains(joined, m) })
+}
+
+// mayHaveFailedToJoin reports whether only files say that a running server is in its cluster. They may be those of its previous run.
+func (m *member) mayHaveFailedToJoin() bool {
+	return m.replied("status") == "" && m.Host.LastReplay == nil
 }
 
 func (r *joinProcedure) title(g *group, force bool) (t plan.Title) {
@@ -229,7 +252,8 @@ func (r *joinProcedure) title(g *group, force bool) (t plan.Title) {
 		t.After = append(t.After, prose.Either(isRunning, "restart ", "start ")+prose.Join(stopped))
 	}
 	if cutOff := r.cutOff(g); len(cutOff) > 0 {
-		t.After = append(t.After, "repair the network to "+prose.Join(names(cutOff)))
+		verb := prose.Either(slices.ContainsFunc(cutOff, (*member).mayHaveFailedToJoin), "reconnect ", "repair the network to ")
+		t.After = append(t.After, verb+prose.Join(names(cutOff)))
 	}
 	switch left := lists.Where(g.members, func(m *member) bool { return m.Member != "no" && !slices.Contains(r.running, m.Host) }); {
 	case len(t.After) > 0:

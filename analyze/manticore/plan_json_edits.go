@@ -23,7 +23,7 @@ func setMember(c *manticore.Cluster, name string, at parse.Span, value any) edit
 func (d *directory) tablesOf(c *manticore.Cluster) []string {
 	for _, g := range d.groups {
 		if m := g.memberOn(d.host); m != nil && m.Entry == c {
-			return m.Tables
+			return slices.Concat(c.Tables, m.Tables[len(m.Stored):])
 		}
 	}
 	return c.Tables

@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 // askForRegistry asks for manticore.json where no host has it whole any more, as after a
@@ -32,7 +33,28 @@ func askToRestore(m *member) plan.Draft {
 	isDamaged := slices.ContainsFunc(m.Problems, func(p check.Problem) bool { return p.Severity == analyze.Error })
 	title := "The directory " + m.name() + " was written by manticore-backup" +
 		prose.Either(isDamaged, ", and is damaged. Look for another backup", ". Restore it into an empty data directory with manticore-backup --restore")
-	d := plan.Ask("restore-backup", title, "a backup lacks the writes that followed it")
+	var tasks []recovery.Action
+	if !isDamaged {
+		tasks = m.Host.restoreTasks()
+	}
+	d := plan.Ask("restore-backup", title, "a backup lacks the writes that followed it", tasks...)
 	d.Kind = analyze.Restore
 	return d
+}
+
+// restoreTasks follow manticoresearch-backup src/Lib/ManticoreBackup.php restore, which overwrites no file. It restores
+// the cluster's entry in manticore.json, but none of the state files.
+func (h *host) restoreTasks() []recovery.Action {
+	tasks := []string{
+		"Stop searchd. Move the content of the data directory aside, and manticore.conf too: the restore overwrites neither.",
+		"Run manticore-backup with --backup-dir=PARENT --restore=NAME, where PARENT/NAME is the backup.",
+		"Start searchd.",
+	}
+	if h.Salvage != nil && len(h.Salvage.Clusters) > 0 {
+		tasks[2] = "If a member of its cluster still serves, start searchd: it gets the newer tables from there. " +
+			"Otherwise collect this host for the bootstrap, without which searchd rejects writes."
+	}
+	return lists.Map(tasks, func(task string) recovery.Action {
+		return recovery.Action{Op: recovery.Run, Host: h.onHost(), Text: analyze.Task(task)}
+	})
 }

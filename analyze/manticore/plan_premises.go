@@ -7,6 +7,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
@@ -115,12 +116,13 @@ func (m *member) filesPremise() analyze.Premise {
 // written once a second, with 3 and the default of 2 it is written at once and synced once a second (src/binlog.cpp Binlog_c::Configure).
 func (g *group) durabilityPremise(base *member) analyze.Premise {
 	claim := analyze.CommitsDurable.Of("")
-	// Shared memory survives the server, but not its host.
-	exposed := lists.Where(g.counted(), func(m *member) bool { return !m.clean() && m.UUID == base.UUID && !g.remembers(m) })
-	hasNewHistory := slices.ContainsFunc(g.counted(), func(m *member) bool { return m.UUID != base.UUID })
-	haveAllCrashed := !slices.ContainsFunc(g.counted(), func(m *member) bool { return !m.Host.startedAfterCrash() })
+	exposed := lists.Where(g.counted(), func(m *member) bool {
+		// The others have applied all that a member acknowledged before they formed a view without it.
+		hasLeftEarlier := m.View != nil && base.View != nil && base.View.Seq > m.View.Seq && !base.View.Has(m.View.MyUUID) && !m.ledAlone()
+		return !m.clean() && m.UUID == base.UUID && !g.remembers(m) && !m.hasOutlivedCrash() && !hasLeftEarlier
+	})
 	switch {
-	case base.isUp() && base.Host.startedAfterCrash() && (hasNewHistory || haveAllCrashed):
+	case base.isUp() && g.cameBackUnchecked(base):
 		return flushPremise([]*member{base})
 	case base.isUp():
 		return claim.Standing("the running server on " + base.name() + " has all that it acknowledged")
@@ -128,6 +130,36 @@ func (g *group) durabilityPremise(base *member) analyze.Premise {
 		return claim.Shown("the last members were shut down, or their tables reach the position in shared memory", base.positionEvidence())
 	}
 	return flushPremise(exposed)
+}
+
+// hasOutlivedCrash reports whether the host of a member still has all that its server committed. Shared memory survives the server,
+// but not its host, and the page cache has each binlog record that was written.
+func (m *member) hasOutlivedCrash() bool {
+	return m.Memory != nil && m.Memory.UUID == m.UUID && m.writesEachCommit()
+}
+
+func (m *member) writesEachCommit() bool {
+	h := m.Host
+	return h.Conf != nil && h.binlogFlush() != "0" && !h.BinlogOff && len(h.tablesWhere(m.Tables, (*table).isUnlogged)) == 0
+}
+
+// cameBackUnchecked reports whether the running cluster follows a crash that may have cost commits, and nobody has attended to it.
+// Starts by themselves then create a new state UUID. A bootstrap that kept the UUID had the position from shared memory or from a person.
+func (g *group) cameBackUnchecked(base *member) bool {
+	h := base.Host
+	if !h.startedAfterCrash() || h.keptPower() && base.writesEachCommit() {
+		return false
+	}
+	if slices.ContainsFunc(g.counted(), func(m *member) bool { return m.UUID != base.UUID }) {
+		return true
+	}
+
+	// A history from before the last boot has survived it.
+	created, isDated := creationTime(base.UUID)
+	if facts := h.Node.Observed.Facts; facts != nil && isDated && created.Add(time.Duration(facts.UTCOffset)*time.Second).Before(facts.Booted) {
+		return false
+	}
+	return !slices.ContainsFunc(g.counted(), func(m *member) bool { return !m.Host.startedAfterCrash() || m.clean() })
 }
 
 // flushPremise says whether the settings of servers that crashed put each commit on a disk.

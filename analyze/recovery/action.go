@@ -71,6 +71,7 @@ type Action struct {
 	Dir     string     // Run: the directory in which they run, "" for that of the operator's shell
 	Failure string     // Run: what a failure prints after "STOP: ". With guards or results it defaults to "analyze again"
 	Else    string     // Query: the statement to run if the server refuses Text
+	When    string     // Query: a script runs Text only where this statement returns a row
 	Edits   string     // Run: how the line changes the file To, as the heading of its command
 	Does    string     // Run: the heading of a command that changes no file
 	Title   string     // Run: how the title of a plan names it, where no file name does

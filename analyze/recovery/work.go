@@ -208,6 +208,12 @@ func (h *Host) lines(a Action, s *session) []command {
 		a.Text, a.Else = a.Else, ""
 		return only(shell.Or(lines[0].code, allOf(h.lines(a, s))))
 	}
+	if a.When != "" && len(lines) == 1 {
+		if ask := h.environment().ask(h, a.When); !ask.IsEmpty() {
+			code := shell.And(shell.Capture("rows", ask), shell.Or(shell.Cmd(`[ -z "$rows" ]`), lines[0].code))
+			return []command{{code: code, block: &analyze.Block{Actions: []string{lines[0].code.Block()}}}}
+		}
+	}
 	if a.Unlock {
 		enable := a
 		enable.Op = Enable

@@ -31,7 +31,7 @@ func (r *roster) clusterID() string {
 // only the cluster tells of a directory is written into it here, and nowhere else.
 func (r *roster) seated() *membership {
 	c := &membership{roster: r}
-	c.addr, c.learners = r.configuration()
+	c.addr, c.learners = r.asLeaderLists(r.configuration())
 	identities := r.identities(c.addr)
 	for _, m := range r.nodes {
 		id := identities[m]

@@ -65,7 +65,7 @@ func startDirectly(h *recovery.Host, connection string) {
 	h.Service = recovery.Service{
 		Client: "mysql -uroot" + connection,
 		Start:  recovery.Line("mysqld --defaults-file=%s --daemonize", path.Join(h.Data, "my.cnf")),
-		Stop:   "mysqladmin -uroot" + connection + " shutdown || ! pidof mysqld",
+		Stop:   "mysqladmin -uroot" + connection + " shutdown || { pidof mysqld; [ $? = 1 ]; }", // only that status means that none runs
 	}
 }
 

@@ -27,7 +27,8 @@ func hasNoUnit(h *recovery.Host) bool { return h.Service.Start != "" }
 // withLogin prepares hosts without a unit. Their servers take the user and the environment of the shell. A script tests its own user instead.
 func withLogin(d plan.Draft) plan.Draft {
 	starts := lists.Where(d.Actions, func(a recovery.Action) bool {
-		return hasNoUnit(a.Host) && (a.Op == recovery.Start || a.Op == recovery.Bootstrap)
+		isPrepared := slices.ContainsFunc(d.Actions, func(b recovery.Action) bool { return b.Host == a.Host && b.Edits == preparesNode })
+		return hasNoUnit(a.Host) && !isPrepared && (a.Op == recovery.Start || a.Op == recovery.Bootstrap)
 	})
 	login := recovery.Action{Op: recovery.Run, Text: analyze.Task("Log in as the user that runs mysqld, and export any credentials of the object store.")}
 	logins := recovery.Commands(recovery.Each(lists.Map(starts, func(a recovery.Action) *recovery.Host { return a.Host }), login))
@@ -52,21 +53,38 @@ func (g *group) withGuideLayout(h *recovery.Host, name string) *recovery.Host {
 	return h
 }
 
-// placeOptions installs the option file of a new node. output is its directory below OUT.
-func placeOptions(h *recovery.Host, output string) (prepare []recovery.Action, place recovery.Action) {
-	place = recovery.Action{Op: recovery.Place, Host: h, From: optionsOf(output), Path: "/etc/my.cnf", Why: "replace any placeholders in capitals"}
-	if hasNoUnit(h) { // an earlier option file was set aside with its directory
-		place.Path = path.Join(h.Data, "my.cnf")
-		dirs := lists.Map([]string{guideSocket, guidePIDFile, guideErrorLog}, func(file string) string { return path.Dir(h.Data + file) })
-		return []recovery.Action{{Op: recovery.Run, Host: h, Code: shell.Cmd("mkdir -p").With(lists.Map(dirs, recovery.Quote)...),
-			Does: "create the directories for the socket, the PID file and the error log"}}, place
+// preparesNode is the heading of the step that names the user of a new node itself.
+const preparesNode = "prepare my.cnf and the directories of the new node"
+
+// prepareDirectory creates the directories and the option file of a new data node without a unit. An option file that the operator has written stays.
+func prepareDirectory(h *recovery.Host, file string, options []string) recovery.Action {
+	isUnused := shell.Cmd(recovery.Line(`[ -z "$(ls -A %s 2>/dev/null | grep -vxF my.cnf)" ]`, h.Data))
+	write := shell.Cmd(`printf '%s\n'`).With(lists.Map(options, recovery.Quote)...).With("> " + recovery.Quote(file))
+	return recovery.Action{
+		Op: recovery.Run, Host: h, To: file, Edits: preparesNode,
+		Code: shell.And(
+			isUnused,
+			shell.Cmd(recovery.Line("mkdir -p -m 0700 %s", h.Data)),
+			makeSideDirectories(h),
+			shell.Or(shell.Cmd(recovery.Line("[ -e %s ]", file)), write)),
+		Why:     "do this as the user that runs mysqld, with any credentials of the object store exported. An existing my.cnf stays",
+		Failure: h.Data + " is not writable, or has files. Stop any server that uses it, and rename it",
 	}
+}
+
+// makeSideDirectories creates the directories for the socket, the PID file and the error log.
+func makeSideDirectories(h *recovery.Host) shell.Code {
+	dirs := lists.Map([]string{guideSocket, guidePIDFile, guideErrorLog}, func(file string) string { return recovery.Quote(path.Dir(h.Data + file)) })
+	return shell.Cmd("mkdir -p").With(dirs...)
+}
+
+func backUpOptions(h *recovery.Host, file string) []recovery.Action {
 	if h.Bare() {
-		return nil, place
+		return nil
 	}
-	kept := place.Path + recovery.Aside
+	kept := file + recovery.Aside
 	return []recovery.Action{{Op: recovery.Run, Host: h, To: kept, Edits: "back up the option file, if there is one",
-		Text: recovery.Line("[ ! -e %[1]s ] || cp -p %[1]s %[2]s-$(date +%%s)", place.Path, kept)}}, place
+		Text: recovery.Line("[ ! -e %[1]s ] || cp -p %[1]s %[2]s-$(date +%%s)", file, kept)}}
 }
 
 // initializeLogger fills the empty directory of a new logger.
@@ -77,13 +95,20 @@ func (g *group) initializeLogger(h *recovery.Host, address string) []recovery.Ac
 	}
 	initialize := recovery.Action{Op: recovery.Run, Host: h, Why: "initialize an empty logger as a learner",
 		Code: shell.Cmd("mysqld --initialize-insecure --user=mysql").With(options...)}
-	prepare, place := placeOptions(h, newLogger)
+	place := recovery.Action{Op: recovery.Place, Host: h, From: newLoggerOptions, Path: "/etc/my.cnf", Why: "replace any placeholders in capitals"}
 	if !hasNoUnit(h) {
-		return append(prepare, place, rejectPlaceholders(h, place.Path), initialize)
+		return append(backUpOptions(h, place.Path), place, rejectPlaceholders(h, place.Path), initialize)
 	}
+
+	place.Path = path.Join(h.Data, "my.cnf")
+	prepare := recovery.Action{
+		Op: recovery.Run, Host: h, Code: makeSideDirectories(h), IsHarmless: true,
+		Does: "create the directories for the socket, the PID file and the error log",
+	}
+
 	// --initialize needs an empty directory, so the option file goes there afterwards.
 	initialize.Code = shell.Cmd(recovery.Line("mysqld --defaults-file=%s --initialize-insecure", path.Join("OUT", place.From))).With(options...)
-	return append(prepare, rejectPlaceholders(h, path.Join("OUT", place.From)), initialize, place)
+	return []recovery.Action{prepare, rejectPlaceholders(h, path.Join("OUT", place.From)), initialize, place}
 }
 
 // hostOptions adds the port and the paths of a new node.
@@ -116,15 +141,4 @@ func (m *model) clientPortAt(address string) string {
 		return m.option("port")
 	}
 	return strconv.Itoa(port)
-}
-
-// createNewDirectory creates the directory of a new node, which no server can have used yet.
-func createNewDirectory(h *recovery.Host) []recovery.Action {
-	isUnused := recovery.Action{
-		Op: recovery.Run, Host: h, Decides: true, IsTest: true,
-		Text:    recovery.Line(`[ -z "$(ls -A %s 2>/dev/null)" ]`, h.Data),
-		Does:    "check that the new data directory is unused",
-		Failure: h.Data + " has files. Stop any server that uses it, and rename it",
-	}
-	return []recovery.Action{isUnused, {Op: recovery.Empty, Host: h, Path: h.Data, Why: "the server fills it at startup"}}
 }

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -18,27 +18,21 @@ import (
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
-// The output directories of what new nodes need: an option file.
+// The option file that repair writes for a new logger, which has to be initialized with it, and its output directory.
 const (
-	rebuilt   = "rebuilt-data-node"
-	newLogger = "new-logger"
+	newLogger        = "new-logger"
+	newLoggerOptions = newLogger + "/my.cnf"
 )
 
-// optionsOf is the option file for new nodes that a plan writes into one of these
-// directories.
-func optionsOf(dir string) string { return path.Join(dir, "my.cnf") }
-
-// configure adds the option files of new nodes to a plan whose actions place them.
-func (g *group) configure(p *plan.Draft, address string) {
-	add := func(dir, because string, text func(*recovery.Host) string) {
-		placed := lists.Where(p.Actions, func(a recovery.Action) bool { return a.Op == recovery.Place && a.From == optionsOf(dir) })
-		if len(placed) > 0 {
-			parts := []analyze.Part{{Data: []byte(text(placed[0].Host))}}
-			p.Steps = append(p.Steps, analyze.Step{Op: analyze.Write, Node: dir, File: "my.cnf", Because: because, Mode: 0o600, Parts: parts})
-		}
+// configure adds the option file of new loggers to a plan whose actions place it.
+func (g *group) configure(p *plan.Draft) {
+	placed := lists.Where(p.Actions, func(a recovery.Action) bool { return a.Op == recovery.Place && a.From == newLoggerOptions })
+	if len(placed) > 0 {
+		p.Steps = append(p.Steps, analyze.Step{
+			Op: analyze.Write, Node: newLogger, File: "my.cnf", Because: "a node that stores the log but no tables", Mode: 0o600,
+			Parts: []analyze.Part{{Data: []byte(g.loggerOptions(placed[0].Host))}},
+		})
 	}
-	add(rebuilt, "the values that must match the old node", func(h *recovery.Host) string { return g.dataOptions(h, address) })
-	add(newLogger, "a node that stores the log but no tables", g.loggerOptions)
 }
 
 // An optionFile is the text of an option file, a line for each value that is
@@ -109,6 +103,8 @@ func (g *group) storeOptions(f *optionFile) {
 
 // placeholderLine matches a line of these option files whose value only the operator knows.
 const placeholderLine = "=(DATADIR|SERVER_ID|PROVIDER|REGION|BUCKET|REPOSITORY|BRANCH|ID_OF_.*)$"
+
+var placeholder = regexp.MustCompile(placeholderLine)
 
 // rejectPlaceholders stops a plan before a server reads an option file that still has a placeholder.
 func rejectPlaceholders(h *recovery.Host, file string) recovery.Action {

@@ -20,7 +20,7 @@ import (
 func draftRebuild(g *group) (plan.Draft, bool) {
 	var p plan.Draft
 	holder := g.source()
-	_, gone := g.unknown()
+	gone := g.lostMembers()
 	ahead := holder != nil && g.verdict.Recommended == holder.Name && holder.Layout == layoutStore
 	if holder == nil || len(gone) == 0 && !ahead {
 		return p, false
@@ -62,7 +62,6 @@ func draftRebuild(g *group) (plan.Draft, bool) {
 	p.Nodes = lists.Map(g.nodes, func(m *model) plan.Node { return nodeAfterRebuild(g, m, top, keepsSurvivors) })
 	if keepsSurvivors {
 		p.Actions = g.rebuildBesideSurvivors(top, h, address)
-		g.configure(&p, address)
 		return p, p.IsFeasible()
 	}
 	if ahead {
@@ -75,19 +74,18 @@ func draftRebuild(g *group) (plan.Draft, bool) {
 	}
 	p.Strategy = "rebuild-alone"
 	p.Doubts = lists.Map(lists.Where(alive, func(m *model) bool { return m != holder }), missingLog)
-	p.Actions = append(append(g.shutOut(g.others(address)), g.emptied(h)...),
+	p.Actions = append(append(g.shutOut(g.others(address)), g.emptied(h, address)...),
 		startWith(h, singleMode+" "+g.forceChange(g.addressNow(address)+"@1"), "the node fetches the snapshot and log from the object store, and "+
 			"becomes the only member"),
 		serving(h),
 		dropOptions(h),
 		serving(h))
-	g.configure(&p, address)
 	return p, p.IsFeasible()
 }
 
 // draftRebuildUnchecked is draftRebuild without a copy of the object store. It needs a quorum of loggers, which stay as they are.
 func draftRebuildUnchecked(g *group) (plan.Draft, bool) {
-	_, gone := g.unknown()
+	gone := g.lostMembers()
 	alive := lists.Where(g.servers(), func(m *model) bool { return m.log.HasEntries && m.sound() })
 	if len(gone) != 1 || len(g.stores()) > 0 || len(alive) < max(1, g.need()) || !g.verdict.Decided {
 		return plan.Draft{}, false
@@ -104,33 +102,12 @@ func draftRebuildUnchecked(g *group) (plan.Draft, bool) {
 	p.Nodes = lists.Map(g.nodes, func(m *model) plan.Node {
 		return plan.Node{Name: m.Name, Fate: analyze.FateKept, Comparison: compareLogs(g, m, top, top.log.Index)}
 	})
-	g.configure(&p, address)
 	return p, p.IsFeasible()
 }
 
 func (g *group) rebuildTitle(address string) plan.Title {
 	movedTo := prose.If(g.addressNow(address) != address, " at %s", g.addressNow(address))
 	return plan.Title{Before: []string{"rebuild the data node " + address + movedTo + " from " + objectStore}}
-}
-
-// rebuildBesideSurvivors starts the quorum that is left, and adds the new node h to it. top has the longest log.
-func (g *group) rebuildBesideSurvivors(top *model, h *recovery.Host, address string) []recovery.Action {
-	alive := g.servers()
-	down := lists.Where(alive, func(m *model) bool { return !m.Node.Running })
-	starts := recovery.Each(hosts(down), recovery.Action{Op: recovery.Start, Why: "skip this if it is running. The cluster needs a quorum"})
-	if g.moved() {
-		starts = g.restartsAtNewAddresses(alive)
-	}
-	find := recovery.Action{Op: recovery.Check, Host: top.host(), Text: leaderQuery, Why: "find the leader. Run the CALL statements below on that node"}
-	confirm := recovery.Action{Op: recovery.Check, Host: h, Text: leaderQuery, Expect: local("SERVER_READY_FOR_RW", "Yes"),
-		Why: "confirm that ROLE becomes Leader and SERVER_READY_FOR_RW becomes Yes. Until then, do not stop it or change a logger"}
-	if slices.ContainsFunc(alive, (*model).serves) {
-		confirm.Expect = recovery.Said{}
-		confirm.Why = "confirm that LAST_APPLY_INDEX reaches that of the leader"
-	}
-	join := g.join(top.host(), h, g.addressNow(address), address)
-	restart := []recovery.Action{confirm, dropOptions(h), confirm} // not while it applies its log: see serving
-	return slices.Concat(starts, []recovery.Action{find}, g.emptied(h), join, restart)
 }
 
 // nodeAfterRebuild returns the fate of a node when a data node is rebuilt from the object store.
@@ -203,7 +180,7 @@ func (g *group) restartsAtNewAddresses(survivors []*model) []recovery.Action {
 
 // emptied prepares a host for a node that takes its tables from the object
 // store. A node that was given has its options already.
-func (g *group) emptied(h *recovery.Host) []recovery.Action {
+func (g *group) emptied(h *recovery.Host, address string) []recovery.Action {
 	out := []recovery.Action{
 		{Op: recovery.Stop, Host: h, Why: "skip this if it is not running"},
 		{Op: recovery.SetAside, Host: h, Path: h.Data, Why: "skip this if it does not exist"},
@@ -219,19 +196,27 @@ func (g *group) emptied(h *recovery.Host) []recovery.Action {
 			return out
 		}
 	}
-	if hasNoUnit(h) { // a stop would mistake the other servers of the host for its own
-		out = createNewDirectory(h)
-	}
 	if h.Together() { // one definition has the options of all
 		return out
 	}
-	prepare, place := placeOptions(h, rebuilt)
-	return append(append(out, prepare...), place, rejectPlaceholders(h, place.Path))
+
+	options := strings.Split(strings.TrimSpace(g.dataOptions(h, address)), "\n")
+	file := "/etc/my.cnf"
+	if hasNoUnit(h) { // a stop would mistake the other servers of the host for its own
+		file = path.Join(h.Data, "my.cnf")
+		out = []recovery.Action{prepareDirectory(h, file, options)}
+	} else {
+		out = append(append(out, backUpOptions(h, file)...), recovery.Action{Op: recovery.Write, Host: h, Path: file, Lines: options})
+	}
+	if slices.ContainsFunc(options, placeholder.MatchString) {
+		out = append(out, rejectPlaceholders(h, file))
+	}
+	return out
 }
 
 // rebuildNode replaces the member with that address in a cluster that is alive.
 func (g *group) rebuildNode(leader, h *recovery.Host, replaced string) []recovery.Action {
-	return append(append(g.emptied(h), g.join(leader, h, g.addressNow(replaced), replaced)...), dropOptions(h))
+	return append(append(g.emptied(h, replaced), g.join(leader, h, g.addressNow(replaced), replaced)...), dropOptions(h))
 }
 
 func dropOptions(h *recovery.Host) recovery.Action {

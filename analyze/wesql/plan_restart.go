@@ -58,7 +58,8 @@ func draftRestart(g *group, base *model) (plan.Draft, bool) {
 	}
 	d.Kind, d.Title = w.title()
 	w.leaveMajorityRunning(&d)
-	g.configure(&d, "IP:PORT")
+	w.finishRebuild(&d)
+	g.configure(&d)
 	return d, d.IsFeasible()
 }
 

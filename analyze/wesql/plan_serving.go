@@ -30,6 +30,9 @@ func (w *restart) leaveMajorityRunning(d *plan.Draft) {
 	down := lists.Where(w.starting(), func(m *model) bool { return !slices.Contains(up, m) })
 	d.Actions, d.Placement = slices.DeleteFunc(d.Actions, isNeedless), slices.DeleteFunc(d.Placement, isNeedless)
 	d.Title.Lead = "A majority is running: " + prose.Join(names(up))
+	if leader := g.leader(); leader != nil {
+		d.Title.Lead += ". The leader is " + leader.Name
+	}
 	d.Title.Before[len(d.Title.Before)-1] = prose.If(len(down) > 0, "start %s", prose.Join(names(down)))
 	if slices.Contains(up, w.base) && slices.ContainsFunc(d.Actions, isClone) {
 		d.Title.Suffix = ". That stops " + w.base.Name + prose.If(len(lists.Where(w.starting(), g.votes)) <= g.need(), ", and the cluster with it,") +
@@ -38,6 +41,9 @@ func (w *restart) leaveMajorityRunning(d *plan.Draft) {
 	if len(up) == len(g.servers()) && len(w.replacedMembers()) == 0 {
 		d.Actions = nil
 		d.SetIdleTitle(lists.Map(up, func(m *model) *analyze.Node { return m.Node }), nil)
+		if leader := g.leader(); leader != nil && d.Kind == analyze.Fine {
+			d.Title.Suffix = ". The leader is " + leader.Name
+		}
 	}
 }
 

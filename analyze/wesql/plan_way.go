@@ -406,6 +406,9 @@ func (w *restart) addAgain(hosts []*recovery.Host) []recovery.Action {
 // logger makes a new logger and adds it to the cluster. replaced is as for join.
 func (w *restart) logger(h *recovery.Host, address, replaced string) []recovery.Action {
 	g, base := w.group, w.base.host()
+	if leader := g.leader(); leader != nil && !w.alone() {
+		base = leader.host()
+	}
 	h = g.withGuideLayout(h, "mysql_data_logger")
 	out := append(g.demote(base, replaced),
 		recovery.Action{Op: recovery.Enable, Host: h},

@@ -3,6 +3,7 @@ package manticore
 import (
 	"encoding/binary"
 	"io"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
@@ -20,14 +21,21 @@ const maxCommandHeader = 8 + 255
 type WriteSets struct {
 	Truncations []int64          `json:"truncations,omitempty"` // their seqnos; TRUNCATE does not advance a TID
 	LastWrite   map[string]int64 `json:"last_write,omitempty"`  // the highest seqno, by table
+	LastAlter   map[string]int64 `json:"last_alter,omitempty"`  // that of ALTER CLUSTER ADD or DROP; older bundles lack it
 }
 
 // ReadWriteSets reads the first command of each write set of a cache.
 func ReadWriteSets(r io.ReaderAt, c *galera.Cache) (*WriteSets, error) {
-	w := &WriteSets{LastWrite: map[string]int64{}}
+	w := &WriteSets{LastWrite: map[string]int64{}, LastAlter: map[string]int64{}}
 	return w, c.EachHead(r, maxCommandHeader, func(e galera.Entry, head []byte) {
 		table := WriteSetTable(head)
-		if table == "" || e.TOI() || ChangesUsers(head) {
+		if table == "" || ChangesUsers(head) {
+			return
+		}
+		if e.TOI() { // one statement can name several tables (src/searchdreplication.cpp ClusterAlterAdd)
+			for name := range strings.SplitSeq(table, ",") {
+				w.LastAlter[strings.TrimSpace(name)] = e.Seqno
+			}
 			return
 		}
 		w.LastWrite[table] = e.Seqno

@@ -44,7 +44,7 @@ func configuredPlaces(machine fs.FS) (places []Place) {
 			}
 		}
 	}
-	return places
+	return append(places, wesqlPlaces(machine)...)
 }
 
 // arbitratorNodes matches the setting without which the unit of garbd does not start (codership/galera garb/files/garb-systemd).

@@ -21,8 +21,10 @@ type product struct {
 }
 
 const (
-	istPort       = 4568
-	manticorePort = 9306
+	istPort           = 4568
+	manticorePort     = 9306
+	manticoreHTTPPort = 9308
+	manticoreAPIPort  = 9312
 )
 
 var galera = product{
@@ -32,9 +34,12 @@ var galera = product{
 
 var products = map[string]product{
 	"mariadb": galera, "percona-xtradb-cluster": galera, "mysql-wsrep": galera,
-	"garbd":     {units: []string{"garb.service", "garbd.service"}, programs: []string{"garbd"}, ports: []uint16{4567}},
-	"manticore": {units: []string{"manticore.service"}, programs: []string{"searchd"}, ports: []uint16{manticorePort, 9308, 9312}, protocol: manticoreSQL},
-	"wesql":     {units: []string{"mysqld.service"}, programs: []string{"mysqld"}, ports: []uint16{3306}, protocol: wesqlSQL},
+	"garbd": {units: []string{"garb.service", "garbd.service"}, programs: []string{"garbd"}, ports: []uint16{4567}},
+	"manticore": {
+		units: []string{"manticore.service"}, programs: []string{"searchd"}, protocol: manticoreSQL,
+		ports: []uint16{manticorePort, manticoreHTTPPort, manticoreAPIPort},
+	},
+	"wesql": {units: []string{"mysqld.service"}, programs: []string{"mysqld"}, ports: []uint16{3306}, protocol: wesqlSQL},
 	"incus": {
 		units: []string{"incus.service"}, programs: []string{"incusd"}, ports: []uint16{8443}, protocol: incusREST,
 		versionCommand: []string{"incus", "--version"},

@@ -35,9 +35,7 @@ func (r *reader) askServer(ctx context.Context, unixSockets []string, tcpSockets
 			r.askDaemon(ctx, socket)
 		}
 	case r.protocol == manticoreSQL:
-		if slices.ContainsFunc(tcpSockets, isManticoreOnLoopback) {
-			r.query(ctx, manticoreReply, "SHOW STATUS LIKE 'cluster_%'", "--protocol=tcp", "--host=127.0.0.1", fmt.Sprint("--port=", manticorePort))
-		}
+		r.askManticore(ctx, tcpSockets)
 	case r.protocol != noProtocol:
 		socket := lists.First(unixSockets, func(s string) bool { return !strings.Contains(s, "mysqlx") })
 		switch connection := []string{"--protocol=socket", "--socket=" + socket}; {
@@ -45,7 +43,7 @@ func (r *reader) askServer(ctx context.Context, unixSockets []string, tcpSockets
 		case r.protocol == galeraSQL:
 			r.askGalera(context.WithoutCancel(ctx), connection)
 		default:
-			r.query(ctx, wesqlReply, "SELECT 'leader', CURRENT_LEADER FROM information_schema.wesql_cluster_local", connection...)
+			r.query(ctx, wesqlReply, wesqlStatus, connection...)
 		}
 	}
 }
@@ -91,11 +89,6 @@ func (r *reader) isChangingSchema(ctx context.Context, connection []string) bool
 	return !r.failed("process list of the server", err) && workingState.Match(out)
 }
 
-func isManticoreOnLoopback(s tcpSocket) bool {
-	address := s.local.Addr()
-	return s.state == tcpListen && s.local.Port() == manticorePort && (address.IsUnspecified() || address.String() == "127.0.0.1")
-}
-
 // plainValue matches a value that is worth keeping, and too plain to hide anything in.
 var plainValue = regexp.MustCompile(`^[\w ./:-]{0,64}$`)
 
@@ -118,10 +111,23 @@ func (r *reader) query(ctx context.Context, interpret func(map[string]string) *n
 	if r.failed(statusFact, err) {
 		return nil
 	}
-	r.facts.Reply = interpret(parsePairs(string(out), "\t"))
-	maps.DeleteFunc(r.facts.Reply.Values, func(name, value string) bool { return !keptStatus.MatchString(name) || !plainValue.MatchString(value) })
-	return r.facts.Reply
+	return r.record(interpret(parsePairs(string(out), "\t")))
 }
+
+// record stores a reply without the values that no analysis needs.
+func (r *reader) record(reply *nodestate.Reply) *nodestate.Reply {
+	maps.DeleteFunc(reply.Values, func(name, value string) bool {
+		isAddresses := keptAddresses.MatchString(name) && addressList.MatchString(value)
+		return !isAddresses && (!keptStatus.MatchString(name) || !plainValue.MatchString(value))
+	})
+	r.facts.Reply = reply
+	return reply
+}
+
+var (
+	keptAddresses = regexp.MustCompile(`^(?:cluster_\w+_nodes_view|leader|voters|learners)$`)
+	addressList   = regexp.MustCompile(`^[\w.:,\[\]-]{0,1000}$`)
+)
 
 var keptStatus = regexp.MustCompile(`^(?:wsrep_(?:cluster_(?:status|size|state_uuid)|local_state_comment|ready|last_committed|` +
 	`local_recv_queue|flow_control_(?:active|requested))|` +
@@ -147,15 +153,10 @@ func galeraReply(values map[string]string) *nodestate.Reply {
 	return reply
 }
 
-// manticoreReply leaves the state to the log unless all clusters of the server agree.
-func manticoreReply(values map[string]string) *nodestate.Reply {
-	names := lists.Where(slices.Collect(maps.Keys(values)), func(name string) bool { return strings.HasSuffix(name, "_status") })
-	reply := &nodestate.Reply{Values: values}
-	if states := lists.Distinct(names, func(name string) string { return values[name] }); len(states) == 1 {
-		reply.State = map[string]nodestate.State{"primary": nodestate.Serving, "non-primary": nodestate.NoQuorum}[states[0]]
-	}
-	return reply
-}
+// wesqlStatus asks for the leader, and for the members. Only the leader lists these
+// (wesql/wesql plugin/raft_replication/consensus_common.cc collect_show_global_results).
+const wesqlStatus = "SELECT 'leader', CURRENT_LEADER FROM information_schema.wesql_cluster_local; " +
+	"SELECT IF(ROLE = 'Learner', 'learners', 'voters') AS kind, GROUP_CONCAT(IP_PORT) FROM information_schema.wesql_cluster_global GROUP BY kind"
 
 func wesqlReply(values map[string]string) *nodestate.Reply {
 	leader, ok := values["leader"]
@@ -163,7 +164,7 @@ func wesqlReply(values map[string]string) *nodestate.Reply {
 	case !ok:
 		return &nodestate.Reply{}
 	case strings.Contains(leader, ":"):
-		return &nodestate.Reply{State: nodestate.Serving}
+		return &nodestate.Reply{State: nodestate.Serving, Values: values}
 	}
 	return &nodestate.Reply{State: nodestate.NoQuorum}
 }

@@ -121,6 +121,7 @@ func (s *search) visit(dir string, z zone) {
 		}
 		s.visitSite(dir, listing)
 		return
+	case z == besideData && len(listing) == 0 && s.isOfManticoreBackup(dir):
 	case z == outsideHosts, z == besideData && len(listing) == 0:
 		if e := s.addOtherDirectory(dir, listing, err); e.Defect != nil {
 			return
@@ -139,6 +140,11 @@ func (s *search) visit(dir string, z zone) {
 			s.surroundings[dir] = append(s.surroundings[dir], name)
 		}
 	}
+}
+
+// isOfManticoreBackup reports whether a directory is one that manticore-backup creates even if it has nothing to put there.
+func (s *search) isOfManticoreBackup(dir string) bool {
+	return s.hosts[path.Dir(dir)] && analyze.List(s.FS(), path.Dir(dir)).File("versions.json")
 }
 
 // isSetting reports whether a directory entry may have the options of the backups beside it. These may name a key file there.

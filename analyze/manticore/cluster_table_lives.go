@@ -1,0 +1,45 @@
+package manticore
+
+import "slices"
+
+// A TID counts the commits of one life of a table. A table that leaves the cluster and is added again may have been
+// created anew, imported or altered meanwhile, and its files replace those of all members. ALTER CLUSTER DROP and ADD
+// each raise cluster_epoch by one (src/searchdreplication.cpp ClusterAlterDrop, ClusterAlterAdd).
+
+// mayBeReplaced reports whether two members of one history may have different lives of a table. Their TIDs and their binlog
+// records then prove nothing, and cluster_epoch, the seqnos and the write sets order them.
+func mayBeReplaced(a, b *member, name string) bool {
+	if a.Entry == nil || b.Entry == nil || a.UUID != b.UUID {
+		return false
+	}
+	earlier, later := a, b
+	if a.Entry.Epoch > b.Entry.Epoch {
+		earlier, later = b, a
+	}
+	if earlier.Entry.Epoch == 0 || later.Entry.Epoch-earlier.Entry.Epoch < 2 {
+		return false
+	}
+	return !later.keptTableSince(earlier, name)
+}
+
+// hasReplacedTable reports whether the sums of the TIDs of two members are not comparable.
+func hasReplacedTable(a, b *member) bool {
+	return slices.ContainsFunc(a.Tables, func(name string) bool { return mayBeReplaced(a, b, name) })
+}
+
+// keptTableSince reports whether the member's cache has each ALTER CLUSTER since the epoch of another member, and none names a table.
+func (m *member) keptTableSince(earlier *member, name string) bool {
+	last, isKnown := earlier.lastSeqno()
+	if !isKnown || m.Cache == nil || m.Cache.WriteSets == nil {
+		return false
+	}
+
+	// Each of these statements must have been decoded. Several that name one table leave that open.
+	var seqnos []int64
+	for _, seqno := range m.Cache.WriteSets.LastAlter {
+		if _, isOwn := m.Cache.Own.Find(seqno); isOwn && seqno > last && !slices.Contains(seqnos, seqno) {
+			seqnos = append(seqnos, seqno)
+		}
+	}
+	return int64(len(seqnos)) == m.Entry.Epoch-earlier.Entry.Epoch && m.Cache.WriteSets.LastAlter[name] <= last
+}

@@ -1,0 +1,158 @@
+package wesql
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/plan"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+)
+
+// These are the steps of WeSQL's guide "Rebuild a WeSQL Cluster Data Node": find the leader, demote the lost node, prepare my.cnf,
+// start the node as a learner, and rejoin it. A step that the member list shows as done is left out.
+
+// lostMembers returns the addresses without a directory that a new data node can take. After the guide's second step
+// the address is that of a learner, or only the operator knows it.
+func (g *group) lostMembers() []string {
+	if _, absent := g.unknown(); len(absent) > 0 || slices.ContainsFunc(g.servers(), (*model).serves) {
+		return absent
+	}
+	isAbsent := func(address string) bool {
+		return strings.Contains(address, ":") && !slices.ContainsFunc(g.servers(), func(m *model) bool { return m.own() == address })
+	}
+	if lost := lists.Where(g.options.Lost, isAbsent); len(lost) > 0 {
+		return lost
+	}
+	return lists.Where(g.learners, isAbsent)
+}
+
+// rebuildBesideSurvivors starts the quorum that is left, and adds the new node h to it. top has the longest log.
+func (g *group) rebuildBesideSurvivors(top *model, h *recovery.Host, address string) []recovery.Action {
+	alive := g.servers()
+	down := lists.Where(alive, func(m *model) bool { return !m.Node.Running })
+	starts := recovery.Each(hosts(down), recovery.Action{Op: recovery.Start, Why: "skip this if it is running. The cluster needs a quorum"})
+	if g.moved() {
+		starts = g.restartsAtNewAddresses(alive)
+	}
+	leaders, find := g.findLeader(top)
+
+	var removal []recovery.Action
+	listed := g.listedAddress(address)
+	isListed := slices.Contains(g.addr, address) || slices.Contains(g.learners, address)
+	if slices.Contains(g.addr, address) {
+		removal = callOnLeader(leaders, "downgrade_follower", listed, hasRole(listed, "Follower"), "demote the lost data node to a learner")
+	}
+	if isListed && listed != g.addressNow(address) {
+		removal = append(removal, callOnLeader(leaders, "drop_learner", listed, hasRole(listed, "Learner"), "remove its old address from the cluster")...)
+		isListed = false
+	}
+	for i := range removal {
+		removal[i].IsHarmless = true // the lost node has no vote to cast
+	}
+
+	start := startWith(h, g.forceChange(g.addressNow(address)), "it starts as a learner, and restores its tables from the object store")
+	out := slices.Concat(starts, []recovery.Action{find}, removal, g.emptied(h, address), []recovery.Action{start})
+	out = append(out, g.rejoin(leaders, h, g.addressNow(address), isListed, top)...)
+	if hasNoUnit(h) { // the options of its start are in no file, and end with the process
+		return out
+	}
+	return append(out, dropOptions(h), g.confirmDataNode(h)) // not while it applies its log: see serving
+}
+
+// findLeader returns the hosts that may lead, and the step that tells which one does.
+func (g *group) findLeader(asked *model) ([]*recovery.Host, recovery.Action) {
+	if leader := g.leader(); leader != nil && !g.moved() {
+		h := leader.host()
+		return []*recovery.Host{h}, recovery.Action{
+			Op: recovery.Check, Host: h, Text: leaderQuery, Expect: local("ROLE", "Leader"),
+			Why: "confirm that this node is still the leader: its ROLE is Leader. Otherwise collect again",
+		}
+	}
+	find := awaitAnyLeader(asked.host())
+	find.Why = "find the leader: CURRENT_LEADER has its address"
+	return hosts(lists.Where(g.servers(), g.votes)), find
+}
+
+// rejoin makes a voter of a data node that runs as a learner. top has the longest log.
+func (g *group) rejoin(leaders []*recovery.Host, h *recovery.Host, address string, isListed bool, top *model) (out []recovery.Action) {
+	if !isListed {
+		isUnlisted := globalMembers + recovery.SQL(" HAVING SUM(IP_PORT = %s) = 0", address) // the sum of no rows is NULL
+		out = callOnLeader(leaders, "add_learner", address, isUnlisted, "add the node as a learner")
+	}
+
+	// upgrade_learner would also promote a node that the leader has never reached: see admit.
+	caughtUp := local("IF(CURRENT_LEADER = '', 0, LAST_LOG_INDEX)", "")
+	caughtUp.AtLeast = max(1, top.log.Index)
+	out = append(out, recovery.Action{
+		Op: recovery.Check, Host: h, Text: leaderQuery, Expect: caughtUp,
+		Why: fmt.Sprintf("continue when the learner has caught up: it has a CURRENT_LEADER, and LAST_LOG_INDEX is at least %s", prose.Number(top.log.Index)),
+	})
+
+	out = append(out, callOnLeader(leaders, "upgrade_learner", address, hasRole(address, "Learner"), "promote the learner to a follower. On error 6, retry")...)
+	return append(out, g.confirmDataNode(h))
+}
+
+func (g *group) confirmDataNode(h *recovery.Host) recovery.Action {
+	if slices.ContainsFunc(g.servers(), func(m *model) bool { return m.serves() && g.votes(m) }) {
+		return recovery.Action{Op: recovery.Check, Host: h, Text: leaderQuery, Why: "confirm that LAST_APPLY_INDEX reaches that of the leader"}
+	}
+	confirm := serving(h)
+	confirm.Why = "confirm that ROLE becomes Leader and SERVER_READY_FOR_RW becomes Yes. Until then, do not stop it or change a logger"
+	return confirm
+}
+
+// globalMembers has rows only on the leader (plugin/raft_replication/consensus_common.cc collect_show_global_results).
+const globalMembers = "SELECT 1 FROM information_schema.wesql_cluster_global"
+
+func hasRole(address, role string) string {
+	return globalMembers + recovery.SQL(" WHERE IP_PORT = %s AND ROLE = %s", address, role)
+}
+
+// callOnLeader runs a procedure on that of the hosts which leads. A script does so where the statement in when returns a row.
+func callOnLeader(leaders []*recovery.Host, procedure, address, when, why string) []recovery.Action {
+	a := call(nil, procedure, address, prose.If(len(leaders) > 1, "only on the leader: ")+why)
+	a.When = when
+	return recovery.Each(leaders, a)
+}
+
+// unpromotedDataNode returns the data node of a cluster whose voters are all loggers, nil for other clusters.
+// No client gets an answer until it votes, because a learner cannot lead.
+func (g *group) unpromotedDataNode() *model {
+	if slices.ContainsFunc(g.servers(), func(m *model) bool { return g.votes(m) && !m.logger() }) || len(g.verdict.Missing) > 0 {
+		return nil
+	}
+	return lists.First(g.servers(), func(m *model) bool { return m.serves() && m.onStore() && m.own() != "" && !g.votes(m) })
+}
+
+// finishRebuild adds the guide's last step to a plan that starts such a data node, or finds it running.
+func (w *restart) finishRebuild(d *plan.Draft) {
+	g := w.group
+	m := g.unpromotedDataNode()
+	if m == nil || w.alone() || !slices.Contains(w.starting(), m) {
+		return
+	}
+	voters := lists.Where(w.starting(), g.votes)
+	if len(voters) == 0 {
+		return
+	}
+
+	if !slices.ContainsFunc(g.servers(), func(o *model) bool { return !o.Node.Running }) && d.Kind != analyze.Repair {
+		d.Actions = nil
+		d.Kind = analyze.Begin
+		d.Title = plan.Title{Lead: "The data node " + m.Name + " is running, but has no vote, so no node serves clients"}
+	}
+	leaders, find := g.findLeader(voters[0])
+	steps := append([]recovery.Action{find}, g.rejoin(leaders, m.host(), m.own(), slices.Contains(g.learners, m.own()), voters[0])...)
+	if len(d.Actions) > 0 {
+		steps = afterwards(steps)
+	}
+	d.Actions = append(d.Actions, steps...)
+	if len(d.Placement) > 0 {
+		d.Placement = append(d.Placement, steps...)
+	}
+	d.Title.After = append(d.Title.After, "rejoin "+m.Name+" with upgrade_learner")
+}
