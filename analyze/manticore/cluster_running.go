@@ -3,6 +3,7 @@ package manticore
 import (
 	"cmp"
 	"slices"
+	"strconv"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/rank"
@@ -37,12 +38,21 @@ func (g *group) components() (out []component) {
 // replyApart reports whether two running servers answer that they are in different components.
 func replyApart(a, b *member) bool {
 	x, y := a.replied("status"), b.replied("status")
-	return x != "" && y != "" && (x != y || x == statusNonPrimary && a.replied("nodes_view") != b.replied("nodes_view"))
+	if x == statusNonPrimary && y == statusNonPrimary { // nodes_view is then that of the last Primary Component
+		return a.replied("size") != b.replied("size") || a.replied("size") == "1"
+	}
+	return x != "" && y != "" && x != y
 }
 
 // status returns what the servers of a component answered, "" if none was asked.
 func (c component) status() string {
 	return cmp.Or(lists.Map(c.members, func(m *member) string { return m.replied("status") })...)
+}
+
+// isSplit reports whether the servers of a component answer that they are several of one size. No reply says who is with whom.
+func (c component) isSplit() bool {
+	size, err := strconv.Atoi(c.members[0].replied("size"))
+	return err == nil && !c.hasQuorum && size < len(c.members)
 }
 
 // componentOf returns the component of a member. It has no members if the node is not running.

@@ -25,6 +25,7 @@ func (System) Judge(ctx context.Context, nodes []*analyze.Node, o analyze.Option
 		hosts = append(hosts, h)
 	}
 	slices.SortFunc(hosts, func(a, b *host) int { return cmp.Compare(a.Name, b.Name) })
+	separateEarlierLives(hosts)
 	observeServers(hosts)
 	clusters, alone := rosters(hosts, o)
 	var gs []*group

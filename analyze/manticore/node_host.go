@@ -78,6 +78,8 @@ type table struct {
 	DeadChunks []deadChunk
 	Census     *Census // nil after a clean shutdown, and if the IDs cannot be read
 	Rewind     *Rewind // nil if a start replays all that the chunks lack
+
+	EarlierLife string // a binlog with records of a replaced table that a start would replay
 }
 
 // held is how many transactions of a table the files of the host hold, 0 if it

@@ -119,6 +119,9 @@ func (p *part) tableDefect(t *table) *tableDefect {
 	if p.zeroed() { // a reset has set its RAM chunks aside, or a transfer is replacing the files
 		return nil
 	}
+	if t.EarlierLife != "" {
+		return &tableDefect{t.EarlierLife, "a start replays " + path.Base(t.EarlierLife) + ", which has transactions from before ALTER CLUSTER replaced the table"}
+	}
 	return cmp.Or(h.damagedTableFile(t), p.wrongCount(t), t.brokenSequence(), t.gapInLogs())
 }
 
@@ -267,7 +270,7 @@ func (h *host) recoverableDocuments(t *table) *int64 {
 		return new(int64)
 	case t.Census != nil:
 		return &t.Census.Recoverable
-	case !t.hasChunks() || slices.ContainsFunc(t.Logs, func(l tableLog) bool { return !l.file.Superseded[l.Name] }):
+	case !t.hasChunks() || t.EarlierLife != "" || slices.ContainsFunc(t.Logs, func(l tableLog) bool { return !l.file.Superseded[l.Name] }):
 		return nil
 	}
 	if rows, dead, ok := h.storedDocuments(t); ok {

@@ -205,7 +205,9 @@ func (r *joinProcedure) joins() (out []recovery.Action) {
 	for _, g := range r.groups {
 		for _, m := range r.cutOff(g) {
 			why := "repair the network between this node and " + r.begin[g].name() + ". The node then rejoins by itself, and this command prints primary"
-			if m.mayHaveFailedToJoin() {
+			if g.componentOf(r.begin[g]).isSplit() {
+				why = "the nodes that reach " + r.begin[g].name() + " print primary at once. The others rejoin by themselves when you have repaired the network"
+			} else if m.mayHaveFailedToJoin() {
 				why = "if this command prints " + statusClosed + " or nothing, restart searchd. If it prints non-primary, " + why
 			}
 			out = append(out, recovery.Action{Op: recovery.Check, Host: r.on(m.Host), Text: askStatus(g), Expect: primary(g), Why: why})
@@ -224,6 +226,9 @@ func (r *joinProcedure) joins() (out []recovery.Action) {
 // cutOff returns the members that keep running outside the component of the base.
 func (r *joinProcedure) cutOff(g *group) []*member {
 	joined := g.componentOf(r.begin[g]).members
+	if g.componentOf(r.begin[g]).isSplit() {
+		joined = []*member{r.begin[g]}
+	}
 	return lists.Where(g.counted(), func(m *member) bool { return slices.Contains(r.running, m.Host) && !slices.Contains(joined, m) })
 }
 
@@ -251,7 +256,10 @@ func (r *joinProcedure) title(g *group, force bool) (t plan.Title) {
 		isRunning := r.draft.Kind == analyze.Begin && !slices.ContainsFunc(r.dirs, func(d *directory) bool { return !d.host.Node.Observed.Running })
 		t.After = append(t.After, prose.Either(isRunning, "restart ", "start ")+prose.Join(stopped))
 	}
-	if cutOff := r.cutOff(g); len(cutOff) > 0 {
+	if cutOff := r.cutOff(g); g.componentOf(base).isSplit() {
+		t.Lead += ": the network has split it"
+		t.After = append(t.After, "repair the network")
+	} else if len(cutOff) > 0 {
 		verb := prose.Either(slices.ContainsFunc(cutOff, (*member).mayHaveFailedToJoin), "reconnect ", "repair the network to ")
 		t.After = append(t.After, verb+prose.Join(names(cutOff)))
 	}

@@ -56,7 +56,7 @@ func (g *group) rebuildBesideSurvivors(top *model, h *recovery.Host, address str
 
 	start := startWith(h, g.forceChange(g.addressNow(address)), "it starts as a learner, and restores its tables from the object store")
 	out := slices.Concat(starts, []recovery.Action{find}, removal, g.emptied(h, address), []recovery.Action{start})
-	out = append(out, g.rejoin(leaders, h, g.addressNow(address), isListed, top)...)
+	out = append(out, g.rejoin(leaders, h, g.addressNow(address), isListed)...)
 	if hasNoUnit(h) { // the options of its start are in no file, and end with the process
 		return out
 	}
@@ -77,8 +77,8 @@ func (g *group) findLeader(asked *model) ([]*recovery.Host, recovery.Action) {
 	return hosts(lists.Where(g.servers(), g.votes)), find
 }
 
-// rejoin makes a voter of a data node that runs as a learner. top has the longest log.
-func (g *group) rejoin(leaders []*recovery.Host, h *recovery.Host, address string, isListed bool, top *model) (out []recovery.Action) {
+// rejoin makes a voter of a data node that runs as a learner.
+func (g *group) rejoin(leaders []*recovery.Host, h *recovery.Host, address string, isListed bool) (out []recovery.Action) {
 	if !isListed {
 		isUnlisted := globalMembers + recovery.SQL(" HAVING SUM(IP_PORT = %s) = 0", address) // the sum of no rows is NULL
 		out = callOnLeader(leaders, "add_learner", address, isUnlisted, "add the node as a learner")
@@ -86,14 +86,23 @@ func (g *group) rejoin(leaders []*recovery.Host, h *recovery.Host, address strin
 
 	// upgrade_learner would also promote a node that the leader has never reached: see admit.
 	caughtUp := local("IF(CURRENT_LEADER = '', 0, LAST_LOG_INDEX)", "")
-	caughtUp.AtLeast = max(1, top.log.Index)
+	caughtUp.AtLeast = g.sharedEnd()
 	out = append(out, recovery.Action{
 		Op: recovery.Check, Host: h, Text: leaderQuery, Expect: caughtUp,
-		Why: fmt.Sprintf("continue when the learner has caught up: it has a CURRENT_LEADER, and LAST_LOG_INDEX is at least %s", prose.Number(top.log.Index)),
+		Why: fmt.Sprintf("continue when the learner has caught up: it has a CURRENT_LEADER, and LAST_LOG_INDEX is at least %s", prose.Number(caughtUp.AtLeast)),
 	})
 
 	out = append(out, callOnLeader(leaders, "upgrade_learner", address, hasRole(address, "Learner"), "promote the learner to a follower. On error 6, retry")...)
 	return append(out, g.confirmDataNode(h))
+}
+
+// sharedEnd returns the last index that the log of each voter reaches, and so that of any leader.
+func (g *group) sharedEnd() uint64 {
+	voters := lists.Where(g.servers(), func(m *model) bool { return g.votes(m) && m.log.HasEntries })
+	if len(voters) == 0 {
+		return 1
+	}
+	return slices.Min(lists.Map(voters, func(m *model) uint64 { return m.log.Index }))
 }
 
 func (g *group) confirmDataNode(h *recovery.Host) recovery.Action {
@@ -125,7 +134,7 @@ func (g *group) unpromotedDataNode() *model {
 	if slices.ContainsFunc(g.servers(), func(m *model) bool { return g.votes(m) && !m.logger() }) || len(g.verdict.Missing) > 0 {
 		return nil
 	}
-	return lists.First(g.servers(), func(m *model) bool { return m.serves() && m.onStore() && m.own() != "" && !g.votes(m) })
+	return lists.First(g.servers(), func(m *model) bool { return m.serves() && !m.logger() && m.own() != "" && !g.votes(m) })
 }
 
 // finishRebuild adds the guide's last step to a plan that starts such a data node, or finds it running.
@@ -146,7 +155,7 @@ func (w *restart) finishRebuild(d *plan.Draft) {
 		d.Title = plan.Title{Lead: "The data node " + m.Name + " is running, but has no vote, so no node serves clients"}
 	}
 	leaders, find := g.findLeader(voters[0])
-	steps := append([]recovery.Action{find}, g.rejoin(leaders, m.host(), m.own(), slices.Contains(g.learners, m.own()), voters[0])...)
+	steps := append([]recovery.Action{find}, g.rejoin(leaders, m.host(), m.own(), slices.Contains(g.learners, m.own()))...)
 	if len(d.Actions) > 0 {
 		steps = afterwards(steps)
 	}

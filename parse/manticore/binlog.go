@@ -89,6 +89,15 @@ type LogTable struct {
 	Missing      uint64  `json:"missing"`  // TIDs between First and Last that no record has
 	Repeated     uint64  `json:"repeated"` // records whose TID is not higher than the one before; the server passes over them
 	Digests      Digests `json:"digests"`
+
+	Restart *LogRun `json:"restart,omitempty"` // nil if the TIDs ascend, and in older bundles
+}
+
+// A LogRun is the transactions of a table since its TIDs last went back, as they do when other files replace the table.
+type LogRun struct {
+	First   uint64  `json:"first"`
+	Last    uint64  `json:"last"`
+	Digests Digests `json:"digests"`
 }
 
 // A Digest identifies the payload of one transaction. Nodes of a cluster
@@ -393,6 +402,18 @@ func (l *Log) transaction(r *recordReader) judgement {
 }
 
 func (t *LogTable) add(tid uint64, d Digest) {
+	previous := t.Last
+	if t.Restart != nil {
+		previous = t.Restart.Last
+	}
+	if t.Transactions > 0 && tid <= previous {
+		t.Restart = &LogRun{First: tid}
+	}
+	if t.Restart != nil {
+		t.Restart.Last = tid
+		t.Restart.Digests.add(tid, d)
+	}
+
 	switch {
 	case t.Transactions > 0 && tid <= t.Last:
 		t.Repeated++ // the table has it already

@@ -125,13 +125,13 @@ func (r *reader) record(reply *nodestate.Reply) *nodestate.Reply {
 }
 
 var (
-	keptAddresses = regexp.MustCompile(`^(?:cluster_\w+_nodes_view|leader|voters|learners)$`)
+	keptAddresses = regexp.MustCompile(`^(?:leader|voters|learners)$`)
 	addressList   = regexp.MustCompile(`^[\w.:,\[\]-]{0,1000}$`)
 )
 
 var keptStatus = regexp.MustCompile(`^(?:wsrep_(?:cluster_(?:status|size|state_uuid)|local_state_comment|ready|last_committed|` +
 	`local_recv_queue|flow_control_(?:active|requested))|` +
-	`cluster_\w+_(?:status|node_state))$`)
+	`cluster_\w+_(?:status|node_state|size))$`)
 
 func galeraReply(values map[string]string) *nodestate.Reply {
 	reply := &nodestate.Reply{Values: values}

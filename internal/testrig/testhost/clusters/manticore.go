@@ -93,19 +93,27 @@ func (m *Manticore) Reinstall(ctx context.Context, settings ...string) error {
 	return m.form(ctx, len(m.Hosts()), settings)
 }
 
+// Install starts a server without tables on a host, with more lines in the searchd section.
+func (m *Manticore) Install(ctx context.Context, h *testhost.Host, settings ...string) error {
+	files := map[string]string{
+		"/etc/hosts": m.hostsFile(), "/etc/manticoresearch/manticore.conf": m.configuration(h, settings),
+		"/etc/systemd/system/manticore.service.d/crash.conf": "[Service]\nRestartPreventExitStatus=SIGKILL\n", // a killed server stays down
+	}
+	if err := h.WriteFiles(files); err != nil {
+		return err
+	}
+	return h.Run(ctx, "id manticore || useradd --system --no-create-home manticore",
+		"install -d -o manticore -g manticore /var/lib/manticore /var/log/manticore", "systemctl daemon-reload && systemctl start manticore")
+}
+
+// JoinStatement returns the statement that makes a server a member of the cluster of a peer.
+func (m *Manticore) JoinStatement(peer *testhost.Host) string {
+	return fmt.Sprintf("JOIN CLUSTER posts AT '%s:9312' %s", m.address(peer), smallCache)
+}
+
 // form leaves a single server without a cluster.
 func (m *Manticore) form(ctx context.Context, size int, settings []string) error {
-	err := testhost.Each(m.Hosts(), func(h *testhost.Host) error {
-		files := map[string]string{
-			"/etc/hosts": m.hostsFile(), "/etc/manticoresearch/manticore.conf": m.configuration(h, settings),
-			"/etc/systemd/system/manticore.service.d/crash.conf": "[Service]\nRestartPreventExitStatus=SIGKILL\n", // a killed server stays down
-		}
-		if err := h.WriteFiles(files); err != nil {
-			return err
-		}
-		return h.Run(ctx, "id manticore || useradd --system --no-create-home manticore",
-			"install -d -o manticore -g manticore /var/lib/manticore /var/log/manticore", "systemctl daemon-reload && systemctl start manticore")
-	})
+	err := testhost.Each(m.Hosts(), func(h *testhost.Host) error { return m.Install(ctx, h, settings...) })
 	if err != nil || size == 1 {
 		return err
 	}
@@ -114,7 +122,7 @@ func (m *Manticore) form(ctx context.Context, size int, settings []string) error
 		if _, err := m.Query(ctx, h, statements); err != nil {
 			return err
 		}
-		statements = fmt.Sprintf("JOIN CLUSTER posts AT '%s:9312' %s", m.address(m.Host(1)), smallCache)
+		statements = m.JoinStatement(m.Host(1))
 	}
 	if err := m.AwaitSynced(ctx, syncTimeout, m.Hosts()); err != nil {
 		return err
