@@ -23,7 +23,8 @@ func (g *group) node(m *member) *analyze.Node {
 		n.Lacks = "behind, but has " + prose.Count(s.count(), "extra transaction") + " in its gcache"
 	}
 	if g.verdict.Decided && m.lacksDocuments() && !slices.Contains(g.verdict.MostRecent, m.name()) {
-		n.Lacks = "its tables lack documents"
+		hasEarlierLife := len(h.tablesWhere(m.Tables, func(t *table) bool { return t.EarlierLife != "" })) > 0
+		n.Lacks = prose.Either(hasEarlierLife, "has the binlog of a replaced table", "its tables lack documents")
 	}
 	n.Start = m.Start
 	n.Facts = g.facts(m)

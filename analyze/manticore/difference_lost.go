@@ -77,7 +77,7 @@ func LostOf(x, y *analyze.Node) (*Lost, bool) {
 		}
 	}
 	for _, l := range a.Logs {
-		if !l.Missing && l.Log != nil {
+		if !l.Missing && l.Log != nil && !l.HasEarlierLife { // its TIDs are ambiguous
 			out.Logs = append(out.Logs, LostLog{l.Path, l.Log})
 		}
 	}

@@ -114,4 +114,5 @@ func (l *logFile) replaceTable(kept manticore.LogTable) {
 		}
 	}
 	l.Log = &log
+	l.HasEarlierLife = true
 }

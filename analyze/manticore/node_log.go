@@ -121,7 +121,8 @@ type logFile struct {
 	Missing bool // binlog.meta names it and it is not there
 	Path    string
 
-	Superseded map[string]bool // the tables that an SST has replaced in the running server since it replayed the log
+	HasEarlierLife bool            // of a table, whose records are not in Tables
+	Superseded     map[string]bool // the tables that an SST has replaced in the running server since it replayed the log
 }
 
 func logName(n uint64, m *manticore.BinlogMeta) string {

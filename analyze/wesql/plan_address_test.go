@@ -30,11 +30,11 @@ func TestScenarioRebuildDataNode(t *testing.T) {
 		addresses map[string]string
 		calls     []string
 	}{
-		"same address":          {onStore, nil, []string{"downgrade_follower " + old, "add_learner " + old, "upgrade_learner " + old}},
+		"same address":          {onStore, nil, []string{"downgrade_follower " + old, "upgrade_learner " + old}},
 		"new address":           {onStore, map[string]string{old: "10.0.0.9"}, atNewAddress},
 		"tables on local disks": {analyzetest.Nodes{"n2": dataNode(2), "n3": dataNode(3)}, map[string]string{old: moved}, atNewAddress},
 		"a survivor moves too": {onStore, map[string]string{old: moved, "l2": "10.0.0.8"}, // their starts replace the list
-			[]string{"downgrade_follower " + moved, "add_learner " + moved, "upgrade_learner " + moved}},
+			[]string{"downgrade_follower " + moved, "upgrade_learner " + moved}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			plans := run(t, c.nodes, analyze.Options{Lost: []string{old}, Addresses: c.addresses})[0].Plans
@@ -69,7 +69,8 @@ func TestRebuildOnHostsOfTheGuide(t *testing.T) {
 	text := commands(p.Commands)
 	assert.NotRegexp(t, `systemctl|/etc/my.cnf|13306: .*/u01/logger`, text)
 	assert.Contains(t, text, "--defaults-file=/u01/logger3/my.cnf")
-	assert.Regexp(t, `-S /u01/logger2_tmp/mysqld.sock .*add_learner`, text)
+	assert.Regexp(t, `-S /u01/logger2_tmp/mysqld.sock .*upgrade_learner`, text)
+	assert.NotContains(t, text, "OUT/")
 	last := p.Commands[len(p.Commands)-1]
 	assert.True(t, last.Check)
 	assert.Contains(t, last.Run, "-S /u01/mysql_data_leader_tmp/mysqld.sock")
@@ -77,6 +78,6 @@ func TestRebuildOnHostsOfTheGuide(t *testing.T) {
 		"datadir=/u01/mysql_data_leader", "socket=/u01/mysql_data_leader_tmp/mysqld.sock", "port=3306", "sync_relay_log=1",
 		"objectstore_use_https=ON", "lower_case_table_names=1",
 	} {
-		assert.Contains(t, string(p.Steps[0].Parts[0].Data), line+"\n")
+		assert.Contains(t, text, " "+line+" ")
 	}
 }

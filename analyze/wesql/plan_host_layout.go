@@ -22,6 +22,8 @@ const (
 	guideErrorLog = "_log/mysqld.err"
 )
 
+const packagedOptions = "/etc/my.cnf"
+
 func hasNoUnit(h *recovery.Host) bool { return h.Service.Start != "" }
 
 // withLogin prepares hosts without a unit. Their servers take the user and the environment of the shell. A script tests its own user instead.
@@ -95,7 +97,7 @@ func (g *group) initializeLogger(h *recovery.Host, address string) []recovery.Ac
 	}
 	initialize := recovery.Action{Op: recovery.Run, Host: h, Why: "initialize an empty logger as a learner",
 		Code: shell.Cmd("mysqld --initialize-insecure --user=mysql").With(options...)}
-	place := recovery.Action{Op: recovery.Place, Host: h, From: newLoggerOptions, Path: "/etc/my.cnf", Why: "replace any placeholders in capitals"}
+	place := recovery.Action{Op: recovery.Place, Host: h, From: newLoggerOptions, Path: packagedOptions, Why: "replace any placeholders in capitals"}
 	if !hasNoUnit(h) {
 		return append(backUpOptions(h, place.Path), place, rejectPlaceholders(h, place.Path), initialize)
 	}

@@ -18,21 +18,29 @@ import (
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
-// The option file that repair writes for a new logger, which has to be initialized with it, and its output directory.
+// The output directories with the option files of new nodes. A logger is initialized with its file; the steps print that of a data node.
 const (
+	rebuilt          = "rebuilt-data-node"
 	newLogger        = "new-logger"
 	newLoggerOptions = newLogger + "/my.cnf"
 )
 
-// configure adds the option file of new loggers to a plan whose actions place it.
-func (g *group) configure(p *plan.Draft) {
-	placed := lists.Where(p.Actions, func(a recovery.Action) bool { return a.Op == recovery.Place && a.From == newLoggerOptions })
-	if len(placed) > 0 {
-		p.Steps = append(p.Steps, analyze.Step{
-			Op: analyze.Write, Node: newLogger, File: "my.cnf", Because: "a node that stores the log but no tables", Mode: 0o600,
-			Parts: []analyze.Part{{Data: []byte(g.loggerOptions(placed[0].Host))}},
-		})
+// configure lets repair write the option files of a plan's new nodes.
+func (g *group) configure(p *plan.Draft, address string) {
+	add := func(dir, because, text string) {
+		parts := []analyze.Part{{Data: []byte(text)}}
+		p.Steps = append(p.Steps, analyze.Step{Op: analyze.Write, Node: dir, File: "my.cnf", Because: because, Mode: 0o600, Parts: parts})
 	}
+	if i := slices.IndexFunc(p.Actions, writesDataOptions); i >= 0 {
+		add(rebuilt, "the values that must match the old node", g.dataOptions(p.Actions[i].Host, address))
+	}
+	if i := slices.IndexFunc(p.Actions, func(a recovery.Action) bool { return a.From == newLoggerOptions }); i >= 0 {
+		add(newLogger, "a node that stores the log but no tables", g.loggerOptions(p.Actions[i].Host))
+	}
+}
+
+func writesDataOptions(a recovery.Action) bool {
+	return a.Edits == preparesNode || a.Op == recovery.Write && a.Path == packagedOptions
 }
 
 // An optionFile is the text of an option file, a line for each value that is

@@ -62,6 +62,7 @@ func draftRebuild(g *group) (plan.Draft, bool) {
 	p.Nodes = lists.Map(g.nodes, func(m *model) plan.Node { return nodeAfterRebuild(g, m, top, keepsSurvivors) })
 	if keepsSurvivors {
 		p.Actions = g.rebuildBesideSurvivors(top, h, address)
+		g.configure(&p, address)
 		return p, p.IsFeasible()
 	}
 	if ahead {
@@ -80,6 +81,7 @@ func draftRebuild(g *group) (plan.Draft, bool) {
 		serving(h),
 		dropOptions(h),
 		serving(h))
+	g.configure(&p, address)
 	return p, p.IsFeasible()
 }
 
@@ -102,6 +104,7 @@ func draftRebuildUnchecked(g *group) (plan.Draft, bool) {
 	p.Nodes = lists.Map(g.nodes, func(m *model) plan.Node {
 		return plan.Node{Name: m.Name, Fate: analyze.FateKept, Comparison: compareLogs(g, m, top, top.log.Index)}
 	})
+	g.configure(&p, address)
 	return p, p.IsFeasible()
 }
 
@@ -201,7 +204,7 @@ func (g *group) emptied(h *recovery.Host, address string) []recovery.Action {
 	}
 
 	options := strings.Split(strings.TrimSpace(g.dataOptions(h, address)), "\n")
-	file := "/etc/my.cnf"
+	file := packagedOptions
 	if hasNoUnit(h) { // a stop would mistake the other servers of the host for its own
 		file = path.Join(h.Data, "my.cnf")
 		out = []recovery.Action{prepareDirectory(h, file, options)}

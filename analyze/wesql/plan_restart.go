@@ -59,7 +59,7 @@ func draftRestart(g *group, base *model) (plan.Draft, bool) {
 	d.Kind, d.Title = w.title()
 	w.leaveMajorityRunning(&d)
 	w.finishRebuild(&d)
-	g.configure(&d)
+	g.configure(&d, "IP:PORT")
 	return d, d.IsFeasible()
 }
 

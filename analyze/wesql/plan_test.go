@@ -369,8 +369,8 @@ func TestRebuild(t *testing.T) {
 	require.NotEmpty(t, clusters[0].Plans)
 	p := clusters[0].Plans[0]
 	assert.Equal(t, "rebuild-data-node", p.ID)
-	assert.Regexp(t, `(?s)^l2, l3: systemctl start mysqld.*13306: systemctl stop.*wesql.*before-recovery.*cp -a OUT/.*/etc/my.cnf.before-recovery.*`+
-		`downgrade_follower.*force-change-meta=ON.*cluster-id=42.*cluster-info=10.0.0.1:13306.*add_learner.*MATCH_INDEX.*upgrade_learner.*`+
+	assert.Regexp(t, `(?s)^l2, l3: systemctl start mysqld.*13306: systemctl stop.*wesql.*before-recovery.*/etc/my.cnf.before-recovery.*> /etc/my.cnf.*`+
+		`downgrade_follower.*force-change-meta=ON.*cluster-id=42.*cluster-info=10.0.0.1:13306.*wesql_cluster_local.*upgrade_learner.*`+
 		`systemctl restart mysqld\n10.0.0.1:13306: .*wesql_cluster_local`, commands(p.Commands))
 	conf, err := fs.ReadFile(analyzetest.CarryOut(t, p, in)["rebuilt-data-node"], "my.cnf")
 	require.NoError(t, err)
@@ -379,7 +379,7 @@ func TestRebuild(t *testing.T) {
 	}
 	assert.True(t, slices.ContainsFunc(p.Warnings, func(w string) bool { return strings.Contains(w, "14 to 18") }))
 
-	check := regexp.MustCompile(`(?s)cp -a OUT/.*! grep -E '([^']*)' /etc/my.cnf.*force-change-meta`).FindStringSubmatch(commands(p.Commands))
+	check := regexp.MustCompile(`(?s)> /etc/my.cnf.*! grep -E '([^']*)' /etc/my.cnf.*force-change-meta`).FindStringSubmatch(commands(p.Commands))
 	require.NotNil(t, check, "the option file is checked between its installation and the start")
 	placeholders := regexp.MustCompile(`(?m)^\w+(=[A-Z_]{4,})$`).FindAllStringSubmatch(string(conf), -1)
 	require.NotEmpty(t, placeholders)

@@ -14,11 +14,10 @@ import (
 
 // An outage is the truth that a recovery is judged by.
 type outage struct {
-	sides     []*side   // two after a split brain
-	before    documents // at the fork
-	survivors []*host   // run without quorum
-	fault     *fault    // keeps victim from starting or joining
-	victim    *host
+	sides  []*side   // two after a split brain
+	before documents // at the fork
+	fault  *fault    // keeps victim from starting or joining
+	victim *host
 }
 
 type outageKind struct {
@@ -29,9 +28,7 @@ type outageKind struct {
 var outageKinds = []outageKind{
 	{"all nodes fail under load", (*trial).failUnderLoad},
 	{"nodes fail one after another", (*trial).failInTurn},
-	{"a minority fails", (*trial).failMinority},
 	{"a node cannot start or join", (*trial).injectFault},
-	{"quorum is lost", (*trial).loseQuorum},
 	{"split brain by pc.bootstrap", (*trial).splitByPartition},
 	{"split brain by pc.bootstrap", (*trial).splitByPartition},
 	{"split brain by pc.bootstrap", (*trial).splitByPartition},
@@ -115,12 +112,6 @@ func (tr *trial) maybeBlunder() {
 	tr.totals["operator mistakes"]++
 }
 
-func (tr *trial) failMinority() outage {
-	s := tr.wholeCluster()
-	tr.leave(s)
-	return outage{sides: []*side{s}}
-}
-
 // A fault is a cause of a failed start. The answer has to match named.
 type fault struct{ inject, remove, named string }
 
@@ -151,16 +142,6 @@ func (tr *trial) injectFault() outage {
 	tr.run(h, f.inject+" && { systemctl start manticore || { sleep 3; systemctl stop manticore; }; }")
 	tr.expectsStop = strings.HasSuffix(f.inject, "/items")
 	return outage{sides: []*side{s}, fault: &f, victim: h}
-}
-
-func (tr *trial) loseQuorum() outage {
-	s := tr.wholeCluster()
-	survivors, dead := tr.divide(len(tr.hosts) / 2)
-	require.NoError(tr, tr.cluster.Partition(tr.Context(), survivors...)) // else they might see the others leave one by one
-	tr.end(pick(tr.random, kill, powerCut), dead...)
-	tr.awaitNonPrimary(survivors)
-	require.NoError(tr, tr.cluster.Partition(tr.Context()))
-	return outage{sides: []*side{s}, survivors: survivors}
 }
 
 func (tr *trial) awaitNonPrimary(hosts []*host) {

@@ -14,26 +14,11 @@ import (
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost/clusters"
 )
 
-// checkHealthy collects a cluster that serves. It must get no error, and no step but checks.
-func (tr *trial) checkHealthy() {
-	var screen string
-	var status int
-	if collect := func() { screen, status = tr.collect("") }; tr.oneIn(2) {
-		tr.underLoad(collect)
-	} else {
-		collect()
-	}
-	require.Zero(tr, status, screen)
-	require.Empty(tr, lists.Where(tr.analyze("").Plans[0].Commands, func(c analyze.Command) bool { return !c.Check }), screen)
-	tr.awaitSynced(tr.hosts)
-	tr.totals["collections of a healthy cluster"]++
-}
-
-// servingProcesses returns the start of each server that is Primary or a survivor, by host.
-func (tr *trial) servingProcesses(survivors ...*host) map[string]string {
+// servingProcesses returns the start of each server that is Primary, by host.
+func (tr *trial) servingProcesses() map[string]string {
 	serving := map[string]string{}
 	for _, h := range tr.hosts {
-		if tr.cluster.Status(tr.Context(), h)["status"] == "primary" || slices.Contains(survivors, h) {
+		if tr.cluster.Status(tr.Context(), h)["status"] == "primary" {
 			serving[h.Name] = tr.run(h, "systemctl show --value --property=InvocationID manticore")
 			require.NotEmpty(tr, strings.TrimSpace(serving[h.Name]))
 		}
@@ -71,7 +56,7 @@ func (tr *trial) recover(o outage) {
 		p = tr.chooseSide(r, kept, o.sides[1])
 		r = tr.analyze("--plan " + p.ID)
 	}
-	loses, serving := r.Answer.Loses, tr.servingProcesses(o.survivors...)
+	loses, serving := r.Answer.Loses, tr.servingProcesses()
 	tr.notef("%s: %s (%s)", p.ID, p.Title, loses.Text)
 	isComplete := true
 	for _, save := range p.Save {

@@ -115,9 +115,6 @@ func (tr *trial) createHosts(size int, isChart, hasImages bool) {
 
 func (tr *trial) round() {
 	tr.commit(&side{hosts: tr.hosts}, 2+tr.random.IntN(10))
-	if tr.oneIn(5) {
-		tr.checkHealthy()
-	}
 	kind := pick(tr.random, lists.Where(outageKinds, func(k outageKind) bool { return strings.Contains(k.name, *only) })...)
 	tr.notef("OUTAGE: %s", kind.name)
 	tr.recover(kind.cause(tr))

@@ -1,0 +1,75 @@
+package wesql_test
+
+import (
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/internal/plan/plantest"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/wesql"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+)
+
+func TestRebuildContinuesFromTheLeadersList(t *testing.T) {
+	const (
+		lost    = "10.0.0.1:13306"
+		leader  = "10.0.0.3:13306"
+		loggers = "10.0.0.2:13306," + leader
+	)
+	logger := func(n int) fstest.MapFS { return build(n, filled(n, 18), "raft_replication_log_type_node=ON") }
+	for name, c := range map[string]struct {
+		voters, learners string
+		hasDataNode      bool
+		calls            string
+	}{
+		"nothing is done":        {lost + "," + loggers, "", false, "downgrade_follower upgrade_learner"},
+		"it is demoted":          {loggers, lost, false, "upgrade_learner"},
+		"it is dropped":          {loggers, "", false, "add_learner upgrade_learner"},
+		"the new node runs":      {loggers, "", true, "add_learner upgrade_learner"},
+		"the new node is added":  {loggers, lost, true, "upgrade_learner"},
+		"the new node has voted": {lost + "," + loggers, "", true, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dirs := analyzetest.Nodes{"l2": logger(2), "l3": logger(3)}
+			options := analyze.Options{Lost: []string{lost}}
+			if c.hasDataNode {
+				dirs["n1"] = build(1, filled(1, 18))
+				options.Lost = nil
+			}
+			nodes := plantest.Read(t, wesql.System{}, dirs, options).Nodes
+			for _, n := range nodes {
+				values := map[string]string{"leader": leader}
+				if n.Name == "l3" {
+					values["voters"], values["learners"] = c.voters, c.learners
+				}
+				n.Running = true
+				n.Observed = analyze.Observation{Running: true, Opened: true, Facts: &nodestate.Facts{Reply: &nodestate.Reply{State: nodestate.Serving, Values: values}}}
+			}
+
+			clusters, err := wesql.System{}.Judge(t.Context(), nodes, options)
+			require.NoError(t, err)
+			p := clusters[0].Plans[0]
+
+			var calls []string
+			for _, command := range p.Commands {
+				if match := procedureCall.FindStringSubmatch(command.Run); match != nil {
+					assert.Equal(t, "l3", command.Node)
+					assert.Equal(t, lost, match[2])
+					calls = append(calls, match[1])
+				}
+			}
+			assert.Equal(t, c.calls, strings.Join(calls, " "))
+			assert.Equal(t, c.calls == "", p.Kind == analyze.Fine, p.Title)
+			assert.False(t, recovery.TakesCopies(&p))
+			if c.calls != "" {
+				assert.Empty(t, recovery.NoScriptFor(&clusters[0], &p))
+			}
+		})
+	}
+}

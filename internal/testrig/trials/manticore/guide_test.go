@@ -1,0 +1,242 @@
+package manticore
+
+import (
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/testrig/trials/operator"
+	"github.com/lastwrite/lastwrite/internal/testrig/trials/oracle"
+)
+
+var walksGuide = flag.Bool("guide", false, "walk the cases of the manual's chapter on cluster recovery")
+
+// A guideStep is one step of a procedure. demand judges the answer that precedes it.
+type guideStep struct {
+	name   string
+	demand func(operator.Report)
+	run    func()
+	isHarm bool // the answer has to forbid it, so the walk ends before it
+}
+
+// A guideCase is an outage of "Cluster recovery", and what the manual says to do.
+type guideCase struct {
+	name   string
+	outage func()
+	steps  []guideStep
+}
+
+// A walk is a cluster on which the cases are done as written.
+type walk struct {
+	*trial
+	desk        *operator.Desk
+	collections int
+	expected    string // the documents, from the last node that served
+}
+
+// TestGuide walks each case twice. First it follows the manual, and asks after every step. Then it follows the answer to the outage.
+// Both must end with every document on every node.
+func TestGuide(t *testing.T) {
+	if !*walksGuide {
+		t.Skip("the guide is walked only with -guide")
+	}
+	if os.Geteuid() != 0 || os.Getenv("MANTICORE") == "" {
+		t.Skip("missing prerequisite: root and $MANTICORE")
+	}
+	var err error
+	if *program == "" {
+		*program, err = operator.Build(t.Context(), t.TempDir())
+		require.NoError(t, err)
+	}
+
+	w := &walk{trial: &trial{T: t, random: rand.New(rand.NewPCG(*firstSeed, 1)), totals: map[string]int{}, dir: t.TempDir()}}
+	w.createHosts(3, false, false)
+	w.desk, err = operator.NewDesk(t.TempDir(), *program, func(text string) { w.story = append(w.story, text) })
+	require.NoError(t, err)
+	for _, c := range w.casesOfThree() {
+		w.walk(c)
+	}
+
+	added, err := w.cluster.AddHost()
+	require.NoError(t, err)
+	require.NoError(t, added.Boot(t.Context()))
+	require.NoError(t, w.cluster.Install(t.Context(), added))
+	w.query(added, w.cluster.JoinStatement(w.hosts[0]))
+	w.hosts = append(w.hosts, added)
+	w.awaitSynced(w.hosts)
+	w.query(added, "ALTER CLUSTER posts UPDATE nodes")
+	w.walk(w.evenSplit())
+}
+
+func (w *walk) casesOfThree() []guideCase {
+	a, b, c := w.hosts[0], w.hosts[1], w.hosts[2]
+	stopInTurn := func(hosts ...*host) func() {
+		return func() {
+			for i, h := range hosts {
+				w.end(cleanStop, h)
+				w.write(w.hosts[i+1:]...)
+			}
+		}
+	}
+	crashA := func() {
+		w.end(kill, a)
+		w.write(b, c)
+	}
+	forced := w.bootstrap(b, "manticore_new_cluster --force")
+	forced.run = func() { w.run(b, "manticore_new_cluster --force") } // since 27.0.0 it does not form the cluster while the peers are down
+
+	return []guideCase{
+		{"1: A is stopped", stopInTurn(a), []guideStep{w.start(a, a, b, c)}},
+		{"2: A and B are stopped", stopInTurn(a, b), []guideStep{w.start(a, a, c), w.start(b, a, b, c)}},
+		{"3: all are stopped", stopInTurn(a, b, c), []guideStep{w.bootstrap(c, "manticore_new_cluster"), w.start(a, a, c), w.start(b, a, b, c)}},
+		{"4: A disappears", crashA, []guideStep{w.start(a, a, b, c)}},
+		{"5: A and B disappear", func() {
+			w.end(kill, a, b)
+			w.awaitNonPrimary([]*host{c})
+		}, []guideStep{w.promote(c), w.start(a, a, c), w.start(b, a, b, c)}},
+		{"6: all crash", func() {
+			crashA()
+			w.end(kill, b, c)
+		}, []guideStep{forced, w.harmfulStart(a, b)}},
+	}
+}
+
+func (w *walk) evenSplit() guideCase {
+	left, right := w.hosts[:2], w.hosts[2:]
+	heal := guideStep{name: "the network is repaired", run: func() { require.NoError(w, w.cluster.Partition(w.Context())) }}
+	heal.demand = func(r operator.Report) {
+		require.Regexp(w, "repair the network", strings.ToLower(r.Answer.Headline))
+		require.False(w, hasCommand(r, "", "pc.bootstrap"), "a second pc.bootstrap would make two clusters")
+	}
+	return guideCase{"7: the network splits four nodes", func() {
+		require.NoError(w, w.cluster.Partition(w.Context(), right...))
+		w.awaitNonPrimary(left)
+		w.awaitNonPrimary(right)
+	}, []guideStep{w.promote(left...), heal}}
+}
+
+func (w *walk) walk(c guideCase) {
+	w.notef("CASE %s, by the manual", c.name)
+	w.write(w.hosts...)
+	c.outage()
+	for _, s := range c.steps {
+		r := w.ask()
+		s.demand(r)
+		if s.isHarm {
+			require.NoError(w, w.desk.Follow(w.Context(), r, false))
+			break
+		}
+		w.notef("%s", s.name)
+		s.run()
+	}
+	w.checkEnd()
+
+	w.notef("CASE %s, by the answer", c.name)
+	w.write(w.hosts...)
+	c.outage()
+	r := w.ask()
+	if len(w.hosts) == 4 { // the steps ask the operator to repair the network after the promotion
+		require.NoError(w, w.desk.TypeSteps(w.Context(), r.Answer.Now))
+		require.NoError(w, w.cluster.Partition(w.Context()))
+		require.NoError(w, w.desk.TypeSteps(w.Context(), r.Answer.Then))
+	} else {
+		require.NoError(w, w.desk.Follow(w.Context(), r, true))
+	}
+	w.checkEnd()
+}
+
+// write commits a document on the hosts that serve, if there are any.
+func (w *walk) write(serving ...*host) {
+	if len(serving) == 0 {
+		return
+	}
+	w.awaitSynced(serving)
+	w.lastID++
+	w.query(serving[0], fmt.Sprintf("INSERT INTO posts:writes (id, successor, payload) VALUES (%[1]d, %[1]d, 'document %[1]d')", w.lastID))
+	w.awaitSynced(serving)
+
+	var err error
+	w.expected, err = w.cluster.Rows(w.Context(), serving[0], "writes")
+	require.NoError(w, err)
+}
+
+func (w *walk) ask() operator.Report {
+	w.collections++
+	dir := fmt.Sprint("incident-", w.collections)
+	require.NoError(w, w.desk.Connect(w.Context(), w.hosts))
+	w.desk.Shell(w.Context(), "lastwrite collect --ssh "+strings.Join(names(w.hosts), ",")+" --out "+dir)
+	r, err := w.desk.Analyze(w.Context(), dir)
+	require.NoError(w, err)
+	w.notef("  answer: %s (%s)", r.Answer.Headline, r.Answer.Loses.Text)
+	require.Empty(w, oracle.Doubt(r.Answer))
+	return r
+}
+
+func (w *walk) checkEnd() {
+	w.awaitSynced(w.hosts)
+	for _, h := range w.hosts {
+		rows, err := w.cluster.Rows(w.Context(), h, "writes")
+		require.NoError(w, err)
+		require.Equal(w, w.expected, rows, h.Name)
+	}
+	require.Equal(w, w.lastID, strings.Count(w.expected, "\n"))
+
+	r := w.ask()
+	require.Empty(w, oracle.Alarm(r.Answer, r.Findings))
+}
+
+// hasCommand reports whether a step for a node, or for any with "", contains a text.
+func hasCommand(r operator.Report, node, text string) bool {
+	return slices.ContainsFunc(slices.Concat(r.Answer.Now, r.Answer.Then), func(c analyze.Command) bool {
+		return (node == "" || c.On(node)) && strings.Contains(c.Run, text)
+	})
+}
+
+// start starts a node as usual, after which the given hosts serve.
+func (w *walk) start(h *host, serving ...*host) guideStep {
+	demand := func(r operator.Report) {
+		require.True(w, hasCommand(r, h.Name, "systemctl start manticore"))
+		for _, up := range lists.Where(serving, func(other *host) bool { return other != h }) {
+			require.False(w, hasCommand(r, up.Name, "systemctl"), "%s serves", up.Name)
+		}
+	}
+	return guideStep{name: "start " + h.Name, demand: demand, run: func() {
+		w.run(h, "systemctl start manticore")
+		w.awaitSynced(serving)
+	}}
+}
+
+// harmfulStart would make the node the second that runs outside the cluster. It then bootstraps with its own, older tables.
+func (w *walk) harmfulStart(h, base *host) guideStep {
+	return guideStep{isHarm: true, demand: func(r operator.Report) {
+		require.Equal(w, base.Name, r.Plans[0].Base)
+		forbids := func(c analyze.Command) bool { return c.On(h.Name) && strings.Contains(c.Why, "bootstrap itself") }
+		require.True(w, slices.ContainsFunc(r.Answer.Never, forbids), "%v", r.Answer.Never)
+	}}
+}
+
+func (w *walk) bootstrap(h *host, command string) guideStep {
+	return guideStep{name: command + " on " + h.Name, demand: func(r operator.Report) { require.Equal(w, h.Name, r.Plans[0].Base) }, run: func() {
+		w.run(h, command)
+		w.awaitSynced([]*host{h})
+	}}
+}
+
+func (w *walk) promote(side ...*host) guideStep {
+	demand := func(r operator.Report) {
+		require.True(w, hasCommand(r, side[0].Name, "pc.bootstrap"))
+		require.NotEqual(w, analyze.Fine, r.Answer.Kind)
+	}
+	return guideStep{name: "pc.bootstrap on " + side[0].Name, demand: demand, run: func() {
+		w.query(side[0], "SET CLUSTER posts GLOBAL 'pc.bootstrap' = 1")
+		w.awaitSynced(side)
+	}}
+}
