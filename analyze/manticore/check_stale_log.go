@@ -62,7 +62,7 @@ func checkSupersededLogs(k *ranking, m *member) (found check.Problems) {
 				"An SST replaced the tables with older ones. The server no longer serves %s, which %s still has. Copy that file before you stop the server.",
 				lost, path.Base(l.file.Path))
 			if !slices.ContainsFunc(k.counted(), func(o *member) bool { return !runTogether(m.part, o.part) && o.Host.held(name) >= last }) {
-				p = p.With(check.MayBeAhead).LossUnknown(fmt.Sprintf("an SST removed %s from %s", lost, h.Name))
+				p = p.With(check.MayBeAhead).LossUnknown(fmt.Sprintf("an SST removed %s from %s", lost, h.Name)).Earlier()
 			}
 			found = append(found, p)
 		}

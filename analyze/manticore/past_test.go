@@ -20,7 +20,8 @@ import (
 
 func assertPlain(t *testing.T, p analyze.Plan) {
 	t.Helper()
-	assert.Empty(t, p.StatedLosses(), p.Title)
+	assert.Empty(t, p.Loses, p.Title)
+	assert.Empty(t, p.Unproven, p.Title)
 }
 
 // stoppedAt is a cleanly stopped node whose seqno does not follow from its TID.
@@ -169,11 +170,13 @@ func TestEarlierCrashIsARiskOnlyUntilItIsSettled(t *testing.T) {
 [Thu Dec  3 10:00:00.000 2026] [1] starting daemon version '29.2.2' ...
 [Thu Dec  3 10:00:00.000 2026] [1] binlog: replaying log /var/lib/manticore/binlog/binlog.0000
 `
+	transfer := "[Thu Dec  3 10:00:01.000 2026] [1] WARNING: Failed to prepare for incremental state transfer\n"
 	hasRisk := func(booted time.Time, third fstest.MapFS, replies ...string) bool {
 		hosts := three(inView(1, 30, 1, 2, 3), inView(2, 30, 1, 2, 3), third)
 		for _, m := range hosts {
-			m["var/log/manticore/searchd.log"] = file(log)
+			m["var/log/manticore/searchd.log"] = file(log + transfer)
 		}
+		hosts["n1"]["var/log/manticore/searchd.log"] = file(log)
 		return collected(t, hosts, booted, replies...).Basis.Condition() != ""
 	}
 
@@ -183,4 +186,6 @@ func TestEarlierCrashIsARiskOnlyUntilItIsSettled(t *testing.T) {
 	assert.False(t, hasRisk(created.AddDate(0, -2, 0), inView(3, 30, 1, 2, 3), all...), "the host kept its power")
 	assert.False(t, hasRisk(created, inView(3, 30, 1, 2, 3), all...), "the history has survived the boot")
 	assert.False(t, hasRisk(created.AddDate(0, -1, 0), posts(3, 30, clean), "primary 2", "primary 2"), "a member was stopped since")
+	transfer = ""
+	assert.False(t, hasRisk(time.Time{}, inView(3, 30, 1, 2, 3), all...), "the members joined without an SST")
 }

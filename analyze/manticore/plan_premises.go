@@ -15,6 +15,9 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
+// compareWithSource ends a doubt about documents that no file may have.
+const compareWithSource = "compare the documents with the source that the tables are filled from"
+
 // premises returns what every plan that continues from base rests on, apart from the comparisons of the members.
 func (g *group) premises(base *member) []analyze.Premise {
 	return append([]analyze.Premise{
@@ -35,7 +38,8 @@ func (g *group) setAsidePremises(base *member) (premises []analyze.Premise) {
 		})
 		if file != "" {
 			premises = append(premises, analyze.LatestState.Of(m.name()).Assumed(
-				"the files that a recovery has set aside on "+m.name()+" have no writes that you still need", m.Host.file(file, "set aside")...))
+				"the files that a recovery has set aside on "+m.name()+" have no writes that you still need", m.Host.file(file, "set aside")...).
+				EndedBy("read the report that the unfinished recovery began with, which counts them"))
 		}
 	}
 	return premises
@@ -50,7 +54,7 @@ func (g *group) lastStartPremises(base *member) []analyze.Premise {
 	return lists.Map(g.doubtfulStarts(base), func(m *member) analyze.Premise {
 		line := m.unexplainedCount()
 		reason := fmt.Sprintf("the last start of %s found a wrong document count, and may have skipped transactions (LWM051)", m.name())
-		return analyze.FilesComplete.Of(base.name()).Unknown(reason, m.Host.file(m.Host.Journal.File, line)...)
+		return analyze.FilesComplete.Of(base.name()).Unknown(reason, m.Host.file(m.Host.Journal.File, line)...).Earlier().EndedBy(compareWithSource)
 	})
 }
 
@@ -70,7 +74,7 @@ func (g *group) membersPremise(base *member) analyze.Premise {
 	case base.Entry == nil:
 		listing := lists.Where(g.members, func(m *member) bool { return m.Entry != nil })
 		if len(listing) == 0 {
-			return claim.Assumed("all members were provided (no manticore.json lists them)")
+			return claim.Assumed("all members were provided (no manticore.json lists them)").EndedBy("restore the manticore.json of one member")
 		}
 		return claim.Shown("the node lists of the peers name no member that may be ahead and was not provided", analyze.Gather(listing, (*member).entry))
 	}
@@ -95,15 +99,18 @@ func (m *member) filesPremise() analyze.Premise {
 	case m.isUp():
 		return claim.Standing("the running server of " + m.name() + " has its tables")
 	case len(old) > 0:
-		return claim.Unknown(tooOld(old), evidenceOf(m, old[0])...)
+		return claim.Unknown(tooOld(old), evidenceOf(m, old[0])...).EndedBy("check the table with indextool --check")
 	case len(h.Unlocated) > 0:
-		return claim.Unknown("the files of table " + prose.Join(h.Unlocated) + " are not in the copy")
+		return claim.Unknown("the files of table " + prose.Join(h.Unlocated) + " are not in the copy").EndedBy("copy them with their full paths, or use collect")
 	case len(h.unmatchedLogTables()) > 0:
-		return claim.Unknown("only manticore.conf says which files belong to table " + prose.Join(h.unmatchedLogTables()))
+		return claim.Unknown("only manticore.conf says which files belong to table " + prose.Join(h.unmatchedLogTables())).
+			EndedBy("add manticore.conf to the copy")
 	case len(h.unlistedTables()) > 0 && h.inNone():
-		return claim.Assumed(fmt.Sprintf("table %s, which manticore.json does not list, is not needed", prose.Join(h.unlistedTables())))
+		return claim.Assumed(fmt.Sprintf("table %s, which manticore.json does not list, is not needed", prose.Join(h.unlistedTables()))).
+			EndedBy("load that directory with IMPORT TABLE, or move it out of the data directory")
 	case len(uncertain) > 0:
-		return claim.Assumed(fmt.Sprintf("no merge has hidden changes of table %s on %s (LWM051)", prose.Join(uncertain), m.name()), evidenceOf(m, uncertain[0])...)
+		return claim.Assumed(fmt.Sprintf("no merge has hidden changes of table %s on %s (LWM051)", prose.Join(uncertain), m.name()), evidenceOf(m, uncertain[0])...).
+			EndedBy(compareWithSource)
 	case len(uncounted) > 0:
 		return claim.Standing(fmt.Sprintf("the chunks of %s on %s have all their documents; they could not be counted", prose.Join(uncounted), m.name()))
 	case len(m.tables()) == 0:
@@ -123,7 +130,7 @@ func (g *group) durabilityPremise(base *member) analyze.Premise {
 	})
 	switch {
 	case base.isUp() && g.cameBackUnchecked(base):
-		return flushPremise([]*member{base})
+		return flushPremise([]*member{base}).Earlier()
 	case base.isUp():
 		return claim.Standing("the running server on " + base.name() + " has all that it acknowledged")
 	case len(exposed) == 0, base.clean() && provider.IsMarkedSafe(base.State):
@@ -152,6 +159,11 @@ func (g *group) cameBackUnchecked(base *member) bool {
 	}
 	if slices.ContainsFunc(g.counted(), func(m *member) bool { return m.UUID != base.UUID }) {
 		return true
+	}
+
+	// All members but one get a new history by SST.
+	if len(lists.Where(g.counted(), func(m *member) bool { return m.Host.startedAfterCrash() && !m.tookSST() })) > 1 {
+		return false
 	}
 
 	// A history from before the last boot has survived it.

@@ -123,7 +123,7 @@ func standalonePremises(g *group, m *member) []analyze.Premise {
 	premises := append(g.lastStartPremises(g.members[0]), m.filesPremise(), standaloneDurability(m))
 	if line := h.replayGap(); line != "" {
 		reason := "the last start of " + h.Name + " found a gap in its binlogs"
-		premises = append(premises, analyze.FilesComplete.Of(h.Name).Unknown(reason, h.file(h.Journal.File, line)...))
+		premises = append(premises, analyze.FilesComplete.Of(h.Name).Unknown(reason, h.file(h.Journal.File, line)...).Earlier().EndedBy(compareWithSource))
 	}
 	if !h.isUsable(h.Salvage) {
 		return append(premises, members.Standing("a server without Galera's files is in no cluster"), outside.Standing("no table is replicated"))
@@ -135,23 +135,26 @@ func standalonePremises(g *group, m *member) []analyze.Premise {
 func standaloneDurability(m *member) analyze.Premise {
 	h := m.Host
 	claim := analyze.CommitsDurable.Of("")
+	const addLog = "add searchd.log to the copy"
 	hasCrashed := h.Journal != nil && h.Journal.Starts > 0 && !h.Journal.Clean
 	unlogged := h.tablesWhere(m.Tables, (*table).isUnlogged)
 	switch {
 	case h.Node.Observed.IsUp() && h.startedAfterCrash() && !(h.keptPower() && m.writesEachCommit()):
-		return flushPremise([]*member{m})
+		return flushPremise([]*member{m}).Earlier()
 	case h.Node.Observed.IsUp():
 		return claim.Standing("the running server on " + h.Name + " has all that it acknowledged")
 	case hasCrashed && (h.BinlogOff || len(unlogged) > 0):
 		return flushPremise([]*member{m})
+	case h.BinlogOff && h.Journal != nil && h.Journal.Clean:
+		return claim.Shown("its log ends with a clean shutdown", h.file(h.Journal.File, "shutdown complete"))
 	case h.BinlogOff:
-		return claim.Assumed(h.Name+" was shut down cleanly (it has no binlog)", h.at(h.Conf.BinlogPath.Span, "binlog_path is empty")...)
+		return claim.Assumed(h.Name+" was shut down cleanly (it has no binlog)", h.at(h.Conf.BinlogPath.Span, "binlog_path is empty")...).EndedBy(addLog)
 	case len(h.Logs) > 0:
 		return flushPremise([]*member{m})
 	case h.Meta == nil || h.Meta.Damage != nil:
-		return claim.Assumed(h.Name + " was shut down cleanly (its binlog directory is empty or was not copied)")
+		return claim.Assumed(h.Name + " was shut down cleanly (its binlog directory is empty or was not copied)").EndedBy("add the binlog directory to the copy")
 	case len(unlogged) > 0 && (h.Journal == nil || !h.Journal.Clean):
-		return claim.Assumed(fmt.Sprintf("%s was shut down cleanly (table %s has no binlog)", h.Name, unlogged[0]), evidenceOf(m, unlogged[0])...)
+		return claim.Assumed(fmt.Sprintf("%s was shut down cleanly (table %s has no binlog)", h.Name, unlogged[0]), evidenceOf(m, unlogged[0])...).EndedBy(addLog)
 	}
 	return claim.Shown("binlog.meta lists no binlog, as after a clean shutdown", h.file(path.Join(h.BinlogDir, "binlog.meta"), "0 files"))
 }

@@ -50,9 +50,6 @@ func (g *group) rebuildBesideSurvivors(top *model, h *recovery.Host, address str
 		removal = append(removal, callOnLeader(leaders, "drop_learner", listed, hasRole(listed, "Learner"), "remove its old address from the cluster")...)
 		isListed = false
 	}
-	for i := range removal {
-		removal[i].IsHarmless = true // the lost node has no vote to cast
-	}
 
 	start := startWith(h, g.forceChange(g.addressNow(address)), "it starts as a learner, and restores its tables from the object store")
 	out := slices.Concat(starts, []recovery.Action{find}, removal, g.emptied(h, address), []recovery.Action{start})
@@ -125,6 +122,7 @@ func hasRole(address, role string) string {
 func callOnLeader(leaders []*recovery.Host, procedure, address, when, why string) []recovery.Action {
 	a := call(nil, procedure, address, prose.If(len(leaders) > 1, "only on the leader: ")+why)
 	a.When = when
+	a.Promotes = true
 	return recovery.Each(leaders, a)
 }
 

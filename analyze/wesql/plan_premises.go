@@ -41,7 +41,8 @@ func (g *group) membersPremise(base *model) analyze.Premise {
 func (m *model) filesPremise() analyze.Premise {
 	claim := analyze.FilesComplete.Of(m.Name)
 	if m.Store != nil && m.Store.UnknownPart != "" {
-		return claim.Assumed("the snapshot is complete (part "+m.Store.UnknownPart+" has none of the expected files)", m.storeEnd()...)
+		return claim.Assumed("the snapshot is complete (part "+m.Store.UnknownPart+" has none of the expected files)", m.storeEnd()...).
+			EndedBy("compare the copy of that part with the bucket")
 	}
 	if m.Layout == layoutStore {
 		return claim.Shown("the slices of "+m.Name+" were compared with the index of the archive", m.storeEnd())
@@ -87,8 +88,11 @@ func (g *group) durabilityPremise(base *model) analyze.Premise {
 	slices.Sort(options)
 	if listed := strings.Join(slices.Compact(options), ", "); listed != "" {
 		risk := prose.Either(losesOnCrash, "The", "If the hosts lost power, the") + " last commits may be gone (" + listed + ")"
-		risk = prose.If(base.isServing(), "The cluster may have restarted after a crash. ") + risk
-		return claim.Unsynced("the last commits reached a disk despite "+listed, risk, evidence...)
+		condition := "the last commits reached a disk despite " + listed
+		if base.isServing() {
+			return claim.Unsynced(condition, "The cluster may have restarted after a crash. "+risk, evidence...).Earlier()
+		}
+		return claim.Unsynced(condition, risk, evidence...)
 	}
 	if base.isServing() {
 		return claim.Standing("no commit was lost before the running server on "+base.Name+" started", base.positionEvidence()...)

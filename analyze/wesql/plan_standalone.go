@@ -27,7 +27,7 @@ func draftStandalone(g *group, m *model) plan.Draft {
 		Premises: []analyze.Premise{
 			analyze.MembersPresent.Of("").Shown(m.Name+" belongs to no cluster", m.file(m.Data, "no consensus log")),
 			analyze.NoOutsideWrites.Of("").Shown("no other node has its data", m.file(m.Data, "no consensus log")),
-			analyze.FilesComplete.Of(m.Name).Assumed("its tables are intact; they were not checked"),
+			analyze.FilesComplete.Of(m.Name).Assumed("its tables are intact; they were not checked").EndedBy("run CHECK TABLE after the start"),
 			g.durabilityPremise(m),
 		},
 		Actions: []recovery.Action{startWith(m.host(), options, "")},

@@ -369,8 +369,8 @@ func TestRebuild(t *testing.T) {
 	require.NotEmpty(t, clusters[0].Plans)
 	p := clusters[0].Plans[0]
 	assert.Equal(t, "rebuild-data-node", p.ID)
-	assert.Regexp(t, `(?s)^l2, l3: systemctl start mysqld.*13306: systemctl stop.*wesql.*before-recovery.*/etc/my.cnf.before-recovery.*> /etc/my.cnf.*`+
-		`downgrade_follower.*force-change-meta=ON.*cluster-id=42.*cluster-info=10.0.0.1:13306.*wesql_cluster_local.*upgrade_learner.*`+
+	assert.Regexp(t, `(?s)^l2, l3: systemctl start mysqld.*downgrade_follower.*13306: systemctl stop.*wesql.*before-recovery.*/etc/my.cnf.before-recovery.*> /etc/my.cnf.*`+
+		`force-change-meta=ON.*cluster-id=42.*cluster-info=10.0.0.1:13306.*wesql_cluster_local.*upgrade_learner.*`+
 		`systemctl restart mysqld\n10.0.0.1:13306: .*wesql_cluster_local`, commands(p.Commands))
 	conf, err := fs.ReadFile(analyzetest.CarryOut(t, p, in)["rebuilt-data-node"], "my.cnf")
 	require.NoError(t, err)

@@ -2,7 +2,7 @@
 # Manticore Search.
 
 # observe_server asks searchd. It keeps running without its clusters, and serves if any of them is primary.
-# Sizes and tables are those of the cluster that the plan is for.
+# The size is that of the cluster that the plan is for. The tables are also those of other clusters that are as large.
 observe_server() {
 	if ! reply=$(limited 20 "$ask_sql" "SHOW STATUS LIKE 'cluster%'" 2>&1); then
 		case $unit_seen.$reply in
@@ -12,7 +12,7 @@ observe_server() {
 		esac
 		return
 	fi
-	seen=isolated reason='' size=$expected_members cluster_tables=''
+	seen=isolated reason='' size=$expected_members cluster_tables='' is_compared=no other_positions=''
 	while read -r variable value; do
 		case $variable in
 		cluster_name) cluster=$value ;;
@@ -25,8 +25,11 @@ observe_server() {
 			case $value in synced | donor) ;; *) synced=no ;; esac
 			;;
 		"cluster_${expected_cluster}_size") size=$value reason="$reason, size $value" ;;
-		"cluster_${expected_cluster}_indexes") cluster_tables=$value ;;
+		"cluster_${expected_cluster}_indexes") cluster_tables=$value${cluster_tables:+,$cluster_tables} ;;
 		"cluster_${expected_cluster}_last_committed") position=$value ;;
+		"cluster_${cluster:-}_size") if [ "$value" -ge "$expected_members" ]; then is_compared=yes; else is_compared=no; fi ;;
+		"cluster_${cluster:-}_indexes") [ "$is_compared" = no ] || cluster_tables=$value${cluster_tables:+,$cluster_tables} ;;
+		"cluster_${cluster:-}_last_committed") [ "$is_compared" = no ] || other_positions=$((${other_positions:-0} + value)) ;;
 		esac
 	done <<END
 $reply
@@ -48,12 +51,12 @@ table_digest() {
 # content_digest describes the replicated tables, and the seqno at which it read them.
 content_digest() {
 	[ -n "${cluster_tables:-}" ] || return 0
-	read_at=$position digests=''
+	read_at=$position${other_positions:++$other_positions} digests=''
 	for table in $(say "$cluster_tables" | tr , '\n' | LC_ALL=C sort); do
 		digests=$digests$(table_digest "$table") || return
 	done
 	observe
-	if [ "$position" = "$read_at" ]; then say "seqno $read_at:$digests"; else say 'changing'; fi
+	if [ "$position${other_positions:++$other_positions}" = "$read_at" ]; then say "seqno $read_at:$digests"; else say 'changing'; fi
 }
 
 show_content() {

@@ -27,6 +27,7 @@ const (
 type Desk struct {
 	Dir    string
 	Record func(text string) // gets every command and its output
+	User   string            // as whom ssh logs in; "" for root
 	hosts  []*testhost.Host
 }
 
@@ -65,7 +66,11 @@ func (d *Desk) Connect(ctx context.Context, hosts []*testhost.Host) error {
 	d.hosts = hosts
 	script := "#!/bin/sh\nwhile [ \"$1\" != -- ]; do shift || exit 255; done\ncase $2 in\n"
 	for _, h := range lists.Where(hosts, (*testhost.Host).IsOn) {
-		args := h.Command(ctx, `eval "$0"`).Args
+		login := `eval "$0"`
+		if d.User != "" {
+			login = `cd ~` + d.User + ` && exec runuser -u ` + d.User + ` -- sh -c "$0"`
+		}
+		args := h.Command(ctx, login).Args
 		script += fmt.Sprintf("%s) exec env -i %s HOME=/root '%s' \"$3\" ;;\n", h.Name, testhost.SearchPath, strings.Join(args, "' '"))
 	}
 	return os.WriteFile(filepath.Join(d.binDir(), "ssh"), []byte(script+"esac\nexit 255\n"), 0o755)

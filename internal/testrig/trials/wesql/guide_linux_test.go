@@ -115,43 +115,48 @@ func newWalk(t *testing.T) *walk {
 	w := &walk{T: t, host: network.Host(1)}
 	w.desk, err = operator.NewDesk(t.TempDir(), *program, func(text string) { t.Log(text) })
 	require.NoError(t, err)
+	w.desk.User = "wesql"
 	require.NoError(t, w.desk.Connect(t.Context(), network.Hosts()))
 
 	mock, err := os.Executable()
 	require.NoError(t, err)
-	w.run("mkdir /u01")
+	require.NoError(t, w.host.Run(t.Context(), "mkdir /u01 && useradd --create-home wesql"))
 	for source, target := range map[string]string{
 		mock: "/usr/local/bin/mysqld", cluster.Node(t, "node1").Path: snapshotDir,
 		cluster.Node(t, "node2").Path: "/u01/mysql_data_logger1", cluster.Node(t, "node3").Path: "/u01/mysql_data_logger2",
 	} {
 		require.NoError(t, w.desk.Run(t.Context(), "cp -r --sparse=always "+source+" "+w.host.Path(target)))
 	}
-	w.run("cd /usr/local/bin && ln -s mysqld mysql && ln -s mysqld mariadb")
-	require.NoError(t, w.host.WriteFiles(map[string]string{"/srv/my.cnf": optionFile(dataDir, 3006)}))
+	require.NoError(t, w.host.Run(t.Context(), "cd /usr/local/bin && ln -s mysqld mysql && ln -s mysqld mariadb && chown -R wesql: /u01 /srv"))
+	w.writeFile("/srv/my.cnf", optionFile(dataDir, 3006))
 
 	w.reset(0)
 	for n := 1; n <= 2; n++ {
 		dir := fmt.Sprint("/u01/mysql_data_logger", n)
-		require.NoError(t, w.host.WriteFiles(map[string]string{dir + "/my.cnf": optionFile(dir, 3006+n) + "raft_replication_log_type_node=ON\n"}))
+		w.writeFile(dir+"/my.cnf", optionFile(dir, 3006+n)+"raft_replication_log_type_node=ON\n")
 		w.run(fmt.Sprintf("mkdir %[1]s_tmp && mysqld --defaults-file=%[1]s/my.cnf --daemonize --raft-replication-cluster-info=127.0.0.1:%[2]d", dir, 23301+n))
 	}
 	return w
 }
 
+// run runs a script as the user of the servers.
 func (w *walk) run(script string) {
 	w.Helper()
-	require.NoError(w, w.host.Run(w.Context(), script))
+	out, status := w.desk.Shell(w.Context(), "ssh -- db1 "+recovery.Quote(script))
+	require.Zero(w, status, out)
 }
+
+func (w *walk) writeFile(name, text string) { w.run("printf %s " + recovery.Quote(text) + " >" + name) }
 
 // reset destroys the data node, and does the first steps of the guide.
 func (w *walk) reset(steps int) {
-	w.run(`for pid in $(pidof mysqld); do ! grep -q ` + dataDir + ` /proc/$pid/cmdline || kill $pid; done; rm -rf ` + dataDir + "* /var/lib/lastwrite ~/.lastwrite")
+	w.run(`for pid in $(pidof mysqld); do ! grep -q ` + dataDir + ` /proc/$pid/cmdline || kill $pid; done; rm -rf ` + dataDir + "*")
 	text, err := json.Marshal(state{
 		Leader: leaderAddress, Running: map[string]bool{},
 		Roles: map[string]string{dataAddress: "Follower", "127.0.0.1:23302": "Follower", leaderAddress: "Follower"},
 	})
 	require.NoError(w, err)
-	require.NoError(w, w.host.WriteFiles(map[string]string{stateFile: string(text)}))
+	w.writeFile(stateFile, string(text))
 	for _, step := range guide[:steps] {
 		w.run(step.command)
 	}
