@@ -90,13 +90,11 @@ func (w *walk) casesOfThree() []guideCase {
 		w.end(kill, a)
 		w.write(b, c)
 	}
-	forced := w.bootstrap(b, "manticore_new_cluster --force")
-	forced.run = func() { w.run(b, "manticore_new_cluster --force") } // since 27.0.0 it does not form the cluster while the peers are down
 
 	return []guideCase{
 		{"1: A is stopped", stopInTurn(a), []guideStep{w.start(a, a, b, c)}},
 		{"2: A and B are stopped", stopInTurn(a, b), []guideStep{w.start(a, a, c), w.start(b, a, b, c)}},
-		{"3: all are stopped", stopInTurn(a, b, c), []guideStep{w.bootstrap(c, "manticore_new_cluster"), w.start(a, a, c), w.start(b, a, b, c)}},
+		{"3: all are stopped", stopInTurn(a, b, c), []guideStep{w.bootstrap(c, "manticore_new_cluster"), w.harmfulStart(a, c)}},
 		{"4: A disappears", crashA, []guideStep{w.start(a, a, b, c)}},
 		{"5: A and B disappear", func() {
 			w.end(kill, a, b)
@@ -105,7 +103,7 @@ func (w *walk) casesOfThree() []guideCase {
 		{"6: all crash", func() {
 			crashA()
 			w.end(kill, b, c)
-		}, []guideStep{forced, w.harmfulStart(a, b)}},
+		}, []guideStep{w.bootstrap(b, "manticore_new_cluster --force"), w.harmfulStart(a, b)}},
 	}
 }
 
@@ -223,10 +221,11 @@ func (w *walk) harmfulStart(h, base *host) guideStep {
 	}}
 }
 
+// bootstrap uses a flag that leaves the cluster closed since 27.0.0, because the peers are down.
 func (w *walk) bootstrap(h *host, command string) guideStep {
 	return guideStep{name: command + " on " + h.Name, demand: func(r operator.Report) { require.Equal(w, h.Name, r.Plans[0].Base) }, run: func() {
 		w.run(h, command)
-		w.awaitSynced([]*host{h})
+		require.Equal(w, "recovery-required", w.cluster.Status(w.Context(), h)["status"])
 	}}
 }
 
