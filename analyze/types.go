@@ -174,7 +174,7 @@ type Node struct {
 
 // A RowState is what is known about the tables of a node, apart from its position.
 type RowState struct {
-	MayDiverge bool // it was voted out, or wrote without replication
+	MayDiverge bool // it was voted out, wrote without replication, or has other rows than a peer
 	AreDamaged bool
 	NeedServer bool // only a server's recovery shows the committed rows
 	StopServer bool // its last start failed on one of them

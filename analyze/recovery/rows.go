@@ -66,6 +66,14 @@ func offerTableDiffs(c *analyze.Cluster, p *analyze.Plan, given Request) (comman
 	return commands
 }
 
+// tablesFlag makes diff compare the rows of two nodes whose write sets would not show how they differ, if the inputs have their tables.
+func tablesFlag(c *analyze.Cluster, a, b string) string {
+	pair := lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Name == a || n.Name == b })
+	isUnreadable := func(n *analyze.Node) bool { return n.Bundled || n.Model == nil || n.Running || n.Rows.NeedServer }
+	mayDiverge := func(n *analyze.Node) bool { return n.Rows.MayDiverge }
+	return prose.If(slices.ContainsFunc(pair, mayDiverge) && !slices.ContainsFunc(pair, isUnreadable), " --tables")
+}
+
 // stoppedInputs returns the paths of this run, or placeholders if they lack the table files of stopped servers.
 func stoppedInputs(c *analyze.Cluster, given Request, nodes ...*analyze.Node) Request {
 	if !slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Bundled || n.Model == nil || n.Running || n.Observed.Running }) {

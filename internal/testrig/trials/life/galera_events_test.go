@@ -38,7 +38,8 @@ func (g *galera) outages() []step {
 			g.changeSchema()
 			g.kill(g.members...)
 		}},
-		step{"a node falls behind the caches, then all hosts lose power", g.cutWithStaleNode})
+		step{"a node falls behind the caches, then all hosts lose power", g.cutWithStaleNode},
+		step{"a crashed node loses a table file, then the others are killed", g.killWithDamagedNode})
 }
 
 func (g *galera) anyMember() *host { return g.members[g.random.IntN(len(g.members))] }
@@ -186,4 +187,14 @@ func (g *galera) cutWithStaleNode() {
 	g.powerOff(g.members...)
 	stop()
 	g.boot(g.members...)
+}
+
+// killWithDamagedNode makes the recovery set a directory aside, which every later outage then finds.
+func (g *galera) killWithDamagedNode() {
+	damaged, others := g.divide(1)
+	g.kill(damaged...)
+	g.on(damaged[0], "rm "+galeraDataDir+"/shop/products.ibd")
+	stop := g.startLoad(others...)
+	g.kill(others...)
+	stop()
 }

@@ -210,10 +210,12 @@ func (g *galera) read(h *host) (oracle.Contents, error) {
 	return contents, err
 }
 
-// recoverByGuide bootstraps the node with the highest seqno, which grastate.dat or --wsrep-recover tells.
+// recoverByGuide bootstraps the node with the highest seqno, which grastate.dat or --wsrep-recover tells. It empties a node that lacks a table.
 func (g *galera) recoverByGuide(hosts []*host) error {
-	const position = "cat " + galeraDataDir + "/grastate.dat; grep -q 'seqno: *-1' " + galeraDataDir + "/grastate.dat || exit 0\n" +
-		"mariadbd --user=mysql --wsrep-recover --skip-log-error --socket= --pid-file=/tmp/recover.pid 2>&1"
+	const position = `cd ` + galeraDataDir + ` || exit
+		[ -e shop/products.ibd ] || exec rm -rf ./*
+		cat grastate.dat
+		! grep -q 'seqno: *-1' grastate.dat || mariadbd --user=mysql --wsrep-recover --skip-log-error --socket= --pid-file=/tmp/recover.pid 2>&1`
 	best, highest := hosts[0], int64(-1)
 	for _, h := range hosts {
 		out, err := h.Output(g.ctx, position)

@@ -96,7 +96,8 @@ func newLife(t *testing.T, r *run, familyName string, seed uint64) *life {
 func (l *life) live() {
 	l.family.form()
 	nextEvent, nextOutage := l.deal(l.family.events()), l.deal(l.family.outages())
-	for l.number = 1; l.number <= *outages && !l.Failed(); l.number++ {
+	for l.number < *outages && !l.Failed() {
+		l.number++
 		l.clearDesk()
 		for range *events {
 			l.perform("event", nextEvent())
