@@ -22,7 +22,9 @@ type Impact struct {
 // Doubt returns the premise that LossUnknown leaves open for a plan that keeps the data of a node.
 func (f Finding) Doubt(node string) Premise {
 	p := FilesComplete.Of(node).Unknown(f.Impact.LossUnknown, f.Evidence...).EndedBy("follow the steps of lastwrite explain " + f.ID)
-	p.IsEarlier = f.Impact.IsEarlier
+	if f.Impact.IsEarlier {
+		return p.Earlier()
+	}
 	return p
 }
 

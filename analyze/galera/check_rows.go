@@ -9,11 +9,14 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
-// twinProblem describes a node whose history differs from that of another node, and whose data does not.
-func twinProblem(m *model) check.Problem {
-	return check.New("LWG201", m.name(), append(m.positionEvidence(), m.rowsEvidence()...),
+// checkTwin reports a node whose history differs from that of another node, and whose data does not. It runs after the other node checks.
+func checkTwin(m *model) check.Problems {
+	if m.Twin == nil {
+		return nil
+	}
+	return check.Problems{check.New("LWG201", m.name(), append(m.positionEvidence(), m.rowsEvidence()...),
 		"Its history differs from that of %s, but their rows, definitions and accounts are equal, so there is nothing to choose. "+
-			"It joins by SST, because an IST needs one history.", m.Twin.name()).With(check.NeedsResync)
+			"It joins by SST, because an IST needs one history.", m.Twin.name()).With(check.NeedsResync)}
 }
 
 // differentRowsProblem describes two nodes that differ although they have committed the same seqnos.

@@ -12,6 +12,9 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 )
 
+// compareRows ends a doubt about rows that no seqno counts.
+const compareRows = "compare the rows with lastwrite diff --tables"
+
 // readDigests reads the rows of a node once, if they are within the limit.
 func (m *model) readDigests(rows analyze.RowReader) {
 	if m.hasTriedDigests || rows.Digests == nil || !m.hasReadableRows() {
@@ -134,7 +137,6 @@ func (g *comparison) findTwins() {
 		}
 		for i, own := range side {
 			own.Twin = twins[i]
-			own.Problems = append(own.Problems, twinProblem(own))
 		}
 	}
 }

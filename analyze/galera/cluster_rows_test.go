@@ -74,15 +74,21 @@ func TestRowsOfANodeThatIsBehindAccuseNoOne(t *testing.T) {
 	assert.Equal(t, "n2", judged(t, comparing, behind, ahead)[0].Verdict.Recommended)
 }
 
+// renewedWithSameData adds a node that was bootstrapped without its position, and has not written since.
+func renewedWithSameData(t *testing.T) []maker {
+	renewed := node(t, "n3", 1, members("n3")).cache(historyB, 1, members("n3")).state(historyB, 1, true).with(nodeNamed("n3")).with(rowsOf(7))
+	renewed.Engine.UUID = uuid(t, historyB)
+	nodes := stoppedInTurn(t)
+	return []maker{nodes[0].with(rowsOf(7)), nodes[1].with(rowsOf(7)), renewed}
+}
+
 func TestEqualDataEndsTheChoiceBetweenTwoUUIDs(t *testing.T) {
 	judge := func(o analyze.Options, changes ...func(*model)) analyze.Cluster {
-		renewed := node(t, "n3", 1, members("n3")).cache(historyB, 1, members("n3")).state(historyB, 1, true).with(nodeNamed("n3")).with(rowsOf(7))
-		renewed.Engine.UUID = uuid(t, historyB)
+		nodes := renewedWithSameData(t)
 		for _, change := range changes {
-			change(renewed.model)
+			change(nodes[2].model)
 		}
-		nodes := stoppedInTurn(t)
-		return judged(t, o, nodes[0].with(rowsOf(7)), nodes[1].with(rowsOf(7)), renewed)[0]
+		return judged(t, o, nodes...)[0]
 	}
 
 	c := judge(comparing)

@@ -83,6 +83,9 @@ func (g roster) judge(clusters int) *group {
 		}
 	}
 	c.findTwins()
+	for _, m := range c.nodes {
+		m.Problems = append(m.Problems, checkTwin(m)...)
+	}
 	for _, m := range c.all {
 		m.Node.Start = m.start()
 		m.Node.Rejoins = comesBack(m)

@@ -161,7 +161,8 @@ func (m *model) hasClosedCache() bool {
 // hasShortCache reports whether the cache of a crashed node ends before its position, which points to a power cut.
 // The next start empties such a cache (gcache/src/GCache_seqno.cpp seqno_reset).
 func (m *model) hasShortCache() bool {
-	return m.Span.Known && m.hasCrashed() && m.Cache != nil && m.Span.Floor.Exceeds(m.Cache.Received())
+	endsEarly := m.Cache != nil && !m.Cache.HasPagedEnd && m.Span.Floor.Exceeds(m.Cache.Received())
+	return m.Span.Known && m.hasCrashed() && endsEarly
 }
 
 func (m *model) reach() string {

@@ -10,9 +10,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
-// compareRows ends a doubt about rows that no seqno counts.
-const compareRows = "compare the rows with lastwrite diff --tables"
-
 // recoverPosition ends a doubt about the end of a node whose files show only bounds.
 func recoverPosition(m *model) string {
 	return "run the server with --wsrep-recover on a copy of " + m.name() + ", and analyze that copy"

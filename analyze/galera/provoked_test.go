@@ -36,6 +36,7 @@ func provocations(t *testing.T) []provocation {
 		{"LWG001", "n1", []maker{n("n1").crashed(21).in(3, 0, 3)}},
 		{"LWG186", "n2", overwrittenBySST(t)},
 		{"LWG200", "", erasedBySST(t)},
+		{"LWG201", "n3", renewedWithSameData(t)},
 		{"LWG187", "n1", []maker{n("n1").with(nodeNamed("n2")), n("n2").with(nodeNamed("n1"))}},
 		{"LWG181", "r", []maker{n("n1"), n("r").with(neverJoined).with(withSource)}},
 		{"LWG182", "n2", []maker{n("n1"), n("n2").with(withSource)}},
@@ -196,7 +197,7 @@ func badPage(r *innodb.Result, p innodb.Problem) {
 func TestProvocations(t *testing.T) {
 	for _, p := range provocations(t) {
 		t.Run(p.id, func(t *testing.T) {
-			found := slices.ContainsFunc(judged(t, analyze.Options{}, p.nodes...), func(c analyze.Cluster) bool {
+			found := slices.ContainsFunc(judged(t, comparing, p.nodes...), func(c analyze.Cluster) bool {
 				return slices.ContainsFunc(c.Findings, func(f analyze.Finding) bool {
 					return f.ID == p.id && f.Node == p.node && f.Detail != "" && len(f.Evidence) > 0
 				})

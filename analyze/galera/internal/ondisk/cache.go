@@ -25,6 +25,8 @@ type Cache struct {
 	Damage      []parse.Damage
 
 	CreateSelects []int64 `json:",omitempty"` // see galera.Cache
+	// HasPagedEnd says that the ring ends before the node's position because the last write sets went to a gcache.page file.
+	HasPagedEnd bool `json:",omitempty"`
 }
 
 // ReadCache reads a galera.cache. It is read in the order in which the

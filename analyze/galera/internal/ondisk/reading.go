@@ -94,6 +94,7 @@ func (r *Reading) Finish(ctx context.Context) (*analyze.Node, error) {
 		engine, err := readEngine(ctx, m)
 		m.Engine = engine
 		m.noted()
+		m.findPagedEnd()
 		m.Late = lateReader{m}
 		errs = append(errs, err, m.scanGap(ctx, maxEagerScan))
 		m.Damage = append(m.Damage, engine.Damage...)
