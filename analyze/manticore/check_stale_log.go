@@ -29,7 +29,7 @@ func checkStaleLog(k *ranking, m *member) check.Problems {
 	}
 	p := check.New("LWM061", m.name(), append(evidenceOf(m, tables[0]), evidenceOf(flushed, tables[0])...),
 		"%s has the last transactions of table %s only in a binlog that may predate a state transfer. "+
-			"%s has the same transactions in its table files, and is preferred.", m.name(), prose.Join(tables), flushed.name())
+			"%s is at the same position with its table files, and is preferred.", m.name(), prose.Join(tables), flushed.name())
 	return check.Problems{p.With(check.Demoted)}
 }
 

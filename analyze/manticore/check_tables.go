@@ -46,7 +46,7 @@ func checkDocumentCounts(k *ranking, m *member) (found check.Problems) {
 			}
 			if isDoubted && !isOtherDoubted || isDoubted == isOtherDoubted && *own < *other {
 				clause := fmt.Sprintf("table %s has %s on %s, but %s on %s", name, prose.Count(*own, "document"), m.name(), prose.Number(*other), o.name())
-				p := check.New("LWM049", m.name(), append(evidenceOf(m, name), evidenceOf(o, name)...), "After the same transactions, %s.", clause)
+				p := check.New("LWM049", m.name(), append(evidenceOf(m, name), evidenceOf(o, name)...), "At the same position, %s.", clause)
 				found = append(found, p.With(incompleteTable|replacedByTransfer|check.Demoted).LossUnknown(clause))
 			}
 		}

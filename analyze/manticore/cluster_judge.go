@@ -144,11 +144,11 @@ func (k *ranking) reason(donors []*member) string {
 	case len(k.counted()) == 1:
 		return fmt.Sprintf("%s is the only member that was provided: %s", top[0], what)
 	case len(k.maxima) == len(k.counted()):
-		return fmt.Sprintf("%s have the same transactions: %s", prose.Join(top), what)
+		return fmt.Sprintf("%s are at the same position: %s", prose.Join(top), what)
 	case len(top) == 1:
 		return fmt.Sprintf("%s has all transactions of the others, and more: %s", top[0], what)
 	}
-	return fmt.Sprintf("%s have the same transactions, including all those of the others: %s", prose.Join(top), what)
+	return fmt.Sprintf("%s are at the same position, ahead of the others: %s", prose.Join(top), what)
 }
 
 // holdings sums up how far a member's tables go.

@@ -97,7 +97,7 @@ func (g *group) section(a, b *member) analyze.Section {
 	case r.Order < 0:
 		ahead, s.Reason = "b", fmt.Sprintf("%s has all transactions of %s, and more", b.name(), a.name())
 	default:
-		s.Reason = "both have the same transactions"
+		s.Reason = "both are at the same position"
 	}
 	if s.History != analyze.OneHistory {
 		ahead = ""

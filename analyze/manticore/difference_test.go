@@ -45,7 +45,7 @@ func TestCompare(t *testing.T) {
 		want string // the cluster, then its table
 		says string
 	}{
-		"equal":         {posts(1, 40, nil), posts(2, 40, nil), "same 0, same 40", "both have the same transactions"},
+		"equal":         {posts(1, 40, nil), posts(2, 40, nil), "same 0, same 40", "both are at the same position"},
 		"behind":        {posts(1, 40, nil), posts(2, 22, nil), "same 0, same 22 n1:23-40", "n1 has all transactions of n2, and more"},
 		"stopped first": {posts(1, 14, clean), posts(2, 25, noMemory), "same 0, same 0 n2:15-25", "n2 has all transactions of n1, and more"},
 		"other rows": {

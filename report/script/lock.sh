@@ -52,7 +52,7 @@ execute() {
 	case $how.$# in
 	stops.* | edits.[1-9]* | moves.[1-9]*) ;;
 	edits.0) ;; #[restore]
-	*) exec 9<&- ;;
+	*) exec 9<&- 3<&- ;; # a server that is started without a unit would keep them open
 	esac
 	cd "$state" && umask "$mask" && eval "$command"
 }
