@@ -18,7 +18,7 @@ func (p *part) unexplainedCount() (warning string) {
 		warning = line
 		var before, after int64
 		_, err := fmt.Sscanf(line, "WARNING: Detected wrong count of indexed documents: %d in meta vs %d", &before, &after)
-		return err == nil && !h.isRoutineRecount(before-after)
+		return err == nil && !p.isRoutineRecount(before-after)
 	})
 	if !isLogged || h.isAsStartFoundIt() || p.tookSST() {
 		return ""
@@ -27,19 +27,33 @@ func (p *part) unexplainedCount() (warning string) {
 }
 
 // isRoutineRecount reports whether deletions explain that the last start found fewer documents, and no merge can have hidden any.
-func (h *host) isRoutineRecount(missing int64) bool {
+func (p *part) isRoutineRecount(missing int64) bool {
+	h := p.Host
 	if missing <= 0 || len(h.LastReplay) == 0 {
 		return false
 	}
+
 	tables := h.tablesWhere(h.tableNames(), (*table).hasChunks)
-	wasMerged := len(h.tablesWhere(tables, (*table).wasMerged)) > 0
-	if wasMerged {
-		return h.SkippedAtStart == 0 // a later merge has purged the dead rows
+	if len(h.tablesWhere(tables, (*table).wasMerged)) > 0 || p.hasEmptiedTable() { // the dead rows are gone
+		return h.SkippedAtStart == 0
 	}
 	return slices.ContainsFunc(tables, func(name string) bool {
 		_, dead, ok := h.storedDocuments(h.Tables[name])
 		return ok && dead >= missing
 	})
+}
+
+// hasEmptiedTable reports whether a table that the last start replayed has been dropped, created anew or truncated.
+func (p *part) hasEmptiedTable() bool {
+	for name, replay := range p.Host.LastReplay {
+		if t := p.Host.Tables[name]; t == nil || t.Known && t.Whole < replay.last {
+			return true
+		}
+	}
+	if p.Cache == nil || p.Cache.WriteSets == nil {
+		return false
+	}
+	return slices.ContainsFunc(p.Cache.WriteSets.Truncations, func(seqno int64) bool { _, isOwn := p.Cache.Own.Find(seqno); return isOwn })
 }
 
 // wasMerged reports whether the numbers of a table's disk chunks have a gap. They count from 0, and the result of a merge gets

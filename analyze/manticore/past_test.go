@@ -111,6 +111,17 @@ func TestRecountIsADoubtOnlyIfDeletionsDoNotExplainIt(t *testing.T) {
 	}
 }
 
+func TestRecountOfATableThatWasCreatedAnewIsSettled(t *testing.T) {
+	m := standaloneWithChunks()
+	m["var/log/manticore/searchd.log"] = file(`[Sun] [1] starting daemon version '29.2.2' ...
+[Sun] [1] WARNING: Detected wrong count of indexed documents: 90 in meta vs 80 actually
+[Sun] [1] binlog: table t1: recovered from tid 95 to tid 97
+[Sun] [1] binlog: replay stats: 2 commits, 1 tables
+[Sun] [1] shutdown complete
+`)
+	assertPlain(t, one(t, map[string]fstest.MapFS{"n1": m}).Plans[0])
+}
+
 // replaceInTree replaces pairs of texts in the names and in the content of files.
 func replaceInTree(m fstest.MapFS, pairs ...string) fstest.MapFS {
 	replacer := strings.NewReplacer(pairs...)

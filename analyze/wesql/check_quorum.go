@@ -65,7 +65,8 @@ func checkQuorum(g *group) (found check.Problems) {
 	}
 	slices.SortStableFunc(voters, func(a, b *model) int { return cmp.Compare(agrees[b], agrees[a]) })
 	certain := agrees[voters[need-1]]
-	if p := top.position(); p.Index > certain && top.Layout == layoutServer {
+	isReplicating := top == g.leader() // its followers were read at other times
+	if p := top.position(); p.Index > certain && top.Layout == layoutServer && !isReplicating {
 		holders := lists.Where(voters, func(m *model) bool { return agrees[m] > certain })
 		found = append(found, check.New("LWW023", top.Name, top.end(),
 			"Only %s %s %s, but a quorum needs %d nodes. The entries may have been committed together with a missing member. "+
