@@ -1,5 +1,9 @@
 package analyze
 
+import (
+	"slices"
+)
+
 // A DataSource is one place that holds a state of the database of a single server.
 type DataSource struct {
 	Name     string        `json:"name"`
@@ -62,4 +66,35 @@ type TargetMember struct {
 	ID      uint64
 	Address string
 	Role    uint8 // as in cluster.yaml: 0 voter, 1 standby, 2 spare
+}
+
+// DatabaseUsage says what fills a large Kubernetes datastore, which keeps one row for each revision of a key.
+type DatabaseUsage struct {
+	Bytes    int64        `json:"bytes"`
+	Rows     int          `json:"rows"`
+	LiveKeys int          `json:"live_keys"`
+	OldBytes int64        `json:"old_bytes"` // in the rows that are not the last revision of a live key
+	Kinds    []UsageShare `json:"kinds"`     // the largest, in descending order
+	Keys     []UsageShare `json:"keys"`
+}
+
+// A UsageShare is the rows of one key, or of all keys of one kind.
+type UsageShare struct {
+	Kind  string `json:"kind"`           // as in ObjectCount
+	Name  string `json:"name,omitempty"` // of a key: a row value, which redacted reports and bundles omit
+	Rows  int    `json:"rows"`
+	Bytes int64  `json:"bytes"`
+}
+
+// WithoutNames returns a copy without row values. u may be nil.
+func (u *DatabaseUsage) WithoutNames() *DatabaseUsage {
+	if u == nil {
+		return nil
+	}
+	out := *u
+	out.Keys = slices.Clone(u.Keys)
+	for i := range out.Keys {
+		out.Keys[i].Name = ""
+	}
+	return &out
 }

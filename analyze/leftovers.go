@@ -59,7 +59,7 @@ type Leftovers struct {
 type Leftover struct {
 	Name     string   `json:"name"`
 	Position Position `json:"position"` // known if it could be read
-	// IsRedundant says that it has no data, or ends where its node does.
+	// IsRedundant says that it has no data, or none that its node lacks.
 	IsRedundant bool `json:"redundant,omitempty"`
 }
 
@@ -70,6 +70,12 @@ func (l *Leftovers) HasData() bool { return l != nil && l.Suffix != "" }
 func (n *Node) HoldsNoData() bool {
 	model, ok := n.Model.(interface{ HoldsNoData() bool })
 	return n.Empty || ok && model.HoldsNoData()
+}
+
+// hasWritesOf reports whether the node's family has compared it with a leftover, and found that to be an ancestor.
+func (n *Node) hasWritesOf(leftover *Node) bool {
+	model, ok := n.Model.(interface{ HasWritesOf(leftover *Node) bool })
+	return ok && model.HasWritesOf(leftover)
 }
 
 // A leftoverReader is a System that weighs the leftovers next to some of its directories itself.
@@ -143,7 +149,9 @@ func (r *run) openReading(f *found) (Reading, error) {
 	if err != nil {
 		return nil, err
 	}
-	return f.system.Open(f.name, dir, f.candidate, r.options.of(f.system))
+	candidate := f.candidate
+	candidate.Path = path.Join(r.sources[f.source].Path(), candidate.Dir)
+	return f.system.Open(f.name, dir, candidate, r.options.of(f.system))
 }
 
 // chooseDirectory returns the directory that stands for a host, with its observed node. That is the original of the last recovery
@@ -170,7 +178,7 @@ func (r *run) chooseDirectory(ctx context.Context, f *found, n *Node) (*found, *
 	}
 	leftovers.Others = nil
 	add := func(name string, alone *Node) {
-		isRedundant := alone.HoldsNoData() || alone.Position.Bound == Exact && alone.Position == own.Position
+		isRedundant := alone.HoldsNoData() || alone.Position.Bound == Exact && alone.Position == own.Position || own.hasWritesOf(alone)
 		leftovers.Others = append(leftovers.Others, Leftover{Name: name, Position: alone.Position, IsRedundant: isRedundant})
 	}
 

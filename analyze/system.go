@@ -23,6 +23,8 @@ type Candidate struct {
 	Beside string `json:"beside,omitempty" redact:"keep"`
 	// Siblings are the directories below Dir with other states of the same database, one in each line. A bundle has them in the evidence.
 	Siblings string `json:"-"`
+	// Path is Dir with the path of the input before it. Only System.Open gets it.
+	Path string `json:"-"`
 }
 
 // Options steer a run.
@@ -34,6 +36,12 @@ type Options struct {
 	Deep    bool     // check what the position does not depend on: every page of every tablespace
 	Choose  string   // node that the operator wants to continue from
 	Host    string   // how the servers are run that commands are for, one of recovery.Kinds or recovery.InNamespace; "" = from evidence
+
+	// Product is the application that the operator named, such as "microk8s". It decides where the files fit several.
+	Product string
+
+	// RanksOnly says that the caller uses only positions and verdicts, so that nothing is read for the sake of the report.
+	RanksOnly bool
 
 	// Members says which member a node's directory is of, where no file tells;
 	// Addresses says where members are now whose hosts moved, as HOST:PORT or

@@ -280,8 +280,9 @@ type Cluster struct {
 
 	Sides []ForkSide `json:"sides,omitempty"` // of a split brain, where the family can count them
 
-	Sources      []DataSource `json:"sources,omitempty"`       // of a single cowsql or dqlite server; nil for a cluster
-	ObjectLosses []ObjectLoss `json:"object_losses,omitempty"` // of all plans
+	Sources      []DataSource   `json:"sources,omitempty"`       // of a single cowsql or dqlite server; nil for a cluster
+	ObjectLosses []ObjectLoss   `json:"object_losses,omitempty"` // of all plans
+	Usage        *DatabaseUsage `json:"usage,omitempty"`
 
 	Incident *Incident `json:"incident,omitempty"` // Run leaves it nil
 

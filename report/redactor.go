@@ -120,6 +120,7 @@ func (d *Document) withoutRowValues() *Document {
 	out.Clusters = slices.Clone(d.Clusters)
 	for i := range out.Clusters {
 		c := &out.Clusters[i]
+		c.Usage = c.Usage.WithoutNames()
 		c.ObjectLosses = slices.Clone(c.ObjectLosses)
 		for k := range c.ObjectLosses {
 			c.ObjectLosses[k].Names = nil

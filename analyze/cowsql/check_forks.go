@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -35,6 +36,41 @@ func checkUndecidedForks(g *group) (found check.Problems) {
 		}
 	}
 	return found
+}
+
+// checkSettledDifferences reports the logs that differ although their databases are identical.
+func checkSettledDifferences(g *group) check.Problems {
+	var involved []*member
+	var indexes []uint64
+	var evidence []analyze.Evidence
+	overwritten := ""
+	for i, a := range g.members {
+		for _, b := range g.members[i+1:] {
+			for _, d := range g.relation(a, b).Settled {
+				if involved = append(involved, a, b); evidence == nil {
+					evidence = append(a.entryAt(d.First), b.entryAt(d.First)...)
+				}
+				indexes = append(indexes, d.First, d.Last)
+				if !isSkip(a, b, d) && a.Log.commandsIn(d.First, d.Last) > 0 && b.Log.commandsIn(d.First, d.Last) > 0 {
+					overwritten = fmt.Sprintf("%s and %s took different writes at %s, and those of one have been overwritten",
+						a.name(), b.name(), prose.Range("index", d.First, d.Last))
+				}
+			}
+		}
+	}
+	if len(involved) == 0 {
+		return nil
+	}
+
+	members := names(lists.Where(g.members, func(m *member) bool { return slices.Contains(involved, m) }))
+	p := check.New("LWC102", "", evidence, "The logs of %s differ within %s, but later entries have overwritten those pages. "+
+		"Their databases were compared page by page, and are identical.", prose.Join(members), prose.Range("index", slices.Min(indexes), slices.Max(indexes)))
+	if overwritten != "" {
+		p.Severity = analyze.Warning
+		p.Detail += " " + prose.Sentence(overwritten) + ". To see them, run lastwrite extract --at with that index on each of the two."
+		p = p.LossUnknown(overwritten).Earlier()
+	}
+	return check.Problems{p}
 }
 
 // same reports whether two forks tell the same of the same loser, so that one

@@ -92,7 +92,7 @@ func (g *parting) ignoredSegment(m *member, l leftover) (found check.Problems) {
 	found = append(found, m.raftDamage(id, m.whole(l.File.Name.File, prose.Count(l.Entries, "readable entry")), "%s%s", where, worth))
 	switch {
 	case m.isUnreadableOpenSegment(l):
-		found[0] = found[0].LossUnknown("an earlier start quarantined " + l.File.Name.Of + ", and none of its entries can be read")
+		found[0] = found[0].LossUnknown("an earlier start quarantined " + l.File.Name.Of + ", and none of its entries can be read").Earlier()
 		found[0].Effects = 0 // no rebuild brings them back
 	case dropped.Unreadable == 0 && (isObsolete || l.Surplus == 0 && l.Used == 0):
 		found[0].Severity = analyze.Info

@@ -18,7 +18,7 @@ func checkMembership(g *parting, m *member) check.Problems {
 		return nil
 	case len(clones) > 0 && m.ID == 0:
 		return check.Problems{check.New("LWC050", m.name(), identity,
-			"All %d directories have the same data and the same identity file: one host's directory was copied to the others. No member is missing. "+
+			"All %d directories have the same log and the same identity file: one host's directory was copied to the others. No member is missing. "+
 				"Restore each host's own ID and address.", len(clones))}
 	case m.waitsToJoin() && m.Server == nil:
 		return nil
@@ -34,6 +34,11 @@ func checkMembership(g *parting, m *member) check.Problems {
 			"This directory has the same ID and address as %s, which is at %s. It is another copy of that node, or info.yaml was copied between nodes. "+
 				"Use only %s. Never run both: they have the same ID.%s",
 			prose.Name(m.Copy), position(g.member(m.Copy).Node.Position), prose.Name(m.Copy), hint)
+	case m.IsHalfJoined:
+		p = check.New("LWC055", m.name(), g.refNode.itself("nodes: "+m.Node.Identity.Address+" is pending"),
+			"Its join did not finish, so its daemon exits with \"No node registered with address\". It has no data of its own. "+
+				"Once the cluster is up, remove it, reset this host and repeat the join.")
+		p.Severity = analyze.Warning
 	case m.Node.Member == "no":
 		p = check.New("LWC046", m.name(), m.itself(fmt.Sprintf("id %d", m.ID)),
 			"This node's ID %d is missing from the member list in the log of %s (index %s). Its own log ends at %s, before its removal. "+

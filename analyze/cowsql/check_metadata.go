@@ -69,6 +69,11 @@ func (g *parting) metadataVersions(m *member, files [2]*file, usable int) (found
 		})
 	}
 	switch {
+	case g.startsWithoutMetadata(m):
+		p := check.New("LWC004", m.name(), m.itself("metadata1 and metadata2 are missing"),
+			"The node needs none: no election was held with its new configuration, and no term is above 1.")
+		p.Severity = analyze.Info
+		found = append(found, p)
 	case files[0] == nil && files[1] == nil:
 		if m.Node.Position.Index > 0 {
 			found = append(found, m.raftDamage("LWC004", m.itself("metadata1 and metadata2 are missing"),

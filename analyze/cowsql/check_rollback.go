@@ -76,7 +76,7 @@ func (g *group) outvoted(w *member) *outvote {
 			continue
 		}
 		isReadEarlier := len(g.serving) > 0 || m.Node.Running && w.Node.Running // heartbeats add entries between two bundles
-		if common := g.agreesUpTo(w, m); common < sure && !isReadEarlier {
+		if common := g.followsUpTo(w, m); common < sure && !isReadEarlier {
 			out.Old = append(out.Old, m)
 			out.First = max(out.First, common+1)
 		}
@@ -85,6 +85,20 @@ func (g *group) outvoted(w *member) *outvote {
 		return nil
 	}
 	return &out
+}
+
+// followsUpTo is agreesUpTo without the single entries that recovery commands made the members skip: those are no sign of an older state.
+func (g *group) followsUpTo(w, m *member) uint64 {
+	r := g.relation(w, m)
+	if r.Shift != 0 {
+		return 0
+	}
+	for _, d := range r.Diffs {
+		if d.Last == r.To || !isSkip(w, m, d) {
+			return d.First - 1
+		}
+	}
+	return min(m.Node.Position.Index, w.Node.Position.Index)
 }
 
 // unreadableTail returns the entries that a damaged closed segment held after the last readable one of the member.

@@ -21,11 +21,11 @@ func checkUnlistedMembers(g *group, w *member) (found check.Problems) {
 	admin := prose.Either(w.Layout.Product == hostlayout.Incus, "incus admin", "lxd")
 	for _, s := range c.Servers {
 		row := lists.First(w.Versions, func(v Version) bool { return v.Address == s.Address })
-		isPendingVoter := row.IsPending && isVoter(s) && g.owner(s) == nil
-		if s.ID == w.ID || !isPendingVoter && !w.unknownToDaemon(s) {
+		isJoining := row.IsPending && g.owner(s) != nil && !g.owner(s).IsHalfJoined // its daemon runs
+		if s.ID == w.ID || isJoining || !w.unknownToDaemon(s) {
 			continue
 		}
-		state := prose.Either(isPendingVoter, "its row in the table nodes is pending", "it has no row in the table nodes")
+		state := prose.Either(row.IsPending, "its row in the table nodes is pending", "it has no row in the table nodes")
 		command := admin + recovery.Line(" cluster remove-raft-node %s", s.Address)
 		remedy := fmt.Sprintf("The daemons do not list the %s %s. If it has left the cluster, run this while the cluster is up: %s", s.Role, s.Address, command)
 		p := check.New("LWC096", "", g.referenceEvidence(), "%s is a %s in the Raft configuration, but %s.%s To remove it, run: %s",

@@ -2,6 +2,7 @@ package cowsql_test
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"testing/fstest"
 
@@ -72,4 +73,29 @@ func TestCopiesUnderEachOthersNames(t *testing.T) {
 	}
 	c := judge(t, map[string]fstest.MapFS{"a": incus("server2"), "b": incus("server1"), "server3": incus("server3")})
 	analyzetest.AssertFindings(t, []analyze.Cluster{c})
+}
+
+func TestMemberWhoseJoinFailedIsNotStarted(t *testing.T) {
+	server := standalone(t)
+	members := voters(2)
+	members.Servers[1].Role = raftlog.Spare
+	rows := fmt.Sprintf("UPDATE nodes SET name = 'n1', address = '%s'; INSERT INTO nodes (name, description, address, schema, api_extensions, arch, state) "+
+		"SELECT 'n2', '', '%s', schema, api_extensions, arch, 1 FROM nodes", address(1), address(2))
+	host := func(n int) fstest.MapFS {
+		files := withRows(t, server, rows)
+		files[globalDir+confSegment] = node(n, 1, []raftlog.Entry{change(1, members)})[confSegment]
+		files["database/local.db"] = file(executed(t, files["database/local.db"].Data, fmt.Sprintf(
+			"DELETE FROM raft_nodes; INSERT INTO raft_nodes (id, address, role, name) VALUES (%d, '%s', 0, 'n1'), (%d, '%s', 2, 'n2');"+
+				"INSERT OR REPLACE INTO config (key, value) VALUES ('cluster.https_address', '%s');", id(1), address(1), id(2), address(2), address(n))))
+		return files
+	}
+
+	for _, hosts := range []map[string]fstest.MapFS{{"n1": host(1), "n2": host(2)}, {"n1": host(1)}} {
+		p := judge(t, hosts).Plans[0]
+		assert.Equal(t, "start", p.ID)
+		assert.Empty(t, p.StatedLosses())
+		assert.Contains(t, p.Title, "remove-raft-node "+address(2))
+		assert.False(t, slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return c.On("n2") || c.On(address(2)) }))
+		assert.Len(t, p.Never, len(hosts)-1)
+	}
 }

@@ -58,6 +58,7 @@ var baseChecks = []check.Node[*group, *member]{
 var clusterChecks = []check.Cluster[*group]{
 	checkSeparateRecoveries,
 	checkUndecidedForks,
+	checkSettledDifferences,
 	checkMissingMembers,
 	checkMissingStandbys,
 	checkMissingOpenSegment,

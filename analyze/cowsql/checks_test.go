@@ -115,6 +115,7 @@ func TestEveryFindingIsProvoked(t *testing.T) {
 	seen["LWC077"] = true                       // of listings
 	seen["LWC110"] = true                       // of logs
 	seen["LWC095"] = true                       // TestBestSource
+	seen["LWC102"] = true                       // TestDifferentLogsWithIdenticalPages
 	seen["LWC096"] = true                       // TestRaftMemberThatTheDaemonDoesNotList
 	seen["LWC097"] = true                       // TestCopiesUnderEachOthersNames
 	seen["LWC090"] = true                       // TestNewerDump

@@ -17,6 +17,7 @@ type relation struct {
 	Equal    uint64 // indexes with equal entries
 	Commands uint64 // those of them that are commands
 	Diffs    []span // indexes with different entries, in order
+	Settled  []span // the same, where the databases have become identical since; not in Diffs
 	Shift    int64  // all entries of b are Shift lower than in a (with Equal = 0)
 	Tail     int64  // those from the last difference on do, and those before it are equal
 }
@@ -140,7 +141,7 @@ func relate(members []*member) map[[2]*member]relation {
 	out := map[[2]*member]relation{}
 	for i, m := range members {
 		for _, o := range members[i+1:] {
-			r := compare(m.Log, o.Log)
+			r := compareData(m.model, o.model)
 			out[[2]*member{m, o}] = r
 			r.Shift, r.Tail = -r.Shift, -r.Tail
 			out[[2]*member{o, m}] = r

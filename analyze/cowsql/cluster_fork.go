@@ -87,7 +87,7 @@ func (g *register) findForks() (forks []fork) {
 			forks = append(forks, g.forksBetween(a, b)...)
 		}
 	}
-	return forks
+	return slices.DeleteFunc(forks, g.isSettledElsewhere)
 }
 
 func (g *register) forksBetween(a, b *member) (forks []fork) {

@@ -21,8 +21,10 @@ type member struct {
 	Best     *mending       // the most that can be made of it, nil if nothing can
 	Problems check.Problems // found by the node checks, before the verdict
 
-	IsBeforeStart bool // it stands for the directory as it was before a start that dropped entries
-	HasLaterDump  bool // with IsBeforeStart: a later run has overwritten db.bin
+	IsHalfJoined  bool    // Raft lists it, but its daemon does not start: see hasFailedToJoin
+	IsBeforeStart bool    // it stands for the directory as it was before a start that dropped entries
+	AsFound       *member // with IsBeforeStart: the directory as it is
+	HasLaterDump  bool    // with IsBeforeStart: a later run has overwritten db.bin
 
 	OwnMembers *cowsql.Configuration // on the other side of a split brain, where the newest configuration does not apply
 	Original   *member               // in a plan: whose files a member on a new host gets

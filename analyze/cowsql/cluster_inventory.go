@@ -16,24 +16,32 @@ import (
 // maxInventoried is the number of databases up to which objects are listed: each costs a pass over the log.
 const maxInventoried = 8
 
-// maxInventoriedLog bounds the bytes of each pass.
+// maxInventoriedLog bounds the bytes of a pass that builds a database in memory.
 const maxInventoriedLog = 256 << 20
 
-// inventoryOf lists the objects in the images of all databases. It returns nil without rows, and a part of them with isComplete false.
-func (m *model) inventoryOf(imageOf func(database string) (image, error)) (objects *inventory.Inventory, isComplete bool) {
-	databases := lists.Map(m.Node.Facts.(*Facts).Databases, func(d DatabaseFacts) string { return d.Name })
-	if m.isIncusOrLXD() {
-		databases = []string{globalDatabase}
-	}
-	isTooLarge := len(databases) > maxInventoried || m.bytesBetween(0, m.Log.End) > maxInventoriedLog
-	if m.Kept || isTooLarge || len(databases) == 0 {
+// inventoryOf lists the objects in all databases of a state. It returns nil without rows, and a part of them with isComplete false.
+// examine, unless it is nil, sees each database that is read in memory, and may correct it.
+func (m *model) inventoryOf(r replay, examine func(image)) (objects *inventory.Inventory, isComplete bool) {
+	databases := m.databaseNames()
+	if m.Kept || len(databases) > maxInventoried || len(databases) == 0 {
 		return nil, false
 	}
+
 	objects = inventory.New()
 	isComplete = true
 	for _, name := range databases {
-		pages, err := imageOf(name)
+		pages, err := image(nil), errTooLarge
+		if m.bytesBetween(r.first-1, r.last) <= maxInventoriedLog {
+			pages, err = r.image(name)
+		}
+		if err == nil && examine != nil {
+			examine(pages)
+		}
+
 		switch {
+		case errors.Is(err, errTooLarge):
+			err = objects.AddKubernetes(r.writes(name))
+			m.IsTooLargeToList = m.IsTooLargeToList || errors.Is(err, sqlite.ErrNoTable)
 		case err != nil:
 		case m.isIncusOrLXD():
 			err = objects.AddGlobal(pages)
@@ -45,6 +53,13 @@ func (m *model) inventoryOf(imageOf func(database string) (image, error)) (objec
 	return objects, isComplete
 }
 
+func (m *model) databaseNames() []string {
+	if m.isIncusOrLXD() {
+		return []string{globalDatabase}
+	}
+	return lists.Map(m.Node.Facts.(*Facts).Databases, func(d DatabaseFacts) string { return d.Name })
+}
+
 func ifComplete(objects *inventory.Inventory, isComplete bool) *inventory.Inventory {
 	if !isComplete {
 		return nil
@@ -52,28 +67,21 @@ func ifComplete(objects *inventory.Inventory, isComplete bool) *inventory.Invent
 	return objects
 }
 
-func (m *model) dumpImage(string) (image, error) {
-	main, wal, err := m.readDump()
-	if err != nil {
-		return nil, err
-	}
-	return sqlite.Checkpointed(main, wal)
-}
-
 // dumpedObjects returns the objects in db.bin, nil if it cannot be read.
 func (m *model) dumpedObjects() *inventory.Inventory {
 	if !m.isIncusOrLXD() || m.file(globalDatabase) == nil {
 		return nil
 	}
-	return ifComplete(m.inventoryOf(m.dumpImage))
+	return ifComplete(m.inventoryOf(replay{m: m, usesDump: true, first: 1}, nil))
 }
 
 // loggedObjects returns the objects as of the first gap in the log, nil if they cannot be read.
 func (m *model) loggedObjects() *inventory.Inventory {
-	return ifComplete(m.inventoryOf(func(name string) (image, error) {
-		pages, _, err := m.imageOf(name, atEnd)
-		return pages, err
-	}))
+	r, ok := m.replayUpTo(atEnd)
+	if !ok {
+		return nil
+	}
+	return ifComplete(m.inventoryOf(r, nil))
 }
 
 // repairedObjects returns the objects in the best directory that the member's own files give, nil if they cannot be read.
@@ -82,39 +90,32 @@ func (m *member) repairedObjects() *inventory.Inventory {
 	if dir == nil || len(dir.Donors) > 0 {
 		return nil
 	}
-	return ifComplete(m.inventoryOf(func(name string) (pages image, err error) {
-		first := uint64(1)
-		if dir.Base != nil {
-			first = dir.Base.Index + 1
-		}
-		if dir.Dump != nil {
-			pages, err = m.dumpImage(name)
-		} else if dir.Base != nil {
-			err = pages.load(View{m.model}, SnapshotView{File: m.path(dir.Base.Data.Name.File), Data: dir.Base.Data.Snapshot}, name)
-		}
-		err = errors.Join(err, pages.replay(View{m.model}, name, first, dir.End))
-		return pages, err
-	}))
+	r := replay{m: m.model, usesDump: dir.Dump != nil, first: 1, last: dir.End}
+	if dir.Base != nil {
+		r.first = dir.Base.Index + 1
+	}
+	if dir.Base != nil && dir.Dump == nil {
+		r.base = &SnapshotView{File: m.path(dir.Base.Data.Name.File), Data: dir.Base.Data.Snapshot}
+	}
+	return ifComplete(m.inventoryOf(r, nil))
 }
 
 // salvagedObjects applies all readable entries, also those after gaps. Unless isConsistent, the result only proves that its objects existed.
 func (m *model) salvagedObjects() (objects *inventory.Inventory, isConsistent bool) {
-	view := View{m}
+	r, ok := m.replayUpTo(atEnd)
+	if !ok {
+		r = replay{m: m, first: 1}
+	}
+	r.last = m.Log.End
+	r.tail = View{m}.UnprovenTail()
+
 	passesCheck := true
-	objects, isComplete := m.inventoryOf(func(name string) (image, error) {
-		pages, reached, err := m.imageOf(name, atEnd)
-		err = errors.Join(err, pages.replay(view, name, reached+1, m.Log.End))
-		for _, e := range view.UnprovenTail() {
-			if c, damage, err := view.command(e); err == nil && damage == nil {
-				pages.apply(name, c)
-			}
-		}
-		_, checkErr := sqlite.Checkpointed(pages, nil)
-		passesCheck = passesCheck && checkErr == nil
+	objects, isComplete := m.inventoryOf(r, func(pages image) {
+		_, err := sqlite.Checkpointed(pages, nil)
+		passesCheck = passesCheck && err == nil
 		if len(pages) > 0 { // SQLite reads nothing if the size in the header is from another moment
 			binary.BigEndian.PutUint32(pages[28:], uint32(len(pages)/serverPage))
 		}
-		return pages, err
 	})
 	return objects, isComplete && passesCheck
 }

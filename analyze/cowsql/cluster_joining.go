@@ -69,3 +69,12 @@ func (g *register) sameIdentity() []*member {
 	}
 	return g.members
 }
+
+// hasFailedToJoin reports whether the member's row in the table nodes is still pending at the end of the newest log. Only the running
+// join clears that, and a daemon that does not find its own row exits (lxc/incus internal/server/db/db.go OpenCluster).
+func (g *register) hasFailedToJoin(m *member, s cowsql.Server) bool {
+	newest := g.refNode
+	isCurrent := newest.Database != nil && newest.Database.Index >= newest.Node.Position.Index
+	isPending := slices.ContainsFunc(newest.Versions, func(v Version) bool { return v.IsPending && v.Address == s.Address })
+	return isCurrent && isPending && !m.Node.Observed.IsUp()
+}

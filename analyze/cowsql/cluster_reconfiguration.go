@@ -1,8 +1,11 @@
 package cowsql
 
 import (
+	"path"
 	"slices"
+	"strconv"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
@@ -111,14 +114,12 @@ func (g *register) referenceReconfiguration() *reconfiguration {
 	return g.intendedReconfiguration(g.refNode)
 }
 
-// isEquallyReconfigured reports whether all logs end with the same intended reconfiguration at the same index. Only
-// then can they keep it: Raft takes it for any entry of the same term that a longer log has at that index.
+// isEquallyReconfigured reports whether all logs end with the same intended configuration, so that a plan need not write one.
 func (g *register) isEquallyReconfigured() bool {
 	r := g.referenceReconfiguration()
 	if r == nil || slices.ContainsFunc(g.absent, func(s cowsql.Server) bool { return s.Role != cowsql.Spare }) {
 		return false
 	}
-
 	return !slices.ContainsFunc(g.members, func(m *member) bool {
 		if !m.takesPart() {
 			return false
@@ -127,9 +128,42 @@ func (g *register) isEquallyReconfigured() bool {
 			return m.hasOldAddress(r)
 		}
 		own := g.intendedReconfiguration(m)
-		hasEntry := own != nil && own.Index == r.Index && own.Term == r.Term && own.Configuration.Equal(r.Configuration)
-		return !hasEntry || m.compare(g.refNode) != 0
+		if own == nil || !own.Configuration.Equal(r.Configuration) {
+			return true
+		}
+		return m.compare(g.refNode) == 0 && (own.Index != r.Index || own.Term != r.Term)
 	})
+}
+
+// skippingMembers returns those of equally reconfigured members that need the log of the most advanced one. Raft takes the
+// recovery entry of a shorter log for any entry of the same term that the leader has at that index.
+func (g *register) skippingMembers() []*member {
+	behind := lists.Where(g.members, func(m *member) bool {
+		return m.takesPart() && m.pendingReconfiguration() != nil && m.compare(g.refNode) != 0
+	})
+
+	// If one of them can be elected, the longer logs keep an entry that the leader lacks.
+	voters := lists.Where(behind, func(m *member) bool { return isVoterIn(g.reference, m.ID) })
+	if len(voters) >= (g.reference.Voters()+1)/2 {
+		return behind
+	}
+	return lists.Where(behind, func(m *member) bool { return !g.catchesUpIntact(m) })
+}
+
+// catchesUpIntact reports whether a follower gets the database of the most advanced member in spite of its own recovery entries.
+func (g *register) catchesUpIntact(m *member) bool {
+	if len(g.relation(m, g.refNode).Diffs) > 0 || m.Log.Last > g.refNode.Log.End {
+		return false
+	}
+	for index := m.Log.End + 1; index <= m.Log.Last; index++ {
+		own, _, _ := m.Log.at(index)
+		leaders, _, isInLog := g.refNode.Log.at(index)
+		isTruncated := isInLog && own.Term != leaders.Term
+		if !isTruncated && !g.refNode.isOverwritten(index) {
+			return false
+		}
+	}
+	return true
 }
 
 func serverOf(c *cowsql.Configuration, id uint64) (cowsql.Server, bool) {
@@ -138,4 +172,31 @@ func serverOf(c *cowsql.Configuration, id uint64) (cowsql.Server, bool) {
 		return cowsql.Server{}, false
 	}
 	return c.Servers[i], true
+}
+
+// startsWithoutMetadata reports whether a member that has no metadata needs none, as after step 5 of cowsql/go-cowsql docs/restore-db.md B.2.
+// No election was held with the new configuration, so there is no vote to remember. But after a term above 1, the member would
+// write lower terms than its log has, and lose those entries to any member that still has its metadata.
+func (g *register) startsWithoutMetadata(m *member) bool {
+	hasNone := m.file("metadata1") == nil && m.file("metadata2") == nil
+	isAtNewestEntry := g.isEquallyReconfigured() && m.compare(g.refNode) == 0
+	return hasNone && isAtNewestEntry && m.Load.starts() && !m.Load.Bootstraps && g.highestTerm() == 1
+}
+
+// identifyByNewAddresses completes a change of IDs that some info.yaml files have already: a directory that still has a former
+// ID, but the new configuration in its log, is the member whose address it is named after (docs/restore-db.md B.2, step 7).
+func (g *register) identifyByNewAddresses() {
+	r := g.referenceReconfiguration()
+	if r == nil {
+		return
+	}
+	for _, m := range g.members {
+		own := m.pendingReconfiguration()
+		s := lists.First(r.Configuration.Servers, func(s cowsql.Server) bool { return s.Address == path.Base(m.Node.Path) })
+		hasFormerID := slices.ContainsFunc(r.leftOut(), func(former cowsql.Server) bool { return former.ID == m.ID })
+		if hasFormerID && s.ID != 0 && g.owner(s) == nil && own != nil && own.Configuration.Equal(r.Configuration) {
+			m.ID = s.ID
+			m.Node.Identity = analyze.Identity{ID: strconv.FormatUint(s.ID, 10), Address: s.Address}
+		}
+	}
 }

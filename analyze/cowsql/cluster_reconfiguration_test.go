@@ -2,6 +2,7 @@ package cowsql_test
 
 import (
 	"fmt"
+	"maps"
 	"testing"
 	"testing/fstest"
 
@@ -11,6 +12,8 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/cowsql"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures/raftlog"
 )
 
@@ -76,7 +79,15 @@ func TestAPlanKeepsTheConfigurationOfTheOperator(t *testing.T) {
 			assert.Equal(t, name == "new IDs", len(p.Provided) > 0, "the former members may be ahead")
 
 			in["n1"] = reconfiguredNode(1, 7, c)
-			assert.Equal(t, "continue-from-n2", assertMembersAfter(t, in, c).ID, "the entries are at different indexes")
+			assert.Equal(t, "start", judge(t, in).Plans[0].ID, "entry 9 overwrites the entry that n1 skips")
+
+			in["n1"] = reconfiguredNode(1, 8, c)
+			p = assertMembersAfter(t, in, c)
+			assert.Equal(t, []analyze.Fate{analyze.FateRebuilt, analyze.FateKept, analyze.FateKept}, lists.Map([]string{"n1", "n2", "n3"}, p.FateOf))
+
+			in["n1"], in["n3"] = reconfiguredNode(1, 7, c), reconfiguredNode(3, 7, c)
+			p = assertMembersAfter(t, in, c)
+			assert.Equal(t, analyze.FateRebuilt, p.FateOf("n3"), "a node that is behind could be elected")
 		})
 	}
 }
@@ -95,4 +106,68 @@ func TestAddressesThatTheNodeDoesNotHaveAreDropped(t *testing.T) {
 		in["n1"][name] = healthy(1)[name]
 	}
 	assert.Equal(t, "mend", assertMembersAfter(t, in, voters(3)).ID)
+}
+
+func TestMetadataThatTheRestoreGuideOmits(t *testing.T) {
+	c := movedVoters(3)
+	in := map[string]fstest.MapFS{"n1": reconfiguredNode(1, 9, c), "n2": reconfiguredNode(2, 9, c), "n3": reconfiguredNode(3, 9, c)}
+	delete(in["n2"], "metadata1")
+	delete(in["n3"], "metadata1")
+	assert.Equal(t, "start", judge(t, in).Plans[0].ID)
+
+	in["n1"]["metadata1"] = file(raftlog.Metadata{Version: 1, Term: 5}.Encode())
+	assert.Equal(t, "mend", judge(t, in).Plans[0].ID, "the others would elect a leader in a lower term")
+}
+
+func TestOldDataUnderNewAddresses(t *testing.T) {
+	c := movedVoters(3)
+	copied, reconfigured := map[string]fstest.MapFS{}, map[string]fstest.MapFS{}
+	for i, s := range c.Servers {
+		copied[s.Address] = healthy(i + 1)
+		reconfigured[s.Address] = healthy(i + 1)
+		reconfigured[s.Address][raftlog.ClosedName(10, 10)] = file(segment(change(1, c)).Encode())
+	}
+
+	assert.Contains(t, judge(t, copied).Plans[0].Title, "--cluster-yaml")
+	assertMembersAfter(t, reconfigured, c)
+}
+
+func TestNewIDsInSomeInfoFiles(t *testing.T) {
+	c := movedVoters(3)
+	for i := range c.Servers {
+		c.Servers[i].ID = uint64(i + 1)
+	}
+	in := map[string]fstest.MapFS{}
+	for i, s := range c.Servers {
+		in[s.Address] = reconfiguredNode(i+1, 9, c)
+		if i != 1 {
+			in[s.Address]["info.yaml"] = healthy(i + 1)["info.yaml"]
+		}
+	}
+
+	assert.Empty(t, judge(t, in).Verdict.Missing)
+	assertMembersAfter(t, in, c)
+}
+
+func TestTargetListBesideTheCopiesIsNoNode(t *testing.T) {
+	tree := fstest.MapFS{"cluster.yaml": reconfiguredNode(1, 9, movedVoters(3))["cluster.yaml"]}
+	for n := 1; n <= 3; n++ {
+		maps.Copy(tree, below(fmt.Sprint("n", n), healthy(n)))
+	}
+
+	found := analyzetest.Nodes{"data": tree}.Run(t, systems.All(), analyze.Options{})
+	require.Len(t, found, 1)
+	assert.Len(t, found[0].Nodes, 3)
+}
+
+func TestCheckElection(t *testing.T) {
+	for moved, canElect := range []bool{true, true, false, false} {
+		in := map[string]fstest.MapFS{}
+		for n := 1; n <= 3; n++ {
+			in[fmt.Sprint("n", n)] = healthy(n)
+			in[fmt.Sprint("n", n)]["info.yaml"] = reconfiguredNode(n, 9, movedVoters(moved))["info.yaml"]
+		}
+		c := judge(t, in)
+		assert.Equal(t, canElect, cowsql.CheckElection(&c) == nil, "%d members have addresses that their logs lack", moved)
+	}
 }

@@ -23,6 +23,7 @@ func (g comparison) registered() register {
 			out.nameMember(m) // who is named is no copy of the one whose id it has
 		}
 		out.tellHosts()
+		out.identifyByNewAddresses()
 	}
 	copies := g.copies()
 	if out.reference != nil {
@@ -140,6 +141,9 @@ func (g *register) seat(m *member) {
 	}
 	i := slices.IndexFunc(g.reference.Servers, func(s cowsql.Server) bool { return s.ID == m.ID })
 	switch {
+	case i >= 0 && g.hasFailedToJoin(m, g.reference.Servers[i]):
+		n.Member = "no"
+		m.IsHalfJoined = true
 	case i >= 0:
 		m.Server = &g.reference.Servers[i]
 		n.Member, n.Role = "yes", m.Server.Role.String()

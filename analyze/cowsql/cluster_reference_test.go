@@ -11,15 +11,15 @@ import (
 	"github.com/lastwrite/lastwrite/fixtures/raftlog"
 )
 
-func TestSpareThatIncusRemovedIsNotStarted(t *testing.T) {
+func TestAbsentSpareGetsNoStep(t *testing.T) {
 	const spare = "10.0.0.2:8443"
 	server := standalone(t)
 	withSpare := raftlog.Configuration{Servers: []raftlog.Server{{ID: 1, Address: "1", Role: raftlog.Voter}, {ID: 2, Address: spare, Role: raftlog.Spare}}}
-	for address, isStarted := range map[string]bool{spare: true, "10.0.0.3:8443": false} {
+	for _, address := range []string{spare, "10.0.0.3:8443"} {
 		files := withRows(t, server, "INSERT INTO nodes (name, description, address, schema, api_extensions, arch) "+
 			"SELECT 'b', '', '"+address+"', schema, api_extensions, arch FROM nodes")
 		files[globalDir+"open-2"] = file(opened(change(1, withSpare)))
 		plan := judge(t, map[string]fstest.MapFS{"server1": files}).Plans[0]
-		assert.Equal(t, isStarted, slices.ContainsFunc(plan.Commands, func(c analyze.Command) bool { return c.On(spare) }), "the second row has %s", address)
+		assert.False(t, slices.ContainsFunc(plan.Commands, func(c analyze.Command) bool { return c.On(spare) }), "the second row has %s", address)
 	}
 }

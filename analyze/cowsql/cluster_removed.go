@@ -60,7 +60,7 @@ func (m *member) unknownToDaemon(s cowsql.Server) bool {
 // microcluster trust. Other programs go by the log alone.
 func (m *member) knownToDaemon() []Version {
 	if len(m.Versions) > 0 {
-		return m.Versions
+		return lists.Where(m.Versions, func(v Version) bool { return !v.IsPending })
 	}
 	listed := m.Layout.TrustStore
 	if l := m.Layout.LocalDB; l != nil {

@@ -40,7 +40,10 @@ func (g *register) separation(recovered, leftOut *member) (f fork, ok bool) {
 	}
 	first := r.Diffs[0].First
 	excludes := func(c configurationAt) bool {
-		return c.Index >= first && recovered.Log.madeBy(c.Index) && !isVoterIn(&c.Configuration, leftOut.ID)
+		isOwnToo := slices.ContainsFunc(leftOut.Log.configurations(), func(own configurationAt) bool { // as after "cluster edit" on a standby
+			return own.Index >= first && leftOut.Log.madeBy(own.Index) && serversChanged(own.Configuration, c.Configuration) == 0
+		})
+		return c.Index >= first && recovered.Log.madeBy(c.Index) && !isVoterIn(&c.Configuration, leftOut.ID) && !isOwnToo
 	}
 	hasWrites := func(m *member) bool { return m.Log.commandsIn(first, m.Log.End) > 0 }
 	bothWrote := hasWrites(recovered) && hasWrites(leftOut)

@@ -5,7 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
 
 // fillGapsFromSiblings lets the directories of one host complete each other's logs.
@@ -77,4 +79,50 @@ func (m *model) mayBeOfLaterRun(lender *model, segment *file) bool {
 	}
 	isNewer := lender.modified(segment).After(m.lastWritten().Add(copySpread))
 	return isNewer || slices.ContainsFunc(m.closed, hasOtherBounds) || slices.ContainsFunc(lender.pairs, isRepairOfLender)
+}
+
+// firstWriteNotIn returns the first index at which a directory may have an acknowledged write that a later log lacks, 0 if it has none.
+func (m *model) firstWriteNotIn(later *model) (first uint64) {
+	r := compareData(m, later)
+	for _, d := range r.Diffs {
+		if m.isRefutedBy(later, d.First) {
+			return 0
+		}
+		walkBoth(m.Log, later.Log, d.First, d.Last, func(index uint64, own, theirs digest) {
+			if first == 0 && own.Type == cowsql.Command && !own.sameContent(theirs) { // a repair gives equal entries a new term
+				first = index
+			}
+		})
+		if first > 0 {
+			return first
+		}
+	}
+
+	next := later.Node.Position.Index + 1
+	if s := m.newestState(); m.Log.commandsIn(next, m.Log.End) > 0 || s != nil && s.Index >= next {
+		return next
+	}
+	return 0
+}
+
+// isRefutedBy reports whether Raft itself has replaced the entries from an index on, so that they were never committed.
+// That holds only for a leader which the same voters have elected, and so not across a recovery.
+func (m *model) isRefutedBy(later *model, index uint64) bool {
+	theirs, _, _ := later.Log.at(index)
+	hasRecovery := func(h *history) bool {
+		return slices.ContainsFunc(h.Artificial, func(a artificial) bool { return a.Sure && a.Index >= index })
+	}
+	return theirs.Term > m.Log.EndTerm && (&member{model: m}).committed() < index && !hasRecovery(m.Log) && !hasRecovery(later.Log)
+}
+
+// HasWritesOf reports whether a directory that a recovery has left next to this one is an earlier state of it.
+func (m *model) HasWritesOf(leftover *analyze.Node) bool {
+	other, ok := leftover.Model.(*model)
+	if !ok || leftover.Position.Bound != analyze.Exact || other.firstWriteNotIn(m) > 0 {
+		return false
+	}
+
+	// Logs without a common entry are of one history only if the leftover has never committed by itself.
+	isOutgrown := m.Log.First > other.Log.End && m.sameServer(other) && !(&member{model: other}).mayHaveRunAlone()
+	return isOutgrown || compare(other.Log, m.Log).Commands > 0
 }

@@ -88,6 +88,7 @@ func (g *group) rolledBackMember(w *member) (back *group, changed *member, since
 	}
 	back, changed = g.withDirectory(w, before)
 	changed.IsBeforeStart = true
+	changed.AsFound = w
 	changed.HasLaterDump = w.mayHaveDumpedSince(since)
 	best, ok := back.mend(changed)
 	if !ok || best.Dump == nil && changed.Log.commandsIn(since, best.End) == 0 {

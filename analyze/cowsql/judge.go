@@ -63,6 +63,8 @@ func judgeCluster(members []*member, o analyze.Options) analyze.Cluster {
 	}
 	c := g.cluster(drafts)
 	c.ObjectLosses = g.objectLosses(c.Plans)
+	admitUnlistedObjects(c.Plans, g.newest())
+	c.Usage = g.usage()
 	for _, m := range members {
 		c.Findings = append(c.Findings, lists.Map(m.Siblings, func(s *model) analyze.Finding { return unusedSibling(s, "") })...)
 	}

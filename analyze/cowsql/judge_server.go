@@ -95,5 +95,7 @@ func judgeServer(own *model, backups []*model, o analyze.Options) analyze.Cluste
 	analyze.SortFindings(c.Findings)
 	c.Sources = server.table()
 	c.ObjectLosses = server.objectLosses(c.Plans)
+	admitUnlistedObjects(c.Plans, best.member)
+	c.Usage = best.group.usage()
 	return c
 }

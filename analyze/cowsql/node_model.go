@@ -28,7 +28,12 @@ type model struct {
 	Versions []Version      // of the members, as the newest state of the global database has them
 	Database *DatabaseState // nil for other products, and in older bundles
 
-	Summary     *SourceSummary
+	Summary          *SourceSummary
+	IsTooLargeToList bool // the objects of one of its databases could not be listed for that reason
+
+	digests     *PageDigests // see pageDigests
+	digestedLog *history     // that digests are of
+
 	Siblings    []*model // other states of the database on the same host
 	Destination string   // of a sibling: the directory that the server opens
 }
@@ -98,7 +103,7 @@ func (m *model) choose(server, dir string) (Implementation, string) {
 func (m *model) node(name string, c analyze.Candidate) *analyze.Node {
 	_, identity := m.Layout.identity()
 	n := &analyze.Node{
-		Name: name, Dir: c.Dir, System: "cowsql", Product: c.Product, Member: "unknown",
+		Name: name, Dir: c.Dir, System: "cowsql", Product: cmp.Or(m.Layout.Name, c.Product), Member: "unknown",
 		Identity: identity, Model: m, Empty: len(m.Files) == 0 && m.Layout.Link == "",
 	}
 	for _, f := range m.Files {

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"context"
 	"encoding/binary"
+	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"math"
 	"slices"
@@ -205,91 +205,14 @@ func (m *model) image(to uint64) (out image, reached uint64, err error) {
 
 // imageOf is image for any database.
 func (m *model) imageOf(name string, to uint64) (out image, reached uint64, err error) {
-	needed := uint64(0) // the index of a damaged snapshot, which an older one and the log have to reach
-	from := uint64(1)
-	view, states := View{m}, m.states()
-	for i, s := range slices.Backward(view.Snapshots()) {
-		if meta := states[i].Meta; s.Index > to || meta != nil && meta.Meta.Stop != cowsql.MetaGood {
-			continue
-		}
-		if !s.Sound || s.Data == nil {
-			needed = max(needed, s.Index)
-			continue
-		}
-		from = s.Index + 1
-		if err := out.load(view, s, name); err != nil {
-			return nil, 0, err
-		}
-		break
-	}
-	reached = min(to, m.Log.contiguousFrom(from))
-	if reached < needed {
+	r, ok := m.replayUpTo(to)
+	if !ok {
 		return nil, 0, nil
 	}
-	err = out.replay(view, name, from, reached)
-	return out, reached, err
-}
-
-// replay applies the readable entries of a range.
-func (i *image) replay(view View, name string, first, last uint64) error {
-	return view.pages(first, last, func(_ EntryView, c cowsql.CommandBody) error {
-		i.apply(name, c)
-		return nil
-	})
-}
-
-func (i *image) apply(name string, c cowsql.CommandBody) {
-	if c.Database != name || c.PageSize != serverPage {
-		return
+	if out, err = r.image(name); errors.Is(err, errTooLarge) {
+		return nil, r.last, nil
 	}
-	for k, number := range c.Pages {
-		i.put(number, c.Content[k*serverPage:(k+1)*serverPage])
-	}
-}
-
-// load reads a database from a snapshot: its pages, and over them the frames of
-// its write-ahead log.
-func (i *image) load(view View, s SnapshotView, name string) error {
-	at := slices.IndexFunc(s.Data.Databases, func(d cowsql.DatabaseImage) bool { return d.Name == name })
-	if at < 0 || s.Data.Databases[at].MainSize+s.Data.Databases[at].WALSize > maxImage {
-		return nil
-	}
-	d := s.Data.Databases[at]
-	r, err := view.OpenSnapshot(s)
-	if err != nil {
-		return err
-	}
-	defer r.Close()
-	if _, err := io.CopyN(io.Discard, r, d.MainOffset); err != nil {
-		return err
-	}
-	return i.read(r, d.MainSize, d.WALSize)
-}
-
-// read lays the pages of a database, and the frames of the write-ahead log that
-// follows it, over the image.
-func (i *image) read(r io.Reader, main, wal uint64) error {
-	page := make([]byte, serverPage)
-	for n := range main / serverPage {
-		if _, err := io.ReadFull(r, page); err != nil {
-			return err
-		}
-		i.put(n+1, page)
-	}
-	if wal <= walHeader {
-		return nil
-	}
-	if _, err := io.CopyN(io.Discard, r, walHeader); err != nil {
-		return err
-	}
-	frame := make([]byte, serverFrame)
-	for range (wal - walHeader) / serverFrame {
-		if _, err := io.ReadFull(r, frame); err != nil {
-			return err
-		}
-		i.put(uint64(binary.BigEndian.Uint32(frame)), frame[serverFrame-serverPage:])
-	}
-	return nil
+	return out, r.last, err
 }
 
 // tables reads tables of the global database as of an index, all without names; nil

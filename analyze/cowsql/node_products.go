@@ -1,6 +1,7 @@
 package cowsql
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -53,4 +54,17 @@ func (m *model) shipped() (im Implementation, why string, ok bool) {
 // pages of a database, as dqlite up to 1.16 wrote it.
 func (f *file) hasWAL() bool {
 	return f.Snapshot != nil && slices.ContainsFunc(f.Snapshot.Databases, func(d cowsql.DatabaseImage) bool { return d.WALSize > 0 })
+}
+
+// decideProduct applies --system and the path of the input, where the files fit several products.
+func (r *reading) decideProduct() {
+	l := r.layout
+	r.decidedProduct = cmp.Or(r.decidedProduct, hostlayout.Decide(hostlayout.Alternatives(l.Product, l.Note), r.options.Product, r.candidate.Path))
+	if r.decidedProduct == "" {
+		return
+	}
+	l.Product, l.Name = r.decidedProduct, r.decidedProduct
+	if !l.Stale {
+		l.Note = ""
+	}
 }

@@ -32,12 +32,15 @@ type reading struct {
 	mu    sync.Mutex
 	files map[string]*file
 
-	kept     bool    // files and layout come from a bundle
-	layout   *layout // once it is known
-	versions []Version
-	database *DatabaseState
-	summary  SourceSummary
-	siblings []*reading
+	kept           bool    // files and layout come from a bundle
+	layout         *layout // once it is known
+	versions       []Version
+	database       *DatabaseState
+	summary        SourceSummary
+	siblings       []*reading
+	digests        *PageDigests // of a bundle
+	decidedProduct string       // see decideProduct; a sibling has that of its server
+	model          *model       // once it is finished
 }
 
 // Take returns the consumer of a file of the raft directory, and of segments
@@ -206,11 +209,14 @@ func (r *reading) Finish(ctx context.Context) (*analyze.Node, error) {
 			errs = append(errs, err)
 		}
 	}
+	r.decideProduct()
 	if !r.kept {
 		errs = append(errs, d.takeOverwritten(), d.findPlaces(), d.findFollowed())
 	}
 	m := newModel(d, r.layout, r.candidate.Dir, r.options)
 	m.Kept = r.kept
+	m.digests = r.digests
+	r.model = m
 	if !r.kept {
 		r.versions, r.database, err = m.readGlobalDatabase()
 		errs = append(errs, err)
@@ -239,6 +245,7 @@ type Evidence struct {
 	Database *DatabaseState           `json:"database,omitempty"`
 	Summary  SourceSummary            `json:"summary,omitempty,omitzero"`
 	Siblings []SiblingEvidence        `json:"siblings,omitempty"`
+	Pages    *PageDigests             `json:"page_digests,omitempty"`
 }
 
 // FileEvidence is what was parsed of a file.
@@ -260,10 +267,21 @@ func (r *reading) Evidence(text func(string) string) any {
 	k.Database = r.database
 	k.Summary = r.summary
 	k.Files = r.fileEvidence(text)
+	k.Pages = r.pageEvidence()
 	for _, s := range r.siblings {
-		k.Siblings = append(k.Siblings, SiblingEvidence{s.candidate.Data, s.fileEvidence(text), s.layout.Application, s.versions, s.database, s.summary})
+		k.Siblings = append(k.Siblings, SiblingEvidence{
+			s.candidate.Data, s.fileEvidence(text), s.layout.Application, s.versions, s.database, s.summary, s.pageEvidence(),
+		})
 	}
 	return k
+}
+
+// pageEvidence returns the digests for a bundle. A single server has nobody to be compared with.
+func (r *reading) pageEvidence() *PageDigests {
+	if r.model == nil || r.model.standsAlone() {
+		return nil
+	}
+	return r.model.pageDigests()
 }
 
 func (r *reading) fileEvidence(text func(string) string) map[string]*FileEvidence {
@@ -374,7 +392,7 @@ func (r *reading) Recall(data []byte) error {
 	}
 	r.siblings = nil
 	for _, s := range k.Siblings {
-		own := Evidence{Files: s.Files, Layout: s.Layout, Product: k.Product, Versions: s.Versions, Database: s.Database, Summary: s.Summary}
+		own := Evidence{Files: s.Files, Layout: s.Layout, Product: k.Product, Versions: s.Versions, Database: s.Database, Summary: s.Summary, Pages: s.Pages}
 		if err := r.addSibling(s.Data).restore(&own); err != nil {
 			return fmt.Errorf("%s: %w", s.Data, err)
 		}
@@ -389,6 +407,9 @@ func (r *reading) restore(k *Evidence) error {
 	r.layout = &layout{Application: k.Layout, Name: k.Product, Stale: k.Stale, Note: k.Note, Etcd: k.Etcd}
 	r.kept, r.versions, r.database = true, k.Versions, k.Database
 	r.summary = k.Summary
+	if r.digests = k.Pages; k.Pages != nil && len(k.Pages.Indexes) != len(k.Pages.Sums) {
+		return errors.New("the page digests do not match their indexes")
+	}
 	for _, name := range slices.Sorted(maps.Keys(k.Files)) {
 		x := k.Files[name]
 		if x == nil {

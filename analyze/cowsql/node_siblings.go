@@ -22,6 +22,7 @@ type SiblingEvidence struct {
 	Versions []Version                `json:"versions,omitempty"`
 	Database *DatabaseState           `json:"database,omitempty"`
 	Summary  SourceSummary            `json:"summary,omitempty,omitzero"`
+	Pages    *PageDigests             `json:"page_digests,omitempty"`
 }
 
 // A SourceSummary has the conclusions from the rows of one directory of a single server. A bundle has it instead of the rows.
@@ -35,13 +36,15 @@ type SourceSummary struct {
 	HasObjectsOf []string              `json:"has_objects,omitempty"` // those whose objects it has, perhaps with other content
 	Losses       []analyze.ObjectLoss  `json:"losses,omitempty"`      // of its plans, without names
 
-	Dumps            []DumpEvidence `json:"dumps,omitempty"`
-	IsSegmentMissing bool           `json:"segment_missing,omitempty"` // the pages show that, before the open segments
-	IdleSince        []uint64       `json:"idle_since,omitempty"`      // indexes from which the daemon wrote only its own state
+	Dumps            []DumpEvidence         `json:"dumps,omitempty"`
+	IsSegmentMissing bool                   `json:"segment_missing,omitempty"` // the pages show that, before the open segments
+	Usage            *analyze.DatabaseUsage `json:"usage,omitempty"`           // without the names of keys
+	IdleSince        []uint64               `json:"idle_since,omitempty"`      // indexes from which the daemon wrote only its own state
 }
 
 func (r *reading) addSibling(data string) *reading {
 	c := analyze.Candidate{Dir: r.candidate.Dir, Data: data, Product: r.candidate.Product, Layout: r.candidate.Layout}
+
 	s := &reading{name: r.name, dir: r.dir, candidate: c, options: r.options, files: map[string]*file{}}
 	r.siblings = append(r.siblings, s)
 	return s
@@ -51,6 +54,7 @@ func (r *reading) addSibling(data string) *reading {
 func (r *reading) finishSiblings(ctx context.Context, m *model) error {
 	var errs []error
 	r.siblings = lists.Where(r.siblings, func(s *reading) bool {
+		s.decidedProduct = r.decidedProduct
 		n, err := s.Finish(ctx)
 		errs = append(errs, err)
 		if n != nil {

@@ -2,10 +2,10 @@ package cowsql
 
 import (
 	"cmp"
-	"errors"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/format/inventory"
 )
 
@@ -15,7 +15,7 @@ func (g *group) objectLosses(plans []analyze.Plan) (all []analyze.ObjectLoss) {
 	for _, p := range plans {
 		base := g.member(p.Base)
 		losses := lists.Where(p.Loses, func(l analyze.Loss) bool { return l.From > 0 && !l.Uncommitted && !l.Unextractable })
-		if base == nil || len(losses) == 0 || g.options.Database != nil || g.torn != nil {
+		if base == nil || len(losses) == 0 || g.options.RanksOnly || g.options.Database != nil || g.torn != nil {
 			continue
 		}
 		kept := base.repairedObjects()
@@ -81,19 +81,24 @@ type logPosition struct {
 	index  uint64
 }
 
-var errUnreachable = errors.New("no snapshot and log lead to that entry")
-
 // at returns the objects of a member after an entry, nil if they cannot be read.
 func (states objectStates) at(m *member, index uint64) *inventory.Inventory {
 	position := logPosition{m, index}
 	if _, isKnown := states[position]; !isKnown {
-		states[position] = ifComplete(m.inventoryOf(func(name string) (image, error) {
-			pages, reached, err := m.imageOf(name, index)
-			if err == nil && reached != index {
-				err = errUnreachable
-			}
-			return pages, err
-		}))
+		states[position] = nil
+		if r, ok := m.replayUpTo(index); ok && r.last == index {
+			states[position] = ifComplete(m.inventoryOf(r, nil))
+		}
 	}
 	return states[position]
+}
+
+// admitUnlistedObjects tells the plans with a loss why its objects are not named.
+func admitUnlistedObjects(plans []analyze.Plan, base *member) {
+	for i := range plans {
+		if base != nil && base.IsTooLargeToList && len(plans[i].Loses) > 0 {
+			plans[i].Warnings = append(plans[i].Warnings, "The lost rows are not counted, because the database is larger than "+prose.Size(maxImage)+
+				". Compare the results of lastwrite extract instead.")
+		}
+	}
 }

@@ -134,6 +134,8 @@ func (g *group) whyNoTarget(m *member) string {
 	switch {
 	case m.Copy != "":
 		return "LWC050"
+	case m.IsHalfJoined:
+		return "LWC055"
 	case m.Node.Member == "no":
 		return "LWC046"
 	case m.ID == 0:

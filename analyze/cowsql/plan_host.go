@@ -179,12 +179,12 @@ func (g *group) inPlace(fixes []fix) (all []recovery.Action, out bool) {
 	return slices.Concat(stop, change, start, g.startRest()), out
 }
 
-// startRest starts the members that need no change and were not given: they hold
-// nothing that the cluster waits for, and it is not whole without them.
+// startRest starts the standbys that need no change and were not given. An absent spare gets no step: it neither votes nor
+// replicates, and the configuration keeps retired hosts and failed joins in that role.
 func (g *group) startRest() []recovery.Action {
 	var out []recovery.Action
 	for _, s := range g.absent {
-		if s.Role != cowsql.Voter && !slices.Contains(g.standbys, s) && !g.isLeftOut(s) {
+		if s.Role == cowsql.Standby && !slices.Contains(g.standbys, s) && !g.isLeftOut(s) {
 			out = append(out, recovery.Action{Op: recovery.Start, Host: g.hostOf(s), Later: true,
 				Why: "a member that was not analyzed catches up automatically"})
 		}

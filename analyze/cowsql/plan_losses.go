@@ -57,7 +57,7 @@ func (m *member) droppedLosses() (losses []analyze.Loss) {
 	for _, d := range m.droppedSegments() {
 		if d.Unreadable > 0 {
 			text := "already lost: an earlier start quarantined the segment " + d.File.Name.Of + ", in which they cannot be read"
-			losses = append(losses, analyze.Loss{Node: m.name(), Entries: d.Unreadable, Text: text, Unextractable: true})
+			losses = append(losses, analyze.Loss{Node: m.name(), Entries: d.Unreadable, Text: text, Unextractable: true, IsEarlier: true})
 		}
 	}
 	return losses

@@ -2,6 +2,8 @@ package cowsql_test
 
 import (
 	"fmt"
+	"maps"
+	"strings"
 	"testing"
 	"testing/fstest"
 
@@ -47,4 +49,15 @@ func TestLossCountsEveryIndex(t *testing.T) {
 			assert.Equal(t, tt.lost, lost, "%+v", p.Loses)
 		})
 	}
+}
+
+func TestSnapshotWithoutAnySegmentIsNotFine(t *testing.T) {
+	files := standalone(t)
+	maps.DeleteFunc(files, func(name string, _ *fstest.MapFile) bool {
+		return strings.HasPrefix(name, globalDir+"0") || strings.HasPrefix(name, globalDir+"open-") || strings.HasPrefix(name, globalDir+"db.bin")
+	})
+
+	condition := judge(t, map[string]fstest.MapFS{"n": files}).Plans[0].Provided
+	assert.NotEmpty(t, condition)
+	assert.NotEqual(t, analyze.NoOpenSegmentDeleted, condition)
 }

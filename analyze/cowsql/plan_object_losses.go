@@ -42,7 +42,7 @@ func (server *singleServer) objectLosses(plans []analyze.Plan) (all []analyze.Ob
 		for i := range s.drafts {
 			d := &s.drafts[i]
 			p := lists.First(plans, func(p analyze.Plan) bool { return p.ID == d.ID })
-			if len(p.Loses) == 0 && p.Unproven == "" {
+			if len(p.Loses) == 0 && p.Unproven == "" || s.group.options.RanksOnly {
 				continue
 			}
 			if s.Kept {
@@ -80,10 +80,19 @@ func (server *singleServer) effectsOf(s *source, d *plan.Draft) objectEffects {
 	isAhead := func(other *inventory.Inventory) bool {
 		return other != nil && len(tablesAhead(other.LastIDs, kept.LastIDs)) > 0
 	}
-	if salvaged, isConsistent := s.salvagedObjects(); isAhead(salvaged) || !d.EmbedsDatabase && lostEntries(d) > 0 {
+
+	// The log that a rollback discards has reused the indexes of the dropped entries. It is no later state of the kept one.
+	later := s.member
+	if s.rollsBack(d) {
+		var since uint64
+		_, later, since = s.group.rolledBackMember(s.member)
+		states := objectStates{}
+		effects.addChanges(states.at(s.member, since-1), states.at(s.member, s.Log.End), kept, true)
+	}
+	if salvaged, isConsistent := later.salvagedObjects(); isAhead(salvaged) || !d.EmbedsDatabase && lostEntries(d) > 0 {
 		compareWith(salvaged, isConsistent)
 	}
-	if dumped := s.dumpedObjects(); isAhead(dumped) || dumped != nil && s.hasBypassedDump() && d.ID != "take-back" {
+	if dumped := s.dumpedObjects(); isAhead(dumped) || dumped != nil && s.hasBypassedDump() && !s.rollsBack(d) {
 		compareWith(dumped, true)
 		if len(tablesAhead(kept.LastIDs, dumped.LastIDs)) == 0 {
 			effects.add(analyze.ObjectReturns, kept.NotIn(dumped))

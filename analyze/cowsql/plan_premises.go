@@ -1,7 +1,9 @@
 package cowsql
 
 import (
+	"cmp"
 	"fmt"
+	"path"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -23,7 +25,7 @@ func (g *group) premises(base *member) []analyze.Premise {
 		analyze.CommitsDurable.Of("").Standing("a majority had synced each entry before it was acknowledged; no setting turns that off"),
 	}
 	if condition := g.rollbackCondition(base); condition != "" {
-		premises = append(premises, analyze.LatestState.Of("").Assumed(condition))
+		premises = append(premises, analyze.LatestState.Of("").Assumed(condition, base.logEvidence()...))
 	}
 	return append(premises, g.sourcePremises(base)...)
 }
@@ -34,6 +36,12 @@ func (m *member) logEndPremises() []analyze.Premise {
 	isWitnessed := m.isInPlace() && (m.Node.Running || m.Node.Observed.WasStoppedCleanly())
 	if isWitnessed || m.hasCurrentOpenSegment() {
 		return nil
+	}
+
+	// A server keeps entries behind its own snapshot (cowsql/raft src/uv_snapshot.c uvRemoveOldSegmentsAndSnapshots).
+	if s := m.newestSnapshot(); s != nil && !s.isImported() && len(m.Log.Stretches) == 0 {
+		condition := "the missing segments had no entries after the snapshot"
+		return []analyze.Premise{analyze.LatestState.Of("").Assumed(condition, m.itself("a snapshot, and no segment")...).Earlier()}
 	}
 	return []analyze.Premise{analyze.LatestState.Of("").Assumed(analyze.NoOpenSegmentDeleted, m.itself("no used open segment")...)}
 }
@@ -57,6 +65,7 @@ func (g *group) sourcePremises(base *member) (premises []analyze.Premise) {
 		premises = append(premises, claim.Unknown(base.sourceName()+" may be a copy that was made before an update"))
 	case base.isLeftover(hostlayout.Staged):
 		premises = append(premises, claim.Unknown("an earlier recovery may not have finished copying "+base.sourceName()))
+	case g.destination != nil && g.destination.continues(base): // the plan accounts for all that happened since
 	case base.Destination != "" || base.isLeftover(hostlayout.SetAside):
 		premises = append(premises, claim.Assumed(base.sourceName()+" is not an earlier copy"))
 	}
@@ -65,12 +74,44 @@ func (g *group) sourcePremises(base *member) (premises []analyze.Premise) {
 	}
 	for _, m := range g.members {
 		for _, s := range m.Siblings {
-			if !s.standsAlone() && (&member{model: s}).compare(base) > 0 {
-				premises = append(premises, claim.Unknown(s.sourceName()+" of "+m.name()+" has later entries"))
+			if sibling := (&member{model: s}); sibling.isAheadOf(base) {
+				premises = append(premises, claim.Unknown(s.sourceName()+" of "+m.name()+" has later entries", sibling.logEvidence()...))
 			}
 		}
 	}
 	return premises
+}
+
+// isAheadOf reports whether another directory of a host has writes after the end of the base.
+func (m *member) isAheadOf(base *member) bool {
+	return !m.standsAlone() && m.compare(base) > 0 && m.firstWriteNotIn(base.model) > 0
+}
+
+// waysToEndDoubts says how the operator can settle the premises that no finding explains.
+func (g *group) waysToEndDoubts(base *member) (ways []string) {
+	if former := g.replacedMembers(); len(former) > 0 && len(g.serving) == 0 {
+		ways = append(ways, "To compare the former members, add their old directories. If you have compared them, or they are gone, name them with --lost.")
+	}
+	if g.isSoleVoter() || len(g.serving) > 0 {
+		return ways
+	}
+	for _, m := range g.members {
+		for _, s := range lists.Where(m.Siblings, func(s *model) bool { return (&member{model: s}).isAheadOf(base) }) {
+			ways = append(ways, fmt.Sprintf("To continue from %s of %s, give a copy of it the name %s, and analyze again.", s.sourceName(), m.name(), path.Base(m.home())))
+		}
+	}
+	return ways
+}
+
+// continues reports whether the server's own directory has an intact log that has gone on from all entries of a copy.
+func (m *member) continues(source *member) bool {
+	copied := cmp.Or(source.AsFound, source)
+	if !m.isInPlace() || !m.Load.starts() || m.Load.LastIndex < m.Log.End {
+		return false
+	}
+	r := compare(m.Log, copied.Log)
+	wasStoppedSince := m.Log.End == copied.Log.End && copied.hasCurrentOpenSegment() && len(m.open) == 0
+	return len(r.Diffs) == 0 && r.Commands > 0 && (m.Log.End > copied.Log.End || wasStoppedSince)
 }
 
 func (g *group) membersPremise(base *member) analyze.Premise {

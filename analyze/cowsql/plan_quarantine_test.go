@@ -128,3 +128,21 @@ func TestDumpFillsAGapForDqlite(t *testing.T) {
 	assert.Equal(t, "restore-dump", plans[0].ID, "these releases load no write-ahead log")
 	assert.Equal(t, analyze.Repair, plans[0].Kind, "the log before the gap has nothing that db.bin lacks")
 }
+
+func TestCopyBeforeStopHasALostSetting(t *testing.T) {
+	server := standalone(t)
+	image, err := sqlite.Checkpointed(server[globalDir+"db.bin"].Data, server[globalDir+"db.bin-wal"].Data)
+	require.NoError(t, err)
+	copied := afterQuarantine(t, false)
+	copied[globalDir+"db.bin"] = file(executed(t, image, "UPDATE profiles SET description = 'changed' WHERE name = 'default'; "+
+		"INSERT INTO config (key, value) VALUES ('user.a', 'b')"))
+
+	stopped := afterQuarantine(t, true)
+	open := stopped[globalDir+"open-1"].Data
+	delete(stopped, globalDir+"open-1")
+	stopped[globalDir+raftlog.ClosedName(3, 3)] = file(open[:len(open)-64<<10])
+
+	c := judge(t, map[string]fstest.MapFS{"n": withSibling(stopped, copied, "global.before-stop")})
+	assert.Equal(t, "global.before-stop/db.bin", bestSource(c))
+	assert.Empty(t, c.Plans[0].StatedLosses())
+}

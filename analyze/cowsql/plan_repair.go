@@ -123,7 +123,9 @@ func repairMember(g *group, p *draft, m *member) (f fix, dir *repairedDirectory,
 		dir.Steps = slices.DeleteFunc(dir.Steps, func(s analyze.Step) bool { return s.Op == analyze.LeaveOut })
 	}
 	dir = cmp.Or(dir, &repairedDirectory{}) // of a member without data
-	dir.metadata(m, g.highestTerm(), f.Whole)
+	if f.Whole || !g.startsWithoutMetadata(m) {
+		dir.metadata(m, g.highestTerm(), f.Whole)
+	}
 	switch {
 	case needsNoData:
 		f.Whole = slices.ContainsFunc(m.Problems.With(needsRebuild), isError)
@@ -175,7 +177,9 @@ func (g *group) traps(p *draft, fixes []fix) []analyze.Command {
 		}
 	}
 	for _, m := range g.members {
-		if m.Node.Member == "no" {
+		if m.IsHalfJoined {
+			trap(m, "", "its join did not finish, so the daemon exits")
+		} else if m.Node.Member == "no" {
 			trap(m, "", "a member that was removed from the cluster must stay down")
 		}
 	}

@@ -50,7 +50,7 @@ func (s *source) usesDump() bool {
 		return fillsGap && !s.isServing()
 	}
 	first := &s.drafts[0]
-	return first.EmbedsDatabase && s.group.options.Database == nil || first.ID == "take-back" && s.hasBypassedDump()
+	return first.EmbedsDatabase && s.group.options.Database == nil || s.rollsBack(first) && s.hasBypassedDump()
 }
 
 // hasBypassedDump reports whether the server has continued without writes that are in db.bin.

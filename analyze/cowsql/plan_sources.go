@@ -17,6 +17,7 @@ type source struct {
 	group   *group
 	drafts  []plan.Draft
 	keptLog *history             // that the first draft continues
+	keptEnd uint64               // the last index of keptLog whose writes the first draft keeps
 	objects *inventory.Inventory // that the first draft keeps; nil if they were not read
 }
 
@@ -31,9 +32,11 @@ func newSingleServer(groups []*group) *singleServer {
 	server := &singleServer{}
 	for _, g := range groups {
 		s := &source{member: g.members[0], group: g, drafts: g.drafts(), keptLog: g.members[0].Log}
-		if len(s.drafts) > 0 && s.drafts[0].ID == "take-back" {
+		s.keptEnd = s.end()
+		if len(s.drafts) > 0 && s.rollsBack(&s.drafts[0]) {
 			_, before, _ := g.rolledBackMember(s.member)
 			s.keptLog = before.Log
+			s.keptEnd = before.Best.End
 		}
 		if s.isUsable() && (s.isIncusOrLXD() || len(groups) > 1) {
 			s.objects = g.keptObjects(s.member, &s.drafts[0])
@@ -142,7 +145,7 @@ func (s *source) hasWritesOf(other *source) bool {
 		return other.idleSince(fork) || s.hasImportedWritesOf(other, fork)
 	}
 	hasSameContent := maps.Equal(own.Objects, theirs.Objects) && s.usesDump() // db.bin has no index to compare
-	return hasSameContent || len(tablesAhead(own.LastIDs, theirs.LastIDs)) > 0 || s.end() >= other.end()
+	return hasSameContent || len(tablesAhead(own.LastIDs, theirs.LastIDs)) > 0 || s.keptEnd >= other.keptEnd
 }
 
 // hasImportedWritesOf reports whether two logs fork only because a repair has replaced entries of s with db.bin, and reused their indexes.
@@ -157,7 +160,7 @@ func (s *source) hasImportedWritesOf(other *source, fork uint64) bool {
 // continuesLogOf compares two sources by their logs alone. Without common entries, only a known old copy counts as an ancestor.
 func (s *source) continuesLogOf(other *source) bool {
 	isSameHistory := compare(s.Log, other.Log).Commands > 0 || other.isOldCopy() || s.isInPlace() && s.Log.First > other.Log.End
-	return isSameHistory && s.forkWith(other) == 0 && s.end() >= other.end() && !other.isServing()
+	return isSameHistory && s.forkWith(other) == 0 && s.keptEnd >= other.keptEnd && !other.isServing()
 }
 
 // isLaterByName reports whether only the name of another source shows that s has continued from it.
@@ -310,4 +313,9 @@ func (server *singleServer) accountForOthers(s *source, d *plan.Draft) {
 func (s *source) hasUnusableEntriesAfter(kept *source) bool {
 	reach := s.Node.Position.Index + uint64(len(s.Log.Unplaced))
 	return reach > kept.Node.Position.Index && (reach > s.end() || !s.isUsable())
+}
+
+// rollsBack reports whether a draft of the source returns to the state before the last start. The first one may have a new ID.
+func (s *source) rollsBack(d *plan.Draft) bool {
+	return d.ID == "take-back" || d == &s.drafts[0] && s.keptLog != s.Log
 }

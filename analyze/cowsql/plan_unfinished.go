@@ -29,19 +29,21 @@ func nameUnfinishedRecovery(d *plan.Draft, used *model, directories []*model) bo
 	return true
 }
 
-// doubtOriginals makes the loss of a cluster's draft conditional if a recovery has set aside a log with entries that the base lacks.
+// doubtOriginals makes the loss of a cluster's draft conditional if a recovery has set aside writes that the base lacks.
 func doubtOriginals(d *plan.Draft, members []*member) {
 	base := lists.First(members, func(m *member) bool { return m.name() == d.Base })
 	if base == nil || len(d.Nodes) == 0 || base.Node.Observed.IsUp() {
 		return
 	}
-	hasOwnEntries := func(s *model) bool {
-		return s.isLeftover(hostlayout.SetAside) && (s.Log.End > base.Log.End || len(compare(base.Log, s.Log).Diffs) > 0)
-	}
 	for _, m := range members {
-		if original := lists.First(m.Siblings, hasOwnEntries); original != nil {
-			d.Conditions = append(d.Conditions, original.sourceName()+" on "+m.name()+" has no writes that you still need")
-			return
+		for _, original := range lists.Where(m.Siblings, func(s *model) bool { return s.isLeftover(hostlayout.SetAside) }) {
+			if index := original.firstWriteNotIn(base.model); index > 0 {
+				condition := original.sourceName() + " on " + m.name() + " has no writes that you still need"
+				d.Premises = append(d.Premises, analyze.LatestState.Of("").Assumed(condition, (&member{model: original}).entryAt(index)...).Earlier())
+				d.Warnings = append(d.Warnings, fmt.Sprintf("%s on %s has writes from index %s on that the cluster lacks. Export them with lastwrite extract, "+
+					"then move that directory off the host.", original.sourceName(), m.name(), prose.Number(index)))
+				return
+			}
 		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
 
 // drafts returns the recovery plans, the one to take first.
@@ -32,6 +33,9 @@ func (g *group) drafts() []plan.Draft {
 	var moved []*member
 	if g.reference != nil {
 		moved = g.halfMoved()
+		if len(g.options.Addresses)+len(g.options.Target) == 0 {
+			g.options.Target = g.targetInNames()
+		}
 		if len(g.options.Addresses) > 0 && len(g.options.Target) == 0 {
 			g.options.Target = g.movedDemoMembers()
 		}
@@ -101,6 +105,8 @@ func (g *group) drafts() []plan.Draft {
 	}
 	if len(out) > 0 {
 		out[0].AskFirst = g.askForSide()
+		g.warnOfNames(&out[0])
+		g.warnOfProduct(&out[0])
 	}
 	if slices.ContainsFunc(g.members, func(m *member) bool { return m.Layout.Etcd }) {
 		for i := range out {
@@ -108,6 +114,16 @@ func (g *group) drafts() []plan.Draft {
 		}
 	}
 	return out
+}
+
+// warnOfProduct says how to get the steps of MicroK8s, if only a guess has chosen those of Canonical Kubernetes.
+func (g *group) warnOfProduct(d *plan.Draft) {
+	isGuessed := func(m *member) bool {
+		return m.Layout.Product == hostlayout.K8sDqlite && len(hostlayout.Alternatives(m.Layout.Product, m.Layout.Note)) > 0
+	}
+	if len(d.Actions) > 0 && len(lists.Where(g.members, isGuessed)) == len(g.members) {
+		d.Title.Suffix += ". The steps are for the snap k8s. For MicroK8s, analyze again with --system microk8s"
+	}
 }
 
 // subject returns the proofs without which no plan discards a node. A directory that is not in the newest configuration counts

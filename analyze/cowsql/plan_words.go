@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
 
 // word gives the plan its commands and the title that says what they do.
@@ -51,7 +52,8 @@ func (g *group) wordFixes(p *draft, fixes []fix) {
 	start := startAll(len(names))
 	if len(g.startRest()) > 0 { // the steps start more nodes than the table shows
 		start = "start all members"
-	} else if slices.ContainsFunc(g.members, func(m *member) bool { return m.Node.Member == "no" }) {
+	} else if slices.ContainsFunc(g.absent, func(s cowsql.Server) bool { return s.Role == cowsql.Spare }) ||
+		slices.ContainsFunc(g.members, func(m *member) bool { return m.Node.Member == "no" }) {
 		start = "start " + plan.NodeLabel(names...)
 	}
 	actions, out := g.inPlace(fixes)

@@ -451,6 +451,11 @@ func (h *history) madeBy(index uint64) bool {
 	return slices.ContainsFunc(h.Artificial, func(a artificial) bool { return a.Index == index && a.Sure })
 }
 
+// hasRecoveryAt reports whether the entry at an index may be a recovery's. Where another log has something else, it is.
+func (h *history) hasRecoveryAt(index uint64) bool {
+	return slices.ContainsFunc(h.Artificial, func(a artificial) bool { return a.Index == index })
+}
+
 // reconfigured reports whether the node ran on after a recovery.
 func (h *history) reconfigured() bool {
 	return slices.ContainsFunc(h.Artificial, func(a artificial) bool { return a.Sure && !a.Last })

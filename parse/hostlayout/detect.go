@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
@@ -74,6 +75,9 @@ func Detect(fsys fs.FS) ([]Found, error) {
 		parent := w.dirs[path.Dir(d.path)]
 		isOfDaemon := path.Base(d.path) == "global" && parent != nil && parent.files["local.db"] && len(parent.dirs) == 1
 		hasIdentity := d.files["info.yaml"] || isOfDaemon
+		if w.isTargetList(d) {
+			continue
+		}
 		if d.raft && !whole && !d.yamlOnly && !hasIdentity {
 			moved = append(moved, d.path)
 		} else {
@@ -92,6 +96,15 @@ func Detect(fsys fs.FS) ([]Found, error) {
 	}
 	w.markCopies(out)
 	return out, errors.Join(w.errs...)
+}
+
+// isTargetList reports whether a directory only has a cluster.yaml, and nodes below it. That file has the members that an operator
+// wants (cowsql/go-cowsql docs/restore-db.md A.3), and is of no node.
+func (w *walk) isTargetList(d *directory) bool {
+	isBelow := func(other *directory) bool {
+		return other.raft && (d.path == "." || strings.HasPrefix(other.path, d.path+"/"))
+	}
+	return d.yamlOnly && !d.has("info.yaml", "list.out") && slices.ContainsFunc(w.order, isBelow)
 }
 
 func (w *walk) visit(dir string, level int) {

@@ -121,7 +121,7 @@ func (l *layout) global() bool {
 		l.found.Product = LXD
 	default:
 		l.found.Product = Incus
-		l.found.note("Incus and LXD share this layout and no file tells which it is; taken for Incus")
+		l.found.note(incusOrLXD)
 	}
 	return true
 }
@@ -179,6 +179,9 @@ func (l *layout) microk8s() bool {
 	for name := range l.dir.files {
 		ok = ok || strings.HasPrefix(name, "kine.sock")
 	}
+	if !ok && l.hasKubernetesFiles() && !l.isOfK8sDqlite() {
+		ok = l.originalBase() == "backend" || l.usesPort(microK8sPort)
+	}
 	if l.dir.has("list.out") && l.dir.yamlOnly {
 		ok = true
 		l.found.stale("inspection report: names and sizes of the files, no data")
@@ -194,15 +197,38 @@ func (l *layout) microk8s() bool {
 }
 
 func (l *layout) k8sDqlite() bool {
-	own := l.dir.has("k8s-dqlite.sock") || l.within(K8sDqlite) || l.originalBase() == K8sDqlite
-	if !l.dir.has("failure-domain", "tuning.yaml", "cluster.crt", "cluster.key") && !own {
+	own := l.isOfK8sDqlite()
+	if !l.hasKubernetesFiles() && !own {
 		return false
 	}
 	l.found.Product = K8sDqlite
 	if !own {
-		l.found.note("MicroK8s and Canonical Kubernetes share these files and none tells which it is")
+		l.found.note(eitherKubernetes)
 	}
 	return true
+}
+
+func (l *layout) isOfK8sDqlite() bool {
+	return l.dir.has("k8s-dqlite.sock") || l.within(K8sDqlite) || l.originalBase() == K8sDqlite
+}
+
+// hasKubernetesFiles reports whether the directory has a file of the datastore that MicroK8s and Canonical Kubernetes share.
+func (l *layout) hasKubernetesFiles() bool {
+	return l.dir.has("failure-domain", "tuning.yaml", "cluster.crt", "cluster.key")
+}
+
+// microK8sPort is the port of its datastore (canonical/microk8s microk8s-resources/actions/common/utils.sh init_cluster).
+const microK8sPort = ":19001"
+
+// usesPort reports whether the node's own address, or else the first in its member list, ends with a port.
+func (l *layout) usesPort(port string) bool {
+	data, _ := readFile(l.w.fsys, path.Join(l.dir.path, "info.yaml"), maxYAML) // the analysis reports unreadable files
+	if own, _ := ParseInfo("", data); own.Address.Set {
+		return strings.HasSuffix(own.Address.V, port)
+	}
+	data, _ = readFile(l.w.fsys, path.Join(l.dir.path, "cluster.yaml"), maxYAML)
+	nodes, _ := ParseCluster("", data)
+	return len(nodes) > 0 && strings.HasSuffix(nodes[0].Address.V, port)
 }
 
 func (l *layout) writtenByDqlite() bool { return l.dir.has("dqlite-lock") || l.w.compressed(l.dir) }

@@ -71,7 +71,7 @@ func words() template.FuncMap {
 		"id":    func(prefix string, i int) string { return fmt.Sprintf("%s%d", prefix, i+1) },
 		"head":  head,
 
-		"objectLosses": phrase.ObjectLosses, "restoreRows": phrase.AnswerRestoreRows, "sourceRows": sourceRows,
+		"objectLosses": phrase.ApplicationNotes, "restoreRows": phrase.AnswerRestoreRows, "sourceRows": sourceRows,
 		"cluster": phrase.Cluster, "headline": phrase.Headline, "losses": phrase.Losses, "news": phrase.News,
 		"title": title, "cards": cards, "offers": offers, "sideClass": nodeSideClass, "saveFirst": func() string { return phrase.SaveBeforeSteps },
 		"walk": phrase.Sequence, "numberedSteps": numberedSteps, "instruction": phrase.Instruction,

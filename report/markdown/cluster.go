@@ -79,7 +79,7 @@ func (p *page) basis(c *analyze.Cluster) {
 func (p *page) answer(c *analyze.Cluster) {
 	a := &c.Answer
 	p.line("**" + text(p.labels.In(phrase.Headline(a))) + "** " + text(strings.TrimSpace(phrase.Losses(a)+" "+phrase.Remedy(c))))
-	for _, sentence := range phrase.ObjectLosses(c, true) {
+	for _, sentence := range phrase.ApplicationNotes(c, true) {
 		p.item(0, text(sentence))
 	}
 	for _, row := range phrase.AnswerRestoreRows(c) {

@@ -14,7 +14,7 @@ import (
 
 // objectLosses writes what the answer costs in the terms of the application.
 func (p *page) objectLosses(c *analyze.Cluster) {
-	for _, sentence := range phrase.ObjectLosses(c, p.verbose) {
+	for _, sentence := range phrase.ApplicationNotes(c, p.verbose) {
 		p.para(body, yellow, sentence)
 	}
 }

@@ -46,7 +46,9 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 			a.close()
 		}
 	}()
-	o.System = familyOf(o.System)
+	if family := familyOf(o.System); family != o.System {
+		o.System, o.product = family, strings.ToLower(o.System)
+	}
 	if o.System != "" && !slices.Contains(families(), o.System) {
 		return nil, usage("--system %s: must be one of %s", o.System, strings.Join(families(), ", "))
 	}
@@ -78,6 +80,7 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 	run := func() (*analyze.Result, error) {
 		return analyze.Run(ctx, lists.Map(a.inputs, (*inventory.Input).Source), systems.All(), analyze.Options{
 			System: o.System, Server: o.Server, Lost: o.Lost, Running: o.Running, Deep: o.Deep, Choose: o.Choose, Host: host,
+			Product: o.product, RanksOnly: o.rows == memberRows,
 			Names: o.names, Omitted: a.choice.Omitted, Target: target, SkipsTable: o.skipsTable, Onto: o.restoreTargets(),
 			Members: o.Members, Addresses: o.Addresses, Uncollected: a.failedTargets(), Database: database, ReadReplay: handback.Reader(ctx),
 			Rows: o.rows.reader(ctx),

@@ -61,6 +61,7 @@ type inputOptions struct {
 	skipsTable func(file string) bool       // see analyze.Options.SkipsTable
 	rows       rowUse
 
+	product   string             // that --system named instead of its family
 	noDigests bool               // the command neither prints nor stores digests of the files that it analyzes
 	onHost    bool               // the input is a data directory that collect found
 	container *collect.Container // with onHost: of the server, nil on a host

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -28,7 +29,7 @@ func (o *inputOptions) request(paths []string) recovery.Request {
 // inputFlags returns the flags that decide which directories are nodes, for a shell.
 func (o *inputOptions) inputFlags() string {
 	roles := map[backups.Role]string{backups.AsBackups: " --backup", backups.AsMembers: " --backup=false"}
-	return flagText([]givenFlag{{"system", o.System}}) + roles[o.Copies]
+	return flagText([]givenFlag{{"system", cmp.Or(o.product, o.System)}}) + roles[o.Copies]
 }
 
 // planFlags returns the flags that decide the plans. --plan and --cluster only select one, and are added with it.

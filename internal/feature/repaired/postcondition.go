@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/cowsql"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/repair"
 )
@@ -30,6 +31,9 @@ func CheckPostconditions(f *repair.File, clusters []analyze.Cluster) (warnings [
 			errs = append(errs, fmt.Errorf("%s is at %s, but the "+
 				"plan expects %s", subject, prose.Place(n.Position.Term, n.Position.Index), prose.Place(p.Term, p.Index)))
 		}
+	}
+	for i := range clusters {
+		errs = append(errs, cowsql.CheckElection(&clusters[i]))
 	}
 	return warnings, errors.Join(errs...)
 }

@@ -4,6 +4,7 @@ package inventory
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"hash/fnv"
 	"slices"
@@ -42,21 +43,23 @@ func New() *Inventory {
 // Add reads the objects of a Kubernetes datastore, or the rows of any other database. The names of its tables get a prefix.
 // After an error the inventory has the part that was readable.
 func (v *Inventory) Add(image []byte, prefix string) error {
-	keys := kineKeys{}
+	kineErr := v.AddKubernetes(sqlite.WritesOf(image))
+	isKubernetes := !errors.Is(kineErr, sqlite.ErrNoTable)
+	if !isKubernetes {
+		kineErr = nil
+	}
+
 	err := sqlite.Scan(image, func(table string, row sqlite.Row) {
 		id, hasID := row[sqlite.RowID]
 		switch {
-		case strings.HasPrefix(table, "sqlite_"):
-		case table == kineTable && row["name"] != nil:
-			keys.add(row)
+		case strings.HasPrefix(table, "sqlite_"), table == kineTable && isKubernetes:
 		case hasID:
 			v.Objects[Object{RowKind, prefix + table, fmt.Sprint(id)}] = digest(row)
 		default:
 			v.addByContent(prefix+table, row)
 		}
 	})
-	v.addKubernetesObjects(keys)
-	return err
+	return errors.Join(kineErr, err)
 }
 
 func (v *Inventory) addByContent(table string, row sqlite.Row) {

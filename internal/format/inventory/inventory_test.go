@@ -9,6 +9,9 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/parse/sqlite"
 )
 
 const kine = `CREATE TABLE kine (id INTEGER PRIMARY KEY AUTOINCREMENT, name TEXT, deleted INTEGER, value BLOB);
@@ -46,4 +49,20 @@ func FuzzInventory(f *testing.F) {
 		_ = errors.Join(v.Add(image, ""), v.AddGlobal(image)) // damage is expected
 		assert.LessOrEqual(t, len(v.Objects), len(image))
 	})
+}
+
+func TestKubernetesUsage(t *testing.T) {
+	const revisions = `WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 300)
+INSERT INTO kine (name, deleted, value) SELECT '/registry/leases/kube-system/scheduler', 0, zeroblob(5000) FROM n`
+	usage, err := KubernetesUsage(sqlite.WritesOf(database(t, kine+revisions)))
+	require.NoError(t, err)
+
+	assert.Equal(t, []int{302, 3}, []int{usage.Rows, usage.LiveKeys})
+	assert.InEpsilon(t, 299*5000, usage.OldBytes, 0.02)
+	assert.Equal(t, Object{Kind: "lease", Name: "kube-system/scheduler"}, usage.Keys[0].Object)
+	assert.Equal(t, 300, usage.Keys[0].Rows)
+	assert.Equal(t, []string{"lease", "pod", "secret"}, lists.Map(usage.Kinds, func(s Share) string { return s.Kind }))
+
+	_, err = KubernetesUsage(sqlite.WritesOf(database(t, "CREATE TABLE other (id)")))
+	assert.ErrorIs(t, err, sqlite.ErrNoTable)
 }

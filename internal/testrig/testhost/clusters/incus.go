@@ -2,6 +2,7 @@ package clusters
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -188,4 +189,88 @@ func (c *Incus) awaitRecovery(ctx context.Context) string {
 		lines = append(lines, err.Error())
 	}
 	return strings.Join(lines, "\n")
+}
+
+// RecoverFromQuorumLoss is the command that makes a stopped member the only voter.
+func (c *Incus) RecoverFromQuorumLoss() string {
+	return "echo yes | " + c.admin + " cluster recover-from-quorum-loss"
+}
+
+// EditMembers gives the member list of a stopped daemon to "cluster edit", with each match of a sed expression replaced.
+func (c *Incus) EditMembers(expression string) string {
+	return fmt.Sprintf(`members=$(%[1]s cluster show) && echo "$members" | sed -E '%s' | %[1]s cluster edit`, c.admin, expression)
+}
+
+// AwaitOnline waits until the daemons of these hosts answer, and the cluster lists exactly them as online.
+func (c *Incus) AwaitOnline(ctx context.Context, hosts []*testhost.Host, timeout time.Duration) error {
+	return testhost.Each(hosts, func(h *testhost.Host) error {
+		return testhost.Retry(ctx, timeout, func(ctx context.Context) error {
+			if !c.IsStarted(h) { // a request would start it
+				return fmt.Errorf("%s is not running on %s", c.serverUnit(), h.Name)
+			}
+			members, err := c.Members(ctx, h)
+			online := slices.DeleteFunc(members, func(m Member) bool { return m.Status != "Online" })
+			if err == nil && len(online) != len(hosts) {
+				return fmt.Errorf("%s sees only these members online: %v", h.Name, online)
+			}
+			return err
+		})
+	})
+}
+
+// SQL executes statements on the global database, each in a transaction of its own, and returns the rows of each.
+// It repeats them if they meet a transaction of the daemon, which /internal/sql does not wait for.
+func (c *Incus) SQL(ctx context.Context, h *testhost.Host, statements ...string) (rows [][][]any, err error) {
+	var batch struct{ Results []struct{ Rows [][]any } }
+	query := map[string]string{"database": "global", "query": strings.Join(statements, ";")}
+	for range 30 {
+		if err = c.Request(ctx, h, http.MethodPost, "/internal/sql", query, &batch); err == nil || !strings.Contains(err.Error(), "database is locked") {
+			break
+		}
+		pause(ctx, time.Second)
+	}
+	for _, result := range batch.Results {
+		rows = append(rows, result.Rows)
+	}
+	return rows, err
+}
+
+// LengthenLog writes about this many Raft entries.
+func (c *Incus) LengthenLog(ctx context.Context, h *testhost.Host, entries int) error {
+	const batch = 50
+	for done := 0; done < entries; done += batch {
+		statements := make([]string, batch)
+		for i := range statements {
+			statements[i] = fmt.Sprintf("UPDATE profiles SET description = '%d' WHERE name = 'default'", done+i)
+		}
+		if _, err := c.SQL(ctx, h, statements...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Rows returns every column of the global database by table and rowid, without what the daemons write by themselves,
+// and without the members' addresses. The settings of a profile have its name, which is the ID of the write.
+func (c *Incus) Rows(ctx context.Context, h *testhost.Host) (map[string]string, error) {
+	listed, err := c.SQL(ctx, h, "SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT IN ('operations', 'warnings', 'sqlite_sequence')")
+	if err != nil || len(listed) != 1 {
+		return nil, fmt.Errorf("listing the tables: %d results, %w", len(listed), err)
+	}
+
+	var statements []string
+	for _, row := range listed[0] {
+		columns := map[any]string{
+			"nodes":           "name, description, schema, api_extensions, state, arch, failure_domain_id",
+			"profiles_config": "*, (SELECT name FROM profiles p WHERE p.id = profile_id)",
+		}[row[0]]
+		statements = append(statements, fmt.Sprintf("SELECT '%s', rowid, %s FROM %[1]q", row[0], cmp.Or(columns, "*")))
+	}
+	tables, err := c.SQL(ctx, h, statements...)
+
+	rows := map[string]string{}
+	for _, row := range slices.Concat(tables...) {
+		rows[fmt.Sprint(row[:2])] = fmt.Sprint(row[2:])
+	}
+	return rows, err
 }

@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -144,25 +143,5 @@ func without(hosts []*testhost.Host, omitted ...*testhost.Host) []*testhost.Host
 
 // writeEntries makes the log longer.
 func (tr *trial) writeEntries(count int) {
-	const batch = 50 // Incus commits each statement of a request separately
-	for done := 0; done < count; done += batch {
-		statements := make([]string, batch)
-		for i := range statements {
-			statements[i] = fmt.Sprintf("UPDATE profiles SET description = '%d' WHERE name = 'default'", done+i)
-		}
-		query := map[string]string{"database": "global", "query": strings.Join(statements, ";")}
-		require.NoError(tr, tr.executeWhenUnlocked(query))
-	}
-}
-
-// executeWhenUnlocked repeats a request that has met a transaction of the daemon itself, which /internal/sql does not wait for.
-func (tr *trial) executeWhenUnlocked(query map[string]string) (err error) {
-	for range 30 {
-		err = tr.cluster.Request(tr.Context(), tr.cluster.Host(1), http.MethodPost, "/internal/sql", query, nil)
-		if err == nil || !strings.Contains(err.Error(), "database is locked") {
-			break
-		}
-		time.Sleep(time.Second)
-	}
-	return err
+	require.NoError(tr, tr.cluster.LengthenLog(tr.Context(), tr.cluster.Host(1), count))
 }

@@ -1,0 +1,74 @@
+package cowsql
+
+import (
+	"slices"
+
+	"github.com/lastwrite/lastwrite/parse/cowsql"
+)
+
+// A recovery command that runs on each member appends its entry wherever that member's log ends. A member that was behind then
+// never receives the entry which the others have at that index: Raft compares only terms (cowsql/raft src/replication.c
+// checkLogMatchingProperty). Entries carry whole pages, so the difference ends once later entries have written those pages again.
+
+// compareData compares two logs, and settles the differences after which the databases are identical.
+func compareData(a, b *model) relation {
+	r := compare(a.Log, b.Log)
+
+	// A difference at the end decides the next election, whatever the pages are.
+	isInner := func(d span) bool { return d.Last < r.To }
+	if r.Equal == 0 || !slices.ContainsFunc(r.Diffs, isInner) || !haveEqualMembersAt(a, b, r.To) {
+		return r
+	}
+
+	equalAt := lastEqualPages(a, b)
+	for len(r.Diffs) > 0 && isInner(r.Diffs[0]) && r.Diffs[0].Last <= equalAt {
+		r.Settled = append(r.Settled, r.Diffs[0])
+		r.Diffs = r.Diffs[1:]
+	}
+	return r
+}
+
+// haveEqualMembersAt reports whether two logs have the same configuration in force at an index. No page holds that.
+func haveEqualMembersAt(a, b *model, index uint64) bool {
+	inForce := func(m *model) *cowsql.Configuration {
+		var base *snapshot
+		for _, s := range m.pairs {
+			if s.Meta.Meta.Stop == cowsql.MetaGood && s.Meta.Meta.ConfigurationIndex <= index {
+				base = s
+			}
+		}
+		_, c := m.latest(base, func(c configurationAt, _ *cowsql.Configuration) bool { return c.Index <= index })
+		return c
+	}
+	ofA, ofB := inForce(a), inForce(b)
+	return ofA != nil && ofB != nil && serversChanged(*ofA, *ofB) == 0
+}
+
+// isSettledElsewhere reports whether the loser of a divergence has the database of a third member that holds the winner's
+// entries. The loser then lacks nothing there, and the two differ for another reason.
+func (g *comparison) isSettledElsewhere(f fork) bool {
+	if f.Kind != divergence || f.Loser == nil {
+		return false
+	}
+	winner := f.A
+	if winner == f.Loser {
+		winner = f.B
+	}
+
+	overlaps := func(d span) bool { return d.First <= f.Diff.Last && f.Diff.First <= d.Last }
+	return slices.ContainsFunc(g.members, func(third *member) bool {
+		r := g.relation(winner, third)
+		holdsEntries := third != winner && r.From <= f.Diff.First && f.Diff.Last <= r.To && !slices.ContainsFunc(slices.Concat(r.Diffs, r.Settled), overlaps)
+		return holdsEntries && slices.ContainsFunc(g.relation(f.Loser, third).Settled, overlaps)
+	})
+}
+
+// isSkip reports whether one of two logs has a recovery entry at every index of a difference.
+func isSkip(a, b *member, d span) bool {
+	for index := d.First; index <= d.Last; index++ {
+		if !a.Log.hasRecoveryAt(index) && !b.Log.hasRecoveryAt(index) {
+			return false
+		}
+	}
+	return true
+}

@@ -1,0 +1,156 @@
+package cowsql_test
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"testing"
+	"testing/fstest"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/systems"
+	"github.com/lastwrite/lastwrite/fixtures/raftlog"
+)
+
+// writeOf returns a transaction of term 1 that fills one page with a byte.
+func writeOf(page uint64, content byte) raftlog.Entry {
+	frames := raftlog.Frames{Database: "demo", PageSize: 512, Pages: []raftlog.Page{{Number: page, Data: bytes.Repeat([]byte{content}, 512)}}}
+	return raftlog.Entry{Term: 1, Type: raftlog.Command, Payload: frames.Encode()}
+}
+
+// afterEdit returns node n, which has its recovery entry in the place of one entry of a common log, and has run on.
+func afterEdit(n, skipped int, log []raftlog.Entry) fstest.MapFS {
+	return node(n, 1, []raftlog.Entry{change(1, voters(3))}, log[:skipped], []raftlog.Entry{change(1, voters(3))}, log[skipped+1:])
+}
+
+// editedLog has a write to a page at position 3, a heartbeat at position 4, the leader's recovery entry, and further heartbeats.
+func editedLog(page uint64, heartbeats int) []raftlog.Entry {
+	return slices.Concat(transactions(1, 2, 3), []raftlog.Entry{writeOf(page, 200), writeOf(2, 201), change(1, voters(3))}, transactions(1, 10, heartbeats))
+}
+
+type storedSource struct {
+	analyzetest.Source
+	nodes []analyze.StoredNode
+}
+
+func (s storedSource) Stored() []analyze.StoredNode { return s.nodes }
+
+// judgeBundles analyzes each directory by itself, and then their evidence together. edit may change each node's JSON.
+func judgeBundles(t *testing.T, dirs map[string]fstest.MapFS, edit func(evidence map[string]json.RawMessage)) analyze.Cluster {
+	var sources []analyze.Source
+	for _, name := range slices.Sorted(maps.Keys(dirs)) {
+		source := analyzetest.Source{Node: name, Dir: dirs[name]}
+		alone, err := analyze.Run(t.Context(), []analyze.Source{source}, systems.All(), analyze.Options{})
+		require.NoError(t, err)
+		read := alone.Read[0]
+
+		var fields map[string]json.RawMessage
+		evidence, err := json.Marshal(read.Reading.Evidence(func(text string) string { return text }))
+		require.NoError(t, errors.Join(err, json.Unmarshal(evidence, &fields)))
+		edit(fields)
+		evidence, err = json.Marshal(fields)
+		require.NoError(t, err)
+		sources = append(sources, storedSource{source, []analyze.StoredNode{{System: "cowsql", Name: name, Candidate: read.Candidate, Evidence: evidence}}})
+	}
+	result, err := analyze.Run(t.Context(), sources, systems.All(), analyze.Options{})
+	require.NoError(t, err)
+	return result.Clusters[0]
+}
+
+func alarms(c analyze.Cluster) []string {
+	return lists.Distinct(lists.Where(c.Findings, func(f analyze.Finding) bool { return f.Severity != analyze.Info }), func(f analyze.Finding) string { return f.ID })
+}
+
+func TestDifferentLogsWithIdenticalPages(t *testing.T) {
+	for name, behind := range map[string]int{"at one position": 0, "a few entries behind": 5, "far behind": 100} {
+		t.Run(name, func(t *testing.T) {
+			log := editedLog(2, 200)
+			dirs := map[string]fstest.MapFS{"n1": afterEdit(1, 5, log), "n2": afterEdit(2, 4, log), "n3": afterEdit(3, 3, log[:len(log)-behind])}
+
+			for _, c := range []analyze.Cluster{judge(t, dirs), judgeBundles(t, dirs, func(map[string]json.RawMessage) {})} {
+				assert.Equal(t, "start", c.Plans[0].ID)
+				assert.Empty(t, c.Plans[0].StatedLosses())
+				assert.Empty(t, alarms(c))
+				assert.Len(t, c.Histories, 1)
+				analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWC102"})
+			}
+
+			old := judgeBundles(t, dirs, func(evidence map[string]json.RawMessage) { delete(evidence, "page_digests") })
+			assert.Contains(t, alarms(old), "LWC041", "without digests nothing counts as equal")
+		})
+	}
+}
+
+func TestOnlyTheNodeWithOtherPagesIsRebuilt(t *testing.T) {
+	log := editedLog(3, 20)
+	c := judge(t, map[string]fstest.MapFS{"n1": afterEdit(1, 5, log), "n2": afterEdit(2, 4, log), "n3": afterEdit(3, 3, log)})
+
+	assert.Equal(t, []string{"LWC041"}, alarms(c))
+	assert.Equal(t, analyze.FateKept, c.Plans[0].FateOf("n2"))
+	assert.Equal(t, analyze.FateRebuilt, c.Plans[0].FateOf("n3"))
+	assert.Empty(t, c.Plans[0].StatedLosses())
+}
+
+func TestSkippedEntriesAreNoRollback(t *testing.T) {
+	log := editedLog(3, 20)
+	c := judge(t, map[string]fstest.MapFS{"n1": afterEdit(1, 5, log), "n2": afterEdit(2, 3, log), "n3": afterEdit(3, 3, log)})
+
+	assert.Equal(t, []string{"LWC041"}, alarms(c))
+	assert.Equal(t, "n1", c.Plans[0].Base)
+}
+
+func TestOverwrittenWritesOfBothSidesAreAnEarlierLoss(t *testing.T) {
+	with := func(n int, content byte) fstest.MapFS {
+		return node(n, 1, []raftlog.Entry{change(1, voters(3))}, append(transactions(1, 2, 4), writeOf(2, content)), transactions(1, 7, 4))
+	}
+	p := judge(t, map[string]fstest.MapFS{"n1": with(1, 100), "n2": with(2, 100), "n3": with(3, 101)}).Plans[0]
+
+	assert.Equal(t, "start", p.ID)
+	assert.NotEmpty(t, p.Unproven)
+}
+
+func TestIdenticalPagesSettleNoOtherMembers(t *testing.T) {
+	log := editedLog(2, 20)
+	other := voters(3)
+	other.Servers[0].Role = raftlog.Spare
+	n3 := node(3, 1, []raftlog.Entry{change(1, voters(3))}, log[:5], []raftlog.Entry{change(1, other)}, log[6:])
+
+	assert.NotEmpty(t, alarms(judge(t, map[string]fstest.MapFS{"n1": afterEdit(1, 5, log), "n2": afterEdit(2, 5, log), "n3": n3})))
+}
+
+func TestLeftoversOfMembers(t *testing.T) {
+	log := editedLog(3, 20)
+	first := []raftlog.Entry{change(1, voters(3))}
+	for name, tt := range map[string]struct {
+		leftover fstest.MapFS
+		isPlain  bool
+	}{
+		"an ancestor":              {node(2, 1, first, log[:2]), true},
+		"it had skipped an entry":  {afterEdit(2, 3, log[:10]), true},
+		"it has writes of its own": {node(2, 1, first, log[:3], transactions(1, 90, 3)), false},
+		"it is ahead":              {afterEdit(2, 5, append(slices.Clone(log), writeOf(4, 1))), false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			// The family reads the leftovers within a host's tree, and the run those next to a bare directory.
+			for _, home := range []string{"data", "state/database"} {
+				hosts := map[string]fstest.MapFS{}
+				for n := 1; n <= 3; n++ {
+					hosts[fmt.Sprint("n", n)] = below(home, afterEdit(n, 5, log))
+				}
+				maps.Copy(hosts["n2"], below(home+".before-recovery", tt.leftover))
+
+				c := judge(t, hosts)
+				require.Len(t, c.Nodes, 3, home)
+				assert.Equal(t, tt.isPlain, len(c.Plans[0].StatedLosses()) == 0, "%s: %v", home, c.Plans[0].StatedLosses())
+			}
+		})
+	}
+}

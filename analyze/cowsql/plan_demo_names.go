@@ -1,0 +1,63 @@
+package cowsql
+
+import (
+	"net"
+	"path"
+	"slices"
+	"strconv"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/plan"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/parse/cowsql"
+	"github.com/lastwrite/lastwrite/parse/hostlayout"
+)
+
+// cowsql-demo opens the subdirectory that is named after its address, and refuses one whose info.yaml has another address
+// (cowsql/go-cowsql cmd/cowsql-demo/cowsql-demo.go, app/app.go New). Section B.2 of its restore guide first copies the old data
+// into directories with the new names, and corrects info.yaml last.
+
+// newAddressesInNames returns the addresses that the directories are named after, if all differ from those of the members.
+func (g *group) newAddressesInNames() (addresses []string) {
+	for _, m := range g.members {
+		name := path.Base(m.Node.Path)
+		_, port, err := net.SplitHostPort(name)
+		_, portErr := strconv.ParseUint(port, 10, 16)
+		isNew := err == nil && portErr == nil && m.Layout.Info != nil && m.Layout.Info.Address.V != name
+		if !isNew || m.Layout.Product != hostlayout.GoApp || m.isBackup() {
+			return nil
+		}
+		addresses = append(addresses, name)
+	}
+	return addresses
+}
+
+// targetInNames returns the members of a reconfiguration that has not run yet, if it has exactly the addresses that the directories
+// are named after. A name alone is no proof of an intention: it may be the address of anything on that host.
+func (g *group) targetInNames() []analyze.TargetMember {
+	named := slices.Sorted(slices.Values(g.newAddressesInNames()))
+	for _, m := range g.members {
+		r := m.pendingReconfiguration()
+		if r == nil || len(named) == 0 {
+			continue
+		}
+		addresses := lists.Map(r.Configuration.Servers, func(s cowsql.Server) string { return s.Address })
+		if slices.Equal(named, slices.Sorted(slices.Values(addresses))) {
+			return lists.Map(r.Configuration.Servers, func(s cowsql.Server) analyze.TargetMember {
+				role, _ := hostlayout.RoleFromLog(uint8(s.Role))
+				return analyze.TargetMember{ID: s.ID, Address: s.Address, Role: uint8(role)}
+			})
+		}
+	}
+	return nil
+}
+
+// warnOfNames makes a plan that keeps the addresses conditional, if the names of the directories suggest new ones.
+func (g *group) warnOfNames(d *plan.Draft) {
+	if len(g.options.Target)+len(g.options.Addresses) > 0 || len(g.newAddressesInNames()) == 0 || d.Title.Lead != "" || len(d.Nodes) == 0 {
+		return
+	}
+	d.Title.Lead = "The directories are named after addresses that their info.yaml does not have, and no node starts at such an address. " +
+		"To move the members there, analyze again with --cluster-yaml FILE"
+	d.Title.Condition = "If they keep their old addresses"
+}
