@@ -32,8 +32,10 @@ func checkMemberLists(g *parting, m *member) (found check.Problems) {
 		evidence, otherAddress := m.listDifferences(c, l.File, l.Nodes)
 		p := check.New("LWC056", m.name(), evidence, "The daemon's member list differs from the log. "+
 			"A recovery command may have changed only one of them. %s", logDecides)
-		isPending := slices.ContainsFunc(g.recoveryEntries(m), func(a artificial) bool { return a.Last })
-		if !otherAddress && !isPending {
+		if otherAddress && g.reference != nil && m.compare(g.refNode) < 0 { // the heartbeats are newer than this log
+			_, otherAddress = m.listDifferences(g.reference, l.File, l.Nodes)
+		}
+		if !otherAddress && !g.endsWithRecovery(m) {
 			p.Severity, p.Detail = analyze.Info, "The daemon updates its member list from heartbeats, so the list can be behind or ahead of the log. "+
 				logDecides
 		}

@@ -21,8 +21,10 @@ func checkRecoveryEntries(g *parting, m *member) (found check.Problems) {
 		if a.Last {
 			p.Detail += fmt.Sprintf("It is the last entry and contains no data; the real end of this log is %s.", position(m.Node.Position))
 		} else {
-			p.Severity = analyze.Info
 			p.Detail += "The node has since run with this configuration."
+		}
+		if !a.Last || g.hasOutlivedRecovery(m) {
+			p.Severity = analyze.Info
 		}
 		found = append(found, p)
 	}
@@ -31,9 +33,7 @@ func checkRecoveryEntries(g *parting, m *member) (found check.Problems) {
 
 // checkSeparateRecoveries reports members whose logs end with recovery entries at different indexes.
 func checkSeparateRecoveries(g *group) check.Problems {
-	reconfigured := lists.Where(g.members, func(m *member) bool {
-		return slices.ContainsFunc(g.recoveryEntries(m), func(a artificial) bool { return a.Last })
-	})
+	reconfigured := lists.Where(g.members, g.endsWithRecovery)
 	if len(rank.Ranks(reconfigured, (*member).compare)) <= 1 {
 		return nil
 	}
@@ -54,6 +54,11 @@ func (g *group) skipProblem(m *member) check.Problem {
 	return check.New("LWC072", m.name(), append(m.entryAt(index), g.refNode.entryAt(index)...),
 		"It has its recovery entry at index %s, where %s has other data. If it starts as it is, Raft can treat the two as identical, "+
 			"and its database then differs from that of the others.", prose.Number(index), g.refNode.name()).With(check.NeedsResync)
+}
+
+// endsWithRecovery reports whether the member has a recovery entry with which the cluster has not run yet.
+func (g *parting) endsWithRecovery(m *member) bool {
+	return slices.ContainsFunc(g.recoveryEntries(m), func(a artificial) bool { return a.Last }) && !g.hasOutlivedRecovery(m)
 }
 
 func (g *parting) recoveryEntries(m *member) []artificial {

@@ -194,3 +194,9 @@ func (m *member) votesIn() *cowsql.Configuration {
 	}
 	return nil
 }
+
+// mayHaveRunAlone reports whether the last configuration of a member is that of a recovery, or lets it commit without others.
+func (m *member) mayHaveRunAlone() bool {
+	index, c := m.configuration()
+	return c != nil && (m.Log.madeBy(index) && index < m.Log.End || onlyVoter(c, m.ID))
+}

@@ -180,7 +180,8 @@ func serverOf(c *cowsql.Configuration, id uint64) (cowsql.Server, bool) {
 func (g *register) startsWithoutMetadata(m *member) bool {
 	hasNone := m.file("metadata1") == nil && m.file("metadata2") == nil
 	isAtNewestEntry := g.isEquallyReconfigured() && m.compare(g.refNode) == 0
-	return hasNone && isAtNewestEntry && m.Load.starts() && !m.Load.Bootstraps && g.highestTerm() == 1
+	loadsItsLog := m.Load.starts() && !m.Load.Bootstraps
+	return hasNone && isAtNewestEntry && loadsItsLog && g.highestTerm() == 1
 }
 
 // identifyByNewAddresses completes a change of IDs that some info.yaml files have already: a directory that still has a former
@@ -194,9 +195,32 @@ func (g *register) identifyByNewAddresses() {
 		own := m.pendingReconfiguration()
 		s := lists.First(r.Configuration.Servers, func(s cowsql.Server) bool { return s.Address == path.Base(m.Node.Path) })
 		hasFormerID := slices.ContainsFunc(r.leftOut(), func(former cowsql.Server) bool { return former.ID == m.ID })
-		if hasFormerID && s.ID != 0 && g.owner(s) == nil && own != nil && own.Configuration.Equal(r.Configuration) {
+		hasNewMembers := own != nil && own.Configuration.Equal(r.Configuration)
+		if hasFormerID && hasNewMembers && s.ID != 0 && g.owner(s) == nil {
 			m.ID = s.ID
 			m.Node.Identity = analyze.Identity{ID: strconv.FormatUint(s.ID, 10), Address: s.Address}
 		}
 	}
+}
+
+// hasOutlivedRecovery reports whether the cluster has run on after the recovery entry that ends the log of a spare.
+// A spare receives no entries, so that entry stays its last one, and says nothing about the present.
+func (g *register) hasOutlivedRecovery(m *member) bool {
+	r := m.pendingReconfiguration()
+	if !m.isSpare() || m.Log.Last == m.Log.End || m.compare(g.refNode) >= 0 {
+		return false
+	}
+	if r == nil { // it changes nothing
+		return g.refNode.Log.reconfigured()
+	}
+	return !slices.ContainsFunc(r.moved(), func(s cowsql.Server) bool { return !g.refNode.hasRunWith(s.Address) })
+}
+
+// hasRunWith reports whether a configuration before the end of the node's data has an address.
+func (m *model) hasRunWith(address string) bool {
+	has := func(c cowsql.Configuration) bool {
+		return slices.ContainsFunc(c.Servers, func(s cowsql.Server) bool { return s.Address == address })
+	}
+	inLog := slices.ContainsFunc(m.Log.configurations(), func(c configurationAt) bool { return c.Index <= m.Log.End && has(c.Configuration) })
+	return inLog || slices.ContainsFunc(m.pairs, func(s *snapshot) bool { return has(s.Meta.Meta.Configuration) })
 }

@@ -171,3 +171,27 @@ func TestCheckElection(t *testing.T) {
 		assert.Equal(t, canElect, cowsql.CheckElection(&c) == nil, "%d members have addresses that their logs lack", moved)
 	}
 }
+
+func TestRecoveryEntryOfASpareIsSettled(t *testing.T) {
+	before, after := voters(5), voters(5)
+	for _, c := range []raftlog.Configuration{before, after} {
+		c.Servers[3].Role, c.Servers[4].Role = raftlog.Spare, raftlog.Spare
+	}
+	after.Servers[0].Address = address(21)
+	first, edit := []raftlog.Entry{change(1, before)}, []raftlog.Entry{change(1, after)}
+
+	in := map[string]fstest.MapFS{}
+	for n := 1; n <= 5; n++ {
+		d := node(n, 2, first, transactions(1, 2, 8), edit, transactions(2, 11, 5))
+		if n > 3 {
+			d = node(n, 1, first, transactions(1, 2, n), edit)
+		}
+		own := reconfiguredNode(n, 9, after)
+		d["info.yaml"], d["cluster.yaml"] = own["info.yaml"], own["cluster.yaml"]
+		in[fmt.Sprint("n", n)] = d
+	}
+
+	c := judge(t, in)
+	assert.Equal(t, "start", c.Plans[0].ID)
+	assert.Empty(t, lists.Where(alarms(c), func(id string) bool { return id == "LWC040" || id == "LWC072" }))
+}

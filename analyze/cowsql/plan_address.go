@@ -60,13 +60,17 @@ func (g *group) unfinishedMoves(m *member) map[string]string {
 	if slices.ContainsFunc(m.Siblings, func(s *model) bool { return s.isLeftover(hostlayout.SetAside) }) {
 		r = m.pendingReconfiguration()
 	}
-	if r == nil || !m.takesPart() {
+	if r == nil || !m.takesPart() || g.hasOutlivedRecovery(m) {
 		return nil
 	}
 
 	moves := map[string]string{}
 	for _, s := range r.moved() {
-		moves[strconv.FormatUint(s.ID, 10)] = s.Address
+		// A member that was down for a while has not learned that the others have finished the move.
+		current, isMember := serverOf(g.reference, s.ID)
+		if isFinished := current.Address == s.Address && g.referenceReconfiguration() == nil && m != g.refNode; isMember && !isFinished {
+			moves[strconv.FormatUint(s.ID, 10)] = s.Address
+		}
 	}
 	return moves
 }

@@ -11,11 +11,14 @@ import (
 
 // objectLosses says what the plans of a cluster cost in the application's objects. Bundles have no rows, and give none.
 func (g *group) objectLosses(plans []analyze.Plan) (all []analyze.ObjectLoss) {
+	if g.options.RanksOnly {
+		return nil
+	}
 	states := objectStates{}
 	for _, p := range plans {
 		base := g.member(p.Base)
 		losses := lists.Where(p.Loses, func(l analyze.Loss) bool { return l.From > 0 && !l.Uncommitted && !l.Unextractable })
-		if base == nil || len(losses) == 0 || g.options.RanksOnly || g.options.Database != nil || g.torn != nil {
+		if base == nil || len(losses) == 0 || g.options.Database != nil || g.torn != nil {
 			continue
 		}
 		kept := base.repairedObjects()

@@ -1,10 +1,10 @@
 package cowsql
 
 import (
-	"net"
 	"path"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
@@ -21,9 +21,9 @@ import (
 func (g *group) newAddressesInNames() (addresses []string) {
 	for _, m := range g.members {
 		name := path.Base(m.Node.Path)
-		_, port, err := net.SplitHostPort(name)
-		_, portErr := strconv.ParseUint(port, 10, 16)
-		isNew := err == nil && portErr == nil && m.Layout.Info != nil && m.Layout.Info.Address.V != name
+		colon := strings.LastIndexByte(name, ':')
+		_, err := strconv.ParseUint(name[colon+1:], 10, 16)
+		isNew := colon > 0 && err == nil && m.Layout.Info != nil && m.Layout.Info.Address.V != name
 		if !isNew || m.Layout.Product != hostlayout.GoApp || m.isBackup() {
 			return nil
 		}

@@ -27,7 +27,7 @@ func newDraft(g *group, id string, base *member) *draft {
 	d := &draft{base: base, byNode: map[string]check.Problems{}, started: map[string]treatment{}}
 	d.Draft = plan.Draft{
 		ID: id, Base: base.name(), Server: g.server(base), Problems: g.problemsWith(base), Superseded: g.reported,
-		Premises: g.premises(base), SameSide: g.oneSide, Guards: g.guards(), Warnings: g.waysToEndDoubts(base),
+		Premises: g.premises(base), SameSide: g.oneSide, Guards: g.guards(),
 	}
 	if f := lists.First(g.forks, func(f fork) bool { return f.Kind == otherVoters && (f.A == base || f.B == base) }); f.A != nil {
 		d.Doubts = append(d.Doubts, "the logs do not show where "+f.A.name()+" and "+f.B.name()+" diverged")

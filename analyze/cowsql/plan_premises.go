@@ -25,7 +25,8 @@ func (g *group) premises(base *member) []analyze.Premise {
 		analyze.CommitsDurable.Of("").Standing("a majority had synced each entry before it was acknowledged; no setting turns that off"),
 	}
 	if condition := g.rollbackCondition(base); condition != "" {
-		premises = append(premises, analyze.LatestState.Of("").Assumed(condition, base.logEvidence()...))
+		premises = append(premises, analyze.LatestState.Of("").Assumed(condition, base.logEvidence()...).
+			EndedBy("add the directories that the restore has replaced"))
 	}
 	return append(premises, g.sourcePremises(base)...)
 }
@@ -43,7 +44,11 @@ func (m *member) logEndPremises() []analyze.Premise {
 		condition := "the missing segments had no entries after the snapshot"
 		return []analyze.Premise{analyze.LatestState.Of("").Assumed(condition, m.itself("a snapshot, and no segment")...).Earlier()}
 	}
-	return []analyze.Premise{analyze.LatestState.Of("").Assumed(analyze.NoOpenSegmentDeleted, m.itself("no used open segment")...)}
+	condition := analyze.LatestState.Of("").Assumed(analyze.NoOpenSegmentDeleted, m.itself("no used open segment")...)
+	if m.isInPlace() && m.isIncusOrLXD() {
+		condition = condition.EndedBy("add the daemon's log, which shows a clean stop")
+	}
+	return []analyze.Premise{condition}
 }
 
 // dataEvidence quotes the log, or the dump of a member that has none.
@@ -75,7 +80,8 @@ func (g *group) sourcePremises(base *member) (premises []analyze.Premise) {
 	for _, m := range g.members {
 		for _, s := range m.Siblings {
 			if sibling := (&member{model: s}); sibling.isAheadOf(base) {
-				premises = append(premises, claim.Unknown(s.sourceName()+" of "+m.name()+" has later entries", sibling.logEvidence()...))
+				doubt := claim.Unknown(s.sourceName()+" of "+m.name()+" has later entries", sibling.logEvidence()...)
+				premises = append(premises, doubt.EndedBy("give a copy of it the name "+path.Base(m.home())+", and analyze again"))
 			}
 		}
 	}
@@ -85,22 +91,6 @@ func (g *group) sourcePremises(base *member) (premises []analyze.Premise) {
 // isAheadOf reports whether another directory of a host has writes after the end of the base.
 func (m *member) isAheadOf(base *member) bool {
 	return !m.standsAlone() && m.compare(base) > 0 && m.firstWriteNotIn(base.model) > 0
-}
-
-// waysToEndDoubts says how the operator can settle the premises that no finding explains.
-func (g *group) waysToEndDoubts(base *member) (ways []string) {
-	if former := g.replacedMembers(); len(former) > 0 && len(g.serving) == 0 {
-		ways = append(ways, "To compare the former members, add their old directories. If you have compared them, or they are gone, name them with --lost.")
-	}
-	if g.isSoleVoter() || len(g.serving) > 0 {
-		return ways
-	}
-	for _, m := range g.members {
-		for _, s := range lists.Where(m.Siblings, func(s *model) bool { return (&member{model: s}).isAheadOf(base) }) {
-			ways = append(ways, fmt.Sprintf("To continue from %s of %s, give a copy of it the name %s, and analyze again.", s.sourceName(), m.name(), path.Base(m.home())))
-		}
-	}
-	return ways
 }
 
 // continues reports whether the server's own directory has an intact log that has gone on from all entries of a copy.
@@ -133,7 +123,7 @@ func (g *group) membersPremise(base *member) analyze.Premise {
 		return claim.Assumed(recovery.NoOthers)
 	case len(g.replacedMembers()) > 0:
 		condition := "the former members " + prose.Join(g.replacedMembers()) + " had no later entries"
-		return claim.Assumed(condition, g.referenceEvidence()...)
+		return claim.Assumed(condition, g.referenceEvidence()...).EndedBy("add their old directories, or name them with --lost")
 	}
 	return claim.Shown("every majority of the voters includes one that was provided", g.referenceEvidence())
 }
@@ -182,12 +172,6 @@ func haveOneElectorate(a, b *member) bool {
 	j, ofB := b.configuration()
 	isAtOneIndex := ofA != nil && ofB != nil && i == j
 	return isAtOneIndex && ofA.Equal(*ofB) && ofA.Voters() > 1
-}
-
-// mayHaveRunAlone reports whether the last configuration of a member is that of a recovery, or lets it commit without others.
-func (m *member) mayHaveRunAlone() bool {
-	index, c := m.configuration()
-	return c != nil && (m.Log.madeBy(index) && index < m.Log.End || onlyVoter(c, m.ID))
 }
 
 // keepUnprovenLogs backs up each directory whose start lets Raft overwrite entries that the base is not shown to have.

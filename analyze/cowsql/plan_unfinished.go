@@ -39,9 +39,10 @@ func doubtOriginals(d *plan.Draft, members []*member) {
 		for _, original := range lists.Where(m.Siblings, func(s *model) bool { return s.isLeftover(hostlayout.SetAside) }) {
 			if index := original.firstWriteNotIn(base.model); index > 0 {
 				condition := original.sourceName() + " on " + m.name() + " has no writes that you still need"
-				d.Premises = append(d.Premises, analyze.LatestState.Of("").Assumed(condition, (&member{model: original}).entryAt(index)...).Earlier())
-				d.Warnings = append(d.Warnings, fmt.Sprintf("%s on %s has writes from index %s on that the cluster lacks. Export them with lastwrite extract, "+
-					"then move that directory off the host.", original.sourceName(), m.name(), prose.Number(index)))
+				premise := analyze.LatestState.Of("").Assumed(condition, (&member{model: original}).entryAt(index)...).Earlier()
+				way := "export its writes from index " + prose.Number(index) + " on with lastwrite extract, and move it off the host"
+				d.Premises = append(d.Premises, premise.EndedBy(way))
+
 				return
 			}
 		}

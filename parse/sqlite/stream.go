@@ -141,7 +141,8 @@ func eachCell(page []byte, offset, usable int, visit func(Cell)) (isIntact bool)
 		at := min(int(binary.BigEndian.Uint16(page[offset+headerSize+2*i:])), usable)
 		size, rest, hasSize := cutVarint(page[at:usable])
 		rowID, rest, hasID := cutVarint(rest)
-		if !hasSize || !hasID || size < 0 || size > math.MaxInt32 || localSize(int(size), usable) > len(rest) {
+		isValid := hasSize && hasID && size >= 0 && size <= math.MaxInt32
+		if !isValid || localSize(int(size), usable) > len(rest) {
 			isIntact = false
 			continue
 		}

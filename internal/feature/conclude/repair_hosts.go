@@ -1,11 +1,14 @@
 package conclude
 
 import (
+	"fmt"
+	"path"
 	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/repair"
@@ -24,24 +27,48 @@ func (a *Analysis) Repairs(p *analyze.Plan, given recovery.Request, dirs []strin
 	}
 
 	return lists.Map(RepairedNodes(p), func(node string) analyze.Command {
-		sources := (&repair.File{Plan: *p}).Only(node).Sources()
+		own := (&repair.File{Plan: *p}).Only(node)
+		sources := own.Sources()
 		if len(sources) == 0 && a.Node(node) == nil { // a new member has no directory to pass on its host
 			return recovery.RepairNewNode(node, file, given.Paths, out)
 		}
-		return a.repairOnHost(node, sources, file, out)
+		return a.repairOnHost(node, own, file, out)
 	})
 }
 
-// repairOnHost returns the command line that repairs a node on its own host, from the files of the nodes in sources.
-func (a *Analysis) repairOnHost(node string, sources []string, file, out string) analyze.Command {
+// repairOnHost returns the command line that executes a node's part of a plan on its own host.
+func (a *Analysis) repairOnHost(node string, own *repair.File, file, out string) analyze.Command {
+	sources := own.Sources()
 	if len(sources) == 0 || slices.Equal(sources, []string{node}) {
 		const why = "it creates a new directory next to the old one"
 		return recovery.Repair(node, file, []string{a.Node(node).Path}, out, why)
 	}
 
-	const why = "it also needs files from other nodes: copy their directories here first"
-	dirs := lists.Map(sources, func(name string) string { return name + "=" + a.Node(name).Path })
-	return recovery.Repair(node, file, dirs, out, why)
+	// All hosts use the same path, so the files of another node need a place of their own.
+	var dirs, copies []string
+	for _, name := range sources {
+		dir := a.Node(name).Path
+		if name != node {
+			part := commonDirectory(own.Plan.Steps, name)
+			copies = append(copies, fmt.Sprintf("%s of %s to %s", path.Join(dir, part), name, path.Join("copy-of-"+name, part)))
+			dir = "copy-of-" + name
+		}
+		dirs = append(dirs, name+"="+dir)
+	}
+	return recovery.Repair(node, file, dirs, out, "it also needs files from other nodes: first copy "+prose.Join(copies))
+}
+
+// commonDirectory returns the top directory that has all files which steps read from a node, "." if there is none.
+func commonDirectory(steps []analyze.Step, node string) string {
+	parts := lists.Where(analyze.Gather(steps, func(s analyze.Step) []analyze.Part { return s.Parts }), func(p analyze.Part) bool { return p.Node == node })
+	tops := lists.Distinct(parts, func(p analyze.Part) string {
+		top, _, _ := strings.Cut(path.Dir(p.File), "/")
+		return top
+	})
+	if len(tops) != 1 {
+		return "."
+	}
+	return tops[0]
 }
 
 // RepairedNodes returns the nodes for which a plan writes a directory.

@@ -130,6 +130,7 @@ func (c *incus) join() {
 	require.NoError(c, err)
 	c.boot(h)
 	c.on(h, "systemctl start incus.service")
+	c.administer(c.members[0], "incus cluster add --quiet "+h.Name) // it fails until the first heartbeat after a recovery
 	require.NoError(c, c.daemons.Join(c.ctx, h, c.members[0]))
 	c.members = append(c.members, h)
 }

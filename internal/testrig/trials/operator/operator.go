@@ -187,6 +187,11 @@ func (d *Desk) TypeSteps(ctx context.Context, commands []analyze.Command) error 
 func (d *Desk) typeCommand(ctx context.Context, h *testhost.Host, c analyze.Command) error {
 	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
+	if strings.HasPrefix(c.Run, "lastwrite repair ") {
+		if err := d.prepareRepair(ctx, h, c); err != nil {
+			return err
+		}
+	}
 	attempt := func(ctx context.Context) error {
 		out, err := h.Output(ctx, c.Run)
 		d.Record(h.Name + "# " + c.Run + "\n" + out)
