@@ -76,7 +76,7 @@ func nameAll(all []*found, sources []Source, inUse []string) {
 		f.name = distinct(f, places)
 	}
 	preferLastElements(free, lastElements, inUse)
-	if len(all) == 1 && len(free) == 1 && isPlace(free[0].name) && !slices.Contains(inUse, free[0].name) {
+	if len(all) == 1 && len(free) == 1 && free[0].isNamedAfterPlace() && !slices.Contains(inUse, free[0].name) {
 		free[0].name = "server"
 	}
 	used := map[string]int{} // how often a name, or one made of it, was given
@@ -158,6 +158,12 @@ func preferLastElements(nodes []*found, lastElements, inUse []string) {
 // isPlace reports whether an element of a path is one that every host has.
 func isPlace(element string) bool {
 	return strings.HasSuffix(element, ":") || slices.Contains([]string{"var", "lib", "srv", "mnt", "home", "tmp", "common", "database", "global"}, element)
+}
+
+// isNamedAfterPlace reports whether the name says only where every such host has its data. For MicroK8s that includes the snap's revision.
+func (f *found) isNamedAfterPlace() bool {
+	isRevision := f.candidate.Dir == f.name+"/var/kubernetes/backend" && (f.name == "current" || strings.Trim(f.name, "0123456789") == "")
+	return isPlace(f.name) || isRevision || f.name == "backend" && f.candidate.Layout == "microk8s"
 }
 
 // lastElement returns the end of a path without such elements, "" if there is no other.

@@ -151,3 +151,12 @@ func TestCommandsAreNotTakenForSecrets(t *testing.T) {
 	d.Clusters[0].Plans[0].Commands[0].Run = run
 	assert.Equal(t, run, d.Redacted(report.RedactValues).Clusters[0].Plans[0].Commands[0].Run)
 }
+
+func TestKeysOfADatastoreAreRowValues(t *testing.T) {
+	d := site()
+	d.Clusters[0].Usage = &analyze.DatabaseUsage{Keys: []analyze.UsageShare{{Kind: "lease", Name: "shop/private", Rows: 7}}}
+
+	assert.NotContains(t, encode(t, d.Redacted(report.RedactValues)), "private")
+	assert.NotContains(t, encode(t, d.Redacted(report.RedactStrict)), "private")
+	assert.Contains(t, encode(t, d.Redacted(report.RedactNone)), "shop/private")
+}

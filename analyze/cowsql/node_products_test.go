@@ -7,6 +7,7 @@ import (
 	"testing/fstest"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
@@ -38,3 +39,19 @@ func TestProductOfAKubernetesDatastore(t *testing.T) {
 		assert.Equal(t, name == "nothing tells", strings.Contains(c.Plans[0].Title, "--system microk8s"), name)
 	}
 }
+
+func TestSingleMicroK8sIsNotNamedAfterItsDirectories(t *testing.T) {
+	for _, dir := range []string{"7449/var/kubernetes/backend", "backend"} {
+		files := healthy(1)
+		files["failure-domain"] = file([]byte("1"))
+		source := unnamedSource{analyzetest.Source{Node: ".", Dir: below(dir, files)}}
+
+		result, err := analyze.Run(t.Context(), []analyze.Source{source}, systems.All(), analyze.Options{})
+		require.NoError(t, err)
+		assert.Equal(t, "server", result.Clusters[0].Nodes[0].Name, dir)
+	}
+}
+
+type unnamedSource struct{ analyzetest.Source }
+
+func (unnamedSource) Name() string { return "" }

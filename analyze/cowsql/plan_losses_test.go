@@ -52,9 +52,9 @@ func TestLossCountsEveryIndex(t *testing.T) {
 }
 
 func TestSnapshotWithoutAnySegmentIsNotFine(t *testing.T) {
-	files := standalone(t)
+	files := loaded(t, "disk-full-single-node", "n1", "")
 	maps.DeleteFunc(files, func(name string, _ *fstest.MapFile) bool {
-		return strings.HasPrefix(name, globalDir+"0") || strings.HasPrefix(name, globalDir+"open-") || strings.HasPrefix(name, globalDir+"db.bin")
+		return strings.HasPrefix(name, "0") || strings.HasPrefix(name, "open-")
 	})
 
 	condition := judge(t, map[string]fstest.MapFS{"n": files}).Plans[0].Provided

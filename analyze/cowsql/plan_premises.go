@@ -40,7 +40,7 @@ func (m *member) logEndPremises() []analyze.Premise {
 	}
 
 	// A server keeps entries behind its own snapshot (cowsql/raft src/uv_snapshot.c uvRemoveOldSegmentsAndSnapshots).
-	if s := m.newestSnapshot(); s != nil && !s.isImported() && len(m.Log.Stretches) == 0 {
+	if s := m.newestSnapshot(); s != nil && !s.isImported() && len(m.closed)+len(m.Log.Stretches) == 0 {
 		condition := "the missing segments had no entries after the snapshot"
 		return []analyze.Premise{analyze.LatestState.Of("").Assumed(condition, m.itself("a snapshot, and no segment")...).Earlier()}
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -27,6 +28,15 @@ func (m *member) droppedSentence() string {
 	last := slices.Max(quarantined)
 	when := prose.If(last > 0, " at %s UTC", time.Unix(0, last).UTC().Format("2006-01-02 15:04"))
 	return fmt.Sprintf("A start of %s%s dropped a damaged segment with its writes", prose.Name(m.name()), when)
+}
+
+// tellDropped adds sentences on a dropped segment to a title. A repair with a loss follows "If there is no backup", so they come after it.
+func tellDropped(d *plan.Draft, sentences string) {
+	if d.Kind == analyze.Begin || len(d.KnownLosses()) == 0 {
+		d.Title.Lead = sentences
+	} else {
+		d.Title.Suffix += prose.If(sentences != "", ". %s", sentences)
+	}
 }
 
 // storageAdvice continues a sentence about lost writes with the command that finds instances again.

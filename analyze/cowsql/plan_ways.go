@@ -58,7 +58,7 @@ func (g *group) drafts() []plan.Draft {
 			if back, idle, ok := draftRollback(g, w); ok && len(out) == 1 {
 				out = w.chooseBack(out[0], back, idle)
 			} else if len(out) == 1 && out[0].Title.Lead == "" && len(w.droppedLosses()) > 0 && w.Best.Dump == nil {
-				out[0].Title.Lead = w.droppedSentence() + w.storageAdvice()
+				tellDropped(&out[0], w.droppedSentence()+w.storageAdvice())
 			}
 		}
 		add(draftNewMembership(g, g.member(g.verdict.Recommended)))

@@ -20,7 +20,10 @@ observe_server() {
 	esac
 	seen=serving size=1 reason='its database has a leader'
 	if [ "$expected_members" -gt 1 ]; then
-		size=$(limited 30 "$ask_members --format csv" 2>/dev/null | grep -c -e ,ONLINE, -e ,EVACUATED,)
-		reason="$reason; members online: $size"
+		reply=$(limited 30 "$ask_members --format csv" 2>/dev/null)
+		size=$(printf '%s\n' "$reply" | grep -c -e ,ONLINE, -e ,EVACUATED,)
+		# The roles of one member can take several lines.
+		reply=$(printf '%s\n' "$reply" | awk -F, '$2 ~ /^https:/ { name = $1 } /,(OFFLINE|BLOCKED),/ { printf " %s", name }')
+		reason="$reason; members online: $size${reply:+; not online:$reply}"
 	fi
 }
