@@ -47,7 +47,8 @@ func (h *host) unlistedChunks(t *table) (numbers []int64, documents int64) {
 	for file, header := range each(h.files, func(f *File) *manticore.DiskChunk { return f.DiskChunk }) {
 		digits, isOfTable := strings.CutPrefix(strings.TrimSuffix(file, ".sph"), t.Base+".")
 		number, err := strconv.ParseInt(digits, 10, 64)
-		if !isOfTable || err != nil || number <= highest || !header.Known || header.Created > t.Meta.Created {
+		isUnlisted := isOfTable && err == nil && number > highest
+		if !isUnlisted || !header.Known || header.Created > t.Meta.Created {
 			continue
 		}
 		if dead := h.files.at(t.chunkBase(number) + ".spm").DeadRows; dead != nil && h.unloadableChunk(t.chunkBase(number)) == nil {

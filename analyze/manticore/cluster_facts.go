@@ -48,7 +48,8 @@ func (g *group) lagByTID(m *member) string {
 	best := g.member(g.verdict.Recommended)
 	ahead, isAheadKnown := best.sum()
 	own, isOwnKnown := m.sum()
-	if !isAheadKnown || !isOwnKnown || own >= ahead || hasReplacedTable(m, best) || g.position(m).Index < g.position(best).Index {
+	isComparable := isAheadKnown && isOwnKnown && !hasReplacedTable(m, best)
+	if !isComparable || own >= ahead || g.position(m).Index < g.position(best).Index {
 		return ""
 	}
 	return prose.Count(ahead-own, "transaction") + " behind (by its tables)"

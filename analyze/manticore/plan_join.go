@@ -173,7 +173,8 @@ func (r *joinProcedure) checkPrimary(g *group) recovery.Action {
 // mayBePartitioned reports whether a component that has a quorum by its files may have lost it to the network.
 func (g *group) mayBePartitioned(m *member) bool {
 	c := g.componentOf(m)
-	return c.hasQuorum && c.status() == "" && (m.View == nil || len(m.View.Members) > 1) && len(g.verdict.Missing) == 0
+	isQuorumInferred := c.hasQuorum && c.status() == ""
+	return isQuorumInferred && (m.View == nil || len(m.View.Members) > 1) && len(g.verdict.Missing) == 0
 }
 
 // forcePrimary follows the Manticore manual (Cluster recovery). The provider ignores pc.bootstrap on a Primary node.

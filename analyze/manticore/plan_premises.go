@@ -125,8 +125,10 @@ func (g *group) durabilityPremise(base *member) analyze.Premise {
 	claim := analyze.CommitsDurable.Of("")
 	exposed := lists.Where(g.counted(), func(m *member) bool {
 		// The others have applied all that a member acknowledged before they formed a view without it.
-		hasLeftEarlier := m.View != nil && base.View != nil && base.View.Seq > m.View.Seq && !base.View.Has(m.View.MyUUID) && !m.ledAlone()
-		return !m.clean() && m.UUID == base.UUID && !g.remembers(m) && !m.hasOutlivedCrash() && !hasLeftEarlier
+		hasOlderView := m.View != nil && base.View != nil && base.View.Seq > m.View.Seq
+		hasLeftEarlier := hasOlderView && !base.View.Has(m.View.MyUUID) && !m.ledAlone()
+		hasAllCommits := m.clean() || g.remembers(m) || m.hasOutlivedCrash()
+		return m.UUID == base.UUID && !hasAllCommits && !hasLeftEarlier
 	})
 	switch {
 	case base.isUp() && g.cameBackUnchecked(base):

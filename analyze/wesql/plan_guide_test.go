@@ -73,3 +73,13 @@ func TestRebuildContinuesFromTheLeadersList(t *testing.T) {
 		})
 	}
 }
+
+func TestPrintedOptionsHaveNoCredentials(t *testing.T) {
+	logger := func(n int) fstest.MapFS {
+		return build(n, filled(n, 18), "raft_replication_log_type_node=ON", "objectstore_endpoint=https://admin:hunter2@minio:9000",
+			"objectstore_access_key=hunter2", "objectstore_secret_key=hunter2")
+	}
+	p := run(t, analyzetest.Nodes{"l2": logger(2), "l3": logger(3)}, analyze.Options{Lost: []string{"10.0.0.1:13306"}})[0].Plans[0]
+	assert.Contains(t, commands(p.Commands), "objectstore_endpoint=ENDPOINT")
+	assert.NotContains(t, commands(p.Commands), "hunter2")
+}

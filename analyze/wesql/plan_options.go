@@ -102,7 +102,11 @@ func (g *group) storeOptions(f *optionFile) {
 	}
 	f.set("objectstore_provider", g.known(func(m *model) string { return m.Conf.WeSQL.StoreProvider.V }), "PROVIDER")
 	f.set("objectstore_region", g.known(func(m *model) string { return m.Conf.WeSQL.StoreRegion.V }), s.Region, "REGION")
-	f.set("objectstore_endpoint", g.known(func(m *model) string { return m.Conf.WeSQL.StoreEndpoint.V }))
+	endpoint := g.known(func(m *model) string { return m.Conf.WeSQL.StoreEndpoint.V })
+	if strings.ContainsAny(endpoint, "@?") { // the steps print the file, and such a URL can have a password or a token
+		endpoint = "ENDPOINT"
+	}
+	f.set("objectstore_endpoint", endpoint)
 	f.set("objectstore_use_https", g.known(func(m *model) string { return m.option("objectstore_use_https") }))
 	f.set("objectstore_bucket", g.known(func(m *model) string { return m.Conf.WeSQL.StoreBucket.V }), s.Bucket, "BUCKET")
 	f.set("repo_objectstore_id", s.Repository, g.known(func(m *model) string { return m.Conf.WeSQL.Repository.V }), "REPOSITORY")
@@ -110,7 +114,7 @@ func (g *group) storeOptions(f *optionFile) {
 }
 
 // placeholderLine matches a line of these option files whose value only the operator knows.
-const placeholderLine = "=(DATADIR|SERVER_ID|PROVIDER|REGION|BUCKET|REPOSITORY|BRANCH|ID_OF_.*)$"
+const placeholderLine = "=(DATADIR|SERVER_ID|PROVIDER|REGION|ENDPOINT|BUCKET|REPOSITORY|BRANCH|ID_OF_.*)$"
 
 var placeholder = regexp.MustCompile(placeholderLine)
 
