@@ -94,6 +94,12 @@ func (m *model) tableNameCase() string {
 	return m.option(innodb.Folding)
 }
 
+// endpoint returns a placeholder for an address that can have a password or a token, because the steps print the option file.
+func (m *model) endpoint() string {
+	setting, _ := m.settings.Last("objectstore_endpoint")
+	return prose.Either(setting.Redacted || strings.ContainsAny(setting.Value, "@?"), "ENDPOINT", setting.Value)
+}
+
 // storeOptions say where the object store is.
 func (g *group) storeOptions(f *optionFile) {
 	s := &store{}
@@ -102,11 +108,7 @@ func (g *group) storeOptions(f *optionFile) {
 	}
 	f.set("objectstore_provider", g.known(func(m *model) string { return m.Conf.WeSQL.StoreProvider.V }), "PROVIDER")
 	f.set("objectstore_region", g.known(func(m *model) string { return m.Conf.WeSQL.StoreRegion.V }), s.Region, "REGION")
-	endpoint := g.known(func(m *model) string { return m.Conf.WeSQL.StoreEndpoint.V })
-	if strings.ContainsAny(endpoint, "@?") { // the steps print the file, and such a URL can have a password or a token
-		endpoint = "ENDPOINT"
-	}
-	f.set("objectstore_endpoint", endpoint)
+	f.set("objectstore_endpoint", g.known((*model).endpoint))
 	f.set("objectstore_use_https", g.known(func(m *model) string { return m.option("objectstore_use_https") }))
 	f.set("objectstore_bucket", g.known(func(m *model) string { return m.Conf.WeSQL.StoreBucket.V }), s.Bucket, "BUCKET")
 	f.set("repo_objectstore_id", s.Repository, g.known(func(m *model) string { return m.Conf.WeSQL.Repository.V }), "REPOSITORY")
