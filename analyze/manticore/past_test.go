@@ -200,3 +200,29 @@ func TestEarlierCrashIsARiskOnlyUntilItIsSettled(t *testing.T) {
 	transfer = ""
 	assert.False(t, hasRisk(time.Time{}, inView(3, 30, 1, 2, 3), all...), "the members joined without an SST")
 }
+
+func TestLeftoverIsADoubtUnlessItIsAnAncestor(t *testing.T) {
+	withoutMemory := func(tid int, content func(int) string) fstest.MapFS {
+		return posts(1, tid, func(n *node) {
+			n.clusters[0].memory, n.clusters[0].nodes = 0, []string{address(1)}
+			n.tables["t1"] = table{tid: tid, content: content}
+		})
+	}
+	for name, c := range map[string]struct {
+		leftover  fstest.MapFS
+		isDoubted bool
+	}{
+		"ancestor": {withoutMemory(20, nil), false},
+		"ahead":    {withoutMemory(40, nil), true},
+		"forked":   {withoutMemory(20, func(tid int) string { return fmt.Sprint("other ", tid) }), true},
+	} {
+		host := withoutMemory(30, nil)
+		for file, content := range c.leftover {
+			if below, isData := strings.CutPrefix(file, data+"/"); isData {
+				host[data+analyze.Aside+"/"+below] = content
+			}
+		}
+		p := one(t, map[string]fstest.MapFS{"n1": host}).Plans[0]
+		assert.Equal(t, c.isDoubted, strings.Contains(p.Provided, analyze.Aside), name)
+	}
+}

@@ -57,8 +57,8 @@ var guide = []struct{ name, command, remaining string }{
 	{"2: demote", callOnLeader("downgrade_follower"), "mysqld upgrade_learner"},
 	{"2: remove", callOnLeader("drop_learner"), "mysqld add_learner upgrade_learner"},
 	{"3: my.cnf", "mkdir -p " + dataDir + " " + dataDir + "_tmp && cp /srv/my.cnf " + dataDir, "mysqld add_learner upgrade_learner"},
-	{"4: start", "mysqld --defaults-file=" + dataDir + "/my.cnf --daemonize --raft-replication-force-change-meta=ON --raft-replication-cluster-info=" + dataAddress,
-		"add_learner upgrade_learner"},
+	{"4: start", "mysqld --defaults-file=" + dataDir + "/my.cnf --daemonize --raft-replication-force-change-meta=ON " +
+		"--raft-replication-cluster-info=" + dataAddress, "add_learner upgrade_learner"},
 	{"5: add", callOnLeader("add_learner"), "upgrade_learner"},
 	{"5: promote", callOnLeader("upgrade_learner"), ""},
 }
