@@ -84,6 +84,12 @@ func (r *run) mayBeOneHost(ctx context.Context, a, b ReadNode) bool {
 		return true
 	}
 
+	// Members that have joined together can have identical data directories, and keep their IDs next to those.
+	isFromFile := func(i Identity) bool { return i.ID != "" && i.Source != "" && i.Source != "--id" }
+	if isFromFile(x.Identity) && isFromFile(y.Identity) && x.Identity.ID != y.Identity.ID && haveOtherAddresses {
+		return false
+	}
+
 	// Members that hold the same data still differ in the files that each writes for itself.
 	isLevel := x.Position.History == y.Position.History && x.Position.Index == y.Position.Index
 	return isLevel && x.Observed.Fingerprint == y.Observed.Fingerprint && r.haveSameFiles(ctx, a, b)

@@ -56,3 +56,13 @@ func TestLostIdentities(t *testing.T) {
 		assert.Equal(t, want, c.Plans[0].Title)
 	}
 }
+
+func TestIdenticalRaftDirectoriesOfDifferentMembers(t *testing.T) {
+	hosts := map[string]fstest.MapFS{}
+	for _, name := range []string{"server1", "server2", "server3"} {
+		hosts[name] = loaded(t, "incus-layout", "server1", "")
+		hosts[name]["database/local.db"] = loaded(t, "incus-layout", name, "")["database/local.db"]
+	}
+
+	assert.Empty(t, judge(t, hosts).Plans[0].StatedLosses())
+}

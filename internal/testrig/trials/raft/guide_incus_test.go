@@ -93,6 +93,7 @@ func (w *walker) askAndFollow(step, flags, check string) operator.Report {
 	require.NoError(w, testhost.Each(clones, func(h *testhost.Host) error { return h.Boot(w.Context()) }))
 
 	require.NoError(w, w.desk.Connect(w.Context(), clones))
+	require.NoError(w, w.desk.Run(w.Context(), "rm -rf PLAN.json OUT"))
 	require.NoError(w, w.desk.Follow(w.Context(), r, false), step)
 	require.NoError(w, testhost.Each(clones, func(h *testhost.Host) error { return h.Run(w.Context(), "incus admin waitready --timeout=120", check) }), step)
 	w.followed[step] = w.contents(clones[0])

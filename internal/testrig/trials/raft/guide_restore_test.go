@@ -51,8 +51,12 @@ func (d *demo) walk(addresses []string, steps ...guideStep) {
 	for _, step := range steps {
 		step.do()
 		c, flags := d.ask(step.name, "data"), ""
+		if len(c.Verdict.Missing) > 0 { // the answer asks for data that the guide has just removed
+			flags = "--lost " + strings.Join(c.Verdict.Missing, " --lost ")
+			c = d.ask(step.name+", with the lost members", "data "+flags)
+		}
 		if strings.Contains(c.Answer.Headline, "--cluster-yaml") {
-			flags = "--cluster-yaml data/cluster.yaml"
+			flags += " --cluster-yaml data/cluster.yaml"
 			c = d.ask(step.name+", with the target", "data "+flags)
 		}
 		keys, served := d.follow(c, "data", flags)
