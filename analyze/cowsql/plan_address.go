@@ -68,7 +68,8 @@ func (g *group) unfinishedMoves(m *member) map[string]string {
 	for _, s := range r.moved() {
 		// A member that was down for a while has not learned that the others have finished the move.
 		current, isMember := serverOf(g.reference, s.ID)
-		if isFinished := current.Address == s.Address && g.referenceReconfiguration() == nil && m != g.refNode; isMember && !isFinished {
+		isFinished := current.Address == s.Address && g.referenceReconfiguration() == nil && m != g.refNode
+		if isMember && !isFinished {
 			moves[strconv.FormatUint(s.ID, 10)] = s.Address
 		}
 	}

@@ -52,12 +52,17 @@ func (g *group) targetInNames() []analyze.TargetMember {
 	return nil
 }
 
-// warnOfNames makes a plan that keeps the addresses conditional, if the names of the directories suggest new ones.
+// warnOfNames says how to move the members, if a plan keeps their addresses and the names of the directories suggest new ones.
 func (g *group) warnOfNames(d *plan.Draft) {
-	if len(g.options.Target)+len(g.options.Addresses) > 0 || len(g.newAddressesInNames()) == 0 || d.Title.Lead != "" || len(d.Nodes) == 0 {
+	if len(g.options.Target)+len(g.options.Addresses) > 0 || len(g.newAddressesInNames()) == 0 || len(d.Nodes) == 0 {
 		return
 	}
-	d.Title.Lead = "The directories are named after addresses that their info.yaml does not have, and no node starts at such an address. " +
+	const advice = "The directories are named after addresses that their info.yaml does not have, and no node starts at such an address. " +
 		"To move the members there, analyze again with --cluster-yaml FILE"
+	if d.Kind != analyze.Begin || d.Title.Lead != "" {
+		d.Title.Suffix += ". " + advice
+		return
+	}
+	d.Title.Lead = advice
 	d.Title.Condition = "If they keep their old addresses"
 }

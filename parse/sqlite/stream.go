@@ -59,7 +59,7 @@ func StreamTable(writes Writes, table string, visit func(Cell)) (size int64, err
 		if leaves[number]--; leaves[number] > 0 { // a later version follows
 			return
 		}
-		isIntact := eachCell(page, 0, int(header.Usable()), func(c Cell) {
+		isIntact := eachCell(page, 0, header.Usable(), func(c Cell) {
 			c.columns = columns
 			visit(c)
 		})
@@ -222,7 +222,7 @@ func decodeValue(serialType int64, content []byte) any {
 
 // findTable returns the root page and the columns of a table, if page 1 holds the whole schema. The root is 0 otherwise.
 func findTable(first []byte, header Header, table string) (root uint32, columns []string) {
-	eachCell(first, HeaderSize, int(header.Usable()), func(c Cell) {
+	eachCell(first, HeaderSize, header.Usable(), func(c Cell) {
 		c.columns = []string{"type", "name", "tbl_name", "rootpage", "sql"}
 		kind, _ := c.Value("type").([]byte)
 		name, _ := c.Value("name").([]byte)

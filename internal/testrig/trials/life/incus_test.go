@@ -125,14 +125,23 @@ func (c *incus) replaceLeader() {
 	c.remove(c.leader())
 }
 
+// join tries another host if the cluster refuses one, as it does while it changes a role. What the failed join has left stays.
 func (c *incus) join() {
-	h, err := c.cluster.AddHost()
-	require.NoError(c, err)
-	c.boot(h)
-	c.on(h, "systemctl start incus.service")
-	c.administer(c.members[0], "incus cluster add --quiet "+h.Name) // it fails until the first heartbeat after a recovery
-	require.NoError(c, c.daemons.Join(c.ctx, h, c.members[0]))
-	c.members = append(c.members, h)
+	for attempt := 1; ; attempt++ {
+		h, err := c.cluster.AddHost()
+		require.NoError(c, err)
+		c.boot(h)
+		c.on(h, "systemctl start incus.service")
+		c.administer(c.members[0], "incus cluster add --quiet "+h.Name) // it fails until the first heartbeat after a recovery
+
+		if err = c.daemons.Join(c.ctx, h, c.members[0]); err == nil {
+			c.members = append(c.members, h)
+			return
+		}
+		require.Less(c, attempt, 3, "%v", err)
+		c.notef("the join of %s has failed", h.Name)
+		c.retire(h)
+	}
 }
 
 func (c *incus) remove(h *host) {

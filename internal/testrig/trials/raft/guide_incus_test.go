@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost/clusters"
@@ -94,6 +95,9 @@ func (w *walker) askAndFollow(step, flags, check string) operator.Report {
 
 	require.NoError(w, w.desk.Connect(w.Context(), clones))
 	require.NoError(w, w.desk.Run(w.Context(), "rm -rf PLAN.json OUT"))
+	isForLostHost := func(c analyze.Command) bool { return c.Node != "" && !slices.ContainsFunc(names(clones), c.On) }
+	r.Answer.Now = slices.DeleteFunc(r.Answer.Now, isForLostHost)
+	r.Answer.Then = slices.DeleteFunc(r.Answer.Then, isForLostHost)
 	require.NoError(w, w.desk.Follow(w.Context(), r, false), step)
 	require.NoError(w, testhost.Each(clones, func(h *testhost.Host) error { return h.Run(w.Context(), "incus admin waitready --timeout=120", check) }), step)
 	w.followed[step] = w.contents(clones[0])
@@ -123,16 +127,22 @@ func (w *walker) changeAddresses() {
 	}
 	assert.Empty(w, oracle.Doubt(w.askAndFollow("the daemons are stopped", "", "true").Answer))
 
+	var r operator.Report
 	for _, h := range w.members {
 		require.NoError(w, h.Run(w.Context(), w.cluster.EditMembers("s/:8443/:9443/")))
-		r := w.askAndFollow("cluster edit on "+h.Name, "", `[ "$(incus cluster list -f csv | grep -c :9443)" = 3 ]`)
+		r = w.askAndFollow("cluster edit on "+h.Name, "", `[ "$(incus cluster list -f csv | grep -c :9443)" = 3 ]`)
 		assert.Empty(w, oracle.Doubt(r.Answer))
 	}
 
 	require.NoError(w, testhost.Each(w.members, func(h *testhost.Host) error { return h.Run(w.Context(), startAndWait) }))
 	require.NoError(w, w.cluster.AwaitOnline(w.Context(), w.members, serviceTimeout))
-	r := w.ask("the daemons are started", "")
-	assert.Empty(w, oracle.Doubt(r.Answer))
+
+	// The guide's start can make the members that were behind skip a transaction. The answer before it must have said so.
+	if started := w.ask("the daemons are started", ""); hasFinding(started, "LWC041") {
+		assert.True(w, hasFinding(r, "LWC072"), "no warning has preceded the divergence")
+	} else {
+		assert.Empty(w, oracle.Alarm(started.Answer, started.Findings))
+	}
 	w.compareWithControl()
 }
 
@@ -161,4 +171,8 @@ func (w *walker) recoverQuorum() {
 	}
 	r := w.ask("the lost members are removed", "")
 	assert.Empty(w, oracle.Alarm(r.Answer, r.Findings))
+}
+
+func hasFinding(r operator.Report, id string) bool {
+	return slices.ContainsFunc(r.Findings, func(f analyze.Finding) bool { return f.ID == id })
 }
