@@ -148,6 +148,24 @@ func (c *incus) remove(h *host) {
 	c.members = slices.DeleteFunc(slices.Clone(c.members), func(member *host) bool { return member == h })
 	c.administer(c.members[0], "! incus cluster list -f csv | grep -q '^"+h.Name+",' || incus cluster remove "+h.Name)
 	c.retire(h)
+
+	// Incus sometimes promotes nobody in the place of a removed voter. The next outage would then be no ordinary one.
+	if c.awaitVoters() != nil {
+		c.notef("no member was promoted, so all are restarted")
+		c.kill(c.members...)
+		c.start(c.members...)
+		require.NoError(c, c.awaitVoters())
+	}
+}
+
+func (c *incus) awaitVoters() error {
+	return testhost.Retry(c.ctx, 45*time.Second, func(ctx context.Context) error {
+		listed, err := c.daemons.Members(ctx, c.members[0])
+		if voters := lists.Where(listed, func(m clusters.Member) bool { return slices.Contains(m.Roles, "database") }); len(voters) < 3 {
+			return errors.Join(err, fmt.Errorf("only %d members vote", len(voters)))
+		}
+		return nil
+	})
 }
 
 // retire powers hosts off for good. Clones then need not copy their data.
