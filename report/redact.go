@@ -46,6 +46,9 @@ func (d *Document) SiteNames() []analyze.Name {
 		names.Add(analyze.HostName, c.Verdict.Missing...)
 		for _, n := range c.Nodes {
 			names.Add(analyze.HostName, n.Name, n.Identity.Name, n.Identity.Address)
+			if facts := n.Observed.Facts; facts != nil {
+				names.Add(analyze.HostName, facts.HostName)
+			}
 			for _, name := range n.Names {
 				names.Add(name.Kind, name.Text)
 			}

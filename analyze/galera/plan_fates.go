@@ -164,7 +164,7 @@ func draftFates(g *group, base *model, actions []nodeAction) plan.Draft {
 // subject returns the proofs without which no plan discards a node.
 func (g *group) subject() plan.Subject {
 	return plan.Subject{
-		Members: names(g.all), IsUndecided: !g.verdict.Decided, IsChosen: g.options.Choose != "",
+		Members: names(g.all), Servers: nodesOf(g.nodes), IsUndecided: !g.verdict.Decided, IsChosen: g.options.Choose != "",
 		CanReplace: func(node, base string) bool { return g.couldReplace(g.node(node), g.node(base)) },
 	}
 }

@@ -24,7 +24,8 @@ func (g *group) guards() func(*recovery.Host) []recovery.Guard {
 			return nil
 		}
 		if m.Node.Running {
-			return m.identities(h)
+			inView := provider.IdentityGuard(m.View, m.on(h, m.Layout.StateFile("gvwstate.dat")))
+			return append([]recovery.Guard{recovery.UntilStop(inView)}, m.identities(h)...)
 		}
 		return append(m.stateGuards(h), m.identities(h)...)
 	}

@@ -143,6 +143,7 @@ func draftJoinSurvivors(g *group, force bool) plan.Draft {
 	p := draftFates(g, w, all)
 	p.Strategy = "join-survivors"
 	p.ID = "join-" + w.name()
+	p.Identities = g.guards()
 	var kills, promotion, stops, edits, starts []recovery.Action
 	if force {
 		p.Strategy = "force-primary"

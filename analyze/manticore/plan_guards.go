@@ -19,7 +19,10 @@ func (r *procedure) unchanged(on *recovery.Host) (guards []recovery.Guard) {
 	}
 	h := dir.host
 	if h.Node.Observed.Running { // its stop changes all of these files
-		return []recovery.Guard{provider.IdentityGuard(nil, h.live(on, path.Join(h.Data, "gvwstate.dat")))}
+		if p := lists.First(h.Parts, func(p *part) bool { return p.View != nil }); p != nil {
+			guards = append(guards, recovery.UntilStop(provider.IdentityGuard(p.View, h.live(on, path.Join(p.Dir, "gvwstate.dat")))))
+		}
+		return append(guards, provider.IdentityGuard(nil, h.live(on, path.Join(h.Data, "gvwstate.dat"))))
 	}
 	if p := lists.First(h.Parts, func(p *part) bool { return p.State != nil && p.State.SeqnoField.Present }); p != nil {
 		guards = provider.SeqnoGuard(p.State, h.live(on, p.statePath()))

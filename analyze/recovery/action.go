@@ -120,6 +120,7 @@ type Action struct {
 
 	// See Guarded.
 	isBound    bool    // it tests its node
+	testsAnalysis bool // its guards on files are those of the analysis, which Failure does not explain
 	awaitsStop bool    // it runs in a volume, whose server the plan has stopped
 	unguarded  *Action // Start, Bootstrap: the action before it got its guards
 

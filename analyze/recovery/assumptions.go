@@ -79,7 +79,7 @@ func newNodeStates(actions []Action, unchanged func(*Host) []Guard) *nodeStates 
 	nodes := &nodeStates{byName: map[string]*nodeState{}}
 	for _, a := range actions {
 		if nodes.byName[a.Host.Node] == nil {
-			n := &nodeState{name: a.Host.Node, analyzed: unchanged(a.Host)}
+			n := &nodeState{name: a.Host.Node, analyzed: lists.Where(unchanged(a.Host), func(g Guard) bool { return !g.isForStop })}
 			nodes.byName[n.name] = n
 			nodes.all = append(nodes.all, n)
 		}
@@ -111,6 +111,7 @@ func (n *nodeState) bind(a Action) Action {
 		a.Guards = []Guard{hasOption(a.Lines)}
 	case usesState:
 		a.Guards = lists.Where(n.guards, func(g Guard) bool { return g.about == aboutFiles && !g.isLocal && !g.isForStart })
+		a.testsAnalysis = true
 	}
 	isChanged := func(g Guard) bool { return g.isLocal && slices.ContainsFunc(a.changedFiles(), g.isAffectedBy) }
 	a.Guards = slices.Concat(a.Guards, lists.Where(n.guards, isChanged))
@@ -316,18 +317,18 @@ func (a Action) accessGuard() Guard {
 	return Guard{about: aboutAccess, before: "[ -w ", file: dir, after: " ]", refusal: needsRoot}
 }
 
-// stoppedGuard holds if the server neither runs nor starts.
+// stoppedGuard holds if the server neither runs nor starts. Each test needs an answer: a query that fails proves nothing.
 func (h *Host) stoppedGuard(refusal string) Guard {
 	g := Guard{about: aboutServer, refusal: refusal}
 	switch {
 	case !h.isStopped().IsEmpty():
 		g.code = h.isStopped()
 	case h.users() != "":
-		g.code = shell.Pipe(shell.Cmd("! "+h.users()), shell.Cmd("grep ."))
+		g.code = listsNothing(shell.Cmd(h.users()), "grep .")
 	case h.Remote():
-		g.code = shell.Pipe(shell.Cmd("! "+h.kubectl()+Line(" get pod %s", h.claim().pod), "--ignore-not-found -o name"), shell.Cmd("grep ."))
+		g.code = listsNothing(shell.Cmd(h.kubectl()+Line(" get pod %s", h.claim().pod), "--ignore-not-found -o name"), "grep .")
 	case h.engine() != "":
-		g.code = shell.Pipe(shell.Cmd("! "+h.engine()+Line(" inspect -f '{{.State.Running}}' %s", containerName(h))), shell.Cmd("grep -qx true"))
+		g.code = shell.Pipe(shell.Cmd(h.engine()+Line(" inspect -f '{{.State.Running}}' %s", containerName(h))), shell.Cmd("grep -qx false"))
 	default:
 		g.before = `! ls -l /proc/*/fd 2>/dev/null | grep -qF "> $(readlink -f `
 		g.file = cmp.Or(h.Live, h.Data)
@@ -337,13 +338,18 @@ func (h *Host) stoppedGuard(refusal string) Guard {
 	return g
 }
 
+// listsNothing holds if a query succeeds, and a filter finds nothing in its output. The filter must match the word "unknown".
+func listsNothing(query shell.Code, filter string) shell.Code {
+	return shell.Pipe(shell.Group(shell.Or(query, shell.Cmd("echo unknown"))).Between("! ", ""), shell.Cmd(filter))
+}
+
 // isStopped is the test of the host's service manager, empty if it has none.
 func (h *Host) isStopped() shell.Code {
 	switch {
-	case h.HasUnit():
-		return shell.Pipe(shell.Cmd("! systemctl is-active "+h.Service.Unit), shell.Cmd("grep -qE '^(de)?activ'"))
+	case h.HasUnit(): // systemd 219 prints "unknown" for a stopped unit that it has unloaded (src/systemctl/systemctl.c, check_one_unit)
+		return shell.Pipe(shell.Cmd("systemctl is-active "+h.Service.Unit), shell.Cmd("grep -qxE 'inactive|failed|unknown'"))
 	case h.traits().hasSnaps && h.Service.Snap != "":
-		return shell.Cmd("! snap services " + h.Service.Snap + " | grep -qw active")
+		return listsNothing(shell.Cmd("snap services "+h.Service.Snap), "grep -qwE 'active|unknown'")
 	}
 	return shell.Code{}
 }

@@ -84,6 +84,9 @@ func (e *container) users(volume string) string {
 	return e.program + Line(" ps --filter volume=%s --format '{{.Names}}'", volume)
 }
 
+// namesItsVolume reports whether the commands for a container have the name of its node. On another host they find nothing.
+func (h *Host) namesItsVolume() bool { return h.users() != "" && strings.Contains(h.Object, h.Node) }
+
 // lines words an action for containers that mount the volume of a node. They are
 // found by the volume, because their names are not in the evidence. Where the
 // volume is not known, the node has the name of its container.
@@ -154,8 +157,8 @@ func (e *container) forEach(h *Host, command string) shell.Code {
 	if h.Object == "" {
 		return shell.Cmd(e.program + " " + command + " " + e.containers(h, ""))
 	}
-	each := func(command string) shell.Code {
-		return shell.Pipe(shell.Cmd(e.program+Line(" ps -aq --filter volume=%s", h.Object)), shell.Cmd("xargs -r "+e.program+" "+command))
+	each := func(command string) shell.Code { // a pipe from ps would hide its failure
+		return shell.AndFilled(shell.Cmd("c="+e.containers(h, "-aq")), shell.Cmd(`echo "$c" | xargs -r `+e.program+" "+command))
 	}
 	if command != "stop" || !anonymousVolume.MatchString(h.Object) {
 		return each(command)

@@ -123,6 +123,10 @@ func (n *nodeState) mayPass(guards []Guard) bool {
 
 // identityTest returns the test by one identity, and which values it refuses. Values match as prefixes.
 func identityTest(identity Guard, own, others []*nodeState) (test Guard, refuses func(value string) bool) {
+	if identity.key == hostNameKey {
+		return hostNameTest(own)
+	}
+
 	const maxPattern = 72 // it has to fit on a line
 	valueOf := func(n *nodeState) string { return identityIn(n.analyzed, identity.key) }
 	ownValues := lists.Distinct(lists.Map(own, valueOf), func(value string) string { return value })

@@ -31,6 +31,7 @@ type Guard struct {
 	isForStart bool   // see Action.Leaves
 	isStable   bool   // see HasSetting
 	isDigest   bool   // see HasFingerprint
+	isForStop  bool   // see UntilStop
 }
 
 // HasValue holds while a file has the line "key: value".

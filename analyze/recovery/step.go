@@ -55,7 +55,7 @@ func worded(a Action, do func(*step)) command {
 	pasted := &step{Action: a, dir: cmp.Or(a.Dir, a.workingDirectory()), isPasted: true}
 	for _, s := range []*step{alone, pasted} {
 		for _, g := range a.Guards {
-			s.require(s.test(g), g.refusal)
+			s.require(s.test(g), cmp.Or(g.refusal, prose.If(a.testsAnalysis, analyzeAgain)))
 		}
 		do(s)
 		if s.checks == nil {

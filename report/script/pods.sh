@@ -82,7 +82,8 @@ ready_to_start() {
 	if [ "$how" = forms ] && [ ! -f "$state/started" ]; then # no other pod has come back since its stop
 		for me in $all_nodes; do
 			locate "$me"
-			[ "$phase" != stopped ] || [ -z "$(list_users)" ] || replan "The pod of $self has come back since this script stopped it."
+			[ "$phase" != stopped ] || [ -z "$(list_users || say unknown)" ] ||
+				replan "The pod of $self has come back since this script stopped it, or kubectl has failed."
 		done
 	fi
 	me=$all

@@ -5,7 +5,7 @@
 #   down      nothing runs
 #   starting  it starts, stops or restarts, or another process has its files open
 #   running   it runs, and there is no way to ask it more
-#   silent    it runs and should answer, but does not
+#   silent    it runs and should answer, but does not; or the query of its manager has failed
 #   isolated  it runs without a Primary Component or a leader
 #   serving   it is in a Primary Component, or has a leader
 #   unknown   nothing on this host tells
@@ -20,6 +20,8 @@ observe() {
 	if [ -n "$server" ] && listed=$(list_users 2>/dev/null); then
 		seen=down reason='no container or pod is running'
 		if [ -n "$listed" ]; then seen=running reason="${listed%% *} is running"; fi # a pod's readiness follows its name
+	elif [ -n "$server" ]; then
+		query_failed "$server"
 	fi
 #[end]
 #[if hosts]
@@ -33,6 +35,9 @@ observe() {
 #[end]
 	return 0
 }
+
+# query_failed COMMAND counts a server as running whose manager does not answer.
+query_failed() { seen=silent reason="its state is unknown, because this command has failed: $1"; }
 
 # list_users names the processes, containers or pods that use the data of the located node.
 list_users() {

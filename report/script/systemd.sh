@@ -23,6 +23,11 @@ services() {
 }
 
 observe_units() {
+	if ! eval "systemctl show -p Id $units" >/dev/null 2>&1; then
+		query_failed "systemctl show $units"
+		unit_seen=$seen
+		return 0
+	fi
 	seen=down reason="systemd has no unit $units"
 	for unit in $(services); do
 		active=$(unit_property "$unit" ActiveState)

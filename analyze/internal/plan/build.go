@@ -18,6 +18,7 @@ func (s Subject) Build(drafts ...Draft) []analyze.Plan {
 	var feasible []*Draft
 	for i := range drafts {
 		d := &drafts[i]
+		d.servers = s.Servers
 		if a := d.account(); !a.contradicted && !s.touchesOutsider(d) {
 			feasible = append(feasible, d)
 			plans = append(plans, d.build(a))
@@ -68,12 +69,15 @@ func (d *Draft) build(a *account) analyze.Plan {
 }
 
 func (d *Draft) commands(actions []recovery.Action, installsCopies bool) []analyze.Command {
+	identities := d.Identities
 	if d.Guards != nil {
-		actions = recovery.Guarded(d.withOverwrites(actions), d.Guards)
+		identities = d.Guards
+		actions = recovery.Guarded(d.withOverwrites(actions), recovery.WithHostNames(d.Guards, d.servers))
 		if installsCopies {
 			actions = recovery.ForAnyHost(actions, d.Steps, d.Guards)
 		}
 	}
+	actions = recovery.GuardedStops(actions, d.servers, identities)
 	commands := slices.Concat(d.Preface, recovery.Commands(recovery.ContinuingUnfinished(actions)))
 	if d.Manual {
 		for i := range commands {

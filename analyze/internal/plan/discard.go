@@ -17,6 +17,8 @@ import (
 type Subject struct {
 	// Members are the nodes that were shown to belong to the cluster, now or earlier, and those without any data.
 	Members []string
+	// Servers are the analyzed nodes. If one of them runs, stops test their hosts.
+	Servers []*analyze.Node
 	// IsUndecided says that the verdict names no node, so the operator chooses among the plans that are not secondary.
 	IsUndecided bool
 	// IsChosen says that the operator has named the base.

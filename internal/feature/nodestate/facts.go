@@ -20,6 +20,7 @@ type Facts struct {
 	Storage   *Storage  `json:"storage,omitempty"`
 	Version   string    `json:"version,omitempty"` // of the installed program, where the log has none
 
+	HostName       string          `json:"host_name,omitempty"` // as uname -n prints it
 	Addresses      []string        `json:"addresses,omitempty"` // of the host
 	Routing        *Routing        `json:"routing,omitempty"`
 	Unanswered     []string        `json:"unanswered,omitempty"` // IP:PORT to which the server or a helper has had to repeat a SYN

@@ -74,6 +74,7 @@ func (m Machine) Read(ctx context.Context, s Server) (facts *nodestate.Facts, jo
 	})
 	r.readBootTime()
 	r.readStorage()
+	r.readHostName()
 	r.readAddresses()
 	r.readRoutes()
 	r.readProcesses(short, r.readUnit(short))
@@ -110,6 +111,13 @@ func (r *reader) failed(fact string, err error) bool {
 func (r *reader) readBootTime() {
 	if info, err := fs.Stat(r.Root, "run/systemd/system"); err == nil {
 		r.facts.Booted, _ = WallClock(info.ModTime())
+	}
+}
+
+// readHostName leaves the name empty if it cannot be read. The steps then tell the hosts apart by their files.
+func (r *reader) readHostName() {
+	if name, err := fs.ReadFile(r.Root, "proc/sys/kernel/hostname"); err == nil {
+		r.facts.HostName = strings.TrimSpace(string(name))
 	}
 }
 

@@ -19,11 +19,34 @@ const (
 	VariableNoAddress Leftover = "the bootstrap variable and no address"
 )
 
+// An AddressList is the cluster address of the nodes that have joined the first one.
+type AddressList string
+
+// The lists.
+const (
+	AllMembers AddressList = "all members"
+	OnlyFirst  AddressList = "only the first node"
+	// FirstAndWildcard is the form in "Setting up a multi-master cluster" of bitnami/containers bitnami/mariadb-galera/README.md.
+	FirstAndWildcard AddressList = "the first node and 0.0.0.0"
+)
+
 // A Stack is a Compose project of three nodes, in /root/shop.
 type Stack struct {
 	HasBindMounts bool
 	First         string // the node that forms the cluster
 	Leftover      Leftover
+	Addresses     AddressList
+	RestartPolicy string
+}
+
+func (s Stack) address(nodes []string) string {
+	switch s.Addresses {
+	case OnlyFirst:
+		return "gcomm://" + s.First
+	case FirstAndWildcard:
+		return "gcomm://" + s.First + ":4567,0.0.0.0:4567"
+	}
+	return "gcomm://" + strings.Join(nodes, ",")
 }
 
 // IsBitnami reports whether the stack has Bitnami's image.
@@ -140,6 +163,14 @@ func (c *Compose) Form(ctx context.Context, s Stack) error {
 	return c.sql.createSchema(ctx)
 }
 
+// Reboot kills all processes of the host, and boots it. The daemon then applies the restart policies.
+func (c *Compose) Reboot(ctx context.Context) error {
+	if err := c.Host(1).PowerOff(); err != nil {
+		return err
+	}
+	return c.Wake(ctx, c.Hosts())
+}
+
 // CheckHealth logs in to each node as the health check of the official image does (MariaDB/mariadb-docker healthcheck.sh).
 func (c *Compose) CheckHealth(ctx context.Context) error {
 	for _, node := range c.product.nodes() {
@@ -161,7 +192,7 @@ func (s Stack) files(nodes []string) map[string]string {
 		if node == s.First {
 			leftover = s.Leftover
 		}
-		address := "gcomm://" + strings.Join(nodes, ",")
+		address := s.address(nodes)
 		if leftover == EmptyAddress || leftover == EmptyAddressFile {
 			address = "gcomm://"
 		}
@@ -170,7 +201,7 @@ func (s Stack) files(nodes []string) map[string]string {
 			source = node
 			volumes += "  " + node + ":\n"
 		}
-		services += fmt.Sprintf("  %[1]s:\n    hostname: %[1]s\n    restart: always\n    pull_policy: never\n", node)
+		services += fmt.Sprintf("  %[1]s:\n    hostname: %[1]s\n    restart: %[2]q\n    pull_policy: never\n", node, s.RestartPolicy)
 		switch {
 		case s.IsBitnami():
 			services += bitnamiService(source, address, leftover)

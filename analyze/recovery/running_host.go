@@ -1,0 +1,125 @@
+package recovery
+
+import (
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/shell"
+)
+
+// This file ties steps to their hosts while servers run. A stop changes the files by which stopped nodes are told apart,
+// and on the wrong host it ends a server that the plan relies on.
+
+const hostNameKey = "host name"
+
+// UntilStop marks an identity that only a running server has. It is used for stops alone.
+func UntilStop(identity Guard) Guard {
+	identity.isForStop = true
+	return identity
+}
+
+// hasHostName is the identity of a node by the name of its host. Only a collection has its value.
+func hasHostName(n *analyze.Node) Guard {
+	g := Guard{about: aboutNode, file: "/proc/sys/kernel/hostname", key: hostNameKey, isStable: true}
+	if n != nil && n.Observed.Facts != nil {
+		g.value = n.Observed.Facts.HostName
+	}
+	return g
+}
+
+// hostNameTest passes only on the hosts of these nodes, so it also protects servers that were not analyzed. It is the zero
+// Guard if a name is unknown.
+func hostNameTest(own []*nodeState) (test Guard, refuses func(name string) bool) {
+	names := lists.Map(own, func(n *nodeState) string { return identityIn(n.analyzed, hostNameKey) })
+	if slices.Contains(names, "") {
+		return test, func(string) bool { return false }
+	}
+
+	patterns := lists.Map(slices.Compact(slices.Sorted(slices.Values(names))), func(name string) string { return Line("-e %s", name) })
+	isNamed := shell.Pipe(shell.Cmd("uname -n"), shell.Filled(append([]string{"grep -qxF"}, patterns...)...))
+	return Guard{about: aboutNode, code: isNamed, refusal: notThisNode(own)}, func(name string) bool { return name != "" && !slices.Contains(names, name) }
+}
+
+func nodeNamed(nodes []*analyze.Node, name string) *analyze.Node {
+	return lists.First(nodes, func(n *analyze.Node) bool { return n.Name == name })
+}
+
+// WithHostNames completes the function that Guarded takes. The name is the last identity: it is tested where no file tells the nodes apart.
+func WithHostNames(unchanged func(*Host) []Guard, nodes []*analyze.Node) func(*Host) []Guard {
+	return func(h *Host) []Guard {
+		guards := unchanged(h)
+		if name := hasHostName(nodeNamed(nodes, h.Node)); len(guards) > 0 && name.value != "" {
+			return append(slices.Clip(guards), name)
+		}
+		return guards
+	}
+}
+
+// GuardedStops lets each stop or restart test its host, if a server of the cluster was seen running. identities is as the function that
+// Guarded takes, and may be nil.
+func GuardedStops(actions []Action, nodes []*analyze.Node, identities func(*Host) []Guard) []Action {
+	running := lists.Where(nodes, func(n *analyze.Node) bool { return n.Observed.Running || n.Running })
+	if len(running) == 0 {
+		return actions
+	}
+
+	out := slices.Clone(actions)
+	for first, end := 0, 0; first < len(out); first = end {
+		end = first + 1
+		if !out[first].stopsLocalServer() {
+			continue
+		}
+		// Neighbours get the same tests, so that their nodes still share a step.
+		for end < len(out) && out[end].stopsLocalServer() && out[end].Later == out[first].Later {
+			end++
+		}
+		test := stopTest(out[first:end], nodes, running, identities)
+		for i := first; i < end; i++ {
+			out[i].Guards = slices.Concat(test.guards, out[i].Guards)
+			if len(test.lookalikes) > 0 {
+				out[i].Why = withSentence(out[i].Why, "check the host: this would also stop "+prose.JoinFirst(test.lookalikes, 4))
+			}
+		}
+	}
+	return out
+}
+
+// stopsLocalServer reports whether an action ends the server of whichever host it is typed on. Other commands name their
+// pod, their container or their volume.
+func (a Action) stopsLocalServer() bool {
+	h := a.Host
+	return slices.Contains([]Op{Stop, Disable, Restart}, a.Op) && h.seesFiles() && !h.Together() && !h.namesItsVolume()
+}
+
+// stopTest returns the tests of stops that are done together. They refuse the running servers that are not among them.
+func stopTest(stops []Action, nodes, running []*analyze.Node, identities func(*Host) []Guard) nodeTest {
+	stateOf := func(h *Host) *nodeState {
+		guards := []Guard{hasHostName(nodeNamed(nodes, h.Node))}
+		if identities != nil {
+			guards = append(guards, lists.Where(identities(h), isIdentity)...)
+		}
+		return &nodeState{name: h.Node, analyzed: guards, guards: guards}
+	}
+
+	var own, others []*nodeState
+	isStopped := map[string]bool{}
+	for _, a := range stops {
+		if !isStopped[a.Host.Node] {
+			own = append(own, stateOf(a.Host))
+		}
+		isStopped[a.Host.Node] = true
+	}
+	for _, n := range lists.Where(running, func(n *analyze.Node) bool { return !isStopped[n.Name] }) {
+		pastedThere := *stops[0].Host
+		pastedThere.Node = n.Name
+		others = append(others, stateOf(&pastedThere))
+	}
+
+	test := newNodeTest(own[0].analyzed, nil, own, slices.Concat(own, others))
+	if byName, _ := hostNameTest(own); len(test.guards) == 0 && byName != (Guard{}) {
+		test.guards = []Guard{byName}
+	}
+	return test
+}
