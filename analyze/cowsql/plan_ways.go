@@ -141,7 +141,8 @@ func (g *group) subject() plan.Subject {
 	if g.destination != nil { // it has the history of the backup, or none of its own
 		members = append(members, g.destination.name())
 	}
-	return plan.Subject{Members: members, IsUndecided: !g.verdict.Decided, IsChosen: g.options.Choose != "", CanReplace: canReplace}
+	servers := lists.Map(g.members, func(m *member) *analyze.Node { return m.Node })
+	return plan.Subject{Members: members, Servers: servers, IsUndecided: !g.verdict.Decided, IsChosen: g.options.Choose != "", CanReplace: canReplace}
 }
 
 // server is the implementation that the nodes of the cluster run: what the

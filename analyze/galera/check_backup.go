@@ -20,7 +20,7 @@ func checkBackup(_ *comparison, m *model) (found check.Problems) {
 	found = append(found, check.New("LWG057", m.name(), m.whole(m.Backup.File, ""),
 		"This is a backup made by %s. It is complete up to %s of cluster UUID %s. "+
 			"%s It has no grastate.dat, so a bootstrap creates a new cluster UUID unless you write that file first.",
-		m.backupTool(), m.reach(), m.UUID, text).
+		m.backupTool(), m.reach(), m.historyName(), text).
 		With(check.NeedsStateFile).LossUnknown("the files do not show how much was written after the backup"))
 	return found
 }

@@ -107,7 +107,7 @@ func reinstatedProblem(g *comparison, m *model) check.Problem {
 	if m.abortedAhead() {
 		p := check.New("LWG150", m.name(), evidence,
 			"The node aborted with \"Reversing history\" because it was ahead of the cluster, and that reset grastate.dat. Its data is intact, at %s of %s. %s",
-			m.reach(), m.UUID, danger)
+			m.reach(), m.historyName(), danger)
 		aborted := names(lists.Where(g.nodes, func(o *model) bool { return o.IsReinstated && o.abortedAhead() }))
 		p.Lead = fmt.Sprintf("%s %s ahead of the cluster, and aborted with \"Reversing history\". Do not simply restart %s: an SST would erase the newer data.",
 			prose.Join(aborted), prose.Verb(len(aborted), "was", "were"), prose.Verb(len(aborted), "it", "them"))
@@ -115,7 +115,7 @@ func reinstatedProblem(g *comparison, m *model) check.Problem {
 	}
 	p := check.New("LWG150", m.name(), evidence,
 		"grastate.dat has no position, but InnoDB is at %s of %s. A node that is ahead leaves this state when it aborts with \"Reversing history\". %s%s",
-		m.reach(), m.UUID, prose.If(m.mayBeVotedOut(), "So does one that was voted out as inconsistent; only its log can tell. "), danger)
+		m.reach(), m.historyName(), prose.If(m.mayBeVotedOut(), "So does one that was voted out as inconsistent; only its log can tell. "), danger)
 	if m.mayBeVotedOut() { // an IST would keep the rows that differ
 		return p.With(check.NeedsStateFile | check.NeedsResync | check.ResyncsPeers | check.Demoted).
 			LossUnknown(m.name() + " may have been voted out as inconsistent, so its rows may differ from those of the other nodes")

@@ -30,9 +30,7 @@ func checkContainerBootstrap(g *comparison, m *model) check.Problems {
 	if len(g.nodes) == 1 { // it has no peer to join
 		return check.Problems{p}
 	}
-	alike := lists.Where(g.nodes, func(o *model) bool { return len(o.bootstrapOptions()) > 0 })
-	remedies := lists.Distinct(analyze.Gather(alike, (*model).bootstrapOptions), recovery.BootstrapRemedy)
-	p = p.FixedBy(g.removeBootstrap(m)...).Titled("On " + prose.Join(names(alike)) + ", " + prose.Join(remedies))
+	p = g.withTargetState(p, m)
 	if last := m.Node.Observed.Last; last != nil && isRefusedBootstrap(last.Error) {
 		p.Lead = fmt.Sprintf("The last start of %s failed: with %s it tried to bootstrap a new cluster, which Galera refused.", m.name(), settings)
 	} else if m.Node.ServesApart(nodesOf(g.nodes)) {
@@ -50,28 +48,54 @@ func (m *model) bootstrapOptions() []nodestate.StartOption {
 	return options
 }
 
-// removeBootstrap returns the changes after which the node's container joins.
-func (g *comparison) removeBootstrap(m *model) (actions []recovery.Action) {
+// checkContainerAddress reports a Compose service that does not list all members. Docker resolves only the names of running
+// containers, and Galera aborts if no name resolves (codership/galera gcomm/src/gmcast.cpp, GMCast::connect_precheck).
+func checkContainerAddress(g *comparison, m *model) check.Problems {
+	if !g.omitsMembers(m) {
+		return nil
+	}
+	address := m.Node.Observed.Start.Option(nodestate.ClusterAddress)
+	p := check.New("LWG188", m.name(), m.at(spanOf(address), address.Setting()),
+		"With %s, the container cannot start while the containers that it names are stopped.", address.Setting())
+	return check.Problems{g.withTargetState(p.With(inDefinition|check.OutsideData), m)}
+}
+
+// offTarget returns the settings of a container that differ from the target state: every member lists all members, and none bootstraps.
+func (g *comparison) offTarget(m *model) []nodestate.StartOption {
+	options := m.bootstrapOptions()
+	if g.omitsMembers(m) {
+		options = append(options, m.Node.Observed.Start.Option(nodestate.ClusterAddress))
+	}
+	return options
+}
+
+// withTargetState gives a problem the changes after which the node's container is in the target state.
+func (g *comparison) withTargetState(p check.Problem, m *model) check.Problem {
+	// All nodes of a project get the same edit, so the second one changes no file.
+	project := lists.Where(g.nodes, func(o *model) bool { return o.project() == m.project() })
+	target := recovery.BootstrapRemoval{Options: analyze.Gather(project, g.offTarget), Members: g.containerAddresses()}
+
 	const why = "otherwise it bootstraps a second cluster"
-	isInFile := func(o nodestate.StartOption) bool { return o.Source == nodestate.FromFile }
-	members := g.containerAddresses()
-	for _, o := range lists.Where(m.bootstrapOptions(), isInFile) {
+	var actions []recovery.Action
+	own := g.offTarget(m)
+	for _, o := range own {
 		switch {
+		case o.Source != nodestate.FromFile:
 		case o.Name == nodestate.NewCluster:
 			actions = append(actions, m.setStartOption(o, o.Name, why))
-		case o.Name == nodestate.ClusterAddress && len(members) > 0:
-			actions = append(actions, m.setStartOption(o, o.Name+" = "+nodestate.EmptyAddress+strings.Join(members, ","), why))
+		case o.Name == nodestate.ClusterAddress:
+			actions = append(actions, target.InMountedFile(m.host(), o))
 		default:
 			actions = append(actions, m.host().ChangeStart(recovery.BootstrapRemedy(o)+" in "+o.Place(), why))
 		}
 	}
-	if len(actions) == len(m.bootstrapOptions()) {
-		return actions
+	if len(actions) < len(own) {
+		actions = append(actions, target.On(m.host(), slices.ContainsFunc(g.nodes, (*model).isUp)))
 	}
-	// All nodes of a project get the same edit, so the second one changes nothing.
-	project := lists.Where(g.nodes, func(o *model) bool { return o.project() == m.project() })
-	removal := recovery.BootstrapRemoval{Options: slices.DeleteFunc(analyze.Gather(project, (*model).bootstrapOptions), isInFile), Members: members}
-	return append(actions, removal.On(m.host(), slices.ContainsFunc(g.nodes, (*model).isUp)))
+
+	alike := lists.Where(g.nodes, func(o *model) bool { return len(g.offTarget(o)) > 0 && (o == m || !o.isUp()) })
+	remedies := lists.Distinct(analyze.Gather(alike, g.offTarget), recovery.BootstrapRemedy)
+	return p.FixedBy(actions...).Titled("On " + prose.Join(names(alike)) + ", " + prose.Join(remedies))
 }
 
 // setStartOption returns the action that gives an option of a container a new value, or removes a name. option is as for setOption.
@@ -82,26 +106,4 @@ func (m *model) setStartOption(o nodestate.StartOption, option, why string) reco
 	}
 	change := prose.Either(strings.Contains(option, "="), "set "+option, "remove "+o.Setting())
 	return h.ChangeStart(change+prose.If(o.File != "", " (%s)", cmp.Or(o.ConfigMap, o.File)), why)
-}
-
-// containerAddresses returns the members for an empty cluster address, nil if they are not known. The
-// addresses in views are not used: a container gets another one when it is created again.
-func (g *comparison) containerAddresses() []string {
-	var longest, services []string
-	for _, m := range g.nodes {
-		if list := m.Layout.Server.ClusterAddress.V.Members; len(list) > len(longest) {
-			longest = list
-		}
-		if start := m.Node.Observed.Start; start != nil && start.Compose != nil && m.project() == g.nodes[0].project() {
-			services = append(services, start.Compose.Service)
-		}
-	}
-	isOtherHost := func(member string) bool { return !slices.Contains(services, clientPort.ReplaceAllString(member, "")) }
-	switch {
-	case len(longest) >= len(g.nodes), g.nodes[0].host().Remote(): // one name may stand for all pods
-		return longest
-	case len(services) == len(g.nodes) && len(longest) > 0 && !slices.ContainsFunc(longest, isOtherHost):
-		return services
-	}
-	return nil
 }

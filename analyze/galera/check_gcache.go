@@ -21,7 +21,7 @@ func checkCache(_ *comparison, m *model) (found check.Problems) {
 			"galera.cache contains no usable sequence of write sets: joining nodes need an SST, and the write sets cannot be compared with theirs."))
 	case c.UUID != m.UUID:
 		found = append(found, check.New("LWG037", m.name(), m.whole(c.File, c.UUID.String()),
-			"galera.cache belongs to cluster UUID %s and the data to %s, so the gcache cannot be used.", c.UUID, m.UUID))
+			"galera.cache belongs to cluster UUID %s and the data to %s, so the gcache cannot be used.", c.UUID, m.historyName()))
 	case m.Span.Exact() && m.Span.Floor.Exceeds(c.Last):
 		found = append(found, check.New("LWG037", m.name(), m.whole(c.File, fmt.Sprintf("write sets %s to %s", prose.Number(c.First), prose.Number(c.Last))),
 			"galera.cache ends at %s, before the node's position %s. The server discards it at startup, and joining nodes need an SST.",

@@ -71,12 +71,12 @@ func checkLostHistory(g *comparison, m *model) check.Problems {
 		return check.Problems{check.New("LWG010", m.name(), append(m.stateEvidence(), m.positionEvidence()...),
 			"grastate.dat is missing, and InnoDB is at %s of cluster UUID %s. The server treats such a directory as new: "+
 				"a bootstrap succeeds and creates a new cluster UUID, even with the right --wsrep-start-position. "+
-				"Recreate the file first.", m.reach(), m.UUID).
+				"Recreate the file first.", m.reach(), m.historyName()).
 			With(check.NeedsStateFile)}
 	case m.stoppedUnnamed():
 		return check.Problems{check.New("LWG009", m.name(), append(m.stateEvidence(), m.positionEvidence()...),
 			"%s. Its data may differ from that of the other nodes, and no seqno shows which is newer. "+
-				"A plan that continues from it assigns the new cluster UUID %s.", prose.Sentence(m.Why), m.UUID).
+				"A plan that continues from it assigns a new cluster UUID.", prose.Sentence(m.Why)).
 			With(check.NeedsStateFile).
 			LossUnknown("the nodes ran under the zero UUID, so their data may differ")}
 	case m.unnamed():
@@ -88,7 +88,7 @@ func checkLostHistory(g *comparison, m *model) check.Problems {
 	}
 	p := check.New("LWG009", m.name(), append(m.stateEvidence(), m.positionEvidence()...),
 		"grastate.dat has the zero UUID, but InnoDB is at %s of %s. This happens during a schema change, during an SST, and after a node is found "+
-			"inconsistent; the files do not show which. Compare its tables with another node's before you use its data.", m.reach(), m.UUID)
+			"inconsistent; the files do not show which. Compare its tables with another node's before you use its data.", m.reach(), m.historyName())
 	if len(g.usable()) == 1 {
 		p = p.LossUnknown("grastate.dat has the zero UUID, as after an interrupted SST, so this may be an incomplete copy")
 	}

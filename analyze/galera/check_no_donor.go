@@ -11,7 +11,7 @@ import (
 // noDonorProblem describes the traces of a request for a state transfer that no member has answered.
 func noDonorProblem(g *comparison, m *model) check.Problem {
 	p := check.New("LWG184", m.name(), append(m.stateEvidence(), m.positionEvidence()...),
-		"The server asked for a state transfer, and its log shows that it found no donor. The data is still its own, at %s of %s.", m.reach(), m.UUID).
+		"The server asked for a state transfer, and its log shows that it found no donor. The data is still its own, at %s of %s.", m.reach(), m.historyName()).
 		With(check.NeedsStateFile)
 	if len(g.providedArbitrators()) > 0 && !slices.ContainsFunc(g.nodes, (*model).isUp) {
 		p.Lead = "The start finds no donor: the arbitrator has no data to send."

@@ -17,7 +17,7 @@ import (
 func checkHistories(g *group) (found check.Problems) {
 	uuids := lists.Distinct(g.histories, func(h history) galera.UUID { return h.UUID })
 	named := lists.Where(uuids, func(u galera.UUID) bool { // LWG009 describes the others
-		return !slices.ContainsFunc(g.nodes, func(m *model) bool { return m.UUID == u && m.stoppedUnnamed() })
+		return slices.ContainsFunc(withoutContinued(g.nodes), func(m *model) bool { return m.UUID == u && !m.stoppedUnnamed() })
 	})
 	if len(named) > 1 {
 		found = append(found, g.differentHistories(named))
@@ -63,13 +63,15 @@ func (g *group) differentHistories(uuids []galera.UUID) check.Problem {
 	var parts []string
 	for _, u := range uuids {
 		var reach []string
+		name := fmt.Sprintf("%s, created %s", u, began(u))
 		for _, m := range g.nodes {
 			if m.UUID == u {
 				reach = append(reach, fmt.Sprintf("%s (%s)", m.name(), m.reach()))
 				evidence = append(evidence, m.positionEvidence()...)
+				name = prose.Either(m.historyName().IsZero(), "the zero UUID", name)
 			}
 		}
-		parts = append(parts, fmt.Sprintf("%s %s %s, created %s", prose.Join(reach), prose.Verb(len(reach), "has", "have"), u, began(u)))
+		parts = append(parts, fmt.Sprintf("%s %s %s", prose.Join(reach), prose.Verb(len(reach), "has", "have"), name))
 	}
 	text := strings.Join(parts, "; ") + "."
 	for _, m := range g.nodes {

@@ -17,6 +17,7 @@ var nodeChecks = []check.Node[*comparison, *model]{
 	checkOptionFiles,
 	checkBootstrapOptions,
 	checkContainerBootstrap,
+	checkContainerAddress,
 	checkClonedIdentity,
 	checkRecoveryOptions,
 	checkProviderOptions,

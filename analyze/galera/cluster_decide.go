@@ -25,7 +25,7 @@ func (g *comparison) decide(missing []ondisk.Peer) analyze.Verdict {
 	if len(missing) > 0 {
 		v.Missing, v.Provisional = peerNames(missing), true
 	}
-	list := g.usable()
+	list := withoutContinued(g.usable())
 	best, why := g.newest(list)
 	if why != "" {
 		v.Reason = why

@@ -25,12 +25,18 @@ func (g *comparison) formHistories() (out []history) {
 	for _, u := range lists.Distinct(whole, func(m *model) galera.UUID { return m.UUID }) {
 		members := lists.Where(whole, func(m *model) bool { return m.UUID == u })
 		branches := g.branches(members)
-		for i, b := range branches {
-			h := history{ID: u.String(), UUID: u, Nodes: b}
-			if len(branches) > 1 {
-				h.ID = fmt.Sprintf("%s#%d", u, i+1)
-			}
-			out = append(out, h)
+		for _, b := range branches {
+			out = append(out, history{ID: b[0].historyName().String(), UUID: u, Nodes: b})
+		}
+	}
+
+	total, number := map[string]int{}, map[string]int{} // by UUID: branches share one, and so do the histories under the zero UUID
+	for _, h := range out {
+		total[h.ID]++
+	}
+	for i, h := range out {
+		if number[h.ID]++; total[h.ID] > 1 {
+			out[i].ID = fmt.Sprintf("%s#%d", h.ID, number[h.ID])
 		}
 	}
 	return out

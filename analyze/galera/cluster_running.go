@@ -58,7 +58,7 @@ func (g *comparison) continuingSurvivors() []*model {
 // hasStoppedSide reports whether a stopped node is on another side of a fork than the running node w. That is the operator's decision.
 func (g *comparison) hasStoppedSide(w *model) bool {
 	return g.servesBehindMinority(w) || slices.ContainsFunc(g.usable(), func(m *model) bool {
-		isForeign := m.UUID != w.UUID && m.hasUserTables()
+		isForeign := m.UUID != w.UUID && m.hasUserTables() && !w.continues(m)
 		return m.isOutsideCluster() && !m.mayHaveDonorFiles() && (isForeign || g.mayHaveForked(m, w))
 	})
 }

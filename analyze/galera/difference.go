@@ -92,11 +92,11 @@ func (m *model) describePosition() string {
 	s := m.Span
 	switch {
 	case s.Exact():
-		return fmt.Sprintf("%s:%d", m.UUID, s.Last())
+		return fmt.Sprintf("%s:%d", m.historyName(), s.Last())
 	case s.Known && s.Ceiling.IsProven():
-		return fmt.Sprintf("%s, %s", m.UUID, s.between())
+		return fmt.Sprintf("%s, %s", m.historyName(), s.between())
 	case s.Known:
-		return fmt.Sprintf("%s, %s", m.UUID, s.Floor)
+		return fmt.Sprintf("%s, %s", m.historyName(), s.Floor)
 	}
 	return "no position"
 }

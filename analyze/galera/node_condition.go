@@ -2,7 +2,6 @@ package galera
 
 import (
 	"cmp"
-	"crypto/sha256"
 	"fmt"
 	"path"
 	"slices"
@@ -71,44 +70,6 @@ func (m *model) votedOutBy(others []*model) *model {
 	})
 }
 
-// unnamed reports whether the node served in a cluster that had restored itself
-// while nobody knew a position: its members count from zero, under the zero UUID.
-func (m *model) unnamed() bool {
-	e := m.Engine
-	countsFromZero := e.UUID.IsZero() && e.Seqno >= 0
-	if !e.Exact {
-		countsFromZero = m.restoredWithoutHistory()
-	}
-	return countsFromZero && m.View != nil && m.View.Complete || m.stoppedUnnamed()
-}
-
-// restoredWithoutHistory reports whether the provider's own files show a restored view under the zero UUID.
-// A schema change zeroes only grastate.dat, and leaves the UUID of the gcache (measured with MariaDB 11.8).
-func (m *model) restoredWithoutHistory() bool {
-	if m.State == nil || m.Cache == nil || m.View == nil {
-		return false
-	}
-	return m.View.Bootstrap && m.State.UUID.IsZero() && m.Cache.UUID.IsZero()
-}
-
-// stoppedUnnamed reports whether a node has tables of applications, and was stopped under
-// the zero UUID. No saved view links it to other nodes then.
-func (m *model) stoppedUnnamed() bool {
-	e := m.Engine
-	withoutHistory := e.Exact && e.UUID.IsZero() && m.State != nil && m.State.UUID.IsZero()
-	served := e.Seqno >= 0 || e.Clean && m.Log.Unfinished == nil
-	return withoutHistory && served && m.View == nil && m.hasUserTables()
-}
-
-// substituteUUID returns the history under which a plan bootstraps a node that has none.
-// It differs between nodes, because nothing proves that they have the same data.
-func (m *model) substituteUUID() (u galera.UUID) {
-	sum := sha256.Sum256(fmt.Appendf(nil, "%s %d", m.name(), m.Engine.End))
-	copy(u[:], sum[:])
-	u[6], u[8] = u[6]&0x0f|0x80, u[8]&0x3f|0x80 // version 8 of RFC 9562, which has no timestamp
-	return u
-}
-
 // positionMayLag reports whether the node may have committed write sets after the
 // position in InnoDB, because an undo truncation erased the newest one.
 func (m *model) positionMayLag() bool {
@@ -138,11 +99,8 @@ func (m *model) positionMayLag() bool {
 // decides; where its log could not be read, the pages may still show the
 // history before the last one, so grastate.dat counts more.
 func (m *model) history() galera.UUID {
-	if m.stoppedUnnamed() {
-		return m.substituteUUID()
-	}
 	if m.unnamed() {
-		return m.View.Representative // the same on all members, and on nobody else
+		return m.historyKey()
 	}
 	state := cmp.Or(m.State, &galera.StateFile{}).UUID
 	if m.Engine.Exact {
@@ -271,7 +229,7 @@ func (m *model) position() analyze.Position {
 	if m.UUID.IsZero() {
 		return p
 	}
-	p.History = m.UUID.String()
+	p.History = m.historyName().String()
 	switch {
 	case m.Span.Exact():
 		p.Bound = analyze.Exact
@@ -301,14 +259,6 @@ func (m *model) contradicted() bool {
 	}
 	hasCache := m.cacheFits() && m.Cache.Last > 0
 	return hasCache && uint64(seqno) > m.Span.Last() || m.Span.Known && m.Span.Floor.Exceeds(uint64(seqno))
-}
-
-// historyName returns the UUID of the node's history as its files have it.
-func (m *model) historyName() galera.UUID {
-	if m.stoppedUnnamed() {
-		return galera.UUID{}
-	}
-	return m.UUID
 }
 
 // hasNoFiles reports whether the directory has neither InnoDB's files nor Galera's.

@@ -20,7 +20,7 @@ func (m *model) identity() analyze.Identity {
 	}
 	if provider.HasHistory(m.State) {
 		id.ID, id.Source = m.State.UUID.String(), m.State.File
-	} else if !m.UUID.IsZero() {
+	} else if !m.historyName().IsZero() {
 		id.ID, id.Source = m.UUID.String(), "ibdata1"
 	}
 	return id

@@ -36,6 +36,8 @@ func compareWithBase(g *group, m, base *model) plan.Comparison {
 	case len(r.Tables) > 0:
 		text := fmt.Sprintf("the rows that differ from those of %s in %s", base.name(), prose.Count(len(r.Tables), "table"))
 		return plan.Comparison{Relation: plan.Forked, Losses: []analyze.Loss{{Node: m.name(), Text: text, Unextractable: true}}}
+	case base.continues(m):
+		return plan.Ancestor(base.continuation(m))
 	case m.UUID != base.UUID: // no comparison extracts them: uncountedWrites saves what its cache holds
 		text := fmt.Sprintf("the writes in its own history %s that %s does not have", m.historyName(), base.name())
 		return plan.Comparison{Relation: plan.Forked, Losses: []analyze.Loss{{Node: m.name(), Text: text, Unextractable: true}}}

@@ -48,6 +48,8 @@ func decideNode(g *group, m, base *model) nodeAction {
 		a.Reason = resync
 	case m.Twin != nil:
 		a.Reason = "LWG201"
+	case base.continues(m): // without the log's proof, its old files are kept
+		a.Lagging, a.Reason = base.hasReceivedAllOf(m), "LWG009"
 	case m.UUID != base.UUID:
 		a.Reason = prose.Either(m.stoppedUnnamed() || base.stoppedUnnamed(), "LWG009", "LWG014")
 	case g.mayHaveForked(m, base):

@@ -126,7 +126,8 @@ func (g *group) subject(neighbours []*group) plan.Subject {
 		d, ok := draftFrom(g, m, neighbours)
 		return ok && d.KeepsAllOfBase()
 	}
-	return plan.Subject{Members: names(g.members), IsUndecided: !g.verdict.Decided, IsChosen: g.options.Choose != "", CanReplace: canReplace}
+	servers := lists.Map(g.members, func(m *member) *analyze.Node { return m.Host.Node })
+	return plan.Subject{Members: names(g.members), Servers: servers, IsUndecided: !g.verdict.Decided, IsChosen: g.options.Choose != "", CanReplace: canReplace}
 }
 
 // canBeBase reports whether a member has a valid state, and a manticore.json that lists the cluster or that a plan writes again.

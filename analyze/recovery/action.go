@@ -119,10 +119,10 @@ type Action struct {
 	hasMarker bool                 // Renew: a guard tells whether it has run, so a new attempt may repeat it on an empty directory
 
 	// See Guarded.
-	isBound    bool    // it tests its node
-	testsAnalysis bool // its guards on files are those of the analysis, which Failure does not explain
-	awaitsStop bool    // it runs in a volume, whose server the plan has stopped
-	unguarded  *Action // Start, Bootstrap: the action before it got its guards
+	isBound       bool    // it tests its node
+	testsAnalysis bool    // its guards on files are those of the analysis, which Failure does not explain
+	awaitsStop    bool    // it runs in a volume, whose server the plan has stopped
+	unguarded     *Action // Start, Bootstrap: the action before it got its guards
 
 	// See withStagedCopies and withStagedFiles.
 	phase         installPhase // PlaceTree, Place, Clone

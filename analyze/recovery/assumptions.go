@@ -346,8 +346,8 @@ func listsNothing(query shell.Code, filter string) shell.Code {
 // isStopped is the test of the host's service manager, empty if it has none.
 func (h *Host) isStopped() shell.Code {
 	switch {
-	case h.HasUnit(): // systemd 219 prints "unknown" for a stopped unit that it has unloaded (src/systemctl/systemctl.c, check_one_unit)
-		return shell.Pipe(shell.Cmd("systemctl is-active "+h.Service.Unit), shell.Cmd("grep -qxE 'inactive|failed|unknown'"))
+	case h.HasUnit(): // is-active of old releases answers alike for an unloaded unit and a failed call (systemd src/systemctl/systemctl.c, check_one_unit)
+		return shell.Pipe(shell.Cmd("systemctl show -p ActiveState "+h.Service.Unit), shell.Cmd("grep -qwE 'inactive|failed'"))
 	case h.traits().hasSnaps && h.Service.Snap != "":
 		return listsNothing(shell.Cmd("snap services "+h.Service.Snap), "grep -qwE 'active|unknown'")
 	}

@@ -49,7 +49,9 @@ func withConfirmation(cluster *analyze.Cluster, commands []analyze.Command, base
 	switch {
 	case probe.Protocol == analyze.GaleraProtocol:
 		expected := []string{"Primary"}
-		if members > 1 {
+		// A node that has joined under the zero UUID reports the size 0 until the next change of the membership (measured with MariaDB 11.8).
+		showsSize := members > 1 && !joinsUnderZeroUUID(commands, base)
+		if showsSize {
 			expected = append(expected, fmt.Sprintf("a cluster size of at least %d", members))
 		}
 		if position := expectedPosition(commands, base); position > 0 {
@@ -57,8 +59,11 @@ func withConfirmation(cluster *analyze.Cluster, commands []analyze.Command, base
 			expected = append(expected, "state UUID "+base.History, fmt.Sprintf("a last_committed of at least %d", position))
 		}
 		check.Why = "confirm that the output shows " + prose.Join(expected) + prose.If(members > 1, ". A node that has just started may need a minute")
-		if probe.Units == "" && members > 1 { // only the start of a unit blocks until its node has joined
+		if probe.Units == "" && showsSize { // only the start of a unit blocks until its node has joined
 			code = awaitMembers(probe.BareStatus, members)
+		}
+		if isComposeStack(cluster) {
+			check.Why += ". The stack does not come back by itself after docker compose down and up: collect and analyze again then"
 		}
 	case probe.Protocol == analyze.ManticoreProtocol: // some of the started hosts may be in other clusters only
 		isStarted := func(n *analyze.Node) bool {
@@ -73,6 +78,18 @@ func withConfirmation(cluster *analyze.Cluster, commands []analyze.Command, base
 		check.Why = "confirm that the daemon is ready. This command must succeed"
 	}
 	return append(slices.Clip(commands), withCode(check, code))
+}
+
+func joinsUnderZeroUUID(commands []analyze.Command, base analyze.Position) bool {
+	forms := func(c analyze.Command) bool { return c.Work != nil && c.Work.Server == analyze.Forms }
+	return base.History != "" && strings.Trim(base.History, "0-") == "" && !slices.ContainsFunc(commands, forms)
+}
+
+// isComposeStack reports whether Compose starts several members. After a clean stop they wait for a bootstrap, which none of them does.
+func isComposeStack(c *analyze.Cluster) bool {
+	return len(lists.Where(c.Nodes, func(n *analyze.Node) bool {
+		return n.Member != "no" && n.Observed.Start != nil && n.Observed.Start.Compose != nil
+	})) > 1
 }
 
 // awaitMembers returns a line that prints the status of a Galera cluster once it has a number

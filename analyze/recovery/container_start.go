@@ -2,9 +2,7 @@ package recovery
 
 import (
 	"path"
-	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -35,62 +33,6 @@ func (h *Host) SetStart(start *nodestate.ContainerStart) {
 	}
 }
 
-// A BootstrapRemoval is the change of definitions after which their servers join a cluster.
-type BootstrapRemoval struct {
-	Options []nodestate.StartOption // that make a server of the project bootstrap; not those in option files
-	Members []string                // for an empty cluster address; nil if they are not known
-}
-
-var plainMember = regexp.MustCompile(`^[\w.:\[\]-]+$`)
-
-// edits returns the commands of sed -E that change a definition, nil if a person has to. Each replaces one word with
-// another, which is valid in every notation of YAML and JSON.
-func (r BootstrapRemoval) edits(h *Host) (edits []string) {
-	address := nodestate.EmptyAddress + strings.Join(r.Members, ",")
-	hasAddress := len(r.Members) > 0 && !slices.ContainsFunc(r.Members, func(m string) bool { return !plainMember.MatchString(m) })
-	has := func(variable string, source nodestate.StartSource) bool {
-		return slices.ContainsFunc(r.Options, func(o nodestate.StartOption) bool { return o.Variable == variable && o.Source == source })
-	}
-	const isYes = `([=:] *.?)(yes|true|1)\b`
-	for _, o := range r.Options {
-		switch {
-		case o.Name == nodestate.ProviderOptions, o.Name == nodestate.ClusterAddress && !hasAddress:
-			return nil
-		case o.Source == nodestate.FromUnset && !has(nodestate.BitnamiBootstrap, nodestate.FromVariable):
-			return nil
-		case o.Source == nodestate.FromUnset: // the variable that is missing takes the place of the one that goes
-			edits = slices.Insert(edits, 0, `s#_CLUSTER_BOOTSTRAP`+isYes+`#_CLUSTER_ADDRESS\1`+address+`#I`)
-		case o.Name == nodestate.ClusterAddress:
-			edits = append(edits, `s#gcomm://([^][:alnum:]_$,[]|$)#`+address+`\1#`)
-		case o.Variable == nodestate.BitnamiBootstrap:
-			edits = append(edits, `s/(GALERA_(CLUSTER_|FORCE_SAFETO)BOOTSTRAP)`+isYes+`/\1\3no/I`)
-		default: // MySQL knows the option only without a prefix, and ignores a loose one
-			skip := prose.Either(h.product == "mariadb", "--skip", "--loose-skip")
-			edits = append(edits, `s/--wsrep.new.cluster(=\w+)?/`+skip+`-wsrep-new-cluster/`)
-		}
-	}
-	return lists.Distinct(edits, func(edit string) string { return edit })
-}
-
-// On returns the action for a host whose start is known: a command, or else a task. hasSurvivors says that
-// other members serve, whose pods a new template would restart.
-func (r BootstrapRemoval) On(h *Host, hasSurvivors bool) Action {
-	own := lists.Where(h.Start.Bootstraps(), func(o nodestate.StartOption) bool { return o.Source != nodestate.FromFile })
-	change := prose.Join(lists.Map(own, BootstrapRemedy))
-	edits := lists.Map(r.edits(h), func(edit string) string { return "-e " + Quote(edit) })
-	compose := h.Start.Compose
-	switch {
-	case len(edits) == 0:
-	case h.Remote() && !hasSurvivors && !slices.ContainsFunc(own, isAddressVariable):
-		return h.changeStatefulSet(own, edits)
-	case h.isDefinedByCompose() && path.IsAbs(compose.Dir) && len(compose.Files) > 0:
-		return h.changeComposeFiles(change, edits)
-	}
-	return h.ChangeStart(change, "otherwise it bootstraps a second cluster")
-}
-
-func isAddressVariable(o nodestate.StartOption) bool { return o.Source == nodestate.FromUnset }
-
 // BootstrapRemedy returns the clause that says how to end a bootstrap at every start.
 func BootstrapRemedy(o nodestate.StartOption) string {
 	switch {
@@ -119,44 +61,6 @@ func (h *Host) ChangeStart(change, why string) Action {
 			Line("docker compose up --no-start --no-deps %s", h.Start.Compose.Service)
 	}
 	return Action{Op: Run, Host: h, Text: analyze.Task(printable(task)), Does: "change how the server starts", Why: why}
-}
-
-// changeComposeFiles edits the project's files, and creates the container again without starting it. "compose create" would
-// also replace the containers that it depends on, which may serve.
-func (h *Host) changeComposeFiles(change string, edits []string) Action {
-	c := h.Start.Compose
-	relative := func(file string) string { return strings.TrimPrefix(file, path.Clean(c.Dir)+"/") }
-	files := lists.Map(c.Files, relative)
-	up := shell.Cmd(Line("docker compose -p %s", h.Start.Project)).
-		With(lists.Map(files, func(file string) string { return Line("-f %s", file) })...).
-		With(lists.Map(c.EnvFiles, func(file string) string { return Line("--env-file %s", relative(file)) })...).
-		With(Line("up --no-start --no-deps --pull never %s", c.Service))
-	config := shell.Cmd("docker inspect -f '{{json .Config}}' " + onDocker.containers(h, "-aq"))
-	return Action{
-		Op: Run, Host: h, Dir: c.Dir, To: c.Files[0],
-		Code: shell.And(
-			shell.Cmd("sed -i"+dated+" -E").With(edits...).With(Words(files)),
-			up,
-			shell.Capture("config", config),
-			shell.Pipe(shell.Cmd(`! echo "$config"`), bootstrapSettings())),
-		Edits:   "in " + path.Base(c.Files[0]) + ", " + change,
-		Why:     "the command then creates the container again, with all changes of that file, and does not start it",
-		Failure: "this step failed. If no error is shown, the setting is in another file, such as .env. Change it there, and repeat this step",
-	}
-}
-
-// requireComposeFiles lets a script find out before its first step that changeComposeFiles would fail.
-func (h *Host) requireComposeFiles() (refusals []refusal) {
-	if !h.isDefinedByCompose() {
-		return nil
-	}
-	for _, file := range h.Start.Compose.Files {
-		refusals = append(refusals, refusal{
-			when:    shell.Cmd(Line("[ ! -f %s ]", file)),
-			message: "This container bootstraps at every start, and its Compose file is not on this host. Create it again without that setting, and collect again.",
-		})
-	}
-	return refusals
 }
 
 // changeStatefulSet edits the template of a set that has no pods.

@@ -42,7 +42,7 @@ func hostNameTest(own []*nodeState) (test Guard, refuses func(name string) bool)
 	return Guard{about: aboutNode, code: isNamed, refusal: notThisNode(own)}, func(name string) bool { return name != "" && !slices.Contains(names, name) }
 }
 
-func nodeNamed(nodes []*analyze.Node, name string) *analyze.Node {
+func serverNamed(nodes []*analyze.Node, name string) *analyze.Node {
 	return lists.First(nodes, func(n *analyze.Node) bool { return n.Name == name })
 }
 
@@ -50,7 +50,7 @@ func nodeNamed(nodes []*analyze.Node, name string) *analyze.Node {
 func WithHostNames(unchanged func(*Host) []Guard, nodes []*analyze.Node) func(*Host) []Guard {
 	return func(h *Host) []Guard {
 		guards := unchanged(h)
-		if name := hasHostName(nodeNamed(nodes, h.Node)); len(guards) > 0 && name.value != "" {
+		if name := hasHostName(serverNamed(nodes, h.Node)); len(guards) > 0 && name.value != "" {
 			return append(slices.Clip(guards), name)
 		}
 		return guards
@@ -96,7 +96,7 @@ func (a Action) stopsLocalServer() bool {
 // stopTest returns the tests of stops that are done together. They refuse the running servers that are not among them.
 func stopTest(stops []Action, nodes, running []*analyze.Node, identities func(*Host) []Guard) nodeTest {
 	stateOf := func(h *Host) *nodeState {
-		guards := []Guard{hasHostName(nodeNamed(nodes, h.Node))}
+		guards := []Guard{hasHostName(serverNamed(nodes, h.Node))}
 		if identities != nil {
 			guards = append(guards, lists.Where(identities(h), isIdentity)...)
 		}

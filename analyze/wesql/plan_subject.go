@@ -1,6 +1,7 @@
 package wesql
 
 import (
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 )
@@ -16,5 +17,6 @@ func (g *group) subject() plan.Subject {
 		return ok && d.KeepsAllOfBase()
 	}
 	members := names(lists.Where(g.nodes, g.canClaim))
-	return plan.Subject{Members: members, IsUndecided: !g.verdict.Decided, IsChosen: g.options.Choose != "", CanReplace: canReplace}
+	servers := lists.Map(g.servers(), func(m *model) *analyze.Node { return m.Node })
+	return plan.Subject{Members: members, Servers: servers, IsUndecided: !g.verdict.Decided, IsChosen: g.options.Choose != "", CanReplace: canReplace}
 }

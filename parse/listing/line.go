@@ -9,18 +9,14 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/lastwrite/lastwrite/internal/format/logline"
 	"github.com/lastwrite/lastwrite/internal/sieve"
 )
-
-// colours are what ls writes to make a terminal show colours.
-var colours = regexp.MustCompile(`\x1b\[[0-9;]*[A-Za-z]`)
 
 // clean takes off what surrounds a line: colours, the end of the line, the marks
 // of a quotation, and the branches of tree.
 func clean(s string) string {
-	if strings.IndexByte(s, 0x1b) >= 0 {
-		s = colours.ReplaceAllString(s, "")
-	}
+	s = logline.WithoutColours(s)
 	if !ascii(s) {
 		s = strings.ToValidUTF8(strings.ReplaceAll(s, "\u00a0", " "), "\uFFFD")
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/internal/format/logline"
 	"github.com/lastwrite/lastwrite/internal/sieve"
 	"github.com/lastwrite/lastwrite/parse/plain"
 )
@@ -67,9 +68,7 @@ func unfolded(text []byte) []byte {
 	if !bytes.Contains(text, []byte("\n")) {
 		text = bytes.ReplaceAll(text, []byte("\r"), []byte("\n"))
 	}
-	if bytes.IndexByte(text, 0x1b) >= 0 {
-		text = colours.ReplaceAll(text, nil)
-	}
+	text = logline.WithoutColours(text)
 	if bytes.Contains(text, coded) {
 		if decoded, err := io.ReadAll(quotedprintable.NewReader(bytes.NewReader(text))); err == nil {
 			text = decoded

@@ -43,7 +43,7 @@ observe_server() {
 		if is_managed && [ "$seen$(list_users)" = starting ]; then seen=down reason='the cluster manager has not started the server'; fi #[pacemaker]
 		return
 	fi
-	component='' member_state=''
+	component='' member_state='' addresses=''
 	while read -r variable value; do
 		case $variable in
 		wsrep_cluster_status) component=$value ;;
@@ -51,6 +51,7 @@ observe_server() {
 		wsrep_cluster_size) size=$value ;;
 		wsrep_cluster_state_uuid) history=$value ;;
 		wsrep_last_committed) position=$value ;;
+		wsrep_incoming_addresses) addresses=$value ;;
 		esac
 	done <<END
 $reply
@@ -61,6 +62,8 @@ END
 	fi
 	[ "$component" = Primary ] || return 0
 	seen=serving
+	# A node that has joined under the zero UUID reports the size 0 until the next change of the membership.
+	[ "$size" != 0 ] || size=$(say "$addresses" | tr , '\n' | grep -c .)
 	reason="$reason, cluster size $size, at $history:$position"
 	case $member_state in Synced | Donor*) ;; *) synced=no ;; esac
 }

@@ -91,6 +91,10 @@ type Draft struct {
 	Actions   []recovery.Action                     // Build adds the fixes that the strategy has not placed
 	Placement []recovery.Action                     // the same with the copies that repair writes
 	Guards    func(*recovery.Host) []recovery.Guard // hold while a host is as it was analyzed
+	// Identities is Guards for a draft that tests only the hosts of its stops.
+	Identities func(*recovery.Host) []recovery.Guard
+	servers    []*analyze.Node // of its Subject
+
 	Restore   *analyze.RestoreSummary
 	Manual    bool   // a script could not recognize its hosts
 	Delegated string // the title, if the plan of another cluster has the commands

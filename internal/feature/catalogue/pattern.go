@@ -1,9 +1,10 @@
 package catalogue
 
 import (
-	"regexp"
 	"strings"
 	"unicode"
+
+	"github.com/lastwrite/lastwrite/internal/format/logline"
 )
 
 // A pattern is a message in which an asterisk stands for any text.
@@ -90,8 +91,6 @@ func words(line string) []string {
 	return strings.FieldsFunc(line, func(r rune) bool { return !isWordRune(r) })
 }
 
-var ansiEscape = regexp.MustCompile(`\x1b\[[0-9;]*[A-Za-z]`)
-
 // normalize removes the differences between two copies of a message: case, quotes, colours and white space.
 func normalize(line string) string {
 	line = strings.Map(func(r rune) rune {
@@ -102,6 +101,6 @@ func normalize(line string) string {
 			return ' '
 		}
 		return unicode.ToLower(r)
-	}, ansiEscape.ReplaceAllString(line, ""))
+	}, logline.WithoutColours(line))
 	return strings.Join(strings.Fields(line), " ")
 }

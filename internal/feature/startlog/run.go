@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/internal/feature/catalogue"
+	"github.com/lastwrite/lastwrite/internal/format/logline"
 )
 
 // A State is the state of a server at the end of its log.
@@ -56,6 +57,7 @@ type Quote struct {
 
 // linePrefix is the time, host, program and level before a message.
 var linePrefix = regexp.MustCompile(`^\[\d\d\] [\d-]+ [\d:]+ |` +
+	`^mariadb [\d:.]+ ERROR ==> |` + // of Bitnami's entrypoint
 	`^.{0,140}?(?:\[(?:Note|Warning|ERROR|System)\](?: \[MY-\d+\] \[\w+\])? (?:WSREP: )?|(?:^|[^,] )msg=|\d\]:? )`)
 
 // sourceLocation is the file, function and line with which Galera begins some errors.
@@ -72,10 +74,11 @@ func withoutPrefix(line string) string {
 // Message returns the quote without its time and level, shortened in the middle to two lines of a screen.
 func (q *Quote) Message() string {
 	const longest = 130
-	text := sourceLocation.ReplaceAllString(withoutPrefix(q.Text), "")
-	text, _, _ = strings.Cut(text, ", socket stats:")             // of Galera: its numbers would displace the failure
-	text, _, _ = strings.Cut(text, " To force cluster bootstrap") // its advice splits a running cluster
-	text = strings.Replace(text, `" err="`, ": ", 1)              // of Incus and LXD
+	text := sourceLocation.ReplaceAllString(withoutPrefix(logline.WithoutColours(q.Text)), "") // older bundles have colours
+	text, _, _ = strings.Cut(text, ", socket stats:")                                          // of Galera: its numbers would displace the failure
+	text, _, _ = strings.Cut(text, " To force cluster bootstrap")                              // its advice splits a running cluster
+	text, _, _ = strings.Cut(text, " If you want to force")                                    // so does that of Bitnami's image
+	text = strings.Replace(text, `" err="`, ": ", 1)                                           // of Incus and LXD
 	text = strings.TrimSuffix(strings.ReplaceAll(strings.Trim(text, `"`), `\"`, `"`), `\n`)
 	words := strings.Fields(strings.ReplaceAll(text, `"`, "'"))
 	length := len(text)

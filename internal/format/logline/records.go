@@ -35,7 +35,7 @@ type recordReader struct {
 
 func (r *recordReader) Read(p []byte) (int, error) {
 	for len(r.pending) == 0 && r.err == nil {
-		r.pending = r.next()
+		r.pending = WithoutColours(r.next())
 	}
 	if len(r.pending) == 0 {
 		return 0, r.err

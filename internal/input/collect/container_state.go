@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/docs/messages"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 	"github.com/lastwrite/lastwrite/internal/feature/startlog"
+	"github.com/lastwrite/lastwrite/internal/format/logline"
 	"github.com/lastwrite/lastwrite/internal/input/containerstart"
 	"github.com/lastwrite/lastwrite/internal/input/hostfacts"
 )
@@ -88,5 +89,5 @@ func readLog(ctx context.Context, argv ...string) []byte {
 	if err != nil {
 		return nil
 	}
-	return log[max(0, len(log)-maxLog):]
+	return logline.WithoutColours(log[max(0, len(log)-maxLog):])
 }

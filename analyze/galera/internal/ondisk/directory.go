@@ -219,6 +219,7 @@ type ErrorLog struct {
 	Copied       time.Time      `json:",omitempty,omitzero"` // its last full state transfer
 	LastSST      *LogLine       `json:",omitempty"`          // the position that it received then
 	AbortedAhead *LogLine       `json:",omitempty"`          // its last abort with "Reversing history"; Seqno is its own
+	BeforeZero   *LogLine       `json:",omitempty"`          // the last write set that it received before it entered the zero UUID
 	Option       *RefusedOption `json:",omitempty"`          // of which the last start died
 	Failures     []FailedTransfer
 	Moments      []analyze.Moment // without the node

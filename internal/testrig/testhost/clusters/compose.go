@@ -26,7 +26,7 @@ type AddressList string
 const (
 	AllMembers AddressList = "all members"
 	OnlyFirst  AddressList = "only the first node"
-	// FirstAndWildcard is the form in "Setting up a multi-master cluster" of bitnami/containers bitnami/mariadb-galera/README.md.
+	// FirstAndWildcard is the form in "Add nodes to the cluster" of bitnami/containers bitnami/mariadb-galera/README.md.
 	FirstAndWildcard AddressList = "the first node and 0.0.0.0"
 )
 

@@ -1,0 +1,112 @@
+package galera
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/parse/galera"
+)
+
+// Containers start without recovering their position. If they restore their Primary Component after a crash, the cluster
+// keeps its rows, and counts from 0 under the zero UUID (measured with MariaDB 11.8).
+
+// unnamed reports whether the node served in a cluster that had restored itself
+// while nobody knew a position: its members count from zero, under the zero UUID.
+func (m *model) unnamed() bool {
+	e := m.Engine
+	countsFromZero := e.UUID.IsZero() && e.Seqno >= 0
+	if !e.Exact {
+		countsFromZero = m.restoredWithoutHistory()
+	}
+	return countsFromZero && m.View != nil && m.View.Complete || m.stoppedUnnamed()
+}
+
+// restoredWithoutHistory reports whether the provider's own files show a restored view under the zero UUID.
+// A schema change zeroes only grastate.dat, and leaves the UUID of the gcache (measured with MariaDB 11.8).
+func (m *model) restoredWithoutHistory() bool {
+	if m.State == nil || m.Cache == nil || m.View == nil {
+		return false
+	}
+	return m.View.Bootstrap && m.State.UUID.IsZero() && m.Cache.UUID.IsZero()
+}
+
+// stoppedUnnamed reports whether a node has tables of applications, and was stopped under
+// the zero UUID. No saved view links it to other nodes then.
+func (m *model) stoppedUnnamed() bool {
+	e := m.Engine
+	withoutHistory := e.Exact && e.UUID.IsZero() && m.State != nil && m.State.UUID.IsZero()
+	served := e.Seqno >= 0 || e.Clean && m.Log.Unfinished == nil
+	return withoutHistory && served && m.View == nil && m.hasUserTables()
+}
+
+// historyKey tells the histories under the zero UUID apart. It is the same for the members of one saved view. Without
+// a view it differs between nodes, because nothing proves that they have the same data.
+//
+// No file has this key, so reports show historyName instead. Only a plan that bootstraps the node makes it the new cluster UUID.
+func (m *model) historyKey() (u galera.UUID) {
+	origin := fmt.Sprintf("%s %d", m.name(), m.Engine.End)
+	if !m.stoppedUnnamed() {
+		origin = m.View.Representative.String()
+	}
+
+	sum := sha256.Sum256([]byte(origin))
+	copy(u[:], sum[:])
+	u[6], u[8] = u[6]&0x0f|0x80, u[8]&0x3f|0x80 // version 8 of RFC 9562, which has no timestamp
+	return u
+}
+
+// historyName returns the UUID of the node's history as its files have it.
+func (m *model) historyName() galera.UUID {
+	if m.Engine != nil && m.unnamed() {
+		return galera.UUID{}
+	}
+	return m.UUID
+}
+
+// continues reports whether the node runs, or ran, under the zero UUID on data that includes all writes of a stopped node.
+func (m *model) continues(stopped *model) bool {
+	if m.Engine == nil || stopped.Engine == nil || !m.unnamed() || m.UUID == stopped.UUID || stopped.isUp() || !stopped.Condition.usable() {
+		return false
+	}
+	if stopped.unnamed() { // a clean stop leaves no view, so it counts only next to a cluster that still serves
+		return m.hasOutlived(stopped) || m.isPrimary() && stopped.hasLeftOthers()
+	}
+	if m.Log.BeforeZero == nil {
+		return m.hasOutlived(stopped)
+	}
+	return m.hasReceivedAllOf(stopped) && (m.hasOutlived(stopped) || stopped.hasLeftOthers())
+}
+
+// hasOutlived reports whether the node was in the last Primary Component of another one, and is in a later one without it.
+// A server that restores its view keeps its ID, apart from the count of its starts.
+func (m *model) hasOutlived(other *model) bool {
+	if m.savedProcesses() == nil || other.savedProcesses() == nil || m.View.Seq <= other.View.Seq {
+		return false
+	}
+	return slices.ContainsFunc(other.savedProcesses(), m.View.MyUUID.SameProcess) && !slices.ContainsFunc(m.savedProcesses(), other.View.MyUUID.SameProcess)
+}
+
+// hasReceivedAllOf reports whether the log shows that the node entered the zero UUID at or after the position of another one.
+func (m *model) hasReceivedAllOf(other *model) bool {
+	last := m.Log.BeforeZero
+	return last != nil && last.UUID == other.UUID && other.Span.Ceiling.AtMost(uint64(last.Seqno))
+}
+
+// continuation returns the premise of continues.
+func (m *model) continuation(stopped *model) analyze.Premise {
+	claim := analyze.InHistory.Of(stopped.name())
+	if m.hasReceivedAllOf(stopped) {
+		last := m.Log.BeforeZero
+		text := fmt.Sprintf("%s continued the history of %s from seqno %d under the zero UUID", m.name(), stopped.name(), last.Seqno)
+		return claim.Shown(text, append(m.at(last.Span, last.Quote), stopped.positionEvidence()...))
+	}
+	return claim.Standing(fmt.Sprintf("%s went on under the zero UUID after %s had left it", m.name(), stopped.name()), stopped.stateEvidence()...)
+}
+
+// withoutContinued returns the nodes whose history no other of them continues.
+func withoutContinued(nodes []*model) []*model {
+	return lists.Where(nodes, func(m *model) bool { return !slices.ContainsFunc(nodes, func(o *model) bool { return o.continues(m) }) })
+}

@@ -1,0 +1,210 @@
+package recovery
+
+import (
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/internal/shell"
+)
+
+// A BootstrapRemoval brings the definitions of a project to the target state: every member lists all members, and none bootstraps.
+type BootstrapRemoval struct {
+	Options []nodestate.StartOption // of all members, that differ from the target state
+	Members []string                // nil if they are not known
+}
+
+func (r BootstrapRemoval) address() string {
+	return nodestate.EmptyAddress + strings.Join(r.Members, ",")
+}
+
+func isAddress(o nodestate.StartOption) bool         { return o.Name == nodestate.ClusterAddress }
+func isAddressVariable(o nodestate.StartOption) bool { return o.Source == nodestate.FromUnset }
+func isInFile(o nodestate.StartOption) bool          { return o.Source == nodestate.FromFile }
+
+// plainMembers matches a list of members that needs no quoting in YAML, JSON or the replacement of sed.
+var plainMembers = regexp.MustCompile(`^[\w.:,\[\]-]*$`)
+
+// addressRewrite returns the command of sed -E that replaces the members' addresses by the complete one, "" if there is none.
+// Other addresses stay: they may be those of another cluster.
+func (r BootstrapRemoval) addressRewrite() string {
+	members := strings.Join(r.Members, ",")
+	var old []string
+	for _, o := range lists.Where(r.Options, isAddress) {
+		list, _, _ := strings.Cut(strings.TrimPrefix(o.Value, nodestate.EmptyAddress), "?")
+		old = append(old, list)
+	}
+	if members == "" || !plainMembers.MatchString(members+strings.Join(old, "")) {
+		return ""
+	}
+
+	slices.Sort(old)
+	alternatives := lists.Map(slices.Compact(old), func(list string) string { return regexp.QuoteMeta(nodestate.EmptyAddress + list) })
+	return `s#(` + strings.Join(alternatives, "|") + `)([^][:alnum:]_$,.:[-]|$)#` + r.address() + `\2#`
+}
+
+// rewrite returns the options of sed -E that turn any definition of the project into the target state, nil if a person has to do that.
+// It replaces words by words, which is valid in every notation of YAML and JSON, and changes nothing the second time.
+func (r BootstrapRemoval) rewrite(h *Host) []string {
+	const isYes = `([=:] *.?)(yes|true|1)\b`
+	options := slices.DeleteFunc(slices.Clone(r.Options), isInFile)
+	has := func(like func(nodestate.StartOption) bool) bool { return slices.ContainsFunc(options, like) }
+	hasVariable := has(func(o nodestate.StartOption) bool { return o.Variable == nodestate.BitnamiBootstrap })
+	isInProviderOptions := has(func(o nodestate.StartOption) bool { return o.Name == nodestate.ProviderOptions })
+	if isInProviderOptions || has(isAddress) && r.addressRewrite() == "" || has(isAddressVariable) && !hasVariable {
+		return nil
+	}
+
+	skip := prose.Either(h.product == "mariadb", "--skip", "--loose-skip") // MySQL knows the option only without a prefix, and ignores a loose one
+	commands := []string{
+		prose.If(has(isAddress), "%s", r.addressRewrite()),
+		prose.If(has(isAddressVariable), "%s", `s#_CLUSTER_BOOTSTRAP`+isYes+`#_CLUSTER_ADDRESS\1`+r.address()+`#I`), // it takes the place of the other
+		prose.If(hasVariable, "%s", `s/(GALERA_(CLUSTER_|FORCE_SAFETO)BOOTSTRAP)`+isYes+`/\1\3no/I`),
+		`s/--wsrep.new.cluster(=\w+)?/` + skip + `-wsrep-new-cluster/`,
+	}
+	return lists.Map(lists.Where(commands, func(c string) bool { return c != "" }), func(c string) string { return "-e " + Quote(c) })
+}
+
+// ownOptions returns the settings of the host's container that differ from the target state.
+func (r BootstrapRemoval) ownOptions(h *Host) []nodestate.StartOption {
+	own := h.Start.Bootstraps()
+	if address := h.Start.Option(nodestate.ClusterAddress); slices.Contains(r.Options, address) && !slices.Contains(own, address) {
+		own = append(own, address)
+	}
+	return own
+}
+
+// On returns the change of the definition of a host whose start is known: a command, or else a task. hasSurvivors says that
+// other members serve, whose pods a new template would restart.
+func (r BootstrapRemoval) On(h *Host, hasSurvivors bool) Action {
+	own := slices.DeleteFunc(r.ownOptions(h), isInFile)
+	rewrite := r.rewrite(h)
+	switch compose := h.Start.Compose; {
+	case rewrite == nil:
+	case h.Remote() && !hasSurvivors && !slices.ContainsFunc(own, isAddressVariable):
+		return h.changeStatefulSet(own, rewrite)
+	case h.isDefinedByCompose() && path.IsAbs(compose.Dir) && len(compose.Files) > 0:
+		return r.changeComposeFiles(h, own, rewrite)
+	}
+	return h.ChangeStart(prose.Join(lists.Map(own, BootstrapRemedy)), targetReason(own))
+}
+
+func targetReason(own []nodestate.StartOption) string {
+	joinsOthers := func(o nodestate.StartOption) bool { return isAddress(o) && o.Value != nodestate.EmptyAddress }
+	if len(own) == 1 && joinsOthers(own[0]) {
+		return "otherwise it aborts while the containers that it names are stopped"
+	}
+	return "otherwise it bootstraps a second cluster"
+}
+
+// InMountedFile returns the change of an address in an option file. Several containers may mount one file, so the command can be repeated.
+func (r BootstrapRemoval) InMountedFile(h *Host, address nodestate.StartOption) Action {
+	why := targetReason([]nodestate.StartOption{address})
+	rewrite := r.addressRewrite()
+	if rewrite == "" || address.HostFile == "" || h.Remote() {
+		change := prose.Either(len(r.Members) > 0, "set "+address.Name+" = "+r.address(), BootstrapRemedy(address))
+		return h.ChangeStart(change+" ("+prose.Either(address.ConfigMap != "", address.ConfigMap, address.Place())+")", why)
+	}
+
+	file := Quote("./" + path.Base(address.HostFile))
+	hasAddress := shell.Cmd(Line("grep -qE %s", `^[^#;]*`+regexp.QuoteMeta(r.address())), file)
+	return Action{
+		Op: Run, Host: h, Dir: path.Dir(address.HostFile), To: address.HostFile,
+		Code:  shell.And(shell.Or(hasAddress, shell.Cmd("sed -i"+dated+" -E", Quote(rewrite), file)), hasAddress),
+		Edits: "in " + path.Base(address.HostFile) + ", " + BootstrapRemedy(address), Why: why,
+		Failure: "this step failed. Set " + address.Name + " = " + r.address() + " in that file, and repeat this step",
+	}
+}
+
+// compose returns the command of Compose for the project of the host's container. It runs in the project's directory.
+func (h *Host) compose() (command shell.Code, files []string) {
+	c := h.Start.Compose
+	relative := func(file string) string { return strings.TrimPrefix(file, path.Clean(c.Dir)+"/") }
+	files = lists.Map(c.Files, relative)
+	return shell.Cmd(Line("docker compose -p %s", h.Start.Project)).
+		With(lists.Map(files, func(file string) string { return Line("-f %s", file) })...).
+		With(lists.Map(c.EnvFiles, func(file string) string { return Line("--env-file %s", relative(file)) })...), files
+}
+
+// unsetVariables prints the warnings of Compose about variables that it would leave empty, and fails if there are none
+// (compose-spec/compose-go template/template.go).
+func unsetVariables(compose shell.Code) shell.Code {
+	return shell.Pipe(compose.With("config -q 2>&1"), shell.Cmd("grep 'variable is not set'"))
+}
+
+const exportVariables = "Export the variables with which the stack was started, also the empty ones, in this shell of root."
+
+// describeService defines the function that prints what must stay the same in the container of a service, one setting on each line.
+func describeService(service string) shell.Code {
+	template := shell.Cmd("t='image={{.Image}}{{println}}user={{.Config.User}}{{println}}command={{.Path}}'")
+	arguments := shell.Cmd(`t="$t{{range .Args}} {{.}}{{end}}{{println}}{{range .Config.Env}}{{println .}}{{end}}"`)
+	mounts := shell.Cmd(`t="$t{{range .Mounts}}mount={{.Source}}:{{println .Destination}}{{end}}"`)
+	withoutTarget := shell.Cmd("sed -E", `-e '/^MARIADB_GALERA_\w*(BOOTSTRAP|CLUSTER_ADDRESS)=/d'`, `-e 's/ ?--[a-z-]*wsrep.(new.cluster|cluster.address)[^ ]*| gcomm:[^ ]*//g'`)
+	inspect := shell.Pipe(shell.Cmd(Line("compose ps -aq %s", service)), shell.Cmd(`xargs -r docker inspect -f "$t"`), withoutTarget, shell.Cmd("sort"))
+	return shell.Group(shell.Seq(template, arguments, mounts, inspect)).Between("describe() ", "")
+}
+
+// changeComposeFiles edits the project's files, and creates the container again without starting it. "compose create" would
+// also replace the containers that it depends on, which may serve.
+func (r BootstrapRemoval) changeComposeFiles(h *Host, own []nodestate.StartOption, rewrite []string) Action {
+	c := h.Start.Compose
+	compose, files := h.compose()
+	require := func(test shell.Code, message string) shell.Code {
+		return shell.Or(test, shell.Group(shell.Seq(printing("echo", "STOP: "+message), shell.Cmd("exit 1"))))
+	}
+
+	// The digest outlasts a failed attempt, so that the next one compares with the original container too.
+	record := ".lastwrite-" + notInNames.ReplaceAllString(c.Service, "-")
+	remember := shell.Or(shell.Cmd("[ -s "+record+" ]"), shell.Cmd(`[ -z "$old" ]`), shell.Cmd(`echo "$old" | sha256sum >`+record))
+	listChanges := shell.Cmd(`{ echo "$old" | grep -vxF "$new" | grep -oE '^\w+='; false; }`) // values may be secrets
+	isUnchanged := shell.Or(shell.Cmd("[ ! -s "+record+" ]"), shell.Cmd(`echo "$new" | sha256sum | cmp -s - `+record), listChanges)
+
+	isTarget := shell.Pipe(shell.Cmd(`! echo "$config"`), bootstrapSettings())
+	if slices.ContainsFunc(own, isAddress) {
+		isTarget = shell.And(isTarget, shell.Cmd(`echo "$config" | `+Line("grep -qF %s", r.address())))
+	}
+
+	change := prose.Join(lists.Map(own, BootstrapRemedy))
+	return Action{
+		Op: Run, Host: h, Dir: c.Dir, To: c.Files[0],
+		Code: shell.And(
+			shell.Group(compose.With(`"$@"`)).Between("compose() ", ""),
+			describeService(c.Service),
+			require(unsetVariables(shell.Cmd("compose")).Between("! ", ""), "nothing was changed. "+exportVariables),
+			shell.Cmd("old=$(describe)"),
+			remember,
+			shell.Cmd("sed -i"+dated+record+" -E").With(rewrite...).With(Words(files)),
+			shell.Cmd(Line("compose up --no-start --no-deps --pull never %s", c.Service)),
+			shell.Cmd("new=$(describe)"),
+			require(isUnchanged, "more has changed in the container than its cluster settings. Do not start it. "+
+				"Undo that change, and repeat this step. To accept it, delete "+record+" first."),
+			shell.Cmd("rm -f "+record),
+			shell.Capture("config", shell.Cmd("docker inspect -f '{{json .Config}}' "+onDocker.containers(h, "-aq"))),
+			require(isTarget, "the setting is in another file, such as .env. Change it there, and repeat this step."+
+				prose.If(slices.ContainsFunc(own, isAddress), " The address must be %s", r.address()))),
+		Edits:   "in " + path.Base(c.Files[0]) + ", " + change,
+		Why:     "the command then creates the container again without starting it, and checks that nothing else in it has changed",
+		Failure: "this step failed. Fix the error above, and repeat this step",
+	}
+}
+
+// requireComposeFiles lets a script find out before its first step that changeComposeFiles would fail.
+func (h *Host) requireComposeFiles() (refusals []refusal) {
+	if !h.isDefinedByCompose() || len(h.Start.Compose.Files) == 0 {
+		return nil
+	}
+
+	for _, file := range h.Start.Compose.Files {
+		refusals = append(refusals, refusal{
+			when:    shell.Cmd(Line("[ ! -f %s ]", file)),
+			message: "This container bootstraps at every start, and its Compose file is not on this host. Create it again without that setting, and collect again.",
+		})
+	}
+	compose, _ := h.compose()
+	inProject := shell.And(shell.Cmd(Line("cd %s", h.Start.Compose.Dir)), unsetVariables(compose))
+	return append(refusals, refusal{when: shell.Subshell(inProject), message: exportVariables})
+}
