@@ -151,3 +151,37 @@ func TestJoinerOfAServingClusterLosesItsBootstrapFirst(t *testing.T) {
 	assert.Equal(t, 1, indexOfCommand(p, "compose.yaml"))
 	assert.Equal(t, indexOfCommand(p, "docker start")+1, indexOfCommand(p, "docker logs"))
 }
+
+func TestEveryMemberListsAllMembers(t *testing.T) {
+	const complete = "gcomm://n1,n2,n3"
+	for address, want := range map[string]string{ // of n2 and n3; "" if it stays
+		"gcomm://n1": complete, "gcomm://n1:4567,0.0.0.0:4567": complete, "gcomm://n1,n2": complete, "gcomm://alias-n1": "gcomm://alias-n1,alias-n2,alias-n3",
+		complete: "", "gcomm://n3:4567,n2,n1": "", "gcomm://tasks.db": "", "gcomm://10.0.0.1": "",
+	} {
+		nodes := crashedTogether(t)
+		for _, n := range nodes {
+			n.with(inProject("shop", joinerOptions[0], argument(nodestate.ClusterAddress, address), argument("wsrep_node_address", "alias-"+n.name())))
+		}
+		c := judged(t, analyze.Options{}, nodes...)[0]
+		p := c.Plans[0]
+
+		assert.Equal(t, want != "", slices.Contains(findingIDs(c, "n3"), "LWG188"), address)
+		for _, n := range nodes {
+			at := indexOfCommand(p, "--pull never "+n.name())
+			if assert.Equal(t, want != "", at >= 0, address) && want != "" {
+				assert.Contains(t, p.Commands[at].Run, "#"+want+`\2#`)
+				assert.Less(t, at, indexOfCommand(p, "docker start"))
+			}
+		}
+	}
+}
+
+func TestAServingStackKeepsItsAddresses(t *testing.T) {
+	nodes := servingTogether(t)
+	for _, n := range nodes {
+		n.with(inProject("shop", joinerOptions[0], argument(nodestate.ClusterAddress, "gcomm://n1")))
+	}
+	p := judged(t, analyze.Options{}, nodes...)[0].Plans[0]
+	assert.Equal(t, analyze.Fine, p.Kind)
+	assert.Empty(t, p.Commands)
+}

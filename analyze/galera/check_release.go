@@ -2,6 +2,7 @@ package galera
 
 import (
 	"path"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -12,7 +13,7 @@ import (
 )
 
 // checkRelease reports a server that does not apply the redo log of the release that crashed.
-func checkRelease(_ *comparison, m *model) (found check.Problems) {
+func checkRelease(g *comparison, m *model) (found check.Problems) {
 	why := m.outdated()
 	if why == "" {
 		return found
@@ -31,6 +32,9 @@ func checkRelease(_ *comparison, m *model) (found check.Problems) {
 		Refuses(why).FixedBy(m.carriedOut(m.host())...).
 		Warns("Only %s %s can apply the redo log of %s. Switch its image back to that release, start and stop it once, and only then return to the "+
 			"newer image.", maker, was.Short(), m.name()))
+	if slices.ContainsFunc(g.nodes, func(o *model) bool { return o.isPrimary() && o.UUID == m.UUID }) { // an SST needs no second release
+		found[0] = found[0].With(check.NeedsResync)
+	}
 	return found
 }
 

@@ -29,7 +29,7 @@ func checkStartupFiles(_ *comparison, m *model) (found check.Problems) {
 		if o.Without == nil {
 			p = p.With(check.BlocksStart | check.NeedsResync)
 		} else {
-			p = p.FixedBy(m.quarantine(o)...)
+			p = p.FixedBy(m.quarantine(o)...).With(check.Demoted) // an equal node without this repair is the better donor
 		}
 		if o.OfBinlog() && !m.Span.Exact() {
 			p = p.With(inexactPosition).LossUnknown("the missing binary log determines whether the last transactions were committed")

@@ -30,6 +30,9 @@ func (g *group) lacks(m *model) string {
 	if w != nil && g.missesWritesOf(m, w) {
 		return "missing the unreplicated writes of " + w.name()
 	}
+	if w != nil && w.continues(m) {
+		return "left before " + w.name()
+	}
 	if w == nil || m.UUID != w.UUID || g.conflict(m, w) || g.missesWritesOf(w, m) {
 		return ""
 	}

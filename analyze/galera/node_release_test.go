@@ -86,3 +86,14 @@ func TestLabels(t *testing.T) {
 	renew.Host = m.host()
 	assert.NotContains(t, recovery.Commands([]recovery.Action{renew})[0].Run, "restorecon")
 }
+
+func TestAServingPeerSavesTheStartOfAnOldRelease(t *testing.T) {
+	nodes := crashedTogether(t)
+	nodes[0].with(running(analyze.StateServing))
+	nodes[2].Engine.Version, nodes[2].Log.Version = "MariaDB 10.5.23", "11.8.9-MariaDB"
+
+	c := judged(t, analyze.Options{}, nodes...)[0]
+	assert.Contains(t, findingIDs(c, "n3"), "LWG055")
+	assert.Equal(t, analyze.FateEmptied, c.Plans[0].FateOf("n3"))
+	assert.Equal(t, -1, indexOfCommand(c.Plans[0], "10.5"))
+}

@@ -71,8 +71,8 @@ func (m *model) continues(stopped *model) bool {
 	if m.Engine == nil || stopped.Engine == nil || !m.unnamed() || m.UUID == stopped.UUID || stopped.isUp() || !stopped.Condition.usable() {
 		return false
 	}
-	if stopped.unnamed() { // a clean stop leaves no view, so it counts only next to a cluster that still serves
-		return m.hasOutlived(stopped) || m.isPrimary() && stopped.hasLeftOthers()
+	if stopped.unnamed() {
+		return m.hasOutlived(stopped) || stopped.hasLeftOthers() && (m.isPrimary() || m.hasLeftAfter(stopped))
 	}
 	if m.Log.BeforeZero == nil {
 		return m.hasOutlived(stopped)
@@ -87,6 +87,12 @@ func (m *model) hasOutlived(other *model) bool {
 		return false
 	}
 	return slices.ContainsFunc(other.savedProcesses(), m.View.MyUUID.SameProcess) && !slices.ContainsFunc(m.savedProcesses(), other.View.MyUUID.SameProcess)
+}
+
+// hasLeftAfter reports whether the node was the last to leave a cluster under the zero UUID. The seqnos alone do not
+// tell: each restoration counts from 0 again.
+func (m *model) hasLeftAfter(other *model) bool {
+	return m.clean() && m.saysLast() && m.Span.Floor.Covers(other.Span.Ceiling)
 }
 
 // hasReceivedAllOf reports whether the log shows that the node entered the zero UUID at or after the position of another one.

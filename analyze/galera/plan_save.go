@@ -10,7 +10,7 @@ import (
 // uncountedWrites returns what the cache of a discarded node may hold and no loss counts, so that
 // the plan names the command that saves it.
 func uncountedWrites(g *group, m, base *model) []analyze.Loss {
-	if !m.cacheFits() || !m.Condition.usable() && compareUnusable(g, m, base).Relation == plan.Contained {
+	if !m.cacheFits() || base.continues(m) || !m.Condition.usable() && compareUnusable(g, m, base).Relation == plan.Contained {
 		return nil
 	}
 	switch end := m.Cache.Received(); {

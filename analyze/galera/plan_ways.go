@@ -137,7 +137,7 @@ func (g *group) bases() []*model {
 	slices.SortStableFunc(list, func(a, b *model) int {
 		return cmp.Or(cmp.Compare(rank.Int(a != w), rank.Int(b != w)), -g.furthest(a, b), g.prefer(a, b))
 	})
-	return slices.DeleteFunc(list, func(m *model) bool { return m.UUID != w.UUID })
+	return slices.DeleteFunc(list, func(m *model) bool { return m.UUID != w.UUID && !w.continues(m) })
 }
 
 // headPlans returns a plan for each node that may be the newest of its branch.

@@ -114,6 +114,7 @@ type Action struct {
 	isReadLater bool // SetAside: a later action reads the renamed file
 	endsReplay  bool // Run: as in analyze.Work
 	usesHelper  bool // Run: it calls in_volume
+	recreates   bool // Run: it replaces the container, and would stop its server
 
 	restore   *analyze.RestoreWork // Run: its part in the restore of a backup
 	hasMarker bool                 // Renew: a guard tells whether it has run, so a new attempt may repeat it on an empty directory

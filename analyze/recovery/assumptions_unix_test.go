@@ -94,7 +94,7 @@ func TestASingleServerThatHasRunIsNotReplaced(t *testing.T) {
 
 // TestAStartTestsWhatTheEarlierStepsHaveLeft: a bootstrap needs its own node and its edit, and an emptied node its emptying.
 func TestAStartTestsWhatTheEarlierStepsHaveLeft(t *testing.T) {
-	h := newMockHost(t, map[string]string{"systemctl": "", "galera_new_cluster": "touch started"})
+	h := newMockHost(t, map[string]string{"systemctl": "echo ActiveState=inactive", "galera_new_cluster": "touch started"})
 	state, view := filepath.Join(h.dir, "state"), filepath.Join(h.dir, "view")
 	base, joiner := recovery.NewHost("db1", "mariadb", "db1", "", ""), recovery.NewHost("db2", "mariadb", "db2", "", "")
 	base.Data, joiner.Data = h.dir, h.dir

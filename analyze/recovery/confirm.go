@@ -80,9 +80,16 @@ func withConfirmation(cluster *analyze.Cluster, commands []analyze.Command, base
 	return append(slices.Clip(commands), withCode(check, code))
 }
 
+// countsFromZero reports whether a node is under the zero UUID, where seqno 0 does not mean that it is empty.
+func countsFromZero(n *analyze.Node) bool { return isZeroUUID(n.Position.History) }
+
+func isZeroUUID(history string) bool {
+	return strings.Contains(history, "-") && strings.Trim(history, "0-") == ""
+}
+
 func joinsUnderZeroUUID(commands []analyze.Command, base analyze.Position) bool {
 	forms := func(c analyze.Command) bool { return c.Work != nil && c.Work.Server == analyze.Forms }
-	return base.History != "" && strings.Trim(base.History, "0-") == "" && !slices.ContainsFunc(commands, forms)
+	return isZeroUUID(base.History) && !slices.ContainsFunc(commands, forms)
 }
 
 // isComposeStack reports whether Compose starts several members. After a clean stop they wait for a bootstrap, which none of them does.

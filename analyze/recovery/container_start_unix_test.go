@@ -3,70 +3,16 @@
 package recovery_test
 
 import (
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 )
 
 const dockerVolume = "/var/lib/docker/volumes/db1/_data"
-
-var (
-	newClusterArgument = nodestate.StartOption{Name: nodestate.NewCluster, Value: "1", Source: nodestate.FromArgument}
-	bitnamiVariable    = nodestate.StartOption{Name: nodestate.NewCluster, Value: "1", Source: nodestate.FromVariable, Variable: nodestate.BitnamiBootstrap}
-	emptyAddress       = nodestate.StartOption{Name: nodestate.ClusterAddress, Value: "gcomm://", Source: nodestate.FromArgument}
-	missingAddress     = nodestate.StartOption{Name: nodestate.ClusterAddress, Value: "gcomm://", Source: nodestate.FromUnset, Variable: nodestate.BitnamiAddress}
-)
-
-// removal returns the command that ends the bootstraps of a Compose service whose file is in dir.
-func removal(dir string, members []string, options ...nodestate.StartOption) string {
-	h := recovery.NewHost("db1", "mariadb", dockerVolume, "", "")
-	h.Start = &nodestate.ContainerStart{
-		Project: "shop", Options: options, Compose: &nodestate.Compose{Service: "db1", Dir: dir, Files: []string{filepath.Join(dir, "compose.yaml")}},
-	}
-	return recovery.Commands([]recovery.Action{recovery.BootstrapRemoval{Options: options, Members: members}.On(h, false)})[0].Run
-}
-
-func TestComposeFileLosesItsBootstrap(t *testing.T) {
-	fixtures.FullTier(t) // it needs the sed of Linux
-	const variable = nodestate.BitnamiBootstrap
-	for _, test := range []struct {
-		options      []nodestate.StartOption
-		before, want string
-	}{
-		{[]nodestate.StartOption{newClusterArgument}, `command: ["--wsrep_new_cluster=ON"]`, `command: ["--skip-wsrep-new-cluster"]`},
-		{[]nodestate.StartOption{emptyAddress}, "a: gcomm:// --b\r\nb: 'gcomm://'\nc: gcomm://[::1],d\nd: gcomm://${D}\ne: gcomm://",
-			"a: gcomm://a,b --b\r\nb: 'gcomm://a,b'\nc: gcomm://[::1],d\nd: gcomm://${D}\ne: gcomm://a,b"},
-		{[]nodestate.StartOption{bitnamiVariable}, "- " + variable + "=yes\n" + nodestate.BitnamiForce + `: "True"`, "- " + variable + "=no\n" + nodestate.BitnamiForce + `: "no"`},
-		{[]nodestate.StartOption{bitnamiVariable, missingAddress}, variable + ": 'yes'", nodestate.BitnamiAddress + ": 'gcomm://a,b'"},
-	} {
-		h := newMockHost(t, map[string]string{"docker": ""})
-		require.NoError(t, os.WriteFile(filepath.Join(h.dir, "compose.yaml"), []byte(test.before+"\n"), 0o600))
-		h.must(removal(h.dir, []string{"a", "b"}, test.options...))
-		assert.Equal(t, test.want+"\n", h.read("compose.yaml"))
-		assert.Contains(t, h.read("calls"), "docker compose -p shop -f compose.yaml up --no-start --no-deps --pull never db1\n")
-	}
-}
-
-func TestSettingOutsideTheComposeFile(t *testing.T) {
-	h := newMockHost(t, map[string]string{"sed": "", "docker": `echo '{"Env":["` + nodestate.BitnamiBootstrap + `=yes"]}'`})
-	out, ok := h.run(removal(h.dir, nil, bitnamiVariable))
-	assert.False(t, ok)
-	assert.Contains(t, out, ".env")
-}
-
-func TestRemovalWithoutUsableMembersIsATask(t *testing.T) {
-	for _, members := range [][]string{nil, {"a#;e id"}} {
-		assert.True(t, strings.HasPrefix(removal("/srv", members, emptyAddress), "# "), members)
-	}
-}
 
 func TestJoinerWithBitnamisVariableIsRefused(t *testing.T) {
 	for env, joins := range map[string]bool{

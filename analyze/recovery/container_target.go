@@ -136,7 +136,7 @@ func unsetVariables(compose shell.Code) shell.Code {
 	return shell.Pipe(compose.With("config -q 2>&1"), shell.Cmd("grep 'variable is not set'"))
 }
 
-const exportVariables = "Export the variables with which the stack was started, also the empty ones, in this shell of root."
+const exportVariables = "Export the variables with which the stack was started. Empty ones count too."
 
 // describeService defines the function that prints what must stay the same in the container of a service, one setting on each line.
 func describeService(service string) shell.Code {
@@ -153,9 +153,7 @@ func describeService(service string) shell.Code {
 func (r BootstrapRemoval) changeComposeFiles(h *Host, own []nodestate.StartOption, rewrite []string) Action {
 	c := h.Start.Compose
 	compose, files := h.compose()
-	require := func(test shell.Code, message string) shell.Code {
-		return shell.Or(test, shell.Group(shell.Seq(printing("echo", "STOP: "+message), shell.Cmd("exit 1"))))
-	}
+	require := func(test shell.Code, message string) shell.Code { return shell.Or(test, printing("refuse", message)) }
 
 	// The digest outlasts a failed attempt, so that the next one compares with the original container too.
 	record := ".lastwrite-" + notInNames.ReplaceAllString(c.Service, "-")
@@ -170,8 +168,9 @@ func (r BootstrapRemoval) changeComposeFiles(h *Host, own []nodestate.StartOptio
 
 	change := prose.Join(lists.Map(own, BootstrapRemedy))
 	return Action{
-		Op: Run, Host: h, Dir: c.Dir, To: c.Files[0],
+		Op: Run, Host: h, Dir: c.Dir, To: c.Files[0], recreates: true,
 		Code: shell.And(
+			shell.Cmd(`refuse() { echo "STOP: $*"; exit 1; }`),
 			shell.Group(compose.With(`"$@"`)).Between("compose() ", ""),
 			describeService(c.Service),
 			require(unsetVariables(shell.Cmd("compose")).Between("! ", ""), "nothing was changed. "+exportVariables),
@@ -180,7 +179,7 @@ func (r BootstrapRemoval) changeComposeFiles(h *Host, own []nodestate.StartOptio
 			shell.Cmd("sed -i"+dated+record+" -E").With(rewrite...).With(Words(files)),
 			shell.Cmd(Line("compose up --no-start --no-deps --pull never %s", c.Service)),
 			shell.Cmd("new=$(describe)"),
-			require(isUnchanged, "more has changed in the container than its cluster settings. Do not start it. "+
+			require(isUnchanged, "more has changed in the container than its cluster settings: do not start it. "+
 				"Undo that change, and repeat this step. To accept it, delete "+record+" first."),
 			shell.Cmd("rm -f "+record),
 			shell.Capture("config", shell.Cmd("docker inspect -f '{{json .Config}}' "+onDocker.containers(h, "-aq"))),

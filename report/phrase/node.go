@@ -144,6 +144,8 @@ func leads(a *analyze.Answer, n string) bool {
 	return last >= 0 && a.Now[last].Node == n && slices.ContainsFunc(a.Then, func(c analyze.Command) bool { return c.Node != n })
 }
 
+const zeroUUID = "00000000-0000-0000-0000-000000000000"
+
 // data says how much of the cluster's data n has.
 func data(c *analyze.Cluster, n *analyze.Node) string {
 	v := &c.Verdict
@@ -183,6 +185,8 @@ func data(c *analyze.Cluster, n *analyze.Node) string {
 	switch {
 	case best == nil:
 		return ""
+	case best.Position.History == zeroUUID && n.Lacks != "": // its seqnos began again, on the same data
+		return n.Lacks
 	case best.Position.History != n.Position.History && best.Position.History != "" && n.Position.History != "":
 		return prose.Either(n.Position.Term < best.Position.Term, "last entries are from an older term", "different history")
 	case n.Lacks != "":

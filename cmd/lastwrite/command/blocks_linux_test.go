@@ -83,9 +83,10 @@ type pasteShell struct{ program, path string }
 // hostStubs stand for the programs that need users, services and a cluster. The file started counts as a change of the host.
 var hostStubs = map[string]string{
 	"chown": "", "sync": "", "snap": `[ ! -e "$ROOT/running" ] || echo active`, "galera_new_cluster": `echo >>"$ROOT/started"`,
-	"systemctl": `if [ -e "$ROOT/running" ]; then echo active; elif [ "$1" != is-active ]; then echo >>"$ROOT/started"; fi`,
+	"systemctl": `if [ -e "$ROOT/running" ]; then echo active; elif [ "$1" = show ]; then echo inactive; else echo >>"$ROOT/started"; fi`,
 	"kubectl":   `[ ! -e "$ROOT/running" ] || echo pod/db`,
-	"docker":    `if [ -e "$ROOT/running" ]; then echo true; elif [ "$1" = start ]; then echo >>"$ROOT/started"; elif [ "$2" = -aq ]; then echo db; fi`,
+	"docker": `if [ -e "$ROOT/running" ]; then echo true; elif [ "$1" = start ]; then echo >>"$ROOT/started"
+		elif [ "$2" = -aq ]; then echo db; elif [ "$1" = inspect ]; then echo false; fi`,
 }
 
 func pasteShells(t *testing.T) []pasteShell {

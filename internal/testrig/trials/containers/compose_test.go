@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost/clusters"
 )
@@ -26,6 +27,7 @@ type composeOutage struct {
 	Behind      string // the node that is killed first
 	IsDamaged   bool   // that node loses its system tablespace
 	IsRemoved   bool   // the stack is down when the operator arrives
+	IsRebooted  bool   // or else its host has lost power, and the restart policies have had their effect
 	IsTyped     bool
 	StopsDaemon bool // between the analysis and the script
 }
@@ -44,6 +46,17 @@ func drawComposeOutage(seed uint64) composeOutage {
 		o.Behind = o.First
 	}
 	o.StopsDaemon = !o.IsTyped && r.IntN(3) == 0
+
+	o.Addresses = []clusters.AddressList{clusters.AllMembers, clusters.AllMembers, clusters.OnlyFirst}[r.IntN(3)]
+	if o.IsBitnami() && r.IntN(3) == 0 {
+		o.Addresses = clusters.FirstAndWildcard
+	}
+	o.RestartPolicy = []string{"no", "on-failure", "unless-stopped", "always"}[r.IntN(4)]
+	o.IsRebooted = !o.IsRemoved && r.IntN(2) == 0
+	if o.IsRebooted && o.Leftover == clusters.BootstrapVariable && o.Behind == o.First {
+		// Bitnami's forced bootstrap of the stale node would overwrite the others at the boot, before anybody is asked.
+		o.Behind = nodes[(slices.Index(nodes, o.First)+1)%len(nodes)]
+	}
 	return o
 }
 
@@ -80,9 +93,19 @@ func runComposeOutage(t *testing.T, site *clusters.Compose, outage composeOutage
 	require.NoError(t, err)
 	crash := func(nodes ...string) func() { return func() { require.NoError(t, site.Crash(ctx, nodes)) } }
 	others := slices.DeleteFunc([]string{"db1", "db2", "db3"}, func(node string) bool { return node == outage.Behind })
-	o.underLoad(crash(outage.Behind), crash(others...))
+	if outage.IsRebooted {
+		// The clients end first: servers that restore their view by themselves never get the commits that were under way.
+		o.underLoad(crash(outage.Behind), func() {})
+	} else {
+		o.underLoad(crash(outage.Behind), crash(others...))
+	}
 	if outage.IsDamaged {
 		o.enter("truncate -s 1M " + outage.DataDir(outage.Behind) + "/ibdata1")
+	}
+	if outage.IsRebooted {
+		o.enter("sleep 2")
+		require.NoError(t, site.Reboot(ctx))
+		o.enter("sleep 45") // an operator is not faster
 	}
 	if outage.IsRemoved {
 		o.enter("cd shop && docker compose down")
@@ -90,9 +113,10 @@ func runComposeOutage(t *testing.T, site *clusters.Compose, outage composeOutage
 		o.enter("cd shop && docker compose create")
 	}
 	bringBack := func(dir, beforeScript string) {
-		screen := o.collect(dir)
+		answer := o.awaitAnswer(dir)
+		require.NotEqual(t, analyze.Choose, answer.Kind, "there was no fork")
 		switch {
-		case strings.Contains(screen, "The cluster is healthy"): // the last node to leave may bootstrap Bitnami's image
+		case len(answer.Now)+len(answer.Then) == 0: // the servers have come back by themselves
 		case outage.IsTyped:
 			o.typeSteps(dir)
 		default:
@@ -100,7 +124,7 @@ func runComposeOutage(t *testing.T, site *clusters.Compose, outage composeOutage
 		}
 		o.requireAllRows()
 	}
-	if outage.StopsDaemon {
+	if outage.StopsDaemon && !outage.IsRebooted { // it would stop the servers that have come back
 		bringBack("outage", "systemctl stop docker.socket docker.service")
 	} else {
 		bringBack("outage", "")

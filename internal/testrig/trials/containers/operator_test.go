@@ -2,6 +2,7 @@ package containers
 
 import (
 	"context"
+	"encoding/json"
 	"flag"
 	"fmt"
 	"os"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost/clusters"
 )
@@ -81,6 +83,24 @@ func (o operator) acknowledged() int {
 // collect writes a collection, and returns its first screen.
 func (o operator) collect(dir string) string {
 	return o.enter(fmt.Sprintf("rm -rf %[2]s; lastwrite collect %[1]s --out %[2]s || [ $? = 1 ]", o.targets, dir))
+}
+
+// awaitAnswer collects again for as long as the answer is to wait for a start that is under way.
+func (o operator) awaitAnswer(dir string) analyze.Answer {
+	for deadline := time.Now().Add(5 * time.Minute); ; o.enter("sleep 20") {
+		o.collect(dir)
+		text, err := o.host().Output(o.Context(), "lastwrite analyze "+dir+" -o json --fail-on=never")
+		require.NoError(o, err)
+		var report struct {
+			Clusters []struct{ Answer analyze.Answer }
+		}
+		require.NoError(o, json.Unmarshal([]byte(text), &report))
+		require.NotEmpty(o, report.Clusters)
+
+		if a := report.Clusters[0].Answer; a.Kind != analyze.Wait || len(a.Now) > 0 || time.Now().After(deadline) {
+			return a
+		}
+	}
 }
 
 // runScript recovers with recover.sh. before runs once the script exists.

@@ -3,7 +3,6 @@ package powercut
 import (
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -24,7 +23,7 @@ func (g *galera) addArbitrator() {
 	g.count("clusters with an arbitrator")
 }
 
-// arbitratorKinds are the six scenarios of TASSTA's guide, and an outage that the arbitrator survives.
+// arbitratorKinds are the outages in which the drawn settings matter. TestGuide has those that a node survives.
 func (g *galera) arbitratorKinds() []outageKind {
 	lion := g.hosts[0]
 	brother := g.hosts[1]
@@ -38,35 +37,18 @@ func (g *galera) arbitratorKinds() []outageKind {
 		}}
 	}
 	return []outageKind{
-		scenario("TASSTA: one node disappears", func() { g.cut(lion) }),
-		scenario("TASSTA: a node and the arbitrator disappear", func() { g.cut(brother, arbitrator) }),
-		scenario("TASSTA: all go down", func() { g.cut(lion, brother, arbitrator) }),
-		scenario("TASSTA: one node stops, then the rest goes down", func() {
-			g.stop(lion)
-			g.cut(lion, brother, arbitrator)
-		}),
-		scenario("TASSTA: a node and the arbitrator stop", func() {
-			g.stop(brother)
-			g.run(arbitrator, "systemctl stop garb")
-		}),
-		scenario("TASSTA: all stop", func() {
-			g.stop(lion, brother)
-			g.run(arbitrator, "systemctl stop garb")
-		}),
+		scenario("both nodes and the arbitrator", func() { g.cut(lion, brother, arbitrator) }),
 		scenario("only the arbitrator survives", func() { g.cut(lion, brother) }),
 	}
 }
 
 func (g *galera) recoverWithArbitrator() {
-	isOff := func(h *host) bool { return !h.IsOn() }
-	g.boot(lists.Where(g.auxiliary, isOff)...)
-	if off := lists.Where(g.hosts, isOff); len(off) == len(g.hosts) {
-		g.recoverAll(truth{keepsPlainSentence: g.isDurable})
-	} else {
-		g.boot(off...)
-		pause(g.ctx, time.Duration(len(off))*15*time.Second) // until the survivor has dropped it
-		g.givenUp = append(g.givenUp, g.recover(truth{present: g.hosts, keepsPlainSentence: g.isDurable})...)
-	}
+	g.boot(lists.Where(g.auxiliary, func(h *host) bool { return !h.IsOn() })...)
+	g.recoverAll(truth{keepsPlainSentence: g.isDurable})
+	g.requireHealthy()
+}
+
+func (g *galera) requireHealthy() {
 	if a := g.survey().Answer; a.Kind != analyze.Fine {
 		g.violatef("not healthy after the recovery", "%s", a.Headline)
 	}
