@@ -87,7 +87,7 @@ func (g *group) startViewAndJoiners(base *model, view restore, joiners []nodeAct
 	why += prose.If(len(behind) > 0, ". Expect a full state transfer%s to %s", g.volume(base), prose.Join(names(behind)))
 	starts := recovery.Each(lists.Map(view.Nodes, (*model).host), recovery.Action{Op: recovery.Start, Order: analyze.AllTogether, Why: why})
 	for _, a := range joiners {
-		changes := a.preparation()
+		changes := g.withoutRecoveredSeqno(a, base).preparation()
 		when := "do this once the cluster is Primary. The node needs a full state transfer" + g.volume(base)
 		if a.Kept {
 			changes = postponed(append(changes, g.withoutOutdatedView(a.model)...))

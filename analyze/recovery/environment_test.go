@@ -41,11 +41,11 @@ var meanings = map[recovery.Kind]meaning{
 	recovery.Snap: {copied: "n1", data: "/var/lib/mysql", stop: "snap stop db", once: "snap start db", ask: "mysql -e "}, // of a snap nobody knows how it takes options
 	recovery.Docker: {
 		copied: "host/var/lib/docker/volumes/db1/_data", data: "/var/lib/docker/volumes/db1/_data",
-		stop: "docker ps -aq --filter volume=db1 | xargs -r docker stop", once: "| docker run -d --rm --name once-n1 --env-file ", ask: " docker exec $(docker ps -q --filter volume=db1) ",
+		stop: `docker ps -aq --filter volume=db1) && echo "$c" | xargs -r docker stop`, once: "| docker run -d --rm --name once-n1 --env-file ", ask: " docker exec $(docker ps -q --filter volume=db1) ",
 	},
 	recovery.Podman: {
 		copied: "host/var/lib/containers/storage/volumes/db1/_data", data: "/var/lib/containers/storage/volumes/db1/_data",
-		stop: "podman ps -aq --filter volume=db1 | xargs -r podman stop", once: "| podman run -d --rm --name once-n1 --env-file ", ask: " podman exec $(podman ps -q --filter volume=db1) ",
+		stop: `podman ps -aq --filter volume=db1) && echo "$c" | xargs -r podman stop`, once: "| podman run -d --rm --name once-n1 --env-file ", ask: " podman exec $(podman ps -q --filter volume=db1) ",
 	},
 	recovery.Kubernetes: {
 		copied: "data-db-1/data", data: "/volume/data", within: "in_volume data-db-1 ",

@@ -108,6 +108,7 @@ func TestAFailedQueryIsNoStop(t *testing.T) {
 		h := newMockHost(t, managers(body))
 		for _, server := range append(others, localServers...) {
 			on := recovery.NewHost("db", server.product, server.dir, server.kind, "")
+			on.Data = h.dir
 			file := filepath.Join(h.dir, "state")
 			commands := recovery.Commands([]recovery.Action{
 				{Op: recovery.Stop, Host: on}, {Op: recovery.Remove, Host: on, Path: file, Guards: []recovery.Guard{recovery.Exists(file)}},

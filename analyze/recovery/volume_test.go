@@ -48,7 +48,7 @@ func TestPodsOfAStatefulSet(t *testing.T) {
 		recovery.Action{Op: recovery.Bootstrap}, recovery.Action{Op: recovery.Start})
 	assert.Equal(t, []string{
 		`kubectl -n mysql scale sts shop-mariadb-galera --replicas=0 && ` + thenGone("kubectl -n mysql", "shop-mariadb-galera-1"),
-		"{ ! kubectl -n mysql get pod shop-mariadb-galera-1 --ignore-not-found -o name | grep . || ! echo 'STOP: the server is running: stop it'; } && " +
+		"{ ! { kubectl -n mysql get pod shop-mariadb-galera-1 --ignore-not-found -o name || echo unknown; } | grep . || ! echo 'STOP: the server is running: stop it'; } && " +
 			"in_volume data-shop-mariadb-galera-1 sh -c 'rm -f /volume/data/tc.log'",
 		`kubectl -n mysql patch sts shop-mariadb-galera --type=merge -p '{"spec":{"ordinals":{"start":1},"replicas":1}}'`,
 		`kubectl -n mysql patch sts shop-mariadb-galera --type=merge -p '{"spec":{"ordinals":{"start":0},"replicas":2}}'`,
@@ -136,8 +136,8 @@ func TestContainersOfAVolume(t *testing.T) {
 	got := lines("mariadb", data, recovery.Action{Op: recovery.Stop},
 		recovery.Action{Op: recovery.SetAside, Path: data}, recovery.Action{Op: recovery.Empty, Path: data})
 	require.Len(t, got, 3)
-	assert.Equal(t, "docker ps -aq --filter volume=shop_db1 | xargs -r docker stop", got[0])
-	assert.Regexp(t, `d=\$\(readlink -f `+data+`\) .* ! docker ps --filter volume=shop_db1 .* mv -T "\$d" "\$d".before-recovery `, got[1])
+	assert.Equal(t, `c=$(docker ps -aq --filter volume=shop_db1) && echo "$c" | xargs -r docker stop`, got[0])
+	assert.Regexp(t, `d=\$\(readlink -f `+data+`\) .* ! \{ docker ps --filter volume=shop_db1 .* mv -T "\$d" "\$d".before-recovery `, got[1])
 	assert.Equal(t, `d=$(readlink -f `+data+` || echo `+data+`) && mkdir -p -m 0700 "$d" && `+
 		`owner=$(stat -Lc %u:%g "$d".before-recovery) && chown -R "$owner" "$d" && chmod "$(stat -Lc %a "$d".before-recovery)" "$d"`, got[2])
 }

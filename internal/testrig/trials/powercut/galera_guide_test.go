@@ -68,7 +68,9 @@ func (g *galera) procedures() []procedure {
 	startArbitrator := guideStep{arbitrator, "systemctl start garb", mentions("systemctl start garb", arbitrator)}
 
 	// The guide expects the quorum to return with the peers too, which is what a plan for all three hosts relies on.
-	promote := guideStep{lion, `mariadb -e "SET GLOBAL wsrep_provider_options='pc.bootstrap=true'"`, func(a analyze.Answer) bool {
+	// With Debian 13's wsrep-provider plugin the server refuses the guide's statement, and has a variable for it.
+	const bootstrap = `mariadb -e "SET GLOBAL wsrep_provider_options='pc.bootstrap=true'" || mariadb -e 'SET GLOBAL wsrep_provider_pc_bootstrap=1'`
+	promote := guideStep{lion, bootstrap, func(a analyze.Answer) bool {
 		return mentions("pc.bootstrap", lion)(a) || starts(brother)(a)
 	}}
 	restartSurvivor := guideStep{lion, "systemctl restart --no-block mariadb && sleep 45", func(a analyze.Answer) bool {
