@@ -73,6 +73,10 @@ func checkLostHistory(g *comparison, m *model) check.Problems {
 				"a bootstrap succeeds and creates a new cluster UUID, even with the right --wsrep-start-position. "+
 				"Recreate the file first.", m.reach(), m.historyName()).
 			With(check.NeedsStateFile)}
+	case m.stoppedUnnamed() && g.equalsAllOthers(m):
+		return check.Problems{check.New("LWG009", m.name(), append(m.stateEvidence(), m.positionEvidence()...),
+			"%s. All nodes have the same data. A plan that continues from it assigns a new cluster UUID.", prose.Sentence(m.Why)).
+			With(check.NeedsStateFile)}
 	case m.stoppedUnnamed():
 		return check.Problems{check.New("LWG009", m.name(), append(m.stateEvidence(), m.positionEvidence()...),
 			"%s. Its data may differ from that of the other nodes, and no seqno shows which is newer. "+

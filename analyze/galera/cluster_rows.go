@@ -153,7 +153,7 @@ func (g *comparison) mustStayCandidate(m *model) bool {
 	if m.name() == g.options.Choose || slices.ContainsFunc(g.nodes, func(o *model) bool { return o.Twin == m }) {
 		return true
 	}
-	if m.clean() && m.saysLast() {
+	if m.clean() && m.saysLast() || m.stoppedUnnamed() { // no view of the latter is known, so it would always stay
 		return false
 	}
 	view := m.viewAt(m.Span.Floor.LastProven())

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
@@ -90,9 +89,9 @@ func (m *model) hasOutlived(other *model) bool {
 }
 
 // hasLeftAfter reports whether the node was the last to leave a cluster under the zero UUID. The seqnos alone do not
-// tell: each restoration counts from 0 again.
+// tell: each restoration counts from 0 again. Nor do they tell later writes from older differences, so rows must not differ.
 func (m *model) hasLeftAfter(other *model) bool {
-	return m.clean() && m.saysLast() && m.Span.Floor.Covers(other.Span.Ceiling)
+	return m.clean() && m.saysLast() && m.Span.Floor.Covers(other.Span.Ceiling) && len(differentTables(m, other)) == 0
 }
 
 // hasReceivedAllOf reports whether the log shows that the node entered the zero UUID at or after the position of another one.
@@ -110,9 +109,4 @@ func (m *model) continuation(stopped *model) analyze.Premise {
 		return claim.Shown(text, append(m.at(last.Span, last.Quote), stopped.positionEvidence()...))
 	}
 	return claim.Standing(fmt.Sprintf("%s went on under the zero UUID after %s had left it", m.name(), stopped.name()), stopped.stateEvidence()...)
-}
-
-// withoutContinued returns the nodes whose history no other of them continues.
-func withoutContinued(nodes []*model) []*model {
-	return lists.Where(nodes, func(m *model) bool { return !slices.ContainsFunc(nodes, func(o *model) bool { return o.continues(m) }) })
 }

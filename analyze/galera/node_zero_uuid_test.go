@@ -17,7 +17,7 @@ import (
 // underZeroUUID is a node that has committed some write sets under the zero UUID.
 func underZeroUUID(t *testing.T, name string, seqno int64) maker {
 	return node(t, name, 1, members("n1", "n2", "n3")).state(zero, -1, false).with(func(m *model) {
-		m.Cache = &ondisk.Cache{File: "galera.cache"}
+		m.Cache = &ondisk.Cache{File: "galera.cache", Index: new(galera.Index)}
 		m.Engine.UUID, m.Engine.Seqno = galera.UUID{}, seqno
 	})
 }
@@ -79,6 +79,26 @@ func TestTheLastToLeaveTheZeroUUIDContinues(t *testing.T) {
 
 	for _, last := range []string{"", "n3"} {
 		assert.False(t, judged(t, analyze.Options{}, shutDown(t, last, seqnos)...)[0].Verdict.Decided, last)
+	}
+}
+
+func TestRowsDecideAfterAStopUnderTheZeroUUID(t *testing.T) {
+	cluster := func(last string, rowsOfN1 uint64) analyze.Cluster {
+		rows := analyze.RowReader{Digests: func(n *analyze.Node) *analyze.RowDigests {
+			table := analyze.TableDigest{Rows: 5}
+			if n.Name == "n1" {
+				table.Rows = rowsOfN1
+			}
+			return &analyze.RowDigests{IsComplete: true, Definitions: 1, Tables: map[string]analyze.TableDigest{"t/a.ibd": table}}
+		}}
+		return judged(t, analyze.Options{Rows: rows}, shutDown(t, last, map[string]int64{"n1": 2, "n2": 4, "n3": 3})...)[0]
+	}
+
+	for _, last := range []string{"", "n2"} {
+		c := cluster(last, 5)
+		assert.True(t, c.Verdict.Decided, last)
+		assert.Empty(t, c.Plans[0].AskFirst, last)
+		assert.False(t, cluster(last, 6).Verdict.Decided, last)
 	}
 }
 

@@ -55,8 +55,9 @@ func draftBootstrapWith(g *group, base *model, actions []nodeAction) (plan.Draft
 	if external == "" && !base.Engine.NeedsTables { // else no copy would be complete
 		d.Steps, d.Promise = repairSteps(g, base, actions)
 	}
-	isLeftOpen := func(m *model) bool { return m != base && !base.continues(m) }
-	if slices.ContainsFunc(g.usable(), (*model).stoppedUnnamed) && (len(g.usable()) == 1 || slices.ContainsFunc(g.usable(), isLeftOpen)) {
+	isContained := func(m *model) bool { return base.continues(m) || g.haveSameData(m, base) }
+	isLeftOpen := func(m *model) bool { return m != base && !isContained(m) }
+	if slices.ContainsFunc(g.usable(), (*model).stoppedUnnamed) && (!slices.ContainsFunc(g.nodes, isContained) || slices.ContainsFunc(g.usable(), isLeftOpen)) {
 		d.AskFirst = unnamedMayDiffer
 	} else if base.mayBeVotedOut() {
 		d.AskFirst = "Provide the error log of " + base.name() + " first: it shows whether the node aborted because it was ahead, or was voted out."

@@ -165,3 +165,15 @@ func TestABootstrapWritesNoSeqnoThatTheUnitRecovers(t *testing.T) {
 		assert.Equal(t, !recovers, strings.Contains(written, "seqno"), written)
 	}
 }
+
+func TestAJoinerNeedsNoEditIfItsUnitRecovers(t *testing.T) {
+	for _, recovers := range []bool{true, false} {
+		n := crashedTogether(t)
+		n[0].with(running(analyze.StateServing))
+		for _, m := range n[1:] {
+			m.with(onDebianHost).Node.Observed.Facts.Manager.RecoversPosition = recovers
+		}
+		p := judged(t, analyze.Options{}, n...)[0].Plans[0]
+		assert.Equal(t, !recovers, indexOfCommand(p, "grastate.dat") >= 0)
+	}
+}

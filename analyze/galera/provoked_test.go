@@ -111,6 +111,10 @@ func provocations(t *testing.T) []provocation {
 			m.Layout.Places = []ondisk.Place{{Holds: ondisk.OneDatabase, Path: "/disk2/shop", Link: "shop", At: parse.Span{File: "shop"}}}
 		})}},
 		{"LWG055", "n1", []maker{n("n1").crashed(21).in(3, 0, 3).with(func(m *model) { m.Engine.Version, m.Log.Version = "MariaDB 10.5.23", "11.8.9-MariaDB" })}},
+		{"LWG188", "n2", []maker{
+			n("n1").with(inProject("shop", joinerOptions[0], argument("wsrep_cluster_address", "gcomm://n1,n2"))),
+			n("n2").with(inProject("shop", joinerOptions[0], argument("wsrep_cluster_address", "gcomm://n1"))),
+		}},
 		{"LWG069", "n1", []maker{n("n1").crashed(21).in(3, 0, 3).with(func(m *model) { m.Log.Unreplicated = &ondisk.Unreplicated{Used: 9} }), n("n2").crashed(21).in(3, 1, 3)}},
 		{"LWG070", "n1", []maker{n("n1").with(func(m *model) { m.Node.Path = "n1/var/lib/mysql.old" })}},
 		{"LWG071", "n1", []maker{n("n1").crashed(21).in(3, 0, 3).with(func(m *model) { m.Sizes["mysql.ibd"], m.Sizes["undo_002"] = 1<<20, 1<<20 })}},

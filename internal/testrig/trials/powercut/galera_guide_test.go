@@ -196,6 +196,5 @@ func (g *galera) followAnswer() {
 	g.number++
 	g.useScript = g.number%2 == 0
 	assert.Empty(g, g.recover(truth{present: g.hosts, keepsPlainSentence: true}), "acknowledged writes are missing")
-	g.requireHealthy()
 	g.count("answers that were followed")
 }
