@@ -83,7 +83,7 @@ func TestTheLastToLeaveTheZeroUUIDContinues(t *testing.T) {
 }
 
 func TestRowsDecideAfterAStopUnderTheZeroUUID(t *testing.T) {
-	cluster := func(last string, rowsOfN1 uint64) analyze.Cluster {
+	cluster := func(last string, rowsOfN1 int64) analyze.Cluster {
 		rows := analyze.RowReader{Digests: func(n *analyze.Node) *analyze.RowDigests {
 			table := analyze.TableDigest{Rows: 5}
 			if n.Name == "n1" {
