@@ -97,7 +97,7 @@ func TestSmallestChange(t *testing.T) {
 	require.Equal(t, analyze.Edit, p.Kind)
 	assert.Equal(t, "Edit grastate.dat on all 3 nodes, bootstrap node1, then start the others", p.Title)
 	const unchanged = `grep -qw 'seqno:\s*-1' /var/lib/mysql/grastate.dat && grep -qw 'b253-eafecd97094f 3' /var/lib/mysql/gvwstate.dat || die; `
-	const isStopped = "! systemctl is-active mariadb "
+	const isStopped = "systemctl show -p ActiveState mariadb "
 	require.Len(t, changes, 4)
 	for i, parts := range [][]string{
 		{"node1, node2, node3: systemctl stop mariadb 'mariadb.socket*' 'mariadb-extra.socket*'"},

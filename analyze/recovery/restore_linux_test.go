@@ -32,7 +32,7 @@ program chown true
 program sync true
 program sleep 'exec /bin/sleep 0.02'
 program mariadb "echo $PWD/live"
-program systemctl "[ \$1 != stop ] || touch $PWD/stopped"
+program systemctl "[ \$1 != stop ] || touch $PWD/stopped; [ \$1 != show ] || echo ActiveState=inactive"
 `
 
 // pasteRestore pastes all steps, even after a failure. It returns the status of the last one, and a way to test the files.
@@ -102,8 +102,8 @@ func TestRestoreFailsBeforeTheStop(t *testing.T) {
 }
 
 func TestRestoreLeavesTheDataOfARunningServer(t *testing.T) {
-	for _, state := range []string{"active", "activating", "deactivating"} {
-		isConfirmed, holds := pasteRestore(t, []string{"sh"}, "program systemctl '[ $1 != is-active ] || echo "+state+"'")
+	for _, state := range []string{"active", "activating", "deactivating", ""} {
+		isConfirmed, holds := pasteRestore(t, []string{"sh"}, "program systemctl '[ $1 != show ] || echo ActiveState="+state+"'")
 		assert.False(t, isConfirmed, state)
 		assert.True(t, holds("grep old live/ibdata1 && grep old undo/undo001"), state)
 	}
