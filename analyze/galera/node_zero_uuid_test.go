@@ -77,6 +77,10 @@ func TestTheLastToLeaveTheZeroUUIDContinues(t *testing.T) {
 	assert.Empty(t, c.Plans[0].AskFirst)
 	assert.Equal(t, analyze.FateEmptied, c.Plans[0].FateOf("n1"), "its old directory is kept")
 
+	together := judged(t, analyze.Options{}, shutDown(t, "", map[string]int64{"n1": 9, "n2": 9, "n3": 9})...)[0]
+	assert.Equal(t, "n1", together.Verdict.Recommended)
+	assert.Empty(t, together.Plans[0].AskFirst)
+
 	for _, last := range []string{"", "n3"} {
 		assert.False(t, judged(t, analyze.Options{}, shutDown(t, last, seqnos)...)[0].Verdict.Decided, last)
 	}

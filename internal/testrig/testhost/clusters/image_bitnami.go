@@ -17,7 +17,7 @@ is_yes() { echo "$1" | grep -qixE 'yes|true|1'; }
 finds_peer() {
 	for attempt in 1 2; do
 		for peer in $(echo "${MARIADB_GALERA_CLUSTER_ADDRESS#*://}" | tr , ' '); do
-			if getent ahostsv4 "$peer" | grep -qvwF "$(hostname -i)"; then return 0; fi
+			if getent ahostsv4 "${peer%:*}" | grep -qvwF "$(hostname -i)"; then return 0; fi
 		done
 		sleep 2
 	done
