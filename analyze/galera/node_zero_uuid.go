@@ -3,6 +3,7 @@ package galera
 import (
 	"crypto/sha256"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -88,19 +89,12 @@ func (m *model) hasOutlived(other *model) bool {
 	return slices.ContainsFunc(other.savedProcesses(), m.View.MyUUID.SameProcess) && !slices.ContainsFunc(m.savedProcesses(), other.View.MyUUID.SameProcess)
 }
 
-// hasLeftAfter reports whether the node was the last to leave a cluster under the zero UUID, or left it together with another.
-// A higher seqno alone does not tell: each restoration counts from 0 again. Nor do seqnos tell later writes from older
-// differences, so rows that were read must not differ.
+// hasLeftAfter reports whether the node was the last to leave a cluster under the zero UUID, and has the rows of another one.
+// Seqnos alone do not tell: a stale node may have restored the view with the others, and each restoration counts from 0 again.
 func (m *model) hasLeftAfter(other *model) bool {
-	if !m.clean() || m.Digests != nil && other.Digests != nil && len(differentTables(m, other)) > 0 {
-		return false
-	}
-	if m.saysLast() {
-		return m.Span.Floor.Covers(other.Span.Ceiling)
-	}
-
-	isLevel := m.Span.Exact() && other.Span.Exact() && m.Span.Last() == other.Span.Last()
-	return isLevel && m.Span.Last() > 0 && m.name() < other.name()
+	isRead := func(n *model) bool { return n.Digests != nil && n.Digests.IsComplete }
+	hasSameRows := isRead(m) && isRead(other) && maps.Equal(m.Digests.Tables, other.Digests.Tables)
+	return hasSameRows && m.clean() && m.saysLast() && m.Span.Floor.Covers(other.Span.Ceiling)
 }
 
 // hasReceivedAllOf reports whether the log shows that the node entered the zero UUID at or after the position of another one.

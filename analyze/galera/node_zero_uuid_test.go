@@ -70,19 +70,11 @@ func shutDown(t *testing.T, last string, seqnos map[string]int64) (nodes []maker
 	return nodes
 }
 
-func TestTheLastToLeaveTheZeroUUIDContinues(t *testing.T) {
-	seqnos := map[string]int64{"n1": 2, "n2": 4, "n3": 3}
-	c := judged(t, analyze.Options{}, shutDown(t, "n2", seqnos)...)[0]
-	assert.Equal(t, "n2", c.Verdict.Recommended)
-	assert.Empty(t, c.Plans[0].AskFirst)
-	assert.Equal(t, analyze.FateEmptied, c.Plans[0].FateOf("n1"), "its old directory is kept")
-
-	together := judged(t, analyze.Options{}, shutDown(t, "", map[string]int64{"n1": 9, "n2": 9, "n3": 9})...)[0]
-	assert.Equal(t, "n1", together.Verdict.Recommended)
-	assert.Empty(t, together.Plans[0].AskFirst)
-
-	for _, last := range []string{"", "n3"} {
-		assert.False(t, judged(t, analyze.Options{}, shutDown(t, last, seqnos)...)[0].Verdict.Decided, last)
+func TestSeqnosAloneDecideNothingUnderTheZeroUUID(t *testing.T) {
+	for _, seqnos := range []map[string]int64{{"n1": 2, "n2": 4, "n3": 3}, {"n1": 9, "n2": 9, "n3": 9}} {
+		for _, last := range []string{"", "n2", "n3"} {
+			assert.False(t, judged(t, analyze.Options{}, shutDown(t, last, seqnos)...)[0].Verdict.Decided, last)
+		}
 	}
 }
 

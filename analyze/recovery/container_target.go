@@ -177,7 +177,7 @@ func (r BootstrapRemoval) changeComposeFiles(h *Host, own []nodestate.StartOptio
 			shell.Cmd("old=$(describe)"),
 			remember,
 			shell.Cmd("sed -i"+dated+record+" -E").With(rewrite...).With(Words(files)),
-			shell.Cmd(Line("compose up --no-start --no-deps --pull never %s", c.Service)),
+			compose.With(Line("up --no-start --no-deps --pull never %s", c.Service)),
 			shell.Cmd("new=$(describe)"),
 			require(isUnchanged, "more has changed in the container than its cluster settings: do not start it. "+
 				"Undo that change, and repeat this step. To accept it, delete "+record+" first."),

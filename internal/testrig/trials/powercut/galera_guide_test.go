@@ -80,11 +80,12 @@ func (g *galera) procedures() []procedure {
 
 	afterCrash := func() []guideStep {
 		newest, other := g.byPosition()
-		withOption := "systemctl set-environment MYSQLD_OPTS='--wsrep-provider-options=gcache.size=2M;pc.bootstrap=true' && " +
-			"sed -i '/^safe_to_bootstrap/s/0/1/' " + dataDir + "/grastate.dat && systemctl start mariadb && systemctl unset-environment MYSQLD_OPTS"
+		// The guide says pc.bootstrap here. No server runs that could take the statement,
+		// and a start with that option did not end within three minutes.
+		bootstrap := "sed -i '/^safe_to_bootstrap/s/0/1/' " + dataDir + "/grastate.dat && galera_new_cluster"
 		return []guideStep{
 			{lion, "galera_recovery", starts(newest)}, {brother, "galera_recovery", starts(newest)},
-			{newest, withOption, starts(newest)}, startOf(other), startArbitrator,
+			{newest, bootstrap, starts(newest)}, startOf(other), startArbitrator,
 		}
 	}
 	afterShutdown := func() []guideStep {

@@ -1,0 +1,29 @@
+package report_test
+
+import (
+	"encoding/json"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/report"
+)
+
+// "backup" is a word of the vocabulary, so only the list of the site's names hides it.
+func TestStrictRedactionCoversTheHostName(t *testing.T) {
+	for name, secret := range map[string]string{"zebra.quokka.example": "zebra|quokka", "backup": "backup"} {
+		facts := &nodestate.Facts{HostName: name}
+		node := &analyze.Node{Name: "n1", Observed: analyze.Observation{Facts: facts}}
+		document := &report.Document{Clusters: []analyze.Cluster{{Nodes: []*analyze.Node{node}}}}
+		redactor := document.KeyedRedactor(report.RedactStrict, []byte("key"))
+
+		for _, value := range []any{facts, &analyze.Command{Run: "uname -n | grep -qxF -e " + name}} {
+			text, err := json.Marshal(redactor.Value(value))
+			require.NoError(t, err)
+			assert.NotRegexp(t, secret, string(text))
+		}
+	}
+}
