@@ -75,8 +75,13 @@ func GuardedStops(actions []Action, nodes []*analyze.Node, identities func(*Host
 		for end < len(out) && out[end].stopsLocalServer() && out[end].Later == out[first].Later {
 			end++
 		}
-		test := stopTest(out[first:end], nodes, running, identities)
+		tests := map[string]nodeTest{} // by the data directory, whose files they read
 		for i := first; i < end; i++ {
+			test, isKnown := tests[out[i].Host.Data]
+			if !isKnown {
+				test = stopTest(out[i].Host, out[first:end], nodes, running, identities)
+				tests[out[i].Host.Data] = test
+			}
 			out[i].Guards = slices.Concat(test.guards, out[i].Guards)
 			if len(test.lookalikes) > 0 {
 				out[i].Why = withSentence(out[i].Why, "check the host: this would also stop "+prose.JoinFirst(test.lookalikes, 4))
@@ -93,8 +98,8 @@ func (a Action) stopsLocalServer() bool {
 	return slices.Contains([]Op{Stop, Disable, Restart}, a.Op) && h.seesFiles() && !h.Together() && !h.namesItsVolume()
 }
 
-// stopTest returns the tests of stops that are done together. They refuse the running servers that are not among them.
-func stopTest(stops []Action, nodes, running []*analyze.Node, identities func(*Host) []Guard) nodeTest {
+// stopTest returns the tests on the host of one of several stops. They refuse the running servers that are not among those.
+func stopTest(on *Host, stops []Action, nodes, running []*analyze.Node, identities func(*Host) []Guard) nodeTest {
 	stateOf := func(h *Host) *nodeState {
 		guards := []Guard{hasHostName(serverNamed(nodes, h.Node))}
 		if identities != nil {
@@ -112,12 +117,12 @@ func stopTest(stops []Action, nodes, running []*analyze.Node, identities func(*H
 		isStopped[a.Host.Node] = true
 	}
 	for _, n := range lists.Where(running, func(n *analyze.Node) bool { return !isStopped[n.Name] }) {
-		pastedThere := *stops[0].Host
+		pastedThere := *on
 		pastedThere.Node = n.Name
 		others = append(others, stateOf(&pastedThere))
 	}
 
-	test := newNodeTest(own[0].analyzed, nil, own, slices.Concat(own, others))
+	test := newNodeTest(stateOf(on).analyzed, nil, own, slices.Concat(own, others))
 	if byName, _ := hostNameTest(own); len(test.guards) == 0 && byName != (Guard{}) {
 		test.guards = []Guard{byName}
 	}
