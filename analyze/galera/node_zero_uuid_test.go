@@ -79,15 +79,9 @@ func TestSeqnosAloneDecideNothingUnderTheZeroUUID(t *testing.T) {
 }
 
 func TestRowsDecideAfterAStopUnderTheZeroUUID(t *testing.T) {
-	cluster := func(last string, rowsOfN1 int64) analyze.Cluster {
-		rows := analyze.RowReader{Digests: func(n *analyze.Node) *analyze.RowDigests {
-			table := analyze.TableDigest{Rows: 5}
-			if n.Name == "n1" {
-				table.Rows = rowsOfN1
-			}
-			return &analyze.RowDigests{IsComplete: true, Definitions: 1, Tables: map[string]analyze.TableDigest{"t/a.ibd": table}}
-		}}
-		return judged(t, analyze.Options{Rows: rows}, shutDown(t, last, map[string]int64{"n1": 2, "n2": 4, "n3": 3})...)[0]
+	cluster := func(last string, rowsOfN1 uint64) analyze.Cluster {
+		nodes := shutDown(t, last, map[string]int64{"n1": 2, "n2": 4, "n3": 3})
+		return judged(t, comparing, nodes[0].with(rowsOf(rowsOfN1)), nodes[1].with(rowsOf(5)), nodes[2].with(rowsOf(5)))[0]
 	}
 
 	for _, last := range []string{"", "n2"} {

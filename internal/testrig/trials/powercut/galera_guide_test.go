@@ -78,19 +78,19 @@ func (g *galera) procedures() []procedure {
 	}}
 	startInVain := guideStep{brother, "systemctl start --no-block mariadb && sleep 20", starts(brother)}
 
+	// The guide omits the flag, which no node has after a crash, or if the arbitrator has stopped last. After a crash it says
+	// pc.bootstrap, but no server runs that could take the statement, and a start with that option hangs.
+	const bootstrapNode = "sed -i '/^safe_to_bootstrap/s/0/1/' " + dataDir + "/grastate.dat && galera_new_cluster"
 	afterCrash := func() []guideStep {
 		newest, other := g.byPosition()
-		// The guide says pc.bootstrap here. No server runs that could take the statement,
-		// and a start with that option did not end within three minutes.
-		bootstrap := "sed -i '/^safe_to_bootstrap/s/0/1/' " + dataDir + "/grastate.dat && galera_new_cluster"
 		return []guideStep{
 			{lion, "galera_recovery", starts(newest)}, {brother, "galera_recovery", starts(newest)},
-			{newest, bootstrap, starts(newest)}, startOf(other), startArbitrator,
+			{newest, bootstrapNode, starts(newest)}, startOf(other), startArbitrator,
 		}
 	}
 	afterShutdown := func() []guideStep {
 		newest, other := g.byPosition()
-		return []guideStep{{newest, "galera_new_cluster", mentions("galera_new_cluster", newest)}, startOf(other), startArbitrator}
+		return []guideStep{{newest, bootstrapNode, mentions("galera_new_cluster", newest)}, startOf(other), startArbitrator}
 	}
 
 	return []procedure{
