@@ -12,9 +12,9 @@ import (
 	"github.com/lastwrite/lastwrite/report"
 )
 
-// "backup" is a word of the vocabulary, so only the list of the site's names hides it.
+// "orders" is a word of the vocabulary, so only the list of the site's names hides it.
 func TestStrictRedactionCoversTheHostName(t *testing.T) {
-	for name, secret := range map[string]string{"zebra.quokka.example": "zebra|quokka", "backup": "backup"} {
+	for name, secret := range map[string]string{"zebra.quokka.example": "zebra|quokka", "orders": "orders"} {
 		facts := &nodestate.Facts{HostName: name}
 		node := &analyze.Node{Name: "n1", Observed: analyze.Observation{Facts: facts}}
 		document := &report.Document{Clusters: []analyze.Cluster{{Nodes: []*analyze.Node{node}}}}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -113,9 +112,6 @@ func (g *comparison) listAllMembers(m *model) []recovery.Action {
 	}
 	return nil
 }
-
-// clientPort is what follows the host in the address of a member.
-var clientPort = regexp.MustCompile(`:\d+$`)
 
 // addresses are those of all members, as wsrep_cluster_address lists them, as
 // far as the option files or the last view of the others tell; nil if one of

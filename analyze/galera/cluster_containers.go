@@ -3,6 +3,7 @@ package galera
 import (
 	"cmp"
 	"net/netip"
+	"regexp"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -11,6 +12,9 @@ import (
 
 // This file finds the names by which the containers of a cluster reach each other. The addresses in views are
 // not used: a container gets another one when it is created again.
+
+// clientPort is what follows the host in the address of a member.
+var clientPort = regexp.MustCompile(`:\d+$`)
 
 func withoutPort(entry string) string { return clientPort.ReplaceAllString(entry, "") }
 

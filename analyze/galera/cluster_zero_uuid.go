@@ -1,10 +1,64 @@
 package galera
 
 import (
+	"fmt"
+	"maps"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 )
+
+// continues reports whether the node runs, or ran, under the zero UUID on data that includes all writes of a stopped node.
+func (m *model) continues(stopped *model) bool {
+	isLeftBehind := stopped.Engine != nil && !stopped.isUp() && stopped.Condition.usable()
+	if m.Engine == nil || !m.unnamed() || m.UUID == stopped.UUID || !isLeftBehind {
+		return false
+	}
+
+	if stopped.unnamed() {
+		return m.hasOutlived(stopped) || stopped.hasLeftOthers() && (m.isPrimary() || m.hasLeftAfter(stopped))
+	}
+	if m.Log.BeforeZero == nil {
+		return m.hasOutlived(stopped)
+	}
+	return m.hasReceivedAllOf(stopped) && (m.hasOutlived(stopped) || stopped.hasLeftOthers())
+}
+
+// hasOutlived reports whether the node was in the last Primary Component of another one, and is in a later one without it.
+// A server that restores its view keeps its ID, apart from the count of its starts.
+func (m *model) hasOutlived(other *model) bool {
+	if m.savedProcesses() == nil || other.savedProcesses() == nil || m.View.Seq <= other.View.Seq {
+		return false
+	}
+	return slices.ContainsFunc(other.savedProcesses(), m.View.MyUUID.SameProcess) && !slices.ContainsFunc(m.savedProcesses(), other.View.MyUUID.SameProcess)
+}
+
+// hasLeftAfter reports whether the node was the last to leave a cluster under the zero UUID, and has the rows of another one.
+// Seqnos alone do not tell: a stale node may have restored the view with the others, and each restoration counts from 0 again.
+func (m *model) hasLeftAfter(other *model) bool {
+	isRead := func(n *model) bool { return n.Digests != nil && n.Digests.IsComplete }
+	hasSameRows := isRead(m) && isRead(other) && maps.Equal(m.Digests.Tables, other.Digests.Tables)
+	return hasSameRows && m.clean() && m.saysLast() && m.Span.Floor.Covers(other.Span.Ceiling)
+}
+
+// hasReceivedAllOf reports whether the log shows that the node entered the zero UUID at or after the position of another one.
+func (m *model) hasReceivedAllOf(other *model) bool {
+	last := m.Log.BeforeZero
+	return last != nil && last.UUID == other.UUID && other.Span.Ceiling.AtMost(uint64(last.Seqno))
+}
+
+// continuation returns the premise of continues.
+func (m *model) continuation(stopped *model) analyze.Premise {
+	claim := analyze.InHistory.Of(stopped.name())
+	if m.hasReceivedAllOf(stopped) {
+		last := m.Log.BeforeZero
+		text := fmt.Sprintf("%s continued the history of %s from %s under the zero UUID", m.name(), stopped.name(), prose.Seqno(last.Seqno))
+		return claim.Shown(text, append(m.at(last.Span, last.Quote), stopped.positionEvidence()...))
+	}
+	return claim.Standing(fmt.Sprintf("%s went on under the zero UUID after %s had left it", m.name(), stopped.name()), stopped.stateEvidence()...)
+}
 
 // withoutContinued returns the nodes that no history under the zero UUID continues. Each member of that history
 // has to: any of them may become the donor.

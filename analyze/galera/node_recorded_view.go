@@ -31,7 +31,8 @@ func (m *model) readRecordedView(rows analyze.RowReader) bool {
 // hasReadableRows reports whether the tables are at hand, and are those of the node's position.
 func (m *model) hasReadableRows() bool {
 	// Containers that are started after a stop under the zero UUID wait for a cluster, and have not opened their tables.
-	isUnopened := !m.Node.Observed.Running || m.isWaiting() && m.Engine != nil && m.stoppedUnnamed() && m.clean()
+	awaitsAfterStop := m.isWaiting() && m.clean() && m.stoppedUnnamed()
+	isUnopened := !m.Node.Observed.Running || awaitsAfterStop
 	isAtRest := isUnopened && !m.Node.Observed.IsUp() && m.Backup == nil
 	hasTables := m.Condition.usable() || m.Condition == inconsistent
 	return m.Late != nil && isAtRest && hasTables && !m.Engine.IsEncrypted()

@@ -121,7 +121,7 @@ func TestContainersBeginWithOneEdit(t *testing.T) {
 		}
 	}
 	require.Len(t, edits, 3)
-	assert.Regexp(t, `^\{ ! docker inspect .* node1 .* && in_volume node1 sh -c .* ! grep -qsE `, edits[2])
+	assert.Regexp(t, `^\{ docker inspect .* node1 .* && in_volume node1 sh -c .* ! grep -qsE `, edits[2])
 	assert.Contains(t, edits[2], "s/^seqno:.*/seqno:   949/; s/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/; /^member:/{/84738047-e604-11f1-....-eafecd97094f/!d}")
 	assert.Contains(t, edits[2], " /var/lib/mysql/grastate.dat /var/lib/mysql/gvwstate.dat && ")
 }

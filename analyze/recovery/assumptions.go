@@ -305,7 +305,8 @@ func (a Action) whileRunning() string {
 // block also tests that it has not run before, which a directory always allows.
 func (a Action) risksData() bool {
 	movesData := a.Op == Renew || a.Op == SetAside && (a.isReplaced || a.Path == a.Host.Data)
-	return movesData || a.recreates || a.phase != copyAndInstall || slices.Contains(stateDependent, a.Op) && len(a.Guards) > 0
+	isGuardedEdit := slices.Contains(stateDependent, a.Op) && len(a.Guards) > 0
+	return movesData || a.recreates || a.phase != copyAndInstall || isGuardedEdit
 }
 
 // accessGuard holds if the shell may change the directory in which the action works.

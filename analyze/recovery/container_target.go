@@ -55,7 +55,8 @@ func (r BootstrapRemoval) rewrite(h *Host) []string {
 	has := func(like func(nodestate.StartOption) bool) bool { return slices.ContainsFunc(options, like) }
 	hasVariable := has(func(o nodestate.StartOption) bool { return o.Variable == nodestate.BitnamiBootstrap })
 	isInProviderOptions := has(func(o nodestate.StartOption) bool { return o.Name == nodestate.ProviderOptions })
-	if isInProviderOptions || has(isAddress) && r.addressRewrite() == "" || has(isAddressVariable) && !hasVariable {
+	lacksMembers := has(isAddress) && r.addressRewrite() == ""
+	if isInProviderOptions || lacksMembers || has(isAddressVariable) && !hasVariable {
 		return nil
 	}
 

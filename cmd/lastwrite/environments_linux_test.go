@@ -108,6 +108,6 @@ func TestBindMountOnTheHost(t *testing.T) {
 		args = append(args, bundle)
 	}
 	_, out, errs := runCommand(t, args...)
-	assert.Contains(t, string(out), "docker ps -aq --filter volume=/srv/db1 ", errs)
+	assert.Contains(t, string(out), "docker ps -aq --filter volume=/srv/db1)", errs)
 	assert.Contains(t, string(out), " cd /srv/db1 &&")
 }
