@@ -37,7 +37,10 @@ func hostNameTest(own []*nodeState) (test Guard, refuses func(name string) bool)
 		return test, func(string) bool { return false }
 	}
 
-	patterns := lists.Map(slices.Compact(slices.Sorted(slices.Values(names))), func(name string) string { return Line("-e %s", name) })
+	patterns := lists.Map(slices.Compact(slices.Sorted(slices.Values(names))), func(name string) string {
+		// Always in quotes: only there does strict redaction hide a name that is also an ordinary word.
+		return "-e " + prose.Either(Quote(name) == name, "'"+name+"'", Quote(name))
+	})
 	isNamed := shell.Pipe(shell.Cmd("uname -n"), shell.Filled(append([]string{"grep -qxF"}, patterns...)...))
 	return Guard{about: aboutNode, code: isNamed, refusal: notThisNode(own)}, func(name string) bool { return name != "" && !slices.Contains(names, name) }
 }
