@@ -16,9 +16,6 @@ func (g *comparison) missesWritesOf(o, m *model) bool {
 	if u == nil || o == m || !o.Condition.usable() || o.UUID != m.UUID {
 		return false
 	}
-	if g.haveSameData(o, m) { // they were reverted, or an SST that no log covers has brought them
-		return false
-	}
 	return !u.Rejoined || !o.Log.Since.IsZero() && o.Log.Since.Before(u.Time) && o.Log.Copied.Before(u.Time)
 }
 

@@ -19,9 +19,9 @@ func newRank(env Env) *cobra.Command {
 		Long: `rank prints one line per node, with tab-separated columns: rank (1 is the most
 advanced; - if the node cannot be ranked), node, position and start forecast.
 With several clusters, a fifth column names the cluster. Nodes with equal ranks
-have the same position. A question mark (1?) means that a member that may be ahead
-was not provided. The forecast is clean, discards, refuses, crashes, hangs or
-unknown.
+have the same position. A question mark (1?) means that a member that may be
+ahead was not provided. The forecast is clean, discards, refuses, crashes, hangs
+or unknown.
 
 Next: analyze shows the reasons. The exit status is 0 regardless of findings, or
 4 if the analysis is incomplete or a member that may be ahead is missing.`,
