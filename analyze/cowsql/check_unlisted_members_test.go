@@ -2,6 +2,7 @@ package cowsql_test
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"testing"
 	"testing/fstest"
@@ -81,8 +82,9 @@ func TestMemberWhoseJoinFailedIsNotStarted(t *testing.T) {
 	members.Servers[1].Role = raftlog.Spare
 	rows := fmt.Sprintf("UPDATE nodes SET name = 'n1', address = '%s'; INSERT INTO nodes (name, description, address, schema, api_extensions, arch, state) "+
 		"SELECT 'n2', '', '%s', schema, api_extensions, arch, 1 FROM nodes", address(1), address(2))
+	common := withRows(t, server, rows) // the rows have the time of their creation
 	host := func(n int) fstest.MapFS {
-		files := withRows(t, server, rows)
+		files := maps.Clone(common)
 		files[globalDir+confSegment] = node(n, 1, []raftlog.Entry{change(1, members)})[confSegment]
 		files["database/local.db"] = file(executed(t, files["database/local.db"].Data, fmt.Sprintf(
 			"DELETE FROM raft_nodes; INSERT INTO raft_nodes (id, address, role, name) VALUES (%d, '%s', 0, 'n1'), (%d, '%s', 2, 'n2');"+
@@ -98,4 +100,17 @@ func TestMemberWhoseJoinFailedIsNotStarted(t *testing.T) {
 		assert.False(t, slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return c.On("n2") || c.On(address(2)) }))
 		assert.Len(t, p.Never, len(hosts)-1)
 	}
+}
+
+func TestLostMemberIsNamedAsInTheGlobalDatabase(t *testing.T) {
+	files := withRows(t, standalone(t), fmt.Sprintf("UPDATE nodes SET name = 'n1', address = '%s'; INSERT INTO nodes "+
+		"(name, description, address, schema, api_extensions, arch) SELECT 'second', '', '%s', schema, api_extensions, arch FROM nodes", address(1), address(2)))
+	files[globalDir+confSegment] = node(1, 1, []raftlog.Entry{change(1, voters(2))})[confSegment]
+	files["database/local.db"] = file(executed(t, files["database/local.db"].Data, fmt.Sprintf(
+		"DELETE FROM raft_nodes; INSERT INTO raft_nodes (id, address, role, name) VALUES (%d, '%s', 0, 'n1');"+
+			"INSERT OR REPLACE INTO config (key, value) VALUES ('cluster.https_address', '%[2]s');", id(1), address(1))))
+	in := analyzetest.Nodes{"n1": files}
+
+	assert.Len(t, in.Run(t, systems.All(), analyze.Options{})[0].Verdict.Missing, 1)
+	assert.Empty(t, in.Run(t, systems.All(), analyze.Options{Lost: []string{"second"}})[0].Verdict.Missing)
 }

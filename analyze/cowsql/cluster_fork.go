@@ -179,7 +179,12 @@ func (g *register) diverged(a, b *member, d span) fork {
 	y, _, _ := b.Log.at(d.First)
 	na, nb := g.holders(d.First, x), g.holders(d.First, y)
 	const recovered = "it has a recovery entry where the others have data"
+	const uncommitted = "it has kept an uncommitted transaction where the leader had its recovery entry"
 	switch {
+	case len(na)*2 > voters && wonWithRecoveryEntry(a, b, d.First):
+		f.Loser, f.Reason = b, uncommitted
+	case len(nb)*2 > voters && wonWithRecoveryEntry(b, a, d.First):
+		f.Loser, f.Reason = a, uncommitted
 	case x.Type == cowsql.Change && y.Type == cowsql.Command:
 		f.Loser, f.Reason = a, recovered
 	case y.Type == cowsql.Change && x.Type == cowsql.Command:

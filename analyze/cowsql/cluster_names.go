@@ -15,7 +15,10 @@ import (
 // address, its id, its name in the application's lists, or that of the node.
 func (g *comparison) isCalled(s cowsql.Server, name string) bool {
 	return name == s.Address || name == strconv.FormatUint(s.ID, 10) ||
-		slices.ContainsFunc(g.members, func(m *member) bool { return m.memberName(s.ID) == name || m.ID == s.ID && m.name() == name })
+		slices.ContainsFunc(g.members, func(m *member) bool {
+			isListed := m.memberName(s.ID) == name || m.listedAs(s.Address) == name // a quorum recovery leaves the names only in the global database
+			return isListed || m.ID == s.ID && m.name() == name
+		})
 }
 
 // nameMember takes the word of a person for which member the directory is of.

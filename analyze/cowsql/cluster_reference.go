@@ -215,7 +215,7 @@ func (g *comparison) addPeers(c *analyze.Cluster) {
 			}
 			added[s] = true
 			names := append([]string{s.Address}, lists.Map(g.members, func(o *member) string { return o.memberName(id) })...)
-			c.AddPeer(append(names, strconv.FormatUint(id, 10))...)
+			c.AddPeer(append(names, m.listedAs(s.Address), strconv.FormatUint(id, 10))...)
 		}
 	}
 }

@@ -3,6 +3,7 @@ package cowsql
 import (
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
 
@@ -71,4 +72,21 @@ func isSkip(a, b *member, d span) bool {
 		}
 	}
 	return true
+}
+
+// wonWithRecoveryEntry reports whether a log that ended with new addresses at an index has won the next election against a longer one.
+// The longer log has then lost its own recovery entry to the leader, but not its transaction at that index, which has the same term.
+func wonWithRecoveryEntry(m, longer *member, index uint64) bool {
+	own, _, _ := m.Log.at(index)
+	theirs, _, _ := longer.Log.at(index)
+	next, _, _ := longer.Log.at(index + 1)
+	hasKeptItsEntry := slices.ContainsFunc(longer.Log.Artificial, func(a artificial) bool { return a.Index > index && a.Term <= own.Term })
+	if theirs.Type != cowsql.Command || next.Term <= own.Term || hasKeptItsEntry {
+		return false
+	}
+
+	// Without a new address, the longer log may have had no recovery entry at all, and may have won.
+	_, before := m.latest(nil, func(c configurationAt, _ *cowsql.Configuration) bool { return c.Index < index })
+	entry := lists.First(m.Log.configurations(), func(c configurationAt) bool { return c.Index == index })
+	return before != nil && len(movedServers(*before, entry.Configuration)) > 0
 }

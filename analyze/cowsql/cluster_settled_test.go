@@ -154,3 +154,16 @@ func TestLeftoversOfMembers(t *testing.T) {
 		})
 	}
 }
+
+func TestUncommittedTransactionUnderTheLeadersRecoveryEntry(t *testing.T) {
+	moved := movedVoters(1)
+	with := func(n int, last raftlog.Entry) fstest.MapFS {
+		d := node(n, 2, []raftlog.Entry{change(1, voters(3))}, transactions(1, 2, 4), []raftlog.Entry{last}, append(transactions(2, 7, 4), change(2, moved)))
+		own := reconfiguredNode(n, 9, moved)
+		d["info.yaml"], d["cluster.yaml"] = own["info.yaml"], own["cluster.yaml"]
+		return d
+	}
+	p := judge(t, map[string]fstest.MapFS{"n1": with(1, change(1, moved)), "n2": with(2, change(1, moved)), "n3": with(3, writeOf(3, 1))}).Plans[0]
+
+	assert.Equal(t, []analyze.Fate{analyze.FateKept, analyze.FateKept, analyze.FateRebuilt}, lists.Map([]string{"n1", "n2", "n3"}, p.FateOf))
+}

@@ -156,19 +156,18 @@ func (w *walker) recoverQuorum() {
 	require.NoError(w, testhost.Each(lost, (*testhost.Host).PowerOff))
 	w.members = []*testhost.Host{survivor}
 	flags := " --lost " + strings.Join(names(lost), " --lost ")
+	removal := "for name in " + strings.Join(names(lost), " ") + "; do incus cluster remove --force --yes $name || exit; done" // the guide's last step
 
 	require.NoError(w, survivor.Run(w.Context(), "incus admin cluster list-database", killDaemon))
-	w.askAndFollow("the survivor is stopped", flags, "true")
+	w.askAndFollow("the survivor is stopped", flags, removal)
 	require.NoError(w, survivor.Run(w.Context(), w.cluster.RecoverFromQuorumLoss()))
-	w.askAndFollow("recover-from-quorum-loss", flags, "true")
+	w.askAndFollow("recover-from-quorum-loss", flags, removal)
 
 	require.NoError(w, survivor.Run(w.Context(), startAndWait))
 	assert.Empty(w, w.ask("the survivor is started", flags).Plans[0].Steps, "nothing is left to repair")
+	require.NoError(w, survivor.Run(w.Context(), removal))
 	w.compareWithControl()
 
-	for _, h := range lost {
-		require.NoError(w, survivor.Run(w.Context(), "incus cluster remove --force --yes "+h.Name))
-	}
 	r := w.ask("the lost members are removed", "")
 	assert.Empty(w, oracle.Alarm(r.Answer, r.Findings))
 }
