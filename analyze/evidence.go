@@ -132,3 +132,9 @@ type ReadNode struct {
 	Reading   Reading
 	Node      *Node
 }
+
+// HasLostFiles reports whether files that a reading goes back to have been renamed or removed since it began. Its evidence may then be incomplete.
+func (n ReadNode) HasLostFiles() bool {
+	r, rereads := n.Reading.(interface{ HasLostFiles() bool })
+	return rereads && r.HasLostFiles()
+}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/cowsql"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures/raftlog"
@@ -166,4 +167,29 @@ func TestUncommittedTransactionUnderTheLeadersRecoveryEntry(t *testing.T) {
 	p := judge(t, map[string]fstest.MapFS{"n1": with(1, change(1, moved)), "n2": with(2, change(1, moved)), "n3": with(3, writeOf(3, 1))}).Plans[0]
 
 	assert.Equal(t, []analyze.Fate{analyze.FateKept, analyze.FateKept, analyze.FateRebuilt}, lists.Map([]string{"n1", "n2", "n3"}, p.FateOf))
+}
+
+func TestReadingNoticesThatAServerHasClosedASegment(t *testing.T) {
+	dir := afterEdit(1, 5, editedLog(2, 20))
+	result, err := analyze.Run(t.Context(), []analyze.Source{analyzetest.Source{Node: "n1", Dir: dir}}, systems.All(), analyze.Options{})
+	require.NoError(t, err)
+	assert.False(t, result.Read[0].HasLostFiles())
+
+	dir["closed"] = dir[confSegment]
+	delete(dir, confSegment)
+	assert.True(t, result.Read[0].HasLostFiles())
+}
+
+func TestRunningMemberThatWasReadLaterLosesNothing(t *testing.T) {
+	log := editedLog(3, 20)
+	earlier := log[:len(log)-5]
+	nodes := judge(t, map[string]fstest.MapFS{"n1": afterEdit(1, 5, earlier), "n2": afterEdit(2, 4, earlier), "n3": afterEdit(3, 3, log)}).Nodes
+	for _, n := range nodes {
+		n.Observed = analyze.Observation{Running: true, Opened: true, Last: &analyze.LastRun{State: analyze.StateServing}}
+	}
+
+	clusters, err := cowsql.System{}.Judge(t.Context(), nodes, analyze.Options{})
+	require.NoError(t, err)
+	assert.Equal(t, analyze.FateRebuilt, clusters[0].Plans[0].FateOf("n3"))
+	assert.Empty(t, clusters[0].Plans[0].StatedLosses())
 }

@@ -131,7 +131,7 @@ func (st *state) sumOf(database string, numbers []uint64) (sum uint64) {
 }
 
 func pageTerm(database string, number uint64, checksum uint32) uint64 {
-	if checksum == 0 { // a page that nobody wrote
+	if checksum == 0 { // a page that no entry wrote
 		return 0
 	}
 	text := binary.LittleEndian.AppendUint32(binary.LittleEndian.AppendUint64([]byte(database), number), checksum)

@@ -276,7 +276,16 @@ func (r *reading) Evidence(text func(string) string) any {
 	return k
 }
 
-// pageEvidence returns the digests for a bundle. A single server has nobody to be compared with.
+// HasLostFiles serves analyze.ReadNode. A running server renames an open segment when it is full, and before each snapshot
+// (cowsql/raft src/uv_finalize.c, uvFinalizeWorkCb), while entries are read a second time for their pages.
+func (r *reading) HasLostFiles() bool {
+	return !r.kept && r.model != nil && slices.ContainsFunc(r.model.Files, func(f *file) bool {
+		_, err := fs.Stat(r.model.FS, r.model.path(f.Name.File))
+		return errors.Is(err, fs.ErrNotExist)
+	})
+}
+
+// pageEvidence returns the digests for a bundle. A single server has no other node to be compared with.
 func (r *reading) pageEvidence() *PageDigests {
 	if r.model == nil || r.model.standsAlone() {
 		return nil

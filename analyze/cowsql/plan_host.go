@@ -179,7 +179,7 @@ func (g *group) inPlace(fixes []fix) (all []recovery.Action, out bool) {
 	return slices.Concat(stop, change, start, g.startRest()), out
 }
 
-// startRest starts the standbys that need no change and were not given. An absent spare gets no step: it neither votes nor
+// startRest starts the standbys that need no change and were not provided. An absent spare gets no step: it neither votes nor
 // replicates, and the configuration keeps retired hosts and failed joins in that role.
 func (g *group) startRest() []recovery.Action {
 	var out []recovery.Action

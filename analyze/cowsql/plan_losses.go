@@ -98,8 +98,8 @@ func (g *group) compareWithBase(m, base *member, dir *mending) plan.Comparison {
 	if original := g.member(m.Copy); original != nil && m.compare(original) <= 0 && len(g.relation(m, original).Diffs) == 0 {
 		return g.ancestor(m, original) // a prefix of a log that the plan accounts for
 	}
-	if slices.Contains(g.serving, base) && len(g.relation(m, base).Diffs) == 0 && !m.mayHaveRunAlone() && m.takesPart() {
-		return g.ancestor(m, base) // the position of a running member is a lower bound, and its leader has every committed entry
+	if g.followsLeaderOf(m, base) && len(g.relation(m, base).Diffs) == 0 {
+		return g.ancestor(m, base)
 	}
 	var losses []analyze.Loss
 	if m.unplacedLead(base) != "" {
@@ -119,6 +119,12 @@ func (g *group) compareWithBase(m, base *member, dir *mending) plan.Comparison {
 		return plan.Comparison{Relation: plan.Forked, Losses: losses}
 	}
 	return plan.Comparison{Relation: plan.Ahead, Losses: losses}
+}
+
+// followsLeaderOf reports whether the entries of m after the end of base are no loss. The position of a running member is a lower
+// bound, and its leader has every committed entry.
+func (g *group) followsLeaderOf(m, base *member) bool {
+	return slices.Contains(g.serving, base) && !m.mayHaveRunAlone() && m.takesPart()
 }
 
 // unreadableLoss returns the member's unreadable entries after end, the last index that the plan keeps.
@@ -143,6 +149,9 @@ func (g *group) lossesAgainst(m, w *member, dir *mending) (losses []analyze.Loss
 		default:
 			from = d.First
 		}
+	}
+	if endsAlike := from == dir.End+1; endsAlike && g.followsLeaderOf(m, w) {
+		return losses
 	}
 	return append(losses, g.lossOf(m, w, span{from, m.Node.Position.Index})...)
 }

@@ -11,7 +11,7 @@ import (
 // keeps its rows, and counts from 0 under the zero UUID (measured with MariaDB 11.8).
 
 // unnamed reports whether the node served in a cluster that had restored itself
-// while nobody knew a position: its members count from zero, under the zero UUID.
+// while no member knew its position: its members count from zero, under the zero UUID.
 func (m *model) unnamed() bool {
 	e := m.Engine
 	countsFromZero := e.UUID.IsZero() && e.Seqno >= 0

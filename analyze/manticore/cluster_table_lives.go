@@ -3,7 +3,7 @@ package manticore
 import "slices"
 
 // A TID counts the commits of one life of a table. A table that leaves the cluster and is added again may have been
-// created anew, imported or altered meanwhile, and its files replace those of all members. ALTER CLUSTER DROP and ADD
+// recreated, imported or altered meanwhile, and its files replace those of all members. ALTER CLUSTER DROP and ADD
 // each raise cluster_epoch by one (src/searchdreplication.cpp ClusterAlterDrop, ClusterAlterAdd).
 
 // mayBeReplaced reports whether two members of one history may have different lives of a table. Their TIDs and their binlog

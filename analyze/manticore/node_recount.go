@@ -43,7 +43,7 @@ func (p *part) isRoutineRecount(missing int64) bool {
 	})
 }
 
-// hasEmptiedTable reports whether a table that the last start replayed has been dropped, created anew or truncated.
+// hasEmptiedTable reports whether a table that the last start replayed has been dropped, recreated or truncated.
 func (p *part) hasEmptiedTable() bool {
 	for name, replay := range p.Host.LastReplay {
 		if t := p.Host.Tables[name]; t == nil || t.Known && t.Whole < replay.last {

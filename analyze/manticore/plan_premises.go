@@ -152,7 +152,7 @@ func (m *member) writesEachCommit() bool {
 	return h.Conf != nil && h.binlogFlush() != "0" && !h.BinlogOff && len(h.tablesWhere(m.Tables, (*table).isUnlogged)) == 0
 }
 
-// cameBackUnchecked reports whether the running cluster follows a crash that may have cost commits, and nobody has attended to it.
+// cameBackUnchecked reports whether the running cluster follows a crash that may have cost commits, and no operator has attended to it.
 // Starts by themselves then create a new state UUID. A bootstrap that kept the UUID had the position from shared memory or from a person.
 func (g *group) cameBackUnchecked(base *member) bool {
 	h := base.Host

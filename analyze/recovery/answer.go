@@ -284,7 +284,7 @@ func (r *rerun) follow(a *draft, c *analyze.Cluster, p *analyze.Plan) {
 	if a.Kind == analyze.Begin && isLossless && healthy(c) && !slices.ContainsFunc(c.Nodes, isRunning) {
 		a.Kind, a.headline.action = analyze.Fine, "The database is fine. "+p.Title
 	}
-	last := len(lists.Where(c.Nodes, hasData)) == 1 && p.Base != "" && !slices.ContainsFunc(c.Nodes, countsFromZero) // nobody else here has the data
+	last := len(lists.Where(c.Nodes, hasData)) == 1 && p.Base != "" && !slices.ContainsFunc(c.Nodes, countsFromZero) // no other provided node has the data
 	loses := a.Loses.Entries > 0 || p.Unproven != ""
 	changed := a.Kind != analyze.Fine && a.Kind != analyze.Begin
 	if last && loses && changed && !p.Sought {

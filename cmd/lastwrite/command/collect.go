@@ -208,7 +208,8 @@ func printCollected(w io.Writer, r collect.Record) {
 
 // readOnHost is a collect.Reader. It does what "bundle --live-ok NAME=DIR" does.
 func (env Env) readOnHost(ctx context.Context, name, dir string, container *collect.Container) (*collect.Evidence, error) {
-	a, err := analyse(ctx, env, []argument{{name, dir}}, &inputOptions{LiveOK: true, Quiet: true, onHost: true, admitsMissingData: true, container: container, rows: bundledRows})
+	options := &inputOptions{LiveOK: true, Quiet: true, onHost: true, admitsMissingData: true, container: container, rows: bundledRows}
+	a, err := analyse(ctx, env, []argument{{name, dir}}, options)
 	if err != nil {
 		return nil, err
 	}
@@ -219,6 +220,6 @@ func (env Env) readOnHost(ctx context.Context, name, dir string, container *coll
 	}
 	running := slices.ContainsFunc(a.result.Read, func(n analyze.ReadNode) bool { return n.Node.Observed.Running })
 	isUp := slices.ContainsFunc(a.nodes(), func(n *analyze.Node) bool { return n.Observed.IsUp() || n.Observed.NodeState() == nodestate.Receiving })
-	unsettled := !a.described[0].Unchanged && (a.incomplete || !isUp)
+	unsettled := !a.described[0].Unchanged && (a.incomplete || !isUp) || slices.ContainsFunc(a.result.Read, analyze.ReadNode.HasLostFiles)
 	return &collect.Evidence{Bundle: data, Running: running, Unsettled: unsettled, Clusters: a.result.Clusters, Files: a.inputs[0].FS(), Close: a.close}, nil
 }

@@ -86,5 +86,5 @@ func objectOf(key string) (object Object, ok bool) {
 	return Object{Kind: otherObject, Name: rest}, true
 }
 
-// expires reports whether objects of a kind disappear by themselves, so that nobody misses them.
+// expires reports whether objects of a kind disappear by themselves, so that their loss does not matter.
 func expires(kind string) bool { return kind == "event" || kind == "lease" }

@@ -43,7 +43,7 @@ type request struct {
 type Evidence struct {
 	Bundle    []byte
 	Running   bool
-	Unsettled bool              // files changed while they were read, and not because the server is serving
+	Unsettled bool              // files vanished while they were read, or changed although the server is not serving
 	Clusters  []analyze.Cluster // as this directory alone shows them
 	Files     fs.FS             // the directory as the bundle lists it
 	Close     func()

@@ -149,7 +149,7 @@ func (c *incus) remove(h *host) {
 	c.administer(c.members[0], "! incus cluster list -f csv | grep -q '^"+h.Name+",' || incus cluster remove "+h.Name)
 	c.retire(h)
 
-	// Incus sometimes promotes nobody in the place of a removed voter. The next outage would then be no ordinary one.
+	// Incus sometimes promotes no member in the place of a removed voter. The next outage would then be no ordinary one.
 	if c.awaitVoters() != nil {
 		c.notef("no member was promoted, so all are restarted")
 		c.kill(c.members...)
