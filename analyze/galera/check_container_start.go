@@ -69,13 +69,16 @@ func (g *comparison) offTarget(m *model) []nodestate.StartOption {
 	return options
 }
 
+// targetOf returns the change of a node's project. All of its nodes get the same edit, so the second one changes no file.
+func (g *comparison) targetOf(m *model) recovery.BootstrapRemoval {
+	project := lists.Where(g.nodes, func(o *model) bool { return o.project() == m.project() })
+	return recovery.BootstrapRemoval{Options: analyze.Gather(project, g.offTarget), Members: g.containerAddresses()}
+}
+
 // withTargetState gives a problem the changes after which the node's container is in the target state.
 func (g *comparison) withTargetState(p check.Problem, m *model) check.Problem {
-	// All nodes of a project get the same edit, so the second one changes no file.
-	project := lists.Where(g.nodes, func(o *model) bool { return o.project() == m.project() })
-	target := recovery.BootstrapRemoval{Options: analyze.Gather(project, g.offTarget), Members: g.containerAddresses()}
-
 	const why = "otherwise it bootstraps a second cluster"
+	target := g.targetOf(m)
 	var actions []recovery.Action
 	own := g.offTarget(m)
 	for _, o := range own {

@@ -185,3 +185,19 @@ func TestAServingStackKeepsItsAddresses(t *testing.T) {
 	assert.Equal(t, analyze.Fine, p.Kind)
 	assert.Empty(t, p.Commands)
 }
+
+func TestAServingStackLosesItsBootstrapWithoutAStop(t *testing.T) {
+	nodes := servingTogether(t)
+	for _, n := range nodes {
+		n.with(inProject("shop", joinerOptions...))
+	}
+	nodes[1].with(inProject("shop", append(slices.Clone(joinerOptions), bootstrapVariable)...))
+	p := judged(t, analyze.Options{}, nodes...)[0].Plans[0]
+
+	assert.Equal(t, analyze.Fine, p.Kind)
+	assert.Contains(t, p.Title, bootstrapVariable.Setting())
+	assert.Equal(t, 0, indexOfCommand(p, "compose.yaml"))
+	assert.Negative(t, indexOfCommand(p, "docker stop"))
+	assert.Negative(t, indexOfCommand(p, "--no-start"))
+	assert.Empty(t, recovery.NoScript(&p))
+}

@@ -4,10 +4,12 @@ import (
 	"path"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
@@ -34,6 +36,21 @@ func (a nodeAction) containerChanges() []recovery.Action {
 		return plan.Fixes(a.Problems.With(inDefinition), h)
 	}
 	return nil
+}
+
+// endBootstrapsOfServing completes the plan of a serving cluster in which a running container still bootstraps at every start.
+// The next restart of the stack would split it.
+func (g *group) endBootstrapsOfServing(d *plan.Draft) {
+	bootstrapping := lists.Where(g.up, func(m *model) bool { return len(m.bootstrapOptions()) > 0 })
+	if len(bootstrapping) == 0 || len(g.nodes) == 1 {
+		return
+	}
+
+	remedies := lists.Distinct(analyze.Gather(bootstrapping, (*model).bootstrapOptions), recovery.BootstrapRemedy)
+	d.Title.Suffix += ". Before the next start of " + prose.Join(names(bootstrapping)) + ", " + prose.Join(remedies)
+	for _, m := range bootstrapping {
+		d.Actions = append(d.Actions, g.targetOf(m).WhileServing(m.host())...)
+	}
 }
 
 // forbidBootstrapByState gives a container that awaits an SST a state file without a position. Galera bootstraps a node

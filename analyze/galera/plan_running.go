@@ -207,6 +207,9 @@ func draftJoinSurvivors(g *group, force bool) plan.Draft {
 				": let it finish. There is nothing to recover"
 		}
 	}
+	if w.isPrimary() && !g.verdict.Provisional {
+		g.endBootstrapsOfServing(&p)
+	}
 	return p
 }
 

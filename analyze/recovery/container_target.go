@@ -144,7 +144,8 @@ func describeService(service string) shell.Code {
 	template := shell.Cmd("t='image={{.Image}}{{println}}user={{.Config.User}}{{println}}command={{.Path}}'")
 	arguments := shell.Cmd(`t="$t{{range .Args}} {{.}}{{end}}{{println}}{{range .Config.Env}}{{println .}}{{end}}"`)
 	mounts := shell.Cmd(`t="$t{{range .Mounts}}mount={{.Source}}:{{println .Destination}}{{end}}"`)
-	withoutTarget := shell.Cmd("sed -E", `-e '/^MARIADB_GALERA_\w*(BOOTSTRAP|CLUSTER_ADDRESS)=/d'`, `-e 's/ ?--[a-z-]*wsrep.(new.cluster|cluster.address)[^ ]*| gcomm:[^ ]*//g'`)
+	withoutTarget := shell.Cmd("sed -E", `-e '/^MARIADB_GALERA_\w*(BOOTSTRAP|CLUSTER_ADDRESS)=/d'`,
+		`-e 's/ ?--[a-z-]*wsrep.(new.cluster|cluster.address)[^ ]*| gcomm:[^ ]*//g'`)
 	inspect := shell.Pipe(shell.Cmd(Line("compose ps -aq %s", service)), shell.Cmd(`xargs -r docker inspect -f "$t"`), withoutTarget, shell.Cmd("sort"))
 	return shell.Group(shell.Seq(template, arguments, mounts, inspect)).Between("describe() ", "")
 }
@@ -192,6 +193,34 @@ func (r BootstrapRemoval) changeComposeFiles(h *Host, own []nodestate.StartOptio
 	}
 }
 
+// WhileServing returns the edit of the Compose files for a member that serves. Its container stays as it is, and gets the target state
+// when Compose next creates it. There is no action if a person has to make the change.
+func (r BootstrapRemoval) WhileServing(h *Host) []Action {
+	rewrite := r.rewrite(h)
+	if rewrite == nil || !h.isDefinedByCompose() || !path.IsAbs(h.Start.Compose.Dir) || len(h.Start.Compose.Files) == 0 {
+		return nil
+	}
+	own := r.ownOptions(h)
+	if slices.ContainsFunc(own, isInFile) {
+		return nil
+	}
+
+	c := h.Start.Compose
+	compose, files := h.compose()
+	bootstraps := shell.Cmd("grep -qiE", `-e '--wsrep.new.cluster'`, `-e "gcomm://['\"]?$"`, `-e '`+nodestate.BitnamiBootstrap+`: .?(yes|true|1)'`)
+	return []Action{{
+		Op: Run, Host: h, Dir: c.Dir, IsHarmless: true,
+		Code: shell.And(
+			shell.Cmd("sed -i"+dated+" -E").With(rewrite...).With(Words(files)),
+			shell.Capture("config", compose.With(Line("config %s", c.Service))),
+			shell.Pipe(shell.Cmd(`! echo "$config"`), bootstraps)),
+		Does: "in " + path.Base(c.Files[0]) + ", " + prose.Join(lists.Map(own, BootstrapRemedy)),
+		Why: "this stops no server. The container keeps its old settings until you run " + Line("docker compose up -d --no-deps %s", c.Service) +
+			", which restarts that member: do so soon, while the others serve",
+		Failure: "this step failed. If no error is shown, the setting is in another file, such as .env. Change it there",
+	}}
+}
+
 // requireComposeFiles lets a script find out before its first step that changeComposeFiles would fail.
 func (h *Host) requireComposeFiles() (refusals []refusal) {
 	if !h.isDefinedByCompose() || len(h.Start.Compose.Files) == 0 {
@@ -200,8 +229,9 @@ func (h *Host) requireComposeFiles() (refusals []refusal) {
 
 	for _, file := range h.Start.Compose.Files {
 		refusals = append(refusals, refusal{
-			when:    shell.Cmd(Line("[ ! -f %s ]", file)),
-			message: "This container bootstraps at every start, and its Compose file is not on this host. Create it again without that setting, and collect again.",
+			when: shell.Cmd(Line("[ ! -f %s ]", file)),
+			message: "This container bootstraps at every start, and its Compose file is not on this host. " +
+				"Create it again without that setting, and collect again.",
 		})
 	}
 	compose, _ := h.compose()

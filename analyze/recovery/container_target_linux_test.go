@@ -27,6 +27,7 @@ func addressOf(members string) nodestate.StartOption {
 // mockCompose creates its one container from compose.yaml and the file "shell", which stands for the exported variables.
 const mockCompose = `case $* in
 	*'config -q') [ ! -e warnings ] || cat warnings >&2 ;;
+	*'config db1') cat compose.yaml shell ;;
 	*'up --no-start'*) cat compose.yaml shell >container ;;
 	*ps\ *) echo c1 ;;
 	*'json .Config'*) sed 's/.*/"&"/; s/ /","/g' container ;;
@@ -145,4 +146,17 @@ func TestTargetWithoutUsableMembersIsATask(t *testing.T) {
 	for _, members := range [][]string{nil, {"a#;e id"}} {
 		assert.True(t, strings.HasPrefix(newStack(t, "", emptyAddress).step(members...), "# "), members)
 	}
+}
+
+func TestServingContainerIsLeftAsItIs(t *testing.T) {
+	s := newStack(t, nodestate.BitnamiBootstrap+": 'yes'", bitnamiVariable)
+	before := s.read("container")
+	step := recovery.Commands(recovery.BootstrapRemoval{Options: s.host.Start.Options}.WhileServing(s.host))[0].Run
+
+	s.must(step)
+	assert.Equal(t, nodestate.BitnamiBootstrap+": 'no'\n", s.read("compose.yaml"))
+	assert.Equal(t, before, s.read("container"))
+
+	s.must("echo '" + nodestate.BitnamiBootstrap + ": yes' >>shell")
+	s.must("! " + step)
 }
