@@ -132,7 +132,7 @@ func rejectPlaceholders(h *recovery.Host, file string) recovery.Action {
 }
 
 // credentials end an option file.
-const credentials = "# credentials of the object store come from the environment: AWS_ACCESS_KEY_ID=KEY, AWS_SECRET_ACCESS_KEY=SECRET\n"
+const credentials = "# credentials of the object store come from the environment:\n# AWS_ACCESS_KEY_ID=KEY, AWS_SECRET_ACCESS_KEY=SECRET\n"
 
 // dataOptions is the option file of a rebuilt data node: the values that must be
 // the same as before, from the evidence; credentials as placeholders.

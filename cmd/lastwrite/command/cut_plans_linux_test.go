@@ -148,7 +148,7 @@ rsync() {
 }
 chown() { :; }
 sync() { :; }
-systemctl() { :; }
+systemctl() { [ "$1" != show ] || echo ActiveState=inactive; }
 snap() { :; }
 galera_new_cluster() { :; }
 `
