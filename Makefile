@@ -73,6 +73,16 @@ crashloop:
 #   make trials TRIALS='-seed 500 -trials 10'
 trials: trials-suites trials-galera trials-raft trials-manticore trials-power-cuts
 
+# Clusters with a past, and the vendors' guides. Both need root: docs/dev/trials-lives.md.
+.PHONY: trials-lives trials-guides
+trials-lives:
+	go test -count=1 -timeout 6h -v ./internal/testrig/trials/life -families galera,incus $(TRIALS)
+
+trials-guides:
+	go test -count=1 -timeout 2h -v ./internal/testrig/trials/raft -run 'Guide$$' -guides
+	go test -count=1 -timeout 2h -v ./internal/testrig/trials/powercut ./internal/testrig/trials/manticore -p 1 -run TestGuide -guide
+	LASTWRITE_TEST_FULL=1 go test -count=1 -timeout 1h -v ./internal/testrig/trials/wesql -guide
+
 # Galera and Incus clusters on test hosts that lose their page cache. Needs root and loop devices. For another draw:
 #   make trials-power-cuts CUTS='-seed 500 -galera 12 -incus 0'
 .PHONY: trials-power-cuts
