@@ -222,13 +222,13 @@ func (g *comparison) reason(best, all []*model, v analyze.Verdict) string {
 	if !top.Exact() && !g.certain(best[0], all) {
 		return fmt.Sprintf("%s crashed together, as the last members of cluster UUID %s. "+
 			"Only bounds of their positions are known (%s); "+
-			"the most advanced node is determined when all of them start.", prose.Join(v.MostRecent), best[0].UUID, g.boundsOf(best))
+			"the most advanced node is determined when all of them start.", prose.Join(v.MostRecent), best[0].historyName(), g.boundsOf(best))
 	}
 	text := fmt.Sprintf("%s %s the most advanced in "+
-		"cluster UUID %s: %s", prose.Join(v.MostRecent), prose.Verb(len(best), "is", "are"), best[0].UUID, top.seqno())
+		"cluster UUID %s: %s", prose.Join(v.MostRecent), prose.Verb(len(best), "is", "are"), best[0].historyName(), top.seqno())
 	switch {
 	case len(all) == 1 && len(g.nodes) > 1:
-		text = fmt.Sprintf("%s is the only complete database with a position: %s of %s", best[0].name(), top.seqno(), best[0].UUID)
+		text = fmt.Sprintf("%s is the only complete database with a position: %s of %s", best[0].name(), top.seqno(), best[0].historyName())
 	case len(all) > len(best):
 		next := uint64(0)
 		for _, m := range all {

@@ -19,6 +19,8 @@ type Sources struct {
 	FS      fs.FS
 	Data    string      // the data directory
 	History galera.UUID // zero if it has none
+	// IsUnnamed says that the node ran under the zero UUID. History is then a key that no file has.
+	IsUnnamed bool
 
 	// The node has committed up to Lower at least, and up to Upper at most.
 	Lower, Upper int64
@@ -50,6 +52,14 @@ type Sources struct {
 	OpenStorage func(context.Context) (*Storage, error)
 }
 
+// HistoryName returns the cluster UUID as the node's files have it.
+func (s *Sources) HistoryName() galera.UUID {
+	if s.IsUnnamed {
+		return galera.UUID{}
+	}
+	return s.History
+}
+
 // SourcesOf returns the sources of a database node of this family.
 func SourcesOf(n *analyze.Node) (*Sources, bool) {
 	m, ok := n.Model.(*model)
@@ -59,7 +69,8 @@ func SourcesOf(n *analyze.Node) (*Sources, bool) {
 	files := ondisk.ReaderOf(m.Directory)
 	s := &Sources{
 		Name: n.Name, FS: files.FS, Data: m.Data, History: m.UUID, HasPosition: m.Span.Known, Index: &galera.Index{},
-		IsBackup: m.Backup != nil, IsVotedOut: m.Condition == inconsistent, IsMySQL: ondisk.IsFromMySQL(n.Product),
+		IsUnnamed: m.historyName() != m.UUID,
+		IsBackup:  m.Backup != nil, IsVotedOut: m.Condition == inconsistent, IsMySQL: ondisk.IsFromMySQL(n.Product),
 		Binlogs: files.BinlogFiles(), Failed: map[int64]string{}, Processes: map[galera.UUID]string{},
 		ErrorLogs: m.Layout.Logs, Forks: m.Forks, ForeignKeys: m.readForeignKeys, OpenInnoDB: files.OpenInnoDB,
 	}

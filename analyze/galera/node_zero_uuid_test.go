@@ -126,3 +126,9 @@ func TestThePositionBeforeTheZeroUUID(t *testing.T) {
 	assert.Nil(t, read(historyA+":271 -> "+zero+":1"), "an SST has replaced the data")
 	assert.Nil(t, read(restoration, zero+":4 -> "+historyB+":4"), "it has left the zero UUID")
 }
+
+func TestExtractionsNameTheZeroUUID(t *testing.T) {
+	key := cameBack(t)[0].historyKey()
+	assert.Equal(t, galera.UUID{}, (&Sources{History: key, IsUnnamed: true}).HistoryName())
+	assert.Equal(t, key, (&Sources{History: key}).HistoryName())
+}

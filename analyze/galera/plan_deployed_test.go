@@ -109,6 +109,7 @@ func TestStoppedArbitratorIsStarted(t *testing.T) {
 func TestSurvivorOfUnknownStateIsAsked(t *testing.T) {
 	n := crashedTogether(t)
 	n[0].with(running(""))
+	n[2].View = nil // it does not return to the last view, so starts alone may not restore the quorum
 	first := judged(t, analyze.Options{}, n...)[0].Plans[0].Commands[0]
 	assert.True(t, first.Check && first.On("n1"))
 	assert.Contains(t, first.Why, "force-primary-n1")

@@ -126,6 +126,14 @@ func (g *group) quorumReturns() bool {
 	})
 }
 
+// startsRestoreQuorum reports whether the running nodes are Primary after plain starts, whether or not they are now.
+// That needs all stopped nodes to have crashed in their last view, and to keep their data.
+func (g *group) startsRestoreQuorum(down []nodeAction) bool {
+	view := g.up[0].View
+	needsMore := func(a nodeAction) bool { return !a.Kept || a.View == nil || a.View.Seq != view.Seq }
+	return g.quorumReturns() && len(down) > 0 && !slices.ContainsFunc(down, needsMore)
+}
+
 // draftJoinSurvivors starts the stopped nodes next to the running ones. With force it first
 // makes the running ones a Primary Component.
 func draftJoinSurvivors(g *group, force bool) plan.Draft {
@@ -189,7 +197,8 @@ func draftJoinSurvivors(g *group, force bool) plan.Draft {
 		votes = nil
 	}
 	p.Actions = slices.Concat(kills, promotion, stops, edits, starts, flushJoiners(down, false), votes)
-	if !force && g.needsPrimaryCheck(w) && len(p.Actions) > 0 {
+	startsSuffice := len(arbitrators) == 0 && g.startsRestoreQuorum(down)
+	if !force && g.needsPrimaryCheck(w) && !startsSuffice && len(p.Actions) > 0 {
 		otherwise := "analyze again with --plan force-primary-" + w.name() + ", which uses pc.bootstrap"
 		if len(g.continuingSurvivors()) == 0 { // a side of a fork has no such plan
 			otherwise = "use lastwrite collect, which sees the state of the servers"

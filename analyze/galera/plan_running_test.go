@@ -246,3 +246,15 @@ func TestStartOnAFullDiskIsNotWaitedFor(t *testing.T) {
 		assert.Equal(t, id != "wait", strings.HasPrefix(p.Title, "Free disk space first: n3"))
 	}
 }
+
+func TestSurvivorIsAskedOnlyIfStartsMayNotRestoreItsQuorum(t *testing.T) {
+	asks := func(change func(n []maker)) bool {
+		nodes := crashedTogether(t)
+		nodes[0].with(running(""))
+		change(nodes)
+		return indexOfCommand(judged(t, analyze.Options{}, nodes...)[0].Plans[0], "LIKE 'wsrep_cluster_status'") >= 0
+	}
+
+	assert.False(t, asks(func([]maker) {}))
+	assert.True(t, asks(func(n []maker) { n[2].with(withoutUndo) }))
+}

@@ -63,7 +63,7 @@ func (o *extractOptions) checkBounds(env Env, n *node.Sources) error {
 	for _, bound := range []struct{ flag, text string }{{"--from", o.From}, {"--to", o.To}} {
 		history, seqno := parsePosition(bound.text)
 		if !history.IsZero() && history != n.History {
-			return usage("%s %s: the history of %s is %s", bound.flag, bound.text, n.Name, n.History)
+			return usage("%s %s: the history of %s is %s", bound.flag, bound.text, n.Name, n.HistoryName())
 		}
 		if t, isTime := timeOfNumber(seqno); isTime && history.IsZero() && seqno > n.Upper {
 			printer{env.Stderr}.para(0, "WARNING: %s %d is taken as a seqno. For a time, write '%s'.", bound.flag, seqno, t)

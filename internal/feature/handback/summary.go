@@ -94,7 +94,7 @@ type Table struct {
 
 func (x *Extraction) newSummary() *Summary {
 	s := &Summary{
-		Node: x.lost.node.Name, History: x.lost.node.History.String(), First: x.first, Last: x.last,
+		Node: x.lost.node.Name, History: x.lost.node.HistoryName().String(), First: x.first, Last: x.last,
 		tables: map[string]*Table{}, sources: map[string]bool{},
 	}
 	if x.kept != nil {
