@@ -370,8 +370,10 @@ func (c *Cluster) join(partial *Cluster, lost []string) bool {
 	return true
 }
 
+const unnamedPrefix = "unnamed-"
+
 // unnamed names a node by its place in a text.
-func unnamed(i int) string { return fmt.Sprintf("unnamed-%d", i+1) }
+func unnamed(i int) string { return fmt.Sprint(unnamedPrefix, i+1) }
 
 // recognised returns the excerpts in an input that some family knows.
 func (r *run) recognised(ctx context.Context, number int) (out []*found, err error) {

@@ -280,6 +280,10 @@ type Cluster struct {
 
 	Sides []ForkSide `json:"sides,omitempty"` // of a split brain, where the family can count them
 
+	// FromText means that the answer only explains Quotes. Nodes are then the parts of the text, and may be any servers.
+	FromText bool         `json:"from_text,omitempty"`
+	Quotes   []QuotedLine `json:"quotes,omitempty"` // of logs and status output that came without data directories
+
 	Sources      []DataSource   `json:"sources,omitempty"`       // of a single cowsql or dqlite server; nil for a cluster
 	ObjectLosses []ObjectLoss   `json:"object_losses,omitempty"` // of all plans
 	Usage        *DatabaseUsage `json:"usage,omitempty"`

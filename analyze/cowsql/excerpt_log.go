@@ -70,5 +70,6 @@ func (l *listed) judgeLoggedDamage() {
 	}
 	l.advised = fmt.Sprintf("The last start of %s failed because segment %s is damaged. %s", prose.Name(l.Name), name.File, consequence)
 	l.add("LWC110", name.File, line, "\"%s\"", line)
+	l.Found[len(l.Found)-1].IsOfLog = true
 	l.Found[len(l.Found)-1].Impact.Harmless = "it concerns a failed start, not data that a plan keeps"
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/docs/messages"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
@@ -92,8 +92,15 @@ func judgeRemnants(nodes []*remnant, backups []*analyze.Excerpt) analyze.Cluster
 		moments = append(moments, r.moments(nodes)...)
 	}
 	c.Timeline = merged(moments)
-	decideRemnants(&c, nodes, diagnoseLogs(&c, nodes, backups))
+
+	excerpts := append(lists.Map(nodes, func(r *remnant) *analyze.Excerpt { return r.Excerpt }), backups...)
+	logs := recovery.ReadLogs(&c, "LWG110", excerpts)
+	decideRemnants(&c, nodes, logs, quoteHistories(&c, nodes, logs))
 	return c
+}
+
+func remnantNames(nodes []*remnant) string {
+	return prose.Join(lists.Map(nodes, func(r *remnant) string { return r.Name }))
 }
 
 // newRemnant reads what was pasted of a node: the log first, as a state file knows
@@ -142,6 +149,10 @@ func (r *remnant) crashed() bool {
 
 // wholeState reports whether grastate.dat was given with nothing cut off.
 func (r *remnant) wholeState() bool { return r.state != nil && r.torn == "" }
+
+func (r *remnant) hasZeroUUID() bool {
+	return r.wholeState() && r.state.UUIDField.Present && r.state.UUID.IsZero()
+}
 
 // partial reports whether only the seqno was pasted, as grep prints it.
 func (r *remnant) partial() bool {
@@ -218,15 +229,13 @@ func (r *remnant) summary() string {
 	say := func(format string, args ...any) { s = append(s, fmt.Sprintf(format, args...)) }
 	switch {
 	case r.runs() && r.seqno >= 0:
-		say("The running server reports %s.", prose.Seqno(r.seqno))
-	case r.runs():
-		say("The server is running. Its position is wsrep_last_committed together with wsrep_cluster_state_uuid.")
+		say("The status has %s.", prose.Seqno(r.seqno))
 	case r.from == "grastate.dat", r.ended && r.seqno >= 0 && r.end.isStopped:
 		say("It was stopped cleanly at %s.", prose.Seqno(r.seqno))
 	case r.ended && r.seqno >= 0:
 		say("According to the log, InnoDB's position is %s.", prose.Seqno(r.seqno))
 	case r.seqno >= 0:
-		say("According to the log, it reached %s and continued after that.", prose.Seqno(r.seqno))
+		say("According to the log, it reached %s, and may have continued.", prose.Seqno(r.seqno))
 	case r.torn != "":
 		say("%q in grastate.dat is ambiguous, so the position is unknown. This node may be the most advanced.", r.torn)
 	case r.partial():
@@ -240,12 +249,6 @@ func (r *remnant) summary() string {
 	}
 	if r.log.Name != "" && r.log.Name != r.Name {
 		say("Its wsrep_node_name is %s.", r.log.Name)
-	}
-	if text := r.unsyncedState(); text != "" {
-		say("%s", text)
-	}
-	if state := r.logState(); state != messages.UnknownState && state != messages.Stopped {
-		say("%s", r.Diagnosis().Run.Summary())
 	}
 	switch {
 	case r.State != nil || r.View != nil:
@@ -265,7 +268,7 @@ func (r *remnant) summary() string {
 		if n := len(r.view.Members); n > 0 {
 			cluster += " of " + prose.Count(n, "node")
 		}
-		say("gvwstate.dat exists, so it went down as a member of %s.", cluster)
+		say("gvwstate.dat exists, so it is running, or went down, as a member of %s.", cluster)
 	}
 	return strings.Join(s, " ")
 }

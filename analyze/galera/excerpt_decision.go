@@ -11,32 +11,83 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/docs/messages"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
 // decideRemnants ranks the nodes if each has stated its final position. Otherwise it asks for more evidence.
-func decideRemnants(c *analyze.Cluster, nodes []*remnant, logs *logDiagnosis) {
+// remarks are sentences about the quoted lines of earlier starts.
+func decideRemnants(c *analyze.Cluster, nodes []*remnant, logs *recovery.LogReading, remarks []string) {
 	known := lists.Where(nodes, (*remnant).hasExactPosition)
 	slices.SortStableFunc(known, func(a, b *remnant) int { return cmp.Compare(b.seqno, a.seqno) })
-	objection := rankingObjection(c, nodes, known)
+
+	isText := isOnlyText(nodes)
+	objection := ""
+	if !isText {
+		objection = rankingObjection(c, nodes, known)
+		isText = objection != "" && len(nodes) == 1 && nodes[0].Log != nil && !nodes[0].isListed()
+	}
 
 	for _, r := range nodes {
 		f := analyze.Finding{ID: "LWG060", Node: r.Name, Detail: r.summary()}
-		if objection != "" && len(logs.troubles) == 0 { // then it is all that there is
+		if objection != "" && !isText && len(logs.Troubles) == 0 { // then it is all that there is
 			f.Severity = analyze.Warning
 		}
 		c.Findings = append(c.Findings, f)
 	}
 
-	if objection == "" {
-		c.Plans = plan.Build(withRemnants(logs.withCause(rankRemnants(c, known)), nodes))
-		return
+	switch {
+	case isText:
+		c.Plans = plan.Build(explainText(c, nodes, logs, remarks))
+	case objection == "":
+		c.Plans = plan.Build(withRemnants(withCause(rankRemnants(c, known), logs, remarks), nodes))
+	default:
+		c.Plans = plan.Build(draftUnranked(objection, nodes, logs, remarks))
+	}
+}
+
+// isOnlyText reports whether there is nothing to rank. A status shows one server at one time, and a log neither the
+// other members nor what followed its last line. Only the results of --wsrep-recover on several nodes compare.
+func isOnlyText(nodes []*remnant) bool {
+	hasFiles := func(r *remnant) bool { return r.State != nil || r.View != nil || r.Log == nil || r.isListed() }
+	recovered := lists.Where(nodes, (*remnant).isRankable)
+	return slices.ContainsFunc(nodes, (*remnant).runs) || !slices.ContainsFunc(nodes, hasFiles) && len(recovered) < 2
+}
+
+// isListed reports whether the input has the names in the node's data directory.
+func (r *remnant) isListed() bool {
+	return (r.Pasted || r.Has("ibdata1") || r.Has("sst_in_progress")) && slices.ContainsFunc(dataDirectoryNames, r.Has)
+}
+
+// withCause makes the fix the first step of a plan that starts servers.
+func withCause(p plan.Draft, logs *recovery.LogReading, remarks []string) plan.Draft {
+	switch {
+	case len(logs.Troubles) == 0:
+	case logs.Troubles[0].IsCertain():
+		remarks = append(remarks, logs.Failure(), "Fix this cause before any other step.")
+		p.Preface = slices.Insert(p.Preface, 0, logs.Troubles[0].Remedy())
+	case logs.Troubles[0].Run.State == messages.Failed:
+		remarks = append(remarks, logs.Failure())
 	}
 
-	d := plan.AskForFiles(objection, lists.Map(nodes, (*remnant).host))
-	logs.advise(&d)
+	p.Title.Lead = strings.Join(append(remarks, p.Title.Lead), " ")
+	return p
+}
+
+// draftUnranked is the answer for state files and listings that cannot be ranked.
+func draftUnranked(objection string, nodes []*remnant, logs *recovery.LogReading, remarks []string) plan.Draft {
+	title := strings.TrimSpace(strings.Join(append(remarks, logs.Failure()), " ")) + " " + objection
+	d := plan.AskForFiles(strings.TrimSpace(title), lists.Map(nodes, (*remnant).host))
+
+	// A log or a seqno of -1 may be that of a running server, of whose directory no bundle can be made.
+	if slices.ContainsFunc(nodes, func(r *remnant) bool { return r.Log != nil || r.crashed() }) {
+		host := nodes[0].host()
+		d.Preface = append(logs.Remedies(), checkEveryStatus(host), recovery.CollectEveryNode(host))
+		d.Never = append(d.Never, recovery.NeverDisturbPrimary())
+	}
+
 	d.Preface = append(d.Preface, offerPositionRecovery(nodes)...)
-	c.Plans = plan.Build(d)
+	return d
 }
 
 func (r *remnant) hasExactPosition() bool { return r.ended && r.seqno >= 0 }
@@ -50,11 +101,6 @@ func (r *remnant) isRankable() bool {
 // rankingObjection returns why the nodes cannot be ranked, as a headline, and sets the verdict's reason.
 // It returns "" if they can. known are the nodes with an exact position, the highest first.
 func rankingObjection(c *analyze.Cluster, nodes, known []*remnant) string {
-	if slices.ContainsFunc(nodes, (*remnant).runs) {
-		c.Verdict.Reason = "A status shows one server at one time, not which node is the most advanced."
-		return describeStatus(nodes)
-	}
-
 	histories := map[galera.UUID][]string{}
 	for _, r := range known {
 		histories[r.uuid] = append(histories[r.uuid], r.Name)
@@ -68,7 +114,17 @@ func rankingObjection(c *analyze.Cluster, nodes, known []*remnant) string {
 		return unreadRemnants(c, known, unknown)
 	}
 
+	// Galera zeroes the UUID when the data may differ from the position: during a schema change, and after a lost vote.
+	if unsafe := lists.Where(nodes, (*remnant).hasZeroUUID); len(unsafe) > 0 {
+		c.Verdict.Reason = "grastate.dat of " + remnantNames(unsafe) + " has a zero UUID."
+		return "Do not bootstrap yet: with a zero UUID, the data of " + remnantNames(unsafe) + " may differ from its position. Analyze the data files."
+	}
+
 	best := known[0]
+	if best.seqno == 0 {
+		c.Verdict.Reason = "Seqno 0 is the beginning of a history, and does not show what the tables had before."
+		return "Do not bootstrap yet: seqno 0 counts no write. Analyze the data files of all nodes."
+	}
 	if objection := logObjection(c, nodes, best); objection != "" {
 		return objection
 	}
@@ -97,7 +153,7 @@ func offerPositionRecovery(nodes []*remnant) []analyze.Command {
 		return nil
 	}
 
-	return []analyze.Command{recovery.RecoverPositions(remnantNames(crashed))}
+	return []analyze.Command{recovery.RecoverPositions(prose.Either(len(nodes) > 1, remnantNames(crashed), "each node"))}
 }
 
 // splitRemnants: seqnos of different histories don't compare.
@@ -139,5 +195,41 @@ func unreadRemnants(c *analyze.Cluster, known, unknown []*remnant) (title string
 	if !slices.ContainsFunc(unknown, (*remnant).crashed) {
 		return "Do not bootstrap yet: these files do not show each node's position. Read the positions on every node."
 	}
-	return "Do not bootstrap yet: the positions of the crashed nodes are in InnoDB. Read them on every node."
+	return "Do not bootstrap yet: while a node runs, and after a crash, its position is only in InnoDB. Read it on every node."
+}
+
+// logObjection returns what the logs show against a bootstrap of best, as a headline; "" if nothing.
+func logObjection(c *analyze.Cluster, nodes []*remnant, best *remnant) string {
+	if a, b, view := divergedLogs(nodes); a != nil {
+		seqno := prose.Seqno(view.Position.Seqno)
+		c.Verdict.Reason = fmt.Sprintf("%s and %s were in different Primary Components at %s, so their seqnos are "+
+			"not comparable.", a.Name, b.Name, seqno)
+		return fmt.Sprintf("Do not bootstrap yet: the logs show a split brain between %s and %s from %s on.", a.Name, b.Name, seqno)
+	}
+
+	if ahead := lists.Where(nodes, func(r *remnant) bool { return r != best && r.hasUnsharedWrites() }); len(ahead) > 0 {
+		c.Verdict.Reason = remnantNames(ahead) + " may have transactions that " + best.Name + " does not have, although its seqno is not lower."
+		return "Do not bootstrap yet: analyze the data files to see the writes of each side."
+	}
+
+	if best.mayBeDamaged() {
+		c.Verdict.Reason = "The last start of " + best.Name + " failed with an error that may be caused by its data."
+		return fmt.Sprintf("Do not bootstrap yet: the data of %s may be damaged.", best.Name)
+	}
+
+	if absent := best.absentMembers(nodes); len(absent) > 0 && !best.safe() {
+		c.Verdict.Reason = fmt.Sprintf("The last primary view of %s also had %s.", best.Name, prose.Join(absent))
+		return fmt.Sprintf("Do not bootstrap yet: %s may be ahead of %s, or still running.", prose.Join(absent), best.Name)
+	}
+	return ""
+}
+
+// mayBeDamaged reports whether the last start failed with an error that is not known to lie outside of the data.
+func (r *remnant) mayBeDamaged() bool {
+	run := r.Diagnosis().Run
+	if run.State != messages.Failed || run.Error == nil || run.Cause != nil {
+		return false
+	}
+	page := run.Error.Answer
+	return !page.HasStage("connect") && !page.HasStage("transfer") && !isRefusedBootstrap(run.Error.Text)
 }

@@ -1,13 +1,13 @@
 package galera
 
 import (
+	"cmp"
 	"fmt"
-	"slices"
-	"strings"
+	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/serverlog"
 )
@@ -20,6 +20,7 @@ type logHistory struct {
 	primarySeqno int64       // the last that is known in it
 	abandoned    galera.UUID // of an earlier Primary Component that had got further than its successor began
 	abandonedAt  int64
+	renewal      serverlog.Event    // with the UUID of that successor
 	local        serverlog.Position // before the current state transfer
 }
 
@@ -29,6 +30,7 @@ type aheadOfGroup struct {
 	own, group    int64
 	isOtherUUID   bool
 	isOverwritten bool // by an SST since
+	overwrite     serverlog.Event
 }
 
 // follow takes the next event, and the node's position after it.
@@ -45,7 +47,7 @@ func (h *logHistory) follow(e *serverlog.Event, end *logEnd) {
 		}
 	case serverlog.SSTReceived, serverlog.SSTInstalled: // for an IST, the script reports the node's own position
 		if h.ahead != nil && e.Position.Seqno >= 0 && e.Position != h.local {
-			h.ahead.isOverwritten = true
+			h.ahead.isOverwritten, h.ahead.overwrite = true, *e
 		}
 	case serverlog.Synced:
 		if h.ahead != nil && !h.ahead.isOverwritten && end.seqno >= h.ahead.own { // the cluster continued from its data
@@ -55,7 +57,7 @@ func (h *logHistory) follow(e *serverlog.Event, end *logEnd) {
 	isPrimary := e.Kind == serverlog.Synced || e.Kind == serverlog.ClusterView && e.To == "primary"
 	if isPrimary && !end.uuid.IsZero() && end.uuid != h.primary {
 		if !h.primary.IsZero() && h.primarySeqno > max(end.seqno, 1) {
-			h.abandoned, h.abandonedAt = h.primary, h.primarySeqno
+			h.abandoned, h.abandonedAt, h.renewal = h.primary, h.primarySeqno, end.source
 		}
 		h.primary, h.primarySeqno = end.uuid, end.seqno
 	}
@@ -69,36 +71,49 @@ func (r *remnant) hasUnsharedWrites() bool {
 	return r.history.ahead != nil && !r.history.ahead.isOverwritten
 }
 
-// earlierLoss returns what the history in the node's log means for its data, or "".
-func (r *remnant) earlierLoss() string {
+// quoteEarlierLoss quotes what the history in the node's log means for its data, and returns that as a sentence, or "".
+func (r *remnant) quoteEarlierLoss(logs *recovery.LogReading) string {
 	h, a := r.history, r.history.ahead
-	if a == nil {
-		return prose.If(!h.abandoned.IsZero(), "The cluster UUID of %s changed after %s: check that the earlier data is still there.",
-			r.Name, prose.Seqno(h.abandonedAt))
+	subject := cmp.Or(prose.Join(logs.Labels(r.Excerpt)), "A node")
+	switch {
+	case a == nil && h.abandoned.IsZero():
+		return ""
+	case a == nil:
+		r.quoteLine(logs, h.renewal.Span, h.renewal.Time, "Earlier lines have the cluster UUID "+h.abandoned.String()+".", false)
+		return fmt.Sprintf("%s changed its cluster UUID after %s: check that the earlier data is still there.", subject, prose.Seqno(h.abandonedAt))
 	}
-	lead := fmt.Sprintf("%s was %s ahead of the cluster", r.Name, prose.Count(a.own-a.group, "transaction"))
+
+	positions := fmt.Sprintf("The node was at %s, and the group at %s.", prose.Seqno(a.own), prose.Seqno(a.group))
+	r.quoteLine(logs, a.event.Span, a.event.Time, positions, false)
+
+	lead := fmt.Sprintf("%s was %s ahead of the cluster", subject, prose.Count(a.own-a.group, "transaction"))
 	if a.isOtherUUID {
-		lead = fmt.Sprintf("%s was at %s, and joined another cluster UUID at %s", r.Name, prose.Seqno(a.own), prose.Seqno(a.group))
+		lead = fmt.Sprintf("%s was at %s, and met another cluster UUID at %s", subject, prose.Seqno(a.own), prose.Seqno(a.group))
 	}
-	lead += prose.If(!a.event.Time.IsZero(), " on %s", a.event.Time.Format("2006-01-02"))
-	if a.isOverwritten {
-		return lead + ", and an SST has overwritten it: look for its writes in backups and binary logs."
+	if !a.isOverwritten {
+		return lead + ". Copy its data directory before it starts again: an SST would overwrite it."
 	}
-	return lead + ". Copy its data directory before it starts again: an SST would overwrite it."
+
+	r.quoteLine(logs, a.overwrite.Span, a.overwrite.Time, "An SST replaced the node's data.", false)
+	return lead + ", and an SST has overwritten it: look for its writes in backups and binary logs."
 }
 
-// reportHistory adds the findings about earlier starts and separate Primary Components, and returns them as sentences for the headline.
-func reportHistory(c *analyze.Cluster, nodes []*remnant) string {
-	var sentences []string
-	if text := separatePrimaries(nodes); text != "" {
-		sentences = append(sentences, text)
-	}
+// quoteHistories quotes the lines with a lasting effect on the data, adds findings about earlier starts, and returns sentences for the headline.
+func quoteHistories(c *analyze.Cluster, nodes []*remnant, logs *recovery.LogReading) (sentences []string) {
 	const mostShown = 2
 	for _, r := range nodes {
-		text := r.earlierLoss()
+		if s := r.log.Inconsistent; s != nil {
+			r.quoteLine(logs, s.Span, time.Time{}, "The node left the cluster as inconsistent. Do not bootstrap it.", false)
+		}
+		if u := r.log.Unreplicated; u != nil {
+			r.quoteLine(logs, u.Span, time.Time{}, "This run shows no replication. No seqno counts what was written in it.", false)
+		}
+
+		text := r.quoteEarlierLoss(logs)
 		if text == "" {
 			continue
 		}
+
 		f := analyze.Finding{ID: "LWG110", Node: r.Name, Detail: text, IsOfLog: true, Severity: analyze.Warning}
 		f.Impact.Harmless = "it concerns an earlier start, not data that a plan keeps"
 		if a := r.history.ahead; a != nil {
@@ -109,15 +124,5 @@ func reportHistory(c *analyze.Cluster, nodes []*remnant) string {
 			sentences = append(sentences, text)
 		}
 	}
-	return strings.Join(sentences, " ")
-}
-
-// separatePrimaries returns a sentence if the logs end in Primary Components of several cluster UUIDs, or "".
-func separatePrimaries(nodes []*remnant) string {
-	serving := lists.Where(nodes, func(r *remnant) bool { return !r.history.primary.IsZero() && r.mayServe(nodes) })
-	if !slices.ContainsFunc(serving, func(r *remnant) bool { return r.history.primary != serving[0].history.primary }) {
-		return ""
-	}
-	return fmt.Sprintf("The logs show a split brain: %s were Primary under different cluster UUIDs, and each side may have writes of its own. "+
-		"Copy the data of each side before a node joins another.", remnantNames(serving))
+	return sentences
 }

@@ -26,7 +26,9 @@ type logEnd struct {
 	leftAt    int64 // the seqno at which it left the group, -1 while it is a member
 	isMember  bool  // it has joined a Primary Component in this run
 	isSynced  bool  // since it last joined
-	isJoiner  bool  // it waits for a state transfer
+
+	source  serverlog.Event // the message that has seqno
+	leaving serverlog.Event // the one that has leftAt
 
 	// isRecovered means that the log ends with the result of --wsrep-recover, and no start follows.
 	isRecovered bool
@@ -41,7 +43,11 @@ func (r *remnant) readLog() {
 	log, _ := serverlog.Read(bytes.NewReader(r.Log), "log") // reading from memory does not fail
 	r.log, r.end = ondisk.NewErrorLog(log), logEnd{seqno: -1, leftAt: -1}
 	for _, e := range log.All() {
+		uuid, seqno := r.end.uuid, r.end.seqno
 		r.end.follow(&e)
+		if hasMoved := r.end.uuid != uuid || r.end.seqno != seqno; hasMoved && e.Kind != serverlog.ShutdownComplete {
+			r.end.source = e
+		}
 		r.end.addMoment(&e)
 		r.history.follow(&e, &r.end)
 	}
@@ -78,7 +84,7 @@ func (l *logEnd) follow(e *serverlog.Event) {
 
 	switch e.Kind {
 	case serverlog.Start:
-		l.isMember, l.isSynced, l.isJoiner, l.leftAt = false, false, false, -1
+		l.isMember, l.isSynced, l.leftAt = false, false, -1
 	case serverlog.SavedState:
 		if hasPosition {
 			l.uuid, l.seqno, l.isExact, l.isStopped = uuid, e.Position.Seqno, true, true
@@ -118,6 +124,7 @@ func (l *logEnd) follow(e *serverlog.Event) {
 	case serverlog.ShutdownComplete:
 		if l.isSynced && l.leftAt >= 0 && !l.uuid.IsZero() {
 			l.seqno, l.isExact, l.isStopped = l.leftAt, true, true
+			l.source = l.leaving
 		}
 		l.isMember = false
 	case serverlog.Aborting, serverlog.Signal, serverlog.Assertion, serverlog.ApplyFailed:
@@ -142,14 +149,13 @@ func (l *logEnd) followView(e *serverlog.Event, uuid galera.UUID, hasPosition bo
 // followShift notes the last seqno that a member received before it left. A clean stop applies
 // all of them, and writes this seqno into grastate.dat.
 func (l *logEnd) followShift(e *serverlog.Event) {
-	l.isJoiner = e.To == "JOINER"
 	switch e.To {
 	case "SYNCED":
 		l.isSynced = true
 	case "PRIMARY", "JOINER":
 		l.isSynced = false
 	case "CLOSED":
-		l.leftAt = e.First
+		l.leftAt, l.leaving = e.First, *e
 	}
 }
 
@@ -190,14 +196,6 @@ func (r *remnant) moments(nodes []*remnant) []analyze.Moment {
 	return j.MomentsOf(r.Name)
 }
 
-// logState returns the state of the server at the end of its log.
-func (r *remnant) logState() messages.State {
-	if r.Log == nil {
-		return messages.UnknownState
-	}
-	return r.Diagnosis().Run.State
-}
-
 // lastView returns the last primary view of the log, or nil.
 func (r *remnant) lastView() *serverlog.Event {
 	if len(r.end.views) == 0 {
@@ -206,21 +204,9 @@ func (r *remnant) lastView() *serverlog.Event {
 	return &r.end.views[len(r.end.views)-1]
 }
 
-// mayServe reports whether the log ends in a Primary Component that no other log contradicts. A
-// running member would have logged a new view when another member left theirs.
-func (r *remnant) mayServe(nodes []*remnant) bool {
-	if r.logState() != messages.Running || r.ended || !r.HasGaleraLog() {
-		return false
-	}
-	view := r.lastView()
-	return view == nil || !slices.ContainsFunc(nodes, func(o *remnant) bool {
-		other := o.lastView()
-		if other == nil || other.Position.UUID != view.Position.UUID {
-			return false
-		}
-		hasLeft := o.logState() != messages.Running && o.logState() != messages.UnknownState
-		return hasLeft && other.Position.Seqno >= view.Position.Seqno
-	})
+// endsAsPrimary reports whether the log ends in a Primary Component with a known UUID.
+func (r *remnant) endsAsPrimary() bool {
+	return !r.history.primary.IsZero() && !r.ended && r.Diagnosis().Run.State == messages.Running
 }
 
 // absentMembers returns the members of the node's last primary view of which there is no evidence.
@@ -245,7 +231,7 @@ func (r *remnant) absentMembers(nodes []*remnant) []string {
 
 // divergedLogs returns two nodes of one state UUID that were in different Primary Components at
 // one seqno: one logged a view there, and the other passed it without that view.
-func divergedLogs(nodes []*remnant) (a, b *remnant, seqno int64) {
+func divergedLogs(nodes []*remnant) (a, b *remnant, unshared serverlog.Event) {
 	for _, a := range nodes {
 		for _, b := range nodes {
 			if a == b || a.uuid != b.uuid || len(b.end.views) == 0 || len(b.end.views) > ondisk.MaxMoments {
@@ -257,10 +243,10 @@ func divergedLogs(nodes []*remnant) (a, b *remnant, seqno int64) {
 					return v.Position == view.Position && (v.Incomplete || view.Incomplete || slices.Equal(v.Members, view.Members))
 				})
 				if b.end.views[0].Position.Seqno <= at && at <= b.seqno && !isShared {
-					return a, b, at
+					return a, b, view
 				}
 			}
 		}
 	}
-	return nil, nil, 0
+	return nil, nil, unshared
 }

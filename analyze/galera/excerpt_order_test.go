@@ -38,21 +38,23 @@ func TestStatusAndLogsGiveNoOrder(t *testing.T) {
 	primaryOfTwo := strings.Replace(statusOf("db1", 25, "Primary"), "size | 1", "size | 2", 1)
 
 	tests := map[string]struct{ paste, headline string }{
-		"an isolated node": {statusOf("db3", 25, "non-Primary"), "db3 reports non-Primary. Do not bootstrap"},
+		"an isolated node": {statusOf("db3", 25, "non-Primary"), "The status of db3 is non-Primary."},
 		"two isolated nodes": {statusOf("db2", 20, "non-Primary") + statusOf("db3", 25, "non-Primary"),
-			"db2 and db3 report non-Primary."},
-		"a short query": {primaryOfTwo + sizeOnly, "The output of db2 has no wsrep_cluster_status."},
+			"The status of db2 and db3 is non-Primary."},
+		"a short query": {primaryOfTwo + sizeOnly, "The status of db1 is Primary. Text"},
 		"a stale bootstrap": {statusOf("db1", 25, "Primary") + stateOf("db2", shop, -1, 0),
-			"Compare the data before db2 joins"},
+			"Compare the data before another node joins"},
 		"two components":             {statusOf("db1", 25, "Primary") + statusOf("db2", 30, "Primary"), "split brain"},
-		"a start after the recovery": {"db1:\n" + recoveredAt(155) + start, "Do not bootstrap yet"},
+		"a start after the recovery": {"db1:\n" + recoveredAt(155) + start, "A start has not completed"},
 		"starts on two nodes": {"db1:\n" + recoveredAt(155) + start + "db2:\n" + recoveredAt(150) + start,
-			"Do not bootstrap yet"},
+			"A start has not completed"},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			c, answer := answerToText(t, tt.paste)
 
+			assert.True(t, c.FromText)
+			assert.NotEmpty(t, c.Quotes)
 			assert.False(t, c.Verdict.Decided)
 			assert.Empty(t, c.Verdict.MostRecent)
 			assert.Equal(t, analyze.LossUnstated, answer.Loses.Kind)
@@ -63,6 +65,17 @@ func TestStatusAndLogsGiveNoOrder(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestSecondQueryIsNoSecondNode(t *testing.T) {
+	const query = "MariaDB [(none)]> SHOW STATUS LIKE 'wsrep_cluster_status';\n| wsrep_cluster_status | %s |\n"
+	c, _ := answerToText(t, fmt.Sprintf(query+"\nA minute later it says\n"+query, "Primary", "non-Primary"))
+
+	assert.Len(t, c.Nodes, 1)
+	assert.Empty(t, c.Product, "no line names it")
+	require.Len(t, c.Quotes, 1)
+	assert.Equal(t, "wsrep_cluster_status Primary, wsrep_cluster_status non-Primary", c.Quotes[0].Text)
+	assert.Empty(t, c.Quotes[0].Source)
 }
 
 func TestBootstrapOrderNeedsTheLastMember(t *testing.T) {
@@ -77,13 +90,16 @@ func TestBootstrapOrderNeedsTheLastMember(t *testing.T) {
 	twoStopped := stateOf("db1", shop, 672, 0) + stateOf("db2", shop, 673, 0)
 
 	for paste, headline := range map[string]string{
-		twoStopped: `^Only if these 2 are all nodes of the cluster, bootstrap db2\.`,
-		twoStopped + stateOf("db3", shop, 698, 1):     `^Bootstrap db3\.`,
-		twoStopped + stateOf("db3", shop, 600, 1):     `^Only if these 3 .* bootstrap db2\.`,
-		twoStopped + stateOf("db3", zero, -1, 1):      `^Do not bootstrap yet`,
-		stateOf("db1", shop, 672, 0):                  `^Do not bootstrap db1 yet: another node may be ahead`,
-		crashed(1, 7) + crashed(2, 9):                 `^Only if these 2 .* bootstrap db2\. Its last view had 3 members`,
-		crashed(1, 7) + crashed(2, 9) + crashed(3, 8): `^Set safe_to_bootstrap: 1 on db2, then bootstrap it\.`,
+		twoStopped: `^Only if these 2 are all nodes of the cluster, .* bootstrap db2\.`,
+		twoStopped + stateOf("db3", shop, 698, 1):                   `^Bootstrap db3, unless `,
+		stateOf("db1", shop, 672, 1) + stateOf("db2", shop, 698, 1): `^Only if .* Several nodes are marked`,
+		stateOf("db1", shop, 0, 1):                                  `^Do not bootstrap yet`,
+		twoStopped + stateOf("db3", zero, -1, 0) + recoveredAt(700): `^Do not bootstrap yet: with a zero UUID`,
+		twoStopped + stateOf("db3", shop, 600, 1):                   `^Only if these 3 .* bootstrap db2\.`,
+		twoStopped + stateOf("db3", zero, -1, 1):                    `^Do not bootstrap yet`,
+		stateOf("db1", shop, 672, 0):                                `^Do not bootstrap db1 yet: another node may be ahead`,
+		crashed(1, 7) + crashed(2, 9):                               `^Only if these 2 .* bootstrap db2\. Its last view had 3 members`,
+		crashed(1, 7) + crashed(2, 9) + crashed(3, 8):               `^Set safe_to_bootstrap: 1 on db2, then bootstrap it, unless `,
 	} {
 		_, answer := answerToText(t, paste)
 		assert.Regexp(t, headline, answer.Headline)

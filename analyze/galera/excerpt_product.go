@@ -17,8 +17,8 @@ var (
 	mysqlHeader = regexp.MustCompile(`\dT[\d:.]+(?:Z|[+-]\d\d:\d\d) \d+ \[(?:Note|Warning|ERROR|System)\] |\] \[MY-\d+\] \[`)
 	// mariaDBName is in the lines of MariaDB's server, unit and backup program.
 	mariaDBName = regexp.MustCompile(`(?i)mariadb|mariabackup`)
-	// perconaName is in the lines of Percona's server, SST script and unit.
-	perconaName = regexp.MustCompile(`Percona XtraDB Cluster|FULL_PXC_CLUSTER_CRASH|wsrep_sst_xtrabackup-v2|mysql-systemd\[`)
+	// perconaName is in the lines of Percona's server, operator and unit.
+	perconaName = regexp.MustCompile(`Percona XtraDB Cluster|FULL_PXC_CLUSTER_CRASH|mysql-systemd\[`)
 )
 
 // Files that only one kind of server has in its data directory.
@@ -69,7 +69,7 @@ func (r *remnant) shownProduct() (product string, isGuess bool) {
 	case perconaName.Match(end):
 		return ondisk.Percona, false
 	case version != "":
-		return ondisk.ProductOf(ondisk.Percona, version), false
+		return ondisk.ProductOf(ondisk.Percona, version), true
 	case mysqlHeader.Match(end), slices.ContainsFunc(mySQLFileNames, r.Has):
 		return ondisk.Percona, true
 	case mariaDBName.Match(end), slices.ContainsFunc(mariaDBFileNames, r.Has):

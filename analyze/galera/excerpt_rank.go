@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -46,14 +47,18 @@ func rankRemnants(c *analyze.Cluster, known []*remnant) plan.Draft {
 		best.node.Start = analyze.Start{Outcome: analyze.Clean, Why: "safe_to_bootstrap is 1 in grastate.dat"}
 	}
 
-	return draftExcerptBootstrap(best, known)
+	d := draftExcerptBootstrap(best, known)
+	if c.ShownProduct != "" {
+		d.Title.Lead += " The input names no product; the commands assume " + prose.Either(c.Product == ondisk.MariaDB, "MariaDB.", "Percona XtraDB Cluster.")
+	}
+	return d
 }
 
 // isLastMember reports whether the files show that no node outside of the input went on after this one. Either it
 // was alone at the end, or all members of its last Primary Component were provided, and ended in that component.
 func (r *remnant) isLastMember(nodes []*remnant) bool {
-	if r.safe() {
-		return true
+	if r.safe() { // of two flags, one was set by hand or by a second cluster
+		return len(lists.Where(nodes, (*remnant).safe)) == 1
 	}
 	if r.view == nil || !r.view.Complete || len(r.view.Members) == 0 {
 		return false
@@ -64,22 +69,25 @@ func (r *remnant) isLastMember(nodes []*remnant) bool {
 	return len(provider.AbsentMembers(r.view, same)) == 0
 }
 
-// bootstrapHeadline returns an order only if no other node can be ahead. Otherwise it begins with the condition.
+// bootstrapHeadline begins with the order only if the files show that no other node went on, and otherwise with the condition.
 func bootstrapHeadline(best *remnant, nodes []*remnant) string {
 	rest := prose.If(len(nodes) > 1, " Start the others afterwards.")
 	switch {
+	case !best.isLastMember(nodes):
 	case best.safe():
-		return "Bootstrap " + best.Name + "." + rest
-	case best.isLastMember(nodes):
-		return "Set safe_to_bootstrap: 1 on " + best.Name + ", then bootstrap it." + rest
+		return "Bootstrap " + best.Name + recovery.UnlessEditedOrSplit + rest
+	default:
+		return "Set safe_to_bootstrap: 1 on " + best.Name + ", then bootstrap it" + recovery.UnlessSplit + rest
 	}
 
 	doubt := "It is not marked as the last to leave"
-	if best.view != nil && len(best.view.Members) > len(nodes) {
+	switch {
+	case best.safe():
+		doubt = "Several nodes are marked as the last to leave"
+	case best.view != nil && len(best.view.Members) > len(nodes):
 		doubt = "Its last view had " + prose.Count(len(best.view.Members), "member")
 	}
-	return fmt.Sprintf("Only if these %d are all nodes of the cluster, bootstrap %s. %s, so any other node may be "+
-		"ahead, or still running.", len(nodes), best.Name, doubt)
+	return recovery.ConditionalBootstrap(best.Name, len(nodes), doubt)
 }
 
 func draftExcerptBootstrap(best *remnant, nodes []*remnant) plan.Draft {

@@ -5,9 +5,12 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
@@ -28,48 +31,57 @@ func (r *remnant) component() string { return r.Status["wsrep_cluster_status"] }
 func (r *remnant) primary() bool     { return strings.EqualFold(r.component(), "Primary") }
 func (r *remnant) lacksQuorum() bool { return r.component() != "" && !r.primary() }
 
-// unsyncedState explains the state of a running server that is not Synced, "" if its status shows none.
-func (r *remnant) unsyncedState() string {
-	state := r.Status["wsrep_local_state_comment"]
-	meaning := map[string]string{
-		"Donor/Desynced": "it sends a state transfer, runs a backup, or has wsrep_desync=ON",
-		"Joining":        "it waits for a state transfer",
-		"Joined":         "it still applies the writes that it missed",
-		"Inconsistent":   "it has left the cluster, and needs an SST",
-	}[state]
-	return prose.If(meaning != "", "%s is %s: %s.", r.Name, state, meaning)
+// statusMeanings explains the values of wsrep_cluster_status and wsrep_local_state_comment.
+var statusMeanings = map[string]string{
+	"primary":        "The server was in a component with quorum. That does not show that it has all writes.",
+	"non-primary":    "The server had no quorum, and refused queries. Other nodes may be Primary, or ahead.",
+	"disconnected":   "The server was not connected to any cluster.",
+	"donor/desynced": "It sent a state transfer, ran a backup, or had wsrep_desync=ON.",
+	"joining":        "It waited for a state transfer.",
+	"joined":         "It still applied the writes that it had missed.",
+	"inconsistent":   "It had left the cluster because its data differs, and needs an SST.",
 }
 
-// describeStatus returns the headline for an input with status output. It repeats what the servers report. It
-// gives no order: the rows show neither the other members, nor whether a Primary node has all writes.
-func describeStatus(nodes []*remnant) string {
-	running := lists.Where(nodes, (*remnant).runs)
-	primary := lists.Where(nodes, (*remnant).primary)
-
-	var sentences []string
-	for _, component := range lists.Distinct(running, (*remnant).component) {
-		group := lists.Where(running, func(r *remnant) bool { return r.component() == component })
-		sentence := remnantNames(group) + prose.Verb(len(group), " reports ", " report ") + component + "."
-		if component == "" {
-			sentence = "The output of " + remnantNames(group) + " has no wsrep_cluster_status."
+// quoteStatus quotes the rows of a status. A row that the text repeats has all its values, separated by commas.
+func (r *remnant) quoteStatus(logs *recovery.LogReading) {
+	var rows, meanings []string
+	for _, name := range []string{"wsrep_cluster_status", "wsrep_local_state_comment", "wsrep_cluster_size", "wsrep_last_committed"} {
+		for value := range strings.FieldsFuncSeq(r.Status[name], func(c rune) bool { return c == ',' }) {
+			rows = append(rows, name+" "+value)
+			if meaning := statusMeanings[strings.ToLower(value)]; meaning != "" {
+				meanings = append(meanings, meaning)
+			}
 		}
-		sentences = append(sentences, sentence)
+	}
+	if len(rows) == 0 {
+		return
 	}
 
-	outside := lists.Where(nodes, func(r *remnant) bool { return !r.runs() || r.lacksQuorum() })
-	advice := "Do not bootstrap anything."
 	switch {
-	case len(primary) == 0:
-		advice = "Do not bootstrap or restart yet: another node may be Primary, or ahead."
-	case !fitOneComponent(primary):
-		advice = "Their cluster sizes or UUIDs do not fit one component. If these are different servers at the " +
-			"same time, it is a split brain: stop the applications, and compare the data."
-	case len(outside) > 0:
-		advice += " Compare the data before " + remnantNames(outside) + prose.Verb(len(outside), " joins", " join") +
-			": a join discards any writes that the Primary Component lacks."
+	case r.component() == "":
+		meanings = append(meanings, "Without wsrep_cluster_status, these rows do not show whether the server had quorum.")
+	case strings.Contains(r.component(), ","):
+		meanings = []string{"These rows are of several servers, or of several times. Only Primary means quorum."}
+	}
+	logs.Quote(r.Excerpt, strings.Join(rows, ", "), time.Time{}, strings.Join(meanings, " "), false)
+}
+
+// describeStatus repeats what the servers report. It gives no order: the rows show neither the other members,
+// nor whether a Primary node has all writes.
+func describeStatus(nodes []*remnant, logs *recovery.LogReading) (sentences []string) {
+	stated := lists.Where(nodes, func(r *remnant) bool { return r.component() != "" })
+	for _, component := range lists.Distinct(stated, (*remnant).component) {
+		group := lists.Where(stated, func(r *remnant) bool { return r.component() == component })
+		labels := logs.Labels(lists.Map(group, func(r *remnant) *analyze.Excerpt { return r.Excerpt })...)
+		subject := prose.Either(len(labels) == len(group), "The status of "+prose.Join(labels), "A status")
+		sentences = append(sentences, subject+" is "+strings.ReplaceAll(component, ",", " and ")+".")
 	}
 
-	return strings.Join(append(sentences, advice), " ")
+	isOutside := func(r *remnant) bool { return !r.runs() || r.lacksQuorum() }
+	if slices.ContainsFunc(nodes, (*remnant).primary) && slices.ContainsFunc(nodes, isOutside) {
+		sentences = append(sentences, "Compare the data before another node joins: a join discards any writes that the Primary Component lacks.")
+	}
+	return sentences
 }
 
 // fitOneComponent reports whether nodes that report Primary can be in one component. A row that is missing

@@ -68,10 +68,10 @@ func judgeExcerpts(list []*analyze.Excerpt, o analyze.Options) analyze.Cluster {
 
 // readPosition takes the position of grastate.dat, and returns what the excerpt shows of it.
 func (n *excerptNode) readPosition(e *analyze.Excerpt) (summary string) {
-	view := prose.If(e.Has("gvwstate.dat"), " gvwstate.dat exists, so it went down as a member of a cluster.")
+	view := prose.If(e.Has("gvwstate.dat"), " gvwstate.dat exists, so it is running, or went down, as a member of a cluster.")
 	switch {
 	case e.State == nil && e.Log != nil:
-		return "Its log does not show its position. " + e.Diagnosis().Run.Summary() + view
+		return "Its log does not show its position." + view
 	case e.State == nil:
 		return "Neither its grastate.dat nor its tables were provided, so its position is unknown." + view
 	}
@@ -122,6 +122,13 @@ func rankExcerpts(v *analyze.Verdict, nodes []excerptNode) string {
 	}
 
 	best := slices.MaxFunc(nodes, func(a, b excerptNode) int { return cmp.Compare(a.Position.Index, b.Position.Index) })
+
+	// A plain start of searchd can begin a new history, which counts none of the writes in the tables.
+	if best.Position.Index == 0 {
+		v.Reason = "Seqno 0 is the beginning of a history, and does not show what the tables had before."
+		return askForData
+	}
+
 	for _, n := range lists.Where(nodes, func(n excerptNode) bool { return n.Position == best.Position }) {
 		v.MostRecent = append(v.MostRecent, n.Name)
 		if n.isMarkedSafe {
@@ -134,9 +141,11 @@ func rankExcerpts(v *analyze.Verdict, nodes []excerptNode) string {
 	v.Reason = fmt.Sprintf("%s stopped at %s, the highest seqno among the provided nodes.", best.Name, seqno)
 
 	const forSteps = " The tables were not provided: for the steps, analyze the data directories."
-	if best.isMarkedSafe {
-		return fmt.Sprintf("%s stopped last, at %s: bootstrap the cluster there.", best.Name, seqno) + forSteps
+	marked := lists.Where(nodes, func(n excerptNode) bool { return n.isMarkedSafe })
+	if best.isMarkedSafe && len(marked) == 1 {
+		return fmt.Sprintf("%s stopped last, at %s: bootstrap the cluster there", best.Name, seqno) + recovery.UnlessEditedOrSplit + forSteps
 	}
-	return fmt.Sprintf("Only if these %d are all nodes of the cluster, bootstrap %s. It is not marked as the last to "+
-		"leave, so any other node may be ahead, or still running.", len(nodes), best.Name) + forSteps
+
+	doubt := prose.Either(best.isMarkedSafe, "Several nodes are marked", "It is not marked")
+	return recovery.ConditionalBootstrap(best.Name, len(nodes), doubt+" as the last to leave") + forSteps
 }

@@ -19,7 +19,7 @@ func TestExcerpts(t *testing.T) {
 	n2 := &analyze.Excerpt{Name: "n2", Path: "n2/var/lib/manticore", State: state("44")}
 	require.True(t, System{}.Recognises(n1))
 	c := System{}.JudgeExcerpts([]*analyze.Excerpt{n1, n2}, analyze.Options{})[0]
-	assert.Regexp(t, `^Only if these 2 are all nodes of the cluster, bootstrap n2\.`, c.Plans[0].Title)
+	assert.Regexp(t, `^Only if these 2 are all nodes of the cluster, .* bootstrap n2\.`, c.Plans[0].Title)
 	n2.State = bytes.Replace(n2.State, []byte("bootstrap: 0"), []byte("bootstrap: 1"), 1)
 	c = System{}.JudgeExcerpts([]*analyze.Excerpt{n1, n2}, analyze.Options{})[0]
 	assert.Regexp(t, `^n2 stopped last, at seqno 44: bootstrap`, c.Plans[0].Title)

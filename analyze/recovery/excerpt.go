@@ -1,7 +1,9 @@
 package recovery
 
 import (
+	"fmt"
 	"path"
+	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -15,6 +17,19 @@ func ExcerptHost(e *analyze.Excerpt, product, kind string) *Host {
 		h.Data = e.Listing.Path
 	}
 	return h
+}
+
+// An order to bootstrap that rests on state files names what no state file shows: an edit, and a component
+// that was bootstrapped apart from these nodes, by hand or by a plain start.
+const (
+	UnlessSplit         = ", unless a second cluster was bootstrapped."
+	UnlessEditedOrSplit = ", unless its grastate.dat was edited or a second cluster was bootstrapped."
+)
+
+// ConditionalBootstrap returns the headline for the most advanced of some nodes that may not be all. doubt says why they may not.
+func ConditionalBootstrap(best string, nodes int, doubt string) string {
+	return fmt.Sprintf("Only if these %d are all nodes of the cluster, and no second cluster was bootstrapped, bootstrap %s. "+
+		"%s, so any other node may be ahead, or still running.", nodes, best, doubt)
 }
 
 const askForFilesID = "give-the-files"
@@ -37,6 +52,11 @@ func AskForFiles(title string, hosts []*Host) analyze.Plan {
 	return p
 }
 
+// startsFromExcerpt reports whether a plan continues from a Galera node of which no data files were provided.
+func startsFromExcerpt(c *analyze.Cluster, p *analyze.Plan) bool {
+	return p.Base != "" && slices.ContainsFunc(c.Findings, func(f analyze.Finding) bool { return f.ID == "LWG060" && f.Node == p.Base })
+}
+
 // CheckMembers returns the step on a Galera node that confirms that the provided nodes are all.
 func CheckMembers(node, provided string) analyze.Command {
 	return analyze.Command{
@@ -49,7 +69,7 @@ func CheckMembers(node, provided string) analyze.Command {
 // RecoverPositions names the server's own way to the position of crashed Galera nodes.
 func RecoverPositions(crashed string) analyze.Command {
 	return analyze.Command{
-		Later: true, Why: "or, without bundles, let the server of " + crashed + " recover its position",
+		Later: true, Why: "or let the server of " + crashed + " recover its position",
 		Run: analyze.Task("While it is down, run mariadbd or mysqld with --wsrep-recover, which changes the " +
 			"data files. Provide its \"Recovered position\" line together with the node's grastate.dat."),
 	}

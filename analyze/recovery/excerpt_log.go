@@ -1,7 +1,7 @@
 package recovery
 
 import (
-	"fmt"
+	"cmp"
 	"slices"
 	"strings"
 
@@ -53,45 +53,72 @@ func (t Trouble) rank() int {
 	return t.Weight()
 }
 
-// outcome returns what happened to the nodes, as a format for their names.
+// isQuorumLoss reports whether the line only shows that a running server had no quorum.
+func (t Trouble) isQuorumLoss() bool { return t.Run.State == messages.NonPrimary && t.Cause == nil }
+
+// outcome returns what the lines show of the run, or "" if they show only the error itself.
 func (t Trouble) outcome() string {
-	switch {
-	case t.Run.IsBackup && t.IsOwn():
-		return "The donor's backup failed%.0s"
+	switch state := t.Run.State; {
+	case t.isQuorumLoss():
+		return "a server had no quorum"
 	case !t.IsOwn() && t.Cause != nil:
-		return "The log of %s shows that a node could not join"
+		return "another node could not join"
 	case !t.IsOwn():
-		return "The log of %s shows an error"
-	case t.Run.State == messages.Crashed:
-		return "The server on %s aborted"
-	case t.Run.State == messages.Disconnected:
-		return "The server on %s left the cluster"
-	case t.Run.State == messages.Starting:
-		return "The last start of %s hangs or failed"
+		return ""
+	case t.Run.IsBackup:
+		return "a backup failed"
+	case state == messages.Failed && !t.Run.Start.IsZero():
+		return "a start failed"
+	case state == messages.Failed, state == messages.Crashed: // without its first lines, a crash looks like a failed start
+		return "a server failed"
+	case state == messages.Disconnected:
+		return "a server left its cluster"
+	case state == messages.Starting:
+		return "a start did not complete"
 	}
-	return "The last start of %s failed"
+	return ""
 }
 
-// Sentence names the nodes, their failure and its cause.
+// Sentence names the failure and its cause. It claims no order of events, and names Nodes only as the origin of the lines.
 func (t Trouble) Sentence() string {
-	subject := fmt.Sprintf(t.outcome(), prose.Join(t.Nodes))
+	outcome, title := t.outcome(), t.Quote.Answer.Title+"."
+	origin := prose.If(len(t.Nodes) > 0, "%s: ", strings.Join(t.Nodes, ", "))
+
+	var rest string
 	switch {
+	case t.isQuorumLoss():
+		rest = "."
+	case t.Cause == nil && outcome == "" && !t.Quote.Answer.Unknown:
+		return origin + title
 	case t.Cause == nil:
-		return subject + ". " + t.Quote.Answer.Title + "."
-	case t.Cause.Probable:
-		return subject + ", probably because " + t.Cause.Clause + "."
+		rest = ". " + title
+	default:
+		rest = prose.Either(t.Cause.Probable, ", probably because ", " because ") + t.Cause.Clause + "."
 	}
-	return subject + " because " + t.Cause.Clause + "."
+
+	outcome = cmp.Or(outcome, "an error was logged")
+	if origin == "" {
+		return prose.Sentence(outcome) + rest
+	}
+	return origin + outcome + rest
 }
 
-// Remedy returns the step that removes the cause, or the advice of the error's page, below the line of the log.
+// Remedy returns the step that removes the cause, or the advice of the error's page.
 func (t Trouble) Remedy() analyze.Command {
-	task := strings.ReplaceAll(t.Quote.Answer.Next, "`", "")
-	if t.Cause != nil {
-		task = t.Cause.Fix
+	task, why := plainText(t.Quote.Answer.Next), "the usual advice for this message"
+	switch {
+	case t.Cause != nil:
+		task, why = t.Cause.Fix, prose.Either(t.Cause.Probable, "if that is the cause", "to remove the cause")
+	case t.Quote.Answer.Family == "galera" && t.Quote.Answer.HasStage("connect"): // the rest of the page's advice needs the state of the other nodes
+		task = "Check wsrep_cluster_address, and that this host can reach the others on port 4567. " +
+			"Their logs may show the reason."
 	}
-	why := fmt.Sprintf("the error log of %s reports \"%s\"", t.Nodes[0], t.Quote.Message())
 	return analyze.Command{Run: analyze.Task(task), Why: why, Does: "remove the cause"}
+}
+
+// plainText returns a paragraph of a page without its markup.
+func plainText(markdown string) string {
+	return strings.Join(strings.Fields(strings.ReplaceAll(markdown, "`", "")), " ")
 }
 
 // Findings returns the trouble as one finding for each node, with the line of its log.
@@ -99,8 +126,7 @@ func (t Trouble) Findings(id string, list []*analyze.Excerpt) []analyze.Finding 
 	var found analyze.Findings
 	for _, e := range lists.Where(list, func(e *analyze.Excerpt) bool { return slices.Contains(t.Nodes, e.Name) }) {
 		q := e.Diagnosis().Quote
-		meaning := strings.ReplaceAll(q.Answer.Meaning+" Data: "+q.Answer.Data, "`", "")
-		found.Add(id, e.Name, e.Quote("log", q.Text), "%s", strings.Join(strings.Fields(meaning), " "))
+		found.Add(id, e.Name, e.Quote("log", q.Text), "%s", plainText(q.Answer.Meaning+" Data: "+q.Answer.Data))
 		f := &found.Found[len(found.Found)-1]
 		f.IsOfLog = true
 		f.Impact.Harmless = "it concerns a failed start, not data that a plan keeps"
@@ -114,39 +140,28 @@ func (t Trouble) Findings(id string, list []*analyze.Excerpt) []analyze.Finding 
 // IsLogFinding reports whether a finding is one of a Trouble.
 func IsLogFinding(f analyze.Finding) bool { return f.IsOfLog }
 
-// DiagnoseLogs puts the failures in the logs of a cluster before its first plan, which asks for files.
-// id is the family's finding for them.
+// DiagnoseLogs puts what the logs of a cluster say into its first plan, which asks for files.
+// id is the family's finding for failures.
 func DiagnoseLogs(c *analyze.Cluster, id string, list []*analyze.Excerpt) {
+	logs := ReadLogs(c, id, list)
+	p := &c.Plans[0]
+
+	hasFiles := func(e *analyze.Excerpt) bool { return e.Log == nil || e.State != nil || e.Pasted && e.Listing != nil }
+	if len(list) < len(c.Nodes) || slices.ContainsFunc(list, hasFiles) {
+		p.Title = strings.TrimSpace(logs.Failure() + " " + p.Title)
+		p.Commands = append(logs.Remedies(), p.Commands...)
+		return
+	}
+
 	host := ExcerptHost(list[0], c.Product, c.Nodes[0].Host)
 	host.Standalone = c.ShowsNoCluster
-	troubles := Troubles(list)
-	for _, t := range troubles {
-		c.Findings = append(c.Findings, t.Findings(id, list)...)
+	logs.LimitToText(host)
+
+	p.Title, p.Commands = logs.Headline(), logs.Remedies()
+	if request := logs.LogRequest(host); len(request) > 0 {
+		p.Commands = slices.Concat(p.Commands, askIfServing(host), request)
 	}
-	analyze.SortFindings(c.Findings)
-	p := &c.Plans[0]
-	onlyLogs := !slices.ContainsFunc(list, func(e *analyze.Excerpt) bool { return e.Log == nil || e.State != nil || e.Pasted && e.Listing != nil })
-	switch {
-	case len(troubles) == 0 && onlyLogs:
-		p.Title = "The last run shows no known error. " + list[0].Diagnosis().Run.Summary()
-		if list[0].Diagnosis().Run.State == messages.Starting {
-			p.Title += " It may still be replaying its log" + prose.If(!host.Standalone, ", or waiting for other nodes") + "."
-		}
-		p.Commands = slices.Concat(askIfServing(host), CollectLog(host), p.Commands)
-	case len(troubles) == 0:
-	case troubles[0].Cause != nil || onlyLogs:
-		p.Title = troubles[0].Sentence()
-		if len(p.Commands) > 0 {
-			p.Commands[0].Why = "to check the data, collect a diagnostic bundle (metadata only, not a backup)"
-		}
-		steps := []analyze.Command{troubles[0].Remedy()}
-		if troubles[0].IsUnexplained() {
-			steps = slices.Concat(steps, askIfServing(host), CollectLog(host))
-		}
-		p.Commands = append(steps, p.Commands...)
-	default:
-		p.Title = troubles[0].Sentence() + " " + p.Title
-	}
+	p.Commands = append(p.Commands, CollectEveryNode(host))
 }
 
 // askIfServing returns the read-only check whether a server runs, if one is known.
@@ -172,6 +187,10 @@ func CollectLog(h *Host) []analyze.Command {
 	case s.Snap != "":
 		units = prose.If(s.Unit != "", "%s ", units) + Line("-u %s", "snap."+s.Snap+"*")
 	}
+	return analyzeJournal(units)
+}
+
+func analyzeJournal(units string) []analyze.Command {
 	return []analyze.Command{{
 		Run: "journalctl -b " + units + " | lastwrite analyze -",
 		Why: "analyze the complete log. If the server writes a log file, provide that instead",
@@ -184,7 +203,7 @@ func CollectEveryNode(h *Host) analyze.Command {
 	targets := prose.Either(h.Remote(), "--kubernetes NAMESPACE/STATEFULSET", "--ssh HOST,...")
 	return analyze.Command{
 		Run: "lastwrite collect " + targets + " --out incident",
-		Why: "for a recovery plan, collect from all nodes. This stops and changes nothing",
+		Why: "for a plan and its loss, collect from every server. This changes nothing",
 	}
 }
 

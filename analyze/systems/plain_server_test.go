@@ -36,17 +36,18 @@ func TestProductOfText(t *testing.T) {
 	)
 
 	for text, title := range map[string]string{
-		mariaDB:                   "MariaDB server",
-		mySQL:                     "MySQL server",
+		mariaDB:                   "MariaDB, from text only",
+		mySQL:                     "MySQL, from text only",
 		listing:                   "MySQL server",
-		mariaDB + provider:        "MariaDB Galera cluster, 1 node analyzed",
+		mariaDB + provider:        "MariaDB Galera, from text only",
+		provider:                  "Galera, from text only",
 		state:                     "Galera cluster, 1 node analyzed",
 		listing + "smartengine\n": "WeSQL cluster, 1 node analyzed",
 	} {
 		c, findings := answerToFiles(t, fstest.MapFS{"ticket.txt": {Data: []byte(text)}})
 		assert.Equal(t, title, phrase.Cluster(c, false), text)
 
-		if !strings.Contains(title, "cluster") {
+		if !strings.Contains(title, "cluster") && !strings.Contains(title, "Galera") {
 			assert.NotContains(t, findings, "LWG069")
 			assert.NotRegexp(t, `(?i)bootstrap|cluster`, c.Answer.Headline)
 			assert.Empty(t, c.Answer.Never)

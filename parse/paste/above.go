@@ -14,7 +14,7 @@ func (p *parser) nameAbove() {
 	var above []string
 	for _, n := range p.nodes {
 		position := n.Log != nil && n.above != ""
-		if n.Name == "" && (n.State != nil || n.Status != nil || position) {
+		if n.Name == "" && (n.State != nil || position) {
 			unnamed = append(unnamed, n)
 			above = append(above, n.above)
 		}

@@ -32,7 +32,7 @@ type Node struct {
 	earlier string         // the one before
 	dir     string         // what the path in it tells about the node
 	printed []printing     // by earlier commands
-	above   string         // the line before its state file or status
+	above   string         // the line before its state file or position
 
 	isFromSentence bool // the last line of State ends a sentence
 }

@@ -96,6 +96,9 @@ func (t *text) add(block []byte) {
 	if block = unfolded(block); dated(block) && stamp.Match(block[:min(len(block), maxLine)]) {
 		block = unstamped(block) // before the indentation of its lines is taken for a wrapping
 	}
+	if first && len(block) <= MaxPasted {
+		block = SeparateMessages(block)
+	}
 	if changedOnTheWay(block) {
 		block = restored(unwrapped(trimmed(block)))
 	}

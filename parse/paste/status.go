@@ -1,5 +1,10 @@
 package paste
 
+import (
+	"slices"
+	"strings"
+)
+
 var (
 	// statusRow is a row of SHOW STATUS as a table, with tabs, or with \G.
 	statusRow = lines.Rule(`^[|\s"]*(wsrep_(?:last_committed|local_state_uuid|cluster_state_uuid|cluster_status|cluster_size))[|\s:=",;]+([\w-]+)[|\s"]*$`)
@@ -9,17 +14,23 @@ var (
 	statusFrame = lines.Rule(`(?i)\bVariable_name\b|^(?:MariaDB|mysql)\b.*> ?|\bshow\b.*\bstatus\b|^[|\s]*wsrep_\w+[|\s:=]`)
 )
 
-// status adds what a running server says of its cluster. A variable that is there
-// already is of the next node.
+// status adds what a running server says of its cluster. Only a prompt or a heading begins another node: a
+// repeated variable may be a second query of the same one, so its values are joined with commas.
 func (p *parser) status(name, value string) {
-	n := p.node()
-	if _, told := n.Status[name]; told || p.head != "" {
+	if p.now == nil || p.head != "" {
 		p.next()
-		n = p.now
 	}
+
+	n := p.now
 	if n.Status == nil {
 		n.Status = map[string]string{}
-		n.above, p.above = p.above, ""
 	}
-	n.Status[name] = value
+	if earlier := n.Status[name]; earlier == "" {
+		n.Status[name] = value
+	} else if len(earlier) < maxValues && !slices.Contains(strings.Split(earlier, ","), value) {
+		n.Status[name] = earlier + "," + value
+	}
 }
+
+// maxValues is the length up to which the values of a repeated variable are kept.
+const maxValues = 100

@@ -21,6 +21,8 @@ func title(c *analyze.Cluster) string {
 		return "The service is back, but its data was not compared"
 	case c.Incident != nil && c.Incident.Recovery != nil:
 		return prose.Either(c.Incident.Recovery.Confirmed, "The recovery is confirmed", "The recovery is not confirmed")
+	case c.FromText:
+		return "What the text says"
 	case a.Kind == analyze.Choose:
 		return prose.Either(len(c.Sides) > 0, "Split brain: choose the side to keep", "The recovery needs your decision")
 	case len(c.Plans) > 0 && c.Plans[0].Restored && !phrase.IsUndecided(a):

@@ -73,6 +73,7 @@ func words() template.FuncMap {
 
 		"objectLosses": phrase.ApplicationNotes, "restoreRows": phrase.AnswerRestoreRows, "sourceRows": sourceRows,
 		"cluster": phrase.Cluster, "headline": phrase.Headline, "losses": phrase.Losses, "news": phrase.News,
+		"quotes": phrase.Quotes, "origin": phrase.Origin,
 		"title": title, "cards": cards, "offers": offers, "sideClass": nodeSideClass, "saveFirst": func() string { return phrase.SaveBeforeSteps },
 		"walk": phrase.Sequence, "numberedSteps": numberedSteps, "instruction": phrase.Instruction,
 		"forbidden": phrase.Forbidden, "sentence": prose.Sentence, "names": phrase.Names,
@@ -153,7 +154,7 @@ func chart(c *analyze.Cluster) *picture.Chart {
 	if len(c.Plans) > 0 && !phrase.IsUndecided(&c.Answer) {
 		nodes = picture.WithLosses(nodes, &c.Plans[0])
 	}
-	if chart, ok := picture.Draw(nodes, 1000); ok {
+	if chart, ok := picture.Draw(nodes, 1000); ok && !c.FromText {
 		return &chart
 	}
 	return nil

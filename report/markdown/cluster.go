@@ -21,6 +21,15 @@ const (
 func (p *page) cluster(c *analyze.Cluster, several bool) {
 	p.line("## " + text(phrase.Cluster(c, several)))
 	p.answer(c)
+	for _, q := range phrase.Quotes(c, true) {
+		p.item(0, strings.TrimSpace(text(p.labels.In(phrase.Origin(q)))+" "+code(q.Text)+" "+text(q.Meaning)))
+	}
+	if c.FromText {
+		p.offers(slices.Concat(c.Answer.Now, c.Answer.Then))
+		p.timeline(c)
+		p.foldedFindings(c)
+		return
+	}
 	for _, row := range phrase.StartEvidence(c, true) {
 		p.item(0, "**"+row.Label()+"** "+text(p.labels.In(row.Text)))
 	}
@@ -59,11 +68,15 @@ func (p *page) cluster(c *analyze.Cluster, several bool) {
 	}
 	p.fold("Forecast for "+text(phrase.Start(c, phrase.Server(c))), func() { p.forecast(c) })
 	p.fold("History", func() { p.picture(c) })
-	if len(c.Findings) > 0 {
-		p.fold("Findings: "+text(phrase.Tally(c.Findings)), func() { p.findings(c) })
-	}
+	p.foldedFindings(c)
 	if len(c.Plans) > 0 {
 		p.fold("Plans", func() { p.plans(c) })
+	}
+}
+
+func (p *page) foldedFindings(c *analyze.Cluster) {
+	if len(c.Findings) > 0 {
+		p.fold("Findings: "+text(phrase.Tally(c.Findings)), func() { p.findings(c) })
 	}
 }
 

@@ -18,6 +18,8 @@ import (
 func Cluster(c *analyze.Cluster, several bool) string {
 	var title string
 	switch {
+	case c.FromText:
+		title = prose.Either(c.ShownProduct != "", c.ShownProduct+", from text only", "From text only")
 	case restoreTitle(c) != "":
 		title = restoreTitle(c)
 	case len(c.Sources) > 0:

@@ -93,6 +93,7 @@ func (p *page) laidOut(c *analyze.Cluster, title string, l layout) {
 	if !l.endsInVerdict {
 		verdict()
 	}
+	p.quotes(phrase.Quotes(c, false), phrase.Lead)
 	for _, row := range phrase.StartEvidence(c, false) {
 		if l.density < withoutForecasts || l.density < withoutEvidence && row.Kind != phrase.AsIs {
 			p.entry(body, piece{bold, row.Label()}, severityCells, plain, row.Text)

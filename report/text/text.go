@@ -55,6 +55,10 @@ func Render(w io.Writer, d *report.Document, o Options) error {
 	for i := range d.Clusters {
 		c := &d.Clusters[i]
 		title := phrase.Cluster(c, len(d.Clusters) > 1)
+		if c.FromText {
+			p.fromText(c, title)
+			continue
+		}
 		if isSummary && (c.Incident == nil || c.Incident.Recovery == nil) { // --previous asks for the incident summary
 			p.summary(c, title)
 			continue
@@ -90,6 +94,7 @@ func (p *page) overview(clusters []analyze.Cluster) {
 func (p *page) brief(c *analyze.Cluster) {
 	const end = screen - more
 	p.answer(c, true)
+	p.quotes(phrase.Quotes(c, false), phrase.Lead)
 	p.startEvidence(c)
 	p.errorTitles(c)
 	p.blank()
@@ -123,6 +128,7 @@ func (p *page) incident(c *analyze.Cluster) {
 // full writes all that the report has on a cluster.
 func (p *page) full(c *analyze.Cluster) {
 	p.answer(c, true)
+	p.quotes(phrase.Quotes(c, true), phrase.Whole)
 	p.startEvidence(c)
 	p.way(c)
 	if c.Verdict.Reason != "" {

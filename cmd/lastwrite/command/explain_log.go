@@ -1,6 +1,7 @@
 package command
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"io"
@@ -9,8 +10,10 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/docs/messages"
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/parse/paste"
 	"github.com/lastwrite/lastwrite/parse/plain"
 	"github.com/lastwrite/lastwrite/report/escape"
 )
@@ -45,7 +48,17 @@ func openLog(ctx context.Context, env Env, args []string) (log io.ReadCloser, ok
 // explainLog returns the Markdown about a whole log: what came last, and the
 // answer to what most likely caused it.
 func explainLog(r io.Reader) (string, error) {
-	log, err := messages.ReadLog(r)
+	head, err := io.ReadAll(io.LimitReader(r, paste.MaxPasted+1))
+	if err != nil {
+		return "", &exit{ExitUsage, err}
+	}
+	hint := ""
+	if len(head) <= paste.MaxPasted {
+		head = paste.SeparateMessages(head)
+		hint = beyondLogs(head)
+	}
+
+	log, err := messages.ReadLog(io.MultiReader(bytes.NewReader(head), r))
 	if err != nil {
 		return "", &exit{ExitUsage, err}
 	}
@@ -53,14 +66,19 @@ func explainLog(r io.Reader) (string, error) {
 	if d.Quote == nil && d.Past == nil && !log.Run.WasUp {
 		d = log.QuoteLastError()
 	}
+	if d.Quote == nil && len(log.Events) == 0 && hint != "" {
+		return "# No line of this text shows a known error\n" + hint, nil
+	}
 	if d.Quote == nil && len(log.Events) == 0 && log.Run.Family == "" {
 		return "", usage("no page explains any of the %d lines; pass the log of a database server since its last start", log.Lines)
 	}
 	var b strings.Builder
 	b.WriteString(logDiagnosis(d))
 	b.WriteString(earlierLoss(log, d))
+	b.WriteString(hint)
 	if log.Served {
-		b.WriteString("\nThe log ends while the server was up: it is still running, or it was killed (power failure, out of memory, `kill -9`).\n")
+		b.WriteString("\nThe log ends while the server was up: it is still running, it was killed (power failure, out of memory, `kill -9`), " +
+			"or the text is cut.\n")
 	}
 	if len(log.Events) == 0 {
 		return b.String(), nil
@@ -82,6 +100,14 @@ func explainLog(r io.Reader) (string, error) {
 	return b.String(), nil
 }
 
+// beyondLogs returns a paragraph if a text has state files or status output, which only analyze reads; "" otherwise.
+func beyondLogs(text []byte) string {
+	if !slices.ContainsFunc(paste.Parse(text), func(n *paste.Node) bool { return n.State != nil || n.View != nil || n.Status != nil }) {
+		return ""
+	}
+	return "\nThe text has a state file or status output. To have those explained, run `lastwrite analyze FILE`, with the same of every node.\n"
+}
+
 // earlierLoss returns the last line at which the node was ahead of its cluster, unless that is the diagnosis; "" if there is none.
 func earlierLoss(log *messages.Log, d *messages.Diagnosis) string {
 	const page = "ahead-of-cluster"
@@ -96,22 +122,33 @@ func earlierLoss(log *messages.Log, d *messages.Diagnosis) string {
 
 // logDiagnosis returns the line that matters most, with its page.
 func logDiagnosis(d *messages.Diagnosis) string {
-	lead := "The first error of the last failure is"
 	switch {
-	case d.Past != nil && !d.Past.Answer.Normal:
-		return fmt.Sprintf("# The last run shows no known error\n\n"+
-			"%s Before that, the log has an error (line %d: %s).\n\n%s", d.Run.Summary(), d.Past.Line, d.Past.Answer.Title, nextWithoutCause)
+	case d.Past != nil:
+		level := prose.Either(d.Past.Level == messages.Error, "an error", "a warning")
+		return fmt.Sprintf("# The last run shows no known error\n\n%sBefore that run or its success, the log has %s (line %d: %s).\n\n%s",
+			lastState(d), level, d.Past.Line, d.Past.Answer.Title, nextWithoutCause)
 	case d.Quote == nil:
-		return "# This log shows no known error\n\nThat does not show that the data is intact.\n\n" + nextWithoutCause
+		return "# This log shows no known error\n\n" + lastState(d) + "A log does not show that the data is intact.\n\n" + nextWithoutCause
+	}
+
+	lead := "The line that explains most is"
+	switch {
 	case d.Quote.Answer.Unknown && d.Run.Error == nil:
 		lead = "No page explains the error in"
-	case d.Cause != nil && d.Cause == d.Run.PeerCause:
-		lead = "A node could not join because " + d.Cause.Clause + ". The cause is in"
-	case d.Cause != nil:
-		lead = d.Run.Summary() + " The cause is in"
-	case d.Run.State == messages.NonPrimary:
-		lead = d.Run.Summary() + " It lost quorum in"
+	case d.Cause != nil, d.Run.State == messages.NonPrimary:
+		lead = recovery.Trouble{Diagnosis: d}.Sentence() + " See"
 	}
-	line := strings.ReplaceAll(escape.Text(d.Quote.Text), "```", "'''") // which ends a block of Markdown
-	return fmt.Sprintf("%s line %d:\n\n```\n%s\n```\n\n%s", lead, d.Line, line, answerPage(d.Quote.Answer))
+	return fmt.Sprintf("%s line %d:\n\n%s%s", lead, d.Line, codeBlock(d.Quote.Text), answerPage(d.Quote.Answer))
+}
+
+// lastState returns the line that shows the last state of the server, and its meaning, as a paragraph; "" if there is none.
+func lastState(d *messages.Diagnosis) string {
+	if d.StateLine == nil {
+		return ""
+	}
+	return codeBlock(d.StateLine.Text) + d.StateLine.Meaning() + "\n\n"
+}
+
+func codeBlock(line string) string {
+	return "```\n" + strings.ReplaceAll(escape.Text(line), "```", "'''") + "\n```\n\n" // three backticks would end it
 }

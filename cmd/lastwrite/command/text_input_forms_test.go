@@ -85,7 +85,7 @@ func TestEveryFormOfALog(t *testing.T) {
 func TestProseAlone(t *testing.T) {
 	assert.Zero(t, analyzeText(t, "-", ticketProse))
 	screen, _ := analyzeFiles(t, map[string]string{"mail.txt": ticketProse})
-	assert.NotContains(t, screen, "reports")
+	assert.NotContains(t, screen, "from text only")
 	screen, _, _ = pipe(t, ticketProse, "analyze", "--no-progress", "-")
 	assert.Contains(t, screen, "journalctl")
 }
@@ -128,24 +128,24 @@ func TestStructureOfLogs(t *testing.T) {
 	}{
 		{"a full disk before the cleanup", []string{joiner + "/usr/bin/mbstream: Error writing file './ibdata1' (Errcode: 28 \"No space left on device\")\n" + ending},
 			"because the disk is full", "due to signal"},
-		{"an error of socat", []string{joiner + "2026/03/02 08:00:02 socat[7] E read(6, 0x55, 8192): Connection reset by peer\n" + ending}, `reports "[^"]*reset by peer`, "due to signal"},
-		{"an unknown error of a helper", []string{joiner + "qpress: error in block 7\n" + ending}, `reports "qpress: error in block 7`, "due to signal"},
+		{"an error of socat", []string{joiner + "2026/03/02 08:00:02 socat[7] E read(6, 0x55, 8192): Connection reset by peer\n" + ending}, `> [^"]*"[^"]*reset by peer`, "due to signal"},
+		{"an unknown error of a helper", []string{joiner + "qpress: error in block 7\n" + ending}, `"qpress: error in block 7`, "due to signal"},
 		{"ahead, and then another failure", []string{reversed + joiner + ending}, "was 40 transactions ahead .* Copy its data directory", "systemctl start"},
 		{"ahead, and then overwritten", []string{reversed + joiner + note + "SST received: " + first + ":101\n" + note + "Synchronized with group, ready for connections\n"},
 			"was 40 transactions ahead .* an SST has overwritten it", "Copy its data directory"},
 		{"two Primary UUIDs", []string{serving(first, 90), serving(second, 3)}, "split brain", "galera_new_cluster"},
-		{"one Primary UUID", []string{serving(first, 90), serving(first, 93)}, "Primary Component", "split brain|UUID"},
-		{"a new UUID", []string{serving(first, 90) + serving(second, 1)}, "UUID of .* changed after seqno 90", "split brain"},
-		{"no error", []string{note + "the moon is full\n"}, "cluster may be up.*wsrep_cluster_status.*journalctl", "galera_new_cluster"},
+		{"one Primary UUID", []string{serving(first, 90), serving(first, 93)}, "db2.*was up at that time", "split brain|UUID"},
+		{"a new UUID", []string{serving(first, 90) + serving(second, 1)}, "changed its cluster UUID after seqno 90", "split brain"},
+		{"no error", []string{note + "the moon is full\n"}, "No line .* known cause.*wsrep_cluster_status.*journalctl", "galera_new_cluster"},
 		{"a join without its first line", []string{strings.SplitAfterN(joiner, "\n", 2)[1]}, "has not completed", "was up at|ends in a Primary"},
-		{"a debug message", []string{"INFO[11-02|07:46:11] LXD 4.7 is starting in normal mode\nDBUG[11-02|07:46:11] failed to set an identifier\n"}, "journalctl", "shows an error"},
-		{"a donor's status", []string{"| wsrep_local_state_comment | Donor/Desynced |\n"}, "is Donor/Desynced: .*wsrep_cluster_status", "galera_new_cluster"},
+		{"a debug message", []string{"INFO[11-02|07:46:11] LXD 4.7 is starting in normal mode\nDBUG[11-02|07:46:11] failed to set an identifier\n"}, "journalctl", "error was logged|failed to set"},
+		{"a donor's status", []string{"| wsrep_local_state_comment | Donor/Desynced |\n"}, "Donor/Desynced.* sent a state transfer.*wsrep_cluster_status", "galera_new_cluster"},
 		{"a pod with a temporary server", []string{"+ exec mysqld\n" + record("mysqld-error", process) + record("mysqld.post.processing", process) +
 			record("mysqld.post.processing", "[System] [MY-010910] [Server] /usr/sbin/mysqld: Shutdown complete") +
 			record("mysqld-error", "[Note] [MY-000000] [WSREP] Synchronized with group, ready for connections")},
-			"^Percona .* 1 node .* ends in a Primary Component", "(?i)mariadb|LWG069"},
+			"^Galera, .* was up at that time", "(?i)mariadb|LWG069"},
 		{"Percona after a reboot", []string{"Mar 02 08:00:00 db1 mysql-systemd[6]:  WARNING: Node has been rebooted, /var/lib/mysql/grastate.dat: seqno = -1, " +
-			"mysql service has not been started automatically\n"}, "^Percona .* five minutes", "galera_new_cluster"},
+			"mysql service has not been started automatically\n"}, "^Galera, .* five minutes", "galera_new_cluster"},
 		{"a start does not cure a table", []string{searchd + "starting daemon version '7.4.6' ...\n" + searchd +
 			"WARNING: table 'products': prealloc: failed to open /d/products.meta: Permission denied - NOT SERVING\n" + searchd + "accepting connections\n"},
 			"table 'products'", "no known error"},

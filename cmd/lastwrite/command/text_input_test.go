@@ -71,7 +71,8 @@ func TestFolderOfLogs(t *testing.T) {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
 	}
 	stdout, stderr, _ := pipe(t, "", "analyze", "--no-progress", dir)
-	assert.Contains(t, stdout, "Only if these 2 are all nodes of the cluster, bootstrap db1", stderr)
+	assert.Contains(t, stdout, "Only if these 2 are all nodes of the cluster, and no second cluster was", stderr)
+	assert.Contains(t, stdout, "db1  seqno 700  most advanced")
 	assert.Contains(t, stdout, "db2  seqno 650")
 	assert.Contains(t, stdout, `grep -qwE 'seqno:\s*(700|-1)' grastate.dat || die`)
 }
@@ -83,7 +84,7 @@ func TestExplainLog(t *testing.T) {
 	for _, argument := range []string{"-", file, log} {
 		stdout, stderr, status := pipe(t, log, "explain", argument)
 		assert.Equal(t, command.ExitOK, status, stderr)
-		assert.Contains(t, stdout, "The first error of the last failure is line 1:")
+		assert.Contains(t, stdout, "The line that explains most is line 1:")
 		assert.Contains(t, stdout, "# The redo log was written by another version")
 		assert.Contains(t, stdout, "- Mar 01 04:00:02, line 2: The start failed; the reason is above")
 		assert.NotContains(t, stdout, "\x1b", "text from a log is hostile")
@@ -91,4 +92,37 @@ func TestExplainLog(t *testing.T) {
 	_, stderr, status := pipe(t, "hello\n", "explain", "-")
 	assert.Equal(t, command.ExitUsage, status)
 	assert.Contains(t, stderr, "no page explains any of the 1 lines")
+}
+
+// TestExplainPastedForms: explain reads messages that were run together, and passes state files on to analyze.
+func TestExplainPastedForms(t *testing.T) {
+	const (
+		note     = "2026-03-01  4:00:01 0 [Note] WSREP: Prepared SST request: mariabackup"
+		failed   = "WSREP_SST: [ERROR] Error while getting data from donor node: exit codes: 137 0"
+		watchdog = "[Sun Aug 24 13:32:00.231 2025] [25] watchdog: main process 26 crashed via CRASH_EXIT (exit code 2), will be restarted\n"
+		routine  = "2026-03-01  4:00:01 0 [Warning] TIMESTAMP with implicit DEFAULT value is deprecated\n"
+	)
+	for text, want := range map[string]string{
+		note + " " + failed + "\n": "line 2:\n\n```\n" + failed + "\n```",
+		watchdog:                   "line 1:",
+		routine:                    "# This log shows no known error",
+		"# GALERA saved state\nversion: 2.1\nseqno: -1\n": "lastwrite analyze FILE",
+	} {
+		stdout, stderr, status := pipe(t, text, "explain", "-")
+		assert.Equal(t, command.ExitOK, status, stderr)
+		assert.Contains(t, stdout, want)
+	}
+}
+
+// TestTextInEveryFormat: each output has the quoted line as text, and none has a table of nodes or a plan.
+func TestTextInEveryFormat(t *testing.T) {
+	const log = "2026-03-01  4:00:02 0 [ERROR] WSREP: <b>sprockets</b> are out, password=x1y2z3\n2026-03-01  4:00:02 0 [ERROR] Aborting\n"
+	for format, quoted := range map[string]string{
+		"text": `"<b>sprockets</b> are out`, "markdown": "`<b>sprockets</b> are out", "html": "<code>&lt;b&gt;sprockets&lt;/b&gt; are out",
+	} {
+		stdout, stderr, status := pipe(t, log, "analyze", "--no-progress", "-v", "-o", format, "-")
+		assert.Equal(t, command.ExitIncomplete, status, stderr)
+		assert.Contains(t, stdout, quoted, format)
+		assert.NotRegexp(t, `x1y2z3|node analyzed|position unknown|Forecast|give-the-files|Incident summary|lastwrite plan`, stdout, format)
+	}
 }

@@ -15,7 +15,11 @@ import (
 
 func (k *conclusion) describeIncidents() {
 	lastWrite := k.lastWrites()
-	k.eachCluster(func(c *analyze.Cluster) { incident.Describe(c, k.Lost, lastWrite) })
+	k.eachCluster(func(c *analyze.Cluster) {
+		if !c.FromText { // text does not even show that there was an outage
+			incident.Describe(c, k.Lost, lastWrite)
+		}
+	})
 }
 
 // confirmRecoveries checks a collection against the outage: unlike a copy, it shows whether the servers run.

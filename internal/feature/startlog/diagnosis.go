@@ -17,13 +17,15 @@ type Diagnosis struct {
 	Cause  *Cause // of the quote, nil if its page names none
 	// Past is a failure that a later start or success superseded; nil if there is a Quote.
 	Past *Event
+	// StateLine shows the state of Run; nil if no single line does.
+	StateLine *StateLine
 }
 
 // Diagnose returns why the last run failed. For a run that did not fail it returns why another
 // node could not join, or else the first error of the last burst.
 func (l *Log) Diagnose() *Diagnosis {
 	run := l.Run
-	d := &Diagnosis{Run: run, Family: run.Family, Quote: run.Error, Cause: run.Cause}
+	d := &Diagnosis{Run: run, Family: run.Family, Quote: run.Error, Cause: run.Cause, StateLine: l.stateLine}
 	if run.PeerCause != nil && run.Cause == nil && (run.Error == nil || run.State == NonPrimary) {
 		d.Quote, d.Cause = &run.PeerCause.Quote, run.PeerCause
 	}

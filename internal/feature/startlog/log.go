@@ -58,6 +58,8 @@ type Log struct {
 	Served bool    // it ends while the server was up
 	Run    *Run    // since the last start
 
+	stateLine *StateLine // of Run
+
 	tail  []byte    // the end of the log
 	last  time.Time // that a line had
 	turns []Line    // the last lines that began, completed or ended a start, also before the tail
@@ -75,7 +77,7 @@ var lines sieve.Set
 var (
 	// wrong is in lines that report an error, in the spellings of all servers.
 	wrong = lines.Rule(`(?i)error|eror|fatal|fail|panic|crit|abort|refus|corrupt|unrecoverable|not safe|may not be safe|` +
-		`killed|got signal|assertion|no space|denied|\] WARNING: |Handling signal|past last snapshot|socat\[\d+\] E |non-primary|\bOFFLINE\b|wsrep_(ready|connected)\W+OFF`)
+		`killed|crashed via|got signal|assertion|no space|denied|\] WARNING: |Handling signal|past last snapshot|socat\[\d+\] E |non-primary|\bOFFLINE\b|wsrep_(ready|connected)\W+OFF`)
 	// grave is in lines that may tell of a loss without calling it an error.
 	grave = regexp.MustCompile(`(?i)diverg|discard|dropp|los[st]|missing|mismatch|damag|invalid|inconsisten|unexpected|reject|` +
 		`unable|can ?no?t|can't|could not|not found|no such|time[d ]*out|stale|truncat`)
@@ -94,6 +96,7 @@ func ReadLog(r io.Reader) (*Log, error) {
 	l.findCause()
 	history, _ := Read(bytes.NewReader(l.tail), int64(len(l.tail))) // memory can be read
 	l.Run = history.LastRun()
+	l.stateLine = history.stateLine(l.Run)
 	if attempts := splitAttempts(l.Run.Family, l.turns); len(attempts) > 0 {
 		l.Served = attempts[len(attempts)-1].State == Running
 	}

@@ -25,7 +25,7 @@ var programLine = regexp.MustCompile(`^.{0,40}(?:\d:\d\d:\d\d|\[(?i:error|fatal)
 // QuoteLastError returns the diagnosis of a text in which no page explains any line: its last line that
 // reports an error. Quote is nil if there is none, or if a start or a success follows it.
 func (l *Log) QuoteLastError() *Diagnosis {
-	d := &Diagnosis{Run: l.Run, Family: l.Run.Family}
+	d := &Diagnosis{Run: l.Run, Family: l.Run.Family, StateLine: l.stateLine}
 	number := l.Lines - int64(bytes.Count(bytes.TrimSuffix(l.tail, []byte("\n")), []byte("\n")))
 	for line := range bytes.Lines(l.tail) {
 		line = bytes.TrimRight(line[:min(len(line), maxEvent)], "\r\n")
@@ -43,5 +43,5 @@ func (l *Log) QuoteLastError() *Diagnosis {
 // isNormalLine reports whether healthy servers print a line, although it reads like an error.
 func isNormalLine(line string) bool {
 	found := catalogue.Find(line)
-	return len(found) > 0 && (found[0].Normal || found[0].ID == "unknown-note" || found[0].ID == "startup-note")
+	return len(found) > 0 && (found[0].Normal || found[0].ID == "unknown-note")
 }

@@ -1,0 +1,53 @@
+package startlog
+
+// A StateLine is the line of a log after which a run neither changed its state nor got further.
+type StateLine struct {
+	Quote   // without a page
+	State   State
+	Reached Progress
+}
+
+// stateLine returns the StateLine of one of the history's runs, nil if no line shows a state.
+func (h *History) stateLine(run *Run) (found *StateLine) {
+	for _, a := range h.Attempts {
+		if &a.Run != run {
+			continue
+		}
+
+		replay := &Attempt{Run: Run{Family: a.Family}}
+		for _, line := range a.lines {
+			state, reached := replay.State, replay.Reached
+			replay.add(line)
+			if replay.State != state || replay.State == Starting && replay.Reached != reached {
+				found = &StateLine{Quote{Text: Redact(line.Text), Time: line.Time}, replay.State, replay.Reached}
+			}
+		}
+	}
+
+	if found == nil || found.State == UnknownState || found.State != run.State {
+		return nil
+	}
+	return found
+}
+
+// AwaitsTransfer reports whether the line begins a state transfer to the server.
+func (s *StateLine) AwaitsTransfer() bool {
+	return s.State == Starting && (s.Reached == Transferring || s.Reached == Streaming)
+}
+
+// Meaning says what the line shows. It speaks of that moment only: a text may end anywhere.
+func (s *StateLine) Meaning() string {
+	if s.AwaitsTransfer() {
+		return "The server waited for a state transfer. No later line shows its end."
+	}
+	return map[State]string{
+		Starting:     "The server was starting. No later line shows that the start completed.",
+		Running:      "The server was up at that time.",
+		NonPrimary:   "The server had no quorum at that time.",
+		Disconnected: "The server was outside of its cluster from then on.",
+		Stopping:     "The server began to shut down.",
+		Stopped:      "The run ended normally.",
+		Failed:       "The run ended in a failure.",
+		Crashed:      "The run ended in a failure.",
+	}[s.State]
+}

@@ -1,0 +1,66 @@
+package text
+
+import (
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/report/phrase"
+)
+
+// fromText writes the answer to logs and status output: the lines that matter, their meaning, and what to do next.
+// It has no table of nodes, because the parts of a text may be any servers.
+func (p *page) fromText(c *analyze.Cluster, title string) {
+	quotes := phrase.Quotes(c, p.verbose)
+	write := func(q *page, meaning func(string) string) {
+		q.para(0, dim, title)
+		q.gap()
+		q.answer(c, false)
+		q.gap()
+		q.quotes(quotes, meaning)
+		q.unquotedFindings(c)
+		q.gap()
+		q.way(c)
+	}
+	fits := func(meaning func(string) string) bool {
+		return p.try(func(q *page) { write(q, meaning) }) <= screen-more
+	}
+
+	p.blank()
+	if p.verbose || fits(phrase.Whole) {
+		write(p, phrase.Whole)
+	} else {
+		p.isDense = !fits(phrase.Lead)
+		write(p, phrase.Lead)
+		p.isDense = false
+	}
+
+	if p.verbose {
+		p.timeline(c, len(c.Timeline))
+		p.findings(c)
+		return
+	}
+
+	omitted := len(c.Quotes) - len(quotes)
+	p.gap()
+	p.para(0, dim, p.lastLine(prose.If(omitted > 0, "%s and ", prose.Count(omitted, "more quote"))+"all details", false))
+}
+
+// quotes writes lines of the input, each above what meaning takes of its explanation.
+func (p *page) quotes(list []analyze.QuotedLine, meaning func(string) string) {
+	for _, q := range list {
+		p.entry(body, piece{cyan, ">"}, 3, cyan, strings.TrimSpace(phrase.Origin(q)+` "`+q.Text+`"`))
+		if q.Meaning != "" {
+			p.para(body+3, plain, meaning(q.Meaning))
+		}
+	}
+}
+
+// unquotedFindings writes the titles of the errors and warnings that no quoted error stands for.
+func (p *page) unquotedFindings(c *analyze.Cluster) {
+	isUnquoted := func(f analyze.Finding) bool { return f.Severity != analyze.Info && !f.IsOfLog && len(f.Evidence) > 0 }
+	for _, t := range phrase.Topics(lists.Where(c.Findings, isUnquoted)) {
+		p.title(&t, "")
+	}
+}
