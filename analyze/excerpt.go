@@ -111,7 +111,7 @@ func (e *Excerpt) Incomplete() string {
 // Node is the node of a report of which there are no data files.
 func (e *Excerpt) Node(system, product string) *Node {
 	return &Node{
-		Name: e.Name, Path: e.Path, Input: e.Input, System: system, Product: product, Member: "unknown",
+		Name: e.Name, Path: e.Path, Input: e.Input, System: system, Product: product, Member: "unknown", IsExcerpt: true,
 		Position: Position{Bound: None}, Start: Start{Outcome: Unknown, Why: "no data files were provided"},
 	}
 }

@@ -150,6 +150,7 @@ type Node struct {
 	Rows       RowState    `json:"-"`
 	Standalone bool        `json:"-"` // it has tables, but no position in any cluster
 	Bundled    bool        `json:"-"` // it was read from a bundle, not from its files
+	IsExcerpt  bool        `json:"-"` // none of its data files was provided
 	Rejoins    bool        `json:"-"` // a normal start joins members that still run, and risks nothing
 
 	Lacks   string      `json:"-"` // how much less data it has than the recommended node, "" where the positions tell

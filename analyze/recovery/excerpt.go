@@ -3,7 +3,6 @@ package recovery
 import (
 	"fmt"
 	"path"
-	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -50,11 +49,6 @@ func AskForFiles(title string, hosts []*Host) analyze.Plan {
 		p.Commands = append(p.Commands, analyze.Command{Run: analyse, Later: true, Why: "once you have the bundles of all nodes, run"})
 	}
 	return p
-}
-
-// startsFromExcerpt reports whether a plan continues from a Galera node of which no data files were provided.
-func startsFromExcerpt(c *analyze.Cluster, p *analyze.Plan) bool {
-	return p.Base != "" && slices.ContainsFunc(c.Findings, func(f analyze.Finding) bool { return f.ID == "LWG060" && f.Node == p.Base })
 }
 
 // CheckMembers returns the step on a Galera node that confirms that the provided nodes are all.

@@ -149,7 +149,7 @@ func DiagnoseLogs(c *analyze.Cluster, id string, list []*analyze.Excerpt) {
 	hasFiles := func(e *analyze.Excerpt) bool { return e.Log == nil || e.State != nil || e.Pasted && e.Listing != nil }
 	if len(list) < len(c.Nodes) || slices.ContainsFunc(list, hasFiles) {
 		p.Title = strings.TrimSpace(logs.Failure() + " " + p.Title)
-		p.Commands = append(logs.Remedies(), p.Commands...)
+		p.Commands = slices.Concat(logs.Remedies(), p.Commands)
 		return
 	}
 

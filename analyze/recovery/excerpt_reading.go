@@ -204,6 +204,10 @@ func (r *LogReading) Remedies() []analyze.Command {
 	}
 
 	t := r.Troubles[0]
+	if t.Cause == nil && t.Quote.Answer.Unknown { // only more of the log helps
+		return nil
+	}
+
 	steps := []analyze.Command{t.Remedy()}
 	if t.IsOwn() && !t.IsCertain() && t.Quote.Answer.HasStage("connect") {
 		if test, ok := TestPeers(r.excerptsOf(t)[0].Log); ok {

@@ -9,7 +9,7 @@ import (
 // NoScriptFor is NoScript for a plan of c. It also refuses a restore that ends before its point, and a script that
 // would stop a server which was seen running and which the script cannot ask whether it serves clients.
 func NoScriptFor(c *analyze.Cluster, p *analyze.Plan) string {
-	if startsFromExcerpt(c, p) {
+	if base := nodeNamed(c, p.Base); base != nil && base.IsExcerpt {
 		return "a script recognizes each node by its data files, and only state files or positions were provided"
 	}
 

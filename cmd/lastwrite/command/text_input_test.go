@@ -100,7 +100,7 @@ func TestExplainPastedForms(t *testing.T) {
 		note     = "2026-03-01  4:00:01 0 [Note] WSREP: Prepared SST request: mariabackup"
 		failed   = "WSREP_SST: [ERROR] Error while getting data from donor node: exit codes: 137 0"
 		watchdog = "[Sun Aug 24 13:32:00.231 2025] [25] watchdog: main process 26 crashed via CRASH_EXIT (exit code 2), will be restarted\n"
-		routine  = "2026-03-01  4:00:01 0 [Warning] TIMESTAMP with implicit DEFAULT value is deprecated\n"
+		routine  = "260301 04:00:01 mysqld_safe Logging to '/var/log/mysql/error.log'.\n"
 	)
 	for text, want := range map[string]string{
 		note + " " + failed + "\n": "line 2:\n\n```\n" + failed + "\n```",
@@ -116,9 +116,9 @@ func TestExplainPastedForms(t *testing.T) {
 
 // TestTextInEveryFormat: each output has the quoted line as text, and none has a table of nodes or a plan.
 func TestTextInEveryFormat(t *testing.T) {
-	const log = "2026-03-01  4:00:02 0 [ERROR] WSREP: <b>sprockets</b> are out, password=x1y2z3\n2026-03-01  4:00:02 0 [ERROR] Aborting\n"
+	const log = "2026-03-01  4:00:02 0 [ERROR] WSREP: 1<2 sprockets are out, password=x1y2z3\n2026-03-01  4:00:02 0 [ERROR] Aborting\n"
 	for format, quoted := range map[string]string{
-		"text": `"<b>sprockets</b> are out`, "markdown": "`<b>sprockets</b> are out", "html": "<code>&lt;b&gt;sprockets&lt;/b&gt; are out",
+		"text": `"1<2 sprockets are out`, "markdown": "`1<2 sprockets are out", "html": "<code>1&lt;2 sprockets are out",
 	} {
 		stdout, stderr, status := pipe(t, log, "analyze", "--no-progress", "-v", "-o", format, "-")
 		assert.Equal(t, command.ExitIncomplete, status, stderr)

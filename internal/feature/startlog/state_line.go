@@ -30,15 +30,13 @@ func (h *History) stateLine(run *Run) (found *StateLine) {
 	return found
 }
 
-// AwaitsTransfer reports whether the line begins a state transfer to the server.
-func (s *StateLine) AwaitsTransfer() bool {
-	return s.State == Starting && (s.Reached == Transferring || s.Reached == Streaming)
-}
+// AwaitsTransfer reports whether the server is a joiner. Even after an SST, an IST may follow.
+func (s *StateLine) AwaitsTransfer() bool { return s.State == Starting && s.Reached >= Transferring }
 
 // Meaning says what the line shows. It speaks of that moment only: a text may end anywhere.
 func (s *StateLine) Meaning() string {
 	if s.AwaitsTransfer() {
-		return "The server waited for a state transfer. No later line shows its end."
+		return "The server was joining by a state transfer. No later line shows that it became Synced."
 	}
 	return map[State]string{
 		Starting:     "The server was starting. No later line shows that the start completed.",
