@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/docs/messages"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
@@ -55,28 +56,43 @@ type remnant struct {
 // JudgeExcerpts compares what state files and logs say of the nodes' positions.
 func (System) JudgeExcerpts(list []*analyze.Excerpt, o analyze.Options) (out []analyze.Cluster) {
 	var nodes []*remnant
-	backups := lists.Where(list, (*analyze.Excerpt).IsBackupLog)
-	if len(backups) == len(list) {
-		backups = nil
+	loose := lists.Where(list, (*analyze.Excerpt).IsBackupLog) // logs that are no nodes
+	if len(loose) == len(list) {
+		loose = nil
 	}
-	for _, e := range lists.Where(list, func(e *analyze.Excerpt) bool { return !slices.Contains(backups, e) }) {
+	for _, e := range lists.Where(list, func(e *analyze.Excerpt) bool { return !slices.Contains(loose, e) }) {
 		r := newRemnant(e)
 		r.node.Host = o.Host
-		nodes = append(nodes, r)
+		if r.isQuotedBeside(list) {
+			loose = append(loose, e)
+		} else {
+			nodes = append(nodes, r)
+		}
 	}
 	clusters := separated(nodes)
 	for _, of := range clusters {
 		if first := of[0]; len(clusters) > 1 {
 			first.Add("LWG047", "", first.Quote(cmp.Or(first.from, "grastate.dat"), first.uuid.String()), unlinked, prose.Join(lists.Map(of, func(r *remnant) string { return r.Name })))
 		}
-		out = append(out, judgeRemnants(of, backups))
+		out = append(out, judgeRemnants(of, loose))
 	}
 	return out
 }
 
+// isQuotedBeside reports whether the excerpt is only the error that a ticket quotes beside its state files. With a
+// name, a position, a running server or possible damage, a log stays a node, which prevents a ranking without it.
+func (r *remnant) isQuotedBeside(all []*analyze.Excerpt) bool {
+	isOnlyLog := r.Log != nil && r.State == nil && r.View == nil && !r.runs() && !r.isListed()
+	isAnonymous := r.Label(false) == "" && r.log.Name == "" && r.seqno < 0 && len(r.Found) == 0
+	if !isOnlyLog || !isAnonymous || r.Diagnosis().Run.State != messages.Failed || r.mayBeDamaged() || r.hasUnsharedWrites() {
+		return false
+	}
+	return slices.ContainsFunc(all, func(e *analyze.Excerpt) bool { return e.Pasted && e.State != nil && e.Path == r.Path })
+}
+
 // judgeRemnants judges the nodes of one cluster.
-func judgeRemnants(nodes []*remnant, backups []*analyze.Excerpt) analyze.Cluster {
-	if !slices.ContainsFunc(nodes, (*remnant).showsGalera) && len(backups) == 0 {
+func judgeRemnants(nodes []*remnant, loose []*analyze.Excerpt) analyze.Cluster {
+	if !slices.ContainsFunc(nodes, (*remnant).showsGalera) && len(loose) == 0 {
 		return judgePlainRemnants(nodes)
 	}
 
@@ -93,7 +109,7 @@ func judgeRemnants(nodes []*remnant, backups []*analyze.Excerpt) analyze.Cluster
 	}
 	c.Timeline = merged(moments)
 
-	excerpts := append(lists.Map(nodes, func(r *remnant) *analyze.Excerpt { return r.Excerpt }), backups...)
+	excerpts := append(lists.Map(nodes, func(r *remnant) *analyze.Excerpt { return r.Excerpt }), loose...)
 	logs := recovery.ReadLogs(&c, "LWG110", excerpts)
 	decideRemnants(&c, nodes, logs, quoteHistories(&c, nodes, logs))
 	return c

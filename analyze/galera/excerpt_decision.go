@@ -82,6 +82,9 @@ func draftUnranked(objection string, nodes []*remnant, logs *recovery.LogReading
 	// A log or a seqno of -1 may be that of a running server, of whose directory no bundle can be made.
 	if slices.ContainsFunc(nodes, func(r *remnant) bool { return r.Log != nil || r.crashed() }) {
 		host := nodes[0].host()
+		if _, isGuess := nodes[0].shownProduct(); isGuess {
+			host.Service.Client = "mysql"
+		}
 		d.Preface = append(logs.Remedies(), checkEveryStatus(host), recovery.CollectEveryNode(host))
 		d.Never = append(d.Never, recovery.NeverDisturbPrimary())
 	}

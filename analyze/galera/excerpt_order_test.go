@@ -78,6 +78,21 @@ func TestSecondQueryIsNoSecondNode(t *testing.T) {
 	assert.Empty(t, c.Quotes[0].Source)
 }
 
+func TestErrorBesideStateFiles(t *testing.T) {
+	const prefix = "2026-11-21 23:51:00 0 "
+	states := stateOf("db1", shop, 672, 0) + stateOf("db2", shop, 673, 0)
+
+	for log, nodes := range map[string]int{
+		prefix + "[ERROR] WSREP: It may not be safe to bootstrap the cluster from this node.\n": 2,
+		prefix + "[Note] WSREP: Synchronized with group, ready for connections\n":               3,
+		recoveredAt(700) + prefix + "[ERROR] Aborting\n":                                        3,
+	} {
+		c, _ := answerToText(t, log+states)
+		assert.Len(t, c.Nodes, nodes, log)
+		assert.NotEqual(t, nodes == 3, c.Verdict.Recommended == "db2", log)
+	}
+}
+
 func TestBootstrapOrderNeedsTheLastMember(t *testing.T) {
 	member := func(n int) string { return fmt.Sprintf("0000000%d-e604-11f1-b617-1e0bf65a9bc5", n) }
 	crashed := func(n, seqno int) string {

@@ -82,14 +82,14 @@ func (t Trouble) outcome() string {
 // Sentence names the failure and its cause. It claims no order of events, and names Nodes only as the origin of the lines.
 func (t Trouble) Sentence() string {
 	outcome, title := t.outcome(), t.Quote.Answer.Title+"."
-	origin := prose.If(len(t.Nodes) > 0, "%s: ", strings.Join(t.Nodes, ", "))
+	origin := prose.If(len(t.Nodes) > 0, "In the lines of %s", prose.Join(t.Nodes))
 
 	var rest string
 	switch {
 	case t.isQuorumLoss():
 		rest = "."
 	case t.Cause == nil && outcome == "" && !t.Quote.Answer.Unknown:
-		return origin + title
+		return prose.If(origin != "", "%s: ", origin) + title
 	case t.Cause == nil:
 		rest = ". " + title
 	default:
@@ -100,7 +100,7 @@ func (t Trouble) Sentence() string {
 	if origin == "" {
 		return prose.Sentence(outcome) + rest
 	}
-	return origin + outcome + rest
+	return origin + ", " + outcome + rest
 }
 
 // Remedy returns the step that removes the cause, or the advice of the error's page.

@@ -57,6 +57,16 @@ func (p *page) quotes(list []analyze.QuotedLine, meaning func(string) string) {
 	}
 }
 
+// withoutQuotedFindings returns a copy of a cluster without the findings that its quotes repeat.
+func withoutQuotedFindings(c *analyze.Cluster) *analyze.Cluster {
+	if len(c.Quotes) == 0 {
+		return c
+	}
+	brief := *c
+	brief.Findings = lists.Where(c.Findings, func(f analyze.Finding) bool { return !f.IsOfLog })
+	return &brief
+}
+
 // unquotedFindings writes the titles of the errors and warnings that no quoted error stands for.
 func (p *page) unquotedFindings(c *analyze.Cluster) {
 	isUnquoted := func(f analyze.Finding) bool { return f.Severity != analyze.Info && !f.IsOfLog && len(f.Evidence) > 0 }

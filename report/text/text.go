@@ -59,6 +59,9 @@ func Render(w io.Writer, d *report.Document, o Options) error {
 			p.fromText(c, title)
 			continue
 		}
+		if !o.Verbose {
+			c = withoutQuotedFindings(c)
+		}
 		if isSummary && (c.Incident == nil || c.Incident.Recovery == nil) { // --previous asks for the incident summary
 			p.summary(c, title)
 			continue

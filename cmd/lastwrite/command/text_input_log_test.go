@@ -68,12 +68,12 @@ func TestLogsAlone(t *testing.T) {
 		{"the most advanced does not start", map[string]string{"a.log": stoppedLog("node2"), "b.log": stoppedLog("node3") +
 			"2026-11-22  4:00:00 0 [Note] Starting MariaDB 10.11.19-MariaDB source revision 1 as process 1\n" +
 			"2026-11-22  4:00:02 0 [ERROR] InnoDB: Invalid log header checksum\n2026-11-22  4:00:02 0 [ERROR] Aborting\n"},
-			"node2 node3", "node3: a start failed", "galera_new_cluster"},
+			"node2 node3", "node3, a start failed", "galera_new_cluster"},
 		{"one cannot join", map[string]string{"a.log": log("port-4567-member"), "b.log": log("port-4567-joiner")},
-			"db1 db3", "db3: a start failed, probably because .* 4567.* NEVER bootstrap .* Keep every Primary node running.* db1.* was up", "galera_new_cluster|systemctl stop"},
+			"db1 db3", "db3, a start failed, probably because .* 4567.* NEVER bootstrap .* Keep every Primary node running.* db1.* was up", "galera_new_cluster|systemctl stop"},
 		{"an IST hangs", map[string]string{"b.log": log("port-4568-hanging")}, "ticket", "has not completed .* ports 4568", "galera_new_cluster|systemctl"},
 		{"port 4444 is blocked", map[string]string{"a.log": log("port-4444-donor"), "b.log": log("port-4444-joiner")},
-			"node1 node2", "node1: another node could not join because .* port 4444", "galera_new_cluster"},
+			"node1 node2", "node1, another node could not join because .* port 4444", "galera_new_cluster"},
 		{"no peer was reached", map[string]string{"b.log": log("cluster-name-joiner")}, "ticket", `for p in \S+/4567 .*/dev/tcp`, "galera_new_cluster|size of at least"},
 		{"an unknown error ends the start", map[string]string{"t.txt": "2026-03-02 08:00:01 0 [ERROR] out of sprockets\n2026-03-02 08:00:01 0 [ERROR] Aborting\n"},
 			"ticket", `^From text only .*"out of sprockets".*SELECT 1.* journalctl -b -u 'mariadb`, "galera_new_cluster|systemctl start"},
