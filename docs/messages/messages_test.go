@@ -12,7 +12,7 @@ import (
 
 // TestFind: lines as people paste them.
 func TestFind(t *testing.T) {
-	const refused = "The bootstrap was refused: this node was not the last to leave the cluster"
+	const refused = "The bootstrap was refused: this node is not marked as the last to leave the cluster"
 	tests := []struct{ name, line, want string }{
 		{"MariaDB", "2018-03-14 20:57:07 0 [ERROR] WSREP: It may not be safe to bootstrap the cluster from this node. It was not the last one to leave the cluster and may not contain all the updates.", refused},
 		{"Percona 8.0", "2023-01-31T03:08:36.594990Z 0 [ERROR] [MY-000000] [Galera] It may not be safe to bootstrap the cluster from this node.", refused},
