@@ -140,13 +140,20 @@ func (t Trouble) Findings(id string, list []*analyze.Excerpt) []analyze.Finding 
 // IsLogFinding reports whether a finding is one of a Trouble.
 func IsLogFinding(f analyze.Finding) bool { return f.IsOfLog }
 
+// dataFileNames are in the listing of a data directory of Manticore, MariaDB, MySQL or WeSQL.
+var dataFileNames = []string{"manticore.json", "galera.cache", "grastate.dat", "ibdata1", "aria_log_control", "auto.cnf", "smartengine"}
+
 // DiagnoseLogs puts what the logs of a cluster say into its first plan, which asks for files.
 // id is the family's finding for failures.
 func DiagnoseLogs(c *analyze.Cluster, id string, list []*analyze.Excerpt) {
 	logs := ReadLogs(c, id, list)
 	p := &c.Plans[0]
 
-	hasFiles := func(e *analyze.Excerpt) bool { return e.Log == nil || e.State != nil || e.Pasted && e.Listing != nil }
+	hasFiles := func(e *analyze.Excerpt) bool {
+		// The words of a ticket can look like a listing. cowsql has recognized its own by the names.
+		isListed := e.Pasted && e.Listing != nil && (c.System == "cowsql" || slices.ContainsFunc(dataFileNames, e.Has))
+		return e.Log == nil || e.State != nil || isListed
+	}
 	if len(list) < len(c.Nodes) || slices.ContainsFunc(list, hasFiles) {
 		p.Title = strings.TrimSpace(logs.Failure() + " " + p.Title)
 		p.Commands = slices.Concat(logs.Remedies(), p.Commands)

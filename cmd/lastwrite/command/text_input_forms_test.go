@@ -138,6 +138,12 @@ func TestStructureOfLogs(t *testing.T) {
 		{"a new UUID", []string{serving(first, 90) + serving(second, 1)}, "changed its cluster UUID after seqno 90", "split brain"},
 		{"no error", []string{note + "the moon is full\n"}, "No line .* known cause.*wsrep_cluster_status.*journalctl", "galera_new_cluster"},
 		{"a join without its first line", []string{strings.SplitAfterN(joiner, "\n", 2)[1]}, "has not completed", "was up at|ends in a Primary"},
+		{"a view is no service", []string{note + "New COMPONENT: primary = yes, bootstrap = no, my_idx = 1, memb_num = 2\n"}, "in a Primary Component", "was up"},
+		{"searchd on a console", []string{searchd + "starting daemon version '7.4.6' ...\naccepting connections\n" + searchd + "prereading 0 tables\n"},
+			"was up", "not completed"},
+		{"words that look like a listing", []string{"root@n1:/# cat searchd.log\n" + searchd + "accepting connections\n" + searchd +
+			"[BUDDY] Loaded plugins:\n  core: backup, insert\n  local:\n  extra:\n\n" + searchd + "WARNING: No persistent state found.\n[M\n"},
+			"from text only|From text only", "Do not start"},
 		{"a debug message", []string{"INFO[11-02|07:46:11] LXD 4.7 is starting in normal mode\nDBUG[11-02|07:46:11] failed to set an identifier\n"}, "journalctl", "error was logged|failed to set"},
 		{"a donor's status", []string{"| wsrep_local_state_comment | Donor/Desynced |\n"}, "Donor/Desynced.* sent a state transfer.*wsrep_cluster_status", "galera_new_cluster"},
 		{"a pod with a temporary server", []string{"+ exec mysqld\n" + record("mysqld-error", process) + record("mysqld.post.processing", process) +

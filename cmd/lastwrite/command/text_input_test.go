@@ -104,8 +104,9 @@ func TestExplainPastedForms(t *testing.T) {
 	)
 	for text, want := range map[string]string{
 		note + " " + failed + "\n": "line 2:\n\n```\n" + failed + "\n```",
-		watchdog:                   "line 1:",
-		routine:                    "# This log shows no known error",
+		"Time of the failure: 07:46:08 AM\n2026-03-01  4:00:01 0 [Note] WSREP: Start replication\n": "# This log shows no known error",
+		watchdog: "line 1:",
+		routine:  "# This log shows no known error",
 		"# GALERA saved state\nversion: 2.1\nseqno: -1\n": "lastwrite analyze FILE",
 	} {
 		stdout, stderr, status := pipe(t, text, "explain", "-")

@@ -104,7 +104,7 @@ func promisingLine(in *inventory.Input) string {
 	if text := []rune(line); len(text) > most {
 		line = string(text[:most]) + "…"
 	}
-	return fmt.Sprintf(" that can be parsed. Line %d looks like part of one: %q. Send the files themselves, or paste them unchanged, each after the "+
+	return fmt.Sprintf(" that can be parsed. Line %d mentions one: %q. Send the files themselves, or paste them unchanged, each after the "+
 		"name of its node", number, line)
 }
 

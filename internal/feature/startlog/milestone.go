@@ -92,7 +92,7 @@ var milestoneRules = []struct {
 	{streamOpened, milestoneLines.Rule(`Proceeding with SST`)},
 	{stateReceived, milestoneLines.Rule(`SST succeeded for position|SST complete, seqno|Installed new state from SST`)},
 	{nodeSynced, milestoneLines.Rule(`Synchronized with group|INFO: Shifting JOINED -> SYNCED`)},
-	{clientsAccepted, milestoneLines.Rule(`: ready for connections|\] accepting connections|msg="Daemon started"|=> LXD is ready|` +
+	{clientsAccepted, milestoneLines.Rule(`: ready for connections|\] accepting connections|^accepting connections|msg="Daemon started"|=> LXD is ready|` +
 		`k3s is up and running|msg="Started kine|msg="started k8s-dqlite server`)},
 	{transferRequested, milestoneLines.Rule(`requested state transfer from`)},
 	{transferCompleted, milestoneLines.Rule(`State transfer from .* complete`)},

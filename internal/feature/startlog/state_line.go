@@ -38,6 +38,9 @@ func (s *StateLine) Meaning() string {
 	if s.AwaitsTransfer() {
 		return "The server was joining by a state transfer. No later line shows that it became Synced."
 	}
+	if s.State == Running && milestoneOf([]byte(s.Text)) == primaryView { // a joiner logs that too
+		return "The server was in a Primary Component at that time. That does not show that it served."
+	}
 	return map[State]string{
 		Starting:     "The server was starting. No later line shows that the start completed.",
 		Running:      "The server was up at that time.",
