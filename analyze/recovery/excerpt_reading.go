@@ -168,7 +168,7 @@ func (r *LogReading) quoteEnd(e *analyze.Excerpt) {
 	d := e.Diagnosis()
 	if past := d.Past; past != nil && past.Level == messages.Error {
 		meaning := past.Answer.Title + ". A later line shows another start, or a success."
-		r.Quote(e, past.Text, past.Time, meaning, d.Run.WasUp)
+		r.Quote(e, past.Text, past.Time, meaning, false)
 	}
 
 	if end := d.StateLine; end != nil && (d.Quote == nil || d.Quote.Text != end.Text) {
