@@ -82,9 +82,14 @@ func (System) JudgeExcerpts(list []*analyze.Excerpt, o analyze.Options) (out []a
 // isQuotedBeside reports whether the excerpt is only the error that a ticket quotes beside its state files. With a
 // name, a position, a running server or possible damage, a log stays a node, which prevents a ranking without it.
 func (r *remnant) isQuotedBeside(all []*analyze.Excerpt) bool {
-	isOnlyLog := r.Log != nil && r.State == nil && r.View == nil && !r.runs() && !r.isListed()
-	isAnonymous := r.Label(false) == "" && r.log.Name == "" && r.seqno < 0 && len(r.Found) == 0
-	if !isOnlyLog || !isAnonymous || r.Diagnosis().Run.State != messages.Failed || r.mayBeDamaged() || r.hasUnsharedWrites() {
+	hasMore := r.State != nil || r.View != nil || r.runs() || r.isListed()
+	isAnonymous := r.Label(false) == "" && r.log.Name == "" && r.seqno < 0
+	if r.Log == nil || hasMore || !isAnonymous {
+		return false
+	}
+
+	concernsData := len(r.Found) > 0 || r.mayBeDamaged() || r.hasUnsharedWrites()
+	if concernsData || r.Diagnosis().Run.State != messages.Failed {
 		return false
 	}
 	return slices.ContainsFunc(all, func(e *analyze.Excerpt) bool { return e.Pasted && e.State != nil && e.Path == r.Path })
