@@ -92,6 +92,13 @@ func (g *comparison) newestConfiguration() (newest *cowsql.Configuration, at uin
 		}
 	}
 	if newest != nil {
+		// The furthest log lacks the cluster's new addresses if it has kept a transaction in the place of the leader's recovery entry.
+		for _, m := range g.members {
+			index, c := g.intendedMembers(m)
+			if c != nil && index > at && g.hasMissedMove(of, m, index) {
+				newest, at, of = c, index, m
+			}
+		}
 		return newest, at, of
 	}
 	for _, m := range g.members {

@@ -67,7 +67,11 @@ func (g *comparison) isSettledElsewhere(f fork) bool {
 // isSkip reports whether one of two logs has a recovery entry at every index of a difference.
 func isSkip(a, b *member, d span) bool {
 	for index := d.First; index <= d.Last; index++ {
-		if !a.Log.hasRecoveryAt(index) && !b.Log.hasRecoveryAt(index) {
+		// A member that has received the leader's recovery entry stores it like any other. No leader writes two entries for one index and term.
+		ofA, _, _ := a.Log.at(index)
+		ofB, _, _ := b.Log.at(index)
+		isReplicated := ofA.Term == ofB.Term && (ofA.Type == cowsql.Change) != (ofB.Type == cowsql.Change)
+		if !a.Log.hasRecoveryAt(index) && !b.Log.hasRecoveryAt(index) && !isReplicated {
 			return false
 		}
 	}
@@ -89,4 +93,10 @@ func wonWithRecoveryEntry(m, longer *member, index uint64) bool {
 	_, before := m.latest(nil, func(c configurationAt, _ *cowsql.Configuration) bool { return c.Index < index })
 	entry := lists.First(m.Log.configurations(), func(c configurationAt) bool { return c.Index == index })
 	return before != nil && len(movedServers(*before, entry.Configuration)) > 0
+}
+
+// hasMissedMove reports whether a member lacks the new addresses that another has at an index, although both went on under one leader.
+func (g *comparison) hasMissedMove(m, other *member, index uint64) bool {
+	r := g.relation(m, other)
+	return index < r.To && slices.Contains(r.Diffs, span{index, index}) && wonWithRecoveryEntry(other, m, index)
 }

@@ -193,3 +193,23 @@ func TestRunningMemberThatWasReadLaterLosesNothing(t *testing.T) {
 	assert.Equal(t, analyze.FateRebuilt, clusters[0].Plans[0].FateOf("n3"))
 	assert.Empty(t, clusters[0].Plans[0].StatedLosses())
 }
+
+func TestFurthestLogMayLackTheNewAddresses(t *testing.T) {
+	moved := movedVoters(1)
+	with := func(n int, segments ...[]raftlog.Entry) fstest.MapFS {
+		d := node(n, 2, append([][]raftlog.Entry{{change(1, voters(3))}}, segments...)...)
+		own := reconfiguredNode(n, 9, moved)
+		d["info.yaml"], d["cluster.yaml"] = own["info.yaml"], own["cluster.yaml"]
+		return d
+	}
+	before, edit := transactions(1, 2, 4), []raftlog.Entry{change(1, moved)}
+	c := judge(t, map[string]fstest.MapFS{
+		"n1": with(1, before, edit, transactions(2, 7, 3)),                   // it wrote the entry, and crashed early
+		"n2": with(2, before, slices.Concat(edit, transactions(2, 7, 9))),    // it received the entry
+		"n3": with(3, append(before, writeOf(3, 1)), transactions(2, 7, 10)), // it kept a transaction there
+	})
+
+	assert.Equal(t, []string{"LWC041"}, alarms(c))
+	assert.Equal(t, "n2", c.Plans[0].Base)
+	assert.Equal(t, analyze.FateRebuilt, c.Plans[0].FateOf("n3"))
+}
