@@ -80,8 +80,10 @@ func (tr *trial) choosePlan(c analyze.Cluster, action operatorAction) (analyze.P
 	return plan, true
 }
 
-// hostFunctions adapt the printed commands: the servers of a trial do not run as mysql, and have their own option files.
-const hostFunctions = `chown() { :; }; mariadbd() { PATH=$PATH:/usr/sbin command mariadbd --defaults-file="$PWD/my.cnf" "$@"; }; `
+// hostFunctions adapt the printed commands: the servers of a trial do not run as mysql, have their own option files, and have no
+// units. They are down while the files are changed.
+const hostFunctions = `chown() { :; }; systemctl() { echo ActiveState=inactive; }; ` +
+	`mariadbd() { PATH=$PATH:/usr/sbin command mariadbd --defaults-file="$PWD/my.cnf" "$@"; }; `
 
 // carryOut runs the printed commands that change files, and plays the service manager.
 func (tr *trial) carryOut(plan analyze.Plan) error {

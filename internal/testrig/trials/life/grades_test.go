@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -39,7 +40,12 @@ func (a answer) hasPlan() bool {
 // effect is equal for plans that do the same to the data of each node.
 func (a answer) effect() string {
 	p := a.Plans[0]
-	return fmt.Sprint(p.ID, p.Base, p.Fates, len(p.Steps) > 0)
+	fates := lists.Map(p.Fates, func(f analyze.NodeFate) string { return fmt.Sprint(f) })
+	slices.Sort(fates)
+	if strings.HasPrefix(p.ID, "join-") { // it is named after any of the running nodes
+		return fmt.Sprint("join", fates, len(p.Steps) > 0)
+	}
+	return fmt.Sprint(p.ID, p.Base, fates, len(p.Steps) > 0)
 }
 
 // gradeAnswers asks on every route. The routes take turns in recovering the cluster; the plan of another route is tried on a clone if it differs.
