@@ -213,3 +213,18 @@ func TestFurthestLogMayLackTheNewAddresses(t *testing.T) {
 	assert.Equal(t, "n2", c.Plans[0].Base)
 	assert.Equal(t, analyze.FateRebuilt, c.Plans[0].FateOf("n3"))
 }
+
+func TestLeftoverIsSettledByItsOwnPages(t *testing.T) {
+	log := editedLog(3, 20)
+	for skipped, isPlain := range map[int]bool{4: true, 3: false} { // the members have skipped a heartbeat, or a lasting write
+		hosts := map[string]fstest.MapFS{}
+		for n := 1; n <= 3; n++ {
+			hosts[fmt.Sprint("n", n)] = below("state/database", afterEdit(n, skipped, log))
+		}
+		maps.Copy(hosts["n2"], below("state/database.before-recovery", afterEdit(2, 5, log[:15])))
+
+		// After a snapshot, the members have no digests for the indexes of the leftover.
+		c := judgeBundles(t, hosts, func(evidence map[string]json.RawMessage) { delete(evidence, "page_digests") })
+		assert.Equal(t, isPlain, len(c.Plans[0].StatedLosses()) == 0, "%d: %v", skipped, c.Plans[0].StatedLosses())
+	}
+}

@@ -89,7 +89,9 @@ func (m *model) firstWriteNotIn(later *model) (first uint64) {
 			return 0
 		}
 		walkBoth(m.Log, later.Log, d.First, d.Last, func(index uint64, own, theirs digest) {
-			if first == 0 && own.Type == cowsql.Command && !own.sameContent(theirs) { // a repair gives equal entries a new term
+			// The later log's digests may no longer reach back to settle a skip. Its own show that the entry has left nothing in the database.
+			isSettledSkip := theirs.Type == cowsql.Change && m.isOverwritten(index)
+			if first == 0 && own.Type == cowsql.Command && !own.sameContent(theirs) && !isSettledSkip { // a repair gives equal entries a new term
 				first = index
 			}
 		})
