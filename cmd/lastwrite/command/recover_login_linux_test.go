@@ -2,6 +2,7 @@ package command
 
 import (
 	"bytes"
+	"context"
 	"io"
 	"io/fs"
 	"os"
@@ -10,6 +11,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -18,12 +20,20 @@ import (
 )
 
 // guidePrograms stand in for ssh and WeSQL. A server is a process that keeps its option file open until its .stop file appears.
+// logger2 leads: only there does wesql_cluster_global have rows.
 var guidePrograms = map[string]string{
 	"ssh": `case " $* " in *" -G "* | *" -O "*) exit 0 ;; esac; for line; do :; done; exec sh -c "$line"`,
 	"mysqld": `file=${1#*=}; echo "mysqld ${file%/*}" >>"$HOME/calls"; rm -f "${file%/*}.stop"
 (while [ -f "$file" ] && [ ! -e "${file%/*}.stop" ]; do sleep 1; done) <"$file" >/dev/null 2>&1 3<&- 4<&- 9<&- &`,
 	"mysqladmin": `echo "mysqladmin $4" >>"$HOME/calls"; : >"${3%_tmp/*}.stop"; sleep 3`,
-	"mysql":      `case $* in *CALL*) echo "$5" >>"$HOME/calls" ;; esac; echo Yes`,
+	"mysql": `case $* in
+*CALL*) echo "${3%_tmp/*} $5" >>"$HOME/calls" ;;
+*logger2_tmp*wesql_cluster_global*) echo 1 ;;
+*wesql_cluster_global*) ;;
+*LAST_LOG_INDEX*) echo 18 ;;
+*'CURRENT_LEADER <>'*) echo 1 ;;
+*) echo Yes ;;
+esac`,
 }
 
 // An agreeingOperator accepts every prompt that is written to it.
@@ -74,7 +84,10 @@ func TestScriptRebuildsWeSQLInTheLayoutOfItsGuide(t *testing.T) {
 	require.Equal(t, ExitOK, Main(args, env), out.String())
 
 	run := func(user *syscall.Credential) (string, error) {
-		sh := exec.CommandContext(t.Context(), "sh", script)
+		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute) // the script waits for a server for as long as its operator does
+		defer cancel()
+		sh := exec.CommandContext(ctx, "sh", script)
+		sh.WaitDelay = 5 * time.Second
 		sh.Env = []string{"HOME=" + home, "TMPDIR=" + home, "PATH=" + home + "/bin:/usr/bin:/bin"}
 		sh.Dir = home
 		keyboard, err := sh.StdinPipe()
@@ -107,6 +120,12 @@ func TestScriptRebuildsWeSQLInTheLayoutOfItsGuide(t *testing.T) {
 	require.NoError(t, err, output)
 	calls, err := os.ReadFile(filepath.Join(home, "calls"))
 	require.NoError(t, err)
-	assert.Regexp(t, `^mysqld \S+logger1\nmysqld \S+logger2\n.*downgrade_follower.*\nmysqld \S+_leader\n.*add_learner.*\n.*upgrade_learner.*\n`+
-		`mysqladmin shutdown\nmysqld \S+_leader\n$`, string(calls))
+
+	// With an unchanged address, the guide neither drops nor adds the learner.
+	assert.Equal(t, `mysqld logger1
+mysqld logger2
+logger2 CALL dbms_consensus.downgrade_follower('10.0.2.1:13306')
+mysqld mysql_data_leader
+logger2 CALL dbms_consensus.upgrade_learner('10.0.2.1:13306')
+`, strings.ReplaceAll(string(calls), home+"/", ""))
 }
