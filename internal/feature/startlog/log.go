@@ -77,7 +77,8 @@ var lines sieve.Set
 var (
 	// wrong is in lines that report an error, in the spellings of all servers.
 	wrong = lines.Rule(`(?i)error|eror|fatal|fail|panic|crit|abort|refus|corrupt|unrecoverable|not safe|may not be safe|` +
-		`killed|crashed via|got signal|assertion|no space|denied|\] WARNING: |Handling signal|past last snapshot|socat\[\d+\] E |non-primary|\bOFFLINE\b|wsrep_(ready|connected)\W+OFF`)
+		`killed|crashed via|got signal|assertion|no space|denied|\] WARNING: |Handling signal|past last snapshot|socat\[\d+\] E |` +
+		`non-primary|\bOFFLINE\b|wsrep_(ready|connected)\W+OFF`)
 	// grave is in lines that may tell of a loss without calling it an error.
 	grave = regexp.MustCompile(`(?i)diverg|discard|dropp|los[st]|missing|mismatch|damag|invalid|inconsisten|unexpected|reject|` +
 		`unable|can ?no?t|can't|could not|not found|no such|time[d ]*out|stale|truncat`)

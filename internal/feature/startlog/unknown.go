@@ -19,7 +19,8 @@ func unknownError(family string) *catalogue.Page {
 }
 
 // programLine matches what a program printed, unlike a sentence: a time before a message, a level near its beginning, or a short prefix in lower case.
-var programLine = regexp.MustCompile(`^.{0,40}(?:\d:\d\d:\d\d.{12}|\[(?i:error|fatal)\]|\bl(?:eve|v)l=)|^\W*(?:Error|ERROR|EROR|FATAL|CRIT\w*)\b[^:]{0,20}[:\[]|` +
+var programLine = regexp.MustCompile(`^.{0,40}(?:\d:\d\d:\d\d.{12}|\[(?i:error|fatal)\]|\bl(?:eve|v)l=)|` +
+	`^\W*(?:Error|ERROR|EROR|FATAL|CRIT\w*)\b[^:]{0,20}[:\[]|` +
 	`^\W*(?:[a-z/][^\s:]*(?: [^\s:]+){0,2}|Failed [^:]{1,80}): \S`)
 
 // QuoteLastError returns the diagnosis of a text in which no page explains any line: its last line that
