@@ -54,13 +54,15 @@ func subsets(nodes analyzetest.Nodes) []analyzetest.Nodes {
 	return all[1:]
 }
 
-// TestStateFilesAlone: files that were not provided are not missing, so state files invent no loss and no choice.
+// TestStateFilesAlone: files that were not provided are not missing. State files invent no loss and no choice, and
+// those of any subset of the nodes give no unconditional order for a node that the directories do not rank first.
 func TestStateFilesAlone(t *testing.T) {
 	for _, family := range []string{"galera", "manticore"} {
 		for _, name := range fixtures.Sample(fixtures.Cases(family), 3) {
 			t.Run(family+"/"+name, func(t *testing.T) {
 				t.Parallel()
 				nodes, _ := analyzetest.Case(t, family, name)
+				whole := answersWithout(t, nodes, &removal{})
 				states := selectFiles(t, nodes, "grastate.dat", "gvwstate.dat", "manticore.json")
 
 				for _, subset := range subsets(states) {
@@ -68,7 +70,7 @@ func TestStateFilesAlone(t *testing.T) {
 						continue // the complete directory of an arbitrator
 					}
 					for _, c := range answersWithout(t, subset, &removal{}) {
-						assertNoLossOrChoice(t, &c)
+						assertNoBolder(t, &c, whole)
 					}
 				}
 			})
@@ -76,11 +78,38 @@ func TestStateFilesAlone(t *testing.T) {
 	}
 }
 
-func assertNoLossOrChoice(t *testing.T, c *analyze.Cluster) {
+// TestLogsAloneNameNoWinner: the logs of any subset of a cluster's nodes lead to no start and no loss statement.
+func TestLogsAloneNameNoWinner(t *testing.T) {
+	for _, name := range fixtures.Sample(fixtures.Cases("galera"), 3) {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			nodes, _ := analyzetest.Case(t, "galera", name)
+
+			for _, subset := range subsets(selectFiles(t, nodes, "error.log")) {
+				for _, c := range answersWithout(t, subset, &removal{}) {
+					assert.Equal(t, analyze.Wait, c.Answer.Kind, c.Answer.Headline)
+					assert.Equal(t, analyze.LossUnstated, c.Answer.Loses.Kind)
+					assert.Empty(t, c.Verdict.MostRecent)
+				}
+			}
+		})
+	}
+}
+
+func assertNoBolder(t *testing.T, c *analyze.Cluster, whole []analyze.Cluster) {
 	t.Helper()
 	headline := c.Answer.Headline
 	assert.NotContains(t, []analyze.AnswerKind{analyze.Choose, analyze.Restore}, c.Answer.Kind, headline)
 	assert.NotEqual(t, analyze.LosesData, c.Answer.Loses.Kind, headline)
+
+	// After a split brain or an edit, a node has the safe flag although others have more.
+	isMisleading := func(f analyze.Finding) bool { return f.Severity != analyze.Info && f.ID == "LWG018" }
+	if len(whole) != 1 || !losesNothing(&whole[0]) || slices.ContainsFunc(whole[0].Findings, isMisleading) {
+		return
+	}
+	if c.Verdict.Decided && !strings.HasPrefix(headline, "Only if") {
+		assert.Contains(t, whole[0].Verdict.MostRecent, c.Verdict.Recommended, headline)
+	}
 }
 
 func TestFolderWithoutDataFiles(t *testing.T) {
