@@ -84,6 +84,7 @@ type pasteShell struct{ program, path string }
 var hostStubs = map[string]string{
 	"chown": "", "sync": "", "snap": `[ ! -e "$ROOT/running" ] || echo active`, "galera_new_cluster": `echo >>"$ROOT/started"`,
 	"systemctl": `if [ -e "$ROOT/running" ]; then echo active; elif [ "$1" = show ]; then echo inactive; else echo >>"$ROOT/started"; fi`,
+	"date":      `echo $$`, // the time differs at every call, so that a repeated backup never has the same name by luck
 	"kubectl":   `[ ! -e "$ROOT/running" ] || echo pod/db`,
 	"docker": `if [ -e "$ROOT/running" ]; then echo true; elif [ "$1" = start ]; then echo >>"$ROOT/started"
 		elif [ "$2" = -aq ]; then echo db; elif [ "$1" = inspect ]; then echo false; fi`,
@@ -156,6 +157,10 @@ func onlyAdds(group []analyze.Command) bool {
 	return len(group[0].Block.Guards) == 0 && !slices.ContainsFunc(group, func(c analyze.Command) bool { return c.Work.Moves || c.Work.EditsText })
 }
 
+func onlyBacksUp(group []analyze.Command) bool {
+	return len(group) == 1 && strings.HasPrefix(group[0].Does, "back up ")
+}
+
 // assertRefusesMistakes runs a group, as a block and as its first line of JSON, where it must change nothing.
 func (h *pasteHost) assertRefusesMistakes(p *analyze.Plan, group []analyze.Command, hosts map[string]*pasteHost) {
 	if onlyAdds(group) {
@@ -171,8 +176,7 @@ func (h *pasteHost) assertRefusesMistakes(p *analyze.Plan, group []analyze.Comma
 			other.assertUnchangedBy(strings.ReplaceAll(text, h.node.Path, other.node.Path), p.ID+": the step of "+h.node.Name+" on "+name)
 		}
 	}
-	onlyBacksUp := len(group) == 1 && strings.HasPrefix(first.Does, "back up ") // the plan need not stop the server for that
-	if !onlyBacksUp {
+	if !onlyBacksUp(group) { // the plan need not stop the server for that
 		h.whileRunning(func() { h.assertUnchangedBy(text, p.ID+": while the server runs") }) // a start then does nothing
 	}
 	if !strings.Contains(first.Why, "cannot test") {
@@ -187,6 +191,10 @@ func (h *pasteHost) assertRunsOnce(p *analyze.Plan, group []analyze.Command) {
 	require.NoError(h, err, "%s, %s, %s:\n%s", p.ID, h.node.Name, h.sh.program, out)
 	switch {
 	case onlyAdds(group):
+	case onlyBacksUp(group):
+		before := h.state(h.root)
+		_, _ = h.paste(group)
+		require.Subset(h, h.state(h.root), before, "%s: a second backup only adds a copy", p.ID)
 	case slices.ContainsFunc(group, needsServer):
 		h.whileRunning(func() { h.assertUnchangedBy(recovery.Pasted(group...), p.ID+": started again") })
 	default:
