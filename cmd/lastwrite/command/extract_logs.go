@@ -55,8 +55,8 @@ func listLogs(ctx context.Context, p printer, logs *choice.Logs, from, to handba
 
 func printRestoreCommands(p printer, logs *choice.Logs, args []string, o *extractOptions) {
 	input := recovery.Words(args)
-	if last := logs.Found[len(logs.Found)-1]; logs.AreOfServer && last.In.Archive == nil { // a data directory would be taken for a node
-		input = "BACKUP " + recovery.Words([]string{path.Join(last.Directory(), backups.SeriesOf(last.Name)+".")}) + "[0-9]*"
+	if last := logs.Found[len(logs.Found)-1]; logs.AreOfCopy && last.In.Archive == nil { // MariaDB 11.8 has a file LOG.idx beside each log
+		input = "BACKUP " + recovery.Words([]string{path.Join(last.Directory(), backups.SeriesOf(last.Name)+".")}) + "*[0-9]"
 	} else if !logs.HasBackups {
 		input = "BACKUP " + input
 	}

@@ -15,13 +15,13 @@ import (
 
 // DescribeBoundary adds the transactions on both sides of a point to its set. It reads the log of the point, and further
 // ones only up to the first that has a transaction.
-func (f *Folder) DescribeBoundary(ctx context.Context, p *Point, set *analyze.BackupSet) {
+func (p *Point) DescribeBoundary(ctx context.Context, set *analyze.BackupSet) {
 	end := p.Backup.Position
 	if p.Replay.Transactions > 0 {
 		end = p.Replay.End
 	}
 	series, first := binlog.SplitName(end.File)
-	logs := sortedCopies(lists.Where(f.Logs, func(l *Log) bool { return l.series == series && l.number >= first }), p.Backup)
+	logs := sortedCopies(lists.Where(p.logs, func(l *Log) bool { return l.series == series && l.number >= first }), p.Backup)
 	if n := len(p.Replay.Logs); n > 0 { // the copy that is replayed
 		logs = slices.Insert(logs, 0, p.Replay.Logs[n-1])
 	}

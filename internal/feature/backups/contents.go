@@ -5,7 +5,6 @@ import (
 	"context"
 	"io"
 	"io/fs"
-	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -58,14 +57,13 @@ func (b *Backup) WasMadeWithoutLock(ctx context.Context) bool {
 // MissesSeqno reports whether the target is a seqno that the point does not end with. The logs do not number schema changes,
 // so nothing shows which of those around the target belong to it.
 func (p *Point) MissesSeqno(t *Target) bool {
-	return t.seqno > 0 && cmp.Or(p.Replay.Seqno, p.Backup.Verdict.Seqno) != t.seqno
+	return t.of(p.Backup).seqno > 0 && cmp.Or(p.Replay.Seqno, p.Backup.Verdict.Seqno) != t.seqno
 }
 
 // NamesakesOfTarget returns the different logs that have the name in a target position. Copies of one log count once.
 func (f *Folder) NamesakesOfTarget() (logs []*Log) {
 	for _, l := range f.Logs {
-		isCopy := func(other *Log) bool { return other.Created.Equal(l.Created) && maps.Equal(other.before, l.before) }
-		if l.series == f.Target.series && l.number == f.Target.number && !l.Created.IsZero() && !slices.ContainsFunc(logs, isCopy) {
+		if l.series == f.Target.series && l.number == f.Target.number && !l.Created.IsZero() && !slices.ContainsFunc(logs, l.isCopyOf) {
 			logs = append(logs, l)
 		}
 	}
@@ -137,7 +135,7 @@ func InOrderOfWriting(logs []*Log) []*Log {
 // so its own time may hide that.
 func (f *Folder) IsAfterTarget(ctx context.Context, p *Point) (isAfter bool) {
 	start := p.Backup.Position
-	for _, l := range f.Logs {
+	for _, l := range p.logs {
 		if l.Name != start.File || f.Target.time.IsZero() || p.Replay.Transactions > 0 {
 			continue
 		}

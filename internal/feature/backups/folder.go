@@ -47,7 +47,8 @@ type Folder struct {
 	byToLSN    map[uint64][]*Backup
 	assemblies map[*Backup]*mariabackup.Assembly // valid while their inputs are open
 
-	serverArchives []*inventory.Entry // see isArchiveOfServer
+	serverArchives []*inventory.Entry          // see isArchiveOfServer
+	serverLogs     map[*inventory.Entry][]*Log // by member
 }
 
 // Options say what the user has stated about the entries.
@@ -85,6 +86,7 @@ func NewFolder(ctx context.Context, list *inventory.List, o Options) *Folder {
 	f := &Folder{
 		Options: o, List: list, runs: map[string]runs{}, isRecorded: map[string]bool{}, names: map[string]bool{},
 		checksums: map[string]*checksumLists{}, byToLSN: map[uint64][]*Backup{}, assemblies: map[*Backup]*mariabackup.Assembly{},
+		serverLogs: map[*inventory.Entry][]*Log{},
 	}
 	f.admit(ctx, list.Entries, "")
 	return f

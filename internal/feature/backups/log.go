@@ -29,6 +29,7 @@ type Log struct {
 	compressions []string
 	storedSize   int64
 	before       gtidState // nil unless it is a log of MariaDB
+	previous     gtidSet   // nil unless it is a log of MySQL
 }
 
 // A gtidState has the last GTID of each replication domain.
@@ -60,8 +61,14 @@ func newLog(ctx context.Context, e *inventory.Entry) *Log {
 		if events.Next() {
 			l.Created = time.Unix(int64(events.Event.Time), 0).UTC()
 		}
-		if events.Next() && events.Event.Type == binlog.GTIDListType {
+		if !events.Next() {
+			return nil
+		}
+		switch events.Event.Type {
+		case binlog.GTIDListType:
 			l.before = parseGTIDList(events.Event.Body)
+		case binlog.PreviousGTIDsType:
+			l.previous = parsePreviousGTIDs(events.Event.Body)
 		}
 		return nil
 	})
@@ -107,7 +114,8 @@ type transaction struct {
 	time       time.Time
 	gtid       binlog.GTID
 	hasGTID    bool
-	xid        uint64 // the seqno on a Galera node; 0 for a schema change or a table without transactions
+	source     binlog.SourceGTID // MySQL's GTID, zero if it has none
+	xid        uint64            // the seqno on a Galera node; 0 for a schema change or a table without transactions
 }
 
 // An ending says how the walk over a log ended.
@@ -173,6 +181,7 @@ func (g *grouper) add(e *binlog.Event) bool {
 	switch e.Type {
 	case binlog.GTIDType, binlog.MySQLGTIDType, binlog.AnonymousGTIDType, binlog.TaggedGTIDType:
 		*g = grouper{current: transaction{start: e.Offset, time: time.Unix(int64(e.Time), 0).UTC()}, isOpen: true}
+		g.current.source, _ = binlog.ParseSourceGTID(e)
 		if gtid, flags, ok := binlog.ParseGTID(e); ok && e.Type == binlog.GTIDType {
 			g.current.gtid = gtid
 			g.current.hasGTID = true

@@ -22,6 +22,8 @@ type Point struct {
 	Replay  Replay
 	Gap     *Gap // ends the replay; nil if the logs or the target do
 	Reached bool // the user's target
+
+	logs []*Log // all that were offered to the replay
 }
 
 // newestOf takes the newest good backup, unless an older one has logs of another name that reach further.
@@ -39,11 +41,11 @@ func newestOf(ctx context.Context, newestFirst []*Backup, logs []*Log, target *T
 		if !ok || order > 0 {
 			continue
 		}
-		p := &Point{Backup: b, Reached: order == 0}
+		p := &Point{Backup: b, Reached: order == 0, logs: logs}
 		if unfollowed[series] && !p.Reached {
 			delete(unfollowed, series)
 			f := follow(ctx, b, logs, target)
-			p = &Point{Backup: b, Replay: f.accepted, Gap: f.gap, Reached: f.reached}
+			p = &Point{Backup: b, Replay: f.accepted, Gap: f.gap, Reached: f.reached, logs: logs}
 		}
 		if best == nil || p.Time().After(best.Time()) {
 			best = p
@@ -112,6 +114,11 @@ func (p *Point) Caveat() string {
 	if r := p.Replay; r.Seqno > 0 && r.Unlogged > 0 {
 		return prose.Count(r.Unlogged, "seqno") + " after the backup " + prose.Verb(r.Unlogged, "is", "are") + " in no binary log. Membership changes and " +
 			"conflicts explain that. But if log_slave_updates was off, the logs lack the writes of all other nodes"
+	}
+	// The set is that of the snapshot only under a global lock (mysql/mysql-server client/mysqldump.cc main), and a dump does not state its options.
+	if b := p.Backup; b.StatedGTIDs() != "" && b.Summary.LogFile == "" && p.Replay.Transactions > 0 && p.Replay.first.Before(b.Time) {
+		return "the server was written to during " + b.Name + ", which states only a GTID set. That is its position only if mysqldump 8.0.32 or later " +
+			"made it with --single-transaction, or any with --lock-all-tables"
 	}
 	return ""
 }

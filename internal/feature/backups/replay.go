@@ -25,6 +25,8 @@ type Replay struct {
 	Seqno        uint64 // of the last one that has one; 0 unless they continue the backup's seqnos
 	WithoutSeqno uint64 // transactions after that one: the logs have no seqnos for schema changes
 	Unlogged     uint64 // seqnos up to Seqno that are no transaction in the logs
+
+	first time.Time // of the first transaction
 }
 
 // A Gap is the first place at which the logs cannot be followed.
@@ -48,7 +50,8 @@ type follower struct {
 
 // follow reads the logs from the position of a backup, up to the target or the first gap.
 func follow(ctx context.Context, b *Backup, all []*Log, target *Target) *follower {
-	f := &follower{target: target, backup: b}
+	f := &follower{backup: b}
+	f.target = target.of(b)
 	if b.Verdict.HasSeqno {
 		f.seen.Seqno = b.Verdict.Seqno
 	}
@@ -194,6 +197,7 @@ func (f *follower) add(l *Log, x transaction) bool {
 	r := &f.seen
 	if len(r.Logs) == 0 {
 		r.Start = x.start
+		r.first = x.time
 	}
 	if len(r.Logs) == 0 || r.Logs[len(r.Logs)-1] != l {
 		r.Logs = append(r.Logs, l)

@@ -222,10 +222,13 @@ func (f *Folder) Period(s *Series) string {
 func (f *Folder) FindPoints(ctx context.Context, isCandidate func(*Backup) bool) {
 	f.Series = f.groupSeries()
 	f.rejectEmptyDumps()
+	for _, s := range f.Series { // the name of its log tells which logs a series has
+		f.placeNewest(ctx, lists.Where(s.Backups, isCandidate))
+	}
 	logs := f.assignLogs()
 	for _, s := range f.Series {
 		candidates := lists.Where(s.Backups, func(b *Backup) bool { return isCandidate(b) && !b.IsSchemaOnly() })
-		s.Point = newestOf(ctx, candidates, logs[s], &f.Target)
+		s.Point = f.findPoint(ctx, candidates, logs[s])
 	}
 	dropForeignGaps(logs)
 	f.findChanges(ctx)

@@ -19,7 +19,8 @@ type Target struct {
 	time   time.Time
 	seqno  uint64
 	gtid   *binlog.GTID
-	series string // of a log position
+	source binlog.SourceGTID // of MySQL; see of
+	series string            // of a log position
 	number int64
 	offset int64
 }
@@ -28,7 +29,7 @@ var (
 	gtidSyntax  = regexp.MustCompile(`^(\d{1,10})-(\d{1,10})-(\d{1,19})$`)
 	dateSyntax  = regexp.MustCompile(`^\d{4}-\d\d-\d\d$`)
 	timeSyntax  = regexp.MustCompile(`^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d)(:\d\d)? ?(Z|UTC|[+-]\d\d(?::?\d\d)?)?$`)
-	seqnoSyntax = regexp.MustCompile(`^(?:[0-9a-f-]{36}:)?([1-9][\d,]*)$`)
+	seqnoSyntax = regexp.MustCompile(`^(?:([0-9a-f-]{36}):(?:1-)?)?([1-9][\d,]*)$`)
 )
 
 // ParseTarget reads a time, a seqno, a GTID or FILE:OFFSET. A time needs a zone, unless local is UTC.
@@ -42,13 +43,14 @@ func ParseTarget(text string, local *time.Location) (Target, error) {
 	} else if dateSyntax.MatchString(text) {
 		err = errors.New("add the time of day, as in '" + text + " 23:59:59Z'")
 	} else if m := seqnoSyntax.FindStringSubmatch(text); m != nil {
-		t.seqno, err = strconv.ParseUint(strings.ReplaceAll(m[1], ",", ""), 10, 63)
+		t.seqno, err = strconv.ParseUint(strings.ReplaceAll(m[2], ",", ""), 10, 63)
+		t.source = binlog.SourceGTID{UUID: m[1], Number: int64(t.seqno)}
 	} else if g, ok := parseGTID(text); ok {
 		t.gtid = &g
 	} else if t.series, t.number = binlog.SplitName(file); t.number >= 0 && offset != "" {
 		t.offset, err = strconv.ParseInt(offset, 10, 64)
 	} else if text != "" {
-		err = errors.New("expected a time ('2026-03-14 09:30:00Z'), a seqno, a GTID (0-1-4711) or a log position (mysql-bin.000042:1234)")
+		err = errors.New("expected a time ('2026-03-14 09:30:00Z'), a seqno, a GTID (0-1-4711 or UUID:4711) or a log position (mysql-bin.000042:1234)")
 	}
 	return t, err
 }
@@ -79,15 +81,29 @@ func parseGTID(text string) (binlog.GTID, bool) {
 // IsSet reports whether the user chose a target.
 func (t *Target) IsSet() bool { return t.Text != "" }
 
+// of returns what the target means for a backup: UUID:NUMBER is a seqno for Galera, and a GTID for MySQL.
+func (t *Target) of(b *Backup) *Target {
+	if t.source.UUID == "" || b.StatedGTIDs() == "" || b.Summary.IsGalera {
+		return t
+	}
+	return &Target{Text: t.Text, source: t.source}
+}
+
 // compareBackup orders a backup and the target. ok is false if the backup has no position of the target's kind.
 func (t *Target) compareBackup(b *Backup) (order int, ok bool) {
-	switch {
+	switch t = t.of(b); {
 	case !t.IsSet():
 		return -1, true
 	case !t.time.IsZero():
 		return t.compareTime(b.Time), b.HasTime
 	case t.seqno > 0:
 		return cmp.Compare(b.Verdict.Seqno, t.seqno), b.Verdict.HasSeqno
+	case t.source.UUID != "":
+		set := parseGTIDSet(b.StatedGTIDs())
+		if own := set[t.source.UUID]; len(own) > 0 {
+			return cmp.Compare(own[len(own)-1].last, t.source.Number), true
+		}
+		return -1, set != nil
 	case t.gtid != nil:
 		for text := range strings.SplitSeq(b.Position.GTIDs, ",") {
 			if g, ok := parseGTID(text); ok && g.Domain == t.gtid.Domain {
@@ -112,6 +128,8 @@ func (t *Target) compareTransaction(l *Log, x transaction) (order int, ok bool) 
 		return t.compareTime(x.time), true
 	case t.seqno > 0:
 		return cmp.Compare(x.xid, t.seqno), x.xid > 0
+	case t.source.UUID != "":
+		return cmp.Compare(x.source.Number, t.source.Number), x.source.UUID == t.source.UUID
 	case t.gtid != nil: // a local statement on a replica takes a number that its source uses later
 		isComparable := x.gtid.Server == t.gtid.Server || x.gtid.Sequence < t.gtid.Sequence
 		return cmp.Compare(x.gtid.Sequence, t.gtid.Sequence), x.hasGTID && x.gtid.Domain == t.gtid.Domain && isComparable

@@ -57,7 +57,7 @@ func All(ctx context.Context, list *inventory.List, r Request) (*Choice, error) 
 
 func (c *chooser) verifyAll(ctx context.Context) {
 	f := c.folder
-	f.Walk(ctx, c.isNamed, func(b *backups.Backup) bool { return c.verifier.Verify(ctx, b) && c.Latest && f.IsUsable(b) })
+	f.Walk(ctx, c.isNamed, func(b *backups.Backup) bool { return c.verifier.Verify(ctx, b) && c.Latest && c.isUsable(ctx, b) })
 	f.Account(ctx)
 	f.FindPoints(ctx, func(*backups.Backup) bool { return true })
 	c.Verification = c.verifier.Result(ctx)

@@ -62,6 +62,14 @@ func (c *chooser) isNamed(_ *inventory.Entry, name string) bool {
 	return slices.ContainsFunc(c.Names, func(wanted string) bool { return inventory.IsWithin(inventory.Stem(wanted), name) })
 }
 
+// isUsable reports whether a verified backup can be the start of the restore.
+func (c *chooser) isUsable(ctx context.Context, b *backups.Backup) bool {
+	if c.Target.IsSet() {
+		c.folder.Place(ctx, b)
+	}
+	return c.folder.IsUsable(b)
+}
+
 func (c *chooser) note(severity analyze.Severity, where, format string, args ...any) {
 	c.BackupNotes = append(c.BackupNotes, report.Note{Severity: severity, Path: where, Text: fmt.Sprintf(format, args...)})
 }

@@ -22,7 +22,7 @@ func ForRecovery(ctx context.Context, list *inventory.List, r Request) (*Choice,
 	f := c.folder
 	f.Walk(ctx, c.isNamed, func(b *backups.Backup) bool {
 		needsNoVerdict := c.isSelfExplanatory(b) || b.Kind == backups.Dump && len(c.membersOf(b.System())) > 0 && !c.isRequested(b)
-		return needsNoVerdict || c.verifier.Verify(ctx, b) && f.IsUsable(b)
+		return needsNoVerdict || c.verifier.Verify(ctx, b) && c.isUsable(ctx, b)
 	})
 	f.Account(ctx)
 	if len(f.Backups) > 0 && !c.isSelfExplanatory(f.Backups[0]) {
@@ -77,7 +77,7 @@ func (c *chooser) chooseForRecovery(ctx context.Context) (*Choice, error) {
 		if err != nil {
 			return nil, err
 		}
-		f.DescribeBoundary(ctx, p, in.BackupSet)
+		p.DescribeBoundary(ctx, in.BackupSet)
 		c.notePoint(p)
 	}
 	c.noteOmitted(chosen)

@@ -92,10 +92,8 @@ func (t *Tables) chooseAtPoint(ctx context.Context, c *chooser) (*Choice, error)
 		}
 		return b.IsGood() && (b.Kind != backups.Incremental || len(f.DefectsOf(ctx, b)) == 0) // else its base and more logs may do
 	}
-	isAfterTarget := map[*backups.Backup]bool{}
 	f.Walk(ctx, c.isNamed, func(b *backups.Backup) bool {
-		isAfterTarget[b] = c.verifier.Verify(ctx, b) && !f.IsUsable(b)
-		return f.IsUsable(b) && isReadable(b)
+		return c.verifier.Verify(ctx, b) && c.isUsable(ctx, b) && isReadable(b)
 	})
 	f.Account(ctx)
 	if err := c.requireBackups(); err != nil {
@@ -111,7 +109,7 @@ func (t *Tables) chooseAtPoint(ctx context.Context, c *chooser) (*Choice, error)
 		return c.finish(ctx)
 	}
 	f.FindPoints(ctx, func(b *backups.Backup) bool {
-		return (!hasChoice || c.isChosen(b)) && !isAfterTarget[b] && isReadable(b)
+		return (!hasChoice || c.isChosen(b)) && isReadable(b) && (!b.IsGood() || c.isUsable(ctx, b))
 	})
 	if t.Point, t.Refusal = t.bestPoint(c); t.Point == nil {
 		return c.finish(ctx)
@@ -126,6 +124,9 @@ func (t *Tables) chooseAtPoint(ctx context.Context, c *chooser) (*Choice, error)
 	}
 	if b.Kind == backups.Dump {
 		t.Dump = b
+		if caveat := t.Point.Caveat(); caveat != "" {
+			c.note(analyze.Warning, b.Path, "%s", caveat)
+		}
 		return c.finish(ctx)
 	}
 	f.Release([]*backups.Backup{b})
@@ -189,13 +190,18 @@ func (c *chooser) whyNoPoint() string {
 		case b.Kind == backups.Dump && b.IsDir:
 			lines = append(lines, b.Path+": a dump with its own files for each table is not read")
 		case b.Position.File == "":
-			lines = append(lines, b.Path+": "+lacksPosition)
+			lines = append(lines, b.Path+": "+whyNoPosition(b))
 		}
 	}
 	return strings.Join(lines, "\n")
 }
 
-const lacksPosition = "the backup states no position in the binary log; for a dump that takes --master-data=2"
+func whyNoPosition(b *backups.Backup) string {
+	if b.StatedGTIDs() != "" {
+		return "no binary log continues the GTID set of the backup, " + b.StatedGTIDs()
+	}
+	return "the backup states no position in the binary log; for a dump that takes --master-data=2"
+}
 
 func shortfall(p *backups.Point, target *backups.Target) string {
 	switch {
@@ -206,7 +212,7 @@ func shortfall(p *backups.Point, target *backups.Target) string {
 	case p.Gap != nil:
 		return "the binary logs have a gap: " + p.Gap.Text
 	case p.Backup.Position.File == "":
-		return lacksPosition
+		return whyNoPosition(p.Backup)
 	case p.Replay.Transactions == 0:
 		return "no binary log has a transaction after " + p.Backup.Name + ", which ends in " + p.Backup.Position.File
 	}

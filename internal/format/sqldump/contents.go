@@ -14,6 +14,7 @@ var (
 	server    = regexp.MustCompile(`^-- Server version\s+(\S+)`)
 	position  = regexp.MustCompile(`^(?:-- )?CHANGE (?:MASTER|REPLICATION SOURCE) TO \w+_LOG_FILE='([^']+)', \w+_LOG_POS=(\d+)`)
 	gtids     = regexp.MustCompile(`^(?:-- )?SET GLOBAL gtid_slave_pos='([\d,-]+)'`)
+	gtidSet   = regexp.MustCompile(`^(?:/\* )?SET @@GLOBAL.GTID_PURGED=(?:/\*!80000 '\+'\*/ )?'\+?([\w:,\s-]+)'`)
 	completed = regexp.MustCompile(`^-- Dump completed(?: on (\d{4}-\d\d-\d\d) +(\d?\d:\d\d:\d\d))?\s*$`)
 	lastSet   = regexp.MustCompile(`^/\*M?!\d+ SET (SQL_NOTES=@OLD_SQL_NOTES|NOTE_VERBOSITY=@OLD_NOTE_VERBOSITY) \*/;`)
 	setNames  = regexp.MustCompile(`^(?:/\*!\d+ )?SET NAMES (\w+)`)
@@ -130,6 +131,15 @@ func (p *parser) notePosition(line []byte) {
 		p.LogFile = string(m[1])
 		p.LogOffset, _ = strconv.ParseInt(string(m[2]), 10, 64) // too large a number is in no log
 	}
+}
+
+// noteGTIDSet reads MySQL's set, which has a line for each source. One that follows a table is not the state of the rows.
+func (p *parser) noteGTIDSet() {
+	const maxSize = 32 << 10
+	if len(p.tables) > 0 || !p.in.startsWith("SET @@GLOBAL.GTID") && !p.in.startsWith("/* SET @@GLOBAL.GTID") {
+		return
+	}
+	p.GTIDSet = strings.Join(strings.Fields(submatch(gtidSet, p.in.peek(maxSize))), "")
 }
 
 // noteStatement looks at the first line of a statement, and returns the table that it creates, if any.

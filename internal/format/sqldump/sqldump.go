@@ -22,6 +22,7 @@ type Summary struct {
 	LogFile   string    // "" without --master-data
 	LogOffset int64
 	GTIDs     string
+	GTIDSet   string // MySQL's, from before the first table
 
 	Databases     int      // that it selects; with 0, the client has to name one
 	DatabaseNames []string // those that it selects, or else the one in its header; sorted

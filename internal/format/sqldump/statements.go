@@ -59,6 +59,7 @@ func (p *parser) readAll() {
 		if p.in.accept(p.delimiter) {
 			continue
 		}
+		p.noteGTIDSet()
 		switch line := p.in.peekLine(); {
 		case hasPrefix(line, "INSERT "), hasPrefix(line, "REPLACE "), p.Program != Mysqldump && otherInsert.Match(line):
 			p.read(true, func() bool { return p.readInsert(line) })

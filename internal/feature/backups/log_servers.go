@@ -1,0 +1,102 @@
+package backups
+
+import (
+	"context"
+	"io/fs"
+	"maps"
+	"path"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
+)
+
+// Servers returns the members that MariaDB or MySQL has written. WeSQL's family reads the directories of plain MySQL too.
+func (f *Folder) Servers() []*inventory.Entry {
+	return lists.Where(f.Members, func(e *inventory.Entry) bool {
+		return e.System() == "galera" || e.System() == "wesql" && e.Directories[0].Product == "mysql"
+	})
+}
+
+// HasWriteSetCache reports whether a server is a Galera node. It also looks beside the data directory, where gcache.dir may have put the cache.
+func HasWriteSetCache(ctx context.Context, e *inventory.Entry) bool {
+	files, err := e.In.Files(ctx)
+	if err != nil {
+		return false
+	}
+	return slices.ContainsFunc([]string{e.DataDir(), path.Join(e.Member, "*"), path.Join(path.Dir(e.DataDir()), "*")}, func(dir string) bool {
+		caches, _ := fs.Glob(files, path.Join(dir, "galera.cache")) // a name that is no pattern has no match
+		return len(caches) > 0
+	})
+}
+
+// logsOfServers returns the logs of each server that may continue a backup. Without a target, the nodes of a cluster have
+// a plan of their own that rolls a backup forward.
+func (f *Folder) logsOfServers(ctx context.Context) (all [][]*Log) {
+	servers := f.Servers()
+	if !f.Target.IsSet() && (len(servers) != 1 || HasWriteSetCache(ctx, servers[0])) {
+		return nil
+	}
+	for _, e := range servers {
+		if _, isRead := f.serverLogs[e]; !isRead {
+			f.serverLogs[e] = LogsOfServer(ctx, e)
+		}
+		all = append(all, f.serverLogs[e])
+	}
+	return all
+}
+
+func (f *Folder) allLogs(ctx context.Context) []*Log {
+	return slices.Concat(f.Logs, slices.Concat(f.logsOfServers(ctx)...))
+}
+
+// isCopyOf reports whether two files are the same log, of which either may have only the beginning.
+func (l *Log) isCopyOf(other *Log) bool {
+	return l.Name == other.Name && l.Created.Equal(other.Created) && maps.Equal(l.before, other.before)
+}
+
+// withLogsOfServer adds a server's logs to archived ones. Of two copies it keeps the archived one only if that is whole.
+func withLogsOfServer(archived, own []*Log) []*Log {
+	logs := slices.Clone(archived)
+	for _, l := range own {
+		isWhole := func(other *Log) bool {
+			return other.isCopyOf(l) && len(other.compressions) == 0 && other.storedSize >= l.storedSize
+		}
+		if !slices.ContainsFunc(archived, isWhole) {
+			logs = append(slices.DeleteFunc(logs, l.isCopyOf), l)
+		}
+	}
+	return logs
+}
+
+// findPoint returns the newest point of some backups. The logs in a data directory count only if they continue one of them:
+// the server may have purged its logs, or be another one, and neither is a fault of the backups.
+func (f *Folder) findPoint(ctx context.Context, newestFirst []*Backup, archived []*Log) *Point {
+	base := newestOf(ctx, newestFirst, archived, &f.Target)
+	if base == nil || base.Reached && base.Replay.Transactions > 0 {
+		return base
+	}
+
+	var further []*Point
+	for _, own := range f.logsOfServers(ctx) {
+		p := newestOf(ctx, newestFirst, withLogsOfServer(archived, own), &f.Target)
+		switch {
+		case p.Reached, p.Backup != base.Backup, p.Replay.Transactions > base.Replay.Transactions:
+			further = append(further, p)
+		case f.Target.IsSet() && base.Gap == nil && !base.Reached: // it explains why the target is not reached
+			base.Gap = p.Gap
+		}
+	}
+	if reaching := lists.Where(further, func(p *Point) bool { return p.Reached }); len(reaching) > 0 {
+		further = reaching
+	}
+
+	switch {
+	case len(further) == 0:
+		return base
+	case slices.ContainsFunc(further, func(p *Point) bool { return p.Replay.End != further[0].Replay.End }):
+		base.Gap = &Gap{Text: "the logs of several data directories continue " + base.Backup.Name + "; pass only that of its server"}
+		return base
+	}
+	return further[0]
+}
