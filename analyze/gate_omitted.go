@@ -36,7 +36,7 @@ func (c *Cluster) weighBackups(omitted []OmittedBackup) {
 			continue
 		}
 		if base.BackupSet != nil && p.Replay == nil {
-			p.Basis = append(slices.Clip(p.Basis), LatestState.Of(base.Name).Unknown("the files do not show how much was written after the backup").InGeneral())
+			p.Basis = append(slices.Clip(p.Basis), LatestState.Of(base.Name).Unknown(base.BackupSet.Doubt()).InGeneral())
 		} else if at := slices.IndexFunc(omitted, func(b OmittedBackup) bool { return b.mayBeAheadOf(base) }); at >= 0 {
 			condition := "the backup " + omitted[at].Name + " has no newer data than " + base.Name
 			p.Basis = append(slices.Clip(p.Basis), LatestState.Of(base.Name).Assumed(condition).EndedBy("analyze that backup by itself"))

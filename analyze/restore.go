@@ -1,6 +1,10 @@
 package analyze
 
-import "time"
+import (
+	"time"
+
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
 
 // A BackupSet says how to make a data directory of a backup as it is kept: in archives, as a chain of
 // increments, and with archived binary logs.
@@ -18,6 +22,8 @@ type BackupSet struct {
 	Transactions uint64     `json:"transactions,omitempty"`
 	Reaches      string     `json:"reaches,omitempty" redact:"keep"` // the time and position of the last one
 	Seqno        uint64     `json:"seqno,omitempty"`                 // of the last one that has a seqno, 0 if none has
+	// EndsInOpenLog says that a server may be appending to the last log while it is copied.
+	EndsInOpenLog bool `json:"ends_in_open_log,omitempty"`
 	// Shortfall says why the set ends before the requested point, or before its logs do. It is "" if it does not.
 	Shortfall string `json:"shortfall,omitempty"`
 
@@ -26,6 +32,26 @@ type BackupSet struct {
 	LastIn  string `json:"last_in,omitempty"`  // the last transaction of the point, "" if no log has it
 	LeftOut string `json:"left_out,omitempty"` // the first one after it, "" if no log has one
 	Names   []Name `json:"-"`                  // the databases and tables in these
+
+	LeftOutCount   uint64   `json:"left_out_count,omitempty"`  // the transactions that the logs have after the point
+	Databases      []string `json:"databases,omitempty"`       // of the application, at the point
+	ListsDatabases bool     `json:"lists_databases,omitempty"` // Databases is known
+	Removes        []string `json:"removes,omitempty"`         // the databases that only the provided server has
+}
+
+// Doubt says why the loss of a restore has no upper bound. s may be nil.
+func (s *BackupSet) Doubt() string {
+	switch {
+	case s != nil && s.LeftOutCount > 0:
+		return doubtOfLeftOut(s.LeftOutCount)
+	case s != nil && s.Transactions > 0:
+		return "the files do not show how much was written after the last binary log"
+	}
+	return "the files do not show how much was written after the backup"
+}
+
+func doubtOfLeftOut(transactions uint64) string {
+	return "the binary logs have " + prose.Count(transactions, "transaction") + " after the point, and more may have followed"
 }
 
 // A RestoreSummary is what the page of a restore shows.
@@ -37,8 +63,18 @@ type RestoreSummary struct {
 	LastIn    string   `json:"last_in,omitempty"`
 	LeftOut   string   `json:"left_out,omitempty"`
 	Keeps     string   `json:"keeps,omitempty"`
+
+	LeftOutCount uint64   `json:"left_out_transactions,omitempty"` // in the logs; the server may have written more
+	Databases    []string `json:"databases,omitempty"`             // of the application, at the point
+	Removes      []string `json:"removes,omitempty"`               // the databases that only the provided server has
+	Lacks        string   `json:"lacks,omitempty"`                 // what the backup does not hold
 	// Advice says how to name the hosts, "" if they have names.
 	Advice string `json:"advice,omitempty"`
+}
+
+// Explains reports whether a doubt says no more than that LeftOutCount is a lower bound. s may be nil.
+func (s *RestoreSummary) Explains(doubt string) bool {
+	return s != nil && s.LeftOutCount > 0 && doubt == doubtOfLeftOut(s.LeftOutCount)
 }
 
 // RestoreWork is the part that a command has in a restore. Markers are files in the work directory.
@@ -63,6 +99,8 @@ type KeptDump struct {
 	IsGalera  bool      `json:"is_galera,omitempty"`            // it has the table mysql.wsrep_cluster
 	Size      int64     `json:"size,omitempty"`                 // of the text, in bytes
 	Completed time.Time `json:"completed,omitzero"`             // zero if it is not stated
+
+	LacksRoutines bool `json:"lacks_routines,omitempty"` // it has no stored procedures and functions, even if its server had some
 }
 
 // A DumpRestorer is a System that plans the restore of an SQL dump.

@@ -21,7 +21,7 @@ func checkBackup(_ *comparison, m *model) (found check.Problems) {
 		"This is a backup made by %s. It is complete up to %s of cluster UUID %s. "+
 			"%s It has no grastate.dat, so a bootstrap creates a new cluster UUID unless you write that file first.",
 		m.backupTool(), m.reach(), m.historyName(), text).
-		With(check.NeedsStateFile).LossUnknown("the files do not show how much was written after the backup"))
+		With(check.NeedsStateFile).LossUnknown(m.Node.BackupSet.Doubt()))
 	return found
 }
 

@@ -9,7 +9,7 @@ import (
 )
 
 // checkCondition reports a directory whose data cannot be continued from.
-func checkCondition(_ *comparison, m *model) (found check.Problems) {
+func checkCondition(c *comparison, m *model) (found check.Problems) {
 	if m.isPartlyRestored() {
 		return unfinishedRestoreProblem(m)
 	}
@@ -37,6 +37,9 @@ func checkCondition(_ *comparison, m *model) (found check.Problems) {
 	case fresh:
 		if m.isStandalone() && m.Engine.Missing {
 			return check.Problems{missingSystemTablespace(m)}
+		}
+		if m.isStandalone() && m.needsRestore() && len(c.nodes) == 1 { // nothing suggests a cluster
+			return nil
 		}
 		if m.isStandalone() {
 			return check.Problems{check.New("LWG006", m.name(), append(m.stateEvidence(), m.positionEvidence()...),

@@ -26,7 +26,7 @@ func (System) JudgeDump(set *analyze.BackupSet, o analyze.Options) analyze.Clust
 	completeRestoreDraft(&d, r, place, "the dump named "+dump.Name)
 	node := &analyze.Node{
 		Name: dump.Name, Path: dump.Path, System: "galera", Product: product, Member: "unknown", Host: o.Host, BackupSet: set, Standalone: !dump.IsGalera,
-		Position: analyze.Position{Bound: analyze.None}, Names: set.Names,
+		Position: analyze.Position{Bound: analyze.None}, Names: r.Names(),
 		Start: analyze.Start{Outcome: analyze.Unknown, Server: dump.Server, Why: "an SQL dump is not a data directory"},
 	}
 	return analyze.Cluster{

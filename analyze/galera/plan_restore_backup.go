@@ -78,7 +78,7 @@ func draftRestore(g *group, base *model) (plan.Draft, bool) {
 		isGalera: base.Condition.usable() || hasGaleraTables || len(members) > 0,
 	}
 	place.assign(&r)
-	base.Node.Names = append(base.Node.Names, r.Set.Names...)
+	base.Node.Names = append(base.Node.Names, r.Names()...)
 
 	d := draftFates(g, base, actions)
 	r.Fixes = takeBackupFixes(&d, base, r.Host)
@@ -120,7 +120,7 @@ func takeBackupFixes(d *plan.Draft, base *model, h *recovery.Host) (fixes []reco
 }
 
 func fromRepairedCopy(r recovery.Restore, base *model) recovery.Restore {
-	r.Set = &analyze.BackupSet{Reaches: r.Set.Reaches, Backups: []analyze.KeptBackup{{
+	r.Set = &analyze.BackupSet{Reaches: r.Set.Reaches, Databases: r.Set.Databases, ListsDatabases: r.Set.ListsDatabases, Backups: []analyze.KeptBackup{{
 		KeptFile: analyze.KeptFile{Paths: []string{path.Join("OUT", base.name(), base.Data)}}, IsPrepared: true,
 	}}}
 	return r
@@ -140,7 +140,7 @@ func completeRestoreDraft(d *plan.Draft, r recovery.Restore, place restorePlace,
 	source += prose.If(len(r.Set.Logs) > 0, " and its logs") + prose.If(len(place.members) > 0, " on %s", r.Host.Node)
 	d.Title = plan.Title{After: []string{"restore " + source}}
 	d.Title.After = append(d.Title.After, prose.Either(r.Host.Standalone, "start the server", "bootstrap the restored node"))
-	d.Doubts = append(d.Doubts, "the files do not show how much was written after the backup")
+	d.Doubts = append(d.Doubts, r.Set.Doubt())
 	d.Warnings = append(analyze.Notes(recovery.Commands(d.Actions)),
 		"The binary log starts again, without the replayed transactions. Rebuild any asynchronous replica, and archive the new logs in another folder.")
 	d.Warnings = append(d.Warnings, place.warnings()...)

@@ -115,11 +115,11 @@ func (p restorePlace) advice() string {
 	case p.isNamed():
 		return ""
 	case p.hasVolumes():
-		return "name the " + prose.Either(p.isGalera, "volumes with --onto VOLUME,...", "volume with --onto VOLUME")
+		return "none given. Add --onto " + prose.Either(p.isGalera, "VOLUME,...", "VOLUME")
 	case p.isGalera:
-		return "name all members with plan --ssh HOST,..., or add --host docker"
+		return "none given. To plan, add --ssh db1,db2,db3 or --host docker"
 	}
-	return "name another host with plan --ssh HOST, or add --host docker"
+	return "none given. To plan, add --ssh HOST or --host docker"
 }
 
 func (p restorePlace) warnings() (texts []string) {

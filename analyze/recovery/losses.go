@@ -99,6 +99,8 @@ func counted(c *analyze.Cluster, p *analyze.Plan) analyze.Losses {
 	}
 	isLeftRunning := p.Kind == analyze.Fine || len(p.Commands) == 0 && slices.ContainsFunc(c.Nodes, isRunning)
 	switch why := unproven(c, p); {
+	case p.Restore.Explains(why):
+		l.Amount = "at least " + prose.Count(p.Restore.LeftOutCount, "transaction") + " after that point"
 	case why != "":
 		l.Text = "data loss is unknown: " + why
 		return l

@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/format/frm"
 	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
@@ -59,9 +60,10 @@ func (r Restore) run() *restoreRun {
 	run.joiners = lists.Map(r.Others, run.place)
 	run.backups = lists.Map(r.Set.Backups, func(b analyze.KeptBackup) string { return run.staging.Add(b.KeptFile) })
 	if r.Set.Dump != nil {
-		run.dump = run.staging.Add(r.Set.Dump.KeptFile)
+		run.dump = run.staging.addSQL(r.Set.Dump.KeptFile)
 	}
-	run.logs = lists.Map(r.Set.Logs, run.staging.Add)
+	run.logs = lists.Map(r.Set.Logs, run.staging.addSQL)
+	run.staging.mayGrow = r.Set.EndsInOpenLog
 	return run
 }
 
@@ -185,7 +187,7 @@ func (r *restoreRun) stage(h restoreHost, after, done, stop string, code ...shel
 }
 
 func (r *restoreRun) stop() []Action {
-	stop := Action{Op: Stop, Does: "stop the service: the outage begins", InTurn: true, Failure: outOfOrder,
+	stop := Action{Op: Stop, Does: "stop the service: the downtime begins", InTurn: true, Failure: outOfOrder,
 		Why: "only if all steps so far have succeeded" + prose.If(!r.Host.Standalone, ". Stop any arbitrator too")}
 	var actions []Action
 	for _, h := range append(slices.Clone(r.joiners), r.first) {
@@ -256,12 +258,25 @@ func (r Restore) Summary() *analyze.RestoreSummary {
 	s := &analyze.RestoreSummary{
 		Point: r.Set.Reaches, IsCluster: !r.Host.Standalone, From: r.Set.Sources, LastIn: r.Set.LastIn, LeftOut: r.Set.LeftOut,
 		Hosts: lists.Map(append([]*Host{r.Host}, r.Others...), func(h *Host) string { return h.Node }),
+
+		LeftOutCount: r.Set.LeftOutCount, Databases: r.Set.Databases, Removes: r.Set.Removes,
+	}
+	if d := r.Set.Dump; d != nil && d.LacksRoutines {
+		s.Lacks = "any stored routines: the dump was made without --routines"
 	}
 	if r.HasCommands() {
 		data := prose.Either(slices.Contains(r.Unanalyzed, r.Host.Node) || len(r.Others) > 0, "DATADIR", path.Clean(r.Host.Data))
 		s.Keeps = prose.Either(s.IsCluster, "each node's", "the") + " old data, as " + data + Aside
 	}
 	return s
+}
+
+// Names returns the databases and tables that the page and the steps name.
+func (r Restore) Names() []analyze.Name {
+	var names analyze.Names
+	databases := slices.Concat(r.Set.Databases, r.Set.Removes)
+	names.Add(analyze.DatabaseName, slices.Concat(databases, lists.Map(databases, frm.FileName))...)
+	return slices.Concat(r.Set.Names, names.List)
 }
 
 func (r *restoreRun) task(text string) Action {
@@ -284,7 +299,7 @@ func (r *restoreRun) finishByHand() []Action {
 	}
 	if r.hasSQL() {
 		actions = append(actions, r.task("Start the server with "+strings.Join(r.replayOptions(), " ")+". Pipe "+r.staging.Dir+"/replay.sql into "+
-			r.Host.Service.Client+" "+replayClientOptions+". Continue only if that ends with status 0, and stop the server."))
+			r.Host.Service.Client+" "+r.replayClientOptions()+". Continue only if that ends with status 0, and stop the server."))
 	}
 	if !isCluster {
 		return append(actions, r.task("Start the server."))

@@ -2,9 +2,12 @@ package recovery
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/format/frm"
 	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
@@ -28,29 +31,59 @@ func (r *restoreRun) createWorkDirectory(h restoreHost) shell.Code {
 	return shell.AndFilled(commandf("work=%s", h.work), shell.Cmd(`mkdir -p -m 711 "$work" && cd "$work"`))
 }
 
+// demand is a guard with its own message.
+func demand(refusal string, code ...shell.Code) Guard {
+	return Guard{code: shell.And(code...), refusal: refusal}
+}
+
 // checkHost tests a host, and writes the file paths, which tells later steps where its files are: a backup does not say that.
 func (r *restoreRun) checkHost(h restoreHost) Action {
-	release := fmt.Sprintf("%d.%d", r.Release[0], r.Release[1])
-	isRelease := func(server shell.Code) shell.Code {
-		if r.Release == [2]int{} {
-			return server
-		}
-		return shell.Pipe(server, commandf("grep -F %s", "Ver "+release+"."))
-	}
-	server := r.program("mariadbd", "mysqld") + " --version"
-	var code shell.Code
+	server := r.program("mariadbd", "mysqld")
+	enter := demand("this needs root: use sudo -i", r.createWorkDirectory(h))
+	var guards []Guard
+	var record shell.Code
 	if h.imageEngine() != "" {
-		code = shell.And(h.requireContainer(), isRelease(h.inBareImage(server)), r.createWorkDirectory(h),
-			commandf("DATA=%s", h.Data), recordData(`$(stat -Lc %u:%g "$DATA")`))
+		guards = []Guard{h.requireContainer(), r.requireRelease(server, h.inBareImage(server+" --version")), enter}
+		guards = append(guards, demand("the volume does not exist", commandf(`DATA=%s && [ -d "$DATA" ]`, h.Data)))
+		record = recordData(`$(stat -Lc %u:%g "$DATA")`)
 	} else {
-		code = shell.And(isRelease(shell.Cmd(server)), r.createWorkDirectory(h), r.recordPaths(h))
+		guards = append([]Guard{enter, r.requireRelease(server, shell.Cmd(server+" --version"))}, r.requireOptions(h)...)
+		record = recordPaths(h)
 	}
-	needs := prose.If(r.Release != [2]int{}, "release %s, ", release) + prose.If(r.Host.Standalone, "no Galera, ")
-	a := r.step(h, "check the host", "needs root, "+needs+"keys, "+prose.Size(r.Bytes)+" free",
-		code, commandf(`[ "$(df -Pk "$DATA" | awk 'NR == 2 { print $4 }')" -gt %d ]`, r.Bytes>>10), markChecked)
-	a.Why = "the old servers keep running"
+
+	hasSpace := commandf(`[ "$(df -Pk "$DATA" | awk 'NR == 2 { print $4 }')" -gt %d ]`, r.Bytes>>10)
+	guards = append(guards, demand("the data directory needs "+prose.Size(r.Bytes)+" of free space", hasSpace))
+	if r.Set.ListsDatabases {
+		guards = append(guards, r.requireNoOtherDatabase())
+	}
+
+	a := r.step(h, "check the host", "the work directory cannot be written", record, markChecked)
+	a.Guards = guards
+	a.Why = prose.Either(r.Host.Standalone, "the old server keeps running", "the old servers keep running")
 	a.IsHarmless = true
 	return a
+}
+
+// requireRelease takes the command that prints the version of the server.
+func (r *restoreRun) requireRelease(server string, version shell.Code) Guard {
+	if r.Release == [2]int{} {
+		return demand(server+" is not installed", version)
+	}
+	release := fmt.Sprintf("%d.%d", r.Release[0], r.Release[1])
+	return demand("the backup needs "+server+" of release "+release, shell.Pipe(version, commandf("grep -F %s", "Ver "+release+".")))
+}
+
+// requireNoOtherDatabase prints the databases with tables that would disappear: the backup may be of another server.
+// What an interrupted restore has left in the data directory is not the host's own.
+func (r *restoreRun) requireNoOtherDatabase() Guard {
+	names := slices.Concat([]string{"mysql", "sys", "performance_schema"}, lists.Map(r.Set.Databases, frm.FileName))
+	words := slices.Concat([]string{`printf '%s\n'`}, lists.Map(names, Quote), []string{`"${DISCARD:-}"`})
+	known := shell.Capture("known", shell.Pipe(shell.Filled(words...), shell.Cmd(`tr , '\n'`)))
+
+	tables := shell.Cmd(`find -L "$DATA" -mindepth 2 -maxdepth 2`, `\( -name '*.frm' -o -name '*.ibd' -o -name '*.sdi' \)`)
+	others := shell.Pipe(tables, shell.Cmd(`awk -F / '{ print $(NF - 1) }' | sort -u | grep -vxF -e "$known"`))
+	return demand("the restore would remove the databases above. If that is intended, set DISCARD=NAME,... or give the script --discard NAME,...",
+		known, shell.Or(shell.Cmd("[ -e "+unfinishedWord+" ]"), others.Between("! ", "")))
 }
 
 // recordData writes the variables of every host. OLD takes the old files that are outside the data directory.
@@ -62,16 +95,25 @@ func (r *restoreRun) printOptions() string {
 	return "my_print_defaults " + prose.Either(r.isMariaDB(), "--mysqld", "mysqld server")
 }
 
-// recordPaths reads the directories of a server from its option files.
-func (r *restoreRun) recordPaths(h restoreHost) shell.Code {
-	code := []shell.Code{
-		shell.Cmd("options=$(" + r.printOptions() + ")"),
-		shell.Cmd(`option() { echo "$options" | sed -n "s/^--\(loose.\)*$1=//p" | tail -n 1 | grep .; }`),
-		shell.Cmd(prose.If(r.Host.Standalone, "! option wsrep.on | grep -iE 'on|1|true'")),
-		shell.AndFilled(commandf(`DATA=$(option datadir || echo %s) && mkdir -p "$DATA"`, h.usualData),
-			shell.Cmd(prose.Either(h.isLinked(), `ln -sfn "$DATA" `+dataLink, Line(`[ "$DATA" -ef %s ]`, h.Data)))),
-		shell.Cmd(`option file.key.management.filename | (cd "$DATA" && xargs -r ls -L)`),
+// requireOptions reads the option files, and sets $DATA.
+func (r *restoreRun) requireOptions(h restoreHost) []Guard {
+	guards := []Guard{demand("the option files cannot be read", shell.Cmd("options=$("+r.printOptions()+")"),
+		shell.Cmd(`option() { echo "$options" | sed -n "s/^--\(loose.\)*$1=//p" | tail -n 1 | grep .; }`))}
+	if r.Host.Standalone {
+		guards = append(guards, demand("this host has wsrep_on, and the backup is of a standalone server", shell.Cmd("! option wsrep.on | grep -iE 'on|1|true'")))
 	}
+
+	findData := commandf(`DATA=$(option datadir || echo %s) && mkdir -p "$DATA"`, h.usualData)
+	if h.isLinked() {
+		guards = append(guards, demand("the data directory cannot be created", findData, shell.Cmd(`ln -sfn "$DATA" `+dataLink)))
+	} else {
+		guards = append(guards, demand("the options name another data directory than the analyzed one", findData, commandf(`[ "$DATA" -ef %s ]`, h.Data)))
+	}
+	return append(guards, demand("the file of the encryption keys is missing", shell.Cmd(`option file.key.management.filename | (cd "$DATA" && xargs -r ls -L)`)))
+}
+
+// recordPaths writes the directories that the options name.
+func recordPaths(h restoreHost) shell.Code {
 	var pairs []string
 	for _, f := range separableFiles {
 		pairs = append(pairs, f.variable+"="+f.option)
@@ -80,5 +122,5 @@ func (r *restoreRun) recordPaths(h restoreHost) shell.Code {
 	record := shell.Cmd(`v=$(option "${o#*=}"); case $v in /*) ;; *) v=$DATA/$v;; esac; echo "${o%=*}='$v'"`)
 	const perLine = 2
 	head := shell.Cmd("for o in "+strings.Join(pairs[:perLine], " "), strings.Join(pairs[perLine:2*perLine], " "), strings.Join(pairs[2*perLine:], " "))
-	return shell.And(append(code, recordData(h.Service.Owner), shell.Loop(head, record).Between("", " >> paths"))...)
+	return shell.And(recordData(h.Service.Owner), shell.Loop(head, record).Between("", " >> paths"))
 }

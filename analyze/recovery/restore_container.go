@@ -38,12 +38,11 @@ func (h *Host) inspect(format string) string {
 	return h.imageEngine() + " inspect -f '" + format + `' "$c"`
 }
 
-// requireContainer fails unless exactly one container has the volume, as the data directory of its image.
-func (h *Host) requireContainer() shell.Code {
+// requireContainer demands that exactly one container has the volume, as the data directory of its image.
+func (h *Host) requireContainer() Guard {
 	mounts := shell.Cmd(h.inspect("{{range .Mounts}}{{println .Source .Destination}}{{end}}"))
 	isMounted := shell.Pipe(mounts, commandf("grep -xF %s", h.Data+" "+imageDataDir))
-	advice := "! echo 'Exactly one container must mount this volume at " + imageDataDir + ".'"
-	return shell.And(h.findContainer(), shell.Or(isMounted, shell.Cmd(advice)))
+	return demand("exactly one container must mount this volume at "+imageDataDir, h.findContainer(), isMounted)
 }
 
 // inBareImage runs a command in the image of $c, without any volume.

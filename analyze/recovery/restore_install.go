@@ -120,8 +120,9 @@ func (r *restoreRun) install() Action {
 	case r.dump == "":
 		code = append(code, r.moveCopy())
 	case r.isMariaDB():
-		code = append(code, h.asServer(shell.Cmd(r.program("mariadb-install-db", "mysql_install_db")+" "+h.serverArguments()+` --datadir="$DATA"`,
-			"--skip-test-db --skip-log-bin --wsrep-on=OFF")))
+		initialize := shell.Cmd("quietly "+r.program("mariadb-install-db", "mysql_install_db")+" "+h.serverArguments()+` --datadir="$DATA"`,
+			"--skip-test-db --skip-log-bin --wsrep-on=OFF")
+		code = append(code, h.asServer(shell.And(defineQuietly, initialize)))
 	default:
 		code = append(code, h.asServer(r.initializeMySQL(h)))
 	}

@@ -3,6 +3,7 @@ package recovery
 import (
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 
@@ -37,6 +38,19 @@ program systemctl "[ \$1 != stop ] || touch $PWD/stopped; [ \$1 != show ] || ech
 
 // pasteRestore pastes all steps, even after a failure. It returns the status of the last one, and a way to test the files.
 func pasteRestore(t *testing.T, shell []string, change string) (isConfirmed bool, holds func(string) bool) {
+	blocks, holds := newRestoreSite(t, shell, change, "bin.000001")
+	return pasteAll(blocks, holds), holds
+}
+
+func pasteAll(blocks []string, holds func(string) bool) (isConfirmed bool) {
+	for _, block := range blocks {
+		isConfirmed = holds(block)
+	}
+	return isConfirmed
+}
+
+// newRestoreSite returns the blocks that restore the backup and one log.
+func newRestoreSite(t *testing.T, shell []string, change, log string) (blocks []string, holds func(string) bool) {
 	fixtures.Program(t, "perl") // it makes the socket
 	dir, err := os.MkdirTemp("", "lw")
 	require.NoError(t, err)
@@ -55,12 +69,14 @@ func pasteRestore(t *testing.T, shell []string, change string) (isConfirmed bool
 	h.Standalone = true
 	set := &analyze.BackupSet{
 		Backups: []analyze.KeptBackup{{KeptFile: analyze.KeptFile{Paths: []string{"a backup"}}, Checkpoints: "xtrabackup_checkpoints", ToLSN: "5"}},
-		Logs:    []analyze.KeptFile{{Paths: []string{"bin.000001"}}}, Stop: 9, Transactions: 1,
+		Logs:    []analyze.KeptFile{{Paths: []string{log}}}, Stop: 9, Transactions: 1, EndsInOpenLog: true,
+
+		Databases: []string{"my-shop", "shop"}, ListsDatabases: true,
 	}
 	for _, group := range Blocks(Commands(Restore{Set: set, Host: h, Release: [2]int{10, 11}, Unanalyzed: []string{"db"}}.Actions())) {
-		isConfirmed = holds(Pasted(group...))
+		blocks = append(blocks, Pasted(group...))
 	}
-	return isConfirmed, holds
+	return blocks, holds
 }
 
 func TestRestoreInstallsACleanCopy(t *testing.T) {
@@ -91,6 +107,7 @@ func TestRestoreFailsBeforeTheStop(t *testing.T) {
 		"a full disk":      "program df 'echo; echo disk 9 9 0'",
 		"no key file":      "echo --file-key-management-filename=keys >> options",
 		"no key plugin":    "echo plugin_load=file_key_management > 'a backup/backup-my.cnf'",
+		"another database": "mkdir live/payroll && touch live/payroll/staff.frm",
 		"a Galera node":    "echo --wsrep_on=ON >> options",
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -113,4 +130,34 @@ func TestFailedReplayIsNotConfirmed(t *testing.T) {
 	isConfirmed, holds := pasteRestore(t, []string{"sh"}, `program mariadb 'case "$*" in *--binary-mode*) false;; esac'`)
 	assert.False(t, isConfirmed)
 	assert.True(t, holds("[ -e live/"+UnfinishedRestoreFile+" ] && grep old live.before-recovery/ibdata1"))
+}
+
+func TestRestoreRemovesOnlyTheNamedDatabases(t *testing.T) {
+	const databases = "mkdir live/payroll live/crm live/my@002dshop live/empty && touch live/payroll/t.ibd live/crm/t.frm live/my@002dshop/t.ibd"
+	blocks, holds := newRestoreSite(t, []string{"sh"}, databases, "bin.000001")
+	assert.False(t, holds("DISCARD=payroll\n"+blocks[0]))
+	assert.True(t, holds("DISCARD=payroll,crm\n"+blocks[0]))
+}
+
+func TestRestoreIsRepeatedWithoutItsLog(t *testing.T) {
+	const failsOnce = `mv bin.000001 live
+program mariadb "case \"\$*\" in *--binary-mode*) [ -e $PWD/failed ] || ! touch $PWD/failed;; *) echo $PWD/live;; esac"`
+	blocks, holds := newRestoreSite(t, []string{"sh"}, failsOnce, "live/bin.000001")
+	require.False(t, pasteAll(blocks, holds))
+	require.True(t, holds("[ ! -e live/bin.000001 ]"))
+
+	assert.True(t, pasteAll(blocks, holds))
+	assert.True(t, holds("grep end_log_pos live.restore-*/"+MarkerReplaying))
+}
+
+// A second server on the same files would corrupt them.
+func TestReplayRefusesBesideARunningServer(t *testing.T) {
+	blocks, holds := newRestoreSite(t, []string{"sh"}, "", "bin.000001")
+	replay := slices.IndexFunc(blocks, func(block string) bool { return strings.Contains(block, "--binary-mode") })
+	require.True(t, pasteAll(blocks[:replay], holds))
+
+	const started = "systemctl() { echo ActiveState=active; }\n"
+	assert.False(t, holds(started+blocks[replay]))
+	assert.True(t, holds("cd live.restore-* && [ ! -e server.log ] && [ -e "+DecodedSQL+" ]"))
+	assert.True(t, holds(blocks[replay]))
 }

@@ -21,6 +21,9 @@ const (
 // DecodedSQL is the file with the dump and the decoded logs, until the replay starts.
 const DecodedSQL = "replay.sql"
 
+// keptSQL is another name of DecodedSQL, which outlasts a failed attempt: by then, its sources may have been set aside with the old data.
+const keptSQL = "decoded.sql"
+
 // UnfinishedRestoreFile is in the data directory from the start of the installation to the end of the replay, so every copy shows that.
 const UnfinishedRestoreFile = "lastwrite-restore-unfinished"
 

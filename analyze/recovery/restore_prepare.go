@@ -22,6 +22,9 @@ const (
 // removeClutter makes find delete what file servers and desktops leave in every directory. A server would take it for a table or a database.
 const removeClutter = `\( -name '._*' -o -name @eaDir -o -name .AppleDouble \) -prune -exec rm -r {} +`
 
+// defineQuietly makes "quietly COMMAND" show only the end of the output, and only after a failure.
+var defineQuietly = shell.Cmd(`quietly() { "$@" > tool.log 2>&1 || ! tail -n 20 tool.log; }`)
+
 // prepare turns the copies into the directory data and the file replay.sql.
 func (r *restoreRun) prepare() Action {
 	s := r.staging
@@ -50,6 +53,9 @@ func (r *restoreRun) prepare() Action {
 
 func (r *restoreRun) prepareChain() shell.Code {
 	code := []shell.Code{shell.Cmd("find copy"+prose.If(len(r.staging.unpacks) > 0, " files"), removeClutter)}
+	if slices.ContainsFunc(r.Set.Backups, func(b analyze.KeptBackup) bool { return !b.IsPrepared || b.HasCompressedFiles }) || len(r.backups) > 1 {
+		code = append(code, defineQuietly)
+	}
 	for i, b := range r.Set.Backups {
 		code = append(code, shell.AndFilled(r.prepareLink(i, b)...))
 	}
@@ -67,7 +73,7 @@ func (r *restoreRun) prepareLink(i int, b analyze.KeptBackup) (code []shell.Code
 		code = append(code, shell.Cmd("rm "+markerCopied))
 	}
 	if b.HasCompressedFiles {
-		code = append(code, shell.Cmd(r.backupTool()+" --decompress --remove-original", Line("--target-dir=%s", dir)))
+		code = append(code, shell.Cmd("quietly "+r.backupTool()+" --decompress --remove-original", Line("--target-dir=%s", dir)))
 	}
 	if b.RunID != "" { // a nightly job may have replaced the backup
 		code = append(code, shell.Cmd(Line("grep -qwF %s", b.RunID), Quote(path.Join(dir, b.Info))))
@@ -85,7 +91,7 @@ func (r *restoreRun) prepareLink(i int, b analyze.KeptBackup) (code []shell.Code
 		return code
 	}
 	keepsTransactions := !r.isMariaDB() && i < len(r.backups)-1 // xtrabackup would roll back those that a later increment commits
-	return append(code, shell.Cmd(r.backupTool()+" --prepare"+prose.If(keepsTransactions, " --apply-log-only")+` --target-dir="$PWD/data"`,
+	return append(code, shell.Cmd("quietly "+r.backupTool()+" --prepare"+prose.If(keepsTransactions, " --apply-log-only")+` --target-dir="$PWD/data"`,
 		prose.If(i > 0, `--incremental-dir="$PWD"/%s`, Quote(dir))))
 }
 
@@ -104,7 +110,9 @@ func (r *restoreRun) writeSQL() shell.Code {
 	if len(r.logs) > 0 {
 		code = append(code, r.decodeLogs()...)
 	}
-	return shell.And(code...)
+
+	decode := shell.And(slices.Concat(r.staging.sqlUnpacks, code, []shell.Code{shell.Cmd("sync " + DecodedSQL + " && mv " + DecodedSQL + " " + keptSQL)})...)
+	return shell.And(shell.If(shell.Cmd("[ ! -e "+keptSQL+" ]"), decode, shell.Code{}), shell.Cmd("rm -f "+DecodedSQL+" && ln "+keptSQL+" "+DecodedSQL))
 }
 
 // decodeLogs ignores option files, because the decoder rejects common options of [client]. It succeeds on a log that ends early.

@@ -5,8 +5,11 @@ import (
 	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
-// replayClientOptions override option files: with force, the client would skip a failed statement and still succeed.
-const replayClientOptions = "--binary-mode --skip-force --skip-reconnect --max-allowed-packet=1G"
+// replayClientOptions override option files: with force, the client would skip a failed statement and still succeed. MySQL's client
+// sends the decoder's comments as statements, which the server rejects within a logged CREATE TABLE ... SELECT (measured with 8.4.2).
+func (r *restoreRun) replayClientOptions() string {
+	return "--binary-mode --skip-force --skip-reconnect --max-allowed-packet=1G" + prose.If(!r.isMariaDB(), " --skip-comments")
+}
 
 // replayOptions start a server that nothing else writes to. All rows of a statement come in one packet. Galera would limit
 // the size of a transaction, and with wsrep_gtid_mode reject the server IDs of the log (measured with MariaDB 10.11).
@@ -71,6 +74,6 @@ func (r *restoreRun) runPrivateServer() shell.Code {
 		shell.Cmd(`until [ -S "$socket" ]; do kill -0 $pid && sleep 1 || exit; done`),
 		shell.Cmd("client() { "+client+` "$@"; }`),
 		shell.Cmd(`client -e "DO 1" && mv `+DecodedSQL+" "+MarkerReplaying+" && sync ."),
-		shell.Cmd("client "+replayClientOptions+" < "+MarkerReplaying),
+		shell.Cmd("client "+r.replayClientOptions(), "< "+MarkerReplaying),
 		shell.Cmd("trap - EXIT && kill $pid && wait $pid"))
 }

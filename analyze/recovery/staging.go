@@ -26,6 +26,9 @@ type Staging struct {
 	programs  []string // that the host needs
 	usesImage bool     // a program runs in the server's image
 	hasPipe   bool
+
+	sqlUnpacks []shell.Code // these are needed only until the SQL is decoded
+	mayGrow    bool         // a server may be appending to a source of the SQL
 }
 
 // A parcel is the originals that are in one directory.
@@ -33,6 +36,7 @@ type parcel struct {
 	dir    string
 	names  []string
 	number int
+	isSQL  bool // it has only sources of the SQL
 }
 
 const pipedCopy = "stdin"
@@ -46,20 +50,25 @@ func NewStaging(h *Host, point string) *Staging {
 }
 
 // Add returns the path, relative to Dir, that a file or directory has once it is copied and unpacked.
-func (s *Staging) Add(f analyze.KeptFile) string {
+func (s *Staging) Add(f analyze.KeptFile) string { return s.add(f, false) }
+
+// addSQL is Add for a dump or a log. It must follow every Add, because an archive may hold a backup too.
+func (s *Staging) addSQL(f analyze.KeptFile) string { return s.add(f, true) }
+
+func (s *Staging) add(f analyze.KeptFile, isSQL bool) string {
 	paths := []string{pipedCopy}
 	if f.IsPiped {
 		s.hasPipe = true
 	} else {
-		paths = lists.Map(f.Paths, s.copyOf)
+		paths = lists.Map(f.Paths, func(original string) string { return s.copyOf(original, isSQL) })
 	}
 	for _, p := range f.Packings {
-		paths = []string{path.Join(s.unpacked(p, paths), p.Member)}
+		paths = []string{path.Join(s.unpacked(p, paths, isSQL), p.Member)}
 	}
 	return paths[0]
 }
 
-func (s *Staging) copyOf(original string) string {
+func (s *Staging) copyOf(original string, isSQL bool) string {
 	if !strings.HasPrefix(original, "/") { // it may be a path of Windows
 		original = strings.ReplaceAll(original, `\`, "/")
 	}
@@ -69,9 +78,11 @@ func (s *Staging) copyOf(original string) string {
 	if isWhole {
 		dir, name = original, "."
 	}
-	p := lists.First(s.parcels, func(p *parcel) bool { return p.dir == dir && slices.Contains(p.names, ".") == isWhole })
+	p := lists.First(s.parcels, func(p *parcel) bool {
+		return p.dir == dir && slices.Contains(p.names, ".") == isWhole && (p.isSQL == isSQL || slices.Contains(p.names, name))
+	})
 	if p == nil {
-		p = &parcel{dir: dir, number: len(s.parcels) + 1}
+		p = &parcel{dir: dir, number: len(s.parcels) + 1, isSQL: isSQL}
 		s.parcels = append(s.parcels, p)
 	}
 	if !slices.Contains(p.names, name) {
@@ -80,12 +91,12 @@ func (s *Staging) copyOf(original string) string {
 	return path.Join("copy", strconv.Itoa(p.number), name)
 }
 
-func (s *Staging) unpacked(p analyze.Packing, parts []string) string {
+func (s *Staging) unpacked(p analyze.Packing, parts []string, isSQL bool) string {
 	key := parts[0]
 	if s.places[key] != "" {
 		return s.places[key]
 	}
-	to := "files/" + strconv.Itoa(len(s.unpacks)+1)
+	to := "files/" + strconv.Itoa(len(s.places)+1)
 	s.places[key] = to
 	pipe := []shell.Code{shell.Cmd("cat").With(lists.Map(parts, Quote)...)}
 	for _, program := range p.Compressions {
@@ -103,7 +114,12 @@ func (s *Staging) unpacked(p analyze.Packing, parts []string) string {
 	default:
 		unpack = shell.Pipe(pipe...).With(Line("> %s", path.Join(to, p.Member)))
 	}
-	s.unpacks = append(s.unpacks, shell.And(commandf("mkdir -p %s", to), unpack))
+
+	if unpack = shell.And(commandf("mkdir -p %s", to), unpack); isSQL {
+		s.sqlUnpacks = append(s.sqlUnpacks, unpack)
+	} else {
+		s.unpacks = append(s.unpacks, unpack)
+	}
 	return to
 }
 
@@ -142,16 +158,29 @@ func (s *Staging) Actions(bytes int64) (actions []Action) {
 
 // send copies the originals with the function root, which runs a command on the host. A pipe would hide a failure of the sender.
 func (s *Staging) send() shell.Code {
-	transfer := shell.Pipe(shell.Cmd(`! { { tar -chf - -C "$@" || echo failed >&3; }`), shell.Cmd(`root tar -xof - -C "$to" || echo failed; } 3>&1 | grep .`))
+	// GNU tar ends with 1 if a file grew while it was read (tar src/create.c dump_file0). The next step checks the decoded log.
+	isGrowing := prose.If(s.mayGrow, ` || [ "$?${grows:-}" = 1yes ]`)
+	transfer := shell.Pipe(shell.Cmd(`! { { tar -chf - -C "$@"`+isGrowing+` || echo failed >&3; }`),
+		shell.Cmd(`root tar -xof - -C "$to" || echo failed; } 3>&1 | grep .`))
 	code := []shell.Code{
 		commandf("work=%s", s.Dir),
 		shell.Cmd(`root test -e "$work/` + markerChecked + `" && root test ! -e "$work/` + MarkerReady + `"`),
 		shell.Cmd(`root rm -rf "$work/` + markerCopied + `" "$work/copy" && root mkdir -m 700 "$work/copy"`),
 		shell.Group(shell.And(shell.Cmd(`to=$work/copy/$1 && shift && root mkdir "$to"`), transfer)).Between("send() ", ""),
 	}
+
+	var sql []shell.Code
 	for _, p := range s.parcels {
 		words := lists.Map(append([]string{p.dir}, p.names...), func(name string) string { return Quote(prose.If(name[0] == '-', "./") + name) })
-		code = append(code, shell.Cmd(Line("send %d", p.number)).With(words...))
+		if send := shell.Cmd(Line("send %d", p.number)).With(words...); p.isSQL {
+			sql = append(sql, send)
+		} else {
+			code = append(code, send)
+		}
+	}
+	if len(sql) > 0 {
+		sendSQL := shell.AndFilled(shell.Cmd(prose.If(s.mayGrow, "grows=yes")), shell.AndFilled(sql...))
+		code = append(code, shell.If(shell.Cmd(`root test ! -e "$work/`+keptSQL+`"`), sendSQL, shell.Code{}))
 	}
 	return shell.AndFilled(append(code, shell.Cmd(`root sync -f "$work" && root touch "$work/`+markerCopied+`"`))...)
 }

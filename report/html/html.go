@@ -78,7 +78,7 @@ func words() template.FuncMap {
 		"walk": phrase.Sequence, "numberedSteps": numberedSteps, "instruction": phrase.Instruction,
 		"forbidden": phrase.Forbidden, "sentence": prose.Sentence, "names": phrase.Names,
 		"ranked": report.Ranked, "nodeTable": newNodeTable, "role": phrase.Role, "clock": phrase.Clock,
-		"chart": chart, "axis": axis, "meaning": meaning, "characters": characters,
+		"showsNodes": phrase.ShowsNodes, "chart": chart, "axis": axis, "meaning": meaning, "characters": characters,
 		"tally": phrase.Tally, "topics": phrase.Topics, "severity": phrase.Severity, "place": phrase.Place,
 		"loss": phrase.Loss, "works": phrase.Steps, "steps": steps, "answered": phrase.IsAnswered,
 		"basis": phrase.Basis, "basisTitle": func() string { return phrase.BasisTitle }, "premise": phrase.Premise, "remedy": phrase.Remedy,
@@ -154,7 +154,7 @@ func chart(c *analyze.Cluster) *picture.Chart {
 	if len(c.Plans) > 0 && !phrase.IsUndecided(&c.Answer) {
 		nodes = picture.WithLosses(nodes, &c.Plans[0])
 	}
-	if chart, ok := picture.Draw(nodes, 1000); ok && !c.FromText {
+	if chart, ok := picture.Draw(nodes, 1000); ok && phrase.ShowsNodes(c) {
 		return &chart
 	}
 	return nil

@@ -33,10 +33,9 @@ func (p *page) cluster(c *analyze.Cluster, several bool) {
 	for _, row := range phrase.StartEvidence(c, true) {
 		p.item(0, "**"+row.Label()+"** "+text(p.labels.In(row.Text)))
 	}
-	if c.Verdict.Reason != "" {
-		p.line(text(p.labels.In(c.Verdict.Reason)))
+	if phrase.ShowsNodes(c) {
+		p.ranking(c)
 	}
-	p.ranking(c)
 	for i := range c.Sides {
 		tables := phrase.SideTables(&c.Sides[i], phrase.ManyTables)
 		p.item(0, "**"+phrase.SideName(i)+"** "+text(p.labels.In(strings.TrimSuffix(phrase.Side(&c.Sides[i])+"; "+tables, "; "))))
@@ -66,8 +65,10 @@ func (p *page) cluster(c *analyze.Cluster, several bool) {
 	if len(phrase.Basis(c)) > 0 {
 		p.fold(phrase.BasisTitle, func() { p.basis(c) })
 	}
-	p.fold("Forecast for "+text(phrase.Start(c, phrase.Server(c))), func() { p.forecast(c) })
-	p.fold("History", func() { p.picture(c) })
+	if phrase.ShowsNodes(c) {
+		p.fold("Forecast for "+text(phrase.Start(c, phrase.Server(c))), func() { p.forecast(c) })
+		p.fold("History", func() { p.picture(c) })
+	}
 	p.foldedFindings(c)
 	if len(c.Plans) > 0 {
 		p.fold("Plans", func() { p.plans(c) })
@@ -163,6 +164,9 @@ func (p *page) fold(title string, write func()) {
 }
 
 func (p *page) ranking(c *analyze.Cluster) {
+	if c.Verdict.Reason != "" {
+		p.line(text(p.labels.In(c.Verdict.Reason)))
+	}
 	p.escapedTable(phrase.Table(c, true))
 	if header, rows := phrase.SourceTable(c); len(rows) > 0 {
 		p.escapedTable(header, rows)

@@ -13,7 +13,7 @@ const BasisTitle = "Basis of the answer"
 
 // Basis returns the premises of the plan that the answer follows, none while the operator has to choose one.
 func Basis(c *analyze.Cluster) analyze.Basis {
-	if len(c.Plans) == 0 || c.Answer.Kind == analyze.Choose {
+	if len(c.Plans) == 0 || c.Answer.Kind == analyze.Choose || IsRestorePage(c) { // verify has the basis of a backup
 		return nil
 	}
 	return c.Plans[0].Basis

@@ -9,7 +9,7 @@ import (
 )
 
 // OntoRow is the Kind of the row that says how to name the hosts of a restore.
-const OntoRow = "onto"
+const OntoRow = "hosts"
 
 // restoreTitle returns the title of a backup that was provided alone, "" for any other cluster.
 func restoreTitle(c *analyze.Cluster) string {
@@ -28,6 +28,26 @@ func restoreTitle(c *analyze.Cluster) string {
 	return "Restore the " + what + " to " + when + prose.If(position != "", " (%s)", position)
 }
 
+// ShowsNodes reports whether a page has the nodes with their positions, histories and forecasts. A text has none, and the
+// only node of a restore is its backup.
+func ShowsNodes(c *analyze.Cluster) bool { return !c.FromText && !IsRestorePage(c) }
+
+// IsRestorePage reports whether the answer is to restore a backup that was provided alone.
+func IsRestorePage(c *analyze.Cluster) bool { return c.IsLoneRestore() && !IsUndecided(&c.Answer) }
+
+// databaseRow names the databases that would disappear. Without the files of a host, only those that stay are known.
+func databaseRow(r *analyze.RestoreSummary) EvidenceRow {
+	const most = 5
+	switch {
+	case len(r.Removes) > 0:
+		return EvidenceRow{"removes", prose.Verb(len(r.Removes), "the database ", "the databases ") + prose.JoinFirst(r.Removes, most) +
+			"; step 1 stops until you confirm that"}
+	case len(r.Databases) > 0:
+		return EvidenceRow{"removes", "any database besides " + prose.JoinFirst(r.Databases, most) + "; step 1 stops if there is one"}
+	}
+	return EvidenceRow{}
+}
+
 // AnswerRestoreRows are the RestoreRows of the plan that the answer follows.
 func AnswerRestoreRows(c *analyze.Cluster) []EvidenceRow {
 	if len(c.Plans) == 0 || IsUndecided(&c.Answer) {
@@ -42,6 +62,8 @@ func RestoreRows(p *analyze.Plan) []EvidenceRow {
 	if r == nil {
 		return nil
 	}
-	rows := []EvidenceRow{{"from", r.From}, {"last in", r.LastIn}, {"left out", r.LeftOut}, {"keeps", r.Keeps}, {OntoRow, r.Advice}}
+	rows := []EvidenceRow{
+		{"from", r.From}, {"last in", r.LastIn}, {"left out", r.LeftOut}, {"lacks", r.Lacks}, databaseRow(r), {"keeps", r.Keeps}, {OntoRow, r.Advice},
+	}
 	return slices.DeleteFunc(rows, func(row EvidenceRow) bool { return row.Text == "" })
 }

@@ -51,7 +51,7 @@ func (r *Recovery) approval() (lines []string) {
 		if len(commands) == 0 {
 			continue
 		}
-		isFinal = isFinal || slices.ContainsFunc(commands, letsServerWrite)
+		isFinal = isFinal || r.Plan.Restore == nil && slices.ContainsFunc(commands, letsServerWrite) // a restore keeps the old data aside
 		lines = append(lines, r.row(&s, undoOf(&s, isFinal), effectOf(&s, commands))...)
 	}
 	return lines

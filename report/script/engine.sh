@@ -45,6 +45,7 @@ usage() {
 		"  --status          show the completed steps and the state of the server" \
 		"  --yes             do not ask before each command" \
 		"  --keep DIR        directory for backups and the log (default $keep)"
+	say "  --discard NAMES   let the restore remove these databases, separated by commas" #[restore]
 	say "  --checksums       at the end, also compute the checksums of all tables" #[galera]
 	say "  --after N         the other hosts have completed all steps up to N" #[hosts]
 	say "  --node NAME       run as this node (required if it has no data directory)" #[hosts]
@@ -82,6 +83,7 @@ approve() {
 read_options() {
 	mode=go task='' yes=no only='' stage='' targets=$preset_targets given=0 checksums=no peer_check=yes again="sh $(word "$0")"
 	space_check=yes #[needed_space]
+	DISCARD='' #[restore]
 	relay='' alone=no #[hosts kills|manual|together]
 	while [ $# -gt 0 ]; do
 		case $1 in
@@ -92,6 +94,7 @@ read_options() {
 		--checksums) checksums=yes ;;
 		--no-peer-check) peer_check=no again="$again $1" ;;
 		--no-space-check) space_check=no again="$again $1" ;; #[needed_space]
+		--discard) [ $# -gt 1 ] || stop 3 "$1 needs a value."; DISCARD=$2 again="$again $1 $(word "$2")"; shift ;; #[restore]
 		--local) targets='' again="$again --local" ;;
 		# These, --stage and --password-stdin are how --ssh calls the script on a host. #[hosts]
 		--survey) mode=survey ;; #[hosts]

@@ -34,6 +34,7 @@ there() {
 	shift
 	[ $peer_check = yes ] || options="$options --no-peer-check"
 	[ $space_check = yes ] || options="$options --no-space-check" #[needed_space]
+	[ -z "$DISCARD" ] || options="$options --discard $(word "$DISCARD")" #[restore]
 	(heartbeat 2>/dev/null &) | as_root "$remote_node" "exec sh $copy --keep $(word "$keep") --node $remote_node $options $*"
 }
 

@@ -53,6 +53,7 @@ send_backup() (
 	cd "$backup_directory" 2>/dev/null || cd "$first_directory" || exit
 	copy_backup && exit
 	say "The backup was not copied. Run this script where the backup is, as a user who can read it."
+	say "If it was inside the data directory, it has been set aside with that: run undo, move the backup elsewhere, and plan again."
 	exit 1
 )
 

@@ -237,8 +237,13 @@ func (r *Recovery) introduction(b *bytes.Buffer, sites []analyze.Site) {
 	line("")
 	line("  sh recover.sh             run the steps%s, asking before each command", prose.If(!inPods(sites) && len(r.SSH) == 0, " of that host"))
 	line("  sh recover.sh --dry-run   only show them")
-	line("  sh recover.sh undo        restore the original files, unless a server has written since")
-	line("  sh recover.sh cleanup     delete the backups of the originals, once the cluster is confirmed")
+	if r.Plan.Restore != nil {
+		line("  sh recover.sh undo        return to the old data; first stop any server that runs on the restored data")
+		line("  sh recover.sh cleanup     delete the old data, once you have checked the restored data")
+	} else {
+		line("  sh recover.sh undo        restore the original files, unless a server has written since")
+		line("  sh recover.sh cleanup     delete the backups of the originals, once the cluster is confirmed")
+	}
 	line("")
 	if inPods(sites) {
 		line("It stops the pods, then checks that the volumes are as analyzed. The steps")

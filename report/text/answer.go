@@ -161,6 +161,10 @@ func (p *page) offers(list []analyze.Command, several bool) {
 
 // nodes writes one line a node, many alike as one.
 func (p *page) nodes(c *analyze.Cluster) {
+	if phrase.IsRestorePage(c) {
+		return
+	}
+
 	type row struct {
 		names []string
 		phrase.State

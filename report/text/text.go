@@ -134,6 +134,12 @@ func (p *page) full(c *analyze.Cluster) {
 	p.quotes(phrase.Quotes(c, true), phrase.Whole)
 	p.startEvidence(c)
 	p.way(c)
+	if phrase.IsRestorePage(c) {
+		p.incident(c)
+		p.findings(c)
+		p.plans(c)
+		return
+	}
 	if c.Verdict.Reason != "" {
 		p.blank()
 		p.para(body, plain, c.Verdict.Reason)

@@ -110,8 +110,12 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 			printFolded(env, fmt.Sprintf("  %-10s", row.Kind), escape.Text(row.Text))
 		}
 	}
-	for _, l := range p.StatedLosses() {
-		printFolded(env, "  loses  ", escape.Text(r.Labels.In(lossText(l))))
+	losses := lists.Map(p.StatedLosses(), lossText)
+	if len(p.Loses) == 0 && p.Restore.Explains(p.Unproven) {
+		losses = []string{recovery.LossesOf(c, p).Amount}
+	}
+	for _, text := range losses {
+		printFolded(env, "  loses  ", escape.Text(r.Labels.In(text)))
 	}
 	for _, t := range p.Warnings {
 		printFolded(env, "  note   ", escape.Text(r.Labels.In(t)))

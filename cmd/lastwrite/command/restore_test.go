@@ -26,7 +26,9 @@ func TestRestoreShowsBothSidesOfItsPoint(t *testing.T) {
 	f := unpackFolder(t)
 	page := f.onlyCluster("--until", "35", f.dir).Plans[0].Restore
 	assert.Contains(t, page.LastIn, "shop.orders (GTID 0-1-35)")
-	assert.Contains(t, page.LeftOut, "(GTID 0-1-36), the transaction after it, and 1 later log")
+	assert.Contains(t, page.LeftOut, "(GTID 0-1-36)")
+	assert.EqualValues(t, 6, page.LeftOutCount, "those of the next log too")
+	assert.Equal(t, []string{"shop"}, page.Databases)
 
 	page = f.onlyCluster("--until", "33", f.dir).Plans[0].Restore
 	assert.Contains(t, page.LeftOut, "(GTID 0-1-34)", "it is in the next log")
@@ -34,6 +36,17 @@ func TestRestoreShowsBothSidesOfItsPoint(t *testing.T) {
 	page = f.onlyCluster(f.dir).Plans[0].Restore
 	assert.Contains(t, page.LastIn, "(GTID 0-1-41)")
 	assert.Empty(t, page.LeftOut)
+}
+
+func TestRestoreHasItsOwnPage(t *testing.T) {
+	f := unpackFolder(t)
+	for _, format := range []string{"text", "markdown", "html"} {
+		_, page := f.run(nil, "analyze", "-v", "-o", format, "--until", "35", f.dir)
+		assert.Contains(t, page, "at least 6 transactions", format)
+		for _, ofOutage := range []string{"most advanced", "Forecast", "seqno 29", "time of the outage"} {
+			assert.NotContains(t, page, ofOutage, format)
+		}
+	}
 }
 
 // The drill of the backup trial runs such scripts.

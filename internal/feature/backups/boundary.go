@@ -13,8 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/parse/binlog"
 )
 
-// DescribeBoundary adds the transactions on both sides of a point to its set. It reads the log of the point, and further
-// ones only up to the first that has a transaction.
+// DescribeBoundary adds the transactions on both sides of a point to its set. It counts those that are left out, up to the first missing log.
 func (p *Point) DescribeBoundary(ctx context.Context, set *analyze.BackupSet) {
 	end := p.Backup.Position
 	if p.Replay.Transactions > 0 {
@@ -27,7 +26,6 @@ func (p *Point) DescribeBoundary(ctx context.Context, set *analyze.BackupSet) {
 	}
 	logs = slices.CompactFunc(logs, func(a, b *Log) bool { return a.number == b.number })
 	var names analyze.Names
-	var later uint64
 	for i, l := range logs {
 		if l.number != first+int64(i) || i > 0 && !p.Reached {
 			break
@@ -44,30 +42,18 @@ func (p *Point) DescribeBoundary(ctx context.Context, set *analyze.BackupSet) {
 			case i == 0 && x.end < end.Offset:
 			case !p.Reached: // no later transaction can be replayed
 				return false
-			case set.LeftOut == "":
-				set.LeftOut = d.describe(x, &names)
 			default:
-				later++
+				if set.LeftOutCount++; set.LeftOut == "" {
+					set.LeftOut = d.describe(x, &names)
+				}
 			}
 			return true
 		})
-		if set.LeftOut != "" {
-			set.LeftOut += describeRest(later, len(logs)-i-1)
-			break
-		}
+	}
+	if set.LeftOutCount > 1 {
+		set.LeftOut += ", and " + prose.Count(set.LeftOutCount-1, "later transaction")
 	}
 	set.Names = names.List
-}
-
-func describeRest(transactions uint64, logs int) string {
-	after := "the " + prose.Either(transactions == 1, "transaction", prose.Count(transactions, "transaction")) + " after it"
-	switch {
-	case logs == 0:
-		return prose.If(transactions > 0, ", and %s", after)
-	case transactions == 0:
-		return ", and " + prose.Count(logs, "later log")
-	}
-	return ", " + after + ", and " + prose.Count(logs, "later log")
 }
 
 // A change is what a transaction does to one object. It has no values: they may be passwords or rows.

@@ -116,6 +116,7 @@ type transaction struct {
 	hasGTID    bool
 	source     binlog.SourceGTID // MySQL's GTID, zero if it has none
 	xid        uint64            // the seqno on a Galera node; 0 for a schema change or a table without transactions
+	database   databaseChange
 }
 
 // An ending says how the walk over a log ended.
@@ -194,6 +195,9 @@ func (g *grouper) add(e *binlog.Event) bool {
 		isLast = true
 	case binlog.QueryType, binlog.QueryCompressedType:
 		q, _ := binlog.ParseQuery(e)
+		if !g.hasBody && q.Class != binlog.Begin {
+			g.current.database = databaseChangeOf(e)
+		}
 		g.hasBody = g.hasBody || q.Class == binlog.Begin
 		isLast = !g.hasBody || q.Class == binlog.Commit || q.Class == binlog.Rollback
 	}

@@ -73,8 +73,8 @@ func withLogsOfServer(archived, own []*Log) []*Log {
 // the server may have purged its logs, or be another one, and neither is a fault of the backups.
 func (f *Folder) findPoint(ctx context.Context, newestFirst []*Backup, archived []*Log) *Point {
 	base := newestOf(ctx, newestFirst, archived, &f.Target)
-	if base == nil || base.Reached && base.Replay.Transactions > 0 {
-		return base
+	if base == nil {
+		return nil
 	}
 
 	var further []*Point

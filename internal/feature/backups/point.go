@@ -127,11 +127,12 @@ func (p *Point) Caveat() string {
 func (p *Point) BackupSet() *analyze.BackupSet {
 	r := &analyze.BackupSet{Start: p.Replay.Start, Stop: p.Replay.End.Offset, Transactions: p.Replay.Transactions, Reaches: p.String(), Seqno: p.Replay.Seqno}
 	r.Sources = p.Needs()
+	r.EndsInOpenLog = p.Replay.endsInOpenLog
 	r.Logs = lists.Map(p.Replay.Logs, func(l *Log) analyze.KeptFile { return locateFile(l.Entry, l.compressions) })
 	if b := p.Backup; b.Kind == Dump {
 		r.Dump = &analyze.KeptDump{
 			KeptFile: locateFile(b.Entry, b.compressions), Name: b.Name, Path: b.Path, Server: b.Server,
-			IsGalera: b.Summary.IsGalera, Size: b.Summary.Size, Completed: b.Summary.Completed,
+			IsGalera: b.Summary.IsGalera, Size: b.Summary.Size, Completed: b.Summary.Completed, LacksRoutines: b.Summary.LacksRoutines,
 		}
 		return r
 	}

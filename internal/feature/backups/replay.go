@@ -26,7 +26,9 @@ type Replay struct {
 	WithoutSeqno uint64 // transactions after that one: the logs have no seqnos for schema changes
 	Unlogged     uint64 // seqnos up to Seqno that are no transaction in the logs
 
-	first time.Time // of the first transaction
+	first         time.Time // of the first transaction
+	databases     []databaseChange
+	endsInOpenLog bool // its server may still be writing to the last log
 }
 
 // A Gap is the first place at which the logs cannot be followed.
@@ -73,6 +75,9 @@ func follow(ctx context.Context, b *Backup, all []*Log, target *Target) *followe
 		}
 		previous = l
 		end = f.walk(ctx, l, l.number == number)
+		if slices.Contains(f.accepted.Logs, l) {
+			f.accepted.endsInOpenLog = end.isInUse
+		}
 	}
 	isTruncated := previous != nil && end.isTruncated && !end.isInUse // mariadb-binlog --raw clears that flag, and writes whole events
 	if f.gap == nil && !f.reached && isTruncated {
@@ -201,6 +206,9 @@ func (f *follower) add(l *Log, x transaction) bool {
 	}
 	if len(r.Logs) == 0 || r.Logs[len(r.Logs)-1] != l {
 		r.Logs = append(r.Logs, l)
+	}
+	if x.database.name != "" {
+		r.databases = append(r.databases, x.database)
 	}
 	r.Transactions++
 	r.End = mariabackup.LogPosition{File: l.Name, Offset: x.end, GTIDs: f.state.String()}

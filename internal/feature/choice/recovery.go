@@ -69,7 +69,12 @@ func (c *chooser) chooseForRecovery(ctx context.Context) (*Choice, error) {
 	points := c.pointsToRestore()
 	chosen := lists.Map(points, func(p *backups.Point) *backups.Backup { return p.Backup })
 	f.Release(chosen)
-	if err := cmp.Or(c.addMembers(ctx, c.outsideBackupFolders()), c.requireBackups()); err != nil {
+	server := c.takeRestoredServer(ctx, points)
+	isOutsideBackups := c.outsideBackupFolders()
+	searchesTexts := func(in *inventory.Input) bool {
+		return isOutsideBackups(in) && (server == nil || !holders([]*inventory.Entry{server})[in])
+	}
+	if err := cmp.Or(c.addMembers(ctx, searchesTexts), c.requireBackups()); err != nil {
 		return nil, err
 	}
 	for _, p := range points {
@@ -77,7 +82,7 @@ func (c *chooser) chooseForRecovery(ctx context.Context) (*Choice, error) {
 		if err != nil {
 			return nil, err
 		}
-		p.DescribeBoundary(ctx, in.BackupSet)
+		describeContent(ctx, p, server, in.BackupSet)
 		c.notePoint(p)
 	}
 	c.noteOmitted(chosen)
@@ -210,6 +215,8 @@ func whyOmitted(b *backups.Backup) string {
 		return "this backup cannot be restored: " + b.Verdict.Reason
 	case !b.IsGood():
 		return "this backup was not checked: " + b.Verdict.Reason
+	case b.IsSchemaOnly():
+		return "this SQL dump has no rows, only the definitions of its tables"
 	case b.IsSplitInArchive():
 		return "the parts of this SQL dump are inside an archive; unpack it, and pass the result"
 	case !b.IsOfWholeServer():

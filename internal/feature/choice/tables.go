@@ -185,7 +185,7 @@ func (c *chooser) whyNoPoint() string {
 	for _, b := range c.folder.NewestFirst() {
 		switch {
 		case len(lines) > shown || b.Verdict == nil:
-		case !b.IsGood():
+		case !b.IsGood(), b.IsSchemaOnly():
 			lines = append(lines, b.Path+": "+whyOmitted(b))
 		case b.Kind == backups.Dump && b.IsDir:
 			lines = append(lines, b.Path+": a dump with its own files for each table is not read")

@@ -24,13 +24,13 @@ const maxNamed = 6
 // lastWrite returns when a node's data last changed, zero if its files may be
 // copies with later times. lost are the members that were declared lost.
 func Describe(c *analyze.Cluster, lost []string, lastWrite func(*analyze.Node) time.Time) {
-	x := &analyze.Incident{Cause: cause(c)}
+	x := &analyze.Incident{Cause: cause(c), Outages: []analyze.Outage{}}
 	moments := map[string][]analyze.Moment{}
 	for _, m := range c.Timeline {
 		moments[m.Node] = append(moments[m.Node], m)
 	}
 	for _, n := range c.Nodes {
-		if c.IsSourceOnly(n) {
+		if c.IsSourceOnly(n) || c.IsLoneRestore() { // a backup shows no outage
 			continue
 		}
 		o := outageOf(n, lastWrite(n), moments[n.Name])
@@ -111,6 +111,10 @@ func decision(c *analyze.Cluster) (text, loss string) {
 		return text, loss
 	}
 	p := &c.Plans[0]
+	if r := p.Restore; r != nil {
+		text = "Decision: restore " + cmp.Or(r.From, p.Base) + prose.If(r.Point != "", ", to %s", r.Point) + " (plan " + p.ID + ")."
+		return text + prose.If(r.LeftOut != "", " Left out: %s.", r.LeftOut), loss
+	}
 	if base := lists.First(c.Nodes, func(n *analyze.Node) bool { return n.Name == p.Base }); base != nil {
 		text = keptData(p.Base, prose.If(base.Position.Bound == analyze.Exact, " at %s", place(c, continuesAt(p, base)))+" (plan "+p.ID+")")
 	}
@@ -158,6 +162,9 @@ func summary(c *analyze.Cluster, x *analyze.Incident) string {
 func clusterLabel(c *analyze.Cluster, x *analyze.Incident) string {
 	if c.Name != "" {
 		return `Cluster "` + c.Name + `"`
+	}
+	if c.IsLoneRestore() && !c.Plans[0].Restore.IsCluster {
+		return "Standalone " + prose.Either(c.Product == "mariadb", "MariaDB", "MySQL") + " server"
 	}
 	nodes := slices.Sorted(slices.Values(lists.Map(x.Outages, func(o analyze.Outage) string { return o.Node })))
 	if c.IsSingleServer() || c.ShowsNoCluster {

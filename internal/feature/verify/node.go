@@ -206,6 +206,9 @@ func restoresAlone(c *analyze.Cluster, n *analyze.Node) (how string, ok bool) {
 		p := &c.Plans[i]
 		needsAtMostEdit := n.Start.Outcome == analyze.Clean || p.Kind == analyze.Begin || p.Kind == analyze.Edit
 		if p.Base == n.Name && !losesDataOf(c, p, n) && needsAtMostEdit {
+			if p.Restore != nil { // analyze has the steps
+				return "can be restored", true
+			}
 			return "can be restored: " + p.Title, true
 		}
 	}

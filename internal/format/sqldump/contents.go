@@ -106,6 +106,7 @@ func (p *parser) noteComment(line []byte) {
 		return
 	}
 	p.notePosition(line)
+	p.hasRoutines = p.hasRoutines || hasPrefix(line, "-- Dumping routines for database ")
 	if name, ok := bytes.CutPrefix(line, []byte("-- Dumping data for table ")); ok {
 		p.startSection(p.tableNamed(name))
 	} else if m := completed.FindSubmatch(line); m != nil {
@@ -235,6 +236,7 @@ func (p *parser) summarize() {
 		}
 	}
 	slices.Sort(p.DatabaseNames)
+	p.LacksRoutines = p.Program == Mysqldump && p.Server != "" && !p.hasRoutines && p.tables[TableName{"mysql", "proc"}] == nil
 	p.IsGalera = p.tables[TableName{"mysql", "wsrep_cluster"}] != nil
 	p.Rows = map[TableName]int64{}
 	for name, t := range p.tables {

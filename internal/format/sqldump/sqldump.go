@@ -31,7 +31,9 @@ type Summary struct {
 
 	Application, System Contents // System is the server's own databases
 	HasObjects          bool     // it creates views, routines, sequences or accounts
-	LoadsFiles          bool     // it has LOAD DATA, so its rows are in other files
+	// LacksRoutines means that mysqldump ran without --routines, and that the dump has no table mysql.proc either.
+	LacksRoutines bool
+	LoadsFiles    bool // it has LOAD DATA, so its rows are in other files
 
 	Rows map[TableName]int64 // of each table of the application
 

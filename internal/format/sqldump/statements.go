@@ -33,6 +33,7 @@ type parser struct {
 	lacksEscapes bool // sql_mode has NO_BACKSLASH_ESCAPES
 
 	hasComments bool
+	hasRoutines bool // a section for them, which may be empty
 	isInDump    bool // after a header, and before its closing line
 	charset     string
 	rows        int64 // of all tables so far

@@ -52,9 +52,12 @@ func TestDrill(t *testing.T) {
 					keep(t, d.folder, fmt.Sprintf("%d-drill%d", *seed, number))
 				}
 			}()
-			if s.isCompose {
+			switch {
+			case s.isCompose:
 				d.runCompose(random)
-			} else {
+			case s.isOnOwnHost:
+				d.runOnOwnHost(random)
+			default:
 				d.run(random)
 			}
 			t.Log("restored")

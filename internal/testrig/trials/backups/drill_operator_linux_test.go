@@ -48,6 +48,10 @@ const (
 
 func (d *drill) runScript(until string, present []*testhost.Host, want state) {
 	d.writeScript("/home/ops", "--until", until, "--ssh", strings.Join(lists.Map(present, func(h *testhost.Host) string { return h.Name }), ","))
+	if d.hasForeignDatabase {
+		d.discardForeignDatabase(present)
+		return
+	}
 	if d.interruption != "" {
 		d.interruptScript(present[0])
 	}
@@ -57,6 +61,19 @@ func (d *drill) runScript(until string, present []*testhost.Host, want state) {
 		d.undoScript(present)
 		require.Contains(d.t, d.mustEnter(runScript), allDone)
 	}
+}
+
+// discardForeignDatabase gives the last host a database that the backup lacks. The script must stop for it while all servers still run.
+func (d *drill) discardForeignDatabase(present []*testhost.Host) {
+	last := present[len(present)-1]
+	mustRun(d.t, last, "mariadb -e 'CREATE DATABASE payroll; CREATE TABLE payroll.staff (id INT PRIMARY KEY)'")
+	out, err := d.enter(d.t.Context(), runScript)
+	require.Error(d.t, err, out)
+	require.Regexp(d.t, `(?m) payroll$`, out)
+	mustRun(d.t, last, "mariadb -e 'SELECT * FROM payroll.staff'")
+
+	require.Contains(d.t, d.mustEnter(runScript+" --discard payroll"), allDone)
+	mustRun(d.t, last, "! mariadb payroll -e 'DO 1'")
 }
 
 // interruptScript ends a run as soon as the first node has reached a step.
@@ -72,13 +89,7 @@ func (d *drill) interruptScript(first *testhost.Host) {
 		out, _ := d.enter(ctx, runScript) // it is meant to fail
 		ended <- out
 	}()
-	for files := []string(nil); len(files) == 0; files, _ = filepath.Glob(first.Path("/var/lib/mysql.restore-*/" + marker)) {
-		select {
-		case out := <-ended:
-			d.t.Fatalf("the script ended before %s was there:\n%s", marker, out)
-		case <-time.After(10 * time.Millisecond):
-		}
-	}
+	d.awaitMarker(first, marker, ended)
 	if d.interruption == terminalInReplay {
 		hangUp()
 	} else {
@@ -88,6 +99,17 @@ func (d *drill) interruptScript(first *testhost.Host) {
 	require.NotContains(d.t, <-ended, allDone)
 	mustRun(d.t, first, `for i in $(seq 600); do [ -e /proc/"$(cat /var/lib/lastwrite/*/*/busy/process || echo none)"/fd/9 ] || break; sleep 1; done`)
 	require.Contains(d.t, d.mustEnter("sh recover.sh --status"), "not done")
+}
+
+// awaitMarker fails if the script ends first.
+func (d *drill) awaitMarker(h *testhost.Host, marker string, ended <-chan string) {
+	for files := []string(nil); len(files) == 0; files, _ = filepath.Glob(h.Path("/var/lib/mysql.restore-*/" + marker)) {
+		select {
+		case out := <-ended:
+			d.t.Fatalf("the script ended before %s was there:\n%s", marker, out)
+		case <-time.After(10 * time.Millisecond):
+		}
+	}
 }
 
 // undoScript returns to the old data, which must have the last writes before the restore.

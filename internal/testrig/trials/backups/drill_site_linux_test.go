@@ -58,6 +58,9 @@ type variant struct {
 	isCompose    bool
 	isUndone     bool   // the script is undone after its end, and run again
 	interruption string // of the first run of the script
+
+	hasForeignDatabase bool // a host has one that the backup lacks
+	isOnOwnHost        bool // the script runs on the server, and takes the logs from its data directory
 }
 
 // The interruptions.
@@ -69,7 +72,7 @@ const (
 
 var variants = [14]variant{
 	0: {isUndone: true}, 1: {interruption: powerInReplay}, 3: {isReplica: true}, 4: {isCompose: true}, 5: {interruption: terminalInReplay},
-	6: {isTyped: true}, 9: {interruption: powerInPrepare}, 13: {isTyped: true},
+	6: {isTyped: true}, 7: {isOnOwnHost: true}, 8: {hasForeignDatabase: true}, 9: {interruption: powerInPrepare}, 13: {isTyped: true},
 }
 
 func pick[T any](random *rand.Rand, choices ...T) T { return choices[random.IntN(len(choices))] }
@@ -87,6 +90,11 @@ func drawScenario(random *rand.Rand, suite string, v variant) scenario {
 	case v.isReplica:
 		s.nodes, s.isGalera, s.others = 2, false, "running"
 		chosen = []setting{{"replica", "log_bin = mysql-bin\nlog_slave_updates\nserver_id = NUMBER\n"}}
+	case v.isOnOwnHost:
+		s.nodes, s.isGalera, s.others, s.isDump = 1, false, "running", random.IntN(2) == 0
+		chosen = []setting{{"own-host", "log_bin = mysql-bin\n"}}
+	case v.hasForeignDatabase:
+		s.others = "running"
 	case v.isCompose:
 		s.nodes, s.isGalera, s.others = 2, true, "running"
 		chosen = []setting{{"compose", "log_bin"}}
@@ -102,7 +110,7 @@ func drawScenario(random *rand.Rand, suite string, v variant) scenario {
 	if !s.hasLogs() || s.until == "seqno" && !hasSeqnos {
 		s.until = "newest"
 	}
-	if v.isReplica {
+	if v.isReplica || v.isOnOwnHost {
 		s.until = "gtid"
 	}
 	return s

@@ -1,0 +1,45 @@
+package choice
+
+import (
+	"context"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/feature/backups"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
+)
+
+// takeRestoredServer removes the only member from the analysis if the user has asked to restore a standalone server, and returns it.
+// Its directory then only supplies binary logs and the names of its databases, so its server may be running.
+func (c *chooser) takeRestoredServer(ctx context.Context, points []*backups.Point) *inventory.Entry {
+	f := c.folder
+	if len(points) != 1 || len(f.Members) != 1 || len(f.Servers()) != 1 {
+		return nil
+	}
+
+	b, server := points[0].Backup, f.Members[0]
+	if !c.isRequested(b) || !b.IsGood() || b.System() != "galera" {
+		return nil
+	}
+	isOfCluster := b.Verdict.History != "" || b.Summary != nil && b.Summary.IsGalera
+	if isOfCluster || backups.HasWriteSetCache(ctx, server) {
+		return nil
+	}
+	f.Members = nil
+	return server
+}
+
+// describeContent adds what the page of a restore says about the data at its point. server may be nil.
+func describeContent(ctx context.Context, p *backups.Point, server *inventory.Entry, set *analyze.BackupSet) {
+	if p.Backup.System() != "galera" {
+		return
+	}
+	p.DescribeBoundary(ctx, set)
+
+	if set.Databases, set.ListsDatabases = p.Databases(ctx); !set.ListsDatabases || server == nil {
+		return
+	}
+	present, _ := backups.DatabasesOfServer(ctx, server, false) // the first step asks the host again
+	set.Removes = lists.Where(present, func(name string) bool { return !slices.Contains(set.Databases, name) })
+}
