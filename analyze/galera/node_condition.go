@@ -263,3 +263,6 @@ func (m *model) contradicted() bool {
 
 // hasNoFiles reports whether the directory has neither InnoDB's files nor Galera's.
 func (m *model) hasNoFiles() bool { return m.Condition == fresh && m.Engine.Missing && m.State == nil }
+
+// needsRestore reports whether the directory is in place on no host.
+func (m *model) needsRestore() bool { return m.Backup != nil || m.Node.BackupSet != nil }

@@ -17,9 +17,6 @@ import (
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
-// needsRestore reports whether the directory is in place on no host.
-func (m *model) needsRestore() bool { return m.Backup != nil || m.Node.BackupSet != nil }
-
 // backupSet returns how the backup is kept. Some sources know only a directory.
 func (m *model) backupSet() *analyze.BackupSet {
 	if m.Node.BackupSet != nil {

@@ -79,7 +79,7 @@ func (in *dumpInput) trace(ctx context.Context, source *dump.Source) (*pointinti
 	if err := plan.CheckNames(o.Into); err != nil {
 		return nil, &exit{ExitIncomplete, err}
 	}
-	if p := in.choice.Point; p != nil && p.Caveat() != "" && !plan.HasOtherServers {
+	if p := in.choice.Point; p != nil && p.Caveat() != "" && (!plan.HasOtherServers || p.Replay.Seqno == 0) {
 		source.Header.Warnings = append(source.Header.Warnings, p.Caveat())
 	}
 	return plan, nil

@@ -43,7 +43,7 @@ func TestRestoreHasItsOwnPage(t *testing.T) {
 	for _, format := range []string{"text", "markdown", "html"} {
 		_, page := f.run(nil, "analyze", "-v", "-o", format, "--until", "35", f.dir)
 		assert.Contains(t, page, "at least 6 transactions", format)
-		for _, ofOutage := range []string{"most advanced", "Forecast", "seqno 29", "time of the outage"} {
+		for _, ofOutage := range []string{"most advanced", "Forecast", "time of the outage"} {
 			assert.NotContains(t, page, ofOutage, format)
 		}
 	}

@@ -109,7 +109,8 @@ func (t *Tables) chooseAtPoint(ctx context.Context, c *chooser) (*Choice, error)
 		return c.finish(ctx)
 	}
 	f.FindPoints(ctx, func(b *backups.Backup) bool {
-		return (!hasChoice || c.isChosen(b)) && isReadable(b) && (!b.IsGood() || c.isUsable(ctx, b))
+		isWanted := !hasChoice || c.isChosen(b)
+		return isWanted && isReadable(b) && (!b.IsGood() || c.isUsable(ctx, b))
 	})
 	if t.Point, t.Refusal = t.bestPoint(c); t.Point == nil {
 		return c.finish(ctx)
@@ -124,9 +125,6 @@ func (t *Tables) chooseAtPoint(ctx context.Context, c *chooser) (*Choice, error)
 	}
 	if b.Kind == backups.Dump {
 		t.Dump = b
-		if caveat := t.Point.Caveat(); caveat != "" {
-			c.note(analyze.Warning, b.Path, "%s", caveat)
-		}
 		return c.finish(ctx)
 	}
 	f.Release([]*backups.Backup{b})

@@ -33,7 +33,8 @@ func (v *Verifier) Result(ctx context.Context) *Result {
 		if b.Kind == backups.Dump && !hasAccounts {
 			n.Caveats = append(n.Caveats, "the dump lacks the database mysql, so it is not of the whole server")
 		}
-		if p := f.Point; p != nil && p.Backup == b && b.Kind == backups.Dump && b.IsOfWholeServer() && b.Summary.LacksRoutines {
+		isNewest := f.Point != nil && f.Point.Backup == b
+		if isNewest && b.Kind == backups.Dump && b.IsOfWholeServer() && b.Summary.LacksRoutines {
 			n.Caveats = append(n.Caveats, "the dump was made without --routines, so it lacks any stored procedures and functions")
 		}
 		if isVerified && !f.IsSuperseded(b) {
