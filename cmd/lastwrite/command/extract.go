@@ -54,12 +54,12 @@ is 1 if a committed transaction is missing or withheld.
 
 --list prints the transactions in the cache of a Galera node, or in binary logs:
 files, a backup folder, or the data directory of a standalone server. It marks
-DROP, TRUNCATE and large deletes. A line of a binary log starts with the --until
+DROP, TRUNCATE and large changes. A line of a binary log starts with the --until
 that makes dump, analyze and plan stop just before it.
 
---undo writes undo.sql, which reverses the cached transactions from --from to
---to, such as a mistaken DELETE. Rows that were changed again are withheld
-(status 1). The server may be running.
+--undo writes undo.sql, which reverses the transactions from --from to --to,
+such as a mistaken DELETE, from the cache or the row events of binary logs. Rows
+that were changed again are withheld (status 1). The server may be running.
 
 Of cowsql and dqlite it writes SQL for the rows that only A changed, of WeSQL
 the entries of the log as SQL, and of Manticore SQL for its lost documents.
@@ -107,11 +107,11 @@ Rows are written to DIR only, never to the terminal.`,
 	cmd.Flags().StringVar(&o.Out, "out", "", "write the files into this new `DIR`")
 	cmd.Flags().StringVar(&o.Node, "node", "", "extract from the node with this `NAME`, if the paths contain several")
 	cmd.Flags().StringVar(&o.NotIn, "not-in", "", "extract only the writes that the node with this `NAME` does not have")
-	cmd.Flags().StringVar(&o.From, "from", "", "MariaDB: start at this `SEQNO` or time")
-	cmd.Flags().StringVar(&o.To, "to", "", "MariaDB: end with this `SEQNO` or time")
+	cmd.Flags().StringVar(&o.From, "from", "", "MariaDB: start at this `SEQNO` or time, or undo from LOG:OFFSET")
+	cmd.Flags().StringVar(&o.To, "to", "", "MariaDB: end with this `SEQNO` or time, or undo up to LOG:OFFSET")
 	cmd.Flags().StringVar(&o.Format, "format", "", "Galera: write the replay as `KIND`: sql, binlog, or a resumable script (default: sql and binlog)")
 	cmd.Flags().BoolVar(&o.List, "list", false, "print the transactions in a Galera cache or in binary logs, and write no files")
-	cmd.Flags().BoolVar(&o.Undo, "undo", false, "Galera: write SQL that reverses the transactions")
+	cmd.Flags().BoolVar(&o.Undo, "undo", false, "write SQL that reverses the transactions")
 	cmd.Flags().StringArrayVar(&o.Tables, "table", nil, "list or undo only this `DB.TABLE`; * and ? are wildcards (repeatable)")
 	cmd.Flags().Int64Var(&o.MinRows, "min-rows", 0, "list only transactions that change at least `N` rows")
 	cmd.Flags().Uint64Var(&o.At, "at", 0, "as of this log `INDEX` (default: the last one)")

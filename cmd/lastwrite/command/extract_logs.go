@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"path"
 	"time"
@@ -19,8 +20,8 @@ const screenLines = 30
 
 // listLogs prints the transactions in binary logs, each with the value of --until that leaves it out.
 func listLogs(ctx context.Context, p printer, logs *choice.Logs, from, to handback.Bound, args []string, o *extractOptions) error {
-	if from.Seqno+to.Seqno > 0 {
-		return usage("in binary logs, --from and --to take a time such as '2026-03-01 21:14:00' (UTC)")
+	if from.Seqno+to.Seqno > 0 || from.Position.Log+to.Position.Log != "" {
+		return usage("in a list of binary logs, --from and --to take a time such as '2026-03-01 21:14:00' (UTC)")
 	}
 	filter := pointintime.Filter{From: from.Time, To: to.Time, MinRows: o.MinRows}
 	if len(o.Tables) > 0 {
@@ -42,7 +43,7 @@ func listLogs(ctx context.Context, p printer, logs *choice.Logs, from, to handba
 	if l.Matches == 0 {
 		p.line("No transaction matches.")
 	} else {
-		printRestoreCommands(p, logs, args, o)
+		printRestoreCommands(p, logs, l.HasReversibleRows, args, o)
 	}
 	if filter.Tables != nil && filter.Tables.Unmatched() != nil {
 		p.line("%s that the logs change.", filter.Tables.Unmatched())
@@ -53,7 +54,7 @@ func listLogs(ctx context.Context, p printer, logs *choice.Logs, from, to handba
 	return nil
 }
 
-func printRestoreCommands(p printer, logs *choice.Logs, args []string, o *extractOptions) {
+func printRestoreCommands(p printer, logs *choice.Logs, offersUndo bool, args []string, o *extractOptions) {
 	input := recovery.Words(args)
 	if last := logs.Found[len(logs.Found)-1]; logs.AreOfCopy && last.In.Archive == nil { // MariaDB 11.8 has a file LOG.idx beside each log
 		input = "BACKUP " + recovery.Words([]string{path.Join(last.Directory(), backups.SeriesOf(last.Name)+".")}) + "*[0-9]"
@@ -61,14 +62,17 @@ func printRestoreCommands(p printer, logs *choice.Logs, args []string, o *extrac
 		input = "BACKUP " + input
 	}
 	input += o.inputFlags()
-	table := " --table DB.TABLE"
-	if len(o.Tables) > 0 {
-		table = ""
-	}
+
+	table := ""
 	for _, pattern := range o.Tables {
 		table += recovery.Line(" --table %s", pattern)
 	}
-	p.line("The --until of a line stops just before its transaction. For a table, or for everything:")
-	p.line("lastwrite dump %s%s --until LOG:OFFSET | mariadb", input, table)
+	if offersUndo {
+		p.line("To reverse a wrong UPDATE or DELETE in place, and keep the later writes:")
+		p.line("lastwrite extract %s%s --undo --from LOG:OFFSET --to LOG:OFFSET --out undo", recovery.Words(args)+o.inputFlags(), table)
+	}
+	p.line("The --until of a line stops just before its transaction; its time or GTID would")
+	p.line("include it. For a table as it was then, or for everything:")
+	p.line("lastwrite dump %s%s --until LOG:OFFSET | mariadb", input, cmp.Or(table, " --table DB.TABLE"))
 	p.line("lastwrite analyze %s --until LOG:OFFSET", input)
 }

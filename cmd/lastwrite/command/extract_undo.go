@@ -33,15 +33,15 @@ func (o *extractOptions) checkSearch() error {
 	case o.NotIn+o.Format != "" || o.At > 0 || o.Salvage:
 		return usage("--list and --undo cannot be combined with --not-in, --format, --at or --salvage")
 	case o.Undo && (o.From == "" || o.To == "" || o.Out == ""):
-		return usage("--undo needs --from, --to and --out\nto find the seqno of a transaction, use --list instead of --undo")
+		return usage("--undo needs --from, --to and --out\nto find a transaction, use --list instead of --undo")
 	}
 	return nil
 }
 
 // searchTransactions lists or reverses transactions. Their server may be running, so its files may change.
 func searchTransactions(ctx context.Context, env Env, args []string, o *extractOptions) error {
-	from, errFrom := parseBound("--from", o.From)
-	to, errTo := parseBound("--to", o.To)
+	from, errFrom := parseSearchBound("--from", o.From)
+	to, errTo := parseSearchBound("--to", o.To)
 	err := cmp.Or(o.checkSearch(), errFrom, errTo)
 	if err == nil && o.Undo {
 		err = checkOutput(o.Out, args)
@@ -55,8 +55,8 @@ func searchTransactions(ctx context.Context, env Env, args []string, o *extractO
 	o.LiveOK, o.noDigests = true, true
 	o.rows = noRows
 	o.skipsPages = func(string) bool { return o.List }
-	var logs choice.Logs
-	if o.List {
+	logs := choice.Logs{ForUndo: o.Undo}
+	if o.List || from.Seqno+to.Seqno == 0 { // only a Galera node has seqnos
 		o.choose = logs.Choose
 	}
 	a, err := analyseForSearch(ctx, env, args, o)
@@ -65,17 +65,26 @@ func searchTransactions(ctx context.Context, env Env, args []string, o *extractO
 	}
 	defer a.close()
 	defer a.logProblems(env)
-	if len(logs.Found) > 0 {
+	switch {
+	case len(logs.Found) > 0 && o.Undo:
+		return a.undoFromLogs(ctx, env, &logs, from, to, o)
+	case len(logs.Found) > 0:
 		return listLogs(ctx, printer{env.Stdout}, &logs, from, to, args, o)
+	case from.Position.Log+to.Position.Log != "":
+		return usage("a position needs the binary logs: pass their files too. For the cache of a Galera node, --from and --to take seqnos")
 	}
+
 	request, err := a.searchRequest(o)
 	isLoneNodeWithoutCache := err == nil && request.Node.Cache == "" && len(a.nodes()) == 1
 	isLoneMySQL := len(a.nodes()) == 1 && a.nodes()[0].Product == "mysql"
 	hasNoNode := err != nil && len(a.nodes()) == 0
-	if o.List && (isLoneNodeWithoutCache || isLoneMySQL || hasNoNode) {
-		return &exit{ExitIncomplete, errors.New("the paths have no galera.cache and no binary log\n" +
-			"pass the archived logs, or the directory of log_bin; on a server, SELECT @@log_bin_basename shows it")}
-	} else if err != nil {
+	isStandalone := isLoneMySQL || isLoneNodeWithoutCache && a.nodes()[0].Standalone
+	switch {
+	case o.Undo && isStandalone && from.Seqno+to.Seqno > 0:
+		return errSeqnoInLogs
+	case isStandalone, o.List && (isLoneNodeWithoutCache || hasNoNode):
+		return &exit{ExitIncomplete, errNoTransactions}
+	case err != nil:
 		return err
 	}
 	a.acceptPartialInput()
@@ -83,15 +92,16 @@ func searchTransactions(ctx context.Context, env Env, args []string, o *extractO
 		return err
 	}
 	request.From, request.To = from, to
-	s, err := handback.OpenSearch(ctx, request, o.Tables)
+	open := func(string) (*handback.Search, error) { return handback.OpenSearch(ctx, request, o.Tables) }
+	if o.Undo {
+		return undoTransactions(ctx, printer{env.Stdout}, o.Out, open)
+	}
+	s, err := open("")
 	if err != nil {
 		return &exit{ExitIncomplete, err}
 	}
 	defer s.Close()
-	if o.List {
-		return listTransactions(ctx, printer{env.Stdout}, s, args, o)
-	}
-	return undoTransactions(ctx, printer{env.Stdout}, s, filepath.Clean(o.Out))
+	return listTransactions(ctx, printer{env.Stdout}, s, args, o)
 }
 
 // analyseForSearch reads the inputs. Of a collection it reads the copied files: if the server was running,
@@ -122,7 +132,7 @@ func (a *analysis) searchRequest(o *extractOptions) (r handback.Request, err err
 			return r, nil
 		}
 		if node.System != "galera" {
-			return r, usage("--list is for Galera and binary logs, and --undo for Galera; %s", describeProduct(node))
+			return r, usage("--list and --undo are for Galera and binary logs; %s", describeProduct(node))
 		}
 	}
 	if (len(a.nodes()) > 1 || len(a.inputs) == 0) && err != nil {
@@ -165,16 +175,23 @@ func listTransactions(ctx context.Context, p printer, s *handback.Search, args [
 	return nil
 }
 
-func undoTransactions(ctx context.Context, p printer, search *handback.Search, out string) error {
+// undoTransactions writes the directory out. open may keep a temporary file in it.
+func undoTransactions(ctx context.Context, p printer, out string, open func(dir string) (*handback.Search, error)) error {
+	out = filepath.Clean(out)
 	var s *handback.UndoSummary
 	var unmatched error
 	err := repair.NewDir(out, func(dir string) (err error) {
-		if s, err = search.Undo(ctx, dir); err != nil {
+		search, err := open(dir)
+		if err != nil {
 			return err
 		}
-		if unmatched = search.Unmatched(); unmatched != nil {
-			return unmatched
+		if s, err = search.Undo(ctx, dir); err == nil {
+			unmatched = search.Unmatched()
 		}
+		if search.Close(); err != nil || unmatched != nil {
+			return cmp.Or(err, unmatched)
+		}
+
 		var summary bytes.Buffer
 		printUndo(printer{&summary}, s, ".")
 		return writeSummary(dir, &undoManifest{"lastwrite.undo/1", reportTool(), report.Complete(s)}, summary.Bytes())
@@ -202,10 +219,10 @@ func printUndo(p printer, s *handback.UndoSummary, dir string) {
 		p.line("")
 	}
 	for _, g := range s.Gaps {
-		p.para(0, "GAP: %s: %s.", prose.Range("seqno", g.First, g.Last), g.Reason)
+		p.para(0, "GAP: %s: %s.", s.Range(g.First, g.Last), g.Reason)
 	}
 	for _, entry := range s.Irreversible {
-		p.para(0, "CANNOT BE UNDONE: %s: %s.", prose.Places("seqno", entry.Seqnos), entry.Reason)
+		p.para(0, "CANNOT BE UNDONE: %s: %s.", s.Places(entry.Seqnos), entry.Reason)
 	}
 	if s.WithheldRows > 0 {
 		p.para(0, "WITHHELD: %s that later changes may affect. Review %s.", prose.Count(s.WithheldRows, "row"), file(handback.ConflictFiles+".txt"))
@@ -215,12 +232,15 @@ func printUndo(p printer, s *handback.UndoSummary, dir string) {
 	for _, note := range s.Notes {
 		p.para(0, "%s", note)
 	}
+	if s.IsOfLogs() && len(s.Irreversible) > 0 {
+		p.para(0, "With a backup, dump --until %s has the tables as they were before.", s.Range(s.First, s.First))
+	}
 	if s.Rows == 0 {
 		p.line("There is nothing to run.")
 		return
 	}
-	p.para(0, "To undo the changes of %s, run this once, on one running node. After an error it has changed nothing in InnoDB tables: extract again.",
-		prose.Count(s.Rows, "row"))
+	p.para(0, "To undo the changes of %s, run this once, on %s. After an error it has changed nothing in InnoDB tables: extract again.",
+		prose.Count(s.Rows, "row"), prose.Either(s.IsOfLogs(), "the server", "one running node"))
 	p.line("%s < %s", prose.Either(s.MySQL, "mysql", "mariadb"), file(handback.UndoFile))
 	if s.HasRowByRow {
 		p.para(0, "If applications keep it from committing, run this instead. It commits each row by itself, and prints and skips those that have changed since.")

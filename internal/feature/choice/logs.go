@@ -14,7 +14,10 @@ import (
 type Logs struct {
 	Found      []*backups.Log // nil if Newest has chosen nodes instead
 	HasBackups bool
-	AreOfCopy  bool // they are in a copy of a data directory that counts as a backup, whose logs no restore uses
+	// ForUndo also chooses the data directory of the only server, which has the definitions of its tables.
+	ForUndo   bool
+	Server    *inventory.Entry // that directory, nil if there is none
+	AreOfCopy bool             // they are in a copy of a data directory that counts as a backup, whose logs no restore uses
 }
 
 // Choose is a Func. It chooses no input if it finds logs.
@@ -23,7 +26,7 @@ func (l *Logs) Choose(ctx context.Context, list *inventory.List, r Request) (*Ch
 	f := c.folder
 	isStream := func(e *inventory.Entry) bool { return e.Signature == source.StreamContent }
 	f.FindLogs(ctx)
-	*l = Logs{HasBackups: len(f.Backups) > 0 || slices.ContainsFunc(list.Entries, isStream)}
+	*l = Logs{ForUndo: l.ForUndo, HasBackups: len(f.Backups) > 0 || slices.ContainsFunc(list.Entries, isStream)}
 	servers := f.Servers()
 	if newest := lists.First(f.NewestFirst(), func(b *backups.Backup) bool { return b.Kind == backups.Copy }); newest != nil && len(f.Logs)+len(servers) == 0 {
 		servers = append(servers, newest.Entry)
@@ -36,8 +39,27 @@ func (l *Logs) Choose(ctx context.Context, list *inventory.List, r Request) (*Ch
 	for i := 0; i < len(servers) && !hasCache; i++ {
 		l.Found = slices.Concat(l.Found, backups.LogsOfServer(ctx, servers[i]))
 	}
+	if l.ForUndo && len(servers) > 1 && len(f.Logs) == 0 { // the nodes of a cluster, of which --node selects one
+		l.Found = nil
+	}
 	if len(l.Found) > 0 {
+		if l.ForUndo && len(servers) == 1 {
+			return l.chooseServer(ctx, c, servers[0])
+		}
 		return c.finish(ctx)
 	}
 	return c.chooseNewest(ctx, func(chain []*backups.Backup) int { return chain[0].Argument })
+}
+
+// chooseServer lets the analysis read a directory of MariaDB, whose foreign keys are in InnoDB's dictionary.
+func (l *Logs) chooseServer(ctx context.Context, c *chooser, server *inventory.Entry) (*Choice, error) {
+	l.Server = server
+	if _, err := server.In.Files(ctx); err != nil {
+		return nil, err
+	}
+	if server.System() == "galera" {
+		server.In.Choose(server, "")
+		c.Inputs = append(c.Inputs, server.In)
+	}
+	return c.finish(ctx)
 }

@@ -19,12 +19,14 @@ import (
 
 	node "github.com/lastwrite/lastwrite/analyze/galera"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/feature/backups"
 )
 
-// A Bound is one end of a selection: a seqno or a time. The zero value is no bound.
+// A Bound is one end of a selection: a seqno, a time, or the start of a transaction in a binary log. The zero value is no bound.
 type Bound struct {
-	Seqno int64
-	Time  time.Time
+	Seqno    int64
+	Time     time.Time
+	Position backups.Offset
 }
 
 // A Request selects transactions.

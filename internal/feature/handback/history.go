@@ -51,6 +51,7 @@ type history struct {
 	caches   []*cache // those of the node first
 	logged   []logged // from its binary logs, once they were needed
 	logsRead bool
+	spool    *spool // instead of all other files
 	failed   map[int64]*node.Sources
 	notes    []string // about files that could not be used
 	progress func(bytes int64)
@@ -202,6 +203,10 @@ func (h *history) walk(ctx context.Context, first, last int64, visit func(*recor
 
 // read returns the record that starts at seqno, in a walk from first to last.
 func (h *history) read(ctx context.Context, streams *streams, seqno, first, last int64) (record, error) {
+	if h.spool != nil {
+		return h.spool.record(seqno), nil
+	}
+
 	r := record{kind: gap, first: seqno, last: seqno, reason: "in no file"}
 	c, e := h.find(seqno)
 	if c != nil {

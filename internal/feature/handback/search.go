@@ -28,12 +28,19 @@ type Search struct {
 	isSelected map[string]bool   // by the name of a table map
 }
 
-// OpenSearch makes the selection. r.NotIn must be nil. The caller closes the result.
-func OpenSearch(ctx context.Context, r Request, patterns []string) (*Search, error) {
-	s := &Search{from: r.From, to: r.To, isSelected: map[string]bool{}}
+func newSearch(patterns []string) *Search {
+	s := &Search{isSelected: map[string]bool{}}
 	if len(patterns) > 0 {
 		s.tables = tables.NewSelection(patterns)
 	}
+	return s
+}
+
+// OpenSearch makes the selection. r.NotIn must be nil. The caller closes the result.
+func OpenSearch(ctx context.Context, r Request, patterns []string) (*Search, error) {
+	s := newSearch(patterns)
+	s.from, s.to = r.From, r.To
+
 	// The definitions are those of the end of the cache, whether or not InnoDB has a position.
 	n := *r.Node
 	n.HasPosition, n.Lower = true, (&history{node: &n}).received()

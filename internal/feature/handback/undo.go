@@ -38,6 +38,8 @@ type undoer struct {
 	schema     *independence.Schema
 	staying    independence.Set
 	ids        independence.IDs
+	images     rowImages          // of tables without a definition; nil unless the source is binary logs
+	isRequired map[ddl.Name]bool  // the script has checked the definition
 	related    map[ddl.Name]bool  // the selected tables, and those that foreign keys connect with them
 	cascaded   map[ddl.Name]int64 // tables of which a reversed transaction lost rows to a cascade
 	mayCascade bool               // from a related table
@@ -58,6 +60,10 @@ func (s *Search) Undo(ctx context.Context, dir string) (_ *UndoSummary, err erro
 		}
 	}()
 	u.summary = &UndoSummary{Node: s.lost.node.Name, counts: s.newSummary(), totals: totals{}}
+	if s.lost.spool != nil {
+		u.images, u.isRequired = rowImages{}, map[ddl.Name]bool{}
+		u.summary.position = s.lost.spool.position
+	}
 	s.lost.changes.any = slices.DeleteFunc(s.lost.changes.any, s.isInFlight)
 	c, err := newCatalog(ctx, s.first, s.lost)
 	if err != nil {
@@ -72,11 +78,12 @@ func (s *Search) Undo(ctx context.Context, dir string) (_ *UndoSummary, err erro
 	if err != nil {
 		return nil, err
 	}
-	head := []string{u.summary.Title() + ".", "Run it once, on one node, as an account with all privileges. An error rolls all of it back."}
+	run := "Run it once, on " + prose.Either(u.summary.IsOfLogs(), "the server", "one node") + ", as an account with all privileges. "
+	head := []string{u.summary.Title() + ".", run + "An error rolls all of it back."}
 	if u.sql, err = u.newSQL(UndoFile, head, ""); err != nil {
 		return nil, err
 	}
-	head[1] = "Run it once, on one node, as an account with all privileges. Each row commits by itself; one that has changed is printed and skipped."
+	head[1] = run + "Each row commits by itself; one that has changed is printed and skipped."
 	if u.rowByRow, err = u.newSQL(RowByRowFile, head, ""); err != nil {
 		return nil, err
 	}
@@ -103,6 +110,9 @@ func (u *undoer) newSQL(name string, head []string, guard string) (*replay.SQL, 
 	w, err := u.create(name)
 	if err != nil {
 		return nil, err
+	}
+	if u.summary.IsOfLogs() {
+		return replay.NewPositionSQL(w, u.decoder.outputFormat(), head, guard), nil
 	}
 	return replay.NewSQL(w, u.decoder.outputFormat(), head, guard), nil
 }
@@ -196,6 +206,10 @@ func (u *undoer) stay(row independence.Row, seqno int64) {
 	add := func(c independence.Claim) { u.staying.Add(c, seqno) }
 	row.Claims(add)
 	row.WrittenColumns(add)
+	if u.images != nil && row.Definition == nil {
+		u.images.add(row.Name, row.Before, seqno)
+		u.images.add(row.Name, row.After, seqno)
+	}
 }
 
 // checkNotOverwritten fails if a running server has reused the place of a write set since the cache was indexed.

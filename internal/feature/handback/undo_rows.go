@@ -58,6 +58,9 @@ func (u *undoer) reverse(t *transaction) error {
 		}
 	}
 	isSelected := slices.ContainsFunc(events, func(e rowsEvent) bool { return u.hasTable(e.table) })
+	if obstacle == "" && len(t.parsed) > 0 && !slices.ContainsFunc(t.parsed, u.hasStatement) {
+		obstacle = "it also has statements without row events"
+	}
 	if isSelected && obstacle != "" {
 		u.summary.cannotUndo(t.seqno, obstacle)
 	}
@@ -209,8 +212,15 @@ func (r *reversal) opposition(m *tableMap, table *independence.Table, c reversed
 			oppose(claim, o.Seqno)
 		}
 	})
-	if table.Definition == nil {
+	switch {
+	case table.Definition != nil:
+	case r.images == nil, len(inverse.After) == 0: // a delete could cascade into tables that nothing names
 		oppose(independence.Claim{Cause: unknownDefinition}, r.t.seqno)
+	default:
+		r.summary.hasUnknownKeys = true
+		if len(inverse.Before) > 0 {
+			oppose(independence.Claim{Cause: independence.SameRow}, r.images.find(table.Name, inverse.Before))
+		}
 	}
 	if len(inverse.Before) > 0 {
 		oppose(independence.Claim{Cause: independence.Cascade}, r.cascaded[table.Name])
@@ -223,10 +233,16 @@ func (r *reversal) opposition(m *tableMap, table *independence.Table, c reversed
 }
 
 func (r *reversal) start(sql *replay.SQL) {
-	if !r.isStarted[sql] {
-		sql.Heading(r.lost.heading(r.t))
+	if r.isStarted[sql] {
+		return
+	}
+	r.isStarted[sql] = true
+
+	sql.Heading(r.lost.heading(r.t))
+	if r.summary.IsOfLogs() {
+		sql.Position(r.lost.name(r.t.seqno))
+	} else {
 		sql.Seqno(r.t.seqno)
-		r.isStarted[sql] = true
 	}
 }
 
@@ -252,6 +268,11 @@ func (r *reversal) write(sql *replay.SQL, at rowsEvent, rows *rowlog.Rows, chang
 		sql.Comment("reverses: " + string(at.statement))
 	}
 	table, batch := r.lost.table(at.table, r.t.seqno), len(changes)
+	if sql == r.sql && r.summary.IsOfLogs() && r.lost.node.IsMySQL && !r.isRequired[at.table.folded] {
+		sql.RequireDefinition(table)
+		r.isRequired[at.table.folded] = true
+	}
+
 	var children []replay.Child
 	if rows.Operation == rowlog.Insert && rows.Flags&rowlog.NoForeignKeyChecks == 0 {
 		children, batch = r.cascadingChildren(at.table.claims), 1

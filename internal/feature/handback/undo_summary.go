@@ -4,7 +4,9 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strconv"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/independence"
 	"github.com/lastwrite/lastwrite/internal/format/rowlog"
@@ -17,6 +19,8 @@ type UndoSummary struct {
 	First        int64  `json:"first_seqno"` // 0 if no transaction is selected
 	Last         int64  `json:"last_seqno"`
 	Transactions int64  `json:"transactions"`
+	// Positions has the place in a binary log of each number in this summary. With it, the numbers are no seqnos.
+	Positions map[string]string `json:"positions,omitempty"`
 
 	Rows         int64          `json:"rows"`   // that the script reverses
 	Tables       []*Table       `json:"tables"` // what the script does to them
@@ -32,7 +36,9 @@ type UndoSummary struct {
 	totals  totals
 	reasons map[string]int // indexes of Irreversible
 
-	hasUnknownCascades bool
+	position func(number int64) string // nil unless the source is binary logs
+
+	hasUnknownCascades, hasUnknownKeys bool
 }
 
 // Irreversible lists the transactions that cannot be undone, or not entirely, for one reason.
@@ -63,12 +69,54 @@ func (s *UndoSummary) finish(x *Extraction) {
 	if slices.ContainsFunc(s.Withheld, func(t Total) bool { return t.Cause == independence.UnknownKeys }) {
 		s.Notes = append(s.Notes, unknownKeysNote)
 	}
+	if s.IsOfLogs() {
+		s.listPositions()
+	}
+	if s.hasUnknownKeys {
+		s.Notes = append(s.Notes, "Without the definition of a table, entire rows are compared, and a key that is in use again stops the script. "+
+			"The server's data directory has the definitions.")
+	}
 	if s.hasUnknownCascades {
 		s.Notes = append(s.Notes, "The files do not show all foreign keys. Check whether a cascade changed other rows: those are not logged.")
 	}
 	if slices.ContainsFunc(s.Withheld, func(t Total) bool { return t.Cause == unknownDefinition }) {
 		s.Notes = append(s.Notes, "An undo needs the definition of each table: its .frm file, or with MySQL 8 its .ibd file, in the directory of its database.")
 	}
+}
+
+// IsOfLogs reports whether the transactions are those of binary logs.
+func (s *UndoSummary) IsOfLogs() bool { return s.position != nil }
+
+func (s *UndoSummary) listPositions() {
+	numbers := []int64{s.First, s.Last}
+	for _, g := range s.Gaps {
+		numbers = append(numbers, g.First, g.Last)
+	}
+	for _, entry := range s.Irreversible {
+		numbers = append(numbers, entry.Seqnos...)
+	}
+
+	s.Positions = map[string]string{}
+	for _, n := range lists.Where(numbers, func(n int64) bool { return n > 0 }) {
+		s.Positions[strconv.FormatInt(n, 10)] = s.position(n)
+	}
+}
+
+// Range names the transactions from first to last.
+func (s *UndoSummary) Range(first, last int64) string {
+	if !s.IsOfLogs() {
+		return prose.Range("seqno", first, last)
+	}
+	return s.position(first) + prose.If(last > first, " to %s", s.position(last))
+}
+
+// Places names some transactions.
+func (s *UndoSummary) Places(seqnos []int64) string {
+	const most = 4
+	if !s.IsOfLogs() {
+		return prose.Places("seqno", seqnos)
+	}
+	return prose.JoinFirst(lists.Map(seqnos, s.position), most)
 }
 
 // Complete reports whether the script reverses the entire selection.
@@ -81,7 +129,7 @@ func (s *UndoSummary) Title() string {
 	if s.Transactions == 0 {
 		return "No transaction of " + s.Node + " matches the selection"
 	}
-	return fmt.Sprintf("Undo of %s of %s: %s", prose.Count(s.Transactions, "transaction"), s.Node, prose.Range("seqno", s.First, s.Last))
+	return fmt.Sprintf("Undo of %s of %s: %s", prose.Count(s.Transactions, "transaction"), s.Node, s.Range(s.First, s.Last))
 }
 
 // maxWithheldRows is how many rows the report of an undo shows.
@@ -100,7 +148,7 @@ func (r *reversal) noteWithheld(m *tableMap, operation rowlog.Operation, c rowlo
 			return err
 		}
 	}
-	r.withheldRows.table(r.lost, m, r.t.seqno).add(r.t.seqno, operation, &c, why.String()+", at "+prose.Seqno(opponent))
+	r.withheldRows.table(r.lost, m, r.t.seqno).add(r.t.seqno, operation, &c, why.String()+", at "+r.lost.name(opponent))
 	r.summary.totals[Total{Table: m.name, Cause: why.cause}]++
 	if r.summary.WithheldRows++; len(r.shown) < maxWithheldRows {
 		r.shown = append(r.shown, withheldRow{r.lost.describeChange(m, r.t.seqno, &c), why, opponent})
@@ -139,9 +187,9 @@ func (u *undoer) writeWithheldRows(ctx context.Context) error {
 		fmt.Fprintln(w, escape.Text(total.String()))
 	}
 	for _, row := range u.shown {
-		fmt.Fprintf(w, "\n%s %s\nCause: %s, at %s\n", prose.Seqno(row.Seqno), row.rowChange, escape.Text(row.collision.String()), prose.Seqno(row.opponent))
+		fmt.Fprintf(w, "\n%s %s\nCause: %s, at %s\n", u.lost.name(row.Seqno), row.rowChange, escape.Text(row.collision.String()), u.lost.name(row.opponent))
 		if later := latest[row.identities[len(row.identities)-1]]; later != nil && later.Seqno > row.Seqno {
-			fmt.Fprintf(w, "  %s %s\n", prose.Seqno(later.Seqno), later)
+			fmt.Fprintf(w, "  %s %s\n", u.lost.name(later.Seqno), later)
 		}
 	}
 	return nil

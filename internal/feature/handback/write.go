@@ -236,7 +236,7 @@ func (w *writer) judge(t *transaction) (why *Withheld, detail string, err error)
 }
 
 func (h *history) heading(t *transaction) string {
-	return prose.Seqno(t.seqno) + ", " + formatTime(t.time) + ", written on " + h.origin(t)
+	return h.name(t.seqno) + ", " + formatTime(t.time) + ", written on " + h.origin(t)
 }
 
 func formatTime(seconds uint32) string {

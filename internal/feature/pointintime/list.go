@@ -27,11 +27,12 @@ type Filter struct {
 
 // A Listing sums up what List has printed.
 type Listing struct {
-	Matches     int
-	Marked      []string // the last lines with a mark
-	MarkedCount int
-	HasGaps     bool
-	First, Last time.Time // of all transactions in the logs
+	Matches           int
+	Marked            []string // the last lines with a mark
+	MarkedCount       int
+	HasGaps           bool
+	HasReversibleRows bool      // a listed transaction has row events that update or delete
+	First, Last       time.Time // of all transactions in the logs
 }
 
 // maxRepeated is how many marked lines a Listing keeps.
@@ -39,7 +40,7 @@ const maxRepeated = 10
 
 // List prints a line for each selected transaction and each gap. No line has a value of a row. The caller escapes them.
 func List(ctx context.Context, logs []*backups.Log, filter Filter, printLine func(string)) (*Listing, error) {
-	l := &lister{Filter: filter, printLine: printLine, isSelected: map[Name]bool{}}
+	l := &lister{Filter: filter, printLine: printLine, isSelected: map[Name]bool{}, hasSelected: map[string]bool{}}
 	logs = backups.InOrderOfWriting(logs)
 	stretches := backups.Stretches(logs)
 	isAbsent := func(previous, next *backups.Log) bool { // another directory may have them
@@ -69,10 +70,11 @@ func List(ctx context.Context, logs []*backups.Log, filter Filter, printLine fun
 type lister struct {
 	Filter
 	Listing
-	printLine  func(string)
-	maps       tableMaps
-	isSelected map[Name]bool
-	current    listedGroup
+	printLine   func(string)
+	maps        tableMaps
+	isSelected  map[Name]bool
+	hasSelected map[string]bool // the databases, in lower case, in which the logs have shown a selected table
+	current     listedGroup
 }
 
 // A listedGroup collects one line.
@@ -130,6 +132,9 @@ func (l *lister) addRows(e *rowlog.Event, m *tableMap, isInPeriod bool) {
 	if !isKnown {
 		isSelected = l.Tables == nil || l.Tables.Has(m.Database, m.Table)
 		l.isSelected[m.name()] = isSelected
+		if isSelected {
+			l.hasSelected[m.name().folded().Database] = true
+		}
 	}
 	rows, err := rowlog.ParseRows(e)
 	if err != nil || !isInPeriod {
@@ -168,27 +173,40 @@ func (l *lister) addStatement(e *rowlog.Event) {
 	if err != nil || st.IsBoundary() || st.IsSavepoint() {
 		return
 	}
-	if c.mark != "" || !l.namesTable(text, st.Database) {
+	mayMatch, isCertain := l.namesTable(text, st.Database)
+	if c.mark != "" || !mayMatch {
 		return
 	}
-	if mark := ddl.Mark(st.Text, 0, 0); c.statement == "" || mark != "" {
+	if mark := prose.If(isCertain, "%s", ddl.Mark(st.Text, 0, 0)); c.statement == "" || mark != "" {
 		c.statement = "statement" + prose.If(st.Database != "", " in %s", st.Database) + "  " + ddl.Brief(st.Text)
 		c.mark = mark
 	}
 }
 
-func (l *lister) namesTable(text, database string) bool {
+// namesTable reports whether a statement may change a selected table. isCertain is false for the drop of a database that
+// neither a pattern names, nor the logs have shown with such a table.
+func (l *lister) namesTable(text, database string) (mayMatch, isCertain bool) {
 	if l.Tables == nil {
-		return true
+		return true, true
 	}
+
+	var names []ddl.Name
 	if !ddl.IsSchemaChange(text) {
-		return slices.ContainsFunc(ddl.ParseWrite(text, database).Targets, l.Tables.MayHave)
+		names = ddl.ParseWrite(text, database).Targets
+	} else if st := ddl.Parse(text, database); st.Kind != "DATABASE" {
+		names = st.Tables
+	} else {
+		dropped := st.Targets[0]
+		return (st.Verb == "DROP" || st.Replaces) && l.Tables.MayHave(dropped), l.hasSelected[dropped.Database] || l.Tables.NamesDatabase(dropped.Database)
 	}
-	st := ddl.Parse(text, database)
-	if st.Kind == "DATABASE" {
-		return (st.Verb == "DROP" || st.Replaces) && l.Tables.MayHave(st.Targets[0])
+
+	for _, name := range names {
+		if l.Tables.MayHave(name) {
+			l.hasSelected[name.Database] = true
+			mayMatch = true
+		}
 	}
-	return slices.ContainsFunc(st.Tables, l.Tables.MayHave)
+	return mayMatch, true
 }
 
 // EndGroup implements backups.EventVisitor.
@@ -210,6 +228,7 @@ func (l *lister) EndGroup(g *backups.EventGroup) {
 	}
 	if hasRows {
 		columns = append(columns, c.describeRows())
+		l.HasReversibleRows = l.HasReversibleRows || c.selected[rowlog.Update]+c.selected[rowlog.Delete] > 0
 		c.mark = cmp.Or(c.mark, ddl.Mark(c.largest, c.selected[rowlog.Update], c.selected[rowlog.Delete]))
 	}
 	columns = append(columns, cmp.Or(c.statement, ddl.Brief(c.largest), "(statement not logged)"))

@@ -24,9 +24,9 @@ const (
 
 // prepareCheck prepares a statement that fails unless a condition holds. Outside of stored programs
 // only an invalid setting raises an error with our text.
-func prepareCheck(name, condition string) string {
+func prepareCheck(name, condition, unit string) string {
 	return "PREPARE " + name + " FROM 'SET SESSION sql_mode = IF(" + condition + ", @@SESSION.sql_mode,\n" +
-		"  CONCAT(''lastwrite: the row is missing or was changed since; stopped at seqno '', @seqno))';\n"
+		"  CONCAT(''lastwrite: the row is missing or was changed since; stopped at " + unit + "'', @seqno))';\n"
 }
 
 // An SQL writes a script for the mariadb and mysql clients. Errors are those of the bufio.Writer.
@@ -49,6 +49,15 @@ type SQL struct {
 // NewSQL starts a script with the comment lines of head. A script with a guard fails at its
 // first statement with that message, which must be plain text without quotes and commas.
 func NewSQL(w *bufio.Writer, f rowlog.Format, head []string, guard string) *SQL {
+	return newSQL(w, f, head, guard, "seqno ")
+}
+
+// NewPositionSQL is NewSQL for transactions that are named with Position.
+func NewPositionSQL(w *bufio.Writer, f rowlog.Format, head []string, guard string) *SQL {
+	return newSQL(w, f, head, guard, "")
+}
+
+func newSQL(w *bufio.Writer, f rowlog.Format, head []string, guard, unit string) *SQL {
 	s := &SQL{w: w, format: f}
 	for _, line := range head {
 		s.Comment(line)
@@ -56,7 +65,7 @@ func NewSQL(w *bufio.Writer, f rowlog.Format, head []string, guard string) *SQL 
 	if guard != "" {
 		s.fail(guard)
 	}
-	w.WriteString(rowSession + "SET @seqno = 0, @found = 0;\n" + prepareCheck(expectOneRow, "ROW_COUNT() = 1") + prepareCheck(expectFound, "@found > 0"))
+	w.WriteString(rowSession + "SET @seqno = 0, @found = 0;\n" + prepareCheck(expectOneRow, "ROW_COUNT() = 1", unit) + prepareCheck(expectFound, "@found > 0", unit))
 	if !f.IsMariaDB() { // MySQL refuses a description inside of a transaction (measured with 8.0)
 		s.describe()
 		w.WriteString("SET SESSION gtid_next = 'AUTOMATIC';\n") // else the next transaction is anonymous, which gtid_mode=ON refuses
@@ -92,6 +101,12 @@ func (s *SQL) Seqno(seqno int64) {
 	if s.format.IsMariaDB() { // its client prints a failed statement, with the comments for later versions
 		s.label = fmt.Sprintf("/*M!999999 seqno %d */\n", seqno)
 	}
+}
+
+// Position is Seqno for a transaction that has only a place in a binary log.
+func (s *SQL) Position(place string) {
+	fmt.Fprintf(s.w, "SET @seqno = %s;\n", quoteText(place))
+	s.time, s.lookedUp = 0, nil
 }
 
 // SetTime sets the time that a cascade records in a system-versioned table.

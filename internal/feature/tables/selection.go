@@ -88,6 +88,17 @@ func (s *Selection) MayHave(name ddl.Name) (isSelected bool) {
 	return isSelected
 }
 
+// NamesDatabase reports whether a pattern has a database, and that matches one in lower case.
+func (s *Selection) NamesDatabase(name string) bool {
+	for _, p := range s.patterns {
+		database, _, isQualified := strings.Cut(strings.ToLower(p.text), ".")
+		if matches, _ := path.Match(database, name); isQualified && (matches || database == name) { // a malformed pattern is only a name
+			return true
+		}
+	}
+	return false
+}
+
 // HasFile reports whether a tablespace, by its path in any directory, is that of a selected table.
 func (s *Selection) HasFile(name string) bool {
 	return s.Has(frm.TableOfFile(path.Join(path.Base(path.Dir(name)), path.Base(name))))

@@ -106,13 +106,19 @@ func Mark(statement []byte, updated, deleted int64) string {
 }
 
 func destruction(text string) string {
-	if _, verb := WrittenTable(text, ""); verb == "DELETE" {
+	if _, verb := WrittenTable(text, ""); verb == "DELETE" || verb == "UPDATE" {
+		depth := 0 // the WHERE of a subquery limits nothing
 		for t := range eachToken(text) {
-			if word := t.keyword(); word == "WHERE" || word == "LIMIT" {
+			switch word := t.keyword(); {
+			case t.kind == symbol && t.text == "(":
+				depth++
+			case t.kind == symbol && t.text == ")":
+				depth--
+			case depth == 0 && (word == "WHERE" || word == "LIMIT"):
 				return ""
 			}
 		}
-		return "DELETE ALL"
+		return verb + " ALL"
 	}
 	if !IsSchemaChange(text) {
 		return ""

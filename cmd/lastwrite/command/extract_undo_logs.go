@@ -1,0 +1,58 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"strconv"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/galera"
+	"github.com/lastwrite/lastwrite/internal/feature/backups"
+	"github.com/lastwrite/lastwrite/internal/feature/choice"
+	"github.com/lastwrite/lastwrite/internal/feature/handback"
+)
+
+// parseSearchBound is parseBound, and also reads the position at which a transaction starts in a binary log.
+func parseSearchBound(flag, text string) (handback.Bound, error) {
+	file, offset, _ := strings.Cut(strings.TrimSpace(text), ":")
+	if bytes, err := strconv.ParseInt(offset, 10, 64); err == nil && backups.SeriesOf(file) != "" {
+		return handback.Bound{Position: backups.Offset{Log: file, Bytes: bytes}}, nil
+	}
+	return parseBound(flag, text)
+}
+
+// undoFromLogs reverses transactions in the binary logs of one server.
+func (a *analysis) undoFromLogs(ctx context.Context, env Env, logs *choice.Logs, from, to handback.Bound, o *extractOptions) error {
+	r := handback.LogRequest{From: from, To: to}
+	var err error
+	if r.Logs, err = backups.OneSeries(logs.Found, from.Position.Log); err != nil {
+		return &exit{ExitUsage, err}
+	}
+	if r.Server, err = a.definitionsOf(ctx, logs); err != nil {
+		return &exit{ExitIncomplete, err}
+	}
+
+	a.acceptPartialInput()
+	return undoTransactions(ctx, printer{env.Stdout}, o.Out, func(dir string) (*handback.Search, error) {
+		return handback.OpenLogSearch(ctx, r, o.Tables, dir)
+	})
+}
+
+// definitionsOf returns the data directory that came with the logs, nil if there is none. MySQL's tablespaces need no analysis.
+func (a *analysis) definitionsOf(ctx context.Context, logs *choice.Logs) (*galera.Sources, error) {
+	if nodes := a.nodes(); len(nodes) == 1 {
+		if sources, ok := galera.SourcesOf(nodes[0]); ok {
+			return sources, nil
+		}
+	}
+	if logs.Server == nil {
+		return nil, nil
+	}
+	files, err := logs.Server.In.Files(ctx)
+	return &galera.Sources{Name: logs.Server.Path, FS: files, Data: logs.Server.DataDir()}, err
+}
+
+var errSeqnoInLogs = usage("in binary logs, --from and --to take the position at which a transaction starts (LOG:OFFSET), or a time; --list shows both")
+
+var errNoTransactions = errors.New("the paths have no galera.cache and no binary log\n" +
+	"pass the archived logs, or the directory of log_bin; on a server, SELECT @@log_bin_basename shows it")
