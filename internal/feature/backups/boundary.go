@@ -2,6 +2,7 @@ package backups
 
 import (
 	"context"
+	"math"
 	"slices"
 	"strings"
 
@@ -15,6 +16,21 @@ import (
 
 // DescribeBoundary adds the transactions on both sides of a point to its set. It counts those that are left out, up to the first missing log.
 func (p *Point) DescribeBoundary(ctx context.Context, set *analyze.BackupSet) {
+	p.describeBoundary(ctx, set, math.MaxUint64)
+	if set.LeftOutCount > 1 {
+		set.LeftOut += ", and " + prose.Count(set.LeftOutCount-1, "later transaction")
+	}
+}
+
+// Boundary returns the last transaction that is in, and the first that is left out. Each is "" if no log has it.
+func (p *Point) Boundary(ctx context.Context) (lastIn, leftOut string) {
+	var set analyze.BackupSet
+	p.describeBoundary(ctx, &set, 1)
+	return set.LastIn, set.LeftOut
+}
+
+// describeBoundary reads until it has counted limit transactions after the point.
+func (p *Point) describeBoundary(ctx context.Context, set *analyze.BackupSet, limit uint64) {
 	end := p.Backup.Position
 	if p.Replay.Transactions > 0 {
 		end = p.Replay.End
@@ -27,7 +43,7 @@ func (p *Point) DescribeBoundary(ctx context.Context, set *analyze.BackupSet) {
 	logs = slices.CompactFunc(logs, func(a, b *Log) bool { return a.number == b.number })
 	var names analyze.Names
 	for i, l := range logs {
-		if l.number != first+int64(i) || i > 0 && !p.Reached {
+		if l.number != first+int64(i) || i > 0 && !p.Reached || set.LeftOutCount == limit {
 			break
 		}
 		var d digest
@@ -47,11 +63,8 @@ func (p *Point) DescribeBoundary(ctx context.Context, set *analyze.BackupSet) {
 					set.LeftOut = d.describe(x, &names)
 				}
 			}
-			return true
+			return set.LeftOutCount < limit
 		})
-	}
-	if set.LeftOutCount > 1 {
-		set.LeftOut += ", and " + prose.Count(set.LeftOutCount-1, "later transaction")
 	}
 	set.Names = names.List
 }

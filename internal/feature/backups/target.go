@@ -81,6 +81,9 @@ func parseGTID(text string) (binlog.GTID, bool) {
 // IsSet reports whether the user chose a target.
 func (t *Target) IsSet() bool { return t.Text != "" }
 
+// IsPosition reports whether the target is a place in a log. Any other includes the transaction that it names.
+func (t *Target) IsPosition() bool { return t.series != "" }
+
 // of returns what the target means for a backup: UUID:NUMBER is a seqno for Galera, and a GTID for MySQL.
 func (t *Target) of(b *Backup) *Target {
 	if t.source.UUID == "" || b.StatedGTIDs() == "" || b.Summary.IsGalera {

@@ -25,6 +25,8 @@ type Tables struct {
 	Refusal string          // why there is no source
 	// Shortfall says why Point is not the target, "" if it is.
 	Shortfall string
+	// LastIn and LeftOut are the transactions on both sides of Point, "" if the target is a position or no log has them.
+	LastIn, LeftOut string
 }
 
 // Choose is a Func.
@@ -117,6 +119,9 @@ func (t *Tables) chooseAtPoint(ctx context.Context, c *chooser) (*Choice, error)
 	}
 	if t.Shortfall = shortfall(t.Point, &f.Target); f.IsAfterTarget(ctx, t.Point) {
 		t.Shortfall = "the binary logs show that " + t.Point.Backup.Name + " is from after that time; for an SQL dump, set TZ to the time zone of its server"
+	}
+	if t.Shortfall == "" && !f.Target.IsPosition() { // the time or the GTID of a mistake includes it
+		t.LastIn, t.LeftOut = t.Point.Boundary(ctx)
 	}
 	b := t.Point.Backup
 	if b.WasMadeWithoutLock(ctx) {
