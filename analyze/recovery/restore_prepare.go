@@ -105,7 +105,9 @@ func (r *restoreRun) writeSQL() shell.Code {
 		if !d.Completed.IsZero() {
 			code = append(code, shell.Pipe(commandf("tail %s", r.dump), commandf("grep -aq %s", "completed on "+d.Completed.Local().Format(time.DateOnly))))
 		}
-		code = append(code, commandf("cat %s >> replay.sql", r.dump), shell.Cmd(`printf '\nFLUSH PRIVILEGES;\n' >> replay.sql`))
+		isLogged := r.needsReplayLog()
+		code = append(code, shell.Cmd(prose.If(isLogged, "echo 'SET sql_log_bin = 0;' >> replay.sql")), commandf("cat %s >> replay.sql", r.dump),
+			shell.Cmd(`printf '\nFLUSH PRIVILEGES;`+prose.If(isLogged, " SET sql_log_bin = 1;")+`\n' >> replay.sql`))
 	}
 	if len(r.logs) > 0 {
 		code = append(code, r.decodeLogs()...)

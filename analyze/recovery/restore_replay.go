@@ -11,12 +11,26 @@ func (r *restoreRun) replayClientOptions() string {
 	return "--binary-mode --skip-force --skip-reconnect --max-allowed-packet=1G" + prose.If(!r.isMariaDB(), " --skip-comments")
 }
 
+// replayLog names the binary log of the replay, which is deleted after it. The shutdown saves its GTIDs in a table.
+const replayLog = "lastwrite-replay"
+
+// needsReplayLog reports whether the replay must be logged. Without a binary log, MySQL 8 ends the GTID of
+// a CREATE TABLE ... SELECT before its rows, and then rejects them with error 1837 (measured with 8.4.2).
+func (r *restoreRun) needsReplayLog() bool {
+	return !r.isMariaDB() && !r.isBefore(8, 0) && len(r.logs) > 0
+}
+
 // replayOptions start a server that nothing else writes to. All rows of a statement come in one packet. Galera would limit
 // the size of a transaction, and with wsrep_gtid_mode reject the server IDs of the log (measured with MariaDB 10.11).
 // The host of a replica may be read-only.
 func (r *restoreRun) replayOptions() []string {
 	skipsReplica := prose.Either(r.isMariaDB() || r.isBefore(8, 1), "--skip-slave-start", "--skip-replica-start")
-	options := []string{"--skip-networking " + skipsReplica + " --event-scheduler=OFF --skip-log-bin", "--max-allowed-packet=1G --read-only=OFF"}
+	options := []string{"--skip-networking " + skipsReplica + " --event-scheduler=OFF", "--max-allowed-packet=1G --read-only=OFF"}
+	if r.needsReplayLog() {
+		options = append(options, "--log-bin="+replayLog+" --log-bin-index="+replayLog+".index", "--sync-binlog=0 --loose-log-bin-trust-function-creators=ON")
+	} else {
+		options[0] += " --skip-log-bin"
+	}
 	if r.isMariaDB() {
 		options[1] += " --max-statement-time=0"
 	} else {
@@ -75,5 +89,6 @@ func (r *restoreRun) runPrivateServer() shell.Code {
 		shell.Cmd("client() { "+client+` "$@"; }`),
 		shell.Cmd(`client -e "DO 1" && mv `+DecodedSQL+" "+MarkerReplaying+" && sync ."),
 		shell.Cmd("client "+r.replayClientOptions(), "< "+MarkerReplaying),
-		shell.Cmd("trap - EXIT && kill $pid && wait $pid"))
+		shell.Cmd("trap - EXIT && kill $pid && wait $pid"),
+		shell.Cmd(prose.If(r.needsReplayLog(), `rm "$DATA"/%s.[0-9i]*`, replayLog)))
 }

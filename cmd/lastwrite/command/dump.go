@@ -226,6 +226,7 @@ func (in *dumpInput) write(ctx context.Context, source *dump.Source, plan *point
 	}
 	if !o.Quiet || !summary.IsComplete() || summary.Header.IsUnverified {
 		printLines(printer{in.env.Stderr}, summary.Lines(shownLosses))
+		in.printBoundary()
 	}
 	return summary.IsComplete(), in.unchanged(ctx)
 }

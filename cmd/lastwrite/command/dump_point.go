@@ -114,3 +114,14 @@ func (o *dumpOptions) formerNames(plan *pointintime.Plan) []string {
 	names := slices.DeleteFunc(plan.Origins(), func(n pointintime.Name) bool { return selected.Has(n.Database, n.Object) })
 	return lists.Map(names, func(n pointintime.Name) string { return "`" + strings.ReplaceAll(n.String(), "`", "``") + "`" })
 }
+
+// printBoundary lets the operator check that the mistake is left out.
+func (in *dumpInput) printBoundary() {
+	p := printer{in.env.Stderr}
+	if in.choice.LastIn != "" {
+		p.line("last in   %s", in.choice.LastIn)
+	}
+	if in.choice.LeftOut != "" {
+		p.line("left out  %s", in.choice.LeftOut)
+	}
+}

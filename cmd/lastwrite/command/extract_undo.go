@@ -55,10 +55,8 @@ func searchTransactions(ctx context.Context, env Env, args []string, o *extractO
 	o.LiveOK, o.noDigests = true, true
 	o.rows = noRows
 	o.skipsPages = func(string) bool { return o.List }
-	logs := choice.Logs{ForUndo: o.Undo}
-	if o.List || from.Seqno+to.Seqno == 0 { // only a Galera node has seqnos
-		o.choose = logs.Choose
-	}
+	logs := choice.Logs{ForUndo: o.Undo, HasSeqnos: from.Seqno+to.Seqno > 0}
+	o.choose = logs.Choose
 	a, err := analyseForSearch(ctx, env, args, o)
 	if err != nil {
 		return err
@@ -80,7 +78,7 @@ func searchTransactions(ctx context.Context, env Env, args []string, o *extractO
 	hasNoNode := err != nil && len(a.nodes()) == 0
 	isStandalone := isLoneMySQL || isLoneNodeWithoutCache && a.nodes()[0].Standalone
 	switch {
-	case o.Undo && isStandalone && from.Seqno+to.Seqno > 0:
+	case o.Undo && isStandalone && logs.HasSeqnos:
 		return errSeqnoInLogs
 	case isStandalone, o.List && (isLoneNodeWithoutCache || hasNoNode):
 		return &exit{ExitIncomplete, errNoTransactions}

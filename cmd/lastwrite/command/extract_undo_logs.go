@@ -23,6 +23,9 @@ func parseSearchBound(flag, text string) (handback.Bound, error) {
 
 // undoFromLogs reverses transactions in the binary logs of one server.
 func (a *analysis) undoFromLogs(ctx context.Context, env Env, logs *choice.Logs, from, to handback.Bound, o *extractOptions) error {
+	if logs.HasSeqnos {
+		return errSeqnoInLogs
+	}
 	r := handback.LogRequest{From: from, To: to}
 	var err error
 	if r.Logs, err = backups.OneSeries(logs.Found, from.Position.Log); err != nil {

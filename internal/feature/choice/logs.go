@@ -16,6 +16,7 @@ type Logs struct {
 	HasBackups bool
 	// ForUndo also chooses the data directory of the only server, which has the definitions of its tables.
 	ForUndo   bool
+	HasSeqnos bool             // the selection is in seqnos, which only the files of a Galera node have
 	Server    *inventory.Entry // that directory, nil if there is none
 	AreOfCopy bool             // they are in a copy of a data directory that counts as a backup, whose logs no restore uses
 }
@@ -26,7 +27,7 @@ func (l *Logs) Choose(ctx context.Context, list *inventory.List, r Request) (*Ch
 	f := c.folder
 	isStream := func(e *inventory.Entry) bool { return e.Signature == source.StreamContent }
 	f.FindLogs(ctx)
-	*l = Logs{ForUndo: l.ForUndo, HasBackups: len(f.Backups) > 0 || slices.ContainsFunc(list.Entries, isStream)}
+	*l = Logs{ForUndo: l.ForUndo, HasSeqnos: l.HasSeqnos, HasBackups: len(f.Backups) > 0 || slices.ContainsFunc(list.Entries, isStream)}
 	servers := f.Servers()
 	if newest := lists.First(f.NewestFirst(), func(b *backups.Backup) bool { return b.Kind == backups.Copy }); newest != nil && len(f.Logs)+len(servers) == 0 {
 		servers = append(servers, newest.Entry)
@@ -39,7 +40,8 @@ func (l *Logs) Choose(ctx context.Context, list *inventory.List, r Request) (*Ch
 	for i := 0; i < len(servers) && !hasCache; i++ {
 		l.Found = slices.Concat(l.Found, backups.LogsOfServer(ctx, servers[i]))
 	}
-	if l.ForUndo && len(servers) > 1 && len(f.Logs) == 0 { // the nodes of a cluster, of which --node selects one
+	isCluster := len(servers) > 1 && len(f.Logs) == 0 // --node selects one of its nodes
+	if l.ForUndo && (isCluster || l.HasSeqnos && len(servers) > 0) {
 		l.Found = nil
 	}
 	if len(l.Found) > 0 {
