@@ -2,8 +2,7 @@ package handback
 
 import (
 	"encoding/binary"
-
-	"github.com/twmb/murmur3"
+	"hash/fnv"
 
 	"github.com/lastwrite/lastwrite/internal/format/ddl"
 	"github.com/lastwrite/lastwrite/internal/format/rowlog"
@@ -27,13 +26,15 @@ func (r rowImages) find(table ddl.Name, image []rowlog.Value) int64 {
 }
 
 func hashImage(table ddl.Name, image []rowlog.Value) uint64 {
-	hash := murmur3.StringSum64(table.String())
+	hash := fnv.New64a()
+	hash.Write([]byte(table.String()))
 	for _, v := range image {
 		length := int64(len(v.Bytes))
 		if v.Null {
 			length = -1
 		}
-		hash = murmur3.SeedSum64(murmur3.SeedSum64(hash, binary.AppendVarint(nil, length)), v.Bytes)
+		hash.Write(binary.AppendVarint(nil, length))
+		hash.Write(v.Bytes)
 	}
-	return hash
+	return hash.Sum64()
 }
