@@ -42,7 +42,7 @@ type Series struct {
 	Period    string        `json:"period,omitempty" redact:"keep"` // weekly, monthly or yearly, if all its paths say so
 	Database  string        `json:"database,omitempty"`             // of dumps that have only one
 	Warning   string        `json:"warning,omitempty"`
-	IsRetired bool          `json:"retired,omitempty"` // its database is taken for dropped; the warning about that fails no check
+	IsRetired bool          `json:"retired,omitempty"` // only in old bundles: its database was taken for dropped, and the warning fails no check
 	// Encrypted is the time of its newest file, if only the age and the size of that can be seen.
 	Encrypted time.Time `json:"encrypted,omitempty,omitzero"`
 }

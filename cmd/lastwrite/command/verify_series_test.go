@@ -55,7 +55,7 @@ func TestVerifyEveryNight(t *testing.T) {
 	}{
 		"healthy":            {func(folder) {}, 0, "1 table, 50 rows"},
 		"stale database":     {func(f folder) { f.writeDump("daily", "crm", 23, 5) }, 1, "crm.sql: the newest restorable point is"},
-		"dropped database":   {func(f folder) { f.writeDump("daily", "crm", 2, 5) }, 0, "taken for dropped"},
+		"stale for weeks":    {func(f folder) { f.writeDump("daily", "crm", 2, 5) }, 1, "--exclude"},
 		"stale server":       {func(f folder) { f.writeDump("db2/daily", "crm", 2, 5) }, 1, "--exclude"},
 		"monthly extra":      {func(f folder) { f.writeDump("monthly", "mysql", 20, 5) }, 0, "mysql.sql"},
 		"only a monthly one": {func(f folder) { f.remove("daily"); f.writeDump("monthly", "shop", 20, 5) }, 1, "--max-age"},

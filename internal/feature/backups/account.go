@@ -108,7 +108,7 @@ func (f *Folder) Account(ctx context.Context) {
 // isUnremarkable reports whether neither the content nor the name of an entry suggests a backup or a member.
 func isUnremarkable(e *inventory.Entry) bool {
 	isPlain := e.Kind == inventory.Other && e.Signature == source.OtherContent && e.Defect == nil
-	return isPlain && !e.HasStateFile && !inventory.IsBackupName(e.Path, e.Size)
+	return isPlain && !e.HasStateFile && !e.HasBackupName()
 }
 
 // isSealedBackup reports whether an encrypted archive is a backup, and not the copy of a member or a key.
@@ -131,7 +131,7 @@ func (c *census) isMeantAsBackup(e *inventory.Entry) bool {
 	isStream := e.Signature == source.StreamContent || e.Signature == source.MixedStreamContent
 	isAmongBackups := len(c.backupPatterns) > 0 && !c.memberPatterns[pattern(inventory.Stem(name))]
 	isEmptyArchive := inventory.IsArchiveName(name) && e.Size <= inventory.MaxEmptySize && isAmongBackups
-	if !e.IsDir && (isStream || isEmptyArchive || inventory.IsBackupName(name, e.Size)) {
+	if !e.IsDir && (isStream || isEmptyArchive || e.HasBackupName()) {
 		return true
 	}
 	return len(c.backupPatterns) > 0 && c.backupPatterns[pattern(inventory.Decrypted(name))]

@@ -61,6 +61,9 @@ type Backup struct {
 	Series  *Series
 	Layout  Layout // of a dump that was read
 
+	EmptyFiles []string // of a directory of mydumper: the files for rows that have no bytes
+
+	runPath      string       // see chooseRunPaths
 	job          string       // by its path
 	head         sqldump.Head // of a dump, read or not
 	catalog      *catalog     // nil if it was not read

@@ -32,7 +32,7 @@ func (f *Folder) findChanges(ctx context.Context) {
 		return
 	}
 	for _, s := range f.Series {
-		if previous := s.previous(ctx); previous != nil {
+		if previous := f.previous(ctx, s); previous != nil {
 			s.Changes.compare(s.Point.Backup, previous)
 		}
 		if text := s.shrinkage(); text != "" && s.Sealed() != nil { // nothing else can be seen of it
@@ -43,37 +43,58 @@ func (f *Folder) findChanges(ctx context.Context) {
 	}
 	if len(f.Running) == 0 {
 		f.findMissingDumps()
+		f.findMissingMembers()
 	}
 }
 
 // previous returns the good backup before the newest point, nil if its tables are not known. A copy or a retry counts only if there is no other.
-func (s *Series) previous(ctx context.Context) *Backup {
+func (f *Folder) previous(ctx context.Context, s *Series) *Backup {
 	if s.Point == nil || s.Point.Backup.catalog == nil {
 		return nil
 	}
 	newest := s.Point.Backup
-	earlier := lists.Where(s.Backups[slices.Index(s.Backups, newest)+1:], func(b *Backup) bool {
-		isListedDirectory := b.Kind == Unread && b.Entry.Kind == inventory.ToolBackup && b.In.Archive == nil
-		return b.IsGood() && b.catalog != nil && !b.IsSchemaOnly() || isListedDirectory
-	})
+	earlier := lists.Where(s.Backups[slices.Index(s.Backups, newest)+1:], func(b *Backup) bool { return f.isComparable(newest, b) })
 	if len(earlier) == 0 {
 		return nil
 	}
+
 	b := cmp.Or(lists.First(earlier, func(b *Backup) bool { return !areConcurrent(b.Time, newest.Time) }), earlier[0])
+	switch {
+	case b.catalog != nil:
+	case b.Entry.Kind == inventory.Archive:
+		b.catalog = f.listArchive(ctx, b.Entry)
+	default:
+		b.catalog = listEntry(ctx, b.Entry)
+	}
 	if b.catalog == nil {
-		files, err := b.files(ctx)
-		if err != nil {
-			return nil
-		}
-		b.catalog = listTables(files)
+		return nil
 	}
 	return b
+}
+
+// isComparable reports whether the tables of an earlier backup are known, or can be listed.
+func (f *Folder) isComparable(newest, earlier *Backup) bool {
+	// Copies with other names are of other members, which may lag behind.
+	isCopy := newest.Kind == Copy || earlier.Entry.Kind == inventory.DataDirectory
+	if isCopy && jobOf(newest.Entry) != jobOf(earlier.Entry) {
+		return false
+	}
+
+	switch {
+	case earlier.Kind != Unread:
+		return earlier.IsGood() && earlier.catalog != nil && !earlier.IsSchemaOnly()
+	case earlier.Fault != nil:
+		return false
+	case earlier.Entry.Kind == inventory.Archive: // unpacking it takes time, which only the nightly check spends
+		return f.Latest && newest.HasDataFiles()
+	}
+	return earlier.Entry.Kind != inventory.Dump && earlier.In.Archive == nil
 }
 
 func (c *Changes) compare(newest, previous *Backup) {
 	now := newest.catalog
 	before := previous.catalog
-	statesDatabases := len(now.databases) > 0 || newest.head.IsOfAll || newest.IsPhysical()
+	statesDatabases := len(now.databases) > 0 || newest.head.IsOfAll || newest.HasDataFiles()
 	lost := lists.Where(before.databases, func(name string) bool {
 		return statesDatabases && !slices.Contains(now.databases, name) && (name == "mysql" || isApplicationDatabase(name))
 	})
@@ -114,10 +135,11 @@ func (c *Changes) compare(newest, previous *Backup) {
 // of one job have paths that differ in the database alone.
 func (f *Folder) findMissingDumps() {
 	jobOfDump := func(b *Backup) string {
-		if b.head.Database == "" {
+		isOfPackedRun := f.archiveOf(b.Entry) != nil && !b.IsAlone() // see findMissingMembers
+		if b.head.Database == "" || isOfPackedRun && f.isOneOfRuns(f.archiveOf(b.Entry).Path) {
 			return ""
 		}
-		return b.head.Host + " " + strings.Join(WordsWithout(strings.Join(pathWords(outerPath(b.Entry)), " "), b.head.Database), " ")
+		return b.head.Host + " " + strings.Join(wordsWithout(outerPath(b.Entry), b.head.Database), " ")
 	}
 	for job, siblings := range groupBy(f.Series, func(s *Series) string { return jobOfDump(s.Backups[0]) }) {
 		current := slices.MaxFunc(siblings, func(a, b *Series) int { return Compare(a.Backups[0], b.Backups[0]) }).Backups

@@ -74,6 +74,21 @@ func (b *Backup) databases() []string {
 	})
 }
 
+// listEntry returns the catalog of a physical backup or a data directory, nil if it is of another family or cannot be read.
+func listEntry(ctx context.Context, e *inventory.Entry) *catalog {
+	if e.System() != "galera" {
+		return nil
+	}
+	files, err := e.In.Files(ctx)
+	if err == nil {
+		files, err = fs.Sub(files, e.DataDir())
+	}
+	if err != nil {
+		return nil
+	}
+	return listTables(files)
+}
+
 // listTables returns the catalog of a physical backup, by the names of its files. An increment has a file for every table too.
 func listTables(backup fs.FS) *catalog {
 	c := &catalog{rows: map[sqldump.TableName]int64{}}

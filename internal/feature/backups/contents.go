@@ -25,7 +25,7 @@ func (b *Backup) HasTable(matches func(database, table string) bool) bool {
 		return false
 	}
 	for name := range b.catalog.rows {
-		if b.IsPhysical() {
+		if b.HasDataFiles() {
 			name.Database = frm.NameOfFile(name.Database)
 			name.Table = frm.NameOfFile(name.Table)
 		}

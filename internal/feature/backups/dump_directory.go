@@ -187,7 +187,7 @@ func (b *Backup) readChunk(ctx context.Context, file mydumper.File) (rows int64,
 		switch s, err = sqldump.Read(content); {
 		case err != nil:
 			return err
-		case s.IsTruncated, s.Size == 0:
+		case s.IsTruncated, s.Size == 0 && sqldump.MydumperForm.EmptyTable != sqldump.EmptyFile:
 			return errors.New("it ends inside a statement")
 		case s.Flaw.Kind != "":
 			return fmt.Errorf("line %d %s", s.Flaw.Line, s.Flaw.Kind)
@@ -197,6 +197,9 @@ func (b *Backup) readChunk(ctx context.Context, file mydumper.File) (rows int64,
 	switch {
 	case err != nil:
 		return 0, false, err
+	case s.Size == 0:
+		b.EmptyFiles = append(b.EmptyFiles, file.Name)
+		return 0, true, nil
 	case !s.LoadsFiles:
 		return s.Application.Rows + s.System.Rows, true, nil
 	case file.DataFile == "":

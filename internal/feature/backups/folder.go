@@ -136,7 +136,7 @@ func (f *Folder) hasDatedName(e *inventory.Entry) bool {
 func (f *Folder) groupItems(items []*item) {
 	items = lists.Where(items, func(it *item) bool { return it.isDated || f.Latest })
 	all := lists.Map(items, func(it *item) *jobRun {
-		r := &jobRun{entry: it.Entry, time: it.date, content: dumpContent(it.head), name: it.job}
+		r := &jobRun{entry: it.Entry, path: outerPath(it.Entry), time: it.date, content: dumpContent(it.head), name: it.job}
 		if r.content == "" { // then stats_daily may be another database than stats
 			r.name += strings.Join(lists.Where(pathWords(outerPath(it.Entry)), scheduleWord.MatchString), " ")
 		}
@@ -209,8 +209,10 @@ func (f *Folder) Walk(ctx context.Context, isWanted func(e *inventory.Entry, nam
 		}
 		f.open(ctx, it)
 		if b := it.backup; b != nil && visit(b) && it.group != "" {
-			newestGood[it.group] = cmp.Or(newestGood[it.group], it.date)
-			needsPrevious := f.Latest && b.Kind == Dump && areConcurrent(newestGood[it.group], it.date)
+			// Archives with one name may be of several servers, so only the second dump with the same content ends the search.
+			key := it.group + "\x00" + cmp.Or(dumpContent(b.head), memberName(b.Entry))
+			newestGood[key] = cmp.Or(newestGood[key], it.date)
+			needsPrevious := f.Latest && b.Kind == Dump && areConcurrent(newestGood[key], it.date)
 			if when := it.provenDate(); !needsPrevious && when.After(settled[it.group]) {
 				settled[it.group] = when
 			}
@@ -278,6 +280,7 @@ func (f *Folder) open(ctx context.Context, it *item) (physical []*item) {
 	case inventory.DataDirectory:
 		b.Kind = Copy
 		b.HasTime = !b.Time.IsZero()
+		b.catalog = listEntry(ctx, b.Entry)
 	default:
 		b.readRecord(ctx)
 		physical = append(physical, it)

@@ -13,12 +13,15 @@ import (
 // A jobRun is a backup, opened or not, whose job is sought.
 type jobRun struct {
 	entry *inventory.Entry
+	path  string // of the entry, or of its archive if that stands for it
 	time  time.Time
 	// content identifies the server, the databases and the kind, as the backup states them; "" if it states none.
 	content string
 	name    string // the key of its path
 	job     string // the result of assignJobs
 }
+
+func (r *jobRun) undatedPath() string { return withoutRun(r.path) + dumpSuffix(r.entry) }
 
 var digits = regexp.MustCompile(`\d+`)
 
@@ -54,11 +57,10 @@ func (f *Folder) separateNumberedServers(oldestFirst []*jobRun) {
 	for i, r := range oldestFirst[1:] {
 		name := withoutRun(f.RelativePath(r.entry))
 		isCounter := !strings.Contains(name, "#") && len(strings.Join(digits.FindAllString(name, -1), "")) < shortestDate
-		other := oldestFirst[i].entry
-		differsInNumbers := pattern(outerPath(other)) == pattern(outerPath(r.entry))
+		differsInNumbers := pattern(oldestFirst[i].path) == pattern(r.path)
 		if isCounter && differsInNumbers && areConcurrent(oldestFirst[i].time, r.time) {
 			for _, r := range oldestFirst {
-				r.name = undatedPath(r.entry)
+				r.name = r.undatedPath()
 			}
 			return
 		}

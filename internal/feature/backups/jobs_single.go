@@ -14,6 +14,12 @@ var (
 	storageWord = regexp.MustCompile(`^(archive[ds]?|old|previous|last|latest|current|manual)$`)
 	// snapshotLevel matches the directories of the default levels of rsnapshot (rsnapshot.conf.default.in).
 	snapshotLevel = regexp.MustCompile(`\b(alpha|beta|gamma|delta)\.\d+(/|$)`)
+	// randomSuffix matches a word at the end of a name that may be random: it follows the date, or has the mixed case of mktemp.
+	randomSuffix = regexp.MustCompile(`#[-.]([[:alnum:]]+)(?:/|$)|[-.]([[:alnum:]]+[A-Z][[:alnum:]]*)(?:/|$)`)
+	// numberedServer matches the words whose numbers never count runs.
+	numberedServer = regexp.MustCompile(`^((db|web|app|` + serverWords + `)?\d+|\pL*33\d\d)$`)
+	// occasion matches the words of a dump that was made by hand.
+	occasion = regexp.MustCompile(`\b(before|pre ?(upgrade|update|migration|deploy))`)
 )
 
 // A namedRun is a run with a content, and the words of its path that may identify its job.
@@ -27,8 +33,7 @@ type namedRun struct {
 func (r *namedRun) key() string { return strings.Join(r.words, " ") }
 
 func (f *Folder) nameRun(r *jobRun) *namedRun {
-	where := outerPath(r.entry)
-	level := snapshotLevel.FindStringSubmatch(where)
+	level := snapshotLevel.FindStringSubmatch(r.path)
 	identifying := func(words []string) []string {
 		return lists.Where(words, func(word string) bool {
 			return !storageWord.MatchString(word) && (level == nil || word != level[1])
@@ -37,107 +42,90 @@ func (f *Folder) nameRun(r *jobRun) *namedRun {
 	return &namedRun{
 		jobRun:  r,
 		words:   identifying(splitWords(strings.TrimSuffix(r.name, ".sql"))),
-		folder:  strings.Join(identifying(jobWords(path.Dir(where))), " "),
+		folder:  strings.Join(identifying(jobWords(path.Dir(r.path))), " "),
 		isDated: f.hasDatedName(r.entry),
 	}
 }
 
-// joinSingleNames sets the jobs of runs with the same content. A name that occurs once may have a random part, or be
-// that of a dump by hand.
+// joinSingleNames sets the jobs of runs with the same content. Each name is a job. Only one that occurs once can join
+// another: it may have a random part or a counter, or be that of a dump by hand.
 func (f *Folder) joinSingleNames(oldestFirst []*jobRun) {
 	all := lists.Map(oldestFirst, f.nameRun)
-	byName := groupBy(all, (*namedRun).key)
 	for _, r := range all {
 		r.job = r.key()
 	}
 
-	// Each repeated name is represented by its newest run.
-	repeated := lists.Where(all, func(r *namedRun) bool {
-		same := byName[r.key()]
-		return len(same) > 1 && r == same[len(same)-1]
-	})
-	slices.Reverse(repeated)
+	for _, stemOf := range []func(*namedRun) string{(*namedRun).withoutSuffix, (*namedRun).withoutCounter} {
+		joinByStem(all, stemOf)
+	}
 
-	var singles []*namedRun
-	isNumbered := numberedServers(all)
-	for i, r := range all {
-		if len(byName[r.key()]) > 1 || isNumbered[r.key()] || hasConcurrentNeighbour(all, i) {
-			continue
-		}
-		if job := r.repeatedJob(repeated); job != nil {
+	byJob := groupBy(all, func(r *namedRun) string { return r.job })
+	newestRuns := lists.Where(all, func(r *namedRun) bool { return r == byJob[r.job][len(byJob[r.job])-1] })
+	slices.Reverse(newestRuns)
+	for _, r := range lists.Where(newestRuns, func(r *namedRun) bool { return len(byJob[r.job]) == 1 }) {
+		job := lists.First(newestRuns, func(newest *namedRun) bool { return r.isExtraOf(newest, len(byJob[newest.job]) > 1) })
+		if job != nil {
 			r.job = job.job
-		} else if !slices.ContainsFunc(repeated, r.isPeerOf) {
-			singles = append(singles, r)
 		}
 	}
-	joinByFolder(singles)
 }
 
-// repeatedJob returns the repeated name to which a single one belongs, nil if there is none.
-func (r *namedRun) repeatedJob(repeated []*namedRun) *namedRun {
-	neighbours := lists.Where(repeated, func(job *namedRun) bool { return job.folder == r.folder })
+// joinByStem joins single names to the repeated name that is their stem, or else to each other if they take turns.
+func joinByStem(oldestFirst []*namedRun, stemOf func(*namedRun) string) {
+	byJob := groupBy(oldestFirst, func(r *namedRun) string { return r.job })
+	singles := lists.Where(oldestFirst, func(r *namedRun) bool { return len(byJob[r.job]) == 1 })
 
-	// It has the name of the job, and a random part.
-	job := lists.First(neighbours, func(job *namedRun) bool {
-		return !slices.ContainsFunc(job.words, func(word string) bool { return !slices.Contains(r.words, word) })
-	})
-	if job != nil || slices.ContainsFunc(neighbours, r.isPeerOf) {
-		return job
+	for stem, same := range groupBy(singles, stemOf) {
+		if len(byJob[stem]) > 1 || takeTurns(same) {
+			for _, r := range same {
+				r.job = stem
+			}
+		}
 	}
-
-	// A dump by hand goes to the job that ran last, so that it hides no job that has stopped.
-	return lists.First(neighbours, func(*namedRun) bool { return true })
 }
 
-// isPeerOf reports whether two paths have one form and differ in one word, as those of two servers do.
-func (r *namedRun) isPeerOf(other *namedRun) bool {
-	if r.isDated != other.isDated || len(r.words) != len(other.words) {
+// takeTurns reports whether names look like the slots of one job. Two may be two servers, of which one has stopped. Of more
+// servers, the others still write in the same night.
+func takeTurns(oldestFirst []*namedRun) bool {
+	const shortestRotation = 3
+	for i := 1; i < len(oldestFirst); i++ {
+		if oldestFirst[i].time.Sub(oldestFirst[i-1].time) < oneNight {
+			return false
+		}
+	}
+	return len(oldestFirst) >= shortestRotation
+}
+
+func (r *namedRun) withoutSuffix() string {
+	words := r.words
+	for _, m := range randomSuffix.FindAllStringSubmatch(withoutRun(r.path), -1) {
+		words = lists.Where(r.words, func(word string) bool { return word != strings.ToLower(m[1]+m[2]) })
+	}
+	return strings.Join(words, " ")
+}
+
+func (r *namedRun) withoutCounter() string {
+	return strings.Join(lists.Map(r.words, func(word string) string {
+		if numberedServer.MatchString(word) {
+			return word
+		}
+		return digits.ReplaceAllString(word, "#")
+	}), " ")
+}
+
+// isExtraOf reports whether a name that occurs once is an additional dump beside the job that has this newest run.
+func (r *namedRun) isExtraOf(newest *namedRun, isRepeated bool) bool {
+	// It joins only as the past, so it never renews the age of a job that has stopped.
+	if r.folder != newest.folder || newest.time.Sub(r.time) < oneNight {
 		return false
 	}
-	differences := 0
-	for i, word := range r.words {
-		if word != other.words[i] {
-			differences++
-		}
-	}
-	return differences == 1
-}
 
-// joinByFolder joins the single names that belong to no repeated one. They stay apart if their folders do.
-func joinByFolder(oldestFirst []*namedRun) {
-	byFolder := groupBy(oldestFirst, func(r *namedRun) string { return r.folder })
-	isOfOneNight := func(i, k int) bool {
-		return k >= 0 && k < len(oldestFirst) && oldestFirst[i].time.Sub(oldestFirst[k].time).Abs() < oneNight
+	hasAllWords := !slices.ContainsFunc(newest.words, func(word string) bool { return !slices.Contains(r.words, word) })
+	switch {
+	case occasion.MatchString(r.key()):
+		return true
+	case r.isDated == newest.isDated: // the same form with other words is that of another server
+		return isRepeated && hasAllWords
 	}
-
-	for i, r := range oldestFirst {
-		switch {
-		case isOfOneNight(i, i-1), isOfOneNight(i, i+1): // servers or tables with one file each
-		case r.isDated, len(byFolder[r.folder]) > 1:
-			r.job = "\x00" + r.folder
-		default: // the folder may be the name of the run
-			r.job = "\x00\x00"
-		}
-	}
-}
-
-// hasConcurrentNeighbour reports whether another run was written at the time of the one at index i.
-func hasConcurrentNeighbour(oldestFirst []*namedRun, i int) bool {
-	when := oldestFirst[i].time
-	return i > 0 && areConcurrent(oldestFirst[i-1].time, when) ||
-		i+1 < len(oldestFirst) && areConcurrent(oldestFirst[i+1].time, when)
-}
-
-// numberedServers returns the names that differ from another only in numbers, unless those count the runs of a job.
-func numberedServers(all []*namedRun) map[string]bool {
-	const shortestRotation = 3
-	isNumbered := map[string]bool{}
-	for _, peers := range groupBy(all, func(r *namedRun) string { return digits.ReplaceAllString(r.key(), "#") }) {
-		names := groupBy(peers, (*namedRun).key)
-		isRotation := len(names) >= shortestRotation && len(names) == len(peers)
-		for name := range names {
-			isNumbered[name] = len(names) > 1 && !isRotation
-		}
-	}
-	return isNumbered
+	return isRepeated && newest.isDated
 }

@@ -33,8 +33,11 @@ func (f *Folder) removeLeftovers() {
 			}
 		}
 	}
+	hasOwnBackups := slices.ContainsFunc(f.Backups, func(b *Backup) bool { return b.OtherProduct == "" })
 	isLeftover := func(b *Backup) bool {
 		switch name := outerPath(b.Entry); {
+		case b.OtherProduct != "" && hasOwnBackups && !b.IsArgument(): // folders are often shared with other jobs
+			f.Ignored = append(f.Ignored, b.Entry)
 		case len(lastRuns) == 0 || !b.hasFailed():
 			return false
 		case unfinishedSuffix.MatchString(name), rsyncTemporary.MatchString(name), isVacant(b, lastRuns):

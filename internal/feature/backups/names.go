@@ -20,6 +20,7 @@ const (
 	calendarWords = `(mon|tues?|wed(nes)?|thu(rs)?|fri|sat(ur)?|sun)(day)?|jan(uary)?|feb(ruary)?|mar(ch)?|apr(il)?|may|june?|july?|` +
 		`aug(ust)?|sep(tember)?|oct(ober)?|nov(ember)?|dec(ember)?`
 	periodWords = `hourly|nightly|daily|weekly|week|monthly|yearly`
+	serverWords = `node|server|host|srv|replica`
 )
 
 var (
@@ -41,6 +42,8 @@ var (
 	randomWord = regexp.MustCompile(`^[[:xdigit:]]{6,}$|\d\pL|\d{4}|\p{Ll}\p{Lu}.*\p{Lu}|^[bcdfghj-np-tv-z\d]{5}$`)
 	address    = regexp.MustCompile(`(^|\D)\d{1,3}(\.\d{1,3}){3}(\D|$)`)
 	port       = regexp.MustCompile(`^\pL*33\d\d$`)
+	// serverNumber matches a number that counts servers, although the path has no date.
+	serverNumber = regexp.MustCompile(`(?i)\b(` + serverWords + `)-(\d{1,3})\b|\b(db)-(\d{1,3}/)`)
 	// unfinishedSuffix is what scripts add to the name of a backup until its run has ended.
 	unfinishedSuffix = regexp.MustCompile(`[._-](tmp|temp|part|partial|incomplete|in[-_]?progress)$`)
 )
@@ -103,9 +106,9 @@ func isSeparator(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(
 
 func splitWords(text string) []string { return strings.FieldsFunc(strings.ToLower(text), isSeparator) }
 
-// WordsWithout returns the words of a series' name that are not in the name of its database.
-func WordsWithout(series, database string) []string {
-	return lists.Where(splitWords(series), func(word string) bool { return !slices.Contains(splitWords(database), word) })
+// wordsWithout returns the words of a path that are not in the name of its database.
+func wordsWithout(name, database string) []string {
+	return lists.Where(pathWords(name), func(word string) bool { return !slices.Contains(splitWords(database), word) })
 }
 
 // pathWords returns the words of a path that do not change from run to run, in their order. Without a date, its numbers count the runs.
@@ -113,6 +116,10 @@ func pathWords(name string) (words []string) {
 	const shortestRandomWord, longestServerNumber = 5, 3
 	masked := withoutRun(name)
 	numbersNameServers := strings.Contains(masked, "#") || address.MatchString(masked)
+	if !numbersNameServers {
+		masked = serverNumber.ReplaceAllString(masked, "$1$2$3$4")
+	}
+
 	for _, word := range strings.FieldsFunc(masked, isSeparator) {
 		isKept := len(word) < shortestRandomWord || !randomWord.MatchString(word)
 		if strings.Trim(word, "0123456789") == "" {
@@ -145,8 +152,10 @@ func dumpSuffix(e *inventory.Entry) string {
 }
 
 // jobOf returns a key that the paths of one backup job share, as far as names show that.
-func jobOf(e *inventory.Entry) string {
-	return strings.Join(jobWords(outerPath(e)), " ") + dumpSuffix(e)
+func jobOf(e *inventory.Entry) string { return jobAt(outerPath(e), e) }
+
+func jobAt(where string, e *inventory.Entry) string {
+	return strings.Join(jobWords(where), " ") + dumpSuffix(e)
 }
 
 // undatedPath returns a key that only paths share which differ in nothing but a date.

@@ -7,6 +7,8 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"slices"
+	"time"
 
 	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
 	"github.com/lastwrite/lastwrite/internal/format/sqldump"
@@ -138,7 +140,32 @@ func (b *Backup) ReadDump(ctx context.Context) {
 	b.catalog = &catalog{databases: s.DatabaseNames, rows: s.Rows}
 	b.Server = s.Server
 	b.Position = mariabackup.LogPosition{File: s.LogFile, Offset: s.LogOffset, GTIDs: s.GTIDs}
-	if b.HasTime = !s.Completed.IsZero(); b.HasTime {
-		b.Time = s.Completed
+	if s.Completed.IsZero() {
+		b.adoptTime(s.Times)
+	} else {
+		b.adoptTime([]time.Time{s.Completed})
+	}
+}
+
+// MaxZoneError is how far a time without a zone can be ahead of this machine's clock.
+const MaxZoneError = 26 * time.Hour
+
+// adoptTime sets the time that a dump states. If that has several meanings, it takes the latest that is not after the time of
+// the name or file: a copy renews that time, but no dump is younger than its file.
+func (b *Backup) adoptTime(meanings []time.Time) {
+	if len(meanings) == 1 {
+		b.Time = meanings[0]
+		b.HasTime = true
+		return
+	}
+
+	for _, meaning := range slices.Backward(meanings) {
+		if b.Time.IsZero() || meaning.Before(b.Time) {
+			b.Time = meaning
+			return
+		}
+		if meaning.Sub(b.Time) <= MaxZoneError { // the dump agrees with its file
+			return
+		}
 	}
 }

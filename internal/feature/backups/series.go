@@ -50,6 +50,7 @@ func (p partition) join(a, b string) {
 
 // groupSeries joins the backups that share a job, a chain, a server process or a cluster UUID.
 func (f *Folder) groupSeries() (all []*Series) {
+	f.chooseRunPaths()
 	newestFirst := f.NewestFirst()
 	jobs := f.jobsOf(newestFirst)
 	separateDisjointDatabases(jobs, newestFirst)
@@ -83,38 +84,41 @@ func (f *Folder) groupSeries() (all []*Series) {
 // jobsOf returns the job of each backup. One that states nothing about its source belongs to the newest that has a path like its own.
 func (f *Folder) jobsOf(newestFirst []*Backup) map[*Backup]string {
 	all := lists.Map(newestFirst, func(b *Backup) *jobRun {
-		return &jobRun{entry: b.Entry, time: b.Time, content: b.content(), name: b.job}
+		r := &jobRun{entry: b.Entry, path: b.runPath, time: b.Time, content: b.content(), name: b.job}
+		if r.content == "" && b.Kind == Dump && b.In.Archive != nil && b.runPath == cleanPath(b.Entry) {
+			r.content = "member\x00" + memberName(b.Entry) // with --skip-comments, only that names the database
+		}
+		return r
 	})
 	f.assignJobs(all)
+
 	byPath := map[string]string{}
 	byName := map[string]string{}
 	for _, r := range lists.Where(all, func(r *jobRun) bool { return r.content != "" }) {
 		byName[r.name] = cmp.Or(byName[r.name], r.job)
-		for e := r.entry; e != nil; {
+		byPath[r.undatedPath()] = cmp.Or(byPath[r.undatedPath()], r.job)
+		for e := r.entry; e.In != nil && e.In.Archive != nil; {
+			e = e.In.Archive
+			byName[jobOf(e)] = cmp.Or(byName[jobOf(e)], r.job)
 			byPath[undatedPath(e)] = cmp.Or(byPath[undatedPath(e)], r.job)
-			if e.In == nil {
-				break
-			}
-			if e = e.In.Archive; e != nil {
-				byName[jobOf(e)] = cmp.Or(byName[jobOf(e)], r.job)
-			}
 		}
 	}
+
 	jobs := map[*Backup]string{}
 	for i, r := range all {
 		jobs[newestFirst[i]] = r.job
 		if r.content == "" {
-			jobs[newestFirst[i]] = cmp.Or(byPath[undatedPath(r.entry)], byName[r.name], r.job)
+			jobs[newestFirst[i]] = cmp.Or(byPath[r.undatedPath()], byName[r.name], r.job)
 		}
 	}
 	return jobs
 }
 
-// separateDisjointDatabases splits the jobs whose dumps share no database of an application: they are of different
-// servers, whatever their names. A dump that shows none stays with the next newer one, or else the next older.
+// separateDisjointDatabases splits the jobs whose backups share no database of an application: they are of different
+// servers, whatever their names. A backup that shows none, or that has failed, stays with the next newer one, or else the next older.
 func separateDisjointDatabases(jobs map[*Backup]string, newestFirst []*Backup) {
+	isWitness := func(b *Backup) bool { return len(b.databases()) > 0 && (b.head.IsOfAll || !b.hasFailed()) }
 	for _, runs := range groupBy(newestFirst, func(b *Backup) string { return jobs[b] }) {
-		isWitness := func(b *Backup) bool { return b.head.IsOfAll && len(b.databases()) > 0 }
 		witnesses := lists.Where(runs, isWitness)
 		if len(witnesses) == 0 {
 			continue
@@ -143,21 +147,33 @@ func separateDisjointDatabases(jobs map[*Backup]string, newestFirst []*Backup) {
 func joinChangedJobs(joined partition, jobs map[*Backup]string, newestFirst []*Backup) {
 	identified := lists.Where(newestFirst, func(b *Backup) bool { return b.content() != "" })
 	keys := []func(*Backup) string{
-		func(b *Backup) string { return undatedPath(b.Entry) },
-		func(b *Backup) string { return b.job + "\x00" + b.head.Host },
+		func(b *Backup) string { return withoutRun(b.runPath) + dumpSuffix(b.Entry) },
+		func(b *Backup) string {
+			return strings.Join(pathWords(b.runPath), " ") + dumpSuffix(b.Entry) + "\x00" + b.head.Host
+		},
 	}
+
 	for _, keyOf := range keys {
 		for _, same := range groupBy(identified, keyOf) {
+			byHost := groupBy(same, func(b *Backup) string { return b.head.Host })
 			for i, b := range same[1:] {
 				later := same[i]
-				isShared := func(name string) bool { return slices.Contains(later.databases(), name) }
-				isRelated := len(b.databases()) == 0 || len(later.databases()) == 0 || slices.ContainsFunc(b.databases(), isShared)
-				if isRelated && b.content() != later.content() && !areConcurrent(b.Time, later.Time) {
+				// A host that repeats is its own series, unless the names have only a day: two jobs would overwrite each other.
+				hostsRepeat := b.head.Host != later.head.Host && len(byHost[b.head.Host]) > 1 && len(byHost[later.head.Host]) > 1
+				areTwoServers := hostsRepeat && stampOf(b.runPath).hasClock
+				if b.content() != later.content() && mayShareDatabase(b, later) && !areTwoServers {
 					joined.join(jobs[b], jobs[later])
 				}
 			}
 		}
 	}
+}
+
+// mayShareDatabase is also true if one backup has no database of an application, unless it is a dump of mysql or the like.
+func mayShareDatabase(a, b *Backup) bool {
+	isEmptied := func(b *Backup) bool { return len(b.databases()) == 0 && isApplicationDatabase(b.head.Database) }
+	isShared := func(name string) bool { return slices.Contains(b.databases(), name) }
+	return isEmptied(a) || isEmptied(b) || slices.ContainsFunc(a.databases(), isShared) || a.head.Database != "" && a.head.Database == b.head.Database
 }
 
 // genericWord matches the words that a label leaves out.

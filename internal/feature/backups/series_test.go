@@ -79,8 +79,34 @@ func TestSeriesFollowTheContent(t *testing.T) {
 			slices.Concat(nightly("stats_2026-03-DAY.sql", local, "stats", 1, 1, 2), nightly("stats_daily_2026-03-DAY.sql", local, "stats_daily", 0, 1, 2)),
 			map[string]int{"stats.sql": 2, "stats_daily.sql": 2},
 		},
-		"any names": {
-			[]testDump{{"oak.sql", local, "shop", 1, 0}, {"elm.sql", local, "shop", 2, 0}, {"fir.sql", local, "shop", 3, 0}}, map[string]int{"shop.sql": 3},
+		"words after the date": {
+			[]testDump{{"2026-03-01-oak.sql", local, "shop", 1, 0}, {"2026-03-02-elm.sql", local, "shop", 2, 0}, {"2026-03-03-fir.sql", local, "shop", 3, 0}},
+			map[string]int{"shop.sql": 3},
+		},
+		"the newest suffix looks like a word": {
+			append(nightly("shop-2026-03-DAY-4aDAY7f.sql", local, "shop", 0, 1, 2), testDump{"shop-2026-03-03-facade.sql", local, "shop", 3, 0},
+				testDump{"shop-2026-03-04-oaks.sql", local, "shop", 4, 0}),
+			map[string]int{"shop.sql": 4},
+		},
+		"slots with a counter": {nightly("shopDAY.sql", local, "shop", 0, 1, 2, 3), map[string]int{"shop.sql": 3}},
+		"a dump by hand beside a file that is overwritten": {
+			[]testDump{{"shop-before-upgrade.sql", local, "shop", 1, 0}, {"shop.sql", local, "shop", 9, 0}}, map[string]int{"shop.sql": 2},
+		},
+		"a dump by hand after the job has stopped": {
+			append(nightly("shop-2026-03-DAY.sql", local, "shop", 0, 1, 2), testDump{"today.sql", local, "shop", 9, 0}),
+			map[string]int{"shop.sql": 2, "today.sql": 1},
+		},
+		"files that are overwritten, of which one has stopped": {
+			[]testDump{{"east.sql", local, "shop", 1, 0}, {"west.sql", local, "shop", 9, 0}}, map[string]int{"east.sql": 1, "west.sql": 1},
+		},
+		"folders with such files": {
+			[]testDump{{"east/a.sql", local, "shop", 1, 0}, {"west/a.sql", local, "shop", 5, 0}, {"north/a.sql", local, "shop", 9, 0}},
+			map[string]int{"east-a.sql": 1, "west-a.sql": 1, "north-a.sql": 1},
+		},
+		"numbered folders with such files": {nightly("db-DAY/a.sql", local, "shop", 0, 1, 5, 9), map[string]int{"db01-a.sql": 1, "db05-a.sql": 1, "db09-a.sql": 1}},
+		"hosts that repeat under one name": {
+			slices.Concat(nightly("shop-2026-03-DAY_0200.sql", "db1", "shop", 0, 1, 2), nightly("shop-2026-03-DAY_0300.sql", "db2", "shop", 60, 8, 9)),
+			map[string]int{"shop.sql": 2, "shop.sql#2": 2},
 		},
 		"the intervals of rsnapshot": {
 			slices.Concat(nightly("beta.DAY/shop.sql", local, "shop", 0, 1, 2), nightly("alpha.DAY/shop.sql", local, "shop", 0, 3, 4)), map[string]int{"shop.sql": 4},

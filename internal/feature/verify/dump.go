@@ -32,6 +32,9 @@ func (e *examination) examineDump() {
 		e.assumeSuccess("mydumper writes its end time after an error too")
 		if e.Layout != backups.CountedMydumperFiles {
 			e.addCaveat("this release of mydumper states no numbers of rows, so a deleted file with rows goes unnoticed")
+			if len(e.EmptyFiles) > 0 {
+				e.addCaveat("empty files are taken for those of --build-empty-files: " + shortList(e.EmptyFiles))
+			}
 		}
 	default:
 		e.contradict(runFinished, "the dump did not finish: metadata, which mydumper completes last, is missing or has no end time", "metadata")
@@ -45,7 +48,9 @@ func (e *examination) examineDump() {
 		e.addCaveat("the dump's character set " + s.LossyCharset + " cannot hold all characters of its tables, and rows have question marks; " +
 			"dump with --default-character-set=utf8mb4")
 	}
-	if !e.HasTime {
+	if !e.HasTime && len(s.Times) > 1 {
+		e.addCaveat("the dump states its time in a translated or ambiguous form, so the latest meaning that fits its file is taken")
+	} else if !e.HasTime {
 		e.addCaveat("the dump states no time, so its age is that of its name or file, which a copy may have renewed")
 	}
 }

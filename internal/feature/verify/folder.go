@@ -4,11 +4,14 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -57,6 +60,7 @@ func (v *Verifier) Result(ctx context.Context) *Result {
 	}
 	r.Unmet = append(r.Unmet, f.ChecksumFaults()...)
 	if len(f.Backups) > 0 {
+		r.Notes = otherProducts(f)
 		r.Backups = describeFolder(f)
 		r.Backups.Names = v.names.List
 	} else if len(r.Nodes) == 0 {
@@ -65,8 +69,24 @@ func (v *Verifier) Result(ctx context.Context) *Result {
 	return r
 }
 
+// otherProducts has a note for each other product whose dumps lie among the backups.
+func otherProducts(f *backups.Folder) (notes []report.Note) {
+	dumps := map[string][]*inventory.Entry{}
+	for _, e := range lists.Where(f.Ignored, func(e *inventory.Entry) bool { return e.OtherProduct != "" }) {
+		dumps[e.OtherProduct] = append(dumps[e.OtherProduct], e)
+	}
+
+	for _, product := range slices.Sorted(maps.Keys(dumps)) {
+		all := dumps[product]
+		text := "a dump of " + product + prose.If(len(all) > 1, " (one of %d)", len(all)) + ", which lastwrite cannot check"
+		notes = append(notes, report.Note{Severity: analyze.Info, Path: all[len(all)-1].Path, Text: text})
+	}
+	return notes
+}
+
 func describeFolder(f *backups.Folder) *report.Backups {
-	d := &report.Backups{Ignored: lists.Map(f.Ignored, f.RelativePath), Running: lists.Map(f.Running, f.RelativePath)}
+	others := lists.Where(f.Ignored, func(e *inventory.Entry) bool { return e.OtherProduct == "" })
+	d := &report.Backups{Ignored: lists.Map(others, f.RelativePath), Running: lists.Map(f.Running, f.RelativePath)}
 	d.Series = lists.Map(f.Series, func(s *backups.Series) report.Series { return describeSeries(f, s) })
 	d.Entries = lists.Map(f.NewestFirst(), describeBackup)
 	stretches := backups.Stretches(f.Logs)

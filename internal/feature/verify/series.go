@@ -13,13 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/report"
 )
 
-const (
-	day = 24 * time.Hour
-	// retirement is how long the dumps of one database fail --max-age before it counts as dropped.
-	retirement = 14 * day
-	// maxZoneError is how far a time without a zone can be ahead of this machine's clock.
-	maxZoneError = 26 * time.Hour
-)
+const day = 24 * time.Hour
 
 var periods = map[string]time.Duration{"weekly": 7 * day, "monthly": 31 * day, "yearly": 366 * day}
 
@@ -103,7 +97,7 @@ func describePoint(p *backups.Point) *report.RestorePoint {
 }
 
 // RequireAge fails the result unless the newest restorable point of each series is at most that old. While the job that writes
-// a series is current, a weekly or monthly extra has its period in addition, and the dumps of a dropped database retire.
+// a series is current, a weekly or monthly extra has its period in addition.
 func (r *Result) RequireAge(limit time.Duration, now time.Time) {
 	defer r.settle()
 	if r.Backups == nil || r.Backups.Newest == nil && len(r.encryptedSeries()) == 0 {
@@ -125,14 +119,9 @@ func (r *Result) RequireAge(limit time.Duration, now time.Time) {
 		if slices.ContainsFunc(current, func(other report.Series) bool { return other.Period != s.Period }) {
 			allowed += periods[s.Period]
 		}
-		text := whyTooOld(*s, newest, allowed, now)
-		isLongOverdue := !newest.IsZero() && now.Sub(newest)-retirement > allowed
-		switch {
-		case text == "":
-		case isLongOverdue && slices.ContainsFunc(current, func(other report.Series) bool { return isSameJob(*s, other) }):
-			s.Warning = fmt.Sprintf("%s has had no dump for %s, so its database is taken for dropped", s.Name, age(now.Sub(newest)))
-			s.IsRetired = true
-		default:
+
+		// Nothing in the files tells a job that was ended from one that has died, so no time ends this failure.
+		if text := whyTooOld(*s, newest, allowed, now); text != "" {
 			s.Verdict = report.BackupBad
 			s.Reason = cmp.Or(s.Reason, text)
 			r.Unmet = append(r.Unmet, prose.If(len(all) > 1, "%s: ", s.Name)+text+prose.If(len(current) > 0, "; if that job has ended, use --exclude"))
@@ -140,17 +129,12 @@ func (r *Result) RequireAge(limit time.Duration, now time.Time) {
 	}
 }
 
-// isSameJob reports whether two series are dumps of single databases whose paths differ only in the database.
-func isSameJob(a, b report.Series) bool {
-	return a.Database != "" && b.Database != "" && slices.Equal(backups.WordsWithout(a.Name, a.Database), backups.WordsWithout(b.Name, b.Database))
-}
-
 func whyTooOld(s report.Series, made time.Time, limit time.Duration, now time.Time) string {
 	subject := "the newest " + prose.Either(s.Encrypted.IsZero(), "restorable point", "encrypted backup")
 	switch {
 	case made.IsZero():
 		return "--max-age: the newest good backup does not state when it was made"
-	case made.Sub(now) > maxZoneError:
+	case made.Sub(now) > backups.MaxZoneError:
 		return subject + " is dated " + backups.Clock(made) + ", in the future, so its age is unknown"
 	case now.Sub(made) > limit:
 		return fmt.Sprintf("%s is %s old, and --max-age allows %s", subject, age(now.Sub(made)), age(limit))

@@ -33,7 +33,7 @@ func (r *Result) failures() (texts []string) {
 	return texts
 }
 
-// Warnings counts the series with a warning that needs attention. That of a dropped database would never end, so it is not counted.
+// Warnings counts the series with a warning that needs attention. Old bundles also have those of retired series, which do not.
 func (r *Result) Warnings() int {
 	if r.Backups == nil {
 		return 0

@@ -19,8 +19,6 @@ import (
 )
 
 var (
-	started  = regexp.MustCompile(`^(?:# )?Started dump at: `)
-	finished = regexp.MustCompile(`(?m)^(?:# )?Finished dump at: (\d{4}-\d\d-\d\d \d\d:\d\d:\d\d)`)
 	// The section of a table, and the rows that were written (print_dbt_on_metadata_gstring). The names are those of its files.
 	tableSection = regexp.MustCompile("^\\[[`\"](.+)[`\"]\\.[`\"](.+)[`\"]\\]$")
 	rowCount     = regexp.MustCompile(`^[Rr]ows ?= ?(\d{1,18})$`)
@@ -43,7 +41,7 @@ func Recognize(fsys fs.FS, dir string, entries []fs.DirEntry) bool {
 		}
 		defer f.Close()
 		head, _ := io.ReadAll(io.LimitReader(f, 64)) // the part before an error is enough
-		return started.Match(head)
+		return sqldump.MydumperForm.Header.Match(head)
 	})
 }
 
@@ -112,9 +110,8 @@ func (d *Dump) readMetadata(fsys fs.FS, name string) error {
 	lines.Buffer(nil, maxLine)
 	for lines.Scan() {
 		line := lines.Text()
-		if m := finished.FindStringSubmatch(line); m != nil {
-			t, _ := time.ParseInLocation(time.DateTime, m[1], time.Local) // an impossible time is none
-			d.Finished = t.UTC()
+		if times := sqldump.MydumperForm.Endings[0].Times(lines.Bytes()); times != nil {
+			d.Finished = times[0]
 		} else if m := tableSection.FindStringSubmatch(line); m != nil {
 			table = sqldump.TableName{Database: m[1], Table: m[2]}
 		} else if strings.HasPrefix(line, "[") {

@@ -7,18 +7,16 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 )
 
 var (
-	server    = regexp.MustCompile(`^-- Server version\s+(\S+)`)
-	position  = regexp.MustCompile(`^(?:-- )?CHANGE (?:MASTER|REPLICATION SOURCE) TO \w+_LOG_FILE='([^']+)', \w+_LOG_POS=(\d+)`)
-	gtids     = regexp.MustCompile(`^(?:-- )?SET GLOBAL gtid_slave_pos='([\d,-]+)'`)
-	gtidSet   = regexp.MustCompile(`^(?:/\* )?SET @@GLOBAL.GTID_PURGED=(?:/\*!80000 '\+'\*/ )?'\+?([\w:,\s-]+)'`)
-	completed = regexp.MustCompile(`^-- Dump completed(?: on (\d{4}-\d\d-\d\d) +(\d?\d:\d\d:\d\d))?\s*$`)
-	lastSet   = regexp.MustCompile(`^/\*M?!\d+ SET (SQL_NOTES=@OLD_SQL_NOTES|NOTE_VERBOSITY=@OLD_NOTE_VERBOSITY) \*/;`)
-	setNames  = regexp.MustCompile(`^(?:/\*!\d+ )?SET NAMES (\w+)`)
-	setMode   = regexp.MustCompile(`^/\*!\d+ SET sql_mode +=`)
+	server   = regexp.MustCompile(`^-- Server version\s+(\S+)`)
+	position = regexp.MustCompile(`^(?:-- )?CHANGE (?:MASTER|REPLICATION SOURCE) TO \w+_LOG_FILE='([^']+)', \w+_LOG_POS=(\d+)`)
+	gtids    = regexp.MustCompile(`^(?:-- )?SET GLOBAL gtid_slave_pos='([\d,-]+)'`)
+	gtidSet  = regexp.MustCompile(`^(?:/\* )?SET @@GLOBAL.GTID_PURGED=(?:/\*!80000 '\+'\*/ )?'\+?([\w:,\s-]+)'`)
+	lastSet  = regexp.MustCompile(`^/\*M?!\d+ SET (SQL_NOTES=@OLD_SQL_NOTES|NOTE_VERBOSITY=@OLD_NOTE_VERBOSITY) \*/;`)
+	setNames = regexp.MustCompile(`^(?:/\*!\d+ )?SET NAMES (\w+)`)
+	setMode  = regexp.MustCompile(`^/\*!\d+ SET sql_mode +=`)
 
 	createTable  = regexp.MustCompile(`^(?i)CREATE (?:OR REPLACE |TEMPORARY )?TABLE +(?:IF NOT EXISTS +)?(.+)`)
 	createObject = regexp.MustCompile(`^(/\*M?!\d+ )?(CREATE|GRANT)\b`)
@@ -63,8 +61,26 @@ func cutName(text []byte) (name string, rest []byte) {
 	return strings.ReplaceAll(string(text[1:end]), quote+quote, quote), text[min(end+1, len(text)):]
 }
 
+// withWholeName extends the end of the current line if the name at its start goes on in the next one. In a comment, mysqldump
+// starts that line with "-- " (fix_for_comment).
+func (p *parser) withWholeName(text []byte) []byte {
+	if !hasPrefix(text, "`") || bytes.Count(text, []byte("`"))%2 == 0 {
+		return text
+	}
+
+	line := p.in.peekLine()
+	if !bytes.HasSuffix(line, text) {
+		return text
+	}
+	whole := bytes.ReplaceAll(p.in.peek(maxPeeked)[len(line)-len(text):], []byte("\r\n"), newline)
+	if hasPrefix(line, "--") {
+		whole = bytes.ReplaceAll(whole, []byte("\n-- "), newline)
+	}
+	return whole
+}
+
 func (p *parser) tableNamed(text []byte) *table {
-	first, rest := cutName(text)
+	first, rest := cutName(p.withWholeName(text))
 	name := TableName{p.database, first}
 	if hasPrefix(rest, ".") {
 		name.Database = first
@@ -91,28 +107,38 @@ func (p *parser) isOtherProgram() bool { return p.Program != "" && p.Program != 
 
 // noteEnding looks for the closing line of another program than mysqldump.
 func (p *parser) noteEnding(line []byte) {
-	if p.ending == nil || !p.ending.Match(line) {
+	if p.ending == nil || !p.ending.Line.Match(line) {
 		return
 	}
 	p.IsComplete = true
-	if t, err := time.Parse(time.DateTime, submatch(adminerTime, line)); err == nil {
-		p.Completed = t
+	if times := p.ending.Times(line); times != nil {
+		p.Times = times
+	}
+}
+
+// noteError looks for an error in a comment of another program than mysqldump. Before the first statement and after the closing
+// line, comments are those of people and their scripts.
+func (p *parser) noteError(line []byte) {
+	if p.isOtherProgram() && p.hasStatements && !p.IsComplete && p.form.reportsError(line) {
+		p.flag(ErrorComment, p.in.line())
 	}
 }
 
 func (p *parser) noteComment(line []byte) {
 	if p.isOtherProgram() {
 		p.noteEnding(line)
+		p.noteError(line)
 		return
 	}
 	p.notePosition(line)
 	p.hasRoutines = p.hasRoutines || hasPrefix(line, "-- Dumping routines for database ")
 	if name, ok := bytes.CutPrefix(line, []byte("-- Dumping data for table ")); ok {
 		p.startSection(p.tableNamed(name))
-	} else if m := completed.FindSubmatch(line); m != nil {
+	} else if ending := &mysqldumpForm.Endings[0]; ending.Line.Match(line) {
 		p.endDump()
-		if t, err := time.ParseInLocation(time.DateTime, string(m[1])+" "+string(m[2]), time.Local); err == nil {
-			p.Completed = t.UTC()
+		if times := ending.Times(line); times != nil {
+			p.Times = times
+			p.Completed = times[0]
 		}
 	} else if m := server.FindSubmatch(line); m != nil {
 		p.Server = string(m[1])
@@ -120,7 +146,7 @@ func (p *parser) noteComment(line []byte) {
 	} else if m := hostLine.FindSubmatch(line); m != nil {
 		p.hasComments = true
 		p.enterDatabase(string(m[2]), false)
-	} else if header.Match(line) {
+	} else if mysqldumpForm.Header.Match(line) {
 		p.IsComplete = false
 	}
 }
@@ -158,7 +184,7 @@ func (p *parser) noteStatement(line []byte) *table {
 	const alterKeys = "/*!40000 ALTER TABLE "
 	switch {
 	case hasPrefix(line, "USE "):
-		name, _ := cutName(line[len("USE "):])
+		name, _ := cutName(p.withWholeName(line[len("USE "):]))
 		p.enterDatabase(name, true)
 	case hasPrefix(line, "LOAD DATA "):
 		p.LoadsFiles = true
@@ -167,7 +193,8 @@ func (p *parser) noteStatement(line []byte) *table {
 	case p.isOtherProgram():
 		p.noteEnding(line)
 	case hasPrefix(line, alterKeys):
-		p.noteBracket(p.tableNamed(line[len(alterKeys):]), bytes.Contains(line, []byte(" DISABLE KEYS */")))
+		_, rest := cutName(p.withWholeName(line[len(alterKeys):]))
+		p.noteBracket(p.tableNamed(line[len(alterKeys):]), hasPrefix(rest, " DISABLE KEYS */"))
 	case hasPrefix(line, "/*!40101 SET @OLD_SQL_MODE"):
 		p.startDump()
 	case !p.hasComments && lastSet.Match(line):
@@ -257,7 +284,7 @@ func (p *parser) summarize() {
 			contents.Dumped++
 		}
 	}
-	if p.Program != Mysqldump && p.Application.Rows > 0 { // the others write nothing for an empty table
+	if (p.form == nil || p.form.EmptyTable == NoTrace) && p.Application.Rows > 0 {
 		p.Application.Dumped = p.Application.Tables
 	}
 }

@@ -35,6 +35,18 @@ var otherPrograms = []struct {
 		Head{Program: Navicat, Host: "db:3306", Database: "shop"},
 		"/*\n Navicat Premium Data Transfer\n\n Source Host    : db:3306\n Source Schema  : shop\n*/\nSET FOREIGN_KEY_CHECKS = 0;\n", "SET FOREIGN_KEY_CHECKS = 1;",
 	},
+	{
+		Head{Program: Sequel, Host: "db", Database: "shop"},
+		"# ****\n# Sequel Ace SQL dump\n# https://sequel-ace.com/\n# Host: db (MySQL 8.0.27)\n# Datenbank: shop\n" +
+			"/*!40101 SET @OLD_CHARACTER_SET_CLIENT=@@CHARACTER_SET_CLIENT */;\n/*!40101 SET @OLD_COLLATION_CONNECTION=@@COLLATION_CONNECTION */;\n",
+		"/*!40101 SET COLLATION_CONNECTION=@OLD_COLLATION_CONNECTION */;",
+	},
+	{
+		Head{Program: SQLyog, Database: "shop"},
+		"/*\nSQLyog Community v13\nMySQL - 10.6.5-MariaDB : Database - shop\n****\n*/\n/*!40111 SET @OLD_SQL_NOTES=@@SQL_NOTES, SQL_NOTES=0 */;\n",
+		"/*!40111 SET SQL_NOTES=@OLD_SQL_NOTES */;",
+	},
+	{Head{Program: MysqldumpPHP, Host: "db", Database: "shop"}, "-- mysqldump-php 2\n--\n-- Host: db\tDatabase: shop\n", "-- Dump completed"},
 }
 
 func TestOtherPrograms(t *testing.T) {
@@ -54,7 +66,7 @@ func TestOtherPrograms(t *testing.T) {
 		assert.False(t, read(t, []byte(dump+"\n"+tt.head+otherBody)).IsComplete, "a second dump that ends early")
 	}
 	adminer := otherPrograms[2]
-	assert.Equal(t, time.Date(2026, 3, 14, 2, 0, 0, 0, time.UTC), read(t, []byte(adminer.head+adminer.ending)).Completed)
+	assert.Equal(t, time.Date(2026, 3, 14, 2, 0, 0, 0, time.UTC), read(t, []byte(adminer.head+adminer.ending)).Times[0])
 }
 
 func TestDumpsWithoutAnEndMark(t *testing.T) {

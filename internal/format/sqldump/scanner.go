@@ -102,9 +102,12 @@ func (s *scanner) endCapture() []byte {
 	return s.captured
 }
 
+// maxPeeked is how far a line is read ahead.
+const maxPeeked = 1024
+
 // peekLine returns the beginning of the rest of the line.
 func (s *scanner) peekLine() []byte {
-	line, _, _ := bytes.Cut(s.peek(1024), newline)
+	line, _, _ := bytes.Cut(s.peek(maxPeeked), newline)
 	return bytes.TrimSuffix(line, []byte("\r"))
 }
 

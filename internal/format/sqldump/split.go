@@ -66,6 +66,7 @@ func (s *splitter) isDone() bool { return s != nil && s.isStopped }
 
 // read reads one statement with a function that reports whether it is entire.
 func (p *parser) read(isInsert bool, readStatement func() bool) {
+	p.hasStatements = true
 	if p.splitter == nil {
 		p.check(readStatement())
 		return

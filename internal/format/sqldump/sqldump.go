@@ -1,6 +1,6 @@
 // Package sqldump reads SQL dumps of MariaDB and MySQL: what was dumped, when, at which position of the binary log, and whether
 // it consists of whole statements up to the program's closing line (MariaDB/server client/mysqldump.c write_header,
-// write_footer, dump_table, do_show_master_status; head.go has the other programs). Read keeps no statement and no row.
+// write_footer, dump_table, do_show_master_status; programs.go describes each program). Read keeps no statement and no row.
 package sqldump
 
 import (
@@ -18,7 +18,7 @@ import (
 type Summary struct {
 	Head
 	Server    string    // its version, "" if it is not stated
-	Completed time.Time // in UTC, from the local time of this machine: a dump states no zone. Zero if it is not stated
+	Completed time.Time // of the closing line of mysqldump, which states no zone: in UTC, from the local time of this machine. Zero if there is none
 	LogFile   string    // "" without --master-data
 	LogOffset int64
 	GTIDs     string
@@ -73,6 +73,7 @@ type FlawKind string
 const (
 	ZeroBytes       FlawKind = "has zero bytes, which the dump program never writes"
 	ErrorMessage    FlawKind = "is an error message of the dump program"
+	ErrorComment    FlawKind = "is a comment in which the dump program reports an error"
 	StrayText       FlawKind = "is not SQL, so the client stops there"
 	BrokenStatement FlawKind = "has an unfinished or damaged statement"
 	SkippedRows     FlawKind = "starts a table whose rows were not dumped to their end"

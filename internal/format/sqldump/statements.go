@@ -7,7 +7,6 @@ import (
 )
 
 var (
-	failure = regexp.MustCompile(`^\S*(mariadb-dump|mysqldump)(\.exe)?: (Error|Got err|Couldn't)`)
 	// statementStart has the statements that the programs write, and those that scripts put around a dump.
 	statementStart = regexp.MustCompile(`^(?i)(/\*|(ALTER|ANALYZE|BEGIN|CALL|CHANGE|COMMIT|CREATE|DEALLOCATE|DELETE|DO|DROP|EXECUTE|FLUSH|GRANT|IF|INSERT|INSTALL|LOAD|LOCK|` +
 		`OPTIMIZE|PREPARE|RENAME|REPLACE|RESET|REVOKE|SELECT|SET|SHOW|START|STOP|TRUNCATE|UNINSTALL|UNLOCK|UPDATE|USE)\b)`)
@@ -44,6 +43,8 @@ type parser struct {
 	hasBrackets bool  // the program writes DISABLE KEYS and ENABLE KEYS around the rows of a table
 	bareLine    int64 // of the first data section without them
 
+	hasStatements bool // one was read
+
 	splitter *splitter // nil unless the statements are wanted
 }
 
@@ -74,8 +75,11 @@ func (p *parser) readAll() {
 		case len(line) > len("DELIMITER ") && bytes.EqualFold(line[:len("DELIMITER ")], []byte("DELIMITER ")):
 			p.delimiter = strings.Fields(string(line) + " ;")[1]
 			p.in.skipTo(lineEnd)
+		case hasPrefix(line, "/* "):
+			p.noteError(line)
+			p.in.skipComment()
 		case p.in.skipComment():
-		case failure.Match(line):
+		case mysqldumpForm.reportsError(line):
 			p.flag(ErrorMessage, p.in.line())
 			p.in.skipTo(lineEnd)
 		case !statementStart.Match(line), p.delimiter == ";;" && !programStart.Match(line):
@@ -95,7 +99,7 @@ func (p *parser) check(isWhole bool) {
 	if isWhole {
 		return
 	}
-	if failure.Match(p.in.peekLine()) {
+	if mysqldumpForm.reportsError(p.in.peekLine()) {
 		p.flag(ErrorMessage, p.in.line())
 	}
 	p.IsTruncated = len(p.in.peek(1)) == 0
@@ -130,7 +134,7 @@ func (p *parser) readStatement(created *table) (isWhole bool) {
 			depth--
 		case c == '\n' && p.delimiter == ";":
 			line := p.in.peekLine()
-			if ownLine.Match(line) || failure.Match(line) {
+			if ownLine.Match(line) || mysqldumpForm.reportsError(line) {
 				return false
 			}
 			if m := wideCharset.FindSubmatch(line); m != nil && created != nil {

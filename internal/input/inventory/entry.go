@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/format/sqldump"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 )
 
@@ -49,6 +51,10 @@ type Entry struct {
 	HasStateFile bool
 	// IsForeign says that a directory is a backup in a format that is not read. Defect names the format.
 	IsForeign bool
+	// OtherProduct names the database of a dump that is not of MariaDB or MySQL.
+	OtherProduct string
+	// IsScript says that an .sql file is part of an application's code.
+	IsScript bool
 }
 
 // A Defect keeps an entry from being read completely.
@@ -152,9 +158,14 @@ func (e *Entry) classify() {
 	case source.DumpContent:
 		e.Kind = Dump
 	case source.OtherContent:
-		if mayBeDump(e.Path, e.Size) {
+		e.IsScript = isScript(e.Member)
+		if !e.IsScript && mayBeDump(e.Path, e.Size) {
 			e.Kind = Dump
 		}
+	case source.OtherDumpContent:
+		e.OtherProduct = sqldump.OtherProduct(readHead(e.In.FS(), e.Member))
+		e.Kind = Other
+		e.Defect = limit(fmt.Errorf("it is a dump of %s, which lastwrite cannot check", cmp.Or(e.OtherProduct, "another product")))
 	case source.LogContent:
 		e.Kind = BinaryLog
 	case source.MixedStreamContent:

@@ -191,22 +191,31 @@ func isTabDirectory(fsys fs.FS, dir string, listing analyze.Listing) bool {
 		if !listing.File(table + ".sql" + suffix) {
 			continue
 		}
-		f, err := fsys.Open(path.Join(dir, table+".sql"+suffix))
-		if err != nil {
-			continue
-		}
 		attempts++
-		var head []byte
-		if content, _, err := source.Decompress(f); err == nil {
-			head, _ = io.ReadAll(io.LimitReader(content, sqldump.HeadSize)) // the part before an error is enough
-			content.Close()
-		}
-		f.Close()
+		head := readHead(fsys, path.Join(dir, table+".sql"+suffix))
 		if sqldump.FirstTable(head) == table && !bytes.Contains(head, []byte("-- Dumping data for table")) {
 			return true
 		}
 	}
 	return false
+}
+
+// readHead returns the first bytes of a file, below its compressions. The part before an error has to do.
+func readHead(fsys fs.FS, name string) []byte {
+	f, err := fsys.Open(name)
+	if err != nil {
+		return nil
+	}
+	defer f.Close()
+
+	content, _, err := source.Decompress(f)
+	if err != nil {
+		return nil
+	}
+	defer content.Close()
+
+	head, _ := io.ReadAll(io.LimitReader(content, sqldump.HeadSize))
+	return head
 }
 
 // addFile lists a file, and reports whether it was recognized.
@@ -239,7 +248,7 @@ func (e *Entry) isBackupFile() bool {
 	isStream := e.Signature == source.StreamContent || e.Signature == source.MixedStreamContent
 	if isStream || e.Signature == source.DumpContent {
 		return true
-	} else if e.Kind != Dump && !IsBackupName(e.Path, e.Size) {
+	} else if e.Kind != Dump && !e.HasBackupName() {
 		return false
 	}
 	isPlainScript := strings.HasSuffix(e.Path, ".sql") // a server has such files too

@@ -18,6 +18,26 @@ var backupWord = regexp.MustCompile(`(?i)backup|dump|export`)
 // hasBackupHint reports whether a path says that it holds a backup, or when it was made.
 func hasBackupHint(name string) bool { return backupWord.MatchString(name) || date.MatchString(name) }
 
+var (
+	// codeDirectory and scriptName are where applications keep the SQL with which they install and update themselves.
+	codeDirectory = regexp.MustCompile(`^(?:.*/)?(?:modules|plugins|components|extensions|themes|vendor|migrations?|updates|upgrades)/(.*)`)
+	scriptName    = regexp.MustCompile(`(?i)^(un)?install\b`)
+)
+
+// isScript reports whether a file without the header of a dump is part of an application, also where isSite finds no root.
+func isScript(member string) bool {
+	if path.Ext(member) != ".sql" {
+		return false
+	}
+	if m := codeDirectory.FindStringSubmatch(member); m != nil {
+		return !backupWord.MatchString(m[1]) // plugins keep their dumps there too
+	}
+	return scriptName.MatchString(path.Base(member))
+}
+
+// HasBackupName reports whether a file can only be meant as a backup, whatever it holds.
+func (e *Entry) HasBackupName() bool { return !e.IsScript && IsBackupName(e.Path, e.Size) }
+
 // isSite reports whether a directory is the root of a web site or an application. A path of the command line never is.
 func (s *search) isSite(dir string, listing analyze.Listing) bool {
 	if dir == "." && s.Archive == nil {

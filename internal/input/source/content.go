@@ -22,7 +22,8 @@ const (
 	MixedStreamContent // a stream among the messages of the backup tool
 	EncryptedContent
 	DumpContent
-	LogContent // a binary log
+	LogContent       // a binary log
+	OtherDumpContent // the dump of another product than MariaDB or MySQL
 )
 
 // maxFirstBlock is more than any compression needs for the first block of its content.
@@ -77,6 +78,8 @@ func contentOf(head []byte) Content {
 		return EncryptedContent
 	case len(head) >= len("-- MySQL dump 9") && sqldump.Recognize(head):
 		return DumpContent
+	case sqldump.OtherProduct(head) != "":
+		return OtherDumpContent
 	}
 	return OtherContent
 }

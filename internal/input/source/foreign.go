@@ -48,6 +48,9 @@ func encryption(head []byte) Foreign {
 
 // sqlDump recognizes the output of mariadb-dump or mysqldump by its first block. The result is zero for any other file.
 func sqlDump(head []byte) Foreign {
+	if product := sqldump.OtherProduct(head); product != "" {
+		return Foreign{"a dump of " + product + ", which lastwrite cannot check", "test it with the programs of that product"}
+	}
 	if !sqldump.Recognize(head) {
 		return Foreign{}
 	}

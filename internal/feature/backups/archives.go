@@ -1,0 +1,119 @@
+package backups
+
+import (
+	"context"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
+)
+
+// archiveOf returns the archive of the run that wrote an entry, nil if it is in none. That is the outermost one that has
+// siblings of other dates, because an archive may hold a whole folder, and a run may pack each database by itself.
+func (f *Folder) archiveOf(e *inventory.Entry) (run *inventory.Entry) {
+	for ; e.In != nil && e.In.Archive != nil; e = e.In.Archive {
+		if run == nil || f.runs[withoutRun(cleanPath(e.In.Archive))].isRepeated {
+			run = e.In.Archive
+		}
+	}
+	return run
+}
+
+// archiveJob returns a key that the archives of one job share. It keeps the schedule, because a weekly run may hold more.
+func archiveJob(archive *inventory.Entry) string {
+	return strings.Join(pathWords(cleanPath(archive)), " ")
+}
+
+// memberName returns the words in the name of a dump in an archive, "" for any other entry.
+func memberName(e *inventory.Entry) string {
+	if e.Kind != inventory.Dump || e.In.Archive == nil {
+		return ""
+	}
+	return strings.Join(pathWords(path.Base(e.Member)), " ")
+}
+
+// chooseRunPaths decides which path identifies the job of each backup. The only dump of an archive goes by the archive's
+// name, as its own may be random. It goes by both if another run has several, or if only that name shows its database.
+func (f *Folder) chooseRunPaths() {
+	for _, b := range f.Backups {
+		b.runPath = outerPath(b.Entry)
+	}
+
+	packed := lists.Where(f.Backups, func(b *Backup) bool { return b.Kind == Dump && b.In.Archive != nil })
+	for _, dumps := range groupBy(packed, func(b *Backup) string { return archiveJob(b.In.Archive) }) {
+		hasSeveral := slices.ContainsFunc(dumps, func(b *Backup) bool { return !b.IsAlone() })
+		byName := groupBy(dumps, func(b *Backup) string { return memberName(b.Entry) })
+		for _, b := range dumps {
+			if hasSeveral || b.content() == "" && len(byName[memberName(b.Entry)]) > 1 {
+				b.runPath = cleanPath(b.Entry)
+				b.job = jobAt(b.runPath, b.Entry)
+			}
+		}
+	}
+}
+
+// A packedRun is an archive, and the backups in it.
+type packedRun struct {
+	archive *inventory.Entry
+	backups []*Backup
+}
+
+func (r *packedRun) has(s *Series) bool {
+	return slices.ContainsFunc(r.backups, func(b *Backup) bool { return b.Series == s })
+}
+
+// findMissingMembers compares the newest archive of each job with the one before, and finds the dumps that it lacks.
+func (f *Folder) findMissingMembers() {
+	var newestFirst []*packedRun
+	byArchive := map[*inventory.Entry]*packedRun{}
+	for _, b := range f.NewestFirst() {
+		archive := f.archiveOf(b.Entry)
+		if archive == nil {
+			continue
+		}
+		if byArchive[archive] == nil {
+			byArchive[archive] = &packedRun{archive: archive}
+			newestFirst = append(newestFirst, byArchive[archive])
+		}
+		byArchive[archive].backups = append(byArchive[archive].backups, b)
+	}
+
+	for _, runs := range groupBy(newestFirst, func(r *packedRun) string { return archiveJob(r.archive) }) {
+		for i, previous := range runs {
+			// An archive that shares nothing with this one is another server's.
+			later := lists.Where(runs[:i], func(r *packedRun) bool {
+				return slices.ContainsFunc(previous.backups, func(b *Backup) bool { return r.has(b.Series) })
+			})
+			if len(later) == 1 {
+				f.compareRuns(later[0], previous)
+			}
+		}
+	}
+}
+
+func (f *Folder) compareRuns(newest, previous *packedRun) {
+	for _, b := range previous.backups {
+		s := b.Series
+		if b.Kind != Dump || !b.IsGood() || s.Backups[0] != b || newest.has(s) {
+			continue
+		}
+		s.Changes.Losses = append(s.Changes.Losses, fmt.Sprintf("%s lacks a dump that the run before it has: %s", f.nameOf(newest.archive), b.Name))
+		s.Changes.Names.Add(analyze.ClusterName, f.nameOf(newest.archive))
+	}
+}
+
+// listArchive returns the catalog of the only physical backup or copy in an archive that was not opened, nil if there is none.
+func (f *Folder) listArchive(ctx context.Context, archive *inventory.Entry) *catalog {
+	f.Release(nil, archive.In)
+	found := lists.Where(f.List.Expand(ctx, archive), func(e *inventory.Entry) bool {
+		return e.Kind == inventory.ToolBackup || e.Kind == inventory.DataDirectory
+	})
+	if len(found) != 1 {
+		return nil
+	}
+	return listEntry(ctx, found[0])
+}
