@@ -63,10 +63,11 @@ type Backup struct {
 
 	EmptyFiles []string // of a directory of mydumper: the files for rows that have no bytes
 
-	runPath      string       // see chooseRunPaths
-	job          string       // by its path
-	head         sqldump.Head // of a dump, read or not
-	catalog      *catalog     // nil if it was not read
+	runPath      string              // see chooseRunPaths
+	job          string              // by its path
+	head         sqldump.Head        // of a dump, read or not
+	filed        []sqldump.TableName // the tables after which the files of a dump are named
+	catalog      *catalog            // nil if it was not read
 	isLinked     bool
 	compressions []string // of a dump that was read
 }

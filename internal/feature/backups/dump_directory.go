@@ -53,6 +53,23 @@ func (b *Backup) readFile(ctx context.Context, name string, use func(io.Reader) 
 
 func (b *Backup) addFault(text string) { b.Fault = cmp.Or(b.Fault, &inventory.Defect{Text: text}) }
 
+// AddQuotedNames adds the databases and tables that the fault and the empty files of a directory name, so that they can be redacted.
+func (b *Backup) AddQuotedNames(names *analyze.Names) {
+	quoted := strings.Join(b.EmptyFiles, " ")
+	if b.Fault != nil {
+		quoted += " " + b.Fault.Text
+	}
+
+	for _, name := range b.filed {
+		if name.Database != "" && strings.Contains(quoted, name.Database) {
+			names.Add(analyze.DatabaseName, name.Database)
+		}
+		if name.Table != "" && strings.Contains(quoted, name.Table) {
+			names.Add(analyze.TableName, name.Table)
+		}
+	}
+}
+
 // addRows counts the rows of a file.
 func (b *Backup) addRows(table sqldump.TableName, rows int64) {
 	if sqldump.IsSystemDatabase(table.Database) {
@@ -82,6 +99,7 @@ func (b *Backup) readTabFiles(ctx context.Context, listing analyze.Listing) erro
 		if !isDefinition {
 			continue
 		}
+		b.filed = append(b.filed, sqldump.TableName{Table: table})
 		var definition *sqldump.Summary
 		err := b.readFile(ctx, file.Name(), func(content io.Reader) (err error) {
 			if definition, err = sqldump.Read(content); err == nil && (definition.Flaw.Kind != "" || !definition.IsComplete) {
@@ -138,6 +156,7 @@ func (b *Backup) readMydumperFiles(ctx context.Context, d *mydumper.Dump) error 
 	isUncounted := map[sqldump.TableName]bool{}
 	for _, file := range d.Files {
 		table := sqldump.TableName{Database: file.Database, Table: file.Table}
+		b.filed = append(b.filed, table)
 		if file.IsOrphan {
 			b.addFault("the dump lacks the definition of the table in " + file.Name)
 		}
@@ -157,6 +176,7 @@ func (b *Backup) readMydumperFiles(ctx context.Context, d *mydumper.Dump) error 
 		isUncounted[table] = isUncounted[table] || !isCounted
 	}
 	for _, table := range sortedTables(d.Rows) {
+		b.filed = append(b.filed, table)
 		b.Layout = CountedMydumperFiles
 		if stated := d.Rows[table]; found[table] < stated && !isUncounted[table] {
 			b.addFault(fmt.Sprintf("the dump has %s of %s.%s, and its metadata states %s",

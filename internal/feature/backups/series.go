@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -155,25 +156,44 @@ func joinChangedJobs(joined partition, jobs map[*Backup]string, newestFirst []*B
 
 	for _, keyOf := range keys {
 		for _, same := range groupBy(identified, keyOf) {
-			byHost := groupBy(same, func(b *Backup) string { return b.head.Host })
-			for i, b := range same[1:] {
-				later := same[i]
-				// A host that repeats is its own series, unless the names have only a day: two jobs would overwrite each other.
-				hostsRepeat := b.head.Host != later.head.Host && len(byHost[b.head.Host]) > 1 && len(byHost[later.head.Host]) > 1
-				areTwoServers := hostsRepeat && stampOf(b.runPath).hasClock
-				if b.content() != later.content() && mayShareDatabase(b, later) && !areTwoServers {
-					joined.join(jobs[b], jobs[later])
+			contents := slices.Collect(maps.Values(groupBy(same, func(b *Backup) string { return jobs[b] })))
+			for i, runs := range contents {
+				for _, others := range contents[:i] {
+					if isChangeOfContent(runs, others) {
+						joined.join(jobs[runs[0]], jobs[others[0]])
+					}
 				}
 			}
 		}
 	}
 }
 
-// mayShareDatabase is also true if one backup has no database of an application, unless it is a dump of mysql or the like.
-func mayShareDatabase(a, b *Backup) bool {
-	isEmptied := func(b *Backup) bool { return len(b.databases()) == 0 && isApplicationDatabase(b.head.Database) }
-	isShared := func(name string) bool { return slices.Contains(b.databases(), name) }
-	return isEmptied(a) || isEmptied(b) || slices.ContainsFunc(a.databases(), isShared) || a.head.Database != "" && a.head.Database == b.head.Database
+// isChangeOfContent reports whether two sets of runs with the same name are of one job.
+func isChangeOfContent(a, b []*Backup) bool {
+	if a[0].content() == b[0].content() { // their names or databases have separated them
+		return false
+	}
+
+	// A host that repeats is its own series, unless the names have only a day: two jobs would overwrite each other.
+	if a[0].head.Host != b[0].head.Host && min(len(a), len(b)) > 1 && stampOf(a[0].runPath).hasClock {
+		return false
+	}
+
+	ofA := databasesOf(a)
+	ofB := databasesOf(b)
+	return len(ofA) == 0 || len(ofB) == 0 || slices.ContainsFunc(ofA, func(name string) bool { return slices.Contains(ofB, name) })
+}
+
+// databasesOf returns the databases of the application in some runs, or else the server's own one that they are dumps of.
+func databasesOf(runs []*Backup) (names []string) {
+	for _, b := range runs {
+		names = append(names, b.databases()...)
+	}
+	if len(names) == 0 && runs[0].head.Database != "" {
+		return []string{runs[0].head.Database}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 // genericWord matches the words that a label leaves out.

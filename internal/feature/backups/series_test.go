@@ -23,11 +23,13 @@ type testDump struct {
 	day, minute          int
 }
 
-// text returns the dump. A database of the form "all:a,b" stands for --all-databases.
+// text returns the dump. A database of the form "all:a,b" stands for --all-databases, and "a+b" for --databases.
 func (d testDump) text(made time.Time) []byte {
 	const table = "CREATE TABLE t (a int);\nINSERT INTO t VALUES (1);\n"
 	named, body := d.database, table
-	if list, isOfAll := strings.CutPrefix(d.database, "all:"); isOfAll {
+	if first, second, hasTwo := strings.Cut(d.database, "+"); hasTwo {
+		named, body = first, fmt.Sprintf("USE `%s`;\n%sUSE `%s`;\n%[2]s", first, table, second)
+	} else if list, isOfAll := strings.CutPrefix(d.database, "all:"); isOfAll {
 		named, body = "", ""
 		for name := range strings.SplitSeq(list, ",") {
 			body += fmt.Sprintf("CREATE DATABASE `%s`;\nUSE `%[1]s`;\n%s", name, table)
@@ -104,6 +106,10 @@ func TestSeriesFollowTheContent(t *testing.T) {
 			map[string]int{"east-a.sql": 1, "west-a.sql": 1, "north-a.sql": 1},
 		},
 		"numbered folders with such files": {nightly("db-DAY/a.sql", local, "shop", 0, 1, 5, 9), map[string]int{"db01-a.sql": 1, "db05-a.sql": 1, "db09-a.sql": 1}},
+		"the job has gained a first database": {
+			slices.Concat(nightly("db-2026-03-DAY.sql", local, "shop", 0, 1, 2), nightly("db-2026-03-DAY.sql", local, "blog+shop", 0, 3, 4, 5, 6)),
+			map[string]int{"db.sql": 6},
+		},
 		"hosts that repeat under one name": {
 			slices.Concat(nightly("shop-2026-03-DAY_0200.sql", "db1", "shop", 0, 1, 2), nightly("shop-2026-03-DAY_0300.sql", "db2", "shop", 60, 8, 9)),
 			map[string]int{"shop.sql": 2, "shop.sql#2": 2},

@@ -55,6 +55,7 @@ func (v *Verifier) Verify(ctx context.Context, b *backups.Backup) bool {
 		required = append(required, runFinished)
 		v.folder.Release([]*backups.Backup{b})
 		b.ReadDump(ctx)
+		b.AddQuotedNames(&v.names)
 		e.examineDump()
 	case b.Fault != nil && (b.Fault.IsLimit || !b.IsPhysical()):
 		e.addDefect(fileIsReadable, b.Fault, path.Base(b.Path))
