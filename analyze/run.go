@@ -278,6 +278,7 @@ func (r *run) judge(ctx context.Context) error {
 		c.withoutExchangedNames()
 		r.withoutNestedCopies(c)
 		c.withoutNewer()
+		c.noteUntestedReleases()
 		c.withoutUnread(unread)
 		c.diagnoseStarts()
 		c.weighBackups(r.options.Omitted)

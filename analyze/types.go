@@ -148,6 +148,7 @@ type Node struct {
 
 	Observed   Observation `json:"-"`
 	Rows       RowState    `json:"-"`
+	Release    Release     `json:"-"`
 	Standalone bool        `json:"-"` // it has tables, but no position in any cluster
 	Bundled    bool        `json:"-"` // it was read from a bundle, not from its files
 	IsExcerpt  bool        `json:"-"` // none of its data files was provided

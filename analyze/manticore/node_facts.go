@@ -104,7 +104,7 @@ type LogFacts struct {
 
 // node is the host as the run knows it; Judge makes nodes of clusters of it.
 func (h *host) node(c analyze.Candidate) *analyze.Node {
-	n := &analyze.Node{Name: h.Name, System: "manticore", Product: c.Product, Model: h}
+	n := &analyze.Node{Name: h.Name, System: "manticore", Product: c.Product, Model: h, Release: h.release()}
 	add := func(d *parse.Damage) {
 		if d != nil {
 			n.Damage = append(n.Damage, *d)

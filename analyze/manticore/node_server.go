@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/manticore"
 )
@@ -56,6 +57,15 @@ var formats = []format{{manticore.LogVersion, version{27, 1, 1}}, {15, version{7
 // binlogVersion is the format of the server's transaction log.
 func (s server) binlogVersion() uint32 {
 	return lists.First(formats, func(f format) bool { return s.Version.atLeast(f.since) }).log
+}
+
+// release returns the one that the server's log names.
+func (h *host) release() analyze.Release {
+	if h.Journal == nil {
+		return analyze.Release{}
+	}
+	v, _ := parseVersion(h.Journal.Version)
+	return analyze.Release{Server: analyze.ServerManticore, Series: [2]int{v[0], v[1]}, File: h.Journal.File}
 }
 
 // findServer concludes the version from what it left.

@@ -80,3 +80,16 @@ func TestPlainServerWithoutSystemTablespace(t *testing.T) {
 		})
 	}
 }
+
+func TestClonedDirectoryOfMySQL(t *testing.T) {
+	for marker, outcome := range map[string]analyze.Outcome{"#status_fix": analyze.Unknown, "#status_in_progress": analyze.Refuses} {
+		files := fstest.MapFS{"#clone/" + marker: {}, "#innodb_redo/#ib_redo0_tmp": {}}
+		for _, name := range []string{"mysql.ibd", "ibdata1", "shop/orders.ibd"} {
+			files[name] = &fstest.MapFile{Data: make([]byte, 64<<10)}
+		}
+
+		c, _ := answerToFiles(t, files)
+		assert.Equal(t, "mysql", c.Product)
+		assert.Equal(t, outcome, c.Nodes[0].Start.Outcome, marker)
+	}
+}

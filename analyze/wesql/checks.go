@@ -45,6 +45,7 @@ var storeChecks = []check.Node[*membership, *model]{
 var plainChecks = []check.Node[*membership, *model]{
 	checkPlainMySQL,
 	checkSystemTablespaces,
+	checkUnfinishedClone,
 	checkPlainSystemFiles,
 	checkPlainTablespaces,
 	checkPlainRedoLog,

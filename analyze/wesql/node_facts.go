@@ -251,6 +251,7 @@ func (s *store) facts() *StoreFacts {
 
 func (m *model) node() {
 	n := &analyze.Node{Name: m.Name, System: "wesql", Product: "wesql", Role: m.role(), Member: "unknown", Damage: m.Damage, Model: m}
+	n.Release = m.release()
 	m.Node = n
 	switch m.Layout {
 	case layoutPlain:

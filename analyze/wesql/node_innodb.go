@@ -4,9 +4,11 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"path"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 	"github.com/lastwrite/lastwrite/parse/wesql"
 )
@@ -17,8 +19,9 @@ type redoState struct {
 	Clean      bool        `json:"clean"`
 	Checkpoint uint64      `json:"checkpoint"`
 	End        uint64      `json:"end"`
-	Flushed    uint64      `json:"flushed"` // LSN in page 0 of the system tablespace
-	System     string      `json:"system"`  // that tablespace
+	Flushed    uint64      `json:"flushed"`           // LSN in page 0 of the system tablespace
+	System     string      `json:"system"`            // that tablespace
+	Creator    string      `json:"creator,omitempty"` // such as "MySQL 8.4.2"
 	Meta       *wesql.Meta `json:"meta,omitempty"`
 	Refusal    string      `json:"refusal,omitempty"` // what a start says to its files, "" if it takes them
 	Gone       bool        `json:"gone,omitempty"`    // no file is left after a crash; the server makes a new log
@@ -77,7 +80,7 @@ func (m *model) readRedo(ctx context.Context) error {
 	}
 	m.Damage = append(m.Damage, damage...)
 	r.Checkpoint, r.End, r.Known = l.Checkpoint, l.End, l.End != 0
-	r.Refusal = refusal
+	r.Refusal, r.Creator = refusal, l.Creator
 	m.flushed(r)
 	r.Clean = l.Clean && r.Flushed == r.Checkpoint
 	if m.Layout == layoutServer || len(m.pages.files) > 0 {
@@ -168,4 +171,11 @@ func (m *model) lacks() *lack {
 		return &lack{m.in("mysql"), "missing", saysNoSchema}
 	}
 	return nil
+}
+
+// release returns the one that made the redo log. The log of a clone names none.
+func (m *model) release() analyze.Release {
+	release := analyze.Release{Server: analyze.ServerMySQL, File: m.in("#innodb_redo")}
+	_, _ = fmt.Sscanf(m.Redo.Creator, "MySQL %d.%d", &release.Series[0], &release.Series[1]) // what is missing stays 0
+	return release
 }

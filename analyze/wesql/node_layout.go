@@ -41,7 +41,7 @@ func layoutOf(fsys fs.FS, name string, l analyze.Listing) string {
 	mysql8 := l.File("mysql.ibd") && (l.Dir("mysql", "#innodb_redo") || l.File("auto.cnf", "ibdata1"))
 	isBackup := l.File("xtrabackup_checkpoints", "xtrabackup_logfile") && !l.File("auto.cnf")
 	isMySQL := mysql8 || hasMySQL8Schema(fsys, name, l)
-	plain := isMySQL && !isBackup && l.Dir("mysql", "#innodb_redo") && !l.Dir("#clone")
+	plain := isMySQL && !isBackup && l.Dir("mysql", "#innodb_redo")
 	switch {
 	case l.Dir("smartengine") && (mysql8 || l.File("auto.cnf", "ibdata1", "my.cnf")), logIndex(fsys, name, l) != "":
 		return layoutServer

@@ -49,6 +49,8 @@ func (physical) pass(p *player, m *mtr, again bool) {
 				p.files.operation(*r)
 			}
 			continue
+		case r.id.isBinlog():
+			continue
 		case r.same:
 			if t.image == nil {
 				continue

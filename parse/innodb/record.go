@@ -53,7 +53,7 @@ func (physical) note(m *mtr, p *past) {
 		switch r := &rs.record; {
 		case r.file && r.kind == fileDelete:
 			p.forgetFrom(pageID{r.id.space, 0})
-		case r.file:
+		case r.file, r.id.isBinlog():
 		case r.trims():
 			p.forgetFrom(r.id)
 		case r.same: // the record before has noted the page
@@ -190,6 +190,11 @@ func mtrEnd(b []byte) (end int, more bool) {
 
 // pageID names a page.
 type pageID struct{ space, number uint32 }
+
+// isBinlog reports whether the page is in an .ibb file. With binlog_storage_engine=innodb, MariaDB 12.3 logs its writes to the binary log
+// under two IDs that no tablespace has, one for the even files and one for the odd (storage/innobase/fsp/fsp_binlog.cc fsp_log_binlog_write,
+// include/mtr0log.h LOG_BINLOG_ID_0). No record names those files, and they hold no rows.
+func (id pageID) isBinlog() bool { return id.space&^1 == 0xfffffff0 }
 
 func (id pageID) compare(other pageID) int {
 	return cmp.Or(cmp.Compare(id.space, other.space), cmp.Compare(id.number, other.number))

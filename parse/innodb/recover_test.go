@@ -291,8 +291,9 @@ func TestStartErrors(t *testing.T) {
 	}{
 		"page of an unknown tablespace": {other(redolog.Write(9, 3, 100, 1)),
 			"InnoDB: Missing FILE_DELETE or FILE_MODIFY for [page id: space=9, page number=3] at 20026; set innodb_force_recovery=1 to ignore the record.", innodb.Exact, nil},
-		"named": {other(redolog.FileModify(9, "./t/a.ibd"), redolog.Write(9, 3, 100, 1)), "", innodb.Exact, nil},
-		"gone":  {other(redolog.FileDelete(9, "./t/a.ibd"), redolog.Write(9, 3, 100, 1)), "", innodb.Exact, nil},
+		"pages of the binary log": {other(redolog.Write(0xfffffff0, 1, 0, 1), redolog.Write(0xfffffff1, 0, 0, 1)), "", innodb.Exact, nil},
+		"named":                   {other(redolog.FileModify(9, "./t/a.ibd"), redolog.Write(9, 3, 100, 1)), "", innodb.Exact, nil},
+		"gone":                    {other(redolog.FileDelete(9, "./t/a.ibd"), redolog.Write(9, 3, 100, 1)), "", innodb.Exact, nil},
 		"never named": {func(n *node) {
 			n.log.Append(redolog.Write(9, 3, 100, 1))
 			n.crashed()

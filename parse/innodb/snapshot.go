@@ -178,6 +178,8 @@ func (s *Snapshot) addRedo(m *mtr) {
 				delete(s.redo, rs.id.space)
 			}
 			continue
+		case rs.id.isBinlog():
+			continue
 		case rs.same:
 			page.records = append(page.records, rs.kind|recSame)
 		default:

@@ -18,6 +18,7 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
+	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/internal/progress"
 	"github.com/lastwrite/lastwrite/report/escape"
 )
@@ -42,7 +43,8 @@ type Env struct {
 	Root     string           // of the machine, whose servers may have parts outside of their data directories; "" for none
 	Now      func() time.Time // for --custody and verify; nil means time.Now
 
-	meter *progress.Meter // nil without a terminal
+	meter     *progress.Meter // nil without a terminal
+	processes *source.ProcessScan
 }
 
 // System returns the environment of the process.
@@ -180,6 +182,7 @@ func complain(env Env, err error) int {
 
 // Root returns the command tree.
 func Root(env Env) *cobra.Command {
+	env.processes = new(source.ProcessScan)
 	if env.Now == nil {
 		env.Now = time.Now
 	}

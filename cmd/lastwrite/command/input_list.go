@@ -54,7 +54,9 @@ func (o *inputOptions) listInputs(ctx context.Context, env Env, args []argument)
 		isUsed[arg.name] = true
 	}
 	options := inventory.Options{
-		Source:   source.Options{TempDir: env.TempDir, LiveOK: o.LiveOK, Progress: env.meter.Phase("unpacking"), SkipPages: o.skipsPages},
+		Source: source.Options{
+			TempDir: env.TempDir, LiveOK: o.LiveOK, Processes: env.processes, Progress: env.meter.Phase("unpacking"), SkipPages: o.skipsPages,
+		},
 		Progress: func(number int) source.Progress { return env.meter.Phase(nth("reading", number+1, len(args))) },
 		Stdin:    env.Stdin, KeepsPipedPages: o.printsSteps || o.Texts, // these commands compare nodes, which may need their rows
 		Root: env.Root, AdmitsMissingData: o.admitsMissingData, OnHost: o.onHost, Container: o.container,
@@ -85,7 +87,7 @@ func (a *analysis) openInputs(ctx context.Context, env Env, o *inputOptions) err
 		Texts:   o.Texts, Check: analyze.Options{Deep: o.Deep},
 	}
 	if start := time.Now(); env.Root != "" {
-		request.IsBeingWritten = func(path string) bool { return activity.IsBeingWritten(ctx, path, start) }
+		request.IsBeingWritten = func(path string) bool { return activity.IsBeingWritten(ctx, path, start, env.processes) }
 	}
 	choose := o.choose
 	if choose == nil {

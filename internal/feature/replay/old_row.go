@@ -32,7 +32,7 @@ func (c *column) appendComparison(out []byte, name string, v rowlog.Value) (_ []
 		return fmt.Appendf(out, byDigest, name, sha256.Sum256(v.Bytes)), true
 	case c.Type == rowlog.Set:
 		return fmt.Appendf(out, "CAST(%s AS UNSIGNED) = %d", name, v.Unsigned()), true
-	case c.IsString() && (c.Type != rowlog.Char || !c.isPadded()), c.Type == rowlog.Geometry:
+	case c.IsString() && (c.Type != rowlog.Char || !c.isPadded()), c.Type == rowlog.Geometry, c.Type == rowlog.Vector:
 		out = append(append(append(out, "CAST("...), name...), " AS BINARY)"...)
 	default:
 		out = append(out, name...)

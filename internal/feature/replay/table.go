@@ -109,7 +109,7 @@ func (c *column) appendValue(out []byte, v rowlog.Value) (_ []byte, ok bool) {
 		return sqltext.AppendString(out, v.Bytes, c.charset), true
 	case rowlog.VarChar, rowlog.Blob:
 		return sqltext.AppendString(out, v.Bytes, c.charset), true
-	case rowlog.Geometry:
+	case rowlog.Geometry, rowlog.Vector:
 		return sqltext.AppendString(out, v.Bytes, sqltext.Opaque), len(v.Bytes) > 0
 	case rowlog.Enum: // by number: a label may look like a number, or like another label
 		out, ok = c.AppendNumber(out, v, true)

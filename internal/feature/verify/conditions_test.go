@@ -61,6 +61,9 @@ func TestVerdictOnADirectory(t *testing.T) {
 	unread := func(s *subject) { s.cluster.Unread = &analyze.Unread{} }
 	spare := func(s *subject) { s.data = analyze.DataPresent.Of("").Standing("a spare") }
 	undecided := func(s *subject) { s.data = analyze.DataPresent.Of("").Unknown("why") }
+	release := func(major int) change {
+		return func(s *subject) { s.Release = analyze.Release{Server: analyze.ServerMariaDB, Series: [2]int{major, 3}} }
+	}
 	refuses := start(analyze.Refuses)
 	unforeseen := start(analyze.Unknown)
 	doubt := analyze.Impact{LossUnknown: "why"}
@@ -70,6 +73,7 @@ func TestVerdictOnADirectory(t *testing.T) {
 		good: {
 			"intact pages":             {pages},
 			"no forecast, and a plan":  {unforeseen, plan("n1", analyze.Begin)},
+			"an untested release":      {release(14)},
 			"only a warning":           {finding("n1", analyze.Warning, analyze.Impact{})},
 			"a peer is unread":         {unread},
 			"a spare beside a voter":   {spare, peer},
@@ -82,27 +86,31 @@ func TestVerdictOnADirectory(t *testing.T) {
 			"later writes are unknown": {editable, plan("n1", analyze.Edit, analyze.Loss{Unknown: true})},
 		},
 		unchecked: {
-			"a limit of the machine": {func(s *subject) { s.defect = &inventory.Defect{IsLimit: true} }},
-			"unread files":           {refuses, unread},
-			"a newer release":        {func(s *subject) { s.cluster.Findings = []analyze.Finding{{ID: tooNew, Node: "n1"}} }},
-			"no forecast":            {unforeseen},
-			"undecided data":         {refuses, undecided},
+			"a limit of the machine":           {func(s *subject) { s.defect = &inventory.Defect{IsLimit: true} }},
+			"a refusal in an untested release": {refuses, lasting, release(14)},
+			"unread files":                     {refuses, unread},
+			"a newer release":                  {func(s *subject) { s.cluster.Findings = []analyze.Finding{{ID: tooNew, Node: "n1"}} }},
+			"no forecast":                      {unforeseen},
+			"undecided data":                   {refuses, undecided},
 		},
 		bad: {
-			"a damaged archive":           {func(s *subject) { s.defect = &inventory.Defect{} }},
-			"a spare alone":               {spare},
-			"undecided data and an error": {undecided, lasting},
-			"no forecast and an error":    {unforeseen, editable, peer},
-			"no forecast and a gap":       {unforeseen, func(s *subject) { s.Gaps = true }},
-			"no forecast and bad pages":   {unforeseen, pages, damage},
-			"an unexplained refusal":      {refuses, peer},
-			"edits in another family":     {refuses, editable, peer, func(s *subject) { s.System = "cowsql" }},
-			"a peer that refuses":         {joins, peer, func(s *subject) { s.cluster.Nodes[1].Start.Outcome = analyze.Refuses }},
-			"a doubt behind an error":     {editable, plan("n1", analyze.Edit), finding("n1", analyze.Error, doubt)},
-			"a refusal with a doubt":      {refuses, plan("n1", analyze.Edit), finding("n1", analyze.Warning, doubt)},
-			"the plan of another node":    {refuses, plan("n2", analyze.Edit)},
-			"a loss of the cluster":       {editable, plan("n1", analyze.Edit, analyze.Loss{})},
-			"a refusal of unknown cost":   {refuses, plan("n1", analyze.Edit, analyze.Loss{Unknown: true})},
+			"a damaged archive":             {func(s *subject) { s.defect = &inventory.Defect{} }},
+			"a refusal in a tested release": {refuses, lasting, release(11)},
+			"bad pages in an untested one":  {refuses, pages, damage, release(14)},
+			"a gap in an untested one":      {refuses, release(14), func(s *subject) { s.Gaps = true }},
+			"a spare alone":                 {spare},
+			"undecided data and an error":   {undecided, lasting},
+			"no forecast and an error":      {unforeseen, editable, peer},
+			"no forecast and a gap":         {unforeseen, func(s *subject) { s.Gaps = true }},
+			"no forecast and bad pages":     {unforeseen, pages, damage},
+			"an unexplained refusal":        {refuses, peer},
+			"edits in another family":       {refuses, editable, peer, func(s *subject) { s.System = "cowsql" }},
+			"a peer that refuses":           {joins, peer, func(s *subject) { s.cluster.Nodes[1].Start.Outcome = analyze.Refuses }},
+			"a doubt behind an error":       {editable, plan("n1", analyze.Edit), finding("n1", analyze.Error, doubt)},
+			"a refusal with a doubt":        {refuses, plan("n1", analyze.Edit), finding("n1", analyze.Warning, doubt)},
+			"the plan of another node":      {refuses, plan("n2", analyze.Edit)},
+			"a loss of the cluster":         {editable, plan("n1", analyze.Edit, analyze.Loss{})},
+			"a refusal of unknown cost":     {refuses, plan("n1", analyze.Edit, analyze.Loss{Unknown: true})},
 		},
 	} {
 		for name, changes := range cases {

@@ -104,12 +104,21 @@ func (a *assessment) assessStart(n *analyze.Node, data analyze.Premise, starts, 
 	case !data.Holds() && (n.Model == nil || !hasFault): // the forecast adds nothing
 	case !starts && n.Start.Outcome == analyze.Unknown && !hasFault:
 		a.leaveOpen(serverStarts, a.node.How+"; test it with a restore")
+	case !starts && isUntestedRefusal(n):
+		a.leaveOpen(serverStarts, n.Release.String()+" is newer than this lastwrite knows; test it with a restore. By the rules of older releases it "+a.node.How)
 	case !starts:
 		a.contradict(serverStarts, a.node.How)
 	case data.Holds():
 		hold(fileIsReadable, "every file that was needed could be read")
 		hold(serverStarts, "the forecast of its start finds no lasting obstacle")
 	}
+}
+
+// isUntestedRefusal reports whether only a forecast speaks against a directory of a newer release, which may have other rules.
+// Missing files and damaged pages are faults in every release.
+func isUntestedRefusal(n *analyze.Node) bool {
+	failsToStart := slices.Contains([]analyze.Outcome{analyze.Refuses, analyze.Crashes, analyze.Hangs}, n.Start.Outcome)
+	return n.Release.IsUntested() && failsToStart && !n.Gaps && !hasUnrepairedPages(n)
 }
 
 // dataPremise says whether a directory has its data. One whose role has none needs a peer that does.

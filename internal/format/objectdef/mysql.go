@@ -79,8 +79,9 @@ func MySQLView(r Row) *Object {
 	o.isMySQL = true
 	security := strings.Replace(r["view_security_type"], "DEFAULT", "DEFINER", 1)
 	check := clause(r["view_check_option"] != "NONE", " WITH "+r["view_check_option"]+" CHECK OPTION")
-	o.Create = fmt.Sprintf("CREATE ALGORITHM=%s %s SQL SECURITY %s VIEW %s%s AS %s%s",
-		r["view_algorithm"], r.definer(), security, quoteName(o.Name), columnList(r["view_column_names"]), r["view_definition"], check)
+	kind := clause(slices.Contains(strings.Split(r["options"], ";"), "view_type=JSON_DUALITY"), "JSON RELATIONAL DUALITY ") // measured with MySQL 9.6
+	o.Create = fmt.Sprintf("CREATE ALGORITHM=%s %s SQL SECURITY %s %sVIEW %s%s AS %s%s",
+		r["view_algorithm"], r.definer(), security, kind, quoteName(o.Name), columnList(r["view_column_names"]), r["view_definition"], check)
 	return o.checked()
 }
 

@@ -27,7 +27,7 @@ var columnTypes = map[int]rowlog.ColumnType{
 	2: rowlog.Tiny, 3: rowlog.Short, 4: rowlog.Long, 5: rowlog.Float, 6: rowlog.Double, 9: rowlog.LongLong, 10: rowlog.Int24, 14: rowlog.Year,
 	15: rowlog.Date, 16: rowlog.VarChar, 17: rowlog.Bit, 18: rowlog.Timestamp, 19: rowlog.DateTime, 20: rowlog.Time, 21: rowlog.Decimal,
 	22: rowlog.Enum, 23: rowlog.Set, 24: rowlog.Blob, 25: rowlog.Blob, 26: rowlog.Blob, 27: rowlog.Blob, 29: rowlog.Char, 30: rowlog.Geometry,
-	31: rowlog.JSON,
+	31: rowlog.JSON, 32: rowlog.Vector,
 }
 
 func (d *document) columnName(position int) string {

@@ -176,7 +176,7 @@ func (c *Column) setType() error {
 		}
 	case rowlog.VarChar:
 		c.encoding, c.maxSize = text, f.Length
-	case rowlog.TinyBlob, rowlog.Blob, rowlog.MediumBlob, rowlog.LongBlob, rowlog.Geometry:
+	case rowlog.TinyBlob, rowlog.Blob, rowlog.MediumBlob, rowlog.LongBlob, rowlog.Geometry, rowlog.Vector:
 		c.encoding, c.maxSize = text, maxValueSize
 	case rowlog.JSON:
 		c.encoding, c.maxSize = binaryJSON, maxValueSize

@@ -54,7 +54,7 @@ func (c *Column) typeSQL() string {
 	switch {
 	case f.DeclaredType != "":
 		return f.DeclaredType
-	case f.Plugin == "vector":
+	case f.Plugin == "vector", f.Type == rowlog.Vector:
 		return fmt.Sprintf("vector(%d)", f.Length/4)
 	case c.isPlugin():
 		return f.Plugin

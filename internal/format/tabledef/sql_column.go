@@ -47,6 +47,10 @@ func (p *sqlParser) setType(f *frm.Field, name string) {
 		f.Type = rowlog.JSON
 		return
 	}
+	if name == "vector" && p.isMySQL {
+		f.Type, f.Collation = rowlog.Vector, sqltext.BinaryCollation
+		return
+	}
 	if name == "json" {
 		f.Collation, _ = charset.Find("utf8mb4_bin")
 	}
@@ -137,6 +141,8 @@ func (p *sqlParser) setLength(f *frm.Field, arguments []string) {
 		if f.Length = argument(0, 1) * collation.MaxBytes; f.IsCompressed {
 			f.Length++
 		}
+	case rowlog.Vector: // the dimensions are floats; SHOW CREATE TABLE always states their number
+		f.Length = 4 * argument(0, 2048)
 	case rowlog.Decimal:
 		f.Scale = argument(1, 0)
 		if f.Length = argument(0, 10) + min(f.Scale, 1); !f.IsUnsigned {

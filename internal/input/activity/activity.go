@@ -4,10 +4,10 @@ package activity
 import (
 	"context"
 	"io/fs"
-	"os"
 	"path/filepath"
-	"strings"
 	"time"
+
+	"github.com/lastwrite/lastwrite/internal/input/source"
 )
 
 const (
@@ -19,13 +19,13 @@ const (
 
 // IsBeingWritten reports whether a path has changed since start, changes within seconds, or is open for writing.
 // A recent modification time alone shows nothing: a job that has just failed leaves one too.
-func IsBeingWritten(ctx context.Context, name string, start time.Time) bool {
+func IsBeingWritten(ctx context.Context, name string, start time.Time, processes *source.ProcessScan) bool {
 	last := lastChange(name)
 	idle := time.Since(last)
 	switch {
 	case idle.Abs() > maxPause:
 		return false
-	case last.After(start) && idle >= 0, isOpenForWriting(name):
+	case last.After(start) && idle >= 0, processes.IsOpenForWriting(name):
 		return true
 	}
 	select {
@@ -47,24 +47,4 @@ func lastChange(name string) (last time.Time) {
 		return nil
 	})
 	return last
-}
-
-// isOpenForWriting asks /proc, where the link of a descriptor has its access mode. Only root sees the processes of other users.
-func isOpenForWriting(name string) bool {
-	name, err := filepath.Abs(name)
-	if err == nil {
-		name, err = filepath.EvalSymlinks(name)
-	}
-	if err != nil {
-		return false
-	}
-	links, _ := filepath.Glob("/proc/[0-9]*/fd/*") // the pattern is valid
-	for _, link := range links {
-		if target, err := os.Readlink(link); err == nil && strings.HasPrefix(target+"/", name+"/") {
-			if info, err := os.Lstat(link); err == nil && info.Mode()&0o200 != 0 {
-				return true
-			}
-		}
-	}
-	return false
 }

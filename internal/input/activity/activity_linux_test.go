@@ -7,6 +7,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/internal/input/source"
 )
 
 func TestIsBeingWritten(t *testing.T) {
@@ -15,7 +17,7 @@ func TestIsBeingWritten(t *testing.T) {
 	now := time.Now()
 	isWrittenAfter := func(pause time.Duration, start time.Time) bool {
 		require.NoError(t, os.Chtimes(f.Name(), now, now.Add(-pause)))
-		return IsBeingWritten(t.Context(), f.Name(), start)
+		return IsBeingWritten(t.Context(), f.Name(), start, new(source.ProcessScan))
 	}
 	assert.True(t, isWrittenAfter(time.Minute, now), "open")
 	assert.False(t, isWrittenAfter(2*time.Hour, now), "hung")

@@ -7,7 +7,6 @@ import (
 
 // Holders returns the IDs of the processes that write to files in or below dir.
 func (t *Tree) Holders(dir string) []int {
-	t.scanning.Do(func() { t.running = t.processes() })
 	list, _ := t.listing(dir) // a directory that cannot be listed has been reported
-	return slices.Sorted(maps.Keys(t.holders(dir, list, t.running)))
+	return slices.Sorted(maps.Keys(t.holders(dir, list, t.processes())))
 }

@@ -43,8 +43,7 @@ func (t *Tree) HeldByServer(dir string) (running, opened bool) {
 	if !t.options.LiveOK || t.kind != Directory {
 		return false, false
 	}
-	t.scanning.Do(func() { t.running = t.processes() })
-	signs := t.live(dir, t.running)
+	signs := t.live(dir, t.processes())
 	// A Galera server opens InnoDB only after it has joined its cluster.
 	_, err := t.store.lstat(join(dir, "ibdata1"))
 	locked := slices.ContainsFunc(signs, func(s LiveSign) bool { return isLockFile(filepath.Base(s.Path)) })
@@ -55,25 +54,14 @@ func (t *Tree) HeldByServer(dir string) (running, opened bool) {
 // run before each start of a Galera server (MariaDB scripts/galera_recovery.sh). It opens
 // InnoDB like a server that is up, and logs to a temporary file.
 func (t *Tree) IsRecoveringPosition(dir string) bool {
-	t.scanning.Do(func() { t.running = t.processes() })
 	list, _ := t.listing(dir) // a directory that cannot be listed has been reported
-	holders := t.holders(dir, list, t.running)
+	holders := t.holders(dir, list, t.processes())
 	for pid := range holders {
 		if args := processArguments(pid); !slices.Contains(args, "--wsrep_recover") && !slices.Contains(args, "--wsrep-recover") {
 			return false
 		}
 	}
 	return len(holders) > 0
-}
-
-func (t *Tree) processes() processes {
-	root, err := t.directory()
-	if err != nil {
-		return processes{}
-	}
-	running := listProcesses(root)
-	running.root = root
-	return running
 }
 
 // live returns the signs that a running server holds dir, a directory within
@@ -108,21 +96,6 @@ func (t *Tree) live(dir string, running processes) []LiveSign {
 		return cmp.Or(cmp.Compare(a.Path, b.Path), cmp.Compare(a.Text, b.Text))
 	})
 	return slices.Compact(signs)
-}
-
-// processes is what other processes have open, as far as it can be seen.
-type processes struct {
-	root    string     // the tree, absolute and free of links
-	open    []openFile // any file
-	mapped  []openFile // files below root
-	sockets []string   // listening ones below root
-}
-
-// An openFile is a file that a process has open.
-type openFile struct {
-	pid  int
-	path string // as the process sees it
-	link string // leads to the file, whatever its path; "" if there is none
 }
 
 // incusUserSocket belongs to incus-user.socket, a proxy for unprivileged users. It listens while the daemon is stopped.

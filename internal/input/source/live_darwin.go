@@ -20,7 +20,7 @@ func processName(int) string { return "" }
 
 func processArguments(int) []string { return nil }
 
-func listProcesses(string) processes { return processes{} }
+func listProcesses() processes { return processes{} }
 
 // writes is never asked: listProcesses finds none here.
 func writes(string) bool { return false }

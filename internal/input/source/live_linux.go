@@ -72,8 +72,8 @@ func processArguments(pid int) []string {
 }
 
 // listProcesses looks at all processes but this one.
-func listProcesses(root string) processes {
-	running := processes{sockets: listeningSockets(root)}
+func listProcesses() processes {
+	running := processes{sockets: listeningSockets()}
 	proc, err := os.Open("/proc")
 	if err != nil {
 		return running
@@ -86,7 +86,7 @@ func listProcesses(root string) processes {
 			continue
 		}
 		running.open = append(running.open, openFiles(pid)...)
-		running.mapped = append(running.mapped, mappedFiles(pid, root)...)
+		running.mapped = append(running.mapped, mappedFiles(pid)...)
 	}
 	return running
 }
@@ -126,18 +126,16 @@ func writes(link string) bool {
 	return false
 }
 
-// mappedFiles returns the files below root that the process has mapped for
+// mappedFiles returns the files that the process has mapped for
 // writing, for all to see.
-func mappedFiles(pid int, root string) (files []openFile) {
+func mappedFiles(pid int) (files []openFile) {
 	table, err := os.ReadFile(fmt.Sprintf("/proc/%d/maps", pid))
-	if err != nil || !bytes.Contains(table, []byte(root)) {
+	if err != nil {
 		return nil
 	}
 	for line := range strings.Lines(string(table)) {
 		if i := strings.IndexByte(line, '/'); i >= 0 && sharedAndWritable(line) {
-			if file := strings.TrimSuffix(line[i:], "\n"); isBelow(file, root) {
-				files = append(files, openFile{pid: pid, path: file})
-			}
+			files = append(files, openFile{pid: pid, path: strings.Clone(strings.TrimSuffix(line[i:], "\n"))})
 		}
 	}
 	return files
@@ -150,8 +148,8 @@ func sharedAndWritable(line string) bool {
 	return len(rest) >= 4 && rest[1] == 'w' && rest[3] == 's'
 }
 
-// listeningSockets returns the paths of listening sockets below root.
-func listeningSockets(root string) (paths []string) {
+// listeningSockets returns the paths of listening sockets.
+func listeningSockets() (paths []string) {
 	table, err := os.ReadFile("/proc/net/unix")
 	if err != nil {
 		return nil
@@ -173,9 +171,7 @@ func listeningSockets(root string) (paths []string) {
 		if real, err := filepath.EvalSymlinks(filepath.Dir(name)); err == nil {
 			name = filepath.Join(real, filepath.Base(name))
 		}
-		if isBelow(name, root) {
-			paths = append(paths, name)
-		}
+		paths = append(paths, name)
 	}
 	return paths
 }

@@ -46,6 +46,8 @@ type Options struct {
 	TempDir string
 	// LiveOK lets RefuseLive pass a directory that a running server holds.
 	LiveOK bool
+	// Processes is shared by the trees of one command. If it is nil, the tree has a scan of its own.
+	Processes *ProcessScan
 	// SkipPages, if not nil, selects the tablespaces of applications' tables whose pages are checked
 	// while an archive is unpacked, and not stored. They can still be read, but slowly; see Fetch.
 	SkipPages func(name string) bool
@@ -84,9 +86,6 @@ type Tree struct {
 	options Options
 	store   store
 	closing sync.Once
-
-	scanning sync.Once
-	running  processes // for HeldByServer
 
 	mu        sync.Mutex
 	strangers map[string]Stranger
@@ -178,6 +177,9 @@ func (t *Tree) OpenMember(ctx context.Context, name, path string) (*Tree, error)
 }
 
 func newTree(path string, o Options) *Tree {
+	if o.Processes == nil {
+		o.Processes = new(ProcessScan)
+	}
 	return &Tree{
 		path: path, options: o,
 		strangers: make(map[string]Stranger),

@@ -120,7 +120,8 @@ func (r *Reading) Finish(ctx context.Context) (*analyze.Node, error) {
 func (r *Reading) Directory() *Directory { return r.model.Directory }
 
 func (r *Reading) node(m *Reader) *analyze.Node {
-	return &analyze.Node{Name: r.name, System: "galera", Product: ProductOf(r.candidate.Product, m.LastVersion()), Damage: m.Damage}
+	product := ProductOf(r.candidate.Product, m.LastVersion())
+	return &analyze.Node{Name: r.name, System: "galera", Product: product, Release: m.releaseOf(product), Damage: m.Damage}
 }
 
 // readHints reads what a bundle has in its list of files, or what one of an older release has only together with the data.

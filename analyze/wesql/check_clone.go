@@ -1,0 +1,18 @@
+package wesql
+
+import "github.com/lastwrite/lastwrite/analyze/internal/check"
+
+// cloneInProgress exists until the clone plugin has written all files. A server does not start on a directory that has it
+// (mysql/mysql-server storage/innobase/clone/clone0api.cc clone_init).
+const cloneInProgress = "#clone/#status_in_progress"
+
+// checkUnfinishedClone reports the target of a CLONE statement that did not end.
+func checkUnfinishedClone(_ *membership, m *model) check.Problems {
+	if !m.hasFile(cloneInProgress) {
+		return nil
+	}
+
+	p := check.New("LWW060", m.Name, m.file(m.in(cloneInProgress), "present"),
+		"The CLONE statement that wrote this directory did not end, so its files are incomplete. Clone the server again.")
+	return check.Problems{p.With(check.BlocksStart).Refuses("Incomplete cloned data directory").LossUnknown("the clone " + m.Name + " is incomplete")}
+}
