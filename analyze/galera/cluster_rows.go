@@ -26,7 +26,7 @@ func (m *model) readDigests(rows analyze.RowReader) {
 	m.hasTriedDigests = true
 
 	var size int64
-	for name, bytes := range m.DataSizes() {
+	for name, bytes := range m.DataFiles() {
 		if path.Ext(name) == ".ibd" || len(m.Tables.Shared) > 0 && strings.HasPrefix(name, "ibdata") {
 			size += bytes
 		}

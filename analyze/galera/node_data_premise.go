@@ -41,7 +41,7 @@ func (m *model) DataPremise() analyze.Premise {
 
 // firstDataFile returns a file with the rows of an application's table, "" if there is none.
 func (m *model) firstDataFile() (first string) {
-	for file, size := range m.DataSizes() {
+	for file, size := range m.DataFiles() {
 		isData := path.Ext(file) == ".ibd" || slices.Contains(ondisk.RowFileExtensions, path.Ext(file))
 		isOfApplication := strings.Count(file, "/") == 1 && ondisk.HoldsRows(file)
 		if isData && isOfApplication && size > 0 {

@@ -11,7 +11,7 @@ import (
 
 // hasUserTables reports whether the directory holds a table of an application.
 func (m *model) hasUserTables() bool {
-	for file := range m.DataSizes() {
+	for file := range m.DataFiles() {
 		extension := path.Ext(file)
 		if (extension == ".frm" || extension == ".ibd") && strings.Count(file, "/") == 1 && ondisk.HoldsRows(file) {
 			return true

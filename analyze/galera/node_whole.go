@@ -23,7 +23,7 @@ func (m *model) mayFailOnShortTablespace() bool {
 // hasUnlistedEmptyTablespace reports whether the dictionary is unreadable, as under encryption, and a
 // tablespace is empty that the server was not just creating.
 func (m *model) hasUnlistedEmptyTablespace() bool {
-	for file, size := range m.DataSizes() {
+	for file, size := range m.DataFiles() {
 		if !m.Engine.Listed && size == 0 && path.Ext(file) == ".ibd" && !slices.Contains(m.Engine.Begun, file) {
 			return true
 		}

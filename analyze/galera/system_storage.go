@@ -121,7 +121,7 @@ func (m *model) qualifyStorage(s *Storage) {
 }
 
 func (m *model) listFiles(s *Storage) {
-	for name := range m.DataSizes() {
+	for name := range m.DataFiles() {
 		s.Files[name] = m.Layout.DataFile(name)
 	}
 	for _, p := range m.Layout.Places {

@@ -48,6 +48,18 @@ var (
 
 // Redact returns s without anything that looks like a password, a key or a token.
 func Redact(s string) string {
+	if isPlainWord(s) {
+		return s
+	}
+	return applyRules(s)
+}
+
+// isPlainWord spares the rules the thousands of file names in a report. Each rule needs a separator, or the prefix of a key of AWS.
+func isPlainWord(s string) bool {
+	return !strings.ContainsAny(s, " \t\n\f\r:=(") && !strings.Contains(s, "AKIA") && !strings.Contains(s, "ASIA")
+}
+
+func applyRules(s string) string {
 	s = protect.Replace(s)
 	for _, r := range rules {
 		s = r.pattern.ReplaceAllString(s, r.with)

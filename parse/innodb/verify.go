@@ -2,8 +2,10 @@ package innodb
 
 import (
 	"bufio"
+	"encoding/binary"
 	"errors"
 	"io"
+	"sync"
 
 	"github.com/lastwrite/lastwrite/parse"
 )
@@ -45,6 +47,9 @@ type Result struct {
 	// moment as the log.
 	Newest []PageLSN
 
+	// firstLSNs are those of the first pages, which are all that a small table has.
+	firstLSNs [8]uint64
+
 	// Copies are the pages in the doublewrite area, at most two extents. A start
 	// of the server mends a damaged page from a good copy.
 	Copies []PageCopy
@@ -82,6 +87,9 @@ type verifier struct {
 	extents   []byte            // the descriptor page for the pages to come, empty if it is damaged
 }
 
+// descriptorBuffers spares each of many small tables an allocation as large as a page.
+var descriptorBuffers = sync.Pool{New: func() any { return new([MaxPageSize]byte) }}
+
 // Verify checks the pages of a file of size bytes, which in hands out from the
 // first byte to the last; at reads the same file at random. A file that is
 // shorter than its tablespace is damage. The error is about reading. Memory does
@@ -91,8 +99,14 @@ func Verify(in io.Reader, at io.ReaderAt, size int64, file string) (Result, erro
 		return c.CheckResult().named(file), nil
 	}
 	v := &verifier{result: Result{File: file, Kinds: map[Kind]uint64{}}}
-	if err := v.settle(at, size); err != nil {
-		return v.result, err
+	descriptors := descriptorBuffers.Get().(*[MaxPageSize]byte)
+	defer descriptorBuffers.Put(descriptors)
+	v.extents = descriptors[:0]
+
+	if !v.settleFromBuffer(in, size) {
+		if err := v.settle(at, size); err != nil {
+			return v.result, err
+		}
 	}
 	pageSize := v.result.Space.Physical
 	pages := bufio.NewReaderSize(in, pageSize) // in itself if it has a buffer: pages are checked in place
@@ -115,6 +129,9 @@ func Verify(in io.Reader, at io.ReaderAt, size int64, file string) (Result, erro
 func (v *verifier) page(page []byte) {
 	r := &v.result
 	number, offset := r.First+uint32(r.Pages), v.offset
+	if r.Pages < uint64(len(r.firstLSNs)) {
+		r.firstLSNs[r.Pages] = binary.BigEndian.Uint64(page[offLSN:])
+	}
 	r.Pages++
 	v.offset += int64(len(page))
 	if v.areas.has(number) {

@@ -1,6 +1,7 @@
 package innodb
 
 import (
+	"bufio"
 	"io"
 
 	"github.com/lastwrite/lastwrite/parse"
@@ -9,6 +10,21 @@ import (
 // guessAfter is how many bytes of a file are looked at together when page 0
 // does not tell the format.
 const guessAfter = 1 << 20
+
+// settleFromBuffer takes the format from an intact first page that in has buffered anyway, and reports whether it could.
+func (v *verifier) settleFromBuffer(in io.Reader, size int64) bool {
+	buffered, isBuffered := in.(*bufio.Reader)
+	if !isBuffered {
+		return false
+	}
+
+	head, _ := buffered.Peek(int(min(size, MaxPageSize))) // the next read returns an error again
+	space, _, isGood := declaredSpace(head)
+	if isGood {
+		v.result.Space = space
+	}
+	return isGood
+}
 
 // settle finds out the format of a file: page 0 tells it, or else the pages of the
 // first MiB that has anything but zero bytes.

@@ -24,8 +24,21 @@ type RowID uint64
 func (r *Row) Value(c Column) []byte { return r.values[r.positions[c.Stored]].Bytes }
 
 // AppendSQL appends the values of columns as a list of literals in parentheses.
-func (r *Row) AppendSQL(out []byte, columns []Column) ([]byte, error) {
-	return AppendTuple(out, columns, r.Value)
+func (r *Row) AppendSQL(out []byte, columns []Column) (_ []byte, err error) {
+	separator := byte('(')
+	for i := range columns { // AppendTuple would cost a call for each value, a tenth of a dump
+		out, separator = append(out, separator), ','
+		if stored := r.values[r.positions[columns[i].Stored]].Bytes; stored == nil {
+			out = append(out, "NULL"...)
+		} else if out, err = columns[i].AppendSQL(out, stored); err != nil {
+			return nil, err
+		}
+	}
+
+	if len(columns) == 0 {
+		out = append(out, '(')
+	}
+	return append(out, ')'), nil
 }
 
 // AppendTuple is Row.AppendSQL for any source of stored values.

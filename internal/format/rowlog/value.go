@@ -26,6 +26,10 @@ func (c *Column) IsString() bool { return c.Type == Char || c.Type == VarChar ||
 // AppendNumber appends the exact value of a numeric column. ok is false for other
 // types, and for values that no SQL literal produces.
 func (c *Column) AppendNumber(out []byte, v Value, unsigned bool) (_ []byte, ok bool) {
+	if c.Type == Decimal {
+		return c.appendDecimal(out, v.Bytes)
+	}
+
 	n := v.Unsigned()
 	switch c.Type {
 	case Tiny, Short, Int24, Long, LongLong:
@@ -48,8 +52,6 @@ func (c *Column) AppendNumber(out []byte, v Value, unsigned bool) (_ []byte, ok 
 		return appendDouble(out, float64(math.Float32frombits(uint32(n))))
 	case Double:
 		return appendDouble(out, math.Float64frombits(n))
-	case Decimal:
-		return c.appendDecimal(out, v.Bytes)
 	}
 	return out, false
 }
@@ -157,7 +159,12 @@ func (c *Column) AppendTime(out []byte, v Value) (_ []byte, ok bool) {
 }
 
 func appendDate(out []byte, year, month, day uint64) []byte {
-	return appendPair(appendPair(appendPadded(out, year, 4), '-', month), '-', day)
+	if year > 9999 {
+		out = strconv.AppendUint(out, year, 10)
+	} else {
+		out = append(out, '0'+byte(year/1000), '0'+byte(year/100%10), '0'+byte(year/10%10), '0'+byte(year%10))
+	}
+	return appendPair(appendPair(out, '-', month), '-', day)
 }
 
 // appendPair appends a separator and a number below 100.

@@ -22,21 +22,15 @@ func AppendText(out, b []byte, c Charset) []byte {
 	if c == Opaque && len(b) > 0 {
 		return AppendString(out, b, Opaque)
 	}
-	// It copies a word at a time, and keeps the bytes before the first one that needs a closer look.
+
 	out = slices.Grow(out, 2*len(b)+2*wordSize)
 	text, end := out[len(out):cap(out)], 1
 	for i := 0; i < len(b); {
-		word := wordAt(b, i)
-		binary.LittleEndian.PutUint64(text[end:], word)
-		special := specialBytes(word)
-		if special == 0 {
-			i, end = i+wordSize, end+wordSize
-			continue
-		}
-		n := bits.TrailingZeros64(special) / 8
-		if i, end = i+n, end+n; i == len(b) {
+		read, written := copyASCII(text[end:], b[i:])
+		if i, end = i+read, end+written; i == len(b) {
 			break
 		}
+
 		// A client that runs in GBK or Shift JIS can take a backslash for the second byte of a character.
 		isAmbiguous := b[i] == '\\' && i > 0 && b[i-1] >= utf8.RuneSelf
 		if spelling := escapes[b[i]]; spelling != "" && b[i] != 0 && !isAmbiguous {
@@ -56,23 +50,43 @@ func AppendText(out, b []byte, c Charset) []byte {
 
 const wordSize = 8
 
-// wordAt returns the bytes from i on, the first as the lowest, with zeros after the end of b.
-func wordAt(b []byte, i int) (word uint64) {
-	if i+wordSize <= len(b) {
-		return binary.LittleEndian.Uint64(b[i:])
+const ones, highBits = 0x0101010101010101, 0x8080808080808080
+
+// copyASCII copies printable ASCII and doubles its quotes, up to the first byte that needs a closer look.
+// It copies a word at a time, so it may write up to a word more than it reports.
+func copyASCII(to, from []byte) (read, written int) {
+	for ; read+wordSize <= len(from); read += wordSize {
+		word := binary.LittleEndian.Uint64(from[read : read+wordSize])
+		if needsCloserLook(word) {
+			break
+		}
+
+		binary.LittleEndian.PutUint64(to[written:written+wordSize], word)
+		for quotes := quotesIn(word); quotes != 0; quotes &= quotes - 1 {
+			place := bits.TrailingZeros64(quotes) / 8
+			written++
+			binary.LittleEndian.PutUint64(to[written+place:], word>>(8*place&63))
+		}
+		written += wordSize
 	}
-	for k := len(b) - 1; k >= i; k-- {
-		word = word<<8 | uint64(b[k])
+
+	for _, b := range from[read:] {
+		if b-' ' > '~'-' ' || b == '\\' || b == '\'' {
+			break
+		}
+		to[written] = b
+		read, written = read+1, written+1
 	}
-	return word
+	return read, written
 }
 
-// specialBytes sets the high bit of the first byte that is not ASCII, DEL, a control character, a quote or a
-// backslash, with one term for each. It may mark the bytes after that one too.
-func specialBytes(w uint64) uint64 {
-	const ones, highBits = 0x0101010101010101, 0x8080808080808080
-	return (w | (w + ones) | (w - ' '*ones) | ((w ^ '\''*ones) - ones) | ((w ^ '\\'*ones) - ones)) & highBits
+// needsCloserLook reports whether a word has a byte that is not ASCII, DEL, a control character or a backslash, with one term for each.
+func needsCloserLook(w uint64) bool {
+	return (w|(w+ones)|(w-' '*ones)|((w^'\\'*ones)-ones))&highBits != 0
 }
+
+// quotesIn sets the high bit of each quote in a word of ASCII: adding 0x7f sets it in all bytes but zero.
+func quotesIn(w uint64) uint64 { return ^((w ^ '\''*ones) + 0x7f*ones) & highBits }
 
 // Quote returns a string literal for the places that accept no hexadecimal one, such as COMMENT.
 func Quote(text string) string {

@@ -125,10 +125,12 @@ func (c *Column) content(stored []byte) (_ []byte, ok bool) {
 	switch {
 	case c.field.IsCompressed:
 		return uncompress(stored, c.maxSize)
+	case len(c.padding) == 0:
+		return stored, true
 	case len(c.padding) == 1:
 		return bytes.TrimRight(stored, " "), true
 	}
-	for c.padding != nil && bytes.HasSuffix(stored, c.padding) {
+	for bytes.HasSuffix(stored, c.padding) {
 		stored = stored[:len(stored)-len(c.padding)]
 	}
 	return stored, true

@@ -61,11 +61,17 @@ func arbitratorPlaces(machine fs.FS) []Place {
 }
 
 // IsServerPlace reports whether a directory is in a configured or usual place, by its name or behind links, and so is no copy.
-func IsServerPlace(machine fs.FS, dir string) bool {
-	target := hostfacts.Resolve(machine, dir)
-	return slices.ContainsFunc(slices.Concat(configuredPlaces(machine), arbitratorPlaces(machine), usualPlaces), func(p Place) bool {
-		return strings.HasPrefix(dir+"/", p.Dir+"/") || strings.HasPrefix(target+"/", hostfacts.Resolve(machine, p.Dir)+"/")
-	})
+func IsServerPlace(machine fs.FS, dir string) bool { return ServerPlaces(machine)(dir) }
+
+// ServerPlaces returns IsServerPlace for many directories. It reads the option files and looks at the processes only once.
+func ServerPlaces(machine fs.FS) (isServerPlace func(dir string) bool) {
+	places := slices.Concat(configuredPlaces(machine), arbitratorPlaces(machine), usualPlaces)
+	return func(dir string) bool {
+		target := hostfacts.Resolve(machine, dir)
+		return slices.ContainsFunc(places, func(p Place) bool {
+			return strings.HasPrefix(dir+"/", p.Dir+"/") || strings.HasPrefix(target+"/", hostfacts.Resolve(machine, p.Dir)+"/")
+		})
+	}
 }
 
 // MovedTo returns the absolute path that a product's server is configured to use instead of a usual place, or "".

@@ -117,7 +117,7 @@ func (r *reader) query(ctx context.Context, interpret func(map[string]string) *n
 // record stores a reply without the values that no analysis needs.
 func (r *reader) record(reply *nodestate.Reply) *nodestate.Reply {
 	maps.DeleteFunc(reply.Values, func(name, value string) bool {
-		isAddresses := keptAddresses.MatchString(name) && addressList.MatchString(value)
+		isAddresses := keptAddresses.MatchString(name) && len(value) <= maxAddressList && addressList.MatchString(value)
 		return !isAddresses && (!keptStatus.MatchString(name) || !plainValue.MatchString(value))
 	})
 	r.facts.Reply = reply
@@ -126,8 +126,10 @@ func (r *reader) record(reply *nodestate.Reply) *nodestate.Reply {
 
 var (
 	keptAddresses = regexp.MustCompile(`^(?:leader|voters|learners)$`)
-	addressList   = regexp.MustCompile(`^[\w.:,\[\]-]{0,1000}$`)
+	addressList   = regexp.MustCompile(`^[\w.:,\[\]-]*$`)
 )
+
+const maxAddressList = 1000
 
 var keptStatus = regexp.MustCompile(`^(?:wsrep_(?:cluster_(?:status|size|state_uuid)|local_state_comment|ready|last_committed|` +
 	`local_recv_queue|flow_control_(?:active|requested))|` +

@@ -103,7 +103,7 @@ func (in *Input) Observe(dir, product string, _ []string) (h analyze.Host) {
 		return h
 	}
 	root, data, ok := in.options.belowRoot(filepath.Join(in.Path(), filepath.FromSlash(dir)))
-	if ok && (!collect.IsServerPlace(os.DirFS(root), data) || recovery.IsBindMounted(os.DirFS(root), data)) { // else a container on it is a backup job
+	if ok && (!in.options.isServerPlace(root, data) || recovery.IsBindMounted(os.DirFS(root), data)) { // else a container on it is a backup job
 		h.Start = containerstart.OnHost(os.DirFS(root), "/"+data)
 	}
 	if _, _, isOwn := in.serverPlace(dir); !isOwn {
@@ -150,7 +150,7 @@ func (in *Input) serverPlace(dir string) (root, data string, isOwn bool) {
 	case strings.HasSuffix(data, analyze.Aside): // its server may run on another directory
 		return root, data, false
 	}
-	return root, data, in.tree.HasHostParts() || collect.IsServerPlace(os.DirFS(root), data)
+	return root, data, in.tree.HasHostParts() || in.options.isServerPlace(root, data)
 }
 
 // leftovers names the directories that recoveries have left next to a data directory. The analysis reads them through Parent.
@@ -188,6 +188,13 @@ func (in *Input) resolved(dir string) string {
 		name = target
 	}
 	return name
+}
+
+func (o Options) isServerPlace(root, data string) bool {
+	if root == o.Root && o.serverPlaces != nil {
+		return o.serverPlaces()(data)
+	}
+	return collect.IsServerPlace(os.DirFS(root), data)
 }
 
 // belowRoot is like onMachine, but keeps the links in the path, so the directory need not exist.

@@ -8,7 +8,9 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"os"
 	"slices"
+	"sync"
 
 	"github.com/lastwrite/lastwrite/internal/input/collect"
 	"github.com/lastwrite/lastwrite/internal/input/source"
@@ -51,6 +53,8 @@ type Options struct {
 	Container *collect.Container // with OnHost: of the server, nil on a host
 	// StandIns are the paths that were set aside by a recovery, and are read in place of their servers' directories.
 	StandIns []string
+
+	serverPlaces func() func(dir string) bool // below Root
 }
 
 // A List has the entries of all paths. It grows when an archive is expanded.
@@ -72,6 +76,7 @@ const (
 
 // Open lists the paths. The error is for a path at which there is nothing to read.
 func Open(ctx context.Context, paths []Path, o Options) (*List, error) {
+	o.serverPlaces = sync.OnceValue(func() func(string) bool { return collect.ServerPlaces(os.DirFS(o.Root)) })
 	l := &List{Paths: paths, options: o}
 	isLaterPart := map[string]bool{}
 	for number, p := range paths {

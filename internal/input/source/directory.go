@@ -5,25 +5,31 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+	"path"
 	"slices"
 	"syscall"
 )
 
 // directory is the store of a directory on disk.
 type directory struct {
-	root *os.Root
+	root    *os.Root
+	parents parents
 	faults
 }
 
-func openDirectory(path string, f faults) (store, error) {
-	root, err := os.OpenRoot(path)
+func openDirectory(name string, f faults) (store, error) {
+	root, err := os.OpenRoot(name)
 	if err != nil {
-		return nil, inputError(path, err)
+		return nil, inputError(name, err)
 	}
 	return &directory{root: root, faults: f}, nil
 }
 
-func (d *directory) close() error       { return d.root.Close() }
+func (d *directory) close() error {
+	d.parents.close()
+	return d.root.Close()
+}
+
 func (d *directory) container() *extent { return nil }
 
 func (d *directory) list(name string) ([]entry, error) {
@@ -35,7 +41,18 @@ func (d *directory) lstat(name string) (fs.FileInfo, error) { return d.root.Lsta
 func (d *directory) readlink(name string) (string, error) { return d.root.Readlink(NativeName(name)) }
 
 func (d *directory) open(name string) (*extent, error) {
-	info, err := d.root.Lstat(NativeName(name))
+	if parent := d.parents.get(d.root, path.Dir(name)); parent != nil {
+		x, err := d.openIn(parent, path.Base(name), name)
+		if !errors.Is(err, fs.ErrClosed) { // else another goroutine has closed it to make room
+			return x, err
+		}
+	}
+	return d.openIn(d.root, name, name)
+}
+
+// openIn opens the file that the tree calls name, and dir calls local.
+func (d *directory) openIn(dir *os.Root, local, name string) (*extent, error) {
+	info, err := dir.Lstat(NativeName(local))
 	if err != nil {
 		return nil, err
 	}
@@ -47,7 +64,7 @@ func (d *directory) open(name string) (*extent, error) {
 			return nil, err
 		}
 	}
-	f, err := openQuietly(func(flag int) (*os.File, error) { return d.root.OpenFile(NativeName(name), os.O_RDONLY|flag, 0) })
+	f, err := openQuietly(func(flag int) (*os.File, error) { return dir.OpenFile(NativeName(local), os.O_RDONLY|flag, 0) })
 	if err != nil {
 		return nil, err
 	}

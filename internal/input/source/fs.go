@@ -74,7 +74,7 @@ func (v view) Stat(name string) (fs.FileInfo, error) { return v.Lstat(name) }
 
 func (v view) Lstat(name string) (fs.FileInfo, error) {
 	return look(v, "stat", name, func(full string) (fs.FileInfo, error) {
-		info, err := v.tree.store.lstat(full)
+		info, err := v.tree.describe(full)
 		if err != nil {
 			return nil, err
 		}
@@ -149,7 +149,7 @@ func (e *dirEntry) Type() fs.FileMode { return e.mode }
 func (e *dirEntry) String() string    { return fs.FormatDirEntry(e) }
 
 func (e *dirEntry) Info() (fs.FileInfo, error) {
-	info, err := e.tree.store.lstat(join(e.dir, e.name))
+	info, err := e.tree.describe(join(e.dir, e.name))
 	if err != nil {
 		return nil, &fs.PathError{Op: "stat", Path: e.name, Err: innermost(err)}
 	}

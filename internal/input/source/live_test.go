@@ -283,3 +283,14 @@ func TestListeningSocketsAreSigns(t *testing.T) {
 	require.NoError(t, os.Rename(short, dead))
 	require.Empty(t, signs(t, dir, "n2"), "nobody listens")
 }
+
+func TestTreesShareOneScan(t *testing.T) {
+	scan := new(ProcessScan)
+	scan.once.Do(func() { scan.found.sockets = []string{"/seen/by/the/first/tree"} })
+	for range 2 {
+		tree, err := Open(t.Context(), t.TempDir(), Options{Processes: scan})
+		require.NoError(t, err)
+		assert.Equal(t, scan.found.sockets, tree.processes().sockets)
+		require.NoError(t, tree.Close())
+	}
+}

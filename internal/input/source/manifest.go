@@ -81,7 +81,7 @@ func skipNone(string) bool { return false }
 
 // snapshot is Snapshot without the contents of the directories that skip selects.
 func (t *Tree) snapshot(ctx context.Context, skip func(dir string) bool) (*Manifest, error) {
-	m := &Manifest{skip: skip}
+	m, described := &Manifest{skip: skip}, map[string]fs.FileInfo{}
 	err := t.walk(ctx, skip, func(it item) {
 		switch {
 		case it.err != nil && it.mode.IsDir():
@@ -90,6 +90,9 @@ func (t *Tree) snapshot(ctx context.Context, skip func(dir string) bool) (*Manif
 			t.report(Stranger{Path: it.name, Reason: "file whose metadata cannot be read: " + reason(it.err), Unread: true})
 		case it.mode.IsRegular():
 			m.Files = append(m.Files, manifestFile(it.name, it.info))
+			if t.kind == Directory && len(described) < maxDescribed {
+				described[it.name] = it.info
+			}
 		case !it.mode.IsDir():
 			t.reportEntry(it.name, it.mode)
 		}
@@ -99,7 +102,26 @@ func (t *Tree) snapshot(ctx context.Context, skip func(dir string) bool) (*Manif
 	}
 	sortFiles(m.Files)
 	m.Archive = t.archiveFile()
+
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.described = described
 	return m, nil
+}
+
+// maxDescribed bounds the memory for the descriptions of files, at about 300 bytes each.
+const maxDescribed = 50_000
+
+// describe is lstat for the readers of the tree. It answers from the latest snapshot, since Check reports what has changed after that.
+func (t *Tree) describe(name string) (fs.FileInfo, error) {
+	t.mu.Lock()
+	info := t.described[name]
+	t.mu.Unlock()
+
+	if info != nil {
+		return info, nil
+	}
+	return t.store.lstat(name)
 }
 
 // Opened returns the regular files that were opened through FS so far, as they

@@ -91,6 +91,7 @@ type Tree struct {
 	strangers map[string]Stranger
 	clutter   map[string]bool
 	listings  map[string][]fs.DirEntry
+	described map[string]fs.FileInfo  // regular files, as the latest snapshot saw them
 	opened    map[string]ManifestFile // regular files opened through FS, as they were then
 }
 

@@ -44,7 +44,7 @@ func (m *Reader) missingAriaLog(clean bool) string {
 	if needed == "" || clean || m.Backup != nil || m.Has(m.Layout.DataFile(needed)) {
 		return ""
 	}
-	for file := range m.DataSizes() {
+	for file := range m.DataFiles() {
 		if path.Ext(file) == ".MAI" && strings.Count(file, "/") == 1 && HoldsRows(file) {
 			return needed
 		}

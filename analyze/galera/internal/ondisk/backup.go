@@ -89,7 +89,7 @@ func (m *Reader) missingAfterPrepare(r *innodb.Recovery, engines map[string]byte
 	if m.Backup == nil || !m.Has(m.Layout.DataFile(ariaControl)) {
 		return nil
 	}
-	for file := range m.DataSizes() {
+	for file := range m.DataFiles() {
 		if extension := path.Ext(file); extension == ".new" || extension == ".ren" { // no assembly has applied them
 			return nil
 		}

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"io"
+	"iter"
 	"maps"
 	"path"
 	"slices"
@@ -67,13 +68,21 @@ func IsUnreplicatedFile(name string, size int64) bool {
 	return inDatabase && slices.Contains(perNode, ending) && HoldsRows(strings.TrimSuffix(name, ending))
 }
 
-// DataSizes are those of the files in the data directory, by their paths there.
-func (m *Directory) DataSizes() map[string]int64 {
-	out := map[string]int64{}
-	for name, size := range m.Sizes {
-		if m.InData(name) {
-			out[strings.TrimPrefix(name, m.Data+"/")] = size
+// DataFiles yields the files in the data directory in no order, by their paths there, with their sizes.
+func (m *Directory) DataFiles() iter.Seq2[string, int64] {
+	return func(yield func(string, int64) bool) {
+		prefix := m.Data + "/"
+		for name, size := range m.Sizes {
+			if m.InData(name) && !yield(strings.TrimPrefix(name, prefix), size) {
+				return
+			}
 		}
 	}
-	return out
+}
+
+// DataSizes returns DataFiles as a new map.
+func (m *Directory) DataSizes() map[string]int64 {
+	sizes := make(map[string]int64, len(m.Sizes))
+	maps.Insert(sizes, m.DataFiles())
+	return sizes
 }

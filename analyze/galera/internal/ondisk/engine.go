@@ -312,8 +312,8 @@ var undoFile = regexp.MustCompile(`^(undo\d{3}|undo_\d{3}|.+\.ibu)$`)
 func (m *Directory) FilesIn(dir string) []string {
 	var out []string
 	for name := range m.Sizes {
-		if path.Dir(name) == dir {
-			out = append(out, path.Base(name))
+		if parent, base := path.Split(name); cmp.Or(strings.TrimSuffix(parent, "/"), ".") == dir {
+			out = append(out, base)
 		}
 	}
 	slices.Sort(out)

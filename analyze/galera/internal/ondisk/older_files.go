@@ -49,6 +49,10 @@ func (m *Reader) replaced(r *innodb.Recovery) (older, swapped []string, err erro
 }
 
 func (m *Reader) lacks(name string, space uint32, changes []innodb.PageLSN) (bool, error) {
+	if checked := m.reads.soundTablespaces[name]; checked != nil && checked.HasChanges(changes) {
+		return false, nil
+	}
+
 	var f engineFiles
 	f.paths = map[string]string{}
 	defer f.close()

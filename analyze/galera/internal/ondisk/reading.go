@@ -91,6 +91,9 @@ func (r *Reading) Finish(ctx context.Context) (*analyze.Node, error) {
 		m.inspectBackup()
 		m.Certificate = m.ReadCertificate()
 		m.reads.skips = r.options.SkipsTable
+		if r.options.Deep {
+			m.reuseDeepCheck()
+		}
 		engine, err := readEngine(ctx, m)
 		m.Engine = engine
 		m.noted()

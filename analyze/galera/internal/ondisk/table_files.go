@@ -163,7 +163,7 @@ var indexExtensions = map[string]string{".MYD": ".MYI", ".MAD": ".MAI"}
 // for empty definitions and the missing ones of MyISAM and Aria tables.
 func (m *Reader) findMissingParts(engines map[string]byte) {
 	withData, isMariaDB := m.copiedTables(), m.Has(m.Layout.DataFile("aria_log_control"))
-	for file := range m.DataSizes() {
+	for file := range m.DataFiles() {
 		table := strings.TrimSuffix(file, path.Ext(file))
 		if strings.Count(file, "/") != 1 || !HoldsRows(table) {
 			continue

@@ -30,18 +30,14 @@ func (m *Reader) findTruncatedParts(r *innodb.Recovery, clean bool) (map[string]
 		isNeeded := HoldsRows(table) || slices.Contains(privilegeTables, table)
 		return strings.Count(file, "/") == 1 && isNeeded && slices.Contains(withLengths, path.Ext(file))
 	})
-	type header struct {
-		bytes []byte
-		err   error
-	}
-	headers := readInParallel(files, func(file string) (h header) {
-		h.bytes, h.err = readHead(m.FS, m.Layout.DataFile(file), isam.HeadSize)
-		return h
-	})
+	headers := readInParallel(files, m.readPartHead)
 	for i, file := range files {
 		if err := headers[i].err; err != nil {
 			errs = append(errs, err)
 			continue
+		}
+		if headers[i].isSoundDefinition {
+			m.reads.soundDefinitions[file] = true
 		}
 		head := headers[i].bytes
 		table := strings.TrimSuffix(file, path.Ext(file))

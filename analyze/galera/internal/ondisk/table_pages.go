@@ -56,7 +56,7 @@ func (m *Reader) checkOtherFiles(ctx context.Context, isDeep bool) error {
 		if err := context.Cause(ctx); err != nil {
 			return err
 		}
-		if !isTableFile(file) || c.reported[file] || m.IsChanging(file) {
+		if m.reads.soundDefinitions[file] || !isTableFile(file) || c.reported[file] || m.IsChanging(file) {
 			continue
 		}
 		switch path.Ext(file) {

@@ -1,16 +1,20 @@
 package ondisk
 
 import (
+	"bytes"
 	"errors"
 	"io"
 	"maps"
+	"path"
 	"runtime"
 	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 
+	"github.com/lastwrite/lastwrite/analyze/internal/isam"
 	"github.com/lastwrite/lastwrite/internal/crash"
+	"github.com/lastwrite/lastwrite/internal/format/frm"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
@@ -18,6 +22,11 @@ import (
 type tableReads struct {
 	skips       func(file string) bool    // see analyze.Options.SkipsTable
 	tablespaces map[string]tablespaceRead // by path in the node
+
+	// A deep run has read every tablespace, and will check every definition.
+	isDeep           bool
+	soundTablespaces map[string]*innodb.Result // by path in the node
+	soundDefinitions map[string]bool           // by path in the data directory
 }
 
 // A tablespaceRead is what the first and the last page of an .ibd file say.
@@ -31,6 +40,18 @@ type tablespaceRead struct {
 
 // spaceHeaderSize is enough of the first page for innodb.ReadSpace.
 const spaceHeaderSize = 256
+
+// reuseDeepCheck lets the results of the page check stand for further reads of the same files.
+func (m *Reader) reuseDeepCheck() {
+	m.reads.isDeep = true
+	m.reads.soundDefinitions = map[string]bool{}
+	m.reads.soundTablespaces = make(map[string]*innodb.Result, len(m.Pages))
+	for _, t := range m.Pages {
+		if result := t.Result; result.IsSound() {
+			m.reads.soundTablespaces[result.File] = &result
+		}
+	}
+}
 
 // isSkipped reports whether the caller has no use for a file of the data directory.
 func (m *Reader) isSkipped(file string) bool {
@@ -62,6 +83,10 @@ func readInParallel[T any](names []string, read func(name string) T) []T {
 }
 
 func (m *Reader) readTablespace(name string) (r tablespaceRead) {
+	if checked := m.reads.soundTablespaces[name]; checked != nil {
+		return tablespaceRead{space: checked.Space, hasHeader: true}
+	}
+
 	f := engineFiles{paths: map[string]string{}}
 	defer f.close()
 	in, err := f.add(m.FS, name, name)
@@ -88,4 +113,23 @@ func (m *Reader) spaceIn(name string) (s innodb.Space, ok bool, err error) {
 	head, err := readHead(m.FS, name, spaceHeaderSize)
 	s, ok = innodb.ReadSpace(head)
 	return s, ok, err
+}
+
+// A partHead is the start of a definition, or of a file of MyISAM or Aria.
+type partHead struct {
+	bytes             []byte
+	isSoundDefinition bool // only a deep run asks
+	err               error
+}
+
+func (m *Reader) readPartHead(file string) (h partHead) {
+	name := m.Layout.DataFile(file)
+	if !m.reads.isDeep || path.Ext(file) != ".frm" || !HoldsRows(file) {
+		h.bytes, h.err = readHead(m.FS, name, isam.HeadSize)
+		return h
+	}
+
+	content, err := readHead(m.FS, name, int(min(m.Sizes[name], frm.MaxSize)))
+	head := bytes.Clone(content[:min(len(content), isam.HeadSize)])
+	return partHead{bytes: head, isSoundDefinition: err == nil && isReadableDefinition(content, ".frm"), err: err}
 }

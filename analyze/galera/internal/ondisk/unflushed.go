@@ -44,7 +44,7 @@ func (m *Directory) unwrittenTablespaces(r *innodb.Recovery) (files []string) {
 // findZeroedSystemDefinitions completes Tables.Zeroed after a crash. findTruncatedParts reads the other definitions.
 func (m *Reader) findZeroedSystemDefinitions(crashed bool) {
 	const enough = 64
-	for file, size := range m.DataSizes() {
+	for file, size := range m.DataFiles() {
 		if !crashed || size == 0 || !isSystemDatabase(file) || path.Ext(file) != ".frm" {
 			continue
 		}

@@ -60,7 +60,7 @@ func (m *Reader) FindUnusedTablespaces(r *innodb.Recovery, engines map[string]by
 			claims.add(table + ".frm")
 		}
 	}
-	for file := range m.DataSizes() {
+	for file := range m.DataFiles() {
 		_, isDiscarded := slices.BinarySearch(t.Discarded, file)
 		if isDiscarded || path.Ext(file) == ".ibd" && !claims.has(file) && m.isLeftover(file, claims) {
 			t.Unused = append(t.Unused, file)
