@@ -89,6 +89,9 @@ func (r *procedure) fileChanges() (edits, placement []recovery.Action) {
 		c.files = append(c.files, d.survivors(on)...)
 		for _, a := range d.dropped {
 			a.Host, a.Path = on, d.host.live(on, a.Path)
+			if a.Op == recovery.Rename {
+				a.To = d.host.live(on, a.To)
+			}
 			c.files = append(c.files, a)
 		}
 		c.stale = append(c.stale, r.forget(d, on)...)

@@ -99,5 +99,7 @@ func TestRebootedJoinerDropsItsRAMChunk(t *testing.T) {
 		hosts["n3"][data+"/t1/t1.ram"] = &fstest.MapFile{Data: ramChunk(5)}
 		p := run(t, hosts, analyze.Options{Running: []string{"n1", "n2"}})[0].Plans[0]
 		assert.Equal(t, want, p.FateOf("n3"))
+		movesOut := slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return strings.Contains(c.Run, "/manticore/t1.ram.before-recovery-1") })
+		assert.Equal(t, want == analyze.FateReset, movesOut, "the table's directory keeps no leftover")
 	}
 }

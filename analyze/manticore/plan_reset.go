@@ -1,6 +1,7 @@
 package manticore
 
 import (
+	"fmt"
 	"path"
 	"slices"
 
@@ -174,11 +175,28 @@ func (d *directory) reset(g *group, m *member) {
 	}
 	for _, name := range d.transferredTables(g, m) {
 		if t := d.host.Tables[name]; m.hasRAMChunk(t) { // see mayKeepStaleRAM
-			d.drop(t.Base+".ram", recovery.Action{Op: recovery.SetAside, Why: "a state transfer may leave its old documents in place"})
+			d.dropRAMChunk(t, "a state transfer may leave its old documents in place")
 		}
 	}
 	if view := path.Join(m.Dir, "gvwstate.dat"); d.host.Has(view) { // a clean stop removes it too
 		d.drop(view, recovery.Action{Op: recovery.Remove, Why: "the node must not restore its old Primary Component"})
+	}
+}
+
+// dropRAMChunk moves the file out of the table's own directory. DROP TABLE would leave it there, and CREATE TABLE
+// then refuses the directory because it is not empty (measured with 29.2.2).
+func (d *directory) dropRAMChunk(t *table, why string) {
+	h, file := d.host, t.Base+".ram"
+	if path.Dir(path.Dir(file)) != h.Data || path.Dir(file) == h.Data {
+		d.drop(file, recovery.Action{Op: recovery.SetAside, Why: why})
+		return
+	}
+
+	for number := 1; ; number++ {
+		if to := fmt.Sprintf("%s.ram%s-%d", path.Dir(file), recovery.Aside, number); !h.Has(to) {
+			d.drop(file, recovery.Action{Op: recovery.Rename, To: to, Why: why})
+			return
+		}
 	}
 }
 

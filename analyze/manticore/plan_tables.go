@@ -65,7 +65,7 @@ func (d *directory) repairTable(name string, rewinds, isKept bool) {
 		reasons = append(reasons, "LWM017: "+t.Refused)
 		d.repairs = append(d.repairs, "drop the dead chunks")
 		if t.hasDeadRAM() && isKept { // else the reset does that
-			d.drop(t.Base+".ram", recovery.Action{Op: recovery.SetAside, Why: "searchd does not load the table with it"})
+			d.dropRAMChunk(t, "searchd does not load the table with it")
 		}
 		if isKept {
 			d.warnings = append(d.warnings, fmt.Sprintf("Documents of table %s that were replaced or deleted shortly before the crash may return in their old version.", name))

@@ -112,7 +112,6 @@ func (m *manticore) rebuild(serving, dropping []*host) {
 	require.NoError(m, m.awaitService(serving))
 	for _, h := range dropping {
 		m.exec(h, "DROP TABLE products")
-		m.on(h, "rm -f /var/lib/manticore/products/*.before-recovery*") // CREATE TABLE refuses a directory that has such a file
 	}
 	m.createProducts(dropping[0])
 	m.addProducts(dropping[0], 2+m.random.IntN(6))
