@@ -229,7 +229,7 @@ func AwaitQuorum() analyze.Command {
 	return analyze.Command{
 		Why: "if no running node is Primary",
 		Run: analyze.Task("Start the stopped nodes, or restore the network between the nodes. " +
-			"Quorum then returns automatically."),
+			"Quorum returns once all members of the last Primary Component meet again."),
 	}
 }
 

@@ -63,9 +63,12 @@ func letsServerWrite(c analyze.Command) bool {
 
 // undoOf says whether undo reverts a step. It reverts nothing once a server has written.
 func undoOf(s *phrase.Step, isFinal bool) string {
+	isRecorded := func(c analyze.Command) bool { return c.Work == nil || !c.Work.IsHarmless || len(c.Work.Files) > 0 }
 	switch {
 	case s.Check:
 		return "-"
+	case !slices.ContainsFunc(s.Commands, isRecorded): // undo passes over what changes no data and no service
+		return "no"
 	case isFinal, slices.ContainsFunc(s.Commands, func(c analyze.Command) bool { return c.Task() != "" }):
 		return "no"
 	}
