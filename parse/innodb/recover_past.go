@@ -237,12 +237,13 @@ func (r *recovery) compareLater() {
 
 // IsSound reports whether the file is a whole tablespace that begins with its header, and has no damaged or blank page in use.
 func (r *Result) IsSound() bool {
-	return !r.Guessed && r.Pages > 0 && r.Damaged == 0 && len(r.Damage) == 0 && len(r.Blank) == 0
+	hasHeader := !r.Guessed && r.Pages > 0
+	return hasHeader && r.Damaged == 0 && len(r.Damage) == 0 && len(r.Blank) == 0
 }
 
 // HasChanges reports whether the check has seen all these changes in the pages, so that Lacks need not read them.
 func (r *Result) HasChanges(changes []PageLSN) bool {
-	return !slices.ContainsFunc(changes, func(c PageLSN) bool { return c.Number >= uint32(len(r.firstLSNs)) || r.firstLSNs[c.Number] < c.LSN })
+	return !slices.ContainsFunc(changes, func(c PageLSN) bool { return c.Number >= uint32(len(r.FirstLSNs)) || r.FirstLSNs[c.Number] < c.LSN })
 }
 
 // Lacks reports whether the file of a tablespace lacks a change that it had once: it

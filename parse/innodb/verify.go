@@ -47,8 +47,8 @@ type Result struct {
 	// moment as the log.
 	Newest []PageLSN
 
-	// firstLSNs are those of the first pages, which are all that a small table has.
-	firstLSNs [8]uint64
+	// FirstLSNs are those of the first pages, which are all that a small table has.
+	FirstLSNs [8]uint64
 
 	// Copies are the pages in the doublewrite area, at most two extents. A start
 	// of the server mends a damaged page from a good copy.
@@ -129,8 +129,8 @@ func Verify(in io.Reader, at io.ReaderAt, size int64, file string) (Result, erro
 func (v *verifier) page(page []byte) {
 	r := &v.result
 	number, offset := r.First+uint32(r.Pages), v.offset
-	if r.Pages < uint64(len(r.firstLSNs)) {
-		r.firstLSNs[r.Pages] = binary.BigEndian.Uint64(page[offLSN:])
+	if r.Pages < uint64(len(r.FirstLSNs)) {
+		r.FirstLSNs[r.Pages] = binary.BigEndian.Uint64(page[offLSN:])
 	}
 	r.Pages++
 	v.offset += int64(len(page))

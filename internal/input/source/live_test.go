@@ -290,7 +290,7 @@ func TestTreesShareOneScan(t *testing.T) {
 	for range 2 {
 		tree, err := Open(t.Context(), t.TempDir(), Options{Processes: scan})
 		require.NoError(t, err)
-		assert.Equal(t, scan.found.sockets, tree.processes().sockets)
+		require.Equal(t, scan.found.sockets, tree.processes().sockets)
 		require.NoError(t, tree.Close())
 	}
 }

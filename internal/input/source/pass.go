@@ -8,7 +8,7 @@ import (
 	"io"
 )
 
-const passBuffer = 256 << 10
+const passBuffer = 512 << 10
 
 // A pass reads one extent from first to last byte, and hashes what it hands out
 // if it is to. Consumers read through its buffer.
