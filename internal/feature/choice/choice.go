@@ -50,6 +50,8 @@ type chooser struct {
 	Request
 	folder   *backups.Folder
 	verifier *verify.Verifier
+
+	hasStandaloneServer bool // as its only member
 }
 
 func newChooser(ctx context.Context, list *inventory.List, r Request) *chooser {

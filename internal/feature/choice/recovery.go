@@ -20,6 +20,7 @@ import (
 func ForRecovery(ctx context.Context, list *inventory.List, r Request) (*Choice, error) {
 	c := newComparingChooser(ctx, list, r)
 	f := c.folder
+	c.hasStandaloneServer = isOfStandaloneServer(ctx, f)
 	f.Walk(ctx, c.isNamed, func(b *backups.Backup) bool {
 		needsNoVerdict := c.isSelfExplanatory(b) || b.Kind == backups.Dump && len(c.membersOf(b.System())) > 0 && !c.isRequested(b)
 		return needsNoVerdict || c.verifier.Verify(ctx, b) && c.isUsable(ctx, b)
@@ -46,7 +47,8 @@ func ForBundle(ctx context.Context, list *inventory.List, r Request) (*Choice, e
 
 // isSelfExplanatory reports whether there is nothing to choose, so that the findings on a backup say all.
 func (c *chooser) isSelfExplanatory(b *backups.Backup) bool {
-	return c.folder.IsOnly(b) && !c.Target.IsSet()
+	isRestoreOfServer := c.hasStandaloneServer && slices.Contains(c.Names, b.Name)
+	return c.folder.IsOnly(b) && !c.Target.IsSet() && !isRestoreOfServer
 }
 
 func (c *chooser) isRequested(b *backups.Backup) bool {

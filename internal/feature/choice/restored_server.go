@@ -10,11 +10,16 @@ import (
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
 )
 
+// isOfStandaloneServer reports whether the only member is a MariaDB or MySQL without Galera's cache.
+func isOfStandaloneServer(ctx context.Context, f *backups.Folder) bool {
+	return len(f.Members) == 1 && len(f.Servers()) == 1 && !backups.HasWriteSetCache(ctx, f.Members[0])
+}
+
 // takeRestoredServer removes the only member from the analysis if the user has asked to restore a standalone server, and returns it.
 // Its directory then only supplies binary logs and the names of its databases, so its server may be running.
 func (c *chooser) takeRestoredServer(ctx context.Context, points []*backups.Point) *inventory.Entry {
 	f := c.folder
-	if len(points) != 1 || len(f.Members) != 1 || len(f.Servers()) != 1 {
+	if len(points) != 1 || !isOfStandaloneServer(ctx, f) {
 		return nil
 	}
 
@@ -22,8 +27,7 @@ func (c *chooser) takeRestoredServer(ctx context.Context, points []*backups.Poin
 	if !c.isRequested(b) || !b.IsGood() || b.System() != "galera" {
 		return nil
 	}
-	isOfCluster := b.Verdict.History != "" || b.Summary != nil && b.Summary.IsGalera
-	if isOfCluster || backups.HasWriteSetCache(ctx, server) {
+	if isOfCluster := b.Verdict.History != "" || b.Summary != nil && b.Summary.IsGalera; isOfCluster {
 		return nil
 	}
 	f.Members = nil
