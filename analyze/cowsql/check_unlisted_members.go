@@ -3,10 +3,12 @@ package cowsql
 import (
 	"fmt"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
 
@@ -30,7 +32,12 @@ func checkUnlistedMembers(g *group, w *member) (found check.Problems) {
 		remedy := fmt.Sprintf("The daemons do not list the %s %s. If it has left the cluster, run this while the cluster is up: %s", s.Role, s.Address, command)
 		p := check.New("LWC096", "", g.referenceEvidence(), "%s is a %s in the Raft configuration, but %s.%s To remove it, run: %s",
 			s.Address, s.Role, state, prose.If(isVoter(s), " It still counts for the quorum."), command)
-		found = append(found, p.With(needsRemoval).Titled(remedy))
+		if s.Role == cowsql.Spare { // it neither votes nor receives the log, so the cluster is as safe as its list says
+			p.Severity = analyze.Info
+		} else {
+			p = p.With(needsRemoval).Titled(remedy)
+		}
+		found = append(found, p)
 	}
 	return found
 }

@@ -23,17 +23,21 @@ func TestRaftMemberThatTheDaemonDoesNotList(t *testing.T) {
 	}
 	two := fmt.Sprintf("UPDATE nodes SET name = 'n1', address = '%s';", address(1)) + insert(2, 0)
 	for name, tt := range map[string]struct {
-		third      string
-		isReported bool
+		third    string
+		role     raftlog.Role
+		severity analyze.Severity // "" if it is not reported
 	}{
-		"listed":  {insert(3, 0), false},
-		"deleted": {"", true},
-		"pending": {insert(3, 1), true},
+		"listed":  {insert(3, 0), raftlog.Voter, ""},
+		"deleted": {"", raftlog.Voter, analyze.Warning},
+		"pending": {insert(3, 1), raftlog.Voter, analyze.Warning},
+		"spare":   {"", raftlog.Spare, analyze.Info},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			files := withRows(t, server, two+tt.third)
-			files[globalDir+confSegment] = node(1, 1, []raftlog.Entry{change(1, voters(3))})[confSegment]
+			members := voters(3)
+			members.Servers[2].Role = tt.role
+			files[globalDir+confSegment] = node(1, 1, []raftlog.Entry{change(1, members)})[confSegment]
 			files["database/local.db"] = file(executed(t, files["database/local.db"].Data, fmt.Sprintf(
 				"DELETE FROM raft_nodes; INSERT INTO raft_nodes (id, address, role, name) VALUES (1, '%[1]s', 0, 'n1'), (2, '%[2]s', 0, 'n2');"+
 					"INSERT OR REPLACE INTO config (key, value) VALUES ('cluster.https_address', '%[1]s'), ('core.https_address', '%[1]s');",
@@ -43,9 +47,10 @@ func TestRaftMemberThatTheDaemonDoesNotList(t *testing.T) {
 			for _, f := range found[0].Findings {
 				if f.ID == "LWC096" {
 					details += f.Detail
+					assert.Equal(t, tt.severity, f.Severity)
 				}
 			}
-			if !tt.isReported {
+			if tt.severity == "" {
 				assert.Empty(t, details)
 				return
 			}

@@ -79,9 +79,12 @@ func MySQLView(r Row) *Object {
 	o.isMySQL = true
 	security := strings.Replace(r["view_security_type"], "DEFAULT", "DEFINER", 1)
 	check := clause(r["view_check_option"] != "NONE", " WITH "+r["view_check_option"]+" CHECK OPTION")
-	kind := clause(slices.Contains(strings.Split(r["options"], ";"), "view_type=JSON_DUALITY"), "JSON RELATIONAL DUALITY ") // measured with MySQL 9.6
+	kind, columns := "", columnList(r["view_column_names"])
+	if slices.Contains(strings.Split(r["options"], ";"), "view_type=JSON_DUALITY") { // it takes no list of columns (measured with MySQL 9.6)
+		kind, columns = "JSON RELATIONAL DUALITY ", ""
+	}
 	o.Create = fmt.Sprintf("CREATE ALGORITHM=%s %s SQL SECURITY %s %sVIEW %s%s AS %s%s",
-		r["view_algorithm"], r.definer(), security, kind, quoteName(o.Name), columnList(r["view_column_names"]), r["view_definition"], check)
+		r["view_algorithm"], r.definer(), security, kind, quoteName(o.Name), columns, r["view_definition"], check)
 	return o.checked()
 }
 

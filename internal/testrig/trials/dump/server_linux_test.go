@@ -99,6 +99,9 @@ func (s *server) load(t *testing.T, paths []string) (loaded int, message string)
 		script.Write(append(text, "SELECT 'file is loaded';\nconnect mysql\n"...))
 	}
 	cmd := command(t, "mariadb", "mysql", "--user=root", "--loose-skip-ssl", "--socket="+s.socket, "--max-allowed-packet=256M", "--skip-column-names")
+	if *mySQLDir != "" {
+		cmd.Args = append(cmd.Args, "--loose-commands") // the client of MySQL 9 knows connect only with this
+	}
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = &script, &output, &messages
 	if err := cmd.Run(); err != nil {
 		_, message, _ = strings.Cut(messages.String(), "ERROR ")
