@@ -33,6 +33,7 @@ type dumpOptions struct {
 	Definition  string
 	KeyFile     string
 	List        bool
+	Replace     bool
 	Accounts    bool
 	Unrecovered bool
 }
@@ -52,7 +53,8 @@ dump, from which --table takes tables or databases.
 With --until, PATH has backups and archived binary logs, and the tables are
 written as of that point; extract --list finds it. What cannot be reproduced
 exactly is refused (status 4), with the latest point that is exact. Loading
-stops at a table that exists. With --into, the tables go into another database.
+stops at a table that exists. With --replace, it saves the present rows and
+replaces the table. With --into, the tables go into another database.
 
 The rows are those that the server would show after its recovery. For a crashed
 MariaDB node or an unprepared backup, dump applies the redo log in memory and
@@ -86,6 +88,7 @@ object was skipped, or if rows are lost or in doubt.`,
 	cmd.Flags().StringArrayVar(&o.Tables, "table", nil, "dump only this `DB.TABLE`; * and ? are wildcards (repeatable)")
 	o.addUntilFlag(cmd.Flags())
 	cmd.Flags().StringVar(&o.Into, "into", "", "put the tables into this `DATABASE`, without triggers, beside the live ones")
+	cmd.Flags().BoolVar(&o.Replace, "replace", false, "replace the live tables, and save their rows beside them")
 	cmd.Flags().StringVar(&o.Format, "format", string(dump.SQL), "write the rows as `KIND`: sql or jsonl")
 	cmd.Flags().StringVar(&o.Out, "out", "", "write one file for each table into this new `DIR` (default: standard output)")
 	cmd.Flags().StringVar(&o.Definition, "definition", "", "take missing definitions from this schema or .frm `FILE`")
@@ -188,7 +191,7 @@ func (in *dumpInput) prepare(ctx context.Context, args, others []string) (*dump.
 	if !o.isStaged() {
 		return source, nil, nil
 	}
-	plan, err := in.trace(ctx, source)
+	plan, err := in.trace(ctx, source, args)
 	return source, plan, err
 }
 
@@ -199,7 +202,10 @@ func (in *dumpInput) write(ctx context.Context, source *dump.Source, plan *point
 	writeStream := job.WriteStream
 	writeFiles := job.WriteFiles
 	if plan != nil {
-		staged := dump.Staged{Job: job, Plan: plan, Into: o.Into}
+		staged := dump.Staged{Job: job, Plan: plan, Destination: o.destination()}
+		if staged.LeftOut, err = in.leftOut(ctx, plan); err != nil {
+			return false, err
+		}
 		writeStream = staged.WriteStream
 		writeFiles = staged.WriteFiles
 	}

@@ -17,16 +17,22 @@ import (
 )
 
 // isStaged reports whether the tables are built in a database of their own, and then renamed.
-func (o *dumpOptions) isStaged() bool { return o.Until+o.Into != "" }
+func (o *dumpOptions) isStaged() bool { return o.Until+o.Into != "" || o.Replace }
+
+func (o *dumpOptions) destination() pointintime.Destination {
+	return pointintime.Destination{Into: o.Into, Replaces: o.Replace}
+}
 
 func (o *dumpOptions) checkStaged() error {
 	switch {
 	case !o.isStaged():
 		return nil
 	case o.List || o.Format != string(dump.SQL):
-		return usage("--until and --into write SQL and cannot be combined with --list or --format")
+		return usage("--until, --into and --replace write SQL and cannot be combined with --list or --format")
 	case o.Accounts || o.Unrecovered:
-		return usage("--until and --into cannot be combined with --accounts or --unrecovered")
+		return usage("--until, --into and --replace cannot be combined with --accounts or --unrecovered")
+	case o.Replace && (o.Into != "" || len(o.Tables) == 0):
+		return usage("--replace needs --table, and cannot be combined with --into")
 	case o.Into == "":
 		return nil
 	}
@@ -52,7 +58,7 @@ func (in *dumpInput) openSQLDump(ctx context.Context) (*dump.Source, error) {
 }
 
 // trace follows the selected tables from the source to the point of --until.
-func (in *dumpInput) trace(ctx context.Context, source *dump.Source) (*pointintime.Plan, error) {
+func (in *dumpInput) trace(ctx context.Context, source *dump.Source, paths []string) (*pointintime.Plan, error) {
 	o := in.options
 	if in.node != nil && isRaftNode(in.node) {
 		return nil, usage("--until and --into are for MariaDB and MySQL")
@@ -72,11 +78,11 @@ func (in *dumpInput) trace(ctx context.Context, source *dump.Source) (*pointinti
 	defer progress.Done()
 	plan, err := pointintime.Trace(ctx, backup, replay, tables.NewSelection(o.Tables), in.choice.Shortfall)
 	if refusal, isRefusal := errors.AsType[*pointintime.Refusal](err); isRefusal {
-		return nil, o.refuse(refusal)
+		return nil, o.refuse(refusal, paths)
 	} else if err != nil {
 		return nil, &exit{ExitIncomplete, err}
 	}
-	if err := plan.CheckNames(o.Into); err != nil {
+	if err := plan.Check(o.destination()); err != nil {
 		return nil, &exit{ExitIncomplete, err}
 	}
 	if p := in.choice.Point; p != nil && p.Caveat() != "" && (!plan.HasOtherServers || p.Replay.Seqno == 0) {
@@ -85,7 +91,18 @@ func (in *dumpInput) trace(ctx context.Context, source *dump.Source) (*pointinti
 	return plan, nil
 }
 
-func (o *dumpOptions) refuse(r *pointintime.Refusal) error {
+// leftOut says what the logs have for the tables after the point.
+func (in *dumpInput) leftOut(ctx context.Context, plan *pointintime.Plan) ([]string, error) {
+	if in.choice.Point == nil {
+		return nil, nil
+	}
+	progress := in.env.meter.Phase("reading the later logs")
+	progress.Start(0)
+	defer progress.Done()
+	return plan.ReadLater(ctx, in.choice.Point.Remainder())
+}
+
+func (o *dumpOptions) refuse(r *pointintime.Refusal, paths []string) error {
 	const shown = 10
 	if r.IsUnknownTable {
 		return unmatchedTable(errors.New(r.Reasons[0]))
@@ -100,6 +117,10 @@ func (o *dumpOptions) refuse(r *pointintime.Refusal) error {
 		lines = append(lines, fmt.Sprintf("nothing was written; the latest exact point is %s (%s)", recovery.Line("--until %s", r.Latest.String()), when))
 	case o.Until != "":
 		lines = append(lines, "nothing was written; for the tables as the backup has them, leave out --until")
+	}
+	if r.IsReachable && o.Until != "" {
+		restore := recovery.Request{Paths: paths, PlanFlags: recovery.Line(" --until %s", o.Until)}.Line("plan")
+		lines = append(lines, "to reach the point, restore the whole backup on a spare server, and copy the tables from there: "+restore+" -o recover.sh")
 	}
 	return &exit{ExitIncomplete, errors.New(strings.Join(lines, "\n"))}
 }

@@ -42,7 +42,8 @@ type Source struct {
 
 	sandbox         string                       // the first line of each SQL file
 	collationOf     func(database string) string // as clauses, "" if it is not known
-	hasEntireServer bool                         // its input has all tables, views, triggers and routines
+	isSQLDump       bool
+	hasEntireServer bool // its input has all tables, views, triggers and routines
 }
 
 // A Header says which state of a node the rows are.

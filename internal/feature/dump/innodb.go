@@ -22,7 +22,7 @@ func FromInnoDB(c *tables.Catalog, selection *tables.Selection, withAccounts boo
 	s := &Source{Header: headerOf(c), prologue: tabledef.Session}
 	s.collationOf = func(database string) string { return ddl.Collation(c.CreateDatabase(database)) }
 	s.hasEntireServer = len(c.UnreadKinds()) == 0 && !c.IsMySQL57()
-	s.Header.Notes = append(s.Header.Notes, omissions(c, withAccounts)...)
+	s.Header.Notes = append(s.Header.Notes, omissions(c, withAccounts, selection.IsAll())...)
 	if withAccounts { // they are the definers of the objects
 		s.addAccounts(c)
 	}

@@ -116,11 +116,11 @@ func insertSystemRows(c *tables.Catalog, name string) (string, error) {
 	return prose.If(len(tuples) > 0, "INSERT IGNORE INTO mysql.%s (%s) VALUES\n%s;\n", name, strings.Join(names, ","), strings.Join(tuples, ",\n")), err
 }
 
-// omissions says which kinds of objects the dump does not have.
-func omissions(c *tables.Catalog, withAccounts bool) (notes []string) {
+// omissions says which kinds of objects the dump does not have. It names the accounts only if all of the server was asked for.
+func omissions(c *tables.Catalog, withAccounts, isWhole bool) (notes []string) {
 	const shown = 5
 	kinds := c.UnreadKinds()
-	if names := c.Accounts(); len(names) > 0 && !withAccounts {
+	if names := c.Accounts(); len(names) > 0 && !withAccounts && isWhole {
 		listed := strings.Join(names[:min(len(names), shown)], ", ") + prose.If(len(names) > shown, " and %d more", len(names)-shown)
 		notes = append(notes, "Accounts are included only with --accounts: "+listed+".")
 	} else if !withAccounts {

@@ -34,6 +34,7 @@ func (s *Source) Backup() *pointintime.Backup {
 			b.IsComplete = b.IsComplete && o.Skipped == ""
 		}
 	}
+	b.HasTriggers = b.IsComplete || s.isSQLDump
 	return b
 }
 
@@ -41,7 +42,8 @@ func (s *Source) Backup() *pointintime.Backup {
 type Staged struct {
 	Job
 	Plan *pointintime.Plan
-	Into string // the database for all tables, "" for their own
+	pointintime.Destination
+	LeftOut []string // sentences about the logs after the point
 }
 
 // An InexactError says that rows of the backup have turned out to be lost or in doubt.
@@ -75,11 +77,12 @@ func (j Staged) WriteStream(ctx context.Context, w io.Writer) (*Summary, error) 
 	}
 	out := j.begin(w)
 	summary := &Summary{Header: j.Header}
-	counts, err := j.Plan.Write(ctx, out.Writer, j.Into, func(origin pointintime.Name, part pointintime.Part, relocate func(string) string) error {
+	load := func(origin pointintime.Name, part pointintime.Part, relocate func(string) string) (int64, error) {
 		out.relocate = relocate
 		out.omitsRows = part != pointintime.Contents
 		return j.load(ctx, out, entries[origin], part, summary)
-	})
+	}
+	counts, err := j.Plan.Write(ctx, out.Writer, j.Destination, load)
 	if err != nil {
 		return nil, cmp.Or(out.Flush(), err)
 	}
@@ -91,47 +94,72 @@ func (j Staged) WriteStream(ctx context.Context, w io.Writer) (*Summary, error) 
 	names := prose.JoinFirst(lists.Map(j.Plan.Tables(), func(n pointintime.Name) string { return strings.TrimPrefix(n.String(), ".") }), 3)
 	summary.verdict = fmt.Sprintf("Dumped %s%s: %s of %s.", names, prose.If(j.Into != "", " for the database %s", j.Into), prose.Count(rows, "row"), base)
 	if j.Plan.Point.Log != "" {
-		changes := prose.Count(counts.Rows, "row change") + " and " + prose.Count(counts.SchemaChanges, "schema change")
+		changes := prose.Count(counts.Rows, "row change") + prose.If(counts.Statements > 0, ", %s", prose.Count(counts.Statements, "statement")) +
+			" and " + prose.Count(counts.SchemaChanges, "schema change")
 		summary.verdict += " Then " + changes + ", up to " + point + "."
 	}
+	summary.Header.Notes = append(summary.Header.Notes, j.notes(counts)...)
 	if encoded := counts.LongestEvent/3*4 + 1<<16; encoded >= defaultPacketLimit {
 		summary.Header.Notes = append(summary.Header.Notes, fmt.Sprintf("To load it, client and server need a max_allowed_packet of %dM.", encoded>>20+2))
 	}
 	return summary, j.end(out)
 }
 
-func (j Staged) load(ctx context.Context, out *output, e Entry, part pointintime.Part, summary *Summary) error {
+// notes says what a load does besides restoring the tables, and what it does not.
+func (j Staged) notes(result *pointintime.Result) (notes []string) {
+	const shown = 5
+	add := func(applies bool, format string, args ...any) {
+		if applies {
+			notes = append(notes, fmt.Sprintf(format, args...))
+		}
+	}
+	join := func(names []pointintime.Name) string {
+		return prose.JoinFirst(lists.Map(names, pointintime.Name.String), shown)
+	}
+	add(len(result.Auxiliary) > 0, "To replay statements and cascades, the load also builds and drops a copy of %s. Their rows are in the counts.",
+		join(result.Auxiliary))
+	add(len(j.Plan.Foreign) > 0, "Statements ran in %s, which the backup does not have. The result is exact unless a trigger, view or routine there writes to these tables.",
+		prose.JoinFirst(j.Plan.Foreign, shown))
+	add(result.StopsFilteredReplicas != "", "A replica that filters by database stops at this load, because %s. "+
+		"If there is one, load this on each server with --init-command='SET sql_log_bin = 0'.", result.StopsFilteredReplicas)
+	notes = append(notes, j.LeftOut...)
+	add(len(result.Saved) > 0, "The load saves the present rows in %s.", join(result.Saved))
+	return notes
+}
+
+func (j Staged) load(ctx context.Context, out *output, e Entry, part pointintime.Part, summary *Summary) (size int64, _ error) {
 	if part == pointintime.Constraints {
 		for _, c := range e.constraints {
 			out.sql("%s", c.script(out.relocated(c.statement)))
 		}
-		return nil
+		return 0, nil
 	}
 	t, err := e.open(ctx)
 	if err != nil {
-		return &InexactError{[]string{e.Name() + ": " + err.Error()}}
+		return 0, &InexactError{[]string{e.Name() + ": " + err.Error()}}
 	}
 	defer t.Close()
 	outcome := Outcome{Table: e.Name()}
 	if err := j.writeTable(ctx, out, t, &outcome); err != nil {
-		return fmt.Errorf("%s: %w", e.Name(), err)
+		return 0, fmt.Errorf("%s: %w", e.Name(), err)
 	}
 	if outcome.isInexact() {
 		const shownLosses = 5
-		return &InexactError{outcome.Lines(shownLosses)}
+		return 0, &InexactError{outcome.Lines(shownLosses)}
 	}
 	summary.Tables = append(summary.Tables, outcome)
-	return nil
+	return t.size().Rows, nil
 }
 
 // laterObjects returns the objects that follow the tables. A copy in another database gets none: they would act on the original tables.
+// Where tables are replaced, the views and routines of the server stay.
 func (j Staged) laterObjects(summary *Summary) (written []object) {
-	if j.Into != "" && len(j.Plan.Objects) > 0 {
-		names := lists.Map(j.Plan.Objects, func(o *pointintime.Object) string { return o.Kind + " " + o.Name.String() })
-		summary.Header.Notes = append(summary.Header.Notes, "Not included with --into: "+prose.JoinFirst(names, 5)+".")
-		return nil
+	isLeftOut := func(o *pointintime.Object) bool { return j.Into != "" || j.Replaces && o.Kind != "trigger" }
+	if others := lists.Where(j.Plan.Objects, isLeftOut); len(others) > 0 {
+		names := lists.Map(others, func(o *pointintime.Object) string { return o.Kind + " " + o.Name.String() })
+		summary.Header.Notes = append(summary.Header.Notes, "Not included with "+prose.Either(j.Replaces, "--replace", "--into")+": "+prose.JoinFirst(names, 5)+".")
 	}
-	for _, o := range j.Plan.Objects {
+	for _, o := range slices.DeleteFunc(slices.Clone(j.Plan.Objects), isLeftOut) {
 		next := object{ObjectOutcome: ObjectOutcome{Kind: o.Kind, Name: o.Name.String(), Skipped: o.Skipped}}
 		if err := checkDatabase(o.Name.Database); err != nil {
 			next.Skipped = err.Error()

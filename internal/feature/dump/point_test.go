@@ -50,12 +50,12 @@ func TestUntilStopsBeforeTheListedTransaction(t *testing.T) {
 	sql, summary := run(t, 0, "dump", shop, "--table", "shop.audit", "--until", pointBefore(t, list, "LARGE DELETE"))
 	assert.Contains(t, summary, "151 row changes and 0 schema changes")
 	assert.NotRegexp(t, "DROP TABLE|orders", sql)
+	assert.Regexp(t, `Left out of shop.audit, after the point: .*\d+ rows deleted`, summary)
 
 	beforeDrop := pointBefore(t, list, "<== DROP")
-	sql, refusal := run(t, 4, "dump", shop, "--table", "shop.orders", "--until", beforeDrop)
-	assert.Empty(t, sql)
-	assert.Contains(t, refusal, "add shop.customers to --table")
-	assert.Contains(t, refusal, "--until bin.000003:1590")
+	sql, summary = run(t, 0, "dump", shop, "--table", "shop.orders", "--until", beforeDrop)
+	assert.Contains(t, summary, "a copy of shop.customers")
+	assert.NotContains(t, sql, "TO `shop`.`customers`")
 	sql, _ = run(t, 0, "dump", shop, "--table", "shop.orders,shop.customers", "--until", beforeDrop)
 	assert.Less(t, strings.Index(sql, "RENAME TABLE"), strings.Index(sql, "TRIGGER"))
 	run(t, 3, "dump", shop, "--table", "shop.typo", "--until", beforeDrop)
@@ -135,6 +135,9 @@ func TestTablesAsOfASeqno(t *testing.T) {
 	require.ErrorContains(t, err, "shop.orders exists")
 	orders, _ = run(t, 0, append(args, "shop.orders", "--into", "earlier")...)
 	assert.Equal(t, "1\t2\n2\t4\n", s.sql(orders+"SELECT * FROM earlier.orders; SELECT * FROM shop.orders"))
+
+	orders, _ = run(t, 0, append(args, "shop.orders", "--replace")...)
+	assert.Equal(t, "1\t2\n2\t4\n3\t6\n", s.sql(orders+"INSERT INTO shop.orders VALUES (3, 3); SELECT * FROM shop.orders"))
 
 	all, _ := run(t, 0, append(args, "shop.*")...)
 	s.load(all)

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/format/ddl"
 	"github.com/lastwrite/lastwrite/internal/format/rowlog"
@@ -26,20 +27,44 @@ type cascadeStep struct {
 	operation rowlog.Operation
 }
 
+func (c cascadeStart) steps() []cascadeStep {
+	return lists.Map(c.keys, func(k *foreignKey) cascadeStep { return cascadeStep{k, c.parent, c.operation} })
+}
+
+// reach returns the tables that a cascade may change.
+func (s *schema) reach(c cascadeStart) (children []*table) {
+	s.follow(c.steps(), func(step cascadeStep) { children = appendNew(children, step.key.child) })
+	return children
+}
+
+// cascadeOfRows returns the foreign keys along which a rows event may have gone. It reuses the memory of change.
+func (s *schema) cascadeOfRows(t *table, m *tableMap, rows *rowlog.Rows, change *rowlog.Change) cascadeStart {
+	keys := lists.Where(s.children[t.name().folded()], func(k *foreignKey) bool {
+		return k.action(rows.Operation) != ddl.Restrict && (rows.Operation == rowlog.Delete || mayUpdateKey(t, k, m, rows, change))
+	})
+	return cascadeStart{t, keys, rows.Operation}
+}
+
+// mayUpdateKey reports whether an update may change the columns that a foreign key refers to.
+func mayUpdateKey(parent *table, k *foreignKey, m *tableMap, rows *rowlog.Rows, c *rowlog.Change) bool {
+	positions := lists.Map(k.ParentColumns, func(name string) int { return slices.Index(parent.columns, strings.ToLower(name)) })
+	if len(positions) == 0 || slices.Contains(positions, -1) || len(parent.columns) != len(m.Columns) {
+		return true
+	}
+	isUpdated := false
+	err := rows.Each(m.TableMap, c, func() {
+		isUpdated = isUpdated || slices.ContainsFunc(positions, func(i int) bool { return !c.After[i].Absent && !c.After[i].Equal(c.Before[i]) })
+	})
+	return isUpdated || err != nil
+}
+
 // cascade records that an operation on a table may have gone along some of the foreign keys that refer to it.
-func (s *schema) cascade(origin *table, keys []*foreignKey, operation rowlog.Operation) {
-	var steps []cascadeStep
-	for _, k := range keys {
-		steps = append(steps, cascadeStep{k, origin, operation})
-	}
-	cause := prose.Either(operation == rowlog.Delete, "a delete in ", "an update in ") + origin.name().String()
-	if operation == rowlog.Update && len(keys) > 0 && origin.keyUpdate == nil {
-		origin.keyUpdate = s.faultHere("an update of its key may have cascaded")
-		s.isChanged = true
-	}
-	s.follow(steps, func(step cascadeStep) {
+func (s *schema) cascade(c cascadeStart) {
+	origin := c.parent
+	cause := prose.Either(c.operation == rowlog.Delete, "a delete in ", "an update in ") + origin.name().String()
+	s.follow(c.steps(), func(step cascadeStep) {
 		for _, parent := range []*table{origin, step.parent} {
-			s.depend(step.key.child, parent, "a foreign key cascade, which has no row events, may have changed it after "+cause)
+			s.depend(step.key.child, parent, true, func() string { return "a foreign key cascade may have changed it after " + cause })
 		}
 	})
 	for _, name := range s.undescribed {

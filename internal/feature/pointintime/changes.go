@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/feature/replay"
 	"github.com/lastwrite/lastwrite/internal/format/ddl"
@@ -22,54 +23,44 @@ type step struct {
 	table *table
 }
 
-type tableOperation struct {
-	table     *table
-	operation rowlog.Operation
-}
-
 // A changeWriter reads the events that Trace has read, and writes those of the tables of a stage.
 type changeWriter struct {
 	*stage
-	sql      *replay.SQL
-	maps     tableMaps
-	steps    []step                  // those that are left
-	lastUse  map[*table]int          // of each template that is not built itself, by the order of the change
-	current  map[Name]*table         // the built tables, by the names that they have by now
-	homes    map[*table]*database    // of the built tables that a change has reached
-	cascades map[tableOperation]bool // they may change built tables
-	event    int
-	batched  int
+	sql       *replay.SQL
+	maps      tableMaps
+	current   map[Name]*table     // the staged tables, by the names that they have by now
+	locations map[*table]location // and the reverse
+
+	steps       []step           // those that are left
+	occurrences []occurrence     // likewise
+	ending      map[int][]*table // by the last group in which their rows, or they, are needed
+	context     rowlog.Context
+	installed   []installedObject
+	installedAt int // the version of the schema
+
+	event, group int
+	batched      int
 }
 
 func (s *stage) replayChanges(ctx context.Context) error {
 	w := &changeWriter{
-		stage: s, sql: replay.NewStagedSQL(s.w, s.schema.format),
-		lastUse: map[*table]int{}, current: map[Name]*table{}, homes: map[*table]*database{}, cascades: map[tableOperation]bool{},
-	}
-	for _, t := range s.needed {
-		if len(t.changes) > 0 && t.changes[0].template != nil && !s.isBuilt[t.changes[0].template] {
-			w.lastUse[t.changes[0].template] = max(w.lastUse[t.changes[0].template], t.changes[0].order)
-		}
+		stage: s, sql: replay.NewStagedSQL(s.w, s.schema.format), group: 1, occurrences: s.schema.occurrences,
+		current: map[Name]*table{}, locations: map[*table]location{}, ending: map[int][]*table{},
 	}
 	for _, t := range s.needed {
 		for _, c := range t.changes {
-			if s.isBuilt[t] || c.order < w.lastUse[t] {
+			if c.group <= s.needs[t].definition {
 				w.steps = append(w.steps, step{c, t})
 			}
 		}
-	}
-	for _, t := range s.built {
 		if t.origin != nil {
-			w.current[t.first.name()] = t
+			w.move(t, t.first)
 		}
-		for _, k := range t.keys {
-			parent := s.schema.byFoldedName(k.Parent)
-			if k.OnDelete != ddl.Restrict {
-				w.cascades[tableOperation{parent, rowlog.Delete}] = true
-			}
-			if k.OnUpdate != ddl.Restrict && parent != nil && parent.keyUpdate != nil {
-				w.cascades[tableOperation{parent, rowlog.Update}] = true
-			}
+		n := s.needs[t]
+		w.ending[n.definition] = append(w.ending[n.definition], t)
+		if n.rows > 0 && n.rows < forever {
+			w.ending[n.rows] = appendNew(w.ending[n.rows], t)
+			s.counts.Auxiliary = append(s.counts.Auxiliary, t.name())
 		}
 	}
 	for _, d := range s.databases {
@@ -78,7 +69,11 @@ func (s *stage) replayChanges(ctx context.Context) error {
 		}
 	}
 	slices.SortFunc(w.steps, func(a, b step) int { return cmp.Compare(a.order, b.order) })
+
+	w.installObjects()
 	err := s.replay.ReadEvents(ctx, w)
+	w.removeObjects()
+	w.interrupt()
 	if w.sql.EndStaged(); err == nil && w.event != s.schema.event {
 		return &backups.LogError{Text: "a binary log changed while it was read"}
 	}
@@ -88,26 +83,43 @@ func (s *stage) replayChanges(ctx context.Context) error {
 // Describe implements backups.EventVisitor.
 func (w *changeWriter) Describe(rowlog.Format) {}
 
-// EndGroup implements backups.EventVisitor.
-func (w *changeWriter) EndGroup(*backups.EventGroup) {}
+// EndGroup implements backups.EventVisitor. It removes the rows that are no longer kept current: their foreign keys could refuse a later change.
+func (w *changeWriter) EndGroup(*backups.EventGroup) {
+	for _, t := range w.ending[w.group] {
+		verb := prose.Either(w.needs[t].definition == w.group, "DROP", "TRUNCATE")
+		w.removeObjects()
+		w.interrupt()
+		fmt.Fprintf(w.w, "SET NAMES utf8mb4, foreign_key_checks = 0;\nUSE %s;\n%s TABLE %s;\n", w.nameOf(w.locations[t].database), verb, w.staged(w.locations[t]))
+	}
+	w.group++
+	w.context = rowlog.Context{}
+	w.installObjects()
+}
 
 // Event implements backups.EventVisitor.
 func (w *changeWriter) Event(e *rowlog.Event, g *backups.EventGroup) error {
 	w.event++
 	for len(w.steps) > 0 && w.steps[0].event == w.event {
-		w.sql.Commit()
+		w.removeObjects()
+		w.interrupt()
 		w.sql.Heading(fmt.Sprintf("%s, %s", g.Start, backups.Clock(g.Time)))
 		w.writeStep(w.steps[0])
 		w.steps = w.steps[1:]
 	}
+	var current effect
+	if len(w.occurrences) > 0 && w.occurrences[0].event == w.event {
+		current, w.occurrences = *w.occurrences[0].effect, w.occurrences[1:]
+	}
+
 	m, _ := w.maps.follow(e) // Trace has refused malformed events
 	switch {
-	case m != nil && w.current[m.name()] != nil && !w.schema.uncommitted[g.Start]:
-		w.writeRows(e, m, w.current[m.name()])
-		if w.batched += len(e.Body); w.batched >= batchBytes && !w.schema.savepoints[g.Start] {
-			w.sql.Commit()
-			w.batched = 0
-		}
+	case w.context.Add(e), w.schema.uncommitted[g.Start]:
+	case m != nil && w.hasRows(w.current[m.name()]):
+		w.writeRows(e, m, w.hasRows(current.checkedFor...))
+		w.addToBatch(e, g, w.current[m.name()])
+	case w.hasRows(current.written...):
+		w.writeStatement(e, &current)
+		w.addToBatch(e, g, current.written[0])
 	case e.Type == binlog.QueryType && w.schema.savepoints[g.Start]:
 		if st, err := rowlog.ParseStatement(e); err == nil && st.IsSavepoint() {
 			if err := replay.CheckStatement(&st); err != nil {
@@ -116,43 +128,55 @@ func (w *changeWriter) Event(e *rowlog.Event, g *backups.EventGroup) error {
 			w.sql.Statement(&st)
 		}
 	}
+	if e.Type == binlog.QueryType || e.Type == binlog.ExecuteLoadQueryType {
+		w.context = rowlog.Context{}
+	}
 	return nil
 }
 
-func (w *changeWriter) writeRows(e *rowlog.Event, m *tableMap, t *table) {
+func (w *changeWriter) addToBatch(e *rowlog.Event, g *backups.EventGroup, t *table) {
+	if rows, err := rowlog.ParseRows(e); err != nil || rows.Operation == rowlog.Insert {
+		w.sizes[t] += int64(len(e.Body))
+	}
+	if w.batched += len(e.Body); w.batched >= batchBytes && !w.schema.savepoints[g.Start] {
+		w.sql.Commit()
+		w.batched = 0
+	}
+}
+
+// writeRows checks the foreign keys of a delete as its origin did. That only looks at children, and all children in the stage are current.
+func (w *changeWriter) writeRows(e *rowlog.Event, m *tableMap, updatesKey bool) {
 	rows, _ := rowlog.ParseRows(e) // Trace has parsed it
-	cascades := w.cascades[tableOperation{t, rows.Operation}]
-	w.sql.StagedRows(new(m.InDatabase(&m.event, w.nameOf(w.homeOf(t)))), e, cascades)
+	home := w.locations[w.current[m.name()]].database
+	w.sql.StagedRows(new(m.InDatabase(&m.event, w.nameOf(home))), e, updatesKey || rows.Operation == rowlog.Delete)
 	w.counts.Rows += max(1, rows.Count(m.TableMap, &w.maps.change))
 	w.counts.LongestEvent = max(w.counts.LongestEvent, len(e.Body))
 }
 
-// homeOf returns the database that a table is in by now.
-func (w *changeWriter) homeOf(t *table) *database {
-	return cmp.Or(w.homes[t], t.first.database)
+func (w *changeWriter) move(t *table, to location) {
+	if from, exists := w.locations[t]; exists {
+		delete(w.current, from.name())
+	}
+	w.current[to.name()], w.locations[t] = t, to
 }
 
 func (w *changeWriter) writeStep(s step) {
 	if s.statement == nil {
-		fmt.Fprintf(w.w, "SET NAMES utf8mb4, foreign_key_checks = 0;\nRENAME TABLE %s TO %s;\n", w.staged(s.from), w.staged(s.to))
+		fmt.Fprintf(w.w, "SET NAMES utf8mb4, foreign_key_checks = 0;\nUSE %s;\nRENAME TABLE %s TO %s;\n", w.nameOf(s.to.database), w.staged(s.from), w.staged(s.to))
 	} else {
 		st := *s.statement
 		st.Text = []byte(s.parsed.Rewrite(string(st.Text), func(i int, p ddl.Place) string { return w.nameAt(s, i, p) }))
+		if !w.schema.format.IsMariaDB() {
+			st.Text = replay.ForClient(&st, false, false)
+		}
 		if st.Database = ""; s.table != nil { // a name that the parser has missed then fails, and reaches no other table
 			st.Database = w.nameOf(s.to.database)
 		}
 		w.sql.Statement(&st)
 	}
-	if w.isBuilt[s.table] {
-		if s.from.database != nil {
-			delete(w.current, s.from.name())
-		}
-		w.current[s.to.name()] = s.table
-		w.homes[s.table] = s.to.database
+	if s.table != nil {
+		w.move(s.table, s.to)
 		w.counts.SchemaChanges++
-	}
-	if s.template != nil && w.lastUse[s.template] == s.order {
-		fmt.Fprintf(w.w, "SET foreign_key_checks = 0;\nDROP TABLE %s;\n", w.staged(s.places[1].location))
 	}
 }
 

@@ -16,12 +16,18 @@ type object struct {
 	mentions  []ddl.Name
 	table     *table // of a trigger
 	isDropped bool
+
+	parsed *ddl.Access // see access
+	flaw   string      // why the stage cannot create it, as a predicate
 }
 
 const triggerKind = "trigger"
 
 func (s *schema) addObject(stored *Object) *object {
 	o := &object{Object: *stored, mentions: ddl.ParseWrite(stored.Create, stored.Name.Database).Mentions}
+	if stored.Skipped != "" && stored.Skipped != changedInLogs || stored.Script == nil {
+		o.flaw = "has no definition that can be run again"
+	}
 	s.objects = append(s.objects, o)
 	if o.Kind != triggerKind {
 		s.named[o.Name.folded()] = append(s.named[o.Name.folded()], o)
@@ -65,9 +71,11 @@ func (s *schema) changeObjects(l *logged) {
 	if p.Verb == "CREATE" && !p.Replaces && len(earlier) > 0 && p.Kind != "PACKAGE" {
 		return // IF NOT EXISTS
 	}
+	if p.Verb == "CREATE" && l.unsafe == "" {
+		o.Script = s.loggedScript(l)
+	}
 	if kind == triggerKind && len(p.Places) > 1 {
 		o.Table = s.require(nameAt(p.Places[1])).table
-		o.Script = s.loggedScript(l)
 		if o.Skipped = ""; l.unsafe != "" {
 			o.Skipped = "its CREATE TRIGGER " + l.unsafe
 		}
@@ -75,8 +83,9 @@ func (s *schema) changeObjects(l *logged) {
 	added := s.addObject(o)
 	for _, old := range earlier {
 		old.isDropped = true
-		if kind != triggerKind { // ALTER keeps the body
+		if p.Verb != "CREATE" && kind != "view" || p.Kind == "PACKAGE" { // ALTER keeps the body
 			added.mentions = slices.Concat(added.mentions, old.mentions)
+			added.Create += ";\n" + old.Create
 		}
 	}
 }
@@ -100,7 +109,7 @@ func (s *schema) renameView(from, to Name) bool {
 	views := s.existing("view", from)
 	for _, old := range views {
 		old.isDropped = true
-		s.addObject(&Object{Kind: old.Kind, Name: to, Skipped: changedInLogs}).mentions = old.mentions
+		s.addObject(&Object{Kind: old.Kind, Name: to, Create: old.Create, Skipped: changedInLogs}).mentions = old.mentions
 	}
 	return len(views) > 0
 }

@@ -1,8 +1,9 @@
 // Package pointintime finds a point in archived binary logs, and writes the SQL that takes tables from a backup to that point.
 //
 // Trace follows all tables through the logs, so that it knows which of them has a selected name at the point, and whether
-// anything has changed it that the logs do not hold. The SQL builds the tables in databases of its own, and gives them their
-// names with its last RENAME TABLE. So no client and no foreign key sees an earlier state, and no trigger fires.
+// anything has changed it that the logs do not hold. The SQL builds the tables in databases of its own, together with those
+// that their statements and cascades need. It gives them their names with its last RENAME TABLE. So no client sees an earlier state, and
+// no replayed change reaches a table of the server.
 package pointintime
 
 import (
@@ -39,6 +40,8 @@ type Backup struct {
 	CollationOf func(database string) string
 	// IsComplete means that it has all tables, views, triggers and routines of its server.
 	IsComplete bool
+	// HasTriggers means that it has the triggers of its tables, as far as can be told.
+	HasTriggers bool
 }
 
 // A BackupTable is a table or a sequence in a backup.
@@ -68,6 +71,8 @@ type Plan struct {
 	Objects []*Object // the selected ones
 	// HasOtherServers means that the logs have transactions of several servers, so log_slave_updates was on.
 	HasOtherServers bool
+	// Foreign are the databases outside of the backup in which statements ran. Their triggers and routines are not known.
+	Foreign []string
 
 	tables []*table
 	replay *backups.Replay
@@ -82,6 +87,8 @@ type Refusal struct {
 	LatestTime time.Time // zero for the position of the backup
 	// IsUnknownTable means that a pattern matches no table in the backup or the logs.
 	IsUnknownTable bool
+	// IsReachable means that a restore of the whole server would have the tables.
+	IsReachable bool
 }
 
 func (r *Refusal) Error() string { return r.Reasons[0] }
@@ -104,14 +111,15 @@ func Trace(ctx context.Context, backup *Backup, replay *backups.Replay, selectio
 	}
 	if len(reasons) > 0 {
 		isUnknown := s.unmatched() != nil && len(s.departed) == 0 && shortfall == ""
-		return nil, &Refusal{Reasons: reasons, Latest: t.latest, LatestTime: t.latestTime, IsUnknownTable: isUnknown}
+		return nil, &Refusal{Reasons: reasons, Latest: t.latest, LatestTime: t.latestTime, IsUnknownTable: isUnknown, IsReachable: shortfall == "" && s.unmatched() == nil}
 	}
 	for _, start := range t.prepared {
 		s.uncommitted[start] = true
 	}
 	slices.SortStableFunc(s.selected, func(a, b *table) int { return cmp.Compare(a.number, b.number) })
 	return &Plan{
-		Point: t.end, Time: t.endTime, Objects: s.selectedObjects(), HasOtherServers: t.hasOtherServers, tables: s.selected, replay: replay, schema: s,
+		Point: t.end, Time: t.endTime, Objects: s.selectedObjects(), HasOtherServers: t.hasOtherServers, Foreign: s.foreign,
+		tables: slices.Clone(s.selected), replay: replay, schema: s,
 	}, nil
 }
 
@@ -120,7 +128,8 @@ func (p *Plan) Tables() []Name { return lists.Map(p.tables, func(t *table) Name 
 
 // Origins returns the names in the backup of the tables that are read from it.
 func (p *Plan) Origins() (names []Name) {
-	for _, t := range withTemplates(p.tables) {
+	needed, _ := needsOf(p.tables)
+	for _, t := range needed {
 		if t.origin != nil {
 			names = append(names, t.origin.Name)
 		}
@@ -147,43 +156,9 @@ func (s *schema) whyInexact() (reasons []string) {
 		}
 	}
 	for _, t := range s.selected {
-		if f := s.firstFault(t); f != nil {
-			reasons = append(reasons, fmt.Sprintf("%s: %s", t.name(), f.text))
+		if why := whyNotReplayable([]*table{t}); why != "" {
+			reasons = append(reasons, fmt.Sprintf("%s: %s", t.name(), why))
 		}
 	}
 	return reasons
-}
-
-func (s *schema) firstFault(t *table) *fault {
-	first := t.fault
-	take := func(f *fault, advice string) {
-		if first == nil || f.event < first.event {
-			first = &fault{f.event, f.text + advice}
-		}
-	}
-	for _, d := range t.dependencies {
-		if !d.on.isSelected {
-			take(d.fault, d.on.advice())
-		}
-	}
-	reachesSelected := func(k *foreignKey) bool { return k.child.isSelected && k.OnUpdate != ddl.Restrict }
-	if t.keyUpdate == nil || !slices.ContainsFunc(s.children[t.name().folded()], reachesSelected) {
-		return first
-	}
-	// That event runs with foreign key checks, which would also look at parents that are not restored.
-	for _, other := range s.selected {
-		for _, k := range other.keys {
-			if parent := s.byFoldedName(k.Parent); parent == nil || !parent.isSelected {
-				take(t.keyUpdate, "; to replay that, add "+k.Parent.String()+" to --table")
-			}
-		}
-	}
-	return first
-}
-
-func (t *table) advice() string {
-	if t.isDropped || t.isMissing {
-		return ""
-	}
-	return "; to replay that, add " + t.name().String() + " to --table"
 }

@@ -23,6 +23,16 @@ type schema struct {
 	objects   []*object
 	named     map[ddl.Name][]*object
 
+	absent      map[Name]*table   // stand for the tables that only a statement names
+	temporary   map[ddl.Name]bool // the names that temporary tables have had
+	effects     map[string]*effect
+	occurrences []occurrence
+	foreign     []string // the databases outside of the backup in which statements ran
+
+	context         rowlog.Context // of the next statement
+	ofDefaultEngine []*table       // that the current group has changed
+
+	hasFaults   bool
 	selected    []*table
 	departed    []*fault   // selected tables that were dropped or renamed
 	isChanged   bool       // whyInexact may have another result
@@ -32,6 +42,7 @@ type schema struct {
 	version     int // counts the schema changes, from 1
 	allBrokenAt int // the version in which breakAll last ran
 	event       int // counts the events, from 1
+	groups      int // counts the groups, from 1
 	group       backups.EventGroup
 	format      rowlog.Format
 	uncommitted map[backups.Offset]bool // groups, by their start
@@ -46,6 +57,7 @@ type database struct {
 	changes   []*change
 	// hasCollation is false if neither the backup nor the logs show its default collation.
 	hasCollation bool
+	isInBackup   bool
 	isLogged     bool // its first change creates it
 	exists       bool // false if that is not known
 	isDropped    bool
@@ -74,23 +86,16 @@ type table struct {
 	fault           *fault // why its rows cannot be reproduced
 	definitionFault *fault
 	dependencies    []dependency
-	keyUpdate       *fault // the first update of it that cascades
-	cascadedAt      [3]int // by operation: the version of the schema in which it last started cascades
+	deletedIn       int // the last group in which a row event of it started cascades
+
+	counter      string // its AUTO_INCREMENT column, "" if it has never had one
+	laterCounter uint64 // the number after those in the logs after the point
+	uncopied     string // one of uncopiedWords, or CHECK
+
+	hasDefaultEngine, hasVolatileDefault, hasUnknownTriggers bool
 
 	isSelected, isSequence, isDropped bool
 	isMissing                         bool // neither the backup nor the logs define it
-}
-
-// A fault is the first event that cannot be replayed.
-type fault struct {
-	event int
-	text  string
-}
-
-// A dependency is a fault unless another table is replayed too.
-type dependency struct {
-	on *table
-	*fault
 }
 
 type foreignKey struct {
@@ -102,11 +107,11 @@ type foreignKey struct {
 // A change is a schema change of one table or database.
 type change struct {
 	event, order int
+	group        int
 	statement    *rowlog.Statement // nil for one pair of RENAME TABLE
 	parsed       *ddl.Statement
 	places       []reference // one for each place of parsed
 	from, to     location    // from is zero if it creates the table
-	template     *table
 }
 
 // A reference is what a name meant when its statement ran.
@@ -117,24 +122,28 @@ type reference struct {
 
 func newSchema(backup *Backup, selection *tables.Selection) *schema {
 	s := &schema{
-		backup: backup, selection: selection, version: 1, isChanged: true, databases: map[string]*database{}, tables: map[ddl.Name][]*table{},
+		backup: backup, selection: selection, version: 1, groups: 1, isChanged: true, databases: map[string]*database{}, tables: map[ddl.Name][]*table{},
 		original: map[Name]*table{}, children: map[ddl.Name][]*foreignKey{}, named: map[ddl.Name][]*object{},
+		absent: map[Name]*table{}, temporary: map[ddl.Name]bool{}, effects: map[string]*effect{},
 		uncommitted: map[backups.Offset]bool{}, savepoints: map[backups.Offset]bool{},
 	}
 	for _, stored := range backup.Tables {
 		t := s.newTable(stored.Name)
 		t.origin = stored
+		t.database.isInBackup = true
 		t.isSequence = stored.IsSequence
 		t.fits = stored.Fits
 		if stored.Fault != "" {
 			t.fault = &fault{text: stored.Fault}
 			t.definitionFault = t.fault
+			s.hasFaults = true
 		}
 		s.original[stored.Name] = t
 	}
 	for _, stored := range backup.Tables {
 		t := s.original[stored.Name]
 		for i, text := range stored.Statements {
+			t.noteDefinition(text)
 			if s.addKeys(t, ddl.Parse(text, stored.Name.Database)); i == 0 {
 				t.columns = ddl.Columns(text)
 			}
@@ -196,11 +205,32 @@ func (s *schema) require(name Name) *table {
 	t := s.find(name, true)
 	if t == nil {
 		t = s.newTable(name)
-		t.isMissing = true
-		t.fault = &fault{text: "it is not in " + s.backup.Name + ", and the logs do not create it"}
-		t.definitionFault = t.fault
+		s.markMissing(t)
 	}
 	return t
+}
+
+func (s *schema) markMissing(t *table) {
+	t.isMissing, s.hasFaults = true, true
+	t.fault = &fault{text: "it is not in " + s.backup.Name + ", and the logs do not create it"}
+	t.definitionFault = t.fault
+}
+
+// findOrAbsent returns the table that a statement names. Unlike require it enters none: the name may be that of a temporary table.
+func (s *schema) findOrAbsent(name Name) *table {
+	if t := s.find(name, true); t != nil {
+		return t
+	}
+	return s.absentTable(name)
+}
+
+func (s *schema) absentTable(name Name) *table {
+	if s.absent[name] == nil {
+		s.count++
+		s.absent[name] = &table{location: s.locate(name), number: s.count}
+		s.markMissing(s.absent[name])
+	}
+	return s.absent[name]
 }
 
 func (s *schema) newTable(name Name) *table {
@@ -258,7 +288,7 @@ func (s *schema) rename(t *table, to location) {
 		k.Parent = to.name().folded()
 		s.children[k.Parent] = append(s.children[k.Parent], k)
 		text := "its foreign key followed the rename of " + old.String()
-		if s.depend(k.child, t, text); k.parent != t {
+		if s.depend(k.child, t, false, func() string { return text }); k.parent != t {
 			s.breakRows(k.child, text)
 		}
 	}
@@ -282,12 +312,12 @@ func (s *schema) isDescribed(name ddl.Name) bool {
 }
 
 func (s *schema) faultHere(text string) *fault {
-	return &fault{s.event, fmt.Sprintf("%s at %s (%s)", text, s.group.Start, backups.Clock(s.group.Time))}
+	return &fault{s.groups, fmt.Sprintf("%s at %s (%s)", text, s.group.Start, backups.Clock(s.group.Time))}
 }
 
 func (s *schema) breakRows(t *table, text string) {
 	if t.fault == nil {
-		t.fault = s.faultHere(text)
+		t.fault, s.hasFaults = s.faultHere(text), true
 		s.isChanged = s.isChanged || t.isSelected
 	}
 }
@@ -308,12 +338,5 @@ func (s *schema) breakAll(text string) {
 		for _, t := range twins {
 			s.breakRows(t, text)
 		}
-	}
-}
-
-func (s *schema) depend(t, on *table, text string) {
-	if t != on && !slices.ContainsFunc(t.dependencies, func(d dependency) bool { return d.on == on }) {
-		t.dependencies = append(t.dependencies, dependency{on, s.faultHere(text)})
-		s.isChanged = s.isChanged || t.isSelected
 	}
 }

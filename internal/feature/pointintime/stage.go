@@ -6,8 +6,8 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
+	"maps"
 	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/format/ddl"
@@ -25,39 +25,59 @@ const (
 	Constraints             // foreign keys that its CREATE TABLE lacks
 )
 
-// A Loader writes a part of a table in the backup, for the current database. It passes each definition through relocate.
-type Loader func(origin Name, part Part, relocate func(statement string) string) error
+// A Loader writes a part of a table in the backup, for the current database, and returns the size of its rows.
+// It passes each definition through relocate.
+type Loader func(origin Name, part Part, relocate func(statement string) string) (size int64, err error)
 
-// Counts says what the logs have changed in the tables.
-type Counts struct {
-	Rows, SchemaChanges int64
-	LongestEvent        int // in bytes
+// A Destination says where the tables go. The zero value is their own names, which must be free.
+type Destination struct {
+	Into     string // the database for all tables, "" for their own
+	Replaces bool   // the tables exist, and give way
+}
+
+// A Result says what the SQL does.
+type Result struct {
+	Rows, Statements, SchemaChanges int64 // from the logs
+	LongestEvent                    int   // in bytes
+
+	Auxiliary []Name // the tables whose rows are only staged to replay the others
+	Saved     []Name // the copies of the replaced tables
+	// StopsFilteredReplicas says why the tables cannot be copied out of the stage, "" if they are.
+	StopsFilteredReplicas string
 }
 
 // A stage builds some tables in databases of its own.
 type stage struct {
 	*Plan
-	w      *bufio.Writer
-	into   string
-	prefix string
-	counts *Counts
+	Destination
+	w              *bufio.Writer
+	digest, prefix string
+	counts         *Result
 
 	built     []*table // they get their names
-	needed    []*table // with the templates
-	isBuilt   map[*table]bool
-	byName    map[Name]*table // the built ones
+	needed    []*table // with those that they depend on
+	needs     map[*table]*need
+	byName    map[Name]location // all names that the needed tables have at some time
+	sizes     map[*table]int64
 	databases []*database
+	isCopied  bool
 }
 
-// Write writes the SQL, for a session with tabledef.Session. With into, the tables get that database instead of their own.
-// After an error, the SQL removes what it has built, and fails.
-func (p *Plan) Write(ctx context.Context, w *bufio.Writer, into string, load Loader) (*Counts, error) {
-	digest := sha256.Sum256(fmt.Append(nil, p.Tables(), p.Point, into))
-	s := &stage{Plan: p, w: w, into: into, prefix: fmt.Sprintf("lastwrite_%.4x_", digest), counts: &Counts{}}
-	fmt.Fprintf(w, "-- The tables are built in databases named %sN. If a load is interrupted, drop those.\nSET default_storage_engine = InnoDB;\n", s.prefix)
-	for _, t := range p.tables {
-		s.refuseExisting(s.target(t.name()))
+// Write writes the SQL, for a session with tabledef.Session. After an error, the SQL removes what it has built, and fails.
+func (p *Plan) Write(ctx context.Context, w *bufio.Writer, to Destination, load Loader) (*Result, error) {
+	digest := fmt.Sprintf("%.4x", sha256.Sum256(fmt.Append(nil, p.Tables(), p.Point, to.Into)))
+	s := &stage{Plan: p, Destination: to, w: w, digest: digest, prefix: "lastwrite_" + digest + "_", counts: &Result{}, sizes: map[*table]int64{}}
+	fmt.Fprintf(w, "-- If a load is interrupted, drop the databases and tables whose names start with %s.\nSET default_storage_engine = InnoDB;\n", s.prefix)
+	if to.Replaces {
+		s.refuseIrreplaceable()
 	}
+	for i := 0; i < len(p.tables) && !to.Replaces; i++ {
+		s.refuseExisting(s.target(p.tables[i].name()), "dump again with --replace or with --into NEW_DATABASE")
+	}
+	if to.Into == "" { // see publish.go
+		s.execute("IF(@@log_bin AND @@binlog_format <> 'ROW', 'SET binlog_format = ROW', NULL)")
+	}
+
 	for _, areSequences := range []bool{true, false} { // a default can refer to a sequence by its final name
 		if s.built = lists.Where(p.tables, func(t *table) bool { return t.isSequence == areSequences }); len(s.built) == 0 {
 			continue
@@ -77,10 +97,15 @@ func (p *Plan) Write(ctx context.Context, w *bufio.Writer, into string, load Loa
 	return s.counts, nil
 }
 
-// CheckNames returns an error if two tables would get the same name in the database into, or if a client could misread a name.
-func (p *Plan) CheckNames(into string) error {
+// Check returns an error if the tables cannot go to a destination, or if a client could misread a name.
+func (p *Plan) Check(to Destination) error {
+	into := to.Into
 	byName := map[string]Name{}
-	for _, t := range withTemplates(p.tables) {
+	needed, _ := needsOf(p.tables)
+	for _, t := range needed {
+		if t.isSequence && t.isSelected && to.Replaces {
+			return fmt.Errorf("%s is a sequence, which must not go back; with --replace, name only tables in --table", t.name())
+		}
 		for _, c := range append([]*change{{to: t.first}}, t.changes...) {
 			_, isPlainTable := sqltext.Identifier(c.to.table)
 			if _, isPlain := sqltext.Identifier(cmp.Or(into, c.to.database.name)); !isPlain || !isPlainTable {
@@ -96,18 +121,7 @@ func (p *Plan) CheckNames(into string) error {
 	return nil
 }
 
-// withTemplates adds the tables whose definitions some tables have copied.
-func withTemplates(tables []*table) []*table {
-	all := slices.Clone(tables)
-	for i := 0; i < len(all); i++ {
-		if changes := all[i].changes; len(changes) > 0 && changes[0].template != nil && !slices.Contains(all, changes[0].template) {
-			all = append(all, changes[0].template)
-		}
-	}
-	return all
-}
-
-func (s *stage) target(name Name) Name { return Name{cmp.Or(s.into, name.Database), name.Object} }
+func (s *stage) target(name Name) Name { return Name{cmp.Or(s.Into, name.Database), name.Object} }
 
 func quoted(name Name) string {
 	return tabledef.QuoteName(name.Database) + "." + tabledef.QuoteName(name.Object)
@@ -122,35 +136,28 @@ func (s *stage) nameOf(d *database) string { return fmt.Sprint(s.prefix, d.numbe
 
 func (s *stage) staged(l location) string { return quoted(Name{s.nameOf(l.database), l.table}) }
 
-// refuseExisting stops the load before it does anything. The server prints the text up to its first comma.
-// The existing table must keep its name: its triggers and the foreign keys of its children would follow a rename.
-func (s *stage) refuseExisting(name Name) {
-	const advice = "leave it in place and dump again with --into NEW_DATABASE"
-	message := strings.ReplaceAll("lastwrite: "+name.String()+" exists; "+advice, ",", " ")
-	fmt.Fprintf(s.w, "SELECT COUNT(*) INTO @found FROM information_schema.tables WHERE table_schema = %s AND table_name = %s;\n",
-		literal(name.Database), literal(name.Object))
-	fmt.Fprintf(s.w, "SET SESSION sql_mode = IF(@found = 0, @@SESSION.sql_mode, %s);\n", literal(message))
-}
-
 func (s *stage) build(ctx context.Context, load Loader) error {
-	s.needed = withTemplates(s.built)
-	s.isBuilt = map[*table]bool{}
-	s.byName = map[Name]*table{}
+	s.needed, s.needs = needsOf(s.built)
+	s.byName = map[Name]location{}
 	s.databases = nil
-	for _, t := range s.built {
-		s.isBuilt[t] = true
-		s.byName[t.name()] = t
-	}
 	for _, t := range s.needed {
-		s.addDatabase(t.first.database)
-		for _, c := range t.changes {
-			s.addDatabase(c.to.database)
+		for _, l := range s.locationsOf(t) {
+			s.addDatabase(l.database)
+			s.byName[l.name()] = l
 		}
 	}
+	for _, o := range s.schema.occurrences {
+		if slices.ContainsFunc(o.written, func(t *table) bool { return s.needs[t] != nil && s.needs[t].rows >= o.group }) {
+			for _, name := range slices.Sorted(maps.Keys(o.databases)) {
+				s.addDatabase(o.databases[name])
+			}
+		}
+	}
+
 	for _, isFirstRound := range []bool{true, false} {
 		for _, t := range lists.Where(s.needed, func(t *table) bool { return t.origin != nil }) {
 			part := Definition
-			if s.isBuilt[t] {
+			if s.needs[t].rows > 0 {
 				part = Contents
 			}
 			if !isFirstRound {
@@ -159,12 +166,25 @@ func (s *stage) build(ctx context.Context, load Loader) error {
 			if part != Constraints || len(t.origin.Statements) > 1 {
 				fmt.Fprintf(s.w, "\nUSE %s;\n", s.nameOf(t.first.database))
 			}
-			if err := load(t.origin.Name, part, func(text string) string { return s.relocate(t, text) }); err != nil {
+			size, err := load(t.origin.Name, part, func(text string) string { return s.relocate(t, text) })
+			if err != nil {
 				return err
 			}
+			s.sizes[t] += size
 		}
 	}
 	return s.replayChanges(ctx)
+}
+
+// locationsOf returns the names that a table has while it is staged.
+func (s *stage) locationsOf(t *table) []location {
+	all := []location{t.first}
+	for _, c := range t.changes {
+		if c.group <= s.needs[t].definition {
+			all = append(all, c.to)
+		}
+	}
+	return all
 }
 
 func (s *stage) addDatabase(d *database) {
@@ -191,26 +211,13 @@ func (s *stage) relocate(t *table, text string) string {
 	})
 }
 
-// parent returns the name for a foreign key. It refers to a table that is built too, or else to the server's own.
+// parent returns the name for a foreign key. It refers to a table that is staged too, or else to the server's own.
 func (s *stage) parent(name Name, r reference) string {
-	if s.isBuilt[r.target] {
+	if s.needs[r.target] != nil {
 		return s.staged(r.location)
 	}
-	if successor := s.byName[name]; successor != nil {
-		return s.staged(successor.location)
+	if successor, isStaged := s.byName[name]; isStaged {
+		return s.staged(successor)
 	}
 	return quoted(s.target(name))
-}
-
-// publish gives all tables their names at once. It fails if one of those is taken.
-func (s *stage) publish() {
-	s.w.WriteString("\n" + tabledef.Session)
-	for _, d := range lists.Distinct(s.built, func(t *table) *database { return t.database }) {
-		create := tabledef.CreateDatabase(cmp.Or(s.into, d.name), "") + " COLLATE "
-		fmt.Fprintf(s.w, "SELECT CONCAT(%s, CONVERT(default_collation_name USING utf8mb4)) INTO @statement\n", literal(create))
-		fmt.Fprintf(s.w, "  FROM information_schema.schemata WHERE schema_name = '%s';\n", s.nameOf(d))
-		s.w.WriteString("PREPARE statement FROM @statement;\nEXECUTE statement;\n")
-	}
-	pairs := lists.Map(s.built, func(t *table) string { return s.staged(t.location) + " TO " + quoted(s.target(t.name())) })
-	s.w.WriteString("RENAME TABLE " + strings.Join(pairs, ",\n  ") + ";\n")
 }

@@ -1,8 +1,8 @@
 package pointintime
 
 import (
-	"bytes"
 	"cmp"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -16,8 +16,12 @@ import (
 // A logged is a statement in the logs.
 type logged struct {
 	*rowlog.Statement
-	parsed *ddl.Statement
-	text   string
+	parsed  *ddl.Statement // nil unless it is a schema change
+	text    string
+	session rowlog.Session
+	charset sqltext.Charset
+
+	hasUnclearQuotes, isThreadSpecific bool
 	// unsafe says why it cannot be run again on any table, as a predicate; "" if it can.
 	unsafe string
 }
@@ -25,34 +29,57 @@ type logged struct {
 // rowlessVerbs start the other logged statements that change no InnoDB table of an application. SET is SET PASSWORD or SET DEFAULT ROLE.
 var rowlessVerbs = []string{"REPAIR", "SET", "INSTALL", "UNINSTALL"}
 
+const (
+	unclearQuotes = "has backslashes that cannot be told from escapes"
+	usesTemporary = "may concern a temporary table"
+	otherCharset  = "has a name in another character set than UTF-8"
+)
+
+func hasNonASCII(p ddl.Place) bool { return !isASCII(p.Database + p.Object) }
+
 func (s *schema) statement(st *rowlog.Statement, e *rowlog.Event) {
-	text := string(st.Text)
 	session, err := st.Session(s.format.IsMariaDB())
-	charset := sqltext.CharsetOf(session.ClientCollation)
-	hasUnclearQuotes := bytes.ContainsRune(st.Text, '\\') && (err != nil || session.LacksEscapes || charset == sqltext.Opaque)
-	if !ddl.IsSchemaChange(text) {
-		s.write(ddl.ParseWrite(text, st.Database), hasUnclearQuotes, charset)
+	if errors.Is(err, rowlog.ErrNotCommitted) {
 		return
 	}
-	l := &logged{Statement: st.Clone(), parsed: ddl.Parse(text, st.Database), text: text}
-	p := l.parsed
-	if charset != sqltext.Unicode && slices.ContainsFunc(p.Places, func(p ddl.Place) bool { return !isASCII(p.Database + p.Object) }) {
-		s.breakNonASCII()
-		l.unsafe = "has a name in another character set than UTF-8"
+	l := &logged{Statement: st, text: string(st.Text), session: session, charset: sqltext.CharsetOf(session.ClientCollation)}
+	l.isThreadSpecific = e.Flags&threadSpecific != 0
+	mayLackEscapes := err != nil || session.LacksEscapes || l.charset == sqltext.Opaque
+	l.hasUnclearQuotes = mayLackEscapes && strings.Contains(l.text, `\`) || session.HasANSIQuotes && ddl.HasEscapeInDoubleQuotes(l.text)
+	if ddl.IsSchemaChange(l.text) {
+		l.Statement, l.parsed = st.Clone(), ddl.Parse(l.text, st.Database)
 	}
+
+	p := l.parsed
 	switch err := replay.CheckStatement(st); {
 	case err != nil:
 		l.unsafe = "cannot be replayed (" + err.Error() + ")"
-	case hasUnclearQuotes:
-		l.unsafe = "has backslashes that cannot be told from escapes"
-	case e.Flags&threadSpecific != 0 && p.Verb != "DROP":
-		l.unsafe = "may concern a temporary table of the same name"
+	case l.hasUnclearQuotes:
+		l.unsafe = unclearQuotes
+	case l.isThreadSpecific && p != nil && mayConcernTemporary(p, l.text):
+		l.unsafe = usesTemporary
 	}
-	switch {
-	case p.IsTemporary && !ddl.CopiesRows(text), p.IsMaintenance(), p.IsAboutAccounts(), slices.Contains(rowlessVerbs, p.Verb):
+	if p == nil {
+		s.write(l)
 		return
-	case p.Kind == "" || p.IsTemporary:
-		s.write(ddl.ParseWrite(text, st.Database), hasUnclearQuotes, charset)
+	}
+	if l.charset != sqltext.Unicode && slices.ContainsFunc(p.Places, hasNonASCII) {
+		s.breakNonASCII()
+		l.unsafe = otherCharset
+	}
+	if p.IsTemporary && len(p.Targets) > 0 {
+		s.temporary[p.Targets[0]] = true
+	}
+
+	switch {
+	case p.IsTemporary && ddl.CopiesRows(l.text):
+		s.runFunctions(l)
+		return
+	case p.IsTemporary, p.IsMaintenance(), p.IsAboutAccounts(), slices.Contains(rowlessVerbs, p.Verb):
+		return
+	case p.Kind == "":
+		l.unsafe = "is not understood"
+		s.write(l)
 	case p.Kind == "DATABASE":
 		s.changeDatabase(l)
 	case p.Kind == "TABLE" || p.Kind == "SEQUENCE" || p.Kind == "INDEX":
@@ -61,6 +88,12 @@ func (s *schema) statement(st *rowlog.Statement, e *rowlog.Event) {
 		s.changeObjects(l)
 	}
 	s.version++
+}
+
+// mayConcernTemporary is false for a whole definition: that is how a server logs the copy of a temporary table.
+func mayConcernTemporary(p *ddl.Statement, text string) bool {
+	copies := slices.ContainsFunc(p.Places, func(p ddl.Place) bool { return p.Role == ddl.Template }) || ddl.CopiesRows(text)
+	return p.Verb != "DROP" && (p.Verb != "CREATE" || p.Kind != "TABLE" || copies)
 }
 
 func isASCII(text string) bool {
@@ -75,52 +108,11 @@ func (s *schema) breakNonASCII() {
 	}
 }
 
-// write is for a statement that has changed rows without row events.
-func (s *schema) write(w ddl.Write, hasUnclearQuotes bool, charset sqltext.Charset) {
-	const advice = "a statement without row events (binlog_format is not ROW)"
-	if hasUnclearQuotes || !s.backup.IsComplete { // then its triggers and functions are not known
-		s.breakAll("it may have been changed by " + advice)
-		return
-	}
-	if charset != sqltext.Unicode && slices.ContainsFunc(w.Mentions, func(n ddl.Name) bool { return !isASCII(n.String()) }) {
-		s.breakNonASCII()
-	}
-	isWritten := map[ddl.Name]bool{}
-	isFollowed := map[*object]bool{}
-	var add func(names []ddl.Name, onlyInserts bool)
-	follow := func(objects []*object) {
-		for _, o := range objects {
-			if !o.isDropped && !isFollowed[o] {
-				isFollowed[o] = true
-				add(o.mentions, false)
-			}
-		}
-	}
-	add = func(names []ddl.Name, onlyInserts bool) {
-		for _, name := range names {
-			if follow(s.named[name]); isWritten[name] {
-				continue
-			}
-			isWritten[name] = !onlyInserts
-			for _, t := range s.tables[name] {
-				s.breakRows(t, "it may have been changed by "+advice)
-				if !onlyInserts && len(s.children[name]) > 0 {
-					s.cascade(t, s.children[name], rowlog.Delete)
-					s.cascade(t, s.children[name], rowlog.Update)
-				}
-				follow(t.triggers)
-			}
-		}
-	}
-	add(w.Targets, w.OnlyInserts)
-	for _, name := range w.Mentions {
-		follow(s.named[name])
-		for _, t := range s.tables[name] {
-			if t.isSequence {
-				add([]ddl.Name{name}, true)
-			}
-		}
-	}
+// runFunctions is for CREATE TABLE ... SELECT as a statement, which changes other tables only through the functions that it calls.
+func (s *schema) runFunctions(l *logged) {
+	query := *l
+	query.text, query.unsafe = ddl.Query(l.text), "is a CREATE TABLE ... SELECT"
+	s.write(&query)
 }
 
 func (s *schema) changeDatabase(l *logged) {
@@ -209,7 +201,7 @@ func (s *schema) renamePair(l *logged, from, to Name) {
 		s.breakDefinition(t, "its RENAME TABLE "+l.unsafe)
 	}
 	s.count++
-	c := &change{event: s.event, order: s.count, from: t.location, to: s.locate(to)}
+	c := &change{event: s.event, group: s.groups, order: s.count, from: t.location, to: s.locate(to)}
 	t.changes = append(t.changes, c)
 	s.replace(to)
 	s.rename(t, c.to)
@@ -227,7 +219,7 @@ func (s *schema) create(l *logged) {
 	name := nameAt(p.Places[0])
 	mayExist := p.IsConditional && !p.Replaces
 	if ddl.CopiesRows(l.text) {
-		s.write(ddl.Write{Mentions: p.Mentions}, false, sqltext.Unicode)
+		s.runFunctions(l)
 	}
 	if p.IsConditional && s.find(name, false) != nil && mayExist {
 		return
@@ -240,14 +232,17 @@ func (s *schema) create(l *logged) {
 	t := s.newTable(name)
 	t.isSequence = p.Kind == "SEQUENCE"
 	t.columns = ddl.Columns(l.text)
-	c := s.addChange(l, t, location{})
+	t.hasDefaultEngine = p.Kind == "TABLE"
+	s.addChange(l, t, location{})
 	switch {
 	case mayExist && !s.backup.IsComplete && !t.database.isLogged:
 		s.breakDefinition(t, "it is not in "+s.backup.Name+", and may have existed before its CREATE TABLE IF NOT EXISTS")
 	case template != nil && template.definitionFault != nil:
 		s.breakDefinition(t, "the definition of "+template.name().String()+" is not known, which it copied")
 	case template != nil:
-		c.template = template
+		s.depend(t, template, false, func() string { return "it copied the definition of " + template.name().String() })
+		t.counter, t.uncopied = template.counter, template.uncopied
+		t.hasDefaultEngine, t.hasVolatileDefault = template.hasDefaultEngine, template.hasVolatileDefault
 		t.columns = template.columns
 		t.isSequence = template.isSequence
 	case p.Kind == "TABLE" && !t.database.hasCollation && ddl.Collation(l.text) == "":
@@ -279,6 +274,9 @@ func (s *schema) alter(l *logged, place ddl.Place) {
 	t.fits = nil
 	var renamed []string
 	t.columns, renamed = ddl.ColumnsAfter(l.text, t.columns)
+	if slices.Contains(renamed, t.counter) {
+		t.counter = cmp.Or(ddl.CounterColumn(l.text), "?")
+	}
 	for _, k := range t.keys {
 		if shareColumn(k.Columns, renamed) {
 			k.Columns = nil
@@ -287,12 +285,12 @@ func (s *schema) alter(l *logged, place ddl.Place) {
 	for _, k := range s.children[t.name().folded()] {
 		if shareColumn(k.ParentColumns, renamed) {
 			k.ParentColumns = nil
-			s.depend(k.child, t, "its foreign key followed the rename of a column of "+t.name().String())
+			s.depend(k.child, t, false, func() string { return "its foreign key followed the rename of a column of " + t.name().String() })
 		}
 	}
 }
 
-func (s *schema) addChange(l *logged, t *table, from location) *change {
+func (s *schema) addChange(l *logged, t *table, from location) {
 	if why := cmp.Or(l.unsafe, l.parsed.WhyNotRepeatable(l.text)); why != "" {
 		s.breakDefinition(t, "its "+l.parsed.Verb+" "+l.parsed.Kind+" "+why)
 	}
@@ -311,11 +309,11 @@ func (s *schema) addChange(l *logged, t *table, from location) *change {
 	}
 	t.changes = append(t.changes, c)
 	s.addKeys(t, l.parsed)
-	return c
+	t.noteDefinition(l.text)
 }
 
 func (s *schema) newChange(l *logged, from, to location) *change {
 	s.count++
 	l.parsed.Mentions = nil // they take the most memory
-	return &change{event: s.event, order: s.count, statement: l.Statement, parsed: l.parsed, from: from, to: to}
+	return &change{event: s.event, group: s.groups, order: s.count, statement: l.Statement, parsed: l.parsed, from: from, to: to}
 }

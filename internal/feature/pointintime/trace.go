@@ -7,9 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
-	"github.com/lastwrite/lastwrite/internal/format/ddl"
 	"github.com/lastwrite/lastwrite/internal/format/rowlog"
 	"github.com/lastwrite/lastwrite/parse/binlog"
 )
@@ -82,11 +80,14 @@ func (t *tracer) EndGroup(g *backups.EventGroup) {
 	t.end = g.End
 	t.endTime = g.Time
 	t.noteIfExact()
+	t.groups++
+	t.ofDefaultEngine = nil
+	t.context = rowlog.Context{}
 }
 
 func (t *tracer) noteIfExact() {
 	if t.isChanged {
-		t.isExact = t.unmatched() == nil && !slices.ContainsFunc(t.selected, func(s *table) bool { return t.firstFault(s) != nil })
+		t.isExact = t.unmatched() == nil && (!t.hasFaults || whyNotReplayable(t.selected) == "")
 		t.isChanged = false
 	}
 	if t.isExact {
@@ -117,6 +118,8 @@ func (t *tracer) Event(e *rowlog.Event, g *backups.EventGroup) error {
 		t.rows(e, m)
 	case e.Type == binlog.QueryType || e.Type == binlog.ExecuteLoadQueryType:
 		t.query(e)
+		t.context = rowlog.Context{}
+	case t.context.Add(e):
 	case e.Type == binlog.XAPrepareType && (len(e.Body) == 0 || e.Body[0] == 0): // else MySQL has committed it in one phase
 		t.prepared[t.xaID] = g.Start
 	case e.Type == incidentType:
@@ -139,35 +142,24 @@ func (t *tracer) rows(e *rowlog.Event, m *tableMap) {
 	if changed.fits == nil {
 		changed.fits = func(later *rowlog.TableMap) bool { return slices.Equal(later.Columns, m.Columns) }
 	}
-	if changed.isSelected && !changed.fits(m.TableMap) || len(m.Columns) < len(changed.columns) {
+	if !changed.fits(m.TableMap) || len(m.Columns) < len(changed.columns) {
 		t.breakDefinition(changed, "a schema change of it is not in the logs: its row events have other columns")
 	}
-	if rows.Operation == rowlog.Insert || rows.Flags&rowlog.NoForeignKeyChecks != 0 || changed.cascadedAt[rows.Operation] == t.version {
-		return
+	t.noteChangedRows(changed)
+	if m.HasTriggers && !changed.hasUnknownTriggers && len(changed.triggers) == 0 { // as after mariadb-dump --skip-triggers
+		changed.hasUnknownTriggers = true
+		t.version++
 	}
-	keys := lists.Where(t.children[changed.name().folded()], func(k *foreignKey) bool { return k.action(rows.Operation) != ddl.Restrict })
-	started := keys
-	if rows.Operation == rowlog.Update {
-		started = lists.Where(keys, func(k *foreignKey) bool { return t.mayUpdateKey(changed, k, m, &rows) })
-	}
-	if len(started) == len(keys) {
-		changed.cascadedAt[rows.Operation] = t.version
-	}
-	t.cascade(changed, started, rows.Operation)
-}
 
-// mayUpdateKey reports whether an update may change the columns that a foreign key refers to.
-func (t *tracer) mayUpdateKey(parent *table, k *foreignKey, m *tableMap, rows *rowlog.Rows) bool {
-	positions := lists.Map(k.ParentColumns, func(name string) int { return slices.Index(parent.columns, strings.ToLower(name)) })
-	if len(positions) == 0 || slices.Contains(positions, -1) || len(parent.columns) != len(m.Columns) {
-		return true
+	switch {
+	case rows.Operation == rowlog.Insert || rows.Flags&rowlog.NoForeignKeyChecks != 0:
+	case len(t.children) == 0:
+	case rows.Operation == rowlog.Update:
+		t.updateKeys(t.cascadeOfRows(changed, m, &rows, &t.maps.change))
+	case changed.deletedIn != t.groups:
+		changed.deletedIn = t.groups
+		t.cascade(t.cascadeOfRows(changed, m, &rows, &t.maps.change))
 	}
-	c := &t.maps.change
-	isUpdated := false
-	err := rows.Each(m.TableMap, c, func() {
-		isUpdated = isUpdated || slices.ContainsFunc(positions, func(i int) bool { return !c.After[i].Absent && !c.After[i].Equal(c.Before[i]) })
-	})
-	return isUpdated || err != nil
 }
 
 func (t *tracer) query(e *rowlog.Event) {
@@ -177,6 +169,7 @@ func (t *tracer) query(e *rowlog.Event) {
 	case err != nil:
 		t.breakAll("the logs have a malformed event")
 	case st.IsBoundary():
+		t.commitWithoutXID(&st)
 	case st.IsSavepoint():
 		if strings.HasPrefix(text, string(binlog.Rollback)) {
 			t.savepoints[t.group.Start] = true

@@ -2,11 +2,13 @@ package pointintime
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/feature/tables"
 	"github.com/lastwrite/lastwrite/internal/format/rowlog"
@@ -15,13 +17,14 @@ import (
 
 // newTracer has the chain country <- customer <- orders, and a table whose trigger writes orders. Every column is a TINYINT.
 func newTracer(patterns string, isComplete bool) *tracer {
-	b := &Backup{Name: "full", Position: backups.Offset{Log: "bin"}, IsComplete: isComplete, CollationOf: func(string) string { return " COLLATE 'x'" }}
+	b := &Backup{Name: "full", Position: backups.Offset{Log: "bin"}, IsComplete: isComplete, HasTriggers: true}
+	b.CollationOf = func(string) string { return " COLLATE 'x'" }
 	for name, body := range map[string]string{
 		"country":  "(id INT, a INT)",
 		"customer": "(id INT, a INT, FOREIGN KEY (a) REFERENCES country (id) ON DELETE CASCADE)",
 		"orders":   "(id INT, a INT, FOREIGN KEY (a) REFERENCES customer (id) ON DELETE SET NULL ON UPDATE CASCADE)",
 		"cart":     "(id INT, a INT)",
-		"other":    "(id INT, a INT)",
+		"other":    "(id INT AUTO_INCREMENT, a INT)",
 	} {
 		if isComplete || name == "orders" {
 			b.Tables = append(b.Tables, &BackupTable{Name: Name{"d", name}, Statements: []string{"CREATE TABLE " + name + " " + body}})
@@ -29,7 +32,11 @@ func newTracer(patterns string, isComplete bool) *tracer {
 	}
 	b.Objects = []*Object{
 		{Kind: triggerKind, Name: Name{"d", "g"}, Table: "cart", Create: "CREATE TRIGGER g AFTER DELETE ON cart FOR EACH ROW CALL pay()"},
+		{Kind: "function", Name: Name{"d", "note"}, Create: "CREATE FUNCTION note() RETURNS INT BEGIN INSERT INTO other (a) VALUES (1); RETURN 1; END"},
 		{Kind: "procedure", Name: Name{"d", "pay"}, Create: "CREATE PROCEDURE pay() UPDATE orders SET a = 1"},
+	}
+	for _, o := range b.Objects {
+		o.Script = func(create string) string { return create + ";\n" }
 	}
 	t := &tracer{schema: newSchema(b, tables.NewSelection([]string{patterns})), end: b.Position, prepared: map[string]backups.Offset{}}
 	t.noteIfExact()
@@ -61,8 +68,10 @@ func events(text string) []rowlog.Event {
 func (t *tracer) apply(history string) {
 	for i, text := range strings.Split(history, "; ") {
 		g := &backups.EventGroup{Start: backups.Offset{Log: "bin", Bytes: int64(i)}, End: backups.Offset{Log: "bin", Bytes: int64(i + 1)}}
-		for _, e := range events(text) {
-			_ = t.Event(&e, g) // it returns no error
+		for part := range strings.SplitSeq(text, " + ") {
+			for _, e := range events(part) {
+				_ = t.Event(&e, g) // it returns no error
+			}
 		}
 		t.EndGroup(g)
 	}
@@ -71,37 +80,56 @@ func (t *tracer) apply(history string) {
 var histories = []struct {
 	tables, history string
 	isPartial       bool
+	auxiliary       string // the other tables whose rows are staged, sorted
 	refusal         string // "" if the end is exact
 	latest          int64
 }{
 	{history: "ROWS orders delete 11; ROWS customer update 11>12; ALTER TABLE orders ADD b INT; ROWS orders insert 123"},
-	{history: "ROWS other delete 11; ROWS customer delete 11", refusal: "add d.customer to --table", latest: 1},
-	{history: "ROWS customer update 11>21", refusal: "after an update in d.customer"},
-	{history: "ALTER TABLE customer ADD b INT FIRST; ROWS customer update 111>211; ROWS customer update 111>121", refusal: "cascade", latest: 2},
-	{history: "ROWS country delete 11", refusal: "after a delete in d.country"},
+	{history: "ROWS other delete 11; ROWS customer delete 11", auxiliary: "customer"},
+	{history: "ROWS customer update 11>21", auxiliary: "country customer"},
+	{history: "ALTER TABLE customer ADD b INT FIRST; ROWS customer update 111>211"},
+	{history: "ALTER TABLE customer ADD b INT FIRST; ROWS customer update 111>121", auxiliary: "country customer"},
+	{history: "ROWS country delete 11", auxiliary: "country customer"},
 	{tables: "orders,customer", history: "ROWS customer delete 11"},
-	{tables: "orders,customer", history: "ROWS country delete 11", refusal: "add d.country"},
-	{tables: "orders,customer", history: "ROWS customer update 11>21", refusal: "add d.country"},
 	{tables: "customer", history: "ROWS customer update 11>21"},
-	{history: "RENAME TABLE customer TO client", refusal: "followed the rename"},
-	{history: "ALTER TABLE customer CHANGE id number INT", refusal: "followed the rename of a column"},
+	{history: "RENAME TABLE customer TO client; ALTER TABLE client CHANGE id number INT"},
 	{history: "ROWS other delete 11", isPartial: true, refusal: "does not define its parent d.customer"},
 
-	{history: "INSERT INTO other SELECT * FROM orders; UPDATE d.orders SET a = 1", refusal: "without row events", latest: 1},
-	{history: "DELETE FROM cart WHERE id = 1", refusal: "without row events"},
-	{history: "DROP TRIGGER g; DELETE FROM cart WHERE id = 1; INSERT INTO customer VALUES (1, 1)"},
-	{history: "CREATE VIEW v AS SELECT * FROM orders; UPDATE v SET a = 1", refusal: "without row events", latest: 1},
-	{history: "CREATE FUNCTION f() RETURNS INT BEGIN DELETE FROM orders END; SELECT `d`.`f`()", refusal: "without row events", latest: 1},
-	{history: "UPDATE other o JOIN orders USING (id) SET o.a = 1", refusal: "without row events"},
-	{history: "INSERT INTO other VALUES (1, 1)", isPartial: true, refusal: "without row events"},
+	{history: "INSERT INTO other SELECT * FROM orders; UPDATE d.orders SET a = 1; UPDATE customer SET a = 1 WHERE id = 2"},
+	{history: "UPDATE customer SET a = 1, id = 2", auxiliary: "country customer"},
+	{history: "INSERT IGNORE INTO orders VALUES (1, 1)", auxiliary: "customer"},
+	{history: "DELETE FROM cart WHERE id = 1", auxiliary: "cart"},
+	{history: "INSERT INTO cart VALUES (1, 1); DROP TRIGGER g; DELETE FROM cart WHERE id = 1; INSERT INTO customer VALUES (1, 1)"},
+	{history: "CREATE VIEW v AS SELECT orders.a FROM orders, cart; UPDATE v SET a = 1", auxiliary: "cart"},
+	{history: "UPDATE other o JOIN orders USING (id) SET o.a = 1", auxiliary: "other"},
+	{history: "UPDATE orders SET a = (SELECT MAX(a) FROM cart); UPDATE cart SET a = UUID(); DROP TABLE cart", auxiliary: "cart"},
+	{history: "UPDATE cart SET a = UUID(); UPDATE orders SET a = (SELECT MAX(a) FROM cart)", refusal: "d.cart: it may have been changed", latest: 1},
+	{history: "CREATE FUNCTION f() RETURNS INT BEGIN DELETE FROM orders LIMIT 1 END; SELECT `d`.`f`()", refusal: "uses LIMIT", latest: 1},
+	{history: "CREATE FUNCTION f() RETURNS INT BEGIN DELETE FROM orders END; CREATE TABLE n SELECT f()", refusal: "CREATE TABLE ... SELECT", latest: 1},
+	{history: "UPDATE orders SET a = note()", refusal: "numbers rows of d.other"},
+	{history: "ANALYZE TABLE orders; ANALYZE FORMAT=JSON DELETE FROM orders WHERE a = @@port", refusal: "system variable", latest: 1},
+	{history: "LOAD DATA INFILE 'f' REPLACE INTO TABLE `cart`", refusal: "uses a file"},
+	{history: "CREATE TABLE copy SELECT * FROM orders"},
+	{history: "UPDATE orders SET a = RAND()", refusal: "RAND"},
+	{history: "UPDATE orders SET a = DATABASE()", refusal: "DATABASE"},
+	{history: "UPDATE orders SET a = (SELECT 1 FROM live.prices)", refusal: "live.prices: it is not in full"},
+	{history: "UPDATE orders d SET a = d.cart", refusal: "may be a table or a column"},
+	{history: "DELETE IGNORE FROM customer", refusal: "ignores errors"},
+	{history: "ALTER TABLE orders ALTER a SET DEFAULT UUID(); INSERT INTO orders (id) VALUES (1)", refusal: "may use a default", latest: 1},
+	{history: "INSERT INTO orders VALUES (1, CONCAT(1, NOW())); INSERT INTO blog.post VALUES (1)", isPartial: true},
+	{history: "INSERT INTO other VALUES (1, 1)", isPartial: true, refusal: "whose definition or triggers full lacks"},
+	{history: "INSERT INTO orders VALUES (1, unknown(1))", isPartial: true, refusal: "d.unknown"},
+	{tables: "n", history: "CREATE TABLE n (a INT); ALTER TABLE n ADD serial CHAR(9); ROWS n insert 11"},
+	{tables: "n", history: "CREATE TABLE n (a INT); ROWS n insert 1 + COMMIT", refusal: "not InnoDB", latest: 1},
+	{tables: "n", history: "CREATE TABLE n (a INT); UPDATE n SET a = 1 + COMMIT"},
 	{history: "XA COMMIT X'61',X'',1", refusal: "prepared before the backup"},
 
 	{history: "ROWS orders insert 11; DROP TABLE `orders`; ROWS other insert 11", refusal: "d.orders was dropped at bin:1", latest: 1},
 	{history: "FLUSH TABLES; DROP DATABASE d", refusal: "was dropped", latest: 1},
 	{history: "DROP TEMPORARY TABLE IF EXISTS orders"},
 	{history: "DROP TABLE IF EXISTS Orders", refusal: "may be another table"},
-	{history: "DELETE FROM orders; CREATE TABLE n LIKE orders; RENAME TABLE orders TO o, n TO orders"},
-	{history: "DELETE FROM other; RENAME TABLE orders TO o, other TO orders", refusal: "without row events", latest: 1},
+	{history: "DELETE FROM orders LIMIT 1; CREATE TABLE n LIKE orders; RENAME TABLE orders TO o, n TO orders"},
+	{history: "DELETE FROM other LIMIT 1; RENAME TABLE orders TO o, other TO orders", refusal: "without row events", latest: 1},
 	{history: "ALTER TABLE orders ADD b INT DEFAULT RAND()", refusal: "values that are not logged"},
 	{history: "ALTER TABLE other EXCHANGE PARTITION p WITH TABLE orders", refusal: "moves rows"},
 	{history: "ROWS orders insert 11; ROWS orders insert 111", refusal: "other columns", latest: 1},
@@ -119,6 +147,9 @@ func TestRefusals(t *testing.T) {
 		reasons := strings.Join(tr.whyInexact(), "\n")
 		if h.refusal == "" {
 			assert.Empty(t, reasons, h.history)
+			needed, needs := needsOf(tr.selected)
+			auxiliary := lists.Map(lists.Where(needed, func(t *table) bool { return !t.isSelected && needs[t].rows > 0 }), func(t *table) string { return t.table })
+			assert.Equal(t, h.auxiliary, strings.Join(slices.Sorted(slices.Values(auxiliary)), " "), h.history)
 			continue
 		}
 		assert.Contains(t, reasons, h.refusal, h.history)

@@ -41,6 +41,8 @@ type SQL struct {
 	time      uint32 // the timestamp of the session, 0 for the clock
 	lookedUp  *Table // whose column names the session has
 
+	writes writeSession // see StagedWrite
+
 	isResumable       bool
 	isStaged          bool // see NewStagedSQL
 	needsConfirmation bool

@@ -3,8 +3,13 @@ package replay
 import (
 	"bufio"
 	"bytes"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/internal/format/rowlog"
+	"github.com/lastwrite/lastwrite/internal/format/sqltext"
 )
 
 const foreignKeyChecks = "foreign_key_checks"
@@ -33,6 +38,103 @@ func (s *SQL) StagedRows(tableMap, e *rowlog.Event, cascades bool) {
 		last.Body[6] |= rowlog.NoForeignKeyChecks
 	}
 	s.binlog(tableMap, &last)
+	s.writes.isStale = true
+}
+
+// A writeSession is what the last StagedWrite has left in the session.
+type writeSession struct {
+	database string
+	client   uint16
+	settings []rowlog.Setting // nil outside of such a session
+	isStale  bool             // a row event has changed some of them
+}
+
+// CheckContext returns why the events before a statement cannot be replayed, nil if they can.
+func CheckContext(c *rowlog.Context) error {
+	if c.IsMalformed {
+		return errors.New("the value of a variable cannot be read")
+	}
+	for _, v := range c.Variables {
+		if !sqltext.IsPlain([]byte(v.Name), sqltext.ASCIIOnly) {
+			return errors.New("the name of a variable is not plain text")
+		}
+	}
+	return nil
+}
+
+// StagedWrite writes a statement that changes rows, and has passed CheckStatement and CheckContext. Foreign keys are only checked,
+// and only cascade, if cascades is set. Its session stays for the next one, until EndWrites.
+func (s *SQL) StagedWrite(st *rowlog.Statement, c *rowlog.Context, cascades bool) {
+	session, _ := st.Session(s.format.IsMariaDB()) // checked before
+	next := writeSession{database: st.Database, client: session.ClientCollation, settings: s.writeSettings(&session, cascades)}
+	perStatement := slices.Concat(next.settings[len(next.settings)-1:], c.Settings)
+	next.settings = next.settings[:len(next.settings)-1]
+
+	s.begin()
+	if last := s.writes; last.isStale || last.database != next.database || last.client != next.client || !slices.Equal(last.settings, next.settings) {
+		if !slices.EqualFunc(last.settings, next.settings, func(a, b rowlog.Setting) bool { return a.Name == b.Name }) {
+			s.EndWrites()
+		}
+		name, _ := sqltext.Identifier(st.Database)
+		fmt.Fprintf(s.w, "USE %s;\nSET SESSION collation_connection = %d;\n", name, session.ClientCollation)
+		s.w.WriteString("SET SESSION character_set_client = @@SESSION.character_set_connection;\n" + assignments(next.settings))
+		s.writes = next
+	}
+	s.text(st.Text, sqltext.CharsetOf(session.ClientCollation), userVariables(c.Variables)+assignments(perStatement))
+}
+
+// writeSettings adds the values that a server leaves out of its events. The timestamp is the last.
+func (s *SQL) writeSettings(session *rowlog.Session, cascades bool) []rowlog.Setting {
+	timestamp := session.Settings[len(session.Settings)-1]
+	settings := slices.DeleteFunc(s.settings(session), func(v rowlog.Setting) bool { return v == timestamp || v.Name == foreignKeyChecks && !cascades })
+	usual := []rowlog.Setting{
+		{Name: foreignKeyChecks, Value: "0"}, {Name: "unique_checks", Value: "1"}, {Name: "sql_safe_updates", Value: "0"}, {Name: "sql_auto_is_null", Value: "0"},
+		{Name: "auto_increment_increment", Value: "1"}, {Name: "auto_increment_offset", Value: "1"}, {Name: "lc_time_names", Value: "0"},
+	}
+	if s.format.IsMariaDB() {
+		usual = append(usual, rowlog.Setting{Name: "check_constraint_checks", Value: "1"})
+	}
+	for _, v := range usual {
+		if !slices.ContainsFunc(settings, func(other rowlog.Setting) bool { return other.Name == v.Name }) {
+			settings = append(settings, v)
+		}
+	}
+	return append(settings, timestamp)
+}
+
+func assignments(settings []rowlog.Setting) string {
+	var all []string
+	for _, v := range settings {
+		all = append(all, v.Name+" = "+v.Value)
+	}
+	return "SET SESSION " + strings.Join(all, ", ") + ";\n"
+}
+
+// userVariables gives a string its collation through that of the connection, which takes the ID that the event has.
+func userVariables(variables []rowlog.Variable) (script string) {
+	for _, v := range variables {
+		name, _ := sqltext.Identifier(v.Name)
+		if v.Collation == 0 {
+			script += fmt.Sprintf("SET @%s = %s;\n", name, v.Literal)
+			continue
+		}
+		script += fmt.Sprintf("SET @lastwrite_collation = @@collation_connection, collation_connection = %d;\n", v.Collation) +
+			fmt.Sprintf("SET @%s = CAST(%s AS CHAR);\nSET collation_connection = @lastwrite_collation;\n", name, v.Literal)
+	}
+	return script
+}
+
+// EndWrites gives the variables that StagedWrite has set their defaults, and reports whether there were any.
+func (s *SQL) EndWrites() bool {
+	settings := s.writes.settings
+	if s.writes = (writeSession{}); settings == nil {
+		return false
+	}
+	for i := range settings {
+		settings[i].Value = "DEFAULT"
+	}
+	s.w.WriteString(assignments(append(settings, rowlog.Setting{Name: "timestamp", Value: "DEFAULT"})))
+	return true
 }
 
 // EndStaged commits, and restores what row events have set in the session.

@@ -77,7 +77,7 @@ func (s *SQL) Statement(st *rowlog.Statement) {
 		set = append(set, foreignKeyChecks+" = 0")
 	}
 	s.w.WriteString("SET SESSION " + strings.Join(set, ", ") + ";\n")
-	s.text(st.Text, sqltext.CharsetOf(session.ClientCollation))
+	s.text(st.Text, sqltext.CharsetOf(session.ClientCollation), s.label)
 	if len(reset) > 0 {
 		s.w.WriteString("SET SESSION " + strings.Join(reset, ", ") + ";\n")
 	}
@@ -104,8 +104,8 @@ func (s *SQL) settings(session *rowlog.Session) []rowlog.Setting {
 	return out
 }
 
-// text writes a statement so that the client passes it on as one, and unchanged.
-func (s *SQL) text(text []byte, c sqltext.Charset) {
+// text writes a statement so that the client passes it on as one, and unchanged. before is the last text that precedes its execution.
+func (s *SQL) text(text []byte, c sqltext.Charset, before string) {
 	const delimiter = "$$end$$"
 	text = bytes.TrimRight(text, " \t\r\n;")
 	switch {
@@ -113,13 +113,13 @@ func (s *SQL) text(text []byte, c sqltext.Charset) {
 		s.Original(text)
 		s.w.WriteString("SET @statement = ")
 		s.w.Write(sqltext.AppendString(nil, text, sqltext.Opaque))
-		s.w.WriteString(";\nPREPARE statement FROM @statement;\n" + s.label + "EXECUTE statement;\n")
+		s.w.WriteString(";\nPREPARE statement FROM @statement;\n" + before + "EXECUTE statement;\n")
 	case bytes.ContainsAny(text, ";#") || bytes.Contains(text, []byte("--")):
-		s.w.WriteString("DELIMITER " + delimiter + "\n" + s.label)
+		s.w.WriteString("DELIMITER " + delimiter + "\n" + strings.ReplaceAll(before, ";\n", delimiter+"\n"))
 		s.w.Write(text)
 		s.w.WriteString("\n" + delimiter + "\nDELIMITER ;\n")
 	default:
-		s.w.WriteString(s.label)
+		s.w.WriteString(before)
 		s.w.Write(text)
 		s.w.WriteString(";\n")
 	}

@@ -59,6 +59,9 @@ func (s *Selection) hasObject(o *objectdef.Object) bool {
 	return s.Has(o.Database, cmp.Or(o.Table, o.Name))
 }
 
+// IsAll reports whether the selection has no patterns.
+func (s *Selection) IsAll() bool { return len(s.patterns) == 0 }
+
 // Has reports whether a table is selected.
 func (s *Selection) Has(database, table string) bool {
 	isSystem := IsSystemDatabase(database)

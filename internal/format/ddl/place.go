@@ -19,6 +19,7 @@ const (
 type Place struct {
 	Database, Object string // Object is "" for a database
 	Role             Role
+	MayBeAlias       bool // the text also has this word where no table stands
 
 	start, objectStart, end int // end is 0 if the statement ends before the name
 }

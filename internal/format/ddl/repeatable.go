@@ -29,6 +29,15 @@ func (p Phrase) Has(words ...string) bool {
 	return false
 }
 
+// Keywords returns the words of a text that are not in quotes, in upper case.
+func Keywords(text string) map[string]bool {
+	words := map[string]bool{}
+	for t := range eachToken(text) {
+		words[t.keyword()] = true
+	}
+	return words
+}
+
 // OtherEngine returns the engine that a statement gives a table, "" if that is InnoDB or not stated.
 func OtherEngine(text string) string {
 	for p := NewPhrase(text); !p.IsEmpty(); p.Next() {
@@ -42,6 +51,15 @@ func OtherEngine(text string) string {
 		}
 	}
 	return ""
+}
+
+// Query returns the SELECT of CREATE TABLE ... SELECT.
+func Query(create string) string {
+	p := NewPhrase(create)
+	for !p.IsEmpty() && !p.StartsWithAny("SELECT") {
+		p.Next()
+	}
+	return p.Source()
 }
 
 // CopiesRows reports whether CREATE TABLE fills its table.
@@ -77,7 +95,7 @@ func (s *Statement) WhyNotRepeatable(text string) string {
 		if !clause.Accept("ADD") {
 			continue
 		}
-		if clause.Has("AUTO_INCREMENT") || clause.Has("SERIAL") {
+		if counterIn(*clause) != "" {
 			return "numbers its rows"
 		}
 		for !clause.IsEmpty() && !clause.Accept("DEFAULT") {
@@ -90,6 +108,70 @@ func (s *Statement) WhyNotRepeatable(text string) string {
 		}
 	}
 	return ""
+}
+
+// CounterColumn returns the AUTO_INCREMENT column that CREATE TABLE or ALTER TABLE defines, in lower case; "" if there is none.
+func CounterColumn(text string) string {
+	p := afterTableName(text)
+	if p.StartsWithAny("(") {
+		return counterIn(*p)
+	}
+	for clause := range p.Split(",") {
+		isChange := clause.Accept("CHANGE")
+		if !isChange && !clause.Accept("ADD") && !clause.Accept("MODIFY") {
+			continue
+		}
+		if clause.Accept("COLUMN"); isChange {
+			clause.skipCondition()
+			clause.Next()
+		}
+		if name := counterIn(*clause); name != "" {
+			return name
+		}
+	}
+	return ""
+}
+
+// counterIn takes the definition of a column, or a list of those. A column can itself be called serial.
+func counterIn(p Phrase) string {
+	p.Accept("COLUMN")
+	if p.skipCondition(); p.StartsWithAny("(") {
+		p = *p.Group()
+	}
+	for item := range p.Split(",") {
+		if !isColumn(*item) {
+			continue
+		}
+		if name := item.column(); item.StartsWithAny("SERIAL") || item.Has("AUTO_INCREMENT") || item.Has("SERIAL", "DEFAULT", "VALUE") {
+			return name
+		}
+	}
+	return ""
+}
+
+// HasVolatileDefault reports whether a definition calls a function whose value a binary log does not have.
+func HasVolatileDefault(text string) bool {
+	previous := ""
+	for p := NewPhrase(text); !p.IsEmpty(); p.Next() {
+		word := p.tokens[0].keyword()
+		isCall := len(p.tokens) > 1 && p.tokens[1].keyword() == "(" && (unrepeatableCalls[word] || word == "RAND")
+		isName := slices.Contains([]string{"TABLE", "EXISTS", "REFERENCES", "KEY", "INDEX", "UNIQUE", "ON", "."}, previous)
+		if isCall && !isName || word == "@" || word == "CURRENT_USER" || word == "CURRENT_ROLE" {
+			return true
+		}
+		previous = word
+	}
+	return false
+}
+
+// HasEscapeInDoubleQuotes reports whether ANSI_QUOTES may end a token of the text elsewhere.
+func HasEscapeInDoubleQuotes(text string) bool {
+	for t := range eachToken(text) {
+		if t.kind == doubleQuoted && strings.Contains(t.text, `\`) {
+			return true
+		}
+	}
+	return false
 }
 
 // Collation returns the clauses with the default character set and collation of a table or database, "" if the statement has none.

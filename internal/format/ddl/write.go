@@ -51,6 +51,9 @@ func IsSchemaChange(text string) bool {
 	if p.accept("SET", "STATEMENT") {
 		p.skipPast("FOR")
 	}
+	if p.accept("ANALYZE") && p.accept("FORMAT", "=") { // MariaDB runs the statement that follows
+		p.next()
+	}
 	return !p.acceptAny("INSERT", "REPLACE", "UPDATE", "DELETE", "LOAD", "SELECT", "DO", "CALL", "WITH")
 }
 

@@ -2,6 +2,7 @@ package rowlog
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -73,14 +74,20 @@ type Session struct {
 	// It has recorded the variable only since it became a session variable.
 	ImplicitTimestamps bool
 	IsOracleMode       bool
-	LacksEscapes       bool   // NO_BACKSLASH_ESCAPES
+	LacksEscapes       bool // NO_BACKSLASH_ESCAPES
+	HasANSIQuotes      bool
+	ChecksForeignKeys  bool
+	FindsInsertedRow   bool   // sql_auto_is_null
 	User, Host         string // the account that ran it, "" if that is not recorded
 }
+
+// ErrNotCommitted means that a statement only announces or withdraws an ALTER TABLE (binlog_alter_two_phase). Its commit repeats it.
+var ErrNotCommitted = errors.New("it is the start or the rollback of an ALTER TABLE in two phases")
 
 // Session decodes the status variables of s (sql/log_event.cc Query_log_event). One
 // that is not known is an error, because it may change what the statement does.
 func (s *Statement) Session(mariaDB bool) (Session, error) {
-	var out Session
+	out := Session{ChecksForeignKeys: true}
 	set := func(name string, value uint64) {
 		out.Settings = append(out.Settings, Setting{name, strconv.FormatUint(value, 10)})
 	}
@@ -100,8 +107,9 @@ func (s *Statement) Session(mariaDB bool) (Session, error) {
 		case 0:
 			out.options(c.uint(4), mariaDB, set)
 		case 1:
-			const oracle, noBackslashEscapes = 1 << 9, 1 << 20
+			const ansiQuotes, oracle, noBackslashEscapes = 1 << 2, 1 << 9, 1 << 20
 			mode := c.uint(8)
+			out.HasANSIQuotes = mode&ansiQuotes != 0
 			out.IsOracleMode = mode&oracle != 0
 			out.LacksEscapes = mode&noBackslashEscapes != 0
 			set("sql_mode", mode)
@@ -138,6 +146,13 @@ func (s *Statement) Session(mariaDB bool) (Session, error) {
 			set("sql_require_primary_key", c.uint(1))
 		case 20:
 			set("default_table_encryption", c.uint(1))
+		case 130: // Q_GTID_FLAGS3
+			const startAlter, commitAlter, rollbackAlter = 2, 4, 8
+			if flags := c.u8(); flags&(startAlter|rollbackAlter) != 0 {
+				return out, ErrNotCommitted
+			} else if flags&commitAlter != 0 {
+				c.take(8)
+			}
 		case 131:
 			for n := c.u8(); n > 0; n-- {
 				c.take(2)
@@ -157,6 +172,7 @@ func (s *Statement) Session(mariaDB bool) (Session, error) {
 // options decodes the option bits (sql/log_event_client.cc print_query_header).
 func (s *Session) options(bits uint64, mariaDB bool, set func(string, uint64)) {
 	set("foreign_key_checks", ^bits>>26&1)
+	s.ChecksForeignKeys, s.FindsInsertedRow = bits>>26&1 == 0, bits>>14&1 != 0
 	if !mariaDB {
 		return
 	}

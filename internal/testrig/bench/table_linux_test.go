@@ -46,7 +46,12 @@ func serverTime(b *testing.B, node *realserver.Node) (ns int64) {
 
 // BenchmarkTable gets a table of a hundredth of mebibytes() from a backup of that size and logs of a tenth of it.
 // A tenth of the transactions change that table. Each updates ten rows.
-func BenchmarkTable(b *testing.B) {
+func BenchmarkTable(b *testing.B) { benchmarkTable(b, "ROW") }
+
+// BenchmarkTableMixed has the same transactions as statements.
+func BenchmarkTableMixed(b *testing.B) { benchmarkTable(b, "MIXED") }
+
+func benchmarkTable(b *testing.B, format string) {
 	const rowsPerMiB, transactionsPerMiB, wideRowsPerMiB = 3900, 212, 128
 	for _, name := range []string{"/usr/bin/time", "mariadb-backup", "mariadb-binlog", "mariadb-dump"} {
 		fixtures.Program(b, name)
@@ -76,9 +81,9 @@ func BenchmarkTable(b *testing.B) {
 	folder := b.TempDir()
 	timed(b, 0, "mariadb-backup", "--no-defaults", "--backup", "--user=root", socket, "--datadir="+node.Dir, "--target-dir="+folder+"/full")
 	for range 10 {
-		sql("USE shop;\nDELIMITER ;;\nFOR i IN 1..%d DO SET @id = 1 + FLOOR(RAND() * %d); "+
+		sql("USE shop; SET binlog_format = %s;\nDELIMITER ;;\nFOR i IN 1..%d DO SET @id = 1 + FLOOR(RAND() * %d); "+
 			"IF i %% 10 = 0 THEN UPDATE orders SET total = total + 1 WHERE id BETWEEN @id AND @id + 9; "+
-			"ELSE UPDATE carts SET total = total + 1 WHERE id BETWEEN @id AND @id + 9; END IF; END FOR;;", mebibytes()*transactionsPerMiB/100, rows-10)
+			"ELSE UPDATE carts SET total = total + 1 WHERE id BETWEEN @id AND @id + 9; END IF; END FOR;;", format, mebibytes()*transactionsPerMiB/100, rows-10)
 	}
 	position := strings.Fields(sql("SHOW MASTER STATUS; FLUSH BINARY LOGS"))
 	timed(b, 0, "cp", filepath.Join(node.Dir, position[0]), folder)

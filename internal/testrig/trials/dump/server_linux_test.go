@@ -16,7 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// A server is a running MariaDB or MySQL server that listens only on a unix socket.
+// A server is a running MariaDB or MySQL server that listens on a unix socket, and only if its settings say so on a port.
 type server struct {
 	db      *sql.DB
 	socket  string
@@ -54,9 +54,9 @@ func startServer(t *testing.T, dataDir string, settings ...string) *server {
 		out, err := command(t, "mariadb-install-db", "mysqld", slices.Concat(options, initialize)...).CombinedOutput()
 		require.NoError(t, err, "%s", out)
 	}
-	options = append(options, settings...)
+	options = append(append(options, "--skip-networking"), settings...)
 	s := &server{socket: home + "/socket", dataDir: dataDir}
-	cmd := command(t, "mariadbd", "mysqld", append(options, "--skip-networking", "--socket="+s.socket, "--pid-file="+home+"/pid",
+	cmd := command(t, "mariadbd", "mysqld", append(options, "--socket="+s.socket, "--pid-file="+home+"/pid",
 		"--log-error="+home+"/server.err", "--secure-file-priv="+home, "--max-allowed-packet=256M", "--default-time-zone=+03:00")...)
 	require.NoError(t, cmd.Start())
 	var err error

@@ -62,7 +62,7 @@ func (u *untilTrial) shell(script string, args ...string) string {
 
 // run ignores errors: the logs have what has happened.
 func (u *untilTrial) run(h *history, statements []string) {
-	for _, statement := range append([]string{"USE " + h.database}, statements...) {
+	for _, statement := range append([]string{"USE " + h.database, "SET binlog_format = " + h.format}, statements...) {
 		_, _ = u.session.ExecContext(u.Context(), statement)
 	}
 }
@@ -77,13 +77,13 @@ func (u *untilTrial) position() (p position, gtid string) {
 // work runs the workloads in turns, takes the backups, and notes the points.
 func (u *untilTrial) work() {
 	const backup = `mariadb-backup --no-defaults --backup --user=root --socket="$1" --datadir=source `
-	const steps, secondBackups, statementsFrom = 9, 2, 6
+	const steps, secondBackups = 12, 2
 	pointAfter := map[*request]int{}
 	for i := range *pointCount {
-		h := &history{Rand: rand.New(rand.NewPCG(*seed, uint64(i))), database: fmt.Sprint("w", i)}
+		h := &history{Rand: rand.New(rand.NewPCG(*seed, uint64(i))), database: fmt.Sprint("w", i), format: []string{"ROW", "MIXED"}[i%2]}
 		r := &request{history: h, folder: h.oneOf("unprepared", "prepared", "chain", "sql"), tables: h.oneOf("t", "t", "t", "t", "t,parent", "*")}
 		if pointAfter[r] = h.IntN(steps); r.folder == "sql" {
-			pointAfter[r] = secondBackups + 1 + h.IntN(statementsFrom-secondBackups-1)
+			pointAfter[r] = secondBackups + 1 + h.IntN(steps-secondBackups-1)
 		}
 		u.requests = append(u.requests, r)
 		u.run(h, h.setup())
@@ -92,7 +92,7 @@ func (u *untilTrial) work() {
 		mariadb-backup --no-defaults --prepare --target-dir=prepared/full`, u.source.socket)
 	for step := range steps {
 		for _, r := range u.requests {
-			if u.run(r.history, r.step(step >= statementsFrom)); step != pointAfter[r] {
+			if u.run(r.history, r.step()); step != pointAfter[r] {
 				continue
 			}
 			var gtid string
@@ -205,17 +205,22 @@ func (r *request) selects(table string) bool {
 	return r.tables == "*" || slices.Contains(strings.Split(r.tables, ","), table)
 }
 
+// MySQL spells the collation of a column as its last statement did, so each restore changes that text. contents has the collation itself.
+var columnCollation = regexp.MustCompile(` (CHARACTER SET|COLLATE) \w+`)
+
 // contents returns the definition, the triggers and the rows of some tables. The counter of AUTO_INCREMENT is left out: it also counts
 // failed inserts, so two restores differ in it.
 func (s *server) contents(t *testing.T, database string, selects func(table string) bool) map[string]string {
 	t.Helper()
 	all := map[string]string{}
 	for _, table := range s.pairs(t, "SHOW FULL TABLES IN "+database) {
-		if !selects(table[0]) {
+		if !selects(table[0]) || table[1] == "VIEW" {
 			continue
 		}
 		name := database + "." + quote(table[0])
-		text := regexp.MustCompile(` AUTO_INCREMENT=\d+`).ReplaceAllString(s.pairs(t, "SHOW CREATE TABLE "+name)[0][1], "")
+		text := counterOption.ReplaceAllString(s.pairs(t, "SHOW CREATE TABLE "+name)[0][1], "")
+		text = columnCollation.ReplaceAllString(text, "") + fmt.Sprint(s.pairs(t,
+			"SELECT column_name, collation_name FROM information_schema.columns WHERE table_schema = ? AND table_name = ? ORDER BY 1", database, table[0]))
 		text += fmt.Sprintln(s.pairs(t, "SELECT trigger_name, CONCAT_WS(' ', action_timing, event_manipulation, action_order, action_statement, sql_mode) "+
 			"FROM information_schema.triggers WHERE event_object_schema = ? AND event_object_table = ? ORDER BY 1", database, table[0]))
 		var values []string
@@ -246,7 +251,7 @@ func (u *untilTrial) load(r *request) string {
 	others := maps.Clone(live)
 	if maps.DeleteFunc(others, func(table, _ string) bool { return !isOther(table) }); len(others) < len(live) {
 		_, message := s.load(u.T, []string{file})
-		assert.Contains(u, message, "exists; leave it in place", r.database)
+		assert.Contains(u, message, "exists; dump again with --replace", r.database)
 		assert.Equal(u, live, s.contents(u.T, r.database, func(string) bool { return true }), "a live table must stay")
 	}
 	for table := range r.want {
@@ -264,14 +269,8 @@ func TestUntil(t *testing.T) {
 	if *pointCount == 0 {
 		t.Skip("needs -points: make trials-until")
 	}
-	u := &untilTrial{T: t, dir: cmp.Or(*keepDir, t.TempDir()), program: programPath(t)}
-	require.NoError(t, os.MkdirAll(u.dir, 0o700))
-	u.source = startServer(t, u.dir+"/source", "--log-bin=bin", "--server-id=1", "--binlog-format=ROW", "--character-set-server=utf8mb4")
-	defer u.source.stop(t)
-	var err error
-	u.session, err = u.source.db.Conn(t.Context())
-	require.NoError(t, err)
-	defer u.session.Close()
+	u := newUntilTrial(t, "--server-id=1", "--character-set-server=utf8mb4")
+	defer u.close()
 	u.source.pairs(t, "CREATE TABLE mysql.plain (n INT) ENGINE = MyISAM")
 	u.work()
 	u.dumpAll()
@@ -282,6 +281,7 @@ func TestUntil(t *testing.T) {
 		if outcomes[map[bool]string{true: "at the offered point: "}[r.isNext]+outcome]++; !r.isNext && outcome == equal {
 			outcomes["equal, from "+r.folder]++
 			outcomes["equal, with logged schema changes"] += len(regexp.MustCompile(` [1-9]\d* schema change`).FindStringIndex(r.stderr)) / 2
+			outcomes["equal, with replayed statements"] += len(regexp.MustCompile(` \d+ statements? and`).FindStringIndex(r.stderr)) / 2
 			outcomes["equal, with foreign keys"] += min(1, strings.Count(r.want["t"], "FOREIGN KEY"))
 			outcomes["equal, with triggers"] += min(1, strings.Count(r.stderr, "trigger"))
 		}

@@ -10,7 +10,8 @@ import (
 type history struct {
 	*rand.Rand
 	database string
-	added    int // numbers columns, indexes and triggers
+	format   string // binlog_format
+	added    int    // numbers columns, indexes and triggers
 }
 
 func (h *history) oneOf(choices ...string) string { return choices[h.IntN(len(choices))] }
@@ -49,6 +50,7 @@ func (h *history) trigger() string {
 		"AFTER UPDATE ON t FOR EACH ROW BEGIN /* kept */ INSERT INTO audit (what) VALUES ('update;'); END",
 		"AFTER DELETE ON t FOR EACH ROW INSERT INTO audit (what) VALUES ('delete')",
 		"AFTER INSERT ON t FOR EACH ROW INSERT INTO audit (what) VALUES ('insert')",
+		"BEFORE UPDATE ON t FOR EACH ROW SET NEW.bytes = (SELECT name FROM "+h.database+".parent WHERE id = NEW.parent_id)",
 		"AFTER UPDATE ON parent FOR EACH ROW UPDATE t SET n = n + 100 WHERE parent_id = NEW.id")
 }
 
@@ -90,8 +92,34 @@ func (h *history) schemaChange() []string {
 	), "#", fmt.Sprint(h.added)), "|")
 }
 
-// step returns some statements. With mayLogStatements, a few of them are logged as statements.
-func (h *history) step(mayLogStatements bool) []string {
+// plainWrite returns statements that MIXED logs as such, unless a trigger prevents that.
+func (h *history) plainWrite() []string {
+	text := h.oneOf(
+		`INSERT INTO t (parent_id, n, note, bytes) VALUES (%, #, 'a\\b;\n\'é', X'00FF'), (NULL, 0, NOW(6), '')|INSERT INTO child (t_id) VALUES (LAST_INSERT_ID())`,
+		"INSERT IGNORE INTO $.t (id, parent_id, n) VALUES (100 + #, 4 * %, 1), (#, 1, 2)",
+		"INSERT INTO t (id, n) VALUES (#, 1) ON DUPLICATE KEY UPDATE t.n = t.n + VALUES(n)",
+		"UPDATE `$`.`t` SET $.t.n = n / 3, note = CONCAT(note, '$.t') WHERE id < #",
+		"UPDATE t JOIN $.parent p ON p.id = t.parent_id SET t.note = p.name, p.name = 'joined' WHERE t.id = #",
+		"UPDATE t SET n = (SELECT COUNT(*) FROM child c, audit WHERE c.t_id > #) WHERE id = %",
+		"DELETE x FROM t x JOIN parent ON parent.id = x.parent_id WHERE x.id = #",
+		"SET @a = 'ä' COLLATE utf8mb4_bin, @b = #.25, @c = 1e-3, @d = NULL, @statement = -#|UPDATE t SET note = CONCAT_WS(@a, @c, @d, @statement), n = @b WHERE id = %",
+		"SET time_zone = '-08:00', lc_time_names = de_DE|UPDATE t SET note = DATE_FORMAT(NOW(), '%W %H') WHERE id = #|SET time_zone = DEFAULT, lc_time_names = DEFAULT",
+		"SET auto_increment_increment = 5|INSERT INTO t (n) VALUES (1), (2)|SET auto_increment_increment = 1",
+		"SET NAMES latin1|UPDATE t SET note = 'é' WHERE id = #|SET NAMES utf8mb4",
+		"CREATE OR REPLACE VIEW v AS SELECT id, n FROM t WHERE id > %|UPDATE v SET n = 9 WHERE id = #|DROP VIEW v",
+		"CREATE FUNCTION f# (x INT) RETURNS INT DETERMINISTIC BEGIN UPDATE parent SET name = x WHERE id = %; RETURN x; END|"+
+			"UPDATE t SET up = up, n = f#(#) WHERE id = %|DROP FUNCTION f#",
+		"ANALYZE DELETE FROM t WHERE id = #",
+		"UPDATE parent SET name = 'plain' WHERE id = %")
+	id := 1 + h.IntN(40)
+	return strings.Split(strings.NewReplacer("%W", "%W", "%H", "%H", "%", fmt.Sprint(1+id%12), "#", fmt.Sprint(id), "$", h.database).Replace(text), "|")
+}
+
+// step returns some statements.
+func (h *history) step() []string {
+	if h.format == "MIXED" && h.IntN(2) == 0 {
+		return h.plainWrite()
+	}
 	switch n := h.IntN(200); {
 	case n < 90:
 		return []string{h.write()}
@@ -109,9 +137,8 @@ func (h *history) step(mayLogStatements bool) []string {
 		return []string{fmt.Sprintf(h.oneOf("DELETE FROM parent WHERE id = %d", "UPDATE parent SET id = id + 100 WHERE id = %d"), 1+h.IntN(12))}
 	case n < 193:
 		return []string{"ALTER TABLE t ADD token CHAR(36) DEFAULT UUID()"}
-	case mayLogStatements:
+	default:
 		statement := h.oneOf("UPDATE t SET n = 3 WHERE id = 2", "UPDATE parent SET name = 'x' WHERE id = 2", "INSERT INTO audit (what) VALUES ('by hand')")
-		return []string{"SET binlog_format = STATEMENT", statement, "SET binlog_format = ROW"}
+		return []string{"SET binlog_format = STATEMENT", statement, "SET binlog_format = " + h.format}
 	}
-	return []string{h.write()}
 }

@@ -1,0 +1,224 @@
+package pointintime
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/format/ddl"
+	"github.com/lastwrite/lastwrite/internal/format/tabledef"
+)
+
+// A replica that filters by database does not get the stage, and would stop at a RENAME TABLE out of it. So the tables are first copied
+// into their own database: with binlog_format=ROW, CREATE TABLE ... LIKE a temporary table is logged as a whole definition.
+
+// longestCopy is the size of the rows that one transaction may copy. It is far below Galera's wsrep_max_ws_size of 2 GiB.
+const longestCopy = 256 << 20
+
+// uncopiedWords are in the definitions that a temporary table cannot have, or whose rows INSERT ... SELECT does not keep.
+var uncopiedWords = []string{
+	"FULLTEXT", "PARTITION", "VERSIONING", "COMPRESSED", "KEY_BLOCK_SIZE", "PAGE_COMPRESSED", "COMPRESSION", "ENCRYPTED", "ENCRYPTION", "TABLESPACE",
+	"DIRECTORY", "VECTOR", "PERIOD", "SEQUENCE", "NEXTVAL", unusedCharset,
+}
+
+const unusedCharset = "GEOSTD8"
+
+// whyNotCopied returns a clause if the tables have to be renamed out of the stage, and otherwise "".
+func (s *stage) whyNotCopied() string {
+	for _, t := range s.built {
+		if t.uncopied != "" && (t.uncopied != "CHECK" || !s.schema.format.IsMariaDB()) {
+			return t.name().String() + " has " + t.uncopied + " in its definition"
+		}
+		if s.sizes[t] > longestCopy {
+			return t.name().String() + " is larger than " + prose.Size(longestCopy)
+		}
+	}
+	return ""
+}
+
+// noteDefinition records what a statement that defines or changes a table means for later ones.
+func (t *table) noteDefinition(text string) {
+	words := ddl.Keywords(text)
+	if t.uncopied == "" || t.uncopied == "CHECK" { // MySQL gives the constraints of a copy other names
+		t.uncopied = cmp.Or(lists.First(append(slices.Clip(uncopiedWords), "CHECK"), func(word string) bool { return words[word] }), t.uncopied)
+	}
+	if words["ENGINE"] {
+		t.hasDefaultEngine = false
+	}
+	t.counter = cmp.Or(ddl.CounterColumn(text), t.counter)
+	t.hasVolatileDefault = t.hasVolatileDefault || ddl.HasVolatileDefault(text)
+}
+
+// execute runs the statement that an expression returns, and nothing for NULL.
+func (s *stage) execute(expression string) {
+	s.prepare("statement", expression)
+	s.w.WriteString("EXECUTE statement;\n")
+}
+
+func (s *stage) prepare(name, expression string) {
+	fmt.Fprintf(s.w, "SET @statement = IFNULL(%s, 'DO 0');\nPREPARE %s FROM @statement;\n", expression, name)
+}
+
+// isTable is the condition for one table in information_schema.
+func isTable(name Name) string {
+	return fmt.Sprintf("table_schema = %s AND table_name = %s", literal(name.Database), literal(name.Object))
+}
+
+// quotedSQL is tabledef.QuoteName for the server.
+func quotedSQL(expression string) string {
+	return "CONCAT('`', REPLACE(CONVERT(" + expression + " USING utf8mb4), '`', '``'), '`')"
+}
+
+// publish gives all tables their names at once.
+func (s *stage) publish() {
+	s.w.WriteString("\n" + tabledef.Session + "SET group_concat_max_len = 16777216;\n/*!80003 SET information_schema_stats_expiry = 0 */;\n")
+	for _, d := range lists.Distinct(s.built, func(t *table) *database { return t.database }) {
+		create := tabledef.CreateDatabase(cmp.Or(s.Into, d.name), "") + " COLLATE "
+		s.execute(fmt.Sprintf("(SELECT CONCAT(%s, CONVERT(default_collation_name USING utf8mb4))\n  FROM information_schema.schemata WHERE schema_name = '%s')",
+			literal(create), s.nameOf(d)))
+	}
+	if s.Replaces {
+		s.refuseConflicts()
+	}
+
+	obstacle := s.whyNotCopied()
+	if s.isCopied = s.Into == "" && obstacle == ""; s.Into == "" {
+		s.counts.StopsFilteredReplicas = cmp.Or(s.counts.StopsFilteredReplicas, obstacle)
+	}
+	var last []string // the statements that run while a replaced table is missing
+	for _, t := range s.built {
+		s.use(t)
+		if s.isCopied {
+			s.copyTable(t)
+		}
+		s.raiseCounter(t, s.stagedName(t))
+		switch {
+		case len(t.keys) == 0:
+		case s.isCopied:
+			s.keepIndexNames(t)
+			s.prepare(fmt.Sprint("keys", t.number), s.foreignKeys(t, "ADD"))
+			last = append(last, fmt.Sprint("EXECUTE keys", t.number))
+		case len(s.needed) > len(s.built):
+			s.repointKeys(t)
+		}
+	}
+
+	pairs := lists.Map(s.built, func(t *table) string { return quoted(s.lastName(t)) + " TO " + quoted(s.target(t.name())) })
+	last = append(last, "RENAME TABLE "+strings.Join(pairs, ",\n  "))
+	if s.Replaces {
+		s.replace(last)
+	} else {
+		s.w.WriteString(strings.Join(last, ";\n") + ";\n")
+	}
+}
+
+// use selects the database that a table gets. replicate_do_db and binlog_do_db judge a schema change by that.
+func (s *stage) use(t *table) {
+	fmt.Fprintf(s.w, "USE %s;\n", tabledef.QuoteName(s.target(t.name()).Database))
+}
+
+func (s *stage) stagedName(t *table) Name { return Name{s.nameOf(t.database), t.table} }
+
+// lastName is the name of a table before it gets its own.
+func (s *stage) lastName(t *table) Name {
+	if s.isCopied {
+		return Name{t.database.name, fmt.Sprint(s.prefix, "new", t.number)}
+	}
+	return s.stagedName(t)
+}
+
+// copyTable leaves the foreign keys out. The table that it replaces still has their names.
+func (s *stage) copyTable(t *table) {
+	shape := quoted(Name{t.database.name, s.prefix + "shape"})
+	fmt.Fprintf(s.w, "CREATE TEMPORARY TABLE %s LIKE %s;\n", shape, s.staged(t.location))
+
+	// The logged definition lacks the character set of the table, and of the columns that have the same (measured with MariaDB 10.11).
+	// So the table has another one for that moment.
+	fmt.Fprintf(s.w, "ALTER TABLE %[1]s DEFAULT CHARACTER SET %[3]s;\nCREATE TABLE %[2]s LIKE %[1]s;\nDROP TEMPORARY TABLE %[1]s;\n",
+		shape, quoted(s.lastName(t)), unusedCharset)
+	s.execute(fmt.Sprintf("(SELECT CONCAT(%s, CONVERT(table_collation USING utf8mb4))\n  FROM information_schema.tables WHERE %s)",
+		literal("ALTER TABLE "+quoted(s.lastName(t))+" DEFAULT COLLATE "), isTable(s.stagedName(t))))
+	s.copyRows(s.stagedName(t), s.lastName(t))
+}
+
+func (s *stage) copyRows(from, to Name) {
+	fmt.Fprintf(s.w, "SELECT GROUP_CONCAT(%s) INTO @columns FROM information_schema.columns\n  WHERE %s AND IFNULL(generation_expression, '') = '';\n",
+		quotedSQL("column_name"), isTable(from))
+	// Without columns this fails, as it must.
+	s.execute(fmt.Sprintf("CONCAT_WS(' ', %s, @columns, ') SELECT', @columns, %s)", literal("INSERT INTO "+quoted(to)+" ("), literal("FROM "+quoted(from))))
+}
+
+// raiseCounter keeps a table from handing out a number that another table, or the logs after the point, have used.
+func (s *stage) raiseCounter(t *table, other Name) {
+	if t.counter == "" {
+		return
+	}
+	counter := func(name Name) string {
+		return "(SELECT auto_increment FROM information_schema.tables WHERE " + isTable(name) + ")"
+	}
+	s.execute(fmt.Sprintf("CONCAT(%s, GREATEST(%d,\n  %s,\n  IFNULL(%s, 0)))",
+		literal("ALTER TABLE "+quoted(s.lastName(t))+" AUTO_INCREMENT = "), t.laterCounter, counter(s.lastName(t)), counter(other)))
+}
+
+// repointKeys is for a table that leaves the stage. The parents that stay behind give way to those of the server.
+func (s *stage) repointKeys(t *table) {
+	s.keepIndexNames(t)
+	s.prepare("add_keys", s.foreignKeys(t, "ADD"))
+	s.execute(s.foreignKeys(t, "DROP"))
+	s.w.WriteString("EXECUTE add_keys;\n")
+}
+
+// keepIndexNames makes the indexes that logged foreign keys have created ordinary ones. Adding those keys again would rename them.
+func (s *stage) keepIndexNames(t *table) {
+	if slices.ContainsFunc(t.changes, func(c *change) bool { return c.parsed != nil && len(c.parsed.ForeignKeys) > 0 }) {
+		s.execute(fmt.Sprintf("(SELECT CONCAT(%s, GROUP_CONCAT('RENAME INDEX ', %[2]s, ' TO ', %[2]s))\n"+
+			"  FROM information_schema.statistics WHERE %[3]s AND non_unique AND seq_in_index = 1)",
+			literal("ALTER TABLE "+quoted(s.lastName(t))+" "), quotedSQL("index_name"), isTable(s.lastName(t))))
+	}
+}
+
+// foreignKeys returns an expression for the ALTER TABLE that adds or drops the foreign keys which a table has in the stage.
+func (s *stage) foreignKeys(t *table, verb string) string {
+	parent := "CASE"
+	for _, other := range s.built {
+		if slices.ContainsFunc(t.keys, func(k *foreignKey) bool { return k.Parent == other.name().folded() }) {
+			parent += fmt.Sprintf("\n    WHEN k.referenced_table_schema = '%s' AND k.referenced_table_name = %s THEN %s",
+				s.nameOf(other.database), literal(other.table), literal(quoted(s.lastName(other))))
+		}
+	}
+	table := quotedSQL("k.referenced_table_name")
+	for _, d := range s.databases {
+		prefix := tabledef.QuoteName(cmp.Or(s.Into, d.name)) + "."
+		parent += fmt.Sprintf("\n    WHEN k.referenced_table_schema = '%s' THEN CONCAT(%s, %s)", s.nameOf(d), literal(prefix), table)
+	}
+	parent += "\n    ELSE CONCAT(" + quotedSQL("k.referenced_table_schema") + ", '.', " + table + ") END"
+
+	columns := func(name string) string { return "GROUP_CONCAT(" + quotedSQL(name) + " ORDER BY k.ordinal_position)" }
+	action := func(event string) string { // ALTER TABLE of MariaDB stores an explicit RESTRICT as NO ACTION (measured with 10.11)
+		return fmt.Sprintf("IF(MAX(r.%[1]s_RULE) = 'RESTRICT' /*!80000 AND 0 */, '', CONCAT(' ON %[1]s ', CONVERT(MAX(r.%[1]s_RULE) USING utf8mb4)))", event)
+	}
+	clause := "'DROP FOREIGN KEY ', " + quotedSQL("k.constraint_name")
+	if verb == "ADD" {
+		clause = "'ADD CONSTRAINT ', " + quotedSQL("k.constraint_name") + ",\n  ' FOREIGN KEY (', " + columns("k.column_name") +
+			",\n  ') REFERENCES ', MAX(" + parent + "),\n  ' (', " + columns("k.referenced_column_name") +
+			",\n  ')', " + action("DELETE") + ",\n  " + action("UPDATE")
+	}
+	return fmt.Sprintf(`(SELECT CONCAT(%s, GROUP_CONCAT(clause)) FROM (SELECT CONCAT(%s) AS clause
+  FROM information_schema.key_column_usage k JOIN information_schema.referential_constraints r ON r.constraint_name = k.constraint_name
+  WHERE k.table_schema = '%[3]s' AND k.table_name = %[4]s AND r.constraint_schema = '%[3]s' AND r.table_name = %[4]s
+  AND k.referenced_table_name IS NOT NULL GROUP BY k.constraint_name) clauses)`,
+		literal("ALTER TABLE "+quoted(s.lastName(t))+" "), clause, s.nameOf(t.database), literal(t.table))
+}
+
+// byDatabase groups tables by the names of their databases.
+func byDatabase(all []*table) (names []string, groups map[string][]*table) {
+	groups = map[string][]*table{}
+	for _, t := range all {
+		groups[t.database.name] = append(groups[t.database.name], t)
+	}
+	return slices.Sorted(maps.Keys(groups)), groups
+}
