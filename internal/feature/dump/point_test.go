@@ -33,7 +33,7 @@ func TestListOfArchivedLogs(t *testing.T) {
 	t.Parallel()
 	list, _ := run(t, 0, "extract", shop, "--list")
 	assert.Equal(t, 8, strings.Count(list, " UTC  "))
-	assert.Equal(t, []string{"<== LARGE DELETE", "<== TRUNCATE", "<== DROP"}, regexp.MustCompile(`<== .*`).FindAllString(list, -1))
+	assert.Equal(t, []string{"<== LARGE DELETE", "<== UPDATE ALL", "<== TRUNCATE", "<== DROP"}, regexp.MustCompile(`<== .*`).FindAllString(list, -1))
 	assert.NotContains(t, list, "secret")
 	list, _ = run(t, 0, "extract", shop+"/bin.000003", shop+"/bin.000004", "--list", "--table", "shop.orders", "--to", "2026-03-01 11:00")
 	assert.Equal(t, 1, strings.Count(list, " UTC  "))
