@@ -64,7 +64,7 @@ func timed(t testing.TB, status int, args ...string) (out string, peak int) {
 }
 
 // crashed makes the directory of a server that was killed while it wrote, of
-// about mebibytes(), and the option file of that server.
+// about twice mebibytes(), and the option file of that server.
 func crashed(b *testing.B) (dir, options string) {
 	if _, err := os.Stat("/usr/bin/time"); err != nil {
 		b.Skip("needs /usr/bin/time")
@@ -85,7 +85,7 @@ func crashed(b *testing.B) (dir, options string) {
 		run("CREATE TABLE t%d (a INT PRIMARY KEY AUTO_INCREMENT, b VARCHAR(900), c INT NOT NULL DEFAULT 0)", i)
 	}
 	const rows = 8192 // of 800 bytes in a statement
-	for n := range max(int(mebibytes())*1000/(rows/1024)/800, tables) {
+	for n := range max(2*int(mebibytes())*1000/(rows/1024)/800, tables) {
 		run("INSERT INTO t%d(b) SELECT REPEAT(MD5(seq + %d), 24) FROM seq_1_to_%d", n%tables, n, rows)
 	}
 	for pass := range 4 { // few bytes on every page, as small transactions change them
