@@ -62,6 +62,42 @@ func TestAnArchiveIsOneRun(t *testing.T) {
 	}
 }
 
+func TestMissingDumpThatNamesNoDatabase(t *testing.T) {
+	f := folder{t, t.TempDir()}
+	for _, name := range []string{"26/shop", "26/blog", "27/shop", "27/blog", "28/shop", "28/blog"} {
+		f.write("2026-12-"+name+".sql", []byte(bareDump))
+	}
+	status, output := f.run(nil, "verify", "--latest", f.dir)
+	assert.Zero(t, status, output)
+
+	f.remove("2026-12-28/blog.sql")
+	status, output = f.run(nil, "verify", "--latest", f.dir)
+	assert.Equal(t, 1, status, output)
+}
+
+func TestScriptsInTheArchiveOfARun(t *testing.T) {
+	inner := func(name string) string { return string(zipOf(t, map[string]string{name: ""})) }
+	for _, tt := range []struct {
+		name, content string
+		status        int
+	}{
+		{"web/site.zip", inner("sql/tables.sql"), 0},
+		{"web/lib/sql/tables.sql", "", 0},
+		{"web/lib/sql/tables.sql", strings.Repeat("CREATE TABLE #__t (a int);\n", 1000), 0},
+		{"db/blog/blog.sql", "", 1},
+		{"blog/blog.sql", "", 1},
+		{"db/blog.zip", inner("blog.sql"), 1},
+		{"web/lib/dumps/blog.sql", "", 1},
+	} {
+		f := folder{t, t.TempDir()}
+		for _, day := range []string{"27", "28"} {
+			f.write("2026-12-"+day+".zip", zipOf(t, map[string]string{"db/shop/shop.sql": bareDump, tt.name: tt.content}))
+		}
+		status, output := f.run(nil, "verify", "--latest", f.dir)
+		assert.Equal(t, tt.status, status, "%s\n%s", tt.name, output)
+	}
+}
+
 func TestPackedBackupsAreCompared(t *testing.T) {
 	backup := os.DirFS(unpackFolder(t).path("full"))
 	files := map[string]string{}

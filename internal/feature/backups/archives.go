@@ -56,6 +56,27 @@ func (f *Folder) chooseRunPaths() {
 	}
 }
 
+// isPartOfApplication reports whether an .sql file without a header lies deep among the other files of a run whose backups
+// are elsewhere. It is then no failed dump, but a script of a site that has no known root.
+func (f *Folder) isPartOfApplication(b *Backup) bool {
+	run := f.archiveOf(b.Entry)
+	if run == nil || b.head.Program != "" || path.Ext(b.Member) != ".sql" || inventory.HasBackupWord(b.Member) {
+		return false
+	}
+	// Jobs put their dumps at the top of an archive, or into a directory for each database.
+	if depth := strings.Count(b.Member, "/"); depth == 0 || depth == 1 && b.In.Archive == run {
+		return false
+	}
+
+	branchOf := func(b *Backup) string {
+		top, _, _ := strings.Cut(b.Member, "/")
+		return withoutRun(path.Join(cleanPath(b.In.Archive), top))
+	}
+	sound := lists.Where(f.Backups, func(other *Backup) bool { return !other.hasFailed() && other.Kind != Unread && other.In.Archive != nil })
+	return slices.ContainsFunc(sound, func(other *Backup) bool { return f.archiveOf(other.Entry) == run }) &&
+		!slices.ContainsFunc(sound, func(other *Backup) bool { return branchOf(other) == branchOf(b) })
+}
+
 // A packedRun is an archive, and the backups in it.
 type packedRun struct {
 	archive *inventory.Entry

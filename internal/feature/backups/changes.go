@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -131,29 +132,48 @@ func (c *Changes) compare(newest, previous *Backup) {
 	}
 }
 
-// findMissingDumps finds the databases that a job dumped in its previous run, and not in its newest. The dumps
-// of one job have paths that differ in the database alone.
+// findMissingDumps finds the databases that a job dumped into files of their own in its previous run, and not in its newest.
 func (f *Folder) findMissingDumps() {
-	jobOfDump := func(b *Backup) string {
-		isOfPackedRun := f.archiveOf(b.Entry) != nil && !b.IsAlone() // see findMissingMembers
-		if b.head.Database == "" || isOfPackedRun && f.isOneOfRuns(f.archiveOf(b.Entry).Path) {
-			return ""
-		}
-		return b.head.Host + " " + strings.Join(wordsWithout(outerPath(b.Entry), b.head.Database), " ")
-	}
-	for job, siblings := range groupBy(f.Series, func(s *Series) string { return jobOfDump(s.Backups[0]) }) {
+	for job, siblings := range groupBy(f.Series, func(s *Series) string { return f.jobOfDump(s.Backups[0]) }) {
 		current := slices.MaxFunc(siblings, func(a, b *Series) int { return Compare(a.Backups[0], b.Backups[0]) }).Backups
-		if job == "" || len(current) < 2 || jobOfDump(current[1]) != job || areConcurrent(current[0].Time, current[1].Time) {
+		if job == "" || len(current) < 2 || f.jobOfDump(current[1]) != job || areConcurrent(current[0].Time, current[1].Time) {
 			continue
 		}
+
 		interval := current[0].Time.Sub(current[1].Time)
 		for _, s := range siblings {
 			last := s.Backups[0]
+			database := last.head.Database
 			isRarer := len(s.Backups) > 1 && last.Time.Sub(s.Backups[1].Time) > interval*3/2
-			if last.Time.Sub(current[1].Time).Abs() < interval/2 && !isRarer {
-				s.Changes.Losses = append(s.Changes.Losses, fmt.Sprintf("the newest run has no dump of %s; the last one is %s", last.head.Database, last.Name))
-				s.Changes.Names.Add(analyze.DatabaseName, last.head.Database)
+			mayBeByHand := database == "" && len(s.Backups) == 1
+			// A dump that was written much later than the others may be another server's, whose turn has not come yet.
+			offset := last.Time.Sub(current[1].Time)
+			isOfPreviousRun := offset > -interval/2 && offset < min(minInterval, interval/2)
+			if !isOfPreviousRun || isRarer || mayBeByHand {
+				continue
 			}
+
+			if database == "" {
+				s.Changes.Losses = append(s.Changes.Losses, "the newest run lacks a dump that the run before it has: "+last.Name)
+				continue
+			}
+			s.Changes.Losses = append(s.Changes.Losses, fmt.Sprintf("the newest run has no dump of %s; the last one is %s", database, last.Name))
+			s.Changes.Names.Add(analyze.DatabaseName, database)
 		}
 	}
+}
+
+// jobOfDump returns a key that the dumps of single databases share whose paths differ in the database alone, "" for other backups.
+// If they name no database, as with --skip-comments, it is that of their directory.
+func (f *Folder) jobOfDump(b *Backup) string {
+	archive := f.archiveOf(b.Entry)
+	switch {
+	case archive != nil && !b.IsAlone() && f.isOneOfRuns(archive.Path): // see findMissingMembers
+		return ""
+	case b.head.Database != "":
+		return b.head.Host + " " + strings.Join(wordsWithout(outerPath(b.Entry), b.head.Database), " ")
+	case b.head.Program != "" && !b.head.IsOfAll:
+		return "\x00" + withoutRun(path.Dir(outerPath(b.Entry)))
+	}
+	return ""
 }

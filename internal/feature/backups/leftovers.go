@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
@@ -34,13 +35,14 @@ func (f *Folder) removeLeftovers() {
 		}
 	}
 	hasOwnBackups := slices.ContainsFunc(f.Backups, func(b *Backup) bool { return b.OtherProduct == "" })
+	scripts := lists.Where(f.Backups, func(b *Backup) bool { return b.hasFailed() && f.isPartOfApplication(b) })
 	isLeftover := func(b *Backup) bool {
 		switch name := outerPath(b.Entry); {
 		case b.OtherProduct != "" && hasOwnBackups && !b.IsArgument(): // folders are often shared with other jobs
 			f.Ignored = append(f.Ignored, b.Entry)
 		case len(lastRuns) == 0 || !b.hasFailed():
 			return false
-		case unfinishedSuffix.MatchString(name), rsyncTemporary.MatchString(name), isVacant(b, lastRuns):
+		case slices.Contains(scripts, b), unfinishedSuffix.MatchString(name), rsyncTemporary.MatchString(name), isVacant(b, lastRuns):
 			f.Ignored = append(f.Ignored, b.file())
 		case f.IsBeingWritten != nil && f.IsBeingWritten(name):
 			f.Running = append(f.Running, b.file())

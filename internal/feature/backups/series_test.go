@@ -202,6 +202,14 @@ func TestMissingDumpOfTheNewestRun(t *testing.T) {
 	}
 }
 
+func TestALaterJobIsNotMissing(t *testing.T) {
+	f := walkDumps(t, slices.Concat(nightly("shop-2026-03-DAY.sql", "db", "shop", 0, 13, 14, 15), nightly("crm-2026-03-DAY.sql", "db", "crm", 360, 13, 14)))
+	require.Len(t, f.Series, 2)
+	for _, s := range f.Series {
+		assert.Empty(t, s.Changes.Losses, s.Name)
+	}
+}
+
 func TestJobWords(t *testing.T) {
 	for name, want := range map[string]string{
 		"db1/daily/full-2026-03-14_0200.xb.gz": "db1", "260314-shop.sql.gz": "shop", "shop_14Mar2026.sql": "shop", "backup.0/shop": "backup shop",

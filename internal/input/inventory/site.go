@@ -15,6 +15,9 @@ import (
 
 var backupWord = regexp.MustCompile(`(?i)backup|dump|export`)
 
+// HasBackupWord reports whether a path says that it holds a backup.
+func HasBackupWord(name string) bool { return backupWord.MatchString(name) }
+
 // hasBackupHint reports whether a path says that it holds a backup, or when it was made.
 func hasBackupHint(name string) bool { return backupWord.MatchString(name) || date.MatchString(name) }
 
