@@ -161,7 +161,8 @@ var otherProducts = []struct {
 	header *regexp.Regexp
 }{
 	// postgres/postgres src/bin/pg_dump/pg_backup_archiver.c: TEXT_DUMP_HEADER, TEXT_DUMPALL_HEADER and WriteHead.
-	{"PostgreSQL", re(`^PGDMP|` + leadingComments + `-- PostgreSQL database (?:cluster )?dump`)},
+	{"PostgreSQL", re(`^PGDMP`)},
+	{"PostgreSQL", re(leadingComments + `-- PostgreSQL database (?:cluster )?dump`)},
 	// What .dump of the shell of SQLite 3.40 writes.
 	{"SQLite", re(`^(?:/\*.*\*/\r?\n)?PRAGMA foreign_keys=OFF;\r?\nBEGIN TRANSACTION;`)},
 	// Adminer, Navicat and HeidiSQL also export other products, and name them in their headers. A host may have such a name too.
