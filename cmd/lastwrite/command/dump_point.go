@@ -78,7 +78,7 @@ func (in *dumpInput) trace(ctx context.Context, source *dump.Source, paths []str
 	defer progress.Done()
 	plan, err := pointintime.Trace(ctx, backup, replay, tables.NewSelection(o.Tables), in.choice.Shortfall)
 	if refusal, isRefusal := errors.AsType[*pointintime.Refusal](err); isRefusal {
-		return nil, o.refuse(refusal, paths)
+		return nil, in.refuse(refusal, paths)
 	} else if err != nil {
 		return nil, &exit{ExitIncomplete, err}
 	}
@@ -102,7 +102,7 @@ func (in *dumpInput) leftOut(ctx context.Context, plan *pointintime.Plan) ([]str
 	return plan.ReadLater(ctx, in.choice.Point.Remainder())
 }
 
-func (o *dumpOptions) refuse(r *pointintime.Refusal, paths []string) error {
+func (in *dumpInput) refuse(r *pointintime.Refusal, paths []string) error {
 	const shown = 10
 	if r.IsUnknownTable {
 		return unmatchedTable(errors.New(r.Reasons[0]))
@@ -115,14 +115,34 @@ func (o *dumpOptions) refuse(r *pointintime.Refusal, paths []string) error {
 	case r.Latest.Log != "":
 		when := prose.Either(r.LatestTime.IsZero(), "the backup itself", backups.Clock(r.LatestTime))
 		lines = append(lines, fmt.Sprintf("nothing was written; the latest exact point is %s (%s)", recovery.Line("--until %s", r.Latest.String()), when))
-	case o.Until != "":
+	case in.options.Until != "":
 		lines = append(lines, "nothing was written; for the tables as the backup has them, leave out --until")
 	}
-	if r.IsReachable && o.Until != "" {
-		restore := recovery.Request{Paths: paths, PlanFlags: recovery.Line(" --until %s", o.Until)}.Line("plan")
-		lines = append(lines, "to reach the point, restore the whole backup on a spare server, and copy the tables from there: "+restore+" -o recover.sh")
+	if r.IsReachable && in.choice.Point != nil {
+		lines = append(lines, in.wholeRestore(paths))
 	}
 	return &exit{ExitIncomplete, errors.New(strings.Join(lines, "\n"))}
+}
+
+// wholeRestore says how a server reaches the point. plan restores whole servers only.
+func (in *dumpInput) wholeRestore(paths []string) string {
+	p := in.choice.Point
+	const start = "to reach the point, copy the tables from a spare server on which you "
+	if p.Backup.IsOfWholeServer() {
+		plan := recovery.Request{Paths: paths, PlanFlags: recovery.Line(" --until %s", in.options.Until)}.Line("plan")
+		return start + "restore the whole backup: " + plan + " -o recover.sh"
+	}
+
+	text := start + "load " + p.Backup.Path
+	if len(p.Replay.Logs) == 0 {
+		return text
+	}
+	logs := recovery.Words(lists.Map(p.Replay.Logs, func(l *backups.Log) string { return l.Path }))
+	format := "mysqlbinlog --start-position=%d --stop-position=%d %s | mysql --binary-mode"
+	if p.Backup.Summary != nil && strings.Contains(p.Backup.Summary.Server, "MariaDB") {
+		format = "mariadb-binlog --start-position=%d --stop-position=%d %s | mariadb --binary-mode"
+	}
+	return text + " and the other databases that the logs change, and replay the unpacked logs: " + fmt.Sprintf(format, p.Replay.Start, p.Replay.End.Offset, logs)
 }
 
 func unmatchedTable(err error) error {

@@ -77,7 +77,7 @@ func (j Staged) WriteStream(ctx context.Context, w io.Writer) (*Summary, error) 
 	}
 	out := j.begin(w)
 	summary := &Summary{Header: j.Header}
-	load := func(origin pointintime.Name, part pointintime.Part, relocate func(string) string) (int64, error) {
+	load := func(origin pointintime.Name, part pointintime.Part, relocate func(string) string) error {
 		out.relocate = relocate
 		out.omitsRows = part != pointintime.Contents
 		return j.load(ctx, out, entries[origin], part, summary)
@@ -127,28 +127,28 @@ func (j Staged) notes(result *pointintime.Result) (notes []string) {
 	return notes
 }
 
-func (j Staged) load(ctx context.Context, out *output, e Entry, part pointintime.Part, summary *Summary) (size int64, _ error) {
+func (j Staged) load(ctx context.Context, out *output, e Entry, part pointintime.Part, summary *Summary) error {
 	if part == pointintime.Constraints {
 		for _, c := range e.constraints {
 			out.sql("%s", c.script(out.relocated(c.statement)))
 		}
-		return 0, nil
+		return nil
 	}
 	t, err := e.open(ctx)
 	if err != nil {
-		return 0, &InexactError{[]string{e.Name() + ": " + err.Error()}}
+		return &InexactError{[]string{e.Name() + ": " + err.Error()}}
 	}
 	defer t.Close()
 	outcome := Outcome{Table: e.Name()}
 	if err := j.writeTable(ctx, out, t, &outcome); err != nil {
-		return 0, fmt.Errorf("%s: %w", e.Name(), err)
+		return fmt.Errorf("%s: %w", e.Name(), err)
 	}
 	if outcome.isInexact() {
 		const shownLosses = 5
-		return 0, &InexactError{outcome.Lines(shownLosses)}
+		return &InexactError{outcome.Lines(shownLosses)}
 	}
 	summary.Tables = append(summary.Tables, outcome)
-	return t.size().Rows, nil
+	return nil
 }
 
 // laterObjects returns the objects that follow the tables. A copy in another database gets none: they would act on the original tables.

@@ -145,3 +145,23 @@ func TestTablesAsOfASeqno(t *testing.T) {
 	assert.Equal(t, "1\n", s.sql("SELECT NEXTVAL(shop.numbers) > MAX(id) FROM shop.invoices"))
 	assert.Empty(t, s.sql("SHOW DATABASES LIKE 'lastwrite%'"))
 }
+
+func TestReplaceOnTwoGaleraNodes(t *testing.T) {
+	t.Parallel()
+	cluster := realserver.Available(t).NewCluster(t, 2, realserver.Options{})
+	require.NoError(t, cluster.Start(t.Context()))
+	first, second := &server{t, cluster.Nodes[0]}, &server{t, cluster.Nodes[1]}
+	all, _ := run(t, 0, "dump", shop+"/all.sql", "--table", "shop.*")
+	first.sql(all)
+	const state = "SET wsrep_sync_wait = 15; SELECT * FROM shop.orders; SHOW CREATE TABLE shop.orders; SELECT COUNT(*) FROM information_schema.triggers"
+	want := counterOption.ReplaceAllString(first.sql(state), "")
+	first.sql("DELETE FROM shop.orders WHERE id = 1")
+
+	orders, _ := run(t, 0, "dump", shop+"/all.sql", "--table", "shop.orders", "--replace")
+	require.Contains(t, orders, "fragment_size = 67108864")
+	first.sql(strings.ReplaceAll(orders, "fragment_size = 67108864", "fragment_size = 1")) // as for a large table
+	assert.Equal(t, want, counterOption.ReplaceAllString(second.sql(state), ""))
+	assert.Equal(t, first.state(), second.state())
+}
+
+var counterOption = regexp.MustCompile(` AUTO_INCREMENT=\d+`)

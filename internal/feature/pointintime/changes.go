@@ -116,10 +116,10 @@ func (w *changeWriter) Event(e *rowlog.Event, g *backups.EventGroup) error {
 	case w.context.Add(e), w.schema.uncommitted[g.Start]:
 	case m != nil && w.hasRows(w.current[m.name()]):
 		w.writeRows(e, m, w.hasRows(current.checkedFor...))
-		w.addToBatch(e, g, w.current[m.name()])
+		w.addToBatch(e, g)
 	case w.hasRows(current.written...):
 		w.writeStatement(e, &current)
-		w.addToBatch(e, g, current.written[0])
+		w.addToBatch(e, g)
 	case e.Type == binlog.QueryType && w.schema.savepoints[g.Start]:
 		if st, err := rowlog.ParseStatement(e); err == nil && st.IsSavepoint() {
 			if err := replay.CheckStatement(&st); err != nil {
@@ -134,10 +134,7 @@ func (w *changeWriter) Event(e *rowlog.Event, g *backups.EventGroup) error {
 	return nil
 }
 
-func (w *changeWriter) addToBatch(e *rowlog.Event, g *backups.EventGroup, t *table) {
-	if rows, err := rowlog.ParseRows(e); err != nil || rows.Operation == rowlog.Insert {
-		w.sizes[t] += int64(len(e.Body))
-	}
+func (w *changeWriter) addToBatch(e *rowlog.Event, g *backups.EventGroup) {
 	if w.batched += len(e.Body); w.batched >= batchBytes && !w.schema.savepoints[g.Start] {
 		w.sql.Commit()
 		w.batched = 0

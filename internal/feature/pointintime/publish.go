@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/format/ddl"
 	"github.com/lastwrite/lastwrite/internal/format/tabledef"
 )
@@ -16,25 +15,29 @@ import (
 // A replica that filters by database does not get the stage, and would stop at a RENAME TABLE out of it. So the tables are first copied
 // into their own database: with binlog_format=ROW, CREATE TABLE ... LIKE a temporary table is logged as a whole definition.
 
-// longestCopy is the size of the rows that one transaction may copy. It is far below Galera's wsrep_max_ws_size of 2 GiB.
-const longestCopy = 256 << 20
+// findGalera sets @galera to 1 or NULL. Only a server with Galera knows the variable wsrep_on.
+const findGalera = `SET @galera = (SELECT 1 FROM (SELECT '' AS variable_name, '' AS variable_value
+  /*M! UNION ALL SELECT * FROM information_schema.session_variables */ /*!50706 UNION ALL SELECT * FROM performance_schema.session_variables */) v
+  WHERE variable_name = 'wsrep_on' AND variable_value = 'ON');
+`
 
 // uncopiedWords are in the definitions that a temporary table cannot have, or whose rows INSERT ... SELECT does not keep.
 var uncopiedWords = []string{
-	"FULLTEXT", "PARTITION", "VERSIONING", "COMPRESSED", "KEY_BLOCK_SIZE", "PAGE_COMPRESSED", "COMPRESSION", "ENCRYPTED", "ENCRYPTION", "TABLESPACE",
-	"DIRECTORY", "VECTOR", "PERIOD", "SEQUENCE", "NEXTVAL", unusedCharset,
+	"PARSER", "PARTITION", "VERSIONING", "COMPRESSED", "KEY_BLOCK_SIZE", "PAGE_COMPRESSED", "COMPRESSION", "ENCRYPTED", "ENCRYPTION", "TABLESPACE",
+	"DIRECTORY", "VECTOR", "PERIOD", "SEQUENCE", "NEXTVAL", unusedCollation,
 }
 
-const unusedCharset = "GEOSTD8"
+const unusedCollation = "UTF8MB4_SINHALA_CI"
 
 // whyNotCopied returns a clause if the tables have to be renamed out of the stage, and otherwise "".
 func (s *stage) whyNotCopied() string {
 	for _, t := range s.built {
-		if t.uncopied != "" && (t.uncopied != "CHECK" || !s.schema.format.IsMariaDB()) {
-			return t.name().String() + " has " + t.uncopied + " in its definition"
-		}
-		if s.sizes[t] > longestCopy {
-			return t.name().String() + " is larger than " + prose.Size(longestCopy)
+		for _, word := range t.features {
+			isNamedAnew := word == "CHECK" && !s.schema.format.IsMariaDB() // MySQL gives the constraints of a copy other names
+			isHiddenIndex := (word == "INVISIBLE" || word == "IGNORED") && slices.Contains(t.features, "FULLTEXT")
+			if isNamedAnew || isHiddenIndex || slices.Contains(uncopiedWords, word) {
+				return t.name().String() + " has " + word + " in its definition"
+			}
 		}
 	}
 	return ""
@@ -43,12 +46,12 @@ func (s *stage) whyNotCopied() string {
 // noteDefinition records what a statement that defines or changes a table means for later ones.
 func (t *table) noteDefinition(text string) {
 	words := ddl.Keywords(text)
-	if t.uncopied == "" || t.uncopied == "CHECK" { // MySQL gives the constraints of a copy other names
-		t.uncopied = cmp.Or(lists.First(append(slices.Clip(uncopiedWords), "CHECK"), func(word string) bool { return words[word] }), t.uncopied)
+	for _, word := range slices.Concat(uncopiedWords, []string{"CHECK", "FULLTEXT", "INVISIBLE", "IGNORED"}) {
+		if words[word] {
+			t.features = appendNew(t.features, word)
+		}
 	}
-	if words["ENGINE"] {
-		t.hasDefaultEngine = false
-	}
+	t.hasDefaultEngine = t.hasDefaultEngine && !words["ENGINE"]
 	t.counter = cmp.Or(ddl.CounterColumn(text), t.counter)
 	t.hasVolatileDefault = t.hasVolatileDefault || ddl.HasVolatileDefault(text)
 }
@@ -81,6 +84,9 @@ func (s *stage) publish() {
 		s.execute(fmt.Sprintf("(SELECT CONCAT(%s, CONVERT(default_collation_name USING utf8mb4))\n  FROM information_schema.schemata WHERE schema_name = '%s')",
 			literal(create), s.nameOf(d)))
 	}
+	if s.Into == "" {
+		s.w.WriteString(findGalera)
+	}
 	if s.Replaces {
 		s.refuseConflicts()
 	}
@@ -89,7 +95,13 @@ func (s *stage) publish() {
 	if s.isCopied = s.Into == "" && obstacle == ""; s.Into == "" {
 		s.counts.StopsFilteredReplicas = cmp.Or(s.counts.StopsFilteredReplicas, obstacle)
 	}
-	var last []string // the statements that run while a replaced table is missing
+
+	// A table that replaces another one gets its name first, so that it is missing for the shortest time.
+	keyedName := s.lastName
+	if s.Replaces {
+		keyedName = (*table).name
+	}
+	var addKeys []string
 	for _, t := range s.built {
 		s.use(t)
 		if s.isCopied {
@@ -100,19 +112,19 @@ func (s *stage) publish() {
 		case len(t.keys) == 0:
 		case s.isCopied:
 			s.keepIndexNames(t)
-			s.prepare(fmt.Sprint("keys", t.number), s.foreignKeys(t, "ADD"))
-			last = append(last, fmt.Sprint("EXECUTE keys", t.number))
+			s.prepare(fmt.Sprint("keys", t.number), s.foreignKeys(t, "ADD", keyedName))
+			addKeys = append(addKeys, fmt.Sprint("EXECUTE keys", t.number))
 		case len(s.needed) > len(s.built):
 			s.repointKeys(t)
 		}
 	}
 
 	pairs := lists.Map(s.built, func(t *table) string { return quoted(s.lastName(t)) + " TO " + quoted(s.target(t.name())) })
-	last = append(last, "RENAME TABLE "+strings.Join(pairs, ",\n  "))
+	rename := "RENAME TABLE " + strings.Join(pairs, ",\n  ")
 	if s.Replaces {
-		s.replace(last)
+		s.replace(slices.Insert(addKeys, 0, rename))
 	} else {
-		s.w.WriteString(strings.Join(last, ";\n") + ";\n")
+		s.w.WriteString(strings.Join(append(addKeys, rename), ";\n") + ";\n")
 	}
 }
 
@@ -134,22 +146,44 @@ func (s *stage) lastName(t *table) Name {
 // copyTable leaves the foreign keys out. The table that it replaces still has their names.
 func (s *stage) copyTable(t *table) {
 	shape := quoted(Name{t.database.name, s.prefix + "shape"})
-	fmt.Fprintf(s.w, "CREATE TEMPORARY TABLE %s LIKE %s;\n", shape, s.staged(t.location))
+	template := s.staged(t.location)
+	hasFulltext := slices.Contains(t.features, "FULLTEXT")
+	if hasFulltext { // a temporary table cannot have those indexes
+		template = quoted(Name{s.nameOf(t.database), fmt.Sprint(s.prefix, "shape", t.number)})
+		fmt.Fprintf(s.w, "USE %s;\nCREATE TABLE %s LIKE %s;\n", s.nameOf(t.database), template, s.staged(t.location))
+		s.alterFulltext(t, template, "'DROP INDEX ', "+quotedSQL("index_name"))
+		s.use(t)
+	}
+	fmt.Fprintf(s.w, "CREATE TEMPORARY TABLE %s LIKE %s;\n", shape, template)
 
-	// The logged definition lacks the character set of the table, and of the columns that have the same (measured with MariaDB 10.11).
+	// The logged definition lacks the collation of the table, and of the columns that have the same (measured with MariaDB 10.11).
 	// So the table has another one for that moment.
-	fmt.Fprintf(s.w, "ALTER TABLE %[1]s DEFAULT CHARACTER SET %[3]s;\nCREATE TABLE %[2]s LIKE %[1]s;\nDROP TEMPORARY TABLE %[1]s;\n",
-		shape, quoted(s.lastName(t)), unusedCharset)
+	fmt.Fprintf(s.w, "ALTER TABLE %[1]s DEFAULT COLLATE %[3]s;\nCREATE TABLE %[2]s LIKE %[1]s;\nDROP TEMPORARY TABLE %[1]s;\n",
+		shape, quoted(s.lastName(t)), unusedCollation)
 	s.execute(fmt.Sprintf("(SELECT CONCAT(%s, CONVERT(table_collation USING utf8mb4))\n  FROM information_schema.tables WHERE %s)",
 		literal("ALTER TABLE "+quoted(s.lastName(t))+" DEFAULT COLLATE "), isTable(s.stagedName(t))))
+	if hasFulltext {
+		s.alterFulltext(t, quoted(s.lastName(t)), fmt.Sprintf("'ADD FULLTEXT ', %s, ' (', GROUP_CONCAT(%s ORDER BY seq_in_index),\n"+
+			"  ') COMMENT ', CONVERT(QUOTE(MAX(index_comment)) USING utf8mb4)", quotedSQL("index_name"), quotedSQL("column_name")))
+	}
 	s.copyRows(s.stagedName(t), s.lastName(t))
+}
+
+// alterFulltext changes an empty table by one clause for each FULLTEXT index that t has in the stage.
+func (s *stage) alterFulltext(t *table, empty, clause string) {
+	s.execute(fmt.Sprintf("(SELECT CONCAT(%s, GROUP_CONCAT(clause)) FROM (SELECT CONCAT(%s) AS clause\n"+
+		"  FROM information_schema.statistics WHERE %s AND index_type = 'FULLTEXT' GROUP BY index_name) clauses)",
+		literal("ALTER TABLE "+empty+" ALGORITHM = COPY, "), clause, isTable(s.stagedName(t))))
 }
 
 func (s *stage) copyRows(from, to Name) {
 	fmt.Fprintf(s.w, "SELECT GROUP_CONCAT(%s) INTO @columns FROM information_schema.columns\n  WHERE %s AND IFNULL(generation_expression, '') = '';\n",
 		quotedSQL("column_name"), isTable(from))
-	// Without columns this fails, as it must.
+
+	// In fragments, Galera replicates more than wsrep_max_ws_size. LOCK TABLES refuses that setting, so it does not stay.
+	s.execute("IF(@galera, 'SET wsrep_trx_fragment_unit = bytes, wsrep_trx_fragment_size = 67108864', NULL)")
 	s.execute(fmt.Sprintf("CONCAT_WS(' ', %s, @columns, ') SELECT', @columns, %s)", literal("INSERT INTO "+quoted(to)+" ("), literal("FROM "+quoted(from))))
+	s.execute("IF(@galera, 'SET wsrep_trx_fragment_size = 0', NULL)")
 }
 
 // raiseCounter keeps a table from handing out a number that another table, or the logs after the point, have used.
@@ -167,8 +201,8 @@ func (s *stage) raiseCounter(t *table, other Name) {
 // repointKeys is for a table that leaves the stage. The parents that stay behind give way to those of the server.
 func (s *stage) repointKeys(t *table) {
 	s.keepIndexNames(t)
-	s.prepare("add_keys", s.foreignKeys(t, "ADD"))
-	s.execute(s.foreignKeys(t, "DROP"))
+	s.prepare("add_keys", s.foreignKeys(t, "ADD", s.lastName))
+	s.execute(s.foreignKeys(t, "DROP", s.lastName))
 	s.w.WriteString("EXECUTE add_keys;\n")
 }
 
@@ -182,12 +216,13 @@ func (s *stage) keepIndexNames(t *table) {
 }
 
 // foreignKeys returns an expression for the ALTER TABLE that adds or drops the foreign keys which a table has in the stage.
-func (s *stage) foreignKeys(t *table, verb string) string {
+// nameOf returns what a built table is called when that runs.
+func (s *stage) foreignKeys(t *table, verb string, nameOf func(*table) Name) string {
 	parent := "CASE"
 	for _, other := range s.built {
 		if slices.ContainsFunc(t.keys, func(k *foreignKey) bool { return k.Parent == other.name().folded() }) {
 			parent += fmt.Sprintf("\n    WHEN k.referenced_table_schema = '%s' AND k.referenced_table_name = %s THEN %s",
-				s.nameOf(other.database), literal(other.table), literal(quoted(s.lastName(other))))
+				s.nameOf(other.database), literal(other.table), literal(quoted(nameOf(other))))
 		}
 	}
 	table := quotedSQL("k.referenced_table_name")
@@ -211,7 +246,7 @@ func (s *stage) foreignKeys(t *table, verb string) string {
   FROM information_schema.key_column_usage k JOIN information_schema.referential_constraints r ON r.constraint_name = k.constraint_name
   WHERE k.table_schema = '%[3]s' AND k.table_name = %[4]s AND r.constraint_schema = '%[3]s' AND r.table_name = %[4]s
   AND k.referenced_table_name IS NOT NULL GROUP BY k.constraint_name) clauses)`,
-		literal("ALTER TABLE "+quoted(s.lastName(t))+" "), clause, s.nameOf(t.database), literal(t.table))
+		literal("ALTER TABLE "+quoted(nameOf(t))+" "), clause, s.nameOf(t.database), literal(t.table))
 }
 
 // byDatabase groups tables by the names of their databases.

@@ -108,7 +108,8 @@ func (s *stage) replace(last []string) {
 		s.use(t)
 		fmt.Fprintf(s.w, "CREATE TABLE %s LIKE %s;\n", quoted(s.savedName(t)), quoted(t.name()))
 		locked = append(locked, quoted(t.name()), quoted(s.savedName(t)), quoted(s.lastName(t)))
-		dropped = append(dropped, quoted(t.name()))
+		// Under LOCK TABLES, MySQL drops a parent together with its child, and then fails (measured with 8.4).
+		dropped = append(dropped, "DROP TABLE "+quoted(t.name()))
 		s.counts.Saved = append(s.counts.Saved, s.savedName(t))
 	}
 	s.w.WriteString("LOCK TABLES " + strings.Join(locked, " WRITE, ") + " WRITE;\n")
@@ -119,5 +120,5 @@ func (s *stage) replace(last []string) {
 
 	// The client sends these as one packet, so the server finishes them even if the client is interrupted. They also start a new write of ours.
 	_ = s.w.Flush() // the last Flush reports it
-	fmt.Fprintf(s.w, "DELIMITER ;;\nDROP TABLE %s;\nUNLOCK TABLES;\n%s;;\nDELIMITER ;\n", strings.Join(dropped, ", "), strings.Join(last, ";\n"))
+	fmt.Fprintf(s.w, "DELIMITER ;;\n%s;\nUNLOCK TABLES;\n%s;;\nDELIMITER ;\n", strings.Join(dropped, ";\n"), strings.Join(last, ";\n"))
 }

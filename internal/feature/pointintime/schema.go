@@ -88,9 +88,9 @@ type table struct {
 	dependencies    []dependency
 	deletedIn       int // the last group in which a row event of it started cascades
 
-	counter      string // its AUTO_INCREMENT column, "" if it has never had one
-	laterCounter uint64 // the number after those in the logs after the point
-	uncopied     string // one of uncopiedWords, or CHECK
+	counter      string   // its AUTO_INCREMENT column, "" if it has never had one
+	laterCounter uint64   // the number after those in the logs after the point
+	features     []string // the keywords in its definitions that decide how it is copied
 
 	hasDefaultEngine, hasVolatileDefault, hasUnknownTriggers bool
 

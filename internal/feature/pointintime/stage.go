@@ -25,9 +25,8 @@ const (
 	Constraints             // foreign keys that its CREATE TABLE lacks
 )
 
-// A Loader writes a part of a table in the backup, for the current database, and returns the size of its rows.
-// It passes each definition through relocate.
-type Loader func(origin Name, part Part, relocate func(statement string) string) (size int64, err error)
+// A Loader writes a part of a table in the backup, for the current database. It passes each definition through relocate.
+type Loader func(origin Name, part Part, relocate func(statement string) string) error
 
 // A Destination says where the tables go. The zero value is their own names, which must be free.
 type Destination struct {
@@ -58,7 +57,6 @@ type stage struct {
 	needed    []*table // with those that they depend on
 	needs     map[*table]*need
 	byName    map[Name]location // all names that the needed tables have at some time
-	sizes     map[*table]int64
 	databases []*database
 	isCopied  bool
 }
@@ -66,7 +64,7 @@ type stage struct {
 // Write writes the SQL, for a session with tabledef.Session. After an error, the SQL removes what it has built, and fails.
 func (p *Plan) Write(ctx context.Context, w *bufio.Writer, to Destination, load Loader) (*Result, error) {
 	digest := fmt.Sprintf("%.4x", sha256.Sum256(fmt.Append(nil, p.Tables(), p.Point, to.Into)))
-	s := &stage{Plan: p, Destination: to, w: w, digest: digest, prefix: "lastwrite_" + digest + "_", counts: &Result{}, sizes: map[*table]int64{}}
+	s := &stage{Plan: p, Destination: to, w: w, digest: digest, prefix: "lastwrite_" + digest + "_", counts: &Result{}}
 	fmt.Fprintf(w, "-- If a load is interrupted, drop the databases and tables whose names start with %s.\nSET default_storage_engine = InnoDB;\n", s.prefix)
 	if to.Replaces {
 		s.refuseIrreplaceable()
@@ -103,8 +101,8 @@ func (p *Plan) Check(to Destination) error {
 	byName := map[string]Name{}
 	needed, _ := needsOf(p.tables)
 	for _, t := range needed {
-		if t.isSequence && t.isSelected && to.Replaces {
-			return fmt.Errorf("%s is a sequence, which must not go back; with --replace, name only tables in --table", t.name())
+		if to.Replaces && t.isSelected && (t.isSequence || slices.Contains(t.features, "NEXTVAL")) {
+			return fmt.Errorf("%s is or uses a sequence, which --replace does not support; make a copy with --into", t.name())
 		}
 		for _, c := range append([]*change{{to: t.first}}, t.changes...) {
 			_, isPlainTable := sqltext.Identifier(c.to.table)
@@ -166,11 +164,9 @@ func (s *stage) build(ctx context.Context, load Loader) error {
 			if part != Constraints || len(t.origin.Statements) > 1 {
 				fmt.Fprintf(s.w, "\nUSE %s;\n", s.nameOf(t.first.database))
 			}
-			size, err := load(t.origin.Name, part, func(text string) string { return s.relocate(t, text) })
-			if err != nil {
+			if err := load(t.origin.Name, part, func(text string) string { return s.relocate(t, text) }); err != nil {
 				return err
 			}
-			s.sizes[t] += size
 		}
 	}
 	return s.replayChanges(ctx)

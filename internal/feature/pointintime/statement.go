@@ -241,7 +241,7 @@ func (s *schema) create(l *logged) {
 		s.breakDefinition(t, "the definition of "+template.name().String()+" is not known, which it copied")
 	case template != nil:
 		s.depend(t, template, false, func() string { return "it copied the definition of " + template.name().String() })
-		t.counter, t.uncopied = template.counter, template.uncopied
+		t.counter, t.features = template.counter, slices.Clone(template.features)
 		t.hasDefaultEngine, t.hasVolatileDefault = template.hasDefaultEngine, template.hasVolatileDefault
 		t.columns = template.columns
 		t.isSequence = template.isSequence

@@ -27,6 +27,7 @@ func (s *shop) sql(script string) {
 func (s *shop) open(history string) {
 	s.sql(`DROP DATABASE IF EXISTS shop; CREATE DATABASE shop; USE shop; CREATE TABLE customers (id INT PRIMARY KEY); INSERT INTO customers VALUES (1), (2), (3);
 		CREATE TABLE orders (id INT AUTO_INCREMENT PRIMARY KEY, customer INT, n INT, city CHAR(9) DEFAULT 'a', code CHAR(2) CHARSET ascii,
+			FULLTEXT (city), FULLTEXT codes (code) COMMENT 'c',
 			CONSTRAINT buyer FOREIGN KEY (customer) REFERENCES customers (id) ON DELETE CASCADE) COLLATE latin2_bin ROW_FORMAT = COMPACT COMMENT 'c';
 		CREATE TABLE items (id INT PRIMARY KEY, o INT, FOREIGN KEY (o) REFERENCES orders (id) ON DELETE CASCADE); CREATE TABLE totals (n INT);
 		INSERT INTO totals VALUES (0); CREATE TRIGGER counted AFTER INSERT ON orders FOR EACH ROW UPDATE shop.totals SET n = n + 1;
@@ -154,7 +155,7 @@ func (s *shop) rareLogs() {
 		"SET binlog_format = STATEMENT; CREATE TABLE t (n TEXT); INSERT INTO t VALUES (UUID())":                                    "uses UUID",
 		"SET default_storage_engine = MyISAM; CREATE TABLE t (n INT); INSERT INTO t VALUES (1)":                                    "not InnoDB",
 		"SET default_storage_engine = MyISAM, binlog_format = ROW; CREATE TABLE t (n INT); INSERT INTO t VALUES (1)":               "not InnoDB",
-		"CREATE TABLE t (c INT, text TEXT, FULLTEXT (text), CONSTRAINT k FOREIGN KEY (c) REFERENCES customers (id) ON DELETE CASCADE); " +
+		"CREATE TABLE t (c INT, text TEXT, FOREIGN KEY (c) REFERENCES customers (id) ON DELETE CASCADE) ROW_FORMAT = COMPRESSED; " +
 			"INSERT INTO t VALUES (1, 'a'), (2, 'b'); DELETE FROM customers WHERE id = 2": "",
 	}
 	if *mySQLDir == "" {
@@ -168,7 +169,11 @@ func (s *shop) rareLogs() {
 		messages, status := s.dump("DELETE FROM t", "t", "--replace")
 		if refusal != "" {
 			assert.Equal(s, 4, status, history)
-			assert.Regexp(s, "(?s)"+refusal+".*lastwrite plan backup --until", messages)
+			assert.Contains(s, messages, refusal)
+			_, replay, _ := strings.Cut(strings.TrimSpace(messages), "replay the unpacked logs: ")
+			s.sql("DROP DATABASE shop")
+			s.shell(`PATH="$2/bin:$PATH"; `+clientLine()+" < backup/shop.sql; "+replay+` -uroot --socket="$1"`, s.source.socket, *mySQLDir)
+			assert.Equal(s, "1", s.source.pairs(s.T, "SELECT COUNT(*), '' FROM shop.t")[0][0], "after the way that the refusal names")
 			continue
 		}
 		assert.Empty(s, s.load(), history)

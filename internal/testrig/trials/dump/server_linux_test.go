@@ -47,6 +47,7 @@ func startServer(t *testing.T, dataDir string, settings ...string) *server {
 	initialize := []string{"--auth-root-authentication-method=normal", "--skip-test-db", "--skip-name-resolve"}
 	if *mySQLDir != "" {
 		options, initialize = append(options, "--loose-mysqlx=OFF", "--performance-schema=OFF"), []string{"--initialize-insecure"}
+		options = append(options, "--sync-binlog=0", "--innodb-flush-method=nosync")
 	} else {
 		options = append(options, "--innodb-log-file-size=32M", "--debug-no-sync")
 	}
