@@ -118,8 +118,8 @@ func (j Staged) notes(result *pointintime.Result) (notes []string) {
 	}
 	add(len(result.Auxiliary) > 0, "To replay statements and cascades, the load also builds and drops a copy of %s. Their rows are in the counts.",
 		join(result.Auxiliary))
-	add(len(j.Plan.Foreign) > 0, "Statements ran in %s, which the backup does not have. The result is exact unless a trigger, view or routine there writes to these tables.",
-		prose.JoinFirst(j.Plan.Foreign, shown))
+	add(len(j.Plan.Foreign) > 0, "Statements ran in %s, which the backup does not have. "+
+		"The result is exact unless a trigger, view or routine there writes to these tables.", prose.JoinFirst(j.Plan.Foreign, shown))
 	add(result.StopsFilteredReplicas != "", "A replica that filters by database stops at this load, because %s. "+
 		"If there is one, load this on each server with --init-command='SET sql_log_bin = 0'.", result.StopsFilteredReplicas)
 	notes = append(notes, j.LeftOut...)

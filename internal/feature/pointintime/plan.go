@@ -111,7 +111,8 @@ func Trace(ctx context.Context, backup *Backup, replay *backups.Replay, selectio
 	}
 	if len(reasons) > 0 {
 		isUnknown := s.unmatched() != nil && len(s.departed) == 0 && shortfall == ""
-		return nil, &Refusal{Reasons: reasons, Latest: t.latest, LatestTime: t.latestTime, IsUnknownTable: isUnknown, IsReachable: shortfall == "" && s.unmatched() == nil}
+		isReachable := shortfall == "" && s.unmatched() == nil
+		return nil, &Refusal{Reasons: reasons, Latest: t.latest, LatestTime: t.latestTime, IsUnknownTable: isUnknown, IsReachable: isReachable}
 	}
 	for _, start := range t.prepared {
 		s.uncommitted[start] = true

@@ -84,7 +84,8 @@ func (s *stage) refuseConflicts() {
 
 	// A child needs each column that it refers to with its present type, and at that place in an index.
 	const place = "HEX(LOWER(CONCAT_WS('.', %s, %s, %s, %s)))"
-	const kind = "SELECT column_name AS name, CONCAT_WS(' ', data_type, column_type LIKE '%unsigned%', collation_name) AS kind FROM information_schema.columns WHERE "
+	const kind = "SELECT column_name AS name, CONCAT_WS(' ', data_type, column_type LIKE '%unsigned%', collation_name) AS kind " +
+		"FROM information_schema.columns WHERE "
 	s.w.WriteString("SET @names = '';\n")
 	for _, t := range s.built {
 		fmt.Fprintf(s.w, "SET @names = CONCAT_WS(',', @names, (SELECT GROUP_CONCAT("+place+") FROM information_schema.statistics\n"+

@@ -94,8 +94,8 @@ type table struct {
 
 	hasDefaultEngine, hasVolatileDefault, hasUnknownTriggers bool
 
-	isSelected, isSequence, isDropped bool
-	isMissing                         bool // neither the backup nor the logs define it
+	isSelected, isSequence bool
+	isMissing              bool // neither the backup nor the logs define it
 }
 
 type foreignKey struct {
@@ -268,7 +268,6 @@ func (s *schema) leave(t *table, how string) {
 
 func (s *schema) drop(t *table) {
 	s.leave(t, "dropped")
-	t.isDropped = true
 	for _, k := range t.keys {
 		s.children[k.Parent] = slices.DeleteFunc(s.children[k.Parent], func(other *foreignKey) bool { return other == k })
 	}

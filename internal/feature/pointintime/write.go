@@ -48,11 +48,12 @@ func (s *schema) write(l *logged) {
 		s.cascadeFrom(e)
 	}
 
+	isPlainInsert := a.Inserts && !a.Selects && !a.Updates && !a.IgnoresErrors
 	for _, t := range e.written {
 		if flaw != "" && t.fault == nil {
 			s.breakRows(t, "it may have been changed by "+withoutRows+" that "+flaw)
 		}
-		if a.Inserts && !a.Selects && !a.Updates && !a.IgnoresErrors && len(e.written) == 1 { // else it may have changed no row
+		if isPlainInsert && len(e.written) == 1 { // else it may have changed no row
 			s.noteChangedRows(t)
 		}
 		for _, other := range slices.Concat(e.written, e.read) {
@@ -67,7 +68,8 @@ func (s *schema) write(l *logged) {
 // whyNotRepeatable returns a predicate for a statement that may give equal tables other rows than it did at first. With MIXED, the server
 // logs those as rows (MariaDB/server sql/sql_lex.h enum_binlog_stmt_unsafe); with STATEMENT it only warns.
 func (s *schema) whyNotRepeatable(l *logged, a *ddl.Access) string {
-	readsTables := a.Selects && len(a.Tables) > 1
+	copiesRows := a.Inserts && a.Selects && len(a.Tables) > 1
+	settlesDuplicates := a.IgnoresErrors || a.Updates || a.Deletes
 	isTemporary := func(p ddl.Place) bool { return s.temporary[p.Name()] }
 	isAlwaysFlagged := a.Deletes && !a.Inserts && len(a.Tables) > 1 // a DELETE with a join (measured with MariaDB 10.11)
 	switch {
@@ -81,7 +83,7 @@ func (s *schema) whyNotRepeatable(l *logged, a *ddl.Access) string {
 		return "is in a character set whose bytes can look like quotes"
 	case a.UsesRand && (a.Selects || a.Updates || !a.Inserts):
 		return "uses RAND, whose values depend on the order of the rows"
-	case readsTables && a.Inserts && (s.context.HasInsertID || a.IgnoresErrors || a.Updates || a.Deletes), a.IgnoresErrors && a.Updates && !a.Inserts:
+	case copiesRows && (s.context.HasInsertID || settlesDuplicates), a.IgnoresErrors && a.Updates && !a.Inserts:
 		return "depends on the order in which it reads rows"
 	}
 	if err := replay.CheckContext(&s.context); err != nil {

@@ -156,11 +156,12 @@ const longestName = 3 * 64
 
 func (s *accessScanner) keyword(word string, isCall bool, next token) {
 	current := s.scope()
+	isInsert := word == "INSERT" || word == "REPLACE"
 	isStatement := next.keyword() != "ON" // else it is the event of a trigger
 	switch {
 	case word == "SELECT":
 		*current, s.Selects = scope{isQuery: true}, true
-	case (word == "INSERT" || word == "REPLACE") && isStatement && !isCall && s.previous != "OR":
+	case isInsert && isStatement && !isCall && s.previous != "OR":
 		s.Inserts, s.Deletes = true, s.Deletes || word == "REPLACE"
 		s.expectsTable, s.expectsTarget = true, true
 	case word == "UPDATE" && s.previous == "KEY":

@@ -156,7 +156,7 @@ func HasVolatileDefault(text string) bool {
 		word := p.tokens[0].keyword()
 		isCall := len(p.tokens) > 1 && p.tokens[1].keyword() == "(" && (unrepeatableCalls[word] || word == "RAND")
 		isName := slices.Contains([]string{"TABLE", "EXISTS", "REFERENCES", "KEY", "INDEX", "UNIQUE", "ON", "."}, previous)
-		if isCall && !isName || word == "@" || word == "CURRENT_USER" || word == "CURRENT_ROLE" {
+		if isCall && !isName || slices.Contains([]string{"@", "CURRENT_USER", "CURRENT_ROLE"}, word) {
 			return true
 		}
 		previous = word

@@ -7,9 +7,8 @@ import (
 
 // A Write describes a statement that changes rows, as binlog_format=STATEMENT and MIXED log it.
 type Write struct {
-	Targets     []Name // it changes no other table, except through triggers, views, routines and foreign keys
-	Mentions    []Name // every word that may be the name of an object, once
-	OnlyInserts bool
+	Targets  []Name // it changes no other table, except through triggers, views, routines and foreign keys
+	Mentions []Name // every word that may be the name of an object, once
 }
 
 // headOf returns a parser for the first tokens of a statement of any size.
@@ -68,7 +67,6 @@ func ParseWrite(text, database string) Write {
 		}
 	}
 	var previous, qualifier token
-	hasUpdate := false
 	for t := range eachToken(text) {
 		switch {
 		case t.kind == comment:
@@ -76,7 +74,6 @@ func ParseWrite(text, database string) Write {
 		case t.kind == symbol && t.text == ".":
 			qualifier = previous
 		case t.isName() && strings.Trim(t.text, "0123456789") != "" || t.kind == quotedName:
-			hasUpdate = hasUpdate || strings.EqualFold(t.text, "UPDATE")
 			if mention(NewName(database, t.text)); previous.kind == symbol && previous.text == "." && qualifier.isName() {
 				mention(NewName(qualifier.text, t.text))
 			}
@@ -86,7 +83,6 @@ func ParseWrite(text, database string) Write {
 	w.Targets = w.Mentions
 	if table, verb := WrittenTable(text, database); verb != "" {
 		w.Targets = []Name{table.Name()}
-		w.OnlyInserts = verb == "INSERT" && !hasUpdate
 	}
 	return w
 }

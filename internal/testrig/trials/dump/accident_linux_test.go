@@ -141,8 +141,9 @@ func (s *server) counter(t *testing.T, table string) (n int) {
 func rowsOf(contents string) string { return contents[strings.LastIndex(contents, "]\n"):] }
 
 var (
-	cascadedChild = regexp.MustCompile(`may have cascaded into \w+\.(\w+), which is not restored`)
-	savedCopy     = regexp.MustCompile(`_replaced_[0-9a-f]{8}$`)
+	cascadedChild      = regexp.MustCompile(`may have cascaded into \w+\.(\w+), which is not restored`)
+	replayedStatements = regexp.MustCompile(`\d statements? and`)
+	savedCopy          = regexp.MustCompile(`_replaced_[0-9a-f]{8}$`)
 )
 
 // accident destroys a table while the application writes, and brings it back. It returns the outcome.
@@ -177,8 +178,9 @@ func (u *accidentTrial) accident(a *application) string {
 		return failed
 	}
 	for feature, has := range map[string]bool{
-		"after " + kind: true, "in " + a.name: true, "from a backup that is " + u.backup: true, "with replayed statements": strings.Contains(messages, " statements and"),
-		"with other tables staged": strings.Contains(messages, "a copy of"), "with children": len(a.children(table)) > 0, "with triggers": strings.Contains(messages, "trigger"),
+		"after " + kind: true, "in " + a.name: true, "from a backup that is " + u.backup: true,
+		"with replayed statements": replayedStatements.MatchString(messages), "with other tables staged": strings.Contains(messages, "a copy of"),
+		"with children": len(a.children(table)) > 0, "with triggers": strings.Contains(messages, "trigger"),
 		"that would stop a filtered replica": strings.Contains(messages, "A replica that filters"),
 	} {
 		if has {
@@ -207,7 +209,8 @@ func (u *accidentTrial) loadAndCompare(a *application, selected []string, isLeft
 	_, message := s.load(u.T, []string{filepath.Join(u.dir, "load.sql")})
 	require.Empty(u, message, label)
 	saved := s.contents(u.T, a.name, savedCopy.MatchString)
-	isEqual := assert.ElementsMatch(u, lists.Map(slices.Collect(maps.Values(live)), rowsOf), lists.Map(slices.Collect(maps.Values(saved)), rowsOf), "saved by %s", label)
+	rows := func(tables map[string]string) []string { return lists.Map(slices.Collect(maps.Values(tables)), rowsOf) }
+	isEqual := assert.ElementsMatch(u, rows(live), rows(saved), "saved by %s", label)
 	for table := range saved {
 		require.NoError(u, a.run("DROP TABLE "+quote(table)))
 	}

@@ -167,7 +167,8 @@ func (a *application) write(table string) {
 		a.run(fmt.Sprintf("UPDATE %s JOIN %s p ON p.%s = %s.%s SET %[4]s.%[6]s",
 			name, a.spell(reference.parent), quote(reference.parentColumn), quote(table), quote(reference.name), assignment) + where)
 	case n < 95 && reference != nil:
-		a.run(fmt.Sprintf("DELETE FROM %s%s AND %s IN (SELECT %s FROM %s)", name, where, quote(reference.name), quote(reference.parentColumn), a.spell(reference.parent)))
+		a.run(fmt.Sprintf("DELETE FROM %s%s AND %s IN (SELECT %s FROM %s)",
+			name, where, quote(reference.name), quote(reference.parentColumn), a.spell(reference.parent)))
 	default:
 		a.run("BEGIN", "INSERT"+a.insert(table, 1), "UPDATE "+name+" SET "+assignment+where, pick(a, "COMMIT", "COMMIT", "ROLLBACK"))
 	}

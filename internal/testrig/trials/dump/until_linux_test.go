@@ -281,7 +281,7 @@ func TestUntil(t *testing.T) {
 		if outcomes[map[bool]string{true: "at the offered point: "}[r.isNext]+outcome]++; !r.isNext && outcome == equal {
 			outcomes["equal, from "+r.folder]++
 			outcomes["equal, with logged schema changes"] += len(regexp.MustCompile(` [1-9]\d* schema change`).FindStringIndex(r.stderr)) / 2
-			outcomes["equal, with replayed statements"] += len(regexp.MustCompile(` \d+ statements? and`).FindStringIndex(r.stderr)) / 2
+			outcomes["equal, with replayed statements"] += len(replayedStatements.FindStringIndex(r.stderr)) / 2
 			outcomes["equal, with foreign keys"] += min(1, strings.Count(r.want["t"], "FOREIGN KEY"))
 			outcomes["equal, with triggers"] += min(1, strings.Count(r.stderr, "trigger"))
 		}

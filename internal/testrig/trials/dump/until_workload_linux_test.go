@@ -102,8 +102,10 @@ func (h *history) plainWrite() []string {
 		"UPDATE t JOIN $.parent p ON p.id = t.parent_id SET t.note = p.name, p.name = 'joined' WHERE t.id = #",
 		"UPDATE t SET n = (SELECT COUNT(*) FROM child c, audit WHERE c.t_id > #) WHERE id = %",
 		"DELETE x FROM t x JOIN parent ON parent.id = x.parent_id WHERE x.id = #",
-		"SET @a = 'ä' COLLATE utf8mb4_bin, @b = #.25, @c = 1e-3, @d = NULL, @statement = -#|UPDATE t SET note = CONCAT_WS(@a, @c, @d, @statement), n = @b WHERE id = %",
-		"SET time_zone = '-08:00', lc_time_names = de_DE|UPDATE t SET note = DATE_FORMAT(NOW(), '%W %H') WHERE id = #|SET time_zone = DEFAULT, lc_time_names = DEFAULT",
+		"SET @a = 'ä' COLLATE utf8mb4_bin, @b = #.25, @c = 1e-3, @d = NULL, @statement = -#|"+
+			"UPDATE t SET note = CONCAT_WS(@a, @c, @d, @statement), n = @b WHERE id = %",
+		"SET time_zone = '-08:00', lc_time_names = de_DE|"+
+			"UPDATE t SET note = DATE_FORMAT(NOW(), '%W %H') WHERE id = #|SET time_zone = DEFAULT, lc_time_names = DEFAULT",
 		"SET auto_increment_increment = 5|INSERT INTO t (n) VALUES (1), (2)|SET auto_increment_increment = 1",
 		"SET NAMES latin1|UPDATE t SET note = 'é' WHERE id = #|SET NAMES utf8mb4",
 		"CREATE OR REPLACE VIEW v AS SELECT id, n FROM t WHERE id > %|UPDATE v SET n = 9 WHERE id = #|DROP VIEW v",
