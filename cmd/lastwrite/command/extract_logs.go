@@ -72,7 +72,7 @@ func printRestoreCommands(p printer, logs *choice.Logs, offersUndo bool, args []
 		p.line("lastwrite extract %s%s --undo --from LOG:OFFSET --to LOG:OFFSET --out undo", recovery.Words(args)+o.inputFlags(), table)
 	}
 	p.line("The --until of a line stops just before its transaction; its time or GTID would")
-	p.line("include it. For a table as it was then, or for everything:")
+	p.line("include it. For a table (add --replace if it still exists), or for everything:")
 	p.line("lastwrite dump %s%s --until LOG:OFFSET | mariadb", input, cmp.Or(table, " --table DB.TABLE"))
 	p.line("lastwrite analyze %s --until LOG:OFFSET", input)
 }

@@ -79,6 +79,11 @@ func listEntry(ctx context.Context, e *inventory.Entry) *catalog {
 	if e.System() != "galera" {
 		return nil
 	}
+	return listDataDirectory(ctx, e)
+}
+
+// listDataDirectory returns nil if the directory cannot be read.
+func listDataDirectory(ctx context.Context, e *inventory.Entry) *catalog {
 	files, err := e.In.Files(ctx)
 	if err == nil {
 		files, err = fs.Sub(files, e.DataDir())

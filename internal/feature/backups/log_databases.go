@@ -2,7 +2,6 @@ package backups
 
 import (
 	"context"
-	"io/fs"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -61,15 +60,11 @@ func (p *Point) Databases(ctx context.Context) (names []string, ok bool) {
 
 // DatabasesOfServer returns the databases of the application in a data directory, sorted.
 func DatabasesOfServer(ctx context.Context, e *inventory.Entry, withEmpty bool) (names []string, ok bool) {
-	files, err := e.In.Files(ctx)
-	if err == nil {
-		files, err = fs.Sub(files, e.DataDir())
-	}
-	if err != nil {
+	c := listDataDirectory(ctx, e)
+	if c == nil {
 		return nil, false
 	}
 
-	c := listTables(files)
 	hasTables := map[string]bool{}
 	for table := range c.rows {
 		hasTables[table.Database] = true
