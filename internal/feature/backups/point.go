@@ -115,7 +115,8 @@ func (p *Point) Caveat() string {
 		return prose.Count(r.Unlogged, "seqno") + " after the backup " + prose.Verb(r.Unlogged, "is", "are") + " in no binary log. Membership changes and " +
 			"conflicts explain that. But if log_slave_updates was off, the logs lack the writes of all other nodes"
 	}
-	// The set is that of the snapshot only under a global lock (mysql/mysql-server client/mysqldump.cc main), and a dump does not state its options.
+	// The set is that of the snapshot only under a global lock (mysql/mysql-server client/mysqldump.cc main, since bug 105761),
+	// and a dump does not state its options.
 	if b := p.Backup; b.StatedGTIDs() != "" && b.Summary.LogFile == "" && p.Replay.Transactions > 0 && p.Replay.first.Before(b.Time) {
 		return "the server was written to during " + b.Name + ", which states only a GTID set. That is its position only if mysqldump 8.0.32 or later " +
 			"made it with --single-transaction, or any with --lock-all-tables"

@@ -22,6 +22,9 @@ func ForRecovery(ctx context.Context, list *inventory.List, r Request) (*Choice,
 	f := c.folder
 	c.hasStandaloneServer = isOfStandaloneServer(ctx, f)
 	f.Walk(ctx, c.isNamed, func(b *backups.Backup) bool {
+		if c.hasStandaloneServer && b.IsPhysical() { // only the verdict shows whether it is of a cluster
+			return c.verifier.Verify(ctx, b) && c.isUsable(ctx, b)
+		}
 		needsNoVerdict := c.isSelfExplanatory(b) || b.Kind == backups.Dump && len(c.membersOf(b.System())) > 0 && !c.isRequested(b)
 		return needsNoVerdict || c.verifier.Verify(ctx, b) && c.isUsable(ctx, b)
 	})
@@ -47,7 +50,7 @@ func ForBundle(ctx context.Context, list *inventory.List, r Request) (*Choice, e
 
 // isSelfExplanatory reports whether there is nothing to choose, so that the findings on a backup say all.
 func (c *chooser) isSelfExplanatory(b *backups.Backup) bool {
-	isRestoreOfServer := c.hasStandaloneServer && slices.Contains(c.Names, b.Name)
+	isRestoreOfServer := c.hasStandaloneServer && slices.Contains(c.Names, b.Name) || c.isAlternativeToServer(b)
 	return c.folder.IsOnly(b) && !c.Target.IsSet() && !isRestoreOfServer
 }
 
@@ -133,7 +136,7 @@ func (c *chooser) isSource(b *backups.Backup) bool {
 		isOfOnlyServer := members == 1 && isComparedWithServer(b) && len(c.folder.Series) == 1
 		return members == 0 || c.isRequested(b) || isOfOnlyServer || c.folder.IsOfServer(b)
 	}
-	return true
+	return !c.isAlternativeToServer(b) || c.isRequested(b)
 }
 
 // isComparedWithServer reports whether a backup's family weighs a copy against the current data of its server.

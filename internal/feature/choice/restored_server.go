@@ -15,6 +15,13 @@ func isOfStandaloneServer(ctx context.Context, f *backups.Folder) bool {
 	return len(f.Members) == 1 && len(f.Servers()) == 1 && !backups.HasWriteSetCache(ctx, f.Members[0])
 }
 
+// isAlternativeToServer reports whether a physical backup and the only member are both of a standalone server.
+// They are no two nodes of a cluster: the report is on the server, unless the user asks for the restore.
+func (c *chooser) isAlternativeToServer(b *backups.Backup) bool {
+	isGoodBackup := b.IsPhysical() && b.System() == "galera" && b.IsGood()
+	return c.hasStandaloneServer && isGoodBackup && b.Verdict.History == ""
+}
+
 // takeRestoredServer removes the only member from the analysis if the user has asked to restore a standalone server, and returns it.
 // Its directory then only supplies binary logs and the names of its databases, so its server may be running.
 func (c *chooser) takeRestoredServer(ctx context.Context, points []*backups.Point) *inventory.Entry {
