@@ -194,6 +194,9 @@ func (g *grouper) add(e *binlog.Event) bool {
 	case binlog.XAPrepareType, binlog.PayloadType:
 		isLast = true
 	case binlog.QueryType, binlog.QueryCompressedType:
+		if g.hasBody && isRowStatement(e) { // with MIXED nearly all are, and their class would take the most time
+			break
+		}
 		q, _ := binlog.ParseQuery(e)
 		if !g.hasBody && q.Class != binlog.Begin {
 			g.current.database = databaseChangeOf(e)

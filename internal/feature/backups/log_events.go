@@ -8,6 +8,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/lastwrite/lastwrite/internal/format/ddl"
 	"github.com/lastwrite/lastwrite/internal/format/rowlog"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/binlog"
@@ -139,4 +140,12 @@ func (l *Log) whyIncomplete(events *binlog.Reader, end int64) error {
 		return &LogError{fmt.Sprintf("%s is damaged or truncated at byte %d", l.Name, events.Offset)}
 	}
 	return nil
+}
+
+func isRowStatement(e *binlog.Event) bool {
+	if e.Type != binlog.QueryType {
+		return false
+	}
+	s, err := rowlog.ParseStatement(&rowlog.Event{Type: e.Type, Flags: e.Flags, Body: e.Body})
+	return err == nil && ddl.StartsAsWrite(string(s.Text[:min(len(s.Text), len("INSERT "))]))
 }

@@ -192,8 +192,6 @@ func (c *chooser) whyNoPoint() string {
 			lines = append(lines, b.Path+": "+whyOmitted(b))
 		case b.Kind == backups.Dump && b.IsDir:
 			lines = append(lines, b.Path+": a dump with its own files for each table is not read")
-		case b.IsSchemaOnly():
-			lines = append(lines, b.Path+": the dump has only definitions, so it lacks the rows that the logs would continue")
 		case b.Position.File == "":
 			lines = append(lines, b.Path+": "+whyNoPosition(b))
 		}

@@ -53,12 +53,13 @@ type visit struct {
 
 // effectOf returns the effect of a statement. Those that name one target share it with all that refer to the same things.
 func (s *schema) effectOf(text, database string, a *ddl.Access) *effect {
-	target, verb := ddl.WrittenTable(text, database)
-	key := ""
-	if verb != "" {
-		key = database + "\x00" + a.Key()
+	key := database + "\x00" + a.Key()
+	known := s.effects[key]
+	if known != nil && known.version == s.version && len(a.Tables) == 1 { // that one is the target
+		return known
 	}
-	if known := s.effects[key]; known != nil && known.version == s.version {
+	target, verb := ddl.WrittenTable(text, database)
+	if known != nil && known.version == s.version && verb != "" {
 		return known
 	}
 
@@ -81,7 +82,7 @@ func (s *schema) effectOf(text, database string, a *ddl.Access) *effect {
 	if len(s.effects) > remembered {
 		clear(s.effects)
 	}
-	if key != "" {
+	if verb != "" {
 		s.effects[key] = f.effect
 	}
 	return f.effect

@@ -43,10 +43,11 @@ func (s *SQL) StagedRows(tableMap, e *rowlog.Event, cascades bool) {
 
 // A writeSession is what the last StagedWrite has left in the session.
 type writeSession struct {
-	database string
-	client   uint16
-	settings []rowlog.Setting // nil outside of such a session
-	isStale  bool             // a row event has changed some of them
+	database  string
+	client    uint16
+	settings  []rowlog.Setting // nil outside of such a session
+	timestamp rowlog.Setting
+	isStale   bool // a row event has changed some of them
 }
 
 // CheckContext returns why the events before a statement cannot be replayed, nil if they can.
@@ -67,7 +68,7 @@ func CheckContext(c *rowlog.Context) error {
 func (s *SQL) StagedWrite(st *rowlog.Statement, c *rowlog.Context, cascades bool) {
 	session, _ := st.Session(s.format.IsMariaDB()) // checked before
 	next := writeSession{database: st.Database, client: session.ClientCollation, settings: s.writeSettings(&session, cascades)}
-	perStatement := slices.Concat(next.settings[len(next.settings)-1:], c.Settings)
+	timestamp := next.settings[len(next.settings)-1]
 	next.settings = next.settings[:len(next.settings)-1]
 
 	s.begin()
@@ -80,7 +81,12 @@ func (s *SQL) StagedWrite(st *rowlog.Statement, c *rowlog.Context, cascades bool
 		s.w.WriteString("SET SESSION character_set_client = @@SESSION.character_set_connection;\n" + assignments(next.settings))
 		s.writes = next
 	}
-	s.text(st.Text, sqltext.CharsetOf(session.ClientCollation), userVariables(c.Variables)+assignments(perStatement))
+
+	script, own := userVariables(c.Variables)
+	if own = append(own, c.Settings...); timestamp != s.writes.timestamp {
+		own, s.writes.timestamp = append(own, timestamp), timestamp
+	}
+	s.text(st.Text, sqltext.CharsetOf(session.ClientCollation), script+assignments(own))
 }
 
 // writeSettings adds the values that a server leaves out of its events. The timestamp is the last.
@@ -103,25 +109,29 @@ func (s *SQL) writeSettings(session *rowlog.Session, cascades bool) []rowlog.Set
 }
 
 func assignments(settings []rowlog.Setting) string {
+	if len(settings) == 0 {
+		return ""
+	}
 	var all []string
 	for _, v := range settings {
 		all = append(all, v.Name+" = "+v.Value)
 	}
-	return "SET SESSION " + strings.Join(all, ", ") + ";\n"
+	return "SET " + strings.Join(all, ", ") + ";\n"
 }
 
 // userVariables gives a string its collation through that of the connection, which takes the ID that the event has.
-func userVariables(variables []rowlog.Variable) (script string) {
+// The other values are returned as settings.
+func userVariables(variables []rowlog.Variable) (script string, others []rowlog.Setting) {
 	for _, v := range variables {
 		name, _ := sqltext.Identifier(v.Name)
 		if v.Collation == 0 {
-			script += fmt.Sprintf("SET @%s = %s;\n", name, v.Literal)
+			others = append(others, rowlog.Setting{Name: "@" + name, Value: v.Literal})
 			continue
 		}
 		script += fmt.Sprintf("SET @lastwrite_collation = @@collation_connection, collation_connection = %d;\n", v.Collation) +
 			fmt.Sprintf("SET @%s = CAST(%s AS CHAR);\nSET collation_connection = @lastwrite_collation;\n", name, v.Literal)
 	}
-	return script
+	return script, others
 }
 
 // EndWrites gives the variables that StagedWrite has set their defaults, and reports whether there were any.

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/internal/format/ddl"
 	"github.com/lastwrite/lastwrite/internal/format/rowlog"
 	"github.com/lastwrite/lastwrite/internal/format/sqltext"
 )
@@ -37,7 +38,7 @@ func CheckStatement(st *rowlog.Statement) error {
 		return errors.New("the name of its time zone is not plain text")
 	case st.IsSavepoint() && !isPlainSavepoint(st.Text):
 		return errors.New("the name of a savepoint cannot be quoted for the client")
-	case ownAccount.Match(st.Text):
+	case !ddl.StartsAsWrite(string(st.Text[:min(len(st.Text), len("INSERT "))])) && ownAccount.Match(st.Text):
 		return errors.New("it refers to the account that ran it")
 	}
 	return nil

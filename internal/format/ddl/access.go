@@ -38,13 +38,13 @@ type accessScanner struct {
 	previous      string // the last keyword or symbol, "" after other tokens
 	expectsTable  bool
 	expectsTarget bool
-	otherWords    map[string]bool // in lower case; aliases are among them
+	otherWords    []string // aliases are among them
 }
 
 // ParseAccess describes a text that ran with a default database.
 func ParseAccess(text, database string) *Access {
-	s := accessScanner{Access: &Access{}, database: database, scopes: []scope{{}}, otherWords: map[string]bool{"new": true, "old": true}}
-	var parts []token // of a name with dots
+	s := accessScanner{Access: &Access{}, database: database, scopes: []scope{{}}, otherWords: make([]string, 0, 16)}
+	parts := make([]token, 0, 3) // of a name with dots
 	expectsPart := false
 	for t := range eachToken(text) {
 		switch {
@@ -137,8 +137,8 @@ func (s *accessScanner) name(parts []token, next token) {
 	default:
 		s.expectsTable, s.expectsTarget = false, false
 		s.keyword(word, isCall, next)
-		if len(place.Object) <= longestName {
-			s.otherWords[strings.ToLower(place.Object)] = true
+		if len(s.otherWords) < mostWords && !slices.Contains(s.otherWords, place.Object) {
+			s.otherWords = append(s.otherWords, place.Object)
 		}
 	}
 
@@ -151,8 +151,8 @@ func (s *accessScanner) name(parts []token, next token) {
 	s.previous = word
 }
 
-// longestName is in bytes: 64 characters of utf8mb3.
-const longestName = 3 * 64
+// mostWords bounds the time for a statement with many values in double quotes. An alias that is missed can only cause a refusal.
+const mostWords = 256
 
 func (s *accessScanner) keyword(word string, isCall bool, next token) {
 	current := s.scope()
@@ -195,16 +195,21 @@ func (s *accessScanner) keyword(word string, isCall bool, next token) {
 	}
 }
 
+func (s *accessScanner) hasWord(word string) bool {
+	return slices.ContainsFunc(s.otherWords, func(other string) bool { return strings.EqualFold(other, word) })
+}
+
 // checkQualifiers makes sure that no name has a database which Relocate would miss.
 func (s *accessScanner) checkQualifiers() {
 	for i, p := range s.Tables {
-		s.Tables[i].MayBeAlias = p.Database == s.database && s.otherWords[strings.ToLower(p.Object)]
+		s.Tables[i].MayBeAlias = p.Database == s.database && s.hasWord(p.Object)
 	}
+	s.otherWords = append(s.otherWords, "new", "old")
 	for _, p := range s.Tables {
-		s.otherWords[strings.ToLower(p.Object)] = true
+		s.otherWords = append(s.otherWords, p.Object)
 	}
 	for _, p := range s.Columns {
-		if !s.otherWords[strings.ToLower(p.Database)] {
+		if !s.hasWord(p.Database) {
 			s.Unrepeatable = "a qualified name that is not understood"
 		}
 	}
@@ -213,6 +218,7 @@ func (s *accessScanner) checkQualifiers() {
 // Key is equal for two texts that refer to the same things in the same way.
 func (a *Access) Key() string {
 	var key strings.Builder
+	key.Grow(128)
 	for _, places := range [][]Place{a.Tables, a.Calls, a.Columns} {
 		for _, p := range places {
 			key.WriteString(p.Database + "\x00" + p.Object + "\x00" + strconv.FormatBool(p.MayBeAlias))

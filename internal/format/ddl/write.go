@@ -44,8 +44,17 @@ func WrittenTable(text, database string) (table Place, verb string) {
 	return table, verb
 }
 
+// StartsAsWrite recognizes most statements that change rows, by their first seven bytes.
+func StartsAsWrite(text string) bool {
+	start := text[:min(len(text), len("INSERT "))]
+	return strings.EqualFold(start, "INSERT ") || strings.EqualFold(start, "UPDATE ") || strings.EqualFold(start, "DELETE ")
+}
+
 // IsSchemaChange reports whether Parse describes a statement. Otherwise ParseWrite does, in less memory.
 func IsSchemaChange(text string) bool {
+	if StartsAsWrite(text) {
+		return false
+	}
 	p := headOf(text, "")
 	if p.accept("SET", "STATEMENT") {
 		p.skipPast("FOR")

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/parse/binlog"
 )
@@ -87,7 +86,8 @@ var ErrNotCommitted = errors.New("it is the start or the rollback of an ALTER TA
 // Session decodes the status variables of s (sql/log_event.cc Query_log_event). One
 // that is not known is an error, because it may change what the statement does.
 func (s *Statement) Session(mariaDB bool) (Session, error) {
-	out := Session{ChecksForeignKeys: true}
+	const usualSettings = 12
+	out := Session{ChecksForeignKeys: true, Settings: make([]Setting, 0, usualSettings)}
 	set := func(name string, value uint64) {
 		out.Settings = append(out.Settings, Setting{name, strconv.FormatUint(value, 10)})
 	}
@@ -165,7 +165,9 @@ func (s *Statement) Session(mariaDB bool) (Session, error) {
 	if c.short || microseconds > 999999 {
 		return out, malformed("status variables")
 	}
-	out.Settings = append(out.Settings, Setting{"timestamp", strings.TrimSuffix(fmt.Sprintf("%d.%06d", s.time, microseconds), ".000000")})
+	if set("timestamp", uint64(s.time)); microseconds > 0 {
+		out.Settings[len(out.Settings)-1].Value += fmt.Sprintf(".%06d", microseconds)
+	}
 	return out, nil
 }
 
