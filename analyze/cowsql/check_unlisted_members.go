@@ -32,7 +32,8 @@ func checkUnlistedMembers(g *group, w *member) (found check.Problems) {
 		remedy := fmt.Sprintf("The daemons do not list the %s %s. If it has left the cluster, run this while the cluster is up: %s", s.Role, s.Address, command)
 		p := check.New("LWC096", "", g.referenceEvidence(), "%s is a %s in the Raft configuration, but %s.%s To remove it, run: %s",
 			s.Address, s.Role, state, prose.If(isVoter(s), " It still counts for the quorum."), command)
-		if s.Role == cowsql.Spare { // it neither votes nor receives the log, so the cluster is as safe as its list says
+		hasLeft := !row.IsPending && g.owner(s) == nil // else its host is still to join, which needs the removal first
+		if s.Role == cowsql.Spare && hasLeft {         // it neither votes nor receives the log, so the cluster is as safe as its list says
 			p.Severity = analyze.Info
 		} else {
 			p = p.With(needsRemoval).Titled(remedy)
