@@ -90,7 +90,7 @@ func (t *Tree) snapshot(ctx context.Context, skip func(dir string) bool) (*Manif
 			t.report(Stranger{Path: it.name, Reason: "file whose metadata cannot be read: " + reason(it.err), Unread: true})
 		case it.mode.IsRegular():
 			m.Files = append(m.Files, manifestFile(it.name, it.info))
-			if t.kind == Directory && len(described) < maxDescribed {
+			if t.keepsDescriptions() && len(described) < maxDescribed {
 				described[it.name] = it.info
 			}
 		case !it.mode.IsDir():
@@ -111,6 +111,9 @@ func (t *Tree) snapshot(ctx context.Context, skip func(dir string) bool) (*Manif
 
 // maxDescribed bounds the memory for the descriptions of files, at about 300 bytes each.
 const maxDescribed = 50_000
+
+// keepsDescriptions is false where a server may be running: its readers have to notice a file that it has just renamed.
+func (t *Tree) keepsDescriptions() bool { return t.kind == Directory && !t.options.LiveOK }
 
 // describe is lstat for the readers of the tree. It answers from the latest snapshot, since Check reports what has changed after that.
 func (t *Tree) describe(name string) (fs.FileInfo, error) {

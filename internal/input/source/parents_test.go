@@ -41,3 +41,17 @@ func TestReadMoreDirectoriesThanStayOpen(t *testing.T) {
 	assert.Empty(t, tree.Strangers())
 	assert.LessOrEqual(t, len(tree.store.(*directory).parents.open), maxParents)
 }
+
+func TestLiveTreeNoticesARenameAfterItsScan(t *testing.T) {
+	root := t.TempDir()
+	require.NoError(t, os.WriteFile(filepath.Join(root, "open-1"), nil, 0o600))
+	tree, err := Open(t.Context(), root, Options{LiveOK: true})
+	require.NoError(t, err)
+	defer tree.Close()
+	_, err = tree.Scan(t.Context(), nil, nil)
+	require.NoError(t, err)
+
+	require.NoError(t, os.Rename(filepath.Join(root, "open-1"), filepath.Join(root, "closed")))
+	_, err = fs.Stat(tree.FS(), "open-1")
+	assert.ErrorIs(t, err, fs.ErrNotExist)
+}
