@@ -20,15 +20,21 @@ func NewStagedSQL(w *bufio.Writer, f rowlog.Format) *SQL {
 	return &SQL{w: w, format: f, isStaged: true}
 }
 
+// describeStaged commits the first time, so it has to precede the first savepoint too.
+func (s *SQL) describeStaged() {
+	if s.described {
+		return
+	}
+	s.Commit()
+	if s.describe(); !s.format.IsMariaDB() { // see NewSQL
+		s.w.WriteString("SET SESSION gtid_next = 'AUTOMATIC';\n")
+	}
+}
+
 // StagedRows writes a rows event as a BINLOG statement, without a check of the old rows. Foreign keys are only checked,
 // and only cascade, if cascades is set.
 func (s *SQL) StagedRows(tableMap, e *rowlog.Event, cascades bool) {
-	if !s.described {
-		s.Commit()
-		if s.describe(); !s.format.IsMariaDB() { // see NewSQL
-			s.w.WriteString("SET SESSION gtid_next = 'AUTOMATIC';\n")
-		}
-	}
+	s.describeStaged()
 	s.begin()
 	last := *e
 	last.Body = bytes.Clone(e.Body)

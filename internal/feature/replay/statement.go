@@ -51,6 +51,9 @@ func isPlainSavepoint(text []byte) bool {
 // Statement writes a statement that has passed CheckStatement, in the session that it had.
 func (s *SQL) Statement(st *rowlog.Statement) {
 	if st.IsSavepoint() {
+		if s.isStaged {
+			s.describeStaged()
+		}
 		s.begin()
 		s.w.WriteString(portableSavepoint(string(st.Text)) + ";\n")
 		return

@@ -130,7 +130,8 @@ func (h *history) step() []string {
 	case n < 122:
 		return []string{"SET binlog_row_image = " + h.oneOf("MINIMAL", "NOBLOB"), h.write(), h.write(), "SET binlog_row_image = FULL"}
 	case n < 130:
-		return []string{"XA START 'x'", h.write(), "XA END 'x'", "XA PREPARE 'x'", h.oneOf("XA COMMIT 'x'", "XA ROLLBACK 'x'")}
+		const certain = "INSERT INTO audit (what) VALUES ('xa')" // mariadb-binlog cannot replay an XA transaction whose statements change no row
+		return []string{"XA START 'x'", certain, h.write(), "XA END 'x'", "XA PREPARE 'x'", h.oneOf("XA COMMIT 'x'", "XA ROLLBACK 'x'")}
 	case n < 134:
 		return []string{"BEGIN", h.write(), "SAVEPOINT s", h.write(), "INSERT INTO mysql.plain VALUES (1)", "ROLLBACK TO s", "COMMIT"}
 	case n < 186:
