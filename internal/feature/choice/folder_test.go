@@ -73,7 +73,7 @@ func (f testFolder) check(day int, isLatest bool) *verify.Result {
 func drawNaming(random *rand.Rand) func(database string, made time.Time) string {
 	layouts := []string{
 		"DB-2006-01-02", "060102-DB", "02012006/DB", "DB-02-01-06", "DB_02Jan2006", "DB_02.01.2006_15.04", "Monday/DB", "backup.AGE/DB", "alpha.AGE/DB",
-		"DB-20060102-HASH", "HASH/DB", "DB.PID", "cron-PID-POD/DB", "WORD/DB", "daily/DB/DB_2006-01-02_15h04m.Monday", "HASH",
+		"DB-20060102-HASH", "HASH/DB", "DB.PID", "cron-PID-POD/DB", "DB-20060102-WORD", "daily/DB/DB_2006-01-02_15h04m.Monday", "HASH",
 	}
 	layout := layouts[random.IntN(len(layouts))]
 	seed := random.Uint64()
@@ -134,6 +134,19 @@ func TestRenamingChangesNothing(t *testing.T) {
 		naming := drawNaming(random)
 		assert.Equal(t, want, outcomeOf(naming), "round %d, %s, %s", round, fault, naming("DB", night(today)))
 	}
+}
+
+// A folder that is named by a word alone may be a server's, whose job overwrites its file and has stopped.
+func TestFoldersNamedByAWordStayApart(t *testing.T) {
+	f := testFolder{t, t.TempDir()}
+	for age, folder := range []string{"konooeo", "lpkuaea", "mokiiui"} {
+		f.write(folder+"/shop.sql", night(20-age), dumpOf(night(20-age), "shop", "shop.t=3"))
+	}
+
+	result := f.check(20, true)
+	assert.False(t, result.Restorable)
+	assert.Len(t, result.Backups.Series, 3)
+	assert.Len(t, result.Unmet, 2)
 }
 
 func TestNewestRunIsComparedWithTheOneBefore(t *testing.T) {
