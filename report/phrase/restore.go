@@ -9,7 +9,7 @@ import (
 )
 
 // OntoRow is the Kind of the row that says how to name the hosts of a restore.
-const OntoRow = "hosts"
+const OntoRow = "onto"
 
 // restoreTitle returns the title of a backup that was provided alone, "" for any other cluster.
 func restoreTitle(c *analyze.Cluster) string {
