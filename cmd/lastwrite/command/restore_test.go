@@ -47,6 +47,10 @@ func TestRestoreHasItsOwnPage(t *testing.T) {
 			assert.NotContains(t, page, ofOutage, format)
 		}
 	}
+
+	incident := f.onlyCluster("--until", "35", f.dir).Incident
+	require.Len(t, incident.Outages, 1, "programs of earlier releases read it")
+	assert.NotContains(t, incident.Summary, incident.Outages[0].Text)
 }
 
 // The drill of the backup trial runs such scripts.

@@ -20,6 +20,14 @@ import (
 // A paragraph names at most this many outages, errors or nodes. The report has all.
 const maxNamed = 6
 
+// isBackupText marks the entry of a restore's backup. Programs that read the JSON expect one, but no paragraph tells it.
+const isBackupText = "is a backup"
+
+// serverOutages returns the outages without the entry of a backup.
+func serverOutages(x *analyze.Incident) []analyze.Outage {
+	return lists.Where(x.Outages, func(o analyze.Outage) bool { return o.Text != isBackupText })
+}
+
 // Describe sets the incident of a cluster that has its answer. It adds the outages to its timeline.
 // lastWrite returns when a node's data last changed, zero if its files may be
 // copies with later times. lost are the members that were declared lost.
@@ -30,7 +38,11 @@ func Describe(c *analyze.Cluster, lost []string, lastWrite func(*analyze.Node) t
 		moments[m.Node] = append(moments[m.Node], m)
 	}
 	for _, n := range c.Nodes {
-		if c.IsSourceOnly(n) || c.IsLoneRestore() { // a backup shows no outage
+		if c.IsSourceOnly(n) {
+			continue
+		}
+		if c.IsLoneRestore() {
+			x.Outages = append(x.Outages, analyze.Outage{Node: n.Name, Kind: analyze.OutageUnknown, Text: isBackupText})
 			continue
 		}
 		o := outageOf(n, lastWrite(n), moments[n.Name])
@@ -148,7 +160,7 @@ func hasPlanToFollow(kind analyze.AnswerKind) bool {
 
 // summary joins the parts of an incident. Nodes that went down alike share a clause.
 func summary(c *analyze.Cluster, x *analyze.Incident) string {
-	clauses := lists.Map(groupBy(x.Outages, func(o analyze.Outage) string { return o.Text }), func(same []analyze.Outage) string {
+	clauses := lists.Map(groupBy(serverOutages(x), func(o analyze.Outage) string { return o.Text }), func(same []analyze.Outage) string {
 		return prose.Join(shortened(lists.Map(same, func(o analyze.Outage) string { return o.Node }))) + " " + same[0].Text
 	})
 	text := joinSentences(clusterLabel(c, x)+":", sentence(strings.Join(shortened(clauses), "; ")), x.Cause)
@@ -166,7 +178,7 @@ func clusterLabel(c *analyze.Cluster, x *analyze.Incident) string {
 	if c.IsLoneRestore() && !c.Plans[0].Restore.IsCluster {
 		return "Standalone " + prose.Either(c.Product == "mariadb", "MariaDB", "MySQL") + " server"
 	}
-	nodes := slices.Sorted(slices.Values(lists.Map(x.Outages, func(o analyze.Outage) string { return o.Node })))
+	nodes := slices.Sorted(slices.Values(lists.Map(serverOutages(x), func(o analyze.Outage) string { return o.Node })))
 	if c.IsSingleServer() || c.ShowsNoCluster {
 		return c.ProductName() + " server " + prose.Join(nodes)
 	}
