@@ -34,7 +34,7 @@ const (
 // TestNights lets the jobs of backup programs fill a folder night by night, and runs the manual's cron line after each.
 func TestNights(t *testing.T) {
 	if *rounds == 0 {
-		t.Skip("needs -nights")
+		t.Skip("a long trial that runs only with -nights: see docs/dev/trials-backups.md")
 	}
 	t.Logf("seed %d", *seed)
 	s := takeSamples(t)

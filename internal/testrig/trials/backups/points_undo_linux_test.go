@@ -97,7 +97,7 @@ func (r *undoRound) rows(database, columns, table string) []string {
 // TestUndoFromLogs makes a mistake, writes on, and reverses the mistake on the running server. The result must be that of the control.
 func TestUndoFromLogs(t *testing.T) {
 	if *undos == 0 {
-		t.Skip("set -undos")
+		t.Skip("a long trial that runs only with -undos: see docs/dev/trials-backups.md")
 	}
 	t.Logf("seed %d", *seed)
 	server := startPlainServer(t)

@@ -23,7 +23,7 @@ func (s *shop) sql(script string) {
 	s.shell(`printf %s "$2" | `+clientLine(), s.source.socket, script)
 }
 
-// open creates the application anew, and runs a history after its dump. The point is the end of that.
+// open creates the application again, and runs a history after its dump. The point is the end of that.
 func (s *shop) open(history string) {
 	s.sql(`DROP DATABASE IF EXISTS shop; CREATE DATABASE shop; USE shop; CREATE TABLE customers (id INT PRIMARY KEY); INSERT INTO customers VALUES (1), (2), (3);
 		CREATE TABLE orders (id INT AUTO_INCREMENT PRIMARY KEY, customer INT, n INT, city CHAR(9) DEFAULT 'a', code CHAR(2) CHARSET ascii,
