@@ -67,7 +67,7 @@ differential:
 #   make crashloop ROOT=DIR
 crashloop:
 	go test -count=1 -timeout 12h -v $(if $(ROOT),-exec '$(CURDIR)/.ci/in-root $(ROOT)') -run '^TestGalera(Crashes|Backups|MySQL)$$' \
-		./cmd/lastwrite -crashes $(CRASHES) $(CRASHLOOP)
+		./internal/testrig/servers -crashes $(CRASHES) $(CRASHLOOP)
 
 # Randomized outages of real MariaDB Galera and Incus clusters: docs/dev/trials.md. For other seeds:
 #   make trials TRIALS='-seed 500 -trials 10'
@@ -92,8 +92,7 @@ trials-power-cuts:
 # Galera under Docker Compose, and with $KUBERNETES_BIN in pods. Needs root: docs/dev/trials-containers.md.
 .PHONY: trials-containers
 trials-containers:
-	CGO_ENABLED=0 go build -o /tmp/lastwrite-trial ./cmd/lastwrite
-	go test -count=1 -timeout 6h -v ./internal/testrig/trials/containers -program /tmp/lastwrite-trial -compose 12 -pods 3 $(TRIALS)
+	go test -count=1 -timeout 6h -v ./internal/testrig/trials/containers -compose 12 -pods 3 $(TRIALS)
 
 # Snapshots of MariaDB's own test suites. Needs root and Debian's mariadb-test. For another draw:
 #   make trials-suites SUITES='-seed 7'
@@ -151,12 +150,12 @@ trials-starts:
 # Manticore needs $MANTICORE.
 # For a few: make deaths DEATHS=/dead-incus
 deaths:
-	go test -count=1 -timeout 12h -v -run '^Test(Deaths|ScriptSituations|ThreeCommands|CollectEqualsCopy|KubernetesSite|BindMountSite|DataRootSite|CollectTenHosts)$$$(DEATHS)' ./cmd/lastwrite -deaths
+	go test -count=1 -timeout 12h -v -run '^Test(Deaths|ScriptSituations|ThreeCommands|CollectEqualsCopy|KubernetesSite|BindMountSite|DataRootSite|CollectTenHosts)$$$(DEATHS)' ./internal/testrig/deaths -deaths
 
 # recover.sh is killed, or its host loses power, before and after each of its commands on
 # real hosts. Needs the same. For a few: make faults FAULTS=/Red_Hat_bootstrap/node1_
 faults:
-	go test -count=1 -timeout 12h -v -run '^TestScript(Faults|Surprises)$$$(FAULTS)' ./cmd/lastwrite -deaths
+	go test -count=1 -timeout 12h -v -run '^TestScript(Faults|Surprises)$$$(FAULTS)' ./internal/testrig/deaths -deaths
 
 # The three uses with the program for Windows. Needs wine, wine64 and zstd of Debian 13: the Wine of Debian 12 lacks
 # bcryptprimitives.dll, which Go needs. With those packages in another root: make test-wine ROOT=DIR

@@ -13,6 +13,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/testrig/cli"
 )
 
 // mockClients stand for every program with which collect reaches a target. A target is a
@@ -77,7 +78,7 @@ func (s *mockSite) read(name string) string {
 
 // collect runs the command, and checks that it left nothing on the targets.
 func (s *mockSite) collect(args ...string) (status int, output string) {
-	status, stdout, stderr := runCommand(s.T, append([]string{"collect", "--out", s.out}, args...)...)
+	status, stdout, stderr := cli.Run(s.T, append([]string{"collect", "--out", s.out}, args...)...)
 	left, err := filepath.Glob(filepath.Join(s.dir, "tmp/lastwrite.*"))
 	require.NoError(s, err)
 	assert.Empty(s, left)
@@ -100,7 +101,7 @@ func TestCollectAddsAHostThatWasUnreachable(t *testing.T) {
 	require.NoError(t, os.Rename(filepath.Join(s.dir, "off"), filepath.Join(s.dir, last)))
 	_, out = s.collect(retry[4:]...)
 	assert.Contains(t, out, "Nothing is lost.")
-	_, report, _ := runCommand(t, "analyze", s.out)
+	_, report, _ := cli.Run(t, "analyze", s.out)
 	assert.Contains(t, out, string(report), "collect prints what analyze does")
 	assert.NotContains(t, string(report), "not collected")
 
@@ -117,20 +118,20 @@ func TestCollectedDataGivesAScriptWithRepairedFiles(t *testing.T) {
 	_, out := s.collect("--path", "data", "--data", "--ssh", "ops@"+strings.Join(s.nodes, ",ops@"))
 	require.NotContains(t, out, "FAILED")
 	script := filepath.Join(s.dir, "recover.sh")
-	status, _, stderr := runCommand(t, "plan", s.out, "-o", script)
+	status, _, stderr := cli.Run(t, "plan", s.out, "-o", script)
 	require.Equal(t, 0, status, stderr)
 	assert.Contains(t, s.read("recover.sh"), "H4sI", "a compressed archive")
 	assert.Contains(t, s.read("recover.sh"), s.nodes[0]+"=ops@"+s.nodes[0], "the script reaches the host as collect did")
 
 	plan, repaired := filepath.Join(s.dir, "PLAN.json"), filepath.Join(s.dir, "NEW")
-	status, stdout, stderr := runCommand(t, "plan", s.out, "-o", plan)
+	status, stdout, stderr := cli.Run(t, "plan", s.out, "-o", plan)
 	require.Equal(t, 0, status, stderr)
 	line := strings.Fields(string(stdout[strings.Index(string(stdout), "lastwrite repair "):]))
 	assert.Equal(t, s.out, line[3])
 	line[len(line)-1] = repaired
-	status, _, stderr = runCommand(t, line[1:]...)
+	status, _, stderr = cli.Run(t, line[1:]...)
 	require.Equal(t, 0, status, "the printed line works as it is: %s", stderr)
-	_, listing, _ := runCommand(t, "inspect", filepath.Join(s.out, "data", s.nodes[0]+".tar.zst"))
+	_, listing, _ := cli.Run(t, "inspect", filepath.Join(s.out, "data", s.nodes[0]+".tar.zst"))
 	assert.Contains(t, string(listing), "metadata1")
 	assert.NotContains(t, string(listing), "server.key")
 }
@@ -140,7 +141,7 @@ func TestExtractFromACollection(t *testing.T) {
 	s := newMockSite(t, "galera", "split-brain-isolated-pc-bootstrap", onOwnHost)
 	targets := []string{"--path", "data", "--ssh", strings.Join(s.nodes, ",")}
 	extract := func(out string, inputs ...string) (int, string) {
-		status, _, stderr := runCommand(t, append([]string{"extract", "--node", s.nodes[2], "--not-in", s.nodes[0], "--out", filepath.Join(s.dir, out)}, inputs...)...)
+		status, _, stderr := cli.Run(t, append([]string{"extract", "--node", s.nodes[2], "--not-in", s.nodes[0], "--out", filepath.Join(s.dir, out)}, inputs...)...)
 		return status, stderr
 	}
 	s.collect(targets...)
@@ -151,10 +152,10 @@ func TestExtractFromACollection(t *testing.T) {
 
 	s.out = again[3]
 	s.collect(again[4:]...)
-	_, listing, _ := runCommand(t, "inspect", filepath.Join(s.out, "data", s.nodes[0]+".tar.zst"))
+	_, listing, _ := cli.Run(t, "inspect", filepath.Join(s.out, "data", s.nodes[0]+".tar.zst"))
 	assert.Contains(t, string(listing), "galera.cache")
 	assert.NotContains(t, string(listing), "ibdata1")
-	_, steps, _ := runCommand(t, "analyze", s.out, "--plan", "continue-from-"+s.nodes[0], "--steps")
+	_, steps, _ := cli.Run(t, "analyze", s.out, "--plan", "continue-from-"+s.nodes[0], "--steps")
 	assert.Contains(t, string(steps), "lastwrite extract "+s.out+" --node")
 	extract("collected", s.out)
 	extract("copied", lists.Map(s.nodes, func(n string) string { return n + "=" + filepath.Join(s.dir, n, "data") })...)
@@ -163,12 +164,12 @@ func TestExtractFromACollection(t *testing.T) {
 	}
 
 	plan, repaired := filepath.Join(s.dir, "PLAN.json"), filepath.Join(s.dir, "NEW")
-	runCommand(t, "plan", s.out, "--choose", s.nodes[0], "-o", plan)
-	_, _, stderr = runCommand(t, "repair", plan, s.out, "--out", repaired)
+	cli.Run(t, "plan", s.out, "--choose", s.nodes[0], "-o", plan)
+	_, _, stderr = cli.Run(t, "repair", plan, s.out, "--out", repaired)
 	require.Contains(t, stderr, "--all-data", "repair writes entire directories")
 	s.out += "-all"
 	s.collect(append(targets, "--all-data")...)
-	status, _, stderr = runCommand(t, "repair", plan, s.out, "--out", repaired)
+	status, _, stderr = cli.Run(t, "repair", plan, s.out, "--out", repaired)
 	assert.Equal(t, 0, status, stderr)
 }
 
@@ -240,14 +241,14 @@ func TestALaterCollectionShowsWhichSideWasKept(t *testing.T) {
 	s.collect("--path", "data", "--ssh", strings.Join(lists.Map(s.nodes, func(n string) string { return n + "=" + kept }), ","))
 	running := lists.Map(s.nodes, func(n string) string { return "--running=" + n })
 	for _, format := range []string{"text", "json", "markdown", "html"} {
-		status, out, stderr := runCommand(t, append([]string{"analyze", s.out, "--previous", outage, "--fail-on=never", "-o", format}, running...)...)
+		status, out, stderr := cli.Run(t, append([]string{"analyze", s.out, "--previous", outage, "--fail-on=never", "-o", format}, running...)...)
 		require.Equal(t, 0, status, stderr)
 		text := strings.Join(strings.Fields(string(out)), " ")
 		for _, part := range []string{"recorded no shutdown", "The recovery is confirmed", "history of " + kept, "291 transactions"} {
 			assert.Contains(t, text, part, format)
 		}
 	}
-	status, out, _ := runCommand(t, "analyze", s.out, "--previous", outage)
+	status, out, _ := cli.Run(t, "analyze", s.out, "--previous", outage)
 	assert.Equal(t, 1, status)
 	assert.Contains(t, string(out), "NOT confirmed", "no server is known to run")
 }
@@ -257,7 +258,7 @@ func TestCollectedDataGivesAScriptThatRollsForward(t *testing.T) {
 	s := newMockSite(t, "galera", "tassta-a-lion-disappears", onOwnHost)
 	require.NoError(t, os.Truncate(filepath.Join(s.dir, "node2/data/ibdata1"), 1<<20))
 	s.collect("--path", "data", "--data", "--ssh", "node1,node2")
-	status, _, stderr := runCommand(t, "plan", s.out, "-o", filepath.Join(s.dir, "recover.sh"))
+	status, _, stderr := cli.Run(t, "plan", s.out, "-o", filepath.Join(s.dir, "recover.sh"))
 	require.Equal(t, 0, status, stderr)
 	assert.Contains(t, s.read("recover.sh"), "replay.sh")
 	assert.Contains(t, s.read("recover.sh"), "\n#repaired ")

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/testrig/cli"
 )
 
 // mock runs a line before the usual behaviour of a client.
@@ -75,7 +76,7 @@ func TestCollectFromBindMounts(t *testing.T) {
 
 	describe("/etc/localtime")
 	s.collect("--docker")
-	status, _, errs := runCommand(t, "plan", s.out, "-o", filepath.Join(s.dir, "recover.sh"))
+	status, _, errs := cli.Run(t, "plan", s.out, "-o", filepath.Join(s.dir, "recover.sh"))
 	require.Zero(t, status, errs)
 	assert.Contains(t, s.read("recover.sh"), " /srv/node2/grastate.dat")
 	assert.Contains(t, s.read("recover.sh"), "volume=/srv/node2 ")
@@ -101,7 +102,7 @@ func TestUnreachableHostWithoutAView(t *testing.T) {
 			_, out := s.collect("--path", "data", "--ssh", strings.Join(s.nodes, ","))
 			assert.Equal(t, isLastOff, strings.Contains(out, "--lost "+off), out)
 			plan := func(options ...string) int {
-				status, _, _ := runCommand(t, append([]string{"plan", s.out, "-o", filepath.Join(t.TempDir(), "recover.sh")}, options...)...)
+				status, _, _ := cli.Run(t, append([]string{"plan", s.out, "-o", filepath.Join(t.TempDir(), "recover.sh")}, options...)...)
 				return status
 			}
 			assert.Equal(t, isLastOff, plan() != 0)

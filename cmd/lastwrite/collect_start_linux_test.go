@@ -11,6 +11,8 @@ import (
 	"github.com/klauspost/compress/zstd"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/internal/testrig/cli"
 )
 
 func unpackedBundle(t *testing.T, file string) string {
@@ -57,9 +59,9 @@ func TestCollectRecordsTheStart(t *testing.T) {
 	assert.NotContains(t, stored, "hunter2")
 
 	strict := filepath.Join(t.TempDir(), "strict.tar.zst")
-	status, _, stderr := runCommand(t, "bundle", "--redact", "strict", s.out, "-o", strict)
+	status, _, stderr := cli.Run(t, "bundle", "--redact", "strict", s.out, "-o", strict)
 	require.Zero(t, status, stderr)
 	assert.NotContains(t, unpackedBundle(t, strict), "payroll")
-	_, report, _ := runCommand(t, "analyze", strict, "-o", "json")
+	_, report, _ := cli.Run(t, "analyze", strict, "-o", "json")
 	assert.Contains(t, string(report), "LWG044")
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/testrig/cli"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -40,10 +41,10 @@ func TestOpenFilesNextToNodes(t *testing.T) {
 		t.Cleanup(func() { _ = holder.Wait() }) // the end of the test has killed it
 	}
 	holdOpen("metadata.db")
-	_, out, errs := runCommand(t, "analyze", "--steps", volumes)
+	_, out, errs := cli.Run(t, "analyze", "--steps", volumes)
 	assert.Contains(t, string(out), "--filter volume=db1", "%s", errs)
 	holdOpen("db1/_data/ibdata1")
-	status, _, errs := runCommand(t, "analyze", volumes)
+	status, _, errs := cli.Run(t, "analyze", volumes)
 	assert.Equal(t, command.ExitUsage, status)
 	assert.Contains(t, errs, "a running server seems to be using it")
 }
@@ -51,12 +52,12 @@ func TestOpenFilesNextToNodes(t *testing.T) {
 // TestNamespace: the flag reaches every command, and without it the steps say that it is missing.
 func TestNamespace(t *testing.T) {
 	claims := copyNodes(t, "data-db-%d")
-	_, out, _ := runCommand(t, "analyze", "--steps", claims)
+	_, out, _ := cli.Run(t, "analyze", "--steps", claims)
 	assert.Contains(t, string(out), "The namespace is not known")
-	_, out, _ = runCommand(t, "analyze", "--steps", "--namespace", "shop", claims)
+	_, out, _ = cli.Run(t, "analyze", "--steps", "--namespace", "shop", claims)
 	assert.Contains(t, string(out), "kubectl -n shop scale sts db")
 	assert.NotRegexp(t, `kubectl (scale|patch|exec|run|get|delete)|not known`, string(out))
-	status, _, _ := runCommand(t, "analyze", "--namespace", "shop", "--host", "docker", claims)
+	status, _, _ := cli.Run(t, "analyze", "--namespace", "shop", "--host", "docker", claims)
 	assert.Equal(t, command.ExitUsage, status)
 }
 
@@ -75,7 +76,7 @@ func TestPacemakerOnTheHost(t *testing.T) {
 		env.Root, env.Stdout, env.Stderr = root, io.Discard, io.Discard
 		command.Main([]string{"bundle", fmt.Sprintf("n%d=%s/var/lib/mysql", i, root), "-o", bundles[i]}, env)
 	}
-	_, out, errs := runCommand(t, append([]string{"analyze", "-o", "json"}, bundles...)...)
+	_, out, errs := cli.Run(t, append([]string{"analyze", "-o", "json"}, bundles...)...)
 	var doc report.Document
 	require.NoError(t, json.Unmarshal(out, &doc), errs)
 	require.Len(t, doc.Clusters, 1)
@@ -107,7 +108,7 @@ func TestBindMountOnTheHost(t *testing.T) {
 		assert.NotContains(t, string(content), "hunter2")
 		args = append(args, bundle)
 	}
-	_, out, errs := runCommand(t, args...)
+	_, out, errs := cli.Run(t, args...)
 	assert.Contains(t, string(out), "docker ps -aq --filter volume=/srv/db1)", errs)
 	assert.Contains(t, string(out), " cd /srv/db1 &&")
 }

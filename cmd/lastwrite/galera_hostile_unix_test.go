@@ -19,6 +19,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/testrig/cli"
 )
 
 // patience is far above what any of these inputs takes, and below what a test
@@ -183,9 +184,9 @@ func answers(t *testing.T, status []int, args ...string) string {
 }
 
 // shape is what a directory holds, without reading what may have no end.
-func shape(t *testing.T, dir string) tree {
+func shape(t *testing.T, dir string) cli.Tree {
 	t.Helper()
-	out := tree{}
+	out := cli.Tree{}
 	require.NoError(t, filepath.WalkDir(dir, func(p string, e os.DirEntry, err error) error {
 		if err != nil {
 			return err
@@ -194,9 +195,9 @@ func shape(t *testing.T, dir string) tree {
 		if err != nil {
 			return err
 		}
-		l := leaf{Mode: info.Mode(), Time: info.ModTime(), Size: info.Size()}
+		l := cli.Leaf{Mode: info.Mode(), Time: info.ModTime(), Size: info.Size()}
 		if info.Mode().IsRegular() && info.Size() < 1<<28 {
-			err = digest(p, &l)
+			err = l.ReadDigest(p)
 		}
 		out[p] = l
 		return err

@@ -18,6 +18,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/fixtures/large"
+	"github.com/lastwrite/lastwrite/internal/testrig/cli"
 	"github.com/lastwrite/lastwrite/repair"
 )
 
@@ -49,7 +50,7 @@ func largePlan(t *testing.T, size int64) (node, plan string) {
 func TestRepairKilled(t *testing.T) {
 	fixtures.FullTier(t)
 	node, plan := largePlan(t, 48<<20)
-	before, err := readTree(node)
+	before, err := cli.ReadTree(node)
 	require.NoError(t, err)
 	start := time.Now()
 	require.NoError(t, lastwrite(t, "repair", plan, node, "--out", filepath.Join(t.TempDir(), "out")).Run())
@@ -83,7 +84,7 @@ func TestRepairKilled(t *testing.T) {
 		require.NoError(t, os.RemoveAll(dir))
 	}
 	assert.Positive(t, killed)
-	now, err := readTree(node)
+	now, err := cli.ReadTree(node)
 	require.NoError(t, err)
 	assert.Empty(t, cmp.Diff(before, now), "the input changed")
 }

@@ -1,11 +1,9 @@
 package main
 
 import (
-	"bytes"
 	"encoding/json"
 	"flag"
 	"hash/fnv"
-	"io"
 	"io/fs"
 	"math/rand/v2"
 	"os"
@@ -15,9 +13,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/fixtures/damage"
+	"github.com/lastwrite/lastwrite/internal/testrig/cli"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -74,7 +72,7 @@ func damageSome(t *testing.T, dir string, r *rand.Rand) string {
 // carryOutAll carries out all plans that write something.
 func carryOutAll(t *testing.T, dir, what string) {
 	var d report.Document
-	status, out, errs := runCommand(t, "analyze", dir, "-o", "json", "--fail-on", "never")
+	status, out, errs := cli.Run(t, "analyze", dir, "-o", "json", "--fail-on", "never")
 	require.Contains(t, []int{0, 4}, status, "%s\n%s", what, errs)
 	require.NoError(t, json.Unmarshal(out, &d))
 	for _, c := range d.Clusters {
@@ -84,25 +82,13 @@ func carryOutAll(t *testing.T, dir, what string) {
 			}
 			work := t.TempDir()
 			plan := filepath.Join(work, "plan.json")
-			status, _, errs := runCommand(t, "plan", dir, "--plan", p.ID, "-o", plan, "--cluster", c.ID)
+			status, _, errs := cli.Run(t, "plan", dir, "--plan", p.ID, "-o", plan, "--cluster", c.ID)
 			require.Zero(t, status, "%s\n%s", what, errs)
-			status, _, errs = runCommand(t, "repair", plan, dir, "--out", filepath.Join(work, "out"))
+			status, _, errs = cli.Run(t, "repair", plan, dir, "--out", filepath.Join(work, "out"))
 			if status != 0 && *damagedKeep != "" {
 				require.NoError(t, os.CopyFS(filepath.Join(*damagedKeep, filepath.Base(t.Name())), os.DirFS(dir)))
 			}
 			require.Zero(t, status, "plan %s after\n%s\n%s", p.ID, what, errs)
 		}
 	}
-}
-
-// runCommand runs a command line.
-func runCommand(t *testing.T, args ...string) (status int, stdout []byte, stderr string) {
-	t.Helper()
-	var out, errs bytes.Buffer
-	status = command.Main(args, command.Env{
-		Stdout: &out, Stderr: &errs, TempDir: t.TempDir(),
-		Getenv:   func(string) string { return "" },
-		Terminal: func(io.Writer) (int, bool) { return 0, false },
-	})
-	return status, out.Bytes(), errs.String()
 }

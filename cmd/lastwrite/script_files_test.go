@@ -4,82 +4,36 @@ import (
 	"archive/tar"
 	"archive/zip"
 	"compress/gzip"
-	"crypto/sha256"
 	"errors"
 	"io"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/klauspost/compress/zstd"
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/lastwrite/lastwrite/internal/testrig/cli"
 )
-
-// A tree is what a directory holds, by path.
-type tree map[string]leaf
-
-type leaf struct {
-	Mode   fs.FileMode
-	Time   time.Time
-	Size   int64
-	Digest [sha256.Size]byte
-	Target string // of a link
-}
-
-func readTree(dir string) (tree, error) {
-	t := tree{}
-	return t, filepath.WalkDir(dir, func(p string, e fs.DirEntry, err error) error {
-		if err != nil {
-			return err
-		}
-		info, err := e.Info()
-		if err != nil {
-			return err
-		}
-		l := leaf{Mode: info.Mode(), Time: info.ModTime(), Size: info.Size()}
-		switch {
-		case l.Mode.IsRegular():
-			err = digest(p, &l)
-		case l.Mode&fs.ModeSymlink != 0:
-			l.Target, err = os.Readlink(p)
-		}
-		t[p] = l
-		return err
-	})
-}
-
-func digest(name string, l *leaf) error {
-	f, err := os.Open(name)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	h := sha256.New()
-	_, err = io.Copy(h, f)
-	h.Sum(l.Digest[:0])
-	return err
-}
 
 func snapshot(ts *testscript.TestScript, neg bool, args []string) {
 	want(ts, neg, args, 1, 1)
 	dir := ts.MkAbs(args[0])
-	t, err := readTree(dir)
+	t, err := cli.ReadTree(dir)
 	ts.Check(err)
-	ts.Value(snapshotsKey{}).(map[string]tree)[dir] = t
+	ts.Value(snapshotsKey{}).(map[string]cli.Tree)[dir] = t
 }
 
 func unchanged(ts *testscript.TestScript, neg bool, args []string) {
 	want(ts, neg, args, 1, 1)
 	dir := ts.MkAbs(args[0])
-	before, ok := ts.Value(snapshotsKey{}).(map[string]tree)[dir]
+	before, ok := ts.Value(snapshotsKey{}).(map[string]cli.Tree)[dir]
 	if !ok {
 		ts.Fatalf("there is no snapshot of %s", args[0])
 	}
-	now, err := readTree(dir)
+	now, err := cli.ReadTree(dir)
 	ts.Check(err)
 	if d := cmp.Diff(before, now); d != "" {
 		ts.Fatalf("%s changed:\n%s", args[0], d)

@@ -16,6 +16,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/testrig/cli"
 )
 
 func TestMain(m *testing.M) {
@@ -76,7 +77,7 @@ func TestScripts(t *testing.T) {
 // The keys of what a script keeps.
 type (
 	testKey      struct{} // testing.TB
-	snapshotsKey struct{} // map[string]tree
+	snapshotsKey struct{} // map[string]cli.Tree
 	environKey   struct{} // *[]string
 )
 
@@ -88,7 +89,7 @@ func setup(env *testscript.Env) error {
 		fixtures.FullTier(t)
 	}
 	env.Values[testKey{}] = env.T()
-	env.Values[snapshotsKey{}] = map[string]tree{}
+	env.Values[snapshotsKey{}] = map[string]cli.Tree{}
 	tmp := filepath.Join(env.WorkDir, "tmp")
 	if err := os.Mkdir(tmp, 0o777); err != nil {
 		return err

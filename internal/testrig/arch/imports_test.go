@@ -107,6 +107,7 @@ var rules = []rule{
 	{dir: "internal/feature/tablediff", theirs: []string{"github.com/twmb/murmur3"}},
 	{dir: "internal/testrig/realserver", theirs: []string{"github.com/go-sql-driver/mysql"}},
 	{dir: "internal/testrig/testhost", theirs: []string{"golang.org/x/sys", "golang.org/x/tools/txtar"}},
+	{dir: "internal/testrig/trials/operator", theirs: []string{"github.com/stretchr/testify"}},
 	{dir: "internal/testrig/schema", theirs: []string{"github.com/santhosh-tekuri/jsonschema/v6"}},
 
 	{dir: "docs", forbidden: outside},
@@ -118,10 +119,7 @@ var rules = []rule{
 var independentOfProduct = []string{"fixtures", "internal/testrig/realserver", "internal/testrig/testhost"}
 
 // testSupport are the packages that only tests import.
-var testSupport = []string{
-	"fixtures", "analyze/analyzetest", "internal/testrig/reallib", "internal/testrig/realserver", "internal/testrig/differential", "internal/testrig/trials", "internal/testrig/schema",
-	"internal/testrig/testhost", "report/internal/example", "analyze/internal/plan/plantest",
-}
+var testSupport = []string{"fixtures", "analyze/analyzetest", "internal/testrig", "report/internal/example", "analyze/internal/plan/plantest"}
 
 func ruleFor(dir string) (best rule, ok bool) {
 	for _, r := range rules {

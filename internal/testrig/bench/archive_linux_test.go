@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/testrig/build"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 )
 
@@ -53,6 +54,6 @@ func BenchmarkArchive(b *testing.B) {
 		{"rank", "rank"}, {"tables", "dump --list"}, {"transactions", "extract --list"},
 	} {
 		script := `cd "$3" && rm -f out.* && exec "$1" ` + command.arguments + ` "$2"`
-		measureSpace(b, command.name, otherFiles, script, builtProgram(b), archive, b.TempDir())
+		measureSpace(b, command.name, otherFiles, script, build.Program(b), archive, b.TempDir())
 	}
 }

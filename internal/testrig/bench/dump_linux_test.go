@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/testrig/build"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 )
 
@@ -19,7 +20,7 @@ import (
 func BenchmarkDump(b *testing.B) {
 	const rowsPerMiB = 3900
 	fixtures.Program(b, "/usr/bin/time")
-	dumper, program, rows := fixtures.Program(b, "mariadb-dump"), builtProgram(b), mebibytes()*rowsPerMiB
+	dumper, program, rows := fixtures.Program(b, "mariadb-dump"), build.Program(b), mebibytes()*rowsPerMiB
 	settings := map[string]string{"innodb_buffer_pool_size": fmt.Sprintf("%dM", 2*mebibytes()+64), "innodb_log_file_size": "512M"}
 	node := realserver.Available(b).NewCluster(b, 1, realserver.Options{Settings: settings, Life: time.Hour}).Nodes[0]
 	require.NoError(b, node.StartAlone(b.Context()))

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/testrig/build"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 )
 
@@ -45,8 +46,7 @@ func filledCache(b *testing.B, size int) string {
 func BenchmarkExtract(b *testing.B) {
 	fixtures.Program(b, "/usr/bin/time")
 	decoder, size, out := fixtures.Program(b, "mariadb-binlog"), int(mebibytes()), filepath.Join(b.TempDir(), "out")
-	program, err := program()
-	require.NoError(b, err)
+	program := build.Program(b)
 	measure := func(name, result string, args ...string) {
 		b.Run(name, func(b *testing.B) {
 			report, peak := cpuTime(b, syscall.RUSAGE_CHILDREN), 0

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/testrig/build"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 )
 
@@ -32,7 +33,7 @@ func BenchmarkFolder(b *testing.B) {
 	for _, name := range []string{"/usr/bin/time", "mariadb-backup", "zstd", "gzip"} {
 		fixtures.Program(b, name)
 	}
-	program := builtProgram(b)
+	program := build.Program(b)
 	stream, _ := backupStreams(b)
 	gzipped := filepath.Join(b.TempDir(), "backup.xb.gz")
 	timed(b, 0, "bash", "-c", `set -o pipefail; zstd -dc "$1" | gzip -1 > "$2"`, "bash", stream, gzipped)
@@ -60,7 +61,7 @@ func writeDump(b *testing.B, name string, size int64) {
 // BenchmarkDumpFolder is BenchmarkFolder for dumps, of which the one before the newest is read too.
 func BenchmarkDumpFolder(b *testing.B) {
 	fixtures.Program(b, "gzip")
-	program := builtProgram(b)
+	program := build.Program(b)
 	dump := filepath.Join(b.TempDir(), "shop.sql")
 	writeDump(b, dump, mebibytes()<<20/4)
 	timed(b, 0, "gzip", "-1", dump)
@@ -72,7 +73,7 @@ func BenchmarkDumpFolder(b *testing.B) {
 // BenchmarkSite verifies a tarball with a dump and 60,000 files of a site, and has tar list it.
 func BenchmarkSite(b *testing.B) {
 	fixtures.Program(b, "tar")
-	program := builtProgram(b)
+	program := build.Program(b)
 	dir := b.TempDir()
 	writeDump(b, filepath.Join(dir, "account/mysql/shop.sql"), 1<<20)
 	for file := range 60_000 {
@@ -89,7 +90,7 @@ func BenchmarkSite(b *testing.B) {
 // BenchmarkManyTables checks the pages of a stopped server with 3,000 small tables, and has innochecksum check the same files.
 func BenchmarkManyTables(b *testing.B) {
 	fixtures.Program(b, "innochecksum")
-	program := builtProgram(b)
+	program := build.Program(b)
 	settings := map[string]string{"innodb_flush_log_at_trx_commit": "0", "innodb_flush_method": "nosync", "sync_frm": "OFF"}
 	node := realserver.Available(b).NewCluster(b, 1, realserver.Options{Settings: settings, Life: time.Hour}).Nodes[0]
 	require.NoError(b, node.StartAlone(b.Context()))

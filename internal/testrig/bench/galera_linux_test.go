@@ -11,7 +11,6 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -20,6 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/testrig/build"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
@@ -29,21 +29,6 @@ const redoLog = "96M"
 
 // tables is the number of tables that the crashed server filled.
 const tables = 8
-
-// The program, built once for all measurements in a process of its own.
-var program = sync.OnceValues(func() (string, error) {
-	dir, err := os.MkdirTemp("", "lastwrite-bench-*")
-	if err != nil {
-		return "", err
-	}
-	built = dir
-	name := filepath.Join(dir, "lastwrite")
-	out, err := exec.Command("go", "build", "-o", name, "github.com/lastwrite/lastwrite/cmd/lastwrite").CombinedOutput()
-	if err != nil {
-		err = fmt.Errorf("%w: %s", err, out)
-	}
-	return name, err
-})
 
 // timed runs a command in a process of its own and returns what it printed,
 // and the peak of its memory in KiB.
@@ -106,8 +91,7 @@ func BenchmarkCrashed(b *testing.B) {
 		b.Skip("needs the Debian package mariadb-server")
 	}
 	dir, options := crashed(b)
-	program, err := program()
-	require.NoError(b, err)
+	program := build.Program(b)
 	var ours, theirs string
 	b.Run("rank", func(b *testing.B) {
 		defer cpuTime(b, syscall.RUSAGE_CHILDREN)()
@@ -225,8 +209,7 @@ func checksum(b *testing.B) func(mine []string) {
 func TestRankReadsNoBulk(t *testing.T) {
 	fixtures.Program(t, "strace")
 	c := fixtures.Open(t, "galera", "all-killed-under-load")
-	program, err := program()
-	require.NoError(t, err)
+	program := build.Program(t)
 	trace := filepath.Join(t.TempDir(), "trace")
 	out, err := exec.CommandContext(t.Context(), "strace", "-f", "-y", "-o", trace, "-e", "trace=read,pread64,mmap", program, "rank", c.Dir).CombinedOutput()
 	if bytes.Contains(out, []byte("ptrace")) {
@@ -268,8 +251,7 @@ func TestDeepMemoryStaysFlat(t *testing.T) {
 	c := fixtures.Open(t, "galera", "clean-stop-one-by-one")
 	dir := c.Node(t, "node3").Path
 	require.NoError(t, os.Truncate(filepath.Join(dir, "t/a0.ibd"), 10<<30))
-	program, err := program()
-	require.NoError(t, err)
+	program := build.Program(t)
 	start := time.Now()
 	out, peak := timed(t, 0, program, "verify", "--deep", "--no-progress", dir)
 	t.Logf("%v, peak of %d KiB", time.Since(start).Round(time.Millisecond), peak)

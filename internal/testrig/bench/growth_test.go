@@ -13,16 +13,16 @@ import (
 
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/fixtures/large"
+	"github.com/lastwrite/lastwrite/internal/testrig/build"
 )
+
+const module = "github.com/lastwrite/lastwrite/"
 
 // TestRankWorkIsLinear counts the statements that rank executes, with the counters of a
 // coverage build: ten times the segment files may cost at most twelve times the work.
 func TestRankWorkIsLinear(t *testing.T) {
 	fixtures.FullTier(t)
-	const module = "github.com/lastwrite/lastwrite/"
-	instrumented := filepath.Join(t.TempDir(), "lastwrite")
-	out, err := exec.Command("go", "build", "-cover", "-covermode=atomic", "-coverpkg="+module+"...", "-o", instrumented, module+"cmd/lastwrite").CombinedOutput()
-	require.NoError(t, err, string(out))
+	instrumented := build.Program(t, "-cover", "-covermode=atomic", "-coverpkg="+module+"...")
 
 	few, many := rankWork(t, instrumented, 300), rankWork(t, instrumented, 3000)
 	var fewTotal, manyTotal int64

@@ -23,13 +23,14 @@ import (
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/fixtures/large"
+	"github.com/lastwrite/lastwrite/internal/testrig/build"
 	"github.com/lastwrite/lastwrite/internal/testrig/reallib"
 )
 
 // pagesEach makes entries of about 12 KiB, as small transactions have them.
 const pagesEach = 3
 
-var made, built string // the directories of segments and of the program, removed by TestMain
+var made string // the directory of segments, removed by TestMain
 
 var segments = sync.OnceValues(func() (string, error) {
 	dir, err := os.MkdirTemp("", "lastwrite-bench-*")
@@ -50,10 +51,8 @@ func mebibytes() int64 {
 
 func TestMain(m *testing.M) {
 	code := m.Run()
-	for _, dir := range []string{made, built} {
-		if dir != "" {
-			os.RemoveAll(dir)
-		}
+	if made != "" {
+		os.RemoveAll(made)
 	}
 	os.Exit(code)
 }
@@ -107,9 +106,7 @@ func BenchmarkRealLoader(b *testing.B) {
 // their own and looks at the peak of its memory.
 func TestMemoryStaysFlat(t *testing.T) {
 	fixtures.Program(t, "/usr/bin/time")
-	program := filepath.Join(t.TempDir(), "lastwrite")
-	out, err := exec.Command("go", "build", "-o", program, "github.com/lastwrite/lastwrite/cmd/lastwrite").CombinedOutput()
-	require.NoError(t, err, string(out))
+	program := build.Program(t)
 	for _, mib := range []int64{16, 256} {
 		dir := t.TempDir()
 		_, err := large.Segments(dir, mib<<20, 1)

@@ -17,6 +17,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/fixtures/large"
+	"github.com/lastwrite/lastwrite/internal/testrig/build"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 )
 
@@ -38,12 +39,6 @@ func measureCommand(b *testing.B, name, expected string, args ...string) {
 		report()
 		b.ReportMetric(float64(peak), "peak-KiB")
 	})
-}
-
-func builtProgram(b *testing.B) string {
-	name, err := program()
-	require.NoError(b, err)
-	return name
 }
 
 // BenchmarkLog analyzes Galera logs of 300 MB, and has grep count their errors. Each log starts with a partial line and a real log.
@@ -72,7 +67,7 @@ func BenchmarkLog(b *testing.B) {
 		require.NoError(b, w.Flush())
 		require.NoError(b, f.Close())
 		measureCommand(b, kind.name+"-grep", "\n", "grep", "-c", "ERROR", f.Name())
-		measureCommand(b, kind.name, "Galera", builtProgram(b), "analyze", "--no-progress", f.Name())
+		measureCommand(b, kind.name, "Galera", build.Program(b), "analyze", "--no-progress", f.Name())
 		require.NoError(b, os.Remove(f.Name()))
 	}
 }
@@ -105,7 +100,7 @@ func BenchmarkRotatedLogs(b *testing.B) {
 			require.NoError(b, os.WriteFile(filepath.Join(dir, fmt.Sprintf("error.log.%d.gz", n)), day.Bytes(), 0o644))
 		}
 		measureCommand(b, kind+"-zcat", "done", "sh", "-c", `zcat "$0"/error.log.*.gz >/dev/null && echo done`, dir)
-		measureCommand(b, kind, "Galera", builtProgram(b), "analyze", "--no-progress", dir)
+		measureCommand(b, kind, "Galera", build.Program(b), "analyze", "--no-progress", dir)
 	}
 }
 
@@ -114,7 +109,7 @@ func BenchmarkSegmentFiles(b *testing.B) {
 	for _, n := range []int{3000, 30_000} {
 		dir := b.TempDir()
 		require.NoError(b, large.Names(dir, n))
-		measureCommand(b, fmt.Sprint("n", n), "clean", builtProgram(b), "rank", dir)
+		measureCommand(b, fmt.Sprint("n", n), "clean", build.Program(b), "rank", dir)
 	}
 }
 
@@ -122,7 +117,7 @@ func BenchmarkSegmentFiles(b *testing.B) {
 func BenchmarkNodes(b *testing.B) {
 	c := fixtures.Open(b, "galera", "all-killed-under-load")
 	for _, n := range []int{3, 30} {
-		args := []string{builtProgram(b), "analyze", "--no-progress"}
+		args := []string{build.Program(b), "analyze", "--no-progress"}
 		for i := range n {
 			dir := filepath.Join(b.TempDir(), fmt.Sprint("db", i))
 			require.NoError(b, os.CopyFS(dir, os.DirFS(c.Node(b, fmt.Sprint("node", i%3+1)).Path)))
@@ -145,6 +140,6 @@ func BenchmarkTables(b *testing.B) {
 			require.NoError(b, err)
 		}
 		require.NoError(b, node.Stop(b.Context()))
-		measureCommand(b, fmt.Sprint("n", n), "seqno", builtProgram(b), "analyze", "--no-progress", node.Dir)
+		measureCommand(b, fmt.Sprint("n", n), "seqno", build.Program(b), "analyze", "--no-progress", node.Dir)
 	}
 }

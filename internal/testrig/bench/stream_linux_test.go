@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/testrig/build"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 )
 
@@ -64,7 +65,7 @@ func BenchmarkStream(b *testing.B) {
 	for _, name := range []string{"/usr/bin/time", "mariadb-backup", "mbstream", "mariadb-check", "zstd"} {
 		fixtures.Program(b, name)
 	}
-	program := builtProgram(b)
+	program := build.Program(b)
 	tenth, all := backupStreams(b)
 	b.Run("decompress", func(b *testing.B) {
 		report := cpuTime(b, syscall.RUSAGE_SELF)

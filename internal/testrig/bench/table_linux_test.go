@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/testrig/build"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 )
 
@@ -56,7 +57,7 @@ func benchmarkTable(b *testing.B, format string) {
 	for _, name := range []string{"/usr/bin/time", "mariadb-backup", "mariadb-binlog", "mariadb-dump"} {
 		fixtures.Program(b, name)
 	}
-	program := builtProgram(b)
+	program := build.Program(b)
 	settings := map[string]string{"innodb_buffer_pool_size": "512M", "innodb_log_file_size": "512M", "innodb_flush_log_at_trx_commit": "0"}
 	node := realserver.Available(b).NewCluster(b, 1, realserver.Options{Binlog: true, Settings: settings, Life: time.Hour}).Nodes[0]
 	sql := func(format string, args ...any) string {

@@ -15,12 +15,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/testrig/build"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost/clusters"
 )
 
 var (
-	program = flag.String("program", "", "the lastwrite to test, built without CGO")
+	program = flag.String("program", "", "the statically linked lastwrite to test (default: build it)")
 	seed    = flag.Uint64("seed", uint64(time.Now().Unix()), "of the first outage; each further one adds 1")
 )
 
@@ -33,7 +34,6 @@ func requireHosts(t *testing.T, outages int) {
 	if runtime.GOOS != "linux" || os.Geteuid() != 0 {
 		t.Skip("missing prerequisite: root on Linux")
 	}
-	require.FileExists(t, *program, "-program")
 }
 
 // An operator types commands on the only host of a cluster.
@@ -46,7 +46,7 @@ type operator struct {
 func (o operator) host() *testhost.Host { return o.cluster.Host(1) }
 
 func (o operator) installProgram() {
-	require.NoError(o, testhost.Copy(o.Context(), *program, o.host().Path("/usr/local/bin/lastwrite")))
+	require.NoError(o, testhost.Copy(o.Context(), build.ProgramOr(o, *program), o.host().Path("/usr/local/bin/lastwrite")))
 }
 
 // enter types a line, which has to succeed, and returns its output.

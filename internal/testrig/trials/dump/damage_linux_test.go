@@ -19,6 +19,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/internal/testrig/build"
 )
 
 var (
@@ -236,7 +238,7 @@ func TestDamagedFiles(t *testing.T) {
 		t.Skip("needs -damages: see docs/dev/trials-dump.md")
 	}
 	work := t.TempDir()
-	lastwrite := programPath(t)
+	lastwrite := build.ProgramOr(t, *program)
 	random := rand.New(rand.NewPCG(*seed, 1))
 	target := startWithDefaults(t, work+"/target")
 	defer target.kill()

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/internal/format/frm"
+	"github.com/lastwrite/lastwrite/internal/testrig/build"
 )
 
 var (
@@ -52,23 +53,11 @@ func original(t *testing.T, dataDir string) (tables map[string]table) {
 	return tables
 }
 
-// programPath builds the program unless a flag names one.
-func programPath(t *testing.T) string {
-	t.Helper()
-	if *program != "" {
-		return *program
-	}
-	path := t.TempDir() + "/lastwrite"
-	out, err := exec.CommandContext(t.Context(), "go", "build", "-o", path, "../../../../cmd/lastwrite").CombinedOutput()
-	require.NoError(t, err, "%s", out)
-	return path
-}
-
 // runDump returns the files of the dump and the program's messages.
 func runDump(t *testing.T, dataDir string) (files []string, messages string) {
 	t.Helper()
 	outDir := t.TempDir() + "/out"
-	cmd := exec.CommandContext(t.Context(), programPath(t), "dump", dataDir, "--out", outDir)
+	cmd := exec.CommandContext(t.Context(), build.ProgramOr(t, *program), "dump", dataDir, "--out", outDir)
 	out, err := cmd.CombinedOutput()
 	require.Contains(t, []int{0, 1}, cmd.ProcessState.ExitCode(), "%v: %s", err, out)
 	files, err = filepath.Glob(outDir + "/*.sql")

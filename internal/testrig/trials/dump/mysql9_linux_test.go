@@ -11,6 +11,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/internal/testrig/build"
 )
 
 func (s *server) runAll(t *testing.T, statements ...string) {
@@ -60,7 +62,7 @@ func TestMySQLClone(t *testing.T) {
 	if *mySQLDir == "" {
 		t.Skip("needs -mysql: see docs/dev/trials-dump.md")
 	}
-	home, lastwrite := t.TempDir(), programPath(t)
+	home, lastwrite := t.TempDir(), build.ProgramOr(t, *program)
 	verify := func(dir string) (status int, output string) {
 		cmd := exec.CommandContext(t.Context(), lastwrite, "verify", "--deep", dir)
 		out, _ := cmd.CombinedOutput()

@@ -7,7 +7,6 @@ import (
 	"maps"
 	"os"
 	"os/signal"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -17,7 +16,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/internal/testrig/trials/operator"
+	"github.com/lastwrite/lastwrite/internal/testrig/build"
 	"github.com/lastwrite/lastwrite/internal/testrig/trials/oracle"
 )
 
@@ -55,7 +54,7 @@ func TestLives(t *testing.T) {
 	}
 	ctx, stop := signal.NotifyContext(t.Context(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	r := &run{ctx: ctx, program: programToTest(t), totals: map[string]int{}}
+	r := &run{ctx: ctx, program: build.ProgramOr(t, *program), totals: map[string]int{}}
 
 	names := strings.Split(*familyNames, ",")
 	var running sync.WaitGroup
@@ -77,17 +76,6 @@ func TestLives(t *testing.T) {
 			assert.GreaterOrEqual(t, 100*plain, plainShare**lives**outages, "%s, %s: %d answers are plain and right", name, route.name, plain)
 		}
 	}
-}
-
-func programToTest(t *testing.T) string {
-	if *program != "" {
-		absolute, err := filepath.Abs(*program)
-		require.NoError(t, err)
-		return absolute
-	}
-	built, err := operator.Build(t.Context(), t.TempDir())
-	require.NoError(t, err)
-	return built
 }
 
 func gradeKey(family, route string, grade oracle.Grade) string {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/testrig/build"
 	"github.com/lastwrite/lastwrite/internal/testrig/trials/operator"
 	"github.com/lastwrite/lastwrite/internal/testrig/trials/oracle"
 )
@@ -51,15 +52,12 @@ func TestGuide(t *testing.T) {
 	if os.Geteuid() != 0 || os.Getenv("MANTICORE") == "" {
 		t.Skip("missing prerequisite: root and $MANTICORE")
 	}
-	var err error
-	if *program == "" {
-		*program, err = operator.Build(t.Context(), t.TempDir())
-		require.NoError(t, err)
-	}
 
-	w := &walk{trial: &trial{T: t, random: rand.New(rand.NewPCG(*firstSeed, 1)), totals: map[string]int{}, dir: t.TempDir()}}
+	built := build.ProgramOr(t, *program)
+	w := &walk{trial: &trial{T: t, program: built, random: rand.New(rand.NewPCG(*firstSeed, 1)), totals: map[string]int{}, dir: t.TempDir()}}
 	w.createHosts(3, false, false)
-	w.desk, err = operator.NewDesk(t.TempDir(), *program, func(text string) { w.story = append(w.story, text) })
+	var err error
+	w.desk, err = operator.NewDesk(t.TempDir(), w.program, func(text string) { w.story = append(w.story, text) })
 	require.NoError(t, err)
 	for _, c := range w.casesOfThree() {
 		w.walk(c)

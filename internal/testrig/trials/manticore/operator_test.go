@@ -32,7 +32,7 @@ func (tr *trial) installSSH() {
 func (tr *trial) shell(line string) (string, int) {
 	ctx, cancel := context.WithTimeout(tr.Context(), 20*time.Minute)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, "sh", "-c", "lastwrite() { "+recovery.Quote(*program)+` "$@"; }; `+line)
+	cmd := exec.CommandContext(ctx, "sh", "-c", "lastwrite() { "+recovery.Quote(tr.program)+` "$@"; }; `+line)
 	cmd.Dir, cmd.Env, cmd.WaitDelay = tr.dir, append(os.Environ(), "PATH="+tr.dir+":"+os.Getenv("PATH")), 5*time.Second
 	out, _ := cmd.CombinedOutput()
 	tr.story = append(tr.story, "$ "+line, string(out))

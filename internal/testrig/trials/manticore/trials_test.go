@@ -6,7 +6,6 @@ import (
 	"maps"
 	"math/rand/v2"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"runtime"
 	"slices"
@@ -17,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/testrig/build"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost/clusters"
 )
@@ -53,17 +53,12 @@ func runTrials(t *testing.T, round, setUp func(*trial)) {
 	case os.Getenv("MANTICORE") == "":
 		t.Skip("missing prerequisite: $MANTICORE")
 	}
-	if *program == "" {
-		*program = filepath.Join(t.TempDir(), "lastwrite")
-		t.Setenv("CGO_ENABLED", "0") // collect runs it on the hosts
-		out, err := exec.CommandContext(t.Context(), "go", "build", "-o", *program, "../../../../cmd/lastwrite").CombinedOutput()
-		require.NoError(t, err, "%s", out)
-	}
+	built := build.ProgramOr(t, *program)
 	start, totals := time.Now(), map[string]int{}
 	hasTime := func() bool { return *budget == 0 || time.Since(start) < *budget }
 	for seed := *firstSeed; seed < *firstSeed+uint64(*count) && hasTime(); seed++ {
 		t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) {
-			tr := &trial{T: t, seed: seed, random: rand.New(rand.NewPCG(seed, 1)), totals: totals, dir: t.TempDir()}
+			tr := &trial{T: t, program: built, seed: seed, random: rand.New(rand.NewPCG(seed, 1)), totals: totals, dir: t.TempDir()}
 			setUp(tr)
 			for i := 0; i < *rounds && hasTime(); i++ {
 				require.NoError(t, os.RemoveAll(tr.dir))
@@ -85,7 +80,8 @@ type trial struct {
 	cluster  *clusters.Manticore
 	hosts    []*host
 	seed     uint64
-	injected int // faults so far
+	program  string // lastwrite
+	injected int    // faults so far
 	lastID   int
 	dir      string // the operator's working directory in this round
 	story    []string

@@ -39,17 +39,6 @@ type Report struct {
 	Arguments string `json:"-"`
 }
 
-// Build compiles a statically linked lastwrite into a directory: collect runs it on the hosts.
-func Build(ctx context.Context, dir string) (program string, err error) {
-	program = filepath.Join(dir, "lastwrite")
-	cmd := exec.CommandContext(ctx, "go", "build", "-ldflags=-s -w", "-o", program, "github.com/lastwrite/lastwrite/cmd/lastwrite")
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("building lastwrite: %w\n%s", err, out)
-	}
-	return program, nil
-}
-
 // NewDesk creates the directory of a desk.
 func NewDesk(dir, program string, record func(text string)) (*Desk, error) {
 	d := &Desk{Dir: dir, Record: record}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/testrig/build"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost/clusters"
 )
@@ -48,7 +49,7 @@ func TestGuide(t *testing.T) {
 	}
 
 	const seedWithArbitrator = 1
-	s := &series{ctx: t.Context(), program: buildProgram(t), start: time.Now(), totals: map[string]int{}}
+	s := &series{ctx: t.Context(), program: build.ProgramOr(t, *program), start: time.Now(), totals: map[string]int{}}
 	tr := newTrial(t, s, &quota{name: "galera", newFamily: newGalera}, seedWithArbitrator, 0)
 	g := tr.family.(*galera)
 	g.isDurable = true

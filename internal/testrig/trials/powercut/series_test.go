@@ -6,9 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"os/exec"
 	"os/signal"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -18,6 +16,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/internal/testrig/build"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 )
 
@@ -68,7 +67,7 @@ func TestPowerCuts(t *testing.T) {
 	}
 	ctx, stop := signal.NotifyContext(t.Context(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	s := &series{ctx: ctx, program: buildProgram(t), start: time.Now(), totals: map[string]int{}}
+	s := &series{ctx: ctx, program: build.ProgramOr(t, *program), start: time.Now(), totals: map[string]int{}}
 	if !*hasMistakes && !t.Run("the cut loses unsynced writes", s.checkCut) {
 		return
 	}
@@ -89,19 +88,6 @@ func TestPowerCuts(t *testing.T) {
 		require.GreaterOrEqual(t, 2*s.totals[q.name+": "+hostsWithLoss], s.totals[q.name+": "+hostsCut],
 			"most cuts lost nothing: another program of this machine calls sync")
 	}
-}
-
-func buildProgram(t *testing.T) string {
-	if *program != "" {
-		absolute, err := filepath.Abs(*program)
-		require.NoError(t, err)
-		return absolute
-	}
-	built := filepath.Join(t.TempDir(), "lastwrite")
-	t.Setenv("CGO_ENABLED", "0") // collect runs it on the hosts
-	out, err := exec.CommandContext(t.Context(), "go", "build", "-ldflags=-s -w", "-o", built, "../../../../cmd/lastwrite").CombinedOutput()
-	require.NoError(t, err, "%s", out)
-	return built
 }
 
 // runCluster takes one cluster through its outages. It returns false if no work was left.

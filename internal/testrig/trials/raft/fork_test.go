@@ -18,6 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/internal/feature/handback"
+	"github.com/lastwrite/lastwrite/internal/testrig/build"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost/clusters"
 )
@@ -49,9 +50,7 @@ func TestIncusForks(t *testing.T) {
 	if *forks == 0 {
 		t.Skip("trials on test hosts run only with -forks")
 	}
-	program, cluster := filepath.Join(t.TempDir(), "lastwrite"), clusters.NewIncus()
-	out, err := exec.CommandContext(t.Context(), "go", "build", "-o", program, "../../../../cmd/lastwrite").CombinedOutput()
-	require.NoError(t, err, "%s", out)
+	program, cluster := build.Program(t), clusters.NewIncus()
 	cluster.Relocate(filepath.Join(testhost.WorkDir(), "fork-trial"))
 	require.NoError(t, cluster.Destroy(), "the hosts of an interrupted run")
 	t.Cleanup(func() { require.NoError(t, cluster.Destroy()) })

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"math/rand/v2"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"runtime"
 	"slices"
@@ -16,6 +15,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/internal/testrig/build"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost/clusters"
 )
@@ -54,12 +54,7 @@ func newSeries(t *testing.T) *series {
 	if runtime.GOOS != "linux" || os.Geteuid() != 0 {
 		t.Skip("missing prerequisite: root on Linux")
 	}
-	s := &series{program: *program, totals: map[string]int{}}
-	if s.program == "" {
-		s.program = filepath.Join(t.TempDir(), "lastwrite")
-		out, err := exec.CommandContext(t.Context(), "go", "build", "-o", s.program, "../../../../cmd/lastwrite").CombinedOutput()
-		require.NoError(t, err, "%s", out)
-	}
+	s := &series{program: build.ProgramOr(t, *program), totals: map[string]int{}}
 	s.start = time.Now()
 	return s
 }

@@ -8,7 +8,6 @@ import (
 	"maps"
 	"math/rand/v2"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"runtime"
 	"slices"
@@ -20,6 +19,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/internal/testrig/build"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 )
 
@@ -60,7 +60,10 @@ func TestStarts(t *testing.T) {
 	if runtime.GOOS != "linux" || os.Geteuid() != 0 {
 		t.Skip("missing prerequisite: root on Linux")
 	}
-	program, results := buildProgram(t), *keep
+	program, results := *programPath, *keep
+	if !*isInjectOnly {
+		program = build.ProgramOr(t, program)
+	}
 	if results == "" {
 		var err error
 		results, err = os.MkdirTemp("", "trials-starts") //nolint:usetesting // the results outlive the test
@@ -76,18 +79,6 @@ func TestStarts(t *testing.T) {
 			s.runAll(t)
 		})
 	}
-}
-
-func buildProgram(t *testing.T) string {
-	if *programPath != "" || *isInjectOnly {
-		return *programPath
-	}
-	program := filepath.Join(t.TempDir(), "lastwrite")
-	build := exec.CommandContext(t.Context(), "go", "build", "-o", program, "../../../../cmd/lastwrite")
-	build.Env = append(os.Environ(), "CGO_ENABLED=0")
-	out, err := build.CombinedOutput()
-	require.NoError(t, err, "%s", out)
-	return program
 }
 
 // runAll runs the faults and the controls in random order on one cluster, so that each meets the logs of the earlier ones.

@@ -17,6 +17,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/testrig/build"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 	"github.com/lastwrite/lastwrite/internal/testrig/trials/operator"
 )
@@ -100,11 +101,6 @@ func TestGuide(t *testing.T) {
 
 func newWalk(t *testing.T) *walk {
 	cluster := fixtures.Open(t, "wesql", "serverless-kill9-data-node-and-loggers")
-	var err error
-	if *program == "" {
-		*program, err = operator.Build(t.Context(), t.TempDir())
-		require.NoError(t, err)
-	}
 
 	network := &testhost.Network{
 		Dir: filepath.Join(testhost.WorkDir(), fmt.Sprint("wesql-guide-", os.Getpid())), Prefix: "db",
@@ -113,7 +109,8 @@ func newWalk(t *testing.T) *walk {
 	t.Cleanup(func() { assert.NoError(t, network.Destroy()) })
 	require.NoError(t, network.Create(t.Context(), 1))
 	w := &walk{T: t, host: network.Host(1)}
-	w.desk, err = operator.NewDesk(t.TempDir(), *program, func(text string) { t.Log(text) })
+	var err error
+	w.desk, err = operator.NewDesk(t.TempDir(), build.ProgramOr(t, *program), func(text string) { t.Log(text) })
 	require.NoError(t, err)
 	w.desk.User = "wesql"
 	require.NoError(t, w.desk.Connect(t.Context(), network.Hosts()))

@@ -1,0 +1,22 @@
+// Package cli runs command lines of lastwrite in the process of a test, and records directories to show what a command changed.
+package cli
+
+import (
+	"bytes"
+	"io"
+	"testing"
+
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+)
+
+// Run runs a command line without environment variables and without a terminal.
+func Run(t *testing.T, args ...string) (status int, stdout []byte, stderr string) {
+	t.Helper()
+	var out, errs bytes.Buffer
+	status = command.Main(args, command.Env{
+		Stdout: &out, Stderr: &errs, TempDir: t.TempDir(),
+		Getenv:   func(string) string { return "" },
+		Terminal: func(io.Writer) (int, bool) { return 0, false },
+	})
+	return status, out.Bytes(), errs.String()
+}
