@@ -52,6 +52,18 @@ func TestOverwrittenBranchThatAnotherNodeHasIsNotLost(t *testing.T) {
 	assert.Equal(t, analyze.Warning, lists.First(c.Findings, func(f analyze.Finding) bool { return f.ID == "LWG186" }).Severity)
 }
 
+func TestOverwrittenBranchIsLostIfAnotherNodeHasOtherWriteSets(t *testing.T) {
+	common := slices.Concat(members("n1", "n2"), writes("common", 10))
+	for name, other := range map[string]maker{
+		"some are different":   node(t, "n3", 1, common, members("n2"), writes("lost", 1), writes("other", 19)),
+		"none can be compared": node(t, "n3", 20, writes("other", 13)),
+	} {
+		c := judged(t, analyze.Options{}, append(overwrittenBySST(t), other)...)[0]
+		overwritten := lists.First(c.Findings, func(f analyze.Finding) bool { return f.ID == "LWG186" })
+		assert.Contains(t, overwritten.Lead, "up to 20 transactions", name)
+	}
+}
+
 func TestSideThatEndsWhereItJoinedHasAnUnknownLoss(t *testing.T) {
 	nodes := overwrittenBySST(t)
 	nodes[1].Transfers = nil

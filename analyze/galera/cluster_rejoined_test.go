@@ -75,6 +75,27 @@ func TestSSTAfterAnAbortMakesTheLossUnknown(t *testing.T) {
 	assert.NotContains(t, findingIDs(judged(t, analyze.Options{}, nodes...)[0], ""), "LWG200", "an ordinary SST")
 }
 
+// Without an abort in its log, the only sign is the joiner's view at seqno 12, where the donor has its bootstrap.
+func TestSSTAfterAViewOfAnotherSideMakesTheLossUnknown(t *testing.T) {
+	afterViewOf := func(member int) analyze.Cluster {
+		nodes := erasedBySST(t)
+		joiner := nodes[1]
+		view := func(seqno uint64, offset int64, member int) ondisk.Sighting {
+			change := ondisk.ViewChange{Primary: true, Members: []ondisk.Peer{{UUID: process(t, member)}}}
+			return ondisk.Sighting{ViewChange: change, UUID: joiner.Engine.UUID, Seqno: seqno, Source: parse.Span{File: "error.log", Offset: offset}}
+		}
+		joiner.Log.AbortedAhead = nil
+		joiner.Log.Views = []ondisk.Sighting{view(12, 100, member), view(23, 1000, 7)}
+		return judged(t, analyze.Options{}, nodes...)[0]
+	}
+
+	apart := afterViewOf(1)
+	assert.Contains(t, findingIDs(apart, ""), "LWG200")
+	assert.Contains(t, apart.Plans[0].Unproven, "n2")
+
+	assert.NotContains(t, findingIDs(afterViewOf(0), ""), "LWG200", "the donor was in that view too")
+}
+
 func TestNewUUIDOnOlderTablesMakesTheLossUnknown(t *testing.T) {
 	created, _ := uuid(t, historyA).Time()
 	analyzed := func(tableAges ...time.Duration) []maker {

@@ -27,7 +27,10 @@ type container struct {
 func (e *container) kind() Kind                { return e.name }
 func (e *container) volumes() []*regexp.Regexp { return e.copies }
 
-func (e *container) traits() traits           { return traits{hasContainers: true, startsByMount: true} }
+func (e *container) traits() traits {
+	return traits{hasContainers: true, startsByMount: true, engine: e.program}
+}
+
 func (e *container) hasPrograms(*Host) bool   { return false }
 func (e *container) derivedFrom(*Host) string { return "" }
 

@@ -22,11 +22,10 @@ func FindsContainerByVolume(kind string) bool { return Kind(kind).environment().
 
 // imageEngine returns the program that runs the server's image, "" unless a known volume is the data directory of a container.
 func (h *Host) imageEngine() string {
-	e, isContainer := h.environment().(*container)
-	if !isContainer || h.Object == "" || h.Data != h.Object && path.Base(h.Data) != "_data" {
+	if h.Object == "" || h.Data != h.Object && path.Base(h.Data) != "_data" {
 		return ""
 	}
-	return e.program
+	return h.traits().engine
 }
 
 // findContainer sets $c.

@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"net"
 	"os"
 	"os/exec"
 	"slices"
@@ -23,7 +24,7 @@ chmod -R 777 "a backup"
 printf '%s\n' '/*!1 SET @@session.gtid_seq_no=1*/' '# end_log_pos 9 ' > bin.000001
 printf '%s\n' --innodb-undo-directory=$PWD/undo --log_bin=$PWD/logs/bin.log > options
 program() { printf '#!/bin/sh\n%s\n' "$2" > bin/$1; chmod +x bin/$1; }
-program mariadbd 'for o; do case $o in --socket=*) trap "exit 0" TERM; perl -MIO::Socket::UNIX -e "IO::Socket::UNIX->new(Local => shift, Listen => 1)" "${o#*=}"
+program mariadbd 'for o; do case $o in --socket=*) trap "exit 0" TERM; ln "${0%/*}/../socket" "${o#*=}"
 	while sleep 0.05; do :; done;; esac; done; echo Ver 10.11.9'
 program my_print_defaults "cat $PWD/options"
 program mariadb-backup 'touch data/is-prepared'
@@ -51,10 +52,13 @@ func pasteAll(blocks []string, holds func(string) bool) (isConfirmed bool) {
 
 // newRestoreSite returns the blocks that restore the backup and one log.
 func newRestoreSite(t *testing.T, shell []string, change, log string) (blocks []string, holds func(string) bool) {
-	fixtures.Program(t, "perl") // it makes the socket
 	dir, err := os.MkdirTemp("", "lw")
 	require.NoError(t, err)
 	t.Cleanup(func() { os.RemoveAll(dir) })
+	socket, err := net.Listen("unix", dir+"/socket") // a shell cannot make one, so the imitated server links to this
+	require.NoError(t, err)
+	t.Cleanup(func() { socket.Close() })
+
 	holds = func(script string) bool {
 		cmd := exec.CommandContext(t.Context(), shell[0], shell[1:]...)
 		cmd.Args = append(cmd.Args, "-c", "DB_HOST=; PATH=$PWD/bin:$PATH\n"+script)

@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/types"
 	"slices"
 	"strings"
 	"testing"
@@ -13,8 +14,8 @@ const recoveryPackage = "analyze/recovery"
 
 // environments are the declarations of the kinds of host.
 type environments struct {
-	files map[string]bool // that declare a constant of type Kind
-	names map[string]bool // of these constants, and of the types of these environments, such as onSystemd
+	files map[string]bool // that declare a constant of type Kind, or an environment
+	names map[string]bool // of these constants, and of the types of these environments, which are those with traits
 	texts map[string]bool // the quoted values of the constants
 }
 
@@ -24,15 +25,16 @@ func findEnvironments(all []*file) environments {
 		if f.dir() != recoveryPackage || f.isTest() {
 			continue
 		}
-		var types []string
 		ast.Inspect(f.syntax, func(n ast.Node) bool {
 			switch n := n.(type) {
 			case *ast.FuncDecl:
-				return false
-			case *ast.TypeSpec:
-				if strings.HasPrefix(n.Name.Name, "on") {
-					types = append(types, n.Name.Name)
+				if n.Name.Name == "traits" && n.Recv != nil {
+					if name := strings.TrimPrefix(types.ExprString(n.Recv.List[0].Type), "*"); name != "Host" {
+						e.files[f.name] = true
+						e.names[name] = true
+					}
 				}
+				return false
 			case *ast.ValueSpec:
 				if kind, ok := n.Type.(*ast.Ident); ok && kind.Name == "Kind" {
 					e.files[f.name] = true
@@ -42,9 +44,6 @@ func findEnvironments(all []*file) environments {
 			}
 			return true
 		})
-		for _, name := range types {
-			e.names[name] = e.files[f.name]
-		}
 	}
 	return e
 }
@@ -56,6 +55,8 @@ func (e environments) isKind(f *file, x ast.Expr) bool {
 		return f.dir() == recoveryPackage && e.names[x.Name]
 	case *ast.SelectorExpr:
 		return e.names[x.Sel.Name] && selected(x, "recovery", x.Sel.Name)
+	case *ast.StarExpr:
+		return e.isKind(f, x.X)
 	case *ast.CallExpr:
 		return len(x.Args) == 1 && e.isKind(f, x.Args[0])
 	}
