@@ -49,11 +49,12 @@ func BenchmarkArchive(b *testing.B) {
 	}
 	archive := archiveWithLargeTable(b)
 	const otherFiles = 256 // MiB: the redo log, the cache and the system tables
+	program := build.Program(b)
 	for _, command := range []struct{ name, arguments string }{
 		{"plan", "plan -o out.json"}, {"script", "plan -o out.sh"}, {"bundle", "bundle -o out.tar.zst"},
 		{"rank", "rank"}, {"tables", "dump --list"}, {"transactions", "extract --list"},
 	} {
 		script := `cd "$3" && rm -f out.* && exec "$1" ` + command.arguments + ` "$2"`
-		measureSpace(b, command.name, otherFiles, script, build.Program(b), archive, b.TempDir())
+		measureSpace(b, command.name, otherFiles, script, program, archive, b.TempDir())
 	}
 }

@@ -121,6 +121,7 @@ func BenchmarkCrashed(b *testing.B) {
 		}
 		report()
 		b.ReportMetric(float64(peak), "peak-KiB")
+		b.ReportMetric(float64(total>>20), "tables-MiB")
 	})
 	b.Run("innochecksum", func(b *testing.B) {
 		b.SetBytes(total)

@@ -50,6 +50,7 @@ func BenchmarkLog(b *testing.B) {
 			"(Got an error reading communication packets)\n"
 	)
 	realLog := string(fixtures.Log(b, "port-4567-member"))
+	program := build.Program(b)
 	for _, kind := range []struct {
 		name string
 		next func(n int) string
@@ -67,7 +68,7 @@ func BenchmarkLog(b *testing.B) {
 		require.NoError(b, w.Flush())
 		require.NoError(b, f.Close())
 		measureCommand(b, kind.name+"-grep", "\n", "grep", "-c", "ERROR", f.Name())
-		measureCommand(b, kind.name, "Galera", build.Program(b), "analyze", "--no-progress", f.Name())
+		measureCommand(b, kind.name, "Galera", program, "analyze", "--no-progress", f.Name())
 		require.NoError(b, os.Remove(f.Name()))
 	}
 }
@@ -83,6 +84,7 @@ func BenchmarkRotatedLogs(b *testing.B) {
 	realLog, err := os.ReadFile(filepath.Join(node, "error.log"))
 	require.NoError(b, err)
 
+	program := build.Program(b)
 	for _, kind := range []string{"daily-restart", "restart-loop"} {
 		var day bytes.Buffer
 		w := gzip.NewWriter(&day)
@@ -100,24 +102,26 @@ func BenchmarkRotatedLogs(b *testing.B) {
 			require.NoError(b, os.WriteFile(filepath.Join(dir, fmt.Sprintf("error.log.%d.gz", n)), day.Bytes(), 0o644))
 		}
 		measureCommand(b, kind+"-zcat", "done", "sh", "-c", `zcat "$0"/error.log.*.gz >/dev/null && echo done`, dir)
-		measureCommand(b, kind, "Galera", build.Program(b), "analyze", "--no-progress", dir)
+		measureCommand(b, kind, "Galera", program, "analyze", "--no-progress", dir)
 	}
 }
 
 // BenchmarkSegmentFiles ranks directories that are large in names only.
 func BenchmarkSegmentFiles(b *testing.B) {
+	program := build.Program(b)
 	for _, n := range []int{3000, 30_000} {
 		dir := b.TempDir()
 		require.NoError(b, large.Names(dir, n))
-		measureCommand(b, fmt.Sprint("n", n), "clean", build.Program(b), "rank", dir)
+		measureCommand(b, fmt.Sprint("n", n), "clean", program, "rank", dir)
 	}
 }
 
 // BenchmarkNodes analyzes the directories of a crashed Galera cluster, each under several names.
 func BenchmarkNodes(b *testing.B) {
 	c := fixtures.Open(b, "galera", "all-killed-under-load")
+	program := build.Program(b)
 	for _, n := range []int{3, 30} {
-		args := []string{build.Program(b), "analyze", "--no-progress"}
+		args := []string{program, "analyze", "--no-progress"}
 		for i := range n {
 			dir := filepath.Join(b.TempDir(), fmt.Sprint("db", i))
 			require.NoError(b, os.CopyFS(dir, os.DirFS(c.Node(b, fmt.Sprint("node", i%3+1)).Path)))
@@ -132,6 +136,7 @@ func BenchmarkTables(b *testing.B) {
 	settings := map[string]string{"innodb_flush_log_at_trx_commit": "0"}
 	node := realserver.Available(b).NewCluster(b, 1, realserver.Options{Settings: settings}).Nodes[0]
 	created := 0
+	program := build.Program(b)
 	for _, n := range []int{100, 1000} {
 		require.NoError(b, node.Bootstrap(b.Context()))
 		for ; created < n; created += 50 {
@@ -140,6 +145,6 @@ func BenchmarkTables(b *testing.B) {
 			require.NoError(b, err)
 		}
 		require.NoError(b, node.Stop(b.Context()))
-		measureCommand(b, fmt.Sprint("n", n), "seqno", build.Program(b), "analyze", "--no-progress", node.Dir)
+		measureCommand(b, fmt.Sprint("n", n), "seqno", program, "analyze", "--no-progress", node.Dir)
 	}
 }

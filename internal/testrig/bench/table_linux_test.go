@@ -88,8 +88,7 @@ func benchmarkTable(b *testing.B, format string) {
 	}
 	position := strings.Fields(sql("SHOW MASTER STATUS; FLUSH BINARY LOGS"))
 	timed(b, 0, "cp", filepath.Join(node.Dir, position[0]), folder)
-	sizes, _ := timed(b, 0, "du", "-ms", "--apparent-size", folder+"/full/shop/orders.ibd", folder+"/full", filepath.Join(folder, position[0]))
-	b.Logf("MiB:\n%s", sizes)
+	sizes, _ := timed(b, 0, "du", "-ms", "--apparent-size", "--count-links", folder+"/full/shop/orders.ibd", folder+"/full", filepath.Join(folder, position[0]))
 	want := sql("CHECKSUM TABLE shop.orders")
 	b.Run("until", func(b *testing.B) {
 		start, peak := processorTime(b, syscall.RUSAGE_CHILDREN)+serverTime(b, node), 0
@@ -101,6 +100,11 @@ func benchmarkTable(b *testing.B, format string) {
 		}
 		b.ReportMetric(float64(processorTime(b, syscall.RUSAGE_CHILDREN)+serverTime(b, node)-start)/float64(b.N), "cpu-ns/op")
 		b.ReportMetric(float64(peak), "peak-KiB")
+		for i, unit := range []string{"table-MiB", "backup-MiB", "logs-MiB"} {
+			size, err := strconv.ParseFloat(strings.Fields(sizes)[2*i], 64)
+			require.NoError(b, err)
+			b.ReportMetric(size, unit)
+		}
 		assert.Less(b, peak, 300<<10)
 	})
 	b.Run("restore", func(b *testing.B) {
