@@ -13,6 +13,7 @@ FAULTS   ?=
 TRIALS   ?=
 SUITES   ?=
 CUTS     ?=
+STAGES   ?=
 
 package := github.com/lastwrite/lastwrite/cmd/lastwrite/command
 ldflags := -s -w -X $(package).version=$(VERSION:v%=%) -X $(package).commit=$(COMMIT)
@@ -35,10 +36,10 @@ test-full:
 ci:
 	bash .ci/run
 
-# What CI leaves out because of its duration. Run it before a release, after CI.
+# What CI leaves out because of its duration. To repeat some stages: make release-check STAGES='api fuzz'
 .PHONY: release-check
 release-check:
-	.ci/release
+	.ci/release $(STAGES)
 
 # The linter as in .ci/run, and known holes in what the program is built from:
 # govulncheck has to be installed, and asks vuln.go.dev.
@@ -146,7 +147,7 @@ trials-starts:
 
 # Clusters of real hosts (MariaDB 10.5, 10.11 and 11.8, Incus, LXD, Manticore) and of
 # pods die in several ways and are brought back by what the program prints, typed word
-# for word. Needs root: docs/dev/test-hosts.md. Pods need $KUBERNETES_BIN (see deaths_test.go).
+# for word. Needs root: docs/dev/test-hosts.md. Pods need $KUBERNETES_BIN (see internal/testrig/deaths/deaths_test.go).
 # Manticore needs $MANTICORE.
 # For a few: make deaths DEATHS=/dead-incus
 deaths:
@@ -168,7 +169,7 @@ test-wine:
 # Rewrites the recorded outputs. Read the difference before it is committed.
 update:
 	go test ./report/text ./cmd/lastwrite ./internal/testrig/arch ./internal/testrig/schema -update
-	go test ./internal/secret/vocabulary -update
+	go test ./internal/secret/vocabulary ./docs -update
 	LASTWRITE_TEST_FULL=1 go test ./cmd/lastwrite -run '^TestDocuments$$' -update
 
 man: build
@@ -180,7 +181,8 @@ install: build man
 	install -d $(DESTDIR)$(PREFIX)/share/man/man1
 	install -m 644 dist/man/*.1 $(DESTDIR)$(PREFIX)/share/man/man1
 
-# Packages and archives for every system, in dist, from this checkout.
+# Packages and archives for every system, in dist, from this checkout. With these flags, the manual pages come from the same compiled packages.
+packages: export GOFLAGS += -trimpath -buildvcs=false
 packages:
 	rm -rf dist-extra
 	VERSION=$(VERSION:v%=%) go run github.com/goreleaser/goreleaser/v2@v2.17.0 release --snapshot --clean --skip=publish,sbom
