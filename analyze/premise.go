@@ -38,7 +38,7 @@ func (s *Support) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
-// A PremiseID names one kind of premise. docs/verdicts.md lists them.
+// A PremiseID names one kind of premise. docs/report.md lists them.
 type PremiseID string
 
 // A Premise is one thing that has to be true for a good verdict. Only the methods of Claim make one.

@@ -77,7 +77,7 @@ func TestWeSQLContainers(t *testing.T) {
 	assert.Regexp(t, `in_volume a sh -c .*tar -C /data/mysql/data .* \| in_volume CONTAINER-127\S+ sh -c .*tar -C /data/mysql/data`, got[3].Run)
 }
 
-// TestDerivedStepsSaySo follows the table of environments in docs/hosts.md.
+// TestDerivedStepsSaySo follows the table of environments in docs/limits.md.
 func TestDerivedStepsSaySo(t *testing.T) {
 	for _, test := range []struct{ product, dir, kind, from string }{
 		{"mariadb", "n1", "", ""},

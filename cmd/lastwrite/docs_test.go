@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -26,6 +27,9 @@ var update = flag.Bool("update", false, "rewrite the outputs in the documents")
 // three dots stand for any number of lines that are left out.
 var console = regexp.MustCompile("(?ms)^```console\n\\$ ((?:[^\n]*\\\\\n)*[^\n]*)\n(.*?)^```$")
 
+// A command of the tutorial that does not end with status 0 says so in a comment.
+var statusComment = regexp.MustCompile(`# exit status (\d+)$`)
+
 // documents are the pages whose console blocks must be true. They are run from
 // the root of the repository.
 var documents = []string{"docs/json.md", "docs/backups.md", "docs/report.md", "docs/scripting.md"}
@@ -34,9 +38,12 @@ var documents = []string{"docs/json.md", "docs/backups.md", "docs/report.md", "d
 // They are run in a directory of their own beside fixtures.
 var walkThroughs = []string{"docs/recovery/cowsql.md", "docs/recovery/galera.md", "docs/recovery/manticore.md", "docs/recovery/wesql.md"}
 
+// The tutorial runs in an empty directory, and $SOURCE has only the files that the packages install.
+const tutorial = "docs/tutorial.md"
+
 const repository = "../.."
 
-// TestDocuments runs every console block.
+// TestDocuments runs every console block, and compares its status and its output.
 func TestDocuments(t *testing.T) {
 	fixtures.FullTier(t)
 	for _, name := range slices.Concat(documents, walkThroughs) {
@@ -44,31 +51,66 @@ func TestDocuments(t *testing.T) {
 		if slices.Contains(walkThroughs, name) {
 			dir = besideFixtures(t)
 		}
-		file := filepath.Join(repository, filepath.FromSlash(name))
-		content, err := os.ReadFile(file)
-		require.NoError(t, err)
-		blocks := console.FindAllStringSubmatch(string(content), -1)
-		require.NotEmpty(t, blocks, name)
-		page := string(content)
-		for _, block := range blocks {
-			t.Run(name+"/"+block[1], func(t *testing.T) {
-				printed := output(t, dir, block[1])
-				excerpt, ok := cut(printed, lines(block[2]))
-				if *update && ok {
-					shown := strings.TrimPrefix(strings.Join(excerpt, "\n")+"\n", "\n") // cp prints nothing
-					page = strings.Replace(page, block[0], "```console\n$ "+block[1]+"\n"+shown+"```", 1)
-					return
-				}
-				require.True(t, ok, "the first and the last line of each part must be in the output:\n%s", strings.Join(printed, "\n"))
-				if d := cmp.Diff(lines(block[2]), excerpt); d != "" {
-					t.Errorf("not what is printed (go test ./cmd/lastwrite -run TestDocuments -update):\n%s", d)
-				}
-			})
-		}
-		if *update {
-			require.NoError(t, os.WriteFile(file, []byte(page), 0o644))
-		}
+		runBlocks(t, name, dir)
 	}
+
+	t.Run("tutorial", func(t *testing.T) {
+		fixtures.Program(t, "zstd")
+		installed := t.TempDir()
+		out, err := exec.CommandContext(t.Context(), fixtures.Program(t, "bash"), filepath.Join(repository, ".ci", "copy-docs"), installed).CombinedOutput()
+		require.NoError(t, err, string(out))
+		t.Setenv("SOURCE", installed)
+		t.Setenv("TZ", "UTC") // backups record their times without a zone
+		runBlocks(t, tutorial, t.TempDir())
+	})
+}
+
+func TestTutorialHasNoUntestedBlock(t *testing.T) {
+	content, err := os.ReadFile(filepath.Join(repository, tutorial))
+	require.NoError(t, err)
+	assert.NotContains(t, console.ReplaceAllString(string(content), ""), "```")
+}
+
+// runBlocks runs the console blocks of a page in dir, in their order.
+func runBlocks(t *testing.T, name, dir string) {
+	t.Helper()
+	file := filepath.Join(repository, filepath.FromSlash(name))
+	content, err := os.ReadFile(file)
+	require.NoError(t, err)
+	blocks := console.FindAllStringSubmatch(string(content), -1)
+	require.NotEmpty(t, blocks, name)
+	page := string(content)
+	for _, block := range blocks {
+		t.Run(name+"/"+block[1], func(t *testing.T) {
+			printed, status := runLine(t, dir, block[1])
+			assert.Contains(t, allowedStatuses(name, block[1]), strconv.Itoa(status), "exit status")
+
+			excerpt, ok := cut(printed, lines(block[2]))
+			if *update && ok {
+				shown := strings.TrimPrefix(strings.Join(excerpt, "\n")+"\n", "\n") // cp prints nothing
+				page = strings.Replace(page, block[0], "```console\n$ "+block[1]+"\n"+shown+"```", 1)
+				return
+			}
+			require.True(t, ok, "the first and the last line of each part must be in the output:\n%s", strings.Join(printed, "\n"))
+			if d := cmp.Diff(lines(block[2]), excerpt); d != "" {
+				t.Errorf("not what is printed (go test ./cmd/lastwrite -run TestDocuments -update):\n%s", d)
+			}
+		})
+	}
+	if *update {
+		require.NoError(t, os.WriteFile(file, []byte(page), 0o644))
+	}
+}
+
+// allowedStatuses returns the exact status for the tutorial. On other pages a command only has to complete.
+func allowedStatuses(page, line string) []string {
+	if m := statusComment.FindStringSubmatch(line); m != nil {
+		return m[1:]
+	}
+	if page == tutorial {
+		return []string{"0"}
+	}
+	return []string{"0", "1", "4"}
 }
 
 // besideFixtures makes a directory from which the fixtures are to be seen as
@@ -84,8 +126,16 @@ func besideFixtures(t *testing.T) string {
 	return dir
 }
 
-// output runs a line of shell in dir with the program on the path.
+// output returns the lines that a command prints, which must complete.
 func output(t *testing.T, dir, line string) []string {
+	t.Helper()
+	printed, status := runLine(t, dir, line)
+	require.Contains(t, []int{command.ExitOK, command.ExitFindings, command.ExitIncomplete}, status, line)
+	return printed
+}
+
+// runLine runs a line of shell in dir with the program on the path.
+func runLine(t *testing.T, dir, line string) (printed []string, status int) {
 	t.Helper()
 	line = strings.ReplaceAll(line, "go run ./cmd/lastwrite", "lastwrite")
 	if strings.HasPrefix(line, "jq ") || strings.Contains(line, "| jq ") {
@@ -99,10 +149,8 @@ func output(t *testing.T, dir, line string) []string {
 	cmd.Dir = dir
 	cmd.Stderr = t.Output()
 	out, err := cmd.Output()
-	if cmd.ProcessState == nil || !slices.Contains([]int{0, command.ExitFindings, command.ExitIncomplete}, cmd.ProcessState.ExitCode()) {
-		t.Fatalf("%s: %v", line, err)
-	}
-	return lines(string(out))
+	require.NotNil(t, cmd.ProcessState, "%s: %v", line, err)
+	return lines(string(out)), cmd.ProcessState.ExitCode()
 }
 
 func lines(s string) []string { return strings.Split(strings.TrimSuffix(s, "\n"), "\n") }
@@ -147,10 +195,9 @@ func cut(printed, excerpt []string) (out []string, ok bool) {
 	return out, true
 }
 
-// TestReadmeNamesEveryCommand: no command is missing there, and none is
-// promised that does not exist.
-func TestReadmeNamesEveryCommand(t *testing.T) {
-	content, err := os.ReadFile(filepath.Join(repository, "README.md"))
+// TestManualNamesEveryCommand compares the table of commands with the program.
+func TestManualNamesEveryCommand(t *testing.T) {
+	content, err := os.ReadFile(filepath.Join(repository, "docs", "commands.md"))
 	require.NoError(t, err)
 	var want, got []string
 	env := command.Env{Stdout: io.Discard, Stderr: io.Discard, Getenv: func(string) string { return "" }}

@@ -67,11 +67,37 @@ func TestHelpOpensEveryLink(t *testing.T) {
 			}
 		}
 	}
-	for _, page := range docs.Names() {
-		assert.Contains(t, queue, "help manual "+page)
+	files, err := fs.Glob(os.DirFS("../../../docs"), "[a-z]*.md")
+	require.NoError(t, err)
+	for _, file := range append(files, "upgrading") {
+		assert.Contains(t, queue, "help manual "+strings.TrimSuffix(file, ".md"))
 	}
 	for _, family := range recovery.Families() {
 		assert.Contains(t, queue, "help recovery "+family)
+	}
+}
+
+// TestReleasedTopicsStillOpen lists the pages of 0.15.0, each with a term that its reader looks for.
+func TestReleasedTopicsStillOpen(t *testing.T) {
+	for topic, term := range map[string]string{
+		"backups": "--max-age", "bundle": "--redact", "diagnosis": "no_quorum", "dump": "--unrecovered", "extract": "replay.sql", "hosts": "--kubernetes",
+		"incident": "--previous", "inputs": "--backup", "install": "CGO_ENABLED", "json": "lastwrite.report/1", "limits": "Supported", "logs": "journal",
+		"one-server": "db.bin", "performance": "--no-progress", "recover-script": "--dry-run", "report": "forecast", "restore": "--discard",
+		"scripting": "130", "unfinished": "recovery-staged", "upgrading": "360590ea", "verdicts": "members-present",
+	} {
+		assert.Contains(t, docs.Names(), topic)
+		page, _, status := run(0, "help", "manual", topic)
+		assert.Equal(t, command.ExitOK, status, topic)
+		assert.Contains(t, page, term, topic)
+
+		// Without "manual", the name opens the same page, or the help of a command with that name.
+		short, _, status := run(0, "help", topic)
+		assert.Equal(t, command.ExitOK, status, topic)
+		assert.True(t, short == page || strings.Contains(short, "Usage:\n  lastwrite "+topic), topic)
+	}
+	for _, line := range []string{"help backup", "help verdict", "help mariadb", "help incus", "help manual README"} {
+		_, stderr, status := run(0, strings.Fields(line)...)
+		assert.Equal(t, command.ExitOK, status, stderr)
 	}
 }
 

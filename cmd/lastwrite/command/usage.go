@@ -20,9 +20,10 @@ type job struct {
 const learnMore = `
 Learn more:
   lastwrite COMMAND --help
+  lastwrite help tutorial           a first tour, on the shipped examples
   lastwrite help recovery           the procedure, step by step
   lastwrite help recovery galera    the guide for a family or a product
-  lastwrite help backups            checking backups; see also help restore
+  lastwrite help verify-nightly     checking backups; also restore-backup
   lastwrite help manual             all pages, such as limits and scripting
 `
 

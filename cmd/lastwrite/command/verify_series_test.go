@@ -121,7 +121,7 @@ func TestVerifyForMonitors(t *testing.T) {
 
 	t.Run("promtool", func(t *testing.T) {
 		fixtures.Program(t, "promtool")
-		manual, err := os.ReadFile("../../../docs/backups.md")
+		manual, err := os.ReadFile("../../../docs/verify-nightly.md")
 		require.NoError(t, err)
 		rules := regexp.MustCompile("(?m)^groups:[^`]*").Find(manual)
 		require.NotEmpty(t, rules)

@@ -164,7 +164,7 @@ func (h *history) expectation(night int) string {
 
 // cronLine returns the arguments of the manual's check for a folder.
 func cronLine(t *testing.T, root string) []string {
-	manual, err := os.ReadFile("../../../../docs/backups.md")
+	manual, err := os.ReadFile("../../../../docs/verify-nightly.md")
 	require.NoError(t, err)
 	m := regexp.MustCompile(`out=\$\(lastwrite (verify .*) /backup (.*prometheus=)`).FindSubmatch(manual)
 	require.NotNil(t, m)

@@ -1,0 +1,58 @@
+package docs_test
+
+import (
+	"flag"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/docs"
+)
+
+var update = flag.Bool("update", false, "copy the upgrade steps from CHANGELOG.md")
+
+func TestUpgradingIsThatOfTheChangelog(t *testing.T) {
+	changelog, err := os.ReadFile("../CHANGELOG.md")
+	require.NoError(t, err)
+	_, text, found := strings.Cut(string(changelog), "\n## Upgrading\n")
+	require.True(t, found)
+	want := "# Upgrading\n" + strings.ReplaceAll(text, "](docs/", "](")
+
+	if *update {
+		require.NoError(t, os.WriteFile("upgrading.generated", []byte(want), 0o644))
+		return
+	}
+	page, _ := docs.Page("upgrading")
+	assert.Equal(t, want, page, "run: go test ./docs -update")
+}
+
+func TestSectionsEndAtTheNextHeading(t *testing.T) {
+	verdicts, ok := docs.Page("verdicts")
+	require.True(t, ok)
+	assert.Contains(t, verdicts, "`members-present`")
+	assert.NotContains(t, verdicts, "--previous")
+
+	incident, ok := docs.Page("incident")
+	require.True(t, ok)
+	assert.Contains(t, incident, "--previous")
+	assert.NotContains(t, incident, "\n## ")
+}
+
+func TestNamesAreSortedAndUnique(t *testing.T) {
+	names := docs.Names()
+	assert.True(t, slices.IsSorted(names))
+	assert.Len(t, slices.Compact(slices.Clone(names)), len(names))
+	assert.NotContains(t, names, docs.Contents)
+}
+
+func TestGuidesAreShort(t *testing.T) {
+	for _, name := range []string{"recovery/README.md", "verify-nightly.md", "restore-backup.md", "send-ticket.md", "get-rows-back.md"} {
+		page, err := os.ReadFile(name)
+		require.NoError(t, err)
+		assert.LessOrEqual(t, len(strings.Fields(string(page))), 520, "%s: move the corner cases to the reference", name)
+	}
+}
