@@ -16,6 +16,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/systems"
+	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/fixtures/raftlog"
 	"github.com/lastwrite/lastwrite/parse/sqlite"
 )
@@ -55,6 +56,7 @@ func lastProfileIn(main, wal []byte) any {
 }
 
 func TestNewerDump(t *testing.T) {
+	fixtures.FullTier(t)
 	whole := standalone(t)
 	dumped := lastProfileIn(whole[globalDir+"db.bin"].Data, whole[globalDir+"db.bin-wal"].Data)
 	require.NotNil(t, dumped)

@@ -42,6 +42,7 @@ func again(t *testing.T, f *fstest.MapFile, from, to int) *fstest.MapFile {
 // An orderly stop of Incus at index 1342 left db.bin, which stands in for what
 // the log lost before it.
 func TestDumpOfTheLastStopFillsHoles(t *testing.T) {
+	fixtures.FullTier(t)
 	const dir, before, last = "database/global/", "0000000000000980-0000000000001026", "0000000000001027-0000000000001342"
 	whole := standalone(t)
 	later := func(n int) raftlog.Segment { // one transaction each, with a page that no database has

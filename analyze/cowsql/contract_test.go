@@ -11,6 +11,7 @@ import (
 )
 
 func TestEffectContract(t *testing.T) {
+	fixtures.FullTier(t)
 	system, none := cowsql.System{}, analyze.Options{}
 	field := func(name string) plantest.Case {
 		return plantest.Fixture(t, system, fixtures.Field(t, "cowsql", name), none)

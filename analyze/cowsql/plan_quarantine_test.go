@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/systems"
+	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/fixtures/raftlog"
 	"github.com/lastwrite/lastwrite/parse/sqlite"
 )
@@ -54,6 +55,7 @@ func TestQuarantinedEntriesThatNoFileHas(t *testing.T) {
 }
 
 func TestQuarantinedEntriesThatTheDumpHas(t *testing.T) {
+	fixtures.FullTier(t)
 	files := afterQuarantine(t, false)
 	in := analyzetest.Nodes{"n": files}
 	t.Run("stopped", func(t *testing.T) {

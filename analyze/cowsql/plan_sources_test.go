@@ -109,6 +109,7 @@ func TestSiblingFillsGap(t *testing.T) {
 }
 
 func TestSiblingOfALaterRunFillsNoGap(t *testing.T) {
+	fixtures.FullTier(t)
 	missing := globalDir + raftlog.ClosedName(980, 1026)
 	for name, c := range map[string]struct {
 		change  func(damaged, sibling fstest.MapFS)

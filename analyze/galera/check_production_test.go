@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/parse/ddllog"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/innodb"
@@ -52,6 +53,7 @@ func TestUndoTruncation(t *testing.T) {
 }
 
 func TestMissingTableFiles(t *testing.T) {
+	fixtures.FullTier(t)
 	nodes, _ := analyzetest.Case(t, "galera", "clean-stop-one-by-one")
 	original := nodes.Load(t)["node3"]
 	definition := func(engine byte) *fstest.MapFile { return &fstest.MapFile{Data: []byte{0xfe, 1, 10, engine, 0}} }

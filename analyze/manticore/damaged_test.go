@@ -26,6 +26,7 @@ var (
 // TestPlansOfDamagedHosts damages copies of the cases at random, and holds what
 // every plan writes against its promise.
 func TestPlansOfDamagedHosts(t *testing.T) {
+	fixtures.FullTier(t)
 	for i, name := range fixtures.Cases("manticore") {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -19,6 +19,7 @@ import (
 // TestFormsOfCopies: the file times that cp -r leaves name no other winner, and without the only newest node, the
 // answer is no plain "Nothing is lost".
 func TestFormsOfCopies(t *testing.T) {
+	fixtures.FullTier(t)
 	for _, family := range []string{"cowsql", "galera", "manticore", "wesql"} {
 		for _, name := range fixtures.Sample(fixtures.Cases(family), 3) {
 			t.Run(family+"/"+name, func(t *testing.T) {

@@ -86,6 +86,7 @@ type gist struct {
 
 // TestFormsOfLogs: the same lines give the same answer, and a part of them gives no more certainty than both all and none.
 func TestFormsOfLogs(t *testing.T) {
+	fixtures.FullTier(t)
 	for _, family := range []string{"galera", "manticore", "wesql"} {
 		for _, name := range fixtures.Sample(fixtures.Cases(family), 4) {
 			t.Run(family+"/"+name, func(t *testing.T) {

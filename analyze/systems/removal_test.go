@@ -27,16 +27,14 @@ import (
 
 var (
 	removalSeed  = flag.Uint64("removal-seed", 1, "seed of TestOneFileLess")
-	removalFiles = flag.Int("removal-files", 0, "files per case in TestOneFileLess; 0 for the tier's default")
+	removalFiles = flag.Int("removal-files", 8, "files per case in TestOneFileLess")
 )
 
 // TestOneFileLess deletes one file of a cluster, or makes it unreadable. The answer may
 // become less confident, but an older node never wins under "Nothing is lost".
 func TestOneFileLess(t *testing.T) {
+	fixtures.FullTier(t)
 	count := *removalFiles
-	if count == 0 {
-		count = fixtures.ByTier(4, 8)
-	}
 	for _, family := range []string{"cowsql", "galera", "manticore", "wesql"} {
 		for _, name := range fixtures.Sample(fixtures.Cases(family), 3) {
 			t.Run(family+"/"+name, func(t *testing.T) {

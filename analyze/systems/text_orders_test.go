@@ -124,6 +124,7 @@ func orderedNode(t *testing.T, a *analyze.Answer) string {
 // output get no order at all. Any other order is for a node that has all data, unless the measured state of the
 // cluster contradicts a condition in the headline.
 func TestNoHarmfulOrderFromText(t *testing.T) {
+	fixtures.FullTier(t)
 	state := filesNamed("grastate.dat", "gvwstate.dat", "manticore.json")
 	forms := []struct {
 		name      string

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/testrig/cli"
 )
 
@@ -29,6 +30,7 @@ func unpackedBundle(t *testing.T, file string) string {
 
 // TestCollectRecordsTheStart: the plan removes the bootstrap, no bundle has a secret, and a strict one has no name either.
 func TestCollectRecordsTheStart(t *testing.T) {
+	fixtures.FullTier(t)
 	s := newMockSite(t, "galera", "grastate-deleted", func(_ int, node string) string { return "var/lib/docker/volumes/" + node + "/_data" })
 	type object = map[string]any
 	var containers []object

@@ -82,7 +82,7 @@ type (
 )
 
 // fastScripts are those of the fast tier.
-var fastScripts = []string{"analyze", "inputs", "man", "permission_unix", "status", "usage"}
+var fastScripts = []string{"analyze", "inputs", "status"}
 
 func setup(env *testscript.Env) error {
 	if t := env.T().(testing.TB); !slices.Contains(fastScripts, path.Base(t.Name())) {

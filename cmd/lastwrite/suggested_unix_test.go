@@ -26,6 +26,7 @@ var suggestedCases = flag.String("suggested-cases", "", "run TestSuggestedComman
 // TestSuggestedCommands types every lastwrite command that an answer suggests, and those of
 // the answers that they lead to, for the directories and for one bundle of each. None may be rejected as invalid.
 func TestSuggestedCommands(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	run := func(name string, dir func(*testing.T) string) {
 		t.Run(name, func(t *testing.T) {

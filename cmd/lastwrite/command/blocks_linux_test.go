@@ -29,12 +29,13 @@ import (
 )
 
 // TestBlocks checks the width of all steps of every case, and pastes them into shells: where they belong, and by mistake.
-// The second tier takes every case; outside the sample it uses one shell.
+// Outside the sample it uses one shell.
 func TestBlocks(t *testing.T) {
+	fixtures.FullTier(t)
 	allShells := pasteShells(t)
 	for _, family := range bundledFamilies {
 		sample := fixtures.Sample(fixtures.Cases(family), 1)
-		for _, name := range fixtures.ByTier(sample, fixtures.Cases(family)) {
+		for _, name := range fixtures.Cases(family) {
 			shells := allShells
 			if !slices.Contains(sample, name) {
 				shells = allShells[:1]

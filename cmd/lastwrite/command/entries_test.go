@@ -129,6 +129,7 @@ func nodesOf(doc report.Document) []string {
 }
 
 func TestUnrelatedEntryChangesNothing(t *testing.T) {
+	fixtures.FullTier(t)
 	forEachFamily(t, func(t *testing.T, random *rand.Rand, nodes []fixtures.Node) {
 		f, hasFailure := drawFolder(t, random, nodes, random.IntN(2) == 0)
 		want := outcomeOf(t, f.dir)

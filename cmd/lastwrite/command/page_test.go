@@ -25,6 +25,7 @@ import (
 
 // TestOneAnswerEverywhere analyzes each case once, and applies the properties of the outputs to the result.
 func TestOneAnswerEverywhere(t *testing.T) {
+	fixtures.FullTier(t)
 	for _, family := range bundledFamilies {
 		for _, name := range fixtures.Sample(fixtures.Cases(family), 2) {
 			t.Run(family+"/"+name, func(t *testing.T) {
@@ -120,6 +121,7 @@ type emptyCatalog struct{}
 func (emptyCatalog) Lookup(string) (title, severity, docs string, ok bool) { return "", "", "", false }
 
 func TestCodeOfAStrictReportSelectsThePlanUntilANodeChanges(t *testing.T) {
+	fixtures.FullTier(t)
 	given := fixtures.Open(t, "galera", "split-brain-isolated-pc-bootstrap")
 	paths := lists.Map(given.Nodes, func(n fixtures.Node) string { return n.Path })
 	run := func(args ...string) (int, string) {
@@ -170,6 +172,7 @@ func TestReadmeShowsAWholePage(t *testing.T) {
 
 // TestChoicesKeepTheirOrderUnderRenaming names the nodes of each fork in ascending and in descending order.
 func TestChoicesKeepTheirOrderUnderRenaming(t *testing.T) {
+	fixtures.FullTier(t)
 	for _, fork := range [][2]string{
 		{"cowsql", "split-brain-two-recoveries"}, {"galera", "regenerated-uuid"}, {"galera", "split-brain-two-bootstraps-same-uuid"},
 		{"manticore", "split-brain-every-type"}, {"wesql", "split-brain-forced-single"},

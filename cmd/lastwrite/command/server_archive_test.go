@@ -18,6 +18,7 @@ func sourceNames(c analyze.Cluster) []string {
 }
 
 func TestTarballIsASourceOfItsServer(t *testing.T) {
+	fixtures.FullTier(t)
 	f := folder{t, t.TempDir()}
 	f.adopt(fixtures.Field(t, "cowsql", "incus-standalone-one-bit").Node(t, "server1").Path, "host1")
 	f.tarball("host1")

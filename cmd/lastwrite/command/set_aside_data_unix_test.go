@@ -76,6 +76,7 @@ func (c *setAsideCase) position(cluster analyze.Cluster) uint64 {
 
 // The switch was cut between its two renames.
 func TestSetAsideDirectoryIsTheNode(t *testing.T) {
+	fixtures.FullTier(t)
 	const microceph = "var/snap/microceph/common/state"
 	for _, tt := range []struct{ family, fixture, node, folder, data, collected, other string }{
 		{"galera", "clean-stop-one-by-one", "node3", "var/lib/mysql", "var/lib/mysql", "var/lib/mysql", ""},
@@ -137,6 +138,7 @@ func TestSetAsideDirectoryOfAnEmptyJoinerCanBeTheBase(t *testing.T) {
 }
 
 func TestLeftoverThatMayBeAheadIsNotAbsent(t *testing.T) {
+	fixtures.FullTier(t)
 	for _, suffix := range []string{analyze.Aside, analyze.Aside + "-1798549709", ".recovery-staged"} {
 		c := newSetAsideCase(t, "galera", "clean-stop-one-by-one", "node3", "var/lib/mysql", "var/lib/mysql")
 		require.NoError(t, os.Rename(c.data, c.data+suffix))
@@ -150,6 +152,7 @@ func TestLeftoverThatMayBeAheadIsNotAbsent(t *testing.T) {
 }
 
 func TestLeftoversAreReadOnAHostAsInItsCopy(t *testing.T) {
+	fixtures.FullTier(t)
 	const inVolume = "/.before-recovery-aB3dEf"
 	for place, leftover := range map[string]string{"beside": analyze.Aside, "volume": inVolume, "mount point": "/lost+found" + inVolume} {
 		t.Run(place, func(t *testing.T) {

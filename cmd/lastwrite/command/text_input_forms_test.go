@@ -55,6 +55,7 @@ func analyzeText(t *testing.T, path, stdin string) (r textResult) {
 
 // TestEveryFormOfALog: alone, in a directory and in a ticket, a log is one node, with the cause that the reader of data directories finds.
 func TestEveryFormOfALog(t *testing.T) {
+	fixtures.FullTier(t)
 	stored, err := filepath.Glob("../../../fixtures/logs/*.log.gz")
 	require.NoError(t, err)
 	require.NotEmpty(t, stored)
@@ -101,6 +102,7 @@ func TestRotatedLogsAreNoDataDirectory(t *testing.T) {
 }
 
 func TestStructureOfLogs(t *testing.T) {
+	fixtures.FullTier(t)
 	const (
 		first  = "63162fcd-e604-11f1-b617-1e0bf65a9bc5"
 		second = "0368e650-e605-11f1-b08b-57d4347f33b0"

@@ -38,6 +38,7 @@ func renamed(c *fixtures.Case, isReversed bool) []argument {
 }
 
 func TestNamesDoNotChangeTheCodes(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	cases := [][2]string{{"manticore", "split-brain-every-type"}, {"wesql", "split-brain-forced-single"}}
 	for _, family := range bundledFamilies {

@@ -134,6 +134,7 @@ func (f folder) run(stdin []byte, args ...string) (status int, output string) {
 }
 
 func TestVerifyFolderWithOneChange(t *testing.T) {
+	fixtures.FullTier(t)
 	original := unpackFolder(t)
 	encrypted := append([]byte("Salted__"), make([]byte, 100)...)
 	for name, tt := range map[string]struct {

@@ -155,6 +155,7 @@ func TestMetricsDoNotStayGreen(t *testing.T) {
 }
 
 func TestVerifyIncrementAfterSST(t *testing.T) {
+	fixtures.FullTier(t)
 	tree, err := source.Open(t.Context(), "../../../fixtures/sample/increment-after-sst.tar.zst", source.Options{})
 	require.NoError(t, err)
 	defer tree.Close()

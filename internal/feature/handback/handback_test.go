@@ -163,6 +163,7 @@ func TestGRAFile(t *testing.T) {
 }
 
 func TestSplitBrain(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	dir := fixtures.Open(t, "galera", "split-brain-isolated-pc-bootstrap").Dir
 	r := run(t, 1, dir, "--node", "node3", "--not-in", "node1")

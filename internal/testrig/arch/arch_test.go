@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"testing/fstest"
 )
@@ -91,26 +92,35 @@ func TestOutputOfBuildsIsNotExamined(t *testing.T) {
 	}
 }
 
-// files parses every Go file outside testdata.
-func files(t *testing.T, mode parser.Mode) []*file {
+// files returns every Go file outside testdata. They are parsed once for all tests, with their comments.
+func files(t *testing.T) []*file {
 	t.Helper()
-	var out []*file
-	for _, name := range names(t) {
+	all, err := parseFiles()
+	if err != nil || len(all) == 0 {
+		t.Fatalf("%d Go files: %v", len(all), err)
+	}
+	return all
+}
+
+var parseFiles = sync.OnceValues(func() (out []*file, err error) {
+	all, err := ownFiles(os.DirFS(root))
+	if err != nil {
+		return nil, err
+	}
+
+	for _, name := range all {
 		if !strings.HasSuffix(name, ".go") || slices.Contains(strings.Split(name, "/"), "testdata") {
 			continue
 		}
 		set := token.NewFileSet()
-		syntax, err := parser.ParseFile(set, filepath.Join(root, filepath.FromSlash(name)), nil, mode)
+		syntax, err := parser.ParseFile(set, filepath.Join(root, filepath.FromSlash(name)), nil, parser.ParseComments)
 		if err != nil {
-			t.Fatal(err)
+			return nil, err
 		}
 		out = append(out, &file{name: name, syntax: syntax, set: set, lines: set.File(syntax.FileStart).LineCount()})
 	}
-	if len(out) == 0 {
-		t.Fatal("no Go files found")
-	}
-	return out
-}
+	return out, nil
+})
 
 // below reports whether a package path is p or below it.
 func below(name, p string) bool { return name == p || strings.HasPrefix(name, p+"/") }

@@ -2,7 +2,6 @@ package arch_test
 
 import (
 	"go/ast"
-	"go/parser"
 	"testing"
 )
 
@@ -10,7 +9,7 @@ import (
 // analyze/recovery, which quotes every value, and what is not a value is in
 // the source.
 func TestCommandsAreMadeInOnePlace(t *testing.T) {
-	for _, f := range files(t, parser.SkipObjectResolution) {
+	for _, f := range files(t) {
 		if f.isTest() || below(f.dir(), "analyze/recovery") || below(f.dir(), "report/internal/example") {
 			continue
 		}

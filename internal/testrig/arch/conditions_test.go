@@ -2,7 +2,6 @@ package arch_test
 
 import (
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"testing"
 )
@@ -14,7 +13,7 @@ const mostParts = 4
 
 // TestConditionsAreShort: what decides can be read without decoding.
 func TestConditionsAreShort(t *testing.T) {
-	for _, f := range files(t, parser.SkipObjectResolution) {
+	for _, f := range files(t) {
 		if f.isTest() {
 			continue
 		}

@@ -2,7 +2,6 @@ package arch_test
 
 import (
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"slices"
 	"strconv"
@@ -23,7 +22,7 @@ var (
 // says asks for a field or a type, so that anybody can write it better. Command lines
 // are only looked into where Command is declared, in package analyze.
 func TestNoSentenceDecides(t *testing.T) {
-	for _, f := range files(t, parser.SkipObjectResolution) {
+	for _, f := range files(t) {
 		works := slices.ContainsFunc([]string{"analyze", "repair", "report", "cmd"}, func(dir string) bool { return below(f.name, dir) })
 		if f.isTest() || !works || below(f.name, "analyze/analyzetest") || below(f.name, "analyze/internal/plan/plantest") {
 			continue

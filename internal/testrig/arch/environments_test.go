@@ -2,7 +2,6 @@ package arch_test
 
 import (
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"go/types"
 	"slices"
@@ -84,7 +83,7 @@ func (e environments) comparesKind(f *file, n ast.Node) bool {
 
 // TestOnlyEnvironmentsCompareKinds: all other code asks for a trait, so a new environment gets every step that its traits allow.
 func TestOnlyEnvironmentsCompareKinds(t *testing.T) {
-	all := files(t, parser.SkipObjectResolution)
+	all := files(t)
 	e := findEnvironments(all)
 	inEnvironments := 0
 	for _, f := range all {

@@ -5,7 +5,6 @@ import (
 	"flag"
 	"fmt"
 	"go/ast"
-	"go/parser"
 	"os"
 	"regexp"
 	"slices"
@@ -36,7 +35,7 @@ const casesFile = "docs/dev/finding-cases.md"
 func TestFindings(t *testing.T) {
 	id := regexp.MustCompile(`\bLW[A-Z][0-9]{3}\b`)
 	var reported []string
-	for _, f := range files(t, parser.PackageClauseOnly) {
+	for _, f := range files(t) {
 		if !f.isTest() && below(f.dir(), "analyze") {
 			reported = append(reported, id.FindAllString(read(t, f.name), -1)...)
 		}
@@ -102,7 +101,7 @@ func TestSeenIn(t *testing.T) {
 // TestNamedTests: a test that a page names as its evidence is there.
 func TestNamedTests(t *testing.T) {
 	there := map[string]bool{}
-	for _, f := range files(t, parser.SkipObjectResolution) {
+	for _, f := range files(t) {
 		for _, d := range f.syntax.Decls {
 			if d, ok := d.(*ast.FuncDecl); ok {
 				there[d.Name.Name] = true

@@ -2,14 +2,11 @@ package arch_test
 
 import (
 	"go/ast"
-	"go/parser"
 	"go/types"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
-
-	"golang.org/x/tools/go/packages"
 )
 
 // passesFiles are the files of analyze/galera that hand a file system to package ondisk, or to the commands that read rows.
@@ -17,14 +14,7 @@ var passesFiles = []string{"system.go", "system_storage.go", "difference_sources
 
 // TestGaleraJudgesWithoutFiles: a bundle has only the evidence, so a file that is opened during the analysis would give it another answer.
 func TestGaleraJudgesWithoutFiles(t *testing.T) {
-	if testing.Short() {
-		t.Skip("-short: the packages are not type-checked")
-	}
-	files(t, parser.PackageClauseOnly) // reads them all, so that a cached result ends with any change
-	loaded, err := packages.Load(&packages.Config{Mode: packages.LoadSyntax, Dir: root}, "./analyze/galera", "./analyze/galera/internal/ondisk")
-	if err != nil || len(loaded) != 2 {
-		t.Fatalf("%d packages: %v", len(loaded), err)
-	}
+	loaded := packagesIn(t, "analyze/galera", "analyze/galera/internal/ondisk")
 	for _, p := range loaded {
 		for _, err := range p.Errors {
 			t.Error(err)

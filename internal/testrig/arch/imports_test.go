@@ -1,7 +1,6 @@
 package arch_test
 
 import (
-	"go/parser"
 	"os"
 	"path/filepath"
 	"slices"
@@ -131,7 +130,7 @@ func ruleFor(dir string) (best rule, ok bool) {
 }
 
 func TestImports(t *testing.T) {
-	for _, f := range files(t, parser.ImportsOnly) {
+	for _, f := range files(t) {
 		if f.isTest() {
 			continue
 		}

@@ -2,7 +2,6 @@ package arch_test
 
 import (
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"go/types"
 	"strings"
@@ -11,7 +10,7 @@ import (
 
 // TestNoJudgeAsksWhetherALogExists: a log that was rotated or emptied exists too. Judges ask what it covers.
 func TestNoJudgeAsksWhetherALogExists(t *testing.T) {
-	for _, f := range files(t, parser.SkipObjectResolution) {
+	for _, f := range files(t) {
 		if f.isTest() || f.dir() != "analyze/galera" {
 			continue
 		}

@@ -2,7 +2,6 @@ package arch_test
 
 import (
 	"go/ast"
-	"go/parser"
 	"go/types"
 	"regexp"
 	"slices"
@@ -12,7 +11,7 @@ import (
 // TestOnlyTheBuilderMakesPlans: a family returns drafts. It neither constructs a plan nor changes one.
 func TestOnlyTheBuilderMakesPlans(t *testing.T) {
 	derived := []string{"Proof", "Loses", "Unproven", "Provided", "Fates", "Basis"}
-	for _, f := range files(t, parser.SkipObjectResolution) {
+	for _, f := range files(t) {
 		if f.isTest() || family(f.dir()) == "" || !below(f.dir(), "analyze") {
 			continue
 		}
@@ -53,7 +52,7 @@ func TestOnlyTheBuilderMakesPlans(t *testing.T) {
 func TestOnlyTheBuilderWritesProofs(t *testing.T) {
 	derived := []string{"Proof", "Kept", "Discarded", "Handled", "Disclosed", "Loses", "Unproven", "Provided", "Fates", "Basis"}
 	isBuilder := regexp.MustCompile(`^analyze/(internal/plan/|gate\w*\.go$|premise\.go$)`)
-	for _, f := range files(t, parser.SkipObjectResolution) {
+	for _, f := range files(t) {
 		if f.isTest() || isBuilder.MatchString(f.name) || below(f.name, "report/internal/example") {
 			continue
 		}
@@ -84,7 +83,7 @@ var planValue = regexp.MustCompile(`\.(Proof(\.\w+)?|Provided|Fates)$|^(p|plan|a
 // TestNoFindingIDDecides: ranking and planning read the effects of a problem.
 func TestNoFindingIDDecides(t *testing.T) {
 	comparison := regexp.MustCompile(`([!=]=|case) "LW[A-Z][0-9]{3}"`)
-	for _, f := range files(t, parser.PackageClauseOnly) {
+	for _, f := range files(t) {
 		if f.isTest() || !below(f.dir(), "analyze") || roomOf(f.name) == "check" {
 			continue
 		}

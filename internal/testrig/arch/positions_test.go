@@ -2,7 +2,6 @@ package arch_test
 
 import (
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"regexp"
 	"slices"
@@ -17,7 +16,7 @@ var ownNumber = regexp.MustCompile(`(?i)\b(index|indexes|entry|entries|seqnos?|T
 // an index. The room "loader" is left out: its sentences are those of the C library.
 func TestPositionsAreWrittenInOnePlace(t *testing.T) {
 	speak := []string{"analyze", "report", "repair", "cmd", "internal/feature/rebuild"}
-	for _, f := range files(t, parser.SkipObjectResolution) {
+	for _, f := range files(t) {
 		speaks := slices.ContainsFunc(speak, func(dir string) bool { return below(f.name, dir) })
 		if f.isTest() || !speaks || roomOf(f.name) == "loader" {
 			continue

@@ -2,7 +2,6 @@ package arch_test
 
 import (
 	"fmt"
-	"go/parser"
 	"go/token"
 	"path"
 	"path/filepath"
@@ -63,22 +62,8 @@ func trespass(file, declaredIn string) string {
 // TestRooms looks at every name in the families that are housed: functions,
 // methods, types, fields, constants and variables.
 func TestRooms(t *testing.T) {
-	if testing.Short() {
-		t.Skip("-short: the families are not type-checked")
-	}
-	files(t, parser.PackageClauseOnly) // reads them all, so that a cached result ends with any change
-	var patterns []string
-	for _, family := range housed {
-		patterns = append(patterns, "./analyze/"+family)
-	}
-	families, err := packages.Load(&packages.Config{Mode: packages.LoadSyntax, Dir: root}, patterns...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if len(families) != len(housed) {
-		t.Fatalf("%d packages instead of %d", len(families), len(housed))
-	}
-	for _, family := range families {
+	for _, name := range housed {
+		family := packagesIn(t, "analyze/"+name)[0]
 		for _, err := range family.Errors {
 			t.Error(err)
 		}
@@ -117,7 +102,7 @@ func trespasses(family *packages.Package) []string {
 // TestFindingsComeFromChecks: reading, comparing and ranking know no finding by its ID.
 func TestFindingsComeFromChecks(t *testing.T) {
 	id := regexp.MustCompile(`"LW[A-Z][0-9]{3}"`)
-	for _, f := range files(t, parser.PackageClauseOnly) {
+	for _, f := range files(t) {
 		allowed := slices.Contains([]string{"check", "plan"}, roomOf(f.name)) || strings.HasPrefix(path.Base(f.name), "excerpt")
 		if f.isTest() || allowed || family(f.dir()) == "" {
 			continue

@@ -3,7 +3,6 @@ package arch_test
 import (
 	"fmt"
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"regexp"
 	"strconv"
@@ -18,7 +17,7 @@ import (
 // don't go together: "2 write set wases saved", "The log files … is missing".
 // See the sentences with -v.
 func TestSentencesAgreeWithTheirNumbers(t *testing.T) {
-	for _, f := range files(t, parser.SkipObjectResolution) {
+	for _, f := range files(t) {
 		if f.isTest() || !strings.HasPrefix(f.name, "analyze/") && !strings.HasPrefix(f.name, "cmd/") && !strings.HasPrefix(f.name, "report/") {
 			continue
 		}

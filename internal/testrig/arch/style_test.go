@@ -2,7 +2,6 @@ package arch_test
 
 import (
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"path"
 	"regexp"
@@ -17,7 +16,7 @@ const mostLines = 700
 // TestPackages: names say what is inside, and a comment says it in full.
 func TestPackages(t *testing.T) {
 	commented := map[string]bool{}
-	for _, f := range files(t, parser.ImportsOnly|parser.ParseComments) {
+	for _, f := range files(t) {
 		name := f.syntax.Name.Name
 		if slices.Contains([]string{"util", "utils", "common", "misc", "helper", "helpers", "base", "shared"}, name) {
 			t.Errorf("%s: the name %q says nothing", f.name, name)
@@ -45,7 +44,7 @@ func TestPackages(t *testing.T) {
 }
 
 func TestFilesAreShort(t *testing.T) {
-	for _, f := range files(t, parser.PackageClauseOnly) {
+	for _, f := range files(t) {
 		if !f.isTest() && f.lines > mostLines {
 			t.Errorf("%s has %d lines: what are the two things in it?", f.name, f.lines)
 		}
@@ -71,7 +70,7 @@ func TestNothingIsLeftForLater(t *testing.T) {
 // TestExportedAreDocumented: a comment begins with the name, or is above
 // the group that the name belongs to.
 func TestExportedAreDocumented(t *testing.T) {
-	for _, f := range files(t, parser.ParseComments|parser.SkipObjectResolution) {
+	for _, f := range files(t) {
 		if f.isTest() {
 			continue
 		}
@@ -145,7 +144,7 @@ func obvious(d *ast.FuncDecl) bool {
 // nothing happens before main.
 func TestNoPackageState(t *testing.T) {
 	variables := map[string]map[string]bool{} // by directory and package
-	all := files(t, 0)
+	all := files(t)
 	key := func(f *file) string { return f.dir() + " " + f.syntax.Name.Name }
 	for _, f := range all {
 		if variables[key(f)] == nil {

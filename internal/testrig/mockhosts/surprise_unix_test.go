@@ -96,6 +96,7 @@ func TestKillOverSSHNeedsConsent(t *testing.T) {
 }
 
 func TestSudoNeedsAPassword(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	text, nodes := scriptOf(t, "grastate-deleted", sshTargets()...)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
@@ -108,6 +109,7 @@ func TestSudoNeedsAPassword(t *testing.T) {
 
 // TestReleaseOfAnotherScript: holds and recorded masks are removed by any script, other masks by none.
 func TestReleaseOfAnotherScript(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	text, nodes := deadScript(t)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
