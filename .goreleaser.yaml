@@ -1,5 +1,7 @@
 # What make packages builds, for anybody with a checkout. It is the same whoever
 # builds it: no paths, no clock, no C.
+#
+# The Makefile passes the commit and its time: goreleaser knows neither in a clone without a remote.
 version: 2
 project_name: lastwrite
 snapshot:
@@ -22,8 +24,8 @@ builds:
     ldflags:
       - -s -w -buildid=
       - -X github.com/lastwrite/lastwrite/cmd/lastwrite/command.version={{ .Version }}
-      - -X github.com/lastwrite/lastwrite/cmd/lastwrite/command.commit={{ .FullCommit }}
-    mod_timestamp: "{{ .CommitTimestamp }}"
+      - -X github.com/lastwrite/lastwrite/cmd/lastwrite/command.commit={{ .Env.COMMIT }}
+    mod_timestamp: "{{ .Env.COMMIT_TIME }}"
     hooks:
       post: cp -p "{{ .Path }}" dist-extra/lastwrite-linux-{{ .Arch }}
   - <<: *program
@@ -40,19 +42,18 @@ archives:
       - goos: windows
         formats: [zip]
     files:
-      - {src: dist-extra/doc, dst: .}
-      - dist-extra/man/*
-      - dist-extra/completion/*
-    builds_info:
-      mtime: "{{ .CommitDate }}"
+      - &doc {src: dist-extra/doc, dst: ., info: &owned {owner: root, group: root, mtime: "{{ .Env.COMMIT_DATE }}"}}
+      - &man {src: dist-extra/man, dst: man, info: *owned}
+      - &completion {src: dist-extra/completion, dst: completion, info: *owned}
+    builds_info: *owned
   - <<: *archive
     id: laptop
     ids: [laptop]
     files:
-      - {src: dist-extra/doc, dst: .}
-      - dist-extra/man/*
-      - dist-extra/completion/*
-      - {src: dist-extra/lastwrite-linux-*, strip_parent: true} # collect sends these to the hosts
+      - *doc
+      - *man
+      - *completion
+      - {src: dist-extra/lastwrite-linux-*, strip_parent: true, info: *owned} # collect sends these to the hosts
 nfpms:
   - id: packages
     ids: [linux]
@@ -65,7 +66,7 @@ nfpms:
       copies. Starts no server and changes nothing that it reads.
     section: database
     formats: [deb, rpm]
-    mtime: "{{ .CommitDate }}"
+    mtime: "{{ .Env.COMMIT_DATE }}"
     contents:
       - src: dist-extra/doc
         dst: /usr/share/doc/lastwrite

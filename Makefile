@@ -185,7 +185,8 @@ install: build man
 packages: export GOFLAGS += -trimpath -buildvcs=false
 packages:
 	rm -rf dist-extra
-	VERSION=$(VERSION:v%=%) go run github.com/goreleaser/goreleaser/v2@v2.17.0 release --snapshot --clean --skip=publish,sbom
+	VERSION=$(VERSION:v%=%) COMMIT=$(COMMIT) COMMIT_TIME=$$(git log -1 --format=%ct) COMMIT_DATE=$$(git log -1 --format=%cI) \
+		go run github.com/goreleaser/goreleaser/v2@v2.17.0 release --snapshot --clean --skip=publish,sbom
 
 clean:
 	rm -rf lastwrite dist dist-extra
