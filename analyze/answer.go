@@ -29,6 +29,11 @@ type Answer struct {
 	Inspect  []Command `json:"inspect,omitempty"`
 	WaitsFor []string  `json:"waits_for"` // members that may be ahead and were not given
 
+	// Happened opens every page: what the evidence proves about the outage. Where only Headline tells that, it is its beginning.
+	Happened string `json:"happened,omitempty"`
+	// Reason says why the plan departs from the vendor's guide, "" if it does not or Headline says why.
+	Reason string `json:"reason,omitempty"`
+
 	Choices []Choice `json:"choices,omitempty"` // with Choose: the plans that exclude each other
 }
 

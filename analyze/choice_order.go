@@ -34,6 +34,17 @@ func (c *Cluster) orderChoices() {
 	}
 }
 
+// orderSides gives the sides of a split brain the order of the plans that keep them, so that the first choice is side A.
+func (c *Cluster) orderSides() {
+	firstPlan := func(s ForkSide) int {
+		if at := slices.IndexFunc(c.Plans, func(p Plan) bool { return slices.Contains(s.Nodes, p.Base) }); at >= 0 {
+			return at
+		}
+		return len(c.Plans)
+	}
+	slices.SortStableFunc(c.Sides, func(a, b ForkSide) int { return cmp.Compare(firstPlan(a), firstPlan(b)) })
+}
+
 type choiceRank struct {
 	loss     uint64
 	base     *Node

@@ -287,6 +287,7 @@ func (r *run) judge(ctx context.Context) error {
 		c.gate()
 		if r.options.Choose == "" {
 			c.orderChoices()
+			c.orderSides()
 		}
 		c.ID = fmt.Sprintf("%s-%d", c.System, i+1)
 		SortMoments(c.Timeline)

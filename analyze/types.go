@@ -149,6 +149,7 @@ type Node struct {
 	Observed   Observation `json:"-"`
 	Rows       RowState    `json:"-"`
 	Release    Release     `json:"-"`
+	Ending     Ending      `json:"-"`
 	Standalone bool        `json:"-"` // it has tables, but no position in any cluster
 	Bundled    bool        `json:"-"` // it was read from a bundle, not from its files
 	IsExcerpt  bool        `json:"-"` // none of its data files was provided
@@ -260,8 +261,9 @@ type Verdict struct {
 	Missing             []string `json:"missing"`
 	Reason              string   `json:"reason"`
 
-	// OneOf has the candidates if Missing is a single member that the files do not identify.
-	OneOf []string `json:"-"`
+	// OneOf has the candidates if an entry of Missing stands for members that the files do not identify. Unidentified counts those members.
+	OneOf        []string `json:"-"`
+	Unidentified int      `json:"-"`
 }
 
 // A Cluster is all that report and repair ever see of one cluster.

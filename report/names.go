@@ -18,7 +18,10 @@ const readable = 16
 type Labels []label
 
 // A label stands for a name that is longer.
-type label struct{ long, short string }
+type label struct {
+	long, short string
+	isNumbered  bool // short is no part of long, so it needs a legend
+}
 
 // claim matches what Kubernetes adds to the name of a volume, after or in
 // front of it.
@@ -26,9 +29,13 @@ var claim = regexp.MustCompile(`-pvc-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$|
 
 // LabelsOf returns the labels of all nodes of d.
 func LabelsOf(d *Document) Labels {
-	return NewLabels(analyze.Gather(d.Clusters, func(c analyze.Cluster) []string {
+	names := analyze.Gather(d.Clusters, func(c analyze.Cluster) []string {
 		return lists.Map(c.Nodes, func(n *analyze.Node) string { return n.Name })
-	}))
+	})
+	if slices.ContainsFunc(d.Clusters, hasPseudonyms) {
+		return pseudonymLabels(names)
+	}
+	return NewLabels(names)
 }
 
 // NewLabels returns the labels of names: without the ID of the volume, the
@@ -46,11 +53,16 @@ func NewLabels(names []string) (out Labels) {
 	}
 	for i, n := range names {
 		if n != short[i] {
-			out = append(out, label{n, short[i]})
+			out = append(out, label{long: n, short: short[i]})
 		}
 	}
-	slices.SortStableFunc(out, func(a, b label) int { return cmp.Compare(len(b.long), len(a.long)) }) // one may be in another
-	return out
+	return out.longestFirst()
+}
+
+// longestFirst sorts labels for In: one name may be in another.
+func (l Labels) longestFirst() Labels {
+	slices.SortStableFunc(l, func(a, b label) int { return cmp.Compare(len(b.long), len(a.long)) })
+	return l
 }
 
 func distinct(names []string) bool {
@@ -97,7 +109,7 @@ func withoutPrefix(names []string) []string {
 }
 
 // In returns text with the labels in place of the names. A name that is part of
-// a path or of a longer word stays.
+// a path, of a longer word or of a command line stays.
 func (l Labels) In(text string) string {
 	for _, name := range l {
 		text = replaceWord(text, name.long, name.short)
@@ -116,13 +128,22 @@ func replaceWord(text, word, by string) string {
 		end := at + len(word)
 		alone := (at == 0 || !inWord(text[at-1])) && (end == len(text) || !inWord(text[end]))
 		out.WriteString(text[:at])
-		if alone {
+		if alone && !isArgument(out.String(), text[end:]) {
 			out.WriteString(by)
 		} else {
 			out.WriteString(word)
 		}
 		text = text[end:]
 	}
+}
+
+// flagWithNode matches a text that ends with a flag whose value is the name of a node.
+var flagWithNode = regexp.MustCompile(`--(node|lost|running|choose|not-in) $`)
+
+// isArgument reports whether the name between two texts is to be typed.
+func isArgument(before, after string) bool {
+	const longestFlag = 16
+	return strings.HasPrefix(after, "=") || flagWithNode.MatchString(before[max(len(before)-longestFlag, 0):])
 }
 
 func inWord(c byte) bool {

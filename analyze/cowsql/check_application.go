@@ -2,6 +2,7 @@ package cowsql
 
 import (
 	"path"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -33,7 +34,7 @@ func checkApplicationStart(g *parting, m *member) (found check.Problems) {
 	for _, e := range l.AppErrors("") {
 		id := prose.Either(path.Base(e.File) == oldLog, "LWC068", "LWC054")
 		p := check.New(id, m.name(), m.place(parse.Span{File: e.File}, ""),
-			"The application stops before it loads the raft log, with: %s%s", e.Message, prose.Either(e.Exact, "", " …"))
+			"%sThe application stops before it loads the raft log, with: %s%s", yamlAdvice(e.File, e.Message), e.Message, prose.Either(e.Exact, "", " …"))
 		p = p.With(check.Demoted | check.NeedsFix | needsRewrite).Harmless(beforeDatabase)
 		if file := m.leftoverFile(e.File); file != "" {
 			p = p.FixedBy(m.setAsideFile(file, "the application refuses to start with this file"))
@@ -68,4 +69,10 @@ func (m *member) leftoverFile(refused string) string {
 		return refused
 	}
 	return ""
+}
+
+// yamlAdvice explains the parser's message for a list whose keys have lost their indentation, "" for any other.
+func yamlAdvice(file, message string) string {
+	isUnindented := path.Base(file) == "cluster.yaml" && strings.Contains(message, "value is not allowed in this context")
+	return prose.If(isUnindented, `Check cluster.yaml: ID, Address and Role of a member must be aligned after its "- ", so indent the last two. `)
 }

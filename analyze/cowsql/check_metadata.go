@@ -50,14 +50,16 @@ func checkMetadata(g *parting, m *member) (found check.Problems) {
 	}
 	if m.Load.Bootstraps && !m.Layout.OldLog {
 		outcome := "and then starts as the only voter, ignoring the real log"
+		harm := "it would create a new, empty database"
 		if m.Load.Stage == "raft_bootstrap" {
+			harm = "it cannot start without its metadata, and a second try would reset its term"
 			outcome = "and the first start fails with a bare raft_bootstrap() error. " +
 				"It has written metadata1 by then, so the second start succeeds, with term 1 and no vote"
 		}
 		found = append(found, m.raftDamage("LWC005", m.itself(fmt.Sprintf("no metadata; id %d", m.ID)),
 			"ID %d bootstraps whenever its metadata is missing: it writes term 1 and its own initial configuration, %s. "+
 				"Write a metadata file before you start it.", m.ID, outcome).
-			Forbids(recovery.Action{Op: recovery.Start, Within: "before the repair", Why: "it would create a new, empty database"}))
+			Forbids(recovery.Action{Op: recovery.Start, Within: "before the repair", Why: harm}))
 	}
 	return found
 }

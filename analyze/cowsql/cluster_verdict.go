@@ -57,7 +57,8 @@ func (g *parting) candidates() (out []*member) {
 func (g *parting) decide(candidates []*member) (v analyze.Verdict, torn *member) {
 	v = analyze.Verdict{MostRecent: []string{}, MostRecentStartable: g.startable(), Missing: g.notGiven()}
 	v.Provisional = len(v.Missing) > 0
-	if g.unnamed > 0 && len(g.missing)-g.unnamed == 1 {
+	if g.unnamed > 0 && len(g.missing) > g.unnamed {
+		v.Unidentified = len(g.missing) - g.unnamed
 		v.OneOf = slices.Sorted(slices.Values(lists.Map(g.missing, func(s cowsql.Server) string { return s.Address })))
 	}
 	if v.Reason = g.forkReason(); v.Reason != "" {

@@ -201,6 +201,7 @@ func (g roster) compared() comparison {
 		m.Node.Identity = m.identity()
 		m.Node.Names = m.names()
 		m.Node.Gaps = m.gaps()
+		m.Node.Ending = m.ending()
 		m.Node.Standalone = m.isStandalone()
 		m.Node.Empty = m.Condition == fresh && !m.Node.Standalone
 		m.Node.Live = !m.Arbitrator && !m.Engine.Clean && m.Backup == nil

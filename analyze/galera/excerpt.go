@@ -138,6 +138,9 @@ func newRemnant(e *analyze.Excerpt) *remnant {
 		r.view = galera.ParseView("gvwstate.dat", e.View, int64(len(e.View)))
 		f.Gvwstate = newGvwstateFacts(r.view, func(galera.UUID) string { return "" })
 	}
+	if e.State != nil || e.Has("grastate.dat") { // an arbitrator has a view, too
+		r.node.Ending = provider.Ending(r.state, r.view != nil || e.Has("gvwstate.dat"))
+	}
 	if r.runs() {
 		r.readStatus()
 		r.node.Running = true

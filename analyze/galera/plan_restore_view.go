@@ -10,6 +10,9 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
+// needsNoBootstrap says why the plan departs from the usual advice after a crash: see LWG031.
+const needsNoBootstrap = ". Do not bootstrap: the crashed nodes restore their Primary Component from gvwstate.dat"
+
 // draftRestoreView starts all members of the last view, which restore the Primary Component by themselves.
 func draftRestoreView(g *group) (plan.Draft, bool) {
 	view, ok := g.restorable()
@@ -32,7 +35,7 @@ func draftRestoreView(g *group) (plan.Draft, bool) {
 	d.Title = plan.Title{
 		Before: editClauses(edits, len(g.nodes)),
 		After:  []string{"start " + prose.Either(isAllEdited && !isAnyEmptied, "them", prose.Join(names(view.Nodes))) + " at the same time"},
-		Suffix: prose.If(len(joiners) > 0, ". Afterwards, start %s", prose.Join(lists.Map(joiners, nodeAction.name))) + ". Do not bootstrap",
+		Suffix: prose.If(len(joiners) > 0, ". Afterwards, start %s", prose.Join(lists.Map(joiners, nodeAction.name))) + needsNoBootstrap,
 	}
 
 	stops := append(g.stopping(), g.stopArbitrators(g.arbitratorsOutside(view.Nodes))...)

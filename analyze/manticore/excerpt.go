@@ -77,6 +77,7 @@ func (n *excerptNode) readPosition(e *analyze.Excerpt) (summary string) {
 	}
 
 	s := galera.ParseState("grastate.dat", e.State, int64(len(e.State)))
+	n.Ending = provider.Ending(s, e.Has("gvwstate.dat"))
 	switch torn := s.Unclear("uuid", "seqno"); {
 	case torn != "":
 		return fmt.Sprintf("%q in grastate.dat is ambiguous, so the position is unknown. Send the file again.", torn)

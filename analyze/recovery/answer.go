@@ -207,8 +207,9 @@ func (r *rerun) askForMissing(a *draft, c *analyze.Cluster) {
 	a.headline.action = fmt.Sprintf("Do not start anything yet: %s%s %s not provided and may be ahead.",
 		members, prose.Join(lists.Map(missing, c.MemberLabel)), prose.Verb(len(missing), "was", "were"))
 	if len(missing) == 1 && len(c.Verdict.OneOf) > 0 {
-		a.headline.action = "Do not start anything yet: one member was not provided and may be ahead. The files do not show which of " +
-			prose.Join(c.Verdict.OneOf) + " it is."
+		n := max(c.Verdict.Unidentified, 1)
+		a.headline.action = fmt.Sprintf("Do not start anything yet: %s not provided and may be ahead. The files do not show which of %s %s.",
+			prose.Verb(n, "one member was", prose.Count(n, "member")+" were"), prose.Join(c.Verdict.OneOf), prose.Verb(n, "it is", "they are"))
 	}
 	if best != "" && len(c.Nodes) > 1 {
 		a.headline.action += " " + mostAdvancedSoFar(c)
@@ -256,7 +257,8 @@ func untypable(name string) bool {
 // askToChoose answers with what a person has to decide.
 func (r *rerun) askToChoose(a *draft, c *analyze.Cluster, ways []analyze.Plan) {
 	a.Kind = analyze.Choose
-	a.headline.action = "Your decision: " + choices(c, ways)
+	decision, costs := choices(c, ways)
+	a.headline.action = "Your decision: " + decision
 	a.Loses = unstated("each choice loses the writes that only the other side has")
 	base := ways[0].Base
 	if i := slices.IndexFunc(ways, func(p analyze.Plan) bool { return p.Base != base && p.Base != "" }); i > 0 && base != "" {
@@ -265,6 +267,7 @@ func (r *rerun) askToChoose(a *draft, c *analyze.Cluster, ways []analyze.Plan) {
 		a.Now = append(a.Now, analyze.Command{Run: r.Line("diff") + Line(" --node %s --node %s", base, ways[i].Base) + tablesFlag(c, base, ways[i].Base),
 			Why: "to compare " + base + " and " + ways[i].Base + ", run"})
 	}
+	a.headline.action += costs
 	for _, p := range ways {
 		a.Now = append(a.Now, analyze.Command{Run: r.line("analyze") + Line(" --plan %s", p.ID), Why: "to see the steps " + choiceLabel(&p, ways) + ", run"})
 		a.Choices = append(a.Choices, analyze.Choice{Plan: p.ID, Loses: LossesOf(c, &p), Run: a.Now[len(a.Now)-1].Run})
@@ -324,7 +327,7 @@ func whichUsed(parted string) string {
 	if err != nil {
 		return "First find out which side the application was writing to."
 	}
-	return "The nodes diverged at " + at.UTC().Format(time.DateTime) + " UTC. First find out which side the application has written to since then."
+	return "First find out which side the application has written to since " + at.UTC().Format(time.DateTime) + " UTC."
 }
 
 // touched says what a plan does to the directories.

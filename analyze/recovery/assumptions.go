@@ -29,7 +29,7 @@ const (
 // The messages of failed tests. For analyzeAgain see dieFunction.
 const (
 	analyzeAgain  = "analyze again"
-	needsRoot     = "this needs root: use sudo -i"
+	needsRoot     = "no such directory, or not root (sudo -i)"
 	needsStop     = "the server is running: stop it"
 	needsLastStep = "do the earlier steps, or analyze again"
 	needsCopy     = "prepare the copy first"

@@ -10,10 +10,10 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
-// choices words a decision: between nodes to continue from, or between plans for the same node.
-func choices(c *analyze.Cluster, plans []analyze.Plan) string {
+// choices words a decision: between nodes to continue from, or between plans for the same node. Each sentence of costs follows a space.
+func choices(c *analyze.Cluster, plans []analyze.Plan) (decision, costs string) {
 	if areOptions(plans) {
-		return options(c, plans)
+		return options(c, plans), ""
 	}
 	var firsts []analyze.Plan // of each base
 	for _, p := range plans {
@@ -22,7 +22,7 @@ func choices(c *analyze.Cluster, plans []analyze.Plan) string {
 		}
 	}
 	if len(firsts) < 2 {
-		return plans[0].Title + "."
+		return plans[0].Title + ".", ""
 	}
 	provided := plans[0].Provided // said once if it is the same for all
 	if slices.ContainsFunc(plans, func(p analyze.Plan) bool { return p.Provided != provided }) {
@@ -30,7 +30,12 @@ func choices(c *analyze.Cluster, plans []analyze.Plan) string {
 	}
 	names := lists.Map(firsts, func(p analyze.Plan) string { return prose.Name(p.Base) })
 	last := len(names) - 1
-	text := "continue from " + strings.Join(names[:last], ", from ") + " or from " + names[last] + "."
+	decision = "continue from " + strings.Join(names[:last], ", from ") + " or from " + names[last] + "."
+	assumption := prose.If(provided != "", " These choices assume that %s.", provided)
+	if !slices.ContainsFunc(firsts, func(p analyze.Plan) bool { return !isUncounted(c, &p) }) {
+		return decision, " Each choice loses the data that only the other nodes have, which cannot be counted." + assumption
+	}
+
 	for i, p := range firsts {
 		if !hasKnownLoss(c, &p) {
 			continue
@@ -39,9 +44,15 @@ func choices(c *analyze.Cluster, plans []analyze.Plan) string {
 		if provided != "" {
 			loss = counted(c, &p)
 		}
-		text += " Choosing " + names[i] + " " + loss.Text + "."
+		costs += " Choosing " + names[i] + " " + loss.Text + "."
 	}
-	return text + prose.If(provided != "", " These choices assume that %s.", provided)
+	return decision, costs + assumption
+}
+
+// isUncounted reports whether all that is known of a plan's loss is which other nodes have it.
+func isUncounted(c *analyze.Cluster, p *analyze.Plan) bool {
+	saysMore := func(l analyze.Loss) bool { return l.Entries > 0 || l.Brief != "" || l.Node == p.Base }
+	return hasKnownLoss(c, p) && !slices.ContainsFunc(p.Loses, saysMore)
 }
 
 // areOptions reports whether all plans continue from the same node, so that only numbers can tell them apart.

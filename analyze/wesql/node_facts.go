@@ -269,6 +269,7 @@ func (m *model) node() {
 		n.Damage = append(n.Damage, m.Store.Damage...)
 	default:
 		n.Position = analyze.Position{Term: m.log.Term, Index: m.log.Index, Bound: analyze.Exact}
+		n.Ending = m.ending()
 		if !m.log.HasEntries && m.log.Index == 0 {
 			n.Position.Bound = analyze.None
 		} else if m.cutShort() {

@@ -39,6 +39,10 @@ func title(c *analyze.Cluster) string {
 		return "The recovery has to wait"
 	case a.Kind == analyze.Restore:
 		return "These files are not enough to recover"
+	case a.Loses.Upgraded().Kind == analyze.LosesData:
+		return subject + " can be recovered, but data is lost"
+	case phrase.News(a) == phrase.Doubtful && a.Loses.Upgraded().Kind != analyze.LosesNothing:
+		return subject + " can be recovered, but data may be lost"
 	case a.Kind == analyze.Repair:
 		return subject + " needs a repair"
 	case len(c.Plans) > 0 && slices.ContainsFunc(c.Plans[0].Fates, func(f analyze.NodeFate) bool { return f.Fate.IsReplaced() }):

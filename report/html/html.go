@@ -39,9 +39,8 @@ var script string
 func Render(w io.Writer, d *report.Document) error {
 	labels := report.LabelsOf(d)
 	t, err := template.New("page").Funcs(words()).Funcs(template.FuncMap{
-		"startErrors": phrase.StartErrors, "shortcuts": phrase.Shortcuts, "pasted": recovery.Pasted,
-
-		"show": func(s string) string { return escape.Text(labels.In(s)) },
+		"show":   func(s string) string { return escape.Text(labels.In(s)) },
+		"legend": labels.Legend,
 	}).Parse(page)
 	if err != nil {
 		return fmt.Errorf("the page's template: %w", err)
@@ -72,7 +71,7 @@ func words() template.FuncMap {
 		"head":  head,
 
 		"objectLosses": phrase.ApplicationNotes, "restoreRows": phrase.AnswerRestoreRows, "sourceRows": sourceRows,
-		"cluster": phrase.Cluster, "headline": phrase.Headline, "losses": phrase.Losses, "news": phrase.News,
+		"cluster": phrase.Cluster, "advice": phrase.Advice, "losses": phrase.Losses, "news": phrase.News,
 		"quotes": phrase.Quotes, "origin": phrase.Origin,
 		"title": title, "cards": cards, "offers": offers, "sideClass": nodeSideClass, "saveFirst": func() string { return phrase.SaveBeforeSteps },
 		"walk": phrase.Sequence, "numberedSteps": numberedSteps, "instruction": phrase.Instruction,

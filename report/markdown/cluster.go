@@ -89,10 +89,14 @@ func (p *page) basis(c *analyze.Cluster) {
 	}
 }
 
-// answer writes what to do, what is lost, and what never to do.
+// answer writes what happened, what to do, what is lost, and what never to do.
 func (p *page) answer(c *analyze.Cluster) {
 	a := &c.Answer
-	p.line("**" + text(p.labels.In(phrase.Headline(a))) + "** " + text(strings.TrimSpace(phrase.Losses(a)+" "+phrase.Remedy(c))))
+	if a.Happened != "" {
+		p.line(text(p.labels.In(a.Happened)))
+	}
+	advice := prose.If(phrase.Advice(a) != "", "**%s** ", text(p.labels.In(phrase.Advice(a))))
+	p.line(advice + text(p.labels.In(strings.TrimSpace(phrase.Losses(a)+" "+phrase.Remedy(c)))))
 	for _, sentence := range phrase.ApplicationNotes(c, true) {
 		p.item(0, text(sentence))
 	}
@@ -102,8 +106,11 @@ func (p *page) answer(c *analyze.Cluster) {
 	for _, caveat := range c.Caveats {
 		p.item(0, "**Note** "+text(p.labels.In(caveat.Text)))
 	}
+	if legend := p.labels.Legend(c); legend != "" {
+		p.item(0, "**Nodes** "+text(legend))
+	}
 	for _, never := range a.Never {
-		p.item(0, "**Never** "+text(phrase.Forbidden(&never)))
+		p.item(0, "**Never** "+text(p.labels.In(phrase.Forbidden(&never))))
 	}
 }
 
@@ -224,7 +231,7 @@ func (p *page) findings(c *analyze.Cluster) {
 	for _, t := range phrase.Topics(c.Findings) {
 		p.item(0, fmt.Sprintf("**%s %s** %s", text(phrase.Severity(t.Severity)), text(t.ID), text(t.Title)))
 		for _, point := range t.Points {
-			detail := text(point.Detail)
+			detail := text(p.labels.In(point.Detail))
 			if len(point.Nodes) > 0 {
 				detail = codes(point.Nodes) + ": " + detail
 			}
@@ -263,7 +270,7 @@ func (p *page) plans(c *analyze.Cluster) {
 }
 
 func (p *page) plan(plan *analyze.Plan) {
-	p.line("#### " + strings.TrimSpace(text(plan.Title)+" "+code(plan.ID)))
+	p.line("#### " + strings.TrimSpace(text(p.labels.In(plan.Title))+" "+code(plan.ID)))
 	for _, w := range plan.Warnings {
 		p.item(0, fmt.Sprintf("**%s**: %s", analyze.Warning, text(w)))
 	}

@@ -13,6 +13,19 @@ import (
 // Headline returns what to do, as a sentence.
 func Headline(a *analyze.Answer) string { return sentence(a.Headline) }
 
+// Advice returns what follows Answer.Happened on a page: the rest of the headline, and the reason for it. It is "" if nothing is left.
+func Advice(a *analyze.Answer) string {
+	if a.Happened == "" {
+		return Headline(a)
+	}
+
+	rest := strings.TrimSpace(strings.TrimPrefix(a.Headline, a.Happened)) // it may start with a name, whose case stays
+	if rest != "" && !strings.HasSuffix(rest, ".") && !strings.HasSuffix(rest, "?") {
+		rest += "."
+	}
+	return strings.TrimSpace(rest + " " + a.Reason)
+}
+
 // Losses returns whether that is safe, as a sentence. Where there is nothing to
 // do yet it is "".
 func Losses(a *analyze.Answer) string {

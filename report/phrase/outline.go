@@ -82,6 +82,18 @@ func WithoutChecks(rows []OutlineRow) (kept []OutlineRow) {
 	return kept
 }
 
+// FirstRows returns the first n rows, and one more that counts the steps of the others.
+func FirstRows(rows []OutlineRow, n int) []OutlineRow {
+	if len(rows) <= n+1 {
+		return rows
+	}
+
+	rest := OutlineRow{First: rows[n].First, Last: rows[len(rows)-1].Last}
+	rest.What = "(" + prose.Count(rest.Last-rest.First+1, prose.Either(n > 0, "more step", "step")) + ")"
+	rest.Brief = rest.What
+	return append(slices.Clone(rows[:n]), rest)
+}
+
 func distinct(texts []string) []string {
 	return lists.Distinct(texts, func(text string) string { return text })
 }
@@ -111,7 +123,7 @@ func (s *Step) outline() OutlineRow {
 			if heading == "" {
 				continue
 			}
-			heading = withoutNumberedNames(heading)
+			heading = withStateKeys(withoutNumberedNames(heading), c.Work)
 			all = append(all, heading)
 			if len(changes) > 1 && changesFiles(c) {
 				heading = changeSummary(changes)

@@ -1,7 +1,6 @@
 package phrase
 
 import (
-	"cmp"
 	"path"
 	"regexp"
 	"slices"
@@ -28,6 +27,22 @@ func withoutNumberedNames(heading string) string {
 	heading = snapshotInHeading.ReplaceAllString(heading, "a snapshot file")
 	heading = sharedMemoryFile.ReplaceAllString(heading, sharedMemory)
 	return strings.Replace(heading, "the repaired a ", "a repaired ", 1)
+}
+
+// withStateKeys says what an edit of grastate.dat sets. It omits positions, so that the edits of several nodes share a row.
+func withStateKeys(heading string, w *analyze.Work) string {
+	if heading != "edit grastate.dat" || w == nil || len(w.Sets) == 0 {
+		return heading
+	}
+
+	keys := lists.Map(w.Sets, func(line string) string {
+		key, value, _ := strings.Cut(line, ":")
+		if value = strings.TrimSpace(value); key == "safe_to_bootstrap" || value == "-1" {
+			return key + ": " + value
+		}
+		return "the " + key
+	})
+	return "set " + prose.Join(keys) + " in grastate.dat"
 }
 
 // joinHeadings joins the headings of a step. Neighbours that do the same to single files share their verb.
@@ -71,7 +86,8 @@ func changeSummary(changes []analyze.Command) string {
 	case len(names) == 0:
 		return "make " + prose.Count(len(changes), "change") + " to the files"
 	case len(names) > mostNames:
-		return "change " + prose.Count(len(names), "file") + ", such as " + cmp.Or(names...)
+		example := lists.First(names, func(name string) bool { return strings.Contains(name, ".") }) // a word alone would not read as a name
+		return "change " + prose.Count(len(names), "file") + prose.If(example != "", ", such as %s", example)
 	}
 	return "change " + prose.Join(names)
 }

@@ -20,12 +20,17 @@ const (
 	stepCells = 3  // the number of a step, and blanks
 )
 
-// answer writes what to do, what is lost, and what never to do: the words that no
+// answer writes what happened, what to do, what is lost, and what never to do: the words that no
 // page leaves out. With room, it adds the way to end a doubt.
 func (p *page) answer(c *analyze.Cluster, hasRoom bool) {
 	a := &c.Answer
 	color := map[phrase.Mood]style{phrase.Good: advice, phrase.Doubtful: yellow, phrase.Trap: alarm}[phrase.News(a)]
-	p.para(body, color, phrase.Headline(a))
+	if a.Happened != "" {
+		p.para(body, bold, a.Happened)
+	}
+	if advice := phrase.Advice(a); advice != "" {
+		p.para(body, color, advice)
+	}
 	if losses := phrase.Losses(a); losses != "" {
 		p.para(body, color, losses)
 	}
@@ -49,6 +54,17 @@ func (p *page) answer(c *analyze.Cluster, hasRoom bool) {
 func (p *page) caveats(c *analyze.Cluster) {
 	for _, caveat := range c.Caveats {
 		p.entry(body, piece{yellow, "note"}, len("NEVER")+2, yellow, caveat.Text)
+	}
+	p.labelLegend(c)
+}
+
+// labelLegend writes the pseudonyms that the labels of a strict report stand for.
+func (p *page) labelLegend(c *analyze.Cluster) {
+	labels := p.labels
+	if legend := labels.Legend(c); legend != "" {
+		p.labels = nil // they would replace the pseudonyms here too
+		p.entry(body, piece{yellow, "nodes"}, len("NEVER")+2, plain, legend)
+		p.labels = labels
 	}
 }
 
@@ -160,7 +176,7 @@ func (p *page) offers(list []analyze.Command, several bool) {
 }
 
 // nodes writes one line a node, many alike as one.
-func (p *page) nodes(c *analyze.Cluster) {
+func (p *page) nodes(c *analyze.Cluster, hasRoom bool) {
 	if phrase.IsRestorePage(c) {
 		return
 	}
@@ -170,8 +186,10 @@ func (p *page) nodes(c *analyze.Cluster) {
 		phrase.State
 	}
 	var rows []row
-	if showsSides(c) {
+	if showsSides(c) && hasRoom {
 		p.sides(c, sideTables)
+	} else if showsSides(c) {
+		p.sides(c, 0)
 	}
 	for _, n := range report.Ranked(c) {
 		if isShownAsSide(c, n) {

@@ -12,12 +12,17 @@ import (
 
 const severityCells = len("warning") + 2
 
-// errorTitles lists the errors, starting with those about the data that the plan keeps or loses.
-func (p *page) errorTitles(c *analyze.Cluster) {
+// errorTopics returns the errors, starting with those about the data that the plan keeps or loses.
+func errorTopics(c *analyze.Cluster) []phrase.Topic {
 	errors := func(decisive bool) []analyze.Finding {
 		return lists.Where(c.Findings, func(f analyze.Finding) bool { return f.Severity == analyze.Error && f.Decisive == decisive })
 	}
-	for _, t := range phrase.Topics(append(errors(true), errors(false)...)) {
+	return phrase.Topics(append(errors(true), errors(false)...))
+}
+
+// titles writes one line for each topic.
+func (p *page) titles(c *analyze.Cluster, topics []phrase.Topic) {
+	for _, t := range topics {
 		p.title(&t, phrase.Names(c, t.Nodes()))
 	}
 }

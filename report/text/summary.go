@@ -24,46 +24,57 @@ const (
 	withoutRepairOffer
 	withFewBlankLines
 	withoutBlankLines
-	withoutErrors
+	withShortSteps // the outline loses its checks, and commands their reasons; the script and the typed steps have them
 	withoutEvidence
-	withoutChecks // in the outline; the script and the typed steps have them
+	withCutOutline // see layout.outlineRows
+	withoutSideDetails
+	withOneError
+	withoutNodes
 )
 
 // A layout is one way to write the summary of a cluster.
 type layout struct {
 	density       density
 	showsCommands bool // instead of one line for each step
-	endsInVerdict bool // it does not fit, so its beginning will scroll away
+	outlineRows   int  // from withCutOutline on: the most rows of the outline; the last one counts the other steps
 }
 
-// summary writes a cluster on one screen. It never omits the headline, the loss, a caveat, a NEVER line, a node, a step or the next command.
+// summary writes a cluster on one screen, or as briefly as it can. It never omits what happened, the headline,
+// the loss, a caveat, a NEVER line, the first error or the next command.
 func (p *page) summary(c *analyze.Cluster, title string) {
 	rows := screen
-	if p.rows < screen/4 { // the warnings about the inputs stay in view, unless there are many
-		rows -= p.rows
+	if p.rows > 0 && p.rows < screen/4 { // the warnings about the inputs stay in view, unless there are many
+		rows -= p.rows + 1
 	}
+
 	all := layouts(c)
 	at := slices.IndexFunc(all, func(l layout) bool { return p.try(func(q *page) { q.laidOut(c, title, l) }) <= rows })
-	chosen := layout{density: withoutRepairOffer, showsCommands: !hasOutline(c), endsInVerdict: true}
-	if at >= 0 {
-		chosen = all[at]
+	if at < 0 {
+		at = len(all) - 1
 	}
-	p.laidOut(c, title, chosen)
+	p.laidOut(c, title, all[at])
 }
 
 // layouts returns the ways to write a cluster, the most complete first.
 func layouts(c *analyze.Cluster) (all []layout) {
-	add := func(showsCommands bool) {
-		for d := withEverything; d <= withoutChecks; d++ {
+	add := func(from, to density, showsCommands bool) {
+		for d := from; d <= to; d++ {
 			all = append(all, layout{density: d, showsCommands: showsCommands})
 		}
 	}
-	if !hasOutline(c) || onlyStartsServers(&c.Answer) && c.Plans[0].Code == "" {
-		add(true)
+	if !hasOutline(c) {
+		add(withEverything, withoutNodes, true)
+		return all
 	}
-	if hasOutline(c) {
-		add(false)
+
+	if onlyStartsServers(&c.Answer) && c.Plans[0].Code == "" {
+		add(withEverything, withoutEvidence, true)
 	}
+	add(withEverything, withoutEvidence, false)
+	for rows := screen / 2; rows > 0; rows-- {
+		all = append(all, layout{density: withCutOutline, outlineRows: rows})
+	}
+	add(withCutOutline, withoutNodes, false)
 	return all
 }
 
@@ -85,14 +96,9 @@ func (p *page) laidOut(c *analyze.Cluster, title string, l layout) {
 			p.gap()
 		}
 	}
-	verdict := func() {
-		p.para(0, dim, title)
-		p.blank()
-		p.answer(c, l.density < withoutRemedy)
-	}
-	if !l.endsInVerdict {
-		verdict()
-	}
+	p.para(0, dim, title)
+	p.blank()
+	p.answer(c, l.density < withoutRemedy)
 	p.quotes(phrase.Quotes(c, false), phrase.Lead)
 	for _, row := range phrase.StartEvidence(c, false) {
 		if l.density < withoutForecasts || l.density < withoutEvidence && row.Kind != phrase.AsIs {
@@ -101,24 +107,20 @@ func (p *page) laidOut(c *analyze.Cluster, title string, l layout) {
 	}
 	omitted := p.findingTitles(c, l.density)
 	section()
-	if !p.sources(c) {
-		p.nodes(c)
+	if l.density < withoutNodes && !p.sources(c) {
+		p.nodes(c, l.density < withoutSideDetails)
 	}
 	section()
 	switch {
 	case l.showsCommands && !phrase.IsUndecided(&c.Answer):
 		p.save(&c.Answer)
 		steps := phrase.AnswerSteps(&c.Answer)
-		if l.density >= withoutErrors && hasOutline(c) {
+		if l.density >= withShortSteps && hasOutline(c) {
 			steps = phrase.Condensed(steps)
 		}
 		p.steps(steps)
 	case !l.showsCommands:
-		p.outline(c, l.density)
-	}
-	if l.endsInVerdict {
-		p.blank()
-		verdict()
+		p.outline(c, l)
 	}
 	section()
 	p.nextCommands(c, l)
@@ -136,19 +138,17 @@ func (p *page) lastLine(omitted string, offersSteps bool) string {
 
 // findingTitles writes the errors and the warnings that a density allows, and returns what -v adds.
 func (p *page) findingTitles(c *analyze.Cluster, d density) (omitted string) {
-	topics := phrase.Topics(c.Findings)
-	errors := lists.Where(topics, func(t phrase.Topic) bool { return t.Severity == analyze.Error })
-	warnings := lists.Where(topics, func(t phrase.Topic) bool { return t.Severity == analyze.Warning })
 	var rest []string
-	if d < withoutErrors {
-		p.errorTitles(c)
-	} else if len(errors) > 0 {
-		rest = append(rest, prose.Count(len(errors), "error"))
+	errors := errorTopics(c)
+	if d >= withOneError && len(errors) > 1 {
+		rest = append(rest, prose.Count(len(errors)-1, "more error"))
+		errors = errors[:1]
 	}
+	p.titles(c, errors)
+
+	warnings := lists.Where(phrase.Topics(c.Findings), func(t phrase.Topic) bool { return t.Severity == analyze.Warning })
 	if d < withoutWarnings {
-		for _, t := range warnings {
-			p.title(&t, phrase.Names(c, t.Nodes()))
-		}
+		p.titles(c, warnings)
 	} else if len(warnings) > 0 {
 		rest = append(rest, prose.Count(len(warnings), "warning"))
 	}
@@ -156,11 +156,17 @@ func (p *page) findingTitles(c *analyze.Cluster, d density) (omitted string) {
 }
 
 // outline writes one line for each step.
-func (p *page) outline(c *analyze.Cluster, d density) {
+func (p *page) outline(c *analyze.Cluster, l layout) {
 	const mostHostCells = 24
 	rows := phrase.Outline(phrase.AnswerSteps(&c.Answer))
-	if d >= withoutChecks {
+	if l.density >= withShortSteps {
 		rows = phrase.WithoutChecks(rows)
+	}
+	if l.density >= withCutOutline && l.outlineRows == 0 { // the last line says how to see the steps
+		return
+	}
+	if l.density >= withCutOutline {
+		rows = phrase.FirstRows(rows, l.outlineRows-1)
 	}
 	hosts := lists.Map(rows, func(r phrase.OutlineRow) string {
 		names := escape.Text(p.short(strings.Join(r.Nodes, ", ")))

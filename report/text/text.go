@@ -1,4 +1,4 @@
-// Package text renders a report for a terminal: what to do, whether it is safe,
+// Package text renders a report for a terminal: what happened, what to do, what it costs,
 // what to type and what never to do, and then why. It is plain ASCII but for
 // what names and quotes bring along, and it can be read without color.
 package text
@@ -99,10 +99,10 @@ func (p *page) brief(c *analyze.Cluster) {
 	p.answer(c, true)
 	p.quotes(phrase.Quotes(c, false), phrase.Lead)
 	p.startEvidence(c)
-	p.errorTitles(c)
+	p.titles(c, errorTopics(c))
 	p.blank()
 	if !p.sources(c) {
-		p.nodes(c)
+		p.nodes(c, true)
 	}
 	p.way(c)
 	lastRow := end
@@ -176,6 +176,7 @@ func Steps(w io.Writer, d *report.Document, o Options) error {
 		for _, caveat := range c.Caveats {
 			p.para(0, yellow, caveat.Text)
 		}
+		p.labelLegend(c)
 		if len(c.Plans) > 0 && c.Plans[0].Code != "" && !phrase.IsUndecided(&c.Answer) {
 			p.shortcut(phrase.Shortcuts(&c.Plans[0])[0])
 		}

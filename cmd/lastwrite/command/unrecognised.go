@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"regexp"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -25,6 +26,9 @@ func unrecognised(in *inventory.Input) string {
 		return prose.Either(dir == ".", "this", source.Printable(dir)) + " is " + foreign.What + "; " + foreign.Advice
 	case in.Kind() == source.File && isBinaryFile(in):
 		return "this is a single binary file: pass the entire data directory, or decode the file with lastwrite inspect"
+	case in.Kind() == source.File && isWeSQLOptionFile(in):
+		return "this is an option file of WeSQL, which does not show the state of a node. Pass the data directories of the data node and of " +
+			"the loggers; if the data node is lost, add a copy of its object store (see lastwrite help wesql)"
 	case in.Kind() == source.File && knownMessage(in) != nil:
 		return fmt.Sprintf("this is one message without its log: %q. For its meaning, run lastwrite explain 'MESSAGE'", knownMessage(in).Title) + requestForLog
 	case in.Kind() == source.File:
@@ -83,6 +87,19 @@ func isBinaryFile(in *inventory.Input) bool {
 		}
 	}
 	return controls > len(sample)/10
+}
+
+// weSQLOption matches a setting that only WeSQL has.
+var weSQLOption = regexp.MustCompile(`(?m)^[ \t]*(loose[-_])?(raft[-_]replication|objectstore|repo[-_]objectstore)[-_][-\w]+[ \t]*=`)
+
+func isWeSQLOptionFile(in *inventory.Input) bool {
+	f, err := openOnlyFile(in)
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+	sample, _ := io.ReadAll(io.LimitReader(f, 64<<10)) // the part before an error is enough
+	return weSQLOption.Match(sample)
 }
 
 // promisingLine quotes the first line of a text that looks like a part of what was looked

@@ -8,6 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/previous"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/feature/incident"
 	"github.com/lastwrite/lastwrite/internal/feature/repaired"
 )
 
@@ -55,6 +56,7 @@ func Run(ctx context.Context, a *Analysis, r Request) error {
 	k.eachCluster(k.fetchBeforeSaving)
 	k.describeIncidents()
 	k.confirmRecoveries(ctx)
+	k.eachCluster(incident.Open)
 	return nil
 }
 

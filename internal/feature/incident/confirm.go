@@ -59,7 +59,6 @@ func Confirm(c *analyze.Cluster, before *previous.Cluster, lost []string, compar
 	if len(problems) > 0 {
 		x.Loss = sentence(prose.Sentence(recovery.AcceptedLosses(k.runs)))
 		x.Recovery = &analyze.RecoveryCheck{Text: "The recovery is NOT confirmed: " + sentence(strings.Join(problems, "; "))}
-		c.Answer.Headline = x.Recovery.Text + " " + c.Answer.Headline
 	} else {
 		loses := recovery.Outcome{Planned: planned, Runs: k.runs, WasDecidedLater: k.wasDecidedLater(), WasCompared: kept.isProven()}.Losses()
 		x.Loss = sentence(prose.Sentence(loses.Text))

@@ -104,7 +104,7 @@ func unloggedOutage(seen *analyze.Observation, lastWrite time.Time, moments []an
 	case unclean && seen.Stopped:
 		return timedOutage(analyze.OutageCrash, at, "went down without a shutdown "+sign, "crashed", "crashes: no shutdown follows its last activity")
 	case unclean:
-		return timedOutage(analyze.OutageUnknown, at, "recorded no shutdown "+sign, "ended", "shows its last activity, and logs no shutdown")
+		return timedOutage(analyze.OutageUnknown, at, "recorded no shutdown "+sign, "ended", "is last seen running: no shutdown is recorded after this")
 	}
 	return timedOutage(analyze.OutageUnknown, at, "went down "+sign, "", "")
 }

@@ -8,7 +8,9 @@ import (
 	"encoding/hex"
 	"maps"
 	"regexp"
+	"slices"
 	"strings"
+	"unicode"
 )
 
 // A Table makes pseudonyms, and remembers them.
@@ -56,6 +58,12 @@ const (
 )
 
 var pseudonymPattern = regexp.MustCompile(`^` + prefix + `(?i:[` + letters + `]{7})\d{0,3}$`)
+
+// IsIn reports whether a text has a pseudonym among its words.
+func IsIn(text string) bool {
+	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
+	return slices.ContainsFunc(strings.FieldsFunc(text, isSeparator), pseudonymPattern.MatchString)
+}
 
 // word returns the pseudonym of a token. It keeps what the analysis and people rely on: a short number at the end,
 // and that two spellings differ only in case.

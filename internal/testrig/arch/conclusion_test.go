@@ -14,7 +14,10 @@ import (
 // TestCommandsDoNotEditTheAnswer: what changes a cluster after analyze.Run is a pass of package conclude.
 func TestCommandsDoNotEditTheAnswer(t *testing.T) {
 	parts := []string{"Cluster", "Answer", "Verdict", "Plan", "Node", "Finding", "Incident"}
-	passes := []string{"recovery.Answer", "recovery.AnswerRequest", "recovery.SaveAfterFetch", "incident.Describe", "incident.Confirm", "repaired.Recognize", "previous.Compare"}
+	passes := []string{
+		"recovery.Answer", "recovery.AnswerRequest", "recovery.SaveAfterFetch", "incident.Describe", "incident.Confirm", "incident.Open",
+		"repaired.Recognize", "previous.Compare",
+	}
 	for _, p := range productPackages(t) {
 		if !below(packageDir(p), "cmd") {
 			continue

@@ -1,0 +1,12 @@
+package analyze
+
+// An Ending is what the files of a node, apart from its logs, show of the end of its server's last run.
+type Ending uint8
+
+// The endings. No file tells a kill from a power loss, or either from a copy of a running server.
+const (
+	EndingUnknown    Ending = iota
+	EndingClean             // the files are those of a shutdown
+	EndingUnclean           // the files are those of a running server
+	EndingNoPosition        // only a state file is known, and it has no seqno; a failed start also leaves that
+)

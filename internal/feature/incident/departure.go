@@ -1,0 +1,65 @@
+package incident
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// A guideRule is a rule of a vendor's guide that a finding shows to be wrong for this outage.
+type guideRule struct {
+	id      string
+	reason  string // NODE stands for the node of the finding
+	applies func(p *analyze.Plan, node string) bool
+}
+
+// guideRules are ordered by what following the guide would cost. The guides are Manticore's "Cluster recovery" and
+// "Restarting a cluster", doc/restore-db.md of cowsql/go-cowsql (A.3, C.1.1), and Galera's flag safe_to_bootstrap.
+var guideRules = []guideRule{
+	{"LWM024", "The manual's rule would pick NODE, but its seqno is from an earlier stop.", isNotBase},
+	{"LWM026", "Ignore safe_to_bootstrap: 1 on NODE: the tables decide.", isNotBase},
+	{"LWG018", "Ignore safe_to_bootstrap: 1 on NODE: that node is behind.", isNotBase},
+	{"LWC062", "The highest index, on NODE, does not win: it is from an older term.", isNotBase},
+	{"LWC011", "Deleting the segment that the server rejects would not close the gap.", repairsWithoutLoss},
+	{"LWM038", "Do not use --new-cluster-force: it can reset the cluster UUID.", keepsSeqno},
+	{"LWM046", "The others need an edit first, or they could bootstrap by themselves.", editsOthers},
+}
+
+func isNotBase(p *analyze.Plan, node string) bool { return p.Base != node }
+
+func repairsWithoutLoss(p *analyze.Plan, node string) bool {
+	return len(p.Loses) == 0 && p.FateOf(node) != analyze.FateUnused && !p.FateOf(node).IsReplaced()
+}
+
+// keepsSeqno reports whether the steps write the seqno of a crashed base, without which no start keeps the cluster UUID.
+func keepsSeqno(p *analyze.Plan, node string) bool {
+	isSeqno := func(line string) bool { return strings.HasPrefix(line, "seqno:") && !strings.HasSuffix(line, "-1") }
+	return p.Base == node && slices.ContainsFunc(p.Commands, func(c analyze.Command) bool {
+		return c.On(node) && c.Work != nil && slices.ContainsFunc(c.Work.Sets, isSeqno)
+	})
+}
+
+func editsOthers(p *analyze.Plan, _ string) bool {
+	isRegistry := func(file string) bool { return strings.HasSuffix(file, "manticore.json") }
+	return slices.ContainsFunc(p.Commands, func(c analyze.Command) bool {
+		return !c.On(p.Base) && c.Work != nil && slices.ContainsFunc(c.Work.Files, isRegistry)
+	})
+}
+
+// departure returns why the plan of an answer does not follow the vendor's guide, "" if no finding speaks against the guide.
+func departure(c *analyze.Cluster) string {
+	if !hasPlanToFollow(c.Answer.Kind) || len(c.Plans) == 0 || c.Plans[0].Restored {
+		return ""
+	}
+
+	for _, rule := range guideRules {
+		for _, f := range c.Findings {
+			if f.ID == rule.id && rule.applies(&c.Plans[0], f.Node) {
+				return strings.Replace(rule.reason, "NODE", prose.Name(f.Node), 1)
+			}
+		}
+	}
+	return ""
+}
