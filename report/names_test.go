@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -39,4 +40,29 @@ func TestLabelsInText(t *testing.T) {
 	assert.Equal(t,
 		"Start galera-0, not galera-1: see /v/storage-mariadb-galera-0/grastate.dat, storage-mariadb-galera-10.",
 		l.In("Start storage-mariadb-galera-0, not storage-mariadb-galera-1: see /v/storage-mariadb-galera-0/grastate.dat, storage-mariadb-galera-10."))
+}
+
+func TestLabelsOfPseudonyms(t *testing.T) {
+	const a, b = "anonbcdfghj", "anonkmnpqrs"
+	for _, test := range []struct{ names, want []string }{
+		{[]string{a + "3", a + "1"}, []string{"anon3", "anon1"}},
+		{[]string{a + "1", a + "2", b}, []string{"anon1", "anon2", "anon3"}},
+		{[]string{a + "1", b + "1"}, []string{"anon2", "anon3"}},
+		{[]string{a + "-" + b + "3", "galera-0", "anon3"}, []string{"anon1", "galera-0", "anon3"}},
+	} {
+		c := analyze.Cluster{Caveats: []analyze.Caveat{{Kind: analyze.CaveatPseudonyms}}}
+		for _, name := range test.names {
+			c.Nodes = append(c.Nodes, &analyze.Node{Name: name})
+		}
+		l := report.LabelsOf(&report.Document{Clusters: []analyze.Cluster{c}})
+
+		for i, name := range test.names {
+			assert.Equal(t, test.want[i], l.In(name))
+			if name != test.want[i] {
+				assert.Contains(t, l.Legend(&c), test.want[i]+"="+name)
+			}
+			typed := "add --lost " + name + ", --plan continue-from-" + name + " or " + name + "=DIRECTORY"
+			assert.Equal(t, typed, l.In(typed))
+		}
+	}
 }

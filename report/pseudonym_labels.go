@@ -17,28 +17,29 @@ func hasPseudonyms(c analyze.Cluster) bool {
 	return slices.ContainsFunc(c.Caveats, func(x analyze.Caveat) bool { return x.Kind == analyze.CaveatPseudonyms })
 }
 
-// pseudonymLabels numbers the names that have a pseudonym in them. A pseudonym keeps the number at the end of the real
-// name, and so does its label if those numbers differ.
+// pseudonymLabels numbers the names that have a pseudonym in them. A pseudonym keeps the short number at the end of the
+// real name, and so does its label unless another name has that number too. The others get the lowest free numbers.
 func pseudonymLabels(names []string) (out Labels) {
+	const mostDigits = 3
 	names = slices.Compact(slices.SortedFunc(slices.Values(names), natural))
 	hidden := lists.Where(names, pseudonym.IsIn)
+	ownLabel := func(name string) string { return labelStem + name[len(strings.TrimRight(name, "0123456789")):] }
 
-	short := lists.Map(hidden, func(name string) string { return labelStem + name[len(strings.TrimRight(name, "0123456789")):] })
-	isUnfit := func(label string) bool {
-		const mostDigits = 3
-		return label == labelStem || len(label) > len(labelStem)+mostDigits
+	claims := map[string]int{}
+	for _, name := range slices.Concat(names, lists.Map(hidden, ownLabel)) {
+		claims[name]++
 	}
-	if !distinct(short) || slices.ContainsFunc(short, isUnfit) {
-		for i := range short {
-			short[i] = labelStem + strconv.Itoa(i+1)
+
+	next := 0
+	for _, name := range hidden {
+		short := ownLabel(name)
+		if digits := len(short) - len(labelStem); digits == 0 || digits > mostDigits || claims[short] > 1 {
+			for isTaken := true; isTaken; isTaken = claims[short] > 0 {
+				next++
+				short = labelStem + strconv.Itoa(next)
+			}
 		}
-	}
-	if slices.ContainsFunc(short, func(label string) bool { return slices.Contains(names, label) }) {
-		return nil
-	}
-
-	for i, name := range hidden {
-		out = append(out, label{long: name, short: short[i], isNumbered: true})
+		out = append(out, label{long: name, short: short, isNumbered: true})
 	}
 	return out.longestFirst()
 }

@@ -39,14 +39,15 @@ func TestLoneMemberWaits(t *testing.T) {
 		{"it waits to join", "10.0.0.1:9000", fstest.MapFS{
 			"info.yaml": own["info.yaml"], "cluster.yaml": file([]byte("- Address: 10.0.0.1:9000\n  ID: 0\n  Role: 0\n")), "join": file(nil),
 		}},
-		{"nothing tells which member it is", "the data of 2 of 10.0.0.1:9000, 10.0.0.2:9000 and 10.0.0.3:9000", unknown},
+		{"nothing tells which member it is", "2 members", unknown},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
 			c := judge(t, map[string]fstest.MapFS{"n3": tt.dir})
 			a := recovery.Answer(&c, []string{"n3"}, "", false)
 			assert.Equal(t, analyze.Wait, a.Kind)
-			assert.Regexp(t, "^Do not start anything yet: (members? )?"+tt.missing+` (was|were) not provided and may be ahead\.$`, a.Headline)
+			assert.Regexp(t, "^Do not start anything yet: (members? )?"+tt.missing+` (was|were) not provided and may be ahead\.`, a.Headline)
+			assert.Contains(t, a.Headline, "10.0.0.1:9000")
 			assert.False(t, a.Loses.Known)
 		})
 	}

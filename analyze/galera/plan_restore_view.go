@@ -11,7 +11,7 @@ import (
 )
 
 // needsNoBootstrap says why the plan departs from the usual advice after a crash: see LWG031.
-const needsNoBootstrap = ". Do not bootstrap: the crashed nodes restore their Primary Component from gvwstate.dat"
+const needsNoBootstrap = ". Do not bootstrap: a joint start restores the saved Primary Component"
 
 // draftRestoreView starts all members of the last view, which restore the Primary Component by themselves.
 func draftRestoreView(g *group) (plan.Draft, bool) {

@@ -83,7 +83,7 @@ func TestSmallestChange(t *testing.T) {
 	nodes, _ := analyzetest.Case(t, "galera", "all-killed-under-load")
 	plans := nodes.Run(t, []analyze.System{System{}}, analyze.Options{})[0].Plans
 	assert.Equal(t, analyze.Edit, plans[0].Kind)
-	assert.Equal(t, "Edit grastate.dat on all 3 nodes, then start them at the same time. Do not bootstrap", plans[0].Title)
+	assert.Equal(t, "Edit grastate.dat on all 3 nodes, then start them at the same time. Do not bootstrap: a joint start restores the saved Primary Component", plans[0].Title)
 	for _, n := range []string{"node1", "node2", "node3"} {
 		assert.True(t, slices.ContainsFunc(plans[0].Commands, func(c analyze.Command) bool {
 			return slices.Contains(strings.Split(c.Node, ", "), n) && strings.Contains(c.Run, "s/^seqno:.*/seqno:   9")

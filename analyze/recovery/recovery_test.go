@@ -211,7 +211,7 @@ func TestAnswerOfAnOpenQuestion(t *testing.T) {
 	assert.Equal(t, analyze.Choose, a.Kind)
 	assert.Contains(t, a.Headline, "n1 or from n2. First find out which side the application was writing to.")
 	c.Parted = "2026-11-21T23:40:39Z"
-	assert.Contains(t, recovery.Answer(c, []string{"n1", "n2"}, "", false).Headline, "The nodes diverged at 2026-11-21 23:40:39 UTC. First find out")
+	assert.Contains(t, recovery.Answer(c, []string{"n1", "n2"}, "", false).Headline, "has written to since 2026-11-21 23:40:39 UTC.")
 	assert.True(t, slices.ContainsFunc(a.Now, func(c analyze.Command) bool { return c.Run == "lastwrite analyze n1 n2 --lost n3 --plan a" }), "without --lost the plan is another one")
 
 	assert.Equal(t, analyze.Restore, recovery.Answer(cluster(), []string{"n1", "n2"}, "", false).Kind)

@@ -2,6 +2,7 @@ package command
 
 import (
 	"bytes"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -11,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/report"
@@ -19,7 +21,7 @@ import (
 )
 
 // TestOneScreen looks at the default report of every case: it starts with the first plan,
-// has every error on its first screen, and omits no step.
+// has every error on its first screen, and omits no step. Its summary fits on that screen, also with pseudonyms.
 func TestOneScreen(t *testing.T) {
 	fixtures.FullTier(t)
 	look := func(family, name string, open func(testing.TB, string, string) *fixtures.Case) func(*testing.T) {
@@ -40,6 +42,11 @@ func TestOneScreen(t *testing.T) {
 			if len(a.document.Clusters) == 1 {
 				assertErrorsOnScreen(t, &a.document.Clusters[0], strings.ReplaceAll(page, given.Dir+"/", ""))
 			}
+			for _, d := range []*report.Document{a.document, a.document.Redacted(report.RedactStrict)} {
+				for _, c := range d.Clusters {
+					assertSummary(t, d, c)
+				}
+			}
 		}
 	}
 	t.Run("cases", func(t *testing.T) {
@@ -53,6 +60,62 @@ func TestOneScreen(t *testing.T) {
 		}
 	})
 }
+
+func words(text string) string { return strings.Join(strings.Fields(text), " ") }
+
+// assertSummary checks the order of a cluster's summary: its title, what happened, what to do, the cost, the NEVER lines, an error,
+// and only then the steps. The inputs are named as on a terminal in their parent directory.
+func assertSummary(t *testing.T, d *report.Document, c analyze.Cluster) {
+	t.Helper()
+	a := &c.Answer
+	shortened := func(run string) string { return inputArguments.ReplaceAllString(run, " .") }
+	c.Plans = lists.Map(c.Plans, func(p analyze.Plan) analyze.Plan {
+		p.See, p.Script, p.Repair = shortened(p.See), shortened(p.Script), shortened(p.Repair)
+		return p
+	})
+	a.Save = lists.Map(a.Save, shortened)
+	for _, list := range []*[]analyze.Command{&a.Now, &a.Then, &a.Inspect} {
+		*list = lists.Map(*list, func(x analyze.Command) analyze.Command {
+			if strings.HasPrefix(x.Run, "lastwrite ") {
+				x.Run = shortened(x.Run)
+			}
+			return x
+		})
+	}
+
+	alone := &report.Document{Schema: d.Schema, Clusters: []analyze.Cluster{c}}
+	var b bytes.Buffer
+	require.NoError(t, text.Render(&b, alone, text.Options{Summary: true}))
+	page := b.String()
+	assert.Less(t, rows(page), 24, "the prompt needs a row:\n%s", page)
+
+	require.NotEmpty(t, a.Happened)
+	parts := []string{phrase.Cluster(&c, false), a.Happened, phrase.Advice(a), phrase.Losses(a)}
+	for i := range a.Never {
+		parts = append(parts, phrase.Forbidden(&a.Never[i]))
+	}
+	rest := words(page)
+	for _, part := range parts {
+		_, after, isInOrder := strings.Cut(rest, words(report.LabelsOf(alone).In(part)))
+		require.True(t, isInOrder, "%q is missing, or too early:\n%s", part, page)
+		rest = after
+	}
+
+	errors := lists.Where(c.Findings, func(f analyze.Finding) bool { return f.Severity == analyze.Error })
+	beforeSteps := firstStep.Split(page, 2)[0]
+	isShown := func(f analyze.Finding) bool { return strings.Contains(beforeSteps, "("+f.ID+")") }
+	assert.Equal(t, len(errors) > 0, slices.ContainsFunc(errors, isShown), "an error precedes the steps:\n%s", page)
+
+	if len(c.Sides) > 0 && len(a.Choices) > 0 {
+		first := lists.First(c.Plans, func(p analyze.Plan) bool { return p.ID == a.Choices[0].Plan })
+		assert.Contains(t, c.Sides[0].Nodes, first.Base, "the first choice is side A")
+	}
+}
+
+var (
+	inputArguments = regexp.MustCompile(`( '?(\S+=)?/\S+)+`)
+	firstStep      = regexp.MustCompile(`(?m)^( {2})?1(-\d+)? {2}`)
+)
 
 // assertErrorsOnScreen: every error is within the first 24 rows.
 func assertErrorsOnScreen(t *testing.T, c *analyze.Cluster, page string) {
@@ -78,7 +141,7 @@ func rows(page string) int {
 // says why there is nothing to do yet.
 func assertAnswer(t *testing.T, c *analyze.Cluster, page string, labels report.Labels) {
 	t.Helper()
-	assert.Contains(t, strings.Join(strings.Fields(page), " "), strings.Join(strings.Fields(labels.In(phrase.Headline(&c.Answer))), " "))
+	assert.Contains(t, words(page), words(labels.In(c.Answer.Headline)))
 	for _, step := range phrase.AnswerSteps(&c.Answer) {
 		for _, group := range recovery.Blocks(step.Commands) {
 			if group[0].Task() == "" {

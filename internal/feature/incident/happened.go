@@ -16,8 +16,14 @@ import (
 // Open sets the sentence that every page starts with, and the reason for a departure from the vendor's guide.
 // It follows Describe and Confirm.
 func Open(c *analyze.Cluster) {
-	c.Answer.Happened = happened(c)
-	c.Answer.Reason = departure(c)
+	a := &c.Answer
+	a.Happened = happened(c)
+	a.Reason = departure(c)
+
+	// A program that reads only the headline must not see "healthy" after a recovery that lost data.
+	if c.Incident != nil && c.Incident.Recovery != nil && !strings.HasPrefix(a.Headline, a.Happened) {
+		a.Headline = joinSentences(a.Happened, a.Headline)
+	}
 }
 
 // happened returns the first account that the evidence supports, from the most to the least specific.

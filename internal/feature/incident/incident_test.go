@@ -159,6 +159,7 @@ func TestConfirm(t *testing.T) {
 				tt.change(c)
 			}
 			Confirm(c, outageReport(t, tt.kind), tt.lost, tt.compare)
+			Open(c)
 			assert.Equal(t, tt.confirmed, c.Incident.Recovery.Confirmed || c.Incident.Recovery.PositionsOnly)
 			assert.Contains(t, c.Incident.Summary, tt.text)
 			assert.Contains(t, c.Answer.Headline, c.Incident.Recovery.Text)
