@@ -3,6 +3,7 @@ package cowsql
 import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse"
 )
@@ -41,5 +42,5 @@ func (m *member) unreported(files ...string) check.Problem {
 // setAsideFile returns the action that renames a file, relative to the node's root, so that the server ignores it.
 func (m *member) setAsideFile(file, why string) recovery.Action {
 	h := m.host()
-	return recovery.Action{Op: recovery.SetAside, Host: h, Path: m.live(h, file), Why: why}
+	return do.SetAside{Path: m.live(h, file), Why: why}.On(h)
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
@@ -42,7 +43,7 @@ func checkClusterCertificate(g *group, w *member) (found check.Problems) {
 			p.Evidence = append(p.Evidence, unloadable...)
 		}
 		task := fmt.Sprintf("Stop the service, and copy cluster.crt and cluster.key of %s into %s.", from.name(), path.Dir(m.live(h, c.File)))
-		fix := recovery.Action{Op: recovery.Run, Host: h, Text: analyze.Task(task), Why: "the other members reject a different certificate"}
+		fix := do.Run{Text: analyze.Task(task), Why: "the other members reject a different certificate"}.On(h)
 		found = append(found, p.FixedBy(fix).Titled(title))
 	}
 	return found
@@ -60,11 +61,11 @@ func checkCertificateExpiry(g *group, w *member) check.Problems {
 		return check.Problems{check.New("LWC086", from.name(), evidence,
 			"The cluster certificate expires on %s. The members run an Incus release that starts even after that date. Renew it for the clients.", end)}
 	}
-	confirm := recovery.Action{
-		Op: recovery.Run, Decides: true, Host: h, Text: recovery.Line("openssl x509 -noout -checkend 0 -in %s", from.live(h, c.File)),
+	confirm := do.Run{
+		Decides: true, Text: recovery.Line("openssl x509 -noout -checkend 0 -in %s", from.live(h, c.File)),
 		Why: fmt.Sprintf("the analyzed cluster certificate is valid until %s. If the check fails, install a new cluster.crt and cluster.key "+
 			"on all members before you continue", end),
-	}
+	}.On(h)
 	if c.Until.Before(g.lastActivity()) {
 		p := check.New("LWC086", from.name(), evidence, "The cluster certificate expired on %s, so the members reject each other after a start.", end)
 		p.Severity = analyze.Warning

@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/docs/messages"
 	"github.com/lastwrite/lastwrite/parse"
@@ -68,5 +69,5 @@ func (m *member) quotedError() string {
 }
 
 func (m *member) manualFix(task string) recovery.Action {
-	return recovery.Action{Op: recovery.Run, Host: m.host(), Text: analyze.Task(task), Why: "fix the cause of the failure"}
+	return do.Run{Text: analyze.Task(task), Why: "fix the cause of the failure"}.On(m.host())
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -74,7 +75,7 @@ func (p lostPair) dir() string { return path.Dir(p.live(p.host(), p.Files[0])) }
 
 // run is a command on the host, because the daemon ends without the pair.
 func (p lostPair) run(text, why string) recovery.Action {
-	return recovery.Action{Op: recovery.Run, Host: p.host(), Text: text, Why: fmt.Sprintf("an empty %s stops the daemon; %s", path.Base(p.Files[0]), why)}
+	return do.Run{Text: text, Why: fmt.Sprintf("an empty %s stops the daemon; %s", path.Base(p.Files[0]), why)}.On(p.host())
 }
 
 // renew makes a new pair, as canonical/microk8s does in
@@ -87,7 +88,7 @@ func (p lostPair) renew(why string) []recovery.Action {
 		"openssl req -x509 -newkey rsa:4096 -sha256 -days 3650 -nodes -subj /CN=k8s -addext subjectAltName=DNS:localhost,IP:127.0.0.1 -keyout %s -out "+
 			"%s", file+".key", file+".crt"), why)
 	line.To = file + ".crt"
-	return []recovery.Action{{Op: recovery.SetAside, Host: p.host(), Path: line.To, Why: "a new one replaces it"}, line}
+	return []recovery.Action{do.SetAside{Path: line.To, Why: "a new one replaces it"}.On(p.host()), line}
 }
 
 func (p lostPair) replace(alone bool) []recovery.Action {
@@ -97,7 +98,7 @@ func (p lostPair) replace(alone bool) []recovery.Action {
 		why := fmt.Sprintf(
 			"an empty %s stops the daemon, which generates a new pair if either file is missing. "+
 				"Remote clients must then accept the new certificate", path.Base(p.Files[0]))
-		return []recovery.Action{{Op: recovery.SetAside, Host: p.host(), Path: p.live(p.host(), p.Files[0]), Why: why}}
+		return []recovery.Action{do.SetAside{Path: p.live(p.host(), p.Files[0]), Why: why}.On(p.host())}
 	case alone && product == hostlayout.MicroK8s:
 		return p.renew("only this host uses the pair, so a new one works")
 	}

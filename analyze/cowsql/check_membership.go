@@ -5,8 +5,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 // checkMembership reports a directory that is a duplicate, belongs to no member, or holds no data.
@@ -68,6 +68,6 @@ func checkStaleSoleVoter(g *parting, m *member) check.Problems {
 	if isDemoted := m.Server != nil && !isVoter(*m.Server); g.reference.Voters() <= 1 && !isDemoted {
 		return nil
 	}
-	start := recovery.Action{Op: recovery.Start, Within: "before the rebuild", Why: "it would serve a stale database on its own"}
+	start := do.Start{Within: "before the rebuild", Why: "it would serve a stale database on its own"}.On(nil)
 	return check.Problems{m.unreported().With(check.NeedsResync).Forbids(start)}
 }

@@ -6,9 +6,9 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
 
@@ -59,7 +59,7 @@ func checkMetadata(g *parting, m *member) (found check.Problems) {
 		found = append(found, m.raftDamage("LWC005", m.itself(fmt.Sprintf("no metadata; id %d", m.ID)),
 			"ID %d bootstraps whenever its metadata is missing: it writes term 1 and its own initial configuration, %s. "+
 				"Write a metadata file before you start it.", m.ID, outcome).
-			Forbids(recovery.Action{Op: recovery.Start, Within: "before the repair", Why: harm}))
+			Forbids(do.Start{Within: "before the repair", Why: harm}.On(nil)))
 	}
 	return found
 }

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 // checkRolledBackVoters reports voters that are older than the crash left them, and
@@ -26,8 +26,8 @@ func checkRolledBackVoters(g *group, w *member) check.Problems {
 	if g.rolledBack(w) == "" && w.hasCurrentOpenSegment() { // heartbeats add entries every few seconds
 		p.Detail += " Copies of running members that were made one after another look the same. If the cluster runs, use lastwrite collect instead."
 	}
-	start := recovery.Action{Op: recovery.Start, Within: "before the rebuild from " + w.name(), Why: "a node with stale data could win " +
-		"the election"}
+	start := do.Start{Within: "before the rebuild from " + w.name(), Why: "a node with stale data could win " +
+		"the election"}.On(nil)
 	return check.Problems{p.With(check.NeedsResync).On(names(o.Old)...).Forbids(start)}
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -82,7 +83,7 @@ func (g *group) settingsActions(m *member) (out []recovery.Action) {
 	h := m.host()
 	file := m.live(h, m.settingsFile())
 	task := func(text, why string) recovery.Action {
-		return recovery.Action{Op: recovery.Run, Host: h, Text: analyze.Task(text), Why: why}
+		return do.Run{Text: analyze.Task(text), Why: why}.On(h)
 	}
 	donor := g.withSettings()
 	if m.settingsOf(g.reference.Servers) != nil {
@@ -100,7 +101,7 @@ func (g *group) settingsActions(m *member) (out []recovery.Action) {
 	}
 	patch := path.Join(path.Dir(file), "patch.local.sql")
 	for _, statement := range moveDaemon(donor.Layout.LocalDB, m.Server.Address) {
-		out = append(out, recovery.Action{Op: recovery.Append, Host: h, Why: knows, Path: patch, Lines: []string{statement + ";"}})
+		out = append(out, do.Append{Why: knows, Path: patch, Lines: []string{statement + ";"}}.On(h))
 	}
 	return out
 }

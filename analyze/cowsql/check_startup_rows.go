@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -78,8 +79,8 @@ func (m *member) standaloneRowProblem(w *member) check.Problem {
 	// Deleting a member also deletes its instances and volumes from the database.
 	task := fmt.Sprintf(
 		"Write statements into %s that leave only this server's row in the nodes table, with the address %s.", m.globalPatch(), standaloneAddress)
-	fix := recovery.Action{Op: recovery.Run, Host: m.host(), Text: analyze.Task(task), Why: "only you know which row that is, and whether the other " +
-		"servers' instances are needed"}
+	fix := do.Run{Text: analyze.Task(task), Why: "only you know which row that is, and whether the other " +
+		"servers' instances are needed"}.On(m.host())
 	return p.FixedBy(fix).Titled("Correct the nodes table of " + m.name())
 }
 
@@ -151,9 +152,9 @@ const triedPatch = "the daemon runs it at the next start. lastwrite tested it on
 // patchActions add statements to patch.global.sql.
 func (m *member) patchActions(statements []string, why string) []recovery.Action {
 	return lists.Map(statements, func(statement string) recovery.Action {
-		return recovery.Action{
-			Op: recovery.Append, Host: m.host(), Path: m.globalPatch(), Lines: []string{statement}, Edits: "add a statement to patch.global.sql", Why: why,
-		}
+		return do.Append{
+			Path: m.globalPatch(), Lines: []string{statement}, Does: "add a statement to patch.global.sql", Why: why,
+		}.On(m.host())
 	})
 }
 

@@ -7,10 +7,10 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
@@ -46,8 +46,8 @@ func checkTrustStore(g *group, _ *member) (found check.Problems) {
 			continue
 		}
 		task := fmt.Sprintf("Copy all files in the truststore directory of %s into %s.", source, m.live(h, m.trustStore()))
-		restore := recovery.Action{Op: recovery.Run, Host: h, Text: analyze.Task(task),
-			Why: "restore the trust store. The daemon rejects members that are not in the trust store"}
+		restore := do.Run{Text: analyze.Task(task),
+			Why: "restore the trust store. The daemon rejects members that are not in the trust store"}.On(h)
 		found = append(found, p.FixedBy(restore).Titled(title))
 	}
 	return found

@@ -6,6 +6,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -78,8 +79,8 @@ func (m *member) updateActions(all []update) (out []recovery.Action) {
 	for _, u := range all {
 		if !u.gone {
 			h := recovery.NewHost(u.Name, m.Layout.Product, m.Node.Path, m.Node.Host, "")
-			out = append(out, recovery.Action{Op: recovery.Run, Host: h, Text: updateCommand(m.Layout.Product, h.Kind),
-				Why: "update this member. The other members do not finish starting until all versions match"})
+			out = append(out, do.Run{Text: updateCommand(m.Layout.Product, h.Kind),
+				Why: "update this member. The other members do not finish starting until all versions match"}.On(h))
 			continue
 		}
 		h := m.host()
@@ -87,8 +88,8 @@ func (m *member) updateActions(all []update) (out []recovery.Action) {
 		statement := recovery.SQL(
 			"UPDATE nodes SET schema = (SELECT max(schema) FROM nodes), api_extensions = (SELECT max(api_extensions) FROM nodes) WHERE name = %s;", u.Name)
 		code := shell.Cmd("echo", recovery.Quote(statement), recovery.Line(">> %s", file))
-		out = append(out, recovery.Action{Op: recovery.Run, Host: h, Code: code, Why: u.Name +
-			" is permanently lost. Without this statement the daemons wait for its update"})
+		out = append(out, do.Run{Code: code, Why: u.Name +
+			" is permanently lost. Without this statement the daemons wait for its update"}.On(h))
 	}
 	return out
 }

@@ -2,6 +2,7 @@ package cowsql
 
 import (
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
@@ -13,8 +14,8 @@ func (v View) PatchCommands(file string) (commands []analyze.Command, target str
 	h, target := m.host(), m.globalPatch()
 	h.Alone = true
 	return recovery.Commands([]recovery.Action{
-		{Op: recovery.Stop, Host: h},
-		{Op: recovery.Run, Host: h, Text: recovery.Line("cat %s >> %s", file, target)},
-		{Op: recovery.Start, Host: h},
+		do.Stop{}.On(h),
+		do.Run{Text: recovery.Line("cat %s >> %s", file, target)}.On(h),
+		do.Start{}.On(h),
 	}), target
 }

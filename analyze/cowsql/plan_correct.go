@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse"
@@ -150,14 +151,17 @@ func (c correction) actions(m *member, h *recovery.Host) []recovery.Action {
 		if c.From != nil {
 			from = c.From.name()
 		}
-		return []recovery.Action{{Op: recovery.Run, Host: h, Why: "an unreadable record in the trust store stops the application",
-			Text: analyze.Task(fmt.Sprintf("Copy %s of %s to %s.", c.File, from, m.live(h, c.File)))}}
+		return []recovery.Action{do.Run{Why: "an unreadable record in the trust store stops the application",
+			Text: analyze.Task(fmt.Sprintf("Copy %s of %s to %s.", c.File, from, m.live(h, c.File)))}.On(h)}
 	}
-	a := recovery.Action{Op: recovery.Write, Host: h, Path: m.live(h, c.File), Lines: strings.Split(strings.TrimSuffix(c.Text, "\n"), "\n"), Why: c.Why}
-	if c.At.Length > 0 {
-		a.Op = recovery.Edit
-	} else if m.has(c.File) {
-		return []recovery.Action{{Op: recovery.Keep, Host: h, Path: a.Path}, a}
+
+	file, lines := m.live(h, c.File), strings.Split(strings.TrimSuffix(c.Text, "\n"), "\n")
+	write := do.Write{Path: file, Lines: lines, Why: c.Why}.On(h)
+	switch {
+	case c.At.Length > 0:
+		return []recovery.Action{do.Edit{Path: file, Lines: lines, Why: c.Why}.On(h)}
+	case m.has(c.File):
+		return []recovery.Action{do.Keep{Path: file}.On(h), write}
 	}
-	return []recovery.Action{a}
+	return []recovery.Action{write}
 }

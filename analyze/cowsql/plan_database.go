@@ -9,6 +9,7 @@ import (
 	"github.com/pierrec/lz4/v4"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -109,7 +110,7 @@ func withDump(g *group, others []plan.Draft, w *member) []plan.Draft {
 	switch {
 	case err != nil:
 		p = cannotRestore("Do not start "+d.name()+": its db.bin is newer than the log and cannot be restored from this input", err)
-		p.Never = recovery.Commands([]recovery.Action{{Op: recovery.Start, Host: d.host(), Why: "its next shutdown would overwrite db.bin, the last copy"}})
+		p.Never = recovery.Commands([]recovery.Action{do.Start{Why: "its next shutdown would overwrite db.bin, the last copy"}.On(d.host())})
 	case !d.IsComplete:
 		p.Doubts = append(p.Doubts, "writes after the last clean shutdown of "+d.name()+" are not in its db.bin")
 		hasWritesOfItsOwn := w.Best != nil && w.hasData(w.Best) && len(others) > 0 && others[0].ID != "take-back"

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/shell"
 )
@@ -18,14 +19,14 @@ func (m *member) putBack(h *recovery.Host) (actions []recovery.Action) {
 		if isTaken && from == to+recovery.Aside {
 			actions = append(actions, m.vacate(h, to))
 		} else if isTaken {
-			actions = append(actions, recovery.Action{
-				Op: recovery.SetAside, Host: h, Path: m.onHost(h, to), Why: "it is kept as a backup",
+			actions = append(actions, do.SetAside{
+				Path: m.onHost(h, to), Why: "it is kept as a backup",
 				Guards: []recovery.Guard{recovery.Exists(m.onHost(h, from))},
-			})
+			}.On(h))
 		}
-		actions = append(actions, recovery.Action{
-			Op: recovery.Rename, Host: h, Path: m.onHost(h, from), To: m.onHost(h, to), Why: "the daemon expects it under this name",
-		})
+		actions = append(actions, do.Rename{
+			Path: m.onHost(h, from), To: m.onHost(h, to), Why: "the daemon expects it under this name",
+		}.On(h))
 	}
 	dir := m.Data
 	isTaken := m.has(home)
@@ -52,7 +53,7 @@ func (m *member) vacate(h *recovery.Host, dir string) recovery.Action {
 		number++
 	}
 	from := m.onHost(h, dir)
-	return recovery.Action{Op: recovery.Rename, Host: h, Path: from, To: fmt.Sprintf("%s%s-%d", from, recovery.Aside, number), Why: "it is kept as a backup"}
+	return do.Rename{Path: from, To: fmt.Sprintf("%s%s-%d", from, recovery.Aside, number), Why: "it is kept as a backup"}.On(h)
 }
 
 func (m *member) hasRenamedParent() bool {
@@ -113,10 +114,10 @@ func (m *member) requireData(start []recovery.Action) []recovery.Action {
 		return start
 	}
 	h := m.host()
-	test := recovery.Action{
-		Op: recovery.Run, Host: h, Dir: m.live(h, m.Data), Code: m.dataTest(), Decides: true, IsTest: true,
+	test := do.Run{
+		Dir: m.live(h, m.Data), Code: m.dataTest(), Decides: true, IsTest: true,
 		Does: "check that the data is on this host", Why: assumption, Failure: "this host lacks the analyzed data",
-	}
+	}.On(h)
 	if h.Service == (recovery.Service{}) || test.Code.IsEmpty() { // the operator starts it by hand
 		start[slices.IndexFunc(start, func(a recovery.Action) bool { return a.Op == recovery.Start })].Why = assumption
 		return start

@@ -98,7 +98,7 @@ func affectedNodes(p check.Problem) []string {
 }
 
 func setsAside(a recovery.Action, h *recovery.Host, file string) bool {
-	return a.Op == recovery.SetAside && a.Host.Node == h.Node && a.Path == file
+	return a.SetsAside() && a.Host.Node == h.Node && a.Path == file
 }
 
 // replacesFile reports whether a file of a member is rewritten or removed before the start.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -145,7 +146,7 @@ func (next *membership) knownToDaemons() []hostlayout.Node {
 // startTogether starts one of so many members that wait for each other. A lone one needs no reason.
 func startTogether(h *recovery.Host, members int) recovery.Action {
 	why := prose.If(members > 1, "do this on all of these nodes within a few seconds")
-	return recovery.Action{Op: recovery.Start, Host: h, Order: analyze.AllTogether, Why: why}
+	return do.Start{Order: analyze.AllTogether, Why: why}.On(h)
 }
 
 // inPlace are the commands that change no more on the hosts than is needed. out
@@ -157,11 +158,11 @@ func (g *group) inPlace(fixes []fix) (all []recovery.Action, out bool) {
 		start = append(start, startTogether(h, len(fixes)))
 		if !f.needed() {
 			if g.needsRestart(f.member) {
-				stop = append(stop, recovery.Action{Op: recovery.Stop, Host: h, Why: "a start does nothing while the unit still waits for the last one"})
+				stop = append(stop, do.Stop{Why: "a start does nothing while the unit still waits for the last one"}.On(h))
 			}
 			continue
 		}
-		stop = append(stop, recovery.Action{Op: recovery.Stop, Host: h, Why: "the next steps change the data files"})
+		stop = append(stop, do.Stop{Why: "the next steps change the data files"}.On(h))
 		actions, ok := f.actions(h, f.Edits)
 		if !f.Whole && ok {
 			change = append(change, f.putBack(h)...)
@@ -174,7 +175,7 @@ func (g *group) inPlace(fixes []fix) (all []recovery.Action, out bool) {
 			actions = f.installDirectory(h)
 		}
 		change = append(change, actions...)
-		out = out || slices.ContainsFunc(actions, func(a recovery.Action) bool { return a.Op == recovery.Place || a.Op == recovery.PlaceTree })
+		out = out || slices.ContainsFunc(actions, recovery.Action.Installs)
 	}
 	return slices.Concat(stop, change, start, g.startRest()), out
 }
@@ -185,8 +186,8 @@ func (g *group) startRest() []recovery.Action {
 	var out []recovery.Action
 	for _, s := range g.absent {
 		if s.Role == cowsql.Standby && !slices.Contains(g.standbys, s) && !g.isLeftOut(s) {
-			out = append(out, recovery.Action{Op: recovery.Start, Host: g.hostOf(s), Later: true,
-				Why: "a member that was not analyzed catches up automatically"})
+			out = append(out, do.Start{Later: true,
+				Why: "a member that was not analyzed catches up automatically"}.On(g.hostOf(s)))
 		}
 	}
 	return out
@@ -197,8 +198,8 @@ func (g *group) startRest() []recovery.Action {
 // (canonical/go-dqlite app/roles.go Adjust), so the roles in an old log can be outdated.
 func (g *group) protectAbsent(p *draft) {
 	for _, s := range g.standbys {
-		start := recovery.Action{Op: recovery.Start, Host: g.hostOf(s), Within: "before its directory was analyzed",
-			Why: "it may have the only copy of newer writes"}
+		start := do.Start{Within: "before its directory was analyzed",
+			Why: "it may have the only copy of newer writes"}.On(g.hostOf(s))
 		p.Never = append(p.Never, recovery.Commands([]recovery.Action{start})...)
 	}
 	p.Never = append(p.Never, g.forbidLeftOut()...)
@@ -213,8 +214,8 @@ func (g *group) protectAbsent(p *draft) {
 // forbidLeftOut keeps down the members that an earlier recovery left out, and that were not provided.
 func (g *group) forbidLeftOut() []analyze.Command {
 	hosts := lists.Map(lists.Where(g.absent, g.isLeftOut), g.hostOf)
-	return recovery.Commands(recovery.Each(hosts, recovery.Action{
-		Op: recovery.Start, Within: "with its old directory", Why: "members that a recovery left out can elect a second leader",
+	return recovery.Commands(do.OnEach(hosts, do.Start{
+		Within: "with its old directory", Why: "members that a recovery left out can elect a second leader",
 	}))
 }
 
@@ -230,8 +231,8 @@ func (g *group) shutOut(dropped []cowsql.Server) []recovery.Action {
 	var out []recovery.Action
 	for _, s := range dropped {
 		if s.Role == cowsql.Voter {
-			out = append(out, recovery.Action{Op: recovery.Disable, Host: g.hostOf(s), Later: true, Why: "do this as soon as the host is back. " +
-				"With its old directory it would continue without the others"})
+			out = append(out, do.Disable{Later: true, Why: "do this as soon as the host is back. " +
+				"With its old directory it would continue without the others"}.On(g.hostOf(s)))
 		}
 	}
 	if g.reference == nil || len(out) <= g.reference.Voters()/2 {
@@ -243,22 +244,23 @@ func (g *group) shutOut(dropped []cowsql.Server) []recovery.Action {
 // replacement puts a file or directory that repair wrote in the place of the
 // one on the host, with the keys that no copy holds.
 func (m *member) replacement(h *recovery.Host, file, why string, isOnHost bool) []recovery.Action {
-	live := m.live(h, file)
-	var out []recovery.Action
-	if isOnHost && m.Original == nil {
-		out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: live, From: m.outputPath(file), Why: "keep it as a backup, and " +
-			"never start a server on it"})
+	const aboutOriginal = "keep it as a backup, and never start a server on it"
+	live, from := m.live(h, file), m.outputPath(file)
+	hasOriginal := isOnHost && m.Original == nil
+
+	switch {
+	case file != m.Data && hasOriginal:
+		return []recovery.Action{do.ReplaceFile{Path: live, From: from, AboutCopy: why, AboutOriginal: aboutOriginal}.On(h)}
+	case file != m.Data:
+		return []recovery.Action{do.Place{Path: live, From: from, Why: why}.On(h)}
+	case hasOriginal:
+		keys := lists.Map(m.keys(), path.Base)
+		return do.Replace(do.Directory{Host: h, Path: live, From: from, Keys: keys, AboutCopy: why, AboutOriginal: aboutOriginal})
 	}
-	place := recovery.Action{Op: recovery.Place, Host: h, Path: live, From: m.outputPath(file), Why: why}
-	if file == m.Data {
-		place.Op = recovery.PlaceTree
-	}
-	out = append(out, place)
-	if file == m.Data {
-		for _, key := range m.keys() {
-			out = append(out, recovery.Action{Op: recovery.PutBack, Host: h, Path: m.live(h, key), Why: "the repaired copy has no private keys, and the " +
-				"server needs this one"})
-		}
+
+	out := []recovery.Action{do.PlaceTree{Path: live, From: from, Why: why}.On(h)}
+	for _, key := range m.keys() {
+		out = append(out, do.PutBack{Path: m.live(h, key), Why: "the repaired copy has no private keys, and the server needs this one"}.On(h))
 	}
 	return out
 }
@@ -270,12 +272,12 @@ func (g *group) placement(p *draft, names []string) []recovery.Action {
 	for _, name := range names {
 		m := p.started[name].member
 		h := m.host()
-		stop = append(stop, recovery.Action{Op: recovery.Stop, Host: h, Why: "the next steps replace its data with the repaired copy"})
+		stop = append(stop, do.Stop{Why: "the next steps replace its data with the repaired copy"}.On(h))
 		replace = append(replace, m.installDirectory(h)...)
 		for _, t := range m.Layout.Tarballs {
-			replace = append(replace, recovery.Action{
-				Op: recovery.SetAside, Host: h, Path: m.live(h, t.File), From: m.outputPath(m.Data), Why: replacesDatabase,
-			})
+			replace = append(replace, do.SetAside{
+				Path: m.live(h, t.File), Needs: m.outputPath(m.Data), Why: replacesDatabase,
+			}.On(h))
 		}
 		for _, a := range plan.Fixes(m.Problems.With(check.OutsideData), h) {
 			if !slices.ContainsFunc(replace, func(b recovery.Action) bool { return setsAside(b, h, a.Path) }) {
@@ -287,8 +289,8 @@ func (g *group) placement(p *draft, names []string) []recovery.Action {
 			case s.Node != name || m.isBackup() || path.Dir(s.File) == path.Clean(m.Data):
 			case s.Op == analyze.SQL:
 				for _, file := range localDB(m.Layout.LocalDB)[1:] {
-					replace = append(replace, recovery.Action{Op: recovery.SetAside, Host: h, Path: m.live(h, file), From: m.outputPath(s.File),
-						Why: "it belongs to the original, and SQLite would apply it to the new file"})
+					replace = append(replace, do.SetAside{Path: m.live(h, file), Needs: m.outputPath(s.File),
+						Why: "it belongs to the original, and SQLite would apply it to the new file"}.On(h))
 				}
 				replace = append(replace, m.replacement(h, s.File, "it contains the daemon's member list", m.has(s.File))...)
 			case s.Op == analyze.Write || s.Op == analyze.Assemble:

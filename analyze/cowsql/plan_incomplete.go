@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -37,9 +38,9 @@ func askForFreshCopy(w *member, losses []analyze.Loss) plan.Draft {
 		title = "Part of the database's history is missing, and this copy is unusable without it. " + lookOrCopyAgain(lost)
 	}
 	h := w.host()
-	p := plan.Ask("copy-again", title, "the copy is missing its data files", recovery.Action{Op: recovery.Stop, Host: h, Why: whyStop})
+	p := plan.Ask("copy-again", title, "the copy is missing its data files", do.Stop{Why: whyStop}.On(h))
 	p.Kind, p.Losses = analyze.Restore, losses
-	p.Never = recovery.Commands([]recovery.Action{{Op: recovery.Start, Host: h, Why: "with this copy it would serve an empty database"}})
+	p.Never = recovery.Commands([]recovery.Action{do.Start{Why: "with this copy it would serve an empty database"}.On(h)})
 	return p
 }
 
@@ -52,7 +53,7 @@ func askForFirstSegment(g *group) (plan.Draft, bool) {
 	}
 	title := fmt.Sprintf("The beginning of the database's history is missing, and the rest is unusable without it. "+
 		"Look for the file %s or a snapshot in the original data directory. "+copyAgain, cowsql.ClosedName(1, w.Log.First-1))
-	p := plan.Ask("copy-again", title, "the start of the log is missing from the copy", recovery.Action{Op: recovery.Stop, Host: w.host(), Why: whyStop})
+	p := plan.Ask("copy-again", title, "the start of the log is missing from the copy", do.Stop{Why: whyStop}.On(w.host()))
 	p.Kind = analyze.Restore
 	return p, true
 }
@@ -67,8 +68,8 @@ func askForLinkTargets(g *group) (plan.Draft, bool) {
 	for _, m := range linked {
 		h := m.host()
 		if dir := m.live(h, m.Data); dir != "" {
-			copies = append(copies, recovery.Action{Op: recovery.Run, Host: h, Text: recovery.Line("tar -chf %s %s", m.name()+".tar", path.Dir(dir)),
-				Why: "run this while the server is stopped (-h follows symlinks)"})
+			copies = append(copies, do.Run{Text: recovery.Line("tar -chf %s %s", m.name()+".tar", path.Dir(dir)),
+				Why: "run this while the server is stopped (-h follows symlinks)"}.On(h))
 		}
 	}
 	where := lists.Map(linked, func(m *member) string {
@@ -87,7 +88,7 @@ func draftOwnIdentities(g *group, p *draft, fixes []fix) (plan.Draft, bool) {
 	nodes := next.nodes()
 	var stop, write, start []recovery.Action
 	for _, f := range fixes {
-		stop = append(stop, recovery.Action{Op: recovery.Stop, Host: f.host(), Why: "the next steps change the data files"})
+		stop = append(stop, do.Stop{Why: "the next steps change the data files"}.On(f.host()))
 		start = append(start, startTogether(f.host(), len(fixes)))
 	}
 	m := fixes[0]
@@ -96,8 +97,8 @@ func draftOwnIdentities(g *group, p *draft, fixes []fix) (plan.Draft, bool) {
 		h := g.hostOf(s)
 		for _, file := range m.identityFiles() {
 			lines := strings.Split(strings.TrimSuffix(memberList(file, nodes, s.ID), "\n"), "\n")
-			write = append(write, recovery.Action{Op: recovery.Write, Host: h, Path: m.live(h, file), Lines: lines, Why: "do this only on the host with " +
-				"this address"})
+			write = append(write, do.Write{Path: m.live(h, file), Lines: lines, Why: "do this only on the host with " +
+				"this address"}.On(h))
 			name = file[strings.LastIndexByte(file, '/')+1:]
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -16,7 +17,7 @@ import (
 // An edit is one change to the raft directory on the host. Names are relative
 // to it.
 type edit struct {
-	op   recovery.Op // SetAside, Rename, Cut or Place
+	op   recovery.Op // SetAside, Rename, cut, Place or Replace
 	file string
 	to   string // Rename, cut
 	size int64  // cut: bytes that are taken over
@@ -77,7 +78,8 @@ func (m *member) edits(dir *repairedDirectory) (out []edit, ok bool) {
 		}
 	}
 	out = append(leave, out...)
-	return out, len(out) <= mostEdits
+	replaced := lists.Where(out, func(e edit) bool { return e.op == recovery.Replace }) // each has an original and a copy
+	return out, len(out)+len(replaced) <= mostEdits
 }
 
 // editFor says how a file of the repaired directory comes into the one on the
@@ -88,7 +90,7 @@ func (m *member) editFor(s analyze.Step) []edit {
 	if len(s.Parts) > 1 || p.Node != m.name() || own == nil || own.Borrowed {
 		place := edit{op: recovery.Place, file: s.File}
 		if m.file(s.File) != nil {
-			return []edit{{op: recovery.SetAside, file: s.File}, place}
+			return []edit{{op: recovery.Replace, file: s.File}}
 		}
 		if own != nil && own.Name.Kind == cowsql.KindClosed {
 			return []edit{{op: recovery.SetAside, file: own.Name.File}, place}
@@ -142,7 +144,7 @@ func (m *member) after(edits []edit) *directory {
 			seg.Stop, seg.Size, short.Size = cowsql.EndOfFile, e.size, e.size
 			short.Name, short.Segment = cowsql.ParseName(e.to), &seg
 			files[e.to] = &short
-		case recovery.Place:
+		case recovery.Place, recovery.Replace:
 			placed := &file{Name: cowsql.ParseName(e.file), Size: 1, Meta: &cowsql.SnapshotMeta{}}
 			if placed.Name.Kind == cowsql.KindMetadata {
 				placed.Size, placed.Metadata = cowsql.MetadataSize, cowsql.MetadataFile{Format: 1, Version: 1, Term: 1}
@@ -161,32 +163,43 @@ func (m *member) after(edits []edit) *directory {
 // actions turns edits into what is done on the host.
 func (m *member) actions(h *recovery.Host, edits []edit) (out []recovery.Action, ok bool) {
 	for _, e := range edits {
-		a := recovery.Action{Op: e.op, Host: h, Path: m.live(h, m.path(e.file))}
-		switch e.op {
-		case recovery.Rename:
-			a.To = m.live(h, m.path(e.to))
-			a.Why = prose.Either(path.Base(e.to) == path.Base(e.file), "the server reads the file only there", "the server reads the file only under this name")
-		case cut:
-			to := m.live(h, m.path(e.to))
-			a.Dir = path.Dir(to)
-			a.Pending = []recovery.Guard{recovery.IsMissing(to)}
-			a.Code = shell.And(
-				shell.Cmd(recovery.Line("head -c %d %s", e.size, relative(a.Dir, a.Path)), recovery.Line("> %s", path.Base(to))),
-				shell.Cmd(recovery.Line("chmod 600 %s", path.Base(to))))
-			a.To, a.Why = to, "copy the intact part of the damaged segment to a new file"
-		case recovery.Place:
-			a.From = m.outputPath(m.path(e.file))
-			a.Why = "OUT is the output of lastwrite repair. All other files are unchanged"
-			if keys := m.keys(); len(keys) > 0 {
-				a.Why += ", including " + path.Base(keys[0])
-			}
-		case recovery.SetAside:
-			a.Why = "the server ignores renamed files"
-		}
+		a := m.operation(h, e).On(h)
 		if a.Path == "" {
 			return nil, false
 		}
 		out = append(out, a)
 	}
 	return out, true
+}
+
+func (m *member) operation(h *recovery.Host, e edit) do.Operation {
+	const aboutOriginal = "the server ignores renamed files"
+	file := m.live(h, m.path(e.file))
+
+	switch e.op {
+	case recovery.SetAside:
+		return do.SetAside{Path: file, Why: aboutOriginal}
+	case recovery.Rename:
+		where := prose.Either(path.Base(e.to) == path.Base(e.file), "there", "under this name")
+		return do.Rename{Path: file, To: m.live(h, m.path(e.to)), Why: "the server reads the file only " + where}
+	case cut:
+		to := m.live(h, m.path(e.to))
+		code := shell.And(
+			shell.Cmd(recovery.Line("head -c %d %s", e.size, relative(path.Dir(to), file)), recovery.Line("> %s", path.Base(to))),
+			shell.Cmd(recovery.Line("chmod 600 %s", path.Base(to))))
+		return do.Run{
+			Code: code, Dir: path.Dir(to), Path: file, Makes: to, Pending: []recovery.Guard{recovery.IsMissing(to)},
+			Why: "copy the intact part of the damaged segment to a new file",
+		}
+	}
+
+	from := m.outputPath(m.path(e.file))
+	aboutCopy := "OUT is the output of lastwrite repair. All other files are unchanged"
+	if keys := m.keys(); len(keys) > 0 {
+		aboutCopy += ", including " + path.Base(keys[0])
+	}
+	if e.op == recovery.Replace {
+		return do.ReplaceFile{Path: file, From: from, AboutCopy: aboutCopy, AboutOriginal: aboutOriginal}
+	}
+	return do.Place{Path: file, From: from, Why: aboutCopy}
 }

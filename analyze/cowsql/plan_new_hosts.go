@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -83,7 +84,7 @@ func (g *group) wordTarget(p *draft, targets []target) {
 		from := t.member.outputPath(t.member.Data)
 		task := fmt.Sprintf("Start your application on OUT/%s, at the address %s. For cowsql-demo, that is --dir OUT/ --db %[2]s.", from, t.server.Address)
 		task += prose.If(len(targets) > 1, " Start all new members within a few seconds.")
-		return recovery.Action{Op: recovery.Run, Host: t.member.host(), From: from, Text: analyze.Task(task)}
+		return do.Run{Needs: from, Text: analyze.Task(task)}.On(t.member.host())
 	})
 	p.Never = append(p.Never, []analyze.Command{{Why: "run a server on one of the old directories: stop them all first"}}...)
 	for i, n := range p.Nodes {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -188,7 +189,7 @@ func (d *draft) keepUnprovenLogs() {
 		}
 		h := t.host()
 		why := prose.Either(t.Conflict > 0, "the leader will truncate its log", "a snapshot will replace its log, which could not be compared")
-		backup := recovery.Action{Op: recovery.Keep, Recursive: true, Host: h, Path: t.live(h, t.home()), Why: recovery.WhyKept(why, t.size())}
+		backup := do.Keep{Recursive: true, Path: t.live(h, t.home()), Why: recovery.WhyKept(why, t.size())}.On(h)
 		d.Actions = slices.Insert(d.Actions, first, backup)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -57,7 +58,7 @@ func askToCopyBeforeStop(p *draft) {
 	p.Manual = true
 	p.Title.Lead = prose.If(m.droppedSentence() != "", "%s. ", m.droppedSentence()) + "db.bin still has writes that the running server lacks"
 	p.Doubts = append(p.Doubts, "db.bin of "+m.name()+" has writes that are not in the log")
-	next := recovery.Action{Op: recovery.Run, Host: h, Text: analyze.Task("With that copy in place, stop the daemon and its socket, and analyze again for the repair.")}
+	next := do.Run{Text: analyze.Task("With that copy in place, stop the daemon and its socket, and analyze again for the repair.")}.On(h)
 	hasSameDump := func(s *model) bool {
 		return path.Base(s.Data) == path.Base(m.Data)+beforeStop && s.Database != nil && m.Database != nil && maps.Equal(s.Database.Dump, m.Database.Dump)
 	}
@@ -70,14 +71,14 @@ func askToCopyBeforeStop(p *draft) {
 	dir := m.live(h, m.Data)
 	p.Title.Suffix = ". Copy before you stop: a shutdown overwrites db.bin"
 	p.Never = []analyze.Command{{Why: "stop or restart the daemon, or reboot the host, before the copy is complete"}}
-	p.Actions = []recovery.Action{{
-		Op: recovery.Run, Host: h, IsHarmless: true, Why: "as root on " + prose.Name(m.name()) + ", while the daemon runs, copy its directory",
+	p.Actions = []recovery.Action{do.Run{
+		IsHarmless: true, Why: "as root on " + prose.Name(m.name()) + ", while the daemon runs, copy its directory",
 		Failure: "do not stop the daemon. Rename an earlier copy, or free some space",
 		Code: shell.And(
 			shell.Cmd(recovery.Line("mkdir -m 700 %s", dir+beforeStop)),
 			shell.Cmd(recovery.Line("cp -aT %s %s", dir+"/.", dir+beforeStop)),
 			shell.Cmd("sync")),
-	}, next}
+	}.On(h), next}
 }
 
 // reportDroppedWhileServing withdraws "healthy" from a running sole voter that lacks the entries of a quarantined segment.

@@ -1,6 +1,7 @@
 package cowsql
 
 import (
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -27,8 +28,8 @@ func (g *group) removeFormerEntries(base *member) []recovery.Action {
 	return lists.Map(g.reinstalled(), func(m *member) recovery.Action {
 		former, _ := g.formerEntry(m)
 		h := base.host()
-		a := recovery.Action{
-			Op: recovery.Run, Host: h, Later: true, Does: "remove the old entry of " + m.name(),
+		a := do.Run{
+			Later: true, Does: "remove the old entry of " + m.name(),
 			Why: "until then its join fails with \"server address already in use\"",
 		}
 		remove := recovery.Quote(".remove " + former.Address)
@@ -43,6 +44,6 @@ func (g *group) removeFormerEntries(base *member) []recovery.Action {
 			a.Text = recovery.Line("%s -s %s db ", client, base.Node.Identity.Address) + remove
 			a.Why += ". With TLS, add -c CERTIFICATE -k KEY"
 		}
-		return a
+		return a.On(h)
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -156,7 +157,7 @@ func (g *group) traps(p *draft, fixes []fix) []analyze.Command {
 	w := p.base
 	var out []recovery.Action
 	trap := func(m *member, within, why string) {
-		out = append(out, recovery.Action{Op: recovery.Start, Host: m.host(), Within: within, Why: why})
+		out = append(out, do.Start{Within: within, Why: why}.On(m.host()))
 	}
 	var others []*member // voters that elect a leader without w
 	isBaseRepaired := false

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -51,7 +52,7 @@ func (g *group) wordRestore(p *draft, targets []target) {
 		}
 		prepare = append(prepare, r.preparations(keepsMembers)...)
 		// A daemon that has lost its quorum does not react to a stop.
-		stop = append(stop, recovery.Action{Op: recovery.Stop, Host: r.at, Force: len(targets) > 1, Why: "the next steps replace its database"})
+		stop = append(stop, do.Stop{Force: len(targets) > 1, Why: "the next steps replace its database"}.On(r.at))
 		install = append(install, r.installation()...)
 		start = append(start, startTogether(r.at, len(targets)))
 		confirm = append(confirm, r.confirmation(holds)...)
@@ -84,10 +85,10 @@ func (r restoredHost) preparations(keepsMembers bool) []recovery.Action {
 	from, onHost := r.replacedDirectory()
 	out := path.Join("OUT", from)
 	check := func(does, failure string, code shell.Code) recovery.Action {
-		return recovery.Action{Op: recovery.Run, Host: r.at, From: from, Decides: true, IsTest: true, Does: does, Failure: failure, Code: code}
+		return do.Run{Needs: from, Decides: true, IsTest: true, Does: does, Failure: failure, Code: code}.On(r.at)
 	}
 	change := func(does string, code shell.Code) recovery.Action {
-		return recovery.Action{Op: recovery.Run, Host: r.at, From: from, IsHarmless: true, Does: does, Failure: "the restore could not be prepared", Code: code}
+		return do.Run{Needs: from, IsHarmless: true, Does: does, Failure: "the restore could not be prepared", Code: code}.On(r.at)
 	}
 	exists := func(file string) shell.Code { return shell.Cmd(recovery.Line("test -s %s", file)) }
 	take := func(file string) shell.Code {
@@ -125,10 +126,10 @@ func (r restoredHost) preparations(keepsMembers bool) []recovery.Action {
 // installation replaces the host's directory.
 func (r restoredHost) installation() []recovery.Action {
 	from, onHost := r.replacedDirectory()
-	return []recovery.Action{
-		{Op: recovery.SetAside, Host: r.at, Path: onHost, From: from, Why: "its present data is kept"},
-		{Op: recovery.PlaceTree, Host: r.at, Path: onHost, From: from, Does: "install the backup", Why: "OUT is the output of lastwrite repair"},
-	}
+	return do.Replace(do.Directory{
+		Host: r.at, Path: onHost, From: from, Does: "install the backup",
+		AboutCopy: "OUT is the output of lastwrite repair", AboutOriginal: "its present data is kept",
+	})
 }
 
 // confirmation checks that Incus or LXD serves the objects of the backup.
@@ -142,9 +143,9 @@ func (r restoredHost) confirmation(holds []analyze.ObjectCount) []recovery.Actio
 	}
 	instances := countOf(holds, inventory.Instance)
 	profiles := countOf(holds, inventory.Profile)
-	return []recovery.Action{{
-		Op: recovery.Run, Host: r.at, Later: true, Decides: true, IsTest: true, Failure: "the daemon does not serve the backup",
+	return []recovery.Action{do.Run{
+		Later: true, Decides: true, IsTest: true, Failure: "the daemon does not serve the backup",
 		Does: "check that the database has " + prose.Count(instances, "instance") + " and " + prose.Count(profiles, "profile"),
 		Code: shell.And(shell.Cmd(admin+" waitready --timeout=300"), has("instances", instances), has("profiles", profiles)),
-	}}
+	}.On(r.at)}
 }

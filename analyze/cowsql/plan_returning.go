@@ -3,6 +3,7 @@ package cowsql
 import (
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/shell"
@@ -24,8 +25,8 @@ func revokeCertificates(base *member, servers []cowsql.Server) []recovery.Action
 		shell.Cmd("incus admin waitready --timeout=300"),
 		shell.Capture("c", shell.Cmd("incus admin sql global", recovery.Quote(query))),
 		shell.Pipe(shell.Cmd(`echo "$c"`), shell.Cmd("grep -oE '[0-9a-f]{64}'"), shell.Cmd("xargs -rn1 incus config trust remove")))
-	return []recovery.Action{{
-		Op: recovery.Run, Host: h, Code: code, Later: true, Does: "revoke the certificates of the lost members",
+	return []recovery.Action{do.Run{
+		Code: code, Later: true, Does: "revoke the certificates of the lost members",
 		Why: "keep their hosts off until this is done. Otherwise they can replace the recovered data with their own",
-	}}
+	}.On(h)}
 }

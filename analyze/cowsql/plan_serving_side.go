@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -51,7 +52,7 @@ func draftServingSide(g *group, base *member) (plan.Draft, bool) {
 		}
 		g.discard(p, m, base.Best)
 		if m.Copy == "" {
-			p.Actions = append(p.Actions, recovery.Action{Op: recovery.Disable, Host: m.host(), Why: "move its clients to the other side first"})
+			p.Actions = append(p.Actions, do.Disable{Why: "move its clients to the other side first"}.On(m.host()))
 		}
 	}
 	up := prose.Join(names(side))

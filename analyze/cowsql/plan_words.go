@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -29,8 +30,8 @@ func (g *group) word(p *draft, fixes []fix) {
 		p.Title.Suffix = ", " + g.removalClause() + ", then start " + prose.Join(names(joining))
 	}
 	for _, m := range joining {
-		start = append(start, recovery.Action{Op: recovery.Start, Host: m.host(), Later: true, Why: "do this once " + p.Base +
-			" is up. The node is empty and will receive all data from " + p.Base})
+		start = append(start, do.Start{Later: true, Why: "do this once " + p.Base +
+			" is up. The node is empty and will receive all data from " + p.Base}.On(m.host()))
 	}
 	p.Actions = append(p.Actions, start...)
 	if p.Placement != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 	"github.com/lastwrite/lastwrite/internal/shell"
@@ -53,8 +54,8 @@ func checkBootstrapOptions(g *comparison, m *model) (found check.Problems) {
 		case strings.Contains(b.File, "/systemd/"):
 			code = shell.And(code, shell.Cmd("systemctl daemon-reload"))
 		}
-		add(b.Span, b.Quote, text, recovery.Action{Op: recovery.Run, Host: m.host(), Code: code, Results: results,
-			Why: "remove the bootstrap setting from the service. It bootstraps at every start"})
+		add(b.Span, b.Quote, text, do.Run{Code: code, Results: results,
+			Why: "remove the bootstrap setting from the service. It bootstraps at every start"}.On(m.host()))
 	}
 	if len(found) > 0 {
 		found[0].Lead = g.bootstrapLead(m, found[0].Evidence[0])
@@ -97,8 +98,8 @@ func (m *model) removePCBootstrap(at parse.Span) []recovery.Action {
 	}
 	code := shell.Cmd(recovery.Line("sed -i"+recovery.Aside+"-$(date +%%s) -E %s", `s/pc\.bootstrap *= *[[:alnum:]]+ *;?//`), recovery.Quote(file))
 	results := []recovery.Guard{recovery.LacksMatch(file, `^[^#]*pc\.bootstrap`)}
-	return []recovery.Action{{Op: recovery.Run, Host: h, To: file, Code: code, Results: results, Why: "remove pc.bootstrap from " + path.Base(file) +
-		". It makes every start a bootstrap"}}
+	return []recovery.Action{do.Run{Makes: file, Code: code, Results: results, Why: "remove pc.bootstrap from " + path.Base(file) +
+		". It makes every start a bootstrap"}.On(h)}
 }
 
 // listAllMembers writes the addresses of all members into an empty wsrep_cluster_address.

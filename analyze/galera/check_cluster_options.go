@@ -6,6 +6,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -58,8 +59,10 @@ func checkWsrepOn(g *comparison, m *model) check.Problems {
 	for i, a := range fix {
 		if a.Op == recovery.Configure {
 			code := shell.Cmd("sed -i"+recovery.Aside+" -E '/^[[:space:]]*wsrep[-_]cluster[-_]address/a wsrep_on=ON'", recovery.Quote(a.Path))
-			fix[i] = recovery.Action{Op: recovery.Run, Host: a.Host, Code: code, To: a.Path, Title: "set wsrep_on=ON", Why: "add wsrep_on=ON to the option file"}
-			fix[i].Results = []recovery.Guard{recovery.HasText(a.Path, "wsrep_on=ON")}
+			fix[i] = do.Run{
+				Code: code, Makes: a.Path, Results: []recovery.Guard{recovery.HasText(a.Path, "wsrep_on=ON")},
+				Title: "set wsrep_on=ON", Why: "add wsrep_on=ON to the option file",
+			}.On(a.Host)
 		}
 	}
 	cause := fmt.Sprintf("Replication is off on %s: its option file has no wsrep_on=ON.", m.name())

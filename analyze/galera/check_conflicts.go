@@ -5,7 +5,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 )
 
 // checkTablespaceConflicts reports files that end crash recovery, because they have the name of another tablespace.
@@ -24,9 +24,9 @@ func checkTablespaceConflicts(_ *comparison, m *model) (found check.Problems) {
 			p.Detail += " No server leaves this state: files were probably copied over an older directory, so others may be outdated too."
 			p = p.With(check.NeedsResync | check.Demoted).LossUnknown("the files of " + m.name() + " are not from one point in time")
 		}
-		found = append(found, p.Refuses(o.Error).FixedBy(recovery.Action{
-			Op: recovery.SetAside, Host: h, Path: m.on(h, file), Title: "rename " + path.Base(file), Why: "crash recovery fails on this file",
-		}))
+		found = append(found, p.Refuses(o.Error).FixedBy(do.SetAside{
+			Path: m.on(h, file), Title: "rename " + path.Base(file), Why: "crash recovery fails on this file",
+		}.On(h)))
 	}
 	return found
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -105,7 +106,7 @@ func (g *comparison) withTargetState(p check.Problem, m *model) check.Problem {
 func (m *model) setStartOption(o nodestate.StartOption, option, why string) recovery.Action {
 	h := m.host()
 	if o.HostFile != "" && !h.Remote() { // each start mounts the file anew, so it may be replaced
-		return recovery.Action{Op: recovery.Configure, Host: h, Path: o.HostFile, Lines: []string{option}, Why: why}
+		return do.Configure{Path: o.HostFile, Options: []string{option}, Why: why}.On(h)
 	}
 	change := prose.Either(strings.Contains(option, "="), "set "+option, "remove "+o.Setting())
 	return h.ChangeStart(change+prose.If(o.File != "", " (%s)", cmp.Or(o.ConfigMap, o.File)), why)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
@@ -17,10 +18,10 @@ func checkFileOwners(_ *comparison, m *model) (found check.Problems) {
 			"%s is not owned by the server's user (%s), so the server %s. Files were probably restored or edited as root. "+
 				"Change the owner of the entire data directory.", o.At.File, o.Quote, accessFailure(o)).
 			Refuses(o.Error).
-			FixedBy(recovery.Action{
-				Op: recovery.Own, Host: h, Path: m.dataDirOn(h), From: m.on(h, o.Like), Recursive: true,
+			FixedBy(do.Own{
+				Path: m.dataDirOn(h), Like: m.on(h, o.Like), Recursive: true,
 				Title: "correct the owner of the data directory", Why: "the server cannot write to " + path.Base(o.At.File),
-			}))
+			}.On(h)))
 	}
 	return found
 }
@@ -32,10 +33,10 @@ func checkFileModes(_ *comparison, m *model) (found check.Problems) {
 		found = append(found, check.New("LWG143", m.name(), m.at(o.At, o.Quote),
 			"%s is not readable and writable by its owner (%s), so the server %s. The data is not affected.", o.At.File, o.Quote, accessFailure(o)).
 			Refuses(o.Error).
-			FixedBy(recovery.Action{
-				Op: recovery.Permit, Host: h, Path: m.dataDirOn(h), Recursive: true,
+			FixedBy(do.Permit{
+				Path: m.dataDirOn(h), Recursive: true,
 				Title: "correct the file permissions", Why: "the server cannot write to " + path.Base(o.At.File),
-			}))
+			}.On(h)))
 	}
 	return found
 }

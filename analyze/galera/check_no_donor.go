@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/shell"
 )
@@ -21,8 +22,8 @@ func noDonorProblem(g *comparison, m *model) check.Problem {
 	}
 	h := m.host()
 	marker := m.on(h, m.SST)
-	return p.FixedBy(recovery.Action{
-		Op: recovery.Run, Host: h, Path: marker, To: marker, Code: shell.Cmd(recovery.Line("rm -f %s", marker)),
+	return p.FixedBy(do.Run{
+		Path: marker, Makes: marker, Code: shell.Cmd(recovery.Line("rm -f %s", marker)),
 		Results: []recovery.Guard{recovery.IsMissing(marker)}, Edits: "remove the empty SST marker", Why: "no transfer has begun",
-	})
+	}.On(h))
 }

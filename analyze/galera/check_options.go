@@ -8,6 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/optionfile"
@@ -120,8 +121,8 @@ func (m *model) setOption(at parse.Span, option, why string) []recovery.Action {
 	h := m.host()
 	switch file := m.optionFileOn(h, at); {
 	case file != "":
-		return []recovery.Action{{Op: recovery.Configure, Host: h, Path: file, Lines: []string{option},
-			Why: "this option bootstraps at every start or interferes with the recovery"}}
+		return []recovery.Action{do.Configure{Path: file, Options: []string{option},
+			Why: "this option bootstraps at every start or interferes with the recovery"}.On(h)}
 	case h.Remote():
 		return nil
 	}
@@ -158,15 +159,15 @@ func (m *model) convertLineEnds(file string) []recovery.Action {
 	if h.Remote() {
 		return nil
 	}
-	return []recovery.Action{{Op: recovery.Run, Decides: true, Host: h, Text: "my_print_defaults mysqld",
+	return []recovery.Action{do.Run{Decides: true, Text: "my_print_defaults mysqld",
 		Why: "the lines of " + path.Base(file) + " end in carriage returns alone, which hides its options. " +
-			"Convert them to line feeds until this prints the options. Then analyze again: they can change the steps"}}
+			"Convert them to line feeds until this prints the options. Then analyze again: they can change the steps"}.On(h)}
 }
 
 // lookFor has a person change an option in a file that was not given.
 func lookFor(h *recovery.Host, option, why string) recovery.Action {
 	name, _, _ := strings.Cut(option, " ")
 	pattern := strings.NewReplacer("-", "[-_]", "_", "[-_]").Replace(name)
-	return recovery.Action{Op: recovery.Run, Decides: true, Host: h, Text: recovery.Line("grep -rnE %s /etc/my.cnf /etc/my.cnf.d /etc/mysql", pattern), Why: why +
-		". Continue when you have edited the file"}
+	return do.Run{Decides: true, Text: recovery.Line("grep -rnE %s /etc/my.cnf /etc/my.cnf.d /etc/mysql", pattern), Why: why +
+		". Continue when you have edited the file"}.On(h)
 }

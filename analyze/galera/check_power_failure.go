@@ -6,6 +6,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -22,10 +23,10 @@ func (m *model) unrenamedProblem(o ondisk.Obstacle) check.Problem {
 		return p.With(check.BlocksStart)
 	}
 	p.Detail += " Without the file, crash recovery rebuilds the table from the redo log."
-	return p.FixedBy(recovery.Action{
-		Op: recovery.SetAside, Host: h, Path: m.on(h, file), Title: "rename " + path.Base(file),
+	return p.FixedBy(do.SetAside{
+		Path: m.on(h, file), Title: "rename " + path.Base(file),
 		Why: "crash recovery fails on this file, and rebuilds it from the redo log",
-	})
+	}.On(h))
 }
 
 // checkStaleTables reports tables whose files are from before a schema change that InnoDB has completed.
@@ -69,12 +70,12 @@ func (m *model) completeSchemaChange(s ondisk.StaleTable) []recovery.Action {
 	const title = "complete the last schema change"
 	why := "the table was " + s.Change + ", but that did not reach the directory"
 	fix := lists.Map(s.SetAside, func(file string) recovery.Action {
-		return recovery.Action{Op: recovery.SetAside, Host: h, Path: m.on(h, m.Layout.DataFile(file)), Title: title, Why: why}
+		return do.SetAside{Path: m.on(h, m.Layout.DataFile(file)), Title: title, Why: why}.On(h)
 	})
 	for _, rename := range s.Renames {
-		fix = append(fix, recovery.Action{
-			Op: recovery.Rename, Host: h, Path: m.on(h, m.Layout.DataFile(rename.From)), To: m.on(h, m.Layout.DataFile(rename.To)), Title: title, Why: why,
-		})
+		fix = append(fix, do.Rename{
+			Path: m.on(h, m.Layout.DataFile(rename.From)), To: m.on(h, m.Layout.DataFile(rename.To)), Title: title, Why: why,
+		}.On(h))
 	}
 	return fix
 }

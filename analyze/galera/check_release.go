@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/shell"
 	"github.com/lastwrite/lastwrite/parse"
@@ -71,9 +72,9 @@ func (m *model) carriedOut(h *recovery.Host) []recovery.Action {
 	if !h.Bare() { // a container has the users of its image
 		commands = append(commands, chown)
 	}
-	return []recovery.Action{{Op: recovery.Run, Host: h, Code: shell.And(commands...), Title: "apply the redo log with " + maker + " " + was.Short(),
+	return []recovery.Action{do.Run{Code: shell.And(commands...), Title: "apply the redo log with " + maker + " " + was.Short(),
 		Why: "back up the data and apply the redo log with " + maker + " " + was.Short() +
-			". The newer release cannot read this redo log, and can start only after this step"}}
+			". The newer release cannot read this redo log, and can start only after this step"}.On(h)}
 }
 
 // formats are the options without which a server does not find or open the files.

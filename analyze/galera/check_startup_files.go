@@ -8,6 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -54,20 +55,20 @@ func checkSystemDatabase(_ *comparison, m *model) check.Problems {
 func (m *model) quarantine(o ondisk.Obstacle) (fix []recovery.Action) {
 	h := m.host()
 	if o.Index != "" {
-		fix = append(fix, recovery.Action{Op: recovery.CutLine, Host: h, Path: m.on(h, o.Index), Text: path.Base(o.At.File),
-			Why: "the server cannot start while the index lists an empty binary log last"})
+		fix = append(fix, do.CutLine{Path: m.on(h, o.Index), Suffix: path.Base(o.At.File),
+			Why: "the server cannot start while the index lists an empty binary log last"}.On(h))
 	}
 	files := slices.Clone(o.Without)
 	slices.SortStableFunc(files, func(x, y string) int { // the commands read the index, so it goes last
 		return cmp.Compare(rank.Int(path.Ext(x) == ".index"), rank.Int(path.Ext(y) == ".index"))
 	})
 	for _, name := range files {
-		rename := recovery.Action{Op: recovery.SetAside, Host: h, Path: m.on(h, name), Why: "the server cannot start with this file, and recreates it"}
+		rename := do.SetAside{Path: m.on(h, name), Why: "the server cannot start with this file, and recreates it"}
 		if o.Absent {
 			rename.List = m.on(h, o.Without[0])
 			rename.Why = "the server then stops looking for the missing binary log. The command first verifies that the log is missing"
 		}
-		fix = append(fix, rename)
+		fix = append(fix, rename.On(h))
 	}
 	return fix
 }

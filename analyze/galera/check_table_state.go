@@ -6,9 +6,9 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 // checkCrashedTables reports MyISAM and Aria tables that the server has marked as crashed.
@@ -23,10 +23,10 @@ func checkCrashedTables(g *comparison, m *model) check.Problems {
 		"%s: the server found damage, or a repair did not finish. Such a table is unreadable until it is repaired, and a repair drops damaged rows. "+
 			"Copy its files before the start, because the server may repair it at the first access.", state).
 		With(check.Demoted).LossUnknown(state).
-		FixedBy(recovery.Action{
-			Op: recovery.Run, Host: m.host(), Title: "copy the crashed tables", Why: state,
+		FixedBy(do.Run{
+			Title: "copy the crashed tables", Why: state,
 			Text: analyze.Task("Copy the files of each crashed table now. Once the server is up, run REPAIR TABLE on it."),
-		})}
+		}.On(m.host()))}
 }
 
 // checkDiscardedTables reports tables that wait for IMPORT TABLESPACE. An import needs the file on

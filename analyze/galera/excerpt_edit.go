@@ -3,6 +3,7 @@ package galera
 import (
 	"path"
 
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
@@ -11,7 +12,7 @@ import (
 // pasted text shows of the node's state.
 func (r *remnant) setBootstrapFlag(value, why string) recovery.Action {
 	h := r.host()
-	edit := recovery.Action{Op: recovery.Edit, Host: h, Path: path.Join(h.Data, "grastate.dat"), Lines: []string{"safe_to_bootstrap: " + value}, Why: why}
+	edit := do.Edit{Path: path.Join(h.Data, "grastate.dat"), Lines: []string{"safe_to_bootstrap: " + value}, Why: why}.On(h)
 	if r.wholeState() && r.state.SeqnoField.Present {
 		edit.Guards = provider.SeqnoGuard(r.state, "")
 	} else { // the position is from a log; the file has -1 after a crash

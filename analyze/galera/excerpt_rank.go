@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -104,11 +105,11 @@ func draftExcerptBootstrap(best *remnant, nodes []*remnant) plan.Draft {
 	marked := lists.Where(others, (*remnant).safe)
 	p.Actions = stopEverywhere(lists.Map(nodes, (*remnant).host))
 	for _, r := range marked {
-		p.Actions = append(p.Actions, recovery.Action{
-			Op: recovery.Run, Host: r.host(), Text: analyze.Task("Copy the data directory to a safe place."),
+		p.Actions = append(p.Actions, do.Run{
+			Text: analyze.Task("Copy the data directory to a safe place."),
 			Why: "this node is marked as the last member, so it may have writes of its own, " +
 				"and a state transfer overwrites them",
-		})
+		}.On(r.host()))
 	}
 
 	if !best.safe() {
@@ -124,10 +125,10 @@ func draftExcerptBootstrap(best *remnant, nodes []*remnant) plan.Draft {
 
 	p.Actions = slices.Concat(p.Actions, bootstrapping(best.host(), committed(uint64(best.seqno))))
 	for _, r := range others {
-		p.Actions = append(p.Actions, recovery.Action{Op: recovery.Start, Host: r.host(), Later: true,
-			Why: "start one node at a time, and wait until wsrep_local_state_comment is Synced"})
+		p.Actions = append(p.Actions, do.Start{Later: true,
+			Why: "start one node at a time, and wait until wsrep_local_state_comment is Synced"}.On(r.host()))
 	}
-	p.Actions = append(p.Actions, recovery.Action{Op: recovery.Settle, Host: best.host(), Later: true, Why: settled})
+	p.Actions = append(p.Actions, do.Settle{Later: true, Why: settled}.On(best.host()))
 
 	return p
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -40,7 +41,7 @@ func explainText(c *analyze.Cluster, nodes []*remnant, logs *recovery.LogReading
 
 func checkEveryStatus(host *recovery.Host) analyze.Command {
 	query := recovery.SQL("SHOW STATUS LIKE %s", "wsrep_cluster_status")
-	check := recovery.Commands([]recovery.Action{{Op: recovery.Query, Host: host, Text: query}})[0]
+	check := recovery.Commands([]recovery.Action{do.Query{SQL: query}.On(host)})[0]
 	check.Node, check.Why = "", "on every node, check whether the server is running and Primary"
 	return check
 }

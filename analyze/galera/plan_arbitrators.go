@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -47,13 +48,13 @@ func (g *group) arbitratorHost(name string) *recovery.Host {
 // stopArbitrators precedes the forming of a cluster. An arbitrator that outlived the nodes may be a Primary Component of its own.
 func (g *group) stopArbitrators(arbitrators []string) []recovery.Action {
 	hosts := lists.Where(lists.Map(arbitrators, g.arbitratorHost), (*recovery.Host).IsPackaged)
-	return recovery.Each(hosts, recovery.Action{Op: recovery.Stop, Why: "the arbitrator must not run while the cluster forms"})
+	return do.OnEach(hosts, do.Stop{Why: "the arbitrator must not run while the cluster forms"})
 }
 
 func (g *group) startArbitrators(arbitrators []string) []recovery.Action {
 	return lists.Map(arbitrators, func(name string) recovery.Action {
 		m := g.node(name)
 		why := "start the arbitrator after the nodes" + prose.If(m == nil || m.unitState() == "", ". On some systems the unit is named garbd")
-		return recovery.Action{Op: recovery.Start, Host: g.arbitratorHost(name), Later: true, Why: why}
+		return do.Start{Later: true, Why: why}.On(g.arbitratorHost(name))
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"path"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -41,10 +42,10 @@ func (g *group) broughtBack(actions []nodeAction) []recovery.Action {
 			guards = slices.Concat(unchanged, inPlace.stateGuards(h))
 		}
 		if inPlace != nil || a.Dirs[path.Join(path.Dir(a.Data), path.Base(h.Data))] {
-			out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: h.Data, Why: "the server would start on this directory, which does " +
-				"not have the data", Guards: guards})
+			out = append(out, do.SetAside{Path: h.Data, Why: "the server would start on this directory, which does " +
+				"not have the data", Guards: guards}.On(h))
 		}
-		out = append(out, recovery.Action{Op: recovery.Rename, Host: h, Path: from, To: h.Data, Why: "the server expects its data under this name", Guards: unchanged})
+		out = append(out, do.Rename{Path: from, To: h.Data, Why: "the server expects its data under this name", Guards: unchanged}.On(h))
 	}
 	return out
 }

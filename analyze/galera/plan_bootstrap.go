@@ -8,6 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -144,21 +145,24 @@ func withSingleNodeView(g *group, w *model, actions []nodeAction, edits, copies 
 	slices.SortStableFunc(edits, func(a, b recovery.Action) int { // the first node last
 		return cmp.Compare(rank.Int(a.Host.Node == h.Node), rank.Int(b.Host.Node == h.Node))
 	})
-	alone := recovery.Action{Op: recovery.Write, Host: h, Path: w.on(h, w.Layout.StateFile("gvwstate.dat")), Lines: g.aloneView(w),
+	alone := do.Write{Path: w.on(h, w.Layout.StateFile("gvwstate.dat")), Lines: g.aloneView(w),
 		Why: "with a single-node view, a normal container start forms the Primary Component"}
-	copies = append(copies, alone)
+	copies = append(copies, alone.On(h))
 	if base := lists.First(actions, func(a nodeAction) bool { return a.model == w }); base.Kept { // as its own edit has left it
 		alone.Guards = base.writtenGuards(h)
 	}
-	if g.sawLast(w) { // its own view will do, without the others
-		u := w.View.MyUUID.String() // every start counts its fourth part up
-		alone.Op, alone.Lines, alone.Only = recovery.Edit, nil, "member: "+u[:19]+"...."+u[23:]
-		if last := len(edits) - 1; last >= 0 && edits[last].Op == recovery.Edit && edits[last].Host.Node == h.Node { // one command for both files
-			alone.Also, alone.Path, alone.Lines, alone.Guards = alone.Path, edits[last].Path, edits[last].Lines, edits[last].Guards
-			edits = edits[:last]
-		}
+	if !g.sawLast(w) {
+		return append(edits, alone.On(h)), copies
 	}
-	return append(edits, alone), copies
+
+	// Its own view will do, without the others.
+	u := w.View.MyUUID.String() // every start counts its fourth part up
+	edit := do.Edit{Path: alone.Path, Only: "member: " + u[:19] + "...." + u[23:], Guards: alone.Guards, Why: alone.Why}
+	if last := len(edits) - 1; last >= 0 && edits[last].Op == recovery.Edit && edits[last].Host.Node == h.Node { // one command for both files
+		edit.Also, edit.Path, edit.Lines, edit.Guards = alone.Path, edits[last].Path, edits[last].Lines, edits[last].Guards
+		edits = edits[:last]
+	}
+	return append(edits, edit.On(h)), copies
 }
 
 // only reports whether there is nothing else to continue from, or a person

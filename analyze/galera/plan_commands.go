@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -45,10 +46,10 @@ func (a nodeAction) numbered(h *recovery.Host, base bool) []recovery.Action {
 	text := provider.StateLines(want)
 	if !provider.IsEditable(have) {
 		if have != nil {
-			out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: file, Why: "this keeps the old state file", Guards: a.stateGuards(h)})
+			out = append(out, do.SetAside{Path: file, Why: "this keeps the old state file", Guards: a.stateGuards(h)}.On(h))
 		}
-		return append(out, recovery.Action{Op: recovery.Write, Host: h, Path: file, Lines: text, Why: "the new file has the recovered position",
-			Guards: provider.SeqnoGuard(nil, file), Leaves: a.writtenGuards(h)})
+		return append(out, do.Write{Path: file, Lines: text, Why: "the new file has the recovered position",
+			Guards: provider.SeqnoGuard(nil, file), Leaves: a.writtenGuards(h)}.On(h))
 	}
 	var lines []string
 	change := func(key string, differs bool) {
@@ -69,7 +70,7 @@ func (a nodeAction) numbered(h *recovery.Host, base bool) []recovery.Action {
 	if len(lines) == 0 {
 		return nil
 	}
-	return []recovery.Action{{Op: recovery.Edit, Host: h, Path: file, Lines: lines, Guards: a.stateGuards(h), Why: why}}
+	return []recovery.Action{do.Edit{Path: file, Lines: lines, Guards: a.stateGuards(h), Why: why}.On(h)}
 }
 
 // emptyDataDir puts the directories of a node aside and empty ones in their place.
@@ -85,24 +86,24 @@ func emptyDataDir(a nodeAction) []recovery.Action {
 	isEmptied := []recovery.Guard{recovery.IsEmptied(m.on(h, m.Layout.StateFile("grastate.dat")))}
 	var out []recovery.Action
 	if a.Unproven && a.isResetInPlace() { // no directory of this volume survives an SST
-		out = append(out, recovery.Action{Op: recovery.Run, Host: h, Why: "it may have the only copy of some writes, and the SST replaces all its files",
-			Text: analyze.Task("Take a snapshot or a copy of the volume of " + m.name() + m.dataSize() + ".")})
+		out = append(out, do.Run{Why: "it may have the only copy of some writes, and the SST replaces all its files",
+			Text: analyze.Task("Take a snapshot or a copy of the volume of " + m.name() + m.dataSize() + ".")}.On(h))
 	}
 	if a.isResetInPlace() && m.Has(m.Layout.StateFile("grastate.dat")) { // a state transfer deletes what lies in there, also what was set aside
-		out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: m.on(h, m.Layout.StateFile("grastate.dat")), Leaves: isEmptied,
+		out = append(out, do.SetAside{Path: m.on(h, m.Layout.StateFile("grastate.dat")), Leaves: isEmptied,
 			Why: "without this file the node receives a full state transfer (SST), which replaces all its files" +
-				prose.If(!a.Unproven, ". Take a snapshot of the volume first")})
+				prose.If(!a.Unproven, ". Take a snapshot of the volume first")}.On(h))
 		return append(out, forbidBootstrapByState(m, h)...)
 	}
 	l := &m.Layout
 	for i, p := range m.parts(h) {
-		renew := recovery.Action{Op: recovery.Renew, Host: h, Path: p.live, Why: why}
+		renew := do.Renew{Path: p.live, Why: why}
 		// A mount point keeps its old files: without this one they are replaced.
 		first := []string{l.StateFile("grastate.dat"), l.Cache, m.RedoFile(), l.SystemFile("ibdata1"), l.Undo + "/undo001", l.Index}
 		if at := slices.IndexFunc(first, func(name string) bool { return i == 0 || path.Dir(name) == p.below }); at >= 0 {
-			renew.Also = m.on(h, first[at])
+			renew.Otherwise = m.on(h, first[at])
 		}
-		out = append(out, renew)
+		out = append(out, renew.On(h))
 	}
 	out[len(out)-1].Leaves = isEmptied
 	return slices.Concat(out, prepareEmptyDir(m, h), prepareEmptyVolume(m, h))
@@ -111,15 +112,12 @@ func emptyDataDir(a nodeAction) []recovery.Action {
 // placeCopy puts the copy that repair wrote in the place of a node's directories.
 func placeCopy(m *model) []recovery.Action {
 	h := m.host()
-	var out []recovery.Action
-	for _, p := range m.parts(h) {
-		out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: p.live, Why: "keep it as a backup"})
-	}
-	for _, p := range m.parts(h) {
-		out = append(out, recovery.Action{Op: recovery.PlaceTree, Host: h, Path: p.live, From: path.Join(m.name(), p.below), Why: "OUT is the output of " +
-			"lastwrite repair. Restore keys and option files as described in its restore-notes.txt"})
-	}
-	return out
+	return do.Replace(lists.Map(m.parts(h), func(p part) do.Directory {
+		return do.Directory{
+			Host: h, Path: p.live, From: path.Join(m.name(), p.below), AboutOriginal: "keep it as a backup",
+			AboutCopy: "OUT is the output of lastwrite repair. Restore keys and option files as described in its restore-notes.txt",
+		}
+	})...)
 }
 
 // aloneView is a gvwstate.dat that has w as its only member. A start restores
@@ -150,7 +148,7 @@ func (g *group) sawLast(w *model) bool {
 const settled = "once the others are Synced, return to the normal start configuration"
 
 func stopEverywhere(hosts []*recovery.Host) []recovery.Action {
-	return recovery.Each(hosts, recovery.Action{Op: recovery.Stop, Why: "do this even after a crash, to prevent an automatic restart"})
+	return do.OnEach(hosts, do.Stop{Why: "do this even after a crash, to prevent an automatic restart"})
 }
 
 // bootstrapping starts h alone and looks whether it has what it should have.
@@ -160,8 +158,8 @@ func bootstrapping(h *recovery.Host, expected recovery.Said) []recovery.Action {
 		text = fmt.Sprintf("wsrep_last_committed is %d or more. If it is lower", expected.AtLeast)
 	}
 	return []recovery.Action{
-		{Op: recovery.Bootstrap, Host: h, Why: "do this once, and on this node only"},
-		{Op: recovery.Check, Host: h, Later: true, Why: "check that " + text + ", do not continue", Text: expected.Query, Expect: expected},
+		do.Bootstrap{Why: "do this once, and on this node only"}.On(h),
+		do.Check{Later: true, Why: "check that " + text + ", do not continue", SQL: expected.Query, Expect: expected}.On(h),
 	}
 }
 
@@ -184,7 +182,7 @@ func (g *group) starting(w *model, actions []nodeAction, release []recovery.Acti
 		if full := lists.Map(lists.Where(others, func(a nodeAction) bool { return !a.Kept }), nodeAction.name); len(full) > 0 {
 			why += fmt.Sprintf(". A full state transfer (SST) goes to %s", prose.Join(full)) + g.volume(w)
 		}
-		out = append(out, recovery.Each(lists.Map(others, nodeAction.host), recovery.Action{Op: recovery.Start, Later: true, Why: why})...)
+		out = append(out, do.OnEach(lists.Map(others, nodeAction.host), do.Start{Later: true, Why: why})...)
 		others = nil
 	}
 	for _, a := range others {
@@ -197,20 +195,20 @@ func (g *group) starting(w *model, actions []nodeAction, release []recovery.Acti
 		if a.host().Sealed() && a.Node.Product == ondisk.Percona {
 			why += ". In Percona's image a container joins only with CLUSTER_JOIN: recreate it with that variable"
 		}
-		out = append(out, recovery.Action{Op: recovery.Start, Host: a.host(), Later: true, Order: analyze.OneAtATime, Why: why})
+		out = append(out, do.Start{Later: true, Order: analyze.OneAtATime, Why: why}.On(a.host()))
 		out = append(out, a.host().AwaitJoin(true)...)
 	}
 	out = append(out, flushJoiners(others, true)...)
 	if len(inSchemaChange(actions)) > 0 && othersKept(w, actions) {
 		for _, a := range actions {
 			if a.Kept {
-				out = append(out, recovery.Action{Op: recovery.Run, Decides: true, IsCompared: true, Host: a.host(), Later: true, Code: a.schemaChecksum(),
-					Why: "before you allow writes, check that this schema checksum is the same on all nodes. If it is not, diff the dumps"})
+				out = append(out, do.Run{Decides: true, IsCompared: true, Later: true, Code: a.schemaChecksum(),
+					Why: "before you allow writes, check that this schema checksum is the same on all nodes. If it is not, diff the dumps"}.On(a.host()))
 			}
 		}
 	}
 	out = append(out, g.startArbitrators(g.arbitratorNodes())...)
-	return append(out, recovery.Action{Op: recovery.Settle, Host: w.host(), Later: true, Why: settled})
+	return append(out, do.Settle{Later: true, Why: settled}.On(w.host()))
 }
 
 func (m *model) schemaChecksum() shell.Code {
@@ -231,9 +229,10 @@ func (g *group) traps(w *model) []analyze.Command {
 	var starts, bootstraps []recovery.Action
 	for _, m := range g.nodes {
 		if m.Problems.Has(alwaysBootstraps) && len(g.nodes) > 1 && !m.host().Managed() {
-			starts = append(starts, recovery.Action{Op: recovery.Start, Host: m.host(),
+			starts = append(starts, do.Start{
 				Within: "before you edit " + prose.Either(m.Problems.Has(inDefinition), "its definition", "its option file"),
-				Why:    "the server would bootstrap a new cluster"})
+				Why:    "the server would bootstrap a new cluster",
+			}.On(m.host()))
 		}
 		if m.aside() != "" && g.givesWay(m, w) || g.hasSuccessor(m) {
 			continue // no start takes it
@@ -269,19 +268,19 @@ func (g *group) traps(w *model) []analyze.Command {
 		bootstraps = append(bootstraps, trap)
 	}
 	if g.canElectOlderNode(w) {
-		starts = append(starts, recovery.Action{Op: recovery.Run, Host: &recovery.Host{}, Text: analyze.Task("start the nodes " +
-			"before the edits"), Why: "their data would differ from node to node"})
+		starts = append(starts, do.Run{Text: analyze.Task("start the nodes " +
+			"before the edits"), Why: "their data would differ from node to node"}.On(&recovery.Host{}))
 	}
 	return recovery.Commands(append(starts, bootstraps...))
 }
 
 // forbidBootstrap is a bootstrap that must not be.
 func forbidBootstrap(m *model, why string) recovery.Action {
-	a := recovery.Action{Op: recovery.Bootstrap, Host: m.host(), Why: why}
-	if a.Host.Bare() || a.Host.Together() { // the command would not say what it does
-		a.Op, a.Text = recovery.Run, analyze.Task("bootstrap")
+	h := m.host()
+	if h.Bare() || h.Together() { // the command would not say what it does
+		return do.Run{Text: analyze.Task("bootstrap"), Why: why}.On(h)
 	}
-	return a
+	return do.Bootstrap{Why: why}.On(h)
 }
 
 // holdersOfMissing says which nodes have the transactions that m is missing, after their number.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -60,11 +61,11 @@ func forbidBootstrapByState(m *model, h *recovery.Host) []recovery.Action {
 		return nil
 	}
 	file := m.on(h, m.Layout.StateFile("grastate.dat"))
-	return []recovery.Action{{
-		Op: recovery.Write, Host: h, Path: file, Lines: provider.StateLines(galera.SavedState{Seqno: -1}), Guards: provider.SeqnoGuard(nil, file),
+	return []recovery.Action{do.Write{
+		Path: file, Lines: provider.StateLines(galera.SavedState{Seqno: -1}), Guards: provider.SeqnoGuard(nil, file),
 		Why:    "with this file the node can join, but cannot bootstrap",
 		Leaves: []recovery.Guard{recovery.HasValue(file, "uuid", galera.UUID{}.String())},
-	}}
+	}.On(h)}
 }
 
 // upgradeInfo are the files by which the official image knows that it need not upgrade the data.
@@ -83,7 +84,7 @@ func prepareEmptyVolume(m *model, h *recovery.Host) []recovery.Action {
 	if mayUpgrade && len(m.entrypointFiles(h)) == 0 { // it would start a server on the empty directory
 		return out
 	}
-	return append(out, recovery.Action{Op: recovery.Empty, Host: h, Path: path.Join(h.Data, "mysql"), Why: "the entrypoint then creates no database"})
+	return append(out, do.Empty{Path: path.Join(h.Data, "mysql"), Why: "the entrypoint then creates no database"}.On(h))
 }
 
 // entrypointFiles returns the files that an emptied directory keeps for the entrypoint, beside those of keyFiles.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -52,8 +53,8 @@ func askForRedoLog(g *group, list []*model) (plan.Draft, bool) {
 	}
 	title := fmt.Sprintf("Do not start anything yet: the copy of %s has no redo log, which determines the position. "+
 		"It may be on another disk", prose.Join(names(list)))
-	search := recovery.Each(lists.Map(list, (*model).host), recovery.Action{
-		Op: recovery.Run, Code: shell.Cmd("grep -rsE '^[[:space:]]*innodb[-_]log[-_]group[-_]home[-_]dir'", "/etc/my.cnf /etc/my.cnf.d /etc/mysql"),
+	search := do.OnEach(lists.Map(list, (*model).host), do.Run{
+		Code: shell.Cmd("grep -rsE '^[[:space:]]*innodb[-_]log[-_]group[-_]home[-_]dir'", "/etc/my.cnf /etc/my.cnf.d /etc/mysql"),
 		Why: "find the redo log directory on each host. Add it and the option files to the copy, and analyze again. " +
 			"If there is no such setting and no ib_logfile0, -v shows the remaining options",
 	})
@@ -70,7 +71,7 @@ func fetchPath(m *model, x ondisk.Place) recovery.Action {
 	if archive.MatchString(m.Node.Path) {
 		line = analyze.Task(recovery.Line("Unpack %s, and copy %s of %s into it under the same path.", m.Node.Path, x.Path, m.name()))
 	}
-	return recovery.Action{Op: recovery.Run, Host: &recovery.Host{}, Text: line, Why: fmt.Sprintf("copy %s from %s", x.Path, m.name())}
+	return do.Run{Text: line, Why: fmt.Sprintf("copy %s from %s", x.Path, m.name())}.On(&recovery.Host{})
 }
 
 // pathList names places, each once.
@@ -89,9 +90,9 @@ func mounted(kept []nodeAction) []recovery.Action {
 	var out []recovery.Action
 	for _, a := range kept {
 		if list := a.wanting(); len(list) > 0 && a.Kept && !a.host().Bare() { // the shell of a host does not see what a container does
-			out = append(out, recovery.Action{Op: recovery.Run, Decides: true, Host: a.host(), Code: shell.Cmd("ls -ld").With(lists.Map(paths(list), recovery.Quote)...),
+			out = append(out, do.Run{Decides: true, Code: shell.Cmd("ls -ld").With(lists.Map(paths(list), recovery.Quote)...),
 				Why: "part of the database is outside the data directory and was not analyzed. " +
-					"If this command reports an error, mount the missing disk before you continue"})
+					"If this command reports an error, mount the missing disk before you continue"}.On(a.host()))
 		}
 	}
 	return out

@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/shell"
@@ -57,13 +58,13 @@ func holds(w *model, actions []nodeAction) (hold, release []recovery.Action) {
 func prepareEmptyDir(m *model, h *recovery.Host) []recovery.Action {
 	var out []recovery.Action
 	for _, dir := range m.neededSubdirs() {
-		out = append(out, recovery.Action{Op: recovery.Empty, Host: h, Path: path.Join(h.Data, dir), Why: "the server needs this directory and does " +
-			"not create it"})
+		out = append(out, do.Empty{Path: path.Join(h.Data, dir), Why: "the server needs this directory and does " +
+			"not create it"}.On(h))
 	}
 	names := append(keyFiles(m), m.entrypointFiles(h)...)
 	if len(names) > 0 {
-		out = append(out, recovery.Action{Op: recovery.CarryOver, Host: h, Path: h.Data, Lines: names, Why: "the other nodes would reject new " +
-			"certificates"})
+		out = append(out, do.CarryOver{Path: h.Data, Names: names, Why: "the other nodes would reject new " +
+			"certificates"}.On(h))
 	}
 	if slices.Contains(names, recovery.HealthCheckFile) {
 		out[len(out)-1].Does = "copy the keys and the password of the health check into it"
@@ -75,12 +76,12 @@ func prepareEmptyDir(m *model, h *recovery.Host) []recovery.Action {
 	// The unit runs this command if there is no directory mysql, and it fails once the data
 	// directory has any file: percona/percona-xtradb-cluster build-ps/debian/extra/mysql-systemd,
 	// mysql/mysql-server sql/sql_initialize.cc initialize_create_data_directory.
-	return slices.Insert(out, 0, recovery.Action{
-		Op: recovery.Run, Host: h, To: h.Data, Why: "initialize the directory while it is empty. The unit cannot do that later",
+	return slices.Insert(out, 0, do.Run{
+		Makes: h.Data, Why: "initialize the directory while it is empty. The unit cannot do that later",
 		Code: shell.Or(
 			shell.Cmd(recovery.Line("test -d %s", path.Join(h.Data, "mysql"))),
 			shell.Cmd("mysqld --initialize --user=mysql --tmpdir=/tmp", recovery.Line("--datadir=%s", h.Data))),
-	})
+	}.On(h))
 }
 
 // keyFiles are the names, as patterns, of the keys, certificates and option files in the data

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -32,8 +33,8 @@ func withAbandonedReplay(base *model, actions []recovery.Action) []recovery.Acti
 		return actions
 	}
 	checked := 1 + slices.IndexFunc(actions, func(a recovery.Action) bool { return a.Op == recovery.Check })
-	return slices.Insert(actions, checked, recovery.Action{
-		Op: recovery.Query, Host: base.host(), Later: true, Text: recovery.SQL("DROP TABLE IF EXISTS mysql.lastwrite_replay_unfinished"),
+	return slices.Insert(actions, checked, do.Query{
+		Later: true, SQL: recovery.SQL("DROP TABLE IF EXISTS mysql.lastwrite_replay_unfinished"),
 		Does: "give up the rest of the replay", Why: "the transactions that were not replayed stay lost",
-	})
+	}.On(base.host()))
 }

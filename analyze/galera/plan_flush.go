@@ -1,6 +1,9 @@
 package galera
 
-import "github.com/lastwrite/lastwrite/analyze/recovery"
+import (
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+)
 
 // flushJoiners writes what the nodes have received by SST to their disks. rsync does not, and a second
 // power failure would leave them with zeroed files (LWG162). later is that of their starts.
@@ -14,10 +17,10 @@ func flushJoiners(actions []nodeAction, later bool) (out []recovery.Action) {
 		if h.Mount == "" { // else the host does not have that path
 			line = recovery.Line("sync -f %s", h.Data) + " || sync"
 		}
-		out = append(out, recovery.Action{
-			Op: recovery.Run, Host: h, Text: line, Later: later, IsHarmless: true, Does: "flush the received files to disk",
+		out = append(out, do.Run{
+			Text: line, Later: later, IsHarmless: true, Does: "flush the received files to disk",
 			Why: "do this once the node is Synced. Until then, a power failure can destroy them",
-		})
+		}.On(h))
 	}
 	return out
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -28,13 +29,13 @@ func recordServerPosition(m *model) []recovery.Action {
 		guards = []recovery.Guard{recovery.HasValue(file, "seqno", "-1")}
 	}
 	read := shell.Capture("s", shell.Pipe(wsrepRecover, shell.Cmd(`sed -n 's/.*Recovered position: [^:]*:\([0-9]*\).*/\1/p'`)))
-	return []recovery.Action{{
-		Op: recovery.Run, Host: h, Path: file, To: file, Guards: guards, Recovers: true,
+	return []recovery.Action{do.Run{
+		Path: file, Makes: file, Guards: guards, Recovers: true,
 		Code: shell.And(read, shell.Cmd(`[ -n "$s" ]`),
 			shell.Cmd(`sed -i "s/^seqno:.*/seqno:   $s/"`, recovery.Quote(file)),
 			shell.Cmd(`grep -qx "seqno:   $s"`, recovery.Quote(file))),
 		Edits: "recover the position and record it in grastate.dat", Why: "only the server can read this node's position",
-	}}
+	}.On(h)}
 }
 
 // askForPositions asks the servers for the positions that only they can read, because
@@ -57,9 +58,9 @@ func askForPositions(g *group) (plan.Draft, bool) {
 	}
 	title := fmt.Sprintf("Do not bootstrap yet: InnoDB is encrypted on %s. Run --wsrep-recover to read the position, then continue from the highest seqno",
 		prose.Join(names(unread)))
-	read := recovery.Each(lists.Map(unread, (*model).host), recovery.Action{
-		Op: recovery.Run, Code: shell.Pipe(wsrepRecover, shell.Cmd("grep 'Recovered position'")),
-		Why: "run this with the service stopped. Then analyze again with --plan continue-from-NODE, where NODE has the highest seqno",
+	read := do.OnEach(lists.Map(unread, (*model).host), do.Run{
+		Code: shell.Pipe(wsrepRecover, shell.Cmd("grep 'Recovered position'")),
+		Why:  "run this with the service stopped. Then analyze again with --plan continue-from-NODE, where NODE has the highest seqno",
 	})
 	return plan.Ask("read-positions", title, "the positions are encrypted", read...), true
 }

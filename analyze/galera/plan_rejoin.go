@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -41,8 +42,8 @@ func draftRejoin(g *group) (plan.Draft, bool) {
 		if renew := h.NewVolume(); renew.Host != nil { // without the others, which serve
 			n.Fate, d.Actions = analyze.FateEmptied, append(d.Actions, renew)
 		} else {
-			d.Actions = slices.Concat(d.Actions, []recovery.Action{{Op: recovery.Stop, Host: h, Why: "do this on this node only"}}, a.preparation())
-			starts = append(starts, recovery.Action{Op: recovery.Start, Host: h, Why: "another member must be running as the SST donor"})
+			d.Actions = slices.Concat(d.Actions, []recovery.Action{do.Stop{Why: "do this on this node only"}.On(h)}, a.preparation())
+			starts = append(starts, do.Start{Why: "another member must be running as the SST donor"}.On(h))
 			starts = append(starts, flushJoiners([]nodeAction{a}, false)...)
 		}
 		d.Nodes = append(d.Nodes, n)

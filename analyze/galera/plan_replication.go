@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -41,10 +42,10 @@ func saveReplicationSettings(m *model) []recovery.Action {
 	}
 	const title = "save the replication settings"
 	saved := path.Clean(h.Data) + ".replication"
-	return []recovery.Action{{
-		Op: recovery.Run, Host: h, Dir: h.Data, To: saved, Edits: title, Title: title, Why: "an SST can delete them",
+	return []recovery.Action{do.Run{
+		Dir: h.Data, Makes: saved, Edits: title, Title: title, Why: "an SST can delete them",
 		Code: shell.And(
 			shell.Cmd(recovery.Line("mkdir -p -m 700 %s", saved)),
 			shell.Cmd(slices.Concat([]string{"cp -p"}, lists.Map(files, recovery.Quote), []string{recovery.Quote(saved)})...)),
-	}}
+	}.On(h)}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -59,7 +60,7 @@ func salvageActions(m *model) []recovery.Action {
 	const socket, lowest = "/tmp/salvage.sock", "if it does not start, increase innodb-force-recovery by one, up to 6"
 	h := m.host()
 	run := func(why string, code shell.Code) recovery.Action {
-		return recovery.Action{Op: recovery.Run, Host: h, Code: code, Why: why}
+		return do.Run{Code: code, Why: why}.On(h)
 	}
 	admin := "mysqladmin"
 	if m.dumper() == "mariadb-dump" {
@@ -79,8 +80,8 @@ func salvageActions(m *model) []recovery.Action {
 	}
 	var out []recovery.Action
 	if h.Remote() {
-		out = append(out, recovery.Action{Op: recovery.Run, Host: h, Text: analyze.Task("Start a pod with this server's image and a snapshot of its volume mounted at " + h.Mount +
-			", and run the remaining commands in it.")})
+		out = append(out, do.Run{Text: analyze.Task("Start a pod with this server's image and a snapshot of its volume mounted at " + h.Mount +
+			", and run the remaining commands in it.")}.On(h))
 	}
 	return append(out,
 		run("copy the entire data directory. Never work on the original", copies),

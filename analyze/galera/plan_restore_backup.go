@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -97,8 +98,8 @@ func draftRestore(g *group, base *model) (plan.Draft, bool) {
 // takeBackupFixes returns the fixes of a backup's problems for the host that receives it, and marks them as repaired.
 func takeBackupFixes(d *plan.Draft, base *model, h *recovery.Host) (fixes []recovery.Action) {
 	for _, p := range base.parts(h)[1:] {
-		fixes = append(fixes, recovery.Action{Op: recovery.Run, Host: h, Why: "this part of the backup is outside its data directory",
-			Text: analyze.Task("Copy the files in " + p.below + " of the backup to " + p.live + ", without grastate.dat, and give them to the server's user.")})
+		fixes = append(fixes, do.Run{Why: "this part of the backup is outside its data directory",
+			Text: analyze.Task("Copy the files in " + p.below + " of the backup to " + p.live + ", without grastate.dat, and give them to the server's user.")}.On(h))
 	}
 	var own check.Problems
 	for i, p := range d.Problems {
@@ -157,8 +158,8 @@ func (m *model) restoreInHistory() recovery.Restore {
 func restoreBackup(m *model, state galera.SavedState) []recovery.Action {
 	h := m.host()
 	file := path.Join(h.Data, "grastate.dat")
-	return m.restoreInHistory().Installation(recovery.Action{Op: recovery.Write, Host: h, Path: file, Lines: provider.StateLines(state),
-		Guards: []recovery.Guard{recovery.IsMissing(file)}, Why: "this preserves the cluster UUID, so that the other nodes still match"})
+	return m.restoreInHistory().Installation(do.Write{Path: file, Lines: provider.StateLines(state),
+		Guards: []recovery.Guard{recovery.IsMissing(file)}, Why: "this preserves the cluster UUID, so that the other nodes still match"}.On(h))
 }
 
 // completeRestore puts the preparation for restoreBackup before all other steps, so that a failure there leaves the servers alone.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -107,7 +108,7 @@ func (p restorePlace) preface(r recovery.Restore) []recovery.Action {
 	}
 	names := lists.Where([]string{prose.If(!p.isNamed(), firstVolume), prose.If(p.isGalera, otherVolume)}, func(name string) bool { return name != "" })
 	task := "Replace " + prose.Join(names) + " below with the volume of each node" + prose.If(!p.isNamed(), ", or add --onto VOLUME,...")
-	return []recovery.Action{{Op: recovery.Run, Host: r.Host, Text: analyze.Task(task)}}
+	return []recovery.Action{do.Run{Text: analyze.Task(task)}.On(r.Host)}
 }
 
 func (p restorePlace) advice() string {

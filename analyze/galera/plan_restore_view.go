@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -88,7 +89,7 @@ func (g *group) startViewAndJoiners(base *model, view restore, joiners []nodeAct
 		return m.Span.Exact() && base.Span.Exact() && m.joinAt(base, m.Span.Floor.LastProven()).How == sst
 	})
 	why += prose.If(len(behind) > 0, ". Expect a full state transfer%s to %s", g.volume(base), prose.Join(names(behind)))
-	starts := recovery.Each(lists.Map(view.Nodes, (*model).host), recovery.Action{Op: recovery.Start, Order: analyze.AllTogether, Why: why})
+	starts := do.OnEach(lists.Map(view.Nodes, (*model).host), do.Start{Order: analyze.AllTogether, Why: why})
 	for _, a := range joiners {
 		changes := g.withoutRecoveredSeqno(a, base).preparation()
 		when := "do this once the cluster is Primary. The node needs a full state transfer" + g.volume(base)
@@ -96,7 +97,7 @@ func (g *group) startViewAndJoiners(base *model, view restore, joiners []nodeAct
 			changes = postponed(append(changes, g.withoutOutdatedView(a.model)...))
 			when = "do this once the others show wsrep_cluster_status = Primary"
 		}
-		starts = append(append(starts, changes...), recovery.Action{Op: recovery.Start, Host: a.host(), Later: true, Why: when})
+		starts = append(append(starts, changes...), do.Start{Later: true, Why: when}.On(a.host()))
 	}
 	receivers := append(lists.Map(behind, func(m *model) nodeAction { return nodeAction{model: m} }), joiners...)
 	return slices.Concat(starts, flushJoiners(receivers, true), g.startArbitrators(g.arbitratorsOutside(view.Nodes)))

@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -139,7 +140,7 @@ func (r *rollForward) traps(actions []nodeAction) []analyze.Command {
 	}
 	early := analyze.Task("let applications write before the replay is complete")
 	return recovery.Commands(append(out,
-		recovery.Action{Op: recovery.Run, Host: &recovery.Host{}, Text: early, Why: "they may conflict with it"}))
+		do.Run{Text: early, Why: "they may conflict with it"}.On(&recovery.Host{})))
 }
 
 func (r *rollForward) warnings() []string {

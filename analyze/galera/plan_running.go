@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -97,7 +98,7 @@ func stopBeforeJoin(g *group, m *model) recovery.Action {
 	isStuck := func(m *model) bool {
 		return m.Node.Observed.NeedsStop() && !m.servesAlone() && m.Node.Observed.NodeState() != nodestate.Disconnected
 	}
-	stop := recovery.Action{Op: recovery.Stop, Host: m.host(), Why: "do this on this node only"}
+	stop := do.Stop{Why: "do this on this node only"}.On(m.host())
 	if m.isUp() {
 		stop.Why = "move its clients to the other side first"
 	}
@@ -181,7 +182,7 @@ func draftJoinSurvivors(g *group, force bool) plan.Draft {
 			order = analyze.AllTogether
 			transfer = "run the command on these nodes at the same time. It blocks until all of them are up"
 		}
-		starts = append(starts, recovery.Action{Op: recovery.Start, Host: m.host(), Order: order, Why: transfer})
+		starts = append(starts, do.Start{Order: order, Why: transfer}.On(m.host()))
 		if force || w.isPrimary() {
 			starts = append(starts, m.host().AwaitJoin(false)...)
 		}
@@ -239,10 +240,10 @@ func (m *model) killHungStart() []recovery.Action {
 	code := shell.Case(recovery.Line("$(systemctl is-active %s)", unit),
 		shell.Branch{Pattern: "*activating", Code: kill},
 		shell.Branch{Pattern: "active", Code: shell.Cmd("! echo STOP: analyze again")})
-	return []recovery.Action{{
-		Op: recovery.Run, Host: h, Code: code,
-		Why: "kill the server on this node only: it hangs in startup and ignores a normal stop. Then wait until the others have dropped it",
-	}}
+	return []recovery.Action{do.Run{
+		Code: code,
+		Why:  "kill the server on this node only: it hangs in startup and ignores a normal stop. Then wait until the others have dropped it",
+	}.On(h)}
 }
 
 // preparation is what a stopped node needs before it joins.
@@ -257,11 +258,11 @@ func (a nodeAction) preparation() []recovery.Action {
 // pcBootstrap makes a running node Primary. With its wsrep-provider plugin loaded, MariaDB refuses
 // wsrep_provider_options with error 1210 and has a variable for each option (measured with 11.8).
 func pcBootstrap(h *recovery.Host, why string) recovery.Action {
-	a := recovery.Action{Op: recovery.Query, Host: h, Text: recovery.SQL("SET GLOBAL wsrep_provider_options = %s", "pc.bootstrap=YES"), Why: why}
+	a := do.Query{SQL: recovery.SQL("SET GLOBAL wsrep_provider_options = %s", "pc.bootstrap=YES"), Why: why}
 	if h.Service.Client == "mariadb" {
 		a.Else = recovery.SQL("SET GLOBAL wsrep_provider_pc_bootstrap = ON")
 	}
-	return a
+	return a.On(h)
 }
 
 // forcePrimary leaves the statement to a script only if that can watch every other node, and none of them may run.
@@ -273,7 +274,7 @@ func (g *group) forcePrimary(w *model) []recovery.Action {
 
 func checkPrimary(h *recovery.Host, why string) recovery.Action {
 	primary := recovery.Said{Query: recovery.SQL("SHOW STATUS LIKE %s", "wsrep_cluster_status"), Value: "Primary"}
-	return recovery.Action{Op: recovery.Check, Host: h, Text: primary.Query, Expect: primary, Why: why}
+	return do.Check{SQL: primary.Query, Expect: primary, Why: why}.On(h)
 }
 
 func (g *group) survivorTitle(down []string, force bool) plan.Title {

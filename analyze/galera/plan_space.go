@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -86,11 +87,11 @@ func spaceTest(m *model, needed uint64, advice string) recovery.Action {
 	h := m.host()
 	mib := needed >> 20
 	if h.Remote() || h.Bare() {
-		return recovery.Action{Op: recovery.Run, Host: h, Text: analyze.Task(fmt.Sprintf("Make sure that its volume has %d MiB free.", mib)), Why: advice}
+		return do.Run{Text: analyze.Task(fmt.Sprintf("Make sure that its volume has %d MiB free.", mib)), Why: advice}.On(h)
 	}
-	return recovery.Action{
-		Op: recovery.Run, Host: h, Decides: true, IsTest: true, Why: fmt.Sprintf("check that %d MiB are free. %s", mib, advice),
+	return do.Run{
+		Decides: true, IsTest: true, Why: fmt.Sprintf("check that %d MiB are free. %s", mib, advice),
 		Code:    shell.Pipe(shell.Cmd(recovery.Line("df -Pm %s", h.Data)), shell.Cmd(recovery.Line("awk '{ print; free = $4 } END { exit free < %d }'", mib))),
 		Failure: "not enough free space",
-	}
+	}.On(h)
 }

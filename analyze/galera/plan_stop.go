@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -19,13 +20,13 @@ func (g *group) stopping() []recovery.Action {
 	if !slices.ContainsFunc(nodes, (*model).mayBeWaiting) {
 		return stopEverywhere(lists.Map(nodes, (*model).host))
 	}
-	stop := recovery.Action{Op: recovery.Stop, Force: true, Why: "a server that waits for the cluster ignores the stop, and is then killed"}
+	stop := do.Stop{Force: true, Why: "a server that waits for the cluster ignores the stop, and is then killed"}
 	if slices.ContainsFunc(nodes, func(m *model) bool { return canRestoreView(m, nodes) && len(m.View.Members) < len(nodes) }) {
 		nodes = inStopOrder(nodes)
 		stop.InTurn = true
 		stop.Why = "do this on one node after another, in this order, or the others may form a cluster. " + prose.Sentence(stop.Why)
 	}
-	return recovery.Each(lists.Map(nodes, (*model).host), stop)
+	return do.OnEach(lists.Map(nodes, (*model).host), stop)
 }
 
 // mayBeWaiting reports whether a unit was seen waiting for the cluster, or may have been while its files were copied.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -63,7 +64,7 @@ func askForTables(w *model) []recovery.Action {
 		why = "restore the table files that match the rest of the data first. Continue only if their size and time are right; " +
 			"otherwise an SST would spread the loss"
 	}
-	return []recovery.Action{{Op: recovery.Run, Host: h, Code: shell.And(tests...), Failure: prose.If(len(tests) > 1, "a file is missing or empty"), Why: why}}
+	return []recovery.Action{do.Run{Code: shell.And(tests...), Failure: prose.If(len(tests) > 1, "a file is missing or empty"), Why: why}.On(h)}
 }
 
 // offerChoice leaves the decision to a person where the newest node has lost
@@ -109,8 +110,8 @@ func newIdentity(m, w *model, actions []nodeAction) []recovery.Action {
 
 func setViewAside(m *model) []recovery.Action {
 	h := m.host()
-	return []recovery.Action{{Op: recovery.SetAside, Host: h, Path: m.on(h, m.View.File), Why: "this directory is a clone of another node, and the " +
-		"cluster rejects a duplicate identity"}}
+	return []recovery.Action{do.SetAside{Path: m.on(h, m.View.File), Why: "this directory is a clone of another node, and the " +
+		"cluster rejects a duplicate identity"}.On(h)}
 }
 
 // withoutOutdatedView renames the gvwstate.dat of a joiner that was a member of a later view than the one
@@ -126,8 +127,8 @@ func (g *comparison) withoutOutdatedView(m *model) []recovery.Action {
 		return nil
 	}
 	h := m.host()
-	return []recovery.Action{{
-		Op: recovery.SetAside, Host: h, Path: m.on(h, m.View.File), Guards: []recovery.Guard{viewGuard(m.View, m.on(h, m.View.File))},
+	return []recovery.Action{do.SetAside{
+		Path: m.on(h, m.View.File), Guards: []recovery.Guard{viewGuard(m.View, m.on(h, m.View.File))},
 		Why: "its view is outdated, and the node could hang when it joins",
-	}}
+	}.On(h)}
 }

@@ -7,9 +7,9 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 // checkServerConf reports a manticore.conf with which searchd serves no table.
@@ -33,7 +33,7 @@ func checkServerConf(k *ranking, m *member) check.Problems {
 		task += "; the file of " + o.name() + " is valid"
 	}
 	why := "searchd reads " + path.Base(x.File) + " first, and would load no tables"
-	return check.Problems{p.FixedBy(recovery.Action{Op: recovery.Run, Text: analyze.Task(task), Why: why})}
+	return check.Problems{p.FixedBy(do.Run{Text: analyze.Task(task), Why: why}.On(nil))}
 }
 
 // checkRegistry reports a manticore.json that is missing, damaged or half saved, and
@@ -75,7 +75,7 @@ func checkRegistry(_ *ranking, m *member) (found check.Problems) {
 	}
 	startsEmpty := h.broken() && (h.Config == nil || len(h.Config.Damage) == 0)
 	if startsEmpty && len(h.Tables) > 0 && !h.IsBackup {
-		found[0] = found[0].With(rewritten).Forbids(recovery.Action{Op: recovery.Start, Within: "before the repair", Why: "searchd would serve no table"})
+		found[0] = found[0].With(rewritten).Forbids(do.Start{Within: "before the repair", Why: "searchd would serve no table"}.On(nil))
 		if len(h.Parts)+len(h.Orphans) == 0 && !h.isUsable(h.Salvage) { // no peer has the file
 			found[0].Severity = analyze.Error
 			found[0].Detail += " The repair rebuilds the file from the table directories."

@@ -5,8 +5,8 @@ import (
 	"path"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 // checkHiddenTransactions reports transactions that a start skips, although the chunks lack their changes.
@@ -29,7 +29,7 @@ func checkHiddenTransactions(_ *ranking, m *member) (found check.Problems) {
 			p = p.With(incompleteTable | unservedTable | replacedByTransfer)
 		} else {
 			why := fmt.Sprintf("searchd would skip %s of table %s", prose.Count(r.Last-r.First+1, "transaction"), name)
-			p = p.With(rewritten | check.Demoted).Forbids(recovery.Action{Op: recovery.Start, Within: "before the repair", Why: why})
+			p = p.With(rewritten | check.Demoted).Forbids(do.Start{Within: "before the repair", Why: why}.On(nil))
 		}
 		found = append(found, p)
 	}

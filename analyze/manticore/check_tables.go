@@ -9,8 +9,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 // checkTableFiles reports tables whose files disagree with their .meta.
@@ -115,7 +115,7 @@ func checkTables(_ *ranking, m *member) (found check.Problems) {
 			}
 			if t.canDropChunks() && len(t.Logs) > 0 && !h.Node.Observed.Running {
 				why := "searchd would not load table " + name + ", and would delete its binlog"
-				p = p.Forbids(recovery.Action{Op: recovery.Start, Within: "before the repair", Why: why})
+				p = p.Forbids(do.Start{Within: "before the repair", Why: why}.On(nil))
 			}
 			found = append(found, p.With(unservedTable|replacedByTransfer))
 		case h.inNone(), m.Entry == nil && m.Dir == "":

@@ -2,6 +2,7 @@ package manticore
 
 import (
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
@@ -14,5 +15,5 @@ func (h *host) installBackup(on *recovery.Host) []recovery.Action {
 	if len(h.Parts) > 0 {
 		task += " Stop all other members; let them join later with empty data directories."
 	}
-	return []recovery.Action{{Op: recovery.Run, Host: on, Text: analyze.Task(task), Why: "install the backup"}}
+	return []recovery.Action{do.Run{Text: analyze.Task(task), Why: "install the backup"}.On(on)}
 }

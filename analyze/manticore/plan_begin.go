@@ -8,6 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -214,5 +215,5 @@ func (g *group) never(w *member) []analyze.Command {
 	}
 	others := lists.Where(g.asking(), func(m *member) bool { return m != w })
 	hosts := lists.Map(others, func(m *member) *recovery.Host { return m.Host.onHost() })
-	return recovery.Commands(recovery.Each(hosts, recovery.Action{Op: recovery.Start, Within: within, Why: why}))
+	return recovery.Commands(do.OnEach(hosts, do.Start{Within: within, Why: why}))
 }

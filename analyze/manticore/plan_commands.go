@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -30,7 +31,7 @@ type procedure struct {
 func (r *procedure) commands() {
 	edits, placement := r.fileChanges()
 	r.draft.Guards = r.unchanged
-	stop := recovery.Each(r.hosts, recovery.Action{Op: recovery.Disable, Why: "finish this step on each of these nodes first. " +
+	stop := do.OnEach(r.hosts, do.Disable{Why: "finish this step on each of these nodes first. " +
 		"Otherwise a rebooted node could bootstrap its own cluster"})
 	start := r.starts(true)
 	r.draft.Actions = slices.Concat(stop, edits, start)
@@ -43,7 +44,7 @@ func (r *procedure) commands() {
 // fileChanges returns both forms of the changes to files. It sets the hosts, and the kind of the draft.
 func (r *procedure) fileChanges() (edits, placement []recovery.Action) {
 	var join, begin changes
-	var aside, placed []recovery.Action
+	var replaced []do.Directory
 	r.draft.Kind = analyze.Begin
 	for _, d := range r.dirs {
 		on := d.host.onHost()
@@ -66,7 +67,7 @@ func (r *procedure) fileChanges() (edits, placement []recovery.Action) {
 				}
 			}
 			if d.edits[s.File] == nil {
-				c.files = append(c.files, d.replace(on, s.File)...)
+				c.files = append(c.files, d.replace(on, s.File))
 			}
 			if small := []string{"manticore.json", "grastate.dat"}; !slices.Contains(small, path.Base(s.File)) {
 				r.draft.Kind = analyze.Repair
@@ -96,13 +97,14 @@ func (r *procedure) fileChanges() (edits, placement []recovery.Action) {
 		}
 		c.stale = append(c.stale, r.forget(d, on)...)
 		for from, to := range d.directories(on) {
-			aside = append(aside, recovery.Action{Op: recovery.SetAside, Host: on, Path: to, Why: "keep it as a backup, and never start it again: " +
-				"it would cause a split brain"})
-			placed = append(placed, recovery.Action{Op: recovery.PlaceTree, Host: on, From: path.Join(d.host.Name, from), Path: to, Why: "OUT is the " +
-				"output of lastwrite repair. Restore keys as described in its restore-notes.txt"})
+			replaced = append(replaced, do.Directory{
+				Host: on, Path: to, From: path.Join(d.host.Name, from),
+				AboutCopy:     "OUT is the output of lastwrite repair. Restore keys as described in its restore-notes.txt",
+				AboutOriginal: "keep it as a backup, and never start it again: it would cause a split brain",
+			})
 		}
 	}
-	return slices.Concat(join.all(), begin.all()), slices.Concat(aside, placed, join.stale, begin.stale)
+	return slices.Concat(join.all(), begin.all()), slices.Concat(do.Replace(replaced...), join.stale, begin.stale)
 }
 
 // changes are what is done to files where they lie, by kind: the same for
@@ -131,31 +133,28 @@ func (r *procedure) forget(d *directory, on *recovery.Host) []recovery.Action {
 	if on.Bare() || !stale { // it goes with the container
 		return nil
 	}
-	return []recovery.Action{{Op: recovery.Remove, Host: on, Path: "/dev/shm/" + manticore.SharedMemoryName(h.DataDir), Why: "this position file in " +
-		"shared memory may be ahead of the tables"}}
+	return []recovery.Action{do.Remove{Path: "/dev/shm/" + manticore.SharedMemoryName(h.DataDir), Why: "this position file in " +
+		"shared memory may be ahead of the tables"}.On(on)}
 }
 
 // replace puts a file that repair wrote in the place of the old one.
-func (d *directory) replace(on *recovery.Host, name string) (out []recovery.Action) {
-	file := d.host.live(on, name)
-	var guards []recovery.Guard
+func (d *directory) replace(on *recovery.Host, name string) recovery.Action {
+	const why = "OUT is the output of lastwrite repair"
+	file, from := d.host.live(on, name), path.Join(d.host.Name, name)
 	if !d.host.Has(name) { // only the copy may lack it
-		guards = append(guards, recovery.IsMissing(file))
-	} else {
-		out = append(out, recovery.Action{Op: recovery.SetAside, Host: on, Path: file, Guards: d.tableGuards(on, name), Why: "keep it as a backup"})
+		return do.Place{Path: file, From: from, Guards: []recovery.Guard{recovery.IsMissing(file)}, Why: why}.On(on)
 	}
-	return append(out, recovery.Action{Op: recovery.Place, Host: on, From: path.Join(d.host.Name, name), Path: file, Guards: guards, Why: "OUT is the output of " +
-		"lastwrite repair"})
+	return do.ReplaceFile{Path: file, From: from, Guards: d.tableGuards(on, name), AboutCopy: why, AboutOriginal: "keep it as a backup"}.On(on)
 }
 
 // survivors keeps a cache that has what no table holds.
 func (d *directory) survivors(on *recovery.Host) (out []recovery.Action) {
 	for _, g := range d.groups {
 		if s, ok := g.surviving(); ok && s.member.Host == d.host && d.begin[g] != s.member && !d.needsReset(g, s.member) {
-			out = append(out, recovery.Action{
-				Op: recovery.SetAside, Host: on, Path: d.host.live(on, s.member.Cache.File),
-				Why: fmt.Sprintf("it has the only copy of %s", prose.Range("write set", s.first, s.last)),
-			})
+			out = append(out, do.SetAside{
+				Path: d.host.live(on, s.member.Cache.File),
+				Why:  fmt.Sprintf("it has the only copy of %s", prose.Range("write set", s.first, s.last)),
+			}.On(on))
 		}
 	}
 	return out
@@ -202,13 +201,13 @@ func (r *procedure) starts(disabled bool) (out []recovery.Action) {
 			again = append(again, on)
 		}
 		up[d.host] = true
-		out = append(out, recovery.Action{Op: recovery.Bootstrap, Host: on, Unlock: disabled, Why: "a normal start bootstraps the cluster; " +
-			"--new-cluster is not needed"})
+		out = append(out, do.Bootstrap{Unlock: disabled, Why: "a normal start bootstraps the cluster; " +
+			"--new-cluster is not needed"}.On(on))
 		for _, g := range r.groups {
 			if w := r.begin[g]; w != nil && w.Host == d.host {
 				begun = slices.Insert(begun, 0, g)
-				out = append(out, recovery.Action{Op: recovery.Check, Host: on, Text: askStatus(g), Expect: primary(g),
-					Why: "continue when this command prints primary"})
+				out = append(out, do.Check{SQL: askStatus(g), Expect: primary(g),
+					Why: "continue when this command prints primary"}.On(on))
 			}
 		}
 	}
@@ -225,15 +224,15 @@ func (r *procedure) starts(disabled bool) (out []recovery.Action) {
 		why = "start one node at a time. Two that start together can bootstrap another cluster"
 	}
 	for _, h := range others {
-		out = append(out, recovery.Action{Op: recovery.Start, Host: h, Unlock: disabled, Later: true, Order: analyze.OneAtATime, Why: why})
+		out = append(out, do.Start{Unlock: disabled, Later: true, Order: analyze.OneAtATime, Why: why}.On(h))
 		out = append(out, r.join(begun, h)...)
 	}
 	out = append(out, r.joined(begun, others, func(h *recovery.Host) bool { return !slices.Contains(again, h) })...)
 	if len(again) > 0 {
 		why := "the node then joins the clusters that were down at its first start"
-		out = append(out, recovery.Each(again, recovery.Action{Op: recovery.Stop, Why: why, Later: true})...)
+		out = append(out, do.OnEach(again, do.Stop{Why: why, Later: true})...)
 		for _, h := range again {
-			out = append(out, recovery.Action{Op: recovery.Start, Host: h, Why: why, Later: true})
+			out = append(out, do.Start{Why: why, Later: true}.On(h))
 			out = append(out, r.join(begun, h)...)
 		}
 		out = append(out, r.joined(begun, again, func(h *recovery.Host) bool { return slices.Contains(again, h) })...)
@@ -250,10 +249,10 @@ func (r *procedure) join(begun []*group, h *recovery.Host) (out []recovery.Actio
 		if slices.Contains(r.joining(g), h) {
 			in := primary(g)
 			in.Closed = statusClosed
-			out = append(out, recovery.Action{
-				Op: recovery.Join, Host: h, Text: askStatus(g), Expect: in, Later: true,
+			out = append(out, do.Join{
+				SQL: askStatus(g), Expect: in, Later: true,
 				Why: "continue when this command prints primary. The loop restarts searchd if the join timed out",
-			})
+			}.On(h))
 		}
 	}
 	return out
@@ -269,13 +268,13 @@ func (r *procedure) joined(begun []*group, known []*recovery.Host, these func(*r
 		}
 		// One that began another cluster must not start again before that has its whole list.
 		hosts = lists.Where(hosts, func(h *recovery.Host) bool { return !slices.Contains(known, h) })
-		out = append(out, recovery.Each(hosts, recovery.Action{Op: recovery.Check, Text: askStatus(g), Expect: primary(g), Later: true, Why: "continue " +
+		out = append(out, do.OnEach(hosts, do.Check{SQL: askStatus(g), Expect: primary(g), Later: true, Why: "continue " +
 			"when it prints primary"})...)
 		if identifier.MatchString(g.name) {
-			out = append(out, recovery.Action{
-				Op: recovery.Query, Host: r.on(r.begin[g].Host), Text: "ALTER CLUSTER " + g.name + " UPDATE nodes", Later: true,
+			out = append(out, do.Query{
+				SQL: "ALTER CLUSTER " + g.name + " UPDATE nodes", Later: true,
 				Why: "restore the full node list on all nodes",
-			})
+			}.On(r.on(r.begin[g].Host)))
 		}
 	}
 	return out

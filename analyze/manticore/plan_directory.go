@@ -13,6 +13,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -202,8 +203,8 @@ func (d *directory) config() string {
 		return ""
 	}
 	if !whole {
-		d.edits[name] = []recovery.Action{{Op: recovery.EditList, Lists: lists, Why: "the command reduces the list of peers to " +
-			prose.Either(d.baseRuns, "a running node", "the node that will bootstrap")}}
+		d.edits[name] = []recovery.Action{do.EditList{Lists: lists, Why: "the command reduces the list of peers to " +
+			prose.Either(d.baseRuns, "a running node", "the node that will bootstrap")}.On(nil)}
 	}
 	d.add(analyze.Step{Op: analyze.Assemble, File: name, Because: because, Parts: editedParts(from, src.File, edits)})
 	return ""
@@ -378,8 +379,8 @@ func (d *directory) state(g *group, m *member) {
 		because = "joins by SST: the tables of this directory do not prove a seqno"
 	}
 	if provider.IsEditable(m.State) && m.State.UUID == s.UUID {
-		d.edits[name] = []recovery.Action{{Op: recovery.Edit, Lines: g.stateLines(m, w, s), Guards: m.stateGuards(), Why: "write the position recovered from " +
-			"the tables, and allow the bootstrap on one node only"}}
+		d.edits[name] = []recovery.Action{do.Edit{Lines: g.stateLines(m, w, s), Guards: m.stateGuards(), Why: "write the position recovered from " +
+			"the tables, and allow the bootstrap on one node only"}.On(nil)}
 	}
 	d.add(analyze.Step{Op: analyze.Write, File: name, Because: because, Parts: []analyze.Part{{Data: s.Encode()}}})
 }
@@ -441,8 +442,8 @@ func (d *directory) logs() {
 		switch {
 		case l.Damage == nil:
 		case l.End >= 8:
-			d.edits[l.Path] = []recovery.Action{{Op: recovery.Cut, Size: l.End, Guards: []recovery.Guard{recovery.HasSize("", l.Size)}, Why: "this " +
-				"removes the damage after its last valid record"}}
+			d.edits[l.Path] = []recovery.Action{do.Cut{Size: l.End, Guards: []recovery.Guard{recovery.HasSize("", l.Size)}, Why: "this " +
+				"removes the damage after its last valid record"}.On(nil)}
 			d.add(analyze.Step{Op: analyze.Cut, File: l.Path, Because: "truncated at the last " +
 				"valid record", Parts: []analyze.Part{{Node: h.Name, File: l.Path, Length: l.End}}})
 		default:

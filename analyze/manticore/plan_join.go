@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -52,7 +53,7 @@ func askToStop(g *group) (plan.Draft, bool) {
 		return plan.Draft{}, false
 	}
 	title := fmt.Sprintf("Move the clients away from %s, stop searchd there, and collect again", m.name())
-	stop := recovery.Action{Op: recovery.Run, Host: m.Host.onHost(), Text: analyze.Task("Stop searchd on this node only.")}
+	stop := do.Run{Text: analyze.Task("Stop searchd on this node only.")}.On(m.Host.onHost())
 	if len(g.componentOf(m).members) == 2 { // systemd kills it, and its donor then accepts no joiner (measured with 29.2.2)
 		title = fmt.Sprintf("Schedule a downtime: the stop of %s can hang, and cost the other node its quorum. Then stop both, and collect again", m.name())
 		stop.Text = analyze.Task("In that downtime, stop searchd on this node, and then on the other one.")
@@ -142,10 +143,10 @@ func stopWarnings(g *group, dirs []*directory) []string {
 
 func (r *joinProcedure) commands() {
 	edits, placement := r.fileChanges()
-	stops := recovery.Each(lists.Where(r.hosts, func(on *recovery.Host) bool {
+	stops := do.OnEach(lists.Where(r.hosts, func(on *recovery.Host) bool {
 		isEdited := slices.ContainsFunc(edits, func(a recovery.Action) bool { return a.Host == on })
 		return isEdited || r.dirs[slices.Index(r.hosts, on)].host.Node.Observed.Running
-	}), recovery.Action{Op: recovery.Stop, Why: "leave the other nodes running"})
+	}), do.Stop{Why: "leave the other nodes running"})
 	var checks, promotions []recovery.Action
 	for _, g := range r.groups {
 		if slices.Contains(r.forced, g) {
@@ -157,7 +158,7 @@ func (r *joinProcedure) commands() {
 	joins := r.joins()
 	r.draft.Actions, r.draft.Guards = slices.Concat(checks, stops, edits, promotions, joins), r.unchanged
 	if r.draft.Kind != analyze.Begin {
-		stops = recovery.Each(r.hosts, recovery.Action{Op: recovery.Stop, Why: "leave the other nodes running"})
+		stops = do.OnEach(r.hosts, do.Stop{Why: "leave the other nodes running"})
 		r.draft.Placement = slices.Concat(checks, stops, placement, promotions, joins)
 	}
 }
@@ -167,7 +168,7 @@ func (r *joinProcedure) checkPrimary(g *group) recovery.Action {
 	if base := r.begin[g]; g.verdict.Decided && g.mayBePartitioned(base) {
 		why += ". If all nodes print non-primary, repair the network between them, or use --plan force-primary-" + base.name()
 	}
-	return recovery.Action{Op: recovery.Check, Host: r.on(r.begin[g].Host), Text: askStatus(g), Expect: primary(g), Why: why}
+	return do.Check{SQL: askStatus(g), Expect: primary(g), Why: why}.On(r.on(r.begin[g].Host))
 }
 
 // mayBePartitioned reports whether a component that has a quorum by its files may have lost it to the network.
@@ -181,26 +182,26 @@ func (g *group) mayBePartitioned(m *member) bool {
 func (r *joinProcedure) forcePrimary(g *group) (out []recovery.Action) {
 	base := r.begin[g].Host
 	for _, h := range lists.Where(r.running, func(h *host) bool { return h != base && g.memberOn(h) != nil }) {
-		out = append(out, recovery.Action{
-			Op: recovery.Check, Host: r.on(h), Text: askStatus(g), Expect: recovery.Said{Query: askStatus(g), Value: "non-primary"},
+		out = append(out, do.Check{
+			SQL: askStatus(g), Expect: recovery.Said{Query: askStatus(g), Value: "non-primary"},
 			Why: "continue only if this command prints non-primary",
-		})
+		}.On(r.on(h)))
 	}
-	force := recovery.Action{Op: recovery.Run, Text: analyze.Task("Set the option pc.bootstrap of the cluster to 1 with SET CLUSTER.")}
+	force := do.Run{Text: analyze.Task("Set the option pc.bootstrap of the cluster to 1 with SET CLUSTER.")}.On(nil)
 	if identifier.MatchString(g.name) {
-		force = recovery.Action{Op: recovery.Query, Text: "SET CLUSTER " + g.name + recovery.SQL(" GLOBAL %s = 1", "pc.bootstrap"), Promotes: true}
+		force = do.Query{SQL: "SET CLUSTER " + g.name + recovery.SQL(" GLOBAL %s = 1", "pc.bootstrap"), Promotes: true}.On(nil)
 	}
 	force.Host, force.Why = r.on(base), "make this node Primary. Run this on one node only, and only while no other node is Primary"
-	return append(out, force, recovery.Action{
-		Op: recovery.Check, Host: force.Host, Text: askStatus(g), Expect: primary(g), Why: "continue when this command prints primary",
-	})
+	return append(out, force, do.Check{
+		SQL: askStatus(g), Expect: primary(g), Why: "continue when this command prints primary",
+	}.On(force.Host))
 }
 
 // joins starts the stopped nodes, and waits for those that run in another component.
 func (r *joinProcedure) joins() (out []recovery.Action) {
 	for _, h := range r.hosts {
 		why := prose.If(len(r.hosts) > 1, "start one node at a time. ") + "It syncs from a running node"
-		out = append(out, recovery.Action{Op: recovery.Start, Host: h, Order: analyze.OneAtATime, Why: why})
+		out = append(out, do.Start{Order: analyze.OneAtATime, Why: why}.On(h))
 		out = append(out, r.join(r.groups, h)...)
 	}
 	for _, g := range r.groups {
@@ -211,7 +212,7 @@ func (r *joinProcedure) joins() (out []recovery.Action) {
 			} else if m.mayHaveFailedToJoin() {
 				why = "if this command prints " + statusClosed + " or nothing, restart searchd. If it prints non-primary, " + why
 			}
-			out = append(out, recovery.Action{Op: recovery.Check, Host: r.on(m.Host), Text: askStatus(g), Expect: primary(g), Why: why})
+			out = append(out, do.Check{SQL: askStatus(g), Expect: primary(g), Why: why}.On(r.on(m.Host)))
 		}
 	}
 	isShortened := func(g *group) bool {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -55,6 +56,6 @@ func (h *host) restoreTasks() []recovery.Action {
 			"Otherwise collect this host for the bootstrap, without which searchd rejects writes."
 	}
 	return lists.Map(tasks, func(task string) recovery.Action {
-		return recovery.Action{Op: recovery.Run, Host: h.onHost(), Text: analyze.Task(task)}
+		return do.Run{Text: analyze.Task(task)}.On(h.onHost())
 	})
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -36,7 +37,7 @@ func (d *directory) rebuildRegistry() {
 func (d *directory) dropClusterState(m *member) {
 	for _, name := range []string{"grastate.dat", "gvwstate.dat", "galera.cache"} {
 		if file := path.Join(m.Dir, name); m.Dir != "" && d.host.Has(file) {
-			d.drop(file, recovery.Action{Op: recovery.SetAside, Why: "the files of Galera belong to the old cluster"})
+			d.drop(file, do.SetAside{Why: "the files of Galera belong to the old cluster"}.On(nil))
 		}
 	}
 }
@@ -84,9 +85,9 @@ func recreateCluster(g *group, base *member) []recovery.Action {
 		`"CREATE CLUSTER %s; ALTER CLUSTER %[1]s ADD %s"`, name, strings.Join(tables, ", "))
 	join := fmt.Sprintf("Stop searchd. Move all files out of its data and binlog directories, and keep them: they may include local tables. "+
 		`Start it, and run "JOIN CLUSTER %s %s"`, name, recovery.SQL("AT %s", address))
-	out := []recovery.Action{{Op: recovery.Run, Host: base.Host.onHost(), Text: analyze.Task(create), Later: true}}
+	out := []recovery.Action{do.Run{Text: analyze.Task(create), Later: true}.On(base.Host.onHost())}
 	for _, m := range lists.Where(g.members, func(m *member) bool { return m != base }) {
-		out = append(out, recovery.Action{Op: recovery.Run, Host: m.Host.onHost(), Text: analyze.Task(join), Later: true})
+		out = append(out, do.Run{Text: analyze.Task(join), Later: true}.On(m.Host.onHost()))
 	}
 	return out
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -105,7 +106,7 @@ func (d *directory) keepUnprovenTables(on *recovery.Host) []recovery.Action {
 	files := prose.Either(len(dirs) > 1, "the files of "+prose.Count(len(dirs), "table"), "these files")
 	why := recovery.WhyKept("a state transfer will overwrite "+files, size)
 	return lists.Map(dirs, func(dir string) recovery.Action {
-		return recovery.Action{Op: recovery.Keep, Recursive: true, Host: on, Path: d.host.live(on, dir), Why: why}
+		return do.Keep{Recursive: true, Path: d.host.live(on, dir), Why: why}.On(on)
 	})
 }
 
@@ -150,7 +151,7 @@ func (d *directory) dropLogs() bool {
 	case h.Meta == nil, h.Node.Observed.Running: // a clean stop deletes them
 		return false
 	}
-	aside := recovery.Action{Op: recovery.SetAside, Why: "searchd must not replay it onto the new tables"}
+	aside := do.SetAside{Why: "searchd must not replay it onto the new tables"}.On(nil)
 	d.drop(path.Join(h.BinlogDir, "binlog.meta"), aside)
 	for _, l := range logs {
 		d.drop(l.Path, aside)
@@ -164,14 +165,14 @@ func (d *directory) reset(g *group, m *member) {
 	s := galera.SavedState{Version: galera.StateVersion, Seqno: -1}
 	d.add(analyze.Step{Op: analyze.Write, File: m.statePath(), Because: "no position, so that it joins by SST", Parts: []analyze.Part{{Data: s.Encode()}}})
 	if provider.IsEditable(m.State) {
-		edit := recovery.Action{Op: recovery.Edit, Guards: m.stateGuards(), Why: "reset the position, so that the node gets a full copy"}
+		edit := do.Edit{Guards: m.stateGuards(), Why: "reset the position, so that the node gets a full copy"}.On(nil)
 		if m.State.SavedState != s || m.isUp() { // an interrupted recovery may have done it
 			edit.Lines = provider.StateLines(s, "uuid", "seqno", "safe_to_bootstrap")
 		}
 		d.edits[m.statePath()] = []recovery.Action{edit}
 	}
 	if m.Cache != nil {
-		d.drop(m.Cache.File, recovery.Action{Op: recovery.SetAside, Why: "the write sets in it may not belong to the history that the node joins"})
+		d.drop(m.Cache.File, do.SetAside{Why: "the write sets in it may not belong to the history that the node joins"}.On(nil))
 	}
 	for _, name := range d.transferredTables(g, m) {
 		if t := d.host.Tables[name]; m.hasRAMChunk(t) { // see mayKeepStaleRAM
@@ -179,7 +180,7 @@ func (d *directory) reset(g *group, m *member) {
 		}
 	}
 	if view := path.Join(m.Dir, "gvwstate.dat"); d.host.Has(view) { // a clean stop removes it too
-		d.drop(view, recovery.Action{Op: recovery.Remove, Why: "the node must not restore its old Primary Component"})
+		d.drop(view, do.Remove{Why: "the node must not restore its old Primary Component"}.On(nil))
 	}
 }
 
@@ -188,13 +189,13 @@ func (d *directory) reset(g *group, m *member) {
 func (d *directory) dropRAMChunk(t *table, why string) {
 	h, file := d.host, t.Base+".ram"
 	if path.Dir(path.Dir(file)) != h.Data || path.Dir(file) == h.Data {
-		d.drop(file, recovery.Action{Op: recovery.SetAside, Why: why})
+		d.drop(file, do.SetAside{Why: why}.On(nil))
 		return
 	}
 
 	for number := 1; ; number++ {
 		if to := fmt.Sprintf("%s.ram%s-%d", path.Dir(file), recovery.Aside, number); !h.Has(to) {
-			d.drop(file, recovery.Action{Op: recovery.Rename, To: to, Why: why})
+			d.drop(file, do.Rename{To: to, Why: why}.On(nil))
 			return
 		}
 	}

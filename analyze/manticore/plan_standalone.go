@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -95,14 +96,14 @@ func addStandaloneActions(d *plan.Draft, dir *directory) {
 	}
 	on := r.hosts[0]
 	on.Standalone = true
-	start := []recovery.Action{{Op: recovery.Start, Host: on}}
+	start := []recovery.Action{do.Start{}.On(on)}
 	if d.Kind == analyze.Begin {
 		d.ID = "start"
 		d.Title.After = []string{"start " + plan.NodeLabel(d.Base) + " normally; it belongs to no cluster"}
 		d.Actions = start
 		return
 	}
-	stop := []recovery.Action{{Op: recovery.Stop, Host: on, Why: "do this even after a crash, to prevent an automatic restart"}}
+	stop := []recovery.Action{do.Stop{Why: "do this even after a crash, to prevent an automatic restart"}.On(on)}
 	d.Title.Before = []string{"repair the files of " + plan.NodeLabel(d.Base)}
 	if len(dir.repairs) > 0 {
 		d.Title.Before[0] += " to " + prose.Join(union(dir.repairs, nil))
@@ -163,6 +164,6 @@ func standaloneDurability(m *member) analyze.Premise {
 func askToStopForRepair(missing string, hosts ...*host) plan.Draft {
 	where := prose.If(len(hosts) > 1, "each of ") + prose.Join(lists.Map(hosts, func(h *host) string { return h.Name }))
 	title := fmt.Sprintf("The server on %s runs without %s. Move the clients away, stop it, and collect again for the repair", where, missing)
-	stop := recovery.Action{Op: recovery.Run, Text: analyze.Task("Copy the binlog directory, then stop searchd.")}
-	return plan.Ask("stop-"+hosts[0].Name, title, where+" is still running", recovery.Each(lists.Map(hosts, (*host).onHost), stop)...)
+	stop := do.Run{Text: analyze.Task("Copy the binlog directory, then stop searchd.")}
+	return plan.Ask("stop-"+hosts[0].Name, title, where+" is still running", do.OnEach(lists.Map(hosts, (*host).onHost), stop)...)
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -129,7 +130,7 @@ func (d *directory) keepDamagedTables(on *recovery.Host) (out []recovery.Action)
 		}
 	}
 	for _, file := range lists.Where(union(files, nil), func(file string) bool { return h.Sizes[file] > 0 && d.edits[file] == nil }) {
-		out = append(out, recovery.Action{Op: recovery.Keep, Host: on, Path: h.live(on, file), Why: "it holds data of a damaged table, and searchd may overwrite it"})
+		out = append(out, do.Keep{Path: h.live(on, file), Why: "it holds data of a damaged table, and searchd may overwrite it"}.On(on))
 	}
 	return out
 }
@@ -216,7 +217,7 @@ func askToKeepTablesInCluster(base *member) (plan.Draft, bool) {
 
 func draftKill(h *host, state, never string) plan.Draft {
 	title := fmt.Sprintf("The server on %s %s. Move the clients away, end it with SIGKILL, and collect again", h.Name, state)
-	kill := recovery.Action{Op: recovery.Run, Host: h.onHost(), Text: analyze.Task("Prevent an automatic restart, then end searchd with SIGKILL.")}
+	kill := do.Run{Text: analyze.Task("Prevent an automatic restart, then end searchd with SIGKILL.")}.On(h.onHost())
 	d := plan.Ask("kill-"+h.Name, title, h.Name+" is still running", kill)
 	d.Never = []analyze.Command{{Why: never}}
 	return d
@@ -242,7 +243,7 @@ func askToAddTable(g *group) (plan.Draft, bool) {
 				"Add it to the cluster there, and collect again", name, founder.name(), holder.name())
 			task := fmt.Sprintf(`Copy the directory of table %s and the binlog on every node: this replaces the other copies. Then run "ALTER CLUSTER %s ADD %[1]s"`,
 				name, g.name)
-			add := recovery.Action{Op: recovery.Run, Host: holder.Host.onHost(), Text: analyze.Task(task)}
+			add := do.Run{Text: analyze.Task(task)}.On(holder.Host.onHost())
 			return plan.Ask("add-"+holder.name(), title, "table "+name+" is not replicated", add), true
 		}
 	}

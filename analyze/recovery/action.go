@@ -43,9 +43,11 @@ const (
 	CarryOver           // the files named in Lines, from what Renew set aside into the new directory Path
 	Permit              // the owner may read and write Path and everything below it
 	Append              // Lines to the file Path
+	Replace             // Path is set aside, and its Replacement takes its place
 )
 
-// An Action is one thing that is done on one host.
+// An Action is one thing that is done on one host. It is the common form of all operations: the families state them with
+// the types of analyze/internal/do, each of which has only its own fields.
 type Action struct {
 	Op   Op
 	Host *Host
@@ -56,6 +58,8 @@ type Action struct {
 	// From is slash separated, below the directory that repair wrote: for Place and
 	// PlaceTree; for SetAside what takes the place of Path, without which it stays.
 	From string
+	// Replacement is the copy of a Replace, or of a SetAside and a PlaceTree that are its two parts.
+	Replacement *Replacement
 	// Source is the host that Clone copies from. Its server has to be stopped.
 	Source *Host
 	Lists  []List   // EditList
@@ -109,12 +113,9 @@ type Action struct {
 	// Recovers marks a Run that lets the server recover from its crash, which rewrites data files but commits nothing.
 	Recovers bool
 
-	isReplaced  bool // SetAside: see withReplacedDirectories
-	isRewritten bool // SetAside, Rename: a later action makes another file at Path
-	isReadLater bool // SetAside: a later action reads the renamed file
-	endsReplay  bool // Run: as in analyze.Work
-	usesHelper  bool // Run: it calls in_volume
-	recreates   bool // Run: it replaces the container, and would stop its server
+	endsReplay bool // Run: as in analyze.Work
+	usesHelper bool // Run: it calls in_volume
+	recreates  bool // Run: it replaces the container, and would stop its server
 
 	restore   *analyze.RestoreWork // Run: its part in the restore of a backup
 	hasMarker bool                 // Renew: a guard tells whether it has run, so a new attempt may repeat it on an empty directory
@@ -122,18 +123,7 @@ type Action struct {
 	// See Guarded.
 	isBound       bool    // it tests its node
 	testsAnalysis bool    // its guards on files are those of the analysis, which Failure does not explain
-	awaitsStop    bool    // it runs in a volume, whose server the plan has stopped
 	unguarded     *Action // Start, Bootstrap: the action before it got its guards
-
-	// See withStagedCopies and withStagedFiles.
-	phase         installPhase // PlaceTree, Place, Clone
-	keys          []string     // PlaceTree: the files that the copy takes from the old directory
-	leadsSwitch   bool         // PlaceTree: the next action sets the old directory aside
-	followsSwitch bool         // SetAside, Rename, Place: see joinDirectorySwitch
-	hasStagedCopy bool         // SetAside
-	awaitsCopy    bool         // SetAside: one of its guards is for a staged file
-	sourcePath    string       // Clone: the directory of Source. Path is then that of the host
-	isPathFree    bool         // Clone: an earlier action has set the old directory aside
 }
 
 // A List is a list of strings in a JSON file.
@@ -147,8 +137,10 @@ type List struct {
 	Unsets string // a later key of the object, which changes from true to false
 }
 
+func (a Action) startsServer() bool { return a.Op == Start || a.Op == Bootstrap || a.Op == Restart }
+
 // alike reports whether two actions are the same for different hosts.
-func alike(a, b Action) bool {
+func alike(a, b instruction) bool {
 	return a.Op == b.Op && a.Later == b.Later && a.reason() == b.reason()
 }
 

@@ -38,13 +38,13 @@ const (
 
 // stateDependent are the operations that lose data, or pick the wrong node, once a server has
 // run since the analysis, and the backup that precedes them. The others only add files.
-var stateDependent = []Op{SetAside, Place, Renew, CutLine, Keep, Remove, Rename, Edit, EditList, Cut, Write, Append}
+var stateDependent = []Op{SetAside, Replace, Place, Renew, CutLine, Keep, Remove, Rename, Edit, EditList, Cut, Write, Append}
 
 // Guarded ties the edits, installations, bootstraps and overwriting starts of a plan to their nodes and files. unchanged
 // returns the identities of a host, and the guards that hold on it until its server runs again; nil if it was not analyzed.
 // A guard ends where the actions themselves change its file, or start that server.
 func Guarded(actions []Action, unchanged func(*Host) []Guard) []Action {
-	out := withReplacements(actions) // the installations of two nodes are not the same action
+	out := withRequiredOutput(actions) // the installations of two nodes are not the same action
 	nodes := newNodeStates(out, unchanged)
 	for i, a := range out {
 		node := nodes.byName[a.Host.Node]
@@ -263,19 +263,18 @@ func withoutSplitStarts(actions []Action) []Action {
 	return actions
 }
 
-// withHostAssumptions adds the tests that need no evidence: of access, and of the server. A stop can be skipped, and a
+// addHostAssumptions adds the tests that need no evidence: of access, and of the server. A stop can be skipped, and a
 // socket can start a daemon again.
-func withHostAssumptions(actions []Action) []Action {
-	out := slices.Clone(actions)
+func (s schedule) addHostAssumptions() {
 	isStopped := map[string]bool{}
-	for i, a := range out {
+	for i, a := range s {
 		switch h := a.Host; {
 		case !h.seesFiles():
-			out[i].awaitsStop = isStopped[h.Node] && a.changes() && a.Op != Run
+			s[i].awaitsStop = isStopped[h.Node] && a.changes() && a.Op != Run
 		case a.isBound || isStopped[h.Node] && a.risksData():
-			out[i].Guards = slices.Concat([]Guard{a.accessGuard()}, a.Guards)
+			s[i].Guards = slices.Concat([]Guard{a.accessGuard()}, a.Guards)
 			if isStopped[h.Node] && a.Op != Start { // a start does nothing to a running server, but a bootstrap may restart it
-				out[i].Guards = append(out[i].Guards, h.stoppedGuard(a.whileRunning()))
+				s[i].Guards = append(s[i].Guards, h.stoppedGuard(a.whileRunning()))
 			}
 		}
 		switch {
@@ -287,7 +286,6 @@ func withHostAssumptions(actions []Action) []Action {
 			isStopped[a.Host.Node] = false
 		}
 	}
-	return out
 }
 
 // whileRunning returns the message for a running server. It advises no stop once the plan may have started one.
@@ -303,14 +301,14 @@ func (a Action) whileRunning() string {
 
 // risksData reports whether an action on a host that was not analyzed needs the tests of this file. With them a pasted
 // block also tests that it has not run before, which a directory always allows.
-func (a Action) risksData() bool {
-	movesData := a.Op == Renew || a.Op == SetAside && (a.isReplaced || a.Path == a.Host.Data)
+func (a instruction) risksData() bool {
+	movesData := a.Op == Renew || a.Op == SetAside && (a.isRecreated || a.Path == a.Host.Data)
 	isGuardedEdit := slices.Contains(stateDependent, a.Op) && len(a.Guards) > 0
 	return movesData || a.recreates || a.phase != copyAndInstall || isGuardedEdit
 }
 
 // accessGuard holds if the shell may change the directory in which the action works.
-func (a Action) accessGuard() Guard {
+func (a instruction) accessGuard() Guard {
 	dir := cmp.Or(a.Dir, a.workingDirectory(), path.Dir(path.Clean(cmp.Or(a.Path, a.To))))
 	if a.isMountPoint() {
 		dir = a.Path

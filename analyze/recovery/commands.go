@@ -11,19 +11,18 @@ import (
 
 // Commands words actions for the hosts that they are for, in order. Neighbours
 // that come to the same line are one command for several nodes.
-func Commands(actions []Action) []analyze.Command {
-	for _, pass := range []func([]Action) []Action{
-		withoutBootstrapFiles, withReplacedDirectories, withReplacements, withStagedCopies, withStagedFiles, withHostAssumptions,
-	} {
-		actions = pass(actions)
-	}
+func Commands(actions []Action) []analyze.Command { return commandsOf(joinPairs(actions)) }
+
+func commandsOf(planned []Action) []analyze.Command {
+	actions := newSchedule(withRequiredOutput(withoutBootstrapFiles(planned)))
+
 	out := gathering{last: map[string]int{}, has: map[place]bool{}}
 	first := 0 // of the commands made by the current run of equal operations
 	terminal := session{running: map[string]pods{}, all: actions}
 	for i, a := range actions {
 		if i == 0 || !alike(a, actions[i-1]) {
 			first, terminal.alike, terminal.started = len(out.commands), actions[i:], nil
-			if n := slices.IndexFunc(terminal.alike, func(b Action) bool { return !alike(a, b) }); n > 0 {
+			if n := slices.IndexFunc(terminal.alike, func(b instruction) bool { return !alike(a, b) }); n > 0 {
 				terminal.alike = terminal.alike[:n]
 			}
 		}
@@ -63,7 +62,7 @@ func Commands(actions []Action) []analyze.Command {
 }
 
 // command describes one of the commands of an action.
-func (a Action) command(line command) analyze.Command {
+func (a instruction) command(line command) analyze.Command {
 	c := withCode(analyze.Command{
 		Node: a.Host.Node, Why: a.reason(), Within: a.Within != "", Does: a.does(), Later: a.Later, Order: a.Order,
 		Check: a.Op == Check || a.Op == Join || a.Decides, Remote: a.Host.Remote(), Changes: a.changes(), Work: a.work(),
@@ -106,7 +105,7 @@ func (g *gathering) startedByManager(node string) {
 
 // also makes a command one for the host of an action too, if its line is among those
 // from first on.
-func (g *gathering) also(first int, line string, a Action) bool {
+func (g *gathering) also(first int, line string, a instruction) bool {
 	at, ok := g.last[line]
 	if !ok || at < first {
 		return false

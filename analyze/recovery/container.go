@@ -93,7 +93,7 @@ func (h *Host) namesItsVolume() bool { return h.users() != "" && strings.Contain
 // lines words an action for containers that mount the volume of a node. They are
 // found by the volume, because their names are not in the evidence. Where the
 // volume is not known, the node has the name of its container.
-func (e *container) lines(h *Host, a Action, s *session) []command {
+func (e *container) lines(h *Host, a instruction, s *session) []command {
 	lines := e.commands(h, a, s)
 	if name := containerName(h); len(lines) > 0 && h.Object == "" && name != h.Node && !slices.Contains(s.unnamed, h.Node) {
 		s.unnamed = append(s.unnamed, h.Node)
@@ -103,7 +103,7 @@ func (e *container) lines(h *Host, a Action, s *session) []command {
 	return lines
 }
 
-func (e *container) commands(h *Host, a Action, s *session) []command {
+func (e *container) commands(h *Host, a instruction, s *session) []command {
 	run := e.program + " "
 	once := onceName(h.Node)
 	asks := a.Op == Query || a.Op == Check
@@ -280,7 +280,7 @@ func (e *container) containers(h *Host, options string) string {
 // answered words a line that asks a server which began to start a moment ago: a check
 // waits for it, because a node that joins the first one of a Galera cluster too early
 // takes its primary component away for good. log shows what the server writes.
-func answered(a Action, line shell.Code, log string) shell.Code {
+func answered(a instruction, line shell.Code, log string) shell.Code {
 	if a.Op == Check {
 		return patiently(line, log)
 	}

@@ -19,49 +19,25 @@ func (s *step) resolved(p string) string {
 	return `"$d"`
 }
 
-// withReplacedDirectories marks each SetAside whose directory or file a later action creates again, or reads. Any
-// other one renames a link itself: the path has to be free afterwards.
-func withReplacedDirectories(actions []Action) []Action {
-	out := slices.Clone(actions)
-	created := map[[2]string]bool{}
-	used := map[[2]string]bool{}
-	for i, a := range slices.Backward(out) {
-		at := [2]string{a.Host.Node, path.Clean(a.Path)}
-		switch a.Op {
-		case Clone:
-			created[[2]string{a.Host.Node, path.Clean(a.Host.Data)}] = true
-		case Empty, PlaceTree:
-			created[at] = true
-		case SetAside:
-			out[i].isReplaced = created[at]
-			out[i].isReadLater = used[[2]string{at[0], at[1] + Aside}]
-		}
-		out[i].isRewritten = used[at]
-		for _, file := range a.changedFiles() {
-			used[[2]string{a.Host.Node, file}] = true
-		}
-	}
-	return out
-}
-
 // keepsName reports whether a SetAside leaves the time out of the new name, so that later commands know it.
-func (a Action) keepsName() bool { return (a.isReplaced || a.isReadLater) && !a.isMountPoint() }
+func (a instruction) keepsName() bool { return (a.isRecreated || a.isReadLater) && !a.isMountPoint() }
 
 // moveAside sets a file or a directory aside. Of a mount point the content is moved instead.
 func (s *step) moveAside() {
 	file := s.at(s.Path)
+	hasStagedCopy := s.Replacement != nil
 	if s.From != "" && s.isPasted && s.Host.seesFiles() && !s.awaitsCopy { // otherwise see needsReplacement
 		s.require(shell.Cmd("[ -e "+s.repaired()+" ]"), needsOutput)
 	}
-	if s.isReplaced && !s.isMountPoint() {
+	if s.isRecreated && !s.isMountPoint() {
 		file = s.resolved(s.Path)
 	}
-	if s.hasStagedCopy {
+	if hasStagedCopy {
 		s.requireStaged(file + prose.If(s.isMountPoint(), "/") + staged)
 	}
 	switch {
 	case s.isMountPoint():
-		s.do(s.Host.emptied(file, s.hasStagedCopy))
+		s.do(s.Host.emptied(file, hasStagedCopy))
 		if spared := s.Host.Spared; spared != "" {
 			s.do(deletableBySST(file + "/" + Quote(spared) + " -maxdepth 0"))
 		}

@@ -16,7 +16,7 @@ import (
 const Aside = analyze.Aside
 
 // onFiles words an operation on files for a root shell that sees them.
-func onFiles(a Action) []command {
+func onFiles(a instruction) []command {
 	if !a.changes() || a.Op == Empty && a.isMountPoint() { // that is empty once its content was set aside
 		return nil
 	}

@@ -36,7 +36,7 @@ func UnlessJoining(stop Action, seen *analyze.Observation) Action {
 }
 
 // stopLine completes the command that stops a unit.
-func (s Service) stopLine(a Action, stop string) shell.Code {
+func (s Service) stopLine(a instruction, stop string) shell.Code {
 	line := shell.And(shell.Cmd(stop), shell.Cmd(s.StopBootstrap))
 	if a.Force {
 		line = s.forcedStop(stop)

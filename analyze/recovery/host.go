@@ -46,7 +46,7 @@ type environment interface {
 
 	// lines words an action: how a server is stopped, started and asked, and how
 	// its files are changed.
-	lines(h *Host, a Action, s *session) []command
+	lines(h *Host, a instruction, s *session) []command
 
 	// ask words a line that prints what the server answers to a statement, and
 	// nothing else; "" where only a person can ask it.

@@ -91,7 +91,7 @@ func (e onKolla) probe(h *Host, p *analyze.Probe) {
 // lines have to work there: a stop of a pattern that matches no unit succeeds, and after a
 // start or disable that fails comes what the engine can do. The pattern must not match
 // kolla-mariadb_clustercheck-container, the health check of HAProxy.
-func (e onKolla) lines(h *Host, a Action, s *session) []command {
+func (e onKolla) lines(h *Host, a instruction, s *session) []command {
 	run := e.program + " "
 	start := shell.Or(shell.Cmd("systemctl start "+kollaUnit), shell.Cmd(run+"start mariadb"))
 	switch a.Op {

@@ -63,7 +63,7 @@ func (onKubernetes) locate(h *Host, below string) {
 	h.Data, h.Mount = path.Join(volumeRoot, below), volumeRoot
 }
 
-func (onKubernetes) lines(h *Host, a Action, s *session) []command { return h.podLines(a, s) }
+func (onKubernetes) lines(h *Host, a instruction, s *session) []command { return h.podLines(a, s) }
 
 func (onKubernetes) bare(h *Host) bool {
 	return h.operator() == nil || !h.operator().recoversPosition()
@@ -127,7 +127,7 @@ func (h *Host) scale(replicas int) shell.Code {
 }
 
 // podLines words an action for a pod whose volume a node directory is.
-func (h *Host) podLines(a Action, s *session) []command {
+func (h *Host) podLines(a instruction, s *session) []command {
 	c, running := h.claim(), s.running
 	if (a.Op == Start || a.Op == Bootstrap) && a.Text != "" {
 		note := analyze.Task("put ") + a.Text + Line(" into the configuration of %s, for this start only", c.pod)
@@ -241,7 +241,7 @@ func (h *Host) gone(pods []string) shell.Code {
 }
 
 // siblings are the pods of the host's stateful set that actions are for.
-func (h *Host) siblings(actions []Action) []string {
+func (h *Host) siblings(actions []instruction) []string {
 	var out []string
 	for _, a := range actions {
 		if c := a.Host.claim(); a.Host.Kind == h.Kind && c.set == h.claim().set && !slices.Contains(out, c.pod) {

@@ -87,7 +87,7 @@ func (h *Host) scaledToZero() shell.Code {
 }
 
 // replicas is the size of a stateful set that has all pods that the actions are for.
-func (h *Host) replicas(actions []Action) int {
+func (h *Host) replicas(actions []instruction) int {
 	count := 0
 	for _, pod := range h.siblings(actions) {
 		count = max(count, ordinal(pod)+1)
@@ -97,7 +97,7 @@ func (h *Host) replicas(actions []Action) int {
 
 // stoppedPods are the pods that a stop deletes: those of the actions, and those that
 // have to be held although no copy of their volume was provided.
-func (h *Host) stoppedPods(actions []Action) []string {
+func (h *Host) stoppedPods(actions []instruction) []string {
 	pods := h.siblings(actions)
 	if _, ordered := h.operator().(perconaOperator); ordered {
 		for n := range min(h.replicas(actions), maxHeldPods) {

@@ -97,7 +97,7 @@ const managerSettled = "crm_resource --wait -T 300s"
 // lines words an action. One host is enough for the manager's commands, but for the stop: the
 // manager may be off on some. Hosts of SUSE have another program than those of Red Hat: crmsh,
 // and not pcs.
-func (e onPacemaker) lines(h *Host, a Action, s *session) []command {
+func (e onPacemaker) lines(h *Host, a instruction, s *session) []command {
 	if h.Object == "" {
 		h.Object = "galera"
 	}

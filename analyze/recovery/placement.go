@@ -11,21 +11,17 @@ import (
 	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
-// ForAnyHost adapts guarded actions that install repaired directories. A new host has none of the analyzed files, so an empty
+// forAnyHost adapts guarded actions that install repaired directories. A new host has none of the analyzed files, so an empty
 // directory passes their tests. The copy is tested instead: steps are those of repair, and unchanged is as for Guarded.
-func ForAnyHost(actions []Action, steps []analyze.Step, unchanged func(*Host) []Guard) []Action {
+func forAnyHost(actions []Action, steps []analyze.Step, unchanged func(*Host) []Guard) []Action {
 	out := slices.Clone(actions)
-	copies := map[[2]string]string{} // by node and directory
-	for i, a := range slices.Backward(out) {
-		dir := path.Clean(a.Path)
-		at := [2]string{a.Host.Node, dir}
-		if a.Op == PlaceTree {
-			copies[at] = a.From
-		}
-		from, isReplaced := copies[at]
-		if a.Op != Renew && (a.Op != SetAside || !isReplaced) {
+	for i, a := range out {
+		installsCopy := a.replacesDirectory() && a.Replacement.Source == nil
+		if a.Op != Renew && !installsCopy {
 			continue
 		}
+
+		dir := path.Clean(a.Path)
 		out[i].Guards = lists.Map(a.guardsWithPaths(), func(g Guard) Guard {
 			if g.about == aboutFiles && strings.HasPrefix(path.Clean(g.file)+"/", dir+"/") {
 				g.unlessEmpty = dir
@@ -33,8 +29,8 @@ func ForAnyHost(actions []Action, steps []analyze.Step, unchanged func(*Host) []
 			}
 			return g
 		})
-		if a.Op == SetAside && a.Host.seesFiles() {
-			out[i].Guards = append(out[i].Guards, copyGuards(a.Host.Node, dir, from, steps, unchanged(a.Host))...)
+		if installsCopy && a.Host.seesFiles() {
+			out[i].Guards = append(out[i].Guards, copyGuards(a.Host.Node, dir, a.Replacement.From, steps, unchanged(a.Host))...)
 		}
 	}
 	return out

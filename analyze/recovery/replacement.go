@@ -1,35 +1,32 @@
 package recovery
 
-import (
-	"path"
-	"slices"
+import "slices"
 
-	"github.com/lastwrite/lastwrite/internal/shell"
-)
+// A Replacement is the copy that takes the place of a file or a directory. The original is kept beside it.
+//
+// A Replace does it all. Where other actions have to come in between, a SetAside and a later PlaceTree share one Replacement.
+type Replacement struct {
+	IsFile bool
+	From   string // slash separated, below the directory that repair wrote; "" with a Source
 
-// withReplacements makes each SetAside depend on the next file that its host takes from the output of repair before a start.
-// Otherwise a missing OUT would leave the node with neither its old files nor the new ones.
-func withReplacements(actions []Action) []Action {
-	out, next := slices.Clone(actions), map[string]string{}
-	for i, a := range slices.Backward(out) {
-		switch node := a.Host.Node; {
-		case a.Op == Place, a.Op == PlaceTree:
-			next[node] = a.From
-		case a.startsServer():
-			delete(next, node)
-		case a.Op == SetAside && a.From == "":
-			out[i].From = next[node]
-		}
-	}
-	return out
+	Source     *Host    // the stopped node that has the directory
+	SourcePath string   // the directory on that host
+	Without    []string // the files that are not taken from there
+
+	Keys []string // the files that a directory takes from its original, because no copy holds them
+	Does string   // the heading of the installation, "" for the usual one
+	Why  string   // about the copy. The Why of the action is about the original
 }
 
-// needsReplacement lets a SetAside fail without its replacement. OUT is where the operator's shell is, whatever the rest runs on.
-func (c command) needsReplacement(from string) command {
-	test := Line("test -e %s", path.Join("OUT", from))
-	c.code = shell.And(shell.Cmd(test), c.code)
-	if c.block != nil && c.block.Within != "" {
-		c.block.Within = test + " &&\n" + c.block.Within
-	}
-	return c
+// SetsAside reports whether an action renames Path, to keep it.
+func (a Action) SetsAside() bool { return a.Op == SetAside || a.Op == Replace }
+
+// Installs reports whether an action puts something that repair wrote on its host.
+func (a Action) Installs() bool {
+	return slices.Contains([]Op{Place, PlaceTree, Replace}, a.Op) && a.From != ""
+}
+
+// replacesDirectory reports whether an action is the replacement of a directory, or the first part of it.
+func (a Action) replacesDirectory() bool {
+	return a.SetsAside() && a.Replacement != nil && !a.Replacement.IsFile
 }

@@ -17,10 +17,10 @@ var snapHomes = []*regexp.Regexp{regexp.MustCompile(`(?:^|/)(?:var/)?snap/([^/]+
 
 func (onSnap) volumes() []*regexp.Regexp { return snapHomes }
 
-func (onSnap) lines(h *Host, a Action, _ *session) []command { return h.snapLines(a) }
+func (onSnap) lines(h *Host, a instruction, _ *session) []command { return h.snapLines(a) }
 
 // snapLines words an action for a server from a snap.
-func (h *Host) snapLines(a Action) []command {
+func (h *Host) snapLines(a instruction) []command {
 	s := h.Service
 	tool := func(verb string) string {
 		if s.Tool != "" {

@@ -26,95 +26,71 @@ const (
 	installStaged  // an earlier SetAside has done that
 )
 
-// withStagedCopies puts the staging of each directory before the SetAside of the one that it replaces. That SetAside
-// becomes a part of the switch, unless the plan needs it earlier or it empties a mount point.
-func withStagedCopies(actions []Action) []Action {
-	out := lists.Map(actions, Action.withTargetPath)
-	for at := 0; at < len(out); at++ {
-		aside := out[at]
-		if aside.Op != SetAside || !aside.isReplaced || aside.hasStagedCopy {
-			continue
-		}
-		usesPath := func(a Action) bool {
-			return a.Host.Node == aside.Host.Node && slices.Contains(a.changedFiles(), path.Clean(aside.Path))
-		}
-		place := at + 1 + slices.IndexFunc(out[at+1:], usesPath)
-		stage := out[place]
-		if stage.Op == Clone && slices.ContainsFunc(out[at:place], func(a Action) bool { return !a.changes() }) { // its source is not ready yet
-			out[place].isPathFree = !aside.isMountPoint()
-			continue
-		}
-		if stage.Op != PlaceTree && stage.Op != Clone {
-			continue
-		}
-		if stage.Op == Clone {
-			out[place].Op = PlaceTree
-			out[place].Does = "install the copy"
-		}
-		stage.phase = stageCopy
-		stage.Does = ""
-		out, stage.keys = withoutKeysOf(out, place)
-		if len(stage.keys) > 0 {
-			stage.Why += ". It has no keys or option files, so the host's " + prose.Join(stage.keys) + prose.Verb(len(stage.keys), " is", " are") + " added"
-		}
-		out[place].Why = ""
-		switches := at
-		if aside.isMountPoint() || slices.ContainsFunc(out[at:place], Action.startsServer) {
-			out[place].phase = installStaged
-			out[at].hasStagedCopy = true
-		} else {
-			out[place].phase = switchToStaged
-			out[place].Guards = aside.Guards
-			out[place].isBound = aside.isBound
-			out[place].Why = aside.Why
-			out = slices.Delete(out, at, at+1)
-			switches = place - 1
-			at-- // another action has moved there
-		}
-		first := firstSwitch(out, switches)
-		stage.Guards = out[first].guardsWithPaths() // they hold at that point
-		stage.isBound = out[first].isBound
-		stage.leadsSwitch = first == switches && stage.Host.seesFiles() // it is pasted as one block with the switch
-		stage.Later = out[first].Later
-		out = slices.Insert(out, first, stage)
+// replaceDirectory adds a Replace, or its first part, and the staging of its copy.
+func (s *schedule) replaceDirectory(a Action) {
+	// A node with several directories has all their copies before the first is switched.
+	first := s.trailing(a.Host, instruction.preparesOrSwitchesDirectory)
+	stage := a.directoryStaging()
+	stage.leadsSwitch = first == len(*s) && a.Host.seesFiles() // it is pasted as one block with the switch
+
+	if a.Op == Replace {
+		*s = append(*s, a.installation(switchToStaged))
+	} else {
+		*s = append(*s, instruction{Action: a})
 	}
-	return out
+	s.stageBefore(first, stage)
 }
 
-func (a Action) startsServer() bool { return a.Op == Start || a.Op == Bootstrap || a.Op == Restart }
-
-// firstSwitch returns where the run of stagings and switches that ends at last begins on its host. A node with several
-// directories has all their copies before the first is switched.
-func firstSwitch(actions []Action, last int) int {
-	isPart := func(a Action) bool {
-		return a.Host.Node == actions[last].Host.Node && (a.hasStagedCopy || a.phase == stageCopy || a.phase == switchToStaged)
-	}
-	first := last
-	for first > 0 && isPart(actions[first-1]) {
-		first--
-	}
-	return first
+func (a instruction) preparesOrSwitchesDirectory() bool {
+	return a.Replacement != nil && !a.Replacement.IsFile && a.phase != installStaged
 }
 
-// withoutKeysOf removes the PutBack actions that complete the directory of a PlaceTree, and returns the names of their files.
-func withoutKeysOf(actions []Action, place int) (rest []Action, keys []string) {
-	tree := actions[place]
-	rest = slices.Clone(actions[:place+1])
-	for i, a := range actions[place+1:] {
-		if a.Host.Node != tree.Host.Node || a.Op != PutBack && a.Op != PlaceTree && a.Op != Clone {
-			return append(rest, actions[place+1+i:]...), keys
-		}
-		if a.Op == PutBack && path.Dir(a.Path) == path.Clean(tree.Path) {
-			keys = append(keys, path.Base(a.Path))
-		} else {
-			rest = append(rest, a)
-		}
+// directoryStaging returns the instruction that makes the copy of a directory.
+func (a Action) directoryStaging() instruction {
+	r := a.Replacement
+	stage := instruction{Action: Action{Op: PlaceTree, Host: a.Host, Path: a.Path, From: r.From, Why: r.Why, Replacement: r}}
+	if r.Source != nil {
+		stage.Op, stage.Source, stage.sourcePath, stage.Lines = Clone, r.Source, r.SourcePath, r.Without
 	}
-	return rest, keys
+	if len(r.Keys) > 0 {
+		stage.Why += ". It has no keys or option files, so the host's " + prose.Join(r.Keys) + prose.Verb(len(r.Keys), " is", " are") + " added"
+	}
+	return stage
+}
+
+// installation returns the instruction that puts the staged copy of a Replacement in its place.
+func (a Action) installation(phase installPhase) instruction {
+	r := a.Replacement
+	a.Op, a.From, a.Does = PlaceTree, r.From, r.Does
+	if r.IsFile {
+		a.Op = Place
+	}
+	if r.Source != nil {
+		a.Does = "install the copy"
+	}
+	return instruction{Action: a, phase: phase}
+}
+
+// stageBefore inserts the making of a copy. It takes the guards of the instruction after it, which hold at that point.
+func (s *schedule) stageBefore(at int, stage instruction) {
+	next := (*s)[at]
+	stage.phase = stageCopy
+	stage.Guards = next.guardsWithPaths()
+	stage.isBound = next.isBound
+	stage.Later = next.Later
+	*s = slices.Insert(*s, at, stage)
+}
+
+// keys returns the files that the copy of a directory takes from the old one.
+func (a instruction) keys() []string {
+	if a.Replacement == nil {
+		return nil
+	}
+	return a.Replacement.Keys
 }
 
 // installHeading is the heading of a PlaceTree or a Place.
-func (a Action) installHeading() string {
+func (a instruction) installHeading() string {
 	name := fileName(a.Path)
 	heading := cmp.Or(a.Does, "install the repaired "+name)
 	switch a.phase {
@@ -131,16 +107,8 @@ func (a Action) stagedPath() string {
 	return path.Clean(a.Path) + prose.If(a.isMountPoint(), "/") + staged
 }
 
-// withTargetPath gives a Clone the Path of the directory that it writes.
-func (a Action) withTargetPath() Action {
-	if a.Op == Clone {
-		a.sourcePath, a.Path = a.Path, a.Host.Data
-	}
-	return a
-}
-
 // fillsNewDirectory reports whether an action writes a directory that appears complete or not at all.
-func (a Action) fillsNewDirectory() bool {
+func (a instruction) fillsNewDirectory() bool {
 	return a.Op == PlaceTree || a.Op == Clone && (a.phase == stageCopy || a.isPathFree)
 }
 
@@ -200,7 +168,7 @@ func (s *step) fillMountPoint(fill func() shell.Code) {
 func (s *step) copyTo(prefix, target string, fill shell.Code) shell.Code {
 	old := prose.Either(s.isMountPoint(), s.at(s.Path), prefix)
 	steps := []shell.Code{fill, s.keepHealthCheck(old)}
-	steps = append(steps, lists.Map(s.keys, func(name string) shell.Code { return shell.Cmd("cp -a "+old+"/"+Quote(name), `"$new"`) })...)
+	steps = append(steps, lists.Map(s.keys(), func(name string) shell.Code { return shell.Cmd("cp -a "+old+"/"+Quote(name), `"$new"`) })...)
 	if !s.isMountPoint() && s.Op != Clone {
 		steps = slices.Insert(steps, 2, s.Host.sanitized(`find "$new"`), s.ownedAsReplacement(old))
 	}

@@ -9,52 +9,47 @@ import (
 	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
-// withStagedFiles is withStagedCopies for single files. A host gets the copies of all its files before the first rename
-// that belongs to their installation.
-func withStagedFiles(actions []Action) []Action {
-	out := slices.Clone(actions)
-	for at := 0; at < len(out); at++ {
-		stage := out[at]
-		if stage.Op != Place || stage.phase != copyAndInstall {
-			continue
-		}
-		first := at
-		for first > 0 && out[first-1].canAwait(stage) {
-			first--
-		}
-		if first == at {
-			continue
-		}
-		stage.phase = stageCopy
-		stage.Does = ""
-		stage.Guards = out[first].guardsWithPaths() // they hold at that point
-		stage.isBound = out[first].isBound
-		stage.Later = out[first].Later
-		out[at].phase = installStaged
-		out[at].Why = ""
-		if aside := out[at-1]; aside.Op == SetAside && path.Clean(aside.Path) == path.Clean(stage.Path) && aside.List == "" && !aside.keepsName() {
-			out[at].phase = switchToStaged
-			out[at].Guards = aside.Guards
-			out[at].isBound = aside.isBound
-			out[at].Why = aside.Why
-			at--
-			out = slices.Delete(out, at, at+1)
-		}
-		isStaged := Exists(stage.stagedPath())
-		isStaged.refusal = needsCopy
-		for i := first; i < at; i++ {
-			out[i].Guards = append(slices.Clip(out[i].Guards), isStaged)
-			out[i].awaitsCopy = true
-		}
-		joinDirectorySwitch(out[first : at+1])
-		out = slices.Insert(out, first, stage)
+// replaceFile adds the Replace of a file.
+func (s *schedule) replaceFile(a Action) {
+	s.stageFile(a.installation(switchToStaged), a.Replacement.Why)
+}
+
+// addFile adds a Place. After renames that depend on the file it is staged, so that a failed copy leaves the host as it was.
+func (s *schedule) addFile(a Action) {
+	if s.switchBefore(a) == len(*s) {
+		*s = append(*s, instruction{Action: a})
+		return
 	}
-	return out
+
+	install := instruction{Action: a, phase: installStaged}
+	install.Why = ""
+	s.stageFile(install, a.Why)
+}
+
+// stageFile adds the installation of a file, and its copy before the first rename that belongs to it.
+func (s *schedule) stageFile(install instruction, why string) {
+	first := s.switchBefore(install.Action)
+	*s = append(*s, install)
+	s.stageBefore(first, instruction{Action: Action{Op: Place, Host: install.Host, Path: install.Path, From: install.From, Why: why}})
+
+	isStaged := Exists(install.stagedPath())
+	isStaged.refusal = needsCopy
+	switches := (*s)[first+1:]
+	for i := range len(switches) - 1 { // the installation has that test anyway
+		switches[i].Guards = append(slices.Clip(switches[i].Guards), isStaged)
+		switches[i].awaitsCopy = true
+	}
+	joinDirectorySwitch(switches)
+}
+
+// switchBefore returns where the last instructions begin that have to wait for the copy of a file.
+func (s *schedule) switchBefore(place Action) int {
+	return s.trailing(place.Host, func(a instruction) bool { return a.canAwait(place) })
 }
 
 // joinDirectorySwitch lets the actions after the switch of a directory be pasted in one block with it. That switch ends
 // the guards on the analyzed files, so a later block could not tell that the server has run in between.
-func joinDirectorySwitch(actions []Action) {
+func joinDirectorySwitch(actions []instruction) {
 	hasSwitched := false
 	for i, a := range actions {
 		actions[i].followsSwitch = a.followsSwitch || hasSwitched
@@ -62,12 +57,12 @@ func joinDirectorySwitch(actions []Action) {
 	}
 }
 
-// canAwait reports whether an action is a part of the switch on the host of a Place, and leaves its directory where it is.
-func (a Action) canAwait(place Action) bool {
+// canAwait reports whether an action is a part of the switch before a Place, and leaves its directory where it is.
+func (a instruction) canAwait(place Action) bool {
 	makesFile := a.Op == Place && a.phase != stageCopy || a.Op == Run && a.To != ""
 	isSwitch := makesFile || slices.Contains([]Op{SetAside, Rename, PlaceTree}, a.Op)
 	isAbove := func(file string) bool { return strings.HasPrefix(path.Clean(place.Path), file+"/") }
-	return isSwitch && a.Host.Node == place.Host.Node && !slices.ContainsFunc(a.changedFiles(), isAbove)
+	return isSwitch && !slices.ContainsFunc(a.changedFiles(), isAbove)
 }
 
 // placeFile installs a repaired file. fill writes its content to a word of the shell.

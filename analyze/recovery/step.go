@@ -40,7 +40,7 @@ func withCode(c analyze.Command, code shell.Code) analyze.Command {
 
 // A step is an action in the shell: its place, guards, actions and checks.
 type step struct {
-	Action
+	instruction
 	isPasted bool   // a person runs it, and no script that knows what is done already
 	dir      string // paths below it are relative; "" for none
 
@@ -50,9 +50,9 @@ type step struct {
 }
 
 // worded makes both forms of an action. do adds what the action does.
-func worded(a Action, do func(*step)) command {
-	alone := &step{Action: a, dir: a.Dir}
-	pasted := &step{Action: a, dir: cmp.Or(a.Dir, a.workingDirectory()), isPasted: true}
+func worded(a instruction, do func(*step)) command {
+	alone := &step{instruction: a, dir: a.Dir}
+	pasted := &step{instruction: a, dir: cmp.Or(a.Dir, a.workingDirectory()), isPasted: true}
 	for _, s := range []*step{alone, pasted} {
 		for _, g := range a.Guards {
 			s.require(s.test(g), cmp.Or(g.refusal, prose.If(a.testsAnalysis, analyzeAgain)))
@@ -70,7 +70,7 @@ func worded(a Action, do func(*step)) command {
 }
 
 // behindGuards returns code that runs in the action's directory, between its guards and results.
-func behindGuards(a Action, code shell.Code) command {
+func behindGuards(a instruction, code shell.Code) command {
 	if len(a.Guards)+len(a.Results) == 0 && a.Dir+a.Failure == "" || strings.HasPrefix(code.Line(), analyze.Task("")) {
 		return command{code: code}
 	}
@@ -89,9 +89,9 @@ func (a Action) ownCode() shell.Code {
 }
 
 // workingDirectory returns the directory that has the files and the guards of an action, "" if it is not about single files.
-func (a Action) workingDirectory() string {
+func (a instruction) workingDirectory() string {
 	onFile := []Op{SetAside, Place, CutLine, Keep, Remove, Rename, Edit, EditList, Cut, Write, Append, Configure}
-	if !slices.Contains(onFile, a.Op) || a.Recursive || a.isReplaced || path.Clean(a.Path) == path.Clean(a.Host.Data) {
+	if !slices.Contains(onFile, a.Op) || a.Recursive || a.isRecreated || path.Clean(a.Path) == path.Clean(a.Host.Data) {
 		return ""
 	}
 	if a.followsSwitch || a.Op == Place && !a.Host.seesFiles() { // that Place creates the directory

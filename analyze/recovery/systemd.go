@@ -23,7 +23,7 @@ func (onSystemd) hasPrograms(*Host) bool { return true }
 
 func (onSystemd) locate(h *Host, _ string) { h.Data = cmp.Or(h.Service.Home, h.Data) }
 
-func (onSystemd) lines(h *Host, a Action, _ *session) []command {
+func (onSystemd) lines(h *Host, a instruction, _ *session) []command {
 	if h.Service.Unit == "" && h.Service.Snap != "" { // there is no package of it
 		return h.snapLines(a)
 	}
@@ -31,7 +31,7 @@ func (onSystemd) lines(h *Host, a Action, _ *session) []command {
 }
 
 // unitLines words an action for a server of a Debian or RPM package.
-func (h *Host) unitLines(a Action) []command {
+func (h *Host) unitLines(a instruction) []command {
 	s := h.Service
 	if s.Start != "" {
 		switch a.Op {
@@ -136,7 +136,7 @@ var quotedOrOption = regexp.MustCompile(`'[^']*'|"[^"]*"|\\.| --`)
 
 // onServer words what is the same wherever a shell reaches the files and the
 // server.
-func (h *Host) onServer(a Action) []command {
+func (h *Host) onServer(a instruction) []command {
 	switch a.Op {
 	case Query, Check:
 		return only(shell.Cmd(h.Service.Client+" -e", Quote(a.Text)))

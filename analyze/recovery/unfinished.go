@@ -57,7 +57,7 @@ func ContinuingUnfinished(actions []Action) (out []Action) {
 func (a Action) freeingOfName() []Action {
 	h := a.Host
 	home := path.Clean(cmp.Or(h.Live, h.Data))
-	if a.Op != SetAside || h.leftovers == nil || path.Clean(a.Path) != home {
+	if !a.SetsAside() || h.leftovers == nil || path.Clean(a.Path) != home {
 		return nil
 	}
 	isTaken := func(name string) bool {

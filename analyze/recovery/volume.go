@@ -11,14 +11,14 @@ import (
 // A session is the shell that a list of commands is typed into.
 type session struct {
 	running map[string]pods // of each stateful set
-	all     []Action
-	alike   []Action   // the current one, for all its hosts
-	started []command  // the lines that did it for all of them
-	set     string     // whose pods these lines start; "" for all
-	halted  []string   // pods that KubeBlocks must not start
-	once    []string   // nodes whose server runs in a container for this start only
-	unnamed []string   // nodes whose container has a placeholder that was explained
-	define  shell.Code // a function that the next command needs
+	all     []instruction
+	alike   []instruction // the current one, for all its hosts
+	started []command     // the lines that did it for all of them
+	set     string        // whose pods these lines start; "" for all
+	halted  []string      // pods that KubeBlocks must not start
+	once    []string      // nodes whose server runs in a container for this start only
+	unnamed []string      // nodes whose container has a placeholder that was explained
+	define  shell.Code    // a function that the next command needs
 }
 
 // inVolume returns the start of a command that runs where a volume is mounted. helper defines that function.
@@ -42,7 +42,7 @@ func (c command) within(volume string, input shell.Code) command {
 }
 
 // inVolume words an operation on files that the shell does not see. What repair wrote is sent there.
-func inVolume(a Action, volume string) []command {
+func inVolume(a instruction, volume string) []command {
 	if a.Op != Place && a.Op != PlaceTree || a.phase == switchToStaged || a.phase == installStaged {
 		return lists.Map(onFiles(a), func(c command) command { return c.within(volume, shell.Code{}) })
 	}
@@ -67,7 +67,7 @@ func (s *step) unpack() {
 
 // piped copies a directory from one volume into another. What a pod prints before kubectl is attached is lost, so the
 // sender waits for a line.
-func piped(a Action, from, to string) shell.Code {
+func piped(a instruction, from, to string) shell.Code {
 	pack := shell.Cmd(Line("tar -C %s", path.Clean(a.sourcePath))+excluded(a.Lines), `--transform="s,^\./,/,;s,^/,./," -cf - .`)
 	data := Quote(path.Clean(a.Host.Data))
 	receive := shell.And(shell.Cmd("mkdir -p "+data), shell.Cmd("tar -C "+data+" -xpf -"))

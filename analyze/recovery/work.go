@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -28,12 +29,12 @@ var synced = Said{Query: SQL("SHOW STATUS LIKE %s", "wsrep_local_state_comment")
 
 // changes reports whether an action changes files of its host.
 func (a Action) changes() bool {
-	onFiles := SetAside <= a.Op && a.Op <= Clone || a.Op == Renew || a.Op == CarryOver
-	return onFiles || a.Op == Permit || a.Op == Append || a.Edits != ""
+	onFiles := SetAside <= a.Op && a.Op <= Clone || slices.Contains([]Op{Replace, Renew, CarryOver, Permit, Append}, a.Op)
+	return onFiles || a.Edits != ""
 }
 
 // does says what an action does in a few words, as a heading of its command.
-func (a Action) does() string {
+func (a instruction) does() string {
 	if a.Op == PlaceTree || a.Op == Place {
 		return a.installHeading()
 	}
@@ -110,7 +111,7 @@ func fileName(file string) string {
 
 // work is an action for a program. A file that the shell does not see, and a
 // line that only a person understands, is none.
-func (a Action) work() *analyze.Work {
+func (a instruction) work() *analyze.Work {
 	h := a.Host
 	w := &analyze.Work{Sites: []analyze.Site{h.site()}, Moves: a.Op == SetAside || a.Op == Renew || a.Op == Rename, Notes: h.notes()}
 	w.InTurn = a.InTurn
@@ -196,7 +197,7 @@ func (h *Host) says(a Said) []string {
 }
 
 // lines words an action for the host.
-func (h *Host) lines(a Action, s *session) []command {
+func (h *Host) lines(a instruction, s *session) []command {
 	if a.Op == Join {
 		if line := h.joins(a.Expect, s); !line.IsEmpty() {
 			return only(line)
@@ -230,7 +231,7 @@ func (h *Host) lines(a Action, s *session) []command {
 // joins is a line that waits until a server has joined its cluster, for five minutes
 // at most, and starts it again whenever it has given up. It prints the last answer.
 func (h *Host) joins(a Said, s *session) shell.Code {
-	ask, again := h.environment().ask(h, a.Query), h.environment().lines(h, Action{Op: Restart, Host: h}, s)
+	ask, again := h.environment().ask(h, a.Query), h.environment().lines(h, instruction{Action: Action{Op: Restart, Host: h}}, s)
 	if ask.IsEmpty() || len(again) != 1 {
 		return shell.Code{}
 	}
@@ -243,7 +244,7 @@ func (h *Host) joins(a Said, s *session) shell.Code {
 // code words an action that is in no list.
 func (h *Host) code(a Action) shell.Code {
 	a.Host = h
-	return allOf(h.lines(a, &session{running: map[string]pods{}}))
+	return allOf(h.lines(instruction{Action: a}, &session{running: map[string]pods{}}))
 }
 
 func (h *Host) site() analyze.Site {

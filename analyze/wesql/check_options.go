@@ -2,6 +2,7 @@ package wesql
 
 import (
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -49,7 +50,7 @@ func checkOneTimeOptions(_ *membership, m *model) (found check.Problems) {
 }
 
 func (m *model) editOptions(lines []string, why string) recovery.Action {
-	return recovery.Action{Op: recovery.Configure, Path: m.place(m.host(), m.ConfFile), Lines: lines, Why: why}
+	return do.Configure{Path: m.place(m.host(), m.ConfFile), Options: lines, Why: why}.On(nil)
 }
 
 // checkVerifyChecksum reports that a start would cut the log before a damaged entry.

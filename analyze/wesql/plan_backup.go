@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -22,8 +23,8 @@ func (g *group) withBackupsInPlace(d plan.Draft) plan.Draft {
 		return d
 	}
 	d.Preface = append(d.Preface, byHand(lists.Map(backups, func(m *model) recovery.Action {
-		return recovery.Action{Op: recovery.Run, Host: m.host(), Why: "stop all members first. One with newer data would undo the restore",
-			Text: analyze.Task("Rename the data directory, and put a copy of " + m.Node.Path + " in its place, owned by the server's user.")}
+		return do.Run{Why: "stop all members first. One with newer data would undo the restore",
+			Text: analyze.Task("Rename the data directory, and put a copy of " + m.Node.Path + " in its place, owned by the server's user.")}.On(m.host())
 	}))...)
 	d.Title.Before = slices.Insert(d.Title.Before, 0, "restore "+prose.Join(names(backups)))
 	d.Doubts = append(d.Doubts, "the files do not show how much was written after the backup")

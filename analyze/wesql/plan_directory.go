@@ -10,6 +10,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -174,21 +175,30 @@ func (d *directory) leftOut(name string) bool {
 }
 
 // edit adds a small change to the original.
-func (d *directory) edit(a recovery.Action) {
-	a.Host = d.model.host()
-	d.edits = append(d.edits, a)
+func (d *directory) edit(o do.Operation) {
+	d.edits = append(d.edits, o.On(d.model.host()))
 }
 
-// replace puts a file in the place of the old one.
-func (d *directory) replace(name string, a recovery.Action) {
-	a.Path = d.model.place(d.model.host(), name)
+const keptAsBackup = "keep it as a backup"
+
+// install puts a file that repair wrote in the place of the old one.
+func (d *directory) install(name, why string) {
+	m := d.model
+	file, from := m.place(m.host(), name), path.Join(m.Name, name)
+	if m.Has(name) {
+		d.edit(do.ReplaceFile{Path: file, From: from, AboutCopy: why, AboutOriginal: keptAsBackup})
+	} else {
+		d.edit(do.Place{Path: file, From: from, Why: why})
+	}
+}
+
+// rewrite puts a file with these lines in the place of the old one.
+func (d *directory) rewrite(name string, lines []string, why string) {
+	file := d.model.place(d.model.host(), name)
 	if d.model.Has(name) {
-		d.edit(recovery.Action{Op: recovery.SetAside, Path: a.Path, Why: "keep it as a backup"})
+		d.edit(do.SetAside{Path: file, Why: keptAsBackup})
 	}
-	if a.Op == recovery.Place {
-		a.From = path.Join(d.model.Name, name)
-	}
-	d.edit(a)
+	d.edit(do.Write{Path: file, Lines: lines, Why: why})
 }
 
 func (d *directory) log() string {
@@ -219,7 +229,7 @@ func (d *directory) log() string {
 		case !slices.Contains(keep, l):
 			d.leaveOut(l.Path, "not part of the log that is kept")
 			if l.Number > keep[len(keep)-1].Number { // the server would find the name taken
-				d.edit(recovery.Action{Op: recovery.SetAside, Path: m.place(m.host(), l.Path), Why: "not part of the log that is kept"})
+				d.edit(do.SetAside{Path: m.place(m.host(), l.Path), Why: "not part of the log that is kept"})
 			}
 		default:
 			if why := d.logFile(l); why != "" {
@@ -303,7 +313,7 @@ func (d *directory) logFile(l *link) string {
 	parts = append(parts, d.piece(l.Path, at, end-at))
 	d.mended[l.Path] = true
 	d.add(analyze.Step{Op: analyze.Assemble, File: l.Path, Because: "LWW002: " + strings.Join(who, ", "), Parts: parts})
-	d.replace(l.Path, recovery.Action{Op: recovery.Place, Why: "the repaired file has " + strings.Join(who, ", ")})
+	d.install(l.Path, "the repaired file has "+strings.Join(who, ", "))
 	if l.Log.Server.Index > 0 {
 		d.warnings = append(d.warnings, fmt.Sprintf("The tables of %s may have been built from the damaged entry, if it was damaged before it was "+
 			"applied. Compare them with another node's.", m.Name))
@@ -336,7 +346,7 @@ func (d *directory) index(keep []*link) string {
 		id, why = "LWW011", "the new index has relative paths"
 	}
 	d.add(analyze.Step{Op: analyze.Write, File: m.IndexPath, Because: id + ": " + why, Mode: 0o640, Parts: []analyze.Part{{Data: b.Bytes()}}})
-	d.replace(m.IndexPath, recovery.Action{Op: recovery.Write, Why: why, Lines: strings.Split(strings.TrimSuffix(b.String(), "\n"), "\n")})
+	d.rewrite(m.IndexPath, strings.Split(strings.TrimSuffix(b.String(), "\n"), "\n"), why)
 	return ""
 }
 
@@ -348,9 +358,9 @@ func (d *directory) engine() {
 	for _, f := range e.allRepairs(d.model.Name) {
 		d.add(analyze.Step{Op: f.Op, File: path.Join(e.Dir, f.Name), Because: f.Because, Mode: f.Mode, Parts: f.Parts})
 		if f.Lines == nil {
-			d.replace(path.Join(e.Dir, f.Name), recovery.Action{Op: recovery.Place, Why: f.Because})
+			d.install(path.Join(e.Dir, f.Name), f.Because)
 		} else {
-			d.replace(path.Join(e.Dir, f.Name), recovery.Action{Op: recovery.Write, Why: f.Because, Lines: f.Lines})
+			d.rewrite(path.Join(e.Dir, f.Name), f.Lines, f.Because)
 		}
 	}
 }

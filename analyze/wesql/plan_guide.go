@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -34,7 +35,7 @@ func (g *group) lostMembers() []string {
 func (g *group) rebuildBesideSurvivors(top *model, h *recovery.Host, address string) []recovery.Action {
 	alive := g.servers()
 	down := lists.Where(alive, func(m *model) bool { return !m.Node.Running })
-	starts := recovery.Each(hosts(down), recovery.Action{Op: recovery.Start, Why: "skip this if it is running. The cluster needs a quorum"})
+	starts := do.OnEach(hosts(down), do.Start{Why: "skip this if it is running. The cluster needs a quorum"})
 	if g.moved() {
 		starts = g.restartsAtNewAddresses(alive)
 	}
@@ -64,10 +65,10 @@ func (g *group) rebuildBesideSurvivors(top *model, h *recovery.Host, address str
 func (g *group) findLeader(asked *model) ([]*recovery.Host, recovery.Action) {
 	if leader := g.leader(); leader != nil && !g.moved() {
 		h := leader.host()
-		return []*recovery.Host{h}, recovery.Action{
-			Op: recovery.Check, Host: h, Text: leaderQuery, Expect: local("ROLE", "Leader"),
+		return []*recovery.Host{h}, do.Check{
+			SQL: leaderQuery, Expect: local("ROLE", "Leader"),
 			Why: "confirm that this node is still the leader: its ROLE is Leader. Otherwise collect again",
-		}
+		}.On(h)
 	}
 	find := awaitAnyLeader(asked.host())
 	find.Why = "find the leader: CURRENT_LEADER has its address"
@@ -84,10 +85,10 @@ func (g *group) rejoin(leaders []*recovery.Host, h *recovery.Host, address strin
 	// upgrade_learner would also promote a node that the leader has never reached: see admit.
 	caughtUp := local("IF(CURRENT_LEADER = '', 0, LAST_LOG_INDEX)", "")
 	caughtUp.AtLeast = g.sharedEnd()
-	out = append(out, recovery.Action{
-		Op: recovery.Check, Host: h, Text: leaderQuery, Expect: caughtUp,
+	out = append(out, do.Check{
+		SQL: leaderQuery, Expect: caughtUp,
 		Why: fmt.Sprintf("continue when the learner has caught up: it has a CURRENT_LEADER, and LAST_LOG_INDEX is at least %s", prose.Number(caughtUp.AtLeast)),
-	})
+	}.On(h))
 
 	out = append(out, callOnLeader(leaders, "upgrade_learner", address, hasRole(address, "Learner"), "promote the learner to a follower. On error 6, retry")...)
 	return append(out, g.confirmDataNode(h))
@@ -104,7 +105,7 @@ func (g *group) sharedEnd() uint64 {
 
 func (g *group) confirmDataNode(h *recovery.Host) recovery.Action {
 	if slices.ContainsFunc(g.servers(), func(m *model) bool { return m.serves() && g.votes(m) }) {
-		return recovery.Action{Op: recovery.Check, Host: h, Text: leaderQuery, Why: "confirm that LAST_APPLY_INDEX reaches that of the leader"}
+		return do.Check{SQL: leaderQuery, Why: "confirm that LAST_APPLY_INDEX reaches that of the leader"}.On(h)
 	}
 	confirm := serving(h)
 	confirm.Why = "confirm that ROLE becomes Leader and SERVER_READY_FOR_RW becomes Yes. Until then, do not stop it or change a logger"

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -32,8 +33,8 @@ func withLogin(d plan.Draft) plan.Draft {
 		isPrepared := slices.ContainsFunc(d.Actions, func(b recovery.Action) bool { return b.Host == a.Host && b.Edits == preparesNode })
 		return hasNoUnit(a.Host) && !isPrepared && (a.Op == recovery.Start || a.Op == recovery.Bootstrap)
 	})
-	login := recovery.Action{Op: recovery.Run, Text: analyze.Task("Log in as the user that runs mysqld, and export any credentials of the object store.")}
-	logins := recovery.Commands(recovery.Each(lists.Map(starts, func(a recovery.Action) *recovery.Host { return a.Host }), login))
+	login := do.Run{Text: analyze.Task("Log in as the user that runs mysqld, and export any credentials of the object store.")}
+	logins := recovery.Commands(do.OnEach(lists.Map(starts, func(a recovery.Action) *recovery.Host { return a.Host }), login))
 	for i := range logins {
 		logins[i].Work.Helps = true
 	}
@@ -62,8 +63,8 @@ const preparesNode = "prepare my.cnf and the directories of the new node"
 func prepareDirectory(h *recovery.Host, file string, options []string) recovery.Action {
 	isUnused := shell.Cmd(recovery.Line(`[ -z "$(ls -A %s 2>/dev/null | grep -vxF my.cnf)" ]`, h.Data))
 	write := shell.Cmd(`printf '%s\n'`).With(lists.Map(options, recovery.Quote)...).With("> " + recovery.Quote(file))
-	return recovery.Action{
-		Op: recovery.Run, Host: h, To: file, Edits: preparesNode,
+	return do.Run{
+		Makes: file, Edits: preparesNode,
 		Code: shell.And(
 			isUnused,
 			shell.Cmd(recovery.Line("mkdir -p -m 0700 %s", h.Data)),
@@ -71,7 +72,7 @@ func prepareDirectory(h *recovery.Host, file string, options []string) recovery.
 			shell.Or(shell.Cmd(recovery.Line("[ -e %s ]", file)), write)),
 		Why:     "do this as the user that runs mysqld, with any credentials of the object store exported. An existing my.cnf stays",
 		Failure: h.Data + " is not writable, or has files. Stop any server that uses it, and rename it",
-	}
+	}.On(h)
 }
 
 // makeSideDirectories creates the directories for the socket, the PID file and the error log.
@@ -85,8 +86,8 @@ func backUpOptions(h *recovery.Host, file string) []recovery.Action {
 		return nil
 	}
 	kept := file + recovery.Aside
-	return []recovery.Action{{Op: recovery.Run, Host: h, To: kept, Edits: "back up the option file, if there is one",
-		Text: recovery.Line("[ ! -e %[1]s ] || cp -p %[1]s %[2]s-$(date +%%s)", file, kept)}}
+	return []recovery.Action{do.Run{Makes: kept, Edits: "back up the option file, if there is one",
+		Text: recovery.Line("[ ! -e %[1]s ] || cp -p %[1]s %[2]s-$(date +%%s)", file, kept)}.On(h)}
 }
 
 // initializeLogger fills the empty directory of a new logger.
@@ -95,18 +96,18 @@ func (g *group) initializeLogger(h *recovery.Host, address string) []recovery.Ac
 		recovery.Line("--raft-replication-cluster-id=%s", g.clusterID()), "--raft-replication-start-index=1",
 		recovery.Line("--raft-replication-cluster-info=%s", address), "--raft-replication-learner-node=ON",
 	}
-	initialize := recovery.Action{Op: recovery.Run, Host: h, Why: "initialize an empty logger as a learner",
-		Code: shell.Cmd("mysqld --initialize-insecure --user=mysql").With(options...)}
-	place := recovery.Action{Op: recovery.Place, Host: h, From: newLoggerOptions, Path: packagedOptions, Why: "replace any placeholders in capitals"}
+	initialize := do.Run{Why: "initialize an empty logger as a learner",
+		Code: shell.Cmd("mysqld --initialize-insecure --user=mysql").With(options...)}.On(h)
+	place := do.Place{From: newLoggerOptions, Path: packagedOptions, Why: "replace any placeholders in capitals"}.On(h)
 	if !hasNoUnit(h) {
 		return append(backUpOptions(h, place.Path), place, rejectPlaceholders(h, place.Path), initialize)
 	}
 
 	place.Path = path.Join(h.Data, "my.cnf")
-	prepare := recovery.Action{
-		Op: recovery.Run, Host: h, Code: makeSideDirectories(h), IsHarmless: true,
+	prepare := do.Run{
+		Code: makeSideDirectories(h), IsHarmless: true,
 		Does: "create the directories for the socket, the PID file and the error log",
-	}
+	}.On(h)
 
 	// --initialize needs an empty directory, so the option file goes there afterwards.
 	initialize.Code = shell.Cmd(recovery.Line("mysqld --defaults-file=%s --initialize-insecure", path.Join("OUT", place.From))).With(options...)

@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/rank"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/binlog"
 	"github.com/lastwrite/lastwrite/parse/wesql"
 )
@@ -34,12 +34,13 @@ func (d *directory) newerLog() *model {
 
 // borrow puts the log of the lender in the place of the node's own.
 func (d *directory) borrow() {
-	m, h := d.model, d.model.host()
+	m := d.model
 	why := "the log of " + d.lender.Name + " is ahead"
+	var own, lent []string
 	for _, l := range m.Chain {
 		if !l.Missing {
 			d.done[l.Path] = true
-			d.edit(recovery.Action{Op: recovery.SetAside, Path: m.place(h, l.Path), Why: why})
+			own = append(own, l.Path)
 		}
 	}
 	var lines []string
@@ -62,12 +63,31 @@ func (d *directory) borrow() {
 		d.lent = append(d.lent, &to)
 		lines = append(lines, m.linePrefix()+path.Base(l.Path))
 		d.add(analyze.Step{Op: analyze.Assemble, File: to.Path, Because: why, Mode: 0o640, Parts: parts})
-		d.edit(recovery.Action{Op: recovery.Place, From: path.Join(m.Name, to.Path), Path: m.place(h, to.Path), Why: "OUT is the output of " +
-			"lastwrite repair"})
+		lent = append(lent, to.Path)
 	}
+	d.exchangeLog(own, lent, why)
+
 	d.list = []byte(strings.Join(lines, "\n") + "\n")
 	d.add(analyze.Step{Op: analyze.Write, File: m.IndexPath, Because: why, Mode: 0o640, Parts: []analyze.Part{{Data: d.list}}})
-	d.replace(m.IndexPath, recovery.Action{Op: recovery.Write, Why: "the index must list these files", Lines: lines})
+	d.rewrite(m.IndexPath, lines, "the index must list these files")
+}
+
+// exchangeLog sets all files of the node's log aside before it installs the first lent one, so that the two never mix.
+func (d *directory) exchangeLog(own, lent []string, why string) {
+	const aboutCopy = "OUT is the output of lastwrite repair"
+	m, h := d.model, d.model.host()
+
+	for i, name := range own {
+		if i == len(own)-1 && len(lent) > 0 && lent[0] == name {
+			d.edit(do.ReplaceFile{Path: m.place(h, name), From: path.Join(m.Name, name), AboutCopy: aboutCopy, AboutOriginal: why})
+			lent = lent[1:]
+		} else {
+			d.edit(do.SetAside{Path: m.place(h, name), Why: why})
+		}
+	}
+	for _, name := range lent {
+		d.edit(do.Place{Path: m.place(h, name), From: path.Join(m.Name, name), Why: aboutCopy})
+	}
 }
 
 // lead is the node as it leads with its directory: with the position of a log

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -114,8 +115,8 @@ func askForMissingHalf(g *group) (p plan.Draft, ok bool) {
 		return p, false
 	}
 	title := fmt.Sprintf("Do not start anything yet: copy %s of %s too", missing, prose.Join(names(g.servers())))
-	search := recovery.Each(hosts(g.servers()), recovery.Action{
-		Op: recovery.Run, Text: "grep -rsE '^[[:space:]]*(datadir|log[-_]bin)' /etc/my.cnf /etc/mysql", Why: "find the data directory and the log, then " +
+	search := do.OnEach(hosts(g.servers()), do.Run{
+		Text: "grep -rsE '^[[:space:]]*(datadir|log[-_]bin)' /etc/my.cnf /etc/mysql", Why: "find the data directory and the log, then " +
 			"copy a directory that contains both",
 	})
 	return plan.Ask("give-the-rest", title, "only the "+given+" of each node was provided", search...), true
@@ -133,8 +134,8 @@ func askForMovedFiles(g *group) (p plan.Draft, ok bool) {
 		}
 		if from := m.Renamed(m.Data, path.Base(x.File)); from != "" {
 			h := m.host()
-			actions = append(actions, recovery.Action{Op: recovery.Rename, Host: h, Path: m.place(h, from), To: m.place(h, x.File), Why: "the file was " +
-				"renamed or moved, and the server does not start without it"})
+			actions = append(actions, do.Rename{Path: m.place(h, from), To: m.place(h, x.File), Why: "the file was " +
+				"renamed or moved, and the server does not start without it"}.On(h))
 			whose = append(whose, m)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -123,12 +124,12 @@ var placeholder = regexp.MustCompile(placeholderLine)
 // rejectPlaceholders stops a plan before a server reads an option file that still has a placeholder.
 func rejectPlaceholders(h *recovery.Host, file string) recovery.Action {
 	hasNone := shell.Cmd("! grep -E").With(recovery.Quote(placeholderLine), recovery.Quote(file))
-	return recovery.Action{
-		Op: recovery.Run, Host: h, Decides: true, IsTest: true,
+	return do.Run{
+		Decides: true, IsTest: true,
 		Code:    shell.And(shell.Cmd(recovery.Line("test -r %s", file)), hasNone),
 		Does:    "check that the option file has no placeholder",
 		Failure: "replace the values in capitals in " + file + ", then continue",
-	}
+	}.On(h)
 }
 
 // credentials end an option file.

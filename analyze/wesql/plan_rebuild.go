@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -174,7 +175,7 @@ func (g *group) replacementHost(address string) *recovery.Host {
 
 // restartsAtNewAddresses gives the surviving members a list with the new addresses.
 func (g *group) restartsAtNewAddresses(survivors []*model) []recovery.Action {
-	out := recovery.Each(hosts(survivors), recovery.Action{Op: recovery.Stop, Why: "only a start can change the member list"})
+	out := do.OnEach(hosts(survivors), do.Stop{Why: "only a start can change the member list"})
 	for _, m := range survivors {
 		out = append(out, startWith(m.host(), g.forceChange(g.memberString(m)), "this one start sets the new addresses"))
 	}
@@ -185,16 +186,16 @@ func (g *group) restartsAtNewAddresses(survivors []*model) []recovery.Action {
 // store. A node that was given has its options already.
 func (g *group) emptied(h *recovery.Host, address string) []recovery.Action {
 	out := []recovery.Action{
-		{Op: recovery.Stop, Host: h, Why: "skip this if it is not running"},
-		{Op: recovery.SetAside, Host: h, Path: h.Data, Why: "skip this if it does not exist"},
-		{Op: recovery.Empty, Host: h, Path: h.Data, Why: "the server fills it at startup"},
+		do.Stop{Why: "skip this if it is not running"}.On(h),
+		do.SetAside{Path: h.Data, Why: "skip this if it does not exist"}.On(h),
+		do.Empty{Path: h.Data, Why: "the server fills it at startup"}.On(h),
 	}
 	for _, m := range g.servers() {
 		switch {
 		case m.Name != h.Node:
 		case m.ConfFile != "" && path.Dir(m.ConfFile) == m.Data:
-			return append(out, recovery.Action{Op: recovery.PutBack, Host: h, Path: path.Join(h.Data, path.Base(m.ConfFile)), Why: "the node needs " +
-				"its own options"})
+			return append(out, do.PutBack{Path: path.Join(h.Data, path.Base(m.ConfFile)), Why: "the node needs " +
+				"its own options"}.On(h))
 		default:
 			return out
 		}
@@ -209,7 +210,7 @@ func (g *group) emptied(h *recovery.Host, address string) []recovery.Action {
 		file = path.Join(h.Data, "my.cnf")
 		out = []recovery.Action{prepareDirectory(h, file, options)}
 	} else {
-		out = append(append(out, backUpOptions(h, file)...), recovery.Action{Op: recovery.Write, Host: h, Path: file, Lines: options})
+		out = append(append(out, backUpOptions(h, file)...), do.Write{Path: file, Lines: options}.On(h))
 	}
 	if slices.ContainsFunc(options, placeholder.MatchString) {
 		out = append(out, rejectPlaceholders(h, file))
@@ -223,5 +224,5 @@ func (g *group) rebuildNode(leader, h *recovery.Host, replaced string) []recover
 }
 
 func dropOptions(h *recovery.Host) recovery.Action {
-	return recovery.Action{Op: recovery.Restart, Host: h, Why: "this drops the one-time options"}
+	return do.Restart{Why: "this drops the one-time options"}.On(h)
 }

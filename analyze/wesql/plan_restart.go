@@ -136,7 +136,7 @@ func (w *restart) title() (analyze.AnswerKind, plan.Title) {
 		case dir.copied, dir.lost && w.usesStore():
 			kind = analyze.Repair
 		case dir.lost:
-		case slices.ContainsFunc(dir.edits, func(a recovery.Action) bool { return a.Op == recovery.Place }):
+		case slices.ContainsFunc(dir.edits, recovery.Action.Installs):
 			kind, repaired = analyze.Repair, append(repaired, dir.model.Name)
 		case len(dir.edits) > 0:
 			edited = append(edited, dir.model.Name)

@@ -47,4 +47,6 @@ func (w *restart) leaveMajorityRunning(d *plan.Draft) {
 	}
 }
 
-func isClone(a recovery.Action) bool { return a.Op == recovery.Clone }
+func isClone(a recovery.Action) bool {
+	return a.Op == recovery.Clone || a.Replacement != nil && a.Replacement.Source != nil
+}

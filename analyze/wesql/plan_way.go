@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
@@ -31,16 +32,16 @@ func local(what, value string) recovery.Said {
 // (plugin/raft_replication/consensus_common.cc collect_show_local_results). Whoever
 // stops it earlier breaks its tables for good: measured.
 func serving(h *recovery.Host) recovery.Action {
-	return recovery.Action{Op: recovery.Check, Host: h, Text: leaderQuery, Expect: local("SERVER_READY_FOR_RW", "Yes"), Why: "continue when " +
-		"SERVER_READY_FOR_RW is Yes. Until then the node is applying its log and must not be stopped"}
+	return do.Check{SQL: leaderQuery, Expect: local("SERVER_READY_FOR_RW", "Yes"), Why: "continue when " +
+		"SERVER_READY_FOR_RW is Yes. Until then the node is applying its log and must not be stopped"}.On(h)
 }
 
 // leading waits for a node that has to lead. A logger has no tables, and is never
 // ready for writes.
 func leading(m *model) recovery.Action {
 	if m.Node.Role == roleLogger {
-		return recovery.Action{Op: recovery.Check, Host: m.host(), Text: leaderQuery, Expect: local("ROLE", "Leader"), Why: "continue when its " +
-			"ROLE is Leader"}
+		return do.Check{SQL: leaderQuery, Expect: local("ROLE", "Leader"), Why: "continue when its " +
+			"ROLE is Leader"}.On(m.host())
 	}
 	return serving(m.host())
 }
@@ -136,11 +137,13 @@ func (w *restart) actions(written bool) []recovery.Action {
 		switch {
 		case d.lost:
 		case d.copied && w.short():
-			now = append(append(now, d.setAside()...), d.place()...)
+			now = append(now, d.replacement()...)
 		case d.copied && d.model.forced(): // it would lead alone beside the others
-			now, later = append(now, d.setAside()...), append(later, d.place()...)
+			aside, install := do.ReplaceInParts(d.copies()...)
+			now = append(append(now, d.stop()), aside...)
+			later = slices.Concat(later, install, d.emptySchemas())
 		case d.copied:
-			later = append(append(later, d.setAside()...), d.place()...)
+			later = append(later, d.replacement()...)
 		default:
 			now = append(append(now, d.bring(written)...), d.keepTail()...)
 		}
@@ -148,24 +151,22 @@ func (w *restart) actions(written bool) []recovery.Action {
 	nodes := w.starting()
 	first := w.first()
 	for i, m := range nodes {
-		a := recovery.Action{Op: recovery.Start, Host: m.host()}
+		start := do.Start{}
 		if i >= first {
-			a.Why = "it joins as a follower of " + w.base.Name
+			start.Why = "it joins as a follower of " + w.base.Name
 		} else if first < len(nodes) {
-			a.Why = "do not start any other node yet, or the wrong node could become the leader"
+			start.Why = "do not start any other node yet, or the wrong node could become the leader"
 		}
 		if options := w.group.remind(m); options != "" {
-			a = startWith(a.Host, options, "it has lost its member list and its vote (LWW037)")
+			start = do.Start{Options: options, Why: "it has lost its member list and its vote (LWW037)"}
 		} else if w.group.moved() && w.group.place0(m) > 0 {
-			a.Text = w.group.forceChange(w.group.memberString(m))
-			learns := "this one start sets the new addresses"
-			if a.Why != "" {
-				learns = a.Why + "; " + learns
-			}
-			a.Why = learns
+			start.Options = w.group.forceChange(w.group.memberString(m))
+			start.Why = strings.TrimPrefix(start.Why+"; this one start sets the new addresses", "; ")
 		}
+
+		a := start.On(m.host())
 		if i == 0 && first < len(nodes) && a.Host.Ordinal() >= first { // else the pods before it elect one of them
-			a.Op = recovery.Bootstrap
+			a = do.Bootstrap{Options: start.Options, Why: start.Why}.On(a.Host)
 		}
 		if i >= first {
 			later = append(later, a)
@@ -183,7 +184,7 @@ func (w *restart) actions(written bool) []recovery.Action {
 		case d.copied && !w.short():
 			later = append(later, w.ownPlace(d))
 		case d.lost && d.model.own() != "":
-			later = append(later, w.replace(d.model.own(), h, d.setAside()[1:])...)
+			later = append(later, w.replace(d.model.own(), h, w.group.places(h))...)
 		}
 	}
 	for _, address := range w.gone() {
@@ -199,9 +200,9 @@ func (w *restart) actions(written bool) []recovery.Action {
 func (w *restart) leader(nodes []*model) recovery.Action {
 	for _, m := range nodes {
 		for _, behind := range w.starved(m) {
-			return recovery.Action{Op: recovery.Check, Host: w.base.host(), Text: leaderQuery,
+			return do.Check{SQL: leaderQuery,
 				Why: fmt.Sprintf("continue when %s is the leader and %s has entry %s too. "+
-					"%s must not lead, because it has purged entries that %[2]s needs", w.base.Name, behind, prose.Number(w.base.log.Index), m.Name)}
+					"%s must not lead, because it has purged entries that %[2]s needs", w.base.Name, behind, prose.Number(w.base.log.Index), m.Name)}.On(w.base.host())
 		}
 	}
 	if w.orderMatters() {
@@ -211,7 +212,7 @@ func (w *restart) leader(nodes []*model) recovery.Action {
 }
 
 func awaitAnyLeader(h *recovery.Host) recovery.Action {
-	return recovery.Action{Op: recovery.Check, Host: h, Text: leaderQuery, Expect: local("CURRENT_LEADER <> ''", "1"), Why: "continue when there is a leader"}
+	return do.Check{SQL: leaderQuery, Expect: local("CURRENT_LEADER <> ''", "1"), Why: "continue when there is a leader"}.On(h)
 }
 
 // applied is the last look at a cluster. A node whose tables do not fit its log
@@ -227,9 +228,9 @@ func (w *restart) applied(later bool) []recovery.Action {
 	var out []recovery.Action
 	for _, d := range w.dirs {
 		if d.model.Node.Role != roleLogger {
-			out = append(out, recovery.Action{Op: recovery.Check, Host: d.model.host(), Text: leaderQuery, Later: later,
+			out = append(out, do.Check{SQL: leaderQuery, Later: later,
 				Why: "wait until LAST_APPLY_INDEX is the same as on the leader. To rebuild a node that stays behind, stop it, " +
-					"rename its directories, and analyze the others with --lost and its address"})
+					"rename its directories, and analyze the others with --lost and its address"}.On(d.model.host()))
 		}
 	}
 	return out
@@ -253,7 +254,7 @@ func (w *restart) ownPlace(d *directory) recovery.Action {
 
 // startWith starts a node once with options.
 func startWith(h *recovery.Host, options, why string) recovery.Action {
-	return recovery.Action{Op: recovery.Start, Host: h, Text: options, Why: why}
+	return do.Start{Options: options, Why: why}.On(h)
 }
 
 // afterwards marks what is done once the first node serves again.
@@ -279,23 +280,23 @@ func (w *restart) leadAlone(written bool) []recovery.Action {
 	if now := w.group.addressNow(w.base.own()); now != w.base.own() {
 		options = w.group.forceChange(now + "@1")
 	}
-	start := startWith(base, strings.TrimSpace(singleMode+" "+options), "it starts as the only member")
-	start.Op = recovery.Bootstrap // without those that start together with it elsewhere
-	if w.base.forced() {          // it is that already
-		start.Text, start.Why = "", "it is already the only member"
-		out = append(out, start, leading(w.base))
+
+	// A Bootstrap does not start the nodes that otherwise start together with it.
+	if w.base.forced() {
+		out = append(out, do.Bootstrap{Why: "it is already the only member"}.On(base), leading(w.base))
 	} else {
-		out = append(out, start, leading(w.base), recovery.Action{Op: recovery.Restart, Host: base, Why: "this drops the one-time option"}, leading(w.base))
+		start := do.Bootstrap{Options: strings.TrimSpace(singleMode + " " + options), Why: "it starts as the only member"}.On(base)
+		out = append(out, start, leading(w.base), do.Restart{Why: "this drops the one-time option"}.On(base), leading(w.base))
 	}
 	return append(out, afterwards(w.addAgain(others))...)
 }
 
 // shutOut keeps the old directories of members from ever starting again.
 func (g *group) shutOut(others []*recovery.Host) []recovery.Action {
-	out := recovery.Each(others, recovery.Action{Op: recovery.Disable, Why: "do this first: the old directories would elect their own leader"})
+	out := do.OnEach(others, do.Disable{Why: "do this first: the old directories would elect their own leader"})
 	for _, h := range others {
 		for _, dir := range g.places(h) {
-			out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: dir, Why: "it must never be started again"})
+			out = append(out, do.SetAside{Path: dir, Why: "it must never be started again"}.On(h))
 		}
 	}
 	return out
@@ -326,18 +327,18 @@ func (g *group) others(one string) []*recovery.Host {
 }
 
 // replace puts a new node in the place of a member: with the data of the base,
-// copied on the hosts, or with what the object store has. aside is what becomes of
-// an old directory.
-func (w *restart) replace(address string, h *recovery.Host, aside []recovery.Action) []recovery.Action {
+// copied on the hosts, or with what the object store has. old are the directories that
+// the host has, nil for a new one.
+func (w *restart) replace(address string, h *recovery.Host, old []string) []recovery.Action {
 	g, base := w.group, w.base.host()
 	place := slices.Index(g.addr, address) + 1
 	switch {
 	case !w.base.onStore() && !w.base.forced() && w.base.serves() && place > 0:
-		stop := recovery.Each([]*recovery.Host{base, h}, recovery.Action{Op: recovery.Stop, Why: "it must not run while a directory is copied"})
-		if aside == nil {
+		stop := do.OnEach([]*recovery.Host{base, h}, do.Stop{Why: "it must not run while a directory is copied"})
+		if old == nil {
 			stop = stop[:1]
 		}
-		copying := slices.Concat(stop, aside, w.clone(h, aside == nil), []recovery.Action{{Op: recovery.Start, Host: base}})
+		copying := slices.Concat(stop, w.clone(h, old, old == nil), []recovery.Action{do.Start{}.On(base)})
 		if g.listedAddress(address) == g.addressNow(address) {
 			return append(copying, startWith(h, g.forceChange(g.memberList(place)), "it takes the slot of "+address+" in the member list"))
 		}
@@ -349,35 +350,6 @@ func (w *restart) replace(address string, h *recovery.Host, aside []recovery.Act
 		return g.rebuildNode(base, g.withGuideLayout(h, guideDataDir), address)
 	}
 	return nil
-}
-
-// clone gives a host the directories of the base, which is stopped, without what
-// makes it the base: its server_uuid, and an option file in the directory. A new
-// machine has no options of its own, and takes these.
-func (w *restart) clone(h *recovery.Host, fresh bool) []recovery.Action {
-	base, m := w.base.host(), w.base
-	base.Address, _, _ = strings.Cut(w.group.addressNow(m.own()), ":")
-	var out []recovery.Action
-	for i, dir := range w.group.places(base) {
-		a := recovery.Action{Op: recovery.Clone, Host: h, Source: base, Path: dir, Why: "the copy excludes the source's identity"}
-		if i == 0 {
-			a.Lines = []string{"auto.cnf"}
-		} else { // the log lies beside the data on all hosts alike
-			beside := *h
-			beside.Data, a.Host, a.Why = dir, &beside, "this copies the log"
-		}
-		out = append(out, a)
-	}
-	if m.ConfFile == "" || path.Dir(m.ConfFile) != m.Data {
-		return out
-	}
-	if fresh {
-		out[0].Why = "the copy excludes the source's identity. Afterwards change server_id and the addresses in " + path.Base(m.ConfFile)
-		return out
-	}
-	name := path.Base(m.ConfFile)
-	out[0].Lines = append(out[0].Lines, name)
-	return append(out, recovery.Action{Op: recovery.PutBack, Host: h, Path: path.Join(h.Data, name), Why: "the node keeps its own options"})
 }
 
 // addAgain makes members of new nodes. They are copies of the base; where its
@@ -392,15 +364,15 @@ func (w *restart) addAgain(hosts []*recovery.Host) []recovery.Action {
 		}
 		return out
 	}
-	out = append(out, recovery.Action{Op: recovery.Stop, Host: base, Why: "it must not run while its directory is copied"})
-	out = append(out, analyze.Gather(hosts, func(h *recovery.Host) []recovery.Action { return w.clone(h, false) })...)
-	again := recovery.Action{Op: recovery.Bootstrap, Host: base} // alone: the copies would lead alone too
+	out = append(out, do.Stop{Why: "it must not run while its directory is copied"}.On(base))
+	out = append(out, analyze.Gather(hosts, func(h *recovery.Host) []recovery.Action { return w.clone(h, nil, false) })...)
+	again := do.Bootstrap{}.On(base) // alone: the copies would lead alone too
 	out = append(out, again, leading(w.base))
-	out = append(out, recovery.Each(hosts, recovery.Action{Op: recovery.Enable})...)
+	out = append(out, do.OnEach(hosts, do.Enable{})...)
 	for _, h := range hosts {
 		out = append(out, w.group.join(base, h, w.address(h), "")...)
 	}
-	return append(out, recovery.Each(hosts, recovery.Action{Op: recovery.Restart, Why: "this drops the one-time options"})...)
+	return append(out, do.OnEach(hosts, do.Restart{Why: "this drops the one-time options"})...)
 }
 
 // logger makes a new logger and adds it to the cluster. replaced is as for join.
@@ -411,13 +383,13 @@ func (w *restart) logger(h *recovery.Host, address, replaced string) []recovery.
 	}
 	h = g.withGuideLayout(h, "mysql_data_logger")
 	out := append(g.demote(base, replaced),
-		recovery.Action{Op: recovery.Enable, Host: h},
-		recovery.Action{Op: recovery.Empty, Host: h, Path: h.Data, Why: "the server fills it at startup"})
+		do.Enable{}.On(h),
+		do.Empty{Path: h.Data, Why: "the server fills it at startup"}.On(h))
 	if h.Together() { // the pod has its options, and fills an empty volume by itself
 		return append(out, g.join(base, h, address, "")...)
 	}
 	out = append(out, g.initializeLogger(h, address)...)
-	out = append(out, recovery.Action{Op: recovery.Start, Host: h})
+	out = append(out, do.Start{}.On(h))
 	return append(out, g.admit(base, address)...)
 }
 
@@ -437,7 +409,7 @@ func (g *group) join(leader, h *recovery.Host, address, replaced string) []recov
 
 // call runs a procedure of the leader for a member.
 func call(leader *recovery.Host, procedure, address, why string) recovery.Action {
-	return recovery.Action{Op: recovery.Query, Host: leader, Text: "CALL dbms_consensus." + procedure + recovery.SQL("(%s)", address), Why: why}
+	return do.Query{SQL: "CALL dbms_consensus." + procedure + recovery.SQL("(%s)", address), Why: why}.On(leader)
 }
 
 // demote takes the vote from a member that is to be replaced, and removes it if its replacement has
@@ -465,8 +437,8 @@ func (g *group) admit(leader *recovery.Host, address string) []recovery.Action {
 		return out
 	}
 	return append(out,
-		recovery.Action{Op: recovery.Check, Host: leader, Text: "SELECT IP_PORT, ROLE, MATCH_INDEX FROM information_schema.wesql_cluster_global",
-			Why: "continue when the MATCH_INDEX of " + address + " reaches the leader's. Promoting an empty member would stall the cluster"},
+		do.Check{SQL: "SELECT IP_PORT, ROLE, MATCH_INDEX FROM information_schema.wesql_cluster_global",
+			Why: "continue when the MATCH_INDEX of " + address + " reaches the leader's. Promoting an empty member would stall the cluster"}.On(leader),
 		call(leader, "upgrade_learner", address, "promote it to a voter. On error 6 (not caught up yet), retry"))
 }
 
@@ -476,8 +448,8 @@ func (w *restart) never() []recovery.Action {
 	var out []recovery.Action
 	for _, d := range w.dirs {
 		if x := d.model.Node.Start.Discards; x != nil && !d.copied && len(d.edits) > 0 {
-			out = append(out, recovery.Action{Op: recovery.Start, Host: d.model.host(), Within: "before it is repaired", Why: "it would drop " +
-				prose.Count(x.Entries, "entry")})
+			out = append(out, do.Start{Within: "before it is repaired", Why: "it would drop " +
+				prose.Count(x.Entries, "entry")}.On(d.model.host()))
 		}
 	}
 	return append(out, w.rivals()...)
@@ -501,42 +473,12 @@ func (w *restart) rivals() []recovery.Action {
 	} else {
 		return nil
 	}
-	return recovery.Each(hosts(others), recovery.Action{Op: recovery.Start, Within: "unless you also start " + w.base.Name, Why: why})
+	return do.OnEach(hosts(others), do.Start{Within: "unless you also start " + w.base.Name, Why: why})
 }
 
 // stop stops the node before its files change.
 func (d *directory) stop() recovery.Action {
-	return recovery.Action{Op: recovery.Stop, Host: d.model.host(), Why: "do this even after a crash, to prevent an automatic restart"}
-}
-
-// setAside keeps the original directories of a node.
-func (d *directory) setAside() []recovery.Action {
-	h := d.model.host()
-	out := []recovery.Action{d.stop()}
-	for _, home := range d.model.homes() {
-		out = append(out, recovery.Action{Op: recovery.SetAside, Host: h, Path: d.model.home(h, home), Why: "keep it as a backup. " +
-			"Starting it would truncate and delete files"})
-	}
-	return out
-}
-
-// place puts what repair wrote where the server looks for it.
-func (d *directory) place() []recovery.Action {
-	m, h := d.model, d.model.host()
-	var out []recovery.Action
-	for _, home := range m.homes() {
-		out = append(out, recovery.Action{Op: recovery.PlaceTree, Host: h, From: path.Join(m.Name, home), Path: m.home(h, home), Why: "OUT is the " +
-			"output of lastwrite repair"})
-	}
-	for _, name := range d.left {
-		out = append(out, recovery.Action{Op: recovery.PutBack, Host: h, Path: path.Join(h.Data, name), Why: "repaired copies contain no keys or " +
-			"option files"})
-	}
-	for _, dir := range m.emptyDirs() {
-		out = append(out, recovery.Action{Op: recovery.Empty, Host: h, Path: path.Join(h.Data, dir), Why: "this schema has no files, so the copy does " +
-			"not include its directory"})
-	}
-	return out
+	return do.Stop{Why: "do this even after a crash, to prevent an automatic restart"}.On(d.model.host())
 }
 
 // keepTail keeps the log files with entries that were never committed: the node
@@ -550,10 +492,10 @@ func (d *directory) keepTail() []recovery.Action {
 	var out []recovery.Action
 	for _, l := range m.Chain {
 		if l.Listed && l.Log != nil && l.Log.LastIndex >= f.Index {
-			out = append(out, recovery.Action{
-				Op: recovery.Keep, Host: m.host(), Path: m.place(m.host(), l.Path),
-				Why: "its last entries were never committed, and the server deletes them at startup",
-			})
+			out = append(out, do.Keep{
+				Path: m.place(m.host(), l.Path),
+				Why:  "its last entries were never committed, and the server deletes them at startup",
+			}.On(m.host()))
 		}
 	}
 	return out
@@ -563,7 +505,7 @@ func (d *directory) keepTail() []recovery.Action {
 func (d *directory) bring(written bool) []recovery.Action {
 	switch {
 	case written && d.isInstalled():
-		return append(d.setAside(), d.place()...)
+		return d.replacement()
 	case len(d.edits) > 0:
 		return append([]recovery.Action{d.stop()}, d.edits...)
 	}

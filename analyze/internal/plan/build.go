@@ -69,16 +69,11 @@ func (d *Draft) build(a *account) analyze.Plan {
 }
 
 func (d *Draft) commands(actions []recovery.Action, installsCopies bool) []analyze.Command {
-	identities := d.Identities
-	if d.Guards != nil {
-		identities = d.Guards
-		actions = recovery.Guarded(d.withOverwrites(actions), recovery.WithHostNames(d.Guards, d.servers))
-		if installsCopies {
-			actions = recovery.ForAnyHost(actions, d.Steps, d.Guards)
-		}
+	procedure := recovery.Procedure{
+		Actions: d.withOverwrites(actions), Servers: d.servers, Unchanged: d.Guards, Identities: d.Identities,
+		InstallsCopies: installsCopies, Steps: d.Steps,
 	}
-	actions = recovery.GuardedStops(actions, d.servers, identities)
-	commands := slices.Concat(d.Preface, recovery.Commands(recovery.ContinuingUnfinished(actions)))
+	commands := slices.Concat(d.Preface, procedure.Commands())
 	if d.Manual {
 		for i := range commands {
 			commands[i].Work = nil

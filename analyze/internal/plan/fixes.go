@@ -8,6 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -44,7 +45,7 @@ func withFixes(actions []recovery.Action, problems check.Problems) []recovery.Ac
 				return (a.Op == recovery.Stop || a.Op == recovery.Disable) && a.Host.Node == fix.Host.Node
 			}
 			if fix.Path != "" && fix.Op != recovery.Append && !p.Has(check.OutsideData) && !slices.ContainsFunc(before, isStop) {
-				before = append(before, recovery.Action{Op: recovery.Stop, Host: fix.Host, Why: "the next steps change the data files"})
+				before = append(before, do.Stop{Why: "the next steps change the data files"}.On(fix.Host))
 			}
 			before = append(before, fix)
 		}
@@ -60,7 +61,8 @@ func includes(actions []recovery.Action, fix recovery.Action) bool {
 
 func hasSameTarget(a, b recovery.Action) bool {
 	isSameCommand := a.Text == b.Text && a.Code.Line() == b.Code.Line()
-	return a.Op == b.Op && a.Host.Node == b.Host.Node && a.Path == b.Path && isSameCommand
+	isSameOperation := a.Op == b.Op || a.SetsAside() && b.SetsAside() // a file that is replaced needs no rename
+	return isSameOperation && a.Host.Node == b.Host.Node && a.Path == b.Path && isSameCommand
 }
 
 func startsServer(a recovery.Action) bool {
@@ -87,10 +89,10 @@ func manualFix(p check.Problem, host *recovery.Host) recovery.Action {
 	if len(p.Evidence) > 0 && path.Base(p.Evidence[0].File) != "." {
 		file = " (" + path.Base(p.Evidence[0].File) + ")"
 	}
-	return recovery.Action{
-		Op: recovery.Run, Host: host, Why: "the node does not start with this error, and lastwrite cannot repair it",
+	return do.Run{
+		Why:  "the node does not start with this error, and lastwrite cannot repair it",
 		Text: analyze.Task(fmt.Sprintf("Fix the error %s%s. %s", p.ID, file, escape.Text(p.Detail))),
-	}
+	}.On(host)
 }
 
 // fixTitles returns what the title says about the fixes: the first that has a title, and the manual ones.

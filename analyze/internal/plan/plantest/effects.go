@@ -10,7 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 )
 
 // marker is every text of the injected problem.
@@ -64,7 +64,7 @@ func (r result) assertFixedBeforeStart(t *testing.T) {
 func effects() []effect {
 	type problem = check.Problem
 	with := func(e check.Effect) func(problem) problem { return func(p problem) problem { return p.With(e) } }
-	fix := recovery.Action{Op: recovery.SetAside, Path: "/etc/" + marker, Why: marker}
+	fix := do.SetAside{Path: "/etc/" + marker, Why: marker}.On(nil)
 	return []effect{
 		{"undeclared", with(0), func(t *testing.T, r result) { assert.Equal(t, r.isKept(), r.hasGap()) }},
 		{"BlocksStart", with(check.BlocksStart), func(t *testing.T, r result) { assert.False(t, r.isBase()) }},
@@ -85,7 +85,7 @@ func effects() []effect {
 				r.assertFixedBeforeStart(t)
 			}
 		}},
-		{"Forbids", func(p problem) problem { return p.Forbids(recovery.Action{Op: recovery.Start, Why: marker}) }, func(t *testing.T, r result) {
+		{"Forbids", func(p problem) problem { return p.Forbids(do.Start{Why: marker}.On(nil)) }, func(t *testing.T, r result) {
 			assert.Equal(t, r.startOf(r.node) >= 0, slices.ContainsFunc(r.plan.Never, func(c analyze.Command) bool { return c.Why == marker }))
 		}},
 		{"Warns", func(p problem) problem { return p.Warns(marker) }, func(t *testing.T, r result) {

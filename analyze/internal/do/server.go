@@ -1,0 +1,134 @@
+package do
+
+import (
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+)
+
+// Stop stops the server.
+type Stop struct {
+	Force  bool // kill a server that ignores it
+	InTurn bool // its hosts do it one after another
+	Later  bool
+	Why    string
+}
+
+// On implements Operation.
+func (o Stop) On(h *recovery.Host) recovery.Action {
+	return recovery.Action{Op: recovery.Stop, Host: h, Force: o.Force, InTurn: o.InTurn, Later: o.Later, Why: o.Why}
+}
+
+// Disable stops the server, and keeps it from starting by itself.
+type Disable struct {
+	Later bool
+	Why   string
+}
+
+// On implements Operation.
+func (o Disable) On(h *recovery.Host) recovery.Action {
+	return recovery.Action{Op: recovery.Disable, Host: h, Later: o.Later, Why: o.Why}
+}
+
+// Enable undoes Disable.
+type Enable struct{}
+
+// On implements Operation.
+func (Enable) On(h *recovery.Host) recovery.Action {
+	return recovery.Action{Op: recovery.Enable, Host: h}
+}
+
+// Bootstrap starts the server as the first member of its cluster.
+type Bootstrap struct {
+	Options string // of this start alone, made with recovery.Line
+	Unlock  bool   // undo Disable first
+	Why     string
+}
+
+// On implements Operation.
+func (o Bootstrap) On(h *recovery.Host) recovery.Action {
+	return recovery.Action{Op: recovery.Bootstrap, Host: h, Text: o.Options, Unlock: o.Unlock, Why: o.Why}
+}
+
+// Start starts the server as a member that joins others.
+type Start struct {
+	Options string             // of this start alone, made with recovery.Line
+	Unlock  bool               // undo Disable first
+	Order   analyze.StartOrder // how it relates to the starts of the other nodes
+	Within  string             // when a forbidden start is wrong: "before n2 is up"
+	Later   bool
+	Why     string
+}
+
+// On implements Operation.
+func (o Start) On(h *recovery.Host) recovery.Action {
+	return recovery.Action{
+		Op: recovery.Start, Host: h, Text: o.Options, Unlock: o.Unlock, Order: o.Order, Within: o.Within,
+		Later: o.Later, Why: o.Why,
+	}
+}
+
+// Restart restarts the server, without the options of an earlier start.
+type Restart struct {
+	Why string
+}
+
+// On implements Operation.
+func (o Restart) On(h *recovery.Host) recovery.Action {
+	return recovery.Action{Op: recovery.Restart, Host: h, Why: o.Why}
+}
+
+// Settle changes from the service that bootstraps to the ordinary one.
+type Settle struct {
+	Later bool
+	Why   string
+}
+
+// On implements Operation.
+func (o Settle) On(h *recovery.Host) recovery.Action {
+	return recovery.Action{Op: recovery.Settle, Host: h, Later: o.Later, Why: o.Why}
+}
+
+// Query runs a statement on the server.
+type Query struct {
+	SQL      string // made with recovery.SQL
+	Else     string // the statement to run if the server refuses it
+	When     string // a script runs it only where this statement returns a row
+	Promotes bool   // it makes the server Primary or changes the members, which cannot be undone
+	Does     string
+	Later    bool
+	Why      string
+}
+
+// On implements Operation.
+func (o Query) On(h *recovery.Host) recovery.Action {
+	return recovery.Action{
+		Op: recovery.Query, Host: h, Text: o.SQL, Else: o.Else, When: o.When, Promotes: o.Promotes, Does: o.Does,
+		Later: o.Later, Why: o.Why,
+	}
+}
+
+// Check asks the server a question whose answer decides whether to go on.
+type Check struct {
+	SQL    string        // made with recovery.SQL
+	Expect recovery.Said // the right answer, where a program can tell
+	Later  bool
+	Why    string
+}
+
+// On implements Operation.
+func (o Check) On(h *recovery.Host) recovery.Action {
+	return recovery.Action{Op: recovery.Check, Host: h, Text: o.SQL, Expect: o.Expect, Later: o.Later, Why: o.Why}
+}
+
+// Join waits until the server has joined its cluster, and starts it again whenever it gives up.
+type Join struct {
+	SQL    string // made with recovery.SQL
+	Expect recovery.Said
+	Later  bool
+	Why    string
+}
+
+// On implements Operation.
+func (o Join) On(h *recovery.Host) recovery.Action {
+	return recovery.Action{Op: recovery.Join, Host: h, Text: o.SQL, Expect: o.Expect, Later: o.Later, Why: o.Why}
+}

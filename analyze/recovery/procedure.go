@@ -1,0 +1,31 @@
+package recovery
+
+import "github.com/lastwrite/lastwrite/analyze"
+
+// A Procedure is the actions of a plan, and what the analysis knows about their hosts.
+type Procedure struct {
+	Actions []Action
+	Servers []*analyze.Node
+
+	// Unchanged is as for Guarded. Without it only stops are guarded, by Identities, which may be nil too.
+	Unchanged, Identities func(*Host) []Guard
+
+	// InstallsCopies marks actions that install what the Steps of repair write. They also work on a new host.
+	InstallsCopies bool
+	Steps          []analyze.Step
+}
+
+// Commands guards the actions, adapts them to what earlier recoveries have left, and words them.
+func (p Procedure) Commands() []analyze.Command {
+	actions, identities := p.Actions, p.Identities
+	if p.Unchanged != nil {
+		identities = p.Unchanged
+		actions = Guarded(actions, WithHostNames(p.Unchanged, p.Servers))
+		if p.InstallsCopies {
+			actions = forAnyHost(actions, p.Steps, p.Unchanged)
+		}
+	}
+
+	actions = GuardedStops(actions, p.Servers, identities)
+	return commandsOf(ContinuingUnfinished(actions))
+}
