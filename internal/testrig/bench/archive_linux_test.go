@@ -16,7 +16,7 @@ import (
 
 // archiveWithLargeTable returns the .tar.zst of a killed Galera node with one table of five times mebibytes().
 func archiveWithLargeTable(b *testing.B) string {
-	const rowsPerMiB = 128 // two on a page
+	const rowsPerMiB = 128          // two on a page
 	size := max(5*mebibytes(), 512) // a table of up to 256 MiB is unpacked, to compare its rows
 	settings := map[string]string{"innodb_log_file_size": redoLog, "innodb_doublewrite": "OFF", "innodb_buffer_pool_size": "256M"}
 	node := realserver.Available(b).NewCluster(b, 1, realserver.Options{Settings: settings, Life: time.Hour}).Nodes[0]
