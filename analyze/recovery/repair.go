@@ -1,6 +1,10 @@
 package recovery
 
-import "github.com/lastwrite/lastwrite/analyze"
+import (
+	"regexp"
+
+	"github.com/lastwrite/lastwrite/analyze"
+)
 
 // Repair words the command that carries out the plan of a file: on the host of
 // node for it alone, or here for all nodes if node is "". dirs are arguments.
@@ -30,10 +34,27 @@ func SendPlan() analyze.Command {
 	return analyze.Command{Run: analyze.Task("Copy PLAN.json to the hosts of the next steps.")}
 }
 
-// SendCopy is a command line that copies the repaired directory of a node into a directory of its host that only root may write to.
-func SendCopy(out, node, target string) string {
+// SendCopy is SendCopyTo for a host that has the name of its node.
+//
+// Deprecated: use SendCopyTo.
+func SendCopy(out, node, target string) string { return SendCopyTo(node, out, node, target) }
+
+// hostWithPort matches HOST:PORT and [ADDRESS]:PORT.
+var hostWithPort = regexp.MustCompile(`^(?:([^:]+)|\[(.+)\]):\d+$`)
+
+// SendCopyTo is a command line that copies the repaired directory of a node into a directory of a host that only root may write to.
+func SendCopyTo(host, out, node, target string) string {
+	host = hostWithPort.ReplaceAllString(host, "$1$2") // the port is that of the database
 	unpack := Line("sudo mkdir -p %s && sudo tar -C %s -xf -", target, target)
-	return Line("tar -C %s -cf - -- %s | ssh -- %s %s", out, node, node, unpack)
+	return Line("tar -C %s -cf - -- %s | ssh -- %s %s", out, node, host, unpack)
+}
+
+// WithOutputPath replaces OUT in a command by its real path. A path that needs quotes would break those of the command: OUT stays then.
+func WithOutputPath(run, out string) string {
+	if Quote(out) != out {
+		return run
+	}
+	return analyze.ReplaceOutput(run, out)
 }
 
 // ReadNotes shows what repair wrote about the copies beside the file.

@@ -7,12 +7,10 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/conclude"
 	"github.com/lastwrite/lastwrite/internal/feature/repaired"
@@ -65,21 +63,21 @@ func notesText(f *repair.File, a *analysis, out string) []byte {
 		}
 		line("")
 	}
-	commands := f.Plan.Placement
-	if commands == nil {
-		commands = f.Plan.Commands
-	}
-	out = noteDelivery(line, conclude.RepairedNodes(&f.Plan), commands, out, a.isOnOwnHost(f))
+
+	d := newDelivery(&f.Plan, out, a.isOnOwnHost(f))
+	d.note(line)
 	if f.Plan.Placement != nil {
 		line("ON A NEW HOST, first install the server, restore the keys and option files, and empty its data directory.")
 		line("")
 	}
+
 	line("STEPS, in this order, as root. Paste each block whole.")
-	noteBlocks(line, "Check", f.Prechecks, out)
-	noteBlocks(line, "Step", commands, out)
+	noteBlocks(line, "Check", f.Prechecks, d)
+	noteBlocks(line, "Step", installCommands(&f.Plan), d)
 	if len(f.Plan.Steps) == 0 {
 		return b.Bytes() // no directories to care for
 	}
+
 	line("")
 	line("OWNER AND MODE are set by the steps. If you install a copy in another way, give it to")
 	line("  the server's user, with mode 0700 for directories and 0600 for files.")
@@ -96,7 +94,7 @@ func notesText(f *repair.File, a *analysis, out string) []byte {
 }
 
 // noteBlocks writes steps as reports do, with their instructions as comments.
-func noteBlocks(line func(string, ...any), label string, commands []analyze.Command, out string) {
+func noteBlocks(line func(string, ...any), label string, commands []analyze.Command, d *delivery) {
 	const width = 98
 	for _, s := range phrase.Sequence(commands) {
 		line("")
@@ -109,60 +107,13 @@ func noteBlocks(line func(string, ...any), label string, commands []analyze.Comm
 				if i > 0 {
 					line("# Then:")
 				}
-				for row := range strings.SplitSeq(written(block, out), "\n") {
+				for row := range strings.SplitSeq(recovery.WithOutputPath(block, d.pathFor(s.Commands)), "\n") {
 					line("%s", row)
 				}
 			}
 		}
 	}
 }
-
-// hostOutput is where the steps expect the copies on a host. Other users cannot put files there.
-const hostOutput = "/root/OUT"
-
-// noteDelivery says how the copies get to the hosts, and returns the absolute path under which the steps find them.
-func noteDelivery(line func(string, ...any), nodes []string, commands []analyze.Command, out string, isOnOwnHost bool) string {
-	changes := lists.Where(commands, func(c analyze.Command) bool { return c.Changes })
-	if len(nodes) == 0 || len(changes) == 0 {
-		return out
-	}
-	if absolute, err := filepath.Abs(out); err == nil {
-		out = filepath.ToSlash(absolute)
-	}
-	if changes[0].Remote || isOnOwnHost {
-		if recovery.Quote(out) != out {
-			line("OUT in the steps stands for %s", escape.Text(out))
-			line("")
-		}
-		return out
-	}
-	line("FIRST send each host its own directory, as %s/NODE. If that disk is too small, make %[1]s a link.", hostOutput)
-	for _, node := range nodes {
-		line("  %s", escape.Text(recovery.SendCopy(out, node, hostOutput)))
-	}
-	line("")
-	return hostOutput
-}
-
-// isOnOwnHost reports whether the copies of a plan are made from the directories of this machine's servers.
-func (a *analysis) isOnOwnHost(f *repair.File) bool {
-	return !slices.ContainsFunc(conclude.RepairedNodes(&f.Plan), func(name string) bool {
-		n := a.node(name)
-		return n == nil || n.Bundled || !n.Observed.Stopped && !n.Observed.Running
-	})
-}
-
-// written puts the real path in the place of OUT in a command. A path that
-// needs quotes would break those of the command: OUT stays then.
-func written(run, out string) string {
-	if recovery.Quote(out) != out {
-		return run
-	}
-	return outWord.ReplaceAllString(run, "${1}"+strings.ReplaceAll(out, "$", "$$")+"/")
-}
-
-// outWord matches the beginning of a path below what repair wrote.
-var outWord = regexp.MustCompile(`(^|[ '"])OUT/`)
 
 // files returns a node, nil if there is none, and the files below its directory.
 func (a *analysis) files(node string) (n *analyze.Node, list []source.ManifestFile) {

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/feature/repaired"
 )
@@ -28,9 +29,10 @@ func TestManifestIsInterrupted(t *testing.T) {
 }
 
 func TestCommandsNameTheRealPath(t *testing.T) {
-	assert.Equal(t, "cp -a /srv/new/n1 /var/lib/mysql", written("cp -a OUT/n1 /var/lib/mysql", "/srv/new"))
-	assert.Equal(t, "cp -a 'new/a b' /var/lib/mysqlOUT/x", written("cp -a 'OUT/a b' /var/lib/mysqlOUT/x", "new"))
-	assert.Equal(t, "cp -a 'OUT/a b' /x", written("cp -a 'OUT/a b' /x", "it's new"))
+	assert.Equal(t, "cp -a /srv/new/n1 /var/lib/mysql", recovery.WithOutputPath("cp -a OUT/n1 /var/lib/mysql", "/srv/new"))
+	assert.Equal(t, "cp -a 'new/a b' /var/lib/mysqlOUT/x", recovery.WithOutputPath("cp -a 'OUT/a b' /var/lib/mysqlOUT/x", "new"))
+	assert.Equal(t, "cp -a 'OUT/a b' /x", recovery.WithOutputPath("cp -a 'OUT/a b' /x", "it's new"))
+	assert.Equal(t, "mysqld --defaults-file=/new/n1/my.cnf", recovery.WithOutputPath("mysqld --defaults-file=OUT/n1/my.cnf", "/new"))
 }
 
 func TestNotesHaveTheStepsOnce(t *testing.T) {

@@ -1,0 +1,112 @@
+package command
+
+import (
+	"path/filepath"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/feature/conclude"
+	"github.com/lastwrite/lastwrite/repair"
+)
+
+// hostOutput is where the steps expect the copies on a host. Other users cannot put files there.
+const hostOutput = "/root/OUT"
+
+// A delivery describes how the repaired copies reach the steps that use them.
+type delivery struct {
+	out         string // the absolute path of the copies on this machine
+	isOnOwnHost bool
+	transfers   []copyTransfer
+	unused      []string // the copies that no step uses
+	needsLegend bool     // a step says OUT instead of the path
+}
+
+// A copyTransfer sends the directory of a node to a host.
+type copyTransfer struct{ node, host string }
+
+// installCommands returns the steps of a plan that the notes print.
+func installCommands(p *analyze.Plan) []analyze.Command {
+	if p.Placement != nil {
+		return p.Placement
+	}
+	return p.Commands
+}
+
+// newDelivery derives the transfers from the steps of a plan whose copies are below out.
+func newDelivery(p *analyze.Plan, out string, isOnOwnHost bool) *delivery {
+	d := &delivery{out: out, isOnOwnHost: isOnOwnHost}
+	if absolute, err := filepath.Abs(out); err == nil {
+		d.out = filepath.ToSlash(absolute)
+	}
+
+	nodes := conclude.RepairedNodes(p)
+	isUsed := map[string]bool{}
+	for _, c := range installCommands(p) {
+		for _, node := range c.UsedCopies(nodes) {
+			isUsed[node] = true
+			d.add(&c, node)
+		}
+	}
+
+	d.unused = lists.Where(nodes, func(node string) bool { return !isUsed[node] })
+	return d
+}
+
+// add makes the copy of a node available to a command.
+func (d *delivery) add(c *analyze.Command, node string) {
+	switch {
+	case c.Task() != "": // the operator decides where the copy goes
+		d.needsLegend = true
+	case d.isLocal(c):
+		d.needsLegend = d.needsLegend || recovery.Quote(d.out) != d.out
+	default:
+		for _, host := range c.Nodes() {
+			if t := (copyTransfer{node, host}); !slices.Contains(d.transfers, t) {
+				d.transfers = append(d.transfers, t)
+			}
+		}
+	}
+}
+
+// isLocal reports whether a command is typed on the machine that has the copies.
+func (d *delivery) isLocal(c *analyze.Command) bool {
+	return d.isOnOwnHost || c.IsRemote() || c.Node == ""
+}
+
+// pathFor returns the directory in which the commands of a step find the copies.
+func (d *delivery) pathFor(commands []analyze.Command) string {
+	reader := lists.First(commands, analyze.UsesCopies)
+	return prose.Either(d.isLocal(&reader), d.out, hostOutput)
+}
+
+// note writes the commands that send the copies, and names those that stay here.
+func (d *delivery) note(line func(string, ...any)) {
+	if len(d.transfers) > 0 {
+		line("FIRST send the copies that the steps install, as %s/NODE. If that disk is too small, make %[1]s a link.", hostOutput)
+		for _, t := range d.transfers {
+			line("  %s", recovery.SendCopyTo(t.host, d.out, t.node, hostOutput))
+		}
+		line("")
+	}
+
+	if len(d.unused) > 0 {
+		line("NOT SENT, because no step uses %s: %s.", prose.Verb(len(d.unused), "this copy", "these copies"), prose.Join(d.unused))
+		line("")
+	}
+
+	if d.needsLegend {
+		line("OUT in the steps stands for %s", d.out)
+		line("")
+	}
+}
+
+// isOnOwnHost reports whether the copies of a plan are made from the directories of this machine's servers.
+func (a *analysis) isOnOwnHost(f *repair.File) bool {
+	return !slices.ContainsFunc(conclude.RepairedNodes(&f.Plan), func(name string) bool {
+		n := a.node(name)
+		return n == nil || n.Bundled || !n.Observed.Stopped && !n.Observed.Running
+	})
+}
