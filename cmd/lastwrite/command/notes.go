@@ -46,6 +46,10 @@ func notesText(f *repair.File, a *analysis, out string) []byte {
 	line("%s", f.Plan.Title)
 	line("created by %s; plan.json lists every step", f.Tool)
 	line("")
+
+	if a.hasStepsInPlace(&f.Plan) {
+		noteStepsInPlace(line, &f.Plan)
+	}
 	if losses := f.Plan.StatedLosses(); len(losses) > 0 {
 		line("DATA LOSS")
 		for _, l := range losses {

@@ -71,6 +71,9 @@ func TestNotesSendOnlyUsedCopies(t *testing.T) {
 						notes := notesOfStored(t, a, &p)
 						assertSendsUsedCopies(t, notes)
 						assertNamesUnusedCopies(t, notes, &p)
+
+						isInPlace := p.Placement != nil && !recovery.TakesCopies(&p) && !p.Restored
+						assert.Equal(t, isInPlace, strings.Contains(notes, "ON THE ORIGINAL HOSTS"), p.ID)
 					}
 				}
 			})

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/feature/repaired"
@@ -47,4 +48,17 @@ func TestNotesHaveTheStepsOnce(t *testing.T) {
 	assert.Equal(t, 1, strings.Count(steps, "systemctl start"))
 	assert.NotContains(t, steps, " OUT/")
 	assert.NotContains(t, steps, filepath.ToSlash(out))
+}
+
+func TestNotesOfferTheEditInPlaceFirst(t *testing.T) {
+	a := analyseTest(t, []argument{{path: fixtures.Open(t, "galera", "tassta-d-lion-stopped-then-power-loss").Dir}})
+	p := &a.result.Clusters[0].Plans[0]
+
+	notes := notesOfStored(t, a, p)
+	assert.Equal(t, 1, assertSendsUsedCopies(t, notes))
+	assert.Contains(t, notes, "NOT SENT, because no step uses this copy: node1.")
+	assert.Regexp(t, `(?s)^ON THE ORIGINAL HOSTS .* --steps\n.* -o recover\.sh\n`, strings.Split(notes, "\n\n")[1])
+
+	p.Restore = &analyze.RestoreSummary{}
+	assert.NotContains(t, notesOfStored(t, a, p), "ON THE ORIGINAL HOSTS")
 }

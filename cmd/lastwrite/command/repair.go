@@ -182,7 +182,13 @@ func (a *analysis) writeCopies(ctx context.Context, env Env, f *repair.File, o *
 	if len(f.Plan.Steps) == 0 {
 		written = fmt.Sprintf("written to %s: only notes, because this plan creates no directories", escape.Text(o.Out))
 	}
-	fmt.Fprintf(env.Stdout, "%s%s\nnext: read %s\n", heading, written, escape.Text(filepath.Join(o.Out, repaired.NotesName)))
+
+	fmt.Fprintf(env.Stdout, "%s%s\n", heading, written)
+	if a.hasStepsInPlace(&f.Plan) {
+		printStepsInPlace(env, &f.Plan)
+	}
+	fmt.Fprintf(env.Stdout, "next: read %s\n", escape.Text(filepath.Join(o.Out, repaired.NotesName)))
+
 	for _, in := range a.document.Inputs {
 		if !in.Unchanged {
 			return &exit{ExitIncomplete, fmt.Errorf("%s changed while it was read: %s\ntake a copy that nothing writes to, and start again with "+
