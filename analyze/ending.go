@@ -5,8 +5,10 @@ type Ending uint8
 
 // The endings. No file tells a kill from a power loss, or either from a copy of a running server.
 const (
-	EndingUnknown    Ending = iota
-	EndingClean             // the files are those of a shutdown
-	EndingUnclean           // the files are those of a running server
-	EndingNoPosition        // only a state file is known, and it has no seqno; a failed start also leaves that
+	EndingUnknown       Ending = iota
+	EndingClean                // the files are those of a shutdown
+	EndingUnclean              // the files are those of a running server
+	EndingNoPosition           // only a state file is known, and it has no seqno; a failed start also leaves that
+	EndingSavedPosition        // only a state file is known, and it has a seqno; an edit or a paused donor also leaves that
+	EndingClosedLog            // no Raft segment is open; a copy that omits them looks the same
 )

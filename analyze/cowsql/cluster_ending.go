@@ -13,7 +13,7 @@ func (g *group) ending(m *member, findings []analyze.Finding) analyze.Ending {
 	case len(m.open) > 0:
 		return analyze.EndingUnclean
 	case len(g.members) > 1 && slices.ContainsFunc(findings, func(f analyze.Finding) bool { return f.ID == "LWC071" }):
-		return analyze.EndingClean
+		return analyze.EndingClosedLog
 	}
 	return analyze.EndingUnknown
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 )
@@ -19,7 +18,7 @@ func (g *group) node(m *member) *analyze.Node {
 	n.Member = m.Member
 	n.Identity = h.identity(m.View)
 	n.Position = g.position(m)
-	n.Ending = provider.Ending(m.State, m.View != nil)
+	n.Ending = m.ending()
 	n.Lacks = g.lagByTID(m)
 	if s, ok := g.surviving(); ok && s.member == m {
 		n.Lacks = "behind, but has " + prose.Count(s.count(), "extra transaction") + " in its gcache"

@@ -18,7 +18,7 @@ func Ending(s *galera.StateFile, hasView bool) analyze.Ending {
 	case LacksSeqno(s):
 		return analyze.EndingNoPosition
 	case HasPosition(s) && !hasView:
-		return analyze.EndingClean
+		return analyze.EndingSavedPosition
 	}
 	return analyze.EndingUnknown
 }

@@ -1,10 +1,12 @@
 package incident
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
@@ -12,36 +14,41 @@ import (
 type guideRule struct {
 	id      string
 	reason  string // NODE stands for the node of the finding
-	applies func(p *analyze.Plan, node string) bool
+	applies func(p *analyze.Plan, n *analyze.Node) bool
 }
 
 // guideRules are ordered by what following the guide would cost. The guides are Manticore's "Cluster recovery" and
 // "Restarting a cluster", doc/restore-db.md of cowsql/go-cowsql (A.3, C.1.1), and Galera's flag safe_to_bootstrap.
 var guideRules = []guideRule{
-	{"LWM024", "The manual's rule would pick NODE, but its seqno is from an earlier stop.", isNotBase},
+	{"LWM024", "Manticore's manual would pick NODE, but its seqno is from an earlier stop.", isNotBase},
 	{"LWM026", "Ignore safe_to_bootstrap: 1 on NODE: the tables decide.", isNotBase},
-	{"LWG018", "Ignore safe_to_bootstrap: 1 on NODE: that node is behind.", isNotBase},
+	{"LWG018", "Ignore safe_to_bootstrap: 1 on NODE: that node is behind.", isBehind},
+	{"LWG018", "Ignore safe_to_bootstrap: 1 on NODE: its position is unknown.", isNotBase},
 	{"LWC062", "The highest index, on NODE, does not win: it is from an older term.", isNotBase},
 	{"LWC011", "Deleting the segment that the server rejects would not close the gap.", repairsWithoutLoss},
 	{"LWM038", "Do not use --new-cluster-force: it can reset the cluster UUID.", keepsSeqno},
-	{"LWM046", "The others need an edit first, or they could bootstrap by themselves.", editsOthers},
+	{"LWM046", "Without an edit of manticore.json, others could bootstrap themselves.", editsOthers},
 }
 
-func isNotBase(p *analyze.Plan, node string) bool { return p.Base != node }
+func isNotBase(p *analyze.Plan, n *analyze.Node) bool { return p.Base != n.Name }
 
-func repairsWithoutLoss(p *analyze.Plan, node string) bool {
-	return len(p.Loses) == 0 && p.FateOf(node) != analyze.FateUnused && !p.FateOf(node).IsReplaced()
+func isBehind(p *analyze.Plan, n *analyze.Node) bool {
+	return isNotBase(p, n) && n.Position.Bound == analyze.Exact
+}
+
+func repairsWithoutLoss(p *analyze.Plan, n *analyze.Node) bool {
+	return len(p.Loses) == 0 && p.FateOf(n.Name) != analyze.FateUnused && !p.FateOf(n.Name).IsReplaced()
 }
 
 // keepsSeqno reports whether the steps write the seqno of a crashed base, without which no start keeps the cluster UUID.
-func keepsSeqno(p *analyze.Plan, node string) bool {
+func keepsSeqno(p *analyze.Plan, n *analyze.Node) bool {
 	isSeqno := func(line string) bool { return strings.HasPrefix(line, "seqno:") && !strings.HasSuffix(line, "-1") }
-	return p.Base == node && slices.ContainsFunc(p.Commands, func(c analyze.Command) bool {
-		return c.On(node) && c.Work != nil && slices.ContainsFunc(c.Work.Sets, isSeqno)
+	return p.Base == n.Name && slices.ContainsFunc(p.Commands, func(c analyze.Command) bool {
+		return c.On(n.Name) && c.Work != nil && slices.ContainsFunc(c.Work.Sets, isSeqno)
 	})
 }
 
-func editsOthers(p *analyze.Plan, _ string) bool {
+func editsOthers(p *analyze.Plan, _ *analyze.Node) bool {
 	isRegistry := func(file string) bool { return strings.HasSuffix(file, "manticore.json") }
 	return slices.ContainsFunc(p.Commands, func(c analyze.Command) bool {
 		return !c.On(p.Base) && c.Work != nil && slices.ContainsFunc(c.Work.Files, isRegistry)
@@ -56,10 +63,15 @@ func departure(c *analyze.Cluster) string {
 
 	for _, rule := range guideRules {
 		for _, f := range c.Findings {
-			if f.ID == rule.id && rule.applies(&c.Plans[0], f.Node) {
+			if f.ID == rule.id && rule.applies(&c.Plans[0], nodeOf(c, f)) {
 				return strings.Replace(rule.reason, "NODE", prose.Name(f.Node), 1)
 			}
 		}
 	}
 	return ""
+}
+
+// nodeOf returns the node of a finding, or an empty one if the finding is about the cluster.
+func nodeOf(c *analyze.Cluster, f analyze.Finding) *analyze.Node {
+	return cmp.Or(lists.First(c.Nodes, func(n *analyze.Node) bool { return n.Name == f.Node }), &analyze.Node{Name: f.Node})
 }

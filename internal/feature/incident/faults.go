@@ -39,9 +39,11 @@ var faults = []fault{
 	newFault("has damaged database files", "have damaged database files", "LWG048 LWG049 LWG051 LWG054 LWG074 LWG180 LWW140"),
 	newFault("has files on which InnoDB cannot start", "have files on which InnoDB cannot start", "LWG025"),
 	newFault("has damaged or incomplete smartengine files", "have damaged or incomplete smartengine files", "LWW040 LWW041 LWW043"),
+	newFault("has different data than another replica at the same index", "have different data than another replica at the same index", "LWC041"),
+	newFault("has a file that stops the application from starting", "have files that stop the application from starting", "LWC054"),
 }
 
-var isEmpty = predicate{"has an empty data directory", "have empty data directories"}
+var isEmpty = predicate{"has no data", "have no data"}
 
 // faultOf returns the first fault of a node. ok is false if it has none of these.
 func faultOf(c *analyze.Cluster, n *analyze.Node) (_ predicate, ok bool) {

@@ -105,8 +105,8 @@ func nodeAccounts(c *analyze.Cluster) string {
 		}
 	}
 
-	// A Raft cluster restarts by itself after a crash, so only the fault explains the outage.
-	if len(faults) > 0 && !c.Units.Seqnos {
+	// A Raft cluster restarts by itself after a crash, so only a fault or an error explains the outage.
+	if !c.Units.Seqnos && (len(faults) > 0 || firstError(c) != "") {
 		endings = lists.Where(endings, func(a account) bool { return a.predicate == isRunning })
 	}
 	if slices.ContainsFunc(endings, func(a account) bool { return a.predicate == crashedOrCopied }) {
@@ -154,10 +154,19 @@ var (
 	crashed         = predicate{"crashed", "crashed"}
 	crashedOrCopied = predicate{"crashed, or was copied while running", "crashed, or were copied while running"}
 	savedNoPosition = predicate{"has seqno -1 in grastate.dat, as after a crash", "have seqno -1 in grastate.dat, as after a crash"}
+	savedPosition   = predicate{"has a seqno in grastate.dat, as after a clean stop", "have a seqno in grastate.dat, as after a clean stop"}
+	closedLog       = predicate{"has no open segment, as after a clean stop", "have no open segment, as after a clean stop"}
 	isRunning       = predicate{"is running", "are running"}
 
-	endingOrder = []predicate{stoppedCleanly, leftCluster, crashed, crashedOrCopied, savedNoPosition, isRunning}
+	endingOrder = []predicate{stoppedCleanly, savedPosition, closedLog, leftCluster, crashed, crashedOrCopied, savedNoPosition, isRunning}
 )
+
+// signsOfShutdown words the endings that point to a clean stop. Only the first proves one.
+var signsOfShutdown = map[analyze.Ending]predicate{
+	analyze.EndingClean:         stoppedCleanly,
+	analyze.EndingSavedPosition: savedPosition,
+	analyze.EndingClosedLog:     closedLog,
+}
 
 // endingOf returns how the last run of a node ended. ok is false if neither its files nor its log show that, or if they disagree.
 func endingOf(c *analyze.Cluster, n *analyze.Node) (_ predicate, ok bool) {
@@ -171,9 +180,10 @@ func endingOf(c *analyze.Cluster, n *analyze.Node) (_ predicate, ok bool) {
 		return predicate{}, false
 	}
 
+	sign, looksClean := signsOfShutdown[n.Ending]
 	switch outageKind(c, n) {
 	case analyze.OutageCrash:
-		return crashed, n.Ending != analyze.EndingClean
+		return crashed, !looksClean
 	case analyze.OutageShutdown:
 		return stoppedCleanly, n.Ending != analyze.EndingUnclean
 	case analyze.OutageLeft:
@@ -181,8 +191,6 @@ func endingOf(c *analyze.Cluster, n *analyze.Node) (_ predicate, ok bool) {
 	}
 
 	switch n.Ending {
-	case analyze.EndingClean:
-		return stoppedCleanly, seen.State() != analyze.StateServing && seen.State() != analyze.StateNoQuorum
 	case analyze.EndingUnclean: // only its host tells a killed server from one that runs
 		if seen.Stopped {
 			return crashed, true
@@ -191,7 +199,7 @@ func endingOf(c *analyze.Cluster, n *analyze.Node) (_ predicate, ok bool) {
 	case analyze.EndingNoPosition:
 		return savedNoPosition, true
 	}
-	return predicate{}, false
+	return sign, looksClean && seen.State() != analyze.StateServing && seen.State() != analyze.StateNoQuorum
 }
 
 func outageKind(c *analyze.Cluster, n *analyze.Node) analyze.OutageKind {

@@ -36,6 +36,9 @@ func TestEndingNeedsEvidenceThatAgrees(t *testing.T) {
 		"clean files, a logged crash":       {analyze.EndingClean, logged(analyze.OutageCrash), predicate{}},
 		"clean files, no logged shutdown":   {analyze.EndingClean, analyze.Observation{Last: serving}, predicate{}},
 		"a run after the logged shutdown":   {analyze.EndingUnclean, logged(analyze.OutageShutdown), predicate{}},
+		"a state file may be edited":        {analyze.EndingSavedPosition, analyze.Observation{}, savedPosition},
+		"open segments may be deleted":      {analyze.EndingClosedLog, analyze.Observation{}, closedLog},
+		"a closed log, a logged shutdown":   {analyze.EndingClosedLog, logged(analyze.OutageShutdown), stoppedCleanly},
 		"no evidence":                       {analyze.EndingUnknown, analyze.Observation{}, predicate{}},
 	} {
 		t.Run(name, func(t *testing.T) {
