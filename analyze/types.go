@@ -179,6 +179,7 @@ type Node struct {
 type RowState struct {
 	MayDiverge bool // it was voted out, wrote without replication, or has other rows than a peer
 	AreDamaged bool
+	CanCompare bool // diff --tables reads the rows of this family
 	NeedServer bool // only a server's recovery shows the committed rows
 	StopServer bool // its last start failed on one of them
 }

@@ -70,7 +70,9 @@ func offerTableDiffs(c *analyze.Cluster, p *analyze.Plan, given Request) (comman
 func tablesFlag(c *analyze.Cluster, a, b string) string {
 	pair := lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Name == a || n.Name == b })
 	isUnreadable := func(n *analyze.Node) bool { return n.Bundled || n.Model == nil || n.Running || n.Rows.NeedServer }
-	mayDiverge := func(n *analyze.Node) bool { return n.Rows.MayDiverge }
+	mayDiverge := func(n *analyze.Node) bool {
+		return n.Rows.MayDiverge || n.Rows.CanCompare && n.Position.History != pair[0].Position.History
+	}
 	return prose.If(slices.ContainsFunc(pair, mayDiverge) && !slices.ContainsFunc(pair, isUnreadable), " --tables")
 }
 

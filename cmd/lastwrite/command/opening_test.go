@@ -45,3 +45,9 @@ func TestOnlyAnExactPositionIsCalledBehind(t *testing.T) {
 	assert.Contains(t, answerOfFolder(t, fixtures.Open(t, "galera", "hand-edited-grastate").Dir).Reason, "node2: that node is behind")
 	assert.Contains(t, answerOfFolder(t, fixtures.Field(t, "galera", "m105-redo-log-deleted").Dir).Reason, "node2: its position is unknown")
 }
+
+func TestUnrelatedHistoriesAreComparedByRows(t *testing.T) {
+	a := answerOfFolder(t, fixtures.Open(t, "galera", "regenerated-uuid").Dir)
+	assert.Contains(t, a.Headline, "cannot be counted")
+	assert.Regexp(t, "^lastwrite diff .* --tables$", a.Now[0].Run)
+}
