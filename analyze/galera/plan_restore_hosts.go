@@ -116,11 +116,11 @@ func (p restorePlace) advice() string {
 	case p.isNamed():
 		return ""
 	case p.hasVolumes():
-		return "none given. Add --onto " + prose.Either(p.isGalera, "VOLUME,...", "VOLUME")
+		return "no volumes named. Add --onto " + prose.Either(p.isGalera, "VOLUME,...", "VOLUME")
 	case p.isGalera:
-		return "none given. To plan, add --ssh db1,db2,db3 or --host docker"
+		return "no hosts named. To plan, add --ssh db1,db2,db3 or --host docker"
 	}
-	return "none given. To plan, add --ssh HOST or --host docker"
+	return "no hosts named. To plan, add --ssh HOST or --host docker"
 }
 
 func (p restorePlace) warnings() (texts []string) {
