@@ -37,11 +37,13 @@ func TestKilledNodesAreNotSaidToHaveStopped(t *testing.T) {
 }
 
 func TestErrorOfARaftClusterOpensItsPage(t *testing.T) {
+	fixtures.FullTier(t)
 	assert.Contains(t, answerOfFolder(t, fixtures.Open(t, "cowsql", "replicas-diverged-silently").Dir).Happened, "n2 has different data")
 	assert.Contains(t, answerOfFolder(t, fixtures.Field(t, "cowsql", "stale-voter-many-terms").Dir).Happened, "Most voters have reverted")
 }
 
 func TestOnlyAnExactPositionIsCalledBehind(t *testing.T) {
+	fixtures.FullTier(t)
 	assert.Contains(t, answerOfFolder(t, fixtures.Open(t, "galera", "hand-edited-grastate").Dir).Reason, "node2: that node is behind")
 	assert.Contains(t, answerOfFolder(t, fixtures.Field(t, "galera", "m105-redo-log-deleted").Dir).Reason, "node2: its position is unknown")
 }
