@@ -161,8 +161,8 @@ func TestCodeOfAStrictReportSelectsThePlanUntilANodeChanges(t *testing.T) {
 func TestReadmeShowsAWholePage(t *testing.T) {
 	readme, err := os.ReadFile("../../../README.md")
 	require.NoError(t, err)
-	t.Chdir(fixtures.Open(t, "galera", "tassta-d-lion-stopped-then-power-loss").Dir)
-	a, err := analyse(t.Context(), testEnv(t), arguments([]string{"garbd", "node1", "node2"}), &inputOptions{})
+	t.Chdir(fixtures.Open(t, "galera", "all-killed-under-load").Dir)
+	a, err := analyse(t.Context(), testEnv(t), arguments([]string{"node1", "node2", "node3"}), &inputOptions{})
 	require.NoError(t, err)
 	defer a.close()
 	page := rendered(t, a.document, "text", true)
