@@ -31,6 +31,8 @@ type Answer struct {
 
 	// Happened opens every page: what the evidence proves about the outage. Where only Headline tells that, it is its beginning.
 	Happened string `json:"happened,omitempty"`
+	// Remainder is the rest of a Headline that starts with Happened, so that a page does not repeat that.
+	Remainder string `json:"-"`
 	// Reason says why the plan departs from the vendor's guide, "" if it does not or Headline says why.
 	Reason string `json:"reason,omitempty"`
 

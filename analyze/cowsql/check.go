@@ -25,6 +25,8 @@ const (
 	needsOtherRelease
 	// needsRemoval: a server is only in the Raft configuration. Unless a plan writes a new one, its title ends with the problem's FixTitle.
 	needsRemoval
+	// closedLogs: no member has an open segment or a fault.
+	closedLogs
 )
 
 // raftDamage returns a problem in the member's raft directory.

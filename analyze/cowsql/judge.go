@@ -96,7 +96,7 @@ func (g *group) cluster(drafts []plan.Draft) analyze.Cluster {
 	withoutSettings := g.withoutSettings()
 	for _, m := range g.members {
 		m.Node.Gaps = m.isMissingLogFiles() || m.Layout.LocalDB == nil && slices.Contains(withoutSettings, m)
-		m.Node.Ending = g.ending(m, c.Findings)
+		m.Node.Ending = g.ending(m)
 		m.Node.Caveats = append(m.Node.Caveats, g.restoreCaveats(m)...)
 		c.Nodes = append(c.Nodes, m.Node)
 		m.draw()

@@ -18,8 +18,11 @@ func Advice(a *analyze.Answer) string {
 	if a.Happened == "" {
 		return Headline(a)
 	}
+	if a.Headline == a.Happened {
+		return a.Reason
+	}
 
-	rest := strings.TrimSpace(strings.TrimPrefix(a.Headline, a.Happened)) // it may start with a name, whose case stays
+	rest := cmp.Or(a.Remainder, a.Headline) // it may start with a name, whose case stays
 	if rest != "" && !strings.HasSuffix(rest, ".") && !strings.HasSuffix(rest, "?") {
 		rest += "."
 	}

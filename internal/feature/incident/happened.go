@@ -24,6 +24,9 @@ func Open(c *analyze.Cluster) {
 	if c.Incident != nil && c.Incident.Recovery != nil && !strings.HasPrefix(a.Headline, a.Happened) {
 		a.Headline = joinSentences(a.Happened, a.Headline)
 	}
+
+	rest, isRepeated := strings.CutPrefix(a.Headline, a.Happened)
+	a.Remainder = prose.Either(isRepeated, strings.TrimSpace(rest), "")
 }
 
 // happened returns the first account that the evidence supports, from the most to the least specific.

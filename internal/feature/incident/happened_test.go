@@ -90,3 +90,10 @@ func TestTablesNameKnownFindings(t *testing.T) {
 		assert.True(t, isKnown, id)
 	}
 }
+
+func TestOpeningIsCutFromTheHeadline(t *testing.T) {
+	c := &analyze.Cluster{FromText: true, Answer: analyze.Answer{Headline: "db1 is down. db2 needs a start."}}
+	Open(c)
+	assert.Equal(t, "db1 is down.", c.Answer.Happened)
+	assert.Equal(t, "db2 needs a start.", c.Answer.Remainder)
+}

@@ -1,18 +1,14 @@
 package cowsql
 
-import (
-	"slices"
-
-	"github.com/lastwrite/lastwrite/analyze"
-)
+import "github.com/lastwrite/lastwrite/analyze"
 
 // ending returns how the last run of a member ended. A shutdown closes or removes every open segment. So do a reconfiguration,
 // a failed start and a person who deletes them: their absence counts only if several members agree, and have no fault.
-func (g *group) ending(m *member, findings []analyze.Finding) analyze.Ending {
+func (g *group) ending(m *member) analyze.Ending {
 	switch {
 	case len(m.open) > 0:
 		return analyze.EndingUnclean
-	case len(g.members) > 1 && slices.ContainsFunc(findings, func(f analyze.Finding) bool { return f.ID == "LWC071" }):
+	case len(g.members) > 1 && g.reported.Has(closedLogs):
 		return analyze.EndingClosedLog
 	}
 	return analyze.EndingUnknown
