@@ -78,4 +78,5 @@ func TestEmptiedFirstMemberIsNotStartedFirst(t *testing.T) {
 	require.Len(t, p.Never, 2)
 	assert.Equal(t, "server1", p.Never[0].Node)
 	assert.Contains(t, p.Never[0].Why, "it would create a new, empty database")
+	assert.Contains(t, p.Never[1].Why, "no data")
 }

@@ -59,7 +59,7 @@ func (d *Draft) build(a *account) analyze.Plan {
 		return p
 	}
 	p.Title, p.Does, p.Start = d.Title.compose(a.fixTitles(), replaced)
-	p.Never = slices.Concat(d.Never, recovery.Commands(a.forbidden), forbidEarlyStarts(replaced, a.forbidden))
+	p.Never = slices.Concat(d.Never, recovery.Commands(a.forbidden), d.forbidEarlyStarts(replaced, a.forbidden))
 	fixes := slices.Concat(a.fixes, a.manualFixes)
 	p.Commands = d.commands(withFixes(d.Actions, fixes), false)
 	if d.Placement != nil { // repair rejects a copy that still has a fault in its data

@@ -80,13 +80,18 @@ func (r replacement) clause() string {
 
 // forbidEarlyStarts forbids starting a node on the data that the plan discards, unless a check
 // has done so with a more specific reason.
-func forbidEarlyStarts(replaced []replacement, forbidden []recovery.Action) (never []analyze.Command) {
+func (d *Draft) forbidEarlyStarts(replaced []replacement, forbidden []recovery.Action) (never []analyze.Command) {
+	hasData := func(node string) bool {
+		return !slices.ContainsFunc(d.servers, func(n *analyze.Node) bool { return n.Name == node && n.Empty })
+	}
+
 	for _, r := range replaced {
 		nodes := lists.Where(r.nodes, func(node string) bool {
 			return !slices.ContainsFunc(forbidden, func(a recovery.Action) bool { return a.Op == recovery.Start && a.Host.Node == node })
 		})
 		if len(nodes) > 0 {
-			never = append(never, recovery.NeverStart(nodes, "before it is "+string(r.fate), "it would use its old data"))
+			why := prose.Either(slices.ContainsFunc(nodes, hasData), "it would use its old data", "it has no data yet")
+			never = append(never, recovery.NeverStart(nodes, "before it is "+string(r.fate), why))
 		}
 	}
 	return never

@@ -24,7 +24,7 @@ var guideRules = []guideRule{
 	{"LWM026", "Ignore safe_to_bootstrap: 1 on NODE: the tables decide.", isNotBase},
 	{"LWG018", "Ignore safe_to_bootstrap: 1 on NODE: that node is behind.", isBehind},
 	{"LWG018", "Ignore safe_to_bootstrap: 1 on NODE: its position is unknown.", isNotBase},
-	{"LWC062", "The highest index, on NODE, does not win: it is from an older term.", isNotBase},
+	{"LWC062", "Do not go by the highest index: on NODE it belongs to an older term.", isNotBase},
 	{"LWC011", "Deleting the segment that the server rejects would not close the gap.", repairsWithoutLoss},
 	{"LWM038", "Do not use --new-cluster-force: it can reset the cluster UUID.", keepsSeqno},
 	{"LWM046", "Without an edit of manticore.json, others could bootstrap themselves.", editsOthers},
