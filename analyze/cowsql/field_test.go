@@ -31,8 +31,9 @@ func outcomes() map[string]outcome {
 	return map[string]outcome{
 		"after-automatic-recovery": {analyze.Edit, backupFirst + `repair node "host", then start it`, 28, "LWC027"},
 		"copy-before-and-live-directory": {analyze.Choose, `Your decision: continue from backup-before or from "now". ` +
+			"First find out which side the application was writing to. " +
 			`Choosing backup-before loses 71 entries: 43 that only "now" has, and 28 that backup-before loses to its own damage. ` +
-			`Choosing "now" loses 202 entries that only backup-before has. First find out which side the application was writing to.`, 0, "LWC042"},
+			`Choosing "now" loses 202 entries that only backup-before has.`, 0, "LWC042"},
 		"deleted-segment-other-node-has-it": {analyze.Repair, "Repair n1, then start both nodes", 0, "LWC011"},
 		"global-directories-only":           {analyze.Fine, "The database is fine. Start all members as they are", 0, ""},
 		"gone-on-after-automatic-recovery": {analyze.Choose, `Your decision: there are 2 options. Option 1: Start node "host" as it is, without the 79 readable ` +
