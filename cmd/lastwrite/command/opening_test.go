@@ -48,6 +48,14 @@ func TestOnlyAnExactPositionIsCalledBehind(t *testing.T) {
 	assert.Contains(t, answerOfFolder(t, fixtures.Field(t, "galera", "m105-redo-log-deleted").Dir).Reason, "node2: its position is unknown")
 }
 
+func TestDamagedNewestNodeIsNotCalledBehind(t *testing.T) {
+	fixtures.FullTier(t)
+	dir := fixtures.Copy(t, fixtures.Open(t, "galera", "stale-backup-copy").Dir)
+	require.NoError(t, os.Remove(filepath.Join(dir, "node1/t/a0.ibd")))
+
+	assert.Contains(t, answerOfFolder(t, dir).Reason, "node1: the flag does not show that fault")
+}
+
 func TestUnrelatedHistoriesAreComparedByRows(t *testing.T) {
 	a := answerOfFolder(t, fixtures.Open(t, "galera", "regenerated-uuid").Dir)
 	assert.Contains(t, a.Headline, "cannot be counted")

@@ -14,7 +14,7 @@ import (
 type guideRule struct {
 	id      string
 	reason  string // NODE stands for the node of the finding
-	applies func(p *analyze.Plan, n *analyze.Node) bool
+	applies func(c *analyze.Cluster, n *analyze.Node) bool
 }
 
 // guideRules are ordered by what following the guide would cost. The guides are Manticore's "Cluster recovery" and
@@ -23,32 +23,46 @@ var guideRules = []guideRule{
 	{"LWM024", "Manticore's manual would pick NODE, but its seqno is from an earlier stop.", isNotBase},
 	{"LWM026", "Ignore safe_to_bootstrap: 1 on NODE: the tables decide.", isNotBase},
 	{"LWG018", "Ignore safe_to_bootstrap: 1 on NODE: that node is behind.", isBehind},
-	{"LWG018", "Ignore safe_to_bootstrap: 1 on NODE: its position is unknown.", isNotBase},
+	{"LWG018", "Ignore safe_to_bootstrap: 1 on NODE: its position is unknown.", hasNoPosition},
+	{"LWG018", "Ignore safe_to_bootstrap: 1 on NODE: the flag does not show that fault.", hasFault},
 	{"LWC062", "Do not go by the highest index: on NODE it belongs to an older term.", isNotBase},
 	{"LWC011", "Deleting the segment that the server rejects would not close the gap.", repairsWithoutLoss},
 	{"LWM038", "Do not use --new-cluster-force: it can reset the cluster UUID.", keepsSeqno},
 	{"LWM046", "Without an edit of manticore.json, others could bootstrap themselves.", editsOthers},
 }
 
-func isNotBase(p *analyze.Plan, n *analyze.Node) bool { return p.Base != n.Name }
+func isNotBase(c *analyze.Cluster, n *analyze.Node) bool { return c.Plans[0].Base != n.Name }
 
-func isBehind(p *analyze.Plan, n *analyze.Node) bool {
-	return isNotBase(p, n) && n.Position.Bound == analyze.Exact
+func isBehind(c *analyze.Cluster, n *analyze.Node) bool {
+	base := nodeNamed(c, c.Plans[0].Base).Position
+	return n.Position.Bound == analyze.Exact && n.Position.History == base.History && n.Position.Index < base.Index
 }
 
-func repairsWithoutLoss(p *analyze.Plan, n *analyze.Node) bool {
+func hasNoPosition(c *analyze.Cluster, n *analyze.Node) bool {
+	return isNotBase(c, n) && n.Position.Bound != analyze.Exact
+}
+
+func hasFault(c *analyze.Cluster, n *analyze.Node) bool {
+	_, ok := faultOf(c, n)
+	return ok && isNotBase(c, n)
+}
+
+func repairsWithoutLoss(c *analyze.Cluster, n *analyze.Node) bool {
+	p := &c.Plans[0]
 	return len(p.Loses) == 0 && p.FateOf(n.Name) != analyze.FateUnused && !p.FateOf(n.Name).IsReplaced()
 }
 
 // keepsSeqno reports whether the steps write the seqno of a crashed base, without which no start keeps the cluster UUID.
-func keepsSeqno(p *analyze.Plan, n *analyze.Node) bool {
+func keepsSeqno(c *analyze.Cluster, n *analyze.Node) bool {
+	p := &c.Plans[0]
 	isSeqno := func(line string) bool { return strings.HasPrefix(line, "seqno:") && !strings.HasSuffix(line, "-1") }
 	return p.Base == n.Name && slices.ContainsFunc(p.Commands, func(c analyze.Command) bool {
 		return c.On(n.Name) && c.Work != nil && slices.ContainsFunc(c.Work.Sets, isSeqno)
 	})
 }
 
-func editsOthers(p *analyze.Plan, _ *analyze.Node) bool {
+func editsOthers(c *analyze.Cluster, _ *analyze.Node) bool {
+	p := &c.Plans[0]
 	isRegistry := func(file string) bool { return strings.HasSuffix(file, "manticore.json") }
 	return slices.ContainsFunc(p.Commands, func(c analyze.Command) bool {
 		return !c.On(p.Base) && c.Work != nil && slices.ContainsFunc(c.Work.Files, isRegistry)
@@ -63,7 +77,7 @@ func departure(c *analyze.Cluster) string {
 
 	for _, rule := range guideRules {
 		for _, f := range c.Findings {
-			if f.ID == rule.id && rule.applies(&c.Plans[0], nodeOf(c, f)) {
+			if f.ID == rule.id && rule.applies(c, nodeNamed(c, f.Node)) {
 				return strings.Replace(rule.reason, "NODE", prose.Name(f.Node), 1)
 			}
 		}
@@ -71,7 +85,7 @@ func departure(c *analyze.Cluster) string {
 	return ""
 }
 
-// nodeOf returns the node of a finding, or an empty one if the finding is about the cluster.
-func nodeOf(c *analyze.Cluster, f analyze.Finding) *analyze.Node {
-	return cmp.Or(lists.First(c.Nodes, func(n *analyze.Node) bool { return n.Name == f.Node }), &analyze.Node{Name: f.Node})
+// nodeNamed returns an empty node if there is none, as for a finding about the whole cluster.
+func nodeNamed(c *analyze.Cluster, name string) *analyze.Node {
+	return cmp.Or(lists.First(c.Nodes, func(n *analyze.Node) bool { return n.Name == name }), &analyze.Node{Name: name})
 }
