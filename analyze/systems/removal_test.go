@@ -141,7 +141,9 @@ func assertNoOlderWinner(t *testing.T, before, after []analyze.Cluster, r *remov
 			if n == nil || old.Name != c.Name || len(old.Plans) > 0 && old.Plans[0].Base == winner && old.Verdict.Decided {
 				continue
 			}
-			equal := slices.Contains(old.Verdict.MostRecent, winner) || strings.HasPrefix(n.Lacks, "same data") || receivesNewestData(&c.Plans[0], &old) ||
+			// These runs read no rows, so a node that has missed only membership changes has the "same position".
+			lacksNoWrite := strings.HasPrefix(n.Lacks, "same data") || strings.HasPrefix(n.Lacks, "same position")
+			equal := slices.Contains(old.Verdict.MostRecent, winner) || lacksNoWrite || receivesNewestData(&c.Plans[0], &old) ||
 				replaysNewestData(&c.Plans[0], &old)
 			assert.True(t, equal, "without %s of %s nothing is lost with %s; before: %v, %s", r.file, r.node, winner, old.Verdict.MostRecent, old.Answer.Headline)
 		}
