@@ -30,10 +30,15 @@ func TestArchivesAreDirectories(t *testing.T) {
 	one := func(family, name string, open opener) {
 		t.Run(family+"/"+name, func(t *testing.T) {
 			t.Parallel()
-			dir := open(t, family, name).Dir
+			c := open(t, family, name)
+			dir, stem := c.Dir, "case"
+			if len(c.Nodes) == 1 { // a packed backup is known by the name of its archive
+				stem = c.Nodes[0].Name
+			}
+
 			links := linkSome(t, dir)
 			want := clustersOf(t, dir)
-			for _, archive := range archived(t, dir, links) {
+			for _, archive := range archived(t, dir, stem, links) {
 				want, got := want, clustersOf(t, archive)
 				if strings.Contains(got, "DATA_DIR") || strings.Contains(got, "mysql.restore") { // the steps unpack a backup first
 					want, got = withoutCommands(t, want), withoutCommands(t, got)
@@ -117,8 +122,8 @@ func withoutCommands(t testing.TB, clusters string) string {
 
 // archived writes a case as a tar, in which the second of two names of a file is a
 // link, and as a zip, which has no links.
-func archived(t testing.TB, dir string, links map[string]string) []string {
-	archives := []string{filepath.Join(t.TempDir(), "case.tar"), filepath.Join(t.TempDir(), "case.zip")}
+func archived(t testing.TB, dir, stem string, links map[string]string) []string {
+	archives := []string{filepath.Join(t.TempDir(), stem+".tar"), filepath.Join(t.TempDir(), stem+".zip")}
 	var out [2]holes
 	for i := range out {
 		f, err := os.Create(archives[i])
