@@ -111,6 +111,7 @@ func comparable(t *testing.T, d *report.Document) map[string]any {
 	})
 	for _, c := range out["clusters"].([]any) {
 		answer := c.(map[string]any)["answer"].(map[string]any)
+		delete(c.(map[string]any), "object_losses") // they are read from the rows
 		delete(answer, "save")
 		delete(answer, "inspect")
 		choices, _ := answer["choices"].([]any)

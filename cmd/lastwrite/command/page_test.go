@@ -57,13 +57,16 @@ func lettersOf(text string) string { return notWords.ReplaceAllString(html.Unesc
 
 // verdictOf returns the sentences that no output may omit.
 func verdictOf(d *report.Document, c *analyze.Cluster) []string {
-	all := []string{phrase.Headline(&c.Answer), phrase.Losses(&c.Answer)}
+	all := []string{c.Answer.Happened, phrase.Advice(&c.Answer), phrase.Losses(&c.Answer)}
 	all = append(all, lists.Map(c.Caveats, func(x analyze.Caveat) string { return x.Text })...)
 	return lists.Map(all, func(sentence string) string { return lettersOf(report.LabelsOf(d).In(sentence)) })
 }
 
 func assertSameInAllFormats(t *testing.T, d *report.Document) {
 	t.Helper()
+	a := &d.Clusters[0].Answer
+	assert.Contains(t, lettersOf(a.Happened+phrase.Advice(a)), lettersOf(a.Headline))
+
 	for _, format := range []string{"text", "markdown", "html"} {
 		beforeDetails, _, _ := strings.Cut(rendered(t, d, format, false), "<details")
 		for _, sentence := range verdictOf(d, &d.Clusters[0]) {
