@@ -406,6 +406,7 @@ type Plan struct {
 
 	Secondary      bool `json:"-"` // another plan keeps at least as much of the same history, and stands for it in a choice
 	EmbedsDatabase bool `json:"-"` // Steps hold a whole database as literal data, so a plan file is private
+	NeedsServer    bool `json:"-"` // a server has to change the data before the start, so the copies of repair would not start
 
 	KeepsMembership bool `json:"-"` // the steps of one node also work while the others serve
 }

@@ -33,6 +33,7 @@ func checkRelease(g *comparison, m *model) (found check.Problems) {
 		Refuses(why).FixedBy(m.carriedOut(m.host())...).
 		Warns("Only %s %s can apply the redo log of %s. Switch its image back to that release, start and stop it once, and only then return to the "+
 			"newer image.", maker, was.Short(), m.name()))
+	found[0].NeedsServer = true
 	if slices.ContainsFunc(g.nodes, func(o *model) bool { return o.isPrimary() && o.UUID == m.UUID }) { // an SST needs no second release
 		found[0] = found[0].With(check.NeedsResync)
 	}

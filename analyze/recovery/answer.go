@@ -176,7 +176,8 @@ func (r *rerun) offerSteps(c *analyze.Cluster) {
 		plan := planFlag(c, i)
 		p.See = r.line("analyze") + plan + " --steps"
 		p.Export = r.line("plan") + plan + " -o PLAN.json"
-		if len(p.Steps) > 0 && touched(p) == analyze.Edit && !c.Verdict.Provisional {
+		hasCopies := len(p.Steps) > 0 && !p.NeedsServer
+		if hasCopies && touched(p) == analyze.Edit && !c.Verdict.Provisional {
 			p.Repair = r.line("repair") + plan + " --out repaired"
 		}
 		if !c.Verdict.Provisional && NoScriptFor(c, p) == "" {

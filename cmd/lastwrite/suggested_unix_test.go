@@ -58,6 +58,9 @@ func TestSuggestedCommands(t *testing.T) {
 	run("a new member", func(t *testing.T) string {
 		return fixtures.Open(t, "wesql-synthetic", "data-node-lost").Dir
 	})
+	run("a redo log that only the old release can apply", func(t *testing.T) string {
+		return fixtures.Field(t, "galera", "crashed-then-started-by-newer-server").Dir
+	})
 	run("a pod that is known only by its ordinal", func(t *testing.T) string {
 		return fixtures.Field(t, "galera", "percona-operator-first-pod-empty").Dir
 	})

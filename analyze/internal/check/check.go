@@ -51,11 +51,13 @@ type Problem struct {
 	Loss     *analyze.Loss     // the data that a plan gives up if it continues from the node
 	FixTitle string            // what Fix does, for the title of a plan: "Update n2"
 	Nodes    []string          // the nodes that the effects apply to, if that is not Finding.Node
-	Never    *recovery.Action  // what must not be done on these nodes while the fault exists; Host is not set
-	Refusal  string            // the server's error message if the fault ends every start
-	Reason   string            // why a plan does not use the node's data: the finding ID and a clause
-	Warning  string            // for the plan, if it keeps the node and has no Fix to apply
-	Files    []string          // with NeedsResync: the copy helps only if the donor has these
+
+	NeedsServer bool             // only a server can do what Fix does, and repair starts none
+	Never       *recovery.Action // what must not be done on these nodes while the fault exists; Host is not set
+	Refusal     string           // the server's error message if the fault ends every start
+	Reason      string           // why a plan does not use the node's data: the finding ID and a clause
+	Warning     string           // for the plan, if it keeps the node and has no Fix to apply
+	Files       []string         // with NeedsResync: the copy helps only if the donor has these
 }
 
 // New returns a problem without effects, with the severity of its page. node is

@@ -61,6 +61,7 @@ func (d *Draft) build(a *account) analyze.Plan {
 	p.Title, p.Does, p.Start = d.Title.compose(a.fixTitles(), replaced)
 	p.Never = slices.Concat(d.Never, recovery.Commands(a.forbidden), d.forbidEarlyStarts(replaced, a.forbidden))
 	fixes := slices.Concat(a.fixes, a.manualFixes)
+	p.NeedsServer = slices.ContainsFunc(fixes, func(fix check.Problem) bool { return fix.NeedsServer })
 	p.Commands = d.commands(withFixes(d.Actions, fixes), false)
 	if d.Placement != nil { // repair rejects a copy that still has a fault in its data
 		p.Placement = d.commands(withFixes(d.Placement, slices.Concat(a.fixes.With(check.OutsideData), a.manualFixes)), true)
