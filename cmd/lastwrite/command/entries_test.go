@@ -37,12 +37,13 @@ var healthyNodes = [][2]string{
 
 // forEachFamily runs a property on the healthy nodes of each family, with its own sequence of draws.
 func forEachFamily(t *testing.T, property func(t *testing.T, random *rand.Rand, nodes []fixtures.Node)) {
+	rounds := fixtures.ByTier(1, 4) // in a subtest, the call would list the whole package for the second tier
 	for i, c := range healthyNodes {
 		t.Run(c[0], func(t *testing.T) {
 			t.Parallel()
 			nodes := lists.Where(fixtures.Open(t, c[0], c[1]).Nodes, func(n fixtures.Node) bool { return n.Name != "objectstore" })
 			random := rand.New(rand.NewPCG(*entrySeed, uint64(i)))
-			for range fixtures.ByTier(1, 4) {
+			for range rounds {
 				property(t, random, nodes)
 			}
 		})
