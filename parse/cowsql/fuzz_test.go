@@ -338,6 +338,9 @@ func FuzzParseName(f *testing.F) {
 			require.Equal(t, n.Kind == KindSnapshotMeta, strings.HasSuffix(file, ".meta"))
 		case KindTemporary, KindCorrupt:
 			require.True(t, strings.HasSuffix(file, n.Of))
+		case KindMoved:
+			require.Contains(t, file, n.Of)
+			require.NotEqual(t, file, n.Of)
 		case KindMetadata, KindOpen, KindIgnored:
 		default:
 			require.Equal(t, Name{File: file}, n)

@@ -83,7 +83,8 @@ func FuzzRows(f *testing.F) {
 	}
 	types := []binlog.Type{23, 24, 25, 30, 31, 32, 39}
 	starts := []string{"-- ", "START TRANSACTION;", "INSERT INTO `d`.`t` ", "UPDATE `d`.`t` ", "DELETE FROM `d`.`t`",
-		"  (", "  WHERE ", "EXECUTE ", "BINLOG '", "SET SESSION ", "SELECT ", "SET @statement = ", "PREPARE statement "}
+		"  (", "  WHERE ", "EXECUTE ", "BINLOG '", "SET SESSION ", "SELECT ", "SET @statement = ", "PREPARE statement ",
+		"  CONCAT('lastwrite: a row has no old values"}
 	f.Fuzz(func(t *testing.T, table string, typ uint8, rows string, known bool) {
 		text, _, _ := render(table, types[int(typ)%len(types)], rows, known)
 		for line := range strings.Lines(text) {
