@@ -2,6 +2,7 @@ package systems_test
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"flag"
 	"io/fs"
@@ -39,10 +40,10 @@ func TestOneFileLess(t *testing.T) {
 		for _, name := range fixtures.Sample(fixtures.Cases(family), 3) {
 			t.Run(family+"/"+name, func(t *testing.T) {
 				t.Parallel()
-				nodes, _ := analyzetest.Case(t, family, name)
+				nodes, truth := analyzetest.Case(t, family, name)
 				before := answersWithout(t, nodes, &removal{})
 				for _, r := range drawFiles(t, nodes, rand.New(rand.NewPCG(*removalSeed, uint64(len(name)))), count) {
-					assertNoOlderWinner(t, before, answersWithout(t, nodes, r), r)
+					assertNoOlderWinner(t, truth, before, answersWithout(t, nodes, r), r)
 					r.unreadable = true
 					assertSameOrWithdrawn(t, before, answersWithout(t, nodes, r), r)
 				}
@@ -130,7 +131,7 @@ func losesNothing(c *analyze.Cluster) bool {
 }
 
 // assertNoOlderWinner allows a new winner only if it has, or receives, the same data as the old one.
-func assertNoOlderWinner(t *testing.T, before, after []analyze.Cluster, r *removal) {
+func assertNoOlderWinner(t *testing.T, truth []byte, before, after []analyze.Cluster, r *removal) {
 	for _, c := range after {
 		if !losesNothing(&c) {
 			continue
@@ -142,12 +143,30 @@ func assertNoOlderWinner(t *testing.T, before, after []analyze.Cluster, r *remov
 				continue
 			}
 			// These runs read no rows, so a node that has missed only membership changes has the "same position".
-			lacksNoWrite := strings.HasPrefix(n.Lacks, "same data") || strings.HasPrefix(n.Lacks, "same position")
+			// The label is our own claim: the real server has to agree.
+			isCalledEqual := strings.HasPrefix(n.Lacks, "same data") || strings.HasPrefix(n.Lacks, "same position")
+			lacksNoWrite := isCalledEqual && hasNewestRowCounts(t, truth, winner)
 			equal := slices.Contains(old.Verdict.MostRecent, winner) || lacksNoWrite || receivesNewestData(&c.Plans[0], &old) ||
 				replaysNewestData(&c.Plans[0], &old)
 			assert.True(t, equal, "without %s of %s nothing is lost with %s; before: %v, %s", r.file, r.node, winner, old.Verdict.MostRecent, old.Answer.Headline)
 		}
 	}
+}
+
+// hasNewestRowCounts reports whether a real server counted the same rows on a Galera node as on the most recent one.
+func hasNewestRowCounts(t *testing.T, truth []byte, node string) bool {
+	var measured struct {
+		MostRecent []string `json:"most_recent"`
+		Nodes      map[string]struct {
+			Started struct{ Rows map[string]any } `json:"bootstrap_forced"`
+		}
+	}
+	require.NoError(t, json.Unmarshal(truth, &measured))
+
+	rows := measured.Nodes[node].Started.Rows
+	return len(rows) > 0 && slices.ContainsFunc(measured.MostRecent, func(newest string) bool {
+		return assert.ObjectsAreEqual(measured.Nodes[newest].Started.Rows, rows)
+	})
 }
 
 func receivesNewestData(p *analyze.Plan, old *analyze.Cluster) bool {
