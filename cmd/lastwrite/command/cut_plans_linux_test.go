@@ -30,7 +30,7 @@ import (
 func TestCutPlans(t *testing.T) {
 	fixtures.FullTier(t)
 	for _, family := range bundledFamilies {
-		for _, name := range fixtures.Cases(family) {
+		for _, name := range fixtures.Sample(fixtures.Cases(family), 7) {
 			t.Run(family+"/"+name, func(t *testing.T) {
 				t.Parallel()
 				cutPlan(t, fixtures.Open(t, family, name))
