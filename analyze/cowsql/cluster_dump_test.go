@@ -116,6 +116,7 @@ func withoutLast(t *testing.T, of string, from, to int) fstest.MapFS {
 
 // Without db.bin the pages tell that a segment is missing before the open ones.
 func TestPagesThatNoEntryWrote(t *testing.T) {
+	fixtures.FullTier(t)
 	for of, missing := range map[string]bool{"0000000000001027-0000000000001342": true, "0000000000000980-0000000000001026": false} {
 		from := 1 // which changes nothing
 		if missing {
@@ -131,6 +132,7 @@ func TestPagesThatNoEntryWrote(t *testing.T) {
 // Where the program went on without a segment that is gone, db.bin and the log
 // each have what the other lacks, and are not mixed.
 func TestDumpThatTheLogWentOnWithout(t *testing.T) {
+	fixtures.FullTier(t)
 	c := judge(t, map[string]fstest.MapFS{"server1": withoutLast(t, "0000000000000980-0000000000001026", 40, 20)})
 	require.GreaterOrEqual(t, len(c.Plans), 2)
 	assert.Equal(t, "take-back", c.Plans[1].ID)

@@ -132,6 +132,7 @@ func TestDumpFillsAGapForDqlite(t *testing.T) {
 }
 
 func TestCopyBeforeStopHasALostSetting(t *testing.T) {
+	fixtures.FullTier(t)
 	server := standalone(t)
 	image, err := sqlite.Checkpointed(server[globalDir+"db.bin"].Data, server[globalDir+"db.bin-wal"].Data)
 	require.NoError(t, err)

@@ -33,6 +33,7 @@ func (s blindSource) Sweep(ctx context.Context, take func(string) analyze.Take) 
 // TestUnreadFile: a file of which only the name is known ends in a report, as
 // one without read permission does.
 func TestUnreadFile(t *testing.T) {
+	fixtures.FullTier(t)
 	for _, name := range []string{"kill9-under-load", "closed-segment-checksum-middle", "snapshot-meta-damaged"} {
 		c := fixtures.Open(t, "cowsql", name)
 		files, err := os.ReadDir(c.Nodes[0].Data)

@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 // host puts data directories where hosts have them, beside an option file. move
@@ -42,6 +43,7 @@ func link(to string) *fstest.MapFile {
 // TestRedoLogElsewhere: without the redo log of a killed server nobody knows where
 // it ended, and nothing is wrong with it.
 func TestRedoLogElsewhere(t *testing.T) {
+	fixtures.FullTier(t)
 	nodes, _ := analyzetest.Case(t, "galera", "all-killed-under-load")
 	whole := analysed(t, nodes.Load(t), analyze.Options{})
 	for _, part := range []struct{ file, option, holds string }{

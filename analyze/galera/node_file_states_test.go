@@ -14,12 +14,14 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
 // TestFileStates changes one thing in a real directory, and expects exactly one error or none.
 func TestFileStates(t *testing.T) {
+	fixtures.FullTier(t)
 	nodes, _ := analyzetest.Case(t, "galera", "clean-stop-one-by-one")
 	intact := analyzetest.Nodes{"node3": nodes["node3"]}.Load(t)["node3"]
 	type edit = func(fstest.MapFS)

@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/manticore"
+	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 // left makes a node that left with EXIT CLUSTER at seqno 11 and was killed.
@@ -117,6 +118,7 @@ func TestSeqnos(t *testing.T) {
 // TestEveryPrefixOfALogIsJudged: whatever is left of a node's log, nothing is
 // called newest that lacks what another node holds.
 func TestEveryPrefixOfALogIsJudged(t *testing.T) {
+	fixtures.FullTier(t)
 	whole := posts(2, 6, nil)
 	const name = data + "/binlog/binlog.0000"
 	content := whole[name].Data
@@ -136,8 +138,9 @@ func TestEveryPrefixOfALogIsJudged(t *testing.T) {
 // stale node the newest one.
 func TestEveryFlippedByteOfAHost(t *testing.T) {
 	whole := posts(2, 6, nil)
+	stride := fixtures.ByTier(31, 3)
 	for name, f := range whole {
-		for at := 0; at < len(f.Data); at += 3 {
+		for at := 0; at < len(f.Data); at += stride {
 			bad := posts(2, 6, nil)
 			b := bytes.Clone(f.Data)
 			b[at] ^= 0x15

@@ -16,6 +16,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 // hostile are names that an archive can hold.
@@ -39,6 +40,7 @@ func TestStatementsQuoteTheirValues(t *testing.T) {
 // TestCommandsOfHostileNames words every operation in every environment with
 // names that a shell would take for commands.
 func TestCommandsOfHostileNames(t *testing.T) {
+	fixtures.FullTier(t)
 	var script strings.Builder
 	for _, kind := range recovery.Kinds() {
 		for _, product := range []string{"mariadb", "percona-xtradb-cluster", "manticore", "wesql", "juju", "incus", "lxd", "microk8s"} {

@@ -58,6 +58,7 @@ func TestForcedNodeAlone(t *testing.T) {
 // alone, the hosts of all other members are stopped first, and their old
 // directories are moved away: two of them would elect a leader of their own.
 func TestOldDirectoriesNeverComeBack(t *testing.T) {
+	fixtures.FullTier(t)
 	seen := 0
 	for _, family := range []string{"wesql", "wesql-synthetic"} {
 		for _, name := range fixtures.Cases(family) {

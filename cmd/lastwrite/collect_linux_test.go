@@ -88,6 +88,7 @@ func (s *mockSite) collect(args ...string) (status int, output string) {
 func onOwnHost(_ int, node string) string { return node + "/data" }
 
 func TestCollectAddsAHostThatWasUnreachable(t *testing.T) {
+	fixtures.FullTier(t)
 	s := newMockSite(t, "cowsql", "lagging-node-stale", onOwnHost)
 	last := s.nodes[2]
 	require.NoError(t, os.Rename(filepath.Join(s.dir, last), filepath.Join(s.dir, "off")))

@@ -51,6 +51,7 @@ func TestOpenFilesNextToNodes(t *testing.T) {
 
 // TestNamespace: the flag reaches every command, and without it the steps say that it is missing.
 func TestNamespace(t *testing.T) {
+	fixtures.FullTier(t)
 	claims := copyNodes(t, "data-db-%d")
 	_, out, _ := cli.Run(t, "analyze", "--steps", claims)
 	assert.Contains(t, string(out), "The namespace is not known")

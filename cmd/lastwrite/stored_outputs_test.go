@@ -25,6 +25,7 @@ func readStoredOutput(t *testing.T, name string) string {
 }
 
 func TestStoredTicketCodesSelectAPlan(t *testing.T) {
+	fixtures.FullTier(t)
 	rows := lines(readStoredOutput(t, "ticket-codes.txt"))[1:]
 	require.NotEmpty(t, rows)
 	for _, row := range rows {

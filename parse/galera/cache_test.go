@@ -324,6 +324,7 @@ func TestFirstDifference(t *testing.T) {
 }
 
 func TestEveryCacheBit(t *testing.T) {
+	fixtures.FullTier(t)
 	for _, name := range []string{"galera4.ring", "galera3.ring"} {
 		b := real(t, name)
 		whole := readCache(t, b)
@@ -338,9 +339,6 @@ func TestEveryCacheBit(t *testing.T) {
 				at = i
 			}
 			for bit := range uint(8) {
-				if !fixtures.IsFullTier() && bit != uint(i%8) {
-					continue
-				}
 				bad := flipped(b, int(i), bit)
 				c := readCache(t, bad)
 				requireCache(t, c, bad)

@@ -26,6 +26,7 @@ const (
 
 // TestCompletion asks for completions as the scripts of the shells do.
 func TestCompletion(t *testing.T) {
+	fixtures.FullTier(t)
 	nodes := fixtures.Open(t, "cowsql", "five-nodes-voter-standby-spare").Dir
 	const archives = "tar tar.gz tgz tar.zst tzst tar.xz txz tar.bz2 zip"
 	tests := []struct {

@@ -218,6 +218,7 @@ func assertNarrow(t *testing.T, text string) {
 }
 
 func TestDiffNamesTheRowsThatAReplicaLacks(t *testing.T) {
+	fixtures.FullTier(t)
 	c := fixtures.Open(t, "cowsql", "replicas-diverged-silently")
 	file := filepath.Join(t.TempDir(), "diff.json")
 	status, stdout, stderr := raftRun(t, []string{c.Dir}, "diff", c.Dir, "--node", "n1", "--node", "n2", "--rows", "-o", "text", "-o", "json="+file)

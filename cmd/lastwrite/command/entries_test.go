@@ -174,6 +174,7 @@ func assertSameInAllForms(t *testing.T, f folder) {
 }
 
 func TestFolderArgumentsAndBundleAgree(t *testing.T) {
+	fixtures.FullTier(t)
 	forEachFamily(t, func(t *testing.T, random *rand.Rand, nodes []fixtures.Node) {
 		f, _ := drawFolder(t, random, nodes, true)
 		assertSameInAllForms(t, f)
@@ -242,6 +243,7 @@ func TestEveryArchiveOfALargeFolderGetsItsVerdict(t *testing.T) {
 }
 
 func TestOmittedBackupQualifiesTheLoss(t *testing.T) {
+	fixtures.FullTier(t)
 	c := fixtures.Open(t, "cowsql", "lagging-node-stale")
 	f := folder{t, c.Dir}.link(t)
 	f.adopt(c.Node(t, "n2").Path, "backup")

@@ -5,9 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
-	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -21,13 +19,14 @@ import (
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/fixtures/sqltables"
+	"github.com/lastwrite/lastwrite/internal/testrig/cli"
 )
 
 // raftRun runs a command line and fails the test if that changes one of the
 // inputs.
 func raftRun(t testing.TB, inputs []string, args ...string) (status int, stdout, stderr string) {
 	t.Helper()
-	before := make([]map[string]string, len(inputs))
+	before := make([]cli.Tree, len(inputs))
 	for i, dir := range inputs {
 		before[i] = raftDigest(t, dir)
 	}
@@ -44,29 +43,11 @@ func raftRun(t testing.TB, inputs []string, args ...string) (status int, stdout,
 }
 
 // raftDigest describes every file below dir: mode, time, size and content.
-func raftDigest(t testing.TB, dir string) map[string]string {
+func raftDigest(t testing.TB, dir string) cli.Tree {
 	t.Helper()
-	out := map[string]string{}
-	require.NoError(t, filepath.WalkDir(dir, func(name string, e fs.DirEntry, err error) error {
-		if err != nil {
-			return err
-		}
-		info, err := e.Info()
-		if err != nil {
-			return err
-		}
-		sum := ""
-		if info.Mode().IsRegular() {
-			data, err := os.ReadFile(name)
-			if err != nil {
-				return err
-			}
-			sum = fmt.Sprintf("%x", sha256.Sum256(data))
-		}
-		out[name] = fmt.Sprintln(info.Mode(), info.ModTime(), info.Size(), sum)
-		return nil
-	}))
-	return out
+	tree, err := cli.ReadTree(dir)
+	require.NoError(t, err)
+	return tree
 }
 
 type extractedManifest struct {

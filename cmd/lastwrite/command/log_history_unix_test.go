@@ -42,6 +42,7 @@ func ranWithoutGalera(c analyze.Cluster, node string) bool {
 }
 
 func TestLogsOfAHostCountAsThoseOfItsCopy(t *testing.T) {
+	fixtures.FullTier(t)
 	for log, option := range map[string]string{
 		"var/log/mysql/error.log.1":   "",
 		"srv/logs/db.txt-20300102":    "log_error=/srv/logs/db.txt\n",

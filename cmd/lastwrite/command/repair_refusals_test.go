@@ -36,6 +36,7 @@ func TestRepairDecidesNothingForTheOperator(t *testing.T) {
 }
 
 func TestRepairRefusesOtherInputs(t *testing.T) {
+	fixtures.FullTier(t)
 	c := fixtures.Open(t, "cowsql", "closed-segment-checksum-middle")
 	dir := t.TempDir()
 	plan := filepath.Join(dir, "plan")

@@ -46,6 +46,7 @@ func TestNoScriptEndsBeforeItsPoint(t *testing.T) {
 }
 
 func TestTicketLineKeepsThePoint(t *testing.T) {
+	fixtures.FullTier(t)
 	f := unpackFolder(t)
 	ticket := f.onlyCluster(f.dir, "--until", "35", "--onto", "paris,lima", "--redact", "strict").Plans[0]
 	assert.Equal(t, "lastwrite analyze PATH... --until 35 --onto HOSTS --plan "+ticket.Code, ticket.See)
@@ -80,6 +81,7 @@ func TestHintsRepeatTheRequest(t *testing.T) {
 }
 
 func TestEveryCommandPrintsTheProblemsOfItsInputs(t *testing.T) {
+	fixtures.FullTier(t)
 	f := folder{t, t.TempDir()}
 	nodes := f.path("nodes")
 	require.NoError(t, os.CopyFS(nodes, os.DirFS(fixtures.Open(t, "cowsql", "incus-layout").Dir)))

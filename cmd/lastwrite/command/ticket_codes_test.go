@@ -78,6 +78,7 @@ func TestCodeFromAnEqualPeerSelectsItsSide(t *testing.T) {
 }
 
 func TestPlanIDOfAnEqualNodeSelectsIt(t *testing.T) {
+	fixtures.FullTier(t)
 	c := fixtures.Open(t, "galera", "all-killed-under-load")
 	for _, n := range c.Nodes {
 		options := &inputOptions{Quiet: true, Plan: "continue-from-" + n.Name}

@@ -71,6 +71,7 @@ func (x xtraBackup) addIncrement() {
 }
 
 func TestVerifyXtraBackup(t *testing.T) {
+	fixtures.FullTier(t)
 	original := imitateXtraBackup(t)
 	for name, tt := range map[string]struct {
 		change func(xtraBackup)

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 // sparseFile makes a file with data only at the given places.
@@ -37,6 +39,7 @@ func blocks(t testing.TB, f *os.File) int64 {
 }
 
 func TestHolesAreZeros(t *testing.T) {
+	fixtures.FullTier(t)
 	const size = 64<<20 + 100
 	dir := t.TempDir()
 	data := map[int64]string{0: "begin", 20<<20 + 5: "middle"}

@@ -60,7 +60,7 @@ func TestNothingIsLeftForLater(t *testing.T) {
 			continue
 		}
 		for i, line := range strings.Split(read(t, name), "\n") {
-			if mark.MatchString(line) {
+			if strings.ContainsAny(line, "OX") && mark.MatchString(line) { // the expression alone takes seconds
 				t.Errorf("%s:%d: %s", name, i+1, strings.TrimSpace(line))
 			}
 		}

@@ -1,7 +1,7 @@
 package cli
 
 import (
-	"crypto/sha256"
+	"hash/maphash"
 	"io"
 	"io/fs"
 	"os"
@@ -17,7 +17,7 @@ type Leaf struct {
 	Mode   fs.FileMode
 	Time   time.Time
 	Size   int64
-	Digest [sha256.Size]byte
+	Digest uint64 // comparable within one process
 	Target string // of a link
 }
 
@@ -44,6 +44,9 @@ func ReadTree(dir string) (Tree, error) {
 	})
 }
 
+// Tests hash gigabytes, for which SHA-256 is too slow. A CRC can miss a change of a page that ends with its own CRC.
+var digestSeed = maphash.MakeSeed()
+
 // ReadDigest sets the digest to that of a file.
 func (l *Leaf) ReadDigest(name string) error {
 	f, err := os.Open(name)
@@ -51,8 +54,10 @@ func (l *Leaf) ReadDigest(name string) error {
 		return err
 	}
 	defer f.Close()
-	h := sha256.New()
-	_, err = io.Copy(h, f)
-	h.Sum(l.Digest[:0])
+
+	var h maphash.Hash
+	h.SetSeed(digestSeed)
+	_, err = io.Copy(&h, f)
+	l.Digest = h.Sum64()
 	return err
 }

@@ -178,8 +178,8 @@ func (h *ranHost) run(status int, says, args string) {
 }
 
 // files are those of the data directory with their content.
-func (h *ranHost) files() map[string][32]byte {
-	out := map[string][32]byte{}
+func (h *ranHost) files() map[string]uint64 {
+	out := map[string]uint64{}
 	list, err := cli.ReadTree(filepath.Join(h.dir, h.data))
 	require.NoError(h, err)
 	for name := range list {

@@ -127,10 +127,10 @@ func (c *podCluster) run(status int, args ...string) string {
 }
 
 // files are those of all volumes.
-func (c *podCluster) files() map[string][32]byte {
+func (c *podCluster) files() map[string]uint64 {
 	tree, err := cli.ReadTree(filepath.Join(c.dir, "volumes"))
 	require.NoError(c, err)
-	out := map[string][32]byte{}
+	out := map[string]uint64{}
 	for name, f := range tree {
 		if !strings.HasSuffix(name, ".sh") { // of helper pods
 			out[name] = f.Digest
@@ -321,6 +321,7 @@ func TestPodPositionDecides(t *testing.T) {
 
 // TestBundlesMakeTheSameScript: evidence is enough to recognise a volume later.
 func TestBundlesMakeTheSameScript(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	script, volumes := podScriptWithData(t)
 	dir := t.TempDir()

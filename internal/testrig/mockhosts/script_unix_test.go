@@ -223,6 +223,7 @@ func TestScriptBringsClusterBack(t *testing.T) {
 
 // TestScriptExplainsEachCommand: in a step with several actions, each explanation precedes its command.
 func TestScriptExplainsEachCommand(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	text, nodes := deadScript(t)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
@@ -339,6 +340,7 @@ func TestScriptIsClean(t *testing.T) {
 
 // TestPositionDecides: a bootstrapped node that lacks transactions stops the rest.
 func TestPositionDecides(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	text, nodes := deadScript(t)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
