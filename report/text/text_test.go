@@ -144,6 +144,7 @@ func TestOneScreen(t *testing.T) {
 func FuzzRender(f *testing.F) {
 	f.Add("n1", "detail", uint64(1), uint64(149), uint64(3), 80)
 	f.Add("\x1b[2J", "a\u202eb", uint64(1<<64-1), uint64(0), uint64(1<<63), 60)
+	f.Add("n1", "narrower than a command", uint64(77), uint64(17), uint64(3), 0)
 	f.Fuzz(func(t *testing.T, name, words string, a, b, c uint64, width int) {
 		d := example.Damaged()
 		d.Clusters[0].Name = name
@@ -154,9 +155,11 @@ func FuzzRender(f *testing.F) {
 			{Mark: "gap", First: b, Last: c},
 			{Mark: "snapshot", First: c, Last: a},
 		}
-		width = 72 + int(uint(width)%200) // the longest word of a command fits
+		width = 72 + int(uint(width)%200)
 		for _, line := range strings.Split(render(t, d, text.Options{Width: width}), "\n") {
-			if w := displaywidth.String(line); w > width {
+			// A command stays whole, however wide: a person copies it.
+			isCommand := slices.ContainsFunc(d.Clusters[0].Answer.Now, func(c analyze.Command) bool { return c.Run == line })
+			if w := displaywidth.String(line); w > width && !isCommand {
 				t.Errorf("%d cells of %d: %s", w, width, line)
 			}
 			for _, r := range line {
