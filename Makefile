@@ -44,7 +44,7 @@ release-check:
 # The linter as in .ci/run, and known holes in what the program is built from:
 # govulncheck has to be installed, and asks vuln.go.dev.
 lint:
-	go run $$(sed -n 's/^linter=//p' .ci/run) run ./...
+	.ci/tool golangci-lint run ./...
 	govulncheck ./...
 
 # Every fuzz target for FUZZTIME.
@@ -186,7 +186,7 @@ packages: export GOFLAGS += -trimpath -buildvcs=false
 packages:
 	rm -rf dist-extra
 	VERSION=$(VERSION:v%=%) COMMIT=$(COMMIT) COMMIT_TIME=$$(git log -1 --format=%ct) COMMIT_DATE=$$(git log -1 --format=%cI) \
-		go run github.com/goreleaser/goreleaser/v2@v2.17.0 release --snapshot --clean --skip=publish,sbom
+		.ci/tool goreleaser release --snapshot --clean --skip=publish,sbom
 
 clean:
 	rm -rf lastwrite dist dist-extra
