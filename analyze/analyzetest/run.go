@@ -7,7 +7,6 @@ import (
 	"context"
 	"io/fs"
 	"maps"
-	"os"
 	"slices"
 	"testing"
 	"testing/fstest"
@@ -21,15 +20,16 @@ import (
 // Nodes are directories by the names of their nodes.
 type Nodes map[string]fs.FS
 
-// Case unpacks a case of fixtures and returns its nodes, and its truth.json.
+// Case returns the nodes of a case of fixtures, and its truth.json.
 func Case(t testing.TB, family, name string) (nodes Nodes, truth []byte) {
 	t.Helper()
-	c := fixtures.Open(t, family, name)
-	nodes = Nodes{}
-	for _, n := range c.Nodes {
-		nodes[n.Name] = os.DirFS(n.Path)
-	}
-	return nodes, c.JSON
+	return fixtures.View(t, family, name)
+}
+
+// Field is Case for a case from the field.
+func Field(t testing.TB, family, name string) (nodes Nodes, truth []byte) {
+	t.Helper()
+	return fixtures.FieldView(t, family, name)
 }
 
 // Load copies the directories into memory, where a test can damage them.

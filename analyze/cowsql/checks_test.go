@@ -6,7 +6,6 @@ import (
 	"io"
 	"io/fs"
 	"maps"
-	"os"
 	"path"
 	"slices"
 	"strings"
@@ -247,8 +246,8 @@ func rename(d fstest.MapFS, from, to string) {
 // can be changed. Prepared segments are left out.
 func loaded(t *testing.T, name, node, dir string) fstest.MapFS {
 	t.Helper()
-	c := fixtures.Open(t, "cowsql", name)
-	root := os.DirFS(c.Node(t, node).Path)
+	nodes, _ := fixtures.View(t, "cowsql", name)
+	root := nodes[node]
 	out := fstest.MapFS{}
 	require.NoError(t, fs.WalkDir(root, ".", func(p string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() {

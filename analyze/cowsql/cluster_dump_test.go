@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -23,7 +22,8 @@ import (
 
 // standalone returns an Incus server with its closed segments and db.bin alone.
 func standalone(t *testing.T) fstest.MapFS {
-	files := analyzetest.Nodes{"server1": os.DirFS(fixtures.Field(t, "cowsql", "incus-standalone-one-bit").Node(t, "server1").Path)}.Load(t)["server1"]
+	nodes, _ := analyzetest.Field(t, "cowsql", "incus-standalone-one-bit")
+	files := nodes.Load(t)["server1"]
 	maps.DeleteFunc(files, func(name string, _ *fstest.MapFile) bool {
 		return strings.Contains(name, "/snapshot-") || strings.Contains(name, "/open-")
 	})

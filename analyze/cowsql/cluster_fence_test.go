@@ -1,7 +1,6 @@
 package cowsql_test
 
 import (
-	"os"
 	"path"
 	"strings"
 	"testing"
@@ -12,20 +11,13 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/systems"
-	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 // continuePlan returns the plan to continue from a node.
 func continuePlan(t *testing.T, name, node string) analyze.Plan {
 	t.Helper()
-	c := fixtures.Open(t, "cowsql", name)
-	var sources []analyze.Source
-	for _, n := range c.Nodes {
-		sources = append(sources, analyzetest.Source{Node: n.Name, Dir: os.DirFS(n.Path)})
-	}
-	result, err := analyze.Run(t.Context(), sources, systems.All(), analyze.Options{Choose: node})
-	require.NoError(t, err)
-	for _, cluster := range result.Clusters {
+	nodes, _ := analyzetest.Case(t, "cowsql", name)
+	for _, cluster := range nodes.Run(t, systems.All(), analyze.Options{Choose: node}) {
 		for _, p := range cluster.Plans {
 			if p.ID == "continue-from-"+node {
 				return p

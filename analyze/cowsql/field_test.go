@@ -1,7 +1,6 @@
 package cowsql_test
 
 import (
-	"os"
 	"slices"
 	"testing"
 
@@ -77,10 +76,7 @@ func TestAnswersOfTheField(t *testing.T) {
 	for name, want := range outcomes() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			nodes := analyzetest.Nodes{}
-			for _, n := range fixtures.Field(t, "cowsql", name).Nodes {
-				nodes[n.Name] = os.DirFS(n.Path)
-			}
+			nodes, _ := analyzetest.Field(t, "cowsql", name)
 			clusters := nodes.Run(t, systems.All(), analyze.Options{})
 			require.NotEmpty(t, clusters)
 			a := recovery.Answer(&clusters[0], nil, "", false)

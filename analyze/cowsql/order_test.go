@@ -1,7 +1,6 @@
 package cowsql_test
 
 import (
-	"os"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -12,7 +11,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/systems"
-	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 // Old directories that come back after a plan: they are shut out where they
@@ -70,10 +68,7 @@ func TestOldDirectoriesThatComeBack(t *testing.T) {
 
 // The member with id 1 would make a new, empty database if it started first.
 func TestEmptiedFirstMemberIsNotStartedFirst(t *testing.T) {
-	nodes := analyzetest.Nodes{}
-	for _, n := range fixtures.Field(t, "cowsql", "incus-global-deleted-on-two").Nodes {
-		nodes[n.Name] = os.DirFS(n.Path)
-	}
+	nodes, _ := analyzetest.Field(t, "cowsql", "incus-global-deleted-on-two")
 	p := nodes.Run(t, systems.All(), analyze.Options{})[0].Plans[0]
 	require.Len(t, p.Never, 2)
 	assert.Equal(t, "server1", p.Never[0].Node)

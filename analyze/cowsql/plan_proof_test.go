@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -70,10 +69,7 @@ func TestNoFindingForetellsTroubleInVain(t *testing.T) {
 	for name := range outcomes() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			nodes := analyzetest.Nodes{}
-			for _, n := range fixtures.Field(t, "cowsql", name).Nodes {
-				nodes[n.Name] = os.DirFS(n.Path)
-			}
+			nodes, _ := analyzetest.Field(t, "cowsql", name)
 			check(t, nodes.Run(t, systems.All(), analyze.Options{}))
 		})
 	}

@@ -2,7 +2,6 @@ package galera
 
 import (
 	"encoding/json"
-	"os"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -49,13 +48,9 @@ func TestField(t *testing.T) {
 	for name, want := range outcomes() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			dead := fixtures.Field(t, "galera", name)
-			nodes := analyzetest.Nodes{}
-			for _, n := range dead.Nodes {
-				nodes[n.Name] = os.DirFS(n.Path)
-			}
+			nodes, measured := analyzetest.Field(t, "galera", name)
 			var tr truth
-			require.NoError(t, json.Unmarshal(dead.JSON, &tr))
+			require.NoError(t, json.Unmarshal(measured, &tr))
 			c := judgedAs(t, nodes, analyze.Options{})
 			for _, n := range c.Nodes {
 				assertNode(t, n, tr.Nodes[n.Name])

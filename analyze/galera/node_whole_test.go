@@ -1,7 +1,6 @@
 package galera
 
 import (
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -11,7 +10,6 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
-	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 func analysed(t *testing.T, dirs map[string]fstest.MapFS, o analyze.Options) analyze.Cluster {
@@ -88,10 +86,7 @@ func TestRenamedInSchemaChange(t *testing.T) {
 // TestLostDatabaseOfMySQL: MySQL 8 keeps its dictionary in a file of its own, and
 // does not start after a crash without the tables that its redo log changes.
 func TestLostDatabaseOfMySQL(t *testing.T) {
-	nodes := analyzetest.Nodes{}
-	for _, n := range fixtures.Field(t, "galera", "pxc-stale-clean-versus-crashed").Nodes {
-		nodes[n.Name] = os.DirFS(n.Path)
-	}
+	nodes, _ := analyzetest.Field(t, "galera", "pxc-stale-clean-versus-crashed")
 	dirs := nodes.Load(t)
 	without(dirs["n3"], "t/")
 	c := analysed(t, dirs, analyze.Options{})

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"io/fs"
 	"maps"
-	"os"
 	"path"
 	"regexp"
 	"slices"
@@ -99,10 +98,7 @@ func TestFormsOfLogs(t *testing.T) {
 
 	t.Run("an SST has erased writes", func(t *testing.T) {
 		t.Parallel()
-		nodes := analyzetest.Nodes{}
-		for _, n := range fixtures.Field(t, "galera", "rotated-log-hides-an-erasing-sst").Nodes {
-			nodes[n.Name] = os.DirFS(n.Path)
-		}
+		nodes, _ := analyzetest.Field(t, "galera", "rotated-log-hides-an-erasing-sst")
 		require.False(t, gistsOf(t, nodes, nil)[0].LosesNothing)
 
 		withoutRotated := analyzetest.Nodes{}
