@@ -57,6 +57,7 @@ func subsets(nodes analyzetest.Nodes) []analyzetest.Nodes {
 // TestStateFilesAlone: files that were not provided are not missing. State files invent no loss and no choice, and
 // those of any subset of the nodes give no unconditional order for a node that the directories do not rank first.
 func TestStateFilesAlone(t *testing.T) {
+	fixtures.FullTier(t)
 	for _, family := range []string{"galera", "manticore"} {
 		for _, name := range fixtures.Sample(fixtures.Cases(family), 3) {
 			t.Run(family+"/"+name, func(t *testing.T) {
@@ -80,6 +81,7 @@ func TestStateFilesAlone(t *testing.T) {
 
 // TestLogsAloneNameNoWinner: the logs of any subset of a cluster's nodes lead to no start and no loss statement.
 func TestLogsAloneNameNoWinner(t *testing.T) {
+	fixtures.FullTier(t)
 	for _, name := range fixtures.Sample(fixtures.Cases("galera"), 3) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

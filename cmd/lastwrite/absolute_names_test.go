@@ -37,6 +37,7 @@ func tarBelow(t *testing.T, root string, files fs.FS) []byte {
 }
 
 func TestAbsoluteNamesChangeNoAnswer(t *testing.T) {
+	fixtures.FullTier(t)
 	for family, name := range map[string]string{"manticore": "clean-stop-staggered", "wesql-synthetic": "engine-damage"} {
 		nodes := os.DirFS(fixtures.Open(t, family, name).Dir)
 		archive := filepath.Join(t.TempDir(), "case.tar")

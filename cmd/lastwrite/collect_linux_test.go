@@ -192,6 +192,7 @@ func TestCollectRefusesBadTargets(t *testing.T) {
 }
 
 func TestCollectFromKubernetes(t *testing.T) {
+	fixtures.FullTier(t)
 	s := newMockSite(t, "manticore", "clean-stop-staggered", func(i int, _ string) string { return fmt.Sprintf("claims/shop_data-db-%d", i) })
 	s.write("statefulset.json", `{"spec": {"volumeClaimTemplates": [{"metadata": {"name": "data"}}], "template": {"spec": {
 		"securityContext": {"runAsUser": 999, "fsGroup": 999},
@@ -216,6 +217,7 @@ func TestCollectFromKubernetes(t *testing.T) {
 }
 
 func TestCollectFromDocker(t *testing.T) {
+	fixtures.FullTier(t)
 	s := newMockSite(t, "manticore", "clean-stop-staggered", func(_ int, node string) string { return "var/lib/docker/volumes/shop_" + node + "/_data" })
 	type object = map[string]any
 	containers := []object{{"Id": "web", "Name": "/web", "Mounts": []object{{"Type": "volume", "Name": "pages", "Destination": "/srv"}}}}

@@ -219,6 +219,7 @@ func TestMySQLPrefixes(t *testing.T) {
 
 // TestMySQLFlippedBits: a turned bit never makes a position that nobody wrote.
 func TestMySQLFlippedBits(t *testing.T) {
+	fixtures.FullTier(t)
 	n, log := percona(6)
 	for seqno := range int64(5) {
 		log.AppendMySQL(commit(101 + seqno)...)

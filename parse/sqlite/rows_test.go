@@ -61,6 +61,7 @@ func TestReadTablesHonoursWAL(t *testing.T) {
 // TestReadTablesDamaged cuts and flips: nothing but damage may come of it, and
 // no message may hold what is in a row.
 func TestReadTablesDamaged(t *testing.T) {
+	fixtures.FullTier(t)
 	main := bytes.ReplaceAll(sample(t, "types.db"), []byte("key-"), []byte("SECR"))
 	read := func(b []byte) int {
 		rows, damage := ReadTables("x", b, nil, "deep", "raft_nodes", "keyed")

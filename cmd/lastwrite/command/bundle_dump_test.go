@@ -6,11 +6,13 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/report"
 )
 
 // Both archives have a single Incus server whose repair takes db.bin, which no bundle holds.
 func TestBundleKeepsTheRepairFromTheDump(t *testing.T) {
+	fixtures.FullTier(t)
 	for _, archive := range []string{"lost-segment-after-snapshot", "lost-segment-around-snapshot"} {
 		t.Run(archive, func(t *testing.T) {
 			t.Parallel()

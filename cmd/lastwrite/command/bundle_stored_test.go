@@ -75,6 +75,7 @@ func asksForData(t *testing.T, made *checkedBundle) bool {
 }
 
 func TestBundleWithAnotherAnswerAsksForTheData(t *testing.T) {
+	fixtures.FullTier(t)
 	for _, isComplete := range []bool{true, false} {
 		a := analyseTest(t, nodeArguments(fixtures.Open(t, "galera", "clean-stop-one-by-one")))
 		r := a.document.Redactor(report.RedactValues)

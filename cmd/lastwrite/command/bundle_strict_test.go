@@ -135,7 +135,8 @@ func renamedManticore(t *testing.T, name string) []argument {
 }
 
 func TestNamesThatAreOurWords(t *testing.T) {
-	for _, name := range fixtures.ByTier([]string{"mysql", "löhne"}, []string{"mysql", "galera", "manticore", "node", "s", "löhne", "sessions"}) {
+	fixtures.FullTier(t)
+	for _, name := range []string{"mysql", "galera", "manticore", "node", "s", "löhne", "sessions"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			assertSameAnswer(t, renamedGalera(t, name))

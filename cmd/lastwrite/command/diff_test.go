@@ -238,6 +238,7 @@ func TestDiffNamesTheRowsThatAReplicaLacks(t *testing.T) {
 // TestDamageIsToldWithEqualData: a directory that no server opens may still have
 // the history and the databases of a sound one.
 func TestDamageIsToldWithEqualData(t *testing.T) {
+	fixtures.FullTier(t)
 	nodes := fixtures.Open(t, "cowsql", "closed-segment-checksum-middle").Nodes
 	const damage = "A closed segment in the middle of the log is damaged (LWC012)"
 	status, out, _ := raftRun(t, nil, "diff", nodes[0].Path, nodes[1].Path)
@@ -281,6 +282,7 @@ func TestDiffEscapesNames(t *testing.T) {
 
 // TestDiffOfBundles: a bundle has the digests, and not the entries.
 func TestDiffOfBundles(t *testing.T) {
+	fixtures.FullTier(t)
 	for _, tt := range []struct{ family, name, a, b, want string }{
 		{"wesql", "split-brain-forced-single", "node1", "node2", "their content is not in the bundle\n"},
 		{"cowsql", "lagging-node-stale", "n1", "n2", "The databases are not in the bundle."},

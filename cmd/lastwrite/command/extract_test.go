@@ -124,6 +124,7 @@ func TestExtractGivesTheRowsOfTheServer(t *testing.T) {
 }
 
 func TestExtractManifestTellsTheTruth(t *testing.T) {
+	fixtures.FullTier(t)
 	c := fixtures.Open(t, "cowsql", "incus-layout")
 	n := c.Node(t, "server2")
 	out := filepath.Join(t.TempDir(), "out")

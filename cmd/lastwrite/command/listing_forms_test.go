@@ -9,6 +9,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 // named are the files of a node, as ls sorts them; a slash ends a directory.
@@ -45,6 +47,7 @@ func long(n named, format string) string {
 // TestListingForms: the same names prove the same, however they were listed. A
 // file that is missing on one node isn't covered up by those of the others.
 func TestListingForms(t *testing.T) {
+	fixtures.FullTier(t)
 	raft := []string{"0000000000000001-0000000000000041", "0000000000000042-0000000000000077", "0000000000000078-0000000000000113", "metadata1", "metadata2", "open-1"}
 	galera := []string{"aria_log_control", "galera.cache", "grastate.dat", "ib_logfile0", "ibdata1", "mysql", "tc.log"}
 	without := func(list []string, i int) []string { return slices.Delete(slices.Clone(list), i, i+1) }

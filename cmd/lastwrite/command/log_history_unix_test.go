@@ -61,6 +61,7 @@ func TestLogsOfAHostCountAsThoseOfItsCopy(t *testing.T) {
 }
 
 func TestDockersLogBelongsToItsVolume(t *testing.T) {
+	fixtures.FullTier(t)
 	const volume, container = "var/lib/docker/volumes/db/_data", "var/lib/docker/containers/0123"
 	c := newSetAsideCase(t, "galera", "clean-stop-one-by-one", "node1", volume, volume)
 	c.write(filepath.Join(c.env.Root, container, "config.v2.json"),
@@ -97,6 +98,7 @@ func TestLogThatIsCalledAfterItsNode(t *testing.T) {
 }
 
 func TestDamagedLogIsReported(t *testing.T) {
+	fixtures.FullTier(t)
 	c := fixtures.Open(t, "galera", "clean-stop-one-by-one")
 	log := filepath.Join(c.Node(t, "node1").Path, "error.log.1.gz")
 	require.NoError(t, os.WriteFile(log, []byte("\x1f\x8b\x08\x00 cut"), 0o600))
@@ -134,6 +136,7 @@ func TestRotatedLogWithoutItsDirectoryIsOneNode(t *testing.T) {
 }
 
 func TestLogsOfAHostAreNotThoseOfAnotherDirectory(t *testing.T) {
+	fixtures.FullTier(t)
 	for name, tt := range map[string]struct{ dir, options string }{
 		"a volume":          {"var/lib/docker/volumes/db/_data", ""},
 		"datadir has moved": {"var/lib/mysql", memberOptions + "datadir=/srv/mysql\n"},

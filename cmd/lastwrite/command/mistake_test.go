@@ -49,6 +49,7 @@ func TestAGuessGetsTheNextCommand(t *testing.T) {
 }
 
 func TestPlanTakesTheHostListOfCollect(t *testing.T) {
+	fixtures.FullTier(t)
 	nodes := fixtures.Open(t, "galera", "hand-edited-grastate").Dir
 	t.Chdir(t.TempDir())
 	script := func(flags string) string {

@@ -60,6 +60,7 @@ func notesOfStored(t *testing.T, a *analysis, p *analyze.Plan) string {
 }
 
 func TestNotesSendOnlyUsedCopies(t *testing.T) {
+	fixtures.FullTier(t)
 	for _, family := range []string{"cowsql", "galera", "manticore", "manticore-tables", "wesql", "wesql-synthetic"} {
 		for _, name := range fixtures.Sample(fixtures.Cases(family), 1) {
 			t.Run(family+"/"+name, func(t *testing.T) {

@@ -57,6 +57,7 @@ func TestDamagedNewestNodeIsNotCalledBehind(t *testing.T) {
 }
 
 func TestUnrelatedHistoriesAreComparedByRows(t *testing.T) {
+	fixtures.FullTier(t)
 	a := answerOfFolder(t, fixtures.Open(t, "galera", "regenerated-uuid").Dir)
 	assert.Contains(t, a.Headline, "cannot be counted")
 	assert.Regexp(t, "^lastwrite diff .* --tables$", a.Now[0].Run)

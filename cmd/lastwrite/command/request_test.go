@@ -18,6 +18,7 @@ import (
 )
 
 func TestNoScriptEndsBeforeItsPoint(t *testing.T) {
+	fixtures.FullTier(t)
 	f := unpackFolder(t)
 	script := filepath.Join(t.TempDir(), "recover.sh")
 	plan := func(flags ...string) (int, string) {
@@ -65,6 +66,7 @@ func TestTicketLineKeepsThePoint(t *testing.T) {
 }
 
 func TestHintsRepeatTheRequest(t *testing.T) {
+	fixtures.FullTier(t)
 	f := folder{t, t.TempDir()}
 	state := filepath.Join(fixtures.Open(t, "galera", "clean-stop-one-by-one").Nodes[0].Path, "grastate.dat")
 	_, output := f.run(nil, "bundle", state, "--redact", "strict", "-o", f.path("ticket.tar.zst"))
@@ -120,6 +122,7 @@ func TestNewMemberIsWrittenFromBundles(t *testing.T) {
 }
 
 func TestCollectedServerIsRepairedOnItsHost(t *testing.T) {
+	fixtures.FullTier(t)
 	f := folder{t, t.TempDir()}
 	dir := fixtures.Field(t, "cowsql", "incus-standalone-one-bit").Nodes[0].Path
 	status, output := f.run(nil, "bundle", "paris="+dir, "-o", f.path("paris.tar.zst"))

@@ -23,6 +23,7 @@ func (f folder) onlyCluster(args ...string) analyze.Cluster {
 }
 
 func TestRestoreShowsBothSidesOfItsPoint(t *testing.T) {
+	fixtures.FullTier(t)
 	f := unpackFolder(t)
 	page := f.onlyCluster("--until", "35", f.dir).Plans[0].Restore
 	assert.Contains(t, page.LastIn, "shop.orders (GTID 0-1-35)")
@@ -39,6 +40,7 @@ func TestRestoreShowsBothSidesOfItsPoint(t *testing.T) {
 }
 
 func TestRestoreHasItsOwnPage(t *testing.T) {
+	fixtures.FullTier(t)
 	f := unpackFolder(t)
 	for _, format := range []string{"text", "markdown", "html"} {
 		_, page := f.run(nil, "analyze", "-v", "-o", format, "--until", "35", f.dir)
@@ -55,6 +57,7 @@ func TestRestoreHasItsOwnPage(t *testing.T) {
 
 // The drill of the backup trial runs such scripts.
 func TestRestoreHasAScript(t *testing.T) {
+	fixtures.FullTier(t)
 	f := unpackFolder(t)
 	for want, options := range map[string][]string{
 		"node 2 'every other node' ":                  nil,
@@ -77,6 +80,7 @@ func TestRestoreHasAScript(t *testing.T) {
 }
 
 func TestLoneArchiveIsAskedAbout(t *testing.T) {
+	fixtures.FullTier(t)
 	f := folder{t, t.TempDir()}
 	require.NoError(t, os.CopyFS(f.path("db3-2026-03-14"), os.DirFS(fixtures.Open(t, "galera", "clean-stop-one-by-one").Nodes[0].Path)))
 	f.tarball("db3-2026-03-14")

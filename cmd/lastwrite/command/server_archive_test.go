@@ -58,6 +58,7 @@ func TestTarballsOfOtherMembersStayMembers(t *testing.T) {
 
 // The archive has the database of Incus 6.0.4 after a kill. Its segment 1031-1095, which only updated rows, was deleted before global was renamed.
 func TestSegmentLostSoonAfterTheFirstSnapshot(t *testing.T) {
+	fixtures.FullTier(t)
 	c := documentOf(t, "testdata/lost-segment-after-snapshot.tar.zst").Clusters[0]
 	assert.Contains(t, lists.Map(c.Findings, func(f analyze.Finding) string { return f.ID }), "LWC024")
 	assert.Contains(t, sourceNames(c), "global.old/db.bin")
@@ -108,6 +109,7 @@ func TestRepairFromTheDumpIsNoDamage(t *testing.T) {
 }
 
 func TestDivergedCopiesAreADecisionUnderAnyName(t *testing.T) {
+	fixtures.FullTier(t)
 	c := fixtures.Field(t, "cowsql", "copy-before-and-live-directory")
 	diverged := folder{t, t.TempDir()}
 	equal := folder{t, t.TempDir()}

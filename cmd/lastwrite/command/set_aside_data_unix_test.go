@@ -113,6 +113,7 @@ func TestSetAsideDirectoryIsTheNode(t *testing.T) {
 const memberOptions = "[mysqld]\nwsrep_on=ON\nwsrep_cluster_address=gcomm://node1,node2,node3\n"
 
 func TestEmptiedNodeIsNotRenamedBack(t *testing.T) {
+	fixtures.FullTier(t)
 	c := newSetAsideCase(t, "galera", "clean-stop-one-by-one", "node1", "var/lib/mysql", "var/lib/mysql")
 	c.write(filepath.Join(c.env.Root, "etc/my.cnf"), memberOptions)
 	c.write(filepath.Join(c.data, "ibdata1"), "damaged")
@@ -126,6 +127,7 @@ func TestEmptiedNodeIsNotRenamedBack(t *testing.T) {
 
 // The most advanced node was emptied by mistake, and its server has waited for a cluster since.
 func TestSetAsideDirectoryOfAnEmptyJoinerCanBeTheBase(t *testing.T) {
+	fixtures.FullTier(t)
 	c := newSetAsideCase(t, "galera", "clean-stop-one-by-one", "node3", "var/lib/mysql", "var/lib/mysql")
 	c.write(filepath.Join(c.env.Root, "etc/my.cnf"), memberOptions)
 	require.NoError(t, os.Rename(c.data, c.data+analyze.Aside))

@@ -17,6 +17,7 @@ import (
 // TestNobodyReads: a reader that goes away ends the output quietly; the exit
 // status is that of the command, and what goes to files is written.
 func TestNobodyReads(t *testing.T) {
+	fixtures.FullTier(t)
 	nodes := fixtures.Open(t, "cowsql", "closed-segment-checksum-middle").Dir
 	file := filepath.Join(t.TempDir(), "report.json")
 	tests := []struct {

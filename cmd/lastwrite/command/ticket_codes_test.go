@@ -59,6 +59,7 @@ func TestNamesDoNotChangeTheCodes(t *testing.T) {
 }
 
 func TestCodeFromAnEqualPeerSelectsItsSide(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	args := nodeArguments(fixtures.Open(t, "manticore", "split-brain-every-type"))
 	selected := func(o inputOptions) (*analyze.Cluster, *analyze.Plan) {

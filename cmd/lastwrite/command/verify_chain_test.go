@@ -262,6 +262,7 @@ func TestTableRebuiltDuringBackup(t *testing.T) {
 }
 
 func TestUntilAndMaxAge(t *testing.T) {
+	fixtures.FullTier(t)
 	f := unpackFolder(t)
 	for until, want := range map[string][2]string{
 		"35": {"inc2", "seqno 35"}, "0-1-25": {"inc1", "seqno 25"}, "binlog.000002:760": {"inc1", "seqno 21"},

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/feature/verify"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/report"
@@ -34,6 +35,7 @@ func verifyJSON(t *testing.T, args ...string) (status int, v verify.Result) {
 }
 
 func TestVerifyComparesBackupWithItsRecord(t *testing.T) {
+	fixtures.FullTier(t)
 	for file, size := range map[string]int64{"ib_logfile0": 500_000, "xtrabackup_checkpoints": 0, "xtrabackup_info": 0, "backup-my.cnf": 70, "aria_log.00000001": 0} {
 		dir := copyRawBackup(t)
 		require.NoError(t, os.Truncate(filepath.Join(dir, file), size))
@@ -54,6 +56,7 @@ func TestVerifyIgnoresMacMetadata(t *testing.T) {
 }
 
 func TestFolderOfNightlyBackups(t *testing.T) {
+	fixtures.FullTier(t)
 	archive, err := os.ReadFile(rawBackup)
 	require.NoError(t, err)
 	const dump = "-- MariaDB dump 10.19\n-- Host: localhost\n-- Server version\t10.11.19\nUSE `shop`;\n"

@@ -11,6 +11,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 // bareDump is a dump with --skip-comments, which names neither its database nor its time.
@@ -99,6 +101,7 @@ func TestScriptsInTheArchiveOfARun(t *testing.T) {
 }
 
 func TestPackedBackupsAreCompared(t *testing.T) {
+	fixtures.FullTier(t)
 	backup := os.DirFS(unpackFolder(t).path("full"))
 	files := map[string]string{}
 	require.NoError(t, fs.WalkDir(backup, ".", func(name string, e fs.DirEntry, err error) error {

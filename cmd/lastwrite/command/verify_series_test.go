@@ -172,6 +172,7 @@ func TestVerifyIncrementAfterSST(t *testing.T) {
 }
 
 func TestVerifyUnusualBackups(t *testing.T) {
+	fixtures.FullTier(t)
 	original := unpackFolder(t)
 	status, output := original.run(nil, "verify", "--deep", "../../../fixtures/sample/idle-backup-10.5.tar.zst")
 	assert.Zero(t, status, output)

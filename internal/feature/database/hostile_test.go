@@ -132,6 +132,7 @@ func TestHostileSchemas(t *testing.T) {
 
 // TestCancelledWhileItRuns ends a check that takes minutes.
 func TestCancelledWhileItRuns(t *testing.T) {
+	fixtures.FullTier(t)
 	path := build(t, "CREATE TABLE t (a)", "CREATE INDEX i ON t (length(printf('%.*c', 1000001, a)))",
 		"WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 500) INSERT INTO t SELECT i FROM n")
 	patch(t, path, "1000001", "9000001")

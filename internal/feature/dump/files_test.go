@@ -79,6 +79,7 @@ func TestReaderEndsEarly(t *testing.T) {
 }
 
 func TestSingleTablespaces(t *testing.T) {
+	fixtures.FullTier(t)
 	for _, name := range []string{"dynamic", "redundant", "compressed", "instant", "zlib", "lz4", "lzo", "lzma", "bzip2", "snappy"} {
 		t.Run(name, func(t *testing.T) {
 			content := storedTablespace(t, name)

@@ -86,6 +86,7 @@ func behind(t *testing.T) (dir string, args []string) {
 }
 
 func TestNodeThatIsBehind(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	dir, args := behind(t)
 	all := run(t, 0, args...)

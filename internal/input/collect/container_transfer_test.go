@@ -6,6 +6,8 @@ import (
 	"testing/fstest"
 
 	"github.com/stretchr/testify/assert"
+
+	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 // A growingVolume has larger files at each listing.
@@ -19,6 +21,7 @@ func (v growingVolume) ReadDir(name string) ([]fs.DirEntry, error) {
 }
 
 func TestGrowingVolumeShowsATransfer(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	const started = "2026-03-01  4:00:00 0 [Note] Starting MariaDB 11.8.9-MariaDB source revision 1 as process 7\n"
 	const joiner = started + "2026-03-01  4:00:01 0 [Note] WSREP: Shifting PRIMARY -> JOINER (TO: 9)\n"

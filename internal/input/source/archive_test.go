@@ -344,6 +344,7 @@ func mostly(total int64) func(string) (uint64, error) {
 }
 
 func TestUnpackingLeavesSpaceOnTheDisk(t *testing.T) {
+	fixtures.FullTier(t)
 	plain := tarOf(t, regular("big", strings.Repeat("z", 3*spoolCheck)))
 	path := archiveFile(t, "x.tar.gz", gzipOf(t, plain))
 	for _, answers := range [][]uint64{{spoolLeast - 1}, {1 << 40, spoolLeave, spoolLeave - 1}} {

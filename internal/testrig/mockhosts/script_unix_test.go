@@ -236,6 +236,7 @@ func TestScriptExplainsEachCommand(t *testing.T) {
 }
 
 func TestScriptIsUndone(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	text, nodes := deadScript(t)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {

@@ -126,6 +126,7 @@ func TestReleaseOfAnotherScript(t *testing.T) {
 }
 
 func TestLostHostIsForbidden(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	nodes := fixtures.Open(t, "galera", "all-killed-under-load").Nodes
 	args := []string{nodes[0].Path, nodes[1].Path, "--lost", "node3"}
