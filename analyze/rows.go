@@ -32,3 +32,6 @@ type TableDigest struct {
 	Rows    int64  `json:"rows"`
 	Sum     uint64 `json:"sum"`
 }
+
+// A Table has its names as the server shows them.
+type Table struct{ Database, Name string }

@@ -8,8 +8,10 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/format/frm"
 )
 
 // compareRows ends a doubt about rows that no seqno counts.
@@ -25,15 +27,19 @@ func (m *model) readDigests(rows analyze.RowReader) {
 	}
 	m.hasTriedDigests = true
 
+	if !m.isTooLargeToCompare() {
+		m.Digests = rows.Digests(m.Node)
+	}
+}
+
+func (m *model) isTooLargeToCompare() bool {
 	var size int64
 	for name, bytes := range m.DataFiles() {
 		if path.Ext(name) == ".ibd" || len(m.Tables.Shared) > 0 && strings.HasPrefix(name, "ibdata") {
 			size += bytes
 		}
 	}
-	if size <= analyze.MaxComparedBytes {
-		m.Digests = rows.Digests(m.Node)
-	}
+	return size > analyze.MaxComparedBytes
 }
 
 // relateByRows reads the rows of the nodes whose comparison can change the answer, and records the pairs that differ at one position.
@@ -48,7 +54,7 @@ func (g *comparison) relateByRows() {
 	completed := maps.Clone(g.relations) // each pair is judged by the other files alone, whatever the order
 	for i, a := range candidates {
 		for _, b := range candidates[i+1:] {
-			isLevel := g.areLevel(a, b)
+			isLevel := g.shouldHaveSameRows(a, b)
 			isKnownAncestor := g.relation(a, b).Ancestry.isShown() && !g.areRivals(a, b)
 			if isKnownAncestor && !isLevel { // their rows differ by the write sets between them
 				continue
@@ -80,6 +86,13 @@ func (g *comparison) areLevel(a, b *model) bool {
 	return lower.Span.Last() == higher.Span.Last() || !g.itemise(higher, lower.Span.Last()+1, higher.Span.Last()).MayHold()
 }
 
+// shouldHaveSameRows is areLevel, or that two nodes diverged and neither has committed a transaction since.
+func (g *comparison) shouldHaveSameRows(a, b *model) bool {
+	r := g.relation(a, b)
+	hasOnlyOwnViews := r.Diverge > 0 && !r.Open && r.A.Data()+r.AMay+r.B.Data()+r.BMay == 0
+	return g.areLevel(a, b) || hasOnlyOwnViews && a.Span.Exact() && b.Span.Exact()
+}
+
 // areRivals reports whether the other files leave a choice between two nodes.
 func (g *comparison) areRivals(a, b *model) bool { return a.UUID != b.UUID || g.mayHaveForked(a, b) }
 
@@ -92,16 +105,27 @@ func (g *comparison) explainsDifference(a, b *model) bool {
 	return isSuspect(a) || isSuspect(b) || g.apart(a, b)
 }
 
-// differentTables returns the tablespaces that were read on both nodes with the same columns, and have other rows.
-// Other columns are no divergence: a rolling schema upgrade changes one node after another.
-func differentTables(a, b *model) (files []string) {
-	for _, file := range slices.Sorted(maps.Keys(a.Digests.Tables)) {
-		own := a.Digests.Tables[file]
-		if other, isRead := b.Digests.Tables[file]; isRead && own.Columns == other.Columns && own != other {
-			files = append(files, file)
+// differentTables returns the tablespaces that have other rows or columns on two nodes, or that only one of them has.
+func differentTables(a, b *model) []string {
+	var files []string
+	for _, pair := range [][2]*model{{a, b}, {b, a}} {
+		for file, own := range pair[0].Digests.Tables {
+			other, isRead := pair[1].Digests.Tables[file]
+			if isRead && own != other || !isRead && pair[1].Digests.IsComplete && pair[1].neverHad(file) {
+				files = append(files, file)
+			}
 		}
 	}
-	return files
+	return slices.Compact(slices.Sorted(slices.Values(files)))
+}
+
+// neverHad reports whether a node has no trace of a tablespace. One that it has lost is damage, and has a finding of its own.
+func (m *model) neverHad(file string) bool {
+	definition := ondisk.DefinitionOf(strings.TrimSuffix(file, ".ibd"))
+	_, hasFile := m.Sizes[m.Layout.DataFile(file)]
+	_, hasDefinition := m.Sizes[m.Layout.DataFile(definition)]
+	isListed := len(m.Engine.Gone) > 0 || slices.Contains(m.Tables.Definitions, definition) || slices.Contains(m.Tables.Shared, definition)
+	return !hasFile && !hasDefinition && !isListed && !m.BehindLink(file)
 }
 
 // haveSameRows reports whether every InnoDB table of two nodes was compared, and has equal rows.
@@ -111,7 +135,28 @@ func (g *comparison) haveSameRows(a, b *model) bool {
 
 // haveSameData is haveSameRows with equal definitions, stored programs and accounts, which are replicated too.
 func (g *comparison) haveSameData(a, b *model) bool {
-	return g.haveSameRows(a, b) && a.Digests.Definitions != 0 && a.Digests.Definitions == b.Digests.Definitions
+	if !g.haveSameRows(a, b) || a.Digests.Definitions == 0 || a.Digests.Definitions != b.Digests.Definitions {
+		return false
+	}
+
+	// The digests omit sequences and other engines. Write sets that only one node has can have changed those.
+	return g.shouldHaveSameRows(a, b) || !g.mayHaveUnreadWrites(a, b) && !g.mayHaveUnreadWrites(b, a)
+}
+
+// mayHaveUnreadWrites reports whether m may have changes that other lacks in a table without a digest.
+func (g *comparison) mayHaveUnreadWrites(m, other *model) bool {
+	// wsrep_mode replicates MyISAM by statements, which name no table in the cache. So the files have to be equal.
+	if len(m.ownRows(other)) > 0 {
+		return true
+	}
+
+	diverge := g.relation(m, other).Diverge
+	for t := range m.changedTables(func(seqno uint64) bool { return diverge > 0 && seqno >= diverge }) {
+		if _, isRead := m.Digests.Tables[frm.FileName(t.Database)+"/"+frm.FileName(t.Name)+".ibd"]; !isRead {
+			return true
+		}
+	}
+	return false
 }
 
 // findTwins ends a choice in which one side has only data that the other has too. The smaller side gives way, since each of its nodes needs an SST.

@@ -1,6 +1,7 @@
 package galera
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
@@ -58,9 +59,17 @@ func TestRowsAtOnePosition(t *testing.T) {
 		assert.Len(t, p.Proof.Kept, 1, "no node joins by IST")
 	}
 
-	rolling := judge(rowsOf(8), func(m *model) { m.Digests.Tables["t/a.ibd"] = analyze.TableDigest{Columns: 2, Rows: 5, Sum: 8} })
-	assert.True(t, rolling.Verdict.Decided, "other columns are a rolling schema upgrade")
-	assert.NotContains(t, rolling.Nodes[0].Lacks, "same data")
+	for description, change := range map[string]func(*model){
+		"other columns":            func(m *model) { m.Digests.Tables["t/a.ibd"] = analyze.TableDigest{Columns: 2, Rows: 5, Sum: 7} },
+		"only on n2, with 40 rows": func(m *model) { m.Digests.Tables["t/own.ibd"] = analyze.TableDigest{Columns: 1, Rows: 40} },
+	} {
+		c := judge(rowsOf(7), change)
+		assert.False(t, c.Verdict.Decided, description)
+		assert.Contains(t, fmt.Sprint(c.Findings), description)
+	}
+
+	unreadTable := judge(rowsOf(7), func(m *model) { m.Digests = &analyze.RowDigests{} })
+	assert.True(t, unreadTable.Verdict.Decided, "a table that was not read is not missing")
 
 	partial := judge(rowsOf(7), func(m *model) { m.Digests.IsComplete = false })
 	assert.NotContains(t, partial.Nodes[0].Lacks, "same data")
@@ -114,6 +123,55 @@ func TestEqualDataEndsTheChoiceBetweenTwoUUIDs(t *testing.T) {
 		assert.False(t, judge(comparing, change).Verdict.Decided, name)
 	}
 	assert.False(t, judge(analyze.Options{}).Verdict.Decided, "a command that compares no rows")
+}
+
+func withFile(name string, size int64) func(*model) {
+	return func(m *model) { m.Sizes[m.Layout.DataFile(name)] = size }
+}
+
+// bootstrappedApart returns two nodes that were each bootstrapped from one state. The second has committed later write sets.
+func bootstrappedApart(t *testing.T, later int) (first, second maker) {
+	common := slices.Concat(members("n1", "n2"), writes("common", 10))
+	first = node(t, "n1", 1, common, members("n1")).state(historyA, 12, true).with(nodeNamed("n1"))
+	second = node(t, "n2", 1, common, members("n2"), writes("later", later)).state(historyA, int64(12+later), true).with(nodeNamed("n2"))
+	return first, second
+}
+
+func TestUnreadTablesDoNotOverruleTheCaches(t *testing.T) {
+	judge := func(change func(*model)) analyze.Cluster {
+		common := slices.Concat(members("n1", "n2"), writes("common", 10))
+		one := node(t, "n1", 1, common, members("n1"), writes("one", 4)).state(historyA, 16, true).with(nodeNamed("n1")).with(rowsOf(7))
+		two := node(t, "n2", 1, common, members("n2"), writes("two", 5)).state(historyA, 17, true).with(nodeNamed("n2")).with(rowsOf(7))
+		return judged(t, comparing, one.with(change), two)[0]
+	}
+
+	assert.True(t, judge(func(*model) {}).Verdict.Decided, "all tables were read, and are equal")
+	assert.False(t, judge(withFile("t/ledger.MYD", 700)).Verdict.Decided)
+}
+
+func TestAnEmptiedNodeMayHaveRowsOfItsOwn(t *testing.T) {
+	loss := func(nodes ...maker) analyze.Losses {
+		c := judged(t, comparing, nodes...)[0]
+		require.True(t, c.Verdict.Decided)
+		require.Len(t, c.Plans[0].Proof.Kept, 1)
+		return recovery.LossesOf(&c, &c.Plans[0])
+	}
+	large := withFile("t/a.ibd", analyze.MaxComparedBytes+1)
+
+	one, two := bootstrappedApart(t, 0)
+	assert.Equal(t, "nothing is lost", loss(one.with(rowsOf(7)), two.with(rowsOf(7))).Text)
+
+	one, two = bootstrappedApart(t, 0)
+	assert.False(t, judged(t, comparing, one.with(rowsOf(7)), two.with(rowsOf(8)))[0].Verdict.Decided)
+
+	one, two = bootstrappedApart(t, 0)
+	assert.Contains(t, loss(one.with(large), two.with(large)).Text, "too large to be compared")
+
+	one, two = bootstrappedApart(t, 3)
+	assert.Equal(t, "nothing is lost", loss(one.with(large), two.with(large)).Text, "no comparison could tell more")
+
+	one, two = bootstrappedApart(t, 3)
+	assert.Contains(t, loss(one.with(withFile("t/own.ibd", 65536)), two).Text, "only n1 has t.own")
 }
 
 func TestATwinWithAMissingPeerDoesNotGiveWay(t *testing.T) {

@@ -1,6 +1,10 @@
 package galera
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/lastwrite/lastwrite/analyze"
+)
 
 // serves returns the lowest seqno that the node's cache can send after a start
 // with its position: the provider cuts off what lies beyond the position, and
@@ -20,3 +24,24 @@ func (m *model) cacheFits() bool { return m.Cache != nil && m.Cache.UUID == m.UU
 
 // seqnoFlags returns the flags with which extract selects a range of seqnos.
 func seqnoFlags(first, last uint64) string { return fmt.Sprintf("--from %d --to %d", first, last) }
+
+// changedTables returns the applications' tables whose rows some write sets of the cache change, each with the last such seqno.
+func (m *model) changedTables(isWanted func(seqno uint64) bool) map[analyze.Table]uint64 {
+	latest := map[analyze.Table]uint64{}
+	if m.Cache == nil || m.Cache.Activity == nil {
+		return latest
+	}
+
+	m.Cache.Activity.Each(func(seqno, _ int64, tables []uint64) {
+		if seqno <= 0 || !isWanted(uint64(seqno)) {
+			return
+		}
+		for _, index := range tables {
+			if t := m.Cache.Activity.Tables[index]; t.Database != "mysql" {
+				table := analyze.Table{Database: t.Database, Name: t.Table}
+				latest[table] = max(latest[table], uint64(seqno))
+			}
+		}
+	})
+	return latest
+}

@@ -2,9 +2,12 @@ package galera
 
 import (
 	"fmt"
+	"maps"
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -74,6 +77,33 @@ func compareWithBase(g *group, m, base *model) plan.Comparison {
 		return plan.Comparison{Relation: plan.Ahead, Premises: premises}
 	}
 	return plan.Ancestor(premises...)
+}
+
+// uncomparedRowsPremises returns the doubts about a node whose data a plan replaces, although its write sets show no loss.
+func (g *group) uncomparedRowsPremises(m, base *model) []analyze.Premise {
+	// The files of a running server are not of one point in time, and other findings account for these differences.
+	areComparable := m.Condition.usable() && m.UUID == base.UUID && !m.isUp() && !base.isUp()
+	if !areComparable || g.conflict(m, base) || g.explainsDifference(m, base) || base.hasLostData() {
+		return nil
+	}
+	claim := analyze.NoOutsideWrites.Of(m.name())
+
+	// No replicated statement can have dropped a table between the two positions. This needs no rows, so it holds at any size.
+	ownTables := lists.Where(slices.Sorted(maps.Keys(g.sizes[m])), func(file string) bool {
+		table, isTablespace := strings.CutSuffix(file, ".ibd")
+		return isTablespace && strings.Contains(table, "/") && ondisk.HoldsRows(table) && base.neverHad(file)
+	})
+	if len(ownTables) > 0 && g.sameSchema(base, m) {
+		doubt := fmt.Sprintf("only %s has %s", m.name(), ondisk.FileList(lists.Map(ownTables, ondisk.TableOf)))
+		return []analyze.Premise{claim.Unknown(doubt, m.whole(m.Layout.DataFile(ownTables[0]), "a table that "+base.name()+" lacks")...).EndedBy(compareRows)}
+	}
+
+	// Smaller nodes would have been compared. A node that is behind has other rows in any case.
+	if g.shouldHaveSameRows(m, base) && (m.isTooLargeToCompare() || base.isTooLargeToCompare()) {
+		assumption := fmt.Sprintf("%s has no rows that %s lacks (their tables are too large to be compared here)", m.name(), base.name())
+		return []analyze.Premise{claim.Assumed(assumption, m.positionEvidence()...).EndedBy(compareRows)}
+	}
+	return nil
 }
 
 // runsWith returns the premise that two running nodes are in one history.

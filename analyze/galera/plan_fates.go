@@ -151,6 +151,9 @@ func draftFates(g *group, base *model, actions []nodeAction) plan.Draft {
 			n.Losses = append(n.Losses, a.strayLoss())
 		}
 		n.Losses = append(n.Losses, a.replaced(base)...)
+		if !a.Kept && !a.Idle {
+			d.Premises = append(d.Premises, g.uncomparedRowsPremises(a.model, base)...)
+		}
 		if !a.Kept {
 			n.NeededBytes = a.neededSpace(base)
 			d.Uncounted = append(d.Uncounted, uncountedWrites(g, a.model, base)...)
