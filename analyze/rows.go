@@ -33,5 +33,13 @@ type TableDigest struct {
 	Sum     uint64 `json:"sum"`
 }
 
+// LastChanges describes the write sets in a Galera node's cache around the positions at which the members ended.
+// A recovery that starts a node at a wrong position omits or repeats one of these.
+type LastChanges struct {
+	Tables []Table // whose rows they change, the latest first
+	// HasSchemaChange says that one of the very last is a statement, whose tables are not known.
+	HasSchemaChange bool
+}
+
 // A Table has its names as the server shows them.
 type Table struct{ Database, Name string }

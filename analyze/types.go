@@ -182,6 +182,8 @@ type RowState struct {
 	CanCompare bool // diff --tables reads the rows of this family
 	NeedServer bool // only a server's recovery shows the committed rows
 	StopServer bool // its last start failed on one of them
+
+	LastChanges LastChanges
 }
 
 // A NameKind says what a Name is the name of.
