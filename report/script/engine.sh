@@ -39,6 +39,7 @@ usage() {
 	say "sh $0              run the steps in order, asking before each command" \
 		"sh $0 undo         restore the original files, unless a server has written since" \
 		"sh $0 cleanup      delete the backups of the originals, once the cluster is confirmed"
+	say "sh $0 compare      compare the rows of the nodes again" #[galera]
 	say "sh $0 release      remove the holds and masks of any recovery script, without finishing the steps" #[hosts]
 	say "" \
 		"  --dry-run         show the steps without running them" \
@@ -46,7 +47,9 @@ usage() {
 		"  --yes             do not ask before each command" \
 		"  --keep DIR        directory for backups and the log (default $keep)"
 	say "  --discard NAMES   let the restore remove these databases, separated by commas" #[restore]
-	say "  --checksums       at the end, also compute the checksums of all tables" #[galera]
+	say "  --checksums       compare all tables, not only those of the last write sets, for up to a day" #[galera]
+	say "  --compare-seconds N  the time limit of the comparison (default 60)" #[galera]
+	say "  --with DIGESTS    compare with the digests that another host has printed" #[galera_hosts]
 	say "  --after N         the other hosts have completed all steps up to N" #[hosts]
 	say "  --node NAME       run as this node (required if it has no data directory)" #[hosts]
 	say "  --ssh NODE=TARGET run all steps on all hosts from here (repeat for each node)" #[hosts]
@@ -84,14 +87,18 @@ read_options() {
 	mode=go task='' yes=no only='' stage='' targets=$preset_targets given=0 checksums=no peer_check=yes again="sh $(word "$0")"
 	space_check=yes #[needed_space]
 	DISCARD='' #[restore]
+	compare_seconds='' other_reading='' #[galera]
 	relay='' alone=no #[hosts kills|manual|together]
 	while [ $# -gt 0 ]; do
 		case $1 in
 		undo | cleanup | release) mode=$1 task=$1 ;;
+		compare) mode=$1 task=$1 ;; #[galera]
 		--dry-run) mode=show task=--dry-run ;;
 		--status) mode=status task=--status ;;
 		--yes) yes=yes ;;
 		--checksums) checksums=yes ;;
+		--compare-seconds) case ${2:-} in '' | 0* | *[!0-9]* | ???????*) stop 3 "$1 needs a number from 1 to 999999." ;; esac; compare_seconds=$2; shift ;; #[galera]
+		--with) [ $# -gt 1 ] || stop 3 "$1 needs a value."; other_reading=$2 targets=''; shift ;; #[galera_hosts]
 		--no-peer-check) peer_check=no again="$again $1" ;;
 		--no-space-check) space_check=no again="$again $1" ;; #[needed_space]
 		--discard) [ $# -gt 1 ] || stop 3 "$1 needs a value."; DISCARD=$2 again="$again $1 $(word "$2")"; shift ;; #[restore]
@@ -118,6 +125,7 @@ $2" again="$again --ssh $(word "$2")" ;;
 		esac
 		shift
 	done
+	[ -z "$other_reading" ] || [ "$task.$targets" = compare. ] || stop 3 "--with belongs to the task compare, without --ssh." #[galera_hosts]
 	case $given in '' | *[!0-9]*) stop 3 "--after needs a step number." ;; esac
 }
 
@@ -163,6 +171,13 @@ main() {
 		"$mode"
 		return
 		;;
+#[if galera]
+	compare)
+		require_other_reading #[hosts]
+		compare_rows
+		finish "" "$rows_summary"
+		;;
+#[end]
 	go)
 		if [ -z "$stage" ]; then
 			check_members

@@ -40,6 +40,7 @@ func environmentFeatures(members []analyze.Site) features {
 			f.add("protocol", source(string(p.Protocol)) != "")
 			f.add(string(p.Protocol), true)
 			f.add(string(p.Protocol)+"_hosts", onHosts)
+			f.add("galera_rows", p.Protocol == analyze.GaleraProtocol)
 		}
 	}
 	return f
@@ -92,6 +93,7 @@ func listChanges(b *bytes.Buffer, uses features) {
 		{"containers stops", `hold each container that it stops with the restart policy "no"; the engine kills one that does not stop in time`},
 		{"containers stops", "if the Docker daemon is off: set that policy in the containers' hostconfig.json, and start the daemon"},
 		{"containers", "restore the restart policies that this and earlier scripts changed"},
+		{"galera_rows", "read tables to compare the nodes, and end its own query with KILL QUERY if a client waits for a table"},
 		{"edits", "restore the files of a step that failed or was interrupted; with undo, those of all steps"},
 		{"restore", "delete a restored copy whose replay did not end; with cleanup, delete the work directory"},
 		{"edits", "with cleanup, delete the backups and the renamed originals"},

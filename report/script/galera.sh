@@ -106,26 +106,3 @@ verify_history() {
 It is missing transactions, or has another cluster UUID. Do not continue on the other hosts: a joining node would be overwritten.
 Block application traffic."
 }
-
-# show_checksums prints one digest of the checksums of all replicated tables for each node.
-# shellcheck disable=SC2016 # the backticks are SQL
-show_checksums() {
-	for member in $launched; do
-		locate "$member"
-		[ "$protocol" = galera ] || continue
-		observe
-		position_before=$position
-		start_progress
-		statements=$(limited 600 "$ask_sql" "SELECT CONCAT('CHECKSUM TABLE \`', REPLACE(table_schema, '\`', '\`\`'), '\`.\`', REPLACE(table_name, '\`', '\`\`'), '\`')
-FROM information_schema.tables WHERE engine = 'InnoDB' AND table_schema NOT IN ('mysql', 'sys') ORDER BY table_schema, table_name") ||
-			stop 1 "The tables of $self could not be listed."
-		sums=$(say "$statements" | while IFS= read -r statement; do
-			[ -z "$statement" ] || limited 86400 "$ask_sql" "$statement" || exit 1
-		done) || stop 1 "The checksums of $self could not be computed."
-		end_progress
-		say "$sums" >"$state/checksums-$member"
-		observe
-		if [ "$position" != "$position_before" ]; then position="$position_before-$position"; fi
-		say "Checksum of $(say "$sums" | grep -c .) tables on $self at seqno $position: $(say "$sums" | sha256sum | cut -c 1-16)"
-	done
-}

@@ -40,15 +40,3 @@ prepare_start() {
 Run this script again when the cluster is up. If it was up and has failed again, analyze again."
 	fi
 }
-
-# compare_checksums stops unless the lines that show_checksums printed have one digest.
-compare_checksums() {
-	grep '^Checksum of ' "$scratch/output" >"$scratch/checksums" || return 0
-	if [ "$(sed 's/.* //' "$scratch/checksums" | sort -u | wc -l)" -eq 1 ]; then
-		say "" "The table checksums are equal."
-	elif [ "$(sed 's/.* at seqno //; s/:.*//' "$scratch/checksums" | sort -u | wc -l)" -eq 1 ]; then
-		stop 1 "The table checksums DIFFER at the same seqno. Block application traffic, and compare $keep/$id/*/checksums-* of the hosts."
-	else
-		stop 1 "The table checksums cannot be compared: the cluster accepted writes in the meantime. Pause the applications, and run this again."
-	fi
-}

@@ -195,6 +195,7 @@ everywhere() {
 		show_everywhere
 		return
 	fi
+	if [ "$task" = compare ]; then compare_rows && finish "" "$rows_summary"; fi #[galera]
 	if [ -n "$task" ]; then
 		task_everywhere
 		return
@@ -209,7 +210,7 @@ everywhere() {
 	current=end when=each
 	stage_on "$everyone" "The result is not confirmed"
 	compare_contents "$scratch/output" #[manticore]
-	compare_checksums #[galera_hosts]
+	compare_rows #[galera]
 	say "" "All steps are done on all hosts."
 	remind_of_holds "$unwatched" #[bystanders]
 	confirmed=$(grep -F "Serving on $(called "$base"): " "$scratch/output" || grep '^Serving on ' "$scratch/output" | tail -n 1)
@@ -219,6 +220,7 @@ everywhere() {
 	[ -z "$unreached" ] || say "NOT done on $(called "$unreached"), which had no target. If such a host comes back, run this there first:" \
 		"sh $(word "${0##*/}") --node NAME"
 #[end]
+	say "" "$rows_summary" #[galera]
 }
 
 # show_everywhere lets each host identify itself, and prints the steps in the order of execution.
@@ -316,7 +318,7 @@ run_batch() {
 on_stage() {
 	host=$(called "$1") extra=$2
 	if [ $yes = no ]; then extra=${2:---relay}; fi #[kills|manual]
-	if [ "$current" = end ] && [ $checksums = yes ]; then extra=--checksums; fi
+	if [ "$current" = end ] && [ $checksums = yes ]; then extra=--checksums; fi #[!galera]
 	{
 		there "$1" --stage "$current" --yes "$extra"
 		result=$?

@@ -89,6 +89,7 @@ func Write(w io.Writer, r *Recovery) error {
 	target(&plan, r.Plan, members)
 	uses := environmentFeatures(members)
 	r.addStepFeatures(uses)
+	r.comparedTables(&plan, uses)
 	r.assumptions(&plan, members, uses)
 	r.restore(&plan, sites, uses)
 	engine := assemble(uses)

@@ -238,9 +238,9 @@ conclude() {
 	write_record #[hosts]
 	note "done"
 	flush_notes
-	if [ $checksums = yes ]; then show_checksums; fi #[galera]
 	if [ $checksums = yes ]; then say "No checksums: only Galera nodes support them."; fi #[!galera]
 	[ -z "$stage" ] || return 0
+	compare_rows #[galera]
 	say "" "All steps of $who are done (finished at $(cat "$state/finished")). Log: $state/log"
 	show_remaining_steps #[hosts]
 	if [ $partial = no ] && [ -z "$earlier$queued" ]; then
@@ -248,6 +248,7 @@ conclude() {
 		[ "$seen" = unknown ] || [ -z "$launched" ] || show_incident "$self: $reason."
 	fi
 	say "" "$lost_warning" #[lost_warning]
+	say "" "$rows_summary" #[galera]
 }
 
 # show_incident RESULT prints the paragraph for the ticket.

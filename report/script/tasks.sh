@@ -35,6 +35,10 @@ undo() {
 # cleanup deletes the originals and copies that the steps kept. The log stays.
 cleanup() {
 	[ -f "$state/finished" ] || stop 1 "Nothing was deleted: the steps of $self are not finished."
+#[if galera]
+	[ ! -f "$state/rows-differ" ] || stop 1 "Nothing was deleted: the nodes had different rows. When that is repaired, run this script with \"compare\".
+To accept the difference instead, delete $state/rows-differ."
+#[end]
 	who=$self launched=$(cat "$state/launched")
 	if is_started_by_manager; then launched=$me; fi #[pacemaker]
 	for member in $launched; do

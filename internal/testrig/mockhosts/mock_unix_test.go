@@ -7,7 +7,7 @@ package mockhosts
 //
 // A host is the directory $HOST. The file unit has the ActiveState, innodb the position of
 // the storage engine, position the one that the running server reports, and primary says
-// that it is in the Primary Component.
+// that it is in the Primary Component. The script buckets prints further digests of shop.orders.
 const galeraHost = `#!/bin/sh
 unit() { cat "$HOST/unit" 2>/dev/null || echo inactive; }
 value() { sed -n "s/^$1: *//p" "$DATA/grastate.dat"; }
@@ -66,8 +66,20 @@ rm -f "$HOST/unit" "$HOST/primary" # it restarts the unit
 [ "$MYSQL_PWD" = "$PASSWORD" ] || { echo "ERROR 1045 (28000): Access denied for user 'root'@'localhost'" >&2; exit 1; }
 [ -z "$FULL" ] || { echo "ERROR 1040 (08004): Too many connections" >&2; exit 1; }
 case "$*" in
-*CONCAT*) echo "CHECKSUM TABLE shop.orders" ;;
-*CHECKSUM*) printf 'shop.orders\t%s\n' "$(cat "$HOST/checksum" 2>/dev/null)" ;;
+*"KILL QUERY"*) ;;
+*"SELECT 'answered'")
+	printf 'wsrep_cluster_status\tPrimary\nwsrep_last_committed\t%s\n' "$(cat "$HOST/position")"
+	[ -z "$WRITES" ] || printf 'wsrep_last_committed\t9999\n'
+	case "$*" in
+	*"SELECT 'table'"*) printf 'table\t0\t1\t%s\t%s\t%s\n' 73686F70.6F7264657273 yes shop.orders 73686F70.6C6F67 no shop.log ;;
+	*)
+		echo >>"$HOST/readings"
+		printf 'rows\tdefinition\t0\t%s\nrows\t1\t5\t99\n' "$(cat "$HOST/columns" 2>/dev/null || echo usual)"
+		[ ! -f "$HOST/buckets" ] || reading=$(wc -l <"$HOST/readings") sh "$HOST/buckets" "$*"
+		;;
+	esac
+	echo answered
+	;;
 *wsrep%*)
 	printf 'wsrep_cluster_status\t%s\nwsrep_local_state_comment\tSynced\n' "$([ -e "$HOST/primary" ] && echo Primary || echo non-Primary)"
 	printf 'wsrep_cluster_size\t%s\nwsrep_cluster_state_uuid\t%s\n' "${SIZE:-$(members | wc -l)}" "$(cut -d : -f 1 "$HOST/innodb")"

@@ -91,15 +91,16 @@ func TestPresetTargets(t *testing.T) {
 		one := withSSH(host("node1"))
 		one.env = append(one.env, "PASSWORD=it's secret", "MYSQL_PWD=it's secret")
 		out := one.runBeside(0, "--yes", "--checksums")
-		assert.Contains(t, out, "The table checksums are equal.\n\nAll steps are done on all hosts")
+		assert.Contains(t, out, "\nAll steps are done on all hosts")
+		assert.Equal(t, "Rows compared on node1, node2, node3: equal in shop.orders. NOT compared: shop.log (sequences, or not InnoDB).", lastLine(out))
 		assert.Contains(t, out, "\nIncident summary:\n")
 		assert.Equal(t, 3, strings.Count(out, "Serving on"))
 		assert.NotContains(t, out, "secret")
 		assert.FileExists(t, filepath.Join(host("node2").root(), "sudo"))
 		assert.NoFileExists(t, filepath.Join(one.root(), "sudo"))
 
-		host("node3").do(`echo 7 >"$HOST/checksum"`)
-		assert.Contains(t, one.runBeside(1, "--yes", "--checksums"), "DIFFER at the same seqno")
+		host("node3").setBuckets(`bucket 7 1 1`)
+		assert.Contains(t, one.runBeside(1, "--yes", "--checksums"), "shop.orders: node1, node2 against node3")
 
 		for _, n := range nodes {
 			host(n.Name).do("power_off")

@@ -1,0 +1,143 @@
+//go:build unix
+
+package mockhosts
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/fixtures"
+)
+
+func lastLine(out string) string {
+	out = strings.TrimSpace(out)
+	return out[strings.LastIndex(out, "\n")+1:]
+}
+
+// setBuckets lets a script answer the reads of shop.orders. It has the statements in $1, their count in $reading,
+// and the function bucket NUMBER ROWS DIGEST.
+func (h *scriptHost) setBuckets(script string) {
+	const bucket = `bucket() { printf 'rows\t%s\t%s\t%s\n' "$@"; }` + "\n"
+	require.NoError(h, os.WriteFile(filepath.Join(h.root(), "buckets"), []byte(bucket+script+"\n"), 0o600))
+}
+
+// withServingNodes calls test with the script of a cluster whose three servers are up.
+func withServingNodes(t *testing.T, test func(one *scriptHost, host func(string) *scriptHost)) {
+	text, nodes := scriptOf(t, "grastate-deleted", sshTargets()...)
+	withScript(t, text, nodes, func(host func(string) *scriptHost) {
+		for _, n := range nodes {
+			host(n.Name).do(`echo active >"$HOST/unit"; echo 681 >"$HOST/position"`)
+		}
+		test(withSSH(host("node1")), host)
+	})
+}
+
+func TestRowsAreCompared(t *testing.T) {
+	t.Parallel()
+	const hotRowHidesAnother = `case $1 in *"% 4096, COUNT"*) bucket 7 2 "$reading" ;; *) bucket 7 1 "$reading"; bucket 4103 1 1 ;; esac`
+	for _, test := range []struct {
+		name, onNode2   string
+		hasWrites, slow bool
+		status          int
+		want            string
+	}{
+		{name: "equal", want: "node1, node2, node3: equal in shop.orders. NOT compared: shop.log (sequences, or not InnoDB); tables that"},
+		{name: "a row at one seqno", onNode2: "bucket 7 1 1", status: 1, want: "DIFFERENT in shop.orders."},
+		{name: "a write between the reads", onNode2: `[ $reading -gt 2 ] || bucket 7 1 1`, hasWrites: true, want: "equal in shop.orders."},
+		{name: "a row under writes", onNode2: "bucket 7 1 1", hasWrites: true, slow: true, status: 1, want: "DIFFERENT in shop.orders."},
+		{name: "a counter", onNode2: `bucket 7 1 "$reading"`, hasWrites: true, slow: true, want: "1 in shop.orders (rows that clients kept changing)"},
+		{name: "a row next to a counter", onNode2: hotRowHidesAnother, hasWrites: true, slow: true, status: 1, want: "DIFFERENT in shop.orders."},
+		{
+			name: "an error that the client ignores", onNode2: `echo "ERROR 1366 (HY000): the value private"`, slow: true, status: 1,
+			want: "No rows were compared. NOT compared: shop.orders with error 1366 (",
+		},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			t.Parallel()
+			if test.slow {
+				fixtures.FullTier(t)
+			}
+			withServingNodes(t, func(one *scriptHost, host func(string) *scriptHost) {
+				host("node2").setBuckets(test.onNode2)
+				if test.hasWrites {
+					one.env = append(one.env, "WRITES=yes")
+				}
+
+				out := one.runBeside(test.status, "compare")
+				assert.Contains(t, lastLine(out), test.want)
+				assert.NotContains(t, out, "private")
+			})
+		})
+	}
+}
+
+func TestComparisonEndsInTime(t *testing.T) {
+	fixtures.FullTier(t)
+	t.Parallel()
+	fixtures.Program(t, "timeout")
+	withServingNodes(t, func(one *scriptHost, host func(string) *scriptHost) {
+		host("node2").setBuckets("command -p sleep 60")
+		began := time.Now()
+		assert.Contains(t, lastLine(one.runBeside(1, "compare", "--compare-seconds", "4")), "shop.orders (time limit)")
+		assert.Less(t, time.Since(began), 30*time.Second)
+	})
+}
+
+func TestComparisonNamesASilentNode(t *testing.T) {
+	t.Parallel()
+	withServingNodes(t, func(one *scriptHost, host func(string) *scriptHost) {
+		host("node3").do("power_off")
+		assert.Regexp(t, `^Rows compared on node1, node2: .* node3 \(no answer`, lastLine(one.runBeside(1, "compare")))
+	})
+}
+
+func TestRowsAreComparedByHand(t *testing.T) {
+	t.Parallel()
+	withServingNodes(t, func(one *scriptHost, host func(string) *scriptHost) {
+		out := one.run(0, "compare", "--node", "node1")
+		assert.Contains(t, lastLine(out), "No rows were compared.")
+		digests := regexp.MustCompile(`--with (1:681:\S+)`).FindStringSubmatch(out)[1]
+
+		two := host("node2")
+		compare := func(status int, digests string) string {
+			return lastLine(two.run(status, "compare", "--node", "node2", "--with", digests))
+		}
+		assert.Regexp(t, `^Rows compared on node1, node2: equal in shop.orders. .* node3 \(not reached`, compare(0, digests))
+		assert.Contains(t, compare(3, digests[:len(digests)-1]), "damaged")
+
+		two.do(`echo other >"$HOST/columns"`)
+		assert.Contains(t, compare(1, digests), "DIFFERENT in shop.orders")
+		two.do(`echo 682 >"$HOST/position"`)
+		assert.Contains(t, compare(1, digests), "shop.orders (unequal, but read at other seqnos")
+	})
+}
+
+// A recovery whose nodes differ fails, and keeps the originals until they are equal.
+func TestDifferentRowsFailTheRecovery(t *testing.T) {
+	fixtures.FullTier(t)
+	t.Parallel()
+	text, nodes := scriptOf(t, "grastate-deleted", sshTargets()...)
+	withShells(t, []string{"sh"}, text, nodes, func(host func(string) *scriptHost) {
+		one := withSSH(host("node1"))
+		host("node3").setBuckets("bucket 7 1 1")
+		assert.NotContains(t, one.runBeside(1, "--yes"), "All steps are done")
+		assert.Contains(t, one.runBeside(1, "cleanup", "--yes"), "the nodes had different rows")
+
+		host("node3").setBuckets("")
+		one.runBeside(0, "compare")
+		one.runBeside(0, "cleanup", "--yes")
+	})
+}
+
+func TestScriptNamesTheTablesOfTheLastWriteSets(t *testing.T) {
+	t.Parallel()
+	text, _ := deadScript(t)
+	assert.Regexp(t, `\nlast_tables='[0-9A-F]+\.[0-9A-F. ]+' all_tables=no\n`, text)
+}
