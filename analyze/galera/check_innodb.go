@@ -54,7 +54,13 @@ func checkInnoDBRefusal(_ *comparison, m *model) (found check.Problems) {
 // checkPosition reports what makes the position a bound, and what crash recovery does to it.
 func checkPosition(_ *comparison, m *model) (found check.Problems) {
 	e := m.Engine
-	if m.Condition.usable() && !m.Span.Exact() && !m.positionMayLag() {
+	switch {
+	case !m.Condition.usable() || m.Span.Exact() || m.positionMayLag():
+	case m.hasUndecidedCommits() && len(e.Prepared) > 0:
+		found = append(found, check.New("LWG028", m.name(), m.at(e.Prepared[0].At, prose.Seqno(e.Prepared[0].Seqno)+" prepared"),
+			"InnoDB has %s. The binary log decides which of them a start commits, and it was not provided or cannot be read, so the position is %s. "+
+				"The server recovers the exact position on the host.", prose.Count(len(e.Prepared), "prepared transaction"), m.reach()))
+	default:
 		why := lists.Map(e.Doubts, func(d ondisk.Doubt) string { return d.Text })
 		evidence := m.positionEvidence()
 		if len(e.Doubts) > 0 && e.Doubts[0].At.File != "" {

@@ -134,8 +134,7 @@ func (m *model) lowerBound() bounds {
 // received, but its cache shows all of that only if no power cut can have shortened it.
 func (m *model) ceiling() bound.Ceiling {
 	e := m.Engine
-	isUndecided := func(d ondisk.Doubt) bool { return d.Cause() == innodb.PreparedUnknown }
-	if len(e.Doubts) > 0 && !slices.ContainsFunc(e.Doubts, func(d ondisk.Doubt) bool { return !isUndecided(d) }) && e.UUID == m.UUID {
+	if m.hasUndecidedCommits() {
 		last := max(e.Seqno, 0) // the redo log was read to its end
 		for _, p := range e.Prepared {
 			last = max(last, p.Seqno)
@@ -146,6 +145,14 @@ func (m *model) ceiling() bound.Ceiling {
 		return bound.At(m.Cache.Last)
 	}
 	return bound.Ceiling{}
+}
+
+// hasUndecidedCommits reports whether only the fate of prepared transactions keeps the position from being exact.
+// The binary log decides it, and was not provided or cannot be read.
+func (m *model) hasUndecidedCommits() bool {
+	e := m.Engine
+	hasOtherCause := func(d ondisk.Doubt) bool { return d.Cause() != innodb.PreparedUnknown }
+	return len(e.Doubts) > 0 && !slices.ContainsFunc(e.Doubts, hasOtherCause) && e.UUID == m.UUID
 }
 
 // hasCompleteCache reports whether the cache has all that the node received. The provider syncs it when it

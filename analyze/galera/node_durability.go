@@ -33,7 +33,9 @@ func (m *model) syncBinlog() int64 {
 // hasUnsyncedBinlog reports whether a commit is acknowledged while the disk has it only as a prepared transaction.
 // If the binary log loses it in a power cut, the next start rolls it back (measured with MariaDB 11.8).
 func (m *model) hasUnsyncedBinlog() bool {
-	return (m.Layout.Server.LogBin.Set || m.BinlogIndex() != "") && m.syncBinlog() != 1
+	// Without options, as for innodb_flush_log_at_trx_commit, only a sign of a power cut raises the doubt.
+	isImplied := m.hasUndecidedCommits() && m.hasShortCache()
+	return (m.Layout.Server.LogBin.Set || m.BinlogIndex() != "" || isImplied) && m.syncBinlog() != 1
 }
 
 // rolledBackAfter returns the seqnos of the prepared transactions after a position that a start does not commit.

@@ -29,6 +29,8 @@ func (g *group) durabilityPremises(base *model) []analyze.Premise {
 	var premises []analyze.Premise
 	if p, ok := g.unsyncedBinlogPremise(crashed, base); ok {
 		premises = append(premises, p)
+	} else if slices.ContainsFunc(crashed, (*model).hasUndecidedCommits) {
+		premises = append(premises, claim.Standing("a binary log that was not read has every acknowledged commit"))
 	}
 	unconfigured := lists.Where(crashed, func(m *model) bool { return !m.hasOptions() })
 	switch {

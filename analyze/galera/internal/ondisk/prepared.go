@@ -28,6 +28,11 @@ type resolver struct {
 func (r *resolver) resolve(last innodb.LogPosition, p []innodb.Prepared) (committed []bool, known bool) {
 	name := r.model.BinlogIndex()
 	if name == "" {
+		// A log that was not provided may still be on the host, where it decides.
+		if !r.model.startsWithoutBinlog(last) {
+			return nil, false
+		}
+
 		r.asked = true
 		if r.position == nil {
 			return nil, false
@@ -65,7 +70,7 @@ func (r *resolver) resolve(last innodb.LogPosition, p []innodb.Prepared) (commit
 	if found.Encrypted && found.InUse && !found.Refused {
 		return r.count(index, logs[found.Newest].Format.Checksum, last, p)
 	}
-	if !found.Complete() {
+	if !found.Complete() || r.model.isFormerBinlog(index, found.InUse, last) {
 		return nil, false
 	}
 	if found.InUse {
@@ -75,6 +80,44 @@ func (r *resolver) resolve(last innodb.LogPosition, p []innodb.Prepared) (commit
 		committed = append(committed, found.InUse && found.XIDs[uint64(max(t.Seqno, 0))])
 	}
 	return committed, true
+}
+
+// startsWithoutBinlog reports whether the evidence shows that no binary log decides about the prepared transactions.
+// last is the log that InnoDB names with its last commit (MariaDB/server storage/innobase/trx/trx0rseg.cc trx_rseg_update_binlog_offset).
+func (m *Directory) startsWithoutBinlog(last innodb.LogPosition) bool {
+	server := m.Layout.Server
+	if server.LogBinOff.V || m.Backup != nil { // a backup is restored without the logs
+		return true
+	}
+
+	isOnByDefault := m.Has(m.Layout.DataFile("mysql.ibd")) // MySQL 8
+	return len(m.Layout.Options) > 0 && !server.LogBin.Set && !isOnByDefault && last.File == ""
+}
+
+// isFormerBinlog reports whether the logs of an index may be left from before log_bin was moved, so that others decide.
+func (m *Directory) isFormerBinlog(index binlog.Index, isInUse bool, last innodb.LogPosition) bool {
+	if m.Layout.Server.LogBin.Set {
+		return false
+	}
+
+	// A crash leaves the current log marked as in use.
+	isListed := slices.ContainsFunc(index.Entries, func(e binlog.Entry) bool { return e.Path == last.File })
+	return !isInUse || path.IsAbs(last.File) && !m.Layout.Inside(last.File) && !isListed
+}
+
+// reopenPrepared corrects the evidence of bundles before 0.17.0, which resolved prepared transactions as if
+// a binary log that was not provided did not exist.
+func (m *Directory) reopenPrepared() {
+	e := m.Engine
+	if e == nil || !e.Exact || len(e.Prepared) == 0 || m.BinlogIndex() != "" || m.startsWithoutBinlog(innodb.LogPosition{}) {
+		return
+	}
+
+	e.Exact, e.Seqno, e.Printed, e.Holes = false, e.Settled, "", nil
+	e.Doubts = append(e.Doubts, Doubt{string(innodb.PreparedUnknown), e.Prepared[0].At})
+	for i := range e.Prepared {
+		e.Prepared[i].Committed = false
+	}
 }
 
 // count tells which prepared transactions an encrypted binary log commits:

@@ -294,6 +294,7 @@ func (r *Reading) recalled(ctx context.Context) (_ *analyze.Node, err error) {
 	err = errors.Join(err, m.follow(ctx))
 	m.readHints()
 	m.MergeViews()
+	m.reopenPrepared()
 	m.Node = r.node(m)
 	m.Node.Caveats = m.Caveats()
 	return m.Node, err
