@@ -42,7 +42,7 @@ var nodeChecks = []check.Node[*comparison, *model]{
 	checkFullTextFiles,
 	checkWsrepSchema,
 	checkAriaLog,
-	checkUndoTruncation,
+	checkLaggingPosition,
 	checkUndoTablespaces,
 	checkHoles,
 	checkPages,

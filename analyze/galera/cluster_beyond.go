@@ -69,7 +69,7 @@ func (g *comparison) beyond(best []*model) remainder {
 // its directory ends before that; 0 if nothing shows that.
 func (m *model) wentOn() uint64 {
 	own, _ := m.self()
-	if own.IsZero() || !m.Condition.usable() || !m.Span.Exact() || !m.cacheFits() {
+	if own.IsZero() || !m.Condition.usable() || !m.hasKnownEnd() || !m.cacheFits() {
 		return 0
 	}
 	for _, a := range m.Cache.Answers {
@@ -87,7 +87,7 @@ func (g *comparison) toldNobody(process galera.UUID, seqno uint64, witness *ondi
 	return slices.ContainsFunc(g.usable(), func(m *model) bool {
 		own, _ := m.self()
 		isSender := !own.IsZero() && own.SameProcess(process)
-		return isSender && !m.flushesLate() && m.Span.Exact() && !m.predates(seqno, witness)
+		return isSender && !m.flushesLate() && m.hasKnownEnd() && !m.predates(seqno, witness)
 	})
 }
 

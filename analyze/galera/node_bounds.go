@@ -61,7 +61,7 @@ func (m *model) bounds() bounds {
 	}
 	switch lags := m.positionMayLag(); {
 	case lags && m.clean() && m.State != nil && m.State.Seqno >= 0:
-		return exactly(uint64(m.State.Seqno), "grastate")
+		return m.savedBounds()
 	case lags:
 	case m.crashedInFirstBootstrap():
 		return exactly(0, "cache")
@@ -141,7 +141,7 @@ func (m *model) ceiling() bound.Ceiling {
 		}
 		return bound.At(uint64(last))
 	}
-	if m.cacheFits() && m.Cache.Last > 0 && m.hasCompleteCache() {
+	if m.hasCachedHistory() && m.hasCompleteCache() {
 		return bound.At(m.Cache.Last)
 	}
 	return bound.Ceiling{}
@@ -154,6 +154,9 @@ func (m *model) hasUndecidedCommits() bool {
 	hasOtherCause := func(d ondisk.Doubt) bool { return d.Cause() != innodb.PreparedUnknown }
 	return len(e.Doubts) > 0 && !slices.ContainsFunc(e.Doubts, hasOtherCause) && e.UUID == m.UUID
 }
+
+// hasKnownEnd reports whether the node has committed nothing after Span.Last, and has at least prepared that.
+func (m *model) hasKnownEnd() bool { return m.Span.Exact() || m.hasUndecidedCommits() }
 
 // hasCompleteCache reports whether the cache has all that the node received. The provider syncs it when it
 // closes, and not while it runs (measured after power cuts with MariaDB 11.8: it ended before InnoDB's position

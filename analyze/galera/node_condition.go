@@ -70,31 +70,6 @@ func (m *model) votedOutBy(others []*model) *model {
 	})
 }
 
-// positionMayLag reports whether the node may have committed write sets after the
-// position in InnoDB, because an undo truncation erased the newest one.
-func (m *model) positionMayLag() bool {
-	e := m.Engine
-	if !e.UndoErased || !e.Exact || e.UUID != m.UUID || e.Seqno < 0 {
-		return false
-	}
-	received := m.cacheFits() && m.Cache.Last > 0
-	if u, seqno, ok := m.SavedPosition(); ok && m.clean() {
-		return u == m.UUID && seqno > e.Seqno && (!received || uint64(seqno) == m.Cache.Last)
-	}
-	if !received {
-		return false
-	}
-	for next := range m.Cache.Index.Range(e.Seqno+1, int64(m.Cache.Last)) {
-		if next.Type() != galera.WriteSetAction || next.TOI() {
-			break // their positions are stored in the system tablespace
-		}
-		if !next.Skipped() {
-			return true
-		}
-	}
-	return false
-}
-
 // history returns the UUID of the history that the data belongs to. InnoDB
 // decides; where its log could not be read, the pages may still show the
 // history before the last one, so grastate.dat counts more.
@@ -257,8 +232,7 @@ func (m *model) contradicted() bool {
 	if inEngine {
 		return u != m.Engine.UUID || seqno != m.Engine.Seqno
 	}
-	hasCache := m.cacheFits() && m.Cache.Last > 0
-	return hasCache && uint64(seqno) > m.Span.Last() || m.Span.Known && m.Span.Floor.Exceeds(uint64(seqno))
+	return m.hasCachedHistory() && uint64(seqno) > m.Span.Last() || m.Span.Known && m.Span.Floor.Exceeds(uint64(seqno))
 }
 
 // hasNoFiles reports whether the directory has neither InnoDB's files nor Galera's.

@@ -131,18 +131,6 @@ func TestCreateSelectDoesNotAdvanceThePosition(t *testing.T) {
 	assert.False(t, isCalledOlderCopy(6, 7))
 	assert.True(t, isCalledOlderCopy(7))
 
-	for stored, want := range map[int64]int64{7: 8, 6: 6} {
-		stopped := node(t, "n1", 1, history)
-		stopped.Engine.Seqno, stopped.Cache.CreateSelects = stored, []int64{8}
-		stopped.AddFinalCreateSelects(stopped.Engine)
-		assert.Equal(t, want, stopped.Engine.Seqno)
-
-		rows := &Storage{Snapshot: &innodb.Snapshot{}}
-		rows.Position.UUID = stopped.Engine.UUID
-		rows.Position.Seqno = stored
-		stopped.qualifyStorage(rows)
-		assert.Equal(t, want, rows.Position.Seqno, "the header of a dump")
-	}
 }
 
 func TestCrashInFirstBootstrapIsNoSST(t *testing.T) {

@@ -65,8 +65,11 @@ func askForPositions(g *group) (plan.Draft, bool) {
 	return plan.Ask("read-positions", title, "the positions are encrypted", read...), true
 }
 
-// mayBeNewest reports whether encrypted positions leave open that m is ahead of the others.
+// mayBeNewest reports whether positions that are only bounded on intact nodes leave open that m is ahead of the others.
 func (g *group) mayBeNewest(m *model, list []*model) bool {
-	return slices.ContainsFunc(list, func(o *model) bool { return o.Engine.IsEncrypted() && !o.Span.Exact() }) &&
+	isBounded := func(o *model) bool {
+		return !o.Span.Exact() && (o.Engine.IsEncrypted() || o.hasUndecidedCommits() || o.positionMayLag())
+	}
+	return slices.ContainsFunc(list, isBounded) &&
 		!slices.ContainsFunc(list, func(o *model) bool { return g.reach[o].Floor.IsAbove(g.reach[m].Ceiling) })
 }

@@ -111,12 +111,11 @@ func (m *model) qualifyStorage(s *Storage) {
 	case s.Unrecovered != "":
 	case len(e.Holes) > 0:
 		s.PositionDoubt = "its recovery rolls back " + prose.Places("seqno", e.Holes)
-	case e.UndoErased && m.Span.Exact():
+	case !m.positionMayLag():
+	case m.Span.Exact():
 		s.Position.Seqno = int64(m.Span.Floor.LastProven())
-	case e.UndoErased && m.Span.Known:
-		s.PositionDoubt = "a truncated undo tablespace may have held a later seqno"
-	case e.Exact && e.Clean && e.UUID == s.Position.UUID: // see addFinalCreateSelects
-		s.Position.Seqno = max(s.Position.Seqno, e.Seqno)
+	default:
+		s.PositionDoubt = "InnoDB may not have recorded the last seqno"
 	}
 }
 

@@ -27,6 +27,8 @@ type Cache struct {
 	CreateSelects []int64 `json:",omitempty"` // see galera.Cache
 	// HasPagedEnd says that the ring ends before the node's position because the last write sets went to a gcache.page file.
 	HasPagedEnd bool `json:",omitempty"`
+	// IsOpen says that the provider has not closed the file: it runs, or has crashed. Bundles before 0.17.0 do not record it.
+	IsOpen bool `json:",omitempty"`
 }
 
 // ReadCache reads a galera.cache. It is read in the order in which the
@@ -37,6 +39,7 @@ func ReadCache(at io.ReaderAt, name string, size int64) (*Cache, error) {
 		return nil, err
 	}
 	out := &Cache{File: name, UUID: c.Preamble.GID, Index: &c.Index, Changes: c.Changes, Answers: c.Answers, CreateSelects: c.CreateSelects, Damage: c.Damage}
+	out.IsOpen = !c.Preamble.Synced
 	if len(c.Activity.Base64) > 0 {
 		out.Activity = &c.Activity
 	}
@@ -68,17 +71,6 @@ func (c *Cache) HasOnlyCreateSelects(first, last int64) bool {
 		}
 	}
 	return true
-}
-
-// AddFinalCreateSelects advances the position of a cleanly stopped node to that of grastate.dat,
-// if only commits that InnoDB does not record lie between the two.
-func (m *Directory) AddFinalCreateSelects(e *Engine) {
-	u, seqno, ok := m.SavedPosition()
-	isStopped := ok && e.Exact && e.Clean && m.View == nil
-	isOneHistory := m.Cache != nil && m.Cache.UUID == u && e.UUID == u
-	if isStopped && isOneHistory && seqno > e.Seqno && m.Cache.HasOnlyCreateSelects(e.Seqno+1, seqno) {
-		e.Seqno, e.Settled = seqno, seqno
-	}
 }
 
 // MaxSeqno is the highest seqno that the provider can count.

@@ -87,7 +87,6 @@ func readEngine(ctx context.Context, m *Reader) (*Engine, error) {
 	m.compareWithLastLSN(ctx, r)
 	e := newEngine(r, f)
 	e.Made = made
-	m.AddFinalCreateSelects(e)
 	e.Holes = resolver.holes(r)
 	if HasMixedFiles(e) {
 		m.distrust(e, r)

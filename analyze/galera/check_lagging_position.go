@@ -1,0 +1,31 @@
+package galera
+
+import (
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// checkLaggingPosition reports a position in InnoDB that is lower than that of the data. An IST from
+// the saved seqno fails, and one from InnoDB's would apply write sets that the node already has.
+func checkLaggingPosition(_ *comparison, m *model) check.Problems {
+	if !m.Condition.usable() || !m.positionMayLag() {
+		return nil
+	}
+
+	cause := "some writes, such as NEXTVAL, do not record their seqno in InnoDB"
+	if m.Engine.UndoErased {
+		cause = "truncating an undo tablespace erases the positions stored in it"
+	}
+	if m.clean() && !m.Span.Exact() {
+		cause += ". No gcache confirms grastate.dat, so the file may also have been edited"
+	}
+
+	p := check.New("LWG075", m.name(), append(m.stateEvidence(), m.positionEvidence()...),
+		"InnoDB records %s, but the data reaches %s: %s. The node cannot join by IST, so it needs an SST unless it is the one to bootstrap.",
+		prose.Seqno(m.Engine.Seqno), m.reach(), cause).
+		With(check.NeedsResync | check.Demoted)
+	if !m.Span.Exact() { // a bootstrap may continue at another seqno than the data has, so that equal seqnos no longer mean equal data
+		p = p.With(check.ResyncsPeers)
+	}
+	return check.Problems{p}
+}

@@ -1,0 +1,69 @@
+package galera
+
+import (
+	"github.com/lastwrite/lastwrite/analyze/internal/bound"
+	"github.com/lastwrite/lastwrite/parse/galera"
+)
+
+// InnoDB's position can be lower than that of the data. NEXTVAL and CREATE TABLE ... SELECT commit without recording
+// their seqno, and the truncation of an undo tablespace erases recorded ones (measured with MariaDB 10.11 and 11.8).
+
+// positionMayLag reports whether the node may have committed write sets after the position in InnoDB.
+func (m *model) positionMayLag() bool {
+	e := m.Engine
+	if !e.Exact || e.UUID != m.UUID || e.Seqno < 0 {
+		return false
+	}
+
+	// The provider saves its own position at a clean stop, so InnoDB alone cannot refute it.
+	if u, seqno, ok := m.SavedPosition(); ok && m.clean() {
+		return u == m.UUID && seqno > e.Seqno && !m.isRefutedByCache(uint64(seqno))
+	}
+
+	// After a crash, a cache that is ahead is normal. Only an erased undo tablespace gives a reason for doubt.
+	if !e.UndoErased || !m.hasCachedHistory() {
+		return false
+	}
+	for next := range m.Cache.Index.Range(e.Seqno+1, int64(m.Cache.Last)) {
+		if next.Type() != galera.WriteSetAction || next.TOI() {
+			break // their positions are stored in the system tablespace
+		}
+		if !next.Skipped() {
+			return true
+		}
+	}
+	return false
+}
+
+func (m *model) hasCachedHistory() bool { return m.cacheFits() && m.Cache.Last > 0 }
+
+// isRefutedByCache reports whether the gcache shows, independently of InnoDB, that no clean stop has saved a seqno.
+func (m *model) isRefutedByCache(saved uint64) bool {
+	if !m.hasCachedHistory() {
+		return false
+	}
+
+	// A node commits nothing that it has not received, and a clean stop closes the cache.
+	c := m.Cache
+	if c.IsOpen || c.Received() < saved && !c.HasPagedEnd {
+		return true
+	}
+
+	// The server records every view in InnoDB, so InnoDB's files are older than a view that they lack.
+	return c.Tally(uint64(m.Engine.Seqno)+1, saved).Views > 0
+}
+
+// savedBounds returns the position of a cleanly stopped node whose grastate.dat is ahead of InnoDB.
+func (m *model) savedBounds() bounds {
+	saved := uint64(m.State.Seqno)
+	isConfirmed := m.Engine.UndoErased
+	if m.hasCachedHistory() {
+		isConfirmed = m.Cache.Received() <= saved
+	}
+	if isConfirmed {
+		return exactly(saved, "grastate")
+	}
+
+	// It is one witness against another: the file may also have been edited.
+	return bounds{Floor: bound.AtLeast(uint64(m.Engine.Seqno)), Known: true, Ceiling: bound.At(saved), Seen: saved, Because: m.Engine.From}
+}
