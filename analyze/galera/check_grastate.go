@@ -44,7 +44,7 @@ func checkStateFiles(g *comparison, m *model) (found check.Problems) {
 			prose.Number(seqno), m.unclean()))
 	case !ok && provider.HasHistory(m.State):
 		found = append(found, check.New("LWG001", m.name(), append(m.stateEvidence(), m.positionEvidence()...),
-			"grastate.dat has seqno -1: the server was running or joining when it went down. %s The systemd unit passes this position to the server. "+
+			"grastate.dat has seqno -1: the server was running or joining when it went down. %s Debian's systemd unit passes this position to the server. "+
 				"A bare `mariadbd --wsrep-new-cluster`, as used in containers, does not: "+
 				"it creates a new cluster UUID and discards the gcache, so every other node needs an SST.",
 			engineSays(m)))

@@ -78,8 +78,7 @@ func checkSavedView(g *group) (found check.Problems) {
 	}
 	text += "If all of them are started normally, without a bootstrap, they restore it. If one is missing, the others wait indefinitely."
 	if slices.ContainsFunc(r.Nodes, func(m *model) bool { return !m.Arbitrator && provider.LacksSeqno(m.State) }) {
-		text += " Write their positions into grastate.dat first, as the plan does: " +
-			"some services, such as Red Hat's, do not recover the position from InnoDB, and a node without a position never catches up."
+		text += " Follow the plan: some services, such as Red Hat's, do not recover the position from InnoDB, and a node without a position never catches up."
 	}
 	found = append(found, check.New("LWG031", "", at, "%s", text))
 	return found

@@ -152,10 +152,19 @@ func (g *comparison) prefer(a, b *model) int {
 		cmp.Compare(rank.Int(a.Condition != sound), rank.Int(b.Condition != sound)),
 		cmp.Compare(rank.Int(!a.saysLast()), rank.Int(!b.saysLast())),
 		cmp.Compare(rank.Int(!a.clean()), rank.Int(!b.clean())),
+		g.compareUndecided(b, a),
 		bound.CompareProven(g.reach[b].Floor, g.reach[a].Floor),
 		cmp.Compare(a.serves(a.Span.Floor.LastProven()), b.serves(b.Span.Floor.LastProven())),
 		tiebreak.Compare(a.tieKey(), b.tieKey()),
 	)
+}
+
+// compareUndecided orders nodes by their prepared transactions, most of which a binary log commits.
+func (g *comparison) compareUndecided(a, b *model) int {
+	if !a.hasKnownEnd() || !b.hasKnownEnd() {
+		return 0
+	}
+	return cmp.Compare(g.reach[a].Last(), g.reach[b].Last())
 }
 
 func (m *model) tieKey() tiebreak.Key { return tiebreak.KeyOf(m.Node.Identity, m.host()) }
@@ -222,7 +231,7 @@ func (g *comparison) reason(best, all []*model, v analyze.Verdict) string {
 	if !top.Exact() && !g.certain(best[0], all) {
 		return fmt.Sprintf("%s crashed together, as the last members of cluster UUID %s. "+
 			"Only bounds of their positions are known (%s); "+
-			"the most advanced node is determined when all of them start.", prose.Join(v.MostRecent), best[0].historyName(), g.boundsOf(best))
+			"their servers determine which is the most advanced.", prose.Join(v.MostRecent), best[0].historyName(), g.boundsOf(best))
 	}
 	text := fmt.Sprintf("%s %s the most advanced in "+
 		"cluster UUID %s: %s", prose.Join(v.MostRecent), prose.Verb(len(best), "is", "are"), best[0].historyName(), top.seqno())

@@ -70,7 +70,7 @@ func draftBootstrapWith(g *group, base *model, actions []nodeAction) (plan.Draft
 	}
 	d.Title = bootstrapTitle(g, base, actions, edits)
 	if h := base.host(); h.Bare() && !h.Managed() {
-		edits, copies = withSingleNodeView(g, base, actions, edits, copies)
+		edits, copies = withSingleNodeView(g, base, edits, copies)
 	}
 	hold, release := holds(base, actions)
 	stop := slices.Concat(withDefinitionChanges(g.stopping(), base, actions), g.stopArbitrators(g.arbitratorNodes()),
@@ -116,8 +116,8 @@ func prepareNodes(g *group, base *model, actions []nodeAction) (edits, copies, e
 			view = g.withoutOutdatedView(a.model)
 		}
 		setup, _ := a.fixes(a.model == base) // no copy replaces the option files
-		edits, views = append(edits, g.withoutRecoveredSeqno(a, base).edits(a.model == base)...), append(views, view...)
-		copies = append(append(copies, setup...), a.installCopy()...)
+		edits, views = append(edits, a.edits(a.model == base)...), append(views, view...)
+		copies = append(append(copies, setup...), a.installCopy(a.model == base)...)
 	}
 	return append(withSharedCommandFirst(edits), views...), copies, emptying
 }
@@ -140,7 +140,7 @@ func withSharedCommandFirst(edits []recovery.Action) []recovery.Action {
 }
 
 // withSingleNodeView adds the gvwstate.dat with which a container of w forms the cluster.
-func withSingleNodeView(g *group, w *model, actions []nodeAction, edits, copies []recovery.Action) (_, _ []recovery.Action) {
+func withSingleNodeView(g *group, w *model, edits, copies []recovery.Action) (_, _ []recovery.Action) {
 	h := w.host()
 	slices.SortStableFunc(edits, func(a, b recovery.Action) int { // the first node last
 		return cmp.Compare(rank.Int(a.Host.Node == h.Node), rank.Int(b.Host.Node == h.Node))
@@ -148,16 +148,13 @@ func withSingleNodeView(g *group, w *model, actions []nodeAction, edits, copies 
 	alone := do.Write{Path: w.on(h, w.Layout.StateFile("gvwstate.dat")), Lines: g.aloneView(w),
 		Why: "with a single-node view, a normal container start forms the Primary Component"}
 	copies = append(copies, alone.On(h))
-	if base := lists.First(actions, func(a nodeAction) bool { return a.model == w }); base.Kept { // as its own edit has left it
-		alone.Guards = base.writtenGuards(h)
-	}
 	if !g.sawLast(w) {
 		return append(edits, alone.On(h)), copies
 	}
 
 	// Its own view will do, without the others.
 	u := w.View.MyUUID.String() // every start counts its fourth part up
-	edit := do.Edit{Path: alone.Path, Only: "member: " + u[:19] + "...." + u[23:], Guards: alone.Guards, Why: alone.Why}
+	edit := do.Edit{Path: alone.Path, Only: "member: " + u[:19] + "...." + u[23:], Why: alone.Why}
 	if last := len(edits) - 1; last >= 0 && edits[last].Op == recovery.Edit && edits[last].Host.Node == h.Node { // one command for both files
 		edit.Also, edit.Path, edit.Lines, edit.Guards = alone.Path, edits[last].Path, edits[last].Lines, edits[last].Guards
 		edits = edits[:last]
@@ -233,10 +230,6 @@ func (g *group) warnings(w *model, actions []nodeAction) []string {
 	}
 	if w.Condition == stateLost && w.State != nil && !w.abortedAhead() {
 		add("It is unknown why grastate.dat of %s lost its cluster UUID. Compare its tables with another node's before you allow writes.", w.name())
-	}
-	if !w.Span.Exact() {
-		add("The exact position of %s is unknown, so grastate.dat keeps seqno -1 and the server must recover it (galera_recovery in the systemd unit). "+
-			"Do not start it with a bare `mariadbd --wsrep-new-cluster`.", w.name())
 	}
 	return out
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
-	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
@@ -26,51 +25,11 @@ func (a nodeAction) edits(base bool) []recovery.Action {
 	setup, data := a.fixes(base)
 	switch {
 	case a.Backup == nil:
-		return slices.Concat(setup, data, a.numbered(h, base))
+		return slices.Concat(setup, data, a.stateEdits(base))
 	case h.Managed():
 		return slices.Concat(setup, data)
 	}
-	return slices.Concat(setup, restoreBackup(a.model, a.State), data)
-}
-
-// numbered writes the state file of a node with the history that it has and its
-// exact position. Where the file says -1, the server itself does not know the
-// position: the units of Debian and mariadb.org ask InnoDB for it and pass it on
-// (MariaDB/server support-files/mariadb.service.in, scripts/galera_recovery.sh),
-// those of Red Hat's own packages and containers do not. Nodes started so agree
-// that they are equal, and differ from then on: measured with MariaDB 10.5 and
-// 10.11.
-func (a nodeAction) numbered(h *recovery.Host, base bool) []recovery.Action {
-	var out []recovery.Action
-	file, have, want := a.on(h, a.Layout.StateFile("grastate.dat")), a.model.State, a.State
-	text := provider.StateLines(want)
-	if !provider.IsEditable(have) {
-		if have != nil {
-			out = append(out, do.SetAside{Path: file, Why: "this keeps the old state file", Guards: a.stateGuards(h)}.On(h))
-		}
-		return append(out, do.Write{Path: file, Lines: text, Why: "the new file has the recovered position",
-			Guards: provider.SeqnoGuard(nil, file), Leaves: a.writtenGuards(h)}.On(h))
-	}
-	var lines []string
-	change := func(key string, differs bool) {
-		if differs {
-			lines = append(lines, provider.StateLines(want, key)...)
-		}
-	}
-	change("uuid", have.UUID != want.UUID)
-	change("seqno", have.Seqno != want.Seqno)
-	why := prose.If(len(lines) > 0, "the command writes the recovered position%s", prose.If(want.Seqno >= 0, " (%s)", prose.Seqno(want.Seqno)))
-	if base {
-		why = cmp.Or(why, "the command sets safe_to_bootstrap: 1")
-		change("safe_to_bootstrap", !have.SafeToBootstrap && (!h.Managed() || h.ElectsByFlag())) // other operators set it
-	} else if have.SafeToBootstrap {
-		why = prose.If(len(lines) > 0, "%s; ", why) + "only one node may have safe_to_bootstrap: 1"
-		change("safe_to_bootstrap", true)
-	}
-	if len(lines) == 0 {
-		return nil
-	}
-	return []recovery.Action{do.Edit{Path: file, Lines: lines, Guards: a.stateGuards(h), Why: why}.On(h)}
+	return slices.Concat(setup, restoreBackup(a.model), data, a.editsOfNewStateFile(base))
 }
 
 // emptyDataDir puts the directories of a node aside and empty ones in their place.
@@ -170,7 +129,7 @@ func committed(seqno uint64) recovery.Said {
 
 // starting forms the cluster with w and lets the others join. release is done once w serves.
 func (g *group) starting(w *model, actions []nodeAction, release []recovery.Action) []recovery.Action {
-	expected := committed(w.Span.Floor.LastProven())
+	expected := committed(g.requiredSeqno(w))
 	if !w.Span.Known || !w.Span.Floor.Exceeds(0) {
 		expected = recovery.Said{Query: recovery.SQL("SHOW STATUS LIKE %s", "wsrep_cluster_state_uuid"), Value: w.UUID.String()}
 	}

@@ -61,6 +61,8 @@ func compareWithBase(g *group, m, base *model) plan.Comparison {
 		return c
 	case g.suspicion(m, base) != "":
 		return plan.Comparison{Relation: plan.NotCompared, Premises: []analyze.Premise{g.sharedHistory(m, base)}}
+	case g.isConfirmedBehind(m, base):
+		return plan.Ancestor(g.confirmationPremise(m, base), g.sharedHistory(m, base))
 	case g.wasReadLater(m, base):
 		return plan.Ancestor(claim.Shown(m.name()+" joined again after the running node "+base.name()+" was read", m.positionEvidence()))
 	case m.Span.Known && m.Span.Floor.ProvesMoreThan(base.Span.Floor) && g.itemise(m, base.Span.Floor.FirstUnproven(), m.Span.Floor.LastProven()).MayHold():

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -35,7 +35,7 @@ func draftCompleteView(g *group) (plan.Draft, bool) {
 		if a.Node.Observed.NeedsStop() {
 			inTheWay = append(inTheWay, a.name())
 		}
-		if len(g.withoutRecoveredSeqno(a, base).preparation()) > 0 {
+		if len(a.preparation()) > 0 {
 			d.Kind = analyze.Edit
 		}
 		d.Actions = append(d.Actions, recovery.UnlessJoining(recovery.StopStuck(a.host()), &a.Node.Observed))
@@ -56,12 +56,13 @@ func draftCompleteView(g *group) (plan.Draft, bool) {
 }
 
 // canRestoreUnchanged reports whether a member of the last view needs no step before the joint start. Its unit must
-// pass the recovered position to the server, as that of Debian does: see nodeAction.numbered.
+// pass the recovered position to the server, as that of Debian does: see plan_state_file.go.
 func (g *group) canRestoreUnchanged(m, base *model) bool {
-	isDebian, _ := m.onDebian()
-	if !isDebian || m.Node.Product != ondisk.MariaDB || m.unitState() == "" || !m.host().UsesSystemd() {
+	hasUnconfirmedSeqno := provider.HasPosition(m.State) && !m.Span.Exact() // it would override that of the unit
+	if !m.unitRecoversPosition() || hasUnconfirmedSeqno {
 		return false
 	}
+
 	setup, data := nodeAction{model: m}.fixes(m == base && m.Span.Exact())
 	isIntact := m.Condition == sound && !m.gaps() && !m.Problems.Has(check.BlocksStart|check.NeedsFix|check.NeedsResync|check.NeedsStateFile)
 	canStart := !m.lacksSpace(minFreeBytes) && (m.isWaiting() || !m.Node.Observed.NeedsStop())

@@ -18,6 +18,7 @@ import (
 func onDebianHost(m *model) {
 	options("")(m)
 	m.Node.Observed = analyze.Observation{Stopped: true, Facts: hostFacts(m.name(), "/var/lib/mysql")}
+	m.Node.Observed.Facts.Manager.RecoversPosition = true
 }
 
 func waiting(m *model) {
@@ -53,13 +54,13 @@ func TestOnlyTheStaleWaitingNodeIsStopped(t *testing.T) {
 }
 
 func TestTheAwaitedMemberIsOnlyStarted(t *testing.T) {
-	for file, needsBootstrap := range map[string]bool{"etc/mysql/my.cnf": false, "etc/my.cnf": true} { // Red Hat's unit passes no position
+	for unit, needsBootstrap := range map[string]bool{"Debian's": false, "Red Hat's": true} {
 		n := lists.Map(crashedTogether(t), func(m maker) maker { return m.with(onDebianHost) })
-		n[0].with(waiting).Layout.Options = []string{file}
+		n[0].with(waiting).Node.Observed.Facts.Manager.RecoversPosition = !needsBootstrap
 		n[1].with(waiting)
 		p := judged(t, analyze.Options{}, n...)[0].Plans[0]
-		assert.Equal(t, needsBootstrap, len(nodesWith(p, analyze.Forms)) > 0, file)
-		assert.Equal(t, needsBootstrap, len(p.Commands) > 1, file)
+		assert.Equal(t, needsBootstrap, len(nodesWith(p, analyze.Forms)) > 0, unit)
+		assert.Equal(t, needsBootstrap, len(p.Commands) > 1, unit)
 	}
 }
 
@@ -163,7 +164,7 @@ func TestABootstrapWritesNoSeqnoThatTheUnitRecovers(t *testing.T) {
 		p := lists.First(judged(t, analyze.Options{}, n...)[0].Plans, func(p analyze.Plan) bool { return len(nodesWith(p, analyze.Forms)) > 0 })
 		written := strings.Join(analyze.Gather(p.Commands, func(c analyze.Command) []string { return c.Work.Sets }), "\n")
 		assert.Contains(t, written, "safe_to_bootstrap: 1")
-		assert.Equal(t, !recovers, strings.Contains(written, "seqno"), written)
+		assert.Equal(t, !recovers, indexOfCommand(p, "s/^seqno:") >= 0)
 	}
 }
 

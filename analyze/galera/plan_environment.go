@@ -8,9 +8,11 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
 // This file is what a plan does because of the unit, agent or operator that starts the servers.
@@ -22,11 +24,15 @@ func correctStateFile(m *model) []recovery.Action {
 	if m.State == nil || !m.State.SafeToBootstrap && !m.contradicted() {
 		return nil
 	}
-	a := nodeAction{model: m, State: m.stateToWrite(false)}
-	if !m.contradicted() {
-		a.State.UUID, a.State.Seqno = m.State.UUID, m.State.Seqno
+
+	want := galera.SavedState{UUID: m.State.UUID, Seqno: m.State.Seqno}
+	if m.contradicted() {
+		want = galera.SavedState{UUID: m.UUID, Seqno: -1}
 	}
-	return a.numbered(m.host(), false)
+	if !provider.IsEditable(m.State) {
+		return m.replaceStateFile(want)
+	}
+	return m.editStateFile(changedLines(m.State.SavedState, want), m.stateGuards(m.host()))
 }
 
 // beforeSST prepares a node whose data the plan replaces. Its option files are corrected like

@@ -69,7 +69,7 @@ func asPercona(m *model) { m.Node.Product, m.Sizes["mysql.ibd"] = ondisk.Percona
 func TestFlagIsClearedOnOtherNodes(t *testing.T) {
 	for _, kind := range recovery.Kinds() {
 		p := planFrom(t, "db-0", kind, killedAt(t, "db-0", 30), killedAt(t, "db-1", 20).state(historyA, -1, true), farBehind(t, "db-2").state(historyA, 3, true))
-		assert.Regexp(t, `(?m)^db-1: .*seqno:   20/.*safe_to_bootstrap: 0/`, transcript(p.Commands), kind)
+		assert.Regexp(t, `(?m)^db-1: .*safe_to_bootstrap: 0/`, transcript(p.Commands), kind)
 		assert.Regexp(t, `(?m)^db-2: .*safe_to_bootstrap: 0/`, transcript(p.Commands), kind)
 		assert.Regexp(t, `(?m)^db-2: .*safe_to_bootstrap: 0/`, transcript(p.Placement), kind)
 	}
@@ -78,7 +78,7 @@ func TestFlagIsClearedOnOtherNodes(t *testing.T) {
 // TestTypedSeqnoIsCorrected: an entrypoint would pass it on, and the node would join as one that is ahead.
 func TestTypedSeqnoIsCorrected(t *testing.T) {
 	p := planFrom(t, "n1", "", killedAt(t, "n1", 30), farBehind(t, "n2").crashed(3).state(historyA, 999999, false), farBehind(t, "n3"))
-	assert.Regexp(t, `(?m)^n2: .*seqno:   3/`, transcript(p.Commands))
+	assert.Regexp(t, `(?m)^n2: .*seqno:   -1/`, transcript(p.Commands))
 	assert.NotRegexp(t, `(?m)^n3: .*grastate.dat.before-recovery`, transcript(p.Commands))
 }
 

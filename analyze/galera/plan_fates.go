@@ -15,8 +15,9 @@ import (
 // A nodeAction is what a plan does with one node.
 type nodeAction struct {
 	*model
-	Kept    bool              // its directory stays in use, with State in grastate.dat
-	State   galera.SavedState // the seqno only where it is certain: the provider believes the file more than InnoDB
+	Kept    bool              // its directory stays in use
+	State   galera.SavedState // grastate.dat of its repaired copy
+	Limits  seqnoLimits       // of the position that its server recovers
 	Join    join              // how it joins the base
 	Reason  string            // why it needs an SST: a finding, for Step.Because
 	Lagging bool              // it is only too far behind: its donor notices, and sends everything
@@ -33,7 +34,7 @@ func nodeActions(g *group, base *model) []nodeAction {
 // decideNode keeps a directory if it forms the cluster, or can join by IST.
 func decideNode(g *group, m, base *model) nodeAction {
 	if m == base {
-		return nodeAction{model: m, Kept: true, State: m.stateToWrite(true)}
+		return nodeAction{model: m, Kept: true, State: m.stateToWrite(true), Limits: g.limitsOfBase(base)}
 	}
 	comparison := compareWithBase(g, m, base)
 	a := nodeAction{model: m, Join: join{How: sst}, Unproven: !comparison.IsProven() || g.mayDiverge(m)}
@@ -41,7 +42,12 @@ func decideNode(g *group, m, base *model) nodeAction {
 	if problems := plan.NeedsResync(withDonor(m.Problems, base), base.Problems); len(problems) > 0 {
 		resync = problems[0].ID
 	}
-	switch transfer := m.joinAt(base, m.Span.Floor.LastProven()); {
+	position := m.Span.Floor.LastProven()
+	if g.isConfirmedBehind(m, base) {
+		position = min(position, base.Span.Floor.LastProven())
+	}
+
+	switch transfer := m.joinAt(base, position); {
 	case g.givesWay(m, base):
 		a.Idle, a.Reason = true, "LWG070"
 	case !m.Condition.usable():
@@ -60,7 +66,7 @@ func decideNode(g *group, m, base *model) nodeAction {
 		a.Reason = resync
 	case g.differInSchemaChange(m, base):
 		a.Reason = prose.Either(m.Condition == schemaChange || base.Condition == schemaChange, "LWG008", "LWG009")
-	case !m.Span.Exact() && !m.findsItself(base):
+	case !m.Span.Exact() && !m.findsItself(base) && !g.isConfirmedBehind(m, base):
 		a.Reason = "LWG027"
 	case base.unnamed(): // equal positions do not mean equal data
 		a.Lagging, a.Reason = true, "LWG030"
@@ -72,6 +78,7 @@ func decideNode(g *group, m, base *model) nodeAction {
 		a.Reason = "LWG030"
 	default:
 		a.Kept, a.State, a.Join = true, m.stateToWrite(false), transfer
+		a.Limits = g.limitsOfJoiner(m, base)
 	}
 	return a
 }
@@ -205,15 +212,5 @@ func inSchemaChange(actions []nodeAction) []string {
 func (m *model) findsItself(w *model) bool {
 	behind := m.Span.Known && w.Span.Floor.Covers(m.Span.Ceiling)
 	recovers := m.Engine.IsRecoverable() || m.awaits()
-	return behind && recovers && !m.host().Bare()
-}
-
-// stateToWrite is what grastate.dat of a node has to say before it forms the
-// cluster or joins it.
-func (m *model) stateToWrite(safe bool) galera.SavedState {
-	s := galera.SavedState{UUID: m.UUID, Seqno: -1, SafeToBootstrap: safe}
-	if m.Span.Exact() {
-		s.Seqno = int64(m.Span.Floor.LastProven())
-	}
-	return s
+	return behind && recovers
 }

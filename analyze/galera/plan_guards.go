@@ -52,27 +52,16 @@ func (m *model) fingerprint(h *recovery.Host) []recovery.Guard {
 	return []recovery.Guard{recovery.HasFingerprint(m.on(h, seen.FingerprintFile), seen)}
 }
 
-// writtenGuards hold once the node has the grastate.dat of its plan.
-func (a nodeAction) writtenGuards(h *recovery.Host) []recovery.Guard {
-	return []recovery.Guard{recovery.HasValue(a.on(h, a.Layout.StateFile("grastate.dat")), "seqno", fmt.Sprint(a.State.Seqno))}
-}
-
-// withoutRecoveredSeqno leaves the seqno -1 where the unit recovers the position by itself. The server trusts a number
-// in grastate.dat over InnoDB, so one that is written on the wrong host would disable its own protection.
-func (g *group) withoutRecoveredSeqno(a nodeAction, base *model) nodeAction {
-	isOwnPosition := a.Span.Exact() && a.State.UUID == a.UUID && a.State.Seqno == int64(a.Span.Floor.LastProven())
-	if isOwnPosition && a.unitRecoversPosition() && g.canRestoreUnchanged(a.model, base) {
-		a.State.Seqno = -1
-	}
-	return a
-}
-
-// installCopy is placeCopy for a node whose start tests the result.
-func (a nodeAction) installCopy() []recovery.Action {
+// installCopy is placeCopy for a node whose start tests the result, and the recovery of its position.
+func (a nodeAction) installCopy(isBase bool) []recovery.Action {
 	actions := placeCopy(a.model)
 	last := &actions[len(actions)-1]
-	last.Leaves = append(a.writtenGuards(last.Host), a.fingerprint(last.Host)...)
-	return actions
+	last.Leaves = append([]recovery.Guard{seqnoGuard(a.stateFile(), a.State.Seqno)}, a.fingerprint(last.Host)...)
+	return append(actions, a.editsOfCopy(isBase)...)
+}
+
+func seqnoGuard(file string, seqno int64) recovery.Guard {
+	return recovery.HasValue(file, "seqno", fmt.Sprint(seqno))
 }
 
 // stateGuards hold until a server runs on the node again. A clean shutdown then leaves

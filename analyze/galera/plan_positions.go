@@ -12,32 +12,6 @@ import (
 	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
-// wsrepRecover runs crash recovery and prints the position. Newer packages of MariaDB have no program named mysqld.
-// The server would bind its socket, whose directory can be missing after a boot (measured with MariaDB 10.5 and 10.11).
-var wsrepRecover = shell.Cmd("$(command -v mariadbd || echo mysqld)", "--user=mysql --wsrep-recover --skip-log-error --socket= 2>&1")
-
-// recordServerPosition lets the server recover a position that the files do not reveal, and writes it into
-// grastate.dat. A joint start needs it there: see nodeAction.numbered.
-func recordServerPosition(m *model) []recovery.Action {
-	h := m.host()
-	if m.Span.Exact() || h.Remote() {
-		return nil
-	}
-	file := m.on(h, m.Layout.StateFile("grastate.dat"))
-	guards := m.stateGuards(h)
-	if m.State == nil || m.State.Seqno != -1 { // the preceding edit has written -1
-		guards = []recovery.Guard{recovery.HasValue(file, "seqno", "-1")}
-	}
-	read := shell.Capture("s", shell.Pipe(wsrepRecover, shell.Cmd(`sed -n 's/.*Recovered position: [^:]*:\([0-9]*\).*/\1/p'`)))
-	return []recovery.Action{do.Run{
-		Path: file, Makes: file, Guards: guards, Recovers: true,
-		Code: shell.And(read, shell.Cmd(`[ -n "$s" ]`),
-			shell.Cmd(`sed -i "s/^seqno:.*/seqno:   $s/"`, recovery.Quote(file)),
-			shell.Cmd(`grep -qx "seqno:   $s"`, recovery.Quote(file))),
-		Edits: "recover the position and record it in grastate.dat", Why: "only the server can read this node's position",
-	}.On(h)}
-}
-
 // askForPositions asks the servers for the positions that only they can read, because
 // they have the encryption keys. It applies if nothing else prevents a ranking.
 func askForPositions(g *group) (plan.Draft, bool) {
@@ -59,7 +33,7 @@ func askForPositions(g *group) (plan.Draft, bool) {
 	title := fmt.Sprintf("Do not bootstrap yet: InnoDB is encrypted on %s. Run --wsrep-recover to read the position, then continue from the highest seqno",
 		prose.Join(names(unread)))
 	read := do.OnEach(lists.Map(unread, (*model).host), do.Run{
-		Code: shell.Pipe(wsrepRecover, shell.Cmd("grep 'Recovered position'")),
+		Code: shell.Pipe(recovery.RecoveryCommand(), shell.Cmd("grep 'Recovered position'")),
 		Why:  "run this with the service stopped. Then analyze again with --plan continue-from-NODE, where NODE has the highest seqno",
 	})
 	return plan.Ask("read-positions", title, "the positions are encrypted", read...), true

@@ -15,7 +15,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
 // backupSet returns how the backup is kept. Some sources know only a directory.
@@ -155,10 +154,10 @@ func (m *model) restoreInHistory() recovery.Restore {
 }
 
 // restoreBackup installs a backup that joins other nodes, or is rolled forward from them.
-func restoreBackup(m *model, state galera.SavedState) []recovery.Action {
+func restoreBackup(m *model) []recovery.Action {
 	h := m.host()
 	file := path.Join(h.Data, "grastate.dat")
-	return m.restoreInHistory().Installation(do.Write{Path: file, Lines: provider.StateLines(state),
+	return m.restoreInHistory().Installation(do.Write{Path: file, Lines: provider.StateLines(m.newStateFile()),
 		Guards: []recovery.Guard{recovery.IsMissing(file)}, Why: "this preserves the cluster UUID, so that the other nodes still match"}.On(h))
 }
 

@@ -23,10 +23,7 @@ func draftRestoreView(g *group) (plan.Draft, bool) {
 	base := g.node(g.verdict.Recommended)
 	d, members, others := draftViewFates(g, base, view)
 	d.Strategy = "restore-view"
-	edits := analyze.Gather(members, func(a nodeAction) []recovery.Action { return append(a.edits(false), recordServerPosition(a.model)...) })
-	if !slices.ContainsFunc(view.Nodes, func(m *model) bool { return !m.unitRecoversPosition() || !g.canRestoreUnchanged(m, base) }) {
-		edits = nil
-	}
+	edits := analyze.Gather(members, func(a nodeAction) []recovery.Action { return a.edits(false) })
 	if len(edits) > 0 {
 		d.Kind = analyze.Edit
 	}
@@ -50,16 +47,11 @@ func draftRestoreView(g *group) (plan.Draft, bool) {
 	return d, d.IsFeasible()
 }
 
-// unitRecoversPosition reports whether the unit was seen to pass InnoDB's position to the server, and grastate.dat needs no other edit.
-func (m *model) unitRecoversPosition() bool {
-	isOnlyUnnumbered := m.State != nil && m.State.UUID == m.UUID && m.State.Seqno == -1 && !m.State.SafeToBootstrap
-	return isOnlyUnnumbered && m.unitState() != "" && m.Node.Observed.Facts.Manager.RecoversPosition
-}
-
 // draftViewFates begins a draft in which the members of a saved view keep their data, and elect the most advanced of them.
 func draftViewFates(g *group, base *model, view restore) (d plan.Draft, members, others []nodeAction) {
 	for _, a := range nodeActions(g, base) {
 		if a.State = a.stateToWrite(false); slices.Contains(view.Nodes, a.model) {
+			// They elect the most advanced of them by their own positions, so no result of a recovery changes the plan.
 			members = append(members, nodeAction{model: a.model, Kept: true, State: a.State})
 		} else {
 			others = append(others, a)
@@ -91,7 +83,7 @@ func (g *group) startViewAndJoiners(base *model, view restore, joiners []nodeAct
 	why += prose.If(len(behind) > 0, ". Expect a full state transfer%s to %s", g.volume(base), prose.Join(names(behind)))
 	starts := do.OnEach(lists.Map(view.Nodes, (*model).host), do.Start{Order: analyze.AllTogether, Why: why})
 	for _, a := range joiners {
-		changes := g.withoutRecoveredSeqno(a, base).preparation()
+		changes := a.preparation()
 		when := "do this once the cluster is Primary. The node needs a full state transfer" + g.volume(base)
 		if a.Kept {
 			changes = postponed(append(changes, g.withoutOutdatedView(a.model)...))
@@ -121,7 +113,7 @@ func repairStepsWithViews(g *group, base *model, members, others []nodeAction) (
 }
 
 func placeCopyWithPosition(a nodeAction) []recovery.Action {
-	return append(placeCopy(a.model), recordServerPosition(a.model)...)
+	return append(placeCopy(a.model), a.editsOfCopy(false)...)
 }
 
 // postponed marks actions as due once the first node serves.

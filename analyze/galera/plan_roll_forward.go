@@ -56,6 +56,8 @@ func draftRollForward(g *group, r *rollForward) (plan.Draft, bool) {
 		if a.model != w {
 			a.Idle = a.Idle || a.Backup != nil
 			actions[i] = a.discarded("LWG130")
+		} else { // from any other position, the replay would skip or repeat a transaction
+			actions[i].Limits = exactlyAt(w.Span.Floor.LastProven())
 		}
 	}
 	d, ok := draftBootstrapWith(g.afterReplay(r), w, actions)

@@ -162,7 +162,7 @@ func draftJoinSurvivors(g *group, force bool) plan.Draft {
 	down := lists.Where(all, func(a nodeAction) bool { return !slices.Contains(g.up, a.model) && !a.Idle })
 	for _, a := range down {
 		m := a.model
-		changes := g.withoutRecoveredSeqno(a, w).preparation()
+		changes := a.preparation()
 		if a.Kept {
 			changes = append(changes, g.withoutOutdatedView(m)...)
 		}

@@ -49,6 +49,11 @@ func editClauses(edits []recovery.Action, total int) (clauses []string) {
 		}
 		return " on " + prose.Join(nodes)
 	}
+	isRecovery := func(a recovery.Action) bool { return a.Op == recovery.Recover }
+	if recoveries := lists.Where(edits, isRecovery); len(recoveries) > 0 {
+		return append(editClauses(slices.DeleteFunc(slices.Clone(edits), isRecovery), total), "recover the seqno"+on(recoveries))
+	}
+
 	if titled := lists.Where(edits, func(a recovery.Action) bool { return a.Title != "" }); len(titled) > 0 {
 		clauses = []string{prose.Join(lists.Distinct(titled, func(a recovery.Action) string { return a.Title })) + on(titled)}
 	}

@@ -83,10 +83,10 @@ func TestSmallestChange(t *testing.T) {
 	nodes, _ := analyzetest.Case(t, "galera", "all-killed-under-load")
 	plans := nodes.Run(t, []analyze.System{System{}}, analyze.Options{})[0].Plans
 	assert.Equal(t, analyze.Edit, plans[0].Kind)
-	assert.Equal(t, "Edit grastate.dat on all 3 nodes, then start them at the same time. Do not bootstrap: a joint start restores the saved Primary Component", plans[0].Title)
+	assert.Equal(t, "Recover the seqno on all 3 nodes, then start them at the same time. Do not bootstrap: a joint start restores the saved Primary Component", plans[0].Title)
 	for _, n := range []string{"node1", "node2", "node3"} {
 		assert.True(t, slices.ContainsFunc(plans[0].Commands, func(c analyze.Command) bool {
-			return slices.Contains(strings.Split(c.Node, ", "), n) && strings.Contains(c.Run, "s/^seqno:.*/seqno:   9")
+			return slices.Contains(strings.Split(c.Node, ", "), n) && c.Work.Recovers
 		}), n)
 	}
 	p := plans[1]
@@ -97,21 +97,21 @@ func TestSmallestChange(t *testing.T) {
 		}
 	}
 	require.Equal(t, analyze.Edit, p.Kind)
-	assert.Equal(t, "Edit grastate.dat on all 3 nodes, bootstrap node1, then start the others", p.Title)
+	assert.Equal(t, "Recover the seqno on all 3 nodes, bootstrap node1, then start the others", p.Title)
 	const unchanged = `grep -qw 'seqno:\s*-1' /var/lib/mysql/grastate.dat && grep -qw 'b253-eafecd97094f 3' /var/lib/mysql/gvwstate.dat || die; `
 	const isStopped = "systemctl show -p ActiveState mariadb "
 	require.Len(t, changes, 4)
 	for i, parts := range [][]string{
 		{"node1, node2, node3: systemctl stop mariadb 'mariadb.socket*' 'mariadb-extra.socket*'"},
-		{"node1: ", "'my_uuid: *(859d5d6b|8935ebc9)'", unchanged, isStopped, "sed -i 's/^seqno:.*/seqno:   949/; s/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' "},
-		{"node2, node3: ", "'my_uuid: *84738047'", unchanged, isStopped, "sed -i 's/^seqno:.*/seqno:   949/' "},
-		{"node1: ", "'my_uuid: *(859d5d6b|8935ebc9)'", "grep -qxFe 'seqno:   949' ", isStopped, "; galera_new_cluster "},
+		{"node1: ", "'my_uuid: *(859d5d6b|8935ebc9)'", unchanged, isStopped, "--wsrep-recover", `"$s" -ge 949`, "safe_to_bootstrap: 1/", "seqno:   $s/"},
+		{"node2, node3: ", "'my_uuid: *84738047'", unchanged, isStopped, "--wsrep-recover", `"$s" -le 949`, "seqno:   $s/"},
+		{"node1: ", "'my_uuid: *(859d5d6b|8935ebc9)'", "grep -qxFe 'safe_to_bootstrap: 1' ", "grep -q '^seqno: *[0-9]' ", isStopped, "; galera_new_cluster "},
 	} {
 		assert.Regexp(t, "^"+strings.Join(lists.Map(parts, regexp.QuoteMeta), ".*"), changes[i])
 	}
 }
 
-// TestContainersBeginWithOneEdit: the first node needs no switch for a bootstrap,
+// TestContainersBootstrapWithASingleNodeView: the first node needs no switch for a bootstrap,
 // only its position and a saved view without the others.
 func TestContainersBeginWithOneEdit(t *testing.T) {
 	nodes, _ := analyzetest.Case(t, "galera", "all-killed-under-load")
@@ -122,10 +122,9 @@ func TestContainersBeginWithOneEdit(t *testing.T) {
 			edits = append(edits, c.Run)
 		}
 	}
-	require.Len(t, edits, 3)
-	assert.Regexp(t, `^\{ docker inspect .* node1 .* && in_volume node1 sh -c .* ! grep -qsE `, edits[2])
-	assert.Contains(t, edits[2], "s/^seqno:.*/seqno:   949/; s/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/; /^member:/{/84738047-e604-11f1-....-eafecd97094f/!d}")
-	assert.Contains(t, edits[2], " /var/lib/mysql/grastate.dat /var/lib/mysql/gvwstate.dat && ")
+	require.Len(t, edits, 4)
+	assert.Regexp(t, `^\{ docker inspect .* node1 .* && as_server node1 sh -c .* ! grep -qsE .*--wsrep-recover.*safe_to_bootstrap: 1/`, edits[2])
+	assert.Regexp(t, `in_volume node1 .*safe_to_bootstrap: 1.*/\^member:/\{/84738047-e604-11f1-....-eafecd97094f/!d\}`, edits[3], "only after the recovery")
 }
 
 // TestRestoredWithoutPositions: containers that found each other again after a

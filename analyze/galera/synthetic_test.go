@@ -100,6 +100,7 @@ func (m maker) cache(history string, first int64, list []action) maker {
 	data := ring.Encode()
 	c, err := ondisk.ReadCache(bytes.NewReader(data), "galera.cache", int64(len(data)))
 	require.NoError(m.t, err)
+	c.IsOpen = false
 	m.Cache, m.Sightings = c, nil
 	m.MergeViews()
 	return m

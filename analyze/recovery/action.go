@@ -44,6 +44,7 @@ const (
 	Permit              // the owner may read and write Path and everything below it
 	Append              // Lines to the file Path
 	Replace             // Path is set aside, and its Replacement takes its place
+	Recover             // the Galera server recovers its Position. Then Lines of its state file Path change, as for Edit
 )
 
 // An Action is one thing that is done on one host. It is the common form of all operations: the families state them with
@@ -60,6 +61,8 @@ type Action struct {
 	From string
 	// Replacement is the copy of a Replace, or of a SetAside and a PlaceTree that are its two parts.
 	Replacement *Replacement
+	// Position is what a Recover demands of the server's position, and does with it.
+	Position *PositionRecovery
 	// Source is the host that Clone copies from. Its server has to be stopped.
 	Source *Host
 	Lists  []List   // EditList
@@ -110,7 +113,7 @@ type Action struct {
 	IsCompared bool
 	// IsHarmless marks a Run that changes no data and no service, such as a flush.
 	IsHarmless bool
-	// Recovers marks a Run that lets the server recover from its crash, which rewrites data files but commits nothing.
+	// Recovers marks an action that lets the server recover from its crash, which rewrites data files as a start does.
 	Recovers bool
 
 	endsReplay bool // Run: as in analyze.Work

@@ -38,7 +38,7 @@ const (
 
 // stateDependent are the operations that lose data, or pick the wrong node, once a server has
 // run since the analysis, and the backup that precedes them. The others only add files.
-var stateDependent = []Op{SetAside, Replace, Place, Renew, CutLine, Keep, Remove, Rename, Edit, EditList, Cut, Write, Append}
+var stateDependent = []Op{SetAside, Replace, Place, Renew, CutLine, Keep, Remove, Rename, Edit, EditList, Cut, Write, Append, Recover}
 
 // Guarded ties the edits, installations, bootstraps and overwriting starts of a plan to their nodes and files. unchanged
 // returns the identities of a host, and the guards that hold on it until its server runs again; nil if it was not analyzed.
@@ -202,7 +202,9 @@ func (a Action) ends(g Guard) bool {
 		return true
 	case a.Op == CarryOver, a.Op == Keep:
 		return false
-	case a.Op == Edit && a.Only == "" && demandsLine && path.Clean(g.file) == path.Clean(a.Path):
+	case a.Op == Recover && a.Position.Records && g.key == "seqno":
+		return true
+	case (a.Op == Edit || a.Op == Recover) && a.Only == "" && demandsLine && path.Clean(g.file) == path.Clean(a.Path):
 		return a.lineWith(g.key) != ""
 	}
 	return slices.ContainsFunc(a.changedFiles(), g.isAffectedBy)
@@ -223,6 +225,13 @@ func (a Action) leaves(before []Guard) []Guard {
 		}
 		return g
 	})
+	if a.Op == Recover { // a start needs all of it
+		return append(guards, lists.Map(a.recoveryResults(), func(g Guard) Guard {
+			g.refusal, g.isWritten = needsLastStep, true
+			return g
+		})...)
+	}
+
 	old := lists.First(before, func(g Guard) bool { return g.about == aboutFiles && path.Clean(g.file) == path.Clean(a.Path) })
 	if a.Op != Edit || len(a.Lines) == 0 || old.file != "" && !a.ends(old) {
 		return guards

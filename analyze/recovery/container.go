@@ -148,6 +148,9 @@ func (e *container) commands(h *Host, a instruction, s *session) []command {
 	switch {
 	case h.Mount == "" || a.Op == Run || a.Op == Clone && a.Source.Mount == "":
 		return h.onServer(a)
+	case a.Op == Recover:
+		s.define = e.asServer()
+		return inVolume(a, Line("as_server %s", containerName(h)))
 	case a.Op == Clone: // the host does not have these paths
 		return only(piped(a, in(a.Source), in(h)))
 	}

@@ -73,6 +73,8 @@ func (s *step) changeFiles() {
 		s.do(shell.Cmd("mv -nT "+file, s.at(s.To)))
 	case Edit:
 		s.edit("", s.sedScripts(editLines(s.Lines, s.Only)))
+	case Recover:
+		s.recoverPosition()
 	case EditList:
 		s.editLists()
 	case Cut:
@@ -101,10 +103,14 @@ func (s *step) sedScripts(commands []string) []string {
 // edit backs up the files, and changes them with quoted scripts of sed.
 func (s *step) edit(options string, scripts []string) {
 	s.backups = lists.Map(s.changedFiles(), s.at)
+	s.do(sedInPlace(options, scripts, s.backups...))
+}
+
+func sedInPlace(options string, scripts []string, files ...string) shell.Code {
 	if len(scripts) > 1 {
 		scripts = lists.Map(scripts, func(script string) string { return "-e " + script })
 	}
-	s.do(shell.Filled(slices.Concat([]string{"sed -i" + options}, scripts, s.backups)...))
+	return shell.Filled(slices.Concat([]string{"sed -i" + options}, scripts, files)...)
 }
 
 // editLists replaces lists of a JSON file. People get a long list in a variable, with one element on each line.

@@ -3,8 +3,10 @@ package recovery
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/helperpod"
 	"github.com/lastwrite/lastwrite/internal/shell"
 )
@@ -23,51 +25,117 @@ var helperEntrypoint = shell.Seq(
 // In the definition of the pod, "@WORD@" stands for a word of the shell that yields JSON, and "%WORD%" for one that yields a string.
 var jsonWord, stringWord = regexp.MustCompile(`"@([^@]*)@"`), regexp.MustCompile(`%([^%]*)%`)
 
-// helper defines the function that runs a command in a pod of its own, which mounts the volume
-// of a claim while the pod of the server is gone. Two of them may run at once, and none has the
-// name of the last: kubectl could still attach to that one.
+// A podFunction is a shell function that runs a command in a pod of its own, while the pod of the server is gone. Two of them
+// may run at once, and none has the name of the last: kubectl could still attach to that one.
 //
-// It reads what the pod inherits from the stateful set into $s, one field a line.
-func (h *Host) helper() shell.Code {
-	server := "containers[0]."
+// It reads what the pod inherits from the stateful set into $s, one field a line. "f N" prints the field N.
+type podFunction struct {
+	host   *Host
+	server string // the path of the database's container in the template
+	fields []string
+}
+
+func (h *Host) newPodFunction() *podFunction {
+	p := &podFunction{host: h, server: "containers[0]."}
 	if name := h.serverContainer(); name != "" {
-		server = "containers[?(@.name==" + strconv.Quote(name) + ")]."
+		p.server = "containers[?(@.name==" + strconv.Quote(name) + ")]."
 	}
-	var fields []string
-	inherit := func(path string) any {
-		fields = append(fields, Quote(path))
-		switch path {
-		case server + "image":
-			return fmt.Sprintf("%%${HELPER_IMAGE:-$(f %d)}%%", len(fields))
-		case "serviceAccountName":
-			return fmt.Sprintf("%%$(f %d)%%", len(fields))
-		case "securityContext":
-			return fmt.Sprintf("@${u:-$(f %d null)}@", len(fields))
-		}
-		return fmt.Sprintf("@$(f %d null)@", len(fields))
+	return p
+}
+
+// field returns the number of a field of the template.
+func (p *podFunction) field(path string) int {
+	if !slices.Contains(p.fields, path) {
+		p.fields = append(p.fields, path)
 	}
-	pod := helperpod.Pod{
+	return slices.Index(p.fields, path) + 1
+}
+
+// inherit returns the value of a field for the definition of the pod.
+func (p *podFunction) inherit(path string) any {
+	switch n := p.field(path); path {
+	case p.server + "image":
+		return fmt.Sprintf("%%${HELPER_IMAGE:-$(f %d)}%%", n)
+	case "serviceAccountName":
+		return fmt.Sprintf("%%$(f %d)%%", n)
+	case "securityContext":
+		return fmt.Sprintf("@${u:-$(f %d null)}@", n)
+	default:
+		return fmt.Sprintf("@$(f %d null)@", n)
+	}
+}
+
+// definition returns the pod that mounts the claim $c.
+func (p *podFunction) definition() object {
+	return helperpod.Pod{
 		Name: "%$p%", Mounts: []helperpod.Mount{{Claim: "%$c%", Path: volumeRoot}},
-		FromPod: inherit, FromContainer: func(field string) any { return inherit(server + field) },
-	}
+		FromPod: p.inherit, FromContainer: func(field string) any { return p.inherit(p.server + field) },
+	}.Definition()
+}
+
+// getSet begins a command that prints fields of the stateful set. That is the same for all members: a script has one such function.
+func (p *podFunction) getSet() string {
+	return p.host.kubectl() + Line(" get sts %s", p.host.claim().numbered(0).set)
+}
+
+// code defines the function. setup sets the variables that the definition uses, and entry sets $entry.
+func (p *podFunction) code(name string, definition object, setup, entry shell.Code) shell.Code {
 	assigned := func(text string) string {
 		return "pod='" + stringWord.ReplaceAllString(jsonWord.ReplaceAllString(text, `'"$1"'`), `'"$1"'`) + "'"
 	}
-	definition := object(pod.Definition())
-	set := h.claim().numbered(0).set // the same for all members: a script has one such function
-	read := shell.Cmd(h.kubectl()+Line(" get sts %s", set), `-o jsonpath="{range .spec.template.spec}$fields{end}"`)
-	run := shell.Cmd(h.kubectl()+` run "$p" --image=inherited --restart=Never -iq --rm`,
+	read := shell.Cmd(p.getSet(), `-o jsonpath="{range .spec.template.spec}$fields{end}"`)
+	run := shell.Cmd(p.host.kubectl()+` run "$p" --image=inherited --restart=Never -iq --rm`,
 		`--pod-running-timeout=5m --override-type=strategic --overrides="$pod"`, `--command -- sh -c "$entry" - "$@"`)
+
 	return shell.Subshell(shell.Seq(
 		shell.Cmd("c=$1 p=$1-$(date +%s) u="),
 		shell.Cmd("shift"),
-		shell.Capture("fields", shell.Cmd(`printf '{.%s}{"\\n"}'`).With(fields...)),
+		shell.Capture("fields", shell.Cmd(`printf '{.%s}{"\\n"}'`).With(lists.Map(p.fields, Quote)...)),
 		shell.Or(shell.Capture("s", read), shell.Cmd("exit")),
 		shell.Cmd(`f() { printf '%s\n' "$s" | sed -n "$1p" | grep . || echo "$2"; }`),
 		shell.Or(shell.Cmd(`[ -z "$HELPER_USER" ]`), shell.Cmd(`u="{\"runAsUser\":$HELPER_USER,\"supplementalGroups\":[$HELPER_USER]}"`)),
+		setup,
 		shell.Layouts(assigned(definition.String()), assigned(definition.indented())),
-		helperEntrypoint.Between("entry='", "'"),
-		run)).Between("in_volume() ", "")
+		entry,
+		run)).Between(name+"() ", "")
+}
+
+// helper defines in_volume, whose pod has only the volume of a claim.
+func (h *Host) helper() shell.Code {
+	p := h.newPodFunction()
+	definition := p.definition()
+	return p.code("in_volume", definition, shell.Code{}, helperEntrypoint.Between("entry='", "'"))
+}
+
+// serverPod defines as_server, whose pod also has the volumes and variables of the server's container, and no other container.
+// mariadb-operator recovers positions with such a pod (pkg/builder/batch_builder.go, BuildGaleraRecoveryJob).
+func (h *Host) serverPod() shell.Code {
+	p := h.newPodFunction()
+	definition := p.definition()
+	spec, _ := definition["spec"].(helperpod.Object)
+	containers, _ := spec["containers"].([]helperpod.Object)
+	container := containers[0]
+
+	// A claim can be in a pod only once, so its volume gets a second mount point.
+	template := h.claim().template
+	elements := func(path string) string { return fmt.Sprintf("$(items %d)", p.field(path)) }
+	extended := func(path string, more object) string { return elements(path) + Quote(more.String()) }
+	spec["hostname"], spec["volumes"] = "%$h%", "@[$v]@"
+	container["image"] = fmt.Sprintf("%%$(f %d)%%", p.field(p.server+"image"))
+	container["volumeMounts"], container["env"], container["envFrom"] = "@[$m]@", "@[$e]@", p.inherit(p.server+"envFrom")
+
+	command := shell.Cmd(fmt.Sprintf("{ f %d; f %d; }", p.field(p.server+"command"), p.field(p.server+"args")))
+	claims := shell.Cmd(p.getSet(), "-o jsonpath='{.spec.volumeClaimTemplates[*].metadata.name}'")
+	addClaim := shell.Cmd(`v=$v'{"name":"'$t'","persistentVolumeClaim":{"claimName":"'$t-$h'"}},'`)
+	setup := shell.Seq(
+		shell.Cmd(`items() { f "$1" '[]' | sed 's/^.//; s/.$//; s/.$/&,/'; }`),
+		shell.Cmd(Line("h=${c#%s}", template+"-"), "v="+elements("volumes")),
+		shell.Or(shell.Capture("claims", claims), shell.Cmd("exit")),
+		shell.Loop(shell.Cmd("for t in $claims"), addClaim),
+		shell.Cmd("v=${v%,}", "m="+extended(p.server+"volumeMounts", object{"name": template, "mountPath": volumeRoot})),
+		shell.Capture("options", shell.Pipe(command, findArguments())),
+		shell.Cmd("e="+elements(p.server+"env")+`'{"name":"OPTIONS","value":"'$options'"}'`))
+	return p.code("as_server", definition, setup, serverEntry)
 }
 
 // serverContainer returns the name of the database's container, "" for the pod's default.

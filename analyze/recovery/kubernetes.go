@@ -194,6 +194,9 @@ func (h *Host) podLines(a instruction, s *session) []command {
 			return []command{behindGuards(a, a.Code)}
 		}
 		return only(a.ownCode())
+	case Recover:
+		s.define = h.serverPod()
+		return inVolume(a, Line("as_server %s", c.volume()))
 	case Clone:
 		return only(piped(a, a.Source.inClaim(s), h.inClaim(s)))
 	}
@@ -261,8 +264,12 @@ func (onKubernetes) volume(h *Host) *analyze.Volume {
 	if h.Mounted() {
 		kept = h.spared()
 	}
+	functions := h.helper()
+	if h.program().isGalera && h.CanRunRecovery() {
+		functions = shell.Seq(functions, h.serverPod())
+	}
 	return &analyze.Volume{
-		Helper: h.helper().Block(), Within: Line("in_volume %s", claim), Kept: path.Join(kept, Aside),
+		Helper: functions.Block(), Within: Line("in_volume %s", claim), Kept: path.Join(kept, Aside),
 		Server: h.kubectl() + Line(" get pvc %s -o name >/dev/null && ", claim) +
 			h.kubectl() + Line(` get pod %s --ignore-not-found -o 'jsonpath={.metadata.name} {.status.conditions[?(@.type=="Ready")].status}'`, pod),
 	}

@@ -47,6 +47,10 @@ func (s *step) pending() shell.Code {
 		}
 	case Edit, EditList, Configure, CutLine:
 		return s.pendingEdit()
+	case Recover: // without a change of its own, it can be repeated
+		if len(s.Lines) > 0 {
+			return s.pendingEdit()
+		}
 	case Run:
 		return shell.And(lists.Map(s.Pending, s.test)...)
 	}
@@ -75,6 +79,8 @@ func negated(test shell.Code) shell.Code {
 func (a Action) falsifies(g Guard) bool {
 	file, p := path.Clean(cmp.Or(g.file, a.Path)), path.Clean(a.Path)
 	switch a.Op {
+	case Recover:
+		return file == p && a.Position.Records && g.key == "seqno" && g.value == "-1"
 	case Edit, Write:
 		setsOtherValue := func(line string) bool {
 			key, value, _ := strings.Cut(line, ":")

@@ -25,6 +25,8 @@ func (a Action) results() (tests []Guard) {
 		if a.Only != "" {
 			tests = append(tests, Guard{before: Line("grep -q %s ", "^"+a.Only), file: cmp.Or(a.Also, a.Path)})
 		}
+	case Recover:
+		tests = a.recoveryResults()
 	case EditList:
 		tests = lists.Map(a.Lists, func(l List) Guard { return Guard{before: Line("grep -qF %s ", l.entry())} })
 	case Configure:

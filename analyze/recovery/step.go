@@ -90,7 +90,7 @@ func (a Action) ownCode() shell.Code {
 
 // workingDirectory returns the directory that has the files and the guards of an action, "" if it is not about single files.
 func (a instruction) workingDirectory() string {
-	onFile := []Op{SetAside, Place, CutLine, Keep, Remove, Rename, Edit, EditList, Cut, Write, Append, Configure}
+	onFile := []Op{SetAside, Place, CutLine, Keep, Remove, Rename, Edit, EditList, Cut, Write, Append, Configure, Recover}
 	if !slices.Contains(onFile, a.Op) || a.Recursive || a.isRecreated || path.Clean(a.Path) == path.Clean(a.Host.Data) {
 		return ""
 	}
@@ -176,6 +176,8 @@ func (s *step) failure() string {
 	switch {
 	case s.Failure != "":
 		return s.Failure
+	case s.Op == Recover:
+		return s.Position.failure()
 	case s.unguarded != nil:
 		return "the start failed: read the server log"
 	case s.phase == stageCopy, s.phase == copyAndInstall && (s.Op == Place || s.fillsNewDirectory()):

@@ -29,7 +29,7 @@ var synced = Said{Query: SQL("SHOW STATUS LIKE %s", "wsrep_local_state_comment")
 
 // changes reports whether an action changes files of its host.
 func (a Action) changes() bool {
-	onFiles := SetAside <= a.Op && a.Op <= Clone || slices.Contains([]Op{Replace, Renew, CarryOver, Permit, Append}, a.Op)
+	onFiles := SetAside <= a.Op && a.Op <= Clone || slices.Contains([]Op{Replace, Renew, CarryOver, Permit, Append, Recover}, a.Op)
 	return onFiles || a.Edits != ""
 }
 
@@ -91,6 +91,8 @@ func (a instruction) does() string {
 		return fmt.Sprintf("rename %s to %s", file, path.Base(path.Clean(a.To)))
 	case CutLine, Edit, EditList, Configure:
 		return "edit " + file
+	case Recover:
+		return a.recoveryHeading()
 	case Cut:
 		return "truncate " + file
 	case Append:
@@ -117,6 +119,7 @@ func (a instruction) work() *analyze.Work {
 	w.InTurn = a.InTurn
 	w.ReplacesPod = h.inBlocks() && a.startsServer()
 	w.IsTest = a.IsTest
+	w.Recovers = a.Recovers
 	w.IsCompared = a.IsCompared
 	w.IsHarmless = a.IsHarmless || a.IsTest || a.Op == Check
 	if a.Op != Own { // whose From is a file of the host
@@ -125,7 +128,7 @@ func (a instruction) work() *analyze.Work {
 	switch a.Op {
 	case Query, Start, Bootstrap:
 		w.Argument = a.Text
-	case Edit:
+	case Edit, Recover:
 		w.Sets = a.Lines
 	}
 	switch a.Op {
@@ -138,7 +141,7 @@ func (a instruction) work() *analyze.Work {
 		w.Server = analyze.Forms
 	case Start, Restart:
 		w.Server, w.Waits = analyze.Starts, h.says(h.Service.Joined)
-	case Edit, EditList, CutLine, Configure, Write:
+	case Edit, EditList, CutLine, Configure, Write, Recover:
 		w.EditsText = true
 	case Query:
 		w.Promotes = a.Promotes
@@ -163,7 +166,6 @@ func (a instruction) work() *analyze.Work {
 			w.Files = []string{path.Clean(a.Path) + Aside}
 		}
 	case Run:
-		w.Recovers = a.Recovers
 		w.EndsReplay = a.endsReplay
 		if a.To != "" {
 			w.Files = []string{path.Clean(a.To)}

@@ -20,6 +20,14 @@ changed_files() {
 	done
 }
 
+# accept_server_writes records the files as this script's own stop or crash recovery left them.
+# They were as analyzed just before it, and a server without a quorum commits nothing.
+accept_server_writes() {
+	rewritten=$(changed_files)
+	[ -z "$rewritten" ] || say "$rewritten" | while read -r file; do say "$(digest "$data/$file") $file"; done >>"$state/after-stop"
+	rm -f "$run/was-running"
+}
+
 digest() { if [ -f "$1" ]; then head -c 16384 "$1" | sha256sum; else say missing; fi; }
 
 # unchanged stops if somebody else wrote to the directory. Once a step has

@@ -102,14 +102,6 @@ Nothing was stopped. If it must be stopped, stop it manually, then run this scri
 	esac
 }
 
-# accept_server_writes records the files as this script's own stop or crash recovery left them.
-# They were as analyzed just before it, and a server without a quorum commits nothing.
-accept_server_writes() {
-	rewritten=$(changed_files)
-	[ -z "$rewritten" ] || say "$rewritten" | while read -r file; do say "$(digest "$data/$file") $file"; done >>"$state/after-stop"
-	rm -f "$run/was-running"
-}
-
 ready_to_start() {
 	data_shape >"$state/before-start"
 	if is_in "$me" "$start_only" && may_run_already; then return 0; fi #[start_only]

@@ -119,7 +119,8 @@ perform() {
 	status=$?
 	end_progress
 	worker=''
-	case $how in edits) if is_in "$me" "$rewritten_by_edit"; then accept_server_writes; fi ;; esac #[hosts rewritten_by_edit]
+	case $how in edits) if is_in "$me" "$rewritten_by_edit"; then files accept_server_writes; fi ;; esac #[hosts rewritten_by_edit]
+	case $how in edits) if [ $# -gt 0 ] && is_in "${me%% *}" "$rewritten_by_edit"; then files accept_server_writes; fi ;; esac #[pods rewritten_by_edit]
 	sed 's/^/   /' "$run/output"
 	sed 's/^/    /' "$run/output" >>"$state/log"
 	[ $status -eq 0 ] || command_failed "The command failed with status $status" $#

@@ -23,7 +23,6 @@ type Run struct {
 	IsTest     bool // with Decides: it changes nothing, and has to succeed
 	IsCompared bool // with Decides: its one line of output must be the same on all hosts
 	IsHarmless bool // it changes no data and no service
-	Recovers   bool // the server recovers from its crash, which rewrites files but commits nothing
 
 	Edits string // the heading, if it changes a file
 	Does  string // the heading otherwise
@@ -37,7 +36,7 @@ func (o Run) On(h *recovery.Host) recovery.Action {
 	return recovery.Action{
 		Op: recovery.Run, Host: h, Text: o.Text, Code: o.Code, Dir: o.Dir, From: o.Needs, Path: o.Path, To: o.Makes,
 		Guards: o.Guards, Pending: o.Pending, Results: o.Results, Failure: o.Failure, Decides: o.Decides,
-		IsTest: o.IsTest, IsCompared: o.IsCompared, IsHarmless: o.IsHarmless, Recovers: o.Recovers, Edits: o.Edits,
+		IsTest: o.IsTest, IsCompared: o.IsCompared, IsHarmless: o.IsHarmless, Edits: o.Edits,
 		Does: o.Does, Title: o.Title, Later: o.Later, Why: o.Why,
 	}
 }

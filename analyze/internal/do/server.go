@@ -132,3 +132,19 @@ type Join struct {
 func (o Join) On(h *recovery.Host) recovery.Action {
 	return recovery.Action{Op: recovery.Join, Host: h, Text: o.SQL, Expect: o.Expect, Later: o.Later, Why: o.Why}
 }
+
+// RecoverPosition lets a stopped Galera server recover its position. If that fits the plan, Lines of grastate.dat change as for Edit.
+type RecoverPosition struct {
+	recovery.PositionRecovery
+	Path   string // of grastate.dat
+	Lines  []string
+	Guards []recovery.Guard
+	Why    string
+}
+
+// On implements Operation.
+func (o RecoverPosition) On(h *recovery.Host) recovery.Action {
+	return recovery.Action{
+		Op: recovery.Recover, Host: h, Position: &o.PositionRecovery, Recovers: true, Path: o.Path, Lines: o.Lines, Guards: o.Guards, Why: o.Why,
+	}
+}

@@ -1,0 +1,101 @@
+package galera
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// seqnoLimits are the positions of a server for which a plan holds. The hosts cannot compare their results, so a
+// bootstrap has one seqno that its base must reach, and that no joiner may exceed. Galera would not notice a joiner that is
+// ahead by one or two: the views of the new cluster take those seqnos, and no IST carries the joiner's transactions.
+type seqnoLimits struct {
+	atLeast    uint64
+	atMost     uint64
+	hasCeiling bool
+
+	// needsServer says that only our numbers support the plan. The server must then confirm
+	// them before the first start, even where that start would recover the position.
+	needsServer bool
+}
+
+func exactlyAt(seqno uint64) seqnoLimits {
+	return seqnoLimits{atLeast: seqno, atMost: seqno, hasCeiling: true, needsServer: true}
+}
+
+// explanation returns a sentence for the step, "" without limits.
+func (l seqnoLimits) explanation() string {
+	switch {
+	case l.hasCeiling && l.atLeast > 0:
+		return ". The step fails unless the server finds " + prose.Seqno(l.atLeast)
+	case l.hasCeiling:
+		return ". The step fails above " + prose.Seqno(l.atMost) + ", where this node could be the most advanced"
+	}
+	return prose.If(l.atLeast > 0, ". The step fails below %s, which this plan needs", prose.Seqno(l.atLeast))
+}
+
+func (g *group) limitsOfBase(base *model) seqnoLimits {
+	limits := seqnoLimits{atLeast: g.requiredSeqno(base)}
+	if base.positionMayLag() { // the server finds no more than InnoDB has
+		limits.atLeast = uint64(base.Engine.Seqno)
+	}
+
+	limits.needsServer = slices.ContainsFunc(g.usable(), func(m *model) bool { return g.isRival(m, base) })
+	return limits
+}
+
+// limitsOfJoiner has none beside a running base, whose files lag behind its server.
+func (g *group) limitsOfJoiner(m, base *model) seqnoLimits {
+	if base.isUp() {
+		return seqnoLimits{}
+	}
+	return seqnoLimits{atMost: g.requiredSeqno(base), hasCeiling: true, needsServer: g.isRival(m, base)}
+}
+
+// isRival reports whether only positions show that a node is not ahead of the base.
+func (g *group) isRival(m, base *model) bool {
+	if m == base || m.UUID != base.UUID || g.conflict(m, base) {
+		return false
+	}
+
+	// The provider's own files are a second witness if they show that the base outlived the node.
+	if base.clean() {
+		return !base.saysLast()
+	}
+	view := base.View
+	hasOutlived := view != nil && view.Complete && !g.inView(m, &view.View) && (m.View == nil || m.View.Seq < view.Seq)
+	return !hasOutlived
+}
+
+// requiredSeqno returns the position that the server of the base has to reach.
+func (g *group) requiredSeqno(base *model) uint64 {
+	seqno := base.Span.Floor.LastProven()
+	for _, m := range g.usable() {
+		if g.isConfirmedBehind(m, base) {
+			seqno = max(seqno, m.Span.Last())
+		}
+	}
+	return seqno
+}
+
+// isConfirmedBehind reports whether the range of the base overlaps the position of a node, and a step settles
+// their order: it stops unless the server of the base commits enough of its prepared transactions.
+func (g *group) isConfirmedBehind(m, base *model) bool {
+	if m == base || !m.Condition.usable() || !m.hasKnownEnd() || !base.hasUndecidedCommits() {
+		return false
+	}
+
+	// Members of one view have the same write set under each seqno.
+	crashedTogether := m.UUID == base.UUID && provider.IsSameView(m.View, base.View) && g.relation(m, base).Diverge == 0
+	overlaps := !base.Span.Floor.Covers(m.Span.Ceiling) && m.Span.Last() <= base.Span.Last()
+	canConfirm := base.isOutsideCluster() && m.isOutsideCluster() && base.needsRecovery() && base.host().CanRunRecovery()
+	return crashedTogether && overlaps && canConfirm
+}
+
+func (g *group) confirmationPremise(m, base *model) analyze.Premise {
+	text := fmt.Sprintf("%s is not ahead: a step stops unless the server of %s recovers %s", m.name(), base.name(), prose.Seqno(g.requiredSeqno(base)))
+	return analyze.InHistory.Of(m.name()).Standing(text, m.positionEvidence()...)
+}

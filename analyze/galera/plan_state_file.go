@@ -1,0 +1,178 @@
+package galera
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/parse/galera"
+)
+
+// The steps start each node at its server's own position. The provider trusts a seqno in grastate.dat over InnoDB,
+// so one of ours that is off by one leaves Synced nodes with different rows.
+//
+//	the node                                         its seqno
+//	stopped cleanly                                  stays
+//	crashed, and its start recovers the position     -1
+//	crashed, and its start does not, or is unknown   the result of the server's own recovery
+//
+// The units of Debian and mariadb.org recover it (MariaDB/server support-files/mariadb.service.in, scripts/galera_recovery.sh).
+// Red Hat's own and the container images do not. Nodes that they start with -1 agree that they are equal, and differ
+// from then on (measured with MariaDB 10.5 and 10.11).
+
+// keepsSavedSeqno reports whether grastate.dat has the seqno of a clean stop, and nothing refutes it.
+func (m *model) keepsSavedSeqno() bool {
+	u, _, ok := m.SavedPosition()
+	return ok && u == m.UUID && m.clean() && !m.contradicted() && m.Backup == nil
+}
+
+// beginsHistory reports whether InnoDB has no position under the cluster UUID that the plan gives the node.
+// No server can recover one, and no IST depends on it.
+func (m *model) beginsHistory() bool { return m.unnamed() || m.crashedInFirstBootstrap() }
+
+// needsRecovery reports whether only the server's recovery can give the node its seqno.
+func (m *model) needsRecovery() bool { return !m.keepsSavedSeqno() && !m.beginsHistory() }
+
+// unitRecoversPosition reports whether the node's unit was seen to pass InnoDB's position to the server.
+func (m *model) unitRecoversPosition() bool {
+	return m.unitState() != "" && m.host().UsesSystemd() && m.Node.Observed.Facts.Manager.RecoversPosition
+}
+
+func (m *model) stateFile() string { return m.on(m.host(), m.Layout.StateFile("grastate.dat")) }
+
+// stateToWrite returns grastate.dat of a repaired copy. It has a seqno only if every file that decides it was read.
+func (m *model) stateToWrite(safe bool) galera.SavedState {
+	s := galera.SavedState{UUID: m.UUID, Seqno: -1, SafeToBootstrap: safe}
+	switch {
+	case m.keepsSavedSeqno():
+		s.Seqno = m.State.Seqno
+	case m.Span.Exact():
+		s.Seqno = int64(m.Span.Floor.LastProven())
+	}
+	return s
+}
+
+// newStateFile returns the grastate.dat of a node that has no usable one. It allows no bootstrap yet.
+func (m *model) newStateFile() galera.SavedState {
+	s := m.stateToWrite(false)
+	if m.needsRecovery() {
+		s.Seqno = -1
+	}
+	return s
+}
+
+// stateEdits prepares grastate.dat of a node that keeps its directory.
+func (a nodeAction) stateEdits(isBase bool) []recovery.Action {
+	h := a.host()
+	if !provider.IsEditable(a.model.State) {
+		return append(a.replaceStateFile(a.newStateFile()), a.editsOfNewStateFile(isBase)...)
+	}
+
+	// Some operators set the flag of the base themselves.
+	have := a.model.State.SavedState
+	isSafe := isBase && (have.SafeToBootstrap || !h.Managed() || h.ElectsByFlag())
+	return a.positionEdits(have, isSafe, a.unitRecoversPosition(), a.stateGuards(h))
+}
+
+// editsOfNewStateFile follow the step that writes newStateFile.
+func (a nodeAction) editsOfNewStateFile(isBase bool) []recovery.Action {
+	have := a.newStateFile()
+	return a.positionEdits(have, isBase, a.unitRecoversPosition(), []recovery.Guard{seqnoGuard(a.stateFile(), have.Seqno)})
+}
+
+// editsOfCopy follow the installation of a repaired copy, whose host may be a new one with another unit.
+func (a nodeAction) editsOfCopy(isBase bool) []recovery.Action {
+	if a.State.Seqno >= 0 && a.host().CanRunRecovery() { // that seqno would override the recovery of a start
+		return a.recoveryEdits(nil, true, []recovery.Guard{seqnoGuard(a.stateFile(), a.State.Seqno)})
+	}
+	return a.positionEdits(a.State, isBase, false, []recovery.Guard{seqnoGuard(a.stateFile(), a.State.Seqno)})
+}
+
+// positionEdits take a grastate.dat from one state to that of the start.
+func (a nodeAction) positionEdits(have galera.SavedState, isSafe, unitRecovers bool, guards []recovery.Guard) []recovery.Action {
+	h := a.host()
+	want := a.newStateFile()
+	want.SafeToBootstrap = isSafe
+
+	// A manager that elects by the flag ignores it without a seqno.
+	startRecovers := (unitRecovers || h.RecoversPosition()) && !(isSafe && h.ElectsByFlag())
+	if !a.needsRecovery() || !h.CanRunRecovery() || startRecovers && !a.Limits.needsServer {
+		return a.editStateFile(changedLines(have, want), guards)
+	}
+
+	if !startRecovers {
+		want.Seqno = have.Seqno // the recovery replaces it
+	}
+	return a.recoveryEdits(changedLines(have, want), !startRecovers, guards)
+}
+
+// recoveryEdits returns the step in which the server recovers its position. It is empty for a node that needs none.
+func (a nodeAction) recoveryEdits(lines []string, records bool, guards []recovery.Guard) []recovery.Action {
+	if !a.needsRecovery() {
+		return nil
+	}
+
+	r := recovery.PositionRecovery{
+		History: a.UUID.String(), AtLeast: a.Limits.atLeast, AtMost: a.Limits.atMost, HasCeiling: a.Limits.hasCeiling,
+		Records: records, KeepsSaved: a.Node.Running && provider.LacksSeqno(a.model.State), Options: a.binlogOption(),
+	}
+	if a.Node.Running && a.Backup == nil { // the stop may have changed the file
+		guards = nil
+	}
+
+	why := "this changes the data files as a start does, so back them up first if you have no copy" + a.Limits.explanation()
+	return []recovery.Action{do.RecoverPosition{PositionRecovery: r, Path: a.stateFile(), Lines: lines, Guards: guards, Why: why}.On(a.host())}
+}
+
+// binlogOption names a binary log in the data directory of a container, whose entrypoint may be the one to switch it on.
+// Without the log, the server refuses to decide about prepared transactions.
+func (m *model) binlogOption() string {
+	index := m.BinlogIndex()
+	if !m.host().Bare() || len(m.Engine.Prepared) == 0 || index == "" || path.Dir(index) != m.Data || m.Layout.Server.LogBin.Set {
+		return ""
+	}
+	return recovery.Line("--log-bin=%s", strings.TrimSuffix(path.Base(index), ".index"))
+}
+
+// changedLines returns the lines of grastate.dat in which two states differ.
+func changedLines(have, want galera.SavedState) []string {
+	return lists.Where(provider.StateLines(want), func(line string) bool { return !slices.Contains(provider.StateLines(have), line) })
+}
+
+// editStateFile replaces lines of grastate.dat, if there are any.
+func (m *model) editStateFile(lines []string, guards []recovery.Guard) []recovery.Action {
+	if len(lines) == 0 {
+		return nil
+	}
+
+	reasons := lists.Map(lines, func(line string) string {
+		switch strings.Join(strings.Fields(line), " ") {
+		case "safe_to_bootstrap: 1":
+			return "the command sets safe_to_bootstrap: 1"
+		case "safe_to_bootstrap: 0":
+			return "only one node may have safe_to_bootstrap: 1"
+		case "seqno: -1":
+			return "the seqno in the file would override the server's own"
+		}
+		return prose.Either(m.beginsHistory(), "the node begins a new history", "the file must have the cluster UUID of the data")
+	})
+	return []recovery.Action{do.Edit{Path: m.stateFile(), Lines: lines, Guards: guards, Why: strings.Join(slices.Compact(reasons), "; ")}.On(m.host())}
+}
+
+// replaceStateFile writes a grastate.dat in the place of a missing or malformed one.
+func (m *model) replaceStateFile(state galera.SavedState) (actions []recovery.Action) {
+	h, file := m.host(), m.stateFile()
+	if m.State != nil {
+		actions = append(actions, do.SetAside{Path: file, Why: "this keeps the old state file", Guards: m.stateGuards(h)}.On(h))
+	}
+
+	return append(actions, do.Write{
+		Path: file, Lines: provider.StateLines(state), Why: "the new file has the cluster UUID of the data",
+		Guards: provider.SeqnoGuard(nil, file), Leaves: []recovery.Guard{seqnoGuard(file, state.Seqno)},
+	}.On(h))
+}
