@@ -32,6 +32,9 @@ func (h *Host) diskDir() string  { return filepath.Join(h.dir, "disk") }
 func (h *Host) savedDir() string { return filepath.Join(h.dir, "saved") }
 func (h *Host) upperDir() string { return filepath.Join(h.diskDir(), "upper") }
 
+// Network returns the network of the host.
+func (h *Host) Network() *Network { return h.network }
+
 // IsOn reports whether the host is powered on.
 func (h *Host) IsOn() bool {
 	_, running := h.init().lookup()

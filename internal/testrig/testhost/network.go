@@ -111,9 +111,9 @@ func (n *Network) createSwitch(ctx context.Context) error {
 // Clone copies the disks of all hosts, as they are at one moment, to hosts with the same names and addresses on a switch of their own.
 // The clones are powered off. The caller destroys them, also after an error.
 func (n *Network) Clone(ctx context.Context, dir string) (*Network, error) {
-	clone := &Network{Dir: dir, Root: n.Root, Prefix: n.Prefix, Files: n.Files}
-	if n.HasImages || len(n.EngineDirs) > 0 {
-		return clone, errors.New("hosts with images or a container engine cannot be cloned")
+	clone := &Network{Dir: dir, Root: n.Root, Prefix: n.Prefix, EngineDirs: n.EngineDirs, Files: n.Files}
+	if n.HasImages {
+		return clone, errors.New("hosts with images cannot be cloned")
 	}
 	if err := clone.createSwitch(ctx); err != nil {
 		return clone, err
@@ -122,11 +122,7 @@ func (n *Network) Clone(ctx context.Context, dir string) (*Network, error) {
 	running := slices.DeleteFunc(n.Hosts(), func(h *Host) bool { return !h.IsOn() })
 	return clone, Suspend(ctx, running, func() error {
 		for i, h := range n.Hosts() {
-			copied := clone.Host(i + 1)
-			if err := os.MkdirAll(copied.diskDir(), 0o755); err != nil {
-				return err
-			}
-			if err := Copy(ctx, h.upperDir(), copied.upperDir()); err != nil {
+			if err := h.copyDisk(ctx, clone.Host(i+1)); err != nil {
 				return err
 			}
 		}

@@ -48,6 +48,25 @@ func NewContainers(suite, engine string) *Cluster {
 	return c
 }
 
+// PlainImage is the official image's imitation without any Galera option.
+const PlainImage = "plain-mariadb:1"
+
+// InstallPlainImage starts Docker on a host of NewContainers, and loads PlainImage.
+func (c *Cluster) InstallPlainImage(ctx context.Context, h *testhost.Host) error {
+	if err := h.WriteFiles(engineSettings); err != nil {
+		return err
+	}
+	if err := h.Run(ctx, "systemctl start docker.service"); err != nil {
+		return err
+	}
+
+	plain := mariadbImage(c.Root.Suite)
+	plain.tag = PlainImage
+	plain.files[strings.TrimPrefix(galeraOptionFile, "/")] = "[mysqld]\ninnodb_use_native_aio = OFF\nskip_name_resolve = ON\n"
+	plain.files["usr/local/bin/sync"] = "#!/bin/sh\n" // the SST script would flush every disk of the machine
+	return plain.loadInto(ctx, h, "docker load --quiet")
+}
+
 func containerName(node string) string { return "shop-" + node + "-1" }
 
 func (c containers) nodes() []string { return c.recordedNodes() }

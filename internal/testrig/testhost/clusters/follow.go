@@ -78,27 +78,40 @@ func parseSteps(notes string) (steps []step) {
 
 // Follow reverts the hosts to the last Export, runs the commands in DIR/restore-notes.txt verbatim, and reports the result.
 func (c *Cluster) Follow(ctx context.Context, dir string, w io.Writer) error {
-	notes, err := os.ReadFile(filepath.Join(dir, "restore-notes.txt"))
-	if err != nil {
-		return err
-	}
-	steps := parseSteps(string(notes))
-	if len(steps) == 0 {
-		return fmt.Errorf("no commands in %s/restore-notes.txt", dir)
-	}
 	// All hosts are off before the first one boots: a restored host must not meet the previous attempt.
 	if err := c.Revert(ctx); err != nil {
 		return err
 	}
-	if err := testhost.Each(c.Hosts(), func(h *testhost.Host) error { return c.Deliver(ctx, dir, h) }); err != nil {
+
+	failures, err := c.RunNotes(ctx, dir, w)
+	if err != nil {
 		return err
+	}
+	fmt.Fprintf(w, "%d commands failed\n", failures)
+	return c.Report(ctx, w)
+}
+
+// RunNotes delivers DIR to the hosts, runs the commands in its restore-notes.txt verbatim, and returns how many have failed.
+func (c *Cluster) RunNotes(ctx context.Context, dir string, w io.Writer) (failures int, err error) {
+	notes, err := os.ReadFile(filepath.Join(dir, "restore-notes.txt"))
+	if err != nil {
+		return 0, err
+	}
+	steps := parseSteps(string(notes))
+	if len(steps) == 0 {
+		return 0, fmt.Errorf("no commands in %s/restore-notes.txt", dir)
+	}
+
+	if err := testhost.Each(c.Hosts(), func(h *testhost.Host) error { return c.Deliver(ctx, dir, h) }); err != nil {
+		return 0, err
 	}
 	if m, ok := c.product.(manager); ok {
 		if err := m.resume(ctx); err != nil {
-			return err
+			return 0, err
 		}
 	}
-	failures, functions := 0, ""
+
+	functions := ""
 	for i, s := range steps {
 		fmt.Fprintf(w, "step %d on %s: %s\n", i+1, strings.Join(s.nodes, ", "), s.command)
 		failures += c.runStep(ctx, step{s.nodes, functions + s.command}, w)
@@ -106,8 +119,7 @@ func (c *Cluster) Follow(ctx context.Context, dir string, w io.Writer) error {
 			functions += s.command + "\n"
 		}
 	}
-	fmt.Fprintf(w, "%d commands failed\n", failures)
-	return c.Report(ctx, w)
+	return failures, nil
 }
 
 // Revert powers all hosts off and restores their state at the last Export.

@@ -16,6 +16,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 )
@@ -27,6 +28,9 @@ type image struct {
 	files  map[string]string // a second layer, by names relative to /; one that ends in / is a directory that group 0 may write to
 	config map[string]any    // the "config" object of the OCI image configuration
 }
+
+// building lets hosts that need the same image wait for one build, which takes a gigabyte of memory.
+var building sync.Mutex
 
 // loadInto pipes the image, in the format of `docker save`, to a command on a host.
 func (i image) loadInto(ctx context.Context, h *testhost.Host, loader string) error {
@@ -51,6 +55,9 @@ func (i image) loadInto(ctx context.Context, h *testhost.Host, loader string) er
 func (i image) archive(ctx context.Context) (string, error) {
 	definition := sha256.Sum256(fmt.Append(nil, i.tag, i.files, i.config))
 	name := fmt.Sprintf("%s.image-%x.tar", i.root.Dir, definition[:6])
+
+	building.Lock()
+	defer building.Unlock()
 	if _, err := os.Stat(name); err == nil {
 		return name, nil
 	}
