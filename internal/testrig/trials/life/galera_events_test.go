@@ -7,15 +7,15 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 )
 
 // events are the procedures of MariaDB's Galera manual, and of its chapters on backups, logs and accounts.
 func (g *galera) events() []step {
-	return []step{
+	return lists.Map([]step{
 		{"a rolling restart", g.restartInTurn},
-		{"a node rejoins by rsync after the caches have wrapped", func() { g.rejoinBySST("rsync") }},
-		{"a node rejoins by mariabackup after the caches have wrapped", func() { g.rejoinBySST("mariabackup") }},
+		{"a node rejoins after the caches have wrapped", g.rejoinBySST},
 		{"a node is reinitialized from an empty directory", g.reinitialize},
 		{"the caches wrap", func() { g.wrapCaches(g.members[0]) }},
 		{"schema changes in total order", g.changeSchema},
@@ -27,11 +27,24 @@ func (g *galera) events() []step {
 		{"a node is cut off for a while", g.isolateOne},
 		{"a large transaction is streamed", g.stream},
 		{"tables are optimized and checked, and an account is added", g.maintain},
+	}, g.withVisit)
+}
+
+// withVisit adds a write to the MyISAM table. It is replicated like a schema change, so the clients under load make none.
+func (g *galera) withVisit(event step) step {
+	if !g.site.has(mixedData) {
+		return event
 	}
+	return step{event.name, func() {
+		h := g.anyMember()
+		g.exec(h, fmt.Sprintf("INSERT INTO shop.visits VALUES (%d, '%s')", time.Now().UnixNano(), h.Name))
+		event.run()
+	}}
 }
 
 func (g *galera) outages() []step {
 	return append(g.commonOutages(),
+		step{"one server is stopped, and the others serve", g.stopOne},
 		step{"two servers crash, and the last one loses its quorum", g.loseQuorum},
 		step{"all servers are stopped, and a normal start fails", g.failToStart},
 		step{"all servers are killed just after a schema change", func() {
@@ -45,7 +58,7 @@ func (g *galera) outages() []step {
 func (g *galera) anyMember() *host { return g.members[g.random.IntN(len(g.members))] }
 
 func (g *galera) start(h *host) {
-	g.on(h, "systemctl start mariadb")
+	g.on(h, g.startCommand())
 	require.NoError(g, g.awaitService(g.members))
 }
 
@@ -64,23 +77,17 @@ func (g *galera) wrapCaches(h *host) {
 	g.exec(h, "DELETE FROM shop.filler")
 }
 
-func (g *galera) rejoinBySST(method string) {
+func (g *galera) rejoinBySST() {
 	absent, others := g.divide(1)
 	g.stop(absent...)
 	g.wrapCaches(others[0])
-	for _, h := range g.members {
-		require.NoError(g, h.WriteFiles(map[string]string{"/etc/mysql/mariadb.conf.d/82-sst.cnf": "[galera]\nwsrep_sst_method = " + method + "\n"}))
-	}
-	for _, h := range others {
-		g.exec(h, "SET GLOBAL wsrep_sst_method = '"+method+"'")
-	}
 	g.start(absent[0])
 }
 
 func (g *galera) reinitialize() {
 	h := g.anyMember()
 	g.stop(h)
-	g.on(h, "rm -rf "+galeraDataDir+"/*")
+	g.on(h, "rm -rf "+g.dataDir()+"/*")
 	g.start(h)
 }
 
@@ -104,7 +111,7 @@ func (g *galera) replaceHost() {
 	added, err := g.cluster.AddHost()
 	require.NoError(g, err)
 	g.boot(added)
-	g.prepareHost(added)
+	require.NoError(g, g.prepareHost(added))
 	g.members = append(g.members, added)
 	g.configure(added)
 	g.start(added)
@@ -121,7 +128,8 @@ func (g *galera) rotateLogs() {
 		g.on(h, `journalctl --rotate; cd /var/log/mysql; [ -e error.log ] || exit 0
 			for i in 4 3 2; do [ ! -e error.log.$i.gz ] || mv error.log.$i.gz error.log.$((i+1)).gz; done
 			[ ! -e error.log.1 ] || { mv error.log.1 error.log.2; gzip error.log.2; }
-			mv error.log error.log.1; mariadb-admin --local flush-error-log`)
+			mv error.log error.log.1`)
+		g.exec(h, "FLUSH LOCAL ERROR LOGS")
 	}
 }
 
@@ -129,7 +137,7 @@ func (g *galera) backUp() {
 	source, others := g.divide(1)
 	stop := g.startLoad(others...)
 	g.exec(source[0], "SET GLOBAL wsrep_desync = ON")
-	g.on(source[0], "rm -rf /var/backups/full && mariadb-backup --backup --galera-info --user=root --target-dir=/var/backups/full")
+	g.on(source[0], g.besideServer("rm -rf /var/backups/full && mariadb-backup --backup --galera-info --user=root --target-dir=/var/backups/full"))
 	g.exec(source[0], "SET GLOBAL wsrep_desync = OFF")
 	stop()
 }
@@ -158,8 +166,14 @@ func (g *galera) stream() {
 func (g *galera) maintain() {
 	g.changes++
 	h := g.anyMember()
-	g.on(h, "mariadb-check --optimize shop && mariadb-check --analyze shop")
+	g.on(h, g.besideServer("mariadb-check --optimize shop && mariadb-check --analyze shop"))
 	g.exec(h, fmt.Sprintf("CREATE USER app%[1]d IDENTIFIED BY 'secret'; GRANT SELECT ON shop.* TO app%[1]d", g.changes))
+}
+
+func (g *galera) stopOne() {
+	stopped, others := g.divide(1)
+	g.stop(stopped...)
+	g.load(others...)
 }
 
 func (g *galera) loseQuorum() {
@@ -175,7 +189,12 @@ func (g *galera) loseQuorum() {
 // failToStart is what follows a reboot of all hosts with enabled units. The starts give up after half a minute.
 func (g *galera) failToStart() {
 	g.stopInTurn()
-	require.NoError(g, testhost.Each(g.members, func(h *host) error { return h.Run(g.ctx, "! systemctl start mariadb") }))
+
+	start := "! systemctl start mariadb"
+	if g.site.has(inContainer) { // its restart policy may repeat the start
+		start = "docker start db && docker wait db && docker stop --time 0 db"
+	}
+	require.NoError(g, testhost.Each(g.members, func(h *host) error { return h.Run(g.ctx, start) }))
 }
 
 func (g *galera) cutWithStaleNode() {
@@ -193,7 +212,7 @@ func (g *galera) cutWithStaleNode() {
 func (g *galera) killWithDamagedNode() {
 	damaged, others := g.divide(1)
 	g.kill(damaged...)
-	g.on(damaged[0], "rm "+galeraDataDir+"/shop/products.ibd")
+	g.on(damaged[0], "rm "+g.dataDir()+"/shop/products.ibd")
 	stop := g.startLoad(others...)
 	g.kill(others...)
 	stop()

@@ -4,7 +4,6 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -12,6 +11,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost/clusters"
@@ -19,38 +19,15 @@ import (
 )
 
 const (
-	galeraDataDir = "/var/lib/mysql"
-
-	// galeraSizes are the only settings that differ from the package's, apart from those that every cluster needs.
-	galeraSizes = `[mysqld]
-innodb_log_file_size = 8M
-innodb_log_buffer_size = 2M
-innodb_buffer_pool_size = 16M
-aria_pagecache_buffer_size = 1M
-key_buffer_size = 64K
-`
-	// galeraOptions follows the comments of the package's 60-galera.cnf.
-	galeraOptions = `[galera]
-wsrep_on = ON
-wsrep_provider = /usr/lib/galera/libgalera_smm.so
-wsrep_provider_options = gcache.size=2M
-wsrep_cluster_name = shop
-wsrep_cluster_address = gcomm://%s
-wsrep_node_address = %s
-binlog_format = row
-innodb_autoinc_lock_mode = 2
-bind-address = 0.0.0.0
-`
 	galeraSchema = `CREATE DATABASE shop; USE shop;
-		CREATE TABLE writes (id BIGINT PRIMARY KEY, successor BIGINT, payload TEXT, written DATETIME(6) DEFAULT NOW(6));
+		CREATE TABLE writes (id BIGINT PRIMARY KEY, successor BIGINT, payload TEXT, ticket BIGINT, written DATETIME(6) DEFAULT NOW(6));
 		CREATE TABLE products (id INT AUTO_INCREMENT PRIMARY KEY, name VARCHAR(40), price DECIMAL(8,2), KEY (name));
 		CREATE TABLE filler (id INT PRIMARY KEY, content LONGBLOB);
-		INSERT INTO products (name, price) SELECT CONCAT('product ', seq), seq / 4 FROM seq_1_to_50`
-)
+		INSERT INTO products (name, price) SELECT CONCAT('product ', seq), seq / 4 FROM seq_1_to_50;
+		CREATE DATABASE archive; CREATE TABLE archive.orders (id INT PRIMARY KEY)`
 
-var (
-	recoveredSeqno = regexp.MustCompile(`Recovered position: [0-9a-f-]+:(\d+)`)
-	savedSeqno     = regexp.MustCompile(`(?m)^seqno:\s*(\d+)`)
+	// mixedSchema has an increment of 0, with which each node takes its own numbers.
+	mixedSchema = "CREATE SEQUENCE shop.tickets INCREMENT BY 0; CREATE TABLE shop.visits (id BIGINT PRIMARY KEY, node VARCHAR(20)) ENGINE = MyISAM"
 )
 
 func init() { families["galera"] = newGalera }
@@ -59,26 +36,19 @@ func init() { families["galera"] = newGalera }
 type galera struct {
 	*life
 	changes int // numbers the objects that events create
+
+	positions map[string]int64 // by host: what its server has told the last recovery by the guide
 }
 
-// newGalera gives every other life an error log. The package's own setting leaves the log to the journal.
 func newGalera(l *life) family {
+	g := &galera{life: l}
 	l.cluster = clusters.NewGalera("trixie")
-	l.cluster.Files = map[string]string{
-		"/etc/mysql/mariadb.conf.d/80-sizes.cnf": galeraSizes,
-		"/usr/local/bin/sync":                    "#!/bin/sh\n", // the SST script would flush every disk of the machine
+	if l.site.has(inContainer) {
+		l.cluster = clusters.NewContainers("trixie", "docker")
+		l.cluster.Prefix = "node"
 	}
-	if l.seed%2 == 0 {
-		l.cluster.Files["/etc/mysql/mariadb.conf.d/81-log.cnf"] = "[mysqld]\nlog_error = /var/log/mysql/error.log\n"
-	}
-	return &galera{life: l}
-}
-
-func (*galera) unit() string    { return "mariadb" }
-func (*galera) dataDir() string { return galeraDataDir }
-
-func (*galera) filesWithLogs() []string {
-	return []string{galeraDataDir + "*", "/etc/mysql", "/var/log/mysql", "/var/log/journal"}
+	l.cluster.Files = g.siteFiles()
+	return g
 }
 
 // form converts a standalone server that has data, and joins two new ones.
@@ -86,41 +56,56 @@ func (g *galera) form() {
 	require.NoError(g, g.cluster.Create(g.ctx, 3))
 	g.members = g.cluster.Hosts()
 	first := g.members[0]
-	for _, h := range g.members {
-		g.prepareHost(h)
+	require.NoError(g, testhost.Each(g.members, g.prepareHost))
+
+	g.on(first, g.initialStart())
+	require.NoError(g, g.awaitAnswer(first))
+	g.exec(first, galeraSchema+";"+g.accounts())
+	if g.site.has(mixedData) {
+		g.exec(first, mixedSchema)
 	}
-	g.on(first, "mariadb-install-db --skip-test-db --user=mysql && systemctl start mariadb")
-	g.exec(first, galeraSchema)
 	g.load(first)
 	g.stop(first)
+	if g.site.has(largeData) { // InnoDB takes the hole for free space
+		g.on(first, fmt.Sprintf("truncate --size %d %s/archive/orders.ibd", analyze.MaxComparedBytes+4<<20, g.dataDir()))
+	}
 
 	g.configure(g.members...)
-	g.on(first, "galera_new_cluster")
+	require.NoError(g, g.bootstrap(first))
+	for i, h := range g.members[1:] {
+		g.on(h, g.startCommand())
+		require.NoError(g, g.awaitService(g.members[:i+2]))
+	}
+	require.NoError(g, g.endBootstrap(first, g.members))
+
+	// An SST fills the hole with zeros, which every clone would have to read.
 	for _, h := range g.members[1:] {
-		g.on(h, "systemctl start mariadb")
+		g.on(h, "fallocate --dig-holes "+g.dataDir()+"/archive/orders.ibd")
 	}
 }
 
-// prepareHost empties the data directory, which every host has from the shared root file system.
-func (g *galera) prepareHost(h *host) {
-	g.on(h, "systemctl stop 'mariadb*.socket'; rm -rf "+galeraDataDir+
-		" && install -d -m 700 -o mysql -g mysql "+galeraDataDir+" && install -d -m 2750 -o mysql -g adm /var/log/mysql")
-}
-
-// configure writes the list of the present members to hosts.
-func (g *galera) configure(hosts ...*host) {
-	addresses := strings.Join(lists.Map(g.members, func(h *host) string { return h.Address }), ",")
-	for _, h := range hosts {
-		require.NoError(g, h.WriteFiles(map[string]string{"/etc/mysql/mariadb.conf.d/60-galera.cnf": fmt.Sprintf(galeraOptions, addresses, h.Address)}))
+// socket returns the path of a server's socket on this machine.
+func (g *galera) socket(ctx context.Context, h *host) (string, error) {
+	const socket = "/run/mysqld/mysqld.sock"
+	if !g.site.has(inContainer) {
+		return h.Path(socket), nil
 	}
+	pid, err := h.Output(ctx, "pgrep --oldest --exact mariadbd")
+	return h.Path("/proc/" + pid + "/root" + socket), err
 }
 
 // connect runs a function with one connection to a host's server.
 func (g *galera) connect(ctx context.Context, h *host, use func(*sql.Conn) error) error {
+	socket, err := g.socket(ctx, h)
+	if err != nil {
+		return err
+	}
+
 	config := mysql.NewConfig()
 	config.User = "root"
+	config.Passwd = g.password()
 	config.Net = "unix"
-	config.Addr = h.Path("/run/mysqld/mysqld.sock")
+	config.Addr = socket
 	config.MultiStatements = true
 	config.ReadTimeout = serviceTimeout
 	config.Logger = &mysql.NopLogger{}
@@ -149,33 +134,92 @@ func (g *galera) exec(h *host, statements string) {
 }
 
 // query returns the rows of statements, with tabs between the values.
-func (g *galera) query(ctx context.Context, h *host, statements string) ([]string, error) {
-	out, err := h.Output(ctx, "mariadb --skip-ssl --batch --skip-column-names <<'EOF'\n"+statements+"\nEOF")
-	return lists.Where(strings.Split(out, "\n"), func(line string) bool { return line != "" }), err
+func (g *galera) query(ctx context.Context, h *host, statements string) (lines []string, err error) {
+	err = g.connect(ctx, h, func(conn *sql.Conn) error {
+		rows, err := conn.QueryContext(ctx, statements)
+		if err != nil {
+			return err
+		}
+		defer rows.Close()
+
+		for hasResult := true; hasResult; hasResult = rows.NextResultSet() {
+			for rows.Next() {
+				line, err := scanLine(rows)
+				if err != nil {
+					return err
+				}
+				lines = append(lines, line)
+			}
+		}
+		return rows.Err()
+	})
+	return lines, err
+}
+
+func scanLine(rows *sql.Rows) (string, error) {
+	columns, err := rows.Columns()
+	if err != nil {
+		return "", err
+	}
+
+	values := lists.Map(columns, func(string) any { return new(sql.NullString) })
+	err = rows.Scan(values...)
+	return strings.Join(lists.Map(values, func(value any) string {
+		if text := value.(*sql.NullString); text.Valid {
+			return text.String
+		}
+		return "NULL"
+	}), "\t"), err
 }
 
 func (g *galera) write(ctx context.Context, h *host) error {
-	return g.connect(ctx, h, func(conn *sql.Conn) error {
-		for previous := int64(0); ; pause(ctx, 60*time.Millisecond) {
-			id := time.Now().UnixNano()
-			_, err := conn.ExecContext(ctx, fmt.Sprintf("BEGIN; UPDATE shop.writes SET successor = %[1]d WHERE id = %[2]d; "+
-				"INSERT INTO shop.writes (id, payload) VALUES (%[1]d, REPEAT('x', %[3]d)); COMMIT", id, previous, id/1000%300))
-			if err != nil {
-				return err
-			}
-			if err := g.cluster.Ledger.Append(strconv.FormatInt(id, 10)); err != nil {
-				return err
-			}
-			previous = id
+	return g.connect(ctx, h, func(conn *sql.Conn) (err error) {
+		for previous := int64(0); err == nil; pause(ctx, 60*time.Millisecond) {
+			previous, err = g.writeAfter(ctx, conn, previous)
 		}
+		return err
 	})
 }
 
-func (g *galera) awaitService(hosts []*host) error {
+// writeAfter commits one transaction, which inserts a row and updates that of the previous write.
+func (g *galera) writeAfter(ctx context.Context, conn *sql.Conn, previous int64) (id int64, err error) {
+	ticket := "NULL"
+	if g.site.has(mixedData) {
+		if err := conn.QueryRowContext(ctx, "SELECT NEXTVAL(shop.tickets)").Scan(&ticket); err != nil {
+			return 0, err
+		}
+	}
+
+	id = time.Now().UnixNano()
+	_, err = conn.ExecContext(ctx, fmt.Sprintf("BEGIN; UPDATE shop.writes SET successor = %[1]d WHERE id = %[2]d; "+
+		"INSERT INTO shop.writes (id, payload, ticket) VALUES (%[1]d, REPEAT('x', %[3]d), %[4]s); COMMIT", id, previous, id/1000%300, ticket))
+	if err != nil {
+		return 0, err
+	}
+	return id, g.cluster.Ledger.Append(strconv.FormatInt(id, 10))
+}
+
+func (g *galera) ping(ctx context.Context, h *host) error {
+	ctx, cancel := context.WithTimeout(ctx, 15*time.Second)
+	defer cancel()
+	return g.connect(ctx, h, func(*sql.Conn) error { return nil })
+}
+
+func (g *galera) awaitAnswer(h *host) error {
+	return testhost.Retry(g.ctx, serviceTimeout, func(ctx context.Context) error { return g.ping(ctx, h) })
+}
+
+func (g *galera) isUp(h *host) bool       { return g.ping(g.ctx, h) == nil }
+func (g *galera) isStarting(h *host) bool { return !g.isUp(h) && g.hasProcess(h) }
+func (g *galera) hasProcess(h *host) bool { return h.Run(g.ctx, "pgrep --exact mariadbd") == nil }
+
+func (g *galera) awaitService(hosts []*host) error { return g.awaitWithin(serviceTimeout, hosts) }
+
+func (g *galera) awaitWithin(limit time.Duration, hosts []*host) error {
 	const status = "SHOW GLOBAL STATUS WHERE Variable_name IN ('wsrep_local_state_comment', 'wsrep_cluster_size', 'wsrep_ready')"
 	want := fmt.Sprintf("wsrep_local_state_comment\tSynced wsrep_cluster_size\t%d wsrep_ready\tON", len(hosts))
 	return testhost.Each(hosts, func(h *host) error {
-		return testhost.Retry(g.ctx, serviceTimeout, func(ctx context.Context) error {
+		return testhost.Retry(g.ctx, limit, func(ctx context.Context) error {
 			rows, err := g.query(ctx, h, status)
 			if err == nil && strings.Join(rows, " ") != want {
 				return fmt.Errorf("%s has %q", h.Name, rows)
@@ -187,7 +231,8 @@ func (g *galera) awaitService(hosts []*host) error {
 
 // read returns the rows and columns of the application's tables, and the accounts. The first column of each table is its key.
 func (g *galera) read(h *host) (oracle.Contents, error) {
-	tables, err := g.query(g.ctx, h, "SET wsrep_sync_wait = 15; SHOW TABLES FROM shop")
+	tables, err := g.query(g.ctx, h, "SET wsrep_sync_wait = 15; "+
+		"SELECT table_name FROM information_schema.tables WHERE table_schema = 'shop' AND table_type = 'BASE TABLE'")
 	if err != nil {
 		return oracle.Contents{}, err
 	}
@@ -208,34 +253,4 @@ func (g *galera) read(h *host) (oracle.Contents, error) {
 		}
 	}
 	return contents, err
-}
-
-// recoverByGuide bootstraps the node with the highest seqno, which grastate.dat or --wsrep-recover tells. It empties a node that lacks a table.
-func (g *galera) recoverByGuide(hosts []*host) error {
-	const position = `cd ` + galeraDataDir + ` || exit
-		[ -e shop/products.ibd ] || exec rm -rf ./*
-		cat grastate.dat
-		! grep -q 'seqno: *-1' grastate.dat || mariadbd --user=mysql --wsrep-recover --skip-log-error --socket= --pid-file=/tmp/recover.pid 2>&1`
-	best, highest := hosts[0], int64(-1)
-	for _, h := range hosts {
-		out, err := h.Output(g.ctx, position)
-		if err != nil {
-			return err
-		}
-		for _, m := range append(savedSeqno.FindAllStringSubmatch(out, 1), recoveredSeqno.FindAllStringSubmatch(out, 1)...) {
-			if seqno, _ := strconv.ParseInt(m[1], 10, 64); seqno > highest {
-				best, highest = h, seqno
-			}
-		}
-	}
-
-	ctx, cancel := context.WithTimeout(g.ctx, serviceTimeout)
-	defer cancel()
-	err := best.Run(ctx, "sed -i 's/safe_to_bootstrap: 0/safe_to_bootstrap: 1/' "+galeraDataDir+"/grastate.dat", "galera_new_cluster")
-	for _, h := range hosts {
-		if h != best && err == nil {
-			err = h.Run(ctx, "systemctl start mariadb")
-		}
-	}
-	return err
 }

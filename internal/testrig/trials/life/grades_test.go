@@ -34,11 +34,20 @@ type expectation struct {
 
 // hasPlan reports whether the answer can be followed without a decision or more evidence.
 func (a answer) hasPlan() bool {
-	return len(a.Plans) > 0 && a.Plans[0].Base != "" && !slices.Contains([]analyze.AnswerKind{analyze.Choose, analyze.Wait, analyze.Restore}, a.Answer.Kind)
+	return a.isFine() || len(a.Plans) > 0 && a.Plans[0].Base != "" && !slices.Contains([]analyze.AnswerKind{analyze.Choose, analyze.Wait, analyze.Restore}, a.Answer.Kind)
+}
+
+// isFine reports whether the answer is that there is nothing to recover.
+func (a answer) isFine() bool {
+	return a.Answer.Kind == analyze.Fine || a.Answer.Kind == analyze.Begin && len(a.Answer.Now)+len(a.Answer.Then) == 0
 }
 
 // effect is equal for plans that do the same to the data of each node.
 func (a answer) effect() string {
+	if a.isFine() {
+		return "none"
+	}
+
 	p := a.Plans[0]
 	fates := lists.Map(p.Fates, func(f analyze.NodeFate) string { return fmt.Sprint(f) })
 	slices.Sort(fates)
@@ -50,24 +59,28 @@ func (a answer) effect() string {
 
 // gradeAnswers asks on every route. The routes take turns in recovering the cluster; the plan of another route is tried on a clone if it differs.
 func (l *life) gradeAnswers() {
-	require.NoError(l, l.desk.Connect(l.ctx, l.members))
-	var answers []answer
-	for i := range routes {
-		r := routes[(l.number+i)%len(routes)]
-		answers = append(answers, answer{r.name, l.analyze(r.gather(l, fmt.Sprint("evidence-", i+1)))})
-	}
+	// The control precedes the starts at boot, so it does not excuse what the servers lose in them.
 	expected := expectation{acknowledged: l.acknowledged(), control: l.runControl()}
 	require.Empty(l, expected.control.Lacks(expected.acknowledged), "the control lacks acknowledged writes, so this is no ordinary outage")
+	l.family.startAtBoot()
 
+	answers := l.askOnAllRoutes()
+	positions := lists.Map(answers, l.family.checkPositions)
 	outcomes := l.tryPlans(lists.Where(answers, answer.hasPlan), expected)
+	l.count(l.familyName + ": graded outages")
+
 	isAllPlain := true
-	for _, a := range answers {
-		var outcome error
-		if a.hasPlan() {
+	for i, a := range answers {
+		outcome := positions[i]
+		if outcome == nil && a.hasPlan() {
 			outcome = outcomes[a.effect()]
 		}
+
 		grade, reason := gradeOf(a, outcome)
 		l.count(gradeKey(l.familyName, a.route, grade))
+		if l.known != "" {
+			l.count(gradeKey(l.familyName, a.route, grade) + ", of which " + l.known)
+		}
 		l.notef("%s: %s: %s", a.route, grade, reason)
 		assert.NotEqual(l, oracle.Wrong, grade, "outage %d, %s: %s", l.number, a.route, reason)
 		isAllPlain = isAllPlain && grade == oracle.Plain
@@ -75,6 +88,25 @@ func (l *life) gradeAnswers() {
 	if !isAllPlain && !l.Failed() {
 		l.keepEvidence()
 	}
+}
+
+// askOnAllRoutes returns the answers in an order that changes with each outage.
+func (l *life) askOnAllRoutes() (answers []answer) {
+	require.NoError(l, l.desk.Connect(l.ctx, l.members))
+	first := (int(l.seed%1e6) + l.number) % len(routes)
+	inTurn := slices.Concat(routes[first:], routes[:first])
+
+	stop := l.startClients()
+	var arguments []string
+	for i, r := range inTurn {
+		arguments = append(arguments, r.gather(l, fmt.Sprint("evidence-", i+1)))
+	}
+	stop()
+
+	for i, r := range inTurn {
+		answers = append(answers, answer{r.name, l.analyze(arguments[i])})
+	}
+	return answers
 }
 
 func gradeOf(a answer, outcome error) (grade oracle.Grade, reason string) {
@@ -97,6 +129,7 @@ func (l *life) tryPlans(answers []answer, expected expectation) map[string]error
 		l.notef("no answer has a plan, so the guide recovers the cluster")
 		l.powerOff(l.members...)
 		l.boot(l.members...)
+		l.family.keepDown(l.members)
 		require.NoError(l, l.family.recoverByGuide(l.members))
 		require.NoError(l, l.family.awaitService(l.members))
 		return nil
@@ -104,7 +137,7 @@ func (l *life) tryPlans(answers []answer, expected expectation) map[string]error
 
 	first := answers[0]
 	outcomes := map[string]error{first.effect(): nil}
-	hasRunningServers := len(l.runningMembers()) > 0
+	hasRunningServers := len(l.runningMembers()) > 0 || slices.ContainsFunc(l.members, l.family.isStarting)
 	for _, a := range answers[1:] {
 		if _, isTried := outcomes[a.effect()]; isTried {
 			continue
@@ -122,21 +155,38 @@ func (l *life) tryPlans(answers []answer, expected expectation) map[string]error
 func (l *life) follow(a answer, hosts []*host, expected expectation) error {
 	l.count(l.familyName + ": executed plans")
 	require.NoError(l, l.desk.Connect(l.ctx, hosts))
-	if err := l.desk.Follow(l.ctx, a.Report, l.random.IntN(2) == 0); err != nil {
+	checkServers := l.family.watchRecovery(a, hosts)
+	if !a.isFine() {
+		if err := l.desk.Follow(l.ctx, a.Report, l.random.IntN(2) == 0); err != nil {
+			return err
+		}
+	}
+
+	if err := l.compare(hosts, expected); err != nil {
 		return err
 	}
+	return checkServers()
+}
+
+// compare returns an error unless all hosts serve, with equal contents that are no worse than the control's.
+func (l *life) compare(hosts []*host, expected expectation) error {
 	contents, err := l.readAll(hosts)
 	if err != nil {
 		return err
+	}
+
+	// Clients may have written since the control was cloned.
+	if missing := contents.Lacks(l.acknowledged()); len(missing) > 0 {
+		return fmt.Errorf("%d acknowledged writes are missing, such as %s", len(missing), missing[0])
 	}
 	return contents.CheckAgainst(expected.control, expected.acknowledged)
 }
 
 func (l *life) runControl() (contents oracle.Contents) {
 	l.withClones(func(clones []*host) {
-		require.NoError(l, l.family.recoverByGuide(clones), "the control")
-		var err error
-		contents, err = l.readAll(clones)
+		started, err := l.family.recoverControl(clones)
+		require.NoError(l, err, "the control")
+		contents, err = l.readAll(started)
 		require.NoError(l, err, "the control")
 	})
 	return contents
@@ -172,5 +222,10 @@ func (l *life) withClones(use func(clones []*host)) {
 	clones, err := network.Named(names(l.members)...)
 	require.NoError(l, err)
 	require.NoError(l, testhost.Each(clones, func(h *host) error { return h.Boot(l.ctx) }))
+	l.family.keepDown(clones)
+
+	l.cloned++
+	l.record(fmt.Sprint("on clones ", l.cloned))
+	defer l.saveLogs(fmt.Sprint("clones-", l.cloned), clones)
 	use(clones)
 }

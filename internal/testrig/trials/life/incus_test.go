@@ -32,7 +32,7 @@ func newIncus(l *life) family {
 	return &incus{life: l, daemons: daemons}
 }
 
-func (*incus) unit() string { return "incus" }
+func (c *incus) isUp(h *host) bool { return c.isActive(h, "incus") }
 
 func (c *incus) dataDir() string { return c.daemons.DatabaseDir() }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost/clusters"
@@ -37,8 +38,8 @@ type family interface {
 	outages() []step
 	// write fills the ledger through a host, until the context ends or a write fails.
 	write(ctx context.Context, h *host) error
-	// unit returns the name of the server's systemd unit.
-	unit() string
+	// isUp reports whether an operator would say that the server of a host is up.
+	isUp(h *host) bool
 	// dataDir returns the directory that a bare copy has.
 	dataDir() string
 	// filesWithLogs returns the directories of a copy with logs and options. Those that do not exist are left out.
@@ -48,6 +49,42 @@ type family interface {
 	// awaitService waits until these hosts serve in one cluster.
 	awaitService(hosts []*host) error
 	read(h *host) (oracle.Contents, error)
+
+	// The life has defaults for the other methods.
+
+	// recoverControl is recoverByGuide for clones that only have to show their rows. It returns the hosts that it has started.
+	recoverControl(clones []*host) ([]*host, error)
+	// stopServer shuts a server down cleanly.
+	stopServer(h *host) error
+	// killServers ends servers at once, and nothing starts them again.
+	killServers(hosts []*host) error
+	// startAtBoot does what the site does by itself on the members that have booted during an outage.
+	startAtBoot()
+	// keepDown completes the boot of hosts without a start of their servers.
+	keepDown(hosts []*host)
+	// isStarting reports whether a server runs that is not up.
+	isStarting(h *host) bool
+	// checkPositions compares the positions in an answer with those that the servers of the control have recovered.
+	checkPositions(a answer) error
+	// watchRecovery returns the check of what only the servers show after a plan has been executed on hosts.
+	watchRecovery(a answer, hosts []*host) (check func() error)
+}
+
+func (l *life) recoverControl(clones []*host) ([]*host, error) {
+	return clones, l.family.recoverByGuide(clones)
+}
+
+func (l *life) stopServer(h *host) error        { return l.cluster.Stop(l.ctx, h) }
+func (l *life) killServers(hosts []*host) error { return l.cluster.Crash(l.ctx, names(hosts)) }
+func (*life) startAtBoot()                      {}
+func (*life) keepDown([]*host)                  {}
+func (*life) isStarting(*host) bool             { return false }
+func (*life) checkPositions(answer) error       { return nil }
+
+func (*life) watchRecovery(answer, []*host) func() error { return func() error { return nil } }
+
+func (l *life) isActive(h *host, unit string) bool {
+	return h.Run(l.ctx, "systemctl --quiet is-active "+unit) == nil
 }
 
 // A step is an event or an outage.
@@ -63,28 +100,33 @@ type life struct {
 	family     family
 	familyName string
 	seed       uint64
+	site       site
 	random     *rand.Rand
 	dir        string
 	cluster    *clusters.Cluster
 	members    []*host
 
 	number int            // of the present outage
+	cloned int            // how often
+	known  string         // a limit of lastwrite that the present outage has met, as the servers show
 	desk   *operator.Desk // new for each outage
 
 	storyMutex sync.Mutex
 	story      []string
 }
 
-func newLife(t *testing.T, r *run, familyName string, seed uint64) *life {
+func newLife(t *testing.T, r *run, familyName string, seed uint64, s site) *life {
 	require.NoError(t, os.MkdirAll(testhost.WorkDir(), 0o755))
 	dir, err := os.MkdirTemp(testhost.WorkDir(), "life-")
 	require.NoError(t, err)
-	l := &life{T: t, run: r, familyName: familyName, seed: seed, random: rand.New(rand.NewPCG(seed, 0)), dir: dir}
+	l := &life{T: t, run: r, familyName: familyName, seed: seed, site: s, random: rand.New(rand.NewPCG(seed, 0)), dir: dir}
 	l.family = families[familyName](l)
 	l.cluster.Relocate(filepath.Join(dir, "hosts"))
+	l.clearDesk()
 
 	t.Cleanup(func() {
-		if t.Failed() && r.ctx.Err() == nil && l.desk != nil {
+		if t.Failed() && r.ctx.Err() == nil {
+			l.saveLogs("final", l.members)
 			l.keepEvidence()
 		}
 		assert.NoError(t, l.cluster.Destroy())
@@ -93,11 +135,16 @@ func newLife(t *testing.T, r *run, familyName string, seed uint64) *life {
 	return l
 }
 
+// live goes on after the outage l.number.
 func (l *life) live() {
+	l.notef("site: %s", l.site)
 	l.family.form()
-	nextEvent, nextOutage := l.deal(l.family.events()), l.deal(l.family.outages())
+
+	nextEvent := l.deal(l.family.events(), *events)
+	nextOutage := l.deal(l.family.outages(), 1)
 	for l.number < *outages && !l.Failed() {
 		l.number++
+		l.known = ""
 		l.clearDesk()
 		for range *events {
 			l.perform("event", nextEvent())
@@ -111,10 +158,10 @@ func (l *life) live() {
 	}
 }
 
-// deal returns steps like cards from a shuffled deck, so that a short life has all of them.
-func (l *life) deal(steps []step) (next func() step) {
-	deck := shuffled(l.random, steps)
-	dealt := 0
+// deal returns steps like cards from a shuffled deck. A life continues where that of the previous seed ends, so that a short run has all steps.
+func (l *life) deal(steps []step, perOutage int) (next func() step) {
+	deck := shuffled(rand.New(rand.NewPCG(*draw, 1)), steps)
+	dealt := (int(l.seed%1e6)**outages + l.number) * perOutage
 	return func() step {
 		dealt++
 		return deck[(dealt-1)%len(deck)]
@@ -134,20 +181,46 @@ func (l *life) clearDesk() {
 	l.desk = desk
 }
 
-// checkHealthy collects the cluster under load.
+// startClients lets the clients of a busy site write through the servers that serve, until stop is called.
+func (l *life) startClients() (stop func()) {
+	if !l.site.has(busyClients) {
+		return func() {}
+	}
+
+	// A server without a quorum is up too.
+	up := l.runningMembers()
+	if len(up) < 2 || l.family.awaitService(up) != nil {
+		return func() {}
+	}
+	return l.startLoad(up...)
+}
+
+// checkHealthy collects the cluster while it serves.
 func (l *life) checkHealthy() {
-	stop := l.startLoad(l.members...)
+	stop := l.startClients()
 	require.NoError(l, l.desk.Connect(l.ctx, l.members))
 	arguments := l.collect("healthy")
 	stop()
 
 	r := l.analyze(arguments)
 	l.count(l.familyName + ": healthy collections")
-	if alarm := oracle.Alarm(r.Answer, r.Findings); alarm != "" {
+
+	// That site does discard its cache at every start.
+	findings := lists.Where(r.Findings, func(f analyze.Finding) bool { return f.ID != "LWG045" || !l.site.has(byOpenStackOperator) })
+	if alarm := oracle.Alarm(r.Answer, findings); alarm != "" {
 		l.count(l.familyName + ": healthy collections with an ALARM")
 		l.notef("ALARM: %s", alarm)
 		l.keepEvidence()
 		l.Cleanup(l.Fail) // the life goes on
+	}
+}
+
+// saveLogs puts the logs of hosts on the desk. They only explain a failure.
+func (l *life) saveLogs(name string, hosts []*host) {
+	const logs = "journalctl --no-pager; cat /var/log/mysql/error.log; ! pgrep dockerd || docker logs db"
+	for _, h := range lists.Where(hosts, (*host).IsOn) {
+		out, _ := h.Command(l.ctx, logs).CombinedOutput() // no host has all of them
+		assert.NoError(l, os.WriteFile(filepath.Join(l.desk.Dir, name+"-"+h.Name+".log"), out, 0o644))
 	}
 }
 

@@ -23,7 +23,9 @@ import (
 var (
 	familyNames = flag.String("families", "", "the families to try, separated by commas: galera, incus, manticore")
 	firstSeed   = flag.Uint64("seed", 1, "seed of the first life of each family; the next ones count up")
-	lives       = flag.Int("lives", 2, "lives of each family, which run at the same time")
+	lives       = flag.Int("lives", 2, "lives of each family")
+	atOnce      = flag.Int("clusters", 4, "clusters that run at the same time")
+	draw        = flag.Uint64("draw", 1, "seed of the table of sites, and of the order of events and outages")
 	outages     = flag.Int("outages", 10, "outages of one life")
 	events      = flag.Int("events", 2, "events before each outage")
 	keep        = flag.String("keep", "", "directory for the evidence of answers that are not plain and right (default: the temporary directory)")
@@ -40,36 +42,72 @@ var families = map[string]func(*life) family{}
 type run struct {
 	ctx     context.Context // ends at an interrupt, so that the hosts are removed
 	program string
+	places  chan struct{} // has an element for each running cluster
+	running sync.WaitGroup
 
 	mutex  sync.Mutex
 	totals map[string]int
+}
+
+// newRun skips the test without root. It logs the totals at the end.
+func newRun(t *testing.T) *run {
+	if os.Geteuid() != 0 {
+		t.Skip("missing prerequisite: root")
+	}
+
+	ctx, stop := signal.NotifyContext(t.Context(), os.Interrupt, syscall.SIGTERM)
+	r := &run{ctx: ctx, program: build.ProgramOr(t, *program), places: make(chan struct{}, *atOnce), totals: map[string]int{}}
+	t.Cleanup(func() {
+		stop()
+		t.Logf("totals:\n%s", r.summary())
+	})
+	return r
+}
+
+// start runs a function that makes one cluster at a time, as soon as there is a place for it.
+func (r *run) start(work func()) {
+	r.places <- struct{}{}
+	r.running.Go(func() {
+		defer func() { <-r.places }()
+		work()
+	})
+}
+
+// liveOut replaces a cluster whose life ends early, so that its site has all its outages.
+func (r *run) liveOut(t *testing.T, familyName string, seed uint64, s site) {
+	for done := 0; done < *outages && r.ctx.Err() == nil; {
+		before := done
+		t.Run(fmt.Sprintf("%s/seed=%d", familyName, seed), func(t *testing.T) {
+			l := newLife(t, r, familyName, seed, s)
+			l.number = before
+			defer func() { done = l.number }()
+			l.live()
+		})
+		if done == before { // the cluster has not formed, or -run omits it
+			return
+		}
+	}
 }
 
 func TestLives(t *testing.T) {
 	if *familyNames == "" {
 		t.Skip("lives run only with -families")
 	}
-	if os.Geteuid() != 0 {
-		t.Skip("missing prerequisite: root")
-	}
-	ctx, stop := signal.NotifyContext(t.Context(), os.Interrupt, syscall.SIGTERM)
-	defer stop()
-	r := &run{ctx: ctx, program: build.ProgramOr(t, *program), totals: map[string]int{}}
+	r := newRun(t)
+	sites := drawSites(*draw)
 
 	names := strings.Split(*familyNames, ",")
-	var running sync.WaitGroup
 	for _, name := range names {
 		require.Contains(t, families, name)
-		for i := range *lives {
-			seed := *firstSeed + uint64(i)
-			running.Go(func() {
-				t.Run(fmt.Sprintf("%s/seed=%d", name, seed), func(t *testing.T) { newLife(t, r, name, seed).live() })
-			})
+	}
+	for i := range *lives {
+		seed := *firstSeed + uint64(i)
+		for _, name := range names {
+			r.start(func() { r.liveOut(t, name, seed, sites[seed%siteCount]) })
 		}
 	}
-	running.Wait()
+	r.running.Wait()
 
-	t.Logf("totals:\n%s", r.summary())
 	for _, name := range names {
 		for _, route := range routes {
 			plain := r.totals[gradeKey(name, route.name, oracle.Plain)]

@@ -48,7 +48,8 @@ func newManticore(l *life) family {
 
 func (m *manticore) isDurable() bool { return m.seed%2 == 0 }
 
-func (*manticore) unit() string    { return "manticore" }
+func (m *manticore) isUp(h *host) bool { return m.isActive(h, "manticore") }
+
 func (*manticore) dataDir() string { return manticoreDataDir }
 
 func (*manticore) filesWithLogs() []string {

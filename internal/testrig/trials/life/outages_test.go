@@ -113,14 +113,14 @@ func (l *life) acknowledged() []string {
 func (l *life) stop(hosts ...*host) {
 	for _, h := range hosts {
 		l.record(h.Name + " stops")
-		require.NoError(l, l.cluster.Stop(l.ctx, h))
+		require.NoError(l, l.family.stopServer(h))
 	}
 }
 
-// kill ends servers at once, and keeps systemd from starting them again.
+// kill ends servers at once, and nothing starts them again.
 func (l *life) kill(hosts ...*host) {
 	l.notef("%v are killed", names(hosts))
-	require.NoError(l, l.cluster.Crash(l.ctx, names(hosts)))
+	require.NoError(l, l.family.killServers(hosts))
 }
 
 // powerOff keeps the page cache. The trial of power cuts has hosts that lose it.

@@ -2,6 +2,7 @@ package life
 
 import (
 	"os"
+	"path"
 	"path/filepath"
 	"strings"
 
@@ -26,11 +27,18 @@ var routes = []route{
 
 // copyBare keeps neither times nor owners, as scp does not. A running server may delete a file meanwhile.
 func (l *life) copyBare(dir string) string {
-	require.NoError(l, os.Mkdir(filepath.Join(l.desk.Dir, dir), 0o700))
 	var paths []string
 	for _, h := range l.members {
-		paths = append(paths, dir+"/"+h.Name)
-		require.NoError(l, l.desk.Run(l.ctx, "cp --recursive --sparse=always "+h.Path(l.family.dataDir())+" "+dir+"/"+h.Name))
+		target := dir + "/" + h.Name
+		argument := target
+		if volume := l.family.dataDir(); path.Base(volume) == "_data" { // only its path names a volume
+			target += volume
+			argument = h.Name + "=" + target
+		}
+		paths = append(paths, argument)
+
+		require.NoError(l, os.MkdirAll(filepath.Join(l.desk.Dir, path.Dir(target)), 0o700))
+		require.NoError(l, l.desk.Run(l.ctx, "cp --recursive --sparse=always "+h.Path(l.family.dataDir())+" "+target))
 	}
 	return strings.Join(paths, " ") + l.runningFlags()
 }
@@ -59,7 +67,7 @@ func (l *life) runningFlags() string {
 }
 
 func (l *life) runningMembers() []*host {
-	return lists.Where(l.members, func(h *host) bool { return h.Run(l.ctx, "systemctl --quiet is-active "+l.family.unit()) == nil })
+	return lists.Where(l.members, l.family.isUp)
 }
 
 func (l *life) analyze(arguments string) operator.Report {

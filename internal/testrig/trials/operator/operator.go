@@ -36,7 +36,15 @@ type Report struct {
 	Answer    analyze.Answer
 	Plans     []analyze.Plan
 	Findings  []analyze.Finding
+	Nodes     []Node
 	Arguments string `json:"-"`
+}
+
+// A Node is what a report says about one node. Its facts depend on the family.
+type Node struct {
+	Name     string
+	Position analyze.Position
+	Facts    json.RawMessage
 }
 
 // NewDesk creates the directory of a desk.

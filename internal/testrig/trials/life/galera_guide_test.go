@@ -1,0 +1,104 @@
+package life
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"sync"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
+)
+
+const zeroUUID = "00000000-0000-0000-0000-000000000000"
+
+var (
+	recoveredSeqno = regexp.MustCompile(`Recovered position: [0-9a-f-]+:(\d+)`)
+	savedSeqno     = regexp.MustCompile(`(?m)^seqno:\s*(\d+)`)
+)
+
+// recoverControl bootstraps the node with the highest seqno. Joiners could only copy its rows.
+func (g *galera) recoverControl(hosts []*host) ([]*host, error) {
+	if err := g.readPositions(hosts); err != nil {
+		return nil, err
+	}
+	g.notef("the servers' own positions: %v", g.positions)
+
+	best := slices.MaxFunc(hosts, func(a, b *host) int { return cmp.Compare(g.positions[a.Name], g.positions[b.Name]) })
+	if err := best.Run(g.ctx, "sed -i 's/safe_to_bootstrap: 0/safe_to_bootstrap: 1/' "+g.dataDir()+"/grastate.dat"); err != nil {
+		return nil, err
+	}
+	return []*host{best}, g.bootstrap(best)
+}
+
+// recoverByGuide lets the others join that node, one after another.
+func (g *galera) recoverByGuide(hosts []*host) error {
+	serving, err := g.recoverControl(hosts)
+	if err != nil {
+		return err
+	}
+
+	ctx, cancel := context.WithTimeout(g.ctx, 2*serviceTimeout)
+	defer cancel()
+	first := serving[0]
+	for _, h := range lists.Where(hosts, func(h *host) bool { return h != first }) {
+		serving = append(serving, h)
+		if err := h.Run(ctx, g.startCommand()); err != nil {
+			return err
+		}
+		if err := g.awaitService(serving); err != nil {
+			return err
+		}
+	}
+
+	// Clones are discarded after their rows have been read.
+	if !slices.Contains(g.members, first) {
+		return nil
+	}
+	return g.endBootstrap(first, hosts)
+}
+
+func (g *galera) readPositions(hosts []*host) error {
+	var mutex sync.Mutex
+	g.positions = map[string]int64{}
+	return testhost.Each(hosts, func(h *host) error {
+		seqno, err := g.readPosition(h)
+		mutex.Lock()
+		defer mutex.Unlock()
+		g.positions[h.Name] = seqno
+		return err
+	})
+}
+
+// readPosition returns the seqno of grastate.dat, or else that of --wsrep-recover, or -1. It empties a node that lacks a table.
+func (g *galera) readPosition(h *host) (int64, error) {
+	state, err := h.Output(g.ctx, "cd "+g.dataDir()+" && if [ -e shop/products.ibd ]; then cat grastate.dat; else rm -rf ./*; fi")
+	if err != nil || state == "" {
+		return -1, err
+	}
+	if m := savedSeqno.FindStringSubmatch(state); m != nil {
+		return strconv.ParseInt(m[1], 10, 64)
+	}
+
+	command := "mariadbd --user=mysql --wsrep-recover --skip-log-error --socket= --pid-file=/tmp/recover.pid 2>&1"
+	if g.site.has(inContainer) {
+		command = "docker run --rm " + g.containerOptions() + " " + command
+	}
+	out, err := h.Output(g.ctx, command)
+	m := recoveredSeqno.FindStringSubmatch(out)
+	if err != nil || m == nil {
+		return -1, err
+	}
+
+	// Only Debian's unit passes the position to the server. A state file without a history cannot have one.
+	if !g.site.has(debianUnit) {
+		edit := fmt.Sprintf("cd %s && { grep -q %s grastate.dat || sed -i 's/^seqno:.*/seqno: %s/' grastate.dat; }", g.dataDir(), zeroUUID, m[1])
+		if err := h.Run(g.ctx, edit); err != nil {
+			return -1, err
+		}
+	}
+	return strconv.ParseInt(m[1], 10, 64)
+}
