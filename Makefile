@@ -75,9 +75,12 @@ crashloop:
 trials: trials-suites trials-galera trials-raft trials-manticore trials-power-cuts
 
 # Clusters with a past, and the vendors' guides. Both need root: docs/dev/trials-lives.md.
-.PHONY: trials-lives trials-guides
+.PHONY: trials-lives trials-aimed trials-guides
 trials-lives:
 	go test -count=1 -timeout 6h -v ./internal/testrig/trials/life -families galera,incus $(TRIALS)
+
+trials-aimed:
+	go test -count=1 -timeout 6h -v ./internal/testrig/trials/life -aimed $(TRIALS)
 
 trials-guides:
 	go test -count=1 -timeout 2h -v ./internal/testrig/trials/raft -run 'Guide$$' -guides
