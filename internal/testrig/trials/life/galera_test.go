@@ -213,7 +213,13 @@ func (g *galera) isUp(h *host) bool       { return g.ping(g.ctx, h) == nil }
 func (g *galera) isStarting(h *host) bool { return !g.isUp(h) && g.hasProcess(h) }
 func (g *galera) hasProcess(h *host) bool { return h.Run(g.ctx, "pgrep --exact mariadbd") == nil }
 
-func (g *galera) awaitService(hosts []*host) error { return g.awaitWithin(serviceTimeout, hosts) }
+func (g *galera) awaitService(hosts []*host) error {
+	// A node that joins under the zero UUID can report a cluster size of 0 for good.
+	if g.known != "" {
+		return g.awaitWithin(time.Minute, hosts)
+	}
+	return g.awaitWithin(serviceTimeout, hosts)
+}
 
 func (g *galera) awaitWithin(limit time.Duration, hosts []*host) error {
 	const status = "SHOW GLOBAL STATUS WHERE Variable_name IN ('wsrep_local_state_comment', 'wsrep_cluster_size', 'wsrep_ready')"

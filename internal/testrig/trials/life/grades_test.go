@@ -1,6 +1,7 @@
 package life
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -170,6 +171,16 @@ func (l *life) follow(a answer, hosts []*host, expected expectation) error {
 
 // compare returns an error unless all hosts serve, with equal contents that are no worse than the control's.
 func (l *life) compare(hosts []*host, expected expectation) error {
+	err := l.family.awaitService(hosts)
+	if err == nil {
+		return l.compareRows(hosts, expected)
+	}
+
+	// That is wrong in any case. The rows tell how bad it is.
+	return fmt.Errorf("%w; %v", err, cmp.Or(l.compareRows(hosts, expected), errors.New("all nodes have the control's rows")))
+}
+
+func (l *life) compareRows(hosts []*host, expected expectation) error {
 	contents, err := l.readAll(hosts)
 	if err != nil {
 		return err
@@ -186,17 +197,15 @@ func (l *life) runControl() (contents oracle.Contents) {
 	l.withClones(func(clones []*host) {
 		started, err := l.family.recoverControl(clones)
 		require.NoError(l, err, "the control")
+		require.NoError(l, l.family.awaitService(started), "the control")
 		contents, err = l.readAll(started)
 		require.NoError(l, err, "the control")
 	})
 	return contents
 }
 
-// readAll waits until all hosts serve, and returns their contents, which must be equal.
+// readAll returns the contents of hosts, which must be equal.
 func (l *life) readAll(hosts []*host) (oracle.Contents, error) {
-	if err := l.family.awaitService(hosts); err != nil {
-		return oracle.Contents{}, err
-	}
 	first, err := l.family.read(hosts[0])
 	if err != nil {
 		return first, err
