@@ -175,7 +175,7 @@ $limit sh -c "$ask" sh "$statements" </dev/null; kill $!'
 # shellcheck disable=SC2016 # the backticks are SQL
 read_buckets() {
 	[ "$bytes" -lt 100000000 ] || [ "$(date +%s)" -ge $deadline ] || say "   reading $table_name ($((bytes / 1048576)) MiB)"
-	database="CONVERT(X'${table%.*}' USING utf8)" relation="CONVERT(X'${table#*.}' USING utf8)"
+	database="_utf8 X'${table%.*}'" relation="_utf8 X'${table#*.}'"
 	is_table="table_schema = $database AND table_name = $relation AND $identifier = '$table'"
 	column_hash="CONCAT('IFNULL(CRC32(', $(quoted_name column_name), IF(data_type = 'float', ' + 0e0', ''), '), -1)')"
 
