@@ -11,7 +11,7 @@ compare_rows() {
 	rm -rf "$rows"
 	(umask 077 && mkdir -p "$rows" && : >"$rows/results") || stop 1 "The rows were not compared: cannot write to $rows."
 
-	read_tables
+	(read_tables)
 	rows_summary=$(summarize_rows)
 	differences=$(results_of differs)
 	unfinished=$(results_of 'late|unsettled|failed|silent|moved|unmatched')
@@ -30,7 +30,7 @@ $rows_summary"
 }
 
 # read_tables compares one table after another until the time is up.
-read_tables() (
+read_tables() {
 	exec 9<&- # it changes nothing, so the next run need not wait for it
 	seconds=${compare_seconds:-60}
 	if [ $checksums = yes ]; then all_tables=yes seconds=${compare_seconds:-86400}; fi
@@ -56,7 +56,7 @@ read_tables() (
 		fi
 	done <"$rows/tables"
 	if is_by_hand; then match_reading; fi #[hosts]
-)
+}
 
 is_by_hand() { [ -z "$scratch" ]; } #[hosts]
 is_by_hand() { false; } #[pods]
@@ -122,7 +122,7 @@ ask_readers() {
 	left=$((deadline - $(date +%s)))
 	if [ "${2:-$left}" -lt $left ]; then left=$2; fi
 	rm -f "$rows"/reply-*
-	[ $left -gt 0 ] || return 1
+	[ "$left" -gt 0 ] || return 1
 
 	show_position="SELECT 'synced'; SHOW GLOBAL STATUS WHERE Variable_name IN ('wsrep_cluster_status', 'wsrep_last_committed')"
 	statements="SET NAMES utf8mb4; SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ;
@@ -346,7 +346,7 @@ match_reading() {
 # require_other_reading stops unless the value of --with is intact, and from another node.
 require_other_reading() {
 	[ -n "$other_reading" ] || return 0
-	say "$other_reading" | grep -Eqx '[0-9]+:([0-9]+|changing):([0-9a-f]{8}-[0-9a-f]{8}[.]?)+' && is_in "${other_reading%%:*}" "$all_nodes" ||
+	say "$other_reading" | grep -Eqx "($(say "$all_nodes" | tr ' ' '|')):([0-9]+|changing):([0-9a-f]{8}-[0-9a-f]{8}[.]?)+" ||
 		stop 3 "The value of --with is damaged. Copy the entire line that the other host has printed."
 	[ "${other_reading%%:*}" != "$me" ] || stop 3 "That line is from this host. Run it on the others."
 }
