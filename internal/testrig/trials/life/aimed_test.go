@@ -119,6 +119,11 @@ func (g *galera) crashAtUnequalSeqnos() {
 	})
 	g.boot(g.members...)
 	g.keepDown(g.members)
+
+	// A pause saves the position, which a node that is merely slow does not.
+	for _, h := range []*host{first, second} {
+		g.on(h, "sed -i 's/^seqno:.*/seqno:   -1/' "+g.dataDir()+"/grastate.dat")
+	}
 }
 
 // stopAtUnequalSeqnos stops the members in order, and writes after each stop.
