@@ -3,13 +3,12 @@ package testhost
 import (
 	"context"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 )
 
-// copyDisk gives another host the files of this one.
+// copyDisk gives a clone the files of this host, except those that it borrows.
 func (h *Host) copyDisk(ctx context.Context, target *Host) error {
 	layers, err := h.imageLayers()
 	if err != nil {
@@ -18,7 +17,7 @@ func (h *Host) copyDisk(ctx context.Context, target *Host) error {
 	if err := os.MkdirAll(target.dir, 0o755); err != nil {
 		return err
 	}
-	return copyLinking(ctx, h.diskDir(), target.diskDir(), layers)
+	return copyWithout(ctx, h.diskDir(), target.diskDir(), layers)
 }
 
 // imageLayers returns the directories of Docker's images. They are most of a disk, and no container changes them.
@@ -39,10 +38,28 @@ func (h *Host) imageLayers() (dirs []string, err error) {
 	return dirs, nil
 }
 
-// copyLinking is Copy, but it makes hard links to the files in the shared directories.
-func copyLinking(ctx context.Context, source, target string, shared []string) error {
+// borrowedLayers returns the directories that a clone mounts from the disk of its original, by their paths below its root.
+func (h *Host) borrowedLayers() (map[string]string, error) {
+	if h.network.origin == nil {
+		return nil, nil
+	}
+	originals, err := h.network.origin.Named(h.Name)
+	if err != nil {
+		return nil, err
+	}
+
+	layers, err := originals[0].imageLayers()
+	sources := map[string]string{}
+	for _, dir := range layers {
+		sources[strings.TrimPrefix(dir, filepath.Join(originals[0].diskDir(), "engine")+"/")] = dir
+	}
+	return sources, err
+}
+
+// copyWithout is Copy, but it leaves the shared directories out.
+func copyWithout(ctx context.Context, source, target string, shared []string) error {
 	if slices.Contains(shared, source) {
-		return runQuietly(exec.CommandContext(ctx, "cp", "--archive", "--link", "--no-target-directory", source, target))
+		return nil
 	}
 	if !slices.ContainsFunc(shared, func(dir string) bool { return strings.HasPrefix(dir, source+"/") }) {
 		return Copy(ctx, source, target)
@@ -57,7 +74,7 @@ func copyLinking(ctx context.Context, source, target string, shared []string) er
 	}
 
 	for _, entry := range entries {
-		if err := copyLinking(ctx, filepath.Join(source, entry.Name()), filepath.Join(target, entry.Name()), shared); err != nil {
+		if err := copyWithout(ctx, filepath.Join(source, entry.Name()), filepath.Join(target, entry.Name()), shared); err != nil {
 			return err
 		}
 	}

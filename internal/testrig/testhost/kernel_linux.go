@@ -200,6 +200,13 @@ func (h *Host) enterRoot(ctx context.Context) error {
 		}
 		table = append(table, mount{source: source, target: dir, flags: unix.MS_BIND})
 	}
+	layers, err := h.borrowedLayers()
+	if err != nil {
+		return err
+	}
+	for target, source := range layers {
+		table = append(table, mount{source: source, target: target, flags: unix.MS_BIND})
+	}
 	for _, m := range table {
 		if err := m.attach(root); err != nil {
 			return err

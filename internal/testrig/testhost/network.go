@@ -47,6 +47,8 @@ type Network struct {
 	HasImages bool
 	// Files are written to each new host, by absolute name, before its first boot.
 	Files map[string]string
+
+	origin *Network // of a clone
 }
 
 // Host returns the host with a number, starting at 1. It need not exist yet.
@@ -109,9 +111,9 @@ func (n *Network) createSwitch(ctx context.Context) error {
 }
 
 // Clone copies the disks of all hosts, as they are at one moment, to hosts with the same names and addresses on a switch of their own.
-// The clones are powered off. The caller destroys them, also after an error.
+// The clones are powered off. The caller destroys them before the originals, also after an error.
 func (n *Network) Clone(ctx context.Context, dir string) (*Network, error) {
-	clone := &Network{Dir: dir, Root: n.Root, Prefix: n.Prefix, EngineDirs: n.EngineDirs, Files: n.Files}
+	clone := &Network{Dir: dir, Root: n.Root, Prefix: n.Prefix, EngineDirs: n.EngineDirs, Files: n.Files, origin: n}
 	if n.HasImages {
 		return clone, errors.New("hosts with images cannot be cloned")
 	}
