@@ -158,7 +158,7 @@ func (l *life) follow(a answer, hosts []*host, expected expectation) error {
 	require.NoError(l, l.desk.Connect(l.ctx, hosts))
 	checkServers := l.family.watchRecovery(a, hosts)
 	if !a.isFine() {
-		if err := l.desk.Follow(l.ctx, a.Report, l.random.IntN(2) == 0); err != nil {
+		if err := l.desk.Follow(l.ctx, a.Report, l.random.IntN(100) < *scriptShare); err != nil {
 			return err
 		}
 	}
