@@ -8,7 +8,16 @@ import (
 // checkLaggingPosition reports a position in InnoDB that is lower than that of the data. An IST from
 // the saved seqno fails, and one from InnoDB's would apply write sets that the node already has.
 func checkLaggingPosition(_ *comparison, m *model) check.Problems {
-	if !m.Condition.usable() || !m.positionMayLag() {
+	if !m.Condition.usable() {
+		return nil
+	}
+
+	if m.mayRecoverTooLow() {
+		return check.Problems{check.New("LWG075", m.name(), m.positionEvidence(),
+			"Two prepared transactions share a rollback segment, so the server may recover a lower seqno than its data has. "+
+				"No IST to or from this node is safe.").With(check.NeedsResync | check.Demoted | check.ResyncsPeers)}
+	}
+	if !m.positionMayLag() {
 		return nil
 	}
 

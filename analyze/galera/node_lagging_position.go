@@ -1,8 +1,12 @@
 package galera
 
 import (
+	"slices"
+
 	"github.com/lastwrite/lastwrite/analyze/internal/bound"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/galera"
+	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
 // InnoDB's position can be lower than that of the data. NEXTVAL and CREATE TABLE ... SELECT commit without recording
@@ -33,6 +37,17 @@ func (m *model) positionMayLag() bool {
 		}
 	}
 	return false
+}
+
+// mayRecoverTooLow reports whether the server's own recovery may find a lower position than that of the data. It commits
+// prepared transactions in the order of a hash table (MariaDB/server sql/handler.cc ha_recover_complete), so an
+// earlier one can overwrite the position of the last in their rollback segment.
+func (m *model) mayRecoverTooLow() bool {
+	prepared := lists.Where(m.Engine.Prepared, func(p innodb.Prepared) bool { return p.Committed || !m.Engine.Exact })
+	if m.Engine.Exact { // only the last commit decides
+		prepared = prepared[max(0, len(prepared)-1):]
+	}
+	return m.isOutsideCluster() && slices.ContainsFunc(prepared, func(p innodb.Prepared) bool { return p.SharesSegment })
 }
 
 func (m *model) hasCachedHistory() bool { return m.cacheFits() && m.Cache.Last > 0 }

@@ -38,13 +38,8 @@ func (l seqnoLimits) explanation() string {
 }
 
 func (g *group) limitsOfBase(base *model) seqnoLimits {
-	limits := seqnoLimits{atLeast: g.requiredSeqno(base)}
-	if base.positionMayLag() { // the server finds no more than InnoDB has
-		limits.atLeast = uint64(base.Engine.Seqno)
-	}
-
-	limits.needsServer = slices.ContainsFunc(g.usable(), func(m *model) bool { return g.isRival(m, base) })
-	return limits
+	hasRival := slices.ContainsFunc(g.usable(), func(m *model) bool { return g.isRival(m, base) })
+	return seqnoLimits{atLeast: g.requiredSeqno(base), needsServer: hasRival}
 }
 
 // limitsOfJoiner has none beside a running base, whose files lag behind its server.
@@ -72,6 +67,14 @@ func (g *group) isRival(m, base *model) bool {
 
 // requiredSeqno returns the position that the server of the base has to reach.
 func (g *group) requiredSeqno(base *model) uint64 {
+	// These servers may find less than their data has. All other nodes then get an SST.
+	switch {
+	case base.mayRecoverTooLow():
+		return uint64(max(base.Engine.Settled, 0))
+	case base.positionMayLag() && base.needsRecovery():
+		return uint64(base.Engine.Seqno)
+	}
+
 	seqno := base.Span.Floor.LastProven()
 	for _, m := range g.usable() {
 		if g.isConfirmedBehind(m, base) {
@@ -84,7 +87,7 @@ func (g *group) requiredSeqno(base *model) uint64 {
 // isConfirmedBehind reports whether the range of the base overlaps the position of a node, and a step settles
 // their order: it stops unless the server of the base commits enough of its prepared transactions.
 func (g *group) isConfirmedBehind(m, base *model) bool {
-	if m == base || !m.Condition.usable() || !m.hasKnownEnd() || !base.hasUndecidedCommits() {
+	if m == base || !m.Condition.usable() || !m.hasKnownEnd() || !base.hasUndecidedCommits() || base.mayRecoverTooLow() {
 		return false
 	}
 

@@ -140,3 +140,21 @@ func TestACleanStopKeepsItsSeqno(t *testing.T) {
 		})
 	}
 }
+
+func TestNoISTDependsOnARecoveryOutOfOrder(t *testing.T) {
+	shared := func(name string, member int, seqno int64) maker {
+		return inOneView(t, name, member, seqno).with(func(m *model) {
+			m.Engine.Settled = seqno - 2
+			for _, s := range []int64{seqno - 1, seqno} {
+				m.Engine.Prepared = append(m.Engine.Prepared, innodb.Prepared{Position: innodb.Position{Seqno: s}, Committed: true, SharesSegment: true})
+			}
+		})
+	}
+
+	asBase := judged(t, analyze.Options{}, shared("db-0", 0, 30), inOneView(t, "db-1", 1, 27))[0].Plans[0]
+	assert.Equal(t, []string{"db-0"}, keptNodes(asBase))
+	assert.Contains(t, recoveryOf(asBase.Commands, "db-0"), `"$s" -ge 28 `)
+
+	asJoiner := judged(t, analyze.Options{}, inOneView(t, "db-0", 0, 30), shared("db-1", 1, 30))[0].Plans[0]
+	assert.Equal(t, []string{"db-0"}, keptNodes(asJoiner))
+}

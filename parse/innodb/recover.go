@@ -131,6 +131,8 @@ type Prepared struct {
 	Position
 	At        parse.Span
 	Committed bool // by Options.Resolve
+	// SharesSegment says that another one is in its rollback segment, which keeps only the position of the last commit.
+	SharesSegment bool `json:",omitempty"`
 }
 
 // A Beyond is what is in the log after its end: the log is damaged there,

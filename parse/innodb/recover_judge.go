@@ -175,6 +175,7 @@ func (r *recovery) offer(p Position, i *image, at int) {
 func (r *recovery) undoLogs() {
 	pages := r.player.pages
 	undo := maps.Clone(pages.taken)
+	segmentOf := map[pageID]pageID{}
 	for _, rseg := range pages.rsegs {
 		if rseg.number == noPage {
 			continue
@@ -184,9 +185,11 @@ func (r *recovery) undoLogs() {
 			continue
 		}
 		for _, n := range undoPages(i.bytes) {
-			undo[pageID{rseg.space, n}] = true
+			undo[pageID{rseg.space, n}], segmentOf[pageID{rseg.space, n}] = true, rseg
 		}
 	}
+
+	lastInSegment := map[pageID]int{} // an index of r.Prepared
 	for _, id := range slices.SortedFunc(maps.Keys(undo), pageID.compare) {
 		if !pages.has(id) {
 			continue
@@ -202,7 +205,14 @@ func (r *recovery) undoLogs() {
 		p, at, ok := preparedXID(u.bytes)
 		span := parse.Span{File: u.file, Offset: u.at + int64(at), Length: xidEnd, Field: pageField(id.number) + ".undo.xid"}
 		if ok {
-			r.Prepared = append(r.Prepared, Prepared{Position: p, At: span})
+			prepared := Prepared{Position: p, At: span}
+			if segment, isListed := segmentOf[id]; isListed {
+				if other, isShared := lastInSegment[segment]; isShared {
+					prepared.SharesSegment, r.Prepared[other].SharesSegment = true, true
+				}
+				lastInSegment[segment] = len(r.Prepared)
+			}
+			r.Prepared = append(r.Prepared, prepared)
 		} else if u.blind && bytes.Contains(u.bytes, []byte(xidPrefix)) {
 			r.reason(PreparedUnknown, span)
 		}

@@ -421,6 +421,18 @@ func TestTornPage(t *testing.T) {
 	assert.Equal(t, int64(rseg1*small), r.Damage[0].Offset)
 }
 
+func TestPreparedInOneSegment(t *testing.T) {
+	for state, isShared := range map[uint16]bool{5: true, 2: false} {
+		n := newNode().crashed()
+		n.undo.PutSegment(rseg1, 15000, redolog.XID(groupA, 90), undo1, 5)
+		n.undo.PutUndo(undo1, 15000, 77, 5, redolog.XID(groupA, 101))
+		n.undo.PutUndo(5, 15000, 78, state, redolog.XID(groupA, 102))
+		for _, p := range n.recover(t, innodb.Options{}).Prepared {
+			assert.Equal(t, isShared, p.SharesSegment)
+		}
+	}
+}
+
 func TestPrepared(t *testing.T) {
 	n := newNode().crashed()
 	n.undo.PutSegment(rseg1, 15000, redolog.XID(groupA, 90), undo1, 5)
