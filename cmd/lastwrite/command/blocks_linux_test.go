@@ -85,10 +85,16 @@ type pasteShell struct{ program, path string }
 var hostStubs = map[string]string{
 	"chown": "", "sync": "", "snap": `[ ! -e "$ROOT/running" ] || echo active`, "galera_new_cluster": `echo >>"$ROOT/started"`,
 	"systemctl": `if [ -e "$ROOT/running" ]; then echo active; elif [ "$1" = show ]; then echo inactive; else echo >>"$ROOT/started"; fi`,
+	"mariadbd":  `echo "Recovered position: $POSITION"`,
 	"date":      `echo $$`, // the time differs at every call, so that a repeated backup never has the same name by luck
 	"kubectl":   `[ ! -e "$ROOT/running" ] || echo pod/db`,
 	"docker": `if [ -e "$ROOT/running" ]; then echo true; elif [ "$1" = start ]; then echo >>"$ROOT/started"
-		elif [ "$2" = -aq ]; then echo db; elif [ "$1" = inspect ]; then echo false; fi`,
+		elif [ "$1" = run ]; then mariadbd; elif [ "$2" = -aq ]; then echo db; elif [ "$1" = inspect ]; then echo false; fi`,
+}
+
+// mockPosition is what the stub of a server recovers. These tests are about the shell, so it agrees with the analysis.
+func mockPosition(n *analyze.Node) string {
+	return fmt.Sprint(n.Position.History, ":", n.Position.Index)
 }
 
 func pasteShells(t *testing.T) []pasteShell {
@@ -142,12 +148,12 @@ func pastePlan(t *testing.T, a *analysis, p *analyze.Plan, shells []pasteShell) 
 }
 
 func needsServer(c analyze.Command) bool {
-	return c.Work != nil && (c.Work.Reads || c.Work.Recovers || c.Work.Server >= analyze.Starts)
+	return c.Work != nil && (c.Work.Reads || c.Work.Server >= analyze.Starts)
 }
 
 // isPasted reports whether a command changes files without a server, or is a start that has tests.
 func isPasted(c analyze.Command) bool {
-	if c.Work == nil || c.Block == nil || c.Work.Reads || c.Work.Recovers {
+	if c.Work == nil || c.Block == nil || c.Work.Reads {
 		return false
 	}
 	return c.Block.Merges || len(c.Block.Guards) > 0 && (len(c.Work.Files) > 0 || needsServer(c))
@@ -294,7 +300,10 @@ func (h *pasteHost) run(text string) (string, error) {
 	cmd := exec.Command(h.sh.program)
 	cmd.Dir = h.work
 	cmd.Env = []string{"PATH=" + h.sh.path, "ROOT=" + h.root}
-	cmd.Stdin = strings.NewReader("in_volume() { shift; \"$@\"; }\n" + hostPath.ReplaceAllString(text, "${1}"+h.root+"/${2}") + "\n")
+	if h.node != nil {
+		cmd.Env = append(cmd.Env, "POSITION="+mockPosition(h.node))
+	}
+	cmd.Stdin = strings.NewReader("in_volume() { shift; \"$@\"; }; as_server() { in_volume \"$@\"; }\n" + hostPath.ReplaceAllString(text, "${1}"+h.root+"/${2}") + "\n")
 	out, err := cmd.CombinedOutput()
 	return text + "\n" + string(out), err
 }

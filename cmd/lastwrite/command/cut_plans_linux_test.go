@@ -151,6 +151,7 @@ sync() { :; }
 systemctl() { [ "$1" != show ] || echo ActiveState=inactive; }
 snap() { :; }
 galera_new_cluster() { :; }
+mariadbd() { echo "Recovered position: $POSITION"; }
 `
 
 const filePrograms = "awk cat chmod cmp cp cut date find grep head ls mkdir mktemp mountpoint mv od paste readlink realpath rm rmdir sed " +
@@ -183,7 +184,7 @@ func analyseHosts(t *testing.T, args []argument) *analysis {
 }
 
 func changesFiles(c analyze.Command) bool {
-	return c.Work != nil && !c.Work.Recovers && (c.Changes || len(c.Work.Files) > 0)
+	return c.Work != nil && (c.Changes || len(c.Work.Files) > 0)
 }
 
 // newCutHosts moves the files of a case to the paths that its plan names. It returns nil if the plan changes no file.
@@ -331,6 +332,9 @@ func (h *cutHosts) paste(r *cutRecovery, step cutStep, fault string) (string, er
 	cmd.Dir = r.work
 	cmd.WaitDelay = time.Second
 	cmd.Env = []string{"PATH=" + h.programs, "BASE=" + filepath.Join(h.dir, r.Base), "CALLS=" + calls, "FAULT=" + fault}
+	if n := lists.First(r.cluster.Nodes, func(n *analyze.Node) bool { return n.Name == step.node }); n != nil {
+		cmd.Env = append(cmd.Env, "POSITION="+mockPosition(n))
+	}
 	out, err := cmd.CombinedOutput()
 	require.NoError(h, ctx.Err(), block)
 	return string(out), err

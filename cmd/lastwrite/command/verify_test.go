@@ -32,7 +32,7 @@ func TestVerifyBackups(t *testing.T) {
 		how        string
 	}{
 		{"a raw backup", rawBackup, 0, "3b1fee98-fa4c-11f1-a3f7-3a890d2787a4:2382", "can be restored"},
-		{"a snapshot", snapshot, 0, "847588e5-e604-11f1-8792-1f622605b655:949", "can be restored: Edit grastate.dat on node2, then bootstrap node2"},
+		{"a snapshot", snapshot, 0, "847588e5-e604-11f1-8792-1f622605b655:949", "can be restored: Recover the seqno on node2, then bootstrap node2"},
 		{"a cut snapshot", cut, 1, "", ""},
 		{"one of three", raft.Node(t, "n2").Path, 0, "4^149", "can be restored: Continue with n2 alone"},
 		{"a damaged one of three", raft.Node(t, "n1").Path, 1, "4^149", "does not start: raft_start(): io: load closed segment 0000000000000002-0000000000000041: entries batch 21 starting at byte 149360: data checksum mismatch"},

@@ -30,6 +30,9 @@ start*)
 	echo "$*" >>"$HOST/calls"
 	dd if=/dev/urandom of="$HOST/docker/volumes/$2/_data/ib_logfile0" bs=512 seek=8 count=1 conv=notrunc 2>/dev/null
 	;;
+commit*) echo image ;;
+rmi*) ;;
+run*) DATA=$HOST/docker/volumes/$(echo "$*" | sed -n 's/.*--volumes-from \([^ ]*\).*/\1/p')/_data; ` + recoveringServer + ` ;;
 exec*) ! grep -qs hangs "$HOST/$2.runs" && answer_as_primary "$@" ;;
 *) echo "docker: what is $*?" >&2; exit 1 ;;
 esac
@@ -42,7 +45,7 @@ func TestContainersComeBack(t *testing.T) {
 	fixtures.FullTier(t)
 	from := t.TempDir()
 	args := []string{"plan", "-o", filepath.Join(from, "recover.sh")}
-	for _, n := range fixtures.Open(t, "galera", "grastate-deleted").Nodes {
+	for _, n := range openMeasured(t, "galera", "grastate-deleted") {
 		data := filepath.Join(from, "docker/volumes", n.Name, "_data")
 		require.NoError(t, os.CopyFS(data, os.DirFS(n.Path)))
 		args = append(args, data)

@@ -46,6 +46,7 @@ fi
 ps*) [ ! -e "$HOST/runs" ] || echo db ;;
 start*) up ;;
 stop*) down ;;
+run*) mariadbd ;;
 exec*) asked "$@" ;;
 esac`
 	unitProgram = `case $1 in start) up ;; stop | disable | mask) down ;; esac`
@@ -90,7 +91,7 @@ type ranHost struct {
 func (r runner) cluster(t *testing.T) (dir string) {
 	dir = t.TempDir()
 	args := []string{"plan", "-o", filepath.Join(dir, "recover.sh")}
-	for _, n := range fixtures.Open(t, r.system, r.name).Nodes {
+	for _, n := range openMeasured(t, r.system, r.name) {
 		root := filepath.Join(dir, n.Name)
 		require.NoError(t, os.CopyFS(filepath.Join(root, r.data), os.DirFS(n.Path)))
 		if r.system == "cowsql" { // no copy holds it
@@ -137,7 +138,8 @@ func (r runner) hosts(t *testing.T, cluster string, shell []string) map[string]*
 		require.NoError(t, os.WriteFile(h.script(), []byte(own), 0o600))
 		programs := map[string]string{
 			"sleep": "exit 0", "sync": "exit 0", "chown": "exit 0", "df": "printf 'x\\n/dev/x 1 1 %s 1%% /\\n' \"${FREE:-999999}\"",
-			"date": killed("+%s", "date"), "cp": killed("-aT", "cp"), // commands that edit files begin so
+			"mariadbd": `DATA=$HOST/${WRITES%/*}; ` + recoveringServer,
+			"date":     killed("+%s", "date"), "cp": killed("-aT", "cp"), // commands that edit files begin so
 		}
 		maps.Copy(programs, r.programs)
 		require.NoError(t, os.Mkdir(filepath.Join(h.dir, "bin"), 0o700))

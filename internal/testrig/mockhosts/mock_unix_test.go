@@ -59,6 +59,7 @@ esac`,
 		"galera_new_cluster": `echo bootstrap >>"$CALLS"
 rm -f "$HOST/unit" "$HOST/primary" # it restarts the unit
 [ "$(value safe_to_bootstrap)" = 1 ] && start`,
+		"mariadbd":          recoveringServer,
 		"galera_recovery":   `echo "--wsrep_start_position=$(cat "$HOST/innodb")"`,
 		"my_print_defaults": `echo '--wsrep_cluster_address=gcomm://node1,node2:4567,[node3]?pc.wait_prim=no'`,
 		"bash":              `[ "$4" = 4567 ] && [ -e "$HOST/../$3/unit" ]`, // the probe of a peer's port

@@ -278,7 +278,7 @@ func TestScriptHeader(t *testing.T) {
 	t.Parallel()
 	script := filepath.Join(t.TempDir(), "recover.sh")
 	args := []string{"plan", "-o", script, "--choose", "node3"}
-	for _, n := range fixtures.Open(t, "galera", "split-brain-isolated-pc-bootstrap").Nodes {
+	for _, n := range openMeasured(t, "galera", "split-brain-isolated-pc-bootstrap") {
 		args = append(args, n.Path)
 	}
 	status, out, errs := cli.Run(t, args...)

@@ -54,7 +54,7 @@ run\ *)
 		shift
 		set -- "$@" "$(printf '%s\n' "$word" | here)"
 	done
-	here | "$@"
+	here | DATA=$volume "$@"
 	;;
 *) echo "kubectl: what is $*?" >&2; exit 1 ;;
 esac
@@ -84,6 +84,7 @@ func withPods(t *testing.T, script string, volumes []string, test func(c *podClu
 				require.NoError(t, os.CopyFS(filepath.Join(c.dir, "volumes", filepath.Base(v)), os.DirFS(v)))
 			}
 			require.NoError(t, os.WriteFile(filepath.Join(c.dir, "bin/kubectl"), []byte(kubectl), 0o700))
+			require.NoError(t, os.WriteFile(filepath.Join(c.dir, "bin/mariadbd"), []byte("#!/bin/sh\n"+recoveringServer+"\n"), 0o700))
 			for _, idle := range []string{"sleep", "sync"} {
 				require.NoError(t, os.WriteFile(filepath.Join(c.dir, "bin", idle), []byte("#!/bin/sh\n"), 0o700))
 			}
@@ -102,7 +103,7 @@ func podScript(t *testing.T) (script string, volumes []string) {
 // podScriptWithData writes the script for three pods, and returns it with their volumes.
 func podScriptWithData(t *testing.T) (script string, volumes []string) {
 	from := t.TempDir()
-	for i, n := range fixtures.Open(t, "galera", "grastate-deleted").Nodes {
+	for i, n := range openMeasured(t, "galera", "grastate-deleted") {
 		volume := filepath.Join(from, fmt.Sprintf("data-db-%d", i))
 		require.NoError(t, os.CopyFS(volume, os.DirFS(n.Path)))
 		volumes = append(volumes, volume)

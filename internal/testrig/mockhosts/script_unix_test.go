@@ -62,7 +62,7 @@ func scriptOf(t *testing.T, name string, options ...string) (text string, nodes 
 	if known, ok := writtenScripts.Load(key); ok {
 		return known.(writtenScript).text, known.(writtenScript).nodes
 	}
-	text, nodes = scriptOfNodes(t, fixtures.Open(t, "galera", name).Nodes, options...)
+	text, nodes = scriptOfNodes(t, openMeasured(t, "galera", name), options...)
 	writtenScripts.Store(key, writtenScript{text, nodes})
 	return text, nodes
 }

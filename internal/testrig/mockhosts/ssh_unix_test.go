@@ -114,7 +114,7 @@ func TestPresetTargets(t *testing.T) {
 func TestSchemasAreCompared(t *testing.T) {
 	fixtures.FullTier(t)
 	t.Parallel()
-	directories := slices.Clone(fixtures.Open(t, "galera", "idle-power-loss-pc-recovery").Nodes)
+	directories := slices.Clone(openMeasured(t, "galera", "idle-power-loss-pc-recovery"))
 	for i, n := range directories {
 		directories[i].Path = fixtures.Copy(t, n.Path)
 		const state = "# GALERA saved state\nversion: 2.1\nuuid:    00000000-0000-0000-0000-000000000000\nseqno:   -1\nsafe_to_bootstrap: 0\n"

@@ -128,7 +128,7 @@ func TestReleaseOfAnotherScript(t *testing.T) {
 func TestLostHostIsForbidden(t *testing.T) {
 	fixtures.FullTier(t)
 	t.Parallel()
-	nodes := fixtures.Open(t, "galera", "all-killed-under-load").Nodes
+	nodes := openMeasured(t, "galera", "all-killed-under-load")
 	args := []string{nodes[0].Path, nodes[1].Path, "--lost", "node3"}
 	for _, command := range [][]string{{"analyze"}, {"plan", "-o", filepath.Join(t.TempDir(), "recover.sh")}} {
 		_, out, errs := cli.Run(t, append(command, args...)...)

@@ -347,6 +347,7 @@ func galeraStarts(f *repair.File) (out []galeraStart) {
 	position := regexp.MustCompile(`--wsrep[-_]start[-_]position=\S+`)
 	for _, c := range f.Plan.Commands {
 		switch {
+		case strings.Contains(c.Run, "--wsrep-recover"): // the copies have their seqnos
 		case bootstrap.MatchString(c.Run):
 			out = append(out, galeraStart{c.Node, true, position.FindAllString(c.Run, -1)})
 		case start.MatchString(c.Run):

@@ -1,0 +1,69 @@
+//go:build unix
+
+package mockhosts
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/fixtures"
+)
+
+// recoveringServer is mariadbd --wsrep-recover on $DATA. It prints the position that a real server printed for those
+// files, or that with the seqno $RECOVERS. With $REWRITES it changes the redo log, as the real one does.
+const recoveringServer = `[ -z "$REWRITES" ] || dd if=/dev/urandom of="$DATA/ib_logfile0" bs=512 seek=8 count=1 conv=notrunc 2>/dev/null
+position=$(cat "$DATA/measured-position")
+echo "[Note] WSREP: Recovered position: ${position%:*}:${RECOVERS:-${position#*:}}" >&2`
+
+// openMeasured returns the nodes of a case, each with the file that recoveringServer reads.
+func openMeasured(t *testing.T, family, name string) []fixtures.Node {
+	c := fixtures.Open(t, family, name)
+	for _, n := range c.Nodes {
+		if position := c.RecoveredPosition(t, n.Name); position != "" {
+			require.NoError(t, os.WriteFile(filepath.Join(n.Path, "measured-position"), []byte(position), 0o600))
+		}
+	}
+	return c.Nodes
+}
+
+// The analysis has all three nodes at seqno 949, and the plan bootstraps node1.
+func TestTheServerHasTheLastWord(t *testing.T) {
+	t.Parallel()
+	text, nodes := scriptOf(t, "all-killed-under-load", "--plan", "continue-from-node1")
+
+	for _, c := range []struct {
+		node, recovers string
+		isAccepted     bool
+	}{{"node1", "950", true}, {"node1", "948", false}, {"node2", "948", true}, {"node2", "950", false}, {"node2", "-1", false}} {
+		withShells(t, []string{"sh"}, text, nodes, func(host func(string) *scriptHost) {
+			h := host(c.node)
+			h.env = []string{"RECOVERS=" + c.recovers, "REWRITES=yes"}
+			_, out := h.try("--yes")
+
+			state := h.files()[h.data+"/grastate.dat"]
+			assert.Equal(t, !c.isAccepted, strings.Contains(out, "no position that fits this plan"), out)
+			if c.isAccepted {
+				assert.Contains(t, state, "seqno:   "+c.recovers)
+			} else {
+				assert.Contains(t, state, "seqno:   -1\nsafe_to_bootstrap: 0")
+				assert.NotContains(t, h.calls(), "start")
+				assert.NotContains(t, h.calls(), "bootstrap")
+			}
+		})
+	}
+}
+
+func TestPodsStartAfterTheirRecoveryHasRewrittenFiles(t *testing.T) {
+	fixtures.FullTier(t)
+	t.Parallel()
+	script, volumes := podScript(t)
+	withPods(t, script, volumes, func(c *podCluster) {
+		c.env = []string{"REWRITES=yes"}
+		c.run(0, "--yes")
+	})
+}
