@@ -71,6 +71,8 @@ func undoOf(s *phrase.Step, isFinal bool) string {
 		return "no"
 	case isFinal, slices.ContainsFunc(s.Commands, func(c analyze.Command) bool { return c.Task() != "" }):
 		return "no"
+	case slices.ContainsFunc(s.Commands, func(c analyze.Command) bool { return c.Work != nil && c.Work.Recovers }): // only grastate.dat
+		return "part"
 	}
 	return "yes"
 }

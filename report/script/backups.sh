@@ -120,6 +120,7 @@ list_originals() {
 delete_originals() {
 	kept_originals | while read -r original; do rm -rf "$original"; done
 	rm -f "$state"/*/*.copy "$state"/*/*.originals
+	rm -f "$state.rewritten" #[pods rewritten_by_edit]
 	remove_volume_notes #[pods]
 }
 

@@ -15,16 +15,17 @@ changed_files() {
 	[ -z "$analyzed" ] || say "$analyzed" | while read -r sum file; do
 		if ours "$data/$file"; then continue; fi #[edits]
 		actual=$(digest "$data/$file")
-		if grep -qsxF -e "$actual $file" "$state/after-stop"; then continue; fi #[rewritten_by_stop|rewritten_by_edit]
+		if grep -qsxF -e "$actual $file" "$state.rewritten"; then continue; fi #[rewritten_by_stop|rewritten_by_edit]
 		[ "${actual%% *}" = "$sum" ] || say "    $file"
 	done
 }
 
 # accept_server_writes records the files as this script's own stop or crash recovery left them.
-# They were as analyzed just before it, and a server without a quorum commits nothing.
+# They were as analyzed just before it, and a server without a quorum commits nothing. No undo
+# reverts these writes, so the record is kept next to the notes, for a run after it.
 accept_server_writes() {
 	rewritten=$(changed_files)
-	[ -z "$rewritten" ] || say "$rewritten" | while read -r file; do say "$(digest "$data/$file") $file"; done >>"$state/after-stop"
+	[ -z "$rewritten" ] || say "$rewritten" | while read -r file; do say "$(digest "$data/$file") $file"; done >>"$state.rewritten"
 	rm -f "$run/was-running"
 }
 

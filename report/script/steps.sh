@@ -154,7 +154,7 @@ command_failed() {
 	case $how.$2 in edits.[1-9]* | moves.[1-9]*)
 		files restore_files
 		rm -f "$run/begun"
-		[ ! -s "$state/after-stop" ] || replan "$1, and its files were restored. The shutdown of the server had changed some." #[hosts rewritten_by_stop]
+		[ ! -s "$state.rewritten" ] || replan "$1, and its files were restored. The shutdown of the server had changed some." #[hosts rewritten_by_stop]
 		stop 1 "$1, and its files were restored. Fix the cause, then run this script again."
 		;;
 	esac

@@ -28,8 +28,10 @@ undo() {
 	note "undone"
 	unlock
 	mv "$state" "$state.undone-$(date +%s)"
-	say "All original files are restored. Stopped pods remain stopped." #[pods]
-	say "All original files are restored. The service is stopped." #[hosts]
+	restored='All original files are restored.' #[!rewritten_by_edit]
+	restored='The edited files are restored. A crash recovery that has run stays in the data files.' #[rewritten_by_edit]
+	say "$restored Stopped pods remain stopped." #[pods]
+	say "$restored The service is stopped." #[hosts]
 }
 
 # cleanup deletes the originals and copies that the steps kept. The log stays.

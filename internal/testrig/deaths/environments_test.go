@@ -46,8 +46,12 @@ func (h hosts) volumes() string {
 	return ""
 }
 
+// unlessRecovered is a test of find for the files that the crash recovery of MariaDB leaves alone, and that are no record of it.
+const unlessRecovered = `! -name 'ib*' ! -name '*.ibd' ! -name 'undo[0-9]*' ! -name 'aria_log*' ! -name '*.MA[DI]' ! -name 'ddl_recovery*' ` +
+	`! -name tc.log ! -name '*.rewritten'`
+
 // byOneRun brings pods or containers back with the script alone. Before that it is stopped at
-// the first start of a server and undone: every volume has to be as it was.
+// the first start of a server and undone: every volume has to be as it was, apart from the crash recovery. The run after it checks the data.
 func (h hosts) byOneRun(copies []string) comeback {
 	h.Helper()
 	title := h.writeScript(copies)
@@ -60,7 +64,7 @@ func (h hosts) byOneRun(copies []string) comeback {
 		questions = strings.Count(before, "\nstep ") - 1
 	}
 	const script = "sh OUT/recover.sh --keep log"
-	volumes := "find " + h.volumes() + " -type f -exec sha256sum {} + | sort"
+	volumes := "find " + h.volumes() + " -type f " + unlessRecovered + " -exec sha256sum {} + | sort"
 	var commands []analyze.Command
 	for _, run := range []string{
 		volumes + " >before",

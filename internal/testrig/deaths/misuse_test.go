@@ -105,9 +105,9 @@ func (h hosts) wrongly() {
 }
 
 // digest describes every file, link and directory that lastwrite was given of a
-// host: kind, mode, owner and content.
+// host: kind, mode, owner and content. No undo reverts a server's crash recovery, so its files are left out.
 func (h hosts) digest(host string) string {
 	h.Helper()
-	return h.run("on", host, `find /var/lib/mysql /etc/mysql /var/lib/incus/database /var/lib/lxd/database 2>/dev/null | sort | while IFS= read -r f; do
+	return h.run("on", host, `find /var/lib/mysql /etc/mysql /var/lib/incus/database /var/lib/lxd/database `+unlessRecovered+` 2>/dev/null | sort | while IFS= read -r f; do
 		stat -c '%n %F %a %u:%g %N' "$f"; if [ -f "$f" ]; then sha256sum <"$f"; fi; done`)
 }

@@ -263,7 +263,7 @@ func TestEveryRunner(t *testing.T) {
 			first.env = []string{"FREE=100"}
 			first.run(1, "is full", "--yes --after 99")
 			first.env = nil
-			first.run(0, "All original files are restored", "undo")
+			first.run(0, "files are restored", "undo")
 			assert.Equal(t, before, first.files())
 
 			p := operator.NewPerson(t, func(host, command string) (int, string) { return hosts[host].on(command) })

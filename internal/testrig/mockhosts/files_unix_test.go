@@ -61,7 +61,7 @@ func TestScriptCarriesRepairedFiles(t *testing.T) {
 			require.NoError(t, err)
 			assert.Equal(t, repaired, now)
 
-			assert.Contains(t, run(0, "", "undo"), "All original files are restored")
+			assert.Contains(t, run(0, "", "undo"), "files are restored")
 			after, err := cli.ReadTree(nodes)
 			require.NoError(t, err)
 			for name := range before { // directories got another time

@@ -203,7 +203,7 @@ func TestPodsAreUndone(t *testing.T) {
 		before := c.files()
 		c.untilStart()
 		assert.NotEqual(c, before, c.files())
-		assert.Contains(c, c.run(0, "undo"), "All original files are restored")
+		assert.Contains(c, c.run(0, "undo"), "files are restored")
 		assert.Empty(c, cmp.Diff(before, c.files()))
 		c.run(0, "--yes")
 	})
@@ -295,7 +295,7 @@ func TestPodsThatNobodyStops(t *testing.T) {
 	withPods(t, script, volumes, func(c *podCluster) {
 		require.NoError(c, os.WriteFile(filepath.Join(c.dir, "pods/db-1"), []byte("db-1 False\n"), 0o600))
 		c.run(0, "--yes")
-		assert.Contains(c, c.run(0, "undo"), "All original files are restored")
+		assert.Contains(c, c.run(0, "undo"), "files are restored")
 	})
 }
 

@@ -67,3 +67,20 @@ func TestPodsStartAfterTheirRecoveryHasRewrittenFiles(t *testing.T) {
 		c.run(0, "--yes")
 	})
 }
+
+func TestScriptRunsAgainAfterTheUndoOfARecovery(t *testing.T) {
+	t.Parallel()
+	text, nodes := scriptOf(t, "all-killed-under-load", "--plan", "continue-from-node1")
+	withShells(t, []string{"sh"}, text, nodes, func(host func(string) *scriptHost) {
+		h := host("node2")
+		h.env = []string{"REWRITES=yes"}
+		before := h.files()[h.data+"/grastate.dat"]
+
+		for range 2 {
+			h.run(5, "--yes")
+			assert.Contains(t, h.files()[h.data+"/grastate.dat"], "seqno:   949")
+			assert.Contains(t, h.run(0, "undo"), "crash recovery")
+			assert.Equal(t, before, h.files()[h.data+"/grastate.dat"])
+		}
+	})
+}
